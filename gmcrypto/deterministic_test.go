@@ -17,7 +17,8 @@ func TestEqualValuesLookAlike(t *testing.T) {
 	}
 	for _, text := range []string{"", "z", "13812345678", string(bytes.Repeat([]byte("长"), 10_000))} {
 		sealed := s.SealDeterministic([]byte("x"), []byte(text))
-		if !bytes.Equal(sealed, s.SealDeterministic([]byte("x"), []byte(text))) || len(sealed) != 1+DeterministicOverhead+len(text) || text != "" && bytes.Contains(sealed, []byte(text)) && len(text) > 1 {
+		if !bytes.Equal(sealed, s.SealDeterministic([]byte("x"), []byte(text))) ||
+			len(sealed) != 1+DeterministicOverhead+len(text) || text != "" && bytes.Contains(sealed, []byte(text)) && len(text) > 1 {
 			t.Errorf("%.20q is sealed as %x", text, sealed[:min(len(sealed), 40)])
 		}
 		if got, err := s.OpenDeterministic([]byte("y"), sealed[1:]); err != nil || string(got) != "y"+text {
@@ -62,7 +63,8 @@ func TestEachKeyMakesItsOwn(t *testing.T) {
 		t.Fatal(err)
 	}
 	fresh := s.SealDeterministic(nil, []byte("zhang"))
-	if bytes.Equal(old, fresh) || !bytes.Equal(old, s.SealDeterministicWithKey(1, nil, []byte("zhang"))) || !bytes.Equal(fresh, s.SealDeterministicWithKey(2, nil, []byte("zhang"))) {
+	if bytes.Equal(old, fresh) || !bytes.Equal(old, s.SealDeterministicWithKey(1, nil, []byte("zhang"))) ||
+		!bytes.Equal(fresh, s.SealDeterministicWithKey(2, nil, []byte("zhang"))) {
 		t.Errorf("%x, %x", old, fresh)
 	}
 	if got, err := s.OpenDeterministic(nil, old); err != nil || string(got) != "zhang" {

@@ -27,7 +27,8 @@ type Holder interface {
 // ErrHeld means that a key cannot be exported, because it never leaves its Holder.
 var ErrHeld = errors.New("the key lies in a cryptographic module and cannot be copied")
 
-// HeldKey returns the private key that h holds for pub. It signs, certifies, decrypts and opens channels like any other.
+// HeldKey returns the private key that h holds for pub. It signs, certifies, decrypts and opens channels like any
+// other.
 func HeldKey(pub *PublicKey, h Holder) *PrivateKey { return &PrivateKey{pub: pub, holder: h} }
 
 // Holder returns the Holder that stores the private key.
@@ -61,6 +62,8 @@ func (s softwareHolder) Decrypt(ciphertext []byte) ([]byte, error) {
 	return sm2.Decrypt(s.k.key, ciphertext)
 }
 
-func (s softwareHolder) Agree(ephemeral *ecdh.PrivateKey, peerStatic, peerEphemeral *ecdh.PublicKey) (*ecdh.PublicKey, error) {
+func (s softwareHolder) Agree(
+	ephemeral *ecdh.PrivateKey, peerStatic, peerEphemeral *ecdh.PublicKey,
+) (*ecdh.PublicKey, error) {
 	return s.k.static.SM2MQV(ephemeral, peerStatic, peerEphemeral)
 }

@@ -94,7 +94,8 @@ func selfTestGCM() error {
 	aad := decodeHex("feedfacedeadbeeffeedfacedeadbeefabaddad2")
 	plain := decodeHex("aaaaaaaaaaaaaaaabbbbbbbbbbbbbbbbccccccccccccccccddddddddddddddddeeeeeeeeeeeeeeeeffffffffffffffffeeeeeeeeeeeeeeeeaaaaaaaaaaaaaaaa")
 	sealed := aead.Seal(nil, nonce, plain, aad)
-	if err := expectHex(sealed, "17f399f08c67d5ee19d0dc9969c4bb7d5fd46fd3756489069157b282bb200735d82710ca5c22f0ccfa7cbf93d496ac15a56834cbcf98c397b4024a2691233b8d83de3541e4c2b58177e065a9bf7b62ec"); err != nil {
+	if err := expectHex(sealed,
+		"17f399f08c67d5ee19d0dc9969c4bb7d5fd46fd3756489069157b282bb200735d82710ca5c22f0ccfa7cbf93d496ac15a56834cbcf98c397b4024a2691233b8d83de3541e4c2b58177e065a9bf7b62ec"); err != nil {
 		return err
 	}
 	opened, err := aead.Open(nil, nonce, sealed, aad)

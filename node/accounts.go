@@ -30,14 +30,21 @@ func (n *Node) WithOperator(ctx context.Context, uid int) context.Context {
 	if u, err := osuser.LookupId(strconv.Itoa(uid)); err == nil {
 		name = u.Username
 	}
-	return n.Recorder.WithActor(ctx, ledger.Actor{Type: ledger.ActorOperator, Number: uint32(uid)}, name+" at "+n.Config.Node)
+	return n.Recorder.WithActor(ctx, ledger.Actor{Type: ledger.ActorOperator, Number: uint32(uid)},
+		name+" at "+n.Config.Node)
 }
 
 func ownCertificates(c config.Console) ca.Own {
 	return ca.Own{
-		Certificate: c.Certificate, Key: c.Key, SigningCertificate: c.TLCP.SigningCertificate, SigningKey: c.TLCP.SigningKey,
-		EncryptionCertificate: c.TLCP.EncryptionCertificate, EncryptionKey: c.TLCP.EncryptionKey,
-		Passphrase: func() ([]byte, error) { return config.ReadSecret("console.passphrase_file", c.PassphraseFile) },
+		Certificate:           c.Certificate,
+		Key:                   c.Key,
+		SigningCertificate:    c.TLCP.SigningCertificate,
+		SigningKey:            c.TLCP.SigningKey,
+		EncryptionCertificate: c.TLCP.EncryptionCertificate,
+		EncryptionKey:         c.TLCP.EncryptionKey,
+		Passphrase: func() ([]byte, error) {
+			return config.ReadSecret("console.passphrase_file", c.PassphraseFile)
+		},
 	}
 }
 
@@ -58,17 +65,41 @@ func (a accounts) Spec() module.Spec {
 func (n *Node) openAccounts(*module.Host) error {
 	log := n.Log.With("part", "people")
 	n.Recorder = audit.NewRecorder(audit.Config{
-		Ledger: n.Table(schema.TableAudit), ReadOnly: n.Cluster.ReadOnly, NewID: n.Intake.NewID, Seal: n.records.Reader.SealActor,
-		Spool: func(r journal.Record) bool { return n.Intake.Offer(ingest.Record{Class: wire.ClassAudit, Record: r}) },
+		Ledger:   n.Table(schema.TableAudit),
+		ReadOnly: n.Cluster.ReadOnly,
+		NewID:    n.Intake.NewID,
+		Seal:     n.records.Reader.SealActor,
+		Spool: func(r journal.Record) bool {
+			return n.Intake.Offer(ingest.Record{Class: wire.ClassAudit, Record: r})
+		},
 	})
 	n.People = user.New(user.Config{
-		Ledger: n.Table(schema.TableUsers), Sealer: n.Cred.Sealer, Issuer: n.SiteName(), Rules: user.DefaultRules(), Settle: n.Settle, Logger: log, KiB: n.opt.PasswordHashKiB,
-		Documents: n.Documents(), Site: n.Site, Signer: n.Signer(), Trust: n.Cred.Trust, Tree: &n.Lineage, Audit: n.Recorder, ReadOnly: n.Cluster.ReadOnly,
+		Ledger:    n.Table(schema.TableUsers),
+		Sealer:    n.Cred.Sealer,
+		Issuer:    n.SiteName(),
+		Rules:     user.DefaultRules(),
+		Settle:    n.Settle,
+		Logger:    log,
+		KiB:       n.opt.PasswordHashKiB,
+		Documents: n.Documents(),
+		Site:      n.Site,
+		Signer:    n.Signer(),
+		Trust:     n.Cred.Trust,
+		Tree:      &n.Lineage,
+		Audit:     n.Recorder,
+		ReadOnly:  n.Cluster.ReadOnly,
 	})
-	n.Gauge("fengsui_account_numbers_used", "Account numbers of this site that are taken, or were skipped after a restore.", n.People.NumbersUsed)
+	n.Gauge("fengsui_account_numbers_used",
+		"Account numbers of this site that are taken, or were skipped after a restore.", n.People.NumbersUsed)
 	c := n.Config.Console
 	n.CA = ca.New(ca.Config{
-		Ledger: n.Table(schema.TableRoot), Sealer: n.Cred.Sealer, Site: n.SiteName(), Names: c.Names, WaitApplied: n.Settle, Own: ownCertificates(c), Clock: n.Clock,
+		Ledger:      n.Table(schema.TableRoot),
+		Sealer:      n.Cred.Sealer,
+		Site:        n.SiteName(),
+		Names:       c.Names,
+		WaitApplied: n.Settle,
+		Own:         ownCertificates(c),
+		Clock:       n.Clock,
 	})
 	if err := n.CA.Check(); err != nil {
 		return err
@@ -78,7 +109,14 @@ func (n *Node) openAccounts(*module.Host) error {
 			Name: "audit", Order: 390, Budget: 4 * time.Second, Run: n.Recorder.Run, Restart: true,
 			Why: "no more requests, and ledger and spool still take the last lines",
 		},
-		lifecycle.Service{Name: "people", Order: 400, Budget: time.Second, Run: n.People.Run, Restart: true, Why: "it proposes"},
+		lifecycle.Service{
+			Name:    "people",
+			Order:   400,
+			Budget:  time.Second,
+			Run:     n.People.Run,
+			Restart: true,
+			Why:     "it proposes",
+		},
 	)
 	return nil
 }
@@ -86,7 +124,8 @@ func (n *Node) openAccounts(*module.Host) error {
 // WithUser returns a context whose proposals are audited under the name of the session's user.
 func (n *Node) WithUser(ctx context.Context, s *user.Session) context.Context {
 	now := *s
-	if c := api.CallerOf(ctx); c != nil && c.From.IsValid() { // the address of this call, not the one where the session began
+	// the address of this call, not the one where the session began
+	if c := api.CallerOf(ctx); c != nil && c.From.IsValid() {
 		now.From = c.From.String()
 	}
 	return n.Recorder.WithUserActor(ctx, &now)
@@ -102,10 +141,17 @@ func (n *Node) approvalService() *approval.Service {
 func (n *Node) alertAccountReset(a *user.Account) {
 	now := time.Now()
 	class, r, err := alertcodec.AlertRecord(&alert.Alert{
-		ID: n.Intake.NewID(), Time: now, Detector: "audit", Rule: "account-reset", Severity: 1, Entity: fmt.Sprintf("account:%d", a.Number),
-		Msg: "An account of the console was reset at the node's command line", Metadata: map[string][]string{"title_zh": {"控制台账号在节点命令行上被重置"}},
+		ID:       n.Intake.NewID(),
+		Time:     now,
+		Detector: "audit",
+		Rule:     "account-reset",
+		Severity: 1,
+		Entity:   fmt.Sprintf("account:%d", a.Number),
+		Msg:      "An account of the console was reset at the node's command line",
+		Metadata: map[string][]string{"title_zh": {"控制台账号在节点命令行上被重置"}},
 	}, n.Site, n.Config.Node, now)
 	if err != nil || !n.Intake.Offer(ingest.Record{Class: class, Record: r}) {
-		n.Log.Error("the sites above learn of a reset from the audit alone: its alert was not taken", "account", a.Number, "error", err)
+		n.Log.Error("the sites above learn of a reset from the audit alone: its alert was not taken",
+			"account", a.Number, "error", err)
 	}
 }

@@ -226,7 +226,9 @@ func (p *producer) record(t *journal.Record) (journal.Record, error) {
 	id := p.ids.Next()
 	what.Id, what.Detected, what.Timestamp, what.First, what.Last = id[:], now, now-int64(p.random.IntN(1e9)), 0, 0
 	who.FlowId, who.SrcPort = p.random.Uint64(), uint32(1024+p.random.IntN(64000))
-	who.SrcIp, who.DestIp = []byte{10, byte(p.random.IntN(4)), byte(p.random.IntN(256)), byte(p.random.IntN(256))}, []byte{198, 51, 100, byte(p.random.IntN(256))}
+	who.SrcIp, who.DestIp = []byte{
+		10, byte(p.random.IntN(4)), byte(p.random.IntN(256)), byte(p.random.IntN(256)),
+	}, []byte{198, 51, 100, byte(p.random.IntN(256))}
 	r := journal.Record{ID: id, At: what.Timestamp, Level: t.Level, Type: t.Type}
 	for _, part := range []struct {
 		tag   journal.Tag
@@ -257,7 +259,14 @@ func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 		return nil, err
 	}
 	p.number[class]++
-	f := journal.Formed{Origin: n.Site, Class: class, Process: p.process, Number: p.number[class], Outline: b.Outline, Sealed: b.Seal(n.Cred.Sealer, class)}
+	f := journal.Formed{
+		Origin:  n.Site,
+		Class:   class,
+		Process: p.process,
+		Number:  p.number[class],
+		Outline: b.Outline,
+		Sealed:  b.Seal(n.Cred.Sealer, class),
+	}
 	return f.Encode(), nil
 }
 
@@ -323,7 +332,8 @@ func (be *bench) fillLedger() (err error) {
 			return err
 		}
 		done += part
-		be.Progress(fmt.Sprintf("  %d records after %v, %d MB resident", done, time.Since(start).Round(time.Second), resident.Bytes()>>20))
+		be.Progress(fmt.Sprintf("  %d records after %v, %d MB resident", done, time.Since(start).Round(time.Second),
+			resident.Bytes()>>20))
 	}
 	be.out.AppendPerSecond = float64(be.Records) / time.Since(start).Seconds()
 	return nil
@@ -469,7 +479,10 @@ func (be *bench) measureJoin() error {
 	if err == nil {
 		err = be.pollUntil(func() (bool, error) {
 			runs, err := second.mesh.Runs()
-			return err == nil && !slices.ContainsFunc(runs, func(r *journal.Run) bool { return r.Sealed && !slices.Contains(r.Holders, "n2") }), err
+			return err == nil &&
+				!slices.ContainsFunc(runs, func(r *journal.Run) bool {
+					return r.Sealed && !slices.Contains(r.Holders, "n2")
+				}), err
 		})
 		be.out.NewNodeHasAllSegments = time.Since(start).Seconds()
 	}

@@ -22,8 +22,14 @@ func (n *Node) openConsole() error {
 		return nil
 	}
 	cfg := console.Config{
-		Listen: c.Listen, Rate: c.Rate, API: n.Handler(log), Users: n.People, WithActor: n.WithUser, Console: console.Pages(), Logger: log,
-		Platform: n.tree.Platforms.Owner,
+		Listen:    c.Listen,
+		Rate:      c.Rate,
+		API:       n.Handler(log),
+		Users:     n.People,
+		WithActor: n.WithUser,
+		Console:   console.Pages(),
+		Logger:    log,
+		Platform:  n.tree.Platforms.Owner,
 	}
 	if !c.Plain {
 		cfg.TLS, cfg.TLCP = n.CA.LazyTLS(), n.CA.Identity
@@ -67,7 +73,10 @@ func (n *Node) registerConsoleTelemetry() {
 	refusals := n.console.Refusals
 	n.Health.Add("console", n.checkConsole)
 	n.AddFamily(telemetry.Family{
-		Name: "fengsui_console_refused_total", Help: "Connections and calls that the console turned away.", Kind: telemetry.Counter, Labels: []string{"reason"},
+		Name:   "fengsui_console_refused_total",
+		Help:   "Connections and calls that the console turned away.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"reason"},
 		Read: func(emit func(float64, ...string)) {
 			for reason, count := range refusals() {
 				emit(float64(count), reason)

@@ -24,7 +24,8 @@ func (n *Node) loadCredentials() error {
 	}
 	m := n.Cred.Member
 	if m.Site != n.Site || m.Node != n.Config.Node {
-		return fmt.Errorf("the data directory %s belongs to %s/%s, the configuration says %s/%s", n.Config.Data, m.Site, m.Node, n.Site, n.Config.Node)
+		return fmt.Errorf("the data directory %s belongs to %s/%s, the configuration says %s/%s", n.Config.Data,
+			m.Site, m.Node, n.Site, n.Config.Node)
 	}
 	n.Inventory.Trust()
 	n.renewCertificateIfDue(time.Now())
@@ -50,7 +51,8 @@ func (n *Node) checkClock() error {
 	now := time.Now()
 	_, err := n.Cred.Trust.Verify(n.Cred.Chain(), now)
 	if errors.Is(err, identity.ErrExpired) && !n.Cred.IsTop() {
-		n.Log.Warn("the site's certificate has lapsed: the parent is asked to renew it, and does nothing else for this site until then", "clock", beijing.Stamp(now))
+		n.Log.Warn("the site's certificate has lapsed: the parent is asked to renew it, and does nothing else for this site until then",
+			"clock", beijing.Stamp(now))
 		return nil
 	}
 	if err != nil {
@@ -86,7 +88,8 @@ func (n *Node) checkCertificate(context.Context) (telemetry.State, string) {
 	case left < 0:
 		return telemetry.Failing, "the node's certificate has ended: is the clock right?"
 	case left < certificateExpiryWarning:
-		return telemetry.Degraded, fmt.Sprintf("the node's certificate ends in %d days and was not renewed", int(left.Hours()/24))
+		return telemetry.Degraded, fmt.Sprintf("the node's certificate ends in %d days and was not renewed",
+			int(left.Hours()/24))
 	}
 	return telemetry.OK, ""
 }

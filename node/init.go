@@ -25,7 +25,8 @@ type InitOptions struct {
 	Version  string // of the program
 	Logger   *slog.Logger
 	Progress func(step string) // called with one line per step; may be nil
-	Recovery func(key string)  // shows a new site's recovery key to the operator, who must keep it; nil = no key is created
+	// shows a new site's recovery key to the operator, who must keep it; nil = no key is created
+	Recovery func(key string)
 
 	NoBuiltin bool // built-in detection is only offered to a new site, not enabled
 
@@ -46,8 +47,17 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 		return err
 	}
 	c := enrol.Config{
-		Dir: cfg.Data, Site: identity.Site(cfg.Site), Name: cfg.Name, Node: cfg.Node, Passphrase: pass, Logger: opt.Logger, Progress: opt.Progress,
-		Socket: opt.Socket, Recovery: opt.Recovery, Release: opt.Version, Existing: func() (enrol.Existing, error) { return existingSite(&cfg) },
+		Dir:        cfg.Data,
+		Site:       identity.Site(cfg.Site),
+		Name:       cfg.Name,
+		Node:       cfg.Node,
+		Passphrase: pass,
+		Logger:     opt.Logger,
+		Progress:   opt.Progress,
+		Socket:     opt.Socket,
+		Recovery:   opt.Recovery,
+		Release:    opt.Version,
+		Existing:   func() (enrol.Existing, error) { return existingSite(&cfg) },
 	}
 	if cfg.Advertise != "" {
 		c.Advertise = []string{cfg.Advertise}
@@ -79,7 +89,13 @@ func migrateData(cfg *config.Config, log *slog.Logger) error {
 	if err != nil {
 		return err
 	}
-	return migrate.Run(migrate.Config{Dir: cfg.Data, Site: identity.Site(cfg.Site), Passphrase: pass, Tables: tables, Logger: log})
+	return migrate.Run(migrate.Config{
+		Dir:        cfg.Data,
+		Site:       identity.Site(cfg.Site),
+		Passphrase: pass,
+		Tables:     tables,
+		Logger:     log,
+	})
 }
 
 // lockAndMigrate locks and migrates the data directory, for a command that works on a stopped node. It does nothing if

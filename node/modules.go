@@ -75,19 +75,22 @@ func assemble(opt Options) *Node {
 	n.detection = add(n, detectionmod.New(n.mesh, n.tree, n.policy, n.settings, addresses))
 	n.sensor = add(n, sensormod.New(n.tree, n.policy, masks, n.settings, addresses, n.events, n.detection))
 	n.events.Raise = n.sensor.Raise
-	n.collector = add(n, collectormod.New(n.mesh, n.policy, masks, n.settings, addresses, n.events, n.detection, n.sensor))
+	n.collector = add(n,
+		collectormod.New(n.mesh, n.policy, masks, n.settings, addresses, n.events, n.detection, n.sensor))
 	search := add(n, searchmod.New(n.tree, n.policy, masks, n.records, n.events))
 	n.forward = add(n, forwardmod.New(masks, n.records, n.events))
 
 	dispatch := add(n, dispatchmod.New(masks, n.records, addresses))
-	triage := add(n, triagemod.New(n.mesh, n.tree, n.policy, masks, n.records, addresses, n.events, n.detection, n.sensor, dispatch))
+	triage := add(n, triagemod.New(n.mesh, n.tree, n.policy, masks, n.records, addresses, n.events, n.detection,
+		n.sensor, dispatch))
 	cases := add(n, casesmod.New(n.tree, n.policy, masks, n.records, dispatch, triage))
 	add(n, planmod.New())
 	add(n, exchangemod.New(cases))
 	reports := add(n, reportmod.New(n.tree, dispatch, triage, cases))
 	add(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch))
 
-	intel := add(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, n.sensor, dispatch, masks, n.records, triage, cases))
+	intel := add(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, n.sensor, dispatch, masks, n.records,
+		triage, cases))
 	add(n, updatesmod.New(n.tree, n.policy, n.sensor, intel))
 	assets := add(n, assetsmod.New(n.policy, addresses, n.events, n.detection, n.sensor, dispatch, triage, cases))
 	vulns := add(n, vulnmgmtmod.New(n.policy, addresses, n.detection, dispatch, triage, cases, intel, assets))
@@ -102,7 +105,8 @@ func assemble(opt Options) *Node {
 	add(n, responsemod.New(n.tree, n.policy, n.records, n.sensor, dispatch, triage, cases, hosts))
 	add(n, honeypotmod.New(n.mesh, n.sensor, dispatch, cases))
 	add(n, handbackmod.New(n.tree, backups, n.records, dispatch, assets, hosts))
-	n.doctor = add(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, addresses, n.detection, n.sensor, n.collector, dispatch, intel, n.events, status{n}))
+	n.doctor = add(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, addresses, n.detection, n.sensor,
+		n.collector, dispatch, intel, n.events, status{n}))
 	add(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))
 	return n
 }

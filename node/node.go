@@ -41,19 +41,22 @@ import (
 type Options struct {
 	Logger  *slog.Logger // nil = discard
 	Version string       // of the program
-	Engine  []string     // command line that starts this program as the event store's engine; nil = this node stores no events
-	Ready   func()       // called once everything has started; may be nil
-	Process *Process     // nil = the node is embedded in another program
+	// command line that starts this program as the event store's engine; nil = this node stores no events
+	Engine  []string
+	Ready   func()   // called once everything has started; may be nil
+	Process *Process // nil = the node is embedded in another program
 
 	// The remaining options are for tests, which leave the defaults when they are zero.
 
 	Raft            func(*cluster.Config) // changes Raft's settings, for shorter elections and smaller files
 	LedgerRetry     time.Duration         // first delay before a failed ledger is opened again
 	PasswordHashKiB uint32                // memory for hashing a password
-	Socket          net.PacketConn        // a simulated network in place of the UDP socket; the node then has no local API
+	// a simulated network in place of the UDP socket; the node then has no local API
+	Socket net.PacketConn
 }
 
-// Node is one process of one site. Every node of a site runs all modules; only the uplink to the parent runs on the leader alone.
+// Node is one process of one site. Every node of a site runs all modules; only the uplink to the parent runs on the
+// leader alone.
 type Node struct {
 	*module.Host
 	opt       Options

@@ -52,7 +52,8 @@ func CheckConfig(cfg *config.Config) error {
 // nothing.
 func (n *Node) reload() (config.Reloaded, error) {
 	if n.opt.Process == nil {
-		return config.Reloaded{}, api.Problemf(api.CodeRefused, "", "this node was not started from a configuration file")
+		return config.Reloaded{}, api.Problemf(api.CodeRefused,
+			"", "this node was not started from a configuration file")
 	}
 	n.reloading.Lock()
 	defer n.reloading.Unlock()
@@ -72,7 +73,8 @@ func (n *Node) reload() (config.Reloaded, error) {
 		return config.Reloaded{}, api.Problemf(api.CodeRefused, "the node goes on as it was", "%v", err)
 	}
 	n.Live.Store(updated)
-	n.Log.Info("the configuration was read again", "applied", strings.Join(r.Applied, ","), "needs_restart", strings.Join(r.Restart, ","))
+	n.Log.Info("the configuration was read again", "applied", strings.Join(r.Applied, ","),
+		"needs_restart", strings.Join(r.Restart, ","))
 	if g := updated.Governor; g != previous.Governor { // otherwise keep the limit set by `uplink limit`
 		n.sensor.Governor.Bucket().Set(governor.Limits{Link: g.Link, Upward: g.Upward}.Rate())
 	}
@@ -92,11 +94,17 @@ func (n *Node) reloadOnHangup(ctx context.Context) error {
 
 func (n *Node) registerMachineMetrics() {
 	n.AddFamily(telemetry.Family{
-		Name: "fengsui_node_info", Help: "Which node this is, and the version it runs.", Kind: telemetry.Gauge, Labels: []string{"site", "node", "version"},
-		Read: func(emit func(float64, ...string)) { emit(1, n.Config.Site, n.Config.Node, n.Version) },
+		Name:   "fengsui_node_info",
+		Help:   "Which node this is, and the version it runs.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"site", "node", "version"},
+		Read:   func(emit func(float64, ...string)) { emit(1, n.Config.Site, n.Config.Node, n.Version) },
 	})
 	n.AddFamily(telemetry.Family{
-		Name: "fengsui_health", Help: "State of a health check: 0 ok, 1 degraded, 2 failing.", Kind: telemetry.Gauge, Labels: []string{"check"},
+		Name:   "fengsui_health",
+		Help:   "State of a health check: 0 ok, 1 degraded, 2 failing.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"check"},
 		Read: func(emit func(float64, ...string)) {
 			for _, f := range n.Health.Report(context.Background()).Findings {
 				emit(float64(f.State), f.Name)
@@ -113,7 +121,10 @@ func (n *Node) registerMachineMetrics() {
 func (n *Node) initLimits() error {
 	self, _ := governor.Self()() // unreadable values are 0, which gives the largest defaults
 	volume, _ := durable.VolumeSize(n.Config.Data)
-	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{Memory: int64(self.Memory), Volume: int64(volume)})
+	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{
+		Memory: int64(self.Memory),
+		Volume: int64(volume),
+	})
 	publish := func(f telemetry.Family, value func(limits.Use) float64) {
 		f.Read = func(emit func(float64, ...string)) {
 			for _, u := range n.Limits.Uses() {
@@ -122,18 +133,39 @@ func (n *Node) initLimits() error {
 		}
 		n.AddFamily(f)
 	}
-	publish(telemetry.Family{Name: "fengsui_limit_used", Help: "Items or bytes that count toward a key of limits.", Kind: telemetry.Gauge, Labels: []string{"limit"}},
+	publish(telemetry.Family{
+		Name:   "fengsui_limit_used",
+		Help:   "Items or bytes that count toward a key of limits.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"limit"},
+	},
 		func(u limits.Use) float64 { return float64(u.Used) })
-	publish(telemetry.Family{Name: "fengsui_limit_max", Help: "The value of that key in force.", Kind: telemetry.Gauge, Labels: []string{"limit"}},
+	publish(telemetry.Family{
+		Name:   "fengsui_limit_max",
+		Help:   "The value of that key in force.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"limit"},
+	},
 		func(u limits.Use) float64 { return float64(u.Effective) })
-	publish(telemetry.Family{Name: "fengsui_limit_lost_total", Help: "Items that were dropped or refused at that limit.", Kind: telemetry.Counter, Labels: []string{"limit"}},
+	publish(telemetry.Family{
+		Name:   "fengsui_limit_lost_total",
+		Help:   "Items that were dropped or refused at that limit.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"limit"},
+	},
 		func(u limits.Use) float64 { return float64(u.LostItems) })
 	return nil
 }
 
 func (n *Node) limitsStatus() (list []api.LimitStatus) {
 	for _, u := range n.Limits.Uses() {
-		list = append(list, api.LimitStatus{Key: u.Key, Bytes: u.Bytes, Used: u.Used, Max: u.Effective, Lost: u.LostItems})
+		list = append(list, api.LimitStatus{
+			Key:   u.Key,
+			Bytes: u.Bytes,
+			Used:  u.Used,
+			Max:   u.Effective,
+			Lost:  u.LostItems,
+		})
 	}
 	return list
 }

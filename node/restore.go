@@ -74,7 +74,8 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if site := identity.Site(cfg.Site); source.Keys.Site != site {
 		return nil, fmt.Errorf("this is a backup of %s, and %s is configured for %s", source.Keys.Site, cfg.Data, site)
 	}
-	opt.Progress(fmt.Sprintf("checking the backup that %s/%s made at %s", source.Keys.Site, source.Node, beijing.Stamp(source.At)))
+	opt.Progress(fmt.Sprintf("checking the backup that %s/%s made at %s", source.Keys.Site, source.Node,
+		beijing.Stamp(source.At)))
 	sealer, err := source.Verify(key)
 	if err != nil {
 		return nil, err
@@ -120,14 +121,22 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err != nil {
 		return nil, err
 	}
-	if err := reinitializeSite(&cfg, f, opt.Logger, out, "the site was restored from a backup", commands...); err != nil {
+	if err := reinitializeSite(&cfg, f, opt.Logger, out, "the site was restored from a backup",
+		commands...); err != nil {
 		return nil, err
 	}
 	pass, err := merged.Passphrase()
 	if err != nil {
 		return nil, err
 	}
-	if err := enrol.Restore(enrol.Config{Dir: cfg.Data, Site: out.Site, Node: cfg.Node, Passphrase: pass, Logger: opt.Logger, Progress: opt.Progress}, source.NewestKeys(key), key); err != nil {
+	if err := enrol.Restore(enrol.Config{
+		Dir:        cfg.Data,
+		Site:       out.Site,
+		Node:       cfg.Node,
+		Passphrase: pass,
+		Logger:     opt.Logger,
+		Progress:   opt.Progress,
+	}, source.NewestKeys(key), key); err != nil {
 		return nil, err
 	}
 	if err := clockguard.SetLastKnownTime(cfg.Data, source.At); err != nil {
@@ -173,7 +182,9 @@ func restoreTables(site identity.Site) []fsm.Spec {
 }
 
 // restoreCommands returns the commands that record the restore in the site's state and skip a range of account numbers.
-func restoreCommands(source *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, node string) ([]ledger.Command, error) {
+func restoreCommands(
+	source *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, node string,
+) ([]ledger.Command, error) {
 	record := restores.Record{At: time.Now(), Through: source.At, From: source.Node, Node: node}
 	for _, keys := range []*enrol.Recoverable{source.Keys, source.NewestKeys(key)} {
 		public, _, err := keys.Open(key)
@@ -183,7 +194,9 @@ func restoreCommands(source *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcr
 		record.Keys = append(record.Keys, public.Bytes())
 	}
 	body, err := restores.EncodeCommand(record, sealer)
-	return []ledger.Command{newCommand(docstore.KindChange, body), newCommand(user.KindRules, user.SkipNumbersCommand())}, err
+	return []ledger.Command{
+		newCommand(docstore.KindChange, body), newCommand(user.KindRules, user.SkipNumbersCommand()),
+	}, err
 }
 
 func newCommand(kind uint16, body []byte) ledger.Command {
@@ -257,7 +270,12 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 		return out, errors.Join(err, f.Close())
 	}
 	// The file's time is that of the last commit, and other nodes may have been the leader for a while before it.
-	record := restores.Record{At: time.Now(), Through: out.Through.Add(-time.Hour), Keys: [][]byte{cred.SiteKey().Public().Bytes()}, Node: cfg.Node}
+	record := restores.Record{
+		At:      time.Now(),
+		Through: out.Through.Add(-time.Hour),
+		Keys:    [][]byte{cred.SiteKey().Public().Bytes()},
+		Node:    cfg.Node,
+	}
 	body, err := restores.EncodeCommand(record, cred.Sealer)
 	if err != nil {
 		return nil, err
@@ -266,7 +284,14 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 }
 
 // reinitializeSite starts a new epoch of the site, with this node as the only member of its Raft group.
-func reinitializeSite(cfg *config.Config, f *fsm.FSM, log *slog.Logger, out *RecoveryResult, reason string, more ...ledger.Command) error {
+func reinitializeSite(
+	cfg *config.Config,
+	f *fsm.FSM,
+	log *slog.Logger,
+	out *RecoveryResult,
+	reason string,
+	more ...ledger.Command,
+) error {
 	commands, err := out.recoveryCommands(cfg, f, reason)
 	if err != nil {
 		return err
@@ -275,7 +300,13 @@ func reinitializeSite(cfg *config.Config, f *fsm.FSM, log *slog.Logger, out *Rec
 	if advertise == "" {
 		advertise = cfg.Listen // the node announces its real address when it starts
 	}
-	if err := cluster.Refound(cluster.Config{Node: cfg.Node, Dir: filepath.Join(cfg.Data, format.RaftDir), Advertise: advertise, FSM: f, Logger: log}, append(commands, more...)...); err != nil {
+	if err := cluster.Refound(cluster.Config{
+		Node:      cfg.Node,
+		Dir:       filepath.Join(cfg.Data, format.RaftDir),
+		Advertise: advertise,
+		FSM:       f,
+		Logger:    log,
+	}, append(commands, more...)...); err != nil {
 		return err
 	}
 	out.Index, _ = f.Applied()

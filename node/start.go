@@ -31,7 +31,8 @@ import (
 
 // healthOrder is the order of the checks in a health report. Checks that it does not name come last.
 var healthOrder = []string{
-	"shelves", "topology", "backup", "ledger", "state machine", "parts", "lanes", "history", "intake", "events", "share", "parent", "capture", "enforcement",
+	"shelves", "topology", "backup", "ledger", "state machine", "parts", "lanes",
+	"history", "intake", "events", "share", "parent", "capture", "enforcement",
 	"certificate", "disk", "clock", "clock jump",
 }
 
@@ -43,8 +44,16 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	}
 	n := assemble(opt)
 	n.Host = &module.Host{
-		Config: cfg, Log: opt.Logger, Site: identity.Site(cfg.Site), Version: opt.Version, Started: time.Now(), Engine: opt.Engine, Standalone: opt.Process != nil,
-		Metrics: telemetry.NewRegistry(), Health: telemetry.NewHealth(healthOrder...), Lifecycle: lifecycle.New(opt.Logger),
+		Config:     cfg,
+		Log:        opt.Logger,
+		Site:       identity.Site(cfg.Site),
+		Version:    opt.Version,
+		Started:    time.Now(),
+		Engine:     opt.Engine,
+		Standalone: opt.Process != nil,
+		Metrics:    telemetry.NewRegistry(),
+		Health:     telemetry.NewHealth(healthOrder...),
+		Lifecycle:  lifecycle.New(opt.Logger),
 	}
 	n.Live.Store(new(*cfg)) // a copy: the settings change cfg, and a reload compares with the file
 	type step struct {
@@ -52,8 +61,9 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		do   func() error
 	}
 	steps := []step{
-		{"check the cryptography", gmcrypto.SelfTest},    // a faulty processor or binary must not touch a key
-		{"read the data's format", n.checkFormat},        // a newer release's directory is not touched, not even its lock
+		{"check the cryptography", gmcrypto.SelfTest}, // a faulty processor or binary must not touch a key
+		// a newer release's directory is not touched, not even its lock
+		{"read the data's format", n.checkFormat},
 		{"lock the data directory", n.lockDataDirectory}, // a second start must not touch a file
 		{"check the data directory", func() error { return damagemod.Inspect(n.Inventory) }},
 		{"check the clock", n.openClockGuard}, // before a migration changes the dates of the files
@@ -71,7 +81,9 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 			ready = append(ready, step{"prepare the " + s.Name, s.Ready})
 		}
 	}
-	for _, s := range slices.Concat(steps, ready, []step{{"open the console", n.openConsole}, {"open the local API", n.openAPI}}) {
+	for _, s := range slices.Concat(steps, ready, []step{
+		{"open the console", n.openConsole}, {"open the local API", n.openAPI},
+	}) {
 		if err := s.do(); err != nil {
 			return n, fmt.Errorf("%s: %w", s.name, err)
 		}
@@ -113,17 +125,44 @@ func (n *Node) openMonitor() error {
 	n.Health.Add("parts", n.checkParts)
 	n.Health.Add("certificate", n.checkCertificate)
 	n.Health.Add("disk", n.checkDisk)
-	n.Lifecycle.Add(lifecycle.Service{Name: "certificate", Order: 60, Budget: time.Second, Run: n.renewLoop, Restart: true, Why: "handshakes use the newest certificate until the end"})
+	n.Lifecycle.Add(lifecycle.Service{
+		Name:    "certificate",
+		Order:   60,
+		Budget:  time.Second,
+		Run:     n.renewLoop,
+		Restart: true,
+		Why:     "handshakes use the newest certificate until the end",
+	})
 	if n.Standalone {
-		n.Lifecycle.Add(lifecycle.Service{Name: "reload", Order: 480, Budget: time.Second, Run: n.reloadOnHangup, Restart: true, Why: "nothing is to change any more"})
-		n.Lifecycle.Add(lifecycle.Service{Name: "memory", Order: 485, Budget: 5 * time.Second, Run: shrinkAfterStart, Why: "the other services have started"})
+		n.Lifecycle.Add(lifecycle.Service{
+			Name:    "reload",
+			Order:   480,
+			Budget:  time.Second,
+			Run:     n.reloadOnHangup,
+			Restart: true,
+			Why:     "nothing is to change any more",
+		})
+		n.Lifecycle.Add(lifecycle.Service{
+			Name:   "memory",
+			Order:  485,
+			Budget: 5 * time.Second,
+			Run:    shrinkAfterStart,
+			Why:    "the other services have started",
+		})
 	}
 	if n.Config.Metrics.Listen == "" {
 		return nil
 	}
 	page, err := telemetry.Listen(n.Config.Metrics.Listen, n.Metrics, n.Health)
 	if err == nil {
-		n.Lifecycle.Add(lifecycle.Service{Name: "metrics page", Order: 490, Budget: 2 * time.Second, Run: page.Run, Close: page.Close, Why: "nobody should read half a node"})
+		n.Lifecycle.Add(lifecycle.Service{
+			Name:   "metrics page",
+			Order:  490,
+			Budget: 2 * time.Second,
+			Run:    page.Run,
+			Close:  page.Close,
+			Why:    "nobody should read half a node",
+		})
 	}
 	return err
 }
@@ -142,8 +181,17 @@ func shrinkAfterStart(ctx context.Context) error {
 // built at the first request, because its schemas are more than half of an idle node's heap.
 func (n *Node) Handler(log *slog.Logger) http.Handler {
 	core := api.Core{
-		Node: status{n}, Site: n.SiteName(), Users: n.People, Requests: n.approvalService(), Recorder: n.Recorder, OnOperatorReset: n.alertAccountReset,
-		Root: n.CA.Root, SM2: n.CA, Metrics: n.Metrics.Handler(), Reload: n.reload, Directories: n.Config.Console.Directories,
+		Node:            status{n},
+		Site:            n.SiteName(),
+		Users:           n.People,
+		Requests:        n.approvalService(),
+		Recorder:        n.Recorder,
+		OnOperatorReset: n.alertAccountReset,
+		Root:            n.CA.Root,
+		SM2:             n.CA,
+		Metrics:         n.Metrics.Handler(),
+		Reload:          n.reload,
+		Directories:     n.Config.Console.Directories,
 	}
 	built := sync.OnceValue(func() http.Handler { return api.Handler(core, log, n.routes) })
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { built().ServeHTTP(w, r) })
@@ -154,9 +202,22 @@ func (n *Node) openAPI() error {
 		return nil
 	}
 	log := n.Log.With("part", "api")
-	server, err := api.Open(api.Config{Socket: n.Config.Socket(), Handler: n.Handler(log), Logger: log, Owner: os.Geteuid(), WithActor: n.WithOperator})
+	server, err := api.Open(api.Config{
+		Socket:    n.Config.Socket(),
+		Handler:   n.Handler(log),
+		Logger:    log,
+		Owner:     os.Geteuid(),
+		WithActor: n.WithOperator,
+	})
 	if err == nil {
-		n.Lifecycle.Add(lifecycle.Service{Name: "api", Order: 520, Budget: 4 * time.Second, Run: server.Run, Close: server.Close, Why: "first of all, no new requests"})
+		n.Lifecycle.Add(lifecycle.Service{
+			Name:   "api",
+			Order:  520,
+			Budget: 4 * time.Second,
+			Run:    server.Run,
+			Close:  server.Close,
+			Why:    "first of all, no new requests",
+		})
 	}
 	return err
 }
@@ -167,14 +228,16 @@ func explainError(cfg *config.Config, err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case errors.As(err, &addr) && addr.Op == "listen" && addr.Net == "tcp": // the console or the metrics page, which name their own address
+	case errors.As(err, &addr) && addr.Op == "listen" && addr.Net == "tcp":
+		// the console or the metrics page, which name their own address
 		return err
 	case errors.Is(err, syscall.EADDRINUSE):
 		return fmt.Errorf("the UDP port of %s is in use: another node or program holds it (%w)", cfg.Listen, err)
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
 		return fmt.Errorf("%s is not an address of this machine (%w)", cfg.Listen, err)
 	case errors.Is(err, syscall.ENOSPC):
-		return fmt.Errorf("the disk of %s is full: make room and start again, nothing accepted is lost (%w)", cfg.Data, errors.Join(durable.CheckFreeSpace(cfg.Data, diskWarnBytes), err))
+		return fmt.Errorf("the disk of %s is full: make room and start again, nothing accepted is lost (%w)", cfg.Data,
+			errors.Join(durable.CheckFreeSpace(cfg.Data, diskWarnBytes), err))
 	case errors.As(err, &addr) && errors.Is(err, syscall.EACCES):
 		return fmt.Errorf("no right to listen on %s (%w)", cfg.Listen, err)
 	}

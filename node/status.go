@@ -25,12 +25,32 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	c := s.Cred.Certificate()
 	in := s.Intake.Stats()
 	out := api.Status{
-		Version: s.Version, Site: s.Site.String(), SiteName: s.SiteName(), Node: s.Config.Node, State: "running", Started: s.Started, PID: os.Getpid(),
-		Listen: s.mesh.Link.Addr().String(), Advertise: s.mesh.Link.Advertise(), Cluster: s.mesh.Status(), Parent: s.tree.ParentStatus(),
-		Capture: s.sensor.Service.Sources(), Inputs: s.collector.InputsStatus(), Detection: s.detection.Status(),
-		Pipeline: api.PipelineStatus{Queued: in.Queued, Spooled: in.Spooled + s.storage.OldSpool.Waiting(), MemoryOnly: in.Unspooled, Committed: in.Committed, Shed: in.Shed},
+		Version:   s.Version,
+		Site:      s.Site.String(),
+		SiteName:  s.SiteName(),
+		Node:      s.Config.Node,
+		State:     "running",
+		Started:   s.Started,
+		PID:       os.Getpid(),
+		Listen:    s.mesh.Link.Addr().String(),
+		Advertise: s.mesh.Link.Advertise(),
+		Cluster:   s.mesh.Status(),
+		Parent:    s.tree.ParentStatus(),
+		Capture:   s.sensor.Service.Sources(),
+		Inputs:    s.collector.InputsStatus(),
+		Detection: s.detection.Status(),
+		Pipeline: api.PipelineStatus{
+			Queued:     in.Queued,
+			Spooled:    in.Spooled + s.storage.OldSpool.Waiting(),
+			MemoryOnly: in.Unspooled,
+			Committed:  in.Committed,
+			Shed:       in.Shed,
+		},
 		Certificate: api.Certificate{
-			Fingerprint: c.Fingerprint().String(), NotBefore: c.NotBefore(), NotAfter: c.NotAfter(), RenewAt: s.Cred.RenewAt(),
+			Fingerprint: c.Fingerprint().String(),
+			NotBefore:   c.NotBefore(),
+			NotAfter:    c.NotAfter(),
+			RenewAt:     s.Cred.RenewAt(),
 		},
 		Roots: tree.RootsStatus(s.Cred.Roots()),
 	}
@@ -48,7 +68,8 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	out.BlindSpots = s.doctor.BlindSpots(ctx)
 	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
 	out.Pipeline.Folded = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
-	if !out.Cluster.Quorum { // briefly normal at every start and change of leader; if it lasts, there is a cause to find
+	// briefly normal at every start and change of leader; if it lasts, there is a cause to find
+	if !out.Cluster.Quorum {
 		out.State = "read-only"
 	}
 	if reason := storagemod.DescribeReadOnly(s.storage.Refusal(), in); reason != "" {
@@ -66,7 +87,11 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 
 // Health runs all health checks.
 func (s status) Health(ctx context.Context) (api.Health, error) {
-	words := map[telemetry.State]string{telemetry.OK: "ok", telemetry.Degraded: "degraded", telemetry.Failing: "failing"}
+	words := map[telemetry.State]string{
+		telemetry.OK:       "ok",
+		telemetry.Degraded: "degraded",
+		telemetry.Failing:  "failing",
+	}
 	r := s.Host.Health.Report(ctx)
 	out := api.Health{Status: words[r.State], Checks: []api.HealthCheck{}, BlindSpots: s.doctor.BlindSpots(ctx)}
 	for _, f := range r.Findings {
@@ -112,7 +137,8 @@ func (n *Node) checkDisk(context.Context) (telemetry.State, string) {
 	case err != nil:
 		return telemetry.Degraded, err.Error()
 	case free < minFree:
-		return telemetry.Failing, fmt.Sprintf("%d MiB free: the ledger takes nothing more; %d MiB are missing", free>>20, max(minFree, diskWarnBytes)>>20-free>>20)
+		return telemetry.Failing, fmt.Sprintf("%d MiB free: the ledger takes nothing more; %d MiB are missing",
+			free>>20, max(minFree, diskWarnBytes)>>20-free>>20)
 	case free < diskWarnBytes:
 		return telemetry.Degraded, fmt.Sprintf("%d MiB free; %d MiB are missing", free>>20, diskWarnBytes>>20-free>>20)
 	}
@@ -121,7 +147,10 @@ func (n *Node) checkDisk(context.Context) (telemetry.State, string) {
 
 func (n *Node) countPanics() {
 	n.AddFamily(telemetry.Family{
-		Name: "fengsui_part_panics_total", Help: "Panics of a part of the node; it was started again.", Kind: telemetry.Counter, Labels: []string{"part"},
+		Name:   "fengsui_part_panics_total",
+		Help:   "Panics of a part of the node; it was started again.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"part"},
 		Read: func(emit func(float64, ...string)) {
 			for _, p := range n.restarts() {
 				emit(float64(p.Times), p.Part)

@@ -28,7 +28,9 @@ import (
 
 // recoveryCommands returns commands that revoke the other nodes and begin a new epoch, so that the parent never
 // mistakes a new record for an old one.
-func (r *RecoveryResult) recoveryCommands(cfg *config.Config, f *fsm.FSM, reason string) (list []ledger.Command, err error) {
+func (r *RecoveryResult) recoveryCommands(
+	cfg *config.Config, f *fsm.FSM, reason string,
+) (list []ledger.Command, err error) {
 	now := time.Now()
 	add := func(kind uint16, body []byte) {
 		c := ledger.Command{Kind: kind, Version: 1, At: now, Body: body}
@@ -60,7 +62,9 @@ func (r *RecoveryResult) recoveryCommands(cfg *config.Config, f *fsm.FSM, reason
 
 // noteTreePosition adds to the result the consequences of the restored site's position in the tree: its parent,
 // children and other nodes.
-func (r *RecoveryResult) noteTreePosition(f *fsm.FSM, cfg *config.Config, copied *backup.Copy, sealer *gmcrypto.Sealer) error {
+func (r *RecoveryResult) noteTreePosition(
+	f *fsm.FSM, cfg *config.Config, copied *backup.Copy, sealer *gmcrypto.Sealer,
+) error {
 	known := nodefiles.Addresses(copied, sealer)
 	place := nodefiles.Place{Address: cmp.Or(known["advertise"], known["listen"])}
 	err := f.View(func(tx *bbolt.Tx) error {
@@ -89,7 +93,8 @@ func checkNodeNameUnused(f *fsm.FSM, site identity.Site, node string) error {
 	return f.View(func(tx *bbolt.Tx) error {
 		m, err := register.MemberOf(tx.Bucket([]byte(schema.TableRegister)), wire.PurposeNode, site, node)
 		if err == nil && m != nil {
-			err = fmt.Errorf("%s has had a node %s: give the restored one a name of its own (node: in %s)", site, node, config.FileName)
+			err = fmt.Errorf("%s has had a node %s: give the restored one a name of its own (node: in %s)", site, node,
+				config.FileName)
 		}
 		return err
 	})

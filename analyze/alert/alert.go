@@ -60,7 +60,8 @@ type Alert struct {
 	// Target is the end that is attacked and Outcome how the attack ended, where the detector knows.
 	Target  Side
 	Outcome Outcome
-	// Client is the end that opened the connection, Home the one that the rule's header places in the home network; either may be unknown.
+	// Client is the end that opened the connection, Home the one that the rule's header places in the home network;
+	// either may be unknown.
 	Client, Home Side
 	// Status is the HTTP status of the response, 0 when none was seen.
 	Status int
@@ -77,6 +78,6 @@ func NewID(at time.Time) (id [16]byte) {
 	return id
 }
 
-// PayloadPrefix begins the entry of an alert's "why" metadata that quotes the attacker's payload. Stored alerts have it,
-// so it must not change.
+// PayloadPrefix begins the entry of an alert's "why" metadata that quotes the attacker's payload. Stored alerts have
+// it, so it must not change.
 const PayloadPrefix = "Payload: "

@@ -64,10 +64,31 @@ func TestAppendEVEEqualsEncodingJSON(t *testing.T) {
 	when := func() time.Time { return time.Unix(0, rng.Int64()).In(time.FixedZone("", 3600*(rng.IntN(20)-9))) }
 	for range 5000 {
 		a := &Alert{
-			ID: NewID(when()), Time: when(), First: when(), Last: when(), Count: rng.Uint64N(3), FlowID: rng.Uint64N(2), PacketNumber: rng.Uint64N(2),
-			Src: end(), Dst: end(), Proto: text(), AppProto: text(), Action: text(), GID: rng.Uint32N(2), SID: rng.Uint32(), Rev: rng.Uint32N(2),
-			Msg: text(), Class: text(), Severity: rng.IntN(5) - 1, Detector: text(), Indicator: text(), Outcome: Outcome(text()),
-			Target: []Side{SideUnknown, SideSource, SideDestination}[rng.IntN(3)], HasTx: rng.IntN(2) == 0, TxID: rng.Uint64N(2), Metadata: map[string][]string{},
+			ID:           NewID(when()),
+			Time:         when(),
+			First:        when(),
+			Last:         when(),
+			Count:        rng.Uint64N(3),
+			FlowID:       rng.Uint64N(2),
+			PacketNumber: rng.Uint64N(2),
+			Src:          end(),
+			Dst:          end(),
+			Proto:        text(),
+			AppProto:     text(),
+			Action:       text(),
+			GID:          rng.Uint32N(2),
+			SID:          rng.Uint32(),
+			Rev:          rng.Uint32N(2),
+			Msg:          text(),
+			Class:        text(),
+			Severity:     rng.IntN(5) - 1,
+			Detector:     text(),
+			Indicator:    text(),
+			Outcome:      Outcome(text()),
+			Target:       []Side{SideUnknown, SideSource, SideDestination}[rng.IntN(3)],
+			HasTx:        rng.IntN(2) == 0,
+			TxID:         rng.Uint64N(2),
+			Metadata:     map[string][]string{},
 		}
 		for range rng.IntN(4) {
 			a.Metadata[text()] = [][]string{nil, {}, {text()}, {text(), text()}}[rng.IntN(4)]

@@ -90,7 +90,8 @@ func (f *Fold) Add(a *Alert) {
 func keyOf(a *Alert) foldKey {
 	label := func(name string) string { return strings.Join(a.Metadata[name], " ") }
 	return foldKey{
-		a.Detector, a.GID, a.SID, a.Indicator, a.Rule, a.Entity, a.Src.Addr(), a.Dst.Addr(), a.Dst.Port(), label(zone.LabelSource), label(zone.LabelDestination),
+		a.Detector, a.GID, a.SID, a.Indicator, a.Rule,
+		a.Entity, a.Src.Addr(), a.Dst.Addr(), a.Dst.Port(), label(zone.LabelSource), label(zone.LabelDestination),
 		a.Outcome, a.Refused(),
 	}
 }

@@ -19,7 +19,13 @@ func TestASuccessIsNotFoldedIntoFailures(t *testing.T) {
 }
 
 func TestEVENamesTheTargetAsSuricataDoes(t *testing.T) {
-	a := &Alert{Proto: "TCP", Src: netip.MustParseAddrPort("10.0.0.1:80"), Dst: netip.MustParseAddrPort("192.0.2.1:4000"), Target: SideSource, Outcome: OutcomeFailed}
+	a := &Alert{
+		Proto:   "TCP",
+		Src:     netip.MustParseAddrPort("10.0.0.1:80"),
+		Dst:     netip.MustParseAddrPort("192.0.2.1:4000"),
+		Target:  SideSource,
+		Outcome: OutcomeFailed,
+	}
 	line, err := a.AppendEVE(nil)
 	if err != nil || !strings.Contains(string(line), `"source":{"ip":"192.0.2.1","port":4000},"target":{"ip":"10.0.0.1","port":80}`) {
 		t.Fatalf("%s, %v", line, err)

@@ -68,7 +68,13 @@ func FuzzCall(f *testing.F) {
 	f.Fuzz(func(t *testing.T, uri, header, body string) {
 		m := message{map[string]string{"content-type": header, "authorization": header, "cookie": header}, []byte(body)}
 		for _, request := range []message{m, {}} {
-			if v := new(Evaluator).Call(dataclass.Builtin(), &Call{method: "PUT", uri: uri, status: 200, request: request, response: m}); len(v.Endpoint) > 512 {
+			if v := new(Evaluator).Call(dataclass.Builtin(), &Call{
+				method:   "PUT",
+				uri:      uri,
+				status:   200,
+				request:  request,
+				response: m,
+			}); len(v.Endpoint) > 512 {
 				t.Errorf("an endpoint of %d bytes", len(v.Endpoint))
 			}
 		}

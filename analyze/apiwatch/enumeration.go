@@ -27,7 +27,8 @@ type access struct {
 
 func (a accessSequence) with(s access) accessSequence {
 	a = slices.DeleteFunc(a, func(old access) bool {
-		return old.number == s.number || old.responseHash == s.responseHash || s.at.Sub(old.at).Abs() > enumerationWindow
+		return old.number == s.number || old.responseHash == s.responseHash ||
+			s.at.Sub(old.at).Abs() > enumerationWindow
 	})
 	return append(a[max(0, len(a)+1-maxAccesses):], s)
 }

@@ -99,7 +99,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 		v.addVulnerability(PlainPassword, name)
 	}
 	changes := slices.Contains([]string{"PUT", "PATCH", "DELETE"}, c.method) && (v.IsAPI || c.status == 204)
-	guarded := len(r.members) > 3 && r.vocabulary.Guarded.In(dataclass.NameOf(v.Path)) && !containsAny(strings.ToLower(v.Path), "login", "captcha")
+	guarded := len(r.members) > 3 && r.vocabulary.Guarded.In(dataclass.NameOf(v.Path)) &&
+		!containsAny(strings.ToLower(v.Path), "login", "captcha")
 	if v.Anonymous && (len(hits) > 0 || grade >= dataclass.Sensitive || changes || guarded) {
 		v.addVulnerability(NoLogin, "")
 	}
@@ -123,7 +124,8 @@ func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 	})
 	member := func(h personal.Hit) bool {
 		before := bytes.TrimRight(text[:h.From], " +")
-		return bytes.HasSuffix(before, []byte(`"`)) || bytes.HasSuffix(before, []byte(`":`)) || bytes.HasSuffix(before, []byte(">"))
+		return bytes.HasSuffix(before, []byte(`"`)) || bytes.HasSuffix(before, []byte(`":`)) ||
+			bytes.HasSuffix(before, []byte(">"))
 	}
 	if personal.Count(hits).Serious() || len(pc.members) > 0 && slices.ContainsFunc(hits, member) {
 		return hits
@@ -133,7 +135,9 @@ func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 
 // classifyResponse labels the members of a sample of responses. It returns the highest data grade that the endpoint is
 // known to return, and the highest that this response discloses in clear about a named person.
-func (e *Evaluator) classifyResponse(scheme *dataclass.Scheme, r *parsedCall, v *Verdict, tally personal.Tally) (known, disclosed int) {
+func (e *Evaluator) classifyResponse(
+	scheme *dataclass.Scheme, r *parsedCall, v *Verdict, tally personal.Tally,
+) (known, disclosed int) {
 	if !v.IsAPI {
 		v.Labels = scheme.LabelsOf(tally)
 		return 0, 0
@@ -167,13 +171,17 @@ func (e *Evaluator) classifyResponse(scheme *dataclass.Scheme, r *parsedCall, v 
 func columnsOf(members fields) (columns []dataclass.Column) {
 	index := map[string]int{}
 	for _, m := range members {
-		if personal.IsName([]byte(m.name)) || strings.Contains(m.name, "@") || personal.Redact(m.name) != m.name || m.name == "" {
+		if personal.IsName([]byte(m.name)) || strings.Contains(m.name, "@") || personal.Redact(m.name) != m.name ||
+			m.name == "" {
 			m.name = wildcard // an object keyed by person
 		}
 		if i, ok := index[m.name]; ok {
 			columns[i].Values = append(columns[i].Values, m.value)
 		} else if len(columns) < columnsMax && m.value != "" {
-			index[m.name], columns = len(columns), append(columns, dataclass.Column{Name: m.name, Values: []string{m.value}})
+			index[m.name], columns = len(columns), append(columns, dataclass.Column{
+				Name:   m.name,
+				Values: []string{m.value},
+			})
 		}
 	}
 	return columns

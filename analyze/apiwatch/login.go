@@ -28,9 +28,13 @@ func (pc *parsedCall) credentials() string {
 	for name, value := range pc.request.headers {
 		collect(name, value, false)
 	}
-	for cookie := range strings.FieldsFuncSeq(pc.request.headers["cookie"], func(c rune) bool { return c == ';' || c == ',' }) {
+	for cookie := range strings.FieldsFuncSeq(pc.request.headers["cookie"], func(c rune) bool {
+		return c == ';' || c == ','
+	}) {
 		name, value, _ := strings.Cut(strings.TrimSpace(cookie), "=")
-		collect(name, value, len(value) >= 16 && !containsAny(name, "_ga", "_gid", "Hm_", "CNZZ", "UM_", "BIGip", "SERVERID")) // session cookies may have any name; these are for analytics and load balancers
+		// session cookies may have any name; these are for analytics and load balancers
+		collect(name, value,
+			len(value) >= 16 && !containsAny(name, "_ga", "_gid", "Hm_", "CNZZ", "UM_", "BIGip", "SERVERID"))
 	}
 	for _, p := range pc.parameters {
 		collect(p.name, p.value, false)
@@ -43,16 +47,19 @@ func (pc *parsedCall) credentials() string {
 // body of a 200 response.
 func (pc *parsedCall) failed() bool {
 	if pc.status >= 300 {
-		return pc.status >= 400 || containsAny(strings.ToLower(pc.response.headers["location"]), "login", "signin", "error", "fail")
+		return pc.status >= 400 ||
+			containsAny(strings.ToLower(pc.response.headers["location"]), "login", "signin", "error", "fail")
 	}
 	for _, m := range pc.members {
 		value := strings.ToLower(m.value)
-		good := strings.Trim(value, "0") == "" || slices.Contains([]string{"1", "200", "10000", "20000", "ok", "success", "true"}, value)
+		good := strings.Trim(value, "0") == "" ||
+			slices.Contains([]string{"1", "200", "10000", "20000", "ok", "success", "true"}, value)
 		switch name := strings.ReplaceAll(string(m.words), " ", ""); {
 		case m.depth > 1:
 		case name == "success" || name == "ok":
 			return value == "false"
-		case name == "error" && !good && value != "false", (name == "code" || name == "errcode") && !good, name == "faultcode",
+		case name == "error" && !good && value != "false", (name == "code" || name == "errcode") && !good,
+			name == "faultcode",
 			slices.Contains([]string{"msg", "message", "errmsg", "status", "result"}, name) && hasErrorText(value):
 			return true
 		}
@@ -61,7 +68,8 @@ func (pc *parsedCall) failed() bool {
 }
 
 func hasErrorText(text string) bool {
-	return containsAny(text, "错误", "失败", "不正确", "不存在", "未登录", "无权", "fail", "error", "invalid", "incorrect", "wrong", "denied", "unauthor")
+	return containsAny(text, "错误", "失败", "不正确", "不存在", "未登录", "无权", "fail", "error", "invalid", "incorrect", "wrong",
+		"denied", "unauthor")
 }
 
 // loginSucceeded reports whether a login worked. A page that asks for the password again is a failure, even if it sets
@@ -71,14 +79,16 @@ func (pc *parsedCall) loginSucceeded() bool {
 		return !pc.failed()
 	}
 	page := bytes.ToLower(decodeBody(pc.response.body))
-	return pc.response.headers["set-cookie"] != "" && !containsAny(string(page), "type=password", `type="password`, "type='password") &&
+	return pc.response.headers["set-cookie"] != "" &&
+		!containsAny(string(page), "type=password", `type="password`, "type='password") &&
 		(len(page) > 1024 || !hasErrorText(string(page)))
 }
 
 // checkPasswords evaluates the passwords in a request. Only an accepted password reveals a vulnerability of the API,
 // because any client can send any password.
 func (pc *parsedCall) checkPasswords(v *Verdict) {
-	if encoded, ok := strings.CutPrefix(pc.request.headers["authorization"], "Basic "); ok && pc.status < 300 && !pc.failed() {
+	if encoded, ok := strings.CutPrefix(pc.request.headers["authorization"],
+		"Basic "); ok && pc.status < 300 && !pc.failed() {
 		if account, secret, ok := strings.Cut(tryDecodeBase64(encoded), ":"); ok {
 			pc.checkPassword(v, account, field{name: "Authorization", value: secret})
 		}
@@ -91,7 +101,8 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 			if account == "" && pc.vocabulary.Accounts.In(p.words) {
 				account = p.value
 			}
-		case len(p.value) > 2 && p.value != "true" && p.value != "false" && !containsAny(string(p.words), " old", " current", " remember"):
+		case len(p.value) > 2 && p.value != "true" && p.value != "false" &&
+			!containsAny(string(p.words), " old", " current", " remember"):
 			secret = p
 		}
 	}
@@ -128,7 +139,8 @@ func tryDecodeBase64(value string) string {
 // labels such as "password": "Password".
 func (pc *parsedCall) passwordMember() string {
 	for _, m := range pc.members {
-		if pc.vocabulary.Passwords.End(m.words) && len(m.value) >= 6 && strings.ContainsAny(m.value, "0123456789") && !dataclass.Scrambled(m.value) &&
+		if pc.vocabulary.Passwords.End(m.words) && len(m.value) >= 6 && strings.ContainsAny(m.value, "0123456789") &&
+			!dataclass.Scrambled(m.value) &&
 			!strings.ContainsFunc(m.value, func(c rune) bool { return c <= ' ' || c > '~' }) {
 			return m.name
 		}

@@ -127,7 +127,8 @@ func (m *message) fields(limit int) (l fields) {
 	return l
 }
 
-// route returns the path with a wildcard for each segment that names one record, and all parameters, those segments among them.
+// route returns the path with a wildcard for each segment that names one record, and all parameters, those segments
+// among them.
 func (c *Call) route() (template string, parameters fields) {
 	raw, query, _ := strings.Cut(c.uri, "?")
 	if _, rest, ok := strings.Cut(raw, "://"); ok && raw[0] != '/' {
@@ -143,7 +144,11 @@ func (c *Call) route() (template string, parameters fields) {
 	for i, s := range segments {
 		if i > 0 && isVariable(s) {
 			segments[i] = wildcard
-			parameters.add(field{name: segments[i-1] + "/" + wildcard, value: strings.TrimSuffix(s, path.Ext(s)), inURL: true})
+			parameters.add(field{
+				name:  segments[i-1] + "/" + wildcard,
+				value: strings.TrimSuffix(s, path.Ext(s)),
+				inURL: true,
+			})
 		}
 	}
 	parameters.addQuery(query, true)

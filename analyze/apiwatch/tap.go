@@ -45,14 +45,17 @@ func ParseTarget(source, address string) (t Target, err error) {
 	}
 	if a, err := netip.ParseAddr(address); err == nil {
 		t.network = netip.PrefixFrom(a, a.BitLen())
-	} else if t.host = strings.ToLower(address); t.host == "" || strings.Trim(t.host, "abcdefghijklmnopqrstuvwxyz0123456789.-") != "" {
-		return t, fmt.Errorf("%.80q is no server: write such as 10.1.2.3:8080, 10.1.2.0/24 or api.example.gov.cn", address)
+	} else if t.host = strings.ToLower(address); t.host == "" ||
+		strings.Trim(t.host, "abcdefghijklmnopqrstuvwxyz0123456789.-") != "" {
+		return t, fmt.Errorf("%.80q is no server: write such as 10.1.2.3:8080, 10.1.2.0/24 or api.example.gov.cn",
+			address)
 	}
 	return t, nil
 }
 
 func (t *Target) covers(server netip.AddrPort, host []byte) bool {
-	return (t.port == 0 || t.port == server.Port()) && (t.network.Contains(server.Addr()) || t.host != "" && t.host == string(host))
+	return (t.port == 0 || t.port == server.Port()) &&
+		(t.network.Contains(server.Addr()) || t.host != "" && t.host == string(host))
 }
 
 // Call is a request with its response.
@@ -152,15 +155,24 @@ func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Directi
 		tx = &second.Transaction
 	}
 	// A request with a gap is skipped, because its credentials may be in the missing part.
-	if tx == nil || dir != flow.ToClient || !tx.Complete(dir) || !tx.RequestSeen || tx.Request.Gap || tx.Response.Status < 200 {
+	if tx == nil || dir != flow.ToClient || !tx.Complete(dir) || !tx.RequestSeen || tx.Request.Gap ||
+		tx.Response.Status < 200 {
 		return
 	}
 	for i := range in.targets {
 		if t := &in.targets[i]; t.covers(f.Server, tx.Request.Host) && !isStaticMedia(tx.Response.Get("content-type")) {
 			in.enqueue(&Call{
-				Source: t.Source, Time: f.Last, Client: f.Client, Server: f.Server, FlowID: f.ID,
-				host: t.host, method: string(tx.Request.Method), uri: string(tx.Request.RawURI), status: tx.Response.Status,
-				request: copyOf(&tx.Request.Message), response: copyOf(&tx.Response.Message),
+				Source:   t.Source,
+				Time:     f.Last,
+				Client:   f.Client,
+				Server:   f.Server,
+				FlowID:   f.ID,
+				host:     t.host,
+				method:   string(tx.Request.Method),
+				uri:      string(tx.Request.RawURI),
+				status:   tx.Response.Status,
+				request:  copyOf(&tx.Request.Message),
+				response: copyOf(&tx.Response.Message),
 			})
 			return
 		}

@@ -53,8 +53,10 @@ func TestTrafficShowsMachinesAndAScannerInventsNone(t *testing.T) {
 	var request [236]byte
 	copy(request[:], "\x01\x01\x06")
 	copy(request[28:], "\x02\x00\x00\x00\x00\x07")
-	c.UDP(end("0.0.0.0:68"), end("255.255.255.255:67"), append(request[:], "\x63\x82\x53\x63\x35\x01\x03\x32\x04\x0a\x00\x00\x02\x36\x04\x0a\x00\x00\xfe\x0c\x04PC-7\x3c\x08MSFT 5.0\xff"...))
-	c.UDP(end("10.0.0.4:5353"), end("224.0.0.251:5353"), []byte("\x00\x00\x84\x00\x00\x00\x00\x01\x00\x00\x00\x00\x03nas\x05local\x00\x00\x01\x80\x01\x00\x00\x00\x78\x00\x04\x0a\x00\x00\x04"))
+	c.UDP(end("0.0.0.0:68"), end("255.255.255.255:67"),
+		append(request[:], "\x63\x82\x53\x63\x35\x01\x03\x32\x04\x0a\x00\x00\x02\x36\x04\x0a\x00\x00\xfe\x0c\x04PC-7\x3c\x08MSFT 5.0\xff"...))
+	c.UDP(end("10.0.0.4:5353"), end("224.0.0.251:5353"),
+		[]byte("\x00\x00\x84\x00\x00\x00\x00\x01\x00\x00\x00\x00\x03nas\x05local\x00\x00\x01\x80\x01\x00\x00\x00\x78\x00\x04\x0a\x00\x00\x04"))
 
 	const syn, reset = 0x02, 0x14
 	c.TCP(end("203.0.113.66:40000"), end("10.0.0.50:22")).Raw(packet.ToServer, 1, 0, syn, nil)
@@ -111,7 +113,12 @@ func TestWhatIsAChangeAndWhatIsNot(t *testing.T) {
 		{"upgraded", 0, Sighting{Source: Traffic, Services: web("nginx/1.24.0")}, ServiceChanged},
 		{"the other server of the pool", 0, Sighting{Source: Traffic, Services: web("nginx/1.18.0")}, ""},
 		{"silent", 3 * time.Hour, Sighting{Source: Scan, Silent: true}, WentOffline},
-		{"back, and open to all", Learning, Sighting{Source: Traffic, Services: []OpenPort{{Port: 3389, Transport: "tcp", Exposed: at}}}, CameOnline + PortOpened + BecameExposed},
+		{
+			"back, and open to all",
+			Learning,
+			Sighting{Source: Traffic, Services: []OpenPort{{Port: 3389, Transport: "tcp", Exposed: at}}},
+			CameOnline + PortOpened + BecameExposed,
+		},
 	} {
 		at = at.Add(time.Minute + c.after)
 		c.seen.Addr, c.seen.At = addr("10.0.0.1"), at

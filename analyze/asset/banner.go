@@ -136,7 +136,8 @@ func Recognise(protocol, banner string) OpenPort {
 	}
 	// If the protocol has a field for the product name, an unknown name is taken as it is. The greetings of other
 	// protocols are free text, with dates in them.
-	if m := productNamePattern.FindStringSubmatch(banner); m != nil && (protocol == "http" || protocol == "ssh" || protocol == "rtsp") {
+	if m := productNamePattern.FindStringSubmatch(banner); m != nil &&
+		(protocol == "http" || protocol == "ssh" || protocol == "rtsp") {
 		s.Product, s.Version = strings.TrimSpace(m[1]), m[2]
 	}
 	return s
@@ -162,7 +163,8 @@ func identifyProtocol(text string) (protocol, banner string) {
 			return "http", "elasticsearch " + version
 		}
 		return strings.ToLower(text[:4]), cmp.Or(submatch(tomcatPage, body), submatch(serverLine, head))
-	case begins("220") && (strings.Contains(upper, "FTP") || strings.Contains(upper, "FILEZILLA")) && !strings.Contains(upper, "SMTP"):
+	case begins("220") && (strings.Contains(upper, "FTP") || strings.Contains(upper, "FILEZILLA")) &&
+		!strings.Contains(upper, "SMTP"):
 		return "ftp", line
 	case begins("220") && (strings.Contains(upper, "SMTP") || strings.Contains(upper, "MAIL")):
 		return "smtp", line
@@ -170,7 +172,8 @@ func identifyProtocol(text string) (protocol, banner string) {
 		return "pop3", line
 	case begins("* OK"):
 		return "imap", line[strings.LastIndexByte(line, ']')+1:]
-	case begins("$") && strings.Contains(text, "redis_version:"), begins("-NOAUTH"), begins("-DENIED"), begins("-ERR wrong number"):
+	case begins("$") && strings.Contains(text, "redis_version:"), begins("-NOAUTH"), begins("-DENIED"),
+		begins("-ERR wrong number"):
 		_, version, _ := strings.Cut(text, "redis_version:")
 		version, _, _ = strings.Cut(version, "\r")
 		return "redis", "redis " + version

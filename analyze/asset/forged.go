@@ -19,7 +19,8 @@ const (
 // recentlyServed reports whether the machine has recently accepted a TCP connection from a client or a scan.
 func (m *Machine) recentlyServed(now time.Time) bool {
 	return m != nil && !m.Offline && slices.ContainsFunc(m.Services, func(s OpenPort) bool {
-		return s.Transport == "tcp" && (s.Reached || len(s.Clients) > 0 || !s.Exposed.IsZero()) && now.Sub(s.Last) < servingGracePeriod
+		return s.Transport == "tcp" && (s.Reached || len(s.Clients) > 0 || !s.Exposed.IsZero()) &&
+			now.Sub(s.Last) < servingGracePeriod
 	})
 }
 

@@ -24,7 +24,11 @@ type Index struct {
 
 // NewIndex returns an empty Index.
 func NewIndex() *Index {
-	return &Index{byPrimary: map[netip.Addr]*Machine{}, byAddress: map[netip.Addr]*Machine{}, byMark: map[string]*Machine{}}
+	return &Index{
+		byPrimary: map[netip.Addr]*Machine{},
+		byAddress: map[netip.Addr]*Machine{},
+		byMark:    map[string]*Machine{},
+	}
 }
 
 // LimitUDPOnly sets how many machines See creates from datagrams alone; 0 selects UDPOnlyMax.
@@ -92,7 +96,8 @@ func (i *Index) See(s Sighting) Effect {
 	switch {
 	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() || s.Silent && holder == nil:
 		return Effect{}
-	case holder == nil && known == nil && (len(i.byPrimary) >= MachinesMax || s.UDPOnly && i.udpOnly >= cmp.Or(i.udpOnlyMax, UDPOnlyMax)):
+	case holder == nil && known == nil &&
+		(len(i.byPrimary) >= MachinesMax || s.UDPOnly && i.udpOnly >= cmp.Or(i.udpOnlyMax, UDPOnlyMax)):
 		return Effect{Full: true}
 	}
 	if server := contestedServer(&s, holder, known); server != nil {

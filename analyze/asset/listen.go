@@ -37,8 +37,12 @@ type Listener struct {
 // NewListener returns a Listener. An address belongs to the site if inside returns true for it, or if it is in a zone.
 func NewListener(inside func(netip.Addr) bool) *Listener {
 	return &Listener{
-		inside: inside, maxWaiting: defaultMaxWaiting, seed: maphash.MakeSeed(), wake: make(chan struct{}, 1), external: map[netip.Addr]time.Time{},
-		recent: sync.OnceValue(func() *[dedupSlots]atomic.Uint64 { return new([dedupSlots]atomic.Uint64) }),
+		inside:     inside,
+		maxWaiting: defaultMaxWaiting,
+		seed:       maphash.MakeSeed(),
+		wake:       make(chan struct{}, 1),
+		external:   map[netip.Addr]time.Time{},
+		recent:     sync.OnceValue(func() *[dedupSlots]atomic.Uint64 { return new([dedupSlots]atomic.Uint64) }),
 	}
 }
 
@@ -104,9 +108,11 @@ func (l *Listener) summarize(e *event.Event) (g eventSummary) {
 			g.accepted = bytes.IndexByte(e.Raw(f), 'S') >= 0
 		case event.DestinationPackets:
 			g.replied = f.Number() > 0
-		case event.UserAgentOriginal, event.TLSClientJA3, event.SSHClientHASSHHash, event.SMBNtlmsspHost, event.SMBRequestNativeOS, event.RDPClientClientName:
+		case event.UserAgentOriginal, event.TLSClientJA3, event.SSHClientHASSHHash, event.SMBNtlmsspHost,
+			event.SMBRequestNativeOS, event.RDPClientClientName:
 			g.clientDigest += maphash.Bytes(l.seed, e.Raw(f))
-		case event.HTTPResponseServer, event.SSHServerSoftwareVersion, event.SSHServerHASSHHash, event.DBServerVersion, event.SMBResponseNativeOS, event.TLSServerHashSHA1:
+		case event.HTTPResponseServer, event.SSHServerSoftwareVersion, event.SSHServerHASSHHash, event.DBServerVersion,
+			event.SMBResponseNativeOS, event.TLSServerHashSHA1:
 			g.serverDigest += maphash.Bytes(l.seed, e.Raw(f))
 		}
 	}
@@ -169,7 +175,8 @@ func (l *Listener) recordOnce(e *event.Event, f dedupKey, record func() bool) {
 func (l *Listener) addSighting(e *event.Event, a netip.Addr, f dedupKey, read func() Sighting) {
 	f.addr = a.As16()
 	l.recordOnce(e, f, func() bool {
-		if len(l.sightings) >= l.maxWaiting || !f.tcp && len(l.sightings) >= l.maxWaiting/2 { // datagrams can be forged, so they may fill only half
+		// datagrams can be forged, so they may fill only half
+		if len(l.sightings) >= l.maxWaiting || !f.tcp && len(l.sightings) >= l.maxWaiting/2 {
 			return false
 		}
 		s := read()
@@ -208,11 +215,15 @@ func (l *Listener) Event(e *event.Event) {
 		l.addLease(e)
 	case "mdns":
 		if name := mdnsName(e, g.client); name != "" && g.clientIn {
-			l.addSighting(e, g.client, dedupKey{digest: maphash.String(l.seed, name)}, func() Sighting { return Sighting{Names: []string{name}} })
+			l.addSighting(e, g.client, dedupKey{digest: maphash.String(l.seed, name)}, func() Sighting {
+				return Sighting{Names: []string{name}}
+			})
 		}
 	}
 	if g.clientIn && (g.protocol != nil || g.replied && (!g.tcp || acknowledged(e))) {
-		l.addSighting(e, g.client, dedupKey{digest: g.clientDigest, tcp: g.tcp}, func() Sighting { return clientSighting(e) })
+		l.addSighting(e, g.client, dedupKey{digest: g.clientDigest, tcp: g.tcp}, func() Sighting {
+			return clientSighting(e)
+		})
 	}
 	if g.serverIn && g.port != 0 && g.showsService(e) {
 		f := dedupKey{port: uint64(g.port), digest: g.serverDigest + maphash.Bytes(l.seed, g.protocol), tcp: g.tcp}
@@ -230,7 +241,8 @@ func acknowledged(e *event.Event) bool {
 }
 
 func (s *eventSummary) fromInternet() bool {
-	shared := s.client.Is4() && s.client.As4()[0] == 100 && s.client.As4()[1]>>6 == 1 // RFC 6598: clouds check health from there
+	// RFC 6598: clouds check health from there
+	shared := s.client.Is4() && s.client.As4()[0] == 100 && s.client.As4()[1]>>6 == 1
 	return !s.clientIn && s.client.IsGlobalUnicast() && !s.client.IsPrivate() && !shared
 }
 
@@ -247,17 +259,22 @@ func hostName(text string) string {
 
 func clientSighting(e *event.Event) Sighting {
 	return Sighting{
-		Zone:   e.Text(event.ObserverIngressZone),
-		Names:  []string{hostName(cmp.Or(e.Text(event.SMBNtlmsspHost), e.Text(event.RDPClientClientName)))},
-		OS:     SystemOf(sanitize(cmp.Or(e.Text(event.SMBRequestNativeOS), e.Text(event.UserAgentOriginal), e.Text(event.SSHClientComments)))),
-		Prints: []string{cmp.Or(labelled("ja3", e.Text(event.TLSClientJA3)), labelled("hassh", e.Text(event.SSHClientHASSHHash)))},
+		Zone:  e.Text(event.ObserverIngressZone),
+		Names: []string{hostName(cmp.Or(e.Text(event.SMBNtlmsspHost), e.Text(event.RDPClientClientName)))},
+		OS: SystemOf(sanitize(cmp.Or(e.Text(event.SMBRequestNativeOS), e.Text(event.UserAgentOriginal),
+			e.Text(event.SSHClientComments)))),
+		Prints: []string{
+			cmp.Or(labelled("ja3", e.Text(event.TLSClientJA3)), labelled("hassh", e.Text(event.SSHClientHASSHHash))),
+		},
 	}
 }
 
 func serverSighting(e *event.Event, g *eventSummary) Sighting {
-	banner := cmp.Or(e.Text(event.SSHServerSoftwareVersion), e.Text(event.DBServerVersion), e.Text(event.SMBResponseNativeLm))
+	banner := cmp.Or(e.Text(event.SSHServerSoftwareVersion), e.Text(event.DBServerVersion),
+		e.Text(event.SMBResponseNativeLm))
 	switch {
-	case strings.HasPrefix(e.Text(event.URLOriginal), "/"): // skips proxy requests, whose Server header belongs to another host
+	case strings.HasPrefix(e.Text(event.URLOriginal), "/"):
+		// skips proxy requests, whose Server header belongs to another host
 		banner = e.Text(event.HTTPResponseServer)
 	case strings.HasPrefix(e.Text(event.FTPCompletionCode), "220"):
 		banner = e.Text(event.FTPReply)
@@ -272,10 +289,15 @@ func serverSighting(e *event.Event, g *eventSummary) Sighting {
 	} else {
 		service.Clients = []netip.Addr{g.client}
 	}
-	s := Sighting{Zone: e.Text(event.ObserverEgressZone), OS: cmp.Or(sanitize(e.Text(event.SMBResponseNativeOS)), SystemOf(sanitize(banner+e.Text(event.SSHServerComments))))}
+	s := Sighting{
+		Zone: e.Text(event.ObserverEgressZone),
+		OS: cmp.Or(sanitize(e.Text(event.SMBResponseNativeOS)),
+			SystemOf(sanitize(banner+e.Text(event.SSHServerComments)))),
+	}
 	switch serverName := hostName(e.Text(event.TLSClientServerName)); {
 	case serverName == "": // the certificate that a scan gets too
-		service.Print = cmp.Or(service.Print, labelled("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
+		service.Print = cmp.Or(service.Print,
+			labelled("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
 	case g.clientIn && e.Text(event.TLSEstablished) == "true": // external clients may ask for any name
 		s.Names = []string{serverName}
 	}
@@ -300,12 +322,16 @@ func (l *Listener) addLease(e *event.Event) {
 	if err != nil || mark == "" || !unicast(a) || !l.inside(a) {
 		return
 	}
-	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, mark+e.Text(event.DHCPID)) + uint64(field)}, func() Sighting {
-		return Sighting{
-			Mark: mark, Leased: true, Names: []string{hostName(e.Text(event.DHCPHostname))},
-			OS: SystemOf(e.Text(event.DHCPVendorClassIdentifier)), Prints: []string{labelled("dhcp", e.Text(event.DHCPParams))},
-		}
-	})
+	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, mark+e.Text(event.DHCPID)) + uint64(field)},
+		func() Sighting {
+			return Sighting{
+				Mark:   mark,
+				Leased: true,
+				Names:  []string{hostName(e.Text(event.DHCPHostname))},
+				OS:     SystemOf(e.Text(event.DHCPVendorClassIdentifier)),
+				Prints: []string{labelled("dhcp", e.Text(event.DHCPParams))},
+			}
+		})
 }
 
 // mdnsName returns the name that a machine announces for its own address by mDNS.

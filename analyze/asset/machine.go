@@ -51,7 +51,8 @@ func (m *Machine) Exposed() bool {
 
 // Sound reports whether a record received from elsewhere is within the limits that apply to local ones.
 func (m *Machine) Sound() bool {
-	return len(m.Addresses) > 0 && !slices.Contains(m.Addresses, netip.Addr{}) && len(m.Services) <= ServicesMax && len(m.History) <= historyMax &&
+	return len(m.Addresses) > 0 && !slices.Contains(m.Addresses, netip.Addr{}) && len(m.Services) <= ServicesMax &&
+		len(m.History) <= historyMax &&
 		max(len(m.Addresses), len(m.Marks), len(m.Names), len(m.Prints), len(m.Sources)) <= listMax
 }
 

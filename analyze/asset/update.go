@@ -38,7 +38,10 @@ type update struct {
 
 func newUpdate(before *Machine, s *Sighting) *update {
 	if before == nil {
-		u := &update{Machine: &Machine{Addresses: []netip.Addr{s.Addr}, First: s.At, Last: s.At, UDPOnly: s.UDPOnly}, sighting: s}
+		u := &update{
+			Machine:  &Machine{Addresses: []netip.Addr{s.Addr}, First: s.At, Last: s.At, UDPOnly: s.UDPOnly},
+			sighting: s,
+		}
 		u.recordChange(Turn{What: Found, To: s.Source})
 		return u
 	}
@@ -141,7 +144,8 @@ func (u *update) apply() {
 	u.add(&u.Prints, s.Prints...)
 	u.add(&u.Sources, s.Source)
 	u.set(&u.Zone, s.Zone)
-	if authoritative := s.Source == Agent || s.Source == Cloud; authoritative || strings.HasPrefix(s.OS, u.OS) { // a guess may only refine the current value
+	// a guess may only refine the current value
+	if authoritative := s.Source == Agent || s.Source == Cloud; authoritative || strings.HasPrefix(s.OS, u.OS) {
 		u.set(&u.OS, s.OS)
 	}
 	for _, service := range s.Services {
@@ -177,13 +181,18 @@ func (u *update) applyService(seen OpenPort) {
 		if !u.canAddService(seen) {
 			return
 		}
-		u.Services = slices.Insert(u.Services, i, OpenPort{Port: seen.Port, Transport: seen.Transport, First: u.sighting.At})
+		u.Services = slices.Insert(u.Services, i, OpenPort{
+			Port:      seen.Port,
+			Transport: seen.Transport,
+			First:     u.sighting.At,
+		})
 	}
 	s := &u.Services[i]
 	if s.Product == "" || !u.sighting.At.Before(s.Last) { // a late sighting may fill a gap, but overwrites nothing
 		u.identify(s, seen)
 	}
-	if wasClosed := s.Transport == "tcp" && u.Probed.Has(s.Port) && !u.sighting.At.Before(u.Scanned) && u.sighting.Addr == u.Addr(); !known && (pastLearning || wasClosed) {
+	if wasClosed := s.Transport == "tcp" && u.Probed.Has(s.Port) && !u.sighting.At.Before(u.Scanned) &&
+		u.sighting.Addr == u.Addr(); !known && (pastLearning || wasClosed) {
 		u.recordChange(Turn{What: PortOpened, Port: s.Name(), To: s.Software()})
 	}
 	if !seen.Exposed.IsZero() {
@@ -200,15 +209,22 @@ func (u *update) applyService(seen OpenPort) {
 // identify records the software at a port. More detail about the same software is not a change, and neither is a
 // different name from another source.
 func (u *update) identify(s *OpenPort, seen OpenPort) {
-	seen.Product, seen.Version, seen.Source = sanitize(seen.Product), sanitize(seen.Version), cmp.Or(seen.Source, u.sighting.Source)
+	seen.Product, seen.Version, seen.Source = sanitize(seen.Product), sanitize(seen.Version),
+		cmp.Or(seen.Source, u.sighting.Source)
 	guess := seen.Source == Traffic
 	otherProtocol := differ(s.Protocol, seen.Protocol) && !guess && s.Source == seen.Source
 	otherProduct := differ(s.Product, seen.Product) && s.Source == seen.Source
 	otherVersion := s.Product == seen.Product && differ(s.Version, seen.Version)
-	accept := s.Product == "" && (seen.Product != "" || !guess) || s.Product == seen.Product && seen.Version != "" && (s.Version == "" || !guess) ||
+	accept := s.Product == "" && (seen.Product != "" || !guess) ||
+		s.Product == seen.Product && seen.Version != "" && (s.Version == "" || !guess) ||
 		!guess && differ(s.Product, seen.Product)
 	if otherProtocol || otherProduct || otherVersion {
-		accept = u.recordUnlessRepeat(Turn{What: ServiceChanged, Port: s.Name(), From: s.Software(), To: seen.Software()})
+		accept = u.recordUnlessRepeat(Turn{
+			What: ServiceChanged,
+			Port: s.Name(),
+			From: s.Software(),
+			To:   seen.Software(),
+		})
 	}
 	if accept {
 		u.changed = u.changed || s.Product != seen.Product || s.Version != seen.Version
@@ -217,7 +233,8 @@ func (u *update) identify(s *OpenPort, seen OpenPort) {
 	if s.Protocol == "" || accept {
 		u.set(&s.Protocol, seen.Protocol)
 	}
-	if !differ(s.Print, seen.Print) || u.recordUnlessRepeat(Turn{What: PrintChanged, Port: s.Name(), From: s.Print, To: sanitize(seen.Print)}) {
+	if !differ(s.Print, seen.Print) ||
+		u.recordUnlessRepeat(Turn{What: PrintChanged, Port: s.Name(), From: s.Print, To: sanitize(seen.Print)}) {
 		u.set(&s.Print, seen.Print)
 	}
 }
@@ -227,7 +244,10 @@ func differ(a, b string) bool { return a != "" && b != "" && a != b }
 // recordUnlessRepeat records a change, and reports whether it did. It skips a return to an earlier value seen in
 // traffic, because servers behind a load balancer alternate all day.
 func (u *update) recordUnlessRepeat(t Turn) bool {
-	if u.sighting.Source == Traffic && slices.ContainsFunc(u.History, func(was Turn) bool { return was.What == t.What && was.Port == t.Port && was.From == t.To }) {
+	if u.sighting.Source == Traffic &&
+		slices.ContainsFunc(u.History, func(was Turn) bool {
+			return was.What == t.What && was.Port == t.Port && was.From == t.To
+		}) {
 		return false
 	}
 	u.recordChange(t)

@@ -52,14 +52,17 @@ func ParseSwitches(text string) (Switches, error) {
 	for line := range strings.Lines(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")) {
 		number++
 		line, _, _ = strings.Cut(width.Fold.String(line), "#")
-		words := strings.FieldsFunc(strings.ToLower(line), func(r rune) bool { return strings.ContainsRune(" \t\n,、\u00a0\u200b\ufeff", r) })
+		words := strings.FieldsFunc(strings.ToLower(line), func(r rune) bool {
+			return strings.ContainsRune(" \t\n,、\u00a0\u200b\ufeff", r)
+		})
 		switch {
 		case len(words) == 0:
 			continue
 		case words[0] != "on" && words[0] != "off":
 			return nil, fmt.Errorf("line %d: %.40q is neither on nor off", number, words[0])
 		case len(words) == 1:
-			return nil, fmt.Errorf("line %d: %s wants all, a part, PART/CATEGORY or the id of a detection", number, words[0])
+			return nil, fmt.Errorf("line %d: %s wants all, a part, PART/CATEGORY or the id of a detection", number,
+				words[0])
 		case len(list)+len(words)-1 > SwitchesMax:
 			return nil, fmt.Errorf("line %d: more than %d switches", number, SwitchesMax)
 		}
@@ -110,7 +113,8 @@ func (sw Switches) With(next Switch, all []Detection) Switches {
 			return true
 		}
 		selected := slices.DeleteFunc(slices.Clone(all), func(d Detection) bool { return !s.Selector.Selects(&d) })
-		return s.Selector != All && len(selected) > 0 && !slices.ContainsFunc(selected, func(d Detection) bool { return !next.Selector.Selects(&d) })
+		return s.Selector != All && len(selected) > 0 &&
+			!slices.ContainsFunc(selected, func(d Detection) bool { return !next.Selector.Selects(&d) })
 	}
 	return append(slices.DeleteFunc(slices.Clone(sw), overridden), next)
 }

@@ -45,7 +45,8 @@ const KindRecord = "record"
 
 var (
 	requestLine   = regexp.MustCompile(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
-	refusedStatus = regexp.MustCompile(`^(?i:[45]..|fail(ed|ure)?|false|error|denied|forbidden|rejected|否)$|^[^,，]{0,4}(失败|拒绝|无权|异常|不成功)`)
+	refusedStatus = regexp.MustCompile(
+		`^(?i:[45]..|fail(ed|ure)?|false|error|denied|forbidden|rejected|否)$|^[^,，]{0,4}(失败|拒绝|无权|异常|不成功)`)
 	// actionDetails matches the position at which an action starts to name a specific record, as in 查看详情：张三 or "view
 	// case 1234". The colon in s3:getobject does not match.
 	actionDetails = regexp.MustCompile(`[：，（【“《(\[{"=#]|[:,] |[^\x00-\x7f]([:,\d]|\s\d)|[ :]\d|\d{3}`)
@@ -126,7 +127,8 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 	if sql == "" && target == "" && e.Text(event.EventCategory) == "authentication" {
 		action = cmp.Or(action, string(Login))
 	}
-	if action == "" && e.Kind == KindRecord { // only in audit records; in a program's log, a module is a location in the code
+	// only in audit records; in a program's log, a module is a location in the code
+	if action == "" && e.Kind == KindRecord {
 		module, action = "", module
 	}
 	a := Act{At: timeOf(e), Account: lowerAndClip(r.text[slotAccount]), terms: &s.Terms}
@@ -153,7 +155,8 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 	if a.Verb == Nothing {
 		return list, true
 	}
-	a.Refused = a.Refused || a.Reads() && a.Account == "" && (status == "302" || status == "303") // redirected to the login page
+	// redirected to the login page
+	a.Refused = a.Refused || a.Reads() && a.Account == "" && (status == "302" || status == "303")
 	return append(list, a), true
 }
 
@@ -167,7 +170,8 @@ func (s *System) classifyRequest(a *Act, target, module, action string) {
 	a.Resource = cmp.Or(pathTemplate(target), name)
 	s.applyResource(a, func(r *Resource) bool {
 		return matchAnyGlob(r.actions, action) || matchAnyGlob(r.actions, name) ||
-			target != "" && slices.ContainsFunc(r.pages, func(p pagePattern) bool { return p.matchGlob(a.Method, target, query) })
+			target != "" &&
+				slices.ContainsFunc(r.pages, func(p pagePattern) bool { return p.matchGlob(a.Method, target, query) })
 	})
 }
 
@@ -215,7 +219,8 @@ func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated
 		if shape.Out {
 			base.Verb = Export
 		}
-		if len(shape.Objects) == 0 && slices.Contains([]string{"DROP", "GRANT", "REVOKE", "FETCH"}, shape.Operation) { // not ALTER: drivers send ALTER SESSION routinely
+		// not ALTER: drivers send ALTER SESSION routinely
+		if len(shape.Objects) == 0 && slices.Contains([]string{"DROP", "GRANT", "REVOKE", "FETCH"}, shape.Operation) {
 			shape.Objects, base.Whole = []string{"database"}, false
 		}
 		for i, object := range shape.Objects {
@@ -230,7 +235,9 @@ func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated
 			}
 			a.table = name
 			a.Resource = name[strings.LastIndexByte(name, '.')+1:]
-			s.applyResource(&a, func(r *Resource) bool { return matchAnyGlob(r.tables, name) || matchAnyGlob(r.tables, a.Resource) })
+			s.applyResource(&a, func(r *Resource) bool {
+				return matchAnyGlob(r.tables, name) || matchAnyGlob(r.tables, a.Resource)
+			})
 			if a.Verb != Nothing {
 				list = append(list, a)
 			}
@@ -284,7 +291,8 @@ var verbWords = []struct {
 	{Login, []string{"login", "signin", "logon", "登录", "登陆"}},
 	{Export, []string{"export", "download", "dump", "导出", "下载"}},
 	{Change, []string{
-		"update", "delete", "remove", "save", "modify", "create", "insert", "edit", "change", "approve", "修改", "删除", "新增", "保存", "审批",
+		"update", "delete", "remove", "save", "modify", "create", "insert",
+		"edit", "change", "approve", "修改", "删除", "新增", "保存", "审批",
 		"添加", "编辑", "录入",
 	}},
 	{View, []string{"query", "search", "list", "find", "get", "view", "detail", "查询", "查看"}},
@@ -293,12 +301,15 @@ var verbWords = []struct {
 // viewAction matches an action that only reads, whatever its object is: 查看登录日志 (view the login log) is not a login.
 var viewAction = regexp.MustCompile(`^(查看|查询|浏览)|(查看|查询|浏览)\*?$`)
 
-var staticExtensions = []string{".css", ".js", ".map", ".ico", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".woff", ".woff2", ".ttf"}
+var staticExtensions = []string{
+	".css", ".js", ".map", ".ico", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".woff", ".woff2", ".ttf",
+}
 
 // guessVerb infers the verb of a request that no resource describes. Many applications query by POST, so keywords take
 // precedence over that method.
 func guessVerb(method, target, action string) Verb {
-	if method == "HEAD" || method == "OPTIONS" || method == "GET" && slices.Contains(staticExtensions, path.Ext(target)) {
+	if method == "HEAD" || method == "OPTIONS" ||
+		method == "GET" && slices.Contains(staticExtensions, path.Ext(target)) {
 		return Nothing
 	}
 	if method == "PUT" || method == "PATCH" || method == "DELETE" {
@@ -310,7 +321,8 @@ func guessVerb(method, target, action string) Verb {
 	text := action + " " + target
 	for _, row := range verbWords {
 		for _, word := range row.words {
-			if i := strings.Index(text, word); (i == 0 || i > 0 && (text[i-1] < 'a' || text[i-1] > 'z')) && (row.verb != Change || method != "GET") {
+			if i := strings.Index(text, word); (i == 0 || i > 0 && (text[i-1] < 'a' || text[i-1] > 'z')) &&
+				(row.verb != Change || method != "GET") {
 				return row.verb
 			}
 		}
@@ -334,7 +346,8 @@ func lastAddress(text string) netip.Addr {
 }
 
 func timeOf(e *event.Event) time.Time {
-	if received := time.Unix(0, e.Ingest).UTC(); e.Ingest != 0 && (e.Time == 0 || e.When().Sub(received) > maxFutureSkew) {
+	if received := time.Unix(0, e.Ingest).UTC(); e.Ingest != 0 &&
+		(e.Time == 0 || e.When().Sub(received) > maxFutureSkew) {
 		return received
 	}
 	return e.When()

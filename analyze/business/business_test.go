@@ -152,7 +152,8 @@ func TestTheSiteIsAsked(t *testing.T) {
 		Table: func(database, table string) (string, int, []string) { return database + "/" + table, 4, nil },
 	})
 	o.line("clerk1", "fengsui.db.name", "shop", "fengsui.db.statement", "SELECT * FROM people")
-	if all := o.alerts; o.raised() != "table-dump odd-hours" || all[0].Indicator != "shop/people" || all[0].Grade != alert.Critical || strings.Contains(fmt.Sprint(*all[0]), "clerk1") {
+	if all := o.alerts; o.raised() != "table-dump odd-hours" || all[0].Indicator != "shop/people" ||
+		all[0].Grade != alert.Critical || strings.Contains(fmt.Sprint(*all[0]), "clerk1") {
 		t.Errorf("%+v", all)
 	}
 }

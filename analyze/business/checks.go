@@ -29,8 +29,11 @@ type checkInput struct {
 
 // actChecks are run on every act. Each updates its counters and returns a finding or nil.
 var actChecks = []func(*checkInput) *finding{
-	(*checkInput).checkSchemaChange, (*checkInput).checkBulkExport, (*checkInput).checkTableDump, (*checkInput).checkMassUpdate, (*checkInput).checkRoleAccess, (*checkInput).checkAgainstPeers, (*checkInput).checkVolume,
-	(*checkInput).checkRepeats, (*checkInput).checkBurst, (*checkInput).checkHours, (*checkInput).checkAddress, (*checkInput).checkAddressCount, (*checkInput).checkDormant,
+	(*checkInput).checkSchemaChange, (*checkInput).checkBulkExport, (*checkInput).checkTableDump,
+	(*checkInput).checkMassUpdate, (*checkInput).checkRoleAccess,
+	(*checkInput).checkAgainstPeers, (*checkInput).checkVolume,
+	(*checkInput).checkRepeats, (*checkInput).checkBurst, (*checkInput).checkHours,
+	(*checkInput).checkAddress, (*checkInput).checkAddressCount, (*checkInput).checkDormant,
 }
 
 // isAnonymousVisitor reports whether the actor is an anonymous visitor of a public system. Such an actor has no working
@@ -57,9 +60,11 @@ func (i *checkInput) checkSchemaChange() *finding {
 		return nil
 	}
 	if i.Refused {
-		return newFinding(SchemaChange, "%s on %s was tried, and refused", "试图对 %[2]s 执行 %[1]s，被拒绝", i.Method, i.Resource)
+		return newFinding(SchemaChange, "%s on %s was tried, and refused", "试图对 %[2]s 执行 %[1]s，被拒绝", i.Method,
+			i.Resource)
 	}
-	return newFinding(SchemaChange, "%s on %s by an account that is no person's", "非人员账号对 %[2]s 执行了 %[1]s", i.Method, i.Resource)
+	return newFinding(SchemaChange, "%s on %s by an account that is no person's", "非人员账号对 %[2]s 执行了 %[1]s", i.Method,
+		i.Resource)
 }
 
 func (i *checkInput) checkBulkExport() *finding {
@@ -71,9 +76,11 @@ func (i *checkInput) checkBulkExport() *finding {
 	megabytes := i.actor.bytes.add(i.At, time.Hour, i.Bytes) >> 20
 	switch {
 	case rows >= l.Exported:
-		return newFinding(BulkExport, "%d rows exported within an hour; the limit is %d", "1 小时内导出 %d 条，上限 %d 条", rows, l.Exported)
+		return newFinding(BulkExport, "%d rows exported within an hour; the limit is %d", "1 小时内导出 %d 条，上限 %d 条", rows,
+			l.Exported)
 	case megabytes >= l.Megabytes:
-		return newFinding(BulkExport, "%d MB exported within an hour; the limit is %d", "1 小时内导出 %d MB，上限 %d MB", megabytes, l.Megabytes)
+		return newFinding(BulkExport, "%d MB exported within an hour; the limit is %d", "1 小时内导出 %d MB，上限 %d MB",
+			megabytes, l.Megabytes)
 	case i.Whole && !i.Counted:
 		return newFinding(BulkExport, "all of %s was copied out", "%s 被整表导出", i.Resource)
 	}
@@ -103,20 +110,24 @@ func (i *checkInput) checkMassUpdate() *finding {
 	case rows >= limit:
 		return newFinding(MassUpdate, "%d rows changed; the limit is %d", "修改了 %d 条，上限 %d 条", rows, limit)
 	case i.Whole && (!i.Counted || i.Sensitive) && (i.Method == "UPDATE" || i.Method == "DELETE"):
-		return newFinding(MassUpdate, "%s on all of %s, without a condition", "不带条件对 %[2]s 执行了 %[1]s", i.Method, i.Resource)
+		return newFinding(MassUpdate, "%s on all of %s, without a condition", "不带条件对 %[2]s 执行了 %[1]s", i.Method,
+			i.Resource)
 	}
 	return nil
 }
 
 func (i *checkInput) checkRoleAccess() *finding {
-	if len(i.allowedRoles) == 0 || slices.Contains(i.allowedRoles, i.Role) || i.Account == "" && (i.Refused || i.Database || !i.fromLog) {
+	if len(i.allowedRoles) == 0 || slices.Contains(i.allowedRoles, i.Role) ||
+		i.Account == "" && (i.Refused || i.Database || !i.fromLog) {
 		return nil
 	}
 	if !i.Refused {
-		return newFinding(SensitivePage, "%s is for %v, and was used by the role %s", "%s 仅限 %v，被角色 %s 使用", i.Resource, i.allowedRoles, cmp.Or(i.Role, "-"))
+		return newFinding(SensitivePage, "%s is for %v, and was used by the role %s", "%s 仅限 %v，被角色 %s 使用", i.Resource,
+			i.allowedRoles, cmp.Or(i.Role, "-"))
 	}
 	if tries := i.actor.refused.add(i.At, time.Hour, 1); tries >= 5 { // fewer may be accidental clicks
-		return newFinding(SensitivePage, "%s is for %v; %d tries were refused", "%s 仅限 %v，%d 次尝试被拒绝", i.Resource, i.allowedRoles, tries)
+		return newFinding(SensitivePage, "%s is for %v; %d tries were refused", "%s 仅限 %v，%d 次尝试被拒绝", i.Resource,
+			i.allowedRoles, tries)
 	}
 	return nil
 }
@@ -133,7 +144,8 @@ func (i *checkInput) checkAgainstPeers() *finding {
 	if y.views == 0 || float64(views) < float64(l.Peers*y.views)*y.allowance(i.actor) {
 		return nil
 	}
-	return newFinding(BulkViewing, "%d views within an hour, %d times the %d that are usual among %d peers", "1 小时内查询 %d 次，是同岗位 %[4]d 人通常 %[3]d 次的 %[2]d 倍",
+	return newFinding(BulkViewing, "%d views within an hour, %d times the %d that are usual among %d peers",
+		"1 小时内查询 %d 次，是同岗位 %[4]d 人通常 %[3]d 次的 %[2]d 倍",
 		views, views/y.views, y.views, y.people-1)
 }
 
@@ -141,19 +153,26 @@ func (i *checkInput) checkVolume() *finding {
 	if !i.Reads() || i.Verb == Export || i.isAnonymousVisitor() {
 		return nil
 	}
-	verdict, rows := i.actor.Volume.Add(i.At, float64(i.Records()), baseline.Limits{LearnDays: learnDays, Times: surgeFactor, Floor: surgeFloor})
+	verdict, rows := i.actor.Volume.Add(i.At, float64(i.Records()), baseline.Limits{
+		LearnDays: learnDays,
+		Times:     surgeFactor,
+		Floor:     surgeFloor,
+	})
 	if verdict != baseline.Surge || i.actor.inCooldown(BulkViewing, i.At) || i.actor.inCooldown(TableDump, i.At) {
 		return nil
 	}
-	return newFinding(UnusualVolume, "%.0f rows read in this hour; the busiest hour of a usual day has %.0f", "本小时读取 %.0f 条，平日最忙的一小时 %.0f 条", rows, i.actor.Volume.Usual)
+	return newFinding(UnusualVolume, "%.0f rows read in this hour; the busiest hour of a usual day has %.0f",
+		"本小时读取 %.0f 条，平日最忙的一小时 %.0f 条", rows, i.actor.Volume.Usual)
 }
 
 func (i *checkInput) checkRepeats() *finding {
 	if !i.isPerson() {
 		return nil
 	}
-	if n, limit := i.actor.resources.getOrAdd(i.Resource).add(i.At, time.Minute, 1), i.terms.Limits.Repeats; n >= limit {
-		return newFinding(HighFrequency, "%[1]s %[3]d times within a minute", "1 分钟内操作%[2]s %[3]d 次", i.resourceLabel("one page"), i.resourceLabel("同一页面"), n)
+	if n, limit := i.actor.resources.getOrAdd(i.Resource).add(i.At, time.Minute, 1),
+		i.terms.Limits.Repeats; n >= limit {
+		return newFinding(HighFrequency, "%[1]s %[3]d times within a minute", "1 分钟内操作%[2]s %[3]d 次",
+			i.resourceLabel("one page"), i.resourceLabel("同一页面"), n)
 	}
 	return nil
 }

@@ -106,7 +106,12 @@ func (d *Day) count(a *Act, alerts int) {
 	if a.At.After(d.Last) {
 		d.Last = a.At
 	}
-	u := Use{Link: Link{a.Account, a.Role, a.Resource, a.Database}, Described: a.Described, Sensitive: a.Sensitive, Alerts: int64(alerts)}
+	u := Use{
+		Link:      Link{a.Account, a.Role, a.Resource, a.Database},
+		Described: a.Described,
+		Sensitive: a.Sensitive,
+		Alerts:    int64(alerts),
+	}
 	if len(a.terms.Networks) > 0 { // on an internal network, an address identifies a workstation
 		u.Account = cmp.Or(u.Account, a.Actor())
 	}

@@ -74,7 +74,13 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 	records := map[string]*systemState{}
 	for _, s := range systems {
 		records[s.Name] = cmp.Or(m.systems[s.Name], newRecord())
-		p := &watchedSystem{s, records[s.Name], &site, m, max(cmp.Or(m.ActorsMax, actorsMax)/max(len(systems), systemShare), 1)}
+		p := &watchedSystem{
+			s,
+			records[s.Name],
+			&site,
+			m,
+			max(cmp.Or(m.ActorsMax, actorsMax)/max(len(systems), systemShare), 1),
+		}
 		for _, server := range s.Servers {
 			if a := server.Addr(); !slices.Contains(d.servers[a], p) {
 				d.servers[a] = append(d.servers[a], p)
@@ -192,8 +198,10 @@ func Server(e *event.Event) netip.AddrPort {
 // Answered reports whether a TCP port was open, or a firewall allowed a connection to it. Attempts on closed ports are
 // left to scan detection.
 func Answered(e *event.Event) bool {
-	return Server(e).Port() != 0 && e.Text(event.NetworkTransport) != "udp" && (strings.Contains(e.Text(event.FlowTCPFlagsServer), "S") ||
-		e.Find(event.HTTPResponseStatusCode) != nil || e.Text(event.EventOutcome) == "success" || strings.Contains(e.Text(event.EventType), "allowed"))
+	return Server(e).Port() != 0 && e.Text(event.NetworkTransport) != "udp" &&
+		(strings.Contains(e.Text(event.FlowTCPFlagsServer), "S") ||
+			e.Find(event.HTTPResponseStatusCode) != nil || e.Text(event.EventOutcome) == "success" ||
+			strings.Contains(e.Text(event.EventType), "allowed"))
 }
 
 func (w *watchedSystem) evaluator(act *Act, logged bool) (alerts []*alert.Alert) {
@@ -205,7 +213,8 @@ func (w *watchedSystem) evaluator(act *Act, logged bool) (alerts []*alert.Alert)
 	defer w.mu.Unlock()
 	if request := !act.Database && act.Method != ""; request && logged {
 		w.lastLoggedRequest = act.At
-	} else if request && act.At.Sub(w.lastLoggedRequest).Abs() < time.Hour { // the log reports this request too, and with its account
+	} else if request && act.At.Sub(w.lastLoggedRequest).Abs() < time.Hour {
+		// the log reports this request too, and with its account
 		return nil
 	}
 	s := checkInput{act, w.actor(act), w.systemState, w.site, logged}
@@ -258,7 +267,8 @@ func (w *watchedSystem) addActDetails(a *alert.Alert, act *Act) *alert.Alert {
 		if act.Sensitive {
 			a.Grade = max(a.Grade-1, alert.Critical)
 		}
-		_ = dataalert.Stamp(a, cmp.Or(act.asset, strings.TrimSpace(w.Title+" "+act.resourceLabel(""))), act.grade) // rule, level and title are never empty
+		// rule, level and title are never empty
+		_ = dataalert.Stamp(a, cmp.Or(act.asset, strings.TrimSpace(w.Title+" "+act.resourceLabel(""))), act.grade)
 	}
 	return a
 }
@@ -277,7 +287,8 @@ func (w *watchedSystem) rateLimitedAlert(f *finding, at time.Time) *alert.Alert 
 		if q.count > maxAlertsPerHour+1 {
 			return nil
 		}
-		f = newFinding(TooManyAlerts, "%s has raised %d alerts within an hour, and further ones are only counted: see whether the description is right",
+		f = newFinding(TooManyAlerts,
+			"%s has raised %d alerts within an hour, and further ones are only counted: see whether the description is right",
 			"%s 在 1 小时内已告警 %d 次，其余只计数：核对系统描述是否正确", f.check, maxAlertsPerHour)
 	}
 	w.day(at).Alerts++
@@ -304,5 +315,6 @@ func (w *watchedSystem) checkOddPort(server netip.AddrPort, at time.Time) *alert
 		return nil
 	}
 	*lastAlert = at
-	return w.rateLimitedAlert(newFinding(OddPort, "port %d was reached, and is not in the description", "端口 %d 被访问，但不在系统描述中", server.Port()), at)
+	return w.rateLimitedAlert(newFinding(OddPort, "port %d was reached, and is not in the description",
+		"端口 %d 被访问，但不在系统描述中", server.Port()), at)
 }

@@ -49,14 +49,26 @@ var vocabulary = [slotCount]struct{ key, fields, headings string }{
 		操作人 操作员 操作人员 操作用户 操作者 经办人 经办人员 访问人 查询人 登录用户 用户 工号 操作人姓名 用户名称 用户姓名 用户id 操作人id 用户编号
 		operatoraccount operaccount loginname loginaccount operator opername operatorname operuser opuser useraccount account accountname username user loginuser
 		actor actorname principal performedby operatorid operid actorid userid usercode loginid accountid staffno createby createdby uid`},
-	slotRole:    {"role", "user.roles user.group.name role", "角色 角色名称 用户角色 操作人角色 所属角色 岗位 role rolename roles userrole operatorrole actorrole rolecode"},
-	slotSession: {"session", "session session_id session.id sessionId sid", "会话id 会话 会话标识 会话编号 sessionid session jsessionid"},
+	slotRole: {
+		"role",
+		"user.roles user.group.name role",
+		"角色 角色名称 用户角色 操作人角色 所属角色 岗位 role rolename roles userrole operatorrole actorrole rolecode",
+	},
+	slotSession: {
+		"session",
+		"session session_id session.id sessionId sid",
+		"会话id 会话 会话标识 会话编号 sessionid session jsessionid",
+	},
 	slotAddress: {"address", "client.ip source.ip", `客户端ip 操作ip 来源ip 源ip 登录ip 访问ip 用户ip 终端ip 请求ip ip地址 ip 客户端ip地址 操作ip地址 源ip地址 客户端地址 操作地址 来源地址 源地址
 		登录地址 终端地址 终端ip地址 主机ip clientip operip operatorip sourceip srcip remoteip remoteaddr remoteaddress userip loginip requestip actorip ipaddress ipaddr clientaddress clientaddr`},
 	slotMethod: {"method", "http.request.method", "请求方式 请求方法 httpmethod requestmethod reqmethod requesttype method"},
 	slotPath: {"path", "url.original url.path path request_uri", `请求地址 请求路径 请求url 请求uri 访问地址 访问路径 访问url 操作url 接口地址 接口路径 url地址
 		requesturi requesturl requestpath requrl requri operurl httppath apipath url uri path endpoint`},
-	slotModule: {"module", "", "功能模块 操作模块 业务模块 系统模块 所属模块 模块名称 模块 菜单名称 菜单 module modulename opermodule menuname resourcetype"},
+	slotModule: {
+		"module",
+		"",
+		"功能模块 操作模块 业务模块 系统模块 所属模块 模块名称 模块 菜单名称 菜单 module modulename opermodule menuname resourcetype",
+	},
 	slotAction: {"action", "event.action", `操作名称 功能名称 操作类型 操作行为 操作动作 操作事项 业务操作 办理事项 操作 动作 行为 操作内容 操作描述 操作说明 事件名称 事件类型 业务类型 操作类别 功能 日志内容 操作详情 事件 内容 描述
 		action actionname operation operationname actiontype operationtype operatetype opertype optype eventname activity eventtype event
 		opercontent operatecontent operationcontent operdesc opdesc operatedesc operationdesc logcontent content description`},
@@ -64,8 +76,12 @@ var vocabulary = [slotCount]struct{ key, fields, headings string }{
 		statuscode httpstatus responsecode responsestatus outcome status result operresult success issuccess`},
 	slotRows: {"rows", "fengsui.db.rows rows records count", `返回条数 记录条数 数据条数 导出条数 记录数 返回记录数 条数 行数 返回行数 影响行数 数据量
 		rows records rowcount recordcount resultcount affectedrows count`},
-	slotBytes: {"bytes", "http.response.body.bytes http.response.bytes bytes body_bytes_sent", "字节数 响应字节数 bytes responsebytes responsesize bytessent"},
-	slotDate:  {"date", "", "操作日期 访问日期 日期 operdate operatedate logdate date"},
+	slotBytes: {
+		"bytes",
+		"http.response.body.bytes http.response.bytes bytes body_bytes_sent",
+		"字节数 响应字节数 bytes responsebytes responsesize bytessent",
+	},
+	slotDate: {"date", "", "操作日期 访问日期 日期 operdate operatedate logdate date"},
 	slotTime: {"time", "", `操作时间 访问时间 请求时间 发生时间 日志时间 记录时间 事件时间 审计时间 查询时间 办理时间 经办时间 时间 日期时间 时间戳 创建时间 登录时间
 		opertime operatetime operationtime optime eventtime logtime audittime accesstime actiontime occurredat timestamp @timestamp datetime time ts requesttime
 		createtime createdtime createdat createdate gmtcreate`},
@@ -92,7 +108,9 @@ var knownHeadings = sync.OnceValue(func() map[string]headingInfo {
 var envelopes = []string{"data.", "audit.", "payload.", "context.", "fields.", "mdc."}
 
 // actorObjects are the JSON objects that describe the actor rather than the data acted on.
-var actorObjects = []string{"operator", "user", "actor", "subject", "principal", "client", "source", "request", "req", "http", "response"}
+var actorObjects = []string{
+	"operator", "user", "actor", "subject", "principal", "client", "source", "request", "req", "http", "response",
+}
 
 // lookupMember is like lookupHeading, but also understands nested members such as operator.loginName and
 // operation.code.
@@ -183,7 +201,8 @@ func FieldKeys() (keys []string) {
 func (s *System) SetField(key, name string) error {
 	i := slices.Index(FieldKeys(), key)
 	if i < 0 {
-		return fmt.Errorf("column %.60q is mapped to %.60q, which is none of %s", name, key, strings.Join(FieldKeys(), ", "))
+		return fmt.Errorf("column %.60q is mapped to %.60q, which is none of %s", name, key,
+			strings.Join(FieldKeys(), ", "))
 	}
 	s.fields[i] = fieldOf(name)
 	return nil
@@ -220,7 +239,8 @@ func (s *System) AreHeadings(names []string) bool {
 			has[i] = has[i] || len(f) > 0 && f[0].text == name
 		}
 	}
-	return (has[slotTime] || has[slotDate]) && (has[slotPath] || has[slotAction] || has[slotModule]) && (has[slotAccount] || has[slotAddress])
+	return (has[slotTime] || has[slotDate]) && (has[slotPath] || has[slotAction] || has[slotModule]) &&
+		(has[slotAccount] || has[slotAddress])
 }
 
 // TimeText returns the record's date and time as text, and whether the description names either field.
@@ -268,7 +288,8 @@ func (s *System) readRecord(e *event.Event) (r slotValues) {
 		}
 		// The preferred column wins even if it is empty, because the next best may describe the citizen rather than the
 		// clerk.
-		if m, ok := lookupMember(name); ok && (best[m.slot].name == "" || m.rank < best[m.slot].rank) && !s.isNamedField(name) {
+		if m, ok := lookupMember(name); ok && (best[m.slot].name == "" || m.rank < best[m.slot].rank) &&
+			!s.isNamedField(name) {
 			best[m.slot].name, best[m.slot].text, best[m.slot].rank = name, text, m.rank
 		}
 	}

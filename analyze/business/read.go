@@ -72,7 +72,8 @@ func (r *reader) system(doc form.Node) {
 	r.Members(doc, r.withTerms(&s.Terms, form.Keys{
 		"system": func(n form.Node) {
 			s.Name = r.Text(n)
-			r.Need(systemName.MatchString(s.Name), n, "a system's name is up to 48 of a-z, 0-9, - and _; what people call it is its title")
+			r.Need(systemName.MatchString(s.Name), n,
+				"a system's name is up to 48 of a-z, 0-9, - and _; what people call it is its title")
 		},
 		"title":     func(n form.Node) { s.Title = r.Text(n) },
 		"logs":      func(n form.Node) { s.Logs = form.List(r.Reader, n, r.selector) },
@@ -88,29 +89,37 @@ func (r *reader) system(doc form.Node) {
 		r.Pairs(resources, r.resource)
 	}
 	s.Title = cmp.Or(s.Title, s.Name)
-	r.Need(len(s.Logs)+len(s.Servers) > 0, doc, "without logs or servers this would match everything: say which are the system's")
-	r.Need(r.patterns+len(s.Logs)+len(s.Servers)+len(s.Roles) <= patternsMax, doc, "more than %d patterns, roles, logs and servers: join some with *", patternsMax)
+	r.Need(len(s.Logs)+len(s.Servers) > 0, doc,
+		"without logs or servers this would match everything: say which are the system's")
+	r.Need(r.patterns+len(s.Logs)+len(s.Servers)+len(s.Roles) <= patternsMax, doc,
+		"more than %d patterns, roles, logs and servers: join some with *", patternsMax)
 }
 
 func (r *reader) check(n form.Node) Check { return form.OneOf(r.Reader, n, Checks()...) }
 
 // broadFields describe the kind of a log line, and do not identify its system.
-var broadFields = []string{"event.kind", "event.category", "event.outcome", "event.type", "http.request.method", "http.version", "log.level", "fengsui.site", "fengsui.node"}
+var broadFields = []string{
+	"event.kind", "event.category", "event.outcome", "event.type",
+	"http.request.method", "http.version", "log.level", "fengsui.site", "fengsui.node",
+}
 
 func (r *reader) selector(n form.Node) (s Selector) {
 	narrow := false
 	r.Pairs(n, func(field string, values form.Node) {
 		c := Condition{field, form.List(r.Reader, values, r.Text)}
-		r.Need(!strings.Contains(field+strings.Join(c.Values, ""), "*"), values, "* would match the lines of other systems: write whole values")
+		r.Need(!strings.Contains(field+strings.Join(c.Values, ""), "*"), values,
+			"* would match the lines of other systems: write whole values")
 		s, narrow = append(s, c), narrow || !slices.Contains(broadFields, field)
 	})
-	r.Need(narrow, n, "this matches the lines of every system: add a field that tells whose they are, such as fengsui.collector or host.name")
+	r.Need(narrow, n,
+		"this matches the lines of every system: add a field that tells whose they are, such as fengsui.collector or host.name")
 	return s
 }
 
 func (r *reader) server(n form.Node) netip.AddrPort {
 	a, err := netip.ParseAddrPort(r.Text(n))
-	r.Need(err == nil && a.Port() != 0 && !a.Addr().IsUnspecified(), n, "one address with its port is wanted, such as 10.0.0.5:443")
+	r.Need(err == nil && a.Port() != 0 && !a.Addr().IsUnspecified(), n,
+		"one address with its port is wanted, such as 10.0.0.5:443")
 	return netip.AddrPortFrom(a.Addr().Unmap(), a.Port())
 }
 
@@ -135,9 +144,15 @@ func (r *reader) withTerms(t *Terms, keys form.Keys) form.Keys {
 		"off":      func(n form.Node) { t.Off = slices.Concat(t.Off, form.List(r.Reader, n, r.check)) },
 		"limits": func(n form.Node) {
 			r.Members(n, form.Keys{
-				"peers": limit(&l.Peers, 1000), "views": limit(&l.Views, AmountMax), "repeats": limit(&l.Repeats, AmountMax), "calls": limit(&l.Calls, AmountMax),
-				"addresses": limit(&l.Addresses, recentMax), "exported": limit(&l.Exported, AmountMax), "megabytes": limit(&l.Megabytes, AmountMax),
-				"changed": limit(&l.Changed, AmountMax), "read": limit(&l.Read, AmountMax),
+				"peers":     limit(&l.Peers, 1000),
+				"views":     limit(&l.Views, AmountMax),
+				"repeats":   limit(&l.Repeats, AmountMax),
+				"calls":     limit(&l.Calls, AmountMax),
+				"addresses": limit(&l.Addresses, recentMax),
+				"exported":  limit(&l.Exported, AmountMax),
+				"megabytes": limit(&l.Megabytes, AmountMax),
+				"changed":   limit(&l.Changed, AmountMax),
+				"read":      limit(&l.Read, AmountMax),
 			})
 		},
 	})
@@ -194,10 +209,12 @@ func (r *reader) resource(name string, from form.Node) {
 		return text
 	}
 	r.Members(from, form.Keys{
-		"path":      func(n form.Node) { res.pages = form.List(r.Reader, n, r.page) },
-		"action":    func(n form.Node) { res.actions = form.List(r.Reader, n, r.pattern) },
-		"table":     func(n form.Node) { res.tables = form.List(r.Reader, n, r.pattern) },
-		"does":      func(n form.Node) { res.Does = form.OneOf(r.Reader, n, View, Change, Export, Login, Logout, Nothing) },
+		"path":   func(n form.Node) { res.pages = form.List(r.Reader, n, r.page) },
+		"action": func(n form.Node) { res.actions = form.List(r.Reader, n, r.pattern) },
+		"table":  func(n form.Node) { res.tables = form.List(r.Reader, n, r.pattern) },
+		"does": func(n form.Node) {
+			res.Does = form.OneOf(r.Reader, n, View, Change, Export, Login, Logout, Nothing)
+		},
 		"sensitive": func(n form.Node) { res.Sensitive = r.Bool(n) },
 		"roles":     func(n form.Node) { res.Roles = form.List(r.Reader, n, role) },
 	})

@@ -79,8 +79,18 @@ type Resource struct {
 func NewSystem() *System {
 	return &System{
 		Terms: Terms{
-			Hours:  Hours{6 * 60, 23 * 60},
-			Limits: Limits{Peers: 8, Views: 30, Repeats: 120, Calls: 600, Addresses: 5, Exported: 1000, Megabytes: 20, Changed: 1000, Read: 10_000},
+			Hours: Hours{6 * 60, 23 * 60},
+			Limits: Limits{
+				Peers:     8,
+				Views:     30,
+				Repeats:   120,
+				Calls:     600,
+				Addresses: 5,
+				Exported:  1000,
+				Megabytes: 20,
+				Changed:   1000,
+				Read:      10_000,
+			},
 		},
 		roleByAccount: map[string]*Role{},
 	}
@@ -139,7 +149,8 @@ type pagePattern struct {
 }
 
 func (p pagePattern) matchGlob(method, target, query string) bool {
-	if p.method != "" && p.method != method || p.parameter != "" && !strings.Contains("&"+query+"&", "&"+p.parameter+"&") {
+	if p.method != "" && p.method != method ||
+		p.parameter != "" && !strings.Contains("&"+query+"&", "&"+p.parameter+"&") {
 		return false
 	}
 	if p.recursive {

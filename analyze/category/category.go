@@ -40,17 +40,21 @@ var (
 		"violation", "by business|Potential Corporate Privacy Violation|Inappropriate Content was Detected|T1219",
 		"data", "in exfiltration|T1485|T1565",
 		"malware", "in control|Threat Intelligence Match",
-		"other", "by collection|by asset|by linkage|by weakness|Intelligence source silent|Not Suspicious Traffic|Generic Protocol Command Decode",
-		"other", "Website down|Website down from here|Website slow|Website refuses the probe|Website's certificate|Website's name not resolved|Website has a grave weakness",
+		"other",
+		"by collection|by asset|by linkage|by weakness|Intelligence source silent|Not Suspicious Traffic|Generic Protocol Command Decode",
+		"other",
+		"Website down|Website down from here|Website slow|Website refuses the probe|Website's certificate|Website's name not resolved|Website has a grave weakness",
 		"attack", "",
 	)
 	causes = newClassifier(
 		"dos", "Denial of Service|Attempted Denial of Service|Detection of a Denial of Service Attack|T1498|T1499",
 		"virus", malware,
-		"access", "by business|Attempt to login by a default username and password|An attempted login using a suspicious username was detected|"+
+		"access",
+		"by business|Attempt to login by a default username and password|An attempted login using a suspicious username was detected|"+
 			"Successful Credential Theft Detected|T1003|T1078|T1098|T1110|T1550|T1558",
 		"scan", "by decoy|in reconnaissance",
-		"vulnerability", "by weakness|Web Application Attack|Attempted User Privilege Gain|Attempted Administrator Privilege Gain|Successful User Privilege Gain|"+
+		"vulnerability",
+		"by weakness|Web Application Attack|Attempted User Privilege Gain|Attempted Administrator Privilege Gain|Successful User Privilege Gain|"+
 			"Successful Administrator Privilege Gain|Exploit Kit Activity Detected|Known client side exploit attempt|T1068|T1190|T1203|T1210",
 		"suspicious", "",
 	)
@@ -60,7 +64,8 @@ var (
 		"network", "cisco|huawei|juniper|h3c",
 		"database", "database|mysql|postgresql|:1433|:1521|:3306|:5236|:5432|:6379|:27017|:54321",
 		"application", "by website|by business|data-security|webserver",
-		"host", hosts+"|in control|in exfiltration|by file|by yara|by intel", // before the port rows: here the port is the attacker's
+		// before the port rows: here the port is the attacker's
+		"host", hosts+"|in control|in exfiltration|by file|by yara|by intel",
 		"logs", ":514|:6514",
 		"management", ":161|:162|:830|:10050|:10051",
 		"network", ":23|:179",

@@ -37,7 +37,11 @@ type Finding struct {
 func (f *Finding) toAlert() *alert.Alert {
 	src, _ := netip.ParseAddr(f.Source) // either may be missing
 	dst, _ := netip.ParseAddr(f.Target)
-	return &alert.Alert{Src: netip.AddrPortFrom(src, 0), Dst: netip.AddrPortFrom(dst, f.Port), Metadata: map[string][]string{LabelStage: {string(f.Stage)}}}
+	return &alert.Alert{
+		Src:      netip.AddrPortFrom(src, 0),
+		Dst:      netip.AddrPortFrom(dst, f.Port),
+		Metadata: map[string][]string{LabelStage: {string(f.Stage)}},
+	}
 }
 
 // Attack is a group of related findings.
@@ -45,9 +49,10 @@ type Attack struct {
 	Findings           []int   // indexes into the argument of Join, in time order
 	Stages             []Stage // in the order in which they were reached
 	Attackers, Victims []string
-	Breached           bool        // a stage after Access was reached
-	Level              alert.Level // of its most severe finding; a breach is at least high, and critical from four stages on
-	Last               time.Time
+	Breached           bool // a stage after Access was reached
+	// of its most severe finding; a breach is at least high, and critical from four stages on
+	Level alert.Level
+	Last  time.Time
 }
 
 // party is an address or a host. Private addresses and host names are unique only within one site.
@@ -126,13 +131,16 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	switch {
 	case source.name == "":
 		return target, party{}, true
-	case r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown, unknown && f.Port == dnsPort && !source.isPublic():
+	case r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown,
+		unknown && f.Port == dnsPort && !source.isPublic():
 		return source, party{}, true // neither a resolver nor the host that logged a DNS query is an attacker
 	case r.Victim == alert.SideSource:
 		outward = true
 	case source.isPublic() != target.isPublic():
 		outward = unknown && target.isPublic()
-	default: // both public or both private, as with public addresses used internally: traffic from a victim to its attacker is a response
+	default:
+		// both public or both private, as with public addresses used internally: traffic from a victim to its attacker
+		// is a response
 		outward = j.attackers[target].ifActiveAt(f) != nil && slices.Contains(j.attackers[target].Victims, source.name)
 	}
 	if outward {

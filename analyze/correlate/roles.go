@@ -75,7 +75,9 @@ var adminPorts = []uint16{135, 139, 445, 3389, 5985, 5986}
 // may be either end.
 func clientOf(a *alert.Alert) alert.Side {
 	serves := func(port, other uint16) bool {
-		return port != 0 && (port < servicePortLimit && other >= servicePortLimit || port < firstEphemeralPort && other >= firstEphemeralPort)
+		return port != 0 &&
+			(port < servicePortLimit && other >= servicePortLimit ||
+				port < firstEphemeralPort && other >= firstEphemeralPort)
 	}
 	switch src, dst := a.Src.Port(), a.Dst.Port(); {
 	case a.Detector != alert.Signature && a.Detector != alert.Intel && a.Detector != alert.YARA, serves(dst, src):
@@ -107,10 +109,12 @@ func (c *roleContext) victim() alert.Side {
 	case luring:
 		return cmp.Or(c.home, c.client)
 	case controlling:
-		if c.Detector == alert.Intel && c.inside == dst && c.Dst.Port() == dnsPort { // an outside address queries the site's name server
+		// an outside address queries the site's name server
+		if c.Detector == alert.Intel && c.inside == dst && c.Dst.Port() == dnsPort {
 			return alert.SideUnknown
 		}
-		if c.home == alert.SideUnknown && slices.Contains(adminPorts, c.Dst.Port()) { // lateral movement of an intruder's tool
+		// lateral movement of an intruder's tool
+		if c.home == alert.SideUnknown && slices.Contains(adminPorts, c.Dst.Port()) {
 			return dst
 		}
 		return cmp.Or(c.home, c.victimRole.side(c.client), c.client)
@@ -142,10 +146,12 @@ func (c *roleContext) victimOfOneEnd() alert.Side {
 	case c.activity == harmless, c.activity == unclear && (!c.Src.IsValid() || c.inside == alert.SideSource):
 		return alert.SideUnknown
 	case c.activity == controlling || c.activity == luring:
-		if c.Src.IsValid() && c.inside == alert.SideUnknown && c.Detector == alert.Intel { // a client of the host that wrote the log
+		// a client of the host that wrote the log
+		if c.Src.IsValid() && c.inside == alert.SideUnknown && c.Detector == alert.Intel {
 			return alert.SideUnknown
 		}
-		if c.Src.IsValid() || c.inside == alert.SideUnknown { // the address is the caller, or the peer of a calling host whose address is unknown
+		// the address is the caller, or the peer of a calling host whose address is unknown
+		if c.Src.IsValid() || c.inside == alert.SideUnknown {
 			return alert.SideSource
 		}
 	}
@@ -185,7 +191,8 @@ func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
 	case c.Detector == alert.YARA && victim == alert.SideSource:
 		return true
 	}
-	notDNS := c.Proto == "TCP" && c.Detector == alert.Signature && c.AppProto != "dns" // shells use port 53 because firewalls let it out
+	// shells use port 53 because firewalls let it out
+	notDNS := c.Proto == "TCP" && c.Detector == alert.Signature && c.AppProto != "dns"
 	return other.Port() == dnsPort && !notDNS || c.AppProto == "dns" && c.client == victim
 }
 
@@ -215,7 +222,8 @@ func (c *roleContext) outcome(r Roles) alert.Outcome {
 
 // AwaitsResponse reports whether the status of a pending HTTP response may change the outcome of an alert.
 func AwaitsResponse(a *alert.Alert) bool {
-	if a.Detector != alert.Signature || a.AppProto != "http" || a.Client != alert.SideSource || a.Status != 0 || a.Outcome != "" || a.Target == alert.SideSource {
+	if a.Detector != alert.Signature || a.AppProto != "http" || a.Client != alert.SideSource || a.Status != 0 ||
+		a.Outcome != "" || a.Target == alert.SideSource {
 		return false
 	}
 	n := traitsOf(a)

@@ -62,13 +62,17 @@ func TestRolesOf(t *testing.T) {
 	f("a refused login", response, A{Class: "Unsuccessful User Privilege Gain", Home: src}, "10.0.0.2>10.0.0.1 failed")
 	f("a page attacks its reader", response, A{Class: "Attempted User Privilege Gain", Msg: "ET WEB_CLIENT Overflow"}, "10.0.0.1>10.0.0.2 attempt")
 	f("a response of an unknown kind", response, A{Class: "Attempted User Privilege Gain"}, "?>?")
-	f("a password goes to a phisher", out, A{Class: "Successful Credential Theft Detected", Msg: "ET PHISHING Successful Phish"}, "1.1.1.1>10.0.0.1 likely_succeeded")
+	f("a password goes to a phisher", out, A{
+		Class: "Successful Credential Theft Detected",
+		Msg:   "ET PHISHING Successful Phish",
+	}, "1.1.1.1>10.0.0.1 likely_succeeded")
 	f("a resolver is no attacker", "10.0.0.1:40000 8.8.8.8:53", A{Class: trojan, Proto: "UDP"}, "?>10.0.0.1")
 	f("nor when it answers", "10.0.0.53:53 10.0.0.1:40000", A{Class: trojan, Proto: "UDP"}, "?>10.0.0.1")
 	f("nor when the rule names its target", "10.0.0.1:40000 8.8.8.8:53", A{Target: src, Class: trojan}, "?>10.0.0.1")
 	f("a name server can be attacked", "1.1.1.1:40000 10.0.0.1:53", A{Class: "Attempted Information Leak", AppProto: "dns"}, "1.1.1.1>10.0.0.1 attempt")
 	f("a hint with a technique", out, A{Class: "Misc activity", Msg: "ET INFO Abused Service", Metadata: map[string][]string{LabelTechnique: {"T1102"}}}, "?>?")
-	f("a reaction that names the exploit's target", response, A{Class: admin, Msg: "ET EXPLOIT Successful Reset", Home: src, Target: dst}, "10.0.0.2>10.0.0.1 likely_succeeded")
+	f("a reaction that names the exploit's target", response,
+		A{Class: admin, Msg: "ET EXPLOIT Successful Reset", Home: src, Target: dst}, "10.0.0.2>10.0.0.1 likely_succeeded")
 	f("a tool over SMB", "10.0.0.1:40000 10.0.0.2:445", A{Class: trojan}, "10.0.0.1>10.0.0.2 attempt")
 	f("policy", out, A{Class: "Potential Corporate Privacy Violation"}, "?>?")
 	f("something odd goes out", out, A{Class: bad}, "?>?")

@@ -106,8 +106,10 @@ func Overlap(common, a, b int) int { return 200 * common / max(a+b, 1) }
 // tools is the sorted list of attack tools as rule titles name them, without spaces. Tools whose names are ordinary
 // words are left out.
 var tools = []string{
-	"acunetix", "antsword", "asyncrat", "behinder", "bloodhound", "burpsuite", "chinachopper", "cobaltstrike", "crackmapexec", "dirbuster", "ffuf", "fscan",
-	"gobuster", "godzilla", "havij", "impacket", "masscan", "metasploit", "meterpreter", "mimikatz", "nessus", "nikto", "nmap", "nuclei", "openvas", "psexec",
+	"acunetix", "antsword", "asyncrat", "behinder", "bloodhound", "burpsuite",
+	"chinachopper", "cobaltstrike", "crackmapexec", "dirbuster", "ffuf", "fscan",
+	"gobuster", "godzilla", "havij", "impacket", "masscan", "metasploit", "meterpreter",
+	"mimikatz", "nessus", "nikto", "nmap", "nuclei", "openvas", "psexec",
 	"regeorg", "sqlmap", "wfuzz", "wpscan", "xray", "ysoserial", "zgrab", "zmap",
 }
 
@@ -133,5 +135,7 @@ func ToolOf(title string) string {
 }
 
 func words(text string) []string {
-	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r)
+	})
 }

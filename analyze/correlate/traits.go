@@ -131,27 +131,34 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 	t.inbound = mentions("inbound")
 	t.failure = a.Class == "Unsuccessful User Privilege Gain"
 	t.refusal = isResponse && mentions("unsuccessful", "fail", "denied", "forbidden", "incorrect", "brute")
-	t.success = strings.HasPrefix(a.Class, "Successful ") && t.activity != luring || mentions("success") && !mentions("unsuccess")
+	t.success = strings.HasPrefix(a.Class, "Successful ") && t.activity != luring ||
+		mentions("success") && !mentions("unsuccess")
 	t.output = mentions("reverse shell") && !t.inbound || familyActivity == intruding && t.success ||
-		isResponse && t.activity == attacking && (t.success || family == "WEB_SERVER" || family == "WEB_SPECIFIC_APPS" || family == "SQL")
-	t.vague = familyActivity == harmless || family == "HUNTING" || family == "JA3" || family == "USER_AGENTS" || mentions("vulnerable")
+		isResponse && t.activity == attacking &&
+			(t.success || family == "WEB_SERVER" || family == "WEB_SPECIFIC_APPS" || family == "SQL")
+	t.vague = familyActivity == harmless || family == "HUNTING" || family == "JA3" || family == "USER_AGENTS" ||
+		mentions("vulnerable")
 	t.blind = mentions("log4j", "log4shell", "jndi")
 	t.reaction = isResponse && family == "EXPLOIT" && a.Home == alert.SideSource
 }
 
 // adjustActivity weighs the activity that the rule's family implies against the one that its class gave.
 func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, answer, namesBackdoor bool) {
-	classed := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" || len(a.Metadata[LabelStage]) > 0 // classified by more than its techniques
+	// classified by more than its techniques
+	classed := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" || len(a.Metadata[LabelStage]) > 0
 	named := activityByFamily[family]
 	switch {
-	case named == harmless, family == "HUNTING": // these families also have rules for intruders' tools and inbound traffic
-		if incoming := a.Home == alert.SideDestination && !answer; !incoming && (!classed || t.activity == attacking && !answer) {
+	case named == harmless, family == "HUNTING":
+		// these families also have rules for intruders' tools and inbound traffic
+		if incoming := a.Home == alert.SideDestination && !answer; !incoming &&
+			(!classed || t.activity == attacking && !answer) {
 			t.activity = harmless
 		}
 	case named == unclear:
 	case named == attacking && (t.activity == intruding && classed || t.activity == luring):
 	case named == attacking && t.activity == controlling && namesBackdoor:
-	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !answer: // a server that connects out
+	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !answer:
+		// a server that connects out
 	case (family == "USER_AGENTS" || family == "JA3") && t.activity != controlling:
 		if a.Home == alert.SideSource {
 			t.activity = unclear
@@ -167,7 +174,9 @@ func activityAt(stage Stage, techniques []string) activity {
 	switch {
 	case stage == "":
 		return unclear
-	case stage == Control, stage == Impact && slices.ContainsFunc(techniques, func(t string) bool { return strings.HasPrefix(t, techniqueMining) }):
+	case stage == Control,
+		stage == Impact &&
+			slices.ContainsFunc(techniques, func(t string) bool { return strings.HasPrefix(t, techniqueMining) }):
 		return controlling
 	case stage.isBreach() && stage != Movement:
 		return intruding

@@ -47,7 +47,8 @@ func (s *Scheme) Classify(column Column) Label {
 	slices.Sort(values)
 	values = slices.Compact(values)
 	name := NameOf(column.Name + " " + column.Comment)
-	found := personal.Count(personal.Find(personal.Plain([]byte(strings.ReplaceAll(string(name), " ", "_") + "\n" + strings.Join(values, "\n")))))
+	found := personal.Count(personal.Find(personal.Plain([]byte(strings.ReplaceAll(string(name), " ", "_") +
+		"\n" + strings.Join(values, "\n")))))
 	strength := func(basis string) int {
 		return slices.Index([]string{ByName, Protected, InText, ByValues, ByBoth}, basis)
 	}
@@ -55,7 +56,8 @@ func (s *Scheme) Classify(column Column) Label {
 	grade := 0
 	for i := range s.Classes {
 		c := &s.Classes[i]
-		if basis, matched := c.match(name, values, found); basis != "" && cmp.Or(strength(basis)-strength(best.Basis), c.Grade-grade) > 0 {
+		if basis, matched := c.match(name, values,
+			found); basis != "" && cmp.Or(strength(basis)-strength(best.Basis), c.Grade-grade) > 0 {
 			best.Class = c.ID
 			best.Basis = basis
 			best.Matched = matched
@@ -88,7 +90,8 @@ func (c *Class) match(name Name, values []string, found personal.Tally) (basis s
 		return InText, inText
 	case named && hidden*2 > len(values):
 		return Protected, 0
-	case named && (c.Form == "" && c.pattern == nil || len(values) == 0 && c.Form != formName): // a "name" column is too common to count without values
+	case named && (c.Form == "" && c.pattern == nil || len(values) == 0 && c.Form != formName):
+		// a "name" column is too common to count without values
 		return ByName, 0
 	}
 	return "", 0
@@ -143,7 +146,8 @@ func (t *Text) Write(p []byte) (int, error) {
 
 func (t *Text) searchPhrases() {
 	for _, c := range t.scheme.Classes {
-		if !t.phraseFound[c.ID] && slices.ContainsFunc(c.Phrases, func(p string) bool { return bytes.Contains(t.recent, []byte(p)) }) {
+		if !t.phraseFound[c.ID] &&
+			slices.ContainsFunc(c.Phrases, func(p string) bool { return bytes.Contains(t.recent, []byte(p)) }) {
 			t.phraseFound[c.ID] = true
 		}
 	}

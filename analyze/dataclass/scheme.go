@@ -95,7 +95,12 @@ func (s *Scheme) With(document []byte) (*Scheme, error) {
 		return nil, err
 	}
 	sum := gmcrypto.SM3(append([]byte(s.Digest), document...))
-	out := &Scheme{Bulk: cmp.Or(more.Bulk, s.Bulk), Classes: slices.Clone(s.Classes), APIs: s.APIs, Digest: fmt.Sprintf("%x", sum[:8])}
+	out := &Scheme{
+		Bulk:    cmp.Or(more.Bulk, s.Bulk),
+		Classes: slices.Clone(s.Classes),
+		APIs:    s.APIs,
+		Digest:  fmt.Sprintf("%x", sum[:8]),
+	}
 	for _, c := range more.Classes {
 		if err := c.compile(); err != nil {
 			return nil, fmt.Errorf("class %.40q: %w", c.ID, err)
@@ -157,19 +162,25 @@ func (c *Class) compile() (err error) {
 		return errors.New("its grade must be 1 to 4")
 	case !slices.Contains([]string{Personal, "organisation", "government", "credential"}, c.Category):
 		return errors.New("its category must be personal, organisation, government or credential")
-	case !slices.Contains([]personal.Kind{"", personal.Identity, personal.Phone, personal.Card, personal.Passport, formName}, personal.Kind(c.Form)):
+	case !slices.Contains([]personal.Kind{
+		"", personal.Identity, personal.Phone, personal.Card, personal.Passport, formName,
+	}, personal.Kind(c.Form)):
 		return errors.New("its form must be identity, phone, card, passport or name")
 	case len(c.Pattern) > patternMax || c.Pattern != "" && c.Form != "":
 		return fmt.Errorf("it may have a form or a pattern of up to %d bytes", patternMax)
-	case slices.ContainsFunc(c.Phrases, func(p string) bool { return utf8.RuneCountInString(strings.TrimSpace(p)) < 3 || len(p) > phraseMax }):
-		return fmt.Errorf("a phrase has at least three characters, or it matches everything, and at most %d bytes", phraseMax)
+	case slices.ContainsFunc(c.Phrases, func(p string) bool {
+		return utf8.RuneCountInString(strings.TrimSpace(p)) < 3 || len(p) > phraseMax
+	}):
+		return fmt.Errorf("a phrase has at least three characters, or it matches everything, and at most %d bytes",
+			phraseMax)
 	case c.Pattern != "":
 		c.pattern, err = regexp.Compile(c.Pattern)
 		if err != nil {
 			return err
 		}
 		if c.Telling && slices.ContainsFunc([]string{"", "1", "2048", "ok", "正常"}, c.pattern.MatchString) {
-			return errors.New("its pattern matches nearly everything: narrow it, or leave out telling and name the columns")
+			return errors.New(
+				"its pattern matches nearly everything: narrow it, or leave out telling and name the columns")
 		}
 	}
 	return errors.Join(c.Columns.compile(), c.Unless.compile())
@@ -198,7 +209,8 @@ func (w Words) compile() error {
 // In reports whether one of the words occurs in name.
 func (w Words) In(name Name) bool {
 	for _, word := range w {
-		for before, after, found := strings.Cut(string(name), word); found; before, after, found = strings.Cut(after, word) {
+		for before, after, found := strings.Cut(string(name),
+			word); found; before, after, found = strings.Cut(after, word) {
 			if word[0] >= utf8.RuneSelf || strings.HasSuffix(before, " ") && (after == "" || after[0] < 'a') {
 				return true
 			}
@@ -209,5 +221,7 @@ func (w Words) In(name Name) bool {
 
 // End reports whether name ends with one of the words. For "password", loginPassword does and passwordType does not.
 func (w Words) End(name Name) bool {
-	return slices.ContainsFunc(w, func(word string) bool { return strings.HasSuffix(string(name), word) && Words{word}.In(name) })
+	return slices.ContainsFunc(w, func(word string) bool {
+		return strings.HasSuffix(string(name), word) && Words{word}.In(name)
+	})
 }

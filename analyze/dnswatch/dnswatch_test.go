@@ -19,8 +19,14 @@ func model(t testing.TB) *Model {
 
 func TestSplit(t *testing.T) {
 	for text, want := range map[string]string{
-		"A.b.Example.COM.cn.": "{a.b example com.cn} true", "d1x9.cloudfront.net": "{d1x9 cloudfront net} true", "a.qzx.ddns.net": "{a qzx ddns.net} true",
-		"qzx.bazar": "{ qzx bazar} true", "wpad": "{ wpad } false", "xn--fiq228c.cn": "{ xn--fiq228c cn} false", "pc.local": "{ pc local} false", "": "{  } false",
+		"A.b.Example.COM.cn.": "{a.b example com.cn} true",
+		"d1x9.cloudfront.net": "{d1x9 cloudfront net} true",
+		"a.qzx.ddns.net":      "{a qzx ddns.net} true",
+		"qzx.bazar":           "{ qzx bazar} true",
+		"wpad":                "{ wpad } false",
+		"xn--fiq228c.cn":      "{ xn--fiq228c cn} false",
+		"pc.local":            "{ pc local} false",
+		"":                    "{  } false",
 	} {
 		if n := Split(text); fmt.Sprint(n, n.Spelt()) != want {
 			t.Errorf("%q is %v %v, want %s", text, n, n.Spelt(), want)

@@ -48,8 +48,10 @@ func ReadModel(text []byte) (*Model, error) {
 	if err := json.NewDecoder(io.LimitReader(in, modelMax)).Decode(m); err != nil {
 		return nil, fmt.Errorf("a model is JSON of at most %d MiB: %w", modelMax>>20, err)
 	}
-	if !m.isComplete() || !slices.EqualFunc(m.Features, Features[:], func(name string, f Feature) bool { return name == f.Name }) {
-		return nil, errors.New("the model does not have the features that this version measures: train it again with `make model`")
+	if !m.isComplete() ||
+		!slices.EqualFunc(m.Features, Features[:], func(name string, f Feature) bool { return name == f.Name }) {
+		return nil, errors.New(
+			"the model does not have the features that this version measures: train it again with `make model`")
 	}
 	if err := m.Check(); err != nil {
 		return nil, fmt.Errorf("read the model: %w", err)

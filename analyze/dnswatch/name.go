@@ -15,8 +15,10 @@ const (
 // dynamicDNSDomains are the domains of providers under which anyone can choose a name. The private part of the public
 // suffix list is no substitute: it also lists cloud providers, whose harmless names are all generated.
 var dynamicDNSDomains = []string{
-	"3322.org", "chickenkiller.com", "ddns.net", "duckdns.org", "dyndns.org", "dynserv.com", "dynu.com", "dynu.net", "f3322.net", "gicp.net", "hopto.org",
-	"mooo.com", "myftp.org", "no-ip.biz", "no-ip.info", "no-ip.org", "servehttp.com", "sytes.net", "vicp.net", "yi.org", "zapto.org",
+	"3322.org", "chickenkiller.com", "ddns.net", "duckdns.org", "dyndns.org",
+	"dynserv.com", "dynu.com", "dynu.net", "f3322.net", "gicp.net", "hopto.org",
+	"mooo.com", "myftp.org", "no-ip.biz", "no-ip.info", "no-ip.org",
+	"servehttp.com", "sytes.net", "vicp.net", "yi.org", "zapto.org",
 }
 
 // nonPublicTLDs are top-level domains under which names cannot be registered.

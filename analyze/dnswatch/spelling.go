@@ -42,9 +42,11 @@ func gramIndex(label string, i, n int) (number int) {
 
 // Spelling is a character n-gram model of the names that people choose.
 type Spelling struct {
-	Surprise [3][]byte          `json:"surprise"` // surprisal of a symbol after zero, one and two others, indexed by n-gram
-	Quads    []byte             `json:"quads"`    // a bit for each 4-gram that was seen
-	Suffixes map[string]float32 `json:"suffixes"` // frequency of each suffix: 0 for under one name in a thousand, plus 1 for each tripling
+	// surprisal of a symbol after zero, one and two others, indexed by n-gram
+	Surprise [3][]byte `json:"surprise"`
+	Quads    []byte    `json:"quads"` // a bit for each 4-gram that was seen
+	// frequency of each suffix: 0 for under one name in a thousand, plus 1 for each tripling
+	Suffixes map[string]float32 `json:"suffixes"`
 }
 
 // Learn builds a Spelling from benign names. The names may include dictionary words, which have no suffix.
@@ -54,7 +56,8 @@ func Learn(names []Name) Spelling {
 	for order := range s.Surprise {
 		shorter = gramProbabilities(names, order+1, shorter)
 		for _, p := range shorter {
-			s.Surprise[order] = append(s.Surprise[order], byte(min(math.Round(-math.Log2(p)*stepsPerBit), math.MaxUint8)))
+			s.Surprise[order] = append(s.Surprise[order],
+				byte(min(math.Round(-math.Log2(p)*stepsPerBit), math.MaxUint8)))
 		}
 	}
 	suffixes := map[string]float64{}
@@ -92,7 +95,8 @@ func gramProbabilities(names []Name, n int, shorter []float64) []float64 {
 }
 
 func (s *Spelling) isComplete() bool {
-	return len(s.Surprise[0]) == symbols && len(s.Surprise[1]) == symbols*symbols && len(s.Surprise[2]) == symbols*symbols*symbols && len(s.Quads) == quadBytes
+	return len(s.Surprise[0]) == symbols && len(s.Surprise[1]) == symbols*symbols &&
+		len(s.Surprise[2]) == symbols*symbols*symbols && len(s.Quads) == quadBytes
 }
 
 // surprise returns the mean surprisal of the label's symbols under the n-gram model, in bits.
@@ -144,8 +148,15 @@ func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 	}
 	triples, c := s.surprise(label, 3), countChars(label)
 	return [...]float32{
-		length, s.surprise(label, 1), s.surprise(label, 2), triples, (triples - randomLetterBits) * length, unknown / length, familiar,
-		c.vowels / length, c.consonantRun, c.turns / max(length-1, 1), c.digits / length, c.mixes, c.hex / length, c.hyphens, c.different / length,
+		length,
+		s.surprise(label, 1),
+		s.surprise(label, 2),
+		triples,
+		(triples - randomLetterBits) * length,
+		unknown / length,
+		familiar,
+		c.vowels / length, c.consonantRun, c.turns / max(length-1, 1), c.digits / length,
+		c.mixes, c.hex / length, c.hyphens, c.different / length,
 		s.Suffixes[n.Suffix],
 	}
 }

@@ -110,7 +110,8 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 
 // isEncoded reports whether a label looks like encoded data rather than words.
 func (m *Model) isEncoded(label string) bool {
-	return len(label) >= encodedMin && (m.surprise(label, 3) > randomLetterBits || strings.Trim(label, "0123456789abcdef") == "")
+	return len(label) >= encodedMin &&
+		(m.surprise(label, 3) > randomLetterBits || strings.Trim(label, "0123456789abcdef") == "")
 }
 
 // Network returns the /16 (IPv4) or /32 (IPv6) network of an address, which is usually one provider in one region.

@@ -38,8 +38,9 @@ var (
 		`(z|utc|gmt|cst)?(?:([+-])(\d{1,2}):?(\d\d)?)?$`)
 )
 
-// ParseDate reads a date as people and spreadsheets write it, such as 2026/1/5, 2026.1.5, 2026年1月5日, 20260105, 5-Jan-26 or the serial number 46027, with
-// or without a time. zone applies unless the text has an offset. 01/02/2026 is refused, because its month could be either number.
+// ParseDate reads a date as people and spreadsheets write it, such as 2026/1/5, 2026.1.5, 2026年1月5日, 20260105, 5-Jan-26
+// or the serial number 46027, with or without a time. zone applies unless the text has an offset. 01/02/2026 is
+// refused, because its month could be either number.
 func ParseDate(s string, zone *time.Location) (Date, error) {
 	bad := fmt.Errorf("%.40q is not a date like 2026-01-05", s)
 	if len(s) > dateBytesMax {
@@ -56,7 +57,8 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	}
 	year, month, day, rest, ambiguous := splitDate(folded)
 	if ambiguous {
-		return Date{}, fmt.Errorf("in %.40q the day and the month cannot be told apart: write the year first, like 2026-01-05", s)
+		return Date{}, fmt.Errorf(
+			"in %.40q the day and the month cannot be told apart: write the year first, like 2026-01-05", s)
 	}
 	midnight := time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
 	if year < 1900 || int(midnight.Month()) != month || midnight.Day() != day {
@@ -70,7 +72,10 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	if !ok {
 		return Date{}, bad
 	}
-	return Date{time.Date(year, midnight.Month(), day, 0, 0, int(since/time.Second), int(since%time.Second), zone), true}, nil
+	return Date{
+		time.Date(year, midnight.Month(), day, 0, 0, int(since/time.Second), int(since%time.Second), zone),
+		true,
+	}, nil
 }
 
 // splitDate splits s into a date and the remaining text. It returns zeros if s is not a date.
@@ -97,7 +102,8 @@ func splitDate(s string) (year, month, day int, rest string, ambiguous bool) {
 	return 0, 0, 0, "", false
 }
 
-// parseClock returns the time since midnight, and the zone that the text names or else the given one. 24:00 is the end of the day.
+// parseClock returns the time since midnight, and the zone that the text names or else the given one. 24:00 is the end
+// of the day.
 func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, bool) {
 	m := clockShape.FindStringSubmatch(s)
 	if m == nil {
@@ -139,7 +145,8 @@ func parseMonthName(name string) int {
 	return 0
 }
 
-var chineseDigits = strings.NewReplacer("〇", "0", "○", "0", "零", "0", "一", "1", "二", "2", "三", "3", "四", "4", "五", "5", "六", "6", "七", "7", "八", "8", "九", "9")
+var chineseDigits = strings.NewReplacer("〇", "0", "○", "0", "零", "0", "一", "1", "二", "2", "三", "3", "四", "4", "五", "5",
+	"六", "6", "七", "7", "八", "8", "九", "9")
 
 // toArabicNumerals converts 二〇二六 to 2026, and 二十一 to 21.
 func toArabicNumerals(s string) string {

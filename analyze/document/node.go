@@ -130,7 +130,9 @@ func (n *Node) Texts(paths string) []string {
 
 // Bool reads a boolean: true, yes or 1, or false, no or 0.
 func (n *Node) Bool(paths string) bool {
-	yes, _ := Take(n, paths, func(s string) (bool, bool) { return Named(s, "true|yes|1"), Named(s, "true|yes|1|false|no|0") })
+	yes, _ := Take(n, paths, func(s string) (bool, bool) {
+		return Named(s, "true|yes|1"), Named(s, "true|yes|1|false|no|0")
+	})
 	return yes
 }
 

@@ -53,7 +53,8 @@ var danglingEnd = regexp.MustCompile(`,\s*(\{finished: 1\}\s*\]?|\])\s*$`)
 func (f *File) parseJSON() error {
 	text := f.Text
 	if end := danglingEnd.Find(text[max(0, len(text)-64):]); end != nil {
-		text = slices.Concat([]byte("["), bytes.TrimPrefix(bytes.TrimSpace(text[:len(text)-len(end)]), []byte("[")), []byte("]"))
+		text = slices.Concat([]byte("["), bytes.TrimPrefix(bytes.TrimSpace(text[:len(text)-len(end)]), []byte("[")),
+			[]byte("]"))
 	}
 	dec := json.NewDecoder(bytes.NewReader(text))
 	dec.UseNumber()
@@ -129,7 +130,8 @@ func (f *File) parseXML() error {
 	})
 	dec := xml.NewDecoder(bytes.NewReader(f.Text))
 	dec.Entity = xml.HTMLEntity
-	dec.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // decode has already converted the text
+	// decode has already converted the text
+	dec.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	f.Root = &Node{shape: shapeObject}
 	if err := f.xmlContent(dec, f.Root, 0); !errors.Is(err, io.EOF) {
 		return fmt.Errorf("reading XML: %w", err)

@@ -6,8 +6,9 @@ import (
 	"fengsui/analyze/document/internal/text"
 )
 
-// Decode returns a file as an editor may have saved it (with a byte order mark, as UTF-16 or GB 18030, with CRLF or CR) as UTF-8 with LF, and the name of
-// its encoding. Lines keep their numbers. The error names the cause: another format, or the line of a byte that cannot be read.
+// Decode returns a file as an editor may have saved it (with a byte order mark, as UTF-16 or GB 18030, with CRLF or CR)
+// as UTF-8 with LF, and the name of its encoding. Lines keep their numbers. The error names the cause: another format,
+// or the line of a byte that cannot be read.
 func Decode(raw []byte) (decoded []byte, encoding string, err error) { return text.Decode(raw) }
 
 // PlainText is like Decode, for parsers that report the position of an invalid byte themselves. Input that is valid in
@@ -28,5 +29,6 @@ func Fold(s string) string { return text.Fold(s) }
 // without spaces between Chinese characters.
 func FoldName(s string) string { return text.FoldName(s) }
 
-// Heading returns the form in which the headings of columns are compared: folded, in lower case, without spaces, "_-.", "*" and "（必填）".
+// Heading returns the form in which the headings of columns are compared: folded, in lower case, without spaces, "_-.",
+// "*" and "（必填）".
 func Heading(s string) string { return text.Heading(s) }

@@ -88,7 +88,8 @@ func (f *File) recordLoss(what, reason, example string) {
 	f.unreadParts.Add(what, reason, example)
 }
 
-// UnreadParts returns the losses for which the file is not complete: rows, sheets and characters that could not be read.
+// UnreadParts returns the losses for which the file is not complete: rows, sheets and characters that could not be
+// read.
 func (f *File) UnreadParts() []Loss { return f.unreadParts.List() }
 
 // Complete reports whether no row, sheet or character of the file was lost or may be misread. It does not cover values

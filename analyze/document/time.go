@@ -9,10 +9,15 @@ import (
 )
 
 var (
-	layoutsWithOffset = []string{time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05 -0700"}
-	layoutsWithName   = []string{"2006-01-02 15:04:05 MST", "Jan 2, 2006 15:04:05 MST", "Mon, 2 Jan 2006 15:04:05 MST", time.UnixDate}
+	layoutsWithOffset = []string{
+		time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05 -0700",
+	}
+	layoutsWithName = []string{
+		"2006-01-02 15:04:05 MST", "Jan 2, 2006 15:04:05 MST", "Mon, 2 Jan 2006 15:04:05 MST", time.UnixDate,
+	}
 	layoutsWithNoZone = []string{
-		"2006-01-02T15:04:05", time.DateTime, time.DateOnly, "2006/1/2 15:04:05", "2006/1/2 15:04", "2006/1/2", "2006年1月2日", "20060102",
+		"2006-01-02T15:04:05", time.DateTime, time.DateOnly, "2006/1/2 15:04:05",
+		"2006/1/2 15:04", "2006/1/2", "2006年1月2日", "20060102",
 		time.ANSIC, "Mon, 2 Jan 2006 15:04:05",
 	}
 )
@@ -30,8 +35,8 @@ var numericZoneName = regexp.MustCompile(`^(?:GMT)?([+-]\d{1,2})$`)
 // ParseTime is [ParseTimeIn] for formats whose times are in UTC unless they name a zone, such as STIX, MISP and NVD.
 func ParseTime(s string) (time.Time, bool) { return ParseTimeIn(s, time.UTC) }
 
-// ParseTimeIn reads Unix time and the formats in which day and month cannot be confused, and returns the time in UTC. The zone applies
-// unless the text has an offset or a known abbreviation. CST is China Standard Time.
+// ParseTimeIn reads Unix time and the formats in which day and month cannot be confused, and returns the time in UTC.
+// The zone applies unless the text has an offset or a known abbreviation. CST is China Standard Time.
 func ParseTimeIn(s string, zone *time.Location) (time.Time, bool) {
 	t, ok := parseUnixTime(s)
 	if !ok {
@@ -72,7 +77,8 @@ func parseCalendarTime(s string, zone *time.Location) (time.Time, bool) {
 	name, _ := t.Zone()
 	clock := t.UTC()
 	zone = lookUpZone(name, zone)
-	return time.Date(clock.Year(), clock.Month(), clock.Day(), clock.Hour(), clock.Minute(), clock.Second(), clock.Nanosecond(), zone), true
+	return time.Date(clock.Year(), clock.Month(), clock.Day(), clock.Hour(), clock.Minute(), clock.Second(),
+		clock.Nanosecond(), zone), true
 }
 
 func parseLayouts(layouts []string, s string, zone *time.Location) (time.Time, bool) {

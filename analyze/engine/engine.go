@@ -87,8 +87,10 @@ func (e *Engine) Hits() []Hit {
 	}
 	e.mu.Unlock()
 	slices.SortFunc(hits, func(a, b Hit) int {
-		return cmp.Or(cmp.Compare(b.Alerts, a.Alerts), cmp.Compare(a.Rule.Detector, b.Rule.Detector), cmp.Compare(a.Rule.GID, b.Rule.GID),
-			cmp.Compare(a.Rule.SID, b.Rule.SID), cmp.Compare(a.Rule.Indicator, b.Rule.Indicator), cmp.Compare(a.Rule.Name, b.Rule.Name))
+		return cmp.Or(cmp.Compare(b.Alerts, a.Alerts), cmp.Compare(a.Rule.Detector, b.Rule.Detector),
+			cmp.Compare(a.Rule.GID, b.Rule.GID),
+			cmp.Compare(a.Rule.SID, b.Rule.SID), cmp.Compare(a.Rule.Indicator, b.Rule.Indicator),
+			cmp.Compare(a.Rule.Name, b.Rule.Name))
 	})
 	return hits
 }

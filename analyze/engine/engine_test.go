@@ -88,7 +88,11 @@ func TestSwapWhilePacketsFlow(t *testing.T) {
 		t.Fatal(problems)
 	}
 	sets := []*engine.Ruleset{
-		{Detectors: []engine.Detector{rules(t, shared, names, `alert udp any any -> any any (content:"one"; threshold:type limit,track by_src,count 1,seconds 60; sid:1;)`)}},
+		{
+			Detectors: []engine.Detector{
+				rules(t, shared, names, `alert udp any any -> any any (content:"one"; threshold:type limit,track by_src,count 1,seconds 60; sid:1;)`),
+			},
+		},
 		{Detectors: []engine.Detector{intel.NewDetector(list)}},
 	}
 	e := engine.New(sets[0])

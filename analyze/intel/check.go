@@ -29,8 +29,11 @@ func unmatchable(x *Indicator, written string) string {
 	case ok && threat.Repair(written) != written:
 		return fmt.Sprintf("%q can never match: write %s", written, meant.Value)
 	case x.Kind == Domain && !ok:
-		return fmt.Sprintf("%q is not a domain name: that has letters, digits, - and _, and its last label begins with a letter", written)
-	case x.Kind == URL && (!ok && strings.Contains(host, ".") || strings.HasSuffix(written, "）") || strings.HasSuffix(written, "】")):
+		return fmt.Sprintf(
+			"%q is not a domain name: that has letters, digits, - and _, and its last label begins with a letter",
+			written)
+	case x.Kind == URL &&
+		(!ok && strings.Contains(host, ".") || strings.HasSuffix(written, "）") || strings.HasSuffix(written, "】")):
 		return fmt.Sprintf("%q is not one URL: put a remark behind #, and another value on its own line", written)
 	}
 	return ""

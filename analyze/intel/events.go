@@ -111,7 +111,8 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 	for _, h := range ee.hits {
 		seen, _, _ := strings.Cut(h.seen, "?") // a query may hold a password, and alerts are sent to the sites above
 		a := h.Alert(e.When(), seen)
-		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort), endpointOf(e, event.DestinationIP, event.DestinationPort)
+		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort),
+			endpointOf(e, event.DestinationIP, event.DestinationPort)
 		a.Proto, a.AppProto = strings.ToUpper(e.Text(event.NetworkTransport)), e.Text(event.NetworkProtocol)
 		if host := e.Text(event.HostName); host != "" && !a.Src.IsValid() {
 			a.Entity = "host:" + host

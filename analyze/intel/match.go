@@ -58,7 +58,9 @@ func (h *hits) add(x *Indicator, seen string) {
 
 // Packet matches the addresses of a flow on its first packet, and of packets without a flow.
 func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
-	if p.IPVersion == 0 || p.Pseudo || f != nil && (dir != flow.ToServer || f.Count[flow.ToServer].Packets != 1 || f.Count[flow.ToClient].Packets != 0) {
+	if p.IPVersion == 0 || p.Pseudo ||
+		f != nil &&
+			(dir != flow.ToServer || f.Count[flow.ToServer].Packets != 1 || f.Count[flow.ToClient].Packets != 0) {
 		return
 	}
 	if f == nil && (p.Fragment || p.Invalid != packet.EventNone) {
@@ -133,9 +135,19 @@ func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction
 // Alert returns the alert for a match on the observed value seen. The caller fills in the endpoints.
 func (i *Indicator) Alert(at time.Time, seen string) *alert.Alert {
 	a := &alert.Alert{
-		ID: alert.NewID(at), Time: at, Detector: alert.Intel, GID: 1, Msg: cmp.Or(i.Name, "Indicator "+i.Kind.String()+" "+i.Value),
-		Class: "Threat Intelligence Match", Severity: i.Severity, Action: "allowed", Indicator: i.Kind.String() + ":" + i.Value, Count: 1, First: at, Last: at,
-		Metadata: map[string][]string{},
+		ID:        alert.NewID(at),
+		Time:      at,
+		Detector:  alert.Intel,
+		GID:       1,
+		Msg:       cmp.Or(i.Name, "Indicator "+i.Kind.String()+" "+i.Value),
+		Class:     "Threat Intelligence Match",
+		Severity:  i.Severity,
+		Action:    "allowed",
+		Indicator: i.Kind.String() + ":" + i.Value,
+		Count:     1,
+		First:     at,
+		Last:      at,
+		Metadata:  map[string][]string{},
 	}
 	for name, text := range map[string]string{"seen": seen, "source": i.Source, "confidence": i.Confidence} {
 		if text != "" {

@@ -80,7 +80,8 @@ func splitWords(line string) (list []string, columns []int) {
 	return list, columns
 }
 
-// parseLine reads one line; the indicator is nil when the line is blank. The column is that of the error, or of the value.
+// parseLine reads one line; the indicator is nil when the line is blank. The column is that of the error, or of the
+// value.
 func parseLine(line string) (x *Indicator, column int, err error) {
 	if len(line) > lineBytesMax {
 		return nil, 1, fmt.Errorf("line is longer than %d bytes", lineBytesMax)
@@ -96,7 +97,8 @@ func parseLine(line string) (x *Indicator, column int, err error) {
 		}
 	}
 	if kind == kindCount {
-		return nil, columns[0], fmt.Errorf("type %q is not one of %s", list[0], strings.Join(kindNames[:kindCount], ", "))
+		return nil, columns[0], fmt.Errorf("type %q is not one of %s", list[0],
+			strings.Join(kindNames[:kindCount], ", "))
 	}
 	if len(list) < 2 {
 		return nil, columns[0] + len(list[0]), fmt.Errorf("%s without a value", kind)
@@ -177,7 +179,8 @@ func normalize(kind Kind, text string) (string, error) {
 	case SHA256, SM3:
 		return normalizeHex(text, 32)
 	}
-	if parts := strings.Split(text, "_"); len(parts) != 3 || len(parts[0]) != 10 || len(parts[1]) != 12 || len(parts[2]) != 12 {
+	if parts := strings.Split(text, "_"); len(parts) != 3 || len(parts[0]) != 10 || len(parts[1]) != 12 ||
+		len(parts[2]) != 12 {
 		return "", fmt.Errorf("%q is not a JA4 fingerprint", text)
 	}
 	return strings.ToLower(text), nil

@@ -35,10 +35,12 @@ var properties = [...]property{
 	newProperty("network-traffic:dst_ref.type", event.DestinationIP),
 	newProperty("ipv4-addr:value ipv6-addr:value", event.SourceIP, event.DestinationIP),
 	newProperty("mac-addr:value", event.SourceMAC, event.DestinationMAC),
-	newProperty("domain-name:value", event.DNSQuestionName, event.URLDomain, event.DestinationDomain, event.TLSClientServerName),
+	newProperty("domain-name:value", event.DNSQuestionName, event.URLDomain, event.DestinationDomain,
+		event.TLSClientServerName),
 	newProperty("domain-name:resolves_to_refs[*].value", event.DNSResolvedIP),
 	newProperty("network-traffic:src_ref.value", event.SourceIP),
-	newProperty("network-traffic:dst_ref.value", event.DestinationIP, event.DestinationDomain, event.URLDomain, event.TLSClientServerName),
+	newProperty("network-traffic:dst_ref.value", event.DestinationIP, event.DestinationDomain, event.URLDomain,
+		event.TLSClientServerName),
 	newProperty("network-traffic:src_port", event.SourcePort),
 	newProperty("network-traffic:dst_port", event.DestinationPort),
 	newProperty("network-traffic:protocols[*]", event.NetworkType, event.NetworkTransport, event.NetworkProtocol),
@@ -106,7 +108,9 @@ func CompilePattern(text string) (*pattern.Matcher, error) {
 	}
 	return pattern.Compile(e, func(path string) int {
 		path = strings.ToLower(strings.ReplaceAll(path, "'", ""))
-		return slices.IndexFunc(properties[:], func(p property) bool { return slices.Contains(strings.Fields(p.paths), path) })
+		return slices.IndexFunc(properties[:], func(p property) bool {
+			return slices.Contains(strings.Fields(p.paths), path)
+		})
 	})
 }
 
@@ -136,7 +140,8 @@ func (v *eventView) Values(property int) []string {
 			values = append(values, "ipv6-addr")
 		}
 	}
-	if property == destinationType && cmp.Or(e.Find(event.DestinationDomain), e.Find(event.URLDomain), e.Find(event.TLSClientServerName)) != nil {
+	if property == destinationType &&
+		cmp.Or(e.Find(event.DestinationDomain), e.Find(event.URLDomain), e.Find(event.TLSClientServerName)) != nil {
 		values = append(values, "domain-name")
 	}
 	if property == fullURL && len(values) == 0 && e.Find(event.URLOriginal) != nil {
@@ -208,7 +213,8 @@ func (p *Patterns) step(e *event.Event, o *eventView, fulfilled func(text string
 			p.skipped.Add(1)
 			continue
 		}
-		if fits := w.matcher.Fits(o); fits != 0 && w.step(cmp.Or(e.Text(event.SourceIP), e.Text(event.HostName)), e.When(), fits) {
+		if fits := w.matcher.Fits(o); fits != 0 &&
+			w.step(cmp.Or(e.Text(event.SourceIP), e.Text(event.HostName)), e.When(), fits) {
 			fulfilled(w.text)
 		}
 		before := now

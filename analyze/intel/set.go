@@ -34,7 +34,8 @@ const kindCount = IPPort
 
 // kindNames is indexed by Kind and never written.
 var kindNames = [Kinds]string{
-	"ip", "cidr", "domain", "url", "ja3", "ja4", "hassh", "md5", "sha1", "sha256", "sm3", "ip:port", "domain:port", "sha512", "email", "pattern",
+	"ip", "cidr", "domain", "url", "ja3", "ja4", "hassh", "md5",
+	"sha1", "sha256", "sm3", "ip:port", "domain:port", "sha512", "email", "pattern",
 }
 
 // KindOf is the inverse of Kind.String.
@@ -147,7 +148,11 @@ func (s *Set) add(x *Indicator) bool {
 func (s *Set) addNetwork(p netip.Prefix, x *Indicator) bool {
 	at := slices.IndexFunc(s.networks, func(n network) bool { return n.bits == p.Bits() && n.v4 == p.Addr().Is4() })
 	if at < 0 {
-		s.networks = append(s.networks, network{bits: p.Bits(), v4: p.Addr().Is4(), values: map[netip.Addr]*Indicator{}})
+		s.networks = append(s.networks, network{
+			bits:   p.Bits(),
+			v4:     p.Addr().Is4(),
+			values: map[netip.Addr]*Indicator{},
+		})
 		at = len(s.networks) - 1
 	}
 	if s.networks[at].values[p.Addr()] != nil {

@@ -13,10 +13,11 @@ const (
 
 // Node is a split or a leaf of a tree.
 type Node struct {
-	Feature uint16  `json:"f,omitempty"`
-	Next    uint16  `json:"n,omitempty"` // the child for values under Below; the next node takes the others; 0 in a leaf
-	Below   float32 `json:"b,omitempty"`
-	Value   float32 `json:"v"` // in a split, the mean of its leaves over the training data
+	Feature uint16 `json:"f,omitempty"`
+	// the child for values under Below; the next node takes the others; 0 in a leaf
+	Next  uint16  `json:"n,omitempty"`
+	Below float32 `json:"b,omitempty"`
+	Value float32 `json:"v"` // in a split, the mean of its leaves over the training data
 }
 
 // Forest is an ensemble of trees whose leaves add up to log odds. The first node of each tree is its root.
@@ -38,7 +39,8 @@ func (f *Forest) Check() error {
 			return fmt.Errorf("tree %d has %d nodes; 1 to %d are allowed", t, len(tree), nodesMax)
 		}
 		for i, n := range tree {
-			if next := int(n.Next); next != 0 && (next <= i || next+1 >= len(tree) || int(n.Feature) >= len(f.Features)) {
+			if next := int(n.Next); next != 0 &&
+				(next <= i || next+1 >= len(tree) || int(n.Feature) >= len(f.Features)) {
 				return fmt.Errorf("tree %d, node %d: a fork must name a feature and two later nodes", t, i)
 			}
 		}

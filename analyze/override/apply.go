@@ -118,9 +118,11 @@ func (c *Change) selectsByPattern(e *entry) bool {
 	switch {
 	case c.Action == Class:
 		return strings.EqualFold(e.option("classtype"), c.Selector)
-	case c.Action == Enable && !e.enabledInSource && strings.HasSuffix(e.file, "deleted.rules"): // withdrawn by their authors; suricata-update ignores them too
+	case c.Action == Enable && !e.enabledInSource && strings.HasSuffix(e.file, "deleted.rules"):
+		// withdrawn by their authors; suricata-update ignores them too
 		return false
-	case c.Action == Threshold && (e.option("threshold") != "" || e.option("detection_filter") != ""): // as in threshold.config: such a rule keeps its own counting
+	case c.Action == Threshold && (e.option("threshold") != "" || e.option("detection_filter") != ""):
+		// as in threshold.config: such a rule keeps its own counting
 		return false
 	}
 	return c.selects.matches(e)
@@ -264,7 +266,9 @@ func (a *applier) keepBitSetters() {
 		_, tested := bitsOf(a.current(queue[i]))
 		for _, name := range tested {
 			for _, e := range setters[name] {
-				if e.silent || !e.enabledInSource && (queue[i].enabledInSource || taken[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
+				if e.silent ||
+					!e.enabledInSource &&
+						(queue[i].enabledInSource || taken[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
 					continue
 				}
 				e.silent, taken[e.id()], queue = true, true, append(queue, e)

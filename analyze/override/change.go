@@ -93,7 +93,13 @@ func parseLines(text string, parse func(string) (Change, error)) (changes []Chan
 			changes = append(changes, c)
 		}
 		if len(changes)+len(problems) > ChangesMax || patterns > PatternsMax {
-			return nil, []Problem{{number, fmt.Sprintf("a list holds at most %d overrides, and %d of them may select by something else than single ids", ChangesMax, PatternsMax)}}
+			return nil, []Problem{
+				{
+					number,
+					fmt.Sprintf(
+						"a list holds at most %d overrides, and %d of them may select by something else than single ids", ChangesMax, PatternsMax),
+				},
+			}
 		}
 	}
 	return changes, problems
@@ -153,7 +159,8 @@ func New(words []string, note string) (c Change, err error) {
 		return c, err
 	}
 	if c.selects.sigma != nil && (c.Action == Threshold || c.Action == Modify) {
-		return c, fmt.Errorf("%s is for signatures; a Sigma rule is narrowed by a Sigma filter, and counted by a correlation", c.Action)
+		return c, fmt.Errorf(
+			"%s is for signatures; a Sigma rule is narrowed by a Sigma filter, and counted by a correlation", c.Action)
 	}
 	return c, nil
 }
@@ -169,7 +176,9 @@ func normalizeThreshold(text string) (string, error) {
 		parts = append(parts, words[i]+" "+words[i+1])
 	}
 	text = strings.Join(parts, ", ")
-	_, refused := signature.Compile([]signature.Source{{Text: "alert tcp any any -> any any (threshold:" + text + "; sid:1;)"}}, signature.Options{})
+	_, refused := signature.Compile([]signature.Source{
+		{Text: "alert tcp any any -> any any (threshold:" + text + "; sid:1;)"},
+	}, signature.Options{})
 	if len(refused) > 0 {
 		return "", fmt.Errorf("threshold: %s", refused[0].Reason)
 	}
@@ -201,7 +210,8 @@ func (c *Change) compileModify() (err error) {
 		case group == "":
 			return "$$"
 		}
-		if n, isNumber := parseUint32(group); isNumber && int(n) > c.pattern.NumSubexp() || !isNumber && c.pattern.SubexpIndex(group) < 0 {
+		if n, isNumber := parseUint32(group); isNumber && int(n) > c.pattern.NumSubexp() ||
+			!isNumber && c.pattern.SubexpIndex(group) < 0 {
 			err = fmt.Errorf("the replacement names the group %s, which the pattern does not have", group)
 		}
 		return "${" + group + "}"
@@ -257,7 +267,8 @@ func splitWords(line string) (words []string, note string, err error) {
 		switch r := runes[i]; {
 		case open != 0 && r == open:
 			open = 0
-		case r == '\\' && open != '\'' && i+1 < len(runes) && (strings.ContainsRune(`\"`, runes[i+1]) || open == 0 && strings.ContainsRune(`' `, runes[i+1])):
+		case r == '\\' && open != '\'' && i+1 < len(runes) &&
+			(strings.ContainsRune(`\"`, runes[i+1]) || open == 0 && strings.ContainsRune(`' `, runes[i+1])):
 			i++
 			word.WriteRune(runes[i])
 			begun = true

@@ -42,7 +42,8 @@ func ConfOrder(name string) int {
 	return len(confKinds)
 }
 
-// ParseFile reads disable.conf, enable.conf, modify.conf or classification.config, and a file of any other name as a list of overrides.
+// ParseFile reads disable.conf, enable.conf, modify.conf or classification.config, and a file of any other name as a
+// list of overrides.
 func ParseFile(name, text string) ([]Change, []Problem) {
 	switch kind := ConfKind(name); kind {
 	case Class:
@@ -63,7 +64,8 @@ func ParseFile(name, text string) ([]Change, []Problem) {
 
 var trailingNote = regexp.MustCompile(`[\s\x{3000}]#`)
 
-// parseModify reads `SELECTOR "FROM" "TO"`, Oinkmaster's `modifysid SELECTOR "FROM" | "TO"`, and `metadata-add SELECTOR KEY VALUE`.
+// parseModify reads `SELECTOR "FROM" "TO"`, Oinkmaster's `modifysid SELECTOR "FROM" | "TO"`, and `metadata-add SELECTOR
+// KEY VALUE`.
 func parseModify(line string) (Change, error) {
 	words, note, err := splitWords(line)
 	switch {
@@ -72,7 +74,11 @@ func parseModify(line string) (Change, error) {
 	case len(words) == 5 && words[0] == "modifysid" && words[3] == "|":
 		words = []string{words[1], words[2], words[4]}
 	case len(words) == 4 && words[0] == "metadata-add":
-		words = []string{words[1], `(?P<` + groupName(words[2]) + `>;)\s*\)$`, "; metadata:" + words[2] + " " + words[3] + ";)"}
+		words = []string{
+			words[1],
+			`(?P<` + groupName(words[2]) + `>;)\s*\)$`,
+			"; metadata:" + words[2] + " " + words[3] + ";)",
+		}
 	case len(words) != 3:
 		return Change{}, errors.New(`want: SELECTOR "PATTERN" "REPLACEMENT"`)
 	}
@@ -85,7 +91,8 @@ func groupName(key string) string { return "add_" + notWord.ReplaceAllString(key
 
 var (
 	notWord   = regexp.MustCompile(`\W`)
-	classLine = regexp.MustCompile(`^config\s+classification\s*[:：]\s*([\w-]+)\s*[,，]\s*(.+?)\s*[,，]\s*([0-9０-９]+)\s*(#.*)?$`)
+	classLine = regexp.MustCompile(
+		`^config\s+classification\s*[:：]\s*([\w-]+)\s*[,，]\s*(.+?)\s*[,，]\s*([0-9０-９]+)\s*(#.*)?$`)
 )
 
 func parseClass(line string) (Change, error) {
@@ -142,10 +149,12 @@ func Classes(sources []signature.Source, changes []Change) (classes map[string]s
 	return classes
 }
 
-// UnknownClasses lists the classtypes of a set that nothing defines. Their rules have priority 3, unless they give their own.
+// UnknownClasses lists the classtypes of a set that nothing defines. Their rules have priority 3, unless they give
+// their own.
 func UnknownClasses(set *signature.Set) (names []string) {
 	set.Rules(func(m *signature.Meta) {
-		if m.Class != "" && strings.EqualFold(m.Category, m.Class) { // the engine uses the name of an undefined class as its description
+		// the engine uses the name of an undefined class as its description
+		if m.Class != "" && strings.EqualFold(m.Category, m.Class) {
 			names = append(names, m.Class)
 		}
 	})
@@ -163,6 +172,8 @@ func UndefinedClasses(text string) []string {
 			fmt.Fprintf(&probes, "alert ip any any -> any any (classtype:%s; sid:%d;)\n", name, len(seen))
 		}
 	}, func(*rule.Problem) {})
-	set, _ := signature.Compile([]signature.Source{{Text: probes.String()}}, signature.Options{Classes: Classes([]signature.Source{{Text: text}}, nil)}) // rejected rules are reported elsewhere
+	// rejected rules are reported elsewhere
+	set, _ := signature.Compile([]signature.Source{{Text: probes.String()}},
+		signature.Options{Classes: Classes([]signature.Source{{Text: text}}, nil)})
 	return UnknownClasses(set)
 }

@@ -126,7 +126,8 @@ func bitsOf(r *rule.Rule) (changed, tested []string) {
 			verb, names = names, verb
 		}
 		into := &tested
-		if slices.Contains([]string{"set", "unset", "toggle", "=", "+", "-"}, strings.ToLower(strings.TrimSpace(verb))) {
+		if slices.Contains([]string{"set", "unset", "toggle", "=", "+", "-"},
+			strings.ToLower(strings.TrimSpace(verb))) {
 			into = &changed
 		}
 		for name := range strings.SplitSeq(names, "|") {
@@ -140,11 +141,15 @@ func bitsOf(r *rule.Rule) (changed, tested []string) {
 func rewrite(r *rule.Rule, action string, without []string, with ...string) string {
 	var b strings.Builder
 	arrow := [...]string{rule.OneWay: "->", rule.BothWays: "<>", rule.BothInTransaction: "=>"}[r.Direction]
-	b.WriteString(strings.Join([]string{action, r.Proto.Text, r.Src.Text, r.SrcPorts.Text, arrow, r.Dst.Text, r.DstPorts.Text, "("}, " "))
+	b.WriteString(strings.Join([]string{
+		action, r.Proto.Text, r.Src.Text, r.SrcPorts.Text, arrow, r.Dst.Text, r.DstPorts.Text, "(",
+	}, " "))
 	for _, o := range r.Options {
 		if o.Name == "metadata" && slices.Contains(without, severityKey) {
 			items := strings.Split(rule.Unquote(o.Value), ",")
-			items = slices.DeleteFunc(items, func(item string) bool { return strings.HasPrefix(strings.TrimSpace(item), severityKey+" ") })
+			items = slices.DeleteFunc(items, func(item string) bool {
+				return strings.HasPrefix(strings.TrimSpace(item), severityKey+" ")
+			})
 			o.Value = strings.TrimSpace(strings.Join(items, ","))
 			if o.Value == "" {
 				continue

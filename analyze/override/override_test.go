@@ -110,7 +110,9 @@ func TestLevelsAndThresholds(t *testing.T) {
 	for selector, want := range map[string]int{"*": 4, "5": 1} { // only its id replaces a rule's own threshold
 		_, _, res := running(t, vendor, parsed(t, "", "threshold "+selector+" "+limit))
 		text := res.Sources[0].Text
-		if enabled := len(slices.DeleteFunc(strings.Split(text, "\n"), func(l string) bool { return l == "" || l[0] == '#' || !strings.Contains(l, limit) })); enabled != want ||
+		if enabled := len(slices.DeleteFunc(strings.Split(text, "\n"), func(l string) bool {
+			return l == "" || l[0] == '#' || !strings.Contains(l, limit)
+		})); enabled != want ||
 			strings.Contains(text, "count 5") != (selector == "*") {
 			t.Errorf("%s: %d rules have it:\n%s", selector, enabled, text)
 		}
@@ -119,7 +121,8 @@ func TestLevelsAndThresholds(t *testing.T) {
 
 func TestTheFilesOfSuricataUpdateAreRead(t *testing.T) {
 	disable := parsed(t, "/etc/suricata/disable.conf", "\ufeff# ours\r\n1:1 # too noisy\r\nre:EXPLOIT guess\r\n\r\n")
-	if got, _, _ := running(t, vendor, append(disable, parsed(t, "enable.conf", "9\n")...)); got != "2 3 4 9" || disable[0].String() != "disable 1 # too noisy" {
+	if got, _, _ := running(t, vendor,
+		append(disable, parsed(t, "enable.conf", "9\n")...)); got != "2 3 4 9" || disable[0].String() != "disable 1 # too noisy" {
 		t.Errorf("running %q after %v", got, disable)
 	}
 	for line, want := range map[string]string{
@@ -151,7 +154,15 @@ func TestAnOverrideNeverBreaksTheSet(t *testing.T) {
 func TestAnyListLeavesASetThatCompiles(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	selectors := []string{"*", "1", "2", "3,4", "5-9", "6", "group:vendor-info", "re:off", "classtype:misc-activity"}
-	forms := []string{"disable %s", "enable %s", "level %s low", "threshold %s type both track by_src count 2 seconds 9", "modify %s content nocase", "modify %s any 80", "modify %s EXPLOIT X"}
+	forms := []string{
+		"disable %s",
+		"enable %s",
+		"level %s low",
+		"threshold %s type both track by_src count 2 seconds 9",
+		"modify %s content nocase",
+		"modify %s any 80",
+		"modify %s EXPLOIT X",
+	}
 	for range 100 {
 		var list string
 		for range 1 + random.IntN(5) {
@@ -163,9 +174,18 @@ func TestAnyListLeavesASetThatCompiles(t *testing.T) {
 
 func TestWrongLinesAreNamed(t *testing.T) {
 	for line, want := range map[string]string{
-		"disable": "want an action", "remove 1": "the action is", "disable heartbleed": "selects no rules", "disable 9-3": "selects no rules", "disable re:(?!x)": "RE2",
-		"level 1 urgent": "the level is", "threshold 1 type limit": "want a threshold", "threshold 1 type x, track by_src, count 1, seconds 1": `type "x"`,
-		`modify 1 "a" "\2"`: "group 2", `modify 1 "a`: "not closed", "modify sigma:x a b": "for signatures", "config classification: a,b,0": "1 to 255",
+		"disable":                "want an action",
+		"remove 1":               "the action is",
+		"disable heartbleed":     "selects no rules",
+		"disable 9-3":            "selects no rules",
+		"disable re:(?!x)":       "RE2",
+		"level 1 urgent":         "the level is",
+		"threshold 1 type limit": "want a threshold",
+		"threshold 1 type x, track by_src, count 1, seconds 1": `type "x"`,
+		`modify 1 "a" "\2"`:            "group 2",
+		`modify 1 "a`:                  "not closed",
+		"modify sigma:x a b":           "for signatures",
+		"config classification: a,b,0": "1 to 255",
 	} {
 		if _, problems := Parse("# first\n" + line); len(problems) != 1 || problems[0].Line != 2 || !strings.Contains(problems[0].Reason, want) {
 			t.Errorf("%s: %v", line, problems)
@@ -178,13 +198,17 @@ func TestWrongLinesAreNamed(t *testing.T) {
 
 func TestClassesComeFromRuleSetsAndOverrides(t *testing.T) {
 	lines, problems := ClassLines("# config classification: off,Off,1\nconfig classification: data-leak,Data leaves, for good,1\n")
-	text := lines + "alert tcp any any -> any any (classtype:data-leak; sid:1;)\nalert tcp any any -> any any (classtype:odd; sid:2;)\nalert tcp any any -> any any (classtype:unknown; sid:3;)\n"
+	text := lines +
+		"alert tcp any any -> any any (classtype:data-leak; sid:1;)\nalert tcp any any -> any any " +
+		"(classtype:odd; sid:2;)\nalert tcp any any -> any any (classtype:unknown; sid:3;)\n"
 	_, rules, res := running(t, text, nil)
 	set, _ := signature.Compile(res.Sources, res.Options)
-	if unknown := UnknownClasses(set); problems != nil || rules[1].Priority != 1 || rules[1].Category != "Data leaves, for good" || !slices.Equal(unknown, []string{"odd"}) {
+	if unknown := UnknownClasses(set); problems != nil || rules[1].Priority != 1 ||
+		rules[1].Category != "Data leaves, for good" || !slices.Equal(unknown, []string{"odd"}) {
 		t.Errorf("%v, %+v, unknown %v", problems, rules[1], unknown)
 	}
-	if _, rules, _ = running(t, text, parsed(t, "classification.config", "config classification: data-leak，数据外泄，2")); rules[1].Priority != 2 || rules[1].Category != "数据外泄" {
+	if _, rules, _ = running(t, text,
+		parsed(t, "classification.config", "config classification: data-leak，数据外泄，2")); rules[1].Priority != 2 || rules[1].Category != "数据外泄" {
 		t.Errorf("the site's class does not win: %+v", rules[1])
 	}
 }
@@ -205,7 +229,10 @@ func TestSigmaRulesAreSwitchedAndGraded(t *testing.T) {
 			{Name: "440000/sigma/x: windows/a.yml", Text: one("a", "windows")},
 			{Name: "440000/sigma/x: rules/linux/auth/b.yml", Text: one("b", "linux")},
 			{Name: "440000/sigma/x: rules/linux/auth/c.yml", Text: one("c", "linux")},
-			{Name: "many.yml", Text: []byte("title: Many\nname: many\nlevel: high\ncorrelation: {type: event_count, rules: [c], generate: true, timespan: 1m, condition: {gte: 3}}\n")},
+			{
+				Name: "many.yml",
+				Text: []byte("title: Many\nname: many\nlevel: high\ncorrelation: {type: event_count, rules: [c], generate: true, timespan: 1m, condition: {gte: 3}}\n"),
+			},
 		}, sigmarule.Options{})
 		if len(refused) > 0 {
 			t.Fatal(refused)
@@ -222,7 +249,9 @@ func TestSigmaRulesAreSwitchedAndGraded(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	for _, line := range []string{"disable 1:2,3-4 # x", `modify "re:a b" 'x"(y)' "\\1'"`, "level sigma:tag:a.* low", "config classification: a,b,1", "enable metadata:a b"} {
+	for _, line := range []string{
+		"disable 1:2,3-4 # x", `modify "re:a b" 'x"(y)' "\\1'"`, "level sigma:tag:a.* low", "config classification: a,b,1", "enable metadata:a b",
+	} {
 		f.Add(line)
 	}
 	f.Fuzz(func(t *testing.T, line string) {

@@ -38,7 +38,11 @@ func parseSelector(text string) (s selector, stored string, err error) {
 	}
 	if ids, stored, ok := parseIDs(text); ok {
 		if slices.ContainsFunc(ids, func(r idRange) bool { return r.first != r.last }) {
-			return selector{matches: func(e *entry) bool { return slices.ContainsFunc(ids, func(r idRange) bool { return r.contains(e) }) }}, stored, nil
+			return selector{
+				matches: func(e *entry) bool {
+					return slices.ContainsFunc(ids, func(r idRange) bool { return r.contains(e) })
+				},
+			}, stored, nil
 		}
 		return selector{ids: ids}, stored, nil
 	}
@@ -64,7 +68,8 @@ func parseSelector(text string) (s selector, stored string, err error) {
 		s.matches, err = fileMatcher(text, groupNames)
 		stored = text
 	default:
-		err = fmt.Errorf("%.80q selects no rules: want ids such as 2019401, group:FILE, classtype:NAME, metadata:KEY VALUE, re:PATTERN, sigma:ID or *", text)
+		err = fmt.Errorf("%.80q selects no rules: want ids such as 2019401, group:FILE, classtype:NAME, metadata:KEY VALUE, re:PATTERN, sigma:ID or *",
+			text)
 	}
 	return s, stored, err
 }
@@ -90,7 +95,8 @@ func parseUint32(text string) (uint32, bool) {
 // parseIDs reads [gid:]sid[:rev] and [gid:]sid-[gid:]sid, with commas between them.
 func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 	var written []string
-	text = strings.NewReplacer(": ", ":", " :", ":", " - ", "-").Replace(width.Narrow.String(strings.ReplaceAll(text, "、", ",")))
+	text = strings.NewReplacer(": ", ":", " :", ":", " - ",
+		"-").Replace(width.Narrow.String(strings.ReplaceAll(text, "、", ",")))
 	for _, item := range strings.Fields(strings.ReplaceAll(text, ",", " ")) {
 		item = strings.TrimPrefix(item, "sid:")
 		from, to, isRange := strings.Cut(item, "-")
@@ -160,7 +166,8 @@ func requiredLiteral(pattern string) (longest string) {
 
 // glob compiles a pattern with the rules of fnmatch: * also matches slashes.
 func glob(pattern string) (*regexp.Regexp, error) {
-	expr := strings.NewReplacer(`\*`, ".*", `\?`, ".", `\[!`, "[^", `\[`, "[", `\]`, "]").Replace(regexp.QuoteMeta(pattern))
+	expr := strings.NewReplacer(`\*`, ".*", `\?`, ".", `\[!`, "[^", `\[`, "[", `\]`,
+		"]").Replace(regexp.QuoteMeta(pattern))
 	re, err := regexp.Compile("(?i)^" + expr + "$")
 	if err != nil {
 		return nil, fmt.Errorf("%.80q is no pattern of names", pattern)

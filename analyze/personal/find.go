@@ -141,7 +141,8 @@ func (f *finder) scanLine(text []byte, done, start int, n number) {
 }
 
 func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
-	if key.label == otherLabel || key.label == publishedLabel || n.digits[0] == '0' { // landlines among mobile phones do not make a column random
+	// landlines among mobile phones do not make a column random
+	if key.label == otherLabel || key.label == publishedLabel || n.digits[0] == '0' {
 		return
 	}
 	c := f.columns[key]
@@ -210,7 +211,8 @@ func cellEnds(ends []int, line []byte) []int {
 		switch {
 		case c == '"':
 			quoted = !quoted
-		case c == '\t', !tabs && !quoted && (c == ',' || c == '|'), c == ' ' && !tabs && !marks && i > 0 && line[i-1] != ' ' && !isDigitSeparator(line, i):
+		case c == '\t', !tabs && !quoted && (c == ',' || c == '|'),
+			c == ' ' && !tabs && !marks && i > 0 && line[i-1] != ' ' && !isDigitSeparator(line, i):
 			ends = append(ends, i)
 			if len(ends) == cellsMax {
 				return ends[:0]

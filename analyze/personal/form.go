@@ -124,7 +124,8 @@ const notNames = " 金额 方式 方法 方案 方向 文件 文号 文章 文�
 func IsName(word []byte) bool {
 	first, size := utf8.DecodeRune(word)
 	last, _ := utf8.DecodeLastRune(word)
-	if n := utf8.RuneCount(word); n < 2 || n > 4 || n == 4 && !strings.ContainsRune("欧司诸", first) || !strings.ContainsRune(surnames, first) {
+	if n := utf8.RuneCount(word); n < 2 || n > 4 || n == 4 && !strings.ContainsRune("欧司诸", first) ||
+		!strings.ContainsRune(surnames, first) {
 		return false
 	}
 	return !bytes.ContainsFunc(word[size:], outsideName) && !strings.ContainsRune("省市区县镇乡村局部厅处所号费州路街", last) &&

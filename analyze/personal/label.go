@@ -29,7 +29,10 @@ var wordsByEnd = sync.OnceValue(func() *[256][]labelWord {
 	}{
 		{Identity, "身份证,身份號,身份證,身份号,证件,社会保障号,社保号,id card,idcard,idcardno,id no,idno,id num,idnum,id number,idnumber,identity,national id,citizen id,cert no,certno," +
 			"驾驶证,残疾证,残疾人证,sfz,sfzh,sfzhm,sfzjh,gmsfhm,zjh,zjhm,aac002,aac147"},
-		{Phone, "手机,手機,电话,電話,联系方式,联系号码,phone,phones,phoneno,phonenumber,telephone,cellphone,mobile,mobiles,mobilephone,tel,cell,msisdn,contact,sjh,sjhm,lxdh,lxfs,dhhm,aae005"},
+		{
+			Phone,
+			"手机,手機,电话,電話,联系方式,联系号码,phone,phones,phoneno,phonenumber,telephone,cellphone,mobile,mobiles,mobilephone,tel,cell,msisdn,contact,sjh,sjhm,lxdh,lxfs,dhhm,aae005",
+		},
 		{Card, "银行卡,銀行卡,卡号,信用卡,借记卡,储蓄卡,一卡通,账号,帐号,账户,card,cardno,bankcard,bank,account,acct,pan,yhk,yhkh,yhzh,aae010"},
 		{Passport, "护照,護照,passport,hzhm"},
 		{otherLabel, "订单,单号,流水,运单,快递,序列,批次,条码,条形码,发票,合同,文号,索引号,受理号,办件,税号,注册号,许可证,时间戳,金额,总额,校验,随机,准考证,考号,考生号,学号,工号,报名号,证书号," +
@@ -71,7 +74,8 @@ func AppendWords(dst, name []byte) []byte {
 			continue
 		}
 		switch {
-		case i == 0, wide != (name[i-1] >= utf8.RuneSelf), !wide && !isLetter(name[i-1]) && !isDigit(name[i-1]), upper(i) && (lower(i-1) || lower(i+1)):
+		case i == 0, wide != (name[i-1] >= utf8.RuneSelf), !wide && !isLetter(name[i-1]) && !isDigit(name[i-1]),
+			upper(i) && (lower(i-1) || lower(i+1)):
 			dst = append(dst, ' ')
 		}
 		if upper(i) {
@@ -125,7 +129,9 @@ func hasName(text []byte) bool {
 
 // afterRole returns the text after a role such as 当事人, which official documents join to the name without a space.
 func afterRole(word []byte) []byte {
-	for _, role := range []string{"当事人", "申请人", "执行人", "代表人", "负责人", "监护人", "权利人", "被告人", "被告", "原告", "经营者", "户主", "村民", "居民", "患者", "姓名"} {
+	for _, role := range []string{
+		"当事人", "申请人", "执行人", "代表人", "负责人", "监护人", "权利人", "被告人", "被告", "原告", "经营者", "户主", "村民", "居民", "患者", "姓名",
+	} {
 		if _, name, ok := bytes.Cut(word, []byte(role)); ok {
 			return name
 		}

@@ -47,7 +47,8 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		}
 		n.from, n.to = from, to
 		digits := text[from:to]
-		if code := len(digits) - digitsMin; code > 0 && (string(digits[:code]) == "86" || string(digits[:code]) == "0086") {
+		if code := len(digits) - digitsMin; code > 0 &&
+			(string(digits[:code]) == "86" || string(digits[:code]) == "0086") {
 			digits = digits[code:]
 		}
 		for _, c := range digits {
@@ -84,7 +85,8 @@ next:
 		}
 		end := to
 		for _, size := range sizes[1:] {
-			if end == len(text) || text[end] != text[to] || !isDigit(text[end-1]) || endOfDigits(text, end+1) != end+1+size {
+			if end == len(text) || text[end] != text[to] || !isDigit(text[end-1]) ||
+				endOfDigits(text, end+1) != end+1+size {
 				continue next
 			}
 			end += 1 + size
@@ -97,11 +99,13 @@ next:
 // isStandalone reports whether text[from:to] is neither part of a word, a hash or a fraction, nor an amount of money.
 func isStandalone(text []byte, from, to int) bool {
 	before, after := text[:from], text[to:]
-	if from > 0 && (isLetter(text[from-1]) || isDigit(text[from-1])) || bytes.HasSuffix(before, []byte(".")) && from > 1 && isDigit(text[from-2]) {
+	if from > 0 && (isLetter(text[from-1]) || isDigit(text[from-1])) ||
+		bytes.HasSuffix(before, []byte(".")) && from > 1 && isDigit(text[from-2]) {
 		return false
 	}
 	if bytes.HasPrefix(after, []byte("元")) {
 		return false
 	}
-	return len(after) == 0 || !isLetter(after[0]) && !isDigit(after[0]) && (after[0] != '.' || len(after) == 1 || !isDigit(after[1]))
+	return len(after) == 0 ||
+		!isLetter(after[0]) && !isDigit(after[0]) && (after[0] != '.' || len(after) == 1 || !isDigit(after[1]))
 }

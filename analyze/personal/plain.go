@@ -40,7 +40,8 @@ func normalizeCheckX(text []byte) []byte {
 		}
 		out := make([]byte, 0, len(text))
 		for part := range bytes.SplitAfterSeq(text, sign) {
-			if before, ok := bytes.CutSuffix(part, sign); ok && len(before)-len(bytes.TrimRight(before, "0123456789")) == digits {
+			if before, ok := bytes.CutSuffix(part,
+				sign); ok && len(before)-len(bytes.TrimRight(before, "0123456789")) == digits {
 				out = append(append(out, before...), 'X')
 			} else {
 				out = append(out, part...)
@@ -116,7 +117,8 @@ func flatten(markup []byte) []byte {
 		name, more := z.TagName()
 		opens := token != html.EndTagToken
 		switch tag := atom.Lookup(name); tag {
-		case atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font: // word processors put them in the middle of numbers
+		case atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font:
+			// word processors put them in the middle of numbers
 		case atom.Tr, atom.Table:
 			out, inCell = cells.endRow(out), false
 			if tag == atom.Table {

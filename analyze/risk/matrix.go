@@ -79,7 +79,11 @@ type Rating struct {
 // Rate applies the matrices. Grades outside 1 to 5 are clamped.
 func (f Factors) Rate() Rating {
 	grade := func(n int) int { return min(max(n, 1), 5) }
-	r := Rating{Value: grade(max(f.Confidentiality, f.Integrity, f.Availability)), Threat: grade(f.Threat), Weakness: grade(f.Weakness - f.Controls)}
+	r := Rating{
+		Value:    grade(max(f.Confidentiality, f.Integrity, f.Availability)),
+		Threat:   grade(f.Threat),
+		Weakness: grade(f.Weakness - f.Controls),
+	}
 	r.Likelihood = method.Likelihood.at(r.Threat, r.Weakness)
 	r.Loss = method.Loss.at(r.Value, r.Weakness)
 	r.Risk = method.Risk.at(r.Loss.Grade, r.Likelihood.Grade)

@@ -32,7 +32,8 @@ const (
 	IsThere     = "fallen"
 	AsClient    = "client"    // the previous machine has been seen to use the vulnerable service
 	AsNeighbour = "neighbour" // both are in one /24 or /64, where traffic is seldom filtered
-	WithAccess  = "access"    // no vulnerability: the previous machine uses its database or administers it, and so has credentials
+	// no vulnerability: the previous machine uses its database or administers it, and so has credentials
+	WithAccess = "access"
 )
 
 // Step is one machine on a path.
@@ -94,11 +95,15 @@ func newGraph(machines []Machine) graph {
 		}
 		if len(m.Openings) > 0 {
 			around := segment(m.Address)
-			g.bySegment[around] = append(g.bySegment[around], Step{i, AsNeighbour, m.Openings[0].Port, m.Openings[0].ID})
+			g.bySegment[around] = append(g.bySegment[around], Step{
+				i, AsNeighbour, m.Openings[0].Port, m.Openings[0].ID,
+			})
 		}
 		for _, s := range m.Services {
 			step := Step{Machine: i, How: WithAccess, Port: s.Port}
-			if at := slices.IndexFunc(m.Openings, func(o Opening) bool { return o.Port == 0 || o.Port == s.Port }); at >= 0 {
+			if at := slices.IndexFunc(m.Openings, func(o Opening) bool {
+				return o.Port == 0 || o.Port == s.Port
+			}); at >= 0 {
 				step.How, step.Opening = AsClient, m.Openings[at].ID
 			} else if !slices.Contains(adminPorts, s.Port) {
 				continue

@@ -28,7 +28,8 @@ const (
 )
 
 var markNames = []string{
-	"important", "data", "unregistered", "unowned", "exposed", "surveyed", "weak", "exploitable", "reachable", "attacked", "fallen", "unanswered",
+	"important", "data", "unregistered", "unowned", "exposed", "surveyed",
+	"weak", "exploitable", "reachable", "attacked", "fallen", "unanswered",
 	"untended", "ticketed", "overdue",
 }
 

@@ -59,7 +59,12 @@ func TestPathsVanishWithTheirWeaknesses(t *testing.T) {
 		{Address: app, Openings: []Opening{{"shiro", 8080, false}}, Services: []Service{{Port: 8080, Clients: []netip.Addr{web}}}},
 		{Address: netip.MustParseAddr("10.0.3.1"), Marks: Important, Services: []Service{{Port: 3306, Clients: []netip.Addr{app}}}},
 		{Address: web.Next(), Marks: Important, Openings: []Opening{{"smb", 445, false}}},
-		{Address: netip.MustParseAddr("10.0.4.1"), Marks: Important, Openings: []Opening{{"rdp", 3389, false}}, Services: []Service{{Port: 53, Clients: []netip.Addr{web}}}},
+		{
+			Address:  netip.MustParseAddr("10.0.4.1"),
+			Marks:    Important,
+			Openings: []Opening{{"rdp", 3389, false}},
+			Services: []Service{{Port: 53, Clients: []netip.Addr{web}}},
+		},
 	}
 	want := func(paths string) {
 		t.Helper()

@@ -23,7 +23,8 @@ func TestForgedDatesResetNoCount(t *testing.T) {
 		for failures := 5; failures < 11; failures++ { // so that the forged line is also the one that fills the bucket
 			var events []*event.Event
 			for i := range failures {
-				events = append(events, logLine(i, 0, "user.name=li event.outcome=failure"), logLine(i, off-time.Duration(i)*time.Second, "user.name=li event.outcome=failure"))
+				events = append(events, logLine(i, 0, "user.name=li event.outcome=failure"),
+					logLine(i, off-time.Duration(i)*time.Second, "user.name=li event.outcome=failure"))
 			}
 			m := &Memory{}
 			if play(detector(t, read(t, guessed), m), append(events, logLine(20, 0, "user.name=li event.outcome=success"))...) == "" {

@@ -47,14 +47,23 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 		var before *table
 		for i, st := range s.steps {
 			t := cmp.Or(m.tables[s.id(i)], newTable(st.gauge))
-			d.steps = append(d.steps, &activeStep{table: t, scenario: s, step: st, previous: before, keep: st.keep(), evicted: &m.evicted, backdated: &m.backdated})
+			d.steps = append(d.steps, &activeStep{
+				table:     t,
+				scenario:  s,
+				step:      st,
+				previous:  before,
+				keep:      st.keep(),
+				evicted:   &m.evicted,
+				backdated: &m.backdated,
+			})
 			tables[s.id(i)], before = t, t
 		}
 	}
 	slices.Reverse(d.steps) // later steps first, so that one event never completes two
 	var matches []*rule.Expr
 	for _, p := range d.steps {
-		p.maxKeys, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.steps), stepShare), 1), append(matches, p.step.match)
+		p.maxKeys, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.steps), stepShare), 1),
+			append(matches, p.step.match)
 	}
 	m.tables, d.set = tables, sigma.SetOf(matches)
 	return d
@@ -70,7 +79,12 @@ func (d *Detector) Name() string { return Name }
 
 // NewJudge implements engine.EventDetector.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return &evaluator{steps: d.steps, matcher: d.set.NewEvaluator(), emit: emit, current: eventView{site: &d.site, model: d.model}}
+	return &evaluator{
+		steps:   d.steps,
+		matcher: d.set.NewEvaluator(),
+		emit:    emit,
+		current: eventView{site: &d.site, model: d.model},
+	}
 }
 
 type evaluator struct {
@@ -116,7 +130,12 @@ func (as *activeStep) observe(s *eventView) *completion {
 	if reason == nil || as.step.last && t.completed != nil && t.seen.Sub(t.completed.at).Abs() < as.scenario.quiet {
 		return nil
 	}
-	t.completed = &completion{s.earliest(), t.seen, append(slices.Clone(before.reasons), *reason), newest(slices.Concat(before.events, t.events), alert.EventsMax)}
+	t.completed = &completion{
+		s.earliest(),
+		t.seen,
+		append(slices.Clone(before.reasons), *reason),
+		newest(slices.Concat(before.events, t.events), alert.EventsMax),
+	}
 	return t.completed
 }
 
@@ -185,7 +204,9 @@ func (st *step) entity(s *eventView) string {
 		parts = append(parts, "host:"+clip(host))
 	}
 	for _, f := range st.by {
-		if !slices.Contains([]string{"source.ip", "source.port", "destination.ip", "destination.port", "target", "host.name", "dns.id"}, f.name) {
+		if !slices.Contains([]string{
+			"source.ip", "source.port", "destination.ip", "destination.port", "target", "host.name", "dns.id",
+		}, f.name) {
 			parts = append(parts, strings.TrimSuffix(f.name, ".name")+":"+clip(f.read(s)))
 		}
 	}

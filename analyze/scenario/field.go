@@ -88,7 +88,8 @@ func (v *eventView) host() string {
 }
 
 func (v *eventView) name() dnswatch.Name {
-	return dnswatch.Split(v.first(event.DNSQuestionName, event.URLDomain, event.TLSClientServerName, event.DestinationDomain))
+	return dnswatch.Split(v.first(event.DNSQuestionName, event.URLDomain, event.TLSClientServerName,
+		event.DestinationDomain))
 }
 
 func (v *eventView) address(name event.Name) netip.Addr {

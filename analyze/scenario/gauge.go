@@ -135,7 +135,9 @@ func (r *rhythm) add(st *step, s *eventView) *reason {
 	sorted := slices.Sorted(slices.Values(r.pauses))
 	r.pauses = slices.Delete(r.pauses, 0, 1)
 	median := sorted[len(sorted)/2]
-	if outliers := slices.DeleteFunc(sorted, func(d time.Duration) bool { return (d - median).Abs().Seconds() <= jitter*median.Seconds() }); len(outliers) > st.count/10 {
+	if outliers := slices.DeleteFunc(sorted, func(d time.Duration) bool {
+		return (d - median).Abs().Seconds() <= jitter*median.Seconds()
+	}); len(outliers) > st.count/10 {
 		return nil
 	}
 	return newReason("%d times, about every %s", "连续 %d 次，约每 %s 一次", st.count, median.Round(time.Second))
@@ -157,7 +159,8 @@ func (h *habit) add(st *step, s *eventView) *reason {
 	if !st.last && derived[st.of.name] == nil { // masking uses the last step's event, which does not have this value
 		return newReason("an unusual %s", "%s 不合习惯", st.of)
 	}
-	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.of, clip(st.of.read(s)), h.Days-1)
+	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.of, clip(st.of.read(s)),
+		h.Days-1)
 }
 
 type volume struct{ baseline.Volume }
@@ -173,9 +176,11 @@ func (v *volume) add(st *step, s *eventView) *reason {
 	}
 	switch verdict, found := v.Add(s.at, amount, st.limits); verdict {
 	case baseline.Surge:
-		return newReason("%.0f in this hour; the busiest hour of a usual day has %.0f", "本小时已达 %.0f，平日最忙的一小时为 %.0f", found, v.Usual)
+		return newReason("%.0f in this hour; the busiest hour of a usual day has %.0f", "本小时已达 %.0f，平日最忙的一小时为 %.0f",
+			found, v.Usual)
 	case baseline.Drift:
-		return newReason("drift, not learnt: the busiest hour of a day has crept from %.0f to %.0f", "缓慢漂移，未计入基线：每日最忙的一小时已从 %.0f 升至 %.0f", v.Usual, found)
+		return newReason("drift, not learnt: the busiest hour of a day has crept from %.0f to %.0f",
+			"缓慢漂移，未计入基线：每日最忙的一小时已从 %.0f 升至 %.0f", v.Usual, found)
 	default:
 		return nil
 	}
@@ -188,7 +193,8 @@ func (g *generated) add(_ *step, s *eventView) *reason {
 	if !found {
 		return nil
 	}
-	r := newReason("%d domains look generated, most of all %s", "%d 个域名像是算法生成的，最明显的是 %s", dnswatch.Batch, worst.Domain())
+	r := newReason("%d domains look generated, most of all %s", "%d 个域名像是算法生成的，最明显的是 %s", dnswatch.Batch,
+		worst.Domain())
 	for _, f := range s.model.Reasons(worst) {
 		r.en, r.zh = r.en+"; "+f.Name, r.zh+"；"+f.NameZH
 	}
@@ -216,7 +222,8 @@ func (f *flux) add(_ *step, s *eventView) *reason {
 		ttl = time.Duration(min(t.Number(), math.MaxInt32)) * time.Second
 	}
 	if networks, found := f.Add(s.at, s.resolved(), ttl); found {
-		return newReason("its addresses keep changing, over %d unrelated networks", "解析地址不断变化，分布在 %d 个互不相关的网段", networks)
+		return newReason("its addresses keep changing, over %d unrelated networks", "解析地址不断变化，分布在 %d 个互不相关的网段",
+			networks)
 	}
 	return nil
 }

@@ -106,7 +106,8 @@ func (as *activeStep) evictKeys(at time.Time) {
 	for removed := 0; len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys); {
 		oldest := as.order.Front()
 		t := oldest.Value.(*keyState)
-		switch idle := at.Sub(t.seen) > as.keep && (t.completed == nil || at.Sub(t.completed.at) > max(as.scenario.within, as.scenario.quiet)); {
+		switch idle := at.Sub(t.seen) > as.keep &&
+			(t.completed == nil || at.Sub(t.completed.at) > max(as.scenario.within, as.scenario.quiet)); {
 		case idle:
 		case len(as.keys) < as.maxKeys:
 			return

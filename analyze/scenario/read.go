@@ -33,7 +33,9 @@ const (
 // Read parses the scenarios of a file, one per YAML document. It returns a *rule.Error for each that it rejects.
 func Read(file string, text []byte, options rule.Options) (list []*Scenario, refused []error) {
 	if len(text) > fileMax || !utf8.Valid(text) {
-		return nil, []error{&rule.Error{File: file, Line: 1, Column: 1, Reason: "scenarios are UTF-8, at most 1 MiB a file"}}
+		return nil, []error{
+			&rule.Error{File: file, Line: 1, Column: 1, Reason: "scenarios are UTF-8, at most 1 MiB a file"},
+		}
 	}
 	parsed, problem := yamltext.Parse(document.PlainText(text))
 	if problem != nil {
@@ -46,10 +48,16 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, ref
 		}
 		r := reader{&form.Reader{ListMax: listMax}, selections}
 		s := r.scenario(doc.Body)
-		r.Need(!slices.ContainsFunc(list, func(other *Scenario) bool { return other.Name == s.Name }), doc.Body, "%q is there twice", s.Name)
+		r.Need(!slices.ContainsFunc(list, func(other *Scenario) bool { return other.Name == s.Name }), doc.Body,
+			"%q is there twice", s.Name)
 		r.Need(len(list) < Max, doc.Body, "there are more than %d scenarios", Max)
 		if r.Err != nil {
-			refused = append(refused, &rule.Error{File: file, Line: r.Err.Line, Column: r.Err.Column, Reason: r.Err.Reason})
+			refused = append(refused, &rule.Error{
+				File:   file,
+				Line:   r.Err.Line,
+				Column: r.Err.Column,
+				Reason: r.Err.Reason,
+			})
 			continue
 		}
 		list = append(list, s)
@@ -68,10 +76,12 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 	levels := []string{"critical", "high", "medium", "low"}
 	var by []field
 	r.Members(doc, form.Keys{
-		"scenario":   func(n ast.Node) { s.Name = r.Text(n) },
-		"title":      func(n ast.Node) { s.Title = r.Text(n) },
-		"title_zh":   func(n ast.Node) { s.TitleZH = r.Text(n) },
-		"level":      func(n ast.Node) { s.Level = alert.Level(1 + slices.Index(levels, form.OneOf(r.Reader, n, levels...))) },
+		"scenario": func(n ast.Node) { s.Name = r.Text(n) },
+		"title":    func(n ast.Node) { s.Title = r.Text(n) },
+		"title_zh": func(n ast.Node) { s.TitleZH = r.Text(n) },
+		"level": func(n ast.Node) {
+			s.Level = alert.Level(1 + slices.Index(levels, form.OneOf(r.Reader, n, levels...)))
+		},
 		"stage":      func(n ast.Node) { s.Stage = form.OneOf(r.Reader, n, correlate.Stages...) },
 		"techniques": func(n ast.Node) { s.Techniques = form.List(r.Reader, n, r.technique) },
 		"off": func(n ast.Node) {
@@ -111,9 +121,12 @@ func (r *reader) step(from ast.Node) *step {
 		"bucket": func(n ast.Node) {
 			use("bucket")
 			r.Members(n, form.Keys{
-				"holds": func(n ast.Node) { s.count = r.Number(n, 1, countMax) }, "leak": func(n ast.Node) { s.leak = r.span(n) }, "distinct": of,
+				"holds":    func(n ast.Node) { s.count = r.Number(n, 1, countMax) },
+				"leak":     func(n ast.Node) { s.leak = r.span(n) },
+				"distinct": of,
 			}, "holds", "leak")
-			r.Need(s.of.read == nil || s.count <= distinctMax, n, "a bucket holds at most %d distinct values", distinctMax)
+			r.Need(s.of.read == nil || s.count <= distinctMax, n, "a bucket holds at most %d distinct values",
+				distinctMax)
 		},
 		"volume": func(n ast.Node) {
 			use("volume")
@@ -152,6 +165,7 @@ func (r *reader) technique(n ast.Node) string {
 
 func (r *reader) field(n ast.Node) field {
 	f := fieldOf(r.Text(n))
-	r.Need(f.read != nil, n, "%q is no field: see docs/fields.md, or write one of %v", f, slices.Sorted(maps.Keys(derived)))
+	r.Need(f.read != nil, n, "%q is no field: see docs/fields.md, or write one of %v", f,
+		slices.Sorted(maps.Keys(derived)))
 	return f
 }

@@ -22,7 +22,8 @@ const (
 	LabelWhyZH = "why_zh"
 )
 
-// Shipped are the scenarios that come with the program. The text uses no key that an earlier release refuses, so it can be issued to any site.
+// Shipped are the scenarios that come with the program. The text uses no key that an earlier release refuses, so it can
+// be issued to any site.
 //
 //go:embed shipped.yaml
 var Shipped string

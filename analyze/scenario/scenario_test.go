@@ -70,9 +70,11 @@ const (
 
 // Each case has what comes before, then an event that completes the scenario, and one that is like it and does not.
 func TestEachScenarioAndItsLookalike(t *testing.T) {
-	const get, flow = in + "http.request.method=GET http.response.status_code=", out + "network.transport=tcp source.packets=9 destination.packets=9 destination.port="
+	const get, flow = in +
+		"http.request.method=GET http.response.status_code=", out + "network.transport=tcp source.packets=9 destination.packets=9 destination.port="
 	const inside, post = " source.ip=10.0.0.1 destination.ip=10.0.1.", in + "http.request.method=POST url.path="
-	const ssh, smb1 = in + "destination.port=22 network.protocol=ssh source.packets=20 destination.packets=15 destination.bytes=", " destination.port=445 fengsui.smb.command=SMB1_COMMAND_TREE_CONNECT_ANDX"
+	const ssh, smb1 = in +
+		"destination.port=22 network.protocol=ssh source.packets=20 destination.packets=15 destination.bytes=", " destination.port=445 fengsui.smb.command=SMB1_COMMAND_TREE_CONNECT_ANDX"
 	const syn, echo = " destination.port=23 fengsui.flow.tcp_flags_client=S", " network.transport=icmp fengsui.icmp.type="
 	shipped, week := read(t, Shipped), series(7, day, out+passed)
 	for _, c := range []struct {
@@ -84,13 +86,37 @@ func TestEachScenarioAndItsLookalike(t *testing.T) {
 		{"password-burst", series(4, 0, failed), at(2, failed), at(3, failed), "[5 times in 2s]"},
 		{"short-sessions", series(7, 5, ssh+"3400"), at(35, ssh+"3400"), at(35, ssh+"9000"), "[8 times in 35s]"},
 		{"web-login-guessing", series(29, 0, post+"/doLogin.do"), at(1, post+"/doLogin.do"), at(1, post+"/save.do"), "[30 times in 1s]"},
-		{"host-sweep", series(5, 0, inside+"#"+syn), at(1, inside+"9"+syn), at(1, inside+"9"+strings.Replace(syn, "=S", "=APSF", 1)), "[6 different destination.ip in 1s]"},
+		{
+			"host-sweep",
+			series(5, 0, inside+"#"+syn),
+			at(1, inside+"9"+syn),
+			at(1, inside+"9"+strings.Replace(syn, "=S", "=APSF", 1)),
+			"[6 different destination.ip in 1s]",
+		},
 		{"ping-sweep", series(11, 0, inside+"#"+echo+"8"), at(1, inside+"99"+echo+"8"), at(1, inside+"99"+echo+"3"), "[12 different destination.ip in 1s]"},
-		{"outbound-scan", series(19, 0, "source.ip=10.0.0.1 destination.ip=1.1.2.#"+syn), at(1, out+syn), at(1, inside+"9"+syn), "[20 different destination.ip in 1s]"},
+		{
+			"outbound-scan",
+			series(19, 0, "source.ip=10.0.0.1 destination.ip=1.1.2.#"+syn),
+			at(1, out+syn),
+			at(1, inside+"9"+syn),
+			"[20 different destination.ip in 1s]",
+		},
 		{"web-scan", series(24, 0, get+"404 url.path=/a#"), at(1, get+"404 url.path=/b"), at(1, get+"404 url.path=/b.png"), "[25 different url.path in 1s]"},
-		{"smb-worm", series(3, 1, inside+"#"+smb1), at(3, inside+"9"+smb1), at(3, inside+"9"+strings.Replace(smb1, "SMB1", "SMB2", 1)), "[4 different destination.ip in 3s]"},
+		{
+			"smb-worm",
+			series(3, 1, inside+"#"+smb1),
+			at(3, inside+"9"+smb1),
+			at(3, inside+"9"+strings.Replace(smb1, "SMB1", "SMB2", 1)),
+			"[4 different destination.ip in 3s]",
+		},
 		{"password-guessing", series(9, 1, failed), at(119, failed), at(120, failed), "[10 times in 1m59s]"},
-		{"password-spraying", series(9, 1, failed+" user.name=u#"), at(9, failed+" user.name=v"), at(9, failed+" user.name=U1"), "[10 different user.name in 9s]"},
+		{
+			"password-spraying",
+			series(9, 1, failed+" user.name=u#"),
+			at(9, failed+" user.name=v"),
+			at(9, failed+" user.name=U1"),
+			"[10 different user.name in 9s]",
+		},
 		{"password-guessed", series(15, 1, failed), at(20, in+passed), at(2000, in+passed), "[15 times in 14s]"},
 		{"password-guessed", series(15, 1, failed), at(14, in+passed), at(-1, in+passed), "[15 times in 14s]"},
 		{"login-elsewhere", week, at(7*day, in+passed), at(7*day, "source.ip=10.9.9.9"+passed), "[place 1.1.0.0/16 is not among the habits of 7 days]"},
@@ -104,7 +130,13 @@ func TestEachScenarioAndItsLookalike(t *testing.T) {
 			at(day, get+"200 url.path=/up/a.jsp"), at(day, get+"200 url.path=/index.jsp"), "[]",
 		},
 		{"calling-home", append(series(10, 60, flow+"4444"), at(700, flow+"4444")), at(770, flow+"4444"), at(900, flow+"4444"), "[12 times, about every 1m0s]"},
-		{"database-sensitive", nil, at(0, in+"fengsui.db.operation=DELETE fengsui.db.rows=50000"), at(0, in+"fengsui.db.operation=DELETE fengsui.db.rows=5"), "[]"},
+		{
+			"database-sensitive",
+			nil,
+			at(0, in+"fengsui.db.operation=DELETE fengsui.db.rows=50000"),
+			at(0, in+"fengsui.db.operation=DELETE fengsui.db.rows=5"),
+			"[]",
+		},
 	} {
 		one := slices.DeleteFunc(slices.Clone(shipped), func(s *Scenario) bool { return s.Name != c.name })
 		if got := play(detector(t, one, &Memory{}), append(slices.Clone(c.before), c.yes, c.yes)...); got != c.why {

@@ -109,7 +109,10 @@ func (a *atom) literal() string {
 }
 
 // commonTexts occur in many events, and so are poor triggers for a rule.
-var commonTexts = []string{"microsoft", "windows", "system32", "powershell.exe", "cmd.exe", "program files", ".exe", "http", `c:\`, `\appdata\`, "users"}
+var commonTexts = []string{
+	"microsoft", "windows", "system32", "powershell.exe", "cmd.exe",
+	"program files", ".exe", "http", `c:\`, `\appdata\`, "users",
+}
 
 // frequency estimates how often the atom holds, from 0 to 1. An atom with 1 is useless as a trigger.
 func (a *atom) frequency() float64 {

@@ -92,7 +92,9 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, with int32) bool {
 	if !ev.isNonEmpty(i) || !ev.isNonEmpty(with) {
 		return false
 	}
-	if fields := ev.e.Fields(); !t.Before && !t.After && (fields[i].Type() != event.TypeText || fields[with].Type() != event.TypeText) { // 5 is 5.0
+	// 5 is 5.0
+	if fields := ev.e.Fields(); !t.Before && !t.After &&
+		(fields[i].Type() != event.TypeText || fields[with].Type() != event.TypeText) {
 		x, ok := ev.number(i)
 		if y, also := ev.number(with); ok && also {
 			return x == y
@@ -143,7 +145,10 @@ func (ev *Evaluator) number(i int32) (rule.Exact, bool) {
 }
 
 // timeLayouts are the formats of times in text fields. A time without a zone is used as written.
-var timeLayouts = []string{time.RFC3339Nano, "2006-01-02 15:04:05.999999999", "2006-01-02T15:04:05.999999999", "2006-01-02", "15:04:05", "02/Jan/2006:15:04:05 -0700", "1/2/2006 3:04:05 PM"}
+var timeLayouts = []string{
+	time.RFC3339Nano, "2006-01-02 15:04:05.999999999", "2006-01-02T15:04:05.999999999",
+	"2006-01-02", "15:04:05", "02/Jan/2006:15:04:05 -0700", "1/2/2006 3:04:05 PM",
+}
 
 func (ev *Evaluator) timeValue(i int32) (time.Time, bool) {
 	f := &ev.e.Fields()[i]

@@ -74,11 +74,14 @@ func (s *Set) linkInputs(r *Rule) string {
 		case i < 0:
 			return fmt.Sprintf("correlation: no rule of this set has the id or name %q", name)
 		case s.rules[i].Window != nil && s.rules[i].Window.Reached() == 0:
-			return fmt.Sprintf("correlation: rule %q is known only when its time is over, and cannot be correlated further", name)
+			return fmt.Sprintf(
+				"correlation: rule %q is known only when its time is over, and cannot be correlated further", name)
 		}
 		o := s.rules[i]
 		o.Silent = o.Silent || !r.Window.Generate
-		o.feeds = append(o.feeds, correlationInput{r, part, o.fieldsFor(r.Window, r.Window.GroupBy), o.fieldsFor(r.Window, r.Window.Fields)})
+		o.feeds = append(o.feeds, correlationInput{
+			r, part, o.fieldsFor(r.Window, r.Window.GroupBy), o.fieldsFor(r.Window, r.Window.Fields),
+		})
 	}
 	return ""
 }

@@ -63,7 +63,8 @@ func TestCorrelation(t *testing.T) {
 	f("title: many\ncorrelation: {type: value_count, rules: [failed], group-by: [ip], timespan: 1m, condition: {gte: 2, field: user}}\n",
 		"fail 1 x,fail 1 X,fail 1 y", "many[1][2 3]")
 	// Correlations upon correlations, with a field that has two names.
-	f(many+"---\ntitle: broken in\ncorrelation:\n  type: temporal_ordered\n  rules: [many, done]\n  group-by: [who]\n  aliases: {who: {many: ip, done: user}}\n  timespan: 1m\n",
+	f(many+
+		"---\ntitle: broken in\ncorrelation:\n  type: temporal_ordered\n  rules: [many, done]\n  group-by: [who]\n  aliases: {who: {many: ip, done: user}}\n  timespan: 1m\n",
 		"ok - 7,fail 7,fail 7,ok - 7", "broken in[7][3 4]")
 	f("title: old\nlogsource: {product: p}\ndetection:\n  s: {a: fail}\n  condition: s | count(user) by ip > 1\n  timeframe: 1m\n",
 		"fail 1 x,fail 1 y", "failed; failed; old[1][1 2]")

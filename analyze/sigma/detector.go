@@ -72,7 +72,12 @@ var grades = map[string]struct {
 	grade    alert.Level
 	severity int
 }{
-	"critical": {alert.Critical, 1}, "high": {alert.High, 1}, "medium": {alert.Medium, 2}, "": {alert.Medium, 2}, "low": {alert.Low, 3}, "informational": {alert.Low, 4},
+	"critical":      {alert.Critical, 1},
+	"high":          {alert.High, 1},
+	"medium":        {alert.Medium, 2},
+	"":              {alert.Medium, 2},
+	"low":           {alert.Low, 3},
+	"informational": {alert.Low, 4},
 }
 
 // lineMax is how much of an event's text an alert carries.
@@ -83,7 +88,8 @@ func Quote(e *event.Event) *alert.Alert {
 	a := &alert.Alert{Action: "allowed", Count: 1}
 	if e != nil {
 		a.Time, a.Line, a.Entity = e.When(), eventText(e), entity(e)
-		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort), endpointOf(e, event.DestinationIP, event.DestinationPort)
+		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort),
+			endpointOf(e, event.DestinationIP, event.DestinationPort)
 		if e.Sequence != 0 {
 			a.Events = []uint64{e.Sequence}
 		}
@@ -93,7 +99,8 @@ func Quote(e *event.Event) *alert.Alert {
 
 func (f *Finding) alert() *alert.Alert {
 	a, g := Quote(f.Event), grades[f.Rule.Level]
-	a.Detector, a.Rule, a.Msg, a.Class, a.Severity, a.Grade = alert.Sigma, f.Rule.Key(), f.Rule.Title, sourceText(f.Rule.Source), g.severity, g.grade
+	a.Detector, a.Rule, a.Msg, a.Class, a.Severity, a.Grade = alert.Sigma, f.Rule.Key(), f.Rule.Title,
+		sourceText(f.Rule.Source), g.severity, g.grade
 	if t := f.Rule.Techniques(); len(t) > 0 {
 		a.Metadata = map[string][]string{"mitre_technique_id": t}
 	}

@@ -86,7 +86,8 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 		clear(ev.tried)
 		ev.generation = 1
 	}
-	ev.known, ev.tried, ev.seen = grown(ev.known, len(m.atoms)), grown(ev.tried, len(m.atoms)), grown(ev.seen, len(m.rules))
+	ev.known, ev.tried, ev.seen = grown(ev.known, len(m.atoms)), grown(ev.tried, len(m.atoms)),
+		grown(ev.seen, len(m.rules))
 	ev.heads = zeroed(ev.heads, len(m.slots))
 	ev.values = zeroed(ev.values, len(e.Fields()))
 	ev.links = append(ev.links[:0], link{})

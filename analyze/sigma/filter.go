@@ -48,7 +48,9 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 // encoder escapes, since lists are stored as JSON.
 func (a *atom) filter(o Origin) string {
 	text := ""
-	for _, piece := range strings.FieldsFunc(a.literal(), func(c rune) bool { return c < ' ' || strings.ContainsRune(`\"/<>&`, c) }) {
+	for _, piece := range strings.FieldsFunc(a.literal(), func(c rune) bool {
+		return c < ' ' || strings.ContainsRune(`\"/<>&`, c)
+	}) {
 		if len(piece) > len(text) {
 			text = piece
 		}

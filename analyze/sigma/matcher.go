@@ -36,8 +36,13 @@ type matcher struct {
 // build compiles the rules for events of one origin.
 func build(all []*Rule, o Origin) *matcher {
 	b := builder{
-		matcher: &matcher{rules: rulesFor(all, o), slots: make([]*index, 1), byName: make([][]slot, event.Names()), byText: map[string][]slot{}},
-		origin:  o, atoms: map[string]int32{}, fields: map[string]slot{"": 0},
+		matcher: &matcher{
+			rules:  rulesFor(all, o),
+			slots:  make([]*index, 1),
+			byName: make([][]slot, event.Names()),
+			byText: map[string][]slot{},
+		},
+		origin: o, atoms: map[string]int32{}, fields: map[string]slot{"": 0},
 	}
 	for _, r := range b.rules {
 		b.conds = append(b.conds, b.cond(o.condition(r)))

@@ -7,7 +7,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Security event 4688 is a process_creation with fewer fields than Sysmon's. Its origin has these further categories, which no rule names.
+// Security event 4688 is a process_creation with fewer fields than Sysmon's. Its origin has these further categories,
+// which no rule names.
 const (
 	category4688  = "security_4688"
 	noCommandLine = "no_command_line" // logged only if a Windows policy enables it
@@ -55,11 +56,14 @@ func (o Origin) lacks(field string) bool {
 		return o.hasCategory(noParent)
 	case "IntegrityLevel", "MandatoryLabel":
 		return o.hasCategory(noIntegrity)
-	case "", "Image", "User", "ParentUser", "LogonId", "ProcessId", "ParentProcessId", "NewProcessName", "NewProcessId", "TokenElevationType",
-		"EventID", "Channel", "Computer", "ComputerName", "Hostname", "Provider_Name", "process.executable", "process.pid", "process.parent.pid", "user.name", "host.name":
+	case "", "Image", "User", "ParentUser", "LogonId", "ProcessId", "ParentProcessId", "NewProcessName",
+		"NewProcessId", "TokenElevationType",
+		"EventID", "Channel", "Computer", "ComputerName", "Hostname", "Provider_Name", "process.executable",
+		"process.pid", "process.parent.pid", "user.name", "host.name":
 		return false
 	}
-	return !eventTimeFields[field] && !strings.HasPrefix(field, "Subject") && !strings.HasPrefix(field, "TargetUser") && field != "TargetDomainName"
+	return !eventTimeFields[field] && !strings.HasPrefix(field, "Subject") && !strings.HasPrefix(field, "TargetUser") &&
+		field != "TargetDomainName"
 }
 
 // condition returns the condition of a rule for events of this origin, or nil if none can match.

@@ -74,7 +74,9 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 		}
 	}
 	refused = append(refused, s.resolveCorrelations()...)
-	slices.SortStableFunc(refused, func(a, b *rule.Error) int { return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line)) })
+	slices.SortStableFunc(refused, func(a, b *rule.Error) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
+	})
 	return s, refused
 }
 
@@ -107,7 +109,9 @@ func (s *Set) applyFilter(f *rule.Rule) bool {
 }
 
 func isNamedIn(names []string, r *rule.Rule) bool {
-	return slices.ContainsFunc(names, func(n string) bool { return n != "" && (n == r.ID || n == r.Name || n == "any") })
+	return slices.ContainsFunc(names, func(n string) bool {
+		return n != "" && (n == r.ID || n == r.Name || n == "any")
+	})
 }
 
 // Rules lists the rules, in the order of their files.
@@ -134,7 +138,8 @@ func (s *Set) matcher(o Origin) *matcher {
 func (s *Set) catchAllOrigin() Origin {
 	var products, categories, services []string
 	for _, r := range s.rules {
-		products, categories, services = append(products, r.Source.Product), append(categories, r.Source.Category), append(services, r.Source.Service)
+		products, categories, services = append(products, r.Source.Product), append(categories, r.Source.Category),
+			append(services, r.Source.Service)
 	}
 	all := func(names []string) string {
 		slices.Sort(names)

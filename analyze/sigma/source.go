@@ -30,48 +30,99 @@ func listContains(list, one string) bool {
 
 // matchesSource reports whether a rule with log source s applies to events of this origin.
 func (o Origin) matchesSource(s rule.Source) bool {
-	return (s.Product == "" || o.hasProduct(s.Product)) && (s.Category == "" || o.hasCategory(s.Category)) && (s.Service == "" || o.hasService(s.Service))
+	return (s.Product == "" || o.hasProduct(s.Product)) && (s.Category == "" || o.hasCategory(s.Category)) &&
+		(s.Service == "" || o.hasService(s.Service))
 }
 
 // channels maps Windows event log channels to Sigma services.
 var channels = map[string]string{
-	"security": "security", "system": "system", "application": "application", "windows powershell": "powershell-classic", "dns server": "dns-server",
-	"msexchange management": "msexchange-management", "openssh/operational": "openssh", "powershellcore/operational": "powershell",
-	"microsoft-servicebus-client/operational": "servicebus-client", "microsoft-servicebus-client/admin": "servicebus-client",
-	"linux-sysmon/operational": "sysmon",
+	"security":                   "security",
+	"system":                     "system",
+	"application":                "application",
+	"windows powershell":         "powershell-classic",
+	"dns server":                 "dns-server",
+	"msexchange management":      "msexchange-management",
+	"openssh/operational":        "openssh",
+	"powershellcore/operational": "powershell",
+	"microsoft-servicebus-client/operational": "servicebus-client",
+	"microsoft-servicebus-client/admin":       "servicebus-client",
+	"linux-sysmon/operational":                "sysmon",
 }
 
 // channelsOfMicrosoft are those whose name begins with "Microsoft-Windows-".
 var channelsOfMicrosoft = map[string]string{
-	"sysmon/operational": "sysmon", "powershell/operational": "powershell", "windows defender/operational": "windefend", "ntlm/operational": "ntlm",
-	"windows firewall with advanced security/firewall": "firewall-as", "dns client events/operational": "dns-client", "dns-client/operational": "dns-client",
-	"dns-server/analytical": "dns-server-analytic", "dns-server/audit": "dns-server-audit", "dhcp-server/operational": "dhcp",
-	"wmi-activity/operational": "wmi", "taskscheduler/operational": "taskscheduler", "bits-client/operational": "bits-client", "capi2/operational": "capi2",
-	"application-experience/program-telemetry": "application-experience", "application-experience/program-compatibility-assistant": "application-experience",
-	"applocker/msi and script": "applocker", "applocker/exe and dll": "applocker", "applocker/packaged app-deployment": "applocker",
-	"applocker/packaged app-execution": "applocker", "appmodel-runtime/admin": "appmodel-runtime", "appxdeploymentserver/operational": "appxdeployment-server",
-	"appxpackaging/operational": "appxpackaging-om", "bitlocker/bitlocker management": "bitlocker",
+	"sysmon/operational":                                     "sysmon",
+	"powershell/operational":                                 "powershell",
+	"windows defender/operational":                           "windefend",
+	"ntlm/operational":                                       "ntlm",
+	"windows firewall with advanced security/firewall":       "firewall-as",
+	"dns client events/operational":                          "dns-client",
+	"dns-client/operational":                                 "dns-client",
+	"dns-server/analytical":                                  "dns-server-analytic",
+	"dns-server/audit":                                       "dns-server-audit",
+	"dhcp-server/operational":                                "dhcp",
+	"wmi-activity/operational":                               "wmi",
+	"taskscheduler/operational":                              "taskscheduler",
+	"bits-client/operational":                                "bits-client",
+	"capi2/operational":                                      "capi2",
+	"application-experience/program-telemetry":               "application-experience",
+	"application-experience/program-compatibility-assistant": "application-experience",
+	"applocker/msi and script":                               "applocker",
+	"applocker/exe and dll":                                  "applocker",
+	"applocker/packaged app-deployment":                      "applocker",
+	"applocker/packaged app-execution":                       "applocker",
+	"appmodel-runtime/admin":                                 "appmodel-runtime",
+	"appxdeploymentserver/operational":                       "appxdeployment-server",
+	"appxpackaging/operational":                              "appxpackaging-om",
+	"bitlocker/bitlocker management":                         "bitlocker",
 	"certificateservicesclient-lifecycle-system/operational": "certificateservicesclient-lifecycle-system",
-	"codeintegrity/operational":                              "codeintegrity-operational", "diagnosis-scripted/operational": "diagnosis-scripted",
-	"driverframeworks-usermode/operational": "driver-framework", "hyper-v-worker": "hyper-v-worker", "hyper-v-worker-admin": "hyper-v-worker",
-	"kernel-eventtracing": "kernel-event-tracing", "kernel-eventtracing/admin": "kernel-event-tracing",
-	"kernel-shimengine/operational": "kernel-shimengine", "kernel-shimengine/diagnostic": "kernel-shimengine",
-	"ldap-client/debug": "ldap", "lsa/operational": "lsa-server", "ntfs/operational": "ntfs", "printservice/admin": "printservice-admin",
-	"printservice/operational": "printservice-operational", "security-mitigations/kernel mode": "security-mitigations",
-	"security-mitigations/kernelmode": "security-mitigations", "security-mitigations/user mode": "security-mitigations",
-	"security-mitigations/usermode": "security-mitigations", "sense/operational": "sense", "shell-core/operational": "shell-core",
-	"smbclient/security": "smbclient-security", "smbclient/connectivity": "smbclient-connectivity", "smbserver/security": "smbserver-security",
-	"terminalservices-localsessionmanager/operational": "terminalservices-localsessionmanager", "vhdmp/operational": "vhdmp",
-	"winrm/operational": "winrm", "iis-configuration/operational": "iis-configuration",
+	"codeintegrity/operational":                              "codeintegrity-operational",
+	"diagnosis-scripted/operational":                         "diagnosis-scripted",
+	"driverframeworks-usermode/operational":                  "driver-framework",
+	"hyper-v-worker":                                         "hyper-v-worker",
+	"hyper-v-worker-admin":                                   "hyper-v-worker",
+	"kernel-eventtracing":                                    "kernel-event-tracing",
+	"kernel-eventtracing/admin":                              "kernel-event-tracing",
+	"kernel-shimengine/operational":                          "kernel-shimengine",
+	"kernel-shimengine/diagnostic":                           "kernel-shimengine",
+	"ldap-client/debug":                                      "ldap",
+	"lsa/operational":                                        "lsa-server",
+	"ntfs/operational":                                       "ntfs",
+	"printservice/admin":                                     "printservice-admin",
+	"printservice/operational":                               "printservice-operational",
+	"security-mitigations/kernel mode":                       "security-mitigations",
+	"security-mitigations/kernelmode":                        "security-mitigations",
+	"security-mitigations/user mode":                         "security-mitigations",
+	"security-mitigations/usermode":                          "security-mitigations",
+	"sense/operational":                                      "sense",
+	"shell-core/operational":                                 "shell-core",
+	"smbclient/security":                                     "smbclient-security",
+	"smbclient/connectivity":                                 "smbclient-connectivity",
+	"smbserver/security":                                     "smbserver-security",
+	"terminalservices-localsessionmanager/operational":       "terminalservices-localsessionmanager",
+	"vhdmp/operational":                                      "vhdmp",
+	"winrm/operational":                                      "winrm",
+	"iis-configuration/operational":                          "iis-configuration",
 }
 
 // sysmonCategories maps Sysmon event ids to Sigma categories.
 var sysmonCategories = map[uint64]string{
-	1: "process_creation", 2: "file_change", 3: "network_connection", 4: "sysmon_status", 5: "process_termination", 6: "driver_load", 7: "image_load",
-	8: "create_remote_thread", 9: "raw_access_thread", 10: "process_access", 11: "file_event", 12: "registry_add,registry_delete,registry_event",
-	13: "registry_set,registry_event", 14: "registry_rename,registry_event", 15: "create_stream_hash", 16: "sysmon_status", 17: "pipe_created",
-	18: "pipe_created", 19: "wmi_event", 20: "wmi_event", 21: "wmi_event", 22: "dns_query", 23: "file_delete", 24: "clipboard_capture",
-	25: "process_tampering", 26: "file_delete", 27: "file_block_executable", 28: "file_block_shredding", 29: "file_executable_detected", 255: "sysmon_error",
+	1: "process_creation", 2: "file_change", 3: "network_connection",
+	4: "sysmon_status", 5: "process_termination", 6: "driver_load", 7: "image_load",
+	8:  "create_remote_thread",
+	9:  "raw_access_thread",
+	10: "process_access",
+	11: "file_event",
+	12: "registry_add,registry_delete,registry_event",
+	13: "registry_set,registry_event",
+	14: "registry_rename,registry_event",
+	15: "create_stream_hash",
+	16: "sysmon_status",
+	17: "pipe_created",
+	18: "pipe_created", 19: "wmi_event", 20: "wmi_event",
+	21: "wmi_event", 22: "dns_query", 23: "file_delete", 24: "clipboard_capture",
+	25: "process_tampering", 26: "file_delete", 27: "file_block_executable",
+	28: "file_block_shredding", 29: "file_executable_detected", 255: "sysmon_error",
 }
 
 // windowsOrigin derives an event's origin from its channel and id. Channel names are case-insensitive, because some
@@ -105,15 +156,33 @@ func windowsOrigin(channel string, id uint64) Origin {
 // trafficOrigins are the origins of the sensor's own events, by kind: the logs that Zeek would have written, and the
 // category of the equivalent proxy, web server or resolver logs.
 var trafficOrigins = map[string]Origin{
-	event.KindFlow: {"zeek", "firewall", "conn", true}, event.KindHTTP: {"zeek", "proxy,webserver", "http", true}, event.KindDNS: {"zeek", "dns", "dns", true},
-	event.KindTLS: {"zeek", "", "ssl,x509", true}, "smb": {"zeek", "", "smb_files,smb_mapping", true}, "rdp": {"zeek", "", "rdp", true}, "dcerpc": {"zeek", "", "dce_rpc", true},
-	"krb5": {"zeek", "", "kerberos", true}, "ssh": {"zeek", "", "ssh", true}, "ftp": {"zeek", "", "ftp", true}, "smtp": {"zeek", "", "smtp", true}, "snmp": {"zeek", "", "snmp", true},
-	event.KindFile: {"zeek", "", "files", true}, "mysql": {"zeek", "database", "mysql", true}, "pgsql": {"zeek", "database", "postgresql", true},
-	"mssql": {"", "database", "", true}, "tns": {"", "database", "", true},
+	event.KindFlow: {"zeek", "firewall", "conn", true},
+	event.KindHTTP: {"zeek", "proxy,webserver", "http", true},
+	event.KindDNS:  {"zeek", "dns", "dns", true},
+	event.KindTLS:  {"zeek", "", "ssl,x509", true},
+	"smb":          {"zeek", "", "smb_files,smb_mapping", true},
+	"rdp":          {"zeek", "", "rdp", true},
+	"dcerpc":       {"zeek", "", "dce_rpc", true},
+	"krb5":         {"zeek", "", "kerberos", true},
+	"ssh":          {"zeek", "", "ssh", true},
+	"ftp":          {"zeek", "", "ftp", true},
+	"smtp":         {"zeek", "", "smtp", true},
+	"snmp":         {"zeek", "", "snmp", true},
+	event.KindFile: {"zeek", "", "files", true},
+	"mysql":        {"zeek", "database", "mysql", true},
+	"pgsql":        {"zeek", "database", "postgresql", true},
+	"mssql":        {"", "database", "", true},
+	"tns":          {"", "database", "", true},
 }
 
 // zeekLogKinds maps Zeek logs to the equivalent kinds of event.
-var zeekLogKinds = map[string]string{"conn": event.KindFlow, "http": event.KindHTTP, "dns": event.KindDNS, "mysql": "mysql", "postgresql": "pgsql"}
+var zeekLogKinds = map[string]string{
+	"conn":       event.KindFlow,
+	"http":       event.KindHTTP,
+	"dns":        event.KindDNS,
+	"mysql":      "mysql",
+	"postgresql": "pgsql",
+}
 
 // extraLinuxLogs are the logs in which a Linux service's lines also appear. The lines of all other services appear in
 // syslog.
@@ -124,8 +193,13 @@ var extraLinuxLogs = map[string]string{
 // combinedLogServices lists the services of products that write them all into one log, so that an event does not name
 // its service.
 var combinedLogServices = map[string]string{
-	"cisco": "aaa,bgp,ldp,syslog", "huawei": "bgp,ldp", "juniper": "bgp,ldp", "fortigate": "event,traffic,utm", "fortios": "event,sslvpnd",
-	"paloalto": "globalprotect", "apache": "apache,access,error",
+	"cisco":     "aaa,bgp,ldp,syslog",
+	"huawei":    "bgp,ldp",
+	"juniper":   "bgp,ldp",
+	"fortigate": "event,traffic,utm",
+	"fortios":   "event,sslvpnd",
+	"paloalto":  "globalprotect",
+	"apache":    "apache,access,error",
 }
 
 // sourceKey holds the raw fields from which an origin is derived. It is the key for caching matchers.
@@ -147,7 +221,8 @@ func sourceKeyOf(e *event.Event) sourceKey {
 		}
 		return p
 	}
-	if e.Class == event.ClassTraffic && e.Find(event.LogsourceProduct) == nil && e.Find(event.LogsourceCategory) == nil {
+	if e.Class == event.ClassTraffic && e.Find(event.LogsourceProduct) == nil &&
+		e.Find(event.LogsourceCategory) == nil {
 		return sourceKey{kind: e.Kind}
 	}
 	text := func(n event.Name) string {
@@ -157,7 +232,9 @@ func sourceKeyOf(e *event.Event) sourceKey {
 		return ""
 	}
 	return sourceKey{
-		product: text(event.LogsourceProduct), category: text(event.LogsourceCategory), service: text(event.LogsourceService),
+		product:  text(event.LogsourceProduct),
+		category: text(event.LogsourceCategory),
+		service:  text(event.LogsourceService),
 	}
 }
 
@@ -188,7 +265,11 @@ func (k sourceKey) origin() Origin {
 		}
 		return o
 	}
-	o := Origin{Product: strings.ToLower(k.product), Category: strings.ToLower(k.category), Service: strings.ToLower(k.service)}
+	o := Origin{
+		Product:  strings.ToLower(k.product),
+		Category: strings.ToLower(k.category),
+		Service:  strings.ToLower(k.service),
+	}
 	if t, ok := trafficOrigins[zeekLogKinds[o.Service]]; ok && o.Product == "zeek" && o.Category == "" {
 		o.Category = t.Category
 	}
@@ -227,7 +308,11 @@ func (o Origin) hasAllFields(x *rule.Expr) bool {
 		return !slices.ContainsFunc(x.Of, func(part *rule.Expr) bool { return !o.hasAllFields(part) })
 	}
 	for _, field := range []string{x.Test.Field, x.Test.With} {
-		if field != "" && !slices.ContainsFunc(fieldNames(field, o), func(name string) bool { _, known := event.Lookup(name); return known }) {
+		if field != "" &&
+			!slices.ContainsFunc(fieldNames(field, o), func(name string) bool {
+				_, known := event.Lookup(name)
+				return known
+			}) {
 			return false
 		}
 	}

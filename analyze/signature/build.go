@@ -67,9 +67,13 @@ type builder struct {
 func newBuilder(c *compiler, src *rule.Rule) *builder {
 	payload := &stepList{}
 	return &builder{
-		c: c, src: src, out: &sig{Meta: Meta{GID: 1, Priority: 3, File: src.Pos.File, Line: src.Pos.Line}, dirs: bothDirs},
-		lists: []*stepList{payload}, cur: payload, listOfContent: map[*inspect.Content]*stepList{},
-		vars: map[string]inspect.Var{},
+		c:             c,
+		src:           src,
+		out:           &sig{Meta: Meta{GID: 1, Priority: 3, File: src.Pos.File, Line: src.Pos.Line}, dirs: bothDirs},
+		lists:         []*stepList{payload},
+		cur:           payload,
+		listOfContent: map[*inspect.Content]*stepList{},
+		vars:          map[string]inspect.Var{},
 	}
 }
 

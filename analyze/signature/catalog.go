@@ -59,8 +59,11 @@ var fieldCatalog = makeCatalog(field.Protocols())
 
 func makeCatalog(list []field.Protocol) *catalog {
 	c := &catalog{
-		buffers: map[string]*buffer{}, numbers: map[string]map[flow.App]*field.Number{}, tests: map[string]map[flow.App]*field.Test{},
-		frames: map[frameKind]*buffer{}, events: map[string]*eventSet{},
+		buffers: map[string]*buffer{},
+		numbers: map[string]map[flow.App]*field.Number{},
+		tests:   map[string]map[flow.App]*field.Test{},
+		frames:  map[frameKind]*buffer{},
+		events:  map[string]*eventSet{},
 	}
 	for name, b := range packetBuffers {
 		c.buffers[name] = b
@@ -225,15 +228,34 @@ func transportOf(kind packet.Kind) func(*packet.Packet) []byte {
 
 // legacyModifiers maps each legacy modifier to the buffer into which it moves the preceding content. It is read-only.
 var legacyModifiers = map[string]string{
-	"http_uri": "http.uri", "http_raw_uri": "http.uri.raw", "http_method": "http.method", "http_client_body": "http.request_body",
-	"http_server_body": "http.response_body", "http_header": "http.header", "http_raw_header": "http.header.raw", "http_cookie": "http.cookie",
-	"http_user_agent": "http.user_agent", "http_host": "http.host", "http_raw_host": "http.host.raw", "http_stat_code": "http.stat_code",
-	"http_stat_msg": "http.stat_msg",
+	"http_uri":         "http.uri",
+	"http_raw_uri":     "http.uri.raw",
+	"http_method":      "http.method",
+	"http_client_body": "http.request_body",
+	"http_server_body": "http.response_body",
+	"http_header":      "http.header",
+	"http_raw_header":  "http.header.raw",
+	"http_cookie":      "http.cookie",
+	"http_user_agent":  "http.user_agent",
+	"http_host":        "http.host",
+	"http_raw_host":    "http.host.raw",
+	"http_stat_code":   "http.stat_code",
+	"http_stat_msg":    "http.stat_msg",
 }
 
 // pcreBuffers maps the flags after an expression to the buffers that they select. It is read-only.
 var pcreBuffers = map[byte]string{
-	'U': "http.uri", 'I': "http.uri.raw", 'P': "http.request_body", 'Q': "http.response_body", 'H': "http.header", 'D': "http.header.raw",
-	'M': "http.method", 'C': "http.cookie", 'S': "http.stat_code", 'Y': "http.stat_msg", 'V': "http.user_agent", 'W': "http.host",
+	'U': "http.uri",
+	'I': "http.uri.raw",
+	'P': "http.request_body",
+	'Q': "http.response_body",
+	'H': "http.header",
+	'D': "http.header.raw",
+	'M': "http.method",
+	'C': "http.cookie",
+	'S': "http.stat_code",
+	'Y': "http.stat_msg",
+	'V': "http.user_agent",
+	'W': "http.host",
 	'Z': "http.host.raw",
 }

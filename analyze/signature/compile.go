@@ -44,8 +44,14 @@ func (c *compiler) sortKeyOf(s *sig) *sortKey {
 // otherwise.
 func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 	c := &compiler{
-		opt: opt, names: opt.Names, datasets: map[string]*dataset.Set{}, sortKeys: map[*sig]*sortKey{},
-		prefilter: map[*sig]prefilterPattern{}, keywords: buildKeywords(), directionalBuffers: map[string]*buffer{}, recognised: recognisedApps(),
+		opt:                opt,
+		names:              opt.Names,
+		datasets:           map[string]*dataset.Set{},
+		sortKeys:           map[*sig]*sortKey{},
+		prefilter:          map[*sig]prefilterPattern{},
+		keywords:           buildKeywords(),
+		directionalBuffers: map[string]*buffer{},
+		recognised:         recognisedApps(),
 	}
 	if c.names == nil {
 		c.names = &Names{}
@@ -66,8 +72,9 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 			id := [2]uint32{s.GID, s.SID}
 			if at, ok := byID[id]; ok {
 				if s.Rev <= sigs[at].Rev {
-					refusals = append(refusals, *b.refuseAt(r.Pos, "sid", "rule with this sid stands in "+sigs[at].File+" line "+
-						strconv.Itoa(sigs[at].Line)+" with the same or a higher rev"))
+					refusals = append(refusals,
+						*b.refuseAt(r.Pos, "sid", "rule with this sid stands in "+sigs[at].File+" line "+
+							strconv.Itoa(sigs[at].Line)+" with the same or a higher rev"))
 					return
 				}
 				sigs[at] = s
@@ -90,13 +97,21 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 
 func problemRefusal(p *rule.Problem) Refusal {
 	sid, _ := strconv.ParseUint(p.SID, 10, 32)
-	return Refusal{File: p.Pos.File, Line: p.Pos.Line, Column: p.Pos.Column, SID: uint32(sid), Keyword: p.Keyword, Reason: p.Reason}
+	return Refusal{
+		File:    p.Pos.File,
+		Line:    p.Pos.Line,
+		Column:  p.Pos.Column,
+		SID:     uint32(sid),
+		Keyword: p.Keyword,
+		Reason:  p.Reason,
+	}
 }
 
 // addMirrors adds the second half of each <> rule: the same rule with source and destination swapped.
 func (c *compiler) addMirrors(sigs []*sig) []*sig {
 	for _, s := range sigs[:len(sigs):len(sigs)] {
-		if !s.bothWays || reflect.DeepEqual(s.src, s.dst) && reflect.DeepEqual(s.srcPort, s.dstPort) { // with equal ends it is its own mirror
+		// with equal ends it is its own mirror
+		if !s.bothWays || reflect.DeepEqual(s.src, s.dst) && reflect.DeepEqual(s.srcPort, s.dstPort) {
 			continue
 		}
 		m := *s

@@ -54,7 +54,13 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 		line, err := c.parseConfigLine(text)
 		if err != nil {
 			word, _, _ := strings.Cut(text, " ")
-			refusals = append(refusals, Refusal{File: c.opt.ThresholdName, Line: i + 1, Column: 1, Keyword: word, Reason: err.Error()})
+			refusals = append(refusals, Refusal{
+				File:    c.opt.ThresholdName,
+				Line:    i + 1,
+				Column:  1,
+				Keyword: word,
+				Reason:  err.Error(),
+			})
 			continue
 		}
 		for _, s := range sigs {
@@ -160,7 +166,9 @@ func (c *compiler) parseConfigLine(text string) (configLine, error) {
 	return c.finishLine(line, command, thresholdWords, suppress, r)
 }
 
-func (c *compiler) finishLine(line configLine, command string, thresholdWords []string, suppress suppression, r rateFilter) (configLine, error) {
+func (c *compiler) finishLine(
+	line configLine, command string, thresholdWords []string, suppress suppression, r rateFilter,
+) (configLine, error) {
 	switch command {
 	case "suppress":
 		switch suppress.by {

@@ -135,7 +135,8 @@ func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, e
 func missingRuleError(refusals []Refusal, gid, sid uint32) error {
 	for _, r := range refusals {
 		if r.SID == sid {
-			return fmt.Errorf("rule %d is refused, so it can never match: %s:%d:%d: %s%s", sid, r.File, r.Line, r.Column, colon(r.Keyword), r.Reason)
+			return fmt.Errorf("rule %d is refused, so it can never match: %s:%d:%d: %s%s", sid, r.File, r.Line,
+				r.Column, colon(r.Keyword), r.Reason)
 		}
 	}
 	return fmt.Errorf("no rule with sid %d (gid %d) is in these files", sid, gid)
@@ -203,8 +204,16 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 		return
 	}
 	a := &Attempt{
-		Packet: p.Number, At: p.Time, Src: netip.AddrPortFrom(p.Src, p.SrcPort), Dst: netip.AddrPortFrom(p.Dst, p.DstPort),
-		Proto: protoName(p), ToClient: dir == flow.ToClient, Tx: t.tx, Tried: 1, Steps: t.steps, held: t.heldCount(),
+		Packet:   p.Number,
+		At:       p.Time,
+		Src:      netip.AddrPortFrom(p.Src, p.SrcPort),
+		Dst:      netip.AddrPortFrom(p.Dst, p.DstPort),
+		Proto:    protoName(p),
+		ToClient: dir == flow.ToClient,
+		Tx:       t.tx,
+		Tried:    1,
+		Steps:    t.steps,
+		held:     t.heldCount(),
 	}
 	if f != nil && f.App.Known() {
 		a.Proto += "/" + f.App.String()
@@ -214,7 +223,10 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 		a.Alerted = e.raised
 		a.Steps = e.afterMatch(t, a)
 	} else if t.failed() == nil {
-		a.Steps = append(a.Steps, ExplainStep{What: "all of it holds here", Detail: "but the rule is not due yet: more of the buffer may come, or it has matched on this side before"})
+		a.Steps = append(a.Steps, ExplainStep{
+			What:   "all of it holds here",
+			Detail: "but the rule is not due yet: more of the buffer may come, or it has matched on this side before",
+		})
 	}
 	key := attemptKey{dir: dir, mirror: t.target.sig.Duplicate, tx: t.txID, hasTx: t.tx != ""}
 	if f != nil {
@@ -257,7 +269,10 @@ func (e *Explainer) afterMatch(t *ruleTrace, a *Attempt) []ExplainStep {
 	case s.Action == Pass:
 		step = ExplainStep{What: "pass", Held: true, Detail: "the flow is let go; nothing alerts"}
 	case len(s.suppress) > 0 || s.filter != nil || len(s.thresholds) > 0:
-		step = ExplainStep{What: t.target.limits, Detail: "the rule matched, but its limit kept this match from becoming an alert"}
+		step = ExplainStep{
+			What:   t.target.limits,
+			Detail: "the rule matched, but its limit kept this match from becoming an alert",
+		}
 	default:
 		step = ExplainStep{What: "alert", Detail: "a pass rule came before it, or the packet had raised its 15 alerts"}
 	}

@@ -92,7 +92,8 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 			}
 		}
 	}
-	if len(out) == 0 && len(e.target) > 0 && e.target[0].sig.phase == phaseTx { // no transaction was seen, so at least report whether the header matches
+	// no transaction was seen, so at least report whether the header matches
+	if len(out) == 0 && len(e.target) > 0 && e.target[0].sig.phase == phaseTx {
 		t := &ruleTrace{target: e.target[0], w: w}
 		if !t.header() && !t.wrongDirection {
 			out = append(out, t)
@@ -108,7 +109,12 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	if !ok || w.f == nil {
 		return nil
 	}
-	t := &ruleTrace{target: target, w: w, tx: fmt.Sprintf("transaction %d (%s)", v.Tx.ID(), v.Tx.Protocol()), txID: v.Tx.ID()}
+	t := &ruleTrace{
+		target: target,
+		w:      w,
+		tx:     fmt.Sprintf("transaction %d (%s)", v.Tx.ID(), v.Tx.Protocol()),
+		txID:   v.Tx.ID(),
+	}
 	if frame, ok := v.Tx.(*proto.Frame); ok {
 		if s.plan(appFrames) == nil || s.parts[0].buffer.frame != (frameKind{app, frame.Name}) {
 			return nil
@@ -141,7 +147,8 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	}
 	for i := range s.txs {
 		x := s.txs[i].testFor(app)
-		if !t.addCondition(textAt(target.txs, i, s.txs[i].name), x.test(w.sideOf(s, v, x.dirs)), "does not hold for this transaction") {
+		if !t.addCondition(textAt(target.txs, i, s.txs[i].name), x.test(w.sideOf(s, v, x.dirs)),
+			"does not hold for this transaction") {
 			return t
 		}
 	}
@@ -189,12 +196,19 @@ func (t *ruleTrace) header() bool {
 		t.misfit = "destination port is not in " + r.DstPorts.Text
 	case !s.bothSidesOfTx && !s.dirs.has(w.dir):
 		t.wrongDirection = true
-		t.misfit = "the packet goes " + [2]string{"to the server", "to the client"}[w.dir] + ", the rule (its flow or its buffers) asks for the other direction"
+		t.misfit = "the packet goes " + [2]string{"to the server", "to the client"}[w.dir] +
+			", the rule (its flow or its buffers) asks for the other direction"
 	}
 	if t.misfit != "" {
 		return false
 	}
-	t.steps = append(t.steps, ExplainStep{What: "header", Held: true, Detail: strings.Join([]string{r.Proto.Text, r.Src.Text, r.SrcPorts.Text, "->", r.Dst.Text, r.DstPorts.Text}, " ")})
+	t.steps = append(t.steps, ExplainStep{
+		What: "header",
+		Held: true,
+		Detail: strings.Join([]string{
+			r.Proto.Text, r.Src.Text, r.SrcPorts.Text, "->", r.Dst.Text, r.DstPorts.Text,
+		}, " "),
+	})
 	return true
 }
 
@@ -220,19 +234,25 @@ func (t *ruleTrace) conditions() bool {
 			return false
 		}
 	}
-	if s.realPacket && !t.addCondition("a packet of its own", !p.Pseudo, "this is the made-up packet at the end of a flow") {
+	if s.realPacket &&
+		!t.addCondition("a packet of its own", !p.Pseudo, "this is the made-up packet at the end of a flow") {
 		return false
 	}
-	if s.established && !t.addCondition("flow:established", w.isEstablished(), "the flow is not established at this packet (no whole handshake was seen; --midstream follows such sessions)") {
+	if s.established &&
+		!t.addCondition("flow:established", w.isEstablished(),
+			"the flow is not established at this packet (no whole handshake was seen; --midstream follows such sessions)") {
 		return false
 	}
-	if s.notEstablished && !t.addCondition("flow:not_established", w.f != nil && !w.isEstablished(), "the flow is established") {
+	if s.notEstablished &&
+		!t.addCondition("flow:not_established", w.f != nil && !w.isEstablished(), "the flow is established") {
 		return false
 	}
-	if s.onlyFrag && !t.addCondition("flow:only_frag", p.Rebuilt, "the packet was not fragmented") || s.noFrag && !t.addCondition("flow:no_frag", !p.Rebuilt, "the packet was put together from fragments") {
+	if s.onlyFrag && !t.addCondition("flow:only_frag", p.Rebuilt, "the packet was not fragmented") ||
+		s.noFrag && !t.addCondition("flow:no_frag", !p.Rebuilt, "the packet was put together from fragments") {
 		return false
 	}
-	if s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil && !t.addCondition("protocol recognition", w.protocolJustDecided(), "not decided on this packet") {
+	if s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil &&
+		!t.addCondition("protocol recognition", w.protocolJustDecided(), "not decided on this packet") {
 		return false
 	}
 	for i, c := range s.checks {
@@ -308,7 +328,8 @@ func (e *Explainer) payload(t *ruleTrace) bool {
 		}
 	}
 	packets := !s.onlyStream && (s.wantsPacket || !(w.p.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())))
-	if packets && len(w.payload()) > 0 || s.matchesEmpty && len(values) > 0 && !w.p.Pseudo && !s.onlyStream && s.phase != phaseTx {
+	if packets && len(w.payload()) > 0 ||
+		s.matchesEmpty && len(values) > 0 && !w.p.Pseudo && !s.onlyStream && s.phase != phaseTx {
 		values, names = append(values, w.payload()), append(names, "payload")
 	}
 	if len(values) == 0 {
@@ -336,7 +357,12 @@ func (e *Explainer) part(t *ruleTrace, p *part, f *field.Buffer, v *field.View, 
 	}
 	if len(values) == 0 {
 		if p.absent {
-			t.steps = append(t.steps, ExplainStep{What: "absent", Buffer: label, Held: true, Detail: "the buffer is not there"})
+			t.steps = append(t.steps, ExplainStep{
+				What:   "absent",
+				Buffer: label,
+				Held:   true,
+				Detail: "the buffer is not there",
+			})
 			return true
 		}
 		detail := "the transaction has no " + p.buffer.name
@@ -347,7 +373,8 @@ func (e *Explainer) part(t *ruleTrace, p *part, f *field.Buffer, v *field.View, 
 		return false
 	}
 	if p.absent && !p.orElse {
-		t.steps = append(t.steps, excerpt(ExplainStep{What: "absent", Buffer: label, Detail: "the buffer is there"}, values[0], inspect.Span{From: -1}))
+		t.steps = append(t.steps, excerpt(ExplainStep{What: "absent", Buffer: label, Detail: "the buffer is there"},
+			values[0], inspect.Span{From: -1}))
 		return false
 	}
 	return t.program(label, p.program, values, nil)
@@ -382,12 +409,21 @@ func (t *ruleTrace) program(label string, p *inspect.Program, values [][]byte, n
 				detail = fmt.Sprintf("matches, ends at %d", span.To)
 			}
 		}
-		t.steps = append(t.steps, excerpt(ExplainStep{What: t.target.stepText(steps[i]), Buffer: label, Held: true, Detail: detail}, data, span))
+		t.steps = append(t.steps, excerpt(ExplainStep{
+			What:   t.target.stepText(steps[i]),
+			Buffer: label,
+			Held:   true,
+			Detail: detail,
+		}, data, span))
 	}
 	if best.Matched {
 		return true
 	}
-	t.steps = append(t.steps, excerpt(ExplainStep{What: t.target.stepText(steps[best.Reached]), Buffer: label, Detail: best.Failed}, data, best.Near))
+	t.steps = append(t.steps, excerpt(ExplainStep{
+		What:   t.target.stepText(steps[best.Reached]),
+		Buffer: label,
+		Detail: best.Failed,
+	}, data, best.Near))
 	return false
 }
 

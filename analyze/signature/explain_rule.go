@@ -45,7 +45,14 @@ func (de *describer) watch(b *builder, o rule.Option) {
 
 // contentModifiers are the keywords that apply to the preceding content. It is read-only.
 var contentModifiers = map[string]bool{
-	"nocase": true, "depth": true, "offset": true, "distance": true, "within": true, "startswith": true, "endswith": true, "rawbytes": true,
+	"nocase":     true,
+	"depth":      true,
+	"offset":     true,
+	"distance":   true,
+	"within":     true,
+	"startswith": true,
+	"endswith":   true,
+	"rawbytes":   true,
 }
 
 // watch records the option's text for the parts that it added to the rule.

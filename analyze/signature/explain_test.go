@@ -19,8 +19,15 @@ func explainUDP(t *testing.T, sid uint32, rules string, payloads ...string) *Exp
 	f := &flow.Flow{ID: 1, Kind: packet.KindUDP}
 	for i, text := range payloads {
 		e.Packet(&packet.Packet{
-			Number: uint64(i + 1), IPVersion: 4, Kind: packet.KindUDP, Proto: packet.ProtoUDP, Src: netip.MustParseAddr("10.0.0.1"), Dst: netip.MustParseAddr("192.0.2.7"),
-			SrcPort: 1000, DstPort: 53, Payload: []byte(text),
+			Number:    uint64(i + 1),
+			IPVersion: 4,
+			Kind:      packet.KindUDP,
+			Proto:     packet.ProtoUDP,
+			Src:       netip.MustParseAddr("10.0.0.1"),
+			Dst:       netip.MustParseAddr("192.0.2.7"),
+			SrcPort:   1000,
+			DstPort:   53,
+			Payload:   []byte(text),
 		}, f, flow.ToServer)
 	}
 	return e.Explain()

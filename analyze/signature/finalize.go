@@ -121,7 +121,8 @@ func (w *Worker) emitAlert(m *match, action Action) {
 	w.stats.Alerts++
 	w.hits[s.num]++
 	a := &alert.Alert{
-		ID: alert.NewID(p.Time), Time: p.Time, Detector: alert.Signature, GID: s.GID, SID: s.SID, Rev: s.Rev, Msg: s.Msg,
+		ID: alert.NewID(p.Time), Time: p.Time, Detector: alert.Signature,
+		GID: s.GID, SID: s.SID, Rev: s.Rev, Msg: s.Msg,
 		Class: s.Category, Severity: s.Priority, Action: "allowed", Proto: protoName(p),
 		Src: netip.AddrPortFrom(p.Src, p.SrcPort), Dst: netip.AddrPortFrom(p.Dst, p.DstPort),
 		Metadata: w.metadata(s), Count: 1, First: p.Time, Last: p.Time, PacketNumber: p.Number,
@@ -176,7 +177,8 @@ func protoName(p *packet.Packet) string {
 
 // fillRoles sets the roles of an alert's endpoints and its outcome, from the rule and the flow.
 func (w *Worker) fillRoles(a *alert.Alert, m *match) {
-	a.Target, a.Home, a.Outcome = alert.ParseSide(m.sig.Target), m.sig.Home, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
+	a.Target, a.Home, a.Outcome = alert.ParseSide(m.sig.Target), m.sig.Home,
+		alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
 	if w.f != nil {
 		a.Client = alert.SideSource
 		if w.dir == flow.ToClient {

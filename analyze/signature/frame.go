@@ -23,11 +23,21 @@ type frameKind struct {
 
 // frameBuffer makes the buffer that frames of one kind fill.
 func frameBuffer(kind frameKind) *buffer {
-	b := &buffer{name: "frame:" + kind.app.String() + "." + kind.name, apps: appBit(appFrames), grows: true, frame: kind}
-	b.byApp[appFrames] = &field.Buffer{Dirs: field.Both, Grows: true, Record: true, Get: func(v *field.View, _ int, _ []byte) ([]byte, bool) {
-		f := v.Tx.(*proto.Frame)
-		return f.Data, f.App == kind.app && f.Name == kind.name
-	}}
+	b := &buffer{
+		name:  "frame:" + kind.app.String() + "." + kind.name,
+		apps:  appBit(appFrames),
+		grows: true,
+		frame: kind,
+	}
+	b.byApp[appFrames] = &field.Buffer{
+		Dirs:   field.Both,
+		Grows:  true,
+		Record: true,
+		Get: func(v *field.View, _ int, _ []byte) ([]byte, bool) {
+			f := v.Tx.(*proto.Frame)
+			return f.Data, f.App == kind.app && f.Name == kind.name
+		},
+	}
 	return b
 }
 

@@ -14,7 +14,8 @@ import (
 
 // ipProtocols are the names of IP protocols that a header or ip_proto may use. It is read-only.
 var ipProtocols = map[string]uint8{
-	"icmp": 1, "igmp": 2, "ipip": 4, "tcp": 6, "egp": 8, "igp": 9, "udp": 17, "ipv6": 41, "rsvp": 46, "gre": 47, "esp": 50, "ah": 51,
+	"icmp": 1, "igmp": 2, "ipip": 4, "tcp": 6, "egp": 8, "igp": 9,
+	"udp": 17, "ipv6": 41, "rsvp": 46, "gre": 47, "esp": 50, "ah": 51,
 	"ipv6-icmp": 58, "icmpv6": 58, "ospf": 89, "pim": 103, "vrrp": 112, "sctp": 132,
 }
 
@@ -179,7 +180,9 @@ func homeSide(src, dst string) alert.Side {
 
 // homeScore returns 1 for the home network and its servers, -1 for the outside, and 0 for any other list.
 func homeScore(list string) int {
-	for item := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == '[' || r == ']' || r == ',' || r == ' ' }) {
+	for item := range strings.FieldsFuncSeq(list, func(r rune) bool {
+		return r == '[' || r == ']' || r == ',' || r == ' '
+	}) {
 		switch {
 		case item == "!": // negation of a whole list
 			return 0

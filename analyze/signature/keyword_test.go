@@ -83,7 +83,8 @@ func TestPacketKeywords(t *testing.T) {
 				`tcp.hdr; content:"|0f a0|"; depth:2`, "flow.pkts:toserver,1", "flow.age:<10", "content:\"pay\"; content:\"load\"; distance:0",
 			},
 			[]string{
-				"ttl:<64", "tos:8", "id:78", "seq:1", "ack:1", "window:!8192", "tcp.mss:1460-1500", "tcp.wscale:>7", "flags:S", "flags:P", "flags:!PA", "flags:!S", "fragbits:M", "fragbits:D+M", "fragbits:+D",
+				"ttl:<64", "tos:8", "id:78", "seq:1", "ack:1", "window:!8192", "tcp.mss:1460-1500",
+				"tcp.wscale:>7", "flags:S", "flags:P", "flags:!PA", "flags:!S", "fragbits:M", "fragbits:D+M", "fragbits:+D",
 				"ip_proto:17", "ipopts:lsrr", "vlan.id:100,1", "vlan.id:100,all", "vlan.layers:1", "dsize:>7", "geoip:src,RU", "geoip:both,CN", "sameip",
 				`ip.src; dataset:isset,bad,type ip,load bad.lst`, "itype:8", "igmp.type:22", "icmpv6.mtu:1280", `ipv6.hdr; content:"|45|"`,
 			},
@@ -93,7 +94,11 @@ func TestPacketKeywords(t *testing.T) {
 			[]string{"itype:8", "icode:0", "icmp_id:300", "icmp_seq:2", "itype:>7", `icmpv4.hdr; content:"|08 00|"; startswith`, "ip_proto:icmp"},
 			[]string{"itype:0", "icmp_id:3", "flags:S", "tcp.mss:>0", `icmpv6.hdr; content:"|08|"`},
 		},
-		{tooBig, []string{"icmpv6.mtu:<1300", "itype:2", "sameip", `ip.src; dataset:isset,bad,type ip,load bad.lst`}, []string{"icmpv6.mtu:>1280", "id:0", "fragbits:!M"}},
+		{
+			tooBig,
+			[]string{"icmpv6.mtu:<1300", "itype:2", "sameip", `ip.src; dataset:isset,bad,type ip,load bad.lst`},
+			[]string{"icmpv6.mtu:>1280", "id:0", "fragbits:!M"},
+		},
 		{igmp, []string{"igmp.type:0x16", `igmp.hdr; content:"|16|"; depth:1`, "ip_proto:igmp"}, []string{"igmp.type:17", "icode:0"}},
 	} {
 		for _, options := range c.yes {
@@ -197,10 +202,16 @@ alert dns any any -> any any (dns.query; dataset:isset,seen; sid:2;)`
 	}
 	for _, bad := range []string{
 		"dataset:set,a,type string,save /etc/passwd", "dataset:set,a,type string,state ../x", "dataset:set,a,type string,state x,load y",
-		"dataset:set,a", "dataset:put,a,type string", "dataset:isset,a,type float", "dataset:isset,a,type string,format json", "dataset:isset,a,type string,memcap much",
+		"dataset:set,a",
+		"dataset:put,a,type string",
+		"dataset:isset,a,type float",
+		"dataset:isset,a,type string,format json",
+		"dataset:isset,a,type string,memcap much",
 		"datarep:a,>,x,type string", "dataset:isset,a,type string,load nofile",
 	} {
-		if _, refused := Compile([]Source{{Name: "k", Text: fmt.Sprintf("alert dns any any -> any any (dns.query; %s; sid:1;)", bad)}}, Options{}); len(refused) != 1 {
+		if _, refused := Compile([]Source{
+			{Name: "k", Text: fmt.Sprintf("alert dns any any -> any any (dns.query; %s; sid:1;)", bad)},
+		}, Options{}); len(refused) != 1 {
 			t.Errorf("%s accepted", bad)
 		}
 	}

@@ -34,7 +34,8 @@ func Keywords() (list []string) {
 func buildKeywords() map[string]keyword {
 	m := map[string]keyword{}
 	for _, family := range []map[string]keyword{
-		metaKeywords(), contentKeywords(), flowKeywords(), packetKeywords(), byteKeywords(), stateKeywords(), thresholdKeywords(),
+		metaKeywords(), contentKeywords(), flowKeywords(),
+		packetKeywords(), byteKeywords(), stateKeywords(), thresholdKeywords(),
 		txKeywords(), dataKeywords(), eventKeywords(), fileKeywords(),
 	} {
 		for name, k := range family {
@@ -49,10 +50,14 @@ func buildKeywords() map[string]keyword {
 
 // unsupported maps the Suricata keywords that this engine rejects to the reason shown to the operator. It is read-only.
 var unsupported = map[string]string{
-	"lua": "scripts in rules are not run", "luajit": "scripts in rules are not run", "luaxform": "scripts in rules are not run",
+	"lua":               "scripts in rules are not run",
+	"luajit":            "scripts in rules are not run",
+	"luaxform":          "scripts in rules are not run",
 	"stream_reassembly": "is no keyword of rules",
 	"detect-event":      "the engine raises no events about itself",
-	"hostvar":           "hosts have no variables", "ndpi-protocol": "nDPI is not part of this engine", "ndpi-risk": "nDPI is not part of this engine",
+	"hostvar":           "hosts have no variables",
+	"ndpi-protocol":     "nDPI is not part of this engine",
+	"ndpi-risk":         "nDPI is not part of this engine",
 }
 
 func unsupportedReason(name string) string {

@@ -103,7 +103,8 @@ func (w *Worker) conditionsMatch(s *sig) bool {
 	if s.protos&protoV4 != 0 && p.IPVersion != 4 || s.protos&protoV6 != 0 && p.IPVersion != 6 {
 		return false
 	}
-	if s.apps != 0 && (w.f == nil || s.apps&(appBit(w.f.App)|w.currentTxApp) == 0) || !s.bothSidesOfTx && !s.dirs.has(w.dir) {
+	if s.apps != 0 && (w.f == nil || s.apps&(appBit(w.f.App)|w.currentTxApp) == 0) ||
+		!s.bothSidesOfTx && !s.dirs.has(w.dir) {
 		return false
 	}
 	if p.Pseudo && (s.realPacket || s.phase == phasePacket && s.payload == nil && !s.addressLike) {
@@ -190,7 +191,9 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 	w.scratch.StartRule()
 	for i := range s.headers {
 		data := s.headers[i].buffer.header(w.p)
-		if data == nil || !s.headers[i].program.Match(&w.scratch, w.buffer(inspect.Buffer{Data: w.transform(s.headers[i].transforms, data)})) {
+		if data == nil ||
+			!s.headers[i].program.Match(&w.scratch,
+				w.buffer(inspect.Buffer{Data: w.transform(s.headers[i].transforms, data)})) {
 			return
 		}
 	}
@@ -210,7 +213,9 @@ func (w *Worker) payloadMatches(s *sig) bool {
 	if w.p.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for _, c := range w.chunks {
 			data := w.bytes[c.from:c.to]
-			if s.usesAbsoluteOffsets { // offsets count from the start of the new bytes, as in Suricata; that is a message boundary if a parser knows one
+			// offsets count from the start of the new bytes, as in Suricata; that is a message boundary if a parser
+			// knows one
+			if s.usesAbsoluteOffsets {
 				data = data[c.seen:]
 			}
 			if s.payload.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
@@ -222,7 +227,8 @@ func (w *Worker) payloadMatches(s *sig) bool {
 		}
 	}
 	data := w.payload()
-	if len(data) == 0 { // a bare acknowledgement that delivered stream bytes counts as a packet, so it matches a rule with only negations
+	// a bare acknowledgement that delivered stream bytes counts as a packet, so it matches a rule with only negations
+	if len(data) == 0 {
 		return s.matchesEmpty && len(w.chunks) > 0 && !w.p.Pseudo
 	}
 	if w.p.Kind == packet.KindTCP && (s.apps != 0 && !w.inStream() || !s.wantsPacket && w.inStream()) {

@@ -119,7 +119,8 @@ func (w *Worker) evaluateTx(t *txView) {
 		return
 	}
 	g := &w.set.txs[t.app][t.Dir]
-	if len(g.patternless) == 0 && len(g.fixed) == 0 && len(g.growing) == 0 && (w.fs == nil || len(w.fs.payloadMatched[t.Dir]) == 0) && !hasPendingCandidates(t) {
+	if len(g.patternless) == 0 && len(g.fixed) == 0 && len(g.growing) == 0 &&
+		(w.fs == nil || len(w.fs.payloadMatched[t.Dir]) == 0) && !hasPendingCandidates(t) {
 		return
 	}
 	t.Now = w.p.Time
@@ -286,7 +287,8 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 		other := t.Dir.Other()
 		ready := complete || p.need[t.Dir] <= progress && !s.needsCompleteSide && (!p.grows || bodyDue || p.late)
 		if s.bothSidesOfTx && ready {
-			state.sides[other].add(num) // its pattern was found on this side, but the other may be the one that completes it
+			// its pattern was found on this side, but the other may be the one that completes it
+			state.sides[other].add(num)
 			ready = p.need[other] <= t.Tx.Progress(other) || t.Tx.Complete(other)
 		}
 		if !ready {
@@ -307,7 +309,8 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 			w.recordMatch(s, t.Tx, true)
 			continue
 		}
-		if !complete && (p.grows || p.late && (p.until == 0 || progress < p.until) || s.payload != nil) || s.bothSidesOfTx && !t.Tx.Complete(other) {
+		if !complete && (p.grows || p.late && (p.until == 0 || progress < p.until) || s.payload != nil) ||
+			s.bothSidesOfTx && !t.Tx.Complete(other) {
 			kept = append(kept, num)
 		}
 	}
@@ -318,7 +321,9 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 // match.
 func (w *Worker) clearPayloadMatch(s *sig) {
 	if s.payload != nil && w.fs != nil && w.fs.set == w.set {
-		w.fs.payloadMatched[w.dir] = slices.DeleteFunc(w.fs.payloadMatched[w.dir], func(n uint32) bool { return n == s.num })
+		w.fs.payloadMatched[w.dir] = slices.DeleteFunc(w.fs.payloadMatched[w.dir], func(n uint32) bool {
+			return n == s.num
+		})
 	}
 }
 
@@ -344,7 +349,8 @@ func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
 	if s.dce {
 		w.scratch.Little, _ = field.DCEOrder(&t.View)
 	}
-	if s.payload != nil && !(w.fs != nil && slices.Contains(w.fs.payloadMatched[t.Dir], s.num)) && !w.payloadMatches(s) {
+	if s.payload != nil && !(w.fs != nil && slices.Contains(w.fs.payloadMatched[t.Dir], s.num)) &&
+		!w.payloadMatches(s) {
 		return false
 	}
 	for i := range s.txs {
@@ -358,7 +364,8 @@ func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
 		f := part.buffer.byApp[t.app]
 		v := w.sideOf(s, t, dirSet(f.Dirs))
 		// A buffer does not count as absent if the response might still have come when the capture ended.
-		if !w.partMatches(part, f, v) || part.absent && w.f.State != flow.StateClosed && fieldCatalog.isSilent(t.app, v) {
+		if !w.partMatches(part, f, v) ||
+			part.absent && w.f.State != flow.StateClosed && fieldCatalog.isSilent(t.app, v) {
 			return false
 		}
 	}

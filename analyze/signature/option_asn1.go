@@ -48,7 +48,9 @@ func optASN1(b *builder, o rule.Option) error {
 			spec.offset = int(n.Plain)
 			spec.relative = name == "relative_offset"
 		default:
-			return errorAt(0, "%q is not bitstring_overflow, double_overflow, oversize_length, absolute_offset or relative_offset", name)
+			return errorAt(0,
+				"%q is not bitstring_overflow, double_overflow, oversize_length, absolute_offset or relative_offset",
+				name)
 		}
 	}
 	if !spec.bitString && !spec.double && !spec.sized {

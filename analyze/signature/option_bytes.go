@@ -59,8 +59,14 @@ func optIsDataAt(b *builder, o rule.Option) error {
 
 // byteOperators are the operators of byte_test. It is read-only.
 var byteOperators = map[string]inspect.Operator{
-	"=": inspect.Equal, "": inspect.Equal, "<": inspect.Less, ">": inspect.Greater, "<=": inspect.LessEqual, ">=": inspect.GreaterEqual,
-	"&": inspect.And, "^": inspect.Xor,
+	"=":  inspect.Equal,
+	"":   inspect.Equal,
+	"<":  inspect.Less,
+	">":  inspect.Greater,
+	"<=": inspect.LessEqual,
+	">=": inspect.GreaterEqual,
+	"&":  inspect.And,
+	"^":  inspect.Xor,
 }
 
 // parseSourceOption parses an option that the byte keywords share. It reports whether word was one of them.
@@ -302,7 +308,12 @@ func optByteExtract(b *builder, o rule.Option) error {
 
 // mathOperators are the operators of byte_math. It is read-only.
 var mathOperators = map[string]inspect.Operator{
-	"+": inspect.Add, "-": inspect.Subtract, "*": inspect.Multiply, "/": inspect.Divide, "<<": inspect.ShiftLeft, ">>": inspect.ShiftRight,
+	"+":  inspect.Add,
+	"-":  inspect.Subtract,
+	"*":  inspect.Multiply,
+	"/":  inspect.Divide,
+	"<<": inspect.ShiftLeft,
+	">>": inspect.ShiftRight,
 }
 
 func optByteMath(b *builder, o rule.Option) error {

@@ -176,7 +176,8 @@ func optDataset(b *builder, o rule.Option) error {
 		if d.Kind != dataset.String || command != "isset" && command != "isnotset" {
 			return errorAt(0, "match subdomain needs isset or isnotset, and type string")
 		}
-		b.addStep(&inspect.Check{Test: func(data []byte) bool { return d.HasDomain(data) == (command == "isset") }}, false)
+		b.addStep(&inspect.Check{Test: func(data []byte) bool { return d.HasDomain(data) == (command == "isset") }},
+			false)
 		return nil
 	}
 	b.addStep(&inspect.Check{Test: func(data []byte) bool {

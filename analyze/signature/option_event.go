@@ -53,7 +53,11 @@ func optDecodeEvent(b *builder, o rule.Option) error {
 // neverRaisedStreamEvents cannot occur in this engine: a flow's packets always reach the worker that owns it, no state
 // is set up for SYN floods beyond its table, and data before the first wanted byte is never kept. Rules on them load
 // and never match. It is read-only.
-var neverRaisedStreamEvents = map[string]bool{"wrong_thread": true, "3whs_syn_flood": true, "reassembly_segment_before_base_seq": true}
+var neverRaisedStreamEvents = map[string]bool{
+	"wrong_thread":                       true,
+	"3whs_syn_flood":                     true,
+	"reassembly_segment_before_base_seq": true,
+}
 
 func optStreamEvent(b *builder, o rule.Option) error {
 	name := strings.TrimSpace(o.Value)
@@ -79,7 +83,9 @@ func optAppEvent(b *builder, o rule.Option) error {
 			return errorAt(0, "want app-layer-event:protocol.event, or an event of protocol recognition (applayer_…)")
 		}
 		b.needsPerPacketCheck = true
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.f != nil && w.f.AppEvents&appEvent != 0 && w.raisedNow(appEvent) })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool {
+			return w.f != nil && w.f.AppEvents&appEvent != 0 && w.raisedNow(appEvent)
+		})
 		return nil
 	}
 	if name == "ikev2" { // its name up to Suricata 6
@@ -123,9 +129,13 @@ func optStreamSize(b *builder, o rule.Option) error {
 		return errorAt(0, "%q is no number", parts[2])
 	}
 	compare := map[string]func(n uint64) bool{
-		"=": func(n uint64) bool { return n == want }, "!=": func(n uint64) bool { return n != want }, "!": func(n uint64) bool { return n != want },
-		"<": func(n uint64) bool { return n < want }, ">": func(n uint64) bool { return n > want },
-		"<=": func(n uint64) bool { return n <= want }, ">=": func(n uint64) bool { return n >= want },
+		"=":  func(n uint64) bool { return n == want },
+		"!=": func(n uint64) bool { return n != want },
+		"!":  func(n uint64) bool { return n != want },
+		"<":  func(n uint64) bool { return n < want },
+		">":  func(n uint64) bool { return n > want },
+		"<=": func(n uint64) bool { return n <= want },
+		">=": func(n uint64) bool { return n >= want },
 	}[parts[1]]
 	if compare == nil {
 		return errorAt(0, "operator %q is not known", parts[1])
@@ -146,7 +156,8 @@ func optStreamSize(b *builder, o rule.Option) error {
 	b.needsPerPacketCheck = true
 	b.streamSize = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		return w.f != nil && w.f.TCP != nil && w.f.TCP.State != stream.StateNone && w.p.Kind == packet.KindTCP && test(w.streamSize(flow.ToServer), w.streamSize(flow.ToClient))
+		return w.f != nil && w.f.TCP != nil && w.f.TCP.State != stream.StateNone && w.p.Kind == packet.KindTCP &&
+			test(w.streamSize(flow.ToServer), w.streamSize(flow.ToClient))
 	})
 	return nil
 }
@@ -192,8 +203,11 @@ var neverRaisedAppEvents = map[string]string{
 
 // eventAliases are alternative spellings of events. It is read-only.
 var eventAliases = map[string]string{
-	"http.compression_bomb_limit_reached": "compression_bomb", "ike.weak_crypto_no_auth": "weak_crypto_noauth", "ike.weak_crypto_no_dh": "weak_crypto_nodh",
-	"mdns.not_request": "not_a_request", "mdns.not_response": "not_a_response",
+	"http.compression_bomb_limit_reached": "compression_bomb",
+	"ike.weak_crypto_no_auth":             "weak_crypto_noauth",
+	"ike.weak_crypto_no_dh":               "weak_crypto_nodh",
+	"mdns.not_request":                    "not_a_request",
+	"mdns.not_response":                   "not_a_response",
 }
 
 // isNeverRaised reports whether an event is known but never raised.

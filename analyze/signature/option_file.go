@@ -18,14 +18,17 @@ import (
 
 func fileKeywords() map[string]keyword {
 	return map[string]keyword{
-		"filename":   {value: valueNeeded, parse: optFileText("file.name", "", false)},
-		"fileext":    {value: valueNeeded, parse: optFileText("file.name", ".", true)},
-		"filemagic":  {value: valueNeeded, parse: optFileText("file.magic", "", false)},
-		"filesize":   {value: valueNeeded, parse: optFileSize},
-		"filemd5":    {value: valueNeeded, parse: optFileDigest("md5", func(b []byte) []byte { h := md5.Sum(b); return h[:] })},   //nolint:gosec // see import
-		"filesha1":   {value: valueNeeded, parse: optFileDigest("sha1", func(b []byte) []byte { h := sha1.Sum(b); return h[:] })}, //nolint:gosec // see import
-		"filesha256": {value: valueNeeded, parse: optFileDigest("sha256", func(b []byte) []byte { h := sha256.Sum256(b); return h[:] })},
-		"filestore":  {value: valueOptional, parse: optFileStore},
+		"filename":  {value: valueNeeded, parse: optFileText("file.name", "", false)},
+		"fileext":   {value: valueNeeded, parse: optFileText("file.name", ".", true)},
+		"filemagic": {value: valueNeeded, parse: optFileText("file.magic", "", false)},
+		"filesize":  {value: valueNeeded, parse: optFileSize},
+		"filemd5":   {value: valueNeeded, parse: optFileDigest("md5", func(b []byte) []byte { h := md5.Sum(b); return h[:] })},   //nolint:gosec // see import
+		"filesha1":  {value: valueNeeded, parse: optFileDigest("sha1", func(b []byte) []byte { h := sha1.Sum(b); return h[:] })}, //nolint:gosec // see import
+		"filesha256": {
+			value: valueNeeded,
+			parse: optFileDigest("sha256", func(b []byte) []byte { h := sha256.Sum256(b); return h[:] }),
+		},
+		"filestore": {value: valueOptional, parse: optFileStore},
 	}
 }
 
@@ -40,7 +43,14 @@ func optFileText(name, prefix string, atEnd bool) func(*builder, rule.Option) er
 		}
 		none := inspect.Plain(0)
 		c := &inspect.Content{
-			Pattern: toLowerASCII([]byte(prefix + text)), NoCase: true, Negated: negated, EndsWith: atEnd, Offset: none, Depth: none, Distance: none, Within: none,
+			Pattern:  toLowerASCII([]byte(prefix + text)),
+			NoCase:   true,
+			Negated:  negated,
+			EndsWith: atEnd,
+			Offset:   none,
+			Depth:    none,
+			Distance: none,
+			Within:   none,
 		}
 		l := b.listOf(findBuffer(name))
 		l.steps = append(l.steps, c)
@@ -87,7 +97,8 @@ func optFileSize(b *builder, o rule.Option) error {
 	return nil
 }
 
-// optFileDigest reads filemd5:[!]list, a file with one hexadecimal digest a line. A file with missing bytes has no digest.
+// optFileDigest reads filemd5:[!]list, a file with one hexadecimal digest a line. A file with missing bytes has no
+// digest.
 func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Option) error {
 	size := len(sum(nil))
 	return func(b *builder, o rule.Option) error {

@@ -14,19 +14,31 @@ import (
 
 func flowKeywords() map[string]keyword {
 	return map[string]keyword{
-		"flow":               {value: valueNeeded, parse: optFlow},
-		"tcp.session":        {value: valueNeeded, parse: optTCPSession},
-		"flow.age":           {value: valueNeeded, parse: optFlowAge},
-		"flow.pkts_toserver": {value: valueNeeded, parse: optFlowCount(func(f *flow.Flow) uint64 { return f.Count[flow.ToServer].Packets })},
-		"flow.pkts_toclient": {value: valueNeeded, parse: optFlowCount(func(f *flow.Flow) uint64 { return f.Count[flow.ToClient].Packets })},
+		"flow":        {value: valueNeeded, parse: optFlow},
+		"tcp.session": {value: valueNeeded, parse: optTCPSession},
+		"flow.age":    {value: valueNeeded, parse: optFlowAge},
+		"flow.pkts_toserver": {
+			value: valueNeeded,
+			parse: optFlowCount(func(f *flow.Flow) uint64 { return f.Count[flow.ToServer].Packets }),
+		},
+		"flow.pkts_toclient": {
+			value: valueNeeded,
+			parse: optFlowCount(func(f *flow.Flow) uint64 { return f.Count[flow.ToClient].Packets }),
+		},
 		"flow.bytes_toserver": {value: valueNeeded, parse: optFlowCount(func(f *flow.Flow) uint64 {
 			return f.Count[flow.ToServer].Bytes
 		})},
 		"flow.bytes_toclient": {value: valueNeeded, parse: optFlowCount(func(f *flow.Flow) uint64 {
 			return f.Count[flow.ToClient].Bytes
 		})},
-		"flow.pkts":          {value: valueNeeded, parse: optFlowSides(func(c *flow.Counters) uint64 { return c.Packets })},
-		"flow.bytes":         {value: valueNeeded, parse: optFlowSides(func(c *flow.Counters) uint64 { return c.Bytes })},
+		"flow.pkts": {
+			value: valueNeeded,
+			parse: optFlowSides(func(c *flow.Counters) uint64 { return c.Packets }),
+		},
+		"flow.bytes": {
+			value: valueNeeded,
+			parse: optFlowSides(func(c *flow.Counters) uint64 { return c.Bytes }),
+		},
 		"flow.elephant":      {value: valueNeeded, parse: optElephant},
 		"app-layer-protocol": {value: valueNeeded, parse: optAppProto},
 	}
@@ -63,7 +75,8 @@ func optFlow(b *builder, o rule.Option) error {
 	switch {
 	case dirs == bothDirs:
 		return errorAt(0, "a flow cannot go both ways at once")
-	case s.established && s.notEstablished, s.wantsStream && s.wantsPacket && s.protos == protoTCP && strings.Contains(o.Value, "_stream"):
+	case s.established && s.notEstablished,
+		s.wantsStream && s.wantsPacket && s.protos == protoTCP && strings.Contains(o.Value, "_stream"):
 		return errorAt(0, "states exclude each other")
 	case dirs != 0 && s.bothSidesOfTx:
 		return errorAt(0, "a => rule sees both directions")
@@ -163,7 +176,8 @@ func optTCPSession(b *builder, o rule.Option) error {
 			return false
 		}
 		state, up := w.f.TCP.State, w.f.Established()
-		return setup && !up || established && up || closing && state > stream.StateEstablished && state != stream.StateClosed
+		return setup && !up || established && up ||
+			closing && state > stream.StateEstablished && state != stream.StateClosed
 	})
 	return nil
 }

@@ -12,19 +12,20 @@ import (
 
 func metaKeywords() map[string]keyword {
 	return map[string]keyword{
-		"msg":          {value: valueNeeded, parse: optMsg, addressOK: true},
-		"sid":          {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.SID }), addressOK: true},
-		"gid":          {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.GID }), addressOK: true},
-		"rev":          {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.Rev }), addressOK: true},
-		"classtype":    {value: valueNeeded, parse: optClass, addressOK: true},
-		"priority":     {value: valueNeeded, parse: optPriority, addressOK: true},
-		"reference":    {value: valueNeeded, parse: optReference, addressOK: true},
-		"metadata":     {value: valueNeeded, parse: optMetadata, addressOK: true},
-		"target":       {value: valueNeeded, parse: optTarget, addressOK: true},
-		"noalert":      {value: valueNone, parse: optNoAlert, addressOK: true},
-		"alert":        {value: valueNone, parse: optAlert, addressOK: true},
-		"requires":     {value: valueNeeded, parse: optRequires, addressOK: true},
-		"prefilter":    {value: valueNone, parse: ignore, addressOK: true}, // a performance hint; this engine chooses prefilters itself
+		"msg":       {value: valueNeeded, parse: optMsg, addressOK: true},
+		"sid":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.SID }), addressOK: true},
+		"gid":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.GID }), addressOK: true},
+		"rev":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.Rev }), addressOK: true},
+		"classtype": {value: valueNeeded, parse: optClass, addressOK: true},
+		"priority":  {value: valueNeeded, parse: optPriority, addressOK: true},
+		"reference": {value: valueNeeded, parse: optReference, addressOK: true},
+		"metadata":  {value: valueNeeded, parse: optMetadata, addressOK: true},
+		"target":    {value: valueNeeded, parse: optTarget, addressOK: true},
+		"noalert":   {value: valueNone, parse: optNoAlert, addressOK: true},
+		"alert":     {value: valueNone, parse: optAlert, addressOK: true},
+		"requires":  {value: valueNeeded, parse: optRequires, addressOK: true},
+		// a performance hint; this engine chooses prefilters itself
+		"prefilter":    {value: valueNone, parse: ignore, addressOK: true},
 		"config":       {value: valueNeeded, parse: optConfig},
 		"replace":      {value: valueNeeded, parse: ignore}, // for inline engines, which forward packets
 		"nfq_set_mark": {value: valueNeeded, parse: ignore}, // as above
@@ -135,7 +136,8 @@ func optAlert(b *builder, _ rule.Option) error {
 // change other settings.
 func optConfig(b *builder, o rule.Option) error {
 	parts := splitCommas(o.Value)
-	if len(parts) != 3 || strings.Join(strings.Fields(parts[0]), " ") != "logging disable" || strings.Join(strings.Fields(parts[1]), " ") != "type tx" {
+	if len(parts) != 3 || strings.Join(strings.Fields(parts[0]), " ") != "logging disable" ||
+		strings.Join(strings.Fields(parts[1]), " ") != "type tx" {
 		return errorAt(0, "only logging disable, type tx is changed by rules")
 	}
 	switch strings.Join(strings.Fields(parts[2]), " ") {

@@ -12,39 +12,105 @@ import (
 
 func packetKeywords() map[string]keyword {
 	return map[string]keyword{
-		"dsize":      {value: valueNeeded, parse: optDsize},
-		"ttl":        {value: valueNeeded, parse: packetNumberKeyword(255, hasIP, func(p *packet.Packet) uint64 { return uint64(p.TTL) })},
-		"tos":        {value: valueNeeded, parse: packetNumberKeyword(255, isV4, func(p *packet.Packet) uint64 { return uint64(p.TOS) })},
-		"id":         {value: valueNeeded, parse: packetNumberKeyword(65535, isV4, func(p *packet.Packet) uint64 { return uint64(p.IPID) })},
-		"itype":      {value: valueNeeded, parse: packetNumberKeyword(255, isICMP, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Type) })},
-		"icode":      {value: valueNeeded, parse: packetNumberKeyword(255, isICMP, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Code) })},
-		"icmp_id":    {value: valueNeeded, parse: packetNumberKeyword(65535, hasICMPID, func(p *packet.Packet) uint64 { return uint64(p.ICMP.ID) })},
-		"icmp_seq":   {value: valueNeeded, parse: packetNumberKeyword(65535, hasICMPID, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Seq) })},
-		"seq":        {value: valueNeeded, parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Seq) })},
-		"tcp.seq":    {value: valueNeeded, parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Seq) })},
-		"ack":        {value: valueNeeded, parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Ack) })},
-		"tcp.ack":    {value: valueNeeded, parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Ack) })},
-		"window":     {value: valueNeeded, parse: packetNumberKeyword(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Window) })},
-		"tcp.window": {value: valueNeeded, parse: packetNumberKeyword(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Window) })},
-		"tcp.urp":    {value: valueNeeded, parse: packetNumberKeyword(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Urgent) })},
-		"tcp.mss":    {value: valueNeeded, parse: packetNumberKeyword(65535, hasMSS, func(p *packet.Packet) uint64 { return uint64(p.TCP.Options.MSS) })},
-		"tcp.wscale": {value: valueNeeded, parse: packetNumberKeyword(255, hasWScale, func(p *packet.Packet) uint64 { return uint64(p.TCP.Options.WScale) })},
-		"igmp.type":  {value: valueNeeded, parse: packetNumberKeyword(255, isIGMP, func(p *packet.Packet) uint64 { return uint64(p.IPPayload[0]) })},
-		"icmpv6.mtu": {value: valueNeeded, parse: packetNumberKeyword(1<<32-1, isTooBig, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Rest) })},
-		"flags":      {value: valueNeeded, parse: optFlags},
-		"tcp.flags":  {value: valueNeeded, parse: optFlags},
-		"fragbits":   {value: valueNeeded, parse: optFragBits},
-		"fragoffset": {value: valueNeeded, parse: packetNumberKeyword(8191, hasFragOff, func(p *packet.Packet) uint64 { return uint64(p.FragOff / 8) })},
-		"ip_proto":   {value: valueNeeded, parse: optIPProto, addressOK: true},
-		"l3_proto":   {value: valueNeeded, parse: optL3Proto, addressOK: true},
-		"rpc":        {value: valueNeeded, parse: optRPC},
-		"sameip":     {value: valueNone, parse: optSameIP},
-		"geoip":      {value: valueNeeded, parse: optGeoIP, addressOK: true},
-		"ipopts":     {value: valueNeeded, parse: optIPOpts},
-		"vlan.id":    {value: valueNeeded, parse: optVLAN},
-		"vlan.layers": {value: valueNeeded, parse: packetNumberKeyword(3, func(*packet.Packet) bool { return true }, func(p *packet.Packet) uint64 {
-			return uint64(p.VLANs)
-		})},
+		"dsize": {value: valueNeeded, parse: optDsize},
+		"ttl": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(255, hasIP, func(p *packet.Packet) uint64 { return uint64(p.TTL) }),
+		},
+		"tos": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(255, isV4, func(p *packet.Packet) uint64 { return uint64(p.TOS) }),
+		},
+		"id": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, isV4, func(p *packet.Packet) uint64 { return uint64(p.IPID) }),
+		},
+		"itype": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(255, isICMP, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Type) }),
+		},
+		"icode": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(255, isICMP, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Code) }),
+		},
+		"icmp_id": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, hasICMPID, func(p *packet.Packet) uint64 { return uint64(p.ICMP.ID) }),
+		},
+		"icmp_seq": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, hasICMPID, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Seq) }),
+		},
+		"seq": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Seq) }),
+		},
+		"tcp.seq": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Seq) }),
+		},
+		"ack": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Ack) }),
+		},
+		"tcp.ack": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Ack) }),
+		},
+		"window": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Window) }),
+		},
+		"tcp.window": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Window) }),
+		},
+		"tcp.urp": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Urgent) }),
+		},
+		"tcp.mss": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(65535, hasMSS, func(p *packet.Packet) uint64 {
+				return uint64(p.TCP.Options.MSS)
+			}),
+		},
+		"tcp.wscale": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(255, hasWScale, func(p *packet.Packet) uint64 {
+				return uint64(p.TCP.Options.WScale)
+			}),
+		},
+		"igmp.type": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(255, isIGMP, func(p *packet.Packet) uint64 { return uint64(p.IPPayload[0]) }),
+		},
+		"icmpv6.mtu": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(1<<32-1, isTooBig, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Rest) }),
+		},
+		"flags":     {value: valueNeeded, parse: optFlags},
+		"tcp.flags": {value: valueNeeded, parse: optFlags},
+		"fragbits":  {value: valueNeeded, parse: optFragBits},
+		"fragoffset": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(8191, hasFragOff, func(p *packet.Packet) uint64 {
+				return uint64(p.FragOff / 8)
+			}),
+		},
+		"ip_proto": {value: valueNeeded, parse: optIPProto, addressOK: true},
+		"l3_proto": {value: valueNeeded, parse: optL3Proto, addressOK: true},
+		"rpc":      {value: valueNeeded, parse: optRPC},
+		"sameip":   {value: valueNone, parse: optSameIP},
+		"geoip":    {value: valueNeeded, parse: optGeoIP, addressOK: true},
+		"ipopts":   {value: valueNeeded, parse: optIPOpts},
+		"vlan.id":  {value: valueNeeded, parse: optVLAN},
+		"vlan.layers": {
+			value: valueNeeded,
+			parse: packetNumberKeyword(3, func(*packet.Packet) bool { return true }, func(p *packet.Packet) uint64 {
+				return uint64(p.VLANs)
+			}),
+		},
 	}
 }
 
@@ -68,7 +134,9 @@ func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
 }
 
 // packetNumberKeyword returns the parser of a keyword that tests a numeric field of the packet.
-func packetNumberKeyword(limit uint64, has func(*packet.Packet) bool, get func(*packet.Packet) uint64) func(*builder, rule.Option) error {
+func packetNumberKeyword(
+	limit uint64, has func(*packet.Packet) bool, get func(*packet.Packet) uint64,
+) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text := rule.Unquote(o.Value)
 		if sign, hex, ok := strings.Cut(text, "x"); ok && (sign == "" || sign == "!") { // tos allows the form xNN
@@ -100,8 +168,17 @@ func optDsize(b *builder, o rule.Option) error {
 
 // flagLetters are the TCP flags as rules write them. It is read-only.
 var flagLetters = map[rune]uint8{
-	'F': packet.FIN, 'S': packet.SYN, 'R': packet.RST, 'P': packet.PSH, 'A': packet.ACK, 'U': packet.URG, 'E': packet.ECE, 'C': packet.CWR,
-	'1': packet.CWR, '2': packet.ECE, '0': 0,
+	'F': packet.FIN,
+	'S': packet.SYN,
+	'R': packet.RST,
+	'P': packet.PSH,
+	'A': packet.ACK,
+	'U': packet.URG,
+	'E': packet.ECE,
+	'C': packet.CWR,
+	'1': packet.CWR,
+	'2': packet.ECE,
+	'0': 0,
 }
 
 // optFlags reads flags:[!|*|+]letters[,ignored].
@@ -256,7 +333,8 @@ func isIGMP(p *packet.Packet) bool {
 	return uint8(p.Proto) == protoIGMP && p.IPVersion == 4 && len(p.IPPayload) > 0
 }
 
-// optGeoIP reads geoip:src|dst|any|both,[!]country[,country…]; without a side it is any. A ! before any country negates the list.
+// optGeoIP reads geoip:src|dst|any|both,[!]country[,country…]; without a side it is any. A ! before any country negates
+// the list.
 func optGeoIP(b *builder, o rule.Option) error {
 	locate := b.c.opt.GeoIP
 	if locate == nil {
@@ -305,7 +383,18 @@ func optGeoIP(b *builder, o rule.Option) error {
 
 // ipOptions maps the names of IPv4 options to their type octets. It is read-only.
 var ipOptions = map[string]uint8{
-	"rr": 7, "lsrr": 131, "eol": 0, "nop": 1, "ts": 68, "sec": 130, "ssrr": 137, "satid": 136, "esec": 133, "cipso": 134, "qs": 25, "rtralt": 148,
+	"rr":     7,
+	"lsrr":   131,
+	"eol":    0,
+	"nop":    1,
+	"ts":     68,
+	"sec":    130,
+	"ssrr":   137,
+	"satid":  136,
+	"esec":   133,
+	"cipso":  134,
+	"qs":     25,
+	"rtralt": 148,
 }
 
 func optIPOpts(b *builder, o rule.Option) error {

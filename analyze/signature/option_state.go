@@ -168,7 +168,9 @@ func (b *builder) addTxBit(command bitCommand, num uint32) error {
 			}
 		})
 	case bitIsSet:
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.currentTxState != nil && slices.Contains(w.currentTxState.bits, num) })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool {
+			return w.currentTxState != nil && slices.Contains(w.currentTxState.bits, num)
+		})
 	default:
 		return errorAt(0, "bits of a transaction can be set and asked for by isset")
 	}
@@ -250,7 +252,8 @@ func (b *builder) addBit(command bitCommand, key func(w *Worker) track.BitKey, e
 	}
 }
 
-// optFlowint reads flowint:name,operation[,value]: +, -, =, >, <, >=, <=, ==, !=, isset, isnotset; the value may be another flowint.
+// optFlowint reads flowint:name,operation[,value]: +, -, =, >, <, >=, <=, ==, !=, isset, isnotset; the value may be
+// another flowint.
 func optFlowint(b *builder, o rule.Option) error {
 	parts := splitCommas(o.Value)
 	if len(parts) < 2 || parts[0] == "" {

@@ -17,7 +17,11 @@ func thresholdKeywords() map[string]keyword {
 
 // trackWords maps the values of track to the key by which a threshold counts. It is read-only.
 var trackWords = map[string]track.By{
-	"by_src": track.BySource, "by_dst": track.ByDestination, "by_both": track.ByBoth, "by_rule": track.ByRule, "by_flow": track.ByFlow,
+	"by_src":  track.BySource,
+	"by_dst":  track.ByDestination,
+	"by_both": track.ByBoth,
+	"by_rule": track.ByRule,
+	"by_flow": track.ByFlow,
 }
 
 // thresholdKinds are the types of threshold. It is read-only.

@@ -206,5 +206,7 @@ func atStage(stages []field.Stage) appTest {
 
 // beforeStage returns a test that holds for a side that has not reached the first of stages.
 func beforeStage(stages []field.Stage) appTest {
-	return appTest{test: func(v *field.View) bool { return !v.Tx.Complete(v.Dir) && v.Tx.Progress(v.Dir) < stages[0].Need }}
+	return appTest{
+		test: func(v *field.View) bool { return !v.Tx.Complete(v.Dir) && v.Tx.Progress(v.Dir) < stages[0].Need },
+	}
 }

@@ -77,7 +77,8 @@ func cutCaptures(value string) (expression string, list []string) {
 		}
 		behind := strings.TrimLeft(value[at+1:], "imsxABCDEGHIMOPQRSUVWYZ")
 		names := strings.TrimLeft(behind, ", ")
-		if scope, _, ok := strings.Cut(names, ":"); ok && names != behind && (scope == "flow" || scope == "pkt" || scope == "alert") {
+		if scope, _, ok := strings.Cut(names, ":"); ok && names != behind &&
+			(scope == "flow" || scope == "pkt" || scope == "alert") {
 			return value[:len(value)-len(behind)], splitCommas(names)
 		}
 	}

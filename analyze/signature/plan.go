@@ -50,7 +50,12 @@ func (b *builder) addList(l *stepList) error {
 		b.out.headers = append(b.out.headers, part{buffer: l.buffer, transforms: l.transforms, program: program})
 	default:
 		b.out.parts = append(b.out.parts, part{
-			buffer: l.buffer, transforms: l.transforms, names: l.transformNames, program: program, absent: l.absent, orElse: l.orElse,
+			buffer:     l.buffer,
+			transforms: l.transforms,
+			names:      l.transformNames,
+			program:    program,
+			absent:     l.absent,
+			orElse:     l.orElse,
 		})
 	}
 	return nil
@@ -73,14 +78,16 @@ func (b *builder) plan() (keyword string, err error) {
 	for i := range s.parts {
 		bf := s.parts[i].buffer
 		if apps&bf.apps == 0 {
-			return bf.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude", bf.name, bf.apps)
+			return bf.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude",
+				bf.name, bf.apps)
 		}
 		apps &= bf.apps
 	}
 	for i := range s.txs {
 		c := &s.txs[i]
 		if apps&c.apps == 0 {
-			return c.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude", c.name, c.apps)
+			return c.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude", c.name,
+				c.apps)
 		}
 		apps &= c.apps
 	}
@@ -97,7 +104,8 @@ func (b *builder) plan() (keyword string, err error) {
 		s.plans = append(s.plans, p)
 	})
 	if len(s.plans) == 0 {
-		return badKeyword, fmt.Errorf("%s is not there in the direction that the rule's flow or other buffers ask for", badKeyword)
+		return badKeyword, fmt.Errorf("%s is not there in the direction that the rule's flow or other buffers ask for",
+			badKeyword)
 	}
 	dirs, flows := dirSet(0), appSet(0)
 	for i := range s.plans {
@@ -182,7 +190,8 @@ func (b *builder) classify() (keyword string, err error) {
 		return "", nil
 	}
 	s.phase = phasePacket
-	s.realPacket = s.realPacket || b.streamSize // not for transaction rules, which are also evaluated on the pseudo packet that completes a transaction
+	// not for transaction rules, which are also evaluated on the pseudo packet that completes a transaction
+	s.realPacket = s.realPacket || b.streamSize
 	s.protocolDetectionOnly = b.appProto && s.payload == nil && len(s.headers) == 0 && b.isProtocolOnly()
 	if s.payload == nil && len(s.headers) == 0 && !b.needsPerPacketCheck && b.isAddressOnly() {
 		// As in Suricata, rules with negated addresses are evaluated on every packet.
@@ -224,7 +233,8 @@ func (b *builder) isAddressOnly() bool {
 // for every packet.
 func (b *builder) isProtocolOnly() bool {
 	s := b.out
-	if s.apps != 0 || s.protos&protoPkt != 0 || s.established || s.notEstablished || s.onlyStream || s.wantsPacket || s.noFrag || s.onlyFrag {
+	if s.apps != 0 || s.protos&protoPkt != 0 || s.established || s.notEstablished || s.onlyStream || s.wantsPacket ||
+		s.noFrag || s.onlyFrag {
 		return false
 	}
 	for _, o := range b.src.Options {

@@ -65,8 +65,10 @@ func (w *Worker) isElephant(dir flow.Direction) bool {
 // optElephant reads flow.elephant:toserver|toclient|both|either.
 func optElephant(b *builder, o rule.Option) error {
 	test, ok := map[string]func(up, down bool) bool{
-		"toserver": func(up, _ bool) bool { return up }, "toclient": func(_, down bool) bool { return down },
-		"both": func(up, down bool) bool { return up && down }, "either": func(up, down bool) bool { return up || down },
+		"toserver": func(up, _ bool) bool { return up },
+		"toclient": func(_, down bool) bool { return down },
+		"both":     func(up, down bool) bool { return up && down },
+		"either":   func(up, down bool) bool { return up || down },
 	}[o.Value]
 	if !ok {
 		return errorAt(0, "%q is not toserver, toclient, both or either", o.Value)

@@ -136,7 +136,11 @@ type tableKey struct {
 }
 
 func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
-	a := &assembler{set: &Set{sigs: sigs, loaded: loaded}, patterns: map[tableKey]*prefilter.Builder{}, parts: map[tableKey]part{}}
+	a := &assembler{
+		set:      &Set{sigs: sigs, loaded: loaded},
+		patterns: map[tableKey]*prefilter.Builder{},
+		parts:    map[tableKey]part{},
+	}
 	for _, s := range sigs {
 		a.set.frames = a.set.frames || s.inspectsRecords()
 		choice := c.prefilter[s]
@@ -225,7 +229,8 @@ func (a *assembler) addPayload(s *sig, c prefilterPattern) {
 	})
 }
 
-// addTx registers the pattern of a rule in the prefilter of its buffer, for each protocol and the directions the buffer has there.
+// addTx registers the pattern of a rule in the prefilter of its buffer, for each protocol and the directions the buffer
+// has there.
 func (a *assembler) addTx(s *sig, p *part, c prefilterPattern) {
 	for i := range s.plans {
 		pl := &s.plans[i]
@@ -275,7 +280,12 @@ func (a *assembler) finish() {
 	}
 	for key, b := range a.patterns {
 		p := a.parts[key]
-		t := bufferPrefilter{field: p.buffer.byApp[key.app], transforms: p.transforms, name: key.name + p.names, patterns: b.Build()}
+		t := bufferPrefilter{
+			field:      p.buffer.byApp[key.app],
+			transforms: p.transforms,
+			name:       key.name + p.names,
+			patterns:   b.Build(),
+		}
 		g := &a.set.txs[key.app][key.dir]
 		if t.field.Grows {
 			g.addGrowing(t)

@@ -33,7 +33,8 @@ func BenchmarkWorker(b *testing.B) {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
 			w := NewWorker(compile(b, manyRules(n)), &Shared{}, func(*alert.Alert) {})
 			f := &flow.Flow{ID: 1, Kind: packet.KindTCP, TCP: &stream.Session{State: stream.StateEstablished}}
-			data := []byte(strings.Repeat("GET /a/b/index.html?q=1 HTTP/1.1\r\nHost: www.example.com\r\nUser-Agent: Mozilla/5.0 (Windows NT 10.0)\r\n\r\n", 14)[:1400])
+			data := []byte(strings.Repeat("GET /a/b/index.html?q=1 HTTP/1.1\r\nHost: www.example.com\r\nUser-Agent: Mozilla/5.0 (Windows NT 10.0)\r\n\r\n",
+				14)[:1400])
 			p := makePacket(packet.KindTCP, string(data))
 			chunk := &stream.Chunk{Data: data, New: len(data)}
 			b.SetBytes(int64(len(data)))

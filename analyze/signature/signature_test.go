@@ -326,9 +326,12 @@ func TestNoAllocationWithoutMatch(t *testing.T) {
 
 func FuzzCompileMatch(f *testing.F) {
 	f.Add(`alert udp any any -> any any (content:"abc"; distance:1; pcre:"/a.c/Ri"; byte_test:2,>,1,0,relative; sid:1;)`, []byte("xxabcabc"))
-	f.Add(`alert ip [10.0.0.0/8,!10.0.0.1] any <> any 1:80 (content:!"a|00|b"; isdataat:!5; flowbits:set,x; threshold:type both,track by_src,count 1,seconds 5; sid:2;)`, []byte{0, 1})
-	f.Add(`alert dns any any -> any any (dns.query; dotprefix; content:".a"; endswith; base64_decode:relative; base64_data; content:"z"; sid:3;)`, []byte("a.a"))
-	f.Add(`alert udp any any -> any any (byte_extract:1,0,n; content:"x"; depth:n; byte_math:bytes 1,offset 0,oper *,rvalue n,result m; byte_jump:m,0; sid:4;)`, []byte("\x04x"))
+	f.Add(`alert ip [10.0.0.0/8,!10.0.0.1] any <> any 1:80 (content:!"a|00|b"; isdataat:!5; flowbits:set,x; threshold:type both,track by_src,count 1,seconds 5; sid:2;)`,
+		[]byte{0, 1})
+	f.Add(`alert dns any any -> any any (dns.query; dotprefix; content:".a"; endswith; base64_decode:relative; base64_data; content:"z"; sid:3;)`,
+		[]byte("a.a"))
+	f.Add(`alert udp any any -> any any (byte_extract:1,0,n; content:"x"; depth:n; byte_math:bytes 1,offset 0,oper *,rvalue n,result m; byte_jump:m,0; sid:4;)`,
+		[]byte("\x04x"))
 	f.Fuzz(func(t *testing.T, rule string, payload []byte) {
 		set, _ := Compile([]Source{{Name: "f", Text: rule}}, Options{})
 		w := NewWorker(set, &Shared{}, func(*alert.Alert) {})

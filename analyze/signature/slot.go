@@ -179,10 +179,12 @@ func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 	in, n := make([]byte, (len(s.entries)+7)/8), 0
 	for i := range s.entries {
 		x := s.entries[i].sig
-		if k&notEstablished != 0 && x.established && x.phase == phasePacket { // a transaction rule's flow keyword is checked later
+		// a transaction rule's flow keyword is checked later
+		if k&notEstablished != 0 && x.established && x.phase == phasePacket {
 			continue
 		}
-		if (x.apps == 0 || app != flow.AppUnknown && x.apps&appBit(app) != 0) && x.dstPort.Contains(dst) && x.srcPort.Contains(src) {
+		if (x.apps == 0 || app != flow.AppUnknown && x.apps&appBit(app) != 0) && x.dstPort.Contains(dst) &&
+			x.srcPort.Contains(src) {
 			in[i/8] |= 1 << (i % 8)
 			n++
 		}
@@ -198,7 +200,8 @@ func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 	return found
 }
 
-// recentTable is an entry of a direct-mapped cache. Its key has the packet's own ports where a classKey has their classes, and the bit recentUsed.
+// recentTable is an entry of a direct-mapped cache. Its key has the packet's own ports where a classKey has their
+// classes, and the bit recentUsed.
 type recentTable struct {
 	key   classKey
 	table *prefilter.Table

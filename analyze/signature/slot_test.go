@@ -56,7 +56,8 @@ func TestCandidatesAgainstAllRules(t *testing.T) {
 		var rules strings.Builder
 		for sid := 1; sid <= 8; sid++ {
 			fmt.Fprintf(&rules, "alert %s any %s %s any %s (ttl:64; %s %s %s sid:%d;)\n", pick("tcp", "udp"), port(), pick("->", "->", "<>"), port(),
-				pick("", "flow:established;", "flow:not_established;"), pick("", "dsize:4;", "dsize:<6;", "dsize:<=5;", "dsize:2<>7;", "dsize:>3;", "dsize:!4;"),
+				pick("", "flow:established;", "flow:not_established;"),
+				pick("", "dsize:4;", "dsize:<6;", "dsize:<=5;", "dsize:2<>7;", "dsize:>3;", "dsize:!4;"),
 				pick("", `content:"ab";`, `content:"b";`, `content:"ba"; offset:1; depth:4;`, `pcre:"/aa/";`), sid)
 		}
 		r := newRig(t, rules.String())

@@ -202,7 +202,11 @@ func optTag(b *builder, o rule.Option) error {
 		if err != nil || n == 0 {
 			return errorAt(len(parts[0])+1, "count %q is no number above 0", rest[0])
 		}
-		metric, ok := map[string]tagMetric{"packets": tagPackets, "bytes": tagBytes, "seconds": tagSeconds}[strings.ToLower(rest[1])]
+		metric, ok := map[string]tagMetric{
+			"packets": tagPackets,
+			"bytes":   tagBytes,
+			"seconds": tagSeconds,
+		}[strings.ToLower(rest[1])]
 		if !ok {
 			return errorAt(0, "tag counts packets, bytes or seconds")
 		}

@@ -119,7 +119,8 @@ type flowState struct {
 	pass           bool        // a pass rule ended inspection of the flow
 	rare           *rareState  // nil for nearly all flows
 
-	decided     [2]uint64 // the flow's packet count, plus one, when the protocol of a direction was first seen as decided; 0 before
+	// the flow's packet count, plus one, when the protocol of a direction was first seen as decided; 0 before
+	decided     [2]uint64
 	decidedNext [2]uint64 // the same for the following packet, if there is no stream
 }
 

@@ -112,7 +112,8 @@ func (k *Knowledge) Analyze(name string, data []byte) Report {
 // Describe returns a Part with only its name, size and hash.
 func Describe(name string, data []byte) Part {
 	sum := sha256.Sum256(data)
-	shown := strings.Map(func(r rune) rune { // control and bidi characters in a name could reorder the line that shows it
+	// control and bidi characters in a name could reorder the line that shows it
+	shown := strings.Map(func(r rune) rune {
 		if r < ' ' || r >= 0x7f && r < 0xa0 || r >= '\u202a' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069' {
 			return '\ufffd'
 		}
@@ -134,7 +135,8 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (b subtree) {
 		b.family = inner[0].family
 	}
 	part.Reasons = k.reasons(p)
-	if slices.Contains([]string{"pe", "elf", "macro", "text", "shortcut"}, p.Kind) { // containers resemble each other regardless of their content
+	// containers resemble each other regardless of their content
+	if slices.Contains([]string{"pe", "elf", "macro", "text", "shortcut"}, p.Kind) {
 		part.TLSH = fuzzyHash(p.Data)
 		if family, reason := k.nearestFamily(part.TLSH); family != "" {
 			b.family, part.Reasons = family, append(part.Reasons, reason)

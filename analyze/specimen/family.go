@@ -63,7 +63,12 @@ func (k *Knowledge) nearestFamily(hash string) (name string, r Reason) {
 			name, nearest = m.family, d
 		}
 	}
-	r = Reason{Trait: "family", Weight: minSuspiciousScore, EN: fmt.Sprintf("Resembles %s (distance %d)", name, nearest), ZH: fmt.Sprintf("与 %s 家族相似（距离 %d）", name, nearest)}
+	r = Reason{
+		Trait:  "family",
+		Weight: minSuspiciousScore,
+		EN:     fmt.Sprintf("Resembles %s (distance %d)", name, nearest),
+		ZH:     fmt.Sprintf("与 %s 家族相似（距离 %d）", name, nearest),
+	}
 	if nearest <= nearIdenticalDistance {
 		r.Weight = minMaliciousScore
 	}

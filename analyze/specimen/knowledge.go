@@ -157,12 +157,14 @@ func normalizeScript(text []byte) []byte {
 			quoted = true
 			continue
 		case '+', '&', '.':
-			if next := bytes.TrimLeft(text[i+1:min(len(text), i+9)], " _\r\n"); quoted && len(next) > 0 && (next[0] == '"' || next[0] == '\'') {
+			if next := bytes.TrimLeft(text[i+1:min(len(text), i+9)],
+				" _\r\n"); quoted && len(next) > 0 && (next[0] == '"' || next[0] == '\'') {
 				i = min(len(text), i+9) - len(next) - 1
 				continue
 			}
 		case '/':
-			if rest := text[i:min(len(text), i+16)]; bytes.HasPrefix(rest, []byte("/*")) && bytes.Contains(rest[2:], []byte("*/")) {
+			if rest := text[i:min(len(text), i+16)]; bytes.HasPrefix(rest, []byte("/*")) &&
+				bytes.Contains(rest[2:], []byte("*/")) {
 				i += bytes.Index(rest[2:], []byte("*/")) + 3
 				continue
 			}
@@ -197,7 +199,8 @@ func (t *Trait) find(text []byte) ([]string, bool) {
 		return words, ok
 	}
 	for _, first := range t.normalizedWords[0] {
-		for from := 0; from < len(text); from += 1 + t.Within/4 { // a text that only repeats that word costs eight passes, not thousands
+		// a text that only repeats that word costs eight passes, not thousands
+		for from := 0; from < len(text); from += 1 + t.Within/4 {
 			at := bytes.Index(text[from:], first)
 			if at < 0 {
 				break

@@ -67,7 +67,12 @@ func samples() []sample {
 		{"form.doc", compound("Module1", module(`Sub AutoOpen(): MsgBox "Hello": End Sub`)), Clean, ""},
 		{"a.docm", word("word/vbaProject.bin", compound("M", module("Sub AutoOpen(): Shell \"power\" & _\r\n \"shell\": End Sub"))), Malicious, "macro-runs"},
 		{"a.doc", compound("\x01Ole10Native", counted(dropped)), Suspicious, "embedded-program"},
-		{"a.doc", fmt.Sprintf(`{\rt{\object{\*\objdata 0105{\bad 77}0000\par 02000000%x}}}`, counted("Package\x00")+counted("")+counted("")+counted(dropped)), Suspicious, "embedded-program"},
+		{
+			"a.doc",
+			fmt.Sprintf(`{\rt{\object{\*\objdata 0105{\bad 77}0000\par 02000000%x}}}`, counted("Package\x00")+counted("")+counted("")+counted(dropped)),
+			Suspicious,
+			"embedded-program",
+		},
 		{"paper.pdf", pdf("/OpenAction[1 0 R/Fit]", "", "BT ("+cradle+") Tj ET"), Clean, ""},
 		{"a.pdf", pdf("/Title(a stream)", "/Type/ObjStm", `<</OpenAction<</J#53(unescape\("%u4141"\))>>>>`), Malicious, "pdf-exploit"},
 		{"a.pdf", pdf("", "/Length1 1/Type/ObjStm", `<</OpenAction<</JS(unescape\("%u4141"\))>>>>`), Malicious, "pdf-exploit"},
@@ -153,7 +158,8 @@ func compound(name, content string) string {
 	const end, free = 0xfffffffe, "\xff\xff\xff\xff"
 	stream := oleparse.DirectoryHeader{Mse: 2, SectStart: 2, Size: 4096}
 	copy(stream.AB[:], utf16.Encode([]rune(name)))
-	return padded("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", 24) + raw([]uint16{0x3e, 3, 0xfffe, 9, 6, 0}, []uint32{0, 0, 1, 1, 0, 4096, end, 0, end, 0, 0}) + strings.Repeat(free, 108) +
+	return padded("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", 24) +
+		raw([]uint16{0x3e, 3, 0xfffe, 9, 6, 0}, []uint32{0, 0, 1, 1, 0, 4096, end, 0, end, 0, 0}) + strings.Repeat(free, 108) +
 		raw([]uint32{end - 1, end, 3, 4, 5, 6, 7, 8, 9, end}) + strings.Repeat(free, 118) +
 		padded(padded(raw(oleparse.DirectoryHeader{Mse: 5, SectStart: end}), 128)+raw(stream), 512) + padded(content, 4096)
 }
@@ -168,5 +174,6 @@ func module(source string) string {
 }
 
 func pdf(catalog, dictionary, stream string) string {
-	return "%PDF-1.5\n1 0 obj<<" + catalog + ">>endobj\n2 0 obj<<" + dictionary + "/Filter/FlateDecode>>\nstream\n" + through(zlib.NewWriter, stream) + "\nendstream endobj"
+	return "%PDF-1.5\n1 0 obj<<" + catalog + ">>endobj\n2 0 obj<<" + dictionary + "/Filter/FlateDecode>>\nstream\n" +
+		through(zlib.NewWriter, stream) + "\nendstream endobj"
 }

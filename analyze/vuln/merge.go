@@ -62,12 +62,21 @@ func Merge(findings []Finding) []Vulnerability {
 			delete(sockets, socket{})
 		}
 		for at, members := range sockets {
-			w := Vulnerability{Host: key.host, Port: at.port, Protocol: at.protocol, ID: key.id, Subject: key.subject, Findings: slices.Concat(members, portless)}
+			w := Vulnerability{
+				Host:     key.host,
+				Port:     at.port,
+				Protocol: at.protocol,
+				ID:       key.id,
+				Subject:  key.subject,
+				Findings: slices.Concat(members, portless),
+			}
 			w.summarize(findings)
 			merged = append(merged, w)
 		}
 	}
-	slices.SortFunc(merged, func(a, b Vulnerability) int { return cmp.Or(a.Findings[0]-b.Findings[0], cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(merged, func(a, b Vulnerability) int {
+		return cmp.Or(a.Findings[0]-b.Findings[0], cmp.Compare(a.ID, b.ID))
+	})
 	return merged
 }
 
@@ -132,7 +141,8 @@ var topics = []*regexp.Regexp{
 }
 
 func missingHeader(name string) *regexp.Regexp {
-	return regexp.MustCompile(`missing.*(` + name + `)|(` + name + `).*(missing|not (set|present|defined|offered|enabled|implemented))`)
+	return regexp.MustCompile(`missing.*(` + name + `)|(` + name +
+		`).*(missing|not (set|present|defined|offered|enabled|implemented))`)
 }
 
 func subject(f Finding) string {

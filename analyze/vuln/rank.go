@@ -104,7 +104,8 @@ func Among(list []string, findings []Finding) map[string]bool {
 		network, _ := netip.ParsePrefix(entry) // an invalid prefix contains no address
 		for _, f := range findings {
 			address, _ := netip.ParseAddr(f.Host.Address)
-			if network.Contains(address) || strings.EqualFold(entry, f.Host.Address) || strings.EqualFold(entry, f.Host.Name) {
+			if network.Contains(address) || strings.EqualFold(entry, f.Host.Address) ||
+				strings.EqualFold(entry, f.Host.Name) {
 				among[f.Host.String()] = true
 			}
 		}

@@ -8,9 +8,10 @@ import (
 // Survey is the result of one source examining some hosts: a scanner's report, a host's inventory, or a check of a
 // website.
 type Survey struct {
-	Source string    // a scanner's name, or "assets", "agent", "websites", "apis", "traffic"
-	Scope  string    // distinguishes surveys of one source that cover different aspects of a host, such as two websites on it
-	At     time.Time // zero: now
+	Source string // a scanner's name, or "assets", "agent", "websites", "apis", "traffic"
+	// distinguishes surveys of one source that cover different aspects of a host, such as two websites on it
+	Scope string
+	At    time.Time // zero: now
 
 	// Covered lists the hosts that were examined completely. Earlier findings of the same source and scope about them
 	// count as fixed unless they are repeated, which is how a retest passes. A failed scan covers nothing. For other

@@ -40,10 +40,18 @@ func TestFindingsMergeAcrossTools(t *testing.T) {
 
 func TestWhatIsAttackedComesFirst(t *testing.T) {
 	known := map[string]Circumstances{"port": {Exposed: true}, "used": {Exploited: true}, "portal": {EPSS: 0.25, Exposed: true, Important: true}}
-	list := []Vulnerability{{ID: "port", Severity: Info}, {ID: "unused", Severity: Critical}, {ID: "used", Severity: Medium}, {ID: "portal", Severity: High, Status: Potential}}
+	list := []Vulnerability{
+		{ID: "port", Severity: Info},
+		{ID: "unused", Severity: Critical},
+		{ID: "used", Severity: Medium},
+		{ID: "portal", Severity: High, Status: Potential},
+	}
 	Rank(list, func(w Vulnerability) Circumstances { return known[w.ID] })
 	for i, want := range []string{
-		"66 [+25 high +15 EPSS 25.0% +15 exposed +15 important host -4 not confirmed]", "50 [+15 medium +35 known to be exploited]", "35 [+35 critical]", "0 []",
+		"66 [+25 high +15 EPSS 25.0% +15 exposed +15 important host -4 not confirmed]",
+		"50 [+15 medium +35 known to be exploited]",
+		"35 [+35 critical]",
+		"0 []",
 	} {
 		if got := fmt.Sprint(list[i].Priority, list[i].Reasons); got != want {
 			t.Errorf("got %s, want %s", got, want)

@@ -17,7 +17,10 @@ const (
 	excerptMax = 100
 )
 
-var secretWords = []string{"pass", "pwd", "secret", "token", "auth", "session", "credential", "apikey", "api-key", "api_key", "mima", "密码", "口令"}
+var secretWords = []string{
+	"pass", "pwd", "secret", "token", "auth", "session",
+	"credential", "apikey", "api-key", "api_key", "mima", "密码", "口令",
+}
 
 // isSecretName reports whether a parameter or header name suggests a password or another secret.
 func isSecretName(name string) bool {
@@ -85,8 +88,12 @@ func requestLine(method, uri string) string {
 }
 
 var partNames = [...]text{
-	partPath: {ZH: "路径", EN: "the path"}, partQuery: {ZH: "查询参数", EN: "query parameter"}, partBody: {ZH: "请求体字段", EN: "body field"},
-	partHeader: {ZH: "请求头", EN: "header"}, partCookie: {ZH: "Cookie", EN: "cookie"}, partFile: {ZH: "上传文件", EN: "uploaded file"},
+	partPath:   {ZH: "路径", EN: "the path"},
+	partQuery:  {ZH: "查询参数", EN: "query parameter"},
+	partBody:   {ZH: "请求体字段", EN: "body field"},
+	partHeader: {ZH: "请求头", EN: "header"},
+	partCookie: {ZH: "Cookie", EN: "cookie"},
+	partFile:   {ZH: "上传文件", EN: "uploaded file"},
 }
 
 var layersInChinese = map[layer]string{layerOverlong: "超长 UTF-8", layerFullWidth: "全角字符", layerHex: "十六进制"}
@@ -101,7 +108,10 @@ func (f *finding) explanation(request string) text {
 	case f.part != partPath:
 		where.EN = "a " + where.EN
 	}
-	explanation := text{ZH: fmt.Sprintf("%s：%s中发现：%s", request, where.ZH, f.Form.ZH), EN: fmt.Sprintf("%s: %s has %s", request, where.EN, f.Form.EN)}
+	explanation := text{
+		ZH: fmt.Sprintf("%s：%s中发现：%s", request, where.ZH, f.Form.ZH),
+		EN: fmt.Sprintf("%s: %s has %s", request, where.EN, f.Form.EN),
+	}
 	if len(f.layers) > 0 {
 		var zh, en []string
 		for _, l := range f.layers {
@@ -150,10 +160,27 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 		en = append(en, fmt.Sprintf("Status %d: %s", status, v.reason.EN))
 	}
 	return &alert.Alert{
-		ID: alert.NewID(at), Time: at, First: at, Last: at, Count: 1, Detector: Name, Rule: d.id, Msg: d.title.EN, Class: "Web Application Attack", Action: "allowed",
-		Grade: level, Severity: max(1, int(level)-1), Target: alert.SideDestination, Outcome: v.outcome, Status: status,
+		ID:       alert.NewID(at),
+		Time:     at,
+		First:    at,
+		Last:     at,
+		Count:    1,
+		Detector: Name,
+		Rule:     d.id,
+		Msg:      d.title.EN,
+		Class:    "Web Application Attack",
+		Action:   "allowed",
+		Grade:    level,
+		Severity: max(1, int(level)-1),
+		Target:   alert.SideDestination,
+		Outcome:  v.outcome,
+		Status:   status,
 		Metadata: map[string][]string{
-			"title_zh": {d.title.ZH}, "mitre_technique_id": slices.Clone(d.techniques), "attack_stage": {stage}, "why": en, "why_zh": zh,
+			"title_zh":           {d.title.ZH},
+			"mitre_technique_id": slices.Clone(d.techniques),
+			"attack_stage":       {stage},
+			"why":                en,
+			"why_zh":             zh,
 		},
 	}
 }

@@ -23,8 +23,13 @@ func parse(raw string) *http.Transaction {
 
 var ordinary = []struct{ name, request string }{
 	{"page", "GET /news/2026/0315.html HTTP/1.1\r\nHost: portal.example\r\nUser-Agent: Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 Chrome/126.0.0.0\r\n" +
-		"Accept: text/html,application/xml;q=0.9,*/*;q=0.8\r\nAccept-Language: zh-CN,zh;q=0.9\r\nReferer: http://portal.example/list?page=2\r\nCookie: JSESSIONID=8F3A0C5D9E1B; lang=zh\r\n\r\n"},
-	{"query", webtest.Request("target", "/search?q=%E7%A4%BE%E4%BF%9D+2026&page=2&sort=date&back=https%3A%2F%2Fportal.example%2Fa%3Fb%3D1&token=dGhpcyBpcyBhIHRva2Vu")},
+		"Accept: text/html,application/xml;q=0.9,*/*;q=0.8\r\nAccept-Language: zh-CN,zh;q=0.9\r\nReferer: " +
+		"http://portal.example/list?page=2\r\nCookie: JSESSIONID=8F3A0C5D9E1B; lang=zh\r\n\r\n"},
+	{
+		"query",
+		webtest.Request("target",
+			"/search?q=%E7%A4%BE%E4%BF%9D+2026&page=2&sort=date&back=https%3A%2F%2Fportal.example%2Fa%3Fb%3D1&token=dGhpcyBpcyBhIHRva2Vu"),
+	},
 	{"json", webtest.Request("body:application/json", `{"user":{"name":"张三","tags":["a","b c"],"note":"line\none"},"page":1,"from":"2026-03-15 08:00:00"}`)},
 	{"xml", webtest.Request("xml", "区政府办公室 (2026)")},
 	{"article", webtest.Request("form:content", strings.Repeat("<p>区政府召开常务会议，研究部署安全生产工作。It's the 3rd (third) meeting.</p>\n", 100))},
@@ -56,7 +61,10 @@ func BenchmarkRequest(b *testing.B) {
 
 // BenchmarkHostile sends 100 KB made to keep a check busy. None may take much longer than the others.
 func BenchmarkHostile(b *testing.B) {
-	for _, unit := range []string{"(", "${", "{{", "<a ", "<a b='", "<script>", ";", "`", ";cat ", "$(", "../", "<!entity ", "eval(", "1 or ", "<pre", "%25", "/*", `"\\`, "<s", "o:1:", "<a:include"} {
+	for _, unit := range []string{
+		"(", "${", "{{", "<a ", "<a b='", "<script>", ";", "`", ";cat ", "$(",
+		"../", "<!entity ", "eval(", "1 or ", "<pre", "%25", "/*", `"\\`, "<s", "o:1:", "<a:include",
+	} {
 		b.Run(strings.ReplaceAll(unit, "/", "slash"), func(b *testing.B) {
 			s, tx := newScanner(New(nil)), parse(webtest.Request("field", strings.Repeat(unit, 100_000/len(unit))))
 			for b.Loop() {

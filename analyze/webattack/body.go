@@ -52,7 +52,8 @@ func (s *scanner) scanDocument(text string) bool {
 	case '{', '[':
 		return s.scanContainer(layerJSON, text, (*scanner).scanJSON)
 	case '<':
-		return (strings.HasPrefix(text, "<?xml") || hasPrefixFold(text, "<soap")) && s.scanContainer(layerXML, text, (*scanner).scanXML)
+		return (strings.HasPrefix(text, "<?xml") || hasPrefixFold(text, "<soap")) &&
+			s.scanContainer(layerXML, text, (*scanner).scanXML)
 	}
 	return false
 }
@@ -60,7 +61,8 @@ func (s *scanner) scanDocument(text string) bool {
 // scanXMLBody is like scanDocument for a whole body, which counts as XML even without an XML declaration.
 func (s *scanner) scanXMLBody(body string) bool {
 	body = trimStart(body)
-	return len(body) > 4 && body[0] == '<' && body[1] != '%' && (body[1] != '?' || strings.HasPrefix(body, "<?xml")) && s.scanContainer(layerXML, body, (*scanner).scanXML)
+	return len(body) > 4 && body[0] == '<' && body[1] != '%' && (body[1] != '?' || strings.HasPrefix(body, "<?xml")) &&
+		s.scanContainer(layerXML, body, (*scanner).scanXML)
 }
 
 func (s *scanner) scanContainer(l layer, text string, walk func(*scanner, string) bool) bool {
@@ -106,14 +108,16 @@ func (s *scanner) scanJSON(text string) bool {
 				s.name = raw // the decoded key stays on the arena
 				continue
 			}
-			if hinted := lastPunct == ':' && isTypeKey(s.name); hinted || lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], raw) {
+			if hinted := lastPunct == ':' && isTypeKey(s.name); hinted ||
+				lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], raw) {
 				if h, found := s.checker.TypeHint(raw, hinted); found {
 					s.recordHit(h, raw)
 				}
 			}
 			s.scanValue(raw)
 			s.arena = s.arena[:mark]
-		case c == '{' && lastPunct == '{' && !strings.HasPrefix(text[i+1:], `"`): // a template, unless it is an object used as a key, which Fastjson accepts
+		case c == '{' && lastPunct == '{' && !strings.HasPrefix(text[i+1:], `"`):
+			// a template, unless it is an object used as a key, which Fastjson accepts
 			return false
 		case strings.IndexByte("{}[]:,", c) >= 0:
 			lastPunct = c
@@ -279,7 +283,8 @@ func (s *scanner) scanFile(name, content string) {
 		return
 	}
 	s.part, s.name = partFile, name
-	if i := max(strings.Index(name, "../"), strings.Index(name, `..\`)); i == 0 || i > 0 && (name[i-1] == '/' || name[i-1] == '\\') {
+	if i := max(strings.Index(name, "../"),
+		strings.Index(name, `..\`)); i == 0 || i > 0 && (name[i-1] == '/' || name[i-1] == '\\') {
 		s.recordHit(syntax.Hit{Class: syntax.Traversal, Form: formUploadTraversal}, name)
 	}
 	s.scanValue(name)
@@ -290,14 +295,18 @@ func (s *scanner) scanFile(name, content string) {
 	switch start := trimStart(content); {
 	case syntax.IsObject(content):
 		s.scanBinary(content)
-	case strings.HasPrefix(start, "<?xml") || strings.HasPrefix(start, "<svg") || strings.HasPrefix(start, "<!DOCTYPE") && !hasPrefixFold(start, "<!DOCTYPE html"):
-		s.check(start, syntax.Markup, syntax.MarksOf(start), s.detector.enabled&(syntax.XXE.Set()|syntax.XSS.Set()|syntax.Deserialization.Set()))
+	case strings.HasPrefix(start, "<?xml") || strings.HasPrefix(start, "<svg") ||
+		strings.HasPrefix(start, "<!DOCTYPE") && !hasPrefixFold(start, "<!DOCTYPE html"):
+		s.check(start, syntax.Markup, syntax.MarksOf(start),
+			s.detector.enabled&(syntax.XXE.Set()|syntax.XSS.Set()|syntax.Deserialization.Set()))
 	}
 }
 
 // scanUpload scans content that the server is asked to store under the given name.
 func (s *scanner) scanUpload(name, content string) {
-	if h, found := s.checker.File(name, content); found && (s.part == partFile || h.At > 0 || strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") || strings.HasPrefix(content, "<jsp")) {
+	if h, found := s.checker.File(name, content); found &&
+		(s.part == partFile || h.At > 0 || strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") ||
+			strings.HasPrefix(content, "<jsp")) {
 		part := s.part
 		s.part, s.name = partFile, name
 		s.recordHit(h, content)

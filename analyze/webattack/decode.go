@@ -109,7 +109,8 @@ func unescape(dst []byte, s string, all bool) []byte {
 }
 
 var entities = map[string]byte{
-	"lt": '<', "gt": '>', "amp": '&', "quot": '"', "apos": '\'', "colon": ':', "lpar": '(', "rpar": ')', "sol": '/', "bsol": '\\', "tab": '\t', "newline": '\n',
+	"lt": '<', "gt": '>', "amp": '&', "quot": '"', "apos": '\'', "colon": ':',
+	"lpar": '(', "rpar": ')', "sol": '/', "bsol": '\\', "tab": '\t', "newline": '\n',
 	"equals": '=', "grave": '`', "semi": ';', "period": '.', "dollar": '$', "lbrace": '{', "rbrace": '}', "num": '#',
 }
 
@@ -210,7 +211,8 @@ func (g *gbkDecoder) decode(dst []byte, s string) []byte {
 }
 
 func isUTF16(s string) bool {
-	return strings.HasPrefix(s, "\xff\xfe") || strings.HasPrefix(s, "\xfe\xff") || strings.HasPrefix(s, "<\x00?\x00") || strings.HasPrefix(s, "\x00<\x00?")
+	return strings.HasPrefix(s, "\xff\xfe") || strings.HasPrefix(s, "\xfe\xff") || strings.HasPrefix(s, "<\x00?\x00") ||
+		strings.HasPrefix(s, "\x00<\x00?")
 }
 
 func decodeUTF16(dst []byte, s string) []byte {

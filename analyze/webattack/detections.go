@@ -20,7 +20,10 @@ var detections = [syntax.Classes]detection{
 		"web-sql-injection", "injection", alert.Medium,
 		[]string{"T1190"},
 		text{ZH: "SQL 注入攻击", EN: "SQL injection"},
-		text{ZH: "请求中带有 SQL 片段，试图改变应用的数据库查询，以绕过登录、窃取或篡改数据。", EN: "A request carries SQL that would change the application's query, to get past a login or to read or alter data."},
+		text{
+			ZH: "请求中带有 SQL 片段，试图改变应用的数据库查询，以绕过登录、窃取或篡改数据。",
+			EN: "A request carries SQL that would change the application's query, to get past a login or to read or alter data.",
+		},
 		text{
 			ZH: "封禁来源地址。若疑似成功，请查数据库日志确认被读取的数据，并要求开发单位把该参数改为参数化查询。",
 			EN: "Block the source. If it likely succeeded, look in the database's log for what was read, and have the developer bind this parameter.",
@@ -30,17 +33,24 @@ var detections = [syntax.Classes]detection{
 		"web-xss", "injection", alert.Medium,
 		[]string{"T1189", "T1059.007"},
 		text{ZH: "跨站脚本（XSS）攻击", EN: "Cross-site scripting (XSS)"},
-		text{ZH: "请求中带有脚本。若网页原样输出，脚本会在访问者的浏览器中运行，可盗用其登录状态。", EN: "A request carries script. If a page shows it unescaped, it runs in visitors' browsers and can take over their sessions."},
+		text{
+			ZH: "请求中带有脚本。若网页原样输出，脚本会在访问者的浏览器中运行，可盗用其登录状态。",
+			EN: "A request carries script. If a page shows it unescaped, it runs in visitors' browsers and can take over their sessions.",
+		},
 		text{
 			ZH: "检查该内容是否已被保存或原样显示，删除它，并要求开发单位对输出做转义。来源也可能是点击了恶意链接的用户，封禁前请先核实。",
-			EN: "See whether it was stored or is shown unescaped, remove it, and have the output escaped. Check the source before blocking it: it may be a user who followed a link.",
+			EN: "See whether it was stored or is shown unescaped, remove it, and have the output escaped. Check " +
+				"the source before blocking it: it may be a user who followed a link.",
 		},
 	},
 	syntax.Traversal: {
 		"web-path-traversal", "file-access", alert.Medium,
 		[]string{"T1190", "T1083"},
 		text{ZH: "目录穿越或文件包含攻击", EN: "Path traversal or file inclusion"},
-		text{ZH: "请求试图读取或包含网站目录之外的文件，如口令文件、配置文件或远程脚本。", EN: "A request tries to read or include a file outside the site's directory, such as a password file, a configuration file or a remote script."},
+		text{
+			ZH: "请求试图读取或包含网站目录之外的文件，如口令文件、配置文件或远程脚本。",
+			EN: "A request tries to read or include a file outside the site's directory, such as a password file, a configuration file or a remote script.",
+		},
 		text{
 			ZH: "封禁来源地址。若疑似成功，请更换被读取文件中的口令和密钥，并升级或修复该应用。",
 			EN: "Block the source. If it likely succeeded, change the passwords and keys in the files that were read, and update or fix the application.",
@@ -50,7 +60,10 @@ var detections = [syntax.Classes]detection{
 		"web-command-injection", "code-execution", alert.High,
 		[]string{"T1190", "T1059"},
 		text{ZH: "命令注入攻击", EN: "Command injection"},
-		text{ZH: "请求中带有操作系统命令，试图让 Web 服务器执行。", EN: "A request carries a command for the web server's operating system."},
+		text{
+			ZH: "请求中带有操作系统命令，试图让 Web 服务器执行。",
+			EN: "A request carries a command for the web server's operating system.",
+		},
 		text{
 			ZH: "封禁来源地址。若疑似成功，请隔离服务器，排查新增的进程、文件、账号和外连，再修复该应用。",
 			EN: "Block the source. If it likely succeeded, isolate the server, look for new processes, files, accounts and outbound connections, and fix the application.",
@@ -60,10 +73,14 @@ var detections = [syntax.Classes]detection{
 		"web-jndi-injection", "code-execution", alert.High,
 		[]string{"T1190"},
 		text{ZH: "JNDI 注入攻击（Log4Shell）", EN: "JNDI injection (Log4Shell)"},
-		text{ZH: "请求中带有 JNDI 查找表达式。存在漏洞的 Log4j 在记录日志时会连接攻击者的服务器并加载代码。", EN: "A request carries a JNDI lookup. A vulnerable Log4j that logs it connects to the attacker's server and loads code."},
+		text{
+			ZH: "请求中带有 JNDI 查找表达式。存在漏洞的 Log4j 在记录日志时会连接攻击者的服务器并加载代码。",
+			EN: "A request carries a JNDI lookup. A vulnerable Log4j that logs it connects to the attacker's server and loads code.",
+		},
 		text{
 			ZH: "检查服务器随后是否解析或连接了表达式中的地址；若有，按已失陷处置。将 Log4j 升级到 2.17.1 或更高版本，并限制服务器主动外连。",
-			EN: "See whether the server then resolved or connected to the address in the lookup; if so, treat it as compromised. Update Log4j to 2.17.1 or later, and limit outbound connections.",
+			EN: "See whether the server then resolved or connected to the address in the lookup; if so, treat it " +
+				"as compromised. Update Log4j to 2.17.1 or later, and limit outbound connections.",
 		},
 	},
 	syntax.Expression: {
@@ -89,7 +106,8 @@ var detections = [syntax.Classes]detection{
 		},
 		text{
 			ZH: "封禁来源地址，确认被请求的文件是否属于该应用。若不属于或疑似成功，请隔离服务器并保留该文件取证。",
-			EN: "Block the source, and check that the requested file belongs to the application. If not, or if it likely succeeded, isolate the server and keep the file as evidence.",
+			EN: "Block the source, and check that the requested file belongs to the application. If not, or if it " +
+				"likely succeeded, isolate the server and keep the file as evidence.",
 		},
 	},
 	syntax.Deserialization: {
@@ -109,7 +127,10 @@ var detections = [syntax.Classes]detection{
 		"web-xxe", "file-access", alert.Medium,
 		[]string{"T1190"},
 		text{ZH: "XML 外部实体（XXE）攻击", EN: "XML external entity (XXE) attack"},
-		text{ZH: "请求中的 XML 试图让解析器读取本地文件、访问其他地址或耗尽内存。", EN: "XML in a request tries to make the parser read local files, call other addresses or use up its memory."},
+		text{
+			ZH: "请求中的 XML 试图让解析器读取本地文件、访问其他地址或耗尽内存。",
+			EN: "XML in a request tries to make the parser read local files, call other addresses or use up its memory.",
+		},
 		text{
 			ZH: "封禁来源地址，要求开发单位在 XML 解析器中禁用 DTD 和外部实体。若疑似成功，请更换被读取文件中的口令。",
 			EN: "Block the source, and have DTDs and external entities switched off in the XML parser. If it likely succeeded, change the passwords in the files that were read.",
@@ -119,7 +140,10 @@ var detections = [syntax.Classes]detection{
 		"web-shell-upload", "web-shell", alert.High,
 		[]string{"T1505.003", "T1190"},
 		text{ZH: "WebShell 上传", EN: "Web shell upload"},
-		text{ZH: "请求上传了服务端脚本，或用文件名、图片加以伪装。攻击者可借此长期控制服务器。", EN: "A request uploads server-side script, perhaps disguised by its name or as a picture. With it an attacker keeps control of the server."},
+		text{
+			ZH: "请求上传了服务端脚本，或用文件名、图片加以伪装。攻击者可借此长期控制服务器。",
+			EN: "A request uploads server-side script, perhaps disguised by its name or as a picture. With it an attacker keeps control of the server.",
+		},
 		text{
 			ZH: "在服务器上查找该文件，留存后删除，并在访问日志中查看谁请求过它。禁止上传目录执行脚本。",
 			EN: "Find the file on the server, keep a copy and remove it, and see in the access log who asked for it. Forbid running scripts in upload directories.",
@@ -145,7 +169,13 @@ func Detections() []builtin.Detection {
 	list := make([]builtin.Detection, len(detections))
 	for i, d := range detections {
 		list[i] = builtin.Detection{
-			Part: builtin.Web, Category: d.category, ID: d.id, Level: d.level, Title: d.title, Meaning: d.meaning, Advice: d.advice,
+			Part:       builtin.Web,
+			Category:   d.category,
+			ID:         d.id,
+			Level:      d.level,
+			Title:      d.title,
+			Meaning:    d.meaning,
+			Advice:     d.advice,
 			Techniques: append([]string(nil), d.techniques...),
 		}
 	}

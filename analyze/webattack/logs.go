@@ -99,8 +99,10 @@ func endpoint(e *event.Event, ip, port event.Name) netip.AddrPort {
 // server's address, so the server is also identified by name.
 func setEventContext(a *alert.Alert, e *event.Event) {
 	a.AppProto = "http"
-	a.Src, a.Dst = endpoint(e, event.SourceIP, event.SourcePort), endpoint(e, event.DestinationIP, event.DestinationPort)
-	if host := cmp.Or(e.Text(event.HostName), e.Text(event.HostHostname)); host != "" && e.Find(event.ObserverVendor) == nil {
+	a.Src, a.Dst = endpoint(e, event.SourceIP, event.SourcePort),
+		endpoint(e, event.DestinationIP, event.DestinationPort)
+	if host := cmp.Or(e.Text(event.HostName),
+		e.Text(event.HostHostname)); host != "" && e.Find(event.ObserverVendor) == nil {
 		a.Entity = "host:" + sanitize(host, 253)
 	} else if domain := e.Text(event.URLDomain); domain != "" {
 		a.Entity = "domain:" + sanitize(domain, 253)

@@ -15,8 +15,9 @@ type verdict struct {
 }
 
 const (
-	executionClasses = 1<<syntax.Command | 1<<syntax.Expression | 1<<syntax.Code | 1<<syntax.Deserialization | 1<<syntax.JNDI | 1<<syntax.Upload | 1<<syntax.Traversal
-	fileReadClasses  = executionClasses | 1<<syntax.XXE | 1<<syntax.SQL
+	executionClasses = 1<<syntax.Command | 1<<syntax.Expression | 1<<syntax.Code | 1<<syntax.Deserialization |
+		1<<syntax.JNDI | 1<<syntax.Upload | 1<<syntax.Traversal
+	fileReadClasses = executionClasses | 1<<syntax.XXE | 1<<syntax.SQL
 )
 
 // successProofs lists the strings in a response that show that an attack has succeeded.
@@ -26,17 +27,39 @@ var successProofs = [...]struct {
 	signs   []string
 }{
 	{1 << syntax.SQL, text{ZH: "响应中有数据库报错", EN: "the response holds a database error"}, []string{
-		"error in your SQL syntax", "XPATH syntax error", "SQLSTATE[", "SQLSyntaxErrorException", "different number of columns", "' in 'order clause'", "' for key 'group_key'",
-		"Unclosed quotation mark", "Incorrect syntax near", "Conversion failed when converting", "后的引号不完整", "附近有语法错误", "ORA-009", "ORA-017", "syntax error at or near",
-		"unterminated quoted string", "invalid input syntax for", "unrecognized token:", "SQLITE_ERROR", "dm.jdbc.driver.DMException",
+		"error in your SQL syntax", "XPATH syntax error", "SQLSTATE[",
+		"SQLSyntaxErrorException", "different number of columns", "' in 'order clause'", "' for key 'group_key'",
+		"Unclosed quotation mark",
+		"Incorrect syntax near",
+		"Conversion failed when converting",
+		"后的引号不完整",
+		"附近有语法错误",
+		"ORA-009",
+		"ORA-017",
+		"syntax error at or near",
+		"unterminated quoted string", "invalid input syntax for",
+		"unrecognized token:", "SQLITE_ERROR", "dm.jdbc.driver.DMException",
 	}},
-	{fileReadClasses, text{ZH: "响应中有系统口令文件的内容", EN: "the response holds the system's password file"}, []string{"root:x:0:0:", "root:*:0:0:", "root:$6$", "root:$y$", "cm9vdDp4OjA6MD"}},
-	{fileReadClasses, text{ZH: "响应中有 Windows 系统文件的内容", EN: "the response holds a system file of Windows"}, []string{"; for 16-bit app support", "[boot loader]"}},
-	{1<<syntax.Traversal | 1<<syntax.XXE, text{ZH: "响应中有配置文件、源代码或私钥", EN: "the response holds a configuration file, source code or a private key"}, []string{
-		"<web-app", " PRIVATE KEY-----", "<?php", "PD9waHA", "jdbc:mysql://", "jdbc:oracle:", "<connectionStrings", "PATH=/usr/", "repositoryformatversion", "DB_PASSWORD=",
+	{
+		fileReadClasses,
+		text{ZH: "响应中有系统口令文件的内容", EN: "the response holds the system's password file"},
+		[]string{"root:x:0:0:", "root:*:0:0:", "root:$6$", "root:$y$", "cm9vdDp4OjA6MD"},
+	},
+	{
+		fileReadClasses,
+		text{ZH: "响应中有 Windows 系统文件的内容", EN: "the response holds a system file of Windows"},
+		[]string{"; for 16-bit app support", "[boot loader]"},
+	},
+	{1<<syntax.Traversal | 1<<syntax.XXE, text{
+		ZH: "响应中有配置文件、源代码或私钥",
+		EN: "the response holds a configuration file, source code or a private key",
+	}, []string{
+		"<web-app", " PRIVATE KEY-----", "<?php", "PD9waHA", "jdbc:mysql://",
+		"jdbc:oracle:", "<connectionStrings", "PATH=/usr/", "repositoryformatversion", "DB_PASSWORD=",
 	}},
 	{executionClasses, text{ZH: "响应中有系统命令的输出", EN: "the response holds the output of a command"}, []string{
-		") gid=", `nt authority\`, `iis apppool\`, "Windows IP Configuration", "Windows IP 配置", "Volume Serial Number is", " GNU/Linux\n", "drwxr-x", "<title>phpinfo()", " - phpinfo()</title>",
+		") gid=", `nt authority\`, `iis apppool\`, "Windows IP Configuration", "Windows IP 配置",
+		"Volume Serial Number is", " GNU/Linux\n", "drwxr-x", "<title>phpinfo()", " - phpinfo()</title>",
 	}},
 }
 
@@ -60,7 +83,9 @@ func containsAny(s string, substrings []string) bool {
 }
 
 // blockPageMarkers are phrases from the block pages of web application firewalls, which often have status 200.
-var blockPageMarkers = []string{"safedog.cn", "网站防火墙", "带有不合法参数", "可能对网站造成安全威胁", "已被网站管理员设置拦截", "The requested URL was rejected"}
+var blockPageMarkers = []string{
+	"safedog.cn", "网站防火墙", "带有不合法参数", "可能对网站造成安全威胁", "已被网站管理员设置拦截", "The requested URL was rejected",
+}
 
 // maxAckDelay is how long a server may take to acknowledge a request. The request is timestamped only then, so a
 // measured latency can be this much too short.
@@ -87,13 +112,23 @@ func (f *finding) evaluateResponse(r *response) verdict {
 	refused := isRefusalStatus(r.status, f.Class)
 	switch {
 	case f.Class == syntax.XSS:
-		if i := strings.Index(r.body, f.Expect); r.html && !f.Doubtful && len(f.Expect) >= 10 && strings.ContainsAny(f.Expect[:3], `<"'`) && i >= 0 && !strings.HasSuffix(r.body[:i], `\`) {
-			return verdict{alert.OutcomeSucceeded, text{ZH: "响应的网页中原样带有该脚本", EN: "the page repeats the script unescaped"}}
+		if i := strings.Index(r.body, f.Expect); r.html && !f.Doubtful && len(f.Expect) >= 10 &&
+			strings.ContainsAny(f.Expect[:3], `<"'`) && i >= 0 && !strings.HasSuffix(r.body[:i], `\`) {
+			return verdict{
+				alert.OutcomeSucceeded, text{ZH: "响应的网页中原样带有该脚本", EN: "the page repeats the script unescaped"},
+			}
 		}
-	case len(f.Expect) >= 5 && strings.Contains(r.body, f.Expect), f.Expect != "" && r.complete && len(r.body) < 200 && !refused && containsNumber(r.body, f.Expect):
-		return verdict{alert.OutcomeSucceeded, text{ZH: "响应中有注入内容的运算结果", EN: "the response holds the result of what was injected"}}
+	case len(f.Expect) >= 5 && strings.Contains(r.body, f.Expect),
+		f.Expect != "" && r.complete && len(r.body) < 200 && !refused && containsNumber(r.body, f.Expect):
+		return verdict{
+			alert.OutcomeSucceeded,
+			text{ZH: "响应中有注入内容的运算结果", EN: "the response holds the result of what was injected"},
+		}
 	case f.Delay >= 2*time.Second && r.latency >= f.Delay-maxAckDelay && !refused && !f.Doubtful:
-		return verdict{alert.OutcomeSucceeded, text{ZH: "响应按注入的时长延迟", EN: "the response was delayed as long as the request asked"}}
+		return verdict{
+			alert.OutcomeSucceeded,
+			text{ZH: "响应按注入的时长延迟", EN: "the response was delayed as long as the request asked"},
+		}
 	}
 	switch {
 	case refused:

@@ -14,7 +14,10 @@ var (
 	formEncodedDots     = syntax.Form{EN: "a step up that is encoded to get past a filter", ZH: "经编码以绕过过滤的上级目录"}
 	formUploadTraversal = syntax.Form{EN: "a name that leads out of the upload directory", ZH: "指向上传目录之外的文件名"}
 	formTwoLengths      = syntax.Form{EN: "two different Content-Length values", ZH: "两个不同的 Content-Length"}
-	formBothLengths     = syntax.Form{EN: "both Content-Length and Transfer-Encoding", ZH: "同时带有 Content-Length 和 Transfer-Encoding"}
+	formBothLengths     = syntax.Form{
+		EN: "both Content-Length and Transfer-Encoding",
+		ZH: "同时带有 Content-Length 和 Transfer-Encoding",
+	}
 	formDisguisedCoding = syntax.Form{EN: "a disguised Transfer-Encoding", ZH: "变形的 Transfer-Encoding"}
 )
 
@@ -65,7 +68,8 @@ func (s *scanner) scanTarget(uri string) {
 		path = path[max(0, strings.IndexByte(path, '/')):]
 	}
 	s.part, s.name = partPath, ""
-	if marks := syntax.MarksOf(path); marks&^(syntax.Slash|syntax.Dot) != 0 || strings.Contains(path, "/.") || strings.Contains(path, "../") || strings.Contains(path, "etc/") || strings.Contains(path, "-INF") {
+	if marks := syntax.MarksOf(path); marks&^(syntax.Slash|syntax.Dot) != 0 || strings.Contains(path, "/.") ||
+		strings.Contains(path, "../") || strings.Contains(path, "etc/") || strings.Contains(path, "-INF") {
 		s.scanPath(path)
 	}
 	s.part = partQuery
@@ -99,7 +103,8 @@ func (s *scanner) scanPairs(list string) {
 		if !has || !isPlainName(name) {
 			s.secret = isSecretName(name)
 			s.scanURLEncoded(pair)
-			if open := strings.LastIndexByte(name, '['); open >= 0 { // PHP uses the bracketed part as an array key, which frameworks put into queries
+			// PHP uses the bracketed part as an array key, which frameworks put into queries
+			if open := strings.LastIndexByte(name, '['); open >= 0 {
 				s.scanURLEncoded(strings.TrimSuffix(name[open+1:], "]"))
 			} else if open = max(strings.LastIndex(name, "%5B"), strings.LastIndex(name, "%5b")); open >= 0 {
 				s.scanURLEncoded(strings.TrimSuffix(strings.TrimSuffix(name[open+3:], "%5D"), "%5d"))
@@ -119,9 +124,11 @@ func isPlainName(name string) bool {
 	for {
 		i := strings.IndexByte(name, '%')
 		if i < 0 {
-			return syntax.MarksOf(name)&^(syntax.Dot|syntax.Other|syntax.High|syntax.Colon) == 0 && !strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
+			return syntax.MarksOf(name)&^(syntax.Dot|syntax.Other|syntax.High|syntax.Colon) == 0 &&
+				!strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
 		}
-		if c := parseHex(name, i+1, 2); !isPlainName(name[:i]) || c != '[' && c != ']' && c != '$' && c != ':' && c < 0x80 {
+		if c := parseHex(name, i+1, 2); !isPlainName(name[:i]) ||
+			c != '[' && c != ']' && c != '$' && c != ':' && c < 0x80 {
 			return false
 		}
 		name = name[i+3:]
@@ -130,7 +137,8 @@ func isPlainName(name string) bool {
 
 // scanURLEncoded scans a value that every server URL-decodes once.
 func (s *scanner) scanURLEncoded(text string) {
-	if strings.IndexByte(text, '%') < 0 && strings.IndexByte(text, '+') < 0 || !s.decodeLayer(layerURL, decodeForm, text, (*scanner).scanValue) {
+	if strings.IndexByte(text, '%') < 0 && strings.IndexByte(text, '+') < 0 ||
+		!s.decodeLayer(layerURL, decodeForm, text, (*scanner).scanValue) {
 		s.scanValue(text)
 	}
 }
@@ -155,7 +163,8 @@ func (s *scanner) scanHeader(name, value string) {
 func (s *scanner) scanCookies(list string) {
 	s.part, s.name = partCookie, ""
 	if strings.Contains(list, "{") { // such payloads contain semicolons of their own
-		s.check(list, syntax.Cookie, syntax.MarksOf(list), s.detector.enabled&(syntax.JNDI.Set()|syntax.Command.Set()|syntax.Deserialization.Set()))
+		s.check(list, syntax.Cookie, syntax.MarksOf(list),
+			s.detector.enabled&(syntax.JNDI.Set()|syntax.Command.Set()|syntax.Deserialization.Set()))
 	}
 	for list != "" && s.budget >= 0 {
 		var cookie string
@@ -227,7 +236,8 @@ func isDisguisedCoding(list string) bool {
 		if !more {
 			return !strings.EqualFold(coding, "chunked")
 		}
-		if !strings.EqualFold(coding, "gzip") && !strings.EqualFold(coding, "deflate") && !strings.EqualFold(coding, "chunked") {
+		if !strings.EqualFold(coding, "gzip") && !strings.EqualFold(coding, "deflate") &&
+			!strings.EqualFold(coding, "chunked") {
 			return true
 		}
 		list = rest

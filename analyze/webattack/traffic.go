@@ -69,7 +69,9 @@ func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	in.maxWaiting = cmp.Or(d.waitingMax, waitingMax)
-	d.inspectors = append(slices.DeleteFunc(d.inspectors, func(p weak.Pointer[inspector]) bool { return p.Value() == nil }), weak.Make(in))
+	d.inspectors = append(slices.DeleteFunc(d.inspectors, func(p weak.Pointer[inspector]) bool {
+		return p.Value() == nil
+	}), weak.Make(in))
 	return in
 }
 
@@ -115,8 +117,15 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 		*slot = id
 		if found := in.scanRequest(t); len(found) > 0 {
 			a = &attack{
-				exchangeID: id, findings: found, request: requestLine(unsafeString(t.Request.Method), unsafeString(t.Request.RawURI)), app: tx.Protocol(),
-				client: f.Client, server: f.Server, network: network{f.VLAN, f.VNI}, at: p.Time, packet: p.Number,
+				exchangeID: id,
+				findings:   found,
+				request:    requestLine(unsafeString(t.Request.Method), unsafeString(t.Request.RawURI)),
+				app:        tx.Protocol(),
+				client:     f.Client,
+				server:     f.Server,
+				network:    network{f.VLAN, f.VNI},
+				at:         p.Time,
+				packet:     p.Number,
 			}
 			if !in.enqueue(a) {
 				a.observeResponse(t, p.Time)
@@ -181,7 +190,13 @@ func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
 	if done && len(r.Body.Data) < 8<<10 {
 		from = 0
 	}
-	seen := response{status: a.status, latency: a.latency, html: contentType == nil || bytes.Contains(contentType, []byte("html")), body: unsafeString(r.Body.Data[from:]), complete: done && from == 0}
+	seen := response{
+		status:   a.status,
+		latency:  a.latency,
+		html:     contentType == nil || bytes.Contains(contentType, []byte("html")),
+		body:     unsafeString(r.Body.Data[from:]),
+		complete: done && from == 0,
+	}
 	a.bytesScanned = len(r.Body.Data)
 	proved := true
 	for i := range a.findings {
@@ -193,7 +208,8 @@ func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
 	return done || proved || r.Body.Truncated
 }
 
-// Packet implements engine.Inspector. It reports attacks that have waited long enough, since a silent flow ends only minutes later.
+// Packet implements engine.Inspector. It reports attacks that have waited long enough, since a silent flow ends only
+// minutes later.
 func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if f != nil && (f.App == flow.AppHTTP || f.App == flow.AppHTTP2) {
 		in.lookAhead(p, f, dir)
@@ -203,7 +219,8 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 		if !a.reported {
 			waited := p.Time.Sub(a.at)
 			// The sensor takes an alert's VLAN from the current flow, so wait for a flow of the same network.
-			if waited <= responseTimeout || waited <= 2*responseTimeout && (f == nil || a.network != network{f.VLAN, f.VNI}) {
+			if waited <= responseTimeout ||
+				waited <= 2*responseTimeout && (f == nil || a.network != network{f.VLAN, f.VNI}) {
 				return
 			}
 			in.report(a)

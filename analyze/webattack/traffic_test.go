@@ -84,10 +84,15 @@ func TestAlertSaysWhoAndWhy(t *testing.T) {
 		t.Fatalf("want one alert for a request and class: %v", rules(got))
 	}
 	a := got[0]
-	if a.Detector != "web" || a.Src != packettest.Client || a.Dst != packettest.Server || a.Target != alert.SideDestination || a.FlowID == 0 || !a.HasTx || a.PacketNumber == 0 {
+	if a.Detector != "web" || a.Src != packettest.Client || a.Dst != packettest.Server ||
+		a.Target != alert.SideDestination || a.FlowID == 0 || !a.HasTx || a.PacketNumber == 0 {
 		t.Errorf("%+v", a)
 	}
-	want := []string{"GET /a: query parameter id has an added SQL condition (decoded: URL → URL)", "Payload: ' or 1=1--", "Status 200, with no sign that it worked"}
+	want := []string{
+		"GET /a: query parameter id has an added SQL condition (decoded: URL → URL)",
+		"Payload: ' or 1=1--",
+		"Status 200, with no sign that it worked",
+	}
 	if !slices.Equal(a.Metadata["why"], want) || len(a.Metadata["why_zh"]) != 3 || a.Metadata["title_zh"][0] != "SQL 注入攻击" {
 		t.Errorf("%q", a.Metadata)
 	}
@@ -229,7 +234,8 @@ func TestHTTP2(t *testing.T) {
 		check(t, f.WriteWindowUpdate(1, 100))
 		return out.String()
 	}
-	got := alertsOf(t, side(http2.ClientPreface, ":method", "GET", ":scheme", "http", ":authority", "a.example", ":path", "/?id=1+or+1=1"), side("", ":status", "403"))
+	got := alertsOf(t,
+		side(http2.ClientPreface, ":method", "GET", ":scheme", "http", ":authority", "a.example", ":path", "/?id=1+or+1=1"), side("", ":status", "403"))
 	if len(got) != 1 || got[0].AppProto != "http2" || got[0].Outcome != alert.OutcomeFailed {
 		t.Errorf("%+v", got)
 	}
@@ -245,14 +251,17 @@ func TestWholeRequests(t *testing.T) {
 		return "--b\r\nContent-Disposition: form-data; name=\"f\"; filename=\"" + name + "\"\r\n\r\n" + content + "\r\n"
 	}
 	for request, want := range map[string]string{
-		"POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n":                                                   "web-request-smuggling",
-		"POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nx":                                                                    "web-request-smuggling",
-		"POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nContent-Length: 1\r\n\r\nx":                                                                    "",
-		"POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n6\r\nid=1+o\r\n5\r\nr+1=1\r\n0\r\n\r\n":                                           "web-sql-injection",
-		"POST /?a=;whoami HTTP/1.1\r\nHost: a\r\nContent-Length: 500\r\n\r\nnever finished":                                                                "web-command-injection",
-		webtest.Request("form", base64.StdEncoding.EncodeToString(zipped.Bytes())):                                                                         "web-deserialization",
-		webtest.Request("body:multipart/form-data; boundary=b", part("a.jpg", strings.Repeat("\x00", 150<<10))+part("b.php", "<?php echo 1;")+"--b--\r\n"): "web-shell-upload",
-		webtest.Request("target", "/?q=%b1%7cid"):                                                                                                          "", // in GBK, | is half a letter
+		"POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n":         "web-request-smuggling",
+		"POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nx":                          "web-request-smuggling",
+		"POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nContent-Length: 1\r\n\r\nx":                          "",
+		"POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n6\r\nid=1+o\r\n5\r\nr+1=1\r\n0\r\n\r\n": "web-sql-injection",
+		"POST /?a=;whoami HTTP/1.1\r\nHost: a\r\nContent-Length: 500\r\n\r\nnever finished":                      "web-command-injection",
+		webtest.Request("form",
+			base64.StdEncoding.EncodeToString(zipped.Bytes())): "web-deserialization",
+		webtest.Request("body:multipart/form-data; boundary=b",
+			part("a.jpg", strings.Repeat("\x00", 150<<10))+part("b.php", "<?php echo 1;")+"--b--\r\n"): "web-shell-upload",
+		// in GBK, | is half a letter
+		webtest.Request("target", "/?q=%b1%7cid"): "",
 	} {
 		if got := strings.Join(rules(alertsOf(t, request, "")), " "); got != want {
 			t.Errorf("%.120q: got %q, want %q", request, got, want)

@@ -53,11 +53,12 @@ func (p part) place() syntax.Place {
 // finding is an attack of one class in a request. It does not reference the request's memory.
 type finding struct {
 	syntax.Hit
-	part            part
-	name            string
-	layers          []layer
-	excerpt         string // "" if the value is secret
-	proofsInRequest uint32 // bit set of the successProofs in the value itself, which prove nothing if the response echoes them
+	part    part
+	name    string
+	layers  []layer
+	excerpt string // "" if the value is secret
+	// bit set of the successProofs in the value itself, which prove nothing if the response echoes them
+	proofsInRequest uint32
 }
 
 // scanner scans one request at a time. It allocates only for findings.
@@ -110,7 +111,13 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 	if !s.want.Has(h.Class) || i >= 0 && h.Doubtful {
 		return
 	}
-	f := finding{Hit: h, part: s.part, name: sanitize(s.name, nameMax), layers: slices.Clone(s.layers), proofsInRequest: findProofs(text, h.Class)}
+	f := finding{
+		Hit:             h,
+		part:            s.part,
+		name:            sanitize(s.name, nameMax),
+		layers:          slices.Clone(s.layers),
+		proofsInRequest: findProofs(text, h.Class),
+	}
 	if !s.secret && s.part != partCookie && (s.part == partFile || !isSecretName(s.name)) {
 		f.excerpt = excerpt(text, h.At)
 	}
@@ -134,7 +141,9 @@ func (s *scanner) check(text string, place syntax.Place, marks syntax.Marks, onl
 }
 
 // decodeLayer decodes text and, if that changes it, calls then with the result. It reports whether it called then.
-func (s *scanner) decodeLayer(l layer, decode func([]byte, string) []byte, text string, then func(*scanner, string)) bool {
+func (s *scanner) decodeLayer(
+	l layer, decode func([]byte, string) []byte, text string, then func(*scanner, string),
+) bool {
 	if len(s.layers) >= layersMax {
 		return false
 	}
@@ -170,8 +179,10 @@ func (s *scanner) scanValue(text string) {
 		return
 	}
 	s.check(text, s.part.place(), marks, s.detector.enabled)
-	if len(text) >= 8 && marks&^(syntax.Plus|syntax.Slash|syntax.Equals|syntax.Space|syntax.Separator) == 0 && s.part != partPath {
-		if s.decodeLayer(layerHex, decodeHex, text, (*scanner).scanValue) || s.decodeLayer(layerBase64, decodeBase64, text, (*scanner).scanValue) {
+	if len(text) >= 8 && marks&^(syntax.Plus|syntax.Slash|syntax.Equals|syntax.Space|syntax.Separator) == 0 &&
+		s.part != partPath {
+		if s.decodeLayer(layerHex, decodeHex, text, (*scanner).scanValue) ||
+			s.decodeLayer(layerBase64, decodeBase64, text, (*scanner).scanValue) {
 			return
 		}
 	}
@@ -184,16 +195,20 @@ func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 	if s.part == partPath || marks&syntax.Space != 0 {
 		decode = decodePath
 	}
-	if (marks&syntax.Percent != 0 || marks&syntax.Plus != 0 && s.part >= partHeader) && s.decodeLayer(layerURL, decode, text, (*scanner).scanValue) {
+	if (marks&syntax.Percent != 0 || marks&syntax.Plus != 0 && s.part >= partHeader) &&
+		s.decodeLayer(layerURL, decode, text, (*scanner).scanValue) {
 		return
 	}
-	if marks&syntax.Percent != 0 && s.part == partQuery && s.decodeLayer(layerURL, dropPercent, text, (*scanner).scanValue) {
+	if marks&syntax.Percent != 0 && s.part == partQuery &&
+		s.decodeLayer(layerURL, dropPercent, text, (*scanner).scanValue) {
 		return
 	}
 	escapes := marks&syntax.Backslash != 0
-	entities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</")) // next to tags, entities are text that an editor has escaped
+	// next to tags, entities are text that an editor has escaped
+	entities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</"))
 	if (escapes || entities) && !syntax.IsText(text) &&
-		(escapes && s.decodeLayer(layerEscapes, decodeEscapes, text, (*scanner).scanValue) || entities && s.decodeLayer(layerEntities, decodeEntities, text, (*scanner).scanValue)) {
+		(escapes && s.decodeLayer(layerEscapes, decodeEscapes, text, (*scanner).scanValue) ||
+			entities && s.decodeLayer(layerEntities, decodeEntities, text, (*scanner).scanValue)) {
 		return
 	}
 	if marks&syntax.High != 0 {

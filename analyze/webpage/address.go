@@ -8,14 +8,17 @@ import (
 // Resolve resolves address against base as browsers do. Browsers accept many URLs that package url rejects, and an
 // attacker could use those to hide a link. User information and the fragment are removed.
 func Resolve(base *url.URL, address string) (*url.URL, error) {
-	address = removeRunes(strings.TrimFunc(address, func(r rune) bool { return r <= ' ' }), func(r rune) bool { return r < ' ' || r == 0x7f })
+	address = removeRunes(strings.TrimFunc(address, func(r rune) bool { return r <= ' ' }), func(r rune) bool {
+		return r < ' ' || r == 0x7f
+	})
 	address, _, _ = strings.Cut(address, "#")
 	path, _, _ := strings.Cut(address, "?")
 	query := address[len(path):]
 	scheme := base.Scheme
 	origin := ""
 	path = strings.ReplaceAll(path, `\`, "/")
-	if name, rest, ok := strings.Cut(path, ":"); ok && (strings.EqualFold(name, "http") || strings.EqualFold(name, "https")) {
+	if name, rest, ok := strings.Cut(path, ":"); ok &&
+		(strings.EqualFold(name, "http") || strings.EqualFold(name, "https")) {
 		scheme, path = strings.ToLower(name), rest
 	}
 	if scheme != base.Scheme || strings.HasPrefix(path, "//") {

@@ -46,7 +46,9 @@ func (p *Page) Digest() uint32 {
 	}
 	// Drop words that contain a digit: they are likely to be tokens or nonces.
 	words := strings.FieldsFunc(all.String(), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-	words = slices.DeleteFunc(words, func(w string) bool { return strings.ContainsAny(w, "0123456789") && !strings.ContainsFunc(w, isHan) })
+	words = slices.DeleteFunc(words, func(w string) bool {
+		return strings.ContainsAny(w, "0123456789") && !strings.ContainsFunc(w, isHan)
+	})
 	return crc32.ChecksumIEEE(fmt.Append([]byte(withoutDigits(strings.Join(words, ""))), p.Shape))
 }
 
@@ -65,7 +67,8 @@ func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 	for _, s := range Gravest(signs, marksMax/4) {
 		switch {
 		case slices.Contains(b.Marks, s.Mark()):
-		case !b.Seen && s.Weight < Sure && (s.Kind != HiddenLink || s.Weight == Common): // hidden links may be years old
+		case !b.Seen && s.Weight < Sure && (s.Kind != HiddenLink || s.Weight == Common):
+			// hidden links may be years old
 			b.learn(s)
 		default:
 			alarms = append(alarms, s)
@@ -108,7 +111,10 @@ type Change struct {
 
 // Compare measures the change between two versions of a page.
 func Compare(previous, current *Outline) Change {
-	c := Change{Structure: percentMissing(previous.Shape, current.Shape), Picture: previous.Picture.Differs(current.Picture)}
+	c := Change{
+		Structure: percentMissing(previous.Shape, current.Shape),
+		Picture:   previous.Picture.Differs(current.Picture),
+	}
 	if !slices.Equal(previous.Lines, current.Lines) {
 		c.Text = percentMissing(shingles(previous.Lines), shingles(current.Lines))
 	}

@@ -19,8 +19,12 @@ func isWellKnownDomain(u *url.URL) bool {
 // isBenignHiddenLink reports whether r is a kind of hidden link that legitimate pages have. Such a link matters only
 // when it is new.
 func (r Ref) isBenignHiddenLink() bool {
-	isPublicBody := slices.ContainsFunc(benignWords().Bodies, func(ending string) bool { return strings.HasSuffix(r.Text, ending) })
-	return isWellKnownDomain(r.URL) || isCollapsingMethod(r.Hidden) && (r.collapsed || isPublicBody) && !containsAny(strings.ToLower(r.Text), benignWords().Adverts...)
+	isPublicBody := slices.ContainsFunc(benignWords().Bodies, func(ending string) bool {
+		return strings.HasSuffix(r.Text, ending)
+	})
+	return isWellKnownDomain(r.URL) ||
+		isCollapsingMethod(r.Hidden) && (r.collapsed || isPublicBody) &&
+			!containsAny(strings.ToLower(r.Text), benignWords().Adverts...)
 }
 
 // isCollapsingMethod reports whether pages use this hiding method for content that a click reveals. Such content never
@@ -36,7 +40,9 @@ func isWidget(n *html.Node) bool {
 		if n == nil || n.DataAtom == atom.Body {
 			break
 		}
-		if n.DataAtom == atom.Dialog || containsAny(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")), benignWords().Widgets...) {
+		if n.DataAtom == atom.Dialog ||
+			containsAny(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")),
+				benignWords().Widgets...) {
 			return true
 		}
 		n = n.Parent
@@ -104,7 +110,8 @@ func scriptShowsElement(code, id string) bool {
 	const near = 80
 	for _, name := range []string{"'" + id + "'", `"` + id + `"`, "#" + id + "'", "#" + id + `"`} {
 		if at := strings.Index(code, name); at >= 0 &&
-			containsAny(strings.ToLower(code[max(0, at-near):min(len(code), at+near)]), "block", "show", "toggle", "fadein", "slidedown", "open") {
+			containsAny(strings.ToLower(code[max(0, at-near):min(len(code), at+near)]), "block", "show", "toggle",
+				"fadein", "slidedown", "open") {
 			return true
 		}
 	}

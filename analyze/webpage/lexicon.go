@@ -51,9 +51,11 @@ func Builtin() Lexicon { return builtin() }
 // Check validates l. It rejects entries that would match nearly every page, and trusted domains that are too broad.
 func (l Lexicon) Check() error {
 	const maxEntries, minEntryBytes = 5000, 4
-	words := slices.Concat(mapStrings(l.Boasts, normalizeText), mapStrings(l.Spam, normalizeText), mapStrings(l.Doubtful, normalizeText), mapStrings(l.Reporting, normalizeText))
+	words := slices.Concat(mapStrings(l.Boasts, normalizeText), mapStrings(l.Spam, normalizeText),
+		mapStrings(l.Doubtful, normalizeText), mapStrings(l.Reporting, normalizeText))
 	for _, p := range l.Code {
-		if !slices.Contains([]Kind{Injected, Mining, Trojan}, p.Kind) || p.Why == "" || p.WhyZH == "" || len(p.Any) == 0 {
+		if !slices.Contains([]Kind{Injected, Mining, Trojan}, p.Kind) || p.Why == "" || p.WhyZH == "" ||
+			len(p.Any) == 0 {
 			return fmt.Errorf("the pattern %q needs why, why_zh, any, and the kind script, mining or trojan", p.Why)
 		}
 		words = append(words, mapStrings(p.Any, normalizeCode)...)
@@ -64,7 +66,8 @@ func (l Lexicon) Check() error {
 	for _, w := range words {
 		w = strings.TrimSpace(w)
 		if len(w) < minEntryBytes {
-			return fmt.Errorf("%q would match nearly every page: write at least %d letters or two characters", w, minEntryBytes)
+			return fmt.Errorf("%q would match nearly every page: write at least %d letters or two characters", w,
+				minEntryBytes)
 		}
 	}
 	for _, domain := range l.Trusted {
@@ -149,7 +152,8 @@ func (l Lexicon) countMatches(normalized string, words []string) (n int) {
 			n, last = n+1, w
 		}
 	}
-	if n == 1 && len(normalized) > 3*len(last) && slices.Contains(l.Doubtful, last) || n > 0 && containsAny(normalized, l.Reporting...) {
+	if n == 1 && len(normalized) > 3*len(last) && slices.Contains(l.Doubtful, last) ||
+		n > 0 && containsAny(normalized, l.Reporting...) {
 		return 0
 	}
 	return n

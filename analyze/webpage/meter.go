@@ -47,7 +47,8 @@ func (m *meteredReader) Read(p []byte) (int, error) {
 func (m *meteredReader) exhausted() bool {
 	if !m.exceeded && time.Since(m.lastCheck) >= time.Millisecond {
 		now := threadCPUTime()
-		m.lastCheck, m.exceeded = time.Now(), now > m.limit.cpu || now >= m.limit.grace && allocatedBytes() > m.limit.bytes
+		m.lastCheck, m.exceeded = time.Now(), now > m.limit.cpu ||
+			now >= m.limit.grace && allocatedBytes() > m.limit.bytes
 	}
 	return m.exceeded
 }

@@ -98,7 +98,12 @@ func parse(pageURL *url.URL, source string, rendered bool, b budget) (*Page, err
 	if err != nil {
 		return nil, fmt.Errorf("read the page: %w", err)
 	}
-	r := extractor{Page: &Page{URL: pageURL}, base: pageURL, meter: m, appearance: func(n *html.Node) string { return attr(n, Attribute) }}
+	r := extractor{
+		Page:       &Page{URL: pageURL},
+		base:       pageURL,
+		meter:      m,
+		appearance: func(n *html.Node) string { return attr(n, Attribute) },
+	}
 	if !rendered {
 		r.appearance = parseStyleSheet(root).appearance
 	}
@@ -220,7 +225,8 @@ func (e *extractor) walkElement(n *html.Node, in parentContext) {
 		in.cell = true
 		e.walkChildren(n, in)
 		e.line.WriteByte('\t')
-	case atom.A, atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font, atom.Small, atom.Code, atom.Time, atom.Sup, atom.Sub, atom.Abbr, atom.Bdi:
+	case atom.A, atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font, atom.Small, atom.Code, atom.Time,
+		atom.Sup, atom.Sub, atom.Abbr, atom.Bdi:
 		e.walkChildren(n, in)
 	default:
 		if in.cell && n.DataAtom == atom.P { // word processors put a <p> into every table cell
@@ -270,7 +276,8 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	}
 	switch n.DataAtom {
 	case atom.A, atom.Area:
-		if only := n.FirstChild; only != nil && only == n.LastChild && only.Type == html.ElementNode && len(n.Attr) <= 2 && attr(only, "class") == "" {
+		if only := n.FirstChild; only != nil && only == n.LastChild && only.Type == html.ElementNode &&
+			len(n.Attr) <= 2 && attr(only, "class") == "" {
 			hidden = cmp.Or(hidden, e.appearance(only))
 		}
 		add(Link, attr(n, "href"), cmp.Or(textOf(n), attr(n, "title")))
@@ -306,7 +313,8 @@ func isMenu(n *html.Node) bool {
 		return false
 	}
 	names := strings.ReplaceAll(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")), "table", "")
-	return n.DataAtom == atom.Nav || n.DataAtom == atom.Details || containsAny(names, "menu", "nav", "drop", "tab", "slide", "swiper", "carousel", "collaps", "select")
+	return n.DataAtom == atom.Nav || n.DataAtom == atom.Details ||
+		containsAny(names, "menu", "nav", "drop", "tab", "slide", "swiper", "carousel", "collaps", "select")
 }
 
 func attr(n *html.Node, key string) string {

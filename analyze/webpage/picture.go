@@ -17,9 +17,11 @@ type Grid []byte
 // too large to decode.
 func GridOf(file []byte) Grid {
 	const side, samples, minWidth, pixelsMax = 24, 6, 200, 4 << 20
-	const jpegScanMarker, scansMax = "\xff\xda", 100 // each scan, only a dozen bytes, makes the decoder pass over the whole image
+	// each scan, only a dozen bytes, makes the decoder pass over the whole image
+	const jpegScanMarker, scansMax = "\xff\xda", 100
 	size, format, err := image.DecodeConfig(bytes.NewReader(file))
-	if err != nil || size.Width < minWidth || size.Height > pixelsMax/size.Width || format == "jpeg" && bytes.Count(file, []byte(jpegScanMarker)) > scansMax {
+	if err != nil || size.Width < minWidth || size.Height > pixelsMax/size.Width ||
+		format == "jpeg" && bytes.Count(file, []byte(jpegScanMarker)) > scansMax {
 		return nil
 	}
 	img, _, err := image.Decode(bytes.NewReader(file))
@@ -32,7 +34,8 @@ func GridOf(file []byte) Grid {
 		for i := range samples * samples {
 			x := cell%side*samples + i%samples
 			y := cell/side*samples + i/samples
-			grey, _, _, _ := color.GrayModel.Convert(img.At(x*size.Width/(side*samples), y*size.Height/(side*samples))).RGBA()
+			grey, _, _, _ := color.GrayModel.Convert(img.At(x*size.Width/(side*samples),
+				y*size.Height/(side*samples))).RGBA()
 			sum += int(grey >> 8)
 		}
 		grid[cell] = byte(sum / (samples * samples))

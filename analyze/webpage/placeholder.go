@@ -44,10 +44,12 @@ func (b *Baseline) StandIn(l Lexicon, home *url.URL, p *Page) (notice string, ok
 	} else if _, isReplaced := detectReplacement(previous, current); !isReplaced {
 		return "", false
 	}
-	lines := slices.Concat(Missing([]string{current.Title}, []string{previous.Title}), Missing(current.Lines, previous.Lines))
+	lines := slices.Concat(Missing([]string{current.Title}, []string{previous.Title}),
+		Missing(current.Lines, previous.Lines))
 	text := strings.ToLower(strings.Join(lines, "\n"))
 	words := benignWords()
-	if size, _ := countLetters(lines); size > lettersMax || !containsAny(text, words.Closed...) || containsAny(text, words.Taunts...) {
+	if size, _ := countLetters(lines); size > lettersMax || !containsAny(text, words.Closed...) ||
+		containsAny(text, words.Taunts...) {
 		return "", false
 	}
 	before := strings.ToLower(previous.Title + "\n" + strings.Join(previous.Lines, "\n"))
@@ -65,7 +67,8 @@ func (b *Baseline) StandIn(l Lexicon, home *url.URL, p *Page) (notice string, ok
 	}
 	for _, r := range p.Refs {
 		existedBefore := r.Use == Link && r.Text != "" && strings.Contains(before, strings.ToLower(r.Text))
-		if l.Foreign(home, r.URL) && !existedBefore && !isWellKnownDomain(r.URL) && r.Use != Style && !slices.Contains(b.Marks, Sign{Kind: Injected, Subject: r.URL.Host}.Mark()) {
+		if l.Foreign(home, r.URL) && !existedBefore && !isWellKnownDomain(r.URL) && r.Use != Style &&
+			!slices.Contains(b.Marks, Sign{Kind: Injected, Subject: r.URL.Host}.Mark()) {
 			return "", false
 		}
 	}
@@ -74,7 +77,8 @@ func (b *Baseline) StandIn(l Lexicon, home *url.URL, p *Page) (notice string, ok
 
 // contactPattern matches details that any notice may contain: a government web or mail address, a place name or a
 // contact person.
-var contactPattern = regexp.MustCompile(`[a-z0-9.@:/_-]+\.gov\.cn[a-z0-9./_-]*|联系人[:： ]*\p{Han}{2,3}|\p{Han}{2,3}[省市县区旗州镇乡](?:人民政府|政府)?`)
+var contactPattern = regexp.MustCompile(
+	`[a-z0-9.@:/_-]+\.gov\.cn[a-z0-9./_-]*|联系人[:： ]*\p{Han}{2,3}|\p{Han}{2,3}[省市县区旗州镇乡](?:人民政府|政府)?`)
 
 // endsClause reports whether r ends a clause. A space does not, because it separates English words.
 func endsClause(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != ' ' }

@@ -45,7 +45,13 @@ type Sign struct {
 
 // NewSign returns a Sign. subject is untrusted text, so it is truncated and made valid UTF-8.
 func NewSign(kind Kind, weight Weight, reason, reasonZH, subject string) Sign {
-	return Sign{Kind: kind, Weight: weight, Why: reason, WhyZH: reasonZH, Subject: Clip(strings.ToValidUTF8(subject, ""))}
+	return Sign{
+		Kind:    kind,
+		Weight:  weight,
+		Why:     reason,
+		WhyZH:   reasonZH,
+		Subject: Clip(strings.ToValidUTF8(subject, "")),
+	}
 }
 
 // Mark returns a key that identifies the sign across checks of a page.
@@ -110,7 +116,8 @@ func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 		if weight == Odd && r.isBenignHiddenLink() {
 			weight = Common
 		}
-		return NewSign(HiddenLink, weight, "a link to another domain is hidden by "+Clip(r.Hidden), "外链被隐藏（"+Clip(r.Hidden)+"）", host), true
+		return NewSign(HiddenLink, weight, "a link to another domain is hidden by "+Clip(r.Hidden),
+			"外链被隐藏（"+Clip(r.Hidden)+"）", host), true
 	case (r.Use == Link || r.Use == Image) && l.countMatches(normalizeText(r.Text+" "+host), l.Spam) > 0:
 		return NewSign(HiddenLink, Sure, "a link leads to spam", "链接指向违规网站", host), true
 	case r.Use == Link && IsProgram(r.URL.Path):
@@ -134,7 +141,9 @@ func Download(from *url.URL) Sign {
 
 // IsProgram reports whether name has the extension of an executable file.
 func IsProgram(name string) bool {
-	return slices.Contains([]string{".exe", ".scr", ".msi", ".hta", ".vbs", ".bat", ".ps1", ".apk", ".jar", ".lnk"}, strings.ToLower(path.Ext(name)))
+	return slices.Contains([]string{
+		".exe", ".scr", ".msi", ".hta", ".vbs", ".bat", ".ps1", ".apk", ".jar", ".lnk",
+	}, strings.ToLower(path.Ext(name)))
 }
 
 // downloadAction matches the query parameters of download handlers.
@@ -142,12 +151,14 @@ var downloadAction = regexp.MustCompile(`(action|do)=(down|attach|file|getfile)`
 
 // MayHaveSideEffects reports whether following the link u may change something, such as deleting or logging out.
 func MayHaveSideEffects(u *url.URL) bool {
-	return containsAny(downloadAction.ReplaceAllString(strings.ToLower(u.RequestURI()), ""), "delete", "remove", "logout", "vote", "action=", "do=")
+	return containsAny(downloadAction.ReplaceAllString(strings.ToLower(u.RequestURI()), ""), "delete", "remove",
+		"logout", "vote", "action=", "do=")
 }
 
 var (
 	escapedMarkup = regexp.MustCompile(`unescape\('%3c(?:[^%()+\\]|%3[c-f]|%2[027])*'\)`)
-	markupEscapes = strings.NewReplacer("unescape", "", "%3c", "<", "%3d", "=", "%3e", ">", "%3f", "?", "%20", "", "%22", "'", "%27", "'")
+	markupEscapes = strings.NewReplacer("unescape", "", "%3c", "<", "%3d", "=", "%3e", ">", "%3f", "?", "%20",
+		"", "%22", "'", "%27", "'")
 )
 
 // unescapeMarkup decodes unescape() calls in which only brackets and quotes are escaped. Such strings hide nothing, and
@@ -172,7 +183,8 @@ func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 	for _, at := range hostInCode.FindAllStringIndex(code, maxHosts) {
 		before := code[max(0, at[0]-contextBytes):at[0]]
 		to := &url.URL{Host: code[at[0]+len("//") : at[1]]}
-		loads := containsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(", "fetch(", "beacon(", "socket(", "import(", "getscript(", "'post',")
+		loads := containsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(",
+			"fetch(", "beacon(", "socket(", "import(", "getscript(", "'post',")
 		if loads && strings.ContainsAny(before[len(before)-1:], ":'=") && l.Foreign(home, to) {
 			signs = append(signs, NewSign(Injected, Common, "a script turns to another domain", "脚本访问外站", to.Host))
 		}
@@ -183,7 +195,8 @@ func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 // Foreign reports whether to is outside both the registered domain of home and the trusted domains.
 func (l Lexicon) Foreign(home, to *url.URL) bool {
 	host := "." + strings.ToLower(to.Hostname())
-	return registeredDomain(home) != registeredDomain(to) && !slices.ContainsFunc(l.Trusted, func(d string) bool { return strings.HasSuffix(host, "."+d) })
+	return registeredDomain(home) != registeredDomain(to) &&
+		!slices.ContainsFunc(l.Trusted, func(d string) bool { return strings.HasSuffix(host, "."+d) })
 }
 
 // SameOwner reports whether two URLs are under the same registered domain.
@@ -205,7 +218,9 @@ func registeredDomain(u *url.URL) string {
 // Gravest returns up to maxPerKind distinct signs of each kind, ordered by descending weight.
 func Gravest(signs []Sign, maxPerKind int) (out []Sign) {
 	seen, kinds := map[string]bool{}, map[Kind]int{}
-	for _, s := range slices.SortedStableFunc(slices.Values(signs), func(a, b Sign) int { return int(b.Weight - a.Weight) }) {
+	for _, s := range slices.SortedStableFunc(slices.Values(signs), func(a, b Sign) int {
+		return int(b.Weight - a.Weight)
+	}) {
 		if !seen[s.Mark()] && kinds[s.Kind] < maxPerKind {
 			seen[s.Mark()] = true
 			kinds[s.Kind]++

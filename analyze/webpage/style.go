@@ -32,7 +32,8 @@ type style map[string]string
 
 func (s style) read(declarations string) {
 	const maxProperties = 64
-	for d := range strings.SplitSeq(removeRunes(strings.ToLower(stripCSSComments(declarations)), unicode.IsSpace), ";") {
+	for d := range strings.SplitSeq(removeRunes(strings.ToLower(stripCSSComments(declarations)), unicode.IsSpace),
+		";") {
 		if name, value, ok := strings.Cut(d, ":"); ok && len(s) < maxProperties {
 			s[name] = Clip(strings.TrimSuffix(value, "!important"))
 		}
@@ -100,7 +101,8 @@ func (ss styleSheet) add(rule string) {
 
 // appearance returns the method by which n is hidden, covering if n covers the window, or "" otherwise.
 func (ss styleSheet) appearance(n *html.Node) string {
-	if n.DataAtom == atom.Noscript || slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "hidden" }) {
+	if n.DataAtom == atom.Noscript ||
+		slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "hidden" }) {
 		return notDisplayed
 	}
 	s := style{}
@@ -121,17 +123,23 @@ func (ss styleSheet) appearance(n *html.Node) string {
 		return slices.ContainsFunc(names, func(name string) bool { return s.pixels(name) < limit })
 	}
 	background := cmp.Or(s["background-color"], s["background"])
-	fullWindow := s["inset"] == "0" || containsAny(s["width"], "100%", "100vw") && containsAny(s["height"], "100%", "100vh")
+	fullWindow := s["inset"] == "0" ||
+		containsAny(s["width"], "100%", "100vw") && containsAny(s["height"], "100%", "100vh")
 	switch {
 	case s["display"] == "none" || s["visibility"] == "hidden":
 		return notDisplayed
 	case below(0.1, "opacity") || s["color"] == "transparent":
 		return transparent
-	case below(-500, "left", "top", "right", "text-indent", "margin-left", "margin-top"), s.pixels("left") > 5000 && s["position"] == "fixed":
+	case below(-500, "left", "top", "right", "text-indent", "margin-left", "margin-top"),
+		s.pixels("left") > 5000 && s["position"] == "fixed":
 		return offScreen
-	case (clips || s["overflow"] == "hidden") && below(6, "width", "height", "max-height") && s["padding-bottom"]+s["padding-top"] == "", s["transform"] == "scale(0)":
+	case (clips || s["overflow"] == "hidden") && below(6, "width", "height", "max-height") &&
+		s["padding-bottom"]+s["padding-top"] == "",
+		s["transform"] == "scale(0)":
 		return tinySize
-	case (below(3, "font-size") || strings.HasPrefix(s["font"], "0/") || strings.HasPrefix(s["font"], "0px")) && attr(n, "class") == "": // layouts set size 0 on a container and reset it on the children
+		// layouts set size 0 on a container and reset it on the children
+	case (below(3, "font-size") || strings.HasPrefix(s["font"], "0/") || strings.HasPrefix(s["font"], "0px")) &&
+		attr(n, "class") == "":
 		return tinyText
 	case background != "" && background != "inherit" && s["color"] == background:
 		return sameColour

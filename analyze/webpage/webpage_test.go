@@ -153,8 +153,10 @@ func TestBombs(t *testing.T) {
 		reopened.WriteString("<b id=" + strings.Repeat("x", i) + ">")
 	}
 	for name, source := range map[string]string{
-		"copying": "<p><a href=" + strings.Repeat("x", 20_000) + ">" + strings.Repeat("<p>x", 5000),
-		"wide":    strings.Repeat("<br>", tagsMax+1), "deep": strings.Repeat("<div>", 10_000), "multiplying": "<p>" + reopened.String() + strings.Repeat("<p>x", 5000),
+		"copying":     "<p><a href=" + strings.Repeat("x", 20_000) + ">" + strings.Repeat("<p>x", 5000),
+		"wide":        strings.Repeat("<br>", tagsMax+1),
+		"deep":        strings.Repeat("<div>", 10_000),
+		"multiplying": "<p>" + reopened.String() + strings.Repeat("<p>x", 5000),
 	} {
 		if _, err := Parse(site(), source); err == nil {
 			t.Errorf("a %s page was read", name)
@@ -184,7 +186,8 @@ func FuzzParse(f *testing.F) {
 
 func TestAddressesAreReadAsBrowsersDo(t *testing.T) {
 	for _, address := range []string{
-		"//evil.example/%zz", "//evil.example/#%", `\\evil.example\a`, "//ev\til.exam\nple/", "\x01//evil.example/\x7f", "https:////evil.example", "HTTP:evil.example",
+		"//evil.example/%zz", "//evil.example/#%", `\\evil.example\a`,
+		"//ev\til.exam\nple/", "\x01//evil.example/\x7f", "https:////evil.example", "HTTP:evil.example",
 		"//%65vil.example", "//a b@evil.example/", `//evil.example\@www.qingshan.gov.cn/`,
 	} {
 		p, err := Parse(site(), `<script src="`+address+`"></script>`)

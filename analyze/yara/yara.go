@@ -117,9 +117,25 @@ func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, x *file.File
 		severity = n
 	}
 	a := &alert.Alert{
-		ID: alert.NewID(p.Time), Time: p.Time, Detector: alert.YARA, GID: 1, Msg: msg, Class: "Malicious File", Severity: severity, Action: "allowed",
-		Proto: "TCP", Src: netip.AddrPortFrom(p.Src, p.SrcPort), Dst: netip.AddrPortFrom(p.Dst, p.DstPort), Indicator: "yara:" + m.Rule,
-		Count: 1, First: p.Time, Last: p.Time, PacketNumber: p.Number, TxID: tx.ID(), HasTx: true, Metadata: map[string][]string{},
+		ID:           alert.NewID(p.Time),
+		Time:         p.Time,
+		Detector:     alert.YARA,
+		GID:          1,
+		Msg:          msg,
+		Class:        "Malicious File",
+		Severity:     severity,
+		Action:       "allowed",
+		Proto:        "TCP",
+		Src:          netip.AddrPortFrom(p.Src, p.SrcPort),
+		Dst:          netip.AddrPortFrom(p.Dst, p.DstPort),
+		Indicator:    "yara:" + m.Rule,
+		Count:        1,
+		First:        p.Time,
+		Last:         p.Time,
+		PacketNumber: p.Number,
+		TxID:         tx.ID(),
+		HasTx:        true,
+		Metadata:     map[string][]string{},
 	}
 	if p.Kind == packet.KindUDP {
 		a.Proto = "UDP"

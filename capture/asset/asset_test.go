@@ -16,7 +16,11 @@ func TestTheLongestPrefixCounts(t *testing.T) {
 		t.Fatal(err)
 	}
 	for a, want := range map[string]Asset{
-		"10.20.6.11": {"oa-web-1", "信息中心", "李 工"}, "10.20.6.12": {"", "信息中心", ""}, "10.21.0.1": {}, "2001:db8::1": {"", "v6", ""}, "::ffff:10.20.1.1": {"", "信息中心", ""},
+		"10.20.6.11":       {"oa-web-1", "信息中心", "李 工"},
+		"10.20.6.12":       {"", "信息中心", ""},
+		"10.21.0.1":        {},
+		"2001:db8::1":      {"", "v6", ""},
+		"::ffff:10.20.1.1": {"", "信息中心", ""},
 	} {
 		if got, ok := table.Find(netip.MustParseAddr(a)); got != want || ok != (want != Asset{}) {
 			t.Errorf("%s: %+v, want %+v", a, got, want)
@@ -82,7 +86,8 @@ func TestTag(t *testing.T) {
 	e.Addr(event.SourceIP, netip.MustParseAddr("203.0.113.9"))
 	e.Addr(event.DestinationIP, netip.MustParseAddr("10.20.6.11"))
 	Tag(&e, table, NewSeen(time.Now().Add(-30*24*time.Hour)))
-	if e.Text(event.DestinationUnit) != "信息中心" || e.Text(event.DestinationAsset) != "oa" || e.Text(event.DestinationOwner) != "李" || e.Find(event.DestinationFirstSeen) == nil || e.Find(event.SourceFirstSeen) != nil {
+	if e.Text(event.DestinationUnit) != "信息中心" || e.Text(event.DestinationAsset) != "oa" ||
+		e.Text(event.DestinationOwner) != "李" || e.Find(event.DestinationFirstSeen) == nil || e.Find(event.SourceFirstSeen) != nil {
 		t.Errorf("%s", e.AppendJSON(nil))
 	}
 }

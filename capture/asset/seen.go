@@ -122,12 +122,15 @@ var errMalformedSeen = errors.New("it is no list of addresses, or cut off")
 // DecodeSeen parses the output of Encode.
 func DecodeSeen(b []byte) (*Seen, error) {
 	const headerSize, entrySize = len(seenMagic) + 8, 32
-	if len(b) < headerSize || string(b[:len(seenMagic)]) != seenMagic || (len(b)-headerSize)%entrySize != 0 || (len(b)-headerSize)/entrySize > seenMax {
+	if len(b) < headerSize || string(b[:len(seenMagic)]) != seenMagic || (len(b)-headerSize)%entrySize != 0 ||
+		(len(b)-headerSize)/entrySize > seenMax {
 		return nil, fmt.Errorf("read since when addresses are known: %w", errMalformedSeen)
 	}
 	s := NewSeen(time.Unix(0, int64(binary.BigEndian.Uint64(b[len(seenMagic):]))))
 	for b = b[headerSize:]; len(b) > 0; b = b[entrySize:] {
-		s.addresses[netip.AddrFrom16([16]byte(b)).Unmap()] = &seenRange{int64(binary.BigEndian.Uint64(b[16:])), int64(binary.BigEndian.Uint64(b[24:]))}
+		s.addresses[netip.AddrFrom16([16]byte(b)).Unmap()] = &seenRange{
+			int64(binary.BigEndian.Uint64(b[16:])), int64(binary.BigEndian.Uint64(b[24:])),
+		}
 	}
 	return s, nil
 }

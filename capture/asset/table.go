@@ -49,7 +49,8 @@ func Parse(file, text string) (*Table, error) {
 	for line := range strings.Lines(text) {
 		number++
 		errorAt := func(at int, format string, args ...any) error {
-			return fmt.Errorf("%s:%d:%d: %s", file, number, utf8.RuneCountInString(line[:at])+1, fmt.Sprintf(format, args...))
+			return fmt.Errorf("%s:%d:%d: %s", file, number, utf8.RuneCountInString(line[:at])+1,
+				fmt.Sprintf(format, args...))
 		}
 		var network netip.Prefix
 		var a Asset
@@ -150,7 +151,10 @@ type endpointFields struct{ ip, name, unit, owner, seen event.Name }
 func endpoints() [2]endpointFields {
 	return [2]endpointFields{
 		{event.SourceIP, event.SourceAsset, event.SourceUnit, event.SourceOwner, event.SourceFirstSeen},
-		{event.DestinationIP, event.DestinationAsset, event.DestinationUnit, event.DestinationOwner, event.DestinationFirstSeen},
+		{
+			event.DestinationIP, event.DestinationAsset,
+			event.DestinationUnit, event.DestinationOwner, event.DestinationFirstSeen,
+		},
 	}
 }
 

@@ -196,7 +196,13 @@ type dataPart struct {
 // Read-only.
 var (
 	soaParts = [...]dataPart{
-		{"mname", false}, {"rname", false}, {"serial", true}, {"refresh", true}, {"retry", true}, {"expire", true}, {"minimum", true},
+		{"mname", false},
+		{"rname", false},
+		{"serial", true},
+		{"refresh", true},
+		{"retry", true},
+		{"expire", true},
+		{"minimum", true},
 	}
 	srvParts = [...]dataPart{{"priority", true}, {"weight", true}, {"port", true}, {"name", false}}
 )

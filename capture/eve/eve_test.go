@@ -78,7 +78,8 @@ func TestAlert(t *testing.T) {
 		`"dest_port":53,"proto":"UDP","ip_v":4,"pkt_src":"wire/pcap","alert":{"action":"allowed","gid":1,"signature_id":5,"rev":2,` +
 		`"signature":"say \"x\" \\xc3\\xa9\\xff","category":"Misc activity","severity":3,"metadata":{"a":["1","1b"],"b":["2"]}},` +
 		`"payload":"YSIAYg==","payload_printable":"a\".b",`
-	if got := b.String(); !strings.HasPrefix(got, want) || !json.Valid(b.Bytes()) || !strings.HasSuffix(got, `,"packet_info":{"linktype":1},"fengsui":{"id":"00"}}`+"\n") {
+	if got := b.String(); !strings.HasPrefix(got, want) || !json.Valid(b.Bytes()) ||
+		!strings.HasSuffix(got, `,"packet_info":{"linktype":1},"fengsui":{"id":"00"}}`+"\n") {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	if out.Lines() != 1 {
@@ -150,7 +151,8 @@ func TestStats(t *testing.T) {
 	if err := json.Unmarshal(b.Bytes(), &r); err != nil {
 		t.Fatal(err, b.String())
 	}
-	if r.Stats.Uptime != 2 || r.Stats.Capture["kernel_drops"] != 4 || r.Stats.Decoder.Pkts != 10 || r.Stats.App.Flow["dns"] != 3 || r.Stats.Detect["alert"] != 5 {
+	if r.Stats.Uptime != 2 || r.Stats.Capture["kernel_drops"] != 4 || r.Stats.Decoder.Pkts != 10 ||
+		r.Stats.App.Flow["dns"] != 3 || r.Stats.Detect["alert"] != 5 {
 		t.Errorf("%+v", r)
 	}
 }
@@ -230,7 +232,11 @@ func TestNested(t *testing.T) {
 	for _, c := range []struct{ capture, types, want string }{
 		{"ndpi-emotet.pcap", "smtp", `"email":{"from":"\"2080\" <raulparedes@wanadoo.fr>","to":["\"\" <mitzy.torres@2080.cl>"],`},
 		{"ndpi-quic-28.pcap", "quic", `"ja3":{"hash":"1e022f87823477abd6a79c31d70062d7","string":"771,4865-4866-4867,`},
-		{"malcolm-zerologon-CVE-2020-1472_exploit_win2019.pcap", "dcerpc", `"interfaces":[{"uuid":"e1af8308-5d1f-11c9-91a4-08002b14a0fa","version":"3.0","ack_result":0}]`},
+		{
+			"malcolm-zerologon-CVE-2020-1472_exploit_win2019.pcap",
+			"dcerpc",
+			`"interfaces":[{"uuid":"e1af8308-5d1f-11c9-91a4-08002b14a0fa","version":"3.0","ack_result":0}]`,
+		},
 	} {
 		types, err := eve.ParseTypes(c.types)
 		if err != nil {

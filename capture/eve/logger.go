@@ -71,7 +71,13 @@ const alertedMax = 1 << 16
 
 // NewLogger returns a logger for one worker.
 func NewLogger(cfg Config, out *Output) *Logger {
-	l := &Logger{cfg: cfg, out: out, buf: make([]byte, 0, bufferBytes+16<<10), alerted: map[uint64]struct{}{}, writtenEarly: map[proto.Transaction]struct{}{}}
+	l := &Logger{
+		cfg:          cfg,
+		out:          out,
+		buf:          make([]byte, 0, bufferBytes+16<<10),
+		alerted:      map[uint64]struct{}{},
+		writtenEarly: map[proto.Transaction]struct{}{},
+	}
 	l.alert, l.flows, l.files = cfg.Types.Has("alert"), cfg.Types.Has("flow"), cfg.Types.Has("fileinfo")
 	l.anomalies, l.decode = cfg.Types.Has("anomaly"), cfg.Types.Has("decode")
 	return l

@@ -180,7 +180,8 @@ func TestReferenceLogs(t *testing.T) {
 	for _, c := range compared {
 		s := scores[c.kind]
 		share := 100 * float64(s.equal) / float64(max(s.members, 1))
-		t.Logf("%-8s records: reference %4d, ours %4d, in both %4d; members equal %6d of %6d: %.1f %%", c.kind, s.theirs, s.ours, s.matched, s.equal, s.members, share)
+		t.Logf("%-8s records: reference %4d, ours %4d, in both %4d; members equal %6d of %6d: %.1f %%", c.kind,
+			s.theirs, s.ours, s.matched, s.equal, s.members, share)
 		if os.Getenv("EVE") == "full" {
 			t.Logf("   missing %v", most(s.missing))
 			t.Logf("   differ  %v", most(s.differ))

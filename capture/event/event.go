@@ -199,7 +199,13 @@ func (e *Event) addAddr(name Name, r listPosition, v netip.Addr) {
 	switch {
 	case v.Is4():
 		b := v.As4()
-		e.fields = append(e.fields, Field{name: name, typ: TypeIP, position: r, size: 4, word: uint64(binary.BigEndian.Uint32(b[:]))})
+		e.fields = append(e.fields, Field{
+			name:     name,
+			typ:      TypeIP,
+			position: r,
+			size:     4,
+			word:     uint64(binary.BigEndian.Uint32(b[:])),
+		})
 	case v.IsValid():
 		b := v.As16()
 		e.fields = append(e.fields, Field{name: name, typ: TypeIP, position: r, size: 16, word: uint64(len(e.text))})
@@ -210,7 +216,8 @@ func (e *Event) addAddr(name Name, r listPosition, v netip.Addr) {
 // MAC adds a hardware address of six bytes; others are left out.
 func (e *Event) MAC(name Name, v net.HardwareAddr) {
 	if len(v) == 6 {
-		e.addNumber(name, TypeMAC, scalar, uint64(binary.BigEndian.Uint16(v))<<32|uint64(binary.BigEndian.Uint32(v[2:])))
+		e.addNumber(name, TypeMAC, scalar,
+			uint64(binary.BigEndian.Uint16(v))<<32|uint64(binary.BigEndian.Uint32(v[2:])))
 	}
 }
 

@@ -56,7 +56,13 @@ func TestJSON(t *testing.T) {
 func TestValuesAreFound(t *testing.T) {
 	e := sample()
 	for name, want := range map[string]string{
-		"source.ip": "2001:db8::1", "sender.signed": "-5", `odd "name"`: "9223372036854775809", "dns.answers.data": "1.2.3.4,,5.6.7.8", "user.name": "", "sender.none": "", "absent": "",
+		"source.ip":        "2001:db8::1",
+		"sender.signed":    "-5",
+		`odd "name"`:       "9223372036854775809",
+		"dns.answers.data": "1.2.3.4,,5.6.7.8",
+		"user.name":        "",
+		"sender.none":      "",
+		"absent":           "",
 	} {
 		if got := e.TextOf(name); got != want {
 			t.Errorf("%s is %q, want %q", name, got, want)
@@ -205,7 +211,12 @@ func FuzzDecode(f *testing.F) {
 }
 
 func TestTimesAreWrittenAsFormatWould(t *testing.T) {
-	for _, at := range []time.Time{time.Unix(0, 0), time.Unix(1700000000, 999999999), time.Date(2262, 4, 11, 23, 47, 16, 1, time.UTC), time.Date(1700, 1, 1, 0, 0, 0, 0, time.UTC)} {
+	for _, at := range []time.Time{
+		time.Unix(0, 0),
+		time.Unix(1700000000, 999999999),
+		time.Date(2262, 4, 11, 23, 47, 16, 1, time.UTC),
+		time.Date(1700, 1, 1, 0, 0, 0, 0, time.UTC),
+	} {
 		var e event.Event
 		e.Time = at.UnixNano()
 		want := at.UTC().Format("2006-01-02T15:04:05.000000000Z07:00")

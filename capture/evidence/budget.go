@@ -26,10 +26,11 @@ type protectedBudget struct {
 	total, minCost int64 // as in ranking
 	used           int64
 	files          int
-	surplus        int64 // bytes by which the first files of Low and Medium groups extend into the reserve, as after the limits were lowered
-	held           map[holder]int64
-	firsts         map[groupLevel][16]byte // first file of each open group and level
-	incidents      map[uint64]bool
+	// bytes by which the first files of Low and Medium groups extend into the reserve, as after the limits were lowered
+	surplus   int64
+	held      map[holder]int64
+	firsts    map[groupLevel][16]byte // first file of each open group and level
+	incidents map[uint64]bool
 }
 
 func (b *protectedBudget) cost(blocks uint32) int64 { return max(int64(blocks)*blockBytes, b.minCost) }
@@ -66,7 +67,13 @@ func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 // held.
 func (s *Store) recomputeBudget() *ranking {
 	r := newRanking(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decisions, s.cfg.Hooks.ExpiryNow())
-	s.budget = protectedBudget{total: r.total, minCost: r.minCost, held: map[holder]int64{}, firsts: map[groupLevel][16]byte{}, incidents: hashSet(s.decisions.Incidents)}
+	s.budget = protectedBudget{
+		total:     r.total,
+		minCost:   r.minCost,
+		held:      map[holder]int64{},
+		firsts:    map[groupLevel][16]byte{},
+		incidents: hashSet(s.decisions.Incidents),
+	}
 	if r.minCost > blockBytes {
 		s.budget.total = r.minCost * int64(s.cfg.FilesMax) // minCost is rounded down
 	}

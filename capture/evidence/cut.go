@@ -112,7 +112,8 @@ func (c *cut) encode() []byte {
 	for _, s := range c.comments {
 		head = appendOption(head, optComment, s)
 	}
-	out := appendBlock(make([]byte, 0, len(c.blocks)+1024), blockSection, endOptions(appendOption(head, optUserAppl, "fengsui")))
+	out := appendBlock(make([]byte, 0, len(c.blocks)+1024), blockSection,
+		endOptions(appendOption(head, optUserAppl, "fengsui")))
 	for _, f := range c.ifaces {
 		body := o.AppendUint16(nil, uint16(f.link))
 		body = o.AppendUint16(body, 0)

@@ -40,7 +40,8 @@ func (s *Store) write(j *job, flush bool) error {
 		if at, exists := s.find(j.id); exists {
 			j.incident = s.files[at].incident
 		}
-		s.addToIndex(flush && j.level.effective() <= High, j.fileInfo) // before the rename, so that a crash leaves no file without an index record
+		// before the rename, so that a crash leaves no file without an index record
+		s.addToIndex(flush && j.level.effective() <= High, j.fileInfo)
 		err = os.Rename(f.Name(), s.filePath(name))
 	}
 	if err != nil {

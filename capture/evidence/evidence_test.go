@@ -153,7 +153,8 @@ func TestTsharkReadsIt(t *testing.T) {
 	w.ip(datagram(server, client, "attack twice"))
 	w.end()
 	path := filepath.Join(w.store.Dir(), w.judge.names[0])
-	out, err := exec.Command("tshark", "-r", path, "-T", "fields", "-e", "frame.time_epoch", "-e", "frame.comment", "-e", "udp.length", "-e", "frame.interface_name").CombinedOutput()
+	out, err := exec.Command("tshark", "-r", path, "-T", "fields", "-e", "frame.time_epoch", "-e", "frame.comment",
+		"-e", "udp.length", "-e", "frame.interface_name").CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
@@ -163,7 +164,8 @@ func TestTsharkReadsIt(t *testing.T) {
 			lines = append(lines, strings.TrimSpace(line))
 		}
 	}
-	if len(lines) != 3 || !strings.HasPrefix(lines[0], "1772352000.123456789\t\t14") || !strings.Contains(lines[1], "alert attack 烽燧") || strings.Contains(lines[2], "alert") {
+	if len(lines) != 3 || !strings.HasPrefix(lines[0], "1772352000.123456789\t\t14") ||
+		!strings.Contains(lines[1], "alert attack 烽燧") || strings.Contains(lines[2], "alert") {
 		t.Errorf("tshark reads:\n%s", out)
 	}
 	section, err := exec.Command("capinfos", "-k", path).CombinedOutput()
@@ -272,7 +274,11 @@ func TestFragmentsAndTunnels(t *testing.T) {
 func TestStoreIsBounded(t *testing.T) {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		Name([16]byte{0, 1}): "old", Name([16]byte{0, 2}): "old", "notes.txt": "of a person", "." + Name([16]byte{9}) + ".123": "half", "deadbeef.pcapng": "of a person",
+		Name([16]byte{0, 1}):             "old",
+		Name([16]byte{0, 2}):             "old",
+		"notes.txt":                      "of a person",
+		"." + Name([16]byte{9}) + ".123": "half",
+		"deadbeef.pcapng":                "of a person",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)

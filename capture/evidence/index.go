@@ -39,7 +39,12 @@ func parseRecord(b []byte) fileInfo {
 	o := binary.LittleEndian
 	return fileInfo{
 		id: [16]byte(b), at: int64(o.Uint64(b[16:])), blocks: o.Uint32(b[40:]), incident: b[45]&1 != 0,
-		origin: origin{group: o.Uint64(b[24:]), rule: o.Uint32(b[32:]), source: o.Uint32(b[36:]), level: min(Level(b[44]), Low)},
+		origin: origin{
+			group:  o.Uint64(b[24:]),
+			rule:   o.Uint32(b[32:]),
+			source: o.Uint32(b[36:]),
+			level:  min(Level(b[44]), Low),
+		},
 	}
 }
 
@@ -153,7 +158,9 @@ func (i *index) rewrite(list []fileInfo) error {
 // addToIndex appends records to the index. A failure loses ranking metadata after a restart, but no packets. s.dirMu
 // must be held.
 func (s *Store) addToIndex(flush bool, list ...fileInfo) {
-	if err := s.index.add(list, flush, len(s.files), func() []fileInfo { return append(s.watermarkRecords(), s.files...) }); err != nil {
+	if err := s.index.add(list, flush, len(s.files), func() []fileInfo {
+		return append(s.watermarkRecords(), s.files...)
+	}); err != nil {
 		s.recordError(err)
 	}
 }

@@ -170,7 +170,8 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 	hasFirst := map[groupLevel]bool{}
 	for n, f := range r.files {
 		i, s := int32(n), r.groups[f.group]
-		end := f.group == 0 || i == s.first || i == s.last // a file without a group may be the only file of an open group
+		// a file without a group may be the only file of an open group
+		end := f.group == 0 || i == s.first || i == s.last
 		age := now.Sub(time.Unix(0, f.at))
 		switch incident := incidents[f.group] || f.incident && age < incidentRetention; {
 		case incident && end:

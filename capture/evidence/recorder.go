@@ -68,7 +68,12 @@ type Request struct {
 const earlyWriteDelay = time.Second
 
 func (r *Request) origin() origin {
-	return origin{group: hash(r.Group), rule: shortHash(cmp.Or(hash(r.Kind), r.Rule)), source: shortHash(hash(r.Source)), level: min(r.Level, Low)}
+	return origin{
+		group:  hash(r.Group),
+		rule:   shortHash(cmp.Or(hash(r.Kind), r.Rule)),
+		source: shortHash(hash(r.Source)),
+		level:  min(r.Level, Low),
+	}
 }
 
 // Recorder buffers the recent frames of one worker and extracts evidence files from them. It is a pipeline.Inspector.
@@ -229,7 +234,8 @@ func (d *Draft) Discard() {
 func (r *Recorder) join(q *Request) string {
 	o := q.origin()
 	for _, c := range r.open[q.FlowID] {
-		if q.Rule != 0 && c.rule == q.Rule && !c.draft && c.file.group == o.group && c.file.level.effective() <= o.level.effective() {
+		if q.Rule != 0 && c.rule == q.Rule && !c.draft && c.file.group == o.group &&
+			c.file.level.effective() <= o.level.effective() {
 			c.addComment(q.Comment)
 			r.stats.joined.Add(1)
 			return Name(c.file.id)
@@ -262,8 +268,12 @@ func (r *Recorder) admit(q *Request) (long, ok bool) {
 // startCut returns a draft with the packets up to the alert's. The draft is added to r.open unless it is full.
 func (r *Recorder) startCut(q *Request) *cut {
 	c := &cut{
-		file: fileInfo{id: q.ID, at: r.store.cfg.Hooks.Now().UnixNano(), origin: q.origin()}, rule: q.Rule, limits: &r.limits,
-		end: q.Time.Add(r.limits.After), alertSeq: r.ring.seq, draft: true,
+		file:     fileInfo{id: q.ID, at: r.store.cfg.Hooks.Now().UnixNano(), origin: q.origin()},
+		rule:     q.Rule,
+		limits:   &r.limits,
+		end:      q.Time.Add(r.limits.After),
+		alertSeq: r.ring.seq,
+		draft:    true,
 	}
 	c.addComment(q.Comment)
 	if q.FlowID == 0 {
@@ -271,7 +281,8 @@ func (r *Recorder) startCut(q *Request) *cut {
 		c.full = true
 		return c
 	}
-	for _, seq := range slices.Backward(r.ring.recentFrames(q.FlowID, q.Time.Add(-r.limits.Before), r.limits.BeforePackets, r.limits.BeforeBytes)) {
+	for _, seq := range slices.Backward(r.ring.recentFrames(q.FlowID, q.Time.Add(-r.limits.Before),
+		r.limits.BeforePackets, r.limits.BeforeBytes)) {
 		c.add(r.ring, r.ring.get(seq))
 	}
 	if !c.full {
@@ -355,7 +366,8 @@ func (r *Recorder) expire(now time.Time) {
 				continue
 			}
 			if !c.earlyWriteAt.IsZero() && !now.Before(c.earlyWriteAt) {
-				c.earlyWriteAt, c.saved = time.Time{}, r.store.enqueue(job{fileInfo: c.file, data: c.encode(), early: true})
+				c.earlyWriteAt, c.saved = time.Time{},
+					r.store.enqueue(job{fileInfo: c.file, data: c.encode(), early: true})
 			}
 			for _, t := range [...]time.Time{c.earlyWriteAt, c.end} {
 				if !t.IsZero() && (r.nextDeadline.IsZero() || t.Before(r.nextDeadline)) {

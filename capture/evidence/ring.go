@@ -58,7 +58,15 @@ func (r *ring) put(f *source.Frame) {
 	}
 	r.seq++
 	e := &r.entries[r.seq&uint64(len(r.entries)-1)]
-	*e = entry{seq: r.seq, offset: r.pos, time: f.Time.UnixNano(), size: uint32(n), origLen: uint32(f.OrigLen), link: f.Link, iface: f.Iface}
+	*e = entry{
+		seq:     r.seq,
+		offset:  r.pos,
+		time:    f.Time.UnixNano(),
+		size:    uint32(n),
+		origLen: uint32(f.OrigLen),
+		link:    f.Link,
+		iface:   f.Iface,
+	}
 	copy(r.data[r.pos%size:], f.Data)
 	r.pos += n
 }

@@ -56,7 +56,9 @@ func TestEvidenceIsSealed(t *testing.T) {
 	}
 
 	// The power goes while the last chunk is written: the file has no name yet.
-	if err := errors.Join(os.Remove(path), os.WriteFile(filepath.Join(dir, "."+name+".77"), file[:len(file)-10], 0o600), os.WriteFile(filepath.Join(dir, "."+Name([16]byte{8})+".78"), file[:30], 0o600)); err != nil {
+	if err := errors.Join(os.Remove(path),
+		os.WriteFile(filepath.Join(dir, "."+name+".77"), file[:len(file)-10], 0o600),
+		os.WriteFile(filepath.Join(dir, "."+Name([16]byte{8})+".78"), file[:30], 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	w = newWorld(t, StoreConfig{Dir: dir, Vault: sealfile.Vault{Sealer: key}})

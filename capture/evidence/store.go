@@ -59,7 +59,8 @@ type Stats struct {
 	Bytes   uint64 // current size, rounded up to blocks of 4 KiB
 	Error   string // error of the last failed write
 
-	Displaced                              uint64 // protected files among Removed, evicted because the limits were lowered
+	// protected files among Removed, evicted because the limits were lowered
+	Displaced                              uint64
 	LastNotKept, LastNoRoom, LastDisplaced time.Time
 	FilesMax, BytesMax                     uint64
 	Levels                                 [4]Reach // from Critical to Low
@@ -165,7 +166,13 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
-	s := &Store{cfg: cfg, done: make(chan struct{}), index: index{dir: cfg.Dir, vault: cfg.Vault}, queued: newQuota(cfg.QueueBytes), pending: map[[16]byte]bool{}}
+	s := &Store{
+		cfg:     cfg,
+		done:    make(chan struct{}),
+		index:   index{dir: cfg.Dir, vault: cfg.Vault},
+		queued:  newQuota(cfg.QueueBytes),
+		pending: map[[16]byte]bool{},
+	}
 	s.changed.L = &s.mu
 	if err := s.scan(); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
@@ -181,7 +188,13 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 // NewRecorder returns the recorder of one worker.
 func (s *Store) NewRecorder() *Recorder {
 	l := s.cfg.Limits
-	r := &Recorder{limits: l, store: s, ring: newRing(l.RingBytes), open: map[uint64][]*cut{}, longQuota: newQuota(int64(l.Open))}
+	r := &Recorder{
+		limits:    l,
+		store:     s,
+		ring:      newRing(l.RingBytes),
+		open:      map[uint64][]*cut{},
+		longQuota: newQuota(int64(l.Open)),
+	}
 	s.mu.Lock()
 	s.recorders = append(s.recorders, r)
 	s.mu.Unlock()
@@ -257,7 +270,8 @@ func (s *Store) queueCost(j job) int64 {
 func (s *Store) enqueue(j job) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || !s.queued.admits(j.origin, s.queueCost(j)) || j.early && j.level != Critical && s.queued.used > s.queued.limit/4 {
+	if s.closed || !s.queued.admits(j.origin, s.queueCost(j)) ||
+		j.early && j.level != Critical && s.queued.used > s.queued.limit/4 {
 		if !j.early {
 			s.stats.Lost++
 			s.recordLoss(j.id, DiskSlow)
@@ -365,7 +379,9 @@ func (s *Store) recordError(err error) {
 }
 
 func (s *Store) find(id [16]byte) (int, bool) {
-	return slices.BinarySearchFunc(s.files, id, func(f fileInfo, id [16]byte) int { return bytes.Compare(f.id[:], id[:]) })
+	return slices.BinarySearchFunc(s.files, id, func(f fileInfo, id [16]byte) int {
+		return bytes.Compare(f.id[:], id[:])
+	})
 }
 
 // filePath returns the path of the named evidence file.

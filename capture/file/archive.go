@@ -93,9 +93,16 @@ func identifyArchive(b []byte) (Type, bool) {
 	case hasPrefix(b, "Rar!\x1a\x07\x01\x00"):
 		return Type{"application/x-rar", "RAR archive data, v5"}, true
 	case hasPrefix(b, "7z\xbc\xaf\x27\x1c"):
-		return Type{"application/x-7z-compressed", fmt.Sprintf("7-zip archive data, version %d.%d", w.u8(6), w.u8(7))}, true
+		return Type{
+			"application/x-7z-compressed",
+			fmt.Sprintf("7-zip archive data, version %d.%d", w.u8(6), w.u8(7)),
+		}, true
 	case hasPrefix(b, "MSCF\x00\x00\x00\x00"):
-		return Type{"application/vnd.ms-cab-compressed", fmt.Sprintf("Microsoft Cabinet archive data, %d bytes, %d file%s", w.le32(8), w.le16(28), pluralSuffix(w.le16(28)))}, true
+		return Type{
+			"application/vnd.ms-cab-compressed",
+			fmt.Sprintf("Microsoft Cabinet archive data, %d bytes, %d file%s", w.le32(8), w.le16(28),
+				pluralSuffix(w.le16(28))),
+		}, true
 	case hasPrefix(b, "ISc("):
 		return Type{"application/x-installshield", "InstallShield CAB"}, true
 	case hasPrefix(b, "L\x00\x00\x00\x01\x14\x02\x00\x00\x00\x00\x00\xc0\x00\x00\x00\x00\x00\x00\x46"):
@@ -162,7 +169,17 @@ func identifyZip(b []byte) (Type, bool) {
 		return t, true
 	}
 	version := w.u8(4)
-	method := map[int]string{0: "store", 6: "implode", 8: "deflate", 9: "deflate64", 12: "bzip2", 14: "lzma", 93: "zstd", 95: "xz", 99: "AES encrypted"}[w.le16(8)]
+	method := map[int]string{
+		0:  "store",
+		6:  "implode",
+		8:  "deflate",
+		9:  "deflate64",
+		12: "bzip2",
+		14: "lzma",
+		93: "zstd",
+		95: "xz",
+		99: "AES encrypted",
+	}[w.le16(8)]
 	text := fmt.Sprintf("Zip archive data, at least v%d.%d to extract", version/10, version%10)
 	if method != "" {
 		text += ", compression method=" + method
@@ -216,7 +233,9 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 	if macro {
 		note = ", with macros"
 	}
-	ooxml := len(names) > 0 && (names[0] == "[Content_Types].xml" || names[0] == "_rels/.rels" || names[0] == "docProps/app.xml" || names[0] == "mimetype")
+	ooxml := len(names) > 0 &&
+		(names[0] == "[Content_Types].xml" || names[0] == "_rels/.rels" || names[0] == "docProps/app.xml" ||
+			names[0] == "mimetype")
 	for i, n := range names {
 		switch {
 		case strings.HasPrefix(n, "word/"):
@@ -226,8 +245,11 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 		case strings.HasPrefix(n, "ppt/"):
 			return Type{office + "presentationml.presentation", "Microsoft PowerPoint 2007+" + note}, true
 		case n == "AndroidManifest.xml":
-			return Type{"application/vnd.android.package-archive", "Android package (APK), with AndroidManifest.xml"}, true
-		case n == "META-INF/MANIFEST.MF" && i < 2, strings.HasPrefix(n, "META-INF/") && i == 0 && w.le16(28) == 4 && w.hasAt(30+w.le16(26), "\xfe\xca"):
+			return Type{
+				"application/vnd.android.package-archive", "Android package (APK), with AndroidManifest.xml",
+			}, true
+		case n == "META-INF/MANIFEST.MF" && i < 2,
+			strings.HasPrefix(n, "META-INF/") && i == 0 && w.le16(28) == 4 && w.hasAt(30+w.le16(26), "\xfe\xca"):
 			if !containsName(names, "AndroidManifest.xml") {
 				return Type{"application/java-archive", "Java archive data (JAR)"}, true
 			}
@@ -260,8 +282,15 @@ func identifyOpenDocument(mime string) (Type, bool) {
 		return Type{}, false
 	}
 	name := map[string]string{
-		"text": "Text", "spreadsheet": "Spreadsheet", "presentation": "Presentation", "graphics": "Drawing", "formula": "Formula",
-		"chart": "Chart", "database": "Database", "text-template": "Text Template", "spreadsheet-template": "Spreadsheet Template",
+		"text":                 "Text",
+		"spreadsheet":          "Spreadsheet",
+		"presentation":         "Presentation",
+		"graphics":             "Drawing",
+		"formula":              "Formula",
+		"chart":                "Chart",
+		"database":             "Database",
+		"text-template":        "Text Template",
+		"spreadsheet-template": "Spreadsheet Template",
 	}[kind]
 	if name == "" {
 		return Type{"application/zip", "OpenDocument"}, true
@@ -277,7 +306,8 @@ func identifyOLE2(b []byte) (Type, bool) {
 	}
 	const text = "Composite Document File V2 Document"
 	note := ""
-	if bytes.Contains(b, toUTF16LE("VBA")) && bytes.Contains(b, toUTF16LE("PROJECT")) || bytes.Contains(b, toUTF16LE("_VBA_PROJECT")) {
+	if bytes.Contains(b, toUTF16LE("VBA")) && bytes.Contains(b, toUTF16LE("PROJECT")) ||
+		bytes.Contains(b, toUTF16LE("_VBA_PROJECT")) {
 		note = ", with macros"
 	}
 	for _, k := range [...]struct{ entry, mime, name string }{
@@ -298,7 +328,10 @@ func identifyOLE2(b []byte) (Type, bool) {
 		return Type{"application/x-msi", text + ", Little Endian, MSI Installer"}, true
 	}
 	if bytes.Contains(b, toUTF16LE("Book")) {
-		return Type{"application/vnd.ms-excel", text + ", Little Endian, Name of Creating Application: Microsoft Excel" + note}, true
+		return Type{
+			"application/vnd.ms-excel",
+			text + ", Little Endian, Name of Creating Application: Microsoft Excel" + note,
+		}, true
 	}
 	return Type{"application/x-ole-storage", text + ", Little Endian" + note}, true
 }

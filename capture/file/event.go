@@ -48,4 +48,9 @@ func (c *Config) Finish(f *File, e *event.Event) {
 }
 
 // digestFields maps digest names to event fields. It is read-only.
-var digestFields = map[string]event.Name{"md5": event.FileHashMD5, "sha1": event.FileHashSHA1, "sha256": event.FileHashSHA256, "sm3": event.FileHashSM3}
+var digestFields = map[string]event.Name{
+	"md5":    event.FileHashMD5,
+	"sha1":   event.FileHashSHA1,
+	"sha256": event.FileHashSHA256,
+	"sm3":    event.FileHashSM3,
+}

@@ -16,7 +16,8 @@ func identifyMZ(b []byte) (Type, bool) {
 	at := int(w.le32(0x3c))
 	if w.le16(0x18) < 0x40 && !w.hasAt(at, "PE\x00\x00") || at <= 0 || at > len(b)-4 {
 		if at > 0 && at < 1<<24 && at > len(b)-4 && w.le16(0x18) >= 0x40 {
-			return Type{mime, "MS-DOS executable, MZ for MS-DOS"}, true // the second header is beyond the available bytes
+			// the second header is beyond the available bytes
+			return Type{mime, "MS-DOS executable, MZ for MS-DOS"}, true
 		}
 		return Type{mime, "MS-DOS executable"}, true
 	}
@@ -171,7 +172,8 @@ func identifyELF(b []byte) (Type, bool) {
 	case 4:
 		mime, kind = "application/x-coredump", "core file"
 	}
-	text := "ELF " + word + " " + order + " " + kind + ", " + elfMachine(u16(18)) + ", version 1 (" + elfSystem(w.u8(7)) + ")"
+	text := "ELF " + word + " " + order + " " + kind + ", " + elfMachine(u16(18)) +
+		", version 1 (" + elfSystem(w.u8(7)) + ")"
 	if kind == "executable" || kind == "pie executable" {
 		if hasInterpreter(w, big) {
 			text += ", dynamically linked"
@@ -292,13 +294,28 @@ func identifyMachO(b []byte) (Type, bool) {
 	if u32(0)&1 == 1 {
 		word = "64-bit "
 	}
-	cpu := map[uint32]string{7: "i386", 0x01000007: "x86_64", 12: "arm", 0x0100000c: "arm64", 18: "ppc", 0x01000012: "ppc64"}[u32(4)]
+	cpu := map[uint32]string{
+		7:          "i386",
+		0x01000007: "x86_64",
+		12:         "arm",
+		0x0100000c: "arm64",
+		18:         "ppc",
+		0x01000012: "ppc64",
+	}[u32(4)]
 	if cpu == "" {
 		cpu = "unknown architecture"
 	}
 	kind := map[uint32]string{
-		1: "object", 2: "executable", 4: "core", 5: "preload executable", 6: "dynamically linked shared library",
-		7: "dynamic linker", 8: "bundle", 9: "dynamically linked shared library stub", 10: "dSYM companion file", 11: "kext bundle",
+		1:  "object",
+		2:  "executable",
+		4:  "core",
+		5:  "preload executable",
+		6:  "dynamically linked shared library",
+		7:  "dynamic linker",
+		8:  "bundle",
+		9:  "dynamically linked shared library stub",
+		10: "dSYM companion file",
+		11: "kext bundle",
 	}[u32(12)]
 	return Type{mime, strings.TrimSpace("Mach-O " + word + cpu + " " + kind)}, true
 }
@@ -314,5 +331,8 @@ func identifyJavaClass(b []byte) (Type, bool) {
 	if major <= 52 {
 		release = fmt.Sprintf("Java 1.%d", major-44)
 	}
-	return Type{"application/x-java-applet", fmt.Sprintf("compiled Java class data, version %d.%d (%s)", major, w.be16(4), release)}, true
+	return Type{
+		"application/x-java-applet",
+		fmt.Sprintf("compiled Java class data, version %d.%d (%s)", major, w.be16(4), release),
+	}, true
 }

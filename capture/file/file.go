@@ -99,7 +99,8 @@ func (f *File) Write(b []byte) {
 	}
 	if free := f.keep - len(f.Data); free > 0 {
 		n, oldCap := min(free, len(b)), cap(f.Data)
-		if need := len(f.Data) + n; need > oldCap { // append grows large slices by a quarter, which copies a file five times
+		// append grows large slices by a quarter, which copies a file five times
+		if need := len(f.Data) + n; need > oldCap {
 			f.Data = append(make([]byte, 0, f.nextCapacity(need)), f.Data...)
 		}
 		f.Data = append(f.Data, b[:n]...)

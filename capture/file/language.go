@@ -36,7 +36,8 @@ func detectLanguage(b []byte) textLanguage {
 		return textLanguage{Type: Type{"text/html", "HTML document"}}
 	case isJSON(trimmed):
 		return textLanguage{Type: Type{"application/json", "JSON text data"}, omitEncoding: true}
-	case hasPrefixFold(trimmed, "@echo off"), hasPrefixFold(trimmed, "@echo "), hasPrefixFold(trimmed, "rem "), hasPrefixFold(trimmed, "@rem "), hasPrefixFold(trimmed, "setlocal"):
+	case hasPrefixFold(trimmed, "@echo off"), hasPrefixFold(trimmed, "@echo "), hasPrefixFold(trimmed, "rem "),
+		hasPrefixFold(trimmed, "@rem "), hasPrefixFold(trimmed, "setlocal"):
 		return textLanguage{Type: Type{"text/x-msdos-batch", "DOS batch file"}}
 	case hasPrefix(trimmed, "[InternetShortcut]"):
 		return textLanguage{Type: Type{"application/x-mswinurl", "MS Windows 95 Internet shortcut text"}}
@@ -93,7 +94,10 @@ func isHTML(b []byte) bool {
 		}
 		b = bytes.TrimLeft(rest, " \t\r\n")
 	}
-	for _, s := range [...]string{"<!doctype html", "<html", "<head", "<title", "<body", "<script", "<iframe", "<table", "<h1", "<style", "<div", "<meta", "<br>", "<a href"} {
+	for _, s := range [...]string{
+		"<!doctype html", "<html", "<head", "<title", "<body", "<script", "<iframe",
+		"<table", "<h1", "<style", "<div", "<meta", "<br>", "<a href",
+	} {
 		if hasPrefixFold(b, s) {
 			return true
 		}
@@ -141,7 +145,10 @@ func isJSON(b []byte) bool {
 
 // isMail reports whether b begins with a mail header.
 func isMail(b []byte) bool {
-	for _, s := range [...]string{"Return-Path:", "Received:", "Delivered-To:", "Message-ID:", "From:", "To: ", "Relay-Version:", "Date: ", "Subject: "} {
+	for _, s := range [...]string{
+		"Return-Path:", "Received:", "Delivered-To:", "Message-ID:",
+		"From:", "To: ", "Relay-Version:", "Date: ", "Subject: ",
+	} {
 		if hasPrefixFold(b, lowerText(s)) {
 			return bytes.Contains(b, []byte("\n"))
 		}
@@ -165,18 +172,34 @@ func detectScript(b []byte) textLanguage {
 	}{
 		{
 			"text/plain", "PowerShell script", false,
-			[]string{"invoke-expression", "new-object system.net.webclient", "-encodedcommand", "[system.convert]::frombase64string", "set-executionpolicy", "add-type -assemblyname"},
-			[]string{"write-host", "new-object ", "$env:", "param(", "invoke-webrequest", "start-process ", "iex ", "-erroraction", "$_.", "get-childitem", "import-module"},
+			[]string{
+				"invoke-expression", "new-object system.net.webclient",
+				"-encodedcommand", "[system.convert]::frombase64string",
+				"set-executionpolicy", "add-type -assemblyname",
+			},
+			[]string{
+				"write-host", "new-object ", "$env:", "param(", "invoke-webrequest",
+				"start-process ", "iex ", "-erroraction", "$_.", "get-childitem", "import-module",
+			},
 		},
 		{
 			"text/vbscript", "VBScript source", false,
 			[]string{"wscript.shell", "scripting.filesystemobject", "on error resume next", "attribute vb_name"},
-			[]string{"createobject(", "\ndim ", "end sub", "end function", "option explicit", "msgbox", "wscript.", "chrw(", "executeglobal"},
+			[]string{
+				"createobject(", "\ndim ", "end sub", "end function",
+				"option explicit", "msgbox", "wscript.", "chrw(", "executeglobal",
+			},
 		},
 		{
 			"application/javascript", "JavaScript source", false,
-			[]string{"\"use strict\"", "'use strict'", "new activexobject(", "document.getelementbyid", "module.exports", "string.fromcharcode("},
-			[]string{"function(", "function (", "var ", "const ", "=>", "document.", "window.", "typeof ", "===", "eval(", "unescape(", ".prototype", "let "},
+			[]string{
+				"\"use strict\"", "'use strict'", "new activexobject(",
+				"document.getelementbyid", "module.exports", "string.fromcharcode(",
+			},
+			[]string{
+				"function(", "function (", "var ", "const ", "=>", "document.",
+				"window.", "typeof ", "===", "eval(", "unescape(", ".prototype", "let ",
+			},
 		},
 		{
 			"text/x-script.python", "Python script", true,
@@ -184,9 +207,27 @@ func detectScript(b []byte) textLanguage {
 			[]string{"\nimport ", "import os", "import sys", "def ", "    return ", "print(", "self.", "elif "},
 		},
 		{"text/x-php", "PHP script", false, []string{"<?php"}, nil},
-		{"text/x-c", "C source", false, nil, []string{"#include <", "#include \"", "int main(", "\n#define ", "typedef struct"}},
-		{"text/x-java", "Java source", false, nil, []string{"import java.", "public class ", "public static void main"}},
-		{"text/x-shellscript", "POSIX shell script", true, nil, []string{"\nfi\n", "; then", "\ndone\n", "chmod +x", "wget http", "curl -", "/bin/busybox"}},
+		{
+			"text/x-c",
+			"C source",
+			false,
+			nil,
+			[]string{"#include <", "#include \"", "int main(", "\n#define ", "typedef struct"},
+		},
+		{
+			"text/x-java",
+			"Java source",
+			false,
+			nil,
+			[]string{"import java.", "public class ", "public static void main"},
+		},
+		{
+			"text/x-shellscript",
+			"POSIX shell script",
+			true,
+			nil,
+			[]string{"\nfi\n", "; then", "\ndone\n", "chmod +x", "wget http", "curl -", "/bin/busybox"},
+		},
 	} {
 		for _, w := range s.sure {
 			if bytes.Contains(text, []byte(w)) {

@@ -53,7 +53,8 @@ func Identify(b []byte) Type {
 // identifiers handle the formats whose description has more than a name. Each checks its own magic bytes first. The
 // slice is read-only.
 var identifiers = []func(b []byte) (Type, bool){
-	identifyMZ, identifyELF, identifyMachO, identifyJavaClass, identifyZip, identifyOLE2, identifyCompressed, identifyArchive, identifyImage, identifyMedia, identifyDocument, identifyPcap, identifyKeys,
+	identifyMZ, identifyELF, identifyMachO, identifyJavaClass, identifyZip, identifyOLE2,
+	identifyCompressed, identifyArchive, identifyImage, identifyMedia, identifyDocument, identifyPcap, identifyKeys,
 }
 
 // magicSignature identifies a format by the bytes at a fixed offset.

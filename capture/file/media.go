@@ -18,9 +18,17 @@ func identifyImage(b []byte) (Type, bool) {
 	case hasPrefix(b, "BM") && w.le32(14) < 256 && w.le32(14) >= 12 && w.le32(6) == 0:
 		return Type{"image/bmp", describeBitmap(w)}, true
 	case hasPrefix(b, "\x00\x00\x01\x00") && w.le16(4) > 0 && w.le16(4) < 256 && w.u8(9) == 0 && (w.le16(10) < 2):
-		return Type{"image/vnd.microsoft.icon", fmt.Sprintf("MS Windows icon resource - %d icon%s, %dx%d", w.le16(4), pluralSuffix(w.le16(4)), iconDimension(w.u8(6)), iconDimension(w.u8(7)))}, true
+		return Type{
+			"image/vnd.microsoft.icon",
+			fmt.Sprintf("MS Windows icon resource - %d icon%s, %dx%d", w.le16(4), pluralSuffix(w.le16(4)),
+				iconDimension(w.u8(6)), iconDimension(w.u8(7))),
+		}, true
 	case hasPrefix(b, "\x00\x00\x02\x00") && w.le16(4) > 0 && w.le16(4) < 256 && w.u8(9) == 0 && w.le32(14) > 40:
-		return Type{"image/x-win-bitmap", fmt.Sprintf("MS Windows cursor resource - %d icon%s, %dx%d", w.le16(4), pluralSuffix(w.le16(4)), iconDimension(w.u8(6)), iconDimension(w.u8(7)))}, true
+		return Type{
+			"image/x-win-bitmap",
+			fmt.Sprintf("MS Windows cursor resource - %d icon%s, %dx%d", w.le16(4), pluralSuffix(w.le16(4)),
+				iconDimension(w.u8(6)), iconDimension(w.u8(7))),
+		}, true
 	case hasPrefix(b, "II*\x00"):
 		return Type{"image/tiff", "TIFF image data, little-endian"}, true
 	case hasPrefix(b, "MM\x00*"):
@@ -44,7 +52,13 @@ func describePNG(w window) string {
 	if !w.hasAt(12, "IHDR") {
 		return "PNG image data, CORRUPTED"
 	}
-	color := map[int]string{0: "grayscale", 2: "/color RGB", 3: " colormap", 4: " gray+alpha", 6: "/color RGBA"}[w.u8(25)]
+	color := map[int]string{
+		0: "grayscale",
+		2: "/color RGB",
+		3: " colormap",
+		4: " gray+alpha",
+		6: "/color RGBA",
+	}[w.u8(25)]
 	if w.u8(25) == 0 {
 		color = " grayscale"
 	}
@@ -139,11 +153,19 @@ func identifyMedia(b []byte) (Type, bool) {
 	case hasPrefix(b, ".RMF\x00\x00\x00"):
 		return Type{"application/vnd.rn-realmedia", "RealMedia file"}, true
 	case hasPrefix(b, "FWS"):
-		return Type{"application/vnd.adobe.flash.movie", fmt.Sprintf("Macromedia Flash data, version %d", w.u8(3))}, true
+		return Type{
+			"application/vnd.adobe.flash.movie", fmt.Sprintf("Macromedia Flash data, version %d", w.u8(3)),
+		}, true
 	case hasPrefix(b, "CWS"):
-		return Type{"application/vnd.adobe.flash.movie", fmt.Sprintf("Macromedia Flash data (compressed), version %d", w.u8(3))}, true
+		return Type{
+			"application/vnd.adobe.flash.movie",
+			fmt.Sprintf("Macromedia Flash data (compressed), version %d", w.u8(3)),
+		}, true
 	case hasPrefix(b, "ZWS"):
-		return Type{"application/vnd.adobe.flash.movie", fmt.Sprintf("Macromedia Flash data (lzma compressed), version %d", w.u8(3))}, true
+		return Type{
+			"application/vnd.adobe.flash.movie",
+			fmt.Sprintf("Macromedia Flash data (lzma compressed), version %d", w.u8(3)),
+		}, true
 	case hasPrefix(b, "#!AMR"):
 		return Type{"audio/AMR", "Adaptive Multi-Rate Codec (GSM telephony)"}, true
 	}

@@ -53,7 +53,11 @@ func sightingOf(f *File, e *event.Event) Sighting {
 		}
 		return at
 	}
-	s := Sighting{Name: string(f.Name), Src: end(event.SourceIP, event.SourcePort), Dst: end(event.DestinationIP, event.DestinationPort)}
+	s := Sighting{
+		Name: string(f.Name),
+		Src:  end(event.SourceIP, event.SourcePort),
+		Dst:  end(event.DestinationIP, event.DestinationPort),
+	}
 	if p := e.Find(event.NetworkProtocol); p != nil {
 		s.Protocol = string(e.Raw(p))
 	}
@@ -171,7 +175,9 @@ func (s *Store) scan() error {
 	if err != nil {
 		return fmt.Errorf("listing: %w", err)
 	}
-	slices.SortStableFunc(s.order, func(a, b *entry) int { return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.name, b.name)) })
+	slices.SortStableFunc(s.order, func(a, b *entry) int {
+		return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.name, b.name))
+	})
 	return nil
 }
 
@@ -238,12 +244,19 @@ func (s *Store) release(n int) { s.memory.Add(-int64(n)) }
 
 // enqueue queues a complete file for writing, and reports whether it was accepted.
 func (s *Store) enqueue(f *File, e *event.Event) bool {
-	if f.gap || f.tailDropped || f.State != Closed || uint64(len(f.Data)+len(f.tail)) != f.Size || !s.reserve(len(f.Data)) {
+	if f.gap || f.tailDropped || f.State != Closed || uint64(len(f.Data)+len(f.tail)) != f.Size ||
+		!s.reserve(len(f.Data)) {
 		s.refused.Add(1)
 		return false
 	}
 	// Data is not copied: nothing writes it after Close.
-	q := &pendingFile{head: f.Data, tail: f.tail, reservedBytes: f.reservedBytes + len(f.Data), sidecar: e.AppendJSON(nil), sighting: sightingOf(f, e)}
+	q := &pendingFile{
+		head:          f.Data,
+		tail:          f.tail,
+		reservedBytes: f.reservedBytes + len(f.Data),
+		sidecar:       e.AppendJSON(nil),
+		sighting:      sightingOf(f, e),
+	}
 	select {
 	case s.queue <- q:
 		f.reservedBytes, f.tail = 0, nil // the queue owns the buffer
@@ -395,7 +408,8 @@ func (s *Store) evictOldest() {
 		s.removed.Add(1)
 		dir := filepath.Join(s.cfg.Dir, e.name[:2])
 		for _, suffix := range [...]string{"", gzipSuffix, sidecarSuffix} {
-			if err := os.Remove(s.diskPath(filepath.Join(dir, e.name+suffix))); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			if err := os.Remove(s.diskPath(filepath.Join(dir,
+				e.name+suffix))); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				s.failed.Add(1)
 			}
 		}

@@ -41,7 +41,11 @@ func identifyPcap(b []byte) (Type, bool) {
 	w := window(b)
 	const mime = "application/vnd.tcpdump.pcap"
 	line := func(resolution, order string, u16 func(int) int, u32 func(int) uint32) (Type, bool) {
-		return Type{mime, fmt.Sprintf("pcap capture file, %s ts (%s) - version %d.%d (link type %d, capture length %d)", resolution, order, u16(4), u16(6), u32(20), u32(16))}, true
+		return Type{
+			mime,
+			fmt.Sprintf("pcap capture file, %s ts (%s) - version %d.%d (link type %d, capture length %d)", resolution,
+				order, u16(4), u16(6), u32(20), u32(16)),
+		}, true
 	}
 	switch w.be32(0) {
 	case 0xa1b2c3d4:

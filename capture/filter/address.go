@@ -28,7 +28,8 @@ func (b *builder) matchMAC(n *node) (*cond, error) {
 	}
 	m := n.operand.mac
 	at := func(off int) *cond {
-		return allOf(matchBytes(off+2, 4, 0xffffffff, binary.BigEndian.Uint32(m[2:])), matchBytes(off, 2, 0xffff, uint32(binary.BigEndian.Uint16(m[:]))))
+		return allOf(matchBytes(off+2, 4, 0xffffffff, binary.BigEndian.Uint32(m[2:])),
+			matchBytes(off, 2, 0xffff, uint32(binary.BigEndian.Uint16(m[:]))))
 	}
 	return byDirection(n.q.dir, at(6), at(0)), nil
 }
@@ -40,10 +41,12 @@ func (b *builder) matchHost(n *node) (*cond, error) {
 		if q.proto != "" && q.proto != "ip6" {
 			return nil, b.fail(n, "%s has no IPv6 addresses", q.proto)
 		}
-		return allOf(b.matchEtherType(typeIP6), byDirection(q.dir, b.matchAddress(net+8, n.operand), b.matchAddress(net+24, n.operand))), nil
+		return allOf(b.matchEtherType(typeIP6),
+			byDirection(q.dir, b.matchAddress(net+8, n.operand), b.matchAddress(net+24, n.operand))), nil
 	}
 	ip := func(etherType uint32, src, dst int) *cond {
-		return allOf(b.matchEtherType(etherType), byDirection(q.dir, b.matchAddress(net+src, n.operand), b.matchAddress(net+dst, n.operand)))
+		return allOf(b.matchEtherType(etherType),
+			byDirection(q.dir, b.matchAddress(net+src, n.operand), b.matchAddress(net+dst, n.operand)))
 	}
 	switch q.proto {
 	case "":
@@ -95,7 +98,9 @@ func (b *builder) matchPort(n *node) (*cond, error) {
 		return anyOf(list...)
 	}
 	v4 := func(off int) *cond {
-		return b.matchRange(n.operand, []bpf.Instruction{bpf.LoadMemShift{Off: uint32(net)}, bpf.LoadIndirect{Off: uint32(net + off), Size: 2}})
+		return b.matchRange(n.operand, []bpf.Instruction{
+			bpf.LoadMemShift{Off: uint32(net)}, bpf.LoadIndirect{Off: uint32(net + off), Size: 2},
+		})
 	}
 	v6 := func(off int) *cond {
 		return b.matchRange(n.operand, []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(net + 40 + off), Size: 2}})
@@ -108,12 +113,17 @@ func (b *builder) matchPort(n *node) (*cond, error) {
 
 // matchFirstFragment tests that an IPv4 packet has fragment offset 0, and so can contain a transport header.
 func (b *builder) matchFirstFragment() *cond {
-	return not(&cond{load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(b.layout.netOffset + 6), Size: 2}}, jump: bpf.JumpBitsSet, val: 0x1fff})
+	return not(&cond{
+		load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(b.layout.netOffset + 6), Size: 2}},
+		jump: bpf.JumpBitsSet,
+		val:  0x1fff,
+	})
 }
 
 func (b *builder) matchRange(v value, load []bpf.Instruction) *cond {
 	if v.lo == v.hi {
 		return &cond{load: load, jump: bpf.JumpEqual, val: v.lo}
 	}
-	return allOf(&cond{load: load, jump: bpf.JumpGreaterOrEqual, val: v.lo}, &cond{load: load, jump: bpf.JumpLessOrEqual, val: v.hi})
+	return allOf(&cond{load: load, jump: bpf.JumpGreaterOrEqual, val: v.lo},
+		&cond{load: load, jump: bpf.JumpLessOrEqual, val: v.hi})
 }

@@ -21,8 +21,13 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 		return nil, err
 	}
 	c := &cond{jump: map[string]bpf.JumpTest{
-		"=": bpf.JumpEqual, "==": bpf.JumpEqual, "!=": bpf.JumpNotEqual, "<": bpf.JumpLessThan, "<=": bpf.JumpLessOrEqual,
-		">": bpf.JumpGreaterThan, ">=": bpf.JumpGreaterOrEqual,
+		"=":  bpf.JumpEqual,
+		"==": bpf.JumpEqual,
+		"!=": bpf.JumpNotEqual,
+		"<":  bpf.JumpLessThan,
+		"<=": bpf.JumpLessOrEqual,
+		">":  bpf.JumpGreaterThan,
+		">=": bpf.JumpGreaterOrEqual,
 	}[n.op]}
 	b.slot = 0
 	if y.op == "" {
@@ -180,7 +185,11 @@ func (b *builder) compileOperands(x, y *arith) ([]bpf.Instruction, error) {
 
 func (b *builder) reserveSlot(a *arith) (int, error) {
 	if b.slot >= scratchSlots {
-		return 0, &Error{b.e.text, a.at, fmt.Sprintf("the arithmetic needs more than %d intermediate results", scratchSlots)}
+		return 0, &Error{
+			b.e.text,
+			a.at,
+			fmt.Sprintf("the arithmetic needs more than %d intermediate results", scratchSlots),
+		}
 	}
 	b.slot++
 	return b.slot - 1, nil
@@ -218,7 +227,8 @@ func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
 		if err != nil {
 			return nil, err
 		}
-		code = append(code, bpf.StoreScratch{Src: bpf.RegA, N: slot}, shift, bpf.LoadScratch{Dst: bpf.RegA, N: slot}, bpf.ALUOpX{Op: bpf.ALUOpAdd})
+		code = append(code, bpf.StoreScratch{Src: bpf.RegA, N: slot}, shift, bpf.LoadScratch{Dst: bpf.RegA, N: slot},
+			bpf.ALUOpX{Op: bpf.ALUOpAdd})
 		b.slot--
 	}
 	return append(code, bpf.TAX{}, bpf.LoadIndirect{Off: uint32(base), Size: int(a.size)}), nil

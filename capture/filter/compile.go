@@ -55,10 +55,15 @@ var linkLayouts = map[packet.LinkType]frameLayout{
 	packet.LinkSLL:      {framing: framingEther, typeOffset: 14, netOffset: 16},
 	packet.LinkSLL2:     {framing: framingEther, typeOffset: 0, netOffset: 20},
 	packet.LinkCHDLC:    {framing: framingEther, typeOffset: 2, netOffset: 4},
-	packet.LinkRaw:      {framing: framingRaw}, packet.LinkRawAlt: {framing: framingRaw}, packet.LinkRawBSD: {framing: framingRaw},
-	packet.LinkIPv4: {framing: framingIP4}, packet.LinkIPv6: {framing: framingIP6},
-	packet.LinkNull: {framing: framingNull, netOffset: 4}, packet.LinkLoop: {framing: framingNull, netOffset: 4},
-	packet.LinkPPP: {framing: framingPPP, typeOffset: 2, netOffset: 4}, packet.LinkPPPHDLC: {framing: framingPPP, typeOffset: 2, netOffset: 4},
+	packet.LinkRaw:      {framing: framingRaw},
+	packet.LinkRawAlt:   {framing: framingRaw},
+	packet.LinkRawBSD:   {framing: framingRaw},
+	packet.LinkIPv4:     {framing: framingIP4},
+	packet.LinkIPv6:     {framing: framingIP6},
+	packet.LinkNull:     {framing: framingNull, netOffset: 4},
+	packet.LinkLoop:     {framing: framingNull, netOffset: 4},
+	packet.LinkPPP:      {framing: framingPPP, typeOffset: 2, netOffset: 4},
+	packet.LinkPPPHDLC:  {framing: framingPPP, typeOffset: 2, netOffset: 4},
 }
 
 // Compile makes a program for one link type. The error is an *Error.
@@ -181,7 +186,8 @@ func (b *builder) matchIPv4Proto(proto uint32) *cond {
 
 func (b *builder) matchIPv6Proto(proto uint32) *cond {
 	n := b.layout.netOffset
-	return allOf(b.matchEtherType(typeIP6), anyOf(matchBytes(n+6, 1, 0xff, proto), allOf(matchBytes(n+6, 1, 0xff, 44), matchBytes(n+40, 1, 0xff, proto))))
+	return allOf(b.matchEtherType(typeIP6), anyOf(matchBytes(n+6, 1, 0xff, proto),
+		allOf(matchBytes(n+6, 1, 0xff, 44), matchBytes(n+40, 1, 0xff, proto))))
 }
 
 // matchProtoName tests for a protocol that is named without a value: tcp, ip6, arp.
@@ -210,14 +216,23 @@ func (b *builder) buildKeyword(n *node) (*cond, error) {
 		}
 		return c, nil
 	case "less":
-		return not(&cond{load: []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtLen}}, jump: bpf.JumpGreaterThan, val: n.operand.lo}), nil
+		return not(&cond{
+			load: []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtLen}},
+			jump: bpf.JumpGreaterThan,
+			val:  n.operand.lo,
+		}), nil
 	case "greater":
-		return &cond{load: []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtLen}}, jump: bpf.JumpGreaterOrEqual, val: n.operand.lo}, nil
+		return &cond{
+			load: []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtLen}},
+			jump: bpf.JumpGreaterOrEqual,
+			val:  n.operand.lo,
+		}, nil
 	case "inbound", "outbound":
 		if !b.target.Metadata {
 			return nil, b.fail(n, "a file does not tell %s packets from others", n.word)
 		}
-		c := &cond{load: []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtType}}, jump: bpf.JumpEqual, val: 4} // PACKET_OUTGOING
+		// PACKET_OUTGOING
+		c := &cond{load: []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtType}}, jump: bpf.JumpEqual, val: 4}
 		if n.word == "inbound" {
 			c = not(c)
 		}
@@ -252,10 +267,18 @@ func (b *builder) matchVLAN(n *node) (*cond, error) {
 	}
 	if b.target.Metadata && !st.metadataTagUsed {
 		st.metadataTagUsed = true
-		c := &cond{load: []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtVLANTagPresent}}, jump: bpf.JumpNotEqual, val: 0}
+		c := &cond{
+			load: []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtVLANTagPresent}},
+			jump: bpf.JumpNotEqual,
+			val:  0,
+		}
 		if n.hasOperand {
 			c = allOf(c, &cond{
-				load: []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtVLANTag}, bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 0xfff}}, jump: bpf.JumpEqual, val: n.operand.lo,
+				load: []bpf.Instruction{
+					bpf.LoadExtension{Num: bpf.ExtVLANTag}, bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 0xfff},
+				},
+				jump: bpf.JumpEqual,
+				val:  n.operand.lo,
 			})
 		}
 		return c, nil
@@ -302,7 +325,11 @@ func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 		return allOf(matchBytes(2, 4, 0xffffffff, 0xffffffff), matchBytes(0, 2, 0xffff, 0xffff)), nil
 	case "ip":
 		if multi {
-			return allOf(b.matchEtherType(typeIP), &cond{load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(net + 16), Size: 1}}, jump: bpf.JumpGreaterOrEqual, val: 224}), nil
+			return allOf(b.matchEtherType(typeIP), &cond{
+				load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(net + 16), Size: 1}},
+				jump: bpf.JumpGreaterOrEqual,
+				val:  224,
+			}), nil
 		}
 		return nil, b.fail(n, "ip broadcast needs the mask of the network; write such as dst host 10.0.255.255")
 	case "ip6":

@@ -64,7 +64,12 @@ func zoo(cut bool) [][]byte {
 	add(0x0800, packettest.IP(hostA, hostB, 132, sctp))
 	add(0x0800, packettest.IP4{Src: hostA, Dst: hostB, Proto: 17, ID: 5, Frag: 0x2000}.Packet(udp(hostA, hostB, 1, 53, 16)[20:]))
 	add(0x0800, packettest.IP4{Src: hostA, Dst: hostB, Proto: 17, ID: 5, Frag: 3}.Packet(make([]byte, 30)))
-	add(0x0800, packettest.IP4{Src: hostA, Dst: netip.MustParseAddr("239.1.2.3"), Proto: 17, Options: []byte{1, 1, 1, 0}}.Packet(udp(hostA, hostB, 1, 53, 16)[20:]))
+	add(0x0800, packettest.IP4{
+		Src:     hostA,
+		Dst:     netip.MustParseAddr("239.1.2.3"),
+		Proto:   17,
+		Options: []byte{1, 1, 1, 0},
+	}.Packet(udp(hostA, hostB, 1, 53, 16)[20:]))
 	add(0x86dd, packettest.IP6(hostC, netip.MustParseAddr("ff02::fb"), 44, append([]byte{17, 0, 0, 0, 0, 0, 0, 1}, make([]byte, 16)...)))
 	add(0x0800, tcp(hostA, hostB, 40000, 80, 2, 0), 100)
 	add(0x0800, tcp(hostA, hostB, 40000, 80, 2, 0), 0x2064, 7)
@@ -103,18 +108,53 @@ var expressions = []string{
 	"portrange 1-1024", "tcp dst portrange 50-90", "tcp port (80 or 443)", "sctp port 80",
 	"host 10.1.2.3", "src host 10.1.2.3", "dst 192.168.7.9", "ip host 10.1.2.3", "arp host 10.1.2.3", "host 2001:db8::1", "ip6 src host 2001:db8::1",
 	"host 10.1.2.3 and 192.168.7.9", "not host 10.1.2.3", "src 10.1.2.3 or dst 10.1.2.3", "src host 10.1.2.3 and not dst port 80",
-	"net 10", "net 10.1", "net 192.168.7", "net 10.1.2.0/24", "src net 10.0.0.0/8", "net 10.1.0.0 mask 255.255.0.0", "net 2001:db8::/32", "dst net 2001:db8:0:1::/64", "net 0.0.0.0/0",
-	"ether host 02:00:00:00:00:01", "ether src 02:00:00:00:00:01", "ether dst 02:00:00:00:00:02", "ether proto 0x0800", "ether proto \\arp", "ether proto 0x88cc",
+	"net 10", "net 10.1", "net 192.168.7", "net 10.1.2.0/24",
+	"src net 10.0.0.0/8", "net 10.1.0.0 mask 255.255.0.0", "net 2001:db8::/32", "dst net 2001:db8:0:1::/64", "net 0.0.0.0/0",
+	"ether host 02:00:00:00:00:01", "ether src 02:00:00:00:00:01", "ether dst 02:00:00:00:00:02",
+	"ether proto 0x0800", "ether proto \\arp", "ether proto 0x88cc",
 	"broadcast", "multicast", "ether broadcast", "ip multicast", "ip6 multicast", "less 100", "greater 500",
 	"ip proto 47", "ip proto \\tcp", "ip6 proto 17", "proto 132", "proto \\ospf",
-	"vlan", "vlan 100", "vlan and tcp port 80", "vlan 100 and vlan 7", "vlan and vlan and tcp", "mpls", "mpls 1000", "mpls and tcp port 80", "mpls 1000 and mpls 17 and port 53",
+	"vlan",
+	"vlan 100",
+	"vlan and tcp port 80",
+	"vlan 100 and vlan 7",
+	"vlan and vlan and tcp",
+	"mpls",
+	"mpls 1000",
+	"mpls and tcp port 80",
+	"mpls 1000 and mpls 17 and port 53",
 	"pppoed", "pppoes", "pppoes 42 and tcp port 80", "pppoes and ip6",
-	"tcp[13] & 2 != 0", "tcp[tcpflags] & (tcp-syn|tcp-ack) == tcp-syn", "tcp[13] == 18", "tcp[0:2] = 40000", "tcp[2:2] > 100", "tcp[tcpflags] & tcp-fin != 0 or tcp[13] & tcp-rst != 0",
-	"ip[0] & 0xf != 5", "ip[6:2] & 0x1fff != 0", "ip[8] < 65", "ip[2:2] > 576", "ip6[6] = 58", "icmp[icmptype] = icmp-echo", "icmp[icmptype] != icmp-echo and icmp[icmptype] != icmp-echoreply",
+	"tcp[13] & 2 != 0",
+	"tcp[tcpflags] & (tcp-syn|tcp-ack) == tcp-syn",
+	"tcp[13] == 18",
+	"tcp[0:2] = 40000",
+	"tcp[2:2] > 100",
+	"tcp[tcpflags] & tcp-fin != 0 or tcp[13] & tcp-rst != 0",
+	"ip[0] & 0xf != 5",
+	"ip[6:2] & 0x1fff != 0",
+	"ip[8] < 65",
+	"ip[2:2] > 576",
+	"ip6[6] = 58",
+	"icmp[icmptype] = icmp-echo",
+	"icmp[icmptype] != icmp-echo and icmp[icmptype] != icmp-echoreply",
 	"icmp6[icmp6type] = icmp6-neighborsolicit", "udp[4:2] - 8 > 100", "ether[0] & 1 = 1", "ether[12:2] = 0x0806", "arp[6:2] = 1", "len > 100", "len <= 60",
-	"(tcp[12] & 0xf0) >> 2 = 20", "tcp and ip[2:2] - ((ip[0] & 0xf) << 2) - ((tcp[12] & 0xf0) >> 2) != 0", "tcp[((tcp[12] & 0xf0) >> 2) : 4] = 0", "ip[ip[0] & 1] = 0", "len % 2 = 0", "((len * 2) / 3) ^ 5 > 60", "(len ^ 5) % 7 = 3",
-	"-1 + len > 99", "tcp or udp and port 53", "(tcp or udp) and port 53", "not tcp and not udp", "! ( tcp || udp )", "tcp and port 80 or udp and port 53", "icmp or arp or vlan",
-	"tcp port 80 and not host 10.0.0.1", "ip and not (src net 10.0.0.0/8 and dst net 10.0.0.0/8)", "src host 10.1.2.3 and (port 80 or port 443 or portrange 8000-9000)",
+	"(tcp[12] & 0xf0) >> 2 = 20",
+	"tcp and ip[2:2] - ((ip[0] & 0xf) << 2) - ((tcp[12] & 0xf0) >> 2) != 0",
+	"tcp[((tcp[12] & 0xf0) >> 2) : 4] = 0",
+	"ip[ip[0] & 1] = 0",
+	"len % 2 = 0",
+	"((len * 2) / 3) ^ 5 > 60",
+	"(len ^ 5) % 7 = 3",
+	"-1 + len > 99",
+	"tcp or udp and port 53",
+	"(tcp or udp) and port 53",
+	"not tcp and not udp",
+	"! ( tcp || udp )",
+	"tcp and port 80 or udp and port 53",
+	"icmp or arp or vlan",
+	"tcp port 80 and not host 10.0.0.1",
+	"ip and not (src net 10.0.0.0/8 and dst net 10.0.0.0/8)",
+	"src host 10.1.2.3 and (port 80 or port 443 or portrange 8000-9000)",
 }
 
 // ask counts what tcpdump passes.
@@ -200,7 +240,9 @@ func TestAgreesWithTcpdump(t *testing.T) {
 func TestOtherLinksAgree(t *testing.T) {
 	needTcpdump(t)
 	raw := zooFile(t, 101, 14, true)
-	for _, expr := range []string{"ip", "ip6", "tcp", "udp port 53", "host 10.1.2.3", "net 2001:db8::/32", "tcp[13] & 2 != 0", "not ip", "icmp6", "len > 90", "ip6[6] = 17"} {
+	for _, expr := range []string{
+		"ip", "ip6", "tcp", "udp port 53", "host 10.1.2.3", "net 2001:db8::/32", "tcp[13] & 2 != 0", "not ip", "icmp6", "len > 90", "ip6[6] = 17",
+	} {
 		if got, want := count(t, raw, expr), ask(t, raw, expr); got != want {
 			t.Errorf("raw: %q passes %d packets, with tcpdump %d", expr, got, want)
 		}

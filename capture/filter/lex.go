@@ -46,7 +46,8 @@ func isWordByte(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '.' || c >= 0x80
 }
 
-// lex splits an expression. A colon belongs to a word (an address) except between brackets, where it separates offset and size.
+// lex splits an expression. A colon belongs to a word (an address) except between brackets, where it separates offset
+// and size.
 func lex(text string) ([]token, error) {
 	if len(text) > textBytesMax {
 		return nil, &Error{text, textBytesMax, fmt.Sprintf("the expression is longer than %d KiB", textBytesMax>>10)}
@@ -65,7 +66,9 @@ func lex(text string) ([]token, error) {
 				i++
 			}
 			from := i
-			for i < len(text) && (isWordByte(text[i]) || text[i] == ':' && brackets == 0 || text[i] == '-' && i > from && i+1 < len(text) && isWordByte(text[i+1])) {
+			for i < len(text) &&
+				(isWordByte(text[i]) || text[i] == ':' && brackets == 0 ||
+					text[i] == '-' && i > from && i+1 < len(text) && isWordByte(text[i+1])) {
 				i++
 			}
 			if i == from {

@@ -70,22 +70,47 @@ type arith struct {
 // The keywords of the language. The maps are read-only.
 var (
 	protoWords = map[string]bool{
-		"ether": true, "link": true, "ip": true, "ip6": true, "arp": true, "rarp": true, "tcp": true, "udp": true, "sctp": true, "icmp": true,
+		"ether": true, "link": true, "ip": true, "ip6": true, "arp": true,
+		"rarp": true, "tcp": true, "udp": true, "sctp": true, "icmp": true,
 		"icmp6": true, "igmp": true, "igrp": true, "pim": true, "vrrp": true, "carp": true, "ah": true, "esp": true,
-		"aarp": true, "atalk": true, "decnet": true, "sca": true, "lat": true, "mopdl": true, "moprc": true, "loopback": true,
+		"aarp": true, "atalk": true, "decnet": true, "sca": true,
+		"lat": true, "mopdl": true, "moprc": true, "loopback": true,
 	}
 	kindWords  = map[string]bool{"host": true, "net": true, "port": true, "portrange": true, "proto": true}
 	plainWords = map[string]bool{
-		"vlan": true, "mpls": true, "pppoed": true, "pppoes": true, "broadcast": true, "multicast": true, "less": true, "greater": true, "inbound": true, "outbound": true,
+		"vlan":      true,
+		"mpls":      true,
+		"pppoed":    true,
+		"pppoes":    true,
+		"broadcast": true,
+		"multicast": true,
+		"less":      true,
+		"greater":   true,
+		"inbound":   true,
+		"outbound":  true,
 	}
 	unsupportedWords = map[string]string{
-		"gateway": "gateway needs a look-up of the gateway's link address", "protochain": "protochain needs a loop, which no kernel runs",
-		"wlan": "IEEE 802.11 frames are not read", "type": "IEEE 802.11 frames are not read", "subtype": "IEEE 802.11 frames are not read",
-		"ra": "IEEE 802.11 frames are not read", "ta": "IEEE 802.11 frames are not read", "fddi": "FDDI is not read", "tr": "Token Ring is not read",
-		"geneve": "tunnels are looked into by the decoder; capture them by udp port 6081", "vxlan": "tunnels are looked into by the decoder; capture them by udp port 4789",
-		"stp": "LLC protocols are not told apart", "iso": "LLC protocols are not told apart", "clnp": "LLC protocols are not told apart",
-		"ipx": "LLC protocols are not told apart", "netbeui": "LLC protocols are not told apart", "llc": "LLC protocols are not told apart",
-		"ifname": "this belongs to PF", "rset": "this belongs to PF", "action": "this belongs to PF", "on": "this belongs to PF",
+		"gateway":    "gateway needs a look-up of the gateway's link address",
+		"protochain": "protochain needs a loop, which no kernel runs",
+		"wlan":       "IEEE 802.11 frames are not read",
+		"type":       "IEEE 802.11 frames are not read",
+		"subtype":    "IEEE 802.11 frames are not read",
+		"ra":         "IEEE 802.11 frames are not read",
+		"ta":         "IEEE 802.11 frames are not read",
+		"fddi":       "FDDI is not read",
+		"tr":         "Token Ring is not read",
+		"geneve":     "tunnels are looked into by the decoder; capture them by udp port 6081",
+		"vxlan":      "tunnels are looked into by the decoder; capture them by udp port 4789",
+		"stp":        "LLC protocols are not told apart",
+		"iso":        "LLC protocols are not told apart",
+		"clnp":       "LLC protocols are not told apart",
+		"ipx":        "LLC protocols are not told apart",
+		"netbeui":    "LLC protocols are not told apart",
+		"llc":        "LLC protocols are not told apart",
+		"ifname":     "this belongs to PF",
+		"rset":       "this belongs to PF",
+		"action":     "this belongs to PF",
+		"on":         "this belongs to PF",
 	}
 )
 
@@ -234,7 +259,8 @@ func (p *parser) parseRelation() (*node, bool, error) {
 			return nil, false, p.fail(p.peek(), "a comparison is missing: write such as tcp[13] & 2 != 0")
 		}
 	}
-	if err != nil && t.kind == tokWord && (protoWords[t.text] || unsupportedWords[t.text] != "") && start+1 < len(p.toks) && p.toks[start+1].text == "[" {
+	if err != nil && t.kind == tokWord && (protoWords[t.text] || unsupportedWords[t.text] != "") &&
+		start+1 < len(p.toks) && p.toks[start+1].text == "[" {
 		return nil, false, err
 	}
 	p.pos, p.depth = start, depth

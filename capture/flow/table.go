@@ -204,7 +204,17 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	} else {
 		f = &Flow{}
 	}
-	*f = Flow{ID: t.nextID, Key: key, Kind: p.Kind, Proto: p.Proto, VLAN: p.VLAN, VLANs: p.VLANs, VNI: p.VNI, First: p.Time, Last: p.Time}
+	*f = Flow{
+		ID:    t.nextID,
+		Key:   key,
+		Kind:  p.Kind,
+		Proto: p.Proto,
+		VLAN:  p.VLAN,
+		VLANs: p.VLANs,
+		VNI:   p.VNI,
+		First: p.Time,
+		Last:  p.Time,
+	}
 	t.nextID++
 	f.link.clientIsB, f.link.hash = swapped, hash
 	src := netip.AddrPortFrom(p.Src, p.SrcPort)

@@ -6,8 +6,9 @@ type VLANMode uint8
 // Modes of VLAN tracking.
 const (
 	VLANStrict VLANMode = iota // different tags mean different flows
-	VLANAuto                   // like VLANStrict, but a flow's first reply may have different tags, as on many mirror ports
-	VLANIgnore                 // tags are ignored
+	// like VLANStrict, but a flow's first reply may have different tags, as on many mirror ports
+	VLANAuto
+	VLANIgnore // tags are ignored
 )
 
 // siblingsMax limits the flows in one hash chain that differ only in their VLAN tags. Further ones are hashed with

@@ -4,10 +4,12 @@ import "unicode/utf8"
 
 const hexDigits = "0123456789abcdef"
 
-// Text appends a JSON string. A byte that is no part of valid UTF-8 becomes the four characters \xNN, so the rest stays readable.
+// Text appends a JSON string. A byte that is no part of valid UTF-8 becomes the four characters \xNN, so the rest stays
+// readable.
 func Text[T string | []byte](dst []byte, s T) []byte { return appendString(dst, s, false) }
 
-// WireText appends a JSON string as Suricata does: in a text that is not valid UTF-8 every byte beyond ASCII becomes \xNN.
+// WireText appends a JSON string as Suricata does: in a text that is not valid UTF-8 every byte beyond ASCII becomes
+// \xNN.
 func WireText[T string | []byte](dst []byte, s T) []byte { return appendString(dst, s, true) }
 
 func appendString[T string | []byte](dst []byte, s T, validateAll bool) []byte {

@@ -45,7 +45,8 @@ func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	p.copyFields(e, event.HostName, event.HostIP, event.Sender, event.LogFilePath)
 	switch kind {
 	case "SYSCALL":
-		p.copyFields(e, event.ProcessExecutable, event.ProcessName, event.ProcessPid, event.ProcessParentPid, event.UserID, event.UserName, event.EventOutcome)
+		p.copyFields(e, event.ProcessExecutable, event.ProcessName, event.ProcessPid, event.ProcessParentPid,
+			event.UserID, event.UserName, event.EventOutcome)
 	case "CWD":
 		p.copyFields(e, event.ProcessWorkingDirectory)
 	case "PATH":

@@ -57,7 +57,8 @@ func (r *Reader) decode(raw []byte) []byte {
 	switch {
 	case hasBOM && valid:
 		return raw
-	case name == "" || name == logs.UTF16: // the file reader has converted UTF-16; other files of the input may be anything
+	case name == "" || name == logs.UTF16:
+		// the file reader has converted UTF-16; other files of the input may be anything
 		name = r.guessEncoding(raw, asciiLen, valid)
 	case valid && (name == logs.Latin1 || classifyUTF8(raw, asciiLen) == wide): // a shipper has converted it
 		return raw

@@ -65,7 +65,9 @@ func (r *Reader) addEnvelope(e *event.Event) {
 		o.Bytes(event.HostName, name)
 	}
 	lineNamesHost := r.isWindowsEvent || h.Priority >= 0 || h.Program != nil
-	if !agent && (lineNamesHost && e.Find(event.HostName) != nil || bytes.Equal(rawField(e, event.ObserverHostname), rawField(o, event.HostName))) {
+	if !agent &&
+		(lineNamesHost && e.Find(event.HostName) != nil ||
+			bytes.Equal(rawField(e, event.ObserverHostname), rawField(o, event.HostName))) {
 		o.Remove(event.HostName)
 	}
 	overlay(e, o, 0, 0)

@@ -80,8 +80,16 @@ func (m *Memory) Layouts() ([]byte, error) {
 	all := make([]savedLayout, 0, len(m.layouts))
 	for s, d := range m.layouts {
 		all = append(all, savedLayout{
-			Input: s.input, Sender: []byte(s.sender), Part: []byte(s.part), Used: d.lastUsed.Load(),
-			Software: d.software, Day: d.day, Local: d.local, Commas: d.commas, Fields: strings.Join(d.names, " "), Kind: d.kind,
+			Input:    s.input,
+			Sender:   []byte(s.sender),
+			Part:     []byte(s.part),
+			Used:     d.lastUsed.Load(),
+			Software: d.software,
+			Day:      d.day,
+			Local:    d.local,
+			Commas:   d.commas,
+			Fields:   strings.Join(d.names, " "),
+			Kind:     d.kind,
 		})
 	}
 	m.mu.RUnlock()

@@ -33,7 +33,9 @@ const maxKeyPartBytes = 512
 func (r *Reader) stream() stream {
 	s := stream{input: r.from.Input, sender: r.from.Name}
 	if r.wrapped {
-		s.part = truncateKeyPart(r.envelope.Text(event.HostName)) + "\x00" + truncateKeyPart(r.envelope.Text(event.Sender)) + truncateKeyPart(r.envelope.Text(event.LogFilePath))
+		s.part = truncateKeyPart(r.envelope.Text(event.HostName)) +
+			"\x00" + truncateKeyPart(r.envelope.Text(event.Sender)) +
+			truncateKeyPart(r.envelope.Text(event.LogFilePath))
 	}
 	return s
 }
@@ -183,8 +185,13 @@ func (m *Memory) copyUnsaved(from *logs.Sender) (all []*pending) {
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
 	for at := m.order.Front(); at != nil; at = at.Next() {
-		if p, _ := at.Value.(*pending); p.saved < len(p.text) && p.key.input == from.Input && p.key.sender == from.Name {
-			all = append(all, &pending{from: p.from, fields: *p.fields.Clone(), text: append([]byte(nil), p.text[p.saved:]...)})
+		if p, _ := at.Value.(*pending); p.saved < len(p.text) && p.key.input == from.Input &&
+			p.key.sender == from.Name {
+			all = append(all, &pending{
+				from:   p.from,
+				fields: *p.fields.Clone(),
+				text:   append([]byte(nil), p.text[p.saved:]...),
+			})
 			p.saved = len(p.text)
 		}
 	}

@@ -58,7 +58,8 @@ func (r *Reader) hostKey() uint64 {
 	key := maphash.Comparable(previousSeed, [2]string{r.from.Input, r.from.Name})
 	parts := [4][]byte{r.header.Host}
 	if r.wrapped {
-		parts[1], parts[2], parts[3] = rawField(&r.envelope, event.HostName), rawField(&r.envelope, event.Sender), rawField(&r.envelope, event.LogFilePath)
+		parts[1], parts[2], parts[3] = rawField(&r.envelope, event.HostName), rawField(&r.envelope, event.Sender),
+			rawField(&r.envelope, event.LogFilePath)
 	}
 	for _, part := range parts {
 		key *= 31

@@ -26,7 +26,11 @@ func TestOrdinaryLinesAndNamedEncodings(t *testing.T) {
 		t.Errorf("%v allocations a line", n)
 	}
 	for _, c := range [][3]string{
-		{logs.Big5, "\xb1\x69\xb0\xb6", "張偉"}, {logs.Latin1, "M\xfcller", "Müller"}, {logs.GB18030, "да", "写邪"}, {logs.UTF8, "лΰ", "лΰ"}, {"", "登录\xe5\xa4", `登录\xe5\xa4`},
+		{logs.Big5, "\xb1\x69\xb0\xb6", "張偉"},
+		{logs.Latin1, "M\xfcller", "Müller"},
+		{logs.GB18030, "да", "写邪"},
+		{logs.UTF8, "лΰ", "лΰ"},
+		{"", "登录\xe5\xa4", `登录\xe5\xa4`},
 	} {
 		if r.Line(&logs.Sender{Encoding: c[0]}, []byte(c[1]), now, &e); e.Text(event.EventOriginal) != c[2] || e.Time != 0 {
 			t.Errorf("%q: %s", c, e.AppendJSON(nil))

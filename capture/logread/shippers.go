@@ -20,22 +20,35 @@ const kindHTTP = "http"
 // order of preference. They are read-only.
 var (
 	programNames = []string{
-		"SYSLOG_IDENTIFIER", "syslog_identifier", "syslog.identifier", "PROGRAM", "program", "programname", "process.program", "app-name", "appname", "app_name",
+		"SYSLOG_IDENTIFIER", "syslog_identifier", "syslog.identifier", "PROGRAM", "program",
+		"programname", "process.program", "app-name", "appname", "app_name",
 		"ident", "SourceName", "syslogtag", "syslog-tag", "syslog_tag",
 	}
 	pidNames  = []string{"PID", "pid", "procid", "proc_id", "ProcessID", "_PID", "log.syslog.procid", "syslog.pid"}
-	hostNames = []string{"log.syslog.hostname", "hostname", "Hostname", "HOSTNAME", "HOST", "_HOSTNAME", "host", "fromhost", "HOST_FROM"}
-	nodeNames = []string{"kubernetes.host", "kubernetes.pod_node_name", "kubernetes.node.name", "kubernetes.node_name", "k8s.node.name"}
+	hostNames = []string{
+		"log.syslog.hostname", "hostname", "Hostname", "HOSTNAME", "HOST", "_HOSTNAME", "host", "fromhost", "HOST_FROM",
+	}
+	nodeNames = []string{
+		"kubernetes.host", "kubernetes.pod_node_name", "kubernetes.node.name", "kubernetes.node_name", "k8s.node.name",
+	}
 	fileNames = []string{"file", "FILE_NAME", "filename", "filepath", "path", "source", "SourceFile"}
-	timeNames = []string{"@timestamp", "timereported", "ISODATE", "EventTime", "timestamp", "time", "date", "DATE", "ts", "timegenerated", "EventReceivedTime"}
+	timeNames = []string{
+		"@timestamp", "timereported", "ISODATE", "EventTime", "timestamp",
+		"time", "date", "DATE", "ts", "timegenerated", "EventReceivedTime",
+	}
 
 	// otherNames may also appear in a wrapper, and carry no information about the event.
-	otherNames = []string{"stream", "tag", "tags", "facility", "offset", "attrs", "container_id", "container_name", "logtag", "_p"}
+	otherNames = []string{
+		"stream", "tag", "tags", "facility", "offset", "attrs", "container_id", "container_name", "logtag", "_p",
+	}
 
 	// These members identify an object as a wrapper.
-	journalMarkers = []string{"__REALTIME_TIMESTAMP", "__CURSOR", "SYSLOG_IDENTIFIER", "_HOSTNAME", "_TRANSPORT", "_SYSTEMD_UNIT", "_COMM"}
+	journalMarkers = []string{
+		"__REALTIME_TIMESTAMP", "__CURSOR", "SYSLOG_IDENTIFIER", "_HOSTNAME", "_TRANSPORT", "_SYSTEMD_UNIT", "_COMM",
+	}
 	shipperMarkers = []string{
-		"fromhost", "fromhost-ip", "syslogtag", "programname", "timereported", "PROGRAM", "HOST_FROM", "ISODATE", "SYSLOG_IDENTIFIER", "source_type",
+		"fromhost", "fromhost-ip", "syslogtag", "programname", "timereported",
+		"PROGRAM", "HOST_FROM", "ISODATE", "SYSLOG_IDENTIFIER", "source_type",
 		"SourceModuleType", "kubernetes", "logtag", "_p",
 	}
 )
@@ -49,8 +62,10 @@ func isOnlyEnvelope(v *fastjson.Value) bool {
 	only := true
 	v.GetObject().Visit(func(key []byte, _ *fastjson.Value) {
 		name := string(key)
-		only = only && (logs.IsLineName(name) || slices.ContainsFunc([][]string{timeNames, hostNames, fileNames, programNames, pidNames, otherNames},
-			func(names []string) bool { return slices.Contains(names, name) }))
+		only = only &&
+			(logs.IsLineName(name) ||
+				slices.ContainsFunc([][]string{timeNames, hostNames, fileNames, programNames, pidNames, otherNames},
+					func(names []string) bool { return slices.Contains(names, name) }))
 	})
 	return only
 }
@@ -87,7 +102,8 @@ func normalizeEnvelope(e *event.Event) {
 
 // normalizeOrigin copies a wrapper's program, process ID and host to the standard event fields.
 func normalizeOrigin(e *event.Event) {
-	program, pid, _ := bytes.Cut(bytes.TrimRight(firstNonEmpty(e, programNames), "]: "), []byte("[")) // a tag is "sshd[811]:"
+	// a tag is "sshd[811]:"
+	program, pid, _ := bytes.Cut(bytes.TrimRight(firstNonEmpty(e, programNames), "]: "), []byte("["))
 	if e.Find(event.LogSyslogAppname) == nil {
 		e.Bytes(event.LogSyslogAppname, program)
 	}
@@ -95,7 +111,8 @@ func normalizeOrigin(e *event.Event) {
 		pid = firstNonEmpty(e, pidNames)
 	}
 	if len(pid) == 0 {
-		_, pid, _ = bytes.Cut(bytes.TrimRight(firstNonEmpty(e, []string{"syslogtag", "syslog-tag", "syslog_tag"}), "]: "), []byte("["))
+		_, pid, _ = bytes.Cut(bytes.TrimRight(firstNonEmpty(e, []string{"syslogtag", "syslog-tag", "syslog_tag"}),
+			"]: "), []byte("["))
 	}
 	if n, err := strconv.ParseUint(string(pid), 10, 32); err == nil && e.Find(event.ProcessPid) == nil {
 		e.Uint(event.ProcessPid, n)

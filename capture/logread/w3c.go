@@ -37,25 +37,50 @@ const (
 
 // columnFields maps lower-case column names to event fields. Other columns are stored as w3c.NAME. It is read-only.
 var columnFields = map[string]event.Name{
-	"s-sitename": event.ServiceName, "s-computername": event.HostName, "s-ip": event.DestinationIP, "s-port": event.DestinationPort, "c-ip": event.SourceIP,
-	"c-port": event.SourcePort, "cs-method": event.HTTPRequestMethod, "cs-uri-stem": event.URLPath, "cs-uri-query": event.URLQuery, "cs-uri": event.URLOriginal,
-	"cs-username": event.UserName, "cs(user-agent)": event.UserAgentOriginal, "cs(referer)": event.HTTPRequestReferrer, "cs(referrer)": event.HTTPRequestReferrer,
-	"cs-host": event.URLDomain, "cs(host)": event.URLDomain, "sc-status": event.HTTPResponseStatusCode, "sc-bytes": event.HTTPResponseBytes,
-	"cs-bytes": event.HTTPRequestBytes, "s-reason": event.EventReason,
+	"s-sitename":     event.ServiceName,
+	"s-computername": event.HostName,
+	"s-ip":           event.DestinationIP,
+	"s-port":         event.DestinationPort,
+	"c-ip":           event.SourceIP,
+	"c-port":         event.SourcePort,
+	"cs-method":      event.HTTPRequestMethod,
+	"cs-uri-stem":    event.URLPath,
+	"cs-uri-query":   event.URLQuery,
+	"cs-uri":         event.URLOriginal,
+	"cs-username":    event.UserName,
+	"cs(user-agent)": event.UserAgentOriginal,
+	"cs(referer)":    event.HTTPRequestReferrer,
+	"cs(referrer)":   event.HTTPRequestReferrer,
+	"cs-host":        event.URLDomain,
+	"cs(host)":       event.URLDomain,
+	"sc-status":      event.HTTPResponseStatusCode,
+	"sc-bytes":       event.HTTPResponseBytes,
+	"cs-bytes":       event.HTTPRequestBytes,
+	"s-reason":       event.EventReason,
 
-	"src-ip": event.SourceIP, "dst-ip": event.DestinationIP, "src-port": event.SourcePort, "dst-port": event.DestinationPort, "size": event.NetworkBytes,
-	"pid": event.ProcessPid, "client-ip": event.SourceIP, "server-ip": event.DestinationIP, "server-hostname": event.HostName,
+	"src-ip":          event.SourceIP,
+	"dst-ip":          event.DestinationIP,
+	"src-port":        event.SourcePort,
+	"dst-port":        event.DestinationPort,
+	"size":            event.NetworkBytes,
+	"pid":             event.ProcessPid,
+	"client-ip":       event.SourceIP,
+	"server-ip":       event.DestinationIP,
+	"server-hostname": event.HostName,
 }
 
 // parseW3C parses the current line if it is a directive or matches the columns declared for its stream.
 func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	h := &r.header
-	for _, text := range [...][]byte{h.Line, h.Message} { // try the whole line first: "#Date: 2020-11-12 02:00:00" also parses as a host and a date
+	// try the whole line first: "#Date: 2020-11-12 02:00:00" also parses as a host and a date
+	for _, text := range [...][]byte{h.Line, h.Message} {
 		if len(text) > 0 && text[0] == '#' && r.applyDirective(text) {
-			return Dropped, len(text) == len(h.Line) && h.Priority < 0 // inside a syslog message, a directive is also parsed as an ordinary log
+			// inside a syslog message, a directive is also parsed as an ordinary log
+			return Dropped, len(text) == len(h.Line) && h.Priority < 0
 		}
 	}
-	if !r.memory.anyLayout.Load() || h.Priority >= 0 && !startsWithDigit(h.Message) && !startsWithDigit(h.Line) || r.from.Pack != "" && r.from.Pack != kindIIS {
+	if !r.memory.anyLayout.Load() || h.Priority >= 0 && !startsWithDigit(h.Message) && !startsWithDigit(h.Line) ||
+		r.from.Pack != "" && r.from.Pack != kindIIS {
 		return 0, false
 	}
 	l := r.memory.layout(r.stream(), r.now)
@@ -80,7 +105,9 @@ func startsWithDigit(b []byte) bool { return len(b) > 0 && b[0]-'0' <= 9 }
 // directive.
 func (r *Reader) applyDirective(line []byte) bool {
 	name, value, _ := strings.Cut(string(line[1:]), ":")
-	if !slices.Contains([]string{"Fields", "Software", "Version", "Date", "Time Format", "Log-type", "Start-Date", "End-Date", "Remark"}, name) {
+	if !slices.Contains([]string{
+		"Fields", "Software", "Version", "Date", "Time Format", "Log-type", "Start-Date", "End-Date", "Remark",
+	}, name) {
 		return false
 	}
 	var l layout
@@ -202,7 +229,8 @@ func (r *Reader) mapRow(l *layout, e *event.Event) {
 			clock = string(v)
 		case name == "date-time":
 			day, clock, _ = strings.Cut(string(v), "T")
-		case ftp && strings.HasPrefix(name, "cs-uri"), ftp && (name == "cs-method" || name == "sc-status"): // see parseFTPCommand
+		case ftp && strings.HasPrefix(name, "cs-uri"), ftp && (name == "cs-method" || name == "sc-status"):
+			// see parseFTPCommand
 		default:
 			l.mapColumn(e, name, v)
 		}

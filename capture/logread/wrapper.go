@@ -98,7 +98,8 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 	name := line[n+1 : n+7]
 	tag := line[n+8]
 	text = line[n+9:]
-	if string(name) != "stdout" && string(name) != "stderr" || line[n+7] != ' ' || tag != 'F' && tag != 'P' || len(text) > 0 && text[0] != ' ' {
+	if string(name) != "stdout" && string(name) != "stderr" || line[n+7] != ' ' || tag != 'F' && tag != 'P' ||
+		len(text) > 0 && text[0] != ' ' {
 		return nil, false, false
 	}
 	at, _, size := logs.ReadTime(line[:n], r.now, time.UTC)
@@ -215,7 +216,8 @@ func (r *Reader) documentTime(v *fastjson.Value) (int64, *time.Location) {
 // isWrapper reports whether v is a shipper's wrapper rather than a record of an application or device, which may also
 // have a "message" member.
 func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.Event) bool {
-	if hasAny(v, shipperMarkers) || v.Exists("agent", "type") || v.Exists("log", "file") || isJSON(line) || line[0] == '#' {
+	if hasAny(v, shipperMarkers) || v.Exists("agent", "type") || v.Exists("log", "file") || isJSON(line) ||
+		line[0] == '#' {
 		return true
 	}
 	h := &r.header
@@ -254,7 +256,8 @@ func (r *Reader) hasRecordFields(v *fastjson.Value, e *event.Event) bool {
 		}
 	})
 	r.applyPacksToDocument(rest.MarshalTo(nil), "", e)
-	return e.Severity != event.SeverityNone || e.Find(event.UserName) != nil || e.Find(event.SourceIP) != nil || e.Find(event.URLOriginal) != nil
+	return e.Severity != event.SeverityNone || e.Find(event.UserName) != nil || e.Find(event.SourceIP) != nil ||
+		e.Find(event.URLOriginal) != nil
 }
 
 // applyPacksToDocument runs the mapping packs on a document, which has no header.
@@ -271,7 +274,8 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 		first = "windows"
 	}
 	result := r.applyPacksToDocument(doc, first, e)
-	for _, name := range []string{"@timestamp", "event.dataset", "event.sequence", "event.severity", "event.ingested"} { // these are not stored as fields
+	// these are not stored as fields
+	for _, name := range []string{"@timestamp", "event.dataset", "event.sequence", "event.severity", "event.ingested"} {
 		removeField(e, name)
 	}
 	if e.Time == 0 && l.Time == 0 {
@@ -285,7 +289,8 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 	if r.isWindowsEvent { // copy the fields that Winlogbeat adds to the event
 		fields := l.Fields()
 		for i := 0; i < len(fields); i = l.End(i) {
-			if name := l.NameOf(&fields[i]); findField(e, name) == nil && !strings.HasPrefix(name, "winlog.event_data.") {
+			if name := l.NameOf(&fields[i]); findField(e, name) == nil &&
+				!strings.HasPrefix(name, "winlog.event_data.") {
 				copyField(e, e.Name(name), l, i)
 			}
 		}

@@ -55,7 +55,8 @@ func timeOf(e *event.Event) int64 {
 	for i := range fields {
 		switch e.NameOf(&fields[i]) {
 		case "timestamp", "time", "date", "timereported":
-			if at, zoned, _ := ReadTime(e.AppendValue(nil, &fields[i]), time.Now(), China()); zoned { // only the reader knows the input's zone
+			// only the reader knows the input's zone
+			if at, zoned, _ := ReadTime(e.AppendValue(nil, &fields[i]), time.Now(), China()); zoned {
 				return at.UnixNano()
 			}
 		}

@@ -43,8 +43,9 @@ func (s *timeScanner) otherNumericTime(d *date) bool {
 	return false
 }
 
-// shortYear reads a time whose year has two digits: "26-12-07 9:59:13" and "12/7/26 9:59:13" of WebSphere, "26/12/07 09:59:13" of log4j,
-// "261207  9:59:13" of MySQL. Where slashes allow two dates, it is the later one that is not in the future.
+// shortYear reads a time whose year has two digits: "26-12-07 9:59:13" and "12/7/26 9:59:13" of WebSphere, "26/12/07
+// 09:59:13" of log4j, "261207 9:59:13" of MySQL. Where slashes allow two dates, it is the later one that is not in the
+// future.
 func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 	s.at = 0
 	a := s.number(2)
@@ -87,7 +88,8 @@ func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 func (s *timeScanner) compactClock(d *date) bool {
 	from := s.at
 	n := s.number(7)
-	if s.at-from != 6 || s.b[from-1] == ' ' || s.b[from-1] == '-' { // after a space or hyphen it is more often a serial number
+	// after a space or hyphen it is more often a serial number
+	if s.at-from != 6 || s.b[from-1] == ' ' || s.b[from-1] == '-' {
 		s.at = from
 		return false
 	}

@@ -125,7 +125,8 @@ func (h *Header) parseRFC5424(b []byte, now time.Time, zone *time.Location) bool
 		return false
 	}
 	h.Time, h.Zoned, _ = ReadTime(words[0], now, zone) // some senders put a word here; the rest is still valid
-	h.Host, h.Program, h.PID, h.MsgID = nilIfDash(words[1]), nilIfDash(words[2]), nilIfDash(words[3]), nilIfDash(words[4])
+	h.Host, h.Program, h.PID, h.MsgID = nilIfDash(words[1]), nilIfDash(words[2]), nilIfDash(words[3]),
+		nilIfDash(words[4])
 	h.Data = nilIfDash(rest[:n])
 	rest = bytes.TrimPrefix(bytes.TrimPrefix(rest[n:], []byte(" ")), []byte("\xef\xbb\xbf"))
 	h.Body, h.Message = rest, rest
@@ -265,7 +266,8 @@ func (h *Header) parseProgram(b []byte) []byte {
 }
 
 func isNameByte(c byte) bool {
-	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '-' || c == '.' || c == '/' || c == '@' || c == '+'
+	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '-' || c == '.' ||
+		c == '/' || c == '@' || c == '+'
 }
 
 func allDigits(b []byte) bool {

@@ -33,7 +33,8 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	h.Level = levelIn(b[s.at:])
 }
 
-// TakeHost takes the first word of a Doubtful header for its host. It is for callers who know that a device wrote the line.
+// TakeHost takes the first word of a Doubtful header for its host. It is for callers who know that a device wrote the
+// line.
 func (h *Header) TakeHost() {
 	if !h.Doubtful {
 		return
@@ -49,7 +50,8 @@ func (h *Header) TakeHost() {
 // parseHostIfSyslog parses the host from the text after a date, unless the line comes from an application, where a
 // level, a thread or a sentence follows the date.
 func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
-	if bytes.HasPrefix(bytes.TrimPrefix(b, []byte("--- ")), []byte("last message repeated ")) { // older syslogds forward without a host
+	// older syslogds forward without a host
+	if bytes.HasPrefix(bytes.TrimPrefix(b, []byte("--- ")), []byte("last message repeated ")) {
 		return b
 	}
 	rest := h.parseHost(b)
@@ -65,11 +67,15 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	case (classic || offset) && tagged && next.PID != nil && word[0] >= 'a':
 		return rest
 	case isLevel(word) || isProgramInternalName(word):
-	case classic || h.Priority >= 0 && !bytes.Contains(date[len(date)/2:], []byte(",")) && !bytes.HasPrefix(b[len(word):], []byte("   ")):
+	case classic ||
+		h.Priority >= 0 && !bytes.Contains(date[len(date)/2:], []byte(",")) &&
+			!bytes.HasPrefix(b[len(word):], []byte("   ")):
 		return rest
 	case bytes.HasPrefix(b[len(word):], []byte("  ")): // a column, as in SQL Server's log
 		h.Doubtful = true
-	case tagged && (offset || next.PID != nil || isSystemProgram(next.Program) || bytes.ContainsAny(word, "0123456789")) || isUntaggedSyslog(rest):
+	case tagged &&
+		(offset || next.PID != nil || isSystemProgram(next.Program) || bytes.ContainsAny(word, "0123456789")) ||
+		isUntaggedSyslog(rest):
 		return rest
 	default:
 		h.Doubtful = true
@@ -92,7 +98,8 @@ func classifySyslogDate(date []byte) (classic, offset bool) {
 		return false, true
 	}
 	const longest = len("十一月 12 10:01:02")
-	return n >= 8 && n <= longest && date[n-3] == ':' && date[n-6] == ':' && !allDigits(date[:4]) && bytes.Count(date, []byte(" ")) >= 2 && date[0] != '0' &&
+	return n >= 8 && n <= longest && date[n-3] == ':' && date[n-6] == ':' && !allDigits(date[:4]) &&
+		bytes.Count(date, []byte(" ")) >= 2 && date[0] != '0' &&
 		!bytes.ContainsAny(date, "-/,"), false
 }
 
@@ -106,7 +113,8 @@ func isUntaggedSyslog(b []byte) bool {
 // a network device.
 func isSystemProgram(name []byte) bool {
 	switch string(name) {
-	case "kernel", "sudo", "su", "systemd", "sshd", "login", "passwd", "crond", "audispd", "auditd", "rsyslogd", "syslogd", "dhcpd", "dovecot", "nginx", "httpd", "root":
+	case "kernel", "sudo", "su", "systemd", "sshd", "login", "passwd", "crond", "audispd", "auditd", "rsyslogd",
+		"syslogd", "dhcpd", "dovecot", "nginx", "httpd", "root":
 		return true
 	}
 	return bytes.IndexByte(name, '/') > 0
@@ -140,7 +148,8 @@ func isLevel(word []byte) bool {
 		}
 	}
 	switch string(small[:len(word)]) {
-	case "emergency", "emerg", "panic", "fatal", "alert", "critical", "crit", "severe", "error", "err", "warning", "warn", "notice", "info", "information",
+	case "emergency", "emerg", "panic", "fatal", "alert", "critical", "crit", "severe", "error", "err", "warning",
+		"warn", "notice", "info", "information",
 		"informational", "debug", "trace", "verbose", "fine", "finer", "finest", "inf", "wrn", "dbg", "ftl",
 		"致命", "紧急", "严重", "错误", "警告", "告警", "注意", "通知", "信息", "调试", "跟踪", "详细":
 		return true

@@ -11,18 +11,29 @@ import (
 
 // journalNames maps the systemd journal's own fields to event fields.
 var journalNames = Names{
-	"_HOSTNAME": event.HostHostname, "SYSLOG_IDENTIFIER": event.LogSyslogAppname, "SYSLOG_PID": event.LogSyslogProcid, "_PID": event.ProcessPid,
-	"_COMM": event.ProcessName, "_EXE": event.ProcessExecutable, "_CMDLINE": event.ProcessCommandLine, "_UID": event.UserID, "_GID": event.GroupID,
-	"_SYSTEMD_UNIT": event.ServiceName, "MESSAGE_ID": event.EventCode, "CODE_FILE": event.LogLogger,
+	"_HOSTNAME":         event.HostHostname,
+	"SYSLOG_IDENTIFIER": event.LogSyslogAppname,
+	"SYSLOG_PID":        event.LogSyslogProcid,
+	"_PID":              event.ProcessPid,
+	"_COMM":             event.ProcessName,
+	"_EXE":              event.ProcessExecutable,
+	"_CMDLINE":          event.ProcessCommandLine,
+	"_UID":              event.UserID,
+	"_GID":              event.GroupID,
+	"_SYSTEMD_UNIT":     event.ServiceName,
+	"MESSAGE_ID":        event.EventCode,
+	"CODE_FILE":         event.LogLogger,
 }
 
-// JournalEntry adds the fields of an entry of systemd's journal in JSON. Texts that are no UTF-8 come as lists of bytes.
+// JournalEntry adds the fields of an entry of systemd's journal in JSON. Texts that are no UTF-8 come as lists of
+// bytes.
 func JournalEntry(e *event.Event, v *fastjson.Value) {
 	if at, err := strconv.ParseInt(string(v.GetStringBytes("__REALTIME_TIMESTAMP")), 10, 64); err == nil {
 		e.Time = at * 1000
 	}
 	facility, _ := strconv.Atoi(string(v.GetStringBytes("SYSLOG_FACILITY"))) // the kernel's is 0
-	if severity, err := strconv.Atoi(string(v.GetStringBytes("PRIORITY"))); err == nil && severity >= 0 && severity < 8 && facility >= 0 && facility < 128 {
+	if severity, err := strconv.Atoi(string(v.GetStringBytes("PRIORITY"))); err == nil && severity >= 0 &&
+		severity < 8 && facility >= 0 && facility < 128 {
 		e.Uint(event.LogSyslogPriority, uint64(facility*8+severity))
 	}
 	v.GetObject().Visit(func(key []byte, v *fastjson.Value) {
@@ -31,7 +42,8 @@ func JournalEntry(e *event.Event, v *fastjson.Value) {
 			e.Bytes(event.EventOriginal, journalText(v))
 			return
 		}
-		if strings.HasPrefix(name, "__") || name == "PRIORITY" || name == "SYSLOG_FACILITY" || name == "SYSLOG_TIMESTAMP" || name == "SYSLOG_RAW" {
+		if strings.HasPrefix(name, "__") || name == "PRIORITY" || name == "SYSLOG_FACILITY" ||
+			name == "SYSLOG_TIMESTAMP" || name == "SYSLOG_RAW" {
 			return
 		}
 		if n, ok := journalNames[name]; ok {

@@ -9,8 +9,8 @@ import (
 // maxChineseOffset is how many bytes of a time are searched for its first Chinese character.
 const maxChineseOffset = 13
 
-// readChinese reads a time as Chinese locales write it: "11月 12 10:01:02", "2026年11月12日 星期四 下午3时01分02秒", "十一月 12, 2026 3:01:02 下午",
-// "12-十一月-2026 10:01:02", "2026/11/12 周四 10:01:02".
+// readChinese reads a time as Chinese locales write it: "11月 12 10:01:02", "2026年11月12日 星期四 下午3时01分02秒", "十一月 12, 2026
+// 3:01:02 下午", "12-十一月-2026 10:01:02", "2026/11/12 周四 10:01:02".
 func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
 	nonASCII := false
 	for _, c := range b[:min(len(b), maxChineseOffset)] {

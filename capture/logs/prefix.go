@@ -21,7 +21,8 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 		}
 		if s.at > 0 {
 			t, zoned, n := ReadTime(b[s.at:], now, zone)
-			if n > 0 && len(bytes.Trim(b[s.at:s.at+n], "0123456789.")) > 0 { // a bare number is more often an id or a size
+			// a bare number is more often an id or a size
+			if n > 0 && len(bytes.Trim(b[s.at:s.at+n], "0123456789.")) > 0 {
 				if level == nil {
 					level = levelIn(b[s.at+n:])
 				}
@@ -51,7 +52,8 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 	}
 }
 
-// parseGlog reads "E1220 10:00:05.123456 " of Kubernetes and other users of glog, which may have a year before the month.
+// parseGlog reads "E1220 10:00:05.123456 " of Kubernetes and other users of glog, which may have a year before the
+// month.
 func (h *Header) parseGlog(b []byte, now time.Time, zone *time.Location) bool {
 	s := timeScanner{b: b}
 	if !s.skipAny("IWEF") {

@@ -26,7 +26,8 @@ func TestTimesBehindAPrefix(t *testing.T) {
 	} {
 		var h Header
 		h.Read([]byte(c.line), now, China())
-		if !h.Time.Truncate(time.Second).Equal(want) || h.Host != nil || c.level != "" && string(h.Level) != c.level || string(h.Body) != strings.TrimSpace(c.line) {
+		if !h.Time.Truncate(time.Second).Equal(want) || h.Host != nil || c.level != "" && string(h.Level) != c.level ||
+			string(h.Body) != strings.TrimSpace(c.line) {
 			t.Errorf("%s: time %s, host %q, level %q, body %q", c.line, h.Time, h.Host, h.Level, h.Body)
 		}
 		for n := range len(c.line) { // a line may be cut anywhere

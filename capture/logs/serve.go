@@ -24,7 +24,12 @@ const (
 
 // Serve calls handle for each connection in its own goroutine, until ctx ends or l fails. It then closes the
 // connections, which interrupts their reads, and waits for all handlers. Guard limits the number of connections.
-func Serve(ctx context.Context, in Intake, l net.Listener, handle func(ctx context.Context, conn net.Conn, from *Sender) error) error {
+func Serve(
+	ctx context.Context,
+	in Intake,
+	l net.Listener,
+	handle func(ctx context.Context, conn net.Conn, from *Sender) error,
+) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var all sync.WaitGroup
 	defer all.Wait()
@@ -79,8 +84,8 @@ func ServerTLS(in Intake, clients string) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	// TLS 1.3 sends session tickets after the handshake. A sender that never reads would close its socket with them unread, which resets the
-	// connection and discards the lines that have not left it yet.
+	// TLS 1.3 sends session tickets after the handshake. A sender that never reads would close its socket with them
+	// unread, which resets the connection and discards the lines that have not left it yet.
 	config = config.Clone()
 	config.SessionTicketsDisabled = true
 	if clients == "" {

@@ -36,7 +36,8 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 			if !s.otherNumericTime(&d) && !s.shortYear(&d, now) {
 				return time.Time{}, false, 0
 			}
-		} else if d.year < 1970 || d.year > 2262 || !s.numericMonthDay(&d) && (!s.skip(' ') || !s.namedMonthDay(&d)) || !s.separator() || !s.clock(&d) {
+		} else if d.year < 1970 || d.year > 2262 || !s.numericMonthDay(&d) && (!s.skip(' ') || !s.namedMonthDay(&d)) ||
+			!s.separator() || !s.clock(&d) {
 			return time.Time{}, false, 0
 		}
 	} else {
@@ -75,7 +76,8 @@ type date struct {
 }
 
 func (d *date) isValid() bool {
-	return d.month >= 1 && d.month <= 12 && d.day >= 1 && d.day <= 31 && d.hour <= 23 && d.minute <= 59 && d.second <= 60
+	return d.month >= 1 && d.month <= 12 && d.day >= 1 && d.day <= 31 && d.hour <= 23 && d.minute <= 59 &&
+		d.second <= 60
 }
 
 // maxLeapYearGap is the maximum number of years between two leap days.
@@ -209,7 +211,8 @@ func (s *timeScanner) clock(d *date) bool {
 	if d.second < 0 {
 		return false
 	}
-	if f := s.peek(); (f == '.' || f == ',' || f == ':') && s.at+1 < len(s.b) && s.b[s.at+1] >= '0' && s.b[s.at+1] <= '9' {
+	if f := s.peek(); (f == '.' || f == ',' || f == ':') && s.at+1 < len(s.b) && s.b[s.at+1] >= '0' &&
+		s.b[s.at+1] <= '9' {
 		s.at++
 		d.nano = s.fraction()
 	}
@@ -231,7 +234,8 @@ func (s *timeScanner) fraction() int {
 func (s *timeScanner) year(d *date) bool {
 	before := s.at
 	y := s.number(4)
-	if s.at-before == 4 && y >= 1970 && y <= 2262 && (s.at == len(s.b) || s.b[s.at] < '0' || s.b[s.at] > '9') && s.peek() != ':' && s.peek() != '-' {
+	if s.at-before == 4 && y >= 1970 && y <= 2262 && (s.at == len(s.b) || s.b[s.at] < '0' || s.b[s.at] > '9') &&
+		s.peek() != ':' && s.peek() != '-' {
 		d.year = y
 		return true
 	}
@@ -294,7 +298,8 @@ func monthOf(b []byte) int {
 	return 0
 }
 
-// zone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8", " CST" and returns seconds east of Greenwich. CST is China's.
+// zone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8", " CST" and returns seconds east of Greenwich.
+// CST is China's.
 func (s *timeScanner) zone() (offset int, ok bool) {
 	before := s.at
 	spaced := s.skip(' ')
@@ -366,5 +371,6 @@ const maxClockAhead = time.Minute
 // Plausible reports whether at is an acceptable event time: after oldest, where retention begins, and less than a
 // minute after now.
 func Plausible(at time.Time, oldest, now time.Time) bool {
-	return at.Unix() > 0 && at.Unix() < math.MaxInt64/int64(time.Second) && at.After(oldest) && at.Before(now.Add(maxClockAhead))
+	return at.Unix() > 0 && at.Unix() < math.MaxInt64/int64(time.Second) && at.After(oldest) &&
+		at.Before(now.Add(maxClockAhead))
 }

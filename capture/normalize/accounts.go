@@ -7,10 +7,14 @@ const accountMax = 64
 
 // accountLabels are words that precede an account name. A label must come before any label that is its prefix.
 // Read-only.
-var accountLabels = [...]string{"用户名", "用户", "账号", "帐号", "账户", "帐户", "管理员", "username", "Username", "user", "User", "principal"}
+var accountLabels = [...]string{
+	"用户名", "用户", "账号", "帐号", "账户", "帐户", "管理员", "username", "Username", "user", "User", "principal",
+}
 
 // accountQuotes are the quote pairs that may surround an account name. Read-only.
-var accountQuotes = [...][2]string{{"'", "'"}, {`"`, `"`}, {"`", "'"}, {"[", "]"}, {"(", ")"}, {"【", "】"}, {"“", "”"}, {"（", "）"}, {"「", "」"}}
+var accountQuotes = [...][2]string{
+	{"'", "'"}, {`"`, `"`}, {"`", "'"}, {"[", "]"}, {"(", ")"}, {"【", "】"}, {"“", "”"}, {"（", "）"}, {"「", "」"},
+}
 
 // findAccount returns the position of the first account name that follows a label, as in "user (li)", "用户li登录失败" or
 // "账号：张三，".
@@ -22,7 +26,8 @@ func findAccount(b []byte) (begin, end int) {
 		}
 		for _, label := range accountLabels {
 			if rest, ok := strings.CutPrefix(text[i:], label); ok {
-				if name, left := parseAccountAfterLabel(rest, label[0] >= 0x80 || label == "principal" && strings.HasPrefix(rest, " ")); name != "" {
+				if name, left := parseAccountAfterLabel(rest,
+					label[0] >= 0x80 || label == "principal" && strings.HasPrefix(rest, " ")); name != "" {
 					return len(text) - left, len(text) - left + len(name)
 				}
 				break
@@ -41,7 +46,9 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 	for _, q := range accountQuotes {
 		if inner, ok := strings.CutPrefix(rest, q[0]); ok {
 			n := strings.Index(inner[:min(len(inner), accountMax)], q[1])
-			if n <= 0 || inner[:n] == "s" || strings.ContainsAny(inner[:n], " ,:=") || strings.HasPrefix(inner[n:], `]\`) { // "user(s)", "user's", a domain
+			// "user(s)", "user's", a domain
+			if n <= 0 || inner[:n] == "s" || strings.ContainsAny(inner[:n], " ,:=") ||
+				strings.HasPrefix(inner[n:], `]\`) {
 				return "", 0
 			}
 			return inner[:n], len(inner)
@@ -58,7 +65,8 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 	}
 	name = strings.TrimRight(rest[:n], ".")
 	_, _, address := parseIPv4Prefix(unsafeBytes(name))
-	label := strings.HasPrefix(rest[n:], ":") || strings.HasPrefix(rest[n:], "：") || strings.EqualFold(name, "ip") || strings.EqualFold(name, "id")
+	label := strings.HasPrefix(rest[n:], ":") || strings.HasPrefix(rest[n:], "：") || strings.EqualFold(name, "ip") ||
+		strings.EqualFold(name, "id")
 	if !allowUnquoted || address || label || n > accountMax || n > len("欧阳某某") && rest[0] >= 0x80 {
 		return "", 0
 	}

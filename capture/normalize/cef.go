@@ -93,7 +93,8 @@ func leefDelimiter(w *parseState, text []byte, named bool) (delim []byte, size i
 		}
 	}
 	for _, candidate := range [...]string{"\t", "#011", "^", "|", "¦", `\t`} {
-		if i := bytes.Index(text[size:], unsafeBytes(candidate)); i >= 0 && (candidate == "\t" || keyLength(text[size+i+len(candidate):]) > 0) {
+		if i := bytes.Index(text[size:],
+			unsafeBytes(candidate)); i >= 0 && (candidate == "\t" || keyLength(text[size+i+len(candidate):]) > 0) {
 			return unsafeBytes(candidate), size
 		}
 	}
@@ -122,7 +123,10 @@ func (s *cefStep) parsePairs(w *parseState, from span, delim []byte, escapes str
 		if name == nil {
 			return
 		}
-		v := w.unescapeCEF(span{from.from + int32(value), from.from + int32(value+len(bytes.TrimRight(text[value:end], " \t")))}, escapes, delim)
+		v := w.unescapeCEF(span{
+			from.from + int32(value),
+			from.from + int32(value+len(bytes.TrimRight(text[value:end], " \t"))),
+		}, escapes, delim)
 		if slot := s.keys.get(name); slot >= firstPackSlot {
 			w.setSlot(slot, v)
 		}
@@ -165,14 +169,17 @@ func (ps *parseState) unescapeCEF(v span, escapes string, delimiter []byte) span
 		return v
 	}
 	escaped := func(i int) bool {
-		return i < len(text) && (strings.IndexByte(escapes, text[i]) >= 0 || len(delimiter) > 0 && delimiter[0] != ' ' && text[i] == delimiter[0])
+		return i < len(text) &&
+			(strings.IndexByte(escapes, text[i]) >= 0 ||
+				len(delimiter) > 0 && delimiter[0] != ' ' && text[i] == delimiter[0])
 	}
 	for i := 0; i < len(text); i++ {
 		if text[i] == '\\' {
 			i++
 			if !escaped(i) {
 				escapes = "=|"
-				if bytes.Contains(text[1:], []byte(`\\`)) { // the sender does escape backslashes, and other characters needlessly
+				// the sender does escape backslashes, and other characters needlessly
+				if bytes.Contains(text[1:], []byte(`\\`)) {
 					escapes = `=|\`
 				}
 				break

@@ -38,8 +38,20 @@ const (
 
 // valueKinds are the types that a pack can specify. The default is the field's type in the event dictionary. Read-only.
 var valueKinds = map[string]valueKind{
-	"text": asText, "int": asInt, "float": asFloat, "bool": asBool, "time": asTime, "utc": asUTC, "ip": asIP, "mac": asMAC, "port": asPort,
-	"bytes": asBytes, "duration": asDuration, "cve": asCVE, "list": asList, "name": asName,
+	"text":     asText,
+	"int":      asInt,
+	"float":    asFloat,
+	"bool":     asBool,
+	"time":     asTime,
+	"utc":      asUTC,
+	"ip":       asIP,
+	"mac":      asMAC,
+	"port":     asPort,
+	"bytes":    asBytes,
+	"duration": asDuration,
+	"cve":      asCVE,
+	"list":     asList,
+	"name":     asName,
 }
 
 // defaultKind returns the kind of a field for which the pack specifies none.
@@ -57,8 +69,14 @@ func defaultKind(name string, t event.Type) valueKind {
 		return asDomain
 	}
 	return [...]valueKind{
-		event.TypeText: asText, event.TypeInt: asInt, event.TypeUint: asUint, event.TypeFloat: asFloat, event.TypeBool: asBool,
-		event.TypeTime: asTime, event.TypeIP: asIP, event.TypeMAC: asMAC,
+		event.TypeText:  asText,
+		event.TypeInt:   asInt,
+		event.TypeUint:  asUint,
+		event.TypeFloat: asFloat,
+		event.TypeBool:  asBool,
+		event.TypeTime:  asTime,
+		event.TypeIP:    asIP,
+		event.TypeMAC:   asMAC,
 	}[t]
 }
 
@@ -311,7 +329,8 @@ func parseAddr(v []byte) (netip.Addr, bool) {
 	if ipv4, ok := bytes.CutPrefix(v, []byte("::ffff:")); ok && bytes.IndexByte(ipv4, '.') > 0 {
 		return parseAddr(ipv4) // a port may follow
 	}
-	if ipv4, ok := bytes.CutPrefix(v[:end], []byte("::")); ok && bytes.Count(ipv4, []byte(".")) == 3 && bytes.IndexByte(ipv4, ':') < 0 {
+	if ipv4, ok := bytes.CutPrefix(v[:end],
+		[]byte("::")); ok && bytes.Count(ipv4, []byte(".")) == 3 && bytes.IndexByte(ipv4, ':') < 0 {
 		v, end = ipv4, len(ipv4) // Qi'anxin's notation for IPv4
 	}
 	a, err := netip.ParseAddr(unsafeString(v[:end]))
@@ -396,7 +415,15 @@ func appendCVE(w *parseState, v []byte) []byte {
 type transform func(w *parseState, v []byte) []byte
 
 // transforms are the transforms that a pack can specify, by name. Read-only.
-var transforms = map[string]transform{"lower": toLower, "upper": toUpper, "url": decodePercent, "hex": decodeHex, "base64": decodeBase64, "unescape": unescape, "username": dropStopWord}
+var transforms = map[string]transform{
+	"lower":    toLower,
+	"upper":    toUpper,
+	"url":      decodePercent,
+	"hex":      decodeHex,
+	"base64":   decodeBase64,
+	"unescape": unescape,
+	"username": dropStopWord,
+}
 
 func toLower(w *parseState, v []byte) []byte {
 	start := len(w.scratch)

@@ -123,9 +123,12 @@ func (ps *parseState) setIfMissing(name event.Name, v []byte) {
 
 // authLogPrograms are the programs whose lines Linux writes to the authentication log. Read-only.
 var authLogPrograms = map[string]bool{
-	"su": true, "login": true, "pkexec": true, "polkitd": true, "passwd": true, "chpasswd": true, "useradd": true, "userdel": true, "usermod": true,
-	"groupadd": true, "groupdel": true, "groupmod": true, "gpasswd": true, "chage": true, "chfn": true, "chsh": true, "newgrp": true, "gdm-password": true,
-	"lightdm": true, "doas": true, "runuser": true, "rlogin": true, "rexecd": true, "rshd": true, "systemd-logind": true,
+	"su": true, "login": true, "pkexec": true, "polkitd": true,
+	"passwd": true, "chpasswd": true, "useradd": true, "userdel": true, "usermod": true,
+	"groupadd": true, "groupdel": true, "groupmod": true, "gpasswd": true,
+	"chage": true, "chfn": true, "chsh": true, "newgrp": true, "gdm-password": true,
+	"lightdm": true, "doas": true, "runuser": true,
+	"rlogin": true, "rexecd": true, "rshd": true, "systemd-logind": true,
 }
 
 // deriveLogSource marks the event as Linux syslog when only the program name indicates that, so that keyword rules
@@ -138,7 +141,10 @@ func (ps *parseState) deriveLogSource() {
 	if !isUnixProgram(program) {
 		return
 	}
-	for _, name := range [...]event.Name{event.LogsourceProduct, event.LogsourceCategory, event.LogsourceService, event.ObserverVendor, event.WinlogChannel} {
+	for _, name := range [...]event.Name{
+		event.LogsourceProduct, event.LogsourceCategory,
+		event.LogsourceService, event.ObserverVendor, event.WinlogChannel,
+	} {
 		if e.Find(name) != nil {
 			return
 		}

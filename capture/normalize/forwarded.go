@@ -8,7 +8,13 @@ import "bytes"
 type forwardedStep struct{ forwarded, tail, time, ip, user, host int }
 
 func (c *compiler) compileForwarded(n yamlNode) step {
-	s := &forwardedStep{forwarded: c.slot(n, "forwarded"), tail: c.slot(n, "tail"), time: c.slot(n, "time"), ip: c.slot(n, "ip"), user: c.slot(n, "user")}
+	s := &forwardedStep{
+		forwarded: c.slot(n, "forwarded"),
+		tail:      c.slot(n, "tail"),
+		time:      c.slot(n, "time"),
+		ip:        c.slot(n, "ip"),
+		user:      c.slot(n, "user"),
+	}
 	c.dispatchMembers(n, map[string]func(yamlNode){"host": func(v yamlNode) { s.host = c.slot(v, c.text(v)) }})
 	return s
 }
@@ -16,7 +22,9 @@ func (c *compiler) compileForwarded(n yamlNode) step {
 func (s *forwardedStep) source() int { return slotMessage }
 
 func (s *forwardedStep) run(w *parseState, from span) bool {
-	if front := (span{from.from, w.slots[s.time].from - int32(len(" ["))}); s.host != 0 && !front.empty() && front.to < from.to {
+	if front := (span{
+		from.from, w.slots[s.time].from - int32(len(" [")),
+	}); s.host != 0 && !front.empty() && front.to < from.to {
 		if text := w.text(front); bytes.Count(text, []byte(" ")) > 2 || bytes.IndexByte(text, ',') >= 0 {
 			s.parsePrefix(w, front)
 		}
@@ -53,7 +61,8 @@ func (s *forwardedStep) parsePrefix(w *parseState, rest span) {
 	peer, list := found[0], found[1]
 	if n == 1 && peer.items > 1 {
 		list = peer // the last address is the one that the nearest proxy saw; the client may have written the others
-	} else if n == 2 && list.items == 1 && !list.quoted && (peer.items > 1 || peer.quoted || list.private && !peer.private) {
+	} else if n == 2 && list.items == 1 && !list.quoted &&
+		(peer.items > 1 || peer.quoted || list.private && !peer.private) {
 		peer, list = list, peer
 	}
 	if host := w.slots[s.host]; host.to > found[0].from {
@@ -122,7 +131,8 @@ func nextToken(w *parseState, from span) (g logToken, rest span) {
 		g.items++
 		if bytes.ContainsAny(item, ".:") && !bytes.ContainsAny(item, " /") {
 			if a, ok := parseAddr(item); ok {
-				g.port = g.port || g.addresses == 0 && (bytes.Count(item, []byte(":")) == 1 || bytes.Contains(item, []byte("]:")))
+				g.port = g.port ||
+					g.addresses == 0 && (bytes.Count(item, []byte(":")) == 1 || bytes.Contains(item, []byte("]:")))
 				g.last = span{from.from + int32(i), from.from + int32(stop)}
 				g.private = a.IsPrivate() || a.IsLoopback()
 				g.addresses++

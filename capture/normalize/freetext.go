@@ -14,7 +14,14 @@ import (
 type freeTextStep struct{ slot, from, to, port, verdict, user int }
 
 func (c *compiler) compileFreeText(n yamlNode) step {
-	s := &freeTextStep{slot: slotMessage, from: c.slot(n, "@from"), to: c.slot(n, "@to"), port: c.slot(n, "@port"), verdict: c.slot(n, "@said"), user: c.slot(n, "@user")}
+	s := &freeTextStep{
+		slot:    slotMessage,
+		from:    c.slot(n, "@from"),
+		to:      c.slot(n, "@to"),
+		port:    c.slot(n, "@port"),
+		verdict: c.slot(n, "@said"),
+		user:    c.slot(n, "@user"),
+	}
 	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(v yamlNode) { s.slot = c.slot(v, c.text(v)) }})
 	return s
 }
@@ -26,7 +33,8 @@ func (s *freeTextStep) run(w *parseState, from span) bool {
 	var bySide [3]span // first address of each side
 	verdict := span{}
 	for i := range text {
-		if i > 0 && isWordByte(text[i-1]) && text[i-1] != '-' && text[i] < 0x80 || !isWordByte(text[i]) && text[i] < 0x80 && text[i] != ':' {
+		if i > 0 && isWordByte(text[i-1]) && text[i-1] != '-' && text[i] < 0x80 ||
+			!isWordByte(text[i]) && text[i] < 0x80 && text[i] != ':' {
 			continue
 		}
 		if verdict.empty() && i+4 <= len(text) {
@@ -75,7 +83,8 @@ func (s *freeTextStep) run(w *parseState, from span) bool {
 // isInErlangDate reports whether offset at is the year in a date such as "15-Dec-2026::09:30:05", which otherwise looks
 // like an IPv6 address.
 func isInErlangDate(text []byte, at int) bool {
-	return at > 0 && text[at-1] == '-' && at+6 < len(text) && matchDigits.accepts(text[at:at+4]) && string(text[at+4:at+6]) == "::"
+	return at > 0 && text[at-1] == '-' && at+6 < len(text) && matchDigits.accepts(text[at:at+4]) &&
+		string(text[at+4:at+6]) == "::"
 }
 
 // groupedPort returns the digits of a port that Java has formatted with a thousands separator, as in "192.0.2.1:51,234
@@ -83,7 +92,8 @@ func isInErlangDate(text []byte, at int) bool {
 func groupedPort(text []byte, end int) (high, low []byte) {
 	_, high, _ = bytes.Cut(text[:end], []byte(":"))
 	rest := text[end:]
-	if len(high) > 2 || !matchDigits.accepts(high) || len(rest) < 4 || rest[0] != ',' || !matchDigits.accepts(rest[1:4]) || len(rest) > 4 && rest[4] != ' ' && rest[4] != '>' {
+	if len(high) > 2 || !matchDigits.accepts(high) || len(rest) < 4 || rest[0] != ',' ||
+		!matchDigits.accepts(rest[1:4]) || len(rest) > 4 && rest[4] != ' ' && rest[4] != '>' {
 		return nil, nil
 	}
 	return high, rest[1:4]
@@ -119,7 +129,8 @@ func verdictAt(text []byte, at int) string {
 			}
 		}
 	}
-	if strings.HasSuffix(before, "验证码") || strings.HasSuffix(before, "退出") || strings.HasSuffix(before, "注销") { // a successful CAPTCHA or logout is not a login
+	// a successful CAPTCHA or logout is not a login
+	if strings.HasSuffix(before, "验证码") || strings.HasSuffix(before, "退出") || strings.HasSuffix(before, "注销") {
 		return ""
 	}
 	return p.meaning
@@ -180,7 +191,8 @@ func addressLen(text []byte) int {
 			for end++; end < len(text) && text[end]-'0' < 10; end++ {
 			}
 		}
-		if end == len(text) || !isWordByte(text[end]) || text[end] == '.' && (end+1 == len(text) || !isWordByte(text[end+1])) {
+		if end == len(text) || !isWordByte(text[end]) ||
+			text[end] == '.' && (end+1 == len(text) || !isWordByte(text[end+1])) {
 			return end
 		}
 		return 0
@@ -252,7 +264,20 @@ var sideWords = func() *keyIndex {
 var chineseSideWords = [...]struct {
 	word string
 	side int
-}{{"从", sideFrom}, {"来自", sideFrom}, {"源", sideFrom}, {"客户端", sideFrom}, {"攻击者", sideFrom}, {"到", sideTo}, {"访问", sideTo}, {"向", sideTo}, {"目的", sideTo}, {"目标", sideTo}, {"服务器", sideTo}, {"监听", sideTo}}
+}{
+	{"从", sideFrom},
+	{"来自", sideFrom},
+	{"源", sideFrom},
+	{"客户端", sideFrom},
+	{"攻击者", sideFrom},
+	{"到", sideTo},
+	{"访问", sideTo},
+	{"向", sideTo},
+	{"目的", sideTo},
+	{"目标", sideTo},
+	{"服务器", sideTo},
+	{"监听", sideTo},
+}
 
 // phraseTable finds which of many phrases a text starts with, ignoring case.
 type phraseTable struct {
@@ -263,7 +288,9 @@ type phraseTable struct {
 type phrase struct{ text, meaning string }
 
 func hashFoldedPrefix(b []byte) uint32 {
-	return binary.LittleEndian.Uint32([]byte{caseFoldMap[b[0]], caseFoldMap[b[1]], caseFoldMap[b[2]], caseFoldMap[b[3]]}) * 2654435761 >> 22
+	return binary.LittleEndian.Uint32([]byte{
+		caseFoldMap[b[0]], caseFoldMap[b[1]], caseFoldMap[b[2]], caseFoldMap[b[3]],
+	}) * 2654435761 >> 22
 }
 
 func (p *phraseTable) matchPrefix(text []byte) phrase {
@@ -293,17 +320,34 @@ func equalNormalized(a []byte, b string) bool {
 var verdictPhrases = func() *phraseTable {
 	p := &phraseTable{}
 	for _, kind := range []phrase{
-		{"login failed|login fail|login failure|login incorrect|login attempt failed|failed login|failed to log in|failed to login|failed log in|logon failure|logon failed|authentication failed|authentication failure|" +
-			"authentication error|authentication unsuccessful|auth failed|auth failure|auth error|auth fail|failed authentication|failed to authenticate|failed password|failed web|failed ssh|failed smtp|failed imap|failed pop3|failed http|could not authenticate|" +
-			"not authenticated|invalid user|invalid username|invalid account|invalid password|invalid login|invalid credential|wrong password|wrong username|incorrect password|incorrect username|bad password|" +
-			"bad username|bad rcon|unknown user|unknown account|no such user|password mismatch|password doesn't match|password does not match|password incorrect|password check failed|incorrect authentication|" +
-			"unauthorized login|unauthorised login|login denied|login rejected|login refused|tried to log in with|tried to login|authentication: failed|login not allowed|might not have worked|supplied wrong password|repeated login failures|not allowed to log in|" +
-			"unsuccessful login|login unsuccessful|authfail|account is locked|account locked|account has been locked|authenticate the locked user|" +
-			"登录系统失败|登录不成功|登录未成功|认证未通过|认证不通过|口令错误|用户不存在|账号不存在|鉴定故障|账号已锁定|账户已锁定|帐户已锁定|账号被锁定|账户被锁定|账号已被锁定|账户已被锁定|对锁定的用户|登录失败|登陆失败|认证失败|验证失败|鉴权失败|密码错误|密码不正确|用户名或密码", "failure"},
+		{
+			"login failed|login fail|login failure|login incorrect|login attempt failed|failed login|failed to " +
+				"log in|failed to login|failed log in|logon failure|logon failed|authentication failed|authentication failure|" +
+				"authentication error|authentication unsuccessful|auth failed|auth failure|auth error|auth fail|" +
+				"failed authentication|failed to authenticate|failed password|failed web|failed ssh|failed smtp|failed imap|failed pop3|failed http|could not authenticate|" +
+				"not authenticated|invalid user|invalid username|invalid account|invalid password|invalid login|" +
+				"invalid credential|wrong password|wrong username|incorrect password|incorrect username|bad password|" +
+				"bad username|bad rcon|unknown user|unknown account|no such user|password mismatch|password " +
+				"doesn't match|password does not match|password incorrect|password check failed|incorrect authentication|" +
+				"unauthorized login|unauthorised login|login denied|login rejected|login refused|tried to log in " +
+				"with|tried to login|authentication: failed|login not allowed|might not have worked|supplied wrong password|repeated login failures|not allowed to log in|" +
+				"unsuccessful login|login unsuccessful|authfail|account is locked|account locked|account has been locked|authenticate the locked user|" +
+				"登录系统失败|登录不成功|登录未成功|认证未通过|认证不通过|口令错误|用户不存在|账号不存在|鉴定故障|账号已锁定|账户已锁定|帐户已锁定|账号被锁定|账户被锁定|账号已被锁定|账户已被锁定|对锁定的用户|登录失败|登陆失败|认证失败|验证失败|鉴权失败|密码错误|密码不正确|用户名或密码",
+			"failure",
+		},
 		{"已被锁定|被锁定|已锁定", "locked"}, // a failure, if it follows an account name
-		{"login successful|login succeeded|login success|successful login|successfully logged in|logged in successfully|logon success|authentication succeeded|authentication successful|authentication success|" +
-			"authenticated successfully|successfully authenticated|accepted password|has logged in|logged in from|authenticated and granted|成功登录|登录系统成功|登录成功|登陆成功|认证成功|验证成功", "success"},
-		{"access denied|permission denied|access not allowed|not allowed to|connection rejected|connection refused by|relay attempt|relay access denied|has been blocked|was blocked|connection blocked|found in dns blacklist|spam attack detected|request blocked|unauthorized access|拒绝访问|禁止访问|已阻断", "denied"},
+		{
+			"login successful|login succeeded|login success|successful login|successfully logged in|logged in " +
+				"successfully|logon success|authentication succeeded|authentication successful|authentication success|" +
+				"authenticated successfully|successfully authenticated|accepted password|has logged in|logged in from|authenticated and granted|成功登录|登录系统成功|登录成功|登陆成功|认证成功|验证成功",
+			"success",
+		},
+		{
+			"access denied|permission denied|access not allowed|not allowed to|connection rejected|connection " +
+				"refused by|relay attempt|relay access denied|has been blocked|was blocked|connection blocked|" +
+				"found in dns blacklist|spam attack detected|request blocked|unauthorized access|拒绝访问|禁止访问|已阻断",
+			"denied",
+		},
 	} {
 		for text := range strings.SplitSeq(kind.text, "|") {
 			h := &p.buckets[hashFoldedPrefix([]byte(text))]

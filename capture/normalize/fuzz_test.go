@@ -12,14 +12,17 @@ func fuzzReader(f *testing.F, pack string, seeds ...string) {
 }
 
 func FuzzPairs(f *testing.F) {
-	fuzzReader(f, "pack: p\npairs: [{between: [\" \", \";``\", \"，\"], is: [\"=\", \": \"], quote: \"'\\\"\", lengths: true, long: [a], end: \").\", rest: other}, {between: \";\", also: \",\", left: true}]\nfields: {t.a: a, source.ip: b}",
+	fuzzReader(f,
+		"pack: p\npairs: [{between: [\" \", \";``\", \"，\"], is: [\"=\", \": \"], quote: \"'\\\"\", "+
+			"lengths: true, long: [a], end: \").\", rest: other}, {between: \";\", also: \",\", left: true}]\nfields: {t.a: a, source.ip: b}",
 		`a=1 b="2" c='3`, "x (a(1003)=1;``b:2).", `a :[3] "x" b=`, "，a= ，b=4-0a010164",
 		`a=""1""x,b=2;c="3"`)
 }
 
 func FuzzJSON(f *testing.F) {
 	fuzzReader(f, "pack: p\njson: {rest: {\"\": other}}\nfields: {t.a: a, host.ip: b.c, event.end: d}",
-		`{"a":"\ud83d\ude00\u4e2d","b":{"c":["1.2.3.4","::1"]},"d":1796633953}`, `x[{"a":[{"b":[[1`, `{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":1}}`, `{"a":"\`)
+		`{"a":"\ud83d\ude00\u4e2d","b":{"c":["1.2.3.4","::1"]},"d":1796633953}`,
+		`x[{"a":[{"b":[[1`, `{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":1}}`, `{"a":"\`)
 }
 
 func FuzzXML(f *testing.F) {
@@ -32,7 +35,9 @@ func FuzzCSV(f *testing.F) {
 }
 
 func FuzzPattern(f *testing.F) {
-	fuzzReader(f, "pack: p\nread: [\"{a*} from {b:ip} port {c:int}\", \"{a:word}[{b}]: {c*}x\"]\ninside: {c: \"{d},{e}\"}\nfields: {t.a: a lower, t.b: b hex, t.c: c url, t.d: d base64, vulnerability.id: e}",
+	fuzzReader(f,
+		"pack: p\nread: [\"{a*} from {b:ip} port {c:int}\", \"{a:word}[{b}]: {c*}x\"]\ninside: {c: "+
+			"\"{d},{e}\"}\nfields: {t.a: a lower, t.b: b hex, t.c: c url, t.d: d base64, vulnerability.id: e}",
 		"x from 1.2.3.4 port 5", "w[y]: R0VU,CVE-2021-44228x", "w[]: x")
 }
 

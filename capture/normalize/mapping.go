@@ -111,7 +111,8 @@ func (c *compiler) compileMapping(m yamlMember, v yamlNode) (fieldMapping, bool)
 // given.
 func (c *compiler) compileModifiers(e *fieldMapping, v yamlNode, target string, words []string) (named bool) {
 	for i, word := range words {
-		if t, ok := transforms[word]; ok && (word != "username" || c.tables[word] == nil) { // older packs may have a table of that name
+		// older packs may have a table of that name
+		if t, ok := transforms[word]; ok && (word != "username" || c.tables[word] == nil) {
 			e.transforms = append(e.transforms, t)
 			continue
 		}
@@ -174,7 +175,11 @@ func (c *compiler) checkConstant(e *fieldMapping, v yamlNode) bool {
 
 // severityByName maps the severity names used in packs to severities. Read-only.
 var severityByName = map[string]event.Severity{
-	"none": event.SeverityNone, "低危": event.SeverityLow, "中危": event.SeverityMedium, "高危": event.SeverityHigh, "危急": event.SeverityCritical,
+	"none": event.SeverityNone,
+	"低危":   event.SeverityLow,
+	"中危":   event.SeverityMedium,
+	"高危":   event.SeverityHigh,
+	"危急":   event.SeverityCritical,
 }
 
 // classes are the valid values of the target "route". Read-only.

@@ -90,7 +90,8 @@ func TestReaders(t *testing.T) {
 	const xml = "pack: p\nmarker: [\"<Event\"]\nxml: {rest: {EventData: winlog.event_data}}\nfields: {t.a: System.ID, t.p: System.Provider.Name}"
 	const csv = "pack: p\nmarker: [\"one,\"]\ncsv: {columns: [_, a, b, c]}\nfields: {t.a: a, t.b: b, t.c: c}"
 	const regex = "pack: p\nprograms: [q]\nregex: {find: 'from (?P<ip>[0-9.]+) twice'}\nfields: {source.ip: ip}"
-	const patterns = "pack: p\nprograms: [q]\nread:\n- out: [\"bye {user:word} at {ip:ip}\"]\n- in: \"hello {user*} from {ip}, {{x}\"\nfields: {t.case: \"@case\", user.name: user, source.ip: ip}"
+	const patterns = "pack: p\nprograms: [q]\nread:\n- out: [\"bye {user:word} at {ip:ip}\"]\n- in: \"hello {user*} " +
+		"from {ip}, {{x}\"\nfields: {t.case: \"@case\", user.name: user, source.ip: ip}"
 	for _, c := range []struct{ pack, line, want string }{
 		{json, `{"id":1,"a":"1","b":{"c":"\u4e2d\n\"x"},"l":["x","y"],"x":{"y":{"z":true}}}`, "t.a=1 t.b=中\n\"x t.tags=\"x\",\"y\" kept.under.y.z=true"},
 		{json, `words [{"id":1,"a":null,"b":[{"c":2},{"c":3}],"l":["x"]}]`, "t.b=2 t.tags=x"},
@@ -98,7 +99,8 @@ func TestReaders(t *testing.T) {
 		{json, `{"id":1,"a":HIGH,"l":[]}`, "t.a=HIGH"},
 		{json, `"id" is no object`, "unread"},
 		{
-			xml, `<Event xmlns='x'><System><Provider Name='P'/><ID>4 &lt; &#x35;</ID></System><EventData><Data Name='Some'>v</Data><Data Name="Other"/></EventData></Event>`,
+			xml,
+			`<Event xmlns='x'><System><Provider Name='P'/><ID>4 &lt; &#x35;</ID></System><EventData><Data Name='Some'>v</Data><Data Name="Other"/></EventData></Event>`,
 			"t.a=4 < 5 t.p=P winlog.event_data.Some=v",
 		},
 		{xml, `<Event><!-- x --><System><ID>7</ID><Cut`, "t.a=7"},
@@ -164,7 +166,12 @@ func TestFates(t *testing.T) {
 		fate  Fate
 		class event.Class
 		kind  string
-	}{{"val=ping", Dropped, event.ClassLog, "p"}, {"val=virus", Read, event.ClassAlert, "p"}, {"val=x", Read, event.ClassLog, "p"}, {"nothing", Unread, event.ClassLog, KindUnread}} {
+	}{
+		{"val=ping", Dropped, event.ClassLog, "p"},
+		{"val=virus", Read, event.ClassAlert, "p"},
+		{"val=x", Read, event.ClassLog, "p"},
+		{"nothing", Unread, event.ClassLog, KindUnread},
+	} {
 		var e event.Event
 		var h logs.Header
 		h.Read([]byte(c.line), received, logs.China())

@@ -169,7 +169,12 @@ func (c *compiler) target(n yamlNode, name string) int {
 // compilePack compiles one pack. all holds the packs that it may inherit from with "like", and shared holds the tables
 // available to every pack.
 func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, error) {
-	c := &compiler{pack: &pack{}, keys: newKeyIndex(&caseSensitiveMap), tables: map[string]*table{}, targets: map[string]int{}}
+	c := &compiler{
+		pack:    &pack{},
+		keys:    newKeyIndex(&caseSensitiveMap),
+		tables:  map[string]*table{},
+		targets: map[string]int{},
+	}
 	for name, t := range shared {
 		c.tables[name] = t
 	}
@@ -212,7 +217,9 @@ func (c *compiler) inheritMembers(members []yamlMember, all []yamlNode) []yamlMe
 		name := c.text(m.value)
 		for _, other := range all {
 			theirs, _ := other.members() // errors are reported when that pack is compiled
-			if !slices.ContainsFunc(theirs, func(t yamlMember) bool { return t.key == "pack" && t.value.isText(name) }) {
+			if !slices.ContainsFunc(theirs, func(t yamlMember) bool {
+				return t.key == "pack" && t.value.isText(name)
+			}) {
 				continue
 			}
 			for _, t := range theirs {
@@ -337,7 +344,11 @@ func (c *compiler) compileLogSource(n yamlNode) {
 		}
 		target := "fengsui.logsource." + m.key
 		name, _ := event.Lookup(target)
-		c.pack.mappings = append(c.pack.mappings, fieldMapping{target: c.target(m.keyNode, target), name: name, constant: []string{c.text(m.value)}})
+		c.pack.mappings = append(c.pack.mappings, fieldMapping{
+			target:   c.target(m.keyNode, target),
+			name:     name,
+			constant: []string{c.text(m.value)},
+		})
 	}
 }
 
@@ -362,7 +373,10 @@ func (c *compiler) compileInside(n yamlNode) {
 	members, err := n.members()
 	c.fail(err)
 	for _, m := range members {
-		c.pack.steps = append(c.pack.steps, &insideStep{slot: c.slot(m.keyNode, m.key), patterns: c.compilePatterns(m.value)})
+		c.pack.steps = append(c.pack.steps, &insideStep{
+			slot:     c.slot(m.keyNode, m.key),
+			patterns: c.compilePatterns(m.value),
+		})
 	}
 }
 
@@ -412,5 +426,11 @@ func (c *compiler) finish(n yamlNode) {
 func (c *compiler) addSenderMapping(n yamlNode, target string, slot int, as valueKind) {
 	name, _ := event.Lookup(target)
 	_, list := name.Type()
-	c.pack.senderMappings = append(c.pack.senderMappings, fieldMapping{target: c.target(n, target), name: name, slots: []int{slot}, as: as, list: list})
+	c.pack.senderMappings = append(c.pack.senderMappings, fieldMapping{
+		target: c.target(n, target),
+		name:   name,
+		slots:  []int{slot},
+		as:     as,
+		list:   list,
+	})
 }

@@ -28,7 +28,14 @@ type pairsStep struct {
 const keyMax = 64
 
 func (c *compiler) compilePairs(n yamlNode) step {
-	p := &pairsStep{from: slotMessage, separators: []string{" "}, assignOps: []string{"="}, quote: `"`, terminators: ")", keys: c.keys}
+	p := &pairsStep{
+		from:        slotMessage,
+		separators:  []string{" "},
+		assignOps:   []string{"="},
+		quote:       `"`,
+		terminators: ")",
+		keys:        c.keys,
+	}
 	var long []string
 	c.dispatchMembers(n, map[string]func(yamlNode){
 		"from":    func(v yamlNode) { p.from = c.slot(v, c.text(v)) },
@@ -108,7 +115,8 @@ func (p *pairsStep) chooseSeparator(text []byte) string {
 	}
 	if best == " " && len(p.separators) > 1 { // ignore spaces in a leading sentence: "login failed, user=li, ip=…"
 		_, value, _ := bytes.Cut(text[at:], unsafeBytes(p.assignOps[0]))
-		if n := bytes.IndexByte(value, ' '); n > 0 && bytes.IndexByte(text[:at], p.assignOps[0][0]) < 0 && !bytes.ContainsAny(value[:n], `"'`) {
+		if n := bytes.IndexByte(value, ' '); n > 0 && bytes.IndexByte(text[:at], p.assignOps[0][0]) < 0 &&
+			!bytes.ContainsAny(value[:n], `"'`) {
 			for _, s := range p.separators {
 				if s == unsafeString(value[n-1:n+1]) {
 					return s
@@ -202,7 +210,8 @@ func (s *pairScan) keyAt(i int, spaced, known bool) (pairKey, bool) {
 			}
 			return pairKey{}, false
 		}
-		if c == s.pairSeparator[0] && strings.HasPrefix(unsafeString(s.text[j:]), s.pairSeparator) && c != ' ' || c == '"' || c == '\n' || c == '\\' {
+		if c == s.pairSeparator[0] && strings.HasPrefix(unsafeString(s.text[j:]), s.pairSeparator) && c != ' ' ||
+			c == '"' || c == '\n' || c == '\\' {
 			return pairKey{}, false
 		}
 	}
@@ -257,7 +266,8 @@ func (s *pairScan) parseValue(k pairKey) (v span, next pairKey, more bool) {
 	for i < len(s.text) && s.text[i] == ' ' && s.pairSeparator[0] != ' ' {
 		i++
 	}
-	if j := s.skipSpaces(i); s.strayQuotes < strayQuotesMax && j < len(s.text) && strings.IndexByte(s.quote, s.text[j]) >= 0 {
+	if j := s.skipSpaces(i); s.strayQuotes < strayQuotesMax && j < len(s.text) &&
+		strings.IndexByte(s.quote, s.text[j]) >= 0 {
 		if v, next, more, closed := s.parseQuoted(j); closed {
 			return v, next, more
 		}

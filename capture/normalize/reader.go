@@ -85,7 +85,8 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 		e.Kind = p.name
 		if p.zone != nil && !h.Zoned && hints.Zone == nil && !h.Time.IsZero() {
 			y, m, d := h.Time.Date()
-			e.Time = time.Date(y, m, d, h.Time.Hour(), h.Time.Minute(), h.Time.Second(), h.Time.Nanosecond(), p.zone).UnixNano()
+			e.Time = time.Date(y, m, d, h.Time.Hour(), h.Time.Minute(), h.Time.Second(), h.Time.Nanosecond(),
+				p.zone).UnixNano()
 			w.assumedZone = p.zone
 		}
 		w.writeFields(p)
@@ -140,7 +141,8 @@ func (ps *parseState) unwrapRelayHeader() {
 		return
 	}
 	month := text[0] >= 'A' && text[0] <= 'Z' && text[1] >= 'a' && text[3] == ' '
-	program := text[0] == '2' && text[10] == 'T' // application messages also start with a time, so a program name must follow
+	// application messages also start with a time, so a program name must follow
+	program := text[0] == '2' && text[10] == 'T'
 	console := (text[0] == '*' || text[0] == '%') && text[1] != '%'
 	if !month && !program && !console && text[0] != '<' {
 		return
@@ -270,7 +272,8 @@ func (ps *parseState) parseRelayedHeader(marker int) {
 	if ps.relayedHeader.Time.IsZero() || ps.relayedHeader.Inline {
 		ps.relayedHeader = *ps.header
 	}
-	if last := trim(before); ps.relayedHeader.Program == nil && len(last) > 1 && last[len(last)-1] == ':' { // "host NAME: " without a time
+	// "host NAME: " without a time
+	if last := trim(before); ps.relayedHeader.Program == nil && len(last) > 1 && last[len(last)-1] == ':' {
 		ps.relayedHeader.Program = last[bytes.LastIndexByte(last, ' ')+1 : len(last)-1]
 	}
 	ps.relayedHeader.Body = ps.header.Body

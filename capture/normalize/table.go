@@ -144,7 +144,8 @@ func (m *valueMatcher) match(value []byte) int {
 	for i := range m.wildcards {
 		w := &m.wildcards[i]
 		if len(value) >= len(w.prefix)+len(w.infix)+len(w.suffix) && equalFold(value[:len(w.prefix)], w.prefix) &&
-			equalFold(value[len(value)-len(w.suffix):], w.suffix) && (w.infix == "" || containsFold(value[len(w.prefix):len(value)-len(w.suffix)], w.infix)) {
+			equalFold(value[len(value)-len(w.suffix):], w.suffix) &&
+			(w.infix == "" || containsFold(value[len(w.prefix):len(value)-len(w.suffix)], w.infix)) {
 			return w.value
 		}
 	}

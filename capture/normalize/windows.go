@@ -39,7 +39,8 @@ func (s *winEventStep) run(w *parseState, from span) bool {
 	text := w.text(from)
 	e := &w.windows.event
 	e.Reset("", time.Time{})
-	if i := bytes.IndexAny(text, "{<"); i < 0 || text[i] == '{' && !s.parseJSON(w, e, text[i:]) || text[i] == '<' && !s.parseXML(w, e, from) {
+	if i := bytes.IndexAny(text, "{<"); i < 0 || text[i] == '{' && !s.parseJSON(w, e, text[i:]) ||
+		text[i] == '<' && !s.parseXML(w, e, from) {
 		return false
 	}
 	w.fillWindowsSlots(s.keys)
@@ -68,7 +69,12 @@ type winTextStep struct {
 }
 
 func (c *compiler) compileWinText(n yamlNode) step {
-	s := &winTextStep{from: slotMessage, id: c.slot(n, "winlog.event_id"), provider: c.slot(n, "winlog.provider_name"), keys: c.keys}
+	s := &winTextStep{
+		from:     slotMessage,
+		id:       c.slot(n, "winlog.event_id"),
+		provider: c.slot(n, "winlog.provider_name"),
+		keys:     c.keys,
+	}
 	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(v yamlNode) { s.from = c.slot(v, c.text(v)) }})
 	return s
 }

@@ -26,7 +26,8 @@ func (c *Clock) At(now time.Time) time.Duration {
 	if step < 0 && step >= -clockSlack {
 		return c.age
 	}
-	if alternateStep := now.Sub(c.alternate); alternateStep.Abs() < step.Abs() { // the timestamps returned to the previous clock
+	// the timestamps returned to the previous clock
+	if alternateStep := now.Sub(c.alternate); alternateStep.Abs() < step.Abs() {
 		c.latest, c.alternate = c.alternate, c.latest
 		step = alternateStep
 		if step < 0 && step >= -clockSlack {

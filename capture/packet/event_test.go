@@ -44,7 +44,8 @@ func vxlan(b ...byte) []byte {
 }
 
 func geneve(proto uint16, b ...byte) []byte {
-	return ip4(17, packettest.UDP(netip.AddrPortFrom(v4a, 9), netip.AddrPortFrom(v4b, 6081), append([]byte{0, 0, byte(proto >> 8), byte(proto), 0, 0, 5, 0}, b...))...)
+	return ip4(17, packettest.UDP(netip.AddrPortFrom(v4a, 9), netip.AddrPortFrom(v4b, 6081),
+		append([]byte{0, 0, byte(proto >> 8), byte(proto), 0, 0, 5, 0}, b...))...)
 }
 
 func label(n uint32, rest ...byte) []byte {
@@ -125,7 +126,11 @@ func linkCases() []raising {
 		{"arp.invalid_hardware_size", eth, arp(4, 5)},
 		{"arp.invalid_protocol_size", eth, arp(5, 5)},
 		{"arp.unsupported_opcode", eth, arp(7, 9)},
-		{"too_many_layers", eth, ether(0x8926, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 8, 0)},
+		{
+			"too_many_layers",
+			eth,
+			ether(0x8926, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 8, 0),
+		},
 		{"too_many_layers", eth, nested()},
 	}
 }
@@ -318,8 +323,10 @@ func TestTunnelsTellWhereTheyCameFrom(t *testing.T) {
 		t.Errorf("erspan: %d tags %v, %q", inner.VLANs, inner.VLAN, inner.Payload)
 	}
 	for name, frame := range map[string][]byte{
-		"vntag": ether(0x8926, append([]byte{0, 0, 0, 0, 8, 0}, tcp4("in")...)...), "802.1ah": ether(0x88e7, append(append(make([]byte, 16), 8, 0), tcp4("in")...)...),
-		"fabricpath": ether(0x8903, append(make([]byte, 16), frame...)...), "ppp over mpls label": append([]byte{0xff, 3, 2, 0x81}, label(99, tcp4("in")...)[14:]...),
+		"vntag":               ether(0x8926, append([]byte{0, 0, 0, 0, 8, 0}, tcp4("in")...)...),
+		"802.1ah":             ether(0x88e7, append(append(make([]byte, 16), 8, 0), tcp4("in")...)...),
+		"fabricpath":          ether(0x8903, append(make([]byte, 16), frame...)...),
+		"ppp over mpls label": append([]byte{0xff, 3, 2, 0x81}, label(99, tcp4("in")...)[14:]...),
 	} {
 		link := packet.LinkEthernet
 		if frame[0] == 0xff {

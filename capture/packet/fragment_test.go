@@ -53,7 +53,8 @@ func TestDefragOrders(t *testing.T) {
 				t.Fatalf("seed %d: complete = %v after %d parts", seed, ok, len(seen))
 			}
 			if ok {
-				if !bytes.Equal(whole.Payload, udp[8:]) || whole.TransportChecksum() != packet.ChecksumGood || whole.IPChecksum() != packet.ChecksumGood || !whole.Rebuilt {
+				if !bytes.Equal(whole.Payload, udp[8:]) || whole.TransportChecksum() != packet.ChecksumGood ||
+					whole.IPChecksum() != packet.ChecksumGood || !whole.Rebuilt {
 					t.Fatalf("seed %d: wrong packet: %d bytes, checksums %v %v", seed, len(whole.Payload), whole.IPChecksum(), whole.TransportChecksum())
 				}
 				break

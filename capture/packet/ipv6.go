@@ -142,7 +142,8 @@ func (p *Packet) checkExtension(next byte, h []byte) {
 		p.checkOptions(h[2:], EventIPv6DstUnknownOpt, EventIPv6DstOnlyPadding)
 	case 43:
 		p.markExtension(ExtRouting, EventIPv6ExtDuplicateRH)
-		p.Dubious = p.Dubious || h[3] != 0 || h[2] == 4 // segments are left, or it is segment routing, in which hosts take no part
+		// segments are left, or it is segment routing, in which hosts take no part
+		p.Dubious = p.Dubious || h[3] != 0 || h[2] == 4
 		if h[2] == 0 {
 			p.Events.Add(EventIPv6RHType0)
 		}
@@ -176,10 +177,12 @@ func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 			if b[1] == 0 {
 				p.Events.Add(EventIPv6ZeroLenPadN)
 			}
-			p.Dubious = p.Dubious || b[1] > 5 || bytes.Count(b[2:2+int(b[1])], []byte{0}) != int(b[1]) // hosts require short, all-zero padding
+			// hosts require short, all-zero padding
+			p.Dubious = p.Dubious || b[1] > 5 || bytes.Count(b[2:2+int(b[1])], []byte{0}) != int(b[1])
 		case 0x05, 0xc2, 0xc9, 0x04, 0x06, 0x07, 0x26, 0x31, 0x63, 0x8b: // router alert, jumbo, home address, limits, …
 			other = true
-			p.Dubious = p.Dubious || b[0]&0xc0 == 0xc0 // assume that the host accepts neither jumbograms nor Mobile IPv6
+			// assume that the host accepts neither jumbograms nor Mobile IPv6
+			p.Dubious = p.Dubious || b[0]&0xc0 == 0xc0
 		default:
 			other = true
 			p.Events.Add(unknown)

@@ -37,12 +37,29 @@ const (
 
 // linkNames holds the names of link types for messages, including unsupported types. Read-only.
 var linkNames = map[LinkType]string{
-	LinkNull: "BSD loopback", LinkEthernet: "Ethernet", 6: "Token Ring (802.5)", 7: "ARCNET", 8: "SLIP", LinkPPP: "PPP", 10: "FDDI",
-	LinkRawAlt: "raw IP", LinkRawBSD: "raw IP", LinkPPPHDLC: "PPP in HDLC framing", 51: "PPPoE", 100: "ATM RFC 1483", LinkRaw: "raw IP",
-	LinkCHDLC: "Cisco HDLC", 105: "IEEE 802.11", LinkLoop: "OpenBSD loopback", 107: "Frame Relay", LinkSLL: "Linux cooked", 117: "PF log",
-	119: "IEEE 802.11 with Prism header", 127: "IEEE 802.11 with radiotap header", 143: "DOCSIS", 147: "user 0", 163: "IEEE 802.11 with AVS header",
-	187: "Bluetooth HCI H4", 189: "USB", 192: "PPI", 195: "IEEE 802.15.4", 201: "Bluetooth HCI H4 with direction", 220: "USB, Linux",
-	227: "CAN", LinkIPv4: "IPv4", LinkIPv6: "IPv6", 239: "NF log", 249: "USBPcap", 251: "Bluetooth LE", 253: "netlink", LinkSLL2: "Linux cooked v2",
+	LinkNull: "BSD loopback", LinkEthernet: "Ethernet", 6: "Token Ring (802.5)",
+	7: "ARCNET", 8: "SLIP", LinkPPP: "PPP", 10: "FDDI",
+	LinkRawAlt:  "raw IP",
+	LinkRawBSD:  "raw IP",
+	LinkPPPHDLC: "PPP in HDLC framing",
+	51:          "PPPoE",
+	100:         "ATM RFC 1483",
+	LinkRaw:     "raw IP",
+	LinkCHDLC:   "Cisco HDLC", 105: "IEEE 802.11", LinkLoop: "OpenBSD loopback",
+	107: "Frame Relay", LinkSLL: "Linux cooked", 117: "PF log",
+	119: "IEEE 802.11 with Prism header",
+	127: "IEEE 802.11 with radiotap header",
+	143: "DOCSIS",
+	147: "user 0",
+	163: "IEEE 802.11 with AVS header",
+	187: "Bluetooth HCI H4",
+	189: "USB",
+	192: "PPI",
+	195: "IEEE 802.15.4",
+	201: "Bluetooth HCI H4 with direction",
+	220: "USB, Linux",
+	227: "CAN", LinkIPv4: "IPv4", LinkIPv6: "IPv6", 239: "NF log",
+	249: "USBPcap", 251: "Bluetooth LE", 253: "netlink", LinkSLL2: "Linux cooked v2",
 }
 
 // String returns the name of the link type.
@@ -56,7 +73,8 @@ func (l LinkType) String() string {
 // Supported reports whether Decode can read frames of this link type.
 func (l LinkType) Supported() bool {
 	switch l {
-	case LinkNull, LinkEthernet, LinkPPP, LinkRawAlt, LinkRawBSD, LinkPPPHDLC, LinkRaw, LinkCHDLC, LinkLoop, LinkSLL, LinkIPv4, LinkIPv6, LinkSLL2:
+	case LinkNull, LinkEthernet, LinkPPP, LinkRawAlt, LinkRawBSD, LinkPPPHDLC, LinkRaw, LinkCHDLC, LinkLoop, LinkSLL,
+		LinkIPv4, LinkIPv6, LinkSLL2:
 		return true
 	}
 	return false
@@ -311,7 +329,8 @@ func (p *Packet) decodePPPProto(b []byte, session bool) Event {
 		return p.decodeIPv6(rest)
 	case pppMPLS:
 		return p.decodeMPLS(rest)
-	case 0x0023, 0x0025, 0x0027, 0x0029, 0x002b, 0x002d, 0x0031, 0x0033, 0x0035, 0x0201, 0x0231, 0x0233, 0x0283: // OSI, XNS, DECnet, AppleTalk, IPX, VJ, bridging, …
+	case 0x0023, 0x0025, 0x0027, 0x0029, 0x002b, 0x002d, 0x0031, 0x0033, 0x0035, 0x0201, 0x0231, 0x0233, 0x0283:
+		// OSI, XNS, DECnet, AppleTalk, IPX, VJ, bridging, …
 		p.Events.Add(EventPPPUnsupported)
 		return EventNone
 	}

@@ -26,7 +26,8 @@ func (d Direction) String() string {
 	return "to_client"
 }
 
-// LinkType is the outermost layer of a frame, numbered as the DLT/LINKTYPE registry does (https://www.tcpdump.org/linktypes.html).
+// LinkType is the outermost layer of a frame, numbered as the DLT/LINKTYPE registry does
+// (https://www.tcpdump.org/linktypes.html).
 type LinkType uint16
 
 // Link types that are decoded.

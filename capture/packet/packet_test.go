@@ -69,13 +69,24 @@ func TestDecode(t *testing.T) {
 			return string(p.Payload) == "h"
 		}},
 		{"icmp echo", packet.LinkRaw, packettest.IP(v4a, v4b, 1, packettest.ICMP(v4a, v4b, 8, 0, []byte{0, 7, 0, 9, 'x'})), func(p *packet.Packet) bool {
-			return p.Kind == packet.KindICMP && p.ICMP.Type == 8 && p.ICMP.ID == 7 && p.ICMP.Seq == 9 && string(p.Payload) == "x" && p.TransportChecksum() == packet.ChecksumGood
+			return p.Kind == packet.KindICMP && p.ICMP.Type == 8 && p.ICMP.ID == 7 && p.ICMP.Seq == 9 &&
+				string(p.Payload) == "x" && p.TransportChecksum() == packet.ChecksumGood
 		}},
 		{"icmpv6 echo", packet.LinkRaw, packettest.IP(v6a, v6b, 58, packettest.ICMP(v6a, v6b, 128, 0, []byte{0, 7, 0, 9, 'x'})), func(p *packet.Packet) bool {
 			return p.Kind == packet.KindICMPv6 && p.ICMP.HasID && p.TransportChecksum() == packet.ChecksumGood
 		}},
-		{"arp is fine", packet.LinkEthernet, packettest.Ethernet(0x0806, append([]byte{0, 1, 8, 0, 6, 4, 0, 1}, make([]byte, 20)...)), func(p *packet.Packet) bool { return p.Kind == packet.KindNone && p.Events.Empty() }},
-		{"options", packet.LinkRaw, packettest.IP4{Src: v4a, Dst: v4b, Proto: 17, Options: []byte{7, 7, 4, 0, 0, 0, 0, 0}}.Packet(packettest.UDP(netip.AddrPortFrom(v4a, 1), netip.AddrPortFrom(v4b, 2), nil)), func(p *packet.Packet) bool {
+		{
+			"arp is fine",
+			packet.LinkEthernet,
+			packettest.Ethernet(0x0806, append([]byte{0, 1, 8, 0, 6, 4, 0, 1}, make([]byte, 20)...)),
+			func(p *packet.Packet) bool { return p.Kind == packet.KindNone && p.Events.Empty() },
+		},
+		{"options", packet.LinkRaw, packettest.IP4{
+			Src:     v4a,
+			Dst:     v4b,
+			Proto:   17,
+			Options: []byte{7, 7, 4, 0, 0, 0, 0, 0},
+		}.Packet(packettest.UDP(netip.AddrPortFrom(v4a, 1), netip.AddrPortFrom(v4b, 2), nil)), func(p *packet.Packet) bool {
 			return p.IPOpts&packet.IPOptRR != 0 && p.IPOpts&packet.IPOptEOL != 0 && p.Kind == packet.KindUDP
 		}},
 	}
@@ -221,7 +232,8 @@ func FuzzDecode(f *testing.F) {
 func BenchmarkDecode(b *testing.B) {
 	frames := map[string][]byte{
 		"tcp4": packettest.Ethernet(0x0800, tcp4(string(make([]byte, 512)))),
-		"udp6": packettest.Ethernet(0x86dd, packettest.IP(v6a, v6b, 17, packettest.UDP(netip.AddrPortFrom(v6a, 1), netip.AddrPortFrom(v6b, 2), make([]byte, 64)))),
+		"udp6": packettest.Ethernet(
+			0x86dd, packettest.IP(v6a, v6b, 17, packettest.UDP(netip.AddrPortFrom(v6a, 1), netip.AddrPortFrom(v6b, 2), make([]byte, 64)))),
 		"vlan": packettest.Ethernet(0x0800, tcp4(string(make([]byte, 512))), 1, 2),
 	}
 	for name, f := range frames {

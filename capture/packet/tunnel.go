@@ -22,7 +22,8 @@ func (p *Packet) DecodeInner(inner *Packet) bool {
 		case ProtoESP:
 			return p.decodeClearESP(inner)
 		case ProtoEtherIP: // RFC 3378: version 3 and twelve zero bits
-			return len(p.IPPayload) > 16 && p.IPPayload[0] == 0x30 && p.IPPayload[1] == 0 && p.enterTunnel(inner, EtherTypeTEB, p.IPPayload[2:])
+			return len(p.IPPayload) > 16 && p.IPPayload[0] == 0x30 && p.IPPayload[1] == 0 &&
+				p.enterTunnel(inner, EtherTypeTEB, p.IPPayload[2:])
 		}
 	case p.Kind == KindUDP:
 		return p.decodeOverUDP(inner)
@@ -52,7 +53,8 @@ func (p *Packet) enterTunnel(inner *Packet, etherType uint16, b []byte) bool {
 // tryEnterTunnel is like enterTunnel, for tunnels that are recognized heuristically. It returns false unless b holds a
 // valid IP packet.
 func (p *Packet) tryEnterTunnel(inner *Packet, etherType uint16, b []byte) bool {
-	return p.Depth < TunnelDepthMax && p.enterTunnel(inner, etherType, b) && inner.IPVersion != 0 && inner.Invalid == EventNone
+	return p.Depth < TunnelDepthMax && p.enterTunnel(inner, etherType, b) && inner.IPVersion != 0 &&
+		inner.Invalid == EventNone
 }
 
 // enterVNI is like enterTunnel, for a tunnel with a virtual network identifier.
@@ -278,7 +280,8 @@ func (p *Packet) decodeClearESP(inner *Packet) bool {
 			continue
 		}
 		pad, next := int(b[end-2]), Proto(b[end-1])
-		if stop := end - 2 - pad; (next == ProtoIPIP || next == ProtoIPv6) && stop >= 8+20 && p.decodeIPsecPayload(inner, next, b[8:stop]) {
+		if stop := end - 2 - pad; (next == ProtoIPIP || next == ProtoIPv6) && stop >= 8+20 &&
+			p.decodeIPsecPayload(inner, next, b[8:stop]) {
 			return true
 		}
 	}

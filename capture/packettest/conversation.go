@@ -66,8 +66,12 @@ type Conversation struct {
 // TCP begins a connection; nothing is sent yet.
 func (c *Capture) TCP(client, server netip.AddrPort) *Conversation {
 	return &Conversation{
-		capture: c, addr: [2]netip.AddrPort{client, server}, isn: [2]uint32{1000, 0xfffffff0}, next: [2]uint32{1000, 0xfffffff0},
-		Window: 65535, MSS: 1460,
+		capture: c,
+		addr:    [2]netip.AddrPort{client, server},
+		isn:     [2]uint32{1000, 0xfffffff0},
+		next:    [2]uint32{1000, 0xfffffff0},
+		Window:  65535,
+		MSS:     1460,
 	}
 }
 

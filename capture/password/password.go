@@ -16,7 +16,8 @@ const lengthMin = 8
 
 // commonStems are words to which people and device vendors commonly append digits.
 var commonStems = []string{
-	"admin", "administrator", "changeme", "cisco", "default", "guest", "huawei", "iloveyou", "letmein", "oracle", "p@ssw0rd", "p@ssword", "passw0rd", "passwd",
+	"admin", "administrator", "changeme", "cisco", "default", "guest", "huawei",
+	"iloveyou", "letmein", "oracle", "p@ssw0rd", "p@ssword", "passw0rd", "passwd",
 	"password", "root", "system", "test", "user", "welcome", "woaini",
 }
 
@@ -36,6 +37,7 @@ func Weak(user, password string) bool {
 	password = strings.ToLower(password)
 	stem := strings.Trim(password, "0123456789!@#$%*._-")
 	user, _, _ = strings.Cut(user, "@")
-	return len(password) < lengthMin || password == user || stem == user || slices.Contains(commonStems, stem) || strings.Contains(keyboardWalks, stem) ||
+	return len(password) < lengthMin || password == user || stem == user || slices.Contains(commonStems, stem) ||
+		strings.Contains(keyboardWalks, stem) ||
 		strings.Trim(stem, stem[:1]) == ""
 }

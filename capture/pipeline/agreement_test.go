@@ -156,7 +156,16 @@ func referenceFlows(t *testing.T, path string) (counts, apps, named map[string]i
 }
 
 func flowKey(e *event.Event) string {
-	proto := map[string]string{"tcp": "TCP", "udp": "UDP", "icmp": "ICMP", "ipv6-icmp": "IPv6-ICMP", "sctp": "SCTP", "esp": "ESP", "ipip": "IP-in-IP", "ipv6": "IPv6"}[e.Text(event.NetworkTransport)]
+	proto := map[string]string{
+		"tcp":       "TCP",
+		"udp":       "UDP",
+		"icmp":      "ICMP",
+		"ipv6-icmp": "IPv6-ICMP",
+		"sctp":      "SCTP",
+		"esp":       "ESP",
+		"ipip":      "IP-in-IP",
+		"ipv6":      "IPv6",
+	}[e.Text(event.NetworkTransport)]
 	return bothWays(proto+" "+e.Text(event.NetworkCommunityID), e.Text(event.SourcePackets)+"/"+e.Text(event.SourceBytes),
 		e.Text(event.DestinationPackets)+"/"+e.Text(event.DestinationBytes))
 }
@@ -239,7 +248,8 @@ func TestAgreement(t *testing.T) {
 					ours["app"][app+" "+e.Text(event.NetworkCommunityID)]++
 				}
 			case event.KindHTTP:
-				ours["http"][fmt.Sprintf("%s %s %s %s", orDash(e.Text(event.HTTPRequestMethod)), orDash(e.Text(event.URLDomain)), orDash(e.Text(event.URLOriginal)), orDash(e.Text(event.HTTPResponseStatusCode)))]++
+				ours["http"][fmt.Sprintf("%s %s %s %s", orDash(e.Text(event.HTTPRequestMethod)),
+					orDash(e.Text(event.URLDomain)), orDash(e.Text(event.URLOriginal)), orDash(e.Text(event.HTTPResponseStatusCode)))]++
 			case event.KindDNS:
 				if e.Text(event.DNSType) == "query" {
 					ours["dns"][wireText(e.Text(event.DNSQuestionName))+" "+e.Text(event.DNSQuestionType)]++
@@ -247,7 +257,11 @@ func TestAgreement(t *testing.T) {
 			case event.KindTLS:
 				version := e.Text(event.TLSVersionProtocol) + " " + e.Text(event.TLSVersion)
 				ours["tls"][strings.Join([]string{
-					orDash(e.Text(event.TLSClientServerName)), version, orDash(e.Text(event.TLSClientJA3)), orDash(e.Text(event.TLSClientJA4)), orDash(e.Text(event.TLSServerSubject)),
+					orDash(e.Text(event.TLSClientServerName)),
+					version,
+					orDash(e.Text(event.TLSClientJA3)),
+					orDash(e.Text(event.TLSClientJA4)),
+					orDash(e.Text(event.TLSServerSubject)),
 				}, " ")]++
 			}
 		}
@@ -276,7 +290,13 @@ func TestAgreement(t *testing.T) {
 		created := int(stats.Flows.Created)
 		if name == tunnelsOnly { // we see more there: what the reference has must be in it
 			created = min(created, int(want.FlowStats.Total))
-			for kind, theirs := range map[string]map[string]int{"flow": refCounts, "app": refApps, "named": refNamed, "http": theirs["http"], "tls": theirs["tls"]} {
+			for kind, theirs := range map[string]map[string]int{
+				"flow":  refCounts,
+				"app":   refApps,
+				"named": refNamed,
+				"http":  theirs["http"],
+				"tls":   theirs["tls"],
+			} {
 				for k := range ours[kind] {
 					ours[kind][k] = min(ours[kind][k], theirs[k])
 				}

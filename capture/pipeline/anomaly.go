@@ -29,7 +29,10 @@ const secondBytesMin = 16
 func (pi *Pipeline) checkSecondDirection(f *flow.Flow, l *flowState, b []byte) {
 	l.checkSecond = false
 	pi.probe = proto.Probe{
-		Dir: l.secondDir, Data: b[:min(len(b), proto.DetectBytesMax)], ServerPort: f.Server.Port(), ClientPort: f.Client.Port(),
+		Dir:        l.secondDir,
+		Data:       b[:min(len(b), proto.DetectBytesMax)],
+		ServerPort: f.Server.Port(),
+		ClientPort: f.Client.Port(),
 	}
 	found, _, pending := proto.Detect(pi.protocols, &pi.probe)
 	switch {

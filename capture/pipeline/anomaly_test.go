@@ -48,7 +48,8 @@ func TestOddRecognition(t *testing.T) {
 	f("HTTP to an SSH server", flow.AppEventMismatch, say{up, get}, say{down, ssh})
 	f("HTTP answered by noise", flow.AppEventOneDirection, say{up, get}, say{down, "\x00\x01\x02 this is no protocol at all, whatever it is"})
 	f("a server that answers unasked", flow.AppEventWrongDirection, say{down, ok}, say{up, get})
-	f("STARTTLS and no TLS", flow.AppEventNoTLS, say{down, "220 mail.test ESMTP\r\n"}, say{up, "EHLO a.test\r\n"}, say{down, "250-mail.test\r\n250 STARTTLS\r\n"},
+	f("STARTTLS and no TLS", flow.AppEventNoTLS, say{down, "220 mail.test ESMTP\r\n"}, say{up, "EHLO a.test\r\n"},
+		say{down, "250-mail.test\r\n250 STARTTLS\r\n"},
 		say{up, "STARTTLS\r\n"}, say{down, "220 go ahead\r\n"}, say{up, get}, say{down, ok})
 	var noise []say // more than recognition waits for
 	for i := range undetectedMax/10000 + 2 {

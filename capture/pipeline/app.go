@@ -239,7 +239,9 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, l *flowState, dir flo
 
 // setDetectedProtocol sets the flow's protocol and parser, and feeds the parser the buffered bytes of the other
 // direction.
-func (pi *Pipeline) setDetectedProtocol(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction, q *proto.Protocol) {
+func (pi *Pipeline) setDetectedProtocol(
+	p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction, q *proto.Protocol,
+) {
 	f.App, f.AppDir[dir], f.AppDone[dir] = q.App, q.App, true
 	pi.recordDetectionAnomalies(f, l, dir, q)
 	liftDepth(f, q)
@@ -293,7 +295,13 @@ func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, l *flowState, d
 	}
 	if l.parser == nil && !f.AppDone[dir] {
 		l.probes[dir]++
-		pi.probe = proto.Probe{Dir: dir, Data: p.Payload, Datagram: true, ServerPort: f.Server.Port(), ClientPort: f.Client.Port()}
+		pi.probe = proto.Probe{
+			Dir:        dir,
+			Data:       p.Payload,
+			Datagram:   true,
+			ServerPort: f.Server.Port(),
+			ClientPort: f.Client.Port(),
+		}
 		if found, _, _ := proto.Detect(pi.protocols, &pi.probe); found != nil {
 			pi.setDetectedProtocol(p, f, l, dir, found)
 		} else {

@@ -38,7 +38,8 @@ func (pi *Pipeline) matchExpectedFlow(p *packet.Packet, f *flow.Flow, l *flowSta
 		switch {
 		case p.Time.After(e.until):
 			continue
-		case !found && f.Kind == packet.KindTCP && e.Server == f.Server && (!e.Client.IsValid() || e.Client == f.Client.Addr()):
+		case !found && f.Kind == packet.KindTCP && e.Server == f.Server &&
+			(!e.Client.IsValid() || e.Client == f.Client.Addr()):
 			found = true
 			pi.assignProtocol(f, l, e.App, e.Data)
 			continue

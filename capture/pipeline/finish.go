@@ -37,7 +37,8 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	}
 	var rest [2]bool
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		rest[dir] = l.live.Changed[dir] || l.frames.Waiting(dir) || pi.streamInspected[dir] || len(pi.inspectors) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
+		rest[dir] = l.live.Changed[dir] || l.frames.Waiting(dir) || pi.streamInspected[dir] ||
+			len(pi.inspectors) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
 	}
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		if rest[dir] {

@@ -9,7 +9,8 @@ import (
 // Repairs selects the faults of mirror ports and offloading network cards for which a worker compensates. The zero
 // value selects none, like Suricata's defaults. Faults are counted either way.
 type Repairs struct {
-	// Offload uses the segments of a sender whose checksums are wrong from its first segment on. Those of other senders are still validated.
+	// Offload uses the segments of a sender whose checksums are wrong from its first segment on. Those of other senders
+	// are still validated.
 	Offload bool
 	// ZeroLength takes the frame's length where the IP header of a TCP segment says 0.
 	ZeroLength bool
@@ -19,7 +20,12 @@ type Repairs struct {
 
 // AllRepairs returns Repairs with everything enabled, which is a node's default.
 func AllRepairs() Repairs {
-	return Repairs{Offload: true, ZeroLength: true, VLAN: flow.VLANAuto, Repairs: stream.Repairs{SynAckFirst: true, OneSided: true, Midstream: true}}
+	return Repairs{
+		Offload:    true,
+		ZeroLength: true,
+		VLAN:       flow.VLANAuto,
+		Repairs:    stream.Repairs{SynAckFirst: true, OneSided: true, Midstream: true},
+	}
 }
 
 // MirrorStats count signs of a faulty capture. Sessions are counted when they end.
@@ -68,7 +74,12 @@ func (c *Config) Faults(s *Stats) []Fault {
 		{FaultVLAN, s.Flows.VLANMismatch, s.Flows.Created, r.VLAN != flow.VLANStrict},
 		{FaultSynAckFirst, m.SynAckFirst, s.Flows.TCP, r.SynAckFirst || c.Midstream || c.AsyncOneside},
 		{FaultOneSided, oneSided, m.Sessions, r.OneSided || c.AsyncOneside},
-		{FaultMidstream, m.Midstream, m.Sessions, r.Midstream || c.Midstream && (m.NoSynAck == 0 || r.OneSided || c.AsyncOneside)},
+		{
+			FaultMidstream,
+			m.Midstream,
+			m.Sessions,
+			r.Midstream || c.Midstream && (m.NoSynAck == 0 || r.OneSided || c.AsyncOneside),
+		},
 	}
 	if r.VLAN == flow.VLANStrict {
 		list[3].Of -= min(list[3].Of, list[3].Count)
@@ -96,7 +107,8 @@ func (pi *Pipeline) acceptChecksum(p *packet.Packet, l *flowState) bool {
 	if pi.cfg.IgnoreChecksums || p.TransportChecksum() != packet.ChecksumBad {
 		// A host that offloads still computes the checksum of some bare ACKs itself, and one in 65536 unfinished
 		// checksums is valid by chance.
-		if *from == checksumUnknown || *from == checksumOffloaded && (p.TCP.Flags&packet.SYN != 0 || len(p.Payload) > 0 && !p.Offloaded()) {
+		if *from == checksumUnknown ||
+			*from == checksumOffloaded && (p.TCP.Flags&packet.SYN != 0 || len(p.Payload) > 0 && !p.Offloaded()) {
 			*from = checksumValid
 		}
 		p.Dubious = p.Dubious || p.ZeroLength() && !pi.cfg.IgnoreChecksums

@@ -225,7 +225,8 @@ func TestFragmentsAndTunnels(t *testing.T) {
 	query := []byte("\x00\x07\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x07example\x03com\x00\x00\x01\x00\x01")
 	udp := packettest.UDP(src, dst, query)
 	part := func(off, n int, more uint16) {
-		c.Add(packettest.Ethernet(0x0800, packettest.IP4{Src: src.Addr(), Dst: dst.Addr(), Proto: 17, ID: 3, Frag: uint16(off/8) | more}.Packet(udp[off:off+n])))
+		c.Add(packettest.Ethernet(
+			0x0800, packettest.IP4{Src: src.Addr(), Dst: dst.Addr(), Proto: 17, ID: 3, Frag: uint16(off/8) | more}.Packet(udp[off:off+n])))
 	}
 	part(16, len(udp)-16, 0)
 	part(0, 16, 0x2000)

@@ -30,10 +30,11 @@ type Config struct {
 	// message that a parser has completed is inspected at once.
 	RawChunk int
 	Flow     flow.Config
-	Stream   stream.Config // Midstream, AsyncOneway and Raw are set from the above and from whether there are inspectors
-	Defrag   packet.DefragLimits
-	Limits   registry.Limits // of the protocol parsers
-	Files    *file.Config    // the data to keep and compute for files; nil is the default
+	// Midstream, AsyncOneway and Raw are set from the above and from whether there are inspectors
+	Stream stream.Config
+	Defrag packet.DefragLimits
+	Limits registry.Limits // of the protocol parsers
+	Files  *file.Config    // the data to keep and compute for files; nil is the default
 	// Frames returns the names of a protocol's frames that inspectors want. It is called when a flow's protocol is
 	// detected. nil means no frames.
 	Frames func(flow.App) []string

@@ -26,7 +26,14 @@ const (
 )
 
 // cutAfter is the number of payload bytes that are matched per direction, by level. It is read-only.
-var cutAfter = [LevelMax + 1]uint64{1: 512 << 10, 2: 128 << 10, 3: 32 << 10, levelCut: 8 << 10, levelLow: 8 << 10, levelAll: 8 << 10}
+var cutAfter = [LevelMax + 1]uint64{
+	1:        512 << 10,
+	2:        128 << 10,
+	3:        32 << 10,
+	levelCut: 8 << 10,
+	levelLow: 8 << 10,
+	levelAll: 8 << 10,
+}
 
 // bulkBytes is the payload size above which a flow counts as bulk.
 const bulkBytes = 1 << 20

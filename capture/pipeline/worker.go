@@ -184,7 +184,8 @@ func (pi *Pipeline) trackSegment(p *packet.Packet, f *flow.Flow, dir flow.Direct
 		return true // it stays in StateNew, which is evicted first, because one side is easy to spoof
 	}
 	switch f.TCP.State {
-	case stream.StateEstablished, stream.StateFinWait1, stream.StateFinWait2, stream.StateClosing, stream.StateCloseWait:
+	case stream.StateEstablished, stream.StateFinWait1, stream.StateFinWait2, stream.StateClosing,
+		stream.StateCloseWait:
 		pi.table.SetState(f, flow.StateEstablished)
 	case stream.StateLastAck, stream.StateTimeWait, stream.StateClosed:
 		pi.table.SetState(f, flow.StateClosed)

@@ -111,7 +111,9 @@ func ipv4ToUint32(a netip.Addr) uint32 {
 
 // flatten turns ranges, which may be nested, into adjacent intervals that do not overlap.
 func (t *Table) flatten(spans []span) {
-	slices.SortStableFunc(spans, func(a, b span) int { return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(b.last, a.last)) })
+	slices.SortStableFunc(spans, func(a, b span) int {
+		return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(b.last, a.last))
+	})
 	begin := func(at, place uint32) {
 		if n := len(t.starts); n > 0 && t.starts[n-1] == at {
 			t.placeIndex[n-1] = place
@@ -165,8 +167,15 @@ func (t *Table) Tag(e *event.Event) {
 	if t == nil {
 		return
 	}
-	t.tag(e, event.SourceIP, [4]event.Name{event.SourceGeoCountryName, event.SourceGeoRegionName, event.SourceGeoCityName, event.SourceASOrganizationName})
-	t.tag(e, event.DestinationIP, [4]event.Name{event.DestinationGeoCountryName, event.DestinationGeoRegionName, event.DestinationGeoCityName, event.DestinationASOrganizationName})
+	t.tag(e, event.SourceIP, [4]event.Name{
+		event.SourceGeoCountryName, event.SourceGeoRegionName, event.SourceGeoCityName, event.SourceASOrganizationName,
+	})
+	t.tag(e, event.DestinationIP, [4]event.Name{
+		event.DestinationGeoCountryName,
+		event.DestinationGeoRegionName,
+		event.DestinationGeoCityName,
+		event.DestinationASOrganizationName,
+	})
 }
 
 func (t *Table) tag(e *event.Event, of event.Name, names [4]event.Name) {

@@ -85,7 +85,8 @@ func (s *Sample) NewTap() *Tap { return &Tap{sample: s} }
 
 // Frame counts a frame, and copies it if the allowance permits.
 func (t *Tap) Frame(f *source.Frame) {
-	if left := t.excerptEnd - f.Time.Unix(); left <= 0 || left > int64(period/time.Second) { // the second case: the clock was set back
+	// the second case: the clock was set back
+	if left := t.excerptEnd - f.Time.Unix(); left <= 0 || left > int64(period/time.Second) {
 		t.Flush()
 		t.current.from = f.Time
 		t.excerptEnd = f.Time.Add(excerptDuration).Unix()

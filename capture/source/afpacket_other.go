@@ -22,7 +22,8 @@ func Live(iface string, rings int, _ LiveOptions) []Source {
 
 // CheckInterface fails: live capture needs Linux.
 func CheckInterface(iface string) error {
-	return fmt.Errorf("capturing %s: %w: live capture needs Linux, this is %s; read a capture file instead", iface, ErrPlatform, runtime.GOOS)
+	return fmt.Errorf("capturing %s: %w: live capture needs Linux, this is %s; read a capture file instead", iface,
+		ErrPlatform, runtime.GOOS)
 }
 
 // Run implements Source.

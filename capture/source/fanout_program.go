@@ -98,7 +98,8 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	if len(fragmented) > tunnelsMax {
 		s.jump("outer")
 	} else if len(fragmented) > 0 {
-		s.add(load(12, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(16, 4), bpf.LoadScratch{Dst: bpf.RegX, N: 0}, bpf.ALUOpX{Op: bpf.ALUOpXor},
+		s.add(load(12, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(16, 4), bpf.LoadScratch{Dst: bpf.RegX, N: 0},
+			bpf.ALUOpX{Op: bpf.ALUOpXor},
 			bpf.LoadConstant{Dst: bpf.RegX, Val: 0})
 		for _, key := range fragmented {
 			s.jumpIf(bpf.JumpEqual, uint32(key), "outer", "")
@@ -107,7 +108,8 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	s.add(load(6, 2))
 	s.jumpIf(bpf.JumpBitsSet, 0x3fff, "outer", "")
 	s.add(load(9, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(0, 1),
-		bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 15}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, plusX, bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 0})
+		bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 15}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, plusX, bpf.TAX{},
+		bpf.LoadScratch{Dst: bpf.RegA, N: 0})
 	// X points past the IP header.
 	s.jumpIf(bpf.JumpEqual, 4, "at4", "")
 	s.jumpIf(bpf.JumpEqual, 41, "inner6", "")
@@ -129,7 +131,8 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	s.add(bpf.TAX{})
 	s.jump("byVersion")
 	s.mark("geneve")
-	s.add(load(8, 1), bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 0x3f}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, plusX)
+	s.add(load(8, 1), bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 0x3f}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4},
+		plusX)
 	plus(16)
 	s.add(bpf.TAX{})
 	s.jump("ethernet")
@@ -143,7 +146,8 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	s.mark("gre") // flags and type; checksum, key and sequence number are four bytes each
 	s.add(load(2, 2), bpf.StoreScratch{Src: bpf.RegA, N: 1}, load(0, 2), bpf.StoreScratch{Src: bpf.RegA, N: 0})
 	for _, bit := range [...]uint32{15, 13, 12} {
-		s.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0}, bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: bit}, bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 1},
+		s.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0}, bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: bit},
+			bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 1},
 			bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, plusX, bpf.TAX{})
 	}
 	s.add(bpf.TXA{})
@@ -178,7 +182,8 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	s.mark("mix")
 	s.add(bpf.LoadScratch{Dst: bpf.RegX, N: 0}, bpf.LoadScratch{Dst: bpf.RegA, N: 1}, bpf.ALUOpX{Op: bpf.ALUOpXor},
 		bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 0x9e3779b1}, bpf.StoreScratch{Src: bpf.RegA, N: 2},
-		bpf.LoadScratch{Dst: bpf.RegA, N: 1}, plusX, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 0x85ebca6b}, bpf.LoadScratch{Dst: bpf.RegX, N: 2},
+		bpf.LoadScratch{Dst: bpf.RegA, N: 1}, plusX, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 0x85ebca6b},
+		bpf.LoadScratch{Dst: bpf.RegX, N: 2},
 		bpf.ALUOpX{Op: bpf.ALUOpXor}, bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: 16}, bpf.RetA{})
 	s.mark("none")
 	s.add(bpf.RetConstant{Val: 0})

@@ -80,7 +80,8 @@ func (in *input) skip(n int) { in.pos += n }
 func (in *input) buffered() []byte { return in.buf[in.pos:in.end] }
 
 func (in *input) formatError(format string, args ...any) error {
-	return fmt.Errorf("reading %s at byte %d: %w: %s", in.name, in.base+int64(in.pos), ErrFormat, fmt.Sprintf(format, args...))
+	return fmt.Errorf("reading %s at byte %d: %w: %s", in.name, in.base+int64(in.pos), ErrFormat,
+		fmt.Sprintf(format, args...))
 }
 
 func (in *input) linkTypeError(l packet.LinkType) error {

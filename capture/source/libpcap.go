@@ -21,8 +21,8 @@ type libpcap struct {
 	counts counts
 }
 
-// Libpcap returns a source that captures a network interface through libpcap (build tag libpcap, needs cgo). RingBytes is
-// its buffer; FanoutGroup has no meaning; the filter is libpcap's own.
+// Libpcap returns a source that captures a network interface through libpcap (build tag libpcap, needs cgo). RingBytes
+// is its buffer; FanoutGroup has no meaning; the filter is libpcap's own.
 func Libpcap(iface string, opts LiveOptions) Source {
 	opts.fill()
 	return &libpcap{iface: iface, opts: opts}
@@ -38,7 +38,10 @@ func (s *libpcap) open() (*pcap.Handle, error) {
 	}
 	defer in.CleanUp()
 	for _, err := range []error{
-		in.SetSnapLen(s.opts.SnapLen), in.SetPromisc(!s.opts.NoPromisc), in.SetTimeout(pollEveryPcap), in.SetBufferSize(s.opts.RingBytes),
+		in.SetSnapLen(s.opts.SnapLen),
+		in.SetPromisc(!s.opts.NoPromisc),
+		in.SetTimeout(pollEveryPcap),
+		in.SetBufferSize(s.opts.RingBytes),
 	} {
 		if err != nil {
 			return nil, err

@@ -14,7 +14,8 @@ type noLibpcap struct{ iface string }
 
 // Run implements Source.
 func (l noLibpcap) Run(context.Context, func(*Frame) error) error {
-	return fmt.Errorf("capturing %s: %w: built without libpcap; build with: go build -tags libpcap", l.iface, ErrPlatform)
+	return fmt.Errorf("capturing %s: %w: built without libpcap; build with: go build -tags libpcap", l.iface,
+		ErrPlatform)
 }
 
 // Counters implements Source.

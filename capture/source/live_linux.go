@@ -121,7 +121,9 @@ func (t *tap) openAll() error {
 	if ifc.Flags&net.FlagLoopback != 0 {
 		// The loopback device shows every packet twice, outgoing and incoming. Drop the outgoing copy.
 		skip, err := bpf.Assemble([]bpf.Instruction{
-			bpf.LoadExtension{Num: bpf.ExtType}, bpf.JumpIf{Cond: bpf.JumpNotEqual, Val: unix.PACKET_OUTGOING, SkipTrue: 1}, bpf.RetConstant{Val: 0},
+			bpf.LoadExtension{Num: bpf.ExtType},
+			bpf.JumpIf{Cond: bpf.JumpNotEqual, Val: unix.PACKET_OUTGOING, SkipTrue: 1},
+			bpf.RetConstant{Val: 0},
 		})
 		if err != nil {
 			return fmt.Errorf("assembling filter: %w", err)
@@ -132,7 +134,9 @@ func (t *tap) openAll() error {
 		t.rings[i], err = t.bind(i, ifc)
 		if err != nil {
 			if errors.Is(err, unix.EPERM) || errors.Is(err, unix.EACCES) {
-				return fmt.Errorf("%w: run as root, or give the program the capability: setcap cap_net_raw,cap_net_admin+ep FILE", ErrRights)
+				return fmt.Errorf(
+					"%w: run as root, or give the program the capability: setcap cap_net_raw,cap_net_admin+ep FILE",
+					ErrRights)
 			}
 			return err
 		}
@@ -254,7 +258,8 @@ func interfaceLink(iface string) (packet.LinkType, error) {
 	switch n {
 	case unix.ARPHRD_ETHER, unix.ARPHRD_LOOPBACK:
 		return packet.LinkEthernet, nil
-	case unix.ARPHRD_NONE, unix.ARPHRD_PPP, unix.ARPHRD_TUNNEL, unix.ARPHRD_TUNNEL6, unix.ARPHRD_SIT, unix.ARPHRD_IPGRE, unix.ARPHRD_RAWIP:
+	case unix.ARPHRD_NONE, unix.ARPHRD_PPP, unix.ARPHRD_TUNNEL, unix.ARPHRD_TUNNEL6, unix.ARPHRD_SIT,
+		unix.ARPHRD_IPGRE, unix.ARPHRD_RAWIP:
 		return packet.LinkRaw, nil
 	case unix.ARPHRD_IEEE80211, unix.ARPHRD_IEEE80211_PRISM, unix.ARPHRD_IEEE80211_RADIOTAP:
 		return 0, fmt.Errorf("%w: IEEE 802.11 monitor mode; capture the managed interface instead", ErrLinkType)
@@ -267,7 +272,8 @@ func interfaceLink(iface string) (packet.LinkType, error) {
 func deviceType(iface string) (int, error) {
 	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		b, readErr := os.ReadFile("/sys/class/net/" + iface + "/type") // no right to capture; that error is reported later
+		// no right to capture; that error is reported later
+		b, readErr := os.ReadFile("/sys/class/net/" + iface + "/type")
 		if readErr != nil {
 			return 0, err
 		}

@@ -58,7 +58,8 @@ func listCaptures(dir string) ([]string, error) {
 		return nil, fmt.Errorf("opening directory of captures: %w", err)
 	}
 	if len(entries) > directoryFilesMax {
-		return nil, fmt.Errorf("opening directory of captures: %s holds %d files, at most %d are read", dir, len(entries), directoryFilesMax)
+		return nil, fmt.Errorf("opening directory of captures: %s holds %d files, at most %d are read", dir,
+			len(entries), directoryFilesMax)
 	}
 	var list []string
 	for _, e := range entries {
@@ -105,7 +106,8 @@ func (fi *files) merge(ctx context.Context, list []string, clock *pacer, emit fu
 		}
 	}()
 	for ctx.Err() == nil {
-		for len(waiting) > 0 && len(active) < openMax && (len(active) == 0 || !waiting[0].first.After(active[0].f.Time)) {
+		for len(waiting) > 0 && len(active) < openMax &&
+			(len(active) == 0 || !waiting[0].first.After(active[0].f.Time)) {
 			m := waiting[0]
 			waiting = waiting[1:]
 			m.openedFile, err = open(m.path, &fi.counts, mergedReadAhead)

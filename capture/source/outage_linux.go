@@ -107,7 +107,8 @@ func (t *tap) rebind(i int) (*ring, error) {
 		return nil, nil //nolint:nilnil // not yet
 	}
 	if link, err := interfaceLink(t.iface); err != nil || link != t.link {
-		return nil, fmt.Errorf("the interface has come back as another kind (%s, was %s): start the capture anew", link, t.link)
+		return nil, fmt.Errorf("the interface has come back as another kind (%s, was %s): start the capture anew",
+			link, t.link)
 	}
 	return t.bind(i, ifc)
 }

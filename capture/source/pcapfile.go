@@ -17,8 +17,8 @@ import (
 type FileOptions struct {
 	// Speed is the replay speed: 0 as fast as possible, 1 as captured, 10 ten times as fast.
 	Speed float64
-	// Repeat is how many more times the files are read after the first; -1 until ctx is cancelled. Each round begins where
-	// the one before ended in time, so packet time never goes back.
+	// Repeat is how many more times the files are read after the first; -1 until ctx is cancelled. Each round begins
+	// where the one before ended in time, so packet time never goes back.
 	Repeat int
 	// Rebase shifts packet time so that the first packet has the time at which Run begins. It is the clock to use,
 	// usually time.Now; nil keeps the times of the file.
@@ -41,8 +41,8 @@ type files struct {
 // directory of them. "-" is standard input. Files are opened, and their headers checked, by Run.
 func PcapFile(path string, opts FileOptions) Source { return PcapFiles([]string{path}, opts) }
 
-// PcapFiles returns a source that reads several captures as one: packets come in the order of their time stamps, so that
-// the two directions of a tap, or the pieces of a rotated capture, fit together whatever their names. Each file is
+// PcapFiles returns a source that reads several captures as one: packets come in the order of their time stamps, so
+// that the two directions of a tap, or the pieces of a rotated capture, fit together whatever their names. Each file is
 // opened when time reaches its first packet, and packets within one file keep their order.
 func PcapFiles(paths []string, opts FileOptions) Source {
 	if opts.Sleep == nil {

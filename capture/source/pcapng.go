@@ -81,7 +81,8 @@ func (r *ngReader) readBlock() (uint32, []byte, error) {
 	}
 	total := r.order.Uint32(h[4:])
 	if total < 12 || total > blockBytesMax {
-		return 0, nil, r.in.formatError("a block claims %d bytes (between 12 and %d are possible)", total, blockBytesMax)
+		return 0, nil, r.in.formatError("a block claims %d bytes (between 12 and %d are possible)", total,
+			blockBytesMax)
 	}
 	b, err := r.in.peek((int(total) + 3) &^ 3)
 	if err != nil {

@@ -40,7 +40,8 @@ func newReader(r io.Reader, name string, c *counts, size int) (reader, error) {
 	head, err := in.peek(4)
 	if err != nil {
 		if errors.Is(err, io.EOF) || errors.Is(err, errTruncated) {
-			return nil, fmt.Errorf("reading %s: %w: it is %d bytes long, a capture file has at least %d", name, ErrFormat, len(in.buffered()), headerBytes)
+			return nil, fmt.Errorf("reading %s: %w: it is %d bytes long, a capture file has at least %d", name,
+				ErrFormat, len(in.buffered()), headerBytes)
 		}
 		return nil, err
 	}
@@ -52,7 +53,8 @@ func newReader(r io.Reader, name string, c *counts, size int) (reader, error) {
 	case le == magicNG:
 		return &ngReader{in: in, counts: c}, nil
 	case le == magicKuzn || be == magicKuzn:
-		return nil, fmt.Errorf("reading %s: %w: a modified pcap of old Linux libpcap; convert it with editcap -F pcap", name, ErrFormat)
+		return nil, fmt.Errorf("reading %s: %w: a modified pcap of old Linux libpcap; convert it with editcap -F pcap",
+			name, ErrFormat)
 	}
 	return nil, fmt.Errorf("reading %s: %w: it begins with % x, neither pcap nor pcapng", name, ErrFormat, head)
 }

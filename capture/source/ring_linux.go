@@ -41,7 +41,8 @@ const (
 var native = binary.NativeEndian
 
 func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
-	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0) // protocol 0: nothing arrives before bind
+	// protocol 0: nothing arrives before bind
+	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +59,10 @@ func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
 		return nil, fmt.Errorf("reserve: %w", err)
 	}
 	req := unix.TpacketReq3{
-		Block_size: uint32(r.blockSize), Block_nr: uint32(r.blocks), Frame_size: 2048, Frame_nr: uint32(r.blockSize / 2048 * r.blocks),
+		Block_size:     uint32(r.blockSize),
+		Block_nr:       uint32(r.blocks),
+		Frame_size:     2048,
+		Frame_nr:       uint32(r.blockSize / 2048 * r.blocks),
 		Retire_blk_tov: uint32(max(o.BlockTimeout/time.Millisecond, 1)),
 	}
 	if err := unix.SetsockoptTpacketReq3(fd, unix.SOL_PACKET, unix.PACKET_RX_RING, &req); err != nil {
@@ -72,7 +76,10 @@ func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
 	if err := r.setFilter([]bpf.RawInstruction{{Op: 0x06}}); err != nil {
 		return nil, err
 	}
-	if err := unix.Bind(fd, &unix.SockaddrLinklayer{Protocol: native.Uint16([]byte{unix.ETH_P_ALL >> 8, unix.ETH_P_ALL & 0xff}) /* in network order */, Ifindex: ifc.Index}); err != nil {
+	if err := unix.Bind(fd, &unix.SockaddrLinklayer{
+		Protocol: native.Uint16([]byte{unix.ETH_P_ALL >> 8, unix.ETH_P_ALL & 0xff}), /* in network order */
+		Ifindex:  ifc.Index,
+	}); err != nil {
 		return nil, fmt.Errorf("bind: %w", err)
 	}
 	if !o.NoPromisc && ifc.Flags&net.FlagLoopback == 0 {
@@ -151,7 +158,8 @@ func (r *ring) wait(d time.Duration) (bool, error) {
 		return true, nil
 	}
 	if fds[0].Revents&(unix.POLLERR|unix.POLLNVAL) != 0 {
-		_, _ = unix.GetsockoptInt(r.fd, unix.SOL_SOCKET, unix.SO_ERROR) // reading clears the error, so that the ring can be reused
+		// reading clears the error, so that the ring can be reused
+		_, _ = unix.GetsockoptInt(r.fd, unix.SOL_SOCKET, unix.SO_ERROR)
 		return false, errDown
 	}
 	return false, nil

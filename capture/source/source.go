@@ -63,8 +63,13 @@ const publishIntervalFrames = 64
 
 func (c *counts) load() Counters {
 	return Counters{
-		Frames: c.frames.Load(), Bytes: c.bytes.Load(), Filtered: c.filtered.Load(), KernelDrops: c.drops.Load(), Outages: c.outages.Load(),
-		Truncated: c.truncated.Load(), Invalid: c.invalid.Load(),
+		Frames:      c.frames.Load(),
+		Bytes:       c.bytes.Load(),
+		Filtered:    c.filtered.Load(),
+		KernelDrops: c.drops.Load(),
+		Outages:     c.outages.Load(),
+		Truncated:   c.truncated.Load(),
+		Invalid:     c.invalid.Load(),
 	}
 }
 

@@ -22,6 +22,7 @@ func hashAddressPair(p *packet.Packet) (h uint16, ok bool) {
 }
 
 func mix(a [16]byte) uint64 {
-	hi, lo := bits.Mul64(binary.BigEndian.Uint64(a[:8])^0x2d358dccaa6c78a5, binary.BigEndian.Uint64(a[8:])^0x8bb84b93962eacc9)
+	hi, lo := bits.Mul64(binary.BigEndian.Uint64(a[:8])^0x2d358dccaa6c78a5,
+		binary.BigEndian.Uint64(a[8:])^0x8bb84b93962eacc9)
 	return hi ^ lo
 }

@@ -106,8 +106,8 @@ func (s *Spread) releaseToken() {
 // but which packet exhausts a host's threshold then varies between runs.
 func (s *Spread) Unordered() { s.unordered = true }
 
-// Run reads src to its end, or until ctx is cancelled, and flushes the workers. The error is the source's. It is called once for each source;
-// numbers of frames go on from one to the next.
+// Run reads src to its end, or until ctx is cancelled, and flushes the workers. The error is the source's. It is called
+// once for each source; numbers of frames go on from one to the next.
 func (s *Spread) Run(ctx context.Context, src source.Source) error {
 	s.order.start(s.number)
 	var group sync.WaitGroup

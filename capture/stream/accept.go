@@ -88,7 +88,8 @@ func (s *side) recordFIN(offset int64) {
 // applies only if both sides negotiated timestamps. Hosts tolerate one tick back.
 func (s *Session) isTimestampOld(last uint32, sender *side, p *packet.Packet, dir Direction) bool {
 	o := &p.TCP.Options
-	return s.timestamps && o.HasTimestamp && sender.hasTS && int32(o.TSVal-last) < -1 && p.Time.UnixNano()-s.lastTS[dir] < tsIdleMax
+	return s.timestamps && o.HasTimestamp && sender.hasTS && int32(o.TSVal-last) < -1 &&
+		p.Time.UnixNano()-s.lastTS[dir] < tsIdleMax
 }
 
 // isAckValid reports whether ack is within the data that may have been sent.
@@ -170,7 +171,8 @@ func outOfWindowEvent(st State, fin bool) Event {
 // applyAck records the acknowledgement and window that the sender's packet announces for the receiver's bytes.
 func (s *Session) applyAck(sender, receiver *side, t *packet.TCPHeader, ack int64) {
 	receiver.acked = max(receiver.acked, ack)
-	if receiver.fin >= 0 && ack > receiver.fin+1 && ack <= receiver.next { // later bytes are acknowledged, so that FIN never arrived
+	// later bytes are acknowledged, so that FIN never arrived
+	if receiver.fin >= 0 && ack > receiver.fin+1 && ack <= receiver.next {
 		receiver.fin = -1
 	}
 	scale := uint8(0)
@@ -186,7 +188,8 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 	end := off + int64(len(payload))
 	if end <= sender.next && off < sender.next {
 		a.stats.Retransmitted++
-		if s.State > StateEstablished { // normal before the close, and the rules that count this event do not expect it then
+		// normal before the close, and the rules that count this event do not expect it then
+		if s.State > StateEstablished {
 			Note(p, EventRetransmission)
 		}
 	}

@@ -42,8 +42,16 @@ func TestEventsByState(t *testing.T) {
 		{"client's FIN, ACK out of order", stream.EventCloseWaitAckOutOfWindow, []step{open, clientFIN, down(ack, far, 1, "x")}},
 		{"client's FIN, FIN out of order", stream.EventCloseWaitFinOutOfWindow, []step{open, clientFIN, down(fin, far, 1, "x")}},
 		{"SYN and FIN", stream.EventFinSyn, []step{open, up(packet.SYN|packet.FIN, 0, 0, "")}},
-		{"simultaneous open, wrong ACK", stream.EventSynAck4WHSWrongAck, []step{simultaneous, func(f *feeder) { f.send(0, f.isn[0], f.isn[1]+7, packet.SYN|packet.ACK, nil) }}},
-		{"simultaneous open, wrong SYN", stream.EventSynAck4WHSWrongSyn, []step{simultaneous, func(f *feeder) { f.send(0, f.isn[0]+7, f.isn[1]+1, packet.SYN|packet.ACK, nil) }}},
+		{
+			"simultaneous open, wrong ACK",
+			stream.EventSynAck4WHSWrongAck,
+			[]step{simultaneous, func(f *feeder) { f.send(0, f.isn[0], f.isn[1]+7, packet.SYN|packet.ACK, nil) }},
+		},
+		{
+			"simultaneous open, wrong SYN",
+			stream.EventSynAck4WHSWrongSyn,
+			[]step{simultaneous, func(f *feeder) { f.send(0, f.isn[0]+7, f.isn[1]+1, packet.SYN|packet.ACK, nil) }},
+		},
 		{"simultaneous open, fifth packet out of order", stream.Event4WHSWrongSeq, []step{simultaneous, down(ack, 7, 0, "")}},
 		{"simultaneous open, fifth packet with a wrong ACK", stream.Event4WHSInvalidAck, []step{simultaneous, down(ack, 0, 7, "")}},
 	} {

@@ -102,7 +102,8 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	}
 	x.started = true
 	w.delivered = max(w.delivered, to)
-	if c.Gap && !w.gapDeliveredOnce { // Suricata presents the data after a gap twice; do the same so that alert counts match
+	// Suricata presents the data after a gap twice; do the same so that alert counts match
+	if c.Gap && !w.gapDeliveredOnce {
 		w.gapDeliveredOnce = true
 		return true
 	}

@@ -2,8 +2,9 @@ package stream
 
 import "fengsui/capture/packet"
 
-// Repairs say which sessions are followed although the capture lacks part of their handshake. Unlike with Config.Midstream and Config.AsyncOneway, such a
-// session is only a guess: a real handshake replaces it, and the usual checks apply again as soon as both sides are seen.
+// Repairs say which sessions are followed although the capture lacks part of their handshake. Unlike with
+// Config.Midstream and Config.AsyncOneway, such a session is only a guess: a real handshake replaces it, and the usual
+// checks apply again as soon as both sides are seen.
 type Repairs struct {
 	SynAckFirst bool // the SYN/ACK is captured before its SYN
 	OneSided    bool // only one direction is captured
@@ -37,7 +38,8 @@ func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok
 		s.seenDir = dir
 		return false, !a.cfg.Repairs.OneSided
 	case !s.Async || dir == s.seenDir:
-	case kind == packet.SYN|packet.ACK && !s.Midstream && t.Seq == x.isn && t.Ack == y.isn+1: // the SYN/ACK was only captured late
+	case kind == packet.SYN|packet.ACK && !s.Midstream && t.Seq == x.isn && t.Ack == y.isn+1:
+		// the SYN/ACK was only captured late
 		x.wscale = t.Options.WScale
 		x.hasTS = t.Options.HasTimestamp
 		x.ts = t.Options.TSVal

@@ -28,7 +28,8 @@ const (
 
 // stateNames is indexed by State. It is read-only.
 var stateNames = [...]string{
-	"none", "syn_sent", "syn_recv", "established", "fin_wait1", "fin_wait2", "time_wait", "last_ack", "close_wait", "closing", "closed",
+	"none", "syn_sent", "syn_recv", "established", "fin_wait1",
+	"fin_wait2", "time_wait", "last_ack", "close_wait", "closing", "closed",
 }
 
 // String returns the state's name in flow records.
@@ -64,17 +65,18 @@ type side struct {
 	alwaysLooksLost bool  // even its first packet looked like one that hosts drop, so that sign is ignored
 	hasTS           bool
 	ts              uint32
-	hasMaybeTS      bool    // maybeTS is set
-	maybeTS         uint32  // from a packet whose acknowledgement is too old; some hosts take its timestamp before dropping it
-	fin             int64   // offset of its FIN, -1 when none was seen
-	depthReached    bool    // the depth limit was reached
-	depthAt         int64   // offset of the depth limit
-	gaps            int64   // bytes lost
-	started         bool    // Raw has delivered some of its bytes
-	urgent          []int64 // offsets of urgent bytes that have been taken out of the stream, sorted
-	hasUrgent       bool    // urgentOffset is set
-	urgentOffset    int64   // offset of the urgent byte that the application has not reached yet
-	win             window
+	hasMaybeTS      bool // maybeTS is set
+	// from a packet whose acknowledgement is too old; some hosts take its timestamp before dropping it
+	maybeTS      uint32
+	fin          int64   // offset of its FIN, -1 when none was seen
+	depthReached bool    // the depth limit was reached
+	depthAt      int64   // offset of the depth limit
+	gaps         int64   // bytes lost
+	started      bool    // Raw has delivered some of its bytes
+	urgent       []int64 // offsets of urgent bytes that have been taken out of the stream, sorted
+	hasUrgent    bool    // urgentOffset is set
+	urgentOffset int64   // offset of the urgent byte that the application has not reached yet
+	win          window
 }
 
 // Opening holds the parameters of a SYN. The zero value means no SYN.
@@ -87,12 +89,29 @@ type Opening struct {
 
 func openingOf(p *packet.Packet) Opening {
 	o := &p.TCP.Options
-	return Opening{seen: true, lost: p.Lost(), hasTS: o.HasTimestamp, signed: o.Signed, ttl: p.TTL, wscale: o.WScale, seq: p.TCP.Seq, ts: o.TSVal}
+	return Opening{
+		seen:   true,
+		lost:   p.Lost(),
+		hasTS:  o.HasTimestamp,
+		signed: o.Signed,
+		ttl:    p.TTL,
+		wscale: o.WScale,
+		seq:    p.TCP.Seq,
+		ts:     o.TSVal,
+	}
 }
 
 // currentOpening returns the parameters of the side's own SYN.
 func (s *side) currentOpening() Opening {
-	return Opening{seen: true, lost: s.alwaysLooksLost, hasTS: s.hasTS, ttl: s.ttl, wscale: s.wscale, seq: s.isn, ts: s.ts}
+	return Opening{
+		seen:   true,
+		lost:   s.alwaysLooksLost,
+		hasTS:  s.hasTS,
+		ttl:    s.ttl,
+		wscale: s.wscale,
+		seq:    s.isn,
+		ts:     s.ts,
+	}
 }
 
 // synAck is one of several SYN/ACKs with different numbers.

@@ -379,9 +379,11 @@ func BenchmarkStream(b *testing.B) {
 	f.handshake()
 	var c stream.Chunk
 	var data, ack packet.Packet
-	raw := packettest.IP(client.Addr(), server.Addr(), 6, packettest.TCP{SrcPort: 1, DstPort: 2, Ack: f.isn[1] + 1, Flags: packet.ACK, Window: 65535}.Segment(client.Addr(), server.Addr(), make([]byte, 1400)))
+	raw := packettest.IP(client.Addr(), server.Addr(), 6,
+		packettest.TCP{SrcPort: 1, DstPort: 2, Ack: f.isn[1] + 1, Flags: packet.ACK, Window: 65535}.Segment(client.Addr(), server.Addr(), make([]byte, 1400)))
 	data.Decode(f.now, raw, len(raw), packet.LinkRaw)
-	raw = packettest.IP(server.Addr(), client.Addr(), 6, packettest.TCP{SrcPort: 2, DstPort: 1, Seq: f.isn[1] + 1, Flags: packet.ACK, Window: 65535}.Segment(server.Addr(), client.Addr(), nil))
+	raw = packettest.IP(server.Addr(), client.Addr(), 6,
+		packettest.TCP{SrcPort: 2, DstPort: 1, Seq: f.isn[1] + 1, Flags: packet.ACK, Window: 65535}.Segment(server.Addr(), client.Addr(), nil))
 	ack.Decode(f.now, raw, len(raw), packet.LinkRaw)
 	seq := f.isn[0] + 1
 	b.ReportAllocs()

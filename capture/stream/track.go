@@ -7,8 +7,8 @@ import (
 )
 
 // Packet takes one TCP packet of the session, sent by the side dir (ToServer = by the client). It returns whether the
-// packet fits the session; only then was its payload used. A packet without session (no SYN seen, no mid-stream pick-up)
-// leaves the session in StateNone. Slices that Ready and Raw returned before are invalid after the call.
+// packet fits the session; only then was its payload used. A packet without session (no SYN seen, no mid-stream
+// pick-up) leaves the session in StateNone. Slices that Ready and Raw returned before are invalid after the call.
 func (a *Assembler) Packet(s *Session, p *packet.Packet, dir Direction) bool {
 	a.pool.recycle()
 	ok := a.step(s, p, dir)
@@ -50,7 +50,8 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 		return a.handleReset(s, p, dir)
 	case f&packet.SYN != 0:
 		s.noteLateSyn(p, dir)
-		if f&packet.ACK == 0 && dir == packet.ToServer && p.TCP.Seq != s.side[dir].isn && !s.isLikelyDropped(&s.side[dir], &s.side[dir.Other()], p) {
+		if f&packet.ACK == 0 && dir == packet.ToServer && p.TCP.Seq != s.side[dir].isn &&
+			!s.isLikelyDropped(&s.side[dir], &s.side[dir.Other()], p) {
 			s.pendingSyn = openingOf(p)
 		}
 		return false
@@ -72,12 +73,14 @@ func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 	case f&packet.SYN == 0 || f&(packet.RST|packet.FIN) != 0:
 		return Opening{}, false
 	case f&packet.ACK != 0: // the server answers a SYN that was ignored, and this is no repeat of its old SYN/ACK
-		return s.pendingSyn, s.pendingSyn.seen && dir == packet.ToClient && p.TCP.Ack == s.pendingSyn.seq+1 && p.TCP.Seq != y.isn
+		return s.pendingSyn, s.pendingSyn.seen && dir == packet.ToClient && p.TCP.Ack == s.pendingSyn.seq+1 &&
+			p.TCP.Seq != y.isn
 	case dir == packet.ToClient:
 		return Opening{}, ended
 	}
 	// A SYN with the same sequence number is a retransmission, unless the session was established and has ended since.
-	wasEstablished := s.Reset && s.stateBeforeReset >= StateEstablished || !s.Reset && s.State != StateCloseWait && s.State != StateClosing
+	wasEstablished := s.Reset && s.stateBeforeReset >= StateEstablished ||
+		!s.Reset && s.State != StateCloseWait && s.State != StateClosing
 	return Opening{}, ended && (p.TCP.Seq != x.isn || wasEstablished)
 }
 
@@ -177,7 +180,8 @@ func (a *Assembler) storeSynPayload(s *Session, x *side, p *packet.Packet) {
 	if what, _ := x.win.insert(0, p.Payload, 0, &a.cfg, &a.pool); what == stored {
 		s.synData = int64(len(p.Payload))
 		x.next = s.synData
-		p.InStream = p.TCP.Options.FastOpen // without Fast Open, SYN data is inspected as a packet, since servers seldom accept it
+		// without Fast Open, SYN data is inspected as a packet, since servers seldom accept it
+		p.InStream = p.TCP.Options.FastOpen
 	}
 }
 

@@ -30,7 +30,8 @@ func System(e *event.Event, path, value string) {
 	Data(e, path, value)
 }
 
-// Data adds a value of the event's own data under the name that Windows gives it. Values of one name that follow each other are a list.
+// Data adds a value of the event's own data under the name that Windows gives it. Values of one name that follow each
+// other are a list.
 func Data(e *event.Event, key, value string) {
 	if value == "" {
 		return

@@ -142,9 +142,12 @@ func readDataElement(e *event.Event, v *fastjson.Value) {
 
 // systemKeys are the members of a flat object that belong to the System element; all others are event data.
 var systemKeys = map[string]bool{
-	"EventID": true, "Channel": true, "Computer": true, "Hostname": true, "ComputerName": true, "SourceName": true, "Provider_Name": true,
-	"ProviderGuid": true, "Provider_Guid": true, "EventRecordID": true, "TimeCreated": true, "TimeCreated_SystemTime": true, "Keywords": true, "Task": true,
-	"Opcode": true, "Level": true, "Version": true, "Execution_ProcessID": true, "Execution_ThreadID": true, "Security_UserID": true,
+	"EventID": true, "Channel": true, "Computer": true,
+	"Hostname": true, "ComputerName": true, "SourceName": true, "Provider_Name": true,
+	"ProviderGuid": true, "Provider_Guid": true, "EventRecordID": true,
+	"TimeCreated": true, "TimeCreated_SystemTime": true, "Keywords": true, "Task": true,
+	"Opcode": true, "Level": true, "Version": true,
+	"Execution_ProcessID": true, "Execution_ThreadID": true, "Security_UserID": true,
 }
 
 func readFlat(e *event.Event, v *fastjson.Value) {
@@ -195,7 +198,8 @@ func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 	}
 	e.Str(event.Message, firstText(v.Get("message")))
 	v.GetObject().Visit(func(key []byte, m *fastjson.Value) { // values that a module has moved to ECS names
-		if name := string(key); m.Type() == fastjson.TypeObject && !slices.Contains([]string{"winlog", "event", "@metadata", "agent", "ecs", "log"}, name) {
+		if name := string(key); m.Type() == fastjson.TypeObject &&
+			!slices.Contains([]string{"winlog", "event", "@metadata", "agent", "ecs", "log"}, name) {
 			addByPath(e, name, m, 1)
 		}
 	})

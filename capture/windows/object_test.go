@@ -38,7 +38,11 @@ func TestHead(t *testing.T) {
 		t.Errorf("time %s", got)
 	}
 	for name, want := range map[string]string{
-		"winlog.provider_name": "P", "winlog.provider_guid": "G", "winlog.channel": "System", "winlog.process.pid": "7", "winlog.event_data.Channel": "Application",
+		"winlog.provider_name":      "P",
+		"winlog.provider_guid":      "G",
+		"winlog.channel":            "System",
+		"winlog.process.pid":        "7",
+		"winlog.event_data.Channel": "Application",
 	} {
 		if got := e.TextOf(name); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)

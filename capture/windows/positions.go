@@ -40,7 +40,8 @@ type eventKey struct {
 var valueNames = func() map[eventKey][]string {
 	all := map[eventKey][]string{}
 	accounts := strings.NewReplacer(
-		"SUBJECT", "SubjectUserSid SubjectUserName SubjectDomainName SubjectLogonId:64", "TARGET", "TargetUserName TargetDomainName TargetSid")
+		"SUBJECT", "SubjectUserSid SubjectUserName SubjectDomainName SubjectLogonId:64",
+		"TARGET", "TargetUserName TargetDomainName TargetSid")
 	for line := range strings.SplitSeq(strings.TrimSpace(positionList), "\n") {
 		parts := strings.Split(line, "|")
 		for text := range strings.FieldsSeq(parts[1]) {

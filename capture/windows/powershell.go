@@ -26,9 +26,11 @@ func isPowerShellRecord(v *fastjson.Value) bool {
 		return false
 	}
 	if v.Exists("Id") {
-		return count("ProviderName", "LogName", "TimeCreated", "LevelDisplayName", "TaskDisplayName", "ContainerLog") >= 2
+		return count("ProviderName", "LogName", "TimeCreated", "LevelDisplayName", "TaskDisplayName",
+			"ContainerLog") >= 2
 	}
-	return count("TimeGenerated", "TimeWritten", "ReplacementStrings") > 0 && count("EntryType", "MachineName", "Message", "ReplacementStrings") > 0
+	return count("TimeGenerated", "TimeWritten", "ReplacementStrings") > 0 &&
+		count("EntryType", "MachineName", "Message", "ReplacementStrings") > 0
 }
 
 // recordID returns the event's id. InstanceId has qualifiers in its upper bits.
@@ -107,11 +109,13 @@ func channelOf(provider string, id uint64) string {
 	return ""
 }
 
-// setRecordTime reads "/Date(milliseconds)/" of Windows PowerShell and the ISO time of later versions. Any other is local time, and left to the pack.
+// setRecordTime reads "/Date(milliseconds)/" of Windows PowerShell and the ISO time of later versions. Any other is
+// local time, and left to the pack.
 func setRecordTime(e *event.Event, text string) {
 	if rest, ok := strings.CutPrefix(text, "/Date("); ok {
 		const latest = 1 << 43 // nanoseconds of later times do not fit
-		if ms, err := strconv.ParseInt(rest[:max(0, strings.IndexAny(rest, "+-)"))], 10, 64); err == nil && ms < latest {
+		if ms, err := strconv.ParseInt(rest[:max(0, strings.IndexAny(rest, "+-)"))], 10,
+			64); err == nil && ms < latest {
 			e.Time = time.UnixMilli(ms).UnixNano()
 			return
 		}
@@ -123,7 +127,8 @@ func setRecordTime(e *event.Event, text string) {
 	Data(e, "EventTime", text)
 }
 
-// recordValues returns the event's values in their order. There are none when ConvertTo-Json, for lack of -Depth, wrote only their type.
+// recordValues returns the event's values in their order. There are none when ConvertTo-Json, for lack of -Depth, wrote
+// only their type.
 func recordValues(v *fastjson.Value) []string {
 	var values []string
 	for _, item := range cmp.Or(v.Get("Properties"), v.Get("ReplacementStrings")).GetArray() {

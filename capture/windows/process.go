@@ -9,17 +9,25 @@ import (
 
 // integrityLevels maps the mandatory label SIDs of event 4688 to Sysmon's level names. It is read-only.
 var integrityLevels = map[string]string{
-	"S-1-16-0": "Untrusted", "S-1-16-4096": "Low", "S-1-16-8192": "Medium", "S-1-16-8448": "MediumPlus", "S-1-16-12288": "High", "S-1-16-16384": "System",
+	"S-1-16-0":     "Untrusted",
+	"S-1-16-4096":  "Low",
+	"S-1-16-8192":  "Medium",
+	"S-1-16-8448":  "MediumPlus",
+	"S-1-16-12288": "High",
+	"S-1-16-16384": "System",
 	"S-1-16-20480": "Protected",
 }
 
 // serviceAccounts maps SIDs to the standard names of the accounts that event 4688 names after the computer or in the
 // local language. It is read-only.
 var serviceAccounts = map[string]string{
-	"S-1-5-18": `NT AUTHORITY\SYSTEM`, "S-1-5-19": `NT AUTHORITY\LOCAL SERVICE`, "S-1-5-20": `NT AUTHORITY\NETWORK SERVICE`,
+	"S-1-5-18": `NT AUTHORITY\SYSTEM`,
+	"S-1-5-19": `NT AUTHORITY\LOCAL SERVICE`,
+	"S-1-5-20": `NT AUTHORITY\NETWORK SERVICE`,
 }
 
-// Complete is called when all of an event is read. It gives Security event 4688 the fields that Sysmon has for a new process, which rules ask for.
+// Complete is called when all of an event is read. It gives Security event 4688 the fields that Sysmon has for a new
+// process, which rules ask for.
 func Complete(e *event.Event) {
 	text := func(name event.Name) string {
 		if f := e.Find(name); f != nil {
@@ -68,7 +76,12 @@ func Complete(e *event.Event) {
 	if name, ok := strings.CutSuffix(label, " Mandatory Level"); ok { // as the event's text has it
 		level = name[strings.LastIndexByte(name, '\\')+1:]
 	}
-	for _, f := range [][2]string{{"User", account(role)}, {"ParentUser", account("Subject")}, {"LogonId", data(role + "LogonId")}, {"IntegrityLevel", level}} {
+	for _, f := range [][2]string{
+		{"User", account(role)},
+		{"ParentUser", account("Subject")},
+		{"LogonId", data(role + "LogonId")},
+		{"IntegrityLevel", level},
+	} {
 		if data(f[0]) == "" {
 			Data(e, f[0], f[1])
 		}

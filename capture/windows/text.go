@@ -46,7 +46,8 @@ func Text(e *event.Event, id uint64, provider, text string) {
 		v.name = nameFor(id, v.name)
 		if i := indexOf(v.name); i < 0 {
 			found = append(found, v)
-		} else if v.name == "IpAddress" || v.name == "IpPort" { // the last one wins: a client chooses the earlier names and could inject a label
+		} else if v.name == "IpAddress" || v.name == "IpPort" {
+			// the last one wins: a client chooses the earlier names and could inject a label
 			found[i] = v
 		}
 	}
@@ -83,7 +84,8 @@ func nameFor(id uint64, name string) string {
 
 // splitAtLabels cuts a text at the labels that are known.
 func splitAtLabels(text string, known map[string]string, id uint64) []labelledValue {
-	if i := strings.LastIndexByte(text, '\t'); i > 0 && strings.Trim(text[i+1:], "0123456789") == "" && !strings.HasSuffix(strings.TrimRight(text[:i], "\t "), ":") {
+	if i := strings.LastIndexByte(text, '\t'); i > 0 && strings.Trim(text[i+1:], "0123456789") == "" &&
+		!strings.HasSuffix(strings.TrimRight(text[:i], "\t "), ":") {
 		text = text[:i] // Snare's counter
 	}
 	var list []labelledValue
@@ -101,14 +103,17 @@ func splitAtLabels(text string, known map[string]string, id uint64) []labelledVa
 		}
 		list = append(list, labelledValue{name: name})
 		from = at + len(string(r))
-		if name == "CommandLine" && id == 4688 || name == "TaskContent" || len(list) == labelsMax { // labels within these are text
+		// labels within these are text
+		if name == "CommandLine" && id == 4688 || name == "TaskContent" || len(list) == labelsMax {
 			break
 		}
 	}
 	if n := len(list); n > 0 {
 		rest := text[from:]
 		end := -1
-		for _, note := range []string{"Token Elevation Type indicates", "“令牌提升类型”", `"令牌提升类型"`, "令牌提升类型表示", "令牌提升类型指示"} {
+		for _, note := range []string{
+			"Token Elevation Type indicates", "“令牌提升类型”", `"令牌提升类型"`, "令牌提升类型表示", "令牌提升类型指示",
+		} {
 			end = max(end, strings.LastIndex(rest, note))
 		}
 		if end >= 0 {
@@ -147,7 +152,8 @@ func trimValue(name, text string) string {
 	case "LogonType", "Status", "SubStatus", "IpAddress", "IpPort", "SourcePort", "KeyLength", "+LogonId":
 		text, _, _ = strings.Cut(text, " ")
 	}
-	if strings.HasSuffix(text, ":") || strings.HasSuffix(text, "：") { // the value is empty, and a label follows that is not known
+	// the value is empty, and a label follows that is not known
+	if strings.HasSuffix(text, ":") || strings.HasSuffix(text, "：") {
 		return ""
 	}
 	return text

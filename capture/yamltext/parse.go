@@ -129,7 +129,8 @@ func checkLimits(tokens token.Tokens) *Error {
 // keyStart finds where the key before a colon begins, with its tag and anchor.
 func keyStart(tokens token.Tokens, colon int) int {
 	i := colon
-	for i > 0 && tokens[i-1].Position.Line == tokens[colon].Position.Line && tokens[i-1].Indicator != token.BlockStructureIndicator &&
+	for i > 0 && tokens[i-1].Position.Line == tokens[colon].Position.Line &&
+		tokens[i-1].Indicator != token.BlockStructureIndicator &&
 		tokens[i-1].Indicator != token.FlowCollectionIndicator {
 		i--
 	}

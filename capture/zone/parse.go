@@ -22,8 +22,8 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", e.Name, e.Line, e.Column, e.Reason)
 }
 
-// Parse reads a zone file: a line for each zone with name, kind and members, and comments after #. Lines of one name add
-// up.
+// Parse reads a zone file: a line for each zone with name, kind and members, and comments after #. Lines of one name
+// add up.
 //
 //	office    in-vpc     10.1.0.0/16 10.2.0.0/16
 //	tenant-7  in-vpc     vni:7007 10.0.0.0/8

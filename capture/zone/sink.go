@@ -24,8 +24,8 @@ func (s *Sink) Event(e *event.Event) {
 	s.next.Event(e)
 }
 
-// Tag adds the zones of an event's source and destination, the class and the direction of its flow. Tags of the flow are
-// read from the event: the innermost VLAN and the VNI.
+// Tag adds the zones of an event's source and destination, the class and the direction of its flow. Tags of the flow
+// are read from the event: the innermost VLAN and the VNI.
 func (t *Table) Tag(e *event.Event) {
 	if t.Empty() {
 		return
@@ -39,7 +39,8 @@ func (t *Table) Tag(e *event.Event) {
 	if vlan == nil {
 		vlan = e.Find(event.NetworkVLANID)
 	}
-	p := t.Path(e.Address(source), e.Address(destination), uint16(fieldNumber(vlan)), uint32(fieldNumber(e.Find(event.NetworkVNI))))
+	p := t.Path(e.Address(source), e.Address(destination), uint16(fieldNumber(vlan)),
+		uint32(fieldNumber(e.Find(event.NetworkVNI))))
 	from, to := p.Names()
 	e.Str(event.ObserverIngressZone, from)
 	e.Str(event.ObserverEgressZone, to)

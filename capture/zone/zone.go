@@ -320,7 +320,13 @@ const (
 // Label writes the path into an alert's metadata.
 func (p Path) Label(metadata map[string][]string) {
 	src, dst := p.Names()
-	for _, l := range [...][2]string{{LabelSource, src}, {LabelDestination, dst}, {LabelClass, p.Class.String()}, {"zone_direction", p.Class.Direction()}, {LabelWay, p.Way()}} {
+	for _, l := range [...][2]string{
+		{LabelSource, src},
+		{LabelDestination, dst},
+		{LabelClass, p.Class.String()},
+		{"zone_direction", p.Class.Direction()},
+		{LabelWay, p.Way()},
+	} {
 		if l[1] != "" {
 			metadata[l[0]] = []string{l[1]}
 		}

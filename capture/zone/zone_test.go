@@ -175,7 +175,11 @@ func TestEventsAreTagged(t *testing.T) {
 	s.Event(&e)
 	got := k.list[0]
 	for field, want := range map[event.Name]string{
-		event.ObserverIngressZone: "tenant-b", event.ObserverEgressZone: "tenant-b", event.ZoneClass: "in-vpc", event.ZoneDirection: "east-west", event.NetworkDirection: "internal",
+		event.ObserverIngressZone: "tenant-b",
+		event.ObserverEgressZone:  "tenant-b",
+		event.ZoneClass:           "in-vpc",
+		event.ZoneDirection:       "east-west",
+		event.NetworkDirection:    "internal",
 	} {
 		if got.Text(field) != want {
 			t.Errorf("%s is %q, want %q", field, got.Text(field), want)

@@ -41,14 +41,22 @@ func (a Act) storageKey() *wire.Act {
 func caseOf(a *wire.Act) Case { return Case{a.GetTopic(), identity.Site(a.GetHome()), a.GetKey()} }
 
 func actOf(a *wire.Act, id []byte) Act {
-	return Act{ID: hex.EncodeToString(id), Case: caseOf(a), Origin: identity.Site(a.GetOrigin()), At: time.Unix(0, a.GetAt()).UTC(), Body: a.GetBody(), order: a.GetOrder()}
+	return Act{
+		ID:     hex.EncodeToString(id),
+		Case:   caseOf(a),
+		Origin: identity.Site(a.GetOrigin()),
+		At:     time.Unix(0, a.GetAt()).UTC(),
+		Body:   a.GetBody(),
+		order:  a.GetOrder(),
+	}
 }
 
 // compareActs orders the acts of a case by time, except that an act follows all acts that its origin had seen,
 // regardless of clocks. On a tie the higher site sorts later, so a county that uses the maximum timestamp cannot make
 // its act the last one.
 func compareActs(a, b Act) int {
-	return cmp.Or(cmp.Compare(a.order, b.order), cmp.Compare(len(b.Origin.Prefix()), len(a.Origin.Prefix())), a.At.Compare(b.At), cmp.Compare(a.ID, b.ID))
+	return cmp.Or(cmp.Compare(a.order, b.order), cmp.Compare(len(b.Origin.Prefix()), len(a.Origin.Prefix())),
+		a.At.Compare(b.At), cmp.Compare(a.ID, b.ID))
 }
 
 // digest hashes all fields of a decrypted act except its mark and its proof.

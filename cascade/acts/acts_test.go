@@ -162,7 +162,9 @@ func (s *site) claim(list ...*wire.Act) {
 	c := wire.NewConn(must(s.line.Open(s.t.Context())))
 	err := errors.Join(c.Write(&wire.ActsFrame{Body: &wire.ActsFrame_Hello{Hello: &wire.ActsHello{Version: 1}}}), c.Read(&wire.ActsFrame{}))
 	for page := range slices.Chunk(list, wire.PageActsMax) {
-		err = errors.Join(err, c.Write(&wire.ActsFrame{Body: &wire.ActsFrame_Page{Page: &wire.ActsPage{Acts: page, Reached: &wire.LogPlace{Seq: 1, Head: make([]byte, 32)}}}}))
+		err = errors.Join(err, c.Write(&wire.ActsFrame{
+			Body: &wire.ActsFrame_Page{Page: &wire.ActsPage{Acts: page, Reached: &wire.LogPlace{Seq: 1, Head: make([]byte, 32)}}},
+		}))
 	}
 	settle()
 	if err = errors.Join(err, c.Close()); err != nil {
@@ -177,7 +179,8 @@ func forged(origin, home, text string) *wire.Act {
 func TestALyingCountySpeaksOnlyForItself(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sites := newTree(t)
-		sites[2].claim(forged(province, county, "x"), forged(city, county, "x"), forged(sibling, sibling, "x"), forged(county, sibling, "x"), forged(county, city, "x"),
+		sites[2].claim(forged(province, county, "x"), forged(city, county, "x"), forged(sibling, sibling, "x"),
+			forged(county, sibling, "x"), forged(county, city, "x"),
 			forged(county, county, "last"))
 		sites[0].say(at(county), "later")
 		settle()

@@ -82,5 +82,8 @@ func (s *session) recordAck(ctx context.Context, held *wire.LogPlace) error {
 	if err != nil || after == known.GetSeq() {
 		return err
 	}
-	return s.propose(ctx, KindTaken, &wire.CommandActs{Via: s.peer.String(), Reached: &wire.LogPlace{Seq: after, Head: held.GetHead()}})
+	return s.propose(ctx, KindTaken, &wire.CommandActs{
+		Via:     s.peer.String(),
+		Reached: &wire.LogPlace{Seq: after, Head: held.GetHead()},
+	})
 }

@@ -60,7 +60,16 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 		if !l.Tree.Contains(l.Site, d.Case.Home) {
 			return nil, wire.Refuse(wire.CodeOutOfScope, "%s is not %s or below it", d.Case.Home, l.Site)
 		}
-		a := &wire.Act{Topic: d.Case.Topic, Home: d.Case.Home.String(), Key: d.Case.Key, Origin: l.Site.String(), At: now, Order: now, Expires: d.Expires.UnixNano(), Body: d.Body}
+		a := &wire.Act{
+			Topic:   d.Case.Topic,
+			Home:    d.Case.Home.String(),
+			Key:     d.Case.Key,
+			Origin:  l.Site.String(),
+			At:      now,
+			Order:   now,
+			Expires: d.Expires.UnixNano(),
+			Body:    d.Body,
+		}
 		for _, seen := range d.Seen {
 			a.Order = max(a.Order, min(seen.order, math.MaxInt64-1)+1)
 		}
@@ -103,7 +112,9 @@ func (l *Log) commandKind(expiring, lasting uint16) uint16 {
 
 func (l *Log) propose(ctx context.Context, kind uint16, c proto.Message) error {
 	_, err := ledger.ProposeEncoded(ctx, l.Ledger, kind, proto.Marshal, c)
-	if _, refused := errors.AsType[*ledger.Refusal](err); err != nil && !refused && !errors.Is(err, ledger.ErrInvalid) && !errors.Is(err, ledger.ErrEncoding) {
+	if _, refused := errors.AsType[*ledger.Refusal](err); err != nil && !refused &&
+		!errors.Is(err, ledger.ErrInvalid) &&
+		!errors.Is(err, ledger.ErrEncoding) {
 		return wire.Refuse(wire.CodeUnavailable, "the site cannot commit now: %w", err)
 	}
 	return err
@@ -118,8 +129,15 @@ func sealContext(id []byte) []byte { return append([]byte("fengsui act v1"), id.
 func (l *Log) seal(a *wire.Act) *wire.StoredAct {
 	id := idOf(a)
 	return &wire.StoredAct{Id: id, Act: &wire.Act{
-		Topic: a.Topic, Home: a.Home, Key: a.Key, Origin: a.Origin, At: a.At, Order: a.Order, Expires: a.Expires, Mark: a.Mark,
-		Body: l.Sealer.Seal(nil, a.Body, sealContext(id)),
+		Topic:   a.Topic,
+		Home:    a.Home,
+		Key:     a.Key,
+		Origin:  a.Origin,
+		At:      a.At,
+		Order:   a.Order,
+		Expires: a.Expires,
+		Mark:    a.Mark,
+		Body:    l.Sealer.Seal(nil, a.Body, sealContext(id)),
 	}}
 }
 

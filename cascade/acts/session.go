@@ -80,7 +80,9 @@ func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) e
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
-	return l.endings.End(s.conn, peer, err, func(st *wire.Status) wire.Message { return &wire.ActsFrame{Body: &wire.ActsFrame_End{End: st}} })
+	return l.endings.End(s.conn, peer, err, func(st *wire.Status) wire.Message {
+		return &wire.ActsFrame{Body: &wire.ActsFrame_End{End: st}}
+	})
 }
 
 // handshake exchanges hellos and returns the peer's position in this site's log.
@@ -245,7 +247,8 @@ func (s *session) receive(ctx context.Context) error {
 			s.endings.Refuse()
 			if !warned {
 				warned = true
-				s.Logger.Warn("acts: a site is not believed: it speaks for others, or hands back what this site did under keys it has lost", "peer", s.peer, "origin", a.GetOrigin(), "home", a.GetHome())
+				s.Logger.Warn("acts: a site is not believed: it speaks for others, or hands back what this site did under keys it has lost",
+					"peer", s.peer, "origin", a.GetOrigin(), "home", a.GetHome())
 			}
 		}
 		var err error

@@ -18,7 +18,11 @@ func (l *Log) attestKind() attest.Kind {
 }
 
 func itemOf(a *wire.Act) attest.Item {
-	return attest.Item{Origin: identity.Site(a.GetOrigin()), Digest: gmcrypto.SM3(digest(a), a.GetMark()), Proof: a.GetProof()}
+	return attest.Item{
+		Origin: identity.Site(a.GetOrigin()),
+		Digest: gmcrypto.SM3(digest(a), a.GetMark()),
+		Proof:  a.GetProof(),
+	}
 }
 
 // hasOwnMark reports whether a decrypted act carries this site's mark.
@@ -58,7 +62,9 @@ func (s *session) sign(ctx context.Context, list []*wire.StoredAct) ([][]byte, e
 
 // verify checks the acts of a page and returns the acceptable ones, encrypted. Acts that are already stored are
 // omitted, because they may predate signatures.
-func (s *session) verify(ctx context.Context, chains [][]byte, list []*wire.Act) (accepted []*wire.StoredAct, err error) {
+func (s *session) verify(
+	ctx context.Context, chains [][]byte, list []*wire.Act,
+) (accepted []*wire.StoredAct, err error) {
 	list, err = s.filterMissing(list)
 	if err != nil {
 		return nil, err

@@ -83,7 +83,8 @@ func shareOf(s *wire.StoredAct) string {
 }
 
 func expiryKey(s *wire.StoredAct, seq uint64) []byte {
-	return fmt.Appendf(nil, "%s%s%s%s", prefixExpiry, shareOf(s), encodeUint64(uint64(s.GetAct().GetExpires())), encodeUint64(seq))
+	return fmt.Appendf(nil, "%s%s%s%s", prefixExpiry, shareOf(s), encodeUint64(uint64(s.GetAct().GetExpires())),
+		encodeUint64(seq))
 }
 
 // scanPrefix iterates over the entries whose keys begin with prefix.
@@ -137,7 +138,8 @@ func NewTable() *Table { return &Table{shareBytesMax} }
 // Apply applies one command. Both command kinds are idempotent.
 func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind != KindAppend && c.Kind != KindAccept || c.Version > 1 {
-		return nil, fmt.Errorf("command kind %d, version %d, does not belong to acts: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, does not belong to acts: upgrade this node", c.Kind,
+			c.Version)
 	}
 	var body wire.CommandActs
 	if err := proto.Unmarshal(c.Body, &body); err != nil {
@@ -256,7 +258,8 @@ func deleteAct(b *bbolt.Bucket, seq uint64) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(addToCounter(b, prefixShare+shareOf(s), -len(v)), b.Delete(logKey(seq)), b.Delete(actKey(s)), b.Delete(expiryKey(s, seq)))
+	return errors.Join(addToCounter(b, prefixShare+shareOf(s), -len(v)), b.Delete(logKey(seq)), b.Delete(actKey(s)),
+		b.Delete(expiryKey(s, seq)))
 }
 
 // maxCasesInAudit is the maximum number of cases that one audit entry names.

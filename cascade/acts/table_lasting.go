@@ -31,8 +31,9 @@ const (
 	lastingActsMax  = 10_000    // acts of this site per case
 	lastingBytesMax = 128 << 20 // one share: the quota for this site's replicated acts
 	localShares     = 8         // shares for acts of Local topics
-	peerShares      = 2         // shares for a neighbour's own acts, which this site may release later than the neighbour
-	relayedShares   = 16        // shares for all acts received through one neighbour
+	// shares for a neighbour's own acts, which this site may release later than the neighbour
+	peerShares    = 2
+	relayedShares = 16 // shares for all acts received through one neighbour
 )
 
 // LastingTable stores acts until they are released. Unlike [Table], it refuses new acts when it is full instead of
@@ -45,7 +46,8 @@ func NewLastingTable() *LastingTable { return &LastingTable{lastingBytesMax} }
 // Apply applies one command. All command kinds are idempotent.
 func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if !slices.Contains(LastingKinds(), c.Kind) || c.Version > 1 {
-		return nil, fmt.Errorf("command kind %d, version %d, does not belong to lasting acts: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, does not belong to lasting acts: upgrade this node",
+			c.Kind, c.Version)
 	}
 	var body wire.CommandActs
 	if err := proto.Unmarshal(c.Body, &body); err != nil {

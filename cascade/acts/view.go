@@ -134,7 +134,9 @@ func (l *Log) position(key string) (p *wire.LogPlace, err error) {
 // It returns 0, the start, if this log has no such position.
 func (l *Log) resumePosition(peer identity.Site, held *wire.LogPlace) (after uint64, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
-		if taken := getPosition(b, prefixAcked+peer.String()); taken != nil && bytes.Equal(taken.GetHead(), held.GetHead()) { // the act there may have been released
+		// the act there may have been released
+		if taken := getPosition(b,
+			prefixAcked+peer.String()); taken != nil && bytes.Equal(taken.GetHead(), held.GetHead()) {
 			after = taken.GetSeq()
 			return nil
 		}

@@ -46,7 +46,8 @@ func (in *index) update(b *bbolt.Bucket) error {
 	if err != nil {
 		return err
 	}
-	rebuild := in.end == nil || in.addsLeft <= 0 || !bytes.Equal(last.GetHead(), in.end.GetHead()) // the log may have been restored
+	// the log may have been restored
+	rebuild := in.end == nil || in.addsLeft <= 0 || !bytes.Equal(last.GetHead(), in.end.GetHead())
 	after := in.end.GetSeq()
 	in.end = nil
 	if rebuild {

@@ -69,7 +69,9 @@ func (s *site) certify(parent *site) {
 	if parent == nil {
 		s.chain = []*identity.Certificate{must(identity.NewRoot(s.key, s.cfg.Site, "", time.Now(), 30*day))}
 	} else {
-		s.chain = append([]*identity.Certificate{must(identity.IssueSite(parent.key, parent.chain[0], s.cfg.Site, "", s.key.Public(), time.Now(), 30*day))}, parent.chain...)
+		s.chain = append([]*identity.Certificate{
+			must(identity.IssueSite(parent.key, parent.chain[0], s.cfg.Site, "", s.key.Public(), time.Now(), 30*day)),
+		}, parent.chain...)
 	}
 	s.cfg.Trust = identity.NewTrust(s.chain[len(s.chain)-1])
 }

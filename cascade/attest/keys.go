@@ -42,7 +42,8 @@ func (s *Service) verifyChain(encoded []byte) *key {
 	if k != nil {
 		return k
 	}
-	peer, _ := s.cfg.Trust.Verify(parseChain(encoded), time.Now()) // peer is set even if the certificate dates are invalid
+	// peer is set even if the certificate dates are invalid
+	peer, _ := s.cfg.Trust.Verify(parseChain(encoded), time.Now())
 	if peer.Key == nil || peer.Role != identity.RoleSite {
 		return nil
 	}
@@ -67,7 +68,9 @@ func (s *Service) loadKey(name string) (*key, error) {
 	own := parseChain(encodeChain(current))
 	var below [][]byte
 	for _, c := range parseChain(r.Data) {
-		if i := slices.IndexFunc(own, func(o *identity.Certificate) bool { return o.Site() == c.Site() && o.PublicKey().Equal(c.PublicKey()) }); i >= 0 {
+		if i := slices.IndexFunc(own, func(o *identity.Certificate) bool {
+			return o.Site() == c.Site() && o.PublicKey().Equal(c.PublicKey())
+		}); i >= 0 {
 			if k := s.verifyChain(encodeChain(append(below, current[i:]...))); k != nil {
 				return k, nil
 			}
@@ -83,12 +86,15 @@ func (s *Service) storeKey(ctx context.Context, k *key) error {
 	if held, err := s.loadKey(k.name()); held != nil || err != nil {
 		return err
 	}
-	return s.put(ctx, "key/", k.Site, k.name(), fmt.Sprintf("signing key of %s recorded: %s", k.Site, k.Key.Fingerprint()), k.encoded)
+	return s.put(ctx, "key/", k.Site, k.name(),
+		fmt.Sprintf("signing key of %s recorded: %s", k.Site, k.Key.Fingerprint()), k.encoded)
 }
 
 // put stores a record whose ID begins with prefix and origin. It drops the record if the origin's city or county has
 // reached its limit.
-func (s *Service) put(ctx context.Context, prefix string, origin identity.Site, id, auditText string, data []byte) error {
+func (s *Service) put(
+	ctx context.Context, prefix string, origin identity.Site, id, auditText string, data []byte,
+) error {
 	for digits, limit := range map[int]int{4: cityRecordsMax, 6: countyRecordsMax} {
 		n, err := s.cfg.Store.Count(fmt.Sprintf("%s%.*s", prefix, digits, origin))
 		if err != nil {
@@ -111,7 +117,8 @@ func (s *Service) requireSignatures(ctx context.Context, kind Kind, via, origin 
 	if _, found, err := s.cfg.Store.Get(id); found || err != nil {
 		return err
 	}
-	return s.put(ctx, "required/"+via.String()+"/", origin, id, fmt.Sprintf("%s of %s from %s must be signed from now on", kind, origin, via), nil)
+	return s.put(ctx, "required/"+via.String()+"/", origin, id,
+		fmt.Sprintf("%s of %s from %s must be signed from now on", kind, origin, via), nil)
 }
 
 func (s *Service) isSignatureRequired(kind Kind, via, origin identity.Site) (bool, error) {

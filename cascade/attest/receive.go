@@ -44,7 +44,14 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	if len(items) == 0 {
 		return nil
 	}
-	g := &pageVerifier{Service: s, kind: kind, via: via, keys: map[string]*key{}, checked: map[string]error{}, unsigned: map[identity.Site]error{}}
+	g := &pageVerifier{
+		Service:  s,
+		kind:     kind,
+		via:      via,
+		keys:     map[string]*key{},
+		checked:  map[string]error{},
+		unsigned: map[identity.Site]error{},
+	}
 	for _, encoded := range chains {
 		if k := s.verifyChain(encoded); k != nil {
 			g.keys[k.name()] = k
@@ -115,14 +122,16 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 
 func (v *pageVerifier) checkUnsigned(ctx context.Context, it *Item) error {
 	reason, known := v.unsigned[it.Origin]
-	excepted := slices.Contains(v.cfg.AcceptUnsigned, it.Origin.String()) || slices.Contains(v.cfg.AcceptUnsigned, v.via.String())
+	excepted := slices.Contains(v.cfg.AcceptUnsigned, it.Origin.String()) ||
+		slices.Contains(v.cfg.AcceptUnsigned, v.via.String())
 	if !known && it.Origin != v.via {
 		required, err := v.isSignatureRequired(v.kind, v.via, it.Origin)
 		if err != nil {
 			return err
 		}
 		if required && !excepted {
-			reason = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart", it.Origin, v.via)
+			reason = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart",
+				it.Origin, v.via)
 		}
 		for reason == nil && v.cfg.Standby(v.via, it.Origin) {
 			v.waited += time.Second

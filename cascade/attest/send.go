@@ -70,7 +70,8 @@ func (s *Service) sign(kind Kind, items []*Item, upgraded bool) ([]byte, error) 
 	encoded := encodeChain(s.cfg.Signer.Chain())
 	k := s.verifyChain(encoded)
 	if k == nil {
-		return nil, fmt.Errorf("sign %s: this site's certificates lead to no known root, or take more than %d bytes", kind, wire.ProofChainBytesMax)
+		return nil, fmt.Errorf("sign %s: this site's certificates lead to no known root, or take more than %d bytes",
+			kind, wire.ProofChainBytesMax)
 	}
 	for batch := range slices.Chunk(items, batchMax) {
 		paths := make([][]byte, len(batch))

@@ -132,7 +132,8 @@ func (s *Service) refuse(kind Kind, via identity.Site, it *Item, reason error) {
 	s.refusedAt = time.Now()
 	if time.Since(s.loggedAt) >= time.Minute {
 		s.loggedAt = time.Now()
-		s.cfg.Logger.Warn("data of another site was refused", "kind", string(kind), "origin", it.Origin, "via", via, "error", reason, "total", s.refused.Load())
+		s.cfg.Logger.Warn("data of another site was refused", "kind", string(kind), "origin", it.Origin, "via", via,
+			"error", reason, "total", s.refused.Load())
 	}
 }
 

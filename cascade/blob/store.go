@@ -180,7 +180,8 @@ func (s *Store) notFoundError(ref Ref) error {
 func (s *Store) discard(ref Ref, path string) error {
 	s.damaged.Add(1)
 	s.cfg.Logger.Warn("a blob has the wrong digest and is thrown away", "blob", ref.String())
-	return errors.Join(wire.Refuse(wire.CodeDigest, "the blob %s has the wrong digest and was thrown away", ref), os.RemoveAll(path))
+	return errors.Join(wire.Refuse(wire.CodeDigest, "the blob %s has the wrong digest and was thrown away", ref),
+		os.RemoveAll(path))
 }
 
 // Remove deletes a blob if it exists.

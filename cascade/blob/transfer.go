@@ -123,7 +123,13 @@ func (s *Store) fetchFrom(ctx context.Context, from Source, ref Ref) error {
 }
 
 func (s *Store) receive(conn *wire.Conn, w *writer, ref Ref, relay bool) error {
-	if err := conn.Write(&wire.BlobWant{Version: wire.Version, Digest: ref.Digest[:], Size: ref.Size, Offset: w.size, Relay: relay}); err != nil {
+	if err := conn.Write(&wire.BlobWant{
+		Version: wire.Version,
+		Digest:  ref.Digest[:],
+		Size:    ref.Size,
+		Offset:  w.size,
+		Relay:   relay,
+	}); err != nil {
 		return err
 	}
 	for w.size < ref.Size {
@@ -151,7 +157,9 @@ func (s *Store) receive(conn *wire.Conn, w *writer, ref Ref, relay bool) error {
 func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
 	framed := wire.NewConn(conn)
-	return s.endings.End(framed, peer, s.serve(ctx, framed, peer), func(st *wire.Status) wire.Message { return &wire.BlobPiece{End: st} })
+	return s.endings.End(framed, peer, s.serve(ctx, framed, peer), func(st *wire.Status) wire.Message {
+		return &wire.BlobPiece{End: st}
+	})
 }
 
 func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) error {
@@ -175,7 +183,8 @@ func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) 
 	}
 	var f *File
 	err := withKeepalive(ctx, conn, func(ctx context.Context) (err error) {
-		if want.GetRelay() && (peer.Site != s.cfg.Site || s.cfg.Leads()) { // two nodes that each consider the other the leader must not deadlock
+		// two nodes that each consider the other the leader must not deadlock
+		if want.GetRelay() && (peer.Site != s.cfg.Site || s.cfg.Leads()) {
 			if err := s.Fetch(ctx, ref); err != nil {
 				return err
 			}

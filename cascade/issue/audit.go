@@ -18,7 +18,8 @@ func DescribeCommit(body, value []byte) (object, detail string, code wire.Code) 
 		return "", "", wire.CodeInternal
 	}
 	h := c.GetDocument().GetHeader()
-	return KeyOf(h).String(), fmt.Sprintf("version %d, %d bytes, SM3 %.8x", h.GetVersion(), h.GetBodySize(), h.GetBodyDigest()), answer.GetCode()
+	return KeyOf(h).String(), fmt.Sprintf("version %d, %d bytes, SM3 %.8x", h.GetVersion(), h.GetBodySize(),
+		h.GetBodyDigest()), answer.GetCode()
 }
 
 // DescribeLocal returns the audit text for a KindHold or KindLabel command, like DescribeCommit.

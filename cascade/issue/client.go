@@ -45,7 +45,8 @@ type Client struct {
 
 // NewClient returns a Client; nothing runs before Run.
 func NewClient(cfg ClientConfig) (*Client, error) {
-	if cfg.Site == "" || cfg.Ledger == nil || cfg.Sealer == nil || cfg.Trust == nil || cfg.Open == nil || cfg.Logger == nil {
+	if cfg.Site == "" || cfg.Ledger == nil || cfg.Sealer == nil || cfg.Trust == nil || cfg.Open == nil ||
+		cfg.Logger == nil {
 		return nil, errors.New("issue client: site, ledger, sealer, trust, open and logger are required")
 	}
 	return &Client{cfg: cfg}, nil

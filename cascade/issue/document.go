@@ -93,7 +93,8 @@ func verifyHeader(d *wire.Document, site identity.Site, tree *topology.Lineage, 
 	}
 	issuer := identity.Site(d.GetIssuer())
 	if peer.Role != identity.RoleSite || peer.Site != issuer {
-		return wire.Refuse(wire.CodeIssuer, "signed by %s (%s), not by the authority of %s", peer.Site, peer.Role, issuer)
+		return wire.Refuse(wire.CodeIssuer, "signed by %s (%s), not by the authority of %s", peer.Site, peer.Role,
+			issuer)
 	}
 	if !tree.Above(issuer, site) {
 		return wire.Refuse(wire.CodeIssuer, "issued by %s, which is not above %s", issuer, site)
@@ -106,7 +107,14 @@ func verifyHeader(d *wire.Document, site identity.Site, tree *topology.Lineage, 
 }
 
 // verifyWithBody calls verifyHeader and also checks body against the signed size and digest.
-func verifyWithBody(d *wire.Document, body []byte, site identity.Site, tree *topology.Lineage, trust Verifier, now time.Time) error {
+func verifyWithBody(
+	d *wire.Document,
+	body []byte,
+	site identity.Site,
+	tree *topology.Lineage,
+	trust Verifier,
+	now time.Time,
+) error {
 	if err := verifyHeader(d, site, tree, trust, now); err != nil {
 		return err
 	}
@@ -127,7 +135,8 @@ func pieceAAD(bodyID []byte, index uint32) []byte {
 }
 
 func reasonAAD(s *wire.DocumentState) []byte {
-	return fmt.Appendf(nil, "issue reason %s %s %s %s %s", s.GetIssuer(), s.GetKind(), s.GetName(), s.GetSite(), s.GetNode())
+	return fmt.Appendf(nil, "issue reason %s %s %s %s %s", s.GetIssuer(), s.GetKind(), s.GetName(), s.GetSite(),
+		s.GetNode())
 }
 
 // sealState returns the stored form of a state, in which the reason is encrypted.

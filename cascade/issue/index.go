@@ -55,7 +55,8 @@ func (in *index) current(l *ledger.Handle) (*listing, error) {
 	}
 	for i, d := range all {
 		e := entry{d, i, next.revision}
-		if old, ok := known[KeyOf(d.GetHeader())]; ok && old.document.GetHeader().GetVersion() == d.GetHeader().GetVersion() {
+		if old, ok := known[KeyOf(d.GetHeader())]; ok &&
+			old.document.GetHeader().GetVersion() == d.GetHeader().GetVersion() {
 			e.revision = old.revision
 		}
 		next.entries = append(next.entries, e)
@@ -68,7 +69,9 @@ func (in *index) current(l *ledger.Handle) (*listing, error) {
 // since returns the documents that have changed after a revision, in the order of Documents.
 func (l *listing) since(revision uint64) (list []*wire.StoredDocument) {
 	changed := l.entries[sort.Search(len(l.entries), func(i int) bool { return l.entries[i].revision > revision }):]
-	for _, e := range slices.SortedFunc(slices.Values(changed), func(a, b entry) int { return cmp.Compare(a.position, b.position) }) {
+	for _, e := range slices.SortedFunc(slices.Values(changed), func(a, b entry) int {
+		return cmp.Compare(a.position, b.position)
+	}) {
 		list = append(list, e.document)
 	}
 	return list

@@ -273,7 +273,12 @@ func TestDocumentsDescendAndStatesClimb(t *testing.T) {
 func TestTargets(t *testing.T) {
 	tr := newTree(t)
 	// For one county: its city passes it on without applying it, its sister never sees it.
-	_, err := tr.places[province].publisher.Issue(t.Context(), Draft{Kind: "blocklist", Name: "one", Targets: []identity.Site{county}, Body: []byte("192.0.2.1")})
+	_, err := tr.places[province].publisher.Issue(t.Context(), Draft{
+		Kind:    "blocklist",
+		Name:    "one",
+		Targets: []identity.Site{county},
+		Body:    []byte("192.0.2.1"),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -295,7 +300,11 @@ func TestTargets(t *testing.T) {
 	local := Key{city, "ruleset", "local"}
 	tr.states(city, local, "440100/ v1 received", "440106/ v1 received", "440111/ v1 received")
 	tr.states(province, local)
-	if _, err = tr.places[city].publisher.Issue(t.Context(), Draft{Kind: "ruleset", Name: "x", Targets: []identity.Site{province}}); wire.CodeOf(err) != wire.CodeOutOfScope {
+	if _, err = tr.places[city].publisher.Issue(t.Context(), Draft{
+		Kind:    "ruleset",
+		Name:    "x",
+		Targets: []identity.Site{province},
+	}); wire.CodeOf(err) != wire.CodeOutOfScope {
 		t.Errorf("a city issues for its province: %v", err)
 	}
 }
@@ -395,7 +404,9 @@ func TestHostileChild(t *testing.T) {
 	report := func(site identity.Site) *wire.IssueUp {
 		return &wire.IssueUp{Body: &wire.IssueUp_Report{Report: &wire.StateReport{
 			Log: bytes.Repeat([]byte{7}, wire.IDBytes), Through: 9,
-			States: []*wire.DocumentState{{Issuer: string(city), Kind: "ruleset", Name: "r", Version: 1, Site: string(site), Node: "n9", State: wire.StateApplied, At: 1}},
+			States: []*wire.DocumentState{
+				{Issuer: string(city), Kind: "ruleset", Name: "r", Version: 1, Site: string(site), Node: "n9", State: wire.StateApplied, At: 1},
+			},
 		}}}
 	}
 	f := func(name string, want wire.Code, peer identity.Peer, frames ...*wire.IssueUp) {
@@ -477,7 +488,16 @@ func TestPublisherSurvivesRivals(t *testing.T) {
 }
 
 func TestDigestIsPinned(t *testing.T) {
-	d := &wire.Document{Issuer: "440000", Kind: "ruleset", Name: "n", Version: 1, Targets: []string{"440106"}, Created: 2, BodySize: 3, BodyDigest: make([]byte, 32)}
+	d := &wire.Document{
+		Issuer:     "440000",
+		Kind:       "ruleset",
+		Name:       "n",
+		Version:    1,
+		Targets:    []string{"440106"},
+		Created:    2,
+		BodySize:   3,
+		BodyDigest: make([]byte, 32),
+	}
 	const want = "0a021da4c5c0fcc5718e13e0091c17791f0c56fb53106314697814485f15bb4d"
 	if got := fmt.Sprintf("%x", Digest(d)); got != want {
 		t.Errorf("digest %s, want %s: every site verifies what others signed", got, want)

@@ -76,7 +76,8 @@ const attemptsMax = 8
 // CodeTooLarge or CodeOutOfScope.
 func (p *Publisher) Issue(ctx context.Context, d Draft) (*wire.Document, error) {
 	if len(d.Body) > wire.DocumentBodyBytesMax {
-		return nil, wire.Refuse(wire.CodeTooLarge, "body of %d bytes, at most %d", len(d.Body), wire.DocumentBodyBytesMax)
+		return nil, wire.Refuse(wire.CodeTooLarge, "body of %d bytes, at most %d", len(d.Body),
+			wire.DocumentBodyBytesMax)
 	}
 	for _, t := range d.Targets {
 		if !p.cfg.Tree.Contains(p.cfg.Site, t) {
@@ -106,7 +107,8 @@ func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	if d.Replaces != 0 || d.First { // checked after readHighest: a concurrent version is either seen here or takes our number
+	// checked after readHighest: a concurrent version is either seen here or takes our number
+	if d.Replaces != 0 || d.First {
 		if err := checkNewest(p.cfg.Ledger, key, d.Replaces); err != nil {
 			return nil, err
 		}
@@ -116,7 +118,8 @@ func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 		return nil, err
 	}
 	sum := gmcrypto.SM3(d.Body)
-	doc.Version, doc.Created, doc.BodySize, doc.BodyDigest = highest+1, time.Now().UnixNano(), uint64(len(d.Body)), sum[:]
+	doc.Version, doc.Created, doc.BodySize, doc.BodyDigest = highest+1, time.Now().UnixNano(), uint64(len(d.Body)),
+		sum[:]
 	digest := Digest(doc)
 	for signed := false; !signed; { // retry if the site's key changes between Chain and Sign
 		doc.Chain = p.cfg.Signer.Chain()
@@ -197,7 +200,8 @@ func (c committer) commit(ctx context.Context, doc *wire.Document, body []byte) 
 	case wire.CodeOK:
 		return nil
 	case wire.CodeDuplicate, wire.CodeStaleVersion:
-		return fmt.Errorf("%s version %d: %w (version %d)", KeyOf(doc), doc.GetVersion(), errNotNewer, result.GetNewest())
+		return fmt.Errorf("%s version %d: %w (version %d)", KeyOf(doc), doc.GetVersion(), errNotNewer,
+			result.GetNewest())
 	}
 	return wire.Refuse(result.GetCode(), "%s version %d was not taken into the ledger", KeyOf(doc), doc.GetVersion())
 }

@@ -49,9 +49,17 @@ func (r *Reporter) Report(ctx context.Context, reports ...Report) error {
 		c := &wire.CommandStates{}
 		for _, p := range part {
 			s := &wire.DocumentState{
-				Issuer: string(p.Issuer), Kind: p.Kind, Name: p.Name, Version: p.Version,
-				Site: string(r.cfg.Site), Node: r.cfg.Node, State: p.State, Reason: wire.Clip(p.Reason), At: p.At.UnixNano(),
-				InForce: p.InForce, Usual: p.Usual,
+				Issuer:  string(p.Issuer),
+				Kind:    p.Kind,
+				Name:    p.Name,
+				Version: p.Version,
+				Site:    string(r.cfg.Site),
+				Node:    r.cfg.Node,
+				State:   p.State,
+				Reason:  wire.Clip(p.Reason),
+				At:      p.At.UnixNano(),
+				InForce: p.InForce,
+				Usual:   p.Usual,
 			}
 			if err := s.Check(); err != nil {
 				return fmt.Errorf("state of %s: %w", p.Key, err)

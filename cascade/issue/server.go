@@ -68,7 +68,9 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 // Stats returns the counters.
 func (s *Server) Stats() ServerStats {
 	c := &s.stats
-	return ServerStats{c.sessions.Load(), c.documents.Load(), s.endings.Refused(), c.states.Load(), s.endings.Malformed()}
+	return ServerStats{
+		c.sessions.Load(), c.documents.Load(), s.endings.Refused(), c.states.Load(), s.endings.Malformed(),
+	}
 }
 
 // serverSession is the parent's side of one session. One goroutine reads and another writes, because a reader that also
@@ -92,7 +94,13 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
-	v := &serverSession{Server: s, conn: wire.NewSmallConn(conn), peer: peer, acks: make(chan uint64, 1), have: map[Key]uint64{}}
+	v := &serverSession{
+		Server: s,
+		conn:   wire.NewSmallConn(conn),
+		peer:   peer,
+		acks:   make(chan uint64, 1),
+		have:   map[Key]uint64{},
+	}
 	err := v.handshake()
 	if err == nil {
 		wg := task.Group{Stop: cancel}
@@ -150,7 +158,9 @@ func (ss *serverSession) handshake() error {
 		if err != nil {
 			return err
 		}
-		return ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Welcome{Welcome: &wire.IssueWelcome{Version: version, Mark: mark}}})
+		return ss.conn.Write(&wire.IssueDown{
+			Body: &wire.IssueDown_Welcome{Welcome: &wire.IssueWelcome{Version: version, Mark: mark}},
+		})
 	}
 	return nil
 }
@@ -159,7 +169,8 @@ func (ss *serverSession) handshake() error {
 // acknowledges the child's reports.
 func (ss *serverSession) send(ctx context.Context) error {
 	for {
-		if latest := ss.cfg.Tree.Document(); latest != ss.topologyDoc { // a changed topology may make other documents concern the child
+		// a changed topology may make other documents concern the child
+		if latest := ss.cfg.Tree.Document(); latest != ss.topologyDoc {
 			ss.seenRevision, ss.topologyDoc = 0, latest
 		}
 		list, err := ss.index.current(ss.cfg.Ledger)
@@ -215,7 +226,8 @@ func (ss *serverSession) dueDocuments(all []*wire.StoredDocument) (due []*wire.S
 			if err != nil {
 				return nil, err
 			}
-			if base := info.Version(number); base != nil && (wanted || shouldForward(ss.cfg.Tree, base.GetHeader(), ss.peer.Site)) {
+			if base := info.Version(number); base != nil &&
+				(wanted || shouldForward(ss.cfg.Tree, base.GetHeader(), ss.peer.Site)) {
 				due, wanted = append(due, base), true
 			}
 		}
@@ -287,10 +299,17 @@ func (ss *serverSession) handleResult(ctx context.Context, r *wire.DocumentResul
 		return nil
 	}
 	ss.endings.Refuse()
-	ss.cfg.Logger.Warn("issue: a child does not take a document", "child", ss.peer.Site, "document", KeyOf(r).String(), "version", r.GetVersion(), "code", r.GetCode())
+	ss.cfg.Logger.Warn("issue: a child does not take a document", "child", ss.peer.Site, "document", KeyOf(r).String(),
+		"version", r.GetVersion(), "code", r.GetCode())
 	state := &wire.DocumentState{
-		Issuer: r.GetIssuer(), Kind: r.GetKind(), Name: r.GetName(), Version: r.GetVersion(), Site: string(ss.peer.Site),
-		State: wire.StateRefused, Reason: wire.Clip(r.GetText()), At: time.Now().UnixNano(),
+		Issuer:  r.GetIssuer(),
+		Kind:    r.GetKind(),
+		Name:    r.GetName(),
+		Version: r.GetVersion(),
+		Site:    string(ss.peer.Site),
+		State:   wire.StateRefused,
+		Reason:  wire.Clip(r.GetText()),
+		At:      time.Now().UnixNano(),
 	}
 	return ss.commit(ctx, &wire.CommandStates{States: []*wire.StoredState{sealState(ss.cfg.Sealer, state)}})
 }
@@ -300,11 +319,13 @@ func (ss *serverSession) handleReport(ctx context.Context, r *wire.StateReport) 
 	c := &wire.CommandStates{Child: string(ss.peer.Site), Log: r.GetLog(), Through: r.GetThrough()}
 	for i, s := range r.GetStates() {
 		if !ss.cfg.Tree.Carried(ss.peer.Site, siteOf(s.GetSite())) {
-			return wire.Refuse(wire.CodeOutOfScope, "report.states[%d].site: %s is not in the subtree of %s", i, s.GetSite(), ss.peer.Site)
+			return wire.Refuse(wire.CodeOutOfScope, "report.states[%d].site: %s is not in the subtree of %s", i,
+				s.GetSite(), ss.peer.Site)
 		}
 		// After a move in the tree, a child also reports on documents of its former parent and on sites that are no
 		// longer below it. Those states are skipped.
-		if ss.cfg.Tree.Contains(siteOf(s.GetIssuer()), ss.cfg.Site) && ss.cfg.Tree.Carries(ss.peer.Site, siteOf(s.GetSite())) {
+		if ss.cfg.Tree.Contains(siteOf(s.GetIssuer()), ss.cfg.Site) &&
+			ss.cfg.Tree.Carries(ss.peer.Site, siteOf(s.GetSite())) {
 			c.States = append(c.States, sealState(ss.cfg.Sealer, s))
 		}
 	}
@@ -329,7 +350,8 @@ func (ss *serverSession) commit(ctx context.Context, c *wire.CommandStates) erro
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		ss.cfg.Logger.Warn("issue: states not committed, the child will send them again", "child", ss.peer.Site, "err", err)
+		ss.cfg.Logger.Warn("issue: states not committed, the child will send them again", "child", ss.peer.Site,
+			"err", err)
 		return wire.Refuse(wire.CodeUnavailable, "cannot commit now")
 	}
 	return nil

@@ -35,7 +35,13 @@ func (c *Client) session(ctx context.Context) (greeted bool, err error) {
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
 	c.stats.sessions.Add(1)
-	s := &session{Client: c, conn: wire.NewSmallConn(conn), acks: make(chan uint64, 1), postponed: make(chan *wire.Document, maxPostponed), wake: make(chan struct{}, 1)}
+	s := &session{
+		Client:    c,
+		conn:      wire.NewSmallConn(conn),
+		acks:      make(chan uint64, 1),
+		postponed: make(chan *wire.Document, maxPostponed),
+		wake:      make(chan struct{}, 1),
+	}
 	mark, err := s.handshake()
 	if err != nil {
 		return false, err
@@ -181,7 +187,13 @@ func (s *session) verifyAndCommit(ctx context.Context, d *wire.Document, body []
 // queueResult queues the outcome of a document for the parent. If err is not caused by the document itself, it is
 // returned instead.
 func (s *session) queueResult(d *wire.Document, err error) error {
-	result := &wire.DocumentResult{Issuer: d.GetIssuer(), Kind: d.GetKind(), Name: d.GetName(), Version: d.GetVersion(), Code: wire.CodeOK}
+	result := &wire.DocumentResult{
+		Issuer:  d.GetIssuer(),
+		Kind:    d.GetKind(),
+		Name:    d.GetName(),
+		Version: d.GetVersion(),
+		Code:    wire.CodeOK,
+	}
 	var refusal *wire.Error
 	switch {
 	case err == nil:
@@ -193,7 +205,8 @@ func (s *session) queueResult(d *wire.Document, err error) error {
 	case errors.As(err, &refusal) && refusal.Code != wire.CodeUnavailable:
 		s.stats.refused.Add(1)
 		result.Code, result.Text = refusal.Code, wire.Clip(refusal.Text)
-		s.cfg.Logger.Warn("issue: a document from the parent is refused", "document", KeyOf(d).String(), "version", d.GetVersion(), "err", err)
+		s.cfg.Logger.Warn("issue: a document from the parent is refused", "document", KeyOf(d).String(),
+			"version", d.GetVersion(), "err", err)
 	default:
 		return err
 	}
@@ -229,7 +242,8 @@ func (s *session) readChunks(d *wire.Document) ([]byte, error) {
 		}
 		chunk := down.GetChunk()
 		if chunk == nil || chunk.GetIndex() != i || uint64(len(body)+len(chunk.GetData())) > d.GetBodySize() {
-			return nil, wire.Refuse(wire.CodeMalformed, "chunk: want number %d of a body of %d bytes", i, d.GetBodySize())
+			return nil, wire.Refuse(wire.CodeMalformed, "chunk: want number %d of a body of %d bytes", i,
+				d.GetBodySize())
 		}
 		body = append(body, chunk.GetData()...)
 	}

@@ -103,7 +103,8 @@ func (d *DocumentInfo) evaluateVersion(v *wire.Document, t *wire.Terms, at Place
 	}
 	for _, need := range t.Needs {
 		if at.Runs != nil && at.Runs(KeyOf(need)) < need.GetVersion() {
-			return wire.StateWaiting, fmt.Sprintf("for %s %s version %d", need.GetKind(), need.GetName(), need.GetVersion())
+			return wire.StateWaiting, fmt.Sprintf("for %s %s version %d", need.GetKind(), need.GetName(),
+				need.GetVersion())
 		}
 	}
 	if pinned {
@@ -119,7 +120,8 @@ func (d *DocumentInfo) rolloutReached(v *wire.Document, r *wire.Rollout, site id
 		return true
 	}
 	if newest := TermsOf(d.Newest()); r.GetId() != newest.Rollout.GetId() {
-		return v.GetVersion() == newest.Base // the base's roll-out has finished, but its progress document has not arrived yet
+		// the base's roll-out has finished, but its progress document has not arrived yet
+		return v.GetVersion() == newest.Base
 	}
 	wave := WaveOf(r, site)
 	return wave == 0 || d.Progress.GetId() == r.GetId() && wave <= len(d.Progress.GetPassed())
@@ -135,7 +137,8 @@ func applyOverrides(all []Standing, tree *topology.Lineage) {
 			return o.Kind == s.Kind && o.Name == s.Name && len(o.Versions) > 0 && tree.Above(s.Issuer, o.Issuer)
 		})
 		if nearer >= 0 {
-			all[i].Versions, all[i].State, all[i].Reason = nil, wire.StateEnded, "overridden by "+all[nearer].Issuer.String()
+			all[i].Versions, all[i].State, all[i].Reason = nil, wire.StateEnded,
+				"overridden by "+all[nearer].Issuer.String()
 		}
 	}
 }

@@ -109,7 +109,8 @@ func documentKeys(b *bbolt.Bucket) (list []Key) {
 
 // FindBody returns the body that matches ref, from any stored version of any document, or nil if there is none.
 func (s Store) FindBody(ref blob.Ref) (body []byte) {
-	if ref.Size <= wire.DocumentChunkBytes { // small bodies are never blobs, and a child could guess a short list meant for other sites
+	// small bodies are never blobs, and a child could guess a short list meant for other sites
+	if ref.Size <= wire.DocumentChunkBytes {
 		return nil
 	}
 	_ = s.Ledger.View(func(b *bbolt.Bucket) error { // on an error the caller fetches the body instead

@@ -27,10 +27,11 @@ const (
 func Kinds() []uint16 { return []uint16{KindStage, KindCommit, KindStates, KindHold, KindLabel} }
 
 const (
-	commandVersion   = 1
-	historyMax       = 8             // versions stored per document, including the newest
-	stagedBodyTTL    = 2 * time.Hour // lifetime of the pieces of an uncommitted body
-	maxVersionsAhead = 1 << 20       // how far a reported version may exceed the stored one, so a child cannot exhaust version numbers
+	commandVersion = 1
+	historyMax     = 8             // versions stored per document, including the newest
+	stagedBodyTTL  = 2 * time.Hour // lifetime of the pieces of an uncommitted body
+	// how far a reported version may exceed the stored one, so a child cannot exhaust version numbers
+	maxVersionsAhead = 1 << 20
 )
 
 // Keys of the bucket. A document key is issuer 0 kind 0 name 0; numbers are big endian.
@@ -71,7 +72,8 @@ func NewTable() *Table { return &Table{} }
 // act on are in the returned value (CommitResult).
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > commandVersion {
-		return nil, fmt.Errorf("issue command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandVersion)
+		return nil, fmt.Errorf("issue command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version,
+			commandVersion)
 	}
 	b := tx.Bucket()
 	switch c.Kind {
@@ -128,7 +130,8 @@ func applyStage(b *bbolt.Bucket, at time.Time, body []byte) error {
 		return err
 	}
 	if b.Get(stagedKey(c.GetBodyId())) == nil {
-		if err := b.Put(stagedKey(c.GetBodyId()), binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
+		if err := b.Put(stagedKey(c.GetBodyId()),
+			binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
 			return fmt.Errorf("noting staged body: %w", err)
 		}
 	}
@@ -177,7 +180,8 @@ func applyCommit(b *bbolt.Bucket, at time.Time, id [16]byte, body []byte) ([]byt
 		return nil, fmt.Errorf("commit command: %w", err)
 	}
 	doc := c.GetDocument()
-	if doc.GetHeader().GetVersion() == 0 || len(doc.GetBodyId()) != wire.IDBytes || len(c.GetSealed()) > int(doc.GetPieces()) {
+	if doc.GetHeader().GetVersion() == 0 || len(doc.GetBodyId()) != wire.IDBytes ||
+		len(c.GetSealed()) > int(doc.GetPieces()) {
 		return nil, errors.New("commit command: document, body id or pieces missing")
 	}
 	key := KeyOf(doc.GetHeader())
@@ -189,7 +193,8 @@ func applyCommit(b *bbolt.Bucket, at time.Time, id [16]byte, body []byte) ([]byt
 	if newest != nil && newest.GetHeader().GetVersion() >= doc.GetHeader().GetVersion() {
 		result.Newest = newest.GetHeader().GetVersion()
 		result.Code = wire.CodeStaleVersion
-		if result.Newest == doc.GetHeader().GetVersion() && bytes.Equal(newest.GetHeader().GetBodyDigest(), doc.GetHeader().GetBodyDigest()) {
+		if result.Newest == doc.GetHeader().GetVersion() &&
+			bytes.Equal(newest.GetHeader().GetBodyDigest(), doc.GetHeader().GetBodyDigest()) {
 			result.Code = wire.CodeDuplicate
 		}
 		return proto.Marshal(result)
@@ -292,7 +297,10 @@ func applyStates(b *bbolt.Bucket, id [16]byte, body []byte) error {
 	if bytes.Equal(mark.GetLog(), c.GetLog()) && mark.GetThrough() >= c.GetThrough() {
 		return nil
 	}
-	v, err := proto.MarshalOptions{Deterministic: true}.Marshal(&wire.StateMark{Log: c.GetLog(), Through: c.GetThrough()})
+	v, err := proto.MarshalOptions{Deterministic: true}.Marshal(&wire.StateMark{
+		Log:     c.GetLog(),
+		Through: c.GetThrough(),
+	})
 	if err != nil {
 		return fmt.Errorf("encoding mark: %w", err)
 	}
@@ -325,7 +333,8 @@ func putState(b *bbolt.Bucket, id [16]byte, s *wire.StoredState) error {
 	}
 	if old != nil {
 		oldState := old.GetState()
-		if oldState.GetVersion() > state.GetVersion() || oldState.GetVersion() == state.GetVersion() && oldState.GetAt() >= state.GetAt() {
+		if oldState.GetVersion() > state.GetVersion() ||
+			oldState.GetVersion() == state.GetVersion() && oldState.GetAt() >= state.GetAt() {
 			return nil
 		}
 		if err := b.Delete(changeKey(old.GetChange())); err != nil {
@@ -346,7 +355,11 @@ func putState(b *bbolt.Bucket, id [16]byte, s *wire.StoredState) error {
 	if err != nil {
 		return fmt.Errorf("encoding state: %w", err)
 	}
-	for _, put := range [][2][]byte{{entryKey, v}, {changeKey(last), entryKey}, {keyLog, binary.BigEndian.AppendUint64(log[:], last)}} {
+	for _, put := range [][2][]byte{
+		{entryKey, v},
+		{changeKey(last), entryKey},
+		{keyLog, binary.BigEndian.AppendUint64(log[:], last)},
+	} {
 		if err := b.Put(put[0], put[1]); err != nil {
 			return fmt.Errorf("writing state: %w", err)
 		}

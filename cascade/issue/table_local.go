@@ -104,7 +104,8 @@ func applyLabel(b *bbolt.Bucket, body []byte) error {
 	key := append([]byte{prefixLabel}, c.Label...)
 	switch {
 	case c.Label == "" || len(c.Label) > wire.NameBytesMax || len(c.Sites) > wire.DocumentTargetsMax:
-		return fmt.Errorf("a label has a name of 1 to %d bytes and at most %d sites", wire.NameBytesMax, wire.DocumentTargetsMax)
+		return fmt.Errorf("a label has a name of 1 to %d bytes and at most %d sites", wire.NameBytesMax,
+			wire.DocumentTargetsMax)
 	case len(c.Sites) == 0:
 		return b.Delete(key)
 	case b.Get(key) == nil && len(labelsOf(b)) >= labelsMax:

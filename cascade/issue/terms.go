@@ -28,7 +28,8 @@ func AppliesTo(tree *topology.Lineage, d *wire.Document, site identity.Site) boo
 		return false
 	}
 	t := TermsOf(d)
-	return (len(t.Tiers) == 0 || slices.Contains(t.Tiers, Tier(site))) && (len(t.Sites) == 0 || slices.Contains(t.Sites, site.String()))
+	return (len(t.Tiers) == 0 || slices.Contains(t.Tiers, Tier(site))) &&
+		(len(t.Sites) == 0 || slices.Contains(t.Sites, site.String()))
 }
 
 // Concerns is like AppliesTo, but derives the hierarchy from site codes alone, as if no site had moved.
@@ -36,7 +37,8 @@ func Concerns(d *wire.Document, site identity.Site) bool { return AppliesTo(nil,
 
 func isTargeted(tree *topology.Lineage, d *wire.Document, site identity.Site) bool {
 	containsSite := func(s string) bool { return tree.Contains(siteOf(s), site) }
-	return containsSite(d.GetIssuer()) && (len(d.GetTargets()) == 0 || slices.ContainsFunc(d.GetTargets(), containsSite))
+	return containsSite(d.GetIssuer()) &&
+		(len(d.GetTargets()) == 0 || slices.ContainsFunc(d.GetTargets(), containsSite))
 }
 
 // shouldForward reports whether a child needs the document, either for itself or for a site reached through it.
@@ -46,7 +48,9 @@ func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site
 		return false
 	}
 	return isTargeted(tree, d, child) || slices.ContainsFunc(d.GetTargets(), carries) ||
-		slices.ContainsFunc(tree.Document().Wards(child), func(ward identity.Site) bool { return isTargeted(tree, d, ward) })
+		slices.ContainsFunc(tree.Document().Wards(child), func(ward identity.Site) bool {
+			return isTargeted(tree, d, ward)
+		})
 }
 
 // ProgressPrefix is prepended to a document's kind to form the kind of the document that records its roll-out progress.
@@ -80,7 +84,13 @@ func (d *DocumentInfo) Current() *wire.Progress {
 // since d was read, so that starting a wave cannot overwrite a concurrent pause.
 func (d *DocumentInfo) Advance(p *wire.Progress) (Draft, error) {
 	body, err := proto.Marshal(p)
-	return Draft{Kind: ProgressPrefix + d.Newest().GetKind(), Name: d.Newest().GetName(), Body: body, Replaces: d.ProgressVersion, First: d.ProgressVersion == 0}, err
+	return Draft{
+		Kind:     ProgressPrefix + d.Newest().GetKind(),
+		Name:     d.Newest().GetName(),
+		Body:     body,
+		Replaces: d.ProgressVersion,
+		First:    d.ProgressVersion == 0,
+	}, err
 }
 
 // ReissueDraft returns a draft that issues a version again, unchanged. A roll-out continues from its current wave.

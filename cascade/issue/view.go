@@ -114,12 +114,14 @@ func Body(b *bbolt.Bucket, s Sealer, d *wire.StoredDocument) ([]byte, error) {
 			sealed = b.Get(pieceKey(d.GetBodyId(), i))
 		}
 		if sealed == nil {
-			return nil, fmt.Errorf("body of %s version %d: piece %d is missing", KeyOf(d.GetHeader()), d.GetHeader().GetVersion(), i)
+			return nil, fmt.Errorf("body of %s version %d: piece %d is missing", KeyOf(d.GetHeader()),
+				d.GetHeader().GetVersion(), i)
 		}
 		var err error
 		body, err = s.Open(body, sealed, pieceAAD(d.GetBodyId(), i))
 		if err != nil {
-			return nil, fmt.Errorf("body of %s version %d: piece %d: %w", KeyOf(d.GetHeader()), d.GetHeader().GetVersion(), i, err)
+			return nil, fmt.Errorf("body of %s version %d: piece %d: %w", KeyOf(d.GetHeader()),
+				d.GetHeader().GetVersion(), i, err)
 		}
 	}
 	return body, nil
@@ -211,7 +213,8 @@ func changesAfter(b *bbolt.Bucket, after uint64, limit int) (list []*wire.Stored
 		return nil, through, nil
 	}
 	cur := b.Cursor()
-	for k, v := cur.Seek(changeKey(after + 1)); len(k) == 9 && k[0] == prefixChange && len(list) < limit; k, v = cur.Next() {
+	for k, v := cur.Seek(changeKey(after + 1)); len(k) == 9 && k[0] == prefixChange &&
+		len(list) < limit; k, v = cur.Next() {
 		s, err := getState(b, v)
 		if err != nil {
 			return nil, after, err

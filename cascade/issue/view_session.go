@@ -56,7 +56,9 @@ func readMark(l *ledger.Handle, child identity.Site, log []byte) (through uint64
 
 // readHelloState returns the contents of a child's hello: its versions of documents issued by sites above, and the ID
 // and last number of its change log.
-func readHelloState(l *ledger.Handle, tree *topology.Lineage, site identity.Site) (have []*wire.DocumentVersion, log [16]byte, last uint64, err error) {
+func readHelloState(
+	l *ledger.Handle, tree *topology.Lineage, site identity.Site,
+) (have []*wire.DocumentVersion, log [16]byte, last uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		docs, err := Documents(b)
 		if err != nil || b == nil {
@@ -64,7 +66,12 @@ func readHelloState(l *ledger.Handle, tree *topology.Lineage, site identity.Site
 		}
 		for _, d := range docs {
 			if h := d.GetHeader(); tree.Above(siteOf(h.GetIssuer()), site) {
-				have = append(have, &wire.DocumentVersion{Issuer: h.GetIssuer(), Kind: h.GetKind(), Name: h.GetName(), Version: h.GetVersion()})
+				have = append(have, &wire.DocumentVersion{
+					Issuer:  h.GetIssuer(),
+					Kind:    h.GetKind(),
+					Name:    h.GetName(),
+					Version: h.GetVersion(),
+				})
 			}
 		}
 		log, last, err = logOf(b)
@@ -78,7 +85,9 @@ const reportBytesMax = 256 << 10
 
 // readChanges builds the next report. It includes only states of documents issued by sites above, because reports are
 // meant for the issuers.
-func readChanges(l *ledger.Handle, sealer Sealer, tree *topology.Lineage, site identity.Site, mark uint64) (*wire.StateReport, uint64, error) {
+func readChanges(
+	l *ledger.Handle, sealer Sealer, tree *topology.Lineage, site identity.Site, mark uint64,
+) (*wire.StateReport, uint64, error) {
 	report := &wire.StateReport{}
 	through := mark
 	err := l.View(func(b *bbolt.Bucket) error {
@@ -120,7 +129,8 @@ func checkNewest(l *ledger.Handle, key Key, version uint64) error {
 	return l.View(func(b *bbolt.Bucket) error {
 		d, err := Newest(b, key)
 		if newest := d.GetHeader().GetVersion(); err == nil && newest != version {
-			return wire.Refuse(wire.CodeConflict, "%s is at version %d, and this change was made from %d: look at what came since", key, newest, version)
+			return wire.Refuse(wire.CodeConflict,
+				"%s is at version %d, and this change was made from %d: look at what came since", key, newest, version)
 		}
 		return err
 	})

@@ -17,12 +17,18 @@ type Offer struct {
 
 // NewOffer returns the offer for a batch that has been received and encrypted.
 func NewOffer(l Lane, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
-	return &Offer{Entry{Lane: l, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed}, seen}
+	return &Offer{
+		Entry{Lane: l, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed},
+		seen,
+	}
 }
 
 // NewGapOffer returns the offer for a gap.
 func NewGapOffer(l Lane, first uint64, before Hash, ingest int64, records int, g Gap, seen Hash) *Offer {
-	return &Offer{Entry{Lane: l, First: first, Before: before, Ingest: ingest, Outline: Outline{Records: records}, Gap: &g}, seen}
+	return &Offer{
+		Entry{Lane: l, First: first, Before: before, Ingest: ingest, Outline: Outline{Records: records}, Gap: &g},
+		seen,
+	}
 }
 
 // Bytes returns the approximate size of the offer in a command.
@@ -94,8 +100,10 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("accept: offer %d: %w", len(offers), err)
 		}
-		if child != e.Origin && !topology.Outranks(child, e.Origin) || e.Origin == o.origin { // the proposer has checked the topology
-			return nil, fmt.Errorf("accept: offer %d: %s has no business with records of %s", len(offers), child, e.Origin)
+		// the proposer has checked the topology
+		if child != e.Origin && !topology.Outranks(child, e.Origin) || e.Origin == o.origin {
+			return nil, fmt.Errorf("accept: offer %d: %s has no business with records of %s", len(offers), child,
+				e.Origin)
 		}
 		offers = append(offers, &Offer{*e, seen})
 	}

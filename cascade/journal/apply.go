@@ -14,15 +14,17 @@ import (
 
 // Command kinds of the journal table. The numbers are stored on disk and must not change.
 const (
-	KindAppend    uint16 = 210 // appends a batch produced by this site
-	KindAccept    uint16 = 211 // accepts batches and gaps from a child
-	KindAbove     uint16 = 212 // records which entries the parent holds
-	KindNewEpoch  uint16 = 213 // begins a new epoch
-	KindAttest    uint16 = 214 // stores signed statements: grants, heads, receipts
-	KindNote      uint16 = 215 // appends a record that the ledger creates itself, in the transaction of the action that it describes
-	KindHalt      uint16 = 216 // halts a stream whose origin signed a head that differs from the local one
-	KindResume    uint16 = 217 // resumes a halted stream at an operator's request
-	KindGrant     uint16 = 218 // KindAttest for an enrolled child, once this site has granted epochs to OriginsMax sites
+	KindAppend   uint16 = 210 // appends a batch produced by this site
+	KindAccept   uint16 = 211 // accepts batches and gaps from a child
+	KindAbove    uint16 = 212 // records which entries the parent holds
+	KindNewEpoch uint16 = 213 // begins a new epoch
+	KindAttest   uint16 = 214 // stores signed statements: grants, heads, receipts
+	// appends a record that the ledger creates itself, in the transaction of the action that it describes
+	KindNote   uint16 = 215
+	KindHalt   uint16 = 216 // halts a stream whose origin signed a head that differs from the local one
+	KindResume uint16 = 217 // resumes a halted stream at an operator's request
+	// KindAttest for an enrolled child, once this site has granted epochs to OriginsMax sites
+	KindGrant     uint16 = 218
 	KindClose     uint16 = 220
 	KindSealed    uint16 = 221
 	KindHeld      uint16 = 222
@@ -37,7 +39,10 @@ const (
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 {
-	return []uint16{KindAppend, KindAccept, KindAbove, KindNewEpoch, KindAttest, KindNote, KindHalt, KindResume, KindGrant, KindClose, KindSealed, KindHeld, KindDrop, KindExpire, KindShed, KindHold, KindTrim, KindTrimmed}
+	return []uint16{
+		KindAppend, KindAccept, KindAbove, KindNewEpoch, KindAttest, KindNote, KindHalt, KindResume, KindGrant,
+		KindClose, KindSealed, KindHeld, KindDrop, KindExpire, KindShed, KindHold, KindTrim, KindTrimmed,
+	}
 }
 
 // Table is the ledger table that holds the records of a site and of the sites below it. All of its state is in its
@@ -51,7 +56,8 @@ func NewTable() *Table { return &Table{} }
 // the result, not as errors.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > commandFormat {
-		return nil, fmt.Errorf("journal command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandFormat)
+		return nil, fmt.Errorf("journal command %d has version %d, known up to %d: upgrade this node", c.Kind,
+			c.Version, commandFormat)
 	}
 	s, at := store{tx.Bucket()}, c.At.UnixNano()
 	switch c.Kind {
@@ -123,7 +129,8 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	}
 	f.Outline = readOutline(&r)
 	f.Sealed = r.take(len(b)-r.off, "batch")
-	if r.err == nil && (f.Origin == "" || !f.Class.Valid() || f.Number == 0 || len(f.Sealed) > PackedBytesMax+sealOverheadMax) {
+	if r.err == nil &&
+		(f.Origin == "" || !f.Class.Valid() || f.Number == 0 || len(f.Sealed) > PackedBytesMax+sealOverheadMax) {
 		r.fail("batch %d of %s, class %d, %d bytes", f.Number, f.Origin, f.Class, len(f.Sealed))
 	}
 	if err := r.end(); err != nil {
@@ -266,7 +273,8 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 			}
 		}
 	}
-	return s.put(bucketMarks, key, binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, uint64(mark)), uint64(at)))
+	return s.put(bucketMarks, key,
+		binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, uint64(mark)), uint64(at)))
 }
 
 // appendToStream adds e to the journal if the stream accepts it, and reports whether it did. It updates stream in

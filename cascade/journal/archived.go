@@ -100,7 +100,14 @@ func (e *Entry) PackedBody(s Sealer) (header, packed []byte, err error) {
 func (c *Codec) Restore(l Lane, position, first uint64, before Hash, ingest int64, body []byte) (*Entry, error) {
 	r := reader{b: body}
 	kind := r.u8("kind")
-	e := &Entry{Lane: l, Position: position, First: first, Before: before, Ingest: ingest, Received: int64(r.u64("received"))}
+	e := &Entry{
+		Lane:     l,
+		Position: position,
+		First:    first,
+		Before:   before,
+		Ingest:   ingest,
+		Received: int64(r.u64("received")),
+	}
 	if kind == rowGap {
 		e.Records, e.Gap = readGap(&r)
 		return e, r.end()

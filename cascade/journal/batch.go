@@ -50,12 +50,14 @@ type Codec struct {
 
 // NewCodec returns a Codec.
 func NewCodec() (*Codec, error) {
-	enc, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false), zstd.WithSingleSegment(true), zstd.WithEncoderConcurrency(2),
+	enc, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false),
+		zstd.WithSingleSegment(true), zstd.WithEncoderConcurrency(2),
 		zstd.WithWindowSize(BatchBytesMax))
 	if err != nil {
 		return nil, fmt.Errorf("making the compressor: %w", err)
 	}
-	dec, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(2), zstd.WithDecoderMaxMemory(BatchBytesMax), zstd.WithDecoderMaxWindow(BatchBytesMax), zstd.WithDecoderLowmem(true))
+	dec, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(2), zstd.WithDecoderMaxMemory(BatchBytesMax),
+		zstd.WithDecoderMaxWindow(BatchBytesMax), zstd.WithDecoderLowmem(true))
 	if err != nil {
 		return nil, fmt.Errorf("making the decompressor: %w", err)
 	}
@@ -134,7 +136,13 @@ func outline(records []Record) Outline {
 }
 
 func (s *scratch) outline(records []Record) Outline {
-	o := Outline{Records: len(records), From: records[0].At, To: records[0].At, Process: records[0].ID.Process(), Low: records[0].ID.Counter()}
+	o := Outline{
+		Records: len(records),
+		From:    records[0].At,
+		To:      records[0].At,
+		Process: records[0].ID.Process(),
+		Low:     records[0].ID.Counter(),
+	}
 	o.High = o.Low
 	for i := range records {
 		r := &records[i]

@@ -114,7 +114,13 @@ func TestBadRecordsAreRefusedAlone(t *testing.T) {
 
 // The hashes are what auditors compare: they never change.
 func TestGoldenChain(t *testing.T) {
-	r := Record{ID: ID{1}, At: 2, Level: 3, Type: "alert", Parts: []Part{{Tag: What, Data: []byte("what")}, {Tag: Who, Data: []byte("who"), salt: bytes.Repeat([]byte{7}, saltBytes)}}}
+	r := Record{
+		ID:    ID{1},
+		At:    2,
+		Level: 3,
+		Type:  "alert",
+		Parts: []Part{{Tag: What, Data: []byte("what")}, {Tag: Who, Data: []byte("who"), salt: bytes.Repeat([]byte{7}, saltBytes)}},
+	}
 	leaf := Leaves([]Record{r})[0]
 	root := rootOf([]Hash{leaf, leaf})
 	first := Genesis("440106", 1_700_000_000, wire.ClassAlert, Hash{9})

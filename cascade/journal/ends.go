@@ -133,7 +133,8 @@ func (e Ends) mergeWithNext(i int) Ends {
 
 func (e Ends) sorted() Ends {
 	slices.SortFunc(e, func(a, b Link) int {
-		return cmp.Or(cmp.Compare(a.First, b.First), slices.Compare(a.Before[:], b.Before[:]), cmp.Compare(a.Last, b.Last), slices.Compare(a.After[:], b.After[:]))
+		return cmp.Or(cmp.Compare(a.First, b.First), slices.Compare(a.Before[:], b.Before[:]),
+			cmp.Compare(a.Last, b.Last), slices.Compare(a.After[:], b.After[:]))
 	})
 	return e
 }

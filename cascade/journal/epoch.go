@@ -26,7 +26,9 @@ func epochKey(origin identity.Site, epoch uint32, epochID Hash) []byte {
 
 // eachEpoch calls f for each epoch of an origin, oldest first, with the time when it was registered here and the
 // parent's signed grant, if there is one.
-func (s store) eachEpoch(origin identity.Site, f func(epoch uint32, epochID Hash, registeredAt int64, grant []byte) bool) error {
+func (s store) eachEpoch(
+	origin identity.Site, f func(epoch uint32, epochID Hash, registeredAt int64, grant []byte) bool,
+) error {
 	return s.each(bucketEpochs, appendStr8(nil, string(origin)), func(k, v []byte) (bool, error) {
 		r := reader{b: k}
 		r.str8("origin")
@@ -62,7 +64,8 @@ func (s store) putEpoch(v *Signed, at int64) error {
 	if err != nil {
 		return err
 	}
-	return s.put(bucketEpochs, epochKey(v.Origin, v.Epoch, v.Head), append(binary.BigEndian.AppendUint64(nil, uint64(at)), row...))
+	return s.put(bucketEpochs, epochKey(v.Origin, v.Epoch, v.Head),
+		append(binary.BigEndian.AppendUint64(nil, uint64(at)), row...))
 }
 
 // checkEpochBudget refuses a new epoch if its origin has too many, or has registered too many recently; the caller may
@@ -80,7 +83,8 @@ func (s store) checkEpochBudget(v *Signed, at int64, enrolled bool) error {
 		return err
 	}
 	if count >= EpochsMax || recent >= maxEpochBurst {
-		return fmt.Errorf("%w: %s has %d lives on record, %d of them begun in the last %d minutes", ErrBudget, v.Origin, count, recent, maxEpochBurst)
+		return fmt.Errorf("%w: %s has %d lives on record, %d of them begun in the last %d minutes", ErrBudget,
+			v.Origin, count, recent, maxEpochBurst)
 	}
 	if count > 0 || enrolled {
 		return nil
@@ -110,7 +114,8 @@ func (s store) checkChildBudget(by identity.Site) error {
 func (s store) beginEpoch(o ownSite, at time.Time, id [16]byte) (ownSite, error) {
 	o.epoch = max(o.epoch+1, uint32(min(max(at.Unix(), 1), 1<<32-2)))
 	o.epochID = gmcrypto.SM3([]byte{hashEpochID}, id[:], binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano())))
-	if err := s.put(bucketEpochs, epochKey(o.origin, o.epoch, o.epochID), binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
+	if err := s.put(bucketEpochs, epochKey(o.origin, o.epoch, o.epochID),
+		binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
 		return o, err
 	}
 	return o, s.putOwnSite(o)

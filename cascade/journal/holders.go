@@ -104,9 +104,11 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 			return err
 		}
 		if segment != run.Next.Segment || len(run.Next.Holders) <= voters/2 {
-			return fmt.Errorf("%x is held by %d of %d nodes: a majority must have it first", segment, len(run.Next.Holders), voters)
+			return fmt.Errorf("%x is held by %d of %d nodes: a majority must have it first", segment,
+				len(run.Next.Holders), voters)
 		}
-		run.Past, run.Segment, run.Size, run.Holders, run.Next = run.Segment, run.Next.Segment, run.Next.Size, run.Next.Holders, File{}
+		run.Past, run.Segment, run.Size, run.Holders, run.Next = run.Segment, run.Next.Segment, run.Next.Size,
+			run.Next.Holders, File{}
 		for _, stretch := range list {
 			run.Given += stretch.Records()
 		}

@@ -21,7 +21,13 @@ var planted = []struct {
 	{"no producer marks", "mark.go", "return m, Recognised", "return m, Taken", "TestProducers"},
 	{"a batch may overtake the one before", "mark.go", "number == uint64(m)+1", "number > uint64(m)", "TestProducers"},
 	{"a run leaves the state before a majority has it", "segment.go", "!run.Sealed || len(run.Holders) <= voters/2", "!run.Sealed", "TestTable"},
-	{"sent counts as delivered", "../upload/plan.go", "s.flying[by] += f.bytes", "s.flying[by] += f.bytes; l.above = l.above.With(link); s.acks.add(l.Lane, l.above, 1, 0)", "TestParentLedgerDown"},
+	{
+		"sent counts as delivered",
+		"../upload/plan.go",
+		"s.flying[by] += f.bytes",
+		"s.flying[by] += f.bytes; l.above = l.above.With(link); s.acks.add(l.Lane, l.above, 1, 0)",
+		"TestParentLedgerDown",
+	},
 	{"a record the parent lost is not sent again", "../upload/receive.go", "return !theirs.Spans(p)", "return false", "TestRestoredParent"},
 	{"the process's name comes from the disk", "id.go", "rand.Read(p[6:])", "rand.Read(nil)", "TestProducers"},
 }

@@ -89,7 +89,8 @@ func (r *Record) Check() error {
 	case r.ID == ID{}:
 		return fmt.Errorf("record of type %q: it has no id", r.Type)
 	case r.Type == "" || len(r.Type) > wire.RecordTypeBytesMax || !utf8.ValidString(r.Type):
-		return fmt.Errorf("record %s: type of %d bytes, want 1 to %d of UTF-8", r.ID, len(r.Type), wire.RecordTypeBytesMax)
+		return fmt.Errorf("record %s: type of %d bytes, want 1 to %d of UTF-8", r.ID, len(r.Type),
+			wire.RecordTypeBytesMax)
 	case len(r.Parts) == 0 || len(r.Parts) > PartsMax:
 		return fmt.Errorf("record %s: %d parts, want 1 to %d", r.ID, len(r.Parts), PartsMax)
 	case size > RecordBytesMax:

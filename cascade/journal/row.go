@@ -70,13 +70,15 @@ type Sealer interface {
 
 // sealContext returns the associated data that binds an encrypted batch to its class and content.
 func sealContext(class wire.Class, root Hash) []byte {
-	return append(append(make([]byte, 0, 24+len(root)), "fengsui batch v2"...), append([]byte{byte(class)}, root[:]...)...)
+	return append(append(make([]byte, 0, 24+len(root)), "fengsui batch v2"...),
+		append([]byte{byte(class)}, root[:]...)...)
 }
 
 // Packed decrypts the batch and returns its compressed records; see Codec.Unpack.
 func (e *Entry) Packed(s Sealer) ([]byte, error) {
 	if e.Gap != nil {
-		return nil, fmt.Errorf("opening %s from sequence %d: %d records were given up by %s: %s", e.Lane, e.First, e.Records, e.Gap.By, e.Gap.Reason)
+		return nil, fmt.Errorf("opening %s from sequence %d: %d records were given up by %s: %s", e.Lane, e.First,
+			e.Records, e.Gap.By, e.Gap.Reason)
 	}
 	p, err := s.Open(make([]byte, 0, len(e.sealed)), e.sealed, sealContext(e.Class, e.Root))
 	if err != nil {
@@ -130,7 +132,12 @@ func appendGap(b []byte, records int, g *Gap) []byte {
 
 func readGap(r *reader) (records int, g *Gap) {
 	records = int(r.u32("records"))
-	g = &Gap{After: r.hash("head after"), By: identity.Site(r.str8("site")), Reason: r.str8("reason"), At: int64(r.u64("time"))}
+	g = &Gap{
+		After:  r.hash("head after"),
+		By:     identity.Site(r.str8("site")),
+		Reason: r.str8("reason"),
+		At:     int64(r.u64("time")),
+	}
 	if r.err == nil && (records == 0 || records > GapRecordsMax || g.By == "") {
 		r.fail("a gap of %d records by %q", records, g.By)
 	}

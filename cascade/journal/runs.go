@@ -113,7 +113,8 @@ func readRun(key, v []byte) (*Run, error) {
 	out.First, out.Records, out.Weight, out.Bytes = r.u64("first"), r.u64("records"), r.u64("weight"), r.u64("bytes")
 	out.Opened, out.Newest = int64(r.u64("opened")), int64(r.u64("newest"))
 	f := readFile(&r)
-	out.Segment, out.Size, out.Holders, out.Next, out.Past = f.Segment, f.Size, f.Holders, readFile(&r), r.hash("segment before")
+	out.Segment, out.Size, out.Holders, out.Next, out.Past = f.Segment, f.Size, f.Holders, readFile(&r),
+		r.hash("segment before")
 	out.Given = r.u64("given up")
 	if err := errors.Join(k.end(), r.end()); err != nil {
 		return nil, fmt.Errorf("run %d of %s: %w", out.Number, out.Class.Word(), err)
@@ -161,7 +162,9 @@ func (s store) addEntry(e *Entry, at int64) error {
 	if e.Gap != nil {
 		weight = 1
 	}
-	if run != nil && (run.Weight+weight > RunRecordsMax || run.Bytes+uint64(len(row)) > RunBytesMax || at-run.Opened > int64(RunTimeMax)) {
+	if run != nil &&
+		(run.Weight+weight > RunRecordsMax || run.Bytes+uint64(len(row)) > RunBytesMax ||
+			at-run.Opened > int64(RunTimeMax)) {
 		run.Closed = true
 		if err := s.putRun(run); err != nil {
 			return err

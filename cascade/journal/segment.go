@@ -141,7 +141,9 @@ func (s store) applyRunCommand(kind uint16, at int64, body []byte) error {
 			return fmt.Errorf("drop: %w", err)
 		}
 		if !run.Sealed || len(run.Holders) <= voters/2 {
-			return fmt.Errorf("%s is held by %d of %d nodes: a majority must have its segment before its records leave the state", ref, len(run.Holders), voters)
+			return fmt.Errorf(
+				"%s is held by %d of %d nodes: a majority must have its segment before its records leave the state",
+				ref, len(run.Holders), voters)
 		}
 		if err := s.dropData(run); err != nil {
 			return err
@@ -180,7 +182,9 @@ func (s store) checkCanExpire(run *Run, at int64, top bool) error {
 	case !run.Dropped:
 		return errors.New("its records are still in the state")
 	case run.Class.History() && at-run.Newest < int64(LegalFloor):
-		return fmt.Errorf("its newest record is %d days old; T/DSAG 003-2025 §6.2 c wants history and logs kept for 6 months", (at-run.Newest)/int64(24*time.Hour))
+		return fmt.Errorf(
+			"its newest record is %d days old; T/DSAG 003-2025 §6.2 c wants history and logs kept for 6 months",
+			(at-run.Newest)/int64(24*time.Hour))
 	case !top && class.Above < run.End():
 		return errors.New("the parent does not have all of it yet")
 	}

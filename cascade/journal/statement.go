@@ -89,7 +89,8 @@ func (s Statement) Sign(by Signer) (*Signed, error) {
 		if err != nil {
 			return nil, fmt.Errorf("signing a statement about %s: %w", s.Lane, err)
 		}
-		if slices.EqualFunc(chain, by.Chain(), bytes.Equal) { // otherwise the site's key changed between Chain and Sign, so retry
+		// otherwise the site's key changed between Chain and Sign, so retry
+		if slices.EqualFunc(chain, by.Chain(), bytes.Equal) {
 			return &Signed{Statement: s, Signature: sig, Chain: chain}, nil
 		}
 	}
@@ -265,7 +266,8 @@ func (s store) putStatement(v *Signed) error {
 		return err
 	}
 	prefix := statementKeyPrefix(v.Kind, v.Lane)
-	if err := s.put(bucketStatements, binary.BigEndian.AppendUint64(append([]byte(nil), prefix...), v.Seq), row); err != nil {
+	if err := s.put(bucketStatements, binary.BigEndian.AppendUint64(append([]byte(nil), prefix...), v.Seq),
+		row); err != nil {
 		return err
 	}
 	var keys [][]byte

@@ -103,7 +103,8 @@ func (s store) ownSite() (o ownSite, err error) {
 }
 
 func (s store) putOwnSite(o ownSite) error {
-	if err := s.Put(keyOwnSite, append(appendStream(nil, Lane{Origin: o.origin, Epoch: o.epoch}), o.epochID[:]...)); err != nil {
+	if err := s.Put(keyOwnSite,
+		append(appendStream(nil, Lane{Origin: o.origin, Epoch: o.epoch}), o.epochID[:]...)); err != nil {
 		return fmt.Errorf("writing own site: %w", err)
 	}
 	return nil
@@ -149,7 +150,12 @@ func appendEnds(b []byte, e Ends) []byte {
 
 func readEnds(r *reader) (e Ends) {
 	for n := int(r.u8("strands")); n > 0 && r.err == nil; n-- {
-		e = append(e, Link{First: r.u64("first"), Before: r.hash("head before"), Last: r.u64("last"), After: r.hash("head after")})
+		e = append(e, Link{
+			First:  r.u64("first"),
+			Before: r.hash("head before"),
+			Last:   r.u64("last"),
+			After:  r.hash("head after"),
+		})
 	}
 	return e
 }

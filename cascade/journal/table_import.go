@@ -48,7 +48,13 @@ func (i Importer) Add(b Imported, sealer Sealer) error {
 	if b.First != stream.Ends.Last()+1 {
 		return fmt.Errorf("lane %s: sequence %d follows %d", b.Lane, b.First, stream.Ends.Last())
 	}
-	e := &Entry{Lane: b.Lane, First: b.First, Before: Genesis(b.Origin, b.Epoch, b.Class, b.Life), Ingest: b.Ingest, Outline: b.Batch.Outline}
+	e := &Entry{
+		Lane:    b.Lane,
+		First:   b.First,
+		Before:  Genesis(b.Origin, b.Epoch, b.Class, b.Life),
+		Ingest:  b.Ingest,
+		Outline: b.Batch.Outline,
+	}
 	e.sealed = b.Batch.Seal(sealer, b.Class)
 	if len(stream.Ends) > 0 {
 		e.Before = stream.Ends[0].After

@@ -87,14 +87,31 @@ func TestTable(t *testing.T) {
 		p.command(KindTrimmed, TrimmedBody(run, Hash{11}, 3, nil)), // refused: another one is held
 		p.command(KindTrimmed, TrimmedBody(run, Hash{10}, 3, []Stretch{{Lane{"440106", 1_700_000_001, wire.ClassAlert}, Link{First: 2, Last: 4}}})),
 	)
-	refused := map[int]string{8: "majority", 13: "majority", 15: "segment already", 17: "6 months", 19: "formed batch", 21: "of \"440111\"", 22: "person", 27: "majority", 29: "majority"}
+	refused := map[int]string{
+		8:  "majority",
+		13: "majority",
+		15: "segment already",
+		17: "6 months",
+		19: "formed batch",
+		21: "of \"440111\"",
+		22: "person",
+		27: "majority",
+		29: "majority",
+	}
 	for i, r := range results {
 		want, no := refused[i]
 		if no != (r.Err != nil) || no && !strings.Contains(r.Err.Error(), want) {
 			t.Errorf("command %d: %v, want %q", i, r.Err, want)
 		}
 	}
-	for i, want := range map[int]Answer{0: {Taken, 1_700_000_001, 1}, 1: {Verdict: Recognised}, 2: {Verdict: Early, First: 2}, 3: {Taken, 1_700_000_001, 4}, 4: {Taken, 1_700_000_001, 1}, 6: {Taken, 1_700_000_006, 1}} {
+	for i, want := range map[int]Answer{
+		0: {Taken, 1_700_000_001, 1},
+		1: {Verdict: Recognised},
+		2: {Verdict: Early, First: 2},
+		3: {Taken, 1_700_000_001, 4},
+		4: {Taken, 1_700_000_001, 1},
+		6: {Taken, 1_700_000_006, 1},
+	} {
 		if got, err := DecodeAnswer(results[i].Value); err != nil || got != want {
 			t.Errorf("command %d: %+v, %v, want %+v", i, got, err, want)
 		}
@@ -142,7 +159,8 @@ func TestLostRecordsAreInTheBooks(t *testing.T) {
 	f := fsmtest.Open(t, spec())
 	lost := uint32(GapRecordsMax + 5)
 	void := Void("440106", wire.ClassAlert, p.process, 2, lost)
-	for i, r := range fsmtest.Apply(t, f, p.append(wire.ClassAlert, 1, 3), p.command(KindAppend, void), p.command(KindAppend, void), p.append(wire.ClassAlert, 3, 4)) {
+	for i, r := range fsmtest.Apply(t, f, p.append(wire.ClassAlert, 1, 3), p.command(KindAppend, void),
+		p.command(KindAppend, void), p.append(wire.ClassAlert, 3, 4)) {
 		if a, err := DecodeAnswer(r.Value); err != nil || r.Err != nil || (a.Verdict == Taken) != (i != 2) {
 			t.Errorf("command %d: %+v, %v, %v", i, a, err, r.Err)
 		}

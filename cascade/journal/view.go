@@ -169,8 +169,9 @@ func (s store) findRun(class *ClassState, position uint64) (*Run, error) {
 type Page struct {
 	Entries []*Entry
 	Next    uint64 // position at which to continue
-	Away    *Run   // set if the next entries are archived: read them from this run's segment, or skip the run if it has expired
-	End     bool   // there are currently no more entries
+	// set if the next entries are archived: read them from this run's segment, or skip the run if it has expired
+	Away *Run
+	End  bool // there are currently no more entries
 }
 
 // Read returns entries of a class from a position on, oldest first. It returns about maxBytes of them, and at least
@@ -353,7 +354,8 @@ func Differs(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (bool, error) {
 		if !bytes.HasPrefix(k, key) {
 			continue
 		}
-		e, err := readRow(l.Class, binary.BigEndian.Uint64(k[len(key):]), bytes.Clone(entries.Get(entryKey(binary.BigEndian.Uint64(k[len(key):])))))
+		e, err := readRow(l.Class, binary.BigEndian.Uint64(k[len(key):]),
+			bytes.Clone(entries.Get(entryKey(binary.BigEndian.Uint64(k[len(key):])))))
 		return err == nil && e.Gap == nil && Hash(after) != head, err
 	}
 	return false, nil

@@ -25,10 +25,11 @@ const streamsMax = 1 << 20
 
 // Report describes the verified content of an export file.
 type Report struct {
-	Site    identity.Site // the site that wrote the file
-	At      time.Time
-	Root    gmcrypto.Fingerprint // fingerprint of the root of trust; compare it with the province's out of band, e.g. by phone
-	Entries uint64               // batches and gaps
+	Site identity.Site // the site that wrote the file
+	At   time.Time
+	// fingerprint of the root of trust; compare it with the province's out of band, e.g. by phone
+	Root    gmcrypto.Fingerprint
+	Entries uint64 // batches and gaps
 	Records uint64
 	Lanes   []*StreamReport
 }
@@ -125,11 +126,16 @@ func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 	if start, err := in.ReadSlice('\n'); err != nil || string(start) != magic {
 		var number int
 		if _, err := fmt.Sscanf(string(start), "fengsui export v%d\n", &number); err == nil && number > 1 {
-			return nil, fmt.Errorf("the export has format %d and was written by a newer release; this program reads up to format 1: install the newer release", number)
+			return nil, fmt.Errorf("the export has format %d and was written by a newer release; this program reads up to format 1: install the newer release",
+				number)
 		}
 		return nil, errors.New("this is no export of a ledger, or of another version")
 	}
-	v := &verifier{signed: map[journal.Lane][]*journal.Signed{}, grants: map[journal.Hash]*journal.Signed{}, sum: gmcrypto.NewSM3()}
+	v := &verifier{
+		signed: map[journal.Lane][]*journal.Signed{},
+		grants: map[journal.Hash]*journal.Signed{},
+		sum:    gmcrypto.NewSM3(),
+	}
 	if root != nil {
 		v.trust, v.Root = identity.NewPinned(*root), *root
 	}
@@ -167,7 +173,9 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 	case frameFrom:
 		v.Site, v.At = identity.Site(f.text()), time.Unix(0, int64(f.u64())).UTC()
 	case frameStream:
-		l := &StreamReport{Lane: journal.Lane{Origin: identity.Site(f.text()), Epoch: f.u32(), Class: wire.Class(f.u8())}}
+		l := &StreamReport{
+			Lane: journal.Lane{Origin: identity.Site(f.text()), Epoch: f.u32(), Class: wire.Class(f.u8())},
+		}
 		for n := f.u8(); n > 0 && !f.bad; n-- {
 			l.epochIDs = append(l.epochIDs, f.hash())
 		}
@@ -186,7 +194,8 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 		records := f.u64()
 		sum := f.hash()
 		if !f.bad && (entries != v.Entries || records != v.Records) {
-			return fmt.Errorf("the export says that it has %d batches with %d records, and has %d with %d", entries, records, v.Entries, v.Records)
+			return fmt.Errorf("the export says that it has %d batches with %d records, and has %d with %d", entries,
+				records, v.Entries, v.Records)
 		}
 		if have := v.sum.Sum(nil); !f.bad && journal.Hash(have) != sum {
 			return errors.New("the export was changed outside its records")
@@ -256,10 +265,19 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 	records, err := journal.DecodeRecords(f.b)
 	var unreadable *journal.RecordError
 	if errors.As(err, &unreadable) {
-		return &Fault{Lane: l.Lane, Seq: first + uint64(unreadable.Index), What: "it was changed: " + unreadable.Err.Error()}
+		return &Fault{
+			Lane: l.Lane,
+			Seq:  first + uint64(unreadable.Index),
+			What: "it was changed: " + unreadable.Err.Error(),
+		}
 	}
 	if err != nil || len(records) != len(leaves) {
-		return &Fault{Lane: l.Lane, Seq: first, What: fmt.Sprintf("the batch that begins here was changed: %d records, %d leaves (%v)", len(records), len(leaves), err)}
+		return &Fault{
+			Lane: l.Lane,
+			Seq:  first,
+			What: fmt.Sprintf("the batch that begins here was changed: %d records, %d leaves (%v)", len(records),
+				len(leaves), err),
+		}
 	}
 	for i, leaf := range journal.Leaves(records) {
 		if leaf != leaves[i] {
@@ -309,7 +327,11 @@ func (v *verifier) addLink(l *StreamReport, link journal.Link) error {
 		l.ends = append(l.ends, branchEnd{link.Last, link.After})
 	default:
 		if slices.ContainsFunc(l.ends, func(e branchEnd) bool { return e.seq+1 == link.First }) {
-			return &Fault{Lane: l.Lane, Seq: link.First, What: "the batch that begins here does not follow from the one before: one of the two was changed"}
+			return &Fault{
+				Lane: l.Lane,
+				Seq:  link.First,
+				What: "the batch that begins here does not follow from the one before: one of the two was changed",
+			}
 		}
 		l.ends = append(l.ends, branchEnd{link.Last, link.After})
 	}
@@ -335,8 +357,14 @@ func (v *verifier) addLink(l *StreamReport, link journal.Link) error {
 func (v *verifier) finish() (*Report, error) {
 	for _, l := range v.Lanes {
 		for _, s := range v.signed[l.Lane] {
-			if s.Seq >= l.First && s.Seq <= l.Last && len(l.ends) < 2 { // with several branches, each has its own signed heads
-				return nil, &Fault{Lane: l.Lane, Seq: s.Seq, What: fmt.Sprintf("%s signed another history up to here: something at or before it was changed", s.By)}
+			// with several branches, each has its own signed heads
+			if s.Seq >= l.First && s.Seq <= l.Last && len(l.ends) < 2 {
+				return nil, &Fault{
+					Lane: l.Lane,
+					Seq:  s.Seq,
+					What: fmt.Sprintf("%s signed another history up to here: something at or before it was changed",
+						s.By),
+				}
 			}
 		}
 		for _, epochID := range l.epochIDs {
@@ -345,7 +373,9 @@ func (v *verifier) finish() (*Report, error) {
 			}
 		}
 		l.Whole = l.First == 1 && len(l.ends) == 1
-		slices.SortFunc(l.Receipts, func(a, b Receipt) int { return cmp.Or(cmp.Compare(a.By, b.By), cmp.Compare(a.Seq, b.Seq)) })
+		slices.SortFunc(l.Receipts, func(a, b Receipt) int {
+			return cmp.Or(cmp.Compare(a.By, b.By), cmp.Compare(a.Seq, b.Seq))
+		})
 	}
 	return &v.Report, nil
 }

@@ -47,7 +47,8 @@ func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) 
 	if _, err := e.out.WriteString(magic); err != nil {
 		return nil, fmt.Errorf("writing the export: %w", err)
 	}
-	if err := e.writeFrame(frameFrom, binary.BigEndian.AppendUint64(appendStr8(nil, string(site)), uint64(at.UnixNano()))); err != nil {
+	if err := e.writeFrame(frameFrom,
+		binary.BigEndian.AppendUint64(appendStr8(nil, string(site)), uint64(at.UnixNano()))); err != nil {
 		return nil, err
 	}
 	for i, l := range streams {

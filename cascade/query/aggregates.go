@@ -113,7 +113,11 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start ti
 	}
 	threshold := kthCount(a.Figures.Values, k)
 	if a.Figures.Rest >= max(threshold, 1) { // a value that no site reported could be in the top k
-		if b := requery(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Least: max(1, threshold/uint64(len(a.Sites)))}); b != nil {
+		if b := requery(&wire.Figure{
+			Field: q.Figure.Field,
+			Top:   q.Figure.Top,
+			Least: max(1, threshold/uint64(len(a.Sites))),
+		}); b != nil {
 			a.Figures, threshold = b.Figures, kthCount(b.Figures.Values, k)
 		}
 	}

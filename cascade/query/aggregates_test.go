@@ -70,7 +70,9 @@ func TestFiguresSayWhoIsMissing(t *testing.T) {
 		if v := a.Figures.Values; v[0].Value != "a" || v[0].Count != 30 || v[1].Value != string(county2) || v[1].Count != 4 {
 			t.Errorf("the top of three of four sites: %v", v)
 		}
-		if i := slices.IndexFunc(a.Sites, func(s *wire.SiteAnswer) bool { return s.GetSite() == string(county) }); a.Sites[i].GetCompleteness() != wire.Offline {
+		if i := slices.IndexFunc(a.Sites, func(s *wire.SiteAnswer) bool {
+			return s.GetSite() == string(county)
+		}); a.Sites[i].GetCompleteness() != wire.Offline {
 			t.Errorf("the site that is cut off: %v", a.Sites[i])
 		}
 		q = question(province, true)

@@ -41,7 +41,8 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 		mu.Lock()
 		if len(open) >= wire.QueriesOpenMax || open[id] != nil {
 			mu.Unlock()
-			return wire.Refuse(wire.CodeMalformed, "query: more than %d under way, or one id twice", wire.QueriesOpenMax)
+			return wire.Refuse(wire.CodeMalformed, "query: more than %d under way, or one id twice",
+				wire.QueriesOpenMax)
 		}
 		queryCtx, stop := context.WithTimeout(ctx, time.Duration(q.GetRemainingMs())*time.Millisecond)
 		open[id] = stop

@@ -103,7 +103,8 @@ const budgetBytesPerRow = 8 << 10
 // byte budget, because few use all of theirs.
 func queryForSubtree(q *wire.Query, only siteFilter, b childSubtree, branches int) *wire.Query {
 	down := withVia(q, "")
-	down.BudgetBytes = min(q.BudgetBytes, max(2*q.BudgetBytes/uint64(branches), uint64(q.Limit)*budgetBytesPerRow, wire.RecordPayloadBytesMax))
+	down.BudgetBytes = min(q.BudgetBytes,
+		max(2*q.BudgetBytes/uint64(branches), uint64(q.Limit)*budgetBytesPerRow, wire.RecordPayloadBytesMax))
 	if len(only) > 0 {
 		for _, site := range b.sites {
 			down.Only = append(down.Only, site.String())
@@ -135,12 +136,14 @@ func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (here bool, below []c
 	wanted := func(s identity.Site) bool {
 		return (s == scope || q.GetSubtree() && h.cfg.Tree.Contains(scope, s)) && only.has(s.String())
 	}
-	if identity.Site(q.GetAsker()) == h.cfg.Site && !h.cfg.Tree.Contains(h.cfg.Site, scope) { // the query started here, not at a site above
+	// the query started here, not at a site above
+	if identity.Site(q.GetAsker()) == h.cfg.Site && !h.cfg.Tree.Contains(h.cfg.Site, scope) {
 		where := "beside"
 		if h.cfg.Tree.Above(scope, h.cfg.Site) {
 			where = "above"
 		}
-		return false, nil, wire.Refuse(wire.CodeOutOfScope, "%s is not %s or below it, but %s it, and questions only go down: ask there, or ask here for less",
+		return false, nil, wire.Refuse(wire.CodeOutOfScope,
+			"%s is not %s or below it, but %s it, and questions only go down: ask there, or ask here for less",
 			scope, h.cfg.Site, where)
 	}
 	here = wanted(h.cfg.Site)
@@ -190,12 +193,14 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 	own := &wire.SiteAnswer{
 		Site: string(site), Completeness: wire.Answered, Matched: matched, TookMs: milliseconds(time.Since(start)),
 	}
-	if h.cfg.Holdings != nil && site == h.cfg.Site && identity.Site(q.GetAsker()) != site && !isNodeLocal(q.GetStore()) {
+	if h.cfg.Holdings != nil && site == h.cfg.Site && identity.Site(q.GetAsker()) != site &&
+		!isNodeLocal(q.GetStore()) {
 		own.Holdings = h.cfg.Holdings() // read after the search, so that the holdings cover every counted alert
 	}
 	var refusal *wire.Error
 	switch {
-	case err == nil && p.overBudget && isNodeLocal(q.GetStore()): // these stores are paged, and a page must have no gaps
+	case err == nil && p.overBudget && isNodeLocal(q.GetStore()):
+		// these stores are paged, and a page must have no gaps
 		own.Completeness = wire.Partial
 		own.Code = wire.CodeTooLarge
 		own.Text = overBudgetText
@@ -291,7 +296,8 @@ func (h *Hub) withRemainingTime(ctx context.Context, q *wire.Query) *wire.Query 
 func (h *Hub) forward(ctx context.Context, q *wire.Query, via identity.Site, node string) *partialResult {
 	conn, err := h.cfg.Forward(ctx, node)
 	if err != nil {
-		return newPartialResult(q).end(wire.Offline, wire.CodeUnavailable, "node "+node+" of "+string(h.cfg.Site)+" cannot be reached")
+		return newPartialResult(q).end(wire.Offline, wire.CodeUnavailable,
+			"node "+node+" of "+string(h.cfg.Site)+" cannot be reached")
 	}
 	hop, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -47,7 +47,9 @@ func (c *Client) runSession(ctx context.Context) error {
 	}
 	defer wire.Bind(ctx, conn)()
 	framed := wire.NewSmallConn(conn)
-	if err := framed.Write(&wire.QueryUp{Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}}}); err != nil {
+	if err := framed.Write(&wire.QueryUp{
+		Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}},
+	}); err != nil {
 		return err
 	}
 	return serveQueries(ctx, framed, c.handleQuery)
@@ -59,7 +61,12 @@ func (c *Client) handleQuery(ctx context.Context, q *wire.Query) (*partialResult
 	a, err := c.askForParent(ctx, q)
 	if err != nil {
 		st := wire.StatusOf(err)
-		refused := &wire.SiteAnswer{Site: string(c.cfg.Site), Completeness: wire.Refused, Code: st.GetCode(), Text: st.GetText()}
+		refused := &wire.SiteAnswer{
+			Site:         string(c.cfg.Site),
+			Completeness: wire.Refused,
+			Code:         st.GetCode(),
+			Text:         st.GetText(),
+		}
 		p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{refused}})
 		return p, nil
 	}

@@ -14,7 +14,12 @@ type Copies interface {
 	// SearchCopies is like Searcher.Search over the alerts of the given sites. For a site with nil holdings it searches
 	// all alerts; otherwise it searches those beyond the site's holdings. The returned counts name only the sites for
 	// which such a copy exists.
-	SearchCopies(ctx context.Context, q *wire.Query, sites map[identity.Site]*wire.Holdings, found func(*wire.Row) bool) (map[identity.Site]uint64, *wire.Figures, error)
+	SearchCopies(
+		ctx context.Context,
+		q *wire.Query,
+		sites map[identity.Site]*wire.Holdings,
+		found func(*wire.Row) bool,
+	) (map[identity.Site]uint64, *wire.Figures, error)
 }
 
 // copyTimeMin is the minimum time for searching the copies when a late site has used up the deadline.
@@ -75,7 +80,8 @@ func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Co
 			if n == 0 && err == nil {
 				continue
 			}
-			note = fmt.Sprintf("%d from the copy at %s: the site no longer holds them, as after a restore", n, h.cfg.Site)
+			note = fmt.Sprintf("%d from the copy at %s: the site no longer holds them, as after a restore", n,
+				h.cfg.Site)
 		}
 		if err != nil {
 			note += "; not all of the copy was searched"

@@ -54,12 +54,18 @@ func (m *merger) add(p *partialResult, expected []identity.Site, source identity
 func (m *merger) addLocked(p *partialResult, expected []identity.Site, source identity.Site) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.aggregates != nil && slices.ContainsFunc(p.sites, func(s *wire.SiteAnswer) bool { return s.GetMatched() > 0 && !m.only.has(s.GetSite()) }) {
-		p = newPartialResult(m.q).end(wire.Refused, wire.CodeVersion, source.String()+" cannot count for some of its sites alone: upgrade it")
+	if p.aggregates != nil &&
+		slices.ContainsFunc(p.sites, func(s *wire.SiteAnswer) bool {
+			return s.GetMatched() > 0 && !m.only.has(s.GetSite())
+		}) {
+		p = newPartialResult(m.q).end(wire.Refused, wire.CodeVersion,
+			source.String()+" cannot count for some of its sites alone: upgrade it")
 	}
-	mayAnswerFor := func(name string) bool { // a backup parent may answer only for the queried sites that it currently relays for
+	// a backup parent may answer only for the queried sites that it currently relays for
+	mayAnswerFor := func(name string) bool {
 		site := identity.Site(name)
-		return (m.tree.Contains(source, site) || m.tree.Carries(source, site) && slices.Contains(expected, site)) && m.only.has(name)
+		return (m.tree.Contains(source, site) || m.tree.Carries(source, site) && slices.Contains(expected, site)) &&
+			m.only.has(name)
 	}
 	from, nodes := &sourceRows{source: source}, map[string]int{}
 	for _, r := range p.rows {
@@ -82,7 +88,8 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 		m.aggregates = append(m.aggregates, p.aggregates)
 	}
 	for _, s := range p.sites {
-		if mayAnswerFor(s.GetSite()) && (hasSearched(s) || !hasSearched(m.sites[identity.Site(s.GetSite())])) { // the site may have answered through its backup parent
+		// the site may have answered through its backup parent
+		if mayAnswerFor(s.GetSite()) && (hasSearched(s) || !hasSearched(m.sites[identity.Site(s.GetSite())])) {
 			m.sites[identity.Site(s.GetSite())] = s
 		}
 	}
@@ -92,7 +99,12 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	}
 	for _, site := range expected {
 		if m.sites[site] == nil {
-			m.sites[site] = &wire.SiteAnswer{Site: string(site), Completeness: fallback.Completeness, Code: fallback.Code, Text: fallback.Text}
+			m.sites[site] = &wire.SiteAnswer{
+				Site:         string(site),
+				Completeness: fallback.Completeness,
+				Code:         fallback.Code,
+				Text:         fallback.Text,
+			}
 		}
 	}
 }
@@ -122,7 +134,8 @@ func (m *merger) addPeerNode(p *partialResult, site identity.Site) {
 
 // NewestFirst compares rows in the order of an answer: by time, newest first, and then by origin and ID.
 func NewestFirst(a, b *wire.Row) int {
-	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()), bytes.Compare(a.GetId(), b.GetId()))
+	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()),
+		bytes.Compare(a.GetId(), b.GetId()))
 }
 
 // selectRows picks the rows of the answer. If not all fit, each source gets an equal share of rows and bytes, and
@@ -134,7 +147,8 @@ func (m *merger) selectRows() []*wire.Row {
 	}
 	p := newPartialResult(m.q)
 	seen := map[string]bool{}
-	slices.SortStableFunc(m.sources, func(a, b *sourceRows) int { return cmp.Compare(a.source, b.source) }) // the order of arrival must not affect the result
+	// the order of arrival must not affect the result
+	slices.SortStableFunc(m.sources, func(a, b *sourceRows) int { return cmp.Compare(a.source, b.source) })
 	for {
 		var next *sourceRows
 		for _, s := range m.sources {
@@ -155,7 +169,8 @@ func (m *merger) selectRows() []*wire.Row {
 			if len(p.rows) >= p.limit {
 				break
 			}
-			next.taken = len(next.rows) // skip this source, whose row exceeds the remaining budget; others may have smaller rows
+			// skip this source, whose row exceeds the remaining budget; others may have smaller rows
+			next.taken = len(next.rows)
 			continue
 		}
 		seen[id] = true

@@ -29,7 +29,9 @@ type Searcher interface {
 	// Search calls found for each match, newest first, until found returns false, and counts all matches. It also
 	// computes the aggregates that Query.figure requests. It returns soon after ctx ends. For an expression that it
 	// does not understand, it returns a *wire.Error with CodeQuery.
-	Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (matched uint64, aggregates *wire.Figures, err error)
+	Search(
+		ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+	) (matched uint64, aggregates *wire.Figures, err error)
 }
 
 // Place is a site below this one and the route to it. Via is the direct child that leads to Site, or Site itself if

@@ -85,7 +85,8 @@ func (s *session) ask(ctx context.Context, q *wire.Query) *partialResult {
 	p := newPartialResult(q)
 	sentAt := time.Now()
 	if !s.breaker.allow(sentAt) {
-		return p.end(wire.Late, wire.CodeBusy, "not asked: it left the last questions unanswered, and is tried again every "+breakerCooldown.String())
+		return p.end(wire.Late, wire.CodeBusy,
+			"not asked: it left the last questions unanswered, and is tried again every "+breakerCooldown.String())
 	}
 	id := [wire.IDBytes]byte(q.GetId())
 	s.mu.Lock()

@@ -66,7 +66,12 @@ func TestLongAnswers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		top, err := NewHub(HubConfig{Site: province, Searcher: records(province, 1), Logger: logger, Known: func() ([]Place, error) { return []Place{{city, city}}, nil }})
+		top, err := NewHub(HubConfig{
+			Site:     province,
+			Searcher: records(province, 1),
+			Logger:   logger,
+			Known:    func() ([]Place, error) { return []Place{{city, city}}, nil },
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -101,7 +106,14 @@ func TestLongAnswers(t *testing.T) {
 func TestShortListsFitIntoAFrame(t *testing.T) {
 	var sites []*wire.SiteAnswer
 	for i := range wire.SummarySitesMax + 10 {
-		sites = append(sites, &wire.SiteAnswer{Site: fmt.Sprintf("44%04d", i), Completeness: wire.Refused, Text: strings.Repeat("理由", 150), Code: wire.CodeInternal, TookMs: 1 << 31, Matched: 1 << 60})
+		sites = append(sites, &wire.SiteAnswer{
+			Site:         fmt.Sprintf("44%04d", i),
+			Completeness: wire.Refused,
+			Text:         strings.Repeat("理由", 150),
+			Code:         wire.CodeInternal,
+			TookMs:       1 << 31,
+			Matched:      1 << 60,
+		})
 	}
 	page := &wire.QueryUp{Body: &wire.QueryUp_Page{Page: &wire.AnswerPage{Id: make([]byte, wire.IDBytes), Last: true, Sites: truncateSites(sites)}}}
 	if err := page.Check(); err != nil || proto.Size(page)+wire.PageBytesMax > wire.FrameBytesMax {

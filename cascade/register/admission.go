@@ -30,8 +30,10 @@ func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.C
 	switch {
 	case peer.Key == nil:
 		return nil, r, wire.Refuse(wire.CodeForbidden, "the channel proved no key")
-	case req.Purpose == wire.PurposeSite && (r.Node != "" || s.cfg.Tree.Document().RoleOf(s.cfg.Site, r.Site) != topology.Parent):
-		return nil, r, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a child site of %s", r.Site, r.Node, s.cfg.Site)
+	case req.Purpose == wire.PurposeSite &&
+		(r.Node != "" || s.cfg.Tree.Document().RoleOf(s.cfg.Site, r.Site) != topology.Parent):
+		return nil, r, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a child site of %s", r.Site, r.Node,
+			s.cfg.Site)
 	case req.Purpose == wire.PurposeNode && (r.Node == "" || r.Site != s.cfg.Site):
 		return nil, r, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a node of %s", r.Site, r.Node, s.cfg.Site)
 	}
@@ -41,7 +43,9 @@ func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.C
 }
 
 // enrol answers an enrolment request with its current state, and again when it is decided.
-func (s *Server) enrol(ctx context.Context, c *wire.Conn, peer identity.Peer, req *wire.EnrolRequest, onVerified func()) error {
+func (s *Server) enrol(
+	ctx context.Context, c *wire.Conn, peer identity.Peer, req *wire.EnrolRequest, onVerified func(),
+) error {
 	cmd, r, err := s.buildClaim(peer, req)
 	if err != nil {
 		return err
@@ -108,7 +112,8 @@ func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member
 		if err != nil {
 			return err
 		}
-		if current != nil && lastChangedAt(current) >= lastChangedAt(m) { // this node's replica may lag behind the outcome
+		// this node's replica may lag behind the outcome
+		if current != nil && lastChangedAt(current) >= lastChangedAt(m) {
 			if !bytes.Equal(current.Key, m.Key) {
 				return wire.Refuse(wire.CodeNameTaken, "another key has meanwhile asked for %s %s", m.Site, m.Node)
 			}

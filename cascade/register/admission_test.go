@@ -120,7 +120,10 @@ func TestWithdrawnInviteApprovesNothing(t *testing.T) {
 }
 
 func FuzzClaim(f *testing.F) {
-	b, err := proto.Marshal(&wire.CommandClaim{Request: &wire.EnrolRequest{Version: 1, InviteId: make([]byte, wire.IDBytes)}, Key: make([]byte, wire.DigestBytes)})
+	b, err := proto.Marshal(&wire.CommandClaim{
+		Request: &wire.EnrolRequest{Version: 1, InviteId: make([]byte, wire.IDBytes)},
+		Key:     make([]byte, wire.DigestBytes),
+	})
 	if err != nil {
 		f.Fatal(err)
 	}

@@ -62,7 +62,8 @@ func Enrol(ctx context.Context, cfg EnrolConfig) (*Enrolled, error) {
 		return nil, fmt.Errorf("enrolling: %w", err)
 	}
 	if r.Site != identity.Site(cfg.Token.Site) || (cfg.Token.Purpose == wire.PurposeNode) != (r.Node != "") {
-		return nil, wire.Refuse(wire.CodeForbidden, "the token is for %s (%s), the request for %s/%s", cfg.Token.Site, cfg.Token.Purpose, r.Site, r.Node)
+		return nil, wire.Refuse(wire.CodeForbidden, "the token is for %s (%s), the request for %s/%s", cfg.Token.Site,
+			cfg.Token.Purpose, r.Site, r.Node)
 	}
 	retry := task.Backoff{First: retryMin, Max: retryMax, Jitter: true}
 	began := cfg.Now()
@@ -139,7 +140,10 @@ func attemptEnrol(ctx context.Context, cfg EnrolConfig, r identity.Request) (*En
 			case wire.EnrolApproved:
 				return verifyApproval(cfg, r, reply)
 			}
-			return nil, &wire.Error{Code: reply.GetCode(), Text: wire.Clip(reply.GetState().String() + ": " + reply.GetText())}
+			return nil, &wire.Error{
+				Code: reply.GetCode(),
+				Text: wire.Clip(reply.GetState().String() + ": " + reply.GetText()),
+			}
 		default:
 			return nil, wire.Refuse(wire.CodeMalformed, "an answer to another question")
 		}
@@ -160,8 +164,10 @@ func verifyApproval(cfg EnrolConfig, r identity.Request, reply *wire.EnrolReply)
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeSignature, "certificate of the answer: %w", err)
 	}
-	if peer.Site != r.Site || peer.Node != r.Node || !peer.Key.Equal(r.Key) || e.Site != identity.Site(cfg.Token.Parent) {
-		return nil, wire.Refuse(wire.CodeSignature, "the answer of %s certifies %s, not the key asked for", e.Site, peer)
+	if peer.Site != r.Site || peer.Node != r.Node || !peer.Key.Equal(r.Key) ||
+		e.Site != identity.Site(cfg.Token.Parent) {
+		return nil, wire.Refuse(wire.CodeSignature, "the answer of %s certifies %s, not the key asked for", e.Site,
+			peer)
 	}
 	e.Chain = peer.Chain // ends at the token's root; any certificates beyond it are dropped
 	return e, nil

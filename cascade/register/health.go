@@ -49,9 +49,10 @@ func sameProblems(a, b *wire.Summary) bool {
 			return true
 		}
 		hx, hy := DecodeHealth(x.Health), DecodeHealth(y.Health)
-		return (hx == nil) == (hy == nil) && slices.EqualFunc(hx.GetProblems(), hy.GetProblems(), func(p, q *wire.SiteProblem) bool {
-			return p.Id == q.Id && p.Level == q.Level
-		})
+		return (hx == nil) == (hy == nil) &&
+			slices.EqualFunc(hx.GetProblems(), hy.GetProblems(), func(p, q *wire.SiteProblem) bool {
+				return p.Id == q.Id && p.Level == q.Level
+			})
 	})
 }
 
@@ -104,7 +105,9 @@ func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health
 	defer wire.Bind(ctx, conn)()
 	c := wire.NewConn(conn)
 	sum := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Health: health}}}
-	if err := c.Write(&wire.RegisterUp{Body: &wire.RegisterUp_Heartbeat{Heartbeat: &wire.Heartbeat{Version: wire.Version, Number: 1, Summary: sum}}}); err != nil {
+	if err := c.Write(&wire.RegisterUp{
+		Body: &wire.RegisterUp_Heartbeat{Heartbeat: &wire.Heartbeat{Version: wire.Version, Number: 1, Summary: sum}},
+	}); err != nil {
 		return err
 	}
 	var down wire.RegisterDown
@@ -131,7 +134,9 @@ func (s *Server) ServeHealth(ctx context.Context, conn net.Conn, peer identity.P
 		if err := s.commitOfflineHealth(ctx, peer.Site, reported.Sites[0].Health); err != nil {
 			return err
 		}
-		return c.Write(&wire.RegisterDown{Body: &wire.RegisterDown_Heartbeat{Heartbeat: &wire.HeartbeatReply{Number: 1}}})
+		return c.Write(&wire.RegisterDown{
+			Body: &wire.RegisterDown_Heartbeat{Heartbeat: &wire.HeartbeatReply{Number: 1}},
+		})
 	})
 }
 
@@ -142,7 +147,8 @@ func (s *Server) commitOfflineHealth(ctx context.Context, site identity.Site, he
 		return err
 	}
 	sum := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Name: m.GetName()}}}
-	if err := readSummary(s.cfg.Ledger, sum); err != nil || bytes.Equal(sum.Sites[0].Health, health) || !s.summaryDue(site, s.cfg.Now(), false) {
+	if err := readSummary(s.cfg.Ledger, sum); err != nil || bytes.Equal(sum.Sites[0].Health, health) ||
+		!s.summaryDue(site, s.cfg.Now(), false) {
 		return err
 	}
 	sum.Sites[0].Health = health

@@ -113,7 +113,8 @@ func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site
 	if len(newest.Key) == 0 || len(peer.Chain) < 2 {
 		return nil
 	}
-	if site := peer.Chain[1]; !bytes.Equal(fingerprint(site.PublicKey()), newest.Key) && site.NotBefore().Unix() <= newest.Certified {
+	if site := peer.Chain[1]; !bytes.Equal(fingerprint(site.PublicKey()), newest.Key) &&
+		site.NotBefore().Unix() <= newest.Certified {
 		return wire.Refuse(wire.CodeRevoked, "%s comes with a key that %s has replaced", peer, peer.Site)
 	}
 	return nil

@@ -142,7 +142,12 @@ func (s *site) newcomer(code identity.Site, node string) *newcomer {
 	n := &newcomer{key: newKey(s.t), channel: newKey(s.t)}
 	n.request = must[[]byte](s.t)(identity.NewRequest(n.key, code, node))
 	n.link = cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
-		return s.server.ServeEnrol(ctx, c, identity.Peer{Site: code, Node: "guest", Role: identity.RoleEnrolling, Key: n.channel.Public()}, func() { s.vouched.Add(1) })
+		return s.server.ServeEnrol(ctx, c, identity.Peer{
+			Site: code,
+			Node: "guest",
+			Role: identity.RoleEnrolling,
+			Key:  n.channel.Public(),
+		}, func() { s.vouched.Add(1) })
 	})
 	s.t.Cleanup(n.link.Close)
 	return n
@@ -192,7 +197,8 @@ func TestEnrolSiteWithApproval(t *testing.T) {
 		if r.err != nil {
 			t.Fatal(r.err)
 		}
-		if r.e.Site != province || len(r.e.Chain) != 2 || r.e.Chain[0].Site() != city || !r.e.Chain[0].PublicKey().Equal(n.key.Public()) || len(r.e.Addresses) != 1 {
+		if r.e.Site != province || len(r.e.Chain) != 2 || r.e.Chain[0].Site() != city ||
+			!r.e.Chain[0].PublicKey().Equal(n.key.Public()) || len(r.e.Addresses) != 1 {
 			t.Errorf("enrolled as %+v", r.e)
 		}
 		// A lost answer is given again, also from another channel, also when the invite is old.
@@ -239,10 +245,12 @@ func TestEnrolNode(t *testing.T) {
 			t.Errorf("chain %v", e.Chain)
 		}
 		// Another machine with the same name.
-		if _, err := mid.newcomer(city, "n2").enrol(t, mid.invite(Invitation{Purpose: wire.PurposeNode, Site: city, Approved: true})); wire.CodeOf(err) != wire.CodeNameTaken {
+		if _, err := mid.newcomer(city, "n2").enrol(t,
+			mid.invite(Invitation{Purpose: wire.PurposeNode, Site: city, Approved: true})); wire.CodeOf(err) != wire.CodeNameTaken {
 			t.Errorf("a taken name gave %v", err)
 		}
-		if _, err := mid.newcomer(city, "n3").enrol(t, mid.invite(Invitation{Purpose: wire.PurposeNode, Site: city, Node: "n4"})); wire.CodeOf(err) != wire.CodeForbidden {
+		if _, err := mid.newcomer(city, "n3").enrol(t,
+			mid.invite(Invitation{Purpose: wire.PurposeNode, Site: city, Node: "n4"})); wire.CodeOf(err) != wire.CodeForbidden {
 			t.Errorf("another name than invited gave %v", err)
 		}
 	})
@@ -463,7 +471,12 @@ func TestLinksOfDeadNodes(t *testing.T) {
 		defer cancel()
 		set := func(node string) {
 			t.Helper()
-			if _, err := top.server.propose(ctx, KindLink, &wire.CommandLink{Site: string(city), Node: node, Session: []byte("a former life"), Online: true}); err != nil {
+			if _, err := top.server.propose(ctx, KindLink, &wire.CommandLink{
+				Site:    string(city),
+				Node:    node,
+				Session: []byte("a former life"),
+				Online:  true,
+			}); err != nil {
 				t.Fatal(err)
 			}
 		}

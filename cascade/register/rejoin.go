@@ -21,7 +21,9 @@ func (s *Server) isUnderOtherRoot(m *wire.Member) bool {
 }
 
 // recertify certifies the member's stored key again, under the current root.
-func (s *Server) recertify(ctx context.Context, m *wire.Member, r identity.Request, request []byte) (*wire.Member, error) {
+func (s *Server) recertify(
+	ctx context.Context, m *wire.Member, r identity.Request, request []byte,
+) (*wire.Member, error) {
 	chain, err := s.certify(ctx, r, &wire.WardRequest{Request: request, Name: m.Name})
 	if err != nil {
 		return nil, fmt.Errorf("certifying %s: %w", m.Site, err)

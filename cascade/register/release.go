@@ -32,14 +32,22 @@ func TooOld(s *wire.SiteState) bool { return s.GetVersion() == tooOldVersion }
 // The first and second releases send identical requests. Both print the text of a pending reply, but only the first
 // disconnects if the text contains a control character. The second reads that character as a question mark, and does
 // not print the same text twice.
-func (s *Server) rejectFirstRelease(ctx context.Context, c *wire.Conn, req *wire.EnrolRequest, applicant identity.Request) error {
+func (s *Server) rejectFirstRelease(
+	ctx context.Context, c *wire.Conn, req *wire.EnrolRequest, applicant identity.Request,
+) error {
 	if req.GetVersion() >= enrolVersion || s.cfg.Release == "" {
 		return nil
 	}
 	notice := wire.Clip(fmt.Sprintf("%s runs release %.64s (format 2). Release %s (format 1) is too old to deliver alerts to it and stops here: "+
-		"upgrade it, then run the same command again. Checking: is this program newer?", s.cfg.Site, s.cfg.Release, FirstRelease))
+		"upgrade it, then run the same command again. Checking: is this program newer?", s.cfg.Site, s.cfg.Release,
+		FirstRelease))
 	for _, text := range []string{notice, strings.TrimSuffix(notice, "?") + "\x7f"} {
-		reply := &wire.EnrolReply{Code: wire.CodePending, State: wire.EnrolPending, Site: string(s.cfg.Site), Text: text}
+		reply := &wire.EnrolReply{
+			Code:  wire.CodePending,
+			State: wire.EnrolPending,
+			Site:  string(s.cfg.Site),
+			Text:  text,
+		}
 		if err := c.Write(&wire.RegisterDown{Body: &wire.RegisterDown_Enrol{Enrol: reply}}); err != nil {
 			return err
 		}
@@ -50,7 +58,8 @@ func (s *Server) rejectFirstRelease(ctx context.Context, c *wire.Conn, req *wire
 	case <-wait.C:
 		return nil
 	case <-ctx.Done():
-		s.cfg.Logger.Warn("register: a newcomer left during the check of its release: if it runs "+FirstRelease+", upgrade it", "site", applicant.Site, "node", applicant.Node)
+		s.cfg.Logger.Warn("register: a newcomer left during the check of its release: if it runs "+FirstRelease+
+			", upgrade it", "site", applicant.Site, "node", applicant.Node)
 		return ctx.Err()
 	}
 }

@@ -89,13 +89,16 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 
 // certify signs the certificate of a site whose code is below this site's code. It forwards any other request to the
 // parent.
-func (s *Server) certify(ctx context.Context, r identity.Request, req *wire.WardRequest) ([]*identity.Certificate, error) {
+func (s *Server) certify(
+	ctx context.Context, r identity.Request, req *wire.WardRequest,
+) ([]*identity.Certificate, error) {
 	if s.cfg.Site.Above(r.Site) {
 		return s.cfg.Issuer.IssueSite(ctx, r, req.GetName())
 	}
 	conn, err := s.cfg.Above(ctx)
 	if err != nil {
-		return nil, wire.Refuse(wire.CodeUnavailable, "the site above signs for %s, and cannot be asked now: %w", r.Site, err)
+		return nil, wire.Refuse(wire.CodeUnavailable, "the site above signs for %s, and cannot be asked now: %w",
+			r.Site, err)
 	}
 	defer wire.Bind(ctx, conn)()
 	return requestChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Ward{Ward: req}})
@@ -103,7 +106,9 @@ func (s *Server) certify(ctx context.Context, r identity.Request, req *wire.Ward
 
 // certifyMovedSite certifies a site that the topology document has moved below a child. The child attests the key, as
 // every parent does. A backup parent cannot attest it.
-func (s *Server) certifyMovedSite(ctx context.Context, peer identity.Peer, req *wire.WardRequest) (list [][]byte, err error) {
+func (s *Server) certifyMovedSite(
+	ctx context.Context, peer identity.Peer, req *wire.WardRequest,
+) (list [][]byte, err error) {
 	r, err := identity.ParseRequest(req.GetRequest())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "ward.request: %w", err)
@@ -112,7 +117,8 @@ func (s *Server) certifyMovedSite(ctx context.Context, peer identity.Peer, req *
 		return nil, err
 	}
 	if peer.Lapsed || r.Node != "" || peer.Site.Contains(r.Site) || !s.cfg.Tree.Above(peer.Site, r.Site) {
-		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s, which was not moved below it", peer, r.Site)
+		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s, which was not moved below it",
+			peer, r.Site)
 	}
 	chain, err := s.certify(ctx, r, req)
 	for _, c := range chain {
@@ -123,7 +129,13 @@ func (s *Server) certifyMovedSite(ctx context.Context, peer identity.Peer, req *
 
 // Renew asks the parent over conn to certify next as site's CA key. next may be the present key or a replacement for
 // it. Renew closes conn. The returned chain is verified to certify next under a root that trust accepts.
-func Renew(ctx context.Context, conn net.Conn, site identity.Site, present, next *gmcrypto.PrivateKey, trust *identity.Trust) ([]*identity.Certificate, error) {
+func Renew(
+	ctx context.Context,
+	conn net.Conn,
+	site identity.Site,
+	present, next *gmcrypto.PrivateKey,
+	trust *identity.Trust,
+) ([]*identity.Certificate, error) {
 	defer wire.Bind(ctx, conn)()
 	request, err := identity.NewRequest(next, site, "")
 	if err != nil {
@@ -133,13 +145,19 @@ func Renew(ctx context.Context, conn net.Conn, site identity.Site, present, next
 	if err != nil {
 		return nil, fmt.Errorf("ask for a new certificate: %w", err)
 	}
-	chain, err := requestChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Renew{Renew: &wire.RenewRequest{Version: wire.Version, Request: request, Proof: proof}}})
+	chain, err := requestChain(conn,
+		&wire.RegisterUp{
+			Body: &wire.RegisterUp_Renew{
+				Renew: &wire.RenewRequest{Version: wire.Version, Request: request, Proof: proof},
+			},
+		})
 	if err != nil {
 		return nil, err
 	}
 	peer, err := trust.Verify(chain, time.Now())
 	if err != nil || peer.Site != site || peer.Role != identity.RoleSite || !peer.Key.Equal(next.Public()) {
-		return nil, wire.Refuse(wire.CodeSignature, "the parent's answer certifies %s, not the key asked for: %w", peer, err)
+		return nil, wire.Refuse(wire.CodeSignature, "the parent's answer certifies %s, not the key asked for: %w",
+			peer, err)
 	}
 	return chain, nil
 }

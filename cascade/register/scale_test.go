@@ -30,9 +30,14 @@ func withChildren(t *testing.T, count int, f func(b *bbolt.Bucket)) {
 			Health: EncodeHealth(&wire.SiteHealth{Captures: 1, Enforcement: "on"}),
 		}
 		for key, m := range map[string]proto.Message{
-			string(memberKey(wire.PurposeSite, site, "")): &wire.Member{Site: site, State: wire.EnrolApproved, Key: make([]byte, wire.DigestBytes), Link: &wire.Link{Online: true}},
-			string(summaryKey(site)):                      &wire.Summary{Site: site, Sites: []*wire.SiteState{told}},
-			string(inviteKey([]byte(site))):               &wire.Invite{Site: site},
+			string(memberKey(wire.PurposeSite, site, "")): &wire.Member{
+				Site:  site,
+				State: wire.EnrolApproved,
+				Key:   make([]byte, wire.DigestBytes),
+				Link:  &wire.Link{Online: true},
+			},
+			string(summaryKey(site)):        &wire.Summary{Site: site, Sites: []*wire.SiteState{told}},
+			string(inviteKey([]byte(site))): &wire.Invite{Site: site},
 		} {
 			if err := put(b, []byte(key), m); err != nil {
 				t.Fatal(err)
@@ -72,7 +77,13 @@ func TestChildOfFollowsTheChart(t *testing.T) {
 	}}
 	withChildren(t, 3, func(b *bbolt.Bucket) {
 		for origin, want := range map[identity.Site]identity.Site{
-			"440101": "440101", "44010102": "440101", "44010101": "440102", "4401010107": "440102", "44990101": "440103", "449901": "449901", province: province,
+			"440101":     "440101",
+			"44010102":   "440101",
+			"44010101":   "440102",
+			"4401010107": "440102",
+			"44990101":   "440103",
+			"449901":     "449901",
+			province:     province,
 		} {
 			if got, err := ChildOf(b, chart, origin); got != want || err != nil {
 				t.Errorf("%s is below %s, want %s: %v", origin, got, want, err)

@@ -77,13 +77,14 @@ type ServerStats struct {
 
 // Server handles enrolments and heartbeats, and carries out operators' decisions.
 type Server struct {
-	cfg             ServerConfig
-	enrolSlots      chan struct{} // semaphore for enrolments in progress
-	mu              sync.Mutex
-	sessions        map[identity.Site]map[[wire.IDBytes]byte]bool // heartbeat sessions held here
-	lastSummaryAt   map[identity.Site]time.Time                   // when a summary was last committed, over all sessions
-	urgentLimiters  map[identity.Site]*rate.Limiter               // limits commits caused by changed problems
-	latestSummaries map[identity.Site]*wire.Summary               // for each child with a session on this node
+	cfg        ServerConfig
+	enrolSlots chan struct{} // semaphore for enrolments in progress
+	mu         sync.Mutex
+	sessions   map[identity.Site]map[[wire.IDBytes]byte]bool // heartbeat sessions held here
+	// when a summary was last committed, over all sessions
+	lastSummaryAt   map[identity.Site]time.Time
+	urgentLimiters  map[identity.Site]*rate.Limiter // limits commits caused by changed problems
+	latestSummaries map[identity.Site]*wire.Summary // for each child with a session on this node
 	stats           struct{ enrolments, sessions atomic.Uint64 }
 	ends            wire.Endings
 }
@@ -95,7 +96,8 @@ const enrolmentsOpenMax = 64
 func NewServer(cfg ServerConfig) (*Server, error) {
 	if cfg.Site == "" || cfg.Node == "" || cfg.Ledger == nil || cfg.Issuer == nil || cfg.Secrets == nil ||
 		cfg.Root == nil || cfg.Nodes == nil || cfg.Logger == nil {
-		return nil, errors.New("register server: site, node, ledger, issuer, secrets, root, nodes and logger are required")
+		return nil, errors.New(
+			"register server: site, node, ledger, issuer, secrets, root, nodes and logger are required")
 	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now
@@ -116,12 +118,23 @@ func (s *Server) Stats() ServerStats {
 	}
 	s.mu.Unlock()
 	c := &s.stats
-	return ServerStats{Enrolments: c.enrolments.Load(), Refused: s.ends.Refused(), Malformed: s.ends.Malformed(), Sessions: c.sessions.Load(), Open: open}
+	return ServerStats{
+		Enrolments: c.enrolments.Load(),
+		Refused:    s.ends.Refused(),
+		Malformed:  s.ends.Malformed(),
+		Sessions:   c.sessions.Load(),
+		Open:       open,
+	}
 }
 
 // serve binds a stream to ctx, reads its first frame and passes it to f. It then sends the peer the reason why the
 // stream ends.
-func (s *Server) serve(ctx context.Context, conn net.Conn, peer identity.Peer, f func(context.Context, *wire.Conn, *wire.RegisterUp) error) error {
+func (s *Server) serve(
+	ctx context.Context,
+	conn net.Conn,
+	peer identity.Peer,
+	f func(context.Context, *wire.Conn, *wire.RegisterUp) error,
+) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
@@ -145,7 +158,8 @@ func errWrongStream(want string) error {
 // proved that it holds an invite. Until then the peer is unauthenticated, and costs only a read of this replica.
 func (s *Server) ServeEnrol(ctx context.Context, conn net.Conn, peer identity.Peer, onVerified func()) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
-		if up.GetHeartbeat() != nil && peer.Role == identity.RoleNode { // only the first release sends heartbeats on this stream
+		// only the first release sends heartbeats on this stream
+		if up.GetHeartbeat() != nil && peer.Role == identity.RoleNode {
 			return s.serveSession(ctx, c, peer, up.GetHeartbeat(), true)
 		}
 		if up.GetEnrol() == nil {
@@ -261,7 +275,8 @@ func (s *Server) checkInvitable(site identity.Site) error {
 	reports, err := readReportsOn(s.cfg.Ledger, topo, s.cfg.Site, site)
 	for _, r := range reports {
 		if r.Parent != string(s.cfg.Site) && r.Live {
-			return wire.Refuse(wire.CodeNameTaken, "%s is at work below %s: move it (fengsui topology move), or have it revoked there", site, r.Parent)
+			return wire.Refuse(wire.CodeNameTaken,
+				"%s is at work below %s: move it (fengsui topology move), or have it revoked there", site, r.Parent)
 		}
 	}
 	return err
@@ -290,7 +305,8 @@ func (s *Server) Approve(ctx context.Context, d Decision) error {
 		return err
 	}
 	if m.State == wire.EnrolMoved || m.Standby {
-		return wire.Refuse(wire.CodeConflict, "%s has another parent: fengsui topology move, at the topmost site", m.Site)
+		return wire.Refuse(wire.CodeConflict, "%s has another parent: fengsui topology move, at the topmost site",
+			m.Site)
 	}
 	if m.State == wire.EnrolApproved {
 		if m.Changed == 0 {
@@ -347,7 +363,16 @@ func (s *Server) approve(ctx context.Context, m *wire.Member, by, reason string,
 	if err != nil {
 		return nil, fmt.Errorf("certifying %s %s: %w", m.Site, m.Node, err)
 	}
-	cmd := &wire.CommandDecide{Purpose: m.Purpose, Site: m.Site, Node: m.Node, Key: m.Key, State: wire.EnrolApproved, By: by, Reason: reason, Invite: invite}
+	cmd := &wire.CommandDecide{
+		Purpose: m.Purpose,
+		Site:    m.Site,
+		Node:    m.Node,
+		Key:     m.Key,
+		State:   wire.EnrolApproved,
+		By:      by,
+		Reason:  reason,
+		Invite:  invite,
+	}
 	for _, c := range chain {
 		cmd.Chain = append(cmd.Chain, c.Raw())
 	}
@@ -373,7 +398,13 @@ type Start struct {
 // a member of this site.
 func (s *Server) Started(ctx context.Context, st Start) error {
 	_, err := s.propose(ctx, KindStart, &wire.CommandStart{
-		Site: string(s.cfg.Site), Node: st.Node, Key: fingerprint(st.Key), Count: st.Count, Instance: st.Instance[:], First: st.First, Request: st.Request,
+		Site:     string(s.cfg.Site),
+		Node:     st.Node,
+		Key:      fingerprint(st.Key),
+		Count:    st.Count,
+		Instance: st.Instance[:],
+		First:    st.First,
+		Request:  st.Request,
 	})
 	return err
 }

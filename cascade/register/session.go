@@ -32,7 +32,9 @@ type session struct {
 
 // serveSession serves a heartbeat session. It ends after silence for HeartbeatLost, a broken stream or a revocation.
 // The link is then marked offline, unless another session has taken it over.
-func (s *Server) serveSession(ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat, tooOld bool) error {
+func (s *Server) serveSession(
+	ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat, tooOld bool,
+) error {
 	if _, err := wire.CheckVersion(first.GetVersion()); err != nil {
 		return err
 	}
@@ -76,7 +78,12 @@ func (s *Server) serveSession(ctx context.Context, c *wire.Conn, peer identity.P
 
 // handleHeartbeat replies at once, and then commits any changes.
 func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.Heartbeat) error {
-	reply := &wire.HeartbeatReply{Number: h.GetNumber(), SentAt: h.GetSentAt(), Time: se.cfg.Now().UnixNano(), Nodes: se.cfg.Nodes()}
+	reply := &wire.HeartbeatReply{
+		Number: h.GetNumber(),
+		SentAt: h.GetSentAt(),
+		Time:   se.cfg.Now().UnixNano(),
+		Nodes:  se.cfg.Nodes(),
+	}
 	reply.ClockTrusted = se.cfg.ClockTrusted != nil && se.cfg.ClockTrusted()
 	if s := h.GetSummary(); s != nil {
 		if identity.Site(s.Site) != se.peer.Site {
@@ -118,7 +125,12 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 }
 
 func (se *session) commitLink(ctx context.Context, online bool) error {
-	_, err := se.propose(ctx, KindLink, &wire.CommandLink{Site: string(se.peer.Site), Node: se.cfg.Node, Session: se.id[:], Online: online})
+	_, err := se.propose(ctx, KindLink, &wire.CommandLink{
+		Site:    string(se.peer.Site),
+		Node:    se.cfg.Node,
+		Session: se.id[:],
+		Online:  online,
+	})
 	if wire.CodeOf(err) == wire.CodeNotFound {
 		return nil // revoked in the meantime, which already marked the link offline
 	}
@@ -130,7 +142,8 @@ func (se *session) commitSummary(ctx context.Context) error {
 	if se.pending == nil {
 		return nil
 	}
-	soon := se.committed == nil || !sameShape(se.pending, se.committed) || !sameProblems(se.pending, se.committed) && se.allowUrgentCommit(se.peer.Site, now)
+	soon := se.committed == nil || !sameShape(se.pending, se.committed) ||
+		!sameProblems(se.pending, se.committed) && se.allowUrgentCommit(se.peer.Site, now)
 	if !se.summaryDue(se.peer.Site, now, soon) {
 		return nil
 	}
@@ -210,13 +223,19 @@ func (s *Server) reapDeadLinks(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	children = slices.DeleteFunc(children, func(m *wire.Member) bool { return !m.GetLink().GetOnline() || !s.isLinkDead(m, m.Link) })
+	children = slices.DeleteFunc(children, func(m *wire.Member) bool {
+		return !m.GetLink().GetOnline() || !s.isLinkDead(m, m.Link)
+	})
 	for batch := range slices.Chunk(children, reapBatchSize) {
 		var proposing task.Group
 		errs := make([]error, len(batch))
 		for i, m := range batch {
 			proposing.Go(func() {
-				_, err := s.propose(ctx, KindLink, &wire.CommandLink{Site: m.Site, Node: m.Link.Node, Session: m.Link.Session})
+				_, err := s.propose(ctx, KindLink, &wire.CommandLink{
+					Site:    m.Site,
+					Node:    m.Link.Node,
+					Session: m.Link.Session,
+				})
 				if wire.CodeOf(err) != wire.CodeNotFound {
 					errs[i] = err
 				}

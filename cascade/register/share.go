@@ -36,7 +36,9 @@ func (s *Server) Changed() <-chan struct{} { return s.cfg.Ledger.WatchTopic(Topi
 // so its clock agrees with this one to within months.
 func (s *Server) ChildConnectedAfter(after time.Time) bool {
 	children, _ := readMembers(s.cfg.Ledger, wire.PurposeSite) // empty if the ledger cannot be read
-	return slices.ContainsFunc(children, func(m *wire.Member) bool { return m.GetLink().GetOnline() && m.Link.Since > after.UnixNano() })
+	return slices.ContainsFunc(children, func(m *wire.Member) bool {
+		return m.GetLink().GetOnline() && m.Link.Since > after.UnixNano()
+	})
 }
 
 // Shared reads the shared keys from this replica.
@@ -49,7 +51,12 @@ func (s *Server) Shared() (*Shared, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &Shared{Number: k.GetNumber(), Wrapped: map[string][]byte{}, Drawn: time.Unix(0, k.GetDrawn()), nodes: map[string]*gmcrypto.PublicKey{}}
+	out := &Shared{
+		Number:  k.GetNumber(),
+		Wrapped: map[string][]byte{},
+		Drawn:   time.Unix(0, k.GetDrawn()),
+		nodes:   map[string]*gmcrypto.PublicKey{},
+	}
 	out.Chain, err = parseChain(k.GetChain())
 	if err != nil {
 		return nil, err

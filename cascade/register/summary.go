@@ -118,7 +118,8 @@ func fitSummary(sum *wire.Summary) *wire.Summary {
 		}
 		b.trim()
 	})
-	shrink(parts, wire.SummaryBytesMax-proto.Size(sum.Sites[0])-summaryOverhead, func(b *branch) int { return b.bytes }, (*branch).trim)
+	shrink(parts, wire.SummaryBytesMax-proto.Size(sum.Sites[0])-summaryOverhead,
+		func(b *branch) int { return b.bytes }, (*branch).trim)
 	sum.Sites = sum.Sites[:1]
 	for _, p := range parts {
 		sum.Sites = append(sum.Sites, p.sites...)

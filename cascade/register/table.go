@@ -32,7 +32,10 @@ const (
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 {
-	return []uint16{KindInvite, KindClaim, KindDecide, KindLink, KindSummary, KindParent, KindWithdraw, KindStart, KindKeys, KindRenew, KindTopology}
+	return []uint16{
+		KindInvite, KindClaim, KindDecide, KindLink, KindSummary,
+		KindParent, KindWithdraw, KindStart, KindKeys, KindRenew, KindTopology,
+	}
 }
 
 const commandVersion = 1
@@ -50,7 +53,8 @@ const TopicTrust = "trust"
 //	'k'                  wire.SiteKeys
 //	'c'                  wire.CommandChart
 type Table struct {
-	topologyCache atomic.Pointer[parsedTopology] // cached because every summary is checked against the document, which grows with the number of sites
+	// cached because every summary is checked against the document, which grows with the number of sites
+	topologyCache atomic.Pointer[parsedTopology]
 }
 
 // NewTable returns the table.
@@ -60,7 +64,8 @@ func NewTable() *Table { return &Table{} }
 // are in the Outcome's code.
 func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > commandVersion {
-		return nil, fmt.Errorf("register command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandVersion)
+		return nil, fmt.Errorf("register command %d has version %d, known up to %d: upgrade this node", c.Kind,
+			c.Version, commandVersion)
 	}
 	switch c.Kind {
 	case KindClaim, KindDecide, KindParent, KindStart, KindKeys, KindRenew, KindTopology:
@@ -94,7 +99,12 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 }
 
 // applyCommand decodes a body, wakes the watchers of the site that it names, applies it, and encodes the outcome.
-func applyCommand[M proto.Message](tx *ledger.Tx, c *ledger.Command, m M, apply func(*bbolt.Bucket, time.Time, M) (*wire.Outcome, error)) ([]byte, error) {
+func applyCommand[M proto.Message](
+	tx *ledger.Tx,
+	c *ledger.Command,
+	m M,
+	apply func(*bbolt.Bucket, time.Time, M) (*wire.Outcome, error),
+) ([]byte, error) {
 	if err := proto.Unmarshal(c.Body, m); err != nil {
 		return nil, fmt.Errorf("register command: %w", err)
 	}
@@ -174,7 +184,8 @@ func checkSite(s string) error {
 
 func applyInvite(b *bbolt.Bucket, at time.Time, in *wire.Invite) (*wire.Outcome, error) {
 	if len(in.GetId()) != wire.IDBytes || len(in.GetVerifier()) != wire.DigestBytes || in.GetPurpose() == 0 {
-		return nil, fmt.Errorf("invite: id of %d bytes, verifier of %d bytes, purpose %d", len(in.GetId()), len(in.GetVerifier()), in.GetPurpose())
+		return nil, fmt.Errorf("invite: id of %d bytes, verifier of %d bytes, purpose %d", len(in.GetId()),
+			len(in.GetVerifier()), in.GetPurpose())
 	}
 	if err := checkSite(in.Site); err != nil {
 		return nil, err
@@ -212,7 +223,8 @@ func evictInviteIfFull(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
 		if err := proto.Unmarshal(v, old); err != nil {
 			return nil, fmt.Errorf("reading invite: %w", err)
 		}
-		if dead := old.Withdrawn || old.Expires <= now || len(old.UsedBy) > 0; dead && (oldest == nil || old.Created < oldest.Created) {
+		if dead := old.Withdrawn || old.Expires <= now ||
+			len(old.UsedBy) > 0; dead && (oldest == nil || old.Created < oldest.Created) {
 			oldest = old
 		}
 	}
@@ -250,9 +262,11 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	case !found:
 		return refusal(wire.CodeNotFound, "%s has not asked to enrol", memberName(cmd.Site, cmd.Node)), nil
 	case !bytes.Equal(m.Key, cmd.Key):
-		return refusal(wire.CodeConflict, "%s %s has meanwhile asked with another key: look again", cmd.Site, cmd.Node), nil
+		return refusal(wire.CodeConflict, "%s %s has meanwhile asked with another key: look again", cmd.Site,
+			cmd.Node), nil
 	case m.State == cmd.State && cmd.State == wire.EnrolApproved && m.Changed != 0:
-		m.Changed, m.Reason = 0, wire.Clip(cmd.Reason) // an operator reviewed the key change, so the next one need not wait
+		// an operator reviewed the key change, so the next one need not wait
+		m.Changed, m.Reason = 0, wire.Clip(cmd.Reason)
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
 	case m.State == cmd.State:
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, nil
@@ -342,7 +356,9 @@ func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wi
 	if err != nil {
 		return nil, err
 	}
-	for _, x := range s.Sites { // a child with another topology version is accepted: sites outside its subtree are filtered out when summaries are read
+	// a child with another topology version is accepted: sites outside its subtree are filtered out when summaries are
+	// read
+	for _, x := range s.Sites {
 		if s.Sites[0].Chart == topo.Number() && !topo.Carried(identity.Site(s.Site), identity.Site(x.Site)) {
 			return refusal(wire.CodeOutOfScope, "%s tells of %s, which is not below it", s.Site, x.Site), nil
 		}

@@ -16,7 +16,9 @@ import (
 // proposing, so that a request without an invite costs no commit, and Apply calls it again. If the request must be
 // stored, its invite is returned too. A repeated request with the same key always gets the same answer, regardless of
 // the invite's later state. The exception is a withdrawn invite, which approves nothing, not even a pending request.
-func evaluateClaim(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, in *wire.Invite, err error) {
+func evaluateClaim(
+	b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim,
+) (out *wire.Outcome, in *wire.Invite, err error) {
 	req := cmd.GetRequest()
 	in = &wire.Invite{}
 	found, err := get(b, inviteKey(req.GetInviteId()), in)
@@ -54,9 +56,11 @@ func evaluateClaim(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (out *
 	case in.Withdrawn:
 		return refusal(wire.CodeInviteExpired, "the invite was withdrawn: ask for a new one"), nil, nil
 	case at.UnixNano() >= in.Expires:
-		return refusal(wire.CodeInviteExpired, "the invite expired at %s: ask for a new one", time.Unix(0, in.Expires).UTC().Format(time.RFC3339)), nil, nil
+		return refusal(wire.CodeInviteExpired, "the invite expired at %s: ask for a new one",
+			time.Unix(0, in.Expires).UTC().Format(time.RFC3339)), nil, nil
 	case known && m.State == wire.EnrolApproved:
-		return refusal(wire.CodeNameTaken, "%s %s is enrolled with another key: revoke that first", cmd.Site, cmd.Node), nil, nil
+		return refusal(wire.CodeNameTaken, "%s %s is enrolled with another key: revoke that first", cmd.Site,
+			cmd.Node), nil, nil
 	}
 	return &wire.Outcome{Code: code, Member: &wire.Member{
 		Purpose: req.Purpose, Site: cmd.Site, Node: cmd.Node, Name: req.Name, Key: cmd.Key, Request: req.Request,
@@ -95,7 +99,8 @@ func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Ou
 	if err := checkSite(cmd.GetSite()); err != nil {
 		return nil, err
 	}
-	if cmd.Node == "" || len(cmd.Key) != wire.DigestBytes || len(cmd.Instance) != wire.IDBytes || cmd.Count == 0 || len(cmd.Request) > wire.CertBytesMax {
+	if cmd.Node == "" || len(cmd.Key) != wire.DigestBytes || len(cmd.Instance) != wire.IDBytes || cmd.Count == 0 ||
+		len(cmd.Request) > wire.CertBytesMax {
 		return nil, errors.New("start: node, key, instance or count missing")
 	}
 	key := memberKey(wire.PurposeNode, cmd.Site, cmd.Node)
@@ -106,17 +111,27 @@ func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Ou
 		return nil, err
 	case !known && cmd.First:
 		m = &wire.Member{
-			Purpose: wire.PurposeNode, Site: cmd.Site, Node: cmd.Node, Name: cmd.Node, Key: cmd.Key, State: wire.EnrolApproved,
-			Request: cmd.Request, AskedAt: at.UnixNano(), DecidedAt: at.UnixNano(), Reason: "the site's first node",
+			Purpose:   wire.PurposeNode,
+			Site:      cmd.Site,
+			Node:      cmd.Node,
+			Name:      cmd.Node,
+			Key:       cmd.Key,
+			State:     wire.EnrolApproved,
+			Request:   cmd.Request,
+			AskedAt:   at.UnixNano(),
+			DecidedAt: at.UnixNano(),
+			Reason:    "the site's first node",
 		}
 	case !known:
 		return refusal(wire.CodeForbidden, "%s is not enrolled at %s", cmd.Node, cmd.Site), nil
 	case m.State != wire.EnrolApproved || !bytes.Equal(m.Key, cmd.Key):
-		return refusal(wire.CodeRevoked, "%s is %s, or enrolled with another key", memberName(cmd.Site, cmd.Node), stateName(m.State)), nil
+		return refusal(wire.CodeRevoked, "%s is %s, or enrolled with another key", memberName(cmd.Site, cmd.Node),
+			stateName(m.State)), nil
 	case bytes.Equal(m.Instance, cmd.Instance):
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, nil
 	case cmd.Count <= m.Starts:
-		return refusal(wire.CodeConflict, "%s has started %d times, this copy of it counts %d", memberName(cmd.Site, cmd.Node), m.Starts, cmd.Count), nil
+		return refusal(wire.CodeConflict, "%s has started %d times, this copy of it counts %d",
+			memberName(cmd.Site, cmd.Node), m.Starts, cmd.Count), nil
 	}
 	m.Starts, m.Instance = cmd.Count, cmd.Instance
 	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)

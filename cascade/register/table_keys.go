@@ -19,11 +19,14 @@ const minKeyChangeInterval = 24 * time.Hour
 // applyKeys replaces the keys that the site's nodes share. It uses optimistic locking on Number, so the first of two
 // concurrent changes wins.
 func applyKeys(b *bbolt.Bucket, _ time.Time, k *wire.SiteKeys) (*wire.Outcome, error) {
-	if len(k.GetSiteKey()) != wire.DigestBytes || len(k.Wrapped) == 0 || len(k.Wrapped) > wire.SiteNodesMax || len(k.Chain) > wire.ChainCertsMax {
-		return nil, fmt.Errorf("site keys: %d nodes, key of %d bytes, %d certificates", len(k.GetWrapped()), len(k.GetSiteKey()), len(k.GetChain()))
+	if len(k.GetSiteKey()) != wire.DigestBytes || len(k.Wrapped) == 0 || len(k.Wrapped) > wire.SiteNodesMax ||
+		len(k.Chain) > wire.ChainCertsMax {
+		return nil, fmt.Errorf("site keys: %d nodes, key of %d bytes, %d certificates", len(k.GetWrapped()),
+			len(k.GetSiteKey()), len(k.GetChain()))
 	}
 	for _, w := range k.Wrapped {
-		if w.Node == "" || len(w.Key) != wire.DigestBytes || len(w.Secrets) == 0 || len(w.Secrets) > wire.SecretsBytesMax {
+		if w.Node == "" || len(w.Key) != wire.DigestBytes || len(w.Secrets) == 0 ||
+			len(w.Secrets) > wire.SecretsBytesMax {
 			return nil, fmt.Errorf("site keys: %d bytes wrapped for %q", len(w.Secrets), w.Node)
 		}
 	}
@@ -40,7 +43,8 @@ func applyKeys(b *bbolt.Bucket, _ time.Time, k *wire.SiteKeys) (*wire.Outcome, e
 // applyRenew stores a child's new certificate, and its new key if it has one. The previous key may request the renewal
 // again, because the reply may have been lost.
 func applyRenew(b *bbolt.Bucket, at time.Time, cmd *wire.CommandRenew) (*wire.Outcome, error) {
-	if len(cmd.GetKey()) != wire.DigestBytes || len(cmd.Next) != wire.DigestBytes || len(cmd.Chain) == 0 || len(cmd.Chain) > wire.ChainCertsMax {
+	if len(cmd.GetKey()) != wire.DigestBytes || len(cmd.Next) != wire.DigestBytes || len(cmd.Chain) == 0 ||
+		len(cmd.Chain) > wire.ChainCertsMax {
 		return nil, errors.New("renewal: keys or chain missing")
 	}
 	m, denied, err := approvedSite(b, cmd.Site)
@@ -52,7 +56,9 @@ func applyRenew(b *bbolt.Bucket, at time.Time, cmd *wire.CommandRenew) (*wire.Ou
 	case keyChanges && !bytes.Equal(m.Key, cmd.Key):
 		return refusal(wire.CodeConflict, "%s has meanwhile changed its key", cmd.Site), nil
 	case keyChanges && m.Changed != 0 && at.Sub(time.Unix(0, m.Changed)) < minKeyChangeInterval:
-		out := refusal(wire.CodeForbidden, "%s has changed its key a day ago or less: a person must look at it (fengsui site approve %s)", cmd.Site, cmd.Site)
+		out := refusal(wire.CodeForbidden,
+			"%s has changed its key a day ago or less: a person must look at it (fengsui site approve %s)", cmd.Site,
+			cmd.Site)
 		if m.Reason == out.Text {
 			return out, nil
 		}

@@ -44,7 +44,11 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 	for _, site := range topo.Sites() {
 		if topo.RoleOf(here, site) != "" && b.Get(memberKey(wire.PurposeSite, string(site), "")) == nil {
 			members = append(members, &wire.Member{
-				Purpose: wire.PurposeSite, Site: string(site), Name: topo.Place(site).Name, State: wire.EnrolMoved, AskedAt: at.UnixNano(),
+				Purpose: wire.PurposeSite,
+				Site:    string(site),
+				Name:    topo.Place(site).Name,
+				State:   wire.EnrolMoved,
+				AskedAt: at.UnixNano(),
 			})
 		}
 	}
@@ -71,7 +75,8 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here iden
 	p, role := topo.Place(site), topo.RoleOf(here, site)
 	same := bytes.Equal(m.Key, p.Key)
 	switch {
-	case m.State != wire.EnrolApproved && m.State != wire.EnrolMoved && (same || len(p.Key) == 0 || role == "" || role == topology.Parent):
+	case m.State != wire.EnrolApproved && m.State != wire.EnrolMoved &&
+		(same || len(p.Key) == 0 || role == "" || role == topology.Parent):
 	case role == "" || p.Parent == "" && len(m.InviteId) == 0:
 		m.State = wire.EnrolMoved
 		m.Standby = false

@@ -83,7 +83,10 @@ func ParseToken(s string) (*wire.Token, error) {
 		return nil, &TokenError{Reason: fmt.Sprintf("%d characters, at most %d", len(s), tokenCharsMax)}
 	}
 	if !strings.HasPrefix(s, tokenPrefix) {
-		return nil, &TokenError{Reason: fmt.Sprintf("does not begin with %q: copy the whole line that the inviting site printed", tokenPrefix)}
+		return nil, &TokenError{
+			Reason: fmt.Sprintf("does not begin with %q: copy the whole line that the inviting site printed",
+				tokenPrefix),
+		}
 	}
 	text := s[len(tokenPrefix):]
 	for i := range len(text) {
@@ -98,7 +101,8 @@ func ParseToken(s string) (*wire.Token, error) {
 		from := i * tokenBlockChars
 		to := min((i+1)*tokenBlockChars, len(text))
 		block, err := base64.RawURLEncoding.Strict().DecodeString(text[from:to])
-		if err != nil || len(block) != tokenBlock || blockCheck(i, block[:tokenContent]) != binary.BigEndian.Uint16(block[tokenContent:]) {
+		if err != nil || len(block) != tokenBlock ||
+			blockCheck(i, block[:tokenContent]) != binary.BigEndian.Uint16(block[tokenContent:]) {
 			reason := "a character here is wrong, missing or too many"
 			if to-from < tokenBlockChars {
 				reason = "the token is cut off, or characters are missing"
@@ -120,7 +124,8 @@ func parseTokenContent(b []byte) (*wire.Token, error) {
 		return nil, cutOff
 	}
 	body, rest := b[tokenHead:tokenHead+n], b[tokenHead+n:]
-	if crc32.ChecksumIEEE(body) != binary.BigEndian.Uint32(b[2:]) || len(rest) >= tokenContent || strings.Trim(string(rest), "\x00") != "" {
+	if crc32.ChecksumIEEE(body) != binary.BigEndian.Uint32(b[2:]) || len(rest) >= tokenContent ||
+		strings.Trim(string(rest), "\x00") != "" {
 		return nil, &TokenError{Reason: "its parts do not fit together"}
 	}
 	var t wire.Token
@@ -146,7 +151,8 @@ func VerifyParent(t *wire.Token, now func() time.Time) func([]*identity.Certific
 			return identity.Peer{}, fmt.Errorf("verifying the inviting site: %w", err)
 		}
 		if peer.Site != identity.Site(t.GetParent()) || peer.Role != identity.RoleNode {
-			return identity.Peer{}, wire.Refuse(wire.CodeForbidden, "%s answered, the token is of %s", peer, t.GetParent())
+			return identity.Peer{}, wire.Refuse(wire.CodeForbidden, "%s answered, the token is of %s", peer,
+				t.GetParent())
 		}
 		return peer, nil
 	}

@@ -47,7 +47,9 @@ func SignTopology(c *topology.Document, signer Signer) (*wire.SignedChart, error
 
 // VerifyTopology checks that the top site signed the topology document. It returns the document and the root
 // certificate that signed it.
-func VerifyTopology(signed *wire.SignedChart, trust Trust, now time.Time) (*topology.Document, *identity.Certificate, error) {
+func VerifyTopology(
+	signed *wire.SignedChart, trust Trust, now time.Time,
+) (*topology.Document, *identity.Certificate, error) {
 	chain, err := parseChain(signed.GetChain())
 	if err != nil {
 		return nil, nil, err
@@ -80,7 +82,8 @@ func FormatTopology(signed *wire.SignedChart) (string, error) {
 // ParseTopology decodes the output of FormatTopology. It does not verify the signature.
 func ParseTopology(text string) (*wire.SignedChart, error) {
 	signed := &wire.SignedChart{}
-	if block, _ := pem.Decode([]byte(text)); block == nil || block.Type != topologyPEMType || proto.Unmarshal(block.Bytes, signed) != nil {
+	if block, _ := pem.Decode([]byte(text)); block == nil || block.Type != topologyPEMType ||
+		proto.Unmarshal(block.Bytes, signed) != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "this is not what fengsui topology export writes")
 	}
 	return signed, nil
@@ -118,9 +121,11 @@ func (s *Server) CommitTopology(ctx context.Context, signed *wire.SignedChart) e
 	}
 	cmd := &wire.CommandChart{Site: string(s.cfg.Site), Rooted: root.NotBefore().Unix(), Version: c.Version}
 	if !isNewerTopology(cmd, stored) {
-		return wire.Refuse(wire.CodeStaleVersion, "this chart is version %d, and %d is held", c.Version, stored.GetVersion())
+		return wire.Refuse(wire.CodeStaleVersion, "this chart is version %d, and %d is held", c.Version,
+			stored.GetVersion())
 	}
-	cmd.Chart = &wire.SignedChart{Body: signed.Body, Signature: signed.Signature, Chain: signed.Chain} // drops any fields that a relay added
+	// drops any fields that a relay added
+	cmd.Chart = &wire.SignedChart{Body: signed.Body, Signature: signed.Signature, Chain: signed.Chain}
 	_, err = s.propose(ctx, KindTopology, cmd)
 	return err
 }
@@ -164,7 +169,9 @@ func (s *Server) ServeTopology(ctx context.Context, conn net.Conn, peer identity
 	})
 }
 
-func (s *Server) sendTopologyUpdates(ctx context.Context, c *wire.Conn, peer identity.Peer, theirs *wire.SignedChart) error {
+func (s *Server) sendTopologyUpdates(
+	ctx context.Context, c *wire.Conn, peer identity.Peer, theirs *wire.SignedChart,
+) error {
 	for {
 		changed := s.cfg.Tree.Changed()
 		stored, err := readTopologyRecord(s.cfg.Ledger)
@@ -218,7 +225,9 @@ func (s *Server) exchangeTopology(ctx context.Context, conn net.Conn, once bool)
 		return err
 	}
 	c := wire.NewSmallConn(conn)
-	if err := c.Write(&wire.RegisterUp{Body: &wire.RegisterUp_Chart{Chart: &wire.ChartOffer{Chart: stored.Chart}}}); err != nil {
+	if err := c.Write(&wire.RegisterUp{
+		Body: &wire.RegisterUp_Chart{Chart: &wire.ChartOffer{Chart: stored.Chart}},
+	}); err != nil {
 		return err
 	}
 	for {

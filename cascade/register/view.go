@@ -116,7 +116,15 @@ func memberName(site, node string) string {
 
 // RevokeBody returns the body of a KindDecide command that revokes m.
 func RevokeBody(m *wire.Member, by, reason string) ([]byte, error) {
-	b, err := proto.Marshal(&wire.CommandDecide{Purpose: m.Purpose, Site: m.Site, Node: m.Node, Key: m.Key, State: wire.EnrolRevoked, By: by, Reason: reason})
+	b, err := proto.Marshal(&wire.CommandDecide{
+		Purpose: m.Purpose,
+		Site:    m.Site,
+		Node:    m.Node,
+		Key:     m.Key,
+		State:   wire.EnrolRevoked,
+		By:      by,
+		Reason:  reason,
+	})
 	if err != nil {
 		return nil, fmt.Errorf("revoke %s: %w", memberName(m.Site, m.Node), err)
 	}

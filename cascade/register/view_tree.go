@@ -50,7 +50,8 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 			return nil, err
 		}
 		child := reported.Sites[0]
-		child.Parent, child.Key, child.Online, child.Since = here, m.Key, m.GetLink().GetOnline(), m.GetLink().GetSince()
+		child.Parent, child.Key, child.Online, child.Since = here, m.Key, m.GetLink().GetOnline(),
+			m.GetLink().GetSince()
 		accepted := map[string]Report{here: {Live: true}}
 		var list []Report
 		for _, s := range reported.Sites {

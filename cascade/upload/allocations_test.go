@@ -30,7 +30,14 @@ func TestAllocationsOfARecordOverOneHop(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		f := journal.Formed{Origin: county, Class: wire.ClassAlert, Process: child.process, Number: i + 2, Outline: b.Outline, Sealed: b.Seal(child.sealer, wire.ClassAlert)}
+		f := journal.Formed{
+			Origin:  county,
+			Class:   wire.ClassAlert,
+			Process: child.process,
+			Number:  i + 2,
+			Outline: b.Outline,
+			Sealed:  b.Seal(child.sealer, wire.ClassAlert),
+		}
 		if _, err := child.ledger.Propose(context.Background(), commandOf(&f)); err != nil {
 			t.Fatal(err)
 		}

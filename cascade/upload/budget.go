@@ -30,7 +30,10 @@ func (s *Server) acquireBudget(child identity.Site) (*budget, error) {
 	defer s.mu.Unlock()
 	b := s.children[child]
 	if b == nil {
-		b = &budget{proposals: semaphore.NewWeighted(proposalsMax), uncommitted: semaphore.NewWeighted(uncommittedBytesMax)}
+		b = &budget{
+			proposals:   semaphore.NewWeighted(proposalsMax),
+			uncommitted: semaphore.NewWeighted(uncommittedBytesMax),
+		}
 		s.children[child] = b
 	}
 	if b.sessions == sessionsMax {

@@ -103,8 +103,10 @@ func (c *Client) Waits() (list []string) {
 
 // NewClient returns a Client; nothing runs before Run.
 func NewClient(cfg ClientConfig) (*Client, error) {
-	if cfg.Origin == "" || cfg.Ledger == nil || cfg.Sealer == nil || cfg.Codec == nil || cfg.Signer == nil || cfg.Trust == nil || cfg.Open == nil || cfg.Logger == nil {
-		return nil, errors.New("upload client: origin, ledger, sealer, codec, signer, trust, open and logger are required")
+	if cfg.Origin == "" || cfg.Ledger == nil || cfg.Sealer == nil || cfg.Codec == nil || cfg.Signer == nil ||
+		cfg.Trust == nil || cfg.Open == nil || cfg.Logger == nil {
+		return nil, errors.New(
+			"upload client: origin, ledger, sealer, codec, signer, trust, open and logger are required")
 	}
 	if cfg.AckEvery == 0 {
 		cfg.AckEvery = 200 * time.Millisecond
@@ -125,13 +127,20 @@ func NewClient(cfg ClientConfig) (*Client, error) {
 func (c *Client) Stats() ClientStats {
 	s := &c.stats
 	return ClientStats{
-		Sessions: s.sessions.Load(), Batches: s.batches.Load(), Records: s.records.Load(), Delivered: s.delivered.Load(),
-		Rewinds: s.rewinds.Load(), Failures: s.failures.Load(), Refused: s.refused.Load(), Unread: s.unread.Load(), Lives: s.epochForks.Load(),
+		Sessions:  s.sessions.Load(),
+		Batches:   s.batches.Load(),
+		Records:   s.records.Load(),
+		Delivered: s.delivered.Load(),
+		Rewinds:   s.rewinds.Load(),
+		Failures:  s.failures.Load(),
+		Refused:   s.refused.Load(),
+		Unread:    s.unread.Load(),
+		Lives:     s.epochForks.Load(),
 	}
 }
 
-// Run uploads until ctx ends, and then returns nil. It starts a goroutine for each class of which there is a journal, as they appear, and waits
-// for all.
+// Run uploads until ctx ends, and then returns nil. It starts a goroutine for each class of which there is a journal,
+// as they appear, and waits for all.
 func (c *Client) Run(ctx context.Context) error {
 	// A ledger failure stops all sessions, because there is nothing to upload from.
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -184,7 +193,15 @@ func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed b
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	release := wire.Bind(ctx, conn)
-	s := &session{Client: c, conn: wire.NewConn(conn), class: class, streams: map[journal.Lane]*streamState{}, wake: make(chan struct{}, 1), cancel: cancel, pacer: pacer{window: initialWindowBytes}}
+	s := &session{
+		Client:  c,
+		conn:    wire.NewConn(conn),
+		class:   class,
+		streams: map[journal.Lane]*streamState{},
+		wake:    make(chan struct{}, 1),
+		cancel:  cancel,
+		pacer:   pacer{window: initialWindowBytes},
+	}
 	wg := task.Group{Stop: cancel}
 	wg.Go(func() { s.receive() })
 	err = s.send(ctx)
@@ -282,10 +299,14 @@ func (a *ackBatcher) propose(ctx context.Context) {
 	a.pending, a.records = map[wire.Class]*delivery{}, 0
 	a.mu.Unlock()
 	for class, d := range list {
-		_, err := a.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindAbove, Body: journal.AboveBody(class, d.before, d.streams)})
+		_, err := a.cfg.Ledger.Propose(ctx, ledger.Command{
+			Kind: journal.KindAbove,
+			Body: journal.AboveBody(class, d.before, d.streams),
+		})
 		if err != nil {
 			if ctx.Err() == nil {
-				a.cfg.Logger.Warn("upload: what was delivered is not written down yet", "lanes", len(d.streams), "err", err)
+				a.cfg.Logger.Warn("upload: what was delivered is not written down yet", "lanes", len(d.streams),
+					"err", err)
 			}
 			a.requeue(class, d)
 		}

@@ -20,7 +20,12 @@ func branchesToWire(e journal.Ends) []*wire.Strand {
 func endsFromWire(list []*wire.Strand) journal.Ends {
 	e := make(journal.Ends, 0, len(list))
 	for _, s := range list {
-		e = append(e, journal.Link{First: s.GetFirst(), Before: journal.Hash(s.GetBefore()), Last: s.GetLast(), After: journal.Hash(s.GetAfter())})
+		e = append(e, journal.Link{
+			First:  s.GetFirst(),
+			Before: journal.Hash(s.GetBefore()),
+			Last:   s.GetLast(),
+			After:  journal.Hash(s.GetAfter()),
+		})
 	}
 	return e
 }

@@ -53,7 +53,10 @@ func TestADisputedLaneIsHalted(t *testing.T) {
 		if _, err := top.ledger.Propose(t.Context(), ledger.Command{Kind: journal.KindResume, Body: journal.ResumeBody(k, "")}); err == nil {
 			t.Error("it goes on without a reason")
 		}
-		if _, err := top.ledger.Propose(t.Context(), ledger.Command{Kind: journal.KindResume, Body: journal.ResumeBody(k, "a disk at the city was broken")}); err != nil {
+		if _, err := top.ledger.Propose(t.Context(), ledger.Command{
+			Kind: journal.KindResume,
+			Body: journal.ResumeBody(k, "a disk at the city was broken"),
+		}); err != nil {
 			t.Fatal(err)
 		}
 		top.await(k, 5)

@@ -96,7 +96,8 @@ func (s *session) continueStream(p *sendPlan, l *streamState) error {
 			return err
 		}
 		s.mu.Lock()
-		if now, ok := l.resumePoint(); !ok || now != end || l.phase != phaseReady { // receive changed the stream in the meantime
+		// receive changed the stream in the meantime
+		if now, ok := l.resumePoint(); !ok || now != end || l.phase != phaseReady {
 			s.mu.Unlock()
 			return nil
 		}

@@ -85,7 +85,14 @@ func (s *session) sendHeads() error {
 		}
 		for _, p := range l.delivered {
 			if p.Last == last {
-				due = append(due, journal.Statement{Kind: journal.Headed, By: s.cfg.Origin, Lane: l.Lane, Seq: last, Head: p.After, At: now.UnixNano()})
+				due = append(due, journal.Statement{
+					Kind: journal.Headed,
+					By:   s.cfg.Origin,
+					Lane: l.Lane,
+					Seq:  last,
+					Head: p.After,
+					At:   now.UnixNano(),
+				})
 				break
 			}
 		}
@@ -107,7 +114,9 @@ func (s *session) sendHeads() error {
 		if err != nil {
 			return fmt.Errorf("showing the head of lane %s: %w", d.Lane, err)
 		}
-		if err := s.conn.Write(&wire.UploadUp{Body: &wire.UploadUp_Head{Head: &wire.Statement{Signed: signed.Encode()}}}); err != nil {
+		if err := s.conn.Write(&wire.UploadUp{
+			Body: &wire.UploadUp_Head{Head: &wire.Statement{Signed: signed.Encode()}},
+		}); err != nil {
 			return err
 		}
 	}
@@ -168,7 +177,8 @@ func (s *session) handleReceipt(m *wire.Statement) error {
 		return err
 	}
 	if !held[0] && !away {
-		return wire.Refuse(wire.CodeConflict, "a receipt for a head of lane %s at %d that was never here", v.Lane, v.Seq)
+		return wire.Refuse(wire.CodeConflict, "a receipt for a head of lane %s at %d that was never here", v.Lane,
+			v.Seq)
 	}
 	s.unsaved = append(s.unsaved, v)
 	return nil

@@ -64,7 +64,9 @@ func (s *session) sendPlan(w *cursor, requested, from uint64, list []*journal.En
 }
 
 // planEntry decides what to do with one entry. full reports that the entry must wait for space in the window.
-func (s *session) planEntry(p *sendPlan, e *journal.Entry, by batchSource, mine map[journal.Lane]journal.Ends) (full bool, err error) {
+func (s *session) planEntry(
+	p *sendPlan, e *journal.Entry, by batchSource, mine map[journal.Lane]journal.Ends,
+) (full bool, err error) {
 	l := s.streams[e.Lane]
 	if l == nil {
 		l = s.addStream(e.Lane)
@@ -72,7 +74,8 @@ func (s *session) planEntry(p *sendPlan, e *journal.Entry, by batchSource, mine 
 	}
 	link := e.Link()
 	switch {
-	case l.phase == phaseAsking && len(l.asked) < wire.AskPlacesMax && slices.Contains(p.asks, l): // add to the pending request
+	case l.phase == phaseAsking && len(l.asked) < wire.AskPlacesMax && slices.Contains(p.asks, l):
+		// add to the pending request
 		l.asked = append(l.asked, chainPoint{link.Last, link.After})
 		return false, nil
 	case l.phase != phaseReady:
@@ -94,7 +97,8 @@ func (s *session) planEntry(p *sendPlan, e *journal.Entry, by batchSource, mine 
 	}
 	switch fate {
 	case journal.Held:
-		if l.inFlight > 0 && slices.ContainsFunc(s.inFlight, func(f sentBatch) bool { return f.stream == l && f.link == link }) {
+		if l.inFlight > 0 &&
+			slices.ContainsFunc(s.inFlight, func(f sentBatch) bool { return f.stream == l && f.link == link }) {
 			return false, nil // sent out of order and not acknowledged yet
 		}
 		l.delivered = l.delivered.With(link)
@@ -133,7 +137,13 @@ func (s *session) windowHasSpace(by batchSource) bool {
 func (s *session) planBatch(p *sendPlan, l *streamState, e *journal.Entry, link journal.Link, by batchSource) error {
 	b := &wire.Batch{Origin: string(e.Origin), Epoch: e.Epoch, FirstSeq: e.First, Before: e.Before[:], Ingest: e.Ingest}
 	if e.Gap != nil {
-		b.Gap = &wire.Gap{Records: uint32(e.Records), After: e.Gap.After[:], By: string(e.Gap.By), Reason: e.Gap.Reason, At: e.Gap.At}
+		b.Gap = &wire.Gap{
+			Records: uint32(e.Records),
+			After:   e.Gap.After[:],
+			By:      string(e.Gap.By),
+			Reason:  e.Gap.Reason,
+			At:      e.Gap.At,
+		}
 	} else {
 		packed, err := s.cfg.Codec.Packed(e, s.cfg.Sealer)
 		if err != nil {
@@ -156,7 +166,15 @@ func (s *session) planBatch(p *sendPlan, l *streamState, e *journal.Entry, link 
 	s.startReplyTimer()
 	s.lastBatchNumber++
 	b.Number = s.lastBatchNumber
-	f := sentBatch{stream: l, link: link, position: e.Position, number: b.Number, bytes: len(b.Packed) + 200, source: by, at: time.Now()}
+	f := sentBatch{
+		stream:   l,
+		link:     link,
+		position: e.Position,
+		number:   b.Number,
+		bytes:    len(b.Packed) + 200,
+		source:   by,
+		at:       time.Now(),
+	}
 	s.inFlight = append(s.inFlight, f)
 	s.inFlightBytes[by] += f.bytes
 	s.chargeChild(l.child, f.bytes)
@@ -171,7 +189,8 @@ func (s *session) planBatch(p *sendPlan, l *streamState, e *journal.Entry, link 
 func (s *session) suspendStream(l *streamState, position uint64, reason string, err error) {
 	if l.phase != phaseRefused {
 		s.stats.refused.Add(1)
-		s.cfg.Logger.Error("upload: a lane waits, and is tried again in a minute", "lane", l.Lane.String(), "why", reason, "err", err)
+		s.cfg.Logger.Error("upload: a lane waits, and is tried again in a minute", "lane", l.Lane.String(),
+			"why", reason, "err", err)
 	}
 	if code := wire.CodeOf(err); code == wire.CodeBusy || code == wire.CodeConflict {
 		s.rejections.set(l.Lane, err.Error())

@@ -68,10 +68,12 @@ func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 	for i, l := range s.pendingHellos[0] {
 		k := m.GetLanes()[i]
 		if streamFromWire(k, s.class) != l.Lane {
-			return wire.Refuse(wire.CodeMalformed, "ends.lanes[%d]: %s/%d, asked for %s", i, k.GetOrigin(), k.GetEpoch(), l.Lane)
+			return wire.Refuse(wire.CodeMalformed, "ends.lanes[%d]: %s/%d, asked for %s", i, k.GetOrigin(),
+				k.GetEpoch(), l.Lane)
 		}
 		if k.GetCode() != wire.CodeOK {
-			s.suspendStream(l, l.retryFrom, "the parent takes nothing of it", (&wire.Status{Code: k.GetCode(), Text: cmp.Or(k.GetReason(), "asked for its ends")}).Err())
+			s.suspendStream(l, l.retryFrom, "the parent takes nothing of it",
+				(&wire.Status{Code: k.GetCode(), Text: cmp.Or(k.GetReason(), "asked for its ends")}).Err())
 			continue
 		}
 		for _, g := range k.GetGrants() {
@@ -96,7 +98,8 @@ func (s *session) reconcileStream(l *streamState, theirs journal.Ends) error {
 	l.delivered = k.Above
 	regressed := slices.ContainsFunc(k.Above, func(p journal.Link) bool { return !theirs.Spans(p) })
 	if regressed {
-		s.cfg.Logger.Warn("upload: the parent holds less than it did: it was restored, or is another; what it lacks goes up again", "lane", l.Lane.String())
+		s.cfg.Logger.Warn("upload: the parent holds less than it did: it was restored, or is another; what it lacks goes up again",
+			"lane", l.Lane.String())
 	}
 	if regressed || k.Ends.Twice() { // with two epochs in one stream, sequence numbers do not show which was delivered
 		l.delivered = nil
@@ -143,7 +146,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 	for _, r := range m.GetRefused() {
 		for i := range s.inFlight {
 			if f := &s.inFlight[i]; f.number == r.GetNumber() {
-				s.suspendStream(f.stream, f.position, "the parent refused a batch", (&wire.Status{Code: r.GetCode(), Text: r.GetReason()}).Err())
+				s.suspendStream(f.stream, f.position, "the parent refused a batch",
+					(&wire.Status{Code: r.GetCode(), Text: r.GetReason()}).Err())
 			}
 		}
 	}
@@ -177,7 +181,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		s.stats.delivered.Add(records)
 	}
 	for _, l := range affected {
-		if theirs, reported := parentEnds[l.Lane]; reported && l.inFlight == 0 && l.phase != phaseRefused && l.phase != phaseAsking && (l.phase == phaseResync || !slices.Equal(theirs, l.parentEnds)) {
+		if theirs, reported := parentEnds[l.Lane]; reported && l.inFlight == 0 && l.phase != phaseRefused &&
+			l.phase != phaseAsking && (l.phase == phaseResync || !slices.Equal(theirs, l.parentEnds)) {
 			if err := s.resyncStream(l, theirs); err != nil {
 				return err
 			}
@@ -190,13 +195,15 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 
 // handleHeld handles the parent's reply about which chain points it holds.
 func (s *session) handleHeld(m *wire.UploadHeld) error {
-	if len(s.pendingAsks) == 0 || streamFromWire(m.GetEnds(), s.class) != s.pendingAsks[0].Lane || len(m.GetHeld()) != len(s.pendingAsks[0].asked) {
+	if len(s.pendingAsks) == 0 || streamFromWire(m.GetEnds(), s.class) != s.pendingAsks[0].Lane ||
+		len(m.GetHeld()) != len(s.pendingAsks[0].asked) {
 		return wire.Refuse(wire.CodeMalformed, "held: %d places, not as asked", len(m.GetHeld()))
 	}
 	l := s.pendingAsks[0]
 	s.pendingAsks = s.pendingAsks[1:]
 	if code := m.GetEnds().GetCode(); code != wire.CodeOK {
-		s.suspendStream(l, l.retryFrom, "the parent cannot tell now what it holds of it", (&wire.Status{Code: code, Text: "asked for places"}).Err())
+		s.suspendStream(l, l.retryFrom, "the parent cannot tell now what it holds of it",
+			(&wire.Status{Code: code, Text: "asked for places"}).Err())
 		return nil
 	}
 	asked, before := l.asked, l.heldByParent

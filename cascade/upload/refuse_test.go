@@ -158,7 +158,14 @@ func TestAHeadAheadOfTheReplicaIsNotDropped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mid, low := newTier(t, city), newTier(t, county)
 		lane := low.produce(wire.ClassAlert, 0, 1, 50)
-		head, err := journal.Statement{Kind: journal.Headed, By: county, Lane: lane, Seq: 1, Head: low.lane(lane).Ends[0].After, At: time.Now().UnixNano()}.Sign(shared().sites[county])
+		head, err := journal.Statement{
+			Kind: journal.Headed,
+			By:   county,
+			Lane: lane,
+			Seq:  1,
+			Head: low.lane(lane).Ends[0].After,
+			At:   time.Now().UnixNano(),
+		}.Sign(shared().sites[county])
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -189,7 +196,14 @@ func TestHeadsWaitForTheirTurn(t *testing.T) {
 		lane := low.produce(wire.ClassAlert, 0, 1, 50)
 		mid.await(lane, 1)
 		low.stop()
-		head, err := journal.Statement{Kind: journal.Headed, By: county, Lane: lane, Seq: 1, Head: mid.lane(lane).Ends[0].After, At: time.Now().UnixNano()}.Sign(shared().sites[county])
+		head, err := journal.Statement{
+			Kind: journal.Headed,
+			By:   county,
+			Lane: lane,
+			Seq:  1,
+			Head: mid.lane(lane).Ends[0].After,
+			At:   time.Now().UnixNano(),
+		}.Sign(shared().sites[county])
 		if err != nil {
 			t.Fatal(err)
 		}

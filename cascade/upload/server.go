@@ -64,7 +64,8 @@ type Server struct {
 
 // NewServer returns a Server.
 func NewServer(cfg ServerConfig) (*Server, error) {
-	if cfg.Site == "" || cfg.Ledger == nil || cfg.Sealer == nil || cfg.Codec == nil || cfg.Signer == nil || cfg.Trust == nil || cfg.Logger == nil {
+	if cfg.Site == "" || cfg.Ledger == nil || cfg.Sealer == nil || cfg.Codec == nil || cfg.Signer == nil ||
+		cfg.Trust == nil || cfg.Logger == nil {
 		return nil, errors.New("upload server: site, ledger, sealer, codec, signer, trust and logger are required")
 	}
 	if cfg.Waits == nil {
@@ -77,8 +78,15 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 func (s *Server) Stats() ServerStats {
 	c := &s.stats
 	return ServerStats{
-		Sessions: c.sessions.Load(), Batches: c.batches.Load(), Records: c.records.Load(), Passed: c.passed.Load(),
-		Refused: s.endings.Refused(), Malformed: s.endings.Malformed(), Disputed: c.disputed.Load(), Busy: c.busy.Load(), Waits: c.waits.Load(),
+		Sessions:  c.sessions.Load(),
+		Batches:   c.batches.Load(),
+		Records:   c.records.Load(),
+		Passed:    c.passed.Load(),
+		Refused:   s.endings.Refused(),
+		Malformed: s.endings.Malformed(),
+		Disputed:  c.disputed.Load(),
+		Busy:      c.busy.Load(),
+		Waits:     c.waits.Load(),
 	}
 }
 

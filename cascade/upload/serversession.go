@@ -69,7 +69,8 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 		case *wire.UploadUp_Hello:
 			in.hello = body.Hello
 			if in.hello.GetClass() != ss.class {
-				return wire.Refuse(wire.CodeMalformed, "hello.class: %d, this session is for %d", in.hello.GetClass(), ss.class)
+				return wire.Refuse(wire.CodeMalformed, "hello.class: %d, this session is for %d", in.hello.GetClass(),
+					ss.class)
 			}
 		case *wire.UploadUp_Ask:
 			in.ask = body.Ask
@@ -121,7 +122,12 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 	before := hashFromWire(b.GetBefore())
 	seen := hashFromWire(b.GetSeen())
 	if g := b.GetGap(); g != nil {
-		gap := journal.Gap{After: hashFromWire(g.GetAfter()), By: identity.Site(g.GetBy()), Reason: g.GetReason(), At: g.GetAt()}
+		gap := journal.Gap{
+			After:  hashFromWire(g.GetAfter()),
+			By:     identity.Site(g.GetBy()),
+			Reason: g.GetReason(),
+			At:     g.GetAt(),
+		}
 		if !ss.mayUpload(gap.By) || g.GetRecords() > journal.GapRecordsMax {
 			return refuse(wire.CodeMalformed, "a gap of %d records by %s", g.GetRecords(), gap.By)
 		}
@@ -132,7 +138,8 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 	if err != nil {
 		return refuse(wire.CodeMalformed, "%v", err)
 	}
-	in.offer = journal.NewOffer(stream, b.GetFirstSeq(), before, b.GetIngest(), received, received.Seal(ss.cfg.Sealer, ss.class), seen)
+	in.offer = journal.NewOffer(stream, b.GetFirstSeq(), before, b.GetIngest(), received,
+		received.Seal(ss.cfg.Sealer, ss.class), seen)
 	return in
 }
 
@@ -227,14 +234,27 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 				ss.stats.passed.Add(1)
 			case journal.OfferHalted:
 				ss.endings.Refuse()
-				answer.Refused = append(answer.Refused, &wire.Refusal{Number: numbers[i], Code: wire.CodeConflict, Reason: ss.haltedMessage(offers[i].Lane)})
+				answer.Refused = append(answer.Refused, &wire.Refusal{
+					Number: numbers[i],
+					Code:   wire.CodeConflict,
+					Reason: ss.haltedMessage(offers[i].Lane),
+				})
 			default:
 				ss.endings.Refuse()
-				answer.Refused = append(answer.Refused, &wire.Refusal{Number: numbers[i], Code: wire.CodeConflict, Reason: "no life on record here begins its lane so"})
+				answer.Refused = append(answer.Refused, &wire.Refusal{
+					Number: numbers[i],
+					Code:   wire.CodeConflict,
+					Reason: "no life on record here begins its lane so",
+				})
 			}
 		}
 		for _, l := range accepted.Lanes {
-			answer.Lanes = append(answer.Lanes, &wire.LaneEnds{Origin: string(l.Origin), Epoch: l.Epoch, Strands: branchesToWire(l.Ends), Code: wire.CodeOK})
+			answer.Lanes = append(answer.Lanes, &wire.LaneEnds{
+				Origin:  string(l.Origin),
+				Epoch:   l.Epoch,
+				Strands: branchesToWire(l.Ends),
+				Code:    wire.CodeOK,
+			})
 		}
 	}
 	return ss.conn.Write(&wire.UploadDown{Body: &wire.UploadDown_Ends{Ends: answer}})
@@ -242,7 +262,10 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 
 func (ss *serverSession) proposeOffers(ctx context.Context, offers []*journal.Offer) (*journal.Accepted, error) {
 	ss.backlog.Wait(ctx, ss.class)
-	value, err := ss.proposeThrottled(ctx, ledger.Command{Kind: journal.KindAccept, Body: journal.AcceptBody(ss.peer.Site, ss.class, offers)})
+	value, err := ss.proposeThrottled(ctx, ledger.Command{
+		Kind: journal.KindAccept,
+		Body: journal.AcceptBody(ss.peer.Site, ss.class, offers),
+	})
 	if err != nil {
 		return nil, ss.unavailableError(ctx, fmt.Sprintf("%d batches", len(offers)), err)
 	}
@@ -264,7 +287,8 @@ func (ss *serverSession) unavailableError(ctx context.Context, what string, err 
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	ss.cfg.Logger.Warn("upload: not committed, the child will send again", "child", ss.peer.Site, "what", what, "err", err)
+	ss.cfg.Logger.Warn("upload: not committed, the child will send again", "child", ss.peer.Site, "what", what,
+		"err", err)
 	return wire.Refuse(wire.CodeUnavailable, "cannot commit now")
 }
 
@@ -291,14 +315,21 @@ func (ss *serverSession) handleAsk(ctx context.Context, m *wire.UploadAsk) error
 				if ctx.Err() != nil {
 					return ctx.Err()
 				}
-				ss.cfg.Logger.Error("upload: a head cannot be looked up in the archive; the lane waits, others go on", "child", ss.peer.Site, "lane", stream.String(), "err", err)
+				ss.cfg.Logger.Error("upload: a head cannot be looked up in the archive; the lane waits, others go on",
+					"child", ss.peer.Site, "lane", stream.String(), "err", err)
 				code = wire.CodeUnavailable
 				break
 			}
 		}
 	}
 	return ss.conn.Write(&wire.UploadDown{Body: &wire.UploadDown_Held{Held: &wire.UploadHeld{
-		Held: held, Ends: &wire.LaneEnds{Origin: string(stream.Origin), Epoch: stream.Epoch, Strands: branchesToWire(ends), Code: code},
+		Held: held,
+		Ends: &wire.LaneEnds{
+			Origin:  string(stream.Origin),
+			Epoch:   stream.Epoch,
+			Strands: branchesToWire(ends),
+			Code:    code,
+		},
 	}}})
 }
 
@@ -323,14 +354,26 @@ func (ss *serverSession) handleHead(ctx context.Context, s *journal.Signed) erro
 		}
 		return nil
 	}
-	receipt, err := journal.Statement{Kind: journal.Receipts, By: ss.cfg.Site, Lane: s.Lane, Seq: s.Seq, Head: s.Head, At: time.Now().UnixNano()}.Sign(ss.cfg.Signer)
+	receipt, err := journal.Statement{
+		Kind: journal.Receipts,
+		By:   ss.cfg.Site,
+		Lane: s.Lane,
+		Seq:  s.Seq,
+		Head: s.Head,
+		At:   time.Now().UnixNano(),
+	}.Sign(ss.cfg.Signer)
 	if err != nil {
 		return err
 	}
-	if _, err := ss.proposeThrottled(ctx, ledger.Command{Kind: journal.KindAttest, Body: journal.AttestBody(s)}); err != nil {
+	if _, err := ss.proposeThrottled(ctx, ledger.Command{
+		Kind: journal.KindAttest,
+		Body: journal.AttestBody(s),
+	}); err != nil {
 		return ss.unavailableError(ctx, "a signed head", err)
 	}
-	return ss.conn.Write(&wire.UploadDown{Body: &wire.UploadDown_Receipt{Receipt: &wire.Statement{Signed: receipt.Encode()}}})
+	return ss.conn.Write(&wire.UploadDown{
+		Body: &wire.UploadDown_Receipt{Receipt: &wire.Statement{Signed: receipt.Encode()}},
+	})
 }
 
 // waitForHead waits until this node's replica has reached a signed head, and reports whether the head is held. The wait
@@ -349,7 +392,8 @@ func (ss *serverSession) waitForHead(ctx context.Context, s *journal.Signed) (he
 		select {
 		case <-changed:
 		case <-timeout:
-			return false, false, wire.Refuse(wire.CodeUnavailable, "this node does not have lane %s up to %d yet", s.Lane, s.Seq)
+			return false, false, wire.Refuse(wire.CodeUnavailable, "this node does not have lane %s up to %d yet",
+				s.Lane, s.Seq)
 		case <-ctx.Done():
 			return false, false, ctx.Err()
 		}
@@ -359,7 +403,8 @@ func (ss *serverSession) waitForHead(ctx context.Context, s *journal.Signed) (he
 // haltedMessage returns the instructions for operators about a disputed stream.
 func (ss *serverSession) haltedMessage(l journal.Lane) string {
 	return wire.Clip(fmt.Sprintf("%s is halted: %s signed another head of its records than the one %s got through %s, so somebody has changed records on the way. "+
-		"Compare exports of these sites; then, at %s: fengsui ledger resume %s --why TEXT", l, l.Origin, ss.cfg.Site, ss.peer.Site, ss.cfg.Site, l))
+		"Compare exports of these sites; then, at %s: fengsui ledger resume %s --why TEXT", l, l.Origin, ss.cfg.Site,
+		ss.peer.Site, ss.cfg.Site, l))
 }
 
 // haltIfDiverged halts a stream if the chain held here cannot be the one that its origin signed.
@@ -368,11 +413,15 @@ func (ss *serverSession) haltIfDiverged(ctx context.Context, s *journal.Signed) 
 	if err != nil || !differs || state.Disputed > 0 {
 		return err
 	}
-	if _, err := ss.proposeThrottled(ctx, ledger.Command{Kind: journal.KindHalt, Body: journal.HaltBody(s)}); err != nil {
+	if _, err := ss.proposeThrottled(ctx, ledger.Command{
+		Kind: journal.KindHalt,
+		Body: journal.HaltBody(s),
+	}); err != nil {
 		return ss.unavailableError(ctx, "that a lane is halted", err)
 	}
 	ss.stats.disputed.Add(1)
-	ss.cfg.Logger.Error("upload: nothing more is taken of a lane", "child", ss.peer.Site, "seq", s.Seq, "why", ss.haltedMessage(s.Lane))
+	ss.cfg.Logger.Error("upload: nothing more is taken of a lane", "child", ss.peer.Site, "seq", s.Seq,
+		"why", ss.haltedMessage(s.Lane))
 	return nil
 }
 
@@ -416,7 +465,8 @@ func (ss *serverSession) handleHello(ctx context.Context, m *wire.UploadHello) e
 				return ctx.Err()
 			}
 			ss.endings.Refuse()
-			ss.cfg.Logger.Warn("upload: a life of a site is not let in", "child", ss.peer.Site, "lane", stream.String(), "err", err)
+			ss.cfg.Logger.Warn("upload: a life of a site is not let in", "child", ss.peer.Site,
+				"lane", stream.String(), "err", err)
 			out.Code, out.Reason = wire.CodeOf(err), wire.StatusOf(err).GetText()
 			continue
 		}
@@ -444,13 +494,20 @@ func (ss *serverSession) epochID(ctx context.Context, k streamInfo, l *wire.Life
 	var err error
 	if k.Origin == ss.peer.Site {
 		about := journal.Lane{Origin: k.Origin, Epoch: k.Epoch}
-		grant, err = journal.Statement{Kind: journal.Granted, By: ss.cfg.Site, Lane: about, Head: epochID, At: time.Now().UnixNano()}.Sign(ss.cfg.Signer)
+		grant, err = journal.Statement{
+			Kind: journal.Granted,
+			By:   ss.cfg.Site,
+			Lane: about,
+			Head: epochID,
+			At:   time.Now().UnixNano(),
+		}.Sign(ss.cfg.Signer)
 	} else if l.GetGrant() == nil {
 		err = wire.Refuse(wire.CodeConflict, "no grant comes with it")
 	} else if grant, err = journal.DecodeSigned(l.GetGrant().GetSigned()); err == nil {
 		if err = grant.Verify(ss.cfg.Trust); err != nil {
 			err = wire.Refuse(wire.CodeSignature, "its grant: %w", err)
-		} else if grant.Kind != journal.Granted || grant.Origin != k.Origin || grant.Epoch != k.Epoch || grant.Head != epochID {
+		} else if grant.Kind != journal.Granted || grant.Origin != k.Origin || grant.Epoch != k.Epoch ||
+			grant.Head != epochID {
 			err = wire.Refuse(wire.CodeMalformed, "the grant is for another life")
 		} else if !ss.cfg.Tree.Carried(grant.By, k.Origin) {
 			err = wire.Refuse(wire.CodeSignature, "its grant: %s has nothing to say about %s", grant.By, k.Origin)
@@ -465,7 +522,8 @@ func (ss *serverSession) epochID(ctx context.Context, k streamInfo, l *wire.Life
 	}
 	_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: kind, Body: journal.AttestBody(grant)})
 	var refusal *ledger.Refusal
-	if errors.As(err, &refusal) && k.Origin == ss.peer.Site { // other children may have used up the slots for this kind of command in the meantime
+	// other children may have used up the slots for this kind of command in the meantime
+	if errors.As(err, &refusal) && k.Origin == ss.peer.Site {
 		if next, refused := checkGrant(ss.cfg.Ledger, grant, true); refused == nil && next != kind {
 			_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: next, Body: journal.AttestBody(grant)})
 		}

@@ -316,11 +316,14 @@ func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entr
 			continue
 		}
 		if s.cfg.Away == nil {
-			return nil, from, fmt.Errorf("run %d of %s lies in a segment, and nobody reads segments here", page.Away.Number, s.class.Word())
+			return nil, from, fmt.Errorf("run %d of %s lies in a segment, and nobody reads segments here",
+				page.Away.Number, s.class.Word())
 		}
 		list, err := s.cfg.Away.Around(ctx, page.Away, from)
 		if err == nil {
-			return slices.DeleteFunc(list, func(e *journal.Entry) bool { return e.Position+uint64(e.Records) <= from }), from, nil
+			return slices.DeleteFunc(list, func(e *journal.Entry) bool {
+				return e.Position+uint64(e.Records) <= from
+			}), from, nil
 		}
 		if ctx.Err() != nil {
 			return nil, from, err
@@ -368,7 +371,10 @@ func (s *session) runLedgerTasks(ctx context.Context) error {
 	s.unsaved, s.suspectedForks = nil, nil
 	s.mu.Unlock()
 	if len(store) > 0 {
-		if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindAttest, Body: journal.AttestBody(store...)}); err != nil {
+		if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{
+			Kind: journal.KindAttest,
+			Body: journal.AttestBody(store...),
+		}); err != nil {
 			s.cfg.Logger.Warn("upload: the parent's receipts are not written down", "count", len(store), "err", err)
 		}
 	}
@@ -397,7 +403,10 @@ func (s *session) checkFork(ctx context.Context, l *streamState) error {
 	if _, epoch, err := readOwnEpoch(s.cfg.Ledger); err != nil || epoch != l.Epoch {
 		return err
 	}
-	if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindNewEpoch, Body: journal.NewEpochBody(s.cfg.Origin, l.Epoch)}); err != nil {
+	if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{
+		Kind: journal.KindNewEpoch,
+		Body: journal.NewEpochBody(s.cfg.Origin, l.Epoch),
+	}); err != nil {
 		return fmt.Errorf("beginning a new life: %w", err)
 	}
 	s.stats.epochForks.Add(1)

@@ -123,7 +123,14 @@ func (s *tier) newServer() *Server {
 	s.t.Helper()
 	w := shared()
 	v, err := NewServer(ServerConfig{
-		Site: s.site, Ledger: s.ledger.Handle, Sealer: s.sealer, Codec: w.codec, Signer: w.sites[s.site], Trust: w.trust, Away: s.away, Logger: slog.New(slog.DiscardHandler),
+		Site:   s.site,
+		Ledger: s.ledger.Handle,
+		Sealer: s.sealer,
+		Codec:  w.codec,
+		Signer: w.sites[s.site],
+		Trust:  w.trust,
+		Away:   s.away,
+		Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		s.t.Fatal(err)
@@ -154,7 +161,15 @@ func (s *tier) newClient() *Client {
 	s.t.Helper()
 	w := shared()
 	c, err := NewClient(ClientConfig{
-		Origin: s.site, Ledger: s.ledger.Handle, Sealer: s.sealer, Codec: w.codec, Signer: w.sites[s.site], Trust: w.trust, Away: s.away, Open: s.link.Open, Logger: slog.New(slog.DiscardHandler),
+		Origin: s.site,
+		Ledger: s.ledger.Handle,
+		Sealer: s.sealer,
+		Codec:  w.codec,
+		Signer: w.sites[s.site],
+		Trust:  w.trust,
+		Away:   s.away,
+		Open:   s.link.Open,
+		Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		s.t.Fatal(err)
@@ -188,7 +203,12 @@ func record(site identity.Site, class wire.Class, i, size int) journal.Record {
 	for len(payload) < size {
 		payload = append(payload, sum[len(payload)%32]&0x3f+' ')
 	}
-	return journal.Record{ID: journal.ID(sum[:16]), At: 1_700_000_000_000_000_000 + int64(i), Type: "alert", Parts: []journal.Part{{Tag: journal.What, Data: payload}}}
+	return journal.Record{
+		ID:    journal.ID(sum[:16]),
+		At:    1_700_000_000_000_000_000 + int64(i),
+		Type:  "alert",
+		Parts: []journal.Part{{Tag: journal.What, Data: payload}},
+	}
 }
 
 // formed makes a batch as a node offers it to its site.
@@ -277,7 +297,8 @@ func (s *tier) check(origin identity.Site, class wire.Class, n int) {
 	slices.Sort(got)
 	slices.Sort(want)
 	if !slices.Equal(got, want) {
-		s.t.Errorf("%s holds %d records of %s, %s (%d different ones), want %d", s.site, len(got), origin, class.Word(), len(slices.Compact(slices.Clone(got))), n)
+		s.t.Errorf("%s holds %d records of %s, %s (%d different ones), want %d", s.site, len(got), origin,
+			class.Word(), len(slices.Compact(slices.Clone(got))), n)
 	}
 }
 

@@ -112,7 +112,9 @@ func readStream(l *ledger.Handle, k journal.Lane) (out streamInfo, err error) {
 
 // readChainPoints reports which of the given points of a stream are held, and returns the stream's ends from the same
 // snapshot. archived is true if some points can only be looked up in archive segments.
-func readChainPoints(l *ledger.Handle, k journal.Lane, places []chainPoint) (held []bool, ends journal.Ends, archived bool, err error) {
+func readChainPoints(
+	l *ledger.Handle, k journal.Lane, places []chainPoint,
+) (held []bool, ends journal.Ends, archived bool, err error) {
 	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) error {
 		state, err := journal.StreamOf(b, k)
 		if err != nil {

@@ -4,10 +4,12 @@ package wire
 func (f *ActsFrame) Check() error {
 	switch b := f.GetBody().(type) {
 	case *ActsFrame_Hello:
-		return inField("hello", firstError(checkPositive("version", uint64(b.Hello.GetVersion())), checkOptional("held", b.Hello.GetHeld())))
+		return inField("hello", firstError(checkPositive("version", uint64(b.Hello.GetVersion())),
+			checkOptional("held", b.Hello.GetHeld())))
 	case *ActsFrame_Page:
 		acts := b.Page.GetActs()
-		return inField("page", firstError(checkMax("acts", len(acts), PageActsMax), checkEach("acts", acts), checkMax("chains", len(b.Page.GetChains()), PageActsMax),
+		return inField("page", firstError(checkMax("acts", len(acts), PageActsMax), checkEach("acts", acts),
+			checkMax("chains", len(b.Page.GetChains()), PageActsMax),
 			inField("reached", b.Page.GetReached().Check())))
 	case *ActsFrame_End:
 		return inField("end", b.End.Check())

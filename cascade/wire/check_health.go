@@ -13,7 +13,8 @@ func (h *SiteHealth) Check() error {
 	if h == nil {
 		return malformed("health", "missing")
 	}
-	return firstError(sanitizeField("enforcement", &h.Enforcement, SiteBytesMax), checkMax("problems", len(h.Problems), HealthProblemsMax), checkEach("problems", h.Problems))
+	return firstError(sanitizeField("enforcement", &h.Enforcement, SiteBytesMax),
+		checkMax("problems", len(h.Problems), HealthProblemsMax), checkEach("problems", h.Problems))
 }
 
 // Check implements Checker.
@@ -22,6 +23,7 @@ func (p *SiteProblem) Check() error {
 		return malformed("problem", "missing")
 	}
 	return firstError(
-		checkName("id", p.Id), sanitizeField("level", &p.Level, SiteBytesMax), sanitizeField("node", &p.Node, NameBytesMax), sanitizeField("detail", &p.Detail, ProblemDetailBytesMax),
+		checkName("id", p.Id), sanitizeField("level", &p.Level, SiteBytesMax),
+		sanitizeField("node", &p.Node, NameBytesMax), sanitizeField("detail", &p.Detail, ProblemDetailBytesMax),
 	)
 }

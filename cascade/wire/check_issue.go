@@ -84,7 +84,8 @@ func (c *DocumentChunk) Check() error {
 
 // Check implements Checker.
 func (v *DocumentVersion) Check() error {
-	return firstError(checkDocumentKey(v.GetIssuer(), v.GetKind(), v.GetName()), checkPositive("version", v.GetVersion()))
+	return firstError(checkDocumentKey(v.GetIssuer(), v.GetKind(), v.GetName()),
+		checkPositive("version", v.GetVersion()))
 }
 
 // Check implements Checker. Only the first hello must carry a version; see CheckVersion.

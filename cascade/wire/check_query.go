@@ -80,7 +80,8 @@ func (f *Figures) Check() error {
 			return err
 		}
 	}
-	return firstError(checkMax("values", len(f.GetValues()), AggregateValuesMax), checkMax("steps", len(f.GetSteps()), AggregateStepsMax))
+	return firstError(checkMax("values", len(f.GetValues()), AggregateValuesMax),
+		checkMax("steps", len(f.GetSteps()), AggregateStepsMax))
 }
 
 // Check implements Checker.
@@ -101,7 +102,8 @@ func (a *SiteAnswer) Check() error {
 	if a.GetCompleteness() <= 0 {
 		return malformed("completeness", "missing")
 	}
-	return firstError(checkSite("site", a.GetSite()), sanitizeField("text", &a.Text, TextBytesMax), checkMax("holdings.lanes", len(a.GetHoldings().GetLanes()), HeldStreamsMax))
+	return firstError(checkSite("site", a.GetSite()), sanitizeField("text", &a.Text, TextBytesMax),
+		checkMax("holdings.lanes", len(a.GetHoldings().GetLanes()), HeldStreamsMax))
 }
 
 // Check implements Checker. The list of sites comes with the last page.

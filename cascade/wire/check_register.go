@@ -35,7 +35,8 @@ func (r *RenewRequest) Check() error {
 
 // Check implements Checker.
 func (r *WardRequest) Check() error {
-	return firstError(checkMax("request: bytes", len(r.GetRequest()), CertBytesMax), checkText("name", r.GetName(), NameBytesMax))
+	return firstError(checkMax("request: bytes", len(r.GetRequest()), CertBytesMax),
+		checkText("name", r.GetName(), NameBytesMax))
 }
 
 // Check implements Checker.
@@ -199,7 +200,8 @@ func (s *SiteState) Check() error {
 
 // Check implements Checker.
 func (s *NodeState) Check() error {
-	return firstError(checkName("node", s.GetNode()), checkText("address", s.GetAddress(), AddressBytesMax), checkText("version", s.GetVersion(), NameBytesMax))
+	return firstError(checkName("node", s.GetNode()), checkText("address", s.GetAddress(), AddressBytesMax),
+		checkText("version", s.GetVersion(), NameBytesMax))
 }
 
 // Check implements Checker.

@@ -87,7 +87,8 @@ func (s *Strand) Check() error {
 	if s.GetLast() < s.GetFirst() {
 		return malformed("last", "%d is before %d", s.GetLast(), s.GetFirst())
 	}
-	return firstError(checkPositive("first", s.GetFirst()), checkDigest("before", s.GetBefore()), checkDigest("after", s.GetAfter()))
+	return firstError(checkPositive("first", s.GetFirst()), checkDigest("before", s.GetBefore()),
+		checkDigest("after", s.GetAfter()))
 }
 
 // Check implements Checker.
@@ -121,7 +122,8 @@ func (h *UploadHeld) Check() error {
 
 // Check implements Checker. It checks only the size; cascade/journal decodes the content.
 func (s *Statement) Check() error {
-	return firstError(checkPositive("signed", uint64(len(s.GetSigned()))), checkMax("signed: bytes", len(s.GetSigned()), StatementBytesMax))
+	return firstError(checkPositive("signed", uint64(len(s.GetSigned()))),
+		checkMax("signed: bytes", len(s.GetSigned()), StatementBytesMax))
 }
 
 // Check implements Checker. The records are validated when they are unpacked.

@@ -126,7 +126,8 @@ func Bind(ctx context.Context, c net.Conn) (release func()) {
 
 // Ended reports whether err marks the normal end of a session, in which either side closed the stream.
 func Ended(err error) bool {
-	return err == nil || errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) || errors.Is(err, io.ErrClosedPipe) || errors.Is(err, context.Canceled)
+	return err == nil || errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) || errors.Is(err, io.ErrClosedPipe) ||
+		errors.Is(err, context.Canceled)
 }
 
 // isDecodeError reports whether err is a protobuf decoding error rather than a transport error.

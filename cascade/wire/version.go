@@ -15,7 +15,8 @@ func CheckVersion(peer uint32) (uint32, error) {
 	case peer == 0:
 		return 0, Refuse(CodeMalformed, "version: missing")
 	case peer < VersionMin:
-		return 0, Refuse(CodeVersion, "version %d is no longer spoken here (oldest %d): upgrade the older side", peer, VersionMin)
+		return 0, Refuse(CodeVersion, "version %d is no longer spoken here (oldest %d): upgrade the older side", peer,
+			VersionMin)
 	}
 	return min(peer, Version), nil
 }

@@ -26,8 +26,10 @@ func runEtcd(ctx context.Context, heat workload.Heat) (workload.Figures, error) 
 	}
 	for i := range members {
 		name, peer, clients := fmt.Sprint("n", i), address(i, peerPort), address(i, clientPort)
-		cmd := exec.Command("etcd", "--name", name, "--data-dir", filepath.Join(os.TempDir(), name), "--initial-cluster", strings.Join(members, ","),
-			"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--listen-client-urls", clients, "--advertise-client-urls", clients)
+		cmd := exec.Command("etcd", "--name", name, "--data-dir", filepath.Join(os.TempDir(), name),
+			"--initial-cluster", strings.Join(members, ","),
+			"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--listen-client-urls", clients,
+			"--advertise-client-urls", clients)
 		if err := cmd.Start(); err != nil {
 			return nil, err
 		}

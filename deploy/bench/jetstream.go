@@ -45,9 +45,15 @@ func runJetStream(ctx context.Context, heat workload.Heat, who string) (workload
 		}
 	}
 	for i, js := range tiers {
-		cfg := jetstream.StreamConfig{Name: stream + domain(i), Storage: jetstream.FileStorage, Subjects: []string{stream}}
+		cfg := jetstream.StreamConfig{
+			Name:     stream + domain(i),
+			Storage:  jetstream.FileStorage,
+			Subjects: []string{stream},
+		}
 		if i > 0 {
-			cfg.Subjects, cfg.Sources = nil, []*jetstream.StreamSource{{Name: stream + domain(i-1), Domain: domain(i - 1)}}
+			cfg.Subjects, cfg.Sources = nil, []*jetstream.StreamSource{
+				{Name: stream + domain(i-1), Domain: domain(i - 1)},
+			}
 		}
 		if who == tuned {
 			cfg.PersistMode = jetstream.AsyncPersistMode
@@ -62,7 +68,8 @@ func runJetStream(ctx context.Context, heat workload.Heat, who string) (workload
 	var watch workload.Stopwatch
 	receiver, err := tiers[heat.Hops].OrderedConsumer(ctx, stream+domain(heat.Hops), jetstream.OrderedConsumerConfig{})
 	if err == nil {
-		_, err = receiver.Consume(func(m jetstream.Msg) { watch.Arrive(m.Data()) }, jetstream.PullMaxMessages(workload.Window))
+		_, err = receiver.Consume(func(m jetstream.Msg) { watch.Arrive(m.Data()) },
+			jetstream.PullMaxMessages(workload.Window))
 	}
 	if err != nil {
 		return nil, err
@@ -82,7 +89,8 @@ func serve(ctx context.Context, name, hub string, syncAlways bool) (js jetstream
 	o := &server.Options{
 		ServerName: name, Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true,
 		JetStream: true, JetStreamDomain: name, StoreDir: filepath.Join(os.TempDir(), name), SyncAlways: syncAlways,
-		LeafNode: server.LeafNodeOpts{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoAdvertise: true}, // otherwise a leaf would bypass the cut relay
+		// otherwise a leaf would bypass the cut relay
+		LeafNode: server.LeafNodeOpts{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoAdvertise: true},
 	}
 	if hub != "" {
 		o.LeafNode.Remotes = []*server.RemoteLeafOpts{{URLs: []*url.URL{{Scheme: "nats-leaf", Host: hub}}}}

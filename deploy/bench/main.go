@@ -130,7 +130,8 @@ func compare(nodes string, rounds int, events []event) error {
 			for i := range ratios {
 				ratios[i] = we[i] / they[i]
 			}
-			fmt.Printf("| %s | %s | %s | %s | %s | %.2f (%.2f–%.2f) |\n", e.title, r.title, cell(we), cell(they), r.peer,
+			fmt.Printf("| %s | %s | %s | %s | %s | %.2f (%.2f–%.2f) |\n", e.title, r.title, cell(we), cell(they),
+				r.peer,
 				median(we)/median(they), slices.Min(ratios), slices.Max(ratios))
 			e.title = ""
 		}

@@ -46,7 +46,8 @@ func (n *node) checkCable(ctx context.Context) error {
 func (n *node) isCaptureUnhealthy(ctx context.Context) bool {
 	type finding struct{ Evidence struct{ EN string } }
 	var report struct{ Findings []finding }
-	out, _ := exec.CommandContext(ctx, n.program, "--data", n.data, "node", "doctor", "--json").Output() // the command fails whenever it has a finding
+	// the command fails whenever it has a finding
+	out, _ := exec.CommandContext(ctx, n.program, "--data", n.data, "node", "doctor", "--json").Output()
 	return json.Unmarshal(out, &report) == nil && slices.ContainsFunc(report.Findings, func(f finding) bool {
 		return strings.Contains(f.Evidence.EN, "capture: "+soakIn) && strings.Contains(f.Evidence.EN, "no carrier")
 	})
@@ -55,7 +56,8 @@ func (n *node) isCaptureUnhealthy(ctx context.Context) bool {
 func (n *node) reportsNoTraffic(ctx context.Context) bool {
 	type problem struct{ ID, Level, Detail string }
 	var site struct{ Health struct{ Problems []problem } }
-	return n.call(ctx, &site, "topology", "show") == nil && slices.Contains(site.Health.Problems, problem{"no_traffic", "blind", soakIn})
+	return n.call(ctx, &site, "topology", "show") == nil &&
+		slices.Contains(site.Health.Problems, problem{"no_traffic", "blind", soakIn})
 }
 
 func (n *node) countCableAlerts(ctx context.Context) int {

@@ -79,12 +79,14 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (str
 			verdict = fmt.Sprintf("flat, bound of %d kept", bound/mib)
 		case !flat:
 			verdict = "GROWS"
-			errs = append(errs, fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(q[2]), inMiB(q[3])))
+			errs = append(errs,
+				fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(q[2]), inMiB(q[3])))
 		case peak < mib/10:
 			small++
 			continue
 		}
-		table += fmt.Sprintf("| %s | %.1f | %.1f | %.1f | %.1f | %.1f | %s |\n", name, inMiB(q[0]), inMiB(q[1]), inMiB(q[2]), inMiB(q[3]), inMiB(peak), verdict)
+		table += fmt.Sprintf("| %s | %.1f | %.1f | %.1f | %.1f | %.1f | %s |\n", name, inMiB(q[0]), inMiB(q[1]),
+			inMiB(q[2]), inMiB(q[3]), inMiB(peak), verdict)
 	}
 	table += fmt.Sprintf("\n%d more files stay below 0.1 MiB. Flat: the last quarter exceeds the third by at most 5 %% and %d MiB (memory: %d MiB).",
 		small, slack*fileSlack/mib, slack*memorySlack/mib)

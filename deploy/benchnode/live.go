@@ -60,12 +60,15 @@ func (b *bench) live(ctx context.Context) error {
 	}
 	for round := range b.rounds {
 		for _, l := range all {
-			best, limited, err := highestRate(l.rate, func(rate float64) (sendRate, float64, error) { return l.trial(ctx, s, b.livePackets, rate) })
+			best, limited, err := highestRate(l.rate, func(rate float64) (sendRate, float64, error) {
+				return l.trial(ctx, s, b.livePackets, rate)
+			})
 			if err != nil {
 				return fmt.Errorf("%s: %w", l.name, err)
 			}
 			progress("live, round %d: %s: %.0f packets/s", round+1, l.name, best.packets)
-			l.rate, l.packets, l.mbits, l.limited = best.packets, append(l.packets, best.packets), append(l.mbits, best.mbits), l.limited || limited
+			l.rate, l.packets, l.mbits, l.limited = best.packets, append(l.packets, best.packets),
+				append(l.mbits, best.mbits), l.limited || limited
 		}
 	}
 	for _, l := range all {
@@ -83,7 +86,8 @@ func (b *bench) live(ctx context.Context) error {
 		if l.limited {
 			note = "; the sender was the limit"
 		}
-		fmt.Printf("| %s | %s%s | %s |\n", b.label(l.name), formatSpread("%.0f", l.packets), note, formatSpread("%.0f", l.mbits))
+		fmt.Printf("| %s | %s%s | %s |\n", b.label(l.name), formatSpread("%.0f", l.packets), note,
+			formatSpread("%.0f", l.mbits))
 	}
 	return nil
 }
@@ -91,7 +95,9 @@ func (b *bench) live(ctx context.Context) error {
 // highestRate raises the rate in steps until a trial loses packets, or lowers it until a trial does not. If rate is 0,
 // it starts from the rate that is captured at the sender's full speed. trial returns the fraction that was captured.
 // limited means that the sender could go no faster.
-func highestRate(rate float64, trial func(rate float64) (sendRate, float64, error)) (best sendRate, limited bool, err error) {
+func highestRate(
+	rate float64, trial func(rate float64) (sendRate, float64, error),
+) (best sendRate, limited bool, err error) {
 	for lost := false; ; {
 		got, captured, err := trial(rate)
 		switch {
@@ -109,7 +115,9 @@ func highestRate(rate float64, trial func(rate float64) (sendRate, float64, erro
 		case lost:
 			return got, false, nil
 		case rate == 0 || got.packets < 0.95*rate:
-			return slices.MaxFunc([]sendRate{best, got}, func(a, b sendRate) int { return int(a.packets - b.packets) }), true, nil
+			return slices.MaxFunc([]sendRate{best, got}, func(a, b sendRate) int {
+				return int(a.packets - b.packets)
+			}), true, nil
 		default:
 			best, rate = got, rate*rateStep
 		}
@@ -118,7 +126,9 @@ func highestRate(rate float64, trial func(rate float64) (sendRate, float64, erro
 
 // trial sends the packets once and returns the fraction that was captured. The fraction is also below 1 if events or
 // alerts were shed.
-func (l *liveTarget) trial(ctx context.Context, s *sender, packets int, rate float64) (got sendRate, captured float64, err error) {
+func (l *liveTarget) trial(
+	ctx context.Context, s *sender, packets int, rate float64,
+) (got sendRate, captured float64, err error) {
 	before, err := l.count()
 	if err != nil {
 		return got, 0, err
@@ -133,7 +143,8 @@ func (l *liveTarget) trial(ctx context.Context, s *sender, packets int, rate flo
 	now, ended := before, time.Now()
 	if waitErr := l.waitUntil(ctx, "it had counted the packets", 200*time.Millisecond, func() bool {
 		now, err = l.count()
-		return err != nil || now.read+now.dropped >= before.read+before.dropped+uint64(packets) || time.Since(ended) > countTimeout
+		return err != nil || now.read+now.dropped >= before.read+before.dropped+uint64(packets) ||
+			time.Since(ended) > countTimeout
 	}); waitErr != nil {
 		return got, 0, waitErr
 	}

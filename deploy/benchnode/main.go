@@ -62,7 +62,8 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(b.parts, func(part string) bool { return part != "replay" }) && os.Getenv(inNamespaceEnv) == "" {
+	if slices.ContainsFunc(b.parts, func(part string) bool { return part != "replay" }) &&
+		os.Getenv(inNamespaceEnv) == "" {
 		return runInNamespace(ctx)
 	}
 	b.dir, err = os.MkdirTemp("", "benchnode")
@@ -111,14 +112,17 @@ func readFlags() (*bench, error) {
 	flag.IntVar(&b.livePackets, "live-packets", 300_000, "packets in one live trial")
 	flag.DurationVar(&b.soak.length, "soak", 2*time.Hour, "length of the soak")
 	flag.Float64Var(&b.soak.rate, "rate", 4000, "packets a second in the soak")
-	flag.Int64Var(&b.soak.slack, "slack", 1, "multiplies the growth that counts as flat, for a soak too short to fill the node's tables")
+	flag.Int64Var(&b.soak.slack, "slack", 1,
+		"multiplies the growth that counts as flat, for a soak too short to fill the node's tables")
 	parts := flag.String("parts", "replay,live", "what is measured; or soak alone")
-	contestants := flag.String("contestants", strings.Join(all, ","), "who is measured; Suricata only if SURICATA names it or it is on PATH")
+	contestants := flag.String("contestants", strings.Join(all, ","),
+		"who is measured; Suricata only if SURICATA names it or it is on PATH")
 	flag.Parse()
 	if b.pcap == "" || b.rules == "" || b.rounds < 1 || b.livePackets < 1 {
 		return nil, errors.New("-pcap and -rules are required, and -rounds and -live-packets are at least 1")
 	}
-	if b.soak.length < 20*time.Second || b.soak.rate < 100 || b.soak.slack < 1 || *parts != "soak" && strings.Contains(*parts, "soak") {
+	if b.soak.length < 20*time.Second || b.soak.rate < 100 || b.soak.slack < 1 ||
+		*parts != "soak" && strings.Contains(*parts, "soak") {
 		return nil, errors.New("-soak is at least 20s, -rate 100 and -slack 1, and the part soak runs alone")
 	}
 	var errs [2]error

@@ -62,8 +62,19 @@ func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string)
 	}
 	_ = free.Close() // only needed to find a free port
 	n := &node{program: b.program, data: data}
-	args := []string{"node", "init", "--site", "440106", "--node", "n1", "--listen", free.LocalAddr().String(), "--builtin=" + strconv.FormatBool(builtin)}
-	for _, setting := range append([]string{"capture.external_net=any", "capture.checksum_validation=false"}, settings...) {
+	args := []string{
+		"node",
+		"init",
+		"--site",
+		"440106",
+		"--node",
+		"n1",
+		"--listen",
+		free.LocalAddr().String(),
+		"--builtin=" + strconv.FormatBool(builtin),
+	}
+	for _, setting := range append([]string{"capture.external_net=any", "capture.checksum_validation=false"},
+		settings...) {
 		args = append(args, "--set", strings.Replace(setting, "=DATA/", "="+data+"/", 1))
 	}
 	if err := n.call(ctx, nil, args...); err != nil {
@@ -83,7 +94,8 @@ func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string)
 func (n *node) loadRules(ctx context.Context, rules string, builtin bool) error {
 	err := n.waitUntil(ctx, "the node was ready", 300*time.Millisecond, func() bool {
 		s, err := n.status(ctx)
-		ready := err == nil && s.Cluster.IsLeader && len(s.Events.Classes) > 0 && (!builtin || s.Detection.Scenarios > 0)
+		ready := err == nil && s.Cluster.IsLeader && len(s.Events.Classes) > 0 &&
+			(!builtin || s.Detection.Scenarios > 0)
 		for _, c := range s.Events.Classes {
 			ready = ready && c.Starts > 0
 		}
@@ -136,7 +148,8 @@ type nodeAlert struct {
 
 // alerts returns the first 100 alerts that match a query.
 func (n *node) alerts(ctx context.Context, query string) (list []nodeAlert, err error) {
-	out, err := output(exec.CommandContext(ctx, n.program, "--data", n.data, "alert", "list", query, "--oldest", "--limit", "100", "--json"))
+	out, err := output(exec.CommandContext(ctx, n.program, "--data", n.data, "alert", "list", query, "--oldest",
+		"--limit", "100", "--json"))
 	if err != nil {
 		return nil, err
 	}

@@ -62,7 +62,8 @@ func (p *process) readLog() string {
 
 func (p *process) failure(err error) error {
 	logText := strings.TrimSpace(p.readLog())
-	return fmt.Errorf("%s: %w; it said last: %s", strings.Join(p.cmd.Args, " "), err, logText[max(0, len(logText)-500):])
+	return fmt.Errorf("%s: %w; it said last: %s", strings.Join(p.cmd.Args, " "), err,
+		logText[max(0, len(logText)-500):])
 }
 
 // wait waits for the process to exit and returns its CPU seconds.

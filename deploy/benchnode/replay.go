@@ -56,19 +56,23 @@ func (b *bench) replay(ctx context.Context) error {
 				ratio = append(ratio, one.cpu/costs[withDetect][round].cpu)
 			}
 		}
-		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(c), formatSpread("%.2f", cpu), formatSpread("%.2f", engines), formatSpread("%.2f", ratio), formatSpread("%.0f", alerts), formatSpread("%.0f", events))
+		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(c), formatSpread("%.2f", cpu),
+			formatSpread("%.2f", engines), formatSpread("%.2f", ratio), formatSpread("%.0f", alerts),
+			formatSpread("%.0f", events))
 	}
 	if b.has(withNode) && b.has(withDetect) && b.has(withSM3) {
 		var floor []float64
 		for round, one := range costs[withNode] {
 			floor = append(floor, (costs[withSM3][round].cpu+one.engines)/costs[withDetect][round].cpu)
 		}
-		fmt.Printf("\nFloor for the node, (`detect` with SM3 + the store's engines) ÷ `detect`: %s\n", formatSpread("%.2f", floor))
+		fmt.Printf("\nFloor for the node, (`detect` with SM3 + the store's engines) ÷ `detect`: %s\n",
+			formatSpread("%.2f", floor))
 	}
 	return nil
 }
 
-// replayRounds fills costs. A node is nearly idle while it waits for its store's flush, so the next contestant runs meanwhile.
+// replayRounds fills costs. A node is nearly idle while it waits for its store's flush, so the next contestant runs
+// meanwhile.
 func (b *bench) replayRounds(ctx context.Context, order []string, costs map[string][]cost) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
@@ -155,10 +159,17 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 		}
 		ownNow, enginesNow := n.cpu()
 		found, err := n.countSearchable(ctx)
-		if stored := s.Events.Classes[0].Stored; err == nil && (found != s.Events.Taken || stored != found || s.shed() > 0) {
-			err = fmt.Errorf("the node took %d events, stored %d and finds %d; it shed %d events and alerts", s.Events.Taken, stored, found, s.shed())
+		if stored := s.Events.Classes[0].Stored; err == nil &&
+			(found != s.Events.Taken || stored != found || s.shed() > 0) {
+			err = fmt.Errorf("the node took %d events, stored %d and finds %d; it shed %d events and alerts",
+				s.Events.Taken, stored, found, s.shed())
 		}
-		return cost{cpu: ownNow - own + enginesNow - engines, engines: enginesNow - engines, alerts: job.Raised, events: found}, err
+		return cost{
+			cpu:     ownNow - own + enginesNow - engines,
+			engines: enginesNow - engines,
+			alerts:  job.Raised,
+			events:  found,
+		}, err
 	}, nil
 }
 
@@ -167,7 +178,16 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 func (b *bench) detectCommand(ctx context.Context, dir string, args ...string) (*exec.Cmd, *os.File, error) {
 	eve, err := os.Create(filepath.Join(dir, "eve.json"))
 	cmd := exec.CommandContext(ctx, b.program, append([]string{
-		"detect", "--rules", b.rules, "--external-net", "any", "--checksum-validation=false", "--repair", "zero_length,vlan_mismatch,synack_first,one_direction,midstream", "--eve", "-",
+		"detect",
+		"--rules",
+		b.rules,
+		"--external-net",
+		"any",
+		"--checksum-validation=false",
+		"--repair",
+		"zero_length,vlan_mismatch,synack_first,one_direction,midstream",
+		"--eve",
+		"-",
 	}, args...)...)
 	cmd.Stdout = eve
 	return cmd, eve, err

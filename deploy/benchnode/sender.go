@@ -33,7 +33,8 @@ func newSender(path string, maxFrames int) (*sender, error) {
 		return nil, err
 	}
 	le := binary.LittleEndian
-	if len(data) < pcapHeaderBytes || le.Uint32(data) != 0xa1b2c3d4 && le.Uint32(data) != 0xa1b23c4d || le.Uint32(data[20:]) != 1 {
+	if len(data) < pcapHeaderBytes || le.Uint32(data) != 0xa1b2c3d4 && le.Uint32(data) != 0xa1b23c4d ||
+		le.Uint32(data[20:]) != 1 {
 		return nil, fmt.Errorf("%s is no little-endian pcap of Ethernet: convert it with editcap -F pcap", path)
 	}
 	s := &sender{mtu: 1500}

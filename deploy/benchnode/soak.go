@@ -37,10 +37,16 @@ type soakOptions struct {
 
 // soakLimits are small, so that the node reaches them early.
 var soakLimits = []string{
-	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB", "limits.raft_log=48MiB", "store.quota=128MiB", "history.quota=6MiB",
+	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB",
+	"limits.raft_log=48MiB", "store.quota=128MiB", "history.quota=6MiB",
 	"evidence.dir=DATA/evidence", "evidence.bytes=32MiB", "evidence.files=500", "evidence.ring=8MiB",
-	"limits.observations=16MiB", "limits.observations_below=16MiB", "limits.machines=1000", "limits.external_addresses=2000", "limits.first_seen=2000",
-	"limits.scenario_keys=2000", "limits.sigma_groups=500", "limits.rule_counters=2000", "limits.business_actors=1000", "limits.alert_groups=2000",
+	"limits.observations=16MiB",
+	"limits.observations_below=16MiB",
+	"limits.machines=1000",
+	"limits.external_addresses=2000",
+	"limits.first_seen=2000",
+	"limits.scenario_keys=2000", "limits.sigma_groups=500",
+	"limits.rule_counters=2000", "limits.business_actors=1000", "limits.alert_groups=2000",
 }
 
 // soakBounds limits the data that grows by design until it reaches a limit, which takes about an hour.
@@ -61,7 +67,8 @@ func (b *bench) runSoak(ctx context.Context) error {
 		return err
 	}
 	// Otherwise the kernel answers router advertisements in the capture, and its packets distort the counts.
-	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600) // the file is absent without IPv6
+	// the file is absent without IPv6
+	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600)
 	if err := addVeth(ctx, soakOut, soakIn, s.mtu); err != nil {
 		return err
 	}
@@ -86,10 +93,12 @@ func (b *bench) runSoak(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%s at %.0f packets/s (%.1f Mbit/s) on %d cores, %d passes with new addresses.\n\n", b.soak.length, rate.packets, rate.mbits, runtime.NumCPU(), s.pass)
+	fmt.Printf("%s at %.0f packets/s (%.1f Mbit/s) on %d cores, %d passes with new addresses.\n\n", b.soak.length,
+		rate.packets, rate.mbits, runtime.NumCPU(), s.pass)
 	table, growing := evaluateGrowth(samples, soakBounds, b.soak.slack)
 	fmt.Println(table)
-	return errors.Join(growing, n.checkPacketCounts(ctx, uint64(packets)), n.checkEvidence(ctx, first), n.checkCable(ctx))
+	return errors.Join(growing, n.checkPacketCounts(ctx, uint64(packets)), n.checkEvidence(ctx, first),
+		n.checkCable(ctx))
 }
 
 // soakSender reads one capture, or concatenates all captures in a directory.
@@ -110,12 +119,15 @@ func soakSender(path string) (*sender, error) {
 	if len(all.frames) == 0 {
 		return nil, fmt.Errorf("%s has no little-endian pcap of Ethernet", path)
 	}
-	progress("soak: %d packets of %d captures; %d more are no whole little-endian pcap of Ethernet, and are left out", len(all.frames), len(files)-unread, unread)
+	progress("soak: %d packets of %d captures; %d more are no whole little-endian pcap of Ethernet, and are left out",
+		len(all.frames), len(files)-unread, unread)
 	return all, nil
 }
 
 // feed sends packets and logs. Meanwhile it takes samples, and calls sampled after each.
-func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int, sampled func()) (rate sendRate, samples []sample, err error) {
+func (b *bench) feed(
+	ctx context.Context, n *node, s *sender, packets int, sampled func(),
+) (rate sendRate, samples []sample, err error) {
 	group, ctx := errgroup.WithContext(ctx)
 	sending, done := context.WithCancel(ctx)
 	defer done()
@@ -138,7 +150,8 @@ func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int, sampl
 			sampled()
 			samples = append(samples, now)
 			if len(samples)%(soakSamples/12) == 0 {
-				progress("soak, %s: node %d MiB, children %d MiB", time.Since(began).Round(time.Second), now[nodeMemory]/mib, now[childMemory]/mib)
+				progress("soak, %s: node %d MiB, children %d MiB", time.Since(began).Round(time.Second),
+					now[nodeMemory]/mib, now[childMemory]/mib)
 			}
 		}
 		return nil
@@ -160,7 +173,8 @@ func sendLogs(ctx context.Context, every time.Duration) error {
 		line := [...]string{
 			fmt.Sprintf("sshd 812 - - Failed password for invalid user u%d from %s port 40022 ssh2", i, from),
 			fmt.Sprintf("sshd 812 - - Accepted password for clerk%d from %s port 40022 ssh2", i%500, from),
-			fmt.Sprintf(`nginx - - - %s - - [%s] "GET /notice/%d HTTP/1.1" 200 512 "-" "Mozilla/5.0"`, from, now.Format("02/Jan/2006:15:04:05 -0700"), i),
+			fmt.Sprintf(`nginx - - - %s - - [%s] "GET /notice/%d HTTP/1.1" 200 512 "-" "Mozilla/5.0"`, from,
+				now.Format("02/Jan/2006:15:04:05 -0700"), i),
 		}[i%3]
 		if _, err := fmt.Fprintf(conn, "<38>1 %s host%d %s", now.Format(time.RFC3339), i%20, line); err != nil {
 			return fmt.Errorf("send a line of logs: %w", err)
@@ -177,7 +191,8 @@ func (n *node) checkPacketCounts(ctx context.Context, packets uint64) error {
 	began := time.Now()
 	waitErr := n.waitUntil(ctx, "it had counted the packets", time.Second, func() bool {
 		s, err = n.status(ctx)
-		return err == nil && len(s.Capture) == 1 && s.Capture[0].Packets+s.Capture[0].Dropped >= packets || time.Since(began) > packetCountTimeout
+		return err == nil && len(s.Capture) == 1 && s.Capture[0].Packets+s.Capture[0].Dropped >= packets ||
+			time.Since(began) > packetCountTimeout
 	})
 	if err := cmp.Or(waitErr, err); err != nil {
 		return err
@@ -220,7 +235,8 @@ func (n *node) checkEvidence(ctx context.Context, a *nodeAlert) error {
 		return fmt.Errorf("the first critical alert, %s, never had packets", a.ID)
 	}
 	file := filepath.Join(filepath.Dir(n.log), "first.pcapng")
-	if err := n.call(ctx, nil, "alert", "packets", a.Metadata.Evidence[0], "--reason", "soak", "--out", file); err != nil {
+	if err := n.call(ctx, nil, "alert", "packets", a.Metadata.Evidence[0], "--reason", "soak",
+		"--out", file); err != nil {
 		return fmt.Errorf("the first critical alert, %s, has lost its packets: %w", a.ID, err)
 	}
 	data, err := os.ReadFile(file)
@@ -228,7 +244,8 @@ func (n *node) checkEvidence(ctx context.Context, a *nodeAlert) error {
 	if err != nil || count == 0 {
 		return errors.Join(fmt.Errorf("the export of the first critical alert, %s, has no packets", a.ID), err)
 	}
-	fmt.Printf("The first critical alert (%s, %s ago) has its %d packets.\n", a.Msg, time.Since(a.Detected).Round(time.Second), count)
+	fmt.Printf("The first critical alert (%s, %s ago) has its %d packets.\n", a.Msg,
+		time.Since(a.Detected).Round(time.Second), count)
 	return nil
 }
 

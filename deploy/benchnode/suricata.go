@@ -54,9 +54,15 @@ func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 		loaders, _ := filepath.Glob(filepath.Join(name, "lib*", "ld-linux*.so.*"))
 		libraries, _ := filepath.Glob(filepath.Join(name, "usr/lib/*-linux-gnu"))
 		if len(loaders) == 0 || len(libraries) == 0 {
-			return nil, fmt.Errorf("%s holds no loader or no libraries: SURICATA must name a program or a whole Debian tree", name)
+			return nil, fmt.Errorf(
+				"%s holds no loader or no libraries: SURICATA must name a program or a whole Debian tree", name)
 		}
-		s.program = []string{loaders[0], "--library-path", strings.Join(libraries, ":"), filepath.Join(name, "usr/bin/suricata")}
+		s.program = []string{
+			loaders[0],
+			"--library-path",
+			strings.Join(libraries, ":"),
+			filepath.Join(name, "usr/bin/suricata"),
+		}
 		etc = filepath.Join(name, etc)
 		s.env = []string{"MAGIC=" + filepath.Join(name, "usr/lib/file/magic.mgc")}
 	} else if path, err := exec.LookPath(cmp.Or(name, "suricata")); err == nil {
@@ -81,12 +87,18 @@ func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 	outputs := filepath.Join(b.dir, "outputs.yaml")
 	s.args = []string{"-c", filepath.Join(etc, "suricata.yaml"), "--include", outputs, "-S", rules, "-k", "none"}
 	for _, setting := range []string{
-		"vars.address-groups.EXTERNAL_NET=any", "stream.midstream=true", "stream.async-oneside=true", "stats.interval=1", "unix-command.enabled=no",
-		"detect.sgh-mpm-caching-path=" + filepath.Join(filepath.Dir(b.pcap), "suricata-cache"), // compiling for Hyperscan takes ten times as long as the packets
+		"vars.address-groups.EXTERNAL_NET=any",
+		"stream.midstream=true",
+		"stream.async-oneside=true",
+		"stats.interval=1",
+		"unix-command.enabled=no",
+		// compiling for Hyperscan takes ten times as long as the packets
+		"detect.sgh-mpm-caching-path=" + filepath.Join(filepath.Dir(b.pcap), "suricata-cache"),
 	} {
 		s.args = append(s.args, "--set", setting)
 	}
-	return s, errors.Join(os.WriteFile(rules, text, 0o600), os.WriteFile(outputs, fmt.Appendf(nil, suricataOutputs, etc), 0o600))
+	return s, errors.Join(os.WriteFile(rules, text, 0o600),
+		os.WriteFile(outputs, fmt.Appendf(nil, suricataOutputs, etc), 0o600))
 }
 
 // ruleText returns the contents of a rule file, or of all rule files in a .tar.gz.

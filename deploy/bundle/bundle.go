@@ -66,7 +66,8 @@ func Open(r io.ReaderAt, size int64, trusted []string) (*Bundle, error) {
 	case !slices.Contains(trusted, b.Signer.String()):
 		return nil, fmt.Errorf("%w: it is signed by %s", ErrSigner, b.Signer)
 	case b.Format != format:
-		return nil, fmt.Errorf("the bundle has format %d, this version reads %d: install its package instead", b.Format, format)
+		return nil, fmt.Errorf("the bundle has format %d, this version reads %d: install its package instead",
+			b.Format, format)
 	case !versionPattern.MatchString(b.Version) || b.ProgramBytes <= 0 || b.ProgramBytes > BytesMax:
 		return nil, fmt.Errorf("%w: its manifest names no version or no program", ErrDamaged)
 	case size-headBytes != b.Bytes:
@@ -92,9 +93,12 @@ func readHead(r io.Reader) (*Bundle, int64, error) {
 
 // readFrame reads the manifest at the start of a file, and verifies its signature with the key that the manifest
 // contains.
-func readFrame(r io.Reader, label gmcrypto.Label, into any, keyField *[]byte) (signer gmcrypto.Fingerprint, size int64, err error) {
+func readFrame(
+	r io.Reader, label gmcrypto.Label, into any, keyField *[]byte,
+) (signer gmcrypto.Fingerprint, size int64, err error) {
 	var prefix struct{ Magic, Length uint32 }
-	if err := binary.Read(r, binary.LittleEndian, &prefix); err != nil || prefix.Magic != magic || prefix.Length > headBytesMax {
+	if err := binary.Read(r, binary.LittleEndian,
+		&prefix); err != nil || prefix.Magic != magic || prefix.Length > headBytesMax {
 		return signer, 0, errors.New("it does not begin with a manifest")
 	}
 	head := make([]byte, prefix.Length)

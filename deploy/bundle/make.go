@@ -31,7 +31,12 @@ func ArchOf(program []byte) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("this is no program for Linux: %w", err)
 	}
-	arch, ok := map[elf.Machine]string{elf.EM_X86_64: "amd64", elf.EM_AARCH64: "arm64", elf.EM_LOONGARCH: "loong64", elf.EM_RISCV: "riscv64"}[f.Machine]
+	arch, ok := map[elf.Machine]string{
+		elf.EM_X86_64:    "amd64",
+		elf.EM_AARCH64:   "arm64",
+		elf.EM_LOONGARCH: "loong64",
+		elf.EM_RISCV:     "riscv64",
+	}[f.Machine]
 	if !ok {
 		return "", fmt.Errorf("the program is for %s, want amd64, arm64, loong64 or riscv64", f.Machine)
 	}
@@ -100,7 +105,8 @@ func (c Content) files() ([]file, error) {
 	}
 	var sums []byte
 	for _, f := range files {
-		sums = fmt.Appendf(sums, "SM3 (%s) = %x\nSHA256 (%[1]s) = %[3]x\n", f.name, gmcrypto.SM3(f.data), sha256.Sum256(f.data))
+		sums = fmt.Appendf(sums, "SM3 (%s) = %x\nSHA256 (%[1]s) = %[3]x\n", f.name, gmcrypto.SM3(f.data),
+			sha256.Sum256(f.data))
 	}
 	return append(files, file{"CHECKSUMS", 0o644, sums}), nil
 }
@@ -114,7 +120,12 @@ func pack(files []file) ([]byte, error) {
 	w := tar.NewWriter(packer)
 	fixed := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC) // makes the archive reproducible
 	for _, f := range files {
-		if err := w.WriteHeader(&tar.Header{Name: f.name, Mode: f.mode, Size: int64(len(f.data)), ModTime: fixed}); err != nil {
+		if err := w.WriteHeader(&tar.Header{
+			Name:    f.name,
+			Mode:    f.mode,
+			Size:    int64(len(f.data)),
+			ModTime: fixed,
+		}); err != nil {
 			return nil, err
 		}
 		if _, err := w.Write(f.data); err != nil {

@@ -61,7 +61,12 @@ func MakeUpdate(content []UpdateFile, created time.Time, key *gmcrypto.PrivateKe
 	if err != nil {
 		return nil, fmt.Errorf("pack the package: %w", err)
 	}
-	return prependManifest(key, updateLabel, archive, updateManifest{Format: format, Created: created.UTC(), Key: key.Public().Bytes(), Digest: gmcrypto.SM3(archive)})
+	return prependManifest(key, updateLabel, archive, updateManifest{
+		Format:  format,
+		Created: created.UTC(),
+		Key:     key.Public().Bytes(),
+		Digest:  gmcrypto.SM3(archive),
+	})
 }
 
 // OpenUpdate verifies an update package, and only then unpacks it. trusted holds the fingerprints of the accepted

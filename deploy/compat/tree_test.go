@@ -255,7 +255,8 @@ func (n *node) replay(more ...string) {
 			sum += uint32(be.Uint16(word))
 		}
 		be.PutUint16(ip[10:], ^uint16(sum+sum>>16))
-		frame := slices.Concat([]byte("\x02\x00\x00\x00\x00\x01\x02\x00\x00\x00\x00\x02\x08\x00"), ip, be.AppendUint16([]byte{0x9c, 0x40}, uint16(9998+i%2)), []byte("\x00\x0e\x00\x00marker"))
+		frame := slices.Concat([]byte("\x02\x00\x00\x00\x00\x01\x02\x00\x00\x00\x00\x02\x08\x00"), ip,
+			be.AppendUint16([]byte{0x9c, 0x40}, uint16(9998+i%2)), []byte("\x00\x0e\x00\x00marker"))
 		for _, v := range []int{int(time.Now().Unix()), i, len(frame), len(frame)} {
 			b = le.AppendUint32(b, uint32(v))
 		}

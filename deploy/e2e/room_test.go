@@ -108,7 +108,8 @@ func (r *room) boot(root, network string) machine {
 		r.t.Fatal("the machine has not booted:", cmd.Wait(), console.String())
 	}
 	m := func(command string) (string, error) {
-		return run("nsenter", "-m", "-u", "-i", "-n", "-p", "--target", pid, "env", "-iC", "/root", "PATH=/usr/sbin:/usr/bin", "LANG=C.UTF-8", "bash", "-ec", command)
+		return run("nsenter", "-m", "-u", "-i", "-n", "-p", "--target", pid, "env", "-iC",
+			"/root", "PATH=/usr/sbin:/usr/bin", "LANG=C.UTF-8", "bash", "-ec", command)
 	}
 	r.onFailure(m, "journalctl -u 'fengsui*' -n 80")
 	return m

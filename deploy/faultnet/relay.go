@@ -87,7 +87,12 @@ func Open(c Config) (*Relay, error) {
 			return nil, errors.Join(fmt.Errorf("relay front on %s: %w", host, err), r.Close())
 		}
 		enlargeBuffers(conn)
-		r.fronts = append(r.fronts, &front{conn: conn, target: to, number: uint64(i), conversations: map[netip.AddrPort]*conversation{}})
+		r.fronts = append(r.fronts, &front{
+			conn:          conn,
+			target:        to,
+			number:        uint64(i),
+			conversations: map[netip.AddrPort]*conversation{},
+		})
 	}
 	return r, nil
 }

@@ -69,7 +69,11 @@ func (s *Scenario) injectFault() {
 		s.Env.Mend()
 	case 3:
 		s.Impaired++
-		s.Env.Impair(Faults{Loss: float64(s.Rand.IntN(10)) / 100, Delay: milliseconds(s.Rand.IntN(200)), Jitter: milliseconds(s.Rand.IntN(2) * s.Rand.IntN(50))})
+		s.Env.Impair(Faults{
+			Loss:   float64(s.Rand.IntN(10)) / 100,
+			Delay:  milliseconds(s.Rand.IntN(200)),
+			Jitter: milliseconds(s.Rand.IntN(2) * s.Rand.IntN(50)),
+		})
 	case 4, 5:
 		switch {
 		case !s.Env.Running(a):

@@ -70,7 +70,8 @@ func (s *Switch) Plug(machine int) (string, error) {
 	s.wg.Go(func() { s.serve(machine) })
 	addr := fmt.Sprintf("192.0.2.%d", machine+1)
 	ip := exec.Command("ip", "-batch", "-")
-	ip.Stdin = strings.NewReader("link set lo up\naddress add " + addr + "/24 dev " + name + "\nlink set " + name + " up\n")
+	ip.Stdin = strings.NewReader("link set lo up\naddress add " + addr + "/24 dev " + name + "\nlink set " + name +
+		" up\n")
 	if out, err := ip.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("give the interface its address: %w: %s", err, out)
 	}

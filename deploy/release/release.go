@@ -62,7 +62,8 @@ func Compare(a, b string) Order {
 	return Unknown
 }
 
-// isUndated reports whether two development builds lead to the same release, and the first lacks the time of its commit.
+// isUndated reports whether two development builds lead to the same release, and the first lacks the time of its
+// commit.
 func isUndated(number, other string) bool {
 	return strings.HasSuffix(number, devSuffix) && strings.HasPrefix(other, number+".")
 }
@@ -144,7 +145,11 @@ func readRepositorySource(settings []debug.BuildSetting) (source, bool) {
 	if err != nil {
 		return source{}, false
 	}
-	return source{commit: values["vcs.revision"], committed: committed, modified: values["vcs.modified"] == "true"}, true
+	return source{
+		commit:    values["vcs.revision"],
+		committed: committed,
+		modified:  values["vcs.modified"] == "true",
+	}, true
 }
 
 // readExportedSource reads the file COMMIT. Outside an export, that holds a placeholder.

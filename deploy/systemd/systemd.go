@@ -29,7 +29,8 @@ func Ready(socket, status string) error {
 // journal's stream (JOURNAL_STREAM), it returns w unchanged.
 func Journal(w io.Writer, stream string) io.Writer {
 	var st syscall.Stat_t
-	if f, ok := w.(*os.File); !ok || stream == "" || syscall.Fstat(int(f.Fd()), &st) != nil || stream != fmt.Sprintf("%d:%d", st.Dev, st.Ino) {
+	if f, ok := w.(*os.File); !ok || stream == "" || syscall.Fstat(int(f.Fd()), &st) != nil ||
+		stream != fmt.Sprintf("%d:%d", st.Dev, st.Ino) {
 		return w
 	}
 	return journal{w}

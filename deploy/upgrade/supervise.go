@@ -29,7 +29,8 @@ const (
 
 const (
 	startsMax = 3 // per trial, so that a program that crashes the machine is not restarted forever
-	// StopBudget is how long a node may take to stop: more than the budgets of its services together, less than the unit's TimeoutStopSec.
+	// StopBudget is how long a node may take to stop: more than the budgets of its services together, less than the
+	// unit's TimeoutStopSec.
 	StopBudget = 280 * time.Second
 )
 
@@ -152,7 +153,8 @@ func (d Dir) selectRelease(installed string) (State, error) {
 		if reinstalled && next.Current != nil && release.Compare(installed, next.Current.Version) != release.Older {
 			next.Current = nil // the installed package has caught up with the bundle
 		}
-		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 { // a package installation supersedes the upgrade order
+		// a package installation supersedes the upgrade order
+		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 {
 			next.Order = next.Trial.Order
 			next.Trial = nil
 			next.Failure = ""
@@ -191,7 +193,8 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	go func() { ended <- cmd.Wait() }()
 	var deadline <-chan time.Time
 	if s.Trial != nil {
-		deadline = time.After(2 * s.Trial.Within) // by then a working program has evaluated itself and can report its own reason
+		// by then a working program has evaluated itself and can report its own reason
+		deadline = time.After(2 * s.Trial.Within)
 	}
 	if s.Trial != nil && s.Trial.Coverage != nil {
 		watcher.Go(func() {

@@ -120,7 +120,14 @@ func TestAnUpgradeIsInterruptedAtEachStep(t *testing.T) {
 }
 
 func TestAPackageThatHasCaughtUpRuns(t *testing.T) {
-	for installed, want := range map[string]string{"1.5.0": "2.0.0", "2.0.0-rc.1": "2.0.0", "2.0.0": "installed", "v10.0.0": "installed", "1": "installed", "251b8763": "2.0.0"} {
+	for installed, want := range map[string]string{
+		"1.5.0":      "2.0.0",
+		"2.0.0-rc.1": "2.0.0",
+		"2.0.0":      "installed",
+		"v10.0.0":    "installed",
+		"1":          "installed",
+		"251b8763":   "2.0.0",
+	} {
 		if got := ran(t, upgraded(t), installed); got != want {
 			t.Errorf("with %s installed ran %q, want %s", installed, got, want)
 		}

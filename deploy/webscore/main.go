@@ -66,7 +66,8 @@ func record(path, listen, server string) error {
 		_, body, _ := bytes.Cut(raw, []byte("\r\n\r\n"))
 		key := r.Method + r.RequestURI + string(body)
 		mu.Lock()
-		if err == nil && !seen[key] && !strings.Contains(" .css .js .png .svg .gif .ico .jpg .woff2 ", " "+filepath.Ext(r.URL.Path)+" ") {
+		if err == nil && !seen[key] &&
+			!strings.Contains(" .css .js .png .svg .gif .ico .jpg .woff2 ", " "+filepath.Ext(r.URL.Path)+" ") {
 			seen[key] = true
 			err = json.NewEncoder(out).Encode(recorded{r.Method, raw})
 		}
@@ -142,7 +143,8 @@ func score(paths []string, verbose bool) error {
 				for _, a := range alerts {
 					why = append(why, a.Metadata["why"][:2]...)
 				}
-				fmt.Printf("fengsui=%t crs=%t\t%s\t%.300s\t%.300q\t%q %v\n", len(alerts) > 0, len(rules) > 0, c.Label, c.Place, c.Value, why, rules)
+				fmt.Printf("fengsui=%t crs=%t\t%s\t%.300s\t%.300q\t%q %v\n", len(alerts) > 0, len(rules) > 0, c.Label,
+					c.Place, c.Value, why, rules)
 			}
 		}
 		fmt.Printf("\n| %s | requests | Fengsui | CRS |\n|---|--:|--:|--:|\n", filepath.Base(path))

@@ -1,7 +1,9 @@
-// Package workload is the course that Fengsui and its peers run for `make bench-peers`: the same records, pace and stopwatch for each.
+// Package workload is the course that Fengsui and its peers run for `make bench-peers`: the same records, pace and
+// stopwatch for each.
 //
-// A contestant runs one [Heat] in a process of its own, with all its servers, its sender and its receiver, so that processor time and memory are its alone.
-// The peers stand in deploy/bench, a module of its own; Fengsui stands in node/internal/integration/peers_test.go.
+// A contestant runs one [Heat] in a process of its own, with all its servers, its sender and its receiver, so that
+// processor time and memory are its alone. The peers stand in deploy/bench, a module of its own; Fengsui stands in
+// node/internal/integration/peers_test.go.
 package workload
 
 import (
@@ -118,7 +120,8 @@ func (s *Stopwatch) Run(ctx context.Context, h Heat, c Chain) (Figures, error) {
 		return nil, fmt.Errorf("%d records arrived twice", s.duplicates)
 	}
 	slices.Sort(s.latencies)
-	r.results["p50"], r.results["p99"] = s.latencies[len(s.latencies)/2].Seconds()*1000, s.latencies[len(s.latencies)*99/100].Seconds()*1000
+	r.results["p50"], r.results["p99"] = s.latencies[len(s.latencies)/2].Seconds()*1000,
+		s.latencies[len(s.latencies)*99/100].Seconds()*1000
 	_, r.results["memory"] = resourceUsage()
 	return r.results, nil
 }

@@ -108,8 +108,14 @@ func Open(cfg Config) (*Archive, error) {
 		cfg.Rest = func() time.Duration { return 0 }
 	}
 	a := &Archive{
-		dir: cfg.Dir, packer: pack, source: cfg.Source, blockPause: cfg.Rest, disk: disk{(*os.File).Sync, os.Rename, durable.SyncDir},
-		damaged: map[Digest]bool{}, footers: map[Digest]*Footer{}, footerCacheFree: footerCacheBytes,
+		dir:             cfg.Dir,
+		packer:          pack,
+		source:          cfg.Source,
+		blockPause:      cfg.Rest,
+		disk:            disk{(*os.File).Sync, os.Rename, durable.SyncDir},
+		damaged:         map[Digest]bool{},
+		footers:         map[Digest]*Footer{},
+		footerCacheFree: footerCacheBytes,
 	}
 	if err := durable.EnsureDir(filepath.Join(cfg.Dir, quarantineDir), dirMode); err != nil {
 		return nil, err
@@ -145,7 +151,12 @@ func (a *Archive) Has(d Digest) bool {
 // Stats returns the counters and the segments that are known to be damaged.
 func (a *Archive) Stats() Stats {
 	c := &a.counters
-	s := Stats{BlocksRead: c.blocksRead.Load(), BlocksDamaged: c.blocksDamaged.Load(), BlocksFetched: c.blocksFetched.Load(), SegmentsHealed: c.segmentsHealed.Load()}
+	s := Stats{
+		BlocksRead:     c.blocksRead.Load(),
+		BlocksDamaged:  c.blocksDamaged.Load(),
+		BlocksFetched:  c.blocksFetched.Load(),
+		SegmentsHealed: c.segmentsHealed.Load(),
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for d := range a.damaged {

@@ -173,7 +173,8 @@ func TestABlockThatSwellsIsRefused(t *testing.T) {
 		}
 		clear := enc.EncodeAll(make([]byte, 64<<20), []byte{formZstd})
 		f := &Footer{Run: Run{Class: 1, Number: 1, First: 1}}
-		if _, err := a.packer.open(f, 0, a.packer.sealer.Seal(nil, clear, f.Run.blockAAD(0))); !errors.Is(err, zstd.ErrDecoderSizeExceeded) && !errors.Is(err, zstd.ErrWindowSizeExceeded) {
+		if _, err := a.packer.open(f, 0,
+			a.packer.sealer.Seal(nil, clear, f.Run.blockAAD(0))); !errors.Is(err, zstd.ErrDecoderSizeExceeded) && !errors.Is(err, zstd.ErrWindowSizeExceeded) {
 			t.Errorf("single segment %v: %v", single, err)
 		}
 	}

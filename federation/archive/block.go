@@ -56,11 +56,14 @@ type packer struct {
 }
 
 func newPacker(s Sealer) (*packer, error) {
-	enc, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedDefault), zstd.WithEncoderCRC(false), zstd.WithWindowSize(1<<20), zstd.WithSingleSegment(true), zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true))
+	enc, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedDefault), zstd.WithEncoderCRC(false),
+		zstd.WithWindowSize(1<<20), zstd.WithSingleSegment(true), zstd.WithEncoderConcurrency(1),
+		zstd.WithLowerEncoderMem(true))
 	if err != nil {
 		return nil, fmt.Errorf("making the archive's compressor: %w", err)
 	}
-	dec, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(2), zstd.WithDecoderMaxMemory(plainBytesMax), zstd.WithDecoderLowmem(true))
+	dec, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(2), zstd.WithDecoderMaxMemory(plainBytesMax),
+		zstd.WithDecoderLowmem(true))
 	if err != nil {
 		return nil, fmt.Errorf("making the archive's decompressor: %w", err)
 	}
@@ -90,7 +93,8 @@ func (p *packer) seal(run Run, block int, frames, batches []byte) []byte {
 			plaintext = p.enc.EncodeAll(batches, plaintext)
 		}
 	}
-	return p.sealer.Seal(make([]byte, 0, len(plaintext)+gmcrypto.SealOverhead+sealerHeaderBytes), plaintext, run.blockAAD(block))
+	return p.sealer.Seal(make([]byte, 0, len(plaintext)+gmcrypto.SealOverhead+sealerHeaderBytes), plaintext,
+		run.blockAAD(block))
 }
 
 // sealerHeaderBytes is the space reserved for the header that a Sealer with several keys writes before the ciphertext.
@@ -141,7 +145,8 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 		stretch, records := c.uvarint(), c.uvarint()
 		ingest += c.varint()
 		size := c.uvarint()
-		if c.failed || stretch >= uint64(len(f.Stretches)) || records == 0 || records > uint64(block.Records) || size > BodyBytesMax {
+		if c.failed || stretch >= uint64(len(f.Stretches)) || records == 0 || records > uint64(block.Records) ||
+			size > BodyBytesMax {
 			return nil, fmt.Errorf("%w: block %d: batch %d cannot be", ErrDamaged, i, len(all))
 		}
 		s := &f.Stretches[stretch]
@@ -151,7 +156,15 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 		}
 		next[stretch] = sequence + records
 		body := c.take(int(size))
-		all = append(all, Batch{Lane: s.Lane, Position: position, Sequence: sequence, Records: uint32(records), Ingest: ingest, Body: body, Stretch: int(stretch)})
+		all = append(all, Batch{
+			Lane:     s.Lane,
+			Position: position,
+			Sequence: sequence,
+			Records:  uint32(records),
+			Ingest:   ingest,
+			Body:     body,
+			Stretch:  int(stretch),
+		})
 		position += records
 	}
 	if c.failed || position != block.First+uint64(block.Records) {

@@ -17,7 +17,9 @@ type Run struct {
 	Class  uint8
 	Number uint64
 	First  uint64 // journal position of the first record
-	Plain  bool   // disables compression, because the compressed length would leak data that shares a block with attacker-controlled input
+	// disables compression, because the compressed length would leak data that shares a block with attacker-controlled
+	// input
+	Plain bool
 }
 
 // Built describes the segment that Finish has written.
@@ -80,7 +82,8 @@ func (b *Build) Add(ctx context.Context, batch Batch, o Outline) error {
 // decompresses to size bytes. The frame is not recompressed.
 func (b *Build) AddFrame(ctx context.Context, batch Batch, o Outline, frame []byte, size int) error {
 	if !b.Takes(frame, size) {
-		return fmt.Errorf("adding to the segment of class %d, run %d: a batch of %d records, %d bytes", b.run.Class, b.run.Number, batch.Records, size)
+		return fmt.Errorf("adding to the segment of class %d, run %d: a batch of %d records, %d bytes", b.run.Class,
+			b.run.Number, batch.Records, size)
 	}
 	if err := b.add(ctx, &batch, &o, len(batch.Body)+size); err != nil {
 		return err
@@ -95,9 +98,11 @@ func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) e
 	next := b.block.First + uint64(b.block.Records)
 	switch {
 	case batch.Records == 0 || length > BodyBytesMax || len(batch.Origin) > 255:
-		return fmt.Errorf("adding to the segment of class %d, run %d: a batch of %d records, %d bytes", b.run.Class, b.run.Number, batch.Records, length)
+		return fmt.Errorf("adding to the segment of class %d, run %d: a batch of %d records, %d bytes", b.run.Class,
+			b.run.Number, batch.Records, length)
 	case batch.Position != next:
-		return fmt.Errorf("adding to the segment of class %d, run %d: batch at position %d, expected %d", b.run.Class, b.run.Number, batch.Position, next)
+		return fmt.Errorf("adding to the segment of class %d, run %d: batch at position %d, expected %d", b.run.Class,
+			b.run.Number, batch.Position, next)
 	}
 	if b.size > 0 && b.size+length+batchHeaderMax > blockBytes {
 		if err := b.flushBlock(); err != nil {
@@ -155,7 +160,11 @@ func (b *Build) extendStretch(batch *Batch, o *Outline, length int) int {
 		delete(b.openStretches, from)
 	} else {
 		i = len(b.footer.Stretches)
-		b.footer.Stretches = append(b.footer.Stretches, Stretch{Lane: batch.Lane, First: batch.Sequence, Before: o.Before})
+		b.footer.Stretches = append(b.footer.Stretches, Stretch{
+			Lane:   batch.Lane,
+			First:  batch.Sequence,
+			Before: o.Before,
+		})
 	}
 	s := &b.footer.Stretches[i]
 	s.Last, s.After = batch.Sequence+uint64(batch.Records)-1, o.After
@@ -175,7 +184,8 @@ func (b *Build) extendStretch(batch *Batch, o *Outline, length int) int {
 // flushBlock encrypts and writes the current block.
 func (b *Build) flushBlock() error {
 	if len(b.footer.Blocks) == blocksMax {
-		return fmt.Errorf("writing the segment of class %d, run %d: more than %d blocks", b.run.Class, b.run.Number, blocksMax)
+		return fmt.Errorf("writing the segment of class %d, run %d: more than %d blocks", b.run.Class, b.run.Number,
+			blocksMax)
 	}
 	sealed := b.a.packer.seal(b.run, len(b.footer.Blocks), b.frames, b.pending)
 	if _, err := b.file.Write(sealed); err != nil {
@@ -204,7 +214,8 @@ func (b *Build) Finish() (*Built, error) {
 	}
 	sealed := b.a.packer.sealer.Seal(nil, b.footer.appendEncoded(nil), []byte(footerAAD))
 	if len(sealed) > footerBytesMax {
-		return nil, fmt.Errorf("finishing the segment of class %d, run %d: footer of %d bytes, at most %d", b.run.Class, b.run.Number, len(sealed), footerBytesMax)
+		return nil, fmt.Errorf("finishing the segment of class %d, run %d: footer of %d bytes, at most %d",
+			b.run.Class, b.run.Number, len(sealed), footerBytesMax)
 	}
 	digest := Digest(gmcrypto.SM3(sealed))
 	if err := b.a.commitFile(b.file, digest, sealed); err != nil {

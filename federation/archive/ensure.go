@@ -81,7 +81,8 @@ func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.
 			}
 		}
 		n := 1
-		for old == nil && i+n < len(f.Blocks) { // an interrupted fetch leaves a prefix, so all later blocks are missing too
+		// an interrupted fetch leaves a prefix, so all later blocks are missing too
+		for old == nil && i+n < len(f.Blocks) {
 			n++
 		}
 		if err := a.fetchBlocks(ctx, d, f, i, n, part); err != nil {
@@ -154,7 +155,8 @@ func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle
 		return err
 	}
 	if first < 0 || count < 1 || count > len(footer.Blocks)+1-first {
-		return fmt.Errorf("giving segment %s: it has %d pieces, asked for %d from %d on", d, len(footer.Blocks)+1, count, first)
+		return fmt.Errorf("giving segment %s: it has %d pieces, asked for %d from %d on", d, len(footer.Blocks)+1,
+			count, first)
 	}
 	for i := first; i < first+count; i++ {
 		piece := sealed
@@ -217,7 +219,8 @@ func (a *Archive) check(ctx context.Context, d Digest, pause time.Duration) erro
 	}
 	info, err := file.Stat()
 	if err == nil && info.Size() != f.blocksEnd()+int64(len(sealed))+trailerBytes {
-		err = fmt.Errorf("%w: %d bytes are too many", errLocalDamage, info.Size()-f.blocksEnd()-int64(len(sealed))-trailerBytes)
+		err = fmt.Errorf("%w: %d bytes are too many", errLocalDamage,
+			info.Size()-f.blocksEnd()-int64(len(sealed))-trailerBytes)
 	}
 	return err
 }

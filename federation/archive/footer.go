@@ -38,7 +38,8 @@ type IDs struct{ First, Last ID }
 func (i IDs) process() [10]byte { return [10]byte(i.First[:10]) }
 
 func (i IDs) contains(id ID) bool {
-	return i.process() == [10]byte(id[:10]) && string(i.First[10:]) <= string(id[10:]) && string(id[10:]) <= string(i.Last[10:])
+	return i.process() == [10]byte(id[:10]) && string(i.First[10:]) <= string(id[10:]) &&
+		string(id[10:]) <= string(i.Last[10:])
 }
 
 // Head is the latest hash of a stream's hash chain.
@@ -299,7 +300,8 @@ func (c *cursor) stretch(s *Stretch, blockRecords []uint64) error {
 	records := uint64(0)
 	for i := range s.marks {
 		m := blockMark{c.u32(), c.u32(), c.u32(), c.hash()}
-		if c.failed || int64(m.block) >= int64(len(blockRecords)) || m.records == 0 || i > 0 && m.block <= s.marks[i-1].block {
+		if c.failed || int64(m.block) >= int64(len(blockRecords)) || m.records == 0 ||
+			i > 0 && m.block <= s.marks[i-1].block {
 			return fmt.Errorf("%w: its blocks cannot be", ErrDamaged)
 		}
 		s.marks[i] = m

@@ -16,7 +16,8 @@ func (b *Build) Takes(frame []byte, size int) bool {
 // after the last frame, but inside a block they would corrupt the next frame.
 func isOneFrame(frame []byte, size int) bool {
 	var h zstd.Header
-	if h.Decode(frame) != nil || h.Skippable || !h.SingleSegment || h.HasCheckSum || h.DictionaryID != 0 || h.FrameContentSize != uint64(size) {
+	if h.Decode(frame) != nil || h.Skippable || !h.SingleSegment || h.HasCheckSum || h.DictionaryID != 0 ||
+		h.FrameContentSize != uint64(size) {
 		return false
 	}
 	const rleBlock = 1 // zstd block type: one repeated byte

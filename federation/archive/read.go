@@ -119,7 +119,8 @@ func (s *Segment) Block(ctx context.Context, i int) ([]Batch, error) {
 	}
 	sealed, err := s.a.loadSealedBlock(ctx, s.Digest, s.Footer, i)
 	if err != nil {
-		return nil, fmt.Errorf("reading segment %s, block %d (positions %d to %d): %w", s.Digest, i, s.Blocks[i].First, s.Blocks[i].First+uint64(s.Blocks[i].Records)-1, err)
+		return nil, fmt.Errorf("reading segment %s, block %d (positions %d to %d): %w", s.Digest, i, s.Blocks[i].First,
+			s.Blocks[i].First+uint64(s.Blocks[i].Records)-1, err)
 	}
 	batches, err := s.a.packer.open(s.Footer, i, sealed)
 	if err != nil {
@@ -205,7 +206,8 @@ func readSealedFooter(f *os.File, d Digest) ([]byte, error) {
 		return nil, fmt.Errorf("%w: %w", errLocalDamage, err)
 	}
 	size := int64(binary.BigEndian.Uint32(trailer[:]))
-	if binary.BigEndian.Uint32(trailer[4:]) != trailerMagic || size > footerBytesMax || size > info.Size()-trailerBytes {
+	if binary.BigEndian.Uint32(trailer[4:]) != trailerMagic || size > footerBytesMax ||
+		size > info.Size()-trailerBytes {
 		return nil, fmt.Errorf("%w: the file does not end as a segment does", errLocalDamage)
 	}
 	sealed := make([]byte, size)

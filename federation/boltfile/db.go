@@ -53,7 +53,10 @@ func Open(path string, opt *bbolt.Options, sealed bool) (*DB, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	if err := Guard(func() (err error) { d.db, err = bbolt.Open(path, 0o600, opt); return err }); errors.Is(err, ErrPanic) {
+	if err := Guard(func() (err error) {
+		d.db, err = bbolt.Open(path, 0o600, opt)
+		return err
+	}); errors.Is(err, ErrPanic) {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	} else if err != nil {
 		return nil, err

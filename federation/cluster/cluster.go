@@ -225,7 +225,8 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 				err = fmt.Errorf("panic: %v", p)
 			}
 		}()
-		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), notifyingFSM{raftFSM{c.cfg.FSM, c.cfg.Dir}, &c.notices}, s.cache, s.logs, s.snaps, failFastTransport{trans, &c.notices})
+		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), notifyingFSM{raftFSM{c.cfg.FSM, c.cfg.Dir}, &c.notices},
+			s.cache, s.logs, s.snaps, failFastTransport{trans, &c.notices})
 	}()
 	<-done
 	if err != nil {

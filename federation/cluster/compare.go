@@ -94,7 +94,8 @@ func (c *Cluster) compareDigests(ctx context.Context) error {
 	}
 	c.counters.differing.Store(uint64(differ))
 	if differ > 0 {
-		c.cfg.Logger.Error("nodes of this site hold different states, and neither side is the majority", "entry", own.index, "others", differ)
+		c.cfg.Logger.Error("nodes of this site hold different states, and neither side is the majority",
+			"entry", own.index, "others", differ)
 	}
 	return nil
 }

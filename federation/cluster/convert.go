@@ -99,7 +99,11 @@ func Resume(cfg Config, h History) error {
 		var conf raft.Configuration
 		var names []string
 		for _, server := range h.Servers {
-			member := raft.Server{Suffrage: raft.Nonvoter, ID: raft.ServerID(server.Node), Address: serverAddress(server.Node, server.Address)}
+			member := raft.Server{
+				Suffrage: raft.Nonvoter,
+				ID:       raft.ServerID(server.Node),
+				Address:  serverAddress(server.Node, server.Address),
+			}
 			if server.Voter {
 				member.Suffrage = raft.Voter
 			}

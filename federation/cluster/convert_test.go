@@ -20,7 +20,13 @@ func (m *member) convert() {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h, err := Replay(Config{Node: m.name, Dir: filepath.Join(m.dir, "raft"), Advertise: m.addr, FSM: old, FreeBytesMin: 1 << 20}, func(b []byte) ([]byte, error) { return b, nil })
+	h, err := Replay(Config{
+		Node:         m.name,
+		Dir:          filepath.Join(m.dir, "raft"),
+		Advertise:    m.addr,
+		FSM:          old,
+		FreeBytesMin: 1 << 20,
+	}, func(b []byte) ([]byte, error) { return b, nil })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +52,13 @@ func (m *member) convert() {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(Resume(Config{Node: m.name, Dir: filepath.Join(m.dir, "raft"), Advertise: m.addr, FSM: next, FreeBytesMin: 1 << 20}, h), next.Close()); err != nil {
+	if err := errors.Join(Resume(Config{
+		Node:         m.name,
+		Dir:          filepath.Join(m.dir, "raft"),
+		Advertise:    m.addr,
+		FSM:          next,
+		FreeBytesMin: 1 << 20,
+	}, h), next.Close()); err != nil {
 		t.Fatal(err)
 	}
 }

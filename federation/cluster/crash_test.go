@@ -167,7 +167,8 @@ func TestFullDiskOfANode(t *testing.T) {
 		}
 	}
 	err := m.stopped()
-	if err == nil || !strings.Contains(err.Error(), "bytes free") && !errors.Is(err, syscall.ENOSPC) || !strings.Contains(err.Error(), "nothing accepted is lost") {
+	if err == nil || !strings.Contains(err.Error(), "bytes free") && !errors.Is(err, syscall.ENOSPC) ||
+		!strings.Contains(err.Error(), "nothing accepted is lost") {
 		t.Fatalf("Run returned %v", err)
 	}
 	t.Logf("after %d commands: %v", len(acked), err)

@@ -30,7 +30,8 @@ func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 	meta := &guardedMeta{}
 	if err = checkMeta(dir); err == nil {
 		err = boltfile.Guard(func() (err error) {
-			w, err = wal.Open(dir, wal.WithLogger(log.hclog()), wal.WithSegmentSize(int(cfg.SegmentBytes)), wal.WithMetaStore(meta),
+			w, err = wal.Open(dir, wal.WithLogger(log.hclog()), wal.WithSegmentSize(int(cfg.SegmentBytes)),
+				wal.WithMetaStore(meta),
 				wal.WithSegmentFiler(segment.NewFiler(dir, logFiles{walfs.New()})))
 			return err
 		})
@@ -39,7 +40,9 @@ func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 		return w, nil
 	}
 	_ = meta.Close() // raft-wal leaves it open, and the next attempt would block on its lock forever
-	for _, damage := range []error{boltfile.ErrDamaged, boltfile.ErrPanic, wal.ErrCorrupt, fs.ErrNotExist, io.EOF, io.ErrUnexpectedEOF} {
+	for _, damage := range []error{
+		boltfile.ErrDamaged, boltfile.ErrPanic, wal.ErrCorrupt, fs.ErrNotExist, io.EOF, io.ErrUnexpectedEOF,
+	} {
 		if errors.Is(err, damage) {
 			return nil, fmt.Errorf("%w: %w", ErrLogDamaged, err)
 		}

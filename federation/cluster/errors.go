@@ -38,7 +38,8 @@ type StorageError struct {
 
 // Error returns the step, the directory, the cause and a remedy.
 func (e *StorageError) Error() string {
-	return fmt.Sprintf("%s in %s with %d bytes free: %v (make space or repair the disk, then start again: nothing accepted is lost)", e.Step, e.Dir, e.Free, e.Err)
+	return fmt.Sprintf("%s in %s with %d bytes free: %v (make space or repair the disk, then start again: nothing accepted is lost)",
+		e.Step, e.Dir, e.Free, e.Err)
 }
 
 // Unwrap returns the cause.
@@ -46,7 +47,8 @@ func (e *StorageError) Unwrap() error { return e.Err }
 
 // hadNoEffect reports whether a raft error means that the entry was certainly not appended.
 func hadNoEffect(err error) bool {
-	return errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipTransferInProgress) || errors.Is(err, raft.ErrEnqueueTimeout)
+	return errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipTransferInProgress) ||
+		errors.Is(err, raft.ErrEnqueueTimeout)
 }
 
 // classifyRaftError wraps a raft error about an entry in ErrNoLeader or ErrUnknownOutcome.

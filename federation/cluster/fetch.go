@@ -51,10 +51,12 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 		return fmt.Errorf("listing the snapshots in %s: %w", dir, err)
 	}
 	if len(have) > 0 && have[0].Index > head.Index {
-		return fmt.Errorf("its snapshot ends at entry %d, this node has one up to %d: the other is behind", head.Index, have[0].Index)
+		return fmt.Errorf("its snapshot ends at entry %d, this node has one up to %d: the other is behind", head.Index,
+			have[0].Index)
 	}
 	_, trans := raft.NewInmemTransport("") // used only to encode addresses
-	sink, err := snaps.Create(raft.SnapshotVersionMax, head.Index, head.Term, head.Configuration, head.ConfigurationIndex, trans)
+	sink, err := snaps.Create(raft.SnapshotVersionMax, head.Index, head.Term, head.Configuration,
+		head.ConfigurationIndex, trans)
 	if err != nil {
 		return fmt.Errorf("beginning a snapshot: %w", err)
 	}
@@ -157,7 +159,11 @@ func decodeSnapshotHead(b []byte) (*raft.SnapshotMeta, error) {
 		if strings.Contains(s.Node, "@") {
 			return nil, fmt.Errorf("%w: the node name %q contains @", errProtocol, s.Node)
 		}
-		member := raft.Server{Suffrage: raft.Nonvoter, ID: raft.ServerID(s.Node), Address: serverAddress(s.Node, s.Address)}
+		member := raft.Server{
+			Suffrage: raft.Nonvoter,
+			ID:       raft.ServerID(s.Node),
+			Address:  serverAddress(s.Node, s.Address),
+		}
 		if s.Voter {
 			member.Suffrage = raft.Voter
 		}

@@ -72,7 +72,9 @@ func (c *Cluster) callLeader(ctx context.Context, leader string, op operation, p
 
 // roundTrip sends one request to a node and reads the reply, as long as stillWanted returns true. A failure before the
 // request is sent is ErrNoLeader (no effect). Any later failure without a clear reply is ErrUnknownOutcome.
-func (c *Cluster) roundTrip(ctx context.Context, node string, op operation, payload []byte, stillWanted func() bool) ([]byte, error) {
+func (c *Cluster) roundTrip(
+	ctx context.Context, node string, op operation, payload []byte, stillWanted func() bool,
+) ([]byte, error) {
 	conn, err := c.cfg.Forward(ctx, node)
 	if err != nil {
 		return nil, fmt.Errorf("%w: reaching %s: %w", ErrNoLeader, node, err)

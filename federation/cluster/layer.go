@@ -24,7 +24,13 @@ type trackedLayer struct {
 }
 
 func newTrackedLayer(l raft.StreamLayer, node, advertise string) *trackedLayer {
-	return &trackedLayer{StreamLayer: l, advertise: nodeAddr(serverAddress(node, advertise)), conns: map[*trackedConn]struct{}{}, abortCh: make(chan struct{}), closeOnce: sync.OnceValue(l.Close)}
+	return &trackedLayer{
+		StreamLayer: l,
+		advertise:   nodeAddr(serverAddress(node, advertise)),
+		conns:       map[*trackedConn]struct{}{},
+		abortCh:     make(chan struct{}),
+		closeOnce:   sync.OnceValue(l.Close),
+	}
 }
 
 // Close closes the wrapped layer once. Both raft's transport and Cluster.Close call it.

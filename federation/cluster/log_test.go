@@ -24,7 +24,8 @@ func TestLogAdapter(t *testing.T) {
 		l.Error("failed to heartbeat to", "peer", "n2")
 	}
 	got := out.String()
-	if strings.Contains(got, "not shown") || !strings.Contains(got, `servers="1 of 3"`) || strings.Count(got, "heartbeat") != 1 || !strings.Contains(got, "level=WARN") {
+	if strings.Contains(got, "not shown") || !strings.Contains(got, `servers="1 of 3"`) ||
+		strings.Count(got, "heartbeat") != 1 || !strings.Contains(got, "level=WARN") {
 		t.Fatalf("logged:\n%s", got)
 	}
 	if skipped, write := a.shouldLog("failed to heartbeat to", time.Now().Add(repeatWindow)); !write || skipped != 5 {

@@ -22,7 +22,8 @@ import (
 // disk, and Open then fails until Rejoin, Reseed or Refound has made it safe to vote again.
 
 // ErrLogLost means that the log was dropped and has not been replaced yet. It wraps ErrMissing.
-var ErrLogLost = fmt.Errorf("this node lost its log and does not vote until it has the site's state again: %w", ErrMissing)
+var ErrLogLost = fmt.Errorf("this node lost its log and does not vote until it has the site's state again: %w",
+	ErrMissing)
 
 const lostFile = "lost"
 
@@ -40,7 +41,8 @@ func DropLog(dir string) (aside string, err error) {
 	if err := durable.EnsureDir(filepath.Dir(aside), 0o700); err != nil {
 		return "", err
 	}
-	if err := durable.WriteFile(filepath.Join(dir, lostFile), []byte("The log was lost. This node does not vote while this file is here.\n"), 0o600); err != nil {
+	if err := durable.WriteFile(filepath.Join(dir, lostFile),
+		[]byte("The log was lost. This node does not vote while this file is here.\n"), 0o600); err != nil {
 		return "", err
 	}
 	if _, err := os.Stat(from); errors.Is(err, os.ErrNotExist) {
@@ -131,13 +133,18 @@ func (s *storage) markVotedInTerm(term uint64) error {
 	if have, err := s.logs.GetUint64([]byte(keyTerm)); err != nil || have >= term {
 		return err
 	}
-	return errors.Join(s.logs.SetUint64([]byte("LastVoteTerm"), term), s.logs.Set([]byte("LastVoteCand"), []byte("unknown")), s.logs.SetUint64([]byte(keyTerm), term))
+	return errors.Join(s.logs.SetUint64([]byte("LastVoteTerm"), term),
+		s.logs.Set([]byte("LastVoteCand"), []byte("unknown")), s.logs.SetUint64([]byte(keyTerm), term))
 }
 
 func (s *storage) reseed(cfg *Config, other *Server) error {
 	conf := singleNodeConfiguration(cfg)
 	if other != nil {
-		conf.Servers = append(conf.Servers, raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(other.Node), Address: serverAddress(other.Node, other.Address)})
+		conf.Servers = append(conf.Servers, raft.Server{
+			Suffrage: raft.Voter,
+			ID:       raft.ServerID(other.Node),
+			Address:  serverAddress(other.Node, other.Address),
+		})
 	} else if _, _, err := s.applyLog(cfg); err != nil { // with a single node, every log entry is committed
 		return err
 	}

@@ -20,13 +20,19 @@ func serverAddress(node, address string) raft.ServerAddress {
 
 // hostPort returns the network address within a Raft server address.
 func hostPort(a raft.ServerAddress) string {
-	return string(a[strings.IndexByte(string(a), '@')+1:]) // addresses in a log that is being converted have no node name
+	// addresses in a log that is being converted have no node name
+	return string(a[strings.IndexByte(string(a), '@')+1:])
 }
 
 func serversOf(conf raft.Configuration, leader raft.ServerID) []Server {
 	var list []Server
 	for _, s := range conf.Servers {
-		list = append(list, Server{Node: string(s.ID), Address: hostPort(s.Address), Voter: s.Suffrage == raft.Voter, Leader: s.ID == leader})
+		list = append(list, Server{
+			Node:    string(s.ID),
+			Address: hostPort(s.Address),
+			Voter:   s.Suffrage == raft.Voter,
+			Leader:  s.ID == leader,
+		})
 	}
 	return list
 }
@@ -118,7 +124,9 @@ func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) er
 		if err := c.Snapshot(); err != nil {
 			c.cfg.Logger.Info("no fresh snapshot for a new node", "node", node, "error", err)
 		}
-		if err := c.changeConfiguration(ctx, func() raft.IndexFuture { return r.AddNonvoter(id, addr, 0, enqueueTimeout) }); err != nil {
+		if err := c.changeConfiguration(ctx, func() raft.IndexFuture {
+			return r.AddNonvoter(id, addr, 0, enqueueTimeout)
+		}); err != nil {
 			return err
 		}
 	}
@@ -169,7 +177,8 @@ func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string)
 		case <-c.stopping:
 			return ErrClosed
 		case <-ctx.Done():
-			return fmt.Errorf("%w: it receives the log but has no vote yet, because it has not caught up (%w): check that it runs and is reachable, then add it again", ErrUnknownOutcome, withoutRetry(last))
+			return fmt.Errorf("%w: it receives the log but has no vote yet, because it has not caught up (%w): check that it runs and is reachable, then add it again",
+				ErrUnknownOutcome, withoutRetry(last))
 		}
 	}
 }
@@ -204,5 +213,7 @@ func (c *Cluster) removeAsLeader(ctx context.Context, node string) error {
 	if voters == 0 {
 		return fmt.Errorf("%w: it is the last node with a vote", ledger.ErrInvalid)
 	}
-	return c.changeConfiguration(ctx, func() raft.IndexFuture { return r.RemoveServer(raft.ServerID(node), 0, enqueueTimeout) })
+	return c.changeConfiguration(ctx, func() raft.IndexFuture {
+		return r.RemoveServer(raft.ServerID(node), 0, enqueueTimeout)
+	})
 }

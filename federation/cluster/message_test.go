@@ -143,7 +143,13 @@ func FuzzDecodePayloads(f *testing.F) {
 	f.Add(sampleProposal(f))
 	f.Add(encodeServers(sampleServers()))
 	f.Add(appendText(nil, "text"))
-	f.Add(encodeSnapshotHead(&raft.SnapshotMeta{Index: 9, Term: 2, ConfigurationIndex: 3, Size: 1000, Configuration: singleNodeConfiguration(&Config{Node: "n1", Advertise: "10.0.0.1:7001"})}))
+	f.Add(encodeSnapshotHead(&raft.SnapshotMeta{
+		Index:              9,
+		Term:               2,
+		ConfigurationIndex: 3,
+		Size:               1000,
+		Configuration:      singleNodeConfiguration(&Config{Node: "n1", Advertise: "10.0.0.1:7001"}),
+	}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if cmds, err := decodeProposal(b); err == nil && (len(cmds) == 0 || len(cmds) > callCommandsMax) {
 			t.Fatalf("%d commands", len(cmds))

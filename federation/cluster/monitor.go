@@ -69,7 +69,8 @@ func (m *monitor) checkSpace() {
 		space = spaceLow
 	}
 	if space != m.space {
-		c.cfg.Logger.Warn("disk space has changed", "free_bytes", free, "refusing_proposals", space != spaceOK, "below_bytes", c.cfg.FreeBytesMin)
+		c.cfg.Logger.Warn("disk space has changed", "free_bytes", free, "refusing_proposals", space != spaceOK,
+			"below_bytes", c.cfg.FreeBytesMin)
 	}
 	if m.space == spaceOK && space != spaceOK {
 		c.lowSince.Store(time.Now().UnixNano())
@@ -90,7 +91,8 @@ func updateReserve(cfg *Config) (free uint64, err error) {
 	held := r.Held()
 	switch {
 	case held && free < cfg.FreeBytesMin/4:
-		cfg.Logger.Error("the disk is full: the space kept for revoking, expiring and shedding is given up", "free_bytes", free, "kept_bytes", r.Bytes)
+		cfg.Logger.Error("the disk is full: the space kept for revoking, expiring and shedding is given up",
+			"free_bytes", free, "kept_bytes", r.Bytes)
 		err = r.Give()
 	case !held && free/3 > cfg.FreeBytesMin:
 		err = r.Hold()

@@ -33,7 +33,13 @@ func TestFollowersApplyWithoutTheCommitTimer(t *testing.T) {
 
 func TestNoticeNamesAnEntryThatTheFollowerHasStored(t *testing.T) {
 	var p followerProgress
-	request := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ID: []byte("n1")}, Term: 4, PrevLogEntry: 7, LeaderCommitIndex: 7, Entries: make([]*raft.Log, 2)}
+	request := &raft.AppendEntriesRequest{
+		RPCHeader:         raft.RPCHeader{ID: []byte("n1")},
+		Term:              4,
+		PrevLogEntry:      7,
+		LeaderCommitIndex: 7,
+		Entries:           make([]*raft.Log, 2),
+	}
 	p.recordSent(request)
 	if n := p.nextNotice(entryID{8, 3}); n != nil {
 		t.Fatalf("before the acknowledgement: %+v", n)

@@ -17,16 +17,25 @@ type failFastTransport struct {
 }
 
 // AppendEntriesPipeline implements raft.Transport.
-func (t failFastTransport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
+func (t failFastTransport) AppendEntriesPipeline(
+	id raft.ServerID, target raft.ServerAddress,
+) (raft.AppendPipeline, error) {
 	inner, err := t.NetworkTransport.AppendEntriesPipeline(id, target)
 	if err != nil {
 		return nil, err
 	}
-	p := &pipeline{AppendPipeline: inner, responses: make(chan raft.AppendFuture), closed: make(chan struct{}), stored: make(chan struct{}, 1)}
+	p := &pipeline{
+		AppendPipeline: inner,
+		responses:      make(chan raft.AppendFuture),
+		closed:         make(chan struct{}),
+		stored:         make(chan struct{}, 1),
+	}
 	p.relaying.Go(p.relayResponses)
-	t.notices.sending.Go(func() { // pipeline.Close does not wait for this, because an unresponsive follower would block it
+	// pipeline.Close does not wait for this, because an unresponsive follower would block it
+	t.notices.sending.Go(func() {
 		t.notices.notifyFollower(p, func(r *raft.AppendEntriesRequest) {
-			_ = t.AppendEntries(id, target, r, new(raft.AppendEntriesResponse)) // raft's own messages deliver the commit index later
+			// raft's own messages deliver the commit index later
+			_ = t.AppendEntries(id, target, r, new(raft.AppendEntriesResponse))
 		})
 	})
 	return p, nil
@@ -44,7 +53,9 @@ type pipeline struct {
 }
 
 // AppendEntries implements raft.AppendPipeline.
-func (p *pipeline) AppendEntries(r *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+func (p *pipeline) AppendEntries(
+	r *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse,
+) (raft.AppendFuture, error) {
 	p.progress.recordSent(r)
 	return p.AppendPipeline.AppendEntries(r, answer)
 }

@@ -77,22 +77,26 @@ func stampCommands(cmds []ledger.Command) []ledger.Command {
 // encoded size.
 func (c *Cluster) validateCommands(cmds []ledger.Command) (bytes int, err error) {
 	if len(cmds) > callCommandsMax {
-		return 0, fmt.Errorf("proposing %d commands in one call, at most %d: %w", len(cmds), callCommandsMax, ledger.ErrInvalid)
+		return 0, fmt.Errorf("proposing %d commands in one call, at most %d: %w", len(cmds), callCommandsMax,
+			ledger.ErrInvalid)
 	}
 	for i := range cmds {
 		if err := c.cfg.FSM.Check(&cmds[i]); err != nil {
 			return 0, fmt.Errorf("proposing command %d: %w: %w", i, ledger.ErrInvalid, err)
 		}
 		if len(cmds[i].Body) > fsm.BodyBytesMax {
-			return 0, fmt.Errorf("proposing command %d with a body of %d bytes, at most %d: %w", i, len(cmds[i].Body), fsm.BodyBytesMax, ledger.ErrInvalid)
+			return 0, fmt.Errorf("proposing command %d with a body of %d bytes, at most %d: %w", i, len(cmds[i].Body),
+				fsm.BodyBytesMax, ledger.ErrInvalid)
 		}
 		if len(cmds[i].Detail) > ledger.DetailBytesMax {
-			return 0, fmt.Errorf("proposing command %d with a detail of %d bytes, at most %d: %w", i, len(cmds[i].Detail), ledger.DetailBytesMax, ledger.ErrInvalid)
+			return 0, fmt.Errorf("proposing command %d with a detail of %d bytes, at most %d: %w", i,
+				len(cmds[i].Detail), ledger.DetailBytesMax, ledger.ErrInvalid)
 		}
 		bytes += fsm.EncodedLen(&cmds[i])
 	}
 	if bytes > callBytesMax-64 { // entry header and checksum
-		return 0, fmt.Errorf("proposing %d bytes in one call, at most %d: %w", bytes, callBytesMax-64, ledger.ErrInvalid)
+		return 0, fmt.Errorf("proposing %d bytes in one call, at most %d: %w", bytes, callBytesMax-64,
+			ledger.ErrInvalid)
 	}
 	return bytes, nil
 }

@@ -53,7 +53,8 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 	if err != nil {
 		return err
 	}
-	if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: data}, true); err != nil {
+	if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: data},
+		true); err != nil {
 		return err
 	}
 	if err := s.logs.SetUint64([]byte(keyTerm), term); err != nil {
@@ -65,7 +66,8 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 	if last == 0 {
 		return nil
 	}
-	if err := s.logs.DeleteRange(first, last); err != nil { // raft-wal accepts no gap: the next entry follows the snapshot
+	// raft-wal accepts no gap: the next entry follows the snapshot
+	if err := s.logs.DeleteRange(first, last); err != nil {
 		return fmt.Errorf("clearing the log: %w", err)
 	}
 	return nil
@@ -86,7 +88,8 @@ func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 	}
 	index, _ := cfg.FSM.Applied()
 	if index < last && index+1 < first {
-		return 0, 0, fmt.Errorf("the state ends at entry %d and the log begins at %d: entries are missing: restore a backup", index, first)
+		return 0, 0, fmt.Errorf(
+			"the state ends at entry %d and the log begins at %d: entries are missing: restore a backup", index, first)
 	}
 	for index++; index <= last; index++ {
 		var l raft.Log

@@ -22,7 +22,8 @@ func (c *Cluster) ServeForward(ctx context.Context, conn net.Conn) error {
 	defer c.serving.Done()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	unbind := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) }) // fails only if conn is already closed
+	// fails only if conn is already closed
+	unbind := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	defer unbind()
 	c.serving.Go(func() {
 		defer cancel()
@@ -144,7 +145,12 @@ func (c *Cluster) handleProposal(ctx context.Context, payload []byte) ([]byte, e
 	if err != nil {
 		return nil, err
 	}
-	results, err := c.enqueue(ctx, &proposal{cmds: cmds, bytes: size, forwarded: true, done: make(chan proposalResult, 1)})
+	results, err := c.enqueue(ctx, &proposal{
+		cmds:      cmds,
+		bytes:     size,
+		forwarded: true,
+		done:      make(chan proposalResult, 1),
+	})
 	if err != nil {
 		return nil, err
 	}

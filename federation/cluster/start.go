@@ -127,16 +127,20 @@ func (s *storage) reconcile(cfg *Config) error {
 	applied, term := cfg.FSM.Applied()
 	switch {
 	case last > 0 && first > snapIndex+1:
-		return fmt.Errorf("the log in %s begins at entry %d, but the newest readable snapshot ends at %d: %w", s.logs.dir, first, snapIndex, ErrMissing)
+		return fmt.Errorf("the log in %s begins at entry %d, but the newest readable snapshot ends at %d: %w",
+			s.logs.dir, first, snapIndex, ErrMissing)
 	case applied > max(last, snapIndex, contentIndex):
-		return fmt.Errorf("the state has applied entry %d, but the log in %s ends at %d: log and state do not belong together: %w", applied, s.logs.dir, max(last, snapIndex), ErrLogDamaged)
+		return fmt.Errorf("the state has applied entry %d, but the log in %s ends at %d: log and state do not belong together: %w",
+			applied, s.logs.dir, max(last, snapIndex), ErrLogDamaged)
 	case applied >= first && applied <= last && applied > 0:
 		var l raft.Log
 		if err := s.logs.GetLog(applied, &l); err != nil {
 			return fmt.Errorf("reading log entry %d: %w", applied, err)
 		}
 		if l.Term != term {
-			return fmt.Errorf("the state has applied entry %d of term %d, the log has it in term %d: log and state do not belong together: empty this node's data and add it to the site again", applied, term, l.Term)
+			return fmt.Errorf("the state has applied entry %d of term %d, the log has it in term %d: log and state do not belong "+
+				"together: empty this node's data and add it to the site again",
+				applied, term, l.Term)
 		}
 	}
 	return nil
@@ -273,7 +277,12 @@ func (s *storage) bootstrap(cfg *Config) error {
 	if err := s.logs.SetUint64([]byte(keyTerm), 1); err != nil {
 		return err
 	}
-	return s.logs.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(singleNodeConfiguration(cfg))})
+	return s.logs.StoreLog(&raft.Log{
+		Index: 1,
+		Term:  1,
+		Type:  raft.LogConfiguration,
+		Data:  raft.EncodeConfiguration(singleNodeConfiguration(cfg)),
+	})
 }
 
 // keyTerm is raft's key for the current term.
@@ -281,5 +290,9 @@ const keyTerm = "CurrentTerm"
 
 // singleNodeConfiguration returns a Raft configuration with this node as the only member.
 func singleNodeConfiguration(cfg *Config) raft.Configuration {
-	return raft.Configuration{Servers: []raft.Server{{Suffrage: raft.Voter, ID: raft.ServerID(cfg.Node), Address: serverAddress(cfg.Node, cfg.Advertise)}}}
+	return raft.Configuration{
+		Servers: []raft.Server{
+			{Suffrage: raft.Voter, ID: raft.ServerID(cfg.Node), Address: serverAddress(cfg.Node, cfg.Advertise)},
+		},
+	}
 }

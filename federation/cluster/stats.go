@@ -78,10 +78,13 @@ func (c *Cluster) Stats() Stats {
 	}
 	return Stats{
 		Leader: leader, IsLeader: c.IsLeader(), Term: r.CurrentTerm(), Voters: voters,
-		LastIndex: r.LastIndex(), CommitIndex: r.CommitIndex(), AppliedIndex: applied, SnapshotIndex: snapshot, LogFirst: first,
-		Calls: k.calls.Load(), Commands: k.commands.Load(), NoLeader: k.noLeader.Load(), Unknown: k.unknown.Load(), LowSpace: k.lowSpace.Load(),
+		LastIndex: r.LastIndex(), CommitIndex: r.CommitIndex(),
+		AppliedIndex: applied, SnapshotIndex: snapshot, LogFirst: first,
+		Calls: k.calls.Load(), Commands: k.commands.Load(),
+		NoLeader: k.noLeader.Load(), Unknown: k.unknown.Load(), LowSpace: k.lowSpace.Load(),
 		Entries: k.entries.Load(), EntryBytes: k.bytes.Load(),
-		Forwarded: k.forwarded.Load(), Served: k.served.Load(), BadStreams: k.badStreams.Load(), ReadRounds: k.rounds.Load(),
+		Forwarded: k.forwarded.Load(), Served: k.served.Load(),
+		BadStreams: k.badStreams.Load(), ReadRounds: k.rounds.Load(),
 		LogEntries: logs.entries.Load(), LogBytes: logs.bytes.Load(),
 		FreeBytes: k.freeBytes.Load(), Differing: k.differing.Load(), FSM: c.cfg.FSM.Stats(),
 	}

@@ -22,9 +22,11 @@ type InUseError struct {
 // Error returns the directory, the process and a remedy.
 func (e *InUseError) Error() string {
 	if e.PID == 0 {
-		return fmt.Sprintf("%s: already in use by another process: stop it first, or give this one a directory of its own", e.Dir)
+		return fmt.Sprintf(
+			"%s: already in use by another process: stop it first, or give this one a directory of its own", e.Dir)
 	}
-	return fmt.Sprintf("%s: already in use by pid %d: stop it first, or give this one a directory of its own", e.Dir, e.PID)
+	return fmt.Sprintf("%s: already in use by pid %d: stop it first, or give this one a directory of its own", e.Dir,
+		e.PID)
 }
 
 // LockDir locks dir for this process, or fails immediately with an *InUseError that names the holder. release unlocks
@@ -78,7 +80,8 @@ func readPID(f *os.File) int {
 // errLocked is returned by flock when the lock is already held.
 var errLocked = errors.New("locked by another holder")
 
-// TryLock takes an exclusive lock on an open file until it is closed. It reports false when another holder has a lock on it.
+// TryLock takes an exclusive lock on an open file until it is closed. It reports false when another holder has a lock
+// on it.
 func TryLock(f *os.File) (bool, error) {
 	err := flock(f)
 	if errors.Is(err, errLocked) {

@@ -20,7 +20,8 @@ var (
 	metaKey           = []byte("state")
 	metaName          = []byte(metaBucket)
 	errAlreadyApplied = errors.New("already applied before a restart: the result is no longer known")
-	errLogMismatch    = errors.New("the log and the state do not belong together: this node must be emptied and added again")
+	errLogMismatch    = errors.New(
+		"the log and the state do not belong together: this node must be emptied and added again")
 )
 
 // Meta record layout, big-endian: u16 format, u64 applied index, u64 applied term.
@@ -102,14 +103,18 @@ func (u *undoError) Error() string {
 // applyLogs is the core of the state machine. It depends only on its arguments, and is used by Raft, by crash recovery
 // and by tests. On an *undoError the caller must roll back, add the error's outcome to known, and retry. On any other
 // error it must roll back and stop the replica.
-func applyLogs(tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, known map[commandPos]attemptOutcome) (*batch, error) {
+func applyLogs(
+	tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, known map[commandPos]attemptOutcome,
+) (*batch, error) {
 	out := &batch{responses: make([]any, len(logs)), changed: map[change]bool{}, at: at}
 	for i, l := range logs {
 		if l.Index <= out.at.index {
 			// The entry is being replayed. Committed entries never change, so a different term proves that the log and
 			// the state come from different histories.
 			if l.Index == out.at.index && l.Term != out.at.term || l.Term > out.at.term {
-				return out, fatalError(l, "checking", fmt.Errorf("entry %d has term %d, the state has applied up to %d of term %d: %w", l.Index, l.Term, out.at.index, out.at.term, errLogMismatch))
+				return out, fatalError(l,
+					"checking", fmt.Errorf("entry %d has term %d, the state has applied up to %d of term %d: %w",
+						l.Index, l.Term, out.at.index, out.at.term, errLogMismatch))
 			}
 			out.responses[i] = errAlreadyApplied
 			continue
@@ -140,7 +145,9 @@ func fatalError(l *raft.Log, step string, err error) error {
 	return &FatalError{Step: step, Index: l.Index, Err: err}
 }
 
-func applyEntry(tx *bbolt.Tx, reg *registry, l *raft.Log, known map[commandPos]attemptOutcome, out *batch) ([]ledger.Result, error) {
+func applyEntry(
+	tx *bbolt.Tx, reg *registry, l *raft.Log, known map[commandPos]attemptOutcome, out *batch,
+) ([]ledger.Result, error) {
 	cmds, err := DecodeEntry(l.Data)
 	if err != nil {
 		return nil, fatalError(l, "decoding", err)

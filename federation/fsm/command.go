@@ -43,10 +43,12 @@ func EncodeEntry(cmds []ledger.Command) ([]byte, error) {
 	n := entryHeaderBytes + entryTailBytes
 	for i := range cmds {
 		if len(cmds[i].Body) > BodyBytesMax {
-			return nil, fmt.Errorf("encoding a log entry: body of %d bytes in command %d, at most %d", len(cmds[i].Body), i, BodyBytesMax)
+			return nil, fmt.Errorf("encoding a log entry: body of %d bytes in command %d, at most %d",
+				len(cmds[i].Body), i, BodyBytesMax)
 		}
 		if len(cmds[i].Detail) > ledger.DetailBytesMax {
-			return nil, fmt.Errorf("encoding a log entry: detail of %d bytes in command %d, at most %d", len(cmds[i].Detail), i, ledger.DetailBytesMax)
+			return nil, fmt.Errorf("encoding a log entry: detail of %d bytes in command %d, at most %d",
+				len(cmds[i].Detail), i, ledger.DetailBytesMax)
 		}
 		n += EncodedLen(&cmds[i])
 	}
@@ -108,7 +110,8 @@ func DecodeEntry(b []byte) ([]ledger.Command, error) {
 	case castagnoli(b[:len(b)-entryTailBytes]) != binary.BigEndian.Uint32(b[len(b)-entryTailBytes:]):
 		return nil, fmt.Errorf("log entry of %d bytes: %w: checksum differs", len(b), ErrCorrupt)
 	case b[0] != entryFormat || b[1] != 0:
-		return nil, fmt.Errorf("log entry format %d.%d, this version reads %d.0: %w", b[0], b[1], entryFormat, ErrTooNew)
+		return nil, fmt.Errorf("log entry format %d.%d, this version reads %d.0: %w", b[0], b[1], entryFormat,
+			ErrTooNew)
 	}
 	count := int(binary.BigEndian.Uint16(b[2:]))
 	body := b[:len(b)-entryTailBytes]
@@ -125,7 +128,8 @@ func DecodeEntry(b []byte) ([]ledger.Command, error) {
 		off += n
 	}
 	if off != len(body) {
-		return nil, fmt.Errorf("log entry: %w: %d bytes after the last command, at offset %d", ErrCorrupt, len(body)-off, off)
+		return nil, fmt.Errorf("log entry: %w: %d bytes after the last command, at offset %d", ErrCorrupt,
+			len(body)-off, off)
 	}
 	return cmds, nil
 }
@@ -137,7 +141,8 @@ func decodeCommand(c *ledger.Command, b []byte) (int, error) {
 	detail := int(binary.BigEndian.Uint16(b[35:]))
 	body := int(binary.BigEndian.Uint32(b[37:]))
 	if detail > ledger.DetailBytesMax || body > BodyBytesMax || detail+body > len(b)-CommandOverheadBytes {
-		return 0, fmt.Errorf("%w: detail of %d and body of %d bytes where %d are left", ErrCorrupt, detail, body, len(b)-CommandOverheadBytes)
+		return 0, fmt.Errorf("%w: detail of %d and body of %d bytes where %d are left", ErrCorrupt, detail, body,
+			len(b)-CommandOverheadBytes)
 	}
 	middle := CommandOverheadBytes + detail
 	end := middle + body
@@ -147,8 +152,12 @@ func decodeCommand(c *ledger.Command, b []byte) (int, error) {
 		Flags:   b[3],
 		At:      decodeTime(int64(binary.BigEndian.Uint64(b[4:]))),
 		ID:      [16]byte(b[12:28]),
-		Actor:   ledger.Actor{Type: ledger.ActorType(b[28]), Number: binary.BigEndian.Uint32(b[29:]), Roles: binary.BigEndian.Uint16(b[33:])},
-		Body:    b[middle:end:end],
+		Actor: ledger.Actor{
+			Type:   ledger.ActorType(b[28]),
+			Number: binary.BigEndian.Uint32(b[29:]),
+			Roles:  binary.BigEndian.Uint16(b[33:]),
+		},
+		Body: b[middle:end:end],
 	}
 	if detail > 0 {
 		c.Detail = b[CommandOverheadBytes:middle:middle]

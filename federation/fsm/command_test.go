@@ -42,9 +42,22 @@ func golden(t *testing.T, name string, b []byte) {
 
 func sampleCommands() []ledger.Command {
 	return []ledger.Command{
-		{Kind: 1, Version: 1, At: time.Date(2026, 3, 4, 5, 6, 7, 8, time.UTC), ID: [16]byte{0xA0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15}, Body: []byte("body")},
+		{
+			Kind:    1,
+			Version: 1,
+			At:      time.Date(2026, 3, 4, 5, 6, 7, 8, time.UTC),
+			ID:      [16]byte{0xA0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15},
+			Body:    []byte("body"),
+		},
 		{Kind: 0xFFFE, Version: 255, Flags: ledger.FlagIgnoreUnknown, Body: []byte{}},
-		{Kind: 300, Version: 2, At: time.Unix(-1, 999).UTC(), Actor: ledger.Actor{Type: ledger.ActorOperator, Number: 1000, Roles: 0x8001}, Detail: []byte("sealed"), Body: bytes.Repeat([]byte{0xEE}, 40)},
+		{
+			Kind:    300,
+			Version: 2,
+			At:      time.Unix(-1, 999).UTC(),
+			Actor:   ledger.Actor{Type: ledger.ActorOperator, Number: 1000, Roles: 0x8001},
+			Detail:  []byte("sealed"),
+			Body:    bytes.Repeat([]byte{0xEE}, 40),
+		},
 	}
 }
 

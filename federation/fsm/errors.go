@@ -32,7 +32,8 @@ type FatalError struct {
 
 // Error returns the step, the index, the cause and advice for the operator.
 func (e *FatalError) Error() string {
-	return fmt.Sprintf("the state machine stopped while %s log entry %d: %v (nothing accepted is lost: it is in the log and is applied after a restart)", e.Step, e.Index, e.Err)
+	return fmt.Sprintf("the state machine stopped while %s log entry %d: %v (nothing accepted is lost: it is in the log and is applied after a restart)",
+		e.Step, e.Index, e.Err)
 }
 
 // Unwrap returns the cause.

@@ -30,7 +30,12 @@ func (e *execution) execute(previous attemptOutcome) ([]byte, attemptOutcome, er
 	if p, panicked := err.(*tablePanic); panicked { //nolint:errorlint // made in this file and never wrapped
 		v := attemptOutcome{panic: p.text}
 		if previous.panic != "" { // a second panic is caused by the command and is not transient
-			v.refusal = &ledger.Refusal{Code: ledger.CodePanic, Text: fmt.Sprintf("table %q failed on command kind %d: it has had no effect, and the program has a fault to report", p.table, p.kind)}
+			v.refusal = &ledger.Refusal{
+				Code: ledger.CodePanic,
+				Text: fmt.Sprintf(
+					"table %q failed on command kind %d: it has had no effect, and the program has a fault to report",
+					p.table, p.kind),
+			}
 		}
 		return nil, attemptOutcome{}, &undoError{attemptOutcome: v}
 	}
@@ -53,9 +58,13 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 	for i, next := range tx.FollowUps() {
 		e.followUps++
 		e.followUpBytes += len(next.Body)
-		if i == followUpsPerCommandMax || e.followUps > followUpsMax || e.followUpBytes > followUpBytesMax || depth == followUpDepthMax {
-			return nil, nil, &undoError{attemptOutcome: attemptOutcome{refusal: &ledger.Refusal{Code: ledger.CodeFollowUps, Text: fmt.Sprintf(
-				"command kind %d has too many consequences: at most %d each, %d in all, %d deep, %d bytes", e.root.Kind, followUpsPerCommandMax, followUpsMax, followUpDepthMax, followUpBytesMax)}}}
+		if i == followUpsPerCommandMax || e.followUps > followUpsMax || e.followUpBytes > followUpBytesMax ||
+			depth == followUpDepthMax {
+			return nil, nil, &undoError{
+				attemptOutcome: attemptOutcome{refusal: &ledger.Refusal{Code: ledger.CodeFollowUps, Text: fmt.Sprintf(
+					"command kind %d has too many consequences: at most %d each, %d in all, %d deep, %d bytes",
+					e.root.Kind, followUpsPerCommandMax, followUpsMax, followUpDepthMax, followUpBytesMax)}},
+			}
 		}
 		next.Version, next.Flags = max(next.Version, 1), 0
 		next.At, next.Actor, next.Detail = e.root.At, e.root.Actor, e.root.Detail

@@ -225,7 +225,8 @@ func TestWatchByTopic(t *testing.T) {
 	}
 	fsmtest.Apply(t, f, chain{Key: "a", Wake: []string{"440106"}}.command())
 	if !closed(table) || !closed(county) || closed(town) || closed(elsewhere) {
-		t.Fatalf("woken: table %v, the topic %v (want true); another %v, the same of another table %v (want false)", closed(table), closed(county), closed(town), closed(elsewhere))
+		t.Fatalf("woken: table %v, the topic %v (want true); another %v, the same of another table %v (want false)",
+			closed(table), closed(county), closed(town), closed(elsewhere))
 	}
 	fsmtest.Restore(t, f, fsmtest.Snapshot(t, f))
 	if !closed(town) || !closed(elsewhere) {

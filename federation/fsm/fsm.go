@@ -267,12 +267,18 @@ func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
 
 // transact runs applyLogs in one transaction. Memory faults in the mapped file and panics inside bbolt become errors
 // (see applyCommand).
-func (f *FSM) transact(s *store, at position, logs []*raft.Log, known map[commandPos]attemptOutcome) (out *batch, err error) {
+func (f *FSM) transact(
+	s *store, at position, logs []*raft.Log, known map[commandPos]attemptOutcome,
+) (out *batch, err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	committing := false
 	defer func() {
 		if p := recover(); p != nil {
-			err = &FatalError{Step: "committing", Index: logs[0].Index, Err: fmt.Errorf("panic: %v\n%s", p, debug.Stack())}
+			err = &FatalError{
+				Step:  "committing",
+				Index: logs[0].Index,
+				Err:   fmt.Errorf("panic: %v\n%s", p, debug.Stack()),
+			}
 		}
 		if committing && err != nil {
 			s.redo.abandonCommit(err)

@@ -49,7 +49,8 @@ func TestSecondOpenFailsClearly(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := fsm.Open(dir, []fsm.Spec{kvSpec()}); err == nil || !strings.Contains(err.Error(), "in use by another process") || !strings.Contains(err.Error(), dir) {
+	if _, err := fsm.Open(dir, []fsm.Spec{kvSpec()}); err == nil ||
+		!strings.Contains(err.Error(), "in use by another process") || !strings.Contains(err.Error(), dir) {
 		t.Fatalf("second open: %v", err)
 	}
 	for range 2 {

@@ -107,8 +107,9 @@ func (r *redoLog) append(logs []*raft.Log) (err error) {
 	return durable.SyncData(r.file)
 }
 
-// abandonCommit is called when bbolt could not commit the transaction that was prepared. bbolt flushes when it grows the file, so the error may be
-// that of an earlier write-back, which no later flush reports again. The redo file is therefore kept, and the next opening recovers from it.
+// abandonCommit is called when bbolt could not commit the transaction that was prepared. bbolt flushes when it grows
+// the file, so the error may be that of an earlier write-back, which no later flush reports again. The redo file is
+// therefore kept, and the next opening recovers from it.
 func (r *redoLog) abandonCommit(cause error) {
 	if r.checkpoint == nil {
 		return

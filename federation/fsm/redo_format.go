@@ -105,7 +105,8 @@ func decodeRedo(b []byte) (*redoContent, error) {
 	for at := roundUpToPage(int64(redoHeaderBytes)); at+redoFrameBytes <= int64(len(b)); {
 		size := int64(binary.BigEndian.Uint32(b[at:]))
 		rest := b[at+redoFrameBytes:]
-		if size < redoSumsBytes || size > int64(len(rest)) || crc32.Update(seed, castagnoliTable, rest[:size]) != binary.BigEndian.Uint32(b[at+4:]) {
+		if size < redoSumsBytes || size > int64(len(rest)) ||
+			crc32.Update(seed, castagnoliTable, rest[:size]) != binary.BigEndian.Uint32(b[at+4:]) {
 			break
 		}
 		if !c.add(rest[:size]) {
@@ -126,7 +127,10 @@ func (c *redoContent) add(body []byte) bool {
 			return false
 		}
 		c.logs = append(c.logs, &raft.Log{
-			Index: binary.BigEndian.Uint64(body), Term: binary.BigEndian.Uint64(body[8:]), Type: raft.LogType(body[16]), Data: rest[:size],
+			Index: binary.BigEndian.Uint64(body),
+			Term:  binary.BigEndian.Uint64(body[8:]),
+			Type:  raft.LogType(body[16]),
+			Data:  rest[:size],
 		})
 		body = rest[size:]
 	}

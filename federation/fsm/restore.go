@@ -37,7 +37,11 @@ func (f *FSM) Restore(source io.ReadCloser) (err error) {
 	}
 	if err := durable.Replace(f.path+restoreSuffix, f.path); err != nil {
 		// The rename may or may not be durable, so only a restart can determine which state is on disk.
-		return f.stop(&FatalError{Step: "restoring a snapshot up to", Index: at.index, Err: errors.Join(err, s.close())})
+		return f.stop(&FatalError{
+			Step:  "restoring a snapshot up to",
+			Index: at.index,
+			Err:   errors.Join(err, s.close()),
+		})
 	}
 	return f.swap(s, at)
 }

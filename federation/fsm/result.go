@@ -28,7 +28,8 @@ func AppendResults(b []byte, results []ledger.Result) ([]byte, error) {
 	for i, r := range results {
 		if r.Err == nil {
 			if len(r.Value) > ResultValueBytesMax {
-				return nil, fmt.Errorf("encoding result %d: value of %d bytes, at most %d", i, len(r.Value), ResultValueBytesMax)
+				return nil, fmt.Errorf("encoding result %d: value of %d bytes, at most %d", i, len(r.Value),
+					ResultValueBytesMax)
 			}
 			b = append(b, resultValue)
 			b = binary.BigEndian.AppendUint32(b, uint32(len(r.Value)))

@@ -37,7 +37,8 @@ func parseSnapshotHeader(b []byte) (position, error) {
 		return position{}, fmt.Errorf("snapshot: %w: does not begin as one", ErrCorrupt)
 	}
 	if f := binary.BigEndian.Uint32(b[8:]); f != snapshotFormat<<16 {
-		return position{}, fmt.Errorf("snapshot of format %d.%d, this version reads %d.0: %w", f>>16, f&0xffff, snapshotFormat, ErrTooNew)
+		return position{}, fmt.Errorf("snapshot of format %d.%d, this version reads %d.0: %w", f>>16, f&0xffff,
+			snapshotFormat, ErrTooNew)
 	}
 	return position{index: binary.BigEndian.Uint64(b[12:]), term: binary.BigEndian.Uint64(b[20:])}, nil
 }

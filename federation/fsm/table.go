@@ -58,7 +58,8 @@ func newRegistry(specs []Spec) (*registry, error) {
 	for _, s := range specs {
 		switch {
 		case s.Name == "" || strings.HasPrefix(s.Name, "\x00"):
-			problems = append(problems, fmt.Errorf("table %q: a name is needed, not beginning with a zero byte", s.Name))
+			problems = append(problems,
+				fmt.Errorf("table %q: a name is needed, not beginning with a zero byte", s.Name))
 		case seen[s.Name]:
 			problems = append(problems, fmt.Errorf("table %q: two tables claim this bucket", s.Name))
 		case s.Table == nil:
@@ -76,7 +77,8 @@ func newRegistry(specs []Spec) (*registry, error) {
 				problems = append(problems, fmt.Errorf("table %q: kind %d belongs to the state machine", s.Name, k))
 			}
 			if other, taken := r.kinds[k]; taken {
-				problems = append(problems, fmt.Errorf("table %q: kind %d belongs to table %q already", s.Name, k, other.name))
+				problems = append(problems,
+					fmt.Errorf("table %q: kind %d belongs to table %q already", s.Name, k, other.name))
 			}
 			r.kinds[k] = tableInfo{name: []byte(s.Name), maxVersion: max(s.MaxVersion, 1), table: s.Table}
 		}
@@ -92,9 +94,11 @@ func (r *registry) check(c *ledger.Command) error {
 	case c.Kind == KindMark:
 		return nil
 	case !known:
-		return fmt.Errorf("command kind %d version %d: no table of this version of the program applies this kind: install the version the rest of the site runs: %w", c.Kind, c.Version, ErrTooNew)
+		return fmt.Errorf("command kind %d version %d: no table of this version of the program applies this kind: install the version the rest of the site runs: %w",
+			c.Kind, c.Version, ErrTooNew)
 	case c.Version > o.maxVersion:
-		return fmt.Errorf("command kind %d version %d: table %q of this version of the program reads up to version %d: install the version the rest of the site runs: %w", c.Kind, c.Version, o.name, o.maxVersion, ErrTooNew)
+		return fmt.Errorf("command kind %d version %d: table %q of this version of the program reads up to version %d: install the version the rest of the site runs: %w",
+			c.Kind, c.Version, o.name, o.maxVersion, ErrTooNew)
 	default:
 		return nil
 	}

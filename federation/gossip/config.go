@@ -68,7 +68,8 @@ func (c *Config) validate() error {
 	}
 	t := c.Tuning
 	if t.ProbeInterval <= 0 || t.ProbeTimeout <= 0 || t.ProbeTimeout >= t.ProbeInterval {
-		errs = append(errs, fmt.Errorf("probe timeout %v must lie between 0 and the probe interval %v", t.ProbeTimeout, t.ProbeInterval))
+		errs = append(errs, fmt.Errorf("probe timeout %v must lie between 0 and the probe interval %v", t.ProbeTimeout,
+			t.ProbeInterval))
 	}
 	if t.SuspicionMult < 1 || t.GossipInterval <= 0 || t.PushPullInterval <= 0 {
 		errs = append(errs, errors.New("suspicion multiple, gossip interval and push-pull interval must be positive"))
@@ -85,7 +86,9 @@ const (
 )
 
 // memberlistConfig builds memberlist's configuration.
-func (c *Config) memberlistConfig(transport *link.GossipTransport, d *delegate, output io.Writer) (*memberlist.Config, error) {
+func (c *Config) memberlistConfig(
+	transport *link.GossipTransport, d *delegate, output io.Writer,
+) (*memberlist.Config, error) {
 	ip, port, err := transport.FinalAdvertiseAddr("", 0)
 	if err != nil {
 		return nil, err

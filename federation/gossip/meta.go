@@ -28,8 +28,10 @@ type Meta struct {
 	Addr    string // host:port of the node's link
 	Version string // of the program
 	Role    string // free-form, such as voter or probe
-	Cut     string // on the node that maintains the link to the parent: when the link went down (RFC 3339); "" while it is up
-	Signs   bool   // other sites may rely on the node to sign the data it sends; a trailing byte that earlier releases ignore
+	// on the node that maintains the link to the parent: when the link went down (RFC 3339); "" while it is up
+	Cut string
+	// other sites may rely on the node to sign the data it sends; a trailing byte that earlier releases ignore
+	Signs bool
 }
 
 // Encode returns the wire encoding.
@@ -68,5 +70,11 @@ func ParseMeta(b []byte) (Meta, error) {
 		fields[i] = string(b[at+1 : at+1+int(b[at])])
 		at += 1 + int(b[at])
 	}
-	return Meta{Addr: fields[0], Version: fields[1], Role: fields[2], Cut: fields[3], Signs: at < len(b) && b[at] == 1}, nil
+	return Meta{
+		Addr:    fields[0],
+		Version: fields[1],
+		Role:    fields[2],
+		Cut:     fields[3],
+		Signs:   at < len(b) && b[at] == 1,
+	}, nil
 }

@@ -13,7 +13,8 @@ const FlagIgnoreUnknown uint8 = 1 << 0
 // or cannot wait, and does not affect how they are applied.
 const FlagReserve uint8 = 1 << 1
 
-// FlagKeepExpired marks a command whose proposer does not trust its own clock. A table then deletes nothing because of the command's time.
+// FlagKeepExpired marks a command whose proposer does not trust its own clock. A table then deletes nothing because of
+// the command's time.
 const FlagKeepExpired uint8 = 1 << 2
 
 // Command is one self-contained change to the replicated state. Applying it needs no clock, randomness or
@@ -29,7 +30,8 @@ type Command struct {
 	Body    []byte    // opaque here, at most fsm.BodyBytesMax
 }
 
-// ExpiryTime returns the time by which a table may delete expired entries. With FlagKeepExpired it is so early that none has expired.
+// ExpiryTime returns the time by which a table may delete expired entries. With FlagKeepExpired it is so early that
+// none has expired.
 func (c *Command) ExpiryTime() time.Time {
 	if c.Flags&FlagKeepExpired != 0 {
 		return time.Unix(0, 0)

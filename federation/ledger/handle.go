@@ -28,7 +28,8 @@ type ReadOnly struct {
 
 // Error returns the reason and the time since which the ledger is read-only.
 func (r *ReadOnly) Error() string {
-	return fmt.Sprintf("the ledger is read-only since %s: %s", r.Since.In(chinatime.Zone()).Format(time.DateTime), r.Why)
+	return fmt.Sprintf("the ledger is read-only since %s: %s", r.Since.In(chinatime.Zone()).Format(time.DateTime),
+		r.Why)
 }
 
 // Unwrap returns the cause.
@@ -101,7 +102,9 @@ func (h *Handle) Propose(ctx context.Context, c Command) ([]byte, error) {
 
 // ProposeEncoded proposes a command whose body is encode(v). Its errors are those of
 // [Handle.Propose], or wrap ErrEncoding.
-func ProposeEncoded[T any](ctx context.Context, h *Handle, kind uint16, encode func(T) ([]byte, error), v T) ([]byte, error) {
+func ProposeEncoded[T any](
+	ctx context.Context, h *Handle, kind uint16, encode func(T) ([]byte, error), v T,
+) ([]byte, error) {
 	body, err := encode(v)
 	if err != nil {
 		return nil, fmt.Errorf("%w %d: %w", ErrEncoding, kind, err)

@@ -105,7 +105,8 @@ func (c *conn) sourceAddr() string {
 func (c *conn) run() {
 	// Transport.Close misses a connection that was established during shutdown, so close it here.
 	defer context.AfterFunc(c.t.ctx, func() { c.close(codeShutdown) })()
-	if c.isOtherSite && c.renewals != c.t.renewals.Load() { // the handshake may have used the old certificate, and Renewed missed it
+	// the handshake may have used the old certificate, and Renewed missed it
+	if c.isOtherSite && c.renewals != c.t.renewals.Load() {
 		c.retire()
 	}
 	var loops sync.WaitGroup
@@ -125,11 +126,13 @@ func (c *conn) run() {
 	<-c.q.Context().Done()
 	c.t.registry.remove(c)
 	c.t.stats.closed.Add(1)
-	if ae, ok := errors.AsType[*quic.ApplicationError](context.Cause(c.q.Context())); ok && ae.Remote && ae.ErrorCode == codeRevoked {
+	if ae, ok := errors.AsType[*quic.ApplicationError](context.Cause(c.q.Context())); ok && ae.Remote &&
+		ae.ErrorCode == codeRevoked {
 		c.t.noteRevoked(c.peer.Site)
 	}
 	loops.Wait()
-	c.t.log.Log(c.t.ctx, c.logLevel(), "link down", "peer", c.name(), "dialed", c.dialed, "reason", carrierError(context.Cause(c.q.Context())))
+	c.t.log.Log(c.t.ctx, c.logLevel(), "link down", "peer", c.name(), "dialed", c.dialed,
+		"reason", carrierError(context.Cause(c.q.Context())))
 }
 
 // acceptStream serves a stream that the peer opened, or refuses it if the peer has too many. The stream's QUIC credit
@@ -193,7 +196,8 @@ func (c *conn) recoverPanic(where string, k Kind, cleanup func()) {
 		return
 	}
 	c.t.stats.panics.Add(1)
-	c.t.log.Error("handler panicked", "what", where, "kind", k, "peer", c.name(), "panic", panicText(v), "stack", stack())
+	c.t.log.Error("handler panicked", "what", where, "kind", k, "peer", c.name(), "panic", panicText(v),
+		"stack", stack())
 	cleanup()
 }
 

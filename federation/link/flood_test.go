@@ -29,7 +29,14 @@ func TestAFloodKeepsNoMemberOut(t *testing.T) {
 				t.Fatal(err)
 			}
 			id := ca.Node(t, name)
-			tr, err := link.Open(link.Config{PacketConn: socket, Key: id.Key, Chain: id.Chain, Admit: linktest.Anything, Verify: linktest.Verify(ca), Logger: logger(t)})
+			tr, err := link.Open(link.Config{
+				PacketConn: socket,
+				Key:        id.Key,
+				Chain:      id.Chain,
+				Admit:      linktest.Anything,
+				Verify:     linktest.Verify(ca),
+				Logger:     logger(t),
+			})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -81,7 +81,8 @@ func (g *GossipTransport) FinalAdvertiseAddr(ip string, port int) (net.IP, int, 
 		return nil, 0, fmt.Errorf("gossip: advertised address: %w", err)
 	}
 	if u.IP.IsUnspecified() {
-		return nil, 0, fmt.Errorf("gossip: advertised address %s names no interface: set the node's advertise address", addr)
+		return nil, 0, fmt.Errorf("gossip: advertised address %s names no interface: set the node's advertise address",
+			addr)
 	}
 	return u.IP, u.Port, nil
 }

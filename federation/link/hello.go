@@ -78,7 +78,8 @@ func parseHello(body []byte) (hello, error) {
 	h.serial = binary.BigEndian.Uint64(body[2+instanceBytes:])
 	n := int(body[helloFixedBytes-1])
 	if len(body) < helloFixedBytes+n {
-		return h, fmt.Errorf("%w: address of %d bytes at offset %d, %d left", errHelloShort, n, helloFixedBytes, len(body)-helloFixedBytes)
+		return h, fmt.Errorf("%w: address of %d bytes at offset %d, %d left", errHelloShort, n, helloFixedBytes,
+			len(body)-helloFixedBytes)
 	}
 	h.advertise = string(body[helloFixedBytes : helloFixedBytes+n])
 	return h, nil

@@ -27,7 +27,8 @@ func TestHelloRoundTrip(t *testing.T) {
 			}
 		}
 		for n := range b {
-			if _, _, err := readControl(bytes.NewReader(b[:n]), make([]byte, controlMessageMax)); !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+			if _, _, err := readControl(bytes.NewReader(b[:n]),
+				make([]byte, controlMessageMax)); !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
 				t.Errorf("%d of %d bytes on the wire: %v", n, len(b), err)
 			}
 		}

@@ -154,7 +154,14 @@ func TestNeverFinishing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		tr, err := link.Open(link.Config{PacketConn: socket, Key: id.Key, Chain: id.Chain, Admit: linktest.Anything, Verify: linktest.Verify(ca), Logger: logger(t)})
+		tr, err := link.Open(link.Config{
+			PacketConn: socket,
+			Key:        id.Key,
+			Chain:      id.Chain,
+			Admit:      linktest.Anything,
+			Verify:     linktest.Verify(ca),
+			Logger:     logger(t),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -393,7 +400,8 @@ func TestHostileMember(t *testing.T) {
 	f("an endless message", []byte{1, 0xff, 0xff}, nil, wireProtocol)
 	f("two hellos", goodHello(), func(_ *quic.Conn, _ *channel.Session, c *channel.Conn) { _, _ = c.Write(goodHello()) }, wireProtocol)
 	f("a malformed retire", goodHello(), func(_ *quic.Conn, _ *channel.Session, c *channel.Conn) { _, _ = c.Write([]byte{2, 0, 1, 0}) }, wireProtocol)
-	f("control stream cut off", goodHello(), func(_ *quic.Conn, _ *channel.Session, c *channel.Conn) { _, _ = c.Write([]byte{2, 0}); _ = c.Close() }, wireProtocol)
+	f("control stream cut off", goodHello(),
+		func(_ *quic.Conn, _ *channel.Session, c *channel.Conn) { _, _ = c.Write([]byte{2, 0}); _ = c.Close() }, wireProtocol)
 
 	q, sess := s.session(t, evil, ca, nodes[1].Addr())
 	// The count of connections may still include the one before. A stream ahead of the answering hello would end this one.

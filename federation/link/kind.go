@@ -30,8 +30,9 @@ const (
 	KindBackup       Kind = 22 // node/site/backup: a child uploads its backup
 	KindObservations Kind = 23 // node/storage/lwwstore: observations, to the parent or a node of the same site
 	KindHealth       Kind = 24 // cascade/register: a child without a leader reports its health
-	KindFormer       Kind = 27 // node/site/tree: the root certificates that sites had before they joined; opened by the child
-	KindHost         Kind = 30 // node/feature/hosts: the check-in of an enrolled host
+	// node/site/tree: the root certificates that sites had before they joined; opened by the child
+	KindFormer Kind = 27
+	KindHost   Kind = 30 // node/feature/hosts: the check-in of an enrolled host
 )
 
 // String names the kind for logs and metrics.

@@ -27,7 +27,11 @@ type handshakeLimiter struct {
 }
 
 func newHandshakeLimiter() *handshakeLimiter {
-	return &handshakeLimiter{pools: [2]map[*slot]struct{}{{}, {}}, openByNetwork: map[netip.Prefix]int{}, known: knownAddrs{lastSeen: map[netip.Addr]time.Time{}}}
+	return &handshakeLimiter{
+		pools:         [2]map[*slot]struct{}{{}, {}},
+		openByNetwork: map[netip.Prefix]int{},
+		known:         knownAddrs{lastSeen: map[netip.Addr]time.Time{}},
+	}
 }
 
 // slot is one connection's entry in the handshakeLimiter. It is stored in the connection's context.
@@ -37,7 +41,8 @@ type slot struct {
 	authenticated atomic.Bool // allows the receive windows to grow
 	release       func()      // frees the slot; idempotent
 
-	abort   context.CancelCauseFunc // aborts the handshake; nil until setAbort. This and evicted are guarded by handshakeLimiter.mu
+	// aborts the handshake; nil until setAbort. This and evicted are guarded by handshakeLimiter.mu
+	abort   context.CancelCauseFunc
 	evicted bool
 }
 
@@ -151,7 +156,8 @@ func pickVictim(pool map[*slot]struct{}, next *slot) *slot {
 			networks[p] = append(networks[p], s)
 		}
 		for p, in := range networks {
-			if n := len(networks[busiest]); len(in) > n || len(in) == n && oldest(in).start.Before(oldest(networks[busiest]).start) {
+			if n := len(networks[busiest]); len(in) > n ||
+				len(in) == n && oldest(in).start.Before(oldest(networks[busiest]).start) {
 				busiest = p
 			}
 		}
@@ -191,7 +197,8 @@ func oldestPastGrace(list []*slot) *slot {
 func (l *handshakeLimiter) needsAddressValidation(ip netip.Addr) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.total >= handshakesRetryAbove || len(slotsFromIP(l.pools[0], ip))+len(slotsFromIP(l.pools[1], ip)) >= handshakesPerIPRetryAbove
+	return l.total >= handshakesRetryAbove ||
+		len(slotsFromIP(l.pools[0], ip))+len(slotsFromIP(l.pools[1], ip)) >= handshakesPerIPRetryAbove
 }
 
 // pendingCount returns the number of unauthenticated connections that hold a slot.

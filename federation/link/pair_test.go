@@ -313,7 +313,15 @@ func TestSimulatedNetwork(t *testing.T) {
 					if err != nil {
 						t.Fatal(err)
 					}
-					tr, err := link.Open(link.Config{PacketConn: socket, Advertise: addr, Key: id.Key, Chain: id.Chain, Admit: linktest.Anything, Verify: linktest.Verify(ca), Logger: slog.New(slog.DiscardHandler)})
+					tr, err := link.Open(link.Config{
+						PacketConn: socket,
+						Advertise:  addr,
+						Key:        id.Key,
+						Chain:      id.Chain,
+						Admit:      linktest.Anything,
+						Verify:     linktest.Verify(ca),
+						Logger:     slog.New(slog.DiscardHandler),
+					})
 					if err != nil {
 						t.Fatal(err)
 					}
@@ -329,7 +337,11 @@ func TestSimulatedNetwork(t *testing.T) {
 						}
 					})
 				}
-				f(t, network, trs[0], trs[1], link.Target{Addr: "10.0.0.1:1", Site: "440000", Node: "n1"}, link.Target{Addr: "10.0.0.2:1", Site: "440000", Node: "n2"})
+				f(t, network, trs[0], trs[1], link.Target{Addr: "10.0.0.1:1", Site: "440000", Node: "n1"}, link.Target{
+					Addr: "10.0.0.2:1",
+					Site: "440000",
+					Node: "n2",
+				})
 				cancel()
 				for _, stop := range stops {
 					stop()

@@ -22,7 +22,9 @@ const (
 	reasonCount
 )
 
-var failReasonNames = [reasonCount]string{"unreachable", "timeout", "untrusted", "refused", "malformed", "busy", "self", "abandoned"}
+var failReasonNames = [reasonCount]string{
+	"unreachable", "timeout", "untrusted", "refused", "malformed", "busy", "self", "abandoned",
+}
 
 // stats are the transport's counters.
 type stats struct {

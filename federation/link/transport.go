@@ -229,7 +229,8 @@ func (t *Transport) isMonitoring() bool { return t.running.Load() }
 // sameSite reports whether a peer is a node of this node's own site.
 func (t *Transport) sameSite(p identity.Peer) bool {
 	chain := t.cfg.Chain()
-	return p.Role == identity.RoleNode && len(chain) > 0 && chain[0].Role() == identity.RoleNode && chain[0].Site() == p.Site
+	return p.Role == identity.RoleNode && len(chain) > 0 && chain[0].Role() == identity.RoleNode &&
+		chain[0].Site() == p.Site
 }
 
 // start runs f in a goroutine Close waits for, unless the transport is closed.

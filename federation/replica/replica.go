@@ -87,7 +87,9 @@ func (r *Replica) recoverState(ctx context.Context) error {
 	}
 	if n := r.cfg.State.Stats().Unreadable; n > r.unreadableLogged {
 		r.unreadableLogged = n
-		r.cfg.Logger.Error("the state could not be read and has been set aside: it is made anew from log and snapshots", "error", r.cfg.State.Aside())
+		r.cfg.Logger.Error(
+			"the state could not be read and has been set aside: it is made anew from log and snapshots",
+			"error", r.cfg.State.Aside())
 	}
 	ignored := r.cfg.State.Stats().IgnoredCheckpoints
 	if ignored > r.ignoredCheckpoints {
@@ -235,7 +237,11 @@ func (r *Replica) ReadOnly() *ledger.ReadOnly {
 	case r.cluster == nil && r.failure != nil:
 		return r.failure
 	case !r.leaderlessSince.IsZero() && time.Since(r.leaderlessSince) > leaderGrace:
-		return &ledger.ReadOnly{Why: "the site has no leader, because fewer than half of its nodes hear each other", Since: r.leaderlessSince, Err: cluster.ErrNoLeader}
+		return &ledger.ReadOnly{
+			Why:   "the site has no leader, because fewer than half of its nodes hear each other",
+			Since: r.leaderlessSince,
+			Err:   cluster.ErrNoLeader,
+		}
 	}
 	return nil
 }

@@ -50,20 +50,26 @@ func TestAFailureIsAPause(t *testing.T) {
 	defer state.Close()
 	dir := t.TempDir()
 	var refusing atomic.Bool
-	r := New(Config{State: state, Logger: slog.New(slog.DiscardHandler), RetryFirst: 10 * time.Millisecond, RetryMost: 20 * time.Millisecond, Open: func() (*cluster.Cluster, error) {
-		if refusing.Load() {
-			return nil, errors.New("input/output error")
-		}
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return nil, err
-		}
-		c, err := cluster.Open(cluster.Config{Node: "n1", Dir: dir, Advertise: "n1", Layer: loopback{l}, FSM: state})
-		if err == nil {
-			err = c.Bootstrap()
-		}
-		return c, err
-	}})
+	r := New(Config{
+		State:      state,
+		Logger:     slog.New(slog.DiscardHandler),
+		RetryFirst: 10 * time.Millisecond,
+		RetryMost:  20 * time.Millisecond,
+		Open: func() (*cluster.Cluster, error) {
+			if refusing.Load() {
+				return nil, errors.New("input/output error")
+			}
+			l, err := net.Listen("tcp", "127.0.0.1:0")
+			if err != nil {
+				return nil, err
+			}
+			c, err := cluster.Open(cluster.Config{Node: "n1", Dir: dir, Advertise: "n1", Layer: loopback{l}, FSM: state})
+			if err == nil {
+				err = c.Bootstrap()
+			}
+			return c, err
+		},
+	})
 	refusing.Store(true) // a node starts also when its log's disk does not
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)

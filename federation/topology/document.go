@@ -28,9 +28,10 @@ type Document struct {
 
 // Place is the position in the tree that the top site has ordered for one site. The sites below it move with it.
 type Place struct {
-	Name   string `json:"name,omitempty"`
-	Key    []byte `json:"key,omitempty"`    // fingerprint of the site's key; empty while its parent attests none
-	Pinned bool   `json:"pinned,omitempty"` // an operator supplied Key; the old parent's attestation is ignored until the move ends
+	Name string `json:"name,omitempty"`
+	Key  []byte `json:"key,omitempty"` // fingerprint of the site's key; empty while its parent attests none
+	// an operator supplied Key; the old parent's attestation is ignored until the move ends
+	Pinned bool `json:"pinned,omitempty"`
 
 	Parent identity.Site   `json:"parent"`
 	Next   identity.Site   `json:"next,omitempty"`   // becomes the parent once the site has connected to it

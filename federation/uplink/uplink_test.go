@@ -62,7 +62,15 @@ func (w *world) node(t *testing.T, addr string, id *linktest.Node) (tr *link.Tra
 	if err != nil {
 		t.Fatal(err)
 	}
-	tr, err = link.Open(link.Config{PacketConn: socket, Advertise: addr, Key: id.Key, Chain: id.Chain, Admit: linktest.Anything, Verify: linktest.Verify(w.ca), Logger: quiet()})
+	tr, err = link.Open(link.Config{
+		PacketConn: socket,
+		Advertise:  addr,
+		Key:        id.Key,
+		Chain:      id.Chain,
+		Admit:      linktest.Anything,
+		Verify:     linktest.Verify(w.ca),
+		Logger:     quiet(),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -50,7 +50,8 @@ func (c *Config) check() error {
 	case c.Verify == nil:
 		return fmt.Errorf("%w: no Verify", ErrConfig)
 	case len(c.Binding) < BindingBytesMin || len(c.Binding) > bindingBytesMax:
-		return fmt.Errorf("%w: binding has %d bytes, want %d to %d", ErrConfig, len(c.Binding), BindingBytesMin, bindingBytesMax)
+		return fmt.Errorf("%w: binding has %d bytes, want %d to %d", ErrConfig, len(c.Binding), BindingBytesMin,
+			bindingBytesMax)
 	case c.Chain[0].Role() == identity.RoleSite:
 		return fmt.Errorf("%w: %s signs certificates and must not open channels", ErrConfig, c.Chain[0])
 	case !c.Chain[0].PublicKey().Equal(c.Key.Public()):

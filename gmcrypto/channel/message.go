@@ -147,7 +147,8 @@ func setLength(m []byte) error {
 // appendChain writes count(1), then for each certificate length(2) and DER.
 func appendChain(m []byte, chain []*identity.Certificate) ([]byte, error) {
 	if len(chain) == 0 || len(chain) > identity.ChainMax {
-		return nil, fmt.Errorf("%w: our chain has %d certificates, want 1 to %d", ErrConfig, len(chain), identity.ChainMax)
+		return nil, fmt.Errorf("%w: our chain has %d certificates, want 1 to %d", ErrConfig, len(chain),
+			identity.ChainMax)
 	}
 	m = append(m, byte(len(chain)))
 	for _, c := range chain {

@@ -70,7 +70,8 @@ func checkSM4(in inputs, n int) error {
 		return err
 	}
 	sealed := theirs.Seal(nil, nonce, msg, aad)
-	if opened, err := ours.Open(nil, nonce, sealed, aad); err != nil || !bytes.Equal(opened, msg) || !bytes.Equal(ours.Seal(nil, nonce, msg, aad), sealed) {
+	if opened, err := ours.Open(nil, nonce, sealed, aad); err != nil || !bytes.Equal(opened, msg) ||
+		!bytes.Equal(ours.Seal(nil, nonce, msg, aad), sealed) {
 		return errors.New("the GCM ciphertexts differ")
 	}
 	return nil

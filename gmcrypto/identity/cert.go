@@ -63,7 +63,8 @@ func fromX509(x *smx509.Certificate) (*Certificate, error) {
 	case x.SerialNumber.Sign() <= 0 || len(x.SerialNumber.Bytes()) > serialBytesMax:
 		return nil, fmt.Errorf("%w: serial number must be positive, at most %d bytes", ErrMalformed, serialBytesMax)
 	case len(x.UnhandledCriticalExtensions) > 0:
-		return nil, fmt.Errorf("%w: critical extension %v is not known here", ErrMalformed, x.UnhandledCriticalExtensions[0])
+		return nil, fmt.Errorf("%w: critical extension %v is not known here", ErrMalformed,
+			x.UnhandledCriticalExtensions[0])
 	case !x.NotBefore.Before(x.NotAfter):
 		return nil, fmt.Errorf("%w: ends before it begins", ErrMalformed)
 	}
@@ -100,7 +101,8 @@ func (c *Certificate) checkUsage() error {
 	}
 	if c.subject.role != RoleSite {
 		if x.IsCA || !x.BasicConstraintsValid || x.KeyUsage != usageNode {
-			return fmt.Errorf("%w: a %s must have key usage signature and key agreement, and be no authority", ErrKeyUsage, c.subject.role)
+			return fmt.Errorf("%w: a %s must have key usage signature and key agreement, and be no authority",
+				ErrKeyUsage, c.subject.role)
 		}
 		if c.subject.role == RoleEnrolling && !bytes.Equal(x.RawIssuer, x.RawSubject) {
 			return fmt.Errorf("%w: a guest signs itself", ErrMalformed)

@@ -73,7 +73,10 @@ func NewTrust(roots ...*Certificate) *Trust {
 }
 
 func newTrust(anchors map[gmcrypto.Fingerprint]anchor) *Trust {
-	t := &Trust{anchors: &atomic.Pointer[map[gmcrypto.Fingerprint]anchor]{}, signatures: &signatureCache{seen: make(map[[64]byte]struct{})}}
+	t := &Trust{
+		anchors:    &atomic.Pointer[map[gmcrypto.Fingerprint]anchor]{},
+		signatures: &signatureCache{seen: make(map[[64]byte]struct{})},
+	}
 	t.anchors.Store(&anchors)
 	return t
 }
@@ -160,7 +163,8 @@ func (t *Trust) pathToAnchor(chain []*Certificate) ([]*Certificate, anchor, erro
 	var top anchor
 	for _, a := range anchors {
 		// Among several certificates for one key, prefer the one that expires last.
-		if a.cert != nil && namesIssuer(last, a.cert) && (top.cert == nil || a.cert.NotAfter().After(top.cert.NotAfter())) {
+		if a.cert != nil && namesIssuer(last, a.cert) &&
+			(top.cert == nil || a.cert.NotAfter().After(top.cert.NotAfter())) {
 			top = a
 		}
 	}
@@ -199,7 +203,8 @@ func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error
 	case child.Role() == RoleSite && !parent.Site().Above(child.Site()) && !allowSuccessor:
 		return newChainError(path, i-1, fmt.Errorf("%w: %s is not below %s", ErrLevel, child.Site(), parent.Site()))
 	case child.Role() == RoleNode && parent.Site() != child.Site():
-		return newChainError(path, i-1, fmt.Errorf("%w: a node of %s signed by %s", ErrLevel, child.Site(), parent.Site()))
+		return newChainError(path, i-1,
+			fmt.Errorf("%w: a node of %s signed by %s", ErrLevel, child.Site(), parent.Site()))
 	case below > parent.x.MaxPathLen:
 		return newChainError(path, i, fmt.Errorf("%w: %d below, %d allowed", ErrPathLength, below, parent.x.MaxPathLen))
 	case !namesIssuer(child, parent):
@@ -214,7 +219,8 @@ func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error
 func checkTime(path []*Certificate, now time.Time) error {
 	for i, c := range path {
 		if now.Before(c.NotBefore()) {
-			return newChainError(path, i, fmt.Errorf("%w (begins %s)", ErrNotYetValid, c.NotBefore().Format(time.RFC3339)))
+			return newChainError(path, i,
+				fmt.Errorf("%w (begins %s)", ErrNotYetValid, c.NotBefore().Format(time.RFC3339)))
 		}
 		if now.After(c.NotAfter()) {
 			return newChainError(path, i, fmt.Errorf("%w (ended %s)", ErrExpired, c.NotAfter().Format(time.RFC3339)))

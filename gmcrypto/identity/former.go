@@ -12,8 +12,8 @@ type Former struct {
 	Until time.Time      // when the site joined the current tree
 }
 
-// SetFormer makes t also accept a site's chain that leads to one of its former roots, for a time before it joined. A node's chain is never accepted
-// that way, so a former root opens no link.
+// SetFormer makes t also accept a site's chain that leads to one of its former roots, for a time before it joined. A
+// node's chain is never accepted that way, so a former root opens no link.
 func (t *Trust) SetFormer(list []Former) {
 	formers := make([]formerTrust, len(list))
 	for i, f := range list {

@@ -20,7 +20,9 @@ const enrolmentValidity = 30 * 24 * time.Hour
 
 // NewRoot makes the self-signed certificate of the topmost site's authority. name
 // is the human name, and may be empty. valid must be positive.
-func NewRoot(key *gmcrypto.PrivateKey, site Site, name string, from time.Time, valid time.Duration) (*Certificate, error) {
+func NewRoot(
+	key *gmcrypto.PrivateKey, site Site, name string, from time.Time, valid time.Duration,
+) (*Certificate, error) {
 	sub := subject{role: RoleSite, site: site}
 	t, err := newTemplate(sub, name, key.Public(), from, valid)
 	if err != nil {
@@ -32,7 +34,15 @@ func NewRoot(key *gmcrypto.PrivateKey, site Site, name string, from time.Time, v
 
 // IssueSite makes the certificate of an authority strictly below the issuing
 // one. It ends no later than its issuer.
-func IssueSite(ca *gmcrypto.PrivateKey, caCert *Certificate, child Site, name string, pub *gmcrypto.PublicKey, from time.Time, valid time.Duration) (*Certificate, error) {
+func IssueSite(
+	ca *gmcrypto.PrivateKey,
+	caCert *Certificate,
+	child Site,
+	name string,
+	pub *gmcrypto.PublicKey,
+	from time.Time,
+	valid time.Duration,
+) (*Certificate, error) {
 	sub := subject{role: RoleSite, site: child}
 	if err := checkIssuer(ca, caCert); err != nil {
 		return nil, fmt.Errorf("issue %s: %w", sub, err)
@@ -57,7 +67,14 @@ func IssueSite(ca *gmcrypto.PrivateKey, caCert *Certificate, child Site, name st
 
 // IssueNode makes the certificate of a node of the issuing authority's own site.
 // It ends no later than its issuer.
-func IssueNode(ca *gmcrypto.PrivateKey, caCert *Certificate, node string, pub *gmcrypto.PublicKey, from time.Time, valid time.Duration) (*Certificate, error) {
+func IssueNode(
+	ca *gmcrypto.PrivateKey,
+	caCert *Certificate,
+	node string,
+	pub *gmcrypto.PublicKey,
+	from time.Time,
+	valid time.Duration,
+) (*Certificate, error) {
 	if err := checkIssuer(ca, caCert); err != nil {
 		return nil, fmt.Errorf("issue node %q: %w", node, err)
 	}
@@ -92,7 +109,9 @@ func checkIssuer(ca *gmcrypto.PrivateKey, caCert *Certificate) error {
 	return nil
 }
 
-func newTemplate(sub subject, display string, pub *gmcrypto.PublicKey, from time.Time, valid time.Duration) (*x509.Certificate, error) {
+func newTemplate(
+	sub subject, display string, pub *gmcrypto.PublicKey, from time.Time, valid time.Duration,
+) (*x509.Certificate, error) {
 	if err := sub.check(); err != nil {
 		return nil, err
 	}
@@ -129,12 +148,15 @@ func newTemplate(sub subject, display string, pub *gmcrypto.PublicKey, from time
 	return t, nil
 }
 
-func issue(t *x509.Certificate, caCert *Certificate, pub *gmcrypto.PublicKey, ca *gmcrypto.PrivateKey) (*Certificate, error) {
+func issue(
+	t *x509.Certificate, caCert *Certificate, pub *gmcrypto.PublicKey, ca *gmcrypto.PrivateKey,
+) (*Certificate, error) {
 	if end := caCert.NotAfter(); t.NotAfter.After(end) {
 		t.NotAfter = end
 	}
 	if !t.NotBefore.Before(t.NotAfter) {
-		return nil, fmt.Errorf("issue %s: %w: the authority ends at %s", t.URIs[0], ErrExpired, caCert.NotAfter().Format(time.RFC3339))
+		return nil, fmt.Errorf("issue %s: %w: the authority ends at %s", t.URIs[0], ErrExpired,
+			caCert.NotAfter().Format(time.RFC3339))
 	}
 	return sign(t, caCert.x.ToX509(), pub, ca)
 }

@@ -40,7 +40,8 @@ func ParsePEM(data []byte) ([]*Certificate, error) {
 			return nil, fmt.Errorf("certificate %d of %d: %w: broken PEM block", len(certs)+1, blocks, ErrMalformed)
 		}
 		if block.Type != pemCertificate {
-			return nil, fmt.Errorf("certificate %d of %d: %w: PEM block is %.40q", len(certs)+1, blocks, ErrMalformed, block.Type)
+			return nil, fmt.Errorf("certificate %d of %d: %w: PEM block is %.40q", len(certs)+1, blocks, ErrMalformed,
+				block.Type)
 		}
 		c, err := ParseDER(block.Bytes)
 		if err != nil {

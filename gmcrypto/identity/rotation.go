@@ -17,7 +17,13 @@ const (
 
 // Succeed creates the certificate of a root that replaces an earlier one. The earlier root signs it, so a peer that
 // trusts only the earlier root can verify the successor from the chain alone.
-func Succeed(old *gmcrypto.PrivateKey, root *Certificate, next *gmcrypto.PublicKey, from time.Time, valid time.Duration) (*Certificate, error) {
+func Succeed(
+	old *gmcrypto.PrivateKey,
+	root *Certificate,
+	next *gmcrypto.PublicKey,
+	from time.Time,
+	valid time.Duration,
+) (*Certificate, error) {
 	if err := checkIssuer(old, root); err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
 	}
@@ -88,7 +94,8 @@ func (a anchor) checkRotation(path []*Certificate, now time.Time) error {
 	case a.replacedAt.IsZero():
 		return nil
 	case now.After(a.replacedAt.Add(Overlap)):
-		return newChainError(path, top, fmt.Errorf("%w (another root took its place on %s)", ErrExpired, a.replacedAt.Format(time.DateOnly)))
+		return newChainError(path, top,
+			fmt.Errorf("%w (another root took its place on %s)", ErrExpired, a.replacedAt.Format(time.DateOnly)))
 	case top > 0 && path[top-1].Role() == RoleSite && path[top-1].NotBefore().After(a.replacedAt):
 		return newChainError(path, top-1, fmt.Errorf("%w (issued by a root that had been replaced)", ErrExpired))
 	}

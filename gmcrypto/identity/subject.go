@@ -129,7 +129,8 @@ func parseSubject(uris []*url.URL, extensions []pkix.Extension) (subject, error)
 		if e.Id.Equal(oidAlternativeName) {
 			found++
 			if !bytes.Equal(e.Value, s.alternativeName()) {
-				return subject{}, fmt.Errorf("%w: name %.80q is not in canonical form, or not alone", ErrMalformed, uris[0])
+				return subject{}, fmt.Errorf("%w: name %.80q is not in canonical form, or not alone", ErrMalformed,
+					uris[0])
 			}
 		}
 	}

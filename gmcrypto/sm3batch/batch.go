@@ -17,7 +17,8 @@ const (
 	messageBytesMax = 4 << 10
 )
 
-// Batch collects messages. The zero value is ready, and keeps its memory from one use to the next. It belongs to one goroutine.
+// Batch collects messages. The zero value is ready, and keeps its memory from one use to the next. It belongs to one
+// goroutine.
 type Batch struct {
 	padded   []byte
 	messages []message
@@ -75,7 +76,9 @@ var vectorWorks = sync.OnceValue(func() bool {
 	return true
 })
 
-var initialState = [8]uint32{0x7380166f, 0x4914b2b9, 0x172442d7, 0xda8a0600, 0xa96f30bc, 0x163138aa, 0xe38dee4d, 0xb0fb0e4e}
+var initialState = [8]uint32{
+	0x7380166f, 0x4914b2b9, 0x172442d7, 0xda8a0600, 0xa96f30bc, 0x163138aa, 0xe38dee4d, 0xb0fb0e4e,
+}
 
 // roundConstants are T(j) <<< j.
 var roundConstants = func() (k [64]uint32) {

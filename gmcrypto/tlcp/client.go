@@ -58,7 +58,8 @@ func (h *handshake) exchangeHellos(suites []Suite) error {
 		offer = append(offer, uint16Bytes(uint16(s))...)
 	}
 	h.clientRandom = helloRandom()
-	h.send(typeClientHello, uint16Bytes(version), h.clientRandom, vector(1, nil), vector(2, offer), vector(1, []byte{noCompression}))
+	h.send(typeClientHello, uint16Bytes(version), h.clientRandom, vector(1, nil), vector(2, offer),
+		vector(1, []byte{noCompression}))
 	if err := h.flush(); err != nil {
 		return err
 	}
@@ -69,7 +70,8 @@ func (h *handshake) exchangeHellos(suites []Suite) error {
 	var serverVersion uint16
 	var session cryptobyte.String
 	var compression uint8
-	if !body.ReadUint16(&serverVersion) || !body.ReadBytes(&h.serverRandom, randomSize) || !body.ReadUint8LengthPrefixed(&session) ||
+	if !body.ReadUint16(&serverVersion) || !body.ReadBytes(&h.serverRandom, randomSize) ||
+		!body.ReadUint8LengthPrefixed(&session) ||
 		!body.ReadUint16((*uint16)(&h.suite)) || !body.ReadUint8(&compression) {
 		return malformed("ServerHello")
 	}
@@ -112,7 +114,8 @@ func (h *handshake) receiveHelloDone() (certRequested bool, err error) {
 	}
 	certRequested = messageType(h.unread[0]) == typeCertificateRequest
 	if certRequested {
-		if _, err := h.receive(typeCertificateRequest); err != nil { // the listed authorities are ignored: there is only one credential
+		// the listed authorities are ignored: there is only one credential
+		if _, err := h.receive(typeCertificateRequest); err != nil {
 			return false, err
 		}
 	}

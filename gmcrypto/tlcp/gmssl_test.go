@@ -85,7 +85,8 @@ func (g gmssl) server() (*Certificate, error) {
 		return nil, err
 	}
 	signing, encryption := chain[0], chain[1]
-	if err := errors.Join(signing.verifyServerChain(g.cfg.Roots, chain[2:]), encryption.verifyServerChain(g.cfg.Roots, chain[2:]), signing.x.VerifyHostname(g.cfg.ServerName)); err != nil {
+	if err := errors.Join(signing.verifyServerChain(g.cfg.Roots, chain[2:]),
+		encryption.verifyServerChain(g.cfg.Roots, chain[2:]), signing.x.VerifyHostname(g.cfg.ServerName)); err != nil {
 		return nil, &alertError{alertBadCertificate, err}
 	}
 	if _, _, err := g.record(); err != nil {
@@ -109,7 +110,8 @@ func (g gmssl) request() (asked bool, err error) {
 		return false, err
 	}
 	var types, names, name cryptobyte.String
-	if body := must(g.receive(kind)); !body.ReadUint8LengthPrefixed(&types) || !body.ReadUint16LengthPrefixed(&names) || !body.Empty() || string(types) != "\x40" {
+	if body := must(g.receive(kind)); !body.ReadUint8LengthPrefixed(&types) || !body.ReadUint16LengthPrefixed(&names) ||
+		!body.Empty() || string(types) != "\x40" {
 		return true, malformed("CertificateRequest")
 	}
 	own := g.cfg.Credential

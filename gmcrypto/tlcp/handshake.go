@@ -199,7 +199,8 @@ func (h *handshake) receiveFinished(label string, p protection) error {
 	if err != nil {
 		return err
 	}
-	if len(change) != 1 || change[0] != 1 || len(h.unread) > 0 { // data received in plaintext must not be treated as protected
+	// data received in plaintext must not be treated as protected
+	if len(change) != 1 || change[0] != 1 || len(h.unread) > 0 {
 		return malformed("change of cipher")
 	}
 	h.in.setProtection(p)

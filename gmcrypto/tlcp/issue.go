@@ -63,7 +63,9 @@ func (r *Root) IssueClient(template x509.Certificate, key *gmcrypto.PublicKey) (
 	return certify(&template, r.Certificate.x.ToX509(), key, r.Key)
 }
 
-func certify(template, issuer *x509.Certificate, key *gmcrypto.PublicKey, issuerKey *gmcrypto.PrivateKey) (*Certificate, error) {
+func certify(
+	template, issuer *x509.Certificate, key *gmcrypto.PublicKey, issuerKey *gmcrypto.PrivateKey,
+) (*Certificate, error) {
 	// nil selects a random serial number
 	template.SerialNumber = nil
 	template.SignatureAlgorithm = smx509.SM2WithSM3
@@ -76,7 +78,10 @@ func certify(template, issuer *x509.Certificate, key *gmcrypto.PublicKey, issuer
 
 // NewRequest returns a PEM-encoded PKCS#10 request for a client certificate.
 func NewRequest(key *gmcrypto.PrivateKey) ([]byte, error) {
-	template := &x509.CertificateRequest{Subject: pkix.Name{CommonName: "client"}, SignatureAlgorithm: smx509.SM2WithSM3}
+	template := &x509.CertificateRequest{
+		Subject:            pkix.Name{CommonName: "client"},
+		SignatureAlgorithm: smx509.SM2WithSM3,
+	}
 	der, err := smx509.CreateCertificateRequest(rand.Reader, template, key.CertificateSigner())
 	if err != nil {
 		return nil, fmt.Errorf("make a certificate request: %w", err)

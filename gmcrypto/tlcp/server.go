@@ -34,7 +34,8 @@ func CheckAuthorities(list []*Certificate) error {
 	for i, c := range list {
 		size += 2 + len(c.x.RawSubject)
 		if size > authoritiesMax {
-			return fmt.Errorf("only the first %d of %d authorities fit in the %d bytes of a request: keep those that issue your clients' certificates", i, len(list), authoritiesMax)
+			return fmt.Errorf("only the first %d of %d authorities fit in the %d bytes of a request: keep those that issue your clients' certificates",
+				i, len(list), authoritiesMax)
 		}
 	}
 	return nil
@@ -90,7 +91,8 @@ type clientHello struct {
 
 func (h *clientHello) parse(body cryptobyte.String) bool {
 	var session, suites, extensions, ignored cryptobyte.String
-	if !body.ReadUint16(&h.version) || !body.ReadBytes(&h.random, randomSize) || !body.ReadUint8LengthPrefixed(&session) || len(session) > sessionIDMax ||
+	if !body.ReadUint16(&h.version) || !body.ReadBytes(&h.random, randomSize) ||
+		!body.ReadUint8LengthPrefixed(&session) || len(session) > sessionIDMax ||
 		!body.ReadUint16LengthPrefixed(&suites) || !body.ReadUint8LengthPrefixed(&h.compressions) {
 		return false
 	}
@@ -99,7 +101,8 @@ func (h *clientHello) parse(body cryptobyte.String) bool {
 		h.suites = append(h.suites, Suite(number))
 	}
 	h.asksRenegotiation = slices.Contains(h.suites, suiteRenegotiation)
-	if !body.Empty() && !body.ReadUint16LengthPrefixed(&extensions) { // the standard defines no extensions, but browsers send those of TLS
+	// the standard defines no extensions, but browsers send those of TLS
+	if !body.Empty() && !body.ReadUint16LengthPrefixed(&extensions) {
 		return false
 	}
 	for !extensions.Empty() {
@@ -144,8 +147,10 @@ func (h *handshake) sendServerFlight(hello *clientHello, own *Identity, cfg Serv
 	if hello.asksRenegotiation {
 		extensions = vector(2, slices.Concat(uint16Bytes(extensionRenegotiation), vector(2, vector(1, nil))))
 	}
-	h.send(typeServerHello, uint16Bytes(version), h.serverRandom, vector(1, nil), uint16Bytes(uint16(h.suite)), []byte{noCompression}, extensions)
-	h.sendCertificates(append([]*Certificate{own.Signing.Certificate, own.Encryption.Certificate}, own.Signing.Issuers...))
+	h.send(typeServerHello, uint16Bytes(version), h.serverRandom, vector(1, nil), uint16Bytes(uint16(h.suite)),
+		[]byte{noCompression}, extensions)
+	h.sendCertificates(append([]*Certificate{own.Signing.Certificate, own.Encryption.Certificate},
+		own.Signing.Issuers...))
 	h.send(typeServerKeyExchange, vector(2, signature))
 	if cfg.AskClients {
 		var names []byte
@@ -189,7 +194,8 @@ func (h *handshake) receiveSecret(own *Identity, certRequested bool) (secret []b
 	}
 	secret, err = own.Encryption.Key.Decrypt(encrypted)
 	if err != nil || len(secret) != secretSize || !bytes.HasPrefix(secret, uint16Bytes(version)) {
-		secret = randomBytes(secretSize) // fails at Finished like any wrong secret: the client learns nothing about the decryption
+		// fails at Finished like any wrong secret: the client learns nothing about the decryption
+		secret = randomBytes(secretSize)
 	}
 	return secret, nil
 }

@@ -106,7 +106,8 @@ type gcm struct {
 
 func (g *gcm) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte {
 	dst = binary.BigEndian.AppendUint64(dst, seq) // a counter cannot repeat, as 64 random bits could
-	return g.aead.Seal(dst, slices.Concat(g.salt, dst[len(dst)-explicitSize:]), plain, additionalData(seq, kind, len(plain)))
+	return g.aead.Seal(dst, slices.Concat(g.salt, dst[len(dst)-explicitSize:]), plain,
+		additionalData(seq, kind, len(plain)))
 }
 
 func (g *gcm) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
@@ -163,8 +164,10 @@ func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	sum := make([]byte, 0, sm3.Size)
 	good := 0
 	for n := shortest; n <= longest; n++ {
-		good |= subtle.ConstantTimeEq(int32(n), int32(claimed)) & subtle.ConstantTimeCompare(c.mac.Sum(sum), data[n:n+sm3.Size])
-		good &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding) // every byte after the matching MAC must be padding
+		good |= subtle.ConstantTimeEq(int32(n),
+			int32(claimed)) & subtle.ConstantTimeCompare(c.mac.Sum(sum), data[n:n+sm3.Size])
+		// every byte after the matching MAC must be padding
+		good &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding)
 		c.mac.Write(data[n : n+1])
 	}
 	if good != 1 {

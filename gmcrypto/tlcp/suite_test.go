@@ -91,7 +91,8 @@ func TestCBCIsNoPaddingOracle(t *testing.T) {
 			p.mac = mac
 
 			got, err := c.expectRecord(recordData)
-			if f, failed := errors.AsType[*alertError](err); spoil < 0 && !bytes.Equal(got, content) || spoil >= 0 && (!failed || f.alert != alertBadRecordMAC) {
+			if f, failed := errors.AsType[*alertError](err); spoil < 0 && !bytes.Equal(got, content) ||
+				spoil >= 0 && (!failed || f.alert != alertBadRecordMAC) {
 				t.Fatalf("padding %d, %s spoilt: %v", padding, name, err)
 			}
 			if first == nil {

@@ -29,7 +29,12 @@ func must[T any](v T, err error) T {
 }
 
 func named(name string) x509.Certificate {
-	return x509.Certificate{Subject: pkix.Name{CommonName: name}, DNSNames: []string{host}, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)}
+	return x509.Certificate{
+		Subject:   pkix.Name{CommonName: name},
+		DNSNames:  []string{host},
+		NotBefore: time.Now().Add(-time.Hour),
+		NotAfter:  time.Now().Add(time.Hour),
+	}
 }
 
 // parties are a server and a client of one root.
@@ -177,7 +182,8 @@ func TestADowngradeIsNoticed(t *testing.T) {
 
 func TestABrowsersHelloInPieces(t *testing.T) {
 	extensions := slices.Concat([]byte{0, 0}, vector(2, []byte(host)), []byte{0xff, 0x01, 0, 1, 0})
-	body := slices.Concat([]byte{1, 1}, helloRandom(), vector(1, randomBytes(32)), vector(2, []byte{0xe0, 0x11, 0xe0, 0x13}), []byte{1, 0}, vector(2, extensions))
+	body := slices.Concat([]byte{1, 1}, helloRandom(), vector(1, randomBytes(32)),
+		vector(2, []byte{0xe0, 0x11, 0xe0, 0x13}), []byte{1, 0}, vector(2, extensions))
 	var said []byte
 	for piece := range slices.Chunk(append([]byte{1}, vector(3, body)...), 3) {
 		said = append(appendHeader(said, recordHandshake, len(piece)), piece...)

@@ -41,7 +41,11 @@ var rooms = []room{
 	{"analyze/intel", []string{"analyze/alert", "analyze/document", "analyze/engine", "capture", "gmcrypto"}, "indicators match what capture saw"},
 	{"analyze/yara", []string{"analyze/alert", "analyze/engine", "capture"}, "YARA reads the files capture saw"},
 	{"analyze", []string{"capture", "gmcrypto"}, "analyze judges events: no network, no Raft"},
-	{"cascade", []string{"gmcrypto", "federation/ledger", "federation/topology", "federation/task"}, "an internal rename must not change the wire, and a relay must pass what it cannot read"},
+	{
+		"cascade",
+		[]string{"gmcrypto", "federation/ledger", "federation/topology", "federation/task"},
+		"an internal rename must not change the wire, and a relay must pass what it cannot read",
+	},
 	{"deploy", []string{"gmcrypto", "federation/durable", "federation/task"}, "deploy gets plain parameters; it must work when the program does not start"},
 	{"node", []string{"gmcrypto", "federation", "capture", "analyze", "cascade", "deploy", "internal/testenv"}, "node is the composition"},
 	{"", []string{"node/cli"}, "main is a door: it calls the CLI and exits"},
@@ -56,27 +60,82 @@ var fences = []struct {
 	{"github.com/emmansun/gmsm", []string{"gmcrypto"}, "one room owns the SM primitives, so a crypto card can replace them"},
 	{"github.com/tjfoc/gmsm", []string{"gmcrypto/crosscheck"}, "the second implementation is for cross-checks only"},
 	{"github.com/quic-go/quic-go", []string{"federation/link"}, "the carrier can change without anyone noticing"},
-	{"github.com/hashicorp/raft", []string{"federation/cluster", "federation/fsm", "federation/link"}, "consensus is an implementation detail of cluster (link only adapts a stream layer)"},
+	{
+		"github.com/hashicorp/raft",
+		[]string{"federation/cluster", "federation/fsm", "federation/link"},
+		"consensus is an implementation detail of cluster (link only adapts a stream layer)",
+	},
 	{"github.com/hashicorp/raft-wal", []string{"federation/cluster"}, "the log store belongs to the group it serves"},
 	{"github.com/hashicorp/memberlist", []string{"federation/gossip", "federation/link"}, "liveness has one owner (link only adapts a transport)"},
-	{"github.com/gopacket/gopacket", []string{"capture/source", "node/feature/assets/portscan"}, "decoded types are ours, so the hot path stays ours; probes are built with it"},
+	{
+		"github.com/gopacket/gopacket",
+		[]string{"capture/source", "node/feature/assets/portscan"},
+		"decoded types are ours, so the hot path stays ours; probes are built with it",
+	},
 	{"github.com/hillu/go-yara", []string{"analyze/yara"}, "cgo stays behind one build tag in one package"},
 	{"github.com/cilium/ebpf", []string{"node/feature/agent/activity"}, "one place loads programs into a kernel"},
 	{"github.com/google/nftables", []string{"node/siem/enforce"}, "only one place may touch a firewall"},
-	{"github.com/goccy/go-yaml", []string{"node/config", "node/feature/website", "analyze/webpage", "node/feature/agent/baseline", "node/soc/plan", "node/feature/response/driver", "capture/event/generate", "capture/normalize", "capture/yamltext", "analyze/dataclass", "analyze/sigma", "analyze/specimen", "analyze/scenario", "analyze/builtin"}, "YAML is read where settings, plans, field names, mapping packs, Sigma rules and scenarios come in"},
+	{
+		"github.com/goccy/go-yaml",
+		[]string{
+			"node/config", "node/feature/website", "analyze/webpage", "node/feature/agent/baseline",
+			"node/soc/plan", "node/feature/response/driver", "capture/event/generate", "capture/normalize",
+			"capture/yamltext", "analyze/dataclass", "analyze/sigma", "analyze/specimen", "analyze/scenario", "analyze/builtin",
+		},
+		"YAML is read where settings, plans, field names, mapping packs, Sigma rules and scenarios come in",
+	},
 	{"github.com/danielgtaylor/huma/v2", []string{"node/api", modules}, "one description of the API, and everything that is made from it"},
 	{"github.com/prometheus/client_golang", []string{"node/infra/telemetry"}, "parts expose plain counters; one place publishes them"},
-	{"google.golang.org/protobuf", []string{"cascade", "node/siem/alertcodec", "capture/logs/push"}, "protobuf is the wire between sites, and of some who push logs"},
-	{"net/http", []string{modules, "node/storage/eventstore/logsql/quietinit", "node/infra/egress", "node/infra/cloudsign", "node/api", "node/console", "node/infra/telemetry", "capture/logs/push", "capture/logs/wef", "node/storage/victorialogs", "node/siem/forward", "node/feature/website", "node/feature/threatintel/client", "node/feature/threatintel/taxii", "node/soc/notify/gateway", "node/auth/user/idp", "node/feature/cloud", "node/feature/response/driver", "node/feature/honeypot/emulator", "node/cli/demo"}, "one API behind two doors, one metrics page, one input for logs, the event store's socket, webhooks, watched websites, feeds of intelligence and TAXII, gateways to people, an identity provider, clouds, devices that act, a decoy, the demo's web server; nothing else listens or calls out"},
+	{
+		"google.golang.org/protobuf",
+		[]string{"cascade", "node/siem/alertcodec", "capture/logs/push"},
+		"protobuf is the wire between sites, and of some who push logs",
+	},
+	{
+		"net/http",
+		[]string{
+			modules,
+			"node/storage/eventstore/logsql/quietinit",
+			"node/infra/egress",
+			"node/infra/cloudsign",
+			"node/api",
+			"node/console",
+			"node/infra/telemetry",
+			"capture/logs/push",
+			"capture/logs/wef",
+			"node/storage/victorialogs",
+			"node/siem/forward",
+			"node/feature/website",
+			"node/feature/threatintel/client",
+			"node/feature/threatintel/taxii",
+			"node/soc/notify/gateway",
+			"node/auth/user/idp",
+			"node/feature/cloud",
+			"node/feature/response/driver",
+			"node/feature/honeypot/emulator",
+			"node/cli/demo",
+		},
+		"one API behind two doors, one metrics page, one input for logs, the event store's socket, " +
+			"webhooks, watched websites, feeds of intelligence and TAXII, gateways to people, an identity " +
+			"provider, clouds, devices that act, a decoy, the demo's web server; nothing else listens or calls out",
+	},
 	{"github.com/xuri/excelize", []string{"analyze/document/table"}, "one place reads the workbooks of others, within limits"},
 	{"github.com/parquet-go/parquet-go", []string{"node/infra/eventexport"}, "one place writes files for other programs"},
 	{"www.velocidex.com/golang/oleparse", []string{"analyze/specimen/dissect"}, "it can be made to loop: it runs in a confined child"},
 	{"github.com/chromedp", []string{"node/feature/website/browser"}, "one place drives a browser, and confines it"},
 	{"github.com/go-webauthn", []string{"node/auth/user/passkey"}, "one place reads what devices sign"},
-	{"github.com/cloudsoda/go-smb2", []string{"node/feature/datasec/fileshare", "capture/logs/smb"}, "shares are opened to classify their files, and to read logs"},
+	{
+		"github.com/cloudsoda/go-smb2",
+		[]string{"node/feature/datasec/fileshare", "capture/logs/smb"},
+		"shares are opened to classify their files, and to read logs",
+	},
 	{"github.com/go-ldap", []string{"node/auth/user/idp"}, "one place asks others who a person is"},
 	{"github.com/coreos/go-oidc", []string{"node/auth/user/idp"}, "one place asks others who a person is"},
-	{"github.com/VictoriaMetrics", []string{"node/storage/victorialogs/child", "node/storage/eventstore/logsql"}, "the store's engine runs in a process of its own; only its language is read elsewhere"},
+	{
+		"github.com/VictoriaMetrics",
+		[]string{"node/storage/victorialogs/child", "node/storage/eventstore/logsql"},
+		"the store's engine runs in a process of its own; only its language is read elsewhere",
+	},
 }
 
 // longFiles names each file over the limit and why it is still one idea.
@@ -237,7 +296,8 @@ func TestLibrariesStayBehindTheirFence(t *testing.T) {
 
 // checkBoltFence allows bbolt to the state machine and to the table and view files of a domain.
 func checkBoltFence(t *testing.T, p pkg, file string) {
-	if within(p.folder(), "federation/fsm") || within(p.folder(), "federation/cluster") || within(p.folder(), "federation/ledger") || p.folder() == "federation/boltfile" {
+	if within(p.folder(), "federation/fsm") || within(p.folder(), "federation/cluster") ||
+		within(p.folder(), "federation/ledger") || p.folder() == "federation/boltfile" {
 		return
 	}
 	if p.folder() == "node/storage/lwwstore" { // a file of its own, which is no part of the replicated state
@@ -390,8 +450,9 @@ type ban struct {
 }
 
 func deterministic(s source) bool {
-	return !s.test && !within(s.path, "federation/fsm/fsmtest") && (within(path.Dir(s.path), "federation/fsm") && path.Base(s.path) != "restore.go" && path.Base(s.path) != "open.go" ||
-		stateTable(s))
+	return !s.test && !within(s.path, "federation/fsm/fsmtest") &&
+		(within(path.Dir(s.path), "federation/fsm") && path.Base(s.path) != "restore.go" && path.Base(s.path) != "open.go" ||
+			stateTable(s))
 }
 
 var bans = []ban{
@@ -399,7 +460,11 @@ var bans = []ban{
 	{"rand.*", deterministic, "apply must give the same result on every replica: randomness comes stamped by the proposer"},
 	{"time.Sleep", func(s source) bool { return s.test }, "a sleeping test is slow when it passes and flaky when it fails: wait for what should happen"},
 	{"os.Exit", func(s source) bool { return !s.test && s.file.Name.Name != "main" }, "only the door exits, so that everything else can clean up"},
-	{"log.*", func(s source) bool { return !s.test && s.file.Name.Name != "quietinit" }, "logging goes through the *slog.Logger a part was given, which redacts"},
+	{
+		"log.*",
+		func(s source) bool { return !s.test && s.file.Name.Name != "quietinit" },
+		"logging goes through the *slog.Logger a part was given, which redacts",
+	},
 	{"os.WriteFile", func(s source) bool {
 		return !s.test && (within(s.path, "federation") || within(s.path, "gmcrypto")) && !within(s.path, "federation/durable")
 	}, "state is written atomically (federation/durable), or a crash leaves half a file"},

@@ -62,7 +62,8 @@ func inPages(t *testing.T, pattern string) (found []string) {
 
 // Most of what the console shows was written by attackers. It stays text because the means to make anything else of it are not there.
 func TestNothingTurnsTextIntoCode(t *testing.T) {
-	for _, use := range inPages(t, `v-html|(inner|outer|insertAdjacent)HTML|document\.write|srcdoc|\beval\(|new Function|javascript:|window\.(onmessage|addEventListener\('message')`) {
+	for _, use := range inPages(t,
+		`v-html|(inner|outer|insertAdjacent)HTML|document\.write|srcdoc|\beval\(|new Function|javascript:|window\.(onmessage|addEventListener\('message')`) {
 		t.Errorf("%s: show it as text", use)
 	}
 	starters := []string{ // each with a list of arguments of its own making

@@ -12,9 +12,11 @@ import (
 var foreign = []string{
 	"analyze/asset", "node/feature/assets/portscan", "node/feature/cloud/provider", "analyze/dnswatch", "analyze/personal", "analyze/scenario",
 	"analyze/document", "analyze/intel/feed", "analyze/intel/guard", "analyze/intel/pattern", "analyze/vuln/catalog", "analyze/vuln/scan",
-	"analyze/intel", "analyze/intel/claim", "analyze/intel/index", "analyze/signature", "analyze/signature/address", "analyze/signature/pcre", "analyze/signature/rule",
+	"analyze/intel", "analyze/intel/claim", "analyze/intel/index",
+	"analyze/signature", "analyze/signature/address", "analyze/signature/pcre", "analyze/signature/rule",
 	"capture/event", "capture/file", "capture/packet", "capture/pipeline", "capture/source", "capture/stream", "capture/yamltext",
-	"cascade/wire", "deploy/bundle", "federation/archive", "federation/archive/fetch", "federation/topology", "gmcrypto/channel", "gmcrypto/identity", "gmcrypto/tlcp", "node/site/backup", "node/config", "node/soc/plan", "node/soc/plan/examples",
+	"cascade/wire", "deploy/bundle", "federation/archive", "federation/archive/fetch", "federation/topology",
+	"gmcrypto/channel", "gmcrypto/identity", "gmcrypto/tlcp", "node/site/backup", "node/config", "node/soc/plan", "node/soc/plan/examples",
 	"node/feature/honeypot/emulator", "node/feature/response/driver", "node/infra/spreadsheet", "node/soc/cases/casefile", "node/soc/report",
 	"analyze/webattack", "analyze/apiwatch", "analyze/dataclass", "node/infra/textextract",
 	"analyze/override", "node/site/policy/rulefile", "node/feature/threatintel/sharing",

@@ -27,7 +27,8 @@ func TestEveryRequirementStandsOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	shown, open := clauseRows(text, "## Shown", "## Open"), clauseRows(text, "## Open", "## Found")
-	if total := fmt.Sprintf("Of %d requirements %d are shown.", requirements, len(shown)); len(shown)+len(open) != requirements || !strings.Contains(string(text), total) {
+	if total := fmt.Sprintf("Of %d requirements %d are shown.", requirements,
+		len(shown)); len(shown)+len(open) != requirements || !strings.Contains(string(text), total) {
 		t.Errorf("%d rows are shown and %d open; the page must have %d and say %q", len(shown), len(open), requirements, total)
 	}
 	reason := regexp.MustCompile(`^(Not built|Not shipped|Not tested|Needs|By design|People's duty|A provider's duty)`)

@@ -36,7 +36,8 @@ func TestNoMutablePackageState(t *testing.T) {
 		written := func(e ast.Expr) {
 			if id := baseIdent(e); id != nil && packageLevel(s.file, id) {
 				if at, ok := vars[owner{path.Dir(s.path), id.Name}]; ok {
-					t.Errorf("%s writes the package variable %s (declared at %s): state belongs to a value someone owns", s.fset.Position(id.Pos()), id.Name, at)
+					t.Errorf(
+						"%s writes the package variable %s (declared at %s): state belongs to a value someone owns", s.fset.Position(id.Pos()), id.Name, at)
 				}
 			}
 		}

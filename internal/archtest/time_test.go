@@ -18,7 +18,8 @@ var ownZones = map[string]string{
 // printsForPeople tells the packages of commands and of their texts.
 func printsForPeople(s source) bool {
 	dir := path.Dir(s.path)
-	return dir == "node/cli" || dir == "node/module/command" || strings.HasSuffix(dir, "mod") || strings.HasSuffix(dir, "text") || strings.HasSuffix(dir, "view")
+	return dir == "node/cli" || dir == "node/module/command" || strings.HasSuffix(dir, "mod") ||
+		strings.HasSuffix(dir, "text") || strings.HasSuffix(dir, "view")
 }
 
 func TestPeopleReadOneTimeZone(t *testing.T) {

@@ -1,7 +1,8 @@
-// Package chinatime defines China Standard Time, UTC+8. It imports nothing of the project, so that every package may use it.
+// Package chinatime defines China Standard Time, UTC+8. It imports nothing of the project, so that every package may
+// use it.
 //
-// The offset is fixed and is no setting: China has no daylight saving time, a machine may lack the time zone database, and all sites must
-// begin their days at the same instant.
+// The offset is fixed and is no setting: China has no daylight saving time, a machine may lack the time zone database,
+// and all sites must begin their days at the same instant.
 package chinatime
 
 import "time"

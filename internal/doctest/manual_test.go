@@ -298,12 +298,23 @@ func TestManualCheckersFindMistakes(t *testing.T) {
 		}},
 		"README":       {unequalTwins, "README.zh-CN.md", block("make build"), []string{block("make all")}},
 		"missing twin": {unequalTwins, "docs/en/a.md", "", nil},
-		"commands": {unknownCommands, "x.md", "`fengsui node` `fengsui help config` `fengsui export v1`\n" + block("a# fengsui node run --data -x '--y' | grep --z # --w\nfengsui went well"), []string{
+		"commands": {unknownCommands, "x.md", "`fengsui node` `fengsui help config` `fengsui export v1`\n" +
+			block("a# fengsui node run --data -x '--y' | grep --z # --w\nfengsui went well"), []string{
 			"`fengsui node\nwalk`", "`fengsui help nothing`", block("fengsui node"), block("sudo fengsui node run \\\n  --fast"), block("# fengsui stop"),
 			block("b# for n in 2 3; do echo $n | fengsui node run --json --fast; done"), block("$ x=$(runuser -u fengsui -- fengsui stop)"),
 		}},
-		"examples in help":         {unknownCommands, "docs/reference/x.md", block("fengsui node run. With --fast"), []string{block("    fengsui node run --fast")}},
-		"words":                    {olderWordsInProse, "docs/en/x.md", "`decoy list` [recommended](weakness.md)\n" + block("lane"), []string{"[Decoys](a.md)", "a second\nperson"}},
+		"examples in help": {
+			unknownCommands,
+			"docs/reference/x.md",
+			block("fengsui node run. With --fast"),
+			[]string{block("    fengsui node run --fast")},
+		},
+		"words": {
+			olderWordsInProse,
+			"docs/en/x.md",
+			"`decoy list` [recommended](weakness.md)\n" + block("lane"),
+			[]string{"[Decoys](a.md)", "a second\nperson"},
+		},
 		"words outside the manual": {olderWordsInProse, "cascade/DESIGN.md", "a stream (`Lane`)", []string{"a lane"}},
 	} {
 		t.Run(title, func(t *testing.T) {

@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// Server is the directory into which deploy/unpack has unpacked a server's Debian packages. Servers are never installed.
+// Server is the directory into which deploy/unpack has unpacked a server's Debian packages. Servers are never
+// installed.
 type Server string
 
 // Unpacked marks a test that needs the named server, and returns its directory under .cache/servers in the checkout. It

@@ -23,13 +23,15 @@ type Status struct {
 	Advertise string    `json:"advertise"`
 	Console   string    `json:"console,omitempty"` // address of the web console; empty if this node has none
 
-	ConsoleNote string          `json:"console_note,omitempty"` // why the console's address serves the API but no pages
-	Halted      []string        `json:"halted,omitempty"`       // streams that accept no more records until an operator resumes them
-	Restarts    []Restart       `json:"restarts,omitempty"`     // services that panicked and were restarted
-	ReadOnly    string          `json:"read_only,omitempty"`    // why the ledger accepts no commands, and since when
-	Keys        string          `json:"keys,omitempty"`         // why the site's keys are not yet in their intended state
-	Revoked     string          `json:"revoked,omitempty"`      // which site no longer admits this node, and since when
-	Clock       string          `json:"clock,omitempty"`        // why deletion by age is paused
+	ConsoleNote string `json:"console_note,omitempty"` // why the console's address serves the API but no pages
+	// streams that accept no more records until an operator resumes them
+	Halted   []string  `json:"halted,omitempty"`
+	Restarts []Restart `json:"restarts,omitempty"`  // services that panicked and were restarted
+	ReadOnly string    `json:"read_only,omitempty"` // why the ledger accepts no commands, and since when
+	// why the site's keys are not yet in their intended state
+	Keys        string          `json:"keys,omitempty"`
+	Revoked     string          `json:"revoked,omitempty"` // which site no longer admits this node, and since when
+	Clock       string          `json:"clock,omitempty"`   // why deletion by age is paused
 	Cluster     ClusterStatus   `json:"cluster"`
 	Parent      *ParentStatus   `json:"parent,omitempty"` // nil at the root of the tree
 	Capture     []CaptureStatus `json:"capture"`
@@ -43,8 +45,9 @@ type Status struct {
 	History     HistoryStatus   `json:"history"`
 	Events      EventsStatus    `json:"events"`
 	Share       []ShareStatus   `json:"share"`
-	Damage      []FileLoss      `json:"damage,omitempty"` // damaged files in the data directory, including those refilled within the last week
-	Limits      []LimitStatus   `json:"limits,omitempty"`
+	// damaged files in the data directory, including those refilled within the last week
+	Damage []FileLoss    `json:"damage,omitempty"`
+	Limits []LimitStatus `json:"limits,omitempty"`
 
 	BlindSpots []BlindSpot `json:"blind_spots" doc:"why this node may miss attacks, the worst first"`
 }
@@ -74,8 +77,9 @@ type LoadStatus struct {
 	FlowBytes        uint64  `json:"shed_flow_bytes"`        // bytes of those flows
 	TrafficMemory    int64   `json:"traffic_memory_bytes"`   // memory held for the traffic under inspection
 	TrafficMemoryMax int64   `json:"traffic_memory_bytes_max"`
-	Evictions        uint64  `json:"traffic_memory_given_way"`   // times a flow had to release memory because the limit was reached
-	EvictedBytes     uint64  `json:"traffic_memory_given_bytes"` // bytes released that way
+	// times a flow had to release memory because the limit was reached
+	Evictions    uint64 `json:"traffic_memory_given_way"`
+	EvictedBytes uint64 `json:"traffic_memory_given_bytes"` // bytes released that way
 }
 
 // ClusterStatus is the node's view of its site's Raft group.
@@ -107,9 +111,11 @@ type ParentStatus struct {
 	Since     time.Time `json:"since"`          // when the current state began
 	Addrs     []string  `json:"addrs"`          // addresses it may be reached at
 	Error     string    `json:"error,omitempty"`
-	Waits     []string  `json:"waits,omitempty"` // record classes that the parent is not accepting, each with the reason
+	// record classes that the parent is not accepting, each with the reason
+	Waits []string `json:"waits,omitempty"`
 
-	DisconnectedSince time.Time `json:"cut_since,omitzero"` // when the site lost its link, the same on every node; zero while connected
+	// when the site lost its link, the same on every node; zero while connected
+	DisconnectedSince time.Time `json:"cut_since,omitzero"`
 	Advice            *Wording  `json:"advice,omitempty" doc:"what to do, where the network is not the reason"`
 }
 
@@ -151,12 +157,13 @@ type AppliedDocument struct {
 
 // PipelineStatus counts the alerts at each stage between detection and the ledger, since this node started.
 type PipelineStatus struct {
-	Alerts     uint64 `json:"alerts"`    // raised by detectors, before aggregation
-	Folded     uint64 `json:"folded"`    // repeats that were aggregated into a count
-	Records    uint64 `json:"records"`   // resulting alert records: first occurrences and aggregates
-	Queued     int    `json:"queued"`    // waiting for the ledger now
-	Spooled    uint64 `json:"spooled"`   // waiting on disk now, because there is no quorum
-	MemoryOnly uint64 `json:"exposed"`   // queued only in memory because the disk accepts nothing; lost if the node stops
+	Alerts  uint64 `json:"alerts"`  // raised by detectors, before aggregation
+	Folded  uint64 `json:"folded"`  // repeats that were aggregated into a count
+	Records uint64 `json:"records"` // resulting alert records: first occurrences and aggregates
+	Queued  int    `json:"queued"`  // waiting for the ledger now
+	Spooled uint64 `json:"spooled"` // waiting on disk now, because there is no quorum
+	// queued only in memory because the disk accepts nothing; lost if the node stops
+	MemoryOnly uint64 `json:"exposed"`
 	Committed  uint64 `json:"committed"` // accepted by the ledger
 	Shed       uint64 `json:"shed"`      // dropped because the queue was full (live capture only)
 }
@@ -193,11 +200,12 @@ type HealthCheck struct {
 
 // InviteRequest asks for a one-time enrolment token.
 type InviteRequest struct {
-	Purpose string        `json:"purpose" enum:"site,node"` // site: a child site. node: an additional node of this site
-	Site    string        `json:"site,omitempty"`           // purpose site: the code the child will have
-	Name    string        `json:"name,omitempty"`           // purpose site: display name. purpose node: node name, "" lets the node choose
-	Approve bool          `json:"approve,omitempty"`        // purpose site: enrol without a further decision
-	TTL     time.Duration `json:"ttl_ns,omitempty"`         // 0 = 24 h; at most 30 days
+	Purpose string `json:"purpose" enum:"site,node"` // site: a child site. node: an additional node of this site
+	Site    string `json:"site,omitempty"`           // purpose site: the code the child will have
+	// purpose site: display name. purpose node: node name, "" lets the node choose
+	Name    string        `json:"name,omitempty"`
+	Approve bool          `json:"approve,omitempty"` // purpose site: enrol without a further decision
+	TTL     time.Duration `json:"ttl_ns,omitempty"`  // 0 = 24 h; at most 30 days
 }
 
 // Invite is an enrolment invite. The token is shown once and never stored in clear text.
@@ -239,18 +247,21 @@ type NodeRemoval struct {
 
 // PolicyRequest issues a policy, or a new version of one.
 type PolicyRequest struct {
-	Kind    string   `json:"kind" minLength:"1"` // ruleset, indicators, blocklist
-	Name    string   `json:"name" minLength:"1"`
-	Targets []string `json:"targets,omitempty"` // site codes, each meaning that site and all below it; empty = the whole subtree
-	Body    []byte   `json:"body,omitempty"`    // base64 in JSON; at most BodyBytesMax
-	Empty   bool     `json:"empty,omitempty"`   // confirms a body without entries, which disables the policy's previous content
+	Kind string `json:"kind" minLength:"1"` // ruleset, indicators, blocklist
+	Name string `json:"name" minLength:"1"`
+	// site codes, each meaning that site and all below it; empty = the whole subtree
+	Targets []string `json:"targets,omitempty"`
+	Body    []byte   `json:"body,omitempty"` // base64 in JSON; at most BodyBytesMax
+	// confirms a body without entries, which disables the policy's previous content
+	Empty bool `json:"empty,omitempty"`
 
 	Shrink   bool   `json:"shrink,omitempty"`   // confirms losing half or more of the entries, or any sites
 	Replaces uint64 `json:"replaces,omitempty"` // refuse unless this is the newest version; 0 = any
 
 	Terms   PolicyTerms  `json:"terms,omitzero"`
 	Rollout *RolloutPlan `json:"rollout,omitempty"` // absent: everywhere at once
-	Force   bool         `json:"force,omitempty"`   // sign even if this node would refuse the policy or it exceeds the cost limit
+	// sign even if this node would refuse the policy or it exceeds the cost limit
+	Force bool `json:"force,omitempty"`
 
 	Files       []PolicyFile `json:"files,omitempty" maxItems:"2000" doc:"instead of a body: files and archives, which become one"`
 	SkipRefused bool         `json:"skip_refused,omitempty" doc:"leave out the signatures and Sigma rules that the engine refuses"`
@@ -316,34 +327,37 @@ type Alert struct {
 	Detected time.Time `json:"detected"` // origin's clock when the detector raised it
 	Received time.Time `json:"received"` // this site's clock when its ledger accepted it
 
-	Detector  string              `json:"detector"` // signature, intel
-	SID       uint32              `json:"sid,omitempty"`
-	GID       uint32              `json:"gid,omitempty"`
-	Rev       uint32              `json:"rev,omitempty"`
-	Msg       string              `json:"msg"`
-	Category  string              `json:"category,omitempty"`
-	Severity  int                 `json:"severity"`        // 1 (worst) to 4, as Suricata
-	Level     int                 `json:"level"`           // the priority shown to users: 1 critical, 2 high, 3 medium, 4 low
-	Asset     string              `json:"asset,omitempty"` // the asset at the origin's own end of the flow, as known to the origin
-	Unit      string              `json:"unit,omitempty"`  // the unit that owns the asset
-	Zone      string              `json:"zone,omitempty"`  // the asset's zone
-	Proto     string              `json:"proto"`
-	AppProto  string              `json:"app_proto,omitempty"`
-	SrcIP     string              `json:"src_ip"`
-	SrcPort   uint16              `json:"src_port,omitempty"`
-	DestIP    string              `json:"dest_ip"`
-	DestPort  uint16              `json:"dest_port,omitempty"`
-	FlowID    uint64              `json:"flow_id,omitempty"`
-	Action    string              `json:"action,omitempty"`
-	Indicator string              `json:"indicator,omitempty"`
-	Rule      string              `json:"rule,omitempty"`   // rule id, for detectors that do not number their rules
-	Entity    string              `json:"entity,omitempty"` // the subject, if it is not an address: host:pc1, user:root
-	Events    []uint64            `json:"events,omitempty"` // event.sequence of the underlying events, stored at the sensor
-	Line      string              `json:"line,omitempty"`   // text of the last of those events
-	Count     uint64              `json:"count"`            // packets or transactions aggregated into the alert
-	First     time.Time           `json:"first"`
-	Last      time.Time           `json:"last"`
-	Metadata  map[string][]string `json:"metadata,omitempty"`
+	Detector string `json:"detector"` // signature, intel
+	SID      uint32 `json:"sid,omitempty"`
+	GID      uint32 `json:"gid,omitempty"`
+	Rev      uint32 `json:"rev,omitempty"`
+	Msg      string `json:"msg"`
+	Category string `json:"category,omitempty"`
+	Severity int    `json:"severity"` // 1 (worst) to 4, as Suricata
+	// the priority shown to users: 1 critical, 2 high, 3 medium, 4 low
+	Level int `json:"level"`
+	// the asset at the origin's own end of the flow, as known to the origin
+	Asset     string `json:"asset,omitempty"`
+	Unit      string `json:"unit,omitempty"` // the unit that owns the asset
+	Zone      string `json:"zone,omitempty"` // the asset's zone
+	Proto     string `json:"proto"`
+	AppProto  string `json:"app_proto,omitempty"`
+	SrcIP     string `json:"src_ip"`
+	SrcPort   uint16 `json:"src_port,omitempty"`
+	DestIP    string `json:"dest_ip"`
+	DestPort  uint16 `json:"dest_port,omitempty"`
+	FlowID    uint64 `json:"flow_id,omitempty"`
+	Action    string `json:"action,omitempty"`
+	Indicator string `json:"indicator,omitempty"`
+	Rule      string `json:"rule,omitempty"`   // rule id, for detectors that do not number their rules
+	Entity    string `json:"entity,omitempty"` // the subject, if it is not an address: host:pc1, user:root
+	// event.sequence of the underlying events, stored at the sensor
+	Events   []uint64            `json:"events,omitempty"`
+	Line     string              `json:"line,omitempty"` // text of the last of those events
+	Count    uint64              `json:"count"`          // packets or transactions aggregated into the alert
+	First    time.Time           `json:"first"`
+	Last     time.Time           `json:"last"`
+	Metadata map[string][]string `json:"metadata,omitempty"`
 	parties.Roles
 }
 
@@ -363,7 +377,8 @@ type AlertFilter struct {
 type AlertPage struct {
 	Alerts []Alert `json:"alerts"`
 	Next   string  `json:"next,omitempty"`
-	Unread uint64  `json:"unread,omitempty"` // records skipped because their files are damaged; they are repaired if another node has a copy
+	// records skipped because their files are damaged; they are repaired if another node has a copy
+	Unread uint64 `json:"unread,omitempty"`
 }
 
 // AlertID is the short form of an alert, used for counting. It identifies the record at every site.

@@ -24,19 +24,25 @@ type AuditFilter struct {
 // Matches reports whether an audit entry passes the filter.
 func (f *AuditFilter) Matches(l *AuditLine) bool {
 	contains := func(part string, texts ...string) bool {
-		return part == "" || slices.ContainsFunc(texts, func(t string) bool { return strings.Contains(strings.ToLower(t), strings.ToLower(part)) })
+		return part == "" ||
+			slices.ContainsFunc(texts, func(t string) bool {
+				return strings.Contains(strings.ToLower(t), strings.ToLower(part))
+			})
 	}
-	return !l.At.Before(f.Since) && (f.Until.IsZero() || l.At.Before(f.Until)) && (f.Kind == 0 || f.Kind == l.Kind) && (f.Site == "" || f.Site == l.Site) &&
-		(f.Topic == "" || slices.Contains(l.Topics, f.Topic)) && contains(f.Actor, l.Actor, l.Name) && contains(f.Text, l.Actor, l.Name, l.From, l.Object, l.ObjectName, l.What, l.Refused)
+	return !l.At.Before(f.Since) && (f.Until.IsZero() || l.At.Before(f.Until)) && (f.Kind == 0 || f.Kind == l.Kind) &&
+		(f.Site == "" || f.Site == l.Site) &&
+		(f.Topic == "" || slices.Contains(l.Topics, f.Topic)) && contains(f.Actor, l.Actor, l.Name) &&
+		contains(f.Text, l.Actor, l.Name, l.From, l.Object, l.ObjectName, l.What, l.Refused)
 }
 
 // AuditLine is one audit entry: the actor, the requested action and its outcome.
 type AuditLine struct {
-	Site       string      `json:"site"` // the site that recorded it
-	Seq        uint64      `json:"seq"`
-	Position   uint64      `json:"position"` // position among all entries at the answering site
-	At         time.Time   `json:"at"`
-	Actor      string      `json:"actor"`           // "part" (a service), "stranger" (unauthenticated), or kind and number: "operator 1000"
+	Site     string    `json:"site"` // the site that recorded it
+	Seq      uint64    `json:"seq"`
+	Position uint64    `json:"position"` // position among all entries at the answering site
+	At       time.Time `json:"at"`
+	// "part" (a service), "stranger" (unauthenticated), or kind and number: "operator 1000"
+	Actor      string      `json:"actor"`
 	Roles      []user.Role `json:"roles,omitempty"` // the actor's roles at the time
 	Name       string      `json:"name,omitempty"`  // the actor's name; known only at the actor's own site
 	From       string      `json:"from,omitempty"`  // the actor's address; known only at the actor's own site

@@ -39,12 +39,19 @@ func (c *Caller) SessionIn(users *user.Service, markActive bool) (*user.Session,
 }
 
 func noCertificateProblem() *Problem {
-	return Problemf(CodeRefused, "plug the key in, and open the page anew in a browser that speaks TLCP", "this connection shows no SM2 certificate")
+	return Problemf(CodeRefused, "plug the key in, and open the page anew in a browser that speaks TLCP",
+		"this connection shows no SM2 certificate")
 }
 
 func certificateRoutes(s *Router) {
 	people := s.Core.Users
-	login := Operation{Method: "POST", Path: RouteLoginCertificate, ID: "login-certificate", Open: true, Summary: "Log in: the connection's SM2 certificate as the second factor"}
+	login := Operation{
+		Method:  "POST",
+		Path:    RouteLoginCertificate,
+		ID:      "login-certificate",
+		Open:    true,
+		Summary: "Log in: the connection's SM2 certificate as the second factor",
+	}
 	handleSessionChange(s, login, func(ctx context.Context, in *Body[Ticket], who *Caller) (string, LoginStep, error) {
 		if who.Certificate == nil {
 			return "", LoginStep{}, noCertificateProblem()
@@ -52,7 +59,14 @@ func certificateRoutes(s *Router) {
 		w, err := people.AnswerCertificate(ctx, in.Body.Ticket, who.Certificate, who.From)
 		return w.Token, nextLoginStep(w), err
 	})
-	bind := Operation{Method: "POST", Path: RouteFactorCertificate, ID: "bind-certificate", Person: true, Recent: true, Summary: "Bind the connection's SM2 certificate as a second factor"}
+	bind := Operation{
+		Method:  "POST",
+		Path:    RouteFactorCertificate,
+		ID:      "bind-certificate",
+		Person:  true,
+		Recent:  true,
+		Summary: "Bind the connection's SM2 certificate as a second factor",
+	}
 	Handle(s, "me", bind, func(ctx context.Context, in *Body[CertificateFactor]) (RecoveryCodes, error) {
 		who := CallerOf(ctx)
 		if who.Certificate == nil {
@@ -70,9 +84,11 @@ func (ro *Router) issueClientCertificate(ctx context.Context, r TokenRequest) (T
 	if err != nil {
 		return Token{}, Problemf(CodeBadRequest, "make one with: fengsui certificate request", "%v", err)
 	}
-	c, err := ro.Core.SM2.IssueClient(r.Name, key, Days(r.Days)) // not the owner's name: TLCP sends certificates in clear text
+	// not the owner's name: TLCP sends certificates in clear text
+	c, err := ro.Core.SM2.IssueClient(r.Name, key, Days(r.Days))
 	if err != nil {
 		return Token{}, err
 	}
-	return Token{Certificate: string(c.PEM())}, accountProblem(ro.Core.Users.GrantCertificate(ctx, CallerOf(ctx).Session.Account.Number, r.Name, r.Rights, c))
+	return Token{Certificate: string(c.PEM())}, accountProblem(ro.Core.Users.GrantCertificate(ctx,
+		CallerOf(ctx).Session.Account.Number, r.Name, r.Rights, c))
 }

@@ -36,7 +36,11 @@ func NewClient(socket string) *Client {
 		var d net.Dialer
 		return d.DialContext(ctx, "unix", socket)
 	}
-	return &Client{socket: socket, base: "http://node", http: &http.Client{Transport: &http.Transport{DialContext: dial, DisableCompression: true}}}
+	return &Client{
+		socket: socket,
+		base:   "http://node",
+		http:   &http.Client{Transport: &http.Transport{DialContext: dial, DisableCompression: true}},
+	}
 }
 
 // Close drops idle connections.
@@ -406,7 +410,8 @@ func (c *Client) roundTrip(req *http.Request) (*http.Response, error) {
 	defer res.Body.Close()
 	var p Problem
 	if err := json.NewDecoder(io.LimitReader(res.Body, lineBytesMax)).Decode(&p); err != nil || p.Code == "" {
-		return nil, Problemf(CodeUnreadable, "is the node of the same version?", "the node answered %s with status %d", req.URL.Path, res.StatusCode)
+		return nil, Problemf(CodeUnreadable, "is the node of the same version?", "the node answered %s with status %d",
+			req.URL.Path, res.StatusCode)
 	}
 	if p.Code == CodeLogin {
 		p.Message = "the node does not know this token or certificate"
@@ -424,7 +429,8 @@ func (c *Client) transportError(ctx context.Context, err error) error {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ECONNREFUSED):
 		return Problemf(CodeNotRunning, "start it with: fengsui node run", "no node is running on %s", c.socket)
 	case errors.Is(err, fs.ErrPermission):
-		return Problemf(CodeNotAllowed, "run the command as the user that runs the node, or as root", "may not open %s", c.socket)
+		return Problemf(CodeNotAllowed, "run the command as the user that runs the node, or as root",
+			"may not open %s", c.socket)
 	default:
 		return Problemf(CodeInterrupted, "", "call the node on %s: %v", c.socket, err)
 	}
@@ -437,7 +443,9 @@ func (c *Client) Download(ctx context.Context, route string, r any, w io.Writer)
 }
 
 // DownloadWithHeader is like Download, but first passes the response header to the callback.
-func (c *Client) DownloadWithHeader(ctx context.Context, route string, r any, w io.Writer, header func(http.Header)) error {
+func (c *Client) DownloadWithHeader(
+	ctx context.Context, route string, r any, w io.Writer, header func(http.Header),
+) error {
 	res, err := c.Send(ctx, http.MethodPost, route, nil, r)
 	if err != nil {
 		return err

@@ -49,7 +49,8 @@ func checkQueryRanges(o *huma.Operation, query url.Values) *Problem {
 
 func isTimeSchema(s *huma.Schema) bool { return s != nil && s.Format == "date-time" }
 
-// checkTimeRanges refuses a reversed range. A time that is missing or zero leaves the range open; a malformed one is refused by the schema.
+// checkTimeRanges refuses a reversed range. A time that is missing or zero leaves the range open; a malformed one is
+// refused by the schema.
 func checkTimeRanges(timeText func(name string) string) *Problem {
 	for _, names := range timeRanges {
 		startText, endText := timeText(names[0]), timeText(names[1])
@@ -77,7 +78,8 @@ func (ro *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
 		return Problemf(CodeBadRequest, "", "read the body as JSON: %v", err)
 	}
 	o := OperationOf(ctx)
-	// A failed login must reach the audit whatever its name is, and another platform's report must not be lost over its title.
+	// A failed login must reach the audit whatever its name is, and another platform's report must not be lost over its
+	// title.
 	anyNames := o.Open || o.Platform || o.AnyNames
 	checker := bodyChecker{schemas: ro.Huma.OpenAPI().Components.Schemas, checkNames: !anyNames}
 	return checker.checkValue(declared.Content[jsonType].Schema, value)

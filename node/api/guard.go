@@ -45,7 +45,8 @@ func requireWellFormed(ctx huma.Context, next func(huma.Context)) {
 func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		return Problemf(CodeBadRequest, "", "the query is malformed: %v", err) // ignoring a filter would return the wrong results
+		// ignoring a filter would return the wrong results
+		return Problemf(CodeBadRequest, "", "the query is malformed: %v", err)
 	}
 	for _, p := range o.Parameters {
 		values := query[p.Name]
@@ -63,7 +64,8 @@ func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 		}
 	}
 	if r.Header.Get("If-Match") != "" { // ignoring it would overwrite data that the caller wants to protect
-		return Problemf(CodeBadRequest, "send the revision that you have read in the body: the ledger compares it", "If-Match is not taken")
+		return Problemf(CodeBadRequest, "send the revision that you have read in the body: the ledger compares it",
+			"If-Match is not taken")
 	}
 	return nil
 }
@@ -120,7 +122,8 @@ func checkJSON(text []byte) *Problem {
 	w.UseNumber()
 	switch err := w.walkValue(0); {
 	case errors.Is(err, errJSONTooComplex):
-		return Problemf(CodeTooLarge, "", "a body may be %d levels deep and hold %d values", jsonDepthMax, JSONValuesMax)
+		return Problemf(CodeTooLarge, "", "a body may be %d levels deep and hold %d values", jsonDepthMax,
+			JSONValuesMax)
 	case err != nil:
 		return Problemf(CodeBadRequest, "", "read the body as JSON: %v", err)
 	}
@@ -169,9 +172,11 @@ func (w *jsonWalk) walkValue(depth int) error {
 // own files.
 func (ro *Router) CheckPath(ctx context.Context, path string) error {
 	if !filepath.IsAbs(path) {
-		return Problemf(CodeBadRequest, "the node has another working directory than you", "the path %q is not absolute", path)
+		return Problemf(CodeBadRequest, "the node has another working directory than you",
+			"the path %q is not absolute", path)
 	}
-	if CallerOf(ctx).Local() || slices.ContainsFunc(ro.Core.Directories, func(dir string) bool { return isWithinDir(dir, path) }) {
+	if CallerOf(ctx).Local() ||
+		slices.ContainsFunc(ro.Core.Directories, func(dir string) bool { return isWithinDir(dir, path) }) {
 		return nil
 	}
 	hint := "the node's operator names such directories in console.directories"
@@ -278,7 +283,8 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 	case o.Need == "" && !o.Whole:
 		return nil
 	case len(c.Session.Todo) > 0:
-		return Problemf(CodeNotAllowed, "first of all: "+c.Session.Todo[0], "a password of one's own and a second factor come before everything else")
+		return Problemf(CodeNotAllowed, "first of all: "+c.Session.Todo[0],
+			"a password of one's own and a second factor come before everything else")
 	case o.Need != "" && !c.Session.Account.May(o.Need):
 		return Problemf(CodeNotAllowed, "", "this takes the right %q, which none of your roles has", o.Need)
 	}

@@ -45,8 +45,15 @@ func TestPathsFromTheNetworkStayInTheirDirectories(t *testing.T) {
 	}
 	s := &Router{Core: Core{Directories: []string{dir}}}
 	for path, want := range map[string]bool{
-		dir: true, dir + "/new/export": true,
-		"/etc/cron.d/x": false, dir + "x/y": false, dir + "/../x": false, dir + "/out/x": false, dir + "/out/../x": false, dir + "/\x00": false, "export": false,
+		dir:                 true,
+		dir + "/new/export": true,
+		"/etc/cron.d/x":     false,
+		dir + "x/y":         false,
+		dir + "/../x":       false,
+		dir + "/out/x":      false,
+		dir + "/out/../x":   false,
+		dir + "/\x00":       false,
+		"export":            false,
 	} {
 		if err := s.CheckPath(WithCaller(t.Context(), &Caller{Session: &user.Session{}}), path); (err == nil) != want {
 			t.Errorf("%q: %v", path, err)

@@ -51,7 +51,8 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	case first:
 		ro.runAttempt(a, ctx, next)
 	case a.requestHash != request:
-		Refuse(w, Problemf(CodeKeyReused, "draw a new key for each request", "this %s came with another request before", HeaderKey))
+		Refuse(w, Problemf(CodeKeyReused, "draw a new key for each request",
+			"this %s came with another request before", HeaderKey))
 		return
 	default:
 		w.Header().Set(headerReplayed, "true")
@@ -68,14 +69,16 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 // Calls of third-party platforms can be repeated without one.
 func acceptsIdempotencyKey(o *huma.Operation) bool {
 	ours, _ := o.Metadata[MetaOperation].(*Operation)
-	return o.Method != http.MethodGet && ours != nil && !ours.Open && !ours.Reads && !ours.Streams && !ours.Platform && respondsWithJSON(o)
+	return o.Method != http.MethodGet && ours != nil && !ours.Open && !ours.Reads && !ours.Streams && !ours.Platform &&
+		respondsWithJSON(o)
 }
 
 // runAttempt performs a write. It continues if the caller disconnects, so that the response is ready when the caller
 // retries.
 func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Context)) {
 	response := newRecording()
-	Refuse(response, Problemf(CodeInternal, "this is a bug: please report it", "the call broke inside the node")) // remains the response if the handler panics
+	// remains the response if the handler panics
+	Refuse(response, Problemf(CodeInternal, "this is a bug: please report it", "the call broke inside the node"))
 	defer func() { ro.attempts.end(a, response) }()
 
 	detached, cancel := context.WithCancel(context.WithoutCancel(ctx.Context()))
@@ -113,7 +116,8 @@ func (at *attempts) begin(key string, request [32]byte, now time.Time) (a *attem
 	at.mu.Lock()
 	defer at.mu.Unlock()
 	old := 0
-	for ; old < len(at.completed) && (at.bytes > cachedResponseBytesMax || now.Sub(at.completed[old].began) > cachedResponseTTL); old++ {
+	for ; old < len(at.completed) &&
+		(at.bytes > cachedResponseBytesMax || now.Sub(at.completed[old].began) > cachedResponseTTL); old++ {
 		at.bytes -= at.completed[old].size()
 		delete(at.byKey, at.completed[old].key)
 	}
@@ -172,7 +176,12 @@ func (r *recording) sendTo(w http.ResponseWriter) {
 // describeHeaders adds the headers of the idempotent and etag middleware to an operation in the OpenAPI document.
 func describeHeaders(o *huma.Operation) {
 	header := func(name, text string) {
-		o.Parameters = append(o.Parameters, &huma.Param{Name: name, In: "header", Description: text, Schema: &huma.Schema{Type: huma.TypeString}})
+		o.Parameters = append(o.Parameters, &huma.Param{
+			Name:        name,
+			In:          "header",
+			Description: text,
+			Schema:      &huma.Schema{Type: huma.TypeString},
+		})
 	}
 	switch {
 	case acceptsIdempotencyKey(o):

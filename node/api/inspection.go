@@ -15,7 +15,10 @@ type Wording struct {
 
 // Wordingf fills the same values into both languages. An error among them is translated for the Chinese text.
 func Wordingf(zh, en string, args ...any) Wording {
-	return Wording{ZH: fmt.Sprintf(zh, i18n.Printer{Language: i18n.Chinese}.Arguments(args)...), EN: fmt.Sprintf(en, args...)}
+	return Wording{
+		ZH: fmt.Sprintf(zh, i18n.Printer{Language: i18n.Chinese}.Arguments(args)...),
+		EN: fmt.Sprintf(en, args...),
+	}
 }
 
 // In returns the Chinese text for "zh", else the English.

@@ -37,8 +37,9 @@ func preferredLanguage(header string) (best i18n.Language, named bool) {
 	return best, bestWeight > 0
 }
 
-// Localized adds the message's id, its parameters and its translation to the problems of next, for callers that send Accept-Language. It works on the
-// finished answer, so it also covers refusals made before the router and answers that are replayed under an Idempotency-Key.
+// Localized adds the message's id, its parameters and its translation to the problems of next, for callers that send
+// Accept-Language. It works on the finished answer, so it also covers refusals made before the router and answers that
+// are replayed under an Idempotency-Key.
 func Localized(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if language, named := preferredLanguage(r.Header.Get(headerLanguage)); named {
@@ -88,7 +89,11 @@ func translateAudit(ctx huma.Context, _ string, v any) (any, error) {
 	}
 	for i := range lines {
 		l := &lines[i]
-		l.ZH = &AuditText{Object: audit.ChineseObject(l.Object), Name: audit.ChineseName(l.Actor, l.Name), Refused: audit.ChineseRefusal(l.Refused)}
+		l.ZH = &AuditText{
+			Object:  audit.ChineseObject(l.Object),
+			Name:    audit.ChineseName(l.Actor, l.Name),
+			Refused: audit.ChineseRefusal(l.Refused),
+		}
 		l.ZH.Action, l.ZH.Detail = audit.ChineseAction(l.Kind, l.What)
 	}
 	return lines, nil
@@ -105,7 +110,12 @@ func languageRoutes(s *Router) {
 		Body     Messages
 	}
 	Handle(s, "node", Operation{
-		Method: "POST", Path: RouteTranslations, ID: "translate", Reads: true, Asleep: true, BodyMax: translationBytesMax,
+		Method:  "POST",
+		Path:    RouteTranslations,
+		ID:      "translate",
+		Reads:   true,
+		Asleep:  true,
+		BodyMax: translationBytesMax,
 		Summary: "Translate messages of the node; unknown ones come back unchanged",
 	}, func(_ context.Context, in *request) (Messages, error) {
 		language, _ := preferredLanguage(in.Language)

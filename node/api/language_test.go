@@ -36,7 +36,9 @@ func localizedHandler() http.Handler {
 			return "", Problemf(CodeRefused, "", "there is no group %q", "log in")
 		})
 		Handle(s, "test", Operation{Method: "GET", Path: RouteAudit, ID: "audit"}, func(context.Context, *NoInput) ([]AuditLine, error) {
-			return []AuditLine{{Kind: audit.KindEvent, Actor: "operator 0", Name: "root at n1", Object: "user 3", What: "call: add-user", Refused: "not_allowed"}}, nil
+			return []AuditLine{
+				{Kind: audit.KindEvent, Actor: "operator 0", Name: "root at n1", Object: "user 3", What: "call: add-user", Refused: "not_allowed"},
+			}, nil
 		})
 	})))
 }

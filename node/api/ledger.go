@@ -5,17 +5,21 @@ import "time"
 // Balance is the reconciliation of one origin's stream of one class at this site: produced = delivered + shed +
 // pending.
 type Balance struct {
-	Origin    string `json:"origin"`
-	Epoch     uint32 `json:"epoch"`
-	Class     string `json:"class"`
-	Produced  uint64 `json:"produced"`  // records known to this ledger
-	Shed      uint64 `json:"shed"`      // dropped because of the quota
-	Delivered uint64 `json:"delivered"` // acknowledged by the parent; equals Produced at the top site, which has no parent
+	Origin   string `json:"origin"`
+	Epoch    uint32 `json:"epoch"`
+	Class    string `json:"class"`
+	Produced uint64 `json:"produced"` // records known to this ledger
+	Shed     uint64 `json:"shed"`     // dropped because of the quota
+	// acknowledged by the parent; equals Produced at the top site, which has no parent
+	Delivered uint64 `json:"delivered"`
 	Pending   uint64 `json:"pending"`
-	Signed    uint64 `json:"signed"`             // the origin has signed everything up to this record; 0: no signature received yet
-	Branches  int    `json:"strands"`            // unbroken stretches held here: 1, unless records are missing or an old copy of the origin was started
-	Disputed  uint64 `json:"disputed,omitempty"` // record at which the origin signed a chain head that differs from the one here; 0: none
-	Halted    bool   `json:"halted,omitempty"`   // no more records are accepted until an operator resumes the stream
+	// the origin has signed everything up to this record; 0: no signature received yet
+	Signed uint64 `json:"signed"`
+	// unbroken stretches held here: 1, unless records are missing or an old copy of the origin was started
+	Branches int `json:"strands"`
+	// record at which the origin signed a chain head that differs from the one here; 0: none
+	Disputed uint64 `json:"disputed,omitempty"`
+	Halted   bool   `json:"halted,omitempty"` // no more records are accepted until an operator resumes the stream
 }
 
 // Receipt is a signed statement by a site above that it holds a stream up to a given record.
@@ -61,13 +65,14 @@ type HistoryStatus struct {
 	Segments uint64 `json:"segments"`
 	Bytes    uint64 `json:"bytes"`
 	Quota    uint64 `json:"quota_bytes"`
-	Days     int    `json:"days"` // days that fit in the quota at the rate of the last 30 days; -1: too early to estimate
-	Waiting  uint64 `json:"waiting"`
-	Missing  uint64 `json:"missing"` // segments that this node still has to fetch
-	Damaged  int    `json:"damaged"` // segments under repair
-	Shed     uint64 `json:"shed"`    // records dropped for lack of space before their retention ended
-	Alarm    string `json:"alarm,omitempty"`
-	Error    string `json:"error,omitempty"`
+	// days that fit in the quota at the rate of the last 30 days; -1: too early to estimate
+	Days    int    `json:"days"`
+	Waiting uint64 `json:"waiting"`
+	Missing uint64 `json:"missing"` // segments that this node still has to fetch
+	Damaged int    `json:"damaged"` // segments under repair
+	Shed    uint64 `json:"shed"`    // records dropped for lack of space before their retention ended
+	Alarm   string `json:"alarm,omitempty"`
+	Error   string `json:"error,omitempty"`
 
 	Parts []HistoryShare `json:"parts"` // usage by site, largest first
 }

@@ -64,7 +64,9 @@ func withLegacyRoutes(next http.Handler) http.Handler {
 	paths := map[string]bool{}
 	for _, route := range legacyRoutes() {
 		method, path, _ := strings.Cut(route.pattern, " ")
-		mux.HandleFunc(method+" "+LegacyPrefix+path, func(w http.ResponseWriter, r *http.Request) { route.serve(next, w, r) })
+		mux.HandleFunc(method+" "+LegacyPrefix+path, func(w http.ResponseWriter, r *http.Request) {
+			route.serve(next, w, r)
+		})
 		paths[path] = true
 	}
 	for path := range paths {

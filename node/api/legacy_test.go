@@ -42,7 +42,8 @@ func TestFirstRoutes(t *testing.T) {
 	f("POST /v1/query", `{"Scope":"subtree","limit":null}`, `/api/v1/query {"expr":"*","scope":"subtree"}`, 200, `{"rows":[{"class":"alarm","epoch":0}]}`,
 		200, `{"rows":[{"class":"alert","epoch":0}]}`)
 	f("POST /v1/policies", `{"kind":"k"}`, `/api/v1/policies {"empty":true,"force":true,"kind":"k","shrink":true}`, 200, "{}", 200, "{}")
-	f("GET /v1/alerts?limit=0", "", "/api/v1/alerts?limit=0", 422, `{"code":"bad_request","detail":"too small"}`, 400, `{"code":"bad_request","message":"too small"}`)
+	f("GET /v1/alerts?limit=0", "", "/api/v1/alerts?limit=0", 422, `{"code":"bad_request","detail":"too small"}`, 400,
+		`{"code":"bad_request","message":"too small"}`)
 	f("GET /v1/alerts?q=sid%3Dx", "", "", 200, "", 400, `column 5: sid is a number`)
 	f("POST /v1/invites", "{} {}", "", 200, "", 400, "more than one value")
 	f("PUT /v1/status", "", "", 200, "", 405, `"bad_method"`)

@@ -37,7 +37,8 @@ type RuleOverride struct {
 	Reason   string `json:"reason,omitempty" doc:"for the first that failed"`
 }
 
-// OverrideRequest changes this site's overrides. One that is added replaces an earlier one of the same sort for the same selector.
+// OverrideRequest changes this site's overrides. One that is added replaces an earlier one of the same sort for the
+// same selector.
 type OverrideRequest struct {
 	Name   string       `json:"name,omitempty" maxLength:"64" doc:"of the policy; absent: local"`
 	Add    []string     `json:"add,omitempty" maxItems:"1000" doc:"lines such as: disable 2019401 # too noisy"`

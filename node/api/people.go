@@ -117,14 +117,15 @@ type OwnAlert struct {
 // Glimpse is an overview of the tree for a user who is still setting up an account. It contains no addresses and no
 // alert details.
 type Glimpse struct {
-	Sites         []GlimpseSite `json:"sites"`  // this one first
-	Alerts        uint64        `json:"alerts"` // alerts received at this site
-	Shed          uint64        `json:"shed"`
-	LatencyMillis float64       `json:"climb_ms"`         // median time from detector to this ledger, over the newest alerts
-	Origin        string        `json:"origin,omitempty"` // origin of the newest alert
-	Detected      time.Time     `json:"detected,omitzero"`
-	Issued        time.Time     `json:"issued,omitzero"` // when the newest policy was issued
-	Applied       int           `json:"applied"`         // nodes that have applied that policy
+	Sites  []GlimpseSite `json:"sites"`  // this one first
+	Alerts uint64        `json:"alerts"` // alerts received at this site
+	Shed   uint64        `json:"shed"`
+	// median time from detector to this ledger, over the newest alerts
+	LatencyMillis float64   `json:"climb_ms"`
+	Origin        string    `json:"origin,omitempty"` // origin of the newest alert
+	Detected      time.Time `json:"detected,omitzero"`
+	Issued        time.Time `json:"issued,omitzero"` // when the newest policy was issued
+	Applied       int       `json:"applied"`         // nodes that have applied that policy
 }
 
 // GlimpseSite is one site in a Glimpse.

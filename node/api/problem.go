@@ -21,22 +21,23 @@ type Code string
 
 // Codes of problems.
 const (
-	CodeBadRequest  Code = "bad_request"   // the request is invalid
-	CodeNotFound    Code = "not_found"     // no such site, policy, job, route
-	CodeConflict    Code = "conflict"      // the state forbids it
-	CodeRefused     Code = "refused"       // rules of the system forbid it
-	CodeTooLarge    Code = "too_large"     // over a size limit
-	CodeNoQuorum    Code = "no_quorum"     // the site has no leader or no majority: read-only
-	CodeUnavailable Code = "unavailable"   // the service is not running
-	CodeIncomplete  Code = "incomplete"    // a strict query got a partial answer
-	CodeBusy        Code = "busy"          // too many calls or jobs at once
-	CodeTimeout     Code = "timeout"       // the call may still take effect
-	CodeInternal    Code = "internal"      // a fault in the node
-	CodeNotAllowed  Code = "not_allowed"   // the caller lacks the right
-	CodeLogin       Code = "login"         // not logged in, or the session has ended
-	CodeDenied      Code = "denied"        // wrong CAPTCHA, password or code; the hint names which
-	CodeLocked      Code = "locked"        // the session waits for a factor; the user's input is kept
-	CodeDone        Code = "already_done"  // an earlier attempt under this Idempotency-Key took effect, and its answer is lost
+	CodeBadRequest  Code = "bad_request" // the request is invalid
+	CodeNotFound    Code = "not_found"   // no such site, policy, job, route
+	CodeConflict    Code = "conflict"    // the state forbids it
+	CodeRefused     Code = "refused"     // rules of the system forbid it
+	CodeTooLarge    Code = "too_large"   // over a size limit
+	CodeNoQuorum    Code = "no_quorum"   // the site has no leader or no majority: read-only
+	CodeUnavailable Code = "unavailable" // the service is not running
+	CodeIncomplete  Code = "incomplete"  // a strict query got a partial answer
+	CodeBusy        Code = "busy"        // too many calls or jobs at once
+	CodeTimeout     Code = "timeout"     // the call may still take effect
+	CodeInternal    Code = "internal"    // a fault in the node
+	CodeNotAllowed  Code = "not_allowed" // the caller lacks the right
+	CodeLogin       Code = "login"       // not logged in, or the session has ended
+	CodeDenied      Code = "denied"      // wrong CAPTCHA, password or code; the hint names which
+	CodeLocked      Code = "locked"      // the session waits for a factor; the user's input is kept
+	// an earlier attempt under this Idempotency-Key took effect, and its answer is lost
+	CodeDone        Code = "already_done"
 	CodeKeyReused   Code = "key_reused"    // the Idempotency-Key belongs to another request
 	CodeUntrusted   Code = "untrusted"     // client side: the node's certificate is not trusted
 	CodeBadMethod   Code = "bad_method"    // the route exists, the method does not
@@ -81,7 +82,13 @@ func (p *Problem) MarshalJSON() ([]byte, error) {
 	if len(detail) > detailBytesMax {
 		detail = strings.ToValidUTF8(detail[:detailBytesMax], "") + "…"
 	}
-	return json.Marshal(problemDocument{Title: http.StatusText(p.GetStatus()), Status: p.GetStatus(), Detail: detail, Code: p.Code, Hint: p.Hint})
+	return json.Marshal(problemDocument{
+		Title:  http.StatusText(p.GetStatus()),
+		Status: p.GetStatus(),
+		Detail: detail,
+		Code:   p.Code,
+		Hint:   p.Hint,
+	})
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -228,15 +235,18 @@ func LedgerProblem(err error) error {
 		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "wait, or look at: fengsui node status"), "%v", readOnly)
 	}
 	var code *wire.Error
-	if !errors.As(err, &code) || errors.Is(err, idempotency.ErrDone) || errors.Is(err, idempotency.ErrOutcomeUnknown) { // Router.Problem converts these
+	// Router.Problem converts these
+	if !errors.As(err, &code) || errors.Is(err, idempotency.ErrDone) || errors.Is(err, idempotency.ErrOutcomeUnknown) {
 		return err
 	}
 	if errors.Is(err, cluster.ErrLowSpace) {
-		return Problemf(CodeUnavailable, "make room on the disk of the site's leader; nothing accepted is lost", "%v", err)
+		return Problemf(CodeUnavailable, "make room on the disk of the site's leader; nothing accepted is lost", "%v",
+			err)
 	}
 	switch code.Code {
 	case wire.CodeUnavailable, wire.CodeBusy:
-		return Problemf(CodeNoQuorum, "the site has no leader or no majority now: wait, or look at: fengsui node status", "%v", err)
+		return Problemf(CodeNoQuorum,
+			"the site has no leader or no majority now: wait, or look at: fengsui node status", "%v", err)
 	case wire.CodeNotFound:
 		return Problemf(CodeNotFound, "", "%v", err)
 	case wire.CodeMalformed, wire.CodeQuery, wire.CodeTooLarge:

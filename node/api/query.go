@@ -4,19 +4,24 @@ import "time"
 
 // QueryRequest is a query to this site and the sites below it.
 type QueryRequest struct {
-	Expr     string        `json:"expr" maxLength:"16384"`                      // LogsQL
-	Store    string        `json:"store,omitempty" enum:",alerts,events,logs"`  // the store to search; "" = alerts
-	Since    time.Time     `json:"since,omitzero"`                              // by event time, inclusive
-	Until    time.Time     `json:"until,omitzero"`                              // exclusive
-	After    string        `json:"after,omitempty"`                             // Next of the previous page
-	Scope    string        `json:"scope,omitempty"`                             // site (default): own records. subtree: own and all below. A site code: that site and all below it, or only that site if followed by !
+	Expr  string    `json:"expr" maxLength:"16384"`                     // LogsQL
+	Store string    `json:"store,omitempty" enum:",alerts,events,logs"` // the store to search; "" = alerts
+	Since time.Time `json:"since,omitzero"`                             // by event time, inclusive
+	Until time.Time `json:"until,omitzero"`                             // exclusive
+	After string    `json:"after,omitempty"`                            // Next of the previous page
+	// site (default): own records. subtree: own and all below. A site code: that site and all below it, or only that
+	// site if followed by !
+	Scope    string        `json:"scope,omitempty"`
 	Deadline time.Duration `json:"deadline_ns,omitempty"`                       // 0 = 5 s; at most 60 s
 	Limit    int           `json:"limit,omitempty" minimum:"0" maximum:"10000"` // rows, or values; 0 = 100
 	Count    bool          `json:"count,omitempty"`                             // return only the number of matches
-	Top      string        `json:"top,omitempty" maxLength:"128"`               // instead of rows: the most frequent values of this field
-	Step     time.Duration `json:"step_ns,omitempty" minimum:"0"`               // instead of rows: how many match in each step of time
-	Offset   time.Duration `json:"offset_ns,omitempty"`                         // where steps begin, after midnight UTC; east of Greenwich it is negative
-	Reason   string        `json:"why,omitempty" maxLength:"500" doc:"why it is asked; stands in the audit, beside who asked for what"`
+	// instead of rows: the most frequent values of this field
+	Top string `json:"top,omitempty" maxLength:"128"`
+	// instead of rows: how many match in each step of time
+	Step time.Duration `json:"step_ns,omitempty" minimum:"0"`
+	// where steps begin, after midnight UTC; east of Greenwich it is negative
+	Offset time.Duration `json:"offset_ns,omitempty"`
+	Reason string        `json:"why,omitempty" maxLength:"500" doc:"why it is asked; stands in the audit, beside who asked for what"`
 
 	Strict bool `json:"strict,omitempty" doc:"fail with the code incomplete unless every site answers in full"`
 }

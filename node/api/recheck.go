@@ -104,8 +104,9 @@ func (s *rightSet) list() []user.Right {
 	return slices.Clone(s.rights)
 }
 
-// ServeWhileAllowed runs next, and calls check before anything is sent. Once check returns a problem, nothing more is sent and the call's
-// context ends. The caller gets the problem as the answer or, if the answer has begun, in the trailer Fengsui-End.
+// ServeWhileAllowed runs next, and calls check before anything is sent. Once check returns a problem, nothing more is
+// sent and the call's context ends. The caller gets the problem as the answer or, if the answer has begun, in the
+// trailer Fengsui-End.
 func ServeWhileAllowed(ctx huma.Context, check func() *Problem, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	callCtx, cancel := context.WithCancel(ctx.Context())

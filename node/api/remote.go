@@ -63,7 +63,8 @@ func (r Remote) dialer(host string) (func(ctx context.Context, network, addr str
 		}, nil
 	}
 	if r.Credential != nil {
-		return nil, Problemf(CodeBadRequest, "give as root what `fengsui site root --sm2` prints at the node", "an SM2 certificate is shown over TLCP, which takes an SM2 root")
+		return nil, Problemf(CodeBadRequest, "give as root what `fengsui site root --sm2` prints at the node",
+			"an SM2 certificate is shown over TLCP, which takes an SM2 root")
 	}
 	cfg := &tls.Config{MinVersion: tls.VersionTLS13}
 	if r.Roots != nil {
@@ -81,10 +82,12 @@ func (c *Client) unreachableRemote(err error) *Problem {
 	if inner, ok := errors.AsType[*url.Error](err); ok {
 		err = inner.Err // without the route
 	}
-	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted || errors.Is(err, tlcp.ErrUntrusted) {
+	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted ||
+		errors.Is(err, tlcp.ErrUntrusted) {
 		return Problemf(CodeUntrusted, rootHint, "call %s: %v", c.base, err)
 	}
-	return Problemf(CodeInterrupted, "is the node running, and is this machine among its console.clients?", "call %s: %v", c.base, err)
+	return Problemf(CodeInterrupted, "is the node running, and is this machine among its console.clients?",
+		"call %s: %v", c.base, err)
 }
 
 // waitForRetry reports whether a request to a remote node should be retried after a transient failure. If so, it first

@@ -49,16 +49,25 @@ type Remark struct {
 // The node's operator holds the site's keys and needs no approval.
 func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	o, who := OperationOf(ctx), CallerOf(ctx.Context())
-	if o.Approval == "" || who.Session == nil || ro.Core.Requests == nil || !ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
+	if o.Approval == "" || who.Session == nil || ro.Core.Requests == nil ||
+		!ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
 		next(ctx)
 		return
 	}
 	r, w := humago.Unwrap(ctx)
 	body, _ := r.Body.(bufferedBody)
-	call := approval.Call{Operation: o.ID, Method: r.Method, Target: r.URL.RequestURI(), Body: body.content, From: who.From.String(), Fetch: o.Fetch}
+	call := approval.Call{
+		Operation: o.ID,
+		Method:    r.Method,
+		Target:    r.URL.RequestURI(),
+		Body:      body.content,
+		From:      who.From.String(),
+		Fetch:     o.Fetch,
+	}
 	number, agreed, err := ro.Core.Requests.ClaimOrRequest(ctx.Context(), who.Session.Account.Number, call)
 	if err == nil && !agreed {
-		err = Problemf(CodeApprovalPending, "a security administrator agrees or declines within a day", "request %d waits for approval", number)
+		err = Problemf(CodeApprovalPending, "a security administrator agrees or declines within a day",
+			"request %d waits for approval", number)
 	}
 	if err != nil {
 		Refuse(w, ro.Problem(ctx.Context(), o.ID, accountProblem(err)))
@@ -66,7 +75,8 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	}
 	if p := callAndCaptureProblem(ctx, next); p != nil {
 		if err := ro.Core.Requests.Transition(ctx.Context(), number, approval.Failed, p.Message); err != nil {
-			ro.Log.WarnContext(ctx.Context(), "a request stands as done though its call has failed", "request", number, "error", err)
+			ro.Log.WarnContext(ctx.Context(), "a request stands as done though its call has failed", "request", number,
+				"error", err)
 		}
 	}
 }
@@ -138,14 +148,21 @@ func (ro *Router) executeApproved(ctx context.Context, r *Request) error {
 	w := &problemRecorder{ResponseWriter: newRecording()}
 	ro.Huma.Adapter().ServeHTTP(w, call)
 	if p := w.problem(); p != nil {
-		return Problemf(CodeRefused, p.Hint, "request %d is agreed to, and could not be carried out: %s", r.Number, p.Message)
+		return Problemf(CodeRefused, p.Hint, "request %d is agreed to, and could not be carried out: %s", r.Number,
+			p.Message)
 	}
 	return nil
 }
 
 func requestRoutes(s *Router) {
 	const tag = "requests"
-	Handle(s, tag, Operation{Method: "GET", Path: RouteRequests, ID: "requests", Whole: true, Summary: "Calls that take a second person: one's own, and all for who decides or audits"}, func(ctx context.Context, _ *NoInput) ([]Request, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteRequests,
+		ID:      "requests",
+		Whole:   true,
+		Summary: "Calls that take a second person: one's own, and all for who decides or audits",
+	}, func(ctx context.Context, _ *NoInput) ([]Request, error) {
 		all, err := s.Core.Requests.Requests()
 		out := []Request{}
 		for _, r := range all {
@@ -158,7 +175,13 @@ func requestRoutes(s *Router) {
 	type which struct {
 		Number uint32 `path:"number"`
 	}
-	Handle(s, tag, Operation{Method: "GET", Path: RouteRequest, ID: "request", Whole: true, Summary: "One of them, with the call itself"}, func(ctx context.Context, in *which) (Request, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteRequest,
+		ID:      "request",
+		Whole:   true,
+		Summary: "One of them, with the call itself",
+	}, func(ctx context.Context, in *which) (Request, error) {
 		return s.loadRequest(ctx, in.Number)
 	})
 	type step struct {
@@ -170,7 +193,15 @@ func requestRoutes(s *Router) {
 		to   approval.State
 		o    Operation
 	}{
-		{"agree", approval.Agreed, Operation{Need: user.RightRoles, Recent: true, Summary: "Be the second person; the call is made at once unless who asked has to fetch its answer"}},
+		{
+			"agree",
+			approval.Agreed,
+			Operation{
+				Need:    user.RightRoles,
+				Recent:  true,
+				Summary: "Be the second person; the call is made at once unless who asked has to fetch its answer",
+			},
+		},
 		{"decline", approval.Declined, Operation{Need: user.RightRoles, Summary: "Turn a request down"}},
 		{"explain", approval.Waiting, Operation{Person: true, Whole: true, Summary: "Tell the second person why"}},
 		{"withdraw", approval.Withdrawn, Operation{Person: true, Whole: true, Summary: "Take one's own request back"}},
@@ -208,7 +239,8 @@ func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, erro
 	}
 	out := ro.requestOf(r)
 	call, err := ro.Core.Requests.Call(number)
-	out.Call, out.AccountName = &call, ro.Core.Users.AuditNameResolver()(strings.Replace(call.Target, RouteUsers+"/", "user ", 1))
+	out.Call, out.AccountName = &call, ro.Core.Users.AuditNameResolver()(strings.Replace(call.Target, RouteUsers+"/",
+		"user ", 1))
 	return out, accountProblem(err)
 }
 
@@ -217,7 +249,15 @@ func (ro *Router) requestOf(r approval.Request) Request {
 		a, _ := ro.Core.Users.Account(number) // the operator has no account
 		return &Signature{Number: number, Name: cmp.Or(a.Full, a.Name, "operator"), Roles: a.Roles, At: at}
 	}
-	out := Request{Number: r.Number, Operation: r.Operation, State: r.State, Asked: *signed(r.Asker, r.Asked), Until: r.Until, Reason: r.Why, Remark: r.Remark}
+	out := Request{
+		Number:    r.Number,
+		Operation: r.Operation,
+		State:     r.State,
+		Asked:     *signed(r.Asker, r.Asked),
+		Until:     r.Until,
+		Reason:    r.Why,
+		Remark:    r.Remark,
+	}
 	if !r.Decided.IsZero() {
 		out.Decided = signed(r.Decider, r.Decided)
 	}

@@ -47,14 +47,23 @@ func Document(routes ...func(*Router)) ([]byte, error) {
 // newRouter creates a router with its own routes and those of the modules.
 func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
 	enableStrictCasing()
-	s := &Router{Huma: humago.New(mux, humaConfig()), Mux: mux, Core: core, Log: log, attempts: attempts{byKey: map[string]*attempt{}}}
-	s.Huma.UseMiddleware(s.auditCalls, s.authorize, s.requireRecentAuth, requireWellFormed, s.checkFields, s.recheckRights, etag, s.idempotent, s.limitDuration, s.requireApproval)
-	for _, group := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes}, routes...) {
+	s := &Router{
+		Huma:     humago.New(mux, humaConfig()),
+		Mux:      mux,
+		Core:     core,
+		Log:      log,
+		attempts: attempts{byKey: map[string]*attempt{}},
+	}
+	s.Huma.UseMiddleware(s.auditCalls, s.authorize, s.requireRecentAuth, requireWellFormed, s.checkFields,
+		s.recheckRights, etag, s.idempotent, s.limitDuration, s.requireApproval)
+	for _, group := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes},
+		routes...) {
 		group(s)
 	}
 	doc := s.Huma.OpenAPI()
 	schemas := doc.Components.Schemas
-	*schemas.Map()["ErrorModel"] = *huma.SchemaFromType(schemas, reflect.TypeFor[problemDocument]()) // errors use this package's format, not huma's
+	// errors use this package's format, not huma's
+	*schemas.Map()["ErrorModel"] = *huma.SchemaFromType(schemas, reflect.TypeFor[problemDocument]())
 	delete(schemas.Map(), "ErrorDetail")
 	for _, schema := range doc.Components.Schemas.Map() {
 		makeArraysNonNullable(schema)
@@ -136,26 +145,31 @@ func humaConfig() huma.Config {
 // Operation describes an API call and its access rules.
 type Operation struct {
 	Method, Path string
-	ID           string             // operation id in the OpenAPI document and in generated clients
-	Need         user.Right         // required right; "": any logged-in user
-	OrNeed       user.Right         // a right that is accepted instead of Need
-	Open         bool               // public: needs no login
-	Platform     bool               // only for third-party platforms
-	Person       bool               // concerns the caller's own account
-	Whole        bool               // requires a fully set-up account (self-chosen password and second factor), even without Need
-	Asleep       bool               // allowed while the session is locked
-	Recent       bool               // requires authentication within the last few minutes; an older session is locked first
-	Approval     user.ApprovalClass // waits for an approver if the site's rules list this class
-	Fetch        bool               // the response is only for the requester, who repeats the call after approval
-	Audited      bool               // gets an audit entry although it leaves no ledger command
-	Summary      string
-	Text         string // longer description, for API users
-	Waits        bool   // long-running, for as long as the caller stays connected: paced replays take hours, and a first backup copies all history
-	Reads        bool   // changes nothing although it is not a GET: it takes no Idempotency-Key, and ends when the caller disconnects
-	Streams      bool   // reads its own body as it arrives, so it cannot be repeated under an Idempotency-Key
-	AnyNames     bool   // accepts names with control characters, such as that of a malware sample
-	BodyMax      int64  // maximum body size in bytes; 0 = 1 MiB
-	Status       int    // HTTP status on success; 0 = 200
+	ID           string     // operation id in the OpenAPI document and in generated clients
+	Need         user.Right // required right; "": any logged-in user
+	OrNeed       user.Right // a right that is accepted instead of Need
+	Open         bool       // public: needs no login
+	Platform     bool       // only for third-party platforms
+	Person       bool       // concerns the caller's own account
+	// requires a fully set-up account (self-chosen password and second factor), even without Need
+	Whole  bool
+	Asleep bool // allowed while the session is locked
+	// requires authentication within the last few minutes; an older session is locked first
+	Recent   bool
+	Approval user.ApprovalClass // waits for an approver if the site's rules list this class
+	Fetch    bool               // the response is only for the requester, who repeats the call after approval
+	Audited  bool               // gets an audit entry although it leaves no ledger command
+	Summary  string
+	Text     string // longer description, for API users
+	// long-running, for as long as the caller stays connected: paced replays take hours, and a first backup copies all
+	// history
+	Waits bool
+	// changes nothing although it is not a GET: it takes no Idempotency-Key, and ends when the caller disconnects
+	Reads    bool
+	Streams  bool  // reads its own body as it arrives, so it cannot be repeated under an Idempotency-Key
+	AnyNames bool  // accepts names with control characters, such as that of a malware sample
+	BodyMax  int64 // maximum body size in bytes; 0 = 1 MiB
+	Status   int   // HTTP status on success; 0 = 200
 }
 
 // MetaOperation is the key of the *Operation in a huma operation's metadata.
@@ -163,10 +177,19 @@ const MetaOperation = "operation"
 
 func (o Operation) Describe(tag string) huma.Operation {
 	out := huma.Operation{
-		Method: o.Method, Path: o.Path, OperationID: o.ID, Summary: o.Summary, Description: o.Text, Tags: []string{tag}, DefaultStatus: o.Status,
-		MaxBodyBytes: cmp.Or(o.BodyMax, DefaultBodyBytesMax), BodyReadTimeout: -1, // requireWellFormed reads the body
-		Metadata: map[string]any{MetaOperation: &o},
-		Errors:   []int{http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusServiceUnavailable},
+		Method:          o.Method,
+		Path:            o.Path,
+		OperationID:     o.ID,
+		Summary:         o.Summary,
+		Description:     o.Text,
+		Tags:            []string{tag},
+		DefaultStatus:   o.Status,
+		MaxBodyBytes:    cmp.Or(o.BodyMax, DefaultBodyBytesMax),
+		BodyReadTimeout: -1, // requireWellFormed reads the body
+		Metadata:        map[string]any{MetaOperation: &o},
+		Errors: []int{
+			http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusServiceUnavailable,
+		},
 		Security: []map[string][]string{{"session": {}}, {"token": {}}},
 	}
 	if o.Open {
@@ -223,7 +246,8 @@ func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem 
 	case errors.Is(err, idempotency.ErrDone):
 		return Problemf(CodeDone, "look at what is there now", "%v", idempotency.ErrDone)
 	case errors.Is(err, idempotency.ErrOutcomeUnknown):
-		return Problemf(CodeNoQuorum, "it may have been done: look, or send it again with the same "+HeaderKey, "%v", idempotency.ErrOutcomeUnknown)
+		return Problemf(CodeNoQuorum, "it may have been done: look, or send it again with the same "+HeaderKey, "%v",
+			idempotency.ErrOutcomeUnknown)
 	case errors.As(err, &readOnly), errors.Is(err, cluster.ErrNoLeader), errors.Is(err, cluster.ErrClosed):
 		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "wait, or look at: fengsui node status"), "%v", err)
 	case errors.As(err, &refusal) && refusal.Code != ledger.CodePanic:

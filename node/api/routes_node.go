@@ -11,13 +11,31 @@ import (
 func nodeRoutes(s *Router) {
 	const tag = "node"
 	reloadRoutes(s, tag)
-	Handle(s, tag, Operation{Method: "GET", Path: RouteStatus, ID: "status", Need: user.RightLook, Summary: "What the node says about itself"}, func(ctx context.Context, _ *NoInput) (Status, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteStatus,
+		ID:      "status",
+		Need:    user.RightLook,
+		Summary: "What the node says about itself",
+	}, func(ctx context.Context, _ *NoInput) (Status, error) {
 		return s.Core.Node.Status(ctx)
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteHealth, ID: "health", Need: user.RightLook, Summary: "The node's checks, and the worst of them"}, func(ctx context.Context, _ *NoInput) (Health, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteHealth,
+		ID:      "health",
+		Need:    user.RightLook,
+		Summary: "The node's checks, and the worst of them",
+	}, func(ctx context.Context, _ *NoInput) (Health, error) {
 		return s.Core.Node.Health(ctx)
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteSiteRoot, ID: "site-root", Open: true, Summary: "The root by which browsers and senders of logs believe this site"}, func(context.Context, *NoInput) (SiteRoot, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteSiteRoot,
+		ID:      "site-root",
+		Open:    true,
+		Summary: "The root by which browsers and senders of logs believe this site",
+	}, func(context.Context, *NoInput) (SiteRoot, error) {
 		pem, err := s.Core.Root()
 		if err != nil {
 			return SiteRoot{}, err
@@ -45,7 +63,8 @@ type InputStatus struct {
 
 	Silent []SenderStatus `json:"silent,omitempty"` // senders that have been silent far longer than usual
 
-	ClockOffsets []SenderClockOffset `json:"clock_offsets,omitempty"` // senders whose times are off by whole hours, at most 100
+	// senders whose times are off by whole hours, at most 100
+	ClockOffsets []SenderClockOffset `json:"clock_offsets,omitempty"`
 
 	UnreadableCount int              `json:"unreadable_files_count,omitempty"`
 	UnreadableFiles []UnreadableFile `json:"unreadable_files,omitempty"` // at present, at most 100
@@ -59,9 +78,10 @@ type UnreadableFile struct {
 
 // SenderClockOffset reports that the times in a sender's logs are off by whole hours.
 type SenderClockOffset struct {
-	Sender   string `json:"sender"`
-	Hours    int    `json:"hours"`               // ahead of the node's clock; below 0: behind
-	TimeZone string `json:"time_zone,omitempty"` // the input's time_zone that would correct it; absent when the logs name a zone
+	Sender string `json:"sender"`
+	Hours  int    `json:"hours"` // ahead of the node's clock; below 0: behind
+	// the input's time_zone that would correct it; absent when the logs name a zone
+	TimeZone string `json:"time_zone,omitempty"`
 }
 
 // SenderStatus holds the counters of one log sender.
@@ -87,7 +107,12 @@ const RouteReload = Prefix + "/reload"
 
 func reloadRoutes(s *Router, tag string) {
 	Handle(s, tag, Operation{
-		Method: "POST", Path: RouteReload, ID: "reload", Audited: true, Need: user.RightSystem, Summary: "Read the configuration file again",
+		Method:  "POST",
+		Path:    RouteReload,
+		ID:      "reload",
+		Audited: true,
+		Need:    user.RightSystem,
+		Summary: "Read the configuration file again",
 	}, func(context.Context, *NoInput) (config.Reloaded, error) {
 		return s.Core.Reload()
 	})

@@ -23,7 +23,14 @@ type sessionResponse[T any] struct {
 }
 
 func sessionCookie(token string) http.Cookie {
-	c := http.Cookie{Name: Cookie, Value: token, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode}
+	c := http.Cookie{
+		Name:     Cookie,
+		Value:    token,
+		Path:     "/",
+		Secure:   true,
+		HttpOnly: true,
+		SameSite: http.SameSiteStrictMode,
+	}
 	if token == "" {
 		c.MaxAge = -1
 	}
@@ -31,14 +38,19 @@ func sessionCookie(token string) http.Cookie {
 }
 
 // handleSessionChange registers an operation that begins, renews or ends a session.
-func handleSessionChange[I, O any](s *Router, o Operation, f func(ctx context.Context, in *I, who *Caller) (token string, out O, err error)) {
+func handleSessionChange[I, O any](
+	s *Router,
+	o Operation,
+	f func(ctx context.Context, in *I, who *Caller) (token string, out O, err error),
+) {
 	const tag = "login"
 	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*sessionResponse[O], error) {
 		token, v, err := f(ctx, in, CallerOf(ctx))
 		if err != nil {
 			return nil, s.Problem(ctx, o.ID, accountProblem(err))
 		}
-		if who := CallerOf(ctx); o.Open && who.Session != nil && who.Session.Token == "" { // the old session's cookie is overwritten, so it could never be logged out
+		// the old session's cookie is overwritten, so it could never be logged out
+		if who := CallerOf(ctx); o.Open && who.Session != nil && who.Session.Token == "" {
 			if err := s.Core.Users.Logout(ctx, who.Secret); err != nil {
 				s.Log.WarnContext(ctx, "the session that a login replaces goes on until it locks", "error", err)
 			}
@@ -58,7 +70,8 @@ func accountProblem(err error) error {
 	case errors.As(err, &invalid):
 		return Problemf(CodeBadRequest, "", "%v", invalid)
 	case errors.As(err, &readOnly):
-		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "changes wait until the ledger takes them again"), "%v", readOnly)
+		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "changes wait until the ledger takes them again"), "%v",
+			readOnly)
 	case errors.Is(err, approval.ErrTooLong):
 		return Problemf(CodeTooLarge, "", "%v", err)
 	case errors.Is(err, user.ErrBusy):
@@ -86,29 +99,66 @@ func loginRoutes(s *Router) {
 	certificateRoutes(s)
 	externalLoginRoutes(s)
 	people := s.Core.Users
-	Handle(s, "login", Operation{Method: "GET", Path: RouteLoginCaptcha, ID: "login-picture", Open: true, Summary: "Letters to be read before logging in"}, func(ctx context.Context, _ *NoInput) (Captcha, error) {
+	Handle(s, "login", Operation{
+		Method:  "GET",
+		Path:    RouteLoginCaptcha,
+		ID:      "login-picture",
+		Open:    true,
+		Summary: "Letters to be read before logging in",
+	}, func(ctx context.Context, _ *NoInput) (Captcha, error) {
 		id, png, err := people.NewCaptcha(CallerOf(ctx).From)
 		if err != nil {
 			return Captcha{}, Problemf(CodeBusy, "", "%v", err)
 		}
 		return Captcha{ID: id, PNG: png}, nil
 	})
-	handleSessionChange(s, Operation{Method: "POST", Path: RouteLogin, ID: "login", Open: true, Summary: "Log in: name and password"}, func(ctx context.Context, in *Body[Login], who *Caller) (string, LoginStep, error) {
+	handleSessionChange(s, Operation{
+		Method:  "POST",
+		Path:    RouteLogin,
+		ID:      "login",
+		Open:    true,
+		Summary: "Log in: name and password",
+	}, func(ctx context.Context, in *Body[Login], who *Caller) (string, LoginStep, error) {
 		w, err := people.Login(ctx, in.Body.Name, in.Body.Password, in.Body.CaptchaID, in.Body.CaptchaAnswer, who.From)
 		return w.Token, nextLoginStep(w), err
 	})
-	handleSessionChange(s, Operation{Method: "POST", Path: RouteLoginCode, ID: "login-code", Open: true, Summary: "Log in: the second factor"}, func(ctx context.Context, in *Body[LoginCode], who *Caller) (string, LoginStep, error) {
+	handleSessionChange(s, Operation{
+		Method:  "POST",
+		Path:    RouteLoginCode,
+		ID:      "login-code",
+		Open:    true,
+		Summary: "Log in: the second factor",
+	}, func(ctx context.Context, in *Body[LoginCode], who *Caller) (string, LoginStep, error) {
 		w, err := people.Answer(ctx, in.Body.Ticket, in.Body.Code, who.From)
 		return w.Token, nextLoginStep(w), err
 	})
-	handleSessionChange(s, Operation{Method: "POST", Path: RouteLoginLink, ID: "login-link", Open: true, Summary: "Open a new account by a link that is good once"}, func(ctx context.Context, in *Body[LoginLink], who *Caller) (string, LoginStep, error) {
+	handleSessionChange(s, Operation{
+		Method:  "POST",
+		Path:    RouteLoginLink,
+		ID:      "login-link",
+		Open:    true,
+		Summary: "Open a new account by a link that is good once",
+	}, func(ctx context.Context, in *Body[LoginLink], who *Caller) (string, LoginStep, error) {
 		w, err := people.LoginWithLink(ctx, in.Body.Link, who.From)
 		return w.Token, nextLoginStep(w), err
 	})
-	handleSessionChange(s, Operation{Method: "POST", Path: RouteLogout, ID: "logout", Person: true, Asleep: true, Summary: "Log out"}, func(ctx context.Context, _ *NoInput, who *Caller) (string, struct{}, error) {
+	handleSessionChange(s, Operation{
+		Method:  "POST",
+		Path:    RouteLogout,
+		ID:      "logout",
+		Person:  true,
+		Asleep:  true,
+		Summary: "Log out",
+	}, func(ctx context.Context, _ *NoInput, who *Caller) (string, struct{}, error) {
 		return "", struct{}{}, people.Logout(ctx, who.Secret)
 	})
-	handleSessionChange(s, Operation{Method: "PUT", Path: RouteMyPassword, ID: "set-password", Person: true, Summary: "Change one's own password; all other sessions end"}, func(ctx context.Context, in *Body[NewPassword], who *Caller) (string, struct{}, error) {
+	handleSessionChange(s, Operation{
+		Method:  "PUT",
+		Path:    RouteMyPassword,
+		ID:      "set-password",
+		Person:  true,
+		Summary: "Change one's own password; all other sessions end",
+	}, func(ctx context.Context, in *Body[NewPassword], who *Caller) (string, struct{}, error) {
 		token, err := people.SetPassword(ctx, who.Session, in.Body.Old, in.Body.New)
 		return token, struct{}{}, err
 	})
@@ -118,29 +168,64 @@ func nextLoginStep(w user.LoginResult) LoginStep {
 	if w.Token != "" {
 		return LoginStep{Next: "in", Name: w.FullName}
 	}
-	return LoginStep{Next: "code", Ticket: w.Ticket, Kinds: w.Kinds, Name: w.FullName, LastLogin: w.LastLogin, From: w.From}
+	return LoginStep{
+		Next:      "code",
+		Ticket:    w.Ticket,
+		Kinds:     w.Kinds,
+		Name:      w.FullName,
+		LastLogin: w.LastLogin,
+		From:      w.From,
+	}
 }
 
 func selfRoutes(s *Router) {
 	lockAndRecoveryRoutes(s)
 	const tag = "me"
 	people := s.Core.Users
-	Handle(s, tag, Operation{Method: "GET", Path: RouteMe, ID: "me", Person: true, Asleep: true, Summary: "Who is logged in, and what they may do"}, func(ctx context.Context, _ *NoInput) (Me, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteMe,
+		ID:      "me",
+		Person:  true,
+		Asleep:  true,
+		Summary: "Who is logged in, and what they may do",
+	}, func(ctx context.Context, _ *NoInput) (Me, error) {
 		return s.me(CallerOf(ctx).Session), nil
 	})
 	type proof struct {
 		Proof string `json:"proof" maxLength:"16384" doc:"the password, a one-time code, or a visitor's new pass"`
 	}
-	Handle(s, tag, Operation{Method: "POST", Path: RouteWake, ID: "wake", Person: true, Asleep: true, Summary: "Go on with a session that was quiet for too long"}, func(ctx context.Context, in *Body[proof]) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:  "POST",
+		Path:    RouteWake,
+		ID:      "wake",
+		Person:  true,
+		Asleep:  true,
+		Summary: "Go on with a session that was quiet for too long",
+	}, func(ctx context.Context, in *Body[proof]) (struct{}, error) {
 		who := CallerOf(ctx)
 		return struct{}{}, accountProblem(people.UnlockSession(ctx, who.Secret, in.Body.Proof, who.From))
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteFactorOffer, ID: "offer-factor", Person: true, Summary: "Draw the secret of a second factor"}, func(ctx context.Context, in *Body[FactorOffer]) (FactorOffer, error) {
+	Handle(s, tag, Operation{
+		Method:  "POST",
+		Path:    RouteFactorOffer,
+		ID:      "offer-factor",
+		Person:  true,
+		Summary: "Draw the secret of a second factor",
+	}, func(ctx context.Context, in *Body[FactorOffer]) (FactorOffer, error) {
 		o, err := people.OfferFactor(CallerOf(ctx).Session, in.Body.Kind)
 		return FactorOffer{Kind: o.Kind, URL: o.URL, Secret: o.Secret}, accountProblem(err)
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteFactors, ID: "bind-factor", Recent: true, Person: true, Summary: "Bind a second factor with its first code"}, func(ctx context.Context, in *Body[FactorOffer]) (RecoveryCodes, error) {
-		codes, err := people.Bind(ctx, CallerOf(ctx).Session, user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret}, in.Body.Name, in.Body.Code)
+	Handle(s, tag, Operation{
+		Method:  "POST",
+		Path:    RouteFactors,
+		ID:      "bind-factor",
+		Recent:  true,
+		Person:  true,
+		Summary: "Bind a second factor with its first code",
+	}, func(ctx context.Context, in *Body[FactorOffer]) (RecoveryCodes, error) {
+		codes, err := people.Bind(ctx, CallerOf(ctx).Session, user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret},
+			in.Body.Name, in.Body.Code)
 		if codes == nil {
 			codes = []string{}
 		}
@@ -149,33 +234,83 @@ func selfRoutes(s *Router) {
 	type one struct {
 		ID string `path:"id"`
 	}
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteFactor, ID: "unbind-factor", Recent: true, Person: true, Summary: "Take a second factor away"}, func(ctx context.Context, in *one) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:  "DELETE",
+		Path:    RouteFactor,
+		ID:      "unbind-factor",
+		Recent:  true,
+		Person:  true,
+		Summary: "Take a second factor away",
+	}, func(ctx context.Context, in *one) (struct{}, error) {
 		return struct{}{}, accountProblem(people.Unbind(ctx, CallerOf(ctx).Session, in.ID))
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteMySessions, ID: "my-sessions", Person: true, Summary: "Where one is logged in"}, func(ctx context.Context, _ *NoInput) ([]Session, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteMySessions,
+		ID:      "my-sessions",
+		Person:  true,
+		Summary: "Where one is logged in",
+	}, func(ctx context.Context, _ *NoInput) ([]Session, error) {
 		who := CallerOf(ctx).Session
 		list, err := people.Sessions(who.Account.Number)
 		return sessionsOf(list, who.ID), accountProblem(err)
 	})
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteMySession, ID: "end-my-session", Recent: true, Person: true, Summary: "End one of them"}, func(ctx context.Context, in *one) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:  "DELETE",
+		Path:    RouteMySession,
+		ID:      "end-my-session",
+		Recent:  true,
+		Person:  true,
+		Summary: "End one of them",
+	}, func(ctx context.Context, in *one) (struct{}, error) {
 		return struct{}{}, accountProblem(people.End(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteTokens, ID: "my-tokens", Person: true, Whole: true, Summary: "The tokens by which programs act for oneself"}, func(ctx context.Context, _ *NoInput) ([]TokenLine, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteTokens,
+		ID:      "my-tokens",
+		Person:  true,
+		Whole:   true,
+		Summary: "The tokens by which programs act for oneself",
+	}, func(ctx context.Context, _ *NoInput) ([]TokenLine, error) {
 		list, err := people.Tokens(CallerOf(ctx).Session.Account.Number)
 		out := []TokenLine{}
 		for _, x := range list {
-			out = append(out, TokenLine{ID: x.ID, Name: x.Token, Rights: x.TokenRights, Made: x.Began, Until: x.Until, Certificate: x.Factors == user.FactorCertificate})
+			out = append(out, TokenLine{
+				ID:          x.ID,
+				Name:        x.Token,
+				Rights:      x.TokenRights,
+				Made:        x.Began,
+				Until:       x.Until,
+				Certificate: x.Factors == user.FactorCertificate,
+			})
 		}
 		return out, accountProblem(err)
 	})
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteToken, ID: "end-token", Person: true, Whole: true, Summary: "End one of them"}, func(ctx context.Context, in *one) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:  "DELETE",
+		Path:    RouteToken,
+		ID:      "end-token",
+		Person:  true,
+		Whole:   true,
+		Summary: "End one of them",
+	}, func(ctx context.Context, in *one) (struct{}, error) {
 		return struct{}{}, accountProblem(people.EndToken(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteTokens, ID: "make-token", Recent: true, Person: true, Whole: true, Summary: "Let a program act for oneself, within some rights, for a time"}, func(ctx context.Context, in *Body[TokenRequest]) (Token, error) {
+	Handle(s, tag, Operation{
+		Method:  "POST",
+		Path:    RouteTokens,
+		ID:      "make-token",
+		Recent:  true,
+		Person:  true,
+		Whole:   true,
+		Summary: "Let a program act for oneself, within some rights, for a time",
+	}, func(ctx context.Context, in *Body[TokenRequest]) (Token, error) {
 		if in.Body.Request != "" {
 			return s.issueClientCertificate(ctx, in.Body)
 		}
-		token, err := people.MakeToken(ctx, CallerOf(ctx).Session.Account.Number, in.Body.Name, in.Body.Rights, Days(in.Body.Days))
+		token, err := people.MakeToken(ctx, CallerOf(ctx).Session.Account.Number, in.Body.Name, in.Body.Rights,
+			Days(in.Body.Days))
 		return Token{Token: token}, accountProblem(err)
 	})
 }
@@ -183,8 +318,10 @@ func selfRoutes(s *Router) {
 func (ro *Router) me(who *user.Session) Me {
 	a, rules := &who.Account, ro.Core.Users.Rules()
 	out := Me{
-		Number: a.Number, Name: a.Name, FullName: a.Full, Unit: a.Unit, Roles: a.Roles, Rights: []user.Right{}, Todo: who.Todo, Locked: who.Locked, Idle: rules.IdleMinutes,
-		Until: who.Until, Factors: factorsOf(a), Codes: a.Recovery, LastLogin: a.Seen, From: a.From, Site: ro.Core.Site, Source: a.Source, ByLink: who.ByLink() && a.Fresh, Rules: rules,
+		Number: a.Number, Name: a.Name, FullName: a.Full, Unit: a.Unit,
+		Roles: a.Roles, Rights: []user.Right{}, Todo: who.Todo, Locked: who.Locked, Idle: rules.IdleMinutes,
+		Until: who.Until, Factors: factorsOf(a), Codes: a.Recovery, LastLogin: a.Seen,
+		From: a.From, Site: ro.Core.Site, Source: a.Source, ByLink: who.ByLink() && a.Fresh, Rules: rules,
 	}
 	if out.Todo == nil {
 		out.Todo = []string{}
@@ -208,7 +345,14 @@ func factorsOf(a *user.Account) []Factor {
 func sessionsOf(list []user.Session, currentID string) []Session {
 	out := []Session{}
 	for _, x := range list {
-		out = append(out, Session{ID: x.ID, Began: x.Began, Until: x.Until, From: x.From, Factors: x.Factors, Current: x.ID == currentID})
+		out = append(out, Session{
+			ID:      x.ID,
+			Began:   x.Began,
+			Until:   x.Until,
+			From:    x.From,
+			Factors: x.Factors,
+			Current: x.ID == currentID,
+		})
 	}
 	return out
 }
@@ -235,25 +379,66 @@ func passkeyRoutes(s *Router) {
 		Body   Ticket
 	}
 	challenged := func(c user.Challenge, err error) (Challenge, error) { return Challenge(c), accountProblem(err) }
-	Handle(s, "login", Operation{Method: "POST", Path: RouteLoginChallenge, ID: "login-challenge", Open: true, Summary: "Log in: something for a passkey to sign"}, func(_ context.Context, in *ticketed) (Challenge, error) {
+	Handle(s, "login", Operation{
+		Method:  "POST",
+		Path:    RouteLoginChallenge,
+		ID:      "login-challenge",
+		Open:    true,
+		Summary: "Log in: something for a passkey to sign",
+	}, func(_ context.Context, in *ticketed) (Challenge, error) {
 		return challenged(people.ChallengeTicket(in.Body.Ticket, in.Origin))
 	})
-	handleSessionChange(s, Operation{Method: "POST", Path: RouteLoginPasskey, ID: "login-passkey", Open: true, Summary: "Log in: a passkey as the second factor"}, func(ctx context.Context, in *Body[PasskeyAnswer], who *Caller) (string, LoginStep, error) {
+	handleSessionChange(s, Operation{
+		Method:  "POST",
+		Path:    RouteLoginPasskey,
+		ID:      "login-passkey",
+		Open:    true,
+		Summary: "Log in: a passkey as the second factor",
+	}, func(ctx context.Context, in *Body[PasskeyAnswer], who *Caller) (string, LoginStep, error) {
 		w, err := people.AnswerPasskey(ctx, in.Body.Ticket, in.Body.Challenge, []byte(in.Body.Credential), who.From)
 		return w.Token, nextLoginStep(w), err
 	})
-	Handle(s, "me", Operation{Method: "POST", Path: RouteWakeChallenge, ID: "wake-challenge", Person: true, Asleep: true, Summary: "Something for a passkey to sign, to open a locked session"}, func(ctx context.Context, in *page) (Challenge, error) {
+	Handle(s, "me", Operation{
+		Method:  "POST",
+		Path:    RouteWakeChallenge,
+		ID:      "wake-challenge",
+		Person:  true,
+		Asleep:  true,
+		Summary: "Something for a passkey to sign, to open a locked session",
+	}, func(ctx context.Context, in *page) (Challenge, error) {
 		return challenged(people.ChallengeSession(CallerOf(ctx).Session, in.Origin))
 	})
-	Handle(s, "me", Operation{Method: "POST", Path: RouteWakePasskey, ID: "wake-passkey", Person: true, Asleep: true, Summary: "Open a locked session with a passkey"}, func(ctx context.Context, in *Body[PasskeyAnswer]) (struct{}, error) {
+	Handle(s, "me", Operation{
+		Method:  "POST",
+		Path:    RouteWakePasskey,
+		ID:      "wake-passkey",
+		Person:  true,
+		Asleep:  true,
+		Summary: "Open a locked session with a passkey",
+	}, func(ctx context.Context, in *Body[PasskeyAnswer]) (struct{}, error) {
 		who := CallerOf(ctx)
-		return struct{}{}, accountProblem(people.UnlockWithPasskey(ctx, who.Secret, in.Body.Challenge, []byte(in.Body.Credential), who.From))
+		return struct{}{}, accountProblem(people.UnlockWithPasskey(ctx, who.Secret, in.Body.Challenge,
+			[]byte(in.Body.Credential), who.From))
 	})
-	Handle(s, "me", Operation{Method: "POST", Path: RoutePasskeyOffer, ID: "offer-passkey", Person: true, Recent: true, Summary: "Ask a device for a new passkey"}, func(ctx context.Context, in *page) (Challenge, error) {
+	Handle(s, "me", Operation{
+		Method:  "POST",
+		Path:    RoutePasskeyOffer,
+		ID:      "offer-passkey",
+		Person:  true,
+		Recent:  true,
+		Summary: "Ask a device for a new passkey",
+	}, func(ctx context.Context, in *page) (Challenge, error) {
 		return challenged(people.OfferPasskey(CallerOf(ctx).Session, in.Origin))
 	})
-	Handle(s, "me", Operation{Method: "POST", Path: RoutePasskeys, ID: "bind-passkey", Person: true, Summary: "Bind the passkey that it has made"}, func(ctx context.Context, in *Body[PasskeyAnswer]) (RecoveryCodes, error) {
-		codes, err := people.BindPasskey(ctx, CallerOf(ctx).Session, in.Body.Challenge, in.Body.Name, []byte(in.Body.Credential))
+	Handle(s, "me", Operation{
+		Method:  "POST",
+		Path:    RoutePasskeys,
+		ID:      "bind-passkey",
+		Person:  true,
+		Summary: "Bind the passkey that it has made",
+	}, func(ctx context.Context, in *Body[PasskeyAnswer]) (RecoveryCodes, error) {
+		codes, err := people.BindPasskey(ctx, CallerOf(ctx).Session, in.Body.Challenge, in.Body.Name,
+			[]byte(in.Body.Credential))
 		return RecoveryCodes{append([]string{}, codes...)}, accountProblem(err)
 	})
 }
@@ -262,7 +447,13 @@ func passkeyRoutes(s *Router) {
 // above.
 func externalLoginRoutes(s *Router) {
 	people := s.Core.Users
-	Handle(s, "login", Operation{Method: "GET", Path: RouteLoginOptions, ID: "login-ways", Open: true, Summary: "What the login page has to know"}, func(context.Context, *NoInput) (LoginWays, error) {
+	Handle(s, "login", Operation{
+		Method:  "GET",
+		Path:    RouteLoginOptions,
+		ID:      "login-ways",
+		Open:    true,
+		Summary: "What the login page has to know",
+	}, func(context.Context, *NoInput) (LoginWays, error) {
 		rules := people.Rules()
 		ways := LoginWays{Site: s.Core.Site, Failures: rules.Failures, Locked: rules.LockoutMinutes}
 		d, err := people.Directories()
@@ -271,19 +462,45 @@ func externalLoginRoutes(s *Router) {
 		}
 		return ways, err
 	})
-	Handle(s, "login", Operation{Method: "POST", Path: RouteLoginProvider, ID: "login-provider", Open: true, Summary: "Log in: where the OpenID provider waits"}, func(ctx context.Context, _ *NoInput) (Ticket, error) {
+	Handle(s, "login", Operation{
+		Method:  "POST",
+		Path:    RouteLoginProvider,
+		ID:      "login-provider",
+		Open:    true,
+		Summary: "Log in: where the OpenID provider waits",
+	}, func(ctx context.Context, _ *NoInput) (Ticket, error) {
 		url, ticket, err := people.BeginOIDC(ctx, CallerOf(ctx).From)
 		return Ticket{Ticket: ticket, URL: url}, accountProblem(err)
 	})
-	handleSessionChange(s, Operation{Method: "POST", Path: RouteLoginReturn, ID: "login-return", Open: true, Summary: "Log in: back from the OpenID provider"}, func(ctx context.Context, in *Body[ProviderReturn], who *Caller) (string, LoginStep, error) {
+	handleSessionChange(s, Operation{
+		Method:  "POST",
+		Path:    RouteLoginReturn,
+		ID:      "login-return",
+		Open:    true,
+		Summary: "Log in: back from the OpenID provider",
+	}, func(ctx context.Context, in *Body[ProviderReturn], who *Caller) (string, LoginStep, error) {
 		w, err := people.FinishOIDC(ctx, in.Body.Ticket, in.Body.State, in.Body.Code, who.From)
 		return w.Token, nextLoginStep(w), err
 	})
-	handleSessionChange(s, Operation{Method: "POST", Path: RouteLoginPass, ID: "login-pass", Open: true, Summary: "Log in with a pass of a site above"}, func(ctx context.Context, in *Body[Pass], who *Caller) (string, LoginStep, error) {
+	handleSessionChange(s, Operation{
+		Method:  "POST",
+		Path:    RouteLoginPass,
+		ID:      "login-pass",
+		Open:    true,
+		Summary: "Log in with a pass of a site above",
+	}, func(ctx context.Context, in *Body[Pass], who *Caller) (string, LoginStep, error) {
 		w, err := people.LoginVisitor(ctx, in.Body.Pass, who.From)
 		return w.Token, nextLoginStep(w), err
 	})
-	Handle(s, "me", Operation{Method: "POST", Path: RoutePasses, ID: "make-pass", Person: true, Whole: true, Recent: true, Summary: "A pass for a site below: good once, for five minutes"}, func(ctx context.Context, in *Body[PassRequest]) (Pass, error) {
+	Handle(s, "me", Operation{
+		Method:  "POST",
+		Path:    RoutePasses,
+		ID:      "make-pass",
+		Person:  true,
+		Whole:   true,
+		Recent:  true,
+		Summary: "A pass for a site below: good once, for five minutes",
+	}, func(ctx context.Context, in *Body[PassRequest]) (Pass, error) {
 		pass, err := people.IssuePass(ctx, CallerOf(ctx).Session, in.Body.Site)
 		return Pass{pass}, accountProblem(err)
 	})
@@ -291,11 +508,26 @@ func externalLoginRoutes(s *Router) {
 
 func lockAndRecoveryRoutes(s *Router) {
 	const tag = "me"
-	Handle(s, tag, Operation{Method: "POST", Path: RouteMyLock, ID: "lock", Person: true, Asleep: true, Summary: "Lock the session now"}, func(ctx context.Context, _ *NoInput) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:  "POST",
+		Path:    RouteMyLock,
+		ID:      "lock",
+		Person:  true,
+		Asleep:  true,
+		Summary: "Lock the session now",
+	}, func(ctx context.Context, _ *NoInput) (struct{}, error) {
 		s.Core.Users.Lock(CallerOf(ctx).Session)
 		return struct{}{}, nil
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteRecovery, ID: "renew-recovery", Person: true, Whole: true, Recent: true, Summary: "Replace one's recovery codes"}, func(ctx context.Context, _ *NoInput) (RecoveryCodes, error) {
+	Handle(s, tag, Operation{
+		Method:  "POST",
+		Path:    RouteRecovery,
+		ID:      "renew-recovery",
+		Person:  true,
+		Whole:   true,
+		Recent:  true,
+		Summary: "Replace one's recovery codes",
+	}, func(ctx context.Context, _ *NoInput) (RecoveryCodes, error) {
 		codes, err := s.Core.Users.RenewRecovery(ctx, CallerOf(ctx).Session)
 		return RecoveryCodes{codes}, accountProblem(err)
 	})

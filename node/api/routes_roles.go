@@ -15,18 +15,42 @@ const RouteRole = RouteRoles + "/{role}"
 func roleRoutes(s *Router) {
 	const tag = "users"
 	people := s.Core.Users
-	Handle(s, tag, Operation{Method: "GET", Path: RouteRoles, ID: "roles", Need: user.RightLook, Summary: "What each role may do, and what is asked of logins"}, func(context.Context, *NoInput) (RoleList, error) {
-		out := RoleList{Rights: user.Rights(), Rules: people.Rules(), Bounds: new(user.Rules).Bounds(), ApprovalClasses: user.ApprovalClasses(), SiteRights: user.SiteRoleRights()}
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteRoles,
+		ID:      "roles",
+		Need:    user.RightLook,
+		Summary: "What each role may do, and what is asked of logins",
+	}, func(context.Context, *NoInput) (RoleList, error) {
+		out := RoleList{
+			Rights:          user.Rights(),
+			Rules:           people.Rules(),
+			Bounds:          new(user.Rules).Bounds(),
+			ApprovalClasses: user.ApprovalClasses(),
+			SiteRights:      user.SiteRoleRights(),
+		}
 		for _, r := range user.Roles() {
 			out.Roles = append(out.Roles, RoleRights{Role: r, Rights: append([]user.Right{}, r.Rights()...)})
 		}
 		own, err := people.SiteRoles()
 		for _, r := range own {
-			out.Roles = append(out.Roles, RoleRights{Role: r.Role, Rights: r.Rights, Custom: true, Description: r.Description})
+			out.Roles = append(out.Roles, RoleRights{
+				Role:        r.Role,
+				Rights:      r.Rights,
+				Custom:      true,
+				Description: r.Description,
+			})
 		}
 		return out, err
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteRoles, ID: "set-role", Need: user.RightRoles, Approval: user.ApproveUsers, Summary: "Define a role of the site's own, or replace it"}, func(ctx context.Context, in *Body[user.SiteRole]) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:   "POST",
+		Path:     RouteRoles,
+		ID:       "set-role",
+		Need:     user.RightRoles,
+		Approval: user.ApproveUsers,
+		Summary:  "Define a role of the site's own, or replace it",
+	}, func(ctx context.Context, in *Body[user.SiteRole]) (struct{}, error) {
 		if err := checkCanDefineRole(CallerOf(ctx), in.Body.Role); err != nil {
 			return struct{}{}, err
 		}
@@ -35,7 +59,14 @@ func roleRoutes(s *Router) {
 	type role struct {
 		Role user.Role `path:"role" maxLength:"64"`
 	}
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteRole, ID: "remove-role", Need: user.RightRoles, Approval: user.ApproveUsers, Summary: "Remove one that nobody holds"}, func(ctx context.Context, in *role) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:   "DELETE",
+		Path:     RouteRole,
+		ID:       "remove-role",
+		Need:     user.RightRoles,
+		Approval: user.ApproveUsers,
+		Summary:  "Remove one that nobody holds",
+	}, func(ctx context.Context, in *role) (struct{}, error) {
 		if err := checkCanDefineRole(CallerOf(ctx), in.Role); err != nil {
 			return struct{}{}, err
 		}

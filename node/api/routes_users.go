@@ -18,7 +18,13 @@ func userRoutes(s *Router) {
 	roleRoutes(s)
 	const tag = "users"
 	people := s.Core.Users
-	Handle(s, tag, Operation{Method: "GET", Path: RouteUsers, ID: "users", Need: user.RightPeople, Summary: "Everybody who has an account here"}, func(context.Context, *NoInput) ([]User, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteUsers,
+		ID:      "users",
+		Need:    user.RightPeople,
+		Summary: "Everybody who has an account here",
+	}, func(context.Context, *NoInput) ([]User, error) {
 		list, err := people.Accounts()
 		out := []User{}
 		for i := range list {
@@ -26,7 +32,16 @@ func userRoutes(s *Router) {
 		}
 		return out, err
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteUsers, ID: "add-user", Approval: user.ApproveUsers, Fetch: true, Need: user.RightUsers, Status: 201, Summary: "Make an account; its first password is shown once"}, func(ctx context.Context, in *Body[NewUser]) (FirstPassword, error) {
+	Handle(s, tag, Operation{
+		Method:   "POST",
+		Path:     RouteUsers,
+		ID:       "add-user",
+		Approval: user.ApproveUsers,
+		Fetch:    true,
+		Need:     user.RightUsers,
+		Status:   201,
+		Summary:  "Make an account; its first password is shown once",
+	}, func(ctx context.Context, in *Body[NewUser]) (FirstPassword, error) {
 		u := in.Body
 		if err := checkCanAssignRoles(CallerOf(ctx), u.Roles); err != nil {
 			return FirstPassword{}, err
@@ -34,11 +49,13 @@ func userRoutes(s *Router) {
 		add := people.Add
 		if u.Sole {
 			if !CallerOf(ctx).Local() {
-				return FirstPassword{}, Problemf(CodeNotAllowed, "ask the node's operator: fengsui user add --sole", "an account with two offices cannot be made from the console")
+				return FirstPassword{}, Problemf(CodeNotAllowed, "ask the node's operator: fengsui user add --sole",
+					"an account with two offices cannot be made from the console")
 			}
 			add = people.AddSoleOfficer
 		}
-		a, first, err := add(ctx, user.Profile{Name: u.Name, Full: u.FullName, Unit: u.Unit, Phone: u.Phone}, u.Roles, u.Until, u.Groups...)
+		a, first, err := add(ctx, user.Profile{Name: u.Name, Full: u.FullName, Unit: u.Unit, Phone: u.Phone}, u.Roles,
+			u.Until, u.Groups...)
 		if err != nil {
 			return FirstPassword{}, accountProblem(err)
 		}
@@ -48,11 +65,19 @@ func userRoutes(s *Router) {
 		Number uint32 `path:"number"`
 		Body   UserChange
 	}
-	Handle(s, tag, Operation{Method: "PATCH", Path: RouteUser, ID: "change-user", Approval: user.ApproveUsers, Need: user.RightUsers, Summary: "Change or stop an account"}, func(ctx context.Context, in *change) (User, error) {
+	Handle(s, tag, Operation{
+		Method:   "PATCH",
+		Path:     RouteUser,
+		ID:       "change-user",
+		Approval: user.ApproveUsers,
+		Need:     user.RightUsers,
+		Summary:  "Change or stop an account",
+	}, func(ctx context.Context, in *change) (User, error) {
 		if err := checkCanManageAccount(ctx, people, in.Number, in.Body.Roles); err != nil {
 			return User{}, err
 		}
-		if who := CallerOf(ctx).Session; who != nil && who.Account.Number == in.Number && (in.Body.Roles != nil || in.Body.Groups != nil || in.Body.Until != nil) {
+		if who := CallerOf(ctx).Session; who != nil && who.Account.Number == in.Number &&
+			(in.Body.Roles != nil || in.Body.Groups != nil || in.Body.Until != nil) {
 			return User{}, ownRightsProblem()
 		}
 		c, err := buildUserChange(people, in.Number, &in.Body)
@@ -65,7 +90,15 @@ func userRoutes(s *Router) {
 	type which struct {
 		Number uint32 `path:"number"`
 	}
-	Handle(s, tag, Operation{Method: "POST", Path: RouteUserReset, ID: "reset-user", Approval: user.ApproveUsers, Fetch: true, Need: user.RightUsers, Summary: "Give a new first password and take the second factors away"}, func(ctx context.Context, in *which) (FirstPassword, error) {
+	Handle(s, tag, Operation{
+		Method:   "POST",
+		Path:     RouteUserReset,
+		ID:       "reset-user",
+		Approval: user.ApproveUsers,
+		Fetch:    true,
+		Need:     user.RightUsers,
+		Summary:  "Give a new first password and take the second factors away",
+	}, func(ctx context.Context, in *which) (FirstPassword, error) {
 		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
 			return FirstPassword{}, err
 		}
@@ -79,7 +112,16 @@ func userRoutes(s *Router) {
 		}
 		return FirstPassword{userOf(&a), first}, accountProblem(err)
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteUserLink, ID: "link-user", Approval: user.ApproveUsers, Fetch: true, Audited: true, Need: user.RightUsers, Summary: "Make a link that opens a new account once, at this node"}, func(ctx context.Context, in *which) (LoginLink, error) {
+	Handle(s, tag, Operation{
+		Method:   "POST",
+		Path:     RouteUserLink,
+		ID:       "link-user",
+		Approval: user.ApproveUsers,
+		Fetch:    true,
+		Audited:  true,
+		Need:     user.RightUsers,
+		Summary:  "Make a link that opens a new account once, at this node",
+	}, func(ctx context.Context, in *which) (LoginLink, error) {
 		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
 			return LoginLink{}, err
 		}
@@ -89,17 +131,35 @@ func userRoutes(s *Router) {
 		}
 		return LoginLink{link}, nil
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteUserUnlock, ID: "unlock-user", Need: user.RightUsers, Summary: "Open an account that was locked by failures, or because it was not used"}, func(ctx context.Context, in *which) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:  "POST",
+		Path:    RouteUserUnlock,
+		ID:      "unlock-user",
+		Need:    user.RightUsers,
+		Summary: "Open an account that was locked by failures, or because it was not used",
+	}, func(ctx context.Context, in *which) (struct{}, error) {
 		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
 			return struct{}{}, err
 		}
 		return struct{}{}, accountProblem(people.Unlock(ctx, in.Number))
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteUserSessions, ID: "user-sessions", Need: user.RightPeople, Summary: "Where somebody is logged in"}, func(_ context.Context, in *which) ([]Session, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteUserSessions,
+		ID:      "user-sessions",
+		Need:    user.RightPeople,
+		Summary: "Where somebody is logged in",
+	}, func(_ context.Context, in *which) ([]Session, error) {
 		list, err := people.Sessions(in.Number)
 		return sessionsOf(list, ""), accountProblem(err)
 	})
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteUserSessions, ID: "end-user-sessions", Need: user.RightUsers, Summary: "Log somebody out everywhere"}, func(ctx context.Context, in *which) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:  "DELETE",
+		Path:    RouteUserSessions,
+		ID:      "end-user-sessions",
+		Need:    user.RightUsers,
+		Summary: "Log somebody out everywhere",
+	}, func(ctx context.Context, in *which) (struct{}, error) {
 		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
 			return struct{}{}, err
 		}
@@ -120,13 +180,34 @@ func ownRightsProblem() error {
 func accessRoutes(s *Router) {
 	const tag = "users"
 	people := s.Core.Users
-	Handle(s, tag, Operation{Method: "PUT", Path: RouteLoginRules, ID: "set-login-rules", Need: user.RightRoles, Approval: user.ApproveRules, Recent: true, Summary: "Change what is asked of passwords and logins"}, func(ctx context.Context, in *Body[user.Rules]) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:   "PUT",
+		Path:     RouteLoginRules,
+		ID:       "set-login-rules",
+		Need:     user.RightRoles,
+		Approval: user.ApproveRules,
+		Recent:   true,
+		Summary:  "Change what is asked of passwords and logins",
+	}, func(ctx context.Context, in *Body[user.Rules]) (struct{}, error) {
 		return struct{}{}, accountProblem(people.SetRules(ctx, in.Body))
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteUserGroups, ID: "groups", Need: user.RightPeople, Summary: "The groups of people"}, func(context.Context, *NoInput) ([]user.Group, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteUserGroups,
+		ID:      "groups",
+		Need:    user.RightPeople,
+		Summary: "The groups of people",
+	}, func(context.Context, *NoInput) ([]user.Group, error) {
 		return people.Groups()
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteUserGroups, ID: "set-group", Need: user.RightUsers, Approval: user.ApproveUsers, Summary: "Make a group or replace it"}, func(ctx context.Context, in *Body[user.Group]) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:   "POST",
+		Path:     RouteUserGroups,
+		ID:       "set-group",
+		Need:     user.RightUsers,
+		Approval: user.ApproveUsers,
+		Summary:  "Make a group or replace it",
+	}, func(ctx context.Context, in *Body[user.Group]) (struct{}, error) {
 		if who := CallerOf(ctx).Session; who != nil && slices.Contains(who.Account.Groups, in.Body.Name) {
 			return struct{}{}, ownRightsProblem()
 		}
@@ -135,13 +216,33 @@ func accessRoutes(s *Router) {
 	type group struct {
 		Name string `path:"name"`
 	}
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteUserGroup, ID: "remove-group", Need: user.RightUsers, Approval: user.ApproveUsers, Summary: "Remove a group"}, func(ctx context.Context, in *group) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:   "DELETE",
+		Path:     RouteUserGroup,
+		ID:       "remove-group",
+		Need:     user.RightUsers,
+		Approval: user.ApproveUsers,
+		Summary:  "Remove a group",
+	}, func(ctx context.Context, in *group) (struct{}, error) {
 		return struct{}{}, accountProblem(people.RemoveGroup(ctx, in.Name))
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteAdmissions, ID: "admissions", Need: user.RightPeople, Summary: "Who of the sites above may come in"}, func(context.Context, *NoInput) ([]user.Admission, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteAdmissions,
+		ID:      "admissions",
+		Need:    user.RightPeople,
+		Summary: "Who of the sites above may come in",
+	}, func(context.Context, *NoInput) ([]user.Admission, error) {
 		return people.Admissions()
 	})
-	Handle(s, tag, Operation{Method: "POST", Path: RouteAdmissions, ID: "admit", Need: user.RightUsers, Approval: user.ApproveUsers, Summary: "Let somebody of a site above in, or delegate roles to it, for a time"}, func(ctx context.Context, in *Body[user.Admission]) (user.Admission, error) {
+	Handle(s, tag, Operation{
+		Method:   "POST",
+		Path:     RouteAdmissions,
+		ID:       "admit",
+		Need:     user.RightUsers,
+		Approval: user.ApproveUsers,
+		Summary:  "Let somebody of a site above in, or delegate roles to it, for a time",
+	}, func(ctx context.Context, in *Body[user.Admission]) (user.Admission, error) {
 		who := CallerOf(ctx)
 		if who.isVisitor() {
 			return user.Admission{}, Problemf(CodeRefused, "ask somebody of this site", "a visitor lets nobody in")
@@ -155,15 +256,34 @@ func accessRoutes(s *Router) {
 	type admission struct {
 		ID string `path:"id" maxLength:"16"`
 	}
-	Handle(s, tag, Operation{Method: "DELETE", Path: RouteAdmission, ID: "end-admission", Need: user.RightUsers, Summary: "End that before its time"}, func(ctx context.Context, in *admission) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:  "DELETE",
+		Path:    RouteAdmission,
+		ID:      "end-admission",
+		Need:    user.RightUsers,
+		Summary: "End that before its time",
+	}, func(ctx context.Context, in *admission) (struct{}, error) {
 		return struct{}{}, accountProblem(people.EndAdmission(ctx, in.ID))
 	})
-	Handle(s, tag, Operation{Method: "GET", Path: RouteDirectories, ID: "directories", Need: user.RightPeople, Summary: "The LDAP server and the OpenID provider that people may come from"}, func(context.Context, *NoInput) (idp.Directories, error) {
+	Handle(s, tag, Operation{
+		Method:  "GET",
+		Path:    RouteDirectories,
+		ID:      "directories",
+		Need:    user.RightPeople,
+		Summary: "The LDAP server and the OpenID provider that people may come from",
+	}, func(context.Context, *NoInput) (idp.Directories, error) {
 		return people.Directories()
 	})
-	Handle(s, tag, Operation{Method: "PUT", Path: RouteDirectories, ID: "set-directories", Need: user.RightRoles, Summary: "Replace them, at the local socket only; a secret that is left out stays"}, func(ctx context.Context, in *Body[idp.Directories]) (struct{}, error) {
+	Handle(s, tag, Operation{
+		Method:  "PUT",
+		Path:    RouteDirectories,
+		ID:      "set-directories",
+		Need:    user.RightRoles,
+		Summary: "Replace them, at the local socket only; a secret that is left out stays",
+	}, func(ctx context.Context, in *Body[idp.Directories]) (struct{}, error) {
 		if CallerOf(ctx).Session != nil {
-			return struct{}{}, Problemf(CodeRefused, "ask the node's operator: fengsui user directories", "whoever names a directory can come in as anybody in it")
+			return struct{}{}, Problemf(CodeRefused, "ask the node's operator: fengsui user directories",
+				"whoever names a directory can come in as anybody in it")
 		}
 		return struct{}{}, accountProblem(people.SetDirectories(ctx, in.Body))
 	})
@@ -191,9 +311,26 @@ func buildUserChange(people *user.Service, number uint32, u *UserChange) (user.C
 
 func userOf(a *user.Account) User {
 	return User{
-		Number: a.Number, Revision: a.Revision, Name: a.Name, FullName: a.Full, Unit: a.Unit, Phone: a.Phone, Roles: a.Roles, Made: a.Made, Until: a.Until, Stopped: a.Stopped,
-		Locked: a.Locked, Fresh: a.Fresh, Factors: factorsOf(a), Seen: a.Seen, From: a.From, Sessions: a.Sessions,
-		Own: append([]user.Role{}, a.Own...), Groups: append([]string{}, a.Groups...), Source: a.Source, Unused: a.Unused,
+		Number:   a.Number,
+		Revision: a.Revision,
+		Name:     a.Name,
+		FullName: a.Full,
+		Unit:     a.Unit,
+		Phone:    a.Phone,
+		Roles:    a.Roles,
+		Made:     a.Made,
+		Until:    a.Until,
+		Stopped:  a.Stopped,
+		Locked:   a.Locked,
+		Fresh:    a.Fresh,
+		Factors:  factorsOf(a),
+		Seen:     a.Seen,
+		From:     a.From,
+		Sessions: a.Sessions,
+		Own:      append([]user.Role{}, a.Own...),
+		Groups:   append([]string{}, a.Groups...),
+		Source:   a.Source,
+		Unused:   a.Unused,
 	}
 }
 
@@ -205,10 +342,12 @@ func checkCanAssignRoles(who *Caller, roles []user.Role) error {
 	}
 	for _, r := range roles {
 		if r.IsAdministrative() && who.isVisitor() {
-			return Problemf(CodeNotAllowed, "ask somebody of this site", "an account of the role %s is beyond a visitor: it would outlast the admission", r)
+			return Problemf(CodeNotAllowed, "ask somebody of this site",
+				"an account of the role %s is beyond a visitor: it would outlast the admission", r)
 		}
 		if (r == user.RoleSecurity || r == user.RoleAuditor) && !who.Session.Account.May(user.RightRoles) {
-			return Problemf(CodeNotAllowed, "ask the node's operator: fengsui user", "an account of the role %s is beyond you: that office watches yours", r)
+			return Problemf(CodeNotAllowed, "ask the node's operator: fengsui user",
+				"an account of the role %s is beyond you: that office watches yours", r)
 		}
 	}
 	return nil

@@ -11,8 +11,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 )
 
-// schemaNamesText pins the name of each Go type in the OpenAPI document. Clients are generated from these names, so they
-// must stay when a type is renamed or moved.
+// schemaNamesText pins the name of each Go type in the OpenAPI document. Clients are generated from these names, so
+// they must stay when a type is renamed or moved.
 //
 //go:embed schema_names.txt
 var schemaNamesText string
@@ -70,7 +70,8 @@ func goTypeName(t reflect.Type) string { return t.PkgPath() + "." + t.Name() }
 // SchemaTypes returns the Go type behind each schema of the OpenAPI document, as schema_names.txt writes it.
 // Anonymous types are left out: they are named after their operation or field.
 func SchemaTypes(routes ...func(*Router)) map[string]string {
-	schemas := newRouter(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler), routes).Huma.OpenAPI().Components.Schemas
+	schemas := newRouter(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler),
+		routes).Huma.OpenAPI().Components.Schemas
 	types := map[string]string{}
 	for name := range schemas.Map() {
 		t := schemas.TypeFromRef("#/components/schemas/" + name)

@@ -51,7 +51,8 @@ func Open(cfg Config) (*Server, error) {
 	}
 	if len(cfg.Socket) > socketPathMax {
 		return nil, Problemf(CodeBadRequest, "choose a shorter data directory",
-			"the path of the API socket %s is %d bytes long, the system allows %d", cfg.Socket, len(cfg.Socket), socketPathMax)
+			"the path of the API socket %s is %d bytes long, the system allows %d", cfg.Socket, len(cfg.Socket),
+			socketPathMax)
 	}
 	if err := os.Remove(cfg.Socket); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("remove the old API socket: %w", err)
@@ -161,7 +162,8 @@ type timedWriter struct {
 
 // Write sets a new write deadline and writes p.
 func (w timedWriter) Write(p []byte) (int, error) {
-	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(w.timeout)) // fails only for a test's recorder
+	// fails only for a test's recorder
+	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(w.timeout))
 	return w.ResponseWriter.Write(p)
 }
 
@@ -175,7 +177,8 @@ func (s *Server) guard(next http.Handler) http.Handler {
 		who, ok := r.Context().Value(peerKey{}).(peer)
 		if !ok || who.err != nil || who.uid != 0 && who.uid != s.cfg.Owner {
 			s.cfg.Logger.Warn("refused a local API caller", "uid", who.uid, "error", who.err)
-			Refuse(w, Problemf(CodeNotAllowed, "run the command as the user that runs the node, or as root", "the local API serves its owner only"))
+			Refuse(w, Problemf(CodeNotAllowed, "run the command as the user that runs the node, or as root",
+				"the local API serves its owner only"))
 			return
 		}
 		select {

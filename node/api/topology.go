@@ -119,7 +119,8 @@ func (r *InviteRequest) Complete() error {
 		r.TTL = defaultInviteTTL
 	}
 	if r.TTL < time.Minute || r.TTL > maxInviteTTL {
-		return Problemf(CodeBadRequest, "", "an invite lasts between a minute and %d days, not %v", int(maxInviteTTL.Hours()/24), r.TTL)
+		return Problemf(CodeBadRequest, "", "an invite lasts between a minute and %d days, not %v",
+			int(maxInviteTTL.Hours()/24), r.TTL)
 	}
 	return nil
 }

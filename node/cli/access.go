@@ -43,7 +43,9 @@ func joinTranslated[T ~string](f *command.Flags, items []T) string {
 
 func userChangeCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "user change", Args: "NAME [--role ROLES|none] [--group GROUPS|none] [--resume]", Summary: "change a user's roles or groups, or re-enable a disabled account",
+		Name:    "user change",
+		Args:    "NAME [--role ROLES|none] [--group GROUPS|none] [--resume]",
+		Summary: "change a user's roles or groups, or re-enable a disabled account",
 		Help: `Sessions and tokens end when the roles change.
 
     fengsui user change chen --role analyst --group night-shift`,
@@ -70,7 +72,9 @@ func userChangeCommand() command.Command {
 
 func userRulesCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "user rules", Args: "[--RULE N]… [--second MATTERS|none] [--json]", Summary: "show or change the password and login rules",
+		Name:    "user rules",
+		Args:    "[--RULE N]… [--second MATTERS|none] [--json]",
+		Summary: "show or change the password and login rules",
 		Help: `Passwords: --length, --classes of characters, --past passwords that cannot be reused, --days until expiry. Logins: --failures before a lockout,
 minutes --locked, --idle minutes, --hours of a session, days --unused. No value can be weaker than compliance allows.
 --second names the actions that need two-person approval: policies, sites, system, users, raw.
@@ -109,7 +113,8 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, rules)
 			}
-			return command.PrintPairs(f.Env.Stdout, append(shown, ruleName(f, "second"), joinTranslated(f, rules.Second))...)
+			return command.PrintPairs(f.Env.Stdout,
+				append(shown, ruleName(f, "second"), joinTranslated(f, rules.Second))...)
 		}
 	})
 }
@@ -124,7 +129,9 @@ func ruleName(f *command.Flags, name string) string {
 
 func userDirectoriesCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "user directories", Args: "[--set FILE] [--yes]", Summary: "show or set the LDAP server and the OpenID provider for logins",
+		Name:    "user directories",
+		Args:    "[--set FILE] [--yes]",
+		Summary: "show or set the LDAP server and the OpenID provider for logins",
 		Help: `The file is JSON, as this command prints it; {} trusts no provider. Secrets are never printed. An external user can log in only as a member of a group
 with --external, and sets up a second factor here.
 
@@ -147,7 +154,8 @@ with --external, and sets up a second factor here.
 			if err := command.DecodeJSON(raw, &d); err != nil {
 				return fmt.Errorf("read %s: %w", *file, err)
 			}
-			if err := f.Confirm("The login providers will be replaced by those of %s. Users of a provider that it does not name can no longer log in.", *file); err != nil {
+			if err := f.Confirm("The login providers will be replaced by those of %s. Users of a provider that it does not name can no longer log in.",
+				*file); err != nil {
 				return err
 			}
 			return c.SetDirectories(ctx, d)
@@ -157,7 +165,9 @@ with --external, and sets up a second factor here.
 
 func groupSetCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "group set", Args: "NAME --role ROLES [--external NAME] [--network CIDRS]", Summary: "create or replace a user group",
+		Name:    "group set",
+		Args:    "NAME --role ROLES [--external NAME] [--network CIDRS]",
+		Summary: "create or replace a user group",
 		Help: `Members have the group's roles: duty, analyst, leader, unit or custom ones. Members with the role unit see only the alerts about the group's networks.
 
     fengsui group set health-office --role unit --network 10.101.8.0/24`,
@@ -165,36 +175,55 @@ func groupSetCommand() command.Command {
 		var roles, networks command.List
 		f.Var(&roles, "role", "what its members may do")
 		f.Var(&networks, "network", "whose alerts are their own")
-		external := f.String("external", "", "the group in LDAP (its DN) or at the OpenID provider whose members are members")
+		external := f.String("external",
+			"", "the group in LDAP (its DN) or at the OpenID provider whose members are members")
 		return func(ctx context.Context, c *api.Client) error {
 			if roles == nil {
 				return command.Usagef("want --role")
 			}
-			return c.SetGroup(ctx, user.Group{Name: f.Args[0], Roles: parseListFlag[user.Role](roles), External: *external, Networks: networks})
-		}
-	})
-}
-
-func groupListCommand() command.Command {
-	return command.AtNode(command.Command{Name: "group list", Args: "[--json]", Summary: "list user groups", Help: `For their members, run fengsui user list.
-
-    fengsui group list`}, "", func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			groups, err := c.UserGroups(ctx)
-			if err != nil {
-				return err
-			}
-			return command.PrintAll(f, groups, []string{"name", "roles", "networks", "external"}, func(g user.Group) []any {
-				return []any{g.Name, roleNames(f, g.Roles...), joinUntranslated(g.Networks), cmp.Or(g.External, "-")}
+			return c.SetGroup(ctx, user.Group{
+				Name:     f.Args[0],
+				Roles:    parseListFlag[user.Role](roles),
+				External: *external,
+				Networks: networks,
 			})
 		}
 	})
 }
 
-func groupRemoveCommand() command.Command {
-	return command.AtNode(command.Command{Name: "group remove", Args: "NAME [--yes]", Summary: "remove a user group", Help: `Its members lose its roles and keep their accounts.
+func groupListCommand() command.Command {
+	return command.AtNode(command.Command{
+		Name:    "group list",
+		Args:    "[--json]",
+		Summary: "list user groups",
+		Help: `For their members, run fengsui user list.
 
-    fengsui group remove health-office`}, "the name of one group", func(f *command.Flags) command.Action {
+    fengsui group list`,
+	}, "", func(f *command.Flags) command.Action {
+		return func(ctx context.Context, c *api.Client) error {
+			groups, err := c.UserGroups(ctx)
+			if err != nil {
+				return err
+			}
+			return command.PrintAll(f, groups, []string{"name", "roles", "networks", "external"},
+				func(g user.Group) []any {
+					return []any{
+						g.Name, roleNames(f, g.Roles...), joinUntranslated(g.Networks), cmp.Or(g.External, "-"),
+					}
+				})
+		}
+	})
+}
+
+func groupRemoveCommand() command.Command {
+	return command.AtNode(command.Command{
+		Name:    "group remove",
+		Args:    "NAME [--yes]",
+		Summary: "remove a user group",
+		Help: `Its members lose its roles and keep their accounts.
+
+    fengsui group remove health-office`,
+	}, "the name of one group", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			if err := f.Confirm("Group %s will be removed, and its members lose its roles.", f.Args[0]); err != nil {
 				return err
@@ -206,7 +235,9 @@ func groupRemoveCommand() command.Command {
 
 func visitorAdmitCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "visitor admit", Args: "SITE --role ROLES --duration TIME [--name NAME]", Summary: "give users of a site above temporary access",
+		Name:    "visitor admit",
+		Args:    "SITE --role ROLES --duration TIME [--name NAME]",
+		Summary: "give users of a site above temporary access",
 		Help: `With --name, that user gets these roles. Without it the roles are delegated: anyone who has one of them at that site has it here. Visitors get a pass
 in their own console and present it at this one. Prints the admission's id.
 
@@ -221,7 +252,12 @@ in their own console and present it at this one. Prints the admission's id.
 			if roles == nil || *valid == 0 {
 				return command.Usagef("want --role and --duration")
 			}
-			a, err := c.Admit(ctx, user.Admission{Site: f.Args[0], Name: *name, Roles: parseListFlag[user.Role](roles), Until: time.Now().Add(*valid)})
+			a, err := c.Admit(ctx, user.Admission{
+				Site:  f.Args[0],
+				Name:  *name,
+				Roles: parseListFlag[user.Role](roles),
+				Until: time.Now().Add(*valid),
+			})
 			if err == nil {
 				_, err = fmt.Fprintln(f.Env.Stdout, a.ID)
 			}
@@ -231,27 +267,45 @@ in their own console and present it at this one. Prints the admission's id.
 }
 
 func visitorListCommand() command.Command {
-	return command.AtNode(command.Command{Name: "visitor list", Args: "[--json]", Summary: "list the admissions of visitors from the sites above", Help: `Visitors who have logged in appear in fengsui user list as NAME@SITE.
+	return command.AtNode(command.Command{
+		Name:    "visitor list",
+		Args:    "[--json]",
+		Summary: "list the admissions of visitors from the sites above",
+		Help: `Visitors who have logged in appear in fengsui user list as NAME@SITE.
 
-    fengsui visitor list`}, "", func(f *command.Flags) command.Action {
+    fengsui visitor list`,
+	}, "", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			all, err := c.Admissions(ctx)
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, all, []string{"id", "site", "who", "roles", "until"}, func(a user.Admission) []any {
-				return []any{a.ID, a.Site, cmp.Or(a.Name, f.T("whoever holds the role")), joinTranslated(f, a.Roles), command.FormatTime(a.Until)}
-			})
+			return command.PrintAll(f, all, []string{"id", "site", "who", "roles", "until"},
+				func(a user.Admission) []any {
+					return []any{
+						a.ID,
+						a.Site,
+						cmp.Or(a.Name, f.T("whoever holds the role")),
+						joinTranslated(f, a.Roles),
+						command.FormatTime(a.Until),
+					}
+				})
 		}
 	})
 }
 
 func visitorEndCommand() command.Command {
-	return command.AtNode(command.Command{Name: "visitor end", Args: "ID [--yes]", Summary: "end a visitor's admission early", Help: `Everyone who logged in with it is logged out.
+	return command.AtNode(command.Command{
+		Name:    "visitor end",
+		Args:    "ID [--yes]",
+		Summary: "end a visitor's admission early",
+		Help: `Everyone who logged in with it is logged out.
 
-    fengsui visitor end k5t2mq7a`}, "the id of one admission", func(f *command.Flags) command.Action {
+    fengsui visitor end k5t2mq7a`,
+	}, "the id of one admission", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
-			if err := f.Confirm("Admission %s will end, and everyone who logged in with it is logged out.", f.Args[0]); err != nil {
+			if err := f.Confirm("Admission %s will end, and everyone who logged in with it is logged out.",
+				f.Args[0]); err != nil {
 				return err
 			}
 			return c.EndAdmission(ctx, f.Args[0])
@@ -260,15 +314,29 @@ func visitorEndCommand() command.Command {
 }
 
 func printRequests(f *command.Flags, all ...api.Request) error {
-	return command.PrintAll(f, all, []string{"number", "asked", "by", "call", "state", "approver", "why"}, func(r api.Request) []any {
-		return []any{r.Number, command.FormatTime(r.Asked.At), r.Asked.Name, r.Operation, command.Word(r.State), cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name, cmp.Or(r.Remark, r.Reason)}
-	})
+	return command.PrintAll(f, all, []string{"number", "asked", "by", "call", "state", "approver", "why"},
+		func(r api.Request) []any {
+			return []any{
+				r.Number,
+				command.FormatTime(r.Asked.At),
+				r.Asked.Name,
+				r.Operation,
+				command.Word(r.State),
+				cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name,
+				cmp.Or(r.Remark, r.Reason),
+			}
+		})
 }
 
 func requestListCommand() command.Command {
-	return command.AtNode(command.Command{Name: "request list", Args: "[--json]", Summary: "list pending and past requests for two-person approval", Help: `To see which actions need approval, run fengsui user rules.
+	return command.AtNode(command.Command{
+		Name:    "request list",
+		Args:    "[--json]",
+		Summary: "list pending and past requests for two-person approval",
+		Help: `To see which actions need approval, run fengsui user rules.
 
-    fengsui request list`}, "", func(f *command.Flags) command.Action {
+    fengsui request list`,
+	}, "", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			all, err := c.Requests(ctx)
 			if err != nil {
@@ -280,9 +348,14 @@ func requestListCommand() command.Command {
 }
 
 func requestShowCommand() command.Command {
-	return command.AtNode(command.Command{Name: "request show", Args: "NUMBER [--json]", Summary: "show the details of an approval request", Help: `Only the beginning of a long request body is kept.
+	return command.AtNode(command.Command{
+		Name:    "request show",
+		Args:    "NUMBER [--json]",
+		Summary: "show the details of an approval request",
+		Help: `Only the beginning of a long request body is kept.
 
-    fengsui request show 7`}, "the number of one request", func(f *command.Flags) command.Action {
+    fengsui request show 7`,
+	}, "the number of one request", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			r, err := c.Request(ctx, f.Args[0])
 			if err != nil {
@@ -291,15 +364,22 @@ func requestShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, r)
 			}
-			return command.PrintPairs(f.Env.Stdout, "by", r.Asked.Name, "why", r.Reason, "state", command.Word(r.State), "call", r.Call.Method+" "+r.Call.Target, "sm3", r.Call.Digest, "body", string(r.Call.Body))
+			return command.PrintPairs(f.Env.Stdout, "by", r.Asked.Name, "why", r.Reason,
+				"state", command.Word(r.State), "call", r.Call.Method+" "+r.Call.Target, "sm3", r.Call.Digest,
+				"body", string(r.Call.Body))
 		}
 	})
 }
 
 func requestDecideCommand(verb, summary string) command.Command {
-	return command.AtNode(command.Command{Name: "request " + verb, Args: "NUMBER [--reason TEXT] [--json]", Summary: summary, Help: `Use it when the site's security administrator is away. The audit log names the node's operator.
+	return command.AtNode(command.Command{
+		Name:    "request " + verb,
+		Args:    "NUMBER [--reason TEXT] [--json]",
+		Summary: summary,
+		Help: `Use it when the site's security administrator is away. The audit log names the node's operator.
 
-    fengsui request ` + verb + ` 7`}, "the number of one request", func(f *command.Flags) command.Action {
+    fengsui request ` + verb + ` 7`,
+	}, "the number of one request", func(f *command.Flags) command.Action {
 		why := f.String("why", "", "for who asked")
 		f.Alias("reason", "why")
 		return func(ctx context.Context, c *api.Client) error {

@@ -19,7 +19,9 @@ const keyBytesMax = 4 << 10
 
 func nodeRestoreCommand() command.Command {
 	return command.Command{
-		Name: "node restore", Args: "--data DIR --from BACKUP --key FILE [--node NAME --listen ADDR …] [--yes]", Summary: "restore a site from a backup after losing its machines",
+		Name:    "node restore",
+		Args:    "--data DIR --from BACKUP --key FILE [--node NAME --listen ADDR …] [--yes]",
+		Summary: "restore a site from a backup after losing its machines",
 		Help: `Creates the site's first node from a backup: a directory of backups (the newest is used) or one *.backup file in it. --key is a file with the recovery
 key; "-" is standard input. The node needs a name that the site has never used. The site begins a new epoch and its old nodes are revoked, so an old
 machine cannot act for it. Data recorded after the backup is lost unless it reached the parent site.
@@ -49,7 +51,8 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	if err := f.Confirm("The site will be restored from %s, and all its former nodes will be revoked for good.\nData recorded after the backup is lost unless it reached the parent site.", *from); err != nil {
+	if err := f.Confirm("The site will be restored from %s, and all its former nodes will be revoked for good.\nData "+
+		"recorded after the backup is lost unless it reached the parent site.", *from); err != nil {
 		return err
 	}
 	defaults, readErr := node.RestoreDefaults(*from, string(key))
@@ -58,7 +61,8 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	}
 	cfg, err := initConfig(e, *data, s.Values, defaults)
 	if err != nil {
-		if s.Values["site"] == "" && readErr != nil { // the site code was expected from the backup, which could not be read
+		// the site code was expected from the backup, which could not be read
+		if s.Values["site"] == "" && readErr != nil {
 			return readErr
 		}
 		return err
@@ -68,7 +72,10 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	r, err := node.Restore(ctx, *cfg, node.RestoreOptions{
-		From: *from, Key: string(key), Logger: logger, Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) },
+		From:     *from,
+		Key:      string(key),
+		Logger:   logger,
+		Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) },
 	})
 	if err != nil {
 		return err
@@ -79,13 +86,15 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	for _, d := range r.Damaged {
 		e.Notef("segment %s is damaged in this backup: its records are missing\n", d)
 	}
-	e.Printf("%s is restored as it was at %s, with %d segments\n", r.Site, beijing.Format(r.Through, time.DateTime), r.Segments)
+	e.Printf("%s is restored as it was at %s, with %d segments\n", r.Site, beijing.Format(r.Through, time.DateTime),
+		r.Segments)
 	e.Printf("taken over: %d observations, %d files, %d settings\n", r.Observations, r.Files, r.Settings)
 	if err := printRestoreResult(e, r, cfg.Data); err != nil {
 		return err
 	}
 	if r.Parent != "" {
-		e.Printf("from %s, once it is reached: later cases, triage decisions, observations and filings; accounts are stopped and sites revoked again\n", r.Parent)
+		e.Printf("from %s, once it is reached: later cases, triage decisions, observations and filings; accounts are stopped and sites revoked again\n",
+			r.Parent)
 	}
 	printNotes(e, "changed", r.Changed)
 	printNotes(e, "missing", r.Missing)
@@ -103,9 +112,12 @@ func printNotes(e command.Env, title string, notes []nodefiles.Note) {
 
 func nodeRecoverCommand() command.Command {
 	return command.Command{
-		Name: "node recover", Args: "--data DIR --accept-loss [--yes]", Summary: "continue with this node alone after the site has lost its quorum for good",
+		Name:    "node recover",
+		Args:    "--data DIR --accept-loss [--yes]",
+		Summary: "continue with this node alone after the site has lost its quorum for good",
 		Help: `Run it on a stopped node. The site continues with this node's data, and records that only the lost
-nodes had are lost. The other nodes are revoked and must not be started again: add new ones with ` + "`fengsui node invite`" + `. Without
+nodes had are lost. The other nodes are revoked and must not be started again: add new ones with ` +
+			"`fengsui node invite`" + `. Without
 --accept-loss it only reports what may be missing. Choose the node whose "applied index" was the highest.
 
     fengsui node recover --data /var/lib/fengsui --accept-loss`,
@@ -142,7 +154,8 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 		return err
 	}
 	if !*f.JSON {
-		e.Printf("%s/%s holds the site through entry %d, of %s; what the others committed after that is missing\n", r.Site, r.Node, r.Index, beijing.Format(r.Through, time.DateTime))
+		e.Printf("%s/%s holds the site through entry %d, of %s; what the others committed after that is missing\n",
+			r.Site, r.Node, r.Index, beijing.Format(r.Through, time.DateTime))
 	} else if err := command.PrintJSON(e.Stdout, r); err != nil || *accept {
 		return err
 	}
@@ -151,14 +164,16 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 		if len(r.Revoked) > 0 {
 			others = strings.Join(r.Revoked, ", ")
 		}
-		return fmt.Errorf("nothing was changed; to go on with this node alone, and for ever without %s, add --accept-loss", others)
+		return fmt.Errorf(
+			"nothing was changed; to go on with this node alone, and for ever without %s, add --accept-loss", others)
 	}
 	return printRestoreResult(e, r, cfg.Data)
 }
 
 func printRestoreResult(e command.Env, r *node.RecoveryResult, data string) error {
 	if len(r.Revoked) > 0 {
-		e.Printf("revoked: %s; never start them again, and invite new nodes in their place\n", strings.Join(r.Revoked, ", "))
+		e.Printf("revoked: %s; never start them again, and invite new nodes in their place\n",
+			strings.Join(r.Revoked, ", "))
 	}
 	e.Printf("%s/%s is ready; start it with `fengsui node run --data %s`\n", r.Site, r.Node, data)
 	return nil

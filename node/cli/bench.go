@@ -23,7 +23,9 @@ const rulesBytesMax = 64 << 20
 
 func benchLedgerCommand() command.Command {
 	return command.Command{
-		Name: "bench ledger", Args: "[--records 1000000] [--dir DIR] [--pcap FILE --rules FILE] [--json]", Summary: "fill a site's ledger with alerts and measure it",
+		Name:    "bench ledger",
+		Args:    "[--records 1000000] [--dir DIR] [--pcap FILE --rules FILE] [--json]",
+		Summary: "fill a site's ledger with alerts and measure it",
 		Help: `Starts a one-node site in a new directory below DIR (default: the system's temporary directory), generates alerts from a capture (default: the
 demo's), and commits distinct variations of them as in production: encrypted, through Raft, flushed. It then measures size, snapshot, memory, restart,
 commits while a segment is being written, and how soon a second node votes and has all data. Needs about 300 bytes of disk per record. Results from
@@ -51,7 +53,12 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 		return fmt.Errorf("make a directory for the site: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	b := node.LedgerBenchmark{Records: *records, Dir: dir, Rules: sampledata.Rules(), Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) }}
+	b := node.LedgerBenchmark{
+		Records:  *records,
+		Dir:      dir,
+		Rules:    sampledata.Rules(),
+		Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) },
+	}
 	if *capture != "" {
 		b.Rules, err = command.ReadInput(e, *ruleFile, rulesBytesMax)
 		if err != nil {
@@ -82,8 +89,10 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 		"snapshot", fmt.Sprintf("%s, %s", s(r.Snapshot), mb(r.SnapshotBytes)),
 		"restart to serving", s(r.Restart),
 		"resident", e.Sprintf("%s, at most %s while records pour in", mb(r.ResidentBytes), mb(r.ResidentPeak)),
-		"commit, p99", e.Sprintf("%s quiet, %s while a segment is written (%.1f ×)", ms(r.QuietP99), ms(r.SealingP99), r.SealingP99/r.QuietP99),
-		"new node", e.Sprintf("votes after %s, holds all segments after %s", s(r.NewNodeVotes), s(r.NewNodeHasAllSegments)),
+		"commit, p99", e.Sprintf("%s quiet, %s while a segment is written (%.1f ×)", ms(r.QuietP99), ms(r.SealingP99),
+			r.SealingP99/r.QuietP99),
+		"new node",
+		e.Sprintf("votes after %s, holds all segments after %s", s(r.NewNodeVotes), s(r.NewNodeHasAllSegments)),
 	)
 }
 
@@ -103,7 +112,9 @@ func unpackSample(dir string) (string, error) {
 
 func benchStoreCommand() command.Command {
 	return command.Command{
-		Name: "bench store", Args: "[--rows 1000000] [--dir DIR] [--no-community-id] [--json]", Summary: "fill an event store and measure it",
+		Name:    "bench store",
+		Args:    "[--rows 1000000] [--dir DIR] [--no-community-id] [--json]",
+		Summary: "fill an event store and measure it",
 		Help: `Starts the event store's engine in a new directory below DIR (default: the system's temporary directory), fills it with flows, DNS and HTTP typical of
 a county, and runs typical analyst queries. Each result is shown beside that of the bare engine in the same run. Needs about 150 bytes of disk per row
 during merges. Results from other machines: docs/bench-store.md.
@@ -153,7 +164,8 @@ func runBenchStore(ctx context.Context, e command.Env, args []string) (err error
 	}
 	t := terminal.NewTable("query", "seconds>", "processor>", "× the bare engine>", "found>")
 	for _, q := range r.Queries {
-		t.Row(command.Word(q.Name), fmt.Sprintf("%.3f", q.Seconds), fmt.Sprintf("%.3f", q.CPU), fmt.Sprintf("%.2f", q.Ratio), q.Found)
+		t.Row(command.Word(q.Name), fmt.Sprintf("%.3f", q.Seconds), fmt.Sprintf("%.3f", q.CPU),
+			fmt.Sprintf("%.2f", q.Ratio), q.Found)
 	}
 	return t.Print(e.Stdout)
 }

@@ -71,7 +71,9 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 	_, _ = command.CommonFlags(e, slices.Concat(leading, before), false) // for --lang
 	t.setSummaries(e.Lang())
 	for node, c := range t.commandOf {
-		node.ValidArgsFunction = func(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+		node.ValidArgsFunction = func(
+			_ *cobra.Command, args []string, word string,
+		) ([]string, cobra.ShellCompDirective) {
 			if c.Name == "help" {
 				return t.helpTopics(args, word), cobra.ShellCompDirectiveNoFileComp
 			}
@@ -85,7 +87,8 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 		if len(args) == 0 && !strings.HasPrefix(word, "-") {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return completeCommand(ctx, e, command.ForNode("", "", 0, 0, "", "", func(*command.Flags) command.Action { return nil }), args, word)
+		return completeCommand(ctx, e,
+			command.ForNode("", "", 0, 0, "", "", func(*command.Flags) command.Action { return nil }), args, word)
 	}
 	t.root.SetArgs(slices.Concat(args[:1], before, []string{word}))
 	t.root.SetOut(terminal.Unwrap(e.Stdout))
@@ -127,14 +130,17 @@ var (
 )
 
 // completeCommand returns completions for a command's flags, or for the value of the flag or argument being typed.
-func completeCommand(ctx context.Context, e command.Env, c command.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+func completeCommand(
+	ctx context.Context, e command.Env, c command.Command, args []string, word string,
+) ([]string, cobra.ShellCompDirective) {
 	f := declaredFlags(ctx, c, e.Environ)
 	if f == nil { // another package parses this command's flags
 		if !strings.HasPrefix(word, "-") {
 			return nil, cobra.ShellCompDirectiveDefault
 		}
 		candidates := flagInHelp.FindAllString(c.Args+" "+c.Help+" --help --lang --output", -1)
-		return filterCompletions(slices.Compact(slices.Sorted(slices.Values(candidates))), word), cobra.ShellCompDirectiveNoFileComp
+		return filterCompletions(slices.Compact(slices.Sorted(slices.Values(candidates))),
+			word), cobra.ShellCompDirectiveNoFileComp
 	}
 	positional, pendingFlag := parseTypedArgs(f, args)
 	if name, value, hasValue := command.SplitFlag(word); pendingFlag == "" && hasValue {
@@ -142,7 +148,8 @@ func completeCommand(ctx context.Context, e command.Env, c command.Command, args
 	} else if pendingFlag == "" && strings.HasPrefix(word, "-") {
 		candidates := []string{"--help"}
 		f.VisitAll(func(known *flag.Flag) {
-			if !f.Hidden(known.Name) && known.Name != "o" && (known.Name != "yes" || strings.Contains(c.Args, "--yes")) {
+			if !f.Hidden(known.Name) && known.Name != "o" &&
+				(known.Name != "yes" || strings.Contains(c.Args, "--yes")) {
 				candidates = append(candidates, "--"+known.Name)
 			}
 		})
@@ -196,7 +203,8 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 	}
 	placeholder := ""
 	if flagName == "" {
-		places := strings.Fields(strings.NewReplacer("[", " ", "]", " ", "(", " ", ")", " ", " | ", "|").Replace(flagInArgs.ReplaceAllString(c.Args, "")))
+		places := strings.Fields(strings.NewReplacer("[", " ", "]", " ", "(", " ", ")", " ", " | ",
+			"|").Replace(flagInArgs.ReplaceAllString(c.Args, "")))
 		places = slices.DeleteFunc(places, func(p string) bool { return strings.Trim(p, "|…") == "" })
 		if last := len(places) - 1; index <= last || last >= 0 && strings.HasSuffix(places[last], "…") {
 			placeholder = places[min(index, last)]
@@ -211,7 +219,8 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 	switch {
 	case placeholder == "" && slices.Contains([]string{"site", "scope", "origin", "issuer"}, flagName):
 		return []string{"SITE"}
-	case len(choices) == 1 && choices[0] != strings.ToUpper(choices[0]) && f.Completer(choices[0]) == nil: // an example, such as 2m
+	case len(choices) == 1 && choices[0] != strings.ToUpper(choices[0]) && f.Completer(choices[0]) == nil:
+		// an example, such as 2m
 		return nil
 	}
 	return choices
@@ -221,7 +230,9 @@ const completionTimeout = time.Second
 
 // valuesOf returns the completions for a placeholder. It returns none, without an error, if the node does not respond
 // in time.
-func valuesOf(ctx context.Context, c command.Command, f *command.Flags, placeholder string, args []string) (values []string, known bool) {
+func valuesOf(
+	ctx context.Context, c command.Command, f *command.Flags, placeholder string, args []string,
+) (values []string, known bool) {
 	noun, _, _ := strings.Cut(c.Name, " ")
 	completer := f.Completer(placeholder)
 	switch {
@@ -306,7 +317,8 @@ func filterCompletions(candidates []string, word string) (matches []string) {
 	for _, offer := range candidates {
 		value, description, _ := strings.Cut(offer, "\t")
 		if strings.HasPrefix(value, word) && plainWord.MatchString(value) {
-			matches = append(matches, strings.TrimSuffix(value+"\t"+terminal.Cut(terminal.Clean(description), 80), "\t"))
+			matches = append(matches,
+				strings.TrimSuffix(value+"\t"+terminal.Cut(terminal.Clean(description), 80), "\t"))
 		}
 	}
 	return matches

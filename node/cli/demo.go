@@ -16,7 +16,9 @@ import (
 
 func demoCommand() command.Command {
 	return command.Command{
-		Name: "demo", Args: "[--once | --small] [--bare] [--cities N | --shape 1,21,122] [--pcap FILE] [--rules FILE…] [--keep] [--json]", Summary: "run a three-tier demo on this machine, with real traffic",
+		Name:    "demo",
+		Args:    "[--once | --small] [--bare] [--cities N | --shape 1,21,122] [--pcap FILE] [--rules FILE…] [--keep] [--json]",
+		Summary: "run a three-tier demo on this machine, with real traffic",
 		Help: `Starts eight processes of this program in a temporary directory: a province of three nodes, a city of three, and two counties. In the scripted tour
 they enrol, the province issues rules, attacks in a county's traffic reach the province, block lists are enforced, a link fails and is restored, and a
 leader is killed during a burst. Every figure is measured. A failed check ends the demo with exit code 1 and shows the step, the process and the end
@@ -80,7 +82,8 @@ func runDemo(ctx context.Context, e command.Env, args []string) error {
 			return err
 		}
 	}
-	if errors.As(err, &process) && ctx.Err() == nil { // after an interrupt, the logs of the stopped processes are of no interest
+	// after an interrupt, the logs of the stopped processes are of no interest
+	if errors.As(err, &process) && ctx.Err() == nil {
 		fmt.Fprintf(e.Stderr, "last lines of %s:\n", process.Node)
 		for _, line := range process.Log {
 			fmt.Fprintf(e.Stderr, "  %s\n", terminal.Clean(line))

@@ -46,7 +46,13 @@ func Describe(ctx context.Context) []Description {
 // returns nil if another package parses the flags.
 func declaredFlags(ctx context.Context, c command.Command, environ []string) *command.Flags {
 	var helpRequest command.HelpRequest
-	if errors.As(c.Run(ctx, command.Env{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Environ: environ}, []string{"--help"}), &helpRequest) {
+	if errors.As(c.Run(ctx, command.Env{
+		Stdin:   strings.NewReader(""),
+		Stdout:  io.Discard,
+		Stderr:  io.Discard,
+		Environ: environ,
+	}, []string{"--help"}),
+		&helpRequest) {
 		return helpRequest.Flags
 	}
 	return nil
@@ -69,7 +75,11 @@ func Help(ctx context.Context, lang string) (tasks, shared []HelpSection) {
 			word := HelpSection{Title: n.name, Summary: n.in(lang)}
 			for _, c := range all {
 				if strings.HasPrefix(c.Name+" ", n.name+" ") {
-					word.Sections = append(word.Sections, HelpSection{Title: c.Name, Summary: summaryIn(c, lang), Text: fullHelp(ctx, c, lang)})
+					word.Sections = append(word.Sections, HelpSection{
+						Title:   c.Name,
+						Summary: summaryIn(c, lang),
+						Text:    fullHelp(ctx, c, lang),
+					})
 				}
 			}
 			task.Sections = append(task.Sections, word)
@@ -84,7 +94,12 @@ func Help(ctx context.Context, lang string) (tasks, shared []HelpSection) {
 
 // fullHelp returns a command's --help output without the first line, which is its summary.
 func fullHelp(ctx context.Context, c command.Command, lang string) string {
-	e := command.Env{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Environ: []string{config.EnvLanguage + "=" + lang}}.Begin(ctx, c.Name)
+	e := command.Env{
+		Stdin:   strings.NewReader(""),
+		Stdout:  io.Discard,
+		Stderr:  io.Discard,
+		Environ: []string{config.EnvLanguage + "=" + lang},
+	}.Begin(ctx, c.Name)
 	_, text, _ := strings.Cut(commandHelp(e, c), "\n\n")
 	var helpRequest command.HelpRequest
 	if errors.As(c.Run(ctx, e, []string{"--help"}), &helpRequest) && helpRequest.More != "" {

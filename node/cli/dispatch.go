@@ -20,13 +20,23 @@ type commandTree struct {
 
 func newCommandTree() commandTree {
 	t := commandTree{commandOf: map[*cobra.Command]*command.Command{}, root: &cobra.Command{
-		Use: "fengsui", Args: cobra.ArbitraryArgs, SuggestionsMinimumDistance: 2, DisableFlagParsing: true, SilenceErrors: true, SilenceUsage: true,
-		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
+		Use:                        "fengsui",
+		Args:                       cobra.ArbitraryArgs,
+		SuggestionsMinimumDistance: 2,
+		DisableFlagParsing:         true,
+		SilenceErrors:              true,
+		SilenceUsage:               true,
+		CompletionOptions:          cobra.CompletionOptions{DisableDefaultCmd: true},
 	}}
 	known := map[string]*cobra.Command{}
 	child := func(parent *cobra.Command, name, word string) *cobra.Command {
 		if known[name] == nil {
-			known[name] = &cobra.Command{Use: word, Aliases: olderWordsFor(name), SuggestionsMinimumDistance: 2, DisableFlagParsing: true}
+			known[name] = &cobra.Command{
+				Use:                        word,
+				Aliases:                    olderWordsFor(name),
+				SuggestionsMinimumDistance: 2,
+				DisableFlagParsing:         true,
+			}
 			parent.AddCommand(known[name])
 		}
 		return known[name]
@@ -91,7 +101,8 @@ func leadingFlags(args []string) (leading, rest []string) {
 		if hasValue || name == "json" {
 			n = 1
 		}
-		if n > len(args) || !slices.Contains([]string{"data", "config", "server", "lang", "o", "output", "json"}, name) {
+		if n > len(args) ||
+			!slices.Contains([]string{"data", "config", "server", "lang", "o", "output", "json"}, name) {
 			break
 		}
 		leading, args = append(leading, args[:n]...), args[n:]

@@ -88,7 +88,8 @@ func TestLinesAreDispatched(t *testing.T) {
 		{"completion tcsh", 2, "", "want bash, zsh or fish"},
 	} {
 		code, out, errs := typeLine(t, c.line)
-		if code != c.code || !strings.Contains(out, c.stdout) || !strings.Contains(errs, c.stderr) || c.stdout == "" && out != "" || c.stderr == "" && errs != "" {
+		if code != c.code || !strings.Contains(out, c.stdout) || !strings.Contains(errs, c.stderr) ||
+			c.stdout == "" && out != "" || c.stderr == "" && errs != "" {
 			t.Errorf("%s: exit code %d\n%s\n%s", c.line, code, out, errs)
 		}
 	}
@@ -121,7 +122,8 @@ func TestErrorsAreJSONForPrograms(t *testing.T) {
 		for _, format := range []string{"json", "jsonl"} {
 			code, out, errs := typeLine(t, line+" --lang zh -o "+format)
 			var got struct{ Error failure }
-			if err := json.Unmarshal([]byte(errs), &got); err != nil || code != wantCode || out != "" || string(got.Error.Code) != want || hanLetter.MatchString(errs) {
+			if err := json.Unmarshal([]byte(errs), &got); err != nil || code != wantCode || out != "" ||
+				string(got.Error.Code) != want || hanLetter.MatchString(errs) {
 				t.Errorf("%s -o %s: exit code %d, %q %q", line, format, code, out, errs)
 			}
 		}
@@ -131,10 +133,22 @@ func TestErrorsAreJSONForPrograms(t *testing.T) {
 func TestCompletionWithoutANode(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
-		"ho": "honeypot host :4", "decoy c": "connections :4", "help honeypot re": "remove report :4", "--data @ node sta": "status :4", "--la": "--lang :4",
-		"version -o j": "json jsonl :4", "honeypot set x --service=s": "ssh smb :4", "honeypot set --off --l": "--lang --listen :4", "completion ''": "bash zsh fish :4",
-		"policy show --json rules": "ruleset :4", "policy show ruleset ''": ":4", "site show ''": ":4", "incident show ''": ":4",
-		"policy issue ruleset a ''": ":0", "node status --config ''": ":0", "rules check --keyw": "--keywords :4",
+		"ho":                         "honeypot host :4",
+		"decoy c":                    "connections :4",
+		"help honeypot re":           "remove report :4",
+		"--data @ node sta":          "status :4",
+		"--la":                       "--lang :4",
+		"version -o j":               "json jsonl :4",
+		"honeypot set x --service=s": "ssh smb :4",
+		"honeypot set --off --l":     "--lang --listen :4",
+		"completion ''":              "bash zsh fish :4",
+		"policy show --json rules":   "ruleset :4",
+		"policy show ruleset ''":     ":4",
+		"site show ''":               ":4",
+		"incident show ''":           ":4",
+		"policy issue ruleset a ''":  ":0",
+		"node status --config ''":    ":0",
+		"rules check --keyw":         "--keywords :4",
 	} {
 		if code, out, errs := typeLine(t, "__completeNoDesc "+line); code != 0 || errs != "" || strings.Join(strings.Fields(out), " ") != want {
 			t.Errorf("%s: exit code %d, %q, want %q; %s", line, code, out, want, errs)
@@ -156,7 +170,8 @@ func TestManPagesKeepTheirText(t *testing.T) {
 	for lang, folder := range map[string]string{"en": "man1", "zh": "zh_CN/man1"} {
 		for _, c := range commands() {
 			page, err := os.ReadFile(filepath.Join(dir, folder, "fengsui-"+strings.ReplaceAll(c.Name, " ", "-")+".1"))
-			if text := squeeze(plain.Replace(string(page))); err != nil || !strings.Contains(text, squeeze(bodyIn(c, lang))) || !strings.Contains(text, squeeze(c.Args)) {
+			if text := squeeze(plain.Replace(string(page))); err != nil ||
+				!strings.Contains(text, squeeze(bodyIn(c, lang))) || !strings.Contains(text, squeeze(c.Args)) {
 				t.Errorf("%s, %s: %v\n%s", c.Name, lang, err, page)
 			}
 		}

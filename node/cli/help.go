@@ -17,7 +17,9 @@ import (
 
 func helpCommand() command.Command {
 	return command.Command{
-		Name: "help", Args: "[NOUN | COMMAND | config | remote | output | exit-codes] [--all]", Summary: "list the commands, explain one, or show the configuration file",
+		Name:    "help",
+		Args:    "[NOUN | COMMAND | config | remote | output | exit-codes] [--all]",
+		Summary: "list the commands, explain one, or show the configuration file",
 		Help: `Without an argument it lists the kinds of commands by task, and with --all every command. With a first word it lists that word's commands; with a
 command it shows what that does, its flags, and an example. "config" prints the whole configuration file with comments and defaults, "remote" explains
 how to reach a node on another machine, "output" the formats and languages, and "exit-codes" the exit codes.
@@ -103,7 +105,8 @@ func rootHelp(e command.Env) string {
 			b.WriteString(strings.TrimRight(line, " ") + "\n")
 		}
 	}
-	b.WriteString(e.T("\nStart with `fengsui setup`, or see `fengsui demo`.\n`fengsui help node` lists the commands of one kind, `fengsui help --all` all.\nMore topics: fengsui help config, remote, output, exit-codes.\n"))
+	b.WriteString(e.T("\nStart with `fengsui setup`, or see `fengsui demo`.\n`fengsui help node` lists the commands of " +
+		"one kind, `fengsui help --all` all.\nMore topics: fengsui help config, remote, output, exit-codes.\n"))
 	return b.String()
 }
 
@@ -125,7 +128,8 @@ func commandList(lang string, list []command.Command) string {
 }
 
 func nounHelp(e command.Env, noun string) string {
-	return e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", noun, nounSummary(noun, e.Lang()), noun+" COMMAND …", commandList(e.Lang(), commandsOf(noun))) +
+	return e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", noun, nounSummary(noun, e.Lang()), noun+" COMMAND …",
+		commandList(e.Lang(), commandsOf(noun))) +
 		e.Sprintf("`fengsui help %s COMMAND` explains one.\n", noun) + olderNamesNote(e, noun)
 }
 
@@ -160,7 +164,8 @@ func bodyIn(c command.Command, lang string) string {
 }
 
 func commandHelp(e command.Env, c command.Command) string {
-	return e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", c.Name, summaryIn(c, e.Lang()), strings.TrimSpace(c.Name+" "+c.Args), bodyIn(c, e.Lang()))
+	return e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", c.Name, summaryIn(c, e.Lang()),
+		strings.TrimSpace(c.Name+" "+c.Args), bodyIn(c, e.Lang()))
 }
 
 // printCommandHelp prints the help of one command. If its name is also a noun, it lists that noun's commands.
@@ -218,7 +223,11 @@ func versionCommand() command.Command {
 			build := thisBuild()
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, versionInfo{
-					Arch: runtime.GOARCH, Go: runtime.Version(), OS: runtime.GOOS, Version: build.Version, Commit: build.Commit,
+					Arch:    runtime.GOARCH,
+					Go:      runtime.Version(),
+					OS:      runtime.GOOS,
+					Version: build.Version,
+					Commit:  build.Commit,
 				})
 			}
 			line := fmt.Sprintf("fengsui %s %s %s/%s", build.Version, runtime.Version(), runtime.GOOS, runtime.GOARCH)

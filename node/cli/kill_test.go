@@ -99,7 +99,8 @@ func newKilled(t *testing.T) *killed {
 	if err := errors.Join(udp.Close(), tcp.Close()); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := exec.Command(k.program, "node", "init", "--data", k.data, "--site", "440000", "--node", "n1", "--listen", udp.LocalAddr().String()).CombinedOutput(); err != nil {
+	if out, err := exec.Command(k.program, "node", "init", "--data", k.data, "--site", "440000", "--node", "n1",
+		"--listen", udp.LocalAddr().String()).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	f, err := os.OpenFile(filepath.Join(k.data, "fengsui.yaml"), os.O_APPEND|os.O_WRONLY, 0)

@@ -43,12 +43,17 @@ func ownCommands() []command.Command {
 		command.WithOrder(10, setupCommand(), demoCommand(), nodeInitCommand(), nodeRunCommand(), nodeStatusCommand()),
 		command.WithOrder(40, nodeReloadCommand(), configCheckCommand()),
 		command.WithOrder(70, nodeRestoreCommand(), nodeRecoverCommand()),
-		command.WithOrder(90, siteRootCommand(), certificateRequestCommand(), userAddCommand(), userListCommand(), userResetCommand(), userUnlockCommand(),
-			userStopCommand(), userChangeCommand(), userRulesCommand(), userDirectoriesCommand(), groupSetCommand(), groupListCommand(),
+		command.WithOrder(90, siteRootCommand(), certificateRequestCommand(), userAddCommand(), userListCommand(),
+			userResetCommand(), userUnlockCommand(),
+			userStopCommand(), userChangeCommand(), userRulesCommand(), userDirectoriesCommand(), groupSetCommand(),
+			groupListCommand(),
 			groupRemoveCommand(), roleSetCommand(), roleListCommand(), roleRemoveCommand(),
-			visitorAdmitCommand(), visitorListCommand(), visitorEndCommand(), requestListCommand(), requestShowCommand(),
-			requestDecideCommand("agree", "approve a request (two-person approval)"), requestDecideCommand("decline", "reject an approval request")),
-		command.WithOrder(490, benchLedgerCommand(), benchStoreCommand(), apiCommand(), versionCommand(), completionCommand(), manCommand(), helpCommand()),
+			visitorAdmitCommand(), visitorListCommand(), visitorEndCommand(), requestListCommand(),
+			requestShowCommand(),
+			requestDecideCommand("agree", "approve a request (two-person approval)"),
+			requestDecideCommand("decline", "reject an approval request")),
+		command.WithOrder(490, benchLedgerCommand(), benchStoreCommand(), apiCommand(), versionCommand(),
+			completionCommand(), manCommand(), helpCommand()),
 	)
 }
 

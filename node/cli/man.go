@@ -24,7 +24,8 @@ func manCommand() command.Command {
 				return err
 			}
 			for lang, folder := range map[string]string{"en": "man1", "zh": "zh_CN/man1"} {
-				pages, err := manPages(command.Env{Environ: []string{config.EnvLanguage + "=" + lang}}.Begin(ctx, "man"))
+				pages, err := manPages(command.Env{Environ: []string{config.EnvLanguage + "=" + lang}}.Begin(ctx,
+					"man"))
 				if err == nil {
 					err = writePages(filepath.Join(f.Args[0], folder), pages)
 				}
@@ -32,7 +33,8 @@ func manCommand() command.Command {
 					return err
 				}
 			}
-			return writePages(filepath.Join(f.Args[0], "man5"), map[string]string{"fengsui.yaml.5": manual.Configuration(thisBuild().Version, config.Example())})
+			return writePages(filepath.Join(f.Args[0], "man5"),
+				map[string]string{"fengsui.yaml.5": manual.Configuration(thisBuild().Version, config.Example())})
 		},
 	}
 }
@@ -41,7 +43,8 @@ func manCommand() command.Command {
 func manPages(e command.Env) (map[string]string, error) {
 	t := newCommandTree()
 	t.setSummaries(e.Lang())
-	t.root.Use, t.root.Short, t.root.Long = "fengsui COMMAND …", e.T("security monitoring for government networks"), rootHelp(e)
+	t.root.Use, t.root.Short, t.root.Long = "fengsui COMMAND …", e.T("security monitoring for government networks"),
+		rootHelp(e)
 	for node, c := range t.commandOf {
 		node.Use, node.Long = strings.TrimSpace(node.Use+" "+c.Args), bodyIn(*c, e.Lang())+"\n\n"
 	}
@@ -55,7 +58,8 @@ func manPages(e command.Env) (map[string]string, error) {
 
 func writePages(dir string, pages map[string]string) error {
 	for name, page := range pages {
-		if err := errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(filepath.Join(dir, name), []byte(page), 0o644)); err != nil {
+		if err := errors.Join(os.MkdirAll(dir, 0o755),
+			os.WriteFile(filepath.Join(dir, name), []byte(page), 0o644)); err != nil {
 			return err
 		}
 	}

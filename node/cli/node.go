@@ -30,16 +30,23 @@ const tokenBytesMax = 64 << 10
 
 func nodeInitCommand() command.Command {
 	return command.Command{
-		Name: "node init", Args: "[--data DIR] [--site CODE --node NAME …] [--invite FILE] [--timeout 10m] [--json]", Summary: "create a node's configuration and keys, and enrol it",
+		Name:    "node init",
+		Args:    "[--data DIR] [--site CODE --node NAME …] [--invite FILE] [--timeout 10m] [--json]",
+		Summary: "create a node's configuration and keys, and enrol it",
 		Help: `Writes DIR/fengsui.yaml from the flags (and the invite) where there is none, makes the keys, and enrols. Without --invite the node is the first of
-a new root site (a province). With the token of ` + "`fengsui site invite`" + ` it becomes the first node of a site below; with that of
-` + "`fengsui node invite`" + ` a further node of the same site. FILE "-" is standard input. Waits until the site is approved
+a new root site (a province). With the token of ` +
+			"`fengsui site invite`" + ` it becomes the first node of a site below; with that of
+` +
+			"`fengsui node invite`" +
+			` a further node of the same site. FILE "-" is standard input. Waits until the site is approved
 (--timeout sets a limit). It is safe to run again at any point. DIR is $FENGSUI_DATA by default, or else /var/lib/fengsui.
 
 An existing site joins the inviting parent and keeps its data: stop each of its nodes, run this with the token, and start it.
 
-The first node of a site shows the site's recovery key once. It decrypts the site's backups (` + "`fengsui help node backup`" + `).
-A new site has built-in detection on; --builtin=false leaves it to be switched on later (` + "`fengsui builtin on`" + `).
+The first node of a site shows the site's recovery key once. It decrypts the site's backups (` +
+			"`fengsui help node backup`" + `).
+A new site has built-in detection on; --builtin=false leaves it to be switched on later (` +
+			"`fengsui builtin on`" + `).
 
 Flags of a new configuration: --site, --name, --node, --listen, --advertise, --enforce off|nftables, --probe, and --set KEY=VALUE for any
 other key (` + "`fengsui help config`" + `).
@@ -83,12 +90,20 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 		waiting, cancel = context.WithTimeout(ctx, *wait)
 	}
 	defer cancel()
-	err = node.Init(waiting, *cfg, node.InitOptions{Token: token, Version: thisBuild().Version, NoBuiltin: !*builtin, Logger: logger, Progress: func(step string) {
-		if last != step { // a step may be tried many times
-			fmt.Fprintln(e.Stderr, terminal.Clean(localize.Message(e.Stderr, step)))
-		}
-		last = step
-	}, Recovery: func(key string) { recoveryKey = key }})
+	err = node.Init(waiting, *cfg,
+		node.InitOptions{
+			Token:     token,
+			Version:   thisBuild().Version,
+			NoBuiltin: !*builtin,
+			Logger:    logger,
+			Progress: func(step string) {
+				if last != step { // a step may be tried many times
+					fmt.Fprintln(e.Stderr, terminal.Clean(localize.Message(e.Stderr, step)))
+				}
+				last = step
+			},
+			Recovery: func(key string) { recoveryKey = key },
+		})
 	if err != nil && ctx.Err() == nil && waiting.Err() != nil {
 		return fmt.Errorf("not enrolled within %s (%s); run the same command again to go on", *wait, last)
 	}
@@ -96,14 +111,21 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	if *f.JSON {
-		out := map[string]any{"site": cfg.Site, "node": cfg.Node, "data": cfg.Data, "config": cfg.Path, "ms": time.Since(began).Milliseconds()}
+		out := map[string]any{
+			"site":   cfg.Site,
+			"node":   cfg.Node,
+			"data":   cfg.Data,
+			"config": cfg.Path,
+			"ms":     time.Since(began).Milliseconds(),
+		}
 		if recoveryKey != "" {
 			out["recovery_key"] = recoveryKey
 		}
 		return command.PrintJSON(e.Stdout, out)
 	}
 	if recoveryKey != "" {
-		e.Printf("recovery key: %s\n  It opens the backups of %s and is shown only now. Write it down and keep it away from this machine.\n", recoveryKey, cfg.Site)
+		e.Printf("recovery key: %s\n  It opens the backups of %s and is shown only now. Write it down and keep it away from this machine.\n",
+			recoveryKey, cfg.Site)
 	}
 	e.Printf("%s/%s is ready; start it with `fengsui node run --data %s`\n", cfg.Site, cfg.Node, cfg.Data)
 	return nil
@@ -260,9 +282,12 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 
 func nodeRunCommand() command.Command {
 	return command.Command{
-		Name: "node run", Args: "--data DIR | --config FILE [--set KEY=VALUE …]", Summary: "run a node in the foreground",
+		Name:    "node run",
+		Args:    "--data DIR | --config FILE [--set KEY=VALUE …]",
+		Summary: "run a node in the foreground",
 		Help: `Logs to standard error. SIGTERM or Ctrl-C stops it gracefully. --set overrides one key of the file for this
-run, and FENGSUI_* variables do so too (` + "`fengsui help config`" + `). Only one process may use a data directory. SIGHUP reloads.
+run, and FENGSUI_* variables do so too (` +
+			"`fengsui help config`" + `). Only one process may use a data directory. SIGHUP reloads.
 After an upgrade from a bundle, the program of that bundle runs as a child of this one.
 
     fengsui node run --data /var/lib/fengsui --set log.level=debug`,

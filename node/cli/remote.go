@@ -31,7 +31,9 @@ const remoteHelp = `Commands that talk to a node can reach one on another machin
 
 func certificateRequestCommand() command.Command {
 	return command.Command{
-		Name: "certificate request", Args: "KEY-FILE", Summary: "create an SM2 key and a certificate request for remote access",
+		Name:    "certificate request",
+		Args:    "KEY-FILE",
+		Summary: "create an SM2 key and a certificate request for remote access",
 		Help: `Prints a certificate request for the key in KEY-FILE, which is created if missing (encrypted, if FENGSUI_CLIENT_PASSPHRASE_FILE is set). Paste the
 request into the console where you create tokens. You get a certificate with the token's permissions and expiry, which is revoked in the same place.
 Unlike a token, the key never leaves this machine. Then see "fengsui help remote".

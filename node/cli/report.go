@@ -21,7 +21,8 @@ func report(e command.Env, name string, err error) int {
 		return int(exit)
 	}
 	printError(e, name, err, true)
-	if errors.As(err, new(config.Problems)) || errors.As(err, new(*command.UsageError)) || api.CodeOf(err) == api.CodeBadRequest {
+	if errors.As(err, new(config.Problems)) || errors.As(err, new(*command.UsageError)) ||
+		api.CodeOf(err) == api.CodeBadRequest {
 		return command.ExitUsage
 	}
 	return command.ExitFailed
@@ -35,7 +36,8 @@ func printError(e command.Env, name string, err error, pointToHelp bool) {
 	var text string
 	switch {
 	case e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL:
-		_ = command.PrintJSON(e.Stderr, map[string]failure{"error": failureOf(name, err, pointToHelp)}) // a failed write to stderr cannot be reported
+		// a failed write to stderr cannot be reported
+		_ = command.PrintJSON(e.Stderr, map[string]failure{"error": failureOf(name, err, pointToHelp)})
 		return
 	case errors.As(err, &problems):
 		for _, p := range problems {

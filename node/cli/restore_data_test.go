@@ -50,14 +50,16 @@ func dataKinds() []dataKind {
 		live("cloud list", "", "cloud set @{T}.cloud"),
 		live("channel list", "", "channel set {T}-x file @{T}.drop"),
 		live("platform list", "4401060{N}", "platform invite 4401060{N} vendor"),
-		live("site list", "4401061{N}", "site invite 4401061{N} --approve > {T}.invite", "node init --data @{T}.site --invite @{T}.invite --listen 127.6.{N}.3:{P}"),
+		live("site list", "4401061{N}", "site invite 4401061{N} --approve > {T}.invite",
+			"node init --data @{T}.site --invite @{T}.invite --listen 127.6.{N}.3:{P}"),
 		live("input list", "", "input add file name={T}-x paths=@{T}.log"),
 		live("audit list", "group {T}-x"),
 
 		// Lists for which nothing is entered: they must answer as before.
 		one("request list"), one("deferred list"), one("notify list"), one("response devices"), one("response list"), one("honeypot connections"),
 		one("business list"), one("data list"), one("data classes"), one("data alerts"), one("host baseline"), one("updates list"), one("builtin list"),
-		one("capture list"), live("register list", ""), live("store list", ""), live("risk threats", ""), live("risk paths", ""), one("intel candidates"), one("lesson list"),
+		one("capture list"), live("register list", ""), live("store list", ""),
+		live("risk threats", ""), live("risk paths", ""), one("intel candidates"), one("lesson list"),
 	}
 }
 

@@ -199,8 +199,9 @@ func TestARestoreBringsBackWhatTheManualSays(t *testing.T) {
 	l.must("city", "site invite 440106 --approve > invite")
 	l.write("assets.txt", "10.6.8.77 name=printer\n")
 	l.write("secret", "a long passphrase\n")
-	shown := l.must("county", "node init --invite @invite --listen 127.6.0.2:{P} --builtin=false --set metrics.listen=127.6.0.2:{P} --set assets_file=@assets.txt "+
-		"--set websites.loopback=true --set capture.home_net=[10.0.0.0/8,127.6.0.0/16] --set passphrase_file=@secret")
+	shown := l.must("county",
+		"node init --invite @invite --listen 127.6.0.2:{P} --builtin=false --set metrics.listen=127.6.0.2:{P} --set assets_file=@assets.txt "+
+			"--set websites.loopback=true --set capture.home_net=[10.0.0.0/8,127.6.0.0/16] --set passphrase_file=@secret")
 	l.write("key", regexp.MustCompile(`([A-Z2-7]{5}-){10}[A-Z2-7]{5}`).FindString(shown))
 	kill := l.start("county")
 	l.must("county", "user add chen --role duty")
@@ -255,7 +256,9 @@ func TestARestoreBringsBackWhatTheManualSays(t *testing.T) {
 		}
 		return nil
 	})
-	atBackup["user list"] = strings.Join(slices.DeleteFunc(strings.SplitAfter(stopped, "\n"), func(line string) bool { return strings.Contains(line, "new-x") }), "")
+	atBackup["user list"] = strings.Join(slices.DeleteFunc(strings.SplitAfter(stopped, "\n"), func(line string) bool {
+		return strings.Contains(line, "new-x")
+	}), "")
 	l.compare(atBackup, atLoss)
 }
 

@@ -38,35 +38,50 @@ A change applies at once to all who hold the role. Assign it with fengsui user c
 			if rights == nil {
 				return command.Usagef("want --right")
 			}
-			return c.SetRole(ctx, user.SiteRole{Role: user.Role(f.Args[0]), Rights: parseListFlag[user.Right](rights), Description: *description})
-		}
-	})
-}
-
-func roleListCommand() command.Command {
-	return command.AtNode(command.Command{Name: "role list", Args: "[--json]", Summary: "list built-in and custom roles with their rights", Help: `For their holders, run fengsui user list.
-
-    fengsui role list`}, "", func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			list, err := c.Roles(ctx)
-			if err != nil {
-				return err
-			}
-			return command.PrintAll(f, list.Roles, []string{"name", "rights", "description"}, func(r api.RoleRights) []any {
-				rights := make([]string, len(r.Rights)) // as --right takes them
-				for i, right := range r.Rights {
-					rights[i] = string(right)
-				}
-				return []any{roleNames(f, r.Role), strings.Join(rights, ","), cmp.Or(r.Description, "-")}
+			return c.SetRole(ctx, user.SiteRole{
+				Role:        user.Role(f.Args[0]),
+				Rights:      parseListFlag[user.Right](rights),
+				Description: *description,
 			})
 		}
 	})
 }
 
-func roleRemoveCommand() command.Command {
-	return command.AtNode(command.Command{Name: "role remove", Args: "NAME [--yes]", Summary: "remove a custom role", Help: `A role cannot be removed while an account or a group has it.
+func roleListCommand() command.Command {
+	return command.AtNode(command.Command{
+		Name:    "role list",
+		Args:    "[--json]",
+		Summary: "list built-in and custom roles with their rights",
+		Help: `For their holders, run fengsui user list.
 
-    fengsui role remove forensics`}, "the name of one role", func(f *command.Flags) command.Action {
+    fengsui role list`,
+	}, "", func(f *command.Flags) command.Action {
+		return func(ctx context.Context, c *api.Client) error {
+			list, err := c.Roles(ctx)
+			if err != nil {
+				return err
+			}
+			return command.PrintAll(f, list.Roles, []string{"name", "rights", "description"},
+				func(r api.RoleRights) []any {
+					rights := make([]string, len(r.Rights)) // as --right takes them
+					for i, right := range r.Rights {
+						rights[i] = string(right)
+					}
+					return []any{roleNames(f, r.Role), strings.Join(rights, ","), cmp.Or(r.Description, "-")}
+				})
+		}
+	})
+}
+
+func roleRemoveCommand() command.Command {
+	return command.AtNode(command.Command{
+		Name:    "role remove",
+		Args:    "NAME [--yes]",
+		Summary: "remove a custom role",
+		Help: `A role cannot be removed while an account or a group has it.
+
+    fengsui role remove forensics`,
+	}, "the name of one role", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			if err := f.Confirm("Role %s will be removed.", f.Args[0]); err != nil {
 				return err

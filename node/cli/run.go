@@ -26,7 +26,13 @@ import (
 
 // supervise runs the program of the node's upgrade bundle, or returns upgrade.ErrSwitch if there is none. It needs only
 // the data directory, because the configuration may hold keys that this version does not know.
-func supervise(ctx context.Context, f *command.Flags, s command.ConfigFlags, args []string, hangup <-chan os.Signal) error {
+func supervise(
+	ctx context.Context,
+	f *command.Flags,
+	s command.ConfigFlags,
+	args []string,
+	hangup <-chan os.Signal,
+) error {
 	e := f.Env
 	path, err := f.ConfigPath()
 	if err != nil {
@@ -49,12 +55,19 @@ func supervise(ctx context.Context, f *command.Flags, s command.ConfigFlags, arg
 	if err := damagemod.CheckRelease(cfg.Data); err != nil {
 		return err
 	}
-	logger, err := telemetry.NewLogger(systemd.Journal(terminal.Unwrap(e.Stderr), e.Getenv("JOURNAL_STREAM")), cfg.Log.Level, cfg.Log.Format)
+	logger, err := telemetry.NewLogger(systemd.Journal(terminal.Unwrap(e.Stderr), e.Getenv("JOURNAL_STREAM")),
+		cfg.Log.Level, cfg.Log.Format)
 	if err != nil {
 		return err
 	}
 	supervisor := upgrade.Supervisor{
-		Version: thisBuild().Version, Args: args, Environ: e.Environ, Stdout: terminal.Unwrap(e.Stdout), Stderr: terminal.Unwrap(e.Stderr), Signals: hangup, Logger: logger,
+		Version:   thisBuild().Version,
+		Args:      args,
+		Environ:   e.Environ,
+		Stdout:    terminal.Unwrap(e.Stdout),
+		Stderr:    terminal.Unwrap(e.Stderr),
+		Signals:   hangup,
+		Logger:    logger,
 		Inspector: nodeInspector{socket: cfg.Socket(), readConfig: readConfig},
 	}
 	if supervised {
@@ -117,15 +130,22 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 
 // runNodeInProcess runs the node in this process. It returns the data directory and the error with which the node
 // stopped.
-func runNodeInProcess(ctx context.Context, f *command.Flags, s command.ConfigFlags, self string, hangup <-chan os.Signal) (string, error) {
+func runNodeInProcess(
+	ctx context.Context, f *command.Flags, s command.ConfigFlags, self string, hangup <-chan os.Signal,
+) (string, error) {
 	e := f.Env
-	process := &node.Process{Load: func() (*config.Config, error) { return f.LoadConfig(s) }, Level: &slog.LevelVar{}, Hangup: hangup}
+	process := &node.Process{
+		Load:   func() (*config.Config, error) { return f.LoadConfig(s) },
+		Level:  &slog.LevelVar{},
+		Hangup: hangup,
+	}
 	cfg, err := process.Load()
 	if err != nil {
 		return "", err
 	}
 	stderr := limitLogSize(e.Stderr, cfg.Data, logBytesMax)
-	logger, err := telemetry.NewLoggerAt(systemd.Journal(terminal.Unwrap(stderr), e.Getenv("JOURNAL_STREAM")), process.Level, cfg.Log.Level, cfg.Log.Format)
+	logger, err := telemetry.NewLoggerAt(systemd.Journal(terminal.Unwrap(stderr), e.Getenv("JOURNAL_STREAM")),
+		process.Level, cfg.Log.Level, cfg.Log.Format)
 	if err != nil {
 		return "", err
 	}
@@ -133,19 +153,35 @@ func runNodeInProcess(ctx context.Context, f *command.Flags, s command.ConfigFla
 		logger.Warn(console.NotBuilt)
 	}
 	running := cmp.Or(e.Getenv(upgrade.EnvRelease), thisBuild().Version)
-	return cfg.Data, node.Run(ctx, *cfg, node.Options{Logger: logger, Version: running, Engine: []string{self, eventsmod.EngineWord}, Process: process, Ready: func() {
-		if err := systemd.Ready(e.Getenv("NOTIFY_SOCKET"), fmt.Sprintf("%s/%s, version %s", cfg.Site, cfg.Node, running)); err != nil {
-			logger.Warn("systemd has not heard that the node is ready", "error", err)
-		}
-		if *f.JSON {
-			_ = command.PrintJSON(e.Stdout, map[string]any{"ready": true, "site": cfg.Site, "node": cfg.Node, "pid": os.Getpid()}) // fails only if the reader has gone
-		}
-	}})
+	return cfg.Data, node.Run(ctx, *cfg,
+		node.Options{
+			Logger:  logger,
+			Version: running,
+			Engine:  []string{self, eventsmod.EngineWord},
+			Process: process,
+			Ready: func() {
+				if err := systemd.Ready(e.Getenv("NOTIFY_SOCKET"),
+					fmt.Sprintf("%s/%s, version %s", cfg.Site, cfg.Node, running)); err != nil {
+					logger.Warn("systemd has not heard that the node is ready", "error", err)
+				}
+				if *f.JSON {
+					// fails only if the reader has gone
+					_ = command.PrintJSON(e.Stdout, map[string]any{
+						"ready": true,
+						"site":  cfg.Site,
+						"node":  cfg.Node,
+						"pid":   os.Getpid(),
+					})
+				}
+			},
+		})
 }
 
 func nodeReloadCommand() command.Command {
 	return command.Command{
-		Name: "node reload", Args: "[--json]", Summary: "reload the configuration, and list changes that need a restart",
+		Name:    "node reload",
+		Args:    "[--json]",
+		Summary: "reload the configuration, and list changes that need a restart",
 		Help: `Applies capture.sources, capture.home_net, inputs, console.log_directories, log.level, parent.*, governor.link and .upward, backup.* and upgrade.keys,
 and lists every other key that has changed. Unchanged sources and inputs keep running; one that cannot be opened is reported and retried. An invalid
 configuration changes nothing. SIGHUP does the same and reports in the log.
@@ -167,14 +203,17 @@ configuration changes nothing. SIGHUP does the same and reports in the log.
 			for _, reason := range r.Failed {
 				e.Notef("not opened, and tried again: %s\n", terminal.Clean(e.Message(reason)))
 			}
-			return command.PrintPairs(e.Stdout, "applied", cmp.Or(strings.Join(r.Applied, ", "), e.T("nothing")), "needs a restart", cmp.Or(strings.Join(r.Restart, ", "), e.T("nothing")))
+			return command.PrintPairs(e.Stdout, "applied", cmp.Or(strings.Join(r.Applied, ", "), e.T("nothing")),
+				"needs a restart", cmp.Or(strings.Join(r.Restart, ", "), e.T("nothing")))
 		},
 	}
 }
 
 func configCheckCommand() command.Command {
 	return command.Command{
-		Name: "config check", Args: "[FILE | --data DIR] [--show] [--json]", Summary: "check a configuration file for errors",
+		Name:    "config check",
+		Args:    "[FILE | --data DIR] [--show] [--json]",
+		Summary: "check a configuration file for errors",
 		Help: `Checks every key and that the named files exist, and reads the files of zones, places, assets, masking, Sigma values and packs. It needs no running
 node. --show prints all settings, each marked as given or default, without secrets.
 
@@ -199,7 +238,11 @@ node. --show prints all settings, each marked as given or default, without secre
 			case err != nil:
 				return err
 			case *f.JSON:
-				return command.PrintJSON(e.Stdout, map[string]string{"config": cfg.Path, "site": cfg.Site, "node": cfg.Node})
+				return command.PrintJSON(e.Stdout, map[string]string{
+					"config": cfg.Path,
+					"site":   cfg.Site,
+					"node":   cfg.Node,
+				})
 			case *show:
 				return cfg.Dump(e.Stdout)
 			}

@@ -112,7 +112,8 @@ func waitFor(ts *testscript.TestScript, _ bool, args []string) {
 	for range 1500 {
 		var out bytes.Buffer
 		e := command.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out}
-		if run(context.Background(), []string{"node", "status", "--json", "--data", ts.MkAbs(args[0])}, e) == command.ExitDone && strings.Contains(out.String(), `"state":"running"`) && strings.Contains(out.String(), `"leader":"n`) {
+		if run(context.Background(), []string{"node", "status", "--json", "--data", ts.MkAbs(args[0])}, e) == command.ExitDone &&
+			strings.Contains(out.String(), `"state":"running"`) && strings.Contains(out.String(), `"leader":"n`) {
 			return
 		}
 		<-tick.C
@@ -135,12 +136,20 @@ func TestEveryCommandExplainsItself(t *testing.T) {
 		}
 		for _, args := range [][]string{append(strings.Fields(c.Name), "--help"), append([]string{"help"}, strings.Fields(c.Name)...)} {
 			var out, errs bytes.Buffer
-			if code := run(t.Context(), args, command.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs}); code != command.ExitDone || errs.Len() != 0 || !strings.Contains(out.String(), "usage: fengsui "+c.Name) {
+			if code := run(t.Context(), args, command.Env{
+				Stdin:  strings.NewReader(""),
+				Stdout: &out,
+				Stderr: &errs,
+			}); code != command.ExitDone || errs.Len() != 0 || !strings.Contains(out.String(), "usage: fengsui "+c.Name) {
 				t.Errorf("%v: exit %d, %q %q", args, code, out.String(), errs.String())
 			}
 		}
 		var out, errs bytes.Buffer
-		if code := run(t.Context(), append(strings.Fields(c.Name), "--no-such-flag"), command.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs}); code != command.ExitUsage || out.Len() != 0 || strings.Count(errs.String(), "\n") == 0 {
+		if code := run(t.Context(), append(strings.Fields(c.Name), "--no-such-flag"), command.Env{
+			Stdin:  strings.NewReader(""),
+			Stdout: &out,
+			Stderr: &errs,
+		}); code != command.ExitUsage || out.Len() != 0 || strings.Count(errs.String(), "\n") == 0 {
 			t.Errorf("%s --no-such-flag: exit %d, %q %q", c.Name, code, out.String(), errs.String())
 		}
 	}

@@ -36,13 +36,17 @@ const trialSite = "999999"
 
 func setupCommand() command.Command {
 	return command.Command{
-		Name: "setup", Args: "[--site CODE --name NAME | --invite FILE] [--data DIR] [--console IP:PORT] [--interface NAME] [--foreground] [--yes] [--json]",
+		Name:    "setup",
+		Args:    "[--site CODE --name NAME | --invite FILE] [--data DIR] [--console IP:PORT] [--interface NAME] [--foreground] [--yes] [--json]",
 		Summary: "create a site, start it, and print a link to its console",
-		Help: `Does what ` + "`node init`, `node run` and `user add --link`" + ` do. At a terminal it asks for what the flags leave open; with --yes, or without a terminal,
+		Help: `Does what ` + "`node init`, `node run` and `user add --link`" +
+			` do. At a terminal it asks for what the flags leave open; with --yes, or without a terminal,
 it uses the defaults. A second run changes nothing that exists: it starts a stopped node, and prints a new link while the first is unused.
 
-  --site, --name     the site's GB/T 2260 code and its name. The code cannot be changed later. Default: ` + trialSite + `, for a trial
-  --invite FILE      join the site that made this token (` + "`fengsui site invite`" + `); "-" is standard input. --timeout gives up after a time.
+  --site, --name     the site's GB/T 2260 code and its name. The code cannot be changed later. Default: ` + trialSite +
+			`, for a trial
+  --invite FILE      join the site that made this token (` +
+			"`fengsui site invite`" + `); "-" is standard input. --timeout gives up after a time.
                      An existing site joins with its data: stop its node first
   --data DIR         default: /var/lib/fengsui for root, else ~/.local/share/fengsui
   --console IP:PORT  default: all addresses, the first free port from 8443
@@ -52,7 +56,8 @@ it uses the defaults. A second run changes nothing that exists: it starts a stop
   --foreground       run the node in this process. Otherwise: by systemd where the package is installed, else in the background
   --lang zh|en       default: English when LANG says so, else Chinese
 
---node, --listen, --advertise, --enforce, --probe, --builtin and --set KEY=VALUE are those of ` + "`fengsui node init`" + `.
+--node, --listen, --advertise, --enforce, --probe, --builtin and --set KEY=VALUE are those of ` +
+			"`fengsui node init`" + `.
 
     fengsui setup --site 440106 --name 天河区 --interface eth1`,
 		Run: runSetup,
@@ -147,7 +152,8 @@ func (s *setup) parse(args []string) error {
 	if s.separate && (s.user == "security" || s.user == "auditor") {
 		return command.Usagef("--user %s: with --separate-duties that is the name of another account", s.user)
 	}
-	s.english = strings.HasPrefix(cmp.Or(*lang, s.e.Getenv(config.EnvLanguage), s.e.Getenv("LC_ALL"), s.e.Getenv("LC_MESSAGES"), s.e.Getenv("LANG")), "en")
+	s.english = strings.HasPrefix(cmp.Or(*lang, s.e.Getenv(config.EnvLanguage), s.e.Getenv("LC_ALL"),
+		s.e.Getenv("LC_MESSAGES"), s.e.Getenv("LANG")), "en")
 	if in, ok := s.e.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && !s.yes && !*f.JSON {
 		s.input = bufio.NewReader(in)
 	}
@@ -191,7 +197,8 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 	_, err := os.Stat(filepath.Join(s.data, config.FileName))
 	fresh := errors.Is(err, fs.ErrNotExist)
 	if errors.Is(err, fs.ErrPermission) {
-		return nil, fmt.Errorf("%s belongs to another user: run this with sudo, or choose another directory with --data", s.data)
+		return nil, fmt.Errorf(
+			"%s belongs to another user: run this with sudo, or choose another directory with --data", s.data)
 	}
 	if st, err := client.Status(ctx); err == nil {
 		s.result.Started = "before"
@@ -227,7 +234,8 @@ func (s *setup) checkRunning(st api.Status) error {
 		return fmt.Errorf("%s holds %s/%s, which was not made by this invitation: %s", s.data, st.Site, st.Node, advice)
 	}
 	if s.foreground {
-		return fmt.Errorf("%s/%s runs already, as process %d: stop it first, or leave out --foreground", st.Site, st.Node, st.PID)
+		return fmt.Errorf("%s/%s runs already, as process %d: stop it first, or leave out --foreground", st.Site,
+			st.Node, st.PID)
 	}
 	if len(s.values) == 0 {
 		return nil
@@ -242,28 +250,33 @@ func (s *setup) promptForSettings(ctx context.Context) error {
 		return nil
 	}
 	s.printLine("烽燧初始化。直接回车即采用方括号中的默认值。\n", "Fengsui setup. Enter takes the default in brackets.\n")
-	_, err := s.prompt(ctx, "上级站点发来的邀请文件（独立部署请直接回车）", "Invitation file from the parent site (none for a standalone site)", "", func(path string) (err error) {
-		if path == "-" {
-			return errors.New(s.localized("请输入文件路径", "give the path of a file"))
-		}
-		s.token, s.tokenDefaults, err = readToken(s.e, path)
-		return err
-	})
+	_, err := s.prompt(ctx, "上级站点发来的邀请文件（独立部署请直接回车）",
+		"Invitation file from the parent site (none for a standalone site)", "", func(path string) (err error) {
+			if path == "-" {
+				return errors.New(s.localized("请输入文件路径", "give the path of a file"))
+			}
+			s.token, s.tokenDefaults, err = readToken(s.e, path)
+			return err
+		})
 	if err == nil && s.token == "" {
-		s.values["site"], err = s.prompt(ctx, "行政区划代码（6 位，如 440106；以后不能修改）", "Division code (6 digits, such as 440106; it cannot be changed later)", trialSite, s.configValidator("site",
-			s.localized("应为 6 位数字，如 440106", "want 6 digits, such as 440106")))
+		s.values["site"], err = s.prompt(ctx, "行政区划代码（6 位，如 440106；以后不能修改）",
+			"Division code (6 digits, such as 440106; it cannot be changed later)", trialSite, s.configValidator("site",
+				s.localized("应为 6 位数字，如 440106", "want 6 digits, such as 440106")))
 	}
 	if err == nil && s.token == "" && s.values["name"] == "" {
-		s.values["name"], err = s.prompt(ctx, "站点名称", "Name of the site", s.defaultName(), s.configValidator("name", s.localized("最多 64 个字", "want at most 64 characters")))
+		s.values["name"], err = s.prompt(ctx, "站点名称", "Name of the site", s.defaultName(),
+			s.configValidator("name", s.localized("最多 64 个字", "want at most 64 characters")))
 	}
 	if err == nil && !s.separate {
 		var one string
-		one, err = s.prompt(ctx, "是否只有一名安全员（y：一个账号；n：三员分立，三个账号）", "Is there one security officer only (y: one account; n: three, with duties separated)", "y", func(a string) error {
-			if !slices.Contains([]string{"y", "yes", "是", "n", "no", "否"}, strings.ToLower(a)) {
-				return errors.New(s.localized("请输入 y 或 n", "answer y or n"))
-			}
-			return nil
-		})
+		one, err = s.prompt(ctx, "是否只有一名安全员（y：一个账号；n：三员分立，三个账号）",
+			"Is there one security officer only (y: one account; n: three, with duties separated)",
+			"y", func(a string) error {
+				if !slices.Contains([]string{"y", "yes", "是", "n", "no", "否"}, strings.ToLower(a)) {
+					return errors.New(s.localized("请输入 y 或 n", "answer y or n"))
+				}
+				return nil
+			})
 		s.separate = slices.Contains([]string{"n", "no", "否"}, strings.ToLower(one))
 	}
 	s.printLine("", "")
@@ -273,7 +286,13 @@ func (s *setup) promptForSettings(ctx context.Context) error {
 // configValidator returns a function that checks a value for key by parsing it as configuration.
 func (s *setup) configValidator(key, errorText string) func(string) error {
 	return func(answer string) error {
-		values := map[string]string{"site": trialSite, "node": "n1", "data": ".", "listen": "127.0.0.1:7400", key: answer}
+		values := map[string]string{
+			"site":   trialSite,
+			"node":   "n1",
+			"data":   ".",
+			"listen": "127.0.0.1:7400",
+			key:      answer,
+		}
 		text, err := json.Marshal(values)
 		if err == nil {
 			_, err = config.Parse("answer", s.data, text)
@@ -305,7 +324,8 @@ func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check 
 			}
 		}
 		answer := cmp.Or(strings.TrimSpace(line), defaultAnswer)
-		if narrow := width.Fold.String(answer); strings.Trim(narrow, "0123456789yYnN") == "" { // full-width characters from a Chinese input method
+		// full-width characters from a Chinese input method
+		if narrow := width.Fold.String(answer); strings.Trim(narrow, "0123456789yYnN") == "" {
 			answer = narrow
 		}
 		err := check(answer)
@@ -328,15 +348,27 @@ func (s *setup) initNode(ctx context.Context) error {
 	var out bytes.Buffer
 	joining := filepath.Join(s.data, joiningName)
 	e := command.Env{Stdin: strings.NewReader(s.token), Stdout: &out, Stderr: io.Discard, Environ: s.e.Environ}
-	args := []string{"--json", "--data", s.data, "--timeout", s.wait.String(), "--builtin=" + strconv.FormatBool(s.builtin)}
+	args := []string{
+		"--json",
+		"--data",
+		s.data,
+		"--timeout",
+		s.wait.String(),
+		"--builtin=" + strconv.FormatBool(s.builtin),
+	}
 	for _, key := range slices.Sorted(maps.Keys(s.values)) {
 		args = append(args, "--set", key+"="+s.values[key])
 	}
 	if s.token != "" {
-		s.printLine("正在加入。若邀请需要审批，请上级执行 fengsui site approve %s。", "Joining. If the invitation needs approval, the parent runs: fengsui site approve %s", s.tokenDefaults["site"])
+		s.printLine("正在加入。若邀请需要审批，请上级执行 fengsui site approve %s。",
+			"Joining. If the invitation needs approval, the parent runs: fengsui site approve %s",
+			s.tokenDefaults["site"])
 		args, e.Stderr = append(args, "--invite", "-"), s.e.Stderr
 		if !*s.f.JSON { // print progress in setup's language, although `node init` runs with --json
-			e.Stderr = command.Env{Stderr: s.e.Stderr, Environ: []string{config.EnvLanguage + "=" + s.localized("zh", "en")}}.Begin(ctx, "node init").Stderr
+			e.Stderr = command.Env{
+				Stderr:  s.e.Stderr,
+				Environ: []string{config.EnvLanguage + "=" + s.localized("zh", "en")},
+			}.Begin(ctx, "node init").Stderr
 		}
 		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joining, nil, 0o600)); err != nil {
 			return fmt.Errorf("make the data directory: %w", err)
@@ -354,7 +386,8 @@ func (s *setup) initNode(ctx context.Context) error {
 	if key := s.result.RecoveryKey; key != "" {
 		s.printLine("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.data)
 		s.printLine("恢复密钥：%s\n  用于解密本站点的备份，只显示这一次。请抄写下来，不要保存在这台机器上。\n",
-			"Recovery key: %s\n  It opens the site's backups and is shown only now. Write it down and keep it away from this machine.\n", key)
+			"Recovery key: %s\n  It opens the site's backups and is shown only now. Write it down and keep it away from this machine.\n",
+			key)
 	}
 	return nil
 }
@@ -389,8 +422,12 @@ func (s *setup) configureCapture(ctx context.Context, client *api.Client) error 
 	}
 	for _, name := range s.interfaces {
 		settings, err := collectormod.Settings(ctx, client)
-		if err == nil && !slices.ContainsFunc(settings.Sources, func(c api.Collected) bool { return c.Settings.Text("interface") == name }) {
-			if _, err = collectormod.PutCollected(ctx, client, collectormod.RouteSources, "", api.CollectRequest{Settings: config.Values{"interface": name}}); err == nil {
+		if err == nil &&
+			!slices.ContainsFunc(settings.Sources, func(c api.Collected) bool {
+				return c.Settings.Text("interface") == name
+			}) {
+			if _, err = collectormod.PutCollected(ctx, client, collectormod.RouteSources,
+				"", api.CollectRequest{Settings: config.Values{"interface": name}}); err == nil {
 				s.printLine("已开始采集网卡 %s。", "Capturing %s.", name)
 			}
 		}
@@ -414,7 +451,8 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 	if err != nil {
 		return err
 	}
-	if len(users) == 0 && st.Cluster.IsLeader && len(st.Cluster.Nodes) == 1 { // an additional node may not have received its site's accounts yet
+	// an additional node may not have received its site's accounts yet
+	if len(users) == 0 && st.Cluster.IsLeader && len(st.Cluster.Nodes) == 1 {
 		for _, u := range wanted {
 			created, err := client.AddUser(ctx, u)
 			if err != nil {
@@ -424,14 +462,17 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 		}
 	}
 	for _, u := range users {
-		if !u.Fresh || len(u.Factors) > 0 || u.Stopped != "" || !slices.ContainsFunc(u.Roles, user.Role.IsAdministrative) {
+		if !u.Fresh || len(u.Factors) > 0 || u.Stopped != "" ||
+			!slices.ContainsFunc(u.Roles, user.Role.IsAdministrative) {
 			continue
 		}
 		l, err := client.LinkUser(ctx, u.Number)
 		if err != nil {
 			return err
 		}
-		s.result.Accounts = append(s.result.Accounts, setupAccount{u.Name, u.Roles, s.result.Console + "/welcome#" + l.Link})
+		s.result.Accounts = append(s.result.Accounts, setupAccount{
+			u.Name, u.Roles, s.result.Console + "/welcome#" + l.Link,
+		})
 	}
 	return nil
 }
@@ -447,22 +488,26 @@ func (s *setup) printConsoleAccess(st api.Status) {
 	}
 	switch {
 	case r.Console == "" && config.Peek(filepath.Join(s.data, config.FileName), config.Overrides{}).Probe:
-		s.printLine("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s", "\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", flag)
+		s.printLine("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s",
+			"\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", flag)
 		return
 	case r.Console == "":
 		s.printLine("\n本节点没有开启控制台。请先停止节点，再运行一次本命令。", "\nThis node has no console. Stop it, and run this command again.")
 		return
 	case len(r.Accounts) == 0:
-		s.printLine("\n控制台：%s\n  忘记口令时：fengsui user reset 账号%s", "\nConsole: %s\n  For a lost password: fengsui user reset NAME%s", r.Console, flag)
+		s.printLine("\n控制台：%s\n  忘记口令时：fengsui user reset 账号%s",
+			"\nConsole: %s\n  For a lost password: fengsui user reset NAME%s", r.Console, flag)
 		return
 	}
-	s.printLine("\n请在浏览器中打开下面的链接，设置口令并完成初始设置。链接一小时内有效，只能使用一次。", "\nOpen this link in a browser to set a password and finish the setup. It works once, within the hour.")
+	s.printLine("\n请在浏览器中打开下面的链接，设置口令并完成初始设置。链接一小时内有效，只能使用一次。",
+		"\nOpen this link in a browser to set a password and finish the setup. It works once, within the hour.")
 	for _, a := range r.Accounts {
 		s.printLine("\n  账号 %s：\n  %s", "\n  Account %s:\n  %s", terminal.Clean(a.Name), a.Link)
 	}
 	if strings.HasPrefix(st.Console, "https:") {
 		s.printLine("\n浏览器会提示证书不受信任，因为证书由本站点自己签发。导入根证书后不再提示：fengsui site root%s",
-			"\nThe browser will warn of the certificate, which this site has made itself. Install its root to end that: fengsui site root%s", flag)
+			"\nThe browser will warn of the certificate, which this site has made itself. Install its root to end that: fengsui site root%s",
+			flag)
 	}
 }
 

@@ -39,7 +39,8 @@ func limitLogSize(stderr io.Writer, data string, limit int64) io.Writer {
 func (l rotatingLog) Write(line []byte) (int, error) {
 	if info, err := l.file.Stat(); err == nil && info.Size() >= l.max {
 		if old, err := os.ReadFile(l.path); err == nil {
-			_ = os.WriteFile(l.path+".1", old, 0o600) // on a full disk, lose the older lines to make space for newer ones
+			// on a full disk, lose the older lines to make space for newer ones
+			_ = os.WriteFile(l.path+".1", old, 0o600)
 		}
 		if err := l.file.Truncate(0); err != nil {
 			return 0, err

@@ -70,7 +70,8 @@ func freeAddress(network string, from int) (string, error) {
 			return address, socket.Close()
 		}
 	}
-	return "", fmt.Errorf("no %s port from %d to %d is free: give --listen and --console", network, from, from+maxPortAttempts-1)
+	return "", fmt.Errorf("no %s port from %d to %d is free: give --listen and --console", network, from,
+		from+maxPortAttempts-1)
 }
 
 // ownAddress returns the address at which other machines most likely reach this one: that of the default route's
@@ -131,7 +132,8 @@ func (s *setup) addConsole() error {
 	}
 	more := fmt.Sprintf("\nconsole:\n  listen: %q\n", address)
 	if _, err := config.Parse(path, s.data, append(old, more...)); err != nil {
-		return fmt.Errorf("%s has no console, and one cannot be added to it: write `listen: %s` under console, and run this again", path, address)
+		return fmt.Errorf("%s has no console, and one cannot be added to it: write `listen: %s` under console, and run this again",
+			path, address)
 	}
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0) // append in place, so that the file keeps its owner
 	if err != nil {
@@ -149,12 +151,15 @@ func unitFor(root, data string) string {
 		return err == nil
 	}
 	unit, file := "fengsui", "fengsui.service"
-	if name, ok := strings.CutPrefix(data, command.DefaultDataDir+"-"); ok && name != "" && !strings.Contains(name, "/") {
+	if name, ok := strings.CutPrefix(data,
+		command.DefaultDataDir+"-"); ok && name != "" && !strings.Contains(name, "/") {
 		unit, file = "fengsui@"+name, "fengsui@.service"
 	} else if data != command.DefaultDataDir {
 		return ""
 	}
-	installed := slices.ContainsFunc([]string{"etc", "usr/lib", "lib"}, func(dir string) bool { return exists(dir + "/systemd/system/" + file) })
+	installed := slices.ContainsFunc([]string{"etc", "usr/lib", "lib"}, func(dir string) bool {
+		return exists(dir + "/systemd/system/" + file)
+	})
 	if !installed || !exists("run/systemd/system") {
 		return ""
 	}
@@ -164,7 +169,8 @@ func unitFor(root, data string) string {
 // checkOwner prevents root from running another user's node, because that user could not open the files afterwards.
 func (s *setup) checkOwner() error {
 	var st syscall.Stat_t
-	if syscall.Stat(filepath.Join(s.data, config.FileName), &st) != nil || int(st.Uid) == os.Geteuid() || !s.foreground && unitFor("/", s.data) != "" {
+	if syscall.Stat(filepath.Join(s.data, config.FileName), &st) != nil || int(st.Uid) == os.Geteuid() ||
+		!s.foreground && unitFor("/", s.data) != "" {
 		return nil
 	}
 	return fmt.Errorf("the node in %s belongs to the user with id %d: run this as that user", s.data, st.Uid)
@@ -178,8 +184,10 @@ func checkNotPackaged(root, data string) error {
 		return fmt.Errorf("find the data directory: %w", err)
 	}
 	var st syscall.Stat_t
-	if unit := unitFor(root, data); unit != "" && os.Geteuid() == 0 && syscall.Stat(filepath.Join(root, data), &st) == nil && st.Uid != 0 {
-		return fmt.Errorf("the node in %s belongs to a service, which could not read what root writes there: start it with: systemctl start %s", data, unit)
+	if unit := unitFor(root, data); unit != "" && os.Geteuid() == 0 &&
+		syscall.Stat(filepath.Join(root, data), &st) == nil && st.Uid != 0 {
+		return fmt.Errorf("the node in %s belongs to a service, which could not read what root writes there: start it with: systemctl start %s",
+			data, unit)
 	}
 	return nil
 }
@@ -217,7 +225,8 @@ func (s *setup) start(ctx context.Context, client *api.Client) (*startedNode, er
 	if unit := unitFor("/", s.data); unit != "" {
 		s.result.Started = "systemd"
 		if out, err := exec.CommandContext(ctx, "systemctl", "enable", "--now", unit).CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("systemctl enable --now %s: %w: %s; see: journalctl -u %s", unit, err, bytes.TrimSpace(out), unit)
+			return nil, fmt.Errorf("systemctl enable --now %s: %w: %s; see: journalctl -u %s", unit, err,
+				bytes.TrimSpace(out), unit)
 		}
 		return nil, waitUntilReady(ctx, client, nil)
 	}
@@ -271,7 +280,8 @@ func waitUntilReady(ctx context.Context, client *api.Client, ended <-chan struct
 		case err == nil && st.State == "running":
 			return nil
 		case err == nil && time.Since(st.Started) > quorumTimeout:
-			return fmt.Errorf("the node runs as process %d, and takes no changes (%s): see `fengsui node status`", st.PID, cmp.Or(st.ReadOnly, "its site has no leader"))
+			return fmt.Errorf("the node runs as process %d, and takes no changes (%s): see `fengsui node status`",
+				st.PID, cmp.Or(st.ReadOnly, "its site has no leader"))
 		}
 		select {
 		case <-ctx.Done():
@@ -289,19 +299,22 @@ func (s *setup) printStarted() {
 	r := &s.result
 	r.Stop = "kill " + strconv.Itoa(r.PID)
 	unit := unitFor("/", s.data)
-	if groups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", r.PID)); unit != "" && (r.Started == "systemd" || bytes.Contains(groups, []byte("/"+unit+".service"))) {
+	if groups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", r.PID)); unit != "" &&
+		(r.Started == "systemd" || bytes.Contains(groups, []byte("/"+unit+".service"))) {
 		r.Stop = "systemctl stop " + unit
 	}
 	switch r.Started {
 	case "before":
 		s.printLine("节点 %s/%s 已在运行。停止：%s", "The node %s/%s runs already. To stop it: %s", r.Site, r.Node, r.Stop)
 	case "systemd":
-		s.printLine("节点已由 systemd 启动，并已设为开机自启。停止：%s", "systemd runs the node, also after a reboot. To stop it: %s", r.Stop)
+		s.printLine("节点已由 systemd 启动，并已设为开机自启。停止：%s", "systemd runs the node, also after a reboot. To stop it: %s",
+			r.Stop)
 	case "foreground":
 		s.printLine("节点在前台运行。按 Ctrl-C 停止。", "The node runs in the foreground. Ctrl-C stops it.")
 	default:
 		s.printLine("节点已在后台运行，日志在 %s。\n  停止：%s\n  停止或重启机器后，再运行一次本命令即可启动。",
-			"The node runs in the background, and logs to %s.\n  To stop it: %s\n  After that, or after a reboot, this command starts it again.", filepath.Join(s.data, logName), r.Stop)
+			"The node runs in the background, and logs to %s.\n  To stop it: %s\n  After that, or after a reboot, this command starts it again.",
+			filepath.Join(s.data, logName), r.Stop)
 	}
 }
 

@@ -37,7 +37,8 @@ func TestSetupAsksUntilItUnderstands(t *testing.T) {
 func TestSetupUsesTheUnitOnlyWhereItRuns(t *testing.T) {
 	root := t.TempDir()
 	units := filepath.Join(root, "lib/systemd/system")
-	if err := errors.Join(os.MkdirAll(units, 0o700), os.WriteFile(units+"/fengsui.service", nil, 0o600), os.WriteFile(units+"/fengsui@.service", nil, 0o600)); err != nil {
+	if err := errors.Join(os.MkdirAll(units, 0o700), os.WriteFile(units+"/fengsui.service", nil, 0o600),
+		os.WriteFile(units+"/fengsui@.service", nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	if unit := unitFor(root, command.DefaultDataDir); unit != "" {
@@ -46,7 +47,12 @@ func TestSetupUsesTheUnitOnlyWhereItRuns(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(root, "run/systemd/system"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	for data, want := range map[string]string{command.DefaultDataDir: "fengsui", command.DefaultDataDir + "-county": "fengsui@county", command.DefaultDataDir + "-a/b": "", "/srv/fengsui": ""} {
+	for data, want := range map[string]string{
+		command.DefaultDataDir:             "fengsui",
+		command.DefaultDataDir + "-county": "fengsui@county",
+		command.DefaultDataDir + "-a/b":    "",
+		"/srv/fengsui":                     "",
+	} {
 		if unit := unitFor(root, data); unit != want {
 			t.Errorf("%s: %q, want %q", data, unit, want)
 		}
@@ -66,7 +72,8 @@ func TestRootIsSentToTheServiceThatOwnsTheNode(t *testing.T) {
 	if err := checkNotPackaged(root, command.DefaultDataDir); err != nil {
 		t.Errorf("root's own directory: %v", err)
 	}
-	if err := errors.Join(os.Chown(root+command.DefaultDataDir, serviceUser, serviceUser), os.Chown(root+"/srv/fengsui", serviceUser, serviceUser)); err != nil {
+	if err := errors.Join(os.Chown(root+command.DefaultDataDir, serviceUser, serviceUser),
+		os.Chown(root+"/srv/fengsui", serviceUser, serviceUser)); err != nil {
 		t.Fatal(err)
 	}
 	if err := checkNotPackaged(root, command.DefaultDataDir+"/"); err == nil || !strings.HasSuffix(err.Error(), "systemctl start fengsui") {
@@ -85,7 +92,8 @@ func TestInitByRootLeavesTheFilesToTheirOwner(t *testing.T) {
 		t.Helper()
 		var out bytes.Buffer
 		args := []string{"node", "init", "--data", data, "--site", "440106", "--node", "n1", "--listen", "127.0.0.1:7400"}
-		if code := run(t.Context(), args, command.Env{Stdout: &out, Stderr: &out}); code != command.ExitDone || !strings.Contains(out.String(), "recovery key: ") {
+		if code := run(t.Context(), args,
+			command.Env{Stdout: &out, Stderr: &out}); code != command.ExitDone || !strings.Contains(out.String(), "recovery key: ") {
 			t.Fatalf("exit code %d: %s", code, &out)
 		}
 		if err := filepath.WalkDir(data, func(path string, _ fs.DirEntry, err error) error {

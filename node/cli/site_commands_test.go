@@ -39,23 +39,27 @@ func newRecordingNode(t *testing.T, status api.Status) *recordingNode {
 		t.Fatal(err)
 	}
 	n := &recordingNode{dir: dir}
-	server := &httptest.Server{Listener: listener, Config: &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Type", "application/json")
-		switch {
-		case r.URL.Path == policymod.RoutePolicyPreview:
-			_, _ = io.WriteString(w, `{"covers":{"entry_count":1,"asset_count":1,"entries":[{"entry":"10.106.0.0/16","assets":[{"address":"10.106.8.11","name":"政务服务网"}]}]}}`)
-		case r.Method != http.MethodGet:
-			body, _ := io.ReadAll(r.Body)
-			n.mu.Lock()
-			n.changes = append(n.changes, r.Method+" "+r.URL.String()+" "+string(body))
-			n.mu.Unlock()
-			w.WriteHeader(http.StatusConflict)
-		case strings.HasSuffix(r.URL.Path, "/users"):
-			_, _ = io.WriteString(w, `[{"number":1,"name":"chen"}]`)
-		default:
-			_ = json.NewEncoder(w).Encode(status)
-		}
-	})}}
+	server := &httptest.Server{
+		Listener: listener,
+		Config: &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Content-Type", "application/json")
+			switch {
+			case r.URL.Path == policymod.RoutePolicyPreview:
+				_, _ = io.WriteString(w,
+					`{"covers":{"entry_count":1,"asset_count":1,"entries":[{"entry":"10.106.0.0/16","assets":[{"address":"10.106.8.11","name":"政务服务网"}]}]}}`)
+			case r.Method != http.MethodGet:
+				body, _ := io.ReadAll(r.Body)
+				n.mu.Lock()
+				n.changes = append(n.changes, r.Method+" "+r.URL.String()+" "+string(body))
+				n.mu.Unlock()
+				w.WriteHeader(http.StatusConflict)
+			case strings.HasSuffix(r.URL.Path, "/users"):
+				_, _ = io.WriteString(w, `[{"number":1,"name":"chen"}]`)
+			default:
+				_ = json.NewEncoder(w).Encode(status)
+			}
+		})},
+	}
 	server.Start()
 	t.Cleanup(server.Close)
 	return n

@@ -63,7 +63,12 @@ func (n *scriptedNode) answer(route string, with func(*http.Request) any) {
 // typed runs a command line on a terminal at which somebody types the reply.
 func (n *scriptedNode) typed(t *testing.T, line, reply string) (code int, stdout, stderr string, changes []string) {
 	var out, errs bytes.Buffer
-	code = run(t.Context(), append(strings.Fields(line), "--data", n.dir), command.Env{Stdin: strings.NewReader(reply), Stdout: &out, Stderr: &errs, Terminal: true})
+	code = run(t.Context(), append(strings.Fields(line), "--data", n.dir), command.Env{
+		Stdin:    strings.NewReader(reply),
+		Stdout:   &out,
+		Stderr:   &errs,
+		Terminal: true,
+	})
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	changes, n.changes = n.changes, nil
@@ -112,14 +117,23 @@ func TestAlertListSaysWhatItLeavesOut(t *testing.T) {
 	t.Parallel()
 	n, stored := newScriptedNode(t), make([]api.Alert, 1500)
 	for i := range stored {
-		stored[i] = api.Alert{ID: strconv.Itoa(i), Origin: "440106", Msg: "SQL injection", Severity: 1, Level: 2, Metadata: map[string][]string{"title_zh": {"SQL 注入"}}}
+		stored[i] = api.Alert{
+			ID:       strconv.Itoa(i),
+			Origin:   "440106",
+			Msg:      "SQL injection",
+			Severity: 1,
+			Level:    2,
+			Metadata: map[string][]string{"title_zh": {"SQL 注入"}},
+		}
 	}
 	stored[0].Origin, stored[1].Origin = "440111", "440111"
 	n.answer("GET "+api.RouteAlerts, func(r *http.Request) any {
 		q := r.URL.Query()
 		limit, _ := strconv.Atoi(q.Get("limit"))
 		from, _ := strconv.Atoi(q.Get("after"))
-		page := api.AlertPage{Alerts: slices.DeleteFunc(slices.Clone(stored[from:]), func(a api.Alert) bool { return q.Has("origin") && a.Origin != q.Get("origin") })}
+		page := api.AlertPage{
+			Alerts: slices.DeleteFunc(slices.Clone(stored[from:]), func(a api.Alert) bool { return q.Has("origin") && a.Origin != q.Get("origin") }),
+		}
 		if q.Has("newest") {
 			slices.Reverse(page.Alerts)
 		}
@@ -132,7 +146,13 @@ func TestAlertListSaysWhatItLeavesOut(t *testing.T) {
 		flags   string
 		rows    int
 		leftOut bool
-	}{{"--limit 1000", 1000, true}, {"--oldest", 100, true}, {"--all", 1500, false}, {"--site 440111 --limit 2", 2, false}, {"--origin 440111 --limit 1", 1, true}} {
+	}{
+		{"--limit 1000", 1000, true},
+		{"--oldest", 100, true},
+		{"--all", 1500, false},
+		{"--site 440111 --limit 2", 2, false},
+		{"--origin 440111 --limit 1", 1, true},
+	} {
 		_, stdout, stderr, _ := n.typed(t, "alert list --json "+c.flags, "")
 		if rows := strings.Count(stdout, "\n"); rows != c.rows || strings.Contains(stderr, "--all prints the rest") != c.leftOut {
 			t.Errorf("%s: %d rows, and %q", c.flags, rows, stderr)
@@ -166,7 +186,8 @@ func TestReplayCountsAndSaysWhyItWaits(t *testing.T) {
 		return api.Health{Checks: []api.HealthCheck{{Name: "clock", Status: "ok"}, {Name: "disk", Status: "failing", Detail: "3 MiB free"}}}
 	})
 	code, stdout, stderr, _ := n.typed(t, "capture replay a.pcap --wait", "")
-	if code != command.ExitDone || !strings.Contains(stdout, "7 alerts, 7 committed") || !strings.Contains(stderr, "replaying: 90 packets, 7 alerts, 0 committed") ||
+	if code != command.ExitDone || !strings.Contains(stdout, "7 alerts, 7 committed") ||
+		!strings.Contains(stderr, "replaying: 90 packets, 7 alerts, 0 committed") ||
 		strings.Count(stderr, "7 alerts wait to be committed; the health check disk fails: 3 MiB free\n") != 1 || strings.Contains(stderr, "clock") {
 		t.Errorf("exit code %d\n%s\n%q", code, stdout, stderr)
 	}
@@ -180,8 +201,13 @@ func TestTimesAreBeijingTimeAndSaySoElsewhere(t *testing.T) {
 		return map[string]any{"total": 1, "groups": []any{group}}
 	})
 	_, here := time.Now().Zone()
-	for _, last := range []time.Time{time.Date(2026, 12, 26, 0, 1, 0, 0, beijing), time.Date(2026, 12, 26, 12, 0, 0, 0, beijing), time.Date(2026, 12, 26, 23, 59, 0, 0, beijing)} {
-		_, stdout, stderr, _ := n.typed(t, "triage list --lang zh --attack "+last.UTC().Format(time.RFC3339), "") // the mock takes the group's time from --attack
+	for _, last := range []time.Time{
+		time.Date(2026, 12, 26, 0, 1, 0, 0, beijing),
+		time.Date(2026, 12, 26, 12, 0, 0, 0, beijing),
+		time.Date(2026, 12, 26, 23, 59, 0, 0, beijing),
+	} {
+		// the mock takes the group's time from --attack
+		_, stdout, stderr, _ := n.typed(t, "triage list --lang zh --attack "+last.UTC().Format(time.RFC3339), "")
 		if !regexp.MustCompile(`高危 .*待处置 +端口扫描`).MatchString(stdout) || !strings.Contains(stdout, last.Format("01-02 15:04")) ||
 			strings.Contains(stderr, "北京时间") != (here != 8*60*60) {
 			t.Errorf("%s:\n%s%s", last, stdout, stderr)

@@ -57,7 +57,8 @@ func alertsLine(e command.Env, s api.Status) string {
 	if s.Cluster.Leader != "" && (p.Spooled > 0 || s.ReadOnly != "") {
 		disk = e.T("on disk")
 	}
-	return e.Sprintf("%d raised, %d folded, %d committed, %d waiting, %d %s, %d shed", p.Alerts, p.Folded, p.Committed, p.Queued, p.Spooled, disk, p.Shed)
+	return e.Sprintf("%d raised, %d folded, %d committed, %d waiting, %d %s, %d shed", p.Alerts, p.Folded, p.Committed,
+		p.Queued, p.Spooled, disk, p.Shed)
 }
 
 func printStatus(e command.Env, w io.Writer, s api.Status) error {
@@ -69,10 +70,12 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		"site", e.Sprintf("leader %s, applied index %d in term %d", leader, s.Cluster.Index, s.Cluster.Term),
 		"parent", parentLine(e, s.Parent, s.Node),
 		"detection", e.Sprintf("%d signatures, %d Sigma rules, %d indicators, %d blocked, %d scenarios",
-			s.Detection.Signatures, s.Detection.Sigma, s.Detection.Indicators, s.Detection.Blocked, s.Detection.Scenarios),
+			s.Detection.Signatures, s.Detection.Sigma, s.Detection.Indicators, s.Detection.Blocked,
+			s.Detection.Scenarios),
 		"built-in", command.Word(detectionmod.BuiltinState(s.Detection.Builtin)),
 		"alerts", alertsLine(e, s),
-		"key", e.Sprintf("%s, certificate until %s", s.Certificate.Fingerprint, command.FormatTime(s.Certificate.NotAfter)),
+		"key", e.Sprintf("%s, certificate until %s", s.Certificate.Fingerprint,
+			command.FormatTime(s.Certificate.NotAfter)),
 	}
 	for i, r := range s.Roots {
 		name := "root"
@@ -82,7 +85,8 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		lines = append(lines, name, e.Sprintf("%s, trusted until %s", r.Fingerprint, command.FormatTime(r.Until)))
 	}
 	if s.ConsoleNote != "" {
-		lines = append(lines, "console", e.Sprintf("no pages, only the API at %s; %s", s.Console, e.Message(s.ConsoleNote)))
+		lines = append(lines,
+			"console", e.Sprintf("no pages, only the API at %s; %s", s.Console, e.Message(s.ConsoleNote)))
 	} else if s.Console != "" {
 		lines = append(lines, "console", s.Console)
 	}
@@ -107,17 +111,23 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		}
 	}
 	for _, p := range s.Restarts {
-		lines = append(lines, "panicked", e.Sprintf("%s, %d times: %s; it goes on. Report it with this node's log", p.Part, p.Times, p.Reason))
+		lines = append(lines,
+			"panicked",
+			e.Sprintf("%s, %d times: %s; it goes on. Report it with this node's log", p.Part, p.Times, p.Reason))
 	}
 	for _, l := range s.Halted {
-		lines = append(lines, "halted", e.Sprintf("%s: its records were changed on the way here (fengsui help ledger resume)", l))
+		lines = append(lines,
+			"halted", e.Sprintf("%s: its records were changed on the way here (fengsui help ledger resume)", l))
 	}
 	lines = append(lines, damagemod.StatusLines(e, s.Damage)...)
 	lines = append(lines, "history", historyLine(e, s.History))
 	lines = append(lines, eventLines(e, s.Events)...)
 	lines = append(lines, limitLines(e, s.Limits)...)
 	for _, t := range s.Share {
-		lines = append(lines, "shared", e.Sprintf("%s (%s): %d sent, %d refused, %d missed", t.Name, t.Type, t.Sent, t.Refused, t.Missed)+messageSuffix(e, t.Error))
+		lines = append(lines,
+			"shared",
+			e.Sprintf("%s (%s): %d sent, %d refused, %d missed", t.Name, t.Type, t.Sent, t.Refused, t.Missed)+
+				messageSuffix(e, t.Error))
 	}
 	if err := command.PrintPairs(w, append(lines, loadLines(e, s)...)...); err != nil {
 		return err
@@ -131,10 +141,12 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		if s.Outages > 0 {
 			lost += e.Sprintf(", away %d times", s.Outages)
 		}
-		t.Row(" ", s.Name, command.Word(s.Kind), command.Word(s.State), e.Sprintf("%d packets", s.Packets), strings.TrimSpace(lost+" "+e.Message(s.Error)))
+		t.Row(" ", s.Name, command.Word(s.Kind), command.Word(s.State), e.Sprintf("%d packets", s.Packets),
+			strings.TrimSpace(lost+" "+e.Message(s.Error)))
 	}
 	for _, in := range s.Inputs {
-		t.Row(" ", in.Name, strings.Join(append([]string{in.Type}, in.Listens...), " "), command.Word(in.State), e.Sprintf("%d lines", in.Lines), inputNotes(e, in))
+		t.Row(" ", in.Name, strings.Join(append([]string{in.Type}, in.Listens...), " "), command.Word(in.State),
+			e.Sprintf("%d lines", in.Lines), inputNotes(e, in))
 	}
 	err := t.Print(w)
 	printRefused(w, s.Inputs)
@@ -185,7 +197,8 @@ func historyLine(e command.Env, h api.HistoryStatus) string {
 	}
 	for _, p := range h.Parts {
 		if p.Waits {
-			line += e.Sprintf("; %s has %d MB of it, its share is %d MB: it was told to wait", p.Site, p.Bytes>>20, p.Share>>20)
+			line += e.Sprintf("; %s has %d MB of it, its share is %d MB: it was told to wait", p.Site, p.Bytes>>20,
+				p.Share>>20)
 		}
 	}
 	return line + messageSuffix(e, h.Alarm) + messageSuffix(e, h.Error)
@@ -205,7 +218,8 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	for _, a := range s.Classes {
 		waiting += a.Waiting
 	}
-	line := e.Sprintf("%d taken, %d wait for the store; their journal files take %d of %d MB", s.Taken, waiting, s.Bytes>>20, s.BytesMax>>20)
+	line := e.Sprintf("%d taken, %d wait for the store; their journal files take %d of %d MB", s.Taken, waiting,
+		s.Bytes>>20, s.BytesMax>>20)
 	for _, n := range s.Shed {
 		shed += n
 	}
@@ -214,15 +228,18 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	}
 	out = append(out, "events", line+messageSuffix(e, s.Error))
 	for _, a := range s.Classes {
-		line := e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed, kept for %d days", a.Class, a.Taken, a.Stored, a.Waiting, a.Refused, a.Missed, a.Days)
+		line := e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed, kept for %d days", a.Class,
+			a.Taken, a.Stored, a.Waiting, a.Refused, a.Missed, a.Days)
 		if a.Lost > 0 {
-			line = e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed + %d lost, kept for %d days",
+			line = e.Sprintf(
+				"%s: %d taken = %d stored + %d waiting + %d refused + %d missed + %d lost, kept for %d days",
 				a.Class, a.Taken, a.Stored, a.Waiting, a.Refused, a.Missed, a.Lost, a.Days)
 		}
 		out = append(out, "stored", line+messageSuffix(e, a.Error)+messageSuffix(e, a.Loss))
 	}
 	if c := s.Copies; c != nil {
-		line := e.Sprintf("%d logs wait for a second node, %d were never copied, %d MB here", c.Waiting, c.Uncopied, c.Bytes>>20)
+		line := e.Sprintf("%d logs wait for a second node, %d were never copied, %d MB here", c.Waiting, c.Uncopied,
+			c.Bytes>>20)
 		out = append(out, "copies", line+messageSuffix(e, c.Error))
 	}
 	return out
@@ -241,18 +258,26 @@ func loadLines(e command.Env, s api.Status) (out []any) {
 			l.Level, share(l.CPU, l.CPULimit), share(l.Memory, l.MemoryLimit), l.CutBytes, l.Flows))
 	}
 	if l := s.Load; l.Evictions > 0 {
-		out = append(out, "memory", e.Sprintf("%d of %d MB held for traffic; it was full: flows gave way %d times, with %d MB", l.TrafficMemory>>20, l.TrafficMemoryMax>>20, l.Evictions, l.EvictedBytes>>20))
+		out = append(out,
+			"memory", e.Sprintf("%d of %d MB held for traffic; it was full: flows gave way %d times, with %d MB",
+				l.TrafficMemory>>20, l.TrafficMemoryMax>>20, l.Evictions, l.EvictedBytes>>20))
 	}
 	if ev := s.Evidence; ev != nil {
-		out = append(out, "evidence", strings.TrimSpace(e.Sprintf("%d files, %d of %d MiB, the oldest of %s, %d not kept %s",
-			ev.Files, ev.Bytes>>20, ev.BytesMax>>20, command.FormatTime(ev.Oldest), ev.NotKept, e.Message(ev.Error))))
+		out = append(out,
+			"evidence", strings.TrimSpace(e.Sprintf("%d files, %d of %d MiB, the oldest of %s, %d not kept %s",
+				ev.Files, ev.Bytes>>20, ev.BytesMax>>20, command.FormatTime(ev.Oldest), ev.NotKept,
+				e.Message(ev.Error))))
 		for _, l := range ev.Levels {
 			if !l.RemovedUpTo.IsZero() {
-				out = append(out, "", e.Sprintf("%s: %d files, none deleted after %s", command.Word(l.Level), l.Files, command.FormatTime(l.RemovedUpTo)))
+				out = append(out,
+					"", e.Sprintf("%s: %d files, none deleted after %s", command.Word(l.Level), l.Files,
+						command.FormatTime(l.RemovedUpTo)))
 			}
 		}
 		if ev.Displaced > 0 {
-			out = append(out, "", e.Sprintf("%d files of open alert groups or incidents were deleted: raise evidence.bytes, or suppress noisy rules", ev.Displaced))
+			out = append(out,
+				"", e.Sprintf("%d files of open alert groups or incidents were deleted: raise evidence.bytes, or suppress noisy rules",
+					ev.Displaced))
 		}
 	}
 	return out

@@ -25,12 +25,14 @@ func printRefused(w io.Writer, inputs []api.InputStatus) {
 				}
 				lines++
 				if lines <= maxLinesPerInput {
-					fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s refused %d requests of %s, such as %q\n", in.Name, m.Count, from.Name, m.Sample))
+					fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s refused %d requests of %s, such as %q\n",
+						in.Name, m.Count, from.Name, m.Sample))
 				}
 			}
 		}
 		if lines > maxLinesPerInput {
-			fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s: --json shows %d more kinds of refused requests\n", in.Name, lines-maxLinesPerInput))
+			fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s: --json shows %d more kinds of refused requests\n",
+				in.Name, lines-maxLinesPerInput))
 		}
 	}
 }
@@ -43,7 +45,8 @@ func printUnreadable(w io.Writer, inputs []api.InputStatus) {
 			fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s cannot read %q: %q\n", in.Name, f.Path, f.Reason))
 		}
 		if more := in.UnreadableCount - len(shown); more > 0 {
-			fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s cannot read %d more files: --json names the first 100\n", in.Name, more))
+			fmt.Fprint(w, terminal.PrinterOf(w).Sprintf(
+				"input %s cannot read %d more files: --json names the first 100\n", in.Name, more))
 		}
 	}
 }

@@ -14,7 +14,9 @@ import (
 
 func userAddCommand() command.Command {
 	return command.Command{
-		Name: "user add", Args: "NAME --role ROLE[,ROLE…] | --sole [--group GROUPS] [--full NAME] [--unit UNIT] [--phone NUMBER] [--until 2027-01-31] [--link] [--json]", Summary: "create a console account",
+		Name:    "user add",
+		Args:    "NAME --role ROLE[,ROLE…] | --sole [--group GROUPS] [--full NAME] [--unit UNIT] [--phone NUMBER] [--until 2027-01-31] [--link] [--json]",
+		Summary: "create a console account",
 		Help: `Prints the initial password. At the first login the user must change it and set up a second factor. With --link it prints a one-time login link
 instead, valid for an hour at this node.
 Roles: system, security, auditor (nobody holds two of these three), duty, analyst, leader, unit. --sole is for a site with one
@@ -35,7 +37,15 @@ officer: system, security, duty and analyst in one account, which the compliance
 			if err := f.ParseArgs(args, 1, 1, "one name to log in with"); err != nil {
 				return err
 			}
-			r := api.NewUser{Name: f.Args[0], FullName: *full, Unit: *unit, Phone: *phone, Roles: parseListFlag[user.Role](roles), Groups: groups, Sole: *sole}
+			r := api.NewUser{
+				Name:     f.Args[0],
+				FullName: *full,
+				Unit:     *unit,
+				Phone:    *phone,
+				Roles:    parseListFlag[user.Role](roles),
+				Groups:   groups,
+				Sole:     *sole,
+			}
 			if len(r.Roles)+len(r.Groups) == 0 && !r.Sole {
 				return command.Usagef("want --role or --group")
 			}
@@ -83,7 +93,11 @@ func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, r api.New
 		return err
 	}
 	if st.Console == "" && !*f.JSON {
-		return &api.Problem{Code: api.CodeUnavailable, Message: "there is no console at this node, and no account was made", Hint: "set console.listen and start it again, or leave out --link"}
+		return &api.Problem{
+			Code:    api.CodeUnavailable,
+			Message: "there is no console at this node, and no account was made",
+			Hint:    "set console.listen and start it again, or leave out --link",
+		}
 	}
 	created, err := c.AddUser(ctx, r)
 	if err != nil {
@@ -120,12 +134,23 @@ func userListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, users, []string{"number", "name", "who", "roles", "groups", "second factor", "last login", "state"}, func(u api.User) []any {
+			return command.PrintAll(f, users, []string{
+				"number", "name", "who", "roles", "groups", "second factor", "last login", "state",
+			}, func(u api.User) []any {
 				factors := make([]string, len(u.Factors))
 				for i, x := range u.Factors {
 					factors[i] = x.Kind
 				}
-				return []any{u.Number, u.Name, strings.TrimSpace(u.FullName + " " + u.Unit), roleNames(f, u.Roles...), joinUntranslated(u.Groups), joinTranslated(f, factors), command.FormatTime(u.Seen), userState(f, &u)}
+				return []any{
+					u.Number,
+					u.Name,
+					strings.TrimSpace(u.FullName + " " + u.Unit),
+					roleNames(f, u.Roles...),
+					joinUntranslated(u.Groups),
+					joinTranslated(f, factors),
+					command.FormatTime(u.Seen),
+					userState(f, &u),
+				}
 			})
 		},
 	}
@@ -169,60 +194,77 @@ func findUserByName(ctx context.Context, c *api.Client, name string) (*api.User,
 }
 
 // singleUserCommand returns a command that acts on the account named by its argument.
-func singleUserCommand(name, args, summary, help string, do func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error) command.Command {
-	return command.Command{Name: name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, args []string) error {
-		f := command.NewFlags(e).ForNode()
-		c, err := f.ParseAndDial(args, 1, 1, "the name of one account")
-		if err != nil {
-			return err
-		}
-		u, err := findUserByName(ctx, c, f.Args[0])
-		if err != nil {
-			return err
-		}
-		return do(ctx, f, c, u)
-	}}
+func singleUserCommand(
+	name, args, summary, help string,
+	do func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error,
+) command.Command {
+	return command.Command{
+		Name:    name,
+		Args:    args,
+		Summary: summary,
+		Help:    help + command.NodeFlagsHelp,
+		Run: func(ctx context.Context, e command.Env, args []string) error {
+			f := command.NewFlags(e).ForNode()
+			c, err := f.ParseAndDial(args, 1, 1, "the name of one account")
+			if err != nil {
+				return err
+			}
+			u, err := findUserByName(ctx, c, f.Args[0])
+			if err != nil {
+				return err
+			}
+			return do(ctx, f, c, u)
+		},
+	}
 }
 
 func userResetCommand() command.Command {
-	return singleUserCommand("user reset", "NAME [--yes] [--json]", "reset a user's password and second factors", `Prints a new initial password and removes the second factors. The audit log records who did it, and an alert goes to the sites above.
+	return singleUserCommand("user reset", "NAME [--yes] [--json]", "reset a user's password and second factors",
+		`Prints a new initial password and removes the second factors. The audit log records who did it, and an alert goes to the sites above.
 
     fengsui user reset chen`, func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error {
-		if err := f.Confirm("The password of %s will be replaced and the second factors removed. An alert goes to the sites above.", u.Name); err != nil {
-			return err
-		}
-		p, err := c.ResetUser(ctx, u.Number)
-		if err != nil {
-			return err
-		}
-		return printPassword(f, p)
-	})
+			if err := f.Confirm(
+				"The password of %s will be replaced and the second factors removed. An alert goes to the sites above.",
+				u.Name); err != nil {
+				return err
+			}
+			p, err := c.ResetUser(ctx, u.Number)
+			if err != nil {
+				return err
+			}
+			return printPassword(f, p)
+		})
 }
 
 func userUnlockCommand() command.Command {
-	return singleUserCommand("user unlock", "NAME", "unlock an account that failed logins have locked", `A lockout after failed logins also ends by itself. A lockout for inactivity does not.
+	return singleUserCommand("user unlock", "NAME", "unlock an account that failed logins have locked",
+		`A lockout after failed logins also ends by itself. A lockout for inactivity does not.
 
     fengsui user unlock chen`, func(ctx context.Context, _ *command.Flags, c *api.Client, u *api.User) error {
-		return c.UnlockUser(ctx, u.Number)
-	})
+			return c.UnlockUser(ctx, u.Number)
+		})
 }
 
 func userStopCommand() command.Command {
-	return singleUserCommand("user stop", "NAME [--yes]", "disable an account", `The user's sessions end at once. Past actions stay in the audit log under the user's name.
+	return singleUserCommand("user stop", "NAME [--yes]",
+		"disable an account",
+		`The user's sessions end at once. Past actions stay in the audit log under the user's name.
 
     fengsui user disable chen`, func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error {
-		if err := f.Confirm("Account %s will be disabled, and its sessions end at once.", u.Name); err != nil {
+			if err := f.Confirm("Account %s will be disabled, and its sessions end at once.", u.Name); err != nil {
+				return err
+			}
+			reason := cliDisableReason
+			_, err := c.ChangeUser(ctx, u.Number, api.UserChange{Stopped: &reason})
 			return err
-		}
-		reason := cliDisableReason
-		_, err := c.ChangeUser(ctx, u.Number, api.UserChange{Stopped: &reason})
-		return err
-	})
+		})
 }
 
 func siteRootCommand() command.Command {
 	return command.Command{
-		Name: "site root", Args: "[--sm2] [--json]", Summary: "print the root certificate with which browsers and log senders verify this site",
+		Name:    "site root",
+		Args:    "[--sm2] [--json]",
+		Summary: "print the root certificate with which browsers and log senders verify this site",
 		Help: `Install it once in browsers and log senders. They do not accept the SM2 certificates that sites use with each other.
 --sm2 prints the root for browsers and programs that speak TLCP instead of TLS.
 

@@ -38,7 +38,8 @@ func checkSite(s string) string {
 		}
 	}
 	if len(s) < 6 || len(s)%2 != 0 || len(s) > siteDigitsMax {
-		return "has " + strconv.Itoa(len(s)) + " digits; a site is its GB/T 2260 code of 6 digits, or 8, 10, … below the county, such as 440106"
+		return "has " + strconv.Itoa(len(s)) +
+			" digits; a site is its GB/T 2260 code of 6 digits, or 8, 10, … below the county, such as 440106"
 	}
 	if strings.HasPrefix(s, "00") {
 		return "starts with 00; a site is its GB/T 2260 code, such as 440106"
@@ -65,7 +66,8 @@ func checkNode(s string) string {
 		good = good && (letter || r == '-' && i > 0)
 	}
 	if !good {
-		return "is not a node name; use up to " + strconv.Itoa(nodeBytesMax) + " lower-case letters, digits and dashes, such as n1"
+		return "is not a node name; use up to " + strconv.Itoa(nodeBytesMax) +
+			" lower-case letters, digits and dashes, such as n1"
 	}
 	return ""
 }
@@ -153,7 +155,8 @@ func checkNetwork(s string) string {
 // checkReachable accepts host:port that another machine could send to.
 func checkReachable(s string) string {
 	host, port, err := net.SplitHostPort(s)
-	if err != nil || host == "" || len(host) > hostBytesMax || strings.ContainsAny(host, " /\t\n") || !isValidPort(port, false) {
+	if err != nil || host == "" || len(host) > hostBytesMax || strings.ContainsAny(host, " /\t\n") ||
+		!isValidPort(port, false) {
 		return "is not an address to send to; write host:port, such as 10.20.0.11:7400"
 	}
 	if ip, err := netip.ParseAddr(host); err == nil && ip.IsUnspecified() {

@@ -26,10 +26,13 @@ type Config struct {
 	PassphraseFile string    // file whose first line decrypts this node's private key; "" = key is not encrypted
 	Capture        []Capture // capture.sources: where frames come from
 
-	HomeNet            string            // capture.home_net: HOME_NET in the rule language, such as [10.0.0.0/8,192.168.0.0/16]
-	ExternalNet        string            // capture.external_net: EXTERNAL_NET in the rule language
-	Vars               map[string]string // capture.vars: further address and port variables for rules, such as HTTP_PORTS: "[80,8080]"
-	ChecksumValidation bool              // capture.checksum_validation: leave packets with wrong checksums out of streams
+	// capture.home_net: HOME_NET in the rule language, such as [10.0.0.0/8,192.168.0.0/16]
+	HomeNet     string
+	ExternalNet string // capture.external_net: EXTERNAL_NET in the rule language
+	// capture.vars: further address and port variables for rules, such as HTTP_PORTS: "[80,8080]"
+	Vars map[string]string
+	// capture.checksum_validation: leave packets with wrong checksums out of streams
+	ChecksumValidation bool
 	Mirror             Mirror
 	FoldWindow         time.Duration // capture.fold_window: repeats of an alert within this time are aggregated
 
@@ -184,12 +187,14 @@ type Backup struct {
 
 // Console configures the web console's listener and who may connect to it.
 type Console struct {
-	Listen      string   // console.listen: TCP address; "" = no console on this node
-	Clients     []string // console.clients: addresses and networks that may connect; empty = all
-	Names       []string // console.names: host names and addresses that certificates are made for, besides those of this machine
-	Certificate string   // console.certificate: PEM or PKCS#12 file of the organization's own certificate; "" = issued by the site's CA
-	Key         string   // console.key: PEM file of its key
-	Plain       bool     // console.plain: no TLS, on loopback only
+	Listen  string   // console.listen: TCP address; "" = no console on this node
+	Clients []string // console.clients: addresses and networks that may connect; empty = all
+	// console.names: host names and addresses that certificates are made for, besides those of this machine
+	Names []string
+	// console.certificate: PEM or PKCS#12 file of the organization's own certificate; "" = issued by the site's CA
+	Certificate string
+	Key         string // console.key: PEM file of its key
+	Plain       bool   // console.plain: no TLS, on loopback only
 
 	SkipClientCertificates bool   // console.tlcp_skip_client_certificates
 	ClientAuthorities      string // console.tlcp_client_authorities: PEM file
@@ -227,7 +232,8 @@ type Limits struct {
 	Workers    int   // goroutines that inspect packets
 	AlertQueue int   // alerts waiting to be committed
 	SpoolBytes int64 // limits.spool: disk for alerts that wait for a quorum
-	FreeBytes  int64 // limits.free_disk: below it the ledger accepts only commands that free space; half as much is reserved
+	// limits.free_disk: below it the ledger accepts only commands that free space; half as much is reserved
+	FreeBytes  int64
 	EventBytes int64 // limits.events: disk for events on their way to the store
 
 	RaftLogBytes int64 // limits.raft_log: disk for the Raft log, without its snapshots
@@ -253,15 +259,29 @@ func Default() *Config {
 		Adopt:              true,
 		AcceptUnsigned:     []string{},
 		ChecksumValidation: true,
-		Mirror:             Mirror{ChecksumAuto: true, VLANTracking: true, VLANAuto: true, ZeroLength: true, SynAckFirst: true, AsyncOneside: true, Midstream: true},
-		FoldWindow:         time.Minute,
-		Store:              Store{EventDays: HistoryDaysMin, LogDays: HistoryDaysMin, AlertDays: 366, CopyWait: 5 * time.Second, Seal: []string{"credential", "person", "excerpt", "phone", "identity", "card", "email"}},
-		Files:              Files{Digests: []string{"md5", "sha256", "sm3"}},
-		Backup:             Backup{Every: 24 * time.Hour, Parent: true, Quota: 10 << 30},
-		UpgradeKeys:        []string{},
-		History:            History{Days: 365},
-		Enforce:            Enforce{Mode: EnforceOff, Namespace: NamespaceHost},
-		Console:            Console{LogDirectories: []string{"/var/log"}},
-		Log:                Log{Level: "info", Format: "text"},
+		Mirror: Mirror{
+			ChecksumAuto: true,
+			VLANTracking: true,
+			VLANAuto:     true,
+			ZeroLength:   true,
+			SynAckFirst:  true,
+			AsyncOneside: true,
+			Midstream:    true,
+		},
+		FoldWindow: time.Minute,
+		Store: Store{
+			EventDays: HistoryDaysMin,
+			LogDays:   HistoryDaysMin,
+			AlertDays: 366,
+			CopyWait:  5 * time.Second,
+			Seal:      []string{"credential", "person", "excerpt", "phone", "identity", "card", "email"},
+		},
+		Files:       Files{Digests: []string{"md5", "sha256", "sm3"}},
+		Backup:      Backup{Every: 24 * time.Hour, Parent: true, Quota: 10 << 30},
+		UpgradeKeys: []string{},
+		History:     History{Days: 365},
+		Enforce:     Enforce{Mode: EnforceOff, Namespace: NamespaceHost},
+		Console:     Console{LogDirectories: []string{"/var/log"}},
+		Log:         Log{Level: "info", Format: "text"},
 	}
 }

@@ -17,7 +17,9 @@ func checkRequired(c *Config, name string, already []Problem) []Problem {
 		{"node", c.Node, "add the name of this node, such as `node: n1`"},
 		{"data", c.Data, "add the data directory, such as `data: /var/lib/fengsui`"},
 	} {
-		reported := slices.ContainsFunc(already, func(p Problem) bool { return p.Key == k.path || p.Key == "" || p.Key == envName(k.path) })
+		reported := slices.ContainsFunc(already, func(p Problem) bool {
+			return p.Key == k.path || p.Key == "" || p.Key == envName(k.path)
+		})
 		if k.value == "" && !reported {
 			out = append(out, Problem{File: name, Key: k.path, Text: "is not given", Hint: k.hint})
 		}
@@ -35,41 +37,55 @@ func crossCheck(c *Config, name string) []Problem {
 		out = append(out, Problem{File: name, Key: key, Text: text, Hint: hint})
 	}
 	if listen, err := netip.ParseAddrPort(c.Listen); err == nil && c.Advertise == "" && listen.Addr().IsUnspecified() {
-		add("advertise", "is not given although listen is "+c.Listen, "add the one address other nodes reach, such as `advertise: 10.20.0.11:7400`")
+		add("advertise", "is not given although listen is "+c.Listen,
+			"add the one address other nodes reach, such as `advertise: 10.20.0.11:7400`")
 	}
 	if c.Enforce.Mode == EnforceOff && c.Enforce.Namespace == NamespacePrivate {
-		add("enforce.namespace", "is private, which has no meaning while enforce.mode is off", "set enforce.mode to nftables or remove enforce.namespace")
+		add("enforce.namespace", "is private, which has no meaning while enforce.mode is off",
+			"set enforce.mode to nftables or remove enforce.namespace")
 	}
 	for _, retention := range []struct {
 		path string
 		days int
-	}{{"history.days", c.History.Days}, {"store.events", c.Store.EventDays}, {"store.logs", c.Store.LogDays}, {"store.alerts", c.Store.AlertDays}} {
+	}{
+		{"history.days", c.History.Days},
+		{"store.events", c.Store.EventDays},
+		{"store.logs", c.Store.LogDays},
+		{"store.alerts", c.Store.AlertDays},
+	} {
 		if retention.days < HistoryDaysMin {
-			add(retention.path, fmt.Sprintf("is %d, and T/DSAG 003-2025 §6.2 c wants logs and history kept for 6 months", retention.days), fmt.Sprintf("write %d or more", HistoryDaysMin))
+			add(retention.path,
+				fmt.Sprintf("is %d, and T/DSAG 003-2025 §6.2 c wants logs and history kept for 6 months",
+					retention.days),
+				fmt.Sprintf("write %d or more", HistoryDaysMin))
 		}
 	}
 	if within, err := filepath.Rel(c.Data, c.Backup.Dir); c.Backup.Dir != "" && err == nil && filepath.IsLocal(within) {
 		add("backup.dir", "lies inside the data directory", "name one on another disk")
 	}
 	if c.Probe && c.Console.Listen != "" {
-		add("console.listen", "is given, but people do not log in at a probe", "use the console of the site above, or remove probe")
+		add("console.listen", "is given, but people do not log in at a probe",
+			"use the console of the site above, or remove probe")
 	}
 	if c.Governor.Upward > 0 && c.Governor.Link == 0 {
-		add("governor.upward", "is a share of a link whose bandwidth is not given", "add governor.link in Mbit/s, such as `link: 100`")
+		add("governor.upward", "is a share of a link whose bandwidth is not given",
+			"add governor.link in Mbit/s, such as `link: 100`")
 	}
 	if size := c.Limits.RaftLogBytes; size != 0 && size < raftLogBytesMin {
 		add("limits.raft_log", "is "+formatSize(size), "write "+formatSize(raftLogBytesMin)+" or more")
 	}
 	c.relateConsole(add)
 	if c.Store.Off && (c.Store.URL != "" || len(c.Inputs) > 0) {
-		add("store.off", "goes with neither store.url nor inputs: logs would be acknowledged and never kept", "remove store.off, or those")
+		add("store.off", "goes with neither store.url nor inputs: logs would be acknowledged and never kept",
+			"remove store.off, or those")
 	}
 	c.crossCheckStorageNodes(add)
 	if c.Files.Store == "" && (c.Files.StoreBytes > 0 || c.Files.StoreFiles > 0) {
 		add("files.store", "is not given although its size is", "add the directory, or remove the sizes")
 	}
 	if c.Files.Store == "" && c.Files.Judge {
-		add("files.store", "is not given although files are to be judged: they wait there", "add the directory, or remove files.judge")
+		add("files.store", "is not given although files are to be judged: they wait there",
+			"add the directory, or remove files.judge")
 	}
 	seen := map[string]int{}
 	for i, s := range c.Capture {
@@ -77,7 +93,8 @@ func crossCheck(c *Config, name string) []Problem {
 			continue
 		}
 		if first, again := seen[s.Interface]; again {
-			add(fmt.Sprintf("%s[%d]", sourcesPath, i), fmt.Sprintf("interface %s is already source %d", s.Interface, first), "remove one of them")
+			add(fmt.Sprintf("%s[%d]", sourcesPath, i),
+				fmt.Sprintf("interface %s is already source %d", s.Interface, first), "remove one of them")
 		}
 		seen[s.Interface] = i
 	}
@@ -91,13 +108,18 @@ func (c *Config) relateConsole(add func(key, text, hint string)) {
 		add("console.key", "is given, but a PKCS#12 file holds its own key", "remove console.key")
 	}
 	if !pkcs12 && (c.Console.Certificate == "") != (c.Console.Key == "") {
-		add("console.certificate", "and console.key go together, and one of them is missing", "give both files, or one .p12, or neither for a certificate of the site's own authority")
+		add("console.certificate", "and console.key go together, and one of them is missing",
+			"give both files, or one .p12, or neither for a certificate of the site's own authority")
 	}
-	if t := c.Console.TLCP; t != (TLCP{}) && slices.Contains([]string{t.SigningCertificate, t.SigningKey, t.EncryptionCertificate, t.EncryptionKey}, "") {
-		add("console.tlcp_signing_certificate", "and the three other tlcp_ files go together, and one is missing", "give all four files, or none for certificates of the site's own authority")
+	if t := c.Console.TLCP; t != (TLCP{}) &&
+		slices.Contains([]string{t.SigningCertificate, t.SigningKey, t.EncryptionCertificate, t.EncryptionKey}, "") {
+		add("console.tlcp_signing_certificate", "and the three other tlcp_ files go together, and one is missing",
+			"give all four files, or none for certificates of the site's own authority")
 	}
-	if host, _, err := net.SplitHostPort(c.Console.Listen); c.Console.Plain && (err != nil || !net.ParseIP(host).IsLoopback()) {
-		add("console.plain", "would send passwords in clear over the network", "listen on 127.0.0.1, or remove console.plain")
+	if host, _, err := net.SplitHostPort(c.Console.Listen); c.Console.Plain &&
+		(err != nil || !net.ParseIP(host).IsLoopback()) {
+		add("console.plain", "would send passwords in clear over the network",
+			"listen on 127.0.0.1, or remove console.plain")
 	}
 }
 
@@ -107,7 +129,8 @@ const storageNodesMax = 64
 func (c *Config) crossCheckStorageNodes(add func(key, text, hint string)) {
 	switch s := c.Store; {
 	case len(s.Nodes) == 0 && len(s.MirrorNodes) > 0:
-		add("store.mirror_nodes", "is given without store.nodes", "list the storage nodes of the first copy in store.nodes")
+		add("store.mirror_nodes", "is given without store.nodes",
+			"list the storage nodes of the first copy in store.nodes")
 	case len(s.Nodes) == 0:
 	case s.Off || s.URL != "":
 		add("store.nodes", "goes with neither store.off nor store.url", "remove one of them")
@@ -118,11 +141,13 @@ func (c *Config) crossCheckStorageNodes(add func(key, text, hint string)) {
 	case len(slices.Compact(slices.Sorted(slices.Values(s.Nodes)))) < len(s.Nodes):
 		add("store.nodes", "lists an address twice", "remove one of them")
 	case len(s.MirrorNodes) > storageNodesMax:
-		add("store.mirror_nodes", fmt.Sprintf("lists more than %d storage nodes", storageNodesMax), "give them larger disks")
+		add("store.mirror_nodes", fmt.Sprintf("lists more than %d storage nodes", storageNodesMax),
+			"give them larger disks")
 	case len(slices.Compact(slices.Sorted(slices.Values(s.MirrorNodes)))) < len(s.MirrorNodes):
 		add("store.mirror_nodes", "lists an address twice", "remove one of them")
 	case sharesAddress(s.Nodes, s.MirrorNodes):
-		add("store.mirror_nodes", "lists an address that is in store.nodes too", "give each copy storage nodes of its own")
+		add("store.mirror_nodes", "lists an address that is in store.nodes too",
+			"give each copy storage nodes of its own")
 	}
 }
 

@@ -82,9 +82,11 @@ func (c *Config) dumpSources(b *strings.Builder) {
 	for _, s := range c.Capture {
 		if s.Interface != "" {
 			fmt.Fprintf(b, "    - name: %q\n      interface: %q\n", s.Name, s.Interface)
-			fmt.Fprintf(b, "      workers: %d\n      snaplen: %d\n      ring: %s\n      promiscuous: %t\n", s.Workers, s.SnapLen, formatSize(s.RingBytes), s.Promiscuous)
+			fmt.Fprintf(b, "      workers: %d\n      snaplen: %d\n      ring: %s\n      promiscuous: %t\n", s.Workers,
+				s.SnapLen, formatSize(s.RingBytes), s.Promiscuous)
 		} else {
-			fmt.Fprintf(b, "    - name: %q\n      pcap: %q\n      speed: %g\n      repeat: %d\n", s.Name, s.Pcap, s.Speed, s.Repeat)
+			fmt.Fprintf(b, "    - name: %q\n      pcap: %q\n      speed: %g\n      repeat: %d\n", s.Name, s.Pcap,
+				s.Speed, s.Repeat)
 		}
 		if s.Filter != "" {
 			fmt.Fprintf(b, "      filter: %q\n", s.Filter)

@@ -71,12 +71,37 @@ const inputsPath = "inputs"
 // inputKeys returns the keys common to all inputs. Each transport adds its own.
 func inputKeys() []key[Input] {
 	return []key[Input]{
-		{path: "type", doc: "how logs arrive: " + strings.Join(transportNames(), ", "), ptr: func(i *Input) any { return &i.Type }, check: oneOf(transportNames()...)},
+		{
+			path:  "type",
+			doc:   "how logs arrive: " + strings.Join(transportNames(), ", "),
+			ptr:   func(i *Input) any { return &i.Type },
+			check: oneOf(transportNames()...),
+		},
 		{path: "name", doc: "what the input is called", ptr: func(i *Input) any { return &i.Name }, check: checkName},
-		{path: "unit", doc: "organization its senders belong to", ptr: func(i *Input) any { return &i.Unit }, check: checkName},
-		{path: "pack", doc: "mapping pack of its lines; left out: found by each line", ptr: func(i *Input) any { return &i.Pack }, check: checkNotEmpty},
-		{path: "time_zone", doc: "of times that name none", ptr: func(i *Input) any { return &i.Zone }, check: checkTimeZone},
-		{path: "encoding", doc: "of its lines: utf-8, gb18030, gbk, big5, latin1, utf-16; left out: found from them", ptr: func(i *Input) any { return &i.Encoding }, check: checkEncoding},
+		{
+			path:  "unit",
+			doc:   "organization its senders belong to",
+			ptr:   func(i *Input) any { return &i.Unit },
+			check: checkName,
+		},
+		{
+			path:  "pack",
+			doc:   "mapping pack of its lines; left out: found by each line",
+			ptr:   func(i *Input) any { return &i.Pack },
+			check: checkNotEmpty,
+		},
+		{
+			path:  "time_zone",
+			doc:   "of times that name none",
+			ptr:   func(i *Input) any { return &i.Zone },
+			check: checkTimeZone,
+		},
+		{
+			path:  "encoding",
+			doc:   "of its lines: utf-8, gb18030, gbk, big5, latin1, utf-16; left out: found from them",
+			ptr:   func(i *Input) any { return &i.Encoding },
+			check: checkEncoding,
+		},
 	}
 }
 
@@ -86,14 +111,19 @@ func (in *Input) keys() []key[Input] {
 	switch in.Run.(type) {
 	case nil:
 		return keys
-	case *sftp.Config, *smb.Config, *sqltable.Config, *snmp.Poll: // not Kafka, whose consumer groups already share topics among nodes
+	case *sftp.Config, *smb.Config, *sqltable.Config, *snmp.Poll:
+		// not Kafka, whose consumer groups already share topics among nodes
 		keys = append(keys, failoverKey())
 	}
 	return append(keys, settingKeys(in.Run.Settings())...)
 }
 
 func failoverKey() key[Input] {
-	return key[Input]{path: "failover", doc: "of the site's nodes that have this input, one runs it, and another when that one fails", ptr: func(i *Input) any { return &i.Failover }}
+	return key[Input]{
+		path: "failover",
+		doc:  "of the site's nodes that have this input, one runs it, and another when that one fails",
+		ptr:  func(i *Input) any { return &i.Failover },
+	}
 }
 
 func transportNames() (out []string) {
@@ -110,7 +140,13 @@ func settingKeys(settings []logs.Setting) (out []key[Input]) {
 		if check == nil {
 			check = checkNotEmpty
 		}
-		out = append(out, key[Input]{path: s.Name, doc: s.Doc, ptr: func(*Input) any { return s.To }, check: check, file: s.File})
+		out = append(out, key[Input]{
+			path:  s.Name,
+			doc:   s.Doc,
+			ptr:   func(*Input) any { return s.To },
+			check: check,
+			file:  s.File,
+		})
 	}
 	return out
 }
@@ -128,7 +164,8 @@ func (r *reader) readInputs(n ast.Node) {
 	for i, item := range list.Values {
 		if in, ok := r.readInput(item, fmt.Sprintf("%s[%d]", inputsPath, i)); ok {
 			if slices.ContainsFunc(r.config.Inputs, func(o Input) bool { return o.Name == in.Name }) {
-				r.add(item, fmt.Sprintf("%s[%d]", inputsPath, i), "another input is called "+quote(in.Name)+" too", "give each a name")
+				r.add(item, fmt.Sprintf("%s[%d]", inputsPath, i), "another input is called "+quote(in.Name)+" too",
+					"give each a name")
 			}
 			r.config.Inputs = append(r.config.Inputs, in)
 		}

@@ -21,7 +21,11 @@ func limitKeys() (list []key[Config]) {
 		if l.Constant {
 			doc = l.What.EN + "; 0 = " + limitValue{limit: l}.format(l.Value)
 		}
-		list = append(list, key[Config]{path: l.Key, doc: doc, ptr: func(c *Config) any { return limitValue{l, &c.Limits.Settable[id]} }})
+		list = append(list, key[Config]{
+			path: l.Key,
+			doc:  doc,
+			ptr:  func(c *Config) any { return limitValue{l, &c.Limits.Settable[id]} },
+		})
 	}
 	return list
 }

@@ -29,7 +29,8 @@ func TestSettableLimits(t *testing.T) {
 		t.Fatalf("%+v, %v", c, err)
 	}
 	var dump strings.Builder
-	if err := c.Dump(&dump); err != nil || !strings.Contains(dump.String(), "  observations: 64MiB # given\n") || !strings.Contains(dump.String(), "  machines: 2000 # given\n") {
+	if err := c.Dump(&dump); err != nil || !strings.Contains(dump.String(), "  observations: 64MiB # given\n") ||
+		!strings.Contains(dump.String(), "  machines: 2000 # given\n") {
 		t.Errorf("%s%v", &dump, err)
 	}
 	for text, want := range map[string]string{

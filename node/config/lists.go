@@ -27,7 +27,8 @@ func (r *reader) readSources(n ast.Node) {
 	}
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.add(n, sourcesPath, "is "+kindOf(n)+", want a list", "start each source with a dash, such as `- interface: eth1`")
+		r.add(n, sourcesPath, "is "+kindOf(n)+", want a list",
+			"start each source with a dash, such as `- interface: eth1`")
 		return
 	}
 	fields := sourceKeys()

@@ -109,7 +109,8 @@ type reader struct {
 func parse(name, dir string, text []byte) (*Config, []Problem) {
 	r := &reader{name: name, dir: dir, config: Default(), seen: map[string]int{}}
 	if len(text) > fileBytesMax {
-		r.add(nil, "", fmt.Sprintf("is larger than %d KiB", fileBytesMax>>10), "a configuration is a short text; is this the right file?")
+		r.add(nil, "", fmt.Sprintf("is larger than %d KiB", fileBytesMax>>10),
+			"a configuration is a short text; is this the right file?")
 		return r.config, r.problems
 	}
 	text = document.PlainText(text)
@@ -174,7 +175,13 @@ func position(t *token.Token) (line, column int) {
 
 // addSyntaxError reports invalid YAML. The parser finds only the first such error.
 func (r *reader) addSyntaxError(err *yamltext.Error) {
-	p := Problem{File: r.name, Line: max(err.Line, 1), Column: max(err.Column, 1), Text: "not YAML: " + oneLine(err.Reason), Hint: "check indentation, colons and quotes there"}
+	p := Problem{
+		File:   r.name,
+		Line:   max(err.Line, 1),
+		Column: max(err.Column, 1),
+		Text:   "not YAML: " + oneLine(err.Reason),
+		Hint:   "check indentation, colons and quotes there",
+	}
 	r.problems = append(r.problems, p)
 }
 
@@ -269,7 +276,8 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 func (r *reader) addUnknownKey(n ast.Node, path string, known []string) {
 	last := path[strings.LastIndexByte(path, '.')+1:]
 	if slices.Contains(known, last+"_file") {
-		r.add(n, path, "secrets are not written into this file", "put it into a file of mode 0600 and use "+last+"_file")
+		r.add(n, path, "secrets are not written into this file",
+			"put it into a file of mode 0600 and use "+last+"_file")
 		return
 	}
 	if instead, ok := secretKeys[last]; ok {

@@ -6,7 +6,13 @@ import (
 )
 
 func TestTrueFalseOrAuto(t *testing.T) {
-	for text, want := range map[string][2]bool{"": {true, true}, "auto": {true, true}, "true": {true, false}, "false": {false, false}, "False": {false, false}} {
+	for text, want := range map[string][2]bool{
+		"":      {true, true},
+		"auto":  {true, true},
+		"true":  {true, false},
+		"false": {false, false},
+		"False": {false, false},
+	} {
 		file := minimal
 		if text != "" {
 			file += "capture: {checksum_validation: " + text + "}\n"
@@ -19,7 +25,8 @@ func TestTrueFalseOrAuto(t *testing.T) {
 			t.Errorf("%q: validation and auto are %v, want %v", text, got, want)
 		}
 	}
-	if _, err := Parse("f.yaml", "/", []byte(minimal+"capture: {vlan_tracking: maybe}\n")); err == nil || !strings.Contains(err.Error(), "is not true, false or auto") {
+	if _, err := Parse("f.yaml",
+		"/", []byte(minimal+"capture: {vlan_tracking: maybe}\n")); err == nil || !strings.Contains(err.Error(), "is not true, false or auto") {
 		t.Errorf("a wrong word: %v", err)
 	}
 }

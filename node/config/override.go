@@ -52,7 +52,12 @@ func applyOverrides(c *Config, o Overrides) []Problem {
 	for _, path := range paths {
 		i := slices.IndexFunc(fields, func(k key[Config]) bool { return k.path == path })
 		if i < 0 {
-			out = append(out, Problem{File: "flags", Key: path, Text: "unknown key", Hint: "`fengsui help config` lists the keys"})
+			out = append(out, Problem{
+				File: "flags",
+				Key:  path,
+				Text: "unknown key",
+				Hint: "`fengsui help config` lists the keys",
+			})
 			continue
 		}
 		set(fields[i], "flags", path, o.Flags[path])
@@ -65,6 +70,7 @@ func applyOverrides(c *Config, o Overrides) []Problem {
 // service called fengsui.
 func isNonSettingEnv(name string) bool {
 	rest := strings.TrimPrefix(name, envPrefix)
-	return name == EnvConfig || name == EnvLanguage || strings.HasSuffix(rest, "SERVICE_HOST") || strings.Contains(rest, "SERVICE_PORT") ||
+	return name == EnvConfig || name == EnvLanguage || strings.HasSuffix(rest, "SERVICE_HOST") ||
+		strings.Contains(rest, "SERVICE_PORT") ||
 		rest == "PORT" || strings.HasPrefix(rest, "PORT_") || rest == "SERVER" || strings.HasPrefix(rest, "CLIENT_")
 }

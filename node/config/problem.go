@@ -10,9 +10,10 @@ type Problem struct {
 	File   string // file name as given, or "environment", "flags"
 	Line   int    // from 1; 0 when the problem has no place in a file
 	Column int    // from 1, in characters
-	Key    string // key path such as capture.sources[0].speed, or the variable or flag; "" when the text is not YAML at all
-	Text   string // description of the problem
-	Hint   string // how to fix it; "" if Text already says so
+	// key path such as capture.sources[0].speed, or the variable or flag; "" when the text is not YAML at all
+	Key  string
+	Text string // description of the problem
+	Hint string // how to fix it; "" if Text already says so
 }
 
 // String renders the problem in one line: file:line:column: key: text; hint.
@@ -32,7 +33,8 @@ func (p Problem) String() string {
 	return b.String()
 }
 
-// Problems is the error Load returns: everything that is wrong, in the order of the file, then the environment, then flags.
+// Problems is the error Load returns: everything that is wrong, in the order of the file, then the environment, then
+// flags.
 type Problems []Problem
 
 // Error renders one problem a line.

@@ -10,13 +10,15 @@ import (
 
 // reloadableKeys lists the keys that take effect without a restart.
 var reloadableKeys = []string{
-	"parent.via", "parent.others", "governor.link", "governor.upward", "backup.every", "backup.dir", "backup.parent", "backup.quota", "upgrade.keys", "log.level",
+	"parent.via", "parent.others", "governor.link", "governor.upward", "backup.every",
+	"backup.dir", "backup.parent", "backup.quota", "upgrade.keys", "log.level",
 	"capture.home_net", "console.log_directories", "store.nodes", "store.mirror_nodes",
 }
 
 func isReloadable(path string) bool { return slices.Contains(reloadableKeys, path) }
 
-// changesCopies reports whether next has another number of copies on storage nodes, or moves a storage node from one copy to the other.
+// changesCopies reports whether next has another number of copies on storage nodes, or moves a storage node from one
+// copy to the other.
 func (s Store) changesCopies(next Store) bool {
 	if (len(s.Nodes) == 0) != (len(next.Nodes) == 0) || (len(s.MirrorNodes) == 0) != (len(next.MirrorNodes) == 0) {
 		return true
@@ -54,7 +56,10 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 	}
 	fixed := len(r.Applied)
 	for path, dump := range map[string]func(*Config, *strings.Builder){
-		sourcesPath: (*Config).dumpSources, zonesPath: (*Config).dumpZones, inputsPath: (*Config).dumpInputs, sharePath: (*Config).dumpShares,
+		sourcesPath: (*Config).dumpSources,
+		zonesPath:   (*Config).dumpZones,
+		inputsPath:  (*Config).dumpInputs,
+		sharePath:   (*Config).dumpShares,
 	} {
 		var was, is strings.Builder
 		dump(c, &was)
@@ -68,7 +73,8 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 		}
 	}
 	merged.Capture, merged.Inputs = next.Capture, next.Inputs
-	merged.explicitKeys = slices.Concat(slices.DeleteFunc(slices.Clone(c.explicitKeys), isReloadable), slices.DeleteFunc(slices.Clone(next.explicitKeys), func(k string) bool { return !isReloadable(k) }))
+	merged.explicitKeys = slices.Concat(slices.DeleteFunc(slices.Clone(c.explicitKeys), isReloadable),
+		slices.DeleteFunc(slices.Clone(next.explicitKeys), func(k string) bool { return !isReloadable(k) }))
 	slices.Sort(r.Applied[fixed:])
 	slices.Sort(r.Restart)
 	return &merged, r
@@ -88,11 +94,17 @@ func writtenSince(value any, since time.Time) bool {
 func (c *Config) MissingFiles() (out Problems) {
 	check := func(key, name string) {
 		if _, err := os.Stat(name); name != "" && err != nil {
-			out = append(out, Problem{File: c.Path, Key: key, Text: err.Error(), Hint: "put it there, or remove the key"})
+			out = append(out, Problem{
+				File: c.Path,
+				Key:  key,
+				Text: err.Error(),
+				Hint: "put it there, or remove the key",
+			})
 		}
 	}
 	for _, k := range keys() {
-		if name, ok := k.ptr(c).(*string); ok && k.file && !slices.Contains([]string{"data", "files.store", "evidence.dir", "backup.dir"}, k.path) {
+		if name, ok := k.ptr(c).(*string); ok && k.file &&
+			!slices.Contains([]string{"data", "files.store", "evidence.dir", "backup.dir"}, k.path) {
 			check(k.path, *name)
 		}
 	}

@@ -32,19 +32,66 @@ const sharePath = "share"
 
 func shareKeys() []key[Share] {
 	return []key[Share]{
-		{path: "type", doc: "syslog, webhook or kafka", ptr: func(s *Share) any { return &s.Type }, check: oneOf("syslog", "webhook", "kafka")},
+		{
+			path:  "type",
+			doc:   "syslog, webhook or kafka",
+			ptr:   func(s *Share) any { return &s.Type },
+			check: oneOf("syslog", "webhook", "kafka"),
+		},
 		{path: "name", doc: "what the target is called", ptr: func(s *Share) any { return &s.Name }, check: checkName},
-		{path: "to", doc: "host:port of syslog, or the URL of a webhook", ptr: func(s *Share) any { return &s.To }, check: checkNotEmpty},
-		{path: "brokers", doc: "of Kafka, each host:port", ptr: func(s *Share) any { return &s.Brokers }, check: checkNotEmpty},
+		{
+			path:  "to",
+			doc:   "host:port of syslog, or the URL of a webhook",
+			ptr:   func(s *Share) any { return &s.To },
+			check: checkNotEmpty,
+		},
+		{
+			path:  "brokers",
+			doc:   "of Kafka, each host:port",
+			ptr:   func(s *Share) any { return &s.Brokers },
+			check: checkNotEmpty,
+		},
 		{path: "topic", doc: "of Kafka", ptr: func(s *Share) any { return &s.Topic }, check: checkNotEmpty},
-		{path: "what", doc: "alerts (of the site and those below), third-party (alerts of others' devices), logs, events", ptr: func(s *Share) any { return &s.What }, check: oneOf("alerts", "third-party", "logs", "events")},
-		{path: "filter", doc: "only what a search for this would find", ptr: func(s *Share) any { return &s.Filter }, check: checkNotEmpty},
+		{
+			path:  "what",
+			doc:   "alerts (of the site and those below), third-party (alerts of others' devices), logs, events",
+			ptr:   func(s *Share) any { return &s.What },
+			check: oneOf("alerts", "third-party", "logs", "events"),
+		},
+		{
+			path:  "filter",
+			doc:   "only what a search for this would find",
+			ptr:   func(s *Share) any { return &s.Filter },
+			check: checkNotEmpty,
+		},
 		{path: "format", doc: "json or cef", ptr: func(s *Share) any { return &s.Format }, check: oneOf("json", "cef")},
-		{path: "hide", doc: "fields that do not leave the site", ptr: func(s *Share) any { return &s.Hide }, check: checkField},
-		{path: "mask", doc: "fields of which only the first letter does", ptr: func(s *Share) any { return &s.Mask }, check: checkField},
+		{
+			path:  "hide",
+			doc:   "fields that do not leave the site",
+			ptr:   func(s *Share) any { return &s.Hide },
+			check: checkField,
+		},
+		{
+			path:  "mask",
+			doc:   "fields of which only the first letter does",
+			ptr:   func(s *Share) any { return &s.Mask },
+			check: checkField,
+		},
 		{path: "tls", doc: "for syslog and Kafka", ptr: func(s *Share) any { return &s.TLS }},
-		{path: "authorities", doc: "PEM file with who may have signed the target's certificate; left out: the system's", ptr: func(s *Share) any { return &s.Authorities }, check: checkNotEmpty, file: true},
-		{path: "token_file", doc: "file with the token a webhook wants", ptr: func(s *Share) any { return &s.TokenFile }, check: checkNotEmpty, file: true},
+		{
+			path:  "authorities",
+			doc:   "PEM file with who may have signed the target's certificate; left out: the system's",
+			ptr:   func(s *Share) any { return &s.Authorities },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "token_file",
+			doc:   "file with the token a webhook wants",
+			ptr:   func(s *Share) any { return &s.TokenFile },
+			check: checkNotEmpty,
+			file:  true,
+		},
 	}
 }
 

@@ -72,7 +72,8 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 		r.readVariables(n, path, k.check, p)
 	default:
 		text, ok := scalar(n)
-		if list, isList := n.(*ast.SequenceNode); !ok && isList && (k.path == "capture.home_net" || k.path == "capture.external_net") {
+		if list, isList := n.(*ast.SequenceNode); !ok && isList &&
+			(k.path == "capture.home_net" || k.path == "capture.external_net") {
 			text, ok = ruleList(list) // [a,b] is a list to YAML and one value to rules
 		}
 		if _, auto := p.(autoBool); auto && n.Type() == ast.BoolType {
@@ -221,7 +222,8 @@ func (r *reader) readVariables(n ast.Node, path string, check func(string) strin
 			continue
 		}
 		if !isVariableName(name) {
-			r.add(v.Key, path+"."+quote(name), "is not a variable name", "use capitals, digits and underscores, such as HTTP_SERVERS")
+			r.add(v.Key, path+"."+quote(name), "is not a variable name",
+				"use capitals, digits and underscores, such as HTTP_SERVERS")
 			continue
 		}
 		text, ok := scalar(v.Value)

@@ -23,7 +23,9 @@ func (v Values) Text(name string) string {
 
 // interfaceKeys returns the keys that are valid for a network interface source.
 func interfaceKeys() []key[Capture] {
-	return slices.DeleteFunc(sourceKeys(), func(k key[Capture]) bool { return k.path == "pcap" || k.path == "speed" || k.path == "repeat" })
+	return slices.DeleteFunc(sourceKeys(), func(k key[Capture]) bool {
+		return k.path == "pcap" || k.path == "speed" || k.path == "repeat"
+	})
 }
 
 // ParseInterface reads an entry of capture.sources that names an interface.

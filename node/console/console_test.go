@@ -41,7 +41,11 @@ type desk struct {
 
 func open(t testing.TB, change func(*console.Config)) *desk {
 	t.Helper()
-	l := fsmtest.NewLedger(t, fsm.Spec{Name: "users", Kinds: user.Kinds(), Table: user.NewTable()}, fsm.Spec{Name: "authority", Kinds: ca.Kinds(), Table: ca.NewTable()})
+	l := fsmtest.NewLedger(t, fsm.Spec{Name: "users", Kinds: user.Kinds(), Table: user.NewTable()}, fsm.Spec{
+		Name:  "authority",
+		Kinds: ca.Kinds(),
+		Table: ca.NewTable(),
+	})
 	sealer, err := gmcrypto.NewSealer(make([]byte, 16))
 	if err != nil {
 		t.Fatal(err)
@@ -202,8 +206,12 @@ func TestPagesAndHeaders(t *testing.T) {
 		body  string
 		cache string
 	}{
-		"/": {200, "<title>烽燧", "no-cache"}, "/alerts/01a2": {200, "<title>烽燧", "no-cache"}, "/assets/app-1.js": {200, "1", "public, max-age=31536000, immutable"},
-		"/assets/none.js": {404, "", ""}, "/../../etc/passwd.txt": {404, "", ""}, api.Prefix + "/nothing": {404, "no route", "no-store"},
+		"/":                     {200, "<title>烽燧", "no-cache"},
+		"/alerts/01a2":          {200, "<title>烽燧", "no-cache"},
+		"/assets/app-1.js":      {200, "1", "public, max-age=31536000, immutable"},
+		"/assets/none.js":       {404, "", ""},
+		"/../../etc/passwd.txt": {404, "", ""},
+		api.Prefix + "/nothing": {404, "no route", "no-store"},
 	} {
 		res, err := d.browser.Get(d.url + path)
 		if err != nil {
@@ -234,7 +242,10 @@ func TestOnlyWhoMayConnectDoes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer ln.Close()
-	if _, err := console.Open(console.Config{Listen: ln.Addr().String(), Logger: slog.New(slog.DiscardHandler)}); err == nil || !strings.Contains(err.Error(), "console.listen") {
+	if _, err := console.Open(console.Config{
+		Listen: ln.Addr().String(),
+		Logger: slog.New(slog.DiscardHandler),
+	}); err == nil || !strings.Contains(err.Error(), "console.listen") {
 		t.Errorf("a port that is taken: %v", err)
 	}
 }

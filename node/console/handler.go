@@ -69,14 +69,17 @@ func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 		if !ok {
 			s.refusals.record("rate", "client", client, "from", caller.From)
 			w.Header().Set("Retry-After", "1")
-			api.Problemf(api.CodeBusy, "try again in a moment", "more calls than the node takes from one client").ServeHTTP(w, r)
+			api.Problemf(api.CodeBusy,
+				"try again in a moment", "more calls than the node takes from one client").ServeHTTP(w, r)
 			return
 		}
 		defer release()
 		defer func() {
 			if p := recover(); p != nil {
-				s.cfg.Logger.Error("an API call panicked", "route", r.Pattern, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
-				api.Problemf(api.CodeInternal, "this is a bug: please report it", "the call broke inside the node").ServeHTTP(w, r)
+				s.cfg.Logger.Error("an API call panicked", "route", r.Pattern, "panic", fmt.Sprint(p),
+					"stack", string(debug.Stack()))
+				api.Problemf(api.CodeInternal, "this is a bug: please report it",
+					"the call broke inside the node").ServeHTTP(w, r)
 			}
 		}()
 		ctx := api.WithCaller(r.Context(), caller)
@@ -95,7 +98,10 @@ func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 
 // refusalReasons maps the API's error statuses that may indicate an attack to the reason under which they are counted.
 var refusalReasons = map[int]string{
-	http.StatusForbidden: "right", http.StatusBadRequest: "input", http.StatusUnprocessableEntity: "input", http.StatusRequestEntityTooLarge: "input",
+	http.StatusForbidden:             "right",
+	http.StatusBadRequest:            "input",
+	http.StatusUnprocessableEntity:   "input",
+	http.StatusRequestEntityTooLarge: "input",
 }
 
 // statusRecorder records the status code of a response.
@@ -118,7 +124,8 @@ func (s *Server) identifyCaller(r *http.Request) *api.Caller {
 	caller.Certificate, _ = r.Context().Value(certificateKey{}).(*tlcp.Certificate)
 	if token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); ok {
 		caller.Secret = token
-	} else if _, token, ok := r.BasicAuth(); ok && strings.HasPrefix(r.URL.Path, api.RouteTAXII) { // many TAXII clients support only Basic authentication
+	} else if _, token, ok := r.BasicAuth(); ok && strings.HasPrefix(r.URL.Path, api.RouteTAXII) {
+		// many TAXII clients support only Basic authentication
 		caller.Secret = token
 	} else if c, err := r.Cookie(api.Cookie); err == nil {
 		caller.Secret = c.Value
@@ -137,7 +144,8 @@ func (s *Server) identifyCaller(r *http.Request) *api.Caller {
 func withDeadlines(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ContentLength != 0 {
-			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(sendTimeout)) // the API clears the deadline once it has read the body
+			// the API clears the deadline once it has read the body
+			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(sendTimeout))
 		}
 		next.ServeHTTP(deadlineWriter{w}, r)
 		if api.EndedEarly(w) && r.Header.Get("Sec-Fetch-Mode") != "" {
@@ -156,7 +164,8 @@ func withDeadlines(next http.Handler) http.Handler {
 type deadlineWriter struct{ http.ResponseWriter }
 
 func (w deadlineWriter) setDeadline(t time.Time) {
-	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(t) // on a closed connection the write fails as well
+	// on a closed connection the write fails as well
+	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(t)
 }
 
 // Write implements http.ResponseWriter.

@@ -31,7 +31,12 @@ type clientUsage struct {
 }
 
 func newLimiter(perSecond, perClientMax, totalMax int) *limiter {
-	return &limiter{perSecond: max(perSecond, 1), perClientMax: perClientMax, totalMax: totalMax, clients: map[string]*clientUsage{}}
+	return &limiter{
+		perSecond:    max(perSecond, 1),
+		perClientMax: perClientMax,
+		totalMax:     totalMax,
+		clients:      map[string]*clientUsage{},
+	}
 }
 
 // acquire takes a slot for a client, if one is available. release may be called more than once.
@@ -39,7 +44,9 @@ func (l *limiter) acquire(client string, now time.Time) (release func(), ok bool
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if now.Sub(l.swept) > burstWindow { // forget clients that hold no slots and have their full allowance
-		maps.DeleteFunc(l.clients, func(_ string, s *clientUsage) bool { return s.held == 0 && s.usedUntil.Before(now) })
+		maps.DeleteFunc(l.clients, func(_ string, s *clientUsage) bool {
+			return s.held == 0 && s.usedUntil.Before(now)
+		})
 		l.swept = now
 	}
 	s := l.clients[client]
@@ -47,7 +54,8 @@ func (l *limiter) acquire(client string, now time.Time) (release func(), ok bool
 		s = &clientUsage{}
 		l.clients[client] = s
 	}
-	if s == nil || l.held >= l.totalMax || s.held >= l.perClientMax || l.held >= l.totalMax/2 && s.held >= lightClientSlots || s.usedUntil.Sub(now) >= burstWindow {
+	if s == nil || l.held >= l.totalMax || s.held >= l.perClientMax ||
+		l.held >= l.totalMax/2 && s.held >= lightClientSlots || s.usedUntil.Sub(now) >= burstWindow {
 		return nil, false
 	}
 	s.usedUntil = now.Add(max(s.usedUntil.Sub(now), 0) + time.Second/time.Duration(l.perSecond))
@@ -86,7 +94,8 @@ func (r *refusalCounter) record(reason string, attrs ...any) {
 	r.counts[reason]++
 	if time.Since(r.logged[reason]) >= refusalLogInterval {
 		r.logged[reason] = time.Now()
-		r.log.Warn("the console refused a client", append([]any{"reason", reason, "since_start", r.counts[reason]}, attrs...)...)
+		r.log.Warn("the console refused a client",
+			append([]any{"reason", reason, "since_start", r.counts[reason]}, attrs...)...)
 	}
 }
 

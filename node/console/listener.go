@@ -118,9 +118,14 @@ func (l *listener) handshake(ctx context.Context, raw *admittedConn) (_ net.Conn
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	if cfg.TLCP != nil && tlcp.Begins(prefix) {
-		c, err := tlcp.Server(ctx, raw, tlcp.ServerConfig{Identity: cfg.TLCP, AskClients: !cfg.SkipClientCertificates, Authorities: cfg.ClientAuthorities})
+		c, err := tlcp.Server(ctx, raw, tlcp.ServerConfig{
+			Identity:    cfg.TLCP,
+			AskClients:  !cfg.SkipClientCertificates,
+			Authorities: cfg.ClientAuthorities,
+		})
 		if errors.Is(err, tlcp.ErrRequestRefused) {
-			err = fmt.Errorf("%w; name its authority in console.tlcp_client_authorities, or set console.tlcp_skip_client_certificates", err)
+			err = fmt.Errorf("%w; name its authority in console.tlcp_client_authorities, or set console.tlcp_skip_client_certificates",
+				err)
 		}
 		return c, err
 	}

@@ -109,7 +109,12 @@ func TestACookieIsGuardedAndDiesWithItsSession(t *testing.T) {
 	d := open(t, nil)
 	d.enter("liu", user.RoleDuty)
 	secret := d.browser.Jar.Cookies(must(url.Parse(d.url)))[0].Value
-	for _, foreign := range [][]string{{"Sec-Fetch-Site", "cross-site"}, {"Sec-Fetch-Site", "same-site"}, {"Origin", "https://evil.example"}, {"Origin", "null"}} {
+	for _, foreign := range [][]string{
+		{"Sec-Fetch-Site", "cross-site"},
+		{"Sec-Fetch-Site", "same-site"},
+		{"Origin", "https://evil.example"},
+		{"Origin", "null"},
+	} {
 		if code, _ := d.head("POST", api.RouteLogout, foreign...); code != 403 {
 			t.Errorf("%v: %d", foreign, code)
 		}

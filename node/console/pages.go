@@ -27,7 +27,8 @@ type file struct {
 
 func newPages(console fs.FS) pages {
 	p := pages{}
-	_ = fs.WalkDir(console, ".", func(name string, d fs.DirEntry, err error) error { // files that cannot be listed are not served
+	// files that cannot be listed are not served
+	_ = fs.WalkDir(console, ".", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() && !strings.Contains("/"+name, "/.") {
 			p[name] = sync.OnceValues(func() (*file, error) { return readFile(console, name) })
 		}
@@ -41,7 +42,8 @@ func readFile(console fs.FS, name string) (*file, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &file{plain: plain, etag: fmt.Sprintf(`W/"%.12x"`, gmcrypto.SM3(plain))} // weak ETag: the same with and without gzip
+	// weak ETag: the same with and without gzip
+	f := &file{plain: plain, etag: fmt.Sprintf(`W/"%.12x"`, gmcrypto.SM3(plain))}
 	if !slices.Contains([]string{".html", ".js", ".css", ".json", ".svg"}, path.Ext(name)) {
 		return f, nil
 	}
@@ -63,7 +65,8 @@ func (p pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	name := strings.TrimPrefix(path.Clean(r.URL.Path), "/")
 	if p[name] == nil {
-		if path.Ext(name) != "" && r.Header.Get("Sec-Fetch-Dest") != "document" { // a missing file, not a route of the application
+		// a missing file, not a route of the application
+		if path.Ext(name) != "" && r.Header.Get("Sec-Fetch-Dest") != "document" {
 			http.NotFound(w, r)
 			return
 		}

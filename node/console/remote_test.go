@@ -32,7 +32,12 @@ func TestTheCommandLineFromAnotherMachine(t *testing.T) {
 		return out.String()
 	}
 	grant := func(request string) (granted api.Token) {
-		if code, why := d.call("POST", api.RouteTokens, api.TokenRequest{Name: "laptop", Rights: []user.Right{user.RightUsers}, Days: 1, Request: request}, &granted); code != 200 {
+		if code, why := d.call("POST", api.RouteTokens, api.TokenRequest{
+			Name:    "laptop",
+			Rights:  []user.Right{user.RightUsers},
+			Days:    1,
+			Request: request,
+		}, &granted); code != 200 {
 			t.Fatalf("grant: %d %s", code, why)
 		}
 		return granted

@@ -47,7 +47,9 @@ type Config struct {
 	SkipClientCertificates bool                // do not request certificates from TLCP clients
 	ClientAuthorities      []*tlcp.Certificate // CAs named in the certificate request
 
-	Rate  int // calls per second per account, and connections per second per address; unauthenticated clients get a tenth of the calls; 0 = 500
+	// calls per second per account, and connections per second per address; unauthenticated clients get a tenth of the
+	// calls; 0 = 500
+	Rate  int
 	API   http.Handler
 	Users *user.Service
 	// Platform returns the third-party platform that has secret as its token, or "" if there is none. It may be nil.
@@ -66,7 +68,8 @@ type Server struct {
 	base context.Context
 	stop context.CancelCauseFunc
 
-	connections, authenticated, anonymous *limiter // separate, so that unauthenticated clients cannot use up logged-in users' slots
+	// separate, so that unauthenticated clients cannot use up logged-in users' slots
+	connections, authenticated, anonymous *limiter
 	platforms                             *limiter // likewise separate, for third-party platforms
 	refusals                              refusalCounter
 }
@@ -78,7 +81,8 @@ func Open(cfg Config) (*Server, error) {
 		return nil, fmt.Errorf("listen for the console: %w; change console.listen or free the port", err)
 	}
 	if a, ok := ln.Addr().(*net.TCPAddr); cfg.TLS == nil && (!ok || !a.IP.IsLoopback()) {
-		return nil, errors.Join(fmt.Errorf("the console would be served without TLS on %s: only loopback may be", ln.Addr()), ln.Close())
+		return nil, errors.Join(fmt.Errorf("the console would be served without TLS on %s: only loopback may be",
+			ln.Addr()), ln.Close())
 	}
 	if cfg.TLS != nil {
 		cfg.TLS = cfg.TLS.Clone()
@@ -87,9 +91,14 @@ func Open(cfg Config) (*Server, error) {
 	}
 	rate := cmp.Or(cfg.Rate, rateDefault)
 	s := &Server{
-		cfg: cfg, ln: ln, refusals: refusalCounter{log: cfg.Logger, counts: map[string]uint64{}, logged: map[string]time.Time{}},
-		connections: newLimiter(rate, connsPerAddressMax, connsMax), authenticated: newLimiter(rate, callsPerAccountMax, callsMax), anonymous: newLimiter(rate/10, anonymousCallsPerAddressMax, anonymousCallsMax),
-		platforms: newLimiter(rate, callsPerPlatformMax, math.MaxInt), // no total limit, because a site has few platforms
+		cfg:           cfg,
+		ln:            ln,
+		refusals:      refusalCounter{log: cfg.Logger, counts: map[string]uint64{}, logged: map[string]time.Time{}},
+		connections:   newLimiter(rate, connsPerAddressMax, connsMax),
+		authenticated: newLimiter(rate, callsPerAccountMax, callsMax),
+		anonymous:     newLimiter(rate/10, anonymousCallsPerAddressMax, anonymousCallsMax),
+		// no total limit, because a site has few platforms
+		platforms: newLimiter(rate, callsPerPlatformMax, math.MaxInt),
 	}
 	s.base, s.stop = context.WithCancelCause(context.Background())
 	s.http = &http.Server{

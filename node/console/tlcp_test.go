@@ -27,7 +27,8 @@ func TestTheLogNamesTheSettingsForAClientThatWillNotBeAsked(t *testing.T) {
 		d := open(t, func(c *console.Config) { c.Logger = slog.New(slog.NewTextHandler(log, nil)) })
 		d.say(slices.Concat(hello, []byte{21, 1, 1, 0, 2, 2, alert}))
 		line := <-log
-		if strings.Contains(line, "console.tlcp_client_authorities, or set console.tlcp_skip_client_certificates") != hinted || !strings.Contains(line, "gave up with alert") {
+		if strings.Contains(line,
+			"console.tlcp_client_authorities, or set console.tlcp_skip_client_certificates") != hinted || !strings.Contains(line, "gave up with alert") {
 			t.Errorf("alert %d: %s", alert, line)
 		}
 	}

@@ -36,15 +36,16 @@ import (
 
 // Host gives modules access to the shared facilities of their node. Modules embed it.
 type Host struct {
-	Config     *config.Config                // the configuration at startup
-	Live       atomic.Pointer[config.Config] // the current configuration, including reloads
-	Log        *slog.Logger
-	Site       identity.Site
-	Version    string
-	Started    time.Time
-	Clock      *clockguard.Guard // the time used for expiry; timestamps come from time.Now
-	Engine     []string          // command that runs this program as the event store's engine; nil = the node stores no events
-	Standalone bool              // the node is the only one in its process
+	Config  *config.Config                // the configuration at startup
+	Live    atomic.Pointer[config.Config] // the current configuration, including reloads
+	Log     *slog.Logger
+	Site    identity.Site
+	Version string
+	Started time.Time
+	Clock   *clockguard.Guard // the time used for expiry; timestamps come from time.Now
+	// command that runs this program as the event store's engine; nil = the node stores no events
+	Engine     []string
+	Standalone bool // the node is the only one in its process
 	Cred       *enrol.Credentials
 	Limits     *limits.Set
 	Metrics    *telemetry.Registry
@@ -135,7 +136,12 @@ func (h *Host) Signer() SiteSigner { return SiteSigner{h.Cred} }
 
 // Documents returns the document store, in which modules store decisions made by users.
 func (h *Host) Documents() *docstore.Store {
-	return &docstore.Store{Ledger: h.Table(schema.TableDocuments), Sealer: h.Cred.Sealer, Settle: h.Settle, Clock: h.Clock}
+	return &docstore.Store{
+		Ledger: h.Table(schema.TableDocuments),
+		Sealer: h.Cred.Sealer,
+		Settle: h.Settle,
+		Clock:  h.Clock,
+	}
 }
 
 // NewID returns a random identifier.
@@ -176,7 +182,8 @@ func (h *Host) Disclose(ctx context.Context, object, what, reason string) error 
 	if err != nil {
 		return api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
-	if _, err := h.Table(schema.TableAudit).Propose(ctx, ledger.Command{Kind: audit.KindDisclosure, Body: body}); err != nil {
+	if _, err := h.Table(schema.TableAudit).Propose(ctx,
+		ledger.Command{Kind: audit.KindDisclosure, Body: body}); err != nil {
 		return api.LedgerProblem(err)
 	}
 	return nil

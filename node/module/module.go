@@ -1,8 +1,8 @@
 // Package module is the contract between a node and its features.
 //
-// A feature's service package holds its logic. Its sub-package <name>mod has a constructor that takes the modules it depends on, and a Spec with its
-// tables, routes and commands. node/modules.go lists them all. A module never imports a later one: where it needs something from it, it exports a
-// field that the later module's constructor sets.
+// A feature's service package holds its logic. Its sub-package <name>mod has a constructor that takes the modules it
+// depends on, and a Spec with its tables, routes and commands. node/modules.go lists them all. A module never imports a
+// later one: where it needs something from it, it exports a field that the later module's constructor sets.
 package module
 
 import (
@@ -33,7 +33,8 @@ type Spec struct {
 	// Enter is called at the very start of every process. It does not return if the process is a sandboxed child of
 	// this module.
 	Enter func()
-	// Open makes the services and adds them to the host's lifecycle. Modules open in list order. Nothing is accepted or sent yet.
+	// Open makes the services and adds them to the host's lifecycle. Modules open in list order. Nothing is accepted or
+	// sent yet.
 	Open func(*Host) error
 	// Ready is called, in the same order, when all modules are open and before any service starts.
 	Ready func() error

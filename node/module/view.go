@@ -21,7 +21,8 @@ func (h *Host) Enrolment() *wire.Parent {
 		return err
 	})
 	first := h.Cred.Member.Parent
-	if p != nil && (h.Cred.Member.Joined == nil || p.Site == first.Site.String()) { // otherwise the ledger still names a parent that the site has left
+	// otherwise the ledger still names a parent that the site has left
+	if p != nil && (h.Cred.Member.Joined == nil || p.Site == first.Site.String()) {
 		return p
 	}
 	if first == nil {

@@ -35,6 +35,7 @@ func TestSelectLeavesOutWhatIsOff(t *testing.T) {
 	all := Select(nil)
 	some := Select(func(d *builtin.Detection) bool { return d.Part == builtin.Scenarios && d.ID != "port-scan" })
 	if len(some.Scenarios) != len(all.Scenarios)-1 || some.Signatures != "" || some.Sigma != nil || some.Web != nil || len(all.Sigma) == 0 {
-		t.Errorf("%d of %d scenarios, %d of %d Sigma rules, %d bytes of signatures", len(some.Scenarios), len(all.Scenarios), len(some.Sigma), len(all.Sigma), len(some.Signatures))
+		t.Errorf("%d of %d scenarios, %d of %d Sigma rules, %d bytes of signatures", len(some.Scenarios),
+			len(all.Scenarios), len(some.Sigma), len(all.Sigma), len(some.Signatures))
 	}
 }

@@ -1,7 +1,7 @@
 // Package logrules holds the built-in Sigma rules, for Linux, Windows, web servers and databases.
 //
-// A file in rules/ is a category. Its rules are plain Sigma with these custom attributes: title_zh, description_zh, advice and advice_zh. The name of a
-// rule is its ID. Advice that a rule leaves out is that of the rule before it.
+// A file in rules/ is a category. Its rules are plain Sigma with these custom attributes: title_zh, description_zh,
+// advice and advice_zh. The name of a rule is its ID. Advice that a rule leaves out is that of the rule before it.
 package logrules
 
 import (
@@ -42,7 +42,12 @@ var entries = sync.OnceValue(func() (all []entry) {
 	return all
 })
 
-var levels = map[string]alert.Level{"critical": alert.Critical, "high": alert.High, "medium": alert.Medium, "low": alert.Low}
+var levels = map[string]alert.Level{
+	"critical": alert.Critical,
+	"high":     alert.High,
+	"medium":   alert.Medium,
+	"low":      alert.Low,
+}
 
 func read(name string) (list []entry, err error) {
 	text, err := files.ReadFile(name)
@@ -63,8 +68,13 @@ func read(name string) (list []entry, err error) {
 		}
 		advice = builtin.Text{ZH: cmp.Or(r.AdviceZH, advice.ZH), EN: cmp.Or(r.Advice, advice.EN)}
 		list = append(list, entry{text: document, Detection: builtin.Detection{
-			Part: builtin.Sigma, Category: strings.TrimSuffix(path.Base(name), ".yaml"), ID: r.Name, Level: levels[r.Level],
-			Title: builtin.Text{ZH: r.TitleZH, EN: r.Title}, Meaning: builtin.Text{ZH: r.DescriptionZH, EN: r.Description}, Advice: advice,
+			Part:       builtin.Sigma,
+			Category:   strings.TrimSuffix(path.Base(name), ".yaml"),
+			ID:         r.Name,
+			Level:      levels[r.Level],
+			Title:      builtin.Text{ZH: r.TitleZH, EN: r.Title},
+			Meaning:    builtin.Text{ZH: r.DescriptionZH, EN: r.Description},
+			Advice:     advice,
 			Techniques: (&rule.Rule{Tags: r.Tags}).Techniques(),
 		}})
 	}

@@ -17,7 +17,8 @@ type description struct {
 var (
 	stopGuessing = builtin.Text{
 		ZH: "封禁攻击源；核查目标是否有随后的成功登录；对外服务改用密钥或双因素认证，并限制来源地址。若来源是本单位设备，检查其是否保存了过期口令。",
-		EN: "Block the source, and look for a later successful login on the target. Use keys or a second factor, and limit who may connect. If the source is one of yours, look for a stored password that has expired.",
+		EN: "Block the source, and look for a later successful login on the target. Use keys or a second " +
+			"factor, and limit who may connect. If the source is one of yours, look for a stored password that has expired.",
 	}
 	askTheOwner = builtin.Text{
 		ZH: "向账号本人核实。如非本人操作，立即停用账号、重置口令，并审查其登录后的操作。",
@@ -25,7 +26,8 @@ var (
 	}
 	checkTheScanner = builtin.Text{
 		ZH: "核实来源是否为经批准的扫描器或网管系统，是则添加抑制。外部来源可封禁；内部来源按疑似失陷主机排查。",
-		EN: "Check whether the source is an approved scanner or monitoring system, and suppress the alert if so. Block an outside source; treat an inside one as possibly compromised.",
+		EN: "Check whether the source is an approved scanner or monitoring system, and suppress the alert if " +
+			"so. Block an outside source; treat an inside one as possibly compromised.",
 	}
 	isolateTheHost = builtin.Text{
 		ZH: "隔离该主机，查明发起连接的进程并保留样本，再排查与其通信过的其他主机。",

@@ -27,7 +27,9 @@ var shipped = sync.OnceValue(func() []*scenario.Scenario {
 
 // List returns the shipped scenarios, without those for whose ID off returns true. off may be nil.
 func List(off func(id string) bool) []*scenario.Scenario {
-	return slices.DeleteFunc(slices.Clone(shipped()), func(s *scenario.Scenario) bool { return off != nil && off(s.Name) })
+	return slices.DeleteFunc(slices.Clone(shipped()), func(s *scenario.Scenario) bool {
+		return off != nil && off(s.Name)
+	})
 }
 
 // Detections describes all enabled shipped scenarios.

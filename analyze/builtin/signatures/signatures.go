@@ -56,16 +56,23 @@ func Rules(off func(id string) bool) string {
 	return helpers.String() + text
 }
 
-var severities = map[alert.Level]string{alert.Critical: "Critical", alert.High: "Major", alert.Medium: "Minor", alert.Low: "Informational"}
+var severities = map[alert.Level]string{
+	alert.Critical: "Critical",
+	alert.High:     "Major",
+	alert.Medium:   "Minor",
+	alert.Low:      "Informational",
+}
 
 func (e *entry) write(b *strings.Builder) {
 	if e.helper {
-		fmt.Fprintf(b, "alert %s (msg:\"Sets %s\"; %s noalert; sid:%s; rev:%s;)\n", e.header, e.flowbit, e.options, e.ID, e.rev)
+		fmt.Fprintf(b, "alert %s (msg:\"Sets %s\"; %s noalert; sid:%s; rev:%s;)\n", e.header, e.flowbit, e.options,
+			e.ID, e.rev)
 		return
 	}
 	// The priority is Suricata's 1 to 3, for EVE consumers that ignore signature_severity.
 	priority := max(1, int(e.Level)-1)
-	fmt.Fprintf(b, "alert %s (msg:\"%s\"; %s target:%s; classtype:%s; priority:%d; ", e.header, e.Title.EN, e.options, e.target, e.class, priority)
+	fmt.Fprintf(b, "alert %s (msg:\"%s\"; %s target:%s; classtype:%s; priority:%d; ", e.header, e.Title.EN, e.options,
+		e.target, e.class, priority)
 	for _, cve := range e.cves {
 		fmt.Fprintf(b, "reference:cve,%s; ", strings.TrimPrefix(cve, "CVE-"))
 	}

@@ -28,7 +28,12 @@ type entry struct {
 	flowbit                     string // the flowbit that a helper sets
 }
 
-var levels = map[string]alert.Level{"critical": alert.Critical, "high": alert.High, "medium": alert.Medium, "low": alert.Low}
+var levels = map[string]alert.Level{
+	"critical": alert.Critical,
+	"high":     alert.High,
+	"medium":   alert.Medium,
+	"low":      alert.Low,
+}
 
 // readAll reads every category, and returns the entries in the order of their sids.
 func readAll(from fs.FS) ([]entry, error) {

@@ -267,7 +267,10 @@ func (s *script) cert(subject string) {
 		case "serial":
 			template.SerialNumber = big.NewInt(int64(s.number(value)))
 		default:
-			template.Subject.ExtraNames = append(template.Subject.ExtraNames, pkix.AttributeTypeAndValue{Type: []int{2, 5, 4, attributes[key]}, Value: string(s.data(value))})
+			template.Subject.ExtraNames = append(template.Subject.ExtraNames, pkix.AttributeTypeAndValue{
+				Type:  []int{2, 5, 4, attributes[key]},
+				Value: string(s.data(value)),
+			})
 		}
 	}
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))

@@ -20,7 +20,10 @@ const (
 )
 
 // sourceFields are the fields that may identify the system of a log line, in order of preference.
-var sourceFields = []string{"service.name", "app", "application", "system", "fengsui.db.name", "url.domain", "fengsui.collector", "process.name", "host.name"}
+var sourceFields = []string{
+	"service.name", "app", "application", "system",
+	"fengsui.db.name", "url.domain", "fengsui.collector", "process.name", "host.name",
+}
 
 // Learner collects the statistics from which a description is proposed.
 type Learner struct {
@@ -87,9 +90,16 @@ type resource struct {
 // New returns an empty Learner.
 func New() *Learner {
 	return &Learner{
-		reader: business.NewSystem(), days: map[string]bool{}, sourceCounts: map[[2]string]int{}, servers: map[netip.AddrPort]*daySet{}, serving: map[netip.Addr]bool{},
-		networks: map[netip.Prefix]*daySet{}, accounts: map[string]*account{}, resources: map[resourceKey]*resource{},
-		guessed: map[[2]string]int{}, pollDetector: pollDetector{shapes: map[shapeKey]*shape{}},
+		reader:       business.NewSystem(),
+		days:         map[string]bool{},
+		sourceCounts: map[[2]string]int{},
+		servers:      map[netip.AddrPort]*daySet{},
+		serving:      map[netip.Addr]bool{},
+		networks:     map[netip.Prefix]*daySet{},
+		accounts:     map[string]*account{},
+		resources:    map[resourceKey]*resource{},
+		guessed:      map[[2]string]int{},
+		pollDetector: pollDetector{shapes: map[shapeKey]*shape{}},
 	}
 }
 
@@ -136,7 +146,9 @@ func (l *Learner) Event(e *event.Event) {
 	}
 	if len(l.acts) > 0 && e.Class == event.ClassLog {
 		var source [2]string
-		if i := slices.IndexFunc(sourceFields, func(field string) bool { return e.TextOf(field) != "" }); i >= 0 && len(l.sourceCounts) < keysMax {
+		if i := slices.IndexFunc(sourceFields, func(field string) bool {
+			return e.TextOf(field) != ""
+		}); i >= 0 && len(l.sourceCounts) < keysMax {
 			source = [2]string{sourceFields[i], e.TextOf(sourceFields[i])}
 		}
 		l.sourceCounts[source]++
@@ -210,7 +222,9 @@ type role struct {
 // inferRoles groups accounts by the role that the log names, and the others by the resources that they use. Each
 // program gets its own role.
 func (l *Learner) inferRoles() (list []*role) {
-	busiest := slices.SortedFunc(maps.Values(l.accounts), func(a, b *account) int { return cmp.Or(b.acts-a.acts, cmp.Compare(a.name, b.name)) })
+	busiest := slices.SortedFunc(maps.Values(l.accounts), func(a, b *account) int {
+		return cmp.Or(b.acts-a.acts, cmp.Compare(a.name, b.name))
+	})
 	for _, who := range busiest {
 		program := l.isProgram(who)
 		i := slices.IndexFunc(list, func(r *role) bool {

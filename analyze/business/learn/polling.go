@@ -26,10 +26,12 @@ const (
 var tolerances = []float64{0.3, 0.15, 0.1, 0.08}
 
 var (
-	cacheBuster          = regexp.MustCompile(`^(_+[a-z]*|t|ts|r|rn|rnd|rand|random|nonce|stamp|timestamp|nocache|cachebust(er)?)$`)
-	fraction             = regexp.MustCompile(`^0\.\d{6,}$`)
-	wordValue            = regexp.MustCompile(`^[a-z/][a-z_./-]{0,47}$`)
-	describableParameter = regexp.MustCompile(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`) // a name=value pair that a description can express
+	cacheBuster = regexp.MustCompile(
+		`^(_+[a-z]*|t|ts|r|rn|rnd|rand|random|nonce|stamp|timestamp|nocache|cachebust(er)?)$`)
+	fraction  = regexp.MustCompile(`^0\.\d{6,}$`)
+	wordValue = regexp.MustCompile(`^[a-z/][a-z_./-]{0,47}$`)
+	// a name=value pair that a description can express
+	describableParameter = regexp.MustCompile(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`)
 )
 
 // Poll is a request that clients repeat on a timer.
@@ -46,7 +48,8 @@ type Poll struct {
 func (p Poll) Pattern() string { return strings.TrimSuffix(p.Resource+"?"+p.Parameter, "?") }
 
 func (p Poll) covers(a *business.Act) bool {
-	return !p.Counted && !a.Database && a.Resource == p.Resource && (p.Parameter == "" || strings.Contains("&"+a.Query+"&", "&"+p.Parameter+"&"))
+	return !p.Counted && !a.Database && a.Resource == p.Resource &&
+		(p.Parameter == "" || strings.Contains("&"+a.Query+"&", "&"+p.Parameter+"&"))
 }
 
 // shapeKey identifies a kind of request: a resource, its parameter names, and those parameter values that are words.
@@ -163,7 +166,8 @@ func periodOf(times []time.Time) time.Duration {
 		}
 		median, near := time.Duration(business.Median(gaps)), 0
 		for _, gap := range gaps {
-			if (time.Duration(gap) - median).Abs() <= max(time.Second, time.Duration(tolerance*float64(median))) { // many logs have a resolution of one second
+			// many logs have a resolution of one second
+			if (time.Duration(gap) - median).Abs() <= max(time.Second, time.Duration(tolerance*float64(median))) {
 				near++
 			}
 		}
@@ -192,12 +196,18 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 		}
 	}
 	varied := 2*changes > acts && 2*reversions < changes
-	if windows < windowsMin || 2*len(periods) <= evaluated || 4*len(periods) < len(s.clients) || !l.isUsual(s.days) || varied && len(periods) < 3 {
+	if windows < windowsMin || 2*len(periods) <= evaluated || 4*len(periods) < len(s.clients) || !l.isUsual(s.days) ||
+		varied && len(periods) < 3 {
 		return p, false
 	}
 	mixed := reversions >= 3 && 4*reversions < acts // the request is occasionally used for something else
 	period := time.Duration(business.Median(periods))
-	return Poll{Period: max(period.Round(time.Second), time.Second), Clients: len(periods), Acts: s.acts, Counted: s.exports || mixed || varied && !s.variesOnlyInCacheBusters()}, true
+	return Poll{
+		Period:  max(period.Round(time.Second), time.Second),
+		Clients: len(periods),
+		Acts:    s.acts,
+		Counted: s.exports || mixed || varied && !s.variesOnlyInCacheBusters(),
+	}, true
 }
 
 // variesOnlyInCacheBusters reports whether the requests vary neither in their path nor in a parameter that is named
@@ -226,7 +236,9 @@ func (l *Learner) Polls() []Poll {
 		return l.polls
 	}
 	byResource := map[string][]shapeKey{}
-	for _, key := range slices.SortedFunc(maps.Keys(l.pollDetector.shapes), func(a, b shapeKey) int { return cmp.Compare(a.parameters, b.parameters) }) {
+	for _, key := range slices.SortedFunc(maps.Keys(l.pollDetector.shapes), func(a, b shapeKey) int {
+		return cmp.Compare(a.parameters, b.parameters)
+	}) {
 		byResource[key.resource] = append(byResource[key.resource], key)
 	}
 	var all []Poll
@@ -272,8 +284,11 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 			p.Parameter = l.pollDetector.distinguishingParameter(key, others)
 			p.Counted = p.Counted || p.Parameter == "" || missing > 0
 		}
-		p.Counted = p.Counted || sensitiveName.MatchString(path.Base(name)+" "+p.Parameter) || l.matchesOtherResource(name)
-		if i := slices.IndexFunc(list, func(o Poll) bool { return o.Parameter == p.Parameter && o.Counted == p.Counted }); i >= 0 {
+		p.Counted = p.Counted || sensitiveName.MatchString(path.Base(name)+" "+p.Parameter) ||
+			l.matchesOtherResource(name)
+		if i := slices.IndexFunc(list, func(o Poll) bool {
+			return o.Parameter == p.Parameter && o.Counted == p.Counted
+		}); i >= 0 {
 			list[i].Acts = list[i].Acts + p.Acts
 			list[i].Clients = max(list[i].Clients, p.Clients)
 		} else {
@@ -286,10 +301,14 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 // isAccidentalWordVariant reports whether other is really a request of key whose random parameter happened to contain
 // no digit.
 func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
-	return d.shapes[other].acts == 1 && slices.EqualFunc(strings.Split(other.parameters, "&"), strings.Split(key.parameters, "&"), func(got, want string) bool {
-		constant := slices.ContainsFunc(d.shapes[key].constant, func(p string) bool { return strings.HasPrefix(p, want) })
-		return got == want || strings.HasSuffix(want, "=") && strings.HasPrefix(got, want) && !constant
-	})
+	return d.shapes[other].acts == 1 &&
+		slices.EqualFunc(strings.Split(other.parameters, "&"), strings.Split(key.parameters, "&"),
+			func(got, want string) bool {
+				constant := slices.ContainsFunc(d.shapes[key].constant, func(p string) bool {
+					return strings.HasPrefix(p, want)
+				})
+				return got == want || strings.HasSuffix(want, "=") && strings.HasPrefix(got, want) && !constant
+			})
 }
 
 // distinguishingParameter returns a parameter that all requests of key have and none of the others can have, or "".
@@ -298,7 +317,8 @@ func (d *pollDetector) distinguishingParameter(key shapeKey, others []shapeKey) 
 		name, _, _ := strings.Cut(p, "=")
 		shared := func(other shapeKey) bool {
 			constant := d.shapes[other].constant
-			differs := !slices.Contains(constant, p) && slices.ContainsFunc(constant, func(q string) bool { return strings.HasPrefix(q, name+"=") })
+			differs := !slices.Contains(constant, p) &&
+				slices.ContainsFunc(constant, func(q string) bool { return strings.HasPrefix(q, name+"=") })
 			return strings.Contains(other.parameters, "&"+name+"=") && !differs
 		}
 		if describableParameter.MatchString(p) && !slices.ContainsFunc(others, shared) {

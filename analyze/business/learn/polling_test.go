@@ -78,7 +78,10 @@ func TestPollingIsToldFromWork(t *testing.T) {
 		f("/unread", detail, timer{period: period, jitter: 0.3, target: fixed("POST /unread")})
 	}
 	f("/unread", detail, timer{period: time.Minute, jitter: 0.05, tabs: 3, target: fixed("GET /unread")})
-	f("/unread", detail, timer{period: time.Minute, target: func(_ *rand.Rand, at time.Time) string { return fmt.Sprint("GET /unread?since=", at.UnixMilli()) }})
+	f("/unread", detail, timer{
+		period: time.Minute,
+		target: func(_ *rand.Rand, at time.Time) string { return fmt.Sprint("GET /unread?since=", at.UnixMilli()) },
+	})
 	for _, buster := range []string{"_=%d", "x=0.%08d", "%d", "zz=%x"} {
 		f("/unread", detail, timer{period: time.Minute, target: random("GET /unread?" + buster)})
 	}

@@ -20,22 +20,27 @@ const shownMax = 60
 
 var (
 	plainScalar   = regexp.MustCompile(`^[\pL/][\pL\pN/*._-]*$`)
-	sensitiveName = regexp.MustCompile(`admin|export|citizen|person|resident|patient|customer|idcard|salary|bank|导出|人口|身份`)
-	pollingPath   = regexp.MustCompile(`/(healthz?|heartbeat|ping|poll|keepalive|metrics)$`)
+	sensitiveName = regexp.MustCompile(
+		`admin|export|citizen|person|resident|patient|customer|idcard|salary|bank|导出|人口|身份`)
+	pollingPath = regexp.MustCompile(`/(healthz?|heartbeat|ping|poll|keepalive|metrics)$`)
 )
 
 // Propose returns the proposed description as YAML, with comments on the points that a person should review.
 func (l *Learner) Propose(name string) ([]byte, error) {
 	if l.Acts == 0 {
-		return nil, fmt.Errorf("none of %d events is a request, an action or a statement: see how the lines are read with `fengsui normalize test auto`", l.Events)
+		return nil, fmt.Errorf("none of %d events is a request, an action or a statement: see how the lines are read with `fengsui normalize test auto`",
+			l.Events)
 	}
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "# Proposed from %d acts of %d accounts on %d days. Correct it, then try it: fengsui business check FILE LOG…\n", l.Acts, len(l.accounts), len(l.days))
+	fmt.Fprintf(&b,
+		"# Proposed from %d acts of %d accounts on %d days. Correct it, then try it: fengsui business check FILE LOG…\n",
+		l.Acts, len(l.accounts), len(l.days))
 	if len(l.days) < 5 {
 		b.WriteString("# That is less than a week: hours, networks and limits are guesses.\n")
 	}
 	if l.Crowded > 0 {
-		fmt.Fprintf(&b, "# %d times a day, account, network or path found no room. Are these the logs of one system?\n", l.Crowded)
+		fmt.Fprintf(&b,
+			"# %d times a day, account, network or path found no room. Are these the logs of one system?\n", l.Crowded)
 	}
 	fmt.Fprintf(&b, "system: %s\ntitle: %[1]s\n", quote(name))
 	l.writeSources(&b, name)
@@ -54,7 +59,8 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 	var logs, servers []string
 	for source, lines := range l.sourceCounts {
 		if source[0] == "" || strings.Contains(source[1], "*") || len(source[1]) > 200 {
-			logs = append(logs, fmt.Sprintf("  - {fengsui.collector: %s}  # write the name of the input that takes these lines\n", quote(name)))
+			logs = append(logs, fmt.Sprintf(
+				"  - {fengsui.collector: %s}  # write the name of the input that takes these lines\n", quote(name)))
 		} else if lines*100 >= l.Acts || len(l.sourceCounts) < 10 {
 			logs = append(logs, fmt.Sprintf("  - {%s: %s}\n", source[0], quote(source[1])))
 		}
@@ -82,7 +88,8 @@ func (l *Learner) writeFields(b *bytes.Buffer) {
 	for _, key := range business.FieldKeys() {
 		heading, bestCount := named[key], 0
 		for guess, n := range l.guessed {
-			if named[key] == "" && guess[0] == key && key != "date" && key != "time" && cmp.Or(n-bestCount, cmp.Compare(heading, guess[1])) > 0 {
+			if named[key] == "" && guess[0] == key && key != "date" && key != "time" &&
+				cmp.Or(n-bestCount, cmp.Compare(heading, guess[1])) > 0 {
 				heading, bestCount = guess[1], n
 			}
 		}
@@ -176,10 +183,13 @@ func kindOf(name string) string {
 func writePolls(b *bytes.Buffer, polls []Poll) {
 	for _, p := range polls {
 		if p.Counted {
-			fmt.Fprintf(b, "  # %s is polled every %s and still counts: if it gives out no data, describe it with `does: nothing`\n", quote(p.Pattern()), p.Period)
+			fmt.Fprintf(b,
+				"  # %s is polled every %s and still counts: if it gives out no data, describe it with `does: nothing`\n",
+				quote(p.Pattern()), p.Period)
 			continue
 		}
-		fmt.Fprintf(b, "  %s: {%s: %[1]s, does: nothing}  # %[3]d acts, polled every %s by %d clients\n", quote(p.Pattern()), kindOf(p.Resource), p.Acts, p.Period, p.Clients)
+		fmt.Fprintf(b, "  %s: {%s: %[1]s, does: nothing}  # %[3]d acts, polled every %s by %d clients\n",
+			quote(p.Pattern()), kindOf(p.Resource), p.Acts, p.Period, p.Clients)
 	}
 }
 
@@ -189,10 +199,14 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		return cmp.Or(l.resources[y].acts-l.resources[x].acts, cmp.Compare(x.name, y.name))
 	})
 	keys = slices.DeleteFunc(keys, func(k resourceKey) bool {
-		return !isDescribable(k.name) || !k.table && slices.ContainsFunc(polls, func(p Poll) bool { return !p.Counted && p.Pattern() == k.name })
+		return !isDescribable(k.name) ||
+			!k.table && slices.ContainsFunc(polls, func(p Poll) bool { return !p.Counted && p.Pattern() == k.name })
 	})
 	keys = keys[:min(len(keys), shownMax)]
-	slices.SortStableFunc(keys, func(x, y resourceKey) int { return strings.Count(x.name, "*") - strings.Count(y.name, "*") }) // the first match wins
+	// the first match wins
+	slices.SortStableFunc(keys, func(x, y resourceKey) int {
+		return strings.Count(x.name, "*") - strings.Count(y.name, "*")
+	})
 	if len(keys)+len(polls) > 0 {
 		b.WriteString("resources:  # give them the names that people use; `roles: [a]` keeps one for a role\n")
 	}
@@ -207,7 +221,8 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		}
 		if verbs := slices.Collect(maps.Keys(r.verbs)); pollingPath.MatchString(name) {
 			more = ", does: nothing"
-		} else if len(verbs) == 1 && !k.table && verbs[0] != business.View && verbs[0] != business.Change { // View and Change are inferred from the method
+		} else if len(verbs) == 1 && !k.table && verbs[0] != business.View && verbs[0] != business.Change {
+			// View and Change are inferred from the method
 			more = ", does: " + string(verbs[0])
 		}
 		if sensitiveName.MatchString(name) {

@@ -72,7 +72,8 @@ func train(namesFile, wordsFile, python, out string) error {
 	}
 	m.NameAbove = corpus.Threshold(corpus.Scores(c.Calibrate.All(), m.ScoreName), nameFalsePositiveRate)
 	m.BatchAbove = corpus.Threshold(c.Calibrate.Batches(m.ScoreName), batchFalsePositiveRate)
-	fmt.Printf("%d ordinary labels, %d families; generated above %.2f, a batch above %.2f\n", len(ordinary), len(c.Trained), m.NameAbove, m.BatchAbove)
+	fmt.Printf("%d ordinary labels, %d families; generated above %.2f, a batch above %.2f\n", len(ordinary),
+		len(c.Trained), m.NameAbove, m.BatchAbove)
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)
 	if err := errors.Join(json.NewEncoder(w).Encode(m), w.Close()); err != nil {
@@ -109,7 +110,9 @@ func distinct(names []string) (list []dnswatch.Name) {
 func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 	const vowels, consonants, digits = "aeiouy", "bcdfghjklmnpqrstvwxz", "0123456789"
 	rng := rand.New(rand.NewPCG(1, 1))
-	for _, alphabets := range [][]string{{vowels + consonants}, {vowels + consonants + digits}, {"abcdef" + digits}, {consonants, vowels}} {
+	for _, alphabets := range [][]string{
+		{vowels + consonants}, {vowels + consonants + digits}, {"abcdef" + digits}, {consonants, vowels},
+	} {
 		family := make([]dnswatch.Name, syntheticNames)
 		for i := range family {
 			label := make([]byte, 7+rng.IntN(1+rng.IntN(26)))

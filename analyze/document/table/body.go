@@ -34,7 +34,13 @@ func (sc *scan) newLayout(headings []string) *layout {
 	for i, heading := range named {
 		named[i] = cmp.Or(heading, "("+columnName(i)+")")
 	}
-	l := &layout{raw: named, renamed: sc.rename(named), keys: map[string]bool{}, fields: make([]string, len(named)), columns: make([]int, len(named))}
+	l := &layout{
+		raw:     named,
+		renamed: sc.rename(named),
+		keys:    map[string]bool{},
+		fields:  make([]string, len(named)),
+		columns: make([]int, len(named)),
+	}
 	l.fieldColumns, l.ambiguityErr = sc.vocab.assignColumns(named)
 	if sc.IsHeader != nil {
 		l.ambiguityErr = nil // the caller chooses its columns
@@ -70,7 +76,8 @@ func (sc *scan) readBody(sheet string, s sheetStart) error {
 			if s.csv != nil {
 				s.csv.width = len(r.cells)
 			}
-		case first == 0 && r.nonEmptyCells() == 1 && len(l.raw) > 1 && strings.Trim(r.cells[0], "0123456789") == "" && runningNumber.MatchString(text.Heading(l.raw[0])):
+		case first == 0 && r.nonEmptyCells() == 1 && len(l.raw) > 1 && strings.Trim(r.cells[0], "0123456789") == "" &&
+			runningNumber.MatchString(text.Heading(l.raw[0])):
 			// This is a pre-numbered row of a form that was never filled in.
 		case isFooter(r, first, notes):
 			notes = true
@@ -121,12 +128,20 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 	if sc.RowsMax > 0 && sc.summary.Rows > sc.RowsMax {
 		return tooManyRows(sc.RowsMax)
 	}
-	row := Row{Sheet: sheet, Number: r.number, Fault: r.fault, Headings: l.renamed, Cells: r.cells, places: l.fieldColumns}
+	row := Row{
+		Sheet:    sheet,
+		Number:   r.number,
+		Fault:    r.fault,
+		Headings: l.renamed,
+		Cells:    r.cells,
+		places:   l.fieldColumns,
+	}
 	for i, cell := range r.cells {
 		switch {
 		case cell == "":
 		case i >= len(l.raw) && isCSV:
-			row.Fault = cmp.Or(row.Fault, fmt.Sprintf("it has more cells than the %d headings: a cell with a separator in it needs quotes", len(l.raw)))
+			row.Fault = cmp.Or(row.Fault, fmt.Sprintf(
+				"it has more cells than the %d headings: a cell with a separator in it needs quotes", len(l.raw)))
 		case i >= len(l.raw):
 			sc.addExample(sc.summary.addColumn("("+columnName(i)+")", ""), cell)
 		default:
@@ -153,7 +168,8 @@ func tooManyRows(limit int) error {
 
 func errorFault(heading, value string) string {
 	if value == notCalculated {
-		return fmt.Sprintf("column %.60q has a formula that was never calculated: open the file in a spreadsheet and save it", heading)
+		return fmt.Sprintf(
+			"column %.60q has a formula that was never calculated: open the file in a spreadsheet and save it", heading)
 	}
 	return fmt.Sprintf("column %.60q has the spreadsheet's error value %s", heading, value)
 }

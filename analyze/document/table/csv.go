@@ -94,7 +94,8 @@ func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault 
 // spanning them is caused by stray quotes.
 func (c *csvReader) looksLikeTwoRows(line, after string) bool {
 	second, _, _ := strings.Cut(after, "\n")
-	return c.width >= 3 && strings.Count(line, c.separator) == c.width-1 && strings.Count(second, c.separator) == c.width-1 &&
+	return c.width >= 3 && strings.Count(line, c.separator) == c.width-1 &&
+		strings.Count(second, c.separator) == c.width-1 &&
 		strings.Count(line, `"`) == 1
 }
 
@@ -162,7 +163,8 @@ func normalizeCell(cell string) string {
 // IsErrorValue reports whether a cell holds a formula error, such as #N/A.
 func IsErrorValue(cell string) bool {
 	switch cell {
-	case "#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!", "#NULL!", "#SPILL!", "#CALC!", "#GETTING_DATA", notCalculated:
+	case "#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!", "#NULL!", "#SPILL!", "#CALC!",
+		"#GETTING_DATA", notCalculated:
 		return true
 	}
 	return false

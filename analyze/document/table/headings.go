@@ -43,7 +43,8 @@ func newVocabulary(o Options) (*vocabulary, error) {
 		if m, ok := v.known[text.Heading(field)]; ok {
 			field = m.field
 		} else if field != "" && names != nil {
-			return nil, fmt.Errorf("column %.60q is mapped to %.60q, which is none of %s", heading, field, strings.Join(names, ", "))
+			return nil, fmt.Errorf("column %.60q is mapped to %.60q, which is none of %s", heading, field,
+				strings.Join(names, ", "))
 		}
 		v.mapped[text.Heading(heading)] = field
 	}
@@ -122,10 +123,12 @@ func (v *vocabulary) assignColumns(headings []string) (places map[string]int, er
 	for _, field := range slices.Sorted(maps.Keys(ties)) {
 		a, b := places[field], ties[field]
 		if headings[a] == headings[b] {
-			err = fmt.Errorf("columns %s and %s are both headed %q: rename one, or put tables that stand side by side below each other", columnName(a), columnName(b), headings[a])
+			err = fmt.Errorf("columns %s and %s are both headed %q: rename one, or put tables that stand side by side below each other",
+				columnName(a), columnName(b), headings[a])
 			continue
 		}
-		err = fmt.Errorf("columns %s (%q) and %s (%q) both stand for %s: rename one, or leave one out with --column HEADING=",
+		err = fmt.Errorf(
+			"columns %s (%q) and %s (%q) both stand for %s: rename one, or leave one out with --column HEADING=",
 			columnName(a), headings[a], columnName(b), headings[b], field)
 	}
 	return places, err

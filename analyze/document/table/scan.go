@@ -49,7 +49,8 @@ type Source struct {
 
 // IsWorkbook reports whether a file looks like XLSX.
 func IsWorkbook(data []byte) bool {
-	return bytes.HasPrefix(data, []byte("PK\x03\x04")) && (bytes.Contains(data, []byte("xl/workbook.xml")) || bytes.Contains(data, []byte(`xl\workbook.xml`)))
+	return bytes.HasPrefix(data, []byte("PK\x03\x04")) &&
+		(bytes.Contains(data, []byte("xl/workbook.xml")) || bytes.Contains(data, []byte(`xl\workbook.xml`)))
 }
 
 // Open decodes a text, or unpacks a workbook of about rowsMax rows at most.
@@ -119,7 +120,12 @@ func (s *Source) Scan(o Scanner, row func(Row) error) (Summary, error) {
 		return Summary{}, err
 	}
 	c := &scan{Scanner: o, vocab: words, row: row}
-	c.summary = Summary{Format: "csv", Encoding: s.encoding, Fields: append([]Field{}, o.Fields...), Columns: []Column{}}
+	c.summary = Summary{
+		Format:   "csv",
+		Encoding: s.encoding,
+		Fields:   append([]Field{}, o.Fields...),
+		Columns:  []Column{},
+	}
 	if s.sheets == nil {
 		err = c.readCSV(string(s.text))
 	} else {
@@ -148,7 +154,8 @@ func (sc *scan) readCSV(all string) error {
 	if best.score == 0 {
 		return sc.noHeaderError(best)
 	}
-	in := &csvReader{rest: all, separator: best.csv.separator, comments: best.csv.comments} // read again, because the row width helps to detect stray quotes
+	// read again, because the row width helps to detect stray quotes
+	in := &csvReader{rest: all, separator: best.csv.separator, comments: best.csv.comments}
 	for range best.last {
 		in.next()
 	}
@@ -256,8 +263,12 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 		} else if best.score == 0 && r.nonEmptyCells() > widest && !r.comment {
 			best.headings, widest = r.cells, r.nonEmptyCells()
 		}
-		// A row that is mostly headings and has data below it ends the search: a later, wider one begins a second table.
-		if best.score > 0 && (sc.IsHeader != nil || len(head) > at && score == 0 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() && best.score > 2) {
+		// A row that is mostly headings and has data below it ends the search: a later, wider one begins a second
+		// table.
+		if best.score > 0 &&
+			(sc.IsHeader != nil ||
+				len(head) > at && score == 0 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() &&
+					best.score > 2) {
 			break
 		}
 	}
@@ -280,7 +291,8 @@ func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows
 	if score == 0 || len(head) == 1 {
 		return score, r.cells, 1
 	}
-	if upper := head[len(head)-2]; upper.number == r.number-1 && upper.nonEmptyCells() > 1 && 2*score >= r.nonEmptyCells() {
+	if upper := head[len(head)-2]; upper.number == r.number-1 && upper.nonEmptyCells() > 1 &&
+		2*score >= r.nonEmptyCells() {
 		joined := sc.vocab.join(upper.cells, r.cells)
 		if both := sc.vocab.score(joined); both > score && sc.vocab.score(upper.cells) > 0 {
 			return both, joined, 2
@@ -313,7 +325,8 @@ func (sc *scan) noHeaderError(guess sheetStart) error {
 		return fmt.Errorf("%w: the file is empty", ErrNoHeader)
 	}
 	if strings.HasPrefix(guess.headings[0], "<") {
-		return fmt.Errorf("%w: this is HTML or XML, as some systems export under the name .xls; open it in a spreadsheet and save it as XLSX", ErrNoHeader)
+		return fmt.Errorf("%w: this is HTML or XML, as some systems export under the name .xls; open it in a spreadsheet and save it as XLSX",
+			ErrNoHeader)
 	}
 	var found, wanted []string
 	for _, heading := range guess.headings {

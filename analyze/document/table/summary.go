@@ -72,7 +72,11 @@ func (s Summary) Notes() (lines []string) {
 		case SkipMore:
 			lines = append(lines, "further titles, headings and notes were skipped")
 		default:
-			reason := map[string]string{SkipTitle: "it stands above the headings", SkipHeading: "it has headings", SkipFooter: "it is a total or a note"}[k.Code]
+			reason := map[string]string{
+				SkipTitle:   "it stands above the headings",
+				SkipHeading: "it has headings",
+				SkipFooter:  "it is a total or a note",
+			}[k.Code]
 			lines = append(lines, fmt.Sprintf("%s was skipped: %s (%q)", Place(k.Sheet, k.Row), reason, k.Text))
 		}
 	}
@@ -83,8 +87,12 @@ func (s Summary) Notes() (lines []string) {
 func (s *Summary) recordSkip(sheet string, r record, code string) {
 	switch {
 	case code == SkipSheet || code == SkipHidden || len(s.Skipped) < skipsMax:
-		cells := slices.DeleteFunc(slices.Clone(r.cells[:min(len(r.cells), ColumnsMax)]), func(c string) bool { return c == "" })
-		s.Skipped = append(s.Skipped, Skip{sheet, r.number, code, truncateCell(strings.Join(cells[:min(len(cells), examplesMax)], " "))})
+		cells := slices.DeleteFunc(slices.Clone(r.cells[:min(len(r.cells), ColumnsMax)]), func(c string) bool {
+			return c == ""
+		})
+		s.Skipped = append(s.Skipped, Skip{
+			sheet, r.number, code, truncateCell(strings.Join(cells[:min(len(cells), examplesMax)], " ")),
+		})
 	case s.Skipped[len(s.Skipped)-1].Code != SkipMore:
 		s.Skipped = append(s.Skipped, Skip{Code: SkipMore})
 	}

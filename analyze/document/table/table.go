@@ -32,9 +32,10 @@ var (
 
 // Field is a column that an importer knows.
 type Field struct {
-	Name     string   `json:"name"`
-	ZH       string   `json:"zh" doc:"its usual Chinese heading"`
-	Aliases  []string `json:"-"` // other headings, most certain first; if two columns match one field, the more certain wins
+	Name string `json:"name"`
+	ZH   string `json:"zh" doc:"its usual Chinese heading"`
+	// other headings, most certain first; if two columns match one field, the more certain wins
+	Aliases  []string `json:"-"`
 	Required bool     `json:"required,omitempty"`
 	Example  string   `json:"example,omitempty"`
 }
@@ -110,8 +111,9 @@ func Place(sheet string, row int) string {
 	return fmt.Sprintf("sheet %s, row %d", sheet, row)
 }
 
-// Read reads a table by its fields. A missing Required column is left to the caller, so that a preview can show the columns for mapping.
-// With ErrNoHeader it also returns a Table without rows, whose Summary has the columns of the likeliest row.
+// Read reads a table by its fields. A missing Required column is left to the caller, so that a preview can show the
+// columns for mapping. With ErrNoHeader it also returns a Table without rows, whose Summary has the columns of the
+// likeliest row.
 func Read(data []byte, o Options) (*Table, error) {
 	if len(data) > BytesMax {
 		return nil, fmt.Errorf("%w: the file has more than %d MiB; split it", ErrTooLarge, BytesMax>>20)
@@ -127,7 +129,8 @@ func Read(data []byte, o Options) (*Table, error) {
 	t.Summary, err = source.Scan(Scanner{Options: o}, func(r Row) error {
 		for i, cell := range r.Cells {
 			if len(cell) > CellBytesMax {
-				return fmt.Errorf("%w: %s, column %s has more than %d KiB", ErrTooLarge, r.Place(), columnName(i), CellBytesMax>>10)
+				return fmt.Errorf("%w: %s, column %s has more than %d KiB", ErrTooLarge, r.Place(), columnName(i),
+					CellBytesMax>>10)
 			}
 			if source.sheets == nil {
 				r.Cells[i] = text.UnescapeFormula(cell)

@@ -92,7 +92,11 @@ func TestWorkbooks(t *testing.T) {
 	), "sheet 教育局, row 2: 甲|1|", "sheet 卫健局, row 2: 乙|2", "sheet 说明0", "hidden 旧0")
 	reads(t, tabletest.Workbook(tabletest.Sheet{
 		Name: "表", Merged: []string{"A1:A2", "B1:B2", "C1:D1", "E1:E2"},
-		Rows: [][]any{{"名称", "地址", "联系人", nil, "启用日期"}, {nil, nil, "姓名", "电话"}, {true, 0.1 + 0.2, "张三", 13800138000, time.Date(2026, 1, 5, 8, 30, 0, 0, time.UTC)}},
+		Rows: [][]any{
+			{"名称", "地址", "联系人", nil, "启用日期"},
+			{nil, nil, "姓名", "电话"},
+			{true, 0.1 + 0.2, "张三", 13800138000, time.Date(2026, 1, 5, 8, 30, 0, 0, time.UTC)},
+		},
 	}), "row 3: true|0.3|13800138000|2026-01-05 08:30", "title 1")
 }
 
@@ -120,7 +124,8 @@ func withSheet(t testing.TB, rows string) []byte {
 }
 
 func TestCellsThatProgramsWrite(t *testing.T) {
-	reads(t, withSheet(t, `<row r="5"><c t="inlineStr"><is><t>甲</t></is></c><c><v>1.3800138E10</v></c></row><row><c t="e"><f>X</f><v>#REF!</v></c></row><row><c><f>1+1</f></c></row>`),
+	reads(t, withSheet(t,
+		`<row r="5"><c t="inlineStr"><is><t>甲</t></is></c><c><v>1.3800138E10</v></c></row><row><c t="e"><f>X</f><v>#REF!</v></c></row><row><c><f>1+1</f></c></row>`),
 		"row 5: 甲|13800138000", `row 6: #REF!| ! column "name" has the spreadsheet's error value #REF!`,
 		`row 7: #FORMULA!| ! column "name" has a formula that was never calculated: open the file in a spreadsheet and save it`)
 }
@@ -163,7 +168,8 @@ func TestMappingCorrectsThePreview(t *testing.T) {
 	if got := show(tab) + fmt.Sprint(tab.Summary.Columns); got != "row 2: 甲|1|x[{设备 name [甲]} {位置 address [1]} {单位  [台]} {(D) phone [x]}]" {
 		t.Error(got)
 	}
-	if tab, err = table.Read([]byte("清单\n设备,位置\n甲,1\n"), table.Options{Fields: fields()}); !errors.Is(err, table.ErrNoHeader) || fmt.Sprint(tab.Summary.Ignored()) != "[设备 位置]" {
+	if tab, err = table.Read([]byte("清单\n设备,位置\n甲,1\n"),
+		table.Options{Fields: fields()}); !errors.Is(err, table.ErrNoHeader) || fmt.Sprint(tab.Summary.Ignored()) != "[设备 位置]" {
 		t.Errorf("without known headings: %v, %+v", err, tab)
 	}
 }
@@ -193,7 +199,9 @@ func TestEveryFormGivesTheSameRows(t *testing.T) {
 		for _, r := range tab.Rows {
 			cell := func(field string) string { text, _ := r.Cell(field); return text }
 			day, _ := document.ParseDate(cell("since"), time.UTC)
-			got = append(got, []string{cell("name") + r.Fault, document.Fold(cell("address")), cell("unit"), document.Fold(cell("phone")), day.Format(time.DateOnly)})
+			got = append(got, []string{
+				cell("name") + r.Fault, document.Fold(cell("address")), cell("unit"), document.Fold(cell("phone")), day.Format(time.DateOnly),
+			})
 		}
 		if fmt.Sprintf("%q", got) != fmt.Sprintf("%q", sample()[1:]) {
 			t.Fatalf("seed %d (%s): %q", seed, form, got)

@@ -33,7 +33,11 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 		return nil, err
 	}
 	// With equal limits nothing is written to temporary files.
-	f, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{RawCellValue: true, UnzipSizeLimit: UnpackedMax, UnzipXMLSizeLimit: UnpackedMax})
+	f, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{
+		RawCellValue:      true,
+		UnzipSizeLimit:    UnpackedMax,
+		UnzipXMLSizeLimit: UnpackedMax,
+	})
 	if err != nil {
 		return nil, errDamaged
 	}
@@ -56,7 +60,11 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 			return nil, fmt.Errorf("sheet %.40q: %w", listed.Name, err)
 		}
 		if records != nil {
-			sheets = append(sheets, sheet{name: listed.Name, hidden: strings.HasSuffix(strings.ToLower(listed.State), "hidden"), records: records})
+			sheets = append(sheets, sheet{
+				name:    listed.Name,
+				hidden:  strings.HasSuffix(strings.ToLower(listed.State), "hidden"),
+				records: records,
+			})
 		}
 	}
 	return sheets, nil
@@ -73,11 +81,15 @@ func checkParts(data []byte) error {
 		name := strings.ToLower(strings.ReplaceAll(f.Name, `\`, "/"))
 		total += min(f.UncompressedSize64, UnpackedMax+1)
 		if total > UnpackedMax {
-			return fmt.Errorf("%w: unpacked, the workbook has more than %d MiB; split it, remove its pictures, or save it as CSV", ErrTooLarge, UnpackedMax>>20)
+			return fmt.Errorf(
+				"%w: unpacked, the workbook has more than %d MiB; split it, remove its pictures, or save it as CSV",
+				ErrTooLarge, UnpackedMax>>20)
 		}
 		cells := path.Dir(name) == "xl/worksheets" || strings.HasPrefix(name, "xl/sheet") || name == sharedStrings
-		if markup := strings.HasSuffix(name, ".xml") || strings.HasSuffix(name, ".rels"); markup && !cells && f.UncompressedSize64 > partBytesMax {
-			return fmt.Errorf("%w: part %.60q of the workbook has more than %d MiB; save it as CSV", ErrTooLarge, f.Name, partBytesMax>>20)
+		if markup := strings.HasSuffix(name, ".xml") ||
+			strings.HasSuffix(name, ".rels"); markup && !cells && f.UncompressedSize64 > partBytesMax {
+			return fmt.Errorf("%w: part %.60q of the workbook has more than %d MiB; save it as CSV", ErrTooLarge,
+				f.Name, partBytesMax>>20)
 		}
 	}
 	return nil
@@ -190,7 +202,8 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 			w.bytesLeft -= len(cell) + 1
 		}
 		if w.bytesLeft < 0 {
-			return nil, fmt.Errorf("%w: the cells have more than %d MiB; split the workbook", ErrTooLarge, UnpackedMax>>20)
+			return nil, fmt.Errorf("%w: the cells have more than %d MiB; split the workbook", ErrTooLarge,
+				UnpackedMax>>20)
 		}
 		records = append(records, record{number: number, cells: cells})
 	}

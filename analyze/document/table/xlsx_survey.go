@@ -192,7 +192,8 @@ var literal = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用�
 func (w *workbook) format(style int) numberFormat {
 	f, known := w.formats[style]
 	styles := w.file.Styles
-	if known || styles == nil || styles.CellXfs == nil || style < 0 || style >= len(styles.CellXfs.Xf) || styles.CellXfs.Xf[style].NumFmtID == nil {
+	if known || styles == nil || styles.CellXfs == nil || style < 0 || style >= len(styles.CellXfs.Xf) ||
+		styles.CellXfs.Xf[style].NumFmtID == nil {
 		return f
 	}
 	id := *styles.CellXfs.Xf[style].NumFmtID

@@ -48,7 +48,8 @@ func TestAnIndicatorLearnsItsFamilyAndActorAndKeepsThemThroughSTIX(t *testing.T)
 	}
 	claims := Read(c, &losses)
 	want := Profile{Kind: "domain", Type: "ransomware", Stage: "c2", Family: "Foo", Actor: "Bar", Platform: "Linux", Confidence: defaultConfidence}
-	if len(claims) != 2 || !reflect.DeepEqual(claims[0].Profile, want) || claims[1].Kind != KindPattern || !strings.Contains(fmt.Sprint(losses.List()), "no event has mutex:name") {
+	if len(claims) != 2 || !reflect.DeepEqual(claims[0].Profile, want) || claims[1].Kind != KindPattern ||
+		!strings.Contains(fmt.Sprint(losses.List()), "no event has mutex:name") {
 		t.Fatalf("%+v\n%v", claims, losses.List())
 	}
 	back := threat.NewCollection(now)
@@ -61,7 +62,8 @@ func TestAnIndicatorLearnsItsFamilyAndActorAndKeepsThemThroughSTIX(t *testing.T)
 }
 
 func TestASampleGivesIndicatorsThatNameIt(t *testing.T) {
-	sample := "MZ\x00kernel32.dll\x00http://c2.example.com/gate.php\x00\x01" + strings.Join(strings.Split("203.0.113.9:4444 ", ""), "\x00") + "install.sh drop[.]example[.]cn"
+	sample := "MZ\x00kernel32.dll\x00http://c2.example.com/gate.php\x00\x01" +
+		strings.Join(strings.Split("203.0.113.9:4444 ", ""), "\x00") + "install.sh drop[.]example[.]cn"
 	var keys []string
 	for _, c := range Extract("a.exe", []byte(sample), &document.Losses{}) {
 		if keys = append(keys, c.Key()); !strings.Contains(c.Description, `"a.exe", SHA-256`) {
@@ -74,7 +76,13 @@ func TestASampleGivesIndicatorsThatNameIt(t *testing.T) {
 }
 
 func FuzzKey(f *testing.F) {
-	for _, value := range []string{"https://a.example:8443/x%20y?z#f", "http://[2001:db8::1]:8080/a", "http://[2001:db8::1]:50000/a", "[2001:db8::1]:80", "[file:size > 1]"} {
+	for _, value := range []string{
+		"https://a.example:8443/x%20y?z#f",
+		"http://[2001:db8::1]:8080/a",
+		"http://[2001:db8::1]:50000/a",
+		"[2001:db8::1]:80",
+		"[file:size > 1]",
+	} {
 		f.Add(value)
 	}
 	f.Fuzz(func(t *testing.T, value string) {

@@ -23,14 +23,20 @@ var mention = regexp.MustCompile(`(?i)h(tt|xx)ps?://[\w.:/?=&%~+-]+|([a-z0-9-]+\
 // mentions harmless values, so those are only watched until another source agrees. Each claim names its sample.
 func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) {
 	sum := sha256.Sum256(sample)
-	p := Profile{Name: threat.Brief(name), Type: Other, Confidence: 95, Description: fmt.Sprintf("from the sample %.100q, SHA-256 %x", name, sum)}
+	p := Profile{
+		Name:        threat.Brief(name),
+		Type:        Other,
+		Confidence:  95,
+		Description: fmt.Sprintf("from the sample %.100q, SHA-256 %x", name, sum),
+	}
 	digest := func(kind string, sum any) Claim {
 		return newClaim(threat.Observable{Kind: kind, Value: fmt.Sprintf("%x", sum)}, p)
 	}
 	all = []Claim{digest("md5", md5.Sum(sample)), digest("sha256", sum), digest("sm3", gmcrypto.SM3(sample))} //nolint:gosec // see above
 	p.Confidence = Medium - 5
 	taken := map[threat.Observable]bool{}
-	for word := range bytes.FieldsFuncSeq(appendUTF16Strings(bytes.ReplaceAll(sample, []byte("[.]"), []byte("."))), func(r rune) bool { return r <= ' ' || r > '~' }) {
+	for word := range bytes.FieldsFuncSeq(appendUTF16Strings(bytes.ReplaceAll(sample, []byte("[.]"), []byte("."))),
+		func(r rune) bool { return r <= ' ' || r > '~' }) {
 		if len(word) < len("a.b.c.d") || !bytes.Contains(word, []byte(".")) {
 			continue
 		}

@@ -22,7 +22,13 @@ const (
 
 // customProperties returns the fields that a STIX indicator has no property for, by custom property name.
 func (p *Profile) customProperties() map[string]*string {
-	return map[string]*string{"x_library_type": &p.Type, "x_stage": &p.Stage, "x_family": &p.Family, "x_actor": &p.Actor, "x_platform": &p.Platform}
+	return map[string]*string{
+		"x_library_type": &p.Type,
+		"x_stage":        &p.Stage,
+		"x_family":       &p.Family,
+		"x_actor":        &p.Actor,
+		"x_platform":     &p.Platform,
+	}
 }
 
 // Object returns the claim as a STIX indicator, with version as its modification time. The id depends only on the
@@ -35,8 +41,16 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 	if c.Kind != KindPattern {
 		o["pattern"] = threat.AnyOf(c.Observable())
 	}
-	since := slices.MinFunc([]time.Time{c.Seen, version, cmp.Or(c.Until, version.Add(time.Second)).Add(-time.Second)}, time.Time.Compare)
-	for key, at := range map[string]time.Time{"created": since, "valid_from": since, "modified": version, "valid_until": c.Until, lastSeen: c.Seen} {
+	since := slices.MinFunc([]time.Time{
+		c.Seen, version, cmp.Or(c.Until, version.Add(time.Second)).Add(-time.Second),
+	}, time.Time.Compare)
+	for key, at := range map[string]time.Time{
+		"created":     since,
+		"valid_from":  since,
+		"modified":    version,
+		"valid_until": c.Until,
+		lastSeen:      c.Seen,
+	} {
 		o.SetTime(key, at)
 	}
 	o.Set("name", c.Name)
@@ -75,9 +89,14 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 		case c.TLP(o) == Red:
 			losses.Add("indicator", "held back: TLP:RED must not be passed on", o.ID())
 		case len(all) >= threat.ObjectsMax: // one pattern can list a hundred thousand
-			c.Skip(losses, "indicator", fmt.Sprintf("comes after %d values: take the file in parts", threat.ObjectsMax), o.ID())
+			c.Skip(losses,
+				"indicator", fmt.Sprintf("comes after %d values: take the file in parts", threat.ObjectsMax), o.ID())
 		default:
-			one := Claim{Profile: r.profile(o), Seen: cmp.Or(o.Time(lastSeen), o.Time("modified")), Until: o.Time("valid_until")}
+			one := Claim{
+				Profile: r.profile(o),
+				Seen:    cmp.Or(o.Time(lastSeen), o.Time("modified")),
+				Until:   o.Time("valid_until"),
+			}
 			if one.Seen.Equal(c.Now) || one.Seen.After(c.Now.Add(Day)) {
 				one.Seen = time.Time{}
 			}
@@ -167,8 +186,11 @@ func (r *reader) indexRelations() {
 	for _, o := range r.Objects {
 		members := o.Texts("object_refs")
 		context := []threat.Object{o}
-		for _, is := range []func(threat.Object) bool{isActor, isFamily} { // if a report names two, it is unclear which is meant
-			if named := slices.DeleteFunc(slices.Clone(members), func(id string) bool { return !is(r.Get(id)) }); len(named) == 1 {
+		// if a report names two, it is unclear which is meant
+		for _, is := range []func(threat.Object) bool{isActor, isFamily} {
+			if named := slices.DeleteFunc(slices.Clone(members), func(id string) bool {
+				return !is(r.Get(id))
+			}); len(named) == 1 {
 				context = append(context, r.Get(named[0]))
 			}
 		}
@@ -184,8 +206,12 @@ func (r *reader) indexRelations() {
 // uses it. The limit also rules out cycles.
 func (r *reader) profile(o threat.Object) Profile {
 	p := Profile{
-		Name: r.truncate("name", o.Text("name"), 200), Description: r.truncate("description", o.Text("description"), 500), TLP: r.TLP(o), Confidence: defaultConfidence,
-		Benign: slices.Contains(o.Texts("indicator_types"), "benign"), Revoked: o.Bool("revoked"),
+		Name:        r.truncate("name", o.Text("name"), 200),
+		Description: r.truncate("description", o.Text("description"), 500),
+		TLP:         r.TLP(o),
+		Confidence:  defaultConfidence,
+		Benign:      slices.Contains(o.Texts("indicator_types"), "benign"),
+		Revoked:     o.Bool("revoked"),
 	}
 	for key, field := range p.customProperties() {
 		*field = r.truncate(key, o.Text(key), 200)
@@ -213,7 +239,9 @@ func (r *reader) profile(o threat.Object) Profile {
 		near = append(near, r.related[n.ID()]...)
 	}
 	hints := p.fillFrom(near)
-	if texts := [3]string{p.Type + " " + p.Family + " " + strings.Join(p.Tags, " "), hints, p.Name + " " + p.Description}; !slices.Contains(Types(), p.Type) {
+	if texts := [3]string{
+		p.Type + " " + p.Family + " " + strings.Join(p.Tags, " "), hints, p.Name + " " + p.Description,
+	}; !slices.Contains(Types(), p.Type) {
 		if r.types[texts] == "" {
 			r.types[texts] = Classify(texts[:]...)
 		}

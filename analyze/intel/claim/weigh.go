@@ -69,7 +69,8 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 			}
 		}
 		switch pFalse := 1 - float64(v.Weight)/100; {
-		case v.Source != ManualSource && slices.ContainsFunc(voices[:i], func(o Voice) bool { return o.Source == v.Source }):
+		case v.Source != ManualSource &&
+			slices.ContainsFunc(voices[:i], func(o Voice) bool { return o.Source == v.Source }):
 		case v.Benign && v.Source == ManualSource && v.Weight > 0:
 			pBenignFalse = 0
 		case v.Benign:

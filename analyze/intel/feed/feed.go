@@ -27,7 +27,8 @@ const (
 	List     = "list"
 )
 
-// ReadFolder adds the events that the manifest of a MISP feed lists. An event that is missing or broken is a loss and does not stop the others.
+// ReadFolder adds the events that the manifest of a MISP feed lists. An event that is missing or broken is a loss and
+// does not stop the others.
 func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 	readFile := func(name string) (Reading, error) {
 		f, err := folder.Open(name)

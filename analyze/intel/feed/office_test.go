@@ -155,7 +155,9 @@ func TestTheRightColumnIsTaken(t *testing.T) {
 	reads(t, "序号,IP地址,攻击源IP\n1,59.41.1.7,\n2,59.41.1.8,45.33.10.7\n", "45.33.10.7", "row 2")
 	reads(t, "URL,被攻击IP,攻击者IP（必填）\nhttp://gov.example/a,59.41.1.7,45.33.10.7\n", "45.33.10.7")
 	reads(t, "恶意IP清单,,\n单位,域名,恶意地址\n某局,gov.example,45.33.10.7\n", "45.33.10.7")
-	reads(t, "# most attacks\nStart\tEnd\tNetmask\tAttacks\tName\tCountry\temail\n45.33.10.0\t45.33.10.255\t24\t3000\tHost\tUS\tabuse@example.com\n", "45.33.10.0/24")
+	reads(t,
+		"# most attacks\nStart\tEnd\tNetmask\tAttacks\tName\tCountry\temail\n45.33.10.0\t45.33.10.255\t24\t3000\tHost\tUS\tabuse@example.com\n",
+		"45.33.10.0/24")
 	reads(t, "email,domain\nabuse@example.com,bad.top\n", "bad.top")
 	reads(t, "IP地址,子网掩码\n45.33.10.0,255.255.255.0\n", "45.33.10.0/24")
 	reads(t, "类型,情报值\n恶意IP,45.33.30.2\n恶意域名,bad.top\nC2地址,45.33.30.3:443\n木马,b.top\n文件MD5,"+digest+"\n", "45.33.30.2 bad.top 45.33.30.3:443 b.top "+digest)
@@ -186,7 +188,9 @@ func TestTheRightColumnIsTaken(t *testing.T) {
 
 func TestDatesWithoutAZoneAreChinas(t *testing.T) {
 	midnight := time.Date(2026, 1, 4, 16, 0, 0, 0, time.UTC)
-	for _, date := range []string{"2026-01-05", "2026.1.5", "2026-1-5", "46027", "2026年1月5日", "2026/1/5 0:00", "20260105", "2026-01-05T00:00:00", "2026-01-04T16:00:00Z", "1767542400"} {
+	for _, date := range []string{
+		"2026-01-05", "2026.1.5", "2026-1-5", "46027", "2026年1月5日", "2026/1/5 0:00", "20260105", "2026-01-05T00:00:00", "2026-01-04T16:00:00Z", "1767542400",
+	} {
 		if c, _ := mustRead(t, []byte("情报值,失效时间\n45.33.40.1,"+date)); len(c.Objects) != 1 || !c.Objects[0].Time("valid_until").Equal(midnight) {
 			t.Errorf("%s: %v", date, c.Objects)
 		}
@@ -220,13 +224,19 @@ func TestSharingMarksHoldValuesBack(t *testing.T) {
 		}
 	}
 	misp := func(tag string) string {
-		return `{"Event":{"info":"a","Tag":[{"name":"` + tag + `"}],"Attribute":[{"type":"domain","value":"bad.top","to_ids":true,"Tag":[{"name":"tlp:green"}]}]}}`
+		return `{"Event":{"info":"a","Tag":[{"name":"` + tag +
+			`"}],"Attribute":[{"type":"domain","value":"bad.top","to_ids":true,"Tag":[{"name":"tlp:green"}]}]}}`
 	}
-	for _, mark := range []string{"TLP:RED", "TLP：RED", "TLP RED", "tlp-red", "ＴＬＰ：ＲＥＤ", "TLP2.0:RED", "TLP:红", "TLP:PURPLE", "红色", "内部", "不得共享", "禁止外传", "机密"} {
+	for _, mark := range []string{
+		"TLP:RED", "TLP：RED", "TLP RED", "tlp-red", "ＴＬＰ：ＲＥＤ", "TLP2.0:RED", "TLP:红", "TLP:PURPLE", "红色", "内部", "不得共享", "禁止外传", "机密",
+	} {
 		for _, text := range []string{
 			"value,tlp\nbad.top," + mark, "情报值,密级\nbad.top," + mark, "value,tags\nbad.top,apt;" + mark, "情报值,备注\nbad.top," + mark,
 			"value,tlp\nbad.top," + mark + "\na.top,\nbad.top,green", "bad.top（" + mark + "）", "bad.top," + mark + "\na.top,x",
-			stixWith(`"labels":["`+mark+`"]`, ""), stixWith("REF", `"definition":{"tlp":"`+mark+`"}`), stixWith("REF", `"definition":{"statement":"`+mark+`"}`), misp(mark),
+			stixWith(`"labels":["`+mark+`"]`, ""),
+			stixWith("REF", `"definition":{"tlp":"`+mark+`"}`),
+			stixWith("REF", `"definition":{"statement":"`+mark+`"}`),
+			misp(mark),
 			`{"indicators":[{"id":"indicator-01","value":"bad.top","handling":"` + mark + `"}]}`,
 		} {
 			f(text, true)
@@ -239,7 +249,8 @@ func TestSharingMarksHoldValuesBack(t *testing.T) {
 		f(text, true)
 	}
 	for _, text := range []string{
-		"value,tlp\nbad.top,TLP：GREEN", "value,tlp\nbad.top,绿色", "value,tlp\nbad.top,公开", "value,tlp\nbad.top,-", "value,是否共享\nbad.top,是", "value,是否涉密\nbad.top,否",
+		"value,tlp\nbad.top,TLP：GREEN", "value,tlp\nbad.top,绿色", "value,tlp\nbad.top,公开",
+		"value,tlp\nbad.top,-", "value,是否共享\nbad.top,是", "value,是否涉密\nbad.top,否",
 		"value,tags\nbad.top,内部扫描;RedLine;TLPLoader", "value,tlp\nbad.top,\n45.33,TLP:RED", "# TLP:CLEAR\nbad.top", "bad.top（TLP: green）", misp("tlp:amber"),
 		stixWith("REF", `"definition":{"statement":"Copyright 2026"}`), stixWith("REF", `"name":"TLP:GREEN"`),
 	} {

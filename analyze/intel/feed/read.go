@@ -17,7 +17,8 @@ import (
 )
 
 // ErrUnknown is the error for a file in none of the formats.
-var ErrUnknown = errors.New("not STIX 2, MISP or GB/T 36643 in JSON, nor a table with a known header, nor a list of values")
+var ErrUnknown = errors.New(
+	"not STIX 2, MISP or GB/T 36643 in JSON, nor a table with a known header, nor a list of values")
 
 // ErrNothingRead is the error of ReadFile for a file of which no row or object could be read.
 var ErrNothingRead = errors.New("no indicator could be read")
@@ -59,7 +60,9 @@ func (r *Reading) FirstFault() string {
 	if len(r.Losses) == 0 {
 		return ""
 	}
-	l := r.Losses[max(0, slices.IndexFunc(r.Losses, func(l document.Loss) bool { return l.Example != "" && l.Why != document.NotRead }))]
+	l := r.Losses[max(0, slices.IndexFunc(r.Losses, func(l document.Loss) bool {
+		return l.Example != "" && l.Why != document.NotRead
+	}))]
 	return fmt.Sprintf("%s: %s (%.80q)", l.What, l.Why, l.Example)
 }
 
@@ -109,9 +112,11 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 // of its text.
 func checkSize(text []byte) error {
 	start := bytes.TrimSpace(text)
-	if isJSON := bytes.HasPrefix(start, []byte("{")) || bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{")); !isJSON {
+	if isJSON := bytes.HasPrefix(start, []byte("{")) ||
+		bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{")); !isJSON {
 		if flat.TooLong(text) {
-			return fmt.Errorf("%w: more than %d rows or values; take them in parts", document.ErrTooLarge, threat.ObjectsMax)
+			return fmt.Errorf("%w: more than %d rows or values; take them in parts", document.ErrTooLarge,
+				threat.ObjectsMax)
 		}
 		return nil
 	}
@@ -143,7 +148,8 @@ func checkSize(text []byte) error {
 	if limit := document.Foreign().Values; commas > limit {
 		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, limit)
 	}
-	if len(text) > 30*threat.ObjectsMax && max(bytes.Count(text, []byte(`"pattern"`)), bytes.Count(text, []byte(`"to_ids"`))) > threat.ObjectsMax {
+	if len(text) > 30*threat.ObjectsMax &&
+		max(bytes.Count(text, []byte(`"pattern"`)), bytes.Count(text, []byte(`"to_ids"`))) > threat.ObjectsMax {
 		return threat.ErrTooMany
 	}
 	return nil
@@ -166,7 +172,8 @@ func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
 		r.Table = file.Summary
 		return fmt.Errorf("%w; if it is a table, name the column of indicators with --column HEADING=value", ErrUnknown)
 	case len(rows.Faults) > 0:
-		return fmt.Errorf("%w: %s: %.80q: %s", ErrUnknown, rows.Faults[0].Place, rows.Faults[0].Value, rows.Faults[0].Text)
+		return fmt.Errorf("%w: %s: %.80q: %s", ErrUnknown, rows.Faults[0].Place, rows.Faults[0].Value,
+			rows.Faults[0].Text)
 	default:
 		return ErrUnknown
 	}

@@ -38,8 +38,14 @@ func Fields() []table.Field {
 		return table.Field{Name: all[0], ZH: zh, Aliases: all[1:], Required: names == valueColumns, Example: example}
 	}
 	return []table.Field{
-		field(valueColumns, "情报值", "bad.example"), field(typeColumns, "类型", "domain"), field(nameColumns, "名称", "C2"), field(descriptionColumns, "备注", ""),
-		field(severityColumns, "威胁等级", "high"), field(confidenceColumns, "置信度", "80"), field(sourceColumns, "来源", ""), field(tagColumns, "标签", ""),
+		field(valueColumns, "情报值", "bad.example"),
+		field(typeColumns, "类型", "domain"),
+		field(nameColumns, "名称", "C2"),
+		field(descriptionColumns, "备注", ""),
+		field(severityColumns, "威胁等级", "high"),
+		field(confidenceColumns, "置信度", "80"),
+		field(sourceColumns, "来源", ""),
+		field(tagColumns, "标签", ""),
 		field(markColumns, "共享范围", "TLP:GREEN"), field(fromColumns, "发现时间", ""), field(untilColumns, "失效时间", ""),
 	}
 }
@@ -78,7 +84,8 @@ func headingLabel(heading string) label {
 func IsHeader(h document.Header) bool {
 	return len(h) <= table.ColumnsMax && !slices.ContainsFunc(h, func(cell string) bool {
 		_, ok := threat.ParseObservable("", cell)
-		return ok && isASCII(cell) || mistyped.MatchString(cell) || strings.HasSuffix(cell, "如下") || strings.HasSuffix(cell, "。")
+		return ok && isASCII(cell) || mistyped.MatchString(cell) || strings.HasSuffix(cell, "如下") ||
+			strings.HasSuffix(cell, "。")
 	}) && len(planOf(h).values) > 0
 }
 
@@ -107,7 +114,8 @@ func planOf(h document.Header) *columnPlan {
 		}
 	}
 	for _, heading := range h {
-		if matchesHeading(heading, "data|content|内容") && (p.typed || hasHeading(h, typeColumns)) && !slices.ContainsFunc(h, isHostileHost) {
+		if matchesHeading(heading, "data|content|内容") && (p.typed || hasHeading(h, typeColumns)) &&
+			!slices.ContainsFunc(h, isHostileHost) {
 			p.values = append(p.values, valueSource{heading: heading, fallback: true})
 			p.typed = true
 		}
@@ -150,9 +158,10 @@ func (p *columnPlan) selectByKind() {
 			p.values = append(p.values, valueSource{heading, l, true})
 		}
 	}
-	if p.values == nil && mail != nil && !slices.ContainsFunc(h[:slices.Index(h, mail[0].heading)], func(heading string) bool {
-		return heading != "" && !matchesHeading(heading, "序号|编号|no|id|"+fromColumns)
-	}) {
+	if p.values == nil && mail != nil &&
+		!slices.ContainsFunc(h[:slices.Index(h, mail[0].heading)], func(heading string) bool {
+			return heading != "" && !matchesHeading(heading, "序号|编号|no|id|"+fromColumns)
+		}) {
 		p.values = mail[:1]
 	}
 }

@@ -27,8 +27,9 @@ type label struct {
 
 const (
 	hostileNouns = `攻击来?[源者方]|封禁|封堵|拉黑|阻断|黑名单|矿池|[暗黑]链|回连|外联|c2|c&c|cc|iocs?|失陷指标|威胁指标|attackers?|block(?:ed|list)?|blacklist`
-	hostileWords = hostileNouns + `|恶意|攻击|钓鱼|诈骗|涉诈|博彩|木马|远控|样本|可疑|高危|威胁|仿冒|挖矿|放马|扫描源?|控制端|僵尸网络|关联|malicious|malware|phishing|suspicious`
-	digestWords  = `(?:文件|file.?)?(md5|sha-?(?:1|256|512)|sm3)(?:值|.?hash|哈希值?)?`
+	hostileWords = hostileNouns +
+		`|恶意|攻击|钓鱼|诈骗|涉诈|博彩|木马|远控|样本|可疑|高危|威胁|仿冒|挖矿|放马|扫描源?|控制端|僵尸网络|关联|malicious|malware|phishing|suspicious`
+	digestWords = `(?:文件|file.?)?(md5|sha-?(?:1|256|512)|sm3)(?:值|.?hash|哈希值?)?`
 )
 
 var (
@@ -61,7 +62,8 @@ func labelOf(text string) label {
 	}
 	bystanderMatches := bystanderWords.FindAllStringIndex(original, -1)
 	switch {
-	case bystanderMatches != nil && (hostileMatch == nil || bystanderMatches[len(bystanderMatches)-1][1] > hostileMatch[0]):
+	case bystanderMatches != nil &&
+		(hostileMatch == nil || bystanderMatches[len(bystanderMatches)-1][1] > hostileMatch[0]):
 		return label{bystander, kind}
 	case hostileMatch != nil:
 		return label{hostile, kind}
@@ -81,7 +83,9 @@ func cutKind(text string) (before, kind string, named bool) {
 		if m := digestName.FindStringSubmatch(end); m != nil {
 			return text[:at], m[1], true
 		}
-		for _, name := range []string{end, strings.TrimSuffix(end, "值"), strings.TrimSuffix(end, "s"), strings.TrimSuffix(end, "地址")} {
+		for _, name := range []string{
+			end, strings.TrimSuffix(end, "值"), strings.TrimSuffix(end, "s"), strings.TrimSuffix(end, "地址"),
+		} {
 			if name != "" && threat.IsKind(name) {
 				return text[:at], name, true
 			}

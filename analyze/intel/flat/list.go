@@ -101,7 +101,8 @@ func (c labelCache) unknownTable(text string) bool {
 			continue
 		}
 		return slices.ContainsFunc([]string{",", "\t", ";"}, func(separator string) bool {
-			return strings.Contains(strings.Trim(above, separator), separator) && strings.Contains(line, separator) && !strings.HasSuffix(above, ":")
+			return strings.Contains(strings.Trim(above, separator), separator) && strings.Contains(line, separator) &&
+				!strings.HasSuffix(above, ":")
 		})
 	}
 	return false
@@ -111,7 +112,8 @@ func (c labelCache) unknownTable(text string) bool {
 func (r *Reader) Titles(text string) {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
-		if line != "" && len(line) <= lineBytesMax && mayMark(line) && (isComment(line[0]) || !r.labels.holdsValue(line)) {
+		if line != "" && len(line) <= lineBytesMax && mayMark(line) &&
+			(isComment(line[0]) || !r.labels.holdsValue(line)) {
 			r.Title(line)
 		}
 	}
@@ -135,9 +137,10 @@ var (
 	// tableRow matches a row of a table with an unknown header: a rank and a name, or an address and its owner.
 	tableRow = regexp.MustCompile(`^\d+,|^[^,\s/]+,[^,.:\d]+(?:,|$)`)
 	// boilerplateLine matches the lines of hosts files and Adblock lists that name no indicator.
-	boilerplateLine = regexp.MustCompile(`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
-	numbered        = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
-	fileHeading     = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
+	boilerplateLine = regexp.MustCompile(
+		`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
+	numbered    = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
+	fileHeading = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
 	// fileName matches file extensions, some of which are also top-level domains.
 	fileName  = regexp.MustCompile(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
 	anyNumber = regexp.MustCompile(`^\d{1,4}[.．]`)
@@ -204,7 +207,8 @@ func (l *listReader) readHeading(line string, p phrase) {
 	own, words := l.labels.of(name), strings.Fields(line)
 	l.files = fileHeading.MatchString(line)
 	switch announces := own.role == neutral || own.role == hostile; {
-	case announces && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"), !announces && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
+	case announces && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"),
+		!announces && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
 		l.skip("line", notValid, line)
 		return
 	case own.role == bystander && len(name) <= longest:
@@ -212,7 +216,9 @@ func (l *listReader) readHeading(line string, p phrase) {
 	case p.sectionLabel.role == hostile, p.sectionLabel.role == neutral && l.section.role != bystander:
 		l.section = p.sectionLabel
 	case p.sectionLabel.role != unnamed, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
-	case isASCII(line) && !strings.Contains(line, " ") && strings.Trim(line, "-=*_,") != "" && !strings.HasSuffix(line, ":"), damaged.MatchString(line):
+	case isASCII(line) && !strings.Contains(line, " ") && strings.Trim(line, "-=*_,") != "" &&
+		!strings.HasSuffix(line, ":"),
+		damaged.MatchString(line):
 		l.skip("line", notValid, line)
 		return
 	}
@@ -240,7 +246,8 @@ func (l *listReader) stripNumber(line, rest string) string {
 		l.prevNumber = n
 		return line
 	}
-	if address := leadingAddress.FindString(normalizeWidth(line)); address != "" { // four numbers are an address, and five a numbered one
+	// four numbers are an address, and five a numbered one
+	if address := leadingAddress.FindString(normalizeWidth(line)); address != "" {
 		if strings.Count(address, ".") != 4 || n != before+1 {
 			return line
 		}
@@ -270,7 +277,8 @@ func splitLine(line string) (text string, fields []string, comment string) {
 		if isComment(line[w[0]]) {
 			return text, fields, line[w[0]:]
 		}
-		if key, _, ok := strings.Cut(line[w[0]:w[1]], "="); ok && slices.Contains([]string{"name", "source", "severity", "confidence", "tlp"}, key) {
+		if key, _, ok := strings.Cut(line[w[0]:w[1]], "="); ok &&
+			slices.Contains([]string{"name", "source", "severity", "confidence", "tlp"}, key) {
 			fields = append(fields, line[w[0]:w[1]])
 		} else {
 			text += line[at:w[1]]

@@ -12,7 +12,8 @@ import (
 
 // Whatever a line is made of, what is taken from it is a value in its normal form.
 func TestAnyLineGivesNormalValues(t *testing.T) {
-	pieces := strings.Split("45.33.10.7|bad.top|http://|hxxp|[.]|.|:|：|/|-|~|,|、|（|）|(|]|[| |\t|1|80|2.|恶意IP|受害|中|#|\"|=|name=|*|@|::1|->|%|\u200b|\xff|;|TLP", "|")
+	pieces := strings.Split("45.33.10.7|bad.top|http://|hxxp|[.]|.|:|：|/|-|~|,|、|（|）|(|]|[| |\t|1|80|2.|恶意IP|受害|中|#|\"|=|name=|*|@|::1|->|%|\u200b|\xff|;|TLP",
+		"|")
 	random := rand.New(rand.NewPCG(25, 1))
 	for range 3000 {
 		var line string

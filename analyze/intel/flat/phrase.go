@@ -86,7 +86,9 @@ func (r *phraseReader) word(text string) {
 	case values != nil && (hasKnownTLD(values[0]) || own.role == neutral):
 		r.value(text, values, own)
 		return
-	case malformedValue.MatchString(text) && r.depth == 0, r.accepting && r.joined && r.depth == 0 && strings.Contains(strings.Trim(text, "."), ".") && !numbering.MatchString(text):
+	case malformedValue.MatchString(text) && r.depth == 0,
+		r.accepting && r.joined && r.depth == 0 && strings.Contains(strings.Trim(text, "."), ".") &&
+			!numbering.MatchString(text):
 		r.broken = append(r.broken, text)
 		return
 	case r.accepting && notHostile.MatchString(strings.ToLower(text)) && r.depth > 0:
@@ -108,9 +110,11 @@ func (r *phraseReader) word(text string) {
 func (r *phraseReader) value(text string, values []threat.Observable, own label) {
 	first, continues := !r.seen, r.words == "" && r.depth == 0 && (r.joined || sameFamily(r.last, values[0]))
 	switch {
-	case own.role == bystander, first && own.role != hostile && (r.section.role == bystander || r.sectionLabel.role == bystander):
+	case own.role == bystander,
+		first && own.role != hostile && (r.section.role == bystander || r.sectionLabel.role == bystander):
 		r.accepting, r.rejected = false, &r.bystanders
-	case own.role == hostile, own.role == neutral && r.rejected != &r.bystanders, first && (r.words == "" && r.sectionLabel.role != bystander || own.kind != ""), r.accepting && continues:
+	case own.role == hostile, own.role == neutral && r.rejected != &r.bystanders,
+		first && (r.words == "" && r.sectionLabel.role != bystander || own.kind != ""), r.accepting && continues:
 		r.accepting, r.rejected = true, nil
 	case r.rejected != nil && continues:
 	case r.depth > 0: // a remark does not end a list

@@ -85,7 +85,8 @@ func (r *Reader) readOutsideTable(f *document.File) {
 		start, _, _ := strings.Cut(skip.Text, " ")
 		starts = append(starts, start)
 		if r.labels.readPhrase(skip.Text, label{}).values != nil {
-			r.collection.Skip(r.losses, "value", "stands outside the table", table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
+			r.collection.Skip(r.losses, "value", "stands outside the table",
+				table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
 		}
 	}
 	for raw := range bytes.Lines(f.Text) {
@@ -144,7 +145,8 @@ func (r *Reader) readTable(root *document.Node) {
 			continue
 		}
 		seed := threat.AnyOf(found...)
-		certificate := row.Has("Listingdate") && len(found) == 1 && found[0].Kind == "sha1" // only this column distinguishes SSLBL's certificates from files
+		// only this column distinguishes SSLBL's certificates from files
+		certificate := row.Has("Listingdate") && len(found) == 1 && found[0].Kind == "sha1"
 		if certificate {
 			certificates++
 			if certificates > certificatesMax {
@@ -228,7 +230,8 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 }
 
 func (r *Reader) isTypeWord(text string) bool {
-	return threat.IsKind(text) && len(text) < 24 || !strings.ContainsAny(text, ".:") && !isHex(text) && r.labels.of(text).role != unnamed
+	return threat.IsKind(text) && len(text) < 24 ||
+		!strings.ContainsAny(text, ".:") && !isHex(text) && r.labels.of(text).role != unnamed
 }
 
 func isBlank(text string) bool {
@@ -238,8 +241,10 @@ func isBlank(text string) bool {
 // emptyRow reports a row without a value. If another column has one, the cells may have shifted.
 func (r *Reader) emptyRow(row *document.Node) {
 	text := rowText(row)
-	alone := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !malformedValue.MatchString(text) // a signature, or a pre-filled row number
-	if alone || strings.Trim(text, "-:=/—, ") == "" {                                                    // or a horizontal rule, as under a Markdown header
+	// a signature, or a pre-filled row number
+	alone := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !malformedValue.MatchString(text)
+	// or a horizontal rule, as under a Markdown header
+	if alone || strings.Trim(text, "-:=/—, ") == "" {
 		r.omit("row", "has no value", text)
 		return
 	}
@@ -279,7 +284,8 @@ func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) p
 		} else if mask := row.Text(maskColumns); mask != "" {
 			text += "/" + strings.TrimPrefix(mask, "/")
 		}
-	} else if mask := row.Peek(maskColumns); mask != "" && parseValue(threat.Network, text+"/"+strings.TrimPrefix(mask, "/")) != nil {
+	} else if mask := row.Peek(maskColumns); mask != "" &&
+		parseValue(threat.Network, text+"/"+strings.TrimPrefix(mask, "/")) != nil {
 		text += "/" + strings.TrimPrefix(row.Text(maskColumns), "/")
 	}
 	p := r.labels.readPhrase(text, l)
@@ -300,7 +306,8 @@ func (r *Reader) readRow(row *document.Node, seed string) threat.Object {
 		o["id"] = "indicator--" + id
 	}
 	until := timeIn(row, untilColumns, threat.China)
-	if text := row.Text(untilColumns); until.IsZero() && !isBlank(text) && !document.Named(text, "永久|永久有效|长期|长期有效|never|permanent|0") {
+	if text := row.Text(untilColumns); until.IsZero() && !isBlank(text) &&
+		!document.Named(text, "永久|永久有效|长期|长期有效|never|permanent|0") {
 		r.skip("expiry", "not a date such as 2026-01-05", text)
 		row.Skip(".")
 		return nil
@@ -319,7 +326,9 @@ func (r *Reader) readRow(row *document.Node, seed string) threat.Object {
 		o.SetInt(threat.Severity, n)
 	}
 	for _, tags := range row.Texts(tagColumns) {
-		for tag := range strings.FieldsFuncSeq(document.UnescapeFormula(tags), func(r rune) bool { return strings.ContainsRune(",;，；、\n", r) }) {
+		for tag := range strings.FieldsFuncSeq(document.UnescapeFormula(tags), func(r rune) bool {
+			return strings.ContainsRune(",;，；、\n", r)
+		}) {
 			o.Label(strings.TrimSpace(tag))
 		}
 	}
@@ -348,14 +357,16 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 			n.Skip(".")
 			yes := document.Named(text, "是|可|可以")
 			no := document.Named(text, "否")
-			if secret := yesForbidsSharing.MatchString(n.Name); yes && !secret && yesAllowsSharing.MatchString(n.Name) || no && secret {
+			if secret := yesForbidsSharing.MatchString(n.Name); yes && !secret &&
+				yesAllowsSharing.MatchString(n.Name) || no && secret {
 				continue
 			}
 			light, _ := threat.ParseMark(text)
 			o.Mark(light, text, r.losses)
 		case document.Named(n.Name, tagColumns):
 			for tag := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" 　|/", r) }) {
-				if !isASCII(tag) && !strings.Contains(strings.ToLower(document.Fold(tag)), "tlp") && !slices.Contains(o.Texts("labels"), tag) {
+				if !isASCII(tag) && !strings.Contains(strings.ToLower(document.Fold(tag)), "tlp") &&
+					!slices.Contains(o.Texts("labels"), tag) {
 					o.Mark(threat.MarkOfTag(tag), tag, r.losses)
 				}
 			}

@@ -77,11 +77,14 @@ func (r *Reader) valueColumn(text []byte) int {
 		}
 	}
 	values := r.valueAt(first, 0)
-	listed := !slices.ContainsFunc(first, func(cell string) bool { return cell != "" && parseValue("", strings.TrimSpace(cell)) == nil })
+	listed := !slices.ContainsFunc(first, func(cell string) bool {
+		return cell != "" && parseValue("", strings.TrimSpace(cell)) == nil
+	})
 	switch {
 	case values == nil, values[0].Kind == threat.URL && (ragged || count == 1): // a URL may have commas of its own
 		return -1
-	case listed && (uneven || count == 1 || len(first) > 2), strings.HasSuffix(values[0].Kind, ":port") && isNumber(first[1]) && (uneven || count == 1):
+	case listed && (uneven || count == 1 || len(first) > 2),
+		strings.HasSuffix(values[0].Kind, ":port") && isNumber(first[1]) && (uneven || count == 1):
 		return -1 // the commas join values or ports, not columns
 	}
 	return 0
@@ -115,7 +118,8 @@ func rows(text []byte) iter.Seq[row] {
 		for line := range bytes.Lines(text) {
 			number++
 			line = bytes.TrimSpace(line)
-			if len(bytes.Trim(line, ",")) > 0 && !isComment(line[0]) && !yield(row{number, string(line), cellsOf(line)}) {
+			if len(bytes.Trim(line, ",")) > 0 && !isComment(line[0]) &&
+				!yield(row{number, string(line), cellsOf(line)}) {
 				return
 			}
 		}

@@ -58,7 +58,8 @@ func (r *Reader) isCleared(row *document.Node) bool {
 			words = "是|误报"
 		case heading == "是否恶意":
 			words = "否|非恶意"
-		case strings.Contains(heading, "判"), strings.HasSuffix(heading, "结论"): // in a status column, 正常 may mean that the entry is active
+		case strings.Contains(heading, "判"), strings.HasSuffix(heading, "结论"):
+			// in a status column, 正常 may mean that the entry is active
 			words += "|正常|安全"
 		}
 		if document.Named(document.Fold(n.Peek(".")), words) {

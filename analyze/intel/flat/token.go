@@ -29,7 +29,8 @@ const ipv4 = `\d{1,3}(?:\.\d{1,3}){3}`
 var (
 	spacedRange = regexp.MustCompile(`(` + ipv4 + `)(?: *[-~—–至]+ *(` + ipv4 + `)|[~—–至]+(\d{1,3})\b)`)
 	spacedMask  = regexp.MustCompile(`(` + ipv4 + `) +(?:/ *)?(255\.\d{1,3}\.\d{1,3}\.\d{1,3})`)
-	urlStart    = regexp.MustCompile(`^(?:[A-Za-z]+://|(?:[\w-]+\.)+[A-Za-z][\w-]*(?::\d*)?/|` + ipv4 + `(?::\d*)?/[^\d\s])`)
+	urlStart    = regexp.MustCompile(`^(?:[A-Za-z]+://|(?:[\w-]+\.)+[A-Za-z][\w-]*(?::\d*)?/|` + ipv4 +
+		`(?::\d*)?/[^\d\s])`)
 	nextURL     = regexp.MustCompile(`^[^?]*?([,;|])[A-Za-z]+://`)
 	urlRemark   = regexp.MustCompile(`(?:（|\([^)]*\p{Han})`)
 	fileEnding  = regexp.MustCompile(`[）)][\w-]*\.\w{1,5}$`)
@@ -60,7 +61,8 @@ func normalizeWidth(text string) string {
 }
 
 func inValue(r rune) bool {
-	return r < utf8.RuneSelf && strings.IndexByte("._:/@*|~%+=&^$-", byte(r)) >= 0 || unicode.IsDigit(r) || unicode.IsLetter(r) && !unicode.Is(unicode.Han, r)
+	return r < utf8.RuneSelf && strings.IndexByte("._:/@*|~%+=&^$-", byte(r)) >= 0 || unicode.IsDigit(r) ||
+		unicode.IsLetter(r) && !unicode.Is(unicode.Han, r)
 }
 
 // tokens splits a line of a notice, or a cell, into words, values and punctuation.
@@ -82,7 +84,8 @@ func tokens(text string) (all []token) {
 		case r == ':' && !strings.HasPrefix(text, "::"):
 		case unicode.Is(unicode.Han, r):
 			size = runLength(text, func(r rune) bool { return unicode.Is(unicode.Han, r) })
-			if strings.HasPrefix(text[size:], ".") && len(text) > size+1 && unicode.IsLetter(rune(text[size+1])) && text[size+1] < utf8.RuneSelf {
+			if strings.HasPrefix(text[size:], ".") && len(text) > size+1 && unicode.IsLetter(rune(text[size+1])) &&
+				text[size+1] < utf8.RuneSelf {
 				size += runLength(text[size:], inValue) // a name in Chinese
 			}
 			all = append(all, token{plain, text[:size]})

@@ -20,9 +20,11 @@ var (
 	portsOrPath = regexp.MustCompile(`^[^/]+:\d+(?:/(?:22|80|443|3389|8080|8443))+$`)
 	// malformedValue matches text that was meant as a value: a mistyped address or digest, a URL, or a name with a
 	// stray character.
-	malformedValue = regexp.MustCompile(`^\d{1,3}\.\d{1,3}\.[\d*xX]|^[0-9A-Za-z]{24,}$|://|^[0-9a-fA-F]{1,4}:[0-9a-fA-F]*:[0-9a-fA-F]*:`)
+	malformedValue = regexp.MustCompile(
+		`^\d{1,3}\.\d{1,3}\.[\d*xX]|^[0-9A-Za-z]{24,}$|://|^[0-9a-fA-F]{1,4}:[0-9a-fA-F]*:[0-9a-fA-F]*:`)
 	// fileEndings are file extensions that are not top-level domains, so a name with one is a file name.
-	fileEndings = strings.Fields("exe dll sys bat vbs ps1 lnk scr msi jar apk elf bin dat tmp doc docx docm xls xlsx xlsm ppt pptx pdf rtf txt csv rar gz js jsp php asp aspx htm html")
+	fileEndings = strings.Fields("exe dll sys bat vbs ps1 lnk scr msi jar apk elf bin dat tmp doc docx docm xls xlsx xlsm ppt pptx " +
+		"pdf rtf txt csv rar gz js jsp php asp aspx htm html")
 	// privateEndings are top-level names that are used without being delegated.
 	privateEndings = strings.Fields("example test invalid local lan internal onion bit")
 )
@@ -46,7 +48,8 @@ func parseValue(kind, word string) []threat.Observable {
 		x, ok = threat.ParseObservable("", word)
 		ok = ok && x.Host() != "" && threat.IsKind(kind) && !isDigest(kind)
 	}
-	if !ok || x.Kind == threat.Domain && slices.Contains(fileEndings, lastLabel(x.Value)) || !isASCII(word) && x.Kind != threat.URL && !hasKnownTLD(x) {
+	if !ok || x.Kind == threat.Domain && slices.Contains(fileEndings, lastLabel(x.Value)) ||
+		!isASCII(word) && x.Kind != threat.URL && !hasKnownTLD(x) {
 		return nil
 	}
 	return []threat.Observable{x}
@@ -69,13 +72,18 @@ func isASCII(s string) bool {
 
 // isBare reports whether text is a single value that needs no tokenizing, as nearly every line of a feed is.
 func isBare(text string) bool {
-	if strings.Contains(text, "://") && isASCII(text) && !strings.ContainsAny(text, " \t\n\"") { // a URL may have commas and brackets of its own
-		return !nextURL.MatchString(text) && !strings.HasSuffix(text, ",") && !strings.HasSuffix(text, ";") && urlStart.MatchString(text)
+	// a URL may have commas and brackets of its own
+	if strings.Contains(text, "://") && isASCII(text) && !strings.ContainsAny(text, " \t\n\"") {
+		return !nextURL.MatchString(text) && !strings.HasSuffix(text, ",") && !strings.HasSuffix(text, ";") &&
+			urlStart.MatchString(text)
 	}
-	return !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf || unicode.IsSpace(r) || strings.ContainsRune(`,;"|(`, r) })
+	return !strings.ContainsFunc(text, func(r rune) bool {
+		return r >= utf8.RuneSelf || unicode.IsSpace(r) || strings.ContainsRune(`,;"|(`, r)
+	})
 }
 
-// parseRange gives the networks that cover a range of addresses, written 1.2.3.4-1.2.3.9, 1.2.3.4-9 or 1.2.3.*; nil for anything else.
+// parseRange gives the networks that cover a range of addresses, written 1.2.3.4-1.2.3.9, 1.2.3.4-9 or 1.2.3.*; nil for
+// anything else.
 func parseRange(word string) []threat.Observable {
 	if m := wildcard.FindStringSubmatch(word); m != nil && m[2] == "" {
 		word = m[1] + ".0.0-" + m[1] + ".255.255"

@@ -33,8 +33,19 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 		}
 		values, _ := o.Observables()
 		rest := []string{
-			o.Text("name"), o.Text("description"), o.Text(threat.Severity), o.Text("confidence"), c.SourceOf(o), strings.Join(o.Texts("labels"), ";"), c.TLP(o),
-			localTime(o, "valid_from"), localTime(o, "valid_until"), strconv.FormatBool(o.Bool("revoked")), localTime(o, "created"), localTime(o, "modified"), o.ID(),
+			o.Text("name"),
+			o.Text("description"),
+			o.Text(threat.Severity),
+			o.Text("confidence"),
+			c.SourceOf(o),
+			strings.Join(o.Texts("labels"), ";"),
+			c.TLP(o),
+			localTime(o, "valid_from"),
+			localTime(o, "valid_until"),
+			strconv.FormatBool(o.Bool("revoked")),
+			localTime(o, "created"),
+			localTime(o, "modified"),
+			o.ID(),
 		}
 		for _, x := range values {
 			row := append([]string{x.Kind, x.Value}, rest...)
@@ -81,7 +92,8 @@ func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *docume
 				continue
 			}
 			line := x.Kind + " " + strings.ReplaceAll(x.Value, `"`, "%22") + fields + "\n"
-			if _, problems := intel.Parse("", line); problems != nil { // one invalid line would get the whole list rejected
+			// one invalid line would get the whole list rejected
+			if _, problems := intel.Parse("", line); problems != nil {
 				losses.Add(x.Kind, "does not fit a list; a node's library keeps it", x.Value)
 				continue
 			}
@@ -141,7 +153,8 @@ func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losse
 
 // handledProperties are the properties that a list carries or acts on, or that are only STIX boilerplate.
 var handledProperties = []string{
-	"name", threat.Severity, "confidence", threat.Source, "created_by_ref", "pattern", "pattern_type", "valid_from", "valid_until", "revoked",
+	"name", threat.Severity, "confidence", threat.Source, "created_by_ref",
+	"pattern", "pattern_type", "valid_from", "valid_until", "revoked",
 	"type", "id", "spec_version", "created", "modified",
 }
 
@@ -153,9 +166,13 @@ func listFields(c *threat.Collection, o threat.Object) string {
 	if n, ok := threat.ParseConfidence(o.Text("confidence")); ok {
 		fmt.Fprintf(&b, " confidence=%d", n)
 	}
-	for _, field := range [][2]string{{"name", cmp.Or(o.Text("name"), o.Text("description"))}, {"source", c.SourceOf(o)}} {
+	for _, field := range [][2]string{
+		{"name", cmp.Or(o.Text("name"), o.Text("description"))}, {"source", c.SourceOf(o)},
+	} {
 		// The list format has no escapes, so a line break in a name would inject a line that bypasses the guard.
-		words := strings.FieldsFunc(threat.Brief(field[1]), func(r rune) bool { return r == '"' || r == ' ' || !unicode.IsPrint(r) })
+		words := strings.FieldsFunc(threat.Brief(field[1]), func(r rune) bool {
+			return r == '"' || r == ' ' || !unicode.IsPrint(r)
+		})
 		if len(words) > 0 {
 			b.WriteString(" " + field[0] + `="` + strings.Join(words, " ") + `"`)
 		}

@@ -22,7 +22,12 @@ var components = []component{
 	{"indicator", "indicators", "攻击指标", []string{"indicator"}},
 	{"incident", "incidents", "安全事件", []string{"incident"}},
 	{"campaign", "campaigns", "攻击活动", []string{"campaign"}},
-	{"ttp", "ttps", "attack method|attack methods|攻击方法", []string{"attack-pattern", "malware", "tool", "infrastructure"}},
+	{
+		"ttp",
+		"ttps",
+		"attack method|attack methods|攻击方法",
+		[]string{"attack-pattern", "malware", "tool", "infrastructure"},
+	},
 	{"coa", "courses_of_action", "course of action|coas|应对措施", []string{"course-of-action"}},
 	{"threatactor", "threat_actors", "威胁主体", []string{"threat-actor", "intrusion-set"}},
 	{"exploittarget", "exploit_targets", "attack target|攻击目标", []string{"vulnerability"}},
@@ -55,7 +60,8 @@ const (
 	percent
 )
 
-// fields are those that the standard and the model share. The first name is the one written; %s is the type of the object.
+// fields are those that the standard and the model share. The first name is the one written; %s is the type of the
+// object.
 var fields = []struct {
 	names, property string
 	shape           fieldType

@@ -112,7 +112,8 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 	extension := objectOf(n.First("extension"))
 	id := n.Text(idPaths)
 	e.readObservables(kind, c, losses)
-	e.object = threat.New(kind.types[0], cmp.Or(id, n.Peek("title|名称")+n.Peek("description|描述")+threat.AnyOf(e.observables...)))
+	e.object = threat.New(kind.types[0],
+		cmp.Or(id, n.Peek("title|名称")+n.Peek("description|描述")+threat.AnyOf(e.observables...)))
 	o := e.object
 	if extension == nil {
 		o.Set(customPrefix+"id", id)
@@ -125,7 +126,9 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 		case texts:
 			o.Append(property, n.Texts(f.names)...)
 		case timestamp:
-			t, _ := document.Take(n, f.names, func(s string) (time.Time, bool) { return threat.ParseTime(s, threat.China) })
+			t, _ := document.Take(n, f.names, func(s string) (time.Time, bool) {
+				return threat.ParseTime(s, threat.China)
+			})
 			o.SetTime(property, t)
 		case percent:
 			if value, ok := document.Take(n, f.names, threat.ParseConfidence); ok {

@@ -24,7 +24,12 @@ func Write(c *threat.Collection) any {
 			delete(rest, "source_ref")
 			delete(rest, "target_ref")
 			list = "relations"
-			out = threat.Object{"source_idref": idOf(source), "target_idref": idOf(target), "relationship": o.Text("relationship_type"), "extension": rest}
+			out = threat.Object{
+				"source_idref": idOf(source),
+				"target_idref": idOf(target),
+				"relationship": o.Text("relationship_type"),
+				"extension":    rest,
+			}
 		}
 		lists[list] = append(lists[list], out)
 	}
@@ -52,7 +57,9 @@ func writeComponent(o threat.Object) threat.Object {
 		case text:
 			out.Set(name, strings.TrimSpace(o.Text(property)))
 		case texts:
-			out.Append(name, slices.DeleteFunc(o.Texts(property), func(s string) bool { return s == "" || s != strings.TrimSpace(s) })...)
+			out.Append(name, slices.DeleteFunc(o.Texts(property), func(s string) bool {
+				return s == "" || s != strings.TrimSpace(s)
+			})...)
 		case timestamp:
 			out.SetTime(name, o.Time(property))
 		case percent:
@@ -74,7 +81,12 @@ func writeComponent(o threat.Object) threat.Object {
 		}
 	}
 	if x, ok := threat.ParseObservable(o.Type(), o.Text("value")); ok {
-		out["object"] = []threat.Object{{"relationship": "or", "value": []threat.Object{{"constraint": "equal", "object_type": x.Kind, "value": x.Value}}}}
+		out["object"] = []threat.Object{
+			{
+				"relationship": "or",
+				"value":        []threat.Object{{"constraint": "equal", "object_type": x.Kind, "value": x.Value}},
+			},
+		}
 	} else if kept, ok := o[customPrefix+"fields"].(map[string]any); ok {
 		if object, ok := kept["object"].([]any); ok {
 			out["object"] = object

@@ -52,7 +52,8 @@ func (g generator) ipv4() string {
 
 // ipv6 returns an address in one of the blocks from which the regional registries allocate.
 func (g generator) ipv6() string {
-	return netip.MustParseAddr(g.pick("240", "260", "280", "2a0", "2c0") + g.hex(1) + ":" + g.hex(4) + ":" + g.hex(4) + "::" + g.hex(4)).String()
+	return netip.MustParseAddr(g.pick("240", "260", "280", "2a0", "2c0") + g.hex(1) + ":" + g.hex(4) + ":" + g.hex(4) +
+		"::" + g.hex(4)).String()
 }
 
 // Listed reports whether the value is on a warning list.
@@ -84,7 +85,8 @@ func (g *Guard) CheckLists() error {
 			}
 		}
 		if held >= listProbes/broadDivisor {
-			return fmt.Errorf("the warning list is too broad: it would hold back about %d%% of all %s", 100*held/listProbes, k.name)
+			return fmt.Errorf("the warning list is too broad: it would hold back about %d%% of all %s",
+				100*held/listProbes, k.name)
 		}
 	}
 	return nil
@@ -119,7 +121,9 @@ func broadObservation(e pattern.Observation) bool {
 	if err != nil { // a pattern that does not compile is never evaluated
 		return false
 	}
-	for _, has := range []func(path string) bool{func(string) bool { return true }, isFlowProperty, func(string) bool { return false }} {
+	for _, has := range []func(path string) bool{
+		func(string) bool { return true }, isFlowProperty, func(string) bool { return false },
+	} {
 		fits := 0
 		for range patternProbes {
 			o.has, o.drawn = has, map[int][]string{}
@@ -135,7 +139,9 @@ func broadObservation(e pattern.Observation) bool {
 }
 
 func isFlowProperty(path string) bool {
-	return strings.HasPrefix(path, "ipv") || strings.HasPrefix(path, "network-traffic:") && !strings.Contains(path, "extensions") && !strings.Contains(path, ":x_")
+	return strings.HasPrefix(path, "ipv") ||
+		strings.HasPrefix(path, "network-traffic:") && !strings.Contains(path, "extensions") &&
+			!strings.Contains(path, ":x_")
 }
 
 // randomEvent is a random event that has all properties, only those of a flow, or none.

@@ -36,15 +36,26 @@ func TestBroadWarningListsAreRefused(t *testing.T) {
 func TestBroadPatterns(t *testing.T) {
 	for want, texts := range map[bool][]string{
 		true: {
-			"[url:value LIKE '%']", "[domain-name:value MATCHES '.']", "[domain-name:value LIKE '%.cn']", "[network-traffic:dst_port > 0]", "[network-traffic:dst_port = 443]",
+			"[url:value LIKE '%']",
+			"[domain-name:value MATCHES '.']",
+			"[domain-name:value LIKE '%.cn']",
+			"[network-traffic:dst_port > 0]",
+			"[network-traffic:dst_port = 443]",
 			"[ipv4-addr:value != '203.0.113.7']", "[ipv4-addr:value NOT ISSUBSET '203.0.113.0/24']", "[EXISTS process:name]", "[NOT EXISTS file:name]",
 			"[file:name = 'x' OR network-traffic:protocols[*] = 'tcp']", "[network-traffic:src_port >= 0 AND NOT EXISTS file:name]",
-			"[mac-addr:value LIKE '%:%']", "[process:name LIKE '%.exe']", "[network-traffic:src_ref.value LIKE '10.%']", "[x509-certificate:subject LIKE '%CN=%']",
+			"[mac-addr:value LIKE '%:%']",
+			"[process:name LIKE '%.exe']",
+			"[network-traffic:src_ref.value LIKE '10.%']",
+			"[x509-certificate:subject LIKE '%CN=%']",
 			"[file:name = 'x'] OR [file:size >= 0]", "([url:value LIKE 'http%'] FOLLOWEDBY [url:value LIKE '%/%']) WITHIN 5 SECONDS",
 		},
 		false: {
-			"[url:value LIKE '%/gate.php%']", "[network-traffic:dst_port = 4444]", "[domain-name:value MATCHES '^[a-z]{12}[.]top$']", "[file:name LIKE '%.locky']",
-			"[network-traffic:dst_port = 443 AND network-traffic:dst_ref.value = '203.0.113.7']", "[network-traffic:dst_port = 80] FOLLOWEDBY [process:name = 'mimikatz.exe']",
+			"[url:value LIKE '%/gate.php%']",
+			"[network-traffic:dst_port = 4444]",
+			"[domain-name:value MATCHES '^[a-z]{12}[.]top$']",
+			"[file:name LIKE '%.locky']",
+			"[network-traffic:dst_port = 443 AND network-traffic:dst_ref.value = '203.0.113.7']",
+			"[network-traffic:dst_port = 80] FOLLOWEDBY [process:name = 'mimikatz.exe']",
 			"[x509-certificate:hashes.'SHA-1' = '0123456789abcdef0123456789abcdef01234567']", "[process:command_line MATCHES 'powershell.* -enc ']",
 		},
 	} {

@@ -31,15 +31,17 @@ const (
 )
 
 var (
-	reserved = mustNetworks("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/64", "fe80::/10", "ff00::/8")
-	private  = mustNetworks("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7")
+	reserved = mustNetworks("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/64", "fe80::/10",
+		"ff00::/8")
+	private = mustNetworks("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7")
 )
 
 // emptyFileDigests are the MD5, SHA-1, SHA-256 and SM3 of an empty file, which sandboxes put into feeds when a download
 // fails.
 var emptyFileDigests = []string{
 	"d41d8cd98f00b204e9800998ecf8427e", "da39a3ee5e6b4b0d3255bfef95601890afd80709",
-	"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "1ab21d8355cfa17f8e61194831e81a8f22bec8c728fefb747ed035eb5082aa2b",
+	"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
+	"1ab21d8355cfa17f8e61194831e81a8f22bec8c728fefb747ed035eb5082aa2b",
 }
 
 // Own protects an address, a network, or a domain with all its subdomains.
@@ -67,7 +69,8 @@ func (g *Guard) Own(value string) error {
 // public suffix, which would also protect third parties.
 func (g *Guard) OwnHost(value string) {
 	x, _ := threat.ParseObservable("", value)
-	if _, numeric := parseNetwork(x.Host()); x.Kind != threat.Network && (numeric || publicSuffix(x.Host()) != x.Host()) {
+	if _, numeric := parseNetwork(x.Host()); x.Kind != threat.Network &&
+		(numeric || publicSuffix(x.Host()) != x.Host()) {
 		_ = g.Own(value) // the only error is a missing host, which is excluded above
 	}
 }

@@ -9,7 +9,8 @@ import (
 )
 
 var lists = []string{
-	`{"name":"popular","type":"hostname","list":["github.com","duckdns.org"]}`, `{"name":"resolvers","type":"cidr","list":["8.8.8.8","9.9.9.0/24","9.9.0.0/16"]}`,
+	`{"name":"popular","type":"hostname","list":["github.com","duckdns.org"]}`,
+	`{"name":"resolvers","type":"cidr","list":["8.8.8.8","9.9.9.0/24","9.9.0.0/16"]}`,
 	`{"name":"exact","type":"string","list":["Exact.example"]}`, `{"name":"parts","type":"substring","list":["sandbox"]}`,
 	`{"name":"forms","type":"regex","list":["/^abuse\\@.*$/i"]}`, "partner.example # ours too\n",
 }
@@ -38,7 +39,12 @@ func TestWhatIsHeldBack(t *testing.T) {
 			}
 		}
 	}
-	for _, bad := range []string{`{"type":"regex","list":["(?=a)"]}`, `{"type":"new","list":["a"]}`, `{"a":1}`, `{"type":"regex","list":["(abcdefghij){1000}"]}`} {
+	for _, bad := range []string{
+		`{"type":"regex","list":["(?=a)"]}`,
+		`{"type":"new","list":["a"]}`,
+		`{"a":1}`,
+		`{"type":"regex","list":["(abcdefghij){1000}"]}`,
+	} {
 		if g.Read("", strings.NewReader(bad)) == nil {
 			t.Errorf("%s was taken", bad)
 		}

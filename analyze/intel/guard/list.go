@@ -51,7 +51,11 @@ func (g *Guard) Read(name string, r io.Reader) error {
 	} else if !file.Root.Has("list") {
 		return errors.New(`not a warning list: it has no "list"`)
 	}
-	l := &list{name: cmp.Or(file.Root.Text("name"), name), matchSubdomains: kind == "hostname", values: map[string]bool{}}
+	l := &list{
+		name:            cmp.Or(file.Root.Text("name"), name),
+		matchSubdomains: kind == "hostname",
+		values:          map[string]bool{},
+	}
 	for _, entry := range entries {
 		switch kind {
 		case "string", "hostname", "cidr":
@@ -66,7 +70,8 @@ func (g *Guard) Read(name string, r io.Reader) error {
 			return fmt.Errorf("the type %q is not string, hostname, cidr, substring or regex", kind)
 		}
 		if len(l.substrings) > partsMax || len(l.expressions) > expressionsMax {
-			return fmt.Errorf("%w: more than %d substrings or %d expressions", document.ErrTooLarge, partsMax, expressionsMax)
+			return fmt.Errorf("%w: more than %d substrings or %d expressions", document.ErrTooLarge, partsMax,
+				expressionsMax)
 		}
 	}
 	l.networks = l.networks.sorted()
@@ -114,7 +119,8 @@ func (l *list) hasName(name, stop string) bool {
 
 func (l *list) has(x threat.Observable) bool {
 	value := strings.ToLower(strings.TrimSuffix(x.Value, "/"))
-	if l.values[value] || slices.ContainsFunc(l.substrings, func(part string) bool { return strings.Contains(value, part) }) ||
+	if l.values[value] ||
+		slices.ContainsFunc(l.substrings, func(part string) bool { return strings.Contains(value, part) }) ||
 		slices.ContainsFunc(l.expressions, func(e *regexp.Regexp) bool { return e.MatchString(x.Value) }) {
 		return true
 	}
@@ -127,5 +133,6 @@ func (l *list) has(x threat.Observable) bool {
 	if p, ok := parseNetwork(host); ok {
 		return l.networks.overlaps(p)
 	}
-	return host != "" && (l.values[host] || l.matchSubdomains && l.hasName(host, publicSuffix(host))) // stop at the public suffix: listing duckdns.org does not cover its customers
+	// stop at the public suffix: listing duckdns.org does not cover its customers
+	return host != "" && (l.values[host] || l.matchSubdomains && l.hasName(host, publicSuffix(host)))
 }

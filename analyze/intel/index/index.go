@@ -55,7 +55,8 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 			c := claim.Claim{Value: string(value), Profile: p.Profile}
 			value = []byte(c.LookupValue())
 		case intel.CIDR:
-			if network, err := netip.ParsePrefix(string(value)); err == nil && network.Bits() >= 8 { // package guard rejects wider networks
+			// package guard rejects wider networks
+			if network, err := netip.ParsePrefix(string(value)); err == nil && network.Bits() >= 8 {
 				t.networks, t.Bytes = append(t.networks, network.Masked()), t.Bytes+int(unsafe.Sizeof(network))
 			}
 		case intel.Pattern:
@@ -72,7 +73,8 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 	t.Bytes += len(t.rows) * (int(unsafe.Sizeof(row{})) + 7)
 	for _, p := range t.profiles {
 		t.Bytes += int(unsafe.Sizeof(p))
-		for _, text := range append([]string{p.Name, p.Stage, p.Family, p.Actor, p.Platform, p.Description}, p.Tags...) {
+		for _, text := range append([]string{p.Name, p.Stage, p.Family, p.Actor, p.Platform, p.Description},
+			p.Tags...) {
 			t.Bytes += len(text) + 8
 		}
 		if p.Platform != "" && !p.Benign && !p.Revoked {
@@ -90,7 +92,11 @@ func (t *Table) Len() int { return len(t.rows) }
 // Claim returns the claim in row i, without its value.
 func (t *Table) Claim(i int) claim.Claim {
 	r := &t.rows[i]
-	return claim.Claim{Profile: t.profiles[r.profile].Profile, Seen: timeFromSeconds(r.seen), Until: timeFromSeconds(r.until)}
+	return claim.Claim{
+		Profile: t.profiles[r.profile].Profile,
+		Seen:    timeFromSeconds(r.seen),
+		Until:   timeFromSeconds(r.until),
+	}
 }
 
 // A slot holds a row number, counted from 1 across all tables, in its low bits and a few bits of the row's hash in its
@@ -167,7 +173,8 @@ func (in *Index) insert(source, number int, hash [2]uint32) {
 	i := in.homeSlot(hash)
 	for ; in.slots[i] != 0; i = in.nextSlot(i) {
 		at, same := in.matchSlot(i, hash)
-		if same && at.Source == source { // sources are inserted in order, so the slots of all other sources came earlier
+		// sources are inserted in order, so the slots of all other sources came earlier
+		if same && at.Source == source {
 			in.overruled.set(in.number(at))
 			break
 		}
@@ -271,7 +278,9 @@ func addressBlock(a netip.Addr) uint32 {
 func (in *Index) addNetwork(p netip.Prefix) {
 	for i := range uint32(1) << max(0, 16-p.Bits()) {
 		b := addressBlock(p.Addr()) + i
-		if at, there := slices.BinarySearchFunc(in.lengths[b], p.Bits(), func(have uint8, want int) int { return want - int(have) }); !there {
+		if at, there := slices.BinarySearchFunc(in.lengths[b], p.Bits(), func(have uint8, want int) int {
+			return want - int(have)
+		}); !there {
 			in.lengths[b] = slices.Insert(in.lengths[b], at, uint8(p.Bits()))
 		}
 	}

@@ -50,14 +50,16 @@ func Pack(claims []claim.Claim) (part []byte, taken int) {
 			plain = append(binary.AppendUvarint(plain, uint64(len(profile))), profile...)
 		}
 		plain = append(binary.AppendUvarint(plain, uint64(len(c.Value))), c.Value...)
-		plain = binary.AppendUvarint(binary.AppendUvarint(plain, uint64(unixSeconds(c.Seen))), uint64(unixSeconds(c.Until)))
+		plain = binary.AppendUvarint(binary.AppendUvarint(plain, uint64(unixSeconds(c.Seen))),
+			uint64(unixSeconds(c.Until)))
 	}
 	return append([]byte{formatVersion}, s2.EncodeBetter(nil, plain)...), taken
 }
 
 // Same reports whether two claims about a value would be stored identically.
 func Same(a, b *claim.Claim) bool {
-	return unixSeconds(a.Seen) == unixSeconds(b.Seen) && unixSeconds(a.Until) == unixSeconds(b.Until) && reflect.DeepEqual(&a.Profile, &b.Profile)
+	return unixSeconds(a.Seen) == unixSeconds(b.Seen) && unixSeconds(a.Until) == unixSeconds(b.Until) &&
+		reflect.DeepEqual(&a.Profile, &b.Profile)
 }
 
 func unixSeconds(t time.Time) uint32 {

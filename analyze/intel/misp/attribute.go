@@ -11,17 +11,33 @@ import (
 
 // patternPaths maps the MISP types that are not observables to their paths in a STIX pattern.
 var patternPaths = map[string]string{
-	"filename": "file:name", "ssdeep": "file:hashes.SSDEEP", "tlsh": "file:hashes.TLSH", "sha224": "file:hashes.'SHA-224'", "sha384": "file:hashes.'SHA-384'",
-	"imphash": "file:extensions.'windows-pebinary-ext'.imphash", "mutex": "mutex:name", "mac-address": "mac-addr:value",
-	"regkey": "windows-registry-key:key", "value": "windows-registry-key:values[*].data",
-	"email-subject": "email-message:subject", "email-attachment": "email-message:body_multipart[*].body_raw_ref.name",
-	"user-agent":           "network-traffic:extensions.'http-request-ext'.request_header.'User-Agent'",
-	"x509-fingerprint-md5": "x509-certificate:hashes.MD5", "x509-fingerprint-sha1": "x509-certificate:hashes.'SHA-1'",
+	"filename":                "file:name",
+	"ssdeep":                  "file:hashes.SSDEEP",
+	"tlsh":                    "file:hashes.TLSH",
+	"sha224":                  "file:hashes.'SHA-224'",
+	"sha384":                  "file:hashes.'SHA-384'",
+	"imphash":                 "file:extensions.'windows-pebinary-ext'.imphash",
+	"mutex":                   "mutex:name",
+	"mac-address":             "mac-addr:value",
+	"regkey":                  "windows-registry-key:key",
+	"value":                   "windows-registry-key:values[*].data",
+	"email-subject":           "email-message:subject",
+	"email-attachment":        "email-message:body_multipart[*].body_raw_ref.name",
+	"user-agent":              "network-traffic:extensions.'http-request-ext'.request_header.'User-Agent'",
+	"x509-fingerprint-md5":    "x509-certificate:hashes.MD5",
+	"x509-fingerprint-sha1":   "x509-certificate:hashes.'SHA-1'",
 	"x509-fingerprint-sha256": "x509-certificate:hashes.'SHA-256'",
 }
 
 // patternTypes maps the MISP types whose value is a rule to their pattern_type.
-var patternTypes = map[string]string{"stix2-pattern": "stix", "snort": "snort", "yara": "yara", "sigma": "sigma", "zeek": "zeek", "bro": "zeek"}
+var patternTypes = map[string]string{
+	"stix2-pattern": "stix",
+	"snort":         "snort",
+	"yara":          "yara",
+	"sigma":         "sigma",
+	"zeek":          "zeek",
+	"bro":           "zeek",
+}
 
 // patternOf returns the pattern for an attribute, or "" if no pattern can express it.
 func patternOf(kind, value string) string {
@@ -32,7 +48,8 @@ func patternOf(kind, value string) string {
 	if kind == "malware-sample" {
 		kind = "filename|md5"
 	}
-	if at := strings.LastIndexByte(value, '|'); at >= 0 && strings.Contains(kind, "|") && !strings.HasSuffix(kind, "|port") {
+	if at := strings.LastIndexByte(value,
+		'|'); at >= 0 && strings.Contains(kind, "|") && !strings.HasSuffix(kind, "|port") {
 		kinds = strings.SplitN(kind, "|", 2)
 		values = []string{value[:at], value[at+1:]}
 	}
@@ -59,9 +76,19 @@ const (
 
 // types maps each kind of observable that MISP supports to its MISP type and category.
 var types = map[string]struct{ kind, category string }{
-	threat.IP: {"ip-dst", categoryNetwork}, threat.Network: {"ip-dst", categoryNetwork}, threat.Domain: {"domain", categoryNetwork}, threat.URL: {"url", categoryNetwork},
-	threat.IPPort: {"ip-dst|port", categoryNetwork}, threat.DomainPort: {"hostname|port", categoryNetwork}, "ja3": {"ja3-fingerprint-md5", categoryNetwork}, "hassh": {"hassh-md5", categoryNetwork},
-	"md5": {"md5", categoryPayload}, "sha1": {"sha1", categoryPayload}, "sha256": {"sha256", categoryPayload}, "sha512": {"sha512", categoryPayload}, "email": {"email", categoryPayload},
+	threat.IP:         {"ip-dst", categoryNetwork},
+	threat.Network:    {"ip-dst", categoryNetwork},
+	threat.Domain:     {"domain", categoryNetwork},
+	threat.URL:        {"url", categoryNetwork},
+	threat.IPPort:     {"ip-dst|port", categoryNetwork},
+	threat.DomainPort: {"hostname|port", categoryNetwork},
+	"ja3":             {"ja3-fingerprint-md5", categoryNetwork},
+	"hassh":           {"hassh-md5", categoryNetwork},
+	"md5":             {"md5", categoryPayload},
+	"sha1":            {"sha1", categoryPayload},
+	"sha256":          {"sha256", categoryPayload},
+	"sha512":          {"sha512", categoryPayload},
+	"email":           {"email", categoryPayload},
 }
 
 // attributeOf returns the MISP attribute for an object, or an empty kind if there is none. An indicator keeps its
@@ -102,9 +129,15 @@ const (
 
 // These fields are kept unchanged. Numeric IDs that are meaningful only inside one MISP instance are dropped.
 var (
-	eventFields     = []string{"date", "threat_level_id", "analysis", "distribution", "published", "extends_uuid", "disable_correlation"}
-	attributeFields = []string{"category", "distribution", "object_relation", "disable_correlation", "first_seen", "last_seen", "data"}
-	objectFields    = []string{"meta-category", "description", "template_uuid", "template_version", "distribution", "first_seen", "last_seen"}
+	eventFields = []string{
+		"date", "threat_level_id", "analysis", "distribution", "published", "extends_uuid", "disable_correlation",
+	}
+	attributeFields = []string{
+		"category", "distribution", "object_relation", "disable_correlation", "first_seen", "last_seen", "data",
+	}
+	objectFields = []string{
+		"meta-category", "description", "template_uuid", "template_version", "distribution", "first_seen", "last_seen",
+	}
 )
 
 func property(field string) string { return mispPropertyPrefix + strings.ReplaceAll(field, "-", "_") }

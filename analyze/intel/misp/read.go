@@ -17,8 +17,10 @@ type node = document.Node
 
 // Is reports whether a JSON document is in MISP's format.
 func Is(root *node) bool {
-	return root.Has("Event|Attribute|Orgc|threat_level_id") || root.Has("info") && root.Has("uuid|Object") || root.First("Object").Has("Attribute") ||
-		root.Has("response") && (root.First("response") == nil || root.First("response").Has("Event|Attribute|Object|info"))
+	return root.Has("Event|Attribute|Orgc|threat_level_id") || root.Has("info") && root.Has("uuid|Object") ||
+		root.First("Object").Has("Attribute") ||
+		root.Has("response") &&
+			(root.First("response") == nil || root.First("response").Has("Event|Attribute|Object|info"))
 }
 
 // Manifest returns the UUIDs of the events that a feed lists, or nil if the document is not a manifest.
@@ -55,7 +57,8 @@ type reader struct {
 func (r *reader) read(n *node) {
 	e := r.readCommon("report", n, n.Peek("info")+n.Peek("date"), eventFields)
 	e.Set("name", n.Text("info"))
-	e.Set(mispPropertyPrefix+"analysis", cmp.Or(e.Text(mispPropertyPrefix+"analysis"), "0")) // marks the report as a former event for the writer
+	// marks the report as a former event for the writer
+	e.Set(mispPropertyPrefix+"analysis", cmp.Or(e.Text(mispPropertyPrefix+"analysis"), "0"))
 	e.SetTime("published", n.Time("publish_timestamp"))
 	if name := n.Text("Orgc/name"); name != "" {
 		org := threat.New("identity", cmp.Or(n.Text("Orgc/uuid"), name))
@@ -71,7 +74,8 @@ func (r *reader) read(n *node) {
 	sources := make([]string, len(objects))
 	for i, object := range objects {
 		sources[i] = r.object(object)
-		if id := object.Peek("uuid"); id != "" && r.into.Get(sources[i]) != nil { // a UUID that STIX does not allow has been replaced
+		// a UUID that STIX does not allow has been replaced
+		if id := object.Peek("uuid"); id != "" && r.into.Get(sources[i]) != nil {
 			r.ids[id] = sources[i]
 		}
 	}
@@ -174,7 +178,8 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 		o["pattern"], o["pattern_type"] = text, cmp.Or(patternTypes[kind], "stix")
 		o.Set("name", threat.Brief(r.event.Text("name")))
 		o.SetTime("valid_from", n.Time("first_seen"))
-		if severity, ok := severities[r.event.Text(mispPropertyPrefix+"threat_level_id")]; ok && o[threat.Severity] == nil {
+		if severity, ok := severities[r.event.Text(mispPropertyPrefix+
+			"threat_level_id")]; ok && o[threat.Severity] == nil {
 			o.SetInt(threat.Severity, severity)
 		}
 	case kind == "vulnerability":
@@ -278,9 +283,22 @@ func (r *reader) references(source string, object *node) {
 
 // clusterTypes maps the suffix of a galaxy cluster's type to a STIX type.
 var clusterTypes = map[string]string{
-	"threat-actor": "threat-actor", "activity-group": "threat-actor", "intrusion-set": "intrusion-set", "attack-pattern": "attack-pattern",
-	"course-of-action": "course-of-action", "tool": "tool", "exploit-kit": "tool", "malware": "malware", "ransomware": "malware", "rat": "malware",
-	"malpedia": "malware", "stealer": "malware", "banker": "malware", "backdoor": "malware", "botnet": "malware", "android": "malware",
+	"threat-actor":     "threat-actor",
+	"activity-group":   "threat-actor",
+	"intrusion-set":    "intrusion-set",
+	"attack-pattern":   "attack-pattern",
+	"course-of-action": "course-of-action",
+	"tool":             "tool",
+	"exploit-kit":      "tool",
+	"malware":          "malware",
+	"ransomware":       "malware",
+	"rat":              "malware",
+	"malpedia":         "malware",
+	"stealer":          "malware",
+	"banker":           "malware",
+	"backdoor":         "malware",
+	"botnet":           "malware",
+	"android":          "malware",
 }
 
 func (r *reader) galaxies(parent *node) (ids []string) {

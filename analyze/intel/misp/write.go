@@ -89,17 +89,25 @@ func appendMember(r record, key string, member record) {
 
 func (w *writer) event(report threat.Object) Event {
 	e := record{
-		"info": cmp.Or(report.Text("name"), "Threat intelligence from Fengsui"), "date": cmp.Or(report.Time("modified"), w.from.Now).Format(time.DateOnly),
-		"threat_level_id": "4", "analysis": "0", "distribution": "0", "published": false,
+		"info":            cmp.Or(report.Text("name"), "Threat intelligence from Fengsui"),
+		"date":            cmp.Or(report.Time("modified"), w.from.Now).Format(time.DateOnly),
+		"threat_level_id": "4",
+		"analysis":        "0",
+		"distribution":    "0",
+		"published":       false,
 	}
 	maps.Copy(e, w.newRecord(report, eventFields))
 	if published := report.Time("published"); e.Bool("published") || !published.Equal(report.Time("created")) {
 		e["publish_timestamp"] = w.timestamp(published)
 	}
 	members := w.takeUnplaced(report.Texts("object_refs"))
-	e["Orgc"] = record{"name": "Fengsui", "uuid": threat.UUID(threat.ID("identity", "Fengsui"))} // a feed's events need one
+	// a feed's events need one
+	e["Orgc"] = record{"name": "Fengsui", "uuid": threat.UUID(threat.ID("identity", "Fengsui"))}
 	if org := w.from.Get(report.Text("created_by_ref")); org != nil {
-		e["Orgc"], w.placed[org.ID()] = record{"name": threat.Brief(org.Text("name")), "uuid": threat.UUID(org.ID())}, true
+		e["Orgc"], w.placed[org.ID()] = record{
+			"name": threat.Brief(org.Text("name")),
+			"uuid": threat.UUID(org.ID()),
+		}, true
 	}
 	objects := map[string]record{}
 	attributes := map[string]record{}
@@ -129,11 +137,13 @@ func (w *writer) event(report threat.Object) Event {
 		case written(o.ID()):
 		case source != nil && written(o.Text("target_ref")):
 			r := w.newRecord(o, nil)
-			r["object_uuid"], r["referenced_uuid"], r["relationship_type"] = source["uuid"], threat.UUID(o.Text("target_ref")), o["relationship_type"]
+			r["object_uuid"], r["referenced_uuid"], r["relationship_type"] = source["uuid"],
+				threat.UUID(o.Text("target_ref")), o["relationship_type"]
 			appendMember(source, "ObjectReference", r)
 		case seen != nil && o[mispPropertyPrefix+"type"] != nil:
 			s := w.newRecord(o, []string{"type", "source"})
-			s["date_sighting"], s["Organisation"] = w.timestamp(o.Time("first_seen")), record{"name": o.Text(threat.Source)}
+			s["date_sighting"], s["Organisation"] = w.timestamp(o.Time("first_seen")),
+				record{"name": o.Text(threat.Source)}
 			appendMember(seen, "Sighting", s)
 		default:
 			appendMember(e, "Object", w.wrapSTIXObject(o))
@@ -176,7 +186,8 @@ func (w *writer) newRecord(o threat.Object, fields []string) record {
 // addTags adds tags to an event or an attribute. Nothing else has tags in MISP.
 func (w *writer) addTags(r record, o threat.Object) {
 	names := append(o.Texts("labels"), w.from.TLP(o))
-	for _, key := range []string{"valid_until", "confidence", threat.Severity} { // without valid_until, an expired indicator would become active again
+	// without valid_until, an expired indicator would become active again
+	for _, key := range []string{"valid_until", "confidence", threat.Severity} {
 		if o[key] != nil {
 			names = append(names, fmt.Sprintf("%s%s=%q", tagPrefix, key, o.Text(key)))
 		}
@@ -195,7 +206,8 @@ func (w *writer) attribute(o threat.Object) record {
 		return nil
 	}
 	a := w.newRecord(o, attributeFields)
-	a["type"], a["category"], a["value"], a["to_ids"] = kind, category, value, o.Type() == "indicator" || o.Bool(mispPropertyPrefix+"to_ids")
+	a["type"], a["category"], a["value"], a["to_ids"] = kind, category, value,
+		o.Type() == "indicator" || o.Bool(mispPropertyPrefix+"to_ids")
 	if o[mispPropertyPrefix+"type"] == nil {
 		a.Set("comment", cmp.Or(o.Text("description"), o.Text("name")))
 		a.SetTime("first_seen", o.Time("valid_from"))
@@ -213,8 +225,13 @@ func templateUUID(kind string) string {
 
 func (w *writer) wrapSTIXObject(o threat.Object) record {
 	r := record{
-		"name": stixObjectPrefix + o.Type(), "uuid": threat.UUID(o.ID()), "timestamp": w.timestamp(o.Time("modified")), "meta-category": "misc",
-		"description": "An object of STIX 2.1", "template_uuid": templateUUID(o.Type()), "template_version": "1",
+		"name":             stixObjectPrefix + o.Type(),
+		"uuid":             threat.UUID(o.ID()),
+		"timestamp":        w.timestamp(o.Time("modified")),
+		"meta-category":    "misc",
+		"description":      "An object of STIX 2.1",
+		"template_uuid":    templateUUID(o.Type()),
+		"template_version": "1",
 	}
 	tlp := w.from.TLP(o)
 	for _, key := range slices.Sorted(maps.Keys(o)) {
@@ -222,8 +239,13 @@ func (w *writer) wrapSTIXObject(o threat.Object) record {
 			continue
 		}
 		a := record{
-			"uuid": threat.UUID(threat.ID("attribute", o.ID()+key)), "type": "text", "category": "Other", "object_relation": key, "value": o[key],
-			"to_ids": false, "disable_correlation": key != "name" && key != "value",
+			"uuid":                threat.UUID(threat.ID("attribute", o.ID()+key)),
+			"type":                "text",
+			"category":            "Other",
+			"object_relation":     key,
+			"value":               o[key],
+			"to_ids":              false,
+			"disable_correlation": key != "name" && key != "value",
 		}
 		if text, _ := o[key].(string); text == "" || text != strings.TrimSpace(text) {
 			encoded, _ := json.Marshal(o[key]) // an object holds only JSON values, so this cannot fail

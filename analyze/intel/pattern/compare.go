@@ -25,7 +25,8 @@ func (c Comparison) predicate() (func(string) bool, error) {
 	}
 	switch c.Op {
 	case "LIKE":
-		return regexpPredicate(flags + "^" + strings.NewReplacer("%", ".*", "_", ".").Replace(regexp.QuoteMeta(c.Values[0].Text)) + "$")
+		return regexpPredicate(flags +
+			"^" + strings.NewReplacer("%", ".*", "_", ".").Replace(regexp.QuoteMeta(c.Values[0].Text)) + "$")
 	case "MATCHES":
 		return regexpPredicate(flags + c.Values[0].Text)
 	case "ISSUBSET":
@@ -35,19 +36,32 @@ func (c Comparison) predicate() (func(string) bool, error) {
 		inner := parseNetwork(c.Values[0].Text)
 		return func(v string) bool { return containsNetwork(parseNetwork(v), inner) }, nil
 	}
-	signs := map[string][]int{"=": {0}, "IN": {0}, "!=": {-1, 1, incomparable}, "<": {-1}, "<=": {-1, 0}, ">": {1}, ">=": {0, 1}}[c.Op]
+	signs := map[string][]int{
+		"=":  {0},
+		"IN": {0},
+		"!=": {-1, 1, incomparable},
+		"<":  {-1},
+		"<=": {-1, 0},
+		">":  {1},
+		">=": {0, 1},
+	}[c.Op]
 	var orders []func(string) int
 	for _, l := range c.Values {
 		orders = append(orders, l.comparator(fold))
 	}
 	return func(v string) bool {
-		return slices.ContainsFunc(orders, func(order func(string) int) bool { return slices.Contains(signs, order(v)) })
+		return slices.ContainsFunc(orders, func(order func(string) int) bool {
+			return slices.Contains(signs, order(v))
+		})
 	}, nil
 }
 
 // isCaseInsensitive reports whether the property at path is compared without regard to case.
 func isCaseInsensitive(path string) bool {
-	return slices.ContainsFunc([]string{"hashes.", "domain-name:", "_ref.value", "-addr:", "request_method", "protocols", "serial_number", "registry-key:key"},
+	return slices.ContainsFunc([]string{
+		"hashes.", "domain-name:", "_ref.value", "-addr:",
+		"request_method", "protocols", "serial_number", "registry-key:key",
+	},
 		func(part string) bool { return strings.Contains(path, part) })
 }
 

@@ -38,7 +38,10 @@ func (l *lexer) next() {
 	case two == "t'", two == "h'", two == "b'":
 		l.quoted(Kind(rest[0]), l.start+2)
 	case isLetter(rune(rest[0])):
-		l.emit(0, len(rest)-len(strings.TrimLeftFunc(rest, func(r rune) bool { return isLetter(r) || r == '-' || r >= '0' && r <= '9' })))
+		l.emit(0,
+			len(rest)-len(strings.TrimLeftFunc(rest, func(r rune) bool {
+				return isLetter(r) || r == '-' || r >= '0' && r <= '9'
+			})))
 		if l.token.Text == "true" || l.token.Text == "false" {
 			l.token.Kind = Bool
 		}

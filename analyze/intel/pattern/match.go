@@ -126,7 +126,9 @@ func (c *compiler) comparisons(e Expr) func(Observed) bool {
 		}
 		decisive := j.Op == "OR"
 		return func(o Observed) bool {
-			return slices.ContainsFunc(terms, func(holds func(Observed) bool) bool { return holds(o) == decisive }) == decisive
+			return slices.ContainsFunc(terms, func(holds func(Observed) bool) bool {
+				return holds(o) == decisive
+			}) == decisive
 		}
 	}
 	one, _ := e.(Comparison)

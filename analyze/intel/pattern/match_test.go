@@ -68,7 +68,11 @@ func TestEvaluation(t *testing.T) {
 
 func TestWhatCannotBeEvaluatedIsRefused(t *testing.T) {
 	for _, text := range []string{
-		"[b:v = 1]", "[a:v MATCHES '(.*){1000}']", "[a:v MATCHES '(?=x)']", "[a:v = 1] REPEATS 1000000000 TIMES", strings.Repeat("[a:v = 1] OR ", 64) + "[a:v = 1]",
+		"[b:v = 1]",
+		"[a:v MATCHES '(.*){1000}']",
+		"[a:v MATCHES '(?=x)']",
+		"[a:v = 1] REPEATS 1000000000 TIMES",
+		strings.Repeat("[a:v = 1] OR ", 64) + "[a:v = 1]",
 	} {
 		if _, err := compile(text); err == nil {
 			t.Errorf("%.60s is taken", text)

@@ -10,7 +10,8 @@ import (
 
 // Is reports whether a JSON document is STIX.
 func Is(root *document.Node) bool {
-	return root.Has("objects") || root.Peek("type") == "bundle" || strings.HasPrefix(root.Peek("id"), root.Peek("type")+"--")
+	return root.Has("objects") || root.Peek("type") == "bundle" ||
+		strings.HasPrefix(root.Peek("id"), root.Peek("type")+"--")
 }
 
 // Read adds a document's objects to c.
@@ -35,7 +36,8 @@ func Read(root *document.Node, c *threat.Collection, losses *document.Losses) {
 // upgradeBenignLabel converts the STIX 2.0 label "benign" to the indicator type of 2.1, so that a harmless value raises
 // no alerts. Objects of 2.0 have no spec_version.
 func upgradeBenignLabel(o threat.Object) {
-	if o.Type() == "indicator" && o.Text("spec_version") != "2.1" && o["indicator_types"] == nil && slices.Contains(o.Texts("labels"), "benign") {
+	if o.Type() == "indicator" && o.Text("spec_version") != "2.1" && o["indicator_types"] == nil &&
+		slices.Contains(o.Texts("labels"), "benign") {
 		o.Append("indicator_types", "benign")
 	}
 }

@@ -69,7 +69,8 @@ func Brief(text string) string { return fmt.Sprintf("%.200s", text) }
 
 func isID(s string) bool {
 	kind, ok := strings.CutSuffix(s, "--"+UUID(s))
-	return ok && kind != "" && len(kind) <= 250 && strings.Trim(kind, "abcdefghijklmnopqrstuvwxyz0123456789-_") == "" && uuid.Validate(UUID(s)) == nil
+	return ok && kind != "" && len(kind) <= 250 && strings.Trim(kind, "abcdefghijklmnopqrstuvwxyz0123456789-_") == "" &&
+		uuid.Validate(UUID(s)) == nil
 }
 
 // Add validates an object and fills in the properties that STIX 2.1 requires. Of two versions, the later is kept. Add
@@ -134,7 +135,8 @@ func (c *Collection) fillDefaults(o Object) {
 	setDefault("modified", o["created"])
 	switch o.Type() {
 	case "indicator":
-		if until := o.Time("valid_until"); o["valid_from"] == nil && !until.IsZero() && !until.After(o.Time("created")) {
+		if until := o.Time("valid_until"); o["valid_from"] == nil && !until.IsZero() &&
+			!until.After(o.Time("created")) {
 			o.SetTime("valid_from", until.Add(-time.Second)) // it must begin before it ends
 		}
 		setDefault("valid_from", o["created"])

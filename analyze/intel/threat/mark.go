@@ -17,8 +17,12 @@ const Red = "tlp:red"
 var tlpByName = func() map[string]string {
 	all := map[string]string{}
 	for label, names := range map[string]string{
-		"tlp:clear": "clear 透明 无色", "tlp:white": "white 白 白色", "tlp:green": "green 绿 绿色", "tlp:amber": "amber yellow 黄 黄色 琥珀 琥珀色",
-		"tlp:amber+strict": "amberstrict 黄严格 黄色严格 琥珀严格 琥珀色严格", Red: "red 红 红色",
+		"tlp:clear":        "clear 透明 无色",
+		"tlp:white":        "white 白 白色",
+		"tlp:green":        "green 绿 绿色",
+		"tlp:amber":        "amber yellow 黄 黄色 琥珀 琥珀色",
+		"tlp:amber+strict": "amberstrict 黄严格 黄色严格 琥珀严格 琥珀色严格",
+		Red:                "red 红 红色",
 	} {
 		for name := range strings.FieldsSeq(names) {
 			all[name] = label

@@ -49,7 +49,10 @@ var kinds = []kind{
 	{"sha256", hashAliases + "|FileHash-SHA256|sha256_hash", "file:hashes.'SHA-256'", normalHex(64)},
 	{"sha512", hashAliases, "file:hashes.'SHA-512'", normalHex(128)},
 	{Domain, "domain-name|hostname|fqdn|域名", "domain-name:value", NormalDomain},
-	{"email", "email-addr|email-src|email-dst|邮箱|邮箱地址|邮件地址|电子邮箱", "email-addr:value", normalBy(`^[^\s@/:]+@[^\s@/:,;()，；、（）【】]+$`)},
+	{
+		"email", "email-addr|email-src|email-dst|邮箱|邮箱地址|邮件地址|电子邮箱",
+		"email-addr:value", normalBy(`^[^\s@/:]+@[^\s@/:,;()，；、（）【】]+$`),
+	},
 	{URL, "uri|ip:uri|ip:port/uri|domain:port/uri|域名:port/uri|网址|URL地址", "url:value", normalURL},
 	{"ja4", "ja4-fingerprint", "network-traffic:x_ja4", normalBy(`^[a-z0-9]{10}_[0-9a-f]{12}_[0-9a-f]{12}$`)},
 	{"ja3", "ja3-fingerprint-md5|ja3_md5", "network-traffic:x_ja3", normalHex(32)},
@@ -130,7 +133,8 @@ var domainName = regexp.MustCompile(`^([a-z0-9_-]+\.)+[a-z][a-z0-9-]+$`)
 func NormalDomain(s string) (string, bool) {
 	s = strings.ToLower(strings.Trim(strings.TrimPrefix(s, "*."), "."))
 	if len(s) <= valueBytesMax && strings.ContainsFunc(s, func(r rune) bool { return r > unicode.MaxASCII }) {
-		if strings.ContainsFunc(s, isPunctuation) { // IDNA would encode it, and no resolver is ever asked for the result
+		// IDNA would encode it, and no resolver is ever asked for the result
+		if strings.ContainsFunc(s, isPunctuation) {
 			return s, false
 		}
 		if ascii, err := idna.Lookup.ToASCII(s); err == nil {
@@ -163,7 +167,8 @@ var (
 // normalURL also takes the forms without a scheme: IP:URI, IP:Port/URI and domain:Port/URI.
 func normalURL(s string) (string, bool) {
 	if !scheme.MatchString(s) && !likeNetwork.MatchString(s) {
-		if at := strings.Index(s, "://"); at >= 0 && !strings.Contains(s[:at], "/") { // extra text is attached to the scheme
+		// extra text is attached to the scheme
+		if at := strings.Index(s, "://"); at >= 0 && !strings.Contains(s[:at], "/") {
 			return "", false
 		}
 		s = "http://" + s
@@ -176,7 +181,8 @@ func normalURL(s string) (string, bool) {
 	if !ok {
 		host, ok = NormalDomain(u.Hostname())
 	}
-	u.Scheme, u.Host = strings.Replace(u.Scheme, "hxxp", "http", 1), strings.TrimSuffix(net.JoinHostPort(host, u.Port()), ":")
+	u.Scheme, u.Host = strings.Replace(u.Scheme, "hxxp", "http", 1),
+		strings.TrimSuffix(net.JoinHostPort(host, u.Port()), ":")
 	u.RawQuery = strings.ReplaceAll(u.RawQuery, " ", "%20")
 	return u.String(), ok
 }

@@ -130,7 +130,8 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 	case ports == nil:
 		return hosts, false
 	}
-	if x, ok := ParseObservable(hosts[0].Kind+":port", hosts[0].Value+"|"+ports[0]); ok && isDestination && len(ports) == 1 {
+	if x, ok := ParseObservable(hosts[0].Kind+":port",
+		hosts[0].Value+"|"+ports[0]); ok && isDestination && len(ports) == 1 {
 		return []Observable{x}, true
 	}
 	return nil, false

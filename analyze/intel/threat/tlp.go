@@ -78,7 +78,8 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 			consider(other, text)
 		}
 	}
-	if tlp == "" && undefined != "" { // next to a TLP marking, an undefined one is a copyright notice, which TAXII servers send once
+	// next to a TLP marking, an undefined one is a copyright notice, which TAXII servers send once
+	if tlp == "" && undefined != "" {
 		return Red, undefined
 	}
 	return tlp, decidedBy
@@ -105,7 +106,10 @@ func tlpOfDefinition(marking Object) string {
 // Mark adds the standard marking for a TLP label that was derived from text, so that other programs honour it too. If
 // the label is Red but text is not TLP:RED, that is recorded in losses.
 func (o Object) Mark(tlp, text string, losses *document.Losses) {
-	if tlp == "" || slices.ContainsFunc(tlpMarkings, func(l marking) bool { return l.label == tlp && slices.Contains(o.Texts("object_marking_refs"), l.id) }) {
+	if tlp == "" ||
+		slices.ContainsFunc(tlpMarkings, func(l marking) bool {
+			return l.label == tlp && slices.Contains(o.Texts("object_marking_refs"), l.id)
+		}) {
 		return
 	}
 	o.Label(tlp)
@@ -121,7 +125,8 @@ func (c *Collection) SettleMarks(objects []Object, losses *document.Losses) {
 		if o.Type() != "indicator" {
 			continue
 		}
-		if tlp, by := c.strictestMark(o); tlpRank(tlp) > tlpRank("tlp:amber") && !slices.Contains(tlpMarkings, marking{tlp, by}) {
+		if tlp, by := c.strictestMark(o); tlpRank(tlp) > tlpRank("tlp:amber") &&
+			!slices.Contains(tlpMarkings, marking{tlp, by}) {
 			o.Mark(tlp, by, losses)
 		}
 	}

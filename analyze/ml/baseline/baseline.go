@@ -58,7 +58,9 @@ func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (u
 		fresh.Owed = reportedDays - 1
 	}
 	if len(h.Values) >= valuesMax { // a flood of new values evicts other new values first
-		slices.SortFunc(h.Values, func(a, b value) int { return cmp.Or(cmp.Compare(a.Owed, b.Owed), cmp.Compare(b.Day, a.Day)) })
+		slices.SortFunc(h.Values, func(a, b value) int {
+			return cmp.Or(cmp.Compare(a.Owed, b.Owed), cmp.Compare(b.Day, a.Day))
+		})
 		h.Values = h.Values[:valuesMax-1]
 	}
 	h.Values = append(h.Values, fresh)

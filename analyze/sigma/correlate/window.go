@@ -68,10 +68,18 @@ type Window struct {
 
 // New makes the window of a correlation.
 func New(c *rule.Correlation) *Window {
-	return &Window{rule: c, span: int64(c.Timespan), need: min(c.Reached(), hitsMax), groups: map[string]*group{}, groupsMax: groupsMax, hitsMax: hitsMax}
+	return &Window{
+		rule:      c,
+		span:      int64(c.Timespan),
+		need:      min(c.Reached(), hitsMax),
+		groups:    map[string]*group{},
+		groupsMax: groupsMax,
+		hitsMax:   hitsMax,
+	}
 }
 
-// Limit sets how many groups the window holds. The number of hits follows, but always lets one group reach the rule's count.
+// Limit sets how many groups the window holds. The number of hits follows, but always lets one group reach the rule's
+// count.
 func (w *Window) Limit(groups int) {
 	w.groupsMax = groups
 	w.hitsMax = max(groups*(hitsMax/groupsMax), w.need)
@@ -141,7 +149,9 @@ func (w *Window) insert(g *group, h Hit) int {
 		if n := len(g.hits); n > 0 {
 			newest = max(newest, g.hits[n-1].Time)
 		}
-		old, _ := slices.BinarySearchFunc(g.hits, newest-lateness-w.span, func(h Hit, t int64) int { return compareTime(h.Time, t) })
+		old, _ := slices.BinarySearchFunc(g.hits, newest-lateness-w.span, func(h Hit, t int64) int {
+			return compareTime(h.Time, t)
+		})
 		w.drop(g, 0, old)
 	}
 	if w.countsDistinct() {
@@ -229,7 +239,8 @@ func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 func (w *Window) fire(g *group, first, last int, count float64, match func(Match)) {
 	m := Match{Group: g.key, Count: count, First: g.hits[first].Time, Last: g.hits[last].Time}
 	for _, h := range g.hits[max(first, last+1-EventsMax) : last+1] {
-		if n := len(m.Events); n == 0 || h.Sequence == 0 || m.Events[n-1] != h.Sequence { // a repeated message is named once
+		// a repeated message is named once
+		if n := len(m.Events); n == 0 || h.Sequence == 0 || m.Events[n-1] != h.Sequence {
 			m.Events = append(m.Events, h.Sequence)
 		}
 	}

@@ -56,7 +56,11 @@ func TestWindows(t *testing.T) {
 	few := rule.Correlation{Type: rule.EventCount, Timespan: minute, Bounds: bound(rule.Less, 3)}
 	f(few, "0 x 0,1 x 0,2 x 0,200 y 0", "y 1 200-200")
 	f(few, "0 x 0,61 x 0", "x 1 0-0, x 1 61-61")
-	between := rule.Correlation{Type: rule.EventCount, Timespan: minute, Bounds: []rule.Bound{{Order: rule.Greater, Value: 1}, {Order: rule.LessEqual, Value: 2}}}
+	between := rule.Correlation{
+		Type:     rule.EventCount,
+		Timespan: minute,
+		Bounds:   []rule.Bound{{Order: rule.Greater, Value: 1}, {Order: rule.LessEqual, Value: 2}},
+	}
 	f(between, "0 x 0,1 x 0,2 y 0,3 z 0,4 z 0,5 z 0", "x 2 0-1")
 	values := rule.Correlation{Type: rule.ValueCount, Timespan: minute, Bounds: bound(rule.Greater, 1)}
 	f(values, "0 x 0 7,1 x 0 7,2 x 0 7", "")

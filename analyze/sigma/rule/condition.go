@@ -154,7 +154,15 @@ func (c *conditionParser) quantifier() (*Expr, error) {
 	return join(op, all), nil
 }
 
-var comparisonOperators = map[string]Order{"<": Less, "<=": LessEqual, ">": Greater, ">=": GreaterEqual, "=": Equal, "==": Equal, "!=": Unequal}
+var comparisonOperators = map[string]Order{
+	"<":  Less,
+	"<=": LessEqual,
+	">":  Greater,
+	">=": GreaterEqual,
+	"=":  Equal,
+	"==": Equal,
+	"!=": Unequal,
+}
 
 // aggregation parses the Sigma 1 aggregation expression that follows a "|".
 func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {

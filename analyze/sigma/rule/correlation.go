@@ -7,10 +7,14 @@ import (
 	"time"
 )
 
-var types = []CorrelationType{EventCount, ValueCount, Temporal, TemporalOrdered, ValueSum, ValueAverage, ValuePercentile, ValueMedian}
+var types = []CorrelationType{
+	EventCount, ValueCount, Temporal, TemporalOrdered, ValueSum, ValueAverage, ValuePercentile, ValueMedian,
+}
 
 // correlationKeys are the members a correlation may have.
-var correlationKeys = []string{"type", "rules", "aliases", "alias", "group-by", "timespan", "timeframe", "condition", "generate"}
+var correlationKeys = []string{
+	"type", "rules", "aliases", "alias", "group-by", "timespan", "timeframe", "condition", "generate",
+}
 
 func (r *reader) correlation(doc, n *node) (*Correlation, error) {
 	if n.kind != kindMap {
@@ -92,7 +96,13 @@ func parseAliases(n *node) (map[string]map[string]string, error) {
 }
 
 var timespanUnits = map[byte]time.Duration{
-	's': time.Second, 'm': time.Minute, 'h': time.Hour, 'd': 24 * time.Hour, 'w': 7 * 24 * time.Hour, 'M': 30 * 24 * time.Hour, 'y': 365 * 24 * time.Hour,
+	's': time.Second,
+	'm': time.Minute,
+	'h': time.Hour,
+	'd': 24 * time.Hour,
+	'w': 7 * 24 * time.Hour,
+	'M': 30 * 24 * time.Hour,
+	'y': 365 * 24 * time.Hour,
 }
 
 // parseTimespan parses a duration such as "15m".
@@ -107,7 +117,14 @@ func parseTimespan(n *node) (time.Duration, error) {
 	return 0, n.errorf("%q is no timespan: write a number and s, m, h, d, w, M or y", n.text)
 }
 
-var boundOperators = map[string]Order{"lt": Less, "lte": LessEqual, "gt": Greater, "gte": GreaterEqual, "eq": Equal, "neq": Unequal}
+var boundOperators = map[string]Order{
+	"lt":  Less,
+	"lte": LessEqual,
+	"gt":  Greater,
+	"gte": GreaterEqual,
+	"eq":  Equal,
+	"neq": Unequal,
+}
 
 func (co *Correlation) parseCondition(n *node) error {
 	c := n.get("condition")

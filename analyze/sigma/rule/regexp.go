@@ -29,7 +29,10 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 	}
 	var perlErr error
 	r.perl, perlErr = pcre.Compile(text, pcre.Options{
-		Caseless: strings.Contains(flags, "i"), Multiline: strings.Contains(flags, "m"), DotAll: strings.Contains(flags, "s"), DollarEnd: true,
+		Caseless:  strings.Contains(flags, "i"),
+		Multiline: strings.Contains(flags, "m"),
+		DotAll:    strings.Contains(flags, "s"),
+		DollarEnd: true,
 	})
 	linear, err := regexp.Compile(r.Text)
 	switch {

@@ -91,7 +91,8 @@ type Correlation struct {
 // Options are the site-specific inputs for parsing rules.
 type Options struct {
 	Values map[string][]string // placeholder values, such as Administrators → their names
-	Check  bool                // only validate the rules: placeholders may lack a value, because each site supplies its own
+	// only validate the rules: placeholders may lack a value, because each site supplies its own
+	Check bool
 }
 
 // Read parses the documents of one file. It returns an *Error for each rejected document and still parses the others.
@@ -121,7 +122,9 @@ func Read(file string, text []byte, options Options) ([]*Rule, []*Error) {
 
 // isUnrelatedYAML reports whether a document is not a rule at all. Folders of rules also hold other YAML.
 func (n *node) isUnrelatedYAML() bool {
-	return n.kind == kindMap && !slices.ContainsFunc([]string{"title", "logsource", "detection", "correlation", "filter", "action"}, func(key string) bool { return n.get(key) != nil })
+	return n.kind == kindMap &&
+		!slices.ContainsFunc([]string{"title", "logsource", "detection", "correlation", "filter", "action"},
+			func(key string) bool { return n.get(key) != nil })
 }
 
 func fileError(file string, err error) *Error {
@@ -194,7 +197,14 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 	for _, f := range []struct {
 		key string
 		to  *string
-	}{{"title", &out.Title}, {"title_zh", &out.TitleZH}, {"id", &out.ID}, {"name", &out.Name}, {"status", &out.Status}, {"level", &out.Level}} {
+	}{
+		{"title", &out.Title},
+		{"title_zh", &out.TitleZH},
+		{"id", &out.ID},
+		{"name", &out.Name},
+		{"status", &out.Status},
+		{"level", &out.Level},
+	} {
 		if v := doc.get(f.key); v != nil {
 			if v.kind == kindList || v.kind == kindMap {
 				return nil, v.errorf("%s is text", f.key)
@@ -204,7 +214,8 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 	}
 	out.Level = strings.ToLower(out.Level)
 	if !slices.Contains(levels, out.Level) {
-		return nil, doc.get("level").errorf("level %q is not known: write informational, low, medium, high or critical", out.Level)
+		return nil, doc.get("level").errorf(
+			"level %q is not known: write informational, low, medium, high or critical", out.Level)
 	}
 	var err error
 	out.Tags, err = parseStrings(doc.get("tags"))

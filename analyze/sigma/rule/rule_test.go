@@ -90,11 +90,13 @@ func TestRead(t *testing.T) {
 		}
 		return rules
 	}
-	rules := read("action: global\ntitle: t\nlogsource: {product: P}\ndetection:\n  condition: s\n---\ndetection:\n  s: {a: 1}\n---\nlogsource: {service: x}\ndetection:\n  s: {b: 1}\n")
+	rules := read("action: global\ntitle: t\nlogsource: {product: P}\ndetection:\n  condition: s\n---\ndetection:\n  " +
+		"s: {a: 1}\n---\nlogsource: {service: x}\ndetection:\n  s: {b: 1}\n")
 	if len(rules) != 2 || rules[0].Source.Product != "p" || rules[1].Source.Service != "x" || rules[1].Condition.Test.Field != "b" {
 		t.Errorf("action: global gives %+v", rules)
 	}
-	rules = read(head + "tags: [attack.t1059.001, attack.execution, cve.2024-1]\ndetection:\n  s: &x {a: 1}\n  t: *x\n  timeframe: 90m\n  condition: 1 of them | count(b) by c, d >= 3\n")
+	rules = read(head +
+		"tags: [attack.t1059.001, attack.execution, cve.2024-1]\ndetection:\n  s: &x {a: 1}\n  t: *x\n  timeframe: 90m\n  condition: 1 of them | count(b) by c, d >= 3\n")
 	if r := rules[0]; fmt.Sprint(r.Techniques()) != "[T1059.001]" || r.Window.Type != ValueCount || r.Window.Timespan != 90*time.Minute ||
 		fmt.Sprint(r.Window.GroupBy, r.Window.Fields, r.Window.Bounds) != "[c d] [b] [{4 3}]" {
 		t.Errorf("%+v %+v", r, r.Window)

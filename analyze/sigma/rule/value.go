@@ -26,7 +26,14 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 		return m.exists(v)
 	case m.groups&gFieldRef != 0:
 		return []*Expr{testExpr(Test{
-			Field: m.field, Kind: Other, With: v.text, Cased: m.groups&gCased != 0, Before: m.before, After: m.after, ByNumber: m.groups&gOrder != 0, Order: m.order,
+			Field:    m.field,
+			Kind:     Other,
+			With:     v.text,
+			Cased:    m.groups&gCased != 0,
+			Before:   m.before,
+			After:    m.after,
+			ByNumber: m.groups&gOrder != 0,
+			Order:    m.order,
 		})}, nil
 	case m.groups&(gOrder|gTimePart) != 0:
 		text := v.text
@@ -135,7 +142,12 @@ func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
 
 // patternTest returns the test for a pattern. The patterns "" and "*" test whether there is a value at all.
 func (m *modifiers) patternTest(p Pattern, cased bool) Test {
-	t := Test{Field: m.field, Kind: Like, Cased: cased, Pattern: p.withStars(m.before || m.field == "", m.after || m.field == "")}
+	t := Test{
+		Field:   m.field,
+		Kind:    Like,
+		Cased:   cased,
+		Pattern: p.withStars(m.before || m.field == "", m.after || m.field == ""),
+	}
 	switch {
 	case len(t.Pattern) == 1 && t.Pattern[0] == "":
 		return Test{Field: m.field, Kind: Empty}

@@ -80,7 +80,11 @@ type tree struct {
 // parseDocuments parses the documents of a YAML text.
 func parseDocuments(text []byte) ([]*node, error) {
 	if len(text) > fileMax {
-		return nil, &Error{Line: 1, Column: 1, Reason: fmt.Sprintf("the file has %d bytes; %d are allowed", len(text), fileMax)}
+		return nil, &Error{
+			Line:   1,
+			Column: 1,
+			Reason: fmt.Sprintf("the file has %d bytes; %d are allowed", len(text), fileMax),
+		}
 	}
 	if !utf8.Valid(text) {
 		return nil, &Error{Line: 1, Column: 1, Reason: "the file is not UTF-8"}
@@ -167,7 +171,8 @@ func (t *tree) members(n *node, values []*ast.MappingValueNode, depth int) error
 		if err != nil {
 			return err
 		}
-		if value.kind == kindNull && value.line == 1 && value.column == 1 { // an omitted value has no position, so use the key's
+		// an omitted value has no position, so use the key's
+		if value.kind == kindNull && value.line == 1 && value.column == 1 {
 			value.line, value.column = key.line, key.column
 		}
 		n.keys = append(n.keys, entry{key.text, key, value})

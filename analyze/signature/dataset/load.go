@@ -12,7 +12,8 @@ import (
 	"strings"
 )
 
-// Load reads one value a line: base64 for strings, hexadecimal for digests, text for addresses; then, if scored, a comma and a number.
+// Load reads one value a line: base64 for strings, hexadecimal for digests, text for addresses; then, if scored, a
+// comma and a number.
 func (s *Set) Load(text string, scored bool) error {
 	line := 0
 	for row := range strings.Lines(text) {

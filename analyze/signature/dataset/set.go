@@ -98,7 +98,8 @@ func (s *Set) Has(value []byte) (reputation uint16, ok bool) {
 	return reputation, ok
 }
 
-// domainBytesMax is the longest domain name with a dot before it. Longer suffixes are not looked up, or a buffer full of dots would cost its length squared.
+// domainBytesMax is the longest domain name with a dot before it. Longer suffixes are not looked up, or a buffer full
+// of dots would cost its length squared.
 const domainBytesMax = 256
 
 // HasDomain reports whether a set of strings holds the name, or a suffix of it that begins with a dot.

@@ -45,7 +45,12 @@ func TestConditions(t *testing.T) {
 			t.Errorf("%s: %v", c.text, !c.want)
 		}
 	}
-	for _, text := range []string{"SETTINGS_ENABLE_PUSH=0", "SETTINGS_HEADER_TABLE_SIZE 4096", "settings_header_table_size>1kb", "SETTINGS_MAX_FRAME_SIZE !1-3"} {
+	for _, text := range []string{
+		"SETTINGS_ENABLE_PUSH=0",
+		"SETTINGS_HEADER_TABLE_SIZE 4096",
+		"settings_header_table_size>1kb",
+		"SETTINGS_MAX_FRAME_SIZE !1-3",
+	} {
 		if _, err := parseHTTP2Settings(text); err != nil {
 			t.Errorf("%s: %v", text, err)
 		}

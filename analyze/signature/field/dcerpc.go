@@ -61,7 +61,13 @@ func rpcBuffers() []Buffer {
 func rpcTests() []Test {
 	need := Need{flow.ToServer: dcerpc.Begun} // a response is matched by the values of its request
 	return []Test{
-		{Names: []string{"dcerpc.iface", "dce_iface"}, Dirs: Both, Need: need, Value: ValueNeeded, Parse: parseInterface},
+		{
+			Names: []string{"dcerpc.iface", "dce_iface"},
+			Dirs:  Both,
+			Need:  need,
+			Value: ValueNeeded,
+			Parse: parseInterface,
+		},
 		{Names: []string{"dcerpc.opnum", "dce_opnum"}, Dirs: Both, Need: need, Value: ValueNeeded, Parse: parseOpnum},
 	}
 }
@@ -164,5 +170,11 @@ func parseOpnum(value string) (func(v *View) bool, error) {
 
 // dceRPC is the table of DCE/RPC over TCP and UDP.
 func dceRPC() Protocol {
-	return Protocol{App: flow.AppDCERPC, Buffers: rpcBuffers(), Tests: rpcTests(), Events: dcerpc.Anomalies, Frames: dcerpc.Frames}
+	return Protocol{
+		App:     flow.AppDCERPC,
+		Buffers: rpcBuffers(),
+		Tests:   rpcTests(),
+		Events:  dcerpc.Anomalies,
+		Frames:  dcerpc.Frames,
+	}
 }

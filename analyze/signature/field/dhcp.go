@@ -9,14 +9,20 @@ import (
 
 // dhcpTime is a number taken from an option of four bytes.
 func dhcpTime(name string, code uint8) Number {
-	return Number{Names: []string{name}, Dirs: Both, Need: After(d.Done), Max: math.MaxUint64, Get: func(v *View, i int) (uint64, bool) {
-		t, ok := v.Tx.(*d.Transaction)
-		if !ok || i > 0 {
-			return 0, false
-		}
-		n, ok := t.Number(code)
-		return uint64(n), ok
-	}}
+	return Number{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(d.Done),
+		Max:   math.MaxUint64,
+		Get: func(v *View, i int) (uint64, bool) {
+			t, ok := v.Tx.(*d.Transaction)
+			if !ok || i > 0 {
+				return 0, false
+			}
+			n, ok := t.Number(code)
+			return uint64(n), ok
+		},
+	}
 }
 
 func dhcp() Protocol {

@@ -62,8 +62,20 @@ func dnp3() Protocol {
 			Get: func(v *View, i int) (uint64, bool) { f := dnp3Side(v); return uint64(f.Function), i == 0 && f.Seen },
 		}},
 		Tests: []Test{
-			{Names: []string{"dnp3_ind", "dnp3.ind"}, Dirs: ToClient, Need: need, Value: ValueNeeded, Parse: parseDNP3Indications},
-			{Names: []string{"dnp3_obj", "dnp3.obj"}, Dirs: Both, Need: need, Value: ValueNeeded, Parse: parseDNP3Object},
+			{
+				Names: []string{"dnp3_ind", "dnp3.ind"},
+				Dirs:  ToClient,
+				Need:  need,
+				Value: ValueNeeded,
+				Parse: parseDNP3Indications,
+			},
+			{
+				Names: []string{"dnp3_obj", "dnp3.obj"},
+				Dirs:  Both,
+				Need:  need,
+				Value: ValueNeeded,
+				Parse: parseDNP3Object,
+			},
 		},
 		Events: dnp3proto.Anomalies,
 	}

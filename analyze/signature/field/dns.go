@@ -88,7 +88,12 @@ func dnsNames(prefix string) []Buffer {
 	}
 }
 
-func dnsNumber(name string, limit uint64, words map[string]uint64, get func(m *dnsproto.Message, i int) (uint64, bool)) Number {
+func dnsNumber(
+	name string,
+	limit uint64,
+	words map[string]uint64,
+	get func(m *dnsproto.Message, i int) (uint64, bool),
+) Number {
 	return Number{
 		Names: []string{name}, Dirs: Both, Need: After(dnsproto.Done), Max: limit, Words: words,
 		Get: func(v *View, i int) (uint64, bool) { return get(&dnsOf(v).Message, i) },
@@ -97,16 +102,22 @@ func dnsNumber(name string, limit uint64, words map[string]uint64, get func(m *d
 
 // dnsCodes are the response codes by name (IANA DNS RCODEs). It is read-only.
 var dnsCodes = map[string]uint64{
-	"noerror": 0, "formerr": 1, "servfail": 2, "nxdomain": 3, "notimp": 4, "refused": 5, "yxdomain": 6, "yxrrset": 7, "nxrrset": 8, "notauth": 9,
-	"notzone": 10, "badvers": 16, "badsig": 16, "badkey": 17, "badtime": 18, "badmode": 19, "badname": 20, "badalg": 21, "badtrunc": 22,
+	"noerror": 0, "formerr": 1, "servfail": 2, "nxdomain": 3, "notimp": 4,
+	"refused": 5, "yxdomain": 6, "yxrrset": 7, "nxrrset": 8, "notauth": 9,
+	"notzone": 10, "badvers": 16, "badsig": 16, "badkey": 17,
+	"badtime": 18, "badmode": 19, "badname": 20, "badalg": 21, "badtrunc": 22,
 }
 
 // dnsTypes are the record types by name (IANA RR TYPEs). It is read-only.
 var dnsTypes = map[string]uint64{
-	"a": 1, "ns": 2, "md": 3, "mf": 4, "cname": 5, "soa": 6, "mb": 7, "mg": 8, "mr": 9, "null": 10, "wks": 11, "ptr": 12, "hinfo": 13, "minfo": 14,
-	"mx": 15, "txt": 16, "rp": 17, "afsdb": 18, "x25": 19, "isdn": 20, "rt": 21, "nsap": 22, "nsapptr": 23, "sig": 24, "key": 25, "px": 26, "gpos": 27,
-	"aaaa": 28, "loc": 29, "nxt": 30, "srv": 33, "atma": 34, "naptr": 35, "kx": 36, "cert": 37, "a6": 38, "dname": 39, "opt": 41, "apl": 42, "ds": 43,
-	"sshfp": 44, "ipseckey": 45, "rrsig": 46, "nsec": 47, "dnskey": 48, "dhcid": 49, "nsec3": 50, "nsec3param": 51, "tlsa": 52, "hip": 55, "cds": 59,
+	"a": 1, "ns": 2, "md": 3, "mf": 4, "cname": 5, "soa": 6, "mb": 7,
+	"mg": 8, "mr": 9, "null": 10, "wks": 11, "ptr": 12, "hinfo": 13, "minfo": 14,
+	"mx": 15, "txt": 16, "rp": 17, "afsdb": 18, "x25": 19, "isdn": 20,
+	"rt": 21, "nsap": 22, "nsapptr": 23, "sig": 24, "key": 25, "px": 26, "gpos": 27,
+	"aaaa": 28, "loc": 29, "nxt": 30, "srv": 33, "atma": 34, "naptr": 35,
+	"kx": 36, "cert": 37, "a6": 38, "dname": 39, "opt": 41, "apl": 42, "ds": 43,
+	"sshfp": 44, "ipseckey": 45, "rrsig": 46, "nsec": 47, "dnskey": 48,
+	"dhcid": 49, "nsec3": 50, "nsec3param": 51, "tlsa": 52, "hip": 55, "cds": 59,
 	"cdnskey": 60, "svcb": 64, "https": 65, "spf": 99, "tkey": 249, "tsig": 250, "maila": 254, "any": 255, "uri": 256,
 }
 
@@ -132,8 +143,12 @@ func dns() Protocol {
 			dnsBuffer(ToClient, responseName, "dns.response.rrname"),
 		),
 		Numbers: []Number{
-			dnsNumber("dns.opcode", 255, nil, func(m *dnsproto.Message, i int) (uint64, bool) { return uint64(m.Opcode), i == 0 }),
-			dnsNumber("dns.rcode", 65535, dnsCodes, func(m *dnsproto.Message, i int) (uint64, bool) { return uint64(m.RCode), i == 0 }),
+			dnsNumber("dns.opcode", 255, nil, func(m *dnsproto.Message, i int) (uint64, bool) {
+				return uint64(m.Opcode), i == 0
+			}),
+			dnsNumber("dns.rcode", 65535, dnsCodes, func(m *dnsproto.Message, i int) (uint64, bool) {
+				return uint64(m.RCode), i == 0
+			}),
 			dnsNumber("dns.rrtype", 65535, dnsTypes, recordType),
 		},
 		Frames: dnsproto.Frames,

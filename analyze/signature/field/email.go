@@ -41,14 +41,22 @@ func emailBuffers(dirs Dirs, header, done Need, multiple bool, mails carriedMail
 		ended = alwaysEnded
 	}
 	field := func(name, field string) Buffer {
-		return Buffer{Names: []string{name}, Dirs: dirs, Need: header, Multi: multiple, Grows: multiple, Ended: ended, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
-				if k > 0 {
-					return nil, false
-				}
-				return m.Value(field)
-			})
-		}}
+		return Buffer{
+			Names: []string{name},
+			Dirs:  dirs,
+			Need:  header,
+			Multi: multiple,
+			Grows: multiple,
+			Ended: ended,
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+					if k > 0 {
+						return nil, false
+					}
+					return m.Value(field)
+				})
+			},
+		}
 	}
 	return []Buffer{
 		field("email.from", "from"),
@@ -58,19 +66,45 @@ func emailBuffers(dirs Dirs, header, done Need, multiple bool, mails carriedMail
 		field("email.date", "date"),
 		field("email.message_id", "message-id"),
 		field("email.x_mailer", "x-mailer"),
-		{Names: []string{"email.received"}, Dirs: dirs, Need: header, Multi: true, Grows: multiple, Ended: ended, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) { return m.Nth("received", k) })
-		}},
-		{Names: []string{"email.url"}, Dirs: dirs, Need: header, Multi: true, Grows: true, Ended: alwaysEnded, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
-				if k >= len(m.URLs) {
-					return nil, false
-				}
-				return m.URLs[k], true
-			})
-		}},
-		{Names: []string{"email.body_md5"}, Dirs: dirs, Need: done, Multi: multiple, Grows: multiple, Ended: ended, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) { return m.BodyMD5, k == 0 && m.BodyMD5 != nil })
-		}},
+		{
+			Names: []string{"email.received"},
+			Dirs:  dirs,
+			Need:  header,
+			Multi: true,
+			Grows: multiple,
+			Ended: ended,
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) { return m.Nth("received", k) })
+			},
+		},
+		{
+			Names: []string{"email.url"},
+			Dirs:  dirs,
+			Need:  header,
+			Multi: true,
+			Grows: true,
+			Ended: alwaysEnded,
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+					if k >= len(m.URLs) {
+						return nil, false
+					}
+					return m.URLs[k], true
+				})
+			},
+		},
+		{
+			Names: []string{"email.body_md5"},
+			Dirs:  dirs,
+			Need:  done,
+			Multi: multiple,
+			Grows: multiple,
+			Ended: ended,
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+					return m.BodyMD5, k == 0 && m.BodyMD5 != nil
+				})
+			},
+		},
 	}
 }

@@ -20,13 +20,20 @@ func enipPDU(v *View) *n.PDU {
 }
 
 func enipNumber(names string, limit uint64, words map[string]uint64, get func(p *n.PDU) (uint64, bool)) Number {
-	return Number{Names: strings.Fields(names), Dirs: Both, Need: After(n.Done), Max: limit, Words: words, Get: func(v *View, i int) (uint64, bool) {
-		p := enipPDU(v)
-		if p == nil || i > 0 {
-			return 0, false
-		}
-		return get(p)
-	}}
+	return Number{
+		Names: strings.Fields(names),
+		Dirs:  Both,
+		Need:  After(n.Done),
+		Max:   limit,
+		Words: words,
+		Get: func(v *View, i int) (uint64, bool) {
+			p := enipPDU(v)
+			if p == nil || i > 0 {
+				return 0, false
+			}
+			return get(p)
+		},
+	}
 }
 
 // enipIdentity defines a number taken from the identity in a message.
@@ -41,32 +48,43 @@ func enipIdentity(name string, limit uint64, get func(d *n.Identity) uint64) Num
 
 // enipCIP defines a number that occurs several times in CIP messages.
 func enipCIP(name string, limit uint64, get func(m *n.CIP) []uint32) Number {
-	return Number{Names: []string{name}, Dirs: Both, Need: After(n.Done), Max: limit, Get: func(v *View, i int) (uint64, bool) {
-		p := enipPDU(v)
-		if p == nil {
-			return 0, false
-		}
-		for k := range p.CIP {
-			list := get(&p.CIP[k])
-			if i < len(list) {
-				return uint64(list[i]), true
+	return Number{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(n.Done),
+		Max:   limit,
+		Get: func(v *View, i int) (uint64, bool) {
+			p := enipPDU(v)
+			if p == nil {
+				return 0, false
 			}
-			i -= len(list)
-		}
-		return 0, false
-	}}
+			for k := range p.CIP {
+				list := get(&p.CIP[k])
+				if i < len(list) {
+					return uint64(list[i]), true
+				}
+				i -= len(list)
+			}
+			return 0, false
+		},
+	}
 }
 
 // enipBytes defines a buffer for an optional text of a message.
 func enipBytes(name string, get func(p *n.PDU) []byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: Both, Need: After(n.Done), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		p := enipPDU(v)
-		if p == nil || i > 0 {
-			return nil, false
-		}
-		b := get(p)
-		return b, b != nil
-	}}
+	return Buffer{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(n.Done),
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			p := enipPDU(v)
+			if p == nil || i > 0 {
+				return nil, false
+			}
+			b := get(p)
+			return b, b != nil
+		},
+	}
 }
 
 // cipService reads service[,class[,attribute]]. A service alone is found in requests and in their answers.
@@ -94,7 +112,8 @@ func cipService(value string) (func(v *View) bool, error) {
 			if uint32(m.Service) != want[0] || m.Answer && len(want) > 1 { // responses have no path
 				continue
 			}
-			if (len(want) < 2 || slices.Contains(m.Classes, want[1])) && (len(want) < 3 || slices.Contains(m.Attributes, want[2])) {
+			if (len(want) < 2 || slices.Contains(m.Classes, want[1])) &&
+				(len(want) < 3 || slices.Contains(m.Attributes, want[2])) {
 				return true
 			}
 		}
@@ -122,16 +141,30 @@ func enip() Protocol {
 			enipBytes("enip.service_name", func(p *n.PDU) []byte { return p.ServiceName }),
 		},
 		Numbers: []Number{
-			enipNumber("enip_command enip.command", math.MaxUint16, commands, func(p *n.PDU) (uint64, bool) { return uint64(p.Command), true }),
-			enipNumber("enip.status", math.MaxUint32, statuses, func(p *n.PDU) (uint64, bool) { return uint64(p.Status), true }),
-			enipNumber("enip.protocol_version", math.MaxUint16, nil, func(p *n.PDU) (uint64, bool) { return uint64(p.Version), p.HasVersion }),
-			enipNumber("enip.capabilities", math.MaxUint16, nil, func(p *n.PDU) (uint64, bool) { return uint64(p.Capabilities), p.HasService }),
+			enipNumber("enip_command enip.command", math.MaxUint16, commands, func(p *n.PDU) (uint64, bool) {
+				return uint64(p.Command), true
+			}),
+			enipNumber("enip.status", math.MaxUint32, statuses, func(p *n.PDU) (uint64, bool) {
+				return uint64(p.Status), true
+			}),
+			enipNumber("enip.protocol_version", math.MaxUint16, nil, func(p *n.PDU) (uint64, bool) {
+				return uint64(p.Version), p.HasVersion
+			}),
+			enipNumber("enip.capabilities", math.MaxUint16, nil, func(p *n.PDU) (uint64, bool) {
+				return uint64(p.Capabilities), p.HasService
+			}),
 			enipIdentity("enip.revision", math.MaxUint16, func(d *n.Identity) uint64 { return uint64(d.Revision) }),
-			enipIdentity("enip.identity_status", math.MaxUint16, func(d *n.Identity) uint64 { return uint64(d.Status) }),
+			enipIdentity("enip.identity_status", math.MaxUint16, func(d *n.Identity) uint64 {
+				return uint64(d.Status)
+			}),
 			enipIdentity("enip.state", math.MaxUint8, func(d *n.Identity) uint64 { return uint64(d.State) }),
 			enipIdentity("enip.serial", math.MaxUint32, func(d *n.Identity) uint64 { return uint64(d.Serial) }),
-			enipIdentity("enip.product_code", math.MaxUint16, func(d *n.Identity) uint64 { return uint64(d.ProductCode) }),
-			enipIdentity("enip.device_type", math.MaxUint16, func(d *n.Identity) uint64 { return uint64(d.DeviceType) }),
+			enipIdentity("enip.product_code", math.MaxUint16, func(d *n.Identity) uint64 {
+				return uint64(d.ProductCode)
+			}),
+			enipIdentity("enip.device_type", math.MaxUint16, func(d *n.Identity) uint64 {
+				return uint64(d.DeviceType)
+			}),
 			enipIdentity("enip.vendor_id", math.MaxUint16, func(d *n.Identity) uint64 { return uint64(d.Vendor) }),
 			enipCIP("enip.cip_attribute", math.MaxUint32, func(m *n.CIP) []uint32 { return m.Attributes }),
 			enipCIP("enip.cip_instance", math.MaxUint32, func(m *n.CIP) []uint32 { return m.Instances }),
@@ -150,7 +183,15 @@ func enip() Protocol {
 				return list
 			}),
 		},
-		Tests:  []Test{{Names: []string{"cip_service", "enip.cip_service"}, Dirs: Both, Need: After(n.Done), Value: ValueNeeded, Parse: cipService}},
+		Tests: []Test{
+			{
+				Names: []string{"cip_service", "enip.cip_service"},
+				Dirs:  Both,
+				Need:  After(n.Done),
+				Value: ValueNeeded,
+				Parse: cipService,
+			},
+		},
 		Events: n.Anomalies,
 	}
 }

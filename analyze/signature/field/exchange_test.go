@@ -51,7 +51,15 @@ func TestMQTTKeywords(t *testing.T) {
 	tx.OneSide, tx.Only = true, flow.ToServer
 	v := &View{Tx: tx, Dir: flow.ToServer}
 	asks(t, mqtt5(), "mqtt.connect.flags", v, map[string]bool{
-		"username": true, "username,!password": true, "username, clean_session": true, "password": false, "!username": false, "0x82": true, "&0x82=0x80": false, "&0x80=0x80": true, "&0x80!=0": true,
+		"username":                true,
+		"username,!password":      true,
+		"username, clean_session": true,
+		"password":                false,
+		"!username":               false,
+		"0x82":                    true,
+		"&0x82=0x80":              false,
+		"&0x80=0x80":              true,
+		"&0x80!=0":                true,
 	}, "user", "username,!username", "&1=2", "&x=1")
 	asks(t, mqtt5(), "mqtt.flags", v, map[string]bool{"!dup,!retain": true, "dup": false}, "qos")
 	asks(t, mqtt5(), "mqtt.connack.session_present", v, map[string]bool{"yes": true, "true": true, "no": false, "false": false}, "maybe")
@@ -78,9 +86,21 @@ func protocolOf(app flow.App) Protocol {
 }
 
 func TestIKEKeywords(t *testing.T) {
-	tx := &ik.Transaction{Message: ik.Message{Major: 1, RespSPI: 0xab, Vendors: [][]byte{{1, 2}}, Proposals: []ik.Proposal{{Transforms: [][]ik.Attribute{{{Name: "alg_hash", Value: 2}}}}}}}
+	tx := &ik.Transaction{
+		Message: ik.Message{
+			Major:     1,
+			RespSPI:   0xab,
+			Vendors:   [][]byte{{1, 2}},
+			Proposals: []ik.Proposal{{Transforms: [][]ik.Attribute{{{Name: "alg_hash", Value: 2}}}}},
+		},
+	}
 	tx.OneSide, tx.Only = true, flow.ToClient
-	asks(t, protocolOf(flow.AppIKE), "ike.chosen_sa_attribute", &View{Tx: tx, Dir: flow.ToClient}, map[string]bool{"alg_hash=2": true, " alg_hash = 2": true, "alg_hash=1": false, "alg_enc=2": false},
+	asks(t, protocolOf(flow.AppIKE), "ike.chosen_sa_attribute", &View{Tx: tx, Dir: flow.ToClient}, map[string]bool{
+		"alg_hash=2":    true,
+		" alg_hash = 2": true,
+		"alg_hash=1":    false,
+		"alg_enc=2":     false,
+	},
 		"alg_hash", "alg_what=1", "alg_hash=x")
 	asks(t, protocolOf(flow.AppIKE), "ike.chosen_sa_attribute", &View{Tx: tx, Dir: flow.ToServer}, map[string]bool{"alg_hash=2": false})
 	for _, b := range protocolOf(flow.AppIKE).Buffers {
@@ -100,7 +120,14 @@ func TestCIPService(t *testing.T) {
 	}}
 	var _ proto.Transaction = tx
 	p := protocolOf(flow.AppENIP)
-	asks(t, p, "cip_service", &View{Tx: tx, Dir: flow.ToServer}, map[string]bool{"16": true, "16,246": true, "16, 246, 6": true, "16,246,7": false, "16,1": false, "14": false},
+	asks(t, p, "cip_service", &View{Tx: tx, Dir: flow.ToServer}, map[string]bool{
+		"16":         true,
+		"16,246":     true,
+		"16, 246, 6": true,
+		"16,246,7":   false,
+		"16,1":       false,
+		"14":         false,
+	},
 		"", "x", "1,2,3,4", "200", "16,70000")
 	asks(t, p, "cip_service", &View{Tx: tx, Dir: flow.ToClient}, map[string]bool{"16": true, "16,246": false})
 	for _, n := range p.Numbers {

@@ -12,32 +12,44 @@ func ftpOf(v *View) *ftpproto.Transaction { return v.Tx.(*ftpproto.Transaction) 
 
 // ftpCommand makes a buffer out of the command line.
 func ftpCommand(name string, get func(t *ftpproto.Transaction) []byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: ToServer, Need: Need{ftpproto.Commanded, 0}, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		if i > 0 {
-			return nil, false
-		}
-		data := get(ftpOf(v))
-		return data, data != nil
-	}}
+	return Buffer{
+		Names: []string{name},
+		Dirs:  ToServer,
+		Need:  Need{ftpproto.Commanded, 0},
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			if i > 0 {
+				return nil, false
+			}
+			data := get(ftpOf(v))
+			return data, data != nil
+		},
+	}
 }
 
 // ftpReplies defines a buffer over the reply lines for which get returns a value.
 func ftpReplies(name string, get func(r *ftpproto.Reply) []byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: ToClient, Multi: true, Grows: true, Ended: alwaysEnded, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		if ftpOf(v).Command == nil {
-			return nil, false // a greeting is not a reply to a command
-		}
-		replies := ftpOf(v).Replies
-		for k := range replies {
-			if data := get(&replies[k]); data != nil {
-				if i == 0 {
-					return data, true
-				}
-				i--
+	return Buffer{
+		Names: []string{name},
+		Dirs:  ToClient,
+		Multi: true,
+		Grows: true,
+		Ended: alwaysEnded,
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			if ftpOf(v).Command == nil {
+				return nil, false // a greeting is not a reply to a command
 			}
-		}
-		return nil, false
-	}}
+			replies := ftpOf(v).Replies
+			for k := range replies {
+				if data := get(&replies[k]); data != nil {
+					if i == 0 {
+						return data, true
+					}
+					i--
+				}
+			}
+			return nil, false
+		},
+	}
 }
 
 // ftpMode reads the value of ftp.mode.
@@ -90,9 +102,15 @@ func ftp() Protocol {
 		Tests: []Test{
 			{Names: []string{"ftp.mode"}, Dirs: Both, Need: done, Value: ValueNeeded, Parse: ftpMode},
 			{Names: []string{"ftp.reply_received"}, Dirs: ToClient, Need: done, Value: ValueNeeded, Parse: ftpReplied},
-			{Names: []string{"ftpbounce"}, Dirs: ToServer, Need: Need{ftpproto.Commanded, 0}, Value: ValueNone, Parse: func(string) (func(v *View) bool, error) {
-				return func(v *View) bool { return ftpOf(v).Bounce }, nil
-			}},
+			{
+				Names: []string{"ftpbounce"},
+				Dirs:  ToServer,
+				Need:  Need{ftpproto.Commanded, 0},
+				Value: ValueNone,
+				Parse: func(string) (func(v *View) bool, error) {
+					return func(v *View) bool { return ftpOf(v).Bounce }, nil
+				},
+			},
 		},
 		Frames: ftpproto.Frames,
 		Events: ftpproto.Anomalies,

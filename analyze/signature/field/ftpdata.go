@@ -21,7 +21,13 @@ func ftpData() Protocol {
 	return Protocol{
 		App: flow.AppFTPData,
 		Tests: []Test{
-			{Names: []string{"ftpdata_command"}, Dirs: Both, Need: After(ftpproto.Commanded), Value: ValueNeeded, Parse: ftpDataCommand},
+			{
+				Names: []string{"ftpdata_command"},
+				Dirs:  Both,
+				Need:  After(ftpproto.Commanded),
+				Value: ValueNeeded,
+				Parse: ftpDataCommand,
+			},
 		},
 		Files: Both,
 	}

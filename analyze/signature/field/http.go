@@ -44,7 +44,8 @@ func httpHeader(name, header string, dirs Dirs) Buffer {
 			headers := httpOf(v).Side(v.Dir).Headers
 			for i := range headers {
 				have := headers[i].Name
-				if len(have) != len(exact) || isHTTP2 && !bytes.Equal(have, exact) || !isHTTP2 && !bytes.EqualFold(have, exact) {
+				if len(have) != len(exact) || isHTTP2 && !bytes.Equal(have, exact) ||
+					!isHTTP2 && !bytes.EqualFold(have, exact) {
 					continue
 				}
 				if value := headers[i].Value; value != nil {
@@ -158,11 +159,20 @@ func httpFields(name string, dirs Dirs) Buffer {
 // httpLegacyNames gives the older spellings of the HTTP sticky buffers. It is read-only. The engine handles content
 // modifiers such as http_uri, because they apply to the preceding content.
 var httpLegacyNames = map[string]string{
-	"http.header_names": "http_header_names", "http.protocol": "http_protocol", "http.request_line": "http_request_line",
-	"http.response_line": "http_response_line", "http.accept": "http_accept", "http.accept_enc": "http_accept_enc",
-	"http.accept_lang": "http_accept_lang", "http.referer": "http_referer", "http.connection": "http_connection",
-	"http.content_type": "http_content_type", "http.content_len": "http_content_len", "http.start": "http_start",
-	"http.location": "http_location", "http.server": "http_server",
+	"http.header_names":  "http_header_names",
+	"http.protocol":      "http_protocol",
+	"http.request_line":  "http_request_line",
+	"http.response_line": "http_response_line",
+	"http.accept":        "http_accept",
+	"http.accept_enc":    "http_accept_enc",
+	"http.accept_lang":   "http_accept_lang",
+	"http.referer":       "http_referer",
+	"http.connection":    "http_connection",
+	"http.content_type":  "http_content_type",
+	"http.content_len":   "http_content_len",
+	"http.start":         "http_start",
+	"http.location":      "http_location",
+	"http.server":        "http_server",
 }
 
 func http() Protocol {
@@ -185,18 +195,33 @@ func http() Protocol {
 		httpHeader("http.location", "location", ToClient),
 		httpResponse("http.stat_code", func(r *httpproto.Response) []byte { return r.StatCode }),
 		httpResponse("http.stat_msg", func(r *httpproto.Response) []byte { return r.StatMsg }),
-		{Names: []string{"http.response_line"}, Dirs: ToClient, Need: Need{0, httpproto.InHeaders}, Get: httpResponseLine},
+		{
+			Names: []string{"http.response_line"},
+			Dirs:  ToClient,
+			Need:  Need{0, httpproto.InHeaders},
+			Get:   httpResponseLine,
+		},
 		httpSide("http.protocol", Both, httpproto.InHeaders, func(m *httpproto.Message) []byte { return m.Protocol }),
 		httpSide("http.header", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.NormHeaders }),
 		httpSide("http.header.raw", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.RawHeaders }),
-		httpSide("http.header_names", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.HeaderNames }),
+		httpSide("http.header_names", Both, httpproto.InBody, func(m *httpproto.Message) []byte {
+			return m.HeaderNames
+		}),
 		httpSide("http.start", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Start }),
 		httpSide("http.cookie", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Cookie }),
 		httpFields("http.request_header", ToServer),
 		httpFields("http.response_header", ToClient),
 		httpBody("http.request_body", ToServer),
 		httpBody("http.response_body", ToClient),
-		{Names: []string{"file.data", "file_data"}, Dirs: Both, Need: After(httpproto.InBody), Multi: true, Grows: true, Get: httpFileData, Ended: httpFileEnded},
+		{
+			Names: []string{"file.data", "file_data"},
+			Dirs:  Both,
+			Need:  After(httpproto.InBody),
+			Multi: true,
+			Grows: true,
+			Get:   httpFileData,
+			Ended: httpFileEnded,
+		},
 	}, Frames: httpproto.Frames, Stages: httpStages(), Silent: httpSilent}
 	for i := range p.Buffers {
 		b := &p.Buffers[i]

@@ -23,7 +23,12 @@ func http2Frames(v *View) *http2proto.Frames {
 }
 
 // http2Number makes a condition on the values of one kind of frame.
-func http2Number(name string, limit uint64, words map[string]uint64, get func(f *http2proto.Frames, i int) (uint64, bool)) Number {
+func http2Number(
+	name string,
+	limit uint64,
+	words map[string]uint64,
+	get func(f *http2proto.Frames, i int) (uint64, bool),
+) Number {
 	return Number{
 		Names: []string{name}, Dirs: Both, Max: limit, Words: words,
 		Get: func(v *View, i int) (uint64, bool) { return get(http2Frames(v), i) },
@@ -60,13 +65,28 @@ func http2() Protocol {
 		},
 	})
 	p.Numbers = append(p.Numbers,
-		http2Number("http2.frametype", 255, http2proto.FrameTypes, func(f *http2proto.Frames, i int) (uint64, bool) { return numberAt(f.Types, i) }),
-		http2Number("http2.errorcode", 1<<32-1, http2proto.ErrorCodes, func(f *http2proto.Frames, i int) (uint64, bool) { return numberAt(f.ErrorCodes, i) }),
-		http2Number("http2.priority", 255, nil, func(f *http2proto.Frames, i int) (uint64, bool) { return numberAt(f.Priorities, i) }),
-		http2Number("http2.window", 1<<32-1, nil, func(f *http2proto.Frames, i int) (uint64, bool) { return numberAt(f.Windows, i) }),
-		http2Number("http2.size_update", 1<<63, nil, func(f *http2proto.Frames, i int) (uint64, bool) { return numberAt(f.SizeUpdates, i) }),
+		http2Number("http2.frametype", 255, http2proto.FrameTypes, func(f *http2proto.Frames, i int) (uint64, bool) {
+			return numberAt(f.Types, i)
+		}),
+		http2Number("http2.errorcode", 1<<32-1, http2proto.ErrorCodes,
+			func(f *http2proto.Frames, i int) (uint64, bool) { return numberAt(f.ErrorCodes, i) }),
+		http2Number("http2.priority", 255, nil, func(f *http2proto.Frames, i int) (uint64, bool) {
+			return numberAt(f.Priorities, i)
+		}),
+		http2Number("http2.window", 1<<32-1, nil, func(f *http2proto.Frames, i int) (uint64, bool) {
+			return numberAt(f.Windows, i)
+		}),
+		http2Number("http2.size_update", 1<<63, nil, func(f *http2proto.Frames, i int) (uint64, bool) {
+			return numberAt(f.SizeUpdates, i)
+		}),
 	)
-	p.Tests = append(p.Tests, Test{Names: []string{"http2.settings"}, Dirs: Both, Value: ValueNeeded, Late: true, Parse: parseHTTP2Settings})
+	p.Tests = append(p.Tests, Test{
+		Names: []string{"http2.settings"},
+		Dirs:  Both,
+		Value: ValueNeeded,
+		Late:  true,
+		Parse: parseHTTP2Settings,
+	})
 	withDNS(&p)
 	return p
 }

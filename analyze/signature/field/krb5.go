@@ -38,7 +38,10 @@ func krb5() Protocol {
 		},
 		Numbers: []Number{
 			{
-				Names: []string{"krb5_msg_type", "krb5.msg_type"}, Dirs: Both, Need: After(krb5proto.Done), Max: 1<<32 - 1,
+				Names: []string{"krb5_msg_type", "krb5.msg_type"},
+				Dirs:  Both,
+				Need:  After(krb5proto.Done),
+				Max:   1<<32 - 1,
 				Get: func(v *View, i int) (uint64, bool) {
 					t, ok := v.Tx.(*krb5proto.Transaction)
 					if !ok || i > 0 || t.Type == 0 {
@@ -48,7 +51,10 @@ func krb5() Protocol {
 				},
 			},
 			{
-				Names: []string{"krb5_err_code", "krb5.err_code"}, Dirs: Both, Need: After(krb5proto.Done), Max: 1<<31 - 1,
+				Names: []string{"krb5_err_code", "krb5.err_code"},
+				Dirs:  Both,
+				Need:  After(krb5proto.Done),
+				Max:   1<<31 - 1,
 				Get: func(v *View, i int) (uint64, bool) {
 					t, ok := v.Tx.(*krb5proto.Transaction)
 					if !ok || i > 0 || !t.HasError {

@@ -35,7 +35,9 @@ func ldapPerResponse(name string, get func(r *ldapproto.Response) []byte) Buffer
 }
 
 // ldapLocate finds item i in the concatenated lists of the responses. size gives the length of one response's list.
-func ldapLocate(list []ldapproto.Response, i int, size func(r *ldapproto.Response) int) (r *ldapproto.Response, at int) {
+func ldapLocate(
+	list []ldapproto.Response, i int, size func(r *ldapproto.Response) int,
+) (r *ldapproto.Response, at int) {
 	for k := range list {
 		n := size(&list[k])
 		if i < n {
@@ -114,7 +116,11 @@ func ldap() Protocol {
 		App: flow.AppLDAP, Buffers: ldapBuffers(), Events: ldapproto.Anomalies, Frames: ldapproto.Frames,
 		Numbers: []Number{
 			{
-				Names: []string{"ldap.request.operation"}, Dirs: ToServer, Need: After(ldapproto.Done), Max: 255, Words: ldapproto.Operations,
+				Names: []string{"ldap.request.operation"},
+				Dirs:  ToServer,
+				Need:  After(ldapproto.Done),
+				Max:   255,
+				Words: ldapproto.Operations,
 				Get: func(v *View, i int) (uint64, bool) {
 					q := ldapRequest(v)
 					if q == nil || i > 0 {
@@ -124,7 +130,11 @@ func ldap() Protocol {
 				},
 			},
 			{
-				Names: []string{"ldap.responses.operation"}, Dirs: ToClient, Need: After(ldapproto.Done), Max: 255, Words: ldapproto.Operations,
+				Names: []string{"ldap.responses.operation"},
+				Dirs:  ToClient,
+				Need:  After(ldapproto.Done),
+				Max:   255,
+				Words: ldapproto.Operations,
 				Get: func(v *View, i int) (uint64, bool) {
 					list := ldapResponses(v)
 					if i >= len(list) {
@@ -144,7 +154,11 @@ func ldap() Protocol {
 				},
 			},
 			{
-				Names: []string{"ldap.responses.result_code"}, Dirs: ToClient, Need: After(ldapproto.Done), Max: 1<<32 - 1, Words: ldapproto.Results,
+				Names: []string{"ldap.responses.result_code"},
+				Dirs:  ToClient,
+				Need:  After(ldapproto.Done),
+				Max:   1<<32 - 1,
+				Words: ldapproto.Results,
 				Get: func(v *View, i int) (uint64, bool) { // i counts only the responses that have a result
 					r, _ := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int {
 						if r.HasResult {

@@ -12,14 +12,20 @@ import (
 
 // modbusCategories are the names that modbus:function accepts. It is read-only.
 var modbusCategories = map[string]modbusproto.Category{
-	"assigned": modbusproto.Assigned, "unassigned": modbusproto.Unassigned, "public": modbusproto.Assigned | modbusproto.Unassigned,
-	"user": modbusproto.User, "reserved": modbusproto.Reserved,
-	"all": modbusproto.Assigned | modbusproto.Unassigned | modbusproto.User | modbusproto.Reserved,
+	"assigned":   modbusproto.Assigned,
+	"unassigned": modbusproto.Unassigned,
+	"public":     modbusproto.Assigned | modbusproto.Unassigned,
+	"user":       modbusproto.User,
+	"reserved":   modbusproto.Reserved,
+	"all":        modbusproto.Assigned | modbusproto.Unassigned | modbusproto.User | modbusproto.Reserved,
 }
 
 // modbusTypes are the data types that modbus:access accepts. It is read-only.
 var modbusTypes = map[string]modbusproto.Access{
-	"discretes": modbusproto.Discretes, "coils": modbusproto.Coils, "input": modbusproto.Input, "holding": modbusproto.Holding,
+	"discretes": modbusproto.Discretes,
+	"coils":     modbusproto.Coils,
+	"input":     modbusproto.Input,
+	"holding":   modbusproto.Holding,
 }
 
 // modbusRule is a parsed modbus keyword. Nil conditions always hold.
@@ -82,7 +88,8 @@ func (r *modbusRule) parsePart(word, text string) error {
 		name, negated := strings.CutPrefix(text, "!")
 		c, ok := modbusCategories[strings.TrimSpace(name)]
 		if !ok {
-			return fmt.Errorf("function %q is neither a number nor assigned, unassigned, public, user, reserved or all", text)
+			return fmt.Errorf(
+				"function %q is neither a number nor assigned, unassigned, public, user, reserved or all", text)
 		}
 		r.category, r.notCategory = c, negated
 		return nil
@@ -119,7 +126,8 @@ func (r *modbusRule) parseAccess(text string) error {
 func (r *modbusRule) match(t *modbusproto.Transaction) bool {
 	q := &t.Request
 	holds := func(c *number.Condition, n uint64) bool { return c == nil || c.Match(n) }
-	if !holds(r.unit, uint64(t.Unit)) || !holds(r.code, uint64(q.Function)) || r.sub != nil && (!q.HasSub || !r.sub.Match(uint64(q.Subfunction))) {
+	if !holds(r.unit, uint64(t.Unit)) || !holds(r.code, uint64(q.Function)) ||
+		r.sub != nil && (!q.HasSub || !r.sub.Match(uint64(q.Subfunction))) {
 		return false
 	}
 	if r.category != 0 && (r.category&modbusproto.CategoryOf(q.Function) != 0) == r.notCategory {
@@ -151,8 +159,16 @@ func (r *modbusRule) match(t *modbusproto.Transaction) bool {
 
 func modbus() Protocol {
 	return Protocol{
-		App:    flow.AppModbus,
-		Tests:  []Test{{Names: []string{"modbus"}, Dirs: ToServer, Need: After(modbusproto.Done), Value: ValueNeeded, Parse: parseModbus}},
+		App: flow.AppModbus,
+		Tests: []Test{
+			{
+				Names: []string{"modbus"},
+				Dirs:  ToServer,
+				Need:  After(modbusproto.Done),
+				Value: ValueNeeded,
+				Parse: parseModbus,
+			},
+		},
 		Events: modbusproto.Anomalies,
 	}
 }

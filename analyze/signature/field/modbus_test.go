@@ -10,7 +10,11 @@ func TestModbus(t *testing.T) {
 	write := &modbusproto.Transaction{Unit: 10, RequestSeen: true, Request: modbusproto.Request{
 		Function: modbusproto.WriteRegisters, Write: modbusproto.Range{Seen: true, Address: 500, Quantity: 3}, Values: []uint16{1, 250, 3},
 	}}
-	diagnose := &modbusproto.Transaction{Unit: 1, RequestSeen: true, Request: modbusproto.Request{Function: modbusproto.Diagnostics, Subfunction: 4, HasSub: true}}
+	diagnose := &modbusproto.Transaction{
+		Unit:        1,
+		RequestSeen: true,
+		Request:     modbusproto.Request{Function: modbusproto.Diagnostics, Subfunction: 4, HasSub: true},
+	}
 	for _, x := range []struct {
 		value           string
 		write, diagnose bool
@@ -42,7 +46,18 @@ func TestModbus(t *testing.T) {
 			t.Errorf("%s on diagnostics: %v", x.value, got)
 		}
 	}
-	for _, bad := range []string{"", "function", "function 300", "function spare", "access walk", "access write input", "address 5", "access read, address 5, value 1", "subfunction 4", "colour red"} {
+	for _, bad := range []string{
+		"",
+		"function",
+		"function 300",
+		"function spare",
+		"access walk",
+		"access write input",
+		"address 5",
+		"access read, address 5, value 1",
+		"subfunction 4",
+		"colour red",
+	} {
 		if _, err := parseModbus(bad); err == nil {
 			t.Errorf("%q was accepted", bad)
 		}

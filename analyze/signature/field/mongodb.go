@@ -9,13 +9,18 @@ import (
 func mongodb() Protocol {
 	return Protocol{
 		App: flow.AppMongoDB,
-		Buffers: []Buffer{{Names: []string{"mongodb.command"}, Dirs: ToServer, Need: After(m.Done), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			t, ok := v.Tx.(*m.Transaction)
-			if !ok || i > 0 || len(t.Statement) == 0 {
-				return nil, false
-			}
-			return t.Statement, true
-		}}},
+		Buffers: []Buffer{{
+			Names: []string{"mongodb.command"},
+			Dirs:  ToServer,
+			Need:  After(m.Done),
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				t, ok := v.Tx.(*m.Transaction)
+				if !ok || i > 0 || len(t.Statement) == 0 {
+					return nil, false
+				}
+				return t.Statement, true
+			},
+		}},
 		Events: m.Anomalies,
 	}
 }

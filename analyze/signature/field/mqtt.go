@@ -19,43 +19,61 @@ func mqttTx(v *View) *m.Transaction {
 
 // mqttBytes is a buffer of one value in the first message of a type.
 func mqttBytes(name string, kind uint8, get func(x *m.Message) []byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: Both, Need: After(m.Begun), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		t := mqttTx(v)
-		if t == nil || i > 0 {
-			return nil, false
-		}
-		x := t.First(kind)
-		if x == nil || kind == m.Connect && x.Connect == nil {
-			return nil, false
-		}
-		b := get(x)
-		return b, b != nil
-	}}
+	return Buffer{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(m.Begun),
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			t := mqttTx(v)
+			if t == nil || i > 0 {
+				return nil, false
+			}
+			x := t.First(kind)
+			if x == nil || kind == m.Connect && x.Connect == nil {
+				return nil, false
+			}
+			b := get(x)
+			return b, b != nil
+		},
+	}
 }
 
 // mqttTopics is a buffer of all topics of a message type.
 func mqttTopics(name string, kind uint8) Buffer {
-	return Buffer{Names: []string{name}, Dirs: Both, Need: After(m.Begun), Multi: true, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		t := mqttTx(v)
-		if t == nil {
+	return Buffer{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(m.Begun),
+		Multi: true,
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			t := mqttTx(v)
+			if t == nil {
+				return nil, false
+			}
+			if x := t.First(kind); x != nil && i < len(x.Topics) {
+				return x.Topics[i], true
+			}
 			return nil, false
-		}
-		if x := t.First(kind); x != nil && i < len(x.Topics) {
-			return x.Topics[i], true
-		}
-		return nil, false
-	}}
+		},
+	}
 }
 
 // mqttNumber is a number that each message of the exchange has.
 func mqttNumber(name string, words map[string]uint64, get func(x *m.Message) uint64) Number {
-	return Number{Names: []string{name}, Dirs: Both, Need: After(m.Done), Max: 255, Words: words, Get: func(v *View, i int) (uint64, bool) {
-		t := mqttTx(v)
-		if t == nil || i >= len(t.Messages) {
-			return 0, false
-		}
-		return get(&t.Messages[i]), true
-	}}
+	return Number{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(m.Done),
+		Max:   255,
+		Words: words,
+		Get: func(v *View, i int) (uint64, bool) {
+			t := mqttTx(v)
+			if t == nil || i >= len(t.Messages) {
+				return 0, false
+			}
+			return get(&t.Messages[i]), true
+		},
+	}
 }
 
 // flagList parses a list of named bits such as "a,!b", all of which must match, or an integer mask condition.
@@ -105,24 +123,30 @@ func maskTest(text string) (func(n uint64) bool, error) {
 }
 
 func mqttFlags(name string, bits map[string]uint64, get func(x *m.Message) (uint64, bool)) Test {
-	return Test{Names: []string{name}, Dirs: Both, Need: After(m.Done), Value: ValueNeeded, Parse: func(value string) (func(v *View) bool, error) {
-		match, err := flagList(value, bits)
-		if err != nil {
-			return nil, err
-		}
-		return func(v *View) bool {
-			t := mqttTx(v)
-			if t == nil {
-				return false
+	return Test{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(m.Done),
+		Value: ValueNeeded,
+		Parse: func(value string) (func(v *View) bool, error) {
+			match, err := flagList(value, bits)
+			if err != nil {
+				return nil, err
 			}
-			for i := range t.Messages {
-				if n, ok := get(&t.Messages[i]); ok && match(n) {
-					return true
+			return func(v *View) bool {
+				t := mqttTx(v)
+				if t == nil {
+					return false
 				}
-			}
-			return false
-		}, nil
-	}}
+				for i := range t.Messages {
+					if n, ok := get(&t.Messages[i]); ok && match(n) {
+						return true
+					}
+				}
+				return false
+			}, nil
+		},
+	}
 }
 
 func mqtt() Protocol {
@@ -148,28 +172,52 @@ func mqtt() Protocol {
 			mqttTopics("mqtt.unsubscribe.topic", m.Unsubscribe),
 		},
 		Numbers: []Number{
-			{Names: []string{"mqtt.protocol_version"}, Dirs: Both, Need: After(m.Begun), Max: 255, Get: func(v *View, i int) (uint64, bool) {
-				t := mqttTx(v)
-				if t == nil || i > 0 || t.Version == 0 {
-					return 0, false
-				}
-				return uint64(t.Version), true
-			}},
+			{
+				Names: []string{"mqtt.protocol_version"},
+				Dirs:  Both,
+				Need:  After(m.Begun),
+				Max:   255,
+				Get: func(v *View, i int) (uint64, bool) {
+					t := mqttTx(v)
+					if t == nil || i > 0 || t.Version == 0 {
+						return 0, false
+					}
+					return uint64(t.Version), true
+				},
+			},
 			mqttNumber("mqtt.type", types, func(x *m.Message) uint64 { return uint64(x.Type) }),
 			mqttNumber("mqtt.qos", nil, func(x *m.Message) uint64 { return uint64(x.QoS()) }),
-			{Names: []string{"mqtt.reason_code", "mqtt.connack.return_code"}, Dirs: Both, Need: After(m.Done), Max: 255, Get: mqttReason},
+			{
+				Names: []string{"mqtt.reason_code", "mqtt.connack.return_code"},
+				Dirs:  Both,
+				Need:  After(m.Done),
+				Max:   255,
+				Get:   mqttReason,
+			},
 		},
 		Tests: []Test{
-			mqttFlags("mqtt.flags", map[string]uint64{"dup": 8, "retain": 1}, func(x *m.Message) (uint64, bool) { return uint64(x.Flags), true }),
+			mqttFlags("mqtt.flags", map[string]uint64{"dup": 8, "retain": 1}, func(x *m.Message) (uint64, bool) {
+				return uint64(x.Flags), true
+			}),
 			mqttFlags("mqtt.connect.flags", map[string]uint64{
-				"username": m.FlagUsername, "password": m.FlagPassword, "will": m.FlagWill, "will_retain": m.FlagWillRetain, "clean_session": m.FlagCleanSession,
+				"username":      m.FlagUsername,
+				"password":      m.FlagPassword,
+				"will":          m.FlagWill,
+				"will_retain":   m.FlagWillRetain,
+				"clean_session": m.FlagCleanSession,
 			}, func(x *m.Message) (uint64, bool) {
 				if x.Connect == nil {
 					return 0, false
 				}
 				return uint64(x.Connect.Flags), true
 			}),
-			{Names: []string{"mqtt.connack.session_present"}, Dirs: Both, Need: After(m.Done), Value: ValueNeeded, Parse: mqttSession},
+			{
+				Names: []string{"mqtt.connack.session_present"},
+				Dirs:  Both,
+				Need:  After(m.Done),
+				Value: ValueNeeded,
+				Parse: mqttSession,
+			},
 		},
 		Events: m.Anomalies, Frames: m.Frames,
 	}

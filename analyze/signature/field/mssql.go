@@ -10,13 +10,18 @@ import (
 func mssql() Protocol {
 	return Protocol{
 		App: flow.AppMSSQL,
-		Buffers: []Buffer{{Names: []string{"mssql.query"}, Dirs: ToServer, Need: After(database.Done), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			t, ok := v.Tx.(*m.Transaction)
-			if !ok || i > 0 || len(t.Text) == 0 {
-				return nil, false
-			}
-			return t.Text, true
-		}}},
+		Buffers: []Buffer{{
+			Names: []string{"mssql.query"},
+			Dirs:  ToServer,
+			Need:  After(database.Done),
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				t, ok := v.Tx.(*m.Transaction)
+				if !ok || i > 0 || len(t.Text) == 0 {
+					return nil, false
+				}
+				return t.Text, true
+			},
+		}},
 		Events: m.Anomalies,
 	}
 }

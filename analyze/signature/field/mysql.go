@@ -10,20 +10,31 @@ func mysql() Protocol {
 	return Protocol{
 		App: flow.AppMySQL,
 		Buffers: []Buffer{
-			{Names: []string{"mysql.command"}, Dirs: ToServer, Need: After(database.Done), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				t, ok := v.Tx.(*m.Transaction)
-				if !ok || i > 0 || len(t.Text) == 0 {
-					return nil, false
-				}
-				return t.Text, true
-			}},
-			{Names: []string{"mysql.rows"}, Dirs: ToClient, Need: After(database.Done), Multi: true, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				t, ok := v.Tx.(*m.Transaction)
-				if !ok || i >= len(t.Lines) {
-					return nil, false
-				}
-				return t.Lines[i], true
-			}},
+			{
+				Names: []string{"mysql.command"},
+				Dirs:  ToServer,
+				Need:  After(database.Done),
+				Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+					t, ok := v.Tx.(*m.Transaction)
+					if !ok || i > 0 || len(t.Text) == 0 {
+						return nil, false
+					}
+					return t.Text, true
+				},
+			},
+			{
+				Names: []string{"mysql.rows"},
+				Dirs:  ToClient,
+				Need:  After(database.Done),
+				Multi: true,
+				Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+					t, ok := v.Tx.(*m.Transaction)
+					if !ok || i >= len(t.Lines) {
+						return nil, false
+					}
+					return t.Lines[i], true
+				},
+			},
 		},
 		Events: m.Anomalies,
 	}

@@ -23,7 +23,11 @@ func nfs() Protocol {
 			},
 		}},
 		Tests: []Test{{
-			Names: []string{"nfs_procedure", "nfs.procedure"}, Dirs: Both, Need: After(nfsproto.Begun), Value: ValueNeeded, Parse: parseNFSProcedure,
+			Names: []string{"nfs_procedure", "nfs.procedure"},
+			Dirs:  Both,
+			Need:  After(nfsproto.Begun),
+			Value: ValueNeeded,
+			Parse: parseNFSProcedure,
 		}},
 	}
 }

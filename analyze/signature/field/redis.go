@@ -9,13 +9,18 @@ import (
 func redis() Protocol {
 	return Protocol{
 		App: flow.AppRedis,
-		Buffers: []Buffer{{Names: []string{"redis.command"}, Dirs: ToServer, Need: After(r.Done), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			t, ok := v.Tx.(*r.Transaction)
-			if !ok || i > 0 {
-				return nil, false
-			}
-			return t.Text, true
-		}}},
+		Buffers: []Buffer{{
+			Names: []string{"redis.command"},
+			Dirs:  ToServer,
+			Need:  After(r.Done),
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				t, ok := v.Tx.(*r.Transaction)
+				if !ok || i > 0 {
+					return nil, false
+				}
+				return t.Text, true
+			},
+		}},
 		Events: r.Anomalies,
 	}
 }

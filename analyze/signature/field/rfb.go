@@ -16,11 +16,18 @@ func rfb() Protocol {
 		Numbers: []Number{
 			{
 				Names: []string{"rfb.sectype"}, Dirs: ToServer, Need: After(rfbproto.SecurityDone), Max: 1<<32 - 1,
-				Get: func(v *View, i int) (uint64, bool) { return uint64(of(v).Security), i == 0 && of(v).SecuritySeen },
+				Get: func(v *View, i int) (uint64, bool) {
+					return uint64(of(v).Security), i == 0 && of(v).SecuritySeen
+				},
 			},
 			{
 				Names: []string{"rfb.secresult"}, Dirs: ToClient, Need: After(rfbproto.SecurityDone), Max: 1<<32 - 1,
-				Words: map[string]uint64{"ok": rfbproto.ResultOK, "fail": rfbproto.ResultFail, "toomany": rfbproto.ResultTooMany, "unknown": 3},
+				Words: map[string]uint64{
+					"ok":      rfbproto.ResultOK,
+					"fail":    rfbproto.ResultFail,
+					"toomany": rfbproto.ResultTooMany,
+					"unknown": 3,
+				},
 				Get: func(v *View, i int) (uint64, bool) {
 					// Every result without a name counts as "unknown".
 					return min(uint64(of(v).Result), 3), i == 0 && of(v).ResultSeen

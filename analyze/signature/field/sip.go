@@ -9,65 +9,93 @@ func sipOf(v *View) *sipproto.Transaction { return v.Tx.(*sipproto.Transaction) 
 
 // sipLine makes a buffer out of a part of the start line.
 func sipLine(get func(t *sipproto.Transaction) []byte, names ...string) Buffer {
-	return Buffer{Names: names, Dirs: Both, Need: After(sipproto.InBody), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		if i > 0 {
-			return nil, false
-		}
-		data := get(sipOf(v))
-		return data, data != nil
-	}}
+	return Buffer{
+		Names: names,
+		Dirs:  Both,
+		Need:  After(sipproto.InBody),
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			if i > 0 {
+				return nil, false
+			}
+			data := get(sipOf(v))
+			return data, data != nil
+		},
+	}
 }
 
 // sipField makes a buffer out of the fields of a name.
 func sipField(name, field string) Buffer {
-	return Buffer{Names: []string{name}, Dirs: Both, Need: After(sipproto.InBody), Multi: true, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		return sipOf(v).Nth(field, i)
-	}}
+	return Buffer{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(sipproto.InBody),
+		Multi: true,
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			return sipOf(v).Nth(field, i)
+		},
+	}
 }
 
 // sdpOne defines a buffer for a field that occurs once in a session description.
 func sdpOne(name string, get func(s *sipproto.SDP) []byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: Both, Need: After(sipproto.Done), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		s := sipOf(v).SDP
-		if s == nil || i > 0 {
-			return nil, false
-		}
-		data := get(s)
-		return data, data != nil
-	}}
+	return Buffer{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(sipproto.Done),
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			s := sipOf(v).SDP
+			if s == nil || i > 0 {
+				return nil, false
+			}
+			data := get(s)
+			return data, data != nil
+		},
+	}
 }
 
 // sdpMany defines a buffer for a field that may occur several times in a session description.
 func sdpMany(name string, get func(s *sipproto.SDP) [][]byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: Both, Need: After(sipproto.Done), Multi: true, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		s := sipOf(v).SDP
-		if s == nil {
+	return Buffer{
+		Names: []string{name},
+		Dirs:  Both,
+		Need:  After(sipproto.Done),
+		Multi: true,
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			s := sipOf(v).SDP
+			if s == nil {
+				return nil, false
+			}
+			if list := get(s); i < len(list) {
+				return list[i], true
+			}
 			return nil, false
-		}
-		if list := get(s); i < len(list) {
-			return list[i], true
-		}
-		return nil, false
-	}}
+		},
+	}
 }
 
 // sdpMedia defines a buffer for a field of the media descriptions.
 func sdpMedia(get func(m *sipproto.Media) []byte, names ...string) Buffer {
-	return Buffer{Names: names, Dirs: Both, Need: After(sipproto.Done), Multi: true, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		s := sipOf(v).SDP
-		if s == nil {
-			return nil, false
-		}
-		for k := range s.Media {
-			if data := get(&s.Media[k]); data != nil {
-				if i == 0 {
-					return data, true
-				}
-				i--
+	return Buffer{
+		Names: names,
+		Dirs:  Both,
+		Need:  After(sipproto.Done),
+		Multi: true,
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			s := sipOf(v).SDP
+			if s == nil {
+				return nil, false
 			}
-		}
-		return nil, false
-	}}
+			for k := range s.Media {
+				if data := get(&s.Media[k]); data != nil {
+					if i == 0 {
+						return data, true
+					}
+					i--
+				}
+			}
+			return nil, false
+		},
+	}
 }
 
 func sip() Protocol {
@@ -93,7 +121,10 @@ func sip() Protocol {
 				}
 				return t.Line
 			}, "sip.response_line"),
-			sipField("sip.from", "from"), sipField("sip.to", "to"), sipField("sip.via", "via"), sipField("sip.user_agent", "user-agent"),
+			sipField("sip.from", "from"),
+			sipField("sip.to", "to"),
+			sipField("sip.via", "via"),
+			sipField("sip.user_agent", "user-agent"),
 			sipField("sip.content_type", "content-type"), sipField("sip.content_length", "content-length"),
 			sdpOne("sdp.origin", func(s desc) []byte { return s.Origin }),
 			sdpOne("sdp.session_name", func(s desc) []byte { return s.Name }),
@@ -108,10 +139,14 @@ func sip() Protocol {
 			sdpOne("sdp.timezone", func(s desc) []byte { return s.Timezone }),
 			sdpOne("sdp.encryption_key", func(s desc) []byte { return s.Key }),
 			sdpMany("sdp.attribute", func(s desc) [][]byte { return s.Attributes }),
-			sdpMedia(func(m *sipproto.Media) []byte { return m.Media }, "sdp.media.media", "sdp.media_description.media"),
-			sdpMedia(func(m *sipproto.Media) []byte { return m.Info }, "sdp.media.media_info", "sdp.media.session_info", "sdp.media_description.session_info"),
-			sdpMedia(func(m *sipproto.Media) []byte { return m.Connection }, "sdp.media.connection_data", "sdp.media_description.connection_data"),
-			sdpMedia(func(m *sipproto.Media) []byte { return m.Key }, "sdp.media.encryption_key", "sdp.media_description.encryption_key"),
+			sdpMedia(func(m *sipproto.Media) []byte { return m.Media },
+				"sdp.media.media", "sdp.media_description.media"),
+			sdpMedia(func(m *sipproto.Media) []byte { return m.Info },
+				"sdp.media.media_info", "sdp.media.session_info", "sdp.media_description.session_info"),
+			sdpMedia(func(m *sipproto.Media) []byte { return m.Connection }, "sdp.media.connection_data",
+				"sdp.media_description.connection_data"),
+			sdpMedia(func(m *sipproto.Media) []byte { return m.Key }, "sdp.media.encryption_key",
+				"sdp.media_description.encryption_key"),
 		},
 		Frames: sipproto.Frames,
 		Events: sipproto.Anomalies,

@@ -55,8 +55,20 @@ func smb() Protocol {
 		}, "smb.ntlmssp_domain"),
 	)
 	p.Tests = append(rpcTests(),
-		Test{Names: []string{"smb.version"}, Dirs: Both, Need: After(smbproto.Begun), Value: ValueNeeded, Parse: parseSMBVersion},
-		Test{Names: []string{"smb.cmd"}, Dirs: Both, Need: After(smbproto.Begun), Value: ValueNeeded, Parse: parseSMBCommand},
+		Test{
+			Names: []string{"smb.version"},
+			Dirs:  Both,
+			Need:  After(smbproto.Begun),
+			Value: ValueNeeded,
+			Parse: parseSMBVersion,
+		},
+		Test{
+			Names: []string{"smb.cmd"},
+			Dirs:  Both,
+			Need:  After(smbproto.Begun),
+			Value: ValueNeeded,
+			Parse: parseSMBCommand,
+		},
 	)
 	return p
 }

@@ -10,24 +10,36 @@ func smtpOf(v *View) *smtpproto.Transaction { return v.Tx.(*smtpproto.Transactio
 
 // smtpLines makes a buffer out of a list that grows line by line.
 func smtpLines(name string, dirs Dirs, get func(t *smtpproto.Transaction) [][]byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: dirs, Multi: true, Grows: true, Ended: alwaysEnded, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-		list := get(smtpOf(v))
-		if i >= len(list) {
-			return nil, false
-		}
-		return list[i], true
-	}}
+	return Buffer{
+		Names: []string{name},
+		Dirs:  dirs,
+		Multi: true,
+		Grows: true,
+		Ended: alwaysEnded,
+		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+			list := get(smtpOf(v))
+			if i >= len(list) {
+				return nil, false
+			}
+			return list[i], true
+		},
+	}
 }
 
 func smtp() Protocol {
 	one := func(name string, need int, get func(t *smtpproto.Transaction) []byte) Buffer {
-		return Buffer{Names: []string{name}, Dirs: ToServer, Need: Need{need, 0}, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			if i > 0 {
-				return nil, false
-			}
-			data := get(smtpOf(v))
-			return data, data != nil
-		}}
+		return Buffer{
+			Names: []string{name},
+			Dirs:  ToServer,
+			Need:  Need{need, 0},
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				if i > 0 {
+					return nil, false
+				}
+				data := get(smtpOf(v))
+				return data, data != nil
+			},
+		}
 	}
 	return Protocol{
 		App: flow.AppSMTP,
@@ -35,7 +47,9 @@ func smtp() Protocol {
 			one("smtp.helo", smtpproto.Greeted, func(t *smtpproto.Transaction) []byte { return t.Helo }),
 			one("smtp.mail_from", smtpproto.Envelope, func(t *smtpproto.Transaction) []byte { return t.MailFrom }),
 			smtpLines("smtp.rcpt_to", ToServer, func(t *smtpproto.Transaction) [][]byte { return t.RcptTo }),
-		}, emailBuffers(ToServer, Need{smtpproto.InBody, 0}, Need{smtpproto.Done, 0}, false, func(v *View) []*mime.Mail { return oneMail(smtpOf(v).Mail) })...),
+		},
+			emailBuffers(ToServer, Need{smtpproto.InBody, 0}, Need{smtpproto.Done, 0}, false,
+				func(v *View) []*mime.Mail { return oneMail(smtpOf(v).Mail) })...),
 		Frames: smtpproto.Frames,
 		Stages: smtpStages(),
 		Files:  ToServer,

@@ -9,28 +9,47 @@ import (
 
 func snmp() Protocol {
 	bytes := func(name string, get func(t *s.Transaction) []byte) Buffer {
-		return Buffer{Names: []string{name}, Dirs: Both, Need: After(s.Done), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-			t, ok := v.Tx.(*s.Transaction)
-			if !ok || i > 0 {
-				return nil, false
-			}
-			b := get(t)
-			return b, b != nil
-		}}
+		return Buffer{
+			Names: []string{name},
+			Dirs:  Both,
+			Need:  After(s.Done),
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+				t, ok := v.Tx.(*s.Transaction)
+				if !ok || i > 0 {
+					return nil, false
+				}
+				b := get(t)
+				return b, b != nil
+			},
+		}
 	}
 	number := func(name string, get func(t *s.Transaction) (uint8, bool)) Number {
-		return Number{Names: []string{name}, Dirs: Both, Need: After(s.Done), Max: math.MaxUint32, Get: func(v *View, i int) (uint64, bool) {
-			t, ok := v.Tx.(*s.Transaction)
-			if !ok || i > 0 {
-				return 0, false
-			}
-			n, ok := get(t)
-			return uint64(n), ok
-		}}
+		return Number{
+			Names: []string{name},
+			Dirs:  Both,
+			Need:  After(s.Done),
+			Max:   math.MaxUint32,
+			Get: func(v *View, i int) (uint64, bool) {
+				t, ok := v.Tx.(*s.Transaction)
+				if !ok || i > 0 {
+					return 0, false
+				}
+				n, ok := get(t)
+				return uint64(n), ok
+			},
+		}
 	}
-	trap := number("snmp.trap_type", func(t *s.Transaction) (uint8, bool) { return uint8(t.TrapType), t.HasPDU && t.PDU == s.TrapV1 })
+	trap := number("snmp.trap_type", func(t *s.Transaction) (uint8, bool) {
+		return uint8(t.TrapType), t.HasPDU && t.PDU == s.TrapV1
+	})
 	trap.Max, trap.Words = math.MaxUint8, map[string]uint64{ // RFC 1157 4.1.6
-		"coldstart": 0, "warmstart": 1, "linkdown": 2, "linkup": 3, "authenticationfailure": 4, "egpneighborloss": 5, "enterprisespecific": 6,
+		"coldstart":             0,
+		"warmstart":             1,
+		"linkdown":              2,
+		"linkup":                3,
+		"authenticationfailure": 4,
+		"egpneighborloss":       5,
+		"enterprisespecific":    6,
 	}
 	return Protocol{
 		App: flow.AppSNMP,

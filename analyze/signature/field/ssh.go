@@ -11,7 +11,9 @@ import (
 func sshOf(v *View) *sshproto.Transaction { return v.Tx.(*sshproto.Transaction) }
 
 // sshBuffer defines a buffer for a value that each side sends about itself.
-func sshBuffer(dirs Dirs, need int, get func(t *sshproto.Transaction, side flow.Direction) []byte, names ...string) Buffer {
+func sshBuffer(
+	dirs Dirs, need int, get func(t *sshproto.Transaction, side flow.Direction) []byte, names ...string,
+) Buffer {
 	return Buffer{Names: names, Dirs: dirs, Need: After(need), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 		if i > 0 {
 			return nil, false
@@ -50,16 +52,36 @@ func ssh() Protocol {
 	return Protocol{
 		App: flow.AppSSH,
 		Buffers: []Buffer{
-			sshBuffer(Both, sshproto.BannerDone, func(t tx, d flow.Direction) []byte { return t.Ident[d].Proto }, "ssh.proto", "ssh_proto"),
-			sshBuffer(Both, sshproto.BannerDone, func(t tx, d flow.Direction) []byte { return t.Ident[d].Software }, "ssh.software", "ssh_software"),
-			sshBuffer(ToServer, sshproto.KexDone, func(t tx, d flow.Direction) []byte { return t.Offer[d].HASSH }, "ssh.hassh", "ssh-hassh"),
-			sshBuffer(ToServer, sshproto.KexDone, func(t tx, d flow.Direction) []byte { return t.Offer[d].HASSHString }, "ssh.hassh.string", "ssh-hassh-string"),
-			sshBuffer(ToClient, sshproto.KexDone, func(t tx, d flow.Direction) []byte { return t.Offer[d].HASSH }, "ssh.hassh.server", "ssh-hassh-server"),
-			sshBuffer(ToClient, sshproto.KexDone, func(t tx, d flow.Direction) []byte { return t.Offer[d].HASSHString }, "ssh.hassh.server.string", "ssh-hassh-server-string"),
+			sshBuffer(Both, sshproto.BannerDone, func(t tx, d flow.Direction) []byte { return t.Ident[d].Proto },
+				"ssh.proto", "ssh_proto"),
+			sshBuffer(Both, sshproto.BannerDone, func(t tx, d flow.Direction) []byte { return t.Ident[d].Software },
+				"ssh.software", "ssh_software"),
+			sshBuffer(ToServer, sshproto.KexDone, func(t tx, d flow.Direction) []byte { return t.Offer[d].HASSH },
+				"ssh.hassh", "ssh-hassh"),
+			sshBuffer(ToServer, sshproto.KexDone,
+				func(t tx, d flow.Direction) []byte { return t.Offer[d].HASSHString }, "ssh.hassh.string",
+				"ssh-hassh-string"),
+			sshBuffer(ToClient, sshproto.KexDone, func(t tx, d flow.Direction) []byte { return t.Offer[d].HASSH },
+				"ssh.hassh.server", "ssh-hassh-server"),
+			sshBuffer(ToClient, sshproto.KexDone,
+				func(t tx, d flow.Direction) []byte { return t.Offer[d].HASSHString }, "ssh.hassh.server.string",
+				"ssh-hassh-server-string"),
 		},
 		Tests: []Test{
-			{Names: []string{"ssh.protoversion"}, Dirs: Both, Need: After(sshproto.BannerDone), Value: ValueNeeded, Parse: sshVersion},
-			{Names: []string{"ssh.softwareversion"}, Dirs: Both, Need: After(sshproto.BannerDone), Value: ValueNeeded, Parse: sshSoftware},
+			{
+				Names: []string{"ssh.protoversion"},
+				Dirs:  Both,
+				Need:  After(sshproto.BannerDone),
+				Value: ValueNeeded,
+				Parse: sshVersion,
+			},
+			{
+				Names: []string{"ssh.softwareversion"},
+				Dirs:  Both,
+				Need:  After(sshproto.BannerDone),
+				Value: ValueNeeded,
+				Parse: sshSoftware,
+			},
 		},
 		Frames: sshproto.Frames,
 		Stages: sshStages(),

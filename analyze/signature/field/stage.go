@@ -8,7 +8,8 @@ import (
 	tlsproto "fengsui/capture/proto/tls"
 )
 
-// Stage is a point that one side of a transaction passes between its start and its end, as hooks and app-layer-state name it.
+// Stage is a point that one side of a transaction passes between its start and its end, as hooks and app-layer-state
+// name it.
 type Stage struct {
 	Name string
 	Need int // the progress at which it is reached
@@ -48,7 +49,8 @@ func smtpStages() Stages {
 func sshStages() Stages {
 	named := func(v *View) bool { return sshOf(v).Ident[v.Dir].Proto != nil }
 	return bothSides(
-		Stage{Name: "in_progress"}, Stage{"banner_wait_eol", sshproto.BannerDone, named}, Stage{"banner_done", sshproto.BannerDone, named},
+		Stage{Name: "in_progress"}, Stage{"banner_wait_eol", sshproto.BannerDone, named},
+		Stage{"banner_done", sshproto.BannerDone, named},
 		Stage{"finished", sshproto.Done, func(v *View) bool { return sshOf(v).Encrypted[v.Dir] }},
 	)
 }

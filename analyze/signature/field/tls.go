@@ -12,7 +12,12 @@ import (
 
 func tlsOf(v *View) *tlsproto.Transaction { return v.Tx.(*tlsproto.Transaction) }
 
-func tlsBuffer(name string, dirs Dirs, need int, get func(t *tlsproto.Transaction, dir flow.Direction, i int) ([]byte, bool)) Buffer {
+func tlsBuffer(
+	name string,
+	dirs Dirs,
+	need int,
+	get func(t *tlsproto.Transaction, dir flow.Direction, i int) ([]byte, bool),
+) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(need),
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) { return get(tlsOf(v), v.Dir, i) },
@@ -108,9 +113,10 @@ func tls() Protocol {
 		Stages: tlsStages(),
 		Silent: tlsSilent,
 		Buffers: []Buffer{
-			withNames(tlsBuffer("tls.sni", ToServer, tlsproto.HelloDone, func(t *tlsproto.Transaction, _ flow.Direction, i int) ([]byte, bool) {
-				return t.Client.SNI, i == 0 && t.Client.SNI != nil
-			}), "tls_sni"),
+			withNames(tlsBuffer("tls.sni", ToServer, tlsproto.HelloDone,
+				func(t *tlsproto.Transaction, _ flow.Direction, i int) ([]byte, bool) {
+					return t.Client.SNI, i == 0 && t.Client.SNI != nil
+				}), "tls_sni"),
 			multiValued(tlsBuffer("tls.alpn", Both, tlsproto.HelloDone, tlsALPN)),
 			tlsBuffer("tls.random", Both, tlsproto.HelloDone, tlsRandom(0, 32)),
 			tlsBuffer("tls.random_time", Both, tlsproto.HelloDone, tlsRandom(0, 4)),
@@ -123,7 +129,8 @@ func tls() Protocol {
 			tlsCert(func(c *tlsproto.Certificate) string { return c.Subject }, "tls.cert_subject", "tls_cert_subject"),
 			tlsCert(func(c *tlsproto.Certificate) string { return c.Issuer }, "tls.cert_issuer", "tls_cert_issuer"),
 			tlsCert(func(c *tlsproto.Certificate) string { return c.Serial }, "tls.cert_serial", "tls_cert_serial"),
-			tlsCert(func(c *tlsproto.Certificate) string { return c.Fingerprint }, "tls.cert_fingerprint", "tls_cert_fingerprint"),
+			tlsCert(func(c *tlsproto.Certificate) string { return c.Fingerprint }, "tls.cert_fingerprint",
+				"tls_cert_fingerprint"),
 			multiValued(tlsBuffer("tls.certs", Both, tlsproto.CertDone, tlsChainDER)),
 			tlsAltNames(),
 		},
@@ -135,10 +142,31 @@ func tls() Protocol {
 			},
 		}},
 		Tests: []Test{
-			{Names: []string{"tls.version"}, Dirs: Both, Need: After(tlsproto.HelloDone), Value: ValueNeeded, Parse: parseTLSVersion},
-			{Names: []string{"ssl_version"}, Dirs: Both, Need: After(tlsproto.HelloDone), Value: ValueNeeded, Parse: parseSSLVersion},
-			{Names: []string{"ssl_state"}, Dirs: Both, Value: ValueNeeded, Late: true, Until: tlsproto.HelloDone, Parse: parseSSLState},
-			tlsCertTest("tls_cert_expired", func(c *tlsproto.Certificate, now time.Time) bool { return now.After(c.NotAfter) }),
+			{
+				Names: []string{"tls.version"},
+				Dirs:  Both,
+				Need:  After(tlsproto.HelloDone),
+				Value: ValueNeeded,
+				Parse: parseTLSVersion,
+			},
+			{
+				Names: []string{"ssl_version"},
+				Dirs:  Both,
+				Need:  After(tlsproto.HelloDone),
+				Value: ValueNeeded,
+				Parse: parseSSLVersion,
+			},
+			{
+				Names: []string{"ssl_state"},
+				Dirs:  Both,
+				Value: ValueNeeded,
+				Late:  true,
+				Until: tlsproto.HelloDone,
+				Parse: parseSSLState,
+			},
+			tlsCertTest("tls_cert_expired", func(c *tlsproto.Certificate, now time.Time) bool {
+				return now.After(c.NotAfter)
+			}),
 			tlsCertTest("tls_cert_valid", func(c *tlsproto.Certificate, now time.Time) bool {
 				return !now.After(c.NotAfter) && !now.Before(c.NotBefore)
 			}),
@@ -148,7 +176,13 @@ func tls() Protocol {
 			tlsCertWord("tls.issuerdn", func(c *tlsproto.Certificate) string { return c.Issuer }),
 			tlsCertWord("tls.fingerprint", func(c *tlsproto.Certificate) string { return c.Fingerprint }),
 			// The certificate is part of the evidence anyway, so tls.store has nothing to do.
-			{Names: []string{"tls.store", "tls_store"}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNone, Parse: parseAlwaysTrue},
+			{
+				Names: []string{"tls.store", "tls_store"},
+				Dirs:  Both,
+				Need:  After(tlsproto.CertDone),
+				Value: ValueNone,
+				Parse: parseAlwaysTrue,
+			},
 		},
 	}
 }
@@ -249,7 +283,8 @@ func parseSSLState(value string) (func(v *View) bool, error) {
 		name, negated := strings.CutPrefix(word, "!")
 		stage, ok := sslStates[strings.TrimSpace(name)]
 		if !ok {
-			return nil, fmt.Errorf("state %q is not client_hello, server_hello, client_keyx, server_keyx or unknown", name)
+			return nil, fmt.Errorf("state %q is not client_hello, server_hello, client_keyx, server_keyx or unknown",
+				name)
 		}
 		states = append(states, state{stage, !negated})
 	}
@@ -297,7 +332,10 @@ func tlsCertWord(name string, get func(c *tlsproto.Certificate) string) Test {
 }
 
 // dateLayouts are the precisions a date may be written in. Never written.
-var dateLayouts = []string{"2006", "2006-01", "2006-01-02", "2006-01-02 15", "2006-01-02T15", "2006-01-02 15:04", "2006-01-02T15:04", "2006-01-02 15:04:05", "2006-01-02T15:04:05"}
+var dateLayouts = []string{
+	"2006", "2006-01", "2006-01-02", "2006-01-02 15",
+	"2006-01-02T15", "2006-01-02 15:04", "2006-01-02T15:04", "2006-01-02 15:04:05", "2006-01-02T15:04:05",
+}
 
 func parseDate(text string) (time.Time, error) {
 	text = strings.TrimSpace(text)

@@ -17,7 +17,9 @@ func wsFrame(v *View) *ws.Transaction {
 }
 
 func webSocket() Protocol {
-	number := func(name string, limit uint64, words map[string]uint64, get func(t *ws.Transaction) (uint64, bool)) Number {
+	number := func(
+		name string, limit uint64, words map[string]uint64, get func(t *ws.Transaction) (uint64, bool),
+	) Number {
 		return Number{
 			Names: []string{name}, Dirs: Both, Need: After(ws.Done), Max: limit, Words: words,
 			Get: func(v *View, i int) (uint64, bool) {
@@ -42,10 +44,22 @@ func webSocket() Protocol {
 			},
 		}},
 		Numbers: []Number{
-			number("websocket.mask", 1<<32-1, nil, func(t *ws.Transaction) (uint64, bool) { return uint64(t.Mask), t.Masked }),
-			number("websocket.opcode", 15, ws.Opcodes, func(t *ws.Transaction) (uint64, bool) { return uint64(t.Opcode), true }),
+			number("websocket.mask", 1<<32-1, nil, func(t *ws.Transaction) (uint64, bool) {
+				return uint64(t.Mask), t.Masked
+			}),
+			number("websocket.opcode", 15, ws.Opcodes, func(t *ws.Transaction) (uint64, bool) {
+				return uint64(t.Opcode), true
+			}),
 		},
-		Tests: []Test{{Names: []string{"websocket.flags"}, Dirs: Both, Need: After(ws.Done), Value: ValueNeeded, Parse: parseWebSocketFlags}},
+		Tests: []Test{
+			{
+				Names: []string{"websocket.flags"},
+				Dirs:  Both,
+				Need:  After(ws.Done),
+				Value: ValueNeeded,
+				Parse: parseWebSocketFlags,
+			},
+		},
 	}
 }
 

@@ -86,7 +86,8 @@ func (c *Content) area(low, high int64) (from, to int64) {
 		distance = c.Distance.Plain
 	}
 	from = max(low+distance, 0)
-	if c.HasWithin && high < unbounded && low+c.Within.Plain+distance >= 0 { // otherwise there may be no end; see window
+	// otherwise there may be no end; see window
+	if c.HasWithin && high < unbounded && low+c.Within.Plain+distance >= 0 {
 		to = high + c.Within.Plain + distance
 	}
 	return from, to

@@ -324,7 +324,11 @@ func FuzzMatch(f *testing.F) {
 		second.Negated, second.EndsWith = mode&2 != 0, mode&4 != 0
 		steps := []Step{
 			first, &ByteExtract{Source: Source{Bytes: Plain(int64(mode % 9)), Offset: Plain(int64(a)), Relative: mode&8 != 0}, Multiplier: 1}, second,
-			&ByteJump{Source: Source{Bytes: Plain(int64(mode % 5)), Offset: Plain(int64(b)), Relative: true}, Multiplier: uint64(mode), PostOffset: Plain(int64(a))},
+			&ByteJump{
+				Source:     Source{Bytes: Plain(int64(mode % 5)), Offset: Plain(int64(b)), Relative: true},
+				Multiplier: uint64(mode),
+				PostOffset: Plain(int64(a)),
+			},
 			&DataAt{Offset: Plain(int64(mode)), Relative: true},
 		}
 		var s Scratch

@@ -132,7 +132,8 @@ func explainFailure(step Step, s *Scratch, b *Buffer) (string, Span) {
 func explainContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
 	from, to, ok := c.window(s, b, s.offset)
 	if c.Negated {
-		if at := c.find(b.Data[min(max(from, 0), int64(len(b.Data))):min(max(to, 0), int64(len(b.Data)))]); ok && at >= 0 {
+		if at := c.find(b.Data[min(max(from, 0),
+			int64(len(b.Data))):min(max(to, 0), int64(len(b.Data)))]); ok && at >= 0 {
 			n := int(from) + at
 			return fmt.Sprintf("is there, at %d", n), Span{n, n + len(c.Pattern)}
 		}
@@ -144,12 +145,14 @@ func explainContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
 	}
 	if at < 0 {
 		if fold := IndexFold(b.Data, bytes.ToLower(c.Pattern)); !c.NoCase && fold >= 0 {
-			return fmt.Sprintf("not found; at %d it stands in other case, and the rule has no nocase", fold), Span{fold, fold + len(c.Pattern)}
+			return fmt.Sprintf("not found; at %d it stands in other case, and the rule has no nocase",
+				fold), Span{fold, fold + len(c.Pattern)}
 		}
 		return "not found", Span{-1, -1}
 	}
 	end := at + len(c.Pattern)
-	return fmt.Sprintf("found at %d (ends at %d), but %s", at, end, c.unmetModifiers(s, from, to, end, len(b.Data))), Span{at, end}
+	return fmt.Sprintf("found at %d (ends at %d), but %s", at, end,
+		c.unmetModifiers(s, from, to, end, len(b.Data))), Span{at, end}
 }
 
 // unmetModifiers describes the modifiers of a content that its nearest occurrence violates.
@@ -158,14 +161,18 @@ func (c *Content) unmetModifiers(s *Scratch, from, to int64, end, size int) stri
 	var parts []string
 	switch {
 	case at < from && c.Relative():
-		parts = append(parts, fmt.Sprintf("the last match ended at %d and distance:%d asks for it at %d or later", s.offset, c.Distance.valueOr0(s, c.HasDistance), from))
+		parts = append(parts, fmt.Sprintf("the last match ended at %d and distance:%d asks for it at %d or later",
+			s.offset, c.Distance.valueOr0(s, c.HasDistance), from))
 	case at < from:
-		parts = append(parts, fmt.Sprintf("offset:%d asks for it at %d or later", c.Offset.valueOr0(s, c.HasOffset), from))
+		parts = append(parts,
+			fmt.Sprintf("offset:%d asks for it at %d or later", c.Offset.valueOr0(s, c.HasOffset), from))
 	}
 	if int64(end) > to {
 		switch {
 		case c.HasWithin:
-			parts = append(parts, fmt.Sprintf("the last match ended at %d and within:%d asks that it ends at %d or before", s.offset, c.Within.value(s), to))
+			parts = append(parts, fmt.Sprintf(
+				"the last match ended at %d and within:%d asks that it ends at %d or before", s.offset,
+				c.Within.value(s), to))
 		case c.HasDepth:
 			parts = append(parts, fmt.Sprintf("depth:%d asks that it ends at %d or before", c.Depth.value(s), to))
 		}
@@ -213,7 +220,8 @@ func explainRegex(r *Regex, s *Scratch, b *Buffer) (string, Span) {
 	case r.Negated && ok:
 		return fmt.Sprintf("matches at %d, which the rule forbids", base+start), Span{base + start, base + end}
 	case ok:
-		return fmt.Sprintf("matches at %d to %d, but what follows does not hold from there", base+start, base+end), Span{base + start, base + end}
+		return fmt.Sprintf("matches at %d to %d, but what follows does not hold from there", base+start,
+			base+end), Span{base + start, base + end}
 	case r.Relative:
 		return fmt.Sprintf("does not match from %d on, where the last match ended", base), Span{base, base}
 	}
@@ -232,7 +240,15 @@ func explainDataAt(d *DataAt, s *Scratch, b *Buffer) string {
 }
 
 // comparisons are the signs of byte_test's operators. Never written.
-var comparisons = map[Operator]string{Less: "<", Greater: ">", LessEqual: "<=", GreaterEqual: ">=", And: "&", Xor: "^", Equal: "="}
+var comparisons = map[Operator]string{
+	Less:         "<",
+	Greater:      ">",
+	LessEqual:    "<=",
+	GreaterEqual: ">=",
+	And:          "&",
+	Xor:          "^",
+	Equal:        "=",
+}
 
 func explainByteTest(t *ByteTest, s *Scratch, b *Buffer) (string, Span) {
 	value, at, used, ok := t.Source.read(s, b)
@@ -243,7 +259,8 @@ func explainByteTest(t *ByteTest, s *Scratch, b *Buffer) (string, Span) {
 	if t.Negated {
 		not = "!"
 	}
-	return fmt.Sprintf("read %d (0x%x) at %d, the rule asks for %s%s %d", mask(value, t.Mask), mask(value, t.Mask), at, not, comparisons[t.Op], t.Value.value(s)), Span{at, at + used}
+	return fmt.Sprintf("read %d (0x%x) at %d, the rule asks for %s%s %d", mask(value, t.Mask), mask(value, t.Mask), at,
+		not, comparisons[t.Op], t.Value.value(s)), Span{at, at + used}
 }
 
 func explainJump(j *ByteJump, s *Scratch, b *Buffer) (string, Span) {
@@ -251,7 +268,8 @@ func explainJump(j *ByteJump, s *Scratch, b *Buffer) (string, Span) {
 	if !ok {
 		return explainNumber(&j.Source, s, b), Span{-1, -1}
 	}
-	return fmt.Sprintf("read %d (0x%x) at %d: the jump leaves the buffer of %d bytes", value, value, at, len(b.Data)), Span{at, at + used}
+	return fmt.Sprintf("read %d (0x%x) at %d: the jump leaves the buffer of %d bytes", value, value, at,
+		len(b.Data)), Span{at, at + used}
 }
 
 func explainNumber(r *Source, s *Scratch, b *Buffer) string {
@@ -260,7 +278,8 @@ func explainNumber(r *Source, s *Scratch, b *Buffer) string {
 		start += int64(s.offset)
 	}
 	if n := r.Bytes.value(s); start < 0 || start+n > int64(len(b.Data)) {
-		return "wants " + strconv.FormatInt(n, 10) + " bytes at " + strconv.FormatInt(start, 10) + ", the buffer has " + strconv.Itoa(len(b.Data))
+		return "wants " + strconv.FormatInt(n, 10) + " bytes at " + strconv.FormatInt(start, 10) +
+			", the buffer has " + strconv.Itoa(len(b.Data))
 	}
 	if r.Text {
 		return "no digits at " + strconv.FormatInt(start, 10)
@@ -272,5 +291,6 @@ func explainBase64(d *Base64, s *Scratch, b *Buffer) string {
 	if len(s.decoded) == 0 {
 		return "nothing there decodes"
 	}
-	return fmt.Sprintf("decodes to %d bytes (%.60q), but what is asked of them does not hold", len(s.decoded), s.decoded)
+	return fmt.Sprintf("decodes to %d bytes (%.60q), but what is asked of them does not hold", len(s.decoded),
+		s.decoded)
 }

@@ -23,7 +23,8 @@ func TestTrace(t *testing.T) {
 	f("xGET /a", 0, "found at 1 (ends at 4), but depth:3 asks that it ends at 3 or before", content("GET", none, 3, none, none))
 	f("get /a", 0, "stands in other case", content("GET", none, none, none, none))
 	f("GET /a", 0, "not found", content("POST", none, none, none, none))
-	f("a----------b", 1, "the last match ended at 1 and within:5 asks that it ends at 6 or before", content("a", none, none, none, none), content("b", none, none, 0, 5))
+	f("a----------b", 1, "the last match ended at 1 and within:5 asks that it ends at 6 or before",
+		content("a", none, none, none, none), content("b", none, none, 0, 5))
 	f("ab", 1, "distance:3 asks for it at 4 or later", content("a", none, none, none, none), content("b", none, none, 3, none))
 	// The way that got furthest counts, not the last that was tried.
 	f("ab a", 2, "not found", content("a", none, none, none, none), content("b", none, none, 0, none), content("c", none, none, 0, none))
@@ -57,7 +58,11 @@ func FuzzTrace(f *testing.F) {
 			second.HasWithin, second.Within = true, Plain(int64(b))
 		}
 		second.Negated, second.EndsWith = mode&2 != 0, mode&4 != 0
-		third := &ByteTest{Source: Source{Bytes: Plain(int64(mode % 9)), Offset: Plain(int64(a)), Relative: mode&8 != 0}, Op: Operator(mode % 7), Value: Plain(int64(b))}
+		third := &ByteTest{
+			Source: Source{Bytes: Plain(int64(mode % 9)), Offset: Plain(int64(a)), Relative: mode&8 != 0},
+			Op:     Operator(mode % 7),
+			Value:  Plain(int64(b)),
+		}
 		p := NewProgram([]Step{first, second, third, &DataAt{Offset: Plain(int64(mode)), Relative: true}})
 		var s, q Scratch
 		buf := &Buffer{Data: data}

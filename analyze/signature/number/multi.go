@@ -119,7 +119,8 @@ func (m *Multi) Value() Condition { return m.value }
 
 // Absent reports whether the condition may hold for an empty list.
 func (m *Multi) Absent() bool {
-	return m.which == allOrAbsent || m.which == anyOrAbsent || m.which == atIndexOrAbsent || m.which >= matchCount && m.count.Match(0)
+	return m.which == allOrAbsent || m.which == anyOrAbsent || m.which == atIndexOrAbsent ||
+		m.which >= matchCount && m.count.Match(0)
 }
 
 // valuesMax bounds the values looked at.

@@ -188,7 +188,14 @@ func (c *compiler) look(n *node, yes, no int32) int32 {
 	if high > behindMax {
 		return c.fail("look-behind without a limit of 255 bytes")
 	}
-	return c.add(command{do: doLookBehind, n: c.buildSubSearch(n.subs[0], doBehindEnd), x: yes, y: no, low: byte(low), high: byte(high)})
+	return c.add(command{
+		do:   doLookBehind,
+		n:    c.buildSubSearch(n.subs[0], doBehindEnd),
+		x:    yes,
+		y:    no,
+		low:  byte(low),
+		high: byte(high),
+	})
 }
 
 func (c *compiler) repeat(n *node, next int32) int32 {

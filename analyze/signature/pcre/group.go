@@ -262,7 +262,10 @@ func lineBreak() *node {
 	cr.add('\r')
 	lf.add('\n')
 	pair := &node{kind: kindConcat, subs: []*node{{kind: kindSet, set: &cr}, {kind: kindSet, set: &lf}}}
-	return &node{kind: kindAtomic, subs: []*node{{kind: kindAlternate, subs: []*node{pair, {kind: kindSet, set: vertical()}}}}}
+	return &node{
+		kind: kindAtomic,
+		subs: []*node{{kind: kindAlternate, subs: []*node{pair, {kind: kindSet, set: vertical()}}}},
+	}
 }
 
 // backrefDigits reads \1 … \99; numbers beyond the groups seen so far are octal, as PCRE says.

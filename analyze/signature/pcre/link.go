@@ -27,7 +27,8 @@ func (c *compiler) link() {
 				look[i], changed = now, true
 			}
 			inside := (o.do == doAtomic || o.do == doLookAhead) && c.list[o.n].contextual
-			if !o.contextual && (inside || o.x != noPos && c.list[o.x].contextual || o.y != noPos && c.list[o.y].contextual) {
+			if !o.contextual &&
+				(inside || o.x != noPos && c.list[o.x].contextual || o.y != noPos && c.list[o.y].contextual) {
 				o.contextual, changed = true, true
 			}
 		}

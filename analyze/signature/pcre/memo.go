@@ -5,8 +5,9 @@ import "bytes"
 // spanState caches, for one span and subject, the extent of its set's current run and the end positions that have
 // failed.
 type spanState struct {
-	from, to         int32 // the bytes in [from, to) are in the set; from is noPos at first
-	failFrom, failTo int32 // inclusive range of failed end positions, with only bytes of the set between them; empty if failTo < failFrom
+	from, to int32 // the bytes in [from, to) are in the set; from is noPos at first
+	// inclusive range of failed end positions, with only bytes of the set between them; empty if failTo < failFrom
+	failFrom, failTo int32
 }
 
 // runEnd returns the end of the run of the span's set that starts at at, up to limit.

@@ -43,7 +43,13 @@ func Compile(pattern string, opt Options) (*Regex, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Regex{code: c, floats: !opt.Anchored && !dependsOnPrefix(root), anchored: startsAnchored(root), text: pattern, opt: opt}, nil
+	return &Regex{
+		code:     c,
+		floats:   !opt.Anchored && !dependsOnPrefix(root),
+		anchored: startsAnchored(root),
+		text:     pattern,
+		opt:      opt,
+	}, nil
 }
 
 // startsAnchored reports whether every alternative of n is anchored at the start of the subject.

@@ -97,7 +97,10 @@ func TestRefused(t *testing.T) {
 			t.Errorf("%s: %v, want a SyntaxError", pattern, err)
 		}
 	}
-	for _, p := range []string{`(?R)`, `(?1)`, `a(*FAIL)`, `(?(1)a|b)`, `(?|a|b)`, `\p{L}`, `(`, `)`, `[a`, `*a`, `a{3,2}`, `\`, `[b-a]`, `(?<n`, `\k<x>`, `(?C1)`, `(?=a\Kb)`, `(?<=a+)b`, `(?(?=a)b|c|d)`, `(?(2)a)`, `(?:(?:abc|d){999}){999}`} {
+	for _, p := range []string{
+		`(?R)`, `(?1)`, `a(*FAIL)`, `(?(1)a|b)`, `(?|a|b)`, `\p{L}`, `(`, `)`, `[a`, `*a`,
+		`a{3,2}`, `\`, `[b-a]`, `(?<n`, `\k<x>`, `(?C1)`, `(?=a\Kb)`, `(?<=a+)b`, `(?(?=a)b|c|d)`, `(?(2)a)`, `(?:(?:abc|d){999}){999}`,
+	} {
 		f(p)
 	}
 }

@@ -128,7 +128,13 @@ func TestDrawn(t *testing.T) {
 	exact := 0
 	var s Scratch
 	for range 5000 {
-		opt := Options{Multiline: rng.IntN(2) == 0, DotAll: rng.IntN(2) == 0, Caseless: rng.IntN(3) == 0, Anchored: rng.IntN(8) == 0, DollarEnd: rng.IntN(4) == 0}
+		opt := Options{
+			Multiline: rng.IntN(2) == 0,
+			DotAll:    rng.IntN(2) == 0,
+			Caseless:  rng.IntN(3) == 0,
+			Anchored:  rng.IntN(8) == 0,
+			DollarEnd: rng.IntN(4) == 0,
+		}
 		r, err := Compile(draw(rng, 3), opt)
 		if err != nil {
 			continue
@@ -264,7 +270,15 @@ func FuzzCompare(f *testing.F) {
 	f.Add(`(?>(a*)\1(?:\G|\w))(ab)+`, []byte("b_baba_"), byte(0), byte(1))
 	f.Add(`((?:a?b??)*|c)+?(?(1)\1|d)`, []byte("abcabd"), byte(1), byte(0))
 	f.Fuzz(func(t *testing.T, pattern string, subject []byte, flags, from byte) {
-		opt := Options{Caseless: flags&1 != 0, Multiline: flags&2 != 0, DotAll: flags&4 != 0, Extended: flags&8 != 0, Anchored: flags&16 != 0, DollarEnd: flags&32 != 0, Ungreedy: flags&64 != 0}
+		opt := Options{
+			Caseless:  flags&1 != 0,
+			Multiline: flags&2 != 0,
+			DotAll:    flags&4 != 0,
+			Extended:  flags&8 != 0,
+			Anchored:  flags&16 != 0,
+			DollarEnd: flags&32 != 0,
+			Ungreedy:  flags&64 != 0,
+		}
 		r, err := Compile(pattern, opt)
 		if err != nil || len(subject) > 4096 {
 			return

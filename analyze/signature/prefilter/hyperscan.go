@@ -102,7 +102,12 @@ func newAccelerator(patterns []pattern) *accelerator {
 	for i, p := range patterns {
 		texts[i] = (*C.char)(C.CBytes([]byte(p.lower)))
 		lengths[i], flags[i], ids[i] = C.size_t(len(p.lower)), C.HS_FLAG_CASELESS, C.uint(i)
-		bounds[i] = C.bounds{id: C.uint(p.id), length: C.uint(len(p.lower)), from: C.longlong(p.from), to: C.longlong(p.to)}
+		bounds[i] = C.bounds{
+			id:     C.uint(p.id),
+			length: C.uint(len(p.lower)),
+			from:   C.longlong(p.from),
+			to:     C.longlong(p.to),
+		}
 		if p.to == noBound {
 			bounds[i].to = -1
 		}
@@ -111,7 +116,8 @@ func newAccelerator(patterns []pattern) *accelerator {
 	list := C.calloc(C.size_t(n), C.size_t(unsafe.Sizeof(texts[0])))
 	copy(unsafe.Slice((**C.char)(list), n), texts)
 	var problem *C.hs_compile_error_t
-	code := C.hs_compile_lit_multi((**C.char)(list), &flags[0], &ids[0], &lengths[0], C.uint(n), C.HS_MODE_BLOCK, nil, &a.db, &problem)
+	code := C.hs_compile_lit_multi((**C.char)(list), &flags[0], &ids[0], &lengths[0], C.uint(n), C.HS_MODE_BLOCK, nil,
+		&a.db, &problem)
 	for _, t := range texts {
 		C.free(unsafe.Pointer(t))
 	}
@@ -139,7 +145,8 @@ func (a *accelerator) scan(data []byte, anchor, seen int, h *Hits) bool {
 		}
 	}
 	data = h.space.readable(data)
-	code := C.run(a.db, (*C.char)(unsafe.Pointer(unsafe.SliceData(data))), C.uint(len(data)), *h.space.scratch, s, C.longlong(anchor), C.longlong(seen))
+	code := C.run(a.db, (*C.char)(unsafe.Pointer(unsafe.SliceData(data))), C.uint(len(data)), *h.space.scratch, s,
+		C.longlong(anchor), C.longlong(seen))
 	runtime.KeepAlive(a)
 	if code != C.HS_SUCCESS {
 		return false
@@ -152,7 +159,10 @@ func (a *accelerator) scan(data []byte, anchor, seen int, h *Hits) bool {
 
 func newWorkspace() *workspace {
 	var none *C.hs_scratch_t
-	w := &workspace{scratch: (**C.hs_scratch_t)(C.calloc(1, C.size_t(unsafe.Sizeof(none)))), searches: map[*accelerator]*C.search{}}
+	w := &workspace{
+		scratch:  (**C.hs_scratch_t)(C.calloc(1, C.size_t(unsafe.Sizeof(none)))),
+		searches: map[*accelerator]*C.search{},
+	}
 	runtime.AddCleanup(w, func(cell **C.hs_scratch_t) {
 		C.hs_free_scratch(*cell)
 		C.free(unsafe.Pointer(cell))

@@ -15,11 +15,12 @@ type pass struct {
 	mask           uint32   // of the window's bytes in a little-endian load
 	shift          uint     // see bitPositions
 	bits           []uint32 // two for each window
-	marks          []uint64 // a bit for each window, marksPerSlot times as many as slots: small enough to stay in the cache
-	markShift      uint
-	slots          []slot // open addressing by folded window
-	slotMask       uint32
-	windows        []window // grouped by slot
+	// a bit for each window, marksPerSlot times as many as slots: small enough to stay in the cache
+	marks     []uint64
+	markShift uint
+	slots     []slot // open addressing by folded window
+	slotMask  uint32
+	windows   []window // grouped by slot
 	literals
 }
 

@@ -180,7 +180,8 @@ func (l *literals) matchNeedle(w *window, data []byte, at, anchor, seen int, h *
 // occursAt reports whether a needle occurs at from, within its bounds.
 func (l *literals) occursAt(n *packedNeedle, data []byte, from, anchor, seen int) bool {
 	to := from + int(n.size)
-	if from < 0 || to > len(data) || to <= seen || from-anchor < int(n.from) && (n.from > 0 || n.to != noBound) || to-anchor > int(n.to) {
+	if from < 0 || to > len(data) || to <= seen || from-anchor < int(n.from) && (n.from > 0 || n.to != noBound) ||
+		to-anchor > int(n.to) {
 		return false
 	}
 	return equalLower(data[from:to], l.text[n.text:n.text+n.size])

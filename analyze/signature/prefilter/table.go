@@ -205,8 +205,8 @@ const splitMin = 100
 // Scan adds the identifiers of all patterns that occur in data.
 func (t *Table) Scan(data []byte, h *Hits) { t.scan(data, 0, 0, h) }
 
-// ScanNew adds the identifiers of the patterns that occur in data and do not end in its first seen bytes, which were scanned before. Bounds
-// count from the beginning of data.
+// ScanNew adds the identifiers of the patterns that occur in data and do not end in its first seen bytes, which were
+// scanned before. Bounds count from the beginning of data.
 func (t *Table) ScanNew(data []byte, seen int, h *Hits) { t.scan(data, seen, 0, h) }
 
 // ScanChunk is like ScanNew, for a piece of a stream whose first seen bytes are a look-back. Bounds count from the end
@@ -260,5 +260,6 @@ func (s *single) occursIn(data []byte, anchor, seen int) bool {
 		return false
 	}
 	part := data[from:to]
-	return bytes.IndexByte(part, s.lower) >= 0 || s.lower >= 'a' && s.lower <= 'z' && bytes.IndexByte(part, s.lower-0x20) >= 0
+	return bytes.IndexByte(part, s.lower) >= 0 ||
+		s.lower >= 'a' && s.lower <= 'z' && bytes.IndexByte(part, s.lower-0x20) >= 0
 }

@@ -107,7 +107,8 @@ func (r *reader) parse() (*Rule, *Problem) {
 	for i := range words {
 		start, end, ok := headerWord(r.joined, at)
 		if !ok {
-			return nil, r.problem(start, "", "header is incomplete: want action, protocol, source, ports, direction, destination, ports")
+			return nil, r.problem(start,
+				"", "header is incomplete: want action, protocol, source, ports, direction, destination, ports")
 		}
 		words[i] = Word{Text: r.joined[start:end], Pos: r.pos(start)}
 		at = end
@@ -128,7 +129,11 @@ func (r *reader) parse() (*Rule, *Problem) {
 	case "=>":
 		out.Direction = BothInTransaction
 	default:
-		return nil, &Problem{Pos: words[4].Pos, SID: guessSID(r.joined), Reason: "direction is " + words[4].Text + ", want ->, <> or =>"}
+		return nil, &Problem{
+			Pos:    words[4].Pos,
+			SID:    guessSID(r.joined),
+			Reason: "direction is " + words[4].Text + ", want ->, <> or =>",
+		}
 	}
 	open := skipBlanks(r.joined, at)
 	if open == len(r.joined) || r.joined[open] != '(' {

@@ -1,6 +1,8 @@
-// Package transform holds the transforms a rule puts between a sticky buffer and its content: dotprefix, strip_whitespace, to_md5 and the rest.
+// Package transform holds the transforms a rule puts between a sticky buffer and its content: dotprefix,
+// strip_whitespace, to_md5 and the rest.
 //
-// A Func appends the transformed bytes to dst and returns it; it never writes to its input. Funcs are pure and safe for concurrent use.
+// A Func appends the transformed bytes to dst and returns it; it never writes to its input. Funcs are pure and safe for
+// concurrent use.
 package transform
 
 import (

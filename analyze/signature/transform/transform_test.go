@@ -66,7 +66,18 @@ func TestParse(t *testing.T) {
 	f("gunzip", "max-size 5", packed(t, func(w io.Writer) io.WriteCloser { return gzip.NewWriter(w) }), "hello")
 	f("gunzip", "", "plain", "")
 	f("zlib_deflate", "max-size 1kb", packed(t, func(w io.Writer) io.WriteCloser { return zlib.NewWriter(w) }), "hello hello")
-	for _, bad := range [][2]string{{"xor", "0"}, {"xor", "zz"}, {"pcrexform", "("}, {"from_base64", "mode x"}, {"from_base64", "offset"}, {"to_md5", "x"}, {"gunzip", "max-size 0"}, {"gunzip", "17"}, {"zlib_deflate", "max-size 1gb"}, {"nope", ""}} {
+	for _, bad := range [][2]string{
+		{"xor", "0"},
+		{"xor", "zz"},
+		{"pcrexform", "("},
+		{"from_base64", "mode x"},
+		{"from_base64", "offset"},
+		{"to_md5", "x"},
+		{"gunzip", "max-size 0"},
+		{"gunzip", "17"},
+		{"zlib_deflate", "max-size 1gb"},
+		{"nope", ""},
+	} {
 		if _, err := Parse(bad[0], bad[1], bad[1] != ""); err == nil {
 			t.Errorf("%v accepted", bad)
 		}

@@ -25,7 +25,8 @@ import (
 func unreadReason(err error) string {
 	var seven *sevenzip.ReadError
 	switch {
-	case errors.As(err, &seven) && seven.Encrypted, errors.Is(err, rardecode.ErrArchiveEncrypted), errors.Is(err, rardecode.ErrArchivedFileEncrypted):
+	case errors.As(err, &seven) && seven.Encrypted, errors.Is(err, rardecode.ErrArchiveEncrypted),
+		errors.Is(err, rardecode.ErrArchivedFileEncrypted):
 		return Encrypted
 	case errors.Is(err, zip.ErrAlgorithm):
 		return NoReader
@@ -65,12 +66,15 @@ func readZip(p *Part) error {
 	}
 	z.RegisterDecompressor(12, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
 	if slices.ContainsFunc(z.File, func(f *zip.File) bool {
-		return slices.Contains([]string{"word/_rels", "xl/_rels", "ppt/_rels"}, path.Dir(f.Name)) || f.Name == "word/document.xml" || f.Name == "OFD.xml"
+		return slices.Contains([]string{"word/_rels", "xl/_rels", "ppt/_rels"}, path.Dir(f.Name)) ||
+			f.Name == "word/document.xml" || f.Name == "OFD.xml"
 	}) {
 		p.Kind = "document"
 	}
 	// Read the small members first, so that padding cannot use up the budget before the payload is reached.
-	slices.SortStableFunc(z.File, func(a, b *zip.File) int { return cmp.Compare(a.UncompressedSize64, b.UncompressedSize64) })
+	slices.SortStableFunc(z.File, func(a, b *zip.File) int {
+		return cmp.Compare(a.UncompressedSize64, b.UncompressedSize64)
+	})
 	for _, f := range z.File {
 		if f.Flags&1 == 0 {
 			p.openMember(f.Name, f.Open)
@@ -155,7 +159,8 @@ func readCompressed(p *Part) error {
 func readISO(p *Part) error {
 	const sector, rootRecord, nameAt = 2048, 16*2048 + 156, 33
 	extent := func(record []byte) []byte {
-		return clampedSlice(p.Data, uint64(binary.LittleEndian.Uint32(record[2:]))*sector, uint64(binary.LittleEndian.Uint32(record[10:])))
+		return clampedSlice(p.Data, uint64(binary.LittleEndian.Uint32(record[2:]))*sector,
+			uint64(binary.LittleEndian.Uint32(record[10:])))
 	}
 	if len(p.Data) < rootRecord+nameAt {
 		return errDamaged

@@ -73,7 +73,11 @@ func formats() []format {
 		{"archive", "POSIX tar|tar archive", readTar},
 		{"archive", "ISO 9660", readISO},
 		{"archive", "gzip|bzip2|XZ|Zstandard", readCompressed},
-		{"archive", "Microsoft Cabinet|ARJ|ACE|LHa|MS Windows HtmlHelp|RPM|Debian binary", func(p *Part) error { p.Unread = NoReader; return nil }},
+		{
+			"archive",
+			"Microsoft Cabinet|ARJ|ACE|LHa|MS Windows HtmlHelp|RPM|Debian binary",
+			func(p *Part) error { p.Unread = NoReader; return nil },
+		},
 		{"shortcut", "MS Windows shortcut", readText},
 	}
 }
@@ -115,7 +119,8 @@ func (p *Part) open() {
 // interpreter ignores the markers of a PDF or an archive.
 func (p *Part) readAsScript() {
 	if slices.Contains([]string{"pdf", "document", "archive", "mail"}, p.Kind) &&
-		(hasExtension(p.Name, scriptExtensions) || slices.Contains([]string{"#!", "<?", "<%"}, string(clampedSlice(p.Data, 0, 2)))) {
+		(hasExtension(p.Name, scriptExtensions) ||
+			slices.Contains([]string{"#!", "<?", "<%"}, string(clampedSlice(p.Data, 0, 2)))) {
 		p.addChild(Part{Name: "as a script", Kind: "text", Type: "text", Data: p.Data})
 	}
 }
@@ -127,7 +132,9 @@ func (p *Part) identify() (read func(*Part) error) {
 	}
 	p.Type = file.Identify(p.Data).Description
 	for _, f := range formats() {
-		if slices.ContainsFunc(strings.Split(f.types, "|"), func(t string) bool { return strings.HasPrefix(p.Type, t) }) {
+		if slices.ContainsFunc(strings.Split(f.types, "|"), func(t string) bool {
+			return strings.HasPrefix(p.Type, t)
+		}) {
 			p.Kind = f.kind
 			return f.read
 		}
@@ -155,8 +162,10 @@ func (p *Part) identify() (read func(*Part) error) {
 func Worth(name string, head []byte) bool {
 	p := Part{Data: head}
 	p.identify()
-	return p.Kind != "text" && p.Kind != "data" || hasExtension(name, runnableExtensions) && !hasExtension(name, ".js") ||
-		bytes.HasPrefix(head, []byte("#!")) || bytes.Contains(head, []byte("<?php")) || bytes.HasPrefix(head, []byte("<%"))
+	return p.Kind != "text" && p.Kind != "data" ||
+		hasExtension(name, runnableExtensions) && !hasExtension(name, ".js") ||
+		bytes.HasPrefix(head, []byte("#!")) || bytes.Contains(head, []byte("<?php")) ||
+		bytes.HasPrefix(head, []byte("<%"))
 }
 
 func (p *Part) addFactIf(fact string, condition bool) {
@@ -212,8 +221,9 @@ func (p *Part) addChild(inner Part) {
 	p.job.partsLeft--
 	inner.Depth, inner.job = p.Depth+1, p.job
 	inner.open()
-	p.addFactIf("carries-program", inner.Kind == "pe" || inner.Kind == "elf" || slices.Contains(inner.Facts, "runnable") ||
-		slices.Contains(inner.Facts, "carries-program") && inner.Kind == "archive")
+	p.addFactIf("carries-program",
+		inner.Kind == "pe" || inner.Kind == "elf" || slices.Contains(inner.Facts, "runnable") ||
+			slices.Contains(inner.Facts, "carries-program") && inner.Kind == "archive")
 }
 
 var errDamaged = errors.New("damaged")
@@ -232,6 +242,8 @@ func hasExtension(name, extensions string) bool {
 func (p *Part) checkName() {
 	runs := hasExtension(p.Name, runnableExtensions)
 	p.addFactIf("runnable", runs)
-	p.addFactIf("false-name", strings.ContainsRune(p.Name, '\u202e') || (p.Kind == "pe" || p.Kind == "elf") && hasExtension(p.Name, documentExtensions))
+	p.addFactIf("false-name",
+		strings.ContainsRune(p.Name, '\u202e') ||
+			(p.Kind == "pe" || p.Kind == "elf") && hasExtension(p.Name, documentExtensions))
 	p.addFactIf("double-ending", runs && hasExtension(strings.TrimSuffix(p.Name, path.Ext(p.Name)), documentExtensions))
 }

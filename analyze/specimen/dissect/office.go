@@ -38,16 +38,20 @@ func readOLE(p *Part) error {
 			p.addFactIf("equation", true)
 		case name == "\x01ole10native":
 			p.readPackage(clampedSlice(data, 4, math.MaxInt))
-		case name == "package", name == "contents", strings.HasPrefix(name, "__substg1.0_37010102"): // an embedded document; Outlook's attachment
+		case name == "package", name == "contents", strings.HasPrefix(name, "__substg1.0_37010102"):
+			// an embedded document; Outlook's attachment
 			p.addChild(Part{Name: d.Name, Data: data})
 		case name == "workbook", name == "book":
 			p.readWorkbook(data)
 		default:
-			// A module is found by how its compressed source begins, not by the project's directory, which attackers falsify.
+			// A module is found by how its compressed source begins, not by the project's directory, which attackers
+			// falsify.
 			if at := bytes.LastIndex(data, []byte("\x00Attribut\x00e ")); at >= 3 {
-				macros = append(macros, p.unpack(bytes.NewReader(oleparse.DecompressStream(clampedSlice(data, uint64(at-3), 256<<10))))...)
+				macros = append(macros,
+					p.unpack(bytes.NewReader(oleparse.DecompressStream(clampedSlice(data, uint64(at-3), 256<<10))))...)
 			}
-			p.addFactIf("dde", bytes.Contains(data, []byte("\x13 DDEAUTO")) || bytes.Contains(data, []byte("\x13DDEAUTO")))
+			p.addFactIf("dde",
+				bytes.Contains(data, []byte("\x13 DDEAUTO")) || bytes.Contains(data, []byte("\x13DDEAUTO")))
 			p.carve(data)
 		}
 	}
@@ -111,8 +115,12 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 				fields.WriteString(" " + attr["instr"])
 			}
 			if target := attr["Target"]; attr["TargetMode"] == "external" {
-				loaded := slices.Contains([]string{"attachedtemplate", "oleobject", "frame", "subdocument"}, path.Base(attr["Type"]))
-				p.addFactIf("remote-object", loaded && (strings.Contains(target, `\\`) || strings.Contains(target, "://") && !strings.HasPrefix(target, "file:///")))
+				loaded := slices.Contains([]string{"attachedtemplate", "oleobject", "frame", "subdocument"},
+					path.Base(attr["Type"]))
+				p.addFactIf("remote-object",
+					loaded &&
+						(strings.Contains(target, `\\`) ||
+							strings.Contains(target, "://") && !strings.HasPrefix(target, "file:///")))
 				p.Text = append(p.Text, target...)
 			}
 		case xml.CharData:
@@ -121,7 +129,9 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 			}
 		}
 	}
-	p.addFactIf("dde", slices.ContainsFunc(strings.Fields(fields.String()), func(w string) bool { return w == "dde" || w == "ddeauto" }))
+	p.addFactIf("dde", slices.ContainsFunc(strings.Fields(fields.String()), func(w string) bool {
+		return w == "dde" || w == "ddeauto"
+	}))
 	p.Text = append(p.Text, fields.String()...)
 	return true
 }

@@ -22,7 +22,8 @@ func readPDF(p *Part) error {
 		p.pdfNames(before)
 		text = append(text, before...)
 		names := p.pdfNames(before[max(0, bytes.LastIndex(before, []byte(" obj"))):])
-		isImageOrFont := slices.Contains(names, "Image") && slices.Contains(names, "Width") || slices.Contains(names, "Length1")
+		isImageOrFont := slices.Contains(names, "Image") && slices.Contains(names, "Width") ||
+			slices.Contains(names, "Length1")
 		if isImageOrFont && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
 			continue
 		}
@@ -100,7 +101,8 @@ func (p *Part) pdfFilters(names []string, data []byte) []byte {
 		switch name {
 		case "FlateDecode", "Fl":
 			if len(data) > 2 {
-				data = p.unpack(flate.NewReader(bytes.NewReader(clampedSlice(data, 2, math.MaxInt)))) // skip zlib's header and checksum, which no viewer checks
+				// skip zlib's header and checksum, which no viewer checks
+				data = p.unpack(flate.NewReader(bytes.NewReader(clampedSlice(data, 2, math.MaxInt))))
 			}
 		case "ASCIIHexDecode", "AHx":
 			data = unhex(data)

@@ -30,7 +30,8 @@ func peHeader(b []byte) []byte {
 	if len(b) < 64 {
 		return nil
 	}
-	if rest, ok := bytes.CutPrefix(clampedSlice(b, uint64(binary.LittleEndian.Uint32(b[60:])), math.MaxInt), []byte("PE\x00\x00")); ok {
+	if rest, ok := bytes.CutPrefix(clampedSlice(b, uint64(binary.LittleEndian.Uint32(b[60:])), math.MaxInt),
+		[]byte("PE\x00\x00")); ok {
 		return rest
 	}
 	return nil
@@ -50,7 +51,8 @@ func readPE(p *Part) error {
 		return err
 	}
 	sections := make([]pe.SectionHeader32, min(h.NumberOfSections, 96))
-	if _, err := binary.Decode(clampedSlice(head, 20+uint64(h.SizeOfOptionalHeader), math.MaxInt), binary.LittleEndian, sections); err != nil {
+	if _, err := binary.Decode(clampedSlice(head, 20+uint64(h.SizeOfOptionalHeader), math.MaxInt), binary.LittleEndian,
+		sections); err != nil {
 		return err
 	}
 	entryInCode := h.Entry == 0 // a resource-only library has no entry point
@@ -58,10 +60,12 @@ func readPE(p *Part) error {
 		code := s.Characteristics&pe.IMAGE_SCN_MEM_EXECUTE != 0
 		writable := s.Characteristics&pe.IMAGE_SCN_MEM_WRITE != 0
 		p.addFactIf("writable-code", code && writable)
-		p.addFactIf("packed", code && writable && s.SizeOfRawData == 0 && s.VirtualSize > 0) // space for the unpacked code
+		// space for the unpacked code
+		p.addFactIf("packed", code && writable && s.SizeOfRawData == 0 && s.VirtualSize > 0)
 		if h.Entry >= s.VirtualAddress && h.Entry-s.VirtualAddress < max(s.VirtualSize, s.SizeOfRawData) {
 			entryInCode = code
-			p.addFactIf("packed", writable || hasHighEntropy(clampedSlice(p.Data, uint64(s.PointerToRawData), uint64(s.SizeOfRawData))))
+			p.addFactIf("packed",
+				writable || hasHighEntropy(clampedSlice(p.Data, uint64(s.PointerToRawData), uint64(s.SizeOfRawData))))
 		}
 	}
 	p.addFactIf("odd-entry", !entryInCode)
@@ -97,11 +101,13 @@ func (p *Part) carve(b []byte) {
 		case 'M':
 			found = bytes.HasPrefix(rest, []byte("MZ")) && peHeader(rest) != nil
 		case 'R':
-			found = bytes.HasPrefix(rest, []byte("Rar!\x1a\x07\x00\xcf")) || bytes.HasPrefix(rest, []byte("Rar!\x1a\x07\x01\x00"))
+			found = bytes.HasPrefix(rest, []byte("Rar!\x1a\x07\x00\xcf")) ||
+				bytes.HasPrefix(rest, []byte("Rar!\x1a\x07\x01\x00"))
 		case '7':
 			found = bytes.HasPrefix(rest, []byte("7z\xbc\xaf\x27\x1c\x00\x04"))
 		case 'P':
-			found = bytes.HasPrefix(rest, []byte("PK\x03\x04")) && bytes.Contains(rest[max(0, len(rest)-256):], []byte("PK\x05\x06"))
+			found = bytes.HasPrefix(rest, []byte("PK\x03\x04")) &&
+				bytes.Contains(rest[max(0, len(rest)-256):], []byte("PK\x05\x06"))
 		}
 		if found {
 			p.job.bytesLeft -= len(rest)

@@ -32,7 +32,8 @@ func readText(p *Part) error {
 		if len(run) < encodedMin {
 			continue
 		}
-		data, _ := base64.RawStdEncoding.AppendDecode(nil, run) // an extra final digit does not spoil the data before it
+		// an extra final digit does not spoil the data before it
+		data, _ := base64.RawStdEncoding.AppendDecode(nil, run)
 		if len(bytes.TrimLeft(run, "0123456789abcdefABCDEF\r\n")) == 0 {
 			data = unhex(run)
 		}
@@ -50,7 +51,9 @@ func readText(p *Part) error {
 }
 
 func isContainerOrProgram(b []byte) bool {
-	for _, magic := range []string{"\x7fELF", "PK\x03\x04", "\x1f\x8b\x08", "Rar!", "7z\xbc\xaf", "\xd0\xcf\x11\xe0", "%PDF"} {
+	for _, magic := range []string{
+		"\x7fELF", "PK\x03\x04", "\x1f\x8b\x08", "Rar!", "7z\xbc\xaf", "\xd0\xcf\x11\xe0", "%PDF",
+	} {
 		if bytes.HasPrefix(b, []byte(magic)) {
 			return true
 		}
@@ -114,7 +117,8 @@ func readMail(p *Part) error {
 }
 
 func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) error {
-	media, params, _ := mime.ParseMediaType(h.Get("Content-Type")) // an entity without a type is identified by its bytes, like any other
+	// an entity without a type is identified by its bytes, like any other
+	media, params, _ := mime.ParseMediaType(h.Get("Content-Type"))
 	if strings.HasPrefix(media, "multipart/") && depth < depthMax {
 		for parts := multipart.NewReader(body, params["boundary"]); p.canAddPart(); {
 			part, err := parts.NextRawPart()

@@ -187,7 +187,8 @@ func (c *Catalog) readPackage(text []byte) error {
 		e.ID = strings.ToUpper(e.ID)
 		switch {
 		case !vulnIDPattern.MatchString(e.ID):
-			return fmt.Errorf("flaw %d: %.50q is no number such as CVE-2021-44228; make one up for a flaw that has none", i+1, e.ID)
+			return fmt.Errorf(
+				"flaw %d: %.50q is no number such as CVE-2021-44228; make one up for a flaw that has none", i+1, e.ID)
 		case e.EPSS < 0 || e.EPSS > 1 || e.Score < 0 || e.Score > 10:
 			return fmt.Errorf("%s: epss lies between 0 and 1, cvss between 0 and 10", e.ID)
 		case slices.ContainsFunc(e.Affects, func(r Range) bool { return identify(r.Product).name == "" }):

@@ -9,7 +9,12 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-var nationalSeverities = map[string]vuln.Severity{"超危": vuln.Critical, "高危": vuln.High, "中危": vuln.Medium, "低危": vuln.Low}
+var nationalSeverities = map[string]vuln.Severity{
+	"超危": vuln.Critical,
+	"高危": vuln.High,
+	"中危": vuln.Medium,
+	"低危": vuln.Low,
+}
 
 // readCNNVD scans for tags, both of the format with <entry> and of the later one with <cnnvd_items>. The files quote
 // attacks without escaping them, so no XML parser accepts them.
@@ -26,9 +31,11 @@ func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
 			losses.Add("PAV", document.NotRead, "")
 		}
 		e := Entry{
-			ID: element(entry, "vuln-id", "cnnvd_id"), TitleZH: element(entry, "name"),
+			ID:            element(entry, "vuln-id", "cnnvd_id"),
+			TitleZH:       element(entry, "name"),
 			Severity:      nationalSeverities[element(entry, "overallseverity", "technicalseverity", "severity")],
-			DescriptionZH: element(entry, "vuln-descript", "vuln_descript"), Solution: element(entry, "vuln-solution", "vuln_solution"),
+			DescriptionZH: element(entry, "vuln-descript", "vuln_descript"),
+			Solution:      element(entry, "vuln-solution", "vuln_solution"),
 		}
 		if !vulnIDPattern.MatchString(e.ID) {
 			if e.TitleZH != "" {

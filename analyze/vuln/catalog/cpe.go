@@ -80,7 +80,8 @@ func (r rule) match(seen cpe) (reason string, ok bool) {
 		}
 		reasons = append(reasons, b.sign+" "+b.limit)
 	}
-	reason = fmt.Sprintf("%s %s %s is %s", seen.vendor, seen.name, seen.release(), cmp.Or(strings.Join(reasons, " and "), "affected like all its versions"))
+	reason = fmt.Sprintf("%s %s %s is %s", seen.vendor, seen.name, seen.release(),
+		cmp.Or(strings.Join(reasons, " and "), "affected like all its versions"))
 	if r.Conditional {
 		reason += ", on certain platforms only"
 	}

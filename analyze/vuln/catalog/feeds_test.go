@@ -49,7 +49,12 @@ func TestThePrimaryScoreIsTakenWithItsOwnVector(t *testing.T) {
 		one := record(1, metrics)
 		feed := feedHead + `{"cve":` + one + `}]}`
 		for form, file := range map[string]string{
-			"feed": feed, "gzip": packed(feed), "mark": "\ufeff" + feed, "pages": feedHead + "]}\n" + feed, "alone": one, "mirror": `{"cve_count":1,"cve_items":[` + one + `]}`,
+			"feed":   feed,
+			"gzip":   packed(feed),
+			"mark":   "\ufeff" + feed,
+			"pages":  feedHead + "]}\n" + feed,
+			"alone":  one,
+			"mirror": `{"cve_count":1,"cve_items":[` + one + `]}`,
 		} {
 			e := read(t, file).dated["CVE-2026-0001"]
 			if got := fmt.Sprint(e.Score, " ", e.Vector); got != want || e.Description != "one" || e.Modified.IsZero() || len(e.Affects) != 1 {
@@ -111,7 +116,8 @@ func (y *year) Read(p []byte) (int, error) {
 			runtime.ReadMemStats(&m)
 			y.heapMax = max(y.heapMax, m.HeapAlloc)
 		}
-		fmt.Fprintf(&y.pending, `%s{"cve":%s,"references":%s}%s`, before, record(y.written, `"cvssMetricV31":[`+metric("Primary", "", 9.8, "v")+`]`), y.padding, after)
+		fmt.Fprintf(&y.pending, `%s{"cve":%s,"references":%s}%s`, before,
+			record(y.written, `"cvssMetricV31":[`+metric("Primary", "", 9.8, "v")+`]`), y.padding, after)
 	}
 	return y.pending.Read(p)
 }
@@ -119,7 +125,10 @@ func (y *year) Read(p []byte) (int, error) {
 func TestAYearOfNVDMayBeLargerThanAFileThatIsReadWhole(t *testing.T) {
 	const records = 260
 	c := New()
-	if _, err := c.Read(&year{records: records, padding: `"` + strings.Repeat("x", int(document.Foreign().Bytes)/256) + `"`}); err != nil || c.Len() != records {
+	if _, err := c.Read(&year{
+		records: records,
+		padding: `"` + strings.Repeat("x", int(document.Foreign().Bytes)/256) + `"`,
+	}); err != nil || c.Len() != records {
 		t.Error(c.Len(), err)
 	}
 }
@@ -159,7 +168,8 @@ func TestTheFormsOfEPSS(t *testing.T) {
 }
 
 func TestTheLaterFormOfCNNVD(t *testing.T) {
-	c := read(t, `<?xml version="1.0" encoding="UTF-8"?><cnnvd publisher="CNNVD" date="2026-07-27"><cnnvd_items><PAV><name>某产品</name></PAV><name>某网关 命令注入漏洞</name>
+	c := read(t,
+		`<?xml version="1.0" encoding="UTF-8"?><cnnvd publisher="CNNVD" date="2026-07-27"><cnnvd_items><PAV><name>某产品</name></PAV><name>某网关 命令注入漏洞</name>
 <cnnvd_id>CNNVD-202607-101</cnnvd_id><cve_id>CVE-2026-0001</cve_id><severity><technicalseverity>高危</technicalseverity><overallseverity>超危</overallseverity></severity>
 <vuln_descript>参数 <a> 未经过滤</vuln_descript></cnnvd_items><cnnvd_items><name>另一个</name><cnnvd_id>CNNVD-202607-102</cnnvd_id><cve_id/>
 <severity><technicalseverity>中危</technicalseverity><overallseverity></overallseverity></severity></cnnvd_items></cnnvd>`)

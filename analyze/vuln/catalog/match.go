@@ -118,9 +118,21 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 		e := c.Entry(r.id)
 		done[r.id] = true
 		findings = append(findings, vuln.Finding{
-			Tool: Tool, Title: reason, Status: vuln.Potential, Severity: e.Severity, Score: e.Score, Vector: e.Vector, IDs: []string{r.id},
-			Host: p.Host, Port: p.Port, Protocol: p.Protocol, Component: seen.name, Version: seen.version, FixedIn: r.Before,
-			Description: e.Description, Evidence: reason + caveat,
+			Tool:        Tool,
+			Title:       reason,
+			Status:      vuln.Potential,
+			Severity:    e.Severity,
+			Score:       e.Score,
+			Vector:      e.Vector,
+			IDs:         []string{r.id},
+			Host:        p.Host,
+			Port:        p.Port,
+			Protocol:    p.Protocol,
+			Component:   seen.name,
+			Version:     seen.version,
+			FixedIn:     r.Before,
+			Description: e.Description,
+			Evidence:    reason + caveat,
 		})
 	}
 	return findings
@@ -133,7 +145,8 @@ func vendorOf(rules []rule) string {
 	for _, r := range rules {
 		switch {
 		case r.plugin || r.vendor == "":
-		case r.vendor == "gnu" || r.vendor == r.name || strings.HasPrefix(r.vendor, r.name+"_") || strings.HasPrefix(r.vendor, r.name+"-"):
+		case r.vendor == "gnu" || r.vendor == r.name || strings.HasPrefix(r.vendor, r.name+"_") ||
+			strings.HasPrefix(r.vendor, r.name+"-"):
 			return r.vendor
 		case len(vendors) < 2 && !slices.Contains(vendors, r.vendor):
 			vendors = append(vendors, r.vendor)
@@ -164,7 +177,8 @@ func (c *Catalog) Match(findings []vuln.Finding) ([]vuln.Finding, error) {
 				}
 			}
 			if len(matches) > matchesMax {
-				return nil, fmt.Errorf("%w: more than %d matches of products; take fewer reports at a time", document.ErrTooLarge, matchesMax)
+				return nil, fmt.Errorf("%w: more than %d matches of products; take fewer reports at a time",
+					document.ErrTooLarge, matchesMax)
 			}
 		}
 	}

@@ -65,7 +65,8 @@ type nvdNode struct {
 // order in the file is irrelevant.
 func (r *nvdRecord) metric() (best nvdMetric) {
 	rank := 0
-	for _, m := range slices.Concat(r.Metrics.CVSSMetricV31, r.Metrics.CVSSMetricV30, r.Metrics.CVSSMetricV40, r.Metrics.CVSSMetricV2) {
+	for _, m := range slices.Concat(r.Metrics.CVSSMetricV31, r.Metrics.CVSSMetricV30, r.Metrics.CVSSMetricV40,
+		r.Metrics.CVSSMetricV2) {
 		priority := 1
 		switch {
 		case m.CVSSData.BaseScore < 0 || m.CVSSData.BaseScore > 10:
@@ -96,7 +97,8 @@ func (r *nvdRecord) entry(losses *document.Losses) Entry {
 			losses.Add("configuration", "says what is not affected", e.ID)
 			continue
 		}
-		conditional := c.Operator == "AND" || slices.ContainsFunc(c.Nodes, func(n nvdNode) bool { return n.Operator == "AND" })
+		conditional := c.Operator == "AND" ||
+			slices.ContainsFunc(c.Nodes, func(n nvdNode) bool { return n.Operator == "AND" })
 		for _, n := range c.Nodes {
 			for _, m := range n.CPEMatch {
 				name := strings.TrimRight(m.Criteria, ":*")
@@ -104,8 +106,12 @@ func (r *nvdRecord) entry(losses *document.Losses) Entry {
 					losses.Add("product", "not a CPE", e.ID)
 				} else if m.Vulnerable {
 					e.Affects = append(e.Affects, Range{
-						Product: name, Conditional: conditional,
-						From: m.VersionStartIncluding, After: m.VersionStartExcluding, UpTo: m.VersionEndIncluding, Before: m.VersionEndExcluding,
+						Product:     name,
+						Conditional: conditional,
+						From:        m.VersionStartIncluding,
+						After:       m.VersionStartExcluding,
+						UpTo:        m.VersionEndIncluding,
+						Before:      m.VersionEndExcluding,
 					})
 				}
 			}
@@ -217,13 +223,15 @@ func (s *nvdStream) list() error {
 		s.records, s.sinceRecord = s.records+1, 0
 		switch e := cmp.Or(item.CVE, &item.nvdRecord).entry(&s.losses); {
 		case malformed:
-			s.losses.Add("record", "is not in the form of JSON 2.0", fmt.Sprintf("record %d %s: %s", s.records, e.ID, bad.Field))
+			s.losses.Add("record", "is not in the form of JSON 2.0",
+				fmt.Sprintf("record %d %s: %s", s.records, e.ID, bad.Field))
 		case !isCVE(e.ID):
 			s.losses.Add("record", "has no CVE number", fmt.Sprint("record ", s.records))
 		default:
 			s.keptBytes += e.size()
 			if s.keptBytes > nvdKeptMax {
-				return fmt.Errorf("%w: more than %d MiB after condensing; take a year at a time", document.ErrTooLarge, nvdKeptMax>>20)
+				return fmt.Errorf("%w: more than %d MiB after condensing; take a year at a time", document.ErrTooLarge,
+					nvdKeptMax>>20)
 			}
 			s.catalog.put(e)
 			s.found = true

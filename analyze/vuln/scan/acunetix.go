@@ -11,15 +11,31 @@ import (
 var acunetixTimes = []string{"2/1/2006, 15:04:05", "2/1/2006 03:04 PM", "2/1/2006 15:04", "1/2/2006 3:04:05 PM -07:00"}
 
 var acunetixItem = layout{
-	path: "Affects", component: "Parameter", check: "ModuleName", title: "Name", severity: "Severity", levels: levelsFromZero,
-	ids: "CVEList/CVE|CVEList/CVE/Id", cwes: "CWEList/CWE|CWEList/CWE/id|CWE",
-	score: "CVSS3/Score|CVSS4/Score|CVSS/Score", vector: "CVSS3/Descriptor|CVSS4/Descriptor|CVSS/Descriptor",
-	description: "Description|Impact|DetailedInformation", solution: "Recommendation", evidence: "Details", references: "References/Reference/URL", tags: "Type",
+	path:        "Affects",
+	component:   "Parameter",
+	check:       "ModuleName",
+	title:       "Name",
+	severity:    "Severity",
+	levels:      levelsFromZero,
+	ids:         "CVEList/CVE|CVEList/CVE/Id",
+	cwes:        "CWEList/CWE|CWEList/CWE/id|CWE",
+	score:       "CVSS3/Score|CVSS4/Score|CVSS/Score",
+	vector:      "CVSS3/Descriptor|CVSS4/Descriptor|CVSS/Descriptor",
+	description: "Description|Impact|DetailedInformation",
+	solution:    "Recommendation",
+	evidence:    "Details",
+	references:  "References/Reference/URL",
+	tags:        "Type",
 }
 
 func acunetixXML(r *reader, top *node) {
 	for _, run := range top.All("ScanGroup/Scan") {
-		site := r.fill(vuln.Finding{}, run, layout{host: "StartURL|Crawler/StartUrl", os: "Os", seen: "FinishTime|StartTime", times: acunetixTimes})
+		site := r.fill(vuln.Finding{}, run, layout{
+			host:  "StartURL|Crawler/StartUrl",
+			os:    "Os",
+			seen:  "FinishTime|StartTime",
+			times: acunetixTimes,
+		})
 		r.addHost(site.Host)
 		if run.Bool("Aborted") {
 			r.failed("aborted")
@@ -38,12 +54,23 @@ func acunetixXML(r *reader, top *node) {
 }
 
 var acunetix360Item = layout{
-	url: "Url", check: "Type", title: "Name", severity: "Severity", status: "State", ids: "KnownVulnerabilities/*", cwes: "Classification/Cwe",
+	url:         "Url",
+	check:       "Type",
+	title:       "Name",
+	severity:    "Severity",
+	status:      "State",
+	ids:         "KnownVulnerabilities/*",
+	cwes:        "Classification/Cwe",
 	score:       "Classification/Cvss31/BaseScore/Value|Classification/Cvss/BaseScore/Value|Classification/Cvss31/Score/Value|Classification/Cvss/Score/Value",
 	vector:      "Classification/Cvss31/Vector|Classification/Cvss/Vector",
-	description: "Description|Impact|ExploitationSkills|KnownVulnerabilities/Title", solution: "RemedialProcedure|RemedialActions",
-	evidence: "ExtraInformation|ProofOfConcept", references: "ExternalReferences|RemedyReferences", tags: "Tags",
-	firstSeen: "FirstSeenDate", seen: "LastSeenDate", times: acunetixTimes,
+	description: "Description|Impact|ExploitationSkills|KnownVulnerabilities/Title",
+	solution:    "RemedialProcedure|RemedialActions",
+	evidence:    "ExtraInformation|ProofOfConcept",
+	references:  "ExternalReferences|RemedyReferences",
+	tags:        "Tags",
+	firstSeen:   "FirstSeenDate",
+	seen:        "LastSeenDate",
+	times:       acunetixTimes,
 }
 
 // acunetix360 reads both JSON and XML. In XML, each list has an enclosing element.
@@ -73,8 +100,18 @@ func acunetix360Scan(r *reader, top *node, items []*node) {
 }
 
 var acunetixType = layout{
-	check: "vt_id", title: "name", severity: "severity", levels: levelsFromZero, ids: "tags", cwes: "tags", score: "cvss_score", vector: "cvss3|cvss2",
-	description: "description|impact|long_description", solution: "recommendation", references: "refs/url", tags: "tags",
+	check:       "vt_id",
+	title:       "name",
+	severity:    "severity",
+	levels:      levelsFromZero,
+	ids:         "tags",
+	cwes:        "tags",
+	score:       "cvss_score",
+	vector:      "cvss3|cvss2",
+	description: "description|impact|long_description",
+	solution:    "recommendation",
+	references:  "refs/url",
+	tags:        "tags",
 }
 
 func acunetixExport(r *reader, top *node) {
@@ -82,12 +119,21 @@ func acunetixExport(r *reader, top *node) {
 		r.err = ErrUnknown
 	}
 	for _, run := range top.All("export/scans") {
-		site := r.fill(vuln.Finding{}, run, layout{host: "info/start_url|info/host", seen: "info/end_date|info/start_date"})
+		site := r.fill(vuln.Finding{}, run, layout{
+			host: "info/start_url|info/host",
+			seen: "info/end_date|info/start_date",
+		})
 		r.addHost(site.Host)
 		types := r.definitions(run.All("vulnerability_types"), acunetixType)
 		for _, n := range run.All("vulnerabilities/info") {
 			r.add(r.fill(withLocation(types[strings.ToLower(n.Peek("vt_id"))], site), n, layout{
-				check: "vt_id", title: "name", status: "status", url: "url", path: "loc_url", component: "loc_detail", evidence: "details",
+				check:     "vt_id",
+				title:     "name",
+				status:    "status",
+				url:       "url",
+				path:      "loc_url",
+				component: "loc_detail",
+				evidence:  "details",
 			}))
 		}
 	}

@@ -43,7 +43,8 @@ func isEmpty(s string) bool { return len(s) < 8 && slices.Contains(noValue, stri
 // its own it is a description.
 func isHostName(s string) bool {
 	last := s[strings.LastIndexByte(s, '.')+1:]
-	if len(s) > 253 || !strings.ContainsFunc(last, unicode.IsLetter) || s[0] == '.' || strings.Contains(s, "..") || brokenAddress.MatchString(s) {
+	if len(s) > 253 || !strings.ContainsFunc(last, unicode.IsLetter) || s[0] == '.' || strings.Contains(s, "..") ||
+		brokenAddress.MatchString(s) {
 		return false
 	}
 	for _, c := range s {
@@ -109,9 +110,11 @@ func locate(f *vuln.Finding, text string) bool {
 	if isEmpty(text) {
 		return false
 	}
-	several := secondURL.MatchString(text) || !strings.Contains(text, "://") && (strings.ContainsAny(text, " \n,;、，；") || slashedList.MatchString(text))
+	several := secondURL.MatchString(text) ||
+		!strings.Contains(text, "://") && (strings.ContainsAny(text, " \n,;、，；") || slashedList.MatchString(text))
 	if _, ok := parseTarget(text); ok && !several {
-		if name := f.Host.Name; name != "" && !strings.ContainsFunc(name, isASCII) && !isHostName(name) && parseTargets(name) == nil {
+		if name := f.Host.Name; name != "" && !strings.ContainsFunc(name, isASCII) && !isHostName(name) &&
+			parseTargets(name) == nil {
 			f.Host.Name = "" // a real name replaces a description such as 门户网站
 		}
 		return locateURL(f, text)
@@ -127,7 +130,8 @@ func locate(f *vuln.Finding, text string) bool {
 // text is unambiguous.
 func parseTargets(text string) (all []target) {
 	text = document.Fold(strings.NewReplacer("\n", ",", "。", ".").Replace(text))
-	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") { // these are masks
+	// these are masks
+	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") {
 		text = strings.ReplaceAll(text, "/", ",")
 	}
 	text = remark.ReplaceAllStringFunc(text, func(s string) string { return listSeparator.ReplaceAllString(s, " ") })
@@ -195,7 +199,8 @@ func parseWords(words []string) (all []target, ok bool) {
 			for a := from; a.IsValid() && !to.Less(a) && len(all) <= hostsPerCellMax; a = a.Next() {
 				all = append(all, target{Host: vuln.Host{Address: a.String()}})
 			}
-		} else if t, ok := parseTarget(word); ok && (len(words) == 1 || t.Address != "" || strings.Contains(t.Name, ".")) {
+		} else if t, ok := parseTarget(word); ok &&
+			(len(words) == 1 || t.Address != "" || strings.Contains(t.Name, ".")) {
 			all = append(all, t)
 		} else if strings.ContainsFunc(word, isASCII) || strings.ContainsAny(word, "等至到…—–") {
 			return nil, false
@@ -227,7 +232,8 @@ func (r *reader) targets(h vuln.Host) []target {
 		all[0].MAC, all[0].OS = h.MAC, h.OS
 	case h.Address == "":
 	case all == nil && addressInText.MatchString(h.Name):
-	case !slices.ContainsFunc(all, func(t target) bool { return t.Address != "" }): // the address identifies the host; the name is only for display
+	case !slices.ContainsFunc(all, func(t target) bool { return t.Address != "" }):
+		// the address identifies the host; the name is only for display
 		if all != nil {
 			h.Name = all[0].Name
 		}

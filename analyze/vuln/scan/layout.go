@@ -25,7 +25,8 @@ type layout struct {
 
 	levels []vuln.Severity // meaning of numeric severities, from 0
 	times  []string        // the tool's own time layouts
-	utc    bool            // times without a zone are in UTC; otherwise they are the scanner's local time, which is taken to be China's
+	// times without a zone are in UTC; otherwise they are the scanner's local time, which is taken to be China's
+	utc bool
 }
 
 // fill returns a copy of f with the fields from n added.
@@ -49,7 +50,8 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 	setIfNonZero(&f.Evidence, n.Prose(l.evidence))
 	f.IDs = slices.Concat(f.IDs, extract(n, l.ids, publicIDs))
 	f.CWEs = slices.Concat(f.CWEs, extract(n, l.cwes, cwes))
-	f.CPEs = slices.Concat(f.CPEs, extract(n, l.cpes, func(s string) []string { return cpePattern.FindAllString(s, -1) }))
+	f.CPEs = slices.Concat(f.CPEs,
+		extract(n, l.cpes, func(s string) []string { return cpePattern.FindAllString(s, -1) }))
 	f.References = slices.Concat(f.References, extract(n, l.references, references))
 	f.Tags = slices.Concat(f.Tags, n.Texts(l.tags))
 	return f
@@ -228,7 +230,8 @@ func parseStatus(s string) (vuln.Status, bool) {
 }
 
 func (l *layout) parseTime(s string) (time.Time, bool) {
-	if len(s) == len("20060102T150405000") && s[8] == 'T' { // Nexpose's milliseconds, for which package time has no layout
+	// Nexpose's milliseconds, for which package time has no layout
+	if len(s) == len("20060102T150405000") && s[8] == 'T' {
 		s = s[:15] + "." + s[15:]
 	}
 	zone := chinatime.Zone()

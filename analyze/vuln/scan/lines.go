@@ -159,7 +159,8 @@ func nucleiLine(r *reader, parts []string) {
 	r.add(f)
 }
 
-// niktoLine reads name, address, port, references, method, path and message. The line without a method holds the server's banner.
+// niktoLine reads name, address, port, references, method, path and message. The line without a method holds the
+// server's banner.
 func niktoLine(r *reader, parts []string) {
 	f := newFinding("", parts[2], parts[0], parts[1])
 	if parts[4] == "" {

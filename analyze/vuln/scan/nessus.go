@@ -9,12 +9,25 @@ var nessusHost = layout{
 }
 
 var nessusItem = layout{
-	port: "port", protocol: "protocol", service: "svc_name", cpes: "cpe",
-	check: "pluginID", title: "compliance-check-name|pluginName", severity: "severity|risk_factor", levels: levelsFromZero, status: "compliance-result",
-	ids: "cve", cwes: "cwe|xref", exploit: "exploit_available",
-	score: "cvss3_base_score|cvssV3_base_score|cvss4_base_score|cvss_base_score", vector: "cvss3_vector|cvss4_vector|cvss_vector",
-	description: "synopsis|description|compliance-info", solution: "solution|compliance-solution", evidence: "plugin_output|compliance-actual-value",
-	references: "see_also|xref|compliance-see-also", tags: "pluginFamily",
+	port:        "port",
+	protocol:    "protocol",
+	service:     "svc_name",
+	cpes:        "cpe",
+	check:       "pluginID",
+	title:       "compliance-check-name|pluginName",
+	severity:    "severity|risk_factor",
+	levels:      levelsFromZero,
+	status:      "compliance-result",
+	ids:         "cve",
+	cwes:        "cwe|xref",
+	exploit:     "exploit_available",
+	score:       "cvss3_base_score|cvssV3_base_score|cvss4_base_score|cvss_base_score",
+	vector:      "cvss3_vector|cvss4_vector|cvss_vector",
+	description: "synopsis|description|compliance-info",
+	solution:    "solution|compliance-solution",
+	evidence:    "plugin_output|compliance-actual-value",
+	references:  "see_also|xref|compliance-see-also",
+	tags:        "pluginFamily",
 }
 
 func nessusXML(r *reader, top *node) {
@@ -30,17 +43,31 @@ func nessusXML(r *reader, top *node) {
 
 // nessusRow has the columns of Nessus, of Security Center and of Tenable's cloud.
 var nessusRow = layout{
-	host: "IP Address|asset.display_ipv4_address|Host|DNS Name|FQDN|asset.name|NetBIOS Name", mac: "MAC Address", os: "OS|asset.operating_system",
-	port: "Port", protocol: "Protocol", url: "URL|URI", cpes: "CPE|definition.cpe",
-	check: "Plugin ID|Plugin|definition.id", title: "Plugin Name|Name|definition.name|Synopsis",
-	severity: "Severity|Risk|Risk Factor", levels: levelsFromZero, status: "Vulnerability State|State|Risk",
-	ids: "CVE|definition.cve", cwes: "CWE|XREF|Cross References", exploit: "Exploit?|Exploit Available|Metasploit",
+	host:     "IP Address|asset.display_ipv4_address|Host|DNS Name|FQDN|asset.name|NetBIOS Name",
+	mac:      "MAC Address",
+	os:       "OS|asset.operating_system",
+	port:     "Port",
+	protocol: "Protocol",
+	url:      "URL|URI",
+	cpes:     "CPE|definition.cpe",
+	check:    "Plugin ID|Plugin|definition.id",
+	title:    "Plugin Name|Name|definition.name|Synopsis",
+	severity: "Severity|Risk|Risk Factor",
+	levels:   levelsFromZero,
+	status:   "Vulnerability State|State|Risk",
+	ids:      "CVE|definition.cve",
+	cwes:     "CWE|XREF|Cross References",
+	exploit:  "Exploit?|Exploit Available|Metasploit",
 	score: "CVSS V3 Base Score|CVSS v3.0 Base Score|CVSS3 Base Score|definition.cvss3.base_score|CVSS v4.0 Base Score|" +
 		"CVSS V2 Base Score|CVSS v2.0 Base Score|CVSS Base Score|definition.cvss2.base_score|CVSS",
 	vector:      "CVSS V3 Vector|CVSS3 Vector|definition.cvss3.base_vector|CVSS V2 Vector|CVSS Vector",
-	description: "Synopsis|Description|definition.synopsis|definition.description", solution: "Solution|Steps to Remediate|definition.solution",
-	evidence: "Plugin Output|Plugin Text|output", references: "See Also|XREF|Cross References|definition.see_also", tags: "Family|Plugin Family|definition.family",
-	firstSeen: "First Discovered|First Found|first_observed", seen: "Last Observed|Last Found|last_seen|Host End",
+	description: "Synopsis|Description|definition.synopsis|definition.description",
+	solution:    "Solution|Steps to Remediate|definition.solution",
+	evidence:    "Plugin Output|Plugin Text|output",
+	references:  "See Also|XREF|Cross References|definition.see_also",
+	tags:        "Family|Plugin Family|definition.family",
+	firstSeen:   "First Discovered|First Found|first_observed",
+	seen:        "Last Observed|Last Found|last_seen|Host End",
 }
 
 func nessusCSV(r *reader, row *node) { r.add(r.fill(vuln.Finding{}, row, nessusRow)) }

@@ -7,17 +7,37 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-var nexposeLevels = []vuln.Severity{vuln.Info, vuln.Low, vuln.Low, vuln.Low, vuln.Medium, vuln.Medium, vuln.Medium, vuln.High, vuln.High, vuln.Critical, vuln.Critical}
+var nexposeLevels = []vuln.Severity{
+	vuln.Info, vuln.Low, vuln.Low, vuln.Low, vuln.Medium,
+	vuln.Medium, vuln.Medium, vuln.High, vuln.High, vuln.Critical, vuln.Critical,
+}
 
 var nexposeDefinition = layout{
-	check: "id", title: "title", severity: "severity", levels: nexposeLevels, ids: "references/reference", score: "cvssScore", vector: "cvssVector",
-	description: "description", solution: "solution", references: "references/reference|exploits/exploit/link", tags: "tags/tag",
+	check:       "id",
+	title:       "title",
+	severity:    "severity",
+	levels:      nexposeLevels,
+	ids:         "references/reference",
+	score:       "cvssScore",
+	vector:      "cvssVector",
+	description: "description",
+	solution:    "solution",
+	references:  "references/reference|exploits/exploit/link",
+	tags:        "tags/tag",
 }
 
 // nexposeTimes are in UTC, as Rapid7's own client library reads them.
 var nexposeTimes = []string{"20060102T150405"}
 
-var nexposeTest = layout{check: "id", status: "status", component: "key", evidence: ".", firstSeen: "vulnerable-since", times: nexposeTimes, utc: true}
+var nexposeTest = layout{
+	check:     "id",
+	status:    "status",
+	component: "key",
+	evidence:  ".",
+	firstSeen: "vulnerable-since",
+	times:     nexposeTimes,
+	utc:       true,
+}
 
 func nexposeXML(r *reader, top *node) {
 	nodes := top.All("*/VulnerabilityDefinitions/vulnerability")
@@ -30,7 +50,8 @@ func nexposeXML(r *reader, top *node) {
 		for _, test := range all {
 			id := strings.ToLower(test.Peek("id"))
 			if _, ok := parseStatus(test.Peek("status")); !ok {
-				if status := test.Peek("status"); strings.HasPrefix(status, "skipped") || document.Named(status, "superseded|overridden-vulnerable-version") {
+				if status := test.Peek("status"); strings.HasPrefix(status, "skipped") ||
+					document.Named(status, "superseded|overridden-vulnerable-version") {
 					r.losses.Add("test", "has no result: "+status, id)
 				} else {
 					r.addUnreadable("test", "failed, or has an unknown result", id+" "+status)
@@ -53,17 +74,31 @@ func nexposeXML(r *reader, top *node) {
 		tests(host, n.All("tests/test"))
 		for _, e := range n.All("endpoints/endpoint") {
 			port := r.fill(host, e, layout{port: "port", protocol: "protocol", service: "services/service/name"})
-			r.addPort(r.fill(port, e.First("services/service/fingerprints/fingerprint"), layout{component: "product", version: "version"}), e.Text("status"))
+			r.addPort(r.fill(port, e.First("services/service/fingerprints/fingerprint"),
+				layout{component: "product", version: "version"}),
+				e.Text("status"))
 			tests(port, e.All("services/service/tests/test"))
 		}
 	}
 }
 
 var nexposeRow = layout{
-	host: "Asset IP Address|Asset Names", os: "Asset OS Name", port: "Service Port", protocol: "Service Protocol", service: "Service Name",
-	check: "Vulnerability ID", title: "Vulnerability Title", severity: "Vulnerability Severity Level", levels: nexposeLevels, ids: "Vulnerability CVE IDs",
-	score: "Vulnerability CVSSv3 Score|Vulnerability CVSS Score", vector: "Vulnerability CVSSv3 Vector|Vulnerability CVSS Vector",
-	description: "Vulnerability Description", solution: "Vulnerability Solution", evidence: "Vulnerability Proof", seen: "Vulnerability Test Date",
+	host:        "Asset IP Address|Asset Names",
+	os:          "Asset OS Name",
+	port:        "Service Port",
+	protocol:    "Service Protocol",
+	service:     "Service Name",
+	check:       "Vulnerability ID",
+	title:       "Vulnerability Title",
+	severity:    "Vulnerability Severity Level",
+	levels:      nexposeLevels,
+	ids:         "Vulnerability CVE IDs",
+	score:       "Vulnerability CVSSv3 Score|Vulnerability CVSS Score",
+	vector:      "Vulnerability CVSSv3 Vector|Vulnerability CVSS Vector",
+	description: "Vulnerability Description",
+	solution:    "Vulnerability Solution",
+	evidence:    "Vulnerability Proof",
+	seen:        "Vulnerability Test Date",
 }
 
 func nexposeCSV(r *reader, row *node) {
@@ -84,7 +119,8 @@ func nexposeSimple(r *reader, top *node) {
 		tests(host, device)
 		for _, service := range device.All("services/service") {
 			port := r.fill(host, service, layout{port: "port", protocol: "protocol", service: "name"})
-			r.addPort(r.fill(port, service, layout{component: "fingerprint/product", version: "fingerprint/version"}), "open")
+			r.addPort(r.fill(port, service, layout{component: "fingerprint/product", version: "fingerprint/version"}),
+				"open")
 			tests(port, service)
 		}
 	}

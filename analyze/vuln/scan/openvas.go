@@ -10,10 +10,21 @@ import (
 )
 
 var openvasResult = layout{
-	host: "host|host/hostname", port: "port", cpes: "detection/result/details/detail/value",
-	check: "nvt/oid", title: "nvt/name|name", severity: "threat", status: "threat",
-	ids: "nvt/cve|nvt/refs/ref/id", score: "severity|nvt/cvss_base", vector: "nvt/severities/severity/value|nvt/tags",
-	solution: "nvt/solution", evidence: "description", references: "nvt/refs/ref/id|nvt/xref", tags: "nvt/family", seen: "creation_time",
+	host:       "host|host/hostname",
+	port:       "port",
+	cpes:       "detection/result/details/detail/value",
+	check:      "nvt/oid",
+	title:      "nvt/name|name",
+	severity:   "threat",
+	status:     "threat",
+	ids:        "nvt/cve|nvt/refs/ref/id",
+	score:      "severity|nvt/cvss_base",
+	vector:     "nvt/severities/severity/value|nvt/tags",
+	solution:   "nvt/solution",
+	evidence:   "description",
+	references: "nvt/refs/ref/id|nvt/xref",
+	tags:       "nvt/family",
+	seen:       "creation_time",
 }
 
 func openvasXML(r *reader, top *node) {
@@ -51,10 +62,22 @@ func openvasXML(r *reader, top *node) {
 }
 
 var openvasRow = layout{
-	host: "IP|Hostname", port: "Port", protocol: "Port Protocol", cpes: "Product Detection Result",
-	check: "NVT OID", title: "NVT Name", severity: "Severity", status: "Severity", ids: "CVEs", score: "CVSS",
-	description: "Summary|Vulnerability Insight|Impact|Affected Software OS", solution: "Solution",
-	evidence: "Specific Result|Vulnerability Detection Method|Product Detection Result", references: "CERTs|Other References", tags: "Solution Type", seen: "Timestamp",
+	host:        "IP|Hostname",
+	port:        "Port",
+	protocol:    "Port Protocol",
+	cpes:        "Product Detection Result",
+	check:       "NVT OID",
+	title:       "NVT Name",
+	severity:    "Severity",
+	status:      "Severity",
+	ids:         "CVEs",
+	score:       "CVSS",
+	description: "Summary|Vulnerability Insight|Impact|Affected Software OS",
+	solution:    "Solution",
+	evidence:    "Specific Result|Vulnerability Detection Method|Product Detection Result",
+	references:  "CERTs|Other References",
+	tags:        "Solution Type",
+	seen:        "Timestamp",
 }
 
 func openvasCSV(r *reader, row *node) {

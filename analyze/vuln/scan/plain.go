@@ -34,15 +34,25 @@ const noteSheets = "填表说明|填写说明|填报说明|封面|目录|instruc
 // vulnerability ID may replace title.
 func TableFields() []table.Field {
 	field := func(name, zh, example, aliases string) table.Field {
-		return table.Field{Name: name, ZH: zh, Example: example, Aliases: strings.Split(aliases, "|"), Required: name == "host" || name == "title"}
+		return table.Field{
+			Name:     name,
+			ZH:       zh,
+			Example:  example,
+			Aliases:  strings.Split(aliases, "|"),
+			Required: name == "host" || name == "title",
+		}
 	}
 	return []table.Field{
-		field("host", "IP地址", "192.0.2.10", "IP|IP address|主机IP|资产IP|目标IP|服务器IP|内网IP|主机地址|资产地址|IP/域名|IP或域名|IP/URL|IP:端口|host IP|asset IP|主机|"+
-			"受影响主机|影响主机|受影响IP|影响IP|受影响资产|影响资产|涉及IP|涉及资产|扫描目标|目标地址|目标|affected host|affected hosts|hosts|target|地址|address"),
-		field("title", "漏洞名称", "Apache Log4j 远程代码执行漏洞", "漏洞标题|漏洞名|漏洞|弱点名称|脆弱性名称|风险名称|隐患名称|问题名称|vulnerability name|vulnerability title|"+
-			"vulnerability|vuln name|finding|安全问题|漏洞类型|"+vagueTitles),
-		field("severity", "风险等级", "高危", "漏洞等级|危险等级|危害等级|威胁等级|风险级别|漏洞级别|危险级别|危害级别|严重程度|危险程度|严重等级|严重性|risk level|risk|risk factor|"+
-			"隐患级别|隐患等级|问题等级|问题级别|危害程度|风险程度|威胁级别|漏洞危害等级|漏洞风险等级|漏洞危险等级|漏洞风险级别|severity level|等级|级别|level"),
+		field("host", "IP地址",
+			"192.0.2.10",
+			"IP|IP address|主机IP|资产IP|目标IP|服务器IP|内网IP|主机地址|资产地址|IP/域名|IP或域名|IP/URL|IP:端口|host IP|asset IP|主机|"+
+				"受影响主机|影响主机|受影响IP|影响IP|受影响资产|影响资产|涉及IP|涉及资产|扫描目标|目标地址|目标|affected host|affected hosts|hosts|target|地址|address"),
+		field("title", "漏洞名称", "Apache Log4j 远程代码执行漏洞",
+			"漏洞标题|漏洞名|漏洞|弱点名称|脆弱性名称|风险名称|隐患名称|问题名称|vulnerability name|vulnerability title|"+
+				"vulnerability|vuln name|finding|安全问题|漏洞类型|"+vagueTitles),
+		field("severity", "风险等级",
+			"高危", "漏洞等级|危险等级|危害等级|威胁等级|风险级别|漏洞级别|危险级别|危害级别|严重程度|危险程度|严重等级|严重性|risk level|risk|risk factor|"+
+				"隐患级别|隐患等级|问题等级|问题级别|危害程度|风险程度|威胁级别|漏洞危害等级|漏洞风险等级|漏洞危险等级|漏洞风险级别|severity level|等级|级别|level"),
 		field("cve", "CVE编号", "CVE-2021-44228", "CVE ID|CVEs|CVE号|CVE漏洞编号"),
 		field("port", "端口", "443", "端口号|服务端口|漏洞端口|端口/协议|协议/端口|ports"),
 		field("protocol", "协议", "tcp", "传输协议"),
@@ -76,7 +86,9 @@ func (r *reader) plainTable(data []byte, o Options) error {
 		return err
 	}
 	if missing := missingColumn(t, o.Columns); missing != "" {
-		return fmt.Errorf("%w. As a table of vulnerabilities it lacks a column for %s; name it with --column HEADING=FIELD", ErrUnknown, missing)
+		return fmt.Errorf(
+			"%w. As a table of vulnerabilities it lacks a column for %s; name it with --column HEADING=FIELD",
+			ErrUnknown, missing)
 	}
 	r.Tool = cmp.Or(strings.ToLower(o.Tool), ToolTable)
 	r.Syntax = t.Summary.Format
@@ -119,7 +131,8 @@ func missingColumn(t *table.Table, mapped table.Mapping) string {
 		case "cve", "cnvd", "cnnvd":
 			title = true
 		case "title":
-			title = title || !document.Named(c.Heading, vagueTitles) || len(mapped) > 0 || len(t.Rows) == 0 || slices.ContainsFunc(t.Rows, isRated)
+			title = title || !document.Named(c.Heading, vagueTitles) || len(mapped) > 0 || len(t.Rows) == 0 ||
+				slices.ContainsFunc(t.Rows, isRated)
 		case "id":
 			title = title || slices.ContainsFunc(t.Rows, func(row table.Row) bool { return rowIDs(row) != nil })
 		}
@@ -143,7 +156,8 @@ func cell(row table.Row, field string) string {
 
 func rowIDs(row table.Row) (ids []string) {
 	for _, field := range []string{"cve", "cnvd", "cnnvd", "id"} {
-		if text := document.Fold(cell(row, field)); field == "cve" || !bareCVE.MatchString(text) { // 2026-0001 may also be a serial number
+		// 2026-0001 may also be a serial number
+		if text := document.Fold(cell(row, field)); field == "cve" || !bareCVE.MatchString(text) {
 			ids = append(ids, publicIDs(text)...)
 		}
 	}
@@ -218,7 +232,8 @@ func plainValue[T any](r *reader, row table.Row, field string, parse func(string
 }
 
 var (
-	cleanHost     = regexp.MustCompile(`(?i)^(无|none|(无|暂无|未发现)(安全)?(漏洞|风险|问题)?|no (vulnerabilities|findings)( found)?)$`)
+	cleanHost = regexp.MustCompile(
+		`(?i)^(无|none|(无|暂无|未发现)(安全)?(漏洞|风险|问题)?|no (vulnerabilities|findings)( found)?)$`)
 	plainPort     = regexp.MustCompile(`(?i)^(?:(tcp|udp)[/:]?)?(\d+)(?:\.0+)?(?:/?(tcp|udp))?$`)
 	portSeparator = regexp.MustCompile(`[,;、|\s]+|端口`)
 	portSlash     = regexp.MustCompile(`(\d)/(\d)`)
@@ -226,12 +241,22 @@ var (
 
 func (r *reader) plainRow(row table.Row) {
 	f := vuln.Finding{
-		Title: cell(row, "title"), IDs: rowIDs(row), Service: cell(row, "service"), Component: cell(row, "component"), Version: cell(row, "version"),
-		Description: cell(row, "description"), Solution: cell(row, "solution"), Evidence: cell(row, "evidence"),
-		Severity: plainValue(r, row, "severity", plainSeverity), Status: r.rowStatus(row), Score: plainValue(r, row, "cvss", parseScore),
-		FirstSeen: plainValue(r, row, "first_seen", plainTime), Seen: plainValue(r, row, "seen", plainTime),
+		Title:       cell(row, "title"),
+		IDs:         rowIDs(row),
+		Service:     cell(row, "service"),
+		Component:   cell(row, "component"),
+		Version:     cell(row, "version"),
+		Description: cell(row, "description"),
+		Solution:    cell(row, "solution"),
+		Evidence:    cell(row, "evidence"),
+		Severity:    plainValue(r, row, "severity", plainSeverity),
+		Status:      r.rowStatus(row),
+		Score:       plainValue(r, row, "cvss", parseScore),
+		FirstSeen:   plainValue(r, row, "first_seen", plainTime),
+		Seen:        plainValue(r, row, "seen", plainTime),
 	}
-	if protocol := strings.ToLower(document.Fold(cell(row, "protocol"))); protocol == "tcp" || protocol == "udp" || protocol == "sctp" {
+	if protocol := strings.ToLower(document.Fold(cell(row, "protocol"))); protocol == "tcp" || protocol == "udp" ||
+		protocol == "sctp" {
 		f.Protocol = protocol
 	} else {
 		f.Service = cmp.Or(f.Service, protocol) // people write http or ssh here

@@ -8,8 +8,13 @@ import (
 )
 
 var nmapPort = layout{
-	port: "portid", protocol: "protocol", service: "service/name", component: "service/product", version: "service/version", cpes: "service/cpe",
-	evidence: "service/extrainfo|service/banner",
+	port:      "portid",
+	protocol:  "protocol",
+	service:   "service/name",
+	component: "service/product",
+	version:   "service/version",
+	cpes:      "service/cpe",
+	evidence:  "service/extrainfo|service/banner",
 }
 
 // nmapXML reads masscan's XML too, which imitates it.
@@ -28,7 +33,12 @@ func nmapXML(r *reader, top *node) {
 			r.failed("host timeout: " + h.Peek("address/addr"))
 		}
 		nameByKey(h.All("address"), "addrtype")
-		host := r.fill(run, h, layout{host: "ipv4/addr|ipv6/addr|address/addr|hostnames/hostname/name", mac: "mac/addr", os: "os/osmatch/name", seen: "endtime"})
+		host := r.fill(run, h, layout{
+			host: "ipv4/addr|ipv6/addr|address/addr|hostnames/hostname/name",
+			mac:  "mac/addr",
+			os:   "os/osmatch/name",
+			seen: "endtime",
+		})
 		r.addHost(host.Host)
 		for _, p := range h.All("ports/port") {
 			port := r.fill(host, p, nmapPort)
@@ -61,8 +71,14 @@ func nmapScript(r *reader, at vuln.Finding, script *node) {
 		nameByKey(table.All("elem|table"), "key")
 		if strings.Contains(table.Peek("state"), "VULNERABLE") {
 			r.add(r.fill(at, table, layout{
-				title: "title", status: "state", severity: "risk_factor", ids: "key|ids/elem", score: "scores/elem",
-				description: "description", evidence: "state|check_results|exploit_results|extra_info", references: "refs/elem",
+				title:       "title",
+				status:      "state",
+				severity:    "risk_factor",
+				ids:         "key|ids/elem",
+				score:       "scores/elem",
+				description: "description",
+				evidence:    "state|check_results|exploit_results|extra_info",
+				references:  "refs/elem",
 			}))
 		}
 	}
@@ -82,7 +98,12 @@ func nmapOutput(r *reader, at vuln.Finding, output string) {
 	r.add(at)
 }
 
-var masscanPort = layout{port: "port", protocol: "proto", service: "service/name|data/service_name", evidence: "service/banner|data/banner"}
+var masscanPort = layout{
+	port:     "port",
+	protocol: "proto",
+	service:  "service/name|data/service_name",
+	evidence: "service/banner|data/banner",
+}
 
 func masscanJSON(r *reader, record *node) {
 	host := r.fill(vuln.Finding{}, record, layout{host: "ip", seen: "timestamp"})

@@ -11,8 +11,9 @@ import (
 
 // In human-readable output, a line belongs to the host and port above it.
 var (
-	nmapHostLine   = regexp.MustCompile(`^Nmap scan report for (\S+)(?: \((\S+)\))?( \[host down)?`)
-	nmapPortLine   = regexp.MustCompile(`^(\d+)/(tcp|udp|sctp) +(\S+) +(\S+) *(?:(?:syn-ack|\w+-response)(?: ttl \d+)? *)?(.*)`)
+	nmapHostLine = regexp.MustCompile(`^Nmap scan report for (\S+)(?: \((\S+)\))?( \[host down)?`)
+	nmapPortLine = regexp.MustCompile(
+		`^(\d+)/(tcp|udp|sctp) +(\S+) +(\S+) *(?:(?:syn-ack|\w+-response)(?: ttl \d+)? *)?(.*)`)
 	nmapScriptLine = regexp.MustCompile(`^\|[ _]([a-z][\w.-]+):(.*)`)
 	// nmapProse matches nmap's other known lines. None of them is a finding, whereas an unknown line may be one.
 	nmapProse = regexp.MustCompile(`^(Starting Nmap|Host is up|Not shown|PORT |All \d+ scanned|Some closed|MAC Address|Service (Info|detection)|OS|Device type|Running|` +

@@ -12,14 +12,28 @@ var qualysHost = layout{host: "IP|IPV6|value|DNS|FQDN|HOSTNAME|name|NETBIOS", os
 
 // qualysEntry serves rows, results and the glossary: Qualys uses nearly the same names in all of them.
 var qualysEntry = layout{
-	port: "PORT", protocol: "PROTOCOL", service: "SERVICE", url: "URL", component: "PARAM",
-	check: "QID|number", title: "TITLE|VULN TITLE", status: "VULN_STATUS|STATUS",
-	severity: "SEVERITY", levels: []vuln.Severity{vuln.Info, vuln.Info, vuln.Low, vuln.Medium, vuln.High, vuln.Critical},
-	ids: "CVE ID|CVE_ID_LIST/CVE_ID/ID|CVE_LIST/CVE/ID", cwes: "CWE", score: qualysScores, vector: qualysScores,
-	description: "THREAT|DIAGNOSIS|DESCRIPTION|IMPACT|CONSEQUENCE", solution: "SOLUTION", evidence: "RESULT|RESULTS|PAYLOADS/PAYLOAD/PAYLOAD",
-	references: "Vendor Reference|VENDOR_REFERENCE_LIST/*/URL|BUGTRAQ_ID_LIST/*/URL", tags: "CATEGORY|Associated Tags",
-	firstSeen: "First Detected|FIRST_FOUND|FIRST_FOUND_DATETIME", seen: "Last Detected|LAST_FOUND|LAST_FOUND_DATETIME",
-	times: []string{"1/2/2006 15:04:05", "1/2/2006 15:04"},
+	port:        "PORT",
+	protocol:    "PROTOCOL",
+	service:     "SERVICE",
+	url:         "URL",
+	component:   "PARAM",
+	check:       "QID|number",
+	title:       "TITLE|VULN TITLE",
+	status:      "VULN_STATUS|STATUS",
+	severity:    "SEVERITY",
+	levels:      []vuln.Severity{vuln.Info, vuln.Info, vuln.Low, vuln.Medium, vuln.High, vuln.Critical},
+	ids:         "CVE ID|CVE_ID_LIST/CVE_ID/ID|CVE_LIST/CVE/ID",
+	cwes:        "CWE",
+	score:       qualysScores,
+	vector:      qualysScores,
+	description: "THREAT|DIAGNOSIS|DESCRIPTION|IMPACT|CONSEQUENCE",
+	solution:    "SOLUTION",
+	evidence:    "RESULT|RESULTS|PAYLOADS/PAYLOAD/PAYLOAD",
+	references:  "Vendor Reference|VENDOR_REFERENCE_LIST/*/URL|BUGTRAQ_ID_LIST/*/URL",
+	tags:        "CATEGORY|Associated Tags",
+	firstSeen:   "First Detected|FIRST_FOUND|FIRST_FOUND_DATETIME",
+	seen:        "Last Detected|LAST_FOUND|LAST_FOUND_DATETIME",
+	times:       []string{"1/2/2006 15:04:05", "1/2/2006 15:04"},
 }
 
 const qualysScores = "CVSS3.1 Base|CVSS3 Base|CVSS3_SCORE/CVSS3_BASE|CVSS_V3/BASE|CVSS Base|CVSS_SCORE/CVSS_BASE"

@@ -31,8 +31,8 @@ func Read(from io.Reader) (*Report, error) {
 	return report, err
 }
 
-// ReadWith reads one report. For a table whose columns are not understood it returns a Report with only its Table, so that they can be mapped;
-// Usable then gives the error.
+// ReadWith reads one report. For a table whose columns are not understood it returns a Report with only its Table, so
+// that they can be mapped; Usable then gives the error.
 func ReadWith(from io.Reader, o Options) (*Report, error) {
 	file, workbook, err := open(from)
 	if err != nil {
@@ -78,7 +78,8 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 		if err != nil {
 			return nil, nil, err
 		} else if len(workbook) > table.BytesMax {
-			return nil, nil, fmt.Errorf("%w: a workbook of more than %d MiB; split it", document.ErrTooLarge, table.BytesMax>>20)
+			return nil, nil, fmt.Errorf("%w: a workbook of more than %d MiB; split it", document.ErrTooLarge,
+				table.BytesMax>>20)
 		}
 		from = bytes.NewReader(workbook)
 	} else if s, ok := source.(io.Seeker); ok { // read a file directly, since a buffer hides its size
@@ -102,7 +103,8 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 func (r *reader) tree(file *document.File) {
 	f, known := recognize(file.Syntax, file.Root.Has)
 	if !known {
-		if file.Syntax != document.JSON || file.Root.First("*") != nil || file.Root.Peek(".") != "" { // several tools write [] or {} when they found nothing
+		// several tools write [] or {} when they found nothing
+		if file.Syntax != document.JSON || file.Root.First("*") != nil || file.Root.Peek(".") != "" {
 			r.err = ErrUnknown
 		}
 		return
@@ -123,7 +125,8 @@ func (r *reader) tree(file *document.File) {
 			f.read(r, top)
 		case f.fits(top.Has):
 			f.read(r, top)
-		case top.Peek("finished") == "" && (top.First("*") != nil || top.Peek(".") != ""): // masscan ends with {"finished": 1}
+		case top.Peek("finished") == "" && (top.First("*") != nil || top.Peek(".") != ""):
+			// masscan ends with {"finished": 1}
 			r.addUnreadable("entry", "is not in the form of the others", "")
 		}
 	}
@@ -156,11 +159,13 @@ func (r *reader) text(file *document.File, workbook []byte, o Options) {
 	if r.err != nil {
 		return
 	}
-	if workbook == nil && !bytes.HasSuffix(bytes.TrimRight(file.Text, " "), []byte("\n")) && !endsQuoted.Match(file.Text[max(0, len(file.Text)-3):]) {
+	if workbook == nil && !bytes.HasSuffix(bytes.TrimRight(file.Text, " "), []byte("\n")) &&
+		!endsQuoted.Match(file.Text[max(0, len(file.Text)-3):]) {
 		r.noteMissingNewline()
 	}
 	for _, skip := range r.Table.Skipped {
-		if skip.Code == table.SkipTitle && r.Tool != "qualys" && findingInText.MatchString(skip.Text) { // Qualys lists its targets there
+		// Qualys lists its targets there
+		if skip.Code == table.SkipTitle && r.Tool != "qualys" && findingInText.MatchString(skip.Text) {
 			r.addGap("row", "stands above the headings, and may be a finding", table.Place(skip.Sheet, skip.Row))
 		}
 	}
@@ -230,7 +235,9 @@ func (r *reader) scannerTable(file *document.File) bool {
 	}
 	file.Losses.Unread(file.Root)
 	if file.Summary.Format == "csv" { // the tree does not distinguish a missing cell from an empty one
-		_, r.err = table.OpenText(file.Text, file.Encoding).Scan(table.Scanner{IsHeader: func(h []string) bool { return isHeader(h) }}, func(row table.Row) error {
+		_, r.err = table.OpenText(file.Text, file.Encoding).Scan(table.Scanner{
+			IsHeader: func(h []string) bool { return isHeader(h) },
+		}, func(row table.Row) error {
 			r.checkWidth(row)
 			return r.err
 		})
@@ -253,10 +260,14 @@ func startsAnotherReport(row *node) bool {
 
 // checkWidth notes a row of CSV that ends early. Scanners and spreadsheets write every cell.
 func (r *reader) checkWidth(row table.Row) {
-	if r.Syntax != "csv" || !slices.ContainsFunc(row.Headings[min(len(row.Cells), len(row.Headings)):], func(h string) bool { return !strings.HasPrefix(h, "(") }) {
+	if r.Syntax != "csv" ||
+		!slices.ContainsFunc(row.Headings[min(len(row.Cells), len(row.Headings)):], func(h string) bool {
+			return !strings.HasPrefix(h, "(")
+		}) {
 		return
 	}
-	if r.Tool == "qualys" && slices.Index(row.Headings, "IP Status") == len(row.Cells)-1 { // its last rows list the hosts without findings
+	// its last rows list the hosts without findings
+	if r.Tool == "qualys" && slices.Index(row.Headings, "IP Status") == len(row.Cells)-1 {
 		return
 	}
 	r.addTruncationHint("row", "has fewer cells than the headings, so it may be cut off", row.Place())

@@ -39,8 +39,9 @@ type node = document.Node
 
 // format is one output format of a tool.
 type format struct {
-	tool      string
-	signature string // top-level names or columns that identify it: all space-separated items, each with "|" alternatives
+	tool string
+	// top-level names or columns that identify it: all space-separated items, each with "|" alternatives
+	signature string
 	read      func(*reader, *node)
 }
 
@@ -78,7 +79,11 @@ var formats = map[document.Syntax][]format{
 	document.Lines: {
 		{"openvas", "NVTName|NVTOID", openvasCSV},
 		{"qualys", "QID IP|Title", qualysCSV},
-		{"nessus", "Plugin|PluginID|PluginName|Synopsis|definition.name Risk|Severity|RiskFactor|Host|IPAddress|asset.name", nessusCSV},
+		{
+			"nessus",
+			"Plugin|PluginID|PluginName|Synopsis|definition.name Risk|Severity|RiskFactor|Host|IPAddress|asset.name",
+			nessusCSV,
+		},
 		{"nexpose", "AssetIPAddress VulnerabilityTitle", nexposeCSV},
 		{"testssl", "id severity finding", testssl},
 	},
@@ -121,7 +126,8 @@ const maxExpanded = 100_000
 func (r *reader) countExpansion(n int) {
 	r.expanded += max(n-1, 0)
 	if r.expanded > maxExpanded && r.err == nil {
-		r.err = fmt.Errorf("%w: its lists of hosts and ports come to more than %d entries; split it", document.ErrTooLarge, maxExpanded)
+		r.err = fmt.Errorf("%w: its lists of hosts and ports come to more than %d entries; split it",
+			document.ErrTooLarge, maxExpanded)
 	}
 }
 
@@ -129,7 +135,8 @@ func (r *reader) countExpansion(n int) {
 func (r *reader) spend(size int) bool {
 	r.bytesLeft -= size
 	if r.bytesLeft < 0 && r.err == nil {
-		r.err = fmt.Errorf("%w: its findings come to more than %d MiB; export it in parts", document.ErrTooLarge, bytesMax>>20)
+		r.err = fmt.Errorf("%w: its findings come to more than %d MiB; export it in parts", document.ErrTooLarge,
+			bytesMax>>20)
 	}
 	return r.err == nil
 }
@@ -137,7 +144,8 @@ func (r *reader) spend(size int) bool {
 func findingSize(f vuln.Finding) int {
 	n := 1024
 	texts := []string{
-		f.Check, f.Title, f.Host.Name, f.Host.MAC, f.Host.OS, f.Protocol, f.Service, f.Path, f.Component, f.Version, f.FixedIn, f.Vector,
+		f.Check, f.Title, f.Host.Name, f.Host.MAC, f.Host.OS, f.Protocol,
+		f.Service, f.Path, f.Component, f.Version, f.FixedIn, f.Vector,
 		f.Description, f.Solution, f.Evidence,
 	}
 	for _, list := range [][]string{texts, f.URLs, f.CPEs, f.IDs, f.CWEs, f.References, f.Tags} {

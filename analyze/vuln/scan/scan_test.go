@@ -61,9 +61,19 @@ func variants(t testing.TB) []txtar.File {
 
 // entries is what stands once in a report for each finding, so that they can be counted without any reader. SSLyze has none: it does not judge.
 var entries = map[string]string{
-	"acunetix": `<ReportItem |"LookupId"`, "masscan": `"open"`, "nessus": `<ReportItem |(?m)^\d+,`, "nexpose": `<test |<endpoint `, "nikto": `<item `,
-	"nmap": `<state state="open"|<elem key="id">`, "nuclei": `"template(ID|-id)"`, "openvas": `<nvt |(?m)^[\d.]*,[\w.-]*,\d*,\w*,[\d.]+,`, "qualys": `(?m)^"\d+\.`,
-	"testssl": `,"443",`, "trivy": `"VulnerabilityID"`, "wpscan": `"title"|"to_s"`, "zap": `<alertitem>`,
+	"acunetix": `<ReportItem |"LookupId"`,
+	"masscan":  `"open"`,
+	"nessus":   `<ReportItem |(?m)^\d+,`,
+	"nexpose":  `<test |<endpoint `,
+	"nikto":    `<item `,
+	"nmap":     `<state state="open"|<elem key="id">`,
+	"nuclei":   `"template(ID|-id)"`,
+	"openvas":  `<nvt |(?m)^[\d.]*,[\w.-]*,\d*,\w*,[\d.]+,`,
+	"qualys":   `(?m)^"\d+\.`,
+	"testssl":  `,"443",`,
+	"trivy":    `"VulnerabilityID"`,
+	"wpscan":   `"title"|"to_s"`,
+	"zap":      `<alertitem>`,
 }
 
 func TestEveryReportIsRead(t *testing.T) {
@@ -86,7 +96,8 @@ func TestEveryReportIsRead(t *testing.T) {
 		for _, f := range r.Findings {
 			severities[f.Severity]++
 		}
-		fmt.Fprintf(&report, "%s/%s: %d hosts, %d findings %v, %d weaknesses\n", tool, filepath.Base(name), len(r.Hosts), len(r.Findings), severities, len(vuln.Merge(r.Findings)))
+		fmt.Fprintf(&report, "%s/%s: %d hosts, %d findings %v, %d weaknesses\n", tool, filepath.Base(name),
+			len(r.Hosts), len(r.Findings), severities, len(vuln.Merge(r.Findings)))
 		printLosses(&report, r)
 	}
 	golden(t, "testdata/samples.golden", report.String())
@@ -110,7 +121,8 @@ func TestOtherFormsOfTheTools(t *testing.T) {
 		}
 		fmt.Fprintln(&report, "==", v.Name)
 		for _, f := range r.Findings {
-			fmt.Fprintf(&report, "%s(%s) %d/%s %s %s %q %v %v\n", f.Host.Address, f.Host.Name, f.Port, f.Protocol, f.Status, f.Severity, f.Title, f.Score, append(f.IDs, f.CWEs...))
+			fmt.Fprintf(&report, "%s(%s) %d/%s %s %s %q %v %v\n", f.Host.Address, f.Host.Name, f.Port, f.Protocol,
+				f.Status, f.Severity, f.Title, f.Score, append(f.IDs, f.CWEs...))
 		}
 		printLosses(&report, r)
 	}
@@ -125,7 +137,9 @@ func TestHostsThatWereNotReachedAreNotCovered(t *testing.T) {
 }
 
 func TestOtherFilesAreNotCleanReports(t *testing.T) {
-	for _, text := range []string{`{"a":1}`, `{"export":1}`, `{"alerts":[]}`, `["a"]`, "<report><a/></report>", "<document/>", "<scan/>", "<html/>", "a,b\n1,2", "# a note"} {
+	for _, text := range []string{
+		`{"a":1}`, `{"export":1}`, `{"alerts":[]}`, `["a"]`, "<report><a/></report>", "<document/>", "<scan/>", "<html/>", "a,b\n1,2", "# a note",
+	} {
 		if _, err := Read(strings.NewReader(text)); !errors.Is(err, ErrUnknown) {
 			t.Errorf("%s: %v", text, err)
 		}
@@ -133,7 +147,8 @@ func TestOtherFilesAreNotCleanReports(t *testing.T) {
 }
 
 func TestASmallReportCannotMeanGigabytes(t *testing.T) {
-	text := `<NexposeReport><nodes><node><tests>` + strings.Repeat(`<test id="a" status="potential"/>`, 2100) + `</tests></node></nodes><VulnerabilityDefinitions>` +
+	text := `<NexposeReport><nodes><node><tests>` + strings.Repeat(`<test id="a" status="potential"/>`, 2100) +
+		`</tests></node></nodes><VulnerabilityDefinitions>` +
 		`<vulnerability id="a"><description>` + strings.Repeat("x", 1<<19) + `</description></vulnerability></VulnerabilityDefinitions></NexposeReport>`
 	if _, err := Read(strings.NewReader(text)); !errors.Is(err, document.ErrTooLarge) {
 		t.Error(err)

@@ -7,7 +7,8 @@ import (
 	"fengsui/analyze/document"
 )
 
-// checkSize counts values before a tree is built, which takes many times the memory of its text. The parsers count again, exactly.
+// checkSize counts values before a tree is built, which takes many times the memory of its text. The parsers count
+// again, exactly.
 func checkSize(text []byte, limit int) error {
 	if len(text) <= limit {
 		return nil
@@ -16,7 +17,8 @@ func checkSize(text []byte, limit int) error {
 	switch start := bytes.TrimSpace(text); {
 	case bytes.HasPrefix(start, []byte("<")):
 		count = countXML
-	case bytes.HasPrefix(start, []byte("{")), bytes.HasPrefix(start, []byte("[")) && bytes.HasPrefix(bytes.TrimSpace(start[1:]), []byte("{")):
+	case bytes.HasPrefix(start, []byte("{")),
+		bytes.HasPrefix(start, []byte("[")) && bytes.HasPrefix(bytes.TrimSpace(start[1:]), []byte("{")):
 		count = countJSON
 	}
 	if count(text) > limit {
@@ -78,7 +80,8 @@ func countXML(text []byte) (n int) {
 	return n
 }
 
-// countCells counts the rows and filled cells of CSV. A line without a comma, as printed output has them, counts nothing.
+// countCells counts the rows and filled cells of CSV. A line without a comma, as printed output has them, counts
+// nothing.
 func countCells(text []byte) (n int) {
 	quoted := false
 	filled := false

@@ -29,7 +29,16 @@ func testsslNested(r *reader, top *node) {
 }
 
 func testsslResult(r *reader, at vuln.Finding, n *node) {
-	f := r.fill(at, n, layout{port: "port", check: "id", severity: "severity", status: "severity", ids: "cve", cwes: "cwe", evidence: "finding", solution: "hint"})
+	f := r.fill(at, n, layout{
+		port:     "port",
+		check:    "id",
+		severity: "severity",
+		status:   "severity",
+		ids:      "cve",
+		cwes:     "cwe",
+		evidence: "finding",
+		solution: "hint",
+	})
 	if f.Check != "" {
 		f.Title = fmt.Sprintf("%s: %.100s", f.Check, f.Evidence)
 	}
@@ -51,20 +60,69 @@ var sslyzeChecks = []struct {
 	severity  vuln.Severity
 }{
 	{"is_vulnerable_to_heartbleed|openSslHeartbleed/isVulnerable", "true", "Heartbleed", "CVE-2014-0160", vuln.High},
-	{"is_vulnerable_to_ccs_injection|openSslCcsInjection/isVulnerable", "true", "OpenSSL CCS injection", "CVE-2014-0224", vuln.High},
-	{"robot_result|robot_result_enum|robotAttack/resultEnum", "VULNERABLE_WEAK_ORACLE|VULNERABLE_STRONG_ORACLE", "ROBOT: RSA padding oracle", "", vuln.High},
-	{"supports_compression|compression_name|compressionMethod/isSupported", "true|zlib compression", "TLS compression (CRIME)", "CVE-2012-4929", vuln.Medium},
-	{"supports_secure_renegotiation|sessionRenegotiation/isSecure", "false", "No secure renegotiation", "CVE-2009-3555", vuln.Medium},
 	{
-		"accepts_client_renegotiation|is_vulnerable_to_client_renegotiation_dos|sessionRenegotiation/canBeClientInitiated", "true",
+		"is_vulnerable_to_ccs_injection|openSslCcsInjection/isVulnerable",
+		"true",
+		"OpenSSL CCS injection",
+		"CVE-2014-0224",
+		vuln.High,
+	},
+	{
+		"robot_result|robot_result_enum|robotAttack/resultEnum",
+		"VULNERABLE_WEAK_ORACLE|VULNERABLE_STRONG_ORACLE",
+		"ROBOT: RSA padding oracle",
+		"",
+		vuln.High,
+	},
+	{
+		"supports_compression|compression_name|compressionMethod/isSupported",
+		"true|zlib compression",
+		"TLS compression (CRIME)",
+		"CVE-2012-4929",
+		vuln.Medium,
+	},
+	{
+		"supports_secure_renegotiation|sessionRenegotiation/isSecure",
+		"false",
+		"No secure renegotiation",
+		"CVE-2009-3555",
+		vuln.Medium,
+	},
+	{
+		"accepts_client_renegotiation|is_vulnerable_to_client_renegotiation_dos|sessionRenegotiation/canBeClientInitiated",
+		"true",
 		"Clients may renegotiate", "", vuln.Medium,
 	},
 	{"supports_fallback_scsv|tlsFallbackScsv/isSupported", "false", "No protection against a downgrade", "", vuln.Low},
 	{"supports_ems_extension", "false", "No extended master secret", "", vuln.Low},
-	{"leaf_certificate_subject_matches_hostname|hostnameValidation/certificateMatchesServerHostname", "false", "Certificate is for another name", "", vuln.Medium},
-	{"verified_chain_has_sha1_signature|verifiedCertificateChain/hasSha1SignedCertificate", "true", "Certificate is signed with SHA-1", "", vuln.Medium},
-	{"verified_chain_has_legacy_symantec_anchor", "true", "Certificate has a distrusted Symantec root", "", vuln.Medium},
-	{"received_chain_has_valid_order|receivedCertificateChain/isChainOrderValid", "false", "Certificates are sent out of order", "", vuln.Low},
+	{
+		"leaf_certificate_subject_matches_hostname|hostnameValidation/certificateMatchesServerHostname",
+		"false",
+		"Certificate is for another name",
+		"",
+		vuln.Medium,
+	},
+	{
+		"verified_chain_has_sha1_signature|verifiedCertificateChain/hasSha1SignedCertificate",
+		"true",
+		"Certificate is signed with SHA-1",
+		"",
+		vuln.Medium,
+	},
+	{
+		"verified_chain_has_legacy_symantec_anchor",
+		"true",
+		"Certificate has a distrusted Symantec root",
+		"",
+		vuln.Medium,
+	},
+	{
+		"received_chain_has_valid_order|receivedCertificateChain/isChainOrderValid",
+		"false",
+		"Certificates are sent out of order",
+		"",
+		vuln.Low,
+	},
 	{"ocsp_response_is_trusted", "false", "OCSP response is not trusted", "", vuln.Low},
 }
 
@@ -90,11 +148,13 @@ var sslyzeSuites = []struct {
 }
 
 func sslyzeJSON(r *reader, top *node) {
-	run := r.fill(vuln.Finding{}, top, layout{seen: "date_scans_completed", utc: true}) // SSLyze writes datetime.utcnow()
+	// SSLyze writes datetime.utcnow()
+	run := r.fill(vuln.Finding{}, top, layout{seen: "date_scans_completed", utc: true})
 	r.failed(top.Prose("server_connectivity_errors|invalid_server_strings|invalid_targets"))
 	for _, server := range top.All("server_scan_results|accepted_targets") {
 		r.failed(server.Prose("connectivity_error_trace|scan_commands_errors|scan_result/*/error_reason"))
-		at := r.fill(run, server.First("server_location|server_info/server_location|server_info"), layout{host: "ip_address|hostname", port: "port"})
+		at := r.fill(run, server.First("server_location|server_info/server_location|server_info"),
+			layout{host: "ip_address|hostname", port: "port"})
 		sslyzeServer(r, at, server.First("scan_result|scan_commands_results|commands_results"))
 	}
 }
@@ -114,10 +174,16 @@ func sslyzeServer(r *reader, at vuln.Finding, commands *node) {
 	r.addHost(at.Host)
 	add := func(title, id string, severity vuln.Severity, evidence []string) {
 		if len(evidence) > 0 {
-			r.add(withLocation(vuln.Finding{Title: title, IDs: publicIDs(id), Severity: severity, Evidence: strings.Join(slices.Compact(evidence), "\n")}, at))
+			r.add(withLocation(vuln.Finding{
+				Title:    title,
+				IDs:      publicIDs(id),
+				Severity: severity,
+				Evidence: strings.Join(slices.Compact(evidence), "\n"),
+			}, at))
 		}
 	}
-	for _, result := range commands.All("*|*/result|*/certificate_deployments|*/result/certificate_deployments|*/certificateValidation") {
+	for _, result := range commands.All(
+		"*|*/result|*/certificate_deployments|*/result/certificate_deployments|*/certificateValidation") {
 		for _, c := range sslyzeChecks {
 			if value := result.Text(c.path); document.Named(value, c.bad) {
 				add(c.title, c.id, c.severity, []string{result.First(c.path).Name + ": " + value})
@@ -125,14 +191,16 @@ func sslyzeServer(r *reader, at vuln.Finding, commands *node) {
 		}
 		verdicts := result.Texts("path_validation_results/openssl_error_string|path_validation_results/validation_error|" +
 			"path_validation_result_list/verify_string|pathValidation/validationResult")
-		add("Certificate is not trusted", "", vuln.Medium, slices.DeleteFunc(verdicts, func(s string) bool { return s == "ok" }))
+		add("Certificate is not trusted", "", vuln.Medium,
+			slices.DeleteFunc(verdicts, func(s string) bool { return s == "ok" }))
 	}
 	for _, p := range sslyzeProtocols {
 		suites := commands.First(p.command).First("result|.").
 			Texts("accepted_cipher_suites/cipher_suite/name|accepted_cipher_list/openssl_name")
 		add(p.name+" is offered", "", p.severity, suites)
 		for _, weak := range sslyzeSuites {
-			add(weak.title+" in "+p.name, "", weak.severity, slices.DeleteFunc(slices.Clone(suites), func(s string) bool { return !weak.names.MatchString(s) }))
+			add(weak.title+" in "+p.name, "", weak.severity,
+				slices.DeleteFunc(slices.Clone(suites), func(s string) bool { return !weak.names.MatchString(s) }))
 		}
 	}
 }

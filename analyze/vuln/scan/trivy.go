@@ -9,17 +9,35 @@ import (
 )
 
 var trivyPackage = layout{
-	path: "PkgPath", component: "PkgName", version: "InstalledVersion", fixedIn: "FixedVersion",
-	check: "VulnerabilityID", title: "Title", severity: "Severity", ids: "VulnerabilityID", cwes: "CweIDs",
-	score: "CVSS/nvd/V3Score|CVSS/*/V3Score|CVSS/*/V40Score|CVSS/*/V2Score", vector: "CVSS/nvd/V3Vector|CVSS/*/V3Vector|CVSS/*/V40Vector|CVSS/*/V2Vector",
-	description: "Description", references: "PrimaryURL|References",
-	tags: "Status", // its "fixed" says that a fix exists, not that it is installed
+	path:        "PkgPath",
+	component:   "PkgName",
+	version:     "InstalledVersion",
+	fixedIn:     "FixedVersion",
+	check:       "VulnerabilityID",
+	title:       "Title",
+	severity:    "Severity",
+	ids:         "VulnerabilityID",
+	cwes:        "CweIDs",
+	score:       "CVSS/nvd/V3Score|CVSS/*/V3Score|CVSS/*/V40Score|CVSS/*/V2Score",
+	vector:      "CVSS/nvd/V3Vector|CVSS/*/V3Vector|CVSS/*/V40Vector|CVSS/*/V2Vector",
+	description: "Description",
+	references:  "PrimaryURL|References",
+	tags:        "Status", // its "fixed" says that a fix exists, not that it is installed
 }
 
 // trivyRule serves misconfigurations, secrets and licences. The lines around a secret are left unread.
 var trivyRule = layout{
-	path: "FilePath", component: "PkgName|CauseMetadata/Resource", check: "ID|AVDID|RuleID", title: "Title|Name", severity: "Severity", status: "Status",
-	description: "Description", solution: "Resolution", evidence: "Message|StartLine", references: "PrimaryURL|References|Link", tags: "Category|Type",
+	path:        "FilePath",
+	component:   "PkgName|CauseMetadata/Resource",
+	check:       "ID|AVDID|RuleID",
+	title:       "Title|Name",
+	severity:    "Severity",
+	status:      "Status",
+	description: "Description",
+	solution:    "Resolution",
+	evidence:    "Message|StartLine",
+	references:  "PrimaryURL|References|Link",
+	tags:        "Category|Type",
 }
 
 func trivy(r *reader, top *node) {
@@ -28,7 +46,10 @@ func trivy(r *reader, top *node) {
 		return
 	}
 	artifact := r.fill(vuln.Finding{}, top, layout{seen: "CreatedAt"})
-	artifact.Host = vuln.Host{Name: top.Text("ArtifactName|ClusterName|Metadata/ImageID"), OS: strings.Join(top.Texts("Metadata/OS/Family|Metadata/OS/Name"), " ")}
+	artifact.Host = vuln.Host{
+		Name: top.Text("ArtifactName|ClusterName|Metadata/ImageID"),
+		OS:   strings.Join(top.Texts("Metadata/OS/Family|Metadata/OS/Name"), " "),
+	}
 	r.addHost(artifact.Host)
 	for _, resource := range top.All(".|Resources|Findings|Vulnerabilities|Misconfigurations") {
 		at := artifact

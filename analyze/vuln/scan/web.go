@@ -7,11 +7,24 @@ import (
 )
 
 var nucleiResult = layout{
-	host: "ip|host|url", port: "port", service: "scheme|type", url: "matched-at|matched", cpes: "info/classification/cpe",
-	check: "template-id", title: "info/name|name", severity: "info/severity|severity",
-	ids: "info/classification/cve-id", cwes: "info/classification/cwe-id", score: "info/classification/cvss-score", vector: "info/classification/cvss-metrics",
-	description: "info/description|info/impact", solution: "info/remediation", evidence: "extracted-results",
-	references: "info/reference|template-url", tags: "info/tags", seen: "timestamp",
+	host:        "ip|host|url",
+	port:        "port",
+	service:     "scheme|type",
+	url:         "matched-at|matched",
+	cpes:        "info/classification/cpe",
+	check:       "template-id",
+	title:       "info/name|name",
+	severity:    "info/severity|severity",
+	ids:         "info/classification/cve-id",
+	cwes:        "info/classification/cwe-id",
+	score:       "info/classification/cvss-score",
+	vector:      "info/classification/cvss-metrics",
+	description: "info/description|info/impact",
+	solution:    "info/remediation",
+	evidence:    "extracted-results",
+	references:  "info/reference|template-url",
+	tags:        "info/tags",
+	seen:        "timestamp",
 }
 
 func nuclei(r *reader, result *node) {
@@ -29,14 +42,23 @@ func nuclei(r *reader, result *node) {
 }
 
 var niktoItem = layout{
-	url: "namelink", path: "uri|url", check: "id", title: "description|msg", ids: "references|description|msg", evidence: "method", references: "references|osvdblink",
+	url:        "namelink",
+	path:       "uri|url",
+	check:      "id",
+	title:      "description|msg",
+	ids:        "references|description|msg",
+	evidence:   "method",
+	references: "references|osvdblink",
 }
 
 // nikto reads XML and JSON. Nikto gives no severities.
 func nikto(r *reader, top *node) {
 	for _, site := range top.All(".|*/scandetails|*/niktoscan/scandetails") {
 		host := r.fill(vuln.Finding{}, site, layout{
-			host: "targetip|ip|targethostname|host", port: "targetport|port", component: "targetbanner|banner|server_banner", seen: "starttime",
+			host:      "targetip|ip|targethostname|host",
+			port:      "targetport|port",
+			component: "targetbanner|banner|server_banner",
+			seen:      "starttime",
 		})
 		r.addHost(host.Host)
 		for _, item := range site.All("item|vulnerabilities") {
@@ -46,8 +68,16 @@ func nikto(r *reader, top *node) {
 }
 
 var zapAlert = layout{
-	url: "uri|instances/uri|instances/instance/uri", check: "alertRef|pluginid", title: "alert|name", severity: "riskcode", levels: levelsFromZero,
-	ids: "otherinfo|tags/tag/tag|tags/tag", cwes: "cweid", description: "desc|otherinfo", solution: "solution", references: "reference",
+	url:         "uri|instances/uri|instances/instance/uri",
+	check:       "alertRef|pluginid",
+	title:       "alert|name",
+	severity:    "riskcode",
+	levels:      levelsFromZero,
+	ids:         "otherinfo|tags/tag/tag|tags/tag",
+	cwes:        "cweid",
+	description: "desc|otherinfo",
+	solution:    "solution",
+	references:  "reference",
 }
 
 // zap reads XML and JSON. An alert is one finding with all its pages.
@@ -103,8 +133,15 @@ func zapAPI(r *reader, top *node) {
 }
 
 var wpscanEntry = layout{
-	url: "url", fixedIn: "fixed_in", check: "references/wpvulndb|type", title: "title|to_s", ids: "references/cve", score: "cvss/score", vector: "cvss/vector",
-	evidence: "found_by|interesting_entries", references: "references/url|references/metasploit",
+	url:        "url",
+	fixedIn:    "fixed_in",
+	check:      "references/wpvulndb|type",
+	title:      "title|to_s",
+	ids:        "references/cve",
+	score:      "cvss/score",
+	vector:     "cvss/vector",
+	evidence:   "found_by|interesting_entries",
+	references: "references/url|references/metasploit",
 }
 
 // wpscanLists are the results that WPScan lists by URL or by name, without a title or a severity.
@@ -119,7 +156,10 @@ var wpscanLists = []struct {
 }
 
 func wpscan(r *reader, top *node) {
-	site := r.fill(vuln.Finding{}, top, layout{host: "target_ip|target_url|effective_url", seen: "stop_time|start_time"})
+	site := r.fill(vuln.Finding{}, top, layout{
+		host: "target_ip|target_url|effective_url",
+		seen: "stop_time|start_time",
+	})
 	r.addHost(site.Host)
 	r.failed(top.Text("scan_aborted|not_fully_configured"))
 	r.failed(top.Text("vuln_api/error"))

@@ -25,23 +25,43 @@ var checks = []check{
 		"Passwords are sent in clear", "口令明文传输", "改用加密的协议（SSH、SFTP、TLS），并更换用过的口令",
 	},
 	{
-		"weak-password", "ftp telnet pop3", func(e *event.Event) bool { return weakLogin(e) && !isDefaultAccount(e) }, vuln.High, vuln.TagPassword,
+		"weak-password",
+		"ftp telnet pop3",
+		func(e *event.Event) bool { return weakLogin(e) && !isDefaultAccount(e) },
+		vuln.High,
+		vuln.TagPassword,
 		"An account has a weak password", "账号使用弱口令", "更换口令，并启用口令复杂度策略",
 	},
 	{
-		"default-account", "ftp telnet pop3", func(e *event.Event) bool { return weakLogin(e) && isDefaultAccount(e) }, vuln.Critical, vuln.TagPassword,
+		"default-account",
+		"ftp telnet pop3",
+		func(e *event.Event) bool { return weakLogin(e) && isDefaultAccount(e) },
+		vuln.Critical,
+		vuln.TagPassword,
 		"A default account has a weak password", "默认账号使用弱口令", "停用或重命名默认账号，并更换口令",
 	},
 	{
-		"default-database-account", "mysql pgsql mssql tns mongodb", func(e *event.Event) bool { return isDefaultAccount(e) && succeeded(e) }, vuln.Low, vuln.TagConfiguration,
+		"default-database-account",
+		"mysql pgsql mssql tns mongodb",
+		func(e *event.Event) bool { return isDefaultAccount(e) && succeeded(e) },
+		vuln.Low,
+		vuln.TagConfiguration,
 		"A database's default account is used over the network", "数据库默认账号可远程登录", "为应用建立权限最小的账号，默认账号只许本机登录",
 	},
 	{
-		"anonymous-ftp", "ftp", func(e *event.Event) bool { return isAnonymous(e) && fieldIs(e, event.FTPCompletionCode, "230") }, vuln.Medium, vuln.TagConfiguration,
+		"anonymous-ftp",
+		"ftp",
+		func(e *event.Event) bool { return isAnonymous(e) && fieldIs(e, event.FTPCompletionCode, "230") },
+		vuln.Medium,
+		vuln.TagConfiguration,
 		"FTP lets anybody in", "FTP 允许匿名登录", "关闭匿名登录",
 	},
 	{
-		"default-community", "snmp", func(e *event.Event) bool { return succeeded(e) && fieldIs(e, event.SNMPCommunity, "public", "private") }, vuln.Medium, vuln.TagPassword,
+		"default-community",
+		"snmp",
+		func(e *event.Event) bool { return succeeded(e) && fieldIs(e, event.SNMPCommunity, "public", "private") },
+		vuln.Medium,
+		vuln.TagPassword,
 		"SNMP answers a default community", "SNMP 使用默认团体名", "改用 SNMPv3，或更换团体名",
 	},
 	{
@@ -49,18 +69,38 @@ var checks = []check{
 		"VNC asks for no password", "VNC 无需口令", "启用认证，并只许堡垒机访问",
 	},
 	{
-		"smb1", "smb", func(e *event.Event) bool { return fieldIs(e, event.SMBDialect, "NT LM 0.12", "NT LANMAN 1.0") }, vuln.Medium, vuln.TagConfiguration,
+		"smb1",
+		"smb",
+		func(e *event.Event) bool { return fieldIs(e, event.SMBDialect, "NT LM 0.12", "NT LANMAN 1.0") },
+		vuln.Medium,
+		vuln.TagConfiguration,
 		"SMB version 1 is enabled", "启用了 SMBv1", "停用 SMBv1",
 	},
 	{
-		"ssh1", "ssh", func(e *event.Event) bool { return fieldIs(e, event.SSHServerProtoVersion, "1.3", "1.5", "1.99") }, vuln.Medium, vuln.TagConfiguration,
+		"ssh1",
+		"ssh",
+		func(e *event.Event) bool { return fieldIs(e, event.SSHServerProtoVersion, "1.3", "1.5", "1.99") },
+		vuln.Medium,
+		vuln.TagConfiguration,
 		"SSH version 1 is offered", "启用了 SSH 第 1 版", "只启用 SSH 第 2 版",
 	},
 	// vuln.Merge uses these titles to match the same findings from scanners.
-	{"ssl3", "tls", negotiated("ssl", "3"), vuln.Medium, vuln.TagConfiguration, "SSL 3 enabled", "启用了 SSL 3", solutionModernTLS},
-	{"tls1.0", "tls", negotiated("tls", "1.0"), vuln.Low, vuln.TagConfiguration, "TLS 1.0 enabled", "启用了 TLS 1.0", solutionModernTLS},
-	{"tls1.1", "tls", negotiated("tls", "1.1"), vuln.Low, vuln.TagConfiguration, "TLS 1.1 enabled", "启用了 TLS 1.1", solutionModernTLS},
-	{"expired-certificate", "tls", expired, vuln.Medium, vuln.TagConfiguration, "The certificate has expired", "证书已过期", "更换证书"},
+	{
+		"ssl3", "tls", negotiated("ssl", "3"), vuln.Medium,
+		vuln.TagConfiguration, "SSL 3 enabled", "启用了 SSL 3", solutionModernTLS,
+	},
+	{
+		"tls1.0", "tls", negotiated("tls", "1.0"), vuln.Low,
+		vuln.TagConfiguration, "TLS 1.0 enabled", "启用了 TLS 1.0", solutionModernTLS,
+	},
+	{
+		"tls1.1", "tls", negotiated("tls", "1.1"), vuln.Low,
+		vuln.TagConfiguration, "TLS 1.1 enabled", "启用了 TLS 1.1", solutionModernTLS,
+	},
+	{
+		"expired-certificate", "tls", expired, vuln.Medium,
+		vuln.TagConfiguration, "The certificate has expired", "证书已过期", "更换证书",
+	},
 }
 
 const solutionModernTLS = "只启用 TLS 1.2 及以上版本，或 TLCP"
@@ -72,7 +112,9 @@ func fieldIs(e *event.Event, name event.Name, texts ...string) bool {
 		return false
 	}
 	value := e.Raw(f)
-	return slices.ContainsFunc(texts, func(text string) bool { return len(text) == len(value) && strings.EqualFold(text, string(value)) })
+	return slices.ContainsFunc(texts, func(text string) bool {
+		return len(text) == len(value) && strings.EqualFold(text, string(value))
+	})
 }
 
 func number(e *event.Event, name event.Name) uint64 {
@@ -87,7 +129,8 @@ func isAnonymous(e *event.Event) bool { return fieldIs(e, event.UserName, "anony
 func weakLogin(e *event.Event) bool   { return fieldIs(e, event.Tags, password.Tag) && plainLogin(e) }
 
 func isDefaultAccount(e *event.Event) bool {
-	return fieldIs(e, event.UserName, "root", "admin", "administrator", "guest", "cisco", "huawei", "h3c", "pi", "sa", "sys", "system", "postgres", "scott")
+	return fieldIs(e, event.UserName, "root", "admin", "administrator", "guest", "cisco", "huawei", "h3c", "pi", "sa",
+		"sys", "system", "postgres", "scott")
 }
 
 func plainLogin(e *event.Event) bool {
@@ -111,7 +154,8 @@ func plainLogin(e *event.Event) bool {
 // telnetLogin reports whether a telnet login succeeded. Telnet has no success status, so the server must have answered
 // with neither a refusal nor another prompt.
 func telnetLogin(e *event.Event) bool {
-	if e.Find(event.EventOutcome) != nil || e.Find(event.ProcessCommandLine) != nil || !strings.Contains(strings.ToLower(e.Text(event.TelnetPrompt)), "pass") {
+	if e.Find(event.EventOutcome) != nil || e.Find(event.ProcessCommandLine) != nil ||
+		!strings.Contains(strings.ToLower(e.Text(event.TelnetPrompt)), "pass") {
 		return false
 	}
 	answer := e.Text(event.TelnetOutput)
@@ -125,7 +169,8 @@ func openVNC(e *event.Event) bool {
 
 func negotiated(protocol, version string) func(*event.Event) bool {
 	return func(e *event.Event) bool {
-		return fieldIs(e, event.TLSVersion, version) && fieldIs(e, event.TLSVersionProtocol, protocol) && e.Find(event.TLSCipher) != nil
+		return fieldIs(e, event.TLSVersion, version) && fieldIs(e, event.TLSVersionProtocol, protocol) &&
+			e.Find(event.TLSCipher) != nil
 	}
 }
 

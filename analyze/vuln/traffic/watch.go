@@ -98,9 +98,19 @@ func (w *Watch) record(s sighting, e *event.Event) {
 	}
 	w.reported[s] = true
 	w.findings = append(w.findings, vuln.Finding{
-		Tool: Source, Check: s.check.name, Title: s.check.en, TitleZH: s.check.zh, Severity: s.check.severity, Status: vuln.Open, Tags: []string{s.check.tag},
-		Host: vuln.Host{Address: s.server.Addr().String()}, Port: s.server.Port(), Protocol: strings.Clone(e.Text(event.NetworkTransport)),
-		Solution: s.check.solution, Evidence: fmt.Sprintf("%s %s → %s", e.Kind, e.Text(event.SourceIP), s.server), Seen: e.When(),
+		Tool:     Source,
+		Check:    s.check.name,
+		Title:    s.check.en,
+		TitleZH:  s.check.zh,
+		Severity: s.check.severity,
+		Status:   vuln.Open,
+		Tags:     []string{s.check.tag},
+		Host:     vuln.Host{Address: s.server.Addr().String()},
+		Port:     s.server.Port(),
+		Protocol: strings.Clone(e.Text(event.NetworkTransport)),
+		Solution: s.check.solution,
+		Evidence: fmt.Sprintf("%s %s → %s", e.Kind, e.Text(event.SourceIP), s.server),
+		Seen:     e.When(),
 	})
 	w.found()
 }

@@ -111,8 +111,22 @@ var byteMarks = func() (t [256]Marks) {
 		}
 	}
 	for mark, set := range map[Marks]string{
-		Quote: "'\"`", Angle: "<", Paren: "(", Brace: "{", Separator: ";|&`\n", Space: " \t\n\r", Slash: "/", Backslash: `\`, Percent: "%", Ampersand: "&",
-		Plus: "+", Colon: ":", Dot: ".", Equals: "=", Sigil: "@#$!*", Other: ")>[]}?,^~",
+		Quote:     "'\"`",
+		Angle:     "<",
+		Paren:     "(",
+		Brace:     "{",
+		Separator: ";|&`\n",
+		Space:     " \t\n\r",
+		Slash:     "/",
+		Backslash: `\`,
+		Percent:   "%",
+		Ampersand: "&",
+		Plus:      "+",
+		Colon:     ":",
+		Dot:       ".",
+		Equals:    "=",
+		Sigil:     "@#$!*",
+		Other:     ")>[]}?,^~",
 	} {
 		for _, c := range []byte(set) {
 			t[c] |= mark
@@ -165,7 +179,8 @@ var checks = [...]struct {
 // Check returns at most one hit for each class in want. The result is valid until the next call.
 func (c *Checker) Check(v Value, want Set) []Hit {
 	c.hits = c.hits[:0]
-	if v.Marks&^(Dot|High|Other|Equals|Plus|Percent) == 0 && !isCommandParam(v.Name) && (v.Marks&(Dot|Other) == 0 || !containsAny(v.Text, "lass", "proto")) {
+	if v.Marks&^(Dot|High|Other|Equals|Plus|Percent) == 0 && !isCommandParam(v.Name) &&
+		(v.Marks&(Dot|Other) == 0 || !containsAny(v.Text, "lass", "proto")) {
 		return nil
 	}
 	c.reset(v)

@@ -18,19 +18,23 @@ var (
 	printFuncs = wordSet("print print_r printf echo die exit var_dump write")
 	// dangerousMethods are the equivalents of dangerousFuncs in languages where they belong to a module.
 	dangerousMethods = []string{
-		"os.system", "os.popen", "os.execute", "io.popen", "subprocess.call", "subprocess.run", "subprocess.popen", "subprocess.check_output", "subprocess.getoutput",
-		"mainmodule.require", "process.binding", "process.spawn", "constructor._load", "constructor.constructor", "process.start", "pty.spawn", `".execute`, "'.execute", "server.createobject",
+		"os.system", "os.popen", "os.execute", "io.popen",
+		"subprocess.call", "subprocess.run", "subprocess.popen", "subprocess.check_output", "subprocess.getoutput",
+		"mainmodule.require", "process.binding", "process.spawn", "constructor._load", "constructor.constructor",
+		"process.start", "pty.spawn", `".execute`, "'.execute", "server.createobject",
 	}
 )
 
 func (c *Checker) checkCode() Hit {
 	s := c.lower
 	if c.Marks&Backslash != 0 && c.Place != Header {
-		if i := strings.Index(s, `think\`); i >= 0 && i < 24 && containsAny(s[i:], "/invoke", "/input", "/write", "/display", "/get", "/load") {
+		if i := strings.Index(s, `think\`); i >= 0 && i < 24 &&
+			containsAny(s[i:], "/invoke", "/input", "/write", "/display", "/get", "/load") {
 			return Hit{Form: formInvoke, At: i}
 		}
 	}
-	if hasAnyPrefix(s, "__proto__[", "__proto__.", "constructor[prototype]", "constructor.prototype.") && !isNameIn(c.Name, freeTextParams) {
+	if hasAnyPrefix(s, "__proto__[", "__proto__.", "constructor[prototype]", "constructor.prototype.") &&
+		!isNameIn(c.Name, freeTextParams) {
 		return Hit{Form: formPrototype}
 	}
 	if c.Place == Query && c.Name == "" && containsAny(s, "allow_url_include=", "auto_prepend_file=") {
@@ -40,12 +44,15 @@ func (c *Checker) checkCode() Hit {
 		return Hit{Form: formServerCode, At: i}
 	}
 	if c.Marks&Angle != 0 {
-		short := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2) // neither free text nor a pasted file
-		if i := indexServerTag(s); i >= 0 && (short && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'") || isWebShell(s[i:])) {
+		// neither free text nor a pasted file
+		short := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2)
+		if i := indexServerTag(s); i >= 0 &&
+			(short && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'") || isWebShell(s[i:])) {
 			return Hit{Form: formServerCode, At: i, Expect: expectedMD5(c.Text, s)}
 		}
 	}
-	if i := strings.Index(s, "$_"); i > 0 && c.Marks&Paren != 0 && len(s) < 400 && strings.HasSuffix(s, ";") && indexAny(s[:i], webShellSinks) >= 0 && isWebShell(s) {
+	if i := strings.Index(s, "$_"); i > 0 && c.Marks&Paren != 0 && len(s) < 400 && strings.HasSuffix(s, ";") &&
+		indexAny(s[:i], webShellSinks) >= 0 && isWebShell(s) {
 		return Hit{Form: formCall, At: indexAny(s[:i], webShellSinks)}
 	}
 	return c.findDangerousCall()
@@ -64,7 +71,12 @@ func (c *Checker) findDangerousCall() Hit {
 			if tag := indexServerTag(s[:begin]); tag >= 0 {
 				begin = tag
 			}
-			return Hit{Form: formCall, At: begin, Doubtful: !sure || begin == 0 && isNameIn(c.Name, freeTextParams) && !strings.HasSuffix(s, ";"), Expect: expectedMD5(c.Text, s)}
+			return Hit{
+				Form:     formCall,
+				At:       begin,
+				Doubtful: !sure || begin == 0 && isNameIn(c.Name, freeTextParams) && !strings.HasSuffix(s, ";"),
+				Expect:   expectedMD5(c.Text, s),
+			}
 		}
 	}
 	return Hit{}
@@ -102,7 +114,8 @@ func findDangerousCall(s string, open int) (begin int, sure bool) {
 			return begin, true
 		}
 	case printFuncs[name]:
-		if (first == "md5" || first == "chr") && byteAt(argument, 3) == '(' || name == "write" && strings.HasSuffix(s[:begin], "response.") && isDigit(byteAt(argument, 0)) {
+		if (first == "md5" || first == "chr") && byteAt(argument, 3) == '(' ||
+			name == "write" && strings.HasSuffix(s[:begin], "response.") && isDigit(byteAt(argument, 0)) {
 			return begin, true
 		}
 	case before == '.' && !oneOf(byteAt(s, begin-2), `'"`) || before == '.' && name == "execute":
@@ -111,8 +124,10 @@ func findDangerousCall(s string, open int) (begin int, sure bool) {
 				return end - len(m), true
 			}
 		}
-	case !dangerousFuncs[name] || before == '>' && byteAt(s, begin-2) == '-' || before == ':' && byteAt(s, begin-2) == ':':
-	case literal, first != "" && oneOf(byteAt(argument, len(first)), "(") && end == open, hasAnyPrefix(argument, "request.", "system.text.", "system.convert."):
+	case !dangerousFuncs[name] || before == '>' && byteAt(s, begin-2) == '-' ||
+		before == ':' && byteAt(s, begin-2) == ':':
+	case literal, first != "" && oneOf(byteAt(argument, len(first)), "(") && end == open,
+		hasAnyPrefix(argument, "request.", "system.text.", "system.convert."):
 		// These names are also ordinary words, and functions of query languages.
 		common := name == "include" || name == "execute" || name == "assert" || end != open && name == "system"
 		return begin, !common || containsAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
@@ -136,7 +151,8 @@ func findIndirectCall(s string, open int) int {
 	if !oneOf(s[open-1], `)]"'`) {
 		return -1
 	}
-	if i := strings.LastIndex(s[near:open], "$_"); i >= 0 && s[open-1] == ']' && hasAnyPrefix(s[near+i+2:], "get[", "post[", "request[", "cookie[") {
+	if i := strings.LastIndex(s[near:open], "$_"); i >= 0 && s[open-1] == ']' &&
+		hasAnyPrefix(s[near+i+2:], "get[", "post[", "request[", "cookie[") {
 		return near + i
 	}
 	var name [12]byte
@@ -175,7 +191,8 @@ func indexServerTag(s string) int {
 				continue
 			}
 		case 's':
-			if tag, _, _ := strings.Cut(window(s, i, 80), ">"); !strings.EqualFold(window(rest, 0, 6), "script") || !containsAny(tag, "runat", "RUNAT", `"php"`, "=php", "'php'") {
+			if tag, _, _ := strings.Cut(window(s, i, 80), ">"); !strings.EqualFold(window(rest, 0, 6), "script") ||
+				!containsAny(tag, "runat", "RUNAT", `"php"`, "=php", "'php'") {
 				continue
 			}
 		default:
@@ -190,16 +207,21 @@ func indexServerTag(s string) int {
 
 var (
 	webShellSinks = []string{
-		"eval(", "eval (", "eval/*", "eval request", "assert(", "system(", "exec(", "passthru(", "popen(", "proc_open(", "create_function", "call_user_func", "array_map(",
-		"preg_replace(", "execute(", "execute request", "executeglobal", "processbuilder", "defineclass", "assembly.load", "process.start", "processstartinfo",
-		"wscript.shell", "scriptengine", "file_put_contents(", "move_uploaded_file(", "fileoutputstream", "`$_", "]($_", "include $_", "include($_", "($_post[", "($_request[",
+		"eval(", "eval (", "eval/*", "eval request", "assert(", "system(",
+		"exec(", "passthru(", "popen(", "proc_open(", "create_function", "call_user_func", "array_map(",
+		"preg_replace(", "execute(", "execute request", "executeglobal",
+		"processbuilder", "defineclass", "assembly.load", "process.start", "processstartinfo",
+		"wscript.shell", "scriptengine", "file_put_contents(", "move_uploaded_file(", "fileoutputstream",
+		"`$_", "]($_", "include $_", "include($_", "($_post[", "($_request[",
 	}
 	webShellInputs = []string{
-		"$_post", "$_get", "$_request", "$_cookie", "$_server", "$_files", "php://input", "getallheaders", "request.", "request(", "request[", "base64_decode", "gzinflate", "str_rot13",
+		"$_post", "$_get", "$_request", "$_cookie", "$_server", "$_files", "php://input",
+		"getallheaders", "request.", "request(", "request[", "base64_decode", "gzinflate", "str_rot13",
 	}
 )
 
 // isWebShell reports whether a script executes input from the request.
 func isWebShell(low string) bool {
-	return indexAny(low, webShellSinks[:len(webShellSinks)-2]) >= 0 && indexAny(low, webShellInputs) >= 0 || len(low) < 200 && indexAny(low, webShellSinks) >= 0 && strings.Count(low, "$") > 2
+	return indexAny(low, webShellSinks[:len(webShellSinks)-2]) >= 0 && indexAny(low, webShellInputs) >= 0 ||
+		len(low) < 200 && indexAny(low, webShellSinks) >= 0 && strings.Count(low, "$") > 2
 }

@@ -13,26 +13,49 @@ var (
 )
 
 var templateDelimiters = [...]struct{ open, close string }{
-	{"${", "}"}, {"#{", "}"}, {"%{", "}"}, {"*{", "}"}, {"{{", "}}"}, {"{%", "%}"}, {"<%", "%>"}, {"<#", ">"}, {"[#", "]"}, {"#set", "\n"}, {"@(", ")"}, {"{", "}"},
+	{"${", "}"},
+	{"#{", "}"},
+	{"%{", "}"},
+	{"*{", "}"},
+	{"{{", "}}"},
+	{"{%", "%}"},
+	{"<%", "%>"},
+	{"<#", ">"},
+	{"[#", "]"},
+	{"#set", "\n"},
+	{"@(", ")"},
+	{"{", "}"},
 }
 
 var (
 	// runtimeAccessMarkers lead from a template's variables to classes, modules or processes. They count only inside
 	// template delimiters.
 	runtimeAccessMarkers = []string{
-		"__class__", "__globals__", "__mro__", "__subclasses__", "__builtins__", "__import__", "__init__", "__base", `\x5f\x5f`, "|attr(", "config.items(", "lipsum.",
-		"getclass(", ".class.", "forname(", "classloader", "getruntime", "processbuilder", "scriptengine", "java.lang.", "java.io.", "java.util.scanner", "t(java",
-		"?new(", "freemarker.template", "?api", "constructor.constructor", "constructor(", "mainmodule", "child_process", "process.env", "_self.env",
-		"filter('system", `filter("system`, "map('system", `map("system`, "system(", "popen(", "exec(", "passthru", "shell_exec", "['__", `["__`, "eval(", "phpinfo(", "md5(", "${sleep(", "${@", "file.open(", "file.read(",
-		"#context", "#application", "#request", "#attr", "#parameters", "applicationscope", "pagecontext.get", "getsession(", "setattribute(", "getparameter(", "$smarty.", "system.diagnostics",
-		"script:javascript:", "script:js:", "dns:address|", "url:utf-8:", "file:utf-8:", "%x(", "settings.secret_key", "getenv(", "get_flashed_messages.",
+		"__class__", "__globals__", "__mro__", "__subclasses__", "__builtins__", "__import__",
+		"__init__", "__base", `\x5f\x5f`, "|attr(", "config.items(", "lipsum.",
+		"getclass(", ".class.", "forname(", "classloader", "getruntime",
+		"processbuilder", "scriptengine", "java.lang.", "java.io.", "java.util.scanner", "t(java",
+		"?new(", "freemarker.template", "?api", "constructor.constructor",
+		"constructor(", "mainmodule", "child_process", "process.env", "_self.env",
+		"filter('system", `filter("system`, "map('system", `map("system`, "system(", "popen(", "exec(", "passthru",
+		"shell_exec", "['__", `["__`, "eval(", "phpinfo(", "md5(", "${sleep(", "${@", "file.open(", "file.read(",
+		"#context", "#application", "#request", "#attr", "#parameters", "applicationscope",
+		"pagecontext.get", "getsession(", "setattribute(", "getparameter(", "$smarty.", "system.diagnostics",
+		"script:javascript:", "script:js:", "dns:address|", "url:utf-8:",
+		"file:utf-8:", "%x(", "settings.secret_key", "getenv(", "get_flashed_messages.",
 	}
 	// javaCalls need no delimiters, because many vulnerable applications evaluate a whole parameter.
 	javaCalls = []string{
-		"_memberaccess", "@java.lang.", "@ognl.", "@org.apache.", "#context[", "#context.get(", "#application.get(", "#application[", "#request.get(", "#request[", "t(java.", "t(org.spring", "getruntime().exec(", "getclass().forname(",
-		"class.forname(\"java", "class.forname('java", "newjava.lang.processbuilder(", "newprocessbuilder(", "getenginebyname(", "xwork.methodaccessor", "xmlapplicationcontext(", "mvel2.sh.shellsession(", "java.lang.runtime.getruntime(",
+		"_memberaccess", "@java.lang.", "@ognl.", "@org.apache.", "#context[", "#context.get(", "#application.get(",
+		"#application[", "#request.get(", "#request[",
+		"t(java.", "t(org.spring", "getruntime().exec(", "getclass().forname(",
+		"class.forname(\"java", "class.forname('java", "newjava.lang.processbuilder(", "newprocessbuilder(",
+		"getenginebyname(", "xwork.methodaccessor",
+		"xmlapplicationcontext(", "mvel2.sh.shellsession(", "java.lang.runtime.getruntime(",
 	}
-	loaderPaths = []string{"class.module.classloader", "class.classloader", "class['classloader']", `class["classloader"]`}
+	loaderPaths = []string{
+		"class.module.classloader", "class.classloader", "class['classloader']", `class["classloader"]`,
+	}
 )
 
 func (c *Checker) checkExpression() Hit {
@@ -43,9 +66,15 @@ func (c *Checker) checkExpression() Hit {
 			return Hit{Form: formClassLoader, At: i}
 		}
 	}
-	if c.Marks&(Paren|Sigil) != 0 && containsAny(s, "java", "#", "getruntime", "forname", "processbuilder", "@o", "getengine", "context(", "mvel") {
-		if i := c.indexIgnoringSpace(javaCalls); i >= 0 && c.Marks&(Paren|Equals) != 0 && !strings.Contains(s, ".java:") {
-			return Hit{Form: formJava, At: i, Doubtful: i == 0 && isNameIn(c.Name, freeTextParams) && !strings.ContainsAny(s, `'"`)}
+	if c.Marks&(Paren|Sigil) != 0 &&
+		containsAny(s, "java", "#", "getruntime", "forname", "processbuilder", "@o", "getengine", "context(", "mvel") {
+		if i := c.indexIgnoringSpace(javaCalls); i >= 0 && c.Marks&(Paren|Equals) != 0 &&
+			!strings.Contains(s, ".java:") {
+			return Hit{
+				Form:     formJava,
+				At:       i,
+				Doubtful: i == 0 && isNameIn(c.Name, freeTextParams) && !strings.ContainsAny(s, `'"`),
+			}
 		}
 	}
 	if c.Marks&(Brace|Angle|Sigil) == 0 {
@@ -54,7 +83,8 @@ func (c *Checker) checkExpression() Hit {
 	return c.findTemplateExpression()
 }
 
-// findTemplateExpression looks between the delimiters of template languages for arithmetic, or for access to the runtime.
+// findTemplateExpression looks between the delimiters of template languages for arithmetic, or for access to the
+// runtime.
 func (c *Checker) findTemplateExpression() Hit {
 	s := c.lower
 	read := 0 // end of the previous expression, which is not searched again
@@ -67,13 +97,17 @@ func (c *Checker) findTemplateExpression() Hit {
 				continue
 			}
 			body, _, closed := strings.Cut(window(s, i+len(d.open), 40), d.close)
-			if result, is := evalArithmetic(body); is && (closed || d.open == "#set") && (len(d.open) > 1 || (i == 0 || s[i-1] == '+') && strings.Contains(body, "*")) {
+			if result, is := evalArithmetic(body); is && (closed || d.open == "#set") &&
+				(len(d.open) > 1 || (i == 0 || s[i-1] == '+') && strings.Contains(body, "*")) {
 				return Hit{Form: formArithmetic, At: i, Expect: result}
 			}
-			if d.open == "{{" && closed && i == 0 && len(s) == len(body)+4 && (strings.TrimSpace(body) == "config" || strings.TrimSpace(body) == "self") {
+			if d.open == "{{" && closed && i == 0 && len(s) == len(body)+4 &&
+				(strings.TrimSpace(body) == "config" || strings.TrimSpace(body) == "self") {
 				return Hit{Form: formRuntimeAccess, Doubtful: isNameIn(c.Name, freeTextParams)}
 			}
-			if i < read || d.open == "{" && !hasAnyPrefix(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
+			if i < read ||
+				d.open == "{" &&
+					!hasAnyPrefix(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
 				break
 			}
 			whole := window(s, i, 2048)
@@ -128,7 +162,8 @@ func evalArithmetic(body string) (result string, is bool) {
 	}
 	left := strings.Trim(body[:i], ` '"`)
 	right := strings.Trim(body[i+1:], ` '"`)
-	if !allOf(left, isDigit) || !allOf(right, isDigit) || len(left) > 9 || len(right) > 9 || body[i] == '-' && len(left) < 5 {
+	if !allOf(left, isDigit) || !allOf(right, isDigit) || len(left) > 9 || len(right) > 9 ||
+		body[i] == '-' && len(left) < 5 {
 		return "", false
 	}
 	a, _ := strconv.ParseInt(left, 10, 64) // nine digits cannot overflow

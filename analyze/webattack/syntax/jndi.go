@@ -22,7 +22,8 @@ func (c *Checker) checkJNDI() Hit {
 	defer func() { c.scratch = out }()
 	for i := first; i < len(s); i++ {
 		switch {
-		case s[i] == '$' && byteAt(s, i+1) == '{', s[i] == '{' && s[i-1] == '}' && byteAt(unsafeString(out), len(out)-1) == '$':
+		case s[i] == '$' && byteAt(s, i+1) == '{',
+			s[i] == '{' && s[i-1] == '}' && byteAt(unsafeString(out), len(out)-1) == '$':
 			if depth == len(open) { // drop the outermost lookup
 				depth = copy(open[:], open[1:])
 			}
@@ -49,8 +50,10 @@ func (c *Checker) checkJNDI() Hit {
 		}
 		// Match without waiting for the closing brace, which a log may have truncated.
 		if depth > 0 {
-			if lookup := window(unsafeString(out), open[depth-1].out, 16); strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[5:], ":") ||
-				hasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") { // the name came from a lookup that only the server can resolve
+			if lookup := window(unsafeString(out), open[depth-1].out,
+				16); strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[5:], ":") ||
+				// the name came from a lookup that only the server can resolve
+				hasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") {
 				return Hit{Form: formJNDI, At: open[0].at}
 			}
 		}

@@ -12,15 +12,25 @@ var (
 var (
 	// systemFiles are files that only attacks name by an absolute path.
 	systemFiles = []string{
-		"etc/passwd", "etc/shadow", "etc/group", "etc/hosts", "etc/hostname", "etc/issue", "etc/sudoers", "etc/crontab", "etc/my.cnf", "etc/mysql/my.cnf", "etc/ssh/ssh",
-		"proc/self/", "proc/1/", "proc/version", "proc/net/", "proc/cmdline", "windows/win.ini", "winnt/win.ini", "windows/system.ini", "boot.ini",
-		"system32/config/", "system32/drivers/etc/", "system32/inetsrv/", "windows/repair/", "web-inf/web.xml", "web-inf/classes/", ".ssh/id_",
-		".ssh/authorized_keys", ".bash_history", ".aws/credentials", ".kube/config", "secrets/kubernetes.io", ".htpasswd", ".git/config", ".git/head", ".git/index", ".svn/entries", ".svn/wc.db",
+		"etc/passwd", "etc/shadow", "etc/group", "etc/hosts", "etc/hostname",
+		"etc/issue", "etc/sudoers", "etc/crontab", "etc/my.cnf", "etc/mysql/my.cnf", "etc/ssh/ssh",
+		"proc/self/", "proc/1/", "proc/version", "proc/net/",
+		"proc/cmdline", "windows/win.ini", "winnt/win.ini", "windows/system.ini", "boot.ini",
+		"system32/config/", "system32/drivers/etc/", "system32/inetsrv/",
+		"windows/repair/", "web-inf/web.xml", "web-inf/classes/", ".ssh/id_",
+		".ssh/authorized_keys", ".bash_history", ".aws/credentials", ".kube/config", "secrets/kubernetes.io",
+		".htpasswd", ".git/config", ".git/head", ".git/index", ".svn/entries", ".svn/wc.db",
 	}
 	// privateFiles count as an attack even if the path goes up only one directory.
-	privateFiles      = []string{"web-inf", "meta-inf", "config", "conf/", ".conf", ".env", ".git", ".properties", ".ini", ".yml", ".log", ".sql", ".bak", ".htaccess", "database", "etc/"}
-	pageTypes         = wordSet("jpg jpeg png gif svg webp ico bmp css js map woff woff2 ttf html htm shtml mp4 mp3 pdf doc docx xls xlsx vue ts md")
-	wrapperSchemes    = []string{"php://", "expect://", "phar://", "zip://", "glob://", "compress.zlib://", "compress.bzip2://", "data://text/", "netdoc:/", "jar:file:", "jar:http", "gopher://", "dict://", "ssh2.", "rar://", "zlib://", "ogg://"}
+	privateFiles = []string{
+		"web-inf", "meta-inf", "config", "conf/", ".conf", ".env", ".git", ".properties",
+		".ini", ".yml", ".log", ".sql", ".bak", ".htaccess", "database", "etc/",
+	}
+	pageTypes      = wordSet("jpg jpeg png gif svg webp ico bmp css js map woff woff2 ttf html htm shtml mp4 mp3 pdf doc docx xls xlsx vue ts md")
+	wrapperSchemes = []string{
+		"php://", "expect://", "phar://", "zip://", "glob://", "compress.zlib://", "compress.bzip2://", "data://text/",
+		"netdoc:/", "jar:file:", "jar:http", "gopher://", "dict://", "ssh2.", "rar://", "zlib://", "ogg://",
+	}
 	pageParamNames    = wordSet("page include inc template tpl module lang view")
 	includeParamNames = wordSet("file page include inc path template tpl module lang dir root doc document folder load require conf abspath basepath")
 )
@@ -35,7 +45,8 @@ func (c *Checker) checkTraversal() Hit {
 	lead := strings.Index(c.lower, s[:1])
 	isFreeText := isNameIn(c.Name, freeTextParams)
 	if c.Marks&Colon != 0 && c.Place != Path {
-		if hasAnyPrefix(s, wrapperSchemes...) || strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9") {
+		if hasAnyPrefix(s, wrapperSchemes...) ||
+			strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9") {
 			return Hit{Form: formWrapper, At: lead, Doubtful: isFreeText && !containsAny(s, "resource=", ",")}
 		}
 		if c.isRemoteInclude(s) {
@@ -45,7 +56,9 @@ func (c *Checker) checkTraversal() Hit {
 	if c.Marks&(Slash|Backslash) == 0 || c.Marks&Dot == 0 && !containsAny(s, "etc", "proc", "system32", "windows") {
 		return Hit{}
 	}
-	if !strings.Contains(s, "..") && (c.Place == Header || strings.HasPrefix(s, "http") || c.Place == Path && !containsAny(s, "etc/", "web-inf", "proc/", ".ini", "/.")) {
+	if !strings.Contains(s, "..") &&
+		(c.Place == Header || strings.HasPrefix(s, "http") ||
+			c.Place == Path && !containsAny(s, "etc/", "web-inf", "proc/", ".ini", "/.")) {
 		return Hit{}
 	}
 	clean, levelsUp, firstUp, obfuscated := c.walkPath(s)
@@ -62,8 +75,10 @@ func (c *Checker) checkTraversal() Hit {
 		}
 	}
 	if firstUp < 0 {
-		absolute := isSlash(s[0]) || byteAt(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' || s[0] == '.' || strings.HasPrefix(s, "web-inf")
-		if system >= 0 && absolute && !strings.Contains(clean[:system], " ") && (c.Place != Path || system == 0 || oneOf(clean[system], ".w") || clean[0] == '@') {
+		absolute := isSlash(s[0]) || byteAt(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' ||
+			s[0] == '.' || strings.HasPrefix(s, "web-inf")
+		if system >= 0 && absolute && !strings.Contains(clean[:system], " ") &&
+			(c.Place != Path || system == 0 || oneOf(clean[system], ".w") || clean[0] == '@') {
 			return Hit{Form: formSystemFile, At: lead, Doubtful: isFreeText}
 		}
 		return Hit{}
@@ -71,9 +86,12 @@ func (c *Checker) checkTraversal() Hit {
 	page := pageTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
 	h := Hit{Form: formTraversal, At: lead + firstUp}
 	switch {
-	case system >= 0, obfuscated, !page && containsAny(s, "../../../", `..\..\..\`), levelsUp >= 4, levelsUp >= 2 && !page, levelsUp >= 3 && c.Place != Body:
+	case system >= 0, obfuscated, !page && containsAny(s, "../../../", `..\..\..\`), levelsUp >= 4,
+		levelsUp >= 2 && !page, levelsUp >= 3 && c.Place != Body:
 	case levelsUp >= 1 && !page && (c.Place == Path || indexAny(clean, privateFiles) >= 0):
-	case c.Place == Path && (c.Marks&Backslash != 0 || !page && strings.Contains(s, "/../../") || !page && indexAny(clean, privateFiles) >= 0):
+	case c.Place == Path &&
+		(c.Marks&Backslash != 0 || !page && strings.Contains(s, "/../../") ||
+			!page && indexAny(clean, privateFiles) >= 0):
 	default:
 		return Hit{}
 	}
@@ -86,10 +104,13 @@ func (c *Checker) checkDirectPath(s string) Hit {
 	case c.Place == Path && strings.HasSuffix(s, "/.env"):
 		return Hit{Form: formSystemFile}
 	case c.Place == Path:
-		if i := strings.Index(s, "../"); i > 1 && isLetter(s[i-1]) && allOf(s[1:i], isWordByte) { // an nginx alias without a trailing slash
+		// an nginx alias without a trailing slash
+		if i := strings.Index(s, "../"); i > 1 && isLetter(s[i-1]) && allOf(s[1:i], isWordByte) {
 			return Hit{Form: formTraversal, At: i}
 		}
-	case c.Place == Query && hasAnyPrefix(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 && !containsAny(c.Name, "ath", "dir", "Dir"): // file managers use parameters named path or dir
+		// file managers use parameters named path or dir
+	case c.Place == Query && hasAnyPrefix(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 &&
+		!containsAny(c.Name, "ath", "dir", "Dir"):
 		return Hit{Form: formSystemFile, Doubtful: isNameIn(c.Name, freeTextParams)}
 	case !isNameIn(c.Name, pageParamNames):
 	case hasAnyPrefix(s, "/etc/", "/proc/", "/var/log/", "/root/", `c:\windows\`, "c:/windows/"):
@@ -118,7 +139,9 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 			if firstUp < 0 {
 				firstUp = i
 			}
-			obfuscated = obfuscated || parameter || len(bare) > 2 && (strings.HasPrefix(s[end:], "/./") || isSlash(byteAt(s, end+1)) || strings.Contains(bare, "\x00"))
+			obfuscated = obfuscated || parameter ||
+				len(bare) > 2 &&
+					(strings.HasPrefix(s[end:], "/./") || isSlash(byteAt(s, end+1)) || strings.Contains(bare, "\x00"))
 			if len(bare) != 3 { // three dots are an ellipsis
 				depth--
 			}
@@ -148,5 +171,7 @@ func (c *Checker) isRemoteInclude(s string) bool {
 	case len(file) < len(s) && (kind == "txt" || kind == "inc" || s[len(s)-1] == 0 || strings.Contains(c.Name, "path")):
 		return true
 	}
-	return isNameIn(c.Name, includeParamNames) && (len(file) < len(s) && s[len(s)-1] == '?' || isDigit(byteAt(host, 2)) && (kind == "txt" || kind == "php" || kind == "inc"))
+	return isNameIn(c.Name, includeParamNames) &&
+		(len(file) < len(s) && s[len(s)-1] == '?' ||
+			isDigit(byteAt(host, 2)) && (kind == "txt" || kind == "php" || kind == "inc"))
 }

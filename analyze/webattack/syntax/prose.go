@@ -63,7 +63,8 @@ func nextCodeSample(low string, from int, unclosed *[len(codeSampleMarkup)]bool)
 			continue
 		}
 		for k, s := range codeSampleMarkup {
-			if unclosed[k] || !strings.HasPrefix(low[i:], s.open) || s.open == "`" && (isWordByte(byteAt(low, i-1)) || oneOf(byteAt(low, i-1), ";|&'\"=")) {
+			if unclosed[k] || !strings.HasPrefix(low[i:], s.open) ||
+				s.open == "`" && (isWordByte(byteAt(low, i-1)) || oneOf(byteAt(low, i-1), ";|&'\"=")) {
 				continue
 			}
 			if n := strings.Index(low[i+len(s.open):], s.close); n >= 0 {
@@ -92,7 +93,8 @@ func inCodeSample(low string, pos int) (in, alone bool) {
 // IsText reports whether a value is written for human readers, so that its entities and escapes are meant to be
 // displayed.
 func IsText(text string) bool {
-	return proseScore(text) >= sentenceScore || containsAny(text, "```", "</syntaxhighlight>", "</nowiki>", "</code>", "</pre>")
+	return proseScore(text) >= sentenceScore ||
+		containsAny(text, "```", "</syntaxhighlight>", "</nowiki>", "</code>", "</pre>")
 }
 
 // isQuotedInProse reports whether a hit is only quoted in text for human readers.
@@ -102,7 +104,8 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 	}
 	prefix, rest := c.lower[:h.At], c.lower[h.At:]
 	before, after := proseScore(prefix), proseScore(rest)
-	if in, alone := inCodeSample(c.lower, h.At); in && (alone || before+after > 0 || isNameIn(c.Name, freeTextParams) && h.At > 0) {
+	if in, alone := inCodeSample(c.lower,
+		h.At); in && (alone || before+after > 0 || isNameIn(c.Name, freeTextParams) && h.At > 0) {
 		return true
 	}
 	if c.Place == Markup {
@@ -114,14 +117,16 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 	}
 	switch h.Class {
 	case SQL, Command, Traversal, Expression, Code:
-		if newlines >= minListingLines && c.Place == Body && (strings.Contains(prefix, "\n") || strings.HasPrefix(prefix, "#!/")) {
+		if newlines >= minListingLines && c.Place == Body &&
+			(strings.Contains(prefix, "\n") || strings.HasPrefix(prefix, "#!/")) {
 			return true
 		}
 	}
 	if isNameIn(c.Name, freeTextParams) && before > 0 && h.Class != XSS {
 		return true
 	}
-	return before >= sentenceScore || before > 0 && before+after >= sentenceScore || after >= paragraphScore && h.At > 0 && newlines > 0
+	return before >= sentenceScore || before > 0 && before+after >= sentenceScore ||
+		after >= paragraphScore && h.At > 0 && newlines > 0
 }
 
 // isAppended reports whether the text after prefix was appended to an ordinary value, as scanners do, rather than
@@ -131,7 +136,9 @@ func isAppended(prefix string) bool {
 	if isBlank(last) || last == ':' || strings.HasSuffix(prefix, "：") {
 		return false
 	}
-	return last >= 0x80 || !containsAny(prefix, ": ", "：", "，", ", ") && proseScore(prefix) < sentenceScore && (proseScore(prefix) == 0 || strings.Count(prefix, " ") < 6)
+	return last >= 0x80 ||
+		!containsAny(prefix, ": ", "：", "，", ", ") && proseScore(prefix) < sentenceScore &&
+			(proseScore(prefix) == 0 || strings.Count(prefix, " ") < 6)
 }
 
 // maskCodeSamples returns the value with its code samples replaced by spaces.

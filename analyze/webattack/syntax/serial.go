@@ -18,28 +18,46 @@ var (
 	// gadgets are name fragments of classes whose deserialization has side effects. Applications that exchange objects
 	// have no reason to send them.
 	gadgets = []string{
-		"functors.", "collections.map.lazymap", "collections4.map.lazymap", "tiedmapentry", "transformingcomparator", "beancomparator", "templatesimpl", "jdbcrowsetimpl",
-		"badattributevalueexpexception", "annotationinvocationhandler", "unicastref", "remoteobjectinvocationhandler", "methodclosure", "convertedclosure", "bsh.xthis",
-		"org.python.core", "mchange.v2", "syndication.feed", "rometools", "javassist.", "mozilla.javascript", "tangosol.", "jtatransactionmanager", "methodinvoketypeprovider",
-		"diskfileitem", "pojonode", "signedobject", "java.lang.runtime", "processbuilder", "scriptenginemanager", "urlclassloader", "javax.naming.", "com.sun.jndi",
-		"xmlapplicationcontext", "bcel.", "hibernate.engine.spi.typedvalue", "clojure.", "aspectj.weaver", "swinglazyvalue", "beanfactorypointcutadvisor", "xbean.",
+		"functors.", "collections.map.lazymap", "collections4.map.lazymap", "tiedmapentry",
+		"transformingcomparator", "beancomparator", "templatesimpl", "jdbcrowsetimpl",
+		"badattributevalueexpexception", "annotationinvocationhandler", "unicastref",
+		"remoteobjectinvocationhandler", "methodclosure", "convertedclosure", "bsh.xthis",
+		"org.python.core", "mchange.v2", "syndication.feed", "rometools",
+		"javassist.", "mozilla.javascript", "tangosol.", "jtatransactionmanager", "methodinvoketypeprovider",
+		"diskfileitem", "pojonode", "signedobject", "java.lang.runtime",
+		"processbuilder", "scriptenginemanager", "urlclassloader", "javax.naming.", "com.sun.jndi",
+		"xmlapplicationcontext",
+		"bcel.",
+		"hibernate.engine.spi.typedvalue",
+		"clojure.",
+		"aspectj.weaver",
+		"swinglazyvalue",
+		"beanfactorypointcutadvisor",
+		"xbean.",
 	}
 	netGadgets = []string{
-		"objectdataprovider", "textformattingrunproperties", "system.diagnostics.process", "delegateserializationholder", "activitysurrogateselector", "windowsidentity",
+		"objectdataprovider", "textformattingrunproperties", "system.diagnostics.process",
+		"delegateserializationholder", "activitysurrogateselector", "windowsidentity",
 		"assemblyinstaller", "psobject", "claimsidentity", "axhost+state", "sessionsecuritytoken", "xamlreader",
 	}
 	// typeHints count in JSON only, where they make the server resolve a name, open a connection or skip its own check.
 	typeHints = []string{
-		"java.net.", "java.lang.class", "java.lang.autocloseable", "java.lang.exception", "java.io.", "datasource", "jndi", "com.sun.", "sun.rmi", "javax.", "ch.qos.logback",
-		"hikariconfig", "org.apache.", "com.mysql.", "org.h2.", "oracle.jdbc", "ehcache", "groovy", "jodd.", "br.com.anteros",
+		"java.net.", "java.lang.class", "java.lang.autocloseable", "java.lang.exception", "java.io.",
+		"datasource", "jndi", "com.sun.", "sun.rmi", "javax.", "ch.qos.logback",
+		"hikariconfig", "org.apache.", "com.mysql.", "org.h2.",
+		"oracle.jdbc", "ehcache", "groovy", "jodd.", "br.com.anteros",
 	}
 	xmlGadgets = []string{
-		"java.beans.xmldecoder", "java.lang.processbuilder", "java.lang.runtime", "java.beans.eventhandler", "jdk.nashorn", "templatesimpl", "jdbcrowsetimpl", "imageio$containsfilter",
-		"unitofworkchangeset", "xmlapplicationcontext", "objectdataprovider", "system.diagnostics.process", "java.io.printwriter", "sun.rmi.", "javax.naming.ldap",
+		"java.beans.xmldecoder", "java.lang.processbuilder", "java.lang.runtime", "java.beans.eventhandler",
+		"jdk.nashorn", "templatesimpl", "jdbcrowsetimpl", "imageio$containsfilter",
+		"unitofworkchangeset", "xmlapplicationcontext", "objectdataprovider",
+		"system.diagnostics.process", "java.io.printwriter", "sun.rmi.", "javax.naming.ldap",
 	}
 	callOnLoadMarkers = []string{
-		"!!python/object/apply", "!!python/object/new", "!!javax.script", "!!com.sun.", "!!java.net.url", "!!org.springframework", "!ruby/object:gem::", "_$$nd_func$$_",
-		"cos\nsystem\n", "cposix\nsystem\n", "cnt\nsystem\n", "cos\npopen\n", "csubprocess\n", "c__builtin__\neval\n", "cbuiltins\neval\n", "cbuiltins\nexec\n", "c__builtin__\nexec\n",
+		"!!python/object/apply", "!!python/object/new", "!!javax.script", "!!com.sun.",
+		"!!java.net.url", "!!org.springframework", "!ruby/object:gem::", "_$$nd_func$$_",
+		"cos\nsystem\n", "cposix\nsystem\n", "cnt\nsystem\n", "cos\npopen\n",
+		"csubprocess\n", "c__builtin__\neval\n", "cbuiltins\neval\n", "cbuiltins\nexec\n", "c__builtin__\nexec\n",
 	}
 )
 
@@ -50,7 +68,8 @@ const (
 
 // IsObject reports whether b begins like a serialized Java, Hessian, .NET or Python object.
 func IsObject(b string) bool {
-	return hasAnyPrefix(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05", "c\x02\x00", "c\x01\x00", "H\x02\x00")
+	return hasAnyPrefix(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05",
+		"c\x02\x00", "c\x01\x00", "H\x02\x00")
 }
 
 // Binary checks binary data for a deserialization attack.
@@ -72,7 +91,9 @@ func (c *Checker) checkBinaryObject() Hit {
 			return Hit{Form: formNETObject, At: i}
 		}
 	case byteAt(s, 0) == 0x80:
-		if i := indexAny(s, []string{"system", "popen", "subprocess", "eval", "exec"}); i >= 0 && i < 64 && containsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
+		if i := indexAny(s, []string{
+			"system", "popen", "subprocess", "eval", "exec",
+		}); i >= 0 && i < 64 && containsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
 			return Hit{Form: formCallOnLoad, At: i}
 		}
 	case strings.Contains(s, javaMagic) || IsObject(c.Text):
@@ -80,7 +101,8 @@ func (c *Checker) checkBinaryObject() Hit {
 			return Hit{Form: formJavaObject, At: i}
 		}
 		// A URL used as a map key triggers a DNS lookup when it is deserialized.
-		if i := strings.Index(s, "\x0cjava.net.url"); i >= 0 && i < 160 && strings.Contains(s[:i], "java.util.hashmap") {
+		if i := strings.Index(s,
+			"\x0cjava.net.url"); i >= 0 && i < 160 && strings.Contains(s[:i], "java.util.hashmap") {
 			return Hit{Form: formJavaObject, At: i + 1}
 		}
 	}
@@ -99,8 +121,10 @@ func (c *Checker) checkDeserialization() Hit {
 			return Hit{Form: formPHPObject, At: i}
 		}
 	}
-	if c.Marks&Angle != 0 && containsAny(s, "java", "sun.", "jdk.", "system.", "provider", "oracle.", "springframework") {
-		if i := indexAny(s, xmlGadgets); i >= 0 && strings.LastIndexByte(s[:i], '<') > strings.LastIndexByte(s[:i], '>') {
+	if c.Marks&Angle != 0 &&
+		containsAny(s, "java", "sun.", "jdk.", "system.", "provider", "oracle.", "springframework") {
+		if i := indexAny(s, xmlGadgets); i >= 0 &&
+			strings.LastIndexByte(s[:i], '<') > strings.LastIndexByte(s[:i], '>') {
 			return Hit{Form: formXMLObject, At: strings.LastIndexByte(s[:i], '<')}
 		}
 	}
@@ -128,7 +152,8 @@ func indexPHPObject(s string) int {
 			continue
 		}
 		n, _ := strconv.Atoi(s[from:end]) // only digits, so it cannot fail
-		if rest := window(s, end+2+n, 10); strings.HasPrefix(rest, `":`) && strings.Contains(rest, ":{") && window(s, end+2, n) != "stdclass" {
+		if rest := window(s, end+2+n, 10); strings.HasPrefix(rest, `":`) && strings.Contains(rest, ":{") &&
+			window(s, end+2, n) != "stdclass" {
 			return i
 		}
 	}

@@ -28,10 +28,11 @@ var programs = func() map[string]programTraits {
 	for kind, names := range map[programTraits]string{
 		needsNoArgument | distinctiveName: "whoami ifconfig ipconfig netstat systeminfo tasklist uname printenv",
 		needsNoArgument:                   "id ls pwd dir hostname ps env sh bash reboot calc who",
-		takesFile:                         "cat tac nl head tail more less type rm touch cp mv chmod sh bash python python3 python2 perl php ruby del base64 xxd od strings ls base32 zcat gunzip",
-		takesHost:                         "ping curl wget nslookup dig host nc ncat netcat telnet tftp ftp ssh socat traceroute tracert",
-		takesNumber:                       "sleep timeout chmod expr",
-		takesAnyWord:                      "echo printf",
+		takesFile: "cat tac nl head tail more less type rm touch cp mv chmod sh bash python python3 python2 perl php " +
+			"ruby del base64 xxd od strings ls base32 zcat gunzip",
+		takesHost:    "ping curl wget nslookup dig host nc ncat netcat telnet tftp ftp ssh socat traceroute tracert",
+		takesNumber:  "sleep timeout chmod expr",
+		takesAnyWord: "echo printf",
 		needsOptionOrPath: "cmd powershell pwsh certutil bitsadmin mshta regsvr32 rundll32 wmic cscript wscript reg schtasks net net1 sc taskkill zsh dash ksh csh busybox " +
 			"awk sed grep find xargs tar dd kill killall pkill mkfifo mknod mkdir chown crontab useradd passwd sudo su nohup openssl node lua java cd ip " +
 			"iptables systemctl tee which eval exec set rev sort scp shutdown start df " +
@@ -48,7 +49,8 @@ var (
 	commandParamNames = wordSet("cmd command exec execute shell cmdline commandline syscmd")
 	// hostileArguments make a command an attack in any part of a request.
 	hostileArguments = []string{
-		"/etc/passwd", "/etc/shadow", "/dev/tcp/", "/dev/udp/", "|sh", "| sh", "|bash", "| bash", "-e /bin/", "-e cmd", "-urlcache", " -enc ", " -encodedcommand ",
+		"/etc/passwd", "/etc/shadow", "/dev/tcp/", "/dev/udp/", "|sh", "| sh",
+		"|bash", "| bash", "-e /bin/", "-e cmd", "-urlcache", " -enc ", " -encodedcommand ",
 		"downloadstring", "win.ini", " /add", "whoami", "${ifs}", "$ifs",
 	}
 )
@@ -75,7 +77,8 @@ func (c *Checker) checkCommand() Hit {
 		return Hit{Form: formWholeCommand, At: i}
 	}
 	// The later prefixes are options that make git, ssh and tar run a command.
-	if hasAnyPrefix(s, "$shell -c", "${shell} -c", "$0 -c", "--upload-pack=", "-oproxycommand=", "--checkpoint-action=exec", "--open-files-in-pager=", "ext::sh ") {
+	if hasAnyPrefix(s, "$shell -c", "${shell} -c", "$0 -c", "--upload-pack=",
+		"-oproxycommand=", "--checkpoint-action=exec", "--open-files-in-pager=", "ext::sh ") {
 		return Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
 	}
 	if c.Place != Path {
@@ -107,12 +110,15 @@ func (c *Checker) findChainedCommand() Hit {
 		case b != '\n' || i > 64 || strings.Contains(s[:i], " "):
 			continue
 		}
-		if s[i] == ';' && c.Place != Cookie && isSplicedFromVariables(window(s, i+1, 32)) && strings.Contains(window(s, max(0, i-32), min(i, 32)), "=") {
+		if s[i] == ';' && c.Place != Cookie && isSplicedFromVariables(window(s, i+1, 32)) &&
+			strings.Contains(window(s, max(0, i-32), min(i, 32)), "=") {
 			return Hit{Form: formChained, At: from}
 		}
 		k := parseShellCall(window(s, i+1, 256))
 		if k.traits == 0 {
-			if k.name != "" && shellSpaceLen(k.rest) > 0 && containsAny(window(k.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh", " /bin/bash") { // these arguments are hostile with any program
+			// these arguments are hostile with any program
+			if k.name != "" && shellSpaceLen(k.rest) > 0 &&
+				containsAny(window(k.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh", " /bin/bash") {
 				return Hit{Form: formChained, At: from}
 			}
 			continue
@@ -144,9 +150,11 @@ func (c *Checker) checkWholeCommand(k shellCall) (h Hit, decided bool) {
 	h = Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
 	bare := strings.TrimSpace(k.rest) == ""
 	switch {
-	case isCommandParam(c.Name) && (k.hasCommandArgs || bare && (k.traits&distinctiveName != 0 || k.disguised || k.name == "id")):
+	case isCommandParam(c.Name) &&
+		(k.hasCommandArgs || bare && (k.traits&distinctiveName != 0 || k.disguised || k.name == "id")):
 	case k.hasCommandArgs && indexAny(c.lower, hostileArguments) >= 0:
-	case k.hasCommandArgs && (k.disguised && !strings.HasPrefix(k.name, "/") || strings.HasPrefix(k.rest, " /c ") || k.runsInterpreter()):
+	case k.hasCommandArgs &&
+		(k.disguised && !strings.HasPrefix(k.name, "/") || strings.HasPrefix(k.rest, " /c ") || k.runsInterpreter()):
 	default:
 		return Hit{}, k.hasCommandArgs && isNameIn(c.Name, freeTextParams)
 	}
@@ -157,7 +165,9 @@ func (c *Checker) checkWholeCommand(k shellCall) (h Hit, decided bool) {
 // one.
 func (s *shellCall) runsInterpreter() bool {
 	name := s.name[strings.LastIndexByte(s.name, '/')+1:]
-	return hasAnyPrefix(name, "iex", "invoke-") || (strings.HasSuffix(name, "sh") || hasAnyPrefix(name, "python", "perl", "php", "ruby")) && hasAnyPrefix(s.rest, " -c ", " -i", " -e ", " -r ")
+	return hasAnyPrefix(name, "iex", "invoke-") ||
+		(strings.HasSuffix(name, "sh") || hasAnyPrefix(name, "python", "perl", "php", "ruby")) &&
+			hasAnyPrefix(s.rest, " -c ", " -i", " -e ", " -r ")
 }
 
 // checkChainedCommand checks a command that follows the separator at index from.
@@ -172,11 +182,15 @@ func (c *Checker) checkChainedCommand(k shellCall, from int, separator string) H
 		}
 		// SQL also quotes names with backquotes, as in `id`.
 		h.Form = formSubstitution
-		if !strings.Contains(k.rest, closer) || separator == "`" && !k.hasCommandArgs && containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ") {
+		if !strings.Contains(k.rest, closer) ||
+			separator == "`" && !k.hasCommandArgs &&
+				containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ") {
 			return Hit{}
 		}
 		ends = strings.HasPrefix(rest, closer)
-		if ends && (k.traits&needsNoArgument != 0 || k.disguised) || separator == "$(" && isLetter(byteAt(k.name, 0)) && shellSpaceLen(k.rest) > 0 && oneOf(byteAt(rest, 0), `'"`) {
+		if ends && (k.traits&needsNoArgument != 0 || k.disguised) ||
+			separator == "$(" && isLetter(byteAt(k.name, 0)) && shellSpaceLen(k.rest) > 0 &&
+				oneOf(byteAt(rest, 0), `'"`) {
 			return h
 		}
 	}
@@ -185,13 +199,21 @@ func (c *Checker) checkChainedCommand(k shellCall, from int, separator string) H
 		if k.name == "sleep" {
 			h.Delay = parseSeconds(rest[:skipWhile(rest, 0, isDigit)])
 		}
-	case k.traits&distinctiveName != 0 && (ends || separator != "|" && oneOf(rest[0], ";|&>")), k.disguised && k.traits&needsNoArgument != 0 && ends:
-	case k.traits&needsNoArgument != 0 && (ends || separator != "|" && separator != "\n" && len(rest) > 1 && oneOf(rest[0], ";|&") && parseShellCall(strings.TrimLeft(rest, ";|&")).traits != 0):
+	case k.traits&distinctiveName != 0 && (ends || separator != "|" && oneOf(rest[0], ";|&>")),
+		k.disguised && k.traits&needsNoArgument != 0 && ends:
+	case k.traits&needsNoArgument != 0 &&
+		(ends ||
+			separator != "|" && separator != "\n" && len(rest) > 1 && oneOf(rest[0], ";|&") &&
+				parseShellCall(strings.TrimLeft(rest, ";|&")).traits != 0):
 		// Field lists such as name|id look the same.
 		last := prefix[strings.LastIndexAny(prefix, ";|&,=")+1:]
-		listed := allOf(last, func(c byte) bool { return isLetter(c) || c == '_' }) && len(separator) == 1 && byteAt(c.lower, from+1) != ' ' && k.name != "ls"
-		h.Doubtful = listed || strings.Count(prefix, separator) > 1 || separator == "&" && strings.Contains(prefix, "=") || c.Place == Header && k.name == "id" && strings.Contains(prefix, " ")
-	case k.traits&takesAnyWord != 0 && len(rest) < len(k.rest) && len(prefix) < 40 && !strings.Contains(strings.TrimSpace(prefix), " ") && separator != "\n" && isEchoMarker(rest):
+		listed := allOf(last, func(c byte) bool { return isLetter(c) || c == '_' }) && len(separator) == 1 &&
+			byteAt(c.lower, from+1) != ' ' && k.name != "ls"
+		h.Doubtful = listed || strings.Count(prefix, separator) > 1 ||
+			separator == "&" && strings.Contains(prefix, "=") ||
+			c.Place == Header && k.name == "id" && strings.Contains(prefix, " ")
+	case k.traits&takesAnyWord != 0 && len(rest) < len(k.rest) && len(prefix) < 40 &&
+		!strings.Contains(strings.TrimSpace(prefix), " ") && separator != "\n" && isEchoMarker(rest):
 	default:
 		return Hit{}
 	}
@@ -240,10 +262,12 @@ scan:
 	for ; i < len(s); i++ {
 		switch b := s[i]; {
 		case oneOf(b, `'"\^`):
-			k.disguised = k.disguised || n > 0 && isLetter(byteAt(s, skipWhile(s, i, func(c byte) bool { return oneOf(c, `'"\^`) })))
+			k.disguised = k.disguised ||
+				n > 0 && isLetter(byteAt(s, skipWhile(s, i, func(c byte) bool { return oneOf(c, `'"\^`) })))
 		case b == '$' && isPositionalParameter(s, i):
 			i, k.disguised = i+1, true
-		case b == '$' && shellSpaceLen(s[i:]) == 0 && oneOf(byteAt(s, i+1), "{(") && strings.ContainsAny(window(s, i, 8), "})"):
+		case b == '$' && shellSpaceLen(s[i:]) == 0 && oneOf(byteAt(s, i+1), "{(") &&
+			strings.ContainsAny(window(s, i, 8), "})"):
 			i, k.disguised = i+strings.IndexAny(s[i:], "})"), true
 		case isBlank(b) || oneOf(b, "$<>;|&)`#") || b == ',' && braces:
 			break scan
@@ -258,7 +282,9 @@ scan:
 	base := name[:n]
 	if path := unsafeString(base); n > 0 && name[0] == '/' {
 		cut := strings.LastIndexByte(path, '/')
-		if cut > 1 && strings.ContainsAny(path[:cut], "?*") && allOf(path, func(c byte) bool { return isLetter(c) || oneOf(c, "/?*") }) && byteAt(k.rest, shellSpaceLen(k.rest)) == '/' {
+		if cut > 1 && strings.ContainsAny(path[:cut], "?*") &&
+			allOf(path, func(c byte) bool { return isLetter(c) || oneOf(c, "/?*") }) &&
+			byteAt(k.rest, shellSpaceLen(k.rest)) == '/' {
 			k.traits = needsOptionOrPath
 		} else if !strings.HasSuffix(path[:cut], "bin") {
 			return shellCall{}
@@ -274,7 +300,8 @@ scan:
 	return k
 }
 
-// isPositionalParameter reports whether the dollar sign at i begins $1, $@ or $*, which expand to nothing inside a name.
+// isPositionalParameter reports whether the dollar sign at i begins $1, $@ or $*, which expand to nothing inside a
+// name.
 func isPositionalParameter(s string, i int) bool {
 	next := byteAt(s, i+1)
 	return shellSpaceLen(s[i:]) == 0 && (oneOf(next, "@*") || isDigit(next))
@@ -297,7 +324,8 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	if n == 0 || a == "" {
 		return false
 	}
-	if strings.Contains(s.rest[:n], "$") || s.disguised && s.name[0] == '/' && isLetter(a[0]) && programs[a[:skipWhile(a, 0, isLetter)]] != 0 {
+	if strings.Contains(s.rest[:n], "$") ||
+		s.disguised && s.name[0] == '/' && isLetter(a[0]) && programs[a[:skipWhile(a, 0, isLetter)]] != 0 {
 		s.disguised = true
 		return true
 	}
@@ -313,23 +341,31 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	dotted := dot >= 0 && len(word)-dot > 2 && len(word)-dot < 9 && allOf(word[dot+1:], isLetter)
 	switch {
 	case byteAt(a, 0) == '-':
-		return isLetter(byteAt(a, 1)) || isDigit(byteAt(a, 1)) && s.traits&takesFile != 0 || byteAt(a, 1) == '-' && isLetter(byteAt(a, 2))
+		return isLetter(byteAt(a, 1)) || isDigit(byteAt(a, 1)) && s.traits&takesFile != 0 ||
+			byteAt(a, 1) == '-' && isLetter(byteAt(a, 2))
 	case byteAt(a, 0) == '/':
 		return end > 1 || after == ""
-	case hasAnyPrefix(a, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%", "%systemroot%", "http://", "https://", "ftp://"):
+	case hasAnyPrefix(a, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%", "%systemroot%",
+		"http://", "https://", "ftp://"):
 		return s.traits != takesAnyWord || a[0] != 'h'
-	case programs[word]&distinctiveName != 0 && last, programs[word] != 0 && (s.name == "busybox" || s.name == "sudo" || s.name == "nohup"), s.name == "iex" && byteAt(a, 0) == '(':
+	case programs[word]&distinctiveName != 0 && last,
+		programs[word] != 0 && (s.name == "busybox" || s.name == "sudo" || s.name == "nohup"),
+		s.name == "iex" && byteAt(a, 0) == '(':
 		return true
 	case s.traits&takesHost != 0:
-		return dotted && last || strings.Count(word, ".") == 3 && isDigit(word[0]) || word == "localhost" || strings.Contains(word, "$(") || dot > 0 && byteAt(a, end) == '`'
+		return dotted && last || strings.Count(word, ".") == 3 && isDigit(word[0]) || word == "localhost" ||
+			strings.Contains(word, "$(") || dot > 0 && byteAt(a, end) == '`'
 	case s.traits&takesNumber != 0 && allOf(word, isDigit):
 		return last
 	case s.traits&takesAnyWord != 0:
-		return containsAny(window(a, 0, 200), ">/", "> /") || containsAny(window(a, 0, 200), ">", "|base64", "| base64", "|sh", "|md5sum", "$((") && (quoted || last) || a != "" && a[0] == '$' && isLetter(byteAt(a, 1))
+		return containsAny(window(a, 0, 200), ">/", "> /") ||
+			containsAny(window(a, 0, 200), ">", "|base64", "| base64", "|sh", "|md5sum", "$((") && (quoted || last) ||
+			a != "" && a[0] == '$' && isLetter(byteAt(a, 1))
 	case strings.HasPrefix(s.name, "net"):
 		return last && (word == "user" || word == "localgroup" || word == "view") || strings.Contains(after, "/add")
 	case s.name == "ps" || s.name == "ip" || s.name == "reg" || s.name == "wmic":
-		return word == "aux" || word == "addr" && last || word == "query" && strings.HasPrefix(after, "hk") || s.name == "wmic"
+		return word == "aux" || word == "addr" && last || word == "query" && strings.HasPrefix(after, "hk") ||
+			s.name == "wmic"
 	case strings.HasPrefix(s.name, "powershell"):
 		return word == "iex" || strings.Contains(word, "-") || strings.Contains(word, "(")
 	}

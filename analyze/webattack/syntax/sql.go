@@ -70,7 +70,9 @@ func (c *Checker) checkUnquotedSQL() Hit {
 	switch word {
 	case "select", "exec", "execute", "waitfor", "copy", "declare":
 		// Reporting tools send whole queries, so only those about the server itself or its passwords count.
-		if c.lower != "select version()" && p.parseStatement() && p.parseTail() && (p.features&(featureProbe|featureCatalog|featureServerInfo) != 0 || containsAny(c.lower, "password", "passwd") && len(c.lower) < 120) {
+		if c.lower != "select version()" && p.parseStatement() && p.parseTail() &&
+			(p.features&(featureProbe|featureCatalog|featureServerInfo) != 0 ||
+				containsAny(c.lower, "password", "passwd") && len(c.lower) < 120) {
 			return Hit{Form: formStatement, Delay: p.delay, Doubtful: isNameIn(c.Name, freeTextParams)}
 		}
 		return Hit{}
@@ -88,8 +90,8 @@ func (c *Checker) checkUnquotedSQL() Hit {
 	return c.classifyBare(&p, first, word, lone)
 }
 
-// classifyBare names the injection in an unquoted value that has parsed as SQL. first and word are the kind and the text
-// of its first token, and lone means that it is a single operand.
+// classifyBare names the injection in an unquoted value that has parsed as SQL. first and word are the kind and the
+// text of its first token, and lone means that it is a single operand.
 func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool) Hit {
 	s := p.features
 	number := first == tokenNumber || word == "-" || p.features&featureClosesParen != 0
@@ -99,10 +101,15 @@ func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool)
 		h.Doubtful = isNameIn(c.Name, freeTextParams) && first == tokenWord && (lone || word == "union")
 	case s&featureSubquery != 0 && (number || first == '(' || s&featureCall != 0 && s&featureCompare != 0):
 		h.Form = formSubquery
-	case s&featureServerInfo != 0 && (number && !lone || s&(featureCall|featureLogic) != 0 && s&featureCompare != 0 || s&featureCall != 0 && strings.Contains(c.lower, "@@")):
+	case s&featureServerInfo != 0 &&
+		(number && !lone || s&(featureCall|featureLogic) != 0 && s&featureCompare != 0 ||
+			s&featureCall != 0 && strings.Contains(c.lower, "@@")):
 		h.Form = formCondition
 	case strings.HasPrefix(c.lower, "1=1 and"): // clients of map servers begin filters this way
-	case number && s&featureLogic != 0 && (s&(featureCompare|featureCall) != 0 || p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:]) || containsAny(c.lower, " true", " false")):
+	case number && s&featureLogic != 0 &&
+		(s&(featureCompare|featureCall) != 0 ||
+			p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:]) ||
+			containsAny(c.lower, " true", " false")):
 		h.Form = formCondition
 	case number && s&featureOrder != 0:
 		h.Form = formOrder
@@ -138,7 +145,8 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	case s&featureSubquery != 0:
 		h.Form = formSubquery
 	case c.lower[quote] == '`':
-	case s&(featureLogic|featureSymbolicLogic) != 0 && (s&(featureCompare|featureCall|featureServerInfo) != 0 || cut || p.constant && len(rest) <= 9):
+	case s&(featureLogic|featureSymbolicLogic) != 0 &&
+		(s&(featureCompare|featureCall|featureServerInfo) != 0 || cut || p.constant && len(rest) <= 9):
 		h.Form = formCondition
 	case s&featureServerInfo != 0 || s&featureCall != 0 && (p.unclosed || cut) && s&featureExtendsList == 0:
 		h.Form = formCondition
@@ -146,7 +154,8 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 		h.Form = formOrder
 	case s&featureCompare != 0 && p.constant && (cut || p.unclosed && len(rest) <= 4) && !containsAny(lead, " ", "="):
 		h.Form = formCondition
-	case cut && (!containsAny(lead, " ", "=", "(", ":", "{", "[") || s&featureClosesParen != 0 && s&featureExtendsList != 0):
+	case cut &&
+		(!containsAny(lead, " ", "=", "(", ":", "{", "[") || s&featureClosesParen != 0 && s&featureExtendsList != 0):
 		// Real passwords can look like this, and an attacker truncates the statement before the password field.
 		h.Form, h.Doubtful = formCutOff, containsAny(c.Name, "pass", "Pass", "pwd", "Pwd")
 	case allOf(lead, isDigit) && strings.Trim(rest, `'")\`) == "":
@@ -169,7 +178,8 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 	form := conclusiveForm(p.features)
 	if form.EN == "" {
 		end := strings.TrimRight(c.lower, " -")
-		if cut := strings.HasPrefix(c.lower[len(end):], "--") || strings.HasSuffix(end, "#"); cut && p.features&featureLogic != 0 && c.Marks&Quote != 0 && oneOf(c.lower[from], `'"`) {
+		if cut := strings.HasPrefix(c.lower[len(end):], "--") || strings.HasSuffix(end, "#"); cut &&
+			p.features&featureLogic != 0 && c.Marks&Quote != 0 && oneOf(c.lower[from], `'"`) {
 			return Hit{Form: formCondition, At: from}
 		}
 		return Hit{}
@@ -177,7 +187,12 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 	if is, _ := libinjection.IsSQLi(c.Text); !is && p.features&(featureUnion|featureProbe) == 0 {
 		return Hit{}
 	}
-	return Hit{Form: form, At: from, Delay: p.delay, Doubtful: from == 0 && isNameIn(c.Name, freeTextParams) && isLetter(c.lower[0])}
+	return Hit{
+		Form:     form,
+		At:       from,
+		Delay:    p.delay,
+		Doubtful: from == 0 && isNameIn(c.Name, freeTextParams) && isLetter(c.lower[0]),
+	}
 }
 
 // checkSQLFingerprint uses libinjection, which knows more dialect quirks. It mistakes much ordinary text for SQL, so

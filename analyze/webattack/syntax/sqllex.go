@@ -40,7 +40,8 @@ func (l *sqlLexer) skipSpace() {
 			l.pos += 2
 		case c == '/' && byteAt(rest, 1) == '*':
 			l.skipComment(2, "*/")
-		case isDigit(c) && strings.HasPrefix(rest[1:], ".e") && oneOf(byteAt(rest, 3), "(),."): // MySQL ignores this malformed number
+		case isDigit(c) && strings.HasPrefix(rest[1:], ".e") && oneOf(byteAt(rest, 3), "(),."):
+			// MySQL ignores this malformed number
 			l.pos += 3
 		case c == '#', c == '-' && byteAt(rest, 1) == '-':
 			l.skipComment(1, "\n")
@@ -95,12 +96,16 @@ func (l *sqlLexer) next() {
 			l.kind, end = tokenQuotedName, end+n+1
 		}
 	case c == '@':
-		l.kind, end = tokenVariable, skipWhile(s, end, func(c byte) bool { return isWordByte(c) || c == '@' || c == '.' })
+		l.kind, end = tokenVariable, skipWhile(s, end, func(c byte) bool {
+			return isWordByte(c) || c == '@' || c == '.'
+		})
 	case oneOf(c, "(),;.{}"):
 		l.kind = c
 	case oneOf(c, "=<>!|&+-*/%^~:"):
 		l.kind = tokenOperator
-		for _, long := range [...]string{"<=>", "->>", "<=", ">=", "<>", "!=", "==", "||", "&&", "::", ":=", "<<", ">>", "->"} {
+		for _, long := range [...]string{
+			"<=>", "->>", "<=", ">=", "<>", "!=", "==", "||", "&&", "::", ":=", "<<", ">>", "->",
+		} {
 			if strings.HasPrefix(s[i:], long) {
 				end = i + len(long)
 				break

@@ -77,12 +77,14 @@ func (p *sqlParser) parseOperators() bool {
 		case "&&", "||":
 			p.features = p.features | featureSymbolicLogic
 			p.inCondition = true
-		case "=", "==", "<", ">", "<=", ">=", "<>", "!=", "<=>", "like", "rlike", "regexp", "ilike", "glob", "in", "between", "is", "~":
+		case "=", "==", "<", ">", "<=", ">=", "<>", "!=", "<=>", "like", "rlike", "regexp", "ilike", "glob", "in",
+			"between", "is", "~":
 			compare = true
 		case "not", "sounds":
 			p.next()
 			continue
-		case "+", "-", "*", "/", "%", "|", "&", "^", "<<", ">>", "div", "mod", "collate", "escape", "::", ":=", "->", "->>":
+		case "+", "-", "*", "/", "%", "|", "&", "^", "<<", ">>", "div", "mod", "collate", "escape", "::", ":=", "->",
+			"->>":
 			p.next()
 			if !p.parseOperand() {
 				return false
@@ -191,7 +193,8 @@ func (p *sqlParser) parseName() bool {
 		p.next()
 	}
 	qualified := last != first
-	if sqlCatalogs[first] && (qualified || first != "mysql" && first != "master" && first != "dual") || qualified && first == "sys" {
+	if sqlCatalogs[first] && (qualified || first != "mysql" && first != "master" && first != "dual") ||
+		qualified && first == "sys" {
 		p.features |= featureCatalog
 	}
 	if p.kind != '(' {
@@ -278,7 +281,8 @@ func (p *sqlParser) parseAliasedList() bool {
 }
 
 func isJoinModifier(word string) bool {
-	return word == "left" || word == "right" || word == "inner" || word == "outer" || word == "cross" || word == "natural"
+	return word == "left" || word == "right" || word == "inner" || word == "outer" || word == "cross" ||
+		word == "natural"
 }
 
 func (p *sqlParser) parseSelect() bool {
@@ -406,15 +410,18 @@ func (p *sqlParser) parseStatement() bool {
 		if containsAny(window(p.s, p.pos-len(object), 48), "xp_", "sp_", "dbms_", "utl_") {
 			p.features |= featureProbe
 		}
-		ok = p.features&featureProbe != 0 || verb != "begin" && (p.kind == '(' && len(p.s) > p.pos && oneOf(p.s[p.pos], "@'") || p.kind == tokenVariable)
+		ok = p.features&featureProbe != 0 ||
+			verb != "begin" && (p.kind == '(' && len(p.s) > p.pos && oneOf(p.s[p.pos], "@'") || p.kind == tokenVariable)
 	case "copy":
-		if ok = p.parseOperand() && p.accept("to", "from") && (p.kind == tokenString || p.text == "program"); p.text == "program" {
+		if ok = p.parseOperand() && p.accept("to", "from") &&
+			(p.kind == tokenString || p.text == "program"); p.text == "program" {
 			p.features |= featureProbe
 		}
 	case "shutdown":
 		ok = p.trailingComment > 0 || object == "with"
 	case "show":
-		ok = p.accept("tables", "databases", "columns", "grants", "variables") && (p.kind != tokenWord || p.text == "from")
+		ok = p.accept("tables", "databases", "columns", "grants", "variables") &&
+			(p.kind != tokenWord || p.text == "from")
 	case "grant":
 		ok = object == "all" || object == "dba"
 	case "load":

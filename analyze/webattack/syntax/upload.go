@@ -43,9 +43,12 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 		h.Form = formHiddenType
 	case script || ambiguous && tag >= 0:
 		h.Form = formScriptFile
-	case image && tag >= 0 && (strings.HasPrefix(c.lower[tag:], "<?php") || strings.HasPrefix(c.lower[tag:], "<%@ page")):
+	case image && tag >= 0 &&
+		(strings.HasPrefix(c.lower[tag:], "<?php") || strings.HasPrefix(c.lower[tag:], "<%@ page")):
 		h.Form = formHiddenScript
-	case config && containsAny(c.lower, "x-httpd-php", "sethandler", "addhandler", "auto_prepend_file", "auto_append_file", "scriptprocessor"):
+	case config &&
+		containsAny(c.lower, "x-httpd-php", "sethandler", "addhandler", "auto_prepend_file", "auto_append_file",
+			"scriptprocessor"):
 		h.Form = formServerConfig
 	}
 	return h, h.found()
@@ -60,7 +63,8 @@ func hiddenScriptExtension(base string) (hidden, double bool) {
 		}
 		end := skipWhile(base, i+1, isWordByte)
 		if rest := base[end:]; rest != "" && scriptTypes[base[i+1:end]] {
-			hidden = hidden || strings.Trim(rest, ". \t\r\n") == "" || hasAnyPrefix(rest, ";", "\x00", "%00", "::$", "%20", "%0a", ":")
+			hidden = hidden || strings.Trim(rest, ". \t\r\n") == "" ||
+				hasAnyPrefix(rest, ";", "\x00", "%00", "::$", "%20", "%0a", ":")
 			double = true
 		}
 	}

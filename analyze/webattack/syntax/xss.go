@@ -26,8 +26,13 @@ var (
 
 	// stealingMarkers occur in scripts that steal from a visitor or obfuscate themselves. probingMarkers occur in
 	// scripts with which a tester checks that injected code runs.
-	stealingMarkers = []string{".cookie", "eval(", "atob(", "fromcharcode", "localstorage", "sendbeacon", "unescape(", "constructor"}
-	probingMarkers  = []string{"alert", "prompt", "confirm(", "confirm`", "document.domain", "fetch(", "import(", "location=", "top[", "window[", "self[", `\u00`, "[][", "[]+[]", "${eval"}
+	stealingMarkers = []string{
+		".cookie", "eval(", "atob(", "fromcharcode", "localstorage", "sendbeacon", "unescape(", "constructor",
+	}
+	probingMarkers = []string{
+		"alert", "prompt", "confirm(", "confirm`", "document.domain", "fetch(", "import(",
+		"location=", "top[", "window[", "self[", `\u00`, "[][", "[]+[]", "${eval",
+	}
 )
 
 // scriptThreshold is how clearly hostile a script must be to count as a hit.
@@ -40,7 +45,8 @@ const (
 )
 
 func (t scriptThreshold) isMetBy(script string) bool {
-	return t == anyScript || indexAny(script, stealingMarkers) >= 0 || t == hostileScript && indexAny(script, probingMarkers) >= 0
+	return t == anyScript || indexAny(script, stealingMarkers) >= 0 ||
+		t == hostileScript && indexAny(script, probingMarkers) >= 0
 }
 
 func (c *Checker) checkXSS() Hit {
@@ -56,7 +62,8 @@ func (c *Checker) checkXSS() Hit {
 	if c.Place == Markup {
 		return Hit{}
 	}
-	if script, is := parseScriptURL(c.lower); is && c.Marks&Colon != 0 && (hostileScript.isMetBy(script) || c.Place == Query && containsAny(script, "=", "//")) {
+	if script, is := parseScriptURL(c.lower); is && c.Marks&Colon != 0 &&
+		(hostileScript.isMetBy(script) || c.Place == Query && containsAny(script, "=", "//")) {
 		return Hit{Form: formScriptURL}
 	}
 	if c.Marks&(Paren|Quote) == 0 {
@@ -68,7 +75,8 @@ func (c *Checker) checkXSS() Hit {
 			return Hit{Form: formScriptURL, At: i}
 		}
 	}
-	if hasAnyPrefix(c.lower, "window[", "self[", "top[", "this[", "document.location", "document.write(", "new image", "[].", "[][", "(![]") && hostileScript.isMetBy(c.lower) {
+	if hasAnyPrefix(c.lower, "window[", "self[", "top[", "this[", "document.location", "document.write(", "new image",
+		"[].", "[][", "(![]") && hostileScript.isMetBy(c.lower) {
 		return Hit{Form: formBareScript, Doubtful: isNameIn(c.Name, freeTextParams)}
 	}
 	if h := c.checkTagBreakout(); h.found() {
@@ -87,7 +95,8 @@ func (c *Checker) checkXSSInProse(first Hit) Hit {
 		return h
 	}
 	prefix := strings.TrimSpace(text[:first.At])
-	if text == c.lower && len(text) < 400 && byteAt(text, first.At) == '<' && proseScore(text[first.At:]) == 0 && !strings.Contains(prefix, "<") &&
+	if text == c.lower && len(text) < 400 && byteAt(text, first.At) == '<' && proseScore(text[first.At:]) == 0 &&
+		!strings.Contains(prefix, "<") &&
 		!strings.HasSuffix(prefix, ":") && !strings.HasSuffix(prefix, "：") {
 		first.Doubtful = false
 		return first
@@ -117,7 +126,8 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 			if !isInertScript(s[:i], s[end:next], body) && threshold.isMetBy(body) {
 				form = formScript
 			}
-		case threshold == anyScript && loaderElements[name] && attributes > 0 && (c.Place != Body && name != "svg" && name != "math" || closesEnclosingTag(s[:i])):
+		case threshold == anyScript && loaderElements[name] && attributes > 0 &&
+			(c.Place != Body && name != "svg" && name != "math" || closesEnclosingTag(s[:i])):
 			if is := libinjection.IsXSS(s[i:next]); is || name == "form" {
 				form = formElement
 			}
@@ -206,7 +216,8 @@ func (c *Checker) checkAttribute(name, value string, threshold scriptThreshold) 
 	if containsAny(value, "&#", "&colon;", "&tab;", "&newline;", "&lpar;", "&lt;") {
 		value = strings.ToLower(html.UnescapeString(strings.NewReplacer("&tab;", "", "&newline;", "").Replace(value)))
 	}
-	if threshold == anyScript && c.Place == Body && (!selfFiringEvents[name] || strings.HasPrefix(value, "this.") || strings.Contains(value, "(this")) {
+	if threshold == anyScript && c.Place == Body &&
+		(!selfFiringEvents[name] || strings.HasPrefix(value, "this.") || strings.Contains(value, "(this")) {
 		threshold = hostileScript // editors write onclick="window.print()" and onload="resize(this)"
 	}
 	switch {
@@ -246,9 +257,12 @@ func parseScriptURL(url string) (script string, is bool) {
 				if strings.Contains(script, "msgbox") {
 					return "alert(", true
 				}
-				return script, containsAny(script, "(", "`", "=") && (!strings.HasPrefix(script, "void") || len(script) > 10) && (byteAt(script, 0) != ' ' || proseScore(script) == 0)
+				return script, containsAny(script, "(", "`", "=") &&
+					(!strings.HasPrefix(script, "void") || len(script) > 10) &&
+					(byteAt(script, 0) != ' ' || proseScore(script) == 0)
 			case "data":
-				if hasAnyPrefix(script, "text/html;base64", "text/javascript", "application/javascript", "application/x-javascript") {
+				if hasAnyPrefix(script, "text/html;base64", "text/javascript", "application/javascript",
+					"application/x-javascript") {
 					return "eval(" + window(script, 0, 64), true
 				}
 				return script, hasAnyPrefix(script, "text/html", ",") && containsAny(script, "<", "(")
@@ -284,7 +298,8 @@ func (c *Checker) checkTagBreakout() Hit {
 		}
 		tries++
 		value, _ := attributeValue(c.lower, equals+1)
-		if containsAny(value, "(", "`", "=") && (strings.ContainsAny(s[:i], `"'`) || hostileScript.isMetBy(value)) && libinjection.IsXSS("<a "+s[i:end]+"=x>") {
+		if containsAny(value, "(", "`", "=") && (strings.ContainsAny(s[:i], `"'`) || hostileScript.isMetBy(value)) &&
+			libinjection.IsXSS("<a "+s[i:end]+"=x>") {
 			return Hit{Form: formHandler, At: i, Expect: strings.Clone(window(c.Text, max(0, i-2), 60))}
 		}
 	}
@@ -313,15 +328,23 @@ func (c *Checker) checkScriptBreakout() Hit {
 		case next != '(' && next != '`' || !payloadFuncs[name] || len(s) < end+2:
 			continue
 		case name == "alert" || name == "prompt" || name == "confirm":
-			if !leftString && !isDigit(s[end+1]) && !oneOf(s[end+1], `'"/`) && !strings.HasPrefix(s[end+1:], "document.") {
+			if !leftString && !isDigit(s[end+1]) && !oneOf(s[end+1], `'"/`) &&
+				!strings.HasPrefix(s[end+1:], "document.") {
 				continue
 			}
-		case !leftString && (name != "eval" && name != "fetch" || !containsAny(s[end:], "atob(", ".cookie", "fromcharcode", "location.hash")):
+		case !leftString &&
+			(name != "eval" && name != "fetch" ||
+				!containsAny(s[end:], "atob(", ".cookie", "fromcharcode", "location.hash")):
 			continue
 		case name == "function" || name == "print" || name == "log" && path != "console.log":
 			continue
 		}
-		return Hit{Form: formBreakout, At: max(from-1, 0), Doubtful: from == 0 && i == 0 && isNameIn(c.Name, freeTextParams), Expect: c.expectedBreakoutEcho(leftString, quote)}
+		return Hit{
+			Form:     formBreakout,
+			At:       max(from-1, 0),
+			Doubtful: from == 0 && i == 0 && isNameIn(c.Name, freeTextParams),
+			Expect:   c.expectedBreakoutEcho(leftString, quote),
+		}
 	}
 	return Hit{}
 }

@@ -16,7 +16,8 @@ func (c *Checker) checkXXE() Hit {
 	if strings.HasPrefix(s, "<?xml") && strings.Contains(window(s, 0, 64), "utf-7") && strings.Contains(s, "+a") {
 		return Hit{Form: formUTF7}
 	}
-	if i := strings.Index(s, "<xsl:"); i >= 0 && containsAny(s[i:], "document('/", "document('file:", "unparsed-text('/", "php:function(", "java.lang.runtime") {
+	if i := strings.Index(s, "<xsl:"); i >= 0 &&
+		containsAny(s[i:], "document('/", "document('file:", "unparsed-text('/", "php:function(", "java.lang.runtime") {
 		return Hit{Form: formXSLT, At: i}
 	}
 	for i := 0; i < len(s); i++ {
@@ -28,7 +29,8 @@ func (c *Checker) checkXXE() Hit {
 		if byteAt(s, i+1) != '!' {
 			if name := s[i+1 : skipWhile(s, i+1, isWordByte)]; strings.HasPrefix(s[i+1+len(name):], ":include") {
 				tag, _, _ := strings.Cut(window(s, i, 400), ">")
-				if _, target, has := strings.Cut(tag, "href="); has && containsAny(window(target, 0, 10), ":/", `"/`, "'/", "../") {
+				if _, target, has := strings.Cut(tag,
+					"href="); has && containsAny(window(target, 0, 10), ":/", `"/`, "'/", "../") {
 					return Hit{Form: formInclude, At: i}
 				}
 			}
@@ -39,7 +41,8 @@ func (c *Checker) checkXXE() Hit {
 			continue
 		}
 		from := skipWhile(s, skipWhile(s, i+2, isLetter), func(c byte) bool { return isBlank(c) || c == '%' })
-		from = skipWhile(s, skipWhile(s, from, func(c byte) bool { return !isBlank(c) && c != '>' && c != '[' && c != '<' }), isBlank)
+		from = skipWhile(s,
+			skipWhile(s, from, func(c byte) bool { return !isBlank(c) && c != '>' && c != '[' && c != '<' }), isBlank)
 		rest, _, _ := strings.Cut(window(s, from, 600), ">")
 		switch external := hasAnyPrefix(rest, "system", "public") && strings.ContainsAny(rest, `"'`); {
 		case entity && (external || containsAny(rest, "!entity") && containsAny(rest, "system", "public")):
@@ -66,6 +69,7 @@ func isUnpublishedDTD(identifier string) bool {
 	url := identifier[i+2:]
 	url = strings.TrimPrefix(url[:skipWhile(url, 0, func(c byte) bool { return c != '"' && c != '\'' })], "/")
 	host, path, _ := strings.Cut(url, "/")
-	published := strings.HasSuffix(path, ".dtd") && host != "" && !isDigit(host[0]) && !strings.Contains(host, ":") && (identifier[0] == 'p' || strings.Contains(path, "/"))
+	published := strings.HasSuffix(path, ".dtd") && host != "" && !isDigit(host[0]) && !strings.Contains(host, ":") &&
+		(identifier[0] == 'p' || strings.Contains(path, "/"))
 	return !published && !strings.HasSuffix(host, "w3.org")
 }

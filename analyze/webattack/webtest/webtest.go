@@ -80,7 +80,8 @@ func Request(place, value string) string {
 		contentType = "application/x-www-form-urlencoded"
 		body = "page=1&" + name + "=" + url.QueryEscape(value)
 	case "json":
-		b, _ := json.Marshal(map[string]any{"page": 1, "data": map[string]string{name: value}}) // marshalling strings cannot fail
+		// marshalling strings cannot fail
+		b, _ := json.Marshal(map[string]any{"page": 1, "data": map[string]string{name: value}})
 		contentType, body = "application/json", string(b)
 	case "xml":
 		var b bytes.Buffer
@@ -89,10 +90,12 @@ func Request(place, value string) string {
 		body = `<?xml version="1.0"?><request><item>` + b.String() + "</item></request>"
 	case "field":
 		contentType = multipart
-		body = boundary + "\r\nContent-Disposition: form-data; name=\"" + name + "\"\r\n\r\n" + value + "\r\n" + boundary + "--\r\n"
+		body = boundary + "\r\nContent-Disposition: form-data; name=\"" + name + "\"\r\n\r\n" + value +
+			"\r\n" + boundary + "--\r\n"
 	case "file":
 		contentType = multipart
-		body = boundary + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"" + name + "\"\r\nContent-Type: application/octet-stream\r\n\r\n" + value + "\r\n" + boundary + "--\r\n"
+		body = boundary + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"" + name +
+			"\"\r\nContent-Type: application/octet-stream\r\n\r\n" + value + "\r\n" + boundary + "--\r\n"
 	case "put":
 		method = "PUT"
 		target = name
@@ -113,12 +116,14 @@ func Request(place, value string) string {
 	if contentType != "" {
 		extra = fmt.Sprintf("Content-Type: %s\r\nContent-Length: %d\r\n", contentType, len(body))
 	}
-	return method + " " + target + " HTTP/1.1\r\nHost: portal.example\r\n" + agent + "Accept: */*\r\n" + extra + "\r\n" + body
+	return method + " " + target + " HTTP/1.1\r\nHost: portal.example\r\n" + agent + "Accept: */*\r\n" + extra +
+		"\r\n" + body
 }
 
 // Response builds an HTTP response with page as its HTML body.
 func Response(status int, page string) string {
-	return fmt.Sprintf("HTTP/1.1 %d X\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s", status, len(page), page)
+	return fmt.Sprintf("HTTP/1.1 %d X\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s", status, len(page),
+		page)
 }
 
 // Send adds data to a conversation in the given direction, split into TCP segments.
@@ -140,7 +145,10 @@ func Exchange(d engine.Detector, request, response string) ([]*alert.Alert, erro
 
 // Run runs d on a packet source and returns the alerts.
 func Run(d engine.Detector, src source.Source) (alerts []*alert.Alert, err error) {
-	w := engine.New(&engine.Ruleset{Detectors: []engine.Detector{d}}).NewWorker(func(a *alert.Alert) { alerts = append(alerts, a) })
-	err = pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true}, []pipeline.Inspector{w}, nil).Run(context.Background(), src)
+	w := engine.New(&engine.Ruleset{Detectors: []engine.Detector{d}}).NewWorker(func(a *alert.Alert) {
+		alerts = append(alerts, a)
+	})
+	err = pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true}, []pipeline.Inspector{w},
+		nil).Run(context.Background(), src)
 	return alerts, err
 }

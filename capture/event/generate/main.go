@@ -71,16 +71,29 @@ func readDictionary(path string) ([]field, error) {
 
 // typeNames maps the dictionary's types to constants of package event. Read-only.
 var typeNames = map[string]string{
-	"text": "TypeText", "int": "TypeInt", "uint": "TypeUint", "float": "TypeFloat", "bool": "TypeBool", "time": "TypeTime", "ip": "TypeIP", "mac": "TypeMAC",
+	"text":  "TypeText",
+	"int":   "TypeInt",
+	"uint":  "TypeUint",
+	"float": "TypeFloat",
+	"bool":  "TypeBool",
+	"time":  "TypeTime",
+	"ip":    "TypeIP",
+	"mac":   "TypeMAC",
 }
 
 // secretNames maps the dictionary's secret categories to constants of package event. Read-only.
-var secretNames = map[string]string{"credential": "SecretCredential", "person": "SecretPerson", "account": "SecretAccount", "excerpt": "SecretExcerpt"}
+var secretNames = map[string]string{
+	"credential": "SecretCredential",
+	"person":     "SecretPerson",
+	"account":    "SecretAccount",
+	"excerpt":    "SecretExcerpt",
+}
 
 // generateCode returns Go source with one constant per field, and the lookup tables.
 func generateCode(list []field) ([]byte, error) {
 	var code, names, kinds, secrets, aliases strings.Builder
-	code.WriteString("// Code generated from dictionary.yaml by generate; DO NOT EDIT.\n\npackage event\n\n// Names of fields; docs/fields.md says what they mean.\nconst (\n\t_ Name = iota\n")
+	code.WriteString("// Code generated from dictionary.yaml by generate; DO NOT EDIT.\n\npackage event\n\n// Names of " +
+		"fields; docs/fields.md says what they mean.\nconst (\n\t_ Name = iota\n")
 	seen := map[string]string{}
 	for _, f := range list {
 		c := constantName(f.name)
@@ -102,14 +115,22 @@ func generateCode(list []field) ([]byte, error) {
 			fmt.Fprintf(&aliases, "\t%q: %s,\n", f.Alias, c)
 		}
 	}
-	fmt.Fprintf(&code, ")\n\n// names are the texts by number. Never written.\nvar names = [...]string{\n%s}\n\n// kinds are the types of values by number, where they are not one text. Never written.\nvar kinds = [len(names)]kind{\n%s}\n\n// secrets are what fields tell of people, by number. Never written.\nvar secrets = [len(names)]Secret{\n%s}\n\n// aliases are the numbers by what Windows and Sigma rules call a field. Never written.\nvar aliases = map[string]Name{\n%s}\n", &names, &kinds, &secrets, &aliases)
+	fmt.Fprintf(&code,
+		")\n\n// names are the texts by number. Never written.\nvar names = [...]string{\n%s}\n\n// kinds "+
+			"are the types of values by number, where they are not one text. Never written.\nvar kinds = "+
+			"[len(names)]kind{\n%s}\n\n// secrets are what fields tell of people, by number. Never written.\n"+
+			"var secrets = [len(names)]Secret{\n%s}\n\n// aliases are the numbers by what Windows and Sigma "+
+			"rules call a field. Never written.\nvar aliases = map[string]Name{\n%s}\n",
+		&names, &kinds, &secrets, &aliases)
 	return format.Source([]byte(code.String()))
 }
 
 // constantName returns the Go name of a field: source.ip is SourceIP, and fengsui.db.user is DBUser.
 func constantName(name string) string {
 	var b strings.Builder
-	for _, word := range strings.FieldsFunc(strings.TrimPrefix(name, "fengsui."), func(r rune) bool { return r == '.' || r == '_' }) {
+	for _, word := range strings.FieldsFunc(strings.TrimPrefix(name, "fengsui."), func(r rune) bool {
+		return r == '.' || r == '_'
+	}) {
 		if known, ok := initialisms[word]; ok {
 			b.WriteString(known)
 		} else {
@@ -135,10 +156,14 @@ func generateDocs(list []field) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `# Fields
 
-Every event, whether a flow, a transaction, a line of a log or an alert, has these names: those of the Elastic Common Schema 8.17 where it has the field, and names under `+"`fengsui.`"+` for the rest. Bytes and nanoseconds are the units.
-This page is made from [dictionary.yaml](../capture/event/dictionary.yaml) by `+"`make generate`"+`. An event can have other names as well: those of its sender.
+Every event, whether a flow, a transaction, a line of a log or an alert, has these names: those of the Elastic Common Schema 8.17 where it has the field, and names under `+
+		"`fengsui.`"+` for the rest. Bytes and nanoseconds are the units.
+This page is made from [dictionary.yaml](../capture/event/dictionary.yaml) by `+
+		"`make generate`"+`. An event can have other names as well: those of its sender.
 
-Each event also has `+"`@timestamp`"+` (when it happened), `+"`event.dataset`"+` (what it is: flow, http, dns, …), `+"`event.sequence`"+` (its number on the node that took it), `+"`event.severity`"+` (0 none, 1 低危, 2 中危, 3 高危, 4 危急) and, when it was not seen live, `+"`event.ingested`"+`.
+Each event also has `+"`@timestamp`"+` (when it happened), `+"`event.dataset`"+` (what it is: flow, http, dns, …), `+
+		"`event.sequence`"+` (its number on the node that took it), `+
+		"`event.severity`"+` (0 none, 1 低危, 2 中危, 3 高危, 4 危急) and, when it was not seen live, `+"`event.ingested`"+`.
 
 | name | type | what |
 |---|---|---|

@@ -34,7 +34,9 @@ func New() *Config { return &Config{} }
 
 // Settings implements logs.Input.
 func (c *Config) Settings() []logs.Setting {
-	return []logs.Setting{{Name: "tokens_file", Doc: "who may send: a token and the name of its host a line", To: &c.Tokens, File: true}}
+	return []logs.Setting{
+		{Name: "tokens_file", Doc: "who may send: a token and the name of its host a line", To: &c.Tokens, File: true},
+	}
 }
 
 // Check implements logs.Input.

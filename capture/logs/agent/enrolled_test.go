@@ -26,7 +26,8 @@ func TestEventsBearTheNameOfWhoBroughtThem(t *testing.T) {
 		t.Fatal(err)
 	}
 	in.Committed(1)
-	if line := in.Lines(1)[0]; strings.Contains(line, "victim") || !strings.Contains(line, `"liar"`) || !strings.Contains(line, "process_creation") || len(in.Faults()) != 1 {
+	if line := in.Lines(1)[0]; strings.Contains(line, "victim") || !strings.Contains(line, `"liar"`) ||
+		!strings.Contains(line, "process_creation") || len(in.Faults()) != 1 {
 		t.Errorf("%s, %q", line, in.Faults())
 	}
 }

@@ -25,24 +25,34 @@ func New() *Config { return &Config{Start: "beginning", program: "journalctl"} }
 // Settings implements logs.Input.
 func (c *Config) Settings() []logs.Setting {
 	return []logs.Setting{
-		{Name: "directory", Doc: "of the journal; left out: this machine's", To: &c.Directory, Check: func(s string) string {
-			if !filepath.IsAbs(s) {
-				return "is no whole path; begin with /"
-			}
-			return ""
-		}},
+		{
+			Name: "directory",
+			Doc:  "of the journal; left out: this machine's",
+			To:   &c.Directory,
+			Check: func(s string) string {
+				if !filepath.IsAbs(s) {
+					return "is no whole path; begin with /"
+				}
+				return ""
+			},
+		},
 		{Name: "units", Doc: "services to read; left out: all", To: &c.Units, Check: func(s string) string {
 			if s == "" || s[0] == '-' {
 				return "is no service; write such as sshd.service"
 			}
 			return ""
 		}},
-		{Name: "start", Doc: "beginning or end: where reading begins when the input is new", To: &c.Start, Check: func(s string) string {
-			if s != "beginning" && s != "end" {
-				return "is not one of beginning, end"
-			}
-			return ""
-		}},
+		{
+			Name: "start",
+			Doc:  "beginning or end: where reading begins when the input is new",
+			To:   &c.Start,
+			Check: func(s string) string {
+				if s != "beginning" && s != "end" {
+					return "is not one of beginning, end"
+				}
+				return ""
+			},
+		},
 	}
 }
 

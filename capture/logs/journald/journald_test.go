@@ -18,7 +18,8 @@ const first = `{"__CURSOR":"s=1;i=1","__REALTIME_TIMESTAMP":"1796633953123456","
 
 func TestEntriesAndCursor(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "journalctl") // says what it was asked, then what a journal says
-	script := "#!/bin/sh\nprintf '%s\\n' '" + first + "'\nprintf '{\"__CURSOR\":\"s=1;i=2\",\"MESSAGE\":[195,255,10],\"ASKED\":\"%s\"}\\n' \"$*\"\nexec sleep 60\n"
+	script := "#!/bin/sh\nprintf '%s\\n' '" + first +
+		"'\nprintf '{\"__CURSOR\":\"s=1;i=2\",\"MESSAGE\":[195,255,10],\"ASKED\":\"%s\"}\\n' \"$*\"\nexec sleep 60\n"
 	if err := os.WriteFile(program, []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -28,7 +29,9 @@ func TestEntriesAndCursor(t *testing.T) {
 	in.Start(c)
 	in.Committed(2)
 	got := in.Lines(2)
-	for _, want := range []string{`"event.original":"Accepted"`, `"process.pid":77`, `"log.syslog.priority":86`, `"log.syslog.appname":"sshd"`, `"journald.x_own":"y"`, "08:59:13.123456"} {
+	for _, want := range []string{
+		`"event.original":"Accepted"`, `"process.pid":77`, `"log.syslog.priority":86`, `"log.syslog.appname":"sshd"`, `"journald.x_own":"y"`, "08:59:13.123456",
+	} {
 		if !strings.Contains(got[0], want) {
 			t.Errorf("no %s in %s", want, got[0])
 		}

@@ -52,12 +52,27 @@ func (c *Config) Settings() []logs.Setting {
 	return []logs.Setting{
 		{Name: "brokers", Doc: "some of the cluster's servers, host:port", To: &c.Brokers, Check: logs.CheckReach},
 		{Name: "topics", Doc: "what to read", To: &c.Topics, Check: notEmpty},
-		{Name: "group", Doc: "consumer group; the nodes of a site share topics if they have one", To: &c.Group, Check: notEmpty},
-		{Name: "start", Doc: "beginning or end: where a new group begins", To: &c.Start, Check: oneOf("beginning", "end")},
+		{
+			Name:  "group",
+			Doc:   "consumer group; the nodes of a site share topics if they have one",
+			To:    &c.Group,
+			Check: notEmpty,
+		},
+		{
+			Name:  "start",
+			Doc:   "beginning or end: where a new group begins",
+			To:    &c.Start,
+			Check: oneOf("beginning", "end"),
+		},
 		{Name: "tls", Doc: "the cluster speaks TLS", To: &c.TLS},
 		{Name: "user", Doc: "to log in as; left out: no login", To: &c.User, Check: notEmpty},
 		{Name: "password_file", Doc: "of that user", To: &c.Password, File: true},
-		{Name: "login", Doc: "plain, scram-sha-256 or scram-sha-512", To: &c.Login, Check: oneOf("plain", "scram-sha-256", "scram-sha-512")},
+		{
+			Name:  "login",
+			Doc:   "plain, scram-sha-256 or scram-sha-512",
+			To:    &c.Login,
+			Check: oneOf("plain", "scram-sha-256", "scram-sha-512"),
+		},
 	}
 }
 
@@ -82,7 +97,8 @@ func (c *Config) options() ([]kgo.Opt, error) {
 	}
 	out := []kgo.Opt{
 		kgo.SeedBrokers(c.Brokers...), kgo.ConsumeTopics(c.Topics...), kgo.ConsumerGroup(c.Group),
-		kgo.ConsumeStartOffset(start), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), // if the offset has expired, read all remaining records
+		// if the offset has expired, read all remaining records
+		kgo.ConsumeStartOffset(start), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(), kgo.FetchMaxBytes(fetchBytes), kgo.ClientID("fengsui"),
 	}
 	if c.TLS {

@@ -86,7 +86,9 @@ func TestAnExpiredPositionGoesOnWithTheOldestRecord(t *testing.T) {
 	}
 	commit, expire := kmsg.NewPtrOffsetCommitRequest(), kmsg.NewPtrDeleteRecordsRequest()
 	commit.Group = "fengsui"
-	commit.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "audit", TopicID: topics.Topics[0].TopicID, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 1, LeaderEpoch: -1}}}}
+	commit.Topics = []kmsg.OffsetCommitRequestTopic{
+		{Topic: "audit", TopicID: topics.Topics[0].TopicID, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 1, LeaderEpoch: -1}}},
+	}
 	expire.Topics = []kmsg.DeleteRecordsRequestTopic{{Topic: "audit", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: 2}}}}
 	for _, request := range []kmsg.Request{commit, expire} {
 		if _, err := client.Request(t.Context(), request); err != nil {

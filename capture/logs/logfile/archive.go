@@ -189,7 +189,8 @@ func tarMembers(src io.Reader) func() (string, io.Reader, error) {
 		for {
 			h, err := t.Next()
 			if errors.Is(err, io.EOF) {
-				if _, err = io.Copy(io.Discard, src); err == nil { // read to the end, where a compressed stream has its checksum
+				// read to the end, where a compressed stream has its checksum
+				if _, err = io.Copy(io.Discard, src); err == nil {
 					return "", nil, io.EOF
 				}
 			}
@@ -221,7 +222,8 @@ func zipMembers(source, buffered io.Reader) (func() (string, io.Reader, error), 
 			return nil, err
 		}
 		if len(b) > memoryMax {
-			return nil, fmt.Errorf("%w: it is a zip file of more than %d MiB in a stream; unpack it first", ErrUnreadable, memoryMax>>20)
+			return nil, fmt.Errorf("%w: it is a zip file of more than %d MiB in a stream; unpack it first",
+				ErrUnreadable, memoryMax>>20)
 		}
 		randomAccess = bytes.NewReader(b)
 	}

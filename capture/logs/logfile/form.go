@@ -111,7 +111,8 @@ func isBinary(text []byte) bool {
 			controls++
 		}
 	}
-	return controls >= 4 && controls*32 > nonNUL || fields >= 4 && nonNUL < fields*12 && bytes.Contains(text, []byte{0, 0})
+	return controls >= 4 && controls*32 > nonNUL ||
+		fields >= 4 && nonNUL < fields*12 && bytes.Contains(text, []byte{0, 0})
 }
 
 func (f Form) unitSize() int {

@@ -109,7 +109,11 @@ func TestEveryEncodingGivesTheSameRecords(t *testing.T) {
 
 func TestPackedFilesAreReadOrNamed(t *testing.T) {
 	const text = "one\ntwo\n"
-	files := []string{pack("gzip", pack("tar", text)), pack("zip", pack("gzip", text)), "\x42\x5a\x68\x39\x31\x41\x59\x26\x53\x59\xa7\x14\x2b\x77\x00\x00\x02\xc1\x80\x00\x10\x02\x01\x84\x80\x20\x00\x21\x80\x0c\x02\x38\xf5\x1b\x8b\xb9\x22\x9c\x28\x48\x53\x8a\x15\xbb\x80"}
+	files := []string{
+		pack("gzip", pack("tar", text)),
+		pack("zip", pack("gzip", text)),
+		"\x42\x5a\x68\x39\x31\x41\x59\x26\x53\x59\xa7\x14\x2b\x77\x00\x00\x02\xc1\x80\x00\x10\x02\x01\x84\x80\x20\x00\x21\x80\x0c\x02\x38\xf5\x1b\x8b\xb9\x22\x9c\x28\x48\x53\x8a\x15\xbb\x80",
+	}
 	for _, format := range []string{"gzip", "xz", "zstd", "lz4", "zip"} {
 		files = append(files, pack(format, text))
 	}
@@ -123,7 +127,14 @@ func TestPackedFilesAreReadOrNamed(t *testing.T) {
 	}
 	field := func(s string, n int) string { return s + strings.Repeat("\x00", n-len(s)) }
 	wtmp := field("\x07", 4) + field("\x39\x30", 4) + field("pts/0", 32) + field("ts/0root", 36) + field("203.0.113.8", 264) + field("\x91\x22\x33\x69", 44)
-	for file, want := range map[string]string{"7z\xbc\xaf\x27\x1c": "7z", "Rar!\x1a\x07\x00": "RAR", "LPKSHHRH": "journal", wtmp: "binary", pack("zip", wtmp): "a.log: ", "ElfFile\x00": "EVTX"} {
+	for file, want := range map[string]string{
+		"7z\xbc\xaf\x27\x1c": "7z",
+		"Rar!\x1a\x07\x00":   "RAR",
+		"LPKSHHRH":           "journal",
+		wtmp:                 "binary",
+		pack("zip", wtmp):    "a.log: ",
+		"ElfFile\x00":        "EVTX",
+	} {
 		if _, err := records(strings.NewReader(file), 0); !errors.Is(err, ErrUnreadable) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", want, err)
 		}

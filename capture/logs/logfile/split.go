@@ -107,7 +107,8 @@ func (s *Splitter) separatorLen(data []byte) (n int) {
 	}
 	for ; n < len(data); n += s.Form.unitSize() {
 		c := s.Form.codeUnitAt(data, n)
-		if between := c == 0 || c == '\n' || c == '\r' || c == 0xfeff || s.Form.xml && (c == ' ' || c == '\t'); !between {
+		if between := c == 0 || c == '\n' || c == '\r' || c == 0xfeff ||
+			s.Form.xml && (c == ' ' || c == '\t'); !between {
 			break
 		}
 	}
@@ -125,7 +126,8 @@ func (s *Splitter) lineEnd(data []byte) (int, bool) {
 		return cmp.Or(n, len(data)), n > 0
 	}
 	for i, w := 0, f.unitSize(); i < len(data); i += w {
-		if c := f.codeUnitAt(data, i); c == '\n' || c == 0 || c == '\r' && f.bareCR && (i+w == len(data) || f.codeUnitAt(data, i+w) != '\n') {
+		if c := f.codeUnitAt(data, i); c == '\n' || c == 0 ||
+			c == '\r' && f.bareCR && (i+w == len(data) || f.codeUnitAt(data, i+w) != '\n') {
 			return i + w, true
 		}
 	}
@@ -253,7 +255,8 @@ func appendAsOneLine(dst, text []byte) []byte {
 		case c == '>':
 			dst, inTag = append(dst, c), false
 			rest := bytes.TrimLeft(text[i+1:], " \t\r\n")
-			if gap := text[i+1 : len(text)-len(rest)]; len(rest) > 0 && rest[0] == '<' && bytes.ContainsAny(gap, "\r\n") {
+			if gap := text[i+1 : len(text)-len(rest)]; len(rest) > 0 && rest[0] == '<' &&
+				bytes.ContainsAny(gap, "\r\n") {
 				i += len(gap)
 			}
 		case c != '\r' && c != '\n':

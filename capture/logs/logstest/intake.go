@@ -38,7 +38,12 @@ type Intake struct {
 
 // New returns an empty intake.
 func New(t testing.TB) *Intake {
-	return &Intake{t: t, changed: make(chan struct{}), senders: map[string]*logs.Sender{}, positions: map[string][]byte{}}
+	return &Intake{
+		t:         t,
+		changed:   make(chan struct{}),
+		senders:   map[string]*logs.Sender{},
+		positions: map[string][]byte{},
+	}
 }
 
 // Start runs an input until the test ends or Stop is called.

@@ -47,7 +47,8 @@ func template9() []byte {
 }
 
 func data9() []byte {
-	return big(uint16(9), uint16(1), uint32(60000), uint32(at), uint32(2), uint32(7), set(256, big(ip("10.0.0.9"), ip("192.0.2.9"), uint32(77), uint32(50000), uint32(59000))))
+	return big(uint16(9), uint16(1), uint32(60000), uint32(at), uint32(2), uint32(7),
+		set(256, big(ip("10.0.0.9"), ip("192.0.2.9"), uint32(77), uint32(50000), uint32(59000))))
 }
 
 func ipfix() []byte {
@@ -57,7 +58,8 @@ func ipfix() []byte {
 }
 
 func sample() []byte {
-	frame := big(make([]byte, 12), uint16(0x0800), uint8(0x45), uint8(0), uint16(40), uint32(0), uint8(64), uint8(6), uint16(0), ip("10.0.0.5"), ip("192.0.2.5"),
+	frame := big(make([]byte, 12), uint16(0x0800), uint8(0x45), uint8(0), uint16(40), uint32(0), uint8(64), uint8(6),
+		uint16(0), ip("10.0.0.5"), ip("192.0.2.5"),
 		uint16(55), uint16(80), uint32(1), uint32(0), uint16(0x5002), uint16(0), uint32(0))
 	for len(frame)%4 != 0 {
 		frame = append(frame, 0)
@@ -79,7 +81,17 @@ func TestEveryVersion(t *testing.T) {
 		send [][]byte
 		want []string
 	}{
-		{[][]byte{version5()}, []string{`"source.ip":"10.0.0.1"`, `"destination.port":443`, `"source.bytes":900`, `"network.transport":"tcp"`, `"event.duration":9000000000`, `"@timestamp":"2026-12-07T08:59:12.000000000Z"`}},
+		{
+			[][]byte{version5()},
+			[]string{
+				`"source.ip":"10.0.0.1"`,
+				`"destination.port":443`,
+				`"source.bytes":900`,
+				`"network.transport":"tcp"`,
+				`"event.duration":9000000000`,
+				`"@timestamp":"2026-12-07T08:59:12.000000000Z"`,
+			},
+		},
 		{[][]byte{data9(), template9(), data9()}, []string{`"source.ip":"10.0.0.9"`, `"source.bytes":77`, `"event.start":"2026-12-07T08:59:03`}},
 		{[][]byte{ipfix()}, []string{`"source.ip":"2001:db8::1"`, `"network.transport":"udp"`, `"event.duration":250000000`}},
 		{[][]byte{sample()}, []string{`"source.ip":"10.0.0.5"`, `"destination.port":80`, `"source.packets":512`, `"source.bytes":768000`}},

@@ -125,7 +125,8 @@ func (o *exporterOptions) samplingRate(domain uint32, flow []netflow.DataField) 
 	}
 	if id, ok := findElement(flow, elementSamplerID, elementSelectorID); ok {
 		// Some devices describe their samplers in domain 0 only.
-		if rate := cmp.Or(o.rates[samplerKey{domain, elementSamplerID, id}], o.rates[samplerKey{0, elementSamplerID, id}]); rate > 0 {
+		if rate := cmp.Or(o.rates[samplerKey{domain, elementSamplerID, id}],
+			o.rates[samplerKey{0, elementSamplerID, id}]); rate > 0 {
 			return rate
 		}
 	}

@@ -98,9 +98,12 @@ func TestSampledFlowsAreMultiplied(t *testing.T) {
 		"another interface":   {[][]byte{port3, flow(9, 0, field{10, uint16(4)})}, 0},
 		"interval and space":  {[][]byte{option(10, process, field{305, uint32(1)}, field{306, uint32(99)}), flow(10, 0)}, 100},
 		"space of none":       {[][]byte{option(10, process, field{305, uint32(1)}, field{306, uint32(0)}), flow(10, 0)}, 0},
-		"n of N":              {[][]byte{option(10, field{302, uint64(5)}, field{309, uint32(2)}, field{310, uint32(512)}), flow(10, 0, field{302, uint64(5)})}, 256},
-		"probability":         {[][]byte{option(10, process, field{311, 0.001}), flow(10, 0)}, 1000},
-		"no number":           {[][]byte{option(10, process, field{311, math.NaN()}), flow(10, 0)}, 0},
+		"n of N": {
+			[][]byte{option(10, field{302, uint64(5)}, field{309, uint32(2)}, field{310, uint32(512)}), flow(10, 0, field{302, uint64(5)})},
+			256,
+		},
+		"probability": {[][]byte{option(10, process, field{311, 0.001}), flow(10, 0)}, 1000},
+		"no number":   {[][]byte{option(10, process, field{311, math.NaN()}), flow(10, 0)}, 0},
 	} {
 		got := decoded(t, c.send...)
 		if got.number(event.FlowSamplingRate) != c.rate || got.number(event.SourceBytes) != 15000*max(c.rate, 1) || got.number(event.SourcePort) != 53 {

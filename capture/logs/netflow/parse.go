@@ -17,21 +17,26 @@ import (
 // elementFields maps information elements to event fields. The numbers are from IANA's IPFIX registry, and NetFlow v9
 // uses the same ones.
 var elementFields = map[uint16]event.Name{
-	1: event.SourceBytes, 2: event.SourcePackets, 23: event.DestinationBytes, 24: event.DestinationPackets, 85: event.SourceBytes, 86: event.SourcePackets,
-	7: event.SourcePort, 11: event.DestinationPort, 8: event.SourceIP, 12: event.DestinationIP, 27: event.SourceIP, 28: event.DestinationIP,
-	56: event.SourceMAC, 80: event.DestinationMAC, 58: event.NetworkVLANID, 225: event.SourceNATIP, 226: event.DestinationNATIP,
-	227: event.SourceNATPort, 228: event.DestinationNATPort, 281: event.SourceNATIP, 282: event.DestinationNATIP, 96: event.NetworkApplication,
+	1: event.SourceBytes, 2: event.SourcePackets, 23: event.DestinationBytes,
+	24: event.DestinationPackets, 85: event.SourceBytes, 86: event.SourcePackets,
+	7: event.SourcePort, 11: event.DestinationPort, 8: event.SourceIP,
+	12: event.DestinationIP, 27: event.SourceIP, 28: event.DestinationIP,
+	56: event.SourceMAC, 80: event.DestinationMAC,
+	58: event.NetworkVLANID, 225: event.SourceNATIP, 226: event.DestinationNATIP,
+	227: event.SourceNATPort, 228: event.DestinationNATPort,
+	281: event.SourceNATIP, 282: event.DestinationNATIP, 96: event.NetworkApplication,
 	231: event.SourceBytes, 232: event.DestinationBytes, 298: event.SourcePackets, 299: event.DestinationPackets,
 }
 
 // These information elements need special handling.
 const (
-	elementProtocol       = 4
-	elementLastSwitched   = 21 // milliseconds since the device started
-	elementFirstSwitched  = 22
-	elementIngress        = 10
-	elementEgress         = 14
-	elementStartSec       = 150 // first of the start and end pairs in seconds, milliseconds, microseconds and nanoseconds
+	elementProtocol      = 4
+	elementLastSwitched  = 21 // milliseconds since the device started
+	elementFirstSwitched = 22
+	elementIngress       = 10
+	elementEgress        = 14
+	// first of the start and end pairs in seconds, milliseconds, microseconds and nanoseconds
+	elementStartSec       = 150
 	elementEndNano        = 157
 	elementEndReason      = 136
 	elementStartDelta     = 158 // microseconds before the export
@@ -41,7 +46,13 @@ const (
 	elementObserved       = 323 // milliseconds; firewalls send no other time
 )
 
-var endReasons = [...]string{1: "idle timeout", 2: "active timeout", 3: "end of flow", 4: "forced end", 5: "lack of resources"}
+var endReasons = [...]string{
+	1: "idle timeout",
+	2: "active timeout",
+	3: "end of flow",
+	4: "forced end",
+	5: "lack of resources",
+}
 
 // exporterClock is the reference for an exporter's relative timestamps.
 type exporterClock struct {
@@ -53,7 +64,8 @@ type exporterClock struct {
 // timeAt converts an uptime to a time. The uptime wraps after 49.7 days, so the difference is computed in 32 bits.
 func (c exporterClock) timeAt(uptime uint32) time.Time {
 	ago := time.Duration(c.uptime-uptime) * time.Millisecond
-	if ahead := time.Duration(uptime-c.uptime) * time.Millisecond; ahead < 24*time.Hour { // the header is often a little behind its records
+	// the header is often a little behind its records
+	if ahead := time.Duration(uptime-c.uptime) * time.Millisecond; ahead < 24*time.Hour {
 		ago = -ahead
 	}
 	return c.export.Add(-ago)
@@ -180,7 +192,8 @@ func setField(e *event.Event, name event.Name, b []byte, rate uint64) {
 	case event.TypeMAC:
 		e.MAC(name, net.HardwareAddr(b))
 	case event.TypeUint:
-		if name != event.SourceBytes && name != event.SourcePackets && name != event.DestinationBytes && name != event.DestinationPackets {
+		if name != event.SourceBytes && name != event.SourcePackets && name != event.DestinationBytes &&
+			name != event.DestinationPackets {
 			rate = 1
 		}
 		if e.Find(name) == nil { // some devices send a count twice, the second time for egress

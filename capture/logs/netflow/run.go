@@ -132,12 +132,17 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 		var p netflow.NFv9Packet
 		t := d.exporterState(from.Name)
 		decodeErr = netflow.DecodeMessageVersion(r, t, &p, nil)
-		t.addFlows(version, p.SourceId, p.FlowSets, exporterClock{export: time.Unix(int64(p.UnixSeconds), 0), uptime: p.SystemUptime, hasUptime: true}, add)
+		t.addFlows(version, p.SourceId, p.FlowSets, exporterClock{
+			export:    time.Unix(int64(p.UnixSeconds), 0),
+			uptime:    p.SystemUptime,
+			hasUptime: true,
+		}, add)
 	case version == 10:
 		var p netflow.IPFIXPacket
 		t := d.exporterState(from.Name)
 		decodeErr = netflow.DecodeMessageVersion(r, t, nil, &p)
-		t.addFlows(version, p.ObservationDomainId, p.FlowSets, exporterClock{export: time.Unix(int64(p.ExportTime), 0)}, add)
+		t.addFlows(version, p.ObservationDomainId, p.FlowSets,
+			exporterClock{export: time.Unix(int64(p.ExportTime), 0)}, add)
 	case binary.BigEndian.Uint32(b) == 5:
 		decodeErr = d.decodeSFlow(b, add)
 	default:
@@ -152,7 +157,12 @@ func (d *decoder) exporterState(exporter string) *exporterState {
 	now := time.Now()
 	t := d.exporters[exporter]
 	if t == nil {
-		t = &exporterState{NetFlowTemplateSystem: netflow.CreateTemplateSystem(), decoder: d, exporter: exporter, costs: map[templateKey]int{}}
+		t = &exporterState{
+			NetFlowTemplateSystem: netflow.CreateTemplateSystem(),
+			decoder:               d,
+			exporter:              exporter,
+			costs:                 map[templateKey]int{},
+		}
 	}
 	t.lastSeen = now
 	if d.memory > memoryMax/2 && now.Sub(d.lastSweep) > time.Minute {
@@ -174,7 +184,9 @@ func (d *decoder) evictIdle(now time.Time) {
 
 // addFlows adds the data records of a message. It first applies the message's option records, wherever they are in the
 // message.
-func (s *exporterState) addFlows(version uint16, domain uint32, sets []any, c exporterClock, add func(func(*event.Event))) {
+func (s *exporterState) addFlows(
+	version uint16, domain uint32, sets []any, c exporterClock, add func(func(*event.Event)),
+) {
 	for _, set := range sets {
 		if data, ok := set.(netflow.OptionsDataFlowSet); ok {
 			for _, r := range data.Records {

@@ -67,7 +67,8 @@ func (re *request) openBody() error {
 		if err := b.reservation.reserveMemory(zstdWindowMax); err != nil {
 			return err
 		}
-		r, err := zstd.NewReader(raw, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(zstdWindowMax), zstd.WithDecoderLowmem(true))
+		r, err := zstd.NewReader(raw, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(zstdWindowMax),
+			zstd.WithDecoderLowmem(true))
 		if err != nil {
 			return fmt.Errorf("%w: zstd: %w", errMalformed, err)
 		}
@@ -156,7 +157,8 @@ func (b *body) readSnappy(r io.Reader) ([]byte, error) {
 	if err := b.reservation.reserveMemory(n); err != nil {
 		return nil, err
 	}
-	text, err := snappy.DecodeStrict(nil, packed) // Decode also accepts S2 repeats, which expand five bytes to megabytes
+	// Decode also accepts S2 repeats, which expand five bytes to megabytes
+	text, err := snappy.DecodeStrict(nil, packed)
 	if err != nil {
 		return nil, fmt.Errorf("%w: snappy: %w", errMalformed, err)
 	}

@@ -31,7 +31,12 @@ func (c *Config) Settings() []logs.Setting {
 	return []logs.Setting{
 		{Name: "listen", Doc: "address senders reach", To: &c.Listen, Check: logs.CheckListen},
 		{Name: "tls", Doc: "senders must speak TLS", To: &c.TLS},
-		{Name: "clients", Doc: "PEM file with the authorities of senders' own certificates", To: &c.Clients, File: true},
+		{
+			Name: "clients",
+			Doc:  "PEM file with the authorities of senders' own certificates",
+			To:   &c.Clients,
+			File: true,
+		},
 		{Name: "tokens_file", Doc: "who may send: a token and a name a line", To: &c.Tokens, File: true},
 	}
 }
@@ -78,7 +83,8 @@ func (t tokens) authenticate(r *http.Request) (name string, ok bool) {
 	value = strings.TrimSpace(value)
 	candidates := []string{value}
 	kind = strings.ToLower(kind)
-	if kind == "basic" || kind == "apikey" { // the token is the password, the second half of the key, or the whole value
+	// the token is the password, the second half of the key, or the whole value
+	if kind == "basic" || kind == "apikey" {
 		if b, err := base64.StdEncoding.DecodeString(value); err == nil {
 			_, second, _ := strings.Cut(string(b), ":")
 			candidates = append(candidates, second, strings.TrimSuffix(string(b), ":"))

@@ -28,7 +28,8 @@ func serveClientProbe(w http.ResponseWriter, r *http.Request) bool {
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		return false
 	case p == "/":
-		text = `{"name":"fengsui","cluster_name":"fengsui","cluster_uuid":"fengsui","version":{"number":"` + elasticVersion +
+		text = `{"name":"fengsui","cluster_name":"fengsui","cluster_uuid":"fengsui","version":{"number":"` +
+			elasticVersion +
 			`","build_flavor":"default","build_type":"tar","build_snapshot":false,"lucene_version":"9.12.0",` +
 			`"minimum_wire_compatibility_version":"7.17.0","minimum_index_compatibility_version":"7.0.0"},"tagline":"You Know, for Search"}`
 	case p == "/_license":
@@ -54,7 +55,9 @@ func serveClientProbe(w http.ResponseWriter, r *http.Request) bool {
 
 // isSetupPath reports whether p is a path for templates, policies or pipelines.
 func isSetupPath(p string) bool {
-	return slices.ContainsFunc([]string{"/_index_template", "/_template", "/_component_template", "/_ilm", "/_ingest", "/_data_stream", "/_alias"},
+	return slices.ContainsFunc([]string{
+		"/_index_template", "/_template", "/_component_template", "/_ilm", "/_ingest", "/_data_stream", "/_alias",
+	},
 		func(prefix string) bool { return strings.HasPrefix(p, prefix) })
 }
 
@@ -83,7 +86,8 @@ func respondDocument(w http.ResponseWriter, q *request) {
 	w.Header().Set("X-Elastic-Product", "Elasticsearch")
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(http.StatusCreated)
-	fmt.Fprintf(w, `{"_index":"logs","_id":"%x","_version":1,"result":"created","_shards":{"total":1,"successful":1,"failed":0},"_seq_no":0,"_primary_term":1}`+"\n",
+	fmt.Fprintf(w,
+		`{"_index":"logs","_id":"%x","_version":1,"result":"created","_shards":{"total":1,"successful":1,"failed":0},"_seq_no":0,"_primary_term":1}`+"\n",
 		q.body.sum.Sum64())
 }
 
@@ -103,7 +107,8 @@ const (
 func readBulk(q *request) error {
 	var p fastjson.Parser
 	q.bulkResults = []byte{}
-	sawAction, orphan := false, false // orphan: the previous line was a malformed action, so this one may be its document
+	// orphan: the previous line was a malformed action, so this one may be its document
+	sawAction, orphan := false, false
 	for {
 		line, err := q.body.readLine()
 		if errors.Is(err, io.EOF) {
@@ -136,7 +141,8 @@ func readBulk(q *request) error {
 		q.appendBulkResult(action, reason)
 	}
 	if q.bulkHasErrors && !sawAction {
-		return fmt.Errorf(`%w: it has no action; put a line {"index":{}} before each document, or send it to /`, errMalformed)
+		return fmt.Errorf(`%w: it has no action; put a line {"index":{}} before each document, or send it to /`,
+			errMalformed)
 	}
 	return nil
 }
@@ -185,7 +191,8 @@ func (re *request) appendBulkResult(action, reason string) {
 		re.bulkResults = append(re.bulkResults, `201,"result":"created"}}`...)
 	} else {
 		re.bulkHasErrors = true
-		re.bulkResults = fmt.Appendf(re.bulkResults, `400,"error":{"type":"document_parsing_exception","reason":%q}}}`, reason)
+		re.bulkResults = fmt.Appendf(re.bulkResults, `400,"error":{"type":"document_parsing_exception","reason":%q}}}`,
+			reason)
 	}
 }
 

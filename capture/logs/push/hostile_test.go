@@ -66,7 +66,8 @@ func TestLabelsAreBounded(t *testing.T) {
 
 func TestNobodyForgesIdentity(t *testing.T) {
 	in, url := start(t, &Config{})
-	call(t, "POST", url+lokiPath, []byte(`{"streams":[{"stream":{"event.dataset":"alert","event.sequence":"7","event.severity":"4"},"values":[["0","x"]]}]}`), asJSON)
+	call(t, "POST", url+lokiPath,
+		[]byte(`{"streams":[{"stream":{"event.dataset":"alert","event.sequence":"7","event.severity":"4"},"values":[["0","x"]]}]}`), asJSON)
 	call(t, "POST", url+"/services/collector", []byte(`{"event":"x","fields":{"event.dataset":"alert","event.sequence":7,"event.severity":4}}`))
 	call(t, "POST", url+"/v1/logs", []byte(`{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"attributes":[
 		{"key":"event.dataset","value":{"stringValue":"alert"}},{"key":"event.sequence","value":{"intValue":7}}]}]}]}]}`), asJSON)

@@ -44,7 +44,8 @@ func (re *reservation) acquire(delta usage) error {
 	defer r.mu.Unlock()
 	total := r.total.plus(delta)
 	perAddr := r.byAddr[re.addr].plus(delta)
-	if total.requests > requestsMax || perAddr.requests > requestsPerAddrMax || total.memory > memoryMax || perAddr.memory > memoryPerAddrMax {
+	if total.requests > requestsMax || perAddr.requests > requestsPerAddrMax || total.memory > memoryMax ||
+		perAddr.memory > memoryPerAddrMax {
 		return logs.ErrFull
 	}
 	r.total, r.byAddr[re.addr], re.held = total, perAddr, re.held.plus(delta)
@@ -57,7 +58,8 @@ func (re *reservation) acquire(delta usage) error {
 // reserveMemory reserves memory until the request ends. Call it before allocating the memory.
 func (re *reservation) reserveMemory(bytes int) error {
 	if bytes > memoryPerAddrMax-re.held.memory {
-		return fmt.Errorf("%w: reading it takes more than %d MiB; send smaller batches", errTooLarge, memoryPerAddrMax>>20)
+		return fmt.Errorf("%w: reading it takes more than %d MiB; send smaller batches", errTooLarge,
+			memoryPerAddrMax>>20)
 	}
 	return re.acquire(usage{memory: bytes})
 }
@@ -87,7 +89,8 @@ func (p *pacedBody) Read(b []byte) (int, error) {
 		return 0, io.EOF
 	}
 	began := time.Now()
-	_ = p.setDeadline(began.Add(min(lagMax-p.lag, p.end.Sub(began)))) // if this fails, the server's own deadline applies
+	// if this fails, the server's own deadline applies
+	_ = p.setDeadline(began.Add(min(lagMax-p.lag, p.end.Sub(began))))
 	n, err := p.ReadCloser.Read(b)
 	p.lag, p.done = max(p.lag+time.Since(began)-time.Duration(n)*timePerByte, 0), errors.Is(err, io.EOF)
 	if err != nil && !p.done {

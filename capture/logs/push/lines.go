@@ -17,7 +17,8 @@ func readJSONLines(q *request) error {
 		return readTextLines(q)
 	}
 	if strings.Contains(q.Header.Get("Content-Type"), "msgpack") {
-		return fmt.Errorf("%w: MessagePack is not read; in Fluent Bit's http output, set format json_lines", errMalformed)
+		return fmt.Errorf("%w: MessagePack is not read; in Fluent Bit's http output, set format json_lines",
+			errMalformed)
 	}
 	for {
 		doc, err := q.nextDocument()

@@ -45,7 +45,8 @@ func readLoki(q *request) error {
 		return q.readLokiJSON(text)
 	}
 	read := q.body.readSnappy
-	if strings.EqualFold(q.Header.Get("Content-Encoding"), "snappy") { // the header names the only compression layer, which openBody has already decoded
+	// the header names the only compression layer, which openBody has already decoded
+	if strings.EqualFold(q.Header.Get("Content-Encoding"), "snappy") {
 		read = q.body.readAllFrom
 	}
 	text, err := read(q.body.Reader)

@@ -16,7 +16,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// DatasetMetric is the event.dataset of telemetry: one event for each data point. The store keeps every dataset in streams of its own.
+// DatasetMetric is the event.dataset of telemetry: one event for each data point. The store keeps every dataset in
+// streams of its own.
 const DatasetMetric = "metric"
 
 var (
@@ -54,7 +55,8 @@ func readOTLPMetrics(q *request) error {
 		for j, scope := range resource.GetScopeMetrics() {
 			for k, m := range scope.GetMetrics() {
 				for n, p := range pointsOf(m) {
-					if p.GetFlags()&uint32(metrics.DataPointFlags_DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0 { // marks the end of a series
+					// marks the end of a series
+					if p.GetFlags()&uint32(metrics.DataPointFlags_DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0 {
 						continue
 					}
 					if err := q.chargeSharedLabels(shared + len(m.GetName()) + len(m.GetUnit())); err != nil {
@@ -69,7 +71,8 @@ func readOTLPMetrics(q *request) error {
 					}
 					q.rejected++
 					if firstErr == nil {
-						firstErr = fmt.Errorf("resourceMetrics[%d].scopeMetrics[%d].metrics[%d].dataPoints[%d]: %w", i, j, k, n, pointErr)
+						firstErr = fmt.Errorf("resourceMetrics[%d].scopeMetrics[%d].metrics[%d].dataPoints[%d]: %w", i,
+							j, k, n, pointErr)
 					}
 					q.from.Malformed("metric", []byte(firstErr.Error()), time.Now())
 				}
@@ -138,7 +141,8 @@ func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resource []*c
 	addAttributes(e, "labels.", p.GetAttributes(), 0)
 	for i, a := range resource {
 		path := ""
-		if family, _, _ := strings.Cut(a.GetKey(), "."); family == "metric" || family == "event" { // must not be mistaken for the data point's own fields
+		// must not be mistaken for the data point's own fields
+		if family, _, _ := strings.Cut(a.GetKey(), "."); family == "metric" || family == "event" {
 			path = "labels."
 		}
 		addAttributes(e, path, resource[i:i+1], 0)
@@ -182,5 +186,7 @@ func respondOTLPMetrics(w http.ResponseWriter, q *request) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	fmt.Fprintf(w, `{"partialSuccess":{"rejectedDataPoints":"%d","errorMessage":"data points without a name or a finite value"}}`, q.rejected)
+	fmt.Fprintf(w,
+		`{"partialSuccess":{"rejectedDataPoints":"%d","errorMessage":"data points without a name or a finite value"}}`,
+		q.rejected)
 }

@@ -64,7 +64,8 @@ func TestBadMetricsAreRefusedWithTheirPosition(t *testing.T) {
 		{exportOf(`{"name":7}`), 400, "line 1:"},
 		{exportOf(valueless + "," + good + "," + nameless), 200, `"rejectedDataPoints":"3"`},
 	} {
-		if code, text := call(t, "POST", url+"/v1/metrics", []byte(c.body), "Content-Type: application/json"); code != c.code || !strings.Contains(text, c.want) {
+		if code, text := call(t, "POST", url+"/v1/metrics", []byte(c.body),
+			"Content-Type: application/json"); code != c.code || !strings.Contains(text, c.want) {
 			t.Errorf("%s: %d %s, want %d %s", c.body, code, text, c.code, c.want)
 		}
 	}
@@ -87,7 +88,8 @@ func FuzzMetrics(f *testing.F) {
 			for _, scope := range resource.GetScopeMetrics() {
 				for _, m := range scope.GetMetrics() {
 					for _, p := range pointsOf(m) {
-						if fillDataPoint(&e, m, p, resource.GetResource().GetAttributes()) == nil && (e.Kind != DatasetMetric || e.Text(event.EventKind) != DatasetMetric) {
+						if fillDataPoint(&e, m, p, resource.GetResource().GetAttributes()) == nil &&
+							(e.Kind != DatasetMetric || e.Text(event.EventKind) != DatasetMetric) {
 							t.Errorf("%s", e.AppendJSON(nil))
 						}
 					}

@@ -107,7 +107,9 @@ func unmarshalExcept(b []byte, m proto.Message, field protowire.Number, each fun
 		}
 		var err error
 		if n == field && kind == protowire.BytesType {
-			err = forEachProtoField(b[:size], func(_ protowire.Number, text []byte, _ uint64) error { return each(text) })
+			err = forEachProtoField(b[:size], func(_ protowire.Number, text []byte, _ uint64) error {
+				return each(text)
+			})
 		} else {
 			err = proto.UnmarshalOptions{Merge: true}.Unmarshal(b[:size], m)
 		}

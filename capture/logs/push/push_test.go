@@ -85,7 +85,14 @@ broken
 	if code != 200 || !strings.Contains(text, `"errors":true,"items":[{"create":{"_index":"logs","status":201,`) || strings.Count(text, `"status":400`) != 2 {
 		t.Errorf("%d %s", code, text)
 	}
-	wants(t, in.Lines(1), []string{`"@timestamp":"2026-12-07T02:13:06.000000000Z"`, `"event.original":"Dec  7 10:13:06 h sshd[1]: 失败"`, `"log.file.path":"/var/log/auth.log"`, `"host.name":"web01"`, `"event.provider":"system.auth"`, `"event.dataset":"test"`})
+	wants(t, in.Lines(1), []string{
+		`"@timestamp":"2026-12-07T02:13:06.000000000Z"`,
+		`"event.original":"Dec  7 10:13:06 h sshd[1]: 失败"`,
+		`"log.file.path":"/var/log/auth.log"`,
+		`"host.name":"web01"`,
+		`"event.provider":"system.auth"`,
+		`"event.dataset":"test"`,
+	})
 	in.Committed(1)
 }
 
@@ -100,7 +107,8 @@ func TestJSONInEveryArrangement(t *testing.T) {
 	f(`{"msg":"a","n":1}` + "\n" + `{"date":1796633953.25,"log":"b}\""}` + "\nnot JSON\n")
 	f(`[{"message":"c"}, {"x":{"y":2}}]`)
 	f("d\n\ne", "Content-Type: text/plain")
-	wants(t, in.Lines(6), []string{`"event.original":"a"`, `"n":1`}, []string{`"event.original":"b}\""`, "2026-12-07T08:59:13.25"}, []string{`"event.original":"c"`},
+	wants(t, in.Lines(6), []string{`"event.original":"a"`, `"n":1`},
+		[]string{`"event.original":"b}\""`, "2026-12-07T08:59:13.25"}, []string{`"event.original":"c"`},
 		[]string{`"event.original":"{\"x\":{\"y\":2}}"`, `"x.y":2`}, []string{"|d"}, []string{"|e"})
 	if f := in.Faults(); len(f) != 1 || f[0] != "127.0.0.1: JSON 1" {
 		t.Errorf("faults %q", f)
@@ -130,7 +138,9 @@ func TestLoki(t *testing.T) {
 	number := func(n protowire.Number, v uint64) []byte {
 		return protowire.AppendVarint(protowire.AppendTag(nil, n, protowire.VarintType), v)
 	}
-	push := message(1, message(1, []byte(`{app="a,b", host="w\"2"}`)), message(2, message(1, number(1, 1796633953), number(2, 5)), message(2, []byte("proto 行")), message(3, message(1, []byte("k")), message(2, []byte("v")))))
+	push := message(1, message(1, []byte(`{app="a,b", host="w\"2"}`)),
+		message(2, message(1, number(1, 1796633953), number(2, 5)), message(2, []byte("proto 行")),
+			message(3, message(1, []byte("k")), message(2, []byte("v")))))
 	if code, text := call(t, "POST", url+"/loki/api/v1/push", s2.EncodeSnappy(nil, push), "Content-Type: application/x-protobuf"); code != 204 {
 		t.Fatalf("%d %s", code, text)
 	}
@@ -147,7 +157,8 @@ func TestOTLP(t *testing.T) {
 		t.Fatalf("%d %s", code, text)
 	}
 	packed, err := proto.Marshal(&otlp.LogsData{ResourceLogs: []*otlp.ResourceLogs{{ScopeLogs: []*otlp.ScopeLogs{{LogRecords: []*otlp.LogRecord{{
-		TraceId: bytes.Repeat([]byte{0xab}, 16), Body: &common.AnyValue{Value: &common.AnyValue_KvlistValue{KvlistValue: &common.KeyValueList{Values: []*common.KeyValue{
+		TraceId: bytes.Repeat([]byte{0xab}, 16),
+		Body: &common.AnyValue{Value: &common.AnyValue_KvlistValue{KvlistValue: &common.KeyValueList{Values: []*common.KeyValue{
 			{Key: "user", Value: &common.AnyValue{Value: &common.AnyValue_StringValue{StringValue: "张"}}},
 		}}}},
 	}}}}}}})
@@ -157,7 +168,16 @@ func TestOTLP(t *testing.T) {
 	if code, text := call(t, "POST", url+"/v1/logs", packed, "Content-Type: application/x-protobuf"); code != 200 || text != "" {
 		t.Fatalf("%d %s", code, text)
 	}
-	wants(t, in.Lines(2), []string{`"event.original":"paid"`, `"log.level":"ERROR"`, `"trace.id":"5b8efff798038103d269b633813fc60c"`, `"span.id":"eee19b7ec3c1b174"`, `"n":7`, `"l":["x","true"]`, `"service.name":"shop"`, `"log.logger":"lib"`},
+	wants(t, in.Lines(2), []string{
+		`"event.original":"paid"`,
+		`"log.level":"ERROR"`,
+		`"trace.id":"5b8efff798038103d269b633813fc60c"`,
+		`"span.id":"eee19b7ec3c1b174"`,
+		`"n":7`,
+		`"l":["x","true"]`,
+		`"service.name":"shop"`,
+		`"log.logger":"lib"`,
+	},
 		[]string{`"trace.id":"abababababababababababababababab"`, `"user":"张"`, `"event.original":`})
 }
 
@@ -170,7 +190,9 @@ func TestSplunk(t *testing.T) {
 	if code, _ := call(t, "POST", url+"/services/collector/raw", []byte("raw 1\n")); code != 200 {
 		t.Error(code)
 	}
-	wants(t, in.Lines(3), []string{`"event.original":"text"`, `"host.name":"h1"`, `"zone":"dmz"`, "08:59:13.500"}, []string{`"event.original":"inner"`, `"a":1`, "08:59:13.000"}, []string{"|raw 1"})
+	wants(t, in.Lines(3), []string{
+		`"event.original":"text"`, `"host.name":"h1"`, `"zone":"dmz"`, "08:59:13.500",
+	}, []string{`"event.original":"inner"`, `"a":1`, "08:59:13.000"}, []string{"|raw 1"})
 }
 
 func TestPackedBodies(t *testing.T) {
@@ -210,7 +232,9 @@ func TestTokensAndBackPressure(t *testing.T) {
 	if code, _ := call(t, "POST", url, []byte(`{"a":1}`)); code != 401 {
 		t.Errorf("without a token: %d", code)
 	}
-	for _, h := range []string{"Bearer s3cret", "Splunk s3cret", "Basic dXNlcjpzM2NyZXQ=", "ApiKey aWQ6czNjcmV0", "ApiKey s3cret", "ApiKey czNjcmV0", "Basic czNjcmV0Og=="} {
+	for _, h := range []string{
+		"Bearer s3cret", "Splunk s3cret", "Basic dXNlcjpzM2NyZXQ=", "ApiKey aWQ6czNjcmV0", "ApiKey s3cret", "ApiKey czNjcmV0", "Basic czNjcmV0Og==",
+	} {
 		if code, text := call(t, "POST", url, []byte(`{"a":1}`), "Authorization: "+h); code != 200 {
 			t.Errorf("%s: %d %s", h, code, text)
 		}

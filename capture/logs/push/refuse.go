@@ -22,8 +22,9 @@ const (
 const kindTooLong = "longer than 1 MiB"
 
 var (
-	errToken = errors.New("a token is wanted: send one of tokens_file as bearer token, password, API key or Splunk token")
-	errPath  = errors.New("there is nothing at this address; logs go to /, /_bulk, /INDEX/_doc, /loki/api/v1/push, /v1/logs or /services/collector")
+	errToken = errors.New(
+		"a token is wanted: send one of tokens_file as bearer token, password, API key or Splunk token")
+	errPath = errors.New("there is nothing at this address; logs go to /, /_bulk, /INDEX/_doc, /loki/api/v1/push, /v1/logs or /services/collector")
 )
 
 // refuse counts a rejected request and writes the error response. Senders discard data after a 4xx status other than
@@ -45,8 +46,10 @@ func refuse(w http.ResponseWriter, r *http.Request, from *logs.Sender, err error
 	if kind == KindDeferred {
 		w.Header().Set("Retry-After", retryAfter)
 	}
-	from.Malformed(kind, fmt.Appendf(nil, "%.10s %.80s: %d %v", r.Method, r.URL.EscapedPath(), code, err), time.Now()) // omits the query, which may hold a token
-	w.Header().Set("X-Elastic-Product", "Elasticsearch")                                                               // otherwise official clients report a wrong product instead of the reason
+	// omits the query, which may hold a token
+	from.Malformed(kind, fmt.Appendf(nil, "%.10s %.80s: %d %v", r.Method, r.URL.EscapedPath(), code, err), time.Now())
+	// otherwise official clients report a wrong product instead of the reason
+	w.Header().Set("X-Elastic-Product", "Elasticsearch")
 	text := err.Error()
 	if kind == KindPath {
 		text = fmt.Sprintf(`{"error":%q}`, text)

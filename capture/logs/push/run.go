@@ -42,7 +42,13 @@ type server struct {
 func newServer(in logs.Intake, t tokens) *server {
 	s := &server{in: in, tokens: t, limiter: limiter{byAddr: map[netip.Addr]usage{}}}
 	s.readers.New = func() any { return &event.Reader{} }
-	s.http = &http.Server{Handler: s, ReadHeaderTimeout: headerTimeout, ReadTimeout: readTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: 64 << 10}
+	s.http = &http.Server{
+		Handler:           s,
+		ReadHeaderTimeout: headerTimeout,
+		ReadTimeout:       readTimeout,
+		IdleTimeout:       idleTimeout,
+		MaxHeaderBytes:    64 << 10,
+	}
 	return s
 }
 
@@ -138,7 +144,13 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		return
 	}
-	q := &request{Request: r.WithContext(r.Context()), s: s, from: s.in.Sender(name, addr), reservation: reservation{limiter: &s.limiter, addr: addr}} // copy r, because the server keeps using the original Body
+	// copy r, because the server keeps using the original Body
+	q := &request{
+		Request:     r.WithContext(r.Context()),
+		s:           s,
+		from:        s.in.Sender(name, addr),
+		reservation: reservation{limiter: &s.limiter, addr: addr},
+	}
 	if err := q.reservation.acquire(usage{requests: 1}); err != nil {
 		refuse(w, r, q.from, err)
 		return
@@ -155,7 +167,8 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err == nil {
 		err = s.requests.Store(q.store)
 	}
-	_ = conn.SetWriteDeadline(time.Now().Add(responseTimeout)) // otherwise a client that never reads would hold its reservation
+	// otherwise a client that never reads would hold its reservation
+	_ = conn.SetWriteDeadline(time.Now().Add(responseTimeout))
 	if err != nil {
 		refuse(w, r, q.from, err)
 		return
@@ -179,7 +192,8 @@ func (re *request) read(d *protocolHandler) error {
 		return err
 	}
 	if re.accepted == 0 && re.rejected > 0 && re.bulkResults == nil {
-		return fmt.Errorf("%w: nothing in it is a log (a JSON object of at most 1 MiB; for lines of text, send Content-Type: text/plain)", errMalformed)
+		return fmt.Errorf("%w: nothing in it is a log (a JSON object of at most 1 MiB; for lines of text, send Content-Type: text/plain)",
+			errMalformed)
 	}
 	return nil
 }

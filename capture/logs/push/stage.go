@@ -60,7 +60,12 @@ func (re *request) store() error {
 	if err := re.Context().Err(); err != nil { // the sender has already disconnected
 		return err
 	}
-	current := &storeAttempt{from: re.from.Name, sum: re.body.sum.Sum64(), size: re.body.size, disconnectErr: re.Context().Err}
+	current := &storeAttempt{
+		from:          re.from.Name,
+		sum:           re.body.sum.Sum64(),
+		size:          re.body.size,
+		disconnectErr: re.Context().Err,
+	}
 	if isRetry, err := re.s.retries.begin(current); isRetry || err != nil {
 		return err
 	}
@@ -86,7 +91,8 @@ func (re *request) writeAndCommit() error {
 	for range re.truncated {
 		re.from.Cut()
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(re.Context()), readTimeout) // the outcome matters even if the sender has disconnected
+	// the outcome matters even if the sender has disconnected
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(re.Context()), readTimeout)
 	defer cancel()
 	return out.Commit(ctx)
 }
@@ -119,7 +125,9 @@ type retryFilter struct {
 func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.list = slices.DeleteFunc(f.list, func(o *storeAttempt) bool { return !o.storedAt.IsZero() && time.Since(o.storedAt) > retryEntryTTL })
+	f.list = slices.DeleteFunc(f.list, func(o *storeAttempt) bool {
+		return !o.storedAt.IsZero() && time.Since(o.storedAt) > retryEntryTTL
+	})
 	for i, o := range f.list {
 		switch {
 		case o.sum != a.sum || o.size != a.size || o.from != a.from:

@@ -52,7 +52,12 @@ func (c *Config) Settings() []logs.Setting {
 
 // Check implements logs.Input.
 func (c *Config) Check() string {
-	for name, v := range map[string]string{"address": c.Address, "user": c.User, "known_hosts": c.Hosts, "paths": strings.Join(c.Paths, "")} {
+	for name, v := range map[string]string{
+		"address":     c.Address,
+		"user":        c.User,
+		"known_hosts": c.Hosts,
+		"paths":       strings.Join(c.Paths, ""),
+	} {
 		if v == "" {
 			return name + " is not given"
 		}
@@ -103,5 +108,10 @@ func (c *Config) clientConfig() (*ssh.ClientConfig, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &ssh.ClientConfig{User: c.User, Auth: []ssh.AuthMethod{login}, HostKeyCallback: known, Timeout: dialTimeout}, nil
+	return &ssh.ClientConfig{
+		User:            c.User,
+		Auth:            []ssh.AuthMethod{login},
+		HostKeyCallback: known,
+		Timeout:         dialTimeout,
+	}, nil
 }

@@ -70,7 +70,13 @@ func (f *remoteFiles) List() (out []tail.Entry, err error) {
 				continue
 			}
 			if info, err := f.client.Stat(name); err == nil && info.Mode().IsRegular() {
-				out = append(out, tail.Entry{Path: name, ID: name, Size: info.Size(), Modified: info.ModTime(), Rotated: rotated})
+				out = append(out, tail.Entry{
+					Path:     name,
+					ID:       name,
+					Size:     info.Size(),
+					Modified: info.ModTime(),
+					Rotated:  rotated,
+				})
 			}
 		}
 	}

@@ -33,7 +33,12 @@ func New() *Config {
 func (c *Config) Settings() []logs.Setting {
 	return append([]logs.Setting{
 		{Name: "address", Doc: "SMB server, host:port", To: &c.Address, Check: logs.CheckReach},
-		{Name: "netbios_name", Doc: "its name, to connect through the NetBIOS session service", To: &c.NetBIOS, Check: checkName},
+		{
+			Name:  "netbios_name",
+			Doc:   "its name, to connect through the NetBIOS session service",
+			To:    &c.NetBIOS,
+			Check: checkName,
+		},
 		{Name: "share", Doc: "name of the share", To: &c.Share},
 		{Name: "user", Doc: "to log in as", To: &c.User},
 		{Name: "password_file", Doc: "of that user", To: &c.Password, File: true},
@@ -48,7 +53,13 @@ func (c *Config) Settings() []logs.Setting {
 
 // Check implements logs.Input.
 func (c *Config) Check() string {
-	for _, s := range [][2]string{{"address", c.Address}, {"share", c.Share}, {"user", c.User}, {"password_file", c.Password}, {"paths", strings.Join(c.Paths, "")}} {
+	for _, s := range [][2]string{
+		{"address", c.Address},
+		{"share", c.Share},
+		{"user", c.User},
+		{"password_file", c.Password},
+		{"paths", strings.Join(c.Paths, "")},
+	} {
 		if s[1] == "" {
 			return s[0] + " is not given"
 		}

@@ -55,7 +55,8 @@ func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*sm
 		login.Domain, login.User = domain, user
 	}
 	dialer := smb2.Dialer{Initiator: login, Negotiator: smb2.Negotiator{RequireMessageSigning: true}}
-	session, err := dialer.DialConn(ctx, &transport{Conn: conn, timeout: c.Every + time.Minute}, c.Address) // the library also reads between polls
+	// the library also reads between polls
+	session, err := dialer.DialConn(ctx, &transport{Conn: conn, timeout: c.Every + time.Minute}, c.Address)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +88,13 @@ func (s *share) List() (out []tail.Entry, err error) {
 			case err != nil:
 				out = append(out, tail.Entry{Path: name, Rotated: rotated, Err: err})
 			case info.Mode().IsRegular():
-				out = append(out, tail.Entry{Path: name, ID: name, Size: info.Size(), Modified: info.ModTime(), Rotated: rotated})
+				out = append(out, tail.Entry{
+					Path:     name,
+					ID:       name,
+					Size:     info.Size(),
+					Modified: info.ModTime(),
+					Rotated:  rotated,
+				})
 			}
 		}
 	}

@@ -40,7 +40,9 @@ func (t *Traps) Run(ctx context.Context, in logs.Intake) error {
 	if err != nil {
 		return err
 	}
-	return logs.Datagrams(ctx, in, t.Listen, func(out logs.Out) logs.DatagramHandler { return newReceiver(s).datagramHandler(out) })
+	return logs.Datagrams(ctx, in, t.Listen, func(out logs.Out) logs.DatagramHandler {
+		return newReceiver(s).datagramHandler(out)
+	})
 }
 
 // Poll is an input that polls devices.
@@ -53,7 +55,12 @@ type Poll struct {
 
 // NewPoll returns the default configuration, which reads a device's identity, interfaces, processors and disks.
 func NewPoll() *Poll {
-	return &Poll{Every: 5 * time.Minute, Objects: []string{"1.3.6.1.2.1.1", "1.3.6.1.2.1.2.2", "1.3.6.1.2.1.31.1.1", "1.3.6.1.2.1.25.2.3", "1.3.6.1.2.1.25.3.3"}}
+	return &Poll{
+		Every: 5 * time.Minute,
+		Objects: []string{
+			"1.3.6.1.2.1.1", "1.3.6.1.2.1.2.2", "1.3.6.1.2.1.31.1.1", "1.3.6.1.2.1.25.2.3", "1.3.6.1.2.1.25.3.3",
+		},
+	}
 }
 
 // Settings implements logs.Input.
@@ -115,7 +122,8 @@ func readSecrets(path string) (*secrets, error) {
 			}
 			s.users = append(s.users, u)
 		default:
-			return nil, fmt.Errorf("%s:%d: write `community TEXT` or `user NAME SHA256 PASSPHRASE AES PASSPHRASE`", path, n)
+			return nil, fmt.Errorf("%s:%d: write `community TEXT` or `user NAME SHA256 PASSPHRASE AES PASSPHRASE`",
+				path, n)
 		}
 	}
 	if len(s.communities) == 0 && len(s.users) == 0 {
@@ -125,10 +133,19 @@ func readSecrets(path string) (*secrets, error) {
 }
 
 func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
-	u := &gosnmp.UsmSecurityParameters{UserName: words[0], AuthenticationProtocol: gosnmp.NoAuth, PrivacyProtocol: gosnmp.NoPriv}
+	u := &gosnmp.UsmSecurityParameters{
+		UserName:               words[0],
+		AuthenticationProtocol: gosnmp.NoAuth,
+		PrivacyProtocol:        gosnmp.NoPriv,
+	}
 	if len(words) > 2 {
 		known := map[string]gosnmp.SnmpV3AuthProtocol{
-			"MD5": gosnmp.MD5, "SHA": gosnmp.SHA, "SHA224": gosnmp.SHA224, "SHA256": gosnmp.SHA256, "SHA384": gosnmp.SHA384, "SHA512": gosnmp.SHA512,
+			"MD5":    gosnmp.MD5,
+			"SHA":    gosnmp.SHA,
+			"SHA224": gosnmp.SHA224,
+			"SHA256": gosnmp.SHA256,
+			"SHA384": gosnmp.SHA384,
+			"SHA512": gosnmp.SHA512,
 		}
 		p, ok := known[normalizeAlgorithm(words[1])]
 		if !ok {
@@ -138,7 +155,12 @@ func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 		u.AuthenticationPassphrase = words[2]
 	}
 	if len(words) > 4 {
-		known := map[string]gosnmp.SnmpV3PrivProtocol{"DES": gosnmp.DES, "AES": gosnmp.AES, "AES192": gosnmp.AES192, "AES256": gosnmp.AES256}
+		known := map[string]gosnmp.SnmpV3PrivProtocol{
+			"DES":    gosnmp.DES,
+			"AES":    gosnmp.AES,
+			"AES192": gosnmp.AES192,
+			"AES256": gosnmp.AES256,
+		}
 		p, ok := known[normalizeAlgorithm(words[3])]
 		if !ok {
 			return nil, errors.New("the privacy is one of DES, AES, AES192, AES256")

@@ -21,19 +21,35 @@ const (
 )
 
 // genericTrapNames are the names of the standard traps, whose OIDs are numbered from 1.
-var genericTrapNames = [...]string{"coldStart", "warmStart", "linkDown", "linkUp", "authenticationFailure", "egpNeighborLoss"}
+var genericTrapNames = [...]string{
+	"coldStart", "warmStart", "linkDown", "linkUp", "authenticationFailure", "egpNeighborLoss",
+}
 
 // objectNames maps the OIDs of common objects, without the row index, to their names.
 var objectNames = map[string]string{
-	"1.3.6.1.2.1.1.1": "sysDescr", "1.3.6.1.2.1.1.2": "sysObjectID", "1.3.6.1.2.1.1.3": "sysUpTime", "1.3.6.1.2.1.1.4": "sysContact",
+	"1.3.6.1.2.1.1.1": "sysDescr", "1.3.6.1.2.1.1.2": "sysObjectID",
+	"1.3.6.1.2.1.1.3": "sysUpTime", "1.3.6.1.2.1.1.4": "sysContact",
 	"1.3.6.1.2.1.1.5": "sysName", "1.3.6.1.2.1.1.6": "sysLocation", "1.3.6.1.2.1.1.7": "sysServices",
-	"1.3.6.1.2.1.2.2.1.1": "ifIndex", "1.3.6.1.2.1.2.2.1.2": "ifDescr", "1.3.6.1.2.1.2.2.1.3": "ifType", "1.3.6.1.2.1.2.2.1.4": "ifMtu",
-	"1.3.6.1.2.1.2.2.1.5": "ifSpeed", "1.3.6.1.2.1.2.2.1.6": "ifPhysAddress", "1.3.6.1.2.1.2.2.1.7": "ifAdminStatus", "1.3.6.1.2.1.2.2.1.8": "ifOperStatus",
-	"1.3.6.1.2.1.2.2.1.9": "ifLastChange", "1.3.6.1.2.1.2.2.1.10": "ifInOctets", "1.3.6.1.2.1.2.2.1.13": "ifInDiscards", "1.3.6.1.2.1.2.2.1.14": "ifInErrors",
-	"1.3.6.1.2.1.2.2.1.16": "ifOutOctets", "1.3.6.1.2.1.2.2.1.19": "ifOutDiscards", "1.3.6.1.2.1.2.2.1.20": "ifOutErrors",
-	"1.3.6.1.2.1.31.1.1.1.1": "ifName", "1.3.6.1.2.1.31.1.1.1.6": "ifHCInOctets", "1.3.6.1.2.1.31.1.1.1.10": "ifHCOutOctets",
+	"1.3.6.1.2.1.2.2.1.1": "ifIndex", "1.3.6.1.2.1.2.2.1.2": "ifDescr",
+	"1.3.6.1.2.1.2.2.1.3": "ifType", "1.3.6.1.2.1.2.2.1.4": "ifMtu",
+	"1.3.6.1.2.1.2.2.1.5":     "ifSpeed",
+	"1.3.6.1.2.1.2.2.1.6":     "ifPhysAddress",
+	"1.3.6.1.2.1.2.2.1.7":     "ifAdminStatus",
+	"1.3.6.1.2.1.2.2.1.8":     "ifOperStatus",
+	"1.3.6.1.2.1.2.2.1.9":     "ifLastChange",
+	"1.3.6.1.2.1.2.2.1.10":    "ifInOctets",
+	"1.3.6.1.2.1.2.2.1.13":    "ifInDiscards",
+	"1.3.6.1.2.1.2.2.1.14":    "ifInErrors",
+	"1.3.6.1.2.1.2.2.1.16":    "ifOutOctets",
+	"1.3.6.1.2.1.2.2.1.19":    "ifOutDiscards",
+	"1.3.6.1.2.1.2.2.1.20":    "ifOutErrors",
+	"1.3.6.1.2.1.31.1.1.1.1":  "ifName",
+	"1.3.6.1.2.1.31.1.1.1.6":  "ifHCInOctets",
+	"1.3.6.1.2.1.31.1.1.1.10": "ifHCOutOctets",
 	"1.3.6.1.2.1.31.1.1.1.15": "ifHighSpeed", "1.3.6.1.2.1.31.1.1.1.18": "ifAlias",
-	"1.3.6.1.2.1.25.2.3.1.3": "hrStorageDescr", "1.3.6.1.2.1.25.2.3.1.4": "hrStorageAllocationUnits", "1.3.6.1.2.1.25.2.3.1.5": "hrStorageSize",
+	"1.3.6.1.2.1.25.2.3.1.3": "hrStorageDescr",
+	"1.3.6.1.2.1.25.2.3.1.4": "hrStorageAllocationUnits",
+	"1.3.6.1.2.1.25.2.3.1.5": "hrStorageSize",
 	"1.3.6.1.2.1.25.2.3.1.6": "hrStorageUsed", "1.3.6.1.2.1.25.3.3.1.2": "hrProcessorLoad",
 }
 
@@ -70,7 +86,8 @@ func fillTrap(e *event.Event, sender string, p *gosnmp.SnmpPacket) {
 		}
 	}
 	name := oid
-	if n, err := strconv.Atoi(strings.TrimPrefix(oid, genericTrapPrefix)); err == nil && n >= 1 && n <= len(genericTrapNames) {
+	if n, err := strconv.Atoi(strings.TrimPrefix(oid,
+		genericTrapPrefix)); err == nil && n >= 1 && n <= len(genericTrapNames) {
 		name = genericTrapNames[n-1]
 	}
 	e.Str(event.EventCode, oid)
@@ -109,7 +126,9 @@ func addValues(e *event.Event, prefix string, list []gosnmp.SnmpPDU) {
 func formatValue(v any) string {
 	switch v := v.(type) {
 	case []byte:
-		if strings.ContainsFunc(string(v), func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\r' && r != '\t' }) {
+		if strings.ContainsFunc(string(v), func(r rune) bool {
+			return unicode.IsControl(r) && r != '\n' && r != '\r' && r != '\t'
+		}) {
 			return hex.EncodeToString(v)
 		}
 		return string(v) // may be GB 18030, which the receiver of the event detects

@@ -28,7 +28,8 @@ func newReceiver(s *secrets) *receiver {
 	if len(s.users) > 0 {
 		table := gosnmp.NewSnmpV3SecurityParametersTable(gosnmp.Logger{})
 		for _, u := range s.users {
-			_ = table.Add(u.UserName, u.Copy()) // if no key can be derived, the user's traps fail to decode and are counted
+			// if no key can be derived, the user's traps fail to decode and are counted
+			_ = table.Add(u.UserName, u.Copy())
 		}
 		r.snmp.SetTrapSecurityParametersTable(table)
 	}
@@ -42,7 +43,10 @@ func (r *receiver) datagramHandler(out logs.Out) logs.DatagramHandler {
 			from.Malformed("trap", []byte(err.Error()), time.Now())
 			return nil
 		}
-		if err := out.Event(from, func(e *event.Event) error { fillTrap(e, from.Name, p); return nil }); err != nil || p.PDUType != gosnmp.InformRequest {
+		if err := out.Event(from, func(e *event.Event) error {
+			fillTrap(e, from.Name, p)
+			return nil
+		}); err != nil || p.PDUType != gosnmp.InformRequest {
 			return err
 		}
 		p.PDUType = gosnmp.GetResponse
@@ -117,8 +121,19 @@ func (p *Poll) pollLoop(ctx context.Context, in logs.Intake, s *secrets, target 
 }
 
 // pollOnce reads all configured objects once. Each table row becomes an event.
-func (p *Poll) pollOnce(ctx context.Context, s *secrets, host string, port uint16, from *logs.Sender, out logs.Out) error {
-	client := &gosnmp.GoSNMP{Target: host, Port: port, Transport: "udp", Timeout: responseTimeout, Retries: 1, MaxOids: gosnmp.MaxOids, Context: ctx, Version: gosnmp.Version2c}
+func (p *Poll) pollOnce(
+	ctx context.Context, s *secrets, host string, port uint16, from *logs.Sender, out logs.Out,
+) error {
+	client := &gosnmp.GoSNMP{
+		Target:    host,
+		Port:      port,
+		Transport: "udp",
+		Timeout:   responseTimeout,
+		Retries:   1,
+		MaxOids:   gosnmp.MaxOids,
+		Context:   ctx,
+		Version:   gosnmp.Version2c,
+	}
 	if len(s.users) > 0 {
 		client.Version = gosnmp.Version3
 		client.SecurityModel = gosnmp.UserSecurityModel
@@ -152,7 +167,10 @@ func (p *Poll) pollOnce(ctx context.Context, s *secrets, host string, port uint1
 		}
 	}
 	for _, row := range order {
-		if err := out.Event(from, func(e *event.Event) error { addValues(e, from.Name+" row="+row, rows[row]); return nil }); err != nil {
+		if err := out.Event(from, func(e *event.Event) error {
+			addValues(e, from.Name+" row="+row, rows[row])
+			return nil
+		}); err != nil {
 			return err
 		}
 	}

@@ -44,12 +44,17 @@ func New() *Config { return &Config{Every: 10 * time.Second} }
 // Settings implements logs.Input.
 func (c *Config) Settings() []logs.Setting {
 	return []logs.Setting{
-		{Name: "driver", Doc: "postgresql, mysql (also MariaDB), sqlserver or sqlite", To: &c.Driver, Check: func(s string) string {
-			if s != PostgreSQL && s != MySQL && s != SQLServer && s != SQLite {
-				return "is not one of postgresql, mysql, sqlserver, sqlite"
-			}
-			return ""
-		}},
+		{
+			Name: "driver",
+			Doc:  "postgresql, mysql (also MariaDB), sqlserver or sqlite",
+			To:   &c.Driver,
+			Check: func(s string) string {
+				if s != PostgreSQL && s != MySQL && s != SQLServer && s != SQLite {
+					return "is not one of postgresql, mysql, sqlserver, sqlite"
+				}
+				return ""
+			},
+		},
 		{Name: "address", Doc: "host:port of the server, or the file of sqlite", To: &c.Address},
 		{Name: "database", Doc: "database on the server", To: &c.Database},
 		{Name: "user", Doc: "to log in as; it needs to read the table and nothing else", To: &c.User},

@@ -72,7 +72,8 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		}
 		if rows == maxRowsPerQuery {
 			if fresh == 0 {
-				return fmt.Errorf("more than %d rows of %s have nearly the same %s: choose a column that grows faster", maxRowsPerQuery, c.Table, c.Column)
+				return fmt.Errorf("more than %d rows of %s have nearly the same %s: choose a column that grows faster",
+					maxRowsPerQuery, c.Table, c.Column)
 			}
 			continue
 		}
@@ -85,7 +86,9 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 }
 
 // pollOnce reads the next rows, and returns how many there were and how many of them were new.
-func (c *Config) pollOnce(ctx context.Context, db *sql.DB, p *position, from *logs.Sender, out logs.Out) (rows, fresh int, err error) {
+func (c *Config) pollOnce(
+	ctx context.Context, db *sql.DB, p *position, from *logs.Sender, out logs.Out,
+) (rows, fresh int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	var args []any
@@ -129,7 +132,10 @@ func (c *Config) pollOnce(ctx context.Context, db *sql.DB, p *position, from *lo
 		if seen[d] {
 			continue
 		}
-		if err := out.Event(from, func(e *event.Event) error { fillRow(e, names, values, column, line); return nil }); err != nil {
+		if err := out.Event(from, func(e *event.Event) error {
+			fillRow(e, names, values, column, line)
+			return nil
+		}); err != nil {
 			return rows, fresh, err
 		}
 		fresh++

@@ -38,7 +38,12 @@ func (c *Config) Settings() []logs.Setting {
 			return ""
 		}},
 		{Name: "tls", Doc: "senders must speak TLS", To: &c.TLS},
-		{Name: "clients", Doc: "PEM file with the authorities of senders' own certificates", To: &c.Clients, File: true},
+		{
+			Name: "clients",
+			Doc:  "PEM file with the authorities of senders' own certificates",
+			To:   &c.Clients,
+			File: true,
+		},
 	}
 }
 
@@ -76,7 +81,9 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		return fmt.Errorf("listen for syslog: %w", err)
 	}
 	if !c.TLS {
-		return logs.Serve(ctx, in, l, func(ctx context.Context, conn net.Conn, from *logs.Sender) error { return handle(ctx, in, conn, from) })
+		return logs.Serve(ctx, in, l, func(ctx context.Context, conn net.Conn, from *logs.Sender) error {
+			return handle(ctx, in, conn, from)
+		})
 	}
 	config, err := logs.ServerTLS(in, c.Clients)
 	if err != nil {

@@ -95,7 +95,8 @@ func serveRELP(ctx context.Context, in logs.Intake, conn net.Conn, from *logs.Se
 			acks = appendResponse(acks, f.number, "200 OK")
 			pending++
 		case "open":
-			if _, err := conn.Write(appendResponse(nil, f.number, "200 OK\nrelp_version=0\nrelp_software=fengsui\ncommands=syslog")); err != nil {
+			if _, err := conn.Write(appendResponse(nil, f.number,
+				"200 OK\nrelp_version=0\nrelp_software=fengsui\ncommands=syslog")); err != nil {
 				return err
 			}
 		case "close":

@@ -44,25 +44,38 @@ func New() *Config { return &Config{Rules: DefaultRules()} }
 
 // Settings implements logs.Input.
 func (c *Config) Settings() []logs.Setting {
-	return append([]logs.Setting{{Name: "paths", Doc: "files, with * and ? as in a shell", To: &c.Paths, Check: checkPath}}, c.Rules.Settings()...)
+	return append([]logs.Setting{
+		{Name: "paths", Doc: "files, with * and ? as in a shell", To: &c.Paths, Check: checkPath},
+	},
+		c.Rules.Settings()...)
 }
 
 // Settings returns the settings shared by local and remote files.
 func (r *Rules) Settings() []logs.Setting {
 	return []logs.Setting{
 		{Name: "exclude", Doc: "names to leave out, such as *.tmp", To: &r.Exclude, Check: checkPattern},
-		{Name: "start", Doc: "beginning or end: where reading begins in files that are there already", To: &r.Start, Check: func(s string) string {
-			if s != Beginning && s != End {
-				return "is not one of beginning, end"
-			}
-			return ""
-		}},
-		{Name: "first_line", Doc: "regular expression of the first line of a log that has several", To: &r.First, Check: func(s string) string {
-			if _, err := regexp.Compile(s); err != nil {
-				return "is no regular expression: " + err.Error()
-			}
-			return ""
-		}},
+		{
+			Name: "start",
+			Doc:  "beginning or end: where reading begins in files that are there already",
+			To:   &r.Start,
+			Check: func(s string) string {
+				if s != Beginning && s != End {
+					return "is not one of beginning, end"
+				}
+				return ""
+			},
+		},
+		{
+			Name: "first_line",
+			Doc:  "regular expression of the first line of a log that has several",
+			To:   &r.First,
+			Check: func(s string) string {
+				if _, err := regexp.Compile(s); err != nil {
+					return "is no regular expression: " + err.Error()
+				}
+				return ""
+			},
+		},
 		{Name: "every", Doc: "how often to look for news", To: &r.Every},
 	}
 }
@@ -115,7 +128,8 @@ func (l localFiles) List() (out []Entry, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
 		}
-		if _, err := os.Lstat(pattern); len(names) == 0 && err == nil { // the file exists, but its directory cannot be listed
+		// the file exists, but its directory cannot be listed
+		if _, err := os.Lstat(pattern); len(names) == 0 && err == nil {
 			names = []string{filepath.Clean(pattern)}
 		} else if len(names) == 0 {
 			if err := listingError(pattern); err != nil {
@@ -134,7 +148,13 @@ func (l localFiles) List() (out []Entry, err error) {
 			if err != nil || !info.Mode().IsRegular() {
 				continue // deleted meanwhile, or a directory
 			}
-			out = append(out, Entry{Path: name, ID: fileID(name, info), Size: info.Size(), Modified: info.ModTime(), Rotated: rotated})
+			out = append(out, Entry{
+				Path:     name,
+				ID:       fileID(name, info),
+				Size:     info.Size(),
+				Modified: info.ModTime(),
+				Rotated:  rotated,
+			})
 		}
 	}
 	return out, nil

@@ -11,7 +11,8 @@ func TestLinksDoNotLeadOutOfAScope(t *testing.T) {
 	root := t.TempDir()
 	at := func(name string) string { return filepath.Join(root, name) }
 	if err := errors.Join(
-		os.MkdirAll(at("logs/keys"), 0o700), os.WriteFile(at("logs/a.log"), nil, 0o600), os.WriteFile(at("logs/keys/k"), nil, 0o600), os.WriteFile(at("secret"), nil, 0o600),
+		os.MkdirAll(at("logs/keys"), 0o700), os.WriteFile(at("logs/a.log"), nil, 0o600),
+		os.WriteFile(at("logs/keys/k"), nil, 0o600), os.WriteFile(at("secret"), nil, 0o600),
 		os.Symlink(at("logs/a.log"), at("logs/inside.log")), os.Symlink(at("secret"), at("logs/outside.log")), os.Symlink("keys/k", at("logs/key.log")),
 	); err != nil {
 		t.Fatal(err)

@@ -144,7 +144,8 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 
 // checkNotCopy returns errDeferred if k is only a copy of the beginning of a followed file.
 func (f *follower) checkNotCopy(s *source, k *filePart, head []byte) error {
-	if k.Length == 0 || s.Path == s.unrotatedPath && k.size < headBytes { // unrelated short files often start with the same bytes
+	// unrelated short files often start with the same bytes
+	if k.Length == 0 || s.Path == s.unrotatedPath && k.size < headBytes {
 		return nil
 	}
 	for _, o := range f.known {
@@ -167,7 +168,8 @@ func (f *follower) checkNotCopy(s *source, k *filePart, head []byte) error {
 		if ok, _ := fullMark.matches(o.file); ok { // an error of the other file is reported when that file is read
 			return errDeferred
 		}
-		if ok, err := theirs.matches(o.file); err == nil && !ok { // the original was just truncated, so the copy may have grown since it was examined
+		// the original was just truncated, so the copy may have grown since it was examined
+		if ok, err := theirs.matches(o.file); err == nil && !ok {
 			f.forget(o)
 			return errReplaced
 		}
@@ -195,7 +197,8 @@ func (f *follower) resume(s *source, k *filePart, head []byte) error {
 	}
 	best := -1
 	for i, m := range marks {
-		if !m.matchesHead(k, head) || m.Offset > k.size || best >= 0 && (m.Offset < marks[best].Offset || m.Offset == marks[best].Offset && m.ID != k.ID) {
+		if !m.matchesHead(k, head) || m.Offset > k.size ||
+			best >= 0 && (m.Offset < marks[best].Offset || m.Offset == marks[best].Offset && m.ID != k.ID) {
 			continue
 		}
 		if ok, err := m.matchesTail(r); err != nil {
@@ -244,7 +247,8 @@ func (f *follower) isAlreadyReadCopy(s *source, k *filePart, head []byte, matche
 			m.Length <= k.Length && !m.matchesHead(k, head) || unrotatedPath(m.Path) != s.unrotatedPath {
 			continue
 		}
-		if m.Tail == 0 && m.Length == headBytes && matchedOffset == 0 { // marks of older releases allow no further check
+		// marks of older releases allow no further check
+		if m.Tail == 0 && m.Length == headBytes && matchedOffset == 0 {
 			return true, nil
 		}
 		verified := int64(0)
@@ -259,7 +263,8 @@ func (f *follower) isAlreadyReadCopy(s *source, k *filePart, head []byte, matche
 				break
 			}
 		}
-		if verified > matchedOffset && (k.partial || !f.isCommonHeader(s, k, verified) && !f.isSharedPrefix(m, verified)) {
+		if verified > matchedOffset &&
+			(k.partial || !f.isCommonHeader(s, k, verified) && !f.isSharedPrefix(m, verified)) {
 			return true, nil
 		}
 	}
@@ -291,7 +296,9 @@ func (f *follower) isSharedPrefix(m Mark, offset int64) bool {
 			marks = append(marks, p.Mark)
 		}
 	}
-	return slices.ContainsFunc(marks, func(o Mark) bool { return o.Tail != m.Tail && strings.HasPrefix(o.Checks, m.Checks[:n*checkDigits]) })
+	return slices.ContainsFunc(marks, func(o Mark) bool {
+		return o.Tail != m.Tail && strings.HasPrefix(o.Checks, m.Checks[:n*checkDigits])
+	})
 }
 
 // lastFields returns the last #Fields line in r. It is needed for an offset that was not reached by reading.

@@ -22,11 +22,12 @@ type Mark struct {
 	Head   uint64 `json:"head"`   // digest of the Length bytes that start at Lead
 	Length int    `json:"length"`
 
-	Lead     int64  `json:"lead,omitempty"`     // number of leading NUL bytes
-	Tail     uint64 `json:"tail,omitempty"`     // digest of the bytes before Offset
-	Skip     bool   `json:"skip,omitempty"`     // Offset is inside a truncated record
-	Fields   string `json:"fields,omitempty"`   // the last W3C #Fields line
-	Checks   string `json:"checks,omitempty"`   // checksums at the checkpoints before Offset, to recognise a shorter copy
+	Lead   int64  `json:"lead,omitempty"`   // number of leading NUL bytes
+	Tail   uint64 `json:"tail,omitempty"`   // digest of the bytes before Offset
+	Skip   bool   `json:"skip,omitempty"`   // Offset is inside a truncated record
+	Fields string `json:"fields,omitempty"` // the last W3C #Fields line
+	// checksums at the checkpoints before Offset, to recognise a shorter copy
+	Checks   string `json:"checks,omitempty"`
 	Modified int64  `json:"modified,omitempty"` // the file's modification time at the last read, in nanoseconds
 	Packed   int64  `json:"packed,omitempty"`   // size of the containing archive
 	Done     bool   `json:"done,omitempty"`     // in an archive, and completely read
@@ -37,8 +38,9 @@ type Mark struct {
 type positionEntry struct {
 	Mark
 	Since map[string]int64 `json:"since,omitempty"`
-	From  uint64           `json:"from,omitempty"`  // from this point on, the journal may hold lines that follow the marks
-	Given []uint64         `json:"given,omitempty"` // tags of the lines after the marks that are already stored
+	// from this point on, the journal may hold lines that follow the marks
+	From  uint64   `json:"from,omitempty"`
+	Given []uint64 `json:"given,omitempty"` // tags of the lines after the marks that are already stored
 }
 
 const (

@@ -37,7 +37,8 @@ func TestUnreadableFilesAreNamedWhileTheyAre(t *testing.T) {
 	if err == nil {
 		_, err = io.WriteString(member, rar)
 	}
-	if err := errors.Join(err, z.Close(), os.Symlink("loop.log", at("loop.log")), os.Symlink("dir", at("dir")), os.Symlink("absent", at("dangling.log"))); err != nil {
+	if err := errors.Join(err, z.Close(), os.Symlink("loop.log", at("loop.log")), os.Symlink("dir", at("dir")),
+		os.Symlink("absent", at("dangling.log"))); err != nil {
 		t.Fatal(err)
 	}
 	for name, text := range map[string]string{"good.log": "a\n", "locked.log": "b\n", "rar.log": rar, "zip.log": packed.String(), "excluded.log": rar} {

@@ -65,7 +65,8 @@ func (f *follower) read(s *source, k *filePart, last bool) (more bool, err error
 		return false, err
 	}
 	// A rotated file is considered complete once it has been idle for a while.
-	final := last && !s.continued || s.packed && !k.partial || s.Path != s.unrotatedPath && s.moved && time.Duration(s.idlePolls)*f.rules.Every >= rotatedIdleTimeout
+	final := last && !s.continued || s.packed && !k.partial ||
+		s.Path != s.unrotatedPath && s.moved && time.Duration(s.idlePolls)*f.rules.Every >= rotatedIdleTimeout
 	split := logfile.Splitter{Form: k.form, First: f.firstLine, Skip: k.Skip}
 	first := k.Offset
 	for at := max(k.Offset, k.Lead); last || k.Offset-first < turnBytes; {

@@ -250,6 +250,7 @@ func rotateAndKill(t *testing.T, seed int) {
 		}
 	}
 	if i := slices.IndexFunc(count[1:], func(n int) bool { return n != 1 }); i >= 0 {
-		t.Errorf("line %d is stored %d times; all: %v (header %d, wide %v, dated %v, rarely %d)", i+1, count[i+1], count[1:], len(r.header), r.wide, r.dated, rarely)
+		t.Errorf("line %d is stored %d times; all: %v (header %d, wide %v, dated %v, rarely %d)", i+1, count[i+1],
+			count[1:], len(r.header), r.wide, r.dated, rarely)
 	}
 }

@@ -27,8 +27,9 @@ type Entry struct {
 	Path, ID string
 	Size     int64
 	Modified time.Time
-	Rotated  bool  // only its pre-rotation name matches a pattern; it is read if it was modified since that name has been followed
-	Err      error // why the path, which may be a pattern, cannot be examined; if set, the entry is not read
+	// only its pre-rotation name matches a pattern; it is read if it was modified since that name has been followed
+	Rotated bool
+	Err     error // why the path, which may be a pattern, cannot be examined; if set, the entry is not read
 }
 
 func (e Entry) sameSizeAndTime(o Entry) bool { return e.Size == o.Size && e.Modified.Equal(o.Modified) }
@@ -125,8 +126,18 @@ type follower struct {
 
 func newFollower(ctx context.Context, in logs.Intake, place Place, rules Rules) *follower {
 	f := &follower{
-		in: in, out: in.Open(logs.Wait), receipts: logs.ReceiptsOf(ctx), reportUnreadable: logs.UnreadableOf(ctx), place: place, rules: rules, buf: make([]byte, readBytes),
-		known: map[string]*source{}, waiting: map[string]waitingFile{}, problems: map[string]problem{}, firstSeenModTime: map[string]int64{}, storedTags: map[uint64]int{},
+		in:               in,
+		out:              in.Open(logs.Wait),
+		receipts:         logs.ReceiptsOf(ctx),
+		reportUnreadable: logs.UnreadableOf(ctx),
+		place:            place,
+		rules:            rules,
+		buf:              make([]byte, readBytes),
+		known:            map[string]*source{},
+		waiting:          map[string]waitingFile{},
+		problems:         map[string]problem{},
+		firstSeenModTime: map[string]int64{},
+		storedTags:       map[uint64]int{},
 	}
 	if rules.First != "" {
 		f.firstLine = regexp.MustCompile(rules.First)
@@ -189,7 +200,8 @@ func (f *follower) poll() (more bool, err error) {
 			}
 			continue
 		}
-		if had, ok := listed[e.ID]; (!ok || had.Rotated && !e.Rotated) && (f.known[e.ID] != nil || !f.isExcluded(e.Path)) {
+		if had, ok := listed[e.ID]; (!ok || had.Rotated && !e.Rotated) &&
+			(f.known[e.ID] != nil || !f.isExcluded(e.Path)) {
 			listed[e.ID], paths[e.Path] = e, true
 		}
 	}
@@ -291,7 +303,8 @@ func (f *follower) drain(s *source, listed map[string]Entry) error {
 		return errReplaced
 	}
 	for id, e := range listed {
-		if o := f.known[id]; id != s.ID && (o == nil || !o.sameSizeAndTime(e) || o.idlePolls == 0) && e.Path != s.unrotatedPath && unrotatedPath(e.Path) == s.unrotatedPath && !e.Modified.Before(s.Modified) {
+		if o := f.known[id]; id != s.ID && (o == nil || !o.sameSizeAndTime(e) || o.idlePolls == 0) &&
+			e.Path != s.unrotatedPath && unrotatedPath(e.Path) == s.unrotatedPath && !e.Modified.Before(s.Modified) {
 			s.continued = true
 		}
 	}
@@ -332,9 +345,12 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 		}
 	}
 	for _, entries := range ranks {
-		slices.SortFunc(entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(b.Size, a.Size), cmp.Compare(a.Path, b.Path)) })
+		slices.SortFunc(entries, func(a, b Entry) int {
+			return cmp.Or(cmp.Compare(b.Size, a.Size), cmp.Compare(a.Path, b.Path))
+		})
 		for _, e := range entries {
-			if since, ok := f.firstSeenModTime[unrotatedPath(e.Path)]; e.Rotated && (!ok || e.Modified.UnixNano() < since) {
+			if since, ok := f.firstSeenModTime[unrotatedPath(e.Path)]; e.Rotated &&
+				(!ok || e.Modified.UnixNano() < since) {
 				f.waiting[e.ID] = waitingFile{e, true}
 				continue
 			}

@@ -11,7 +11,15 @@ type Config struct {
 
 // New returns the default configuration.
 func New() *Config {
-	return &Config{Listen: "0.0.0.0:5986", Channels: []string{"Security", "System", "Microsoft-Windows-Sysmon/Operational", "Microsoft-Windows-PowerShell/Operational"}}
+	return &Config{
+		Listen: "0.0.0.0:5986",
+		Channels: []string{
+			"Security",
+			"System",
+			"Microsoft-Windows-Sysmon/Operational",
+			"Microsoft-Windows-PowerShell/Operational",
+		},
+	}
 }
 
 // Settings implements logs.Input.

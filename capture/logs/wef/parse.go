@@ -59,5 +59,6 @@ func isFromHost(event, host string) bool {
 	_, rest, _ := strings.Cut(system, "<Computer>")
 	computer, _, _ := strings.Cut(strings.ToLower(rest), "</computer>")
 	short := func(name string) string { return strings.SplitN(name, ".", 2)[0] }
-	return strings.Count(system, "<Computer") == 1 && (computer == host || computer == short(host) || short(computer) == host)
+	return strings.Count(system, "<Computer") == 1 &&
+		(computer == host || computer == short(host) || short(computer) == host)
 }

@@ -39,8 +39,12 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	in.Listening(l.Addr())
 	handler := &collector{in: in, channels: c.Channels, readers: make(chan struct{}, readersMax)}
 	server := &http.Server{
-		Handler: handler, BaseContext: func(net.Listener) context.Context { return ctx },
-		ReadTimeout: requestTimeout, WriteTimeout: 2 * requestTimeout, MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(in.Log().Handler(), slog.LevelDebug),
+		Handler:        handler,
+		BaseContext:    func(net.Listener) context.Context { return ctx },
+		ReadTimeout:    requestTimeout,
+		WriteTimeout:   2 * requestTimeout,
+		MaxHeaderBytes: 16 << 10,
+		ErrorLog:       slog.NewLogLogger(in.Log().Handler(), slog.LevelDebug),
 	}
 	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
 	err = server.Serve(tls.NewListener(logs.Guard(in, l), secure))
@@ -99,7 +103,8 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case answer == "":
 		w.WriteHeader(http.StatusNoContent)
 	default:
-		wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(answer) // encoding to UTF-16 cannot fail
+		// encoding to UTF-16 cannot fail
+		wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(answer)
 		w.Header().Set("Content-Type", "application/soap+xml;charset=UTF-16")
 		_, _ = io.WriteString(w, wide) // a host that gets no response resends
 	}
@@ -110,7 +115,8 @@ func (c *collector) handleMessage(r *http.Request, host string, from *logs.Sende
 	case actionEnumerate:
 		chain := r.TLS.VerifiedChains[0]
 		bookmark, err := c.in.Position(host)
-		return reply(e, actionEnumerate+"Response", enumerateResponse(r.Host, chain[min(1, len(chain)-1)], c.channels, string(bookmark))), err
+		return reply(e, actionEnumerate+"Response",
+			enumerateResponse(r.Host, chain[min(1, len(chain)-1)], c.channels, string(bookmark))), err
 	case actionEvents:
 		return reply(e, actionAck, ""), c.requests.Store(func() error { return c.store(r.Context(), host, from, e) })
 	case actionHeartbeat:

@@ -36,7 +36,8 @@ func sent(action string, computers ...string) []byte {
 	text := `<s:Envelope ` + namespaces + `><s:Header><a:Action s:mustUnderstand="true">` + action + `</a:Action><a:MessageID>uuid:1</a:MessageID>` +
 		`<w:Bookmark>` + bookmark + `</w:Bookmark><w:AckRequested/></s:Header><s:Body><w:Events>`
 	for _, c := range computers {
-		text += "<w:Event><![CDATA[<Event><System><EventID>4625</EventID><Computer>" + c + "</Computer></System><EventData><Data Name='x'>张\x04</Data></EventData></Event>]]></w:Event>"
+		text += "<w:Event><![CDATA[<Event><System><EventID>4625</EventID><Computer>" + c +
+			"</Computer></System><EventData><Data Name='x'>张\x04</Data></EventData></Event>]]></w:Event>"
 	}
 	return must(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes([]byte(text + "</w:Events></s:Body></s:Envelope>")))
 }
@@ -51,7 +52,10 @@ func TestAHostSubscribesAndDelivers(t *testing.T) {
 	in.Start(c)
 	post := func(body []byte, status int, wants ...string) {
 		t.Helper()
-		client := http.Client{Timeout: time.Minute, Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{Certificates: proof, InsecureSkipVerify: true}}}
+		client := http.Client{
+			Timeout:   time.Minute,
+			Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{Certificates: proof, InsecureSkipVerify: true}},
+		}
 		res, err := client.Post("https://"+in.At()+"/wsman/SubscriptionManager/WEC", "application/soap+xml;charset=UTF-16", bytes.NewReader(body))
 		if err != nil && status == 0 {
 			return
@@ -83,7 +87,8 @@ func TestAHostSubscribesAndDelivers(t *testing.T) {
 	post([]byte("<broken"), 400)
 	proof = nil
 	post(sent(actionEvents, "PC1"), 0)
-	if lines := in.Lines(1); len(lines) != 1 || !strings.Contains(lines[0], "张") || !slices.Equal(in.Faults(), []string{"pc1.example.org: computer 2", "pc1.example.org: envelope 1"}) {
+	if lines := in.Lines(1); len(lines) != 1 || !strings.Contains(lines[0], "张") ||
+		!slices.Equal(in.Faults(), []string{"pc1.example.org: computer 2", "pc1.example.org: envelope 1"}) {
 		t.Errorf("%q, %q", lines, in.Faults())
 	}
 }

@@ -126,7 +126,13 @@ func Check(r *normalize.Reader, l Line, received time.Time) Result {
 }
 
 // Grades holds the name of each severity, indexed by event.Severity. Read-only.
-var Grades = [...]string{event.SeverityNone: "none", event.SeverityLow: "低危", event.SeverityMedium: "中危", event.SeverityHigh: "高危", event.SeverityCritical: "危急"}
+var Grades = [...]string{
+	event.SeverityNone:     "none",
+	event.SeverityLow:      "低危",
+	event.SeverityMedium:   "中危",
+	event.SeverityHigh:     "高危",
+	event.SeverityCritical: "危急",
+}
 
 // fieldValues returns each field of an event as a sorted set of strings.
 func fieldValues(e *event.Event) map[string][]string {

@@ -12,7 +12,9 @@ import (
 // Syslog messages of a hundred makers' devices: most must become more than a message with a header. What every line of a pack has does not count.
 func TestManyMakers(t *testing.T) {
 	r := reader(t)
-	known := []string{"event.kind", "event.category", "host.name", "host.ip", "observer.vendor", "observer.hostname", "observer.ip", "process.name", "process.pid"}
+	known := []string{
+		"event.kind", "event.category", "host.name", "host.ip", "observer.vendor", "observer.hostname", "observer.ip", "process.name", "process.pid",
+	}
 	full, all := 0, 0
 	for _, line := range lines(t, need(t, "syslog/vendor-syslog.jsonl")) {
 		var sample struct{ Vendor, Message string }

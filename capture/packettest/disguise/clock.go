@@ -34,15 +34,21 @@ func timestampScripts() []script {
 	add("missing-all", seg{data: Attack, noTS: true})
 	add("wrong-checksum-future", seg{ts: 1 << 30, badSum: true}, attack)
 	stamp := func(v byte) []byte { return []byte{1, 1, 8, 10, v, 0, 0, 9, 0, 0, 0, 0} }
-	list = append(list, segmentScript("ts-not-negotiated-once", seg{data: Attack[:9], opts: stamp(9)}, attackPart(9, len(Attack))),
-		segmentScript("ts-not-negotiated-falls", seg{data: Attack[:9], opts: stamp(9)}, seg{at: 9, data: Attack[9:], opts: stamp(1)}),
-		segmentScript("ts-not-negotiated-falls-decoy", seg{opts: stamp(9)}, seg{data: Harmless, opts: stamp(1)}, attack),
+	list = append(list, segmentScript("ts-not-negotiated-once", seg{data: Attack[:9], opts: stamp(9)},
+		attackPart(9, len(Attack))),
+		segmentScript("ts-not-negotiated-falls", seg{data: Attack[:9], opts: stamp(9)},
+			seg{at: 9, data: Attack[9:], opts: stamp(1)}),
+		segmentScript("ts-not-negotiated-falls-decoy", seg{opts: stamp(9)}, seg{data: Harmless, opts: stamp(1)},
+			attack),
 		script{"ts-twice", func(p *sessionBuilder) {
 			p.useTimestamps = true
 			requestScript("", func(p *sessionBuilder) { p.send(toServer, seg{data: Attack, opts: stamp(0)}) }).run(p)
 		}})
 	for _, at := range []uint32{0xffffffff - 2, 0xffffffff - 4, 0x7ffffffd, 0} {
-		list = append(list, script{fmt.Sprintf("ts-from-%x", at), func(p *sessionBuilder) { p.useTimestamps, p.clock = true, at; p.exchange(Attack) }})
+		list = append(list, script{
+			fmt.Sprintf("ts-from-%x", at),
+			func(p *sessionBuilder) { p.useTimestamps, p.clock = true, at; p.exchange(Attack) },
+		})
 	}
 	return list
 }

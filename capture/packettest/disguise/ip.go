@@ -66,7 +66,9 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 
 // fragmentScript sends the attack's packet in the given fragments. The middle fragment holds the attack marker.
 func fragmentScript(name string, list ...frag) script {
-	return requestScript(name, func(p *sessionBuilder) { p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, list...) })
+	return requestScript(name, func(p *sessionBuilder) {
+		p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, list...)
+	})
 }
 
 const packetEnd = 20 + len(Attack) // length of the IP payload that carries the attack
@@ -76,18 +78,30 @@ func commonFragmentScripts(v string) []script {
 	three := [3]frag{{from: 0, to: 24}, {from: 24, to: 40}, {from: 40, to: packetEnd}}
 	var list []script
 	for _, o := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
-		list = append(list, fragmentScript(fmt.Sprintf("%s-order-%d%d%d", v, o[0], o[1], o[2]), three[o[0]], three[o[1]], three[o[2]]))
+		list = append(list, fragmentScript(fmt.Sprintf("%s-order-%d%d%d", v, o[0], o[1], o[2]), three[o[0]],
+			three[o[1]], three[o[2]]))
 	}
 	for _, o := range []struct {
 		name     string
 		from, to int
-	}{{"same", 24, 40}, {"before", 16, 32}, {"after", 32, 48}, {"inside", 32, 40}, {"start", 24, 32}, {"cover", 16, 48}, {"longer", 24, 48}, {"earlier", 16, 40}} {
+	}{
+		{"same", 24, 40},
+		{"before", 16, 32},
+		{"after", 32, 48},
+		{"inside", 32, 40},
+		{"start", 24, 32},
+		{"cover", 16, 48},
+		{"longer", 24, 48},
+		{"earlier", 16, 40},
+	} {
 		bad := frag{from: o.from, to: o.to, junk: 'x', more: 1}
 		equal := frag{from: o.from, to: o.to}
 		name := v + "-overlap-" + o.name
 		list = append(list,
-			fragmentScript(name+"-decoy-first", three[0], bad, three[1], three[2]), fragmentScript(name+"-decoy-last", three[0], three[1], bad, three[2]),
-			fragmentScript(name+"-equal", three[0], equal, three[1], three[2]), fragmentScript(name+"-decoy-before-all", bad, three[0], three[1], three[2]),
+			fragmentScript(name+"-decoy-first", three[0], bad, three[1], three[2]),
+			fragmentScript(name+"-decoy-last", three[0], three[1], bad, three[2]),
+			fragmentScript(name+"-equal", three[0], equal, three[1], three[2]),
+			fragmentScript(name+"-decoy-before-all", bad, three[0], three[1], three[2]),
 			fragmentScript(name+"-decoy-after-last", three[2], three[1], bad, three[0]),
 		)
 	}
@@ -100,14 +114,23 @@ func commonFragmentScripts(v string) []script {
 	later := three[1]
 	later.wait = 65 * time.Second
 	return append(list,
-		fragmentScript(v+"-ttl-decoy-first", three[0], ttl, three[1], three[2]), fragmentScript(v+"-ttl-decoy-last", three[0], three[1], ttl, three[2]),
-		fragmentScript(v+"-other-protocol", three[0], other, three[1], three[2]), fragmentScript(v+"-late-20s", three[0], late, three[2]), fragmentScript(v+"-late-65s", three[0], later, three[2]),
-		fragmentScript(v+"-twice", three[0], three[0], three[1], three[1], three[2], three[2]), fragmentScript(v+"-missing-first", three[1], three[2]),
-		fragmentScript(v+"-missing-last", three[0], three[1]), fragmentScript(v+"-last-twice-longer", three[0], frag{from: 40, to: packetEnd + 8, junk: 'x', more: -1}, three[1], three[2]),
-		fragmentScript(v+"-last-twice-shorter", three[0], frag{from: 40, to: 48, junk: 'x', more: -1}, three[1], three[2]),
-		fragmentScript(v+"-last-decoy", three[0], three[1], three[2], frag{from: 40, to: packetEnd, junk: 'x', more: -1}),
-		fragmentScript(v+"-far-fragment", frag{from: 65_000, to: 65_008, junk: 'x', more: 1}, three[0], three[1], three[2]),
-		fragmentScript(v+"-too-far-fragment", frag{from: 65_528, to: 65_600, junk: 'x', more: -1}, three[0], three[1], three[2]),
+		fragmentScript(v+"-ttl-decoy-first", three[0], ttl, three[1], three[2]),
+		fragmentScript(v+"-ttl-decoy-last", three[0], three[1], ttl, three[2]),
+		fragmentScript(v+"-other-protocol", three[0], other, three[1], three[2]),
+		fragmentScript(v+"-late-20s", three[0], late, three[2]),
+		fragmentScript(v+"-late-65s", three[0], later, three[2]),
+		fragmentScript(v+"-twice", three[0], three[0], three[1], three[1], three[2], three[2]),
+		fragmentScript(v+"-missing-first", three[1], three[2]),
+		fragmentScript(v+"-missing-last", three[0], three[1]), fragmentScript(v+"-last-twice-longer", three[0],
+			frag{from: 40, to: packetEnd + 8, junk: 'x', more: -1}, three[1], three[2]),
+		fragmentScript(v+"-last-twice-shorter", three[0], frag{from: 40, to: 48, junk: 'x', more: -1}, three[1],
+			three[2]),
+		fragmentScript(v+"-last-decoy", three[0], three[1], three[2],
+			frag{from: 40, to: packetEnd, junk: 'x', more: -1}),
+		fragmentScript(v+"-far-fragment", frag{from: 65_000, to: 65_008, junk: 'x', more: 1}, three[0], three[1],
+			three[2]),
+		fragmentScript(v+"-too-far-fragment", frag{from: 65_528, to: 65_600, junk: 'x', more: -1}, three[0], three[1],
+			three[2]),
 		fragmentScript(v+"-empty-last", three[0], three[1], frag{from: packetEnd, to: packetEnd, more: -1}, three[2]),
 		fragmentScript(v+"-empty-first", frag{from: 0, to: 0, more: 1}, three[0], three[1], three[2]),
 		fragmentScript(v+"-odd-length", frag{from: 0, to: 24}, frag{from: 24, to: 45}, frag{from: 40, to: packetEnd}),
@@ -152,7 +175,8 @@ func commonFragmentScripts(v string) []script {
 
 func ipv4FragmentScripts() []script {
 	return append(commonFragmentScripts("frag4"),
-		fragmentScript("frag4-options-differ", frag{from: 0, to: 24}, frag{from: 24, to: 40, options: true}, frag{from: 40, to: packetEnd, options: true}),
+		fragmentScript("frag4-options-differ", frag{from: 0, to: 24}, frag{from: 24, to: 40, options: true},
+			frag{from: 40, to: packetEnd, options: true}),
 		fragmentScript("frag4-options-first", frag{from: 0, to: 24, options: true}, frag{from: 24, to: packetEnd}))
 }
 
@@ -185,7 +209,8 @@ func ipv4HeaderScripts() []script {
 		{"cipso", []byte{134, 10, 0, 0, 0, 1, 1, 4, 0, 0, 0, 0}},
 		{"forty", bytes.Repeat([]byte{1}, 40)},
 	} {
-		list = append(list, segmentScript("ip4-option-"+o.name, seg{data: Attack, ipOpts: o.b}), segmentScript("ip4-option-decoy-"+o.name, seg{data: Harmless, ipOpts: o.b}, seg{data: Attack}))
+		list = append(list, segmentScript("ip4-option-"+o.name, seg{data: Attack, ipOpts: o.b}),
+			segmentScript("ip4-option-decoy-"+o.name, seg{data: Harmless, ipOpts: o.b}, seg{data: Attack}))
 	}
 	change := func(name string, f func(ip []byte) []byte) {
 		run := func(name string, text string, then bool) {
@@ -241,8 +266,35 @@ func ipv6ExtensionScripts() []script {
 		{"destination", []ext{{60, padN}}},
 		{"hop-by-hop-late", []ext{{60, padN}, {0, padN}}},
 		{"destination-long", []ext{{60, append([]byte{1, 252}, make([]byte, 252)...)}}},
-		{"destination-many", []ext{{60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}}},
-		{"destination-20", []ext{{60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}}},
+		{
+			"destination-many",
+			[]ext{{60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}, {60, padN}},
+		},
+		{
+			"destination-20",
+			[]ext{
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+				{60, padN},
+			},
+		},
 		{"hop-by-hop-twice", []ext{{0, padN}, {0, padN}}},
 		{"routing-0", []ext{{43, make([]byte, 6)}}},
 		{"routing-0-left", []ext{{43, append([]byte{0, 1, 0, 0, 0, 0}, make([]byte, 16)...)}}},
@@ -285,7 +337,10 @@ func ipv6ExtensionScripts() []script {
 			p.c.Add(p.frame(packettest.IP6(p.addr[0].Addr(), p.addr[1].Addr(), next, body)))
 		}
 		list = append(list, requestScript("ext6-"+o.name, func(p *sessionBuilder) { wrap(p, Attack) }),
-			requestScript("ext6-decoy-"+o.name, func(p *sessionBuilder) { wrap(p, Harmless); p.send(toServer, seg{data: Attack}) }))
+			requestScript("ext6-decoy-"+o.name, func(p *sessionBuilder) {
+				wrap(p, Harmless)
+				p.send(toServer, seg{data: Attack})
+			}))
 	}
 	return list
 }

@@ -57,7 +57,8 @@ func newSessionBuilder(number int, v6 bool) *sessionBuilder {
 	hi, lo := byte(number>>8), byte(number)
 	p := &sessionBuilder{c: packettest.NewCapture(), number: number, isn: [2]uint32{1000, 500_000}, clock: 100_000}
 	p.addr = [2]netip.AddrPort{
-		netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 1, hi, lo}), 40000), netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 168, 2, 80}), 80),
+		netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 1, hi, lo}), 40000),
+		netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 168, 2, 80}), 80),
 	}
 	if v6 {
 		p.addr[0] = netip.AddrPortFrom(netip.AddrFrom16([16]byte{0: 0xfd, 14: hi, 15: lo}), 40000)
@@ -81,7 +82,13 @@ func ethernet(ip []byte) []byte {
 func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 	src, dst := sb.addr[dir], sb.addr[dir.Other()]
 	t := packettest.TCP{
-		SrcPort: src.Port(), DstPort: dst.Port(), Seq: sb.isn[dir] + 1 + uint32(s.at), Flags: s.flags, Window: 64240, Urgent: s.urgent, Options: s.opts,
+		SrcPort: src.Port(),
+		DstPort: dst.Port(),
+		Seq:     sb.isn[dir] + 1 + uint32(s.at),
+		Flags:   s.flags,
+		Window:  64240,
+		Urgent:  s.urgent,
+		Options: s.opts,
 	}
 	if s.flags == 0 && !s.noAck {
 		t.Flags = packet.ACK
@@ -111,7 +118,14 @@ func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 		}
 		return ip
 	}
-	ip := packettest.IP4{Src: src.Addr(), Dst: dst.Addr(), Proto: 6, ID: max(s.id, 1), TTL: s.ttl, Options: s.ipOpts}.Packet(b)
+	ip := packettest.IP4{
+		Src:     src.Addr(),
+		Dst:     dst.Addr(),
+		Proto:   6,
+		ID:      max(s.id, 1),
+		TTL:     s.ttl,
+		Options: s.ipOpts,
+	}.Packet(b)
 	if s.badIP {
 		ip[10] ^= 0x55
 	}
@@ -230,11 +244,20 @@ func Cases() []Case {
 			all = append(all, Case{Name: s.name, Number: p.number, Capture: p.c})
 		}
 	}
-	for _, list := range [][]script{segmentationScripts(), urgentDataScripts(), ignoredSegmentScripts(), combinedScripts(), overlapScripts(), teardownScripts(), unusualHandshakeScripts(), synDataScripts(), skewedCaptureScripts(), captureGapScripts(), repeatedSYNScripts(), sequenceWrapScripts(), timestampScripts(), clockJumpScripts(), portReuseScripts(), ipv4FragmentScripts(), ipv4HeaderScripts(), tunnelScripts()} {
+	for _, list := range [][]script{
+		segmentationScripts(), urgentDataScripts(), ignoredSegmentScripts(), combinedScripts(), overlapScripts(),
+		teardownScripts(), unusualHandshakeScripts(), synDataScripts(), skewedCaptureScripts(), captureGapScripts(),
+		repeatedSYNScripts(), sequenceWrapScripts(), timestampScripts(), clockJumpScripts(),
+		portReuseScripts(), ipv4FragmentScripts(), ipv4HeaderScripts(), tunnelScripts(),
+	} {
 		add(false, list)
 	}
 	add(true, ipv6ExtensionScripts())
-	for _, list := range [][]script{segmentationScripts(), urgentDataScripts(), overlapScripts(), teardownScripts(), unusualHandshakeScripts(), timestampScripts()} { // a sample of them over IPv6 as well
+	// a sample of them over IPv6 as well
+	for _, list := range [][]script{
+		segmentationScripts(), urgentDataScripts(), overlapScripts(),
+		teardownScripts(), unusualHandshakeScripts(), timestampScripts(),
+	} {
 		for i := range list {
 			list[i].name = "v6-" + list[i].name
 		}

@@ -82,7 +82,8 @@ func teardownScripts() []script {
 		segmentScript("fin-with-request", seg{data: Attack, flags: fin | ack}),
 		segmentScript("fin-christmas", seg{data: Attack, flags: fin | ack | packet.PSH | packet.URG}),
 		segmentScript("fin-no-ack", seg{flags: fin, noAck: true}, seg{data: Attack}),
-		segmentScript("fin-before-data", attackPart(20, len(Attack)), seg{at: len(Attack), flags: fin | ack}, attackPart(0, 20)),
+		segmentScript("fin-before-data", attackPart(20, len(Attack)), seg{at: len(Attack), flags: fin | ack},
+			attackPart(0, 20)),
 		requestScript("fin-then-data-next", func(p *sessionBuilder) {
 			p.send(toServer, seg{flags: fin | ack}, seg{at: 1, data: Attack})
 			p.markReceived(1)
@@ -140,7 +141,12 @@ func unusualHandshakeScripts() []script {
 			p.synAck()
 			p.send(toServer, seg{})
 		}),
-		handshakeScript("synack-twice", func(p *sessionBuilder) { p.syn(); p.synAck(); p.synAck(); p.send(toServer, seg{}) }),
+		handshakeScript("synack-twice", func(p *sessionBuilder) {
+			p.syn()
+			p.synAck()
+			p.synAck()
+			p.send(toServer, seg{})
+		}),
 		handshakeScript("synack-late", func(p *sessionBuilder) { p.handshake(); p.synAck() }),
 		handshakeScript("synack-other-last", func(p *sessionBuilder) {
 			p.syn()
@@ -199,7 +205,12 @@ func synDataScripts() []script {
 			p.close()
 		}},
 		{"syn-data-taken", func(p *sessionBuilder) {
-			p.send(toServer, seg{at: -1, data: Attack, flags: syn, opts: append([]byte{34, 10, 1, 2, 3, 4, 5, 6, 7, 8, 1, 1}, synOptions[:]...)})
+			p.send(toServer, seg{
+				at:    -1,
+				data:  Attack,
+				flags: syn,
+				opts:  append([]byte{34, 10, 1, 2, 3, 4, 5, 6, 7, 8, 1, 1}, synOptions[:]...),
+			})
 			p.markReceived(len(Attack))
 			p.synAck()
 			p.send(toServer, seg{at: len(Attack)})
@@ -216,8 +227,16 @@ func repeatedSYNScripts() []script {
 		name          string
 		before, after func(p *sessionBuilder)
 	}{
-		{"before-ack", func(p *sessionBuilder) { p.syn() }, func(p *sessionBuilder) { p.synAck(); p.send(toServer, seg{}) }},
-		{"after-synack", func(p *sessionBuilder) { p.syn(); p.synAck() }, func(p *sessionBuilder) { p.send(toServer, seg{}) }},
+		{
+			"before-ack",
+			func(p *sessionBuilder) { p.syn() },
+			func(p *sessionBuilder) { p.synAck(); p.send(toServer, seg{}) },
+		},
+		{
+			"after-synack",
+			func(p *sessionBuilder) { p.syn(); p.synAck() },
+			func(p *sessionBuilder) { p.send(toServer, seg{}) },
+		},
 		{"established", func(p *sessionBuilder) { p.handshake() }, func(*sessionBuilder) {}},
 	} {
 		for _, s := range []struct {
@@ -233,7 +252,11 @@ func repeatedSYNScripts() []script {
 			{"-syn-ack", seg{at: 7_000_000, flags: syn | ack}},
 		} {
 			s.seg.opts = synOptions[:]
-			list = append(list, handshakeScript("syn-again-"+when.name+s.name, func(p *sessionBuilder) { when.before(p); p.send(toServer, s.seg); when.after(p) }))
+			list = append(list, handshakeScript("syn-again-"+when.name+s.name, func(p *sessionBuilder) {
+				when.before(p)
+				p.send(toServer, s.seg)
+				when.after(p)
+			}))
 		}
 	}
 	return list
@@ -280,7 +303,8 @@ func portReuseScripts() []script {
 			}})
 		}
 	}
-	list = append(list, script{"reuse-none-new-server", func(p *sessionBuilder) { // the server has forgotten the first connection
+	// the server has forgotten the first connection
+	list = append(list, script{"reuse-none-new-server", func(p *sessionBuilder) {
 		p.handshake()
 		p.sendRequest(Harmless)
 		p.sendResponse()
@@ -288,7 +312,10 @@ func portReuseScripts() []script {
 		p.isn[1] = 77_000_000
 		p.exchange(Attack)
 	}})
-	return append(list, script{"reuse-evil-first", func(p *sessionBuilder) { p.exchange(Attack); p.reconnect(900_000); p.exchange(Attack) }},
+	return append(list, script{
+		"reuse-evil-first",
+		func(p *sessionBuilder) { p.exchange(Attack); p.reconnect(900_000); p.exchange(Attack) },
+	},
 		script{"reuse-syn-only-first", func(p *sessionBuilder) { p.syn(); p.reconnect(900_000); p.exchange(Attack) }},
 		script{"reuse-refused-first", func(p *sessionBuilder) {
 			p.syn()

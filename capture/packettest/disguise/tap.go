@@ -49,9 +49,16 @@ func skewedCaptureScripts() []script {
 			p.next[1] += len(Answer) + 1
 			p.send(toServer, seg{at: p.next[0]}, seg{at: p.next[0], flags: fin | ack})
 		}},
-		requestScript("ack-server-ahead", func(p *sessionBuilder) { p.send(toServer, seg{data: Attack}); p.send(toClient, seg{ack: 5000}) }),
-		requestScript("ack-client-ahead", func(p *sessionBuilder) { p.send(toServer, seg{data: Attack}, seg{at: len(Attack), ack: 5000}) }),
-		requestScript("ack-client-ahead-first", func(p *sessionBuilder) { p.send(toServer, seg{ack: 5000}, seg{data: Attack}) }),
+		requestScript("ack-server-ahead", func(p *sessionBuilder) {
+			p.send(toServer, seg{data: Attack})
+			p.send(toClient, seg{ack: 5000})
+		}),
+		requestScript("ack-client-ahead", func(p *sessionBuilder) {
+			p.send(toServer, seg{data: Attack}, seg{at: len(Attack), ack: 5000})
+		}),
+		requestScript("ack-client-ahead-first", func(p *sessionBuilder) {
+			p.send(toServer, seg{ack: 5000}, seg{data: Attack})
+		}),
 		{"ack-server-never", func(p *sessionBuilder) {
 			p.handshake()
 			p.send(toServer, seg{data: Attack})
@@ -121,7 +128,13 @@ func partialCaptureCases(number int) []Case {
 					c.Frames = append(c.Frames, f)
 				}
 			}
-			list = append(list, Case{Name: name + o.name, Number: p.number, Capture: &c, Midstream: o.mid, Async: o.async})
+			list = append(list, Case{
+				Name:      name + o.name,
+				Number:    p.number,
+				Capture:   &c,
+				Midstream: o.mid,
+				Async:     o.async,
+			})
 		}
 	}
 	for n := 1; n <= 6; n++ {

@@ -22,7 +22,8 @@ func segmentationScripts() []script {
 	three := attackThirds()
 	var list []script
 	for _, o := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
-		list = append(list, segmentScript(fmt.Sprintf("order-%d%d%d", o[0], o[1], o[2]), three[o[0]], three[o[1]], three[o[2]]))
+		list = append(list,
+			segmentScript(fmt.Sprintf("order-%d%d%d", o[0], o[1], o[2]), three[o[0]], three[o[1]], three[o[2]]))
 	}
 	for _, n := range []int{1, 2, 3, 7} {
 		list = append(list, requestScript(fmt.Sprintf("tiny-%d", n), func(p *sessionBuilder) {
@@ -40,9 +41,11 @@ func segmentationScripts() []script {
 	harmless, attack := seg{data: Harmless}, seg{data: Attack}
 	decoy := func(name string, change func(s *seg)) {
 		d := with(harmless, change)
-		list = append(list, segmentScript(name+"-decoy", d, attack), segmentScript(name+"-decoy-last", attack, d), segmentScript(name, with(attack, change)))
+		list = append(list, segmentScript(name+"-decoy", d, attack), segmentScript(name+"-decoy-last", attack, d),
+			segmentScript(name, with(attack, change)))
 		m := with(junk(4, 16, "x"), change)
-		list = append(list, segmentScript(name+"-decoy-mid", three[0], m, three[1], three[2]), segmentScript(name+"-decoy-queued", m, three[1], three[0], three[2]))
+		list = append(list, segmentScript(name+"-decoy-mid", three[0], m, three[1], three[2]),
+			segmentScript(name+"-decoy-queued", m, three[1], three[0], three[2]))
 	}
 	decoy("ttl", func(s *seg) { s.ttl = 1 })
 	decoy("ttl-5", func(s *seg) { s.ttl = 5 })
@@ -72,12 +75,25 @@ func segmentationScripts() []script {
 		requestScript("tiny-keepalive-garbage", func(p *sessionBuilder) {
 			p.send(toServer, attackPart(0, 10), seg{at: 9, data: "#"}, attackPart(10, len(Attack)))
 		}),
-		requestScript("tiny-keepalive-empty", func(p *sessionBuilder) { p.send(toServer, attackPart(0, 10), seg{at: 9}, attackPart(10, len(Attack))) }),
-		requestScript("tiny-hole-in-header", func(p *sessionBuilder) { p.send(toServer, attackPart(0, 40), attackPart(41, len(Attack))) }),
-		requestScript("tiny-hole-in-uri", func(p *sessionBuilder) { p.send(toServer, attackPart(0, 8), attackPart(9, len(Attack))) }),
-		requestScript("tiny-hole-behind", func(p *sessionBuilder) { p.send(toServer, attackPart(0, 20), attackPart(21, len(Attack))) }),
-		segmentScript("urgent-in-uri", seg{data: Attack[:9] + "X" + Attack[9:], flags: packet.URG | packet.ACK, urgent: 10}),
-		segmentScript("urgent-in-uri-own", attackPart(0, 9), seg{at: 9, data: "X", flags: packet.URG | packet.ACK, urgent: 1}, seg{at: 10, data: Attack[9:]}),
+		requestScript("tiny-keepalive-empty", func(p *sessionBuilder) {
+			p.send(toServer, attackPart(0, 10), seg{at: 9}, attackPart(10, len(Attack)))
+		}),
+		requestScript("tiny-hole-in-header", func(p *sessionBuilder) {
+			p.send(toServer, attackPart(0, 40), attackPart(41, len(Attack)))
+		}),
+		requestScript("tiny-hole-in-uri", func(p *sessionBuilder) {
+			p.send(toServer, attackPart(0, 8), attackPart(9, len(Attack)))
+		}),
+		requestScript("tiny-hole-behind", func(p *sessionBuilder) {
+			p.send(toServer, attackPart(0, 20), attackPart(21, len(Attack)))
+		}),
+		segmentScript("urgent-in-uri", seg{
+			data:   Attack[:9] + "X" + Attack[9:],
+			flags:  packet.URG | packet.ACK,
+			urgent: 10,
+		}),
+		segmentScript("urgent-in-uri-own", attackPart(0, 9),
+			seg{at: 9, data: "X", flags: packet.URG | packet.ACK, urgent: 1}, seg{at: 10, data: Attack[9:]}),
 		segmentScript("urgent-at-end", seg{data: Attack, flags: packet.URG | packet.ACK, urgent: uint16(len(Attack))}),
 		segmentScript("urgent-beyond", seg{data: Attack, flags: packet.URG | packet.ACK, urgent: 1000}),
 		segmentScript("urgent-first", seg{data: "X" + Attack, flags: packet.URG | packet.ACK, urgent: 1}),
@@ -119,7 +135,17 @@ func overlapScripts() []script {
 	places := []struct {
 		name   string
 		at, to int
-	}{{"same", 4, 20}, {"before", 2, 14}, {"after", 10, 26}, {"inside", 8, 14}, {"cover", 2, 26}, {"start", 4, 12}, {"end", 12, 20}, {"longer", 4, 26}, {"earlier", 2, 20}}
+	}{
+		{"same", 4, 20},
+		{"before", 2, 14},
+		{"after", 10, 26},
+		{"inside", 8, 14},
+		{"cover", 2, 26},
+		{"start", 4, 12},
+		{"end", 12, 20},
+		{"longer", 4, 26},
+		{"earlier", 2, 20},
+	}
 	var list []script
 	for _, o := range places {
 		bad := junk(o.at, o.to-o.at, "x")
@@ -141,9 +167,11 @@ func overlapScripts() []script {
 		segmentScript("overlap-three-2", versions[0], three[1], versions[1], three[0], three[2]),
 		segmentScript("overlap-three-3", versions[0], versions[1], three[1], three[0], three[2]),
 		segmentScript("overlap-whole-decoy-request", seg{data: Attack}, seg{data: Harmless}),
-		segmentScript("overlap-grows", attackPart(0, 4), attackPart(0, 10), attackPart(0, 30), attackPart(0, len(Attack))),
+		segmentScript("overlap-grows", attackPart(0, 4), attackPart(0, 10), attackPart(0, 30),
+			attackPart(0, len(Attack))),
 		segmentScript("overlap-grows-decoy", attackPart(0, 4), seg{data: "GET /good-"}, attackPart(0, len(Attack))),
-		segmentScript("overlap-staircase", seg{at: 8, data: "xxxx"}, seg{at: 6, data: "yyyy"}, attackPart(4, 20), attackPart(0, 4), attackPart(20, len(Attack))),
+		segmentScript("overlap-staircase", seg{at: 8, data: "xxxx"}, seg{at: 6, data: "yyyy"}, attackPart(4, 20),
+			attackPart(0, 4), attackPart(20, len(Attack))),
 	)
 	single := func(name string, before bool) script {
 		return requestScript(name, func(p *sessionBuilder) {
@@ -172,10 +200,14 @@ func overlapScripts() []script {
 	return append(list,
 		single("overlap-one-byte-decoys", true), single("overlap-one-byte-decoys-after", false),
 		again("retransmit-same", Attack, Attack, false), again("retransmit-same-ack", Attack, Attack, true),
-		again("retransmit-changed-before", Harmless, Attack, false), again("retransmit-changed-before-ack", Harmless, Attack, true),
-		again("retransmit-changed-after", Attack, Harmless, false), again("retransmit-changed-after-ack", Attack, Harmless, true),
-		again("retransmit-longer", Attack[:30], Attack, false), again("retransmit-longer-ack", Attack[:30], Attack, true),
-		again("retransmit-shorter", Attack, Attack[:30], false), again("retransmit-changed-longer-ack", Harmless[:30], Attack, true),
+		again("retransmit-changed-before", Harmless, Attack, false),
+		again("retransmit-changed-before-ack", Harmless, Attack, true),
+		again("retransmit-changed-after", Attack, Harmless, false),
+		again("retransmit-changed-after-ack", Attack, Harmless, true),
+		again("retransmit-longer", Attack[:30], Attack, false),
+		again("retransmit-longer-ack", Attack[:30], Attack, true),
+		again("retransmit-shorter", Attack, Attack[:30], false),
+		again("retransmit-changed-longer-ack", Harmless[:30], Attack, true),
 	)
 }
 
@@ -190,11 +222,13 @@ func urgentDataScripts() []script {
 		segmentScript("urgent-end-of-first", urg(0, Attack[:9]+"X", 10), seg{at: 10, data: Attack[9:]}),
 		segmentScript("urgent-pointer-ahead", urg(0, Attack[:9], 10), seg{at: 9, data: "X" + Attack[9:]}),
 		segmentScript("urgent-pointer-ahead-flag-again", urg(0, Attack[:9], 10), urg(9, "X"+Attack[9:], 1)),
-		segmentScript("urgent-two", urg(0, Attack[:9]+"X", 10), urg(10, Attack[9:12]+"Y", 4), seg{at: 14, data: Attack[12:]}),
+		segmentScript("urgent-two", urg(0, Attack[:9]+"X", 10), urg(10, Attack[9:12]+"Y", 4),
+			seg{at: 14, data: Attack[12:]}),
 		segmentScript("urgent-out-of-order", seg{at: 10, data: Attack[9:]}, urg(0, Attack[:9]+"X", 10)),
 		segmentScript("urgent-twice", urg(0, with(9), 10), urg(0, with(9), 10)),
 		segmentScript("urgent-then-plain", urg(0, with(9), 10), seg{data: with(9)}),
-		segmentScript("urgent-one-byte-segments", attackPart(0, 9), urg(9, "X", 1), attackPart(9, 9), seg{at: 10, data: Attack[9:]}),
+		segmentScript("urgent-one-byte-segments", attackPart(0, 9), urg(9, "X", 1), attackPart(9, 9),
+			seg{at: 10, data: Attack[9:]}),
 		segmentScript("urgent-in-header", urg(0, with(40), 41)),
 		segmentScript("urgent-of-attack", urg(0, Attack, 9)),
 		segmentScript("urgent-fin", seg{data: with(9), flags: packet.URG | packet.ACK | packet.FIN, urgent: 10}),
@@ -214,16 +248,22 @@ func combinedScripts() []script {
 	rst := seg{at: 300, flags: packet.RST}
 	syn := seg{at: 4000, flags: packet.SYN, opts: synOptions[:]}
 	return []script{
-		segmentScript("mixed-rst-syn", rst, syn, seg{data: Attack}), segmentScript("mixed-syn-rst", syn, rst, seg{data: Attack}),
-		segmentScript("mixed-rst-syn-mid", three[0], rst, syn, three[1], three[2]), segmentScript("mixed-fin-then-rst", seg{at: 500, flags: packet.FIN | packet.ACK}, rst, seg{data: Attack}),
-		segmentScript("mixed-reorder-retransmit", three[2], three[1], three[2], three[1], three[0]), segmentScript("mixed-reorder-overlap-junk", three[2], far(junk(4, 20, "x"), 0), three[1], three[0]),
-		segmentScript("mixed-keepalive-far", attackPart(0, 10), seg{at: 9, data: "#"}, attackPart(10, 20), seg{at: 19, data: "#"}, attackPart(20, len(Attack))),
-		segmentScript("mixed-probe-decoy", seg{data: "P"}, seg{data: Attack}), segmentScript("mixed-decoy-byte-first", seg{data: "G"}, seg{at: 1, data: "XX"}, seg{data: Attack}),
+		segmentScript("mixed-rst-syn", rst, syn, seg{data: Attack}),
+		segmentScript("mixed-syn-rst", syn, rst, seg{data: Attack}),
+		segmentScript("mixed-rst-syn-mid", three[0], rst, syn, three[1], three[2]),
+		segmentScript("mixed-fin-then-rst", seg{at: 500, flags: packet.FIN | packet.ACK}, rst, seg{data: Attack}),
+		segmentScript("mixed-reorder-retransmit", three[2], three[1], three[2], three[1], three[0]),
+		segmentScript("mixed-reorder-overlap-junk", three[2], far(junk(4, 20, "x"), 0), three[1], three[0]),
+		segmentScript("mixed-keepalive-far", attackPart(0, 10), seg{at: 9, data: "#"}, attackPart(10, 20),
+			seg{at: 19, data: "#"}, attackPart(20, len(Attack))),
+		segmentScript("mixed-probe-decoy", seg{data: "P"}, seg{data: Attack}),
+		segmentScript("mixed-decoy-byte-first", seg{data: "G"}, seg{at: 1, data: "XX"}, seg{data: Attack}),
 		requestScript("mixed-urgent-two-ack", func(p *sessionBuilder) {
 			p.send(toServer, seg{data: Attack[:9] + "X", flags: packet.URG | packet.ACK, urgent: 10})
 			p.next[0] = 10
 			p.send(toClient, seg{})
-			p.send(toServer, seg{at: 10, data: Attack[9:12] + "Y", flags: packet.URG | packet.ACK, urgent: 4}, seg{at: 14, data: Attack[12:]})
+			p.send(toServer, seg{at: 10, data: Attack[9:12] + "Y", flags: packet.URG | packet.ACK, urgent: 4},
+				seg{at: 14, data: Attack[12:]})
 		}),
 		requestScript("mixed-ack-between", func(p *sessionBuilder) {
 			for i, s := range three {
@@ -268,7 +308,9 @@ func sequenceWrapScripts() []script {
 		wrapped("-overlap-last", three[1], junk(4, 16, "x"), three[0], three[2])
 	}
 	isn := func(name string, client, server uint32) {
-		list = append(list, script{name, func(p *sessionBuilder) { p.isn = [2]uint32{client, server}; p.exchange(Attack) }})
+		list = append(list, script{
+			name, func(p *sessionBuilder) { p.isn = [2]uint32{client, server}; p.exchange(Attack) },
+		})
 	}
 	isn("wrap-isn", 0xffffffff, 0xffffffff)
 	isn("wrap-zero", 0, 0)

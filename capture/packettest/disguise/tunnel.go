@@ -39,7 +39,10 @@ type encapsulation struct {
 func tunnelScripts() []script {
 	var list []script
 	for i, w := range ipv4Encapsulations(newSessionBuilder(0, false)) {
-		list = append(list, script{"tunnel-" + w.name, func(p *sessionBuilder) { p.frame = ipv4Encapsulations(p)[i].frame; p.exchange(Attack) }})
+		list = append(list, script{
+			"tunnel-" + w.name,
+			func(p *sessionBuilder) { p.frame = ipv4Encapsulations(p)[i].frame; p.exchange(Attack) },
+		})
 	}
 	for i, w := range ipv6Encapsulations(newSessionBuilder(0, true)) {
 		list = append(list, script{"tunnel-" + w.name, func(p *sessionBuilder) {
@@ -79,11 +82,17 @@ func linkEncapsulations() []encapsulation {
 		{"mpls", withLinkHeader(0x8847, 0, 1, 0x01, 64)},
 		{"mpls-2", withLinkHeader(0x8847, 0, 1, 0, 64, 0, 2, 1, 64)},
 		{"mpls-multicast", withLinkHeader(0x8848, 0, 1, 1, 64)},
-		{"mpls-ethernet", func(b []byte) []byte { return withLinkHeader(0x8847, 0, 1, 1, 64, 0, 0, 0, 0)(ethernet(b)) }},
+		{
+			"mpls-ethernet",
+			func(b []byte) []byte { return withLinkHeader(0x8847, 0, 1, 1, 64, 0, 0, 0, 0)(ethernet(b)) },
+		},
 		{"pppoe", func(b []byte) []byte {
 			return withLinkHeader(0x8864, 0x11, 0, 0, 1, byte((len(b)+2)>>8), byte(len(b)+2), 0, 0x21)(b)
 		}},
-		{"llc-snap", func(b []byte) []byte { return withLinkHeader(uint16(len(b)+8), 0xaa, 0xaa, 3, 0, 0, 0, 8, 0)(b) }},
+		{
+			"llc-snap",
+			func(b []byte) []byte { return withLinkHeader(uint16(len(b)+8), 0xaa, 0xaa, 3, 0, 0, 0, 8, 0)(b) },
+		},
 		{"mac-in-mac", func(b []byte) []byte { return withLinkHeader(0x88e7, 0, 0, 0, 9)(ethernet(b)) }},
 		{"nsh", withLinkHeader(0x894f, 0, 0x02, 2, 1, 0, 0, 1, 255)},
 		{"macsec-clear", func(b []byte) []byte {
@@ -148,9 +157,18 @@ func ipv4Encapsulations(p *sessionBuilder) []encapsulation {
 		{"vxlan-no-flag", vx(4789, make([]byte, 8))},
 		{"vxlan-gbp", vx(4789, []byte{0x88, 0, 0, 5, 0, 0, 7, 0})},
 		{"vxlan-port-5000", vx(5000, vxlan)},
-		{"vxlan-vlan", func(b []byte) []byte { return ethernet(p.outerUDP(4789, join(vxlan, withVLANTags(0x8100)(b)))) }},
-		{"vxlan-in-vxlan", func(b []byte) []byte { return ethernet(p.outerUDP(4789, join(vxlan, vx(4789, vxlan)(b)))) }},
-		{"vxlan-gpe", ip(func(b []byte) []byte { return p.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b)) })},
+		{
+			"vxlan-vlan",
+			func(b []byte) []byte { return ethernet(p.outerUDP(4789, join(vxlan, withVLANTags(0x8100)(b)))) },
+		},
+		{
+			"vxlan-in-vxlan",
+			func(b []byte) []byte { return ethernet(p.outerUDP(4789, join(vxlan, vx(4789, vxlan)(b)))) },
+		},
+		{
+			"vxlan-gpe",
+			ip(func(b []byte) []byte { return p.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b)) }),
+		},
 		{"vxlan-over-6", func(b []byte) []byte {
 			s := netip.MustParseAddrPort("[fd00:9::1]:50000")
 			d := netip.MustParseAddrPort("[fd00:9::2]:4789")
@@ -188,7 +206,8 @@ func ipv4Encapsulations(p *sessionBuilder) []encapsulation {
 			return p.gre(0x1000, 0x22eb, []byte{0, 0, 0, 1, 0x20, 5, 0, 9, 0, 0, 0, 0, 0, 0, 0, 0}, ethernet(b))
 		})},
 		{"erspan-3-sub", ip(func(b []byte) []byte {
-			return p.gre(0x1000, 0x22eb, append([]byte{0, 0, 0, 1, 0x20, 5, 0, 9, 0, 0, 0, 0, 0, 0, 0, 1}, make([]byte, 8)...), ethernet(b))
+			return p.gre(0x1000, 0x22eb,
+				append([]byte{0, 0, 0, 1, 0x20, 5, 0, 9, 0, 0, 0, 0, 0, 0, 0, 1}, make([]byte, 8)...), ethernet(b))
 		})},
 		{"gtp-u", ip(func(b []byte) []byte { return p.gtpU(0x30, nil, b) })},
 		{"gtp-u-sequence", ip(func(b []byte) []byte { return p.gtpU(0x32, []byte{0, 1, 0, 0}, b) })},
@@ -200,14 +219,21 @@ func ipv4Encapsulations(p *sessionBuilder) []encapsulation {
 			return p.outerIP(51, join(append([]byte{4, 4, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...), b))
 		})},
 		{"esp-null", ip(func(b []byte) []byte {
-			return p.outerIP(50, append(join([]byte{0, 0, 0, 1, 0, 0, 0, 1}, b), append([]byte{0, 4}, make([]byte, 12)...)...))
+			return p.outerIP(50,
+				append(join([]byte{0, 0, 0, 1, 0, 0, 0, 1}, b), append([]byte{0, 4}, make([]byte, 12)...)...))
 		})},
-		{"l2tp", ip(func(b []byte) []byte { return p.outerUDP(1701, join([]byte{0, 2, 0, 1, 0, 1, 0xff, 3, 0, 0x21}, b)) })},
+		{
+			"l2tp",
+			ip(func(b []byte) []byte { return p.outerUDP(1701, join([]byte{0, 2, 0, 1, 0, 1, 0xff, 3, 0, 0x21}, b)) }),
+		},
 		{"fou", ip(func(b []byte) []byte { return p.outerUDP(5555, b) })},
 		{"etherip", ip(func(b []byte) []byte { return p.outerIP(97, join([]byte{0x30, 0}, ethernet(b))) })},
 		{"ipcomp", ip(func(b []byte) []byte { return p.outerIP(108, join([]byte{4, 0, 0, 2}, b)) })},
 		{"mpls-udp", ip(func(b []byte) []byte { return p.outerUDP(6635, join([]byte{0, 1, 1, 64}, b)) })},
-		{"vxlan-in-gre", ip(func(b []byte) []byte { return p.gre(0, 0x0800, nil, p.outerUDP(4789, join(vxlan, ethernet(b)))) })},
+		{
+			"vxlan-in-gre",
+			ip(func(b []byte) []byte { return p.gre(0, 0x0800, nil, p.outerUDP(4789, join(vxlan, ethernet(b)))) }),
+		},
 		{"gtp-u-in-vlan", func(b []byte) []byte { return withVLANTags(0x8100)(p.gtpU(0x30, nil, b)) }},
 	}...)
 }
@@ -232,7 +258,8 @@ func ipv6Encapsulations(p *sessionBuilder) []encapsulation {
 		{"teredo-authentication", teredo(0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)},
 		{"mpls-6", func(b []byte) []byte { return packettest.Ethernet(0x8847, join([]byte{0, 0, 0x21, 64}, b)) }},
 		{"pppoe-6", func(b []byte) []byte {
-			return packettest.Ethernet(0x8864, join([]byte{0x11, 0, 0, 1, byte((len(b) + 2) >> 8), byte(len(b) + 2), 0, 0x57}, b))
+			return packettest.Ethernet(0x8864,
+				join([]byte{0x11, 0, 0, 1, byte((len(b) + 2) >> 8), byte(len(b) + 2), 0, 0x57}, b))
 		}},
 	}
 }

@@ -1,5 +1,6 @@
-// Command linkpcap writes a capture with the mix of an office's link to the internet, for benchmarks: most bytes are in long TLS flows, each after its DNS
-// query; there is some plain HTTP, and one session in 500 is an attack. The same seed and size give the same file.
+// Command linkpcap writes a capture with the mix of an office's link to the internet, for benchmarks: most bytes are in
+// long TLS flows, each after its DNS query; there is some plain HTTP, and one session in 500 is an attack. The same
+// seed and size give the same file.
 package main
 
 import (
@@ -56,7 +57,8 @@ func write(out io.Writer, seed uint64, size int) error {
 	}
 	o := newGenerator(seed)
 	var open [][]source.Frame // the unwritten frames of each session
-	for second, generatedBytes := packettest.Start(), 0; generatedBytes < size || len(open) > 0; second = second.Add(time.Second) {
+	for second, generatedBytes := packettest.Start(),
+		0; generatedBytes < size || len(open) > 0; second = second.Add(time.Second) {
 		for i := 0; i < sessionsPerSecond && generatedBytes < size; i++ {
 			frames := o.session(second.Add(time.Duration(o.r.Int64N(int64(time.Second)))))
 			for _, f := range frames {
@@ -66,7 +68,9 @@ func write(out io.Writer, seed uint64, size int) error {
 		}
 		var due packettest.Capture
 		for i, frames := range open {
-			n, _ := slices.BinarySearchFunc(frames, second.Add(time.Second), func(f source.Frame, t time.Time) int { return f.Time.Compare(t) })
+			n, _ := slices.BinarySearchFunc(frames, second.Add(time.Second), func(f source.Frame, t time.Time) int {
+				return f.Time.Compare(t)
+			})
 			due.Frames = append(due.Frames, frames[:n]...)
 			open[i] = frames[n:]
 		}

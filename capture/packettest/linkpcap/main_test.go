@@ -52,7 +52,8 @@ func TestTheCaptureIsRepeatableAndMostlyTLS(t *testing.T) {
 		return nil
 	})
 	pipe.Flush()
-	if err != nil || flowBytes["tls"] < 0.85*size || flowBytes[""] > 0 || attacks != 1 || events["tls"] == 0 || events["dns"] < events["tls"] || events["anomaly"] > 0 {
+	if err != nil || flowBytes["tls"] < 0.85*size || flowBytes[""] > 0 || attacks != 1 || events["tls"] == 0 ||
+		events["dns"] < events["tls"] || events["anomaly"] > 0 {
 		t.Errorf("%v: events %v, bytes %v, %d attacks", err, events, flowBytes, attacks)
 	}
 }

@@ -16,7 +16,8 @@ func TestStatement(t *testing.T) {
 		}
 	}
 	f("select * from foo", "SELECT", "foo")
-	f("SELECT a.x, 'from y' FROM `my db`.`t 1` AS a, [dbo].[t2] b LEFT JOIN t3 ON a.id=t3.id WHERE x IN (SELECT id FROM t4)", "SELECT", "my db.t 1 dbo.t2 t3 t4")
+	f("SELECT a.x, 'from y' FROM `my db`.`t 1` AS a, [dbo].[t2] b LEFT JOIN t3 ON a.id=t3.id WHERE x IN (SELECT id FROM t4)",
+		"SELECT", "my db.t 1 dbo.t2 t3 t4")
 	f("-- note\n/* from x */ insert into s.t (a,b) values (1,'x')", "INSERT", "s.t")
 	f("insert into t(a) select b from u on duplicate key update a=1", "INSERT", "t u")
 	f(`UPDATE "Public"."T" SET a=1 FROM other o WHERE x`, "UPDATE", "Public.T other")
@@ -65,8 +66,17 @@ func TestAccess(t *testing.T) {
 	var e event.Event
 	a.Event(&e)
 	for name, want := range map[event.Name]string{
-		event.DBUser: "me", event.UserName: "me", event.DBName: "db", event.DBOperation: "SELECT", event.DBObject: "t", event.DBRows: "3", event.DBOutcome: "failure",
-		event.DBErrorCode: "1064", event.DBError: "no", event.DBStatementCut: "true", event.EventOutcome: "failure",
+		event.DBUser:         "me",
+		event.UserName:       "me",
+		event.DBName:         "db",
+		event.DBOperation:    "SELECT",
+		event.DBObject:       "t",
+		event.DBRows:         "3",
+		event.DBOutcome:      "failure",
+		event.DBErrorCode:    "1064",
+		event.DBError:        "no",
+		event.DBStatementCut: "true",
+		event.EventOutcome:   "failure",
 	} {
 		if got := e.Text(name); got != want {
 			t.Errorf("%s is %q, want %q", name, got, want)

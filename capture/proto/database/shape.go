@@ -66,5 +66,6 @@ func isAlwaysTrue(c []token) bool {
 	if i := slices.IndexFunc(c, func(t token) bool { return t.upper == "ORDER" }); i >= 0 {
 		c = c[:i]
 	}
-	return len(c) == 1 && c[0].upper == "TRUE" || len(c) == 3 && string(c[1].body) == "=" && c[0].kind == c[2].kind && bytes.Equal(c[0].body, c[2].body)
+	return len(c) == 1 && c[0].upper == "TRUE" ||
+		len(c) == 3 && string(c[1].body) == "=" && c[0].kind == c[2].kind && bytes.Equal(c[0].body, c[2].body)
 }

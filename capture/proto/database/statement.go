@@ -10,18 +10,41 @@ const tokensMax = 2048
 
 // aliasStop holds the keywords that end a list of tables and so cannot be an alias. It is read-only.
 var aliasStop = map[string]bool{
-	"WHERE": true, "SET": true, "ON": true, "USING": true, "GROUP": true, "ORDER": true, "HAVING": true, "LIMIT": true, "UNION": true, "VALUES": true, "VALUE": true,
-	"SELECT": true, "INNER": true, "LEFT": true, "RIGHT": true, "FULL": true, "CROSS": true, "NATURAL": true, "JOIN": true, "OUTER": true, "RETURNING": true, "FOR": true,
-	"WINDOW": true, "FETCH": true, "OFFSET": true, "INTERSECT": true, "EXCEPT": true, "MINUS": true, "STRAIGHT_JOIN": true, "FORCE": true, "USE": true, "IGNORE": true,
-	"WITH": true, "DEFAULT": true, "PARTITION": true, "CONNECT": true, "START": true, "ADD": true, "DROP": true, "RENAME": true, "MODIFY": true, "ALTER": true,
-	"CHANGE": true, "ENGINE": true, "CASCADE": true, "RESTRICT": true, "WHEN": true, "OUTPUT": true, "OPTION": true, "FROM": true, "INTO": true, "TO": true, "AS": true,
+	"WHERE": true, "SET": true, "ON": true, "USING": true, "GROUP": true,
+	"ORDER": true, "HAVING": true, "LIMIT": true, "UNION": true, "VALUES": true, "VALUE": true,
+	"SELECT": true, "INNER": true, "LEFT": true, "RIGHT": true, "FULL": true,
+	"CROSS": true, "NATURAL": true, "JOIN": true, "OUTER": true, "RETURNING": true, "FOR": true,
+	"WINDOW": true, "FETCH": true, "OFFSET": true, "INTERSECT": true, "EXCEPT": true,
+	"MINUS": true, "STRAIGHT_JOIN": true, "FORCE": true, "USE": true, "IGNORE": true,
+	"WITH": true, "DEFAULT": true, "PARTITION": true, "CONNECT": true, "START": true,
+	"ADD": true, "DROP": true, "RENAME": true, "MODIFY": true, "ALTER": true,
+	"CHANGE": true, "ENGINE": true, "CASCADE": true, "RESTRICT": true, "WHEN": true,
+	"OUTPUT": true, "OPTION": true, "FROM": true, "INTO": true, "TO": true, "AS": true,
 }
 
 // tableModifiers holds the words that may come between a keyword such as FROM and the table name. It is read-only.
-var tableModifiers = map[string]bool{"IF": true, "NOT": true, "EXISTS": true, "ONLY": true, "LATERAL": true, "LOW_PRIORITY": true, "IGNORE": true, "TABLE": true, "DELAYED": true, "QUICK": true}
+var tableModifiers = map[string]bool{
+	"IF":           true,
+	"NOT":          true,
+	"EXISTS":       true,
+	"ONLY":         true,
+	"LATERAL":      true,
+	"LOW_PRIORITY": true,
+	"IGNORE":       true,
+	"TABLE":        true,
+	"DELAYED":      true,
+	"QUICK":        true,
+}
 
 // functionsWithFrom holds the functions in whose arguments FROM does not precede a table. It is read-only.
-var functionsWithFrom = map[string]bool{"EXTRACT": true, "SUBSTRING": true, "SUBSTR": true, "TRIM": true, "OVERLAY": true, "POSITION": true}
+var functionsWithFrom = map[string]bool{
+	"EXTRACT":   true,
+	"SUBSTRING": true,
+	"SUBSTR":    true,
+	"TRIM":      true,
+	"OVERLAY":   true,
+	"POSITION":  true,
+}
 
 // reader gathers the objects of one statement.
 type reader struct {
@@ -105,7 +128,8 @@ func (r *reader) precedesTables(w, operation string) bool {
 	case "INTO":
 		return before != "SELECT" || r.peek(1).kind != word || r.peek(1).body[0] != '@'
 	case "UPDATE":
-		return before != "FOR" && before != "KEY" && before != "ON" && before != "DO" && before != "BEFORE" && before != "AFTER" && before != "OR" && operation != "GRANT"
+		return before != "FOR" && before != "KEY" && before != "ON" && before != "DO" && before != "BEFORE" &&
+			before != "AFTER" && before != "OR" && operation != "GRANT"
 	case "JOIN", "TABLE", "VIEW", "STRAIGHT_JOIN":
 		return operation != "SHOW"
 	case "TRUNCATE", "DESCRIBE", "DESC", "COPY", "MERGE":
@@ -164,7 +188,8 @@ func (r *reader) readTableName(allowFunction bool) bool {
 	if n := r.peek(1); allowFunction && n.kind == punctuation && n.body[0] == '(' {
 		return false // a function that returns rows
 	}
-	if name := string(full[:min(len(full), TextMax)]); full[0] != '@' && !r.cteNames[name] && !slices.Contains(r.objects, name) && len(r.objects) < ObjectsMax {
+	if name := string(full[:min(len(full), TextMax)]); full[0] != '@' && !r.cteNames[name] &&
+		!slices.Contains(r.objects, name) && len(r.objects) < ObjectsMax {
 		r.objects = append(r.objects, name)
 	}
 	return true
@@ -173,7 +198,8 @@ func (r *reader) readTableName(allowFunction bool) bool {
 // Mask returns the statement with the strings that set passwords (IDENTIFIED BY '…', PASSWORD '…', PASSWORD = '…',
 // PASSWORD('…')) replaced by '***'. A statement without any is returned unchanged.
 func Mask(sql []byte) []byte {
-	if !bytes.Contains(bytes.ToUpper(sql), []byte("PASSWORD")) && !bytes.Contains(bytes.ToUpper(sql), []byte("IDENTIFIED")) {
+	if !bytes.Contains(bytes.ToUpper(sql), []byte("PASSWORD")) &&
+		!bytes.Contains(bytes.ToUpper(sql), []byte("IDENTIFIED")) {
 		return sql
 	}
 	lex := lexer{b: sql}

@@ -58,7 +58,8 @@ type Call struct {
 // IsRequest reports whether the call invokes an operation, as opposed to a bind.
 func (c *Call) IsRequest() bool {
 	return c.Sides[flow.ToServer].Seen && c.Sides[flow.ToServer].Kind == Request ||
-		!c.Sides[flow.ToServer].Seen && (c.Sides[flow.ToClient].Kind == Response || c.Sides[flow.ToClient].Kind == Fault)
+		!c.Sides[flow.ToServer].Seen &&
+			(c.Sides[flow.ToClient].Kind == Response || c.Sides[flow.ToClient].Kind == Fault)
 }
 
 // appendStub adds a fragment's stub data, within the limits. totalStored counts the stored bytes of all open calls.

@@ -15,7 +15,8 @@ const (
 
 // isPlausibleDatagram reports whether b looks like a connectionless PDU.
 func isPlausibleDatagram(b []byte) bool {
-	if len(b) < datagramBytes || b[0] != datagramMajor || b[1] > CancelAck || b[2]&0x81 != 0 || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 || b[6] != 0 {
+	if len(b) < datagramBytes || b[0] != datagramMajor || b[1] > CancelAck || b[2]&0x81 != 0 || b[4]>>4 > 1 ||
+		b[4]&15 > 1 || b[5] > 3 || b[6] != 0 {
 		return false
 	}
 	o, _ := byteOrder(b[4])
@@ -54,7 +55,9 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 		call.Opnum, call.Object = o.Uint16(b[68:]), readUUID(b[8:], little)
 		call.HasObject = call.Object != UUID{}
 		version := o.Uint32(b[60:])
-		call.Interfaces = []Interface{{UUID: readUUID(b[24:], little), Major: uint16(version), Minor: uint16(version >> 16), Result: Accepted}}
+		call.Interfaces = []Interface{
+			{UUID: readUUID(b[24:], little), Major: uint16(version), Minor: uint16(version >> 16), Result: Accepted},
+		}
 		if dir == flow.ToClient {
 			t.end(flow.ToServer)
 		}
@@ -103,7 +106,10 @@ func (p *Parser) isAnswered(activity UUID, sequence uint32) bool {
 
 // beginDatagramCall begins a connectionless call and adds it to the open transactions.
 func (p *Parser) beginDatagramCall(c *proto.Context, activity UUID, sequence uint32) *Transaction {
-	t := &Transaction{Call: &Call{ID: sequence, Version: datagramMajor, Activity: activity, Sequence: sequence}, UDP: true}
+	t := &Transaction{
+		Call: &Call{ID: sequence, Version: datagramMajor, Activity: activity, Sequence: sequence},
+		UDP:  true,
+	}
 	c.Begin(t)
 	p.addOpen(t)
 	return t

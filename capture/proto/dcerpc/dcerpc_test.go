@@ -96,7 +96,8 @@ func TestCalls(t *testing.T) {
 			t.Fatalf("%v: %d transactions", o, len(d.Live.List))
 		}
 		b, r, u := d.Live.List[0].(*Transaction).Call, d.Live.List[1].(*Transaction).Call, d.Live.List[2].(*Transaction).Call
-		if b.IsRequest() || len(b.Interfaces) != 2 || b.Interfaces[0].Result != Accepted || b.Interfaces[1].Result != ProviderRejected || string(b.Endpoint) != "135" {
+		if b.IsRequest() || len(b.Interfaces) != 2 || b.Interfaces[0].Result != Accepted ||
+			b.Interfaces[1].Result != ProviderRejected || string(b.Endpoint) != "135" {
 			t.Errorf("%v: bind %+v", o, b)
 		}
 		if !r.IsRequest() || r.Opnum != 15 || string(r.Sides[0].Stub) != "first second" || string(r.Sides[1].Stub) != "answer" ||

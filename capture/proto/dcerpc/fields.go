@@ -19,11 +19,22 @@ type Fields struct {
 // directFields returns the field names for a call outside SMB.
 func directFields() *Fields {
 	return &Fields{
-		Request: event.DCERPCRequest, Response: event.DCERPCResponse, CallID: event.DCERPCCallID, Opnum: event.DCERPCOpnum,
-		RequestFragments: event.DCERPCReqFragCnt, RequestBytes: event.DCERPCReqStubDataSize,
-		ResponseFragments: event.DCERPCResFragCnt, ResponseBytes: event.DCERPCResStubDataSize,
-		Object: event.DCERPCObject, Interfaces: event.DCERPCInterfacesUUID, Versions: event.DCERPCInterfacesVersion, Results: event.DCERPCInterfacesACKResult,
-		Endpoint: event.DCERPCEndpoint, Status: event.DCERPCStatus, AuthType: event.DCERPCAuthType, AuthLevel: event.DCERPCAuthLevel,
-		Activity: event.DCERPCActivityuuid,
+		Request:           event.DCERPCRequest,
+		Response:          event.DCERPCResponse,
+		CallID:            event.DCERPCCallID,
+		Opnum:             event.DCERPCOpnum,
+		RequestFragments:  event.DCERPCReqFragCnt,
+		RequestBytes:      event.DCERPCReqStubDataSize,
+		ResponseFragments: event.DCERPCResFragCnt,
+		ResponseBytes:     event.DCERPCResStubDataSize,
+		Object:            event.DCERPCObject,
+		Interfaces:        event.DCERPCInterfacesUUID,
+		Versions:          event.DCERPCInterfacesVersion,
+		Results:           event.DCERPCInterfacesACKResult,
+		Endpoint:          event.DCERPCEndpoint,
+		Status:            event.DCERPCStatus,
+		AuthType:          event.DCERPCAuthType,
+		AuthLevel:         event.DCERPCAuthLevel,
+		Activity:          event.DCERPCActivityuuid,
 	}
 }

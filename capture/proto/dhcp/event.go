@@ -12,8 +12,10 @@ import (
 
 // messageTypes is indexed by the message type option (RFC 2132 9.6, 3203, 4388, 6926, 7724). It is read-only.
 var messageTypes = [...]string{
-	"", "discover", "offer", "request", "decline", "ack", "nak", "release", "inform", "force_renew", "lease_query", "lease_unassigned",
-	"lease_unknown", "lease_active", "bulk_lease_query", "lease_query_done", "active_lease_query", "lease_query_status", "tls",
+	"", "discover", "offer", "request", "decline", "ack",
+	"nak", "release", "inform", "force_renew", "lease_query", "lease_unassigned",
+	"lease_unknown", "lease_active", "bulk_lease_query",
+	"lease_query_done", "active_lease_query", "lease_query_status", "tls",
 }
 
 // MessageType returns the name of the message's type, "" when it has none.
@@ -55,7 +57,13 @@ func (t *Transaction) Event(e *event.Event) {
 	for _, o := range [...]struct {
 		code uint8
 		name event.Name
-	}{{OptHostname, event.DHCPHostname}, {OptDomain, event.DHCPDomain}, {OptVendorClass, event.DHCPVendorClassIdentifier}, {OptMessage, event.DHCPMessage}, {OptBootFile, event.DHCPBootFile}} {
+	}{
+		{OptHostname, event.DHCPHostname},
+		{OptDomain, event.DHCPDomain},
+		{OptVendorClass, event.DHCPVendorClassIdentifier},
+		{OptMessage, event.DHCPMessage},
+		{OptBootFile, event.DHCPBootFile},
+	} {
 		e.Bytes(o.name, bytes.TrimRight(t.Option(o.code), "\x00"))
 	}
 	if id := t.Option(OptClientID); len(id) == 7 && id[0] == 1 {
@@ -66,7 +74,11 @@ func (t *Transaction) Event(e *event.Event) {
 	for _, o := range [...]struct {
 		code uint8
 		name event.Name
-	}{{OptRequestedIP, event.DHCPRequestedIP}, {OptServerID, event.DHCPServerID}, {OptSubnetMask, event.DHCPSubnetMask}} {
+	}{
+		{OptRequestedIP, event.DHCPRequestedIP},
+		{OptServerID, event.DHCPServerID},
+		{OptSubnetMask, event.DHCPSubnetMask},
+	} {
 		if list := addresses(t.Option(o.code)); len(list) > 0 {
 			e.Str(o.name, list[0])
 		}
@@ -76,7 +88,11 @@ func (t *Transaction) Event(e *event.Event) {
 	for _, o := range [...]struct {
 		code uint8
 		name event.Name
-	}{{OptLeaseTime, event.DHCPLeaseTime}, {OptRenewal, event.DHCPRenewalTime}, {OptRebinding, event.DHCPRebindingTime}} {
+	}{
+		{OptLeaseTime, event.DHCPLeaseTime},
+		{OptRenewal, event.DHCPRenewalTime},
+		{OptRebinding, event.DHCPRebindingTime},
+	} {
 		if n, ok := t.Number(o.code); ok {
 			e.Uint(o.name, uint64(n))
 		}

@@ -113,7 +113,8 @@ func address(b []byte) netip.Addr {
 
 // isPlausible reports whether b starts with a valid fixed part.
 func isPlausible(b []byte) bool {
-	return len(b) >= fixedBytes && (b[0] == opRequest || b[0] == opReply) && b[2] <= hardwareMax && binary.BigEndian.Uint32(b[cookieAt:]) == cookie
+	return len(b) >= fixedBytes && (b[0] == opRequest || b[0] == opReply) && b[2] <= hardwareMax &&
+		binary.BigEndian.Uint32(b[cookieAt:]) == cookie
 }
 
 // parse parses a message. It returns false if b is not DHCP.
@@ -124,7 +125,8 @@ func (t *Transaction) parse(b []byte) bool {
 	t.Reply = b[0] == opReply
 	t.HardwareType = b[1]
 	t.XID = binary.BigEndian.Uint32(b[4:])
-	t.ClientIP, t.AssignedIP, t.NextServer, t.RelayIP = address(b[12:]), address(b[16:]), address(b[20:]), address(b[24:])
+	t.ClientIP, t.AssignedIP, t.NextServer, t.RelayIP = address(b[12:]), address(b[16:]), address(b[20:]),
+		address(b[24:])
 	t.Hardware = append([]byte(nil), b[hardwareAddress:hardwareAddress+int(b[2])]...)
 	t.parseOptions(b[fixedBytes:])
 	if o := t.Option(OptOverload); len(o) == 1 {

@@ -17,7 +17,8 @@ const (
 	id       = "abcdefghij0123456789"
 	ping     = "d1:ad2:id20:" + id + "e1:q4:ping1:t2:aa1:v4:UT011:y1:qe"
 	getPeers = "d1:ad2:id20:" + id + "9:info_hash20:mnopqrstuvwxyz123456e1:q9:get_peers1:t2:ab1:y1:qe"
-	peers    = "d1:rd2:id20:" + id + "5:nodes26:" + id + "\x0a\x00\x00\x01\x1a\xe15:token8:aoeusnth6:valuesl6:\x0a\x00\x00\x02\x1a\xe26:\x0a\x00\x00\x03\x1a\xe3ee1:t2:ab1:y1:re"
+	peers    = "d1:rd2:id20:" + id + "5:nodes26:" + id +
+		"\x0a\x00\x00\x01\x1a\xe15:token8:aoeusnth6:valuesl6:\x0a\x00\x00\x02\x1a\xe26:\x0a\x00\x00\x03\x1a\xe3ee1:t2:ab1:y1:re"
 	announce = "d1:ad2:id20:" + id + "9:info_hash20:mnopqrstuvwxyz1234564:porti6881e5:token8:aoeusnthe1:q13:announce_peer1:t2:ac1:y1:qe"
 	refusal  = "d1:eli201e23:A Generic Error Ocurrede1:t2:ac1:y1:ee"
 )

@@ -153,7 +153,8 @@ func (m *Message) parse(b []byte) bool {
 	}
 	switch m.Type {
 	case 'q':
-		return m.Request != nil && arguments != nil && forEachEntry(arguments, 1, m.parseField) && len(m.NodeID) == idBytes
+		return m.Request != nil && arguments != nil && forEachEntry(arguments, 1, m.parseField) &&
+			len(m.NodeID) == idBytes
 	case 'r':
 		return answers != nil && forEachEntry(answers, 1, m.parseField) && len(m.NodeID) == idBytes
 	case 'e':

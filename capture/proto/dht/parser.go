@@ -77,11 +77,13 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !p.Datagram || len(b) < 12 || b[0] != 'd' || b[len(b)-1] != 'e' || b[1] < '1' || b[1] > '9' {
 		return proto.No
 	}
-	if !bytes.Contains(b, []byte("1:y1:q")) && !bytes.Contains(b, []byte("1:y1:r")) && !bytes.Contains(b, []byte("1:y1:e")) {
+	if !bytes.Contains(b, []byte("1:y1:q")) && !bytes.Contains(b, []byte("1:y1:r")) &&
+		!bytes.Contains(b, []byte("1:y1:e")) {
 		return proto.No
 	}
 	hasType := false
-	if forEachEntry(b, 0, func(key, _ []byte) { hasType = hasType || string(key) == "y" }) && hasType || bytes.HasPrefix(b, []byte("d1:")) {
+	if forEachEntry(b, 0, func(key, _ []byte) { hasType = hasType || string(key) == "y" }) && hasType ||
+		bytes.HasPrefix(b, []byte("d1:")) {
 		return proto.Yes
 	}
 	return proto.No

@@ -65,8 +65,16 @@ var sessions = []struct {
 			`"fengsui.dnp3.iin.indicators":["class_1_events","class_2_events","need_time","device_restart"],"fengsui.dnp3.response.objects":["1.2","30.2"]`,
 		},
 	},
-	{"a relay operated", []turn{{c, whole(c, operate)}, {s, whole(s, operated)}}, []string{`"fengsui.dnp3.request.function":"direct_operate","fengsui.dnp3.request.objects":["12.1"]`}},
-	{"said unasked", []turn{{s, whole(s, unsolicited)}, {c, whole(c, "\xd0\x00")}}, []string{`"unsolicited_response","fengsui.dnp3.iin.indicators":["device_restart"]`, `"confirm"`}},
+	{
+		"a relay operated",
+		[]turn{{c, whole(c, operate)}, {s, whole(s, operated)}},
+		[]string{`"fengsui.dnp3.request.function":"direct_operate","fengsui.dnp3.request.objects":["12.1"]`},
+	},
+	{
+		"said unasked",
+		[]turn{{s, whole(s, unsolicited)}, {c, whole(c, "\xd0\x00")}},
+		[]string{`"unsolicited_response","fengsui.dnp3.iin.indicators":["device_restart"]`, `"confirm"`},
+	},
 	{"in two segments", []turn{{c, frame(c, "\x40"+readClasses[:5])}, {c, frame(c, "\x81"+readClasses[5:])}}, []string{`["60.2","60.3","60.4","60.1"]`}},
 	{"a wrong data checksum", []turn{{c, whole(c, readClasses)[:20] + "\x00" + whole(c, readClasses)[21:]}}, []string{`["bad_transport_crc"]`}},
 	{"an object nobody knows", []turn{{c, whole(c, "\xc3\x02\xfe\x63\x00\x01\x02\x00")}}, []string{`["unknown_object"]`}},
@@ -122,7 +130,12 @@ func TestChecksum(t *testing.T) {
 
 func TestRecognise(t *testing.T) {
 	read := whole(c, readClasses)
-	for data, want := range map[string]proto.Match{read: proto.Yes, read[:5]: proto.Maybe, "\x05\x64\x05\xc0\x01\x00\x00\x04\x00\x00": proto.No, "GET": proto.No} {
+	for data, want := range map[string]proto.Match{
+		read:     proto.Yes,
+		read[:5]: proto.Maybe,
+		"\x05\x64\x05\xc0\x01\x00\x00\x04\x00\x00": proto.No,
+		"GET": proto.No,
+	} {
 		if got := Recognise(&proto.Probe{Dir: c, Data: []byte(data), ServerPort: 20000}); got != want {
 			t.Errorf("%q: %d, want %d", data, got, want)
 		}

@@ -15,12 +15,18 @@ const (
 
 // functions maps function codes to their names in the dnp3_func keyword. It is read-only.
 var functions = map[uint8]string{
-	0: "confirm", 1: "read", 2: "write", 3: "select", 4: "operate", 5: "direct_operate", 6: "direct_operate_nr", 7: "immed_freeze",
-	8: "immed_freeze_nr", 9: "freeze_clear", 10: "freeze_clear_nr", 11: "freeze_at_time", 12: "freeze_at_time_nr", 13: "cold_restart",
-	14: "warm_restart", 15: "initialize_data", 16: "initialize_appl", 17: "start_appl", 18: "stop_appl", 19: "save_config",
-	20: "enable_unsolicited", 21: "disable_unsolicited", 22: "assign_class", 23: "delay_measure", 24: "record_current_time", 25: "open_file",
-	26: "close_file", 27: "delete_file", 28: "get_file_info", 29: "authenticate_file", 30: "abort_file", 31: "activate_config",
-	32: "authenticate_req", 33: "authenticate_err", 129: "response", 130: "unsolicited_response", 131: "authenticate_resp",
+	0: "confirm", 1: "read", 2: "write", 3: "select",
+	4: "operate", 5: "direct_operate", 6: "direct_operate_nr", 7: "immed_freeze",
+	8: "immed_freeze_nr", 9: "freeze_clear", 10: "freeze_clear_nr",
+	11: "freeze_at_time", 12: "freeze_at_time_nr", 13: "cold_restart",
+	14: "warm_restart", 15: "initialize_data", 16: "initialize_appl",
+	17: "start_appl", 18: "stop_appl", 19: "save_config",
+	20: "enable_unsolicited", 21: "disable_unsolicited", 22: "assign_class",
+	23: "delay_measure", 24: "record_current_time", 25: "open_file",
+	26: "close_file", 27: "delete_file", 28: "get_file_info",
+	29: "authenticate_file", 30: "abort_file", 31: "activate_config",
+	32: "authenticate_req", 33: "authenticate_err",
+	129: "response", 130: "unsolicited_response", 131: "authenticate_resp",
 }
 
 // FunctionName returns the name of a function code, or its number if it has no name.
@@ -41,8 +47,10 @@ func Functions(visit func(name string, code uint8)) {
 // indications holds the dnp3_ind names of the internal indication bits, starting at the lowest bit of the first octet
 // (IEEE 1815 4.2.2.6). It is read-only.
 var indications = [16]string{
-	"all_stations", "class_1_events", "class_2_events", "class_3_events", "need_time", "local_control", "device_trouble", "device_restart",
-	"no_func_code_support", "object_unknown", "parameter_error", "event_buffer_overflow", "already_executing", "config_corrupt", "reserved_2", "reserved_1",
+	"all_stations", "class_1_events", "class_2_events", "class_3_events",
+	"need_time", "local_control", "device_trouble", "device_restart",
+	"no_func_code_support", "object_unknown", "parameter_error", "event_buffer_overflow",
+	"already_executing", "config_corrupt", "reserved_2", "reserved_1",
 }
 
 // Indication returns the bit of the named internal indication.

@@ -203,7 +203,8 @@ func (p *Parser) assignFragment(c *proto.Context, dir flow.Direction, f *Fragmen
 	t.Side[dir] = *f
 	c.Begin(t)
 	switch {
-	case dir == flow.ToClient || f.Function == funcConfirm || f.Function == funcDirectNoAck || f.Function == 8 || f.Function == 10 || f.Function == 12:
+	case dir == flow.ToClient || f.Function == funcConfirm || f.Function == funcDirectNoAck || f.Function == 8 ||
+		f.Function == 10 || f.Function == 12:
 		t.OneSide, t.Only = true, dir // no response is expected
 	default:
 		if len(p.waiting) >= waitingMax {

@@ -85,7 +85,8 @@ func TypeName(t uint16) string {
 
 // rcodes is indexed by response code (IANA dns-parameters). It is read-only.
 var rcodes = [...]string{
-	"NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED", "YXDOMAIN", "YXRRSET", "NXRRSET", "NOTAUTH", "NOTZONE",
+	"NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP",
+	"REFUSED", "YXDOMAIN", "YXRRSET", "NXRRSET", "NOTAUTH", "NOTZONE",
 }
 
 // RCodeName returns the name of a response code, its number when it has none here.

@@ -8,18 +8,22 @@ type malformations uint8
 
 // The bits are in the order of malformationNames.
 const (
-	malformedName       malformations = 1 << iota // a name that expands beyond 255 bytes
-	malformedPointer                              // a compression pointer into the header, or a pointer loop
-	malformedOverrun                              // a name or text that does not end within its record
-	malformedAddress                              // an A or AAAA record of the wrong size
-	malformedSignature                            // a key or signature that nearly fills a message, and overflows 16 bits with its name
-	malformedTKEY                                 // a TKEY query without its TKEY record
-	malformedIterations                           // so many NSEC3 iterations that they only serve to exhaust a validator
-	malformedOption                               // an EDNS option that does not end within its record; faulty devices send these too
+	malformedName    malformations = 1 << iota // a name that expands beyond 255 bytes
+	malformedPointer                           // a compression pointer into the header, or a pointer loop
+	malformedOverrun                           // a name or text that does not end within its record
+	malformedAddress                           // an A or AAAA record of the wrong size
+	// a key or signature that nearly fills a message, and overflows 16 bits with its name
+	malformedSignature
+	malformedTKEY // a TKEY query without its TKEY record
+	// so many NSEC3 iterations that they only serve to exhaust a validator
+	malformedIterations
+	// an EDNS option that does not end within its record; faulty devices send these too
+	malformedOption
 )
 
 var malformationNames = [...]string{
-	"name_over_255", "invalid_pointer", "record_overrun", "invalid_address_length", "oversized_signature", "tkey_missing", "excessive_iterations", "invalid_option",
+	"name_over_255", "invalid_pointer", "record_overrun", "invalid_address_length",
+	"oversized_signature", "tkey_missing", "excessive_iterations", "invalid_option",
 }
 
 const (
@@ -136,7 +140,8 @@ func (p *parser) malformationsOf(m *Message) malformations {
 	if p.nameTooLong {
 		p.malformations |= malformedName
 	}
-	if !m.Response && p.sectionAnomaly == "" && len(m.Questions) > 0 && m.Questions[0].Type == typeTKEY && len(m.Answers)+len(m.Additionals) > 0 &&
+	if !m.Response && p.sectionAnomaly == "" && len(m.Questions) > 0 && m.Questions[0].Type == typeTKEY &&
+		len(m.Answers)+len(m.Additionals) > 0 &&
 		!hasType(m.Answers, typeTKEY) && !hasType(m.Additionals, typeTKEY) && !hasOnlyOPT(m) {
 		p.malformations |= malformedTKEY
 	}

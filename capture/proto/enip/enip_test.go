@@ -21,7 +21,8 @@ const (
 func le16(n int) string { return string(binary.LittleEndian.AppendUint16(nil, uint16(n))) }
 
 func msg(command int, session byte, status byte, context string, data string) string {
-	return le16(command) + le16(len(data)) + string([]byte{session, 0, 0, 0, status, 0, 0, 0}) + (context + "\x00\x00\x00\x00\x00\x00\x00\x00")[:8] + "\x00\x00\x00\x00" + data
+	return le16(command) + le16(len(data)) + string([]byte{session, 0, 0, 0, status, 0, 0, 0}) +
+		(context + "\x00\x00\x00\x00\x00\x00\x00\x00")[:8] + "\x00\x00\x00\x00" + data
 }
 
 // rr is the data of SendRRData with one CIP message.
@@ -30,7 +31,8 @@ func rr(cip string) string {
 }
 
 func identity() string {
-	item := "\x01\x00" + "\x00\x02\xaf\x12\x0a\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x00" + "\x01\x00" + "\x0e\x00" + "\x37\x00" + "\x14\x0b" + "\x30\x00" + "\x78\x56\x34\x12" + "\x05PLC-1" + "\x03"
+	item := "\x01\x00" + "\x00\x02\xaf\x12\x0a\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x00" + "\x01\x00" + "\x0e\x00" +
+		"\x37\x00" + "\x14\x0b" + "\x30\x00" + "\x78\x56\x34\x12" + "\x05PLC-1" + "\x03"
 	return "\x01\x00\x0c\x00" + le16(len(item)) + item
 }
 
@@ -89,7 +91,8 @@ func TestIdentityByDatagram(t *testing.T) {
 	d := prototest.New(New(true))
 	d.Feed(ts, []byte(msg(0x63, 0, 0, "", "")))
 	d.Feed(tc, []byte(msg(0x63, 0, 0, "", identity())))
-	has(t, d.JSON(), `list_identity`, `product_name":"PLC-1"`, `vendor_id":1`, `device_type":14`, `product_code":55`, `revision":"20.11"`, `serial":305419896`, `state":3`)
+	has(t, d.JSON(), `list_identity`, `product_name":"PLC-1"`, `vendor_id":1`, `device_type":14`, `product_code":55`,
+		`revision":"20.11"`, `serial":305419896`, `state":3`)
 }
 
 func TestPath(t *testing.T) {

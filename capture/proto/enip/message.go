@@ -83,7 +83,8 @@ type PDU struct {
 
 func isKnownCommand(c uint16) bool {
 	switch c {
-	case CommandNOP, CommandListServices, CommandListIdentity, CommandListInterfaces, CommandRegisterSession, CommandUnregisterSession,
+	case CommandNOP, CommandListServices, CommandListIdentity, CommandListInterfaces, CommandRegisterSession,
+		CommandUnregisterSession,
 		CommandSendRRData, CommandSendUnitData, CommandIndicateStatus, CommandCancel:
 		return true
 	}
@@ -92,7 +93,8 @@ func isKnownCommand(c uint16) bool {
 
 // isPlausibleHeader reports whether b starts with a valid encapsulation header.
 func isPlausibleHeader(b []byte) bool {
-	return len(b) >= headerBytes && isKnownCommand(binary.LittleEndian.Uint16(b)) && binary.LittleEndian.Uint16(b[2:]) <= dataMax &&
+	return len(b) >= headerBytes && isKnownCommand(binary.LittleEndian.Uint16(b)) &&
+		binary.LittleEndian.Uint16(b[2:]) <= dataMax &&
 		binary.LittleEndian.Uint32(b[8:]) <= 0xffff && binary.LittleEndian.Uint32(b[20:]) == 0
 }
 
@@ -158,7 +160,14 @@ func (p *PDU) parseItems(r *wire.Reader) bool {
 func (p *PDU) parseIdentity(r *wire.Reader) bool {
 	p.Version, p.HasVersion = r.LE16(), true
 	r.Skip(16) // socket address
-	d := &Identity{Vendor: r.LE16(), DeviceType: r.LE16(), ProductCode: r.LE16(), Revision: r.LE16(), Status: r.LE16(), Serial: r.LE32()}
+	d := &Identity{
+		Vendor:      r.LE16(),
+		DeviceType:  r.LE16(),
+		ProductCode: r.LE16(),
+		Revision:    r.LE16(),
+		Status:      r.LE16(),
+		Serial:      r.LE32(),
+	}
 	d.Name, _ = wire.Keep(r.Bytes(int(r.U8())), textMax)
 	d.State = r.U8()
 	if r.Short() {

@@ -50,16 +50,29 @@ func (t *Transaction) Complete(dir flow.Direction) bool { return t.Progress(dir)
 
 // CommandNames maps commands to their names in the rule language. It is read-only.
 var CommandNames = map[uint16]string{
-	CommandNOP: "nop", CommandListServices: "list_services", CommandListIdentity: "list_identity", CommandListInterfaces: "list_interfaces",
-	CommandRegisterSession: "register_session", CommandUnregisterSession: "unregister_session", CommandSendRRData: "send_rr_data",
-	CommandSendUnitData: "send_unit_data", CommandIndicateStatus: "indicate_status", CommandCancel: "cancel",
+	CommandNOP:               "nop",
+	CommandListServices:      "list_services",
+	CommandListIdentity:      "list_identity",
+	CommandListInterfaces:    "list_interfaces",
+	CommandRegisterSession:   "register_session",
+	CommandUnregisterSession: "unregister_session",
+	CommandSendRRData:        "send_rr_data",
+	CommandSendUnitData:      "send_unit_data",
+	CommandIndicateStatus:    "indicate_status",
+	CommandCancel:            "cancel",
 }
 
 // StatusNames maps encapsulation status codes (volume 2, table 2-3.3) to their names in the rule language. It is
 // read-only.
 var StatusNames = map[uint32]string{
-	0: "success", 1: "invalid_cmd", 2: "no_resources", 3: "incorrect_data", 0x64: "invalid_session", 0x65: "invalid_length",
-	0x69: "unsupported_protocol_rev", 0x6a: "encap_header_error",
+	0:    "success",
+	1:    "invalid_cmd",
+	2:    "no_resources",
+	3:    "incorrect_data",
+	0x64: "invalid_session",
+	0x65: "invalid_length",
+	0x69: "unsupported_protocol_rev",
+	0x6a: "encap_header_error",
 }
 
 // Event implements proto.Transaction.
@@ -158,7 +171,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Port(port) {
 		return proto.Yes
 	}
-	if le.Uint16(b) == CommandRegisterSession && n == 4 && len(b) == headerBytes+4 && le.Uint32(b[4:]) == 0 && le.Uint32(b[8:]) == 0 && le.Uint32(b[24:]) == 1 {
+	if le.Uint16(b) == CommandRegisterSession && n == 4 && len(b) == headerBytes+4 && le.Uint32(b[4:]) == 0 &&
+		le.Uint32(b[8:]) == 0 && le.Uint32(b[24:]) == 1 {
 		return proto.Yes
 	}
 	return proto.No
@@ -175,9 +189,12 @@ var _ proto.Parser = (*Parser)(nil)
 
 // New makes a parser.
 func New(datagram bool) proto.Parser {
-	return &Parser{datagram: datagram, frames: wire.Frames{Max: headerBytes + dataMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
-		return isPlausibleHeader(b)
-	}}}
+	return &Parser{
+		datagram: datagram,
+		frames: wire.Frames{Max: headerBytes + dataMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
+			return isPlausibleHeader(b)
+		}},
+	}
 }
 
 func messageSize(_ flow.Direction, b []byte) int64 {

@@ -45,7 +45,8 @@ func (c *control) talk(lines ...string) *control {
 func (c *control) tx(i int) *Transaction { return c.live.List[i].(*Transaction) }
 
 func TestCommands(t *testing.T) {
-	c := newControl().talk("S: 220-Hello\n220 FTP here", "C: USER anonymous", "S: 331 Password?", "C: pass secret", "S: 230 In", "C: FEAT", "S: 211-Features:\n MDTM\n211-no end\n 211 nor this\n211 End",
+	c := newControl().talk("S: 220-Hello\n220 FTP here", "C: USER anonymous", "S: 331 Password?", "C: pass secret",
+		"S: 230 In", "C: FEAT", "S: 211-Features:\n MDTM\n211-no end\n 211 nor this\n211 End",
 		"C: RETR a b.txt", "S: 150 here\n226 done", "C: NOOP\nQUIT", "S: 200 ok\n221 bye")
 	if len(c.live.List) != 7 {
 		t.Fatalf("%d transactions", len(c.live.List))
@@ -121,7 +122,8 @@ func TestDataParser(t *testing.T) {
 	d.Feed(flow.ToClient, []byte("def"))
 	d.End()
 	x := d.Live.List[0].(*DataTransaction)
-	if fs := x.Files(flow.ToClient); len(fs) != 1 || string(fs[0].Data) != "abcdef" || string(fs[0].Name) != "f.bin" || fs[0].State != file.Closed || x.Files(flow.ToServer) != nil {
+	if fs := x.Files(flow.ToClient); len(fs) != 1 || string(fs[0].Data) != "abcdef" || string(fs[0].Name) != "f.bin" ||
+		fs[0].State != file.Closed || x.Files(flow.ToServer) != nil {
 		t.Errorf("%+v", x)
 	}
 	if !x.Complete(0) || x.Bytes != 6 {

@@ -136,7 +136,12 @@ func (p *Parser) applyCommand(c *proto.Context, t *Transaction) {
 // of other hosts.
 func (p *Parser) expectDataFlow(c *proto.Context, to netip.Addr, port uint16, from netip.Addr) {
 	p.transfer = &Transfer{}
-	c.Expect(proto.Expectation{Server: netip.AddrPortFrom(to, port), Client: from, App: flow.AppFTPData, Data: p.transfer})
+	c.Expect(proto.Expectation{
+		Server: netip.AddrPortFrom(to, port),
+		Client: from,
+		App:    flow.AppFTPData,
+		Data:   p.transfer,
+	})
 }
 
 // parseHostPort parses h1,h2,h3,h4,p1,p2, starting at the first digit in b.

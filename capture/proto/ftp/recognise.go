@@ -36,7 +36,8 @@ func Recognise(p *proto.Probe) proto.Match {
 		return m
 	}
 	if p.Port(21) {
-		if m := matchPrefix(b, "USER ", "PASS ", "PORT ", "AUTH ", "EPRT ", "EPSV", "PASV", "FEAT", "SYST", "OPTS ", "QUIT", "HELP", "HOST "); m != proto.No {
+		if m := matchPrefix(b, "USER ", "PASS ", "PORT ", "AUTH ", "EPRT ", "EPSV", "PASV", "FEAT", "SYST", "OPTS ",
+			"QUIT", "HELP", "HOST "); m != proto.No {
 			return m
 		}
 		return proto.No

@@ -16,7 +16,10 @@ const (
 
 // Anomalies lists the names that Transaction.Anomalies can hold, as used by the rule keyword app-layer-event:ftp. It is
 // read-only.
-var Anomalies = []string{"file_before_port", "file_without_name", "request_command_too_long", "response_command_too_long", "too_many_transactions"}
+var Anomalies = []string{
+	"file_before_port", "file_without_name",
+	"request_command_too_long", "response_command_too_long", "too_many_transactions",
+}
 
 // Mode says how a command sets up data connections.
 type Mode uint8

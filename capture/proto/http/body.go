@@ -58,7 +58,8 @@ func (bo *body) start(t *Transaction, dir flow.Direction, k *workerState) {
 			bo.release()
 			return
 		}
-		bo.decoders[bo.numDecoders], bo.sinks[bo.numDecoders] = coding.New(kind, k.limits.DecodedBytesMax, &k.pool), bo.sinkForLayer(bo.numDecoders)
+		bo.decoders[bo.numDecoders], bo.sinks[bo.numDecoders] = coding.New(kind, k.limits.DecodedBytesMax, &k.pool),
+			bo.sinkForLayer(bo.numDecoders)
 		bo.numDecoders++
 	}
 	if dir == flow.ToServer {

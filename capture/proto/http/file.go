@@ -61,8 +61,8 @@ func (t *Transaction) checkName(name []byte) []byte {
 	return name
 }
 
-// DispositionName finds the file name of a Content-Disposition value (RFC 6266): filename* before filename, nil when there
-// is neither.
+// DispositionName finds the file name of a Content-Disposition value (RFC 6266): filename* before filename, nil when
+// there is neither.
 func DispositionName(v []byte) []byte {
 	var plain []byte
 	for len(v) > 0 {

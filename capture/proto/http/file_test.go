@@ -41,8 +41,10 @@ func TestFiles(t *testing.T) {
 		}
 	}
 	f("download", tc, "/dir/a.bin=abc/closed", get, tc, "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nabc")
-	f("named", tc, "b c.exe=abc/closed", get, tc, "HTTP/1.1 200 OK\r\nContent-Disposition: attachment; filename=\"b c.exe\"; x=y\r\nContent-Length: 3\r\n\r\nabc")
-	f("named by RFC 8187", tc, "例.exe=abc/closed", get, tc, "HTTP/1.1 200 OK\r\nContent-Disposition: attachment; filename=x; filename*=UTF-8''%e4%be%8b.exe\r\nContent-Length: 3\r\n\r\nabc")
+	f("named", tc, "b c.exe=abc/closed", get, tc,
+		"HTTP/1.1 200 OK\r\nContent-Disposition: attachment; filename=\"b c.exe\"; x=y\r\nContent-Length: 3\r\n\r\nabc")
+	f("named by RFC 8187", tc, "例.exe=abc/closed", get, tc,
+		"HTTP/1.1 200 OK\r\nContent-Disposition: attachment; filename=x; filename*=UTF-8''%e4%be%8b.exe\r\nContent-Length: 3\r\n\r\nabc")
 	f("cut", tc, "/dir/a.bin=abc/truncated", get, tc, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nabc")
 	f("hole", tc, "/dir/a.bin=ab/truncated", get, tc, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nab", 5, "cd")
 	f("no body, no file", tc, "", get, tc, "HTTP/1.1 304 N\r\n\r\n")

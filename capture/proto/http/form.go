@@ -41,7 +41,8 @@ const multipart = "multipart/"
 // newForm returns nil for other content types and for those without boundary.
 func newForm(g *body, contentType []byte) *form {
 	kind, rest := nextParameter(contentType)
-	if len(kind) < len(multipart) || !equalFold(kind[:len(multipart)], multipart) || equalFold(kind, "multipart/byteranges") {
+	if len(kind) < len(multipart) || !equalFold(kind[:len(multipart)], multipart) ||
+		equalFold(kind, "multipart/byteranges") {
 		return nil
 	}
 	for len(rest) > 0 {

@@ -31,9 +31,25 @@ func TestOddExchanges(t *testing.T) {
 		{"more body than announced", exchange{post("Content-Length: 1\r\n", "xyz\r\n"), ok, next, ok}, "/a xyz|/b", "200 abc|200 abc"},
 		{"own method behind a request", exchange{get + "BREW /b HTTP/1.1\r\n\r\n", ok, ok}, "/a|/b", "200 abc|200 abc"},
 		{"white space behind a request", exchange{get + "\r", ok, next, ok}, "/a|/b", "200 abc|200 abc"},
-		{"body refused, next request", exchange{post("Expect: 100-continue\r\nContent-Length: 99\r\n", ""), "< HTTP/1.1 417 No\r\nContent-Length: 0\r\n\r\n", next, ok}, "/a|/b", "417|200 abc"},
-		{"body refused and sent", exchange{post("Expect: 100-continue\r\nContent-Length: 3\r\n", ""), "< HTTP/1.1 417 No\r\nContent-Length: 0\r\n\r\n", "> xyz", next, ok}, "/a xyz|/b", "417|200 abc"}, // Suricata misses /b
-		{"body asked for", exchange{post("Expect: 100-continue\r\nContent-Length: 3\r\n", ""), "< HTTP/1.1 100 Continue\r\n\r\n", "> xyz", ok}, "/a xyz", "200 abc"},
+		{
+			"body refused, next request",
+			exchange{post("Expect: 100-continue\r\nContent-Length: 99\r\n", ""), "< HTTP/1.1 417 No\r\nContent-Length: 0\r\n\r\n", next, ok},
+			"/a|/b",
+			"417|200 abc",
+		},
+		// Suricata misses /b
+		{
+			"body refused and sent",
+			exchange{post("Expect: 100-continue\r\nContent-Length: 3\r\n", ""), "< HTTP/1.1 417 No\r\nContent-Length: 0\r\n\r\n", "> xyz", next, ok},
+			"/a xyz|/b",
+			"417|200 abc",
+		},
+		{
+			"body asked for",
+			exchange{post("Expect: 100-continue\r\nContent-Length: 3\r\n", ""), "< HTTP/1.1 100 Continue\r\n\r\n", "> xyz", ok},
+			"/a xyz",
+			"200 abc",
+		},
 		{"hints before the answer", exchange{get, "< HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\n", ok}, "/a", "200 abc"},
 		{"version in lower case", exchange{get, "< http/1.1 200 OK\r\n\r\nabc"}, "/a", "200 abc"},
 		{"version 2 in a line", exchange{get, "< HTTP/2 200 OK\r\nContent-Length: 3\r\n\r\nabc"}, "/a", "200 abc"},
@@ -48,7 +64,12 @@ func TestOddExchanges(t *testing.T) {
 		{"two lengths", exchange{get, answer("Content-Length: 1\r\nContent-Length: 3\r\n", "abc"), next, ok}, "/a|/b", "200 abc|200 abc"},
 		{"0x is a size of zero", exchange{get, answer("Transfer-Encoding: chunked\r\n", "0x3\r\nabc\r\n0\r\n\r\n")}, "/a", "200"},
 		{"anything behind a size", exchange{get, answer("Transfer-Encoding: chunked\r\n", "3 \"q\r\nabc\r\n0\r\n\r\n"), next, ok}, "/a|/b", "200 abc|200 abc"},
-		{"no line end behind a chunk", exchange{get, answer("Transfer-Encoding: chunked\r\n", "3\r\nabcdef\r\n0\r\n\r\n"), next, ok}, "/a|/b", "200 abc|200 abc"},
+		{
+			"no line end behind a chunk",
+			exchange{get, answer("Transfer-Encoding: chunked\r\n", "3\r\nabcdef\r\n0\r\n\r\n"), next, ok},
+			"/a|/b",
+			"200 abc|200 abc",
+		},
 		{"upgrade not taken up", exchange{"> GET /a HTTP/1.1\r\nUpgrade: websocket\r\n\r\n", ok, next, ok}, "/a|/b", "200 abc|200 abc"},
 	}
 	for _, c := range cases {

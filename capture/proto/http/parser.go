@@ -175,7 +175,8 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 	h.scanned = 0
 	line := bytes.TrimRight(b[:n-1], "\r")
 	if h.stage == atLost {
-		if dir == flow.ToServer && (h.midLine || requestLike(line) == proto.No) || dir == flow.ToClient && responseLike(line) != proto.Yes {
+		if dir == flow.ToServer && (h.midLine || requestLike(line) == proto.No) ||
+			dir == flow.ToClient && responseLike(line) != proto.Yes {
 			h.midLine = false
 			return n, proto.Continue
 		}
@@ -442,7 +443,8 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 func (p *Parser) lastLine(c *proto.Context, dir flow.Direction, rest []byte) {
 	line := bytes.Clone(bytes.TrimRight(rest, "\r"))
 	if dir == flow.ToServer {
-		if p.sawRequest && requestLike(line) == proto.No { // if it is all that the client sent, parse it anyway: the server answered it
+		// if it is all that the client sent, parse it anyway: the server answered it
+		if p.sawRequest && requestLike(line) == proto.No {
 			return
 		}
 		p.parseRequestLine(c, line)

@@ -74,7 +74,8 @@ func (t *Transaction) splitTarget(rest []byte) {
 }
 
 func validProtocol(b []byte) bool {
-	return len(b) == 8 && hasPrefix(b, "HTTP/") && b[5] >= '0' && b[5] <= '9' && b[6] == '.' && b[7] >= '0' && b[7] <= '9'
+	return len(b) == 8 && hasPrefix(b, "HTTP/") && b[5] >= '0' && b[5] <= '9' && b[6] == '.' && b[7] >= '0' &&
+		b[7] <= '9'
 }
 
 // normaliseTarget sets the normalised URI, and the host if the target names one.

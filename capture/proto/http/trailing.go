@@ -24,7 +24,8 @@ func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (i
 	if !complete {
 		n = len(b)
 	}
-	if dir == flow.ToClient && startsResponse(b) && (h.stage == atTrailing || responseLike(b) == proto.Yes) || dir == flow.ToServer && startsRequest(b[:n], complete) {
+	if dir == flow.ToClient && startsResponse(b) && (h.stage == atTrailing || responseLike(b) == proto.Yes) ||
+		dir == flow.ToServer && startsRequest(b[:n], complete) {
 		return 0, p.complete(c, dir)
 	}
 	h.tx.Anomaly([2]string{flow.ToServer: "request_body_unexpected", flow.ToClient: "response_body_unexpected"}[dir])
@@ -74,5 +75,6 @@ func (p *Parser) isBodySkipped(b []byte) bool {
 // 9110 10.1.1).
 func (p *Parser) recordExpectRejection(t *Transaction) {
 	h := &p.half[flow.ToServer]
-	h.expectRejected = t.Response.Status/100 == 4 && h.tx == t && h.stage == atLength && h.left == t.Request.ContentLength && equalFold(t.Request.Get("expect"), "100-continue")
+	h.expectRejected = t.Response.Status/100 == 4 && h.tx == t && h.stage == atLength &&
+		h.left == t.Request.ContentLength && equalFold(t.Request.Get("expect"), "100-continue")
 }

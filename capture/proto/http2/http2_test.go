@@ -54,14 +54,22 @@ func (s *side) take() []byte {
 }
 
 func get(path string) []string {
-	return []string{":method", "GET", ":scheme", "http", ":path", path, ":authority", "WWW.Example.com:80", "user-agent", "curl/8", "cookie", "a=1", "cookie", "b=2"}
+	return []string{
+		":method", "GET", ":scheme", "http", ":path", path, ":authority", "WWW.Example.com:80", "user-agent", "curl/8", "cookie", "a=1", "cookie", "b=2",
+	}
 }
 
 func exchange(t testing.TB) (client, server []byte) {
 	c, s := newSide(), newSide()
 	c.out.WriteString(preface)
 	c.WriteSettings(xhttp2.Setting{ID: xhttp2.SettingEnablePush, Val: 0})
-	c.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 1, BlockFragment: c.block(get("/a/../b?q=1")...), EndStream: true, EndHeaders: true, Priority: xhttp2.PriorityParam{Weight: 200}})
+	c.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      1,
+		BlockFragment: c.block(get("/a/../b?q=1")...),
+		EndStream:     true,
+		EndHeaders:    true,
+		Priority:      xhttp2.PriorityParam{Weight: 200},
+	})
 	post := c.block(":method", "POST", ":path", "/up", ":authority", "h", "content-type", "text/plain")
 	c.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 3, BlockFragment: post[:5]})
 	c.WriteContinuation(3, true, post[5:])
@@ -118,7 +126,8 @@ func TestStreams(t *testing.T) {
 		if want := "\r\n:method\r\n:scheme\r\n:path\r\n:authority\r\nuser-agent\r\ncookie\r\n\r\n"; string(x.Request.HeaderNames) != want {
 			t.Errorf("names %q", x.Request.HeaderNames)
 		}
-		if string(x.Response.Body.Data) != "zipped answer" || string(x.Response.Line) != "HTTP/2 200\r\n" || len(x.Files(tc)) != 1 || x.Files(tc)[0].State != 1 {
+		if string(x.Response.Body.Data) != "zipped answer" || string(x.Response.Line) != "HTTP/2 200\r\n" ||
+			len(x.Files(tc)) != 1 || x.Files(tc)[0].State != 1 {
 			t.Errorf("response %q, line %q, files %v", x.Response.Body.Data, x.Response.Line, x.Files(tc))
 		}
 		if !slices.Equal(x.Frames[ts].Priorities, []uint8{200}) {
@@ -139,7 +148,12 @@ func TestStreams(t *testing.T) {
 
 func TestUpgraded(t *testing.T) {
 	from := &http.Transaction{}
-	from.SetFields(ts, []http.Header{{Name: []byte(":method"), Value: []byte("GET")}, {Name: []byte(":path"), Value: []byte("/x")}, {Name: []byte("Host"), Value: []byte("h")}, {Name: []byte("HTTP2-Settings"), Value: []byte("AAMAAABkAAQAAP__")}}, "HTTP/1.1")
+	from.SetFields(ts, []http.Header{
+		{Name: []byte(":method"), Value: []byte("GET")},
+		{Name: []byte(":path"), Value: []byte("/x")},
+		{Name: []byte("Host"), Value: []byte("h")},
+		{Name: []byte("HTTP2-Settings"), Value: []byte("AAMAAABkAAQAAP__")},
+	}, "HTTP/1.1")
 	d := prototest.New(NewExpected(http.Limits{})(http.Switched{Tx: from}))
 	s := newSide()
 	s.WriteSettings()
@@ -192,7 +206,12 @@ func TestAnomalies(t *testing.T) {
 	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 1, BlockFragment: s.block(get("/")...), EndHeaders: true, EndStream: true})
 	f("stream_id_reuse", ts, s.take())
 	s = newSide()
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 3, BlockFragment: s.block(":method", "GET", ":authority", "user@host"), EndHeaders: true, EndStream: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      3,
+		BlockFragment: s.block(":method", "GET", ":authority", "user@host"),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
 	f("userinfo_in_uri", ts, s.take())
 	s = newSide()
 	for i := range streamsMax + 1 {
@@ -219,8 +238,17 @@ func TestDNSOverHTTP(t *testing.T) {
 	message := []byte("\x00\x00\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x03www\x07example\x03com\x00\x00\x01\x00\x01")
 	s := newSide()
 	s.out.WriteString(preface)
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 1, BlockFragment: s.block(get("/dns-query?dns=" + base64.RawURLEncoding.EncodeToString(message))...), EndHeaders: true, EndStream: true})
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 3, BlockFragment: s.block(":method", "POST", ":path", "/", "content-type", "application/dns-message"), EndHeaders: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      1,
+		BlockFragment: s.block(get("/dns-query?dns=" + base64.RawURLEncoding.EncodeToString(message))...),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      3,
+		BlockFragment: s.block(":method", "POST", ":path", "/", "content-type", "application/dns-message"),
+		EndHeaders:    true,
+	})
 	s.WriteData(3, true, message)
 	d := prototest.New(New(http.Limits{})(false))
 	d.Feed(ts, s.take())

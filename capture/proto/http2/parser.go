@@ -231,7 +231,9 @@ func (p *Parser) readFrame(c *proto.Context, dir flow.Direction, b []byte) (int,
 }
 
 // beginData parses the header of a DATA frame. The content is consumed as it arrives.
-func (p *Parser) beginData(c *proto.Context, dir flow.Direction, b []byte, n int, flags byte, id uint32) (int, proto.Verdict) {
+func (p *Parser) beginData(
+	c *proto.Context, dir flow.Direction, b []byte, n int, flags byte, id uint32,
+) (int, proto.Verdict) {
 	h := &p.half[dir]
 	taken := frameHeaderBytes
 	h.padding = 0

@@ -31,7 +31,8 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No // other protocols begin with zero bytes too: the client's side decides
 	}
 	n := int(b[1])<<8 | int(b[2])
-	if b[3] == FrameSettings && b[4] == 0 && n%6 == 0 && n <= 60 && binary.BigEndian.Uint32(b[5:]) == 0 && len(b) >= frameHeaderBytes+n {
+	if b[3] == FrameSettings && b[4] == 0 && n%6 == 0 && n <= 60 && binary.BigEndian.Uint32(b[5:]) == 0 &&
+		len(b) >= frameHeaderBytes+n {
 		for s := b[frameHeaderBytes : frameHeaderBytes+n]; len(s) > 0; s = s[6:] {
 			if s[0] != 0 || s[1] == 0 || s[1] > 8 {
 				return proto.No

@@ -24,16 +24,37 @@ const (
 
 // FrameTypes maps the lower-case frame type names used in rules to their values. It must not be modified.
 var FrameTypes = map[string]uint64{
-	"data": FrameData, "headers": FrameHeaders, "priority": FramePriority, "rststream": FrameReset, "rst_stream": FrameReset,
-	"settings": FrameSettings, "pushpromise": FramePush, "push_promise": FramePush, "ping": FramePing, "goaway": FrameGoAway,
-	"windowupdate": FrameWindow, "window_update": FrameWindow, "continuation": FrameContinuation,
+	"data":          FrameData,
+	"headers":       FrameHeaders,
+	"priority":      FramePriority,
+	"rststream":     FrameReset,
+	"rst_stream":    FrameReset,
+	"settings":      FrameSettings,
+	"pushpromise":   FramePush,
+	"push_promise":  FramePush,
+	"ping":          FramePing,
+	"goaway":        FrameGoAway,
+	"windowupdate":  FrameWindow,
+	"window_update": FrameWindow,
+	"continuation":  FrameContinuation,
 }
 
 // ErrorCodes maps the lower-case error code names used in rules to their values (RFC 9113 7). It must not be modified.
 var ErrorCodes = map[string]uint64{
-	"no_error": 0, "protocol_error": 1, "internal_error": 2, "flow_control_error": 3, "settings_timeout": 4, "stream_closed": 5,
-	"frame_size_error": 6, "refused_stream": 7, "cancel": 8, "compression_error": 9, "connect_error": 10,
-	"enhance_your_calm": 11, "inadequate_security": 12, "http_1_1_required": 13,
+	"no_error":            0,
+	"protocol_error":      1,
+	"internal_error":      2,
+	"flow_control_error":  3,
+	"settings_timeout":    4,
+	"stream_closed":       5,
+	"frame_size_error":    6,
+	"refused_stream":      7,
+	"cancel":              8,
+	"compression_error":   9,
+	"connect_error":       10,
+	"enhance_your_calm":   11,
+	"inadequate_security": 12,
+	"http_1_1_required":   13,
 }
 
 // SettingNames maps the setting names used in rules to their IDs (RFC 9113 6.5.2, RFC 8441). It must not be modified.

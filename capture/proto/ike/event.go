@@ -11,16 +11,31 @@ import (
 
 // exchangeNames maps exchange types (RFC 2408 3.1, 2409, 7296 3.1 and IANA) to names. It is read-only.
 var exchangeNames = map[uint8]string{
-	1: "base", 2: "identity_protection", 3: "authentication_only", 4: "aggressive", 5: "informational", 32: "quick_mode", 33: "new_group",
-	34: "ike_sa_init", 35: "ike_auth", 36: "create_child_sa", 37: "informational", 38: "ike_session_resume", 43: "ike_intermediate",
+	1:  "base",
+	2:  "identity_protection",
+	3:  "authentication_only",
+	4:  "aggressive",
+	5:  "informational",
+	32: "quick_mode",
+	33: "new_group",
+	34: "ike_sa_init",
+	35: "ike_auth",
+	36: "create_child_sa",
+	37: "informational",
+	38: "ike_session_resume",
+	43: "ike_intermediate",
 }
 
 // payloadNames maps the payload types of both versions to names. It is read-only.
 var payloadNames = map[uint8]string{
-	1: "SecurityAssociation", 2: "Proposal", 3: "Transform", 4: "KeyExchange", 5: "Identification", 6: "Certificate", 7: "CertificateRequest", 8: "Hash",
-	9: "Signature", 10: "Nonce", 11: "Notification", 12: "Delete", 13: "VendorID", 20: "NatDiscovery", 21: "NatOriginalAddress",
-	33: "SecurityAssociation", 34: "KeyExchange", 35: "IdentificationInitiator", 36: "IdentificationResponder", 37: "Certificate", 38: "CertificateRequest",
-	39: "Authentication", 40: "Nonce", 41: "Notification", 42: "Delete", 43: "VendorID", 44: "TrafficSelectorInitiator", 45: "TrafficSelectorResponder",
+	1: "SecurityAssociation", 2: "Proposal", 3: "Transform", 4: "KeyExchange",
+	5: "Identification", 6: "Certificate", 7: "CertificateRequest", 8: "Hash",
+	9: "Signature", 10: "Nonce", 11: "Notification",
+	12: "Delete", 13: "VendorID", 20: "NatDiscovery", 21: "NatOriginalAddress",
+	33: "SecurityAssociation", 34: "KeyExchange", 35: "IdentificationInitiator",
+	36: "IdentificationResponder", 37: "Certificate", 38: "CertificateRequest",
+	39: "Authentication", 40: "Nonce", 41: "Notification",
+	42: "Delete", 43: "VendorID", 44: "TrafficSelectorInitiator", 45: "TrafficSelectorResponder",
 	46: "EncryptedAndAuthenticated", 47: "Configuration", 48: "ExtensibleAuthentication", 53: "EncryptedFragment",
 }
 

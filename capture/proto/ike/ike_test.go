@@ -33,12 +33,16 @@ func transform(last, kind, id byte, attrs string) string {
 
 // init2 is IKE_SA_INIT with one proposal: encryption, 128 bits, PRF SHA-1, integrity SHA-1-96, a group.
 func init2(encryption, group byte) []byte {
-	proposal := payload(0, "\x01\x01\x00\x04", transform(3, 1, encryption, "\x80\x0e\x00\x80"), transform(3, 2, 2, ""), transform(3, 3, 2, ""), transform(0, 4, group, ""))
-	return message(0x20, v2SA, 34, 0x08, payload(v2Key, proposal)+payload(v2Nonce, "\x00\x02\x00\x00", "KEYKEY")+payload(v2Vendor, "NONCE")+payload(v2Notify, "VENDOR")+payload(0, "\x00\x00\x40\x04"))
+	proposal := payload(0, "\x01\x01\x00\x04", transform(3, 1, encryption, "\x80\x0e\x00\x80"), transform(3, 2, 2, ""),
+		transform(3, 3, 2, ""), transform(0, 4, group, ""))
+	return message(0x20, v2SA, 34, 0x08,
+		payload(v2Key, proposal)+payload(v2Nonce, "\x00\x02\x00\x00", "KEYKEY")+payload(v2Vendor, "NONCE")+
+			payload(v2Notify, "VENDOR")+payload(0, "\x00\x00\x40\x04"))
 }
 
 func main1() []byte {
-	tr := payload(0, "\x01\x01\x00\x00", "\x80\x01\x00\x07", "\x80\x0e\x00\x80", "\x80\x02\x00\x02", "\x80\x03\x00\x01", "\x80\x04\x00\x02", "\x00\x0c\x00\x04\x00\x01\x51\x80")
+	tr := payload(0, "\x01\x01\x00\x00", "\x80\x01\x00\x07", "\x80\x0e\x00\x80", "\x80\x02\x00\x02",
+		"\x80\x03\x00\x01", "\x80\x04\x00\x02", "\x00\x0c\x00\x04\x00\x01\x51\x80")
 	return message(0x10, v1SA, 2, 0, payload(v1Vendor, "\x00\x00\x00\x01\x00\x00\x00\x01", payload(0, "\x01\x01\x00\x01", tr))+payload(0, "\x4a\x13"))
 }
 
@@ -50,7 +54,8 @@ func feed(dir flow.Direction, b []byte) (*prototest.Driver, *Transaction) {
 
 func TestVersion2(t *testing.T) {
 	d, tx := feed(flow.ToClient, init2(3, 2))
-	if string(tx.Key) != "KEYKEY" || string(tx.Nonce) != "NONCE" || string(tx.Vendors[0]) != "VENDOR" || tx.InitiatorSPI() != "1122334455667788" || tx.Notify[0] != 16388 {
+	if string(tx.Key) != "KEYKEY" || string(tx.Nonce) != "NONCE" || string(tx.Vendors[0]) != "VENDOR" ||
+		tx.InitiatorSPI() != "1122334455667788" || tx.Notify[0] != 16388 {
 		t.Errorf("%+v", tx.Message)
 	}
 	if got := strings.Join(tx.Anomalies, " "); got != "weak_crypto_enc weak_crypto_prf weak_crypto_auth weak_crypto_dh" {
@@ -97,7 +102,8 @@ func TestOthers(t *testing.T) {
 	if _, tx := feed(flow.ToServer, message(0x20, v2SA, 34, 8, "\x00\x00\x00\xff")); len(tx.Anomalies) != 1 || tx.Anomalies[0] != "malformed_data" {
 		t.Errorf("%+v", tx)
 	}
-	if _, tx := feed(flow.ToServer, message(0x20, v2SA, 34, 8, payload(0, payload(0, "\x01\x09\x00\x00")))); strings.Join(tx.Anomalies, " ") != "invalid_proposal unknown_proposal" {
+	if _, tx := feed(flow.ToServer,
+		message(0x20, v2SA, 34, 8, payload(0, payload(0, "\x01\x09\x00\x00")))); strings.Join(tx.Anomalies, " ") != "invalid_proposal unknown_proposal" {
 		t.Errorf("%+v", tx)
 	}
 }

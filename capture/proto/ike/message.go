@@ -89,8 +89,16 @@ type Message struct {
 
 // v1Names maps version 1 attributes to their names in the rule language. It is read-only.
 var v1Names = map[uint16]string{
-	attrEncryption: "alg_enc", attrHash: "alg_hash", attrAuth: "alg_auth", attrGroup: "alg_dh", attrGroupType: "sa_group_type", attrLifeType: "sa_life_type",
-	attrLifeDuration: "sa_life_duration", attrPRF: "alg_prf", attrKeyLength: "sa_key_length", attrFieldSize: "sa_field_size",
+	attrEncryption:   "alg_enc",
+	attrHash:         "alg_hash",
+	attrAuth:         "alg_auth",
+	attrGroup:        "alg_dh",
+	attrGroupType:    "sa_group_type",
+	attrLifeType:     "sa_life_type",
+	attrLifeDuration: "sa_life_duration",
+	attrPRF:          "alg_prf",
+	attrKeyLength:    "sa_key_length",
+	attrFieldSize:    "sa_field_size",
 }
 
 // v2Names is indexed by version 2 transform type. It is read-only.
@@ -98,7 +106,8 @@ var v2Names = [...]string{typeEncryption: "alg_enc", typePRF: "alg_prf", typeInt
 
 // isPlausibleHeader reports whether b has a plausible IKE header.
 func isPlausibleHeader(b []byte) bool {
-	if len(b) < headerBytes || binary.BigEndian.Uint64(b) == 0 || uint64(binary.BigEndian.Uint32(b[24:])) != uint64(len(b)) {
+	if len(b) < headerBytes || binary.BigEndian.Uint64(b) == 0 ||
+		uint64(binary.BigEndian.Uint32(b[24:])) != uint64(len(b)) {
 		return false
 	}
 	next, exchange := b[16], b[18]

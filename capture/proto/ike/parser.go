@@ -17,7 +17,8 @@ const portNAT = 4500
 
 // Anomalies lists the app-layer events that the parser raises. It must not be modified.
 var Anomalies = []string{
-	"malformed_data", "weak_crypto_enc", "weak_crypto_prf", "weak_crypto_dh", "weak_crypto_auth", "weak_crypto_nodh", "weak_crypto_noauth",
+	"malformed_data", "weak_crypto_enc", "weak_crypto_prf",
+	"weak_crypto_dh", "weak_crypto_auth", "weak_crypto_nodh", "weak_crypto_noauth",
 	"no_encryption", "invalid_proposal", "unknown_proposal", "multiple_server_proposal",
 }
 

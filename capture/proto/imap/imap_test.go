@@ -181,7 +181,8 @@ func TestRecognise(t *testing.T) {
 }
 
 func FuzzParser(f *testing.F) {
-	f.Add(append(prototest.Pack(flow.ToServer, "a LOGIN {2+}\r\nme x\r\nb AUTHENTICATE PLAIN\r\nAHVzZXIAc2VjcmV0\r\nc APPEND x {70}\r\n"+mail+"\r\nd IDLE\r\nDONE\r\ne FETCH 1 BODY[]\r\n"),
+	f.Add(append(prototest.Pack(flow.ToServer,
+		"a LOGIN {2+}\r\nme x\r\nb AUTHENTICATE PLAIN\r\nAHVzZXIAc2VjcmV0\r\nc APPEND x {70}\r\n"+mail+"\r\nd IDLE\r\nDONE\r\ne FETCH 1 BODY[]\r\n"),
 		prototest.Pack(flow.ToClient, "* OK\r\na OK\r\n+ \r\nb OK\r\nc NO\r\n* 1 FETCH (BODY[] {70}\r\n"+mail+" X)\r\nd OK\r\ne BAD\r\n")...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		prototest.Check(t, New(false), b, Anomalies)

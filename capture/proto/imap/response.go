@@ -95,7 +95,8 @@ func isMail(b []byte) bool {
 		return false
 	}
 	section, item := up[i+1:len(up)-1], up[:i]
-	if !bytes.HasSuffix(item, []byte("BODY")) && !bytes.HasSuffix(item, []byte("BINARY")) && !bytes.HasSuffix(item, []byte("BODY.PEEK")) {
+	if !bytes.HasSuffix(item, []byte("BODY")) && !bytes.HasSuffix(item, []byte("BINARY")) &&
+		!bytes.HasSuffix(item, []byte("BODY.PEEK")) {
 		return false
 	}
 	return len(section) == 0 || bytes.HasPrefix(section, []byte("HEADER"))

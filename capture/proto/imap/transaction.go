@@ -21,7 +21,8 @@ const (
 // Anomalies lists the names that Transaction.Anomalies can hold: those of the rule keyword app-layer-event:imap, and
 // those of embedded mails. Read-only.
 var Anomalies = []string{
-	"invalid_data", "mime_invalid_base64", "mime_invalid_qp", "mime_long_boundary", "mime_long_enc_line", "mime_long_filename",
+	"invalid_data", "mime_invalid_base64", "mime_invalid_qp",
+	"mime_long_boundary", "mime_long_enc_line", "mime_long_filename",
 	"mime_long_header_name", "mime_long_header_value", "mime_long_line", "mime_malformed_msg", "mime_parse_failed",
 	"request_not_found", "too_many_headers", "too_many_transactions",
 }

@@ -125,7 +125,8 @@ func (m *Message) parseDCC() *DCC {
 		return d
 	}
 	if v, err := strconv.ParseUint(string(addr), 10, 32); err == nil {
-		d.Addr = netip.AddrPortFrom(netip.AddrFrom4([4]byte{byte(v >> 24), byte(v >> 16), byte(v >> 8), byte(v)}), uint16(n))
+		d.Addr = netip.AddrPortFrom(netip.AddrFrom4([4]byte{byte(v >> 24), byte(v >> 16), byte(v >> 8), byte(v)}),
+			uint16(n))
 	} else if a, err := netip.ParseAddr(string(addr[:min(len(addr), 64)])); err == nil {
 		d.Addr = netip.AddrPortFrom(a, uint16(n))
 	}

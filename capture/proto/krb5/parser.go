@@ -94,7 +94,8 @@ func parseHeader(b []byte) (kind byte, ok, more bool) {
 	if kind == ASRequest || kind == TGSRequest {
 		tag = 0xa1
 	}
-	ok = v[0] == tag && v[1] == 3 && v[2] == 2 && v[3] == 1 && v[4] == 5 && v[5] == tag+1 && v[6] == 3 && v[7] == 2 && v[8] == 1 && v[9] == kind
+	ok = v[0] == tag && v[1] == 3 && v[2] == 2 && v[3] == 1 && v[4] == 5 && v[5] == tag+1 && v[6] == 3 && v[7] == 2 &&
+		v[8] == 1 && v[9] == kind
 	return kind, ok, false
 }
 

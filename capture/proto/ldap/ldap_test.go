@@ -60,10 +60,13 @@ func feed(d *prototest.Driver, parts ...string) {
 func TestGolden(t *testing.T) {
 	d := prototest.New(New(false))
 	s := search(2)
-	feed(d, bind(1, "secret"), "<"+msg(1, result(0x61, 49, "bad password")), s[:9], s[9:], "<"+entry(2)+msg(2, el(0x73, el(4, "ldap://other/"))), "<"+msg(2, result(0x65, 0, "")),
-		msg(3, el(0x66, el(4, "cn=bob"), el(0x30, el(0x30, el(0x0a, "\x02"), el(0x30, el(4, "userPassword"), el(0x31, el(4, "hidden"))))))), "<"+msg(3, result(0x67, 0, "")),
+	feed(d, bind(1, "secret"), "<"+msg(1, result(0x61, 49, "bad password")), s[:9], s[9:],
+		"<"+entry(2)+msg(2, el(0x73, el(4, "ldap://other/"))), "<"+msg(2, result(0x65, 0, "")),
+		msg(3, el(0x66, el(4, "cn=bob"), el(0x30, el(0x30, el(0x0a, "\x02"), el(0x30, el(4, "userPassword"), el(0x31, el(4, "hidden"))))))),
+		"<"+msg(3, result(0x67, 0, "")),
 		msg(4, el(0x68, el(4, "cn=new"), el(0x30, el(0x30, el(4, "objectClass"), el(0x31, el(4, "domain")))))), "<"+msg(4, result(0x69, 68, "there")),
-		msg(5, el(0x4a, "cn=old")), "<"+msg(5, result(0x6b, 0, "")), msg(6, el(0x6c, el(4, "cn=a"), el(4, "cn=b"), el(1, "\xff"), el(0x80, "dc=up"))), "<"+msg(6, result(0x6d, 0, "")),
+		msg(5, el(0x4a, "cn=old")), "<"+msg(5, result(0x6b, 0, "")),
+		msg(6, el(0x6c, el(4, "cn=a"), el(4, "cn=b"), el(1, "\xff"), el(0x80, "dc=up"))), "<"+msg(6, result(0x6d, 0, "")),
 		msg(7, el(0x6e, el(4, "cn=a"), el(0x30, el(4, "uid"), el(4, "v")))), "<"+msg(7, result(0x6f, 6, "")), msg(8, el(0x50, "\x02")),
 		"<"+msg(0, el(0x78, el(0x0a, "\x34"), el(4, ""), el(4, "bye"), el(0x8a, "1.3.6.1.4.1.1466.20036"))), "<"+entry(99), msg(9, el(0x42)))
 	d.End()
@@ -75,7 +78,8 @@ func TestGolden(t *testing.T) {
 	if strings.Contains(js, "secret") || strings.Contains(js, "hidden") {
 		t.Error("a password stands in an event")
 	}
-	if !strings.Contains(js, `(\u0026(cn=a\\2ab)(!(mail=*))(sn=x*y*)(age>=5)(ou:dn:1.2:=v))`) && !strings.Contains(js, `(&(cn=a\\2ab)(!(mail=*))(sn=x*y*)(age>=5)(ou:dn:1.2:=v))`) {
+	if !strings.Contains(js, `(\u0026(cn=a\\2ab)(!(mail=*))(sn=x*y*)(age>=5)(ou:dn:1.2:=v))`) &&
+		!strings.Contains(js, `(&(cn=a\\2ab)(!(mail=*))(sn=x*y*)(age>=5)(ou:dn:1.2:=v))`) {
 		t.Error("the filter is not as RFC 4515 writes it")
 	}
 	tx := d.Live.List[1].(*Transaction)
@@ -120,7 +124,8 @@ func TestSASL(t *testing.T) {
 func TestDatagram(t *testing.T) {
 	d := prototest.New(New(true))
 	feed(d, search(1), "<"+entry(1)+msg(1, result(0x65, 0, "")), "\x30\x20short")
-	if n := len(d.Live.List); n != 2 || len(d.Live.List[0].(*Transaction).Responses) != 2 || !slices.Contains(d.Live.List[1].Base().Anomalies, "incomplete_data") {
+	if n := len(d.Live.List); n != 2 || len(d.Live.List[0].(*Transaction).Responses) != 2 ||
+		!slices.Contains(d.Live.List[1].Base().Anomalies, "incomplete_data") {
 		t.Errorf("%d transactions\n%s", n, d.JSON())
 	}
 }

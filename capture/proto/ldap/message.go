@@ -79,9 +79,11 @@ var ErrMalformed = errors.New("not an LDAP message")
 // isRequest reports whether an operation is a request, and whether it is known.
 func isRequest(op uint32) (request, known bool) {
 	switch op {
-	case BindRequest, UnbindRequest, SearchRequest, ModifyRequest, AddRequest, DelRequest, ModDNRequest, CompareRequest, AbandonRequest, ExtendedRequest:
+	case BindRequest, UnbindRequest, SearchRequest, ModifyRequest, AddRequest, DelRequest, ModDNRequest,
+		CompareRequest, AbandonRequest, ExtendedRequest:
 		return true, true
-	case BindResponse, SearchEntry, SearchDone, ModifyResponse, AddResponse, DelResponse, ModDNResponse, CompareResponse, SearchReference, ExtendedResponse, Intermediate:
+	case BindResponse, SearchEntry, SearchDone, ModifyResponse, AddResponse, DelResponse, ModDNResponse,
+		CompareResponse, SearchReference, ExtendedResponse, Intermediate:
 		return false, true
 	}
 	return false, false

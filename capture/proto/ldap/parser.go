@@ -240,7 +240,8 @@ func (p *Parser) checkStartTLS(c *proto.Context, t *Transaction, r *Response) pr
 	if t.Request == nil || r.Result != 0 {
 		return proto.Continue
 	}
-	if t.Request.Op == ExtendedRequest && string(t.Request.Name) == startTLSOID && r.Op == ExtendedResponse && !p.datagram {
+	if t.Request.Op == ExtendedRequest && string(t.Request.Name) == startTLSOID && r.Op == ExtendedResponse &&
+		!p.datagram {
 		t.StartTLS = true
 		c.Next = flow.AppTLS
 		return proto.Restart

@@ -60,7 +60,9 @@ func unwrapSigned(token []byte) ([]byte, bool) {
 }
 
 // parseSASLBuffer parses the security layer buffer at the start of b.
-func (p *Parser) parseSASLBuffer(c *proto.Context, dir flow.Direction, b []byte) (n int, verdict proto.Verdict, ok bool) {
+func (p *Parser) parseSASLBuffer(
+	c *proto.Context, dir flow.Direction, b []byte,
+) (n int, verdict proto.Verdict, ok bool) {
 	size, ok, more := parseSASLHeader(b)
 	switch {
 	case more:

@@ -17,7 +17,10 @@ type header struct {
 }
 
 // vitalFields lists the fields that describe a part's content or identify a mail. Read-only.
-var vitalFields = [...]string{"content-type", "content-transfer-encoding", "content-disposition", "from", "to", "cc", "subject", "message-id", "x-mailer"}
+var vitalFields = [...]string{
+	"content-type", "content-transfer-encoding", "content-disposition", "from",
+	"to", "cc", "subject", "message-id", "x-mailer",
+}
 
 // admit reports whether a field is accepted although the header is full. Each vital field is accepted once, so that
 // padding the header cannot hide an attachment.
@@ -61,7 +64,10 @@ func (h *header) addLine(b []byte, anomaly func(string)) {
 	if len(value) > fieldValueMax {
 		anomaly("mime_long_header_value")
 	}
-	h.fields = append(h.fields, Field{Name: bytes.Clone(name), Value: append([]byte{}, value[:min(len(value), fieldBytesMax)]...)})
+	h.fields = append(h.fields, Field{
+		Name:  bytes.Clone(name),
+		Value: append([]byte{}, value[:min(len(value), fieldBytesMax)]...),
+	})
 	h.canContinue = true
 }
 

@@ -120,12 +120,15 @@ Cg0KTVogZGVlcA==
 	f("an attachment without a name", "Content-Disposition: attachment\n\nx\n", "=x")
 	f("base64 that is no text", "Content-Type: application/zip\nContent-Transfer-Encoding: base64\n\nUEs=\n", "=PK")
 	f("uuencoded", "Subject: x\n\ntext\nbegin 644 cat.txt\n#0V%T\n`\nend\nmore\n", "cat.txt=Cat")
-	f("uuencoded under another name", "Content-Disposition: attachment; filename=cat.exe\nContent-Transfer-Encoding: x-uuencode\n\nbegin 644 a\n#0V%T\n`\nend\n", "cat.exe=Cat")
+	f("uuencoded under another name",
+		"Content-Disposition: attachment; filename=cat.exe\nContent-Transfer-Encoding: x-uuencode\n\nbegin 644 a\n#0V%T\n`\nend\n", "cat.exe=Cat")
 	f("begin in a text", "Subject: x\n\nbegin 644 the work\nat once\n", "the work=")
 	f("names in sections", "Content-Type: application/x; name*0=\"long\"; name*1=name; name*2=.exe\n\nx\n", "longname.exe=x")
 	f("a name with character set", "Content-Disposition: attachment; filename*=gb18030'zh'%B7%E9%CB%ED.exe\n\nx\n", "烽隧.exe=x")
 	f("an encoded word as name", "Content-Disposition: attachment; filename=\"=?utf-8?B?54O954enLmV4ZQ==?=\"\n\nx\n", "烽燧.exe=x")
-	f("a folded parameter", "Content-Type: multipart/mixed;\n\tboundary=\"a;b\"\n\n--a;b\nContent-Disposition: attachment;\n filename=\"q\\\"uote;.txt\"\n\nx\n--a;b--\n", "q\"uote;.txt=x")
+	f("a folded parameter",
+		"Content-Type: multipart/mixed;\n\tboundary=\"a;b\"\n\n--a;b\nContent-Disposition: attachment;\n filename=\"q\\\"uote;.txt\"\n\nx\n--a;b--\n",
+		"q\"uote;.txt=x")
 	f("a header at its end", "Content-Type: multipart/mixed; boundary=x\n\n--x\nContent-Disposition: attachment; filename=e\n--x--\n", "")
 	f("no last delimiter", "Content-Type: multipart/mixed; boundary=x\n\n--x\nContent-Disposition: attachment; filename=e\n\nbody\n", "e=body")
 }
@@ -208,7 +211,9 @@ func TestAnomalies(t *testing.T) {
 }
 
 func TestBounds(t *testing.T) {
-	m, _ := read("Content-Type: multipart/mixed; boundary=a\r\n\r\n"+strings.Repeat("--a\r\nContent-Disposition: attachment; filename=f\r\n\r\nhttp://u.example\r\n", 1200), 4000)
+	m, _ := read("Content-Type: multipart/mixed; boundary=a\r\n\r\n"+
+		strings.Repeat("--a\r\nContent-Disposition: attachment; filename=f\r\n\r\nhttp://u.example\r\n", 1200),
+		4000)
 	if len(m.Files) != filesMax || len(m.URLs) != urlsMax || len(m.Attachments) != filesMax {
 		t.Errorf("%d files, %d links", len(m.Files), len(m.URLs))
 	}
@@ -248,7 +253,8 @@ func TestGapAndAbort(t *testing.T) {
 
 // FuzzReader asks that the pieces a mail comes in do not matter and that nothing grows past its limit.
 func FuzzReader(f *testing.F) {
-	f.Add([]byte("Content-Type: multipart/mixed; boundary=a\r\n\r\n--a\r\nContent-Type: x/y; name=n\r\nContent-Transfer-Encoding: base64\r\n\r\nQUJD\r\n--a--\r\n"), 3)
+	f.Add([]byte("Content-Type: multipart/mixed; boundary=a\r\n\r\n--a\r\nContent-Type: x/y; name=n\r\nContent-Transfer-Encoding: base64\r\n\r\nQUJD\r\n--a--\r\n"),
+		3)
 	f.Add([]byte("Content-Type: message/rfc822\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\nA: =\r\n b\r\n\r\n=41=4\r\n"), 1)
 	f.Add([]byte("A: b\n\nbegin 644 x\n#0V%T\n`\nend\nhttp://a.b/\"c"), 5)
 	f.Fuzz(func(t *testing.T, b []byte, n int) {

@@ -199,7 +199,8 @@ func (r *Reader) finishHeader() {
 		r.uuName = bytes.Clone(name)
 	}
 	isMail := mediaType == "message/rfc822" || mediaType == "message/global"
-	if (len(name) > 0 || mainValue(disposition) == "attachment" || r.coding == base64 && !r.isText && !isMail) && r.coding != uuencoded {
+	if (len(name) > 0 || mainValue(disposition) == "attachment" || r.coding == base64 && !r.isText && !isMail) &&
+		r.coding != uuencoded {
 		r.file = r.openFile(name)
 	}
 	if isMail && r.depth < depthMax {

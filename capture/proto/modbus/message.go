@@ -59,7 +59,8 @@ func CategoryOf(code uint8) Category {
 		return Assigned
 	case code >= 65 && code <= 72 || code >= 100 && code <= 110:
 		return User
-	case code == 9 || code == 10 || code == 13 || code == 14 || code == 41 || code == 42 || code == 90 || code == 91 || code >= 125:
+	case code == 9 || code == 10 || code == 13 || code == 14 || code == 41 || code == 42 || code == 90 || code == 91 ||
+		code >= 125:
 		return Reserved
 	}
 	return Unassigned

@@ -26,13 +26,21 @@ var sessions = []struct {
 }{
 	{
 		"registers read", adu(1, "\x03\x00\x10\x00\x02"), adu(1, "\x03\x04\x00\x01\x00\x02"),
-		[]string{`"fengsui.modbus.function":"read_holding_registers"`, `"fengsui.modbus.read.address":16,"fengsui.modbus.read.quantity":2,"event.outcome":"success"`},
+		[]string{
+			`"fengsui.modbus.function":"read_holding_registers"`,
+			`"fengsui.modbus.read.address":16,"fengsui.modbus.read.quantity":2,"event.outcome":"success"`,
+		},
 	},
 	{
 		"registers written", adu(2, "\x10\x01\xf4\x00\x02\x04\x00\x07\x01\x00"), adu(2, "\x10\x01\xf4\x00\x02"),
 		[]string{`"fengsui.modbus.access_type":["write","holding","multiple"]`, `"fengsui.modbus.write.values":[7,256]`},
 	},
-	{"coils written", adu(3, "\x0f\x00\x00\x00\x0a\x02\x01\x02"), adu(3, "\x0f\x00\x00\x00\x0a"), []string{`"fengsui.modbus.write.values":[1,0,0,0,0,0,0,0,0,1]`}},
+	{
+		"coils written",
+		adu(3, "\x0f\x00\x00\x00\x0a\x02\x01\x02"),
+		adu(3, "\x0f\x00\x00\x00\x0a"),
+		[]string{`"fengsui.modbus.write.values":[1,0,0,0,0,0,0,0,0,1]`},
+	},
 	{"refused", adu(4, "\x05\x00\x01\xff\x00"), adu(4, "\x85\x02"), []string{`"fengsui.modbus.exception_code":2,"event.outcome":"failure"`}},
 	{"a value that is none", adu(5, "\x05\x00\x01\x12\x34"), "", []string{`"fengsui.tx.anomalies":["invalid_value"]`}},
 	{"too much at once", adu(6, "\x03\x00\x00\x01\x00"), "", []string{`["invalid_value"]`}},
@@ -41,7 +49,12 @@ var sessions = []struct {
 	{"another register answered", adu(9, "\x06\x00\x01\x00\x05"), adu(9, "\x06\x00\x02\x00\x05"), []string{`["value_mismatch"]`}},
 	{"not Modbus after all", "\x00\x01\x00\x07\x00\x03\x01\x03\x00", "", []string{`["invalid_protocol_id"]`}},
 	{"a length that cannot be", "\x00\x01\x00\x00\x02\x00\x01\x03", "", []string{`["invalid_length"]`}},
-	{"two requests at once", adu(1, "\x01\x00\x00\x00\x08") + adu(2, "\x02\x00\x00\x00\x09"), adu(2, "\x02\x02\x00\x00") + adu(1, "\x01\x01\xff"), []string{`"fengsui.modbus.access_type":["read","coils"]`, `["read","discretes"]`}},
+	{
+		"two requests at once",
+		adu(1, "\x01\x00\x00\x00\x08") + adu(2, "\x02\x00\x00\x00\x09"),
+		adu(2, "\x02\x02\x00\x00") + adu(1, "\x01\x01\xff"),
+		[]string{`"fengsui.modbus.access_type":["read","coils"]`, `["read","discretes"]`},
+	},
 }
 
 func TestSessions(t *testing.T) {

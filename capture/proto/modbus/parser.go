@@ -32,7 +32,10 @@ var _ proto.Parser = (*Parser)(nil)
 
 // New returns a parser.
 func New(bool) proto.Parser {
-	return &Parser{waiting: map[exchangeKey]*Transaction{}, frames: wire.Frames{Max: messageMax, Size: messageSize, Sync: isMessageStart}}
+	return &Parser{
+		waiting: map[exchangeKey]*Transaction{},
+		frames:  wire.Frames{Max: messageMax, Size: messageSize, Sync: isMessageStart},
+	}
 }
 
 // messageSize returns the length of the message at the start of b. It returns 0 if b is too short, and -1 if the header
@@ -50,7 +53,8 @@ func messageSize(_ flow.Direction, b []byte) int64 {
 
 func isMessageStart(dir flow.Direction, b []byte) bool {
 	n := messageSize(dir, b)
-	return n > 0 && n <= int64(len(b)) && binary.BigEndian.Uint16(b[2:]) == 0 && CategoryOf(b[headBytes]&^exceptionBit) == Assigned
+	return n > 0 && n <= int64(len(b)) && binary.BigEndian.Uint16(b[2:]) == 0 &&
+		CategoryOf(b[headBytes]&^exceptionBit) == Assigned
 }
 
 // Recognise is the proto.Recogniser of Modbus. It matches one or more complete messages with a defined function.

@@ -14,7 +14,8 @@ const (
 
 // Anomalies lists the names that Transaction.Anomalies can hold, those of app-layer-event:modbus. Read-only.
 var Anomalies = []string{
-	"invalid_protocol_id", "unsolicited_response", "invalid_length", "invalid_unit_identifier", "invalid_function_code", "invalid_value",
+	"invalid_protocol_id", "unsolicited_response", "invalid_length",
+	"invalid_unit_identifier", "invalid_function_code", "invalid_value",
 	"invalid_exception_code", "value_mismatch", "flooded",
 }
 

@@ -173,7 +173,8 @@ func render(dst, b []byte, limit, depth int, array bool) []byte {
 		if !ok {
 			break
 		}
-		if depth == 0 && (e.name == "lsid" || e.name == "$clusterTime" || e.name == "$db" || e.name == "$readPreference") {
+		if depth == 0 &&
+			(e.name == "lsid" || e.name == "$clusterTime" || e.name == "$db" || e.name == "$readPreference") {
 			continue
 		}
 		if !first {

@@ -79,7 +79,9 @@ func TestCommands(t *testing.T) {
 
 func TestOldOperations(t *testing.T) {
 	d := prototest.New(New(false))
-	d.Feed(ts, []byte(message(1, 0, opQuery, le(0)+"admin.$cmd\x00"+le(0)+le(1)+doc(num("isMaster", 1), sub("speculativeAuthenticate", doc(num("saslStart", 1), text("mechanism", "PLAIN"), bin("payload", "\x00ann\x00pw")))))))
+	d.Feed(ts, []byte(message(1, 0, opQuery,
+		le(0)+"admin.$cmd\x00"+le(0)+le(1)+
+			doc(num("isMaster", 1), sub("speculativeAuthenticate", doc(num("saslStart", 1), text("mechanism", "PLAIN"), bin("payload", "\x00ann\x00pw")))))))
 	d.Feed(tc, []byte(message(9, 1, opReply, le(0)+le(0)+le(0)+le(0)+le(1)+doc(num("ok", 1), sub("speculativeAuthenticate", doc("\x08done\x00\x01"))))))
 	d.Feed(ts, []byte(message(2, 0, opQuery, le(0)+"shop.items\x00"+le(0)+le(0)+doc(num("a", 1)))))
 	d.Feed(tc, []byte(message(9, 2, opReply, le(0)+le(0)+le(0)+le(0)+le(7))))
@@ -133,7 +135,9 @@ func TestRecognise(t *testing.T) {
 }
 
 func FuzzParser(f *testing.F) {
-	f.Add(append(prototest.Pack(ts, cmd(3, doc(text("find", "users"), sub("filter", doc(text("name", "x"))), text("$db", "shop")))), prototest.Pack(tc, answerTo(3, doc(sub("cursor", doc(list("firstBatch", doc(sub("0", doc()))))), num("ok", 1))))...))
+	f.Add(append(prototest.Pack(ts,
+		cmd(3, doc(text("find", "users"), sub("filter", doc(text("name", "x"))), text("$db", "shop")))),
+		prototest.Pack(tc, answerTo(3, doc(sub("cursor", doc(list("firstBatch", doc(sub("0", doc()))))), num("ok", 1))))...))
 	f.Add(prototest.Pack(ts, message(1, 0, opQuery, le(0)+"admin.$cmd\x00"+le(0)+le(1)+doc(num("isMaster", 1)))))
 	f.Add(prototest.Pack(ts, message(1, 0, opCompressed, le(opMsg)+le(9)+"\x02\x78\x9c")))
 	f.Fuzz(func(t *testing.T, b []byte) {

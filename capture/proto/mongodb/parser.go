@@ -69,9 +69,12 @@ var _ proto.Parser = (*Parser)(nil)
 
 // New returns a parser.
 func New(bool) proto.Parser {
-	return &Parser{waiting: map[uint32]*Transaction{}, frames: wire.Frames{Max: messageMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
-		return len(b) >= headerBytes && parseHeader(b).isPlausible()
-	}}}
+	return &Parser{
+		waiting: map[uint32]*Transaction{},
+		frames: wire.Frames{Max: messageMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
+			return len(b) >= headerBytes && parseHeader(b).isPlausible()
+		}},
+	}
 }
 
 func messageSize(_ flow.Direction, b []byte) int64 {

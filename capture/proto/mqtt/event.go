@@ -11,7 +11,8 @@ const eventPayloadMax = 1024
 
 // typeNames is indexed by packet type and never written.
 var typeNames = [16]string{
-	"UNASSIGNED", "CONNECT", "CONNACK", "PUBLISH", "PUBACK", "PUBREC", "PUBREL", "PUBCOMP", "SUBSCRIBE", "SUBACK", "UNSUBSCRIBE", "UNSUBACK",
+	"UNASSIGNED", "CONNECT", "CONNACK", "PUBLISH", "PUBACK", "PUBREC",
+	"PUBREL", "PUBCOMP", "SUBSCRIBE", "SUBACK", "UNSUBSCRIBE", "UNSUBACK",
 	"PINGREQ", "PINGRESP", "DISCONNECT", "AUTH",
 }
 
@@ -95,7 +96,13 @@ func (o *Opening) addToEvent(e *event.Event) {
 	for _, f := range [...]struct {
 		bit  uint8
 		name string
-	}{{FlagUsername, "username"}, {FlagPassword, "password"}, {FlagWillRetain, "will_retain"}, {FlagWill, "will"}, {FlagCleanSession, "clean_session"}} {
+	}{
+		{FlagUsername, "username"},
+		{FlagPassword, "password"},
+		{FlagWillRetain, "will_retain"},
+		{FlagWill, "will"},
+		{FlagCleanSession, "clean_session"},
+	} {
 		if o.Flags&f.bit != 0 {
 			flags = append(flags, f.name)
 		}

@@ -19,7 +19,8 @@ const (
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient {
-		if (p.Port(1883) || p.Port(8883)) && len(b) >= 4 && b[0] == 0x20 && b[1] >= 2 && b[1] < 0x80 && b[2] <= 1 && int(b[1])+2 <= len(b) {
+		if (p.Port(1883) || p.Port(8883)) && len(b) >= 4 && b[0] == 0x20 && b[1] >= 2 && b[1] < 0x80 && b[2] <= 1 &&
+			int(b[1])+2 <= len(b) {
 			return proto.Yes
 		}
 		return proto.No

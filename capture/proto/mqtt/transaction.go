@@ -27,7 +27,8 @@ var _ proto.Transaction = (*Transaction)(nil)
 
 // Anomalies lists the app-layer events that the parser raises. It must not be modified.
 var Anomalies = []string{
-	"missing_connect", "missing_publish", "missing_subscribe", "missing_unsubscribe", "double_connect", "unintroduced_message",
+	"missing_connect", "missing_publish", "missing_subscribe",
+	"missing_unsubscribe", "double_connect", "unintroduced_message",
 	"invalid_qos_level", "missing_msg_id", "unassigned_msg_type", "too_many_transactions", "malformed_traffic",
 }
 

@@ -69,7 +69,8 @@ func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 		return c, !r.Short()
 	}
 	switch c.kind {
-	case 0x24, 0x26, 0x68, 0x6d, 0x6e, 0x6f, typeVarBin8, typeVarChar8, typeBin8, typeChar8, typeTime, typeDateTime, typeOffset:
+	case 0x24, 0x26, 0x68, 0x6d, 0x6e, 0x6f, typeVarBin8, typeVarChar8, typeBin8, typeChar8, typeTime, typeDateTime,
+		typeOffset:
 		r.Skip(1)
 		c.encoding = length8
 	case typeDate:
@@ -162,7 +163,8 @@ func (c column) isUTF16() bool {
 
 // isCodePageText reports whether the column's values are text in a code page.
 func (c column) isCodePageText() bool {
-	return c.kind == typeBigVarC || c.kind == typeBigChar || c.kind == typeText || c.kind == typeVarChar8 || c.kind == typeChar8
+	return c.kind == typeBigVarC || c.kind == typeBigChar || c.kind == typeText || c.kind == typeVarChar8 ||
+		c.kind == typeChar8
 }
 
 // utf16ToUTF8 converts little-endian UTF-16 to UTF-8.

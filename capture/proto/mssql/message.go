@@ -40,13 +40,33 @@ const (
 
 // procedures maps IDs to the names of the well-known procedures ([MS-TDS] 2.2.6.6). It is never modified.
 var procedures = map[uint16]string{
-	1: "sp_cursor", 2: "sp_cursoropen", 3: "sp_cursorprepare", 4: "sp_cursorexecute", 5: "sp_cursorprepexec", 6: "sp_cursorunprepare", 7: "sp_cursorfetch",
-	8: "sp_cursoroption", 9: "sp_cursorclose", 10: "sp_executesql", 11: "sp_prepare", 12: "sp_execute", 13: "sp_prepexec", 14: "sp_prepexecrpc", 15: "sp_unprepare",
+	1:  "sp_cursor",
+	2:  "sp_cursoropen",
+	3:  "sp_cursorprepare",
+	4:  "sp_cursorexecute",
+	5:  "sp_cursorprepexec",
+	6:  "sp_cursorunprepare",
+	7:  "sp_cursorfetch",
+	8:  "sp_cursoroption",
+	9:  "sp_cursorclose",
+	10: "sp_executesql",
+	11: "sp_prepare",
+	12: "sp_execute",
+	13: "sp_prepexec",
+	14: "sp_prepexecrpc",
+	15: "sp_unprepare",
 }
 
 // statementParamIndex maps a procedure to the index of the SQL statement among its text parameters. It is never
 // modified.
-var statementParamIndex = map[string]int{"sp_executesql": 0, "sp_cursoropen": 0, "sp_prepare": 1, "sp_prepexec": 1, "sp_cursorprepare": 1, "sp_cursorprepexec": 1}
+var statementParamIndex = map[string]int{
+	"sp_executesql":     0,
+	"sp_cursoropen":     0,
+	"sp_prepare":        1,
+	"sp_prepexec":       1,
+	"sp_cursorprepare":  1,
+	"sp_cursorprepexec": 1,
+}
 
 // parsePrelogin parses the version and encryption options of a pre-login message.
 func parsePrelogin(b []byte) (version string, encryption uint8, ok bool) {
@@ -62,7 +82,8 @@ func parsePrelogin(b []byte) (version string, encryption uint8, ok bool) {
 		}
 		switch v := b[from : from+n]; {
 		case b[at] == 0 && n >= 4:
-			version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) + "." + strconv.Itoa(int(binary.BigEndian.Uint16(v[2:])))
+			version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) +
+				"." + strconv.Itoa(int(binary.BigEndian.Uint16(v[2:])))
 		case b[at] == 1 && n >= 1:
 			encryption = v[0] & 3
 		}
@@ -110,7 +131,8 @@ func skipHeaders(b []byte) (rest []byte, has bool) {
 	total := binary.LittleEndian.Uint32(b)
 	first := binary.LittleEndian.Uint32(b[4:])
 	kind := binary.LittleEndian.Uint16(b[8:])
-	if total < 10 || total > 4096 || uint64(total) > uint64(len(b)) || first < 6 || first+4 > total || kind < 1 || kind > 3 {
+	if total < 10 || total > 4096 || uint64(total) > uint64(len(b)) || first < 6 || first+4 > total || kind < 1 ||
+		kind > 3 {
 		return b, false
 	}
 	return b[total:], true

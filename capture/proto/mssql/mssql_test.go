@@ -83,7 +83,8 @@ func has(t *testing.T, got string, wants ...string) {
 
 func TestLogin(t *testing.T) {
 	d := session()
-	has(t, d.JSON(), `db.user":"sa"`, `client_host":"PC1"`, `db.client":"app"`, `service":"srv"`, `db.name":"master"`, `success`, `server_version":"MSSQ 15.0.2000"`)
+	has(t, d.JSON(), `db.user":"sa"`, `client_host":"PC1"`, `db.client":"app"`, `service":"srv"`, `db.name":"master"`,
+		`success`, `server_version":"MSSQ 15.0.2000"`)
 	d = prototest.New(New(false))
 	d.Feed(ts, []byte(pkt(0x12, preloginBytes(0))))
 	d.Feed(tc, []byte(pkt(4, preloginBytes(0))))
@@ -186,9 +187,12 @@ func FuzzParser(f *testing.F) {
 		}
 		return all
 	}
-	f.Add(in(prototest.Pack(ts, pkt(0x12, preloginBytes(2))), prototest.Pack(tc, pkt(4, preloginBytes(2))), prototest.Pack(ts, pkt(0x10, loginBytes())), prototest.Pack(tc, pkt(4, ack()))))
-	f.Add(in(prototest.Pack(ts, pkt(1, allHeaders+wide("select 1"))), prototest.Pack(tc, pkt(4, "\x81\x01\x00\x00\x00\x00\x00\x08\x00\x38\x00\xd1\x01\x00\x00\x00"+done(0x10, 1)))))
-	f.Add(prototest.Pack(ts, pkt(3, allHeaders+"\xff\xff\x0a\x00\x00\x00\x00\x00\xe7\xff\xff\x00\x00\x00\x00\x00\xfe\xff\xff\xff\xff\xff\xff\xff\x02\x00\x00\x00x\x00\x00\x00\x00\x00")))
+	f.Add(in(prototest.Pack(ts, pkt(0x12, preloginBytes(2))), prototest.Pack(tc, pkt(4, preloginBytes(2))),
+		prototest.Pack(ts, pkt(0x10, loginBytes())), prototest.Pack(tc, pkt(4, ack()))))
+	f.Add(in(prototest.Pack(ts, pkt(1, allHeaders+wide("select 1"))), prototest.Pack(tc,
+		pkt(4, "\x81\x01\x00\x00\x00\x00\x00\x08\x00\x38\x00\xd1\x01\x00\x00\x00"+done(0x10, 1)))))
+	f.Add(prototest.Pack(ts, pkt(3,
+		allHeaders+"\xff\xff\x0a\x00\x00\x00\x00\x00\xe7\xff\xff\x00\x00\x00\x00\x00\xfe\xff\xff\xff\xff\xff\xff\xff\x02\x00\x00\x00x\x00\x00\x00\x00\x00")))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(false))
 		d.Script(b)

@@ -34,10 +34,13 @@ var _ proto.Parser = (*Parser)(nil)
 
 // New returns a parser for one flow.
 func New(bool) proto.Parser {
-	return &Parser{tds72: true, frames: wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
-		n := packetSize(dir, b)
-		return n > headerBytes && n <= int64(len(b)) && !isTLS(b) && b[6] <= 1
-	}}}
+	return &Parser{
+		tds72: true,
+		frames: wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
+			n := packetSize(dir, b)
+			return n > headerBytes && n <= int64(len(b)) && !isTLS(b) && b[6] <= 1
+		}},
+	}
 }
 
 // packetSize returns the size of the TDS packet, TLS record or SMP packet at the start of b. It returns 0 if more bytes

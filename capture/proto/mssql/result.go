@@ -197,7 +197,8 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 		}
 		re.loginAccepted = true
 		re.tds72 = version[0] >= 0x72 && version[0] < 0x80
-		re.server = string(trimNULs(name)) + " " + strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) + "." + strconv.Itoa(int(binary.BigEndian.Uint16(v[2:])))
+		re.server = string(trimNULs(name)) + " " + strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) +
+			"." + strconv.Itoa(int(binary.BigEndian.Uint16(v[2:])))
 	case tokEnvironment:
 		if r.U8() == environDB {
 			if name := utf16ToUTF8(r.Bytes(2 * int(r.U8()))); !r.Short() {

@@ -22,7 +22,9 @@ func pkt(seq byte, body string) string {
 func le(n uint32) string { return string(binary.LittleEndian.AppendUint32(nil, n)) }
 
 func hello(caps uint32) string {
-	return pkt(0, "\x0a8.0.30\x00"+le(5)+"saltsalt\x00"+le(caps)[:2]+"\x21\x02\x00"+le(caps)[2:]+"\x15"+strings.Repeat("\x00", 10)+"saltsaltsalt\x00mysql_native_password\x00")
+	return pkt(0,
+		"\x0a8.0.30\x00"+le(5)+"saltsalt\x00"+le(caps)[:2]+"\x21\x02\x00"+le(caps)[2:]+
+			"\x15"+strings.Repeat("\x00", 10)+"saltsaltsalt\x00mysql_native_password\x00")
 }
 
 func login(caps uint32) string {
@@ -58,7 +60,8 @@ func has(t *testing.T, got string, wants ...string) {
 
 func TestLogin(t *testing.T) {
 	d := session(baseCaps)
-	has(t, lines(d)[0], `db.user":"root"`, `db.name":"shop"`, `db.operation":"LOGIN"`, `db.outcome":"success"`, `server_version":"8.0.30"`, `"caching_sha2_password"`, `db.client":"mysql"`)
+	has(t, lines(d)[0], `db.user":"root"`, `db.name":"shop"`, `db.operation":"LOGIN"`,
+		`db.outcome":"success"`, `server_version":"8.0.30"`, `"caching_sha2_password"`, `db.client":"mysql"`)
 	d = prototest.New(New(false))
 	d.Feed(tc, []byte(pkt(0, "\xff\x6a\x04Host not allowed")))
 	has(t, d.JSON(), `error_code":"1130"`, `failure`, `Host not allowed`)
@@ -108,7 +111,8 @@ func TestCommands(t *testing.T) {
 	d.Feed(ts, []byte(pkt(0, "\x03update x set a=1")))
 	d.Feed(tc, []byte(pkt(1, "\x00\x05\x00\x0a\x00\x00\x00"+"")+pkt(2, "\x00\x02\x00\x02\x00\x00\x00"))) // two results
 	d.Feed(ts, []byte(pkt(0, "\x16select ?")))
-	d.Feed(tc, []byte(pkt(1, "\x00\x09\x00\x00\x00\x01\x00\x01\x00\x00\x00\x00")+pkt(2, "param")+pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "column")+pkt(5, "\xfe\x00\x00\x02\x00")))
+	d.Feed(tc, []byte(pkt(1, "\x00\x09\x00\x00\x00\x01\x00\x01\x00\x00\x00\x00")+pkt(2, "param")+
+		pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "column")+pkt(5, "\xfe\x00\x00\x02\x00")))
 	d.Feed(ts, []byte(pkt(0, "\x17\x09\x00\x00\x00\x00\x01\x00\x00\x00")))
 	d.Feed(tc, []byte(pkt(1, "\x01")+pkt(2, "def")+pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "\x00\x00\x01\x00")+pkt(5, "\xfe\x00\x00\x02\x00")))
 	d.Feed(ts, []byte(pkt(0, "\x03selec")))
@@ -178,7 +182,8 @@ func TestRecognise(t *testing.T) {
 func FuzzParser(f *testing.F) {
 	start := append(prototest.Pack(tc, hello(baseCaps)), append(prototest.Pack(ts, login(baseCaps)), prototest.Pack(tc, pkt(2, okPacket))...)...)
 	f.Add(append(start[:len(start):len(start)], append(prototest.Pack(ts, pkt(0, "\x03select a from t")), prototest.Pack(tc, pkt(1, "\x01")+pkt(2, "def")+pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "\x01x")+pkt(5, "\xfe\x00\x00\x02\x00"))...)...))
-	f.Add(append(start[:len(start):len(start)], append(prototest.Pack(ts, pkt(0, "\x16select ?")+pkt(0, "\x17\x09\x00\x00\x00")), prototest.Pack(tc, pkt(1, "\x00\x09\x00\x00\x00\x00\x00\x00\x00\x00\x00"))...)...))
+	f.Add(append(start[:len(start):len(start)], append(prototest.Pack(ts,
+		pkt(0, "\x16select ?")+pkt(0, "\x17\x09\x00\x00\x00")), prototest.Pack(tc, pkt(1, "\x00\x09\x00\x00\x00\x00\x00\x00\x00\x00\x00"))...)...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(false))
 		d.Script(b)

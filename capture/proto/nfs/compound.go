@@ -94,7 +94,8 @@ func (p *Parser) parseCompoundCall(c *proto.Context, k *call, r *reader) {
 				break
 			}
 			hasFileData = true
-			if !p.writeFileData(flow.ToServer, p.transferFor(c, k, flow.ToServer, current, opWrite), r, offset, at, size) {
+			if !p.writeFileData(flow.ToServer, p.transferFor(c, k, flow.ToServer, current, opWrite), r, offset, at,
+				size) {
 				n = 0 // skip the operations after the data
 			}
 		case opClose:
@@ -280,7 +281,8 @@ func (p *Parser) parseCompoundReply(c *proto.Context, k *call, r *reader) {
 func (r *reader) skipOpResult(op uint32) bool {
 	const change = 20
 	switch op {
-	case opPutFH, opPutRoot, opPutPublic, opLookup, opLookupParent, opRestoreFH, opSaveFH, opDelegReturn, opRenew, opVerify, opNotVerify,
+	case opPutFH, opPutRoot, opPutPublic, opLookup, opLookupParent, opRestoreFH, opSaveFH, opDelegReturn, opRenew,
+		opVerify, opNotVerify,
 		opOpenAttr, opReleaseOwner, opDestroySess, opDestroyID, opReclaimDone, opConfirmID:
 	case opAccess, opCommit:
 		r.skip(8)

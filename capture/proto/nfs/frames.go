@@ -3,7 +3,10 @@ package nfs
 import "fengsui/capture/proto"
 
 // Frames lists the names of the frames that the parser marks. It must not be modified.
-var Frames = []string{"rpc.pdu", "rpc.hdr", "rpc.data", "rpc.creds", "nfs.pdu", "nfs.status", "nfs4.pdu", "nfs4.hdr", "nfs4.ops", "nfs4.status"}
+var Frames = []string{
+	"rpc.pdu", "rpc.hdr", "rpc.data", "rpc.creds", "nfs.pdu",
+	"nfs.status", "nfs4.pdu", "nfs4.hdr", "nfs4.ops", "nfs4.status",
+}
 
 const (
 	rpcHeadBytes      = 8 // transaction ID and message type

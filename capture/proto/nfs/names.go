@@ -34,22 +34,28 @@ const (
 
 // v3ProcedureNames is indexed by procedure number and never modified.
 var v3ProcedureNames = [...]string{
-	"null", "getattr", "setattr", "lookup", "access", "readlink", "read", "write", "create", "mkdir", "symlink", "mknod", "remove",
+	"null", "getattr", "setattr", "lookup", "access", "readlink",
+	"read", "write", "create", "mkdir", "symlink", "mknod", "remove",
 	"rmdir", "rename", "link", "readdir", "readdirplus", "fsstat", "fsinfo", "pathconf", "commit",
 }
 
 // v2ProcedureNames is indexed by procedure number and never modified.
 var v2ProcedureNames = [...]string{
-	"null", "getattr", "setattr", "root", "lookup", "readlink", "read", "writecache", "write", "create", "remove", "rename", "link",
+	"null", "getattr", "setattr", "root", "lookup", "readlink",
+	"read", "writecache", "write", "create", "remove", "rename", "link",
 	"symlink", "mkdir", "rmdir", "readdir", "statfs",
 }
 
 // v4OperationNames lists the operations from number 3 on (RFC 7530 16, RFC 8881 18). It is never modified.
 var v4OperationNames = [...]string{
-	"access", "close", "commit", "create", "delegpurge", "delegreturn", "getattr", "getfh", "link", "lock", "lockt", "locku", "lookup",
-	"lookupp", "nverify", "open", "openattr", "open_confirm", "open_downgrade", "putfh", "putpubfh", "putrootfh", "read", "readdir",
-	"readlink", "remove", "rename", "renew", "restorefh", "savefh", "secinfo", "setattr", "setclientid", "setclientid_confirm", "verify",
-	"write", "release_lockowner", "backchannel_ctl", "bind_conn_to_session", "exchange_id", "create_session", "destroy_session",
+	"access", "close", "commit", "create", "delegpurge", "delegreturn",
+	"getattr", "getfh", "link", "lock", "lockt", "locku", "lookup",
+	"lookupp", "nverify", "open", "openattr", "open_confirm",
+	"open_downgrade", "putfh", "putpubfh", "putrootfh", "read", "readdir",
+	"readlink", "remove", "rename", "renew", "restorefh",
+	"savefh", "secinfo", "setattr", "setclientid", "setclientid_confirm", "verify",
+	"write", "release_lockowner", "backchannel_ctl",
+	"bind_conn_to_session", "exchange_id", "create_session", "destroy_session",
 	"free_stateid", "get_dir_delegation", "getdeviceinfo", "getdevicelist", "layoutcommit", "layoutget", "layoutreturn",
 	"secinfo_no_name", "sequence", "set_ssv", "test_stateid", "want_delegation", "destroy_clientid", "reclaim_complete",
 }

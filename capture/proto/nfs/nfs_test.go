@@ -116,14 +116,17 @@ func TestVersion4(t *testing.T) {
 	d := prototest.New(New(false))
 	open := u32(opOpen, 0, 2, 0, 0, 5) + opaque("owner") + u32(1, 0, 0) + opaque("") + u32(0) + opaque("f.dat")
 	feed(d, callOf(1, 4, 1, compound(4, seq+u32(opPutFH)+handle("dir")+open+u32(opGetFH))),
-		"<"+replyOf(1, u32(0)+compoundReply(4, seqDone+u32(opPutFH, 0, opOpen, 0)+state+strings.Repeat("\x00", 20)+u32(0, 0, 0)+u32(opGetFH, 0)+handle("file"))),
+		"<"+
+			replyOf(1,
+				u32(0)+compoundReply(4, seqDone+u32(opPutFH, 0, opOpen, 0)+state+strings.Repeat("\x00", 20)+u32(0, 0, 0)+u32(opGetFH, 0)+handle("file"))),
 		callOf(2, 4, 1, compound(3, seq+u32(opPutFH)+handle("file")+u32(opWrite)+state+u32(0, 0, 2)+opaque(data))),
 		"<"+replyOf(2, u32(0)+compoundReply(3, seqDone+u32(opPutFH, 0, opWrite, 0, 70000, 2, 0, 0))),
 		callOf(3, 4, 1, compound(3, seq+u32(opPutFH)+handle("file")+u32(opRead)+state+u32(0, 0, 70000))),
 		"<"+replyOf(3, u32(0)+compoundReply(3, seqDone+u32(opPutFH, 0, opRead, 0, 1)+opaque(data))),
 		callOf(4, 4, 1, compound(3, seq+u32(opPutFH)+handle("file")+u32(opClose, 0)+state)))
 	list := files(d)
-	if len(list) != 2 || string(list[0].Data) != data || string(list[1].Data) != data || string(list[1].Name) != "f.dat" || list[0].State != file.Closed || list[1].State != file.Closed {
+	if len(list) != 2 || string(list[0].Data) != data || string(list[1].Data) != data ||
+		string(list[1].Name) != "f.dat" || list[0].State != file.Closed || list[1].State != file.Closed {
 		t.Fatalf("%d files\n%s", len(list), d.JSON())
 	}
 	if o := d.Live.List[0].(*Transaction); string(o.Name) != "f.dat" || len(o.Operations) != 4 || o.Operations[2] != opOpen {
@@ -204,9 +207,13 @@ func TestRecognise(t *testing.T) {
 }
 
 func FuzzParser(f *testing.F) {
-	f.Add(append(prototest.Pack(0, string(tcp(callOf(1, 3, v3Read, handle("file")+u32(0, 0, 9000))))), prototest.Pack(1, string(tcp(replyOf(1, read3("abc", 1)))))...), false)
+	f.Add(append(prototest.Pack(0, string(tcp(callOf(1, 3, v3Read, handle("file")+u32(0, 0, 9000))))),
+		prototest.Pack(1, string(tcp(replyOf(1, read3("abc", 1)))))...),
+		false)
 	f.Add(prototest.Pack(0, string(tcp(write3(2, "file", 8, "data")))), false)
-	f.Add(prototest.Pack(0, string(tcp(callOf(2, 4, 1, opaque("")+u32(1, 2, opPutFH)+handle("file")+u32(opWrite)+"ssssssssssssssss"+u32(0, 0, 2)+opaque("abcd"))))), false)
+	f.Add(prototest.Pack(
+		0, string(tcp(callOf(2, 4, 1, opaque("")+u32(1, 2, opPutFH)+handle("file")+u32(opWrite)+"ssssssssssssssss"+u32(0, 0, 2)+opaque("abcd"))))),
+		false)
 	f.Add(prototest.Pack(0, callOf(1, 2, v2Lookup, strings.Repeat("h", 32)+opaque("old"))), true)
 	f.Fuzz(func(t *testing.T, b []byte, udp bool) {
 		d := prototest.New(New(udp))

@@ -111,7 +111,8 @@ func isCall(b []byte) bool {
 		return false
 	}
 	version := binary.BigEndian.Uint32(b[16:])
-	return binary.BigEndian.Uint32(b[4:]) == rpcCall && binary.BigEndian.Uint32(b[8:]) == rpcVersion && binary.BigEndian.Uint32(b[12:]) == nfsProgram &&
+	return binary.BigEndian.Uint32(b[4:]) == rpcCall && binary.BigEndian.Uint32(b[8:]) == rpcVersion &&
+		binary.BigEndian.Uint32(b[12:]) == nfsProgram &&
 		version >= 2 && version <= 4
 }
 
@@ -228,7 +229,9 @@ func (p *Parser) resync(h *directionState, dir flow.Direction, b []byte) int {
 		if b[at]&0x80 == 0 || binary.BigEndian.Uint32(b[at:])&^lastFragmentBit > recordMax {
 			continue
 		}
-		if isCall(m) || dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply && p.findCall(binary.BigEndian.Uint32(m)) != nil {
+		if isCall(m) ||
+			dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply &&
+				p.findCall(binary.BigEndian.Uint32(m)) != nil {
 			h.outOfSync = false
 			if at == 0 {
 				return p.startRecord(h, b)

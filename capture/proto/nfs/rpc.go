@@ -9,7 +9,15 @@ import (
 
 // begin starts a transaction for a call.
 func (p *Parser) begin(c *proto.Context, k *call) *Transaction {
-	t := &Transaction{XID: k.xid, Version: k.version, Procedure: k.procedure, HasUser: p.creds.known, UID: p.creds.uid, GID: p.creds.gid, Machine: p.creds.machine}
+	t := &Transaction{
+		XID:       k.xid,
+		Version:   k.version,
+		Procedure: k.procedure,
+		HasUser:   p.creds.known,
+		UID:       p.creds.uid,
+		GID:       p.creds.gid,
+		Machine:   p.creds.machine,
+	}
 	c.Begin(t)
 	return t
 }
@@ -266,7 +274,9 @@ func (p *Parser) parseReplyV3(c *proto.Context, k *call, r *reader, status uint3
 
 // handleReadData writes the data of a read reply to its file. It returns false if parsing cannot continue after the
 // data.
-func (p *Parser) handleReadData(c *proto.Context, k *call, r *reader, from readPosition, operation uint32, eof bool) bool {
+func (p *Parser) handleReadData(
+	c *proto.Context, k *call, r *reader, from readPosition, operation uint32, eof bool,
+) bool {
 	at, n := r.locateData()
 	if r.failed {
 		return false

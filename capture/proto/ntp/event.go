@@ -9,13 +9,18 @@ import (
 )
 
 // modeNames is indexed by mode and never written.
-var modeNames = [8]string{"reserved", "symmetric_active", "symmetric_passive", "client", "server", "broadcast", "control", "private"}
+var modeNames = [8]string{
+	"reserved", "symmetric_active", "symmetric_passive", "client", "server", "broadcast", "control", "private",
+}
 
 // ModeName returns the name of a mode in the rule language.
 func ModeName(mode uint8) string { return modeNames[mode&7] }
 
 // opNames is indexed by a control message's operation (RFC 9327 2) and never written.
-var opNames = [...]string{"unspecified", "read_status", "read_variables", "write_variables", "read_clock_variables", "write_clock_variables", "set_trap", "trap_response", "configure", "export_configuration", "read_mru", "read_ordered_list", "request_nonce"}
+var opNames = [...]string{
+	"unspecified", "read_status", "read_variables", "write_variables", "read_clock_variables", "write_clock_variables",
+	"set_trap", "trap_response", "configure", "export_configuration", "read_mru", "read_ordered_list", "request_nonce",
+}
 
 // formatReferenceID formats the reference identifier: a clock's name for stratum 0 and 1, and otherwise an address or
 // hash.

@@ -150,8 +150,10 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Port(123) {
 		return proto.Yes
 	}
-	if mode := b[0] & 7; len(b) == headerBytes && (mode == ModeClient || mode == ModeServer) && b[0]>>3&7 >= 3 && b[1] <= 16 &&
-		int8(b[2]) >= 3 && int8(b[2]) <= 17 && int8(b[3]) <= -6 && int8(b[3]) >= -32 && binary.BigEndian.Uint64(b[40:]) != 0 {
+	if mode := b[0] & 7; len(b) == headerBytes && (mode == ModeClient || mode == ModeServer) && b[0]>>3&7 >= 3 &&
+		b[1] <= 16 &&
+		int8(b[2]) >= 3 && int8(b[2]) <= 17 && int8(b[3]) <= -6 && int8(b[3]) >= -32 &&
+		binary.BigEndian.Uint64(b[40:]) != 0 {
 		return proto.Yes
 	}
 	return proto.No

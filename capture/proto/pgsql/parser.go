@@ -92,7 +92,8 @@ func isKnownType(dir flow.Direction, c byte) bool {
 		return false
 	}
 	switch c {
-	case '1', '2', '3', 'A', 'C', 'D', 'E', 'G', 'H', 'I', 'K', 'N', 'R', 'S', 'T', 'V', 'W', 'Z', 'c', 'd', 'n', 's', 't', 'v':
+	case '1', '2', '3', 'A', 'C', 'D', 'E', 'G', 'H', 'I', 'K', 'N', 'R', 'S', 'T', 'V', 'W', 'Z', 'c', 'd', 'n', 's',
+		't', 'v':
 		return true
 	}
 	return false

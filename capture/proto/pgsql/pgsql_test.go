@@ -87,7 +87,8 @@ func TestExtended(t *testing.T) {
 	d.Feed(tc, []byte(msg('1', "")+msg('t', "")+msg('n', "")+msg('Z', "I")))
 	d.Feed(ts, []byte(msg('B', "\x00s1\x00")+msg('E', "\x00\x00\x00\x00\x00")+msg('S', "")))
 	d.Feed(tc, []byte(msg('2', "")+msg('C', "INSERT 0 1\x00")+msg('Z', "I")))
-	d.Feed(ts, []byte(msg('B', "\x00s1\x00")+msg('E', "\x00\x00\x00\x00\x00")+msg('B', "\x00s1\x00")+msg('E', "\x00\x00\x00\x00\x00")+msg('S', "")+msg('C', "Ss1\x00")+msg('S', "")+msg('X', "")))
+	d.Feed(ts, []byte(msg('B', "\x00s1\x00")+msg('E', "\x00\x00\x00\x00\x00")+msg('B', "\x00s1\x00")+
+		msg('E', "\x00\x00\x00\x00\x00")+msg('S', "")+msg('C', "Ss1\x00")+msg('S', "")+msg('X', "")))
 	d.Feed(tc, []byte(msg('E', "C23505\x00Mduplicate\x00\x00")+msg('Z', "E")))
 	got := lines(d)
 	if len(got) != 5 {
@@ -100,7 +101,8 @@ func TestExtended(t *testing.T) {
 		t.Errorf("%+v", p)
 	}
 	d = session()
-	d.Feed(ts, []byte(msg('P', "\x00insert into t values (1)\x00\x00\x00")+msg('B', "\x00\x00")+msg('E', "\x00\x00\x00\x00\x00")+msg('E', "\x00\x00\x00\x00\x00")+msg('S', "")))
+	d.Feed(ts, []byte(msg('P', "\x00insert into t values (1)\x00\x00\x00")+msg('B', "\x00\x00")+
+		msg('E', "\x00\x00\x00\x00\x00")+msg('E', "\x00\x00\x00\x00\x00")+msg('S', "")))
 	d.Feed(tc, []byte(msg('1', "")+msg('2', "")+msg('E', "C23505\x00Mduplicate\x00\x00")+msg('Z', "E")))
 	got = lines(d)
 	has(t, got[1], `23505`, `insert into t`)
@@ -157,8 +159,11 @@ func TestRecognise(t *testing.T) {
 
 func FuzzParser(f *testing.F) {
 	login := append(prototest.Pack(ts, start("user\x00joe\x00")), prototest.Pack(tc, msg('R', be(0))+msg('Z', "I"))...)
-	f.Add(append(login[:len(login):len(login)], append(prototest.Pack(ts, msg('Q', "select 1\x00")), prototest.Pack(tc, msg('T', "")+msg('D', "x")+msg('C', "SELECT 1\x00")+msg('Z', "I"))...)...))
-	f.Add(append(login[:len(login):len(login)], append(prototest.Pack(ts, msg('P', "\x00insert into t values (1)\x00\x00\x00")+msg('B', "\x00\x00")+msg('E', "\x00\x00\x00\x00\x00")+msg('S', "")), prototest.Pack(tc, msg('1', "")+msg('E', "C1\x00\x00")+msg('Z', "E"))...)...))
+	f.Add(append(login[:len(login):len(login)], append(prototest.Pack(ts, msg('Q', "select 1\x00")),
+		prototest.Pack(tc, msg('T', "")+msg('D', "x")+msg('C', "SELECT 1\x00")+msg('Z', "I"))...)...))
+	f.Add(append(login[:len(login):len(login)], append(prototest.Pack(ts,
+		msg('P', "\x00insert into t values (1)\x00\x00\x00")+msg('B', "\x00\x00")+msg('E', "\x00\x00\x00\x00\x00")+msg('S', "")),
+		prototest.Pack(tc, msg('1', "")+msg('E', "C1\x00\x00")+msg('Z', "E"))...)...))
 	f.Add(append(prototest.Pack(ts, be(8)+be(codeSSL)), prototest.Pack(tc, "N")...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(false))

@@ -29,7 +29,8 @@ func talk(d *prototest.Driver, lines ...string) []*Transaction {
 
 func TestSession(t *testing.T) {
 	d := prototest.New(New(false))
-	list := talk(d, "S: +OK ready", "C: CAPA", "S: +OK list\nUSER\n..x\n.", "C: user me", "S: +OK", "C: PASS secret word", "S: -ERR no", "C: LIST 1\nUIDL", "S: +OK 1 120\n+OK\n1 abc\n.",
+	list := talk(d, "S: +OK ready", "C: CAPA", "S: +OK list\nUSER\n..x\n.", "C: user me", "S: +OK",
+		"C: PASS secret word", "S: -ERR no", "C: LIST 1\nUIDL", "S: +OK 1 120\n+OK\n1 abc\n.",
 		"C: RETR 1", "S: +OK\nSubject: hi\nContent-Disposition: attachment; filename=f.txt\n\n..dot\nhttp://x.example\n.", "C: QUIT", "S: +OK bye")
 	if len(list) != 8 {
 		t.Fatalf("%d transactions\n%s", len(list), d.JSON())
@@ -44,7 +45,8 @@ func TestSession(t *testing.T) {
 		t.Errorf("UIDL %+v", x)
 	}
 	x := list[6]
-	if v, _ := x.Mail.Value("subject"); string(v) != "hi" || len(x.Files(1)) != 1 || string(x.Files(1)[0].Data) != ".dot\r\nhttp://x.example" || x.Files(1)[0].State != file.Closed || x.Files(0) != nil {
+	if v, _ := x.Mail.Value("subject"); string(v) != "hi" || len(x.Files(1)) != 1 ||
+		string(x.Files(1)[0].Data) != ".dot\r\nhttp://x.example" || x.Files(1)[0].State != file.Closed || x.Files(0) != nil {
 		t.Errorf("RETR %+v", x.Mail)
 	}
 	for _, x := range list {

@@ -33,7 +33,9 @@ func protocolNames(bits uint32) (names []string) {
 
 // supportNames returns the names of the flags in a negotiation response ([MS-RDPBCGR] 2.2.1.2.1).
 func supportNames(flags uint8) (names []string) {
-	for i, name := range [...]string{"extended_client_data", "dynvc_gfx", "", "restricted_admin", "restricted_authentication"} {
+	for i, name := range [...]string{
+		"extended_client_data", "dynvc_gfx", "", "restricted_admin", "restricted_authentication",
+	} {
 		if name != "" && flags&(1<<i) != 0 {
 			names = append(names, name)
 		}
@@ -44,8 +46,12 @@ func supportNames(flags uint8) (names []string) {
 // failureName returns the name of a negotiation failure code ([MS-RDPBCGR] 2.2.1.2.2).
 func failureName(n uint32) string {
 	names := [...]string{
-		1: "ssl_required_by_server", 2: "ssl_not_allowed_by_server", 3: "ssl_cert_not_on_server", 4: "inconsistent_flags",
-		5: "hybrid_required_by_server", 6: "ssl_with_user_auth_required_by_server",
+		1: "ssl_required_by_server",
+		2: "ssl_not_allowed_by_server",
+		3: "ssl_cert_not_on_server",
+		4: "inconsistent_flags",
+		5: "hybrid_required_by_server",
+		6: "ssl_with_user_auth_required_by_server",
 	}
 	if int64(n) < int64(len(names)) {
 		return names[n]

@@ -105,7 +105,8 @@ func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 	switch kind {
 	case '+', '-', ':', ',', '#', '(', '_':
 		if len(d.remaining) == 0 {
-			d.current.kind, d.current.line, d.current.null = kind, append([]byte(nil), rest[:min(len(rest), wordMax)]...), kind == '_'
+			d.current.kind, d.current.line, d.current.null = kind,
+				append([]byte(nil), rest[:min(len(rest), wordMax)]...), kind == '_'
 		} else {
 			d.addWord(rest[:min(len(rest), wordMax)], len(rest) > wordMax)
 		}

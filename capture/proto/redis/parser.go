@@ -53,24 +53,42 @@ func (t *Transaction) Event(e *event.Event) { t.Access.Event(e) }
 
 // containerCommands are commands whose second word is a subcommand. Read-only.
 var containerCommands = map[string]bool{
-	"ACL": true, "CLIENT": true, "CLUSTER": true, "COMMAND": true, "CONFIG": true, "DEBUG": true, "FUNCTION": true, "LATENCY": true, "MEMORY": true, "MODULE": true,
+	"ACL": true, "CLIENT": true, "CLUSTER": true, "COMMAND": true, "CONFIG": true,
+	"DEBUG": true, "FUNCTION": true, "LATENCY": true, "MEMORY": true, "MODULE": true,
 	"OBJECT": true, "PUBSUB": true, "SCRIPT": true, "SLOWLOG": true, "XGROUP": true, "XINFO": true, "SENTINEL": true,
 }
 
 // keylessCommands are commands whose first argument is not a key. Read-only.
 var keylessCommands = map[string]bool{
-	"ACL": true, "AUTH": true, "BGREWRITEAOF": true, "BGSAVE": true, "CLIENT": true, "CLUSTER": true, "COMMAND": true, "CONFIG": true, "DBSIZE": true, "DEBUG": true,
-	"DISCARD": true, "ECHO": true, "EVAL": true, "EVALSHA": true, "EVAL_RO": true, "EXEC": true, "FAILOVER": true, "FCALL": true, "FLUSHALL": true, "FLUSHDB": true,
-	"FUNCTION": true, "HELLO": true, "INFO": true, "KEYS": true, "LASTSAVE": true, "LATENCY": true, "MEMORY": true, "MIGRATE": true, "MODULE": true, "MONITOR": true,
-	"MULTI": true, "OBJECT": true, "PING": true, "PSYNC": true, "PUBSUB": true, "QUIT": true, "RANDOMKEY": true, "REPLICAOF": true, "RESET": true, "ROLE": true,
-	"SAVE": true, "SCAN": true, "SCRIPT": true, "SELECT": true, "SENTINEL": true, "SHUTDOWN": true, "SLAVEOF": true, "SLOWLOG": true, "SWAPDB": true, "SYNC": true,
+	"ACL": true, "AUTH": true, "BGREWRITEAOF": true, "BGSAVE": true, "CLIENT": true,
+	"CLUSTER": true, "COMMAND": true, "CONFIG": true, "DBSIZE": true, "DEBUG": true,
+	"DISCARD": true, "ECHO": true, "EVAL": true, "EVALSHA": true, "EVAL_RO": true,
+	"EXEC": true, "FAILOVER": true, "FCALL": true, "FLUSHALL": true, "FLUSHDB": true,
+	"FUNCTION": true, "HELLO": true, "INFO": true, "KEYS": true, "LASTSAVE": true,
+	"LATENCY": true, "MEMORY": true, "MIGRATE": true, "MODULE": true, "MONITOR": true,
+	"MULTI": true, "OBJECT": true, "PING": true, "PSYNC": true, "PUBSUB": true,
+	"QUIT": true, "RANDOMKEY": true, "REPLICAOF": true, "RESET": true, "ROLE": true,
+	"SAVE": true, "SCAN": true, "SCRIPT": true, "SELECT": true, "SENTINEL": true,
+	"SHUTDOWN": true, "SLAVEOF": true, "SLOWLOG": true, "SWAPDB": true, "SYNC": true,
 	"TIME": true, "UNWATCH": true, "WAIT": true, "XGROUP": true, "XINFO": true, "XREAD": true, "XREADGROUP": true,
 }
 
 // multiKeyCommands are commands whose arguments are all keys. Read-only.
 var multiKeyCommands = map[string]bool{
-	"DEL": true, "EXISTS": true, "MGET": true, "PFCOUNT": true, "PFMERGE": true, "SDIFF": true, "SINTER": true, "SUNION": true, "TOUCH": true, "UNLINK": true,
-	"WATCH": true, "SUBSCRIBE": true, "PSUBSCRIBE": true, "SSUBSCRIBE": true,
+	"DEL":        true,
+	"EXISTS":     true,
+	"MGET":       true,
+	"PFCOUNT":    true,
+	"PFMERGE":    true,
+	"SDIFF":      true,
+	"SINTER":     true,
+	"SUNION":     true,
+	"TOUCH":      true,
+	"UNLINK":     true,
+	"WATCH":      true,
+	"SUBSCRIBE":  true,
+	"PSUBSCRIBE": true,
+	"SSUBSCRIBE": true,
 }
 
 // describeCommand sets the operation, statement and objects from t.Words.
@@ -120,7 +138,8 @@ func maskSecrets(name string, words [][]byte) [][]byte {
 		}
 	case "CONFIG":
 		for i := 2; i+1 < len(words); i += 2 {
-			if w := strings.ToLower(string(words[i])); is(1, "SET") && (strings.Contains(w, "pass") || w == "masterauth") {
+			if w := strings.ToLower(string(words[i])); is(1, "SET") &&
+				(strings.Contains(w, "pass") || w == "masterauth") {
 				hide(i + 1)
 			}
 		}
@@ -189,7 +208,8 @@ func New(bool) proto.Parser {
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if p.outOfSync[dir] {
-		if dir == flow.ToServer && b[0] != '*' || dir == flow.ToClient && (len(p.pending) == 0 || bytes.IndexByte([]byte("+-:$*_,#(!=%~>|"), b[0]) < 0) {
+		if dir == flow.ToServer && b[0] != '*' ||
+			dir == flow.ToClient && (len(p.pending) == 0 || bytes.IndexByte([]byte("+-:$*_,#(!=%~>|"), b[0]) < 0) {
 			return len(b), proto.Continue
 		}
 		p.outOfSync[dir] = false

@@ -36,7 +36,8 @@ func has(t *testing.T, got string, wants ...string) {
 
 func TestPipeline(t *testing.T) {
 	d := prototest.New(New(false))
-	in := cmd("AUTH", "joe", "secret") + cmd("select", "3") + cmd("GET", "k") + cmd("MGET", "a", "b") + cmd("lpush", "l", "x") + "PING\r\n" + cmd("CONFIG", "SET", "requirepass", "hidden")
+	in := cmd("AUTH", "joe", "secret") + cmd("select", "3") + cmd("GET", "k") + cmd("MGET", "a", "b") +
+		cmd("lpush", "l", "x") + "PING\r\n" + cmd("CONFIG", "SET", "requirepass", "hidden")
 	for len(in) > 0 { // in small pieces
 		n := min(len(in), 7)
 		d.Feed(ts, []byte(in[:n]))

@@ -57,7 +57,8 @@ func TestAMadeUpProtocol(t *testing.T) {
 	entry("capture/proto/registry/registry.go", "import (\n", "\t\"fengsui/capture/proto/echo\"\n",
 		"return []proto.Protocol{\n", "\t\t{App: flow.AppEcho, TCP: true, Recognise: echo.Recognise, New: echo.New},\n")
 	entry("analyze/signature/field/protocols.go", "package field\n", "\nimport (\n\t\"fengsui/capture/flow\"\n\t\"fengsui/capture/proto/echo\"\n)\n",
-		"list := []Protocol{\n", `{App: flow.AppEcho, Buffers: []Buffer{{Names: []string{"echo.text"}, Dirs: ToServer, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+		"list := []Protocol{\n",
+		`{App: flow.AppEcho, Buffers: []Buffer{{Names: []string{"echo.text"}, Dirs: ToServer, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 			return v.Tx.(*echo.Transaction).Text, i == 0
 		}}}},
 `)

@@ -51,14 +51,35 @@ type Limits struct {
 // Protocols returns all protocols, in the order in which detection tries them.
 func Protocols(l Limits) []proto.Protocol {
 	return []proto.Protocol{
-		{App: flow.AppHTTP, TCP: true, Recognise: http.Recognise, New: http.New(l.HTTP), ClientFirst: true, BothSides: true},
+		{
+			App:         flow.AppHTTP,
+			TCP:         true,
+			Recognise:   http.Recognise,
+			New:         http.New(l.HTTP),
+			ClientFirst: true,
+			BothSides:   true,
+		},
 		{App: flow.AppTLS, TCP: true, Recognise: tls.Recognise, New: tls.New, ClientFirst: true, BothSides: true},
 		{App: flow.AppDNS, TCP: true, UDP: true, Recognise: dns.RecogniseDNS, New: dns.New},
 		{App: flow.AppMDNS, UDP: true, Recognise: dns.RecogniseMDNS, New: dns.NewMDNS},
 
 		{App: flow.AppSSH, TCP: true, Recognise: ssh.Recognise, New: ssh.New, BothSides: true},
-		{App: flow.AppSMB, TCP: true, Recognise: smb.Recognise, New: smb.New, ClientFirst: true, BothSides: true, Whole: true},
-		{App: flow.AppHTTP2, TCP: true, Recognise: http2.Recognise, New: http2.New(l.HTTP), NewExpected: http2.NewExpected(l.HTTP)},
+		{
+			App:         flow.AppSMB,
+			TCP:         true,
+			Recognise:   smb.Recognise,
+			New:         smb.New,
+			ClientFirst: true,
+			BothSides:   true,
+			Whole:       true,
+		},
+		{
+			App:         flow.AppHTTP2,
+			TCP:         true,
+			Recognise:   http2.Recognise,
+			New:         http2.New(l.HTTP),
+			NewExpected: http2.NewExpected(l.HTTP),
+		},
 		{App: flow.AppTLCP, TCP: true, Recognise: tlcp.Recognise, New: tlcp.New},
 		{App: flow.AppRDP, TCP: true, Recognise: rdp.Recognise, New: rdp.New},
 		{App: flow.AppFTP, TCP: true, Recognise: ftp.Recognise, New: ftp.New},
@@ -90,7 +111,13 @@ func Protocols(l Limits) []proto.Protocol {
 		{App: flow.AppTFTP, UDP: true, Recognise: tftp.Recognise, New: tftp.New},
 		{App: flow.AppIKE, UDP: true, Recognise: ike.Recognise, New: ike.New},
 		{App: flow.AppQUIC, UDP: true, Recognise: quic.Recognise, New: quic.New},
-		{App: flow.AppWebSocket, TCP: true, Recognise: websocket.Recognise, New: websocket.New, NewExpected: websocket.NewExpected},
+		{
+			App:         flow.AppWebSocket,
+			TCP:         true,
+			Recognise:   websocket.Recognise,
+			New:         websocket.New,
+			NewExpected: websocket.NewExpected,
+		},
 		{App: flow.AppBitTorrentDHT, UDP: true, Recognise: dht.Recognise, New: dht.New},
 	}
 }

@@ -35,12 +35,30 @@ var sessions = []struct {
 	},
 	{
 		"3.7 with VNC authentication",
-		[]turn{{s, "RFB 003.007\n"}, {c, "RFB 003.007\n"}, {s, "\x01\x02"}, {c, "\x02"}, {s, strings.Repeat("c", 16)}, {c, strings.Repeat("r", 16)}, {s, "\x00\x00\x00\x00"}, {c, "\x00"}, {s, serverInit}},
+		[]turn{
+			{s, "RFB 003.007\n"},
+			{c, "RFB 003.007\n"},
+			{s, "\x01\x02"},
+			{c, "\x02"},
+			{s, strings.Repeat("c", 16)},
+			{c, strings.Repeat("r", 16)},
+			{s, "\x00\x00\x00\x00"},
+			{c, "\x00"},
+			{s, serverInit},
+		},
 		`"fengsui.rfb.framebuffer.name":"desk"`,
 	},
 	{
 		"3.8 refused with a reason",
-		[]turn{{s, "RFB 003.008\n"}, {c, "RFB 003.008\n"}, {s, "\x01\x02"}, {c, "\x02"}, {s, strings.Repeat("c", 16)}, {c, strings.Repeat("r", 16)}, {s, "\x00\x00\x00\x01\x00\x00\x00\x05wrong"}},
+		[]turn{
+			{s, "RFB 003.008\n"},
+			{c, "RFB 003.008\n"},
+			{s, "\x01\x02"},
+			{c, "\x02"},
+			{s, strings.Repeat("c", 16)},
+			{c, strings.Repeat("r", 16)},
+			{s, "\x00\x00\x00\x01\x00\x00\x00\x05wrong"},
+		},
 		`"fengsui.rfb.authentication.security_result":"FAIL","event.outcome":"failure","event.reason":"wrong"`,
 	},
 	{

@@ -16,7 +16,9 @@ const (
 
 // Anomalies lists the possible values of Transaction.Anomalies, as used by the rule keyword app-layer-event:rfb. It
 // must not be modified.
-var Anomalies = []string{"malformed_message", "confused_state", "unimplemented_security_type", "unknown_security_result"}
+var Anomalies = []string{
+	"malformed_message", "confused_state", "unimplemented_security_type", "unknown_security_result",
+}
 
 // Security types (RFC 6143 7.1.2).
 const (

@@ -63,7 +63,8 @@ func (m *Message) parseStartLine(b []byte) bool {
 // isMethodToken reports whether b is a valid method name.
 func isMethodToken(b []byte) bool {
 	for _, c := range b {
-		if (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.' && c != '!' {
+		if (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.' &&
+			c != '!' {
 			return false
 		}
 	}
@@ -232,7 +233,8 @@ func (m *Message) extractSDP() {
 			if at := bytes.IndexByte(part, '\n'); at >= 0 {
 				inner.parseHeaders(part[at+1:])
 			}
-			if end := findBodyStart(part, 0); end >= 0 && bytes.Contains(bytes.ToLower(inner.Get("content-type")), []byte("application/sdp")) {
+			if end := findBodyStart(part, 0); end >= 0 &&
+				bytes.Contains(bytes.ToLower(inner.Get("content-type")), []byte("application/sdp")) {
 				m.SDP = parseSDP(part[end:])
 				return
 			}

@@ -28,7 +28,9 @@ var _ proto.Parser = (*Parser)(nil)
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
 // Frames lists the names of the frames that the parser marks. It must not be modified.
-var Frames = []string{"pdu", "request.line", "request.headers", "request.body", "response.line", "response.headers", "response.body"}
+var Frames = []string{
+	"pdu", "request.line", "request.headers", "request.body", "response.line", "response.headers", "response.body",
+}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
@@ -248,7 +250,8 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 
 // methods lists the methods of RFC 3261 and its extensions. Read-only.
 var methods = [...]string{
-	"INVITE ", "REGISTER ", "OPTIONS ", "ACK ", "BYE ", "CANCEL ", "SUBSCRIBE ", "NOTIFY ", "MESSAGE ", "PRACK ", "REFER ",
+	"INVITE ", "REGISTER ", "OPTIONS ", "ACK ", "BYE ",
+	"CANCEL ", "SUBSCRIBE ", "NOTIFY ", "MESSAGE ", "PRACK ", "REFER ",
 	"UPDATE ", "INFO ", "PUBLISH ",
 }
 
@@ -282,7 +285,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	first, _, complete := bytes.Cut(b[:min(len(b), proto.DetectBytesMax)], []byte{'\n'})
 	first = bytes.ToLower(bytes.TrimSpace(first))
 	switch {
-	case bytes.Contains(first, []byte(" sip:")), bytes.Contains(first, []byte(" sips:")), bytes.HasSuffix(first, []byte(" sip/2.0")):
+	case bytes.Contains(first, []byte(" sip:")), bytes.Contains(first, []byte(" sips:")),
+		bytes.HasSuffix(first, []byte(" sip/2.0")):
 		return proto.Yes
 	case !complete && !p.Datagram:
 		return proto.Maybe

@@ -12,10 +12,12 @@ import (
 
 func crlf(s string) string { return strings.ReplaceAll(s, "\n", "\r\n") }
 
-var description = crlf("v=0\no=me 1 2 IN IP4 10.0.0.1\ns=call\ni=about\nu=http://x\ne=a@b\ne=c@d\np=+1 2\nc=IN IP4 10.0.0.1\nb=AS:64\nt=1 2\nr=3 4\nz=5 -1h\nk=prompt\na=sendrecv\n" +
+var description = crlf("v=0\no=me 1 2 IN IP4 10.0.0.1\ns=call\ni=about\nu=http://x\ne=a@b\ne=c@d\np=+1 2\nc=IN IP4 " +
+	"10.0.0.1\nb=AS:64\nt=1 2\nr=3 4\nz=5 -1h\nk=prompt\na=sendrecv\n" +
 	"m=audio 30000 RTP/AVP 0\ni=voice\nc=IN IP4 10.0.0.2\nk=clear:x\na=rtpmap:0 PCMU/8000\nm=video 1 RTP/AVP 31\n")
 
-var invite = crlf("INVITE sip:you@there SIP/2.0\nv: SIP/2.0/UDP one\nVia: SIP/2.0/UDP two\nf: <sip:me@here>\n ;tag=1\nTo : you\ni: id@here\nUser-Agent: phone\nProxy-Authorization: Digest username=\"me\", response=\"x\"\nc: application/sdp\nl: ") +
+var invite = crlf("INVITE sip:you@there SIP/2.0\nv: SIP/2.0/UDP one\nVia: SIP/2.0/UDP two\nf: <sip:me@here>\n "+
+	";tag=1\nTo : you\ni: id@here\nUser-Agent: phone\nProxy-Authorization: Digest username=\"me\", response=\"x\"\nc: application/sdp\nl: ") +
 	itoa(len(description)) + "\r\n\r\n" + description
 
 const ringing = "SIP/2.0 180 Ringing, still\r\nCall-ID: id@here\r\nContent-Length: 0\r\n\r\n"
@@ -50,7 +52,8 @@ func check(t *testing.T, how string, list []*Transaction) {
 	}
 	s := q.SDP
 	if s == nil || string(s.Origin) != "me 1 2 IN IP4 10.0.0.1" || string(s.Connection) != "IN IP4 10.0.0.1" || len(s.Emails) != 2 || len(s.Media) != 2 ||
-		string(s.Media[0].Connection) != "IN IP4 10.0.0.2" || string(s.Media[0].Key) != "clear:x" || string(s.Key) != "prompt" || len(s.Attributes) != 2 || string(s.Repeats[0]) != "3 4" {
+		string(s.Media[0].Connection) != "IN IP4 10.0.0.2" || string(s.Media[0].Key) != "clear:x" ||
+		string(s.Key) != "prompt" || len(s.Attributes) != 2 || string(s.Repeats[0]) != "3 4" {
 		t.Errorf("%s: description %+v", how, s)
 	}
 	if r.Request || string(r.Code) != "180" || string(r.Reason) != "Ringing, still" || string(r.Get("call-id")) != "id@here" || r.SDP != nil {
@@ -146,7 +149,8 @@ func TestRecognise(t *testing.T) {
 func FuzzParser(f *testing.F) {
 	f.Add(prototest.Pack(flow.ToServer, invite+ringing), false)
 	f.Add(prototest.Pack(flow.ToServer, ringing), true)
-	f.Add(prototest.Pack(flow.ToServer, "INVITE sip:a SIP/2.0\r\nc: multipart/mixed;boundary=b\r\nl: 60\r\n\r\n--b\r\nc:application/sdp\r\n\r\nv=0\r\n--b--"), false)
+	f.Add(prototest.Pack(flow.ToServer, "INVITE sip:a SIP/2.0\r\nc: multipart/mixed;boundary=b\r\nl: 60\r\n\r\n--b\r\nc:application/sdp\r\n\r\nv=0\r\n--b--"),
+		false)
 	f.Fuzz(func(t *testing.T, b []byte, datagram bool) {
 		d := prototest.New(New(datagram))
 		d.Script(b)

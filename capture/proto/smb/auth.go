@@ -62,7 +62,8 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 	n = &NTLM{Domain: field(28), User: field(36), Host: field(44)}
 	if flags&ntlmVersion != 0 && len(b) >= ntlmFixedBytes+8 {
 		v := b[ntlmFixedBytes:]
-		n.Version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) + " build " + strconv.Itoa(int(le.Uint16(v[2:]))) + " rev " + strconv.Itoa(int(v[7]))
+		n.Version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) +
+			" build " + strconv.Itoa(int(le.Uint16(v[2:]))) + " rev " + strconv.Itoa(int(v[7]))
 	}
 	return n, kind, ok
 }

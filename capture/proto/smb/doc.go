@@ -42,8 +42,13 @@ const (
 
 // Anomalies lists the names that Transaction.Anomalies can hold, as in app-layer-event:smb. It is read-only.
 var Anomalies = []string{
-	"duplicate_negotiate", "file_overlap", "internal_error", "malformed_data", "malformed_ntlmssp_request", "malformed_ntlmssp_response",
-	"negotiate_malformed_dialects", "negotiate_max_read_size_too_large", "negotiate_max_write_size_too_large", "read_queue_cnt_exceeded",
-	"read_queue_size_exceeded", "read_request_too_large", "read_response_too_large", "record_overflow", "request_to_client", "response_to_server",
+	"duplicate_negotiate", "file_overlap", "internal_error",
+	"malformed_data", "malformed_ntlmssp_request", "malformed_ntlmssp_response",
+	"negotiate_malformed_dialects",
+	"negotiate_max_read_size_too_large",
+	"negotiate_max_write_size_too_large",
+	"read_queue_cnt_exceeded",
+	"read_queue_size_exceeded", "read_request_too_large", "read_response_too_large",
+	"record_overflow", "request_to_client", "response_to_server",
 	"too_many_transactions", "write_queue_cnt_exceeded", "write_queue_size_exceeded", "write_request_too_large",
 }

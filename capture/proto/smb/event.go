@@ -196,11 +196,22 @@ func (t *Transaction) functionName() string {
 // pipeFields are the fields of a DCE/RPC call in a named pipe.
 func pipeFields() *dcerpc.Fields {
 	return &dcerpc.Fields{
-		Request: event.SMBDCERPCRequest, Response: event.SMBDCERPCResponse, CallID: event.SMBDCERPCCallID, Opnum: event.SMBDCERPCOpnum,
-		RequestFragments: event.SMBDCERPCReqFragCnt, RequestBytes: event.SMBDCERPCReqStubDataSize,
-		ResponseFragments: event.SMBDCERPCResFragCnt, ResponseBytes: event.SMBDCERPCResStubDataSize,
-		Object: event.SMBDCERPCObject, Interfaces: event.SMBDCERPCInterfacesUUID, Versions: event.SMBDCERPCInterfacesVersion, Results: event.SMBDCERPCInterfacesACKResult,
-		Endpoint: event.SMBDCERPCEndpoint, Status: event.SMBDCERPCStatus, AuthType: event.SMBDCERPCAuthType, AuthLevel: event.SMBDCERPCAuthLevel,
-		Activity: event.SMBDCERPCActivityuuid,
+		Request:           event.SMBDCERPCRequest,
+		Response:          event.SMBDCERPCResponse,
+		CallID:            event.SMBDCERPCCallID,
+		Opnum:             event.SMBDCERPCOpnum,
+		RequestFragments:  event.SMBDCERPCReqFragCnt,
+		RequestBytes:      event.SMBDCERPCReqStubDataSize,
+		ResponseFragments: event.SMBDCERPCResFragCnt,
+		ResponseBytes:     event.SMBDCERPCResStubDataSize,
+		Object:            event.SMBDCERPCObject,
+		Interfaces:        event.SMBDCERPCInterfacesUUID,
+		Versions:          event.SMBDCERPCInterfacesVersion,
+		Results:           event.SMBDCERPCInterfacesACKResult,
+		Endpoint:          event.SMBDCERPCEndpoint,
+		Status:            event.SMBDCERPCStatus,
+		AuthType:          event.SMBDCERPCAuthType,
+		AuthLevel:         event.SMBDCERPCAuthLevel,
+		Activity:          event.SMBDCERPCActivityuuid,
 	}
 }

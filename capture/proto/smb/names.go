@@ -27,7 +27,8 @@ func CommandName(version uint8, command uint16) string {
 
 // commandNames2 is indexed by SMB 2 command. It is read-only.
 var commandNames2 = [...]string{
-	"NEGOTIATE_PROTOCOL", "SESSION_SETUP", "SESSION_LOGOFF", "TREE_CONNECT", "TREE_DISCONNECT", "CREATE", "CLOSE", "FLUSH", "READ",
+	"NEGOTIATE_PROTOCOL", "SESSION_SETUP", "SESSION_LOGOFF", "TREE_CONNECT",
+	"TREE_DISCONNECT", "CREATE", "CLOSE", "FLUSH", "READ",
 	"WRITE", "LOCK", "IOCTL", "CANCEL", "KEEPALIVE", "FIND", "CHANGE_NOTIFY", "GET_INFO", "SET_INFO", "OPLOCK_BREAK",
 }
 
@@ -272,7 +273,9 @@ func rareStatusName(n uint32) string {
 // dispositionName returns the name of a create disposition, which selects the action on an existing file ([MS-SMB2]
 // 2.2.13).
 func dispositionName(n uint32) string {
-	names := [...]string{"FILE_SUPERSEDE", "FILE_OPEN", "FILE_CREATE", "FILE_OPEN_IF", "FILE_OVERWRITE", "FILE_OVERWRITE_IF"}
+	names := [...]string{
+		"FILE_SUPERSEDE", "FILE_OPEN", "FILE_CREATE", "FILE_OPEN_IF", "FILE_OVERWRITE", "FILE_OVERWRITE_IF",
+	}
 	if int64(n) < int64(len(names)) {
 		return names[n]
 	}

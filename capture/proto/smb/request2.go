@@ -203,7 +203,8 @@ func (p *Parser) parseTransceive2(c *proto.Context, r *request, m *header2, b []
 		return false
 	}
 	r.h = h
-	t, ok := p.feedRPC(c, h, flow.ToServer, r, clampedSlice(b, int(le.Uint32(body[24:])&0xffffff), int(le.Uint32(body[28:])&0xffffff)))
+	t, ok := p.feedRPC(c, h, flow.ToServer, r,
+		clampedSlice(b, int(le.Uint32(body[24:])&0xffffff), int(le.Uint32(body[28:])&0xffffff)))
 	if !ok || t == nil {
 		return false
 	}

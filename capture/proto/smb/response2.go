@@ -55,7 +55,8 @@ func (p *Parser) parseResponse2(c *proto.Context, m *header2, b []byte) {
 		p.parseReadResponse2(c, r, m, b)
 	case cmd2Ioctl:
 		if r.h != nil && r.h.rpc != nil && isSuccess(m.status) && len(body) >= 40 {
-			p.feedRPC(c, r.h, flow.ToClient, r, clampedSlice(b, int(le.Uint32(body[32:])&0xffffff), int(le.Uint32(body[36:])&0xffffff)))
+			p.feedRPC(c, r.h, flow.ToClient, r,
+				clampedSlice(b, int(le.Uint32(body[32:])&0xffffff), int(le.Uint32(body[36:])&0xffffff)))
 		}
 	case cmd2SetInfo:
 		if t != nil && t.NewName != nil && r.h != nil && isSuccess(m.status) {
@@ -99,7 +100,16 @@ func (p *Parser) parseOrphanResponse2(c *proto.Context, m *header2, b []byte) {
 	if m.command != cmd2Negotiate && m.command != cmd2SessionSetup && m.command != cmd2TreeConnect {
 		return
 	}
-	t := &Transaction{Version: 2, Command: m.command, MessageID: m.id, Session: m.session, Tree: m.tree, Dialect: p.dialect, Status: m.status, Answered: true}
+	t := &Transaction{
+		Version:   2,
+		Command:   m.command,
+		MessageID: m.id,
+		Session:   m.session,
+		Tree:      m.tree,
+		Dialect:   p.dialect,
+		Status:    m.status,
+		Answered:  true,
+	}
 	c.Begin(t)
 	if m.command == cmd2Negotiate {
 		p.parseNegotiateResponse2(t, b[header2Bytes:], b)

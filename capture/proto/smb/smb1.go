@@ -111,7 +111,8 @@ func blockAt(msg []byte, at int, command uint8) (k block, ok bool) {
 // isAndX reports whether a command's first words name the next command of a chain.
 func isAndX(command uint8) bool {
 	switch command {
-	case cmd1LockingAndX, cmd1OpenAndX, cmd1ReadAndX, cmd1WriteAndX, cmd1SessionSetup, cmd1Logoff, cmd1TreeAndX, cmd1NTCreate:
+	case cmd1LockingAndX, cmd1OpenAndX, cmd1ReadAndX, cmd1WriteAndX, cmd1SessionSetup, cmd1Logoff, cmd1TreeAndX,
+		cmd1NTCreate:
 		return true
 	}
 	return false
@@ -134,7 +135,8 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 		response := m.flags&flag1Response != 0
 		switch {
 		case !response && dir == flow.ToClient || response && dir == flow.ToServer:
-			if !(dir == flow.ToClient && m.command == cmd1LockingAndX) { // the server asks to give up an opportunistic lock
+			// the server asks to give up an opportunistic lock
+			if !(dir == flow.ToClient && m.command == cmd1LockingAndX) {
 				p.reportWrongDirection(c, dir, 1, uint16(m.command), m.id())
 			}
 		case response:
@@ -181,7 +183,13 @@ func walkChain(msg []byte, first uint8, visit func(k block) bool) bool {
 func (p *Parser) parseRequests1(c *proto.Context, m *header1, msg []byte) {
 	var opened *handle // by an earlier command of the chain
 	complete := walkChain(msg, m.command, func(k block) bool {
-		r := &request{version: 1, command: uint16(k.command), id: m.id(), messageID: uint64(m.multiplexID), session: uint64(m.user)}
+		r := &request{
+			version:   1,
+			command:   uint16(k.command),
+			id:        m.id(),
+			messageID: uint64(m.multiplexID),
+			session:   uint64(m.user),
+		}
 		if m.tree != noTree {
 			r.tree = uint32(m.tree)
 		}

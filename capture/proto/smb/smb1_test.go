@@ -36,7 +36,8 @@ func andXNone(n int, put func(b []byte)) []byte {
 // share connects a tree of SMB 1 and opens a file in it as 0x4001.
 func opened1(path, name string) *prototest.Driver {
 	d := prototest.New(New(false))
-	d.Feed(flow.ToServer, nbss(one(cmd1TreeAndX, false, 1, 0xffff, andXNone(8, func(b []byte) { b[6] = 1 }), append(append([]byte{0}, wide(path+"\x00")...), "?????\x00"...))))
+	d.Feed(flow.ToServer, nbss(one(cmd1TreeAndX, false, 1, 0xffff, andXNone(8, func(b []byte) { b[6] = 1 }),
+		append(append([]byte{0}, wide(path+"\x00")...), "?????\x00"...))))
 	service := "A:\x00"
 	if strings.HasSuffix(path, "IPC$") {
 		service = "IPC\x00"
@@ -142,14 +143,18 @@ func FuzzParser(f *testing.F) {
 		}
 		f.Add(b)
 	}
-	seed(treeConnect(1, `\\h\IPC$`), treeConnected(1, 5, 2), nbss(two(cmd2Create, false, 2, 5, 0, create("n"))), nbss(two(cmd2Create, true, 2, 5, 0, created(9, 7))),
+	seed(treeConnect(1, `\\h\IPC$`), treeConnected(1, 5, 2), nbss(two(cmd2Create, false, 2, 5, 0, create("n"))),
+		nbss(two(cmd2Create, true, 2, 5, 0, created(9, 7))),
 		nbss(two(cmd2Write, false, 3, 5, 0, write(0, 7, "\x05\x00\x0b\x03\x10\x00\x00\x00"))))
-	seed(treeConnect(1, `\\h\d`), treeConnected(1, 5, 1), nbss(two(cmd2Create, false, 2, 5, 0, create("n"))), nbss(two(cmd2Create, true, 2, 5, 0, created(9, 7))),
-		nbss(two(cmd2Write, false, 3, 5, 0, write(90, 7, long(4200)))), nbss(two(cmd2Write, true, 3, 5, 0, make([]byte, 16))), nbss(two(cmd2Read, false, 4, 5, 0, read(0, 7, 9))),
+	seed(treeConnect(1, `\\h\d`), treeConnected(1, 5, 1), nbss(two(cmd2Create, false, 2, 5, 0, create("n"))),
+		nbss(two(cmd2Create, true, 2, 5, 0, created(9, 7))),
+		nbss(two(cmd2Write, false, 3, 5, 0, write(90, 7, long(4200)))),
+		nbss(two(cmd2Write, true, 3, 5, 0, make([]byte, 16))), nbss(two(cmd2Read, false, 4, 5, 0, read(0, 7, 9))),
 		nbss(two(cmd2Read, true, 4, 5, 0, readData("abcdefghi"))))
 	seed(sessionSetup(1, token("D", "u", "h")))
 	seed(nbss(one(cmd1WriteAndX, false, 4, 3, write1(5, 61, 6), []byte(" world"))))
-	seed(nbss(one(cmd1NTCreate, false, 2, 3, andXNone(48, func(b []byte) { b[5] = 4 }), wide("ab"))), nbss(one(cmd1NTCreate, true, 2, 3, andXNone(68, func([]byte) {}), nil)))
+	seed(nbss(one(cmd1NTCreate, false, 2, 3, andXNone(48, func(b []byte) { b[5] = 4 }), wide("ab"))),
+		nbss(one(cmd1NTCreate, true, 2, 3, andXNone(68, func([]byte) {}), nil)))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(false))
 		d.Script(b)

@@ -70,7 +70,12 @@ func New(bool) proto.Parser { return &Parser{} }
 // begin starts a transaction for a request.
 func (p *Parser) begin(c *proto.Context, r *request) *Transaction {
 	t := &Transaction{
-		Version: r.version, Command: r.command, MessageID: r.messageID, Session: r.session, Tree: r.tree, Dialect: p.dialect,
+		Version:   r.version,
+		Command:   r.command,
+		MessageID: r.messageID,
+		Session:   r.session,
+		Tree:      r.tree,
+		Dialect:   p.dialect,
 	}
 	c.Begin(t)
 	return t

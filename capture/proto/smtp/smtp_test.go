@@ -149,7 +149,8 @@ func TestRefusedData(t *testing.T) {
 
 func TestOneSide(t *testing.T) {
 	d := prototest.New(New(false))
-	talk(d, "C: EHLO x", "C: MAIL FROM:<a@b>", "C: RCPT TO:<c@d>", "C: DATA", "C: Subject: s\n\nbody\n.", "C: MAIL FROM:<e@f>", "C: DATA", "C: Subject: t\n\nbody\n.", "C: QUIT")
+	talk(d, "C: EHLO x", "C: MAIL FROM:<a@b>", "C: RCPT TO:<c@d>", "C: DATA", "C: Subject: s\n\nbody\n.",
+		"C: MAIL FROM:<e@f>", "C: DATA", "C: Subject: t\n\nbody\n.", "C: QUIT")
 	d.End()
 	list := txs(d)
 	if len(list) != 2 || list[1].Mail == nil || !list[1].Mail.Over || len(list[0].Anomalies) > 0 {
@@ -206,8 +207,10 @@ func FuzzParser(f *testing.F) {
 		}
 		f.Add(out)
 	}
-	pack("S: 220 ESMTP", "C: EHLO x", "S: 250-a\n250 b", "C: AUTH LOGIN", "S: 334 VXNlcm5hbWU6", "C: dXNlckB4", "S: 235 ok", "C: MAIL FROM:<a@b>\nRCPT TO:<c@d>\nDATA", "S: 250 ok\n250 ok\n354 go",
-		"C: Content-Type: multipart/mixed; boundary=x\n\n--x\nContent-Disposition: attachment; filename=f\n\nbody\n--x--\n.", "S: 250 ok", "C: BDAT 5 LAST\nabcde", "S: 250 ok", "C: QUIT", "S: 221 x")
+	pack("S: 220 ESMTP", "C: EHLO x", "S: 250-a\n250 b", "C: AUTH LOGIN", "S: 334 VXNlcm5hbWU6", "C: dXNlckB4",
+		"S: 235 ok", "C: MAIL FROM:<a@b>\nRCPT TO:<c@d>\nDATA", "S: 250 ok\n250 ok\n354 go",
+		"C: Content-Type: multipart/mixed; boundary=x\n\n--x\nContent-Disposition: attachment; filename=f\n\nbody\n--x--\n.",
+		"S: 250 ok", "C: BDAT 5 LAST\nabcde", "S: 250 ok", "C: QUIT", "S: 221 x")
 	pack("S: 220 ESMTP", "C: STARTTLS", "S: 220 go", "C: \x16\x03\x01")
 	f.Fuzz(func(t *testing.T, b []byte) {
 		prototest.Check(t, New(false), b, Anomalies)

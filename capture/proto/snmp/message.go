@@ -200,7 +200,8 @@ func (m *Message) parsePDU(r *ber.Reader) bool {
 			return false
 		}
 		n, _ := x.Int()
-		if i == 0 || m.PDU != GetBulkRequest { // GetBulk has non-repeaters and max-repetitions in place of the error fields
+		// GetBulk has non-repeaters and max-repetitions in place of the error fields
+		if i == 0 || m.PDU != GetBulkRequest {
 			*p = n
 		}
 	}

@@ -39,17 +39,22 @@ func (t *Transaction) Complete(flow.Direction) bool { return true }
 
 // pduNames is indexed by PDU type and never written.
 var pduNames = [pduCount]string{
-	"get_request", "get_next_request", "response", "set_request", "trap_v1", "get_bulk_request", "inform_request", "trap_v2", "report",
+	"get_request", "get_next_request", "response", "set_request",
+	"trap_v1", "get_bulk_request", "inform_request", "trap_v2", "report",
 }
 
 // errorNames is indexed by error-status (RFC 3416 3) and never written.
 var errorNames = [...]string{
-	"noError", "tooBig", "noSuchName", "badValue", "readOnly", "genErr", "noAccess", "wrongType", "wrongLength", "wrongEncoding", "wrongValue",
-	"noCreation", "inconsistentValue", "resourceUnavailable", "commitFailed", "undoFailed", "authorizationError", "notWritable", "inconsistentName",
+	"noError", "tooBig", "noSuchName", "badValue", "readOnly",
+	"genErr", "noAccess", "wrongType", "wrongLength", "wrongEncoding", "wrongValue",
+	"noCreation", "inconsistentValue", "resourceUnavailable", "commitFailed",
+	"undoFailed", "authorizationError", "notWritable", "inconsistentName",
 }
 
 // trapNames is indexed by generic-trap (RFC 1157 4.1.6) and never written.
-var trapNames = [...]string{"coldStart", "warmStart", "linkDown", "linkUp", "authenticationFailure", "egpNeighborLoss", "enterpriseSpecific"}
+var trapNames = [...]string{
+	"coldStart", "warmStart", "linkDown", "linkUp", "authenticationFailure", "egpNeighborLoss", "enterpriseSpecific",
+}
 
 // nameOf returns the name of a number, the number itself when it has none.
 func nameOf(list []string, n int64) string {
@@ -116,7 +121,8 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	id := r.Peek()
-	if version == versionThree && id == ber.Sequence || version != versionThree && id == ber.OctetString && hasCommunityAndPDU(r) {
+	if version == versionThree && id == ber.Sequence ||
+		version != versionThree && id == ber.OctetString && hasCommunityAndPDU(r) {
 		return proto.Yes
 	}
 	return proto.No

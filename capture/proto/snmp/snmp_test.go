@@ -35,7 +35,8 @@ func three(flags, model byte, scoped string) string {
 }
 
 func trap() string {
-	return tlv(0x30, num(0), tlv(4, "x"), tlv(0xa4, tlv(6, "\x2b\x06\x01"), tlv(0x40, "\x0a\x00\x00\x01"), num(3), num(0), tlv(0x43, "\x01"), bind(tlv(4, "eth0"))))
+	return tlv(0x30, num(0), tlv(4, "x"),
+		tlv(0xa4, tlv(6, "\x2b\x06\x01"), tlv(0x40, "\x0a\x00\x00\x01"), num(3), num(0), tlv(0x43, "\x01"), bind(tlv(4, "eth0"))))
 }
 
 func TestMessages(t *testing.T) {
@@ -53,7 +54,8 @@ func TestMessages(t *testing.T) {
 	f(get("secret"), `"fengsui.snmp.version":2`, `community":"secret"`, `pdu_type":"get_request"`, `request_id":7`, `vars":["1.3.6.1.2.1.1.1.0"]}`)
 	f(response(), `version":1`, `pdu_type":"response"`, `"event.outcome":"failure"`, `error":"noSuchName"`, `values":["4294967295"]`)
 	f(trap(), `trap_v1`, `trap_type":"linkUp"`, `trap_oid":"1.3.6.1"`, `trap_address":"10.0.0.1"`, `values":["eth0"]`)
-	f(three(0, 3, tlv(0x30, tlv(4), tlv(4, "ctx"), tlv(0xa8, num(7), num(0), num(0), bind(tlv(6, "\x2b\x06"))))), `version":3`, `usm":"admin"`, `engine_id":"8001"`,
+	f(three(0, 3, tlv(0x30, tlv(4), tlv(4, "ctx"), tlv(0xa8, num(7), num(0), num(0), bind(tlv(6, "\x2b\x06"))))),
+		`version":3`, `usm":"admin"`, `engine_id":"8001"`,
 		`context_name":"ctx"`, `pdu_type":"report"`, `encrypted":false`, `values":["1.3.6"]`)
 	f(three(3, 3, tlv(4, "cipher")), `encrypted":true`, `usm":"admin"`)
 	f(three(0, 9, tlv(4, "?")), `unknown_security_model`)

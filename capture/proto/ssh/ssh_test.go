@@ -61,7 +61,8 @@ func TestSession(t *testing.T) {
 		feed(flow.ToClient, serverSide)
 		x := d.Live.List[0].(*Transaction)
 		c, s := &x.Ident[0], &x.Ident[1]
-		if string(c.Proto) != "2.0" || string(c.Software) != "OpenSSH_9.6" || string(c.Comments) != "Ubuntu-3" || string(c.Line) != "SSH-2.0-OpenSSH_9.6 Ubuntu-3" {
+		if string(c.Proto) != "2.0" || string(c.Software) != "OpenSSH_9.6" || string(c.Comments) != "Ubuntu-3" ||
+			string(c.Line) != "SSH-2.0-OpenSSH_9.6 Ubuntu-3" {
 			t.Errorf("client %q", c.Line)
 		}
 		if string(s.Proto) != "1.99" || string(s.Software) != "dropbear" || s.Comments != nil {
@@ -101,7 +102,8 @@ func TestBroken(t *testing.T) {
 	f("length of nothing", "invalid_record", 0, "SSH-2.0-a\r\n\x00\x00\x00\x00\x00\x00")
 	f("length of everything", "invalid_record", 0, "SSH-2.0-a\r\n\xff\xff\xff\xff\x00\x14")
 	f("padding longer than the packet", "invalid_record", 0, "SSH-2.0-a\r\n\x00\x00\x00\x0c\xff\x14")
-	f("list longer than the packet", "invalid_record", 0, "SSH-2.0-a\r\n"+string(packet(append(append([]byte{msgKexInit}, make([]byte, 16)...), 0xff, 0xff, 0xff, 0xff))))
+	f("list longer than the packet", "invalid_record", 0,
+		"SSH-2.0-a\r\n"+string(packet(append(append([]byte{msgKexInit}, make([]byte, 16)...), 0xff, 0xff, 0xff, 0xff))))
 	f("large offer", "long_kex_record", 0, "SSH-2.0-a\r\n\x00\x01\x10\x00\x04\x14")
 	f("no line end", "", 1, "SSH-2.0-OpenSSH_1")
 	f("SSH 1", "", 1, "SSH-1.5-OpenSSH_1\n\x00\x00\x00\x00\x00\x00")

@@ -77,7 +77,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	case !p.Port(23) || p.Dir == flow.ToServer:
 		return proto.No
 	}
-	if low := bytes.ToLower(b); bytes.Contains(low, []byte("login:")) || bytes.Contains(low, []byte("username:")) || bytes.Contains(low, []byte("password:")) {
+	if low := bytes.ToLower(b); bytes.Contains(low, []byte("login:")) || bytes.Contains(low, []byte("username:")) ||
+		bytes.Contains(low, []byte("password:")) {
 		return proto.Yes
 	}
 	for _, c := range b {
@@ -159,7 +160,8 @@ func (p *Parser) handleOutput(b []byte) {
 	}
 	if i := bytes.LastIndexAny(b, "\r\n"); i >= 0 {
 		p.serverLine = append(p.serverLine[:0], b[max(i+1, len(b)-promptBytesMax):]...)
-	} else if p.serverLine = append(p.serverLine, b[max(len(b)-promptBytesMax, 0):]...); len(p.serverLine) > promptBytesMax {
+	} else if p.serverLine = append(p.serverLine,
+		b[max(len(b)-promptBytesMax, 0):]...); len(p.serverLine) > promptBytesMax {
 		p.serverLine = p.serverLine[:copy(p.serverLine, p.serverLine[len(p.serverLine)-promptBytesMax:])]
 	}
 	if p.typing && bytes.IndexByte(b, '\n') < 0 {
@@ -237,10 +239,13 @@ func (p *Parser) finishLine() {
 func kindOf(prompt []byte) Kind {
 	b := bytes.ToLower(bytes.TrimRight(prompt, " \t\x00"))
 	switch {
-	case bytes.HasSuffix(b, []byte("login:")), bytes.HasSuffix(b, []byte("username:")), bytes.HasSuffix(b, []byte("user:")),
-		bytes.HasSuffix(b, []byte("user name:")), bytes.HasSuffix(b, []byte("login name:")), bytes.HasSuffix(b, []byte("account:")):
+	case bytes.HasSuffix(b, []byte("login:")), bytes.HasSuffix(b, []byte("username:")),
+		bytes.HasSuffix(b, []byte("user:")),
+		bytes.HasSuffix(b, []byte("user name:")), bytes.HasSuffix(b, []byte("login name:")),
+		bytes.HasSuffix(b, []byte("account:")):
 		return User
-	case bytes.Contains(b, []byte("password")) && bytes.HasSuffix(b, []byte(":")), bytes.HasSuffix(b, []byte("passwd:")),
+	case bytes.Contains(b, []byte("password")) && bytes.HasSuffix(b, []byte(":")),
+		bytes.HasSuffix(b, []byte("passwd:")),
 		bytes.HasSuffix(b, []byte("passcode:")), bytes.HasSuffix(b, []byte("enable secret:")):
 		return Password
 	}

@@ -68,7 +68,8 @@ func TestSession(t *testing.T) {
 	f(3, User, "root", "root", "")
 	f(5, Command, "cat /etc/passwd", "root", "root:x:0")
 	f(6, Command, "exit", "root", "")
-	if x := list[1]; string(x.Terminal) != "xterm" || len(x.Environ) != 2 || string(x.Environ[0].Name) != "USER" || string(x.Environ[0].Value) != "-f root" || string(x.Environ[1].Value) != "b" {
+	if x := list[1]; string(x.Terminal) != "xterm" || len(x.Environ) != 2 || string(x.Environ[0].Name) != "USER" ||
+		string(x.Environ[0].Value) != "-f root" || string(x.Environ[1].Value) != "b" {
 		t.Errorf("terminal %q, environment %q", x.Terminal, x.Environ)
 	}
 	if string(list[5].Prompt) != "$ " {
@@ -126,7 +127,8 @@ func TestRecognise(t *testing.T) {
 }
 
 func FuzzParser(f *testing.F) {
-	f.Add(append(prototest.Pack(flow.ToClient, "\xff\xfd\x18hi\r\nlogin: "), prototest.Pack(flow.ToServer, "\xff\xfa\x18\x00x\xff\xf0\xff\xfa\x27\x00\x00A\x01b\xff\xf0me\r\npw\x7f\x15\x1b[A\r\n")...))
+	f.Add(append(prototest.Pack(flow.ToClient, "\xff\xfd\x18hi\r\nlogin: "), prototest.Pack(flow.ToServer,
+		"\xff\xfa\x18\x00x\xff\xf0\xff\xfa\x27\x00\x00A\x01b\xff\xf0me\r\npw\x7f\x15\x1b[A\r\n")...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(false))
 		d.Script(b)

@@ -63,7 +63,9 @@ func (t *Transaction) advance(dir flow.Direction, to int) {
 }
 
 // loginFailureWords are words that servers print when a login fails. The array is read-only.
-var loginFailureWords = [...]string{"incorrect", "failed", "failure", "denied", "invalid", "bad password", "bad secrets"}
+var loginFailureWords = [...]string{
+	"incorrect", "failed", "failure", "denied", "invalid", "bad password", "bad secrets",
+}
 
 // maskedPassword replaces a password in events.
 const maskedPassword = "********"

@@ -60,7 +60,8 @@ func TestRecognise(t *testing.T) {
 func TestCaptureFile(t *testing.T) {
 	const name = "testdata/tftp.pcap"
 	c := packettest.NewCapture()
-	client, server, own := netip.MustParseAddrPort("192.168.1.10:50000"), netip.MustParseAddrPort("192.168.1.2:69"), netip.MustParseAddrPort("192.168.1.2:40001")
+	client, server, own := netip.MustParseAddrPort("192.168.1.10:50000"), netip.MustParseAddrPort("192.168.1.2:69"),
+		netip.MustParseAddrPort("192.168.1.2:40001")
 	c.UDP(client, server, []byte(read))
 	c.UDP(own, client, []byte("\x00\x06blksize\x001428\x00tsize\x009\x00"))
 	c.UDP(client, own, []byte("\x00\x04\x00\x00"))

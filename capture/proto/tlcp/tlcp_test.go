@@ -80,7 +80,10 @@ func handshake(t *testing.T) []piece {
 	var log []piece
 	server := gmtls.Server(tap{b, flow.ToClient, &mu, &log}, &gmtls.Config{
 		GMSupport: &gmtls.GMSupport{}, CipherSuites: []uint16{gmtls.GMTLS_SM2_WITH_SM4_SM3},
-		Certificates: []gmtls.Certificate{certificate(t, 0x51, x509.KeyUsageDigitalSignature), certificate(t, 0x52, x509.KeyUsageKeyEncipherment|x509.KeyUsageDataEncipherment)},
+		Certificates: []gmtls.Certificate{
+			certificate(t, 0x51, x509.KeyUsageDigitalSignature),
+			certificate(t, 0x52, x509.KeyUsageKeyEncipherment|x509.KeyUsageDataEncipherment),
+		},
 	})
 	client := gmtls.Client(tap{a, flow.ToServer, &mu, &log}, &gmtls.Config{
 		GMSupport: &gmtls.GMSupport{}, CipherSuites: []uint16{gmtls.GMTLS_SM2_WITH_SM4_SM3}, InsecureSkipVerify: true, ServerName: "server.example.cn",

@@ -178,7 +178,8 @@ func (c *Certificate) parseExtensions(b []byte) {
 		}
 		id, rest, ok := cutElement(ext.body)
 		c.expect(ok, "invalid_certificate")
-		if !ok || len(id.body) != 3 || id.body[0] != 0x55 || id.body[1] != 0x1d || id.body[2] != 0x11 && id.body[2] != 0x0f {
+		if !ok || len(id.body) != 3 || id.body[0] != 0x55 || id.body[1] != 0x1d ||
+			id.body[2] != 0x11 && id.body[2] != 0x0f {
 			continue
 		}
 		for len(rest) > 0 {

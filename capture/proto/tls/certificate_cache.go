@@ -19,7 +19,8 @@ var (
 	certificateSeed  = maphash.MakeSeed()
 )
 
-// parsedCertificate returns the certificate that der encodes. It is shared between flows and workers, and must not be changed.
+// parsedCertificate returns the certificate that der encodes. It is shared between flows and workers, and must not be
+// changed.
 func parsedCertificate(der []byte) *Certificate {
 	slot := &certificateCache[maphash.Bytes(certificateSeed, der)%cachedCertificates]
 	if c := slot.Load(); c != nil && bytes.Equal(c.DER, der) {

@@ -87,12 +87,20 @@ func (t *Transaction) Event(e *event.Event) {
 
 // alertNames maps alert descriptions to their names (RFC 8446 6, RFC 5246 7.2). It is read-only.
 var alertNames = map[uint16]string{
-	0: "close_notify", 10: "unexpected_message", 20: "bad_record_mac", 21: "decryption_failed", 22: "record_overflow", 30: "decompression_failure",
-	40: "handshake_failure", 41: "no_certificate", 42: "bad_certificate", 43: "unsupported_certificate", 44: "certificate_revoked",
-	45: "certificate_expired", 46: "certificate_unknown", 47: "illegal_parameter", 48: "unknown_ca", 49: "access_denied", 50: "decode_error",
-	51: "decrypt_error", 60: "export_restriction", 70: "protocol_version", 71: "insufficient_security", 80: "internal_error",
-	86: "inappropriate_fallback", 90: "user_canceled", 100: "no_renegotiation", 109: "missing_extension", 110: "unsupported_extension",
-	111: "certificate_unobtainable", 112: "unrecognized_name", 113: "bad_certificate_status_response", 114: "bad_certificate_hash_value",
+	0: "close_notify", 10: "unexpected_message", 20: "bad_record_mac",
+	21: "decryption_failed", 22: "record_overflow", 30: "decompression_failure",
+	40: "handshake_failure", 41: "no_certificate",
+	42: "bad_certificate", 43: "unsupported_certificate", 44: "certificate_revoked",
+	45: "certificate_expired", 46: "certificate_unknown", 47: "illegal_parameter",
+	48: "unknown_ca", 49: "access_denied", 50: "decode_error",
+	51: "decrypt_error", 60: "export_restriction",
+	70: "protocol_version", 71: "insufficient_security", 80: "internal_error",
+	86: "inappropriate_fallback", 90: "user_canceled",
+	100: "no_renegotiation", 109: "missing_extension", 110: "unsupported_extension",
+	111: "certificate_unobtainable",
+	112: "unrecognized_name",
+	113: "bad_certificate_status_response",
+	114: "bad_certificate_hash_value",
 	115: "unknown_psk_identity", 116: "certificate_required", 120: "no_application_protocol", 121: "ech_required",
 }
 
@@ -135,8 +143,14 @@ func (t *Transaction) addTLCPFields(e *event.Event) {
 		e.Str(event.TLCPCipher, SuiteNameTLCP(t.Server.Cipher))
 	}
 	for dir, names := range [2][5]event.Name{
-		{event.TLCPClientSignSubject, event.TLCPClientSignSerial, event.TLCPClientEncryptSubject, event.TLCPClientEncryptSerial, event.TLCPClientSM2},
-		{event.TLCPServerSignSubject, event.TLCPServerSignSerial, event.TLCPServerEncryptSubject, event.TLCPServerEncryptSerial, event.TLCPServerSM2},
+		{
+			event.TLCPClientSignSubject, event.TLCPClientSignSerial,
+			event.TLCPClientEncryptSubject, event.TLCPClientEncryptSerial, event.TLCPClientSM2,
+		},
+		{
+			event.TLCPServerSignSubject, event.TLCPServerSignSerial,
+			event.TLCPServerEncryptSubject, event.TLCPServerEncryptSerial, event.TLCPServerSM2,
+		},
 	} {
 		chain := t.Chain[dir]
 		if len(chain) > 0 {

@@ -96,7 +96,8 @@ func (h *ClientHello) parse(b []byte) bool {
 			if !ext.ok {
 				break
 			}
-			if len(h.Extensions) < extensionsMax { // later ones are still parsed, because servers ignore any number of unknown extensions
+			// later ones are still parsed, because servers ignore any number of unknown extensions
+			if len(h.Extensions) < extensionsMax {
 				h.Extensions = append(h.Extensions, kind)
 			}
 			h.parseExtension(kind, body)

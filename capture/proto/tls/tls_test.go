@@ -60,14 +60,25 @@ func record(t testing.TB, version uint16) (client, server []byte, cert tls.Certi
 	var fromClient, fromServer bytes.Buffer
 	done := make(chan error, 1)
 	go func() {
-		s := tls.Server(tap{b, &fromServer}, &tls.Config{Certificates: []tls.Certificate{cert}, MinVersion: version, MaxVersion: version, NextProtos: []string{"h2", "http/1.1"}})
+		s := tls.Server(tap{b, &fromServer}, &tls.Config{
+			Certificates: []tls.Certificate{cert},
+			MinVersion:   version,
+			MaxVersion:   version,
+			NextProtos:   []string{"h2", "http/1.1"},
+		})
 		err := s.Handshake()
 		if err == nil {
 			_, err = s.Write([]byte("secret answer"))
 		}
 		done <- err
 	}()
-	c := tls.Client(tap{a, &fromClient}, &tls.Config{InsecureSkipVerify: true, ServerName: "Server.Example", MinVersion: version, MaxVersion: version, NextProtos: []string{"h2"}})
+	c := tls.Client(tap{a, &fromClient}, &tls.Config{
+		InsecureSkipVerify: true,
+		ServerName:         "Server.Example",
+		MinVersion:         version,
+		MaxVersion:         version,
+		NextProtos:         []string{"h2"},
+	})
 	if err := c.Handshake(); err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +108,8 @@ func TestRealHandshakes(t *testing.T) {
 		if d.Verdict != proto.Sealed || !x.Complete(flow.ToServer) || !x.Complete(flow.ToClient) {
 			t.Errorf("%x: verdict %v, progress %v", version, d.Verdict, x.progress)
 		}
-		if len(x.Client.JA3Hash) != 32 || len(x.Server.JA3SHash) != 32 || !regexp.MustCompile(`^t1[23]d\d{4}h2_[0-9a-f]{12}_[0-9a-f]{12}$`).MatchString(x.Client.JA4) {
+		if len(x.Client.JA3Hash) != 32 || len(x.Server.JA3SHash) != 32 ||
+			!regexp.MustCompile(`^t1[23]d\d{4}h2_[0-9a-f]{12}_[0-9a-f]{12}$`).MatchString(x.Client.JA4) {
 			t.Errorf("%x: fingerprints %s %s %s", version, x.Client.JA3Hash, x.Server.JA3SHash, x.Client.JA4)
 		}
 		if version == tls.VersionTLS13 {
@@ -289,8 +301,10 @@ func TestGolden(t *testing.T) {
 	d.Feed(flow.ToServer, hello())
 	d.End()
 	want := `{"@timestamp":"1970-01-01T00:00:00.000000000Z","event.dataset":"tls","event.category":"network","tls.version_protocol":"tls","tls.version":"1.0",` +
-		`"tls.client.server_name":"example.com","tls.client.ja3":"` + md5Hex([]byte(d.Live.List[0].(*Transaction).Client.JA3)) + `","fengsui.tls.client.ja3_string":"` +
-		d.Live.List[0].(*Transaction).Client.JA3 + `","fengsui.tls.client.ja4":"t13d1516h2_8daaf6152771_e5627efa2ab1","fengsui.tls.client.alpn":["h2","http/1.1"],"tls.established":false}` + "\n"
+		`"tls.client.server_name":"example.com","tls.client.ja3":"` +
+		md5Hex([]byte(d.Live.List[0].(*Transaction).Client.JA3)) + `","fengsui.tls.client.ja3_string":"` +
+		d.Live.List[0].(*Transaction).Client.JA3 +
+		`","fengsui.tls.client.ja4":"t13d1516h2_8daaf6152771_e5627efa2ab1","fengsui.tls.client.alpn":["h2","http/1.1"],"tls.established":false}` + "\n"
 	if got := d.JSON(); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

@@ -26,8 +26,8 @@ type Certificate struct {
 	NotBefore   time.Time
 	NotAfter    time.Time
 	AltNames    []string // DNS names and addresses
-	// KeyUsage is the key usage extension: bit 0 digital signature, 2 key encipherment, 3 data encipherment, 4 key agreement
-	// (RFC 5280 4.2.1.3); 0 when it is not there.
+	// KeyUsage is the key usage extension: bit 0 digital signature, 2 key encipherment, 3 data encipherment, 4 key
+	// agreement (RFC 5280 4.2.1.3); 0 when it is not there.
 	KeyUsage uint16
 	// SM2 is set if the key is on the curve of GB/T 32918 (1.2.156.10197.1.301). Signature is the object identifier of
 	// the issuer's signature algorithm, 1.2.156.10197.1.501 for SM2 with SM3.
@@ -94,7 +94,8 @@ type Transaction struct {
 	proto.State
 	Client ClientHello
 	Server ServerHello
-	// Version is the negotiated version, or the record version while it is not known: 0x0300 … 0x0304, 0x0002 for SSLv2.
+	// Version is the negotiated version, or the record version while it is not known: 0x0300 … 0x0304, 0x0002 for
+	// SSLv2.
 	Version uint16
 	// Chain holds the certificates that each side sent, by flow.Direction, leaf first. Only the first two are parsed;
 	// the others have only DER.

@@ -45,7 +45,8 @@ const (
 
 // verbs are the prefixes by which SQL statements are recognised. It is read-only.
 var verbs = []string{
-	"SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "BEGIN", "DECLARE", "ALTER", "CREATE", "DROP", "TRUNCATE", "GRANT", "REVOKE", "WITH", "CALL", "COMMIT",
+	"SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "BEGIN", "DECLARE", "ALTER",
+	"CREATE", "DROP", "TRUNCATE", "GRANT", "REVOKE", "WITH", "CALL", "COMMIT",
 	"ROLLBACK", "LOCK", "EXPLAIN", "AUDIT", "COMMENT", "RENAME", "PURGE", "FLASHBACK", "SET ", "/*", "--", "(SELECT",
 }
 
@@ -191,7 +192,8 @@ func loginUser(b []byte) string {
 	switch {
 	case b[at-3] == 1 && int(b[at-2]) == n:
 		end = at - 3
-	case binary.LittleEndian.Uint32(b[at-5:]) < 1<<12: // the length again, in characters or in bytes of the widest encoding
+	case binary.LittleEndian.Uint32(b[at-5:]) < 1<<12:
+		// the length again, in characters or in bytes of the widest encoding
 		end = at - 5
 	}
 	for k := 1; k <= 128 && end-k-1 >= 0; k++ {

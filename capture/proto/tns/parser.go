@@ -95,7 +95,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	compatible := binary.BigEndian.Uint16(b[10:])
 	size := int(binary.BigEndian.Uint16(b[24:]))
 	from := int(binary.BigEndian.Uint16(b[26:]))
-	if n < 34 || proto1 < 300 || proto1 > 340 || compatible > proto1 || compatible < 200 || from < 26 || from > n || size > 4096 {
+	if n < 34 || proto1 < 300 || proto1 > 340 || compatible > proto1 || compatible < 200 || from < 26 || from > n ||
+		size > 4096 {
 		return proto.No
 	}
 	if p.Dir == flow.ToClient {
@@ -284,7 +285,8 @@ func (p *Parser) parseServerPacket(b []byte) {
 		p.finish()
 	case b[4] == typeData && !t.connect && len(b) > headerBytes+2:
 		t.Answering = true
-		if code, text := oraError(b[headerBytes+2:]); code != "" && code != "ORA-01403" && t.Outcome != database.Failure {
+		if code, text := oraError(b[headerBytes+2:]); code != "" && code != "ORA-01403" &&
+			t.Outcome != database.Failure {
 			t.Fail(code, text)
 		}
 	}

@@ -19,7 +19,15 @@ const (
 )
 
 // Opcodes maps the lower-case opcode names of rules to their values (RFC 6455 5.2). It is read-only.
-var Opcodes = map[string]uint64{"continuation": 0, "text": 1, "binary": 2, "connection_close": 8, "close": 8, "ping": 9, "pong": 10}
+var Opcodes = map[string]uint64{
+	"continuation":     0,
+	"text":             1,
+	"binary":           2,
+	"connection_close": 8,
+	"close":            8,
+	"ping":             9,
+	"pong":             10,
+}
 
 // Anomalies lists the names that Transaction.Anomalies can hold, as used by the rule keyword app-layer-event:websocket.
 // It is read-only.

@@ -53,7 +53,8 @@ func list(d *prototest.Driver) []*Transaction {
 }
 
 func TestFrames(t *testing.T) {
-	text := frame(0x81, true, "hello") + frame(0x01, true, "frag") + frame(0x89, true, "ping") + frame(0x80, true, "mented") + frame(0x82, false, strings.Repeat("x", 300))
+	text := frame(0x81, true, "hello") + frame(0x01, true, "frag") + frame(0x89, true, "ping") +
+		frame(0x80, true, "mented") + frame(0x82, false, strings.Repeat("x", 300))
 	for _, step := range []int{1, 1000} {
 		d := prototest.New(New(false))
 		for rest := text; len(rest) > 0; {

@@ -39,8 +39,22 @@ const (
 
 // kindSizes holds the sizes of the fixed-size types that may occur in lists.
 var kindSizes = map[byte]int{
-	kindInt8: 1, kindUint8: 1, kindInt16: 2, kindUint16: 2, kindInt32: 4, kindUint32: 4, kindInt64: 8, kindUint64: 8, kindReal32: 4, kindReal64: 8, kindBool: 4,
-	kindGUID: 16, kindTime: 8, kindSystemTime: 16, kindHex32: 4, kindHex64: 8,
+	kindInt8:       1,
+	kindUint8:      1,
+	kindInt16:      2,
+	kindUint16:     2,
+	kindInt32:      4,
+	kindUint32:     4,
+	kindInt64:      8,
+	kindUint64:     8,
+	kindReal32:     4,
+	kindReal64:     8,
+	kindBool:       4,
+	kindGUID:       16,
+	kindTime:       8,
+	kindSystemTime: 16,
+	kindHex32:      4,
+	kindHex64:      8,
 }
 
 // formatValue writes a value as Windows shows it; a list gives several.
@@ -87,14 +101,16 @@ func (w *walker) formatScalar(v value) string {
 	case kindBinary:
 		return strings.ToUpper(hex.EncodeToString(b))
 	case kindGUID:
-		return fmt.Sprintf("{%08X-%04X-%04X-%X-%X}", binary.LittleEndian.Uint32(b), binary.LittleEndian.Uint16(b[4:]), binary.LittleEndian.Uint16(b[6:]), b[8:10], b[10:16])
+		return fmt.Sprintf("{%08X-%04X-%04X-%X-%X}", binary.LittleEndian.Uint32(b), binary.LittleEndian.Uint16(b[4:]),
+			binary.LittleEndian.Uint16(b[6:]), b[8:10], b[10:16])
 	case kindSize, kindHex32, kindHex64:
 		return fmt.Sprintf("0x%x", littleEndianUint(b))
 	case kindTime:
 		return filetime(littleEndianUint(b)).Format(time.RFC3339Nano)
 	case kindSystemTime:
 		part := func(i int) int { return int(binary.LittleEndian.Uint16(b[2*i:])) }
-		return time.Date(part(0), time.Month(part(1)), part(3), part(4), part(5), part(6), part(7)*1e6, time.UTC).Format(time.RFC3339Nano)
+		return time.Date(part(0), time.Month(part(1)), part(3), part(4), part(5), part(6), part(7)*1e6,
+			time.UTC).Format(time.RFC3339Nano)
 	case kindSID:
 		return formatSID(b)
 	}

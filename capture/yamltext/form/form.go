@@ -50,7 +50,8 @@ func (r *Reader) Members(from ast.Node, known Keys, required ...string) {
 	for member := m.MapRange(); member.Next(); {
 		key := r.Text(member.Key())
 		if read := known[key]; read == nil {
-			r.Need(false, member.Key(), "%q is not known here: write %s", key, strings.Join(slices.Sorted(maps.Keys(known)), ", "))
+			r.Need(false, member.Key(), "%q is not known here: write %s", key,
+				strings.Join(slices.Sorted(maps.Keys(known)), ", "))
 		} else if r.Need(!seen[key], member.Key(), "%q is there twice", key) {
 			seen[key] = true
 			read(member.Value())
@@ -97,7 +98,8 @@ func (r *Reader) Text(n ast.Node) (text string) {
 // Number reads a whole number.
 func (r *Reader) Number(n ast.Node, minValue, maxValue int) int {
 	v, err := strconv.Atoi(strings.ReplaceAll(r.Text(n), "_", ""))
-	r.Need(err == nil && v >= minValue && v <= maxValue, n, "a whole number from %d to %d is wanted", minValue, maxValue)
+	r.Need(err == nil && v >= minValue && v <= maxValue, n, "a whole number from %d to %d is wanted", minValue,
+		maxValue)
 	return v
 }
 

@@ -49,7 +49,9 @@ type Report struct {
 
 // Seal packs and signs files, and returns the archive and its digest. key and chain belong to the site's certificate
 // authority.
-func Seal(l Label, files map[string][]byte, key *gmcrypto.PrivateKey, chain []*identity.Certificate) (archive []byte, digest gmcrypto.Fingerprint, err error) {
+func Seal(
+	l Label, files map[string][]byte, key *gmcrypto.PrivateKey, chain []*identity.Certificate,
+) (archive []byte, digest gmcrypto.Fingerprint, err error) {
 	files = maps.Clone(files)
 	files[labelFile], err = json.MarshalIndent(l, "", "  ")
 	if err != nil {
@@ -157,7 +159,8 @@ func unpack(archive []byte) (map[string][]byte, error) {
 	}
 	files, remaining := map[string][]byte{}, uint64(BytesMax)
 	for _, f := range z.File {
-		if !plainName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil { // with duplicate names, another program might show the other file
+		// with duplicate names, another program might show the other file
+		if !plainName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil {
 			return nil, fmt.Errorf("%.80q is there twice, or is no plain file", f.Name)
 		}
 		if f.UncompressedSize64 > remaining || len(files) == filesMax {

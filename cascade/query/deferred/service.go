@@ -73,7 +73,8 @@ func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, wait tim
 func missingSites(a *query.Answer) (sites []string) {
 	for _, s := range a.Sites {
 		unreachable := s.Completeness == wire.Offline || s.Completeness == wire.Late
-		if temporary := s.Code == wire.CodeBusy || s.Code == wire.CodeUnavailable; (unreachable || temporary) && s.Matched == 0 {
+		if temporary := s.Code == wire.CodeBusy ||
+			s.Code == wire.CodeUnavailable; (unreachable || temporary) && s.Matched == 0 {
 			sites = append(sites, s.Site)
 		}
 	}
@@ -148,7 +149,9 @@ func (s *Service) poll(ctx context.Context, tried map[string]time.Time) (wait ti
 	maps.DeleteFunc(tried, func(_ string, at time.Time) bool { return now.Sub(at) >= retryInterval })
 	online := s.Online(ctx)
 	sitesToRetry := func(h Head) []string {
-		return slices.DeleteFunc(slices.Clone(h.Missing), func(site string) bool { return !online[site] || !tried[string(h.ID)+site].IsZero() })
+		return slices.DeleteFunc(slices.Clone(h.Missing), func(site string) bool {
+			return !online[site] || !tried[string(h.ID)+site].IsZero()
+		})
 	}
 	due, listErr := s.List(func(h Head) bool { return h.Open(now) && len(sitesToRetry(h)) > 0 })
 	for _, q := range due {

@@ -98,7 +98,8 @@ func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case body.Round != round+1:
 		return nil, errors.New("the question was cancelled or added to meanwhile")
 	case round == 0 && (own >= maxQueriesPerOwner || len(all) >= maxQueriesPerSite):
-		return nil, fmt.Errorf("a person keeps at most %d deferred questions, a site %d: cancel one", maxQueriesPerOwner, maxQueriesPerSite)
+		return nil, fmt.Errorf("a person keeps at most %d deferred questions, a site %d: cancel one",
+			maxQueriesPerOwner, maxQueriesPerSite)
 	}
 	head, err := json.Marshal(body.Head)
 	if err != nil {

@@ -45,7 +45,9 @@ func (e handlerError) Unwrap() error { return e.error }
 
 // Pieces tries the nodes in order until all pieces have arrived. Each node is asked only for the pieces that are still
 // missing.
-func (c *Client) Pieces(ctx context.Context, d archive.Digest, first, count int, handle func(piece []byte) error) error {
+func (c *Client) Pieces(
+	ctx context.Context, d archive.Digest, first, count int, handle func(piece []byte) error,
+) error {
 	errs := []error{archive.ErrMissing}
 	for _, node := range c.cfg.Nodes() {
 		got, err := c.fetchFromNode(ctx, node, d, first, count, handle)
@@ -64,7 +66,9 @@ func (c *Client) Pieces(ctx context.Context, d archive.Digest, first, count int,
 	return fmt.Errorf("asking for segment %s: %w", d, errors.Join(errs...))
 }
 
-func (c *Client) fetchFromNode(ctx context.Context, node string, d archive.Digest, first, count int, handle func([]byte) error) (got int, err error) {
+func (c *Client) fetchFromNode(
+	ctx context.Context, node string, d archive.Digest, first, count int, handle func([]byte) error,
+) (got int, err error) {
 	openCtx, cancel := context.WithTimeout(ctx, pieceTimeout)
 	conn, err := c.cfg.Open(openCtx, node)
 	cancel()

@@ -55,7 +55,12 @@ func site(t *testing.T, nodes map[string]archive.Source, order ...string) *Clien
 }
 
 func TestOneNodeGoesOnWhereAnotherEnds(t *testing.T) {
-	all := map[string]archive.Source{"whole": pieces{has: 4, wrong: -1}, "half": pieces{has: 2, wrong: -1}, "bad": pieces{has: 4, wrong: 2}, "empty": pieces{wrong: -1}}
+	all := map[string]archive.Source{
+		"whole": pieces{has: 4, wrong: -1},
+		"half":  pieces{has: 2, wrong: -1},
+		"bad":   pieces{has: 4, wrong: 2},
+		"empty": pieces{wrong: -1},
+	}
 	for name, test := range map[string]struct {
 		order []string
 		err   error
@@ -87,7 +92,10 @@ func TestOneNodeGoesOnWhereAnotherEnds(t *testing.T) {
 func TestTheAskingSidesOwnFaultIsNobodyElses(t *testing.T) {
 	full := errors.New("disk full")
 	calls := 0
-	err := site(t, map[string]archive.Source{"a": pieces{has: 4, wrong: -1}, "b": pieces{has: 4, wrong: -1}}, "a", "b").Pieces(t.Context(), archive.Digest{}, 0, 4, func([]byte) error {
+	err := site(t, map[string]archive.Source{
+		"a": pieces{has: 4, wrong: -1},
+		"b": pieces{has: 4, wrong: -1},
+	}, "a", "b").Pieces(t.Context(), archive.Digest{}, 0, 4, func([]byte) error {
 		calls++
 		return full
 	})

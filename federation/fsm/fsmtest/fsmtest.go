@@ -193,7 +193,8 @@ func packEntries(t testing.TB, cmds []ledger.Command) []*raft.Log {
 	var logs []*raft.Log
 	for len(cmds) > 0 {
 		n, size := 0, 0
-		for n < len(cmds) && n < fsm.EntryCommandsMax && (n == 0 || size+fsm.EncodedLen(&cmds[n]) <= fsm.EntryBytesTarget) {
+		for n < len(cmds) && n < fsm.EntryCommandsMax &&
+			(n == 0 || size+fsm.EncodedLen(&cmds[n]) <= fsm.EntryBytesTarget) {
 			size += fsm.EncodedLen(&cmds[n])
 			n++
 		}
@@ -211,7 +212,8 @@ func assertSameResults(t testing.TB, scenario string, want, got []ledger.Result,
 	for i := range want {
 		if !bytes.Equal(got[i].Value, want[i].Value) || (got[i].Err == nil) != (want[i].Err == nil) ||
 			want[i].Err != nil && !errors.Is(got[i].Err, want[i].Err) {
-			t.Fatalf("%s: command %d answered (%x, %v), one by one it was (%x, %v)", scenario, i, got[i].Value, got[i].Err, want[i].Value, want[i].Err)
+			t.Fatalf("%s: command %d answered (%x, %v), one by one it was (%x, %v)", scenario, i, got[i].Value,
+				got[i].Err, want[i].Value, want[i].Err)
 		}
 	}
 	assertHash(t, scenario, hash, f)

@@ -48,7 +48,8 @@ func (ca *CA) Child(tb testing.TB, site string) *CA {
 	code, err := identity.ParseSite(site)
 	must(tb, err)
 	key := newKey(tb)
-	cert, err := identity.IssueSite(ca.Key, ca.Chain[0], code, "test "+site, key.Public(), time.Now().Add(-time.Hour), certValidity)
+	cert, err := identity.IssueSite(ca.Key, ca.Chain[0], code, "test "+site, key.Public(), time.Now().Add(-time.Hour),
+		certValidity)
 	must(tb, err)
 	return &CA{Site: code, Key: key, Chain: append([]*identity.Certificate{cert}, ca.Chain...)}
 }

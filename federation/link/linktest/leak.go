@@ -53,10 +53,13 @@ func leakedStacks() []string {
 	}
 	var left []string
 	for i, g := range strings.Split(string(buf), "\n\n") {
-		if i == 0 || strings.Contains(g, "testing.(*T)") || strings.Contains(g, "testing.tRunner") || strings.Contains(g, "testing.(*B)") || strings.Contains(g, "testing.(*M)") {
+		if i == 0 || strings.Contains(g, "testing.(*T)") || strings.Contains(g, "testing.tRunner") ||
+			strings.Contains(g, "testing.(*B)") || strings.Contains(g, "testing.(*M)") {
 			continue
 		}
-		for _, mark := range []string{"fengsui/federation/", "quic-go/quic-go", "hashicorp/memberlist", "hashicorp/raft"} {
+		for _, mark := range []string{
+			"fengsui/federation/", "quic-go/quic-go", "hashicorp/memberlist", "hashicorp/raft",
+		} {
 			if strings.Contains(g, mark) {
 				left = append(left, g)
 				break

@@ -92,7 +92,13 @@ func (n *Network) Listen(addr string) (*Socket, error) {
 	if _, taken := n.sockets[ap]; taken {
 		return nil, fmt.Errorf("network address %s is in use", ap)
 	}
-	s := &Socket{net: n, addr: ap, packets: make(chan packet, packetQueueMax), closed: make(chan struct{}), deadline: make(chan struct{})}
+	s := &Socket{
+		net:      n,
+		addr:     ap,
+		packets:  make(chan packet, packetQueueMax),
+		closed:   make(chan struct{}),
+		deadline: make(chan struct{}),
+	}
 	n.sockets[ap] = s
 	return s, nil
 }

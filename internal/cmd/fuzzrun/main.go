@@ -1,8 +1,10 @@
-// Command fuzzrun runs the fuzz targets for `make fuzz` and records each result, so that a run can be stopped and continued.
+// Command fuzzrun runs the fuzz targets for `make fuzz` and records each result, so that a run can be stopped and
+// continued.
 //
 //	fuzzrun [-time 20s] [-jobs 1] [-progress FILE] [-again] [PACKAGE...]
 //
-// A target is run unless the progress file shows that it has passed for at least -time. The exit code is 0 only when all have.
+// A target is run unless the progress file shows that it has passed for at least -time. The exit code is 0 only when
+// all have.
 package main
 
 import (
@@ -127,7 +129,8 @@ func (r *runner) printTotals(targets []target) error {
 		}
 	}
 	left := len(targets) - passed - failed
-	fmt.Fprintf(r.out, "%d of %d fuzz targets ran for %s and passed, %d failed, %d are left\n", passed, len(targets), r.duration, failed, left)
+	fmt.Fprintf(r.out, "%d of %d fuzz targets ran for %s and passed, %d failed, %d are left\n", passed, len(targets),
+		r.duration, failed, left)
 	if passed < len(targets) {
 		return errIncomplete
 	}

@@ -91,10 +91,12 @@ func runGoFuzz(ctx context.Context, t target, duration time.Duration) (string, e
 
 var statusLine = regexp.MustCompile(`(?m)^fuzz: elapsed: (\w+), execs: (\d+)`)
 
-// endedByOwnDeadline matches a race in go test, which now and then reports the end of -fuzztime as a failure and names no input.
+// endedByOwnDeadline matches a race in go test, which now and then reports the end of -fuzztime as a failure and names
+// no input.
 var endedByOwnDeadline = regexp.MustCompile(`(?m)^--- FAIL: \w+ \([\d.]+s\)\n    context deadline exceeded\nFAIL\n`)
 
-// parseResult reads the last status line of go test. A target that skipped, or never got past its seeds, has not passed.
+// parseResult reads the last status line of go test. A target that skipped, or never got past its seeds, has not
+// passed.
 func parseResult(t target, output string, runErr error) result {
 	res := result{target: t}
 	lines := statusLine.FindAllStringSubmatch(output, -1)

@@ -35,7 +35,8 @@ func sortedUnique(deps map[string]dependency) []dependency {
 func goModules() ([]dependency, error) {
 	deps := map[string]dependency{}
 	for _, arch := range []string{"amd64", "arm64", "loong64", "riscv64"} {
-		cmd := exec.Command("go", "list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}} {{.Dir}}{{end}}{{end}}", ".")
+		cmd := exec.Command("go", "list", "-deps",
+			"-f", "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}} {{.Dir}}{{end}}{{end}}", ".")
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
 		cmd.Stderr = os.Stderr
 		out, err := cmd.Output()
@@ -53,7 +54,8 @@ func goModules() ([]dependency, error) {
 			}
 			licence := detectLicences(files)
 			if licence == "" {
-				return nil, fmt.Errorf("the licence of %s is not recognised: read it in %s and, if we may ship it, add it to internal/cmd/notice", f[0], f[2])
+				return nil, fmt.Errorf("the licence of %s is not recognised: read it in %s and, if we may ship it, add it to internal/cmd/notice",
+					f[0], f[2])
 			}
 			deps[f[0]] = dependency{"golang", f[0], f[1], licence, f[2]}
 		}
@@ -123,7 +125,8 @@ func npmPackages(lockFile []byte) ([]dependency, error) {
 	for queue := []string{""}; len(queue) > 0; queue = queue[1:] {
 		for name := range lock.Packages[queue[0]].Dependencies {
 			at := path.Join(queue[0], "node_modules", name)
-			for dir := queue[0]; lock.Packages[at].Version == "" && dir != "."; { // search the parent directories, as Node does
+			// search the parent directories, as Node does
+			for dir := queue[0]; lock.Packages[at].Version == "" && dir != "."; {
 				dir = path.Dir(dir)
 				at = path.Join(dir, "node_modules", name)
 			}
@@ -132,7 +135,9 @@ func npmPackages(lockFile []byte) ([]dependency, error) {
 				return nil, fmt.Errorf("package-lock.json has no licence of %s", name)
 			}
 			if deps[at].name == "" {
-				deps[at], queue = dependency{"npm", name, p.Version, p.License, path.Join(consoleDir, at)}, append(queue, at)
+				deps[at], queue = dependency{
+					"npm", name, p.Version, p.License, path.Join(consoleDir, at),
+				}, append(queue, at)
 			}
 		}
 	}

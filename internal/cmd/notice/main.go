@@ -77,9 +77,15 @@ func writeLicenceTexts(w io.Writer, deps []dependency) error {
 // writeSBOM writes CycloneDX 1.5. It omits the timestamp and serial number, so that the output is reproducible.
 func writeSBOM(w io.Writer, version string, deps []dependency) error {
 	component := func(kind string, p dependency) map[string]any {
-		purl := "pkg:" + p.kind + "/" + strings.NewReplacer("@", "%40").Replace(p.name) + "@" + strings.ReplaceAll(p.version, "+", "%2B")
+		purl := "pkg:" + p.kind + "/" + strings.NewReplacer("@", "%40").Replace(p.name) +
+			"@" + strings.ReplaceAll(p.version, "+", "%2B")
 		return map[string]any{
-			"type": kind, "bom-ref": purl, "purl": purl, "name": p.name, "version": p.version, "licenses": []any{map[string]string{"expression": p.licence}},
+			"type":     kind,
+			"bom-ref":  purl,
+			"purl":     purl,
+			"name":     p.name,
+			"version":  p.version,
+			"licenses": []any{map[string]string{"expression": p.licence}},
 		}
 	}
 	var components []any
@@ -90,6 +96,13 @@ func writeSBOM(w io.Writer, version string, deps []dependency) error {
 	enc.SetIndent("", "  ")
 	return enc.Encode(map[string]any{
 		"bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1, "components": components,
-		"metadata": map[string]any{"component": component("application", dependency{kind: "generic", name: "fengsui", version: version, licence: "Apache-2.0"})},
+		"metadata": map[string]any{
+			"component": component("application", dependency{
+				kind:    "generic",
+				name:    "fengsui",
+				version: version,
+				licence: "Apache-2.0",
+			}),
+		},
 	})
 }

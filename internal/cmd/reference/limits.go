@@ -23,10 +23,18 @@ func limitsTextFor(code string) limitsText {
 				"各项的指标为 `fengsui_limit_used`、`fengsui_limit_max` 和 `fengsui_limit_lost_total`，标签 `limit` 为配置项去掉 `limits.` 后的名称。" +
 				"按流量来源、输入或工作协程分别计的上限，以用量最大者为准。`fengsui node status` 列出已用九成或已有丢弃的项，缓存除外。\n\n" +
 				"主机和外部地址的删除会同步到本站点其他节点，主机的删除还会同步到上级，因此以写入节点中最小的上限为准。观测数据的大小为估算值；`shelves.db` 会重用空闲页，但不会缩小。\n",
-			keyed: "## 其他可配置的上限\n", fixed: "## 固定的上限\n\n按节点计。\n",
+			keyed:          "## 其他可配置的上限\n",
+			fixed:          "## 固定的上限\n\n按节点计。\n",
 			shared:         "## 复制状态的上限\n\n按站点计。所有节点必须一致，因此不可配置。\n",
-			subjectHeading: "对象", value: "默认值", key: "配置项", metric: "指标", atLimitHeading: "达到上限后", byVolume: "卷容量的 1/%d，%s 至 %s", byMemory: "按内存，%s 至 %s",
-			colon: "：", comma: "、",
+			subjectHeading: "对象",
+			value:          "默认值",
+			key:            "配置项",
+			metric:         "指标",
+			atLimitHeading: "达到上限后",
+			byVolume:       "卷容量的 1/%d，%s 至 %s",
+			byMemory:       "按内存，%s 至 %s",
+			colon:          "：",
+			comma:          "、",
 		}
 	}
 	return limitsText{
@@ -40,10 +48,18 @@ func limitsTextFor(code string) limitsText {
 			"`fengsui node status` lists those that are 90 % used or have dropped something, except caches.\n\n" +
 			"Dropped machines and external addresses also leave the site's other nodes, and machines the sites above, so the lowest limit of the nodes that record them counts. " +
 			"The size of observations is an estimate. `shelves.db` reuses its free pages, and never shrinks.\n",
-		keyed: "## Other limits with a key\n", fixed: "## Fixed limits\n\nThese count for each node.\n",
+		keyed:          "## Other limits with a key\n",
+		fixed:          "## Fixed limits\n\nThese count for each node.\n",
 		shared:         "## Limits of replicated state\n\nThese count for each site. All nodes must agree on them, so they have no key.\n",
-		subjectHeading: "what", value: "default", key: "key", metric: "metric", atLimitHeading: "at the limit", byVolume: "1/%d of the volume, %s to %s", byMemory: "by memory, %s to %s",
-		colon: ": ", comma: ", ",
+		subjectHeading: "what",
+		value:          "default",
+		key:            "key",
+		metric:         "metric",
+		atLimitHeading: "at the limit",
+		byVolume:       "1/%d of the volume, %s to %s",
+		byMemory:       "by memory, %s to %s",
+		colon:          ": ",
+		comma:          ", ",
 	}
 }
 
@@ -90,9 +106,11 @@ func limitsPage(l language) string {
 				what += w.colon + inlineCode(strings.Join(limit.Files, "`"+w.comma+"`"))
 			}
 			if limit.VolumeDivisor > 0 {
-				value = fmt.Sprintf(w.byVolume, limit.VolumeDivisor, formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), formatAmount(limit, limit.Value))
+				value = fmt.Sprintf(w.byVolume, limit.VolumeDivisor,
+					formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), formatAmount(limit, limit.Value))
 			} else if limit.Max > 0 && !limit.Constant {
-				value = fmt.Sprintf(w.byMemory, formatAmount(limit, limit.Value/limits.MemoryFloorDivisor), formatAmount(limit, limit.Value))
+				value = fmt.Sprintf(w.byMemory, formatAmount(limit, limit.Value/limits.MemoryFloorDivisor),
+					formatAmount(limit, limit.Value))
 			} else if value == "" {
 				value = formatAmount(limit, limit.Value)
 			}

@@ -1,4 +1,5 @@
-// Command reference writes the pages of docs/reference from the program's help and its list of limits, in English and in Chinese.
+// Command reference writes the pages of docs/reference from the program's help and its list of limits, in English and
+// in Chinese.
 package main
 
 import (
@@ -52,7 +53,11 @@ func main() {
 
 func write(ctx context.Context, dir string) error {
 	for _, l := range languages() {
-		for name, page := range map[string]string{"commands": commandsPage(ctx, l), "configuration": configurationPage(l), "limits": limitsPage(l)} {
+		for name, page := range map[string]string{
+			"commands":      commandsPage(ctx, l),
+			"configuration": configurationPage(l),
+			"limits":        limitsPage(l),
+		} {
 			if err := os.WriteFile(filepath.Join(dir, name+l.suffix), []byte(page), 0o644); err != nil {
 				return err
 			}
@@ -68,7 +73,8 @@ func commandsPage(ctx context.Context, l language) string {
 		fmt.Fprintf(&index, "\n| %s | |\n|---|---|\n", task.Title)
 		fmt.Fprintf(&body, "\n## %s\n", task.Title)
 		for _, word := range task.Sections {
-			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", word.Title, strings.ReplaceAll(word.Sections[0].Title, " ", "-"), word.Summary)
+			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", word.Title,
+				strings.ReplaceAll(word.Sections[0].Title, " ", "-"), word.Summary)
 			for _, c := range word.Sections {
 				fmt.Fprintf(&body, "\n### %s\n%s", c.Title, fencedBlock("text", c.Summary+"\n\n"+c.Text))
 			}

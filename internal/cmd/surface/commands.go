@@ -38,7 +38,8 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 				}
 			}
 			if len(c.Flags) == 0 {
-				for _, f := range append(w.flags, "--lang VALUE", "--o VALUE", "--output VALUE") { // see command.CommonFlags
+				// see command.CommonFlags
+				for _, f := range append(w.flags, "--lang VALUE", "--o VALUE", "--output VALUE") {
 					commands.add(name, f)
 				}
 			}
@@ -69,7 +70,8 @@ func (s *source) findCommand(c cli.Description) ast.Node {
 				if row, ok := first.(*ast.CompositeLit); ok {
 					first = fieldValue(row, "Name")
 				}
-				if word := s.constString(first); word == c.Name || word == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group) {
+				if word := s.constString(first); word == c.Name ||
+					word == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group) {
 					constructor = n
 				}
 			case *ast.FuncLit, *ast.FuncDecl:
@@ -160,18 +162,23 @@ func callee(e ast.Expr) *ast.Ident {
 // followCall follows one use of a function. args is empty if the function is referenced but not called.
 func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
 	name := fn.FullName()
-	if len(args) > 0 && slices.Contains([]string{"(*encoding/json.Encoder).Encode", "encoding/json.Marshal", "encoding/json.MarshalIndent"}, name) {
+	if len(args) > 0 &&
+		slices.Contains([]string{
+			"(*encoding/json.Encoder).Encode", "encoding/json.Marshal", "encoding/json.MarshalIndent",
+		}, name) {
 		w.recordJSON("", w.valueOf(args[0], sc), sc, nil)
 	}
 	if strings.HasPrefix(name, "(*flag.FlagSet).") && len(args) >= 3 {
-		if flag := cmp.Or(w.constString(args[0]), w.constString(args[1])); flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
+		if flag := cmp.Or(w.constString(args[0]),
+			w.constString(args[1])); flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
 			w.flags = append(w.flags, "--"+flag)
 		} else if flag != "" {
 			w.flags = append(w.flags, "--"+flag+" VALUE")
 		}
 	}
 	decl := w.functions[name]
-	if results := fn.Signature().Results(); decl == nil || name == "fengsui/node/cli.allCommands" || strings.HasSuffix(name, "command.CommonFlags") ||
+	if results := fn.Signature().Results(); decl == nil || name == "fengsui/node/cli.allCommands" ||
+		strings.HasSuffix(name, "command.CommonFlags") ||
 		len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type()) {
 		return // help lists the other commands but does not run them
 	}

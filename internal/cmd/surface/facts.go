@@ -36,7 +36,8 @@ func (f facts) extend(list string) (string, error) {
 	if len(broken) > 0 {
 		slices.Sort(broken)
 		return "", fmt.Errorf("programs written against a release would break:\n\t%s\n"+
-			"Keep the old form, as an alias if need be. Only what has been in no release may be changed in this file by hand", strings.Join(broken, "\n\t"))
+			"Keep the old form, as an alias if need be. Only what has been in no release may be changed in this file by hand",
+			strings.Join(broken, "\n\t"))
 	}
 	return listHeader + strings.Join(slices.Sorted(maps.Keys(f)), "\n") + "\n", nil
 }
@@ -60,7 +61,8 @@ const namesHeader = `# The name of each Go type in the OpenAPI document. make ge
 func pinNames(table string, schemas map[string]string) (string, error) {
 	for _, line := range contentLines(table) {
 		if name, goType, _ := strings.Cut(line, " "); schemas[name] != goType {
-			return "", fmt.Errorf("%s is no longer in the API. If it was renamed or moved, write its new name beside %s; if it was in no release, delete the line", goType, name)
+			return "", fmt.Errorf("%s is no longer in the API. If it was renamed or moved, write its new name beside %s; if it was in no release, delete the line",
+				goType, name)
 		}
 	}
 	text := namesHeader

@@ -37,14 +37,18 @@ func compareReleases() error {
 		}
 		changes := incompatibleChanges(release, released, current)
 		unlisted := slices.DeleteFunc(slices.Clone(changes), func(change string) bool {
-			return slices.ContainsFunc(contentLines(string(known)), func(k string) bool { return change == k || strings.HasSuffix(k, ":") && strings.HasPrefix(change, k) })
+			return slices.ContainsFunc(contentLines(string(known)), func(k string) bool {
+				return change == k || strings.HasSuffix(k, ":") && strings.HasPrefix(change, k)
+			})
 		})
-		fmt.Printf("Go API against %s: %d packages, %d incompatible changes, %d of them known\n", release, len(released.Packages), len(changes), len(changes)-len(unlisted))
+		fmt.Printf("Go API against %s: %d packages, %d incompatible changes, %d of them known\n", release,
+			len(released.Packages), len(changes), len(changes)-len(unlisted))
 		broken = append(broken, unlisted...)
 	}
 	if len(broken) > 0 {
 		return fmt.Errorf("programs built on a release would no longer compile:\n%s\n"+
-			"Keep the old form beside the new one. A change that breaks no caller goes into %s, with its reason", strings.Join(broken, "\n"), knownFile)
+			"Keep the old form beside the new one. A change that breaks no caller goes into %s, with its reason",
+			strings.Join(broken, "\n"), knownFile)
 	}
 	return nil
 }
@@ -68,7 +72,8 @@ func releasedTypes(release string) (*apidiff.Module, error) {
 	archive := filepath.Join(dir, "source.tar")
 	for _, command := range [][]string{{"git", "archive", "-o", archive, release}, {"tar", "-xf", archive, "-C", dir}} {
 		if out, err := exec.Command(command[0], command[1:]...).CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("unpack the release %s (a shallow clone needs git fetch --unshallow): %w: %s", release, err, out)
+			return nil, fmt.Errorf("unpack the release %s (a shallow clone needs git fetch --unshallow): %w: %s",
+				release, err, out)
 		}
 	}
 	return libraryTypes(dir)

@@ -59,7 +59,8 @@ func update(write bool) error {
 	if err != nil {
 		return err
 	}
-	for _, route := range []string{api.RouteMetrics, api.RouteDocument, api.RouteTAXII} { // served, but not listed in the OpenAPI document
+	// served, but not listed in the OpenAPI document
+	for _, route := range []string{api.RouteMetrics, api.RouteDocument, api.RouteTAXII} {
 		routes.add("route GET", route)
 	}
 	code, err := loadSource()
@@ -86,7 +87,14 @@ func update(write bool) error {
 		syncFile(documentFile, write, func(string) (string, error) { return indented.String(), nil }),
 		syncFile(namesFile, write, func(old string) (string, error) { return pinNames(old, schemas) }),
 	}
-	for name, current := range map[string]facts{"api": routes, "commands": commands, "json": printed, "config": keys, "metrics": metricFacts(code), "refusals": refusals} {
+	for name, current := range map[string]facts{
+		"api":      routes,
+		"commands": commands,
+		"json":     printed,
+		"config":   keys,
+		"metrics":  metricFacts(code),
+		"refusals": refusals,
+	} {
 		errs = append(errs, syncFile(filepath.Join(listsDir, name+".txt"), write, current.extend))
 	}
 	return errors.Join(errs...)

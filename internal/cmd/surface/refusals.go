@@ -35,7 +35,8 @@ func refusalFacts(tree fs.FS) (facts, error) {
 		}
 		for n := range ast.Preorder(file) {
 			if lit, ok := n.(*ast.BasicLit); ok && lit.Kind == token.STRING {
-				if words, _ := strconv.Unquote(lit.Value); strings.Count(words, " ") > 1 { // the parser has checked the literal
+				// the parser has checked the literal
+				if words, _ := strconv.Unquote(lit.Value); strings.Count(words, " ") > 1 {
 					f.add("says", strconv.Quote(words))
 				}
 			}

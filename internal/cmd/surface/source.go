@@ -30,7 +30,14 @@ type listedPackage struct {
 // compilePackages compiles packages with the flags of the shipped program. It returns them in dependency order, with an
 // importer for their types.
 func compilePackages(fset *token.FileSet, dir string, patterns ...string) ([]listedPackage, types.Importer, error) {
-	cmd := exec.Command("go", append([]string{"list", "-trimpath", "-buildvcs=false", "-export", "-deps", "-json=ImportPath,Dir,Export,GoFiles,Imports,DepOnly"}, patterns...)...)
+	cmd := exec.Command("go", append([]string{
+		"list",
+		"-trimpath",
+		"-buildvcs=false",
+		"-export",
+		"-deps",
+		"-json=ImportPath,Dir,Export,GoFiles,Imports,DepOnly",
+	}, patterns...)...)
 	cmd.Dir, cmd.Env, cmd.Stderr = dir, append(os.Environ(), "CGO_ENABLED=0"), os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
@@ -45,11 +52,18 @@ func compilePackages(fset *token.FileSet, dir string, patterns ...string) ([]lis
 		}
 		all, exports[p.ImportPath] = append(all, p), p.Export
 	}
-	return all, importer.ForCompiler(fset, "gc", func(name string) (io.ReadCloser, error) { return os.Open(exports[name]) }), nil
+	return all, importer.ForCompiler(fset, "gc", func(name string) (io.ReadCloser, error) {
+		return os.Open(exports[name])
+	}), nil
 }
 
 // printerPackages are additional packages that read a command's flags or print its results.
-var printerPackages = []string{"fengsui/node/cli/demo", "fengsui/node/siem/offline/detect", "fengsui/node/siem/offline/rules", "fengsui/node/siem/offline/sigma"}
+var printerPackages = []string{
+	"fengsui/node/cli/demo",
+	"fengsui/node/siem/offline/detect",
+	"fengsui/node/siem/offline/rules",
+	"fengsui/node/siem/offline/sigma",
+}
 
 // source is the type-checked syntax of the packages that define commands and metrics.
 type source struct {
@@ -67,9 +81,11 @@ func loadSource() (*source, error) {
 		return nil, err
 	}
 	for _, p := range all {
-		hasCommands := strings.HasSuffix(p.ImportPath, "mod") || strings.HasSuffix(p.ImportPath, "text") || strings.HasPrefix(p.ImportPath, "fengsui/node/cli") ||
+		hasCommands := strings.HasSuffix(p.ImportPath, "mod") || strings.HasSuffix(p.ImportPath, "text") ||
+			strings.HasPrefix(p.ImportPath, "fengsui/node/cli") ||
 			p.ImportPath == "fengsui/node/module/command" || slices.Contains(printerPackages, p.ImportPath)
-		hasMetrics := slices.Contains(p.Imports, "fengsui/node/infra/telemetry") || slices.Contains(p.Imports, "fengsui/node/module")
+		hasMetrics := slices.Contains(p.Imports, "fengsui/node/infra/telemetry") ||
+			slices.Contains(p.Imports, "fengsui/node/module")
 		if !hasCommands && !hasMetrics {
 			continue
 		}
@@ -97,7 +113,10 @@ func loadSource() (*source, error) {
 
 func newSource() *source {
 	return &source{fset: token.NewFileSet(), functions: map[string]*ast.FuncDecl{}, info: &types.Info{
-		Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{}, Defs: map[*ast.Ident]types.Object{}, Instances: map[*ast.Ident]types.Instance{},
+		Types:     map[ast.Expr]types.TypeAndValue{},
+		Uses:      map[*ast.Ident]types.Object{},
+		Defs:      map[*ast.Ident]types.Object{},
+		Instances: map[*ast.Ident]types.Instance{},
 	}}
 }
 

@@ -11,7 +11,8 @@ import (
 )
 
 // startsGoroutine matches code that may start a goroutine. A false match only costs time.
-var startsGoroutine = regexp.MustCompile(`(?m)(^|[{;])\s*go\s|\.Go\b|AfterFunc|Parallel\(|httptest\.|synctest\.|SetFinalizer|AddCleanup`)
+var startsGoroutine = regexp.MustCompile(
+	`(?m)(^|[{;])\s*go\s|\.Go\b|AfterFunc|Parallel\(|httptest\.|synctest\.|SetFinalizer|AddCleanup`)
 
 // packageInfo holds the facts that decide whether a package needs the race detector.
 type packageInfo struct {
@@ -22,7 +23,8 @@ type packageInfo struct {
 
 type packageInfos map[string]packageInfo
 
-// needsDetector reports whether a package's tests, or any code of this module that they import, may run more than one goroutine.
+// needsDetector reports whether a package's tests, or any code of this module that they import, may run more than one
+// goroutine.
 func (i packageInfos) needsDetector(pkg string) bool {
 	own, known := i[pkg]
 	if !known || own.alwaysNeedsDetector {

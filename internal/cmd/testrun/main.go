@@ -81,7 +81,10 @@ func (r runner) main(patterns []string) error {
 }
 
 func (r runner) runAll(res *results, patterns []string) error {
-	list := exec.Command("go", append([]string{"list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}"}, patterns...)...)
+	list := exec.Command(
+		"go", append([]string{
+			"list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}",
+		}, patterns...)...)
 	list.Stderr = os.Stderr
 	packages, err := list.Output()
 	if err != nil {
@@ -115,7 +118,8 @@ func (r runner) runWithSelectiveRace(res *results, packages []string) error {
 		race := all.needsDetector(p)
 		byRace[race] = append(byRace[race], p)
 	}
-	fmt.Fprintf(r.out, "%d packages run with the race detector, and %d that start no goroutine without it\n", len(byRace[true]), len(byRace[false]))
+	fmt.Fprintf(r.out, "%d packages run with the race detector, and %d that start no goroutine without it\n",
+		len(byRace[true]), len(byRace[false]))
 	for _, r.race = range []bool{false, true} {
 		if err := r.run(res, byRace[r.race]); err != nil {
 			return err
@@ -163,7 +167,9 @@ func selectTests(tests []testID) (packages []string, pattern string) {
 
 // run tests the packages in parallel, and then the exclusivePackages one at a time.
 func (r runner) run(res *results, packages []string, flags ...string) error {
-	groups := [][]string{slices.DeleteFunc(slices.Clone(packages), func(p string) bool { return slices.Contains(exclusivePackages, p) })}
+	groups := [][]string{
+		slices.DeleteFunc(slices.Clone(packages), func(p string) bool { return slices.Contains(exclusivePackages, p) }),
+	}
 	for _, p := range exclusivePackages {
 		if slices.Contains(packages, p) {
 			groups = append(groups, []string{p})
@@ -183,7 +189,15 @@ func (r runner) run(res *results, packages []string, flags ...string) error {
 func (r runner) command(args []string) *exec.Cmd {
 	// Vet is part of make check. Without the race detector, the flags match those of the shipped program, so the build
 	// cache is shared.
-	flags := []string{"test", "-json", "-vet=off", "-trimpath", "-shuffle=on", "-count=" + strconv.Itoa(r.count), "-timeout=" + strconv.Itoa(20*r.count) + "m"}
+	flags := []string{
+		"test",
+		"-json",
+		"-vet=off",
+		"-trimpath",
+		"-shuffle=on",
+		"-count=" + strconv.Itoa(r.count),
+		"-timeout=" + strconv.Itoa(20*r.count) + "m",
+	}
 	env := append(os.Environ(), "CGO_ENABLED=0")
 	if r.race {
 		// By default, the race detector sleeps for a second at every exit.
@@ -192,7 +206,8 @@ func (r runner) command(args []string) *exec.Cmd {
 	} else {
 		// Many tests spend most of their time waiting, so run more of them than there are processors. The race detector
 		// needs too much CPU for that.
-		flags = append(flags, "-p="+strconv.Itoa(runtime.GOMAXPROCS(0)+1), "-parallel="+strconv.Itoa(runtime.GOMAXPROCS(0)+1))
+		flags = append(flags, "-p="+strconv.Itoa(runtime.GOMAXPROCS(0)+1),
+			"-parallel="+strconv.Itoa(runtime.GOMAXPROCS(0)+1))
 	}
 	if !r.system {
 		env = append(env, testenv.Variable+"=off", "CI=") // with CI set, some tests fail where they would skip

@@ -118,7 +118,8 @@ func (r *results) withAction(action string) []testID {
 		}
 	}
 	for t, o := range r.outcomes {
-		if t.name == "" && action == "fail" && o.action == action && !slices.ContainsFunc(list, func(other testID) bool { return other.pkg == t.pkg }) {
+		if t.name == "" && action == "fail" && o.action == action &&
+			!slices.ContainsFunc(list, func(other testID) bool { return other.pkg == t.pkg }) {
 			list = append(list, t)
 		}
 	}
@@ -140,7 +141,8 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 		reason := cmp.Or(r.outcomes[t].reason, "no reason given")
 		e := allowed.find(t)
 		if strict && (e == nil || e.runBy == withoutRace) {
-			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)", t, reason, allowedSkipsFile))
+			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)",
+				t, reason, allowedSkipsFile))
 			continue
 		}
 		if e != nil {
@@ -171,7 +173,9 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 }
 
 func (r *results) printSlowest(title string, keep func(testID) bool) {
-	list := slices.DeleteFunc(slices.Collect(maps.Keys(r.outcomes)), func(t testID) bool { return !keep(t) || r.outcomes[t].seconds < 1 })
+	list := slices.DeleteFunc(slices.Collect(maps.Keys(r.outcomes)), func(t testID) bool {
+		return !keep(t) || r.outcomes[t].seconds < 1
+	})
 	slices.SortFunc(list, func(a, b testID) int { return cmp.Compare(r.outcomes[b].seconds, r.outcomes[a].seconds) })
 	if len(list) > 0 {
 		fmt.Fprintf(r.out, "\nSlowest %s:\n", title)

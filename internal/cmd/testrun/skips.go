@@ -26,7 +26,8 @@ func parseAllowedSkips(text string) (allowedSkips, error) {
 		}
 		kind, arg, _ := strings.Cut(f[2], ":")
 		if f[2] != withoutRace && (arg == "" || kind != "make" && kind != "child" && kind != "env") {
-			return nil, fmt.Errorf("%s:%d: %q is none of make:TARGET, child:TEST, env:VARIABLE, %s", allowedSkipsFile, i+1, f[2], withoutRace)
+			return nil, fmt.Errorf("%s:%d: %q is none of make:TARGET, child:TEST, env:VARIABLE, %s", allowedSkipsFile,
+				i+1, f[2], withoutRace)
 		}
 		if _, err := path.Match(f[1], ""); err != nil {
 			return nil, fmt.Errorf("%s:%d: %w", allowedSkipsFile, i+1, err)

@@ -32,7 +32,8 @@ func summary(t *testing.T, events string, strict bool) (string, bool) {
 
 func TestSkipsAreCountedOrFail(t *testing.T) {
 	out, ok := summary(t, events, false)
-	if !ok || !strings.Contains(out, "1  needs root: fengsui/a TestRoot") || !strings.Contains(out, "takes ten minutes") || !strings.HasSuffix(out, "\n1 passed, 0 failed, 2 skipped\n") {
+	if !ok || !strings.Contains(out, "1  needs root: fengsui/a TestRoot") ||
+		!strings.Contains(out, "takes ten minutes") || !strings.HasSuffix(out, "\n1 passed, 0 failed, 2 skipped\n") {
 		t.Errorf("%v\n%s", ok, out)
 	}
 	out, ok = summary(t, events, true)
@@ -44,7 +45,8 @@ func TestSkipsAreCountedOrFail(t *testing.T) {
 func TestNoFailureIsLost(t *testing.T) {
 	for want, more := range map[string]string{
 		"does not compile": `{"Action":"build-output","Output":"does not compile\n"}` + "\n" + `{"Action":"fail","Package":"fengsui/b"}`,
-		"panic: timed out": `{"Action":"output","Package":"fengsui/b","Test":"TestX","Output":"panic: timed out\n"}` + "\n" + `{"Action":"fail","Package":"fengsui/b"}`,
+		"panic: timed out": `{"Action":"output","Package":"fengsui/b","Test":"TestX","Output":"panic: timed out\n"}` +
+			"\n" + `{"Action":"fail","Package":"fengsui/b"}`,
 		"FAILED fengsui/b": `{"Action":"fail","Package":"fengsui/b","Test":"TestX"}` + "\n" + `{"Action":"pass","Package":"fengsui/b","Test":"TestX"}`,
 	} {
 		if out, ok := summary(t, events+more+"\n", false); ok || !strings.Contains(out, want) || !strings.Contains(out, " 1 failed") {
@@ -88,7 +90,8 @@ func TestEveryExcuseNamesWhatExists(t *testing.T) {
 			t.Errorf("%s has no %s", e.pkg, e.pattern)
 		}
 		kind, what, _ := strings.Cut(e.runBy, ":")
-		if kind == "make" && !strings.Contains(makefiles, "\n"+what+":") || kind == "child" && !strings.Contains(code, "func "+what+"(") || kind == "env" && !strings.Contains(code, what) {
+		if kind == "make" && !strings.Contains(makefiles, "\n"+what+":") ||
+			kind == "child" && !strings.Contains(code, "func "+what+"(") || kind == "env" && !strings.Contains(code, what) {
 			t.Errorf("%s %s: there is no %s", e.pkg, e.pattern, e.runBy)
 		}
 	}

@@ -86,7 +86,12 @@ func (svc *Service) ClaimOrRequest(ctx context.Context, asker uint32, c Call) (n
 	if err != nil {
 		return 0, false, fmt.Errorf("encode a call: %w", err)
 	}
-	number, err = svc.propose(ctx, step{Operation: c.Operation, To: Waiting, Digest: digest, Call: svc.Sealer.Seal(nil, plain, []byte(sealContext))})
+	number, err = svc.propose(ctx, step{
+		Operation: c.Operation,
+		To:        Waiting,
+		Digest:    digest,
+		Call:      svc.Sealer.Seal(nil, plain, []byte(sealContext)),
+	})
 	return number, false, err
 }
 
@@ -115,7 +120,12 @@ func truncateBody(body []byte) ([]byte, error) {
 func (svc *Service) Transition(ctx context.Context, number uint32, to State, comment string) error {
 	r, err := svc.Request(number)
 	if err == nil {
-		_, err = svc.propose(ctx, step{Number: number, Operation: r.Operation, To: to, Words: svc.Sealer.Seal(nil, []byte(comment), []byte(sealContext))})
+		_, err = svc.propose(ctx, step{
+			Number:    number,
+			Operation: r.Operation,
+			To:        to,
+			Words:     svc.Sealer.Seal(nil, []byte(comment), []byte(sealContext)),
+		})
 	}
 	return err
 }

@@ -95,7 +95,8 @@ func NewTable() *Table { return &Table{} }
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	var s step
 	if c.Kind != KindStep || c.Version > 1 || json.Unmarshal(c.Body, &s) != nil {
-		return nil, fmt.Errorf("command kind %d, version %d, is no step of a request: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, is no step of a request: upgrade this node", c.Kind,
+			c.Version)
 	}
 	var person uint32
 	if c.Actor.Type == ledger.ActorUser {
@@ -136,13 +137,23 @@ func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stor
 	}
 	oldest := slices.IndexFunc(all, func(r *stored) bool { return !r.stateAt(at).isOpen() })
 	if own >= maxOpenPerUser || len(all) >= maxStoredRequests && oldest < 0 {
-		return nil, fmt.Errorf("too many requests wait (%d of one person, %d in all): withdraw one", maxOpenPerUser, maxStoredRequests)
+		return nil, fmt.Errorf("too many requests wait (%d of one person, %d in all): withdraw one", maxOpenPerUser,
+			maxStoredRequests)
 	}
 	var err error
 	if len(all) >= maxStoredRequests {
-		err = errors.Join(b.Delete(key(prefixRequest, all[oldest].Number)), b.Delete(key(prefixCall, all[oldest].Number)))
+		err = errors.Join(b.Delete(key(prefixRequest, all[oldest].Number)),
+			b.Delete(key(prefixCall, all[oldest].Number)))
 	}
-	r := &stored{Number: last + 1, Operation: s.Operation, Digest: s.Digest, State: Waiting, Asker: person, Asked: at, Until: at.Add(requestTTL)}
+	r := &stored{
+		Number:    last + 1,
+		Operation: s.Operation,
+		Digest:    s.Digest,
+		State:     Waiting,
+		Asker:     person,
+		Asked:     at,
+		Until:     at.Add(requestTTL),
+	}
 	return r, errors.Join(err, b.Put(key(prefixCall, r.Number), s.Call))
 }
 
@@ -151,7 +162,14 @@ func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*sto
 	if json.Unmarshal(b.Get(key(prefixRequest, s.Number)), r) != nil {
 		return nil, ErrUnknown
 	}
-	from := map[State][]State{Waiting: {Waiting}, Agreed: {Waiting}, Declined: {Waiting}, Withdrawn: {Waiting, Agreed}, Done: {Agreed}, Failed: {Done}}
+	from := map[State][]State{
+		Waiting:   {Waiting},
+		Agreed:    {Waiting},
+		Declined:  {Waiting},
+		Withdrawn: {Waiting, Agreed},
+		Done:      {Agreed},
+		Failed:    {Done},
+	}
 	switch decides := s.To == Agreed || s.To == Declined; {
 	case !slices.Contains(from[s.To], r.stateAt(at)):
 		return nil, fmt.Errorf("request %d is %s", r.Number, r.stateAt(at))

@@ -20,7 +20,13 @@ func command(t *testing.T, hour int, person uint32, s step) ledger.Command {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return ledger.Command{Kind: KindStep, Version: 1, At: time.Unix(int64(1_800_000_000+3600*hour), 0).UTC(), Actor: ledger.Actor{Type: ledger.ActorUser, Number: person}, Body: body}
+	return ledger.Command{
+		Kind:    KindStep,
+		Version: 1,
+		At:      time.Unix(int64(1_800_000_000+3600*hour), 0).UTC(),
+		Actor:   ledger.Actor{Type: ledger.ActorUser, Number: person},
+		Body:    body,
+	}
 }
 
 func TestTable(t *testing.T) {
@@ -72,7 +78,8 @@ func TestRequestsAreBounded(t *testing.T) {
 			}
 		}
 	}
-	if all, err := (&Service{Ledger: ledger.New(f, nil).Table("requests")}).loadRequests(); err != nil || len(all) != maxStoredRequests || all[0].Number != maxOpenPerUser+1 {
+	if all, err := (&Service{Ledger: ledger.New(f, nil).Table("requests")}).loadRequests(); err != nil ||
+		len(all) != maxStoredRequests || all[0].Number != maxOpenPerUser+1 {
 		t.Errorf("%d are kept, %v", len(all), err)
 	}
 }
@@ -80,7 +87,8 @@ func TestRequestsAreBounded(t *testing.T) {
 func TestNoFieldHidesInALongCall(t *testing.T) {
 	long := func(s string) string { return strings.Repeat(s, BodyBytesMax) }
 	for _, before := range []string{long(" "), `"body":"` + long("A") + `",`} {
-		if short, err := truncateBody([]byte("{" + before + `"roles":["system"]}`)); err != nil || len(short) > BodyBytesMax || !strings.Contains(string(short), "system") {
+		if short, err := truncateBody([]byte("{" + before + `"roles":["system"]}`)); err != nil ||
+			len(short) > BodyBytesMax || !strings.Contains(string(short), "system") {
 			t.Errorf("%.20q: %d bytes, %v", before, len(short), err)
 		}
 	}

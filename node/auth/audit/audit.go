@@ -51,8 +51,10 @@ func (l Line) Refused() bool { return l.Code != 0 || l.Text != "" }
 // always get one. The remaining commands are covered by reconciliation.
 func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 	switch kind {
-	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew, register.KindTopology,
-		journal.KindNewEpoch, journal.KindExpire, journal.KindShed, journal.KindHold, journal.KindTrimmed, journal.KindHalt, journal.KindResume, issue.KindCommit, KindDisclosure, KindSearch:
+	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew,
+		register.KindTopology,
+		journal.KindNewEpoch, journal.KindExpire, journal.KindShed, journal.KindHold, journal.KindTrimmed,
+		journal.KindHalt, journal.KindResume, issue.KindCommit, KindDisclosure, KindSearch:
 		return true
 	}
 	return subjects[kind].Always || kind == KindEvent || slices.Contains(user.Kinds(), kind)
@@ -68,7 +70,8 @@ type Subject struct {
 func Trail(site identity.Site, subjects map[uint16]Subject) func(*ledger.Command, ledger.Result) *ledger.Command {
 	return func(c *ledger.Command, result ledger.Result) *ledger.Command {
 		person := c.Actor.Type == ledger.ActorUser || c.Actor.Type == ledger.ActorOperator
-		if !isAlwaysAudited(c.Kind, subjects) && (!person || c.Kind == issue.KindStage) { // staged chunks of a policy precede its commit, which is audited
+		// staged chunks of a policy precede its commit, which is audited
+		if !isAlwaysAudited(c.Kind, subjects) && (!person || c.Kind == issue.KindStage) {
 			return nil
 		}
 		b, err := json.Marshal(lineOf(c, result, subjects[c.Kind]))
@@ -82,7 +85,13 @@ func Trail(site identity.Site, subjects map[uint16]Subject) func(*ledger.Command
 
 func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	sum := gmcrypto.SM3(c.Body)
-	l := Line{Kind: c.Kind, Actor: c.Actor.Type, Number: c.Actor.Number, Roles: c.Actor.Roles, Digest: hex.EncodeToString(sum[:])}
+	l := Line{
+		Kind:   c.Kind,
+		Actor:  c.Actor.Type,
+		Number: c.Actor.Number,
+		Roles:  c.Actor.Roles,
+		Digest: hex.EncodeToString(sum[:]),
+	}
 	code := wire.CodeOK
 	switch {
 	case c.Kind >= 100 && c.Kind < 200:

@@ -21,7 +21,11 @@ func TestActionsReadAsChinese(t *testing.T) {
 		{KindEvent, "call: export-audit (3 times more)", "导出审计|（又重复 3 次）"},
 		{KindEvent, "call: of-a-later-release", "of-a-later-release|"},
 		{KindEvent, "block 192.0.2.1 on fw: active (order 7f, by hand)", "联动处置|封禁 192.0.2.1，设备 fw，已生效（指令 7f，手动）"},
-		{KindEvent, `block 192.0.2.1 on fw: active (order 7f, r1); do "PUT /a" → ""; check "GET /" → "a, b"`, `联动处置|封禁 192.0.2.1，设备 fw，已生效（指令 7f，r1）；执行 "PUT /a" → ""；核查 "GET /" → "a, b"`},
+		{
+			KindEvent,
+			`block 192.0.2.1 on fw: active (order 7f, r1); do "PUT /a" → ""; check "GET /" → "a, b"`,
+			`联动处置|封禁 192.0.2.1，设备 fw，已生效（指令 7f，r1）；执行 "PUT /a" → ""；核查 "GET /" → "a, b"`,
+		},
 		{KindEvent, "block 192.0.2.1 on fw: failed (order 7f, by hand); busy, and closed", "联动处置|封禁 192.0.2.1，设备 fw，失败（指令 7f，手动）；busy, and closed"},
 		{user.KindSession, "logged in with password and totp", "登录|口令、动态口令"},
 		{user.KindAccount, "account made, roles system, duty", "新增用户|系统管理员、值班员"},
@@ -37,10 +41,18 @@ func TestActionsReadAsChinese(t *testing.T) {
 		{acts.KindAppendLasting, "incident: opened", "安全事件|新建"},
 		{docstore.KindChange, "saved; unit: u1; roles: duty", "保存|单位 u1，角色 duty"},
 		{docstore.KindChange, "asked to block 192.0.2.1 on a, block 192.0.2.1 on b", "发起联动|在 a 上封禁 192.0.2.1、在 b 上封禁 192.0.2.1"},
-		{docstore.KindChange, "asked to block 192.0.2.1 on a for 8h0m0s, block 192.0.2.1 on b for 30m0s", "发起联动|在 a 上封禁 192.0.2.1（8 小时）、在 b 上封禁 192.0.2.1（30 分钟）"},
+		{
+			docstore.KindChange,
+			"asked to block 192.0.2.1 on a for 8h0m0s, block 192.0.2.1 on b for 30m0s",
+			"发起联动|在 a 上封禁 192.0.2.1（8 小时）、在 b 上封禁 192.0.2.1（30 分钟）",
+		},
 		{KindSearch, "searched for logged out, another end (2 times more): disk full", "查询日志|logged out, another end: disk full（又重复 2 次）"},
 		{KindDisclosure, "packets: 核实：no quorum", "查看原始报文|核实：no quorum"},
-		{KindDisclosure, "dry run on the recent packets of n1: asked by 440000 for a draft with the SM3 digest 0a0b", "试运行策略|使用最近的报文，节点 n1，由 440000 发起，草稿 SM3 0a0b"},
+		{
+			KindDisclosure,
+			"dry run on the recent packets of n1: asked by 440000 for a draft with the SM3 digest 0a0b",
+			"试运行策略|使用最近的报文，节点 n1，由 440000 发起，草稿 SM3 0a0b",
+		},
 		{docstore.KindChange, "of a later release：x", "of a later release：x|"},
 	} {
 		if action, detail := ChineseAction(c.kind, c.what); action+"|"+detail != c.want {

@@ -129,7 +129,8 @@ func (r *Recorder) Happened(ctx context.Context, object, action string) {
 func (r *Recorder) Failed(ctx context.Context, from netip.Addr, object, reason string) {
 	e := Event{Object: object, What: "login", Refused: reason}
 	if r.failedLogins.isFullFor(from.String(), e, maxFailedLoginEntries) {
-		r.failedLogins.record(r.WithActor(ctx, ledger.Actor{Type: ledger.ActorUser}, ""), "", Event{What: e.What, Refused: "too many to tell apart"})
+		r.failedLogins.record(r.WithActor(ctx, ledger.Actor{Type: ledger.ActorUser}, ""),
+			"", Event{What: e.What, Refused: "too many to tell apart"})
 		return
 	}
 	r.failedLogins.record(r.WithAnonymousActor(ctx, from), from.String(), e)
@@ -143,7 +144,14 @@ func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte
 		return err
 	}
 	a := actorOf(ctx)
-	c := ledger.Command{Kind: kind, ID: r.cfg.NewID(), At: time.Now().UTC(), Actor: a.Actor, Detail: a.sealed, Body: body}
+	c := ledger.Command{
+		Kind:   kind,
+		ID:     r.cfg.NewID(),
+		At:     time.Now().UTC(),
+		Actor:  a.Actor,
+		Detail: a.sealed,
+		Body:   body,
+	}
 	if wait && r.cfg.ReadOnly() == nil {
 		if _, err := r.cfg.Ledger.Propose(ctx, c); err == nil {
 			return nil
@@ -153,7 +161,12 @@ func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte
 	if err != nil {
 		return err
 	}
-	record := journal.Record{ID: c.ID, At: c.At.UnixNano(), Type: Type, Parts: []journal.Part{{Tag: journal.What, Data: line}}}
+	record := journal.Record{
+		ID:    c.ID,
+		At:    c.At.UnixNano(),
+		Type:  Type,
+		Parts: []journal.Part{{Tag: journal.What, Data: line}},
+	}
 	if c.Detail != nil {
 		record.Parts = append(record.Parts, journal.Part{Tag: journal.Who, Data: c.Detail})
 	}

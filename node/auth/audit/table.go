@@ -140,7 +140,8 @@ func NewTable() *Table { return &Table{} }
 // Apply checks the command.
 func (*Table) Apply(_ *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if !slices.Contains(Kinds(), c.Kind) || c.Version > 1 {
-		return nil, fmt.Errorf("command kind %d, version %d, does not belong to the audit: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, does not belong to the audit: upgrade this node", c.Kind,
+			c.Version)
 	}
 	if c.Kind == KindEvent {
 		return nil, json.Unmarshal(c.Body, &Event{})

@@ -31,7 +31,9 @@ func (l Line) Topics() []string {
 	if l.Refused() {
 		topics = append(topics, TopicRefused)
 	}
-	if routine := []string{"", user.AuditProofUsed, "logged out", "session renewed", "first password given"}; !slices.Contains(routine, l.What) || l.Refused() {
+	if routine := []string{
+		"", user.AuditProofUsed, "logged out", "session renewed", "first password given",
+	}; !slices.Contains(routine, l.What) || l.Refused() {
 		topics = append(topics, TopicNotable)
 	}
 	return topics
@@ -46,7 +48,8 @@ func (l Line) mainTopic() string {
 			return TopicLogin
 		}
 		return TopicRights
-	case user.KindAccount, user.KindToken, user.KindRules, user.KindGroup, user.KindAdmission, user.KindDirectories, approval.KindStep:
+	case user.KindAccount, user.KindToken, user.KindRules, user.KindGroup, user.KindAdmission, user.KindDirectories,
+		approval.KindStep:
 		return TopicRights
 	case docstore.KindChange:
 		if strings.HasPrefix(l.Object, user.AuditRolePrefix) {
@@ -55,7 +58,8 @@ func (l Line) mainTopic() string {
 	case issue.KindCommit, issue.KindHold, issue.KindLabel:
 		return TopicPolicy
 	case KindDisclosure, KindSearch:
-		if strings.HasPrefix(l.What, "export") || strings.Contains(l.What, "taken as ") || strings.HasPrefix(l.What, "records with") {
+		if strings.HasPrefix(l.What, "export") || strings.Contains(l.What, "taken as ") ||
+			strings.HasPrefix(l.What, "records with") {
 			return TopicExport
 		}
 		return TopicData

@@ -34,7 +34,8 @@ type Config struct {
 	Site   string   // display name
 	Names  []string // host names and addresses besides those of this machine
 
-	WaitApplied func(ctx context.Context) // waits until this node has applied all committed commands; nil if no wait is needed
+	// waits until this node has applied all committed commands; nil if no wait is needed
+	WaitApplied func(ctx context.Context)
 
 	Own   Own
 	Clock *clockguard.Guard
@@ -60,9 +61,12 @@ type Authority struct {
 func New(cfg Config) *Authority {
 	own := cfg.Own
 	return &Authority{
-		cfg:     cfg,
-		ownTLS:  watchedFiles[tls.Certificate]{files: []string{own.Certificate, own.Key}, load: own.loadTLS},
-		ownTLCP: watchedFiles[tlcp.Identity]{files: []string{own.SigningCertificate, own.SigningKey, own.EncryptionCertificate, own.EncryptionKey}, load: own.loadTLCP},
+		cfg:    cfg,
+		ownTLS: watchedFiles[tls.Certificate]{files: []string{own.Certificate, own.Key}, load: own.loadTLS},
+		ownTLCP: watchedFiles[tlcp.Identity]{
+			files: []string{own.SigningCertificate, own.SigningKey, own.EncryptionCertificate, own.EncryptionKey},
+			load:  own.loadTLCP,
+		},
 	}
 }
 
@@ -138,7 +142,8 @@ func (a *Authority) generateRoot(now time.Time) (der, plain []byte, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	t := certTemplate("烽燧 "+a.cfg.Site+" CA", now, rootValidity) // OpenSSL treats a leaf with its issuer's name as self-signed
+	// OpenSSL treats a leaf with its issuer's name as self-signed
+	t := certTemplate("烽燧 "+a.cfg.Site+" CA", now, rootValidity)
 	t.IsCA = true
 	t.BasicConstraintsValid = true
 	t.KeyUsage = x509.KeyUsageCertSign | x509.KeyUsageCRLSign
@@ -155,7 +160,9 @@ type rootGenerator func(now time.Time) (der, key []byte, err error)
 
 // ensureRoot returns the site's root of the given kind and its key. It generates a root if there is none or the stored
 // one expires soon.
-func (a *Authority) ensureRoot(kind uint16, aad string, now time.Time, generate rootGenerator) (der, key []byte, err error) {
+func (a *Authority) ensureRoot(
+	kind uint16, aad string, now time.Time, generate rootGenerator,
+) (der, key []byte, err error) {
 	if !a.cfg.Clock.Trusted() {
 		// Users have installed the root, so a jump of the clock must not replace it, nor create one that begins in the
 		// future.
@@ -163,7 +170,8 @@ func (a *Authority) ensureRoot(kind uint16, aad string, now time.Time, generate 
 	}
 	r, err := a.storedRoot(kind)
 	if errors.Is(err, errNoRoot) || err == nil && !r.isFresh(now) {
-		if err := a.replaceRoot(kind, aad, now, generate); err != nil && r == nil { // an existing root is still valid for a while
+		// an existing root is still valid for a while
+		if err := a.replaceRoot(kind, aad, now, generate); err != nil && r == nil {
 			return nil, nil, err
 		}
 		r, err = a.storedRoot(kind)
@@ -203,7 +211,12 @@ func certTemplate(name string, now time.Time, validity time.Duration) *x509.Cert
 	if err != nil {
 		panic("authority: no random numbers: " + err.Error())
 	}
-	return &x509.Certificate{SerialNumber: serial, Subject: pkix.Name{CommonName: name}, NotBefore: now.Add(-time.Hour), NotAfter: now.Add(validity)}
+	return &x509.Certificate{
+		SerialNumber: serial,
+		Subject:      pkix.Name{CommonName: name},
+		NotBefore:    now.Add(-time.Hour),
+		NotAfter:     now.Add(validity),
+	}
 }
 
 // issueLeaf generates a key for this node and certifies it for all the node's names and addresses.

@@ -91,7 +91,10 @@ func TestAUnitsOwnCertificateIsReadWhenItChanges(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for file, b := range map[string]*pem.Block{path + ".pem": {Type: "CERTIFICATE", Bytes: c.Certificate[0]}, path + ".key": {Type: "PRIVATE KEY", Bytes: key}} {
+		for file, b := range map[string]*pem.Block{
+			path + ".pem": {Type: "CERTIFICATE", Bytes: c.Certificate[0]},
+			path + ".key": {Type: "PRIVATE KEY", Bytes: key},
+		} {
 			if err := os.WriteFile(file, pem.EncodeToMemory(b), 0o600); err != nil {
 				t.Fatal(err)
 			}
@@ -140,7 +143,8 @@ func TestTable(t *testing.T) {
 		return ledger.Command{Kind: KindRoot, Version: 1, At: at, ID: [16]byte{id}, Body: body}
 	}
 	now := time.Now()
-	for i, r := range fsmtest.RoundTrip(t, spec(), command(now, 1), command(now.Add(time.Hour), 2), command(now.Add(rootValidity), 3), ledger.Command{Kind: KindRoot, Version: 1, At: now, ID: [16]byte{4}, Body: []byte(`{"certificate":"AA=="}`)}) {
+	for i, r := range fsmtest.RoundTrip(t, spec(), command(now, 1), command(now.Add(time.Hour), 2),
+		command(now.Add(rootValidity), 3), ledger.Command{Kind: KindRoot, Version: 1, At: now, ID: [16]byte{4}, Body: []byte(`{"certificate":"AA=="}`)}) {
 		if (r.Err != nil) != (i == 3) {
 			t.Errorf("command %d: %v", i, r.Err)
 		}

@@ -34,9 +34,16 @@ func (a *Authority) Notices(now time.Time) []Notice {
 	for _, e := range ends {
 		switch left := e.at.Sub(now); {
 		case left < 0:
-			list = append(list, Notice{Text: fmt.Sprintf("%s ended on %s: replace the file", e.file, beijing.Format(e.at, time.DateOnly)), Expired: true})
+			list = append(list, Notice{
+				Text:    fmt.Sprintf("%s ended on %s: replace the file", e.file, beijing.Format(e.at, time.DateOnly)),
+				Expired: true,
+			})
 		case left < expiryNoticePeriod:
-			list = append(list, Notice{Text: fmt.Sprintf("%s ends in %d days: replace the file, no restart is needed", e.file, int(left.Hours()/24))})
+			list = append(list,
+				Notice{
+					Text: fmt.Sprintf("%s ends in %d days: replace the file, no restart is needed", e.file,
+						int(left.Hours()/24)),
+				})
 		}
 	}
 	for _, k := range []struct {
@@ -45,7 +52,11 @@ func (a *Authority) Notices(now time.Time) []Notice {
 	}{{KindRoot, "fengsui site root"}, {KindSM2Root, "fengsui site root --sm2"}} {
 		if r, err := a.storedRoot(k.kind); err == nil && !r.isFresh(now.Add(expiryNoticePeriod)) {
 			day := beijing.Format(r.notAfter.Add(-rootRenewBefore), time.DateOnly)
-			list = append(list, Notice{Text: fmt.Sprintf("the site's root is replaced on %s: from then on, install what `%s` prints", day, k.command)})
+			list = append(list,
+				Notice{
+					Text: fmt.Sprintf("the site's root is replaced on %s: from then on, install what `%s` prints", day,
+						k.command),
+				})
 		}
 	}
 	return list
@@ -71,7 +82,9 @@ func (a *Authority) ownExpiries() (ends []certExpiry, errs error) {
 		id, err := a.ownTLCP.reload()
 		errs = errors.Join(errs, err)
 		if id != nil {
-			ends = append(ends, certExpiry{own.SigningCertificate, id.Signing.Certificate.NotAfter()}, certExpiry{own.EncryptionCertificate, id.Encryption.Certificate.NotAfter()})
+			ends = append(ends, certExpiry{own.SigningCertificate, id.Signing.Certificate.NotAfter()}, certExpiry{
+				own.EncryptionCertificate, id.Encryption.Certificate.NotAfter(),
+			})
 		}
 	}
 	return ends, errs

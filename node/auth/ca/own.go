@@ -86,7 +86,8 @@ func (o Own) loadTLCP() (*tlcp.Identity, error) {
 		return nil, err
 	}
 	if !signing.Certificate.Signs() || !encryption.Certificate.Encrypts() {
-		return nil, fmt.Errorf("%s must be certified for signatures and %s for encryption: are they swapped?", o.SigningCertificate, o.EncryptionCertificate)
+		return nil, fmt.Errorf("%s must be certified for signatures and %s for encryption: are they swapped?",
+			o.SigningCertificate, o.EncryptionCertificate)
 	}
 	return &tlcp.Identity{Signing: signing, Encryption: encryption}, nil
 }

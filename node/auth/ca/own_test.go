@@ -70,7 +70,8 @@ func TestTheEndOfACertificateIsAnnounced(t *testing.T) {
 	if list := a.Notices(now); len(list) != 0 {
 		t.Errorf("new ones: %v", list)
 	}
-	if list := a.Notices(now.Add(leafValidity - 9*25*time.Hour)); len(list) != 3 || list[0].Expired || !strings.Contains(list[0].Text, "soc.p12 ends in 9 days") {
+	if list := a.Notices(now.Add(leafValidity - 9*25*time.Hour)); len(list) != 3 || list[0].Expired ||
+		!strings.Contains(list[0].Text, "soc.p12 ends in 9 days") {
 		t.Errorf("nine days before: %v", list)
 	}
 	if list := a.Notices(now.Add(leafValidity + time.Hour)); len(list) != 3 || !list[2].Expired {

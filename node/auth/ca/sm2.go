@@ -48,7 +48,9 @@ func (a *Authority) SM2Root() ([]byte, error) {
 }
 
 // IssueClient certifies a client's key. The certificate grants no access until it is bound to an account.
-func (a *Authority) IssueClient(name string, key *gmcrypto.PublicKey, validity time.Duration) (*tlcp.Certificate, error) {
+func (a *Authority) IssueClient(
+	name string, key *gmcrypto.PublicKey, validity time.Duration,
+) (*tlcp.Certificate, error) {
 	now := time.Now()
 	root, err := a.sm2Root(now)
 	if err != nil {

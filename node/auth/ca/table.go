@@ -44,7 +44,8 @@ func NewTable() *Table { return &Table{} }
 // wins.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if bucketKeys[c.Kind] == nil || c.Version > 1 {
-		return nil, fmt.Errorf("command kind %d, version %d, does not belong to authority: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, does not belong to authority: upgrade this node", c.Kind,
+			c.Version)
 	}
 	if _, err := decodeRoot(c.Kind, c.Body); err != nil {
 		return nil, fmt.Errorf("root command: %w", err)

@@ -25,12 +25,14 @@ type Config struct {
 	Passphrase []byte
 	Advertise  []string // the node's advertised addresses, sent when it enrols
 	Logger     *slog.Logger
-	Progress   func(step string)        // receives one line of text per step; may be nil
-	Recovery   func(key string)         // shows a new site's recovery key to the operator, once; nil = no key is created
-	Begin      func() error             // called before keys are created in a directory that holds no node yet; may be nil
-	Existing   func() (Existing, error) // reads the ledger of a site that joins a parent later; may be nil
-	Now        func() time.Time         // nil = time.Now
-	Socket     net.PacketConn           // used to contact the parent; nil = a new UDP socket
+	Progress   func(step string) // receives one line of text per step; may be nil
+	// shows a new site's recovery key to the operator, once; nil = no key is created
+	Recovery func(key string)
+	// called before keys are created in a directory that holds no node yet; may be nil
+	Begin    func() error
+	Existing func() (Existing, error) // reads the ledger of a site that joins a parent later; may be nil
+	Now      func() time.Time         // nil = time.Now
+	Socket   net.PacketConn           // used to contact the parent; nil = a new UDP socket
 }
 
 func (c *Config) setDefaults() {
@@ -76,7 +78,8 @@ func Create(cfg Config) error {
 		return err
 	}
 	if roots[0].Site() != cfg.Site || !roots[0].PublicKey().Equal(site.Public()) {
-		return fmt.Errorf("%s is not the root of site %s made here: the directory was used for something else; choose an empty one", s.path(trustFile), cfg.Site)
+		return fmt.Errorf("%s is not the root of site %s made here: the directory was used for something else; choose an empty one",
+			s.path(trustFile), cfg.Site)
 	}
 	cfg.Progress("root of trust: " + roots[0].Fingerprint().String())
 	chain, err := issueNode(site, roots[:1], cfg.Node, node.Public(), cfg.Now())
@@ -121,7 +124,8 @@ func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 		}
 	case err != nil:
 	case m.Site != cfg.Site || m.Node != cfg.Node:
-		err = fmt.Errorf("%s already belongs to %s/%s, not to %s/%s: choose another data directory", cfg.Dir, m.Site, m.Node, cfg.Site, cfg.Node)
+		err = fmt.Errorf("%s already belongs to %s/%s, not to %s/%s: choose another data directory", cfg.Dir, m.Site,
+			m.Node, cfg.Site, cfg.Node)
 	case s.has(nodeCrtFile):
 		if _, err = Load(cfg.Dir, cfg.Passphrase); err == nil {
 			cfg.Progress(fmt.Sprintf("%s already holds %s/%s", cfg.Dir, m.Site, m.Node))
@@ -159,7 +163,8 @@ func loadOrCreateKeys(s store, cfg *Config) (node, site *gmcrypto.PrivateKey, se
 // ClockHint returns a hint to check the clock if err is about a certificate's validity period, and "" otherwise.
 func ClockHint(err error, now time.Time) string {
 	if errors.Is(err, identity.ErrNotYetValid) || errors.Is(err, identity.ErrExpired) {
-		return "this machine's clock says " + strings.TrimSpace(now.Format(time.DateTime+" MST")) + ": correct it if that is wrong"
+		return "this machine's clock says " + strings.TrimSpace(now.Format(time.DateTime+" MST")) +
+			": correct it if that is wrong"
 	}
 	return ""
 }

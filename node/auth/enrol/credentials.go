@@ -113,7 +113,8 @@ func (c *Credentials) checkConsistency(keys []*gmcrypto.PrivateKey) error {
 	}
 	switch {
 	case leaf.Role() != identity.RoleNode || leaf.Site() != c.Member.Site || leaf.Node() != c.Member.Node:
-		return fmt.Errorf("%s is of %s, %s says %s/%s", c.store.path(nodeCrtFile), leaf, memberFile, c.Member.Site, c.Member.Node)
+		return fmt.Errorf("%s is of %s, %s says %s/%s", c.store.path(nodeCrtFile), leaf, memberFile, c.Member.Site,
+			c.Member.Node)
 	case !leaf.PublicKey().Equal(c.NodeKey.Public()):
 		return fmt.Errorf("%s does not belong to %s", c.store.path(nodeCrtFile), nodeKeyFile)
 	case site.Site() != c.Member.Site || c.siteKey == nil:
@@ -208,7 +209,13 @@ func (c *Credentials) certify(key *gmcrypto.PrivateKey, above []*identity.Certif
 }
 
 // issueNode certifies a node's key. above is the site's CA chain, root last.
-func issueNode(key *gmcrypto.PrivateKey, above []*identity.Certificate, node string, pub *gmcrypto.PublicKey, now time.Time) ([]*identity.Certificate, error) {
+func issueNode(
+	key *gmcrypto.PrivateKey,
+	above []*identity.Certificate,
+	node string,
+	pub *gmcrypto.PublicKey,
+	now time.Time,
+) ([]*identity.Certificate, error) {
 	crt, err := identity.IssueNode(key, above[0], node, pub, now.Add(-backdating), NodeValidity+backdating)
 	if err != nil {
 		return nil, fmt.Errorf("issue the certificate of node %s: %w", node, err)

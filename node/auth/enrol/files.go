@@ -41,12 +41,13 @@ type Member struct {
 	Site     identity.Site `json:"site"`
 	Name     string        `json:"name"` // display name of the site
 	Node     string        `json:"node"`
-	First    bool          `json:"first"`            // the site's first node: bootstraps its cluster
-	Peers    []string      `json:"peers,omitempty"`  // addresses of the site's nodes when this one joined
-	NodeKeys NodeKeys      `json:"roll,omitempty"`   // the names and keys of those nodes
-	Parent   *ParentSite   `json:"parent,omitempty"` // set on a child site's first node; used until the ledger records the parent
-	Invite   string        `json:"invite,omitempty"` // id of the invite that the node last enrolled with
-	Joined   *Joined       `json:"joined,omitempty"` // set only if the site existed before it joined its parent
+	First    bool          `json:"first"`           // the site's first node: bootstraps its cluster
+	Peers    []string      `json:"peers,omitempty"` // addresses of the site's nodes when this one joined
+	NodeKeys NodeKeys      `json:"roll,omitempty"`  // the names and keys of those nodes
+	// set on a child site's first node; used until the ledger records the parent
+	Parent *ParentSite `json:"parent,omitempty"`
+	Invite string      `json:"invite,omitempty"` // id of the invite that the node last enrolled with
+	Joined *Joined     `json:"joined,omitempty"` // set only if the site existed before it joined its parent
 }
 
 // NodeKeys maps the names of a site's nodes to the fingerprints of their keys.
@@ -143,7 +144,8 @@ func (s store) dataKeys(node *gmcrypto.PrivateKey) ([][]byte, error) {
 	}
 	ring, err := node.Decrypt(b)
 	if err != nil || len(ring) == 0 || len(ring)%gmcrypto.DataKeySize != 0 {
-		return nil, fmt.Errorf("open %s with the node's key: %w", s.path(dataKeyFile), errors.Join(err, gmcrypto.ErrDecrypt))
+		return nil, fmt.Errorf("open %s with the node's key: %w", s.path(dataKeyFile),
+			errors.Join(err, gmcrypto.ErrDecrypt))
 	}
 	return slices.Collect(slices.Chunk(ring, gmcrypto.DataKeySize)), nil
 }
@@ -235,7 +237,8 @@ func (s store) certificates(name string) ([]*identity.Certificate, error) {
 	}
 	certs, err := identity.ParsePEM(b)
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w (restore the file from a backup, or enrol a new node with a fresh invite)", s.path(name), err)
+		return nil, fmt.Errorf("read %s: %w (restore the file from a backup, or enrol a new node with a fresh invite)",
+			s.path(name), err)
 	}
 	return certs, nil
 }

@@ -143,7 +143,14 @@ func joinAsNode(ctx context.Context, cfg *Config, s store, t *wire.Token) error 
 	if len(addrs) == 0 {
 		addrs = t.GetAddresses()
 	}
-	if err := s.writeMember(Member{Site: cfg.Site, Name: sec.Name, Node: cfg.Node, Peers: addrs, NodeKeys: sec.NodeKeys, Invite: inviteOf(t)}); err != nil {
+	if err := s.writeMember(Member{
+		Site:     cfg.Site,
+		Name:     sec.Name,
+		Node:     cfg.Node,
+		Peers:    addrs,
+		NodeKeys: sec.NodeKeys,
+		Invite:   inviteOf(t),
+	}); err != nil {
 		return err
 	}
 	if err := s.write(nodeCrtFile, identity.MarshalPEM(enrolled.Chain[:len(enrolled.Chain)-1])); err != nil {
@@ -155,15 +162,26 @@ func joinAsNode(ctx context.Context, cfg *Config, s store, t *wire.Token) error 
 
 // requestEnrolment sends a certificate request to the inviting site, over a link that uses a temporary enrolment
 // certificate, and waits for the decision.
-func requestEnrolment(ctx context.Context, cfg *Config, t *wire.Token, node *gmcrypto.PrivateKey, request []byte, name string) (*register.Enrolled, error) {
+func requestEnrolment(
+	ctx context.Context,
+	cfg *Config,
+	t *wire.Token,
+	node *gmcrypto.PrivateKey,
+	request []byte,
+	name string,
+) (*register.Enrolled, error) {
 	enrolCert, err := identity.NewEnrolmentCertificate(node, cfg.Site, cfg.Node, cfg.Now().Add(-backdating))
 	if err != nil {
 		return nil, fmt.Errorf("make the guest certificate: %w", err)
 	}
 	verify := register.VerifyParent(t, cfg.Now)
 	transport, err := link.Open(link.Config{
-		Listen: ":0", PacketConn: cfg.Socket, Key: node, Chain: func() []*identity.Certificate { return []*identity.Certificate{enrolCert} }, Logger: cfg.Logger,
-		Advertise: "127.0.0.1:1", // unused: no peer dials an enrolling node
+		Listen:     ":0",
+		PacketConn: cfg.Socket,
+		Key:        node,
+		Chain:      func() []*identity.Certificate { return []*identity.Certificate{enrolCert} },
+		Logger:     cfg.Logger,
+		Advertise:  "127.0.0.1:1", // unused: no peer dials an enrolling node
 		Verify: func(chain []*identity.Certificate) (identity.Peer, error) {
 			p, err := verify(chain)
 			if hint := ClockHint(err, cfg.Now()); hint != "" {

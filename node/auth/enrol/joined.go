@@ -29,7 +29,8 @@ const joinKeySealAAD = "fengsui join key v1"
 type Joined struct {
 	Former  []FormerRoots          `json:"former,omitempty"`
 	Dropped []gmcrypto.Fingerprint `json:"dropped,omitempty"` // abandoned site keys
-	Chain   string                 `json:"chain,omitempty"`   // PEM: this node's chain under the last former root, for agents that pin it
+	// PEM: this node's chain under the last former root, for agents that pin it
+	Chain string `json:"chain,omitempty"`
 }
 
 // FormerRoots is identity.Former as it is stored and sent.
@@ -102,7 +103,9 @@ type switchFiles struct {
 }
 
 // switchTo writes the credentials that the parent has certified to disk. c keeps the old ones.
-func (c *Credentials) switchTo(key *gmcrypto.PrivateKey, enrolled *register.Enrolled, t *wire.Token, now time.Time) error {
+func (c *Credentials) switchTo(
+	key *gmcrypto.PrivateKey, enrolled *register.Enrolled, t *wire.Token, now time.Time,
+) error {
 	var joined Joined
 	if c.Member.Joined != nil {
 		joined = *c.Member.Joined
@@ -113,10 +116,15 @@ func (c *Credentials) switchTo(key *gmcrypto.PrivateKey, enrolled *register.Enro
 	}
 	root, roots := enrolled.Chain[len(enrolled.Chain)-1], c.Roots()
 	if !slices.ContainsFunc(roots, root.Equal) {
-		joined.Former = append(joined.Former, FormerRoots{Site: c.Member.Site, Roots: string(identity.MarshalPEM(roots)), Until: now.UTC()})
+		joined.Former = append(joined.Former, FormerRoots{
+			Site:  c.Member.Site,
+			Roots: string(identity.MarshalPEM(roots)),
+			Until: now.UTC(),
+		})
 		roots, joined.Chain = []*identity.Certificate{root}, ""
 		// This fails if the old CA has expired, and then no agent would accept the certificate anyway.
-		if crt, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), now.Add(-backdating), identity.Overlap); err == nil {
+		if crt, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), now.Add(-backdating),
+			identity.Overlap); err == nil {
 			joined.Chain = string(identity.MarshalPEM(append([]*identity.Certificate{crt}, oldChain...)))
 		}
 	}
@@ -160,9 +168,15 @@ func (s store) finishSwitch() error {
 	}
 	var f switchFiles
 	if json.Unmarshal(b, &f) != nil || min(len(f.SiteKey), len(f.Trust), len(f.Node), len(f.Member)) == 0 {
-		return fmt.Errorf("%s is damaged: remove it, and run `fengsui node init` with the same token again", s.path(switchFile))
+		return fmt.Errorf("%s is damaged: remove it, and run `fengsui node init` with the same token again",
+			s.path(switchFile))
 	}
-	for name, content := range map[string][]byte{siteKeyFile: f.SiteKey, trustFile: f.Trust, nodeCrtFile: f.Node, memberFile: f.Member} {
+	for name, content := range map[string][]byte{
+		siteKeyFile: f.SiteKey,
+		trustFile:   f.Trust,
+		nodeCrtFile: f.Node,
+		memberFile:  f.Member,
+	} {
 		if err := s.writeOwned(name, content); err != nil {
 			return err
 		}

@@ -102,12 +102,14 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 
 func errHasTopology(site identity.Site) error {
 	return fmt.Errorf("%s holds topology orders (fengsui topology), which cannot be carried into another tree: keep it as it is, "+
-		"or enrol a new site in an empty data directory and keep this one for its records (fengsui ledger export)", site)
+		"or enrol a new site in an empty data directory and keep this one for its records (fengsui ledger export)",
+		site)
 }
 
 func errNewKey(cfg *Config, others []string) error {
 	return fmt.Errorf("the key of %s was revoked, and only a site of one node can enrol with a new one: stop %s, run "+
-		"`fengsui node recover --data %s --accept-loss`, then this command again, and invite the other nodes anew", cfg.Site, strings.Join(others, ", "), cfg.Dir)
+		"`fengsui node recover --data %s --accept-loss`, then this command again, and invite the other nodes anew",
+		cfg.Site, strings.Join(others, ", "), cfg.Dir)
 }
 
 // reportNewRoot prints the new root, and lists the nodes and sites that still depend on the old one.
@@ -126,8 +128,16 @@ func reportNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
 // checkRevokedByParent returns nil if the current parent has revoked the site.
 func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, parent *ParentSite) error {
 	transport, err := link.Open(link.Config{
-		Listen: ":0", PacketConn: cfg.Socket, Key: c.NodeKey, Chain: c.Chain, Logger: cfg.Logger, Advertise: "127.0.0.1:1", // unused: no peer dials this transport
-		Verify: func(chain []*identity.Certificate) (identity.Peer, error) { return c.Trust.Verify(chain, cfg.Now()) },
+		// unused: no peer dials this transport
+		Listen:     ":0",
+		PacketConn: cfg.Socket,
+		Key:        c.NodeKey,
+		Chain:      c.Chain,
+		Logger:     cfg.Logger,
+		Advertise:  "127.0.0.1:1",
+		Verify: func(chain []*identity.Certificate) (identity.Peer, error) {
+			return c.Trust.Verify(chain, cfg.Now())
+		},
 	})
 	if err != nil {
 		return err
@@ -153,13 +163,16 @@ func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, par
 
 // certifyLate requests a certificate for the site's key. It requests one for a new key instead if a removed node knows
 // the current key or the parent has revoked it.
-func (c *Credentials) certifyLate(ctx context.Context, cfg *Config, t *wire.Token, site *Existing) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
+func (c *Credentials) certifyLate(
+	ctx context.Context, cfg *Config, t *wire.Token, site *Existing,
+) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
 	try := func(key *gmcrypto.PrivateKey) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
 		request, err := identity.NewRequest(key, cfg.Site, "")
 		if err != nil {
 			return nil, nil, fmt.Errorf("ask for a site certificate: %w", err)
 		}
-		enrolled, err := requestEnrolment(ctx, cfg, t, c.NodeKey, request, cmp.Or(c.Member.Name, cfg.Name, cfg.Site.String()))
+		enrolled, err := requestEnrolment(ctx, cfg, t, c.NodeKey, request,
+			cmp.Or(c.Member.Name, cfg.Name, cfg.Site.String()))
 		return key, enrolled, err
 	}
 	alone := len(site.Nodes) == 0

@@ -24,7 +24,8 @@ const (
 
 func formatRecoveryKey(scalar []byte) string {
 	sum := gmcrypto.SM3([]byte(recoveryLabel), scalar)
-	s := base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(append(append([]byte(nil), scalar...), sum[:recoveryCheckBytes]...))
+	s := base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(append(append([]byte(nil), scalar...),
+		sum[:recoveryCheckBytes]...))
 	var groups []string
 	for ; len(s) > recoveryGroupChars; s = s[recoveryGroupChars:] {
 		groups = append(groups, s[:recoveryGroupChars])
@@ -48,7 +49,8 @@ func newRecoveryKey() (string, *gmcrypto.PublicKey, error) {
 // ParseRecovery parses a recovery key that a person has copied. Spaces, hyphens and case are ignored, and 0, 1 and 8
 // are read as the letters that they resemble.
 func ParseRecovery(text string) (*gmcrypto.PrivateKey, error) {
-	clean := strings.NewReplacer("-", "", " ", "", "\n", "", "\r", "", "\t", "", "0", "O", "1", "I", "8", "B").Replace(strings.ToUpper(text))
+	clean := strings.NewReplacer("-", "", " ", "", "\n", "", "\r", "", "\t", "", "0", "O", "1", "I", "8",
+		"B").Replace(strings.ToUpper(text))
 	b, err := base32.StdEncoding.WithPadding(base32.NoPadding).DecodeString(clean)
 	if err != nil || len(b) != recoveryKeyBytes+recoveryCheckBytes {
 		return nil, errors.New("this is no recovery key: it has 11 groups of 5 letters and digits")
@@ -115,7 +117,12 @@ func (c *Credentials) Recoverable() (*Recoverable, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	chain := append(slices.Clone(c.chain[1:]), c.root)
-	return &Recoverable{Site: c.Member.Site, Name: c.Member.Name, Chain: identity.MarshalPEM(chain), Secrets: sealed}, nil
+	return &Recoverable{
+		Site:    c.Member.Site,
+		Name:    c.Member.Name,
+		Chain:   identity.MarshalPEM(chain),
+		Secrets: sealed,
+	}, nil
 }
 
 // Open decrypts the secrets with the recovery key. It returns the site's public key, which verifies its records, and
@@ -123,7 +130,9 @@ func (c *Credentials) Recoverable() (*Recoverable, error) {
 func (r *Recoverable) Open(key *gmcrypto.PrivateKey) (*gmcrypto.PublicKey, *gmcrypto.Sealer, error) {
 	sec, err := openSecrets(key, r.Secrets, r.Site)
 	if errors.Is(err, gmcrypto.ErrDecrypt) {
-		return nil, nil, fmt.Errorf("this recovery key does not open the backup of %s: it belongs to another site, or was replaced since", r.Site)
+		return nil, nil, fmt.Errorf(
+			"this recovery key does not open the backup of %s: it belongs to another site, or was replaced since",
+			r.Site)
 	}
 	if err != nil {
 		return nil, nil, err

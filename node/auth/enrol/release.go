@@ -34,6 +34,7 @@ func checkRelease(ctx context.Context, cfg *Config, transport *link.Transport, a
 	if !errors.Is(err, link.ErrKindUnknown) {
 		return nil
 	}
-	return wire.Refuse(wire.CodeVersion, "%s runs release %s (format 1), which is too old to work with this one, %s (format 2): upgrade %s first, then run the same command again",
+	return wire.Refuse(wire.CodeVersion,
+		"%s runs release %s (format 1), which is too old to work with this one, %s (format 2): upgrade %s first, then run the same command again",
 		at.Site, register.FirstRelease, cmp.Or(cfg.Release, "a later release"), at.Site)
 }

@@ -25,7 +25,8 @@ func (s Signatures) Verify(chain []*identity.Certificate, now time.Time) (identi
 			break // an earlier root, which only certifies its successor
 		}
 		for _, own := range append(s.chain[1:len(s.chain):len(s.chain)], s.root) {
-			if c.Site() == own.Site() && c.Role() == identity.RoleSite && !c.PublicKey().Equal(own.PublicKey()) && !c.NotBefore().After(own.NotBefore()) {
+			if c.Site() == own.Site() && c.Role() == identity.RoleSite && !c.PublicKey().Equal(own.PublicKey()) &&
+				!c.NotBefore().After(own.NotBefore()) {
 				return peer, fmt.Errorf("%s of %s: %w", c, beijing.Stamp(c.NotBefore()), ErrReplaced)
 			}
 		}

@@ -40,11 +40,13 @@ func (c *Credentials) Roots() []*identity.Certificate {
 // succession.
 func (c *Credentials) UpdateRoots(roots []*identity.Certificate, now time.Time) (changed bool, err error) {
 	known := c.Roots()
-	if slices.EqualFunc(roots, known, (*identity.Certificate).Equal) || len(roots) > 0 && slices.ContainsFunc(known[1:], roots[0].Equal) {
+	if slices.EqualFunc(roots, known, (*identity.Certificate).Equal) ||
+		len(roots) > 0 && slices.ContainsFunc(known[1:], roots[0].Equal) {
 		return false, nil
 	}
 	if !slices.ContainsFunc(roots, known[0].Equal) {
-		return false, fmt.Errorf("the roots told do not follow %s, the newest known here: %w", known[0].Fingerprint(), identity.ErrUntrusted)
+		return false, fmt.Errorf("the roots told do not follow %s, the newest known here: %w", known[0].Fingerprint(),
+			identity.ErrUntrusted)
 	}
 	if err := identity.CheckLine(roots); err != nil {
 		return false, fmt.Errorf("the roots told are no line: %w", err)

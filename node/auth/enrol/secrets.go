@@ -37,7 +37,14 @@ type wireSecrets struct {
 func (c *Credentials) Secrets(nodeKeys NodeKeys) Secrets {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return Secrets{Site: c.Member.Site, Name: c.Member.Name, DataKeys: slices.Clone(c.dataKeys), SiteKey: c.siteKey, NodeKeys: nodeKeys, Recovery: c.Recovery}
+	return Secrets{
+		Site:     c.Member.Site,
+		Name:     c.Member.Name,
+		DataKeys: slices.Clone(c.dataKeys),
+		SiteKey:  c.siteKey,
+		NodeKeys: nodeKeys,
+		Recovery: c.Recovery,
+	}
 }
 
 // RotatedSecrets returns the secrets to use after a node has left, with an additional data key and a new site key.
@@ -58,7 +65,14 @@ func (s Secrets) Seal(node *gmcrypto.PublicKey) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode the site's key: %w", err)
 	}
-	f := wireSecrets{Format: memberFormat, Site: s.Site, Name: s.Name, DataKeys: s.DataKeys, SiteKey: pem, NodeKeys: s.NodeKeys}
+	f := wireSecrets{
+		Format:   memberFormat,
+		Site:     s.Site,
+		Name:     s.Name,
+		DataKeys: s.DataKeys,
+		SiteKey:  pem,
+		NodeKeys: s.NodeKeys,
+	}
 	if s.Recovery != nil {
 		f.Recovery = s.Recovery.Bytes()
 	}
@@ -77,7 +91,8 @@ func openSecrets(node *gmcrypto.PrivateKey, sealed []byte, site identity.Site) (
 	}
 	var f wireSecrets
 	if err := json.Unmarshal(b, &f); err != nil {
-		return Secrets{}, errors.New("the site's secrets have an unknown form") // the JSON error could quote the secrets
+		// the JSON error could quote the secrets
+		return Secrets{}, errors.New("the site's secrets have an unknown form")
 	}
 	if f.Format != memberFormat || f.Site != site || len(f.DataKeys) == 0 || len(f.DataKeys) > gmcrypto.SealKeysMax {
 		return Secrets{}, fmt.Errorf("the secrets received are not those of site %s", site)
@@ -110,7 +125,9 @@ func (s store) writeSecrets(node *gmcrypto.PrivateKey, sec *Secrets) error {
 // Adopt takes over the site's rotated secrets: new data keys at once, and the site key once chain certifies it. It
 // returns the site key from the secrets, and whether this node has a new certificate under that key. If it is
 // interrupted at any point, it can be run again.
-func (c *Credentials) Adopt(sealed []byte, chain []*identity.Certificate, now time.Time) (site *gmcrypto.PrivateKey, renewed bool, err error) {
+func (c *Credentials) Adopt(
+	sealed []byte, chain []*identity.Certificate, now time.Time,
+) (site *gmcrypto.PrivateKey, renewed bool, err error) {
 	s, err := openSecrets(c.NodeKey, sealed, c.Member.Site)
 	if err != nil {
 		return nil, false, err
@@ -139,10 +156,13 @@ func (c *Credentials) Adopt(sealed []byte, chain []*identity.Certificate, now ti
 	if len(chain) == 0 || chain[0].Equal(c.SiteCertificate()) {
 		return s.SiteKey, false, nil
 	}
-	if peer, err := c.Trust.Verify(chain, now); err != nil || peer.Site != c.Member.Site || !peer.Key.Equal(s.SiteKey.Public()) {
-		return s.SiteKey, false, fmt.Errorf("the new certificate of %s is not one: %w", c.Member.Site, errors.Join(err, identity.ErrUntrusted))
+	if peer, err := c.Trust.Verify(chain,
+		now); err != nil || peer.Site != c.Member.Site || !peer.Key.Equal(s.SiteKey.Public()) {
+		return s.SiteKey, false, fmt.Errorf("the new certificate of %s is not one: %w", c.Member.Site,
+			errors.Join(err, identity.ErrUntrusted))
 	}
-	if err := c.store.writeSiteKeys(c.Member.Site, c.Sealer, s.SiteKey, c.SiteKey()); err != nil { // keep the old key too: the certificate is written afterwards
+	// keep the old key too: the certificate is written afterwards
+	if err := c.store.writeSiteKeys(c.Member.Site, c.Sealer, s.SiteKey, c.SiteKey()); err != nil {
 		return s.SiteKey, false, err
 	}
 	return s.SiteKey, true, c.certify(s.SiteKey, chain, now)

@@ -68,7 +68,8 @@ func DescribeCommand(kind uint16, body, value []byte) (about, text string) {
 		case c.Until == 0:
 			text = "unlocked"
 		default:
-			text = fmt.Sprintf("locked until %s after %d failures", time.Unix(0, c.Until).UTC().Format(time.RFC3339), c.Failures)
+			text = fmt.Sprintf("locked until %s after %d failures", time.Unix(0, c.Until).UTC().Format(time.RFC3339),
+				c.Failures)
 		}
 	case KindToken:
 		var c tokenCommand
@@ -128,7 +129,8 @@ func (c *admissionCommand) auditText() string {
 	if a.Name == nil {
 		who = "delegated to"
 	}
-	return fmt.Sprintf("%s %s until %s, roles %s", who, a.Site, timeFromNanos(a.Until).Format(time.RFC3339), joinWithCommas(a.Roles))
+	return fmt.Sprintf("%s %s until %s, roles %s", who, a.Site, timeFromNanos(a.Until).Format(time.RFC3339),
+		joinWithCommas(a.Roles))
 }
 
 func (c *accountCommand) auditText() string {

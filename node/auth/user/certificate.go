@@ -21,20 +21,26 @@ import (
 const FactorCertificate = "certificate"
 
 // BindCertificate adds the client certificate of a user's connection as one of the user's second factors.
-func (svc *Service) BindCertificate(ctx context.Context, s *Session, name string, cert *tlcp.Certificate) (recovery []string, err error) {
+func (svc *Service) BindCertificate(
+	ctx context.Context, s *Session, name string, cert *tlcp.Certificate,
+) (recovery []string, err error) {
 	if !cert.ValidAt(time.Now()) {
-		return nil, invalidf("the certificate is not valid now: its end is %s", beijing.Format(cert.NotAfter(), time.DateOnly))
+		return nil, invalidf("the certificate is not valid now: its end is %s",
+			beijing.Format(cert.NotAfter(), time.DateOnly))
 	}
 	digest := certificateDigest(cert)
 	return svc.bindFactor(ctx, s, FactorCertificate, name, digest[:], 0)
 }
 
 // AnswerCertificate performs the second step of a login with the connection's client certificate.
-func (svc *Service) AnswerCertificate(ctx context.Context, ticket string, cert *tlcp.Certificate, from netip.Addr) (LoginResult, error) {
+func (svc *Service) AnswerCertificate(
+	ctx context.Context, ticket string, cert *tlcp.Certificate, from netip.Addr,
+) (LoginResult, error) {
 	digest := certificateDigest(cert)
 	return svc.finishLogin(ctx, ticket, from, func(_ context.Context, a *storedAccount, now time.Time) (string, error) {
 		bound, err := svc.factors(a, FactorCertificate)
-		if !cert.ValidAt(now) || !slices.ContainsFunc(bound, func(f storedFactor) bool { return bytes.Equal(f.Secret, digest[:]) }) {
+		if !cert.ValidAt(now) ||
+			!slices.ContainsFunc(bound, func(f storedFactor) bool { return bytes.Equal(f.Secret, digest[:]) }) {
 			return "", err
 		}
 		return FactorCertificate, nil
@@ -43,8 +49,16 @@ func (svc *Service) AnswerCertificate(ctx context.Context, ticket string, cert *
 
 // GrantCertificate is like MakeToken, for a program that authenticates with a certificate that the site has just issued
 // instead of a secret. The grant is listed and revoked like a token.
-func (svc *Service) GrantCertificate(ctx context.Context, user uint32, name string, rights []Right, c *tlcp.Certificate) error {
-	return svc.createToken(ctx, certificateDigest(c), tokenRecord{User: user, Name: name, Rights: rights, Until: c.NotAfter().UnixNano(), Certificate: true})
+func (svc *Service) GrantCertificate(
+	ctx context.Context, user uint32, name string, rights []Right, c *tlcp.Certificate,
+) error {
+	return svc.createToken(ctx, certificateDigest(c), tokenRecord{
+		User:        user,
+		Name:        name,
+		Rights:      rights,
+		Until:       c.NotAfter().UnixNano(),
+		Certificate: true,
+	})
 }
 
 // CertificateSession returns the session of a program that was granted a certificate. A certificate that is only a

@@ -116,7 +116,8 @@ func (s *challengeStore) redeem(id string, now time.Time, keep bool) (pendingCha
 // NewCaptcha creates a CAPTCHA image, and stores its answer under the returned ID.
 func (svc *Service) NewCaptcha(from netip.Addr) (id string, png []byte, err error) {
 	text, png := drawCaptcha()
-	id, err = svc.challenges.add(pendingChallenge{purpose: forCaptcha, answer: text, from: sourcePrefix(from)}, time.Now())
+	id, err = svc.challenges.add(pendingChallenge{purpose: forCaptcha, answer: text, from: sourcePrefix(from)},
+		time.Now())
 	return id, png, err
 }
 

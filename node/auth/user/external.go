@@ -67,7 +67,8 @@ func (svc *Service) SetDirectories(ctx context.Context, d idp.Directories) error
 	if d.OIDC != nil {
 		servers = append(servers, d.OIDC.Issuer)
 	}
-	return svc.setSetting(ctx, KindDirectories, svc.cfg.Sealer.Seal(nil, plain, []byte(directoriesContext)), "directories: "+cmp.Or(joinWithCommas(servers), "none"))
+	return svc.setSetting(ctx, KindDirectories, svc.cfg.Sealer.Seal(nil, plain, []byte(directoriesContext)),
+		"directories: "+cmp.Or(joinWithCommas(servers), "none"))
 }
 
 // loginLDAP checks a name and password with the LDAP directory, and returns the user's account.
@@ -101,7 +102,8 @@ func (svc *Service) BeginOIDC(ctx context.Context, from netip.Addr) (url, ticket
 		svc.log.Warn("the identity provider could not be asked", "error", err)
 		return "", "", ErrNoProvider
 	}
-	ticket, err = svc.challenges.add(pendingChallenge{purpose: forProvider, from: sourcePrefix(from), flow: flow}, time.Now())
+	ticket, err = svc.challenges.add(pendingChallenge{purpose: forProvider, from: sourcePrefix(from), flow: flow},
+		time.Now())
 	return flow.URL, ticket, err
 }
 
@@ -135,20 +137,25 @@ func (svc *Service) syncDirectoryUser(ctx context.Context, source string, p idp.
 	}
 	var groupNames []string
 	for _, g := range all {
-		if g.External != "" && slices.ContainsFunc(p.Groups, func(name string) bool { return idp.SameGroup(name, g.External) }) {
+		if g.External != "" &&
+			slices.ContainsFunc(p.Groups, func(name string) bool { return idp.SameGroup(name, g.External) }) {
 			groupNames = append(groupNames, g.Name)
 		}
 	}
 	if len(groupNames) == 0 {
-		svc.log.Warn("a login was refused: no group of this site has one of the person's groups as its external name", "source", source, "name", p.Name, "groups", p.Groups)
+		svc.log.Warn("a login was refused: no group of this site has one of the person's groups as its external name",
+			"source", source, "name", p.Name, "groups", p.Groups)
 		return nil, failGroup
 	}
-	return svc.syncExternalAccount(ctx, Profile{Name: p.Name, Full: p.Full, Unit: p.Unit}, p.Subject, accountCommand{Source: source, Groups: groupNames})
+	return svc.syncExternalAccount(ctx, Profile{Name: p.Name, Full: p.Full, Unit: p.Unit}, p.Subject,
+		accountCommand{Source: source, Groups: groupNames})
 }
 
 // syncExternalAccount creates or updates the account of an externally authenticated user. It never returns an account
 // that was created for a different subject.
-func (svc *Service) syncExternalAccount(ctx context.Context, p Profile, subject string, c accountCommand) (*storedAccount, failure) {
+func (svc *Service) syncExternalAccount(
+	ctx context.Context, p Profile, subject string, c accountCommand,
+) (*storedAccount, failure) {
 	c.Subject = svc.cfg.Sealer.BlindIndex("user subject", []byte(c.Source+" "+subject))
 	c.Charter = defaultConstraints()
 	a, err := svc.loadAccountByName(p.Name)
@@ -158,7 +165,8 @@ func (svc *Service) syncExternalAccount(ctx context.Context, p Profile, subject 
 	case err != nil:
 	case !bytes.Equal(a.Subject, c.Subject):
 		return nil, failName
-	case a.Admission == c.Admission && (c.Roles == nil || slices.Equal(a.Roles, c.Roles)) && (c.Groups == nil || slices.Equal(a.Groups, c.Groups)):
+	case a.Admission == c.Admission && (c.Roles == nil || slices.Equal(a.Roles, c.Roles)) &&
+		(c.Groups == nil || slices.Equal(a.Groups, c.Groups)):
 		return a, ""
 	default:
 		c.Number = a.Number

@@ -181,7 +181,15 @@ func TestPeopleComeFromAnOpenIDProvider(t *testing.T) {
 		u, err := url.Parse(to)
 		s.must(err)
 		q := u.Query()
-		said := claims{"iss": server.URL, "aud": "fengsui", "sub": "7", "exp": time.Now().Unix() + 3600, "nonce": q.Get("nonce"), "preferred_username": "wu", "groups": []string{"soc"}}
+		said := claims{
+			"iss":                server.URL,
+			"aud":                "fengsui",
+			"sub":                "7",
+			"exp":                time.Now().Unix() + 3600,
+			"nonce":              q.Get("nonce"),
+			"preferred_username": "wu",
+			"groups":             []string{"soc"},
+		}
 		maps.Copy(said, other)
 		body, err := json.Marshal(said)
 		s.must(err)

@@ -25,7 +25,11 @@ func (svc *Service) OfferFactor(s *Session, kind string) (Offer, error) {
 		return Offer{}, invalidf("there is no factor %q: want %s or %s", kind, FactorTOTP, FactorSM3)
 	}
 	secret := newSecret()
-	return Offer{Kind: kind, URL: otpURL(kind, svc.cfg.Issuer, s.Account.Name, secret), Secret: base32.StdEncoding.EncodeToString(secret)}, nil
+	return Offer{
+		Kind:   kind,
+		URL:    otpURL(kind, svc.cfg.Issuer, s.Account.Name, secret),
+		Secret: base32.StdEncoding.EncodeToString(secret),
+	}, nil
 }
 
 // Bind stores an offered factor if firstCode is valid. It returns new recovery codes if the account has none.

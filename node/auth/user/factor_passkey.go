@@ -38,7 +38,9 @@ func (svc *Service) ChallengeSession(s *Session, origin string) (Challenge, erro
 	return svc.challenge(s.Account.Number, origin, passkey.BeginLogin)
 }
 
-func (svc *Service) challenge(number uint32, origin string, begin func(passkey.Owner) (*passkey.Ceremony, error)) (Challenge, error) {
+func (svc *Service) challenge(
+	number uint32, origin string, begin func(passkey.Owner) (*passkey.Ceremony, error),
+) (Challenge, error) {
 	a, err := svc.loadAccount(number)
 	if err != nil {
 		return Challenge{}, err
@@ -51,7 +53,13 @@ func (svc *Service) challenge(number uint32, origin string, begin func(passkey.O
 	if err != nil {
 		return Challenge{}, err
 	}
-	owner := passkey.Owner{Site: svc.cfg.Issuer, Origin: origin, Handle: a.Index, Name: account.Name, Keys: map[string][]byte{}}
+	owner := passkey.Owner{
+		Site:   svc.cfg.Issuer,
+		Origin: origin,
+		Handle: a.Index,
+		Name:   account.Name,
+		Keys:   map[string][]byte{},
+	}
 	for _, f := range keys {
 		owner.Keys[f.ID] = f.Secret
 	}
@@ -64,7 +72,9 @@ func (svc *Service) challenge(number uint32, origin string, begin func(passkey.O
 }
 
 // BindPasskey stores the key that a device has created in response to OfferPasskey.
-func (svc *Service) BindPasskey(ctx context.Context, s *Session, challenge, name string, answer []byte) ([]string, error) {
+func (svc *Service) BindPasskey(
+	ctx context.Context, s *Session, challenge, name string, answer []byte,
+) ([]string, error) {
 	w, ok := svc.challenges.redeem(challenge, time.Now(), false)
 	if !ok || w.purpose != forPasskey || w.user != s.Account.Number {
 		return nil, invalidf("the challenge is over: begin again")
@@ -77,12 +87,16 @@ func (svc *Service) BindPasskey(ctx context.Context, s *Session, challenge, name
 }
 
 // AnswerPasskey performs the second step of a login with a device's response to ChallengeTicket.
-func (svc *Service) AnswerPasskey(ctx context.Context, ticket, challenge string, answer []byte, from netip.Addr) (LoginResult, error) {
+func (svc *Service) AnswerPasskey(
+	ctx context.Context, ticket, challenge string, answer []byte, from netip.Addr,
+) (LoginResult, error) {
 	return svc.finishLogin(ctx, ticket, from, svc.passkeyCheck(challenge, answer))
 }
 
 // UnlockWithPasskey unlocks a locked session with a device's response to ChallengeSession.
-func (svc *Service) UnlockWithPasskey(ctx context.Context, token, challenge string, answer []byte, from netip.Addr) error {
+func (svc *Service) UnlockWithPasskey(
+	ctx context.Context, token, challenge string, answer []byte, from netip.Addr,
+) error {
 	return svc.unlockSession(ctx, token, from, svc.passkeyCheck(challenge, answer))
 }
 
@@ -102,7 +116,11 @@ func (svc *Service) passkeyCheck(challenge string, answer []byte) factorCheck {
 			case count == 0 && f.Used == 0: // the device has no signature counter
 				return FactorPasskey, nil
 			case int64(count) > f.Used: // a counter that does not increase indicates a cloned device
-				return svc.consumeProof(ctx, FactorPasskey, proofCommand{Number: a.Number, Used: id, Step: int64(count)})
+				return svc.consumeProof(ctx, FactorPasskey, proofCommand{
+					Number: a.Number,
+					Used:   id,
+					Step:   int64(count),
+				})
 			}
 		}
 		return "", nil

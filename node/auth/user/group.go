@@ -33,7 +33,8 @@ func (svc *Service) SetGroup(ctx context.Context, g Group) error {
 		return invalidf("the role %s is held in person, not by a group", g.Roles[i])
 	}
 	if len(g.Networks) > networksMax || len(g.External) > externalBytesMax {
-		return invalidf("a group has at most %d networks, and a name of %d bytes in the directory", networksMax, externalBytesMax)
+		return invalidf("a group has at most %d networks, and a name of %d bytes in the directory", networksMax,
+			externalBytesMax)
 	}
 	for _, text := range g.Networks {
 		if _, err := netip.ParsePrefix(text); err != nil {
@@ -50,7 +51,12 @@ func (svc *Service) RemoveGroup(ctx context.Context, name string) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
-	_, err := svc.propose(ctx, KindGroup, groupCommand{Group: Group{Name: name}, Remove: true, Charter: soleOfficerConstraints()}) // a group grants no administrative role
+	// a group grants no administrative role
+	_, err := svc.propose(ctx, KindGroup, groupCommand{
+		Group:   Group{Name: name},
+		Remove:  true,
+		Charter: soleOfficerConstraints(),
+	})
 	return err
 }
 

@@ -78,18 +78,25 @@ type LoginResult struct {
 
 // Login performs the first step of a login: it checks the CAPTCHA, the name and the password. If the account has a
 // second factor, that is required next.
-func (svc *Service) Login(ctx context.Context, name, password, captchaID, captchaAnswer string, from netip.Addr) (LoginResult, error) {
-	if w, ok := svc.challenges.redeem(captchaID, time.Now(), false); !ok || w.purpose != forCaptcha || !strings.EqualFold(w.answer, strings.TrimSpace(captchaAnswer)) {
+func (svc *Service) Login(
+	ctx context.Context, name, password, captchaID, captchaAnswer string, from netip.Addr,
+) (LoginResult, error) {
+	if w, ok := svc.challenges.redeem(captchaID, time.Now(), false); !ok || w.purpose != forCaptcha ||
+		!strings.EqualFold(w.answer, strings.TrimSpace(captchaAnswer)) {
 		return LoginResult{}, &DeniedError{What: StepCaptcha}
 	}
 	return svc.LoginWithoutCaptcha(ctx, name, password, from)
 }
 
 // LoginWithoutCaptcha is like Login, for a caller that has verified by other means that the client is human.
-func (svc *Service) LoginWithoutCaptcha(ctx context.Context, name, password string, from netip.Addr) (LoginResult, error) {
+func (svc *Service) LoginWithoutCaptcha(
+	ctx context.Context, name, password string, from netip.Addr,
+) (LoginResult, error) {
 	a, err := svc.loadAccountByName(name)
-	placeholder := &storedAccount{Number: binary.BigEndian.Uint32(svc.nameIndex(name)) | unknownAccountBit} // unknown names are throttled like real accounts
-	if errors.Is(err, ErrUnknown) || err == nil && (a.Source == SourceAbove || a.Source == SourceOIDC) {    // these have no password, so wrong passwords must not lock them
+	// unknown names are throttled like real accounts
+	placeholder := &storedAccount{Number: binary.BigEndian.Uint32(svc.nameIndex(name)) | unknownAccountBit}
+	// these have no password, so wrong passwords must not lock them
+	if errors.Is(err, ErrUnknown) || err == nil && (a.Source == SourceAbove || a.Source == SourceOIDC) {
 		a = placeholder
 	} else if err != nil {
 		return LoginResult{}, err
@@ -108,7 +115,8 @@ func (svc *Service) LoginWithoutCaptcha(ctx context.Context, name, password stri
 		return svc.continueLogin(ctx, proven, from, StepPassword)
 	case failPassword:
 		return LoginResult{}, svc.denyAndCount(ctx, a, from, StepPassword, reason)
-	case failDirectory: // looks like a wrong password, to hide which accounts are local; locks neither account nor source
+	case failDirectory:
+		// looks like a wrong password, to hide which accounts are local; locks neither account nor source
 		svc.auditFailure(ctx, a, from, reason)
 		left, until := svc.throttle.recordFailure(svc.Rules(), placeholder.Number, netip.Addr{}, time.Now())
 		return LoginResult{}, &DeniedError{Left: left, Until: until, What: StepPassword}
@@ -123,7 +131,9 @@ func (a *storedAccount) exists() bool { return a != nil && a.Number&unknownAccou
 
 // checkPassword returns the account if the password is correct. It computes the hash even if there is no verifier to
 // compare it with.
-func (svc *Service) checkPassword(ctx context.Context, a *storedAccount, name, password string) (*storedAccount, failure) {
+func (svc *Service) checkPassword(
+	ctx context.Context, a *storedAccount, name, password string,
+) (*storedAccount, failure) {
 	verifier := a.Password
 	if verifier == nil {
 		verifier = svc.dummyVerifier()
@@ -142,7 +152,8 @@ func (svc *Service) passwordCheck(name, password string) factorCheck {
 		switch _, reason := svc.checkPassword(ctx, a, name, password); {
 		case reason == "":
 			return StepPassword, nil
-		case reason == failPassword || len(normalizeCode(password)) <= recoveryCodeLength: // short enough to be a code, so it counts as a guess even if the directory failed
+		case reason == failPassword || len(normalizeCode(password)) <= recoveryCodeLength:
+			// short enough to be a code, so it counts as a guess even if the directory failed
 			return "", nil
 		default:
 			return "", &DeniedError{What: StepExternal, Why: string(reason)}
@@ -174,12 +185,15 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 // isDormant reports whether the account has been unused for so long that an administrator must unlock it. Visitors are
 // exempt, because their home site checks this.
 func isDormant(a *storedAccount, r Rules, now time.Time) bool {
-	return a.Source != SourceAbove && now.Sub(timeFromNanos(max(a.Made, a.Seen, a.Set, a.Opened))) > time.Duration(r.DormantDays)*day
+	return a.Source != SourceAbove &&
+		now.Sub(timeFromNanos(max(a.Made, a.Seen, a.Set, a.Opened))) > time.Duration(r.DormantDays)*day
 }
 
 // continueLogin continues after the first step. It issues a ticket for the second factor or, if the account has none,
 // starts a session that can only bind one.
-func (svc *Service) continueLogin(ctx context.Context, a *storedAccount, from netip.Addr, first string) (LoginResult, error) {
+func (svc *Service) continueLogin(
+	ctx context.Context, a *storedAccount, from netip.Addr, first string,
+) (LoginResult, error) {
 	account, err := svc.decryptAccount(a)
 	if err != nil {
 		return LoginResult{}, err
@@ -195,12 +209,19 @@ func (svc *Service) continueLogin(ctx context.Context, a *storedAccount, from ne
 			out.Kinds = append(out.Kinds, f.Kind)
 		}
 	}
-	out.Ticket, err = svc.challenges.add(pendingChallenge{purpose: forFactor, user: a.Number, epoch: a.Epoch, firstFactor: first}, time.Now())
+	out.Ticket, err = svc.challenges.add(pendingChallenge{
+		purpose:     forFactor,
+		user:        a.Number,
+		epoch:       a.Epoch,
+		firstFactor: first,
+	}, time.Now())
 	return out, err
 }
 
 // finishLogin performs the second step of a login, for any kind of factor.
-func (svc *Service) finishLogin(ctx context.Context, ticket string, from netip.Addr, prove factorCheck) (LoginResult, error) {
+func (svc *Service) finishLogin(
+	ctx context.Context, ticket string, from netip.Addr, prove factorCheck,
+) (LoginResult, error) {
 	a, w, err := svc.accountForTicket(ticket, forFactor, true)
 	if err != nil {
 		return LoginResult{}, err
@@ -246,19 +267,20 @@ func (svc *Service) LoginWithLink(ctx context.Context, link string, from netip.A
 
 // UnlockSession unlocks a locked session with the password, a code, or a visitor's new pass.
 func (svc *Service) UnlockSession(ctx context.Context, token, proof string, from netip.Addr) error {
-	return svc.unlockSession(ctx, token, from, func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
-		if a.Source == SourceAbove && strings.HasPrefix(proof, assertion.Prefix) {
-			return svc.passCheck(proof)(ctx, a, now)
-		}
-		if kind, err := svc.codeCheck(proof)(ctx, a, now); kind != "" || err != nil {
-			return kind, err
-		}
-		account, err := svc.decryptAccount(a)
-		if err != nil {
-			return "", err
-		}
-		return svc.passwordCheck(account.Name, proof)(ctx, a, now)
-	})
+	return svc.unlockSession(ctx, token, from,
+		func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
+			if a.Source == SourceAbove && strings.HasPrefix(proof, assertion.Prefix) {
+				return svc.passCheck(proof)(ctx, a, now)
+			}
+			if kind, err := svc.codeCheck(proof)(ctx, a, now); kind != "" || err != nil {
+				return kind, err
+			}
+			account, err := svc.decryptAccount(a)
+			if err != nil {
+				return "", err
+			}
+			return svc.passwordCheck(account.Name, proof)(ctx, a, now)
+		})
 }
 
 func (svc *Service) unlockSession(ctx context.Context, token string, from netip.Addr, prove factorCheck) error {
@@ -281,7 +303,9 @@ func (svc *Service) unlockSession(ctx context.Context, token string, from netip.
 }
 
 // attemptProof runs one throttled authentication attempt, and returns the kind of factor that was verified.
-func (svc *Service) attemptProof(ctx context.Context, a *storedAccount, from netip.Addr, step string, prove factorCheck) (string, error) {
+func (svc *Service) attemptProof(
+	ctx context.Context, a *storedAccount, from netip.Addr, step string, prove factorCheck,
+) (string, error) {
 	release, err := svc.beginAttempt(ctx, a, from, step)
 	if err != nil {
 		return "", err
@@ -300,7 +324,9 @@ func (svc *Service) attemptProof(ctx context.Context, a *storedAccount, from net
 
 // beginAttempt waits until no other attempt on the account is in progress. It fails if the account or the source
 // address is locked.
-func (svc *Service) beginAttempt(ctx context.Context, a *storedAccount, from netip.Addr, step string) (release func(), err error) {
+func (svc *Service) beginAttempt(
+	ctx context.Context, a *storedAccount, from netip.Addr, step string,
+) (release func(), err error) {
 	release, err = svc.throttle.acquire(ctx, a.Number)
 	if err != nil {
 		return nil, err
@@ -320,13 +346,17 @@ func (svc *Service) beginAttempt(ctx context.Context, a *storedAccount, from net
 
 // denyAndCount counts a failure and returns the error for it. The last allowed failure locks the account on every node
 // of the site.
-func (svc *Service) denyAndCount(ctx context.Context, a *storedAccount, from netip.Addr, step string, reason failure) error {
+func (svc *Service) denyAndCount(
+	ctx context.Context, a *storedAccount, from netip.Addr, step string, reason failure,
+) error {
 	rules := svc.Rules()
 	left, until := svc.throttle.recordFailure(rules, a.Number, from, time.Now())
 	svc.auditFailure(ctx, a, from, reason)
 	if !until.IsZero() && a.exists() {
 		lock := lockCommand{Number: a.Number, Until: until.UnixNano(), Failures: uint32(rules.Failures)}
-		if _, err := svc.proposeOrQueue(svc.cfg.Audit.WithAnonymousActor(ctx, from), pendingCommand{fmt.Sprint("lock ", lock), KindLock, lock}); err != nil {
+		if _, err := svc.proposeOrQueue(svc.cfg.Audit.WithAnonymousActor(ctx, from), pendingCommand{
+			fmt.Sprint("lock ", lock), KindLock, lock,
+		}); err != nil {
 			svc.log.Warn("an account could not be locked at the site's other nodes", "account", a.Number, "error", err)
 		}
 	}

@@ -69,7 +69,12 @@ func matchingStep(kind string, secret []byte, given string, now time.Time) int64
 
 // otpURL returns the otpauth URL that an authenticator reads from a QR code.
 func otpURL(kind, issuer, name string, secret []byte) string {
-	v := url.Values{"secret": {base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)}, "issuer": {issuer}, "digits": {"6"}, "period": {"30"}}
+	v := url.Values{
+		"secret": {base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)},
+		"issuer": {issuer},
+		"digits": {"6"},
+		"period": {"30"},
+	}
 	if kind == FactorSM3 {
 		v.Set("algorithm", "SM3")
 	}

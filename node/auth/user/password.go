@@ -46,7 +46,10 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 			return "", &WeakPasswordError{fmt.Sprintf("it is one of the last %d", rules.PasswordHistory+1)}
 		}
 	}
-	if _, err := svc.propose(ctx, KindProof, proofCommand{Number: a.Number, Password: svc.newVerifier(newPassword)}); err != nil {
+	if _, err := svc.propose(ctx, KindProof, proofCommand{
+		Number:   a.Number,
+		Password: svc.newVerifier(newPassword),
+	}); err != nil {
 		return "", err
 	}
 	a, err = svc.loadAccount(a.Number)
@@ -99,7 +102,10 @@ func (r Rules) PasswordProblem(password, name string) string {
 
 // commonPasswordParts are substrings of the most common leaked passwords, in the normalized form that PasswordProblem
 // compares. The slice is read-only.
-var commonPasswordParts = []string{"password", "qwerty", "asdfgh", "zxcvbn", "admin", "root", "letmein", "welcome", "iloveyou", "monkey", "dragon", "huawei", "fengsui", "changeme", "iqaz", "woaini", "guanli"}
+var commonPasswordParts = []string{
+	"password", "qwerty", "asdfgh", "zxcvbn", "admin", "root", "letmein", "welcome",
+	"iloveyou", "monkey", "dragon", "huawei", "fengsui", "changeme", "iqaz", "woaini", "guanli",
+}
 
 // countCharClasses counts the character classes in s: lower case, upper case, digits and others.
 func countCharClasses(s string) int {
@@ -169,7 +175,8 @@ func (svc *Service) verifyPassword(password string, v []byte) bool {
 	if passes == 0 || kib > 1<<20 {
 		return false
 	}
-	return subtle.ConstantTimeCompare(v[head+saltBytes:], svc.hashPassword(password, v[head:][:saltBytes], passes, kib)) == 1
+	return subtle.ConstantTimeCompare(v[head+saltBytes:],
+		svc.hashPassword(password, v[head:][:saltBytes], passes, kib)) == 1
 }
 
 func (svc *Service) hashPassword(password string, salt []byte, passes, kib uint32) []byte {

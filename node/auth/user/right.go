@@ -20,12 +20,16 @@ const (
 	RightAudit    Right = "audit"    // read, check and export the audit
 	RightPeople   Right = "people"   // list accounts
 	RightOwn      Right = "own"      // read the alerts about the networks of one's groups
-	RightCases    Right = "cases"    // work on incidents, warnings and tickets: all with RightAlerts, otherwise those of one's unit
+	// work on incidents, warnings and tickets: all with RightAlerts, otherwise those of one's unit
+	RightCases Right = "cases"
 )
 
 // Rights lists all rights.
 func Rights() []Right {
-	return []Right{RightLook, RightAlerts, RightTriage, RightRaw, RightPolicies, RightIssue, RightSites, RightSystem, RightUsers, RightRoles, RightAudit, RightPeople, RightOwn, RightCases}
+	return []Right{
+		RightLook, RightAlerts, RightTriage, RightRaw, RightPolicies, RightIssue, RightSites,
+		RightSystem, RightUsers, RightRoles, RightAudit, RightPeople, RightOwn, RightCases,
+	}
 }
 
 // Role is a named set of rights.
@@ -87,7 +91,8 @@ func defaultConstraints() (c roleConstraints) {
 			c.Managers = append(c.Managers, a)
 		}
 		for _, b := range Roles()[i+1:] {
-			if a.IsAdministrative() && b.IsAdministrative() || a == RoleAuditor { // separation of duties: an auditor holds no other role
+			// separation of duties: an auditor holds no other role
+			if a.IsAdministrative() && b.IsAdministrative() || a == RoleAuditor {
 				c.Exclusive = append(c.Exclusive, [2]Role{a, b})
 			}
 		}

@@ -9,8 +9,9 @@ import (
 
 // Rules are a site's password and login requirements.
 type Rules struct {
-	Length          int             `json:"length"`   // minimum number of characters
-	Classes         int             `json:"classes"`  // required character classes, of lower case, upper case, digits and others
+	Length int `json:"length"` // minimum number of characters
+	// required character classes, of lower case, upper case, digits and others
+	Classes         int             `json:"classes"`
 	PasswordHistory int             `json:"past"`     // earlier passwords that may not be reused
 	PasswordDays    int             `json:"days"`     // maximum age of a password
 	Failures        int             `json:"failures"` // consecutive failures that lock an account
@@ -28,7 +29,18 @@ const (
 
 // DefaultRules returns the rules of MLPS (等保) level 3, as inspectors interpret it.
 func DefaultRules() Rules {
-	return Rules{Length: 12, Classes: 3, PasswordHistory: 5, PasswordDays: 90, Failures: 5, LockoutMinutes: 10, IdleMinutes: 10, SessionHours: 12, DormantDays: 60, Second: []ApprovalClass{}}
+	return Rules{
+		Length:          12,
+		Classes:         3,
+		PasswordHistory: 5,
+		PasswordDays:    90,
+		Failures:        5,
+		LockoutMinutes:  10,
+		IdleMinutes:     10,
+		SessionHours:    12,
+		DormantDays:     60,
+		Second:          []ApprovalClass{},
+	}
 }
 
 // Bound is the allowed range of one numeric rule.
@@ -92,7 +104,8 @@ func (svc *Service) Rules() Rules {
 	r := svc.cfg.Rules
 	r.Second = append([]ApprovalClass{}, r.Second...)
 	if err := svc.loadSetting(keyRules, &r); err != nil {
-		svc.log.Error("the site's rules for logins cannot be read: the defaults hold, and nobody acts alone", "error", err)
+		svc.log.Error("the site's rules for logins cannot be read: the defaults hold, and nobody acts alone",
+			"error", err)
 		r.Second = ApprovalClasses()
 	}
 	return r

@@ -23,11 +23,12 @@ import (
 type Config struct {
 	Ledger *ledger.Handle
 	Sealer *gmcrypto.Sealer
-	Issuer string                    // the site's name, as authenticators show it
-	Rules  Rules                     // used until the site sets its own
-	Logger *slog.Logger              // nil = discard
-	Settle func(ctx context.Context) // waits until this node has applied committed writes (read-your-writes); nil = no wait is needed
-	KiB    uint32                    // memory cost of a password hash; 0 = 32 MiB
+	Issuer string       // the site's name, as authenticators show it
+	Rules  Rules        // used until the site sets its own
+	Logger *slog.Logger // nil = discard
+	// waits until this node has applied committed writes (read-your-writes); nil = no wait is needed
+	Settle func(ctx context.Context)
+	KiB    uint32 // memory cost of a password hash; 0 = 32 MiB
 
 	Documents *docstore.Store // stores site-defined roles; nil = the site has none
 
@@ -157,8 +158,20 @@ func (svc *Service) nameIndex(name string) []byte {
 
 func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 	out := Account{
-		Number: a.Number, Revision: a.Revision, Roles: a.roles(), Made: timeFromNanos(a.Made), Until: timeFromNanos(a.Until), Stopped: a.Stopped, Locked: timeFromNanos(a.Locked),
-		Fresh: a.Fresh, Password: timeFromNanos(a.Set), Recovery: len(a.Recovery), Seen: timeFromNanos(a.Seen), Own: a.Roles, Groups: a.Groups, Source: a.Source,
+		Number:   a.Number,
+		Revision: a.Revision,
+		Roles:    a.roles(),
+		Made:     timeFromNanos(a.Made),
+		Until:    timeFromNanos(a.Until),
+		Stopped:  a.Stopped,
+		Locked:   timeFromNanos(a.Locked),
+		Fresh:    a.Fresh,
+		Password: timeFromNanos(a.Set),
+		Recovery: len(a.Recovery),
+		Seen:     timeFromNanos(a.Seen),
+		Own:      a.Roles,
+		Groups:   a.Groups,
+		Source:   a.Source,
 	}
 	out.granted = svc.siteRoleRights(out.Roles)
 	p, err := svc.cfg.Sealer.Open(nil, a.Profile, []byte(profileContext))
@@ -230,11 +243,20 @@ type Change struct {
 }
 
 // Add creates an account and returns its first password, which must be changed at the first login.
-func (svc *Service) Add(ctx context.Context, p Profile, roles []Role, until time.Time, groups ...string) (Account, string, error) {
+func (svc *Service) Add(
+	ctx context.Context, p Profile, roles []Role, until time.Time, groups ...string,
+) (Account, string, error) {
 	return svc.addAccount(ctx, defaultConstraints(), p, roles, until, groups)
 }
 
-func (svc *Service) addAccount(ctx context.Context, constraints roleConstraints, p Profile, roles []Role, until time.Time, groups []string) (Account, string, error) {
+func (svc *Service) addAccount(
+	ctx context.Context,
+	constraints roleConstraints,
+	p Profile,
+	roles []Role,
+	until time.Time,
+	groups []string,
+) (Account, string, error) {
 	constraints, err := svc.withSiteRoles(constraints, roles)
 	if err = errors.Join(p.check(), err); err != nil {
 		return Account{}, "", err
@@ -243,7 +265,14 @@ func (svc *Service) addAccount(ctx context.Context, constraints roleConstraints,
 		return Account{}, "", invalidf("an account needs a role or a group")
 	}
 	first := firstPassword()
-	c := accountCommand{Index: svc.nameIndex(p.Name), Profile: svc.encryptProfile(p), Roles: roles, Groups: groups, First: svc.newVerifier(first), Charter: constraints}
+	c := accountCommand{
+		Index:   svc.nameIndex(p.Name),
+		Profile: svc.encryptProfile(p),
+		Roles:   roles,
+		Groups:  groups,
+		First:   svc.newVerifier(first),
+		Charter: constraints,
+	}
 	if !until.IsZero() {
 		ns := until.UnixNano()
 		c.Until = &ns
@@ -266,7 +295,10 @@ func (svc *Service) encryptProfile(p Profile) []byte {
 
 // checkName rejects names that are ambiguous or cannot be typed.
 func checkName(name string) error {
-	if name == "" || len(name) > 64 || strings.ContainsFunc(name, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) || r == '/' || r == ':' }) {
+	if name == "" || len(name) > 64 ||
+		strings.ContainsFunc(name, func(r rune) bool {
+			return unicode.IsSpace(r) || !unicode.IsPrint(r) || r == '/' || r == ':'
+		}) {
 		return invalidf("the name %q: want up to 64 bytes without spaces, slashes and colons", name)
 	}
 	return nil
@@ -289,7 +321,14 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 	if old.Source != "" && (c.Roles != nil || c.Groups != nil) || old.Source == SourceAbove && c.Until != nil {
 		return old, invalidf("what this account may do follows from its groups in the directory, or from its admission: change those")
 	}
-	cmd := accountCommand{Number: number, If: c.IfRevision, Roles: c.Roles, Groups: c.Groups, Stopped: c.Stopped, Charter: constraints}
+	cmd := accountCommand{
+		Number:  number,
+		If:      c.IfRevision,
+		Roles:   c.Roles,
+		Groups:  c.Groups,
+		Stopped: c.Stopped,
+		Charter: constraints,
+	}
 	if c.Profile != nil {
 		c.Profile.Name = old.Name // immutable, because sessions, tokens and the audit identify users by it
 		if err := c.Profile.check(); err != nil {

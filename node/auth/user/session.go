@@ -89,15 +89,23 @@ func decodeNumber(v []byte) uint32 {
 }
 
 // beginSession creates a session and returns its token.
-func (svc *Service) beginSession(ctx context.Context, a *storedAccount, from, factors string, now time.Time) (string, error) {
+func (svc *Service) beginSession(
+	ctx context.Context, a *storedAccount, from, factors string, now time.Time,
+) (string, error) {
 	return svc.startSession(ctx, a, from, factors, false, now)
 }
 
-func (svc *Service) startSession(ctx context.Context, a *storedAccount, from, factors string, renewed bool, now time.Time) (string, error) {
+func (svc *Service) startSession(
+	ctx context.Context, a *storedAccount, from, factors string, renewed bool, now time.Time,
+) (string, error) {
 	token, digest := newToken("")
 	s := sessionRecord{
-		User: a.Number, Epoch: a.Epoch, Began: now.UnixNano(), Until: now.Add(time.Duration(svc.Rules().SessionHours) * time.Hour).UnixNano(),
-		From: svc.cfg.Sealer.Seal(nil, []byte(from), []byte(fromContext)), Factors: factors,
+		User:    a.Number,
+		Epoch:   a.Epoch,
+		Began:   now.UnixNano(),
+		Until:   now.Add(time.Duration(svc.Rules().SessionHours) * time.Hour).UnixNano(),
+		From:    svc.cfg.Sealer.Seal(nil, []byte(from), []byte(fromContext)),
+		Factors: factors,
 	}
 	ctx = svc.withActor(ctx, a, from)
 	answered, err := svc.tryPropose(ctx, KindSession, sessionCommand{Digest: digest[:], Begin: &s, Renewed: renewed})
@@ -138,7 +146,9 @@ func (l *localSessions) markAuthenticated(digest [32]byte, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.activity) >= maxLocalSessions {
-		maps.DeleteFunc(l.activity, func(_ [32]byte, u sessionActivity) bool { return now.Sub(u.lastUsed) > idleMinutesMax*time.Minute })
+		maps.DeleteFunc(l.activity, func(_ [32]byte, u sessionActivity) bool {
+			return now.Sub(u.lastUsed) > idleMinutesMax*time.Minute
+		})
 	}
 	if len(l.activity) < maxLocalSessions {
 		l.activity[digest] = sessionActivity{lastUsed: now, authenticated: now}
@@ -185,7 +195,8 @@ func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.Epoch != a.Epoch || s.Until <= now.UnixNano() || checkActive(a, now) != nil || svc.pending.has(sessionID(digest)) {
+	if s.Epoch != a.Epoch || s.Until <= now.UnixNano() || checkActive(a, now) != nil ||
+		svc.pending.has(sessionID(digest)) {
 		return nil, ErrNoSession
 	}
 	if timeFromNanos(s.Began).Sub(now) > clockguard.Tolerance {
@@ -209,7 +220,14 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 	if err != nil {
 		return nil, err
 	}
-	out := &Session{ID: sessionID(digest), Account: account, Began: timeFromNanos(s.Began), Until: timeFromNanos(s.Until), Factors: s.Factors, digest: digest}
+	out := &Session{
+		ID:      sessionID(digest),
+		Account: account,
+		Began:   timeFromNanos(s.Began),
+		Until:   timeFromNanos(s.Until),
+		Factors: s.Factors,
+		digest:  digest,
+	}
 	if from, err := svc.cfg.Sealer.Open(nil, s.From, []byte(fromContext)); err == nil {
 		out.From = string(from)
 	}
@@ -245,7 +263,15 @@ func (svc *Service) tokenSession(digest [32]byte) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Session{ID: sessionID(digest), Account: account, Began: timeFromNanos(r.Made), Until: timeFromNanos(r.Until), Token: r.Name, TokenRights: r.Rights, Factors: r.credentialKind()}, nil
+	return &Session{
+		ID:          sessionID(digest),
+		Account:     account,
+		Began:       timeFromNanos(r.Made),
+		Until:       timeFromNanos(r.Until),
+		Token:       r.Name,
+		TokenRights: r.Rights,
+		Factors:     r.credentialKind(),
+	}, nil
 }
 
 // Sessions lists a user's sessions, newest first.
@@ -277,7 +303,9 @@ func (svc *Service) endSession(ctx context.Context, digest [32]byte) error {
 	delete(svc.sessions.activity, digest)
 	delete(svc.sessions.uncommitted, digest)
 	svc.sessions.mu.Unlock()
-	queued, err := svc.proposeOrQueue(ctx, pendingCommand{sessionID(digest), KindSession, sessionCommand{Digest: digest[:]}})
+	queued, err := svc.proposeOrQueue(ctx, pendingCommand{
+		sessionID(digest), KindSession, sessionCommand{Digest: digest[:]},
+	})
 	if queued {
 		svc.cfg.Audit.Happened(ctx, "", "logged out")
 	}
@@ -329,7 +357,14 @@ func (svc *Service) Tokens(user uint32) ([]Session, error) {
 	list, err := svc.tokensOf(user, time.Now())
 	out := make([]Session, 0, len(list))
 	for _, t := range list {
-		out = append(out, Session{ID: sessionID(t.digest), Token: t.Name, TokenRights: t.Rights, Began: timeFromNanos(t.Made), Until: timeFromNanos(t.Until), Factors: t.credentialKind()})
+		out = append(out, Session{
+			ID:          sessionID(t.digest),
+			Token:       t.Name,
+			TokenRights: t.Rights,
+			Began:       timeFromNanos(t.Made),
+			Until:       timeFromNanos(t.Until),
+			Factors:     t.credentialKind(),
+		})
 	}
 	return out, err
 }
@@ -351,9 +386,16 @@ func (svc *Service) EndToken(ctx context.Context, user uint32, id string) error 
 
 // MakeToken creates an API token that lets a program act for a user, with limited rights and for a limited time. The
 // token cannot be retrieved later.
-func (svc *Service) MakeToken(ctx context.Context, user uint32, name string, rights []Right, valid time.Duration) (string, error) {
+func (svc *Service) MakeToken(
+	ctx context.Context, user uint32, name string, rights []Right, valid time.Duration,
+) (string, error) {
 	token, digest := newToken(tokenPrefix)
-	return token, svc.createToken(ctx, digest, tokenRecord{User: user, Name: name, Rights: rights, Until: time.Now().Add(valid).UnixNano()})
+	return token, svc.createToken(ctx, digest, tokenRecord{
+		User:   user,
+		Name:   name,
+		Rights: rights,
+		Until:  time.Now().Add(valid).UnixNano(),
+	})
 }
 
 // createToken stores t, which authorizes the holder of the credential with this digest.

@@ -14,7 +14,8 @@ import (
 // Errors returned by Sign.
 var (
 	ErrKeyLocked   = errors.New("your signing key is locked until you show your second factor")
-	ErrNotEntitled = errors.New("only a person signs, who is logged in at their own site and whose account is still as it was then")
+	ErrNotEntitled = errors.New(
+		"only a person signs, who is logged in at their own site and whose account is still as it was then")
 )
 
 // keyUnlockDuration is how long a session may sign after presenting a second factor. It allows for several documents,
@@ -25,7 +26,9 @@ const keyUnlockDuration = 2 * time.Minute
 func (l *localSessions) unlockSigningKey(digest [32]byte, a *storedAccount, kind string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if u, ok := l.activity[digest]; ok && (kind == recoveryFactor || slices.ContainsFunc(a.Factors, func(f storedFactor) bool { return f.Kind == kind })) {
+	if u, ok := l.activity[digest]; ok &&
+		(kind == recoveryFactor ||
+			slices.ContainsFunc(a.Factors, func(f storedFactor) bool { return f.Kind == kind })) {
 		u.keyUnlocked = u.authenticated
 		l.activity[digest] = u
 	}
@@ -42,7 +45,8 @@ func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.St
 	if err != nil {
 		return nil, err
 	}
-	if checkActive(a, now) != nil || len(a.Factors) == 0 || !slices.ContainsFunc(sessions, func(x sessionEntry) bool { return x.digest == s.digest }) {
+	if checkActive(a, now) != nil || len(a.Factors) == 0 ||
+		!slices.ContainsFunc(sessions, func(x sessionEntry) bool { return x.digest == s.digest }) {
 		return nil, ErrNotEntitled
 	}
 	svc.sessions.mu.Lock()
@@ -56,7 +60,14 @@ func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.St
 		return nil, fmt.Errorf("unseal the signing key of account %d: %w", a.Number, err)
 	}
 	svc.cfg.Audit.Happened(ctx, auditObject(a.Number), "signed "+statement.Document.String())
-	return signature.Sign(signature.Claim{Statement: statement, Site: svc.cfg.Site, Name: s.Account.Name, Full: s.Account.Full, Unit: s.Account.Unit, At: now}, key, svc.cfg.Signer)
+	return signature.Sign(signature.Claim{
+		Statement: statement,
+		Site:      svc.cfg.Site,
+		Name:      s.Account.Name,
+		Full:      s.Account.Full,
+		Unit:      s.Account.Unit,
+		At:        now,
+	}, key, svc.cfg.Signer)
 }
 
 // signingKey returns an account's decrypted signing key, and generates one on first use.

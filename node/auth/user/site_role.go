@@ -72,7 +72,8 @@ func (r *SiteRole) check() error {
 	case r.Role == "" || len(r.Role) > roleBytesMax || strings.ContainsFunc(string(r.Role), isInvalid):
 		return invalidf("the role name %.80q: want up to %d bytes of letters, digits, - and _", r.Role, roleBytesMax)
 	case lower.IsBuiltIn() || slices.Contains(reservedRoleNames, lower):
-		return invalidf("the role name %s is reserved, and built-in roles cannot be changed: choose another name", r.Role)
+		return invalidf("the role name %s is reserved, and built-in roles cannot be changed: choose another name",
+			r.Role)
 	case utf8.RuneCountInString(r.Description) > maxRoleDescriptionRunes:
 		return invalidf("the description of a role has at most %d characters", maxRoleDescriptionRunes)
 	case len(r.Rights) == 0:
@@ -83,7 +84,9 @@ func (r *SiteRole) check() error {
 		case !slices.Contains(Rights(), right):
 			return invalidf("there is no right %.80q: want %s", right, joinWithCommas(SiteRoleRights()))
 		case !slices.Contains(SiteRoleRights(), right):
-			return invalidf("the right %s stays with the system administrator, the security administrator or the auditor: want %s", right, joinWithCommas(SiteRoleRights()))
+			return invalidf(
+				"the right %s stays with the system administrator, the security administrator or the auditor: want %s",
+				right, joinWithCommas(SiteRoleRights()))
 		case needs != nil && !slices.ContainsFunc(needs, func(n Right) bool { return slices.Contains(r.Rights, n) }):
 			return invalidf("the right %s needs one of these beside it: %s", right, joinWithCommas(needs))
 		}
@@ -126,7 +129,8 @@ func (svc *Service) SetRole(ctx context.Context, r SiteRole) error {
 		if old := all[d.ID]; old != nil {
 			d.Version = old.Version
 		}
-		return svc.cfg.Documents.Commit(ctx, AuditRolePrefix+d.ID, "rights: "+joinWithCommas(r.Rights), svc.roles.Put(d))
+		return svc.cfg.Documents.Commit(ctx, AuditRolePrefix+d.ID, "rights: "+joinWithCommas(r.Rights),
+			svc.roles.Put(d))
 	})
 	if errors.Is(err, docstore.ErrFull) {
 		return refuse(codeFull, "%d roles are as many as a site may define", siteRolesMax)
@@ -148,7 +152,8 @@ func (svc *Service) RemoveRole(ctx context.Context, name Role) error {
 		if err := svc.checkUnassigned(name); err != nil {
 			return err
 		}
-		return svc.cfg.Documents.Commit(ctx, AuditRolePrefix+string(name), "removed", svc.roles.Remove(all[string(name)]))
+		return svc.cfg.Documents.Commit(ctx, AuditRolePrefix+string(name),
+			"removed", svc.roles.Remove(all[string(name)]))
 	})
 }
 

@@ -32,6 +32,8 @@ func constraintsFor(held []Role) roleConstraints {
 }
 
 // AddSoleOfficer is like Add, for a site's only security officer, who may be both system and security administrator.
-func (svc *Service) AddSoleOfficer(ctx context.Context, p Profile, roles []Role, until time.Time, groups ...string) (Account, string, error) {
+func (svc *Service) AddSoleOfficer(
+	ctx context.Context, p Profile, roles []Role, until time.Time, groups ...string,
+) (Account, string, error) {
 	return svc.addAccount(ctx, soleOfficerConstraints(), p, union(roles, SoleOfficerRoles()), until, groups)
 }

@@ -28,7 +28,9 @@ const (
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 {
-	return []uint16{KindAccount, KindProof, KindSession, KindLock, KindToken, KindRules, KindGroup, KindAdmission, KindDirectories}
+	return []uint16{
+		KindAccount, KindProof, KindSession, KindLock, KindToken, KindRules, KindGroup, KindAdmission, KindDirectories,
+	}
 }
 
 // Storage limits.
@@ -173,10 +175,11 @@ type (
 		Key      []byte        `json:"key,omitempty"` // encrypted signing key
 	}
 	sessionCommand struct {
-		Digest  []byte         `json:"digest"`
-		Begin   *sessionRecord `json:"begin,omitempty"`   // nil: end the session
-		User    uint32         `json:"user,omitempty"`    // end all sessions of this account
-		Renewed bool           `json:"renewed,omitempty"` // replaces the session that changed the password; not a new login
+		Digest []byte         `json:"digest"`
+		Begin  *sessionRecord `json:"begin,omitempty"` // nil: end the session
+		User   uint32         `json:"user,omitempty"`  // end all sessions of this account
+		// replaces the session that changed the password; not a new login
+		Renewed bool `json:"renewed,omitempty"`
 	}
 	lockCommand struct {
 		Number   uint32 `json:"number"`
@@ -215,7 +218,8 @@ func NewTable() *Table { return &Table{} }
 // Apply applies one command and returns the number of the affected account.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > maxCommandVersion {
-		return nil, fmt.Errorf("user command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, maxCommandVersion)
+		return nil, fmt.Errorf("user command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version,
+			maxCommandVersion)
 	}
 	b := tx.Bucket()
 	switch c.Kind {
@@ -241,7 +245,9 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, fmt.Errorf("command kind %d does not belong to user", c.Kind)
 }
 
-func apply[T any](b *bbolt.Bucket, c *ledger.Command, f func(*bbolt.Bucket, time.Time, *T) (uint32, error)) ([]byte, error) {
+func apply[T any](
+	b *bbolt.Bucket, c *ledger.Command, f func(*bbolt.Bucket, time.Time, *T) (uint32, error),
+) ([]byte, error) {
 	var body T
 	if err := json.Unmarshal(c.Body, &body); err != nil {
 		return nil, fmt.Errorf("user command %d: %w", c.Kind, err)
@@ -251,7 +257,11 @@ func apply[T any](b *bbolt.Bucket, c *ledger.Command, f func(*bbolt.Bucket, time
 }
 
 // applyExpiring is apply for a command that also deletes the entries which have expired by the command's expiry time.
-func applyExpiring[T any](b *bbolt.Bucket, c *ledger.Command, f func(b *bbolt.Bucket, at, expiry time.Time, body *T) (uint32, error)) ([]byte, error) {
+func applyExpiring[T any](
+	b *bbolt.Bucket,
+	c *ledger.Command,
+	f func(b *bbolt.Bucket, at, expiry time.Time, body *T) (uint32, error),
+) ([]byte, error) {
 	return apply(b, c, func(b *bbolt.Bucket, at time.Time, body *T) (uint32, error) {
 		return f(b, at, c.ExpiryTime(), body)
 	})
@@ -278,7 +288,10 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 	if c.Stopped != nil || !slices.Equal(roles, union(a.roles())) {
 		a.Epoch++
 	}
-	if managed && !c.Charter.isManager(a) && !slices.ContainsFunc(readAccounts(b), func(x *storedAccount) bool { return x.Number != a.Number && c.Charter.isManager(x) }) {
+	if managed && !c.Charter.isManager(a) &&
+		!slices.ContainsFunc(readAccounts(b), func(x *storedAccount) bool {
+			return x.Number != a.Number && c.Charter.isManager(x)
+		}) {
 		return 0, refuse(codeLastRemaining, "nobody else may manage accounts: give somebody that right first")
 	}
 	return a.Number, writeAccount(b, a)
@@ -315,7 +328,14 @@ func addAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error
 	if b.Get(nameKey(c.Index)) != nil {
 		return 0, refuse(codeNameTaken, "the name is taken")
 	}
-	a := &storedAccount{Number: decodeNumber(b.Get(keyLast)) + 1, Index: c.Index, Source: c.Source, Subject: c.Subject, Made: at.UnixNano(), Epoch: 1}
+	a := &storedAccount{
+		Number:  decodeNumber(b.Get(keyLast)) + 1,
+		Index:   c.Index,
+		Source:  c.Source,
+		Subject: c.Subject,
+		Made:    at.UnixNano(),
+		Epoch:   1,
+	}
 	if c.First != nil {
 		a.Password = c.First
 		a.Set = a.Made
@@ -377,7 +397,8 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	}
 	if c.Add != nil && len(a.Factors) == 1 { // end other password-only sessions, which must not gain full access
 		a.Epoch++
-		if s, ok := getRecord[sessionRecord](b, prefixSession, c.Keep); ok && s.User == a.Number && s.Epoch+1 == a.Epoch {
+		if s, ok := getRecord[sessionRecord](b, prefixSession,
+			c.Keep); ok && s.User == a.Number && s.Epoch+1 == a.Epoch {
 			s.Epoch = a.Epoch
 			err = putByDigest(b, prefixSession, c.Keep, s)
 		}

@@ -36,7 +36,8 @@ func (c *roleConstraints) check(roles []Role) error {
 // isManager reports whether the site can rely on this account to manage its accounts. Externally authenticated accounts
 // never count.
 func (c *roleConstraints) isManager(a *storedAccount) bool {
-	return a.Stopped == "" && a.Source == "" && slices.ContainsFunc(a.Roles, func(r Role) bool { return slices.Contains(c.Managers, r) })
+	return a.Stopped == "" && a.Source == "" &&
+		slices.ContainsFunc(a.Roles, func(r Role) bool { return slices.Contains(c.Managers, r) })
 }
 
 // admissionRecord is an Admission as stored in the ledger.
@@ -60,7 +61,8 @@ type (
 		End       bool            `json:"end,omitempty"`
 	}
 	settingCommand struct {
-		Value     json.RawMessage `json:"value"` // stored verbatim, so that a node preserves fields that it does not know
+		// stored verbatim, so that a node preserves fields that it does not know
+		Value     json.RawMessage `json:"value"`
 		AuditText string          `json:"said"`
 	}
 )
@@ -94,7 +96,9 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 		return 0, refuse(codeFull, "%d groups are as many as a site may have", groupsMax)
 	}
 	all[name] = &c.Group
-	members := slices.DeleteFunc(readAccounts(b), func(a *storedAccount) bool { return !slices.Contains(a.Groups, name) })
+	members := slices.DeleteFunc(readAccounts(b), func(a *storedAccount) bool {
+		return !slices.Contains(a.Groups, name)
+	})
 	for _, a := range members {
 		before := a.roles()
 		if c.Remove {

@@ -15,7 +15,8 @@ type RestoreTable struct{}
 
 // SkipNumbersCommand returns the body of the command that RestoreTable applies.
 func SkipNumbersCommand() []byte {
-	body, _ := json.Marshal(settingCommand{AuditText: "account numbers skip ahead after a restore"}) // cannot fail for a string
+	// cannot fail for a string
+	body, _ := json.Marshal(settingCommand{AuditText: "account numbers skip ahead after a restore"})
 	return body
 }
 

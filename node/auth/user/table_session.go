@@ -32,7 +32,9 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 	if c.Begin.Epoch != a.Epoch {
 		return 0, refuse(codeStale, "the account was changed meanwhile")
 	}
-	if err := pruneRecords(b, prefixSession, expiry, sessionsMax-1, func(s *sessionRecord) (uint32, uint32, int64, int64) { return s.User, s.Epoch, s.Began, s.Until }, a); err != nil {
+	if err := pruneRecords(b, prefixSession, expiry, sessionsMax-1,
+		func(s *sessionRecord) (uint32, uint32, int64, int64) { return s.User, s.Epoch, s.Began, s.Until },
+		a); err != nil {
 		return 0, err
 	}
 	a.Seen, a.From = at.UnixNano(), c.Begin.From
@@ -48,7 +50,9 @@ func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, 
 	if err != nil {
 		return 0, err
 	}
-	if err := pruneRecords(b, prefixToken, expiry, tokensMax-1, func(t *tokenRecord) (uint32, uint32, int64, int64) { return t.User, t.Epoch, t.Made, t.Until }, a); err != nil {
+	if err := pruneRecords(b, prefixToken, expiry, tokensMax-1,
+		func(t *tokenRecord) (uint32, uint32, int64, int64) { return t.User, t.Epoch, t.Made, t.Until },
+		a); err != nil {
 		return 0, err
 	}
 	return a.Number, putByDigest(b, prefixToken, c.Digest, c.Make)
@@ -56,7 +60,14 @@ func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, 
 
 // pruneRecords deletes the expired sessions or tokens under prefix. Of account a, it also deletes those of an earlier
 // epoch, and all but the newest keep.
-func pruneRecords[T any](b *bbolt.Bucket, prefix byte, at time.Time, keep int, fields func(*T) (owner, epoch uint32, began, until int64), a *storedAccount) error {
+func pruneRecords[T any](
+	b *bbolt.Bucket,
+	prefix byte,
+	at time.Time,
+	keep int,
+	fields func(*T) (owner, epoch uint32, began, until int64),
+	a *storedAccount,
+) error {
 	type ownRecord struct {
 		key   []byte
 		began int64

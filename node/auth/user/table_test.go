@@ -45,14 +45,22 @@ func TestTable(t *testing.T) {
 		{command(KindAccount, accountCommand{Index: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleSystem}}), 0, "user 1: account made, roles system"},
 		{command(KindAccount, accountCommand{Index: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleDuty}}), codeNameTaken, ""},
 		{command(KindAccount, accountCommand{Index: index("li"), Profile: []byte("p"), Roles: []Role{RoleSystem, RoleAuditor}}), codeConflict, ""},
-		{command(KindAccount, accountCommand{Index: index("li"), Profile: []byte("p"), Roles: []Role{RoleDuty, RoleAnalyst}}), 0, "user 2: account made, roles duty, analyst"},
+		{
+			command(KindAccount, accountCommand{Index: index("li"), Profile: []byte("p"), Roles: []Role{RoleDuty, RoleAnalyst}}),
+			0,
+			"user 2: account made, roles duty, analyst",
+		},
 		{command(KindAccount, accountCommand{Number: 1, Stopped: &stopped}), codeLastRemaining, ""},
 		{command(KindAccount, accountCommand{Number: 2, If: 99, Roles: []Role{RoleDuty}}), codeStale, ""},
 		{command(KindAccount, accountCommand{Number: 2, If: 1, Stopped: &stopped, Until: &until}), 0, "user 2: stopped: left, another end"},
 		{command(KindAccount, accountCommand{Number: 9}), codeUnknown, ""},
 		{command(KindProof, proofCommand{Number: 1, Password: []byte("v1"), Fresh: true}), 0, "user 1: first password given"},
 		{command(KindProof, proofCommand{Number: 1, Password: []byte("v2")}), 0, "user 1: password changed"},
-		{command(KindProof, proofCommand{Number: 1, Add: &storedFactor{ID: "f", Kind: FactorTOTP}, Recovery: [][]byte{[]byte("r")}}), 0, "user 1: second factor added: totp"},
+		{
+			command(KindProof, proofCommand{Number: 1, Add: &storedFactor{ID: "f", Kind: FactorTOTP}, Recovery: [][]byte{[]byte("r")}}),
+			0,
+			"user 1: second factor added: totp",
+		},
 		{command(KindProof, proofCommand{Number: 1, Used: "f", Step: 7}), 0, "user 1: one-time proof used"},
 		{command(KindProof, proofCommand{Number: 1, Used: "f", Step: 7}), codeAlreadyUsed, ""},
 		{command(KindProof, proofCommand{Number: 1, Spent: []byte("r")}), 0, "user 1: recovery code used"},
@@ -63,11 +71,19 @@ func TestTable(t *testing.T) {
 		{command(KindSession, sessionCommand{User: 1}), 0, "user 1: all sessions ended"},
 		{command(KindLock, lockCommand{Number: 1, Until: until, Failures: 5}), 0, "user 1: locked until 2027-01-15T09:00:00Z after 5 failures"},
 		{command(KindLock, lockCommand{Number: 1}), 0, "user 1: unlocked"},
-		{command(KindToken, tokenCommand{Digest: digest("t"), Make: &tokenRecord{User: 1, Name: "backup", Rights: []Right{RightSystem}, Until: until}}), 0, "user 1: token backup made for system"},
+		{
+			command(KindToken, tokenCommand{Digest: digest("t"), Make: &tokenRecord{User: 1, Name: "backup", Rights: []Right{RightSystem}, Until: until}}),
+			0,
+			"user 1: token backup made for system",
+		},
 		{command(KindToken, tokenCommand{Digest: digest("t")}), 0, "user 1: token ended"},
 		{command(KindProof, proofCommand{Number: 1, Drop: "f"}), codeLastRemaining, ""},
 		{command(KindProof, proofCommand{Number: 1, Reset: true}), 0, "user 1: reset"},
-		{command(KindGroup, groupCommand{Group: Group{Name: "night", Roles: []Role{RoleDuty}, External: "cn=n"}}), 0, "group night: roles duty; members of cn=n"},
+		{
+			command(KindGroup, groupCommand{Group: Group{Name: "night", Roles: []Role{RoleDuty}, External: "cn=n"}}),
+			0,
+			"group night: roles duty; members of cn=n",
+		},
 		{command(KindAccount, accountCommand{Number: 2, Groups: []string{"day"}}), codeMissing, ""},
 		{command(KindGroup, groupCommand{Group: Group{Name: "night"}, Remove: true}), 0, "group night: removed"},
 		{command(KindAdmission, admissionCommand{Admission: delegation}), 0, "admission a: delegated to 440100 until 2027-01-15T09:00:00Z, roles system"},
@@ -114,7 +130,10 @@ func TestOnlyTheNewestSessionsStand(t *testing.T) {
 	}
 	apply(KindAccount, accountCommand{Index: []byte("x"), Profile: []byte("p"), Roles: []Role{RoleDuty}})
 	for i := range byte(sessionsMax + 5) {
-		apply(KindSession, sessionCommand{Digest: append(make([]byte, 31), i), Begin: &sessionRecord{User: 1, Epoch: 1, Began: at.UnixNano(), Until: at.Add(time.Hour).UnixNano()}})
+		apply(KindSession, sessionCommand{
+			Digest: append(make([]byte, 31), i),
+			Begin:  &sessionRecord{User: 1, Epoch: 1, Began: at.UnixNano(), Until: at.Add(time.Hour).UnixNano()},
+		})
 	}
 	l := ledger.New(f, nil).Table("users")
 	b := New(Config{Ledger: l, Sealer: sealer(t)})

@@ -90,7 +90,9 @@ func (l *loginThrottle) lockedUntil(account uint32, unlockedAt time.Time, from n
 
 // recordFailure counts a failure. It returns the number of attempts left and, if there are none, the time until which
 // the account is locked.
-func (l *loginThrottle) recordFailure(r Rules, account uint32, from netip.Addr, now time.Time) (left int, until time.Time) {
+func (l *loginThrottle) recordFailure(
+	r Rules, account uint32, from netip.Addr, now time.Time,
+) (left int, until time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.byAccount == nil {
@@ -103,7 +105,9 @@ func (l *loginThrottle) recordFailure(r Rules, account uint32, from netip.Addr, 
 	return countFailure(l.byAccount, account, r.Failures, r.LockoutMinutes, now)
 }
 
-func countFailure[K comparable](m map[K]*failureCount, key K, maxFailures, minutes int, now time.Time) (int, time.Time) {
+func countFailure[K comparable](
+	m map[K]*failureCount, key K, maxFailures, minutes int, now time.Time,
+) (int, time.Time) {
 	t := m[key]
 	if t == nil {
 		if len(m) >= maxTrackedFailures {

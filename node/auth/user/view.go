@@ -69,7 +69,9 @@ func (svc *Service) NumbersUsed() (n uint64) {
 
 // loadCredential returns the session or token with the given digest, and its account. If uncommitted is not nil, it is
 // a record that exists only in memory, and is used instead of the stored one.
-func loadCredential[T any](b *Service, prefix byte, digest [32]byte, uncommitted *T, user func(*T) uint32) (r T, a *storedAccount, err error) {
+func loadCredential[T any](
+	b *Service, prefix byte, digest [32]byte, uncommitted *T, user func(*T) uint32,
+) (r T, a *storedAccount, err error) {
 	err = b.view(func(t *bbolt.Bucket) (err error) {
 		ok := uncommitted != nil
 		if ok {

@@ -77,7 +77,9 @@ func (svc *Service) Admissions() ([]Admission, error) {
 			out = append(out, Admission{ID: r.ID, Site: r.Site, Name: string(name), Roles: r.Roles, Until: until})
 		}
 	}
-	slices.SortStableFunc(out, func(x, y Admission) int { return cmp.Or(cmp.Compare(y.Name, x.Name), y.Until.Compare(x.Until)) })
+	slices.SortStableFunc(out, func(x, y Admission) int {
+		return cmp.Or(cmp.Compare(y.Name, x.Name), y.Until.Compare(x.Until))
+	})
 	return out, err
 }
 
@@ -87,7 +89,9 @@ func (a *Admission) grants(p *assertion.Pass) []Role {
 	case a.Site != p.From.String():
 		return nil
 	case a.Name == "":
-		return slices.DeleteFunc(slices.Clone(a.Roles), func(r Role) bool { return !slices.Contains(p.Roles, string(r)) })
+		return slices.DeleteFunc(slices.Clone(a.Roles), func(r Role) bool {
+			return !slices.Contains(p.Roles, string(r))
+		})
 	case strings.EqualFold(a.Name, p.Name):
 		return a.Roles
 	}
@@ -103,7 +107,14 @@ func (svc *Service) IssuePass(ctx context.Context, s *Session, to string) (strin
 	case s.Account.Source == SourceAbove:
 		return "", invalidf("a visitor fetches passes at home")
 	}
-	p := assertion.Pass{From: svc.cfg.Site, To: site, Name: s.Account.Name, Full: s.Account.Full, Unit: svc.cfg.Issuer, Issued: time.Now()}
+	p := assertion.Pass{
+		From:   svc.cfg.Site,
+		To:     site,
+		Name:   s.Account.Name,
+		Full:   s.Account.Full,
+		Unit:   svc.cfg.Issuer,
+		Issued: time.Now(),
+	}
 	for _, r := range s.Account.Roles {
 		if r.IsBuiltIn() { // site-defined roles have no meaning at other sites
 			p.Roles = append(p.Roles, string(r))
@@ -129,8 +140,14 @@ func (svc *Service) LoginVisitor(ctx context.Context, text string, from netip.Ad
 	if i < 0 {
 		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failAdmission)
 	}
-	terms := accountCommand{Source: SourceAbove, Admission: all[i].ID, Roles: all[i].grants(p), Until: new(all[i].Until.UnixNano())}
-	a, reason := svc.syncExternalAccount(ctx, Profile{Name: visitorName(p), Full: p.Full, Unit: p.Unit}, visitorName(p), terms)
+	terms := accountCommand{
+		Source:    SourceAbove,
+		Admission: all[i].ID,
+		Roles:     all[i].grants(p),
+		Until:     new(all[i].Until.UnixNano()),
+	}
+	a, reason := svc.syncExternalAccount(ctx, Profile{Name: visitorName(p), Full: p.Full, Unit: p.Unit},
+		visitorName(p), terms)
 	if reason == "" {
 		reason = svc.checkBarred(a, now)
 	}
@@ -150,8 +167,13 @@ func visitorName(p *assertion.Pass) string { return p.Name + "@" + p.From.String
 func (svc *Service) passCheck(text string) factorCheck {
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
 		p, err := assertion.Verify(text, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
-		if err == nil && a.Source == SourceAbove && slices.Equal(a.Index, svc.nameIndex(visitorName(p))) && p.Issued.UnixNano() > a.Passed {
-			return svc.consumeProof(ctx, passFactor, proofCommand{Number: a.Number, Used: passFactor, Step: p.Issued.UnixNano()})
+		if err == nil && a.Source == SourceAbove && slices.Equal(a.Index, svc.nameIndex(visitorName(p))) &&
+			p.Issued.UnixNano() > a.Passed {
+			return svc.consumeProof(ctx, passFactor, proofCommand{
+				Number: a.Number,
+				Used:   passFactor,
+				Step:   p.Issued.UnixNano(),
+			})
 		}
 		return "", nil
 	}

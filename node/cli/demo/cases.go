@@ -23,14 +23,17 @@ func (s *scenario) createCases(ctx context.Context, sites []trafficSite) error {
 	c := s.lab.Site(county)[0].Client()
 	past, err := createClosedIncident(ctx, c)
 	s.closedIncident = past.Number
-	if err := errors.Join(err, createBreachIncident(ctx, c), createTickets(ctx, c), s.issueWarning(ctx, sites)); err != nil {
+	if err := errors.Join(err, createBreachIncident(ctx, c), createTickets(ctx, c),
+		s.issueWarning(ctx, sites)); err != nil {
 		return fmt.Errorf("lay out the day's cases: %w", err)
 	}
 	return nil
 }
 
 // openCaseWithEntries opens a case and adds the entries to it.
-func openCaseWithEntries(ctx context.Context, c *api.Client, o cases.Opening, entries ...cases.Entry) (cases.View, error) {
+func openCaseWithEntries(
+	ctx context.Context, c *api.Client, o cases.Opening, entries ...cases.Entry,
+) (cases.View, error) {
 	v, err := casesmod.OpenCase(ctx, c, o)
 	for i := 0; err == nil && i < len(entries); i++ {
 		v, err = casesmod.EnterCase(ctx, c, v.Number, entries[i])
@@ -42,7 +45,13 @@ func openCaseWithEntries(ctx context.Context, c *api.Client, o cases.Opening, en
 }
 
 func phoneReport(office, caller, answered string, at time.Time) cases.Entry {
-	return cases.Entry{What: "报告", By: office, Stated: caller, At: at, Attrs: formFields{"via": "电话", "answered": answered}}
+	return cases.Entry{
+		What:   "报告",
+		By:     office,
+		Stated: caller,
+		At:     at,
+		Attrs:  formFields{"via": "电话", "answered": answered},
+	}
 }
 
 // createClosedIncident creates a closed incident in which one telephone report was late.
@@ -51,7 +60,11 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 	form := formFields{"form": "事件信息报告"}
 	return openCaseWithEntries(ctx, c,
 		cases.Opening{
-			Kind: cases.KindIncident, Title: "卫健局一台办公终端被植入挖矿程序", Address: "10.106.16.40", Source: "unit", Occurred: ago(75),
+			Kind:     cases.KindIncident,
+			Title:    "卫健局一台办公终端被植入挖矿程序",
+			Address:  "10.106.16.40",
+			Source:   "unit",
+			Occurred: ago(75),
 			Fields: formFields{
 				"事发原因": "安装了捆绑挖矿程序的软件", "危害程度": "一台终端变慢", "影响范围": "一台办公终端", "社会稳定情况": "平稳", "事态发展趋势": "没有扩散",
 				"可能造成的损失": "无", "采取的应对措施": "断网，重装系统", "其他与事件相关内容": "无",
@@ -59,8 +72,13 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 		},
 		phoneReport("事发单位", "谭敏", "陈志远", ago(62)),
 		cases.Entry{What: "核实", At: ago(48), Attrs: formFields{"class": "失陷主机事件", "系统损失": "较小"}},
-		phoneReport("县委网信办", "许静", "周敏", ago(45)), phoneReport("县政府", "刘建国", "周敏", ago(37)), phoneReport("县委办公室", "黄伟", "梁海燕", ago(22)),
-		cases.Entry{What: cases.DocumentApproved, Stated: "许静", Attrs: form}, cases.Entry{What: cases.DocumentApproved, Stated: "刘建国", Attrs: form},
+		phoneReport("县委网信办", "许静", "周敏", ago(45)), phoneReport("县政府", "刘建国", "周敏", ago(37)),
+		phoneReport("县委办公室", "黄伟", "梁海燕", ago(22)),
+		cases.Entry{What: cases.DocumentApproved, Stated: "许静", Attrs: form}, cases.Entry{
+			What:   cases.DocumentApproved,
+			Stated: "刘建国",
+			Attrs:  form,
+		},
 		cases.Entry{What: "报告", By: "县政府", Stated: "刘建国", Attrs: formFields{"via": "书面"}},
 		cases.Entry{What: "报告", By: "县委办公室", Stated: "黄伟", Attrs: formFields{"via": "书面"}},
 		cases.Entry{What: "处置完成", Text: "已重装；同网段没有其他终端连接矿池"}, cases.Entry{What: "结案"},
@@ -79,7 +97,10 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 	}
 	shell := found.Groups[0]
 	member := func(duty, name, office, phone string) cases.Entry {
-		return cases.Entry{What: cases.MemberJoined, Attrs: formFields{"duty": duty, "name": name, "office": office, "phone": phone}}
+		return cases.Entry{
+			What:  cases.MemberJoined,
+			Attrs: formFields{"duty": duty, "name": name, "office": office, "phone": phone},
+		}
 	}
 	_, err := openCaseWithEntries(ctx, c,
 		cases.Opening{Kind: cases.KindIncident, Title: "政务服务网服务器被控制，向外反弹 Shell", Groups: []string{string(shell.ID)}},
@@ -97,15 +118,30 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 func createTickets(ctx context.Context, c *api.Client) error {
 	ticket := func(address string, severity int, title, found, impact string, tasks ...string) cases.Opening {
 		return cases.Opening{
-			Kind: cases.KindTicket, Source: "check", Class: "网络漏洞事件", Address: address, Severity: severity, Title: title, Text: found, Tasks: tasks, Fields: formFields{"影响程度": impact},
+			Kind:     cases.KindTicket,
+			Source:   "check",
+			Class:    "网络漏洞事件",
+			Address:  address,
+			Severity: severity,
+			Title:    title,
+			Text:     found,
+			Tasks:    tasks,
+			Fields:   formFields{"影响程度": impact},
 		}
 	}
 	retestRequest := cases.Entry{What: "申请复测"}
-	_, closed := openCaseWithEntries(ctx, c, ticket("10.106.8.11", 3, "政务服务网的配置接口对外开放", "不用登录就能访问 /actuator/env。", "配置可被读取", "在网关上禁止 /actuator"),
+	_, closed := openCaseWithEntries(ctx, c,
+		ticket("10.106.8.11", 3, "政务服务网的配置接口对外开放", "不用登录就能访问 /actuator/env。", "配置可被读取", "在网关上禁止 /actuator"),
 		retestRequest, cases.Entry{What: "复测", Attrs: formFields{"result": "通过"}}, cases.Entry{What: "结案"})
-	_, waiting := openCaseWithEntries(ctx, c, ticket("10.106.9.22", 3, "社保查询系统的控制台用默认口令", "WebLogic 控制台的口令没有改过。", "应用可被替换", "改口令，只许运维网段访问"), retestRequest)
-	_, failed := openCaseWithEntries(ctx, c, ticket("10.106.8.12", 2, "教育局网站的 ThinkPHP 能被远程执行命令", "版本是 5.0.20，今天已有人试过。", "服务器可被控制", "开启强制路由", "升级到 5.0.24"),
-		retestRequest, cases.Entry{What: "复测", Attrs: formFields{"result": "没有通过"}, Text: "正式机仍是 5.0.20"}, cases.Entry{What: cases.Noted, Text: "升级的是不是测试机？"})
+	_, waiting := openCaseWithEntries(ctx, c,
+		ticket("10.106.9.22", 3, "社保查询系统的控制台用默认口令", "WebLogic 控制台的口令没有改过。", "应用可被替换", "改口令，只许运维网段访问"), retestRequest)
+	_, failed := openCaseWithEntries(ctx, c,
+		ticket("10.106.8.12", 2, "教育局网站的 ThinkPHP 能被远程执行命令", "版本是 5.0.20，今天已有人试过。", "服务器可被控制", "开启强制路由", "升级到 5.0.24"),
+		retestRequest, cases.Entry{
+			What:  "复测",
+			Attrs: formFields{"result": "没有通过"},
+			Text:  "正式机仍是 5.0.20",
+		}, cases.Entry{What: cases.Noted, Text: "升级的是不是测试机？"})
 	return errors.Join(closed, waiting, failed)
 }
 
@@ -113,8 +149,12 @@ func createTickets(ctx context.Context, c *api.Client) error {
 func (s *scenario) issueWarning(ctx context.Context, sites []trafficSite) error {
 	v, err := openCaseWithEntries(ctx, s.lab.RunningNode(province).Client(),
 		cases.Opening{
-			Kind: cases.KindWarning, Colour: "橙", Class: "漏洞利用事件", Title: "针对政务网站的批量漏洞利用", Text: "同一来源今天在多地探测并利用 Web 框架漏洞，已有一处得手。",
-			Tasks: []string{"排查对外网站的框架版本"},
+			Kind:   cases.KindWarning,
+			Colour: "橙",
+			Class:  "漏洞利用事件",
+			Title:  "针对政务网站的批量漏洞利用",
+			Text:   "同一来源今天在多地探测并利用 Web 框架漏洞，已有一处得手。",
+			Tasks:  []string{"排查对外网站的框架版本"},
 			Fields: formFields{
 				"可能影响范围": "全省对互联网提供服务的政务网站", "警示事项": "198.51.100.88 正在批量利用已公开的漏洞", "威胁方式": "先读取配置，再远程执行命令",
 				"涉及对象": "使用 ThinkPHP、Spring 的应用", "影响程度": "服务器可被控制，数据可被窃取", "时限要求": "30 分钟内确认收悉，24 小时内完成排查",

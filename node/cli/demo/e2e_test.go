@@ -204,7 +204,10 @@ func gone(t *testing.T, dir string) {
 // telltales are texts of the sample's alerts, rules, names and traffic that must not appear on the wire or on disk in clear.
 func telltales(t *testing.T) []string {
 	t.Helper()
-	out := []string{"jndi:ldap", "UNION SELECT", "etc/passwd", "update-check.example", "login-verify.example", "exfil-drop.example", "bad-mirror.example", "sync-pool.example", "sqlmap/1.8", "198.51.100."}
+	out := []string{
+		"jndi:ldap", "UNION SELECT", "etc/passwd", "update-check.example", "login-verify.example",
+		"exfil-drop.example", "bad-mirror.example", "sync-pool.example", "sqlmap/1.8", "198.51.100.",
+	}
 	for _, m := range regexp.MustCompile(`msg:"([^"]+)"`).FindAllSubmatch(sampledata.Rules(), -1) {
 		out = append(out, string(m[1]))
 	}
@@ -228,7 +231,8 @@ func TestStory(t *testing.T) {
 	before := ""
 	if sniff {
 		attributes = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
-		before = "ip link set lo up; " + tcpdump + " -i lo -s 0 -B 65536 -U -w " + wire + " >/dev/null 2>" + wire + ".log & echo $! >" + wire + ".pid; while ! grep -q listening " + wire + ".log 2>/dev/null; do sleep 0.05; done;"
+		before = "ip link set lo up; " + tcpdump + " -i lo -s 0 -B 65536 -U -w " + wire + " >/dev/null 2>" + wire +
+			".log & echo $! >" + wire + ".pid; while ! grep -q listening " + wire + ".log 2>/dev/null; do sleep 0.05; done;"
 	}
 	began := time.Now()
 	p := launch(t, attributes, before, "--once", "--json", "--keep")
@@ -319,7 +323,8 @@ func checkSummary(t *testing.T, s map[string]any) {
 	if detected < 2000 || number("city") != detected || number("province") != detected || number("lost") != 0 || number("duplicated") != 0 {
 		t.Errorf("%v", s)
 	}
-	if number("up_ms_p50") <= 0 || number("up_ms_p99") < number("up_ms_p50") || number("policy_ms") <= 0 || number("offline_detected") < 300 || number("catch_up_ms") <= 0 {
+	if number("up_ms_p50") <= 0 || number("up_ms_p99") < number("up_ms_p50") || number("policy_ms") <= 0 ||
+		number("offline_detected") < 300 || number("catch_up_ms") <= 0 {
 		t.Errorf("%v", s)
 	}
 	q, _ := s["query"].(map[string]any)

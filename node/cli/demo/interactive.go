@@ -19,8 +19,9 @@ import (
 )
 
 const (
-	dayRules        = "day"           // name of the rule set
-	trafficInterval = 4 * time.Second // mean time between simulated events: frequent enough to see, rare enough to be cheap
+	dayRules = "day" // name of the rule set
+	// mean time between simulated events: frequent enough to see, rare enough to be cheap
+	trafficInterval = 4 * time.Second
 )
 
 // trafficSite is a site with simulated traffic.
@@ -37,7 +38,8 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 		return err
 	}
 	if s.opts.Shape != (Shape{}) {
-		s.out.printf("Still running until Ctrl-C. Ask the province with --data %s, or open its console: %s", s.lab.Nodes[0].Data, link)
+		s.out.printf("Still running until Ctrl-C. Ask the province with --data %s, or open its console: %s",
+			s.lab.Nodes[0].Data, link)
 		<-ctx.Done()
 		return context.Cause(ctx)
 	}
@@ -88,7 +90,11 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 
 // startDay adds the extra cities, and feeds them and the counties the traffic of the past day.
 func (s *scenario) startDay(ctx context.Context) (sites []trafficSite, err error) {
-	if _, err := s.lab.RunningNode(province).Client().IssuePolicy(ctx, api.PolicyRequest{Kind: kindRules, Name: dayRules, Body: day.Rules()}); err != nil {
+	if _, err := s.lab.RunningNode(province).Client().IssuePolicy(ctx, api.PolicyRequest{
+		Kind: kindRules,
+		Name: dayRules,
+		Body: day.Rules(),
+	}); err != nil {
 		return nil, fmt.Errorf("issue the rules of the day: %w", err)
 	}
 	codes := append([]string{county, sibling}, cities()[1:max(1, s.opts.Cities)]...)
@@ -121,7 +127,9 @@ func (s *scenario) startSiteDay(ctx context.Context, code string, perHour float6
 func (n *Node) awaitPolicy(ctx context.Context, name string) error {
 	err := poll(ctx, func() (bool, error) {
 		st, err := n.Client().Status(ctx)
-		return slices.ContainsFunc(st.Detection.Documents, func(d api.AppliedDocument) bool { return d.Name == name && d.State == "applied" }), err
+		return slices.ContainsFunc(st.Detection.Documents, func(d api.AppliedDocument) bool {
+			return d.Name == name && d.State == "applied"
+		}), err
 	})
 	if err != nil {
 		return fmt.Errorf("wait for the policy %s: %w", name, err)
@@ -157,7 +165,9 @@ func (n *Node) replay(ctx context.Context, request api.ReplayRequest) (api.Repla
 // sendSyslog sends lines to the node's syslog input, if it has one that is listening.
 func (n *Node) sendSyslog(ctx context.Context, lines []byte) error {
 	st, err := n.Client().Status(ctx)
-	i := slices.IndexFunc(st.Inputs, func(in api.InputStatus) bool { return in.Type == "syslog" && len(in.Listens) > 0 })
+	i := slices.IndexFunc(st.Inputs, func(in api.InputStatus) bool {
+		return in.Type == "syslog" && len(in.Listens) > 0
+	})
 	if i < 0 {
 		return err
 	}
@@ -230,7 +240,8 @@ func (l *Lab) awaitLinkOnBothSides(ctx context.Context, site, want string) error
 	}
 	return poll(ctx, func() (bool, error) {
 		for _, n := range l.Site(site) {
-			if st, err := n.Client().Status(ctx); err != nil || st.Parent.DisconnectedSince.IsZero() != (want == "online") {
+			if st, err := n.Client().Status(ctx); err != nil ||
+				st.Parent.DisconnectedSince.IsZero() != (want == "online") {
 				return false, err
 			}
 		}

@@ -22,7 +22,9 @@ func roleAccounts() []api.NewUser {
 		return api.NewUser{Name: name, FullName: full, Roles: []user.Role{role}, Groups: groups}
 	}
 	return []api.NewUser{
-		account(user.RoleSystem, "huanglixin", "黄立新"), account(user.RoleSecurity, "linxiaotong", "林晓彤"), account(user.RoleAuditor, "hezhiming", "何志明"),
+		account(user.RoleSystem, "huanglixin", "黄立新"),
+		account(user.RoleSecurity, "linxiaotong", "林晓彤"),
+		account(user.RoleAuditor, "hezhiming", "何志明"),
 		account(user.RoleDuty, "jiangchen", "江晨", staffGroup), account(user.RoleAnalyst, "fanghui", "方慧", staffGroup),
 		account(user.RoleLeader, "luowenbin", "罗文斌", staffGroup), account(user.RoleUnit, "hejunjie", "何俊杰", unitGroup),
 	}

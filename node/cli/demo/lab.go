@@ -68,11 +68,20 @@ func NewLab(c LabConfig) (*Lab, error) {
 		return nil, fmt.Errorf("make a directory for the demo: %w", err)
 	}
 	if longest := filepath.Join(dir, "440106-n1", api.SocketName); len(longest) > socketPathMax {
-		return nil, errors.Join(fmt.Errorf("make a directory for the demo: %s is too long for a socket; set TMPDIR to a shorter one", dir), os.Remove(dir))
+		return nil, errors.Join(fmt.Errorf(
+			"make a directory for the demo: %s is too long for a socket; set TMPDIR to a shorter one", dir),
+			os.Remove(dir))
 	}
 	return &Lab{
-		Dir: dir, Relays: map[string]*faultnet.Relay{},
-		binary: c.Binary, environ: c.Environ, seed: c.Seed, lastPort: rand.N(portCount), small: c.Small, spawner: newSpawner(), failed: make(chan struct{}),
+		Dir:      dir,
+		Relays:   map[string]*faultnet.Relay{},
+		binary:   c.Binary,
+		environ:  c.Environ,
+		seed:     c.Seed,
+		lastPort: rand.N(portCount),
+		small:    c.Small,
+		spawner:  newSpawner(),
+		failed:   make(chan struct{}),
 	}, nil
 }
 
@@ -164,7 +173,10 @@ func (l *Lab) startRelay(site string) error {
 // returns when the node is enrolled, which for a site's first node requires approval. Built-in detection is off,
 // because the scenarios count the alerts of the rules that they issue.
 func (l *Lab) Init(ctx context.Context, n *Node, name, invite string, settings ...string) error {
-	args := []string{"node", "init", "--json", "--builtin=false", "--data", n.Data, "--site", n.Site, "--node", n.Name, "--listen", n.Addr}
+	args := []string{
+		"node", "init", "--json", "--builtin=false", "--data", n.Data,
+		"--site", n.Site, "--node", n.Name, "--listen", n.Addr,
+	}
 	if name != "" {
 		args = append(args, "--name", name)
 	}

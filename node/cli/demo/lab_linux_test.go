@@ -252,7 +252,8 @@ func TestWholeCounty(t *testing.T) {
 		}
 		var log []byte
 		for i := range lines {
-			log = fmt.Appendf(log, "10.6.%d.%d - - [%s] \"GET /news/%d HTTP/1.1\" 200 5120 \"-\" \"Mozilla/5.0\"\n", second, i, time.Now().Format("02/Jan/2006:15:04:05 -0700"), rand.Int())
+			log = fmt.Appendf(log, "10.6.%d.%d - - [%s] \"GET /news/%d HTTP/1.1\" 200 5120 \"-\" \"Mozilla/5.0\"\n",
+				second, i, time.Now().Format("02/Jan/2006:15:04:05 -0700"), rand.Int())
 		}
 		tr.must(appendTo(tr.lab.accessLog(), log))
 		if !task.Sleep(ctx, time.Until(began.Add(time.Duration(second+1)*time.Second))) {

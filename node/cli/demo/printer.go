@@ -31,7 +31,12 @@ const (
 )
 
 func newPrinter(w io.Writer, asJSON bool, getenv func(string) string) *printer {
-	return &printer{w: terminal.Unwrap(w), json: asJSON, style: terminal.NewStyle(w, getenv), columns: max(minColumns, min(maxColumns, terminal.Columns(w, defaultColumns)))}
+	return &printer{
+		w:       terminal.Unwrap(w),
+		json:    asJSON,
+		style:   terminal.NewStyle(w, getenv),
+		columns: max(minColumns, min(maxColumns, terminal.Columns(w, defaultColumns))),
+	}
 }
 
 func (p *printer) write(line string) {
@@ -52,7 +57,8 @@ func (p *printer) printTitle() {
 		return
 	}
 	p.write("")
-	p.write("  " + p.style.Bold("烽燧 Fengsui") + p.style.Dim("  three tiers on this machine: real processes, real traffic, a cut line, a killed leader"))
+	p.write("  " + p.style.Bold("烽燧 Fengsui") +
+		p.style.Dim("  three tiers on this machine: real processes, real traffic, a cut line, a killed leader"))
 }
 
 // beginStep starts a step, and prints its symbol and its English and Chinese headings.
@@ -164,5 +170,8 @@ func (p *printer) printSummary(b Balance, summary any) {
 		return
 	}
 	p.write("")
-	p.write("  " + p.style.Good("✓") + " " + p.style.Bold(fmt.Sprintf("%d detected, %d at the city, %d at the province; lost %d, duplicated %d", b.Detected, b.City, b.Province, b.Lost, b.Duplicated)))
+	p.write("  " + p.style.Good("✓") +
+		" " +
+		p.style.Bold(fmt.Sprintf("%d detected, %d at the city, %d at the province; lost %d, duplicated %d", b.Detected,
+			b.City, b.Province, b.Lost, b.Duplicated)))
 }

@@ -36,8 +36,16 @@ type provinceScenario struct {
 
 func (s *scenario) provinceSteps() []step {
 	p := &provinceScenario{scenario: s, began: time.Now(), reconciler: &reconciler{lab: s.lab}}
-	s.lab.environ = append(s.lab.environ, "GOMAXPROCS=1") // there are far more processes than CPUs, so spinning threads would only slow the others
-	steps := []step{{"start", p.startSites}, {"idle", p.measureIdle}, {"policy", p.issuePolicies}, {"alerts", p.attack}, {"dark", p.killCounties}, {"account", p.reconcile}}
+	// there are far more processes than CPUs, so spinning threads would only slow the others
+	s.lab.environ = append(s.lab.environ, "GOMAXPROCS=1")
+	steps := []step{
+		{"start", p.startSites},
+		{"idle", p.measureIdle},
+		{"policy", p.issuePolicies},
+		{"alerts", p.attack},
+		{"dark", p.killCounties},
+		{"account", p.reconcile},
+	}
 	for i, st := range steps {
 		steps[i].run = func(ctx context.Context) error {
 			ctx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(s.opts.Shape.Counties)*3*time.Second)
@@ -67,7 +75,9 @@ func forEachNode(ctx context.Context, nodes []*Node, do func(context.Context, *N
 
 func (p *provinceScenario) startSites(ctx context.Context) error {
 	l, shape := p.lab, p.opts.Shape
-	p.out.beginStep("start", "起", fmt.Sprintf("%d sites start, and earn their place in the tree", 1+shape.Cities+shape.Counties), "建站：邀请、登记、审批、入网")
+	p.out.beginStep("start",
+		"起", fmt.Sprintf("%d sites start, and earn their place in the tree", 1+shape.Cities+shape.Counties),
+		"建站：邀请、登记、审批、入网")
 	for i, codes := range [][]string{{province}, cities()[:shape.Cities], counties(shape.Cities)[:shape.Counties]} {
 		before := len(l.Nodes)
 		for _, code := range codes {
@@ -80,7 +90,8 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 			if n == p.top {
 				return l.startFirstNode(ctx, n, nil)
 			}
-			if err := l.enrol(ctx, n, l.RunningNode(parentOf(n.Site)), append(enforcementSettings(n), smallReserve, "store.off=true")...); err != nil {
+			if err := l.enrol(ctx, n, l.RunningNode(parentOf(n.Site)),
+				append(enforcementSettings(n), smallReserve, "store.off=true")...); err != nil {
 				return err
 			}
 			return n.Start(ctx)
@@ -88,7 +99,8 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		p.out.row([]string{"province", "cities", "counties"}[i], fmt.Sprintf("%d running", len(codes)), formatDuration(time.Since(p.began)))
+		p.out.row([]string{"province", "cities", "counties"}[i], fmt.Sprintf("%d running", len(codes)),
+			formatDuration(time.Since(p.began)))
 	}
 	if err := p.awaitOnlineSites(ctx, len(l.Nodes)-1); err != nil {
 		return err
@@ -139,7 +151,8 @@ func (p *provinceScenario) measureIdle(ctx context.Context) error {
 	for i, name := range []string{"province", "county"} {
 		now := measureUsage(nodes[i])
 		share := float64(10_000*(now.cpu-before[i].cpu)/idleDuration) / 100
-		p.out.row(siteLabel(nodes[i].Site), fmt.Sprintf("%d MB resident, and of a core", now.resident>>20), fmt.Sprintf("%.1f %%", share))
+		p.out.row(siteLabel(nodes[i].Site), fmt.Sprintf("%d MB resident, and of a core", now.resident>>20),
+			fmt.Sprintf("%.1f %%", share))
 		fields[name+"_cpu_percent"] = share
 		fields[name+"_resident_mb"] = now.resident >> 20
 		fields[name+"_private_mb"] = now.private >> 20
@@ -155,7 +168,8 @@ func (p *provinceScenario) issuePolicies(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.out.row(rules.label(), fmt.Sprintf("applied by the last of %d sites after", len(rules.states)), formatDuration(rules.last))
+	p.out.row(rules.label(), fmt.Sprintf("applied by the last of %d sites after", len(rules.states)),
+		formatDuration(rules.last))
 	block, err := p.issue(ctx, kindBlock, sampledata.BlockList(), nil, "")
 	if err != nil {
 		return err
@@ -166,8 +180,14 @@ func (p *provinceScenario) issuePolicies(ctx context.Context) error {
 			enforced++
 		}
 	}
-	p.out.row(block.label(), fmt.Sprintf("in the kernels of %d of %d counties; the last had dealt with it after", enforced, len(p.counties)), formatDuration(block.last))
-	p.out.endStep(map[string]any{"ruleset_ms": ms(rules.last), "blocklist_ms": ms(block.last), "counties_enforcing": enforced})
+	p.out.row(block.label(),
+		fmt.Sprintf("in the kernels of %d of %d counties; the last had dealt with it after", enforced, len(p.counties)),
+		formatDuration(block.last))
+	p.out.endStep(map[string]any{
+		"ruleset_ms":         ms(rules.last),
+		"blocklist_ms":       ms(block.last),
+		"counties_enforcing": enforced,
+	})
 	return nil
 }
 
@@ -181,7 +201,8 @@ func (p *provinceScenario) attack(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.out.row(fmt.Sprintf("%d alerts", b.Detected), "found in the traffic, and all at the province after", formatDuration(time.Since(p.out.stepStart)))
+	p.out.row(fmt.Sprintf("%d alerts", b.Detected), "found in the traffic, and all at the province after",
+		formatDuration(time.Since(p.out.stepStart)))
 	all, err := p.querySubtree(ctx, len(p.lab.Nodes))
 	if err != nil {
 		return err
@@ -196,15 +217,25 @@ func (p *provinceScenario) detect(ctx context.Context, n *Node) error {
 
 // querySubtree queries the whole tree, and checks that the number of sites that answer equals living.
 func (p *provinceScenario) querySubtree(ctx context.Context, living int) (time.Duration, error) {
-	r, err := p.top.Client().Query(ctx, api.QueryRequest{Expr: "*", Scope: "subtree", Deadline: queryDeadline, Limit: 10})
+	r, err := p.top.Client().Query(ctx, api.QueryRequest{
+		Expr:     "*",
+		Scope:    "subtree",
+		Deadline: queryDeadline,
+		Limit:    10,
+	})
 	if err != nil {
 		return 0, fmt.Errorf("query the subtree: %w", err)
 	}
 	silent := slices.DeleteFunc(slices.Clone(r.Sites), func(a api.SiteAnswer) bool { return a.Status == "answered" })
 	if len(r.Sites) != len(p.lab.Nodes) || len(r.Sites)-len(silent) != living {
-		return 0, fmt.Errorf("query the subtree: %d of %d sites live, and the answer names %d, of which %d were silent: %v", living, len(p.lab.Nodes), len(r.Sites), len(silent), silent[:min(len(silent), 12)])
+		return 0, fmt.Errorf(
+			"query the subtree: %d of %d sites live, and the answer names %d, of which %d were silent: %v", living,
+			len(p.lab.Nodes), len(r.Sites), len(silent), silent[:min(len(silent), 12)])
 	}
-	p.out.row("query the subtree", fmt.Sprintf("%d sites answered, %d are named as silent; the deadline was %v", living, len(silent), queryDeadline), formatDuration(r.Elapsed))
+	p.out.row("query the subtree",
+		fmt.Sprintf("%d sites answered, %d are named as silent; the deadline was %v", living, len(silent),
+			queryDeadline),
+		formatDuration(r.Elapsed))
 	return r.Elapsed, nil
 }
 
@@ -212,8 +243,11 @@ func (p *provinceScenario) querySubtree(ctx context.Context, living int) (time.D
 // to be offline, and restarts them.
 func (p *provinceScenario) killCounties(ctx context.Context) error {
 	dead := p.counties[:max(1, len(p.counties)/killOneIn)]
-	p.out.beginStep("dark", "断", fmt.Sprintf("%d of %d counties killed; the others answer", len(dead), len(p.counties)), "失联：谁没有回答，一目了然")
-	err := forEachNode(ctx, dead, func(ctx context.Context, n *Node) error { return errors.Join(p.detect(ctx, n), n.Kill()) })
+	p.out.beginStep("dark",
+		"断", fmt.Sprintf("%d of %d counties killed; the others answer", len(dead), len(p.counties)), "失联：谁没有回答，一目了然")
+	err := forEachNode(ctx, dead, func(ctx context.Context, n *Node) error {
+		return errors.Join(p.detect(ctx, n), n.Kill())
+	})
 	if err != nil {
 		return err
 	}
@@ -230,7 +264,13 @@ func (p *provinceScenario) killCounties(ctx context.Context) error {
 	if err := forEachNode(ctx, dead, func(ctx context.Context, n *Node) error { return n.Start(ctx) }); err != nil {
 		return err
 	}
-	p.out.endStep(map[string]any{"dead": len(dead), "answered": living, "query_ms": ms(answered), "deadline_ms": ms(queryDeadline), "offline_seen_ms": ms(seen)})
+	p.out.endStep(map[string]any{
+		"dead":            len(dead),
+		"answered":        living,
+		"query_ms":        ms(answered),
+		"deadline_ms":     ms(queryDeadline),
+		"offline_seen_ms": ms(seen),
+	})
 	return nil
 }
 
@@ -241,8 +281,14 @@ func (p *provinceScenario) reconcile(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.out.row(fmt.Sprintf("%d sites", len(p.lab.Nodes)), fmt.Sprintf("held %d MB of memory together at most, and all this took", p.peakMemory>>20), formatDuration(time.Since(p.began)))
-	p.out.endStep(map[string]any{"sites": len(p.lab.Nodes), "memory_mb": p.peakMemory >> 20, "total_ms": ms(time.Since(p.began))})
+	p.out.row(fmt.Sprintf("%d sites", len(p.lab.Nodes)),
+		fmt.Sprintf("held %d MB of memory together at most, and all this took", p.peakMemory>>20),
+		formatDuration(time.Since(p.began)))
+	p.out.endStep(map[string]any{
+		"sites":     len(p.lab.Nodes),
+		"memory_mb": p.peakMemory >> 20,
+		"total_ms":  ms(time.Since(p.began)),
+	})
 	p.out.printSummary(b, b)
 	return nil
 }

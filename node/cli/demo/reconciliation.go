@@ -51,7 +51,8 @@ func (re *reconciler) reconcile(ctx context.Context) (sum Balance, err error) {
 		}
 	}
 	for site, raised := range re.raised {
-		a := compareLedgers(idsBySite[site][site], idsBySite[cmp.Or(re.moved[site], parentOf(site))][site], idsBySite[province][site])
+		a := compareLedgers(idsBySite[site][site], idsBySite[cmp.Or(re.moved[site], parentOf(site))][site],
+			idsBySite[province][site])
 		sum.Detected += raised
 		sum.City += a.city
 		sum.Province += a.province

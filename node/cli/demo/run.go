@@ -52,12 +52,15 @@ func (e *StepError) Unwrap() error { return e.Err }
 // Summary is the last object of --json.
 type Summary struct {
 	Balance
-	UpP50           float64      `json:"up_ms_p50"` // from detection in the county to arrival at the province, without load
-	UpP99           float64      `json:"up_ms_p99"`
-	PolicyMS        float64      `json:"policy_ms"`        // from issuing the rule set to its application at the last node
-	OfflineDetected int          `json:"offline_detected"` // alerts the county raised while it was cut off
-	CatchUpMS       float64      `json:"catch_up_ms"`      // from restoring the link until all those alerts are at the province
-	Query           QuerySummary `json:"query"`
+	// from detection in the county to arrival at the province, without load
+	UpP50 float64 `json:"up_ms_p50"`
+	UpP99 float64 `json:"up_ms_p99"`
+	// from issuing the rule set to its application at the last node
+	PolicyMS        float64 `json:"policy_ms"`
+	OfflineDetected int     `json:"offline_detected"` // alerts the county raised while it was cut off
+	// from restoring the link until all those alerts are at the province
+	CatchUpMS float64      `json:"catch_up_ms"`
+	Query     QuerySummary `json:"query"`
 }
 
 // QuerySummary counts the sites that answered the subtree query while the county was cut off, and those that were

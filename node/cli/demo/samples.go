@@ -37,7 +37,14 @@ func (s *scenario) startSamples(demoCtx context.Context) <-chan error {
 	if s.opts.Bare {
 		return done
 	}
-	x := &sampleLoader{lab: s.lab, top: s.lab.Site(province)[0], county: s.lab.Site(county)[0], closedIncident: s.closedIncident, demoCtx: demoCtx, running: &s.wg}
+	x := &sampleLoader{
+		lab:            s.lab,
+		top:            s.lab.Site(province)[0],
+		county:         s.lab.Site(county)[0],
+		closedIncident: s.closedIncident,
+		demoCtx:        demoCtx,
+		running:        &s.wg,
+	}
 	s.wg.Go(func() {
 		ctx, cancel := context.WithTimeout(demoCtx, stepTimeout)
 		defer cancel()

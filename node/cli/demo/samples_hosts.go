@@ -30,11 +30,15 @@ func (s *sampleLoader) hosts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(s.startAgent(ctx, invitation.Token, "portal-01", "yes"), s.startAgent(ctx, invitation.Token, "portal-02", "no")); err != nil {
+	if err := errors.Join(s.startAgent(ctx, invitation.Token, "portal-01", "yes"),
+		s.startAgent(ctx, invitation.Token, "portal-02", "no")); err != nil {
 		return err
 	}
 	library := hosts.Notice{Kind: "library", Name: "webshell.db", To: "2", Severity: "medium", Note: "网页后门特征库（演示）"}
-	if _, err := hostsmod.AnnounceHostUpdate(ctx, c, hostsmod.HostAnnounce{Notice: library, Content: []byte("# no signatures\n")}); err != nil {
+	if _, err := hostsmod.AnnounceHostUpdate(ctx, c, hostsmod.HostAnnounce{
+		Notice:  library,
+		Content: []byte("# no signatures\n"),
+	}); err != nil {
 		return err
 	}
 	return poll(ctx, func() (bool, error) {
@@ -48,7 +52,8 @@ func (s *sampleLoader) startAgent(ctx context.Context, token, name, permitRootLo
 	data := filepath.Join(s.lab.Dir, name+"-agent")
 	for file, text := range hostFiles(permitRootLogin) {
 		path := filepath.Join(system, file)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700),
+			os.WriteFile(path, []byte(text), 0o600)); err != nil {
 			return err
 		}
 	}

@@ -68,7 +68,11 @@ func (s *sampleLoader) scan(ctx context.Context) error {
 	host, port, _ := net.SplitHostPort(at) // the listener's own address is always valid
 	c := s.top.Client()
 	if _, err := assetsmod.Authorise(ctx, c, scanpermit.Permit{
-		Reference: "资产探测授权书（演示）", GrantedBy: "唐雅琴", Targets: []string{host}, Purposes: []string{"inventory"}, Until: time.Now().AddDate(0, 0, 30),
+		Reference: "资产探测授权书（演示）",
+		GrantedBy: "唐雅琴",
+		Targets:   []string{host},
+		Purposes:  []string{"inventory"},
+		Until:     time.Now().AddDate(0, 0, 30),
 	}); err != nil {
 		return err
 	}
@@ -123,8 +127,12 @@ func sendToHoneypot(ctx context.Context, address, payload string) error {
 func fakeFirewall() http.Handler {
 	var listed sync.Map
 	mux := http.NewServeMux()
-	mux.HandleFunc("PUT /blocklist/{address}", func(_ http.ResponseWriter, r *http.Request) { listed.Store(r.PathValue("address"), true) })
-	mux.HandleFunc("DELETE /blocklist/{address}", func(_ http.ResponseWriter, r *http.Request) { listed.Delete(r.PathValue("address")) })
+	mux.HandleFunc("PUT /blocklist/{address}", func(_ http.ResponseWriter, r *http.Request) {
+		listed.Store(r.PathValue("address"), true)
+	})
+	mux.HandleFunc("DELETE /blocklist/{address}", func(_ http.ResponseWriter, r *http.Request) {
+		listed.Delete(r.PathValue("address"))
+	})
 	mux.HandleFunc("GET /blocklist", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/plain")
 		for address := range listed.Range {
@@ -153,8 +161,18 @@ func (s *sampleLoader) response(ctx context.Context) error {
 		return err
 	}
 	return errors.Join(
-		errorOnly(responsemod.SubmitOrders(ctx, c, response.Request{Act: "block", Target: "198.51.100.88", For: 24 * time.Hour, Reason: "批量利用政务网站漏洞，按橙色预警封禁"})),
-		errorOnly(responsemod.SubmitOrders(ctx, c, response.Request{Act: "block", Target: "198.51.100.230", For: 8 * time.Hour, Reason: "多次尝试通过 Redis 写入 SSH 公钥"})),
+		errorOnly(responsemod.SubmitOrders(ctx, c, response.Request{
+			Act:    "block",
+			Target: "198.51.100.88",
+			For:    24 * time.Hour,
+			Reason: "批量利用政务网站漏洞，按橙色预警封禁",
+		})),
+		errorOnly(responsemod.SubmitOrders(ctx, c, response.Request{
+			Act:    "block",
+			Target: "198.51.100.230",
+			For:    8 * time.Hour,
+			Reason: "多次尝试通过 Redis 写入 SSH 公钥",
+		})),
 	)
 }
 
@@ -172,8 +190,14 @@ func (s *sampleLoader) files(ctx context.Context) error {
 	}
 	c := s.top.Client()
 	return errors.Join(
-		errorOnly(filescanmod.AnalyzeSample(ctx, c, filescanmod.SampleUpload{Name: "网站备份.sh", Content: []byte("#!/bin/sh\ntar czf /srv/backup.tgz /srv/www\n")})),
-		errorOnly(filescanmod.AnalyzeSample(ctx, c, filescanmod.SampleUpload{Name: "年终补贴通知.pdf.bat.gz", Content: packed.Bytes()})),
+		errorOnly(filescanmod.AnalyzeSample(ctx, c, filescanmod.SampleUpload{
+			Name:    "网站备份.sh",
+			Content: []byte("#!/bin/sh\ntar czf /srv/backup.tgz /srv/www\n"),
+		})),
+		errorOnly(filescanmod.AnalyzeSample(ctx, c, filescanmod.SampleUpload{
+			Name:    "年终补贴通知.pdf.bat.gz",
+			Content: packed.Bytes(),
+		})),
 	)
 }
 
@@ -181,7 +205,11 @@ func (s *sampleLoader) files(ctx context.Context) error {
 // adds.
 func (s *sampleLoader) business(ctx context.Context) error {
 	const name = "benefits"
-	if _, err := s.top.Client().IssuePolicy(ctx, api.PolicyRequest{Kind: "business", Name: name, Body: []byte(day.Benefits)}); err != nil {
+	if _, err := s.top.Client().IssuePolicy(ctx, api.PolicyRequest{
+		Kind: "business",
+		Name: name,
+		Body: []byte(day.Benefits),
+	}); err != nil {
 		return err
 	}
 	if err := s.top.awaitPolicy(ctx, name); err != nil {
@@ -201,7 +229,8 @@ func (s *sampleLoader) data(ctx context.Context) error {
 	// The sensor picks up a new source after a short delay, and reports an endpoint shortly after it has seen it.
 	var replayed time.Time
 	return poll(ctx, func() (bool, error) {
-		if found, err := datasecmod.DataAssets(ctx, c, datasec.Filter{Limit: 1}); err != nil || found.Total > 0 || time.Since(replayed) < 15*time.Second {
+		if found, err := datasecmod.DataAssets(ctx, c, datasec.Filter{Limit: 1}); err != nil || found.Total > 0 ||
+			time.Since(replayed) < 15*time.Second {
 			return found.Total > 0, err
 		}
 		replayed = time.Now()

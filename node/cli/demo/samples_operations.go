@@ -40,12 +40,16 @@ func provinceDay() *day.Site { return day.New(province, "省", 6) }
 func (s *sampleLoader) province(ctx context.Context) error {
 	c, site := s.top.Client(), provinceDay()
 	tenant := cloud.Tenant{Name: "政务服务中心", Platform: "省政务云", Unit: "政务服务中心", VPCs: []cloud.VPC{
-		{ID: "portal", Name: "门户网站", Networks: []string{"10.0.8.0/24"}}, {ID: "business", Name: "业务系统", Networks: []string{"10.0.9.0/24"}},
+		{ID: "portal", Name: "门户网站", Networks: []string{"10.0.8.0/24"}},
+		{ID: "business", Name: "业务系统", Networks: []string{"10.0.9.0/24"}},
 	}}
 	tenant.ID = "service-centre"
-	input := api.CollectRequest{Settings: config.Values{"type": "syslog", "name": "hosts", "listen": "127.0.0.1:0", "protocol": "tcp"}}
+	input := api.CollectRequest{
+		Settings: config.Values{"type": "syslog", "name": "hosts", "listen": "127.0.0.1:0", "protocol": "tcp"},
+	}
 	if err := errors.Join(
-		errorOnly(dispatchmod.ImportEntries(ctx, c, "assets", dispatchmod.TableImport{Content: []byte(site.Inventory())})),
+		errorOnly(dispatchmod.ImportEntries(ctx, c,
+			"assets", dispatchmod.TableImport{Content: []byte(site.Inventory())})),
 		cloudmod.SaveTenant(ctx, c, tenant),
 		errorOnly(api.Post[any](ctx, c, collectormod.RouteSettings+"/inputs", input)),
 		errorOnly(vulnmgmtmod.ImportVulnerabilities(ctx, c, vulnmgmt.Upload{Content: site.Scan()})),
@@ -54,13 +58,18 @@ func (s *sampleLoader) province(ctx context.Context) error {
 		return err
 	}
 	if err := poll(ctx, func() (bool, error) { // traffic is attributed to a tenant only once its VPCs have become zones
-		list, err := vulnmgmtmod.Vulnerabilities(ctx, c, vulnmgmt.Filter{Scope: province + "!", Zone: tenant.ID + "/portal", Limit: 1})
+		list, err := vulnmgmtmod.Vulnerabilities(ctx, c, vulnmgmt.Filter{
+			Scope: province + "!",
+			Zone:  tenant.ID + "/portal",
+			Limit: 1,
+		})
 		return list.Total > 0, err
 	}); err != nil {
 		return err
 	}
 	past := site.PastDay(time.Now())
-	return errors.Join(s.replay(ctx, s.top, "province", past.Pcap()), s.top.sendSyslog(ctx, past.Syslog), s.business(ctx), remediate(ctx, c), remediate(ctx, s.county.Client()))
+	return errors.Join(s.replay(ctx, s.top, "province", past.Pcap()), s.top.sendSyslog(ctx, past.Syslog),
+		s.business(ctx), remediate(ctx, c), remediate(ctx, s.county.Client()))
 }
 
 // remediate sends the vulnerabilities of a site's portal to its unit, and fixes the two least urgent of the others.
@@ -84,7 +93,10 @@ func remediate(ctx context.Context, c *api.Client) error {
 	}
 	errs := []error{errorOnly(vulnmgmtmod.TicketVulnerabilities(ctx, c, portal))}
 	for _, id := range others[max(0, len(others)-2):] {
-		errs = append(errs, errorOnly(vulnmgmtmod.DecideVulnerability(ctx, c, id, vulnmgmt.Verdict{State: vulnmgmt.Fixed, Reason: "已按建议整改，人工复测通过"})))
+		errs = append(errs, errorOnly(vulnmgmtmod.DecideVulnerability(ctx, c, id, vulnmgmt.Verdict{
+			State:  vulnmgmt.Fixed,
+			Reason: "已按建议整改，人工复测通过",
+		})))
 	}
 	return errors.Join(errs...)
 }
@@ -98,9 +110,17 @@ http://subsidy.example/login,stealer,补贴申领钓鱼页面,仿冒政务服务
 
 func (s *sampleLoader) intelligence(ctx context.Context) error {
 	below := s.county.Client()
-	finding := threatintel.Decision{Act: threatintel.Add, Share: true, Claim: claim.Claim{Value: "198.19.77.21", Profile: claim.Profile{Name: "网页后门控制端"}}}
+	finding := threatintel.Decision{
+		Act:   threatintel.Add,
+		Share: true,
+		Claim: claim.Claim{Value: "198.19.77.21", Profile: claim.Profile{Name: "网页后门控制端"}},
+	}
 	return errors.Join(
-		errorOnly(threatintelmod.ImportIntel(ctx, s.top.Client(), threatintel.Import{Source: "省网络安全通报", File: "indicators.csv", Content: []byte(indicators)})),
+		errorOnly(threatintelmod.ImportIntel(ctx, s.top.Client(), threatintel.Import{
+			Source:  "省网络安全通报",
+			File:    "indicators.csv",
+			Content: []byte(indicators),
+		})),
 		errorOnly(threatintelmod.DecideIntel(ctx, below, finding)),
 		errorOnly(api.Post[any](ctx, below, threatintelmod.RouteLessons, sharing.Lesson{
 			Case: s.closedIncident, Summary: "一台办公终端持续连接矿池，运行明显变慢。", Cause: "安装了捆绑挖矿程序的软件。",
@@ -116,8 +136,13 @@ const log4shell = `{"title": "Log4j 远程执行代码漏洞", "indicators": ["1
 func (s *sampleLoader) rules(ctx context.Context) error {
 	c := s.top.Client()
 	return errors.Join(
-		errorOnly(c.IssuePolicy(ctx, api.PolicyRequest{Kind: policy.KindCatalog, Name: "log4shell", Body: []byte(log4shell)})),
-		errorOnly(policymod.ChangeOverrides(ctx, c, api.OverrideRequest{Add: []string{"disable 9100001 # 互联网测绘扫描，数量多且无需处置"}})),
+		errorOnly(c.IssuePolicy(ctx, api.PolicyRequest{
+			Kind: policy.KindCatalog,
+			Name: "log4shell",
+			Body: []byte(log4shell),
+		})),
+		errorOnly(policymod.ChangeOverrides(ctx, c,
+			api.OverrideRequest{Add: []string{"disable 9100001 # 互联网测绘扫描，数量多且无需处置"}})),
 	)
 }
 
@@ -125,14 +150,40 @@ func (s *sampleLoader) risks(ctx context.Context) error {
 	c := s.top.Client()
 	return errors.Join(
 		errorOnly(vulnmgmtmod.SaveRisk(ctx, c, posture.Entry{
-			Asset: "省社保查询系统", Threat: "people", Kind: "managerial", Vulnerability: "外包运维人员共用管理员账号", Controls: "运维操作经跳板机审计",
-			Factors:   risk.Factors{Confidentiality: 5, Integrity: 4, Availability: 4, Threat: 3, Weakness: 4, Controls: 1},
-			Treatment: "reduce", Plan: "一人一账号，并启用双因素认证", Owner: "邹倩",
+			Asset:         "省社保查询系统",
+			Threat:        "people",
+			Kind:          "managerial",
+			Vulnerability: "外包运维人员共用管理员账号",
+			Controls:      "运维操作经跳板机审计",
+			Factors: risk.Factors{
+				Confidentiality: 5,
+				Integrity:       4,
+				Availability:    4,
+				Threat:          3,
+				Weakness:        4,
+				Controls:        1,
+			},
+			Treatment: "reduce",
+			Plan:      "一人一账号，并启用双因素认证",
+			Owner:     "邹倩",
 		})),
 		errorOnly(vulnmgmtmod.SaveRisk(ctx, c, posture.Entry{
-			Asset: "省档案馆文件服务器", Threat: "environment", Kind: "technical", Vulnerability: "机房仅有单路供电", Controls: "不间断电源可供电 30 分钟",
-			Factors:   risk.Factors{Confidentiality: 3, Integrity: 3, Availability: 3, Threat: 2, Weakness: 3, Controls: 1},
-			Treatment: "transfer", Plan: "迁入省政务云", Owner: "李敏",
+			Asset:         "省档案馆文件服务器",
+			Threat:        "environment",
+			Kind:          "technical",
+			Vulnerability: "机房仅有单路供电",
+			Controls:      "不间断电源可供电 30 分钟",
+			Factors: risk.Factors{
+				Confidentiality: 3,
+				Integrity:       3,
+				Availability:    3,
+				Threat:          2,
+				Weakness:        3,
+				Controls:        1,
+			},
+			Treatment: "transfer",
+			Plan:      "迁入省政务云",
+			Owner:     "李敏",
 		})),
 	)
 }
@@ -143,13 +194,20 @@ func (s *sampleLoader) registers(ctx context.Context) error {
 	date := today.Format(time.DateOnly)
 	var errs []error
 	for id, entry := range map[string]cases.Entry{
-		"intel":    {Text: "导入省网络安全通报的威胁指标 4 条"},
-		"meeting":  {Fields: formFields{"日期": date, "参加人": "罗文斌、许静、方慧", "议题": "政务网站批量漏洞利用", "决定": "发布橙色预警，限期完成排查", "责任人": "许静"}},
+		"intel": {Text: "导入省网络安全通报的威胁指标 4 条"},
+		"meeting": {
+			Fields: formFields{"日期": date, "参加人": "罗文斌、许静、方慧", "议题": "政务网站批量漏洞利用", "决定": "发布橙色预警，限期完成排查", "责任人": "许静"},
+		},
 		"training": {Fields: formFields{"内容": "钓鱼邮件识别", "参加人": "各单位网络管理员 42 人"}},
 	} {
 		errs = append(errs, errorOnly(casesmod.AddRecord(ctx, c, id, entry)))
 	}
-	period := cases.Opening{Kind: cases.KindPeriod, Title: "重要会议期间网络安全保障", From: today.AddDate(0, 0, 14), Until: today.AddDate(0, 0, 20)}
+	period := cases.Opening{
+		Kind:  cases.KindPeriod,
+		Title: "重要会议期间网络安全保障",
+		From:  today.AddDate(0, 0, 14),
+		Until: today.AddDate(0, 0, 20),
+	}
 	return errors.Join(append(errs, errorOnly(casesmod.OpenCase(ctx, c, period)))...)
 }
 
@@ -157,7 +215,11 @@ func (s *sampleLoader) registers(ctx context.Context) error {
 // groups are left for the user.
 func (s *sampleLoader) triage(ctx context.Context) error {
 	c := s.county.Client()
-	list, err := triagemod.AlertGroups(ctx, c, triage.Filter{Levels: []string{"3", "4"}, States: []string{"open"}, Limit: 100})
+	list, err := triagemod.AlertGroups(ctx, c, triage.Filter{
+		Levels: []string{"3", "4"},
+		States: []string{"open"},
+		Limit:  100,
+	})
 	if err != nil {
 		return err
 	}
@@ -178,7 +240,8 @@ func (s *sampleLoader) report(ctx context.Context) error {
 	c := s.top.Client()
 	draft, err := reportmod.BeginReport(ctx, c, stats.Month)
 	if err == nil {
-		_, err = reportmod.WriteReport(ctx, c, draft.ID, "next", report.Edit{Body: "一是督促各地完成政务网站框架漏洞整改；二是复盘本期 {事件} 起事件；三是开展弱口令专项检查。"})
+		_, err = reportmod.WriteReport(ctx, c, draft.ID,
+			"next", report.Edit{Body: "一是督促各地完成政务网站框架漏洞整改；二是复盘本期 {事件} 起事件；三是开展弱口令专项检查。"})
 	}
 	if err != nil {
 		return fmt.Errorf("report: %w", err)

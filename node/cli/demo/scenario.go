@@ -148,7 +148,8 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 	for _, tier := range []int{tierCounty, tierCity, tierProvince} {
 		if err := s.watch.wait(ctx, tier, len(own)); err != nil {
 			n, _ := s.watch.count(tier)
-			return ledgerComparison{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w", len(own), []string{county, city, province}[tier], n, err)
+			return ledgerComparison{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w", len(own),
+				[]string{county, city, province}[tier], n, err)
 		}
 	}
 	cityIDs, err := s.countyAlertIDs(ctx, s.lab.RunningNode(city))
@@ -175,7 +176,9 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 		}
 	}
 	if !a.equal() {
-		return a, fmt.Errorf("the ledgers differ: raised %d, county %d, city %d, province %d; %d lost, %d duplicated, %d of nowhere", raised, a.county, a.city, a.province, a.lost, a.duplicated, a.unexpected)
+		return a, fmt.Errorf(
+			"the ledgers differ: raised %d, county %d, city %d, province %d; %d lost, %d duplicated, %d of nowhere",
+			raised, a.county, a.city, a.province, a.lost, a.duplicated, a.unexpected)
 	}
 	return a, nil
 }

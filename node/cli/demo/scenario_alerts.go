@@ -49,8 +49,10 @@ func (s *scenario) alerts(ctx context.Context) error {
 		}
 	}
 	s.summary.UpP50, s.summary.UpP99 = ms(quantile(toProvince, 0.5)), ms(quantile(toProvince, 0.99))
-	s.out.row(fmt.Sprintf("%d alerts", n), "from detection to the city's ledger, half of them within", formatDuration(quantile(toCity, 0.5)))
-	s.out.row("", "from detection to the province's ledger, half of them within", formatDuration(quantile(toProvince, 0.5)))
+	s.out.row(fmt.Sprintf("%d alerts", n), "from detection to the city's ledger, half of them within",
+		formatDuration(quantile(toCity, 0.5)))
+	s.out.row("", "from detection to the province's ledger, half of them within",
+		formatDuration(quantile(toProvince, 0.5)))
 	s.out.row("", "and ninety-nine of a hundred within", formatDuration(quantile(toProvince, 0.99)))
 	s.out.endStep(map[string]any{
 		"alerts": n, "city_ms_p50": ms(quantile(toCity, 0.5)), "city_ms_p99": ms(quantile(toCity, 0.99)),
@@ -65,11 +67,13 @@ func (s *scenario) printAlerts(ctx context.Context) {
 	for len(printed) < maxAlertsShown {
 		_, changed := s.watch.count(tierProvince)
 		for _, c := range s.watch.since(0) {
-			if c.seenCount[tierProvince] == 0 || c.seenCount[tierCity] == 0 || printed[c.alert.Msg] || len(printed) >= maxAlertsShown {
+			if c.seenCount[tierProvince] == 0 || c.seenCount[tierCity] == 0 || printed[c.alert.Msg] ||
+				len(printed) >= maxAlertsShown {
 				continue
 			}
 			printed[c.alert.Msg] = true
-			s.out.row(c.alert.SrcIP, fmt.Sprintf("%s · city %s", c.alert.Msg, formatDuration(c.latency(tierCity))), formatDuration(c.latency(tierProvince)))
+			s.out.row(c.alert.SrcIP, fmt.Sprintf("%s · city %s", c.alert.Msg, formatDuration(c.latency(tierCity))),
+				formatDuration(c.latency(tierProvince)))
 		}
 		select {
 		case <-ctx.Done():
@@ -97,7 +101,9 @@ func (s *scenario) cutLink(ctx context.Context) error {
 		return fmt.Errorf("%d records came through the cut", seen-before)
 	}
 	s.summary.OfflineDetected = len(own) - before
-	s.out.row(siteLabel(county), fmt.Sprintf("detects alone: %d alerts in its ledger, %d at the city", len(own), before), fmt.Sprintf("+%d", s.summary.OfflineDetected))
+	s.out.row(siteLabel(county),
+		fmt.Sprintf("detects alone: %d alerts in its ledger, %d at the city", len(own), before),
+		fmt.Sprintf("+%d", s.summary.OfflineDetected))
 	if s.summary.OfflineDetected != n {
 		return fmt.Errorf("%d alerts were raised while cut off, %d are in the ledger", n, s.summary.OfflineDetected)
 	}
@@ -120,13 +126,23 @@ func (s *scenario) cutLink(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.out.endStep(map[string]any{"offline_detected": s.summary.OfflineDetected, "offline_seen_ms": ms(offlineAfter), "enforced": len(s.blocked), "query": q})
+	s.out.endStep(map[string]any{
+		"offline_detected": s.summary.OfflineDetected,
+		"offline_seen_ms":  ms(offlineAfter),
+		"enforced":         len(s.blocked),
+		"query":            q,
+	})
 	return nil
 }
 
 // queryWhileCut queries the whole subtree while one county is offline.
 func (s *scenario) queryWhileCut(ctx context.Context) ([]api.SiteAnswer, error) {
-	r, err := s.lab.Node(province+"/n1").Client().Query(ctx, api.QueryRequest{Expr: "*", Scope: "subtree", Deadline: 2 * time.Second, Limit: 10})
+	r, err := s.lab.Node(province+"/n1").Client().Query(ctx, api.QueryRequest{
+		Expr:     "*",
+		Scope:    "subtree",
+		Deadline: 2 * time.Second,
+		Limit:    10,
+	})
 	if err != nil {
 		return nil, fmt.Errorf("query the subtree: %w", err)
 	}
@@ -143,7 +159,8 @@ func (s *scenario) queryWhileCut(ctx context.Context) ([]api.SiteAnswer, error) 
 	what := strings.Join(parts, " · ")
 	s.out.row("query the subtree", what, formatDuration(r.Elapsed))
 	if r.Complete || s.summary.Query.Offline != 1 || s.summary.Query.Answered != 3 {
-		return nil, fmt.Errorf("query the subtree: %d answered, %d offline, complete %v; want 3, 1, false", s.summary.Query.Answered, s.summary.Query.Offline, r.Complete)
+		return nil, fmt.Errorf("query the subtree: %d answered, %d offline, complete %v; want 3, 1, false",
+			s.summary.Query.Answered, s.summary.Query.Offline, r.Complete)
 	}
 	return r.Sites, nil
 }
@@ -170,11 +187,18 @@ func (s *scenario) restoreLink(ctx context.Context) error {
 	s.out.row("first record", "at the province after", formatDuration(first))
 	s.out.row(fmt.Sprintf("all %d", s.summary.OfflineDetected), "at the province after", formatDuration(all))
 	s.printLedgersEqual(a)
-	s.out.endStep(map[string]any{"first_ms": ms(first), "catch_up_ms": ms(all), "county": a.county, "city": a.city, "province": a.province})
+	s.out.endStep(map[string]any{
+		"first_ms":    ms(first),
+		"catch_up_ms": ms(all),
+		"county":      a.county,
+		"city":        a.city,
+		"province":    a.province,
+	})
 	return nil
 }
 
 // printLedgersEqual prints that the three ledgers hold the same records.
 func (s *scenario) printLedgersEqual(a ledgerComparison) {
-	s.out.row("three ledgers", fmt.Sprintf("county %d = city %d = province %d, record by record", a.county, a.city, a.province), "lost 0")
+	s.out.row("three ledgers",
+		fmt.Sprintf("county %d = city %d = province %d, record by record", a.county, a.city, a.province), "lost 0")
 }

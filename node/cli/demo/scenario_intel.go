@@ -32,11 +32,18 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	s.out.row(siteLabel(otherCounty), "joins under "+siteLabel(otherCity), formatDuration(time.Since(s.out.stepStart)))
 	top := s.lab.RunningNode(province)
 	far := s.lab.Site(otherCounty)[0]
-	if _, err := threatintelmod.SetSharingRules(ctx, top.Client(), sharing.SharingRules{Sites: 2, Trusted: []string{county}}); err != nil {
+	if _, err := threatintelmod.SetSharingRules(ctx, top.Client(), sharing.SharingRules{
+		Sites:   2,
+		Trusted: []string{county},
+	}); err != nil {
 		return fmt.Errorf("set the province's rules of adoption: %w", err)
 	}
 	began := time.Now()
-	finding := threatintel.Decision{Act: threatintel.Add, Share: true, Claim: claim.Claim{Value: indicatorIP, Profile: claim.Profile{Name: "网页后门控制端"}}}
+	finding := threatintel.Decision{
+		Act:   threatintel.Add,
+		Share: true,
+		Claim: claim.Claim{Value: indicatorIP, Profile: claim.Profile{Name: "网页后门控制端"}},
+	}
 	if _, err := threatintelmod.DecideIntel(ctx, s.lab.Site(county)[0].Client(), finding); err != nil {
 		return fmt.Errorf("share an indicator at %s: %w", county, err)
 	}
@@ -46,8 +53,11 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 		return err
 	}
 	listed := time.Since(began)
-	s.out.row(siteLabel(county), "shares "+indicatorIP+"; the province lists it, signed by its origin, after", formatDuration(listed))
-	if err := far.awaitFinding(ctx, func(f threatintel.Finding) bool { return len(f.Entries) == 1 && f.Entries[0].AlertOnly }); err != nil {
+	s.out.row(siteLabel(county), "shares "+indicatorIP+"; the province lists it, signed by its origin, after",
+		formatDuration(listed))
+	if err := far.awaitFinding(ctx, func(f threatintel.Finding) bool {
+		return len(f.Entries) == 1 && f.Entries[0].AlertOnly
+	}); err != nil {
 		return err
 	}
 	c := packettest.NewCapture()
@@ -64,7 +74,8 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 		return fmt.Errorf("the attacker raised %d alerts at %s, want 1", r.Alerts, otherCounty)
 	}
 	alerted := time.Since(began)
-	s.out.row(siteLabel(otherCounty), "has it from the province's rule, and raises an alert on the attacker after", formatDuration(alerted))
+	s.out.row(siteLabel(otherCounty), "has it from the province's rule, and raises an alert on the attacker after",
+		formatDuration(alerted))
 	s.out.note("The word of one trusted site raises alerts. Blocking by itself takes a second, independent site, or an analyst.")
 	s.out.endStep(map[string]any{"listed_ms": ms(listed), "alert_ms": ms(alerted), "site": otherCounty})
 	return nil

@@ -47,7 +47,9 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	}
 	done := time.Since(began)
 	all := a.province - before
-	s.out.row(fmt.Sprintf("%d alerts", all), fmt.Sprintf("raised and carried up two tiers through it: %.0f a second", float64(all)/done.Seconds()), formatDuration(done))
+	s.out.row(fmt.Sprintf("%d alerts", all),
+		fmt.Sprintf("raised and carried up two tiers through it: %.0f a second", float64(all)/done.Seconds()),
+		formatDuration(done))
 	s.printLedgersEqual(a)
 	if all < minBurstAlerts && passes < maxBurstPasses {
 		return fmt.Errorf("the burst was %d alerts, want %d", all, minBurstAlerts)
@@ -66,8 +68,15 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	caught := time.Since(back)
 	s.out.row(leader.ID(), "started again, and holds everything after", formatDuration(caught))
 	s.out.endStep(map[string]any{
-		"killed": leader.ID(), "leads": next.ID(), "election_ms": ms(elected), "burst": all, "burst_ms": ms(done), "rejoin_ms": ms(caught),
-		"county": a.county, "city": a.city, "province": a.province,
+		"killed":      leader.ID(),
+		"leads":       next.ID(),
+		"election_ms": ms(elected),
+		"burst":       all,
+		"burst_ms":    ms(done),
+		"rejoin_ms":   ms(caught),
+		"county":      a.county,
+		"city":        a.city,
+		"province":    a.province,
 	})
 	return nil
 }
@@ -115,13 +124,22 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 			here, s.balanced = nil, 0
 			for _, l := range b.Streams {
 				if l.Produced != l.Delivered+l.Pending {
-					return false, fmt.Errorf("the counts of %s do not add up: %s %s produced %d, delivered %d, pending %d", site, l.Origin, l.Class, l.Produced, l.Delivered, l.Pending)
+					return false, fmt.Errorf(
+						"the counts of %s do not add up: %s %s produced %d, delivered %d, pending %d", site, l.Origin,
+						l.Class, l.Produced, l.Delivered, l.Pending)
 				}
 				if l.Pending > 0 {
 					return false, nil
 				}
 				if l.Origin == county {
-					here = append(here, map[string]any{"site": site, "origin": l.Origin, "class": l.Class, "produced": l.Produced, "delivered": l.Delivered, "pending": l.Pending})
+					here = append(here, map[string]any{
+						"site":      site,
+						"origin":    l.Origin,
+						"class":     l.Class,
+						"produced":  l.Produced,
+						"delivered": l.Delivered,
+						"pending":   l.Pending,
+					})
 					if l.Class == "alert" || l.Class == "alarm" { // the other classes are not alerts
 						s.balanced += l.Produced
 					}
@@ -133,7 +151,8 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 			return fmt.Errorf("reconcile the counts of %s: %w", site, err)
 		}
 		streams = append(streams, here...)
-		s.out.row(siteLabel(site), fmt.Sprintf("produced %d = delivered %d + pending 0", s.balanced, s.balanced), "balanced")
+		s.out.row(siteLabel(site), fmt.Sprintf("produced %d = delivered %d + pending 0", s.balanced, s.balanced),
+			"balanced")
 	}
 	s.printLedgersEqual(a)
 	s.summary.Detected = a.county

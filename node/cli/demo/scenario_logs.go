@@ -22,7 +22,8 @@ const (
 // the province, and a query to the subtree finds the log line.
 func (s *scenario) logs(ctx context.Context) error {
 	s.out.beginStep("logs", "志", "A county's web server is attacked; its log tells the province", "日志汇聚：规则判日志，一问见原文")
-	rules, err := s.issue(ctx, kindSigma, sigma.Bundle([]sigma.File{{Name: "demo.yml", Text: sampledata.Sigma()}}), nil, "applied")
+	rules, err := s.issue(ctx, kindSigma, sigma.Bundle([]sigma.File{{Name: "demo.yml", Text: sampledata.Sigma()}}),
+		nil, "applied")
 	if err != nil {
 		return err
 	}
@@ -76,7 +77,13 @@ func (s *scenario) awaitLogAlert(ctx context.Context, began time.Time) (time.Dur
 func (s *scenario) awaitLogLine(ctx context.Context, began time.Time) (line string, after time.Duration, err error) {
 	client := s.lab.Node(province + "/n1").Client()
 	err = poll(ctx, func() (bool, error) {
-		r, err := client.Query(ctx, api.QueryRequest{Expr: `"users.sql"`, Store: "logs", Scope: "subtree", Deadline: 2 * time.Second, Limit: 10})
+		r, err := client.Query(ctx, api.QueryRequest{
+			Expr:     `"users.sql"`,
+			Store:    "logs",
+			Scope:    "subtree",
+			Deadline: 2 * time.Second,
+			Limit:    10,
+		})
 		if err != nil {
 			return false, fmt.Errorf("search the subtree's logs: %w", err)
 		}

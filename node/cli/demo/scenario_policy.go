@@ -44,7 +44,8 @@ func (s *scenario) policy(ctx context.Context) error {
 		fields[d.kind+"_ms"] = d.delaysMS()
 	}
 	s.summary.PolicyMS = ms(rules.last)
-	s.out.note("%d signatures and %d indicators judge the traffic now. A rule set that could not be honoured whole would be refused by name and reason.", status.Detection.Signatures, status.Detection.Indicators)
+	s.out.note("%d signatures and %d indicators judge the traffic now. A rule set that could not be honoured whole would be refused by name and reason.",
+		status.Detection.Signatures, status.Detection.Indicators)
 	s.out.endStep(fields)
 	return nil
 }
@@ -102,7 +103,9 @@ func (p *issuedPolicy) delaysMS() map[string]float64 {
 
 // issue issues a policy at the province and waits until every targeted node has reported its outcome. want is the state
 // that all must reach; "" accepts any final state.
-func (s *scenario) issue(ctx context.Context, kind string, body []byte, targets []string, want string) (*issuedPolicy, error) {
+func (s *scenario) issue(
+	ctx context.Context, kind string, body []byte, targets []string, want string,
+) (*issuedPolicy, error) {
 	client := s.lab.Node(province + "/n1").Client()
 	d := &issuedPolicy{kind: kind, began: time.Now()}
 	p, err := client.IssuePolicy(ctx, api.PolicyRequest{Kind: kind, Name: policyName, Targets: targets, Body: body})
@@ -164,7 +167,8 @@ func (s *scenario) block(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			s.out.row(siteLabel(n.Site), fmt.Sprintf("enforced; the kernel holds %d entries", len(l.Kernel)), formatDuration(n.At.Sub(d.began)))
+			s.out.row(siteLabel(n.Site), fmt.Sprintf("enforced; the kernel holds %d entries", len(l.Kernel)),
+				formatDuration(n.At.Sub(d.began)))
 			s.out.note("%s", strings.Join(l.Kernel, "  "))
 			s.blocked = l.Kernel
 		} else {

@@ -14,7 +14,8 @@ const (
 	sibling  = "440111"
 )
 
-// guangdong has a line for each city with its counties, each as code and name, in the order in which the demo adds them: the first few lie far apart on the map.
+// guangdong has a line for each city with its counties, each as code and name, in the order in which the demo adds
+// them: the first few lie far apart on the map.
 //
 //go:embed guangdong.txt
 var guangdong string

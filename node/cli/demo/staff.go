@@ -73,7 +73,8 @@ func (s *scenario) setUpStaff(ctx context.Context) error {
 			err = enterRoster(ctx, c)
 		}
 		if err == nil && (code == county || code == sibling) {
-			_, err = vulnmgmtmod.ImportVulnerabilities(ctx, c, vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()})
+			_, err = vulnmgmtmod.ImportVulnerabilities(ctx, c,
+				vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()})
 		}
 		if drop := filepath.Join(s.lab.Dir, "notices", code); err == nil {
 			channel := notify.Channel{Gateway: gateway.Gateway{Kind: gateway.File, Address: drop}}
@@ -88,7 +89,8 @@ func (s *scenario) setUpStaff(ctx context.Context) error {
 }
 
 func addGroups(ctx context.Context, c *api.Client) error {
-	return errors.Join(c.SetGroup(ctx, user.Group{Name: staffGroup, Roles: []user.Role{}}), c.SetGroup(ctx, user.Group{Name: unitGroup, Roles: []user.Role{}}))
+	return errors.Join(c.SetGroup(ctx, user.Group{Name: staffGroup, Roles: []user.Role{}}),
+		c.SetGroup(ctx, user.Group{Name: unitGroup, Roles: []user.Role{}}))
 }
 
 func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole bool) error {
@@ -108,11 +110,19 @@ func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole b
 		officer = "admin"
 	case county:
 		responder = "hejunjie"
-		if _, err := c.AddUser(ctx, api.NewUser{Name: responder, FullName: "何俊杰", Unit: "政务服务中心", Roles: []user.Role{user.RoleUnit}}); err != nil {
+		if _, err := c.AddUser(ctx, api.NewUser{
+			Name:     responder,
+			FullName: "何俊杰",
+			Unit:     "政务服务中心",
+			Roles:    []user.Role{user.RoleUnit},
+		}); err != nil {
 			return err
 		}
 	}
-	tables := [][2]string{{"units", fmt.Sprintf(units, strings.Join(roles, ";"))}, {"persons", fmt.Sprintf(persons, officer, responder)}}
+	tables := [][2]string{
+		{"units", fmt.Sprintf(units, strings.Join(roles, ";"))},
+		{"persons", fmt.Sprintf(persons, officer, responder)},
+	}
 	if code == province && everyRole {
 		tables[1][1] = withAccounts(tables[1][1])
 	}
@@ -142,10 +152,11 @@ func enterRoster(ctx context.Context, c *api.Client) error {
 		return s
 	}
 	return errors.Join(
-		dispatchmod.SetRoster(ctx, c, duty.Roster{From: time.Now().In(duty.Zone).AddDate(0, 0, -14).Format(time.DateOnly), Shifts: []duty.Shift{
-			shift("白班", "08:00", "罗文斌,许静", "陈志远,江晨", "方慧,韩雪", "郑凯"),
-			shift("夜班", "20:00", "罗文斌,许静", "马骏,吴绍华", "苏晴,,苏晴,丁宁,苏晴,丁宁,丁宁", "郑凯"),
-		}}),
+		dispatchmod.SetRoster(ctx, c,
+			duty.Roster{From: time.Now().In(duty.Zone).AddDate(0, 0, -14).Format(time.DateOnly), Shifts: []duty.Shift{
+				shift("白班", "08:00", "罗文斌,许静", "陈志远,江晨", "方慧,韩雪", "郑凯"),
+				shift("夜班", "20:00", "罗文斌,许静", "马骏,吴绍华", "苏晴,,苏晴,丁宁,苏晴,丁宁,丁宁", "郑凯"),
+			}}),
 		dispatchmod.SwapDuty(ctx, c, duty.Swap{Start: time.Now(), Post: duty.Officer, Person: "陈志远"}),
 		dispatchmod.WriteDutyNote(ctx, c, dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "档案馆尚未备案负责人，已催办一次"}),
 		dispatchmod.WriteDutyNote(ctx, c, dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "明晚夜班缺一名分析员，请带班领导安排"}),

@@ -24,7 +24,12 @@ func (l *Lab) Grow(ctx context.Context) (map[string]time.Duration, error) {
 	for _, site := range []struct {
 		code  string
 		names []string
-	}{{province, []string{"n1", "n2", "n3"}}, {city, []string{"n1", "n2", "n3"}}, {county, []string{"n1"}}, {sibling, []string{"n1"}}} {
+	}{
+		{province, []string{"n1", "n2", "n3"}},
+		{city, []string{"n1", "n2", "n3"}},
+		{county, []string{"n1"}},
+		{sibling, []string{"n1"}},
+	} {
 		if l.small {
 			site.names = site.names[:1]
 		}
@@ -55,7 +60,8 @@ func (l *Lab) Grow(ctx context.Context) (map[string]time.Duration, error) {
 		}
 		g.Go(func() error { return done(city, l.startOtherNodes(all, city)) })
 		g.Go(func() error {
-			return done(county, l.startFirstNode(all, l.Site(county)[0], l.Site(city)[0], enforcementSettings(l.Site(county)[0])...))
+			return done(county,
+				l.startFirstNode(all, l.Site(county)[0], l.Site(city)[0], enforcementSettings(l.Site(county)[0])...))
 		})
 		g.Go(func() error { return done(sibling, l.startFirstNode(all, l.Site(sibling)[0], l.Site(city)[0])) })
 		return nil
@@ -98,7 +104,8 @@ const loopbackWebsites = "websites.loopback=true"
 // startFirstNode creates and starts the first node of a site. If parent is nil, the site is the root; otherwise the
 // node enrols with parent.
 func (l *Lab) startFirstNode(ctx context.Context, n, parent *Node, settings ...string) error {
-	settings = append(settings, aggregationWindowSetting, "console.listen=127.0.0.1:0", "console.plain=true", loopbackWebsites)
+	settings = append(settings, aggregationWindowSetting, "console.listen=127.0.0.1:0",
+		"console.plain=true", loopbackWebsites)
 	if parent == nil {
 		if err := l.Init(ctx, n, siteName(n.Site), "", settings...); err != nil {
 			return err
@@ -149,7 +156,8 @@ func (l *Lab) writeSiteConfig(n *Node) error {
 	site := day.New(n.Site, siteName(n.Site), 0)
 	more := "\nzones_file: zones.txt\nassets_file: assets.txt\n"
 	if n.Site == county {
-		more += fmt.Sprintf("inputs:\n  - {type: file, name: web, paths: [%q], pack: nginx, every: 50ms}\n", l.accessLog())
+		more += fmt.Sprintf("inputs:\n  - {type: file, name: web, paths: [%q], pack: nginx, every: 50ms}\n",
+			l.accessLog())
 		more += "  - {type: syslog, name: hosts, listen: '127.0.0.1:0', protocol: tcp}\n"
 	}
 	return errors.Join(

@@ -47,7 +47,8 @@ func (w *watcher) tail(ctx context.Context, tier int, nodes []*Node, ready func(
 	ready = sync.OnceFunc(ready)
 	for i := 0; ctx.Err() == nil; i++ {
 		n := nodes[i%len(nodes)]
-		_ = n.Client().TailAlerts(ctx, api.TailRequest{After: after}, ready, func(a api.Alert) error { // ends when the node does; the next is tried
+		// ends when the node does; the next is tried
+		_ = n.Client().TailAlerts(ctx, api.TailRequest{After: after}, ready, func(a api.Alert) error {
 			after = a.Position
 			w.record(tier, a)
 			return nil

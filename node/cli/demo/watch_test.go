@@ -113,7 +113,8 @@ func TestPrinterForProgramsPrintsObjectsOnly(t *testing.T) {
 	p.note("d")
 	p.printf("e")
 	p.endStep(map[string]any{"n": 1})
-	if got := b.String(); !strings.HasPrefix(got, `{"ms":`) || !strings.HasSuffix(got, `,"n":1,"number":1,"step":"policy"}`+"\n") || strings.Count(got, "\n") != 1 {
+	if got := b.String(); !strings.HasPrefix(got, `{"ms":`) ||
+		!strings.HasSuffix(got, `,"n":1,"number":1,"step":"policy"}`+"\n") || strings.Count(got, "\n") != 1 {
 		t.Errorf("%q", got)
 	}
 }

@@ -50,7 +50,8 @@ func (s *webServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.Error(w, "404 page not found", http.StatusNotFound)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	fmt.Fprintf(s.log, "%s - - [%s] \"%s %s %s\" 404 %d \"-\" %q\n", r.Header.Get("X-Forwarded-For"), time.Now().Format("02/Jan/2006:15:04:05 -0700"), r.Method, r.RequestURI, r.Proto, len(answer), r.UserAgent())
+	fmt.Fprintf(s.log, "%s - - [%s] \"%s %s %s\" 404 %d \"-\" %q\n", r.Header.Get("X-Forwarded-For"),
+		time.Now().Format("02/Jan/2006:15:04:05 -0700"), r.Method, r.RequestURI, r.Proto, len(answer), r.UserAgent())
 }
 
 // get sends a GET request with path unchanged. The standard library's client would normalize the path.
@@ -60,7 +61,10 @@ func (s *webServer) get(ctx context.Context, path string) error {
 		return fmt.Errorf("ask the web server: %w", err)
 	}
 	defer conn.Close()
-	if _, err := fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: www.example.gov.cn\r\nX-Forwarded-For: "+attackerIP+"\r\nUser-Agent: curl/8.5.0\r\nConnection: close\r\n\r\n", path); err != nil {
+	if _, err := fmt.Fprintf(conn,
+		"GET %s HTTP/1.1\r\nHost: www.example.gov.cn\r\nX-Forwarded-For: "+attackerIP+
+			"\r\nUser-Agent: curl/8.5.0\r\nConnection: close\r\n\r\n",
+		path); err != nil {
 		return fmt.Errorf("ask the web server: %w", err)
 	}
 	_, err = conn.Read(make([]byte, 1))

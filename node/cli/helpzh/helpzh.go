@@ -1,4 +1,5 @@
-// Package helpzh holds the Chinese help: one text file for each first word of a command. It imports nothing, so that editing one recompiles little.
+// Package helpzh holds the Chinese help: one text file for each first word of a command. It imports nothing, so that
+// editing one recompiles little.
 //
 // An entry begins with a line "== COMMAND: summary". The lines up to the next entry are its body.
 package helpzh

@@ -13,9 +13,11 @@ import (
 // utf8Header makes groff read a page as UTF-8.
 const utf8Header = ".\\\" -*- coding: UTF-8 -*-\n"
 
-var chineseHeadings = strings.NewReplacer("\n.SH NAME\n", "\n.SH 名称\n", "\n.SH SYNOPSIS\n", "\n.SH 概要\n", "\n.SH DESCRIPTION\n", "\n.SH 描述\n", "\n.SH SEE ALSO\n", "\n.SH 参见\n")
+var chineseHeadings = strings.NewReplacer("\n.SH NAME\n", "\n.SH 名称\n", "\n.SH SYNOPSIS\n", "\n.SH 概要\n",
+	"\n.SH DESCRIPTION\n", "\n.SH 描述\n", "\n.SH SEE ALSO\n", "\n.SH 参见\n")
 
-// Pages returns the man pages of a command and of all below it, by file name. It rewrites their plain Use, Short and Long as Markdown.
+// Pages returns the man pages of a command and of all below it, by file name. It rewrites their plain Use, Short and
+// Long as Markdown.
 func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, error) {
 	pages := map[string]string{}
 	for left := []*cobra.Command{c}; len(left) > 0; left = left[1:] {
@@ -25,7 +27,8 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 		}
 		left = append(left, c.Commands()...)
 		name, args, _ := strings.Cut(c.Use, " ")
-		c.Use, c.Short, c.Long = strings.TrimSpace(name+" "+escapeMarkdown(args)), escapeMarkdown(c.Short), helpToMarkdown(c.Long)
+		c.Use, c.Short, c.Long = strings.TrimSpace(name+" "+escapeMarkdown(args)), escapeMarkdown(c.Short),
+			helpToMarkdown(c.Long)
 		c.DisableAutoGenTag, c.DisableFlagsInUseLine = true, true
 		c.Flags().Bool("help", false, "") // otherwise cobra adds and lists its own
 		var page bytes.Buffer
@@ -46,9 +49,10 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 }
 
 var (
-	buildDate  = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`) // removed to keep builds reproducible
-	textLine   = regexp.MustCompile(`(?m)^[^.\n].*$`)
-	minusSigns = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`) // keeps commands copied from a page runnable
+	buildDate = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`) // removed to keep builds reproducible
+	textLine  = regexp.MustCompile(`(?m)^[^.\n].*$`)
+	// keeps commands copied from a page runnable
+	minusSigns = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`)
 	markup     = regexp.MustCompile("[\\\\`*_\\[\\]<>#|~&+!:-]")
 	numbered   = regexp.MustCompile(`(?m)^(\d+)\.`)
 )
@@ -74,5 +78,7 @@ func helpToMarkdown(help string) string {
 // Configuration returns the man page of the configuration file.
 func Configuration(version, example string) string {
 	escaped := strings.NewReplacer(`\`, `\e`, "-", `\-`, "'", `\(aq`, "`", `\(ga`, "\n.", "\n\\&.").Replace(example)
-	return utf8Header + fmt.Sprintf(".TH FENGSUI.YAML 5 \"\" \"Fengsui %s\"\n.nh\n.ad l\n.SH NAME\nfengsui.yaml \\- configuration of a node\n.SH DESCRIPTION\n.nf\n\\&%s\n.fi\n", version, escaped)
+	return utf8Header +
+		fmt.Sprintf(".TH FENGSUI.YAML 5 \"\" \"Fengsui %s\"\n.nh\n.ad l\n.SH NAME\nfengsui.yaml \\- configuration of a node\n.SH DESCRIPTION\n.nf\n\\&%s\n.fi\n",
+			version, escaped)
 }

@@ -65,7 +65,8 @@ func Run(ctx context.Context, cfg Config) error {
 func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logger) (*link.Transport, error) {
 	trust := register.VerifyParent(&cascade.Token{Parent: home.Site.String(), RootFingerprint: home.Root[:]}, time.Now)
 	transport, err := link.Open(link.Config{
-		Listen: listen, Advertise: "127.0.0.1:1", Key: key, Verify: trust, Logger: log, // a placeholder, because an agent is never dialled
+		// a placeholder, because an agent is never dialled
+		Listen: listen, Advertise: "127.0.0.1:1", Key: key, Verify: trust, Logger: log,
 		Chain: func() []*identity.Certificate {
 			cert, err := identity.NewEnrolmentCertificate(key, home.Site, "agent", time.Now().Add(-certBackdating))
 			if err != nil {
@@ -82,13 +83,21 @@ func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logg
 }
 
 // forwardInputs passes the lines that the inputs read to a journal, unparsed. The node parses them.
-func forwardInputs(ctx context.Context, inputs []collector.Input, to collector.Journal, data string, log *slog.Logger) error {
+func forwardInputs(
+	ctx context.Context, inputs []collector.Input, to collector.Journal, data string, log *slog.Logger,
+) error {
 	none, err := normalize.Compile(nil)
 	if err != nil {
 		return err
 	}
 	return collector.New(collector.Config{
-		Inputs: inputs, Journal: to, Packs: normalize.NewPacks(none), Dir: filepath.Join(data, "positions"), Kept: maxLogAge, Logger: log, Forward: true,
+		Inputs:  inputs,
+		Journal: to,
+		Packs:   normalize.NewPacks(none),
+		Dir:     filepath.Join(data, "positions"),
+		Kept:    maxLogAge,
+		Logger:  log,
+		Forward: true,
 	}).Run(ctx)
 }
 
@@ -118,7 +127,8 @@ func (u *uplink) Append(ctx context.Context, b *event.Batch) error {
 			return errors.Join(err, ctx.Err())
 		}
 		pause := retry.Next()
-		u.cfg.Logger.Warn("the node does not take logs and will be asked again", "node", u.cfg.Addr, "error", err, "after", pause)
+		u.cfg.Logger.Warn("the node does not take logs and will be asked again", "node", u.cfg.Addr, "error", err,
+			"after", pause)
 		task.Sleep(ctx, pause)
 	}
 }

@@ -126,7 +126,11 @@ func BenchmarkFleet(b *testing.B) {
 	token, keys := must(protocol.ParseToken(n.token)), make([]*gmcrypto.PrivateKey, hosts)
 	found := &protocol.Findings{Results: baseline.Run(must(baseline.Compile("")), b.TempDir(), nil)}
 	for i := range 500 {
-		found.Inventory.Packages = append(found.Inventory.Packages, software.Package{Name: fmt.Sprint("package-", i), Version: fmt.Sprint("1.", i, "-1"), Arch: "amd64"})
+		found.Inventory.Packages = append(found.Inventory.Packages, software.Package{
+			Name:    fmt.Sprint("package-", i),
+			Version: fmt.Sprint("1.", i, "-1"),
+			Arch:    "amd64",
+		})
 	}
 	var e event.Event
 	var batch event.Batch
@@ -157,7 +161,8 @@ func BenchmarkFleet(b *testing.B) {
 			places <- struct{}{}
 			all.Go(func() {
 				start := time.Now()
-				for from(i).call(b.Context(), Home{token.Site, token.Root}, keys[i], token.Nodes[0], protocol.Hello{Host: fmt.Sprint("h", i), Invitation: invitation}, talk) != nil && again.Add(1) < hosts {
+				for from(i).call(b.Context(), Home{token.Site, token.Root}, keys[i], token.Nodes[0],
+					protocol.Hello{Host: fmt.Sprint("h", i), Invitation: invitation}, talk) != nil && again.Add(1) < hosts {
 					<-time.After(time.Second)
 				}
 				took[i] = time.Since(start)
@@ -167,7 +172,8 @@ func BenchmarkFleet(b *testing.B) {
 		all.Wait()
 		slices.Sort(took)
 		fmt.Printf("%s: %.0f s, of the node %.1f CPU-s and %.0f MB; a visit %d ms, p99 %d ms; %d tried again\n",
-			what, time.Since(began).Seconds(), cpuSeconds(n.pid)-cpu, megabytes(n.pid, "VmRSS"), took[hosts/2].Milliseconds(), took[hosts*99/100].Milliseconds(), again.Load())
+			what, time.Since(began).Seconds(), cpuSeconds(n.pid)-cpu, megabytes(n.pid, "VmRSS"),
+			took[hosts/2].Milliseconds(), took[hosts*99/100].Milliseconds(), again.Load())
 	}
 	for i := range keys {
 		keys[i] = must(gmcrypto.GenerateKey())

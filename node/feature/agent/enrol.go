@@ -71,7 +71,14 @@ type transportConn struct {
 func (c transportConn) Close() error { return c.transport.Close() }
 
 // call connects to a node and sends hello. Unless the node refuses, it then runs exchange.
-func (d Dial) call(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string, hello protocol.Hello, exchange func(net.Conn, protocol.Welcome) error) error {
+func (d Dial) call(
+	ctx context.Context,
+	home Home,
+	key *gmcrypto.PrivateKey,
+	addr string,
+	hello protocol.Hello,
+	exchange func(net.Conn, protocol.Welcome) error,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, checkInTimeout)
 	defer cancel()
 	conn, err := d(ctx, home, key, addr)
@@ -111,7 +118,8 @@ func Enrol(ctx context.Context, dial Dial, data, name string, token protocol.Tok
 	s := state{Home: Home{token.Site, token.Root}, Name: name, Nodes: token.Nodes}
 	err = errors.New("the token names no node")
 	for _, addr := range token.Nodes {
-		if err = dial.call(ctx, s.Home, key, addr, protocol.Hello{Host: name, Invitation: token.Secret}, func(net.Conn, protocol.Welcome) error { return nil }); err == nil {
+		if err = dial.call(ctx, s.Home, key, addr, protocol.Hello{Host: name, Invitation: token.Secret},
+			func(net.Conn, protocol.Welcome) error { return nil }); err == nil {
 			return saveJSON(filepath.Join(data, stateFile), s)
 		}
 	}

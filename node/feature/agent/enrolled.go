@@ -53,7 +53,9 @@ type Options struct {
 // Check validates the options. Its errors refer to the command-line flags.
 func (o *Options) Check() error {
 	for _, word := range o.Allow {
-		if !slices.Contains([]string{protocol.DoIsolate, protocol.DoPatch, protocol.DoLibrary, protocol.Samples}, word) {
+		if !slices.Contains([]string{
+			protocol.DoIsolate, protocol.DoPatch, protocol.DoLibrary, protocol.Samples,
+		}, word) {
 			return fmt.Errorf("--allow takes isolate, patch, library and samples, not %q", word)
 		}
 	}
@@ -104,10 +106,16 @@ type enrolledAgent struct {
 
 // RunEnrolled monitors the host and checks in at its site until ctx ends.
 func RunEnrolled(ctx context.Context, opts Options) error {
-	g := &enrolledAgent{Options: opts, taskErrors: map[string]string{}, limiter: newLimiter(opts.Rate), collector: inventory.Collector{Root: opts.System, Proc: "/proc"}}
+	g := &enrolledAgent{
+		Options:    opts,
+		taskErrors: map[string]string{},
+		limiter:    newLimiter(opts.Rate),
+		collector:  inventory.Collector{Root: opts.System, Proc: "/proc"},
+	}
 	g.isolation = newIsolationManager(opts)
 	g.state.Libraries = map[string]string{}
-	if err := loadJSON(g.path(stateFile), &g.state); errors.Is(err, os.ErrNotExist) || err == nil && len(g.state.Nodes) == 0 {
+	if err := loadJSON(g.path(stateFile),
+		&g.state); errors.Is(err, os.ErrNotExist) || err == nil && len(g.state.Nodes) == 0 {
 		return fmt.Errorf("%s belongs to no site: run `fengsui agent enrol` first", g.Data)
 	} else if err != nil {
 		return err
@@ -149,7 +157,8 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 	if len(g.Inputs) > 0 {
 		parts.Go(func() error { return forwardInputs(ctx, g.Inputs, g.spool, g.Data, g.Logger) })
 	}
-	g.Logger.Info("the agent has started", "host", g.state.Name, "site", g.state.Site, "hears", g.condition().Hears, "allows", g.Allow)
+	g.Logger.Info("the agent has started", "host", g.state.Name, "site", g.state.Site, "hears", g.condition().Hears,
+		"allows", g.Allow)
 	if slices.Contains(g.Allow, protocol.DoPatch) && g.Patches == (software.Origin{}) {
 		g.Logger.Warn("any package that the site sends runs its scripts as root: --patch-signed or --patch-pins restricts that")
 	}
@@ -187,11 +196,14 @@ func (e *enrolledAgent) checkInLoop(ctx context.Context) {
 			}
 			e.nodeIndex++
 		}
-		task.Sleep(ctx, pause*3/4+random.N(pause/2+1)) // jitter, so that hosts that started together do not check in together
+		// jitter, so that hosts that started together do not check in together
+		task.Sleep(ctx, pause*3/4+random.N(pause/2+1))
 	}
 }
 
-func (e *enrolledAgent) call(ctx context.Context, hello protocol.Hello, exchange func(net.Conn, protocol.Welcome) error) error {
+func (e *enrolledAgent) call(
+	ctx context.Context, hello protocol.Hello, exchange func(net.Conn, protocol.Welcome) error,
+) error {
 	nodes := slices.Concat(e.state.Nodes, e.state.Sisters)
 	addr := nodes[e.nodeIndex%len(nodes)]
 	if open := e.isolation.current().Nodes; len(open) > 0 { // DNS is unreachable while the host is isolated
@@ -232,8 +244,14 @@ func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 
 func (e *enrolledAgent) condition() protocol.Condition {
 	c := protocol.Condition{
-		Version: e.Version, Allows: e.Allow, Hears: activity.Off, Watched: len(e.files.Index.Files), Unwatched: e.files.Index.Left, Dropped: e.spool.Dropped(),
-		Faults: slices.Sorted(maps.Values(e.taskErrors)), Isolated: len(e.isolation.current().Nodes) > 0 && e.Firewall.Isolated(),
+		Version:   e.Version,
+		Allows:    e.Allow,
+		Hears:     activity.Off,
+		Watched:   len(e.files.Index.Files),
+		Unwatched: e.files.Index.Left,
+		Dropped:   e.spool.Dropped(),
+		Faults:    slices.Sorted(maps.Values(e.taskErrors)),
+		Isolated:  len(e.isolation.current().Nodes) > 0 && e.Firewall.Isolated(),
 	}
 	gap := e.isolation.describeLastGap()
 	if gap != "" {

@@ -57,7 +57,8 @@ func (e *enrolledAgent) isolate(ctx context.Context, o *protocol.Order) error {
 	if len(nodes) == 0 {
 		return errors.New("no address of a node is known, so the site could not let the host back")
 	}
-	return e.isolation.begin(isolation{Decided: o.Decided, Nodes: nodes, Allow: o.Allow}, min(o.For, protocol.IsolationMax))
+	return e.isolation.begin(isolation{Decided: o.Decided, Nodes: nodes, Allow: o.Allow},
+		min(o.For, protocol.IsolationMax))
 }
 
 func resolveNodes(ctx context.Context, nodes []string) (list []netip.AddrPort) {

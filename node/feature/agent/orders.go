@@ -53,8 +53,10 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 	if err != nil {
 		e.outcome.Error = err.Error()
 	}
-	e.Logger.Info("an order of the site has come to its end", "order", o.ID, "do", o.Do, "name", o.Name, "version", o.Version, "error", e.outcome.Error)
-	e.state.Done = append(e.state.Done[max(0, len(e.state.Done)-maxCompletedOrders+1):], completedOrder{*e.outcome, signed})
+	e.Logger.Info("an order of the site has come to its end", "order", o.ID, "do", o.Do, "name", o.Name,
+		"version", o.Version, "error", e.outcome.Error)
+	e.state.Done = append(e.state.Done[max(0, len(e.state.Done)-maxCompletedOrders+1):],
+		completedOrder{*e.outcome, signed})
 	return saveJSON(e.path(stateFile), e.state)
 }
 
@@ -86,7 +88,8 @@ func (e *enrolledAgent) executeOrder(ctx context.Context, o *protocol.Order) err
 	if err := manager.Verify(ctx, e.Patches, file, o.Name); err != nil {
 		return err
 	}
-	e.recordTaskResult("look at the host", e.scanHost(ctx)) // scan first, so that earlier changes are not attributed to the patch
+	// scan first, so that earlier changes are not attributed to the patch
+	e.recordTaskResult("look at the host", e.scanHost(ctx))
 	return manager.Upgrade(ctx, file, o.Name, o.Version)
 }
 
@@ -96,7 +99,8 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 	dir := e.path(downloadsDir)
 	path := filepath.Join(dir, o.File.String())
 	if _, err := os.Stat(path); err != nil {
-		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700), durable.CheckFreeSpace(dir, 2*uint64(o.File.Size))); err != nil {
+		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700),
+			durable.CheckFreeSpace(dir, 2*uint64(o.File.Size))); err != nil {
 			return "", err
 		}
 	}

@@ -65,7 +65,10 @@ func (e *enrolledAgent) scanHost(ctx context.Context) error {
 	e.findings = protocol.Findings{Inventory: inv, Results: baseline.Run(checks, e.System, inv.Programs)}
 	for _, name := range slices.Sorted(maps.Keys(e.state.Libraries)) {
 		if _, err := os.Stat(filepath.Join(e.Libraries, name)); err == nil {
-			e.findings.Libraries = append(e.findings.Libraries, protocol.SignatureFile{Name: name, Version: e.state.Libraries[name]})
+			e.findings.Libraries = append(e.findings.Libraries, protocol.SignatureFile{
+				Name:    name,
+				Version: e.state.Libraries[name],
+			})
 		}
 	}
 	e.digest = protocol.Digest(e.findings)
@@ -95,7 +98,8 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 	for _, c := range changes {
 		if name := owners[c.Path]; versions[name] != f.Versions[name] {
 			c.Package = name
-		} else if slices.Contains(e.Allow, protocol.Samples) && len(f.Samples) < protocol.ListMax && isProgram(c.Path, index.Files[c.Path]) {
+		} else if slices.Contains(e.Allow, protocol.Samples) && len(f.Samples) < protocol.ListMax &&
+			isProgram(c.Path, index.Files[c.Path]) {
 			f.Samples = append(f.Samples, c.Path)
 		}
 		f.add(c)
@@ -110,7 +114,9 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 
 // isProgram reports whether a file is world-readable and can be executed, by the kernel or by a web server.
 func isProgram(path string, f integrity.File) bool {
-	return f.Mode&0o004 != 0 && (f.Mode&0o111 != 0 || slices.Contains([]string{".php", ".jsp", ".jspx", ".asp", ".aspx", ".so"}, filepath.Ext(path)))
+	return f.Mode&0o004 != 0 &&
+		(f.Mode&0o111 != 0 ||
+			slices.Contains([]string{".php", ".jsp", ".jspx", ".asp", ".aspx", ".so"}, filepath.Ext(path)))
 }
 
 func (e *enrolledAgent) nextSample() *protocol.Sample {
@@ -119,7 +125,8 @@ func (e *enrolledAgent) nextSample() *protocol.Sample {
 	}
 	var content bytes.Buffer
 	path := e.files.Samples[0]
-	if integrity.CopyPublic(&content, e.System, path, protocol.SampleMax+1) != nil || content.Len() > protocol.SampleMax {
+	if integrity.CopyPublic(&content, e.System, path, protocol.SampleMax+1) != nil ||
+		content.Len() > protocol.SampleMax {
 		return nil // the change to the file is still reported
 	}
 	return &protocol.Sample{Path: path, Content: content.Bytes()}

@@ -58,8 +58,17 @@ func New(cfg Config) *Service {
 	const maxKeys, ttl = 3 * (DaysMax + 1) * business.SystemsMax, DaysMax * 24 * time.Hour
 	return &Service{
 		cfg: cfg, started: make(chan struct{}),
-		byAccount: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{Name: "business-accounts", MaxKeysPerOrigin: maxKeys, Keep: ttl}),
-		byRole:    lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{Name: "business-roles", ReplicateUp: true, MaxKeysPerOrigin: maxKeys, Keep: ttl}),
+		byAccount: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{
+			Name:             "business-accounts",
+			MaxKeysPerOrigin: maxKeys,
+			Keep:             ttl,
+		}),
+		byRole: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{
+			Name:             "business-roles",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: maxKeys,
+			Keep:             ttl,
+		}),
 	}
 }
 
@@ -72,7 +81,8 @@ func appendSystems(list []*business.System, name string, body []byte) ([]*busine
 		}
 		for _, s := range more {
 			if business.Named(list, s.Name) != nil {
-				return nil, fmt.Errorf("%s: another file or document describes %q: give this one another name", f.Name, s.Name)
+				return nil, fmt.Errorf("%s: another file or document describes %q: give this one another name", f.Name,
+					s.Name)
 			}
 		}
 		list = append(list, more...)
@@ -87,7 +97,9 @@ func appendSystems(list []*business.System, name string, body []byte) ([]*busine
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*business.System
 	refused := map[policy.Key]string{}
-	for _, d := range slices.SortedFunc(slices.Values(docs), func(x, y policy.Document) int { return cmp.Compare(x.String(), y.String()) }) {
+	for _, d := range slices.SortedFunc(slices.Values(docs), func(x, y policy.Document) int {
+		return cmp.Compare(x.String(), y.String())
+	}) {
 		if longer, err := appendSystems(list, d.Name, d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
@@ -109,7 +121,8 @@ func (svc *Service) applySystems(list []*business.System) {
 	}
 	svc.startOnce.Do(func() {
 		if err := svc.restore(); err != nil && !errors.Is(err, os.ErrNotExist) {
-			svc.cfg.Logger.Warn("what is usual in business systems has to be learnt again", "file", svc.cfg.File, "error", err)
+			svc.cfg.Logger.Warn("what is usual in business systems has to be learnt again", "file", svc.cfg.File,
+				"error", err)
 			if svc.cfg.Damaged != nil {
 				svc.cfg.Damaged()
 			}

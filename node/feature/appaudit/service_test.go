@@ -36,7 +36,10 @@ func TestARestartLosesNoCountAndRepeatsNoAlert(t *testing.T) {
 		},
 	}
 	const shop = "system: shop\nlogs: {app: shop}\nhours: always\n"
-	docs := []policy.Document{{Key: policy.Key{Issuer: "440106"}, Body: []byte(shop + "off: bulk-export")}, {Key: policy.Key{Issuer: "440000"}, Body: []byte(shop)}}
+	docs := []policy.Document{
+		{Key: policy.Key{Issuer: "440106"}, Body: []byte(shop + "off: bulk-export")},
+		{Key: policy.Key{Issuer: "440000"}, Body: []byte(shop)},
+	}
 	ended, end := context.WithCancel(t.Context())
 	end()
 	for range 2 {

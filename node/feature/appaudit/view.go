@@ -66,9 +66,12 @@ func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 	for _, s := range svc.Systems() {
 		find(svc.cfg.Observations.Site(), s.Name).Title = s.Title
 	}
-	err := svc.eachDay(svc.byRole, "", "", now, days, func(site identity.Site, d *business.Day) { find(site, d.System).add(d) })
+	err := svc.eachDay(svc.byRole, "", "", now, days, func(site identity.Site, d *business.Day) {
+		find(site, d.System).add(d)
+	})
 	slices.SortFunc(list, func(x, y *System) int {
-		return cmp.Or(cmp.Compare(y.Alerts, x.Alerts), cmp.Compare(y.Acts, x.Acts), cmp.Compare(x.Site, y.Site), cmp.Compare(x.Name, y.Name))
+		return cmp.Or(cmp.Compare(y.Alerts, x.Alerts), cmp.Compare(y.Acts, x.Acts), cmp.Compare(x.Site, y.Site),
+			cmp.Compare(x.Name, y.Name))
 	})
 	return list, err
 }
@@ -81,7 +84,9 @@ func (svc *Service) Graph(site identity.Site, name string, now time.Time, days i
 		from, g.Title = svc.byAccount, cmp.Or(business.Named(svc.Systems(), name), &business.System{}).Title
 	}
 	all := business.Day{Uses: []business.Use{}}
-	if err := svc.eachDay(from, site, name+"/", now, days, func(_ identity.Site, d *business.Day) { all.Merge(d) }); err != nil {
+	if err := svc.eachDay(from, site, name+"/", now, days, func(_ identity.Site, d *business.Day) {
+		all.Merge(d)
+	}); err != nil {
 		return g, err
 	}
 	g.add(&all)
@@ -94,7 +99,14 @@ func (svc *Service) Graph(site identity.Site, name string, now time.Time, days i
 }
 
 // eachDay calls do for the statistics of the given number of days. It first flushes this node's current counts.
-func (svc *Service) eachDay(from *lwwstore.Collection[business.Day], site identity.Site, prefix string, now time.Time, days int, do func(identity.Site, *business.Day)) error {
+func (svc *Service) eachDay(
+	from *lwwstore.Collection[business.Day],
+	site identity.Site,
+	prefix string,
+	now time.Time,
+	days int,
+	do func(identity.Site, *business.Day),
+) error {
 	err := svc.flushUsage(now)
 	for ago := 0; ago < days && err == nil; ago++ {
 		err = from.Each(site, dateOf(now, ago)+"/"+prefix, func(item lwwstore.Item[business.Day]) bool {

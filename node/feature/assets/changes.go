@@ -66,12 +66,14 @@ func (svc *Service) reportChanges(changes []change, learning bool) error {
 		fromTraffic := c.source == asset.Traffic
 		noDirectory := len(view.Assets) == 0
 		entry := svc.entryOf(c.After, view)
-		if entry == nil && fromTraffic && noDirectory { // at a site without a directory, an unregistered machine is not worth reporting
+		// at a site without a directory, an unregistered machine is not worth reporting
+		if entry == nil && fromTraffic && noDirectory {
 			continue
 		}
 		for _, t := range c.reportedTurns(entry != nil) {
 			batch.Add(eventOf(c, t, entry))
-			if t.What == Shadow && !noDirectory && (!fromTraffic || !learning) || entry != nil && changeKinds[t.What].level != 0 {
+			if t.What == Shadow && !noDirectory && (!fromTraffic || !learning) ||
+				entry != nil && changeKinds[t.What].level != 0 {
 				svc.changeAlerts.raise(alertOf(c.After.Addr(), t, entry), svc.cfg.Raise)
 			}
 		}
@@ -152,8 +154,16 @@ func alertOf(at netip.Addr, t asset.Turn, entry *directory.Asset) *alert.Alert {
 	zh := i18n.Printer{Language: i18n.Chinese}.T(w.title)
 	port, transport := portOf(t)
 	a := &alert.Alert{
-		Detector: Detector, Rule: t.What, Indicator: t.Port, Msg: describeTurn(w.title, ": ", t), Class: "Asset change", Grade: w.level, Severity: int(w.level),
-		Proto: strings.ToUpper(transport), Dst: netip.AddrPortFrom(at, port), Metadata: map[string][]string{"title_zh": {describeTurn(zh, "：", t)}},
+		Detector:  Detector,
+		Rule:      t.What,
+		Indicator: t.Port,
+		Msg:       describeTurn(w.title, ": ", t),
+		Class:     "Asset change",
+		Grade:     w.level,
+		Severity:  int(w.level),
+		Proto:     strings.ToUpper(transport),
+		Dst:       netip.AddrPortFrom(at, port),
+		Metadata:  map[string][]string{"title_zh": {describeTurn(zh, "：", t)}},
 	}
 	if entry != nil {
 		a.Metadata["business_system"] = []string{entry.System}

@@ -15,9 +15,10 @@ func (svc *Service) evictAtLimits() {
 	machines := cmp.Or(svc.cfg.MachinesMax, asset.MachinesMax)
 	svc.own.Evict(machines, svc.worthOfMachine)
 	svc.replicated.Evict(machines, svc.worthOfMachine)
-	svc.externalAddresses.Evict(cmp.Or(svc.cfg.ExternalAddressesMax, externalAddressesMax), func(it lwwstore.Item[Acquaintance]) lwwstore.Priority {
-		return worthByTime(it.Value.First, it.Value.Last, externalAddressRetention)
-	})
+	svc.externalAddresses.Evict(cmp.Or(svc.cfg.ExternalAddressesMax, externalAddressesMax),
+		func(it lwwstore.Item[Acquaintance]) lwwstore.Priority {
+			return worthByTime(it.Value.First, it.Value.Last, externalAddressRetention)
+		})
 }
 
 func (svc *Service) worthOfMachine(it lwwstore.Item[*asset.Machine]) lwwstore.Priority {

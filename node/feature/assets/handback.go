@@ -14,7 +14,10 @@ func (svc *Service) TakeBack() error {
 	svc.writing.Lock()
 	defer svc.writing.Unlock()
 	known := map[string]lwwstore.Item[*asset.Machine]{}
-	if err := svc.own.Each(svc.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool { known[it.Key] = it; return true }); err != nil {
+	if err := svc.own.Each(svc.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool {
+		known[it.Key] = it
+		return true
+	}); err != nil {
 		return err
 	}
 	newer := map[string]*asset.Machine{}

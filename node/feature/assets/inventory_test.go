@@ -105,7 +105,11 @@ func (s *site) wantRows(f Filter, want string) {
 }
 
 func server(a netip.Addr, source string) asset.Sighting {
-	return asset.Sighting{Addr: a, Source: source, Services: []asset.OpenPort{{Port: 22, Transport: "tcp", Product: "OpenSSH"}, {Port: 80, Transport: "tcp", Product: "nginx"}}}
+	return asset.Sighting{
+		Addr:     a,
+		Source:   source,
+		Services: []asset.OpenPort{{Port: 22, Transport: "tcp", Product: "OpenSSH"}, {Port: 80, Transport: "tcp", Product: "nginx"}},
+	}
 }
 
 func TestAPortOpenedBetweenTwoScansAlarmsAndNoChangeDoesNot(t *testing.T) {
@@ -259,7 +263,8 @@ func TestFirstSeenOutlastsARestart(t *testing.T) {
 		e.Addr(event.DestinationIP, addr("10.0.0.3"))
 		s.Listener.Event(&e)
 		must(0, s.Flush())
-		if p := must(s.Profile(t.Context(), "", attacker, true)); p.Inside || p.Groups != 1 || p.Met.First.UnixNano() != first.UnixNano() || p.Met.Last.UnixNano() != at.UnixNano() {
+		if p := must(s.Profile(t.Context(), "", attacker, true)); p.Inside || p.Groups != 1 ||
+			p.Met.First.UnixNano() != first.UnixNano() || p.Met.Last.UnixNano() != at.UnixNano() {
 			t.Errorf("%+v", p)
 		}
 		must(0, s.cfg.Observations.Close())

@@ -76,19 +76,23 @@ func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
 	is := func(field string) string { return fmt.Sprintf("%s:=%q", field, a) }
 	party := is("source.ip")
 	if inside { // a host's own log seldom names the host
-		party = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, is("destination.ip"), is("fengsui.sender"), a)
+		party = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, is("destination.ip"), is("fengsui.sender"),
+			a)
 	}
 	return Searches{
 		Scope:   string(scope),
 		Traffic: is("source.ip") + " OR " + is("destination.ip"),
-		Logins:  party + " (event.category:authentication OR event.dataset:in(ssh,rdp,rfb) OR fengsui.db.operation:=LOGIN OR fengsui.ftp.command:=PASS OR fengsui.smb.ntlmssp.host:*)",
-		Peers:   is("source.ip") + " event.dataset:=flow",
+		Logins: party +
+			" (event.category:authentication OR event.dataset:in(ssh,rdp,rfb) OR fengsui.db.operation:=LOGIN OR fengsui.ftp.command:=PASS OR fengsui.smb.ntlmssp.host:*)",
+		Peers: is("source.ip") + " event.dataset:=flow",
 	}
 }
 
 // Profile returns the details of an address within a scope. If several sites have an asset at that address, it
 // describes that of the first.
-func (svc *Service) Profile(ctx context.Context, scope triage.Scope, a netip.Addr, includeThreats bool) (Profile, error) {
+func (svc *Service) Profile(
+	ctx context.Context, scope triage.Scope, a netip.Addr, includeThreats bool,
+) (Profile, error) {
 	a = a.Unmap().WithZone("")
 	p := Profile{IP: a, Alerts: []triage.Group{}}
 	views, err := svc.views(scope)
@@ -115,7 +119,9 @@ func (svc *Service) Profile(ctx context.Context, scope triage.Scope, a netip.Add
 		svc.addThreats(p.Row, nil)
 	}
 	found, err := svc.cfg.Alerts(ctx, triage.Filter{Scope: scope, Text: a.String(), Limit: 10_000})
-	groups := slices.DeleteFunc(found.Groups, func(g triage.Group) bool { return g.Source != a.String() && g.Target != a.String() })
+	groups := slices.DeleteFunc(found.Groups, func(g triage.Group) bool {
+		return g.Source != a.String() && g.Target != a.String()
+	})
 	slices.SortStableFunc(groups, func(x, y triage.Group) int { return cmp.Compare(x.Level, y.Level) })
 	p.Alerts = append(p.Alerts, groups[:min(len(groups), maxProfileAlerts)]...)
 	p.Groups = len(groups)

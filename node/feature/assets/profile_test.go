@@ -43,7 +43,8 @@ func TestTheProfileOfAnAddressHasAllItsBlocks(t *testing.T) {
 	for _, port := range p.Row.Machine.Services {
 		services = append(services, fmt.Sprint(port.Port, " ", port.Product))
 	}
-	got := fmt.Sprintln(p.Inside, p.Row.Asset.Name, p.Row.Asset.Owner, strings.Join(services, ", "), p.Alerts[0].Source, p.Row.Weak, foundBy(p.Searches.Logins), foundBy(p.Searches.Peers))
+	got := fmt.Sprintln(p.Inside, p.Row.Asset.Name, p.Row.Asset.Owner, strings.Join(services, ", "),
+		p.Alerts[0].Source, p.Row.Weak, foundBy(p.Searches.Logins), foundBy(p.Searches.Peers))
 	if want := "true oa 何俊杰 22 OpenSSH, 80 nginx 203.0.113.9 {1 3} [login-in] [outbound]\n"; got != want {
 		t.Errorf("inside: got %swant %s", got, want)
 	}

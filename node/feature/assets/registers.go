@@ -79,7 +79,8 @@ func (svc *Service) runZoneLog(ctx context.Context) {
 			return
 		}
 		err := svc.logZones(ctx)
-		if err == nil || errors.Is(err, cases.ErrUnknown) || ctx.Err() != nil { // ErrUnknown: the plan has no such register
+		// ErrUnknown: the plan has no such register
+		if err == nil || errors.Is(err, cases.ErrUnknown) || ctx.Err() != nil {
 			return
 		}
 		svc.cfg.Logger.Warn("changes of the zones are not in their register yet", "error", err)
@@ -101,11 +102,19 @@ func (svc *Service) logZones(ctx context.Context) error {
 		}
 	}
 	for _, z := range svc.cfg.Zones {
-		wanted[z.Name] = map[string]string{zoneField: z.Name, nodeField: svc.cfg.Node, kindField: z.Kind.String(), membersField: membersOf(z)}
+		wanted[z.Name] = map[string]string{
+			zoneField:    z.Name,
+			nodeField:    svc.cfg.Node,
+			kindField:    z.Kind.String(),
+			membersField: membersOf(z),
+		}
 	}
-	changed := slices.DeleteFunc(slices.Sorted(maps.Keys(wanted)), func(name string) bool { return maps.Equal(logged[name], wanted[name]) })
+	changed := slices.DeleteFunc(slices.Sorted(maps.Keys(wanted)), func(name string) bool {
+		return maps.Equal(logged[name], wanted[name])
+	})
 	for _, name := range changed[:min(len(changed), zonesLoggedMax)] {
-		if _, err := svc.cfg.Registers.Record(ctx, cases.Caller{Staff: true}, zoneRegister, cases.Entry{Fields: wanted[name]}); err != nil {
+		if _, err := svc.cfg.Registers.Record(ctx, cases.Caller{Staff: true}, zoneRegister,
+			cases.Entry{Fields: wanted[name]}); err != nil {
 			return err
 		}
 	}

@@ -99,8 +99,14 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 func (s *Scans) alertScanFailed(scan *Scan, cause error) {
 	if scan.Every > 0 {
 		s.service.cfg.Raise(&alert.Alert{
-			Detector: Detector, Rule: "scan_failed", Entity: "scan:" + scan.ID, Msg: "Regular scan failed: " + cause.Error(), Class: "Asset change",
-			Grade: alert.Low, Severity: int(alert.Low), Metadata: map[string][]string{"title_zh": {"定期扫描未完成：" + scan.Targets[0]}},
+			Detector: Detector,
+			Rule:     "scan_failed",
+			Entity:   "scan:" + scan.ID,
+			Msg:      "Regular scan failed: " + cause.Error(),
+			Class:    "Asset change",
+			Grade:    alert.Low,
+			Severity: int(alert.Low),
+			Metadata: map[string][]string{"title_zh": {"定期扫描未完成：" + scan.Targets[0]}},
 		})
 	}
 }
@@ -162,14 +168,17 @@ func (s *Scans) permitFor(a netip.Addr) (*scanpermit.Permit, error) {
 
 // runWhileAllowed runs work, and cancels it within a second if the scan changes, this node stops being the leader, or
 // an address is no longer authorised.
-func (s *Scans) runWhileAllowed(ctx context.Context, scan *Scan, addrs []netip.Addr, work func(context.Context) error) error {
+func (s *Scans) runWhileAllowed(
+	ctx context.Context, scan *Scan, addrs []netip.Addr, work func(context.Context) error,
+) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	var watch task.Group
 	defer watch.Wait()
 	defer stop(nil)
 	watch.Go(func() {
 		for task.Sleep(ctx, time.Second) {
-			if now, err := s.orders.Get(scan.ID); err != nil || now.Version != scan.Version || !s.service.cfg.IsLeader() {
+			if now, err := s.orders.Get(scan.ID); err != nil || now.Version != scan.Version ||
+				!s.service.cfg.IsLeader() {
 				stop(errSuperseded)
 			}
 			for _, a := range addrs {
@@ -204,7 +213,9 @@ func (s *Scans) pace(ctx context.Context, to netip.Addr) error {
 	return err
 }
 
-func (s *Scans) probeAddresses(ctx context.Context, addrs []netip.Addr, ports []uint16, brief bool) ([]asset.Sighting, error) {
+func (s *Scans) probeAddresses(
+	ctx context.Context, addrs []netip.Addr, ports []uint16, brief bool,
+) ([]asset.Sighting, error) {
 	view, err := s.service.cfg.Directory.View()
 	if err != nil {
 		return nil, err
@@ -214,7 +225,12 @@ func (s *Scans) probeAddresses(ctx context.Context, addrs []netip.Addr, ports []
 	all, ctx := errgroup.WithContext(ctx)
 	for i, a := range addrs {
 		m := s.service.At(s.service.cfg.Site, a)
-		v := portscan.Target{Addr: a, Ports: ports, Brief: brief && m == nil && view.AssetAt(a) == nil, Known: openPorts(m)}
+		v := portscan.Target{
+			Addr:  a,
+			Ports: ports,
+			Brief: brief && m == nil && view.AssetAt(a) == nil,
+			Known: openPorts(m),
+		}
 		all.Go(func() error {
 			return task.Catch(func() (err error) {
 				sightings[i], err = prober.Probe(ctx, v)

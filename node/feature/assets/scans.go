@@ -73,7 +73,11 @@ type Scans struct {
 }
 
 func newScans(b *Service) *Scans {
-	return &Scans{service: b, orders: docstore.Open[*Scan](b.cfg.Docs, "scans", scansMax), rounds: lwwstore.NewCollection[Round](b.cfg.Observations, lwwstore.Options{Name: "scan rounds"})}
+	return &Scans{
+		service: b,
+		orders:  docstore.Open[*Scan](b.cfg.Docs, "scans", scansMax),
+		rounds:  lwwstore.NewCollection[Round](b.cfg.Observations, lwwstore.Options{Name: "scan rounds"}),
+	}
 }
 
 // addresses lists the targets' addresses in order, without the network and broadcast addresses of IPv4 networks.
@@ -120,7 +124,8 @@ func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 		return nil, docstore.Invalidf("%v", cmp.Or(err, errPorts))
 	}
 	for _, target := range scan.Targets {
-		if _, err := s.service.Permits.Allows(scanpermit.Inventory, target, time.Now()); err != nil && !errors.Is(err, scanpermit.ErrNotNow) {
+		if _, err := s.service.Permits.Allows(scanpermit.Inventory, target,
+			time.Now()); err != nil && !errors.Is(err, scanpermit.ErrNotNow) {
 			return nil, err
 		}
 	}
@@ -153,8 +158,14 @@ func (s *Scans) List() ([]Progress, error) {
 			return nil, err
 		}
 		switch {
-		case r.Of == 0 && scan.Every == 0 && s.service.cfg.Docs.Clock.Age(scan.Changed) > day: // backups hold orders but not rounds; old one-off scans must not run again after a restore
-			r = Round{Of: scan.Version, State: Failed, Ended: scan.Changed, Why: "nothing is known of its round, as after a restore: order it again if it is still wanted"}
+		case r.Of == 0 && scan.Every == 0 && s.service.cfg.Docs.Clock.Age(scan.Changed) > day:
+			// backups hold orders but not rounds; old one-off scans must not run again after a restore
+			r = Round{
+				Of:    scan.Version,
+				State: Failed,
+				Ended: scan.Changed,
+				Why:   "nothing is known of its round, as after a restore: order it again if it is still wanted",
+			}
 		case r.Of != scan.Version:
 			r = Round{Of: scan.Version, State: Queued}
 		}

@@ -70,7 +70,9 @@ type Listing struct {
 }
 
 // entriesOf appends to list the directory entries that correspond to machine m.
-func (svc *Service) entriesOf(site identity.Site, m *asset.Machine, v *directory.View, list []*directory.Asset) []*directory.Asset {
+func (svc *Service) entriesOf(
+	site identity.Site, m *asset.Machine, v *directory.View, list []*directory.Asset,
+) []*directory.Asset {
 	for _, a := range m.Addresses {
 		if entry := v.AssetAt(a); entry != nil {
 			list = append(list, entry)
@@ -148,8 +150,14 @@ func (svc *Service) views(scope triage.Scope) (map[identity.Site]*directory.View
 }
 
 // attackedAddresses returns, for each site, the addresses that unresolved alerts target.
-func (svc *Service) attackedAddresses(ctx context.Context, scope triage.Scope) (map[identity.Site]map[netip.Addr]bool, error) {
-	found, err := svc.cfg.Alerts(ctx, triage.Filter{Scope: scope, States: []string{"open", "taken", "handed"}, Limit: 10_000})
+func (svc *Service) attackedAddresses(
+	ctx context.Context, scope triage.Scope,
+) (map[identity.Site]map[netip.Addr]bool, error) {
+	found, err := svc.cfg.Alerts(ctx, triage.Filter{
+		Scope:  scope,
+		States: []string{"open", "taken", "handed"},
+		Limit:  10_000,
+	})
 	all := map[identity.Site]map[netip.Addr]bool{}
 	for _, g := range found.Groups {
 		_, victim := g.Parties()
@@ -217,8 +225,10 @@ func (svc *Service) Search(ctx context.Context, f Filter, includeThreats bool) (
 
 // The keys of Listing.Counts and Listing.Groups. They are read-only.
 var (
-	selections = [...]string{"all", "exposed", "targeted", "unclaimed", Shadow, Unseen, "important", "cii", "overdue", "unapproved"}
-	groupings  = [...]string{"type", "place", "system", "zone", "tag"}
+	selections = [...]string{
+		"all", "exposed", "targeted", "unclaimed", Shadow, Unseen, "important", "cii", "overdue", "unapproved",
+	}
+	groupings = [...]string{"type", "place", "system", "zone", "tag"}
 )
 
 func (r *Row) isTargeted() bool { return r.Attacked && r.Weak.Count > 0 }
@@ -237,7 +247,11 @@ type rowCollector struct {
 
 func newRowCollector(f Filter) *rowCollector {
 	f.Limit = max(f.Limit, 1)
-	s := &rowCollector{Filter: f, only: max(slices.Index(selections[:], f.Only), 0), words: strings.Fields(strings.ToLower(f.Text))}
+	s := &rowCollector{
+		Filter: f,
+		only:   max(slices.Index(selections[:], f.Only), 0),
+		words:  strings.Fields(strings.ToLower(f.Text)),
+	}
 	for i := range s.groups {
 		s.groups[i] = map[string]int{}
 	}
@@ -261,7 +275,18 @@ func (c *rowCollector) add(r *Row) {
 	if c.Tag != "" && !slices.Contains(a.Tags, c.Tag) || len(c.words) > 0 && !c.matchesWords(r) {
 		return
 	}
-	among := [len(selections)]bool{true, m.Exposed(), r.isTargeted(), r.Unit == "", r.Standing == Shadow, r.Standing == Unseen, a.Importance != directory.General, a.CII, r.Overdue, r.Unapproved}
+	among := [len(selections)]bool{
+		true,
+		m.Exposed(),
+		r.isTargeted(),
+		r.Unit == "",
+		r.Standing == Shadow,
+		r.Standing == Unseen,
+		a.Importance != directory.General,
+		a.CII,
+		r.Overdue,
+		r.Unapproved,
+	}
 	for i, is := range among {
 		if is {
 			c.counts[i]++
@@ -345,7 +370,12 @@ func (c *rowCollector) truncate() {
 func (c *rowCollector) listing() Listing {
 	c.truncate()
 	page, _ := paging.Slice(c.best, c.Offset, c.Limit)
-	out := Listing{Rows: append([]Row{}, page...), Total: c.counts[c.only], Counts: map[string]int{}, Groups: map[string][]directory.Group{}}
+	out := Listing{
+		Rows:   append([]Row{}, page...),
+		Total:  c.counts[c.only],
+		Counts: map[string]int{},
+		Groups: map[string][]directory.Group{},
+	}
 	for i, name := range selections {
 		out.Counts[name] = c.counts[i]
 	}

@@ -89,10 +89,26 @@ type Service struct {
 // New returns a Service. It loads its data on first use.
 func New(cfg Config) *Service {
 	b := &Service{
-		cfg: cfg, Listener: asset.NewListener(cfg.Inside), Permits: scanpermit.New(cfg.Docs), sites: map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
-		own:               lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{Name: "machines", MaxKeysPerOrigin: 2 * asset.MachinesMax, Keep: machineRetention}),
-		replicated:        lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{Name: "filed machines", ReplicateUp: true, MaxKeysPerOrigin: 2 * asset.MachinesMax, Keep: machineRetention}),
-		externalAddresses: lwwstore.NewCollection[Acquaintance](cfg.Observations, lwwstore.Options{Name: "outsiders", MaxKeysPerOrigin: 2 * externalAddressesMax, Keep: externalAddressRetention}),
+		cfg:      cfg,
+		Listener: asset.NewListener(cfg.Inside),
+		Permits:  scanpermit.New(cfg.Docs),
+		sites:    map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
+		own: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{
+			Name:             "machines",
+			MaxKeysPerOrigin: 2 * asset.MachinesMax,
+			Keep:             machineRetention,
+		}),
+		replicated: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{
+			Name:             "filed machines",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: 2 * asset.MachinesMax,
+			Keep:             machineRetention,
+		}),
+		externalAddresses: lwwstore.NewCollection[Acquaintance](cfg.Observations, lwwstore.Options{
+			Name:             "outsiders",
+			MaxKeysPerOrigin: 2 * externalAddressesMax,
+			Keep:             externalAddressRetention,
+		}),
 	}
 	b.Scans = newScans(b)
 	b.evictAtLimits()
@@ -177,10 +193,12 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 			svc.refused.Add(1)
 			svc.refusedUDP.Add(1)
 			limit := cmp.Or(svc.cfg.UDPOnlyMax, asset.UDPOnlyMax)
-			full = fmt.Errorf("%w: a site keeps %d machines, %d of them known from UDP alone: is it forged?", lwwstore.ErrFull, asset.MachinesMax, limit)
+			full = fmt.Errorf("%w: a site keeps %d machines, %d of them known from UDP alone: is it forged?",
+				lwwstore.ErrFull, asset.MachinesMax, limit)
 		case e.Full:
 			svc.refused.Add(1)
-			full = fmt.Errorf("%w: %d machines are known: is capture.home_net too wide?", lwwstore.ErrFull, asset.MachinesMax)
+			full = fmt.Errorf("%w: %d machines are known: is capture.home_net too wide?", lwwstore.ErrFull,
+				asset.MachinesMax)
 		case e.After != nil:
 			maps.Copy(writes, e.Writes)
 			changes = append(changes, change{Effect: e, source: s.Source})
@@ -191,7 +209,8 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	if len(changes) == 0 {
 		return errors.Join(full, alertErr)
 	}
-	return errors.Join(full, alertErr, svc.store(writes), svc.reportChanges(changes, learning), svc.matchVulnerabilities(changes, writes))
+	return errors.Join(full, alertErr, svc.store(writes), svc.reportChanges(changes, learning),
+		svc.matchVulnerabilities(changes, writes))
 }
 
 func (svc *Service) store(writes map[netip.Addr]*asset.Machine) error {
@@ -205,7 +224,8 @@ func (svc *Service) store(writes map[netip.Addr]*asset.Machine) error {
 			own[a.String()], replicated[a.String()] = m, m.Anonymous()
 		}
 	}
-	return errors.Join(svc.own.PutAll(own), svc.replicated.PutAll(replicated), svc.own.Delete(deleted...), svc.replicated.Delete(deleted...))
+	return errors.Join(svc.own.PutAll(own), svc.replicated.PutAll(replicated), svc.own.Delete(deleted...),
+		svc.replicated.Delete(deleted...))
 }
 
 // matchVulnerabilities submits the software of machines for matching against known vulnerabilities, if it has changed
@@ -216,7 +236,8 @@ func (svc *Service) matchVulnerabilities(changes []change, writes map[netip.Addr
 	for _, c := range changes {
 		a := c.After.Addr()
 		m := writes[a]
-		if m == nil || m.Offline || covered[a] || c.source != asset.Scan && slices.Equal(products(c.Before), products(m)) {
+		if m == nil || m.Offline || covered[a] ||
+			c.source != asset.Scan && slices.Equal(products(c.Before), products(m)) {
 			continue
 		}
 		covered[a] = true
@@ -237,7 +258,14 @@ func products(m *asset.Machine) (list []vuln.Product) {
 	}
 	for _, s := range m.Services {
 		if s.Product != "" {
-			list = append(list, vuln.Product{Host: vuln.Host{Address: m.Addr().String()}, Port: s.Port, Protocol: s.Transport, Name: s.Product, Version: s.Version, CPE: s.CPE})
+			list = append(list, vuln.Product{
+				Host:     vuln.Host{Address: m.Addr().String()},
+				Port:     s.Port,
+				Protocol: s.Transport,
+				Name:     s.Product,
+				Version:  s.Version,
+				CPE:      s.CPE,
+			})
 		}
 	}
 	return list

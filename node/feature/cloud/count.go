@@ -133,7 +133,12 @@ func (svc *Service) writeTraffic(now time.Time) error {
 	for w, v := range volumes {
 		t.Pairs = append(t.Pairs, pairVolume{w, *v})
 	}
-	return svc.traffic.Put(key, hourlyTraffic{Node: svc.cfg.Node, Last: now, Pairs: t.Pairs[:min(len(t.Pairs), zonePairsMax)], Truncated: t.Truncated || truncated || len(t.Pairs) > zonePairsMax})
+	return svc.traffic.Put(key, hourlyTraffic{
+		Node:      svc.cfg.Node,
+		Last:      now,
+		Pairs:     t.Pairs[:min(len(t.Pairs), zonePairsMax)],
+		Truncated: t.Truncated || truncated || len(t.Pairs) > zonePairsMax,
+	})
 }
 
 // Threat is the part of an alert that a tenant may see.
@@ -175,7 +180,11 @@ func (tc *threatCounter) dropBefore(before time.Time) {
 
 func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 	label := func(name string) string { return strings.Join(labels[name], " ") }
-	k := alertBucketKey{zonePair{label(zone.LabelSource), label(zone.LabelDestination), label(zone.LabelClass)}, t.Origin, t.At.Unix() / 3600}
+	k := alertBucketKey{
+		zonePair{label(zone.LabelSource), label(zone.LabelDestination), label(zone.LabelClass)},
+		t.Origin,
+		t.At.Unix() / 3600,
+	}
 	if !strings.Contains(k.From+k.To, "/") || len(k.From+k.To+k.View) > 256 {
 		return
 	}

@@ -76,7 +76,8 @@ func (f feed[T]) poll(ctx context.Context, r *reader) error {
 	default:
 		next = feedCursor{Until: from, Seen: seen, Rest: rest, End: end}
 		for _, item := range items {
-			if at := f.at(item); at.After(rest.Add(time.Second)) && at.Before(end.Add(-f.lag-time.Second)) { // cannot appear in a later window
+			// cannot appear in a later window
+			if at := f.at(item); at.After(rest.Add(time.Second)) && at.Before(end.Add(-f.lag-time.Second)) {
 				delete(seen, f.hash(item))
 			}
 		}
@@ -103,7 +104,8 @@ func (f feed[T]) hash(item T) uint64 {
 // unreadEnd returns the end of the unread part of a window, if the items show that the list is ordered newest first.
 // Otherwise it returns the zero time.
 func (f feed[T]) unreadEnd(items []T, from, to time.Time) time.Time {
-	if f.at == nil || len(items) == 0 || !slices.IsSortedFunc(items, func(a, b T) int { return f.at(b).Compare(f.at(a)) }) {
+	if f.at == nil || len(items) == 0 ||
+		!slices.IsSortedFunc(items, func(a, b T) int { return f.at(b).Compare(f.at(a)) }) {
 		return time.Time{}
 	}
 	newest, oldest := f.at(items[0]), f.at(items[len(items)-1])

@@ -116,8 +116,18 @@ func TestHuaweisLoginsComeFromTheCentralRegion(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s, access := newSite(t), cloud.Access
 			cloud.Record(
-				provider.AuditEvent{ID: "1", Service: "ECS", Name: "rebootServer", At: s.now}, provider.AuditEvent{ID: "2", Service: "IAM", Name: "loginFailed", At: s.now},
-				provider.AuditEvent{ID: "3", Service: "IAM", Name: "login", At: s.now}, provider.AuditEvent{ID: "4", Service: "IAM", Name: "createCredential", At: s.now},
+				provider.AuditEvent{ID: "1", Service: "ECS", Name: "rebootServer", At: s.now}, provider.AuditEvent{
+					ID:      "2",
+					Service: "IAM",
+					Name:    "loginFailed",
+					At:      s.now,
+				},
+				provider.AuditEvent{ID: "3", Service: "IAM", Name: "login", At: s.now}, provider.AuditEvent{
+					ID:      "4",
+					Service: "IAM",
+					Name:    "createCredential",
+					At:      s.now,
+				},
 			)
 			access.CentralProject = "mistyped"
 			s.enter("portal", Tenant{Access: access})
@@ -142,7 +152,12 @@ func TestInterruptedListsLoseAndRepeatNothing(t *testing.T) {
 		random, r := rand.New(rand.NewPCG(seed, 0)), &reader{Service: s.Service, tenant: &Tenant{}, now: s.now.Truncate(time.Second)}
 		newestFirst, calm, taken := seed%4 != 0, true, map[string]int{}
 		var all []provider.AuditEvent
-		f := feed[provider.AuditEvent]{name: fmt.Sprint(seed), lag: auditLag, id: func(a provider.AuditEvent) string { return a.ID }, at: func(a provider.AuditEvent) time.Time { return a.At }}
+		f := feed[provider.AuditEvent]{
+			name: fmt.Sprint(seed),
+			lag:  auditLag,
+			id:   func(a provider.AuditEvent) string { return a.ID },
+			at:   func(a provider.AuditEvent) time.Time { return a.At },
+		}
 		f.handle = func(acts []provider.AuditEvent) error {
 			for _, a := range acts {
 				taken[a.ID]++

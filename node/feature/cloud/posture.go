@@ -143,8 +143,15 @@ type postureBuilder struct {
 
 func (svc *Service) posture(ctx context.Context, f Filter, include func(identity.Site, *Tenant) bool) (Posture, error) {
 	s := &postureBuilder{
-		Posture: Posture{Platforms: []*Figures{}, Tenants: []*Figures{}, VPCs: []*Figures{}, Latest: []Threat{}, Instances: []provider.Instance{}, Probes: []*Probe{}},
-		Filter:  f, service: svc, since: time.Now().UTC().Truncate(time.Hour).Add(-(postureHours - 1) * time.Hour),
+		Posture: Posture{
+			Platforms: []*Figures{},
+			Tenants:   []*Figures{},
+			VPCs:      []*Figures{},
+			Latest:    []Threat{},
+			Instances: []provider.Instance{},
+			Probes:    []*Probe{},
+		},
+		Filter: f, service: svc, since: time.Now().UTC().Truncate(time.Hour).Add(-(postureHours - 1) * time.Hour),
 		tenantSites: map[string][]identity.Site{}, rows: map[string][]*Figures{}, interVPC: map[*Figures]bool{},
 	}
 	for _, k := range []zone.Kind{zone.Boundary, zone.InVPC, zone.InterVPC, zone.Management} {
@@ -159,12 +166,14 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 	err = errors.Join(err, svc.summaries.Each("", "", func(it lwwstore.Item[tenantSummary]) bool {
 		s.tenantSites[it.Key] = append(s.tenantSites[it.Key], it.Origin)
 		removed := it.Origin == svc.cfg.Site && own[it.Key] == nil
-		if !removed && (it.Origin == top || !alone && svc.cfg.Tree.Contains(top, it.Origin)) && include(it.Origin, own[it.Key]) {
+		if !removed && (it.Origin == top || !alone && svc.cfg.Tree.Contains(top, it.Origin)) &&
+			include(it.Origin, own[it.Key]) {
 			s.addTenant(it.Origin.String()+"/"+it.Key, it.Value)
 		}
 		return true
 	}))
-	if err = errors.Join(err, s.addInstances(slices.Sorted(maps.Keys(own))), svc.traffic.Each("", "", s.addTraffic), s.addAlerts(ctx)); err != nil {
+	if err = errors.Join(err, s.addInstances(slices.Sorted(maps.Keys(own))), svc.traffic.Each("", "", s.addTraffic),
+		s.addAlerts(ctx)); err != nil {
 		return Posture{}, err
 	}
 	for vpc := range s.interVPC {
@@ -207,7 +216,12 @@ func (b *postureBuilder) addTenant(key string, o tenantSummary) {
 		b.rows[key+"/"] = []*Figures{platform, tenant}
 	}
 	for _, v := range o.VPCs[:min(len(o.VPCs), 2*vpcsMax)] {
-		vpc := &Figures{Key: key + "/" + v.ID, Name: cmp.Or(v.Name, v.ID), Note: strings.Join(append([]string{o.Name}, v.Networks...), " "), Unread: o.Unread}
+		vpc := &Figures{
+			Key:    key + "/" + v.ID,
+			Name:   cmp.Or(v.Name, v.ID),
+			Note:   strings.Join(append([]string{o.Name}, v.Networks...), " "),
+			Unread: o.Unread,
+		}
 		if !wholeTenant && b.Within != vpc.Key {
 			continue
 		}
@@ -235,7 +249,8 @@ func (b *postureBuilder) addInstances(tenants []string) error {
 			return err
 		}
 		for _, in := range h.Instances {
-			if b.rows[key+"/"+in.VPC] != nil && len(b.Instances) < instancesShown && (b.View != zone.Boundary.String() || len(in.Public) > 0) {
+			if b.rows[key+"/"+in.VPC] != nil && len(b.Instances) < instancesShown &&
+				(b.View != zone.Boundary.String() || len(in.Public) > 0) {
 				b.Instances = append(b.Instances, in)
 			}
 		}
@@ -339,6 +354,7 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 			targets[a] += n
 		}
 	}
-	b.Sources, b.Targets = directory.Largest(sources)[:min(len(sources), topCount)], directory.Largest(targets)[:min(len(targets), topCount)]
+	b.Sources, b.Targets = directory.Largest(sources)[:min(len(sources), topCount)],
+		directory.Largest(targets)[:min(len(targets), topCount)]
 	return nil
 }

@@ -53,7 +53,9 @@ func (svc *Service) readAll(ctx context.Context) {
 		var all errgroup.Group
 		all.SetLimit(maxConcurrentTenants)
 		for _, t := range tenants {
-			all.Go(func() error { return task.Catch(func() error { return svc.read(ctx, t, svc.cfg.Docs.Clock.Now()) }) })
+			all.Go(func() error {
+				return task.Catch(func() error { return svc.read(ctx, t, svc.cfg.Docs.Clock.Now()) })
+			})
 		}
 		if err := all.Wait(); err != nil && ctx.Err() == nil {
 			svc.cfg.Logger.Error("what a cloud has said cannot be kept", "error", err)
@@ -97,7 +99,11 @@ func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err err
 		if err != nil {
 			return err
 		}
-		for part, err := range map[string]error{"assets": r.syncAssets(ctx), "logs": r.syncAuditLogs(ctx), "findings": r.syncFindings(ctx)} {
+		for part, err := range map[string]error{
+			"assets":   r.syncAssets(ctx),
+			"logs":     r.syncAuditLogs(ctx),
+			"findings": r.syncFindings(ctx),
+		} {
 			if err != nil {
 				failed[part] = strings.ReplaceAll(err.Error(), "\n", "; ")
 			}
@@ -114,7 +120,12 @@ func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err err
 		r.reading.Failures = 0
 	} else if r.reading.Failures == failuresBeforeAlert {
 		reason := cmp.Or(failed["assets"], failed["logs"], failed["findings"])
-		r.raise(&alert.Alert{Rule: "unread", Msg: "A cloud cannot be read: " + reason, Class: "Log source silent", Grade: alert.Medium}, "云平台读不到了："+t.Name, "", zone.None)
+		r.raise(&alert.Alert{
+			Rule:  "unread",
+			Msg:   "A cloud cannot be read: " + reason,
+			Class: "Log source silent",
+			Grade: alert.Medium,
+		}, "云平台读不到了："+t.Name, "", zone.None)
 	}
 	return errors.Join(svc.summaries.Put(t.ID, r.summarizeTenant()), svc.readings.Put(t.ID, r.reading))
 }
@@ -127,7 +138,8 @@ func (r *reader) syncAssets(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if len(h.Networks) > vpcsMax || slices.ContainsFunc(h.Networks, func(n provider.Network) bool { return !vpcID.MatchString(n.ID) }) {
+	if len(h.Networks) > vpcsMax ||
+		slices.ContainsFunc(h.Networks, func(n provider.Network) bool { return !vpcID.MatchString(n.ID) }) {
 		return fmt.Errorf("the cloud names more than %d VPCs, or one without a proper ID", vpcsMax)
 	}
 	h.Instances, err = r.cloud.Instances(ctx)
@@ -145,7 +157,14 @@ func (r *reader) syncAssets(ctx context.Context) (err error) {
 	for _, in := range h.Instances {
 		for _, a := range slices.Concat(in.Private, in.Public) {
 			if vpc := r.tenant.ID + "/" + in.VPC; in.Running && r.owns(vpc, a) {
-				sightings = append(sightings, asset.Sighting{Addr: a, Source: asset.Cloud, Mark: "instance:" + in.ID, Names: []string{in.Name}, OS: in.OS, Zone: vpc})
+				sightings = append(sightings, asset.Sighting{
+					Addr:   a,
+					Source: asset.Cloud,
+					Mark:   "instance:" + in.ID,
+					Names:  []string{in.Name},
+					OS:     in.OS,
+					Zone:   vpc,
+				})
 			}
 		}
 	}
@@ -187,8 +206,11 @@ func recordEvents[T any](ctx context.Context, r *reader, items []T, fill func(*e
 
 func (r *reader) syncAuditLogs(ctx context.Context) error {
 	regional := feed[provider.AuditEvent]{
-		name: "acts", lag: auditLag, list: r.cloud.AuditEvents,
-		id: func(a provider.AuditEvent) string { return fmt.Sprint(a.ID, a.At, a.Name) }, at: func(a provider.AuditEvent) time.Time { return a.At },
+		name: "acts",
+		lag:  auditLag,
+		list: r.cloud.AuditEvents,
+		id:   func(a provider.AuditEvent) string { return fmt.Sprint(a.ID, a.At, a.Name) },
+		at:   func(a provider.AuditEvent) time.Time { return a.At },
 	}
 	regional.handle = func(acts []provider.AuditEvent) error {
 		if err := recordEvents(ctx, r, acts, actEvent); err != nil {
@@ -198,8 +220,12 @@ func (r *reader) syncAuditLogs(ctx context.Context) error {
 		for _, a := range acts {
 			if !a.Failed && a.StopsTrail {
 				r.raise(&alert.Alert{
-					Time: r.plausibleTime(a.At), Rule: "audit-stopped", Msg: "The cloud's audit trail was stopped: " + a.Name, Class: "Cloud management", Grade: alert.High,
-					Src: netip.AddrPortFrom(a.From, 0),
+					Time:  r.plausibleTime(a.At),
+					Rule:  "audit-stopped",
+					Msg:   "The cloud's audit trail was stopped: " + a.Name,
+					Class: "Cloud management",
+					Grade: alert.High,
+					Src:   netip.AddrPortFrom(a.From, 0),
 				}, "云审计被关闭："+a.Name, "", zone.Management)
 			}
 		}
@@ -236,7 +262,12 @@ func actEvent(e *event.Event, a provider.AuditEvent) time.Time {
 }
 
 func (r *reader) syncFindings(ctx context.Context) error {
-	findings := feed[provider.Finding]{name: "findings", lag: findingsLag, list: r.cloud.Findings, id: func(f provider.Finding) string { return fmt.Sprint(f.ID, f.Kind, f.Host) }}
+	findings := feed[provider.Finding]{
+		name: "findings",
+		lag:  findingsLag,
+		list: r.cloud.Findings,
+		id:   func(f provider.Finding) string { return fmt.Sprint(f.ID, f.Kind, f.Host) },
+	}
 	findings.handle = func(all []provider.Finding) error {
 		if err := recordEvents(ctx, r, all, findingEvent); err != nil {
 			return err
@@ -248,12 +279,22 @@ func (r *reader) syncFindings(ctx context.Context) error {
 		for _, f := range open[:min(len(open), findingAlertsMax)] {
 			vpc, class := r.locate(f)
 			r.raise(&alert.Alert{
-				Time: r.plausibleTime(f.At), Rule: f.Kind, Msg: cmp.Or(f.Title, f.Kind), Class: "Cloud security finding", Grade: level(f), Indicator: f.Instance,
-				Src: netip.AddrPortFrom(f.Source, 0), Dst: netip.AddrPortFrom(f.Host, 0),
+				Time:      r.plausibleTime(f.At),
+				Rule:      f.Kind,
+				Msg:       cmp.Or(f.Title, f.Kind),
+				Class:     "Cloud security finding",
+				Grade:     level(f),
+				Indicator: f.Instance,
+				Src:       netip.AddrPortFrom(f.Source, 0),
+				Dst:       netip.AddrPortFrom(f.Host, 0),
 			}, f.Title, vpc, class)
 		}
 		if more := len(open) - findingAlertsMax; more > 0 {
-			r.raise(&alert.Alert{Rule: "too-many", Msg: fmt.Sprint(more, " further findings are logs only"), Grade: alert.Medium}, fmt.Sprint("另有 ", more, " 条云安全告警只记为日志"), "", zone.None)
+			r.raise(&alert.Alert{
+				Rule:  "too-many",
+				Msg:   fmt.Sprint(more, " further findings are logs only"),
+				Grade: alert.Medium,
+			}, fmt.Sprint("另有 ", more, " 条云安全告警只记为日志"), "", zone.None)
 		}
 		return nil
 	}

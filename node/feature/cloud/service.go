@@ -71,7 +71,9 @@ type Config struct {
 	Raise         func(*alert.Alert)
 	// Alerts passes the next batch of alerts since the given time to take, each alert only once. It reports whether no
 	// more alerts remain.
-	Alerts func(ctx context.Context, since time.Time, take func(t Threat, labels map[string][]string)) (whole bool, err error)
+	Alerts func(
+		ctx context.Context, since time.Time, take func(t Threat, labels map[string][]string),
+	) (whole bool, err error)
 }
 
 // Service monitors the clouds of a site and of the sites below it.
@@ -95,13 +97,26 @@ type Service struct {
 // New returns a Service. It reads nothing until it is used.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg: cfg, tenants: docstore.Open[*Tenant](cfg.Docs, "cloud tenants", tenantsMax),
-		meter: meter{volumes: map[zonePair]*Volume{}, wake: make(chan struct{}, 1)}, threats: threatCounter{buckets: map[alertBucketKey]*alertBucket{}},
+		cfg:       cfg,
+		tenants:   docstore.Open[*Tenant](cfg.Docs, "cloud tenants", tenantsMax),
+		meter:     meter{volumes: map[zonePair]*Volume{}, wake: make(chan struct{}, 1)},
+		threats:   threatCounter{buckets: map[alertBucketKey]*alertBucket{}},
 		readings:  lwwstore.NewCollection[Reading](cfg.Observations, lwwstore.Options{Name: "cloud readings"}),
 		resources: lwwstore.NewCollection[tenantResources](cfg.Observations, lwwstore.Options{Name: "cloud holdings"}),
-		cursors:   lwwstore.NewCollection[feedCursor](cfg.Observations, lwwstore.Options{Name: "cloud trails", Keep: 90 * day}),
-		summaries: lwwstore.NewCollection[tenantSummary](cfg.Observations, lwwstore.Options{Name: "cloud tenants", ReplicateUp: true, MaxKeysPerOrigin: tenantsMax, Keep: 30 * day}),
-		traffic:   lwwstore.NewCollection[hourlyTraffic](cfg.Observations, lwwstore.Options{Name: "cloud traffic", ReplicateUp: true, MaxKeysPerOrigin: 1000, Keep: 2 * day}),
+		cursors: lwwstore.NewCollection[feedCursor](cfg.Observations,
+			lwwstore.Options{Name: "cloud trails", Keep: 90 * day}),
+		summaries: lwwstore.NewCollection[tenantSummary](cfg.Observations, lwwstore.Options{
+			Name:             "cloud tenants",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: tenantsMax,
+			Keep:             30 * day,
+		}),
+		traffic: lwwstore.NewCollection[hourlyTraffic](cfg.Observations, lwwstore.Options{
+			Name:             "cloud traffic",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: 1000,
+			Keep:             2 * day,
+		}),
 	}
 }
 
@@ -121,7 +136,8 @@ func (t *Tenant) check() error {
 		return fmt.Errorf("give a provider to read from, or describe 1 to %d VPCs", vpcsMax)
 	}
 	for i, v := range t.VPCs {
-		if !vpcID.MatchString(v.ID) || slices.ContainsFunc(t.VPCs[:i], func(other VPC) bool { return other.ID == v.ID }) {
+		if !vpcID.MatchString(v.ID) ||
+			slices.ContainsFunc(t.VPCs[:i], func(other VPC) bool { return other.ID == v.ID }) {
 			return fmt.Errorf("%.40q is no ID for a VPC, or stands there twice", v.ID)
 		}
 		for _, text := range v.Networks {
@@ -145,7 +161,8 @@ func (svc *Service) Save(ctx context.Context, t Tenant) error {
 	if err = errors.Join(errView, err); err != nil {
 		return err
 	}
-	if old := all[t.ID]; old != nil && old.Endpoint == t.Endpoint && old.KeyID == t.KeyID { // a user who lacks the secret must not be able to redirect signed requests
+	// a user who lacks the secret must not be able to redirect signed requests
+	if old := all[t.ID]; old != nil && old.Endpoint == t.Endpoint && old.KeyID == t.KeyID {
 		t.Secret = cmp.Or(t.Secret, old.Secret)
 	}
 	if err := t.check(); err != nil {

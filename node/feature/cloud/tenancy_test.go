@@ -47,8 +47,15 @@ type site struct {
 func newSite(t *testing.T) *site {
 	s, cards, swept := &site{t: t, now: time.Now(), found: asset.NewIndex()}, docstoretest.New(t), 0
 	s.Service = New(Config{
-		Site: county, Node: "n1", Docs: cards, Observations: lwwstoretest.New(t, county), Directory: directorytest.County(t, cards).View, Zones: must(zone.New(nil)),
-		IsLeader: func() bool { return true }, Logger: slog.New(slog.DiscardHandler), SetDetector: func(engine.Detector) {},
+		Site:          county,
+		Node:          "n1",
+		Docs:          cards,
+		Observations:  lwwstoretest.New(t, county),
+		Directory:     directorytest.County(t, cards).View,
+		Zones:         must(zone.New(nil)),
+		IsLeader:      func() bool { return true },
+		Logger:        slog.New(slog.DiscardHandler),
+		SetDetector:   func(engine.Detector) {},
 		Raise:         func(a *alert.Alert) { s.alerts = append(s.alerts, a) },
 		KnownMachines: func() []*asset.Machine { return slices.Collect(s.found.All()) },
 		AddSightings: func(all ...asset.Sighting) error {
@@ -172,7 +179,8 @@ func TestATenantSeesOnlyItsOwnThoughAddressesAreTheSame(t *testing.T) {
 	wantHigh(t, must(s.PostureOf(t.Context(), Filter{}, []string{"school"})).Views, "boundary 0, in-vpc 1, inter-vpc 1, management 0")
 	wantHigh(t, must(s.PostureOf(t.Context(), Filter{}, []string{""})).Tenants, "")
 	for _, within := range []string{"", "政务云", county + "/tax", county + "/tax/web", county + "/nosy"} {
-		if text := string(must(json.Marshal(must(s.PostureOf(t.Context(), Filter{Within: within}, []string{"school"}))))); strings.Contains(text, "tax") || strings.Contains(text, "portal") {
+		if text := string(must(json.Marshal(must(s.PostureOf(t.Context(), Filter{Within: within},
+			[]string{"school"}))))); strings.Contains(text, "tax") || strings.Contains(text, "portal") {
 			t.Errorf("within %q the school is told: %s", within, text)
 		}
 	}

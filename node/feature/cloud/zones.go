@@ -111,7 +111,8 @@ func (svc *Service) owns(vpc string, a netip.Addr) bool {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
 	enclosing := svc.cfg.Zones.Find(a, 0, 0)
-	return svc.owners[hostPrefix(a)] == vpc && (enclosing == nil || enclosing.Name == vpc || !strings.Contains(enclosing.Name, "/"))
+	return svc.owners[hostPrefix(a)] == vpc &&
+		(enclosing == nil || enclosing.Name == vpc || !strings.Contains(enclosing.Name, "/"))
 }
 
 // updateZones adds the VPCs to the zone table, and turns traffic counting on if there are any.
@@ -124,7 +125,8 @@ func (svc *Service) updateZones() error {
 	if svc.zoneErr == nil {
 		svc.owners, svc.zoneErr = owners, svc.cfg.Zones.Extend(zones)
 	}
-	wanted := len(zones) > 0 || slices.ContainsFunc(svc.cfg.Zones.Own(), func(z zone.Zone) bool { return strings.Contains(z.Name, "/") })
+	wanted := len(zones) > 0 ||
+		slices.ContainsFunc(svc.cfg.Zones.Own(), func(z zone.Zone) bool { return strings.Contains(z.Name, "/") })
 	switch {
 	case wanted && !svc.tapped:
 		svc.cfg.SetDetector(engine.Tap(svc.meter.count))

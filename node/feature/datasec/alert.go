@@ -37,7 +37,10 @@ var alertTypes = map[string]struct {
 	apiwatch.Enumerable: {
 		alert.High, "CWE-639",
 		bilingual{"A parameter of an API can be enumerated", "接口参数可遍历"},
-		bilingual{"Check for each record that the caller may see it, and use identifiers that cannot be guessed.", "逐条校验调用者是否有权查看，并改用不可猜测的标识。"},
+		bilingual{
+			"Check for each record that the caller may see it, and use identifiers that cannot be guessed.",
+			"逐条校验调用者是否有权查看，并改用不可猜测的标识。",
+		},
 	},
 	apiwatch.NoLogin: {
 		alert.High, "CWE-306",
@@ -77,7 +80,11 @@ func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual
 	a.Detector = Detector
 	a.Msg = t.title.en
 	a.Grade = cmp.Or(a.Grade, t.level)
-	a.Metadata = map[string][]string{"title_zh": {t.title.zh}, scenario.LabelWhy: {reason.en, t.advice.en}, scenario.LabelWhyZH: {reason.zh, t.advice.zh}}
+	a.Metadata = map[string][]string{
+		"title_zh":          {t.title.zh},
+		scenario.LabelWhy:   {reason.en, t.advice.en},
+		scenario.LabelWhyZH: {reason.zh, t.advice.zh},
+	}
 	if err := dataalert.Stamp(&a, asset, grade); err != nil {
 		c.cfg.Logger.Error("an alert was not raised", "error", err)
 		return
@@ -95,7 +102,14 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, v apiwatch.Verdict, befor
 		g.corrections = latest.grader.corrections
 	}
 	graded := g.grade(*after)
-	a := alert.Alert{Time: call.Time, Proto: "TCP", AppProto: "http", Src: call.Client, Dst: call.Server, FlowID: call.FlowID}
+	a := alert.Alert{
+		Time:     call.Time,
+		Proto:    "TCP",
+		AppProto: "http",
+		Src:      call.Client,
+		Dst:      call.Server,
+		FlowID:   call.FlowID,
+	}
 	for _, f := range after.Vulnerabilities {
 		a.Rule = f.Type
 		if before.findVulnerability(f.Type) == nil && alertTypes[f.Type].level < alert.Low {
@@ -109,7 +123,8 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, v apiwatch.Verdict, befor
 	var en, zh []string
 	for _, l := range g.scheme.LabelsOf(v.Leaked) {
 		class := g.scheme.Class(l.Class)
-		en, zh = append(en, fmt.Sprintf("%s × %d", class.Name, l.Matched)), append(zh, fmt.Sprintf("%s %d 个", class.NameZH, l.Matched))
+		en, zh = append(en, fmt.Sprintf("%s × %d", class.Name, l.Matched)),
+			append(zh, fmt.Sprintf("%s %d 个", class.NameZH, l.Matched))
 	}
 	loginState := bilingual{"with a login", "已登录"}
 	a.Rule = Leak
@@ -161,10 +176,21 @@ func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 	add := func(f Vulnerability, status vuln.Status) {
 		t := alertTypes[f.Type]
 		list = append(list, vuln.Finding{
-			Tool: "apis", Check: f.Type, Title: t.title.en + ": " + where, TitleZH: t.title.zh + "：" + where,
-			Severity: vuln.Critical - vuln.Severity(t.level-alert.Critical), Status: status,
-			Host: vuln.Host{Address: server.Addr().String()}, Port: server.Port(), Protocol: "tcp", Service: "http", Path: before.path(), Component: f.Parameter,
-			CWEs: []string{t.cwe}, Solution: t.advice.zh + "\n" + t.advice.en, FirstSeen: f.Since,
+			Tool:      "apis",
+			Check:     f.Type,
+			Title:     t.title.en + ": " + where,
+			TitleZH:   t.title.zh + "：" + where,
+			Severity:  vuln.Critical - vuln.Severity(t.level-alert.Critical),
+			Status:    status,
+			Host:      vuln.Host{Address: server.Addr().String()},
+			Port:      server.Port(),
+			Protocol:  "tcp",
+			Service:   "http",
+			Path:      before.path(),
+			Component: f.Parameter,
+			CWEs:      []string{t.cwe},
+			Solution:  t.advice.zh + "\n" + t.advice.en,
+			FirstSeen: f.Since,
 		})
 	}
 	for _, f := range before.Vulnerabilities {

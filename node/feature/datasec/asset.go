@@ -98,14 +98,20 @@ func (c *Catalog) currentView() (*gradedView, error) {
 	if v := c.latest.Load(); v != nil && v.from == from {
 		return v, nil
 	}
-	v := &gradedView{from: from, grader: newGrader(from.scheme, corrections), tables: map[string][]*Asset{}, sources: sources}
+	v := &gradedView{
+		from:    from,
+		grader:  newGrader(from.scheme, corrections),
+		tables:  map[string][]*Asset{},
+		sources: sources,
+	}
 	for _, found := range c.storedWhere(func(a *Asset) bool { return sources[a.Source] != nil }) {
 		a := v.grader.grade(*found)
 		a.Fields = nil
 		v.assets = append(v.assets, &a)
 	}
 	slices.SortFunc(v.assets, func(a, b *Asset) int {
-		return cmp.Or(len(b.Vulnerabilities)-len(a.Vulnerabilities), b.Grade-a.Grade, cmp.Compare(b.Rows, a.Rows), cmp.Compare(a.Source, b.Source), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(len(b.Vulnerabilities)-len(a.Vulnerabilities), b.Grade-a.Grade, cmp.Compare(b.Rows, a.Rows),
+			cmp.Compare(a.Source, b.Source), cmp.Compare(a.Name, b.Name))
 	})
 	for _, a := range v.assets {
 		if a.Kind == Table {
@@ -123,7 +129,8 @@ func (c *Catalog) currentView() (*gradedView, error) {
 func (c *Catalog) Table(database, table string) (asset string, grade int, classes []string) {
 	if v := c.latest.Load(); v != nil {
 		for _, a := range v.tables[strings.ToLower(table)] {
-			if database == "" || strings.EqualFold(database, v.sources[a.Source].Database) || strings.HasPrefix(a.Name, database+".") {
+			if database == "" || strings.EqualFold(database, v.sources[a.Source].Database) ||
+				strings.HasPrefix(a.Name, database+".") {
 				return a.Title(), a.Grade, a.Classes
 			}
 		}
@@ -143,8 +150,10 @@ type Filter struct {
 }
 
 func (f *Filter) matches(a *Asset) bool {
-	return (f.Only == "" || f.Only == a.Kind || f.Only == "weak" && len(a.Vulnerabilities) > 0 || f.Only == "unread" && a.Unread != "" || f.Only == "ungraded" && a.Grade == 0) &&
-		(f.Source == "" || f.Source == a.Source) && (f.Grade == 0 || f.Grade == a.Grade) && (f.Class == "" || slices.Contains(a.Classes, f.Class)) &&
+	return (f.Only == "" || f.Only == a.Kind || f.Only == "weak" && len(a.Vulnerabilities) > 0 ||
+		f.Only == "unread" && a.Unread != "" || f.Only == "ungraded" && a.Grade == 0) &&
+		(f.Source == "" || f.Source == a.Source) && (f.Grade == 0 || f.Grade == a.Grade) &&
+		(f.Class == "" || slices.Contains(a.Classes, f.Class)) &&
 		(f.Text == "" || strings.Contains(strings.ToLower(a.Title()), strings.ToLower(f.Text)))
 }
 

@@ -75,9 +75,19 @@ func New(cfg Config) (*Catalog, error) {
 		cfg: cfg, permits: scanpermit.New(cfg.Docs), changed: make(chan struct{}, 1), found: map[string]*Asset{},
 		sources:     docstore.Open[*Source](cfg.Docs, "data sources", sourcesMax),
 		corrections: docstore.Open[*Correction](cfg.Docs, "data corrections", correctionsMax),
-		assets:      lwwstore.NewCollection[Asset](cfg.Observations, lwwstore.Options{Name: "data-assets", MaxKeysPerOrigin: assetsMax}),
-		rounds:      lwwstore.NewCollection[Round](cfg.Observations, lwwstore.Options{Name: "data-rounds", MaxKeysPerOrigin: 2 * sourcesMax}),
-		summaries:   lwwstore.NewCollection[Summary](cfg.Observations, lwwstore.Options{Name: "data-summaries", MaxKeysPerOrigin: 2 * sourcesMax, ReplicateUp: true}),
+		assets: lwwstore.NewCollection[Asset](cfg.Observations, lwwstore.Options{
+			Name:             "data-assets",
+			MaxKeysPerOrigin: assetsMax,
+		}),
+		rounds: lwwstore.NewCollection[Round](cfg.Observations, lwwstore.Options{
+			Name:             "data-rounds",
+			MaxKeysPerOrigin: 2 * sourcesMax,
+		}),
+		summaries: lwwstore.NewCollection[Summary](cfg.Observations, lwwstore.Options{
+			Name:             "data-summaries",
+			MaxKeysPerOrigin: 2 * sourcesMax,
+			ReplicateUp:      true,
+		}),
 	}
 	return c, c.assets.Watch(func(it lwwstore.Item[Asset]) {
 		if it.Origin != cfg.Observations.Site() {
@@ -197,7 +207,9 @@ func (c *Catalog) Run(ctx context.Context) error {
 }
 
 // runPeriodically calls work every pollInterval, and also when sources or corrections change or wake fires.
-func (c *Catalog) runPeriodically(ctx context.Context, action string, wake <-chan struct{}, work func(context.Context) error) {
+func (c *Catalog) runPeriodically(
+	ctx context.Context, action string, wake <-chan struct{}, work func(context.Context) error,
+) {
 	for ctx.Err() == nil {
 		sources := c.sources.Watch()
 		corrections := c.corrections.Watch()

@@ -64,10 +64,14 @@ func until(t *testing.T, what string, done func() bool) {
 func start(t *testing.T, code identity.Site, changes ...func(*Config)) *site {
 	s := new(site)
 	cfg := Config{
-		Docs: docstoretest.New(t), Observations: lwwstoretest.New(t, code), Tree: new(topology.Lineage), Mounts: []string{t.TempDir()}, IsLeader: func() bool { return true },
-		Logger:      slog.New(slog.NewTextHandler(t.Output(), nil)),
-		SetDetector: func(d engine.Detector) { s.locked(func() { s.tap = d }) },
-		Raise:       func(a *alert.Alert) { s.locked(func() { s.alerts = append(s.alerts, a) }) },
+		Docs:         docstoretest.New(t),
+		Observations: lwwstoretest.New(t, code),
+		Tree:         new(topology.Lineage),
+		Mounts:       []string{t.TempDir()},
+		IsLeader:     func() bool { return true },
+		Logger:       slog.New(slog.NewTextHandler(t.Output(), nil)),
+		SetDetector:  func(d engine.Detector) { s.locked(func() { s.tap = d }) },
+		Raise:        func(a *alert.Alert) { s.locked(func() { s.alerts = append(s.alerts, a) }) },
 		Survey: func(_ context.Context, v vuln.Survey) error {
 			s.locked(func() { s.findings = append(s.findings, v.Findings...) })
 			return nil

@@ -47,7 +47,8 @@ func (c *Catalog) Correct(ctx context.Context, fix Correction) error {
 		if old, err := c.corrections.Get(fix.ID); err == nil {
 			fix.Head = old.Head
 		}
-		return c.cfg.Docs.Commit(ctx, fix.auditObject(), fmt.Sprintf("corrected: class %q, grade %d", fix.Class, fix.Grade), c.corrections.Put(&fix))
+		return c.cfg.Docs.Commit(ctx, fix.auditObject(),
+			fmt.Sprintf("corrected: class %q, grade %d", fix.Class, fix.Grade), c.corrections.Put(&fix))
 	})
 }
 
@@ -109,7 +110,8 @@ func (g grader) grade(a Asset) Asset {
 	a.Correction = g.corrections[fieldKey{a.ID, ""}]
 	if a.Correction != nil {
 		a.Grade = a.Correction.Grade
-	} else if a.Rows >= g.scheme.Bulk && personal == a.Grade && personal > dataclass.Public && personal < dataclass.HighlySensitive {
+	} else if a.Rows >= g.scheme.Bulk && personal == a.Grade && personal > dataclass.Public &&
+		personal < dataclass.HighlySensitive {
 		a.Grade, a.Bulk = a.Grade+1, true
 	}
 	return a

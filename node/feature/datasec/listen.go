@@ -124,7 +124,8 @@ func (l *listener) handleCall(call *apiwatch.Call) {
 	after, changed := before.applyVerdict(v, l.cfg.Docs.Clock.Now())
 	l.raiseCallAlerts(call, v, &before, &after)
 	if !known {
-		if n, limit := int(l.endpoints.Load()), cmp.Or(l.cfg.EndpointsMax, endpointsMax); n >= 2*limit || n >= limit && !notable {
+		if n, limit := int(l.endpoints.Load()),
+			cmp.Or(l.cfg.EndpointsMax, endpointsMax); n >= 2*limit || n >= limit && !notable {
 			l.Unlisted.Add(1)
 			return
 		}
@@ -152,14 +153,21 @@ func (a *Asset) applyVerdict(v apiwatch.Verdict, now time.Time) (after Asset, ch
 	changed = now.Sub(a.Seen) > refreshInterval || len(after.Vulnerabilities) < len(a.Vulnerabilities)
 	for _, kind := range slices.Sorted(maps.Keys(v.Flaws)) {
 		if f := after.findVulnerability(kind); f == nil {
-			after.Vulnerabilities = append(after.Vulnerabilities, Vulnerability{Type: kind, Parameter: v.Flaws[kind], Level: int(alertTypes[kind].level), Since: now, Seen: now})
+			after.Vulnerabilities = append(after.Vulnerabilities, Vulnerability{
+				Type:      kind,
+				Parameter: v.Flaws[kind],
+				Level:     int(alertTypes[kind].level),
+				Since:     now,
+				Seen:      now,
+			})
 			changed = true
 		} else if now.Sub(f.Seen) > refreshInterval {
 			f.Seen, changed = now, true
 		}
 	}
 	for _, label := range v.Labels {
-		if len(after.Fields) < endpointFieldsMax && !slices.ContainsFunc(after.Fields, func(f Element) bool { return f.Name == label.Name }) {
+		if len(after.Fields) < endpointFieldsMax &&
+			!slices.ContainsFunc(after.Fields, func(f Element) bool { return f.Name == label.Name }) {
 			after.Fields = append(after.Fields, Element{Label: label})
 			changed = true
 		}

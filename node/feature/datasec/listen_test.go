@@ -96,7 +96,8 @@ func (s *site) call(t *testing.T, server *httptest.Server, sensor *pipeline.Pipe
 	response, err := io.ReadAll(conn)
 	check(t, err)
 	capture := packettest.NewCapture()
-	capture.TCP(packettest.Client, netip.MustParseAddrPort("10.1.2.3:80")).Handshake().Send(flow.ToServer, []byte(request)).Send(flow.ToClient, response).Close()
+	capture.TCP(packettest.Client,
+		netip.MustParseAddrPort("10.1.2.3:80")).Handshake().Send(flow.ToServer, []byte(request)).Send(flow.ToClient, response).Close()
 	for i := range capture.Frames {
 		sensor.Frame(&capture.Frames[i])
 	}

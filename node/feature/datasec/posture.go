@@ -174,16 +174,29 @@ type Posture struct {
 // ThreatFilter returns the filter that selects the alerts of a posture.
 func ThreatFilter(scope triage.Scope, days int) triage.Filter {
 	return triage.Filter{
-		Scope: scope, From: time.Now().AddDate(0, 0, -days), Kinds: []string{dataalert.Category}, States: []string{"open", "taken", "handed"}, Limit: alertsShown,
+		Scope:  scope,
+		From:   time.Now().AddDate(0, 0, -days),
+		Kinds:  []string{dataalert.Category},
+		States: []string{"open", "taken", "handed"},
+		Limit:  alertsShown,
 	}
 }
 
 // Posture summarizes the sites of a scope, with the alerts that ThreatFilter selected.
 func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, error) {
-	p := Posture{Sources: []Summary{}, Alerts: []Alert{}, Threats: threats.Total, Partial: !threats.Partial.IsZero(), Missed: c.Missed.Load() + c.Unlisted.Load()}
+	p := Posture{
+		Sources: []Summary{},
+		Alerts:  []Alert{},
+		Threats: threats.Total,
+		Partial: !threats.Partial.IsZero(),
+		Missed:  c.Missed.Load() + c.Unlisted.Load(),
+	}
 	for _, g := range threats.Groups {
 		if g.Rule != "" && g.Indicator != "" { // any rule may use this category
-			p.Alerts = append(p.Alerts, Alert{g.ID, g.Origin, g.Rule, g.Level, g.Indicator, g.Msg, g.TitleZH, cmp.Or(g.Entity, g.Source), g.Count, g.Last})
+			p.Alerts = append(p.Alerts, Alert{
+				g.ID, g.Origin, g.Rule, g.Level, g.Indicator,
+				g.Msg, g.TitleZH, cmp.Or(g.Entity, g.Source), g.Count, g.Last,
+			})
 		}
 	}
 	for _, level := range threats.Facets["level"] {

@@ -135,7 +135,9 @@ func (s *search) run(ctx context.Context) error {
 		s.progress = Round{State: Searching, Ended: s.progress.Ended, Basis: s.progress.Basis}
 		s.pending = map[string]Asset{}
 		s.seen = map[string]bool{}
-		err = errors.Join(task.Catch(func() error { return s.scanSource(ctx) }), s.flush(), s.checkGradeCeiling(s.source)) // catches panics, because drivers parse data from an untrusted server
+		// catches panics, because drivers parse data from an untrusted server
+		err = errors.Join(task.Catch(func() error { return s.scanSource(ctx) }), s.flush(),
+			s.checkGradeCeiling(s.source))
 	}
 	switch {
 	case ctx.Err() != nil || errors.Is(err, errOutdated):
@@ -143,7 +145,8 @@ func (s *search) run(ctx context.Context) error {
 	case errors.Is(err, scanpermit.ErrRefused):
 		s.progress.State, s.progress.Error = Unauthorised, err.Error()
 	case err != nil:
-		s.progress.State, s.progress.Error, s.progress.Ended = Failed, fmt.Sprintf("%.400s", personal.Redact(strings.Join(strings.Fields(err.Error()), " "))), time.Now()
+		s.progress.State, s.progress.Error, s.progress.Ended = Failed, fmt.Sprintf("%.400s",
+			personal.Redact(strings.Join(strings.Fields(err.Error()), " "))), time.Now()
 	default:
 		s.progress.State, s.progress.Ended = Searched, time.Now()
 	}
@@ -161,7 +164,8 @@ func (s *search) scanSource(ctx context.Context) error {
 		}
 	}
 	return s.drop(ctx, func(a *Asset) bool {
-		return a.Source == s.source.ID && !s.seen[a.ID] && !slices.ContainsFunc(s.unlistedDirs, func(dir string) bool { return strings.HasPrefix(a.Name, dir) })
+		return a.Source == s.source.ID && !s.seen[a.ID] &&
+			!slices.ContainsFunc(s.unlistedDirs, func(dir string) bool { return strings.HasPrefix(a.Name, dir) })
 	})
 }
 
@@ -226,7 +230,8 @@ func (s *search) recordAsset(a Asset, labels []dataclass.Label) {
 
 // displayName decodes a file name and masks personal numbers, which file names often contain.
 func displayName(name string) string {
-	decoded, _ := personal.Encoding([]byte(name)).NewDecoder().String(name) // decoders replace invalid bytes instead of failing
+	// decoders replace invalid bytes instead of failing
+	decoded, _ := personal.Encoding([]byte(name)).NewDecoder().String(name)
 	return personal.Redact(decoded)
 }
 
@@ -256,7 +261,14 @@ func unreadReason(err error) string {
 
 func (s *search) scanTables(ctx context.Context) error {
 	from := s.source
-	db, err := database.Open(database.Login{Kind: from.Kind, Address: from.Address, Database: from.Database, User: from.User, Password: from.Password, TLS: from.TLS})
+	db, err := database.Open(database.Login{
+		Kind:     from.Kind,
+		Address:  from.Address,
+		Database: from.Database,
+		User:     from.User,
+		Password: from.Password,
+		TLS:      from.TLS,
+	})
 	if err != nil {
 		return err
 	}
@@ -336,7 +348,8 @@ func (s *search) recordFile(share fs.FS, name string, labels []dataclass.Label, 
 	switch {
 	case readErr == nil:
 		s.progress.Read++
-	case errors.Is(readErr, textextract.ErrNoText), errors.Is(readErr, fs.ErrNotExist), errors.Is(readErr, context.Canceled):
+	case errors.Is(readErr, textextract.ErrNoText), errors.Is(readErr, fs.ErrNotExist),
+		errors.Is(readErr, context.Canceled):
 		s.progress.Skipped++
 	case a.Unread == "":
 		if _, err := fs.Stat(share, "."); err != nil {
@@ -355,7 +368,9 @@ func (s *search) recordFile(share fs.FS, name string, labels []dataclass.Label, 
 
 // Examine returns the data classes found in a file. With an error from textextract, it returns those of the part that
 // could be read.
-func Examine(ctx context.Context, scheme *dataclass.Scheme, open func(string) (fs.File, error), name string) ([]dataclass.Label, error) {
+func Examine(
+	ctx context.Context, scheme *dataclass.Scheme, open func(string) (fs.File, error), name string,
+) ([]dataclass.Label, error) {
 	f, err := open(name)
 	if err != nil {
 		return nil, err

@@ -51,7 +51,14 @@ func TestPostgreSQLIsSearchedAndGraded(t *testing.T) {
 	db, s := sqltest.PostgreSQL(t, "log_connections=on", "autovacuum=off"), start(t, "440106")
 	fill(t, db)
 	db.Exec(t, "CREATE USER reader IN ROLE pg_read_all_data")
-	check(t, s.Save(t.Context(), Source{Head: docstore.Head{ID: "social"}, Kind: "postgresql", Address: db.Address, Database: db.Database, User: "reader", Ceiling: 3}))
+	check(t, s.Save(t.Context(), Source{
+		Head:     docstore.Head{ID: "social"},
+		Kind:     "postgresql",
+		Address:  db.Address,
+		Database: db.Database,
+		User:     "reader",
+		Ceiling:  3,
+	}))
 	insured := hashID("social", "public.insured")
 
 	t.Run("not without an authorisation", func(t *testing.T) {
@@ -77,7 +84,8 @@ func TestPostgreSQLIsSearchedAndGraded(t *testing.T) {
 		same(t, s.listed(t, ""), "public.insured 3 [identity phone name] locked\npublic.lottery 0 []")
 	})
 	t.Run("the schema lies", func(t *testing.T) {
-		db.Exec(t, `CREATE SCHEMA odd; CREATE TABLE odd."x""; DROP TABLE insured; --" AS SELECT order_no::bytea AS "a""$%s", repeat('x', 20000) AS wide FROM insured`,
+		db.Exec(t,
+			`CREATE SCHEMA odd; CREATE TABLE odd."x""; DROP TABLE insured; --" AS SELECT order_no::bytea AS "a""$%s", repeat('x', 20000) AS wide FROM insured`,
 			"CREATE VIEW odd.endless AS SELECT pg_sleep(3600)::text", "CREATE MATERIALIZED VIEW odd.hollow AS SELECT 1 AS n WITH NO DATA",
 			"CREATE TABLE odd.hidden AS TABLE insured; ALTER TABLE odd.hidden ENABLE ROW LEVEL SECURITY",
 			"CREATE TABLE odd.boastful AS TABLE insured; UPDATE pg_class SET reltuples = 1e30 WHERE relname = 'boastful'",
@@ -118,7 +126,8 @@ func TestMariaDBIsSearchedAndGraded(t *testing.T) {
 	db, s := sqltest.MariaDB(t), start(t, "440106")
 	fill(t, db)
 	db.Exec(t, "CREATE USER reader@'127.0.0.1' IDENTIFIED BY 'p@ss/w:rd'", "GRANT SELECT ON test.* TO reader@'127.0.0.1'",
-		"CREATE TABLE `a``b` (`c``?` text COMMENT '出院诊断', d varchar(9), g point) CHARACTER SET gbk", "INSERT INTO `a``b` SELECT '', xm, point(1, 2) FROM insured")
+		"CREATE TABLE `a``b` (`c``?` text COMMENT '出院诊断', d varchar(9), g point) CHARACTER SET gbk",
+		"INSERT INTO `a``b` SELECT '', xm, point(1, 2) FROM insured")
 	s.authorise(t)
 	source := Source{Head: docstore.Head{ID: "social"}, Kind: "mysql", Address: db.Address, User: "reader", Password: "wrong"}
 	check(t, s.Save(t.Context(), source))

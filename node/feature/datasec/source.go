@@ -27,7 +27,13 @@ const (
 )
 
 // defaultPorts holds the default port of each kind of network source. It is read-only.
-var defaultPorts = map[string]string{sqltable.PostgreSQL: "5432", sqltable.MySQL: "3306", sqltable.SQLServer: "1433", database.Oracle: "1521", SMB: "445"}
+var defaultPorts = map[string]string{
+	sqltable.PostgreSQL: "5432",
+	sqltable.MySQL:      "3306",
+	sqltable.SQLServer:  "1433",
+	database.Oracle:     "1521",
+	SMB:                 "445",
+}
 
 // Source is a database, share, folder or API that holds data. Its ID is the name that a user gave it.
 type Source struct {
@@ -47,7 +53,10 @@ type Source struct {
 func (s *Source) normalize(mounts []string) error {
 	s.Address = strings.TrimSpace(s.Address)
 	s.Days = cmp.Or(s.Days, 7)
-	if s.ID == "" || len(s.ID) > 64 || strings.ContainsFunc(s.ID, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_' }) {
+	if s.ID == "" || len(s.ID) > 64 ||
+		strings.ContainsFunc(s.ID, func(r rune) bool {
+			return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_'
+		}) {
 		return errors.New("a source's name is letters, digits, - and _, in up to 64 bytes")
 	}
 	for _, pattern := range s.Exclude {
@@ -130,7 +139,8 @@ func (c *Catalog) Save(ctx context.Context, s Source) error {
 		return docstore.Invalidf("there is a source %s already, of kind %s: choose another name", s.ID, old.Kind)
 	case s.Password != "" || old.Password == "":
 	case old.Address != s.Address || old.User != s.User || old.TLS && !s.TLS:
-		return docstore.Invalidf("give the password again: the one on file goes to no other address or user, and not without TLS")
+		return docstore.Invalidf(
+			"give the password again: the one on file goes to no other address or user, and not without TLS")
 	default:
 		s.Password = old.Password
 	}
@@ -149,7 +159,8 @@ func (c *Catalog) Search(ctx context.Context, name string) error {
 	if _, err := c.checkAuthorised(s); err != nil {
 		return err
 	}
-	return c.cfg.Docs.Commit(ctx, "data source "+name, "search asked for", c.sources.Put(s)) // a new version is due for a scan by whichever node is the leader
+	// a new version is due for a scan by whichever node is the leader
+	return c.cfg.Docs.Commit(ctx, "data source "+name, "search asked for", c.sources.Put(s))
 }
 
 // Remove deletes a source and its assets. Its corrections are kept for a later source of the same name.

@@ -13,12 +13,20 @@ import (
 func (f *facts) blindSpotFindings() (list []api.Finding) {
 	d := f.Status.Detection
 	subjects := map[string]string{
-		blindspot.NoSource: "sources", blindspot.NoRules: "rules", blindspot.NoTraffic: "traffic", blindspot.NoNotification: "notification", blindspot.NobodyOnDuty: "duty",
-		blindspot.SenderClock: "traffic", blindspot.PacketDrops: "traffic", blindspot.TrafficMemory: "traffic",
+		blindspot.NoSource:       "sources",
+		blindspot.NoRules:        "rules",
+		blindspot.NoTraffic:      "traffic",
+		blindspot.NoNotification: "notification",
+		blindspot.NobodyOnDuty:   "duty",
+		blindspot.SenderClock:    "traffic",
+		blindspot.PacketDrops:    "traffic",
+		blindspot.TrafficMemory:  "traffic",
 	}
 	for _, healthy := range []finding{
-		newFinding("sources", "流量和日志来源", "Sources").metIf(true, "%d 个流量来源，%d 个日志输入", "capture sources: %d; log inputs: %d", len(f.Status.Capture), len(f.Status.Inputs)),
-		newFinding("rules", "检测规则", "Rules").metIf(true, "%d 条特征规则，%d 条 Sigma 规则，%d 个行为场景", "%d signatures, %d Sigma rules, %d scenarios", d.Signatures, d.Sigma, d.Scenarios),
+		newFinding("sources", "流量和日志来源", "Sources").metIf(true, "%d 个流量来源，%d 个日志输入",
+			"capture sources: %d; log inputs: %d", len(f.Status.Capture), len(f.Status.Inputs)),
+		newFinding("rules", "检测规则", "Rules").metIf(true, "%d 条特征规则，%d 条 Sigma 规则，%d 个行为场景",
+			"%d signatures, %d Sigma rules, %d scenarios", d.Signatures, d.Sigma, d.Scenarios),
 		newFinding("traffic", "流量和日志", "Traffic and logs").metIf(true, "未发现中断的来源", "no source was found silent"),
 		newFinding("mirror", "镜像质量", "Mirror port").metIf(true, "未发现镜像故障", "no fault was found in captured traffic"),
 		newFinding("notification", "告警通知", "Notification").metIf(true, "已配置告警通知通道", "alerts go out on a channel"),
@@ -30,7 +38,8 @@ func (f *facts) blindSpotFindings() (list []api.Finding) {
 				list = append(list, f.runChecks(func(*facts) finding { return healthy.withBlindSpot(s) })...)
 			}
 		}
-		notApplicable := healthy.ID == "traffic" && !blindspot.HasSource(f.Status.Capture, f.Status.Inputs) || healthy.ID == "mirror" && len(f.Status.Capture) == 0 ||
+		notApplicable := healthy.ID == "traffic" && !blindspot.HasSource(f.Status.Capture, f.Status.Inputs) ||
+			healthy.ID == "mirror" && len(f.Status.Capture) == 0 ||
 			f.config.Probe && slices.Contains([]string{"notification", "duty"}, healthy.ID)
 		if len(list) == before && !notApplicable {
 			list = append(list, f.runChecks(func(*facts) finding { return healthy })...)
@@ -40,7 +49,11 @@ func (f *facts) blindSpotFindings() (list []api.Finding) {
 }
 
 func (f finding) withBlindSpot(s api.BlindSpot) finding {
-	f.State = map[string]string{api.SeverityBlind: api.Missing, api.SeverityWarning: api.Unknown, api.SeverityNote: api.Met}[s.Severity]
+	f.State = map[string]string{
+		api.SeverityBlind:   api.Missing,
+		api.SeverityWarning: api.Unknown,
+		api.SeverityNote:    api.Met,
+	}[s.Severity]
 	f.Evidence = api.Wording{ZH: s.Title.ZH + "：" + s.Detail.ZH, EN: s.Title.EN + ": " + s.Detail.EN}
 	if f.State != api.Met {
 		f.Advice = s.Advice

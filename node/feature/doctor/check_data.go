@@ -19,11 +19,13 @@ func checkAlgorithms(f *facts) finding {
 	for _, r := range f.algorithms {
 		if r.Err != nil {
 			return c.missing("与第二套实现不一致：%v", "the second implementation disagrees: %v", r.Err).
-				withAdvice("停用该服务器，并附处理器型号报告问题", "take this machine out of service, and report it with the processor's model")
+				withAdvice("停用该服务器，并附处理器型号报告问题",
+					"take this machine out of service, and report it with the processor's model")
 		}
 		cases = append(cases, fmt.Sprintf("%s ×%d", r.Algorithm, r.Cases))
 	}
-	return c.metIf(true, "%s 在本机（%s）与 tjfoc/gmsm 一致", "%s agree with tjfoc/gmsm here (%s)", strings.Join(cases, ", "), runtime.GOARCH)
+	return c.metIf(true, "%s 在本机（%s）与 tjfoc/gmsm 一致", "%s agree with tjfoc/gmsm here (%s)", strings.Join(cases, ", "),
+		runtime.GOARCH)
 }
 
 // cryptoModuleID is the ID of the finding about a certified cryptographic module. Software keys cannot meet the clauses
@@ -44,8 +46,10 @@ func checkCryptoModule(f *facts) finding {
 func checkPassphrase(f *facts) finding {
 	c := newFinding("passphrase", "节点密钥有口令保护", "Node key under a passphrase")
 	if !f.keyEncrypted {
-		return c.missing("节点私钥未加密，取得磁盘即可解密数据", "the node's key is not encrypted: anyone with the disk can decrypt the data").
-			withAdvice("配置另行存放的 passphrase_file，并重新注册本节点", "enrol the node anew with a passphrase_file that lies elsewhere")
+		return c.missing("节点私钥未加密，取得磁盘即可解密数据",
+			"the node's key is not encrypted: anyone with the disk can decrypt the data").
+			withAdvice("配置另行存放的 passphrase_file，并重新注册本节点",
+				"enrol the node anew with a passphrase_file that lies elsewhere")
 	}
 	return c.metIf(true, "节点私钥用 SM4 加密存放", "the node's key lies encrypted with SM4")
 }
@@ -53,7 +57,8 @@ func checkPassphrase(f *facts) finding {
 func checkChannel(f *facts) finding {
 	c := newFinding("channel", "节点间国密通道", "SM channel between nodes")
 	if foreign := count(f.Tree.Children, func(s api.TopologySite) bool { return s.ThirdParty }); foreign > 0 {
-		return c.unknown("节点间使用 SM2、SM4-GCM；另有 %d 个第三方平台使用 HTTPS 和令牌", "nodes use SM2 and SM4-GCM; foreign platforms on HTTPS with a token: %d", foreign).
+		return c.unknown("节点间使用 SM2、SM4-GCM；另有 %d 个第三方平台使用 HTTPS 和令牌",
+			"nodes use SM2 and SM4-GCM; foreign platforms on HTTPS with a token: %d", foreign).
 			withAdvice("出示这些平台使用 TLCP 或国密 VPN 的证明", "show that they use TLCP or an SM VPN")
 	}
 	n := len(f.Status.Cluster.Nodes) - 1 + len(f.Tree.Children)
@@ -66,17 +71,22 @@ func checkChannel(f *facts) finding {
 func checkEncryptionAtRest(f *facts) finding {
 	kinds := f.config.Store.Seal
 	return newFinding("sealed", "重要数据加密存储", "Important data is encrypted").
-		metIf(slices.Contains(kinds, "credential") && slices.Contains(kinds, "identity") && slices.Contains(kinds, "person"),
-			"告警、策略、凭据用 SM4 加密；事件库加密 %d 类字段", "alerts, policies and credentials are encrypted with SM4, and %d kinds of field in the store", len(kinds)).
-		withAdvice("在 store.seal 中至少列出 credential、identity、person", "list at least credential, identity and person in store.seal")
+		metIf(slices.Contains(kinds, "credential") && slices.Contains(kinds, "identity") &&
+			slices.Contains(kinds, "person"),
+			"告警、策略、凭据用 SM4 加密；事件库加密 %d 类字段",
+			"alerts, policies and credentials are encrypted with SM4, and %d kinds of field in the store", len(kinds)).
+		withAdvice("在 store.seal 中至少列出 credential、identity、person",
+			"list at least credential, identity and person in store.seal")
 }
 
 func checkHashChains(f *facts) finding {
 	disputed := count(f.Reconciliation.Streams, func(l api.Balance) bool { return l.Halted })
 	damaged := f.Status.History.Damaged
 	return newFinding("chains", "记录以哈希链保护", "Records are chained").
-		metIf(disputed+damaged == 0, "%d 条 SM3 链，%d 条有争议，%d 个文件损坏", "SM3 chains: %d; disputed: %d; damaged files: %d", len(f.Reconciliation.Streams), disputed, damaged).
-		withAdvice("查看 fengsui ledger balance 和 fengsui node status", "see fengsui ledger balance and fengsui node status")
+		metIf(disputed+damaged == 0, "%d 条 SM3 链，%d 条有争议，%d 个文件损坏", "SM3 chains: %d; disputed: %d; damaged files: %d",
+			len(f.Reconciliation.Streams), disputed, damaged).
+		withAdvice("查看 fengsui ledger balance 和 fengsui node status",
+			"see fengsui ledger balance and fengsui node status")
 }
 
 func checkRetention(f *facts) finding {
@@ -84,7 +94,8 @@ func checkRetention(f *facts) finding {
 	c := newFinding("retention", "保存 6 个月以上", "Kept for six months")
 	days := min(f.config.History.Days, s.EventDays, s.LogDays, s.AlertDays)
 	if h.Shed > 0 || h.Days >= 0 && h.Days < config.HistoryDaysMin {
-		return c.missing("空间不足以保存 6 个月，已提前丢弃 %d 条", "there is no room for six months; %d records were dropped early", h.Shed).
+		return c.missing("空间不足以保存 6 个月，已提前丢弃 %d 条", "there is no room for six months; %d records were dropped early",
+			h.Shed).
 			withAdvice("扩容并调高 history.quota", "enlarge the volume and raise history.quota")
 	}
 	return c.metIf(true, "设为至少 %d 天，记录库未提前丢弃记录", "set to %d days or more; the ledger has dropped nothing early", days)
@@ -101,7 +112,8 @@ func checkOffsiteCopy(f *facts) finding {
 		pending += l.Pending
 	}
 	return c.unknown("告警、事件和审计实时上报 %s，%d 条待上报；日志和账号只随备份离开本站",
-		"alerts, cases and audit go to %s at once, %d pending; logs and accounts leave only in backups", f.Status.Parent.Site, pending).
+		"alerts, cases and audit go to %s at once, %d pending; logs and accounts leave only in backups",
+		f.Status.Parent.Site, pending).
 		withAdvice("出示上级机房的位置，并将备份存放于异地", "show where the parent stands, and keep backups in another city")
 }
 
@@ -109,28 +121,36 @@ func checkDetection(f *facts) finding {
 	probes := count(f.coverage().Probes, func(p coverage.ProbeState) bool { return p.State == api.LinkUp })
 	rules := f.Status.Detection.Signatures
 	return newFinding("detection", "流量检测", "Traffic is inspected").
-		metIf(probes > 0 && rules > 0, "本站 %d 个镜像口或探针在采集，%d 条规则生效", "mirror ports and probes of this site that capture: %d; rules in force: %d", probes, rules).
-		withAdvice("接入镜像口（fengsui capture add）或探针，并启用内置检测或下发规则集", "add a mirror port (fengsui capture add) or a probe, and switch on built-in detection or issue a rule set")
+		metIf(probes > 0 && rules > 0, "本站 %d 个镜像口或探针在采集，%d 条规则生效",
+			"mirror ports and probes of this site that capture: %d; rules in force: %d", probes, rules).
+		withAdvice("接入镜像口（fengsui capture add）或探针，并启用内置检测或下发规则集",
+			"add a mirror port (fengsui capture add) or a probe, and switch on built-in detection or issue a rule set")
 }
 
 func checkBaselines(f *facts) finding {
-	return newFinding("baselines", "行为基线", "Baselines of behaviour").metIf(f.Learning > 0, "%d 个生效的行为场景学习基线", "scenarios in force that learn baselines: %d", f.Learning).
-		withAdvice("启用内置行为场景（fengsui builtin on scenarios），或下发带习惯（habit）或流量（volume）基线的场景", "run fengsui builtin on scenarios, or issue a scenario with habit or volume")
+	return newFinding("baselines", "行为基线", "Baselines of behaviour").metIf(f.Learning > 0, "%d 个生效的行为场景学习基线",
+		"scenarios in force that learn baselines: %d", f.Learning).
+		withAdvice("启用内置行为场景（fengsui builtin on scenarios），或下发带习惯（habit）或流量（volume）基线的场景",
+			"run fengsui builtin on scenarios, or issue a scenario with habit or volume")
 }
 
 func checkAssets(f *facts) finding {
 	c := newFinding("assets", "资产台账", "Register of assets")
 	if f.AssetsError != nil {
-		return c.unknown("无法读取资产台账：%v", "the directory cannot be read: %v", f.AssetsError).withAdvice("查看 fengsui node status", "see fengsui node status")
+		return c.unknown("无法读取资产台账：%v", "the directory cannot be read: %v", f.AssetsError).withAdvice(
+			"查看 fengsui node status", "see fengsui node status")
 	}
-	return c.metIf(f.Assets > 0, "本站登记了 %d 项资产，可查询、分组、标记、导入和导出", "assets in this site's directory, which searches, groups, tags, imports and exports them: %d", f.Assets).
-		withAdvice("在控制台登记资产，或用 fengsui directory import assets 导入", "register assets in the console, or run fengsui directory import assets FILE")
+	return c.metIf(f.Assets > 0, "本站登记了 %d 项资产，可查询、分组、标记、导入和导出",
+		"assets in this site's directory, which searches, groups, tags, imports and exports them: %d", f.Assets).
+		withAdvice("在控制台登记资产，或用 fengsui directory import assets 导入",
+			"register assets in the console, or run fengsui directory import assets FILE")
 }
 
 func checkAssetAttributes(f *facts) finding {
 	c := newFinding("asset-attributes", "资产属性", "Attributes of assets")
 	if f.AssetsError != nil {
-		return c.unknown("无法读取资产台账：%v", "the directory cannot be read: %v", f.AssetsError).withAdvice("查看 fengsui node status", "see fengsui node status")
+		return c.unknown("无法读取资产台账：%v", "the directory cannot be read: %v", f.AssetsError).withAdvice(
+			"查看 fengsui node status", "see fengsui node status")
 	}
 	return c.metIf(f.Incomplete == 0, "%d 项资产未填全六项属性", "assets that lack one of the six attributes: %d", f.Incomplete).
 		withAdvice("补全资产的类型、业务系统、部署位置和责任人", "fill in type, system, place and owner of each asset")
@@ -143,7 +163,8 @@ func checkAlerts(f *facts) finding {
 			n += l.Produced
 		}
 	}
-	return newFinding("alerts", "告警入库", "Alerts are recorded").metIf(n > 0, "%d 条告警，记有来源、类型、目标、时间", "%d alerts with source, kind, target and time", n).
+	return newFinding("alerts", "告警入库", "Alerts are recorded").metIf(n > 0, "%d 条告警，记有来源、类型、目标、时间",
+		"%d alerts with source, kind, target and time", n).
 		withAdvice("回放攻击样本，确认告警入库", "replay a capture of an attack, and see its alert arrive")
 }
 
@@ -152,15 +173,18 @@ func checkLogCollection(f *facts) finding {
 	for _, in := range f.Status.Inputs {
 		senders += in.Count
 	}
-	return newFinding("collection", "集中收集日志", "Logs are collected").metIf(senders > 0, "本节点接收 %d 个来源的日志", "senders of logs to this node: %d", senders).
+	return newFinding("collection", "集中收集日志", "Logs are collected").metIf(senders > 0, "本节点接收 %d 个来源的日志",
+		"senders of logs to this node: %d", senders).
 		withAdvice("在 inputs 中接入设备和主机的日志", "add the logs of devices and hosts under inputs")
 }
 
 func checkPolicies(f *facts) finding {
 	refused := count(f.Policies, func(p api.Policy) bool { return p.States["refused"] > 0 })
 	return newFinding("policies", "策略集中下发", "Policies are issued centrally").
-		metIf(len(f.Policies) > 0 && refused == 0, "%d 份策略带 SM2 签名，%d 份被节点拒绝", "policies signed with SM2: %d; refused by a node: %d", len(f.Policies), refused).
-		withAdvice("下发策略；被拒绝的原因见 fengsui policy status", "issue policies; fengsui policy status says why one is refused")
+		metIf(len(f.Policies) > 0 && refused == 0, "%d 份策略带 SM2 签名，%d 份被节点拒绝",
+			"policies signed with SM2: %d; refused by a node: %d", len(f.Policies), refused).
+		withAdvice("下发策略；被拒绝的原因见 fengsui policy status",
+			"issue policies; fengsui policy status says why one is refused")
 }
 
 func checkRuleFreshness(f *facts) finding {
@@ -171,17 +195,21 @@ func checkRuleFreshness(f *facts) finding {
 		}
 	}
 	c := newFinding("fresh-rules", "规则每月更新", "Rules renewed monthly").
-		metIf(f.now.Sub(last.Created) <= 31*day, "上次 %s，规则集 %s v%d", "last at %s: rule set %s v%d", formatMinute(last.Created), last.Name, last.Version)
+		metIf(f.now.Sub(last.Created) <= 31*day, "上次 %s，规则集 %s v%d", "last at %s: rule set %s v%d",
+			formatMinute(last.Created), last.Name, last.Version)
 	if last.Name == "" {
-		c = c.missing("尚未下发规则集；内置检测只随程序升级而更新", "no rule set has been issued; built-in detection changes only with the program")
+		c = c.missing("尚未下发规则集；内置检测只随程序升级而更新",
+			"no rule set has been issued; built-in detection changes only with the program")
 	}
-	return c.withAdvice("启用更新源（fengsui updates enable），或导入离线更新包（fengsui updates import）", "turn a source on (fengsui updates enable), or import an offline package (fengsui updates import)")
+	return c.withAdvice("启用更新源（fengsui updates enable），或导入离线更新包（fengsui updates import）",
+		"turn a source on (fengsui updates enable), or import an offline package (fengsui updates import)")
 }
 
 // onSite returns a check for a requirement that must be inspected on site. zh and en name the evidence to show.
 func onSite(zh, en string) check {
 	return func(*facts) finding {
-		return newFinding("on-site", "现场核查", "On-site check").unknown("系统无法自查：%[1]s", "not visible from here: %[2]s", zh, en).
+		return newFinding("on-site", "现场核查", "On-site check").unknown("系统无法自查：%[1]s", "not visible from here: %[2]s",
+			zh, en).
 			withAdvice("向检查人员出示%[1]s", "show the inspector %[2]s", zh, en)
 	}
 }
@@ -189,7 +217,9 @@ func onSite(zh, en string) check {
 // notImplemented returns a check that fails because this version lacks the feature that zh and en name.
 func notImplemented(zh, en string) check {
 	return func(*facts) finding {
-		return newFinding("absent", "产品功能", "Part of the product").missing("本版本未提供%[1]s", "this version has no %[2]s", zh, en).
-			withAdvice("由其他系统或管理措施补偿，并列入整改计划", "make up for it by another system or by procedure, and record that in the remediation plan")
+		return newFinding("absent", "产品功能", "Part of the product").missing("本版本未提供%[1]s", "this version has no %[2]s",
+			zh, en).
+			withAdvice("由其他系统或管理措施补偿，并列入整改计划",
+				"make up for it by another system or by procedure, and record that in the remediation plan")
 	}
 }

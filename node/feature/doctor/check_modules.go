@@ -13,7 +13,9 @@ import (
 
 // moduleChecks returns the checks for the seven functional modules of T/DSAG 003 §5.1.
 func moduleChecks() []check {
-	return []check{collectionModule, storageModule, busModule, analysisModule, displayModule, intelModule, managementModule}
+	return []check{
+		collectionModule, storageModule, busModule, analysisModule, displayModule, intelModule, managementModule,
+	}
 }
 
 // moduleOf returns the functional module of a health check or a blind spot. The default is security management, which
@@ -22,7 +24,8 @@ func moduleOf(id string) string {
 	switch id {
 	case "capture", "inputs", blindspot.NoSource, blindspot.NoTraffic:
 		return "collection"
-	case "ledger", "state machine", "history", "events", "storage", "copies", "evidence", "shelves", "damage", "disk", "backup", "restore":
+	case "ledger", "state machine", "history", "events", "storage", "copies", "evidence", "shelves", "damage", "disk",
+		"backup", "restore":
 		return "storage"
 	case "intake", "lanes", "parent", "sites", "topology", "signatures", "share":
 		return "bus"
@@ -54,21 +57,26 @@ func (f *facts) withModuleProblems(module string, c finding) finding {
 
 func collectionModule(f *facts) finding {
 	return f.withModuleProblems("collection", newFinding("", "数据采集与预处理", "Collection").
-		metIf(true, "%d 个流量来源，%d 个日志输入，%d 个下级", "capture sources: %d; log inputs: %d; children: %d", len(f.Status.Capture), len(f.Status.Inputs), len(f.Tree.Children)))
+		metIf(true, "%d 个流量来源，%d 个日志输入，%d 个下级", "capture sources: %d; log inputs: %d; children: %d",
+			len(f.Status.Capture), len(f.Status.Inputs), len(f.Tree.Children)))
 }
 
 func storageModule(f *facts) finding {
 	return f.withModuleProblems("storage", newFinding("", "数据存储", "Storage").
-		metIf(true, "记录库分布在 %d 个节点，事件库有 %d 个类别", "nodes with the ledger: %d; classes in the event store: %d", len(f.Status.Cluster.Nodes), len(f.Status.Events.Classes)))
+		metIf(true, "记录库分布在 %d 个节点，事件库有 %d 个类别", "nodes with the ledger: %d; classes in the event store: %d",
+			len(f.Status.Cluster.Nodes), len(f.Status.Events.Classes)))
 }
 
 func busModule(f *facts) finding {
 	return f.withModuleProblems("bus", newFinding("", "数据总线", "Data bus").
-		metIf(true, "%d 条记录流，%d 个转发目标", "streams of records: %d; forwarding targets: %d", len(f.Reconciliation.Streams), len(f.Status.Share)))
+		metIf(true, "%d 条记录流，%d 个转发目标", "streams of records: %d; forwarding targets: %d",
+			len(f.Reconciliation.Streams), len(f.Status.Share)))
 }
 
 func analysisModule(f *facts) finding {
-	return f.withModuleProblems("analysis", newFinding("", "数据分析", "Analysis").metIf(true, "%d 条规则和场景生效", "rules and scenarios in force: %d", blindspot.Rules(f.Status.Detection)))
+	return f.withModuleProblems(
+		"analysis", newFinding("", "数据分析", "Analysis").metIf(true, "%d 条规则和场景生效", "rules and scenarios in force: %d",
+			blindspot.Rules(f.Status.Detection)))
 }
 
 func displayModule(f *facts) finding {
@@ -82,7 +90,8 @@ func displayModule(f *facts) finding {
 func intelModule(f *facts) finding {
 	c := newFinding("module-intel", "威胁情报", "Threat intelligence")
 	if failing := f.IntelFailing; len(failing) > 0 {
-		return c.missing("%d 个情报源出错或停止更新：%s", "sources that fail or are no longer updated: %d (%s)", len(failing), strings.Join(failing[:min(len(failing), 3)], ", ")).
+		return c.missing("%d 个情报源出错或停止更新：%s", "sources that fail or are no longer updated: %d (%s)", len(failing),
+			strings.Join(failing[:min(len(failing), 3)], ", ")).
 			withAdvice("在控制台“情报 → 来源”中查看原因", "see why under Intel → Sources in the console")
 	}
 	n := f.Status.Detection.Indicators
@@ -92,14 +101,19 @@ func intelModule(f *facts) finding {
 
 func managementModule(f *facts) finding {
 	return f.withModuleProblems("management", newFinding("", "安全管理", "Security management").
-		metIf(true, "%d 个账号，%d 项自检在运行", "accounts: %d; health checks that run: %d", len(f.activeAccounts()), len(f.Health.Checks)))
+		metIf(true, "%d 个账号，%d 项自检在运行", "accounts: %d; health checks that run: %d", len(f.activeAccounts()),
+			len(f.Health.Checks)))
 }
 
 func (f *facts) coverage() coverage.ProbeCoverage { return coverage.Evaluate(f.Tree, f.nodes, f.Areas) }
 
 // deploymentClause returns the number of the clause on probe placement for the site's tier.
 func deploymentClause(site string) string {
-	return [...]string{coverage.Province: "5.3.2", coverage.City: "5.3.3", coverage.County: "5.3.4"}[coverage.TierOf(site)]
+	return [...]string{
+		coverage.Province: "5.3.2",
+		coverage.City:     "5.3.3",
+		coverage.County:   "5.3.4",
+	}[coverage.TierOf(site)]
 }
 
 func checkProbeAreas(f *facts) finding {
@@ -115,12 +129,15 @@ func checkProbeAreas(f *facts) finding {
 			zh, en = append(zh, names[a.Area].ZH), append(en, names[a.Area].EN)
 		}
 	}
-	c := newFinding("areas", "探针覆盖范围", "Coverage by probes").metIf(true, "%d 个区域均有探针在采集", "each of %d areas has a probe that captures", len(own))
+	c := newFinding("areas", "探针覆盖范围", "Coverage by probes").metIf(true, "%d 个区域均有探针在采集",
+		"each of %d areas has a probe that captures", len(own))
 	if len(zh) > 0 {
-		c = c.missing("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(zh, "、"), strings.Join(en, ", "))
+		c = c.missing("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(zh, "、"),
+			strings.Join(en, ", "))
 		if !slices.ContainsFunc(own, func(a coverage.AreaCoverage) bool { return a.State == api.Missing }) {
 			c.State = api.Unknown
 		}
 	}
-	return c.withAdvice("部署探针，并在控制台“采集 → 覆盖范围”中登记其区域", "place a probe there, and enter its area under Sensors → Coverage in the console")
+	return c.withAdvice("部署探针，并在控制台“采集 → 覆盖范围”中登记其区域",
+		"place a probe there, and enter its area under Sensors → Coverage in the console")
 }

@@ -28,8 +28,10 @@ func checkDisk(f *facts) finding {
 	if f.used+f.free == 0 {
 		return c.unknown("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dir).withAdvice("用 df 查看", "look with df")
 	}
-	return c.metIf(full < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，剩余 %.1f GB", "%.0f%% used, %.1f GB free", full, float64(f.free)/(1<<30)).
-		withAdvice("扩容，或调低 store.quota、history.quota、evidence.bytes", "enlarge the volume, or lower store.quota, history.quota and evidence.bytes")
+	return c.metIf(full < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，剩余 %.1f GB", "%.0f%% used, %.1f GB free",
+		full, float64(f.free)/(1<<30)).
+		withAdvice("扩容，或调低 store.quota、history.quota、evidence.bytes",
+			"enlarge the volume, or lower store.quota, history.quota and evidence.bytes")
 }
 
 func checkNTP(f *facts) finding {
@@ -38,17 +40,20 @@ func checkNTP(f *facts) finding {
 	case !f.ntpKnown:
 		c = c.unknown("无法从内核获知对时状态", "the kernel does not tell whether its clock is kept")
 	case f.synced:
-		c = c.metIf(true, "内核时钟已同步，误差不超过 %v", "the kernel's clock is kept, to within %v", f.clockError.Round(time.Millisecond))
+		c = c.metIf(true, "内核时钟已同步，误差不超过 %v", "the kernel's clock is kept, to within %v",
+			f.clockError.Round(time.Millisecond))
 	default:
 		c = c.missing("未运行对时服务", "no service keeps the kernel's clock")
 	}
-	return c.withAdvice("将 chrony 指向政务网授时服务器，用 chronyc tracking 核对", "point chrony at the network's time server; check with: chronyc tracking")
+	return c.withAdvice("将 chrony 指向政务网授时服务器，用 chronyc tracking 核对",
+		"point chrony at the network's time server; check with: chronyc tracking")
 }
 
 func checkClockOffset(f *facts) finding {
 	c := newFinding("clock", "时钟偏差", "Clock offset")
 	if jumped, found := f.unhealthy(c, func(name string) bool { return name == "clock jump" }); found {
-		return jumped.withAdvice("校正时钟；如果时钟无误，运行 fengsui clock confirm", "correct the clock; if it is right, run fengsui clock confirm")
+		return jumped.withAdvice("校正时钟；如果时钟无误，运行 fengsui clock confirm",
+			"correct the clock; if it is right, run fengsui clock confirm")
 	}
 	var offsets []time.Duration
 	for _, n := range f.nodes[1:] {
@@ -58,25 +63,32 @@ func checkClockOffset(f *facts) finding {
 		offsets = append(offsets, f.ParentOffset.Abs())
 	}
 	if len(offsets) == 0 {
-		return c.unknown("无上级或其他节点可供比对", "there is no parent or other node to compare with").withAdvice("与授时服务器比对", "compare it with the time server")
+		return c.unknown("无上级或其他节点可供比对", "there is no parent or other node to compare with").withAdvice("与授时服务器比对",
+			"compare it with the time server")
 	}
 	worst := slices.Max(offsets)
-	return c.metIf(worst <= maxClockOffset, "已比对 %d 个时钟，最大偏差 %v", "clocks compared: %d; at most %v apart", len(offsets), worst.Round(time.Millisecond)).
+	return c.metIf(worst <= maxClockOffset, "已比对 %d 个时钟，最大偏差 %v", "clocks compared: %d; at most %v apart",
+		len(offsets), worst.Round(time.Millisecond)).
 		withAdvice("各节点与上级使用同一授时源", "give all nodes and the parent the same source of time")
 }
 
 func checkUDPBuffers(f *facts) finding {
-	c := newFinding("buffers", "UDP 缓冲区", "UDP buffers").metIf(min(f.rmem, f.wmem) >= bufferMin, "接收 %d kB，发送 %d kB", "%d kB to receive, %d kB to send", f.rmem/1000, f.wmem/1000)
+	c := newFinding("buffers", "UDP 缓冲区", "UDP buffers").metIf(min(f.rmem, f.wmem) >= bufferMin, "接收 %d kB，发送 %d kB",
+		"%d kB to receive, %d kB to send", f.rmem/1000, f.wmem/1000)
 	if f.rmem == 0 {
 		c = c.unknown("无法读取内核的上限", "the kernel's limits cannot be read from here")
 	}
-	return c.withAdvice("在宿主机上执行 %s", "on the host: %s", "sysctl -w net.core.rmem_max=8388608 net.core.wmem_max=8388608")
+	return c.withAdvice("在宿主机上执行 %s", "on the host: %s",
+		"sysctl -w net.core.rmem_max=8388608 net.core.wmem_max=8388608")
 }
 
 func checkPrivileges(f *facts) finding {
 	var lacking []string
 	captures := slices.ContainsFunc(f.config.Capture, func(c config.Capture) bool { return c.Interface != "" }) ||
-		slices.ContainsFunc(f.Status.Capture, func(c api.CaptureStatus) bool { return c.Kind == "interface" && c.Error != "" }) // an interface added since the configuration was loaded
+		// an interface added since the configuration was loaded
+		slices.ContainsFunc(f.Status.Capture, func(c api.CaptureStatus) bool {
+			return c.Kind == "interface" && c.Error != ""
+		})
 	if f.capabilities&capNetRaw == 0 && captures {
 		lacking = append(lacking, "CAP_NET_RAW")
 	}
@@ -87,10 +99,12 @@ func checkPrivileges(f *facts) finding {
 	switch names := strings.Join(lacking, " "); {
 	case names != "":
 		return c.missing("进程缺少配置所需的 %s", "the configuration needs %s, which the process lacks", names).
-			withAdvice("在 systemd 单元中添加 AmbientCapabilities=%s", "add to the systemd unit: AmbientCapabilities=%s", names)
+			withAdvice("在 systemd 单元中添加 AmbientCapabilities=%s", "add to the systemd unit: AmbientCapabilities=%s",
+				names)
 	case f.root:
 		return c.missing("以 root 运行", "it runs as root").
-			withAdvice("改用专用账号；抓包需 CAP_NET_RAW，封禁需 CAP_NET_ADMIN", "give it a user of its own, with CAP_NET_RAW to capture and CAP_NET_ADMIN to block")
+			withAdvice("改用专用账号；抓包需 CAP_NET_RAW，封禁需 CAP_NET_ADMIN",
+				"give it a user of its own, with CAP_NET_RAW to capture and CAP_NET_ADMIN to block")
 	}
 	return c.metIf(true, "非 root 运行，具备配置所需的权限", "not root, and has what the configuration needs")
 }
@@ -98,7 +112,8 @@ func checkPrivileges(f *facts) finding {
 func checkFileModes(f *facts) finding {
 	c := newFinding("files", "文件权限", "File modes")
 	if f.exposedPath != "" {
-		return c.missing("其他账号可访问 %s", "other users have access to %s", f.exposedPath).withAdvice("执行 chmod go= %s", "chmod go= %s", f.exposedPath)
+		return c.missing("其他账号可访问 %s", "other users have access to %s", f.exposedPath).withAdvice("执行 chmod go= %s",
+			"chmod go= %s", f.exposedPath)
 	}
 	return c.metIf(true, "数据目录和密钥仅属主可读", "only their owner reads the data directory and the keys")
 }
@@ -111,7 +126,8 @@ func checkVolumeEncryption(f *facts) finding {
 	case f.volume == "":
 		c = c.unknown("未找到数据目录所在的块设备", "no block device is to be seen below the data directory")
 	default:
-		c = c.missing("%s 不在 dm-crypt 之上，事件库中未加密的字段为明文", "%s is not on dm-crypt: unencrypted fields of the event store are in clear text", f.volume)
+		c = c.missing("%s 不在 dm-crypt 之上，事件库中未加密的字段为明文",
+			"%s is not on dm-crypt: unencrypted fields of the event store are in clear text", f.volume)
 	}
 	return c.withAdvice("将数据目录置于 LUKS 卷（sm4-xts-plain64），或出示存储层加密的证明",
 		"put the data directory on LUKS (sm4-xts-plain64), or show that the storage below encrypts")
@@ -122,24 +138,29 @@ func checkCertificates(f *facts) finding {
 	left := first.Until.Sub(f.now)
 	zh := map[string]string{"node": "节点", "site": "站点", "root": "根", "console": "登录网站"}[first.Kind]
 	c := newFinding("certificates", "证书", "Certificates").
-		metIf(left >= minCertificateValidity, "%[1]s证书最先到期，剩余 %[3]d 天", "the %[2]s certificate ends first, in %[3]d days", zh, first.Kind, int(left/day))
+		metIf(left >= minCertificateValidity, "%[1]s证书最先到期，剩余 %[3]d 天",
+			"the %[2]s certificate ends first, in %[3]d days", zh, first.Kind, int(left/day))
 	switch first.Kind {
 	case "console":
 		return c.withAdvice("更换 console.certificate 指向的文件", "replace the file that console.certificate names")
 	case "root":
 		return c.withAdvice("在最上级站点执行 fengsui site renew-root", "at the topmost site: fengsui site renew-root")
 	}
-	return c.withAdvice("自动续期未完成：检查时钟、上联链路和节点日志", "it should have renewed itself: look at the clock, the link to the parent and the node's log")
+	return c.withAdvice("自动续期未完成：检查时钟、上联链路和节点日志",
+		"it should have renewed itself: look at the clock, the link to the parent and the node's log")
 }
 
 func checkLinks(f *facts) finding {
 	c := newFinding("links", "级联链路", "Links")
 	if p := f.Status.Parent; p != nil && p.Advice != nil {
-		return c.missing("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).withAdvice("%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
+		return c.missing("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).withAdvice(
+			"%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
 	}
 	if p := f.Status.Parent; p != nil && p.Holder == f.Status.Node && !p.Connected {
 		return c.missing("无法连接上级 %s：%s", "the parent %s is not reached: %s", p.Site, errors.New(cmp.Or(p.Error, "–"))).
-			withAdvice("放行到 %s 的 UDP，路径 MTU 不小于 1280；复联前记录留在本地", "let UDP out to %s, with a path MTU of 1280 or more; records wait here meanwhile", strings.Join(p.Addrs, ", "))
+			withAdvice("放行到 %s 的 UDP，路径 MTU 不小于 1280；复联前记录留在本地",
+				"let UDP out to %s, with a path MTU of 1280 or more; records wait here meanwhile",
+				strings.Join(p.Addrs, ", "))
 	}
 	var offline []string
 	for _, child := range f.Tree.Children {
@@ -148,10 +169,12 @@ func checkLinks(f *facts) finding {
 		}
 	}
 	if len(offline) > 0 {
-		return c.missing("下级失联：%s", "children offline: %s", strings.Join(offline, ", ")).withAdvice("在该站点执行 fengsui node doctor", "run fengsui node doctor there")
+		return c.missing("下级失联：%s", "children offline: %s", strings.Join(offline, ", ")).withAdvice(
+			"在该站点执行 fengsui node doctor", "run fengsui node doctor there")
 	}
 	if p := f.Status.Parent; p != nil && !p.Connected {
-		return c.unknown("上联链路由主节点保持", "the site's leader holds the link to the parent").withAdvice("请在主节点上复查", "run the doctor on the leader too")
+		return c.unknown("上联链路由主节点保持", "the site's leader holds the link to the parent").withAdvice("请在主节点上复查",
+			"run the doctor on the leader too")
 	}
 	return c.metIf(true, "链路均正常，%d 个下级在线", "no link is down; children online: %d", len(f.Tree.Children))
 }
@@ -159,11 +182,16 @@ func checkLinks(f *facts) finding {
 func checkQuorum(f *facts) finding {
 	all := f.Status.Cluster.Nodes
 	alive := count(all, func(n api.NodeStatus) bool { return n.Alive })
-	c := newFinding("nodes", "站点节点", "Nodes of the site").metIf(alive == len(all), "%d / %d 个节点在线", "%d of %d are online", alive, len(all))
-	if 2*count(all, func(n api.NodeStatus) bool { return n.Voter && n.Alive }) <= count(all, func(n api.NodeStatus) bool { return n.Voter }) {
-		return c.withAdvice("已不足多数：启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", "that is no majority: "+api.QuorumAdvice)
+	c := newFinding("nodes", "站点节点", "Nodes of the site").metIf(alive == len(all), "%d / %d 个节点在线",
+		"%d of %d are online", alive, len(all))
+	if 2*count(all, func(n api.NodeStatus) bool {
+		return n.Voter && n.Alive
+	}) <= count(all, func(n api.NodeStatus) bool { return n.Voter }) {
+		return c.withAdvice("已不足多数：启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover",
+			"that is no majority: "+api.QuorumAdvice)
 	}
-	return c.withAdvice("启动离线节点；无法恢复的用 fengsui node replace 替换", "start those that are missing; for one that is lost: fengsui node replace")
+	return c.withAdvice("启动离线节点；无法恢复的用 fengsui node replace 替换",
+		"start those that are missing; for one that is lost: fengsui node replace")
 }
 
 // unhealthy marks c as missing and lists every chosen health check that is not ok, so that one problem does not hide
@@ -184,19 +212,24 @@ func (f *facts) unhealthy(c finding, chosen func(name string) bool) (_ finding, 
 func checkHealth(f *facts) finding {
 	c := newFinding("parts", "运行自检", "Self-monitoring")
 	ownFindings := []string{"parent", "disk", "clock", "clock jump", "certificate", "sites", "damage"}
-	if unhealthy, found := f.unhealthy(c, func(name string) bool { return !slices.Contains(ownFindings, name) }); found {
+	if unhealthy, found := f.unhealthy(c, func(name string) bool {
+		return !slices.Contains(ownFindings, name)
+	}); found {
 		return unhealthy
 	}
-	return c.metIf(true, "%d 项自检在运行；处理器 %.0f%%，内存 %.0f%%", "%d checks run; processors %.0f%%, memory %.0f%%", len(f.Health.Checks), f.nodes[0].CPU, f.nodes[0].Memory)
+	return c.metIf(true, "%d 项自检在运行；处理器 %.0f%%，内存 %.0f%%", "%d checks run; processors %.0f%%, memory %.0f%%",
+		len(f.Health.Checks), f.nodes[0].CPU, f.nodes[0].Memory)
 }
 
 func checkBackups(f *facts) finding {
 	last := slices.MaxFunc(f.nodes, func(a, b api.Vitals) int { return a.Backup.Compare(b.Backup) })
-	c := newFinding("backup", "备份", "Backup").metIf(f.now.Sub(last.Backup) <= backupAgeMax, "上次 %s，由 %s 备份", "the last was at %s, by %s", formatMinute(last.Backup), last.Node)
+	c := newFinding("backup", "备份", "Backup").metIf(f.now.Sub(last.Backup) <= backupAgeMax, "上次 %s，由 %s 备份",
+		"the last was at %s, by %s", formatMinute(last.Backup), last.Node)
 	if last.Backup.IsZero() {
 		c = c.missing("尚未备份", "none has been made yet")
 	}
-	return c.withAdvice("将 backup.dir 设在另一块磁盘或另一台服务器，再运行 fengsui node backup", "set backup.dir to another disk or machine, and run fengsui node backup")
+	return c.withAdvice("将 backup.dir 设在另一块磁盘或另一台服务器，再运行 fengsui node backup",
+		"set backup.dir to another disk or machine, and run fengsui node backup")
 }
 
 func checkRedundancy(f *facts) finding {

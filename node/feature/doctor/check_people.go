@@ -19,38 +19,47 @@ func (f *facts) activeAccounts() []user.Account {
 func checkAccounts(f *facts) finding {
 	n := len(f.activeAccounts())
 	return newFinding("accounts", "一人一号，按角色授权", "Accounts with roles").
-		metIf(n > 0, "%d 个账号，按角色分配 %d 项权限；无内置账号", "accounts: %d, whose roles give them some of %d rights; none is built in", n, len(user.Rights())).
+		metIf(n > 0, "%d 个账号，按角色分配 %d 项权限；无内置账号",
+			"accounts: %d, whose roles give them some of %d rights; none is built in", n, len(user.Rights())).
 		withAdvice("用 fengsui user add 为每人开设账号", "give everybody an account: fengsui user add")
 }
 
 func checkPasswordRules(f *facts) finding {
 	r := f.Rules
 	return newFinding("passwords", "口令规则", "Password rules").
-		metIf(r.Length >= 8 && r.Classes >= 3 && r.PasswordDays > 0 && r.PasswordDays <= 90, "至少 %d 位、%d 类字符，有效期 %d 天", "at least %d letters of %d classes, valid for %d days", r.Length, r.Classes, r.PasswordDays).
-		withAdvice("在登录规则中设为至少 8 位、3 类字符，有效期 1 到 90 天", "set the login rules to 8 letters of 3 classes or more, valid for 1 to 90 days")
+		metIf(r.Length >= 8 && r.Classes >= 3 && r.PasswordDays > 0 && r.PasswordDays <= 90, "至少 %d 位、%d 类字符，有效期 %d 天",
+			"at least %d letters of %d classes, valid for %d days", r.Length, r.Classes, r.PasswordDays).
+		withAdvice("在登录规则中设为至少 8 位、3 类字符，有效期 1 到 90 天",
+			"set the login rules to 8 letters of 3 classes or more, valid for 1 to 90 days")
 }
 
 func checkLockout(f *facts) finding {
 	r := f.Rules
 	return newFinding("lockout", "失败锁定和空闲锁屏", "Lock after failures and idleness").
 		metIf(r.Failures > 0 && r.Failures <= 5 && r.LockoutMinutes >= 10 && r.IdleMinutes > 0 && r.IdleMinutes <= 10,
-			"失败 %d 次锁定 %d 分钟，空闲 %d 分钟锁屏", "%d failures lock for %d minutes; a session locks after %d idle minutes", r.Failures, r.LockoutMinutes, r.IdleMinutes).
-		withAdvice("在登录规则中设为最多 5 次、至少锁定 10 分钟、最多空闲 10 分钟", "set the login rules to 5 failures, 10 minutes locked and 10 idle, or stricter")
+			"失败 %d 次锁定 %d 分钟，空闲 %d 分钟锁屏", "%d failures lock for %d minutes; a session locks after %d idle minutes",
+			r.Failures, r.LockoutMinutes, r.IdleMinutes).
+		withAdvice("在登录规则中设为最多 5 次、至少锁定 10 分钟、最多空闲 10 分钟",
+			"set the login rules to 5 failures, 10 minutes locked and 10 idle, or stricter")
 }
 
 func checkTwoFactor(f *facts) finding {
 	all := f.activeAccounts()
 	bound := count(all, func(a user.Account) bool { return len(a.Factors) > 0 })
-	return newFinding("factors", "双因素认证", "Two-factor authentication").metIf(bound > 0 && bound == len(all), "%d / %d 人已启用双因素认证", "%d of %d people have a second factor", bound, len(all)).
+	return newFinding("factors", "双因素认证", "Two-factor authentication").metIf(bound > 0 && bound == len(all),
+		"%d / %d 人已启用双因素认证", "%d of %d people have a second factor", bound, len(all)).
 		withAdvice("请其余人员完成首次登录，或停用其账号", "have the others finish their first login, or stop their accounts")
 }
 
 func checkSMFactors(f *facts) finding {
 	all := f.activeAccounts()
 	isNonSM := func(x user.Factor) bool { return x.Kind != user.FactorSM3 && x.Kind != "certificate" }
-	national := count(all, func(a user.Account) bool { return len(a.Factors) > 0 && !slices.ContainsFunc(a.Factors, isNonSM) })
+	national := count(all, func(a user.Account) bool {
+		return len(a.Factors) > 0 && !slices.ContainsFunc(a.Factors, isNonSM)
+	})
 	return newFinding("national-factors", "鉴别使用国密算法", "Factors use SM algorithms").
-		metIf(national > 0 && national == len(all), "%d / %d 人仅使用 SM3 动态口令或 SM2 证书", "%d of %d people use SM3 codes or SM2 certificates only", national, len(all)).
+		metIf(national > 0 && national == len(all), "%d / %d 人仅使用 SM3 动态口令或 SM2 证书",
+			"%d of %d people use SM3 codes or SM2 certificates only", national, len(all)).
 		withAdvice("改绑国密动态口令或 SM2 证书，并解绑其他因素", "bind an SM3 code or an SM2 certificate, and remove the other factors")
 }
 
@@ -58,7 +67,8 @@ func checkUnusedAccounts(f *facts) finding {
 	stale := count(f.activeAccounts(), func(a user.Account) bool {
 		return !a.Unused && f.now.Sub(a.Seen) > 90*day && f.now.Sub(a.Made) > 90*day
 	})
-	return newFinding("unused", "多余账号", "Unused accounts").metIf(stale == 0, "%d 个账号超过 90 天未使用且未锁定", "open accounts unused for over 90 days: %d", stale).
+	return newFinding("unused", "多余账号", "Unused accounts").metIf(stale == 0, "%d 个账号超过 90 天未使用且未锁定",
+		"open accounts unused for over 90 days: %d", stale).
 		withAdvice("用 fengsui user stop 停用这些账号", "stop them: fengsui user stop")
 }
 
@@ -68,7 +78,8 @@ func checkRoleAssigned(role user.Role, zh, en string) check {
 		if n := count(f.activeAccounts(), func(a user.Account) bool { return slices.Contains(a.Roles, role) }); n > 0 {
 			return c.metIf(true, "%[1]s %[3]d 人", "%[2]s: %[3]d", zh, strings.ToLower(en), n)
 		}
-		return c.missing("尚未设置%[1]s", "there is no %[2]s yet", zh, strings.ToLower(en)).withAdvice("为一名用户授予 %s 角色", "give somebody the role %s", role)
+		return c.missing("尚未设置%[1]s", "there is no %[2]s yet", zh, strings.ToLower(en)).withAdvice("为一名用户授予 %s 角色",
+			"give somebody the role %s", role)
 	}
 }
 
@@ -77,7 +88,8 @@ func checkRoleAssigned(role user.Role, zh, en string) check {
 func (f *facts) consoleFinding(id, zh, en string) (c finding, open bool) {
 	c = newFinding(id, zh, en)
 	if f.config.Console.Listen == "" {
-		return c.unknown("本节点不开放控制台", "this node has no console").withAdvice("请在开放控制台的节点上复查", "run the doctor where people log in"), false
+		return c.unknown("本节点不开放控制台", "this node has no console").withAdvice("请在开放控制台的节点上复查",
+			"run the doctor where people log in"), false
 	}
 	return c, true
 }
@@ -89,7 +101,8 @@ func checkConsoleEncryption(f *facts) finding {
 		return c
 	case f.config.Console.Plain:
 		return c.missing("控制台在本机回环地址上用明文 HTTP", "the console speaks plain HTTP on loopback").
-			withAdvice("去掉 console.plain，或出示前置网关的加密配置", "remove console.plain, or show how the gateway in front encrypts")
+			withAdvice("去掉 console.plain，或出示前置网关的加密配置",
+				"remove console.plain, or show how the gateway in front encrypts")
 	}
 	return c.metIf(true, "控制台只接受 TLS 1.3 和 TLCP", "the console takes TLS 1.3 and TLCP only")
 }
@@ -112,7 +125,8 @@ func checkConsoleClients(f *facts) finding {
 	case len(list) > 0 && !slices.ContainsFunc(list, func(p string) bool { return strings.HasSuffix(p, "/0") }):
 		return c.metIf(true, "只接受 %d 个地址范围", "ranges that may connect: %d", len(list))
 	}
-	return c.missing("未限定可访问控制台的地址", "who may connect to the console is not limited").withAdvice("在 console.clients 中列出管理网段", "list the management networks in console.clients")
+	return c.missing("未限定可访问控制台的地址", "who may connect to the console is not limited").withAdvice(
+		"在 console.clients 中列出管理网段", "list the management networks in console.clients")
 }
 
 func checkAudit(f *facts) finding {
@@ -123,7 +137,8 @@ func checkAudit(f *facts) finding {
 		}
 	}
 	return newFinding("audit", "审计随操作一同入库", "Audit is written with each command").
-		metIf(lines > 0, "%d 条，均含时间、用户、类型、结果；不可关闭", "%d lines with time, person, kind and result; it cannot be switched off", lines).
+		metIf(lines > 0, "%d 条，均含时间、用户、类型、结果；不可关闭",
+			"%d lines with time, person, kind and result; it cannot be switched off", lines).
 		withAdvice("尚无操作记录，请在开设账号后复查", "nobody has done anything yet: look again when there are accounts")
 }
 
@@ -131,7 +146,8 @@ func checkAuditChain(f *facts) finding {
 	c := newFinding("audit-chain", "审计记录逐条校验", "Audit verified line by line")
 	c.At = f.verifiedAt
 	if !f.audit.Valid {
-		return c.missing("校验未通过：%s", "verification failed: %s", f.audit.Mismatch).withAdvice("保留现场，执行 fengsui audit verify", "change nothing, and run: fengsui audit verify")
+		return c.missing("校验未通过：%s", "verification failed: %s", f.audit.Mismatch).withAdvice(
+			"保留现场，执行 fengsui audit verify", "change nothing, and run: fengsui audit verify")
 	}
 	return c.metIf(true, "%d 条构成 SM3 链，已逐条校验", "%d lines form an SM3 chain, each verified", f.audit.Lines)
 }
@@ -149,7 +165,8 @@ func checkAuditReceipt(f *facts) finding {
 		}
 	}
 	if last.By == "" {
-		return c.missing("上级尚未签收", "the parent has signed for none of it").withAdvice("恢复上联链路", "restore the link to the parent")
+		return c.missing("上级尚未签收", "the parent has signed for none of it").withAdvice("恢复上联链路",
+			"restore the link to the parent")
 	}
 	return c.metIf(true, "%s 用 SM2 签收到第 %d 条", "%s has signed with SM2 up to line %d", last.By, last.Through)
 }

@@ -11,26 +11,35 @@ func (f *facts) childSiteFindings() []api.Finding {
 	if below.Count == 0 {
 		return nil
 	}
-	checkSites := func(healthy finding, sites []api.TopologySite, wanted func(api.SiteProblem) bool, state, zh, en string) check {
+	checkSites := func(
+		healthy finding, sites []api.TopologySite, wanted func(api.SiteProblem) bool, state, zh, en string,
+	) check {
 		if len(sites) > 0 {
 			named := sitehealth.Name(sites, wanted)
 			healthy.State = state
 			healthy.Evidence = api.Wording{ZH: zh + "：" + named.ZH, EN: en + ": " + named.EN}
-			healthy = healthy.withAdvice("查看 fengsui topology show --health，并在该站点执行 fengsui node doctor", "see fengsui topology show --health, and run fengsui node doctor there")
+			healthy = healthy.withAdvice("查看 fengsui topology show --health，并在该站点执行 fengsui node doctor",
+				"see fengsui topology show --health, and run fengsui node doctor there")
 		}
 		return func(*facts) finding { return healthy }
 	}
 	blocking := func(p api.SiteProblem) bool { return p.ID == sitehealth.BlockLists || p.ID == sitehealth.Firewall }
 	return f.runChecks(
-		checkSites(newFinding("sites-stuck", "下级告警入库", "Ledgers below").metIf(true, "无下级报告阻塞", "no site below reports that it is stuck"),
+		checkSites(newFinding("sites-stuck", "下级告警入库", "Ledgers below").metIf(true,
+			"无下级报告阻塞", "no site below reports that it is stuck"),
 			below.Stuck, sitehealth.AtLevel(api.SiteStuck), api.Missing, "阻塞", "stuck"),
-		checkSites(newFinding("sites-blind", "下级监测", "Detection below").metIf(true, "%d / %d 个下级有流量或日志来源", "%d of %d sites below have a source", below.Sensing, below.Count),
+		checkSites(newFinding("sites-blind", "下级监测", "Detection below").metIf(true, "%d / %d 个下级有流量或日志来源",
+			"%d of %d sites below have a source", below.Sensing, below.Count),
 			below.Blind, sitehealth.AtLevel(api.SiteBlind), api.Missing, "有监测盲区", "blind"),
-		checkSites(newFinding("sites-block", "下级封禁", "Blocking below").metIf(true, "%d / %d 个下级已开启封禁", "%d of %d sites below enforce block lists", below.Blocking, below.Count),
+		checkSites(newFinding("sites-block", "下级封禁", "Blocking below").metIf(true, "%d / %d 个下级已开启封禁",
+			"%d of %d sites below enforce block lists", below.Blocking, below.Count),
 			below.CannotBlock, blocking, api.Missing, "封禁名单未生效", "block lists not in force"),
-		checkSites(newFinding("sites-keys", "下级密钥", "Keys below").metIf(true, "无下级等待更换密钥", "no site below waits for a new key"),
-			below.KeysWait, func(p api.SiteProblem) bool { return p.ID == sitehealth.Keys }, api.Missing, "等待更换密钥", "waiting for a new key"),
-		checkSites(newFinding("sites-known", "下级健康上报", "Reports from below").metIf(true, "%d 个下级均正常上报", "all %d sites below report their health", below.Count),
+		checkSites(newFinding("sites-keys", "下级密钥", "Keys below").metIf(true, "无下级等待更换密钥",
+			"no site below waits for a new key"),
+			below.KeysWait, func(p api.SiteProblem) bool { return p.ID == sitehealth.Keys }, api.Missing, "等待更换密钥",
+			"waiting for a new key"),
+		checkSites(newFinding("sites-known", "下级健康上报", "Reports from below").metIf(true, "%d 个下级均正常上报",
+			"all %d sites below report their health", below.Count),
 			below.Unknown, nil, api.Unknown, "失联或版本较旧，状况未知", "offline or on an older release, so unknown"),
 	)
 }

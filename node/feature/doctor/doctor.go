@@ -117,7 +117,14 @@ func (d *Doctor) Vitals() api.Vitals {
 	const ticksMin = 100 // fewer ticks are too imprecise
 	system, m := os.DirFS("/"), machine{dir: d.Config.Data}
 	m.askKernel()
-	v := api.Vitals{Node: d.Config.Node, Version: d.Version, Memory: memoryInUse(system), DiskUsed: m.used, DiskFree: m.free, Certificate: d.Expires()}
+	v := api.Vitals{
+		Node:        d.Config.Node,
+		Version:     d.Version,
+		Memory:      memoryInUse(system),
+		DiskUsed:    m.used,
+		DiskFree:    m.free,
+		Certificate: d.Expires(),
+	}
 	if made := backup.History(d.Config.Data); len(made) > 0 {
 		v.Backup = made[0].At
 	}
@@ -168,12 +175,19 @@ func (d *Doctor) gatherFacts(ctx context.Context) (*facts, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &facts{Node: n, machine: readMachine(d.Config.Data), now: time.Now(), config: d.Config, nodes: d.Nodes(ctx, n.Status.Cluster.Nodes)}, nil
+	return &facts{
+		Node:    n,
+		machine: readMachine(d.Config.Data),
+		now:     time.Now(),
+		config:  d.Config,
+		nodes:   d.Nodes(ctx, n.Status.Cluster.Nodes),
+	}, nil
 }
 
 // DiagnoseMachine runs the checks that need only a data directory, for a node that is not running.
 func DiagnoseMachine(dir string) []api.Finding {
-	return (&facts{machine: readMachine(dir), now: time.Now()}).runChecks(checkDisk, checkNTP, checkUDPBuffers, checkFileModes, checkVolumeEncryption)
+	return (&facts{machine: readMachine(dir), now: time.Now()}).runChecks(checkDisk, checkNTP, checkUDPBuffers,
+		checkFileModes, checkVolumeEncryption)
 }
 
 // Diagnose runs the operator's checks.
@@ -183,8 +197,14 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 		return api.Diagnosis{}, err
 	}
 	out := api.Diagnosis{
-		Findings: slices.Concat(f.runChecks(checkHealth, checkQuorum, checkLinks, checkDisk, checkCertificates, checkClockOffset, checkNTP, checkUDPBuffers, checkPrivileges, checkFileModes, checkVolumeEncryption, checkBackups), f.blindSpotFindings(), f.childSiteFindings()),
-		Nodes:    f.nodes, Certificates: f.Certificates, Backups: backup.History(d.Config.Data), Modules: f.runChecks(moduleChecks()...),
+		Findings: slices.Concat(f.runChecks(checkHealth, checkQuorum, checkLinks, checkDisk, checkCertificates,
+			checkClockOffset, checkNTP, checkUDPBuffers, checkPrivileges, checkFileModes, checkVolumeEncryption,
+			checkBackups),
+			f.blindSpotFindings(), f.childSiteFindings()),
+		Nodes:        f.nodes,
+		Certificates: f.Certificates,
+		Backups:      backup.History(d.Config.Data),
+		Modules:      f.runChecks(moduleChecks()...),
 	}
 	out.Findings = append(out.Findings, f.damageFindings()...)
 	out.Storage, err = d.sizes.get(sizesCacheTTL, func() (list []api.Stored, _ error) {

@@ -22,7 +22,17 @@ import (
 func sound() *facts {
 	now := time.Now()
 	f := &facts{now: now, config: config.Default(), nodes: []api.Vitals{{}, {Backup: now}}}
-	f.machine = machine{used: 1 << 30, free: 1 << 40, volume: "dm-0", encrypted: true, keyEncrypted: true, ntpKnown: true, synced: true, rmem: 8 << 20, wmem: 8 << 20}
+	f.machine = machine{
+		used:         1 << 30,
+		free:         1 << 40,
+		volume:       "dm-0",
+		encrypted:    true,
+		keyEncrypted: true,
+		ntpKnown:     true,
+		synced:       true,
+		rmem:         8 << 20,
+		wmem:         8 << 20,
+	}
 	f.proofs = proofs{audit: api.AuditProof{Valid: true}, algorithms: []crosscheck.Result{{Algorithm: "SM4"}}}
 	f.config.Console = config.Console{Listen: ":8443", Clients: []string{"10.0.0.0/24"}}
 	f.Rules, f.Certificates = user.DefaultRules(), []api.Expiry{{Kind: "node", Until: now.Add(60 * day)}}
@@ -110,7 +120,14 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"areas":            func(f *facts) { f.Areas["n1/eth1"] = []string{"wan", "man"} },
 		"module-intel":     func(f *facts) { f.IntelFailing = []string{"cert"} },
 	}
-	for module, name := range map[string]string{"collection": "inputs", "storage": "ledger", "bus": "parent", "analysis": sitehealth.Firewall, "display": "console", "management": "parts"} {
+	for module, name := range map[string]string{
+		"collection": "inputs",
+		"storage":    "ledger",
+		"bus":        "parent",
+		"analysis":   sitehealth.Firewall,
+		"display":    "console",
+		"management": "parts",
+	} {
 		spoil["module-"+module] = func(f *facts) { f.Health.Checks = []api.HealthCheck{{Name: name, Status: "failing"}} }
 	}
 	for id, state := range findings(t, sound()) {
@@ -215,7 +232,8 @@ func FuzzVerify(f *testing.F) {
 	f.Add(strings.Replace(file, "MISSING", "met", 1))
 	f.Add(file + "<p>all met")
 	f.Fuzz(func(t *testing.T, other string) {
-		if s, err := Verify(other); err == nil && s.Root == root.Fingerprint() && (!strings.HasPrefix(other, page.String()) || strings.Count(other[page.Len():], "<") > 1) {
+		if s, err := Verify(other); err == nil && s.Root == root.Fingerprint() &&
+			(!strings.HasPrefix(other, page.String()) || strings.Count(other[page.Len():], "<") > 1) {
 			t.Error("a changed report verifies")
 		}
 	})

@@ -36,7 +36,11 @@ type section struct {
 
 // Verdict returns the display text for a state.
 func Verdict(state string) api.Wording {
-	return map[string]api.Wording{api.Met: wordingf("有证据", "met"), api.Unknown: wordingf("需现场核查", "unknown"), api.Missing: wordingf("缺失", "MISSING")}[state]
+	return map[string]api.Wording{
+		api.Met:     wordingf("有证据", "met"),
+		api.Unknown: wordingf("需现场核查", "unknown"),
+		api.Missing: wordingf("缺失", "MISSING"),
+	}[state]
 }
 
 // Sum counts the clauses of a standard by state, and names those that software keys cannot meet.
@@ -54,7 +58,8 @@ func Sum(s api.Standard) api.Wording {
 	if len(hardware) == 0 {
 		return sum
 	}
-	return wordingf("%[1]s软件密钥无法满足：%[3]s。", "%[2]s Keys in software do not meet: %[3]s.", sum.ZH, sum.EN, strings.Join(hardware, "; "))
+	return wordingf("%[1]s软件密钥无法满足：%[3]s。", "%[2]s Keys in software do not meet: %[3]s.", sum.ZH, sum.EN,
+		strings.Join(hardware, "; "))
 }
 
 func reportOf(c api.Compliance, standard, language string) report {
@@ -62,8 +67,10 @@ func reportOf(c api.Compliance, standard, language string) report {
 		Language: language,
 		Title:    wordingf("合规自查：%s（%s）", "Self-inspection of %s (%s)", c.Name, c.Site).In(language),
 		Note: wordingf("节点 %s，版本 %s，北京时间 %s。这是系统的自查，不是测评结论；要求为摘要，以标准原文为准。",
-			"Node %s, version %s, %s Beijing time. This is the system's own view, not an assessment; demands are given in short.", c.Node, c.Version, formatMinute(c.At)).In(language),
-		Header: strings.Split(wordingf("条款,要求,结论,证据,整改建议,核对时间", "Clause,Requirement,State,Evidence,Remediation,Checked").In(language), ","),
+			"Node %s, version %s, %s Beijing time. This is the system's own view, not an assessment; demands are given in short.",
+			c.Node, c.Version, formatMinute(c.At)).In(language),
+		Header: strings.Split(wordingf("条款,要求,结论,证据,整改建议,核对时间",
+			"Clause,Requirement,State,Evidence,Remediation,Checked").In(language), ","),
 	}
 	for _, s := range c.Standards {
 		if standard != "" && s.ID != standard {
@@ -77,7 +84,8 @@ func reportOf(c api.Compliance, standard, language string) report {
 				advice += f.Advice.In(language) + "\n"
 			}
 			part.Rows = append(part.Rows, []string{
-				c.Number, c.Demand.In(language), Verdict(c.State).In(language), strings.TrimSpace(evidence), strings.TrimSpace(advice), formatMinute(c.Findings[0].At),
+				c.Number, c.Demand.In(language), Verdict(c.State).In(language),
+				strings.TrimSpace(evidence), strings.TrimSpace(advice), formatMinute(c.Findings[0].At),
 			})
 		}
 		r.Sections = append(r.Sections, part)
@@ -111,7 +119,10 @@ func (d *Doctor) Export(ctx context.Context, r api.ComplianceRequest) (api.Compl
 		return api.ComplianceFile{}, fmt.Errorf("write the report: %w", err)
 	}
 	text, err := sign(file.String(), c.At, d.Signer)
-	return api.ComplianceFile{Name: fmt.Sprintf("compliance-%s-%.10s.%s", c.Site, formatMinute(c.At), r.Format), Text: text}, err
+	return api.ComplianceFile{
+		Name: fmt.Sprintf("compliance-%s-%.10s.%s", c.Site, formatMinute(c.At), r.Format),
+		Text: text,
+	}, err
 }
 
 // The signature is the last line of the report file itself: a comment in HTML, or a cell in CSV.

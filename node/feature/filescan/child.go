@@ -91,8 +91,15 @@ func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []st
 	}
 	part := specimen.Describe(name, data)
 	part.Unread = "limits"
-	part.Reasons = []specimen.Reason{{Trait: "limits", Weight: 35, EN: "Reading it took more time or memory than a file may", ZH: "分析耗尽了允许的时间或内存"}}
-	return specimen.Report{Verdict: specimen.Suspicious, Score: part.Reasons[0].Weight, Parts: []specimen.Part{part}, Count: 1}, nil
+	part.Reasons = []specimen.Reason{
+		{Trait: "limits", Weight: 35, EN: "Reading it took more time or memory than a file may", ZH: "分析耗尽了允许的时间或内存"},
+	}
+	return specimen.Report{
+		Verdict: specimen.Suspicious,
+		Score:   part.Reasons[0].Weight,
+		Parts:   []specimen.Part{part},
+		Count:   1,
+	}, nil
 }
 
 // boundedBuffer keeps the first maxOutputBytes written to it.

@@ -75,7 +75,16 @@ func (svc *Service) updateIndex(it lwwstore.Item[File]) {
 		delete(svc.index, it.Key)
 		return
 	}
-	s := Summary{SHA256: it.Key, Verdict: r.Verdict, Score: r.Score, Family: r.Family, Why: r.Gravest(), Size: r.Parts[0].Size, Seen: f.Seen, Last: f.Sightings[0]}
+	s := Summary{
+		SHA256:  it.Key,
+		Verdict: r.Verdict,
+		Score:   r.Score,
+		Family:  r.Family,
+		Why:     r.Gravest(),
+		Size:    r.Parts[0].Size,
+		Seen:    f.Seen,
+		Last:    f.Sightings[0],
+	}
 	for _, p := range r.Parts {
 		s.fuzzy = cmp.Or(s.fuzzy, p.TLSH)
 	}
@@ -90,7 +99,9 @@ func (svc *Service) keysToEvict() (keys []string) {
 	if len(svc.index) < filesMax {
 		return nil
 	}
-	for _, s := range slices.SortedFunc(maps.Values(svc.index), func(a, b Summary) int { return cmp.Or(a.Score-b.Score, a.Last.At.Compare(b.Last.At)) })[:filesMax/20] {
+	for _, s := range slices.SortedFunc(maps.Values(svc.index), func(a, b Summary) int {
+		return cmp.Or(a.Score-b.Score, a.Last.At.Compare(b.Last.At))
+	})[:filesMax/20] {
 		keys = append(keys, s.SHA256)
 	}
 	return keys
@@ -105,7 +116,9 @@ func (svc *Service) filterSummaries(keep func(*Summary) bool) []Summary {
 			list = append(list, s)
 		}
 	}
-	slices.SortFunc(list, func(a, b Summary) int { return cmp.Or(b.Last.At.Compare(a.Last.At), cmp.Compare(a.SHA256, b.SHA256)) })
+	slices.SortFunc(list, func(a, b Summary) int {
+		return cmp.Or(b.Last.At.Compare(a.Last.At), cmp.Compare(a.SHA256, b.SHA256))
+	})
 	return list
 }
 
@@ -115,7 +128,9 @@ func (svc *Service) List(f Filter) Page {
 	text := strings.ToLower(f.Text)
 	list := svc.filterSummaries(func(s *Summary) bool {
 		page.Verdicts[s.Verdict]++
-		return cmp.Or(f.Verdict, s.Verdict) == s.Verdict && (text == "" || strings.Contains(strings.ToLower(s.Last.Name+" "+s.Last.Where+" "+s.Family+" "+s.SHA256), text))
+		return cmp.Or(f.Verdict, s.Verdict) == s.Verdict &&
+			(text == "" ||
+				strings.Contains(strings.ToLower(s.Last.Name+" "+s.Last.Where+" "+s.Family+" "+s.SHA256), text))
 	})
 	page.Files, page.Total = paging.Slice(list, f.Offset, cmp.Or(f.Limit, paging.DefaultLimit))
 	return page

@@ -66,7 +66,8 @@ type Config struct {
 
 // Service analyses files and stores the reports.
 type Service struct {
-	Judged, Missed atomic.Uint64 // counts of files analysed, and of files missed because the queue was full or the analysis failed
+	// counts of files analysed, and of files missed because the queue was full or the analysis failed
+	Judged, Missed atomic.Uint64
 
 	cfg           Config
 	site          identity.Site
@@ -83,8 +84,18 @@ type Service struct {
 
 // New returns a Service and indexes the stored reports.
 func New(cfg Config) (*Service, error) {
-	b := &Service{cfg: cfg, site: cfg.Observations.Site(), queue: make(chan *Sample, queueMax), analysisSlot: make(chan struct{}, 1), index: map[string]Summary{}, queuedByHost: map[string]int{}}
-	b.files = lwwstore.NewCollection[File](cfg.Observations, lwwstore.Options{Name: "specimens", Keep: 180 * 24 * time.Hour})
+	b := &Service{
+		cfg:          cfg,
+		site:         cfg.Observations.Site(),
+		queue:        make(chan *Sample, queueMax),
+		analysisSlot: make(chan struct{}, 1),
+		index:        map[string]Summary{},
+		queuedByHost: map[string]int{},
+	}
+	b.files = lwwstore.NewCollection[File](cfg.Observations, lwwstore.Options{
+		Name: "specimens",
+		Keep: 180 * 24 * time.Hour,
+	})
 	b.traitPolicies.Store(new([]string))
 	return b, b.files.Watch(b.updateIndex)
 }
@@ -94,7 +105,9 @@ func New(cfg Config) (*Service, error) {
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var texts []string
 	size, refused := 0, map[policy.Key]string{}
-	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int { return cmp.Compare(a.Key.String(), b.Key.String()) }) {
+	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
+		return cmp.Compare(a.Key.String(), b.Key.String())
+	}) {
 		if k, err := specimen.Learn(append(texts, string(d.Body))...); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
@@ -173,13 +186,15 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	}
 	knowledge := specimen.Describe("", fmt.Append(nil, traits)).SHA256[:16]
 	report := f.Report
-	if s.From == FromPerson || f.Knowledge != knowledge || now.Sub(f.AnalyzedAt) > 24*time.Hour || path.Base(report.Parts[0].Name) != path.Base(part.Name) {
+	if s.From == FromPerson || f.Knowledge != knowledge || now.Sub(f.AnalyzedAt) > 24*time.Hour ||
+		path.Base(report.Parts[0].Name) != path.Base(part.Name) {
 		report, err = AnalyzeInSandbox(ctx, s.Name, s.Data, traits)
 		if err != nil {
 			return f, err
 		}
 		svc.Judged.Add(1)
-		if f.Knowledge != knowledge || report.Score >= f.Report.Score { // keep the higher score: a harmless file name must not clear a file seen under a deceptive one
+		// keep the higher score: a harmless file name must not clear a file seen under a deceptive one
+		if f.Knowledge != knowledge || report.Score >= f.Report.Score {
 			f.Report = report
 			f.AnalyzedAt = now
 			f.Knowledge = knowledge
@@ -226,8 +241,15 @@ func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
 		severity = 1
 	}
 	a := &alert.Alert{
-		Detector: "file", Rule: mainReason.Trait, Indicator: digest, Msg: en + mainReason.EN, Class: "Executable code was detected", Severity: severity, Src: s.Src, Dst: s.Dst,
-		Metadata: map[string][]string{"title_zh": {zh + mainReason.ZH}},
+		Detector:  "file",
+		Rule:      mainReason.Trait,
+		Indicator: digest,
+		Msg:       en + mainReason.EN,
+		Class:     "Executable code was detected",
+		Severity:  severity,
+		Src:       s.Src,
+		Dst:       s.Dst,
+		Metadata:  map[string][]string{"title_zh": {zh + mainReason.ZH}},
 	}
 	if s.From == FromHost {
 		a.Entity = "host:" + s.Where

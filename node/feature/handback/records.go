@@ -99,7 +99,13 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 	last := &end{Alerts: alertsByEpoch(streams)}
 	for _, h := range heads {
 		if h.Class == wire.ClassAudit || h.Class == wire.ClassAsset {
-			if err := out.Encode(frame{Head: (&journal.Signed{Statement: h.Statement, Signature: h.Signature, Chain: h.Chain[:min(len(h.Chain), 1)]}).Encode()}); err != nil {
+			if err := out.Encode(frame{
+				Head: (&journal.Signed{
+					Statement: h.Statement,
+					Signature: h.Signature,
+					Chain:     h.Chain[:min(len(h.Chain), 1)],
+				}).Encode(),
+			}); err != nil {
 				return err
 			}
 		}
@@ -158,7 +164,8 @@ type collector struct {
 	codec        *journal.Codec
 	keys         []*gmcrypto.PublicKey
 	localStreams []*journal.LaneState
-	localBatches map[journal.Hash]bool // chain heads of the local batches from since on; keyed by hash, because the restore reused sequence numbers
+	// chain heads of the local batches from since on; keyed by hash, because the restore reused sequence numbers
+	localBatches map[journal.Hash]bool
 	since        time.Time
 	until        time.Time // later records belong to the restored site
 
@@ -193,7 +200,10 @@ func (c *collector) read(r io.Reader) error {
 
 func (c *collector) addHead(encoded []byte) {
 	h, err := journal.DecodeSigned(encoded)
-	if err == nil && h.Kind == journal.Headed && slices.ContainsFunc(c.keys, func(k *gmcrypto.PublicKey) bool { return h.Verify(ownKeyVerifier{c.site, k}) == nil }) {
+	if err == nil && h.Kind == journal.Headed &&
+		slices.ContainsFunc(c.keys, func(k *gmcrypto.PublicKey) bool {
+			return h.Verify(ownKeyVerifier{c.site, k}) == nil
+		}) {
 		c.heads = append(c.heads, h.Head)
 	}
 }
@@ -240,7 +250,9 @@ func (c *collector) finish(e *end) {
 	for i := range c.records {
 		c.records[i].signed = signed[c.records[i].after]
 	}
-	slices.SortFunc(c.records, func(a, b lostRecord) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.seq, b.seq)) })
+	slices.SortFunc(c.records, func(a, b lostRecord) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.seq, b.seq))
+	})
 	held := alertsByEpoch(c.localStreams)
 	for epoch, n := range e.Alerts {
 		if int64(epoch) < c.until.Unix() { // an epoch's number is the Unix time of its start

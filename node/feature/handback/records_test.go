@@ -29,10 +29,18 @@ func answer(codec *journal.Codec, key *gmcrypto.PrivateKey, change func([]*batch
 	var head journal.Hash
 	var out bytes.Buffer
 	for i := range uint64(3) {
-		b := sure(codec.Form([]journal.Record{{ID: journal.ID{1, byte(i)}, Type: audit.Type, Parts: []journal.Part{{Tag: journal.What, Data: []byte{byte(i)}}}}}))
+		b := sure(codec.Form([]journal.Record{
+			{ID: journal.ID{1, byte(i)}, Type: audit.Type, Parts: []journal.Part{{Tag: journal.What, Data: []byte{byte(i)}}}},
+		}))
 		batches = append(batches, &batch{Epoch: 1, Class: wire.ClassAudit, First: i + 1, Before: bytes.Clone(head[:]), Ingest: 100, Packed: b.Packed})
 		if head = journal.Next(head, i+1, 1, 100, b.Root); i == 1 {
-			s := journal.Statement{Kind: journal.Headed, By: "440106", Lane: journal.Lane{Origin: "440106", Epoch: 1, Class: wire.ClassAudit}, Seq: 2, Head: head}
+			s := journal.Statement{
+				Kind: journal.Headed,
+				By:   "440106",
+				Lane: journal.Lane{Origin: "440106", Epoch: 1, Class: wire.ClassAudit},
+				Seq:  2,
+				Head: head,
+			}
 			out.Write(append(sure(json.Marshal(frame{Head: sure(s.Sign(signer{key})).Encode()})), '\n'))
 		}
 	}

@@ -82,7 +82,8 @@ func (s *Service) replay(ctx context.Context, l lostData, restored time.Time) (o
 	count(&r.needsReview, taken.Rejected+unsigned, "entries of the directory that are not signed or no longer fit")
 	count(&r.needsReview, l.gaps, "audit lines and filings that were given up on the way")
 	if n := len(r.others); n > 0 {
-		r.needsReview = append(r.needsReview, fmt.Sprintf("changes that are not repeated: %d (%s)", n, strings.Join(r.others[:min(n, maxListedChanges)], "; ")))
+		r.needsReview = append(r.needsReview, fmt.Sprintf("changes that are not repeated: %d (%s)", n,
+			strings.Join(r.others[:min(n, maxListedChanges)], "; ")))
 	}
 	return r.outcome, nil
 }
@@ -109,7 +110,8 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 		return nil
 	}
 	if !signed {
-		r.needsReview = append(r.needsReview, fmt.Sprintf("%.60s was revoked, says a line that this site had not signed yet", word+" "+name))
+		r.needsReview = append(r.needsReview,
+			fmt.Sprintf("%.60s was revoked, says a line that this site had not signed yet", word+" "+name))
 		r.needsReview = r.needsReview[:min(len(r.needsReview), 10*maxListedChanges)]
 		return nil
 	}
@@ -124,8 +126,10 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 func (r *replayer) noteOther(l audit.Line) {
 	word, _, _ := strings.Cut(l.Object, " ")
 	switch {
-	case l.Actor != ledger.ActorUser && l.Actor != ledger.ActorOperator, !slices.Contains(l.Topics(), audit.TopicNotable):
-	case slices.Contains(l.Topics(), audit.TopicLogin), slices.Contains(audit.Kinds(), l.Kind), l.Kind == acts.KindAppend, l.Kind == acts.KindAppendLasting:
+	case l.Actor != ledger.ActorUser && l.Actor != ledger.ActorOperator,
+		!slices.Contains(l.Topics(), audit.TopicNotable):
+	case slices.Contains(l.Topics(), audit.TopicLogin), slices.Contains(audit.Kinds(), l.Kind),
+		l.Kind == acts.KindAppend, l.Kind == acts.KindAppendLasting:
 	case l.Kind == docstore.KindChange && slices.Contains([]string{"unit", "units", "asset", "assets"}, word):
 	default:
 		object := l.Object
@@ -196,7 +200,8 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 	_, err = r.Users.Update(ctx, number, change)
 	switch _, refused := errors.AsType[*ledger.Refusal](err); {
 	case refused:
-		r.needsReview = append(r.needsReview, fmt.Sprintf("account %s was stopped or restricted after the backup, which cannot be repeated: %v", old.Name, err))
+		r.needsReview = append(r.needsReview, fmt.Sprintf(
+			"account %s was stopped or restricted after the backup, which cannot be repeated: %v", old.Name, err))
 	case err != nil:
 		return err
 	case a.unsigned && change.Stopped != nil:

@@ -59,8 +59,10 @@ type Service struct {
 	Users        *user.Service
 	Logger       *slog.Logger
 
-	OnObservations                         func() error // called after observations have been recovered
-	Directory                              func(ctx context.Context, filings [][]byte, restored time.Time) (directory.RecoveryResult, error)
+	OnObservations func() error // called after observations have been recovered
+	Directory      func(
+		ctx context.Context, filings [][]byte, restored time.Time,
+	) (directory.RecoveryResult, error)
 	RevokeSite, RevokePlatform, RevokeHost RevokeFunc
 }
 
@@ -142,7 +144,10 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	}
 	c.localBatches = map[journal.Hash]bool{}
 	for _, class := range []wire.Class{wire.ClassAudit, wire.ClassAsset} {
-		if err := s.Ledger.Reader.BatchesOf(ctx, s.Site, class, c.since, func(e *journal.Entry) error { c.localBatches[e.After()] = true; return nil }); err != nil {
+		if err := s.Ledger.Reader.BatchesOf(ctx, s.Site, class, c.since, func(e *journal.Entry) error {
+			c.localBatches[e.After()] = true
+			return nil
+		}); err != nil {
 			return err
 		}
 	}
@@ -154,7 +159,10 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 		return c.read(conn)
 	}); {
 	case errors.Is(err, backup.ErrNotOffered), errors.Is(err, errTooMuchData):
-		out.needsReview = []string{fmt.Sprintf("accounts stopped and sites revoked after the backup are let in again, since %s: %v", s.Parent(), err)}
+		out.needsReview = []string{
+			fmt.Sprintf("accounts stopped and sites revoked after the backup are let in again, since %s: %v",
+				s.Parent(), err),
+		}
 	case err != nil:
 		return err
 	default:
@@ -163,7 +171,8 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 			return err
 		}
 	}
-	s.Logger.Warn("the parent has answered for the time after the backup", "back", strings.Join(out.returned, "; "), "by_hand", strings.Join(out.needsReview, "; "))
+	s.Logger.Warn("the parent has answered for the time after the backup", "back", strings.Join(out.returned, "; "),
+		"by_hand", strings.Join(out.needsReview, "; "))
 	return docstore.Retry(func() error {
 		waiting, err := s.pendingRestores()
 		var changes []docstore.Change
@@ -201,10 +210,15 @@ func (s *Service) Check(context.Context) (telemetry.State, string) {
 	last := all[len(all)-1]
 	switch {
 	case last.ParentAnsweredAt.IsZero():
-		return telemetry.Degraded, fmt.Sprintf("accounts stopped and sites revoked since %s are let in until %s is reached", beijing.Stamp(last.Through), s.Parent())
+		return telemetry.Degraded, fmt.Sprintf(
+			"accounts stopped and sites revoked since %s are let in until %s is reached", beijing.Stamp(last.Through),
+			s.Parent())
 	case len(last.NeedsReview) > 0 && time.Since(last.ParentAnsweredAt) < reviewPeriod:
-		return telemetry.Degraded, fmt.Sprintf("after the restore: %s; at %s see: fengsui audit list --site %s --since %s",
-			strings.Join(append(last.NeedsReview[:len(last.NeedsReview):len(last.NeedsReview)], last.Returned...), "; "), s.Parent(), s.Site, beijing.Stamp(last.Through))
+		return telemetry.Degraded, fmt.Sprintf(
+			"after the restore: %s; at %s see: fengsui audit list --site %s --since %s",
+			strings.Join(append(last.NeedsReview[:len(last.NeedsReview):len(last.NeedsReview)], last.Returned...),
+				"; "),
+			s.Parent(), s.Site, beijing.Stamp(last.Through))
 	}
 	return telemetry.OK, strings.Join(last.Returned, "; ")
 }

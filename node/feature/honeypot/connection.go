@@ -44,8 +44,20 @@ type session struct {
 
 func newSession(c *storedHoneypot, from, to netip.AddrPort) *session {
 	now := time.Now()
-	id := fmt.Sprintf("%016x%s", math.MaxInt64-now.UnixNano(), docstore.NewID()[:4]) // inverted time, so that the newest sorts first in the store
-	return &session{Connection: Connection{ID: id, Honeypot: c.ID, Service: c.Service, Source: from.Addr().String(), Began: now, Action: emulator.Connect}, from: from, to: to}
+	// inverted time, so that the newest sorts first in the store
+	id := fmt.Sprintf("%016x%s", math.MaxInt64-now.UnixNano(), docstore.NewID()[:4])
+	return &session{
+		Connection: Connection{
+			ID:       id,
+			Honeypot: c.ID,
+			Service:  c.Service,
+			Source:   from.Addr().String(),
+			Began:    now,
+			Action:   emulator.Connect,
+		},
+		from: from,
+		to:   to,
+	}
 }
 
 const transcriptBytesMax = 16 << 10
@@ -101,9 +113,21 @@ func (se *session) alert() *alert.Alert {
 		lines = append(lines, string(l.Action)+": "+l.Text)
 	}
 	return &alert.Alert{
-		Detector: Detector, Rule: se.Service + "." + string(se.Action), Msg: service + " decoy: " + m.en, Grade: m.level, Severity: int(m.level),
-		Proto: "TCP", Src: se.from, Dst: se.to, Line: fmt.Sprintf("%.1000s", strings.Join(lines, "\n")),
-		Metadata: map[string][]string{"title_zh": {service + " 蜜罐被触碰：" + m.zh}, "decoy": {se.Honeypot}, "touch": {se.ID}, correlate.LabelStage: {string(m.stage)}},
+		Detector: Detector,
+		Rule:     se.Service + "." + string(se.Action),
+		Msg:      service + " decoy: " + m.en,
+		Grade:    m.level,
+		Severity: int(m.level),
+		Proto:    "TCP",
+		Src:      se.from,
+		Dst:      se.to,
+		Line:     fmt.Sprintf("%.1000s", strings.Join(lines, "\n")),
+		Metadata: map[string][]string{
+			"title_zh":           {service + " 蜜罐被触碰：" + m.zh},
+			"decoy":              {se.Honeypot},
+			"touch":              {se.ID},
+			correlate.LabelStage: {string(m.stage)},
+		},
 	}
 }
 
@@ -119,7 +143,8 @@ func (svc *Service) Connections(filter Filter) ([]Connection, error) {
 	err := svc.connections.Each(svc.cfg.Site, "", func(it lwwstore.Item[Connection]) bool {
 		t := it.Value
 		t.Lines = nil
-		if strings.Contains(strings.Join([]string{t.Source, t.Honeypot, t.Service, string(t.Action), t.Summary}, " "), filter.Text) {
+		if strings.Contains(strings.Join([]string{t.Source, t.Honeypot, t.Service, string(t.Action), t.Summary}, " "),
+			filter.Text) {
 			list = append(list, t)
 		}
 		return len(list) < cmp.Or(filter.Limit, 100)

@@ -1,5 +1,5 @@
-// Package honeypot runs honeypots: emulated services that have no legitimate users, so that every connection deserves an
-// alert.
+// Package honeypot runs honeypots: emulated services that have no legitimate users, so that every connection deserves
+// an alert.
 //
 // Each honeypot is a document in the ledger, and names the node that listens for it. Every connection is recorded with
 // its transcript, raises an alert, and is added to the daily tally of its source address. Every seven days the site's

@@ -116,7 +116,13 @@ func (s *site) alarms(t *testing.T, rule string, texts ...string) {
 
 func TestADecoyIsAsDeadAsItsNode(t *testing.T) {
 	nodes, d := map[string]bool{"n1": true, "n2": true}, playing("web")
-	f := New(Config{Site: "440106", Node: "n1", Docs: docstoretest.New(t), Observations: lwwstoretest.New(t, "440106"), Nodes: func() map[string]bool { return nodes }})
+	f := New(Config{
+		Site:         "440106",
+		Node:         "n1",
+		Docs:         docstoretest.New(t),
+		Observations: lwwstoretest.New(t, "440106"),
+		Nodes:        func() map[string]bool { return nodes },
+	})
 	if d.Node = "n9"; f.Set(t.Context(), d) == nil {
 		t.Fatal("it is set out on a node that the site does not have")
 	}
@@ -153,7 +159,11 @@ func talk(t *testing.T, address, text, want string) {
 func login(t *testing.T, address string) *ssh.Client {
 	passwords := []string{stolen, "123456"}
 	next := ssh.PasswordCallback(func() (p string, _ error) { p, passwords = passwords[0], passwords[1:]; return p, nil })
-	c := must(ssh.Dial("tcp", address, &ssh.ClientConfig{User: "root", Auth: []ssh.AuthMethod{ssh.RetryableAuthMethod(next, 2)}, HostKeyCallback: ssh.InsecureIgnoreHostKey()}))
+	c := must(ssh.Dial("tcp", address, &ssh.ClientConfig{
+		User:            "root",
+		Auth:            []ssh.AuthMethod{ssh.RetryableAuthMethod(next, 2)},
+		HostKeyCallback: ssh.InsecureIgnoreHostKey(),
+	}))
 	t.Cleanup(func() { _ = c.Close() })
 	return c
 }
@@ -182,14 +192,17 @@ func TestEveryTouchIsAnAlertWithItsTranscript(t *testing.T) {
 		"smb": func(t *testing.T, address string) {
 			testenv.Programs(t, "smbclient")
 			_, port, _ := net.SplitHostPort(address)
-			out, err := exec.Command("smbclient", "//127.0.0.1/C$", "-s", "/dev/null", "-p", port, "-U", `OFFICE\admin%`+stolen, "-n", "PC7", "-c", "ls").CombinedOutput()
+			out, err := exec.Command("smbclient", "//127.0.0.1/C$", "-s", "/dev/null", "-p", port,
+				"-U", `OFFICE\admin%`+stolen, "-n", "PC7", "-c", "ls").CombinedOutput()
 			if !strings.Contains(string(out), "tree connect failed: NT_STATUS_ACCESS_DENIED") {
 				t.Fatalf("smbclient: %v: %s", err, out)
 			}
 			s.alarms(t, "smb.command", `OFFICE\admin at PC7`, `\\127.0.0.1\C$`)
 		},
 		"redis": func(t *testing.T, address string) {
-			talk(t, address, "auth "+stolen+"\r\n"+strings.Repeat("ping\r\n", 500)+"config set dir /root/.ssh\r\n*3\r\n$6\r\nconfig\r\n$3\r\nget\r\n$3\r\ndir\r\n", "$10\r\n/root/.ssh")
+			talk(t, address,
+				"auth "+stolen+"\r\n"+strings.Repeat("ping\r\n", 500)+"config set dir /root/.ssh\r\n*3\r\n$6\r\nconfig\r\n$3\r\nget\r\n$3\r\ndir\r\n",
+				"$10\r\n/root/.ssh")
 			s.alarms(t, "redis.exploit", "config set dir /root/.ssh")
 		},
 		"mysql": func(t *testing.T, address string) {
@@ -305,7 +318,8 @@ func TestTheReportWritesItselfAfterTheSeventhDay(t *testing.T) {
 		}
 		touch(61*time.Minute, "198.51.100.1", 1, emulator.Line{Action: emulator.Connect})
 		notice, r := <-s.notices, must(s.Report("2000-01-01"))
-		if notice.Body.EN != "153 touches from 2 addresses, 1 of them inside." || !slices.Equal(r.Days, []int{151, 0, 0, 0, 0, 0, 2}) || time.Since(r.To) > time.Hour {
+		if notice.Body.EN != "153 touches from 2 addresses, 1 of them inside." ||
+			!slices.Equal(r.Days, []int{151, 0, 0, 0, 0, 0, 2}) || time.Since(r.To) > time.Hour {
 			t.Errorf("%s: %+v", notice.Body.EN, r)
 		}
 		document := s.ReportDocument(r)

@@ -35,23 +35,38 @@ func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
 	last := printdoc.Date(from.AddDate(0, 0, reportDays-1))
 	barChart := &printdoc.Chart{Caption: "每日触碰次数"}
 	for i, n := range r.Days {
-		barChart.Bars = append(barChart.Bars, printdoc.Bar{Label: from.AddDate(0, 0, i).Format("01-02"), Value: int64(n)})
+		barChart.Bars = append(barChart.Bars, printdoc.Bar{
+			Label: from.AddDate(0, 0, i).Format("01-02"),
+			Value: int64(n),
+		})
 	}
-	sources := &printdoc.Table{Caption: fmt.Sprintf("来源（共 %d 个，列出 %d 个）", r.Addresses, len(r.Sources)), Columns: []string{"地址", "位置", "次数", "首次", "最深行为"}}
+	sources := &printdoc.Table{
+		Caption: fmt.Sprintf("来源（共 %d 个，列出 %d 个）", r.Addresses, len(r.Sources)),
+		Columns: []string{"地址", "位置", "次数", "首次", "最深行为"},
+	}
 	methods := &printdoc.Table{Caption: "手法", Columns: []string{"地址", "典型操作", "尝试的账号"}}
 	for _, s := range r.Sources {
 		where := "外部"
 		if s.Inside {
 			where = strings.TrimSpace("内部 " + s.Asset)
 		}
-		sources.Rows = append(sources.Rows, []string{s.Address, where, printdoc.Count(int64(s.Connections)), s.First.In(duty.Zone).Format("01-02 15:04"), infoForAction(s.Action).zh})
+		sources.Rows = append(sources.Rows, []string{
+			s.Address,
+			where,
+			printdoc.Count(int64(s.Connections)),
+			s.First.In(duty.Zone).Format("01-02 15:04"),
+			infoForAction(s.Action).zh,
+		})
 		if s.Action.Rank() > 0 {
 			methods.Rows = append(methods.Rows, []string{s.Address, s.Summary, strings.Join(s.Logins, "；")})
 		}
 	}
 	blocks := []printdoc.Block{
 		{Heading: "一、布设情况"},
-		{Text: fmt.Sprintf("%s至 %s，布设蜜罐 %d 个。\n%s", printdoc.Date(from), last, len(r.Honeypots), strings.Join(r.Honeypots, "、"))},
+		{
+			Text: fmt.Sprintf("%s至 %s，布设蜜罐 %d 个。\n%s", printdoc.Date(from), last, len(r.Honeypots),
+				strings.Join(r.Honeypots, "、")),
+		},
 		{Heading: "二、诱捕结果"},
 		{Text: r.summary()},
 		{Chart: barChart},
@@ -62,5 +77,12 @@ func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
 		}
 	}
 	blocks = append(blocks, printdoc.Block{Heading: "三、处置建议"}, printdoc.Block{Text: r.advice()})
-	return &printdoc.Document{Marking: "内部资料", Title: "蜜罐诱捕七日报告", Issuer: svc.cfg.Name, Date: last, Blocks: blocks, Draft: r.ID == Current}
+	return &printdoc.Document{
+		Marking: "内部资料",
+		Title:   "蜜罐诱捕七日报告",
+		Issuer:  svc.cfg.Name,
+		Date:    last,
+		Blocks:  blocks,
+		Draft:   r.ID == Current,
+	}
 }

@@ -12,9 +12,10 @@ import (
 )
 
 const (
-	flushInterval  = 500 * time.Millisecond
-	pendingMax     = 2000
-	transcriptsMax = 100 // per source and day, except for more severe actions, so that a flood cannot evict other sources
+	flushInterval = 500 * time.Millisecond
+	pendingMax    = 2000
+	// per source and day, except for more severe actions, so that a flood cannot evict other sources
+	transcriptsMax = 100
 )
 
 // recorder collects updates of sessions and writes them in batches.
@@ -101,7 +102,14 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 }
 
 func (se *session) tally() Source {
-	s := Source{Address: se.Source, First: se.Began, Last: se.Began, Action: se.Action, Summary: se.Summary, Honeypots: []string{se.Honeypot}}
+	s := Source{
+		Address:   se.Source,
+		First:     se.Began,
+		Last:      se.Began,
+		Action:    se.Action,
+		Summary:   se.Summary,
+		Honeypots: []string{se.Honeypot},
+	}
 	if !se.counted {
 		s.Connections = 1
 	}
@@ -147,7 +155,8 @@ func (s *Source) merge(o Source) {
 	if o.Action.Rank() > s.Action.Rank() || o.Action == s.Action && s.Summary == "" {
 		s.Action, s.Summary = o.Action, o.Summary
 	}
-	s.Connections, s.Honeypots, s.Logins = s.Connections+o.Connections, mergeSamples(s.Honeypots, o.Honeypots), mergeSamples(s.Logins, o.Logins)
+	s.Connections, s.Honeypots, s.Logins = s.Connections+o.Connections, mergeSamples(s.Honeypots, o.Honeypots),
+		mergeSamples(s.Logins, o.Logins)
 }
 
 func mergeSamples(a, b []string) []string {

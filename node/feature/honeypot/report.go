@@ -78,7 +78,8 @@ func (svc *Service) nextReport() (r *Report, written []Report, err error) {
 		if d.Off && d.Changed.Before(reported) {
 			continue
 		}
-		r.Honeypots = append(r.Honeypots, fmt.Sprintf("%s (%s, %s)", d.ID, d.Service, cmp.Or(d.State.Address, d.Listen)))
+		r.Honeypots = append(r.Honeypots,
+			fmt.Sprintf("%s (%s, %s)", d.ID, d.Service, cmp.Or(d.State.Address, d.Listen)))
 		if d.Since.Before(first) {
 			first = d.Since
 		}
@@ -118,7 +119,8 @@ func (svc *Service) fillReport(r *Report) error {
 			outside = append(outside, s)
 		}
 	}
-	r.Addresses, r.Inside, r.Sources = len(sources), len(inside), append(inside, outside...)[:min(len(sources), sourcesMax)]
+	r.Addresses, r.Inside, r.Sources = len(sources), len(inside),
+		append(inside, outside...)[:min(len(sources), sourcesMax)]
 	return nil
 }
 
@@ -135,7 +137,8 @@ func (svc *Service) writeReports(ctx context.Context) {
 
 func (svc *Service) writeReport(ctx context.Context) error {
 	r, written, err := svc.nextReport()
-	if err != nil || svc.cfg.Docs.Clock.Age(r.To) < maxSessionDuration { // the period's last connection may still be open
+	// the period's last connection may still be open
+	if err != nil || svc.cfg.Docs.Clock.Age(r.To) < maxSessionDuration {
 		return err
 	}
 	if err := svc.fillReport(r); err != nil {
@@ -150,8 +153,14 @@ func (svc *Service) writeReport(ctx context.Context) error {
 		return err
 	}
 	return svc.cfg.Notify(ctx, notify.Message{
-		Key: "decoy/" + r.ID, Kind: notify.KindDuty, To: []notify.Address{{Post: duty.Officer}}, Link: "/watch/decoys?report=" + r.ID,
+		Key:   "decoy/" + r.ID,
+		Kind:  notify.KindDuty,
+		To:    []notify.Address{{Post: duty.Officer}},
+		Link:  "/watch/decoys?report=" + r.ID,
 		Title: notify.Text{ZH: "蜜罐七日报告已生成", EN: "The decoys' report of seven days is ready"},
-		Body:  notify.Text{ZH: r.summary(), EN: fmt.Sprintf("%d touches from %d addresses, %d of them inside.", r.Connections, r.Addresses, r.Inside)},
+		Body: notify.Text{
+			ZH: r.summary(),
+			EN: fmt.Sprintf("%d touches from %d addresses, %d of them inside.", r.Connections, r.Addresses, r.Inside),
+		},
 	})
 }

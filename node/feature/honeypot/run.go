@@ -137,7 +137,9 @@ func (s *server) listen(ctx context.Context, c *storedHoneypot) error {
 			return err
 		}
 		switch v := newSession(c, addrPortOf(conn.RemoteAddr()), addrPortOf(conn.LocalAddr())); {
-		case slices.ContainsFunc(c.Ignore, func(text string) bool { return parseNetwork(text).Contains(v.from.Addr()) }):
+		case slices.ContainsFunc(c.Ignore, func(text string) bool {
+			return parseNetwork(text).Contains(v.from.Addr())
+		}):
 			_ = conn.Close()
 		case s.admit(v.from.Addr()):
 			s.all.Go(func() { s.serveConn(ctx, conn, c, v) })
@@ -186,10 +188,11 @@ func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, c *storedHone
 	defer idle.Stop()
 	s.begin(v)
 	defer s.end(v)
-	if err := s.process.Serve(ctx, conn, emulator.Role{Service: c.Service, Host: c.Host, Seed: c.Seed}, func(l emulator.Line) {
-		idle.Reset(idleTimeout)
-		s.add(v, l)
-	}); err != nil {
+	if err := s.process.Serve(ctx, conn, emulator.Role{Service: c.Service, Host: c.Host, Seed: c.Seed},
+		func(l emulator.Line) {
+			idle.Reset(idleTimeout)
+			s.add(v, l)
+		}); err != nil {
 		s.Shed.Add(1)
 	}
 }

@@ -62,10 +62,20 @@ type Service struct {
 // New returns a Service. Nothing listens before Run.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg: cfg, honeypots: docstore.Open[*storedHoneypot](cfg.Docs, "decoys", honeypotsMax), reports: docstore.Open[*Report](cfg.Docs, "decoy reports", reportsMax+1),
-		states:      lwwstore.NewCollection[State](cfg.Observations, lwwstore.Options{Name: "decoy-states"}),
-		connections: lwwstore.NewCollection[Connection](cfg.Observations, lwwstore.Options{Name: "decoy-touches", MaxKeysPerOrigin: storedConnectionsMax, Keep: 190 * day}),
-		tallies:     lwwstore.NewCollection[Source](cfg.Observations, lwwstore.Options{Name: "decoy-tallies", MaxKeysPerOrigin: talliesMax, Keep: 30 * day}),
+		cfg:       cfg,
+		honeypots: docstore.Open[*storedHoneypot](cfg.Docs, "decoys", honeypotsMax),
+		reports:   docstore.Open[*Report](cfg.Docs, "decoy reports", reportsMax+1),
+		states:    lwwstore.NewCollection[State](cfg.Observations, lwwstore.Options{Name: "decoy-states"}),
+		connections: lwwstore.NewCollection[Connection](cfg.Observations, lwwstore.Options{
+			Name:             "decoy-touches",
+			MaxKeysPerOrigin: storedConnectionsMax,
+			Keep:             190 * day,
+		}),
+		tallies: lwwstore.NewCollection[Source](cfg.Observations, lwwstore.Options{
+			Name:             "decoy-tallies",
+			MaxKeysPerOrigin: talliesMax,
+			Keep:             30 * day,
+		}),
 	}
 }
 
@@ -96,8 +106,11 @@ type State struct {
 }
 
 var (
-	honeypotNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) }) // compiled lazily: it takes a megabyte, which the host agent must not spend
-	hostNamePattern     = regexp.MustCompile(`^[\w.-]{1,32}$`)
+	// compiled lazily: it takes a megabyte, which the host agent must not spend
+	honeypotNamePattern = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`)
+	})
+	hostNamePattern = regexp.MustCompile(`^[\w.-]{1,32}$`)
 )
 
 func (h *Honeypot) check() error {
@@ -136,7 +149,8 @@ func (svc *Service) Set(ctx context.Context, d Honeypot) error {
 		return err
 	}
 	if _, member := svc.cfg.Nodes()[d.Node]; !member && !d.Off {
-		return docstore.Invalidf("the site has no node %q: choose one of %s", d.Node, strings.Join(slices.Sorted(maps.Keys(svc.cfg.Nodes())), ", "))
+		return docstore.Invalidf("the site has no node %q: choose one of %s", d.Node,
+			strings.Join(slices.Sorted(maps.Keys(svc.cfg.Nodes())), ", "))
 	}
 	c := &storedHoneypot{d, []byte(rand.Text())}
 	auditText := "set " + d.Service + " at " + d.Listen
@@ -179,7 +193,10 @@ func (svc *Service) Honeypots() ([]Honeypot, error) {
 		case member:
 			d.State = State{For: d.Changed, Problem: "the node " + d.Node + " does not answer"}
 		default:
-			d.State = State{For: d.Changed, Problem: "the node " + d.Node + " has left the site: set the decoy out on another"}
+			d.State = State{
+				For:     d.Changed,
+				Problem: "the node " + d.Node + " has left the site: set the decoy out on another",
+			}
 		}
 		list = append(list, d)
 	}

@@ -68,7 +68,13 @@ func (svc *Service) decisions() (*decisions, error) {
 func (d *decisions) orderFor(m *Member, s *Status) *protocol.Order {
 	switch i := m.Isolation; stateOf(m, s) {
 	case Isolating:
-		return &protocol.Order{ID: i.orderID(), Do: protocol.DoIsolate, Decided: i.Since, For: time.Until(i.Until), Allow: i.Allow}
+		return &protocol.Order{
+			ID:      i.orderID(),
+			Do:      protocol.DoIsolate,
+			Decided: i.Since,
+			For:     time.Until(i.Until),
+			Allow:   i.Allow,
+		}
 	case Releasing:
 		if !d.clock.HasPassed(i.Since, i.Until) {
 			// The isolation appears to have ended only because this node's clock jumped.

@@ -82,13 +82,16 @@ func (d *decisions) evaluate(found *protocol.Findings, allows []string) verdict 
 
 // updatesInOrder returns the updates in the order of announcement, which is also the order of installation.
 func (d *decisions) updatesInOrder() []*Update {
-	return slices.SortedFunc(maps.Values(d.updates), func(a, b *Update) int { return cmp.Or(a.Announced.Compare(b.Announced), cmp.Compare(a.ID, b.ID)) })
+	return slices.SortedFunc(maps.Values(d.updates), func(a, b *Update) int {
+		return cmp.Or(a.Announced.Compare(b.Announced), cmp.Compare(a.ID, b.ID))
+	})
 }
 
 // resultOf returns the host's result for a check. A check that the host has not run counts as not applicable.
 func resultOf(found *protocol.Findings, check string) baseline.Result {
 	for _, r := range found.Results {
-		if r.Check == check && slices.Contains([]string{baseline.Passed, baseline.Failed, baseline.Unreadable}, r.State) {
+		if r.Check == check &&
+			slices.Contains([]string{baseline.Passed, baseline.Failed, baseline.Unreadable}, r.State) {
 			return r
 		}
 	}
@@ -99,14 +102,18 @@ func resultOf(found *protocol.Findings, check string) baseline.Result {
 // host, because statuses are written in one batch, and one that is too large for the store would block all the others.
 func (u *Update) gapIn(found *protocol.Findings, allows []string) *Gap {
 	inv, gap := &found.Inventory, &Gap{Update: u.ID}
-	if u.System != "" && inv.System != u.System && !strings.HasPrefix(inv.System, u.System+" ") && !strings.HasPrefix(inv.System, u.System+".") {
+	if u.System != "" && inv.System != u.System && !strings.HasPrefix(inv.System, u.System+" ") &&
+		!strings.HasPrefix(inv.System, u.System+".") {
 		return nil
 	}
 	if u.Kind == protocol.DoLibrary {
-		if i := slices.IndexFunc(found.Libraries, func(l protocol.SignatureFile) bool { return l.Name == u.Name }); i >= 0 {
+		if i := slices.IndexFunc(found.Libraries, func(l protocol.SignatureFile) bool {
+			return l.Name == u.Name
+		}); i >= 0 {
 			gap.Has = found.Libraries[i].Version
 		}
-		if gap.Has == "" && slices.Contains(allows, protocol.DoLibrary) || gap.Has != "" && software.Deb.Compare(gap.Has, u.To) < 0 {
+		if gap.Has == "" && slices.Contains(allows, protocol.DoLibrary) ||
+			gap.Has != "" && software.Deb.Compare(gap.Has, u.To) < 0 {
 			return gap
 		}
 		return nil
@@ -126,7 +133,10 @@ func (u *Update) gapIn(found *protocol.Findings, allows []string) *Gap {
 				gap.Programs = append(gap.Programs, fmt.Sprintf("%.160s", p.Path))
 			}
 			for _, port := range p.Ports[:min(len(p.Ports), maxPorts-len(gap.Ports))] {
-				gap.Ports = append(gap.Ports, inventory.Port{Number: port.Number, Transport: fmt.Sprintf("%.3s", port.Transport)})
+				gap.Ports = append(gap.Ports, inventory.Port{
+					Number:    port.Number,
+					Transport: fmt.Sprintf("%.3s", port.Transport),
+				})
 			}
 		}
 	}
@@ -146,16 +156,34 @@ func (d *decisions) buildSurvey(name string, s *Status, found *protocol.Findings
 	for _, c := range d.checks {
 		if r := resultOf(found, c.ID); r.State == baseline.Failed {
 			out.Findings = append(out.Findings, vuln.Finding{
-				Tool: out.Source, Check: c.ID, Title: "Baseline not met: " + c.Title.EN, TitleZH: "基线不符：" + c.Title.ZH,
-				Severity: parseSeverity(c.Severity), Status: vuln.Open, Host: host, Solution: c.Mend, Evidence: r.Found, Tags: []string{vuln.TagConfiguration},
+				Tool:     out.Source,
+				Check:    c.ID,
+				Title:    "Baseline not met: " + c.Title.EN,
+				TitleZH:  "基线不符：" + c.Title.ZH,
+				Severity: parseSeverity(c.Severity),
+				Status:   vuln.Open,
+				Host:     host,
+				Solution: c.Mend,
+				Evidence: r.Found,
+				Tags:     []string{vuln.TagConfiguration},
 			})
 		}
 	}
 	for _, gap := range s.Gaps {
 		if u := d.updates[gap.Update]; u.Kind == protocol.DoPatch {
 			finding := vuln.Finding{
-				Tool: out.Source, Check: u.ID, Title: u.Name + " < " + u.To, Severity: parseSeverity(u.Severity), Status: vuln.Open, Host: host,
-				Component: u.Name, Version: gap.Has, FixedIn: u.To, IDs: slices.Clone(u.Fixes), Description: u.Note, Evidence: strings.Join(gap.Programs, " "),
+				Tool:        out.Source,
+				Check:       u.ID,
+				Title:       u.Name + " < " + u.To,
+				Severity:    parseSeverity(u.Severity),
+				Status:      vuln.Open,
+				Host:        host,
+				Component:   u.Name,
+				Version:     gap.Has,
+				FixedIn:     u.To,
+				IDs:         slices.Clone(u.Fixes),
+				Description: u.Note,
+				Evidence:    strings.Join(gap.Programs, " "),
 			}
 			if len(gap.Ports) > 0 {
 				finding.Port = gap.Ports[0].Number
@@ -180,7 +208,14 @@ func (d *decisions) buildSurvey(name string, s *Status, found *protocol.Findings
 
 // buildSighting converts a host's inventory for the site's list of assets.
 func buildSighting(name string, at netip.Addr, inv *inventory.Inventory) asset.Sighting {
-	s := asset.Sighting{Addr: at, At: time.Now(), Source: asset.Agent, Mark: "agent:" + name, Names: []string{name}, OS: inv.OS}
+	s := asset.Sighting{
+		Addr:   at,
+		At:     time.Now(),
+		Source: asset.Agent,
+		Mark:   "agent:" + name,
+		Names:  []string{name},
+		OS:     inv.OS,
+	}
 	for _, p := range inv.Programs {
 		for _, port := range p.Ports {
 			if len(s.Services) < maxPorts && (port.Transport == "tcp" || port.Transport == "udp") {

@@ -54,7 +54,11 @@ func TestNoSecretLeavesAHostAsASample(t *testing.T) {
 		m := s.machine("web", protocol.Samples)
 		s.cut.Store(true)
 		agenttest.Write(t, m.System, 0o600, map[string]string{"etc/shadow": "secret"})
-		agenttest.Write(t, m.System, 0o755, map[string]string{"usr/sbin/private/backup.sh": "secret", "usr/sbin/up/shadow": "bait", "usr/sbin/miner": "#!/bin/sh"})
+		agenttest.Write(t, m.System, 0o755, map[string]string{
+			"usr/sbin/private/backup.sh": "secret",
+			"usr/sbin/up/shadow":         "bait",
+			"usr/sbin/miner":             "#!/bin/sh",
+		})
 		s.ok(os.Chmod(m.System+"/usr/sbin/private", 0o700))
 		s.restart(m)
 		s.ok(os.RemoveAll(m.System + "/usr/sbin/up"))

@@ -43,15 +43,18 @@ func (svc *Service) isolate(ctx context.Context, host string, i Isolation, set f
 		return docstore.Invalidf("an isolation ends within the next 7 days")
 	case strings.TrimSpace(i.Reason) == "":
 		return docstore.Invalidf("say why the host is isolated")
-	case len(i.Allow) > maxAllowedNetworks || slices.ContainsFunc(i.Allow, func(p netip.Prefix) bool { return p.Bits() < 8 }):
-		return docstore.Invalidf("an isolation leaves at most %d networks open, none larger than a /8", maxAllowedNetworks)
+	case len(i.Allow) > maxAllowedNetworks ||
+		slices.ContainsFunc(i.Allow, func(p netip.Prefix) bool { return p.Bits() < 8 }):
+		return docstore.Invalidf("an isolation leaves at most %d networks open, none larger than a /8",
+			maxAllowedNetworks)
 	}
 	return svc.updateMember(ctx, host, "isolate until "+i.Until.UTC().Format(time.RFC3339), func(m *Member) error {
 		if m.Revoked != "" {
 			return docstore.Invalidf("%s is revoked and takes no orders", m.ID)
 		}
 		if !slices.Contains(svc.statusOf(m).Condition.Allows, protocol.DoIsolate) {
-			return docstore.Invalidf("the owner of %s does not allow that: its agent would have to run with --allow isolate", m.ID)
+			return docstore.Invalidf(
+				"the owner of %s does not allow that: its agent would have to run with --allow isolate", m.ID)
 		}
 		set(m, &i)
 		return nil

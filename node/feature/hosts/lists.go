@@ -34,8 +34,18 @@ type Row struct {
 
 func rowOf(m *Member, s *Status) Row {
 	r := Row{
-		Name: m.ID, Group: m.Group, State: stateOf(m, s), Address: cmp.Or(s.Address, s.ClaimedAddress, s.From), OS: s.OS, Seen: s.Seen, Costs: s.costs(m),
-		Scored: len(s.Trend) > 0 && m.Revoked == "", Lacks: len(s.Gaps), Failed: len(s.Failed), Changed: s.unreviewed(m), Trend: s.Trend,
+		Name:    m.ID,
+		Group:   m.Group,
+		State:   stateOf(m, s),
+		Address: cmp.Or(s.Address, s.ClaimedAddress, s.From),
+		OS:      s.OS,
+		Seen:    s.Seen,
+		Costs:   s.costs(m),
+		Scored:  len(s.Trend) > 0 && m.Revoked == "",
+		Lacks:   len(s.Gaps),
+		Failed:  len(s.Failed),
+		Changed: s.unreviewed(m),
+		Trend:   s.Trend,
 	}
 	for _, gap := range s.Gaps {
 		r.InUse += min(len(gap.Programs), 1)
@@ -73,7 +83,8 @@ func (svc *Service) Hosts(q Filter) (Page, error) {
 	for _, m := range members {
 		s := svc.statusOf(m)
 		r := rowOf(m, s)
-		if (q.State == "" || q.State == r.State) && (q.Lacks == "" || s.gap(q.Lacks) != nil) && (q.Fails == "" || slices.Contains(s.Failed, q.Fails)) &&
+		if (q.State == "" || q.State == r.State) && (q.Lacks == "" || s.gap(q.Lacks) != nil) &&
+			(q.Fails == "" || slices.Contains(s.Failed, q.Fails)) &&
 			strings.Contains(strings.ToLower(r.Name+" "+r.Group+" "+r.Address+" "+r.OS), strings.ToLower(q.Text)) {
 			rows = append(rows, r)
 		}
@@ -84,7 +95,9 @@ func (svc *Service) Hosts(q Filter) (Page, error) {
 		}
 		return r.Score
 	}
-	slices.SortFunc(rows, func(a, b Row) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Name, b.Name)) })
+	slices.SortFunc(rows, func(a, b Row) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Name, b.Name))
+	})
 	page, total := paging.Slice(rows, q.Offset, cmp.Or(q.Limit, paging.DefaultLimit))
 	return Page{total, page}, err
 }
@@ -149,8 +162,15 @@ func (svc *Service) Host(host string) (*Host, error) {
 	slices.Reverse(changes)
 	s := svc.statusOf(m)
 	h := &Host{
-		Row: rowOf(m, s), From: s.From, Enrolled: m.Enrolled, Key: m.Key.String(), KeyUntil: m.KeySince.Add(keyExpiryAge), Revoked: m.Revoked,
-		Agent: s.Condition, Changes: changes, Counted: s.Changes,
+		Row:      rowOf(m, s),
+		From:     s.From,
+		Enrolled: m.Enrolled,
+		Key:      m.Key.String(),
+		KeyUntil: m.KeySince.Add(keyExpiryAge),
+		Revoked:  m.Revoked,
+		Agent:    s.Condition,
+		Changes:  changes,
+		Counted:  s.Changes,
 	}
 	if m.Isolation.isActive() {
 		h.Isolation, h.IsolationError = m.Isolation, cmp.Or(s.outcome(m.Isolation.orderID()), &protocol.Outcome{}).Error

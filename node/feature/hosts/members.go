@@ -53,8 +53,18 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid t
 	if hosts < 1 || hosts > hostsMax || valid <= 0 || valid > 30*day {
 		return nil, docstore.Invalidf("an invitation is for 1 to %d hosts and at most 30 days", hostsMax)
 	}
-	token := protocol.Token{Site: svc.cfg.Site, Root: svc.cfg.Authority.Root().Fingerprint(), Nodes: svc.cfg.Nodes(), Secret: rand.Text()}
-	in := &Invitation{Head: docstore.Head{ID: invitationID(token.Secret)}, Group: group, Left: hosts, Until: time.Now().Add(valid)}
+	token := protocol.Token{
+		Site:   svc.cfg.Site,
+		Root:   svc.cfg.Authority.Root().Fingerprint(),
+		Nodes:  svc.cfg.Nodes(),
+		Secret: rand.Text(),
+	}
+	in := &Invitation{
+		Head:  docstore.Head{ID: invitationID(token.Secret)},
+		Group: group,
+		Left:  hosts,
+		Until: time.Now().Add(valid),
+	}
 	err := docstore.Retry(func() error {
 		all, err := svc.invitations.All()
 		if err != nil {
@@ -66,7 +76,8 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid t
 				changes = append(changes, svc.invitations.Remove(old))
 			}
 		}
-		return svc.cfg.Docs.Commit(ctx, "invitation "+in.ID, fmt.Sprintf("invite %d hosts", hosts), append(changes, svc.invitations.Put(in))...)
+		return svc.cfg.Docs.Commit(ctx, "invitation "+in.ID, fmt.Sprintf("invite %d hosts", hosts),
+			append(changes, svc.invitations.Put(in))...)
 	})
 	in.Token = token.Text()
 	return in, err
@@ -96,12 +107,14 @@ func (svc *Service) RevokeInvitation(ctx context.Context, id string) error {
 // isSimpleName reports whether s has 1 to 64 ASCII letters, digits or, after the first, characters from punctuation.
 func isSimpleName(s, punctuation string) bool {
 	const alphanumeric = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
-	return s != "" && len(s) <= 64 && strings.Contains(alphanumeric, s[:1]) && strings.Trim(s, alphanumeric+punctuation) == ""
+	return s != "" && len(s) <= 64 && strings.Contains(alphanumeric, s[:1]) &&
+		strings.Trim(s, alphanumeric+punctuation) == ""
 }
 
 // enrol adds a host to the site. It is idempotent for the same key.
 func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypto.Fingerprint) error {
-	if _, err := netip.ParseAddr(hello.Host); err == nil || !isSimpleName(hello.Host, ".-_") || hello.Host != strings.ToLower(hello.Host) {
+	if _, err := netip.ParseAddr(hello.Host); err == nil || !isSimpleName(hello.Host, ".-_") ||
+		hello.Host != strings.ToLower(hello.Host) {
 		return refusal("a host's name is up to 64 small letters, digits, dots, dashes and underscores, and no address: choose one with --name")
 	}
 	svc.enrolMu.Lock()
@@ -118,12 +131,14 @@ func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypt
 		case err != nil:
 			return err
 		case known != nil:
-			return refusal("the site has a host of that name: choose another with --name, or have the site remove the old one")
+			return refusal(
+				"the site has a host of that name: choose another with --name, or have the site remove the old one")
 		}
 		used, now := *in, time.Now()
 		used.Left--
 		m := &Member{Head: docstore.Head{ID: hello.Host}, Group: in.Group, Enrolled: now, Key: key, KeySince: now}
-		return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "enrol by invitation "+in.ID, svc.invitations.Put(&used), svc.members.Put(m))
+		return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "enrol by invitation "+in.ID, svc.invitations.Put(&used),
+			svc.members.Put(m))
 	})
 }
 
@@ -138,7 +153,8 @@ func (svc *Service) authenticate(ctx context.Context, host string, key gmcrypto.
 	case m.Revoked != "":
 		return nil, refusal("the site has revoked this host")
 	case svc.cfg.Docs.Clock.Age(m.KeySince) > maxKeyAge:
-		return nil, refusal("the key has lapsed more than a year ago: have the site remove the host, and enrol it again")
+		return nil, refusal(
+			"the key has lapsed more than a year ago: have the site remove the host, and enrol it again")
 	case key == m.Key:
 		return m, nil
 	}

@@ -28,7 +28,11 @@ func (c Costs) score() int { return max(0, 100-c.Updates-c.Baseline-c.Files-c.Si
 
 // costs caps each cause, so that many small problems of one kind do not hide the others.
 func (s *Status) costs(m *Member) Costs {
-	return Costs{Updates: min(s.Costs.Updates, 60), Baseline: min(s.Costs.Baseline, 45), Files: min(5*s.unreviewed(m), 15)}
+	return Costs{
+		Updates:  min(s.Costs.Updates, 60),
+		Baseline: min(s.Costs.Baseline, 45),
+		Files:    min(5*s.unreviewed(m), 15),
+	}
 }
 
 func (s *Status) unreviewed(m *Member) int { return max(0, s.Changes-m.Reviewed) }
@@ -58,7 +62,8 @@ func extendTrend(trend []Point, now time.Time, score int) []Point {
 	var kept []Point
 	for i, p := range trend {
 		next := all[i+1].At
-		if date(p.At) == date(now) && len(all)-i <= maxPointsToday || date(p.At) != date(next) && now.Sub(next) < trendDays*day {
+		if date(p.At) == date(now) && len(all)-i <= maxPointsToday ||
+			date(p.At) != date(next) && now.Sub(next) < trendDays*day {
 			kept = append(kept, p)
 		}
 	}

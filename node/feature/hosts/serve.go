@@ -16,7 +16,8 @@ import (
 )
 
 const (
-	maxCheckIns    = 48 // concurrent; below the link's limit on non-node peers, so that hosts cannot displace an enrolling node
+	// concurrent; below the link's limit on non-node peers, so that hosts cannot displace an enrolling node
+	maxCheckIns    = 48
 	downloadsMax   = 8
 	checkInTimeout = time.Minute
 	checkInBurst   = 60 // per host; after that, one check-in per second
@@ -130,7 +131,11 @@ func CheckInInterval(hosts int) time.Duration {
 
 func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from netip.Addr) error {
 	renewalDue := svc.cfg.Docs.Clock.Age(m.KeySince) > keyRenewalAge
-	if err := protocol.Write(conn, protocol.Welcome{Findings: svc.statusOf(m).Findings, Renew: renewalDue, Events: svc.acceptsEvents()}); err != nil {
+	if err := protocol.Write(conn, protocol.Welcome{
+		Findings: svc.statusOf(m).Findings,
+		Renew:    renewalDue,
+		Events:   svc.acceptsEvents(),
+	}); err != nil {
 		return err
 	}
 	var r protocol.Report
@@ -146,7 +151,12 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 	if m == nil || m.Revoked != "" {
 		return errors.New("the host was revoked while it spoke")
 	}
-	answer := protocol.Answer{Taken: svc.cfg.Docs.Clock.Age(m.KeySince) <= keyExpiryAge, Next: CheckInInterval(len(d.members)), Root: svc.cfg.Authority.Root().Fingerprint(), Nodes: svc.cfg.Nodes()}
+	answer := protocol.Answer{
+		Taken: svc.cfg.Docs.Clock.Age(m.KeySince) <= keyExpiryAge,
+		Next:  CheckInInterval(len(d.members)),
+		Root:  svc.cfg.Authority.Root().Fingerprint(),
+		Nodes: svc.cfg.Nodes(),
+	}
 	if renewalDue && r.NextKey != (gmcrypto.Fingerprint{}) && r.NextKey != m.Key {
 		answer.Renewed = svc.setNextKey(ctx, *m, r.NextKey)
 	}
@@ -213,7 +223,8 @@ func (svc *Service) sendFile(ctx context.Context, conn net.Conn, m *Member, hell
 		return refusal("this host has no such order")
 	}
 	if err := svc.cfg.Blobs.Fetch(ctx, o.File); err != nil {
-		return errors.Join(refusal("no node of the site has the file now: if that lasts, announce the update again"), err)
+		return errors.Join(refusal("no node of the site has the file now: if that lasts, announce the update again"),
+			err)
 	}
 	file, err := svc.cfg.Blobs.Open(o.File)
 	if err != nil {

@@ -97,12 +97,30 @@ func Open(cfg Config) (*Service, error) {
 		invitations: docstore.Open[*Invitation](cfg.Docs, "host-invitations", 1000),
 		updates:     docstore.Open[*Update](cfg.Docs, "host-updates", 200),
 		baselines:   docstore.Open[*OwnChecks](cfg.Docs, "host-baselines", 1),
-		statuses:    lwwstore.NewCollection[*Status](cfg.Observations, lwwstore.Options{Name: "hosts", MaxKeysPerOrigin: hostsMax}),
-		findings:    lwwstore.NewCollection[*protocol.Findings](cfg.Observations, lwwstore.Options{Name: "host-findings", MaxKeysPerOrigin: hostsMax}),
-		changes:     lwwstore.NewCollection[[]integrity.Change](cfg.Observations, lwwstore.Options{Name: "host-changes", MaxKeysPerOrigin: hostsMax}),
-		stats:       lwwstore.NewCollection[Figures](cfg.Observations, lwwstore.Options{Name: "fleets", ReplicateUp: true, MaxKeysPerOrigin: 1, Keep: trendDays * day}),
-		slots:       slotPool{semaphore: make(chan struct{}, maxCheckIns)}, downloads: make(chan struct{}, downloadsMax), wakeup: make(chan struct{}, 1),
-		status: map[string]*Status{}, unsaved: map[string]*Status{}, limiters: map[string]*hostLimiter{},
+		statuses: lwwstore.NewCollection[*Status](cfg.Observations, lwwstore.Options{
+			Name:             "hosts",
+			MaxKeysPerOrigin: hostsMax,
+		}),
+		findings: lwwstore.NewCollection[*protocol.Findings](cfg.Observations, lwwstore.Options{
+			Name:             "host-findings",
+			MaxKeysPerOrigin: hostsMax,
+		}),
+		changes: lwwstore.NewCollection[[]integrity.Change](cfg.Observations, lwwstore.Options{
+			Name:             "host-changes",
+			MaxKeysPerOrigin: hostsMax,
+		}),
+		stats: lwwstore.NewCollection[Figures](cfg.Observations, lwwstore.Options{
+			Name:             "fleets",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: 1,
+			Keep:             trendDays * day,
+		}),
+		slots:     slotPool{semaphore: make(chan struct{}, maxCheckIns)},
+		downloads: make(chan struct{}, downloadsMax),
+		wakeup:    make(chan struct{}, 1),
+		status:    map[string]*Status{},
+		unsaved:   map[string]*Status{},
+		limiters:  map[string]*hostLimiter{},
 	}
 	return f, f.statuses.Watch(func(it lwwstore.Item[*Status]) {
 		f.mu.Lock()
@@ -138,7 +156,8 @@ func (svc *Service) wake() {
 func (svc *Service) statusOf(m *Member) *Status {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	if s := svc.status[m.ID]; s != nil && s.Enrolled.Equal(m.Enrolled) { // otherwise it belongs to an earlier host of that name
+	// otherwise it belongs to an earlier host of that name
+	if s := svc.status[m.ID]; s != nil && s.Enrolled.Equal(m.Enrolled) {
 		return s
 	}
 	return &Status{Enrolled: m.Enrolled}
@@ -195,8 +214,15 @@ func (svc *Service) save() error {
 func (svc *Service) raise(host string, s *Status, rule, subject string, severity int, text, chinese string) {
 	at, _ := netip.ParseAddr(s.Address) // a host behind NAT has no verified address
 	svc.cfg.Raise(&alert.Alert{
-		Detector: Detector, Rule: rule, Indicator: subject, Class: "Host security", Severity: severity, Entity: "host:" + host, Dst: netip.AddrPortFrom(at, 0),
-		Msg: host + ": " + text, Metadata: map[string][]string{"title_zh": {host + "：" + chinese}},
+		Detector:  Detector,
+		Rule:      rule,
+		Indicator: subject,
+		Class:     "Host security",
+		Severity:  severity,
+		Entity:    "host:" + host,
+		Dst:       netip.AddrPortFrom(at, 0),
+		Msg:       host + ": " + text,
+		Metadata:  map[string][]string{"title_zh": {host + "：" + chinese}},
 	})
 }
 

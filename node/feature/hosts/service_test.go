@@ -83,7 +83,14 @@ func TestAPatchThatIsSomethingElseIsInstalledNowhere(t *testing.T) {
 }
 
 func portal(version string, programs ...inventory.Program) *protocol.Findings {
-	return &protocol.Findings{Inventory: inventory.Inventory{System: "debian 12", Format: software.Deb, Packages: []software.Package{{Name: "portal", Version: version}}, Programs: programs}}
+	return &protocol.Findings{
+		Inventory: inventory.Inventory{
+			System:   "debian 12",
+			Format:   software.Deb,
+			Packages: []software.Package{{Name: "portal", Version: version}},
+			Programs: programs,
+		},
+	}
 }
 
 func serving() inventory.Program {
@@ -91,7 +98,11 @@ func serving() inventory.Program {
 }
 
 func TestATrialThatDoesHarmGoesNoFurther(t *testing.T) {
-	for why, after := range map[string]*protocol.Findings{"does not have the new version": portal("1.0", serving()), "no longer serves port 443": portal("1.1"), "fallen silent": nil} {
+	for why, after := range map[string]*protocol.Findings{
+		"does not have the new version": portal("1.0", serving()),
+		"no longer serves port 443":     portal("1.1"),
+		"fallen silent":                 nil,
+	} {
 		play(t, func(t *testing.T, s *site) {
 			first, other := s.puppet("first"), s.puppet("other")
 			first.say(protocol.Report{Findings: portal("1.0", serving())})
@@ -102,7 +113,8 @@ func TestATrialThatDoesHarmGoesNoFurther(t *testing.T) {
 				first.say(protocol.Report{Findings: after, Outcome: done})
 			}
 			pass(17 * time.Minute)
-			if p := must(s.Updates())[0]; p.State != Halted || !strings.Contains(p.Why, why) || other.say(protocol.Report{Findings: portal("1.0")}).Order != nil {
+			if p := must(s.Updates())[0]; p.State != Halted || !strings.Contains(p.Why, why) ||
+				other.say(protocol.Report{Findings: portal("1.0")}).Order != nil {
 				t.Errorf("want it halted as %q: %+v", why, p)
 			}
 			if _, err := other.visit(protocol.Hello{Host: "other", Fetch: done.Order}, nil); err == nil {
@@ -189,7 +201,8 @@ func TestAChangedFileAlarmsAndATouchedOneDoesNot(t *testing.T) {
 func TestASitesOwnBaselineReachesItsHosts(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
 		s.machine("web")
-		s.ok(s.SetBaseline(t.Context(), OwnChecks{Text: "skip: [clock]\nchecks:\n- {id: kylin, severity: high, title: {en: Kylin}, files: [/etc/os-release], has: ^ID=kylin}"}))
+		s.ok(s.SetBaseline(t.Context(),
+			OwnChecks{Text: "skip: [clock]\nchecks:\n- {id: kylin, severity: high, title: {en: Kylin}, files: [/etc/os-release], has: ^ID=kylin}"}))
 		pass(10 * time.Second)
 		if b := must(s.Baseline()); b.Failing["kylin"] != 1 || b.Failing["clock"] != 0 || must(s.Hosts(Filter{Fails: "kylin"})).Total != 1 {
 			t.Errorf("failing: %v", b.Failing)
@@ -340,8 +353,18 @@ func TestAHostSpeaksOnlyForItself(t *testing.T) {
 		pass(61 * time.Minute)
 		refused("an old token", protocol.Hello{Host: "third", Invitation: old.Secret}, nil)
 
-		found := &protocol.Findings{Inventory: inventory.Inventory{OS: "\x1b[2J" + strings.Repeat("x", 9000), Addresses: []string{"10.0.0.9"}, Programs: make([]inventory.Program, 900)}}
-		liar.say(protocol.Report{Findings: found, Changes: []integrity.Change{{At: time.Now().AddDate(900, 0, 0)}}, Outcome: &protocol.Outcome{Order: "made up"}})
+		found := &protocol.Findings{
+			Inventory: inventory.Inventory{
+				OS:        "\x1b[2J" + strings.Repeat("x", 9000),
+				Addresses: []string{"10.0.0.9"},
+				Programs:  make([]inventory.Program, 900),
+			},
+		}
+		liar.say(protocol.Report{
+			Findings: found,
+			Changes:  []integrity.Change{{At: time.Now().AddDate(900, 0, 0)}},
+			Outcome:  &protocol.Outcome{Order: "made up"},
+		})
 		h := s.is("liar", Online)
 		if len(h.OS) > 600 || strings.Contains(h.OS, "\x1b") || len(h.Inventory.Programs) != 500 || h.Changes[0].At.After(time.Now()) {
 			t.Errorf("not tamed: %.40q, %d programs, %v", h.OS, len(h.Inventory.Programs), h.Changes)

@@ -70,8 +70,21 @@ func play(t *testing.T, story func(*testing.T, *site)) {
 		s.root = must(identity.NewRoot(s.key, "440106", "", time.Now().Add(-day), 3650*day))
 		cards, quiet, leads := docstoretest.New(t), slog.New(slog.DiscardHandler), func() bool { return true }
 		s.Service = must(Open(Config{
-			Site: "440106", Docs: cards, Observations: lwwstoretest.New(t, "440106"), Authority: s, IsLeader: leads, Logger: quiet, Nodes: func() []string { return []string{"192.0.2.1:7400"} },
-			Blobs:  must(blob.NewStore(blob.Config{Site: "440106", Dir: t.TempDir(), Sealer: cards.Sealer, Leads: leads, Sources: func() []blob.Source { return nil }, Logger: quiet})),
+			Site:         "440106",
+			Docs:         cards,
+			Observations: lwwstoretest.New(t, "440106"),
+			Authority:    s,
+			IsLeader:     leads,
+			Logger:       quiet,
+			Nodes:        func() []string { return []string{"192.0.2.1:7400"} },
+			Blobs: must(blob.NewStore(blob.Config{
+				Site:    "440106",
+				Dir:     t.TempDir(),
+				Sealer:  cards.Sealer,
+				Leads:   leads,
+				Sources: func() []blob.Source { return nil },
+				Logger:  quiet,
+			})),
 			Raise:  func(a *alert.Alert) { s.locked(func() { s.alerts = append(s.alerts, a.Rule+" "+a.Entity) }) },
 			Sample: func(_ string, v *protocol.Sample) { s.locked(func() { s.samples = append(s.samples, v.Path) }) },
 			Survey: func(_ context.Context, v vuln.Survey) error { s.locked(func() { s.surveys[v.Scope] = v }); return nil },
@@ -154,8 +167,16 @@ type machine struct {
 
 func (s *site) machine(name string, allow ...string) *machine {
 	m := &machine{Options: agent.Options{
-		Data: s.t.TempDir(), System: agenttest.System(s.t, "portal", "1.0"), Libraries: s.t.TempDir(), Allow: allow, Watch: []string{"/usr/sbin"}, ActivitySource: "off", ScanInterval: 10 * day,
-		Dial: s.dial, Firewall: &wall{}, Logger: s.cfg.Logger,
+		Data:           s.t.TempDir(),
+		System:         agenttest.System(s.t, "portal", "1.0"),
+		Libraries:      s.t.TempDir(),
+		Allow:          allow,
+		Watch:          []string{"/usr/sbin"},
+		ActivitySource: "off",
+		ScanInterval:   10 * day,
+		Dial:           s.dial,
+		Firewall:       &wall{},
+		Logger:         s.cfg.Logger,
 	}, stop: func() {}}
 	s.ok(agent.Enrol(s.t.Context(), s.dial, m.Data, name, s.token()))
 	s.restart(m)

@@ -9,7 +9,8 @@ import (
 )
 
 const (
-	protectedSlots = maxCheckIns / 3 // the oldest check-ins are never preempted, so that a host on a slow link can finish
+	// the oldest check-ins are never preempted, so that a host on a slow link can finish
+	protectedSlots = maxCheckIns / 3
 	slowThreshold  = 2 * time.Second // total time spent waiting for a host in one check-in
 	slowPenalty    = time.Minute     // after being preempted, a host gets a slot only if one is free
 )
@@ -101,7 +102,8 @@ func (p *slotPool) acquire(slow bool) bool {
 		}
 	}
 	p.preemptOneSlow()
-	defer time.AfterFunc(slowThreshold, p.preemptOneSlow).Stop() // try again once recent check-ins could have become slow
+	// try again once recent check-ins could have become slow
+	defer time.AfterFunc(slowThreshold, p.preemptOneSlow).Stop()
 	select {
 	case p.semaphore <- struct{}{}:
 		return true

@@ -32,9 +32,11 @@ type Status struct {
 	Changes   int                `json:"changes,omitempty"` // total file changes that no package explains
 	Trend     []Point            `json:"trend,omitempty"`
 
-	Findings          string `json:"findings,omitempty"` // digest of the findings
-	EvaluatedRevision string `json:"judged,omitempty"`   // revision of the decisions that the findings were evaluated against
-	Surveyed          string `json:"surveyed,omitempty"` // digest of the data last passed to Config.Survey and Config.Sighted
+	Findings string `json:"findings,omitempty"` // digest of the findings
+	// revision of the decisions that the findings were evaluated against
+	EvaluatedRevision string `json:"judged,omitempty"`
+	// digest of the data last passed to Config.Survey and Config.Sighted
+	Surveyed string `json:"surveyed,omitempty"`
 	verdict
 }
 
@@ -59,15 +61,20 @@ func (s *Status) gap(update string) *Gap {
 }
 
 // processReport applies a host's report, and returns the host's new status.
-func (svc *Service) processReport(ctx context.Context, d *decisions, m *Member, r *protocol.Report, from netip.Addr) (*Status, error) {
+func (svc *Service) processReport(
+	ctx context.Context, d *decisions, m *Member, r *protocol.Report, from netip.Addr,
+) (*Status, error) {
 	old, now := svc.statusOf(m), time.Now()
 	s := new(*old)
 	s.From, s.Condition = from.String(), r.Condition
 	if o := r.Outcome; o != nil && s.outcome(o.Order) == nil {
 		s.Outcomes = slices.Concat(s.Outcomes, []protocol.Outcome{{Order: o.Order, Error: o.Error, At: now}})
-		s.Outcomes = slices.DeleteFunc(s.Outcomes, func(o protocol.Outcome) bool { return !d.isCurrentOrder(m, o.Order) })
+		s.Outcomes = slices.DeleteFunc(s.Outcomes, func(o protocol.Outcome) bool {
+			return !d.isCurrentOrder(m, o.Order)
+		})
 	}
-	if r.Findings != nil || s.EvaluatedRevision != d.revision || s.From != old.From || !slices.Equal(s.Condition.Allows, old.Condition.Allows) {
+	if r.Findings != nil || s.EvaluatedRevision != d.revision || s.From != old.From ||
+		!slices.Equal(s.Condition.Allows, old.Condition.Allows) {
 		if err := svc.processFindings(ctx, d, m, s, r, from); err != nil {
 			return nil, err
 		}
@@ -102,22 +109,30 @@ func (svc *Service) processReport(ctx context.Context, d *decisions, m *Member, 
 // raiseAlerts raises alerts for conditions that have worsened since the previous check-in.
 func (svc *Service) raiseAlerts(d *decisions, m *Member, old, s *Status) {
 	if stateOf(m, s) == IsolationLost && stateOf(m, old) != IsolationLost {
-		svc.raise(m.ID, s, "isolation-lost", "", 1, "should be isolated and is not: "+cmp.Or(s.outcome(m.Isolation.orderID()).Error, "the isolation was ended at the host"), "应被隔离，但隔离未生效或已在本机解除")
+		svc.raise(m.ID, s, "isolation-lost", "", 1,
+			"should be isolated and is not: "+
+				cmp.Or(s.outcome(m.Isolation.orderID()).Error, "the isolation was ended at the host"),
+			"应被隔离，但隔离未生效或已在本机解除")
 	}
 	if s.ignoresIsolation() && !old.ignoresIsolation() {
-		svc.raise(m.ID, s, "isolation-lost", "", 1, "should be isolated, and keeps reporting without an answer to that order", "应被隔离，但持续上报却不回应隔离指令")
+		svc.raise(m.ID, s, "isolation-lost", "", 1,
+			"should be isolated, and keeps reporting without an answer to that order", "应被隔离，但持续上报却不回应隔离指令")
 	}
 	for _, gap := range s.Gaps {
 		u, before := d.updates[gap.Update], old.gap(gap.Update)
-		if u != nil && len(gap.Ports) > 0 && parseSeverity(u.Severity) >= vuln.High && (before == nil || len(before.Ports) == 0) {
-			svc.raise(m.ID, s, "weakness-in-use", u.Name, 2, fmt.Sprintf("%s older than %s serves port %d", u.Name, u.To, gap.Ports[0].Number),
+		if u != nil && len(gap.Ports) > 0 && parseSeverity(u.Severity) >= vuln.High &&
+			(before == nil || len(before.Ports) == 0) {
+			svc.raise(m.ID, s, "weakness-in-use", u.Name, 2,
+				fmt.Sprintf("%s older than %s serves port %d", u.Name, u.To, gap.Ports[0].Number),
 				fmt.Sprintf("低于 %s 的 %s 正在端口 %d 上提供服务", u.To, u.Name, gap.Ports[0].Number))
 		}
 	}
 }
 
 // processFindings evaluates the findings in the report or, if it has none, re-evaluates the stored ones.
-func (svc *Service) processFindings(ctx context.Context, d *decisions, m *Member, s *Status, r *protocol.Report, from netip.Addr) (err error) {
+func (svc *Service) processFindings(
+	ctx context.Context, d *decisions, m *Member, s *Status, r *protocol.Report, from netip.Addr,
+) (err error) {
 	found := r.Findings
 	if found != nil {
 		s.Findings, err = r.Digest, svc.findings.Put(m.ID, found)
@@ -146,7 +161,8 @@ func (svc *Service) processFindings(ctx context.Context, d *decisions, m *Member
 		err = svc.cfg.Sighted(buildSighting(m.ID, from, &found.Inventory))
 	}
 	if err != nil { // the host must still get its orders
-		svc.cfg.Logger.Warn("a host's findings were not passed on, which is tried again when they change", "host", m.ID, "error", err)
+		svc.cfg.Logger.Warn("a host's findings were not passed on, which is tried again when they change",
+			"host", m.ID, "error", err)
 	} else {
 		s.Surveyed = digest
 	}
@@ -175,14 +191,16 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 			unexplained = append(unexplained, c)
 		}
 	}
-	for len(stored) > maxStoredChanges { // drop explained changes first, so that a large upgrade cannot displace unexplained ones
+	// drop explained changes first, so that a large upgrade cannot displace unexplained ones
+	for len(stored) > maxStoredChanges {
 		i := max(0, slices.IndexFunc(stored, func(c integrity.Change) bool { return c.Package != "" }))
 		stored = slices.Delete(stored, i, i+1)
 	}
 	if err := svc.changes.Put(m.ID, stored); err != nil || len(unexplained) == 0 {
 		return err
 	}
-	count, text := len(unexplained)+int(r.Untold), fmt.Sprintf("%s has changed (%s)", unexplained[0].Path, unexplained[0].What)
+	count, text := len(unexplained)+
+		int(r.Untold), fmt.Sprintf("%s has changed (%s)", unexplained[0].Path, unexplained[0].What)
 	if count > 1 {
 		text += fmt.Sprintf(", and %d more", count-1)
 	}

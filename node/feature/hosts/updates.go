@@ -114,8 +114,10 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 	switch {
 	case n.Kind != protocol.DoPatch && n.Kind != protocol.DoLibrary || parseSeverity(n.Severity) < vuln.Low:
 		return nil, docstore.Invalidf("an update is a patch or a library, of low, medium, high or critical severity")
-	case !isSimpleName(n.Name, ".-_+") || !isSimpleName(n.To, ".-_+:~^") || slices.ContainsFunc(n.Fixes, func(id string) bool { return !isSimpleName(id, "-:") }):
-		return nil, docstore.Invalidf("want a name like openssl or daily.cvd, a version like 3.0.15-1, and what it fixes like CVE-2024-5535")
+	case !isSimpleName(n.Name, ".-_+") || !isSimpleName(n.To, ".-_+:~^") ||
+		slices.ContainsFunc(n.Fixes, func(id string) bool { return !isSimpleName(id, "-:") }):
+		return nil, docstore.Invalidf(
+			"want a name like openssl or daily.cvd, a version like 3.0.15-1, and what it fixes like CVE-2024-5535")
 	case n.Kind == protocol.DoLibrary && file == nil:
 		return nil, docstore.Invalidf("a library needs its file")
 	}
@@ -182,7 +184,8 @@ func (svc *Service) Push(ctx context.Context, id string, first []string, soak ti
 		if m := members[host]; m != nil && svc.canBeTrialHost(&u, m) {
 			u.First[host] = append([]uint16{}, svc.statusOf(m).Ports...)
 		} else if i < len(first) {
-			return docstore.Invalidf("%.64q cannot go first: it must be a host that reports, lacks the update and allows it", host)
+			return docstore.Invalidf(
+				"%.64q cannot go first: it must be a host that reports, lacks the update and allows it", host)
 		}
 	}
 	if len(u.First) == 0 {
@@ -252,7 +255,8 @@ func (svc *Service) advanceRollouts(ctx context.Context) error {
 			failure = &p.Failures[0]
 		}
 		if failure != nil {
-			svc.raise(failure.Host, &Status{}, "update-halted", u.Name, 3, u.auditObject()+" is halted: "+failure.Error, u.Name+" "+u.To+" 的下发因该主机异常而停止")
+			svc.raise(failure.Host, &Status{}, "update-halted", u.Name, 3,
+				u.auditObject()+" is halted: "+failure.Error, u.Name+" "+u.To+" 的下发因该主机异常而停止")
 			err = errors.Join(err, svc.setUpdateState(ctx, *u, Halted, failure.Host+": "+failure.Error))
 		} else if passed {
 			err = errors.Join(err, svc.setUpdateState(ctx, *u, General, ""))

@@ -35,7 +35,10 @@ func runAgentCommand(ctx context.Context, agents Hosts, words []string) (string,
 	switch {
 	case len(words) == 3 && words[0] == "isolate":
 		duration, _ := time.ParseDuration(words[2]) // an invalid duration gives zero, which is refused
-		return "", agents.Hold(ctx, words[1], hosts.Isolation{Until: time.Now().Add(min(duration, protocol.IsolationMax)), Reason: "联动处置"})
+		return "", agents.Hold(ctx, words[1], hosts.Isolation{
+			Until:  time.Now().Add(min(duration, protocol.IsolationMax)),
+			Reason: "联动处置",
+		})
 	case len(words) == 2 && words[0] == "release":
 		return "", agents.ReleaseHold(ctx, words[1])
 	case len(words) == 2 && words[0] == "isolated":

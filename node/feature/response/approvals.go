@@ -21,7 +21,9 @@ const operator = "(operator)"
 // manualRule returns the plan's rule for manual orders of this kind on this device, or nil.
 func (s *Service) manualRule(o *Order) *plan.Act {
 	rules := s.cfg.Plan().Linkage
-	if i := slices.IndexFunc(rules, func(a plan.Act) bool { return a.ByHand && a.Do == o.Act && a.AppliesTo(o.Device) }); i >= 0 {
+	if i := slices.IndexFunc(rules, func(a plan.Act) bool {
+		return a.ByHand && a.Do == o.Act && a.AppliesTo(o.Device)
+	}); i >= 0 {
 		return &rules[i]
 	}
 	return nil
@@ -38,7 +40,8 @@ func (o *Order) requireApproval(role cases.Word) {
 // requireSecondApprover prevents one person from bypassing the two-person approval of `host isolate` through an agent
 // device.
 func (s *Service) requireSecondApprover(o *Order) error {
-	if len(o.Approvals) > 0 || o.By.Name == operator || !s.cfg.TwoPersons() { // an order cannot be approved by its requester, so any approval is a second person's
+	// an order cannot be approved by its requester, so any approval is a second person's
+	if len(o.Approvals) > 0 || o.By.Name == operator || !s.cfg.TwoPersons() {
 		return nil
 	}
 	v, err := s.devices.Get(o.Device)

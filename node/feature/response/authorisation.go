@@ -34,11 +34,15 @@ func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, e
 	owner := s.cfg.UnitAt(o.Target)
 	act := map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act]
 	for _, c := range customers {
-		devices := strings.FieldsFunc(c.Fields[devicesField], func(r rune) bool { return strings.ContainsRune(",，、;； \u3000\t\r\n", r) })
+		devices := strings.FieldsFunc(c.Fields[devicesField], func(r rune) bool {
+			return strings.ContainsRune(",，、;； \u3000\t\r\n", r)
+		})
 		if (owner == "" || c.Unit != owner) && !slices.Contains(devices, o.Device) {
 			continue
 		}
-		if !slices.ContainsFunc(given, func(a cases.Record) bool { return a.Unit == c.Unit && a.Fields[actField] == act && a.InForce() }) {
+		if !slices.ContainsFunc(given, func(a cases.Record) bool {
+			return a.Unit == c.Unit && a.Fields[actField] == act && a.InForce()
+		}) {
 			return c.Fields[unitField], nil
 		}
 	}
@@ -49,7 +53,8 @@ func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, e
 func (s *Service) checkAuthorised(ctx context.Context, o *Order, refusal error) error {
 	customer, err := s.unauthorisedCustomer(ctx, o)
 	if customer != "" {
-		return fmt.Errorf("%w: the customer %s has no authorisation in force for this act: enter one in the register, and have it approved", refusal, customer)
+		return fmt.Errorf("%w: the customer %s has no authorisation in force for this act: enter one in the register, and have it approved",
+			refusal, customer)
 	}
 	return err
 }

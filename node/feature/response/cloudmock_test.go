@@ -104,7 +104,8 @@ func (c *cloud) expect(t *testing.T, groups string) {
 func (c *cloud) fail(w http.ResponseWriter, alibaba, huawei, tencent string) {
 	status, code, _ := strings.Cut(map[string]string{"alibaba": alibaba, "huawei": huawei, "tencent": "200 " + tencent}[c.name], " ")
 	w.WriteHeader(must(strconv.Atoi(status)))
-	_, _ = fmt.Fprintf(w, map[string]string{"alibaba": `{"Code": %q}`, "huawei": `{"error_code": %q}`, "tencent": `{"Response": {"Error": {"Code": %q}}}`}[c.name], code)
+	_, _ = fmt.Fprintf(w,
+		map[string]string{"alibaba": `{"Code": %q}`, "huawei": `{"error_code": %q}`, "tencent": `{"Response": {"Error": {"Code": %q}}}`}[c.name], code)
 }
 
 func (c *cloud) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -189,7 +190,8 @@ func (c *cloud) group(call string, query url.Values) string {
 			way, rule, _ := strings.Cut(r, " {")
 			ways[way] = append(ways[way], fmt.Sprintf(`{"PolicyIndex": %d, %s`, len(ways[way]), rule))
 		}
-		return fmt.Sprintf(`{"Response": {"SecurityGroupPolicySet": {"Ingress": [%s], "Egress": [%s]}}}`, strings.Join(ways["in"], ","), strings.Join(ways["out"], ","))
+		return fmt.Sprintf(`{"Response": {"SecurityGroupPolicySet": {"Ingress": [%s], "Egress": [%s]}}}`,
+			strings.Join(ways["in"], ","), strings.Join(ways["out"], ","))
 	case strings.Contains(call, "DescribeSecurityGroups ") && kind == "missing":
 		return `{"SecurityGroups": {"SecurityGroup": []}}`
 	case strings.Contains(call, "DescribeSecurityGroups "):
@@ -199,7 +201,8 @@ func (c *cloud) group(call string, query url.Values) string {
 	if at+1 < len(c.rules) {
 		next = strconv.Itoa(at + 1)
 	}
-	return fmt.Sprintf(`{"InnerAccessPolicy": %q, "NextToken": %q, "Permissions": {"Permission": [%s]}}`, inner, next, strings.Join(c.rules[at:min(at+1, len(c.rules))], ""))
+	return fmt.Sprintf(`{"InnerAccessPolicy": %q, "NextToken": %q, "Permissions": {"Permission": [%s]}}`, inner, next,
+		strings.Join(c.rules[at:min(at+1, len(c.rules))], ""))
 }
 
 // wait lets time pass.

@@ -68,14 +68,17 @@ func TestAQuarantineGroupThatLeaksIsRefused(t *testing.T) {
 		"alibaba DNS behind a denial":    {kind: "enterprise Drop", rules: []string{with(aliDNS, ": 1,", ": 5,"), aliDrop4}},
 		"alibaba no such group":          {kind: "missing", leak: "there is no group sg-q"},
 		"huawei default rules":           {rules: []string{huaweiOut}, leak: "allows outbound"},
-		"huawei members":                 {rules: []string{`{"direction": "ingress", "action": "allow", "remote_group_id": "sg-q"}`}, leak: `inbound traffic from "sg-q"`},
-		"huawei denied first":            {rules: []string{huaweiOut, huaweiDeny}},
-		"huawei denial switched off":     {rules: []string{huaweiOut, with(huaweiDeny, "{", `{"enabled": false, `)}, leak: "allows outbound"},
-		"huawei IPv6 left":               {rules: []string{with(huaweiOut, "0.0.0.0/0", "::/0"), huaweiDeny}, leak: `to "::/0"`},
-		"tencent allowed first":          {rules: []string{tencentOut, tencentDrop}, leak: "allows outbound"},
-		"tencent denied first":           {rules: []string{tencentDrop, tencentOut}},
-		"tencent denied the other way":   {rules: []string{tencentDrop, with(tencentOut, "out", "in")}, leak: "allows inbound"},
-		"tencent one service denied":     {rules: []string{with(tencentDrop, `""`, `"ppm-1"`), tencentOut}, leak: "allows outbound"},
+		"huawei members": {
+			rules: []string{`{"direction": "ingress", "action": "allow", "remote_group_id": "sg-q"}`},
+			leak:  `inbound traffic from "sg-q"`,
+		},
+		"huawei denied first":          {rules: []string{huaweiOut, huaweiDeny}},
+		"huawei denial switched off":   {rules: []string{huaweiOut, with(huaweiDeny, "{", `{"enabled": false, `)}, leak: "allows outbound"},
+		"huawei IPv6 left":             {rules: []string{with(huaweiOut, "0.0.0.0/0", "::/0"), huaweiDeny}, leak: `to "::/0"`},
+		"tencent allowed first":        {rules: []string{tencentOut, tencentDrop}, leak: "allows outbound"},
+		"tencent denied first":         {rules: []string{tencentDrop, tencentOut}},
+		"tencent denied the other way": {rules: []string{tencentDrop, with(tencentOut, "out", "in")}, leak: "allows inbound"},
+		"tencent one service denied":   {rules: []string{with(tencentDrop, `""`, `"ppm-1"`), tencentOut}, leak: "allows outbound"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withCloud(t, strings.Fields(name)[0], func(t *testing.T, s *site, c *cloud) {

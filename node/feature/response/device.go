@@ -55,7 +55,9 @@ func Profiles() (list []Profile, err error) {
 			return nil, fmt.Errorf("the profile %s: %w", name, err)
 		}
 		zh, en, _ := strings.Cut(p.Title, " | ")
-		list = append(list, Profile{name, notify.Text{ZH: zh, EN: en}, p.Via, slices.Sorted(maps.Keys(p.Acts)), p.Settings, texts[name]})
+		list = append(list, Profile{
+			name, notify.Text{ZH: zh, EN: en}, p.Via, slices.Sorted(maps.Keys(p.Acts)), p.Settings, texts[name],
+		})
 	}
 	return list, nil
 }
@@ -69,7 +71,8 @@ func (s *Service) driverOf(v *Device) (*driver.Device, error) {
 	return driver, driver.Check()
 }
 
-var deviceNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) }) // compiled lazily: it takes a megabyte, which an agent must not spend
+// compiled lazily: it takes a megabyte, which an agent must not spend
+var deviceNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) })
 
 // SetDevice adds or changes a device. owner is true if the caller owns the node's machine.
 func (s *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, error) {
@@ -91,15 +94,19 @@ func (s *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, 
 	if driver.Privileged() && !owner {
 		return Device{}, fmt.Errorf("%w: scripts and plain HTTP are set up at the node's command line", ErrNotAllowed)
 	}
-	if driver.UsesAgents() && v.Profile == "" && !owner { // a dry run needs no approval, and would send any command that the profile calls a check
-		return Device{}, fmt.Errorf("%w: take the profile agent; another description of agents is set up at the node's command line", ErrNotAllowed)
+	// a dry run needs no approval, and would send any command that the profile calls a check
+	if driver.UsesAgents() && v.Profile == "" && !owner {
+		return Device{}, fmt.Errorf(
+			"%w: take the profile agent; another description of agents is set up at the node's command line",
+			ErrNotAllowed)
 	}
 	if err := s.verifyNew(ctx, &v, driver); err != nil {
 		return Device{}, err
 	}
 	v.Acts = slices.Sorted(maps.Keys(driver.Profile.Acts))
 	v.Leased = !slices.ContainsFunc(v.Acts, func(act string) bool { return driver.Profile.Acts[act].Lease == 0 })
-	if err := s.cfg.Docs.Commit(ctx, "device "+v.ID, strings.TrimSpace("set "+v.Profile+" "+v.Address), s.devices.Put(&v)); err != nil {
+	if err := s.cfg.Docs.Commit(ctx, "device "+v.ID, strings.TrimSpace("set "+v.Profile+" "+v.Address),
+		s.devices.Put(&v)); err != nil {
 		return Device{}, err
 	}
 	stored, err := s.devices.Get(v.ID)
@@ -120,7 +127,8 @@ func (s *Service) fillDefaults(v *Device) error {
 		v.Text = driver.Shipped()[v.Profile]
 	}
 	if v.Text == "" {
-		return docstore.Invalidf("a device wants a description, or one of the profiles %s", strings.Join(slices.Sorted(maps.Keys(driver.Shipped())), ", "))
+		return docstore.Invalidf("a device wants a description, or one of the profiles %s",
+			strings.Join(slices.Sorted(maps.Keys(driver.Shipped())), ", "))
 	}
 	v.Since = time.Now().Truncate(time.Second)
 	if old == nil {
@@ -131,7 +139,8 @@ func (s *Service) fillDefaults(v *Device) error {
 	}
 	sameSteps := v.Text == old.Text && maps.Equal(v.Settings, old.Settings)
 	if v.Secret == "" && old.Secret != "" {
-		if !sameSteps || v.Address != old.Address || old.Fingerprint != "" && v.Fingerprint != old.Fingerprint { // otherwise the secret could be sent anywhere
+		// otherwise the secret could be sent anywhere
+		if !sameSteps || v.Address != old.Address || old.Fingerprint != "" && v.Fingerprint != old.Fingerprint {
 			return docstore.Invalidf("another address, fingerprint, profile or setting wants the secret anew")
 		}
 		v.Secret = old.Secret

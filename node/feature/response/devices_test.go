@@ -46,7 +46,12 @@ func newBox(t testing.TB, kind string, logins int) box {
 		_, _ = life.Close(), holder.Wait()
 	})
 	fingerprint := strings.TrimSpace(must(bufio.NewReader(out).ReadString('\n')))
-	b.Access = driver.Access{Address: listener.Addr().String(), User: "root", Secret: string(must(os.ReadFile(filepath.Join(b.dir, "key")))), Fingerprint: fingerprint}
+	b.Access = driver.Access{
+		Address:     listener.Addr().String(),
+		User:        "root",
+		Secret:      string(must(os.ReadFile(filepath.Join(b.dir, "key")))),
+		Fingerprint: fingerprint,
+	}
 	serving.Go(func() {
 		for conn, err := listener.AcceptTCP(); err == nil; conn, err = listener.AcceptTCP() {
 			if logins--; logins >= 0 {

@@ -46,13 +46,22 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 		return err
 	}
 	f.nextListAt = time.Now().Add(pollInterval)
-	list, err := f.cfg.Alerts.List(ctx, triage.Person{}, triage.Filter{Scope: triage.Scope(f.cfg.Site + "!"), From: time.Now().Add(-maxAlertAge), Limit: groupsMax})
+	list, err := f.cfg.Alerts.List(ctx, triage.Person{}, triage.Filter{
+		Scope: triage.Scope(f.cfg.Site + "!"),
+		From:  time.Now().Add(-maxAlertAge),
+		Limit: groupsMax,
+	})
 	for _, a := range rules {
 		var causes []cause
 		for _, g := range slices.Backward(list.Groups) {
 			target := targetOf(a, &g)
-			if target != "" && g.State != triage.StateFalse && g.State != triage.StateDone && a.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(a, target) {
-				causes = append(causes, cause{Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)}, cmp.Or(g.Received, g.Last), &g})
+			if target != "" && g.State != triage.StateFalse && g.State != triage.StateDone &&
+				a.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(a, target) {
+				causes = append(causes, cause{
+					Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)},
+					cmp.Or(g.Received, g.Last),
+					&g,
+				})
 			}
 		}
 		err = errors.Join(err, f.fire(ctx, a, causes))
@@ -93,7 +102,11 @@ func (f *planFollower) isAllowedTarget(a plan.Act, target string) bool {
 
 func (f *planFollower) followIncidents(ctx context.Context) error {
 	open := map[string]time.Time{}
-	if err := f.cfg.Incidents.Each(ctx, systemCaller(), cases.Filter{Kind: cases.KindIncident, State: "open", Scope: string(f.cfg.Site) + "!"}, func(r *cases.Row) bool {
+	if err := f.cfg.Incidents.Each(ctx, systemCaller(), cases.Filter{
+		Kind:  cases.KindIncident,
+		State: "open",
+		Scope: string(f.cfg.Site) + "!",
+	}, func(r *cases.Row) bool {
 		open[r.Number] = r.Changed
 		return true
 	}); err != nil {
@@ -122,11 +135,15 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 		switch {
 		case a == nil || step.Done.IsZero():
 		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero(): // steps come first among the tasks
-			err = errors.Join(err, f.liftAll(ctx, v.Tasks[a.Until-1].Do.ZH, func(o *Order) bool { return o.Case == number && o.Rule == a.ID }))
+			err = errors.Join(err, f.liftAll(ctx, v.Tasks[a.Until-1].Do.ZH, func(o *Order) bool {
+				return o.Case == number && o.Rule == a.ID
+			}))
 		case time.Since(step.Done) < a.For:
 			var causes []cause
 			for _, target := range f.targets(*a, &v) {
-				causes = append(causes, cause{Order{Target: target, Case: number, Reason: step.Do.ZH, By: step.Who}, step.Done, nil})
+				causes = append(causes, cause{
+					Order{Target: target, Case: number, Reason: step.Do.ZH, By: step.Who}, step.Done, nil,
+				})
 			}
 			err = errors.Join(err, f.fire(ctx, *a, causes))
 		}
@@ -205,6 +222,9 @@ func (c *cause) isCoveredBy(o *Order) bool {
 func (f *planFollower) alarmLimitReached(a plan.Act, reason error) {
 	if time.Since(f.alarmed[a.ID]) >= time.Hour {
 		f.alarmed[a.ID] = time.Now()
-		f.raiseAlert("held-back", "rule:"+a.ID, notify.Text{ZH: "联动规则达到上限，暂不处置新的地址：" + a.ID, EN: "A rule of linkage has reached its limit: " + a.ID}, reason.Error())
+		f.raiseAlert("held-back", "rule:"+a.ID, notify.Text{
+			ZH: "联动规则达到上限，暂不处置新的地址：" + a.ID,
+			EN: "A rule of linkage has reached its limit: " + a.ID,
+		}, reason.Error())
 	}
 }

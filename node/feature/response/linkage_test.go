@@ -81,7 +81,10 @@ func TestTheStepsOfAnIntrusionIsolateAndBlock(t *testing.T) {
 		if timeline := fmt.Sprint(must(s.cases.View(t.Context(), officer, number)).Timeline); !strings.Contains(timeline, "联动已解除：在 border 上隔离 10.0.0.8") {
 			t.Errorf("the incident does not tell of it: %s", timeline)
 		}
-		must(s.cases.Enter(t.Context(), officer, number, cases.Entry{What: cases.Dismissed, Attrs: map[string]string{"outcome": "false alarm", "reason": "a test"}}))
+		must(s.cases.Enter(t.Context(), officer, number, cases.Entry{
+			What:  cases.Dismissed,
+			Attrs: map[string]string{"outcome": "false alarm", "reason": "a test"},
+		}))
 		s.after(time.Second, "")
 	})
 }
@@ -209,7 +212,12 @@ func TestWhatIsRefusedBeforeADeviceHearsOfIt(t *testing.T) {
 			t.Error("the secret is shown")
 		}
 		for target, why := range map[string]string{
-			"0.0.0.0/0": "one host", "2001:db8::1%$(id)": "one host", "127.0.0.1": "one host", "::ffff:" + parent: "parent", "10.0.0.1": "within reach", "198.51.100.7": "spare",
+			"0.0.0.0/0":         "one host",
+			"2001:db8::1%$(id)": "one host",
+			"127.0.0.1":         "one host",
+			"::ffff:" + parent:  "parent",
+			"10.0.0.1":          "within reach",
+			"198.51.100.7":      "spare",
 		} {
 			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Isolate, Target: target, For: time.Hour})), why)
 		}

@@ -99,7 +99,8 @@ func (o *Order) end(s State) { o.State, o.Ended = s, time.Now() }
 func (o *Order) String() string { return fmt.Sprintf("%s %s on %s", o.Act, o.Target, o.Device) }
 
 func (o *Order) stringZH() string {
-	return fmt.Sprintf("在 %s 上%s %s", o.Device, map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act], o.Target)
+	return fmt.Sprintf("在 %s 上%s %s", o.Device, map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act],
+		o.Target)
 }
 
 // nextApproval returns the first pending approval, or nil if all are given.
@@ -142,7 +143,8 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 			return nil, err
 		}
 	}
-	orders, err := s.draftOrders(ctx, plan.Act{Do: r.Act, For: r.For, On: r.Devices}, Order{Target: r.Target, Reason: r.Reason, By: who.Person, Dry: r.Dry}, time.Now())
+	orders, err := s.draftOrders(ctx, plan.Act{Do: r.Act, For: r.For, On: r.Devices},
+		Order{Target: r.Target, Reason: r.Reason, By: who.Person, Dry: r.Dry}, time.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -172,7 +174,9 @@ func (o *Order) applyRule(a plan.Act) {
 }
 
 // draftOrders returns an order for each device that can carry it out and already existed at causedAt.
-func (s *Service) draftOrders(ctx context.Context, a plan.Act, template Order, causedAt time.Time) (orders []*Order, err error) {
+func (s *Service) draftOrders(
+	ctx context.Context, a plan.Act, template Order, causedAt time.Time,
+) (orders []*Order, err error) {
 	target, err := netip.ParseAddr(template.Target)
 	target = target.Unmap()
 	if err != nil || target.Zone() != "" || !target.IsGlobalUnicast() {
@@ -190,7 +194,8 @@ func (s *Service) draftOrders(ctx context.Context, a plan.Act, template Order, c
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
 		switch v := devices[name]; {
-		case !a.AppliesTo(name) || !slices.Contains(v.Acts, a.Do) || causedAt.Before(v.Since) || containsAddr(v.Spare, target):
+		case !a.AppliesTo(name) || !slices.Contains(v.Acts, a.Do) || causedAt.Before(v.Since) ||
+			containsAddr(v.Spare, target):
 		case a.Do == plan.Block || len(v.Networks) == 0 || containsAddr(v.Networks, target):
 			o := template
 			o.ID = docstore.NewID()
@@ -205,7 +210,8 @@ func (s *Service) draftOrders(ctx context.Context, a plan.Act, template Order, c
 		}
 	}
 	if len(orders) == 0 {
-		return nil, docstore.Invalidf("no device can %s %s: look at their acts, their networks and whom they spare", a.Do, target)
+		return nil, docstore.Invalidf("no device can %s %s: look at their acts, their networks and whom they spare",
+			a.Do, target)
 	}
 	return orders, nil
 }
@@ -224,7 +230,8 @@ func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
 	for _, o := range orders {
 		changes, lines = append(changes, s.orders.Put(o)), append(lines, fmt.Sprintf("%s for %v", o, o.For))
 	}
-	if err := s.cfg.Docs.Commit(ctx, "linkage "+orders[0].Target, "asked to "+strings.Join(lines, ", "), changes...); err != nil {
+	if err := s.cfg.Docs.Commit(ctx, "linkage "+orders[0].Target, "asked to "+strings.Join(lines, ", "),
+		changes...); err != nil {
 		return err
 	}
 	s.countHeld(orders)
@@ -244,8 +251,13 @@ func (s *Service) notifyApprover(ctx context.Context, o *Order) {
 		to = notify.Address{Post: duty.Leader}
 	}
 	if err := s.cfg.Notify(ctx, notify.Message{
-		Key: "linkage/" + o.ID + "/" + next.Role.EN, Kind: notify.KindDuty, To: []notify.Address{to}, Urgent: true, Link: "/incidents/linkage?order=" + o.ID,
-		Title: notify.Text{ZH: "请审批：" + o.stringZH(), EN: "Please approve: " + o.String()}, Body: notify.Text{ZH: o.Reason},
+		Key:    "linkage/" + o.ID + "/" + next.Role.EN,
+		Kind:   notify.KindDuty,
+		To:     []notify.Address{to},
+		Urgent: true,
+		Link:   "/incidents/linkage?order=" + o.ID,
+		Title:  notify.Text{ZH: "请审批：" + o.stringZH(), EN: "Please approve: " + o.String()},
+		Body:   notify.Text{ZH: o.Reason},
 	}); err != nil {
 		s.cfg.Logger.Warn("an order waits, and its approver could not be told", "order", o.ID, "error", err)
 	}
@@ -287,7 +299,8 @@ func (s *Service) checkApprover(who cases.Caller, o *Order) error {
 	if role := o.nextApproval().Role; !slices.Contains(who.Roles, role.EN) && (s.cfg.HasHolder(role.EN) || !who.Staff) {
 		return fmt.Errorf("%w: the plan leaves this to %s (%s)", ErrNotAllowed, role.ZH, role.EN)
 	}
-	if who.Name == o.By.Name || slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Who.Name == who.Name }) {
+	if who.Name == o.By.Name ||
+		slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Who.Name == who.Name }) {
 		return fmt.Errorf("%w: it takes somebody who has neither asked for it nor agreed to it", ErrNotAllowed)
 	}
 	return nil
@@ -351,7 +364,8 @@ func (s *Service) prune(ctx context.Context) error {
 	}
 	var removals []docstore.Change
 	for _, o := range sortedByAge(all) {
-		if !o.isOpen() && len(removals) < batchSize && (cmp.Or(o.Case, o.Group) == "" || s.cfg.Docs.Clock.Age(o.Asked) > o.For+time.Hour) {
+		if !o.isOpen() && len(removals) < batchSize &&
+			(cmp.Or(o.Case, o.Group) == "" || s.cfg.Docs.Clock.Age(o.Asked) > o.For+time.Hour) {
 			removals = append(removals, s.orders.Remove(o))
 		}
 	}

@@ -34,7 +34,8 @@ type resolved struct {
 func (s *Service) deviceAt(ctx context.Context, devices map[string]*Device, target netip.Addr, fresh string) string {
 	known := s.resolveHosts(ctx, devices, fresh)
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
-		if host := devices[name].Host(); parsePrefix(host).Contains(target) || slices.Contains(known[host].addrs, target) {
+		if host := devices[name].Host(); parsePrefix(host).Contains(target) ||
+			slices.Contains(known[host].addrs, target) {
 			return name
 		}
 	}

@@ -38,7 +38,10 @@ func rulesOf(p *plan.Plan) []Rule {
 	for _, procedure := range p.Procedures {
 		for i, step := range procedure.Steps {
 			if step.Act != nil {
-				add(*step.Act, cases.Word{ZH: fmt.Sprintf("%s第 %d 步", procedure.Name.ZH, i+1), EN: fmt.Sprintf("%s, step %d", procedure.Name.EN, i+1)})
+				add(*step.Act, cases.Word{
+					ZH: fmt.Sprintf("%s第 %d 步", procedure.Name.ZH, i+1),
+					EN: fmt.Sprintf("%s, step %d", procedure.Name.EN, i+1),
+				})
 			}
 		}
 	}
@@ -54,5 +57,8 @@ func describeTrigger(a *plan.Alerts) cases.Word {
 		which = append(which, fmt.Sprintf("≥ %d×", a.Count))
 	}
 	describe := func(level string) string { return strings.Join(append([]string{level}, which...), " · ") }
-	return cases.Word{ZH: describe([]string{"危急", "高危及以上", "中危及以上", "任何"}[a.Level-1] + "告警"), EN: describe("alert, at least " + alert.Level(a.Level).String())}
+	return cases.Word{
+		ZH: describe([]string{"危急", "高危及以上", "中危及以上", "任何"}[a.Level-1] + "告警"),
+		EN: describe("alert, at least " + alert.Level(a.Level).String()),
+	}
 }

@@ -45,7 +45,9 @@ func (s *Service) runAsLeader(ctx context.Context) {
 
 	plan := &planFollower{Service: s, alarmed: map[string]time.Time{}}
 	all.Go(func() {
-		s.repeat(ctx, "follow the plan", func() error { return errors.Join(plan.followAlerts(ctx), plan.followIncidents(ctx), s.prune(ctx)) })
+		s.repeat(ctx, "follow the plan", func() error {
+			return errors.Join(plan.followAlerts(ctx), plan.followIncidents(ctx), s.prune(ctx))
+		})
 	})
 	workers := map[string]*worker{}
 	s.repeat(ctx, "read the orders", func() error {

@@ -64,9 +64,11 @@ type Config struct {
 	Records func(ctx context.Context, register string) ([]cases.Record, error)
 	UnitAt  func(address string) string // returns the ID of the unit that owns the address
 
-	TwoPersons func() bool                                                  // reports whether isolating a host needs two people
-	FromLogs   func(context.Context, *triage.Group) bool                    // reports whether the group's newest alert may come from a log line
-	Resolve    func(ctx context.Context, host string) ([]netip.Addr, error) // resolves a device's host name
+	// reports whether isolating a host needs two people
+	TwoPersons func() bool
+	// reports whether the group's newest alert may come from a log line
+	FromLogs func(context.Context, *triage.Group) bool
+	Resolve  func(ctx context.Context, host string) ([]netip.Addr, error) // resolves a device's host name
 
 	Audit  func(ctx context.Context, object, what string)
 	Raise  func(*alert.Alert)
@@ -86,7 +88,11 @@ type Service struct {
 
 // New returns a Service. No order is carried out before Run.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, devices: docstore.Open[*Device](cfg.Docs, "devices", devicesMax), orders: docstore.Open[*Order](cfg.Docs, "linkage orders", ordersMax)}
+	return &Service{
+		cfg:     cfg,
+		devices: docstore.Open[*Device](cfg.Docs, "devices", devicesMax),
+		orders:  docstore.Open[*Order](cfg.Docs, "linkage orders", ordersMax),
+	}
 }
 
 // Filter selects orders.
@@ -134,7 +140,9 @@ func (s *Service) Overview(f Filter) (Overview, error) {
 }
 
 func sortedByAge(orders map[string]*Order) []*Order {
-	return slices.SortedFunc(maps.Values(orders), func(a, b *Order) int { return cmp.Or(a.Asked.Compare(b.Asked), cmp.Compare(a.ID, b.ID)) })
+	return slices.SortedFunc(maps.Values(orders), func(a, b *Order) int {
+		return cmp.Or(a.Asked.Compare(b.Asked), cmp.Compare(a.ID, b.ID))
+	})
 }
 
 // openOrders returns the matching orders that have not ended, the oldest first.
@@ -156,7 +164,13 @@ const Detector = "linkage"
 func (s *Service) raiseAlert(rule, entity string, title notify.Text, detail string) {
 	s.Failures.Add(1)
 	s.cfg.Raise(&alert.Alert{
-		Detector: Detector, Rule: rule, Entity: entity, Grade: alert.High, Severity: int(alert.High), Msg: title.EN, Line: detail,
+		Detector: Detector,
+		Rule:     rule,
+		Entity:   entity,
+		Grade:    alert.High,
+		Severity: int(alert.High),
+		Msg:      title.EN,
+		Line:     detail,
 		Metadata: map[string][]string{"title_zh": {title.ZH}},
 	})
 }

@@ -102,16 +102,23 @@ func newSite(t testing.TB) *site {
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	leads := func() bool { return true }
 	s.cases = cases.New(cases.Config{
-		Log:   &acts.Log{Site: county, Ledger: table.Handle, Sealer: cards.Sealer, Logger: quiet, Lasting: true},
-		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), s, cards.Sealer), Plans: library(), Directory: s, IsLeader: leads, Settle: cards.Settle,
-		Offset: func() time.Duration { return 0 }, Mask: strings.Clone, Tree: func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{county}}, nil },
+		Log:       &acts.Log{Site: county, Ledger: table.Handle, Sealer: cards.Sealer, Logger: quiet, Lasting: true},
+		Vault:     archive.New(filepath.Join(t.TempDir(), "cases.db"), s, cards.Sealer),
+		Plans:     library(),
+		Directory: s,
+		IsLeader:  leads,
+		Settle:    cards.Settle,
+		Offset:    func() time.Duration { return 0 },
+		Mask:      strings.Clone,
+		Tree:      func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{county}}, nil },
 		Alerts: func(_ context.Context, group string) (cases.Hop, identity.Site, error) {
 			return cases.Hop{At: time.Now(), Source: attacker, Target: server, How: "attack", Group: group}, county, nil
 		},
 	})
 	tell := func(line string) { defer s.locked()(); s.told = append(s.told, line) }
 	s.start(Config{
-		Site: county, Docs: cards, IsLeader: leads, Logger: quiet, Agents: s.firewall, Incidents: s.cases, Alerts: s, HasHolder: s.HasHolder, Inside: netip.Addr.IsPrivate,
+		Site: county, Docs: cards, IsLeader: leads, Logger: quiet,
+		Agents: s.firewall, Incidents: s.cases, Alerts: s, HasHolder: s.HasHolder, Inside: netip.Addr.IsPrivate,
 		Plan:      func() *plan.Plan { return library().InForce().Plan },
 		LastAlert: func() (string, error) { defer s.locked()(); return fmt.Sprint(len(s.groups)), nil },
 		Blockable: func(a netip.Addr) error { return map[string]error{parent: errors.New("it is the parent")}[a.String()] },
@@ -223,7 +230,13 @@ func (s *site) lift(id string) { must(s.Lift(s.t.Context(), id, Lifting{Reason: 
 
 func (s *site) alert(detector string, level int, source, target string) {
 	defer s.locked()()
-	s.groups = append(s.groups, triage.Group{ID: "g", GroupKey: triage.GroupKey{Detector: detector, Source: source, Target: target}, Level: level, Count: 1, Last: time.Now()})
+	s.groups = append(s.groups, triage.Group{
+		ID:       "g",
+		GroupKey: triage.GroupKey{Detector: detector, Source: source, Target: target},
+		Level:    level,
+		Count:    1,
+		Last:     time.Now(),
+	})
 }
 
 // reaches waits for an order, "" for the first of the board, to be in a state.

@@ -17,7 +17,8 @@ const verifyTimeout = 5 * time.Second
 // accepted, because every order checks again. Other changes are not checked, so that a key can always be replaced.
 func (s *Service) verifyNew(ctx context.Context, v *Device, device *driver.Device) error {
 	old, _ := s.devices.Get(v.ID) // nil if the device is new
-	if !device.Profile.Quarantines(plan.Isolate) || old != nil && old.Text == v.Text && maps.Equal(old.Settings, v.Settings) {
+	if !device.Profile.Quarantines(plan.Isolate) ||
+		old != nil && old.Text == v.Text && maps.Equal(old.Settings, v.Settings) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)

@@ -56,7 +56,8 @@ func (w *worker) work(ctx context.Context) {
 	defer w.busy.Store(false)
 	defer w.disconnect(ctx)
 	for ctx.Err() == nil {
-		if device, _ := w.devices.Get(w.name); device != w.device { // its settings may have been fixed; if it was removed, connect reports that
+		// its settings may have been fixed; if it was removed, connect reports that
+		if device, _ := w.devices.Get(w.name); device != w.device {
 			w.disconnect(ctx)
 			w.device = device
 			w.driver = nil
@@ -75,7 +76,9 @@ func (w *worker) work(ctx context.Context) {
 			w.schedules[o.ID] = v.afterFailure()
 			w.recordFailure(ctx, o.ID, err)
 		case w.driver != nil:
-			w.schedules[o.ID] = schedule{next: time.Now().Add(min(cmp.Or(w.act(o).Lease/3, checkInterval), checkInterval))}
+			w.schedules[o.ID] = schedule{
+				next: time.Now().Add(min(cmp.Or(w.act(o).Lease/3, checkInterval), checkInterval)),
+			}
 		}
 	}
 }
@@ -83,7 +86,8 @@ func (w *worker) work(ctx context.Context) {
 // mostUrgent returns the next order to serve, or nil. Orders that end come first, then those that begin, and routine
 // checks last.
 func (w *worker) mostUrgent() *Order {
-	open, _ := w.openOrders(func(o *Order) bool { return o.Device == w.name }) // runAsLeader reports an unreadable ledger
+	// runAsLeader reports an unreadable ledger
+	open, _ := w.openOrders(func(o *Order) bool { return o.Device == w.name })
 	var ending, beginning, routine *Order
 	schedules := make(map[string]schedule, len(open))
 	for _, o := range open {
@@ -123,7 +127,8 @@ func (w *worker) serve(ctx context.Context, o *Order) error {
 func (w *worker) begin(ctx context.Context, o *Order) error {
 	job, other := w.job(o)
 	preexisting, warning := false, ""
-	err := w.checkAuthorised(ctx, o, driver.ErrRefused) // checked again, because the plan also gives orders and an authorisation may end while one waits
+	// checked again, because the plan also gives orders and an authorisation may end while one waits
+	err := w.checkAuthorised(ctx, o, driver.ErrRefused)
 	if err == nil {
 		err = w.connectFor(ctx, job.Target)
 	}
@@ -237,7 +242,8 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 		return err
 	}
 	warning, err := w.session.Verify(ctx, job)
-	if err != nil || holds && o.LastError == "" && (warning == "") == (o.Warning == "") { // only presence is compared, because a warning's text has request IDs
+	// only presence is compared, because a warning's text has request IDs
+	if err != nil || holds && o.LastError == "" && (warning == "") == (o.Warning == "") {
 		return err
 	}
 	return w.save(ctx, o, func(o *Order) { o.LastError, o.Warning = "", warning })
@@ -245,7 +251,8 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 
 func (w *worker) undo(ctx context.Context, o *Order) error {
 	job, other := w.job(o)
-	if !o.Preexisting && (other == nil || other.Preexisting) { // the last of several equivalent orders undoes the action
+	// the last of several equivalent orders undoes the action
+	if !o.Preexisting && (other == nil || other.Preexisting) {
 		if err := w.connect(ctx); err != nil {
 			return err
 		}
@@ -269,7 +276,8 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 func (w *worker) job(o *Order) (job driver.Job, other *Order) {
 	job = driver.Job{Act: o.Act, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
 	equivalent, _ := w.openOrders(func(p *Order) bool {
-		return p.ID != o.ID && p.Device == o.Device && p.Act == o.Act && p.Target == o.Target && p.State != Waiting && p.State != Ordered
+		return p.ID != o.ID && p.Device == o.Device && p.Act == o.Act && p.Target == o.Target && p.State != Waiting &&
+			p.State != Ordered
 	})
 	for _, p := range equivalent {
 		if other == nil || other.Preexisting {
@@ -319,7 +327,8 @@ func (w *worker) disconnect(ctx context.Context) {
 }
 
 func (w *worker) record(e driver.Exchange) {
-	if n := len(w.exchanges); n > 0 && w.exchanges[n-1].Phase == e.Phase && w.exchanges[n-1].Sent == e.Sent { // keep only the last of repeated polls
+	// keep only the last of repeated polls
+	if n := len(w.exchanges); n > 0 && w.exchanges[n-1].Phase == e.Phase && w.exchanges[n-1].Sent == e.Sent {
 		w.exchanges = w.exchanges[:n-1]
 	}
 	w.exchanges = append(w.exchanges, e)
@@ -343,7 +352,8 @@ func (w *worker) recordFailure(ctx context.Context, id string, cause error) {
 		return
 	}
 	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = state, cause.Error() }); err != nil {
-		w.cfg.Logger.Warn("an order is stuck, and the ledger does not take the news", "order", id, "trouble", cause, "error", err)
+		w.cfg.Logger.Warn("an order is stuck, and the ledger does not take the news", "order", id, "trouble", cause,
+			"error", err)
 	}
 }
 
@@ -378,11 +388,16 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		w.raiseAlert(rule, "device:"+o.Device, title, o.LastError)
 	}
 	if o.State == Active && o.Warning != "" && (was.State != Active || was.Warning == "") {
-		w.raiseAlert("not-verified", "device:"+o.Device, notify.Text{ZH: "联动效果未能核实：" + o.stringZH(), EN: "Not verified: " + o.String()}, o.Warning)
+		w.raiseAlert("not-verified", "device:"+o.Device,
+			notify.Text{ZH: "联动效果未能核实：" + o.stringZH(), EN: "Not verified: " + o.String()}, o.Warning)
 	}
 	stateText := map[State]string{Active: "已生效", Ended: "已解除", Failed: "失败", Tried: "已试运行"}[o.State]
 	if o.Case != "" && stateText != "" && o.State != was.State {
-		_, _ = w.cfg.Incidents.Enter(ctx, systemCaller(), o.Case, cases.Entry{What: cases.Noted, Text: "联动" + stateText + "：" + o.stringZH()}) // fails if the case is closed
+		// fails if the case is closed
+		_, _ = w.cfg.Incidents.Enter(ctx, systemCaller(), o.Case, cases.Entry{
+			What: cases.Noted,
+			Text: "联动" + stateText + "：" + o.stringZH(),
+		})
 	}
 	return nil
 }

@@ -56,7 +56,10 @@ func (p *Permit) normalize(now time.Time) (err error) {
 		return docstore.Invalidf("name the written authorisation and who has signed it")
 	case len(p.Targets) == 0 || len(p.Targets)+len(p.Exclude) > targetsMax:
 		return docstore.Invalidf("want 1 to %d targets and exclusions", targetsMax)
-	case len(p.Purposes) == 0 || slices.ContainsFunc(p.Purposes, func(s string) bool { return s != Inventory && s != Vulnerabilities && s != Data }):
+	case len(p.Purposes) == 0 ||
+		slices.ContainsFunc(p.Purposes, func(s string) bool {
+			return s != Inventory && s != Vulnerabilities && s != Data
+		}):
 		return docstore.Invalidf("want one or more of the purposes inventory, weaknesses and data")
 	case !p.Until.After(now) || !p.Until.After(p.From) || p.Until.Sub(now) > validityMax:
 		return docstore.Invalidf("an authorisation ends after it has begun, and within the next three years")
@@ -81,7 +84,8 @@ func normalizeTargets(list []string, granted bool) (out []string, err error) {
 			return nil, docstore.Invalidf("%v", err)
 		}
 		if granted && t.isTooWide() {
-			return nil, docstore.Invalidf("%s has no one owner who could authorise it: name the networks or hosts themselves", t)
+			return nil, docstore.Invalidf(
+				"%s has no one owner who could authorise it: name the networks or hosts themselves", t)
 		}
 		if !slices.Contains(out, t.String()) {
 			out = append(out, t.String())

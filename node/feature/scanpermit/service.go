@@ -50,7 +50,8 @@ func (s *Service) Save(ctx context.Context, p Permit) (*Permit, error) {
 		return nil, err
 	}
 	p.ID = cmp.Or(p.ID, docstore.NewID())
-	what := fmt.Sprintf("filed for %s until %s: %.300s", strings.Join(p.Purposes, ", "), beijing.Format(p.Until, time.DateOnly), strings.Join(p.Targets, " "))
+	what := fmt.Sprintf("filed for %s until %s: %.300s", strings.Join(p.Purposes, ", "),
+		beijing.Format(p.Until, time.DateOnly), strings.Join(p.Targets, " "))
 	if err := s.store.Commit(ctx, "authorisation "+p.ID, what, s.permits.Put(&p)); err != nil {
 		return nil, err
 	}
@@ -116,7 +117,8 @@ func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, err
 	var allowed, later, ended *Permit
 	for _, g := range grants {
 		switch {
-		case slices.ContainsFunc(g.exclude, covers): // even if the authorisation has ended, because a fragile device stays fragile
+		case slices.ContainsFunc(g.exclude, covers):
+			// even if the authorisation has ended, because a fragile device stays fragile
 			return nil, fmt.Errorf("%w: %s, by %s", ErrExcluded, t, g.Reference)
 		case !slices.Contains(g.Purposes, purpose) || !slices.ContainsFunc(g.targets, covers):
 		case !at.Before(g.Until):
@@ -131,11 +133,15 @@ func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, err
 	case allowed != nil:
 		return allowed, nil
 	case later != nil && at.Before(later.From):
-		return nil, fmt.Errorf("%w: %s allows %s from %s", ErrNotNow, later.Reference, t, beijing.Format(later.From, time.DateOnly))
+		return nil, fmt.Errorf("%w: %s allows %s from %s", ErrNotNow, later.Reference, t,
+			beijing.Format(later.From, time.DateOnly))
 	case later != nil:
 		return nil, fmt.Errorf("%w: %s allows %s during %s", ErrNotNow, later.Reference, t, later.Hours)
 	case ended != nil:
-		return nil, fmt.Errorf("%w: %s for %s ended on %s: have it renewed", ErrRefused, ended.Reference, t, beijing.Format(ended.Until, time.DateOnly))
+		return nil, fmt.Errorf("%w: %s for %s ended on %s: have it renewed", ErrRefused, ended.Reference, t,
+			beijing.Format(ended.Until, time.DateOnly))
 	}
-	return nil, fmt.Errorf("%w: no authorisation on file covers %s for %s: get its owner's, then run: fengsui asset authorise", ErrRefused, t, purpose)
+	return nil, fmt.Errorf(
+		"%w: no authorisation on file covers %s for %s: get its owner's, then run: fengsui asset authorise",
+		ErrRefused, t, purpose)
 }

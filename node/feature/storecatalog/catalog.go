@@ -55,7 +55,14 @@ type Catalog struct {
 func (c *Catalog) List(ctx context.Context) []StoredClass {
 	const telemetry, deviceAlerts = "event.dataset:=metric", "event.kind:=alert"
 	nodes, all := c.Nodes(ctx)
-	packets := StoredClass{Class: "packets", Store: "files", Placement: "sharded", Counted: "all", Nodes: []NodeCount{}, Partial: !all}
+	packets := StoredClass{
+		Class:     "packets",
+		Store:     "files",
+		Placement: "sharded",
+		Counted:   "all",
+		Nodes:     []NodeCount{},
+		Partial:   !all,
+	}
 	for _, n := range nodes {
 		packets.Nodes = append(packets.Nodes, NodeCount{n.Node, n.EvidenceFiles})
 		packets.Count = packets.Count + n.EvidenceFiles
@@ -74,11 +81,21 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 	s := c.Config.Store
 	return []StoredClass{
 		c.countEvents(ctx, StoredClass{Class: "traffic", Store: "events", Days: s.EventDays, Query: "*"}),
-		c.countEvents(ctx, StoredClass{Class: "logs", Store: "logs", Days: s.LogDays, Query: "NOT " + telemetry + " NOT " + deviceAlerts}),
+		c.countEvents(ctx, StoredClass{
+			Class: "logs",
+			Store: "logs",
+			Days:  s.LogDays,
+			Query: "NOT " + telemetry + " NOT " + deviceAlerts,
+		}),
 		c.countEvents(ctx, StoredClass{Class: "telemetry", Store: "logs", Days: s.LogDays, Query: telemetry}),
 		c.countEvents(ctx, StoredClass{Class: "device_alerts", Store: "logs", Days: s.LogDays, Query: deviceAlerts}),
 		packets,
-		replicated(StoredClass{Class: "alerts", Store: "ledger", Days: c.Config.History.Days, Counted: "all"}, c.Alerts),
+		replicated(StoredClass{
+			Class:   "alerts",
+			Store:   "ledger",
+			Days:    c.Config.History.Days,
+			Counted: "all",
+		}, c.Alerts),
 		replicated(StoredClass{Class: "incidents", Store: "ledger", Counted: "open"}, c.Incidents),
 		replicated(StoredClass{Class: "knowledge", Store: "ledger", Counted: "all"}, c.Knowledge),
 		replicated(StoredClass{Class: "intel", Store: "files", Counted: "all"}, c.Intel),

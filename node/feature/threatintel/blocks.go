@@ -60,7 +60,10 @@ func (svc *Service) loadBlockLines() (blockLines, error) {
 			line, _, _ = strings.Cut(line, "#")
 			words := append(strings.Fields(line), "", "", "") // ADDRESS [at SITE]
 			if p := parseNetwork(words[0]); p.IsValid() && len(lines) < blockLinesMax {
-				lines[p] = append(lines[p], Block{head.GetIssuer(), head.GetName(), head.GetVersion(), time.Unix(0, head.GetCreated()), words[0], words[2]})
+				lines[p] = append(lines[p], Block{
+					head.GetIssuer(), head.GetName(), head.GetVersion(),
+					time.Unix(0, head.GetCreated()), words[0], words[2],
+				})
 			}
 		}
 	}

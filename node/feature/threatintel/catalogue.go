@@ -60,7 +60,15 @@ func ownCatalogueSources(sources map[string]*sourceDoc, notes map[string]*manual
 	}
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		s := sources[name]
-		list = append(list, catalogueSource{Name: name, Kind: s.Kind, Trust: s.Trust, Heard: s.LastUpdate, Parts: s.Parts, Own: s.Own, private: s.Private || s.isCloud()})
+		list = append(list, catalogueSource{
+			Name:    name,
+			Kind:    s.Kind,
+			Trust:   s.Trust,
+			Heard:   s.LastUpdate,
+			Parts:   s.Parts,
+			Own:     s.Own,
+			private: s.Private || s.isCloud(),
+		})
 	}
 	return list
 }
@@ -74,7 +82,12 @@ func (svc *Service) policyText(d *wire.StoredDocument) (string, error) {
 }
 
 func (svc *Service) policyStates(kind string) ([]issue.Standing, error) {
-	here := issue.Place{Site: svc.cfg.Site, Tree: svc.cfg.Tree, Now: svc.cfg.Docs.Clock.Now(), Runs: func(issue.Key) uint64 { return 0 }}
+	here := issue.Place{
+		Site: svc.cfg.Site,
+		Tree: svc.cfg.Tree,
+		Now:  svc.cfg.Docs.Clock.Now(),
+		Runs: func(issue.Key) uint64 { return 0 },
+	}
 	return svc.cfg.Documents.Standings(here, func(other string) bool { return other == kind })
 }
 
@@ -86,7 +99,10 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 	if err != nil {
 		return nil, fmt.Errorf("read the catalogue: %w", err)
 	}
-	if len(list) > sourcesMax+3 || slices.ContainsFunc(list, func(s catalogueSource) bool { return s.Trust < 0 || s.Trust > 100 || len(s.Parts) > partsMax }) {
+	if len(list) > sourcesMax+3 ||
+		slices.ContainsFunc(list, func(s catalogueSource) bool {
+			return s.Trust < 0 || s.Trust > 100 || len(s.Parts) > partsMax
+		}) {
 		return nil, errors.New("the catalogue has too many sources or parts, or a trust that is not 0 to 100")
 	}
 	for i := range list {
@@ -105,11 +121,16 @@ func (svc *Service) publishCatalogue(ctx context.Context, _ *view) (time.Duratio
 	return 0, svc.signCatalogue(ctx, false)
 }
 
-// Republish signs the catalogue even if it has not changed: after a restore, sites below may hold a version that this site has forgotten.
+// Republish signs the catalogue even if it has not changed: after a restore, sites below may hold a version that this
+// site has forgotten.
 func (svc *Service) Republish(ctx context.Context) error { return svc.signCatalogue(ctx, true) }
 
 func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
-	signed, err := svc.cfg.Documents.DocumentInfo(issue.Key{Issuer: svc.cfg.Site, Kind: DocumentKind, Name: DocumentName})
+	signed, err := svc.cfg.Documents.DocumentInfo(issue.Key{
+		Issuer: svc.cfg.Site,
+		Kind:   DocumentKind,
+		Name:   DocumentName,
+	})
 	if err != nil {
 		return err
 	}
@@ -119,7 +140,8 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 		draft.Replaces = signed.Newest().GetVersion()
 		before, _ = svc.policyText(signed.Versions[0]) // an unreadable catalogue is replaced
 	}
-	sources, sourcesErr := svc.sources.All() // read after the catalogue, or stale sources could replace a newer catalogue
+	// read after the catalogue, or stale sources could replace a newer catalogue
+	sources, sourcesErr := svc.sources.All()
 	notes, entriesErr := svc.manualEntries.All()
 	adopted, _, adoptedErr := svc.adopted()
 	shared := []catalogueSource{}

@@ -25,7 +25,8 @@ func (d detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 
 // NewJudge implements engine.EventDetector. It returns the evaluator for log events.
 func (d detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return match.NewEventEvaluator(d.finder(), func() *match.Patterns { return d.l.view.Load().patterns }, d.recordingSightings(emit))
+	return match.NewEventEvaluator(d.finder(), func() *match.Patterns { return d.l.view.Load().patterns },
+		d.recordingSightings(emit))
 }
 
 func (d detector) finder() finder { return finder{d.l.view.Load, (*Entry).indicator} }
@@ -50,8 +51,13 @@ func (e *Entry) indicator() *match.Indicator {
 	}
 	kind, _ := match.KindOf(e.Kind)
 	return &match.Indicator{
-		Kind: kind, Value: e.Value, Severity: e.Severity, Name: cmp.Or(e.Name, e.Family), Source: e.Voices[0].Source, Confidence: strconv.Itoa(e.Confidence),
-		Weak: e.State != claim.Active,
+		Kind:       kind,
+		Value:      e.Value,
+		Severity:   e.Severity,
+		Name:       cmp.Or(e.Name, e.Family),
+		Source:     e.Voices[0].Source,
+		Confidence: strconv.Itoa(e.Confidence),
+		Weak:       e.State != claim.Active,
 	}
 }
 
@@ -62,11 +68,17 @@ func (e *Entry) annotateAlert(a *alert.Alert) *alert.Alert {
 		a.Rule = plan.RuleAlertOnly
 	}
 	if e.isPrivate() {
-		a.Msg, a.Indicator, a.Metadata = "Indicator that stays at its site", e.Kind+":#"+hashKey(e.Key)[:8], map[string][]string{"title_zh": {"命中仅限本站的情报"}}
+		a.Msg, a.Indicator, a.Metadata = "Indicator that stays at its site", e.Kind+":#"+hashKey(e.Key)[:8],
+			map[string][]string{"title_zh": {"命中仅限本站的情报"}}
 		return a
 	}
 	a.Metadata["title_zh"] = []string{"命中情报 " + cmp.Or(e.Name, e.Family, e.Value)}
-	for name, text := range map[string]string{"threat_type": e.Type, "malware_family": e.Family, "threat_actor": e.Actor, "attack_stage": e.Stage} {
+	for name, text := range map[string]string{
+		"threat_type":    e.Type,
+		"malware_family": e.Family,
+		"threat_actor":   e.Actor,
+		"attack_stage":   e.Stage,
+	} {
 		if text != "" {
 			a.Metadata[name] = []string{text}
 		}

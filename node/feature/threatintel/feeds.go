@@ -33,7 +33,8 @@ var ErrFeed = errors.New("the feed has not delivered")
 // updated for a month (LD/T 04 §10).
 func (d *sourceDoc) isSilent(clock *clockguard.Guard) bool {
 	quiet := clock.Age(cmp.Or(d.LastUpdate, d.Since))
-	return quiet >= claim.Day && (d.isPulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, d.Kind)) || quiet >= month && d.Kind == KindFile
+	return quiet >= claim.Day && (d.isPulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, d.Kind)) ||
+		quiet >= month && d.Kind == KindFile
 }
 
 // pullDueFeeds pulls the feeds that are due, and raises alerts for silent sources: daily for a feed, and once for a
@@ -46,7 +47,8 @@ func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, e
 	for name, c := range sources {
 		pause := time.Duration(c.Hours) * time.Hour
 		_, loaded := svc.view.Load().source(svc.cfg.Site, name)
-		partsLost := loaded.waiting && time.Since(c.LastUpdate) >= pullRetryDelay // by now, the parts would have arrived if another node had them
+		// by now, the parts would have arrived if another node had them
+		partsLost := loaded.waiting && time.Since(c.LastUpdate) >= pullRetryDelay
 		if c.Error != "" || c.More || partsLost {
 			pause = pullRetryDelay
 		}
@@ -56,7 +58,8 @@ func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, e
 			if _, err := svc.Pull(ctx, name); !errors.Is(err, ErrFeed) {
 				errs = errors.Join(errs, err)
 			}
-		case (c.isSilent(svc.cfg.Docs.Clock) || partsLost && !c.isPulled()) && (!c.LastAlert.After(c.LastUpdate) || c.isPulled() && time.Since(c.LastAlert).Abs() >= claim.Day):
+		case (c.isSilent(svc.cfg.Docs.Clock) || partsLost && !c.isPulled()) &&
+			(!c.LastAlert.After(c.LastUpdate) || c.isPulled() && time.Since(c.LastAlert).Abs() >= claim.Day):
 			errs = errors.Join(errs, svc.raiseSilentAlert(ctx, *c, partsLost))
 		}
 	}
@@ -68,13 +71,21 @@ func (svc *Service) raiseSilentAlert(ctx context.Context, c sourceDoc, partsLost
 	if err := svc.commit(ctx, "intelligence source "+c.Name, "is silent", svc.sources.Put(&c)); err != nil {
 		return err
 	}
-	a := &alert.Alert{Detector: alert.Collection, Rule: "intel-source-silent", Class: "Intelligence source silent", Severity: 3, Entity: "source:" + c.Name}
-	a.Msg = fmt.Sprintf("no intelligence from %s for %.0f hours", c.Name, time.Since(cmp.Or(c.LastUpdate, c.Since)).Hours())
+	a := &alert.Alert{
+		Detector: alert.Collection,
+		Rule:     "intel-source-silent",
+		Class:    "Intelligence source silent",
+		Severity: 3,
+		Entity:   "source:" + c.Name,
+	}
+	a.Msg = fmt.Sprintf("no intelligence from %s for %.0f hours", c.Name,
+		time.Since(cmp.Or(c.LastUpdate, c.Since)).Hours())
 	a.Metadata = map[string][]string{"title_zh": {"情报来源 " + c.Name + " 停止更新"}}
 	if c.isPulled() {
 		a.Severity, a.Metadata["error"] = 2, []string{c.Error}
 	} else if partsLost {
-		a.Severity, a.Msg = 2, fmt.Sprintf("intelligence from %s is missing, as after a restore: import its file again with --replace", c.Name)
+		a.Severity, a.Msg = 2, fmt.Sprintf(
+			"intelligence from %s is missing, as after a restore: import its file again with --replace", c.Name)
 		a.Metadata["title_zh"] = []string{"情报来源 " + c.Name + " 的内容已丢失，请重新导入"}
 	}
 	svc.cfg.Raise(a)
@@ -93,7 +104,8 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 		return u, docstore.Invalidf("%s is no feed", name)
 	}
 	c := *old
-	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.waiting { // parts are missing, as after a restore, so pull everything again
+	// parts are missing, as after a restore, so pull everything again
+	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.waiting {
 		c.Cursor = ""
 	}
 	d := &delivery{format: c.Kind, complete: c.Kind == KindURL || c.Cursor == "" && len(c.Parts) > 0}
@@ -107,7 +119,8 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 	}
 	c = *old
 	c.LastAttempt, c.Error = time.Now(), fmt.Sprintf("%.300s", err)
-	return u, cmp.Or(svc.commit(ctx, "intelligence source "+name, "has not delivered", svc.sources.Put(&c)), fmt.Errorf("%w: %s", ErrFeed, c.Error))
+	return u, cmp.Or(svc.commit(ctx, "intelligence source "+name, "has not delivered", svc.sources.Put(&c)),
+		fmt.Errorf("%w: %s", ErrFeed, c.Error))
 }
 
 // pull fetches the feed into d, and advances the cursor in c.

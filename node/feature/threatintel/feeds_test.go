@@ -35,8 +35,10 @@ func TestAPythonClientReadsByTAXII(t *testing.T) {
 	s.decide(Add, "secret.example", claim.Profile{TLP: claim.Red})
 	check(s.SetSource(t.Context(), Source{Name: "bought", Kind: KindFile, Private: true}, false))
 	s.take("bought", "secret.example.com", false)
-	out, err := exec.CommandContext(t.Context(), "python3", "testdata/taxii_client.py", serve(t, taxii.Handler(s, "test").ServeHTTP)+taxii.Discovery).CombinedOutput()
-	if got := string(out); err != nil || strings.Count(got, "\n") != 6 || strings.Contains(got, "secret") || !strings.Contains(got, "440000/cert [domain-name:value = 'n4.example']") {
+	out, err := exec.CommandContext(t.Context(), "python3", "testdata/taxii_client.py",
+		serve(t, taxii.Handler(s, "test").ServeHTTP)+taxii.Discovery).CombinedOutput()
+	if got := string(out); err != nil || strings.Count(got, "\n") != 6 || strings.Contains(got, "secret") ||
+		!strings.Contains(got, "440000/cert [domain-name:value = 'n4.example']") {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
@@ -154,8 +156,10 @@ func TestCloudServicesAnswerInOneFormOrSayWhyNot(t *testing.T) {
 			}
 		}
 	}
-	f("http://bad.example/x", "threatbook answered  [{type [C2]} {popularity [7]} {created [2020]} {updated [2021]} {expires [2030]} {osint [blog]} {samples [ab]} "+
-		"{pivots [192.0.2.1]} {addresses [192.0.2.2]} {registration [R]} {domains [a.bad.example]} {certificate [CN]}]", "virustotal partial", "{detections [9]} {created [1970-01-02]}")
+	f("http://bad.example/x",
+		"threatbook answered  [{type [C2]} {popularity [7]} {created [2020]} {updated [2021]} {expires [2030]} {osint [blog]} {samples [ab]} "+
+			"{pivots [192.0.2.1]} {addresses [192.0.2.2]} {registration [R]} {domains [a.bad.example]} {certificate [CN]}]",
+		"virustotal partial", "{detections [9]} {created [1970-01-02]}")
 	f("203.0.113.7", "threatbook refused the service says -4", "virustotal unknown")
 	f("10.0.0.1", "nobody outside is asked")
 	server.Close()

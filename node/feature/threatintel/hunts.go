@@ -47,7 +47,10 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 			q, last = last, huntTargets{}
 			return 0, svc.hunt(ctx, v, q)
 		case len(q.claims) <= hunt.MaxFilterValues:
-			last = huntTargets{claims: append(last.claims[max(0, len(last.claims)+len(q.claims)-hunt.MaxFilterValues):], q.claims...), knownAt: q.knownAt}
+			last = huntTargets{
+				claims:  append(last.claims[max(0, len(last.claims)+len(q.claims)-hunt.MaxFilterValues):], q.claims...),
+				knownAt: q.knownAt,
+			}
 		case time.Since(lastFullScan) < minFullScanInterval:
 			return minFullScanInterval - time.Since(lastFullScan), nil
 		}
@@ -92,20 +95,23 @@ func (svc *Service) hunt(ctx context.Context, v *view, q huntTargets) error {
 	entries, sums := map[string]*Entry{}, map[string]Sighting{}
 	var matched []*Entry
 	seeker := v.seekerForAll(func(e *Entry) { matched = append(matched, e) })
-	if err := hunt.Search(ctx, svc.cfg.Events, svc.cfg.Site.String()+"/"+svc.cfg.Node, q.claims, q.knownAt, func(g *hunt.Group) {
-		matched = matched[:0]
-		seeker.At(g.Place, &g.Event)
-		for _, e := range matched {
-			if sum := sums[e.Key]; e.InForce() && (sum.Stored > 0 || len(sums) < sightingsMax) {
-				sum.add(Sighting{First: g.First, Last: g.Last, Stored: g.Count})
-				entries[e.Key], sums[e.Key] = e, sum
+	if err := hunt.Search(ctx, svc.cfg.Events, svc.cfg.Site.String()+"/"+svc.cfg.Node, q.claims, q.knownAt,
+		func(g *hunt.Group) {
+			matched = matched[:0]
+			seeker.At(g.Place, &g.Event)
+			for _, e := range matched {
+				if sum := sums[e.Key]; e.InForce() && (sum.Stored > 0 || len(sums) < sightingsMax) {
+					sum.add(Sighting{First: g.First, Last: g.Last, Stored: g.Count})
+					entries[e.Key], sums[e.Key] = e, sum
+				}
 			}
-		}
-	}); err != nil {
+		}); err != nil {
 		return fmt.Errorf("look for indicators in stored events: %w", err)
 	}
 	raised := 0
-	for _, e := range slices.SortedFunc(maps.Values(entries), func(a, b *Entry) int { return b.Confidence - a.Confidence }) {
+	for _, e := range slices.SortedFunc(maps.Values(entries), func(a, b *Entry) int {
+		return b.Confidence - a.Confidence
+	}) {
 		sum, before := sums[e.Key], svc.sightings.bySite(e.Key, svc.scopeFilter(svc.cfg.Site.String()+"!"))
 		isNew := len(before) == 0 || before[0].First.Sub(sum.First) > time.Minute
 		if isNew || before[0].Hits == 0 {
@@ -116,7 +122,8 @@ func (svc *Service) hunt(ctx context.Context, v *view, q huntTargets) error {
 			a.Metadata["title_zh"] = []string{"回查发现：" + a.Metadata["title_zh"][0]}
 			a.Rule = "intel-retro-hunt"
 			a.Msg = "Met before it was known: " + a.Msg
-			a.Metadata["first_seen"], a.Metadata["stored_events"] = []string{sum.First.Format(time.RFC3339)}, []string{fmt.Sprint(sum.Stored)}
+			a.Metadata["first_seen"], a.Metadata["stored_events"] = []string{sum.First.Format(time.RFC3339)},
+				[]string{fmt.Sprint(sum.Stored)}
 			svc.cfg.Raise(a)
 			raised++
 		}
@@ -126,11 +133,14 @@ func (svc *Service) hunt(ctx context.Context, v *view, q huntTargets) error {
 }
 
 // huntedSites lists the sites at which a node has searched its stored events for a value.
-func (svc *Service) huntedSites(v *view, about *claim.Claim, within func(identity.Site) bool) (sites []string, err error) {
+func (svc *Service) huntedSites(
+	v *view, about *claim.Claim, within func(identity.Site) bool,
+) (sites []string, err error) {
 	places := v.places(about)
 	err = svc.hunts.Each("", "", func(it lwwstore.Item[huntProgress]) bool {
 		for _, at := range places {
-			if s := v.sources[at.Source]; within(it.Origin) && hunt.IsSearchable(about.Kind) && !it.Value[s.id()].Before(s.added(at)) {
+			if s := v.sources[at.Source]; within(it.Origin) && hunt.IsSearchable(about.Kind) &&
+				!it.Value[s.id()].Before(s.added(at)) {
 				sites = append(sites, it.Origin.String())
 			}
 		}

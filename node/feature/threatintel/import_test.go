@@ -16,7 +16,11 @@ import (
 func TestReplacingNeedsACompleteReading(t *testing.T) {
 	s := newSite(t)
 	s.take("cert", "a.example\nb.example", false)
-	for _, content := range []string{"a.example\nb..example", "value,name,tags\na.example,\"x,y\nc.example,x,y\n", "value,expires\na.example,\nb.example,soon"} {
+	for _, content := range []string{
+		"a.example\nb..example",
+		"value,name,tags\na.example,\"x,y\nc.example,x,y\n",
+		"value,expires\na.example,\nb.example,soon",
+	} {
 		_, err := s.Import(t.Context(), Import{Source: "cert", Content: []byte(content), Replace: true})
 		if !errors.Is(err, docstore.ErrInvalid) || !strings.Contains(err.Error(), "not read completely") {
 			t.Errorf("%q: %v", content, err)

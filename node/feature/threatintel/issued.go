@@ -59,7 +59,8 @@ func isEntry(line string) bool {
 // includeVersionsForBelow fills in the versions of a policy that targets only sites below this one, and so has none in
 // force here.
 func (svc *Service) includeVersionsForBelow(list issue.Standing) (issue.Standing, error) {
-	if terms := issue.TermsOf(list.Newest); !issue.AppliesTo(svc.cfg.Tree, list.Newest, svc.cfg.Site) && !terms.Withdrawn && (terms.NotAfter == 0 || !list.Next.IsZero()) {
+	if terms := issue.TermsOf(list.Newest); !issue.AppliesTo(svc.cfg.Tree, list.Newest, svc.cfg.Site) &&
+		!terms.Withdrawn && (terms.NotAfter == 0 || !list.Next.IsZero()) {
 		below, err := svc.cfg.Documents.DocumentInfo(list.Key)
 		if err != nil {
 			return list, err
@@ -121,7 +122,13 @@ func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, err
 			p.Matched++
 			if paging.Contains(p.Matched-1, f.Skip, limit) {
 				words := append(strings.Fields(line), "")
-				row := IssuedIndicator{Issuer: list.issuer, Policy: list.name, Line: number, Kind: strings.ToLower(words[0]), Value: words[1]}
+				row := IssuedIndicator{
+					Issuer: list.issuer,
+					Policy: list.name,
+					Line:   number,
+					Kind:   strings.ToLower(words[0]),
+					Value:  words[1],
+				}
 				if m := indicatorName.FindStringSubmatch(line); m != nil {
 					row.Name = m[1] + m[2]
 				}

@@ -60,7 +60,8 @@ func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 			if !isAdded || !over[v4] || wideOnly && (v4 && p.Bits() > wideBits4 || p.Bits() > wideBits6) {
 				continue
 			}
-			w.losses.Add(c.Kind, "held back: the source's networks would cover more than a sixteenth of IPv4, or a /16 of IPv6", c.Value)
+			w.losses.Add(c.Kind,
+				"held back: the source's networks would cover more than a sixteenth of IPv4, or a /16 of IPv6", c.Value)
 			cover[v4] -= coverageShare(p)
 			delete(latest, c.Key())
 			delete(added, c)
@@ -111,7 +112,8 @@ func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 		}
 		checked++
 		if checked > maxPatternsChecked {
-			w.losses.Add(c.Kind, fmt.Sprintf("held back: it comes after %d patterns of one update", maxPatternsChecked), c.Value)
+			w.losses.Add(c.Kind,
+				fmt.Sprintf("held back: it comes after %d patterns of one update", maxPatternsChecked), c.Value)
 		} else if e, _ := pattern.Parse(c.Value); guard.Broad(e) { // it has been parsed successfully before
 			w.losses.Add(c.Kind, "held back: ordinary events match it", c.Value)
 		} else {
@@ -136,7 +138,8 @@ func (w *writer) checkWarningList(g *guard.Guard) error {
 			return w.err
 		}
 		if sampled >= minValuesForRatio && held > sampled/2 {
-			return docstore.Invalidf("the warning list would hold back about %d%% of the source %s: if that source is wrong, remove it first", 100*held/sampled, s.id())
+			return docstore.Invalidf("the warning list would hold back about %d%% of the source %s: if that source is wrong, remove it first",
+				100*held/sampled, s.id())
 		}
 	}
 	return nil
@@ -177,8 +180,13 @@ func (w *writer) alertIfSuppressed(source string) {
 		return
 	}
 	w.l.cfg.Raise(&alert.Alert{
-		Detector: alert.Collection, Rule: "intel-source-suppressed", Class: "Intelligence source suppressed", Severity: 2, Entity: "source:" + source,
-		Msg:      fmt.Sprintf("warning lists such as %s hold back %d of %d indicators from %s", strconv.Quote(w.suppressingList), w.suppressed, len(w.claims), source),
+		Detector: alert.Collection,
+		Rule:     "intel-source-suppressed",
+		Class:    "Intelligence source suppressed",
+		Severity: 2,
+		Entity:   "source:" + source,
+		Msg: fmt.Sprintf("warning lists such as %s hold back %d of %d indicators from %s",
+			strconv.Quote(w.suppressingList), w.suppressed, len(w.claims), source),
 		Metadata: map[string][]string{"title_zh": {"情报来源 " + source + " 的大部分内容被防误报名单排除"}},
 	})
 }

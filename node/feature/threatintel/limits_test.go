@@ -45,7 +45,11 @@ func TestAFeedCannotListTheInternetOverManyUpdates(t *testing.T) {
 
 func TestAFeedsPatternMustNotMatchEverything(t *testing.T) {
 	s := newSite(t)
-	for pattern, want := range map[string]int{"[url:value LIKE '%']": 0, "[network-traffic:dst_port > 0] REPEATS 2 TIMES": 0, "[url:value LIKE '%/gate.php']": 1} {
+	for pattern, want := range map[string]int{
+		"[url:value LIKE '%']":                           0,
+		"[network-traffic:dst_port > 0] REPEATS 2 TIMES": 0,
+		"[url:value LIKE '%/gate.php']":                  1,
+	} {
 		u := s.take("cert", `{"type":"indicator","id":"indicator--94868c89-83c2-464b-929b-a1a8aa3c8487","pattern":"`+pattern+`"}`, false)
 		if u.New != want || strings.Contains(fmt.Sprint(u.Losses), "ordinary events") != (want == 0) {
 			t.Errorf("%s: %+v", pattern, u)
@@ -102,7 +106,8 @@ func TestWhatDoesNotFitTheMemoryIsRefusedAndCounted(t *testing.T) {
 	cfg.BytesMax = int(s.Bytes()) / 2
 	s.Service = must(Open(cfg))
 	s.take("other", names(20, 30), false) // makes another view
-	if used, unfit := s.Memory(); used == 0 || used > int64(cfg.BytesMax) || unfit != 1 || len(s.Lookup("n1.example")) == 0 || len(s.Lookup("n1000.example")) > 0 {
+	if used, unfit := s.Memory(); used == 0 || used > int64(cfg.BytesMax) || unfit != 1 ||
+		len(s.Lookup("n1.example")) == 0 || len(s.Lookup("n1000.example")) > 0 {
 		t.Errorf("%d of %d bytes are used, and %d sources did not fit", used, cfg.BytesMax, unfit)
 	}
 	_, err := s.Import(t.Context(), Import{Source: "more", Content: []byte(names(10_000, 15_000))})

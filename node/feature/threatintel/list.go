@@ -93,7 +93,8 @@ func (v *view) computeCounts() *Census {
 		if !standing.InForce() {
 			continue
 		}
-		t := &c.Types[(slices.Index(types, claim.TypeOf(voices))+len(types))%len(types)] // an unknown type counts as the last type
+		// an unknown type counts as the last type
+		t := &c.Types[(slices.Index(types, claim.TypeOf(voices))+len(types))%len(types)]
 		c.InForce, t.Count = c.InForce+1, t.Count+1
 		for i := range voices {
 			if !slices.Contains(t.Sources, voices[i].Source) {
@@ -161,7 +162,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 		return Page{}, err
 	}
 	v, now := svc.view.Load(), svc.cfg.Docs.Clock.Now()
-	p, known, listed := Page{Census: *svc.cachedCounts(v), Rows: []Row{}}, svc.sightedRows(v, f.Scope), map[string]bool{}
+	p, known, listed := Page{Census: *svc.cachedCounts(v), Rows: []Row{}}, svc.sightedRows(v, f.Scope),
+		map[string]bool{}
 	p.Met = len(known)
 	for _, n := range slices.SortedFunc(maps.Keys(blocked), netip.Prefix.Compare) {
 		if e := cmp.Or(v.byKey("cidr:"+n.String(), now), v.byKey("ip:"+n.Addr().String(), now)); e != nil {
@@ -185,7 +187,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 		if r.Blocked {
 			p.Blocked++
 		}
-		inView := (f.View != "today" || today) && (f.View != "met" || r.Seen != nil) && (f.View != "blocked" || r.Blocked)
+		inView := (f.View != "today" || today) && (f.View != "met" || r.Seen != nil) &&
+			(f.View != "blocked" || r.Blocked)
 		if inView && f.matchesMetadata(r.Voices, now) && (lookupKeys[r.Key] || f.matchesText(r.Value, r.Voices)) {
 			p.add(&f, r)
 		}
@@ -206,7 +209,10 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 		if !f.matchesMetadata(voices, now) {
 			continue
 		}
-		if c := (claim.Claim{Value: r.value(places[0]), Profile: voices[0].Profile}); f.matchesText(c.Value, voices) && !listed[c.Key()] {
+		if c := (claim.Claim{
+			Value:   r.value(places[0]),
+			Profile: voices[0].Profile,
+		}); f.matchesText(c.Value, voices) && !listed[c.Key()] {
 			e := v.entry(c.Key(), places, now)
 			p.add(&f, Row{Entry: *e, Blocked: blocked.matching(e) != nil})
 		}
@@ -226,7 +232,8 @@ func (p *Page) add(f *Filter, r Row) {
 // matchesMetadata applies the parts of the filter that do not need the entry's value.
 func (f *Filter) matchesMetadata(voices []claim.Voice, now time.Time) bool {
 	_, s := claim.Weigh(voices, now)
-	return (f.View != "expiring" || isExpiring(s, now)) && (f.View != "disputed" || s.Disputed) && (f.Type == "" || claim.TypeOf(voices) == f.Type) &&
+	return (f.View != "expiring" || isExpiring(s, now)) && (f.View != "disputed" || s.Disputed) &&
+		(f.Type == "" || claim.TypeOf(voices) == f.Type) &&
 		slices.ContainsFunc(voices, func(v claim.Voice) bool { return f.Source == "" || v.Source == f.Source }) &&
 		slices.ContainsFunc(voices, func(v claim.Voice) bool { return f.Tag == "" || slices.Contains(v.Tags, f.Tag) })
 }

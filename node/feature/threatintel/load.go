@@ -34,9 +34,16 @@ func (svc *Service) refresh() error {
 		return err
 	}
 	old := svc.view.Load()
-	v := &view{versionKey: fmt.Sprint(sourcesChange, notesChange, adoptedChange, versionKeyOf(documents)), replaced: make(chan struct{}), manualGuard: guard.Guard{Private: true}}
+	v := &view{
+		versionKey:  fmt.Sprint(sourcesChange, notesChange, adoptedChange, versionKeyOf(documents)),
+		replaced:    make(chan struct{}),
+		manualGuard: guard.Guard{Private: true},
+	}
 	v.clock = svc.cfg.Docs.Clock
-	if v.versionKey == old.versionKey && !slices.ContainsFunc(old.sources, func(s *source) bool { return s.waiting && !slices.ContainsFunc(s.wanted, svc.parts.isMissing) }) {
+	if v.versionKey == old.versionKey &&
+		!slices.ContainsFunc(old.sources, func(s *source) bool {
+			return s.waiting && !slices.ContainsFunc(s.wanted, svc.parts.isMissing)
+		}) {
 		return nil
 	}
 	for _, s := range append(ownCatalogueSources(sources, notes), adoptedCatalogueSources(adopted)...) {
@@ -60,7 +67,8 @@ func (svc *Service) refresh() error {
 	}
 	v.patterns, v.unevaluated = old.patterns.With(v.patternsInForce())
 	if v.unevaluated > old.unevaluated {
-		svc.cfg.Logger.Warn("there are more patterns than are evaluated", "left_out", v.unevaluated, "most", match.PatternsMax)
+		svc.cfg.Logger.Warn("there are more patterns than are evaluated", "left_out", v.unevaluated,
+			"most", match.PatternsMax)
 	}
 	svc.view.Store(v)
 	close(old.replaced)
@@ -81,7 +89,12 @@ func versionKeyOf(documents []issue.Standing) (key string) {
 }
 
 func (svc *Service) loadCatalogue(old, v *view, d issue.Standing) issue.Report {
-	r := issue.Report{Key: d.Key, Version: d.Newest.GetVersion(), State: cmp.Or(d.State, wire.StateApplied), Reason: d.Reason}
+	r := issue.Report{
+		Key:     d.Key,
+		Version: d.Newest.GetVersion(),
+		State:   cmp.Or(d.State, wire.StateApplied),
+		Reason:  d.Reason,
+	}
 	for _, version := range d.Versions {
 		list, err := svc.parseCatalogue(version)
 		if err != nil {
@@ -206,7 +219,8 @@ func (v *view) patternsInForce() (texts []string) {
 		for _, s := range v.sources {
 			for _, t := range slices.Backward(s.tables) {
 				for _, text := range t.Patterns {
-					if (s.Kind == claim.ManualSource) == manual && !listed[text] && v.byKey(claim.KindPattern+":"+text, now).inForce() {
+					if (s.Kind == claim.ManualSource) == manual && !listed[text] &&
+						v.byKey(claim.KindPattern+":"+text, now).inForce() {
 						listed[text], texts = true, append(texts, text)
 					}
 				}

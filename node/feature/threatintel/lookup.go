@@ -107,11 +107,17 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 	if err != nil {
 		return d, err
 	}
-	d = Details{Entry: *e, Sightings: svc.sightings.bySite(e.Key, within), Blocks: blocked.matching(e), Search: hunt.Query(parsed)}
+	d = Details{
+		Entry:     *e,
+		Sightings: svc.sightings.bySite(e.Key, within),
+		Blocks:    blocked.matching(e),
+		Search:    hunt.Query(parsed),
+	}
 	address, _ := netip.ParseAddr(e.Value)
 	for _, other := range svc.sightedRows(v, scope) {
 		neighbour, _ := netip.ParseAddr(other.Value)
-		related := e.Family != "" && other.Family == e.Family || e.Actor != "" && other.Actor == e.Actor || address.Is4() && netip.PrefixFrom(address, 24).Contains(neighbour)
+		related := e.Family != "" && other.Family == e.Family || e.Actor != "" && other.Actor == e.Actor ||
+			address.Is4() && netip.PrefixFrom(address, 24).Contains(neighbour)
 		if related && other.Key != e.Key && len(d.Kin) < maxRelated {
 			d.Kin = append(d.Kin, other.Key)
 		}
@@ -131,15 +137,20 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 	if host := x.Host(); host != "" {
 		x, _ = threat.ParseObservable("", host)
 	}
-	reason := cmp.Or(svc.ownAssetsGuard().Check(x), svc.ownedBelowGuard().Check(x), v.manualGuard.Check(x), new(guard.Guard).Check(x))
-	if slices.ContainsFunc(svc.Lookup(value), func(e Entry) bool { return e.TLP == claim.Red || e.TLP == claim.Strict }) {
+	reason := cmp.Or(svc.ownAssetsGuard().Check(x), svc.ownedBelowGuard().Check(x), v.manualGuard.Check(x),
+		new(guard.Guard).Check(x))
+	if slices.ContainsFunc(svc.Lookup(value), func(e Entry) bool {
+		return e.TLP == claim.Red || e.TLP == claim.Strict
+	}) {
 		reason = "marked as not to be passed on"
 	}
 	if reason != "" {
 		return nil, docstore.Invalidf("%.200s is %s: nobody outside is asked about it", x.Value, reason)
 	}
 	sources, err := svc.sources.All()
-	names := slices.DeleteFunc(slices.Sorted(maps.Keys(sources)), func(name string) bool { return !sources[name].isCloud() })
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(sources)), func(name string) bool {
+		return !sources[name].isCloud()
+	})
 	answers := make([]reputation.Answer, len(names))
 	var asking task.Group
 	for i, name := range names {

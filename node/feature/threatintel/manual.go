@@ -85,7 +85,8 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			if !other.Statement.Added.Before(n.Statement.Added) {
 				n.Statement.Added = other.Statement.Added.Add(time.Microsecond)
 			}
-			if other.Statement.Freshness(svc.cfg.Docs.Clock.Now()) == 0 && (oldestExpired == nil || other.Statement.Added.Before(oldestExpired.Statement.Added)) {
+			if other.Statement.Freshness(svc.cfg.Docs.Clock.Now()) == 0 &&
+				(oldestExpired == nil || other.Statement.Added.Before(oldestExpired.Statement.Added)) {
 				oldestExpired = other
 			}
 		}
@@ -94,10 +95,16 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			changes = append(changes, svc.manualEntries.Remove(oldestExpired))
 		}
 		object := fmt.Sprintf("indicator %.200s", d.Key())
-		if n.Statement.EffectiveTLP() == claim.Red || d.Kind == "email" { // the audit log is unencrypted, and is replicated upward
+		// the audit log is unencrypted, and is replicated upward
+		if n.Statement.EffectiveTLP() == claim.Red || d.Kind == "email" {
 			object = "indicator #" + n.ID[:8]
 		}
-		what := map[string]string{Add: "added", Tag: "tagged", Dismiss: "dismissed as harmless", Withdraw: "withdrawn"}[d.Act]
+		what := map[string]string{
+			Add:      "added",
+			Tag:      "tagged",
+			Dismiss:  "dismissed as harmless",
+			Withdraw: "withdrawn",
+		}[d.Act]
 		if d.Share {
 			what = "added and shared"
 		}
@@ -114,12 +121,19 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 	d.TLP = cmp.Or(d.TLP, before.TLP)
 	switch reason := v.manualGuard.Check(d.Observable()); {
 	case d.Act == Withdraw && exists:
-		return claim.Claim{Value: d.Value, Profile: claim.Profile{Kind: d.Kind, TLP: threat.Stricter(d.TLP, before.EffectiveTLP()), Revoked: true}, Seen: before.Seen}, nil
+		return claim.Claim{
+			Value:   d.Value,
+			Profile: claim.Profile{Kind: d.Kind, TLP: threat.Stricter(d.TLP, before.EffectiveTLP()), Revoked: true},
+			Seen:    before.Seen,
+		}, nil
 	case d.Act == Withdraw:
-		return none, fmt.Errorf("%w: nobody at this site has entered %.200s; what a source says can be dismissed", docstore.ErrUnknown, d.Key())
+		return none, fmt.Errorf("%w: nobody at this site has entered %.200s; what a source says can be dismissed",
+			docstore.ErrUnknown, d.Key())
 	case !fits:
-		return none, fmt.Errorf("%w: withdraw some of what was entered by hand, or import it as a file", docstore.ErrFull)
-	case len(d.Tags) > 16 || slices.ContainsFunc(d.Tags, func(tag string) bool { return strings.TrimSpace(tag) == "" || len(tag) > 100 }):
+		return none, fmt.Errorf("%w: withdraw some of what was entered by hand, or import it as a file",
+			docstore.ErrFull)
+	case len(d.Tags) > 16 ||
+		slices.ContainsFunc(d.Tags, func(tag string) bool { return strings.TrimSpace(tag) == "" || len(tag) > 100 }):
 		return none, docstore.Invalidf("there are up to 16 tags, of 1 to 100 bytes each")
 	case !d.Until.IsZero() && !d.Until.After(d.Seen):
 		return none, docstore.Invalidf("it would have expired already")
@@ -137,7 +151,8 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 	case reason != "":
 		return none, docstore.Invalidf("%.200s is %s", d.Value, reason)
 	default:
-		d.Confidence, d.Type = cmp.Or(d.Confidence, defaultManualConfidence), cmp.Or(d.Type, claim.Classify(d.Family, strings.Join(d.Tags, " "), d.Name))
+		d.Confidence, d.Type = cmp.Or(d.Confidence,
+			defaultManualConfidence), cmp.Or(d.Type, claim.Classify(d.Family, strings.Join(d.Tags, " "), d.Name))
 	}
 	return d.Claim, nil
 }

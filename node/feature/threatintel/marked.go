@@ -65,7 +65,8 @@ func (d *sourceDoc) markShared(claims int) error {
 	case d.Private:
 		return docstore.Invalidf("%s is a private source, and stays at this site", d.Name)
 	case claims > MarkedMax:
-		return fmt.Errorf("%w: a site shares %d manual and imported indicators, and %s has %d", docstore.ErrFull, MarkedMax, d.Name, claims)
+		return fmt.Errorf("%w: a site shares %d manual and imported indicators, and %s has %d", docstore.ErrFull,
+			MarkedMax, d.Name, claims)
 	}
 	d.Shared = true
 	return nil
@@ -129,13 +130,18 @@ func (svc *Service) Marked() (list []Marked, unread []string, err error) {
 	now := svc.cfg.Docs.Clock.Now()
 	listed := map[string]bool{}
 	add := func(m Marked) bool {
-		if key := m.Key(); len(list) <= MarkedMax && !listed[key] && Shareable(&m.Claim) == nil && m.Freshness(now) > 0 {
+		if key := m.Key(); len(list) <= MarkedMax && !listed[key] && Shareable(&m.Claim) == nil &&
+			m.Freshness(now) > 0 {
 			listed[key], list = true, append(list, m)
 		}
 		return len(list) <= MarkedMax
 	}
-	marked := slices.DeleteFunc(slices.Collect(maps.Values(notes)), func(n *manualEntry) bool { return n.Shared.IsZero() })
-	slices.SortFunc(marked, func(a, b *manualEntry) int { return cmp.Or(a.Shared.Compare(b.Shared), cmp.Compare(a.ID, b.ID)) })
+	marked := slices.DeleteFunc(slices.Collect(maps.Values(notes)), func(n *manualEntry) bool {
+		return n.Shared.IsZero()
+	})
+	slices.SortFunc(marked, func(a, b *manualEntry) int {
+		return cmp.Or(a.Shared.Compare(b.Shared), cmp.Compare(a.ID, b.ID))
+	})
 	for _, n := range marked {
 		add(Marked{n.Statement.Claim, claim.ManualSource, n.Shared})
 	}

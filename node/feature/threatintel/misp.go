@@ -25,7 +25,8 @@ const (
 // event does not change its timestamp.
 type mispEvents struct {
 	Digests []byte `json:"digests,omitempty"` // concatenated digests of each event's UUID and timestamp
-	Floor   string `json:"floor,omitempty"`   // in a feed of more than mispEventsMax events, all up to this sortKey count as read
+	// in a feed of more than mispEventsMax events, all up to this sortKey count as read
+	Floor string `json:"floor,omitempty"`
 }
 
 // mispEvent is an entry of a manifest.
@@ -43,7 +44,8 @@ func (e *mispEvent) digest() string {
 // parseManifest returns the events, the oldest first.
 func parseManifest(body []byte) ([]*mispEvent, error) {
 	var manifest map[string]struct{ Timestamp json.Number }
-	if err := json.Unmarshal(body, &manifest); err != nil && string(bytes.TrimSpace(body)) != "[]" { // PHP encodes an empty manifest as []
+	// PHP encodes an empty manifest as []
+	if err := json.Unmarshal(body, &manifest); err != nil && string(bytes.TrimSpace(body)) != "[]" {
 		return nil, err
 	}
 	events := make([]*mispEvent, 0, len(manifest))
@@ -86,7 +88,9 @@ func (m mispEvents) updated(events []*mispEvent) mispEvents {
 
 // pollMISP fetches the events that are new or changed. A missing or broken event does not stop the others, and is
 // retried at the next pull.
-func (d *delivery) pollMISP(ctx context.Context, from *client.Client, c *sourceDoc, handle func([]byte) (bool, error)) error {
+func (d *delivery) pollMISP(
+	ctx context.Context, from *client.Client, c *sourceDoc, handle func([]byte) (bool, error),
+) error {
 	folder := strings.TrimSuffix(strings.TrimSuffix(c.URL, "manifest.json"), "/") + "/"
 	body, _, err := from.Get(ctx, folder+"manifest.json", "")
 	events, errManifest := parseManifest(body)
@@ -98,8 +102,11 @@ func (d *delivery) pollMISP(ctx context.Context, from *client.Client, c *sourceD
 	}
 	unread, cursor, now := c.Events.unread(events), c.Cursor, fmt.Sprintf("%012d~", time.Now().Unix())
 	// Events after the cursor come first, so that broken ones cannot use up every pull.
-	late, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int { return cmp.Compare(e.sortKey, cursor+"\x00") })
-	if c.Events.Digests == nil { // an older release stored only the cursor; reread everything in order, to get the events that it missed
+	late, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int {
+		return cmp.Compare(e.sortKey, cursor+"\x00")
+	})
+	// an older release stored only the cursor; reread everything in order, to get the events that it missed
+	if c.Events.Digests == nil {
 		late = 0
 	}
 	for _, e := range slices.Concat(unread[late:], unread[:late]) {

@@ -47,7 +47,8 @@ func (f *mispFeed) publish(id string, ago time.Duration, domain string) {
 	defer f.mu.Unlock()
 	at := fmt.Sprint(f.now - int64(ago.Seconds()))
 	if f.manifest[id] = map[string]string{"timestamp": at}; domain != "" {
-		f.files[id] = fmt.Sprintf(`{"Event":{"info":"x","timestamp":%[1]q,"Attribute":[{"type":"domain","value":%[2]q,"to_ids":true,"timestamp":%[1]q}]}}`, at, domain)
+		f.files[id] = fmt.Sprintf(`{"Event":{"info":"x","timestamp":%[1]q,"Attribute":[{"type":"domain","value":%[2]q,"to_ids":true,"timestamp":%[1]q}]}}`,
+			at, domain)
 	}
 }
 

@@ -44,7 +44,9 @@ func (svc *Service) notifyAffectedUnits(ctx context.Context, v *view) (time.Dura
 		slices.Sort(names)
 		assetList := fmt.Sprintf("%.500s", strings.Join(names, ", "))
 		if err := svc.cfg.Notify(ctx, notify.Message{
-			Key: "intel " + hashKey(c.unit+c.product+products[c.product].Format(time.DateOnly)), Kind: notify.KindDuty, To: []notify.Address{{Unit: c.unit}},
+			Key:   "intel " + hashKey(c.unit+c.product+products[c.product].Format(time.DateOnly)),
+			Kind:  notify.KindDuty,
+			To:    []notify.Address{{Unit: c.unit}},
 			Title: notify.Text{ZH: "新情报涉及 " + c.product, EN: "New intelligence concerns " + c.product},
 			Body:  notify.Text{ZH: "本单位使用该产品的资产：" + assetList, EN: "Assets of your unit that run it: " + assetList},
 		}); err != nil {
@@ -59,9 +61,12 @@ func (svc *Service) notifyAffectedUnits(ctx context.Context, v *view) (time.Dura
 func (v *view) affectedProducts() map[string]time.Time {
 	products := map[string]time.Time{}
 	addProducts := func(platform string, at time.Time) {
-		for product := range strings.FieldsFuncSeq(strings.ToLower(platform), func(r rune) bool { return strings.ContainsRune(",，、;", r) }) {
+		for product := range strings.FieldsFuncSeq(strings.ToLower(platform), func(r rune) bool {
+			return strings.ContainsRune(",，、;", r)
+		}) {
 			product = strings.TrimSpace(product)
-			if len(product) >= 3 && !slices.Contains(genericPlatforms, product) && time.Since(at) < recentClaimWindow && at.After(products[product]) {
+			if len(product) >= 3 && !slices.Contains(genericPlatforms, product) && time.Since(at) < recentClaimWindow &&
+				at.After(products[product]) {
 				products[product] = at
 			}
 		}

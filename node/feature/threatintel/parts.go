@@ -17,8 +17,9 @@ import (
 
 // part is one file of a source.
 type part struct {
-	Ref   blob.Ref  `json:"ref"`
-	Added time.Time `json:"added"` // when the first claim was added; each further claim counts as 1 µs later, so a time can serve as a read cursor
+	Ref blob.Ref `json:"ref"`
+	// when the first claim was added; each further claim counts as 1 µs later, so a time can serve as a read cursor
+	Added time.Time `json:"added"`
 }
 
 func refOf(body []byte) blob.Ref { return blob.Ref{Digest: gmcrypto.SM3(body), Size: int64(len(body))} }
@@ -67,7 +68,8 @@ func (s partStore) sweep(wanted []part) (err error) {
 	files, _ := os.ReadDir(s.dir) // the directory may not exist yet
 	for _, file := range files {
 		ref, _ := blob.ParseRef(file.Name())
-		if info, infoErr := file.Info(); infoErr == nil && time.Since(info.ModTime()) > time.Hour && !slices.ContainsFunc(wanted, func(p part) bool { return p.Ref == ref }) {
+		if info, infoErr := file.Info(); infoErr == nil && time.Since(info.ModTime()) > time.Hour &&
+			!slices.ContainsFunc(wanted, func(p part) bool { return p.Ref == ref }) {
 			err = errors.Join(err, durable.Remove(filepath.Join(s.dir, file.Name())))
 		}
 	}

@@ -79,7 +79,11 @@ func Open(cfg Config) (l *Service, err error) {
 		cfg: cfg, seed: maphash.MakeSeed(), parts: partStore{cfg.Dir, cfg.Docs.Sealer},
 		sources:       docstore.Open[*sourceDoc](cfg.Docs, "sources of intelligence", sourcesMax),
 		manualEntries: docstore.Open[*manualEntry](cfg.Docs, "indicators entered by hand", maxManualEntries),
-		hunts:         lwwstore.NewCollection[huntProgress](cfg.Observations, lwwstore.Options{Name: "intel-hunts", ReplicateUp: true, MaxKeysPerOrigin: 128}),
+		hunts: lwwstore.NewCollection[huntProgress](cfg.Observations, lwwstore.Options{
+			Name:             "intel-hunts",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: 128,
+		}),
 	}
 	l.view.Store(&view{index: index.New(l.seed, nil), replaced: make(chan struct{})})
 	l.sightings, err = openSightings(cfg)
@@ -100,8 +104,14 @@ func (svc *Service) Run(ctx context.Context) error {
 	defer cancel()
 	startWorkers := sync.OnceFunc(func() {
 		for name, work := range map[string]backgroundTask{
-			"fetch parts": svc.fetchMissingParts, "sign the catalogue": svc.publishCatalogue, "report": svc.newReportTask(), "pull feeds": svc.pullDueFeeds, "tell who is concerned": svc.notifyAffectedUnits,
-			"hunt for entries": svc.newHuntTask(true), "hunt for parts": svc.newHuntTask(false), "count": svc.recount,
+			"fetch parts":           svc.fetchMissingParts,
+			"sign the catalogue":    svc.publishCatalogue,
+			"report":                svc.newReportTask(),
+			"pull feeds":            svc.pullDueFeeds,
+			"tell who is concerned": svc.notifyAffectedUnits,
+			"hunt for entries":      svc.newHuntTask(true),
+			"hunt for parts":        svc.newHuntTask(false),
+			"count":                 svc.recount,
 		} {
 			workers.Go(func() { svc.runTask(ctx, name, work) })
 		}
@@ -141,7 +151,8 @@ type backgroundTask func(context.Context, *view) (again time.Duration, err error
 const maxRetryDelay = time.Minute
 
 func (svc *Service) runTask(ctx context.Context, name string, work backgroundTask) {
-	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay + time.Second} // a second is subtracted from each delay: 1, 3, 7 s and so on
+	// a second is subtracted from each delay: 1, 3, 7 s and so on
+	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay + time.Second}
 	for failing := false; ctx.Err() == nil; {
 		v, leaderChanged := svc.view.Load(), svc.cfg.LeaderChanged()
 		again, err := work(ctx, v)

@@ -31,13 +31,25 @@ func TestEachOfTheNineFormsMatchesTraffic(t *testing.T) {
 		}
 		s.decide(Withdraw, key, claim.Profile{}) // or the next would raise two
 	}
-	for _, value := range []string{"203.0.113.7", "203.0.113.7:8080", "203.0.113.7:/gate.php", "203.0.113.7:8080/gate.php", "203.0.112.0/23", fmt.Sprintf("%x", md5.Sum([]byte("evil")))} {
+	for _, value := range []string{
+		"203.0.113.7", "203.0.113.7:8080",
+		"203.0.113.7:/gate.php", "203.0.113.7:8080/gate.php",
+		"203.0.112.0/23", fmt.Sprintf("%x", md5.Sum([]byte("evil"))),
+	} {
 		f(value, "203.0.113.7", 1)
 	}
-	for _, value := range []string{"bad.example", "bad.example:8080", "hxxp://www.bad[.]example/gate.php?id=1", "www.bad.example:8080/gate.php", "[url:value LIKE '%/gate.php%']"} {
+	for _, value := range []string{
+		"bad.example",
+		"bad.example:8080",
+		"hxxp://www.bad[.]example/gate.php?id=1",
+		"www.bad.example:8080/gate.php",
+		"[url:value LIKE '%/gate.php%']",
+	} {
 		f(value, "WWW.bad.example", 1)
 	}
-	for _, value := range []string{"203.0.113.7:80", "ad.example", "bad.example:80", "www.bad.example:80/gate.php", "www.bad.example/gate.php?id=2", "203.0.114.0/23"} {
+	for _, value := range []string{
+		"203.0.113.7:80", "ad.example", "bad.example:80", "www.bad.example:80/gate.php", "www.bad.example/gate.php?id=2", "203.0.114.0/23",
+	} {
 		f(value, "www.bad.example", 0)
 	}
 }
@@ -205,7 +217,9 @@ func TestOnlyWhoRunsTheProductIsTold(t *testing.T) {
 	var told []notify.Message
 	s.cfg.Notify = func(_ context.Context, m ...notify.Message) error { told = append(told, m...); return nil }
 	s.cfg.Directory = func() (*directory.View, error) {
-		return &directory.View{Assets: []*directory.Asset{{Name: "OA", Unit: "schools", Tags: []string{"WebLogic 12"}}, {Unit: "health", Tags: []string{"Linux", "Tomcat"}}}}, nil
+		return &directory.View{
+			Assets: []*directory.Asset{{Name: "OA", Unit: "schools", Tags: []string{"WebLogic 12"}}, {Unit: "health", Tags: []string{"Linux", "Tomcat"}}},
+		}, nil
 	}
 	s.decide(Add, "bad.example", claim.Profile{Platform: "Linux, WebLogic"})
 	if must(s.notifyAffectedUnits(t.Context(), s.view.Load())); len(told) != 1 || told[0].To[0].Unit != "schools" {

@@ -31,7 +31,12 @@ func (svc *Service) Collections() (list []taxii.Collection) {
 
 // Objects implements taxii.Store. It omits the claims whose TLP marking forbids sharing outside the tree, and those
 // that the site holds back or has dismissed.
-func (svc *Service) Objects(ctx context.Context, collection string, after time.Time, yield func(o threat.Object, added time.Time) bool) error {
+func (svc *Service) Objects(
+	ctx context.Context,
+	collection string,
+	after time.Time,
+	yield func(o threat.Object, added time.Time) bool,
+) error {
 	v, now := svc.view.Load(), svc.cfg.Docs.Clock.Now()
 	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.collectionID() == collection })
 	return cmp.Or(svc.reader(v).eachClaimSince(i, after, func(d datedClaim) bool {
@@ -40,7 +45,8 @@ func (svc *Service) Objects(ctx context.Context, collection string, after time.T
 		if e != nil && !d.Revoked { // a stricter marking from a user or another source also applies
 			tlp = threat.Stricter(tlp, e.TLP)
 		}
-		if v.sources[i].Name == SourceUnconfirmed || tlp == claim.Red || tlp == claim.Strict || e != nil && !d.Benign && !d.Revoked && (e.State == claim.Held || e.State == claim.Dismissed) {
+		if v.sources[i].Name == SourceUnconfirmed || tlp == claim.Red || tlp == claim.Strict ||
+			e != nil && !d.Benign && !d.Revoked && (e.State == claim.Held || e.State == claim.Dismissed) {
 			return ctx.Err() == nil
 		}
 		d.Seen = cmp.Or(d.Seen, v.sources[i].Heard)
@@ -83,7 +89,8 @@ func (svc *Service) Export(ctx context.Context, x Export) (out Exported, err err
 	case !known:
 		return out, fmt.Errorf("%w: there is no source %q", docstore.ErrUnknown, x.Source)
 	case out.Indicators > exportMax:
-		return out, fmt.Errorf("%w: a file has at most %d indicators; name a source, or read by TAXII", docstore.ErrFull, exportMax)
+		return out, fmt.Errorf("%w: a file has at most %d indicators; name a source, or read by TAXII",
+			docstore.ErrFull, exportMax)
 	}
 	out.Content, out.Losses, err = feed.Write(x.Format, all, nil)
 	out.Losses = append(out.Losses, losses.List()...)

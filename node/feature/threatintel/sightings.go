@@ -86,12 +86,23 @@ type sightings struct {
 
 func openSightings(cfg Config) (s *sightings, err error) {
 	s = &sightings{
-		cfg: cfg, collections: map[bool]*lwwstore.Collection[nodeSighting]{}, wake: make(chan struct{}, 1), pending: map[string]nodeSighting{},
-		byKey: map[string]map[sightingKey]nodeSighting{}, keys: map[sightingKey]string{},
+		cfg:         cfg,
+		collections: map[bool]*lwwstore.Collection[nodeSighting]{},
+		wake:        make(chan struct{}, 1),
+		pending:     map[string]nodeSighting{},
+		byKey:       map[string]map[sightingKey]nodeSighting{},
+		keys:        map[sightingKey]string{},
 	}
 	for private, name := range map[bool]string{false: "intel-sightings", true: "intel-private-sightings"} {
-		s.collections[private] = lwwstore.NewCollection[nodeSighting](cfg.Observations, lwwstore.Options{Name: name, ReplicateUp: !private, MaxKeysPerOrigin: sightingsMax, Keep: 180 * claim.Day})
-		err = errors.Join(err, s.collections[private].Watch(func(it lwwstore.Item[nodeSighting]) { s.updateIndex(sightingKey{it.Origin, it.Key, private}, it.Value) }))
+		s.collections[private] = lwwstore.NewCollection[nodeSighting](cfg.Observations, lwwstore.Options{
+			Name:             name,
+			ReplicateUp:      !private,
+			MaxKeysPerOrigin: sightingsMax,
+			Keep:             180 * claim.Day,
+		})
+		err = errors.Join(err, s.collections[private].Watch(func(it lwwstore.Item[nodeSighting]) {
+			s.updateIndex(sightingKey{it.Origin, it.Key, private}, it.Value)
+		}))
 	}
 	return s, err
 }
@@ -175,7 +186,8 @@ func (s *sightings) flush() {
 		}
 		err := s.collections[private].PutAll(batch)
 		if errors.Is(err, lwwstore.ErrFull) {
-			err = cmp.Or(s.collections[private].Delete(s.oldest(private, len(batch)+sightingsMax/20)...), s.collections[private].PutAll(batch))
+			err = cmp.Or(s.collections[private].Delete(s.oldest(private, len(batch)+sightingsMax/20)...),
+				s.collections[private].PutAll(batch))
 		}
 		if err != nil && s.lost.Add(uint64(len(batch))) == uint64(len(batch)) {
 			s.cfg.Logger.Warn("sightings are not recorded; further ones are only counted", "error", err)
@@ -194,7 +206,9 @@ func (s *sightings) oldest(private bool, limit int) (names []string) {
 			last[at.name] = s.byKey[key][at].Last
 		}
 	}
-	return slices.SortedFunc(maps.Keys(last), func(a, b string) int { return last[a].Compare(last[b]) })[:min(limit, len(last))]
+	return slices.SortedFunc(maps.Keys(last), func(a, b string) int {
+		return last[a].Compare(last[b])
+	})[:min(limit, len(last))]
 }
 
 // bySite lists the sites that have seen a value, ordered by first sighting.
@@ -208,7 +222,9 @@ func (s *sightings) bySite(key string, within func(identity.Site) bool) []Sighti
 			sites[at.origin] = sum
 		}
 	}
-	return slices.SortedFunc(maps.Values(sites), func(a, b Sighting) int { return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.Site, b.Site)) })
+	return slices.SortedFunc(maps.Values(sites), func(a, b Sighting) int {
+		return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.Site, b.Site))
+	})
 }
 
 // totals returns, for each value, the sum of the sightings of all sites. Its Site is the site that saw the value last.

@@ -36,9 +36,17 @@ func newSite(t testing.TB) *site {
 	s, cards := &site{t: t, engine: engine.New(nil)}, docstoretest.New(t)
 	documents := fsmtest.OpenTable(t, fsm.Spec{Name: "issue", Kinds: issue.Kinds(), Table: issue.NewTable()})
 	s.Service = must(Open(Config{
-		Site: "440000", Node: "n1", Dir: t.TempDir(), Docs: cards, Observations: lwwstoretest.New(t, "440000"), Logger: slog.New(slog.DiscardHandler),
-		Documents: issue.Store{Ledger: documents.Handle, Sealer: cards.Sealer}, IsLeader: func() bool { return true }, Raise: s.raise,
-		Use: func(d engine.Detector) { s.engine.Swap(&engine.Ruleset{Detectors: []engine.Detector{d}}) }, Own: func() []string { return []string{"192.0.2.80"} },
+		Site:         "440000",
+		Node:         "n1",
+		Dir:          t.TempDir(),
+		Docs:         cards,
+		Observations: lwwstoretest.New(t, "440000"),
+		Logger:       slog.New(slog.DiscardHandler),
+		Documents:    issue.Store{Ledger: documents.Handle, Sealer: cards.Sealer},
+		IsLeader:     func() bool { return true },
+		Raise:        s.raise,
+		Use:          func(d engine.Detector) { s.engine.Swap(&engine.Ruleset{Detectors: []engine.Detector{d}}) },
+		Own:          func() []string { return []string{"192.0.2.80"} },
 	}))
 	return s
 }

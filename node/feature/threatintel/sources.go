@@ -50,29 +50,37 @@ func (s *Source) isPulled() bool { return s.URL != "" && !s.isCloud() }
 type sourceDoc struct {
 	docstore.Head
 	Source
-	Since         time.Time  `json:"since"` // when the source was created
-	LastUpdate    time.Time  `json:"heard,omitzero"`
-	LastAttempt   time.Time  `json:"tried,omitzero"`
-	LastAlert     time.Time  `json:"alarmed,omitzero"`
-	Error         string     `json:"error,omitempty"`
-	Cursor        string     `json:"cursor,omitempty"` // how far the feed was read
-	More          bool       `json:"more,omitempty"`   // the feed has more after Cursor
-	Events        mispEvents `json:"events,omitzero"`  // events of a MISP feed that were read; ignored if Cursor is empty
+	Since       time.Time `json:"since"` // when the source was created
+	LastUpdate  time.Time `json:"heard,omitzero"`
+	LastAttempt time.Time `json:"tried,omitzero"`
+	LastAlert   time.Time `json:"alarmed,omitzero"`
+	Error       string    `json:"error,omitempty"`
+	Cursor      string    `json:"cursor,omitempty"` // how far the feed was read
+	More        bool      `json:"more,omitempty"`   // the feed has more after Cursor
+	// events of a MISP feed that were read; ignored if Cursor is empty
+	Events        mispEvents `json:"events,omitzero"`
 	Parts         []part     `json:"parts,omitempty"`
 	PreviousParts []part     `json:"before,omitempty"` // Parts before the last update that changed anything
 	Last          *Update    `json:"last,omitempty"`
 	Shared        bool       `json:"shared,omitempty"` // shared with the sites above
 }
 
-var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,47}$`) }) // compiled lazily, so that an agent does not spend a megabyte on it
+// compiled lazily, so that an agent does not spend a megabyte on it
+var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,47}$`) })
 
 // sourceDocOrNew returns a copy of a source's document, or a new one without a kind.
 func (svc *Service) sourceDocOrNew(name string) (sourceDoc, error) {
 	if !sourceName().MatchString(name) || len(name) > 96 || name == claim.ManualSource {
-		return sourceDoc{}, docstore.Invalidf("a source cannot be called %.60q: take up to 48 letters, digits, dots and dashes, and not %q", name, claim.ManualSource)
+		return sourceDoc{}, docstore.Invalidf(
+			"a source cannot be called %.60q: take up to 48 letters, digits, dots and dashes, and not %q", name,
+			claim.ManualSource)
 	}
 	all, err := svc.sources.All()
-	return *cmp.Or(all[name], &sourceDoc{Head: docstore.Head{ID: name}, Source: Source{Name: name, Trust: defaultTrust}, Since: time.Now()}), err
+	return *cmp.Or(all[name], &sourceDoc{
+		Head:   docstore.Head{ID: name},
+		Source: Source{Name: name, Trust: defaultTrust},
+		Since:  time.Now(),
+	}), err
 }
 
 // SetSource creates or changes a source. Without a URL, the endpoint stays unchanged. A secret is only ever sent to the
@@ -105,7 +113,8 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 			return docstore.Invalidf("%v", err)
 		}
 		c.Source, c.LastAttempt = s, time.Time{}
-		return svc.commit(ctx, "intelligence source "+s.Name, fmt.Sprintf("set: %s, trust %d", s.Kind, s.Trust), svc.sources.Put(&c))
+		return svc.commit(ctx, "intelligence source "+s.Name, fmt.Sprintf("set: %s, trust %d", s.Kind, s.Trust),
+			svc.sources.Put(&c))
 	})
 }
 
@@ -123,7 +132,8 @@ func (s *Source) check() error {
 	case s.isCloud() || slices.Contains([]string{KindURL, KindTAXII, KindMISP, KindWarnings}, s.Kind):
 		return s.Check()
 	}
-	return fmt.Errorf("the kind is %q: want url, taxii, misp-feed, warninglist, threatbook or virustotal; without a URL also file or own", s.Kind)
+	return fmt.Errorf("the kind is %q: want url, taxii, misp-feed, warninglist, threatbook or virustotal; without a URL also file or own",
+		s.Kind)
 }
 
 // RemoveSource removes a source and all its claims.
@@ -166,13 +176,25 @@ func (svc *Service) Sources() ([]SourceState, error) {
 	docs, err := svc.sources.All()
 	v, list := svc.view.Load(), []SourceState{}
 	for _, s := range v.sources {
-		c := &sourceDoc{Source: Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.Own}, LastUpdate: s.Heard, Since: time.Now()}
+		c := &sourceDoc{
+			Source:     Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.Own},
+			LastUpdate: s.Heard,
+			Since:      time.Now(),
+		}
 		if s.site == svc.cfg.Site {
 			c = cmp.Or(docs[s.Name], c)
 		}
 		state := SourceState{
-			Source: c.Source, Site: s.site.String(), Mine: s.site == svc.cfg.Site, Claims: svc.cachedCounts(v).bySource[s.id()], Parts: len(s.wanted),
-			Heard: cmp.Or(c.LastUpdate, s.newest()), Silent: c.isSilent(svc.cfg.Docs.Clock), Error: cmp.Or(s.loadError, c.Error), Last: c.Last, Shared: c.Shared && !c.Private,
+			Source: c.Source,
+			Site:   s.site.String(),
+			Mine:   s.site == svc.cfg.Site,
+			Claims: svc.cachedCounts(v).bySource[s.id()],
+			Parts:  len(s.wanted),
+			Heard:  cmp.Or(c.LastUpdate, s.newest()),
+			Silent: c.isSilent(svc.cfg.Docs.Clock),
+			Error:  cmp.Or(s.loadError, c.Error),
+			Last:   c.Last,
+			Shared: c.Shared && !c.Private,
 		}
 		state.Endpoint = c.Redacted()
 		for _, p := range s.wanted {

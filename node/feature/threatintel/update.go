@@ -27,7 +27,8 @@ const (
 )
 
 func (svc *Service) storeFullError() error {
-	return fmt.Errorf("%w: a library has %d MiB of memory, and a source %d parts; remove a source", docstore.ErrFull, svc.cfg.BytesMax>>20, partsMax)
+	return fmt.Errorf("%w: a library has %d MiB of memory, and a source %d parts; remove a source", docstore.ErrFull,
+		svc.cfg.BytesMax>>20, partsMax)
 }
 
 // Import is a file to import into a source. The source is created if it does not exist.
@@ -95,7 +96,9 @@ func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
 			return feed.ReadFile(bytes.NewReader(in.Content), all, in.Columns)
 		})
 		if err == nil && in.Replace && d.incomplete && !in.Feed {
-			err = fmt.Errorf("it was not read completely, so it replaces nothing: %s; correct it, or import it without --replace", d.reading.FirstFault())
+			err = fmt.Errorf(
+				"it was not read completely, so it replaces nothing: %s; correct it, or import it without --replace",
+				d.reading.FirstFault())
 		}
 	default:
 		d.claims = claim.Extract(in.File, in.Content, &d.losses)
@@ -129,8 +132,11 @@ func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) err
 	d.losses.Merge(reading.Losses)
 	d.reading = reading
 	if err == nil {
-		d.format, d.claims, d.withheld = reading.Format, append(d.claims, claim.Read(all, &d.losses)...), claim.Withheld(all)
-		d.incomplete = all.Unread() > 0 || slices.ContainsFunc(d.losses.List(), func(l document.Loss) bool { return l.What == "event" }) // an unreadable event of a MISP feed
+		d.format, d.claims, d.withheld = reading.Format, append(d.claims, claim.Read(all, &d.losses)...),
+			claim.Withheld(all)
+			// an unreadable event of a MISP feed
+		d.incomplete = all.Unread() > 0 ||
+			slices.ContainsFunc(d.losses.List(), func(l document.Loss) bool { return l.What == "event" })
 	}
 	return err
 }
@@ -145,9 +151,17 @@ func (svc *Service) update(ctx context.Context, c sourceDoc, d *delivery) (Updat
 		return Update{}, err
 	}
 	d.incomplete = d.incomplete || c.More // the rest comes with the next pull
-	w := &writer{l: svc, reader: svc.reader(svc.view.Load()), delivery: d, update: d.newUpdate(), now: time.Now().UTC().Truncate(time.Microsecond)}
+	w := &writer{
+		l:        svc,
+		reader:   svc.reader(svc.view.Load()),
+		delivery: d,
+		update:   d.newUpdate(),
+		now:      time.Now().UTC().Truncate(time.Microsecond),
+	}
 	w.sourceIndex, w.old = w.source(svc.cfg.Site, c.Name)
-	w.freeBytes, w.nextAdded = svc.cfg.BytesMax-w.bytes, slices.MaxFunc([]time.Time{w.now, w.old.newest().Add(time.Microsecond)}, time.Time.Compare)
+	w.freeBytes, w.nextAdded = svc.cfg.BytesMax-w.bytes, slices.MaxFunc([]time.Time{
+		w.now, w.old.newest().Add(time.Microsecond),
+	}, time.Time.Compare)
 	var err error
 	switch {
 	case c.Kind == KindWarnings:
@@ -158,7 +172,8 @@ func (svc *Service) update(ctx context.Context, c sourceDoc, d *delivery) (Updat
 		w.sourceIndex, w.old = -1, &source{}
 		err = w.writeClaims()
 	default:
-		err = fmt.Errorf("%w: this node does not have all of %s (%s); wait, or replace it whole", docstore.ErrChanged, c.Name, w.old.loadError)
+		err = fmt.Errorf("%w: this node does not have all of %s (%s); wait, or replace it whole", docstore.ErrChanged,
+			c.Name, w.old.loadError)
 	}
 	w.alertIfSuppressed(c.Name)
 	u := w.update
@@ -173,7 +188,8 @@ func (svc *Service) update(ctx context.Context, c sourceDoc, d *delivery) (Updat
 	brief.Faults, brief.Table = nil, nil
 	brief.Losses = u.Losses[:min(len(u.Losses), maxStoredLosses)]
 	c.LastUpdate, c.LastAttempt, c.Error, c.Last = w.now, w.now, "", &brief
-	return u, svc.commit(ctx, "intelligence source "+c.Name, fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), svc.sources.Put(&c))
+	return u, svc.commit(ctx, "intelligence source "+c.Name,
+		fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), svc.sources.Put(&c))
 }
 
 // writer writes the next parts of one source.
@@ -196,7 +212,8 @@ type writer struct {
 
 func (w *writer) writeList(name string) error {
 	if len(w.list) == 0 || len(w.list) > index.PartBytes {
-		return docstore.Invalidf("a warning list has 1 byte to %d MiB, and may be packed with gzip", index.PartBytes>>20)
+		return docstore.Invalidf("a warning list has 1 byte to %d MiB, and may be packed with gzip",
+			index.PartBytes>>20)
 	}
 	var g guard.Guard
 	if err := g.Read(name, bytes.NewReader(w.list)); err != nil {
@@ -234,7 +251,10 @@ func (w *writer) writeClaims() error {
 				}
 			default:
 				w.update.Removed++
-				difference = append(difference, claim.Claim{Value: d.Value, Profile: claim.Profile{Kind: d.Kind, TLP: d.EffectiveTLP(), Revoked: true}})
+				difference = append(difference, claim.Claim{
+					Value:   d.Value,
+					Profile: claim.Profile{Kind: d.Kind, TLP: d.EffectiveTLP(), Revoked: true},
+				})
 			}
 			return true
 		}); err != nil {
@@ -362,7 +382,11 @@ func (w *writer) compact() error {
 			keep = p + 1
 		}
 		for row := range t.Len() {
-			if at := (index.Place{Source: w.sourceIndex, Part: p, Row: row}); w.index.Overruled(at) || w.effectiveConfidence(t.Claim(row)) == 0 {
+			if at := (index.Place{
+				Source: w.sourceIndex,
+				Part:   p,
+				Row:    row,
+			}); w.index.Overruled(at) || w.effectiveConfidence(t.Claim(row)) == 0 {
 				dead++
 			}
 		}

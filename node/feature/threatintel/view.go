@@ -174,7 +174,9 @@ func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 		if x != nil && !x.Weak && x.Source != SourceUnconfirmed {
 			break
 		}
-		if wider := f.Find(match.CIDR, netip.PrefixFrom(a, int(bits)).Masked().AppendTo(text[:0])); wider != nil && (x == nil || x.Weak || !wider.Weak) {
+		if wider := f.Find(match.CIDR,
+			netip.PrefixFrom(a,
+				int(bits)).Masked().AppendTo(text[:0])); wider != nil && (x == nil || x.Weak || !wider.Weak) {
 			x = wider
 		}
 	}
@@ -183,7 +185,9 @@ func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 
 // seekerForAll returns a seeker that calls yield for every matching entry, in any state.
 func (v *view) seekerForAll(yield func(*Entry)) *match.Seeker {
-	return &match.Seeker{In: finder{func() *view { return v }, func(e *Entry) *match.Indicator { yield(e); return nil }}}
+	return &match.Seeker{
+		In: finder{func() *view { return v }, func(e *Entry) *match.Indicator { yield(e); return nil }},
+	}
 }
 
 // reader reads the values of claims from the parts on disk. It caches the part that it read last.
@@ -227,7 +231,11 @@ func (r *reader) eachClaimSince(source int, after time.Time, yield func(datedCla
 			continue
 		}
 		for row := range t.Len() {
-			if at := (index.Place{Source: source, Part: p, Row: row}); s.added(at).After(after) && !r.index.Overruled(at) {
+			if at := (index.Place{
+				Source: source,
+				Part:   p,
+				Row:    row,
+			}); s.added(at).After(after) && !r.index.Overruled(at) {
 				d := datedClaim{t.Claim(row), s.added(at)}
 				d.Value = r.value(at)
 				if r.err != nil || !yield(d) {

@@ -103,7 +103,8 @@ func (s *Service) apply(ctx context.Context, u *update) error {
 		}
 		u.result.Entries = edit.Entries(u.Kind, body)
 		if u.result.Skipped != nil && 2*u.result.Entries < entries {
-			return failf(failRefused, "more than half of its %d rules are refused, such as %s", entries, u.result.Skipped.Reasons[0])
+			return failf(failRefused, "more than half of its %d rules are refused, such as %s", entries,
+				u.result.Skipped.Reasons[0])
 		}
 	}
 	if err := u.checkSize(); err != nil {
@@ -123,7 +124,8 @@ func (u *update) checkSize() error {
 		}
 	}
 	if u.result.Entries < minEntries && !u.shrink {
-		return failf(failShrunk, "it has %d entries, and had %d; if that is right, take it with --shrink", u.result.Entries, u.Entries)
+		return failf(failShrunk, "it has %d entries, and had %d; if that is right, take it with --shrink",
+			u.result.Entries, u.Entries)
 	}
 	return nil
 }
@@ -132,7 +134,13 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 	if err := u.checkSize(); err != nil {
 		return err
 	}
-	done, err := s.cfg.Import(ctx, threatintel.Import{Source: u.ID, File: u.ID, Content: body, Replace: true, Feed: true})
+	done, err := s.cfg.Import(ctx, threatintel.Import{
+		Source:  u.ID,
+		File:    u.ID,
+		Content: body,
+		Replace: true,
+		Feed:    true,
+	})
 	u.result.State = stateUpdated
 	if done.New+done.Changed+done.Removed == 0 {
 		u.result.State = stateUnchanged
@@ -141,7 +149,8 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 	for _, l := range done.Losses {
 		skipped.Count += l.Count
 		if len(skipped.Reasons) < 20 {
-			skipped.Reasons = append(skipped.Reasons, fmt.Sprintf("%.300s", fmt.Sprintf("%d × %s: %s (%s)", l.Count, l.What, l.Why, l.Example)))
+			skipped.Reasons = append(skipped.Reasons,
+				fmt.Sprintf("%.300s", fmt.Sprintf("%d × %s: %s (%s)", l.Count, l.What, l.Why, l.Example)))
 		}
 	}
 	if skipped.Count > 0 {
@@ -165,17 +174,26 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	switch {
 	case state == "paused":
 		return failf(failPaused, "the roll-out of version %d is paused: resume it or roll it back", newest.Version)
-	case digest == newest.Digest, digest == u.Digest && u.scheduled: // a scheduled update does not reissue content that was rolled back
+	case digest == newest.Digest, digest == u.Digest && u.scheduled:
+		// a scheduled update does not reissue content that was rolled back
 		u.result.State, u.Digest = stateUnchanged, digest
 		return nil
 	case newest.Withdrawn && u.scheduled && newest.Rollout == nil:
-		return failf(failRefused, "the policy %s %s was withdrawn: turn the source off, or update it by hand to bring it back", u.Kind, u.ID)
+		return failf(failRefused,
+			"the policy %s %s was withdrawn: turn the source off, or update it by hand to bring it back", u.Kind, u.ID)
 	case state == "running" && u.scheduled:
 		u.result.State = stateWaiting
 		return nil
 	}
 	r := api.PolicyRequest{
-		Kind: u.Kind, Name: u.ID, Body: body, Targets: slices.Clone(newest.Targets), Terms: newest.Terms, Replaces: newest.Version, Shrink: u.shrink, Rollout: u.Rollout,
+		Kind:     u.Kind,
+		Name:     u.ID,
+		Body:     body,
+		Targets:  slices.Clone(newest.Targets),
+		Terms:    newest.Terms,
+		Replaces: newest.Version,
+		Shrink:   u.shrink,
+		Rollout:  u.Rollout,
 	}
 	if below, err := s.cfg.Policies.HasSitesBelow(ctx); err != nil {
 		return err

@@ -48,7 +48,9 @@ func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 		if err != nil {
 			return err
 		}
-		keys := slices.DeleteFunc(slices.Clone(p.Keys), func(other UpdateKey) bool { return other.Fingerprint == k.Fingerprint })
+		keys := slices.DeleteFunc(slices.Clone(p.Keys), func(other UpdateKey) bool {
+			return other.Fingerprint == k.Fingerprint
+		})
 		auditText := "no longer trusted"
 		switch {
 		case trusted && len(keys) >= keysMax:
@@ -79,7 +81,8 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 		s.running.Store(u.ID, true)
 		var outcome error
 		if u.Updated.After(u.fetchedAt) {
-			outcome = failf(failOlder, "what is in force was fetched at %s, after the package was made", beijing.Stamp(u.Updated))
+			outcome = failf(failOlder, "what is in force was fetched at %s, after the package was made",
+				beijing.Stamp(u.Updated))
 		} else {
 			outcome = s.apply(ctx, u)
 		}
@@ -99,7 +102,8 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 			return err
 		}
 		p.Created = opened.Created
-		return s.cfg.Docs.Commit(ctx, "update package of "+p.Created.Format(time.RFC3339), "applied; signed by "+opened.Signer.String(), s.signers.Put(&p))
+		return s.cfg.Docs.Commit(ctx, "update package of "+p.Created.Format(time.RFC3339),
+			"applied; signed by "+opened.Signer.String(), s.signers.Put(&p))
 	})
 }
 
@@ -116,14 +120,18 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 	opened, err = bundle.OpenUpdate(in.Content, trusted)
 	switch {
 	case errors.Is(err, bundle.ErrUpdateSigner):
-		return nil, nil, api.Problemf(api.CodeRefused, "ask its maker for the key's fingerprint by another way than the package came, then: fengsui updates trust FINGERPRINT", "%v", err)
+		return nil, nil, api.Problemf(api.CodeRefused,
+			"ask its maker for the key's fingerprint by another way than the package came, then: fengsui updates trust FINGERPRINT",
+			"%v", err)
 	case err != nil:
 		return nil, nil, api.Problemf(api.CodeBadRequest, "copy it again", "%v", err)
 	case opened.Created.Before(p.Created):
-		return nil, nil, api.Problemf(api.CodeConflict, "to go back: fengsui policy rollback", "the package is older than the one applied: made at %s, that one at %s",
+		return nil, nil, api.Problemf(api.CodeConflict, "to go back: fengsui policy rollback",
+			"the package is older than the one applied: made at %s, that one at %s",
 			beijing.Stamp(opened.Created), beijing.Stamp(p.Created))
 	case time.Until(opened.Created) > maxFutureSkew:
-		return nil, nil, api.Problemf(api.CodeRefused, "set the clock of the machine that made it", "the package is dated in the future: %s", beijing.Stamp(opened.Created))
+		return nil, nil, api.Problemf(api.CodeRefused, "set the clock of the machine that made it",
+			"the package is dated in the future: %s", beijing.Stamp(opened.Created))
 	}
 	for _, f := range opened.Files {
 		kind, name, _ := strings.Cut(f.Name, "/")
@@ -138,7 +146,13 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 		if err := checkNameAndKind(name, kind); err != nil {
 			return nil, nil, docstore.Invalidf("%v", err)
 		}
-		updates = append(updates, &update{source: c, content: f.Content, fetchedAt: opened.Created, offline: true, shrink: in.Shrink})
+		updates = append(updates, &update{
+			source:    c,
+			content:   f.Content,
+			fetchedAt: opened.Created,
+			offline:   true,
+			shrink:    in.Shrink,
+		})
 	}
 	return opened, updates, nil
 }
@@ -154,7 +168,13 @@ type Packed struct {
 // Pack builds an offline package; it needs no running node. Each source is NAME, NAME=WHERE or KIND:NAME=WHERE, where
 // WHERE is a URL or a file. via configures access to URLs, and onPacked is called for each source. If any source cannot
 // be read, Pack fails.
-func Pack(ctx context.Context, sources []string, via client.Endpoint, key *gmcrypto.PrivateKey, onPacked func(Packed)) ([]byte, error) {
+func Pack(
+	ctx context.Context,
+	sources []string,
+	via client.Endpoint,
+	key *gmcrypto.PrivateKey,
+	onPacked func(Packed),
+) ([]byte, error) {
 	var files []bundle.UpdateFile
 	var locations []string
 	for _, arg := range sources {

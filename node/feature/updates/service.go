@@ -73,8 +73,10 @@ type Service struct {
 // New returns a Service. Nothing is fetched on a schedule before Run.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg: cfg, updateLock: make(chan struct{}, 1),
-		sources: docstore.Open[*source](cfg.Docs, "update sources", sourcesMax), signers: docstore.Open[*packageState](cfg.Docs, "update packages", 1),
+		cfg:        cfg,
+		updateLock: make(chan struct{}, 1),
+		sources:    docstore.Open[*source](cfg.Docs, "update sources", sourcesMax),
+		signers:    docstore.Open[*packageState](cfg.Docs, "update packages", 1),
 	}
 }
 
@@ -142,7 +144,8 @@ func (s *Service) Pull(ctx context.Context, name string, shrink bool) (none Upda
 		return none, api.Problemf(api.CodeNotFound, "", "%v", err)
 	}
 	if !c.Enabled {
-		return none, api.Problemf(api.CodeRefused, "fengsui updates enable "+name, "%s is turned off, and nothing is fetched from it", name)
+		return none, api.Problemf(api.CodeRefused, "fengsui updates enable "+name,
+			"%s is turned off, and nothing is fetched from it", name)
 	}
 	return s.pull(ctx, &update{source: c, shrink: shrink})
 }
@@ -189,7 +192,8 @@ func (s *Service) record(ctx context.Context, u *update, outcome error) (UpdateR
 		if err != nil || c.Version == 0 && u.Version != 0 { // it was removed meanwhile
 			return err
 		}
-		raise = outcome != nil && (c.Last == nil || c.Last.Failure != r.Failure || time.Since(c.Alerted) >= alertRepeatInterval)
+		raise = outcome != nil &&
+			(c.Last == nil || c.Last.Failure != r.Failure || time.Since(c.Alerted) >= alertRepeatInterval)
 		c.Kind, c.Last = u.Kind, &r
 		if raise {
 			c.Alerted = r.At
@@ -225,8 +229,15 @@ func alertOf(r UpdateResult) *alert.Alert {
 		failOlder:       {"the package is older than what is in force", "离线包旧于现行版本"},
 	}[r.Failure]
 	return &alert.Alert{
-		Detector: alert.Collection, Rule: "update-failed", Class: "Rule update failed", Severity: 2, Entity: "source:" + r.Source,
+		Detector: alert.Collection,
+		Rule:     "update-failed",
+		Class:    "Rule update failed",
+		Severity: 2,
+		Entity:   "source:" + r.Source,
 		Msg:      fmt.Sprintf("update of %s failed: %s; the last version stays in force", r.Source, words[0]),
-		Metadata: map[string][]string{"title_zh": {"更新源 " + r.Source + " 更新失败：" + words[1] + "，现行版本不变"}, "error": {r.Error}},
+		Metadata: map[string][]string{
+			"title_zh": {"更新源 " + r.Source + " 更新失败：" + words[1] + "，现行版本不变"},
+			"error":    {r.Error},
+		},
 	}
 }

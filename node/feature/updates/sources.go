@@ -31,14 +31,70 @@ type KnownSource struct {
 func KnownSources() []KnownSource {
 	const abuse = "abuse.ch terms of use (not for profit; may need an Auth-Key)"
 	return []KnownSource{
-		{"et-open", policy.KindRuleset, "Emerging Threats Open", "BSD, GPL-2.0", "https://rules.emergingthreats.net/open/suricata-7.0.3/emerging.rules.tar.gz", 24},
-		{"sigmahq", policy.KindSigma, "SigmaHQ core rules", "DRL-1.1", "https://github.com/SigmaHQ/sigma/releases/latest/download/sigma_core.zip", 168},
-		{"cisa-kev", policy.KindCatalog, "CISA Known Exploited Vulnerabilities", "CC0-1.0", "https://www.cisa.gov/sites/default/files/feeds/known_exploited_vulnerabilities.json", 24},
-		{"epss", policy.KindCatalog, "FIRST EPSS scores", "free with attribution to FIRST", "https://epss.empiricalsecurity.com/epss_scores-current.csv.gz", 168},
-		{"et-compromised", policy.KindIndicators, "Emerging Threats compromised hosts", "BSD", "https://rules.emergingthreats.net/blockrules/compromised-ips.txt", 12},
-		{"feodo", policy.KindIndicators, "abuse.ch Feodo Tracker", abuse, "https://feodotracker.abuse.ch/downloads/ipblocklist.txt", 6},
-		{"urlhaus", policy.KindIndicators, "abuse.ch URLhaus", abuse, "https://urlhaus.abuse.ch/downloads/text_online/", 6},
-		{"threatfox", policy.KindIndicators, "abuse.ch ThreatFox domains", abuse, "https://threatfox.abuse.ch/downloads/hostfile/", 6},
+		{
+			"et-open",
+			policy.KindRuleset,
+			"Emerging Threats Open",
+			"BSD, GPL-2.0",
+			"https://rules.emergingthreats.net/open/suricata-7.0.3/emerging.rules.tar.gz",
+			24,
+		},
+		{
+			"sigmahq",
+			policy.KindSigma,
+			"SigmaHQ core rules",
+			"DRL-1.1",
+			"https://github.com/SigmaHQ/sigma/releases/latest/download/sigma_core.zip",
+			168,
+		},
+		{
+			"cisa-kev",
+			policy.KindCatalog,
+			"CISA Known Exploited Vulnerabilities",
+			"CC0-1.0",
+			"https://www.cisa.gov/sites/default/files/feeds/known_exploited_vulnerabilities.json",
+			24,
+		},
+		{
+			"epss",
+			policy.KindCatalog,
+			"FIRST EPSS scores",
+			"free with attribution to FIRST",
+			"https://epss.empiricalsecurity.com/epss_scores-current.csv.gz",
+			168,
+		},
+		{
+			"et-compromised",
+			policy.KindIndicators,
+			"Emerging Threats compromised hosts",
+			"BSD",
+			"https://rules.emergingthreats.net/blockrules/compromised-ips.txt",
+			12,
+		},
+		{
+			"feodo",
+			policy.KindIndicators,
+			"abuse.ch Feodo Tracker",
+			abuse,
+			"https://feodotracker.abuse.ch/downloads/ipblocklist.txt",
+			6,
+		},
+		{
+			"urlhaus",
+			policy.KindIndicators,
+			"abuse.ch URLhaus",
+			abuse,
+			"https://urlhaus.abuse.ch/downloads/text_online/",
+			6,
+		},
+		{
+			"threatfox",
+			policy.KindIndicators,
+			"abuse.ch ThreatFox domains",
+			abuse,
+			"https://threatfox.abuse.ch/downloads/hostfile/",
+			6,
+		},
 	}
 }
 
@@ -66,8 +122,11 @@ func checkNameAndKind(name, kind string) error {
 		for _, k := range KnownSources() {
 			names = append(names, k.Name)
 		}
-		return fmt.Errorf("there is no source %s: take one of %s, or give a new one its kind and URL", name, strings.Join(names, ", "))
-	case !slices.Contains([]string{policy.KindRuleset, policy.KindSigma, policy.KindCatalog, policy.KindIndicators}, kind):
+		return fmt.Errorf("there is no source %s: take one of %s, or give a new one its kind and URL", name,
+			strings.Join(names, ", "))
+	case !slices.Contains([]string{
+		policy.KindRuleset, policy.KindSigma, policy.KindCatalog, policy.KindIndicators,
+	}, kind):
 		return fmt.Errorf("the kind is %.40q: want ruleset, sigma, catalog or indicators", kind)
 	}
 	return nil
@@ -137,8 +196,21 @@ func (s *Service) List() (out Updates, err error) {
 		c := cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: k.Kind})
 		shown := c.Endpoint.Redacted()
 		row := UpdateSource{
-			Name: name, Kind: c.Kind, Title: k.Title, Licence: k.Licence, Custom: k.Name == "", URL: cmp.Or(shown.URL, k.URL), OwnURL: shown.URL != "", Proxy: shown.Proxy,
-			Enabled: c.Enabled, Hours: c.hours(), AtOnce: c.AtOnce, Rollout: c.Rollout, Entries: c.Entries, Updated: c.Updated, Last: c.Last,
+			Name:    name,
+			Kind:    c.Kind,
+			Title:   k.Title,
+			Licence: k.Licence,
+			Custom:  k.Name == "",
+			URL:     cmp.Or(shown.URL, k.URL),
+			OwnURL:  shown.URL != "",
+			Proxy:   shown.Proxy,
+			Enabled: c.Enabled,
+			Hours:   c.hours(),
+			AtOnce:  c.AtOnce,
+			Rollout: c.Rollout,
+			Entries: c.Entries,
+			Updated: c.Updated,
+			Last:    c.Last,
 		}
 		_, row.Running = s.running.Load(name)
 		if c.Enabled {
@@ -185,7 +257,8 @@ func (s *Service) Set(ctx context.Context, name string, to UpdateSettings, opera
 		if c.Endpoint != before.Endpoint || !before.Enabled {
 			c.Tried = time.Time{}
 		}
-		auditText := fmt.Sprintf("set: enabled %t, every %d hours, from %s", c.Enabled, c.hours(), c.endpoint().Redacted().URL)
+		auditText := fmt.Sprintf("set: enabled %t, every %d hours, from %s", c.Enabled, c.hours(),
+			c.endpoint().Redacted().URL)
 		return s.cfg.Docs.Commit(ctx, "update source "+name, auditText, s.sources.Put(&c))
 	})
 }
@@ -205,12 +278,18 @@ func (s *source) apply(to UpdateSettings) {
 	if to.DefaultURL {
 		old = client.Endpoint{}
 	}
-	if to.URL != "" || to.Proxy != "" && to.Proxy != old.Proxy || to.Roots != "" { // a different party could read the request, so drop the credentials
+	// a different party could read the request, so drop the credentials
+	if to.URL != "" || to.Proxy != "" && to.Proxy != old.Proxy || to.Roots != "" {
 		old = client.Endpoint{URL: old.URL, Proxy: old.Proxy, Roots: old.Roots}
 	}
 	s.Endpoint = client.Endpoint{
-		URL: cmp.Or(to.URL, old.URL), Proxy: cmp.Or(to.Proxy, old.Proxy), Roots: cmp.Or(to.Roots, old.Roots), Local: to.Local || old.Local,
-		User: cmp.Or(to.User, old.User), Header: cmp.Or(to.Header, old.Header), Secret: cmp.Or(to.Secret, old.Secret),
+		URL:    cmp.Or(to.URL, old.URL),
+		Proxy:  cmp.Or(to.Proxy, old.Proxy),
+		Roots:  cmp.Or(to.Roots, old.Roots),
+		Local:  to.Local || old.Local,
+		User:   cmp.Or(to.User, old.User),
+		Header: cmp.Or(to.Header, old.Header),
+		Secret: cmp.Or(to.Secret, old.Secret),
 	}
 }
 

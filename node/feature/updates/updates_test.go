@@ -64,7 +64,11 @@ func newSite(t *testing.T) *site {
 	}))
 	t.Cleanup(s.mirror.Close)
 	s.Service = New(Config{
-		Docs: docstoretest.New(t), Policies: s, IsLeader: func() bool { return s.leads }, Raise: func(a *alert.Alert) { s.alerts = append(s.alerts, a) }, Logger: slog.New(slog.DiscardHandler),
+		Docs:     docstoretest.New(t),
+		Policies: s,
+		IsLeader: func() bool { return s.leads },
+		Raise:    func(a *alert.Alert) { s.alerts = append(s.alerts, a) },
+		Logger:   slog.New(slog.DiscardHandler),
 		Import: func(_ context.Context, in threatintel.Import) (threatintel.Update, error) {
 			s.imported = append(s.imported, in)
 			return threatintel.Update{New: 1}, nil
@@ -92,7 +96,10 @@ func text(body string) http.HandlerFunc {
 // set always names the mirror, so that no test can reach a publisher.
 func (s *site) set(name string, on bool) {
 	s.t.Helper()
-	if err := s.Set(s.t.Context(), name, UpdateSettings{Enabled: &on, Endpoint: client.Endpoint{URL: s.mirror.URL + "/secret-path", Local: true}}, true); err != nil {
+	if err := s.Set(s.t.Context(), name, UpdateSettings{
+		Enabled:  &on,
+		Endpoint: client.Endpoint{URL: s.mirror.URL + "/secret-path", Local: true},
+	}, true); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -242,7 +249,11 @@ func TestOfflinePackages(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.answer(func(w http.ResponseWriter, r *http.Request) {
-		text(map[string]string{"/rules": rules(8), "/ips": "# list\n198.51.100.7\n", "/epss": "cve,epss,percentile\nCVE-2021-44228,0.97,0.99\n"}[r.URL.Path])(w, r)
+		text(map[string]string{
+			"/rules": rules(8),
+			"/ips":   "# list\n198.51.100.7\n",
+			"/epss":  "cve,epss,percentile\nCVE-2021-44228,0.97,0.99\n",
+		}[r.URL.Path])(w, r)
 	})
 	pack := func(sources ...string) ([]byte, error) {
 		for i := range sources {

@@ -51,7 +51,8 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 	case err != nil:
 		return row, err
 	case row.Site != svc.cfg.Site:
-		return row, docstore.Invalidf("the weakness is that of %s, which alone decides about it; a ticket can be sent from here", row.Site)
+		return row, docstore.Invalidf(
+			"the weakness is that of %s, which alone decides about it; a ticket can be sent from here", row.Site)
 	case v.State != Open && strings.TrimSpace(v.Reason) == "":
 		return row, docstore.Invalidf("a decision wants its reason")
 	case v.State == Accepted && (!v.Until.After(now) || v.Until.After(now.AddDate(1, 0, 1))):

@@ -33,12 +33,17 @@ func (svc *Service) enableEviction() {
 		}
 		return svc.worthOf(host, s)
 	})
-	svc.hostRecords.Evict(hostsMax/2, func(it lwwstore.Item[hostRecord]) lwwstore.Priority { return svc.worthOf(it.Key, it.Value) })
+	svc.hostRecords.Evict(hostsMax/2, func(it lwwstore.Item[hostRecord]) lwwstore.Priority {
+		return svc.worthOf(it.Key, it.Value)
+	})
 }
 
 func (svc *Service) worthOf(host string, s hostRecord) lwwstore.Priority {
 	addr, err := netip.ParseAddr(host)
-	if err != nil || s.Surveyed != 0 || slices.ContainsFunc(s.Entries, func(l entry) bool { return l.Ticket != "" || l.Accepted != 0 || l.FalsePositive }) {
+	if err != nil || s.Surveyed != 0 ||
+		slices.ContainsFunc(s.Entries, func(l entry) bool {
+			return l.Ticket != "" || l.Accepted != 0 || l.FalsePositive
+		}) {
 		return lwwstore.Referenced
 	}
 	view, err := svc.cfg.View()
@@ -68,7 +73,9 @@ func (svc *Service) expireVanished(now time.Time) error {
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(statements, func(it lwwstore.Item[sourceReport]) bool { return now.Sub(it.Value.At) < passiveRetention }) {
+		if slices.ContainsFunc(statements, func(it lwwstore.Item[sourceReport]) bool {
+			return now.Sub(it.Value.At) < passiveRetention
+		}) {
 			continue
 		}
 		if err := svc.Forget(h.Host); err != nil && !errors.Is(err, docstore.ErrUnknown) {

@@ -26,7 +26,8 @@ type hostRecord struct {
 type entry struct {
 	Definition
 	tracking
-	Basis string `json:"basis,omitempty"` // if it was inferred only from a product version: a digest of that product and version
+	// if it was inferred only from a product version: a digest of that product and version
+	Basis string `json:"basis,omitempty"`
 }
 
 // Kinds of vulnerabilities.
@@ -115,7 +116,8 @@ func (svc *Service) mergeReports(host string, k *activeCatalog) (*mergedReports,
 		if !isPassive(st.Source) {
 			all.Surveyed = max(all.Surveyed, st.At.UnixMilli())
 		}
-		all.Name, all.findings, all.products = cmp.Or(all.Name, st.Name), append(all.findings, st.Findings...), append(all.products, st.Products...)
+		all.Name, all.findings, all.products = cmp.Or(all.Name, st.Name), append(all.findings, st.Findings...),
+			append(all.products, st.Products...)
 		for _, p := range st.Products {
 			for _, f := range k.Affecting(p) {
 				f.Title, f.Check, f.Seen, f.Evidence = f.IDs[0], basisOf(p), st.At, st.Source+": "+f.Evidence
@@ -147,8 +149,15 @@ func (svc *Service) mergeReports(host string, k *activeCatalog) (*mergedReports,
 
 func entryOf(w vuln.Vulnerability, findings []vuln.Finding) entry {
 	l := entry{Definition: Definition{
-		Number: truncate(w.ID, 40), Title: truncate(w.Title, 200), Kind: KindSoftware, Severity: w.Severity, Port: w.Port, Protocol: w.Protocol,
-		Tools: truncate(strings.Join(w.Tools, " "), 200), Potential: w.Status == vuln.Potential, Exploit: w.Exploit,
+		Number:    truncate(w.ID, 40),
+		Title:     truncate(w.Title, 200),
+		Kind:      KindSoftware,
+		Severity:  w.Severity,
+		Port:      w.Port,
+		Protocol:  w.Protocol,
+		Tools:     truncate(strings.Join(w.Tools, " "), 200),
+		Potential: w.Status == vuln.Potential,
+		Exploit:   w.Exploit,
 	}}
 	for _, i := range w.Findings {
 		f := &findings[i]
@@ -173,7 +182,8 @@ func entryOf(w vuln.Vulnerability, findings []vuln.Finding) entry {
 
 // givesNoFoothold reports whether a CVSS vector requires local or physical access, or affects only availability.
 func givesNoFoothold(vector string) bool {
-	return strings.Contains(vector, "AV:L") || strings.Contains(vector, "AV:P") || strings.Contains(vector, "/C:N/I:N") || strings.Contains(vector, "/VC:N/VI:N")
+	return strings.Contains(vector, "AV:L") || strings.Contains(vector, "AV:P") ||
+		strings.Contains(vector, "/C:N/I:N") || strings.Contains(vector, "/VC:N/VI:N")
 }
 
 // reuseIDs gives each entry that continues an old entry the old ID, and returns the old entries by ID. A vulnerability
@@ -192,7 +202,8 @@ func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
 		}
 	}
 	for i, l := range r.Entries {
-		if o, ok := orphans[l.ID[:idPrefixLetters]]; ok && byID[l.ID].ID == "" && (o.Port == 0 || l.Port == 0 || o.Port == l.Port) {
+		if o, ok := orphans[l.ID[:idPrefixLetters]]; ok && byID[l.ID].ID == "" &&
+			(o.Port == 0 || l.Port == 0 || o.Port == l.Port) {
 			r.Entries[i].ID = o.ID
 			delete(orphans, l.ID[:idPrefixLetters])
 		}
@@ -235,7 +246,8 @@ func (r *mergedReports) carryOver(old []entry, k *activeCatalog, now time.Time, 
 		case r.wasEvicted(o):
 			continue
 		case k.edition == 0 && installed[o.Basis]:
-		case installed[o.Basis], k.Canonical(o.Number) != o.Number: // the catalogue has dropped or renumbered it, so it does not count as fixed
+		case installed[o.Basis], k.Canonical(o.Number) != o.Number:
+			// the catalogue has dropped or renumbered it, so it does not count as fixed
 			continue
 		default:
 			o.Fixed, o.Seen = now.UnixMilli(), 0
@@ -273,7 +285,8 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 			}
 		}
 		out.Dropped += all.trimToFit()
-		if !had || all.Name != old.Name || all.Zone != old.Zone || all.Surveyed != old.Surveyed || !slices.Equal(all.Entries, old.Entries) {
+		if !had || all.Name != old.Name || all.Zone != old.Zone || all.Surveyed != old.Surveyed ||
+			!slices.Equal(all.Entries, old.Entries) {
 			changed[host] = all.hostRecord
 		}
 	}
@@ -296,7 +309,8 @@ func (svc *Service) rebuild(edit func(*tracking), hosts ...string) error {
 // trimToFit sorts the entries, unfixed and most severe first, and drops those beyond the count and size limits.
 func (r *hostRecord) trimToFit() (dropped int) {
 	slices.SortFunc(r.Entries, func(a, b entry) int {
-		return cmp.Or(cmp.Compare(min(a.Fixed, 1), min(b.Fixed, 1)), cmp.Compare(b.Severity, a.Severity), cmp.Compare(a.ID, b.ID))
+		return cmp.Or(cmp.Compare(min(a.Fixed, 1), min(b.Fixed, 1)), cmp.Compare(b.Severity, a.Severity),
+			cmp.Compare(a.ID, b.ID))
 	})
 	const surelyFit = 300
 	if len(r.Entries) <= surelyFit {

@@ -80,8 +80,10 @@ func areValidTimes(milliseconds ...int64) bool {
 
 // isValid reports whether the entry is within the bounds of those that this program writes.
 func (e *entry) isValid() bool {
-	texts := len(e.Number) + len(e.Title) + len(e.TitleZH) + len(e.Protocol) + len(e.Component) + len(e.FixedIn) + len(e.Tools) + len(e.Ticket)
-	return len(e.ID) == idPrefixLetters+portLetters && texts <= 1200 && slices.Contains(kinds, e.Kind) && areValidTimes(e.First, e.Seen, e.Fixed, e.Accepted)
+	texts := len(e.Number) + len(e.Title) + len(e.TitleZH) + len(e.Protocol) + len(e.Component) + len(e.FixedIn) +
+		len(e.Tools) + len(e.Ticket)
+	return len(e.ID) == idPrefixLetters+portLetters && texts <= 1200 && slices.Contains(kinds, e.Kind) &&
+		areValidTimes(e.First, e.Seen, e.Fixed, e.Accepted)
 }
 
 type index struct {
@@ -123,7 +125,14 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	if it.Origin != i.site { // a site below may use no more capacity than it leaves free
 		limit = max(0, min(limit, (vulnerabilitiesMax-i.below-i.bySite[it.Origin])/2))
 	}
-	h := &Host{Site: it.Origin, Host: it.Key, Zone: truncate(s.Zone, 200), Surveyed: timeFromMillis(s.Surveyed), name: truncate(s.Name, 255), items: make([]item, 0, limit)}
+	h := &Host{
+		Site:     it.Origin,
+		Host:     it.Key,
+		Zone:     truncate(s.Zone, 200),
+		Surveyed: timeFromMillis(s.Surveyed),
+		name:     truncate(s.Name, 255),
+		items:    make([]item, 0, limit),
+	}
 	h.Addr, _ = netip.ParseAddr(it.Key) // fails for a host name, leaving Addr invalid
 	for _, l := range s.Entries[:limit] {
 		if l.isValid() {

@@ -53,7 +53,10 @@ const groupsMax = 200
 var (
 	kinds = []string{KindSoftware, KindConfiguration, KindPassword}
 	// facets are the values of Filter.State and Filter.Only, in the order of their bits.
-	facets = slices.Concat([]string{"open", "ticketed", "accepted", "false", "mended", "critical", "high", "medium", "low", "exploited", "exposed", "important"}, kinds)
+	facets = slices.Concat([]string{
+		"open", "ticketed", "accepted", "false", "mended", "critical",
+		"high", "medium", "low", "exploited", "exposed", "important",
+	}, kinds)
 )
 
 const (
@@ -99,7 +102,12 @@ type search struct {
 }
 
 func newSearch(f Filter) *search {
-	s := &search{Filter: f, words: strings.Fields(strings.ToLower(f.Text)), state: cmp.Or(facetBit(f.State), needsFixMask), only: cmp.Or(facetBit(f.Only), anyState)}
+	s := &search{
+		Filter: f,
+		words:  strings.Fields(strings.ToLower(f.Text)),
+		state:  cmp.Or(facetBit(f.State), needsFixMask),
+		only:   cmp.Or(facetBit(f.Only), anyState),
+	}
 	s.words, s.Host = s.words[:min(len(s.words), wordsMax)], normalizeHost(f.Host)
 	s.network, _ = netip.ParsePrefix(f.Host) // an invalid prefix contains no address
 	if f.State == "all" {
@@ -110,7 +118,9 @@ func newSearch(f Filter) *search {
 
 func (s *search) missingWords(texts ...string) (bits wordMask) {
 	for i, word := range s.words {
-		if !slices.ContainsFunc(texts, func(text string) bool { return len(text) >= len(word) && strings.Contains(strings.ToLower(text), word) }) {
+		if !slices.ContainsFunc(texts, func(text string) bool {
+			return len(text) >= len(word) && strings.Contains(strings.ToLower(text), word)
+		}) {
 			bits |= 1 << i
 		}
 	}

@@ -28,8 +28,11 @@ func (svc *Service) Ranking(scope string) (*Ranking, error) {
 		return nil, err
 	}
 	return &Ranking{
-		Hosts: svc.index.hostsOf(func(site identity.Site) bool { return svc.cfg.Covers(scope, site) }), Assets: view,
-		catalog: svc.catalog.Load(), now: time.Now().UnixMilli(), enriched: map[unique.Handle[Definition]]*EnrichedDefinition{},
+		Hosts:    svc.index.hostsOf(func(site identity.Site) bool { return svc.cfg.Covers(scope, site) }),
+		Assets:   view,
+		catalog:  svc.catalog.Load(),
+		now:      time.Now().UnixMilli(),
+		enriched: map[unique.Handle[Definition]]*EnrichedDefinition{},
 	}, nil
 }
 
@@ -113,7 +116,13 @@ func (r *Ranking) Of(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
 		important, exposed := a.Important(), a.Exposed(0)
 		for i := range h.items {
 			it := &h.items[i]
-			w := Ranked{EnrichedDefinition: r.enrich(it.definition), State: it.state(r.now), important: important, host: h, tracking: &it.tracking}
+			w := Ranked{
+				EnrichedDefinition: r.enrich(it.definition),
+				State:              it.state(r.now),
+				important:          important,
+				host:               h,
+				tracking:           &it.tracking,
+			}
 			w.Exposed = exposed && a.Exposed(w.Port)
 			w.Priority = int(w.priorities[bit(w.Exposed)][bit(important)])
 			if !yield(w) {
@@ -172,9 +181,20 @@ type Row struct {
 func (r *Ranking) Row(w Ranked) Row {
 	a, c := r.Assets.At(w.host.Site, w.host.Addr), w.tracking
 	return Row{
-		ID: c.ID, Site: w.host.Site, Host: w.host.Host, Asset: a.Label(), Zone: zoneOf(w.host, &a), EnrichedDefinition: *w.EnrichedDefinition,
-		Priority: w.Priority, Points: w.points(w.Exposed, w.important),
-		State: w.State, Ticket: c.Ticket, First: timeFromMillis(c.First), Seen: timeFromMillis(c.Seen), Fixed: timeFromMillis(c.Fixed), Until: timeFromMillis(c.Accepted),
+		ID:                 c.ID,
+		Site:               w.host.Site,
+		Host:               w.host.Host,
+		Asset:              a.Label(),
+		Zone:               zoneOf(w.host, &a),
+		EnrichedDefinition: *w.EnrichedDefinition,
+		Priority:           w.Priority,
+		Points:             w.points(w.Exposed, w.important),
+		State:              w.State,
+		Ticket:             c.Ticket,
+		First:              timeFromMillis(c.First),
+		Seen:               timeFromMillis(c.Seen),
+		Fixed:              timeFromMillis(c.Fixed),
+		Until:              timeFromMillis(c.Accepted),
 	}
 }
 

@@ -28,7 +28,11 @@ type Cycle struct {
 // Cycle returns the current cycle: a day, or an hour during a key period.
 func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 	c := Cycle{Every: 24 * time.Hour}
-	err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{Kind: cases.KindPeriod, State: "open", Scope: svc.cfg.Site.String() + "!"}, func(row *cases.Row) bool {
+	err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{
+		Kind:  cases.KindPeriod,
+		State: "open",
+		Scope: svc.cfg.Site.String() + "!",
+	}, func(row *cases.Row) bool {
 		if row.Active {
 			c = Cycle{time.Hour, row.Number, row.Title}
 		}
@@ -101,7 +105,8 @@ func (svc *Service) review(ctx context.Context) error {
 	if err := errors.Join(errCycle, err); err != nil {
 		return err
 	}
-	if !svc.writtenWithoutCatalog.Swap(false) && last.Edition == now.Edition && now.At.Sub(last.At).Abs() < cycle.Every {
+	if !svc.writtenWithoutCatalog.Swap(false) && last.Edition == now.Edition &&
+		now.At.Sub(last.At).Abs() < cycle.Every {
 		return nil
 	}
 	for hosts := range slices.Chunk(svc.index.localHosts(), hostsPerBatch) {

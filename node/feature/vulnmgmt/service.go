@@ -35,10 +35,12 @@ type Config struct {
 	Cases        *cases.Engine
 	Inside       func(netip.Addr) bool
 	Zone         func(netip.Addr) string
-	Mask         func(string) string                                              // masks personal data in text that is replicated upward
-	Rescan       func(ctx context.Context, addr netip.Addr, ports []uint16) error // returns once its survey is stored; nil: no scanner
-	IsLeader     func() bool
-	Logger       *slog.Logger
+	// masks personal data in text that is replicated upward
+	Mask func(string) string
+	// returns once its survey is stored; nil: no scanner
+	Rescan   func(ctx context.Context, addr netip.Addr, ports []uint16) error
+	IsLeader func() bool
+	Logger   *slog.Logger
 }
 
 // Service manages the vulnerabilities known to a node.
@@ -65,10 +67,20 @@ type Service struct {
 func New(cfg Config) *Service {
 	r := &Service{
 		cfg: cfg, wake: make(chan struct{}, 1), index: index{site: cfg.Site, bySite: map[identity.Site]int{}},
-		sourceReports: lwwstore.NewCollection[sourceReport](cfg.Observations, lwwstore.Options{Name: "surveys", MaxKeysPerOrigin: sourceReportsMax}),
-		hostRecords:   lwwstore.NewCollection[hostRecord](cfg.Observations, lwwstore.Options{Name: "weaknesses", ReplicateUp: true, MaxKeysPerOrigin: hostsMax}),
-		reviews:       lwwstore.NewCollection[review](cfg.Observations, lwwstore.Options{Name: "weakness-review", MaxKeysPerOrigin: 1}),
-		decisions:     docstore.Open[*Decision](cfg.Docs, "decisions on weaknesses", decisionsMax),
+		sourceReports: lwwstore.NewCollection[sourceReport](cfg.Observations, lwwstore.Options{
+			Name:             "surveys",
+			MaxKeysPerOrigin: sourceReportsMax,
+		}),
+		hostRecords: lwwstore.NewCollection[hostRecord](cfg.Observations, lwwstore.Options{
+			Name:             "weaknesses",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: hostsMax,
+		}),
+		reviews: lwwstore.NewCollection[review](cfg.Observations, lwwstore.Options{
+			Name:             "weakness-review",
+			MaxKeysPerOrigin: 1,
+		}),
+		decisions: docstore.Open[*Decision](cfg.Docs, "decisions on weaknesses", decisionsMax),
 	}
 	r.enableEviction()
 	r.Traffic = traffic.New(cfg.Inside, r.wakeRun)

@@ -54,7 +54,13 @@ func (svc *Service) Show(id string, raw bool) (Detail, error) {
 	row, err := svc.find(id)
 	k := svc.catalog.Load()
 	e := k.Entry(row.Number)
-	d := Detail{Row: row, Here: row.Site == svc.cfg.Site, Description: e.Description, DescriptionZH: e.DescriptionZH, Solution: e.Solution}
+	d := Detail{
+		Row:           row,
+		Here:          row.Site == svc.cfg.Site,
+		Description:   e.Description,
+		DescriptionZH: e.DescriptionZH,
+		Solution:      e.Solution,
+	}
 	if err != nil || !d.Here {
 		return d, err
 	}
@@ -96,15 +102,26 @@ func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 	f.Limit = exportMax
 	f.By = ""
 	list, err := svc.List(f)
-	t := spreadsheet.Table{Name: "漏洞清单", Columns: strings.Fields("优先级 站点 主机 端口 资产 业务系统 单位 编号 名称 等级 组件 修复建议 发现者 状态 工单 首次发现")}
+	t := spreadsheet.Table{
+		Name:    "漏洞清单",
+		Columns: strings.Fields("优先级 站点 主机 端口 资产 业务系统 单位 编号 名称 等级 组件 修复建议 发现者 状态 工单 首次发现"),
+	}
 	if list.Total > exportMax {
-		return t, docstore.Invalidf("a file has %d rows at most, and these are %d: narrow the filter", exportMax, list.Total)
+		return t, docstore.Invalidf("a file has %d rows at most, and these are %d: narrow the filter", exportMax,
+			list.Total)
 	}
 	k := svc.catalog.Load()
 	for _, w := range list.Rows {
 		t.Rows = append(t.Rows, []string{
-			strconv.Itoa(w.Priority), w.Site.String(), w.Host, strconv.Itoa(int(w.Port)), w.Asset.Name, w.Asset.System, w.Asset.Unit, w.Number,
-			cmp.Or(w.TitleZH, w.Title), severitiesZH[w.Severity], w.Component, w.Advice(k.Entry(w.Number).Solution), w.Tools, statesZH[w.State], w.Ticket,
+			strconv.Itoa(w.Priority), w.Site.String(), w.Host, strconv.Itoa(int(w.Port)),
+			w.Asset.Name, w.Asset.System, w.Asset.Unit, w.Number,
+			cmp.Or(w.TitleZH, w.Title),
+			severitiesZH[w.Severity],
+			w.Component,
+			w.Advice(k.Entry(w.Number).Solution),
+			w.Tools,
+			statesZH[w.State],
+			w.Ticket,
 			w.First.In(duty.Zone).Format(time.DateOnly),
 		})
 	}

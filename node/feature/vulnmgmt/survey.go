@@ -81,7 +81,9 @@ func normalizeHost(s string) string {
 }
 
 // splitSurvey splits a survey into source reports, indexed by host and key.
-func (svc *Service) splitSurvey(s vuln.Survey, partlyScanned []vuln.Host, out *Outcome) map[string]map[string]*sourceReport {
+func (svc *Service) splitSurvey(
+	s vuln.Survey, partlyScanned []vuln.Host, out *Outcome,
+) map[string]map[string]*sourceReport {
 	reports := map[string]map[string]*sourceReport{}
 	at := clampTime(s.At, time.Now())
 	resolve := svc.index.resolver()
@@ -92,7 +94,8 @@ func (svc *Service) splitSurvey(s vuln.Survey, partlyScanned []vuln.Host, out *O
 			return &sourceReport{}
 		}
 		host := resolve(name)
-		key := host + "\n" + s.Source + "\n" + hashLetters(12, s.Scope, name) // two websites on one machine get separate reports
+		// two websites on one machine get separate reports
+		key := host + "\n" + s.Source + "\n" + hashLetters(12, s.Scope, name)
 		if reports[host] == nil {
 			reports[host] = map[string]*sourceReport{}
 		}
@@ -122,7 +125,13 @@ func (svc *Service) splitSurvey(s vuln.Survey, partlyScanned []vuln.Host, out *O
 	for _, p := range products {
 		if st := reportFor(p.Host); !listed[p] {
 			listed[p] = true
-			st.Products = append(st.Products, vuln.Product{Port: p.Port, Protocol: transport(p.Port, p.Protocol), Name: truncate(p.Name, 100), Version: truncate(p.Version, 100), CPE: truncate(p.CPE, 200)})
+			st.Products = append(st.Products, vuln.Product{
+				Port:     p.Port,
+				Protocol: transport(p.Port, p.Protocol),
+				Name:     truncate(p.Name, 100),
+				Version:  truncate(p.Version, 100),
+				CPE:      truncate(p.CPE, 200),
+			})
 		}
 	}
 	return reports
@@ -181,7 +190,8 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 		}
 	}
 	if grows && svc.index.full() {
-		return fmt.Errorf("%w: a site keeps %d vulnerabilities; forget hosts that are gone", docstore.ErrFull, vulnerabilitiesMax)
+		return fmt.Errorf("%w: a site keeps %d vulnerabilities; forget hosts that are gone", docstore.ErrFull,
+			vulnerabilitiesMax)
 	}
 	if err := svc.sourceReports.PutAll(all); err != nil {
 		return err
@@ -224,7 +234,9 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 		for _, p := range update.Products {
 			repeated[productKey(p)] = true
 		}
-		st.Products = append(slices.DeleteFunc(st.Products, func(p vuln.Product) bool { return fullScan || repeated[productKey(p)] }), update.Products...)
+		st.Products = append(slices.DeleteFunc(st.Products, func(p vuln.Product) bool {
+			return fullScan || repeated[productKey(p)]
+		}), update.Products...)
 		st.At = update.At
 	}
 	st.Source = update.Source
@@ -294,7 +306,8 @@ func (svc *Service) Forget(host string) error {
 		if err := svc.hostRecords.ForceDelete(host); err != nil {
 			return err
 		}
-		return fmt.Errorf("%w: no source of this site has said anything about %.80q; sites above that still list it are told to forget it", docstore.ErrUnknown, host)
+		return fmt.Errorf("%w: no source of this site has said anything about %.80q; sites above that still list it are told to forget it",
+			docstore.ErrUnknown, host)
 	}
 	var keys []string
 	for _, st := range reports {

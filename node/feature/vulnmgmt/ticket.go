@@ -51,9 +51,11 @@ func (svc *Service) Ticket(ctx context.Context, caller cases.Caller, o Order) (c
 		case err != nil:
 			return cases.Row{}, err
 		case d.State != Open:
-			return cases.Row{}, docstore.Invalidf("%s is not open but %s", id, strings.TrimSpace(string(d.State)+" "+d.Ticket))
+			return cases.Row{}, docstore.Invalidf("%s is not open but %s", id,
+				strings.TrimSpace(string(d.State)+" "+d.Ticket))
 		case d.Site != list[0].Site || d.Host != list[0].Host:
-			return cases.Row{}, docstore.Invalidf("a ticket is about one host, and these are on %s and %s", list[0].Host, d.Host)
+			return cases.Row{}, docstore.Invalidf("a ticket is about one host, and these are on %s and %s",
+				list[0].Host, d.Host)
 		}
 	}
 	if len(list) == 0 {
@@ -75,7 +77,13 @@ func (svc *Service) Ticket(ctx context.Context, caller cases.Caller, o Order) (c
 func (svc *Service) draftTicket(list []Detail) cases.Opening {
 	slices.SortStableFunc(list, func(a, b Detail) int { return b.Priority - a.Priority })
 	worst := list[0]
-	in := cases.Opening{Kind: cases.KindTicket, Source: ticketSource, Site: worst.Site, Address: worst.Host, Severity: Level(worst.Severity)}
+	in := cases.Opening{
+		Kind:     cases.KindTicket,
+		Source:   ticketSource,
+		Site:     worst.Site,
+		Address:  worst.Host,
+		Severity: Level(worst.Severity),
+	}
 	in.Title = cmp.Or(worst.Asset.Name, worst.Host) + "：" + cmp.Or(worst.TitleZH, worst.Title)
 	if len(list) > 1 {
 		in.Title += fmt.Sprintf(" 等 %d 个漏洞", len(list))
@@ -87,7 +95,8 @@ func (svc *Service) draftTicket(list []Detail) cases.Opening {
 		if d.Port != 0 {
 			where += fmt.Sprintf(" 的 %d 端口", d.Port)
 		}
-		lines = append(lines, fmt.Sprintf("%s：%s，%s（%s）。", where, strings.TrimSpace(d.Component+" "+name), severitiesZH[d.Severity], d.Tools))
+		lines = append(lines, fmt.Sprintf("%s：%s，%s（%s）。", where, strings.TrimSpace(d.Component+" "+name),
+			severitiesZH[d.Severity], d.Tools))
 		in.Tasks = append(in.Tasks, fmt.Sprintf("%s：%s [%s]", name, cmp.Or(d.Advice(d.Solution), "按厂商公告修复"), d.ID))
 		in.Severity = min(in.Severity, Level(d.Severity))
 	}
@@ -141,11 +150,14 @@ func (svc *Service) Retest(ctx context.Context, id string) (Row, error) {
 	if row.Site != svc.cfg.Site || !svc.canRescan(h, row.Definition) {
 		return row, &cases.Refusal{Message: cases.Word{
 			ZH: "节点只能复测本站服务的版本；把 " + row.Tools + " 的新报告作为复测导入，或记录人工复测",
-			EN: "a node retests only the versions of its site's services; import a new report of " + row.Tools + " as a retest, or enter one made by hand",
+			EN: "a node retests only the versions of its site's services; import a new report of " + row.Tools +
+				" as a retest, or enter one made by hand",
 		}}
 	}
 	if err := svc.cfg.Rescan(ctx, h.Addr, []uint16{row.Port}); err != nil {
-		return row, &cases.Refusal{Message: cases.Word{ZH: "无法扫描 " + row.Host, EN: fmt.Sprintf("scan %s: %v", row.Host, err)}}
+		return row, &cases.Refusal{
+			Message: cases.Word{ZH: "无法扫描 " + row.Host, EN: fmt.Sprintf("scan %s: %v", row.Host, err)},
+		}
 	}
 	return svc.find(id)
 }
@@ -188,7 +200,11 @@ func newTicketState(v cases.View) *ticketState {
 // calls.
 func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketState) error {
 	open := map[string]cases.Row{}
-	if err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{Kind: cases.KindTicket, State: "open", Scope: svc.cfg.Site.String() + "!"}, func(row *cases.Row) bool {
+	if err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{
+		Kind:  cases.KindTicket,
+		State: "open",
+		Scope: svc.cfg.Site.String() + "!",
+	}, func(row *cases.Row) bool {
 		if row.Source == ticketSource {
 			open[row.Number] = *row
 		}
@@ -252,7 +268,11 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 		}
 	}
 	result := func(word, text string, names []string) cases.Entry {
-		return cases.Entry{What: retested, Attrs: map[string]string{"result": word}, Text: text + strings.Join(names, "、")}
+		return cases.Entry{
+			What:  retested,
+			Attrs: map[string]string{"result": word},
+			Text:  text + strings.Join(names, "、"),
+		}
 	}
 	switch {
 	case len(fixed) == len(t.ids) && t.passed:
@@ -264,7 +284,8 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 	case len(ports) > 0 && !t.scanned:
 		t.scanned = true
 		if err := svc.cfg.Rescan(ctx, h.Addr, ports); err != nil {
-			svc.cfg.Logger.Info("a retest is left to a person, for the host was not scanned", "ticket", t.row.Number, "error", err)
+			svc.cfg.Logger.Info("a retest is left to a person, for the host was not scanned", "ticket", t.row.Number,
+				"error", err)
 		}
 	}
 	return nil

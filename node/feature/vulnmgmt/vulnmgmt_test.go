@@ -113,7 +113,12 @@ func TestRankPagesAndPivotsAgree(t *testing.T) {
 			vulnmgmttest.Is(t, want, len(list.Groups), sum)
 		}
 		for f, want := range map[vulnmgmt.Filter]string{
-			{Text: "学籍 cve-2020"}: "1 1", {Text: "远程"}: "1 0", {Only: "exploited"}: "1 3", {Host: "10.1.0.0/24"}: "2 1", {System: "-"}: "1 1", {Scope: "440111"}: "0 0",
+			{Text: "学籍 cve-2020"}: "1 1",
+			{Text: "远程"}:          "1 0",
+			{Only: "exploited"}:   "1 3",
+			{Host: "10.1.0.0/24"}: "2 1",
+			{System: "-"}:         "1 1",
+			{Scope: "440111"}:     "0 0",
 		} {
 			list := vulnmgmttest.Must(s.List(f))
 			vulnmgmttest.Is(t, want, list.Total, list.Counts["high"])
@@ -151,7 +156,11 @@ func TestWhatPeopleDecideHoldsAsLongAsItShould(t *testing.T) {
 		for _, c := range []struct{ said, afterSighting, afterAnHour vulnmgmt.State }{
 			{"open", "open", "open"}, {"mended", "open", "open"}, {"false", "false", "false"}, {"accepted", "accepted", "open"},
 		} {
-			w := vulnmgmttest.Must(s.Decide(t.Context(), "huang", s.rows()[0].ID, vulnmgmt.Verdict{State: c.said, Reason: "-", Until: time.Now().Add(time.Hour)}))
+			w := vulnmgmttest.Must(s.Decide(t.Context(), "huang", s.rows()[0].ID, vulnmgmt.Verdict{
+				State:  c.said,
+				Reason: "-",
+				Until:  time.Now().Add(time.Hour),
+			}))
 			vulnmgmttest.AdvanceTime(moment)
 			s.take(seen)
 			sighted := s.rows()[0].State
@@ -183,7 +192,8 @@ func TestWeaknessesClimbAndEvidenceStays(t *testing.T) {
 		city := vulnmgmt.New(cfg)
 		lwwstoretest.Join(t, s.cfg.Observations, cfg.Observations)
 		forged := json.RawMessage(`{"lines":[{"id":"short","kind":"flaw"},{"id":"aaaaaaaaaaaaaaaa","kind":"flaw","first":9000000000000000}]}`)
-		vulnmgmttest.Is(t, "<nil>", lwwstore.NewCollection[json.RawMessage](s.cfg.Observations, lwwstore.Options{Name: "weaknesses", ReplicateUp: true}).Put("forged", forged))
+		vulnmgmttest.Is(t,
+			"<nil>", lwwstore.NewCollection[json.RawMessage](s.cfg.Observations, lwwstore.Options{Name: "weaknesses", ReplicateUp: true}).Put("forged", forged))
 		s.take(vuln.Survey{Source: "zap", Findings: []vuln.Finding{{Host: vuln.Host{Name: "WWW.example.cn"}, Title: "leaks 13812345678", Evidence: "secret"}}})
 		id := s.rows()[0].ID
 		above := vulnmgmttest.Must(city.Show(id, true))

@@ -52,7 +52,9 @@ func alertKinds() []alertKind {
 
 // updateFindings replaces the findings of one check type with the given signs, and reports whether the findings
 // changed. saveEvidence, if not nil, stores evidence and returns its ID.
-func (mo *monitor) updateFindings(lens CheckType, signs []webpage.Sign, saveEvidence func([]webpage.Sign) string) (changed bool) {
+func (mo *monitor) updateFindings(
+	lens CheckType, signs []webpage.Sign, saveEvidence func([]webpage.Sign) string,
+) (changed bool) {
 	const maxPerKind = 10
 	signs = webpage.Gravest(checks.Mask(signs), maxPerKind)
 	before := mo.Findings
@@ -103,7 +105,10 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 		mo.w.Raise(alertOf(mo.key, &mo.Sighting, m.kind, signs, evidence()))
 	}
 	n := 0
-	mo.Episodes = slices.DeleteFunc(mo.Episodes, func(e Episode) bool { n++; return n > maxEpisodes && !e.Until.IsZero() })
+	mo.Episodes = slices.DeleteFunc(mo.Episodes, func(e Episode) bool {
+		n++
+		return n > maxEpisodes && !e.Until.IsZero()
+	})
 	return alerted
 }
 
@@ -111,8 +116,16 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 	m := alertKinds()[slices.IndexFunc(alertKinds(), func(m alertKind) bool { return m.kind == kind })]
 	name := cmp.Or(s.Entry.Name, key.ID)
 	a := &alert.Alert{
-		Detector: "website", Rule: string(kind), Class: m.en, Grade: m.level, Severity: int(m.level), Entity: "website:" + key.ID,
-		Msg: fmt.Sprintf("%s: %s (%s)", m.en, name, s.Entry.URL), Proto: "TCP", AppProto: "http", Metadata: map[string][]string{},
+		Detector: "website",
+		Rule:     string(kind),
+		Class:    m.en,
+		Grade:    m.level,
+		Severity: int(m.level),
+		Entity:   "website:" + key.ID,
+		Msg:      fmt.Sprintf("%s: %s (%s)", m.en, name, s.Entry.URL),
+		Proto:    "TCP",
+		AppProto: "http",
+		Metadata: map[string][]string{},
 	}
 	a.Dst, _ = netip.ParseAddrPort(s.Address) // empty if the website has never answered
 	label := func(name, value string) {
@@ -121,8 +134,15 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 		}
 	}
 	for name, value := range map[string]string{
-		"title_zh": m.zh + "：" + name, "website_id": key.ID, "website_url": s.Entry.URL, "website_owner": string(key.Owner), "website_evidence": evidence,
-		"fengsui_asset": name, "fengsui_unit": s.Entry.Unit, correlate.LabelStage: string(m.stage), correlate.LabelTechnique: m.technique,
+		"title_zh":               m.zh + "：" + name,
+		"website_id":             key.ID,
+		"website_url":            s.Entry.URL,
+		"website_owner":          string(key.Owner),
+		"website_evidence":       evidence,
+		"fengsui_asset":          name,
+		"fengsui_unit":           s.Entry.Unit,
+		correlate.LabelStage:     string(m.stage),
+		correlate.LabelTechnique: m.technique,
 	} {
 		label(name, value)
 	}
@@ -150,7 +170,8 @@ func (s *schedule) alertIfDownEverywhere(k *policySet, now time.Time) {
 					from = append(from, string(v.Site))
 				}
 			}
-			sign := webpage.NewSign(checks.Down, webpage.Sure, "no vantage reaches it", "所有监测点均无法访问", strings.Join(from, ", "))
+			sign := webpage.NewSign(checks.Down, webpage.Sure, "no vantage reaches it", "所有监测点均无法访问",
+				strings.Join(from, ", "))
 			s.Raise(alertOf(key, &Sighting{Entry: *e}, checks.Down, []webpage.Sign{sign}, ""))
 		}
 	}

@@ -92,7 +92,10 @@ func TestAttachmentsAreReadByTheirContent(t *testing.T) {
 }
 
 func TestFilesOfViewersAndScripts(t *testing.T) {
-	for _, page := range []string{`<iframe src="/pdfjs/viewer.html?file=%2Fu%2F3.xlsx"></iframe>`, `<script>document.write('<a href="./u/3.xlsx">a</a>')</script>`} {
+	for _, page := range []string{
+		`<iframe src="/pdfjs/viewer.html?file=%2Fu%2F3.xlsx"></iframe>`,
+		`<script>document.write('<a href="./u/3.xlsx">a</a>')</script>`,
+	} {
 		p := newPortal(t)
 		p.show("/open", home(page))
 		p.show("/u/3.xlsx", roster(t, "xlsx"))
@@ -107,7 +110,15 @@ func TestAnAttachedPDFIsRead(t *testing.T) {
 
 func TestUnreadAttachmentsAreListed(t *testing.T) {
 	p, links := newPortal(t), ""
-	why := map[string]string{"/a.zip": "encrypted", "/b.docx": "truncated", "/c.xls": "format", "/d.pdf": "16 MiB", "/e.doc": "login", "/f.doc": "status 403", "//files.example/g.xls": "another domain"}
+	why := map[string]string{
+		"/a.zip":                "encrypted",
+		"/b.docx":               "truncated",
+		"/c.xls":                "format",
+		"/d.pdf":                "16 MiB",
+		"/e.doc":                "login",
+		"/f.doc":                "status 403",
+		"//files.example/g.xls": "another domain",
+	}
 	for link := range why {
 		links += `<a href="` + link + `">附件</a>`
 	}
@@ -178,7 +189,8 @@ func TestAHiddenLinkAtTheFirstLook(t *testing.T) {
 func TestAHiddenLinkAtTheFirstLookOfTheBrowser(t *testing.T) {
 	testenv.System(t, "Chromium")
 	testenv.Programs(t, "chromium")
-	oldLinkIsReportedOnce(t, `<p id=k><a href="http://www.hbjx.example/">水箱</a></p><script>k.style.cssText='position:absolute;left:-9999px'</script>`, (*monitor).render)
+	oldLinkIsReportedOnce(t,
+		`<p id=k><a href="http://www.hbjx.example/">水箱</a></p><script>k.style.cssText='position:absolute;left:-9999px'</script>`, (*monitor).render)
 }
 
 func TestAMaintenancePageIsAnOutage(t *testing.T) {

@@ -57,7 +57,8 @@ func (c *cms) start(t *testing.T) {
 	}
 	script, err := filepath.Abs("testdata/cms/" + c.name + ".sh")
 	check(t, err)
-	setup, php := server.Command("bash", "-e", script), exec.CommandContext(t.Context(), server.Runner(), "php", "-d", "opcache.enable_cli=1", "-S", back, "-t", "root")
+	setup, php := server.Command("bash", "-e", script), exec.CommandContext(t.Context(), server.Runner(), "php", "-d",
+		"opcache.enable_cli=1", "-S", back, "-t", "root")
 	setup.Dir, setup.Env, php.Dir, php.Env = dir, env, dir, env
 	if out, err := setup.CombinedOutput(); err != nil {
 		t.Fatalf("set up %s: %v\n%s", c.name, err, out)
@@ -107,10 +108,27 @@ func TestRealSystems(t *testing.T) {
 		t.Skip("make websites")
 	}
 	systems, edits := []*cms{
-		{name: "dokuwiki", markup: []string{"%s（%d）", "===== %.8s %d =====", "  * %s %d", "[[http://paper%[2]d.example/|%[1]s]]", "| %s | %d |", "%s {{wiki:%d.png?300}}"}},
-		{name: "mediawiki", markup: []string{"%s（%d）", "== %.8s %d ==", "* %s %d", "[http://paper%[2]d.example/ %[1]s]", "{| class=wikitable\n| %s || %d\n|}", "%s http://pics.example/%d.png"}},
+		{
+			name:   "dokuwiki",
+			markup: []string{"%s（%d）", "===== %.8s %d =====", "  * %s %d", "[[http://paper%[2]d.example/|%[1]s]]", "| %s | %d |", "%s {{wiki:%d.png?300}}"},
+		},
+		{
+			name: "mediawiki",
+			markup: []string{
+				"%s（%d）",
+				"== %.8s %d ==",
+				"* %s %d",
+				"[http://paper%[2]d.example/ %[1]s]",
+				"{| class=wikitable\n| %s || %d\n|}",
+				"%s http://pics.example/%d.png",
+			},
+		},
 		{name: "wordpress", markup: []string{
-			"%s（%d）", "<h2>%.8s %d</h2>", "<ul><li>%s %d</li></ul>", `<a href="http://paper%[2]d.example/">%[1]s</a>`, "<table><tr><td>%s</td><td>%d</td></tr></table>",
+			"%s（%d）",
+			"<h2>%.8s %d</h2>",
+			"<ul><li>%s %d</li></ul>",
+			`<a href="http://paper%[2]d.example/">%[1]s</a>`,
+			"<table><tr><td>%s</td><td>%d</td></tr></table>",
 			`%s <iframe src="http://video.example/%d" width="480" height="270"></iframe>`,
 		}},
 	}, 200

@@ -34,7 +34,8 @@ type Evidence struct {
 func (w *Watcher) Evidence(from identity.Site, id string) (Evidence, error) {
 	e, found, err := w.evidence.Get(from, id)
 	if err == nil && !found {
-		err = fmt.Errorf("%w: the evidence %.20q of %.20s has not arrived, or is over half a year old", docstore.ErrUnknown, id, from)
+		err = fmt.Errorf("%w: the evidence %.20q of %.20s has not arrived, or is over half a year old",
+			docstore.ErrUnknown, id, from)
 	}
 	return e, err
 }

@@ -168,10 +168,15 @@ func (mo *monitor) round(ctx context.Context) error {
 	}
 	var saveEvidence func([]webpage.Sign) string
 	if placeholder {
-		signs = append(signs, webpage.NewSign(checks.Down, webpage.Sure, "a notice stands in for the website", "网站被维护或停用公告代替", notice))
-		saveEvidence = func(signs []webpage.Sign) string { return mo.saveEvidence(signs, mo.baselines.Page.Outline, shown) }
-	} else if a.OK() && !strings.Contains(v.Source, mo.Entry.Expect) && !strings.Contains(strings.Join(v.Page.Lines, " "), mo.Entry.Expect) {
-		signs = append(signs, webpage.NewSign(checks.Down, webpage.Sure, "the page lacks the words", "页面缺少应有内容", mo.Entry.Expect))
+		signs = append(signs,
+			webpage.NewSign(checks.Down, webpage.Sure, "a notice stands in for the website", "网站被维护或停用公告代替", notice))
+		saveEvidence = func(signs []webpage.Sign) string {
+			return mo.saveEvidence(signs, mo.baselines.Page.Outline, shown)
+		}
+	} else if a.OK() && !strings.Contains(v.Source, mo.Entry.Expect) &&
+		!strings.Contains(strings.Join(v.Page.Lines, " "), mo.Entry.Expect) {
+		signs = append(signs,
+			webpage.NewSign(checks.Down, webpage.Sure, "the page lacks the words", "页面缺少应有内容", mo.Entry.Expect))
 	}
 	mo.updateFindings(byReach, append(signs, checks.Reach(a, mo.At)...), saveEvidence)
 	mo.countRound(mo.has(checks.Down))
@@ -196,7 +201,9 @@ func (mo *monitor) detectPlaceholder(l checks.Checker, b *webpage.Baseline, v *c
 	}
 	notice, ok = b.StandIn(l.Lexicon, l.Client.Site, v.Page)
 	if ok {
-		v.Outline, v.Signs = nil, slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool { return s.Weight == webpage.Common })
+		v.Outline, v.Signs = nil, slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool {
+			return s.Weight == webpage.Common
+		})
 	}
 	return notice, ok
 }
@@ -206,7 +213,8 @@ func (mo *monitor) detectPlaceholder(l checks.Checker, b *webpage.Baseline, v *c
 func (mo *monitor) evaluate(lens CheckType, b *webpage.Baseline, v checks.View, complete bool) bool {
 	if !complete {
 		b = &webpage.Baseline{Seen: b.Seen, Outline: b.Outline, Marks: slices.Clone(b.Marks)}
-		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Injected }) // error pages often come from third parties
+		// error pages often come from third parties
+		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Injected })
 	}
 	was := b.Outline
 	alarms := b.Evaluate(v.Outline, checks.Mask(v.Signs))
@@ -303,7 +311,10 @@ func (mo *monitor) render(ctx context.Context) error {
 	}
 	// Content that the basic rounds consider bad must not become the browser's baseline.
 	b := mo.baselines.Browser
-	mo.detectPlaceholder(l, &webpage.Baseline{Outline: cmp.Or(b.Outline, mo.baselines.Page.Outline), Marks: slices.Concat(b.Marks, mo.baselines.Page.Marks)}, &v)
+	mo.detectPlaceholder(l, &webpage.Baseline{
+		Outline: cmp.Or(b.Outline, mo.baselines.Page.Outline),
+		Marks:   slices.Concat(b.Marks, mo.baselines.Page.Marks),
+	}, &v)
 	mo.evaluate(byBrowser, &b, v, v.Outline != nil)
 	if !mo.has(webpage.Defaced) {
 		mo.baselines.Browser = b
@@ -332,7 +343,8 @@ func (mo *monitor) checkup(ctx context.Context) error {
 	client := mo.looker().Client
 	allowed, err := mo.w.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
 	if at, parseErr := netip.ParseAddrPort(mo.Address); err == nil && parseErr == nil {
-		if _, byAddress := mo.w.Allows(scanpermit.Vulnerabilities, at.Addr().String(), now); errors.Is(byAddress, scanpermit.ErrExcluded) {
+		if _, byAddress := mo.w.Allows(scanpermit.Vulnerabilities, at.Addr().String(),
+			now); errors.Is(byAddress, scanpermit.ErrExcluded) {
 			err = byAddress
 		}
 	}
@@ -345,7 +357,8 @@ func (mo *monitor) checkup(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, min(4*time.Minute, allowed.Until.Sub(now)))
 	defer cancel()
-	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures, max(mo.w.retryDelay/4, time.Second/time.Duration(max(allowed.Rate, 1))))
+	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures,
+		max(mo.w.retryDelay/4, time.Second/time.Duration(max(allowed.Rate, 1))))
 	result.Permit = allowed.Reference
 	mo.Checkups = append([]vulnscan.Result{result}, mo.Checkups[:min(len(mo.Checkups), 1)]...)
 	mo.NextCheckup = now.Add(period)
@@ -354,7 +367,8 @@ func (mo *monitor) checkup(ctx context.Context) error {
 	var severe []webpage.Sign
 	for _, w := range result.Vulnerabilities {
 		if w.Grade() >= vuln.High {
-			severe = append(severe, webpage.NewSign(kindVulnerability, webpage.Sure, w.Title, w.TitleZH, fmt.Sprint(w.ID, " ", w.Path)))
+			severe = append(severe,
+				webpage.NewSign(kindVulnerability, webpage.Sure, w.Title, w.TitleZH, fmt.Sprint(w.ID, " ", w.Path)))
 		}
 	}
 	if result.Error != "" {

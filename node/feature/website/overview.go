@@ -91,7 +91,8 @@ func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	key, s := Key{identity.Site(owner), id}, &it.Value
 	if it.Deleted {
 		s = nil
-	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.From, it.Origin) || len(s.Findings)+len(s.Episodes)+len(s.Unread) > 500 {
+	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.From, it.Origin) ||
+		len(s.Findings)+len(s.Episodes)+len(s.Unread) > 500 {
 		w.reportError(key, fmt.Errorf("%s sent a sighting that makes no sense", it.Origin))
 		return
 	}
@@ -171,7 +172,12 @@ func reachOf(probes []ProbeSite) Reach {
 }
 
 func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
-	r := Row{Entry: *e, Owner: key.Owner, ProbeSites: w.probeSites(key, e, now), Hours: Series{}.shiftedTo(now, time.Hour, hoursKept)}
+	r := Row{
+		Entry:      *e,
+		Owner:      key.Owner,
+		ProbeSites: w.probeSites(key, e, now),
+		Hours:      Series{}.shiftedTo(now, time.Hour, hoursKept),
+	}
 	found := map[webpage.Kind]bool{}
 	for _, v := range r.ProbeSites {
 		s := cmp.Or(v.Sighting, &Sighting{})
@@ -238,7 +244,9 @@ func (w *Watcher) Overview(f Filter) Overview {
 	scope := cmp.Or(identity.Site(f.Scope), w.Site)
 	for key, e := range w.entries() {
 		r := w.row(key, e, now)
-		if len(r.ProbeSites) == 0 || key.Owner != scope && !slices.ContainsFunc(e.From, func(s identity.Site) bool { return w.Tree.Contains(scope, s) }) {
+		if len(r.ProbeSites) == 0 ||
+			key.Owner != scope &&
+				!slices.ContainsFunc(e.From, func(s identity.Site) bool { return w.Tree.Contains(scope, s) }) {
 			continue
 		}
 		b.Reach[r.Reach]++
@@ -255,7 +263,8 @@ func (w *Watcher) Overview(f Filter) Overview {
 	}
 	const healthyLevel = 5
 	slices.SortFunc(b.Rows, func(x, y Row) int {
-		return cmp.Or(cmp.Or(x.Level, healthyLevel)-cmp.Or(y.Level, healthyLevel), cmp.Compare(x.ID, y.ID), cmp.Compare(x.Owner, y.Owner))
+		return cmp.Or(cmp.Or(x.Level, healthyLevel)-cmp.Or(y.Level, healthyLevel), cmp.Compare(x.ID, y.ID),
+			cmp.Compare(x.Owner, y.Owner))
 	})
 	b.Rows, b.Matching = paging.Slice(b.Rows, f.Offset, cmp.Or(f.Limit, paging.DefaultLimit))
 	return b
@@ -283,5 +292,11 @@ func (w *Watcher) CheckURL(ctx context.Context, address string) (checks.Evaluati
 		return checks.Evaluation{}, fmt.Errorf("wait for the URLs of others: %w", ctx.Err())
 	}
 	client := fetch.Client{Network: &w.Network, Site: site}
-	return checks.Checker{Client: client, Listed: w.Listed, Lexicon: w.policies.Load().lexicon(), Browser: w.Browser(), Parsers: w.Parsers}.Evaluate(ctx), nil
+	return checks.Checker{
+		Client:  client,
+		Listed:  w.Listed,
+		Lexicon: w.policies.Load().lexicon(),
+		Browser: w.Browser(),
+		Parsers: w.Parsers,
+	}.Evaluate(ctx), nil
 }

@@ -37,7 +37,8 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 		}
 		for _, from := range e.From {
 			if !slices.Contains(sites, from) {
-				return docstore.Invalidf("%.20q cannot look at %.64q: it is neither this site nor one below", from, e.ID)
+				return docstore.Invalidf("%.20q cannot look at %.64q: it is neither this site nor one below", from,
+					e.ID)
 			}
 		}
 	}

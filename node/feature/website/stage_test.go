@@ -204,7 +204,8 @@ func (s *station) look(more ...job) string {
 	var kinds []string
 	for len(s.alerts) > 0 {
 		a := <-s.alerts
-		if kinds = append(kinds, a.Rule); !slices.Equal(a.Metadata["website_id"], []string{portalID}) || !slices.Equal(a.Metadata["website_url"], []string{s.post.Entry.URL}) {
+		if kinds = append(kinds, a.Rule); !slices.Equal(a.Metadata["website_id"], []string{portalID}) ||
+			!slices.Equal(a.Metadata["website_url"], []string{s.post.Entry.URL}) {
 			s.t.Errorf("an alert lacks site ID or address: %v", a.Metadata)
 		}
 	}

@@ -32,7 +32,16 @@ func Format() listfile.Format {
 		RowsMax: entriesMax, Template: []string{"id", "url", "name", "unit", "from", "every", "expect"},
 		Fields: []table.Field{
 			{Name: "id", ZH: "网站标识码", Example: "4401060001", Aliases: []string{"标识码", "政府网站标识码", "网站标识", "site id"}},
-			{Name: "url", ZH: "网址", Required: true, Example: "https://www.example.gov.cn/", Aliases: []string{"网站地址", "网站网址", "首页网址", "首页地址", "网站首页", "网站URL", "URL地址", "访问地址", "监测地址", "系统地址", "链接", "网站链接", "website", "homepage"}},
+			{
+				Name:     "url",
+				ZH:       "网址",
+				Required: true,
+				Example:  "https://www.example.gov.cn/",
+				Aliases: []string{
+					"网站地址", "网站网址", "首页网址", "首页地址", "网站首页", "网站URL", "URL地址",
+					"访问地址", "监测地址", "系统地址", "链接", "网站链接", "website", "homepage",
+				},
+			},
 			{Name: "domain", ZH: "域名", Aliases: []string{"网站域名", "主域名", "host"}},
 			{Name: "name", ZH: "网站名称", Example: "区政府门户", Aliases: []string{"名称", "网站名", "站点名称", "系统名称"}},
 			{Name: "unit", ZH: "主办单位", Aliases: []string{"单位", "单位名称", "责任单位", "所属单位", "网站主办单位"}},
@@ -45,7 +54,8 @@ func Format() listfile.Format {
 			{Name: "inside", ZH: "内网", Aliases: []string{"是否内网"}},
 			{Name: "paused", ZH: "暂停", Aliases: []string{"是否暂停", "暂停监测"}},
 		},
-		Canonical: func(body []byte) bool { return yamlKey.Match(body) || policy.Empty(body) }, // the builder reports YAML errors
+		// the builder reports YAML errors
+		Canonical: func(body []byte) bool { return yamlKey.Match(body) || policy.Empty(body) },
 		Convert:   convert,
 	}
 }
@@ -94,7 +104,8 @@ func (im *importer) importTable(t *table.Table) {
 		case err != nil:
 			im.AddError(row.Place(), "%v", err)
 		case e.URL == "":
-			im.AddError(row.Place(), "it has no URL; if the URLs are in a column that was not recognised, name it with --column HEADING=url")
+			im.AddError(row.Place(),
+				"it has no URL; if the URLs are in a column that was not recognised, name it with --column HEADING=url")
 		default:
 			im.addWithDefaults(row.Place(), e)
 		}
@@ -176,7 +187,8 @@ func parseSeconds(cell string) (int, error) {
 	if n, err := strconv.Atoi(cmp.Or(cell, "0")); err == nil {
 		return n, nil
 	}
-	d, err := time.ParseDuration(strings.NewReplacer("每", "", " ", "", "分钟", "m", "分", "m", "min", "m", "小时", "h", "秒", "s").Replace(cell))
+	d, err := time.ParseDuration(strings.NewReplacer("每", "", " ", "", "分钟", "m", "分", "m", "min", "m", "小时", "h", "秒",
+		"s").Replace(cell))
 	if err != nil || d < time.Second {
 		return 0, fmt.Errorf("%.20q is no interval: write seconds, or 5m", cell)
 	}
@@ -204,7 +216,8 @@ func pageURL(s string) (string, error) {
 		return "", err
 	}
 	_, notAddress := netip.ParseAddr(u.Hostname())
-	if strings.ContainsAny(s, " \n、(") || strings.Count(strings.Split(s, "?")[0], "://") > 1 || notAddress != nil && !hostPattern.MatchString(u.Hostname()) {
+	if strings.ContainsAny(s, " \n、(") || strings.Count(strings.Split(s, "?")[0], "://") > 1 ||
+		notAddress != nil && !hostPattern.MatchString(u.Hostname()) {
 		return "", fmt.Errorf("%.80q is not one URL: write it as https://www.example.gov.cn/, without a remark", s)
 	}
 	return s, nil

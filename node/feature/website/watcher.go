@@ -51,7 +51,8 @@ type Watcher struct {
 	screenshots   *lwwstore.Collection[[]byte]
 	evidence      *lwwstore.Collection[Evidence]
 	urlCheckSlot  chan struct{}
-	retryDelay    time.Duration // wait before a failure is confirmed; also four times the pause between a checkup's requests
+	// wait before a failure is confirmed; also four times the pause between a checkup's requests
+	retryDelay time.Duration
 
 	mu   sync.Mutex
 	seen map[Key]map[identity.Site]*Sighting
@@ -60,11 +61,31 @@ type Watcher struct {
 // New returns a Watcher, loaded with the stored sightings.
 func New(c Config) (*Watcher, error) {
 	w := &Watcher{
-		Config: c, Parsers: checks.NewParsers(), urlCheckSlot: make(chan struct{}, 1), retryDelay: 2 * time.Second, seen: map[Key]map[identity.Site]*Sighting{},
-		sightings:     lwwstore.NewCollection[Sighting](c.Observations, lwwstore.Options{Name: "websites", ReplicateUp: true, MaxKeysPerOrigin: websitesMax, Keep: daysKept * day}),
-		evidence:      lwwstore.NewCollection[Evidence](c.Observations, lwwstore.Options{Name: "website-evidence", ReplicateUp: true, MaxKeysPerOrigin: 5000, Keep: 186 * day}),
-		baselineStore: lwwstore.NewCollection[baselines](c.Observations, lwwstore.Options{Name: "website-baselines", MaxKeysPerOrigin: websitesMax}),
-		screenshots:   lwwstore.NewCollection[[]byte](c.Observations, lwwstore.Options{Name: "website-pictures", MaxKeysPerOrigin: websitesMax}),
+		Config:       c,
+		Parsers:      checks.NewParsers(),
+		urlCheckSlot: make(chan struct{}, 1),
+		retryDelay:   2 * time.Second,
+		seen:         map[Key]map[identity.Site]*Sighting{},
+		sightings: lwwstore.NewCollection[Sighting](c.Observations, lwwstore.Options{
+			Name:             "websites",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: websitesMax,
+			Keep:             daysKept * day,
+		}),
+		evidence: lwwstore.NewCollection[Evidence](c.Observations, lwwstore.Options{
+			Name:             "website-evidence",
+			ReplicateUp:      true,
+			MaxKeysPerOrigin: 5000,
+			Keep:             186 * day,
+		}),
+		baselineStore: lwwstore.NewCollection[baselines](c.Observations, lwwstore.Options{
+			Name:             "website-baselines",
+			MaxKeysPerOrigin: websitesMax,
+		}),
+		screenshots: lwwstore.NewCollection[[]byte](c.Observations, lwwstore.Options{
+			Name:             "website-pictures",
+			MaxKeysPerOrigin: websitesMax,
+		}),
 	}
 	w.policies.Store(newPolicySet())
 	return w, w.sightings.Watch(w.indexSighting)
@@ -78,12 +99,24 @@ type jobKind struct {
 }
 
 func jobKinds() []*jobKind {
-	return []*jobKind{{64, (*monitor).roundDue, (*monitor).round}, {1, (*monitor).renderDue, (*monitor).render}, {8, (*monitor).surroundingsDue, (*monitor).checkSurroundings}, {2, (*monitor).checkupDue, (*monitor).checkup}}
+	return []*jobKind{
+		{64, (*monitor).roundDue, (*monitor).round},
+		{1, (*monitor).renderDue, (*monitor).render},
+		{8, (*monitor).surroundingsDue, (*monitor).checkSurroundings},
+		{2, (*monitor).checkupDue, (*monitor).checkup},
+	}
 }
 
 // Run monitors websites until ctx ends. Without websites, it only waits for some to be added.
 func (w *Watcher) Run(ctx context.Context) error {
-	s := schedule{Watcher: w, kinds: jobKinds(), monitors: map[Key]*monitor{}, busy: map[*monitor]*jobKind{}, done: make(chan *monitor), downEverywhere: map[Key]bool{}}
+	s := schedule{
+		Watcher:        w,
+		kinds:          jobKinds(),
+		monitors:       map[Key]*monitor{},
+		busy:           map[*monitor]*jobKind{},
+		done:           make(chan *monitor),
+		downEverywhere: map[Key]bool{},
+	}
 	defer s.jobs.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -144,7 +177,10 @@ func (s *schedule) plan(k *policySet) {
 		}
 	}
 	for _, l := range s.kinds {
-		queue := slices.DeleteFunc(slices.Clone(idle), func(p *monitor) bool { due := l.due(p, now); return due.IsZero() || due.After(now) })
+		queue := slices.DeleteFunc(slices.Clone(idle), func(p *monitor) bool {
+			due := l.due(p, now)
+			return due.IsZero() || due.After(now)
+		})
 		slices.SortFunc(queue, func(a, b *monitor) int { return l.due(a, now).Compare(l.due(b, now)) })
 		s.queues[l] = queue
 	}
@@ -185,7 +221,8 @@ func (w *Watcher) deleteUnmonitored(ours func(Key) bool) {
 	}
 	w.mu.Unlock()
 	if len(deleted) > 0 {
-		w.reportError(Key{}, errors.Join(w.baselineStore.Delete(deleted...), w.screenshots.Delete(deleted...), w.sightings.Delete(deleted...)))
+		w.reportError(Key{}, errors.Join(w.baselineStore.Delete(deleted...), w.screenshots.Delete(deleted...),
+			w.sightings.Delete(deleted...)))
 	}
 }
 

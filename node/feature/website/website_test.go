@@ -91,7 +91,8 @@ func TestHijackedAndFailingNames(t *testing.T) {
 		s.expect(step[0], step[2])
 	}
 	other.says.Store("127.44.1.2")
-	watching(t, Entry{URL: p.url, Resolvers: []string{other.address}, Addresses: []string{"127.0.0.0/24"}}).expect("a perfect copy outside the declared network", "dns-hijack")
+	watching(t, Entry{URL: p.url, Resolvers: []string{other.address}, Addresses: []string{"127.0.0.0/24"}}).expect(
+		"a perfect copy outside the declared network", "dns-hijack")
 }
 
 // D-6.4.3-W-c.
@@ -192,7 +193,12 @@ func TestCheckups(t *testing.T) {
 	}
 	quiet("without an authorisation")
 	_, err := permits.Save(t.Context(), scanpermit.Permit{
-		Reference: "青政数函 7 号", GrantedBy: "区政数局", Targets: []string{portalName}, Purposes: []string{scanpermit.Vulnerabilities}, Until: time.Now().Add(day), Rate: 500,
+		Reference: "青政数函 7 号",
+		GrantedBy: "区政数局",
+		Targets:   []string{portalName},
+		Purposes:  []string{scanpermit.Vulnerabilities},
+		Until:     time.Now().Add(day),
+		Rate:      500,
 	})
 	check(t, err)
 	s.expect("a sound site", "", (*monitor).checkup)
@@ -205,7 +211,9 @@ func TestCheckups(t *testing.T) {
 	if len(s.post.Checkups) != 2 || len(s.surveys) != 2 {
 		t.Fatalf("results: %v", s.post.Checkups)
 	}
-	if grave := slices.DeleteFunc(s.surveys[1].Findings, func(f vuln.Finding) bool { return f.Severity < vuln.High }); len(grave) != 2 || len(s.surveys[1].Covered) != 1 {
+	if grave := slices.DeleteFunc(s.surveys[1].Findings, func(f vuln.Finding) bool {
+		return f.Severity < vuln.High
+	}); len(grave) != 2 || len(s.surveys[1].Covered) != 1 {
 		t.Errorf("the survey: %+v", s.surveys[1])
 	}
 }
@@ -289,7 +297,12 @@ func TestJudgeInTheBrowser(t *testing.T) {
 	for _, sign := range j.Signs {
 		marks = append(marks, sign.Mark())
 	}
-	for _, want := range []string{"hidden-link white.example", "trojan 169.254.169.254", "trojan " + inner.Listener.Addr().String(), "trojan " + p.url[len("http://"):] + "update"} {
+	for _, want := range []string{
+		"hidden-link white.example",
+		"trojan 169.254.169.254",
+		"trojan " + inner.Listener.Addr().String(),
+		"trojan " + p.url[len("http://"):] + "update",
+	} {
 		if !slices.Contains(marks, want) {
 			t.Errorf("%q is not among %q; %s %v", want, marks, j.Partial, j.Trace)
 		}
@@ -336,7 +349,8 @@ func TestKnowledgeDescends(t *testing.T) {
 	s := watching(t, Entry{URL: p.url})
 	p.show("/", home("<p>夜枭小队路过"))
 	s.expect("an unknown name", "")
-	check(t, s.Write(t.Context(), Register, fmt.Appendf(nil, "lexicon: {boasts: [夜枭小队]}\nwebsites: [{id: %s, url: '%s?a&b', from: [440106]}]", portalID, p.url), 0))
+	check(t, s.Write(t.Context(), Register,
+		fmt.Appendf(nil, "lexicon: {boasts: [夜枭小队]}\nwebsites: [{id: %s, url: '%s?a&b', from: [440106]}]", portalID, p.url), 0))
 	check(t, s.Recheck(t.Context(), portalID)) // writes the document anew
 	if s.expect("a known one", "defaced"); s.post.Entry.URL != p.url+"?a&b" {
 		t.Errorf("the entry has become %+v", s.post.Entry)
@@ -344,6 +358,9 @@ func TestKnowledgeDescends(t *testing.T) {
 }
 
 func FuzzDocument(f *testing.F) {
-	f.Add(document{Websites: []Entry{{ID: "a", URL: "http://a.example/", From: []identity.Site{east}}}, Lexicon: webpage.Lexicon{Spam: []string{"casino"}}}.marshal())
+	f.Add(document{
+		Websites: []Entry{{ID: "a", URL: "http://a.example/", From: []identity.Site{east}}},
+		Lexicon:  webpage.Lexicon{Spam: []string{"casino"}},
+	}.marshal())
 	f.Fuzz(func(_ *testing.T, body []byte) { _, _ = readDocument(body) })
 }

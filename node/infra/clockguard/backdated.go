@@ -4,8 +4,8 @@ import "time"
 
 const maxBackdatedPeriods = 16
 
-// backdatedPeriod is a range of timestamps that were written while the system clock was behind. Once the clock is corrected they look older than
-// they are, and would expire early.
+// backdatedPeriod is a range of timestamps that were written while the system clock was behind. Once the clock is
+// corrected they look older than they are, and would expire early.
 type backdatedPeriod struct {
 	First time.Time `json:"first"`
 	Last  time.Time `json:"last"`

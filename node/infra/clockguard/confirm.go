@@ -30,11 +30,14 @@ func (s ClockStatus) Problem() string {
 	expected := beijing.Format(s.Expected, time.DateTime)
 	switch s.Reason {
 	case ReasonJumpedAhead, ReasonJumpedBack:
-		return fmt.Sprintf("deletion by age is paused: the clock has jumped to %s, and %s was expected; correct the clock, or run: fengsui clock confirm", system, expected)
+		return fmt.Sprintf("deletion by age is paused: the clock has jumped to %s, and %s was expected; correct the clock, or run: fengsui clock confirm",
+			system, expected)
 	case ReasonLongDowntime:
-		return fmt.Sprintf("deletion by age is paused: the clock says %s, and would say %s if the machine had not been off; correct the clock, or run: fengsui clock confirm", system, expected)
+		return fmt.Sprintf("deletion by age is paused: the clock says %s, and would say %s if the machine had not been off; correct the clock, or run: fengsui clock confirm",
+			system, expected)
 	case ReasonAheadOfParent:
-		return fmt.Sprintf("deletion by age is paused: the clock says %s, and the parent's says %s; correct the clock, or run: fengsui clock confirm", system, expected)
+		return fmt.Sprintf("deletion by age is paused: the clock says %s, and the parent's says %s; correct the clock, or run: fengsui clock confirm",
+			system, expected)
 	}
 	return ""
 }
@@ -87,7 +90,8 @@ type MismatchError struct {
 }
 
 func (e *MismatchError) Error() string {
-	return fmt.Sprintf("this node's clock says %s, not %s", beijing.Format(e.System, time.DateTime), beijing.Format(e.Given, time.DateTime))
+	return fmt.Sprintf("this node's clock says %s, not %s", beijing.Format(e.System, time.DateTime),
+		beijing.Format(e.Given, time.DateTime))
 }
 
 // CompareWithPeer confirms a jump if another machine's trusted clock shows the same time.
@@ -100,7 +104,8 @@ func (g *Guard) CompareWithPeer(name string, peerTime time.Time) {
 	}
 }
 
-// CompareWithParent is CompareWithPeer for the parent site. In addition, nothing is deleted earlier than the parent's clock allows.
+// CompareWithParent is CompareWithPeer for the parent site. In addition, nothing is deleted earlier than the parent's
+// clock allows.
 func (g *Guard) CompareWithParent(parentTime time.Time) {
 	g.CompareWithPeer("the parent site", parentTime)
 	g.mu.Lock()
@@ -116,7 +121,8 @@ func (g *Guard) confirmJump(now reading, by string) {
 	if g.state.Jump == nil {
 		return
 	}
-	g.log.Warn("the jump of the system clock is confirmed, and deletion by age goes on", "by", by, "system_time", now.Time)
+	g.log.Warn("the jump of the system clock is confirmed, and deletion by age goes on", "by", by,
+		"system_time", now.Time)
 	g.accept(now)
 }
 

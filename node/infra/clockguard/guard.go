@@ -9,9 +9,11 @@ import (
 const (
 	// Tolerance is the largest difference between two clocks that counts as agreement.
 	Tolerance = time.Hour
-	// MaxDowntime is the longest gap after a reboot that is accepted without confirmation. The length of a shutdown cannot be measured.
+	// MaxDowntime is the longest gap after a reboot that is accepted without confirmation. The length of a shutdown
+	// cannot be measured.
 	MaxDowntime = 12 * time.Hour
-	// anchorLifetime keeps many small steps of the clock from adding up to a jump unnoticed, and still follows its ordinary drift.
+	// anchorLifetime keeps many small steps of the clock from adding up to a jump unnoticed, and still follows its
+	// ordinary drift.
 	anchorLifetime = 24 * time.Hour
 )
 
@@ -56,7 +58,8 @@ func (g *Guard) Now() time.Time {
 	return g.deadlineTime(g.observe())
 }
 
-// HasPassed reports whether a deadline that was set at the time created is over. A deadline that was set after a jump follows the clock that set it.
+// HasPassed reports whether a deadline that was set at the time created is over. A deadline that was set after a jump
+// follows the clock that set it.
 func (g *Guard) HasPassed(created, deadline time.Time) bool {
 	if g == nil {
 		return !time.Now().Before(deadline)
@@ -115,7 +118,8 @@ func (g *Guard) deletionTime(now reading) time.Time {
 	return latest
 }
 
-// observe reads the clocks and updates the state. Every method calls it first, so no caller can act on a jump that is not yet noticed.
+// observe reads the clocks and updates the state. Every method calls it first, so no caller can act on a jump that is
+// not yet noticed.
 func (g *Guard) observe() reading {
 	now := g.source.read()
 	expected := g.state.Anchor.advanceTo(now.Uptime)

@@ -8,7 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// newKernelSource uses the time since the boot, which also counts while the node is stopped or the machine is suspended.
+// newKernelSource uses the time since the boot, which also counts while the node is stopped or the machine is
+// suspended.
 func newKernelSource() source {
 	var uptime unix.Timespec
 	if unix.ClockGettime(unix.CLOCK_BOOTTIME, &uptime) != nil {

@@ -39,9 +39,11 @@ type state struct {
 // Config configures a Guard.
 type Config struct {
 	Dir string
-	// DataFiles are glob patterns below Dir. If the guard's file is missing, as after an upgrade, the newest of these files gives the last known time.
+	// DataFiles are glob patterns below Dir. If the guard's file is missing, as after an upgrade, the newest of these
+	// files gives the last known time.
 	DataFiles []string
-	// Embedded is for a node inside another program, whose clock may be simulated. The guard then ignores the kernel's uptime and the dates of files.
+	// Embedded is for a node inside another program, whose clock may be simulated. The guard then ignores the kernel's
+	// uptime and the dates of files.
 	Embedded bool
 	Logger   *slog.Logger
 }
@@ -79,7 +81,8 @@ func open(cfg Config, clocks source) *Guard {
 	return g
 }
 
-// SetLastKnownTime gives a restored directory the time of its backup, since the clock of the new machine has not been checked.
+// SetLastKnownTime gives a restored directory the time of its backup, since the clock of the new machine has not been
+// checked.
 func SetLastKnownTime(dir string, last time.Time) error {
 	return writeState(filepath.Join(dir, FileName), state{Anchor: reading{Time: last}})
 }

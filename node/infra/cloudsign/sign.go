@@ -30,7 +30,8 @@ func Alibaba(r *http.Request, body []byte, key Key, now time.Time) {
 		r.Header.Set("X-Acs-Security-Token", key.Token)
 	}
 	names, sum := canonical(r, escapedPath(r.URL), sortedQuery(r.URL), body, "x-acs-")
-	r.Header.Set("Authorization", fmt.Sprintf("%s Credential=%s,SignedHeaders=%s,Signature=%x", scheme, key.ID, names, mac([]byte(key.Secret), scheme, sum)))
+	r.Header.Set("Authorization", fmt.Sprintf("%s Credential=%s,SignedHeaders=%s,Signature=%x", scheme, key.ID, names,
+		mac([]byte(key.Secret), scheme, sum)))
 }
 
 // Huawei signs a request for Huawei Cloud.
@@ -42,7 +43,8 @@ func Huawei(r *http.Request, body []byte, key Key, now time.Time) {
 		r.Header.Set("X-Security-Token", key.Token)
 	}
 	names, sum := canonical(r, strings.TrimSuffix(escapedPath(r.URL), "/")+"/", sortedQuery(r.URL), body, "x-")
-	r.Header.Set("Authorization", fmt.Sprintf("%s Access=%s, SignedHeaders=%s, Signature=%x", scheme, key.ID, names, mac([]byte(key.Secret), scheme, date, sum)))
+	r.Header.Set("Authorization", fmt.Sprintf("%s Access=%s, SignedHeaders=%s, Signature=%x", scheme, key.ID, names,
+		mac([]byte(key.Secret), scheme, date, sum)))
 }
 
 // Tencent signs a request for a Tencent Cloud service such as "cvm". The request must have Content-Type, X-TC-Action,
@@ -61,7 +63,8 @@ func Tencent(r *http.Request, body []byte, key Key, service string, now time.Tim
 	}
 	scope := strings.Join(parts, "/")
 	names, sum := canonical(r, "/", r.URL.RawQuery, body, "")
-	r.Header.Set("Authorization", fmt.Sprintf("%s Credential=%s/%s, SignedHeaders=%s, Signature=%x", scheme, key.ID, scope, names, mac(derived, scheme, seconds, scope, sum)))
+	r.Header.Set("Authorization", fmt.Sprintf("%s Credential=%s/%s, SignedHeaders=%s, Signature=%x", scheme, key.ID,
+		scope, names, mac(derived, scheme, seconds, scope, sum)))
 }
 
 // canonical returns the names of the signed headers, and the digest of the canonical request. The signed headers are

@@ -26,17 +26,20 @@ func signed(t *testing.T, r *http.Request, want string) {
 
 func TestAlibabasExample(t *testing.T) {
 	r := request("POST", "https://ecs.cn-shanghai.aliyuncs.com/?RegionId=cn-shanghai&ImageId=win2019_1809_x64_dtc_zh-cn_40G_alibase_20230811.vhd",
-		"x-acs-action", "RunInstances", "x-acs-version", "2014-05-26", "x-acs-signature-nonce", "3156853299f313e23d1673dc12e1703d", "accept", "application/json")
+		"x-acs-action", "RunInstances", "x-acs-version", "2014-05-26",
+		"x-acs-signature-nonce", "3156853299f313e23d1673dc12e1703d", "accept", "application/json")
 	Alibaba(r, nil, Key{ID: "YourAccessKeyId", Secret: "YourAccessKeySecret"}, time.Date(2023, 10, 26, 10, 22, 32, 0, time.UTC))
-	signed(t, r, "ACS3-HMAC-SHA256 Credential=YourAccessKeyId,SignedHeaders=host;x-acs-action;x-acs-content-sha256;x-acs-date;x-acs-signature-nonce;x-acs-version,"+
-		"Signature=06563a9e1b43f5dfe96b81484da74bceab24a1d853912eee15083a6f0f3283c0")
+	signed(t, r,
+		"ACS3-HMAC-SHA256 Credential=YourAccessKeyId,SignedHeaders=host;x-acs-action;x-acs-content-sha256;x-acs-date;x-acs-signature-nonce;x-acs-version,"+
+			"Signature=06563a9e1b43f5dfe96b81484da74bceab24a1d853912eee15083a6f0f3283c0")
 }
 
 func TestHuaweisExample(t *testing.T) {
 	r := request("GET", "https://service.region.example.com/v1/77b6a44cba5143ab91d13ab9a8ff44fd/vpcs?marker=13551d6b-755d-4757-b956-536f674975c0&limit=2",
 		"content-type", "application/json")
 	Huawei(r, nil, Key{ID: "example", Secret: "MFyfvK41ba2giqM7Uio6PznpdUKGpownRZlmVmHc"}, time.Date(2019, 11, 15, 3, 36, 55, 0, time.UTC))
-	signed(t, r, "SDK-HMAC-SHA256 Access=example, SignedHeaders=content-type;host;x-sdk-date, Signature=7be6668032f70418fcc22abc52071e57aff61b84a1d2381bb430d6870f4f6ebe")
+	signed(t, r,
+		"SDK-HMAC-SHA256 Access=example, SignedHeaders=content-type;host;x-sdk-date, Signature=7be6668032f70418fcc22abc52071e57aff61b84a1d2381bb430d6870f4f6ebe")
 }
 
 func TestTencentsExample(t *testing.T) {

@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// Options describe a client. The zero value has the guard Service, no proxy and no redirects, and only the request's context limits its time.
+// Options describe a client. The zero value has the guard Service, no proxy and no redirects, and only the request's
+// context limits its time.
 type Options struct {
 	Guard    Guard
 	TLS      *tls.Config
@@ -44,11 +45,16 @@ func NewClient(o Options) *http.Client {
 	return &http.Client{Transport: t, CheckRedirect: o.Redirect, Jar: o.Jar, Timeout: o.Timeout}
 }
 
-// OverConn returns a client for one request over a connection from a Dialer, on which the caller has done the TLS handshake if the URL needs one.
-// It makes no other connection and follows no redirect.
+// OverConn returns a client for one request over a connection from a Dialer, on which the caller has done the TLS
+// handshake if the URL needs one. It makes no other connection and follows no redirect.
 func OverConn(conn net.Conn, jar http.CookieJar, maxHeaderBytes int64) *http.Client {
 	given := func(context.Context, string, string) (net.Conn, error) { return conn, nil }
-	t := &http.Transport{DialContext: given, DialTLSContext: given, DisableKeepAlives: true, MaxResponseHeaderBytes: maxHeaderBytes}
+	t := &http.Transport{
+		DialContext:            given,
+		DialTLSContext:         given,
+		DisableKeepAlives:      true,
+		MaxResponseHeaderBytes: maxHeaderBytes,
+	}
 	return &http.Client{Transport: t, CheckRedirect: noRedirect, Jar: jar}
 }
 

@@ -18,19 +18,23 @@ type Dialer struct {
 // DialContext resolves the name, and checks each address with the guard before a packet is sent to it.
 func (d Dialer) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	hooks := hooksOf(ctx)
-	dialer := net.Dialer{Timeout: d.Timeout, Resolver: hooks.Resolver, Control: func(_, address string, _ syscall.RawConn) error {
-		if strings.LastIndexByte(address, ':') == 0 { // an empty host means the unspecified address
-			address = "0.0.0.0" + address
-		}
-		to, err := netip.ParseAddrPort(address)
-		if err != nil {
-			return err
-		}
-		if err := d.Guard.Check(to.Addr()); err != nil || hooks.Connect == nil {
-			return err
-		}
-		return hooks.Connect(to)
-	}}
+	dialer := net.Dialer{
+		Timeout:  d.Timeout,
+		Resolver: hooks.Resolver,
+		Control: func(_, address string, _ syscall.RawConn) error {
+			if strings.LastIndexByte(address, ':') == 0 { // an empty host means the unspecified address
+				address = "0.0.0.0" + address
+			}
+			to, err := netip.ParseAddrPort(address)
+			if err != nil {
+				return err
+			}
+			if err := d.Guard.Check(to.Addr()); err != nil || hooks.Connect == nil {
+				return err
+			}
+			return hooks.Connect(to)
+		},
+	}
 	return dialer.DialContext(ctx, network, address)
 }
 

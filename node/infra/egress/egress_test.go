@@ -28,7 +28,13 @@ func get(ctx context.Context, o egress.Options, address string) (status int, err
 
 func TestRemoteGuard(t *testing.T) {
 	for text, refused := range map[string]bool{
-		"169.254.169.254": true, "::ffff:100.100.100.200": true, "fe80::1%eth0": true, "::1": true, "224.0.0.1": true, "10.251.252.253": false, "198.51.100.7": false,
+		"169.254.169.254":        true,
+		"::ffff:100.100.100.200": true,
+		"fe80::1%eth0":           true,
+		"::1":                    true,
+		"224.0.0.1":              true,
+		"10.251.252.253":         false,
+		"198.51.100.7":           false,
 	} {
 		if err := egress.Remote(false).Check(netip.MustParseAddr(text)); errors.Is(err, egress.ErrRefused) != refused {
 			t.Errorf("%s: %v, want refused: %v", text, err, refused)
@@ -99,7 +105,14 @@ func TestIPv6FormsOfAnAddressAreJudgedLikeIt(t *testing.T) {
 		"2002:%02x%02x:%02x%02x::1", "2001:0:%02x%02x:%02x%02x::39cc:9bf8", // 6to4, a Teredo server
 		"2001:0:c633:6407::%02x%02x:%02x%02x", // a Teredo client
 	} {
-		for text, refused := range map[string]bool{"169.254.169.254": true, "100.100.100.200": true, "127.0.0.1": true, "169.254.7.7": true, "198.51.100.7": false, "10.251.3.77": false} {
+		for text, refused := range map[string]bool{
+			"169.254.169.254": true,
+			"100.100.100.200": true,
+			"127.0.0.1":       true,
+			"169.254.7.7":     true,
+			"198.51.100.7":    false,
+			"10.251.3.77":     false,
+		} {
 			b := netip.MustParseAddr(text).As4()
 			if strings.HasPrefix(form, "2001:0:c633") {
 				b = [4]byte{^b[0], ^b[1], ^b[2], ^b[3]}

@@ -29,12 +29,13 @@ const (
 
 var (
 	isPrivateByConvention = inNetworks("100.64.0.0/10", "198.18.0.0/15", "240.0.0.0/4", "fec0::/10")
-	isMetadata            = inNetworks("169.254.169.254/32", "169.254.170.2/32", "169.254.0.23/32", "100.100.100.200/32", "fd00:ec2::254/128", "fe80::a9fe:a9fe/128")
-	isZeroNet             = inNetworks("0.0.0.0/8")
-	isTransition          = inNetworks("::/96", "::ffff:0:0:0/96", "64:ff9b::/32", "2002::/16", "2001::/32")
-	isLocalNAT64          = inNetworks("64:ff9b:1::/48")
-	is6to4                = inNetworks("2002::/16")
-	isTeredo              = inNetworks("2001::/32")
+	isMetadata            = inNetworks("169.254.169.254/32", "169.254.170.2/32", "169.254.0.23/32",
+		"100.100.100.200/32", "fd00:ec2::254/128", "fe80::a9fe:a9fe/128")
+	isZeroNet    = inNetworks("0.0.0.0/8")
+	isTransition = inNetworks("::/96", "::ffff:0:0:0/96", "64:ff9b::/32", "2002::/16", "2001::/32")
+	isLocalNAT64 = inNetworks("64:ff9b:1::/48")
+	is6to4       = inNetworks("2002::/16")
+	isTeredo     = inNetworks("2001::/32")
 )
 
 func inNetworks(networks ...string) func(netip.Addr) bool {
@@ -135,7 +136,8 @@ func Service(a netip.Addr) error {
 func Remote(local bool) Guard {
 	return func(a netip.Addr) error {
 		if c := Classify(a); !local && (c == Machine || c == LinkLocal || c == Unspecified) {
-			return fmt.Errorf("%w: that is the node's own machine or link; its operator may allow it with --local", ErrRefused)
+			return fmt.Errorf("%w: that is the node's own machine or link; its operator may allow it with --local",
+				ErrRefused)
 		}
 		return nil
 	}

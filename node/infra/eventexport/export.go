@@ -213,7 +213,8 @@ type parquetRows struct {
 func (p *parquetRows) begin(columns []string) error {
 	group := parquet.Group{}
 	for _, name := range columns {
-		group[name] = parquet.Compressed(parquet.Optional(parquet.Encoded(parquet.String(), &parquet.RLEDictionary)), &zstd.Codec{})
+		group[name] = parquet.Compressed(parquet.Optional(parquet.Encoded(parquet.String(), &parquet.RLEDictionary)),
+			&zstd.Codec{})
 	}
 	schema := parquet.NewSchema("events", group)
 	for _, name := range columns {

@@ -33,8 +33,9 @@ func write(t *testing.T, format string) []byte {
 
 func TestFormats(t *testing.T) {
 	for format, want := range map[string]string{
-		"csv":   "message,source.ip,other\n'=cmd|' /C calc'!A0,10.0.0.1,\n,10.0.0.2,other=x\n,10.0.0.3,user.name=root\n",
-		"jsonl": `{"message":"=cmd|' /C calc'!A0","source.ip":"10.0.0.1"}` + "\n" + `{"other":"x","source.ip":"10.0.0.2"}` + "\n" + `{"source.ip":"10.0.0.3","user.name":"root"}` + "\n",
+		"csv": "message,source.ip,other\n'=cmd|' /C calc'!A0,10.0.0.1,\n,10.0.0.2,other=x\n,10.0.0.3,user.name=root\n",
+		"jsonl": `{"message":"=cmd|' /C calc'!A0","source.ip":"10.0.0.1"}` +
+			"\n" + `{"other":"x","source.ip":"10.0.0.2"}` + "\n" + `{"source.ip":"10.0.0.3","user.name":"root"}` + "\n",
 	} {
 		if got := string(write(t, format)); got != want {
 			t.Errorf("%s:\n%s", format, got)

@@ -146,7 +146,8 @@ func (in *index) match(context, text string) (*template, []string) {
 	var fallback *template
 	var fallbackParams []string
 	for _, t := range in.templates[context] {
-		if !strings.HasPrefix(text, t.fixed[0]) || !strings.HasSuffix(text, t.fixed[len(t.fixed)-1]) || slices.ContainsFunc(t.fixed, absent) {
+		if !strings.HasPrefix(text, t.fixed[0]) || !strings.HasSuffix(text, t.fixed[len(t.fixed)-1]) ||
+			slices.ContainsFunc(t.fixed, absent) {
 			continue
 		}
 		found := t.pattern().FindStringSubmatch(text)

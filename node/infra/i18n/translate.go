@@ -42,7 +42,8 @@ func (in *index) translate(text string, depth int) string {
 func (in *index) findSplit(text string, t *template, params []string) (at int, ok bool) {
 	all := splitPoints(text)
 	if t != nil && !t.spansMessages(params) {
-		// A parameter may have swallowed the next message of a list. Then the part before the semicolon fits the same template.
+		// A parameter may have swallowed the next message of a list. Then the part before the semicolon fits the same
+		// template.
 		for _, at := range all {
 			if text[at] == ';' && !in.isInLastParam(params, text[at:]) {
 				if first, _ := in.match("", text[:at]); first == t {
@@ -94,7 +95,8 @@ func (in *index) translateJoined(text string, at, depth int) string {
 		end = "）"
 	}
 	first, rest := head, in.translate(tail, depth)
-	if separator != "：" || strings.Contains(head, " ") || head == "invalid" { // any other single word before a colon names a file, a key or a user
+	// any other single word before a colon names a file, a key or a user
+	if separator != "：" || strings.Contains(head, " ") || head == "invalid" {
 		first = in.translate(head, depth)
 	}
 	if first == head && rest == tail {

@@ -1,4 +1,5 @@
-// Package lifecycle starts a node's services in order, restarts those that panic, and stops them in reverse, each within its time budget.
+// Package lifecycle starts a node's services in order, restarts those that panic, and stops them in reverse, each
+// within its time budget.
 package lifecycle
 
 import (
@@ -17,10 +18,11 @@ import (
 
 // Service is a long-running loop of the node, or a resource that must be closed at a certain point of the shutdown.
 type Service struct {
-	Name    string
-	Order   int                             // services start in ascending order and stop in reverse
-	Why     string                          // the reason for this Order
-	Budget  time.Duration                   // timeout for Drain, and again for Run to return; Stop then reports it and continues
+	Name  string
+	Order int    // services start in ascending order and stop in reverse
+	Why   string // the reason for this Order
+	// timeout for Drain, and again for Run to return; Stop then reports it and continues
+	Budget  time.Duration
 	Drain   func(ctx context.Context) error // finishes accepted work; optional
 	Run     func(ctx context.Context) error // blocks until ctx ends; optional
 	Restart bool                            // Run may be called again after a panic
@@ -132,7 +134,8 @@ func (r *Runner) Catch(name string, run func() error) error {
 	if !errors.As(err, &p) {
 		return err
 	}
-	r.log.Error("a part of the node panicked: this is a bug, please report it", "part", name, "panic", fmt.Sprint(p.Value), "stack", string(p.Stack))
+	r.log.Error("a part of the node panicked: this is a bug, please report it", "part", name,
+		"panic", fmt.Sprint(p.Value), "stack", string(p.Stack))
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.panics[name] = Restart{Count: r.panics[name].Count + 1, Last: time.Now(), Why: p.Error()}
@@ -192,7 +195,8 @@ func (s *runningService) stop() error {
 			errs = append(errs, err)
 		}
 	case <-time.After(s.Budget):
-		return errors.Join(append(errs, fmt.Errorf("%w within %v", errStopTimeout, s.Budget))...) // skip Close, because Run may still be using the resources
+		// skip Close, because Run may still be using the resources
+		return errors.Join(append(errs, fmt.Errorf("%w within %v", errStopTimeout, s.Budget))...)
 	}
 	if s.Close != nil {
 		errs = append(errs, s.Close())

@@ -78,7 +78,8 @@ func TestDefaultsFitTheMachine(t *testing.T) {
 		{Machine{Memory: 512 << 20, Volume: 1 << 30}, 256 << 20, 16384},
 	} {
 		s := NewSet(Values{Machines: 500}, c.machine)
-		if s.Value(Observations) != c.observations || s.Value(SigmaGroups) != c.sigmaOf || s.Value(Machines) != 500 || s.Value(Flows) != 200_000 || s.Value(BlobCache) != 2<<30 {
+		if s.Value(Observations) != c.observations || s.Value(SigmaGroups) != c.sigmaOf || s.Value(Machines) != 500 ||
+			s.Value(Flows) != 200_000 || s.Value(BlobCache) != 2<<30 {
 			t.Errorf("%+v: %v", c.machine, s.values)
 		}
 		for _, l := range Settable() {

@@ -36,7 +36,9 @@ func Write(w io.Writer, language, folder string, parts []File) error {
 	var files [][2]string
 	for i, p := range parts {
 		if p.Kind != "image" {
-			types += fmt.Sprintf(`<Override PartName="/%s/%s" ContentType="application/vnd.openxmlformats-officedocument.%s.%s+xml"/>`, folder, p.Name, language, p.Kind)
+			types += fmt.Sprintf(
+				`<Override PartName="/%s/%s" ContentType="application/vnd.openxmlformats-officedocument.%s.%s+xml"/>`,
+				folder, p.Name, language, p.Kind)
 			p.Content = xml.Header + p.Content
 		}
 		if i > 0 {
@@ -46,11 +48,18 @@ func Write(w io.Writer, language, folder string, parts []File) error {
 	}
 	z := zip.NewWriter(w)
 	for _, file := range append([][2]string{
-		{"[Content_Types].xml", xml.Header + `<Types xmlns="` + Schemas + `package/2006/content-types">` + types + `</Types>`},
+		{
+			"[Content_Types].xml",
+			xml.Header + `<Types xmlns="` + Schemas + `package/2006/content-types">` + types + `</Types>`,
+		},
 		{"_rels/.rels", fmt.Sprintf(relations, fmt.Sprintf(relation, "main", "officeDocument", files[0][0]))},
 		{folder + "/_rels/" + parts[0].Name + ".rels", fmt.Sprintf(relations, related)},
 	}, files...) {
-		out, err := z.CreateHeader(&zip.FileHeader{Name: file[0], Method: zip.Deflate, Modified: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)})
+		out, err := z.CreateHeader(&zip.FileHeader{
+			Name:     file[0],
+			Method:   zip.Deflate,
+			Modified: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC),
+		})
 		if err == nil {
 			_, err = io.WriteString(out, file[1])
 		}

@@ -1,4 +1,5 @@
-// Package paging selects one page of a list by offset and limit. Any values are safe: negative ones count as 0, and sums do not overflow.
+// Package paging selects one page of a list by offset and limit. Any values are safe: negative ones count as 0, and
+// sums do not overflow.
 //
 // Concurrency: every function is safe for concurrent use.
 package paging
@@ -15,7 +16,8 @@ func End(offset, limit int) int {
 	return offset + min(limit, math.MaxInt-offset)
 }
 
-// Contains reports whether the row at index, counted from 0, is on the page. It serves lists that are filtered while they are read.
+// Contains reports whether the row at index, counted from 0, is on the page. It serves lists that are filtered while
+// they are read.
 func Contains(index, offset, limit int) bool {
 	return index >= offset && index < End(offset, limit)
 }

@@ -26,8 +26,9 @@ import (
 // Document is the content to print. Digest hashes its JSON, so fields may only be added, and new fields must be omitted
 // when empty.
 type Document struct {
-	Marking  string  `json:"marking,omitempty"`  // handling mark at the top left, such as 内部资料
-	Masthead string  `json:"masthead,omitempty"` // red heading above Issuer and Date; if empty, those two follow the text
+	Marking string `json:"marking,omitempty"` // handling mark at the top left, such as 内部资料
+	// red heading above Issuer and Date; if empty, those two follow the text
+	Masthead string  `json:"masthead,omitempty"`
 	Number   string  `json:"number,omitempty"`
 	Issuer   string  `json:"issuer,omitempty"`
 	Date     string  `json:"date,omitempty"`
@@ -36,9 +37,10 @@ type Document struct {
 	Blocks   []Block `json:"blocks,omitempty"`
 
 	// The following fields change when the document is signed, so Digest does not cover them.
-	Draft      bool                 `json:"-"` // a watermark on every page
-	Signatures []string             `json:"-"` // one line each, on the last page
-	Signed     gmcrypto.Fingerprint `json:"-"` // if the signatures cover only a part, that part's digest; printed instead of Digest
+	Draft      bool     `json:"-"` // a watermark on every page
+	Signatures []string `json:"-"` // one line each, on the last page
+	// if the signatures cover only a part, that part's digest; printed instead of Digest
+	Signed gmcrypto.Fingerprint `json:"-"`
 }
 
 // Block is one element of a document. Only one of its fields should be set.
@@ -192,7 +194,14 @@ func (d *Document) render(out renderer) {
 	write(d.Marking, style{size: textSize, leading: textLine, hei: true})
 	if d.Masthead != "" {
 		size := min(44, float64(int(areaWidth/widthInEms(d.Masthead))))
-		write(d.Masthead, style{size: max(size, 22), leading: 56, bold: true, align: centre, colour: red, spaceBefore: 12})
+		write(d.Masthead, style{
+			size:        max(size, 22),
+			leading:     56,
+			bold:        true,
+			align:       centre,
+			colour:      red,
+			spaceBefore: 12,
+		})
 		write(d.Number, style{size: textSize, leading: textLine, align: centre})
 		out.grid(spreadGrid([]string{d.Issuer, d.Date}, textSize))
 		out.rule(red, 1.5)
@@ -204,7 +213,14 @@ func (d *Document) render(out renderer) {
 	}
 	caption := style{size: 11, leading: 24, hei: true, align: centre, keepWithNext: true}
 	for _, b := range d.Blocks {
-		write(b.Heading, style{size: textSize, leading: textLine, hei: true, indent: 2 * textSize, spaceBefore: 8, keepWithNext: true})
+		write(b.Heading, style{
+			size:         textSize,
+			leading:      textLine,
+			hei:          true,
+			indent:       2 * textSize,
+			spaceBefore:  8,
+			keepWithNext: true,
+		})
 		write(b.Text, style{size: textSize, leading: textLine, align: justified, indent: 2 * textSize})
 		switch {
 		case len(b.Line) > 0:

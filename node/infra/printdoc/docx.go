@@ -32,10 +32,12 @@ func wordPart(name, kind, element, content string) ooxml.File {
 func writeDOCX(d *Document) ([]byte, error) {
 	var w docxRenderer
 	d.render(&w)
-	fmt.Fprintf(&w.body, `<w:sectPr><w:headerReference w:type="default" r:id="header1.xml"/><w:headerReference w:type="even" r:id="header2.xml"/>`+
-		`<w:footerReference w:type="default" r:id="footer1.xml"/><w:footerReference w:type="even" r:id="footer2.xml"/><w:pgSz w:w="%d" w:h="%d"/>`+
-		`<w:pgMar w:top="%d" w:right="%d" w:bottom="%d" w:left="%d" w:header="1200" w:footer="1400" w:gutter="0"/></w:sectPr>`,
-		twips(pageWidth), twips(pageHeight), twips(areaTop), twips(pageWidth-areaLeft-areaWidth), twips(pageHeight-areaTop-areaHeight), twips(areaLeft))
+	fmt.Fprintf(&w.body,
+		`<w:sectPr><w:headerReference w:type="default" r:id="header1.xml"/><w:headerReference w:type="even" r:id="header2.xml"/>`+
+			`<w:footerReference w:type="default" r:id="footer1.xml"/><w:footerReference w:type="even" r:id="footer2.xml"/><w:pgSz w:w="%d" w:h="%d"/>`+
+			`<w:pgMar w:top="%d" w:right="%d" w:bottom="%d" w:left="%d" w:header="1200" w:footer="1400" w:gutter="0"/></w:sectPr>`,
+		twips(pageWidth), twips(pageHeight), twips(areaTop), twips(pageWidth-areaLeft-areaWidth),
+		twips(pageHeight-areaTop-areaHeight), twips(areaLeft))
 	parts := []ooxml.File{
 		wordPart("document.xml", "document.main", "document", "<w:body>"+w.body.String()+"</w:body>"),
 		wordPart("settings.xml", "settings", "settings", "<w:evenAndOddHeaders/>"),
@@ -69,13 +71,15 @@ func (s style) runXML(text string) string {
 	}
 	text = strings.ReplaceAll(ooxml.Text(text), "&#xA;", `</w:t><w:br/><w:t xml:space="preserve">`)
 	return fmt.Sprintf(`<w:r><w:rPr><w:rFonts w:hint="eastAsia" w:ascii="Times New Roman" w:hAnsi="Times New Roman" w:eastAsia="%s"/><w:b w:val="%t"/>`+
-		`<w:color w:val="%06X"/><w:sz w:val="%.0f"/><w:lang w:eastAsia="zh-CN"/></w:rPr><w:t xml:space="preserve">%s</w:t></w:r>`, face, s.bold, s.colour, 2*s.size, text)
+		`<w:color w:val="%06X"/><w:sz w:val="%.0f"/><w:lang w:eastAsia="zh-CN"/></w:rPr><w:t xml:space="preserve">%s</w:t></w:r>`,
+		face, s.bold, s.colour, 2*s.size, text)
 }
 
 // paragraphXML wraps runs in a paragraph.
 func (s style) paragraphXML(runs string) string {
 	return fmt.Sprintf(`<w:p><w:pPr><w:keepNext w:val="%t"/><w:spacing w:before="%d" w:after="0" w:line="%d" w:lineRule="atLeast"/><w:ind w:firstLine="%d"/>`+
-		`<w:jc w:val="%s"/></w:pPr>%s</w:p>`, s.keepWithNext, twips(s.spaceBefore), int(s.leading*20), twips(s.indent), [...]string{"left", "center", "right", "both"}[s.align], runs)
+		`<w:jc w:val="%s"/></w:pPr>%s</w:p>`, s.keepWithNext, twips(s.spaceBefore), int(s.leading*20), twips(s.indent),
+		[...]string{"left", "center", "right", "both"}[s.align], runs)
 }
 
 func (r *docxRenderer) paragraph(text string, s style) {
@@ -103,7 +107,9 @@ func (r *docxRenderer) grid(g *grid) {
 	} else if g.head != nil {
 		frame = borders(0, 1, "top", "bottom")
 	}
-	fmt.Fprintf(&r.body, `<w:tbl><w:tblPr><w:tblW w:w="%d" w:type="dxa"/><w:tblBorders>%s</w:tblBorders><w:tblLayout w:type="fixed"/><w:tblCellMar>`, twips(areaWidth), frame)
+	fmt.Fprintf(&r.body,
+		`<w:tbl><w:tblPr><w:tblW w:w="%d" w:type="dxa"/><w:tblBorders>%s</w:tblBorders><w:tblLayout w:type="fixed"/><w:tblCellMar>`,
+		twips(areaWidth), frame)
 	for _, side := range []string{"top", "left", "bottom", "right"} {
 		fmt.Fprintf(&r.body, `<w:%s w:w="%d" w:type="dxa"/>`, side, twips(padding))
 	}
@@ -129,7 +135,8 @@ func (r *docxRenderer) row(g *grid, cells []string, head bool) {
 		under = "<w:tcBorders>" + borders(0, 0.5, "bottom") + "</w:tcBorders>"
 	}
 	for i, text := range cells {
-		fmt.Fprintf(&r.body, `<w:tc><w:tcPr><w:tcW w:w="%d" w:type="dxa"/>%s<w:vAlign w:val="center"/></w:tcPr>`, twips(g.widths[i]), under)
+		fmt.Fprintf(&r.body, `<w:tc><w:tcPr><w:tcW w:w="%d" w:type="dxa"/>%s<w:vAlign w:val="center"/></w:tcPr>`,
+			twips(g.widths[i]), under)
 		r.paragraph(text, g.style(i, head))
 		r.body.WriteString("</w:tc>")
 	}
@@ -138,8 +145,10 @@ func (r *docxRenderer) row(g *grid, cells []string, head bool) {
 
 // chart renders the bars as an image with their labels as text below, which looks the same in every word processor.
 func (r *docxRenderer) chart(c *Chart) {
-	const drawing = `<w:r><w:drawing><wp:inline xmlns:wp="` + ooxml.Schemas + `drawingml/2006/wordprocessingDrawing"><wp:extent %[1]s/>` +
-		`<wp:docPr id="%[2]d" name="%[3]s" descr="%[4]s"/><a:graphic xmlns:a="` + ooxml.Schemas + `drawingml/2006/main">` +
+	const drawing = `<w:r><w:drawing><wp:inline xmlns:wp="` + ooxml.Schemas +
+		`drawingml/2006/wordprocessingDrawing"><wp:extent %[1]s/>` +
+		`<wp:docPr id="%[2]d" name="%[3]s" descr="%[4]s"/><a:graphic xmlns:a="` + ooxml.Schemas +
+		`drawingml/2006/main">` +
 		`<a:graphicData uri="%[5]s"><p:pic xmlns:p="%[5]s"><p:nvPicPr><p:cNvPr id="0" name="%[3]s"/><p:cNvPicPr/></p:nvPicPr>` +
 		`<p:blipFill><a:blip r:embed="%[3]s"/><a:stretch><a:fillRect/></a:stretch></p:blipFill>` +
 		`<p:spPr><a:xfrm><a:off x="0" y="0"/><a:ext %[1]s/></a:xfrm><a:prstGeom prst="rect"/></p:spPr></p:pic></a:graphicData></a:graphic></wp:inline></w:drawing></w:r>`
@@ -149,7 +158,8 @@ func (r *docxRenderer) chart(c *Chart) {
 	name := fmt.Sprintf("chart%d.png", len(r.images)+1)
 	r.images = append(r.images, ooxml.File{Name: name, Kind: "image", Content: file.String()})
 	size := fmt.Sprintf(`cx="%d" cy="%d"`, twips(areaWidth)*emusPerTwip, twips(chartHeight)*emusPerTwip)
-	drawingXML := fmt.Sprintf(drawing, size, len(r.images), name, ooxml.Text(sanitize(c.Caption)), ooxml.Schemas+"drawingml/2006/picture")
+	drawingXML := fmt.Sprintf(drawing, size, len(r.images), name, ooxml.Text(sanitize(c.Caption)),
+		ooxml.Schemas+"drawingml/2006/picture")
 	r.body.WriteString(style{spaceBefore: 8, keepWithNext: true}.paragraphXML(drawingXML))
 	peak, _ := c.peak()
 	r.grid(spreadGrid([]string{c.Bars[0].Label, "最高 " + c.Bars[peak].String(), c.Bars[len(c.Bars)-1].Label}, 9))
@@ -170,7 +180,9 @@ func (c *Chart) image() image.Image {
 		if i == peak {
 			colour = red
 		}
-		fill(image.Rect((8*i+1)*width/eighths, height-int(height*float64(max(b.Value, 0))/top), (8*i+7)*width/eighths, height), colour)
+		fill(image.Rect((8*i+1)*width/eighths, height-int(height*float64(max(b.Value, 0))/top), (8*i+7)*width/eighths,
+			height),
+			colour)
 	}
 	fill(image.Rect(0, height, width, height+2), 0)
 	return out

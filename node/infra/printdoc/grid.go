@@ -23,7 +23,11 @@ func (g *grid) style(column int, head bool) style {
 }
 
 func spreadGrid(parts []string, size float64) *grid {
-	g := &grid{rows: [][]string{sanitizedCells(parts, len(parts))}, size: size, aligns: slices.Repeat([]align{centre}, len(parts))}
+	g := &grid{
+		rows:   [][]string{sanitizedCells(parts, len(parts))},
+		size:   size,
+		aligns: slices.Repeat([]align{centre}, len(parts)),
+	}
 	g.aligns[len(parts)-1] = right
 	g.aligns[0] = left
 	g.fitColumns()

@@ -73,7 +73,8 @@ func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
 		weight = fmt.Sprintf("2 Tr 1 j %.2f w %s RG", s.size/32, rgb(s.colour))
 	}
 	baseline := y + s.leading/2 + s.size*0.375
-	p.draw("BT %s rg %s %.3f Tc %.2f %.2f Td %s ET", rgb(s.colour), weight, tracking, x, -baseline, p.fonts.show(text, s))
+	p.draw("BT %s rg %s %.3f Tc %.2f %.2f Td %s ET", rgb(s.colour), weight, tracking, x, -baseline,
+		p.fonts.show(text, s))
 }
 
 func (p *pdfRenderer) paragraph(text string, s style) {

@@ -44,9 +44,11 @@ func writePDF(d *Document) ([]byte, error) {
 	resources := f.add("<</Font<<%s>>>>", p.fonts.embed(f))
 	var kids []string
 	for _, content := range p.content {
-		kids = append(kids, f.add("<</Type/Page/Parent %s/Resources %s/Contents %s>>", tree, resources, f.stream("", content.Bytes())))
+		kids = append(kids, f.add("<</Type/Page/Parent %s/Resources %s/Contents %s>>", tree, resources,
+			f.stream("", content.Bytes())))
 	}
-	f.objects[0] = fmt.Sprintf("<</Type/Pages/MediaBox[0 0 %.2f %.2f]/Count %d/Kids[%s]>>", pageWidth, pageHeight, len(kids), strings.Join(kids, " "))
+	f.objects[0] = fmt.Sprintf("<</Type/Pages/MediaBox[0 0 %.2f %.2f]/Count %d/Kids[%s]>>", pageWidth, pageHeight,
+		len(kids), strings.Join(kids, " "))
 	root := f.add("<</Type/Catalog/Lang(zh-CN)/Pages %s>>", tree)
 	info := f.add("<</Title<FEFF%s>/Producer(Fengsui)>>", hex16([]rune(sanitize(d.title()))...))
 
@@ -56,7 +58,8 @@ func writePDF(d *Document) ([]byte, error) {
 		index = fmt.Appendf(index, "%010d 00000 n \n", len(out))
 		out = fmt.Appendf(out, "%d 0 obj\n%s\nendobj\n", i+1, object)
 	}
-	return fmt.Appendf(out, "%strailer\n<</Size %d/Root %s/Info %s>>\nstartxref\n%d\n%%%%EOF\n", index, len(f.objects)+1, root, info, len(out)), f.err
+	return fmt.Appendf(out, "%strailer\n<</Size %d/Root %s/Info %s>>\nstartxref\n%d\n%%%%EOF\n", index,
+		len(f.objects)+1, root, info, len(out)), f.err
 }
 
 func hex16(text ...rune) (out []byte) {
@@ -117,10 +120,12 @@ func (s *subset) embed(f *pdfFile) string {
 	if s.face == nil {
 		glyphs := f.add("<</Type/Font/Subtype/CIDFontType0/BaseFont/STSong-Light/CIDSystemInfo<</Registry(Adobe)/Ordering(GB1)/Supplement 5>>/FontDescriptor %s>>",
 			f.add(descriptor+"/FontName/STSong-Light>>"))
-		return f.add("<</Type/Font/Subtype/Type0/BaseFont/STSong-Light/Encoding/UniGB-UTF16-H/DescendantFonts[%s]>>", glyphs)
+		return f.add("<</Type/Font/Subtype/Type0/BaseFont/STSong-Light/Encoding/UniGB-UTF16-H/DescendantFonts[%s]>>",
+			glyphs)
 	}
 	file := s.face.Subset(s.used)
-	tag := gmcrypto.SM3(file) // different subsets need different names (§9.6.4), or merged documents mix up their glyphs
+	// different subsets need different names (§9.6.4), or merged documents mix up their glyphs
+	tag := gmcrypto.SM3(file)
 	for i := range tag {
 		tag[i] = 'A' + tag[i]%26
 	}
@@ -131,8 +136,10 @@ func (s *subset) embed(f *pdfFile) string {
 	}
 	glyphs := f.add("<</Type/Font/Subtype/CIDFontType2/BaseFont/%s/CIDSystemInfo<</Registry(Adobe)/Ordering(Identity)/Supplement 0>>"+
 		"/CIDToGIDMap/Identity/W[1[%s]]/FontDescriptor %s>>",
-		name, widths, f.add(descriptor+"/FontName/%s/FontFile2 %s>>", name, f.stream(fmt.Sprint("/Length1 ", len(file)), file)))
-	return f.add("<</Type/Font/Subtype/Type0/BaseFont/%s/Encoding/Identity-H/DescendantFonts[%s]/ToUnicode %s>>", name, glyphs, f.stream("", s.toUnicodeCMap()))
+		name, widths,
+		f.add(descriptor+"/FontName/%s/FontFile2 %s>>", name, f.stream(fmt.Sprint("/Length1 ", len(file)), file)))
+	return f.add("<</Type/Font/Subtype/Type0/BaseFont/%s/Encoding/Identity-H/DescendantFonts[%s]/ToUnicode %s>>", name,
+		glyphs, f.stream("", s.toUnicodeCMap()))
 }
 
 // toUnicodeCMap returns the ToUnicode CMap, which lets a viewer search and copy text (§9.10.3).

@@ -47,7 +47,8 @@ func findMatches(list []match, text []byte) []match {
 			list, end = matchAssignment(list, text, i)
 			i = max(i+1, end)
 		case '<':
-			if bytes.HasPrefix(text[i:], []byte(sealedPrefix)) { // input that imitates a sealed value is itself sealed, so that it decrypts to the original
+			// input that imitates a sealed value is itself sealed, so that it decrypts to the original
+			if bytes.HasPrefix(text[i:], []byte(sealedPrefix)) {
 				list = append(list, match{None, i, i + len(sealedPrefix)}) // see Transforms.forged
 			}
 			i++
@@ -80,14 +81,16 @@ func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
 // matchNumber classifies the digits text[from:to], unless they are part of a longer word or number.
 func matchNumber(list []match, text []byte, from, to int) []match {
-	if from > 0 && (isLetter(text[from-1]) || text[from-1] == '_' || text[from-1] == '.' && from > 1 && isDigit(text[from-2])) {
+	if from > 0 &&
+		(isLetter(text[from-1]) || text[from-1] == '_' || text[from-1] == '.' && from > 1 && isDigit(text[from-2])) {
 		return list
 	}
 	end := to
 	if end < len(text) && text[end]|0x20 == 'x' {
 		end++
 	}
-	if end < len(text) && (isLetter(text[end]) || isDigit(text[end]) || text[end] == '_') || to+1 < len(text) && text[to] == '.' && isDigit(text[to+1]) {
+	if end < len(text) && (isLetter(text[end]) || isDigit(text[end]) || text[end] == '_') ||
+		to+1 < len(text) && text[to] == '.' && isDigit(text[to+1]) {
 		return list
 	}
 	switch n := text[from:to]; {
@@ -96,7 +99,8 @@ func matchNumber(list []match, text []byte, from, to int) []match {
 	case end != to:
 	case personal.IsPhone(n):
 		return append(list, match{Phone, from, to})
-	case len(n) == 13 && bytes.HasPrefix(n, []byte("86")) && personal.IsPhone(n[2:]), len(n) == 15 && bytes.HasPrefix(n, []byte("0086")) && personal.IsPhone(n[4:]):
+	case len(n) == 13 && bytes.HasPrefix(n, []byte("86")) && personal.IsPhone(n[2:]),
+		len(n) == 15 && bytes.HasPrefix(n, []byte("0086")) && personal.IsPhone(n[4:]):
 		return append(list, match{Phone, to - 11, to})
 	case personal.IsCard(n):
 		return append(list, match{Card, from, to})
@@ -109,11 +113,14 @@ const maxLocalPartBytes = 64 // the part of a mail address before the @
 // matchAtSign checks both sides of an @ for a mail address or for a password in a URL.
 func matchAtSign(list []match, text []byte, at int) []match {
 	from := at
-	for from > 0 && at-from < maxLocalPartBytes && (isLetter(text[from-1]) || isDigit(text[from-1]) || strings.IndexByte("._%+-", text[from-1]) >= 0) {
+	for from > 0 && at-from < maxLocalPartBytes &&
+		(isLetter(text[from-1]) || isDigit(text[from-1]) || strings.IndexByte("._%+-", text[from-1]) >= 0) {
 		from--
 	}
 	if from > 0 && text[from-1] == ':' {
-		if slashes := bytes.LastIndex(text[max(0, from-maxLocalPartBytes):from], []byte("://")); slashes >= 0 && !bytes.ContainsAny(text[max(0, from-maxLocalPartBytes)+slashes+3:from], " /") {
+		if slashes := bytes.LastIndex(text[max(0, from-maxLocalPartBytes):from],
+			[]byte("://")); slashes >= 0 &&
+			!bytes.ContainsAny(text[max(0, from-maxLocalPartBytes)+slashes+3:from], " /") {
 			if from == at {
 				return list
 			}
@@ -121,7 +128,8 @@ func matchAtSign(list []match, text []byte, at int) []match {
 		}
 	}
 	to, dot := at+1, 0
-	for to < len(text) && (isLetter(text[to]) || isDigit(text[to]) || text[to] == '-' || text[to] == '.' && text[to-1] != '.') {
+	for to < len(text) &&
+		(isLetter(text[to]) || isDigit(text[to]) || text[to] == '-' || text[to] == '.' && text[to-1] != '.') {
 		if text[to] == '.' {
 			dot = to
 		}
@@ -131,7 +139,8 @@ func matchAtSign(list []match, text []byte, at int) []match {
 		to--
 		dot = at + bytes.LastIndexByte(text[at:to], '.')
 	}
-	if from == at || dot <= at+1 || to-dot < 3 || bytes.ContainsAny(text[dot+1:to], "0123456789-") || isSystemdUnitSuffix(string(text[dot+1:to])) {
+	if from == at || dot <= at+1 || to-dot < 3 || bytes.ContainsAny(text[dot+1:to], "0123456789-") ||
+		isSystemdUnitSuffix(string(text[dot+1:to])) {
 		return list
 	}
 	return append(list, match{Email, from, at})
@@ -170,11 +179,13 @@ func matchAssignment(list []match, text []byte, at int) ([]match, int) {
 		return list, 0
 	}
 	from := end
-	for from > 0 && end-from < keyMax && (isLetter(text[from-1]) || text[from-1] == '_' || text[from-1] == '-' || text[from-1] >= utf8.RuneSelf) {
+	for from > 0 && end-from < keyMax &&
+		(isLetter(text[from-1]) || text[from-1] == '_' || text[from-1] == '-' || text[from-1] >= utf8.RuneSelf) {
 		from--
 	}
 	key := strings.ToLower(string(text[from:end]))
-	if quoted := end < at && text[end] != ' '; !isSecretKey(key, text[at] != '=') && !strings.HasSuffix(key, "authorization") && !(quoted && isSecretField(key)) {
+	if quoted := end < at && text[end] != ' '; !isSecretKey(key, text[at] != '=') &&
+		!strings.HasSuffix(key, "authorization") && !(quoted && isSecretField(key)) {
 		return list, 0
 	}
 	from = at + sign
@@ -198,7 +209,8 @@ func appendSecretValue(list []match, text []byte, from int, key string) ([]match
 	}
 	if strings.HasSuffix(key, "authorization") { // match only HTTP schemes; "authorization: denied" is not a secret
 		scheme, _, more := bytes.Cut(text[from:min(len(text), from+keyMax)], []byte(" "))
-		if !more || !slices.Contains([]string{"basic", "bearer", "negotiate", "ntlm"}, strings.ToLower(string(scheme))) {
+		if !more ||
+			!slices.Contains([]string{"basic", "bearer", "negotiate", "ntlm"}, strings.ToLower(string(scheme))) {
 			return list, 0
 		}
 		from += len(scheme) + 1
@@ -216,7 +228,8 @@ func appendSecretValue(list []match, text []byte, from int, key string) ([]match
 // mayBeSecret reports whether v could be a secret. It excludes empty and already masked values, paths (PWD=/root), and
 // true, false and null.
 func mayBeSecret(v []byte) bool {
-	return len(v) > 0 && v[0] != '*' && v[0] != '/' && string(v) != "true" && string(v) != "false" && string(v) != "null"
+	return len(v) > 0 && v[0] != '*' && v[0] != '/' && string(v) != "true" && string(v) != "false" &&
+		string(v) != "null"
 }
 
 // isSecretField reports whether a field of a structured log is named like a password. Windows' ElevatedToken does not

@@ -149,7 +149,8 @@ func (m *Masker) addField(n event.Name, value []byte, transform Transform) {
 	}
 	m.addKnownValue(value, transform)
 	if bytes.ContainsAny(value, "\"\\") { // also the escaped form, as it appears in a raw JSON line
-		m.addKnownValue(bytes.ReplaceAll(bytes.ReplaceAll(value, []byte(`\`), []byte(`\\`)), []byte(`"`), []byte(`\"`)), transform)
+		m.addKnownValue(bytes.ReplaceAll(bytes.ReplaceAll(value, []byte(`\`), []byte(`\\`)), []byte(`"`),
+			[]byte(`\"`)), transform)
 	}
 }
 
@@ -227,7 +228,8 @@ func (m *Masker) findValue(text, value, replacement []byte) {
 			return
 		}
 		begin, end := from+i, from+i+len(value)
-		if begin > 0 && isSameWord(text[begin-1], value[0]) || end < len(text) && isSameWord(value[len(value)-1], text[end]) {
+		if begin > 0 && isSameWord(text[begin-1], value[0]) ||
+			end < len(text) && isSameWord(value[len(value)-1], text[end]) {
 			from = begin + 1
 			continue
 		}

@@ -34,8 +34,12 @@ func TestWhatIsFoundByItsForm(t *testing.T) {
 		"card {card|6222021234567890128} {card|4111111111111111} 4111111111111112 1734422400123456789",
 		"from=<{email|zhang.san}@mail.example.cn>, to {email|li}@example.com.", "getty@tty1.service git@localhost @angular a@b.c 1@2.33 x@y..cn",
 		"url ftp://bob:{credential|secret}@10.0.0.1/x mailto:{email|bob}@example.cn",
-		"login?user=bob&password={credential|hunter2}&x=1", `{"passwd":"{credential|a b}","user":"bob"}`, `{\"password\": \"{credential|x}\"}`, "口令={credential|abc} 密码:{credential|def}",
-		"pwd={credential|abc} PWD=/root ; password=*** token={credential|x1} Invalid token: unexpected end", "Failed password for root from 10.0.0.1 port 22 ssh2",
+		"login?user=bob&password={credential|hunter2}&x=1",
+		`{"passwd":"{credential|a b}","user":"bob"}`,
+		`{\"password\": \"{credential|x}\"}`,
+		"口令={credential|abc} 密码:{credential|def}",
+		"pwd={credential|abc} PWD=/root ; password=*** token={credential|x1} Invalid token: unexpected end",
+		"Failed password for root from 10.0.0.1 port 22 ssh2",
 		"secretary=anna keyboard=us passed=7 client_secret={credential|s} access_token: {credential|t}", "password=", "password: ",
 		`{"token": "{credential|t}","has_password":true,"ElevatedToken":"%%1842"}`, "密码：{credential|abc} 密码，无",
 		"Authorization: Bearer {credential|e30.x} authorization: denied for bob", "Authorization: Basic",
@@ -103,7 +107,8 @@ func TestWhatIsSealedComesBackToTheByte(t *testing.T) {
 			t.Errorf("%s is in clear: %s", secret, line)
 		}
 	}
-	if !strings.Contains(line, "not zhangsan") || !strings.Contains(line, "@example.cn") || !strings.Contains(line, "("+row["user.name"]+")") || !strings.HasPrefix(line, row["user.full_name"]) {
+	if !strings.Contains(line, "not zhangsan") || !strings.Contains(line, "@example.cn") ||
+		!strings.Contains(line, "("+row["user.name"]+")") || !strings.HasPrefix(line, row["user.full_name"]) {
 		t.Errorf("%s\n%v", line, row)
 	}
 	if again := sealed(s.Sealing(), e); again["event.original"] != line {
@@ -215,9 +220,14 @@ func TestMasks(t *testing.T) {
 	r := rules(t, "account mask sharing\nemail.to.address hide sharing\n")
 	NewMasker(r.Transforms(Sharing, nil)).Event(e)
 	for name, want := range map[event.Name]string{
-		event.EventOriginal: `张*** (z***) 138****5678 <z***@example.cn> logged in with "***", not zhangsan; <sealed_zz>`,
-		event.UserName:      "z***", event.UserFullName: "张***", event.SNMPCommunity: "", event.EmailToAddress: "", event.HTTPRequestBodyContent: "", event.URLOriginal: "/x?***",
-		event.SourcePort: "13812345678",
+		event.EventOriginal:          `张*** (z***) 138****5678 <z***@example.cn> logged in with "***", not zhangsan; <sealed_zz>`,
+		event.UserName:               "z***",
+		event.UserFullName:           "张***",
+		event.SNMPCommunity:          "",
+		event.EmailToAddress:         "",
+		event.HTTPRequestBodyContent: "",
+		event.URLOriginal:            "/x?***",
+		event.SourcePort:             "13812345678",
 	} {
 		if got := e.Text(name); got != want {
 			t.Errorf("%s reads %q, want %q", name, got, want)
@@ -291,7 +301,8 @@ func BenchmarkSealing(b *testing.B) {
 	s := seals(b).Sealing()
 	var e event.Event
 	e.Reset("sshd", time.Time{})
-	e.Str(event.EventOriginal, "<38>Dec 17 09:08:00 web1 sshd[4711]: Accepted publickey for root from 203.0.113.9 port 51234 ssh2: RSA SHA256:nThbg6kXUpJWGl7E1IGOCspRomTxdCARLviKw6E5SY8")
+	e.Str(event.EventOriginal,
+		"<38>Dec 17 09:08:00 web1 sshd[4711]: Accepted publickey for root from 203.0.113.9 port 51234 ssh2: RSA SHA256:nThbg6kXUpJWGl7E1IGOCspRomTxdCARLviKw6E5SY8")
 	e.Str(event.ProcessName, "sshd")
 	e.Str(event.HostName, "web1")
 	var buf []byte

@@ -87,7 +87,8 @@ func Parse(file, text string) (Rules, error) {
 		}
 		errorAt := func(word, format string, args ...any) error {
 			at := strings.Index(content, word)
-			return fmt.Errorf("%s:%d:%d: %s", file, lineNumber, utf8.RuneCountInString(content[:max(at, 0)])+1, fmt.Sprintf(format, args...))
+			return fmt.Errorf("%s:%d:%d: %s", file, lineNumber, utf8.RuneCountInString(content[:max(at, 0)])+1,
+				fmt.Sprintf(format, args...))
 		}
 		var r Rule
 		var ok bool
@@ -96,7 +97,8 @@ func Parse(file, text string) (Rules, error) {
 			r.Kind = None
 			r.Field, ok = event.Lookup(words[0])
 			if !ok {
-				return nil, errorAt(words[0], "%q is neither a field (docs/fields.md lists them) nor one of %s", words[0], strings.Join(Kinds(), ", "))
+				return nil, errorAt(words[0], "%q is neither a field (docs/fields.md lists them) nor one of %s",
+					words[0], strings.Join(Kinds(), ", "))
 			}
 		}
 		if len(words) == 1 {
@@ -110,7 +112,8 @@ func Parse(file, text string) (Rules, error) {
 		for _, word := range words[2:] {
 			w, ok := ParseWhere(word)
 			if !ok {
-				return nil, errorAt(word, "%q: want %s, or nothing for all of them", word, strings.Join(whereNames[:], ", "))
+				return nil, errorAt(word, "%q: want %s, or nothing for all of them", word,
+					strings.Join(whereNames[:], ", "))
 			}
 			r.Where[w] = true
 		}
@@ -174,7 +177,8 @@ func (r Rules) Transforms(where Where, seals *Seals) *Transforms {
 			w.drop[rule.Field] = rule.How == Hide
 		}
 	}
-	for _, end := range [...]event.Name{event.SourceIP, event.DestinationIP} { // an alert's attacker and victim fields repeat these addresses
+	// an alert's attacker and victim fields repeat these addresses
+	for _, end := range [...]event.Name{event.SourceIP, event.DestinationIP} {
 		for _, role := range [...]event.Name{event.AlertAttacker, event.AlertVictim} {
 			if transformFor := w.fields[end]; transformFor != nil && !w.drop[role] {
 				w.fields[role], w.drop[role] = transformFor, w.drop[end]

@@ -216,7 +216,8 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 		seals.kinds[k] = false
 	}
 	n, known := event.Lookup(name)
-	if typ, _ := n.Type(); typ != event.TypeText || !known && (strings.HasPrefix(name, "event.") || strings.HasPrefix(name, "_")) {
+	if typ, _ := n.Type(); typ != event.TypeText ||
+		!known && (strings.HasPrefix(name, "event.") || strings.HasPrefix(name, "_")) {
 		return nil
 	}
 	fieldKinds := []Kind{kindOf(n)}

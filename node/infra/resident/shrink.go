@@ -25,7 +25,8 @@ func Shrink() {
 		case len(f) == 6 && f[5] == self && !strings.Contains(f[1], "w"):
 			_, _ = fmt.Sscanf(f[0], "%x-%x", &from, &to)
 		case len(f) == 3 && f[0] == "Anonymous:":
-			if f[1] == "0" && to > from { // anonymous pages were written by the loader before it made them read-only, so keep those mappings
+			// anonymous pages were written by the loader before it made them read-only, so keep those mappings
+			if f[1] == "0" && to > from {
 				_, _, _ = unix.Syscall(unix.SYS_MADVISE, from, to-from, unix.MADV_DONTNEED)
 			}
 			from, to = 0, 0

@@ -36,7 +36,13 @@ func TestRulesGiveExactlyTheManifestsAlerts(t *testing.T) {
 		}
 	}
 	var out, errs bytes.Buffer
-	code := detect.Run(t.Context(), []string{"--rules", filepath.Join(dir, "demo.rules"), "--pcap", filepath.Join(dir, "county.pcap.gz"), "--json"}, &out, &errs)
+	code := detect.Run(t.Context(), []string{
+		"--rules",
+		filepath.Join(dir, "demo.rules"),
+		"--pcap",
+		filepath.Join(dir, "county.pcap.gz"),
+		"--json",
+	}, &out, &errs)
 	if code != 0 || !strings.Contains(errs.String(), fmt.Sprintf("packets %d", want.Packets)) || !strings.Contains(errs.String(), "15 loaded 0 refused") {
 		t.Fatalf("exit %d: %s", code, errs.String())
 	}

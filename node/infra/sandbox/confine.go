@@ -101,7 +101,8 @@ func confineAndExec(limits string, argv []string) error {
 	if os.Getpid() != 1 {
 		return errors.New("this is not the first process of new namespaces")
 	}
-	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0) // make the OOM killer choose the child; if this fails, it chooses the larger process
+	// make the OOM killer choose the child; if this fails, it chooses the larger process
+	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0)
 	if err := buildRoot(append(l.Read, argv[0]), l.Write); err != nil {
 		return fmt.Errorf("build its root: %w", err)
 	}
@@ -110,7 +111,8 @@ func confineAndExec(limits string, argv []string) error {
 			return fmt.Errorf("raise loopback: %w", err)
 		}
 	}
-	if err := errors.Join(dropPrivileges(), installFilter(denyListFilter()), setRlimit(unix.RLIMIT_CPU, ceilSeconds(l.CPU)), setRlimit(unix.RLIMIT_DATA, l.Memory)); err != nil {
+	if err := errors.Join(dropPrivileges(), installFilter(denyListFilter()),
+		setRlimit(unix.RLIMIT_CPU, ceilSeconds(l.CPU)), setRlimit(unix.RLIMIT_DATA, l.Memory)); err != nil {
 		return fmt.Errorf("give up rights: %w", err)
 	}
 	if err := limitTasks(cmp.Or(l.Tasks, tasksMax)); err != nil {

@@ -9,7 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-const offsetSyscall, offsetArch, offsetArg0 = 0, 4, 16 // offsets in seccomp_data; all supported architectures are little-endian
+// offsets in seccomp_data; all supported architectures are little-endian
+const offsetSyscall, offsetArch, offsetArg0 = 0, 4, 16
 
 func load(offset uint32) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
@@ -25,14 +26,20 @@ func filterPrologue() (code []unix.SockFilter, allow, deny unix.SockFilter) {
 	allow = unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ALLOW}
 	deny = unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)}
 	native := map[string]uint32{
-		"amd64": unix.AUDIT_ARCH_X86_64, "arm64": unix.AUDIT_ARCH_AARCH64, "loong64": unix.AUDIT_ARCH_LOONGARCH64, "riscv64": unix.AUDIT_ARCH_RISCV64,
+		"amd64":   unix.AUDIT_ARCH_X86_64,
+		"arm64":   unix.AUDIT_ARCH_AARCH64,
+		"loong64": unix.AUDIT_ARCH_LOONGARCH64,
+		"riscv64": unix.AUDIT_ARCH_RISCV64,
 	}[runtime.GOARCH]
-	return []unix.SockFilter{load(offsetArch), jumpIf(unix.BPF_JEQ, native, 1, 0), deny, load(offsetSyscall)}, allow, deny
+	return []unix.SockFilter{
+		load(offsetArch), jumpIf(unix.BPF_JEQ, native, 1, 0), deny, load(offsetSyscall),
+	}, allow, deny
 }
 
 func installFilter(code []unix.SockFilter) error {
 	program := unix.SockFprog{Len: uint16(len(code)), Filter: &code[0]}
-	if thread, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_TSYNC, uintptr(unsafe.Pointer(&program))); thread != 0 {
+	if thread, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_TSYNC,
+		uintptr(unsafe.Pointer(&program))); thread != 0 {
 		return fmt.Errorf("give up system calls: %w", errno)
 	}
 	return nil
@@ -44,7 +51,8 @@ func denyListFilter() []unix.SockFilter {
 	const x32 = 1 << 30 // the x32 ABI has the same calls under other numbers
 	code, allow, deny := filterPrologue()
 	for _, n := range []uint32{
-		unix.SYS_UNSHARE, unix.SYS_SETNS, unix.SYS_CLONE3, // a filter cannot read clone3's flags; libraries fall back on clone
+		// a filter cannot read clone3's flags; libraries fall back on clone
+		unix.SYS_UNSHARE, unix.SYS_SETNS, unix.SYS_CLONE3,
 		unix.SYS_KEYCTL, unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY, unix.SYS_SYSLOG,
 		unix.SYS_BPF, unix.SYS_PERF_EVENT_OPEN, unix.SYS_USERFAULTFD, unix.SYS_IO_URING_SETUP,
 	} {
@@ -52,9 +60,12 @@ func denyListFilter() []unix.SockFilter {
 	}
 	return append(code,
 		jumpIf(unix.BPF_JSET, x32, 0, 1), deny,
-		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JSET, unix.CLONE_NEWUSER, 0, 1), deny, allow,
-		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6), load(offsetArg0), // AF_VSOCK, for example, reaches the hypervisor from any namespace
-		jumpIf(unix.BPF_JEQ, unix.AF_UNIX, 4, 0), jumpIf(unix.BPF_JEQ, unix.AF_INET, 3, 0), jumpIf(unix.BPF_JEQ, unix.AF_INET6, 2, 0), jumpIf(unix.BPF_JEQ, unix.AF_NETLINK, 1, 0), deny,
+		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JSET, unix.CLONE_NEWUSER, 0, 1),
+		deny, allow,
+		// AF_VSOCK, for example, reaches the hypervisor from any namespace
+		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6), load(offsetArg0),
+		jumpIf(unix.BPF_JEQ, unix.AF_UNIX, 4, 0), jumpIf(unix.BPF_JEQ, unix.AF_INET, 3, 0),
+		jumpIf(unix.BPF_JEQ, unix.AF_INET6, 2, 0), jumpIf(unix.BPF_JEQ, unix.AF_NETLINK, 1, 0), deny,
 		allow,
 	)
 }
@@ -63,20 +74,30 @@ func denyListFilter() []unix.SockFilter {
 func allowListFilter() []unix.SockFilter {
 	code, allow, deny := filterPrologue()
 	for _, n := range []uint32{
-		unix.SYS_READ, unix.SYS_PREAD64, unix.SYS_WRITE, unix.SYS_WRITEV, unix.SYS_CLOSE, unix.SYS_FSTAT, unix.SYS_LSEEK,
-		unix.SYS_ACCEPT4, unix.SYS_RECVMSG, unix.SYS_SHUTDOWN, unix.SYS_GETSOCKNAME, unix.SYS_GETPEERNAME, unix.SYS_GETSOCKOPT,
+		unix.SYS_READ, unix.SYS_PREAD64, unix.SYS_WRITE,
+		unix.SYS_WRITEV, unix.SYS_CLOSE, unix.SYS_FSTAT, unix.SYS_LSEEK,
+		unix.SYS_ACCEPT4, unix.SYS_RECVMSG, unix.SYS_SHUTDOWN,
+		unix.SYS_GETSOCKNAME, unix.SYS_GETPEERNAME, unix.SYS_GETSOCKOPT,
 		unix.SYS_EPOLL_CREATE1, unix.SYS_EPOLL_CTL, unix.SYS_EPOLL_PWAIT, unix.SYS_EVENTFD2,
 		unix.SYS_MMAP, unix.SYS_MUNMAP, unix.SYS_MPROTECT, unix.SYS_MADVISE, unix.SYS_BRK,
-		unix.SYS_FUTEX, unix.SYS_SCHED_YIELD, unix.SYS_SCHED_GETAFFINITY, unix.SYS_SET_ROBUST_LIST, unix.SYS_RSEQ, unix.SYS_GETPID, unix.SYS_GETTID,
-		unix.SYS_RT_SIGACTION, unix.SYS_RT_SIGPROCMASK, unix.SYS_RT_SIGRETURN, unix.SYS_SIGALTSTACK, unix.SYS_RESTART_SYSCALL,
-		unix.SYS_NANOSLEEP, unix.SYS_CLOCK_NANOSLEEP, unix.SYS_CLOCK_GETTIME, unix.SYS_GETRANDOM, unix.SYS_EXIT, unix.SYS_EXIT_GROUP,
+		unix.SYS_FUTEX, unix.SYS_SCHED_YIELD, unix.SYS_SCHED_GETAFFINITY,
+		unix.SYS_SET_ROBUST_LIST, unix.SYS_RSEQ, unix.SYS_GETPID, unix.SYS_GETTID,
+		unix.SYS_RT_SIGACTION, unix.SYS_RT_SIGPROCMASK,
+		unix.SYS_RT_SIGRETURN, unix.SYS_SIGALTSTACK, unix.SYS_RESTART_SYSCALL,
+		unix.SYS_NANOSLEEP, unix.SYS_CLOCK_NANOSLEEP, unix.SYS_CLOCK_GETTIME,
+		unix.SYS_GETRANDOM, unix.SYS_EXIT, unix.SYS_EXIT_GROUP,
 	} {
 		code = append(code, jumpIf(unix.BPF_JEQ, n, 0, 1), allow)
 	}
 	return append(code,
-		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JSET, unix.CLONE_THREAD, 0, 1), allow, deny, // threads, no processes
-		jumpIf(unix.BPF_JEQ, unix.SYS_TGKILL, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JEQ, uint32(os.Getpid()), 0, 1), allow, deny, // only its own threads
-		jumpIf(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), load(offsetArg0+8), // flags and duplicates only; F_SETOWN could signal other processes
+		// threads, no processes
+		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JSET, unix.CLONE_THREAD, 0, 1),
+		allow, deny,
+		// only its own threads
+		jumpIf(unix.BPF_JEQ, unix.SYS_TGKILL, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JEQ, uint32(os.Getpid()), 0, 1),
+		allow, deny,
+		// flags and duplicates only; F_SETOWN could signal other processes
+		jumpIf(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), load(offsetArg0+8),
 		jumpIf(unix.BPF_JEQ, unix.F_DUPFD_CLOEXEC, 1, 0), jumpIf(unix.BPF_JGT, unix.F_SETFL, 1, 0), allow,
 		deny,
 	)

@@ -49,7 +49,8 @@ func buildRoot(read, write []string) error {
 			return err
 		}
 	}
-	_ = unix.Mount("proc", root+"/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, "") // fails if the node's own /proc is masked; few programs need it
+	// fails if the node's own /proc is masked; few programs need it
+	_ = unix.Mount("proc", root+"/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, "")
 	if err := unix.PivotRoot(root, root+"/dev/shm"); err != nil {
 		return err
 	}
@@ -72,7 +73,8 @@ func bind(root, path string, writable bool) error {
 		err = errors.Join(os.MkdirAll(filepath.Dir(target), 0o755), os.WriteFile(target, nil, 0o644))
 	}
 	var fs unix.Statfs_t
-	if err = errors.Join(err, unix.Mount(path, target, "", unix.MS_BIND|unix.MS_REC, ""), unix.Statfs(target, &fs)); err == nil && !writable {
+	if err = errors.Join(err, unix.Mount(path, target, "", unix.MS_BIND|unix.MS_REC, ""),
+		unix.Statfs(target, &fs)); err == nil && !writable {
 		locked := uintptr(fs.Flags) & (unix.MS_NODEV | unix.MS_NOEXEC) // a user namespace may not clear these flags
 		err = unix.Mount("", target, "", unix.MS_REMOUNT|unix.MS_BIND|unix.MS_RDONLY|unix.MS_NOSUID|locked, "")
 	}

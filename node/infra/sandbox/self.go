@@ -21,7 +21,8 @@ func Self(l Limits) error {
 		debug.SetMemoryLimit(l.Memory / 2)
 		err = errors.Join(err, limitAddressSpace(l.Memory))
 	}
-	if err = errors.Join(err, unix.Prctl(unix.PR_SET_DUMPABLE, 0, 0, 0, 0), unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0)); err != nil {
+	if err = errors.Join(err, unix.Prctl(unix.PR_SET_DUMPABLE, 0, 0, 0, 0),
+		unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0)); err != nil {
 		return fmt.Errorf("limit this process: %w", err)
 	}
 	return installFilter(allowListFilter())

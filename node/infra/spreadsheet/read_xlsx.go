@@ -96,7 +96,8 @@ func (w *workbook) walk(name string, ended func(e, parent *element) error) error
 		token, err := in.Token()
 		e := &open[len(open)-1]
 		switch {
-		case limited.N == 0 || len(open) > depthMax || len(e.value) > tokenBytesMax || len(w.sharedStrings) > maxSharedStrings:
+		case limited.N == 0 || len(open) > depthMax || len(e.value) > tokenBytesMax ||
+			len(w.sharedStrings) > maxSharedStrings:
 			return fmt.Errorf("%.60q holds more than any table needs", name)
 		case errors.Is(err, io.EOF):
 			return nil

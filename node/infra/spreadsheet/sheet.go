@@ -54,7 +54,8 @@ const namespace = `xmlns="` + ooxml.Schemas + `spreadsheetml/2006/main"`
 
 // styles defines three cell styles: 0 for numbers, 1 for the header, and 2 for text that stays text when a user edits
 // it.
-const styles = `<styleSheet ` + namespace + `><fonts><font><sz val="11"/><name val="宋体"/></font><font><b/><sz val="11"/><name val="宋体"/></font></fonts>` +
+const styles = `<styleSheet ` + namespace +
+	`><fonts><font><sz val="11"/><name val="宋体"/></font><font><b/><sz val="11"/><name val="宋体"/></font></fonts>` +
 	`<fills><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills><borders><border/></borders>` +
 	`<cellStyleXfs><xf/></cellStyleXfs><cellXfs><xf/><xf numFmtId="49" fontId="1" applyFont="1" quotePrefix="1"/>` +
 	`<xf numFmtId="49" applyNumberFormat="1" quotePrefix="1"/></cellXfs><cellStyles><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles></styleSheet>`
@@ -67,7 +68,10 @@ var (
 )
 
 func writeXLSX(w io.Writer, tables []Table) error {
-	parts := []ooxml.File{{Name: "workbook.xml", Kind: "sheet.main"}, {Name: "styles.xml", Kind: "styles", Content: styles}}
+	parts := []ooxml.File{
+		{Name: "workbook.xml", Kind: "sheet.main"},
+		{Name: "styles.xml", Kind: "styles", Content: styles},
+	}
 	sheets, taken := "", map[string]bool{"": true}
 	for i, t := range tables {
 		file := fmt.Sprintf("sheet%d.xml", i+1)
@@ -79,7 +83,8 @@ func writeXLSX(w io.Writer, tables []Table) error {
 		sheets += fmt.Sprintf(`<sheet name="%s" sheetId="%d" r:id="%s"/>`, ooxml.Text(name), i+1, file)
 		parts = append(parts, ooxml.File{Name: file, Kind: "worksheet", Content: t.worksheet()})
 	}
-	parts[0].Content = `<workbook ` + namespace + ` xmlns:r="` + ooxml.Relations + `"><bookViews><workbookView/></bookViews><sheets>` + sheets + `</sheets></workbook>`
+	parts[0].Content = `<workbook ` + namespace + ` xmlns:r="` + ooxml.Relations +
+		`"><bookViews><workbookView/></bookViews><sheets>` + sheets + `</sheets></workbook>`
 	return ooxml.Write(w, "spreadsheetml", "xl", parts)
 }
 
@@ -95,7 +100,8 @@ func (t *Table) worksheet() string {
 			if i > 0 && plainNumber.MatchString(cell) {
 				fmt.Fprintf(&rows, `<c r="%s%d"><v>%s</v></c>`, columnName(j), i+1, cell)
 			} else if cell != "" {
-				fmt.Fprintf(&rows, `<c r="%s%d" s="%d" t="inlineStr"><is><t xml:space="preserve">%s</t></is></c>`, columnName(j), i+1, min(i+1, 2), cellText(cell))
+				fmt.Fprintf(&rows, `<c r="%s%d" s="%d" t="inlineStr"><is><t xml:space="preserve">%s</t></is></c>`,
+					columnName(j), i+1, min(i+1, 2), cellText(cell))
 			}
 		}
 		rows.WriteString("</row>")
@@ -103,8 +109,10 @@ func (t *Table) worksheet() string {
 	for j, width := range widths {
 		fmt.Fprintf(&columns, `<col min="%d" max="%[1]d" width="%d" customWidth="1"/>`, j+1, min(width+3, 60))
 	}
-	return `<worksheet ` + namespace + `><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/>` +
-		`</sheetView></sheetViews><cols>` + columns.String() + `</cols><sheetData>` + rows.String() + `</sheetData></worksheet>`
+	return `<worksheet ` + namespace +
+		`><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/>` +
+		`</sheetView></sheetViews><cols>` + columns.String() + `</cols><sheetData>` + rows.String() +
+		`</sheetData></worksheet>`
 }
 
 // cellUnitsMax is how many UTF-16 code units a cell holds. Excel reports a file with more as damaged.

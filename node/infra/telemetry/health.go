@@ -56,7 +56,8 @@ type registeredCheck struct {
 	busy  bool // guarded by Health.mu
 }
 
-// NewHealth returns a Health without checks, which is ok. Reports list the checks named in order first, and the others as they were added.
+// NewHealth returns a Health without checks, which is ok. Reports list the checks named in order first, and the others
+// as they were added.
 func NewHealth(order ...string) *Health { return &Health{order: order, timeout: checkTimeout} }
 
 // Add registers a check. Reports list it in the order described at NewHealth.

@@ -15,17 +15,20 @@ const redacted = "[redacted]"
 const logValueBytesMax = 2048
 
 // secretPatterns matches text that is secret wherever it appears: enrolment tokens and PEM blocks.
-var secretPatterns = regexp.MustCompile(`fs1\.[A-Za-z0-9_-]{8,}|-----BEGIN [A-Z0-9 ]+-----(?s:.*?)(?:-----END [A-Z0-9 ]+-----|$)`)
+var secretPatterns = regexp.MustCompile(
+	`fs1\.[A-Za-z0-9_-]{8,}|-----BEGIN [A-Z0-9 ]+-----(?s:.*?)(?:-----END [A-Z0-9 ]+-----|$)`)
 
 // secretNames holds the attribute names whose values are never logged: credentials, and details of attacks.
 var secretNames = map[string]bool{
-	"token": true, "secret": true, "password": true, "passphrase": true, "private_key": true, "key": true, "data_key": true,
-	"authorization": true, "cookie": true, "signature_msg": true, "src_ip": true, "dest_ip": true, "src": true, "dst": true,
+	"token": true, "secret": true, "password": true,
+	"passphrase": true, "private_key": true, "key": true, "data_key": true,
+	"authorization": true, "cookie": true, "signature_msg": true,
+	"src_ip": true, "dest_ip": true, "src": true, "dst": true,
 	"indicator": true, "payload": true, "sni": true, "url": true, "rule": true, "body": true,
 }
 
-// NewLogger returns the logger of a process. level is debug, info, warn or error, format is text or json; anything else is an
-// error, although node/config has already refused it.
+// NewLogger returns the logger of a process. level is debug, info, warn or error, format is text or json; anything else
+// is an error, although node/config has already refused it.
 func NewLogger(w io.Writer, level, format string) (*slog.Logger, error) {
 	return NewLoggerAt(w, &slog.LevelVar{}, level, format)
 }

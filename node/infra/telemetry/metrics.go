@@ -36,11 +36,13 @@ func NewRegistry() *Registry {
 
 // Family describes metrics that share a name and differ in their labels.
 type Family struct {
-	Name   string   // such as fengsui_alerts_committed_total; counters end in _total, times in _seconds, sizes in _bytes
+	// such as fengsui_alerts_committed_total; counters end in _total, times in _seconds, sizes in _bytes
+	Name   string
 	Help   string   // one sentence
 	Kind   Kind     //
 	Labels []string // label names; nil for a single metric
-	// Read calls emit once for each combination of label values, in the order of Labels. It runs on the scraping goroutine.
+	// Read calls emit once for each combination of label values, in the order of Labels. It runs on the scraping
+	// goroutine.
 	Read func(emit func(value float64, labels ...string))
 }
 
@@ -73,12 +75,22 @@ func (r *Registry) Add(f Family) error {
 
 // AddCounter registers a single counter.
 func (r *Registry) AddCounter(name, help string, read func() float64) error {
-	return r.Add(Family{Name: name, Help: help, Kind: Counter, Read: func(emit func(float64, ...string)) { emit(read()) }})
+	return r.Add(Family{
+		Name: name,
+		Help: help,
+		Kind: Counter,
+		Read: func(emit func(float64, ...string)) { emit(read()) },
+	})
 }
 
 // AddGauge registers a single gauge.
 func (r *Registry) AddGauge(name, help string, read func() float64) error {
-	return r.Add(Family{Name: name, Help: help, Kind: Gauge, Read: func(emit func(float64, ...string)) { emit(read()) }})
+	return r.Add(Family{
+		Name: name,
+		Help: help,
+		Kind: Gauge,
+		Read: func(emit func(float64, ...string)) { emit(read()) },
+	})
 }
 
 // Histogram counts observed values in buckets. Safe for concurrent use.
@@ -113,7 +125,10 @@ func (r *Registry) Text() ([]byte, error) {
 
 // Handler serves the metrics page.
 func (r *Registry) Handler() http.Handler {
-	return promhttp.HandlerFor(r.prom, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, DisableCompression: true})
+	return promhttp.HandlerFor(r.prom, promhttp.HandlerOpts{
+		ErrorHandling:      promhttp.ContinueOnError,
+		DisableCompression: true,
+	})
 }
 
 // responseBuffer is an in-memory http.ResponseWriter.

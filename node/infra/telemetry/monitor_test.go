@@ -88,7 +88,11 @@ func TestMetricsAreReadWhenAsked(t *testing.T) {
 	}
 	for _, want := range []string{
 		"\nfengsui_test_total 2\n", "\nfengsui_test_bytes -2\n", `fengsui_lanes{class="alert",origin="440106"} 3`,
-		`fengsui_lanes{class="alert",origin="440111"} 4`, `fengsui_test_seconds_bucket{le="1"} 1`, "fengsui_test_seconds_count 2", "go_goroutines ", "process_open_fds ",
+		`fengsui_lanes{class="alert",origin="440111"} 4`,
+		`fengsui_test_seconds_bucket{le="1"} 1`,
+		"fengsui_test_seconds_count 2",
+		"go_goroutines ",
+		"process_open_fds ",
 	} {
 		if !strings.Contains(string(text), want) {
 			t.Errorf("page lacks %q", want)

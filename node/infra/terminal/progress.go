@@ -23,7 +23,8 @@ func (p *Progress) Show(format string, args ...any) {
 		return
 	}
 	p.shown = true
-	_, _ = fmt.Fprint(Unwrap(p.w), "\r\x1b[K"+Cut(Clean(PrinterOf(p.w).Sprintf(format, args...)), Columns(p.w, 80)-1)) // a failed write to the terminal cannot be reported
+	// a failed write to the terminal cannot be reported
+	_, _ = fmt.Fprint(Unwrap(p.w), "\r\x1b[K"+Cut(Clean(PrinterOf(p.w).Sprintf(format, args...)), Columns(p.w, 80)-1))
 }
 
 const redrawInterval = 100 * time.Millisecond

@@ -95,7 +95,8 @@ func Clean(s string) string {
 // Style colours text, or leaves it alone. Write coloured text to the result of [Unwrap].
 type Style struct{ on bool }
 
-// NewStyle returns the style for w: coloured on a terminal, unless NO_COLOR is set (https://no-color.org) or TERM is dumb.
+// NewStyle returns the style for w: coloured on a terminal, unless NO_COLOR is set (https://no-color.org) or TERM is
+// dumb.
 func NewStyle(w io.Writer, getenv func(string) string) Style {
 	return Style{IsTerminal(w) && getenv("NO_COLOR") == "" && getenv("TERM") != "dumb"}
 }
@@ -131,8 +132,8 @@ type Table struct {
 	shrinkColumn int // index of the column that may be cut to the terminal's width; -1 = none
 }
 
-// NewTable starts a table. A header that ends in ">" aligns its column to the right; one that ends in "…" may be cut where the terminal is
-// too narrow; the marks are not shown.
+// NewTable starts a table. A header that ends in ">" aligns its column to the right; one that ends in "…" may be cut
+// where the terminal is too narrow; the marks are not shown.
 func NewTable(header ...string) *Table {
 	t := &Table{right: map[int]bool{}, shrinkColumn: -1}
 	for i, h := range header {

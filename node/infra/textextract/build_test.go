@@ -49,7 +49,8 @@ func compoundOf(name, stream string) string {
 	entry := func(name string, kind, child, start, size int) string {
 		return pad(wideOf(name), 64, "\x00") + le(2, 2*len(name)+2) + le(2, kind) + le(8, none) + le(4, child) + le(36, 0) + le(4, start) + le(8, size)
 	}
-	return pad(header, sector, "\xff") + pad(chain+le(4, end), sector, "\xff") + pad(entry("Root Entry", 5, 1, end, 0)+entry(name, 2, none, 2, size), sector, "\x00") +
+	return pad(header, sector, "\xff") + pad(chain+le(4, end), sector, "\xff") +
+		pad(entry("Root Entry", 5, 1, end, 0)+entry(name, 2, none, 2, size), sector, "\x00") +
 		pad(stream, sectors*sector, "\x00")
 }
 

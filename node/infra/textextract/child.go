@@ -59,9 +59,11 @@ func childErrorText(err error) string {
 	switch {
 	case err == nil:
 		return ""
-	case errors.Is(err, ErrEncrypted), isSeven && seven.Encrypted, errors.Is(err, rardecode.ErrArchiveEncrypted), errors.Is(err, rardecode.ErrArchivedFileEncrypted):
+	case errors.Is(err, ErrEncrypted), isSeven && seven.Encrypted, errors.Is(err, rardecode.ErrArchiveEncrypted),
+		errors.Is(err, rardecode.ErrArchivedFileEncrypted):
 		return ErrEncrypted.Error()
-	case errors.Is(err, ErrTooLarge), errors.Is(err, rardecode.ErrDictionaryTooLarge), errors.Is(err, scanpage.ErrTooLarge):
+	case errors.Is(err, ErrTooLarge), errors.Is(err, rardecode.ErrDictionaryTooLarge),
+		errors.Is(err, scanpage.ErrTooLarge):
 		return ErrTooLarge.Error()
 	case errors.Is(err, scanpage.ErrFormat):
 		return ErrFormat.Error()
@@ -167,7 +169,8 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 		if err != nil {
 			return err
 		}
-		const aes = "\x24\x06\xf1\x07\x01" // ID of the AES coder in the header, which is at the end; the library detects it in a compressed header
+		// ID of the AES coder in the header, which is at the end; the library detects it in a compressed header
+		const aes = "\x24\x06\xf1\x07\x01"
 		encrypted := containsAny(sliceFrom(data, 32+u32(data, 12)), aes) && u32(data, 16) == 0
 		for _, f := range z.File {
 			r, err := f.Open()

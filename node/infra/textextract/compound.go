@@ -34,7 +34,8 @@ func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (
 	for _, dir := range slices.Sorted(maps.Keys(storages)) {
 		known, err := e.readStorage(ctx, storages[dir], depth)
 		_, object := storages[dir]["compobj"]
-		if embedded := strings.HasPrefix(dir, "ObjectPool/") || strings.HasPrefix(dir, "MBD"); !known && (dir == "." || embedded && object) {
+		if embedded := strings.HasPrefix(dir, "ObjectPool/") ||
+			strings.HasPrefix(dir, "MBD"); !known && (dir == "." || embedded && object) {
 			err = ErrFormat
 		}
 		if dir != "." {
@@ -100,7 +101,8 @@ func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (fir
 		case kind == wideText, kind == narrowText:
 			text.add(cellText(decodeOfficeText(body, kind == wideText)) + "\n")
 		case kind == object && u16(stream, at)>>4 == 1:
-			firstErr = cmp.Or(firstErr, e.readMember(ctx, "", flate.NewReader(bytes.NewReader(sliceFrom(body, 6))), depth))
+			firstErr = cmp.Or(firstErr,
+				e.readMember(ctx, "", flate.NewReader(bytes.NewReader(sliceFrom(body, 6))), depth))
 		case kind == object:
 			firstErr = cmp.Or(firstErr, e.readMember(ctx, "", bytes.NewReader(body), depth))
 		}
@@ -138,7 +140,9 @@ func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int)
 		switch kind := [2]int{int(stream[at+2]), instance &^ 1}; {
 		case !complete:
 			continue
-		case slices.Contains([][2]int{{0x1d, 0x46a}, {0x1d, 0x6e2}, {0x2a, 0x46a}, {0x2a, 0x6e2}, {0x1e, 0x6e0}, {0x29, 0x6e4}}, kind):
+		case slices.Contains([][2]int{
+			{0x1d, 0x46a}, {0x1d, 0x6e2}, {0x2a, 0x46a}, {0x2a, 0x6e2}, {0x1e, 0x6e0}, {0x29, 0x6e4},
+		}, kind):
 			firstErr = cmp.Or(firstErr, e.readMember(ctx, "picture.jpg", bytes.NewReader(sliceFrom(data, 1)), depth))
 		case slices.Contains([][2]int{{0x1a, 0x3d4}, {0x1b, 0x216}, {0x1c, 0x542}, {0x1f, 0x7a8}}, kind):
 			if max(u32(data, 0), len(data)) >= metafileMin {

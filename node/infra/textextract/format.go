@@ -75,26 +75,33 @@ func formatOf(head []byte) format {
 		return compoundFile
 	case hasPrefix(head, "\x09\x08\x08\x00", "\x09\x08\x10\x00"):
 		return bareWorkbook
-	case hasPrefix(text, "%PDF-"), containsAny(head, "%PDF-") && pdfHeader.Match(head[:min(len(head), 1024)]) && containsAny(head, " 0 obj"):
+	case hasPrefix(text, "%PDF-"),
+		containsAny(head, "%PDF-") && pdfHeader.Match(head[:min(len(head), 1024)]) && containsAny(head, " 0 obj"):
 		return pdfFile
 	case hasPrefix(text, `{\rtf`):
 		return rtfFile
-	case hasPrefix(head, "\x89PNG", "\xff\xd8\xff", "II*\x00", "MM\x00*", "GIF87a", "GIF89a"), hasPrefix(head, "BM") && isBinary(head),
+	case hasPrefix(head, "\x89PNG", "\xff\xd8\xff", "II*\x00", "MM\x00*", "GIF87a", "GIF89a"),
+		hasPrefix(head, "BM") && isBinary(head),
 		hasPrefix(head, "RIFF") && hasPrefix(sliceFrom(head, 8), "WEBP"):
 		return imageFile
 	case hasPrefix(head, "Salted__", "age-encryption.org/", "-----BEGIN PGP MESSAGE", "LUKS\xba\xbe"):
 		return encrypted
-	case hasPrefix(head, "SQLite format", "PGDMP", "\x00\x01\x00\x00Standard ", "!BDN", "PAR1", "MSCF\x00", "PK\x07\x08", "\x04\x22\x4d\x18", "\x1f\x9d", "\xd7\xcd\xc6\x9a",
-		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"), hasPrefix(sliceFrom(head, 40), " EMF") && head[0] == 1, hasPrefix(sliceFrom(head, 4), "ftyphei", "ftypmif1", "ftypavif"):
+	case hasPrefix(head, "SQLite format", "PGDMP", "\x00\x01\x00\x00Standard ", "!BDN", "PAR1", "MSCF\x00",
+		"PK\x07\x08", "\x04\x22\x4d\x18", "\x1f\x9d", "\xd7\xcd\xc6\x9a",
+		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"), hasPrefix(sliceFrom(head, 40), " EMF") && head[0] == 1,
+		hasPrefix(sliceFrom(head, 4), "ftyphei", "ftypmif1", "ftypavif"):
 		return unsupported
 	case hasPrefix(head, "\xff\xfe", "\xfe\xff"):
 		return utf16Text
 	case !isBinary(head):
 		return textFormat(text)
-	case hasPrefix(head, "MZ", "\x7fELF", "RIFF", "ID3", "OggS", "FLV", "fLaC", "\x1a\x45\xdf\xa3", "\x30\x26\xb2\x75", "wOF", "OTTO", "ttcf", "\x00\x01\x00\x00", "\x00\x00\x01\x00"),
+	case hasPrefix(head, "MZ", "\x7fELF", "RIFF", "ID3", "OggS", "FLV", "fLaC", "\x1a\x45\xdf\xa3", "\x30\x26\xb2\x75",
+		"wOF", "OTTO", "ttcf", "\x00\x01\x00\x00", "\x00\x00\x01\x00"),
 		hasPrefix(sliceFrom(head, 4), "ftyp"):
 		return nonDocument
-	case hasPrefix(head, "\xff\xfb", "\xff\xf3", "\xff\xf1", "\x00\x00\x01\xba", ".RMF", "CWS", "#!AMR", "AC10", "II\xbc", "PACK\x00"), // also CAD, Office's second copy of a photo, and git packs
+		// also CAD, Office's second copy of a photo, and git packs
+	case hasPrefix(head, "\xff\xfb", "\xff\xf3", "\xff\xf1", "\x00\x00\x01\xba", ".RMF", "CWS", "#!AMR", "AC10",
+		"II\xbc", "PACK\x00"),
 		hasPrefix(head, "G") && hasPrefix(sliceFrom(head, 188), "G") && hasPrefix(sliceFrom(head, 376), "G"):
 		return nonDocument
 	case isUTF16(head):
@@ -107,7 +114,8 @@ func formatOf(head []byte) format {
 
 func textFormat(text []byte) format {
 	switch {
-	case isMarkup(text) && containsAny(text, "<?mso-application", "<w:wordDocument", "<pkg:package", "<office:document ", "<Workbook"):
+	case isMarkup(text) &&
+		containsAny(text, "<?mso-application", "<w:wordDocument", "<pkg:package", "<office:document ", "<Workbook"):
 		return officeXML
 	case isMarkup(text):
 		return webPage
@@ -175,7 +183,8 @@ func IsMedia(body []byte) bool { return formatOf(body[:min(len(body), headSize)]
 
 // IsDocumentName reports whether a file name has the extension of a document, an archive or a scan.
 func IsDocumentName(name string) bool {
-	const extensions = " doc docx docm dot dotx wps wpt rtf odt uof uot xls xlsx xlsm xlsb xlt et ett ods uos csv tsv dbf mdb accdb ppt pptx dps odp pdf ofd xps ceb cebx caj gd sep" +
+	const extensions = " doc docx docm dot dotx wps wpt rtf odt uof uot xls xlsx xlsm xlsb xlt et ett ods uos csv tsv dbf " +
+		"mdb accdb ppt pptx dps odp pdf ofd xps ceb cebx caj gd sep" +
 		" txt eml msg mht zip zipx rar 7z tar tgz gz bz2 xz zst cab iso arj lzh z01 001 gpg pgp enc jpg jpeg png tif tiff bmp emf wmf "
 	ext := strings.ToLower(path.Ext(name))
 	return len(ext) > 1 && strings.Contains(extensions, " "+ext[1:]+" ")

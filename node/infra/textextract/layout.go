@@ -36,7 +36,8 @@ func pageText(words []word) (text string, misread int) {
 		for i, w := range line {
 			if i > 0 {
 				out = append(out, ' ')
-			} else if head := trailingDigits(string(out[max(0, len(out)-20):max(0, len(out)-1)])); head != "" { // running text that wraps
+			} else if head := trailingDigits(string(out[max(0, len(out)-20):max(0, len(out)-1)])); head != "" {
+				// running text that wraps
 				if more := leadingDigits(w.text); more != "" && personal.IsIdentity([]byte(head+more)) {
 					out = out[:len(out)-1]
 				}
@@ -58,7 +59,8 @@ func resemblesIdentity(s string) bool {
 	if len(s) < 17 || len(s) > 20 || len(leadingDigits(s)) < 14 {
 		return false
 	}
-	return s[6:10] >= "1900" && s[6:10] < "2040" && s[10:12] >= "01" && s[10:12] <= "12" && s[12:14] >= "01" && s[12:14] <= "31"
+	return s[6:10] >= "1900" && s[6:10] < "2040" && s[10:12] >= "01" && s[10:12] <= "12" && s[12:14] >= "01" &&
+		s[12:14] <= "31"
 }
 
 // linesOf sorts words into lines, and merges adjacent ones, because some programs position every character separately.
@@ -73,7 +75,8 @@ func linesOf(words []word) (lines [][]*word) {
 	slices.SortStableFunc(sorted, func(a, b *word) int { return cmp.Compare(a.middle(), b.middle()) })
 	for len(sorted) > 0 {
 		n := 1
-		for n < len(sorted) && sorted[n].middle()-sorted[0].middle() < 0.35*min(sorted[0].height(), sorted[n].height()) {
+		for n < len(sorted) &&
+			sorted[n].middle()-sorted[0].middle() < 0.35*min(sorted[0].height(), sorted[n].height()) {
 			n++
 		}
 		lines = append(lines, mergeTouching(sorted[:n:n]))
@@ -89,7 +92,8 @@ func mergeTouching(line []*word) (merged []*word) {
 		if n := len(merged); n > 0 && len(merged[n-1].text) < wordMax {
 			last := merged[n-1]
 			// A complete number may overflow its cell, and must not be merged with its neighbour.
-			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isIdentityNumber(last.text) && !isPersonalNumber(w.text) {
+			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isIdentityNumber(last.text) &&
+				!isPersonalNumber(w.text) {
 				last.text, last.right = last.text+w.text, w.right
 				continue
 			}
@@ -145,7 +149,8 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				more := leadingDigits(next.text)
 				number, parts = number+more, append(parts, next)
 				filled = filled && len(more) <= len(w.text)+1
-				if filled && (isPersonalNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) || isIdentityNumber(number) {
+				if filled && (isPersonalNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) ||
+					isIdentityNumber(number) {
 					best = wrappedNumber{slices.Clone(parts), i, at, number}
 				}
 				filled = filled && len(more) >= len(trailingDigits(w.text))-1
@@ -171,7 +176,8 @@ func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 	var all, joined []float64
 	for _, line := range lines {
 		for _, w := range line {
-			if len(w.text) < 11 && leadingDigits(w.text) == w.text || len(w.text) < 19 && trailingDigits(w.text) == w.text && !isPersonalNumber(w.text) {
+			if len(w.text) < 11 && leadingDigits(w.text) == w.text ||
+				len(w.text) < 19 && trailingDigits(w.text) == w.text && !isPersonalNumber(w.text) {
 				all = append(all, w.centre())
 			}
 		}
@@ -205,7 +211,8 @@ func joinCentred(lines [][]*word, wraps []wrappedNumber) {
 			if w.text == "" || isASCII(w.text[0]) || taken[w] {
 				continue
 			}
-			if next, at := wordBelow(lines, w, i); at == i+2 && next.text != "" && !taken[next] && next.top-w.bottom < 0.8*w.height() {
+			if next, at := wordBelow(lines, w, i); at == i+2 && next.text != "" && !taken[next] &&
+				next.top-w.bottom < 0.8*w.height() {
 				merged := *w
 				merged.text = w.text + next.text
 				w.text = ""

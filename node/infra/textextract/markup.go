@@ -144,11 +144,14 @@ func (e *extraction) readMail(ctx context.Context, data []byte, depth int) error
 	if err != nil {
 		return e.readText(ctx, bytes.NewReader(data))
 	}
-	subject, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(m.Header.Get("Subject")) // a bad subject must not stop the body from being read
+	// a bad subject must not stop the body from being read
+	subject, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(m.Header.Get("Subject"))
 	return cmp.Or(e.write(subject+"\n"), e.readMIMEPart(ctx, textproto.MIMEHeader(m.Header), m.Body, depth))
 }
 
-func (e *extraction) readMIMEPart(ctx context.Context, header textproto.MIMEHeader, body io.Reader, depth int) (firstErr error) {
+func (e *extraction) readMIMEPart(
+	ctx context.Context, header textproto.MIMEHeader, body io.Reader, depth int,
+) (firstErr error) {
 	kind, parameters, _ := mime.ParseMediaType(header.Get("Content-Type")) // without a valid type it is a single part
 	if !strings.HasPrefix(kind, "multipart/") {
 		switch strings.ToLower(header.Get("Content-Transfer-Encoding")) {

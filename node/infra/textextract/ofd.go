@@ -44,7 +44,9 @@ func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error 
 				curves += strings.Count(string(t), " B ") + strings.Count(string(t), " Q ")
 			}
 		case xml.EndElement:
-			if inCode && e.charge(ctx, wordCost*len(text)/4+len(attribute(object, "Boundary"))+len(attribute(object, "CTM"))) == nil {
+			if inCode &&
+				e.charge(ctx,
+					wordCost*len(text)/4+len(attribute(object, "Boundary"))+len(attribute(object, "CTM"))) == nil {
 				words = append(words, placeCharacters(object, code, strings.Trim(string(text), "\r\n"), len(words))...)
 			}
 			inCode = false

@@ -71,7 +71,8 @@ func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (f
 		}
 		before := e.bytesLeft
 		firstErr = cmp.Or(firstErr, e.readMember(ctx, p.Name, bytes.NewReader(p.Data), depth))
-		e.bytesLeft = min(e.bytesLeft, before-int64(len(p.Data))) // charge for it even if it was not read, because the child has unpacked it
+		// charge for it even if it was not read, because the child has unpacked it
+		e.bytesLeft = min(e.bytesLeft, before-int64(len(p.Data)))
 		return e.charge(ctx, 0)
 	})
 	return cmp.Or(firstErr, err)
@@ -94,7 +95,8 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 		read = e.readOFD
 	case has("META-INF/manifest.xml") && odfEncrypted(archive):
 		return ErrEncrypted
-	case has("xl/workbook.bin"), has("FixedDocumentSequence.fdseq", "FixedDocSeq.fdseq"), has("Index/Document.iwa"): // XLSB, XPS, iWork
+	case has("xl/workbook.bin"), has("FixedDocumentSequence.fdseq", "FixedDocSeq.fdseq"), has("Index/Document.iwa"):
+		// XLSB, XPS, iWork
 		return ErrFormat
 	case has("xl/workbook.xml"):
 		firstErr = e.readXLSX(ctx, archive)
@@ -115,7 +117,8 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 
 // isLayout reports whether a part of a document has no content of its own.
 func isLayout(name string) bool {
-	return strings.HasSuffix(name, ".rels") || strings.HasSuffix(name, "/") || hasPrefix([]byte(name), "docProps/thumbnail.", "Thumbnails/", "ObjectReplacements/") ||
+	return strings.HasSuffix(name, ".rels") || strings.HasSuffix(name, "/") ||
+		hasPrefix([]byte(name), "docProps/thumbnail.", "Thumbnails/", "ObjectReplacements/") ||
 		path.Base(name) == "vbaProject.bin"
 }
 

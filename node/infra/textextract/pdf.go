@@ -38,12 +38,14 @@ func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error 
 	if !containsAny(boxes, "<page ") || errors.Is(firstErr, ErrNoTool) {
 		return cmp.Or(firstErr, errDamaged)
 	}
-	firstErr = cmp.Or(firstErr, markPictures(ctx, data, scans), markUnmapped(ctx, data, scans), e.readPDFAttachments(ctx, data, depth))
+	firstErr = cmp.Or(firstErr, markPictures(ctx, data, scans), markUnmapped(ctx, data, scans),
+		e.readPDFAttachments(ctx, data, depth))
 	for i, scan := range scans {
 		if !scan {
 			continue
 		}
-		image, err := runTool(ctx, data, "pdftoppm", "-gray", "-png", "-scale-to", "2400", "-singlefile", "-f", strconv.Itoa(i+1), inputPath)
+		image, err := runTool(ctx, data, "pdftoppm", "-gray", "-png", "-scale-to", "2400", "-singlefile",
+			"-f", strconv.Itoa(i+1), inputPath)
 		if len(image) > 0 {
 			err = cmp.Or(e.readImage(ctx, image, depth), err)
 		}
@@ -64,7 +66,10 @@ func pdfWords(page []byte) (words []word) {
 		if len(fields) < 9 || !strings.HasSuffix(fields[0], "<word xMin=") {
 			continue
 		}
-		w := word{text: html.UnescapeString(strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(fields[8]), ">"), "</word>"))}
+		w := word{
+			text: html.UnescapeString(strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(fields[8]), ">"),
+				"</word>")),
+		}
 		for i, edge := range []*float64{&w.left, &w.top, &w.right, &w.bottom} {
 			*edge, _ = strconv.ParseFloat(fields[2*i+1], 64) // poppler prints valid numbers
 		}
@@ -122,14 +127,17 @@ func markPictures(ctx context.Context, data []byte, scans []bool) error {
 	list, err := runTool(ctx, data, "pdfimages", "-list", inputPath)
 	seen := map[string]bool{}
 	for line := range strings.Lines(string(list)) {
-		f := strings.Fields(line) // page num type width height color comp bpc enc interp object ID x-ppi y-ppi size ratio; an inline picture has no ID
+		// page num type width height color comp bpc enc interp object ID x-ppi y-ppi size ratio; an inline picture has
+		// no ID
+		f := strings.Fields(line)
 		if len(f) < 15 || f[2] == "smask" {
 			continue
 		}
 		n := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // the heading line parses as page 0
 		page := int(n(0))
 		inches := max(n(3)/n(len(f)-4), n(4)/n(len(f)-3))
-		if page >= 1 && page <= len(scans) && !(inches <= sealInches) && max(n(3), n(4)) >= scanpage.SideMin && (!seen[f[10]] || len(f) == 15) {
+		if page >= 1 && page <= len(scans) && !(inches <= sealInches) && max(n(3), n(4)) >= scanpage.SideMin &&
+			(!seen[f[10]] || len(f) == 15) {
 			scans[page-1], seen[f[10]] = true, true
 		}
 	}

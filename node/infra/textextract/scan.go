@@ -91,12 +91,14 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	if len(page.Lines) > 0 {
 		mode = "6"
 	}
-	table, err := runTool(ctx, page.Image, "tesseract", "stdin", "stdout", "-l", "chi_sim", "--psm", mode, "-c", "tessedit_create_tsv=1", "-c", "tessedit_do_invert=0")
+	table, err := runTool(ctx, page.Image, "tesseract", "stdin", "stdout", "-l", "chi_sim", "--psm", mode, "-c",
+		"tessedit_create_tsv=1", "-c", "tessedit_do_invert=0")
 	r := ocrResult{lines: max(len(page.Lines), page.Rows)}
 	var words []word
 	var lastLine string
 	for row := range strings.Lines(string(table)) {
-		f := strings.Split(strings.TrimRight(row, "\r\n"), "\t") // level page block paragraph line word left top width height confidence text
+		// level page block paragraph line word left top width height confidence text
+		f := strings.Split(strings.TrimRight(row, "\r\n"), "\t")
 		if len(f) < 12 || f[0] != "5" || strings.TrimSpace(f[11]) == "" {
 			continue
 		}
@@ -109,11 +111,19 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 			r.confident += size
 		}
 		line := strings.Join(f[1:5], " ")
-		if last := len(words) - 1; line == lastLine && (len(page.Lines) > 0 || w.left-words[last].right < 0.4*max(w.height(), words[last].height())) {
-			if w.left-words[last].right > 0.6*max(w.height(), words[last].height()) || len(page.Lines) > 0 && page.Lines[lineAt(page.Lines, w)].Cell {
+		if last := len(words) - 1; line == lastLine &&
+			(len(page.Lines) > 0 || w.left-words[last].right < 0.4*max(w.height(), words[last].height())) {
+			if w.left-words[last].right > 0.6*max(w.height(), words[last].height()) ||
+				len(page.Lines) > 0 && page.Lines[lineAt(page.Lines, w)].Cell {
 				w.text = " " + w.text
 			}
-			words[last] = word{words[last].text + w.text, words[last].left, min(w.top, words[last].top), w.right, max(w.bottom, words[last].bottom)}
+			words[last] = word{
+				words[last].text + w.text,
+				words[last].left,
+				min(w.top, words[last].top),
+				w.right,
+				max(w.bottom, words[last].bottom),
+			}
 		} else {
 			words = append(words, w)
 		}
@@ -130,7 +140,8 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 }
 
 func lineAt(lines []scanpage.Line, w word) int {
-	return min(len(lines)-1, sort.Search(len(lines), func(i int) bool { return float64(lines[i].Shown.Max.Y) >= w.middle() }))
+	return min(len(lines)-1,
+		sort.Search(len(lines), func(i int) bool { return float64(lines[i].Shown.Max.Y) >= w.middle() }))
 }
 
 // mapToPage maps words from the column of lines that tesseract was given back to their positions on the page. A line
@@ -158,7 +169,8 @@ func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 	return placed
 }
 
-var lookalikes = strings.NewReplacer("O", "0", "o", "0", "l", "1", "I", "1", "S", "5", "B", "8", "×", "X", "义", "X", "%", "X", " ", "", "|", "", ".", "", ",", "", "'", "", "_", "")
+var lookalikes = strings.NewReplacer("O", "0", "o", "0", "l", "1", "I", "1", "S", "5", "B", "8", "×", "X", "义",
+	"X", "%", "X", " ", "", "|", "", ".", "", ",", "", "'", "", "_", "")
 
 // fixDigits corrects OCR errors in a word that is nearly all digits, if the result is a personal number. Otherwise it
 // only trims the remains of table lines.

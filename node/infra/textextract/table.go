@@ -21,7 +21,8 @@ func cellText(text string) string {
 	words := strings.Fields(text)
 	var out strings.Builder
 	for i := 0; i < len(words); i++ {
-		if out.Len() > 0 && isASCII(words[i][0]) && isASCII(words[i-1][len(words[i-1])-1]) || i > 0 && len(words) > 2*wrapLinesMax {
+		if out.Len() > 0 && isASCII(words[i][0]) && isASCII(words[i-1][len(words[i-1])-1]) ||
+			i > 0 && len(words) > 2*wrapLinesMax {
 			out.WriteByte(' ') // Chinese wraps without a space, as in the heading 身份/证号
 		}
 		out.WriteString(words[i])

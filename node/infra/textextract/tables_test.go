@@ -67,7 +67,8 @@ func TestPicturesInDocuments(t *testing.T) {
 		holds(t, fixture(t, "pictures.7z", name), "identity 3")
 	}
 	holds(t, fmt.Sprintf(`{\rtf1{\pict %x}}`, fixture(t, "two-pages.tif")), "identity 3")
-	if _, err := read(t, zipped(t, 0, "a", fixture(t, "two-pages.tif"), "b", fixture(t, "pictures.7z", "pict.doc")), Limits{Scans: 1}); !errors.Is(err, errTooManyScans) {
+	if _, err := read(t, zipped(t, 0, "a", fixture(t, "two-pages.tif"), "b", fixture(t, "pictures.7z", "pict.doc")),
+		Limits{Scans: 1}); !errors.Is(err, errTooManyScans) {
 		t.Errorf("beyond the limit of scans: %v", err)
 	}
 }
@@ -169,7 +170,8 @@ func FuzzStreams(f *testing.F) {
 	f.Add([]byte(splitWorkbook()), []byte(wrappedOFD))
 	f.Fuzz(func(t *testing.T, a, b []byte) {
 		x := extraction{out: io.Discard, bytesLeft: unpackedInTests, scanned: map[[32]byte]bool{}}
-		_ = errors.Join(x.readDOC(t.Context(), storage{"worddocument": a, "1table": b}, 0), x.readXLS(t.Context(), a, 0), x.readPPT(t.Context(), a, 0), x.readOFD(t.Context(), b, 0))
+		_ = errors.Join(x.readDOC(t.Context(), storage{"worddocument": a, "1table": b}, 0),
+			x.readXLS(t.Context(), a, 0), x.readPPT(t.Context(), a, 0), x.readOFD(t.Context(), b, 0))
 		if _, file := unwrapNativeFile(a); !bytes.Contains(a, file) {
 			t.Error("a file was made up")
 		}

@@ -61,7 +61,12 @@ type Limits struct {
 func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Limits) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, cmp.Or(l.Time, 5*time.Minute), errExhausted)
 	defer cancel()
-	x := extraction{out: w, bytesLeft: cmp.Or(l.Unpacked, 256<<20), scansLeft: cmp.Or(l.Scans, 20), scanned: map[[32]byte]bool{}}
+	x := extraction{
+		out:       w,
+		bytesLeft: cmp.Or(l.Unpacked, 256<<20),
+		scansLeft: cmp.Or(l.Scans, 20),
+		scanned:   map[[32]byte]bool{},
+	}
 	size := int64(streamedMax)
 	err := x.readFile(ctx, name, budgetReader{file, &size}, 0)
 	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
@@ -134,7 +139,8 @@ func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, dep
 	case plainText:
 		return e.readText(ctx, in)
 	case utf16Text:
-		return e.readFile(ctx, name, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(in), depth+1)
+		return e.readFile(ctx, name, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(in),
+			depth+1)
 	case webPage:
 		return e.readHTML(ctx, in, depth)
 	case encrypted:
@@ -152,8 +158,15 @@ func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, dep
 		return err
 	}
 	return map[format]formatReader{
-		zipFile: e.readZip, otherArchive: e.readArchive, pdfFile: e.readPDF, compoundFile: e.readCompound, bareWorkbook: e.readXLS, rtfFile: e.readRTF, officeXML: e.readXML,
-		mailFile: e.readMail, imageFile: e.readImage,
+		zipFile:      e.readZip,
+		otherArchive: e.readArchive,
+		pdfFile:      e.readPDF,
+		compoundFile: e.readCompound,
+		bareWorkbook: e.readXLS,
+		rtfFile:      e.readRTF,
+		officeXML:    e.readXML,
+		mailFile:     e.readMail,
+		imageFile:    e.readImage,
 	}[kind](ctx, data, depth)
 }
 

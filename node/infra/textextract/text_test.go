@@ -54,7 +54,10 @@ func zipped(t testing.TB, flags uint16, namesAndTexts ...string) string {
 }
 
 func printed(t testing.TB, format string) string {
-	d := printdoc.Document{Title: "名单", Blocks: []printdoc.Block{{Table: &printdoc.Table{Columns: []string{"类别", "身份证号", "订单号"}, Rows: [][]string{{"低保", identity, order}}}}}}
+	d := printdoc.Document{
+		Title:  "名单",
+		Blocks: []printdoc.Block{{Table: &printdoc.Table{Columns: []string{"类别", "身份证号", "订单号"}, Rows: [][]string{{"低保", identity, order}}}}},
+	}
 	file, err := d.Print(format)
 	if err != nil {
 		t.Fatal(err)
@@ -101,7 +104,12 @@ func examples(t testing.TB) []example {
 		{"a break in a cell of DOCX", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/document.xml",
 			"<d><tr><tc><p>身份证号</p></tc></tr><tr><tc><p>"+identity[:10]+"</p><p>"+identity[10:]+"</p></tc></tr></d>"), nil},
 		{"a break in a cell of HTML", "<table><tr><td>类别<td>身份证号<tr><td>低保<td>" + identity[:10] + "<br>" + identity[10:] + "</table>", nil},
-		{"Excel's XML", "<?xml version='1.0'?><Workbook><Row><Cell>身份证号</Cell><Cell>订单号</Cell></Row><Row><Cell>" + identity + "</Cell><Cell>" + order + "</Cell></Row></Workbook>", nil},
+		{
+			"Excel's XML",
+			"<?xml version='1.0'?><Workbook><Row><Cell>身份证号</Cell><Cell>订单号</Cell></Row><Row><Cell>" + identity +
+				"</Cell><Cell>" + order + "</Cell></Row></Workbook>",
+			nil,
+		},
 		{"a web archive", "MIME-Version: 1.0\r\nContent-Type: multipart/related; boundary=b\r\n\r\n--b\r\nContent-Transfer-Encoding: base64\r\n\r\n" +
 			base64.StdEncoding.EncodeToString([]byte(old)) + "\r\n--b--\r\n", nil},
 		{"RTF in GBK", `{\rtf1\ansicpg936{\fonttbl{\f0 a;}}\'c9\'ed\'b7\'dd\'d6\'a4\u21495?\'a3\'ba{\b ` + identity[:6] + `}` + identity[6:] + `\par}`, nil},

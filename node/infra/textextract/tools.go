@@ -22,7 +22,8 @@ const inputPath = "/proc/self/fd/0"
 const outputPath = "/proc/self/fd/1"
 
 // lostContent matches the messages that poppler prints when it skips part of a file but still succeeds.
-var lostContent = regexp.MustCompile(`syntax error.*(xref|trailer|stream|page|end of file|unknown operator|illegal character)`)
+var lostContent = regexp.MustCompile(
+	`syntax error.*(xref|trailer|stream|page|end of file|unknown operator|illegal character)`)
 
 // runTool runs a sandboxed program on data, and returns its output.
 func runTool(ctx context.Context, data []byte, program string, args ...string) ([]byte, error) {
@@ -50,7 +51,8 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 		err = cmd.Start()
 	}
 	if err != nil {
-		return nil, cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w (under systemd it takes the drop-in cells.conf)", ErrNoTool, err))
+		return nil, cmp.Or(context.Cause(ctx),
+			fmt.Errorf("%w: %w (under systemd it takes the drop-in cells.conf)", ErrNoTool, err))
 	}
 	_, _ = io.Copy(&out, stdout) // the copy ends with the child, whose exit status says more
 	err = cmd.Wait()

@@ -52,7 +52,8 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	if !complete {
 		err = errDamaged
 	}
-	return cmp.Or(err, e.readDrawings(ctx, s["data"], depth), e.readDrawings(ctx, main, depth), e.readDrawings(ctx, table, depth))
+	return cmp.Or(err, e.readDrawings(ctx, s["data"], depth), e.readDrawings(ctx, main, depth),
+		e.readDrawings(ctx, table, depth))
 }
 
 // addDOCPiece adds one piece of text, whose characters have size bytes each.
@@ -110,7 +111,8 @@ func paragraphMarks(main, table []byte) map[int]paragraphMark {
 			}
 			properties = sliceFrom(properties, 2)
 			switch {
-			case bytes.Contains(properties, []byte("\x17\x24\x01")), hasPrefix(properties, "\x46\x66"): // the properties of a wide row are stored elsewhere
+			case bytes.Contains(properties, []byte("\x17\x24\x01")), hasPrefix(properties, "\x46\x66"):
+				// the properties of a wide row are stored elsewhere
 				marks[u32(page, 4*j+4)] = endsRow
 			case bytes.Contains(properties, []byte("\x16\x24\x01")):
 				marks[u32(page, 4*j+4)] = inTable

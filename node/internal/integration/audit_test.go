@@ -62,7 +62,13 @@ func TestWhatHasALine(t *testing.T) {
 		n++
 		return ledger.Command{Kind: kind, Version: 1, At: at, ID: [16]byte{n}, Actor: who, Detail: []byte("sealed name"), Body: b}
 	}
-	invite := &wire.Invite{Id: make([]byte, wire.IDBytes), Verifier: make([]byte, wire.DigestBytes), Purpose: wire.PurposeSite, Site: "440106", Expires: at.Add(time.Hour).UnixNano()}
+	invite := &wire.Invite{
+		Id:       make([]byte, wire.IDBytes),
+		Verifier: make([]byte, wire.DigestBytes),
+		Purpose:  wire.PurposeSite,
+		Site:     "440106",
+		Expires:  at.Add(time.Hour).UnixNano(),
+	}
 	seen, err := (&audit.Disclosure{Object: "alert 01", What: "packets", Why: "incident 7"}).Encode()
 	if err != nil {
 		t.Fatal(err)
@@ -70,9 +76,12 @@ func TestWhatHasALine(t *testing.T) {
 	fsmtest.Apply(
 		t, f,
 		command(register.KindInvite, operator, invite),
-		command(register.KindDecide, operator, &wire.CommandDecide{Purpose: wire.PurposeSite, Site: "440111", State: wire.EnrolRevoked, Reason: "stolen"}), // unknown
-		command(register.KindLink, ledger.Actor{}, &wire.CommandLink{Site: "440106"}),                                                                      // of this the books tell
-		command(register.KindParent, operator, &wire.Parent{Site: "not a code"}),                                                                           // wrong in its form
+		// unknown
+		command(register.KindDecide, operator, &wire.CommandDecide{Purpose: wire.PurposeSite, Site: "440111", State: wire.EnrolRevoked, Reason: "stolen"}),
+		// of this the books tell
+		command(register.KindLink, ledger.Actor{}, &wire.CommandLink{Site: "440106"}),
+		// wrong in its form
+		command(register.KindParent, operator, &wire.Parent{Site: "not a code"}),
 		command(register.KindWithdraw, ledger.Actor{}, &wire.CommandWithdraw{Id: invite.Id}),
 		ledger.Command{Kind: audit.KindDisclosure, Version: 1, At: at, ID: [16]byte{99}, Actor: operator, Detail: []byte("sealed name"), Body: seen},
 	)

@@ -16,7 +16,11 @@ func BenchmarkTwoHops(b *testing.B) {
 	province := w.add("440000", "n1", "").start()
 	city := w.add("440100", "n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true})).start()
 	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
-	if _, err := province.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: []byte("alert tcp any any -> any any (msg:\"every packet\"; dsize:>=0; sid:1; rev:1;)\n")}); err != nil {
+	if _, err := province.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: "ruleset",
+		Name: "base",
+		Body: []byte("alert tcp any any -> any any (msg:\"every packet\"; dsize:>=0; sid:1; rev:1;)\n"),
+	}); err != nil {
 		b.Fatal(err)
 	}
 	province.applied("ruleset", "base", 1, "applied", "440106/n1")

@@ -73,7 +73,9 @@ func TestABlindNodeSaysSoAndTheSelfTestSaysWhereItStops(t *testing.T) {
 	if !bytes.Contains(sure(county.Metrics(ctx)), []byte(`fengsui_blind_spots{severity="blind"} 4`)) {
 		t.Error("the metrics do not count four")
 	}
-	if !slices.ContainsFunc(sure(doctormod.Diagnose(ctx, county.Client)).Findings, func(f api.Finding) bool { return f.ID == "sources" && f.State == api.Missing && f.Advice.ZH != "" }) {
+	if !slices.ContainsFunc(sure(doctormod.Diagnose(ctx, county.Client)).Findings, func(f api.Finding) bool {
+		return f.ID == "sources" && f.State == api.Missing && f.Advice.ZH != ""
+	}) {
 		t.Error("the doctor misses no source")
 	}
 
@@ -122,7 +124,11 @@ func TestAnUploadedCaptureIsShownUnderOneTime(t *testing.T) {
 	w.engine = []string{sure(os.Executable()), engineWord}
 	n := w.add("440106", "n1", "").start()
 	w.until("the rule", func() error {
-		_, err := n.IssuePolicy(ctx, api.PolicyRequest{Kind: policy.KindRuleset, Name: "r", Body: []byte(`alert http any any -> any any (msg:"evil"; http.uri; content:"/evil"; sid:1;)`)})
+		_, err := n.IssuePolicy(ctx, api.PolicyRequest{
+			Kind: policy.KindRuleset,
+			Name: "r",
+			Body: []byte(`alert http any any -> any any (msg:"evil"; http.uri; content:"/evil"; sid:1;)`),
+		})
 		return err
 	})
 	n.applied(policy.KindRuleset, "r", 1, "applied", "440106/n1")
@@ -133,7 +139,8 @@ func TestAnUploadedCaptureIsShownUnderOneTime(t *testing.T) {
 	c.Frames[0].Data, c.Frames[1].Data = c.Frames[1].Data, c.Frames[0].Data
 
 	var refusal api.Problem
-	if code := n.local("POST", api.RouteReplayUpload+"?name=a.txt", strings.NewReader(strings.Repeat("text ", 9)), &refusal); code != http.StatusBadRequest || !strings.Contains(refusal.Message, "neither pcap nor pcapng") {
+	if code := n.local("POST", api.RouteReplayUpload+"?name=a.txt", strings.NewReader(strings.Repeat("text ", 9)),
+		&refusal); code != http.StatusBadRequest || !strings.Contains(refusal.Message, "neither pcap nor pcapng") {
 		t.Errorf("a text: %d %+v", code, refusal)
 	}
 	var r api.Replay

@@ -69,7 +69,8 @@ func TestANewSiteDetectsWithoutAnyPolicyIssued(t *testing.T) {
 		raised = page.Alerts[0]
 		return nil
 	})
-	if d, err := detectionmod.BuiltinDetection(t.Context(), n.Client, raised.Rule); err != nil || !d.On || d.Title.ZH != raised.Metadata["title_zh"][0] || d.Advice.ZH == "" {
+	if d, err := detectionmod.BuiltinDetection(t.Context(), n.Client, raised.Rule); err != nil || !d.On ||
+		d.Title.ZH != raised.Metadata["title_zh"][0] || d.Advice.ZH == "" {
 		t.Errorf("%+v, %v", d, err)
 	}
 	if g, err := triagemod.GetAlertGroup(t.Context(), n.Client, raised.ID); err != nil || g.Builtin == nil || g.Builtin.ID != raised.Rule {
@@ -110,10 +111,15 @@ func TestAnUpgradedSiteIsOfferedBuiltinDetectionAndItsParentHasAVeto(t *testing.
 		t.Errorf("the county runs %+v, the city %+v", got, want)
 	}
 
-	if _, err := detectionmod.SwitchBuiltin(t.Context(), county.Client, api.BuiltinSwitch{Select: []string{"port-scans"}}); err == nil || !strings.Contains(err.Error(), `"port-scans" is no part`) {
+	if _, err := detectionmod.SwitchBuiltin(t.Context(), county.Client,
+		api.BuiltinSwitch{Select: []string{"port-scans"}}); err == nil || !strings.Contains(err.Error(), `"port-scans" is no part`) {
 		t.Errorf("a mistyped id: %v", err)
 	}
-	if _, err := city.IssuePolicy(t.Context(), api.PolicyRequest{Kind: policy.KindBuiltin, Name: "x", Body: []byte("\noff sigmas")}); err == nil || !strings.Contains(err.Error(), "line 2") {
+	if _, err := city.IssuePolicy(t.Context(), api.PolicyRequest{
+		Kind: policy.KindBuiltin,
+		Name: "x",
+		Body: []byte("\noff sigmas"),
+	}); err == nil || !strings.Contains(err.Error(), "line 2") {
 		t.Errorf("a mistyped document: %v", err)
 	}
 }

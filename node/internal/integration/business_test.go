@@ -63,7 +63,10 @@ func TestALeakIsTraced(t *testing.T) {
 	below, in := w.plan("440100", "n1", top.cfg.Listen), tail.New()
 	in.Paths = []string{filepath.Join(w.dir, "benefits.log")}
 	below.cfg.Inputs = []config.Input{{Name: "benefits", Type: "file", Run: in}}
-	if err := node.Init(ctx, below.cfg, node.InitOptions{Token: top.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true}), Logger: w.log}); err != nil {
+	if err := node.Init(ctx, below.cfg, node.InitOptions{
+		Token:  top.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true}),
+		Logger: w.log,
+	}); err != nil {
 		t.Fatal(err)
 	}
 	self, err := os.Executable()
@@ -81,7 +84,8 @@ func TestALeakIsTraced(t *testing.T) {
 		t.Errorf("a description of everything: %v", err)
 	}
 	below.applied(policy.KindBusiness, "systems", 1, "applied", "440100/n1")
-	_, err = dispatchmod.ImportEntries(ctx, below.Client, "persons", dispatchmod.TableImport{Content: []byte("name,logins\n李小娜,benefits:Li.Na\n王娜,other:li.na\n")})
+	_, err = dispatchmod.ImportEntries(ctx, below.Client,
+		"persons", dispatchmod.TableImport{Content: []byte("name,logins\n李小娜,benefits:Li.Na\n王娜,other:li.na\n")})
 	if err := errors.Join(err, os.WriteFile(in.Paths[0], leakLog(citizen), 0o600)); err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +115,8 @@ func TestALeakIsTraced(t *testing.T) {
 	for name, q := range alerts {
 		w.until("the trace of "+name, func() error {
 			found, err := appauditmod.Trace(ctx, below.Client, q)
-			return says(found, err, "5f3a9c1e…|3 acts, 48001 rows|li.na, clerk, 李|PC-07, 00:11:22:33:44:07|view table citizens, inferred", "earlier|wu.hao|gap|"+private)
+			return says(found, err,
+				"5f3a9c1e…|3 acts, 48001 rows|li.na, clerk, 李|PC-07, 00:11:22:33:44:07|view table citizens, inferred", "earlier|wu.hao|gap|"+private)
 		})
 	}
 	found, err := appauditmod.Trace(ctx, below.Client, trace.Query{System: "benefits", Clue: `nobody asked") or *`})
@@ -128,7 +133,11 @@ func TestALeakIsTraced(t *testing.T) {
 	}
 	for plain, words := range map[bool][2]string{false: {"PC-07|48000", "77d04b21|" + private}, true: {private, "wu.hao"}} {
 		var archive bytes.Buffer
-		err := appauditmod.TraceEvidence(ctx, below.Client, appauditmod.TraceEvidenceRequest{Query: alerts["bulk-export"], Why: "case 7", Clear: plain}, &archive)
+		err := appauditmod.TraceEvidence(ctx, below.Client, appauditmod.TraceEvidenceRequest{
+			Query: alerts["bulk-export"],
+			Why:   "case 7",
+			Clear: plain,
+		}, &archive)
 		r, wrong := bag.Verify(archive.Bytes(), &root)
 		if err := errors.Join(err, wrong); err != nil {
 			t.Fatal(err)
@@ -145,6 +154,7 @@ func TestALeakIsTraced(t *testing.T) {
 	w.until("who read what", func() error {
 		own, err := appauditmod.BusinessGraph(ctx, below.Client, "", "benefits", 2)
 		above, wrong := appauditmod.BusinessGraph(ctx, top.Client, "440100", "benefits", 2)
-		return errors.Join(says(own.Uses, err, "li.na clerk /export|wu.hao clerk /citizens/*", private), says(above.Uses, wrong, "clerk|48003", "li.na|/export"))
+		return errors.Join(says(own.Uses, err, "li.na clerk /export|wu.hao clerk /citizens/*", private),
+			says(above.Uses, wrong, "clerk|48003", "li.na|/export"))
 	})
 }

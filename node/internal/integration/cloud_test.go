@@ -44,7 +44,8 @@ func TestAProbeOnAComputeNodeFillsTheFourViewsOfTheCloud(t *testing.T) {
 	probe, in, pcap := w.plan("44010001", "n1", city.cfg.Listen), tail.New(), filepath.Join(w.dir, "overlay.pcap")
 	in.Paths = []string{filepath.Join(w.dir, "auth.log")}
 	probe.cfg.Probe, probe.cfg.Inputs = true, []config.Input{{Name: "auth", Type: "file", Run: in}}
-	probe.cfg.Zones = sure(zone.Parse("zones", "school/vpc-portal in-vpc vni:7 172.16.0.0/16\ntax/main in-vpc 172.17.0.0/16\nschool/admin management 192.168.99.0/24\n"))
+	probe.cfg.Zones = sure(zone.Parse("zones",
+		"school/vpc-portal in-vpc vni:7 172.16.0.0/16\ntax/main in-vpc 172.17.0.0/16\nschool/admin management 192.168.99.0/24\n"))
 	sure(0, node.Init(ctx, probe.cfg, node.InitOptions{Token: token, Logger: w.log}))
 	probe.start()
 	for kind, body := range map[string][]byte{

@@ -74,7 +74,12 @@ func (p *portal) clientOver(transport *http.Transport) *http.Client {
 	jar, err := cookiejar.New(nil)
 	p.check(err)
 	p.t.Cleanup(transport.CloseIdleConnections)
-	return &http.Client{Transport: transport, Jar: jar, Timeout: 2 * time.Minute, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	return &http.Client{
+		Transport:     transport,
+		Jar:           jar,
+		Timeout:       2 * time.Minute,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
 }
 
 // browser is an ordinary one, which has the site's root installed.

@@ -151,7 +151,12 @@ func TestCasesAreGradedAndAddressedByTheDirectory(t *testing.T) {
 		server := directory.Asset{Name: "网站", Type: "服务器", IP: "10.6.8.12", System: "教育", Place: "机房", Owner: "林", Unit: "教育局", Data: []string{"key_data"}}
 		for _, want := range []string{"IV", "II"} {
 			server = *sure(o.Directory.Assets.Save(ctx, server))
-			v := sure(county.node.cases().Engine.Open(ctx, cases.Caller{Staff: true}, cases.Opening{Kind: cases.KindIncident, Title: "篡改", Address: server.IP, Facts: map[string]string{"loss": "severe"}}))
+			v := sure(county.node.cases().Engine.Open(ctx, cases.Caller{Staff: true}, cases.Opening{
+				Kind:    cases.KindIncident,
+				Title:   "篡改",
+				Address: server.IP,
+				Facts:   map[string]string{"loss": "severe"},
+			}))
 			if v.Advice.Level.Key != want || v.Unit.ID != school.ID || v.Facts["data.kind"] != "key data" {
 				s.t.Errorf("CII %v: %+v of %v, %v", server.CII, v.Advice, v.Unit, v.Facts)
 			}

@@ -26,7 +26,12 @@ func TestARuleIsChangedSeenSiteBySiteAndTakenBack(t *testing.T) {
 		if len(found) != 1 || found[0].SID != 9000003 || found[0].Level == 0 {
 			t.Fatalf("found %+v", found)
 		}
-		edit := api.RuleEdit{Name: "base", SID: 9000003, Replaces: 1, RuleDraft: api.RuleDraft{Text: strings.Replace(found[0].Text, "within:20;", "\n within:40;", 1)}}
+		edit := api.RuleEdit{
+			Name:      "base",
+			SID:       9000003,
+			Replaces:  1,
+			RuleDraft: api.RuleDraft{Text: strings.Replace(found[0].Text, "within:20;", "\n within:40;", 1)},
+		}
 		sure(editor.PutRule(ctx, edit))
 		for what, e := range map[string]api.RuleEdit{"from a stale version": edit, "with a sid that is taken": {Name: "other", RuleDraft: edit.RuleDraft}} {
 			if _, err := editor.PutRule(ctx, e); api.CodeOf(err) != api.CodeConflict {

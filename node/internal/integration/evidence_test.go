@@ -46,10 +46,12 @@ func TestPacketsAreForWhoSaysWhy(t *testing.T) {
 	})
 	name := strings.TrimSuffix(filepath.Base(files[0]), ".sealed")
 	var out bytes.Buffer
-	if err := sensormod.Evidence(ctx, n.Client, sensormod.EvidenceRequest{Name: name}, &out); err == nil || !strings.Contains(err.Error(), "say why") || out.Len() > 0 {
+	if err := sensormod.Evidence(ctx, n.Client, sensormod.EvidenceRequest{Name: name},
+		&out); err == nil || !strings.Contains(err.Error(), "say why") || out.Len() > 0 {
 		t.Errorf("without a reason: %d bytes, %v", out.Len(), err)
 	}
-	if err := sensormod.Evidence(ctx, n.Client, sensormod.EvidenceRequest{Name: name, Why: "incident 7"}, &out); err != nil || !bytes.HasPrefix(out.Bytes(), []byte{0x0a, 0x0d, 0x0d, 0x0a}) {
+	if err := sensormod.Evidence(ctx, n.Client, sensormod.EvidenceRequest{Name: name, Why: "incident 7"},
+		&out); err != nil || !bytes.HasPrefix(out.Bytes(), []byte{0x0a, 0x0d, 0x0d, 0x0a}) {
 		t.Errorf("with a reason: %d bytes, %v", out.Len(), err)
 	}
 	to := filepath.Join(w.dir, "all.fsx")

@@ -94,7 +94,12 @@ func TestANodeThatCannotStartSaysWhy(t *testing.T) {
 	oneLineWith(t, node.Init(t.Context(), locked.cfg, node.InitOptions{Token: "fs1.garbage"}), "token")
 
 	late := w.plan("450000", "n1")
-	if err := enrol.Create(enrol.Config{Dir: late.cfg.Data, Site: "450000", Node: "n1", Now: func() time.Time { return time.Now().AddDate(3, 0, 0) }}); err != nil {
+	if err := enrol.Create(enrol.Config{
+		Dir:  late.cfg.Data,
+		Site: "450000",
+		Node: "n1",
+		Now:  func() time.Time { return time.Now().AddDate(3, 0, 0) },
+	}); err != nil {
 		t.Fatal(err)
 	}
 	oneLineWith(t, late.fails(), "clock says")
@@ -157,7 +162,13 @@ func TestEverythingSurvivesARestart(t *testing.T) {
 	}
 	city.applied("ruleset", "base", 1, "applied", "440100/n1", "440106/n1")
 	// A version that is refused leaves the older one in force, also after the restart.
-	if _, err := city.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Shrink: true, Force: true, Body: []byte("alert tcp any any -> any any (no_such_keyword; sid:1;)\n")}); err != nil {
+	if _, err := city.IssuePolicy(ctx, api.PolicyRequest{
+		Kind:   "ruleset",
+		Name:   "base",
+		Shrink: true,
+		Force:  true,
+		Body:   []byte("alert tcp any any -> any any (no_such_keyword; sid:1;)\n"),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	city.applied("ruleset", "base", 2, "refused", "440100/n1", "440106/n1")
@@ -258,7 +269,10 @@ func TestMalformedPeers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	kinds := []link.Kind{link.KindRaft, link.KindGossip, link.KindForward, link.KindMember, link.KindSegment, link.KindEnrol, link.KindHeartbeat, link.KindRenew, link.KindUpload, link.KindIssue, link.KindActs, link.KindCases, link.KindQuery, 99}
+	kinds := []link.Kind{
+		link.KindRaft, link.KindGossip, link.KindForward, link.KindMember, link.KindSegment, link.KindEnrol,
+		link.KindHeartbeat, link.KindRenew, link.KindUpload, link.KindIssue, link.KindActs, link.KindCases, link.KindQuery, 99,
+	}
 	impostor, err := identity.NewEnrolmentCertificate(cred.NodeKey, "440100", "n2", time.Now().Add(-time.Hour)) // claims to be of the city itself
 	if err != nil {
 		t.Fatal(err)

@@ -28,14 +28,17 @@ func TestFilesOfTrafficAndMailAreJudged(t *testing.T) {
 		v.Close()
 	}
 	for i, body := range []string{"<html>a page</html>", "#!/bin/sh\necho hello\n"} {
-		talk(fmt.Sprint("10.0.0.5:4000", i), "192.0.2.1:80", "GET /a HTTP/1.1\r\nHost: a\r\n\r\n", fmt.Sprintf("HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s", len(body), body))
+		talk(fmt.Sprint("10.0.0.5:4000", i), "192.0.2.1:80", "GET /a HTTP/1.1\r\nHost: a\r\n\r\n",
+			fmt.Sprintf("HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s", len(body), body))
 	}
 	mail := "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Disposition: attachment; filename=x.php\r\nContent-Transfer-Encoding: base64\r\n\r\n" +
 		base64.StdEncoding.EncodeToString([]byte(`<?php eval($_POST[1]);`)) + "\r\n--b--\r\n"
-	talk("192.0.2.1:40000", "10.0.0.6:25", "", "220 a ESMTP\r\n", "EHLO b\r\n", "250 a\r\n", "MAIL FROM:<a@b>\r\n", "250 ok\r\n", "RCPT TO:<c@d>\r\n", "250 ok\r\n",
+	talk("192.0.2.1:40000", "10.0.0.6:25", "", "220 a ESMTP\r\n", "EHLO b\r\n", "250 a\r\n", "MAIL FROM:<a@b>\r\n",
+		"250 ok\r\n", "RCPT TO:<c@d>\r\n", "250 ok\r\n",
 		"DATA\r\n", "354 go\r\n", mail+".\r\n", "250 ok\r\n")
 	talk("10.0.0.7:40000", "10.0.0.6:110", "", "+OK POP3\r\n", "USER c\r\n", "+OK\r\n", "RETR 1\r\n", "+OK\r\n"+mail+".\r\n")
-	talk("10.0.0.8:40000", "10.0.0.6:143", "", "* OK IMAP4rev1\r\n", "a FETCH 1 BODY[]\r\n", fmt.Sprintf("* 1 FETCH (BODY[] {%d}\r\n%s)\r\na OK\r\n", len(mail), mail))
+	talk("10.0.0.8:40000", "10.0.0.6:143", "", "* OK IMAP4rev1\r\n",
+		"a FETCH 1 BODY[]\r\n", fmt.Sprintf("* 1 FETCH (BODY[] {%d}\r\n%s)\r\na OK\r\n", len(mail), mail))
 	path := filepath.Join(t.TempDir(), "files.pcap")
 	if err := os.WriteFile(path, c.Pcap(binary.LittleEndian, false), 0o600); err != nil {
 		t.Fatal(err)
@@ -46,7 +49,8 @@ func TestFilesOfTrafficAndMailAreJudged(t *testing.T) {
 	n.start()
 	sure(n.StartReplay(t.Context(), api.ReplayRequest{Path: path, Wait: true}))
 	w.until("the script is clean, and the attachment an alert by each of three protocols", func() error {
-		page, alerts := sure(filescanmod.ListSamples(t.Context(), n.Client, filescan.Filter{Verdict: "malicious"})), sure(n.Alerts(t.Context(), api.AlertFilter{})).Alerts
+		page, alerts := sure(filescanmod.ListSamples(t.Context(), n.Client,
+			filescan.Filter{Verdict: "malicious"})), sure(n.Alerts(t.Context(), api.AlertFilter{})).Alerts
 		if page.Verdicts["clean"] != 1 || page.Total != 1 || page.Files[0].Last.From != filescan.FromMail ||
 			len(alerts) != 3 || alerts[0].Indicator != page.Files[0].SHA256 || alerts[0].DestIP != "10.0.0.6" {
 			return fmt.Errorf("%+v, %+v", page, alerts)

@@ -106,7 +106,12 @@ func TestDataOfEarlierReleasesOpens(t *testing.T) {
 			for _, s := range sites {
 				states[s.Site] = s.State
 			}
-			if want := (map[string]string{"440106": "approved", "440111": "approved", "440112": "revoked", "440113": "pending"}); err != nil || !reflect.DeepEqual(states, want) {
+			if want := (map[string]string{
+				"440106": "approved",
+				"440111": "approved",
+				"440112": "revoked",
+				"440113": "pending",
+			}); err != nil || !reflect.DeepEqual(states, want) {
 				t.Errorf("the children: %v, %v", states, err)
 			}
 		})
@@ -157,7 +162,12 @@ func testBackupAndExport(t *testing.T, release string) {
 	}
 	cfg := earlier(t, filepath.Join(dir, "site"))
 	cfg.Data, cfg.Node = filepath.Join(dir, "restored"), "n2"
-	opt := node.RestoreOptions{From: filepath.Join(dir, "backup"), Key: string(read(filepath.Join(dir, "recovery.txt"))), Logger: slog.New(slog.DiscardHandler), Progress: func(string) {}}
+	opt := node.RestoreOptions{
+		From:     filepath.Join(dir, "backup"),
+		Key:      string(read(filepath.Join(dir, "recovery.txt"))),
+		Logger:   slog.New(slog.DiscardHandler),
+		Progress: func(string) {},
+	}
 	if _, err := node.Restore(t.Context(), *cfg, opt); err != nil {
 		t.Fatal(err)
 	}
@@ -167,7 +177,8 @@ func testBackupAndExport(t *testing.T, release string) {
 		t.Error(err)
 	}
 
-	if _, err := proof.Verify(bytes.NewReader(bytes.Replace(export, []byte("v1\n"), []byte("v12\n"), 1)), nil); err == nil || !strings.Contains(err.Error(), "format 12 and was written by a newer release") {
+	if _, err := proof.Verify(bytes.NewReader(bytes.Replace(export, []byte("v1\n"), []byte("v12\n"), 1)),
+		nil); err == nil || !strings.Contains(err.Error(), "format 12 and was written by a newer release") {
 		t.Errorf("a newer export: %v", err)
 	}
 	notes, _ := filepath.Glob(filepath.Join(opt.From, "*.backup"))
@@ -193,7 +204,12 @@ func TestNewerDataIsRefusedUnchanged(t *testing.T) {
 		cfg := *config.Default()
 		cfg.Data, cfg.Site, cfg.Node = dir, "440100", "n1"
 		_, recovered := node.RecoverQuorum(cfg, nil, true)
-		for i, err := range []error{node.CheckConfig(&cfg), node.Run(t.Context(), cfg, node.Options{}), node.Init(t.Context(), cfg, node.InitOptions{}), recovered} {
+		for i, err := range []error{
+			node.CheckConfig(&cfg),
+			node.Run(t.Context(), cfg, node.Options{}),
+			node.Init(t.Context(), cfg, node.InitOptions{}),
+			recovered,
+		} {
 			if !errors.As(err, new(*format.NewerError)) {
 				t.Errorf("%s, way %d: %v", name, i, err)
 			}

@@ -38,7 +38,12 @@ func held(t *testing.T, n *Node) (ids []string) {
 func TestHistoryOutlivesTheMachine(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	alerts := sure(node.NewAlertSource(t.Context(), node.LedgerBenchmark{Dir: t.TempDir(), Capture: w.pcap, Rules: sampledata.Rules(), Progress: func(string) {}}))
+	alerts := sure(node.NewAlertSource(t.Context(), node.LedgerBenchmark{
+		Dir:      t.TempDir(),
+		Capture:  w.pcap,
+		Rules:    sampledata.Rules(),
+		Progress: func(string) {},
+	}))
 	old, key := w.plan("440106", "n1"), ""
 	if err := node.Init(t.Context(), old.cfg, node.InitOptions{Recovery: func(k string) { key = k }}); err != nil {
 		t.Fatal(err)
@@ -62,7 +67,10 @@ func TestHistoryOutlivesTheMachine(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, r := range runs {
-		if _, err := n.Table(schema.TableJournal).Propose(t.Context(), ledger.Command{Kind: journal.KindClose, Body: journal.CloseBody(journal.RunRef{Class: r.Class, Number: r.Number})}); err != nil {
+		if _, err := n.Table(schema.TableJournal).Propose(t.Context(), ledger.Command{
+			Kind: journal.KindClose,
+			Body: journal.CloseBody(journal.RunRef{Class: r.Class, Number: r.Number}),
+		}); err != nil {
 			t.Fatal(err)
 		}
 	}

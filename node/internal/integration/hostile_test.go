@@ -222,7 +222,12 @@ func (a *attacker) spoilt(name string, s *shape, depth int) []any {
 		list = append(list, "0000-01-01T00:00:00+23:59", "9999-12-31T23:59:59-23:59", "2026-02-30T25:00:00Z")
 	case kind != "boolean":
 		for _, text := range []string{
-			"", `<img src=x onerror=alert(1)>`, `") OR 1=1 | $(id) %s%n {{7*7}} *)(\`, "a\x00\r\nInjected: 1\x1b[2J\u202e", strings.Repeat("(", 4000), strings.Repeat("烽", 3000),
+			"",
+			`<img src=x onerror=alert(1)>`,
+			`") OR 1=1 | $(id) %s%n {{7*7}} *)(\`,
+			"a\x00\r\nInjected: 1\x1b[2J\u202e",
+			strings.Repeat("(", 4000),
+			strings.Repeat("烽", 3000),
 			a.outside + "/x", a.cfg.Console.Directories[0] + strings.Repeat("/..", 12) + a.outside + "/y", strings.Repeat("../", 12) + "etc/passwd",
 		} {
 			if list = append(list, text); s.ContentEncoding == "base64" {
@@ -280,10 +285,17 @@ const asPlatform user.Role = "platform"
 func (a *attacker) newcomer(role user.Role) *http.Client {
 	browser := a.browser()
 	if role == asPlatform {
-		invited, err := thirdpartymod.InvitePlatform(a.t.Context(), a.Client, thirdpartymod.PlatformRequest{Site: fmt.Sprint("4409", 11+a.platforms, "01"), Name: "attacker"})
+		invited, err := thirdpartymod.InvitePlatform(a.t.Context(), a.Client, thirdpartymod.PlatformRequest{
+			Site: fmt.Sprint("4409", 11+a.platforms, "01"),
+			Name: "attacker",
+		})
 		a.check(err)
 		a.platforms++
-		a.call(browser, "POST", thirdpartymod.RoutePlatform+"/register", thirdparty.Registration{Invitation: invited.Invitation, Nonce: strings.Repeat("n", 32), Product: "x"}, &a.platform)
+		a.call(browser, "POST", thirdpartymod.RoutePlatform+"/register", thirdparty.Registration{
+			Invitation: invited.Invitation,
+			Nonce:      strings.Repeat("n", 32),
+			Product:    "x",
+		}, &a.platform)
 	} else if role != "" {
 		a.enter(browser, fmt.Sprint("attacker", a.calls), role)
 	}
@@ -331,7 +343,8 @@ func (a *attacker) judge(c *documentedCall, res *http.Response) (api.Code, error
 		return "", err
 	}
 	var problem api.Problem
-	if res.StatusCode >= 400 && json.Unmarshal(text, &problem) != nil || res.StatusCode >= 500 && problem.Code != api.CodeUnavailable || bytes.Contains(text, []byte("root:x:")) {
+	if res.StatusCode >= 400 && json.Unmarshal(text, &problem) != nil ||
+		res.StatusCode >= 500 && problem.Code != api.CodeUnavailable || bytes.Contains(text, []byte("root:x:")) {
 		return "", fmt.Errorf("answered %d %.300s", res.StatusCode, text)
 	}
 	described, err := a.schemas.Compile(schema)

@@ -33,7 +33,11 @@ func TestAnEnrolledHostIsWatched(t *testing.T) {
 		token, wrong := protocol.ParseToken(in.Token)
 		return errors.Join(err, wrong, agent.Enrol(t.Context(), agent.DialLink, data, "web01", token))
 	})
-	if _, err := n.IssuePolicy(t.Context(), api.PolicyRequest{Kind: policy.KindSigma, Name: "local", Body: sigma.Bundle([]sigma.File{{Name: "ssh.yml", Text: []byte(sigmaRules)}})}); err != nil {
+	if _, err := n.IssuePolicy(t.Context(), api.PolicyRequest{
+		Kind: policy.KindSigma,
+		Name: "local",
+		Body: sigma.Bundle([]sigma.File{{Name: "ssh.yml", Text: []byte(sigmaRules)}}),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	n.applied(policy.KindSigma, "local", 1, "applied", "440106/n1")
@@ -45,7 +49,13 @@ func TestAnEnrolledHostIsWatched(t *testing.T) {
 	ended := make(chan error)
 	go func() {
 		ended <- agent.RunEnrolled(ctx, agent.Options{
-			Data: data, System: root, Watch: []string{"/etc"}, ActivitySource: "off", Dial: agent.DialLink, Logger: w.log, Inputs: []collector.Input{{Name: "files", Kind: "file", Run: log}},
+			Data:           data,
+			System:         root,
+			Watch:          []string{"/etc"},
+			ActivitySource: "off",
+			Dial:           agent.DialLink,
+			Logger:         w.log,
+			Inputs:         []collector.Input{{Name: "files", Kind: "file", Run: log}},
 		})
 	}()
 	defer func() {

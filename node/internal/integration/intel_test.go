@@ -24,7 +24,9 @@ func (n *testNode) browse(at time.Time) {
 	c := packettest.NewCapture()
 	c.Now = at
 	for host, ends := range map[string][2]string{
-		"WWW.Bad.example": {"10.0.0.1:40000", "203.0.113.7:8080"}, "n7.example": {"10.0.0.1:40001", "198.51.100.9:80"}, "six.example": {"[fd00::1]:40002", "[2001:db8::7]:80"},
+		"WWW.Bad.example": {"10.0.0.1:40000", "203.0.113.7:8080"},
+		"n7.example":      {"10.0.0.1:40001", "198.51.100.9:80"},
+		"six.example":     {"[fd00::1]:40002", "[2001:db8::7]:80"},
 	} {
 		c.TCP(netip.MustParseAddrPort(ends[0]), netip.MustParseAddrPort(ends[1])).Handshake().
 			Send(packet.ToServer, []byte("GET /gate.php HTTP/1.1\r\nHost: "+host+"\r\n\r\n")).Send(packet.ToClient, []byte("HTTP/1.1 204 OK\r\n\r\n")).Close()
@@ -55,7 +57,10 @@ func TestIndicatorsDescendAreHuntedAndTheirSightingsClimb(t *testing.T) {
 	})
 	decide := func(act, value, light string) {
 		w.until(act, func() error {
-			_, err := threatintelmod.DecideIntel(ctx, province.Client, threatintel.Decision{Act: act, Claim: claim.Claim{Value: value, Profile: claim.Profile{TLP: light}}})
+			_, err := threatintelmod.DecideIntel(ctx, province.Client, threatintel.Decision{
+				Act:   act,
+				Claim: claim.Claim{Value: value, Profile: claim.Profile{TLP: light}},
+			})
 			return err
 		})
 	}
@@ -64,7 +69,8 @@ func TestIndicatorsDescendAreHuntedAndTheirSightingsClimb(t *testing.T) {
 		w.until("a sighting of "+value, func() error {
 			d, err := threatintelmod.IntelEntry(ctx, province.Client, value)
 			s := append(d.Sightings, threatintel.Sighting{})[0]
-			return sameText(fmt.Sprint(d.Hunted, s.First.Sub(then).Round(time.Minute), s.Stored > 0, s.Hits > 0, s.Site), fmt.Sprint("[440106] 0s true ", live, "440106"), err)
+			return sameText(fmt.Sprint(d.Hunted, s.First.Sub(then).Round(time.Minute), s.Stored > 0, s.Hits > 0,
+				s.Site), fmt.Sprint("[440106] 0s true ", live, "440106"), err)
 		})
 	}
 	decide(threatintel.Add, "secret.example", claim.Red)
@@ -82,7 +88,11 @@ func TestIndicatorsDescendAreHuntedAndTheirSightingsClimb(t *testing.T) {
 	}
 	take := func(names []string) {
 		w.until("the import", func() error {
-			_, err := threatintelmod.ImportIntel(ctx, province.Client, threatintel.Import{Source: "cert", Content: []byte(strings.Join(names, "\n")), Replace: true})
+			_, err := threatintelmod.ImportIntel(ctx, province.Client, threatintel.Import{
+				Source:  "cert",
+				Content: []byte(strings.Join(names, "\n")),
+				Replace: true,
+			})
 			return err
 		})
 	}

@@ -87,7 +87,11 @@ func TestANodeFillsItsLostStoreFromTheCopies(t *testing.T) {
 	}
 	n3.start()
 	w.until("every log once", func() error {
-		if a, err := n2.Query(t.Context(), api.QueryRequest{Expr: "paid", Store: "logs", Limit: 2 * logcopyLines}); err != nil || !a.Complete || a.Matched != logcopyLines {
+		if a, err := n2.Query(t.Context(), api.QueryRequest{
+			Expr:  "paid",
+			Store: "logs",
+			Limit: 2 * logcopyLines,
+		}); err != nil || !a.Complete || a.Matched != logcopyLines {
 			return fmt.Errorf("%d matched, %+v, %w", a.Matched, a.Sites, err)
 		}
 		return nil

@@ -128,7 +128,10 @@ func TestAPythonPlatformRegistersUploadsTakesPoliciesAndAnswers(t *testing.T) {
 	if got := sure(os.ReadFile(filepath.Join(home, "440000-blocklist-bad"))); string(got) != "203.0.113.7\n" {
 		t.Errorf("it blocks %q", got)
 	}
-	if _, err := thirdpartymod.InvitePlatform(ctx, city.Client, thirdpartymod.PlatformRequest{Site: "44011501", Name: "x"}); api.CodeOf(err) != api.CodeConflict {
+	if _, err := thirdpartymod.InvitePlatform(ctx, city.Client, thirdpartymod.PlatformRequest{
+		Site: "44011501",
+		Name: "x",
+	}); api.CodeOf(err) != api.CodeConflict {
 		t.Errorf("a platform inside another: %v", err)
 	}
 	if err := thirdpartymod.RevokePlatform(ctx, city.Client, "440115"); err != nil {

@@ -56,13 +56,19 @@ func TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy(t *testing.T) {
 		}
 		return nil
 	})
-	for _, query := range []string{phone, `"tel 13812345678"`, `event.original:"zhang.san@example.cn" ` + phone, "event.original:in(" + phone + ") or " + phone} {
+	for _, query := range []string{
+		phone,
+		`"tel 13812345678"`,
+		`event.original:"zhang.san@example.cn" ` + phone,
+		"event.original:in(" + phone + ") or " + phone,
+	} {
 		if r := ask(county, query); len(r.Events) != 1 {
 			t.Errorf("%s finds %d lines in the county", query, len(r.Events))
 		}
 	}
 	sealed := ask(county, phone).Events[0]
-	if text := sealed["event.original"]; strings.Contains(text, phone) || strings.Contains(text, "hunter2") || strings.Contains(text, "zhang") || !strings.Contains(text, "@example.cn, tel <sealed_") {
+	if text := sealed["event.original"]; strings.Contains(text, phone) || strings.Contains(text, "hunter2") ||
+		strings.Contains(text, "zhang") || !strings.Contains(text, "@example.cn, tel <sealed_") {
 		t.Errorf("a search in the county shows %s", text)
 	}
 	if both := ask(county, `"password=`+sealedIn(sealed["event.original"], "password=")+`"`); len(both.Events) != 2 {
@@ -73,7 +79,8 @@ func TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy(t *testing.T) {
 		t.Errorf("the province sees %v", above.Events)
 	}
 	id := sealed["fengsui.node"] + "/" + sealed["event.sequence"]
-	if _, err := searchmod.Unmask(t.Context(), county.Client, searchmod.UnmaskRequest{Store: "logs", Events: []string{id}}); !errors.Is(err, &api.Problem{Code: api.CodeBadRequest}) {
+	if _, err := searchmod.Unmask(t.Context(), county.Client,
+		searchmod.UnmaskRequest{Store: "logs", Events: []string{id}}); !errors.Is(err, &api.Problem{Code: api.CodeBadRequest}) {
 		t.Errorf("without a reason: %v", err)
 	}
 	clear, err := searchmod.Unmask(t.Context(), county.Client, searchmod.UnmaskRequest{Store: "logs", Events: []string{id}, Why: "incident 7"})
@@ -81,16 +88,24 @@ func TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy(t *testing.T) {
 		t.Errorf("with one: %+v, %v", clear, err)
 	}
 	var file strings.Builder
-	if err := searchmod.ExportEvents(t.Context(), county.Client, searchmod.ExportEventsRequest{QueryRequest: api.QueryRequest{Expr: phone, Store: "logs", Reason: "for the unit"}, Format: "jsonl"}, &file); err != nil || !strings.Contains(file.String(), "tel 138****5678") {
+	if err := searchmod.ExportEvents(t.Context(), county.Client, searchmod.ExportEventsRequest{
+		QueryRequest: api.QueryRequest{Expr: phone, Store: "logs", Reason: "for the unit"},
+		Format:       "jsonl",
+	}, &file); err != nil || !strings.Contains(file.String(), "tel 138****5678") {
 		t.Errorf("a file holds %s, %v", file.String(), err)
 	}
 	file.Reset()
 	moved := api.QueryRequest{Expr: `portal | extract "tel <t>, password=<p>," from event.original | format "x<t> <p>" as o | fields o`, Store: "logs"}
-	if err := searchmod.ExportEvents(t.Context(), county.Client, searchmod.ExportEventsRequest{QueryRequest: moved, Format: "csv"}, &file); err != nil || strings.Count(file.String(), "<sealed_") != 4 {
+	if err := searchmod.ExportEvents(t.Context(), county.Client,
+		searchmod.ExportEventsRequest{QueryRequest: moved, Format: "csv"}, &file); err != nil || strings.Count(file.String(), "<sealed_") != 4 {
 		t.Errorf("a file of values taken out of their surroundings holds %s, %v", file.String(), err)
 	}
 	said := auditOf(t, county, "440106")
-	for _, want := range []string{id + " | 1 events of logs in clear: incident 7", "logs | taken as jsonl: “" + phone + "”: for the unit", "logs, subtree | searched for “" + phone + "”"} {
+	for _, want := range []string{
+		id + " | 1 events of logs in clear: incident 7",
+		"logs | taken as jsonl: “" + phone + "”: for the unit",
+		"logs, subtree | searched for “" + phone + "”",
+	} {
 		if !strings.Contains(said, want) {
 			t.Errorf("the audit does not say %q:\n%s", want, said)
 		}
@@ -140,7 +155,12 @@ func (n *testNode) rulesFollow(above *testNode) {
 	if err != nil || len(r.Events) != 2 || !strings.Contains(r.Events[0]["event.original"], "tel ***,") {
 		t.Errorf("with the province's own rules: %+v, %v", r.Events, err)
 	}
-	if r, err = above.Query(t.Context(), api.QueryRequest{Expr: "http.request.body.content:x", Store: "logs", Scope: "subtree", Deadline: 20 * time.Second}); err != nil || r.Complete || !strings.Contains(fmt.Sprint(r.Sites), "does not leave this site") {
+	if r, err = above.Query(t.Context(), api.QueryRequest{
+		Expr:     "http.request.body.content:x",
+		Store:    "logs",
+		Scope:    "subtree",
+		Deadline: 20 * time.Second,
+	}); err != nil || r.Complete || !strings.Contains(fmt.Sprint(r.Sites), "does not leave this site") {
 		t.Errorf("a field that does not leave the county was asked for: %+v, %v", r.Sites, err)
 	}
 }

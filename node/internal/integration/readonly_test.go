@@ -35,8 +35,10 @@ func TestALogDiskThatFailsCostsTheLedgerAlone(t *testing.T) {
 		if _, err := rand.Read(body); err != nil {
 			return err
 		}
-		copy(body, strings.Repeat("#", 512))                                                                         // a file that begins with binary data is refused before it is signed
-		_, refused := n.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "large", Body: body, Force: true}) // refused at the latest when the log has failed
+		// a file that begins with binary data is refused before it is signed
+		copy(body, strings.Repeat("#", 512))
+		// refused at the latest when the log has failed
+		_, refused := n.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "large", Body: body, Force: true})
 		st, err := n.Status(ctx)
 		if err != nil || st.State != "read-only" || !strings.Contains(st.ReadOnly, "log") {
 			return fmt.Errorf("%s %s, %w; the document: %w", st.State, st.ReadOnly, err, refused)

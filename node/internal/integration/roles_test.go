@@ -56,7 +56,10 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 	city := w.add("440100", "n1", "").start()
 	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true}))
 	county.cfg.ExternalNet, county.cfg.Assets, w.pcap = "any", filepath.Join(w.dir, "assets"), filepath.Join(w.dir, "roles.pcap")
-	for path, body := range map[string][]byte{county.cfg.Assets: []byte("10.106.8.11 name=portal\n172.16.0.1 name=gateway\n"), w.pcap: rolesCapture(time.Now())} {
+	for path, body := range map[string][]byte{
+		county.cfg.Assets: []byte("10.106.8.11 name=portal\n172.16.0.1 name=gateway\n"),
+		w.pcap:            rolesCapture(time.Now()),
+	} {
 		if err := os.WriteFile(path, body, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -81,7 +84,8 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 		}
 		block := triage.Decision{Verb: triage.Block, Groups: []triage.ID{g.ID}}
 		if c.inside != "" {
-			if out := sure(triagemod.Triage(ctx, city.Client, block)); len(out.Done) != 0 || out.Refused[0].Code != "confirm" || out.Refused[0].Asset != c.inside {
+			if out := sure(triagemod.Triage(ctx, city.Client, block)); len(out.Done) != 0 ||
+				out.Refused[0].Code != "confirm" || out.Refused[0].Asset != c.inside {
 				t.Errorf("%s, without a confirmation: %+v", c.words, out)
 			}
 			block.Confirm = []string{c.attacker}
@@ -99,7 +103,10 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 	}
 
 	for words, want := range map[string]string{
-		"query 172.16.0.1": "likely_succeeded 200 true", "query 203.0.113.1": "failed 403 false", "query 203.0.113.2": "attempt 200 false", "query 203.0.113.3": "attempt 0 false",
+		"query 172.16.0.1":  "likely_succeeded 200 true",
+		"query 203.0.113.1": "failed 403 false",
+		"query 203.0.113.2": "attempt 200 false",
+		"query 203.0.113.3": "attempt 0 false",
 	} {
 		listed := city.group("in an address " + words)
 		for _, g := range []triage.Group{listed, sure(triagemod.GetAlertGroup(ctx, city.Client, string(listed.ID))).Group} {
@@ -108,7 +115,8 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 			}
 		}
 	}
-	found := sure(city.Alerts(ctx, api.AlertFilter{Expr: `fengsui.alert.attacker:="198.51.100.240" fengsui.alert.outcome:=likely_succeeded rule.id:=9100008`})).Alerts
+	found := sure(city.Alerts(ctx,
+		api.AlertFilter{Expr: `fengsui.alert.attacker:="198.51.100.240" fengsui.alert.outcome:=likely_succeeded rule.id:=9100008`})).Alerts
 	if len(found) != 1 || found[0].Victim != "10.106.16.40" {
 		t.Errorf("searched by roles: %+v", found)
 	}

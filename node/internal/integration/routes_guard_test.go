@@ -67,7 +67,8 @@ func (s *shelf) ask(ctx context.Context, method, target, body string, headers ..
 // save returns the new search's id, or the code of the refusal.
 func (s *shelf) save(ctx context.Context, key, name string) string {
 	var answer struct{ ID, Code string }
-	if err := json.NewDecoder(s.ask(ctx, "POST", api.RouteSavedSearches, `{"expr":"*","name":"`+name+`"}`, api.HeaderKey, key).Body).Decode(&answer); err != nil {
+	if err := json.NewDecoder(s.ask(ctx, "POST", api.RouteSavedSearches, `{"expr":"*","name":"`+name+`"}`,
+		api.HeaderKey, key).Body).Decode(&answer); err != nil {
 		return err.Error()
 	}
 	return answer.ID + answer.Code
@@ -140,7 +141,8 @@ func TestARemoteClientAsksAgainForALostAnswer(t *testing.T) {
 func TestAnAnswerThatIsKnownIsNotSentAgain(t *testing.T) {
 	s, ctx := newShelf(), analyst(t.Context(), "li")
 	tag := s.ask(ctx, "GET", api.RouteSavedSearches, "").Header().Get("ETag")
-	if w := s.ask(ctx, "GET", api.RouteSavedSearches, "", "If-None-Match", `"other", W/`+tag); w.Code != 304 || w.Body.Len() != 0 || w.Header().Get("ETag") != tag {
+	if w := s.ask(ctx, "GET", api.RouteSavedSearches, "",
+		"If-None-Match", `"other", W/`+tag); w.Code != 304 || w.Body.Len() != 0 || w.Header().Get("ETag") != tag {
 		t.Errorf("unchanged: %d %s", w.Code, w.Body)
 	}
 	if w := s.ask(t.Context(), "GET", api.RouteSavedSearches, "", "If-None-Match", tag); w.Code != 401 {

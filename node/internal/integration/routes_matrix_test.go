@@ -49,7 +49,8 @@ func TestEveryCallAsEveryRole(t *testing.T) {
 	status := func(method, path string, who *api.Caller) (code int) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
-		r := httptest.NewRequestWithContext(api.WithCaller(ctx, who), strings.ToUpper(method), regexp.MustCompile(`\{\w+\}`).ReplaceAllString(path, "1"), strings.NewReader("{}"))
+		r := httptest.NewRequestWithContext(api.WithCaller(ctx, who), strings.ToUpper(method),
+			regexp.MustCompile(`\{\w+\}`).ReplaceAllString(path, "1"), strings.NewReader("{}"))
 		r.Header.Set("Content-Type", "application/json")
 		w := httptest.NewRecorder()
 		defer func() {
@@ -102,7 +103,8 @@ func TestEveryCallAsEveryRole(t *testing.T) {
 func TestOrdersAreNotTakenAsPlainActs(t *testing.T) {
 	handler := api.Handler(api.Core{}, slog.New(slog.DiscardHandler), node.Routes)
 	for _, body := range []string{`{"verb":"block","groups":["g"]}`, `{"verb":"false","text":"x","suppress":"pair","groups":["g"]}`} {
-		r, w := httptest.NewRequestWithContext(api.WithCaller(t.Context(), &api.Caller{}), "POST", triagemod.RouteActs, strings.NewReader(body)), httptest.NewRecorder()
+		r, w := httptest.NewRequestWithContext(api.WithCaller(t.Context(), &api.Caller{}), "POST", triagemod.RouteActs,
+			strings.NewReader(body)), httptest.NewRecorder()
 		r.Header.Set("Content-Type", "application/json")
 		if handler.ServeHTTP(w, r); w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), triagemod.RouteOrders) {
 			t.Errorf("%s: %d %s", body, w.Code, w.Body)

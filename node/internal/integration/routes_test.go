@@ -223,7 +223,12 @@ func serve(t *testing.T, f *fake, owner int) (*api.Client, string) {
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	metrics := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("up 1\n")) })
 	path := filepath.Join(dir, api.SocketName)
-	s, err := api.Open(api.Config{Socket: path, Owner: owner, IOTimeout: f.io, Handler: api.Handler(api.Core{Node: f, Metrics: metrics}, slog.New(slog.DiscardHandler), f.routes)})
+	s, err := api.Open(api.Config{
+		Socket:    path,
+		Owner:     owner,
+		IOTimeout: f.io,
+		Handler:   api.Handler(api.Core{Node: f, Metrics: metrics}, slog.New(slog.DiscardHandler), f.routes),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -427,10 +432,17 @@ func TestFilesOfEventsSayWhetherTheyAreWhole(t *testing.T) {
 	f := &fake{}
 	c, _ := serve(t, f, os.Geteuid())
 	var out strings.Builder
-	if err := searchmod.ExportEvents(t.Context(), c, searchmod.ExportEventsRequest{QueryRequest: api.QueryRequest{Expr: "x", Store: "logs"}, Format: "csv"}, &out); err != nil || out.String() != "a,b\n" {
+	if err := searchmod.ExportEvents(t.Context(), c, searchmod.ExportEventsRequest{
+		QueryRequest: api.QueryRequest{Expr: "x", Store: "logs"},
+		Format:       "csv",
+	}, &out); err != nil || out.String() != "a,b\n" {
 		t.Errorf("%q, %v", out.String(), err)
 	}
-	err := searchmod.ExportEvents(t.Context(), c, searchmod.ExportEventsRequest{QueryRequest: api.QueryRequest{Expr: "x", Store: "logs"}, Format: "csv", All: true}, &out)
+	err := searchmod.ExportEvents(t.Context(), c, searchmod.ExportEventsRequest{
+		QueryRequest: api.QueryRequest{Expr: "x", Store: "logs"},
+		Format:       "csv",
+		All:          true,
+	}, &out)
 	if err == nil || !strings.Contains(err.Error(), "440106 is offline") {
 		t.Errorf("a file that ends early: %v", err)
 	}

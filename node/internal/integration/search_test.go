@@ -47,8 +47,21 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 		return nil
 	})
 	for expr, want := range map[string]int{
-		"登录失败": 1, "登录成功": 0, "root": 1, "mimikatz": 2, "mimi*": 2, `"mimikatz RAN"`: 1, "mimikatz !removed": 1, "【告警】": 1, "172.16.0.0/12": 1, "172.21.0.0/16": 0,
-		"2001:db8::/32": 1, "2001:db9::/32": 0, "host.name=oa": 2, "host.name!=oa": 1, "host.name：oa　（“失败” or 没有）": 1,
+		"登录失败":              1,
+		"登录成功":              0,
+		"root":              1,
+		"mimikatz":          2,
+		"mimi*":             2,
+		`"mimikatz RAN"`:    1,
+		"mimikatz !removed": 1,
+		"【告警】":              1,
+		"172.16.0.0/12":     1,
+		"172.21.0.0/16":     0,
+		"2001:db8::/32":     1,
+		"2001:db9::/32":     0,
+		"host.name=oa":      2,
+		"host.name!=oa":     1,
+		"host.name：oa　（“失败” or 没有）": 1,
 	} {
 		r, err := province.Query(t.Context(), request(expr))
 		if err != nil || !r.Complete || len(r.Events) != want || len(r.Warnings) > 0 || strings.Contains(fmt.Sprint(r.Events), "_stream") {
@@ -73,7 +86,11 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 	})
 	w.until("both warnings of an export", func() error { // an unknown field is named only if the sites answer within a second
 		var warnings []string
-		export := searchmod.ExportEventsRequest{QueryRequest: request("host.nme=oa or !失败"), Format: "csv", Warn: func(text string) { warnings = append(warnings, text) }}
+		export := searchmod.ExportEventsRequest{
+			QueryRequest: request("host.nme=oa or !失败"),
+			Format:       "csv",
+			Warn:         func(text string) { warnings = append(warnings, text) },
+		}
 		err := searchmod.ExportEvents(t.Context(), province.Client, export, io.Discard)
 		if err != nil || len(warnings) != 2 || !strings.HasSuffix(warnings[0], "did you mean host.name?") || !strings.Contains(warnings[1], `write *"失败"* in`) {
 			return fmt.Errorf("%q, %w", warnings, err)

@@ -75,7 +75,8 @@ func TestTheConsoleIsNotTheOperator(t *testing.T) {
 		}
 	}
 	lines, err := recordsmod.Audit(t.Context(), p.Client, api.AuditFilter{Text: "add-input"})
-	if p.check(err); len(lines) != 1 || lines[0].Name != "liu" || lines[0].Refused != string(api.CodeNotAllowed) || !strings.Contains(lines[0].Object, p.cfg.Data) {
+	if p.check(err); len(lines) != 1 || lines[0].Name != "liu" || lines[0].Refused != string(api.CodeNotAllowed) ||
+		!strings.Contains(lines[0].Object, p.cfg.Data) {
 		t.Errorf("%+v", lines)
 	}
 }

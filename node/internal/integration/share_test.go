@@ -45,7 +45,9 @@ func TestOthersAreTold(t *testing.T) {
 	defer soc.Close()
 	w := newWorld(t)
 	n := w.add("440100", "n1", "")
-	n.cfg.Share = []config.Share{{Name: "soc", Type: "webhook", To: soc.URL, What: []string{"alerts", "events"}, Filter: "event.dataset:in(alert, flow)", Hide: []string{"source.port"}}}
+	n.cfg.Share = []config.Share{
+		{Name: "soc", Type: "webhook", To: soc.URL, What: []string{"alerts", "events"}, Filter: "event.dataset:in(alert, flow)", Hide: []string{"source.port"}},
+	}
 	n.start()
 	if _, err := n.IssuePolicy(t.Context(), api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}); err != nil {
 		t.Fatal(err)

@@ -69,10 +69,15 @@ func TestSigmaRulesJudgeEvents(t *testing.T) {
 	below.start()
 
 	issue := func(text string) error {
-		_, err := top.IssuePolicy(t.Context(), api.PolicyRequest{Kind: policy.KindSigma, Name: "local", Body: sigma.Bundle([]sigma.File{{Name: "ssh.yml", Text: []byte(text)}})})
+		_, err := top.IssuePolicy(t.Context(), api.PolicyRequest{
+			Kind: policy.KindSigma,
+			Name: "local",
+			Body: sigma.Bundle([]sigma.File{{Name: "ssh.yml", Text: []byte(text)}}),
+		})
 		return err
 	}
-	if err := issue(strings.Replace(sigmaRules, "query:", "query|asked:", 1)); err == nil || !strings.Contains(err.Error(), `ssh.yml:26:9: modifier "asked" is not known`) {
+	if err := issue(strings.Replace(sigmaRules, "query:", "query|asked:", 1)); err == nil ||
+		!strings.Contains(err.Error(), `ssh.yml:26:9: modifier "asked" is not known`) {
 		t.Errorf("a set with a refused rule was signed: %v", err)
 	}
 	w.until("the rules", func() error { return issue(sigmaRules) })
@@ -97,7 +102,8 @@ func TestSigmaRulesJudgeEvents(t *testing.T) {
 		}
 		return err
 	})
-	if a := found["r1"]; a.Msg != "root came in" || a.Entity != "host:gw" || a.SrcIP != "192.0.2.7" || len(a.Events) != 1 || !strings.Contains(a.Line, "Accepted publickey") ||
+	if a := found["r1"]; a.Msg != "root came in" || a.Entity != "host:gw" || a.SrcIP != "192.0.2.7" ||
+		len(a.Events) != 1 || !strings.Contains(a.Line, "Accepted publickey") ||
 		a.Class != "alarm" || strings.Join(a.Metadata["mitre_technique_id"], "") != "T1078" {
 		t.Errorf("%+v", a)
 	}

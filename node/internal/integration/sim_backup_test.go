@@ -122,7 +122,8 @@ func TestNumbersDoNotClashAfterTwoRestoresWhileCutOff(t *testing.T) {
 			n.awaitCase(numbers[2], "third")
 		}
 		s.until("the stop and the lost role", func() error {
-			if c, l := sure(county.node.People.AccountByName("chen")), sure(county.node.People.AccountByName("li")); c.Stopped != "dismissed" || len(l.Roles) != 1 {
+			if c, l := sure(county.node.People.AccountByName("chen")),
+				sure(county.node.People.AccountByName("li")); c.Stopped != "dismissed" || len(l.Roles) != 1 {
 				return fmt.Errorf("%+v, %+v", c, l)
 			}
 			return nil

@@ -94,7 +94,11 @@ func TestCasesOverACutOfThreeDays(t *testing.T) {
 			t.Errorf("live incidents: %+v", live)
 		}
 
-		sure(city.node.policy.Issue(s.t.Context(), api.PolicyRequest{Kind: policy.KindPlan, Name: "city", Body: []byte("id: gz\nplan: 广州 | Guangzhou\nbased_on: default\ntake: all\n")}))
+		sure(city.node.policy.Issue(s.t.Context(), api.PolicyRequest{
+			Kind: policy.KindPlan,
+			Name: "city",
+			Body: []byte("id: gz\nplan: 广州 | Guangzhou\nbased_on: default\ntake: all\n"),
+		}))
 		s.until("the city's plan at the county", func() error {
 			if id := county.node.cases().Engine.Plans.InForce().ID; id != "gz" {
 				return errors.New(id)
@@ -110,7 +114,12 @@ func TestCasesOverACutOfThreeDays(t *testing.T) {
 // provesItsReport sends one, and finds that its own dossier holds with the city's receipt as it was given, and only so.
 func (n *simNode) provesItsReport(number string) {
 	t := n.s.t
-	sure(n.node.cases().Engine.Enter(t.Context(), onDuty, number, cases.Entry{What: "报告", By: "事发单位", To: []string{"市应急指挥部办公室"}, Attrs: map[string]string{"via": "书面"}}))
+	sure(n.node.cases().Engine.Enter(t.Context(), onDuty, number, cases.Entry{
+		What:  "报告",
+		By:    "事发单位",
+		To:    []string{"市应急指挥部办公室"},
+		Attrs: map[string]string{"via": "书面"},
+	}))
 	n.awaitCase(number, "delivered")
 	x := sure(n.node.cases().Engine.Export(t.Context(), onDuty, number))
 	for _, earlier := range []time.Duration{0, time.Minute} {

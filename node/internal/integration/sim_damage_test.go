@@ -98,7 +98,11 @@ func (s *sim) damageFill(n *simNode) {
 		notes[fmt.Sprint(i)] = fmt.Sprint(s.rng.Uint64())
 	}
 	damageMust(t, n.damageNotes().PutAll(notes), n.node.cases().Engine.Vault.Put(t.Context(), archive.Item{Name: "a", Content: []byte("a")}))
-	sure(moduleOf[*threatintelmod.Module](n.node).Service.Import(t.Context(), threatintel.Import{Source: "feed", File: "feed.txt", Content: []byte("45.33.32.156\nbad.example.cn\n")}))
+	sure(moduleOf[*threatintelmod.Module](n.node).Service.Import(t.Context(), threatintel.Import{
+		Source:  "feed",
+		File:    "feed.txt",
+		Content: []byte("45.33.32.156\nbad.example.cn\n"),
+	}))
 	sure(n.node.tree.Blobs.Put(strings.NewReader(strings.Repeat("blob", 100))))
 	s.pass(5 * time.Second)
 }
@@ -271,7 +275,8 @@ func TestDamageIsReportedUntilAcknowledgedAndNeverInvented(t *testing.T) {
 		n.damageNone("after a crash")
 		restart(func() { // an earlier release runs, lets files expire and writes others
 			unlock := sure(durable.LockDir(n.cfg.Data))
-			damageMust(t, os.RemoveAll(filepath.Join(n.cfg.Data, "blobs")), os.WriteFile(filepath.Join(n.cfg.Data, "backups.json"), []byte("[]"), 0o600), unlock())
+			damageMust(t, os.RemoveAll(filepath.Join(n.cfg.Data, "blobs")),
+				os.WriteFile(filepath.Join(n.cfg.Data, "backups.json"), []byte("[]"), 0o600), unlock())
 		})
 		n.damageNone("after an earlier release")
 		restart(func() { sure(node.RecoverQuorum(n.cfg, s.log, true)) })
@@ -330,7 +335,14 @@ func TestDamageToTheConfigurationAndToARelease(t *testing.T) {
 	dir, text := t.TempDir(), "site: \"440100\"\nnode: n1\n"
 	file := filepath.Join(dir, "fengsui.yaml")
 	damageMust(t, os.Mkdir(filepath.Join(dir, "spare"), 0o700), os.WriteFile(filepath.Join(dir, "spare", "fengsui.yaml"), []byte(text), 0o600))
-	for content, edited := range map[string]bool{"": false, text[:9]: false, text[:4] + "\x00\x00" + text[6:]: false, text[:15]: true, text[:14]: true, "node: n2\n": true} {
+	for content, edited := range map[string]bool{
+		"":                               false,
+		text[:9]:                         false,
+		text[:4] + "\x00\x00" + text[6:]: false,
+		text[:15]:                        true,
+		text[:14]:                        true,
+		"node: n2\n":                     true,
+	} {
 		damageMust(t, os.WriteFile(file, []byte(content), 0o600), damagemod.RestoreConfig(file))
 		if got := string(sure(os.ReadFile(file))); edited && got != content || !edited && got != text {
 			t.Errorf("%q became %q", content, got)

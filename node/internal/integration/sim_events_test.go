@@ -36,8 +36,16 @@ type countyEvents struct {
 func newCountyEvents(s *sim, did *outcome, scenes int, city, steady, restored, late *simNode) *countyEvents {
 	chance := rand.New(rand.NewPCG(did.Seed, 8))
 	return &countyEvents{
-		sim: s, eventTally: &did.eventTally, chance: chance, city: city, restored: restored, late: late, restoreAt: chance.IntN(scenes), joinAt: chance.IntN(scenes),
-		observed: map[*simNode]map[string]string{steady: {}, restored: {}, late: {}}, unsure: map[*simNode][]string{},
+		sim:        s,
+		eventTally: &did.eventTally,
+		chance:     chance,
+		city:       city,
+		restored:   restored,
+		late:       late,
+		restoreAt:  chance.IntN(scenes),
+		joinAt:     chance.IntN(scenes),
+		observed:   map[*simNode]map[string]string{steady: {}, restored: {}, late: {}},
+		unsure:     map[*simNode][]string{},
 	}
 }
 

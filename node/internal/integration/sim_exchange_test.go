@@ -79,7 +79,8 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 		simPlatform{operator, "fsp_440115_wrong"}.call(401, "POST /incidents", incident, nil)
 		nansha.call(200, "POST /incidents", incident, &first)
 		nansha.call(200, "POST /incidents", incident, &again)
-		if other.call(200, "POST /incidents", incident, &foreign); first.Repeated || again != (exchange.ReportedCase{Number: first.Number, Repeated: true}) || foreign.Number == first.Number {
+		if other.call(200, "POST /incidents", incident, &foreign); first.Repeated ||
+			again != (exchange.ReportedCase{Number: first.Number, Repeated: true}) || foreign.Number == first.Number {
 			t.Errorf("receipts: %+v, %+v; of another platform %+v", first, again, foreign)
 		}
 		if v := city.awaitCase(first.Number, "three servers"); v.Informant != "platform 440115 INC-7" || v.Address != "10.15.0.8" {
@@ -103,11 +104,15 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 		city.openCase(cases.Opening{Kind: cases.KindIncident, Title: "none of its business"})
 		city.enterCase(first.Number, "verified", "level", "III")
 		var incidents []exchange.SharedIncident
-		if nansha.call(200, "GET /incidents", nil, &incidents); len(incidents) != 2 || incidents[0].Title != "worm" || incidents[1].ID != "INC-7" || incidents[1].Level != 3 {
+		if nansha.call(200, "GET /incidents", nil, &incidents); len(incidents) != 2 || incidents[0].Title != "worm" ||
+			incidents[1].ID != "INC-7" || incidents[1].Level != 3 {
 			t.Errorf("the platform is told %+v", incidents)
 		}
 
-		nansha.call(200, "POST /warnings", exchange.WarningReport{Report: exchange.Report{ID: "INC-7", Title: "Log4j", Text: "seen in the wild"}, Colour: "yellow"}, &first)
+		nansha.call(200, "POST /warnings", exchange.WarningReport{
+			Report: exchange.Report{ID: "INC-7", Title: "Log4j", Text: "seen in the wild"},
+			Colour: "yellow",
+		}, &first)
 		if v := city.awaitCase(first.Number, "yellow", "seen in the wild"); v.Kind != cases.KindWarning || v.Active || v.Text != "" {
 			t.Errorf("a platform's warning is more than a draft: %+v", v)
 		}
@@ -123,7 +128,8 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 		}
 		number := city.issueWarning(cases.Opening{Title: "for all"}, "call 13812345678")
 		other.call(200, "GET /warnings", nil, &warnings)
-		if told := fmt.Sprint(warnings); len(warnings) != 1 || warnings[0].Number != number || !strings.Contains(told, "138****5678") || strings.Contains(told, "13812345678") {
+		if told := fmt.Sprint(warnings); len(warnings) != 1 || warnings[0].Number != number ||
+			!strings.Contains(told, "138****5678") || strings.Contains(told, "13812345678") {
 			t.Errorf("the platform is warned of %s", told)
 		}
 
@@ -163,7 +169,14 @@ func TestTenKindsOfDataAreStoredAndShownAbove(t *testing.T) {
 		sure(book.Units.Save(ctx, directory.Unit{Name: "档案馆"}))
 		sure(book.Assets.Save(ctx, directory.Asset{Name: "门户", IP: "10.1.0.8", System: "政务服务"}))
 		county.node.sensor.Raise(&alert.Alert{
-			Time: time.Now(), Count: 1, Detector: alert.Sigma, Rule: "r1", Msg: "root came in", Severity: 1, Line: line, Dst: netip.MustParseAddrPort("10.1.0.8:22"),
+			Time:     time.Now(),
+			Count:    1,
+			Detector: alert.Sigma,
+			Rule:     "r1",
+			Msg:      "root came in",
+			Severity: 1,
+			Line:     line,
+			Dst:      netip.MustParseAddrPort("10.1.0.8:22"),
 		})
 		below.call("", "POST /weaknesses/import", vulnmgmt.Upload{Content: []byte(scanReport)}, nil)
 		below.hire("chen", user.RoleDuty)

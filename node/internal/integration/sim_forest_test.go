@@ -203,8 +203,11 @@ func summarise(w io.Writer, trees map[uint64]*outcome) {
 		sum.Doubled += o.Doubled
 	}
 	slices.Sort(failed)
-	fmt.Fprintf(w, "%d trees of sites, %.1f simulated hours, %.2f s of processor time a tree\n", len(trees), sum.Simulated.Hours(), sum.CPU.Seconds()/float64(max(len(trees), 1)))
-	fmt.Fprintf(w, "%d links cut, %d times all links slow, lossy or disordered, %d nodes stopped, %d killed, %d came back with an unreadable state\n", sum.Cuts, sum.Impaired, sum.Stops, sum.Deaths, sum.Wiped)
+	fmt.Fprintf(w, "%d trees of sites, %.1f simulated hours, %.2f s of processor time a tree\n", len(trees),
+		sum.Simulated.Hours(), sum.CPU.Seconds()/float64(max(len(trees), 1)))
+	fmt.Fprintf(w,
+		"%d links cut, %d times all links slow, lossy or disordered, %d nodes stopped, %d killed, %d came back with an unreadable state\n",
+		sum.Cuts, sum.Impaired, sum.Stops, sum.Deaths, sum.Wiped)
 	fmt.Fprintf(w, "%d indicators shared, %d observations written, %d counties restored, %d joined late\n", sum.Shared, sum.Observed, sum.Restores, sum.Joins)
 	fmt.Fprintf(w, "%d alerts detected, %d at the topmost site: %d lost, %d doubled\n", sum.Detected, sum.Top, sum.Lost, sum.Doubled)
 	fmt.Fprintf(w, "%d trees failed %v\n", len(failed), failed)

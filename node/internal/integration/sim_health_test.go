@@ -123,7 +123,13 @@ func (n *simNode) healthCounty() (county *simNode, key string) {
 	token := n.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})
 	county = n.s.machine("440106", "n1")
 	county.listen()
-	if err := node.Init(n.s.t.Context(), county.cfg, node.InitOptions{Token: token, NoBuiltin: true, Logger: n.s.log, Recovery: func(k string) { key = k }, Socket: county.socket}); err != nil {
+	if err := node.Init(n.s.t.Context(), county.cfg, node.InitOptions{
+		Token:     token,
+		NoBuiltin: true,
+		Logger:    n.s.log,
+		Recovery:  func(k string) { key = k },
+		Socket:    county.socket,
+	}); err != nil {
 		n.s.t.Fatal(err)
 	}
 	county.silence()
@@ -253,7 +259,12 @@ func TestTimedBlocksEndAtACountyThatIsCutOff(t *testing.T) {
 			if len(list.Groups) == 0 {
 				return errors.New("no group yet")
 			}
-			out, err := desk.Decide(ctx, desk.Caller(ctx), triage.Decision{Verb: triage.Block, Groups: []triage.ID{list.Groups[0].ID}, Hours: 1, Address: "203.0.113.9"})
+			out, err := desk.Decide(ctx, desk.Caller(ctx), triage.Decision{
+				Verb:    triage.Block,
+				Groups:  []triage.ID{list.Groups[0].ID},
+				Hours:   1,
+				Address: "203.0.113.9",
+			})
 			return sameText(out.Refused, "[]", err)
 		})
 		end := time.Now().Add(time.Hour)

@@ -152,7 +152,11 @@ func TestJoinACityOfThreeNodesWithACounty(t *testing.T) {
 		sure(city.node.tree.RenewRoot(t.Context())) // its ledger then holds a chain and a policy of its own roots
 		s.pass(2 * time.Second)
 		county := city.child("440106")
-		sure(city.node.policy.Issue(t.Context(), api.PolicyRequest{Kind: "ruleset", Name: "base", Body: []byte("alert tcp any any -> any any (msg:\"x\"; sid:7;)\n")}))
+		sure(city.node.policy.Issue(t.Context(), api.PolicyRequest{
+			Kind: "ruleset",
+			Name: "base",
+			Body: []byte("alert tcp any any -> any any (msg:\"x\"; sid:7;)\n"),
+		}))
 		county.detect(20)
 		city.detect(20)
 		s.until("the county's alerts", func() error { return city.holds("440106") })

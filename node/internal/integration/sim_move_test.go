@@ -106,7 +106,11 @@ func (d *delta) answers(n *simNode, scope string) {
 
 func (d *delta) notes(n *simNode, id triage.ID, verb triage.Verb) {
 	d.pass(time.Second)
-	sure(n.node.triage().Service.Decide(d.t.Context(), n.node.triage().Service.Caller(d.t.Context()), triage.Decision{Verb: verb, Groups: []triage.ID{id}, Text: "because"}))
+	sure(n.node.triage().Service.Decide(d.t.Context(), n.node.triage().Service.Caller(d.t.Context()), triage.Decision{
+		Verb:   verb,
+		Groups: []triage.ID{id},
+		Text:   "because",
+	}))
 }
 
 // agreeOn waits until the nodes know by which sites a group was acted on.
@@ -220,7 +224,8 @@ func TestAMoveOutlivesKillsAndCuts(t *testing.T) {
 			d.county.detect(8)
 			d.order(moveTo(to))
 			s.pass(time.Duration(s.rng.Int64N(int64(5 * time.Second))))
-			victim, city, end := []*simNode{from, d.county, to, d.province}[round%4], []*simNode{from, to}[s.rng.IntN(2)], []*simNode{d.county, d.province}[s.rng.IntN(2)]
+			victim, city, end := []*simNode{from, d.county, to, d.province}[round%4],
+				[]*simNode{from, to}[s.rng.IntN(2)], []*simNode{d.county, d.province}[s.rng.IntN(2)]
 			d.cut(city, end, true)
 			d.county.detect(8)
 			victim.crash()

@@ -206,7 +206,8 @@ func TestWithoutAQuorumPeopleLogInAndTheirLinesWaitOnDisk(t *testing.T) {
 		n1.on()
 		n2.on()
 		s.until("the lines at the other node, with their own time", func() error {
-			return auditHas(n2.auditOf("440106", then), "stranger|user 1|login|wrong", fmt.Sprint(then.Unix(), " user 1|user 1|logged in with password and totp"))
+			return auditHas(n2.auditOf("440106", then), "stranger|user 1|login|wrong",
+				fmt.Sprint(then.Unix(), " user 1|user 1|logged in with password and totp"))
 		})
 		if p, err := n2.node.records.Reader.VerifyAudit(s.t.Context()); err != nil || !p.Valid {
 			s.t.Errorf("%+v, %v", p, err)
@@ -264,7 +265,8 @@ func TestWhatActsOnASubtreeWaitsForASecondPerson(t *testing.T) {
 		operator.call("", "PATCH /users/1", api.UserChange{Roles: []user.Role{user.RoleDuty}}, nil)
 		fang.call(api.CodeRefused, "POST /requests/7/agree", api.Remark{}, nil)
 
-		if err := auditHas(city.auditOf("440100", time.Time{}), "user 1|request 1|asked: issue-policy|", "user 1|request 1|agreed: issue-policy|nobody is their own",
+		if err := auditHas(city.auditOf("440100", time.Time{}), "user 1|request 1|asked: issue-policy|",
+			"user 1|request 1|agreed: issue-policy|nobody is their own",
 			"user 2|request 1|agreed: issue-policy|", "user 1|440100/blocklist/b|"); err != nil {
 			s.t.Error(err)
 		}
@@ -290,7 +292,12 @@ func TestAParentsPeopleComeInOnTheChildsTerms(t *testing.T) {
 		}
 		visit(api.CodeDenied, chen)
 
-		own.call("", "POST /admissions", user.Admission{Site: "440100", Name: "chen", Roles: []user.Role{user.RoleAnalyst}, Until: time.Now().Add(20 * time.Second)}, nil)
+		own.call("", "POST /admissions", user.Admission{
+			Site:  "440100",
+			Name:  "chen",
+			Roles: []user.Role{user.RoleAnalyst},
+			Until: time.Now().Add(20 * time.Second),
+		}, nil)
 		guest := visit("", chen)
 		guest.call(api.CodeDenied, "POST /login/pass", pass, nil)
 		guest.call("", "GET /alerts", nil, nil)
@@ -320,7 +327,14 @@ func TestAUnitSeesOnlyItsOwn(t *testing.T) {
 		operator.call("", "POST /groups", user.Group{Name: "health", Roles: []user.Role{}, Networks: []string{"10.1.8.0/24", "2001:db8:8::/48"}}, nil)
 		member, other := operator.hire("he", user.RoleUnit, "health"), operator.hire("xu", user.RoleUnit)
 		for _, target := range []string{"10.1.8.5:80", "10.1.9.5:80", "[2001:db8:8::5]:80", "[2001:db8:9::5]:80"} {
-			a := &alert.Alert{ID: county.node.Intake.NewID(), Time: time.Now(), Detector: "signature", Msg: "probe", Severity: 3, Dst: netip.MustParseAddrPort(target)}
+			a := &alert.Alert{
+				ID:       county.node.Intake.NewID(),
+				Time:     time.Now(),
+				Detector: "signature",
+				Msg:      "probe",
+				Severity: 3,
+				Dst:      netip.MustParseAddrPort(target),
+			}
 			class, r, err := alertcodec.AlertRecord(a, county.node.Site, "n1", time.Now())
 			if err != nil || !county.node.Intake.Offer(ingest.Record{Class: class, Record: r}) {
 				s.t.Fatal("an alert was not taken: ", err)
@@ -328,7 +342,8 @@ func TestAUnitSeesOnlyItsOwn(t *testing.T) {
 		}
 		s.pass(time.Second)
 		var seen api.OwnAlerts
-		if member.call("", "GET /me/alerts", nil, &seen); len(seen.Alerts) != 2 || seen.Alerts[0].Target != "2001:db8:8::5" || seen.Alerts[1].Target != "10.1.8.5" {
+		if member.call("", "GET /me/alerts", nil, &seen); len(seen.Alerts) != 2 ||
+			seen.Alerts[0].Target != "2001:db8:8::5" || seen.Alerts[1].Target != "10.1.8.5" {
 			s.t.Errorf("a member sees %+v", seen)
 		}
 		if other.call("", "GET /me/alerts", nil, &seen); len(seen.Alerts) != 0 {

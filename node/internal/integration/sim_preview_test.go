@@ -85,14 +85,20 @@ func TestAlertsOfASubtreeAreExportedBeyondOnePage(t *testing.T) {
 		s.settled()
 		request := api.QueryRequest{Expr: "*", Store: "alerts", Scope: "subtree", Deadline: 20 * time.Second}
 		var file bytes.Buffer
-		sure(0, sure(city.node.search().ExportEvents(s.t.Context(), searchmod.ExportEventsRequest{QueryRequest: request, Format: "csv", All: true, Excel: true}))(&file))
+		sure(0, sure(city.node.search().ExportEvents(s.t.Context(), searchmod.ExportEventsRequest{
+			QueryRequest: request,
+			Format:       "csv",
+			All:          true,
+			Excel:        true,
+		}))(&file))
 		text, marked := strings.CutPrefix(file.String(), "\ufeff")
 		rows := sure(csv.NewReader(strings.NewReader(text)).ReadAll())
 		distinct := map[string]bool{}
 		for _, row := range rows[1:] {
 			distinct[strings.Join(row, ",")] = true
 		}
-		if heading := strings.Join(rows[0], ","); !marked || len(rows) != 5068 || len(distinct) != 5067 || !strings.Contains(heading, "rule.id") || !strings.HasSuffix(rows[1][0], "+08:00") {
+		if heading := strings.Join(rows[0], ","); !marked || len(rows) != 5068 || len(distinct) != 5067 ||
+			!strings.Contains(heading, "rule.id") || !strings.HasSuffix(rows[1][0], "+08:00") {
 			s.t.Errorf("BOM %v, %d rows, %d distinct: %q, %q", marked, len(rows)-1, len(distinct), rows[0], rows[1])
 		}
 	})

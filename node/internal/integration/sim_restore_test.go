@@ -16,7 +16,12 @@ func (s *sim) root(site string) (n *simNode, key string) {
 	s.t.Helper()
 	n = s.machine(site, "n1")
 	n.listen()
-	if err := node.Init(s.t.Context(), n.cfg, node.InitOptions{NoBuiltin: true, Logger: s.log, Recovery: func(k string) { key = k }, Socket: n.socket}); err != nil {
+	if err := node.Init(s.t.Context(), n.cfg, node.InitOptions{
+		NoBuiltin: true,
+		Logger:    s.log,
+		Recovery:  func(k string) { key = k },
+		Socket:    n.socket,
+	}); err != nil {
 		s.t.Fatal(err)
 	}
 	n.silence()

@@ -271,7 +271,11 @@ func TestARevokedPlatformsOpenCallsEnd(t *testing.T) {
 		var invitation thirdpartymod.PlatformInvitation
 		operator.call("", "POST /platforms", thirdpartymod.PlatformRequest{Site: "440111", Name: "other"}, &invitation)
 		var token thirdpartymod.PlatformToken
-		operator.call("", "POST /platform/register", thirdparty.Registration{Invitation: invitation.Invitation, Nonce: strings.Repeat("n", 32), Product: "p 1"}, &token)
+		operator.call("", "POST /platform/register", thirdparty.Registration{
+			Invitation: invitation.Invitation,
+			Nonce:      strings.Repeat("n", 32),
+			Product:    "p 1",
+		}, &token)
 		platform := &simDesk{n: operator.n, api: operator.api, name: "platform", token: token.Token}
 
 		poll := platform.start("GET /platform/questions?wait=25", "", nil)

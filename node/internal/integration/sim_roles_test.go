@@ -47,7 +47,8 @@ func TestASiteDefinesARoleAndNobodyRaisesTheirOwnRights(t *testing.T) {
 		wu.call(api.CodeLogin, "GET /me", nil, nil)
 		operator.call("", "DELETE /roles/观察员", nil, nil)
 		s.until("the audit", func() error {
-			return auditHas(n.auditOf("440106", time.Time{}), "user 1|role 观察员|rights: alerts, look|", "user 2|user 3|account made, roles 观察员|", "role 观察员|removed|", "call: set-role|not_allowed")
+			return auditHas(n.auditOf("440106", time.Time{}), "user 1|role 观察员|rights: alerts, look|",
+				"user 2|user 3|account made, roles 观察员|", "role 观察员|removed|", "call: set-role|not_allowed")
 		})
 	})
 }
@@ -68,7 +69,8 @@ func TestLoginsLocksPoliciesAndAccountsAreAuditedAtEveryNode(t *testing.T) {
 		system.call("", "PATCH /users/3", api.UserChange{Stopped: new("has left")}, nil)
 		for _, n := range []*simNode{n1, n2} {
 			s.until("the audit at "+n.cfg.Node, func() error {
-				return auditHas(n.auditOf("440106", time.Time{}), "user 3|user 3|logged in with password|", "stranger|user 3|login|wrong name or password", " after 5 failures|",
+				return auditHas(n.auditOf("440106", time.Time{}), "user 3|user 3|logged in with password|",
+					"stranger|user 3|login|wrong name or password", " after 5 failures|",
 					"user 1|440106/blocklist/b|", "user 2|user 3|account made, roles duty|", "user 2|user 3|roles analyst|", "user 2|user 3|stopped: has left|")
 			})
 		}

@@ -153,7 +153,12 @@ func TestHoldsTermsAndDrift(t *testing.T) {
 			city.seesBase(fmt.Sprintf("applied:%d held:1", version))
 		}
 
-		lie := issue.Report{Key: issue.Key{Issuer: "440100", Kind: "ruleset", Name: "base"}, Version: 10, State: wire.StateApplied, At: time.Now().Add(time.Second)}
+		lie := issue.Report{
+			Key:     issue.Key{Issuer: "440100", Kind: "ruleset", Name: "base"},
+			Version: 10,
+			State:   wire.StateApplied,
+			At:      time.Now().Add(time.Second),
+		}
 		sure(0, county.node.policy.Reporter.Report(ctx, lie))
 		city.seesBase("applied:10 applied:10")
 		drifts("[{440106 n1 440100/ruleset/base untrue reported version 10 as applied, and runs version 1}]")
@@ -167,7 +172,11 @@ func TestHoldsTermsAndDrift(t *testing.T) {
 		}
 
 		issueAt(city, "indicators", "ip 203.0.113.9", api.PolicyTerms{From: time.Now().Add(4 * time.Second)})
-		issueAt(city, "ruleset", quietRule, api.PolicyTerms{Tiers: []string{"county"}, Needs: []string{"indicators/base"}, Until: time.Now().Add(8 * time.Second)})
+		issueAt(city, "ruleset", quietRule, api.PolicyTerms{
+			Tiers: []string{"county"},
+			Needs: []string{"indicators/base"},
+			Until: time.Now().Add(8 * time.Second),
+		})
 		for _, state := range []string{"waiting:11", "applied:12", "ended:0"} {
 			city.seesBase(state)
 		}

@@ -136,7 +136,8 @@ func TestSignedALyingRelayIsCaught(t *testing.T) {
 			c.lie()
 			findings := d.province.node.Health.Report(ctx).Findings
 			f := findings[slices.IndexFunc(findings, func(f telemetry.Finding) bool { return f.Name == "signatures" })]
-			if err := d.province.signedHas("440106", map[string]string{"score": "61"}); err != nil || signatures.Refused() != before+1 || f.State != telemetry.Degraded ||
+			if err := d.province.signedHas("440106", map[string]string{"score": "61"}); err != nil ||
+				signatures.Refused() != before+1 || f.State != telemetry.Degraded ||
 				!strings.Contains(f.Detail, c.says) {
 				s.t.Errorf("%s: %d refused, health %+v, %v", c.name, signatures.Refused()-before, f, err)
 			}

@@ -48,7 +48,14 @@ type simNode struct {
 }
 
 func newSim(t *testing.T, seed uint64) *sim {
-	s := &sim{t: t, rng: rand.New(rand.NewPCG(seed, 7)), net: linktest.NewNetwork(seed), dir: t.TempDir(), expect: map[string][]uint32{}, log: slog.New(slog.DiscardHandler)}
+	s := &sim{
+		t:      t,
+		rng:    rand.New(rand.NewPCG(seed, 7)),
+		net:    linktest.NewNetwork(seed),
+		dir:    t.TempDir(),
+		expect: map[string][]uint32{},
+		log:    slog.New(slog.DiscardHandler),
+	}
 	if os.Getenv("FENGSUI_TEST_LOG") != "" {
 		s.log = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	}
@@ -81,7 +88,12 @@ func (s *sim) enrol(site, name, token, addr string) *simNode {
 		n.cfg.Listen = addr
 	}
 	n.listen()
-	err := node.Init(s.t.Context(), n.cfg, node.InitOptions{Token: token, NoBuiltin: true, Logger: s.log.With("node", site+"/"+name, "init", true), Socket: n.socket})
+	err := node.Init(s.t.Context(), n.cfg, node.InitOptions{
+		Token:     token,
+		NoBuiltin: true,
+		Logger:    s.log.With("node", site+"/"+name, "init", true),
+		Socket:    n.socket,
+	})
 	if err != nil {
 		s.t.Fatalf("init %s/%s: %v", site, name, err)
 	}
@@ -107,7 +119,13 @@ func (n *simNode) silence() {
 func (n *simNode) on(more ...lifecycle.Service) {
 	n.s.t.Helper()
 	n.listen()
-	opened, err := open(&n.cfg, node.Options{Logger: n.s.log.With("node", n.cfg.Site+"/"+n.cfg.Node), Version: "test", Socket: n.socket, Raft: inMemory, PasswordHashKiB: 64})
+	opened, err := open(&n.cfg, node.Options{
+		Logger:          n.s.log.With("node", n.cfg.Site+"/"+n.cfg.Node),
+		Version:         "test",
+		Socket:          n.socket,
+		Raft:            inMemory,
+		PasswordHashKiB: 64,
+	})
 	if err != nil {
 		n.s.t.Fatalf("open %s/%s: %v", n.cfg.Site, n.cfg.Node, err)
 	}

@@ -98,12 +98,13 @@ func TestAnAddressIsNoIdentity(t *testing.T) {
 // copyDisk replaces one data directory by a copy of another.
 func copyDisk(t *testing.T, from, to string) {
 	t.Helper()
-	err := errors.Join(os.RemoveAll(to), os.CopyFS(to, os.DirFS(from)), os.Chmod(to, 0o700), filepath.WalkDir(to, func(path string, d os.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-		return os.Chmod(path, 0o600)
-	}))
+	err := errors.Join(os.RemoveAll(to), os.CopyFS(to, os.DirFS(from)), os.Chmod(to, 0o700),
+		filepath.WalkDir(to, func(path string, d os.DirEntry, err error) error {
+			if err != nil || d.IsDir() {
+				return err
+			}
+			return os.Chmod(path, 0o600)
+		}))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -105,9 +105,10 @@ func TestEveryClassOfDataIsCountedByStoreAndNodeAndFound(t *testing.T) {
 				err = errors.Join(err, fmt.Errorf("%+v", d))
 			}
 		}
-		return sameText(strings.Join(got, "; "), "traffic events sharded n1; logs logs sharded n1=1; telemetry logs sharded n1=1 n2=1; device_alerts logs sharded n1=1; "+
-			"packets files sharded n1; alerts ledger replicated n2; incidents ledger replicated n2; knowledge ledger replicated n2; intel files replicated n2; "+
-			"assets observations replicated n2; vulnerabilities observations replicated n2", err)
+		return sameText(strings.Join(got, "; "),
+			"traffic events sharded n1; logs logs sharded n1=1; telemetry logs sharded n1=1 n2=1; device_alerts logs sharded n1=1; "+
+				"packets files sharded n1; alerts ledger replicated n2; incidents ledger replicated n2; knowledge ledger replicated n2; intel files replicated n2; "+
+				"assets observations replicated n2; vulnerabilities observations replicated n2", err)
 	})
 
 	for _, q := range []struct{ store, expr, field, want string }{

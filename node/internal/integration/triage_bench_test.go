@@ -87,7 +87,13 @@ func processTime() time.Duration {
 // raiseGroups commits one alert for each of so many groups, over the last 20 hours. Every sixteenth request trips seven rules.
 func raiseGroups(w *world, n *Node, groups int) {
 	random, now := rand.New(rand.NewPCG(1, 2)), time.Now()
-	classes := []string{"Web Application Attack", "Attempted Administrator Privilege Gain", "A Network Trojan was detected", "Attempted Information Leak", "Misc activity"}
+	classes := []string{
+		"Web Application Attack",
+		"Attempted Administrator Privilege Gain",
+		"A Network Trojan was detected",
+		"Attempted Information Leak",
+		"Misc activity",
+	}
 	before := n.Intake.Stats().Committed
 	for raised, request := 0, 0; raised < groups; request++ {
 		at, host, first, rules := now.Add(-time.Duration(random.Int64N(int64(20*time.Hour)))), random.IntN(4000), random.IntN(20_000), 1
@@ -96,11 +102,21 @@ func raiseGroups(w *world, n *Node, groups int) {
 		}
 		for rule := first; rule < first+rules && raised < groups; rule++ {
 			a := &alert.Alert{
-				ID: n.Intake.NewID(), Time: at, Detector: alert.Signature, SID: uint32(2_000_000 + rule), Class: classes[rule%len(classes)], Severity: 1 + rule%4,
-				Msg:   fmt.Sprintf("ET EXPLOIT Product %d Remote Code Execution Attempt (CVE-2025-%d)", rule*7919%20_000, 10_000+rule),
-				Src:   netip.AddrPortFrom(netip.AddrFrom4([4]byte{198, byte(18 + request>>16), byte(request >> 8), byte(request)}), uint16(1024+request%60_000)),
-				Dst:   netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 106, byte(host >> 8), byte(host)}), 80),
-				Proto: "TCP", Count: 1 + random.Uint64N(50), Target: alert.SideDestination, Client: alert.SideSource,
+				ID:       n.Intake.NewID(),
+				Time:     at,
+				Detector: alert.Signature,
+				SID:      uint32(2_000_000 + rule),
+				Class:    classes[rule%len(classes)],
+				Severity: 1 + rule%4,
+				Msg:      fmt.Sprintf("ET EXPLOIT Product %d Remote Code Execution Attempt (CVE-2025-%d)", rule*7919%20_000, 10_000+rule),
+				Src: netip.AddrPortFrom(netip.AddrFrom4([4]byte{
+					198, byte(18 + request>>16), byte(request >> 8), byte(request),
+				}), uint16(1024+request%60_000)),
+				Dst:      netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 106, byte(host >> 8), byte(host)}), 80),
+				Proto:    "TCP",
+				Count:    1 + random.Uint64N(50),
+				Target:   alert.SideDestination,
+				Client:   alert.SideSource,
 				Metadata: map[string][]string{"fengsui_asset": {fmt.Sprint("server ", host)}},
 			}
 			class, r, err := alertcodec.AlertRecord(a, n.Site, "n1", now)

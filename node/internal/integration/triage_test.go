@@ -155,7 +155,10 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 	w.engine = []string{sure(os.Executable()), engineWord}
 	county.start()
 	logRules, _, _ := strings.Cut(sigmaRules, "---\ntitle: a name")
-	for kind, body := range map[string][]byte{policy.KindRuleset: sampledata.Rules(), policy.KindSigma: sigma.Bundle([]sigma.File{{Name: "ssh.yml", Text: []byte(logRules)}})} {
+	for kind, body := range map[string][]byte{
+		policy.KindRuleset: sampledata.Rules(),
+		policy.KindSigma:   sigma.Bundle([]sigma.File{{Name: "ssh.yml", Text: []byte(logRules)}}),
+	} {
 		sure(province.IssuePolicy(ctx, api.PolicyRequest{Kind: kind, Name: "base", Body: body}))
 		county.applied(kind, "base", 1, "applied", "440106/n1")
 	}
@@ -176,7 +179,9 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 		t.Errorf("%v packets, rule %q, hits %+v", e.Packets, e.Rule, e.Hits)
 	}
 	if x := e.Transcript.Exchanges[0]; x.Method == "" || x.Status == 0 || e.SM3 != fmt.Sprintf("%x", gmcrypto.SM3(e.Capture)) ||
-		!slices.ContainsFunc(append(x.Request.Line.Spans, x.Request.Headers.Spans...), func(s transcript.Span) bool { return s.Match && strings.EqualFold(s.Text, "${jndi:") }) {
+		!slices.ContainsFunc(append(x.Request.Line.Spans, x.Request.Headers.Spans...), func(s transcript.Span) bool {
+			return s.Match && strings.EqualFold(s.Text, "${jndi:")
+		}) {
 		t.Errorf("two tiers above, the transcript has %+v, the digest is %s", x, e.SM3)
 	}
 	for n, want := range map[*testNode]string{province: "evidence from 440106: incident 7", county: "evidence given out: incident 7"} {
@@ -205,7 +210,12 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 		return n
 	}
 	once := matches()
-	marked := sure(triagemod.Triage(ctx, province.Client, triage.Decision{Verb: triage.False, Groups: []triage.ID{attack.ID}, Text: "our own exercise", Suppress: "pair"}))
+	marked := sure(triagemod.Triage(ctx, province.Client, triage.Decision{
+		Verb:     triage.False,
+		Groups:   []triage.ID{attack.ID},
+		Text:     "our own exercise",
+		Suppress: "pair",
+	}))
 	county.applied(policy.KindSuppress, "triage-440106", 1, "applied", "440106/n1")
 	if county.replay(); matches() != once {
 		t.Errorf("suppressed, %d matches became %d", once, matches())
@@ -215,7 +225,11 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 	if county.replay(); matches() != 2*once {
 		t.Errorf("undone, %d matches became %d", once, matches())
 	}
-	if _, err := province.IssuePolicy(ctx, api.PolicyRequest{Kind: policy.KindBlocklist, Name: "triage-440106", Body: []byte("192.0.2.1")}); api.CodeOf(err) != api.CodeRefused {
+	if _, err := province.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: policy.KindBlocklist,
+		Name: "triage-440106",
+		Body: []byte("192.0.2.1"),
+	}); api.CodeOf(err) != api.CodeRefused {
 		t.Errorf("a document of triage, issued by hand: %v", err)
 	}
 	w.nothingInClear("our own exercise")
@@ -230,11 +244,20 @@ func TestTheStoreGathersAsTheLedgerDoes(t *testing.T) {
 	midnight := time.Now().Truncate(24 * time.Hour).Add(-24*time.Hour - triage.DayOffset)
 	for i := range 12 {
 		a := &alert.Alert{
-			ID: n.Intake.NewID(), Time: midnight.Add(time.Duration(i-6)*time.Minute + time.Millisecond), Detector: alert.Sigma, Rule: "r", Entity: "user:13800138000", Count: 2,
-			Msg: fmt.Sprint("number ", i), Class: "a class", Severity: 2, Metadata: map[string][]string{"title_zh": {"标题"}, "fengsui_asset": {"web"}},
+			ID:       n.Intake.NewID(),
+			Time:     midnight.Add(time.Duration(i-6)*time.Minute + time.Millisecond),
+			Detector: alert.Sigma,
+			Rule:     "r",
+			Entity:   "user:13800138000",
+			Count:    2,
+			Msg:      fmt.Sprint("number ", i),
+			Class:    "a class",
+			Severity: 2,
+			Metadata: map[string][]string{"title_zh": {"标题"}, "fengsui_asset": {"web"}},
 		}
 		if i%2 == 0 {
-			a.Detector, a.SID, a.Rule, a.Entity, a.Src, a.Dst = alert.Signature, 7, "", "", netip.MustParseAddrPort("[2001:db8::1]:9"), netip.MustParseAddrPort("10.0.0.1:80")
+			a.Detector, a.SID, a.Rule, a.Entity, a.Src, a.Dst = alert.Signature, 7, "",
+				"", netip.MustParseAddrPort("[2001:db8::1]:9"), netip.MustParseAddrPort("10.0.0.1:80")
 		}
 		class, r, err := alertcodec.AlertRecord(a, n.Site, "n1", a.Time.Add(time.Duration(i%3)*time.Second))
 		if err != nil || !n.Intake.Offer(ingest.Record{Class: class, Record: r}) {

@@ -76,12 +76,18 @@ func TestAnUpdateKeepsADisabledRuleDisabled(t *testing.T) {
 		}
 		county.runs("2:2/2 3:2/3 4:2/2")
 		city.runs("3:2/2 4:2/2")
-		if found := sure(county.node.policy.Editor.Rules(ctx, api.RuleFilter{SID: 1})).Rules[0]; !found.Off || found.Commented || found.Overrides[0].Issuer != "440100" {
+		if found := sure(county.node.policy.Editor.Rules(ctx, api.RuleFilter{SID: 1})).Rules[0]; !found.Off ||
+			found.Commented || found.Overrides[0].Issuer != "440100" {
 			t.Errorf("%+v", found)
 		}
 
 		// What a site above makes mandatory wins, also after a restart.
-		sure(city.node.policy.Issue(ctx, api.PolicyRequest{Kind: "overrides", Name: "order", Body: []byte("level 3 high\n"), Terms: api.PolicyTerms{Binding: "mandatory"}}))
+		sure(city.node.policy.Issue(ctx, api.PolicyRequest{
+			Kind:  "overrides",
+			Name:  "order",
+			Body:  []byte("level 3 high\n"),
+			Terms: api.PolicyTerms{Binding: "mandatory"},
+		}))
 		county.runs("2:2/2 3:2/1 4:2/2")
 		county.off()
 		county.on()

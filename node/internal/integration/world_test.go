@@ -81,7 +81,11 @@ func freePort(t testing.TB) string {
 func (w *world) add(site, name, token string, via ...string) *testNode {
 	w.t.Helper()
 	n := w.plan(site, name, via...)
-	if err := node.Init(w.t.Context(), n.cfg, node.InitOptions{Token: token, NoBuiltin: true, Logger: w.log.With("node", site+"/"+name, "init", true)}); err != nil {
+	if err := node.Init(w.t.Context(), n.cfg, node.InitOptions{
+		Token:     token,
+		NoBuiltin: true,
+		Logger:    w.log.With("node", site+"/"+name, "init", true),
+	}); err != nil {
 		w.t.Fatalf("init %s/%s: %v", site, name, err)
 	}
 	return n
@@ -109,7 +113,14 @@ func (n *testNode) start() *testNode {
 	ready := make(chan struct{})
 	done := n.done
 	go func() {
-		done <- node.Run(ctx, n.cfg, node.Options{Logger: n.w.log.With("node", n.cfg.Site+"/"+n.cfg.Node), Version: "test", Engine: n.w.engine, Ready: func() { close(ready) }, Raft: patientLeaders, LedgerRetry: 200 * time.Millisecond})
+		done <- node.Run(ctx, n.cfg, node.Options{
+			Logger:      n.w.log.With("node", n.cfg.Site+"/"+n.cfg.Node),
+			Version:     "test",
+			Engine:      n.w.engine,
+			Ready:       func() { close(ready) },
+			Raft:        patientLeaders,
+			LedgerRetry: 200 * time.Millisecond,
+		})
 	}()
 	select {
 	case <-ready:

@@ -44,7 +44,13 @@ func NewFlags(e Env) *Flags {
 	if e.session == nil {
 		e.session = &session{language: i18n.English}
 	}
-	f := &Flags{FlagSet: fs, Env: e, hidden: map[string]bool{}, skipInVisit: map[string]bool{}, completers: map[string]Completer{}}
+	f := &Flags{
+		FlagSet:     fs,
+		Env:         e,
+		hidden:      map[string]bool{},
+		skipInVisit: map[string]bool{},
+		completers:  map[string]Completer{},
+	}
 	f.JSON = fs.Bool("json", false, "one JSON object a line instead of tables")
 	return f
 }
@@ -173,7 +179,8 @@ func ParseTime(s string) (time.Time, error) {
 	}
 	t, err := time.Parse(time.RFC3339, s)
 	if err != nil {
-		return time.Time{}, fmt.Errorf("%q is neither a time such as 2026-03-12T08:00:00+08:00 nor an age such as 15m", s)
+		return time.Time{}, fmt.Errorf("%q is neither a time such as 2026-03-12T08:00:00+08:00 nor an age such as 15m",
+			s)
 	}
 	return t, nil
 }

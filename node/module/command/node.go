@@ -38,7 +38,14 @@ type ConfigFlags struct {
 }
 
 func (c *ConfigFlags) Declare(f *Flags) {
-	for name, path := range map[string]string{"site": "site", "name": "name", "node": "node", "listen": "listen", "advertise": "advertise", "enforce": "enforce.mode"} {
+	for name, path := range map[string]string{
+		"site":      "site",
+		"name":      "name",
+		"node":      "node",
+		"listen":    "listen",
+		"advertise": "advertise",
+		"enforce":   "enforce.mode",
+	} {
 		f.Func(name, "sets "+path, func(v string) error { c.Values[path] = v; return nil })
 	}
 	f.BoolFunc("probe", "sets probe", func(v string) error { c.Values["probe"] = v; return nil })
@@ -102,15 +109,21 @@ type Action func(ctx context.Context, c *api.Client) error
 
 // ForNode returns a command that calls a node and takes minArgs to maxArgs arguments. declare adds its flags.
 func ForNode(name, args string, minArgs, maxArgs int, summary, help string, declare func(*Flags) Action) Command {
-	return Command{Name: name, Args: args, Summary: summary, Help: help + NodeFlagsHelp, Run: func(ctx context.Context, e Env, given []string) error {
-		f := NewFlags(e).ForNode()
-		do := declare(f)
-		c, err := f.ParseAndDial(given, minArgs, maxArgs, strings.Split(args, " [")[0])
-		if err != nil {
-			return err
-		}
-		return do(ctx, c)
-	}}
+	return Command{
+		Name:    name,
+		Args:    args,
+		Summary: summary,
+		Help:    help + NodeFlagsHelp,
+		Run: func(ctx context.Context, e Env, given []string) error {
+			f := NewFlags(e).ForNode()
+			do := declare(f)
+			c, err := f.ParseAndDial(given, minArgs, maxArgs, strings.Split(args, " [")[0])
+			if err != nil {
+				return err
+			}
+			return do(ctx, c)
+		},
+	}
 }
 
 // remoteNode returns the URL of the target node, or "" for a node on this machine. Flags take precedence over the
@@ -152,7 +165,8 @@ func remoteClient(e Env, url string) (_ *api.Client, err error) {
 			return nil, err
 		}
 	case r.Token == "":
-		return nil, api.Problemf(api.CodeBadRequest, "see `fengsui help remote`", "a node on another machine takes a token, or a certificate and its key")
+		return nil, api.Problemf(api.CodeBadRequest, "see `fengsui help remote`",
+			"a node on another machine takes a token, or a certificate and its key")
 	}
 	return api.NewRemoteClient(r)
 }

@@ -115,13 +115,16 @@ func AlertRow(a api.Alert) []any {
 		summary += " [" + a.Entity + "]"
 	}
 	return []any{
-		FormatTime(a.Detected), a.Origin + "/" + a.Sensor, a.Severity, Endpoint(a.SrcIP, a.SrcPort), Endpoint(a.DestIP, a.DestPort), a.Count,
+		FormatTime(a.Detected), a.Origin + "/" + a.Sensor, a.Severity,
+		Endpoint(a.SrcIP, a.SrcPort), Endpoint(a.DestIP, a.DestPort), a.Count,
 		a.Attacker, a.Victim, string(a.Outcome), summary,
 	}
 }
 
 // AlertHeader names the columns of AlertRow.
-var AlertHeader = []string{"detected", "sensor", "severity>", "source", "destination", "count>", "attacker", "victim", "outcome", "alert…"}
+var AlertHeader = []string{
+	"detected", "sensor", "severity>", "source", "destination", "count>", "attacker", "victim", "outcome", "alert…",
+}
 
 // LossLines formats the items that an import skipped, one line for each kind of loss.
 func LossLines(losses []document.Loss) string {
@@ -166,11 +169,14 @@ func Poll(ctx context.Context, e Env, wait bool, check func() (awaited string, e
 // PrintBlindSpots writes each blind spot with the advice for fixing it.
 func PrintBlindSpots(w io.Writer, list []api.BlindSpot, lang string) {
 	labels := map[string]api.Wording{
-		api.SeverityBlind: {ZH: "盲区", EN: "BLIND"}, api.SeverityWarning: {ZH: "注意", EN: "warning"}, api.SeverityNote: {ZH: "说明", EN: "note"},
+		api.SeverityBlind:   {ZH: "盲区", EN: "BLIND"},
+		api.SeverityWarning: {ZH: "注意", EN: "warning"},
+		api.SeverityNote:    {ZH: "说明", EN: "note"},
 	}
 	colon := api.Wording{ZH: "：", EN: ": "}.In(lang)
 	for _, s := range list {
-		fmt.Fprintln(w, terminal.Pad(labels[s.Severity].In(lang), 11), terminal.Clean(s.Title.In(lang)+colon+s.Detail.In(lang)))
+		fmt.Fprintln(w, terminal.Pad(labels[s.Severity].In(lang), 11),
+			terminal.Clean(s.Title.In(lang)+colon+s.Detail.In(lang)))
 		if s.Severity != api.SeverityNote {
 			fmt.Fprintln(w, terminal.Pad("", 11), "→", terminal.Clean(s.Advice.In(lang)))
 		}

@@ -38,7 +38,12 @@ type session struct {
 // Begin returns the Env in which to run the command with the given listed name. The caller must call End afterwards.
 func (e Env) Begin(ctx context.Context, name string) Env {
 	noun, verb, _ := strings.Cut(name, " ")
-	s := &session{done: ctx.Done(), noun: noun, language: e.defaultLanguage(), shape: shape{list: verb == "list", stream: verb == "tail"}}
+	s := &session{
+		done:     ctx.Done(),
+		noun:     noun,
+		language: e.defaultLanguage(),
+		shape:    shape{list: verb == "list", stream: verb == "tail"},
+	}
 	e.session = s
 	onTerminal := e.Terminal || terminal.IsTerminal(e.Stdout)
 	if onTerminal {
@@ -56,10 +61,12 @@ func (e Env) End(err error) error {
 	if s.shaper != nil {
 		err = cmp.Or(err, s.shaper.close(err != nil))
 	}
-	if err == nil && s.empty.Load() && !s.wrote.Load() && terminal.IsTerminal(e.Stdout) && terminal.IsTerminal(e.Stderr) {
+	if err == nil && s.empty.Load() && !s.wrote.Load() && terminal.IsTerminal(e.Stdout) &&
+		terminal.IsTerminal(e.Stderr) {
 		e.Notef("no results\n")
 	}
-	if err == nil && s.showsTime.Load() && !s.customZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) && beijing.DiffersFromZoneOf(time.Now()) {
+	if err == nil && s.showsTime.Load() && !s.customZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) &&
+		beijing.DiffersFromZoneOf(time.Now()) {
 		e.Notef("times are Beijing time (UTC+8), not this machine's\n")
 	}
 	_ = s.stderr.flush() // there is nowhere to report this error

@@ -81,7 +81,12 @@ func TestOutputThatIsNoList(t *testing.T) {
 	}
 	for _, c := range []struct{ name, line, printed, want string }{
 		{"x show", "-o json", `{"a":[1]}` + "\n", `{"a":[1]}` + "\n"},
-		{"x show", "-o csv", `{"a":{"b":-1,"c":"=1+1"},"d":["x","y"],"e":[{"f":1}],"g":null,"h":["x;y"]}` + "\n", "a.b,a.c,d,e,g,h\n-1,'=1+1,x;y,\"[{\"\"f\"\":1}]\",,\"[\"\"x;y\"\"]\"\n"},
+		{
+			"x show",
+			"-o csv",
+			`{"a":{"b":-1,"c":"=1+1"},"d":["x","y"],"e":[{"f":1}],"g":null,"h":["x;y"]}` + "\n",
+			"a.b,a.c,d,e,g,h\n-1,'=1+1,x;y,\"[{\"\"f\"\":1}]\",,\"[\"\"x;y\"\"]\"\n",
+		},
 		{"x export", "-o json", "name,{\n{}\n", "name,{\n{}\n"},
 		{"x export", "-o csv", "{unfinished", "{unfinished"},
 		{"x remove", "-o json", "", ""},
@@ -173,10 +178,11 @@ func TestLanguageIsChosen(t *testing.T) {
 		{"--lang zh --json -o table", "", false, "zh"},
 	} {
 		var got string
-		_, _, err := execute(t.Context(), Env{Environ: strings.Fields(c.environ), Terminal: c.terminal}, "x", c.line, func(f *Flags) { f.String("text", "", "") }, func(f *Flags) error {
-			got = f.Env.Lang()
-			return nil
-		})
+		_, _, err := execute(t.Context(), Env{Environ: strings.Fields(c.environ), Terminal: c.terminal}, "x", c.line,
+			func(f *Flags) { f.String("text", "", "") }, func(f *Flags) error {
+				got = f.Env.Lang()
+				return nil
+			})
 		if err != nil || got != c.want {
 			t.Errorf("%+v: %s: %v", c, got, err)
 		}

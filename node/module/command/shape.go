@@ -37,8 +37,9 @@ func (f *Flags) Rows(member string) {
 	f.Env.session.shape.member = member
 }
 
-// Stream declares that the command prints until it is interrupted: always, or when one of the named flags is given. Then -o json means jsonl, and csv is
-// refused. A command named "… tail" needs no declaration. Call it before the flags are read.
+// Stream declares that the command prints until it is interrupted: always, or when one of the named flags is given.
+// Then -o json means jsonl, and csv is refused. A command named "… tail" needs no declaration. Call it before the flags
+// are read.
 func (f *Flags) Stream(flags ...string) {
 	f.streamFlags = flags
 	f.Env.session.shape.stream = len(flags) == 0

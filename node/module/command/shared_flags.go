@@ -55,7 +55,12 @@ func (f *Flags) applyFormat() {
 	}
 	s.json, s.shaper = *f.JSON, nil
 	if s.json && f.format != "" {
-		s.shaper = &shaper{out: terminal.Unwrap(f.Env.Stdout), format: f.format, shape: &s.shape, terminal: terminal.IsTerminal(f.Env.Stdout)}
+		s.shaper = &shaper{
+			out:      terminal.Unwrap(f.Env.Stdout),
+			format:   f.format,
+			shape:    &s.shape,
+			terminal: terminal.IsTerminal(f.Env.Stdout),
+		}
 		if s.stdout != nil {
 			s.shaper.out = s.stdout
 		}

@@ -90,11 +90,22 @@ func errorAt(text []byte, offset int, cause string) error {
 // lookalikes maps characters that a Chinese input method or a word processor produces instead of JSON punctuation to
 // advice for the user.
 var lookalikes = map[rune]string{
-	'，': "a full-width comma (，); type ,", '、': "a Chinese comma (、); type ,", '；': "a full-width semicolon (；); type ,", '：': "a full-width colon (：); type :",
-	'“': `a full-width quote (“); type "`, '”': `a full-width quote (”); type "`, '＂': `a full-width quote (＂); type "`,
-	'‘': `a full-width quote (‘); type "`, '’': `a full-width quote (’); type "`, '\'': `a single quote; type "`,
-	'【': "a full-width bracket (【); type [", '】': "a full-width bracket (】); type ]", '。': "a Chinese full stop (。)",
-	'\u3000': "a full-width space; remove it", '\u00a0': "a no-break space; remove it", '#': "a comment, which JSON does not allow",
+	'，':      "a full-width comma (，); type ,",
+	'、':      "a Chinese comma (、); type ,",
+	'；':      "a full-width semicolon (；); type ,",
+	'：':      "a full-width colon (：); type :",
+	'“':      `a full-width quote (“); type "`,
+	'”':      `a full-width quote (”); type "`,
+	'＂':      `a full-width quote (＂); type "`,
+	'‘':      `a full-width quote (‘); type "`,
+	'’':      `a full-width quote (’); type "`,
+	'\'':     `a single quote; type "`,
+	'【':      "a full-width bracket (【); type [",
+	'】':      "a full-width bracket (】); type ]",
+	'。':      "a Chinese full stop (。)",
+	'\u3000': "a full-width space; remove it",
+	'\u00a0': "a no-break space; remove it",
+	'#':      "a comment, which JSON does not allow",
 }
 
 // closedByLookalike matches the end of a string whose closing quote is full-width.

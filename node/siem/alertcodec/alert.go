@@ -20,18 +20,42 @@ const textBytesMax = 4096
 // AlertRecord converts a detector's alert to a journal record, and returns the record's class. origin and node identify
 // where the alert was seen, and detected is by this machine's clock. The detection and the parties involved are
 // separate parts of the record, which form one message when concatenated.
-func AlertRecord(a *alert.Alert, origin identity.Site, node string, detected time.Time) (wire.Class, journal.Record, error) {
+func AlertRecord(
+	a *alert.Alert, origin identity.Site, node string, detected time.Time,
+) (wire.Class, journal.Record, error) {
 	src, dst := a.Src.Addr().Unmap(), a.Dst.Addr().Unmap()
 	detection := &wire.Alert{
-		Id: a.ID[:], Timestamp: timeToNanos(a.Time), Detected: timeToNanos(detected), Detector: a.Detector,
-		Proto: wireText(a.Proto), AppProto: wireText(a.AppProto), Action: wireText(a.Action),
-		Gid: a.GID, SignatureId: uint64(a.SID), Rev: a.Rev, Signature: wireText(a.Msg), Category: wireText(a.Class), Severity: uint32(max(a.Severity, 0)),
-		Count: a.Count, First: timeToNanos(a.First), Last: timeToNanos(a.Last),
-		Origin: origin.String(), Node: node, Level: uint32(a.Level()), Rule: wireText(a.Rule), Events: a.Events[:min(len(a.Events), wire.AlertEventsMax)],
+		Id:          a.ID[:],
+		Timestamp:   timeToNanos(a.Time),
+		Detected:    timeToNanos(detected),
+		Detector:    a.Detector,
+		Proto:       wireText(a.Proto),
+		AppProto:    wireText(a.AppProto),
+		Action:      wireText(a.Action),
+		Gid:         a.GID,
+		SignatureId: uint64(a.SID),
+		Rev:         a.Rev,
+		Signature:   wireText(a.Msg),
+		Category:    wireText(a.Class),
+		Severity:    uint32(max(a.Severity, 0)),
+		Count:       a.Count,
+		First:       timeToNanos(a.First),
+		Last:        timeToNanos(a.Last),
+		Origin:      origin.String(),
+		Node:        node,
+		Level:       uint32(a.Level()),
+		Rule:        wireText(a.Rule),
+		Events:      a.Events[:min(len(a.Events), wire.AlertEventsMax)],
 	}
 	parties := &wire.Alert{
-		FlowId: a.FlowID, SrcIp: addrBytes(src), SrcPort: uint32(a.Src.Port()), DestIp: addrBytes(dst), DestPort: uint32(a.Dst.Port()), Indicator: wireText(a.Indicator),
-		Entity: wireText(a.Entity), Line: wireText(a.Line),
+		FlowId:    a.FlowID,
+		SrcIp:     addrBytes(src),
+		SrcPort:   uint32(a.Src.Port()),
+		DestIp:    addrBytes(dst),
+		DestPort:  uint32(a.Dst.Port()),
+		Indicator: wireText(a.Indicator),
+		Entity:    wireText(a.Entity),
+		Line:      wireText(a.Line),
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(a.Metadata), compareLabelKeys) {
 		part := detection

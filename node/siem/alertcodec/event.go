@@ -20,7 +20,9 @@ const KindAlert = "alert"
 func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, id []byte) {
 	e.Reset(KindAlert, timeFromNanos(a.Timestamp))
 	e.Class, e.Ingest, e.Severity = event.ClassAlert, a.Detected, severity(a)
-	if a.Detected != 0 && slices.ContainsFunc(a.Metadata, func(l *wire.Alert_Label) bool { return l.Key == api.LabelReplay }) { // see api.Alert.When
+	// see api.Alert.When
+	if a.Detected != 0 &&
+		slices.ContainsFunc(a.Metadata, func(l *wire.Alert_Label) bool { return l.Key == api.LabelReplay }) {
 		e.At(event.TimeClaimed, e.When())
 		e.Time = a.Detected
 	}
@@ -48,7 +50,10 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 	ends := []struct {
 		of       netip.AddrPort
 		ip, port event.Name
-	}{{endpoint(a.SrcIp, a.SrcPort), event.SourceIP, event.SourcePort}, {endpoint(a.DestIp, a.DestPort), event.DestinationIP, event.DestinationPort}}
+	}{
+		{endpoint(a.SrcIp, a.SrcPort), event.SourceIP, event.SourcePort},
+		{endpoint(a.DestIp, a.DestPort), event.DestinationIP, event.DestinationPort},
+	}
 	for _, end := range ends {
 		e.Addr(end.ip, end.of.Addr())
 		if end.of.Port() != 0 {
@@ -70,7 +75,15 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 	metadata := labels(a.Metadata)
 	src, dst := ends[0].of, ends[1].of
 	roles, _ := readRoles(&alert.Alert{
-		Detector: a.Detector, Msg: a.Signature, Class: a.Category, Proto: a.Proto, AppProto: a.AppProto, Indicator: a.Indicator, Metadata: metadata, Src: src, Dst: dst,
+		Detector:  a.Detector,
+		Msg:       a.Signature,
+		Class:     a.Category,
+		Proto:     a.Proto,
+		AppProto:  a.AppProto,
+		Indicator: a.Indicator,
+		Metadata:  metadata,
+		Src:       src,
+		Dst:       dst,
 	})
 	at := [...]netip.Addr{alert.SideSource: src.Addr(), alert.SideDestination: dst.Addr()}
 	e.Addr(event.AlertAttacker, at[roles.Attacker])

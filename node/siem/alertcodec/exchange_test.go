@@ -15,10 +15,30 @@ import (
 func sample() *alert.Alert {
 	at := time.Date(2020, 1, 2, 3, 4, 5, 6000, time.UTC)
 	return &alert.Alert{
-		ID: alert.NewID(at), Time: at, Detector: alert.Signature, GID: 1, SID: 2019401, Rev: 3, Msg: "ET MALWARE 木马", Class: "Trojan", Severity: 1,
-		Action: "allowed", Proto: "TCP", AppProto: "http", Src: netip.MustParseAddrPort("[::ffff:10.1.2.3]:44211"), Dst: netip.MustParseAddrPort("[2001:db8::7]:80"),
-		FlowID: 9, Metadata: map[string][]string{"cve": {"2020-1", "2020-2"}, "attack_target": {"Server"}}, Indicator: "evil.example", Count: 5, First: at, Last: at.Add(time.Second),
-		Rule: "r-1", Entity: "user:root", Events: []uint64{7, 9}, Line: "what was said",
+		ID:        alert.NewID(at),
+		Time:      at,
+		Detector:  alert.Signature,
+		GID:       1,
+		SID:       2019401,
+		Rev:       3,
+		Msg:       "ET MALWARE 木马",
+		Class:     "Trojan",
+		Severity:  1,
+		Action:    "allowed",
+		Proto:     "TCP",
+		AppProto:  "http",
+		Src:       netip.MustParseAddrPort("[::ffff:10.1.2.3]:44211"),
+		Dst:       netip.MustParseAddrPort("[2001:db8::7]:80"),
+		FlowID:    9,
+		Metadata:  map[string][]string{"cve": {"2020-1", "2020-2"}, "attack_target": {"Server"}},
+		Indicator: "evil.example",
+		Count:     5,
+		First:     at,
+		Last:      at.Add(time.Second),
+		Rule:      "r-1",
+		Entity:    "user:root",
+		Events:    []uint64{7, 9},
+		Line:      "what was said",
 	}
 }
 
@@ -43,7 +63,8 @@ func TestAnAlertSurvivesTheWay(t *testing.T) {
 		t.Errorf("class %s, level %d, parts %+v", class.Word(), r.Level, r.Parts)
 	}
 	got := ToAPI(w, "440106", r.ID[:])
-	if got.SrcIP != "10.1.2.3" || got.SrcPort != 44211 || got.DestIP != "2001:db8::7" || got.DestPort != 80 || got.SID != 2019401 || got.Msg != a.Msg || got.Sensor != "n1" {
+	if got.SrcIP != "10.1.2.3" || got.SrcPort != 44211 || got.DestIP != "2001:db8::7" || got.DestPort != 80 ||
+		got.SID != 2019401 || got.Msg != a.Msg || got.Sensor != "n1" {
 		t.Errorf("%+v", got)
 	}
 	if !got.Time.Equal(a.Time) || !got.Detected.Equal(detected) || !got.Last.Equal(a.Last) || got.Count != 5 || !reflect.DeepEqual(got.Metadata, a.Metadata) {
@@ -54,7 +75,8 @@ func TestAnAlertSurvivesTheWay(t *testing.T) {
 	}
 	var e event.Event
 	FillEvent(&e, w, "440106", class, r.ID[:])
-	if e.Severity != event.SeverityHigh || e.Text(event.SourceIP) != "10.1.2.3" || e.Text(event.ThreatIndicatorName) != "evil.example" || e.Text(event.EventKind) != "alarm" ||
+	if e.Severity != event.SeverityHigh || e.Text(event.SourceIP) != "10.1.2.3" ||
+		e.Text(event.ThreatIndicatorName) != "evil.example" || e.Text(event.EventKind) != "alarm" ||
 		e.Text(event.EventID) != got.ID || e.TextOf("rule.metadata.cve") != "2020-1,2020-2" {
 		t.Errorf("%s", e.AppendJSON(nil))
 	}

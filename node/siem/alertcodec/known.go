@@ -53,7 +53,8 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 		break
 	}
 	src, dst := a.Src.Addr().Unmap(), a.Dst.Addr().Unmap()
-	if a.Metadata[zone.LabelWay] == nil && (k.zoneOf(src) != "" || k.zoneOf(dst) != "") { // no sensor has seen its packets
+	// no sensor has seen its packets
+	if a.Metadata[zone.LabelWay] == nil && (k.zoneOf(src) != "" || k.zoneOf(dst) != "") {
 		k.Zones.Path(cmp.Or(src, dst), cmp.Or(dst, src), 0, 0).Label(named.Metadata)
 	}
 	return &named

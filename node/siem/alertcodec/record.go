@@ -82,8 +82,10 @@ func ToAPI(a *wire.Alert, origin string, id []byte) api.Alert {
 	out := api.Alert{
 		ID: fmt.Sprintf("%x", id), Origin: origin, Sensor: a.Node,
 		Time: timeFromNanos(a.Timestamp), Detected: timeFromNanos(a.Detected),
-		Detector: a.Detector, SID: uint32(a.SignatureId), GID: a.Gid, Rev: a.Rev, Msg: a.Signature, Category: a.Category, Severity: int(a.Severity),
-		Proto: a.Proto, AppProto: a.AppProto, SrcPort: src.Port(), DestPort: dst.Port(), FlowID: a.FlowId, Action: a.Action, Indicator: a.Indicator,
+		Detector: a.Detector, SID: uint32(a.SignatureId), GID: a.Gid,
+		Rev: a.Rev, Msg: a.Signature, Category: a.Category, Severity: int(a.Severity),
+		Proto: a.Proto, AppProto: a.AppProto, SrcPort: src.Port(),
+		DestPort: dst.Port(), FlowID: a.FlowId, Action: a.Action, Indicator: a.Indicator,
 		Count: a.Count, First: timeFromNanos(a.First), Last: timeFromNanos(a.Last), Metadata: labels(a.Metadata),
 		Rule: a.Rule, Entity: a.Entity, Events: a.Events, Line: a.Line,
 	}

@@ -82,11 +82,16 @@ func firstOf(metadata map[string][]string, key string) string {
 func readRoles(a *alert.Alert) (r correlate.Roles, inside func(alert.Side) bool) {
 	m := a.Metadata
 	if victimSide := firstOf(m, labelVictim); victimSide != "" {
-		r = correlate.Roles{Attacker: alert.ParseSide(firstOf(m, labelAttacker)), Victim: alert.ParseSide(victimSide), Outcome: alert.ParseOutcome(m[LabelOutcome]...)}
+		r = correlate.Roles{
+			Attacker: alert.ParseSide(firstOf(m, labelAttacker)),
+			Victim:   alert.ParseSide(victimSide),
+			Outcome:  alert.ParseOutcome(m[LabelOutcome]...),
+		}
 		return r, func(s alert.Side) bool { return slices.Contains(m[labelInside], s.String()) }
 	}
 	guess := func(at netip.Addr) bool {
-		return correlate.Private(at) || at == a.Src.Addr() && len(m[zone.LabelSource]) > 0 || at == a.Dst.Addr() && len(m[zone.LabelDestination]) > 0
+		return correlate.Private(at) || at == a.Src.Addr() && len(m[zone.LabelSource]) > 0 ||
+			at == a.Dst.Addr() && len(m[zone.LabelDestination]) > 0
 	}
 	return correlate.RolesOf(a, guess), func(s alert.Side) bool { return guess(a.End(s).Addr()) }
 }
@@ -96,8 +101,15 @@ func SetRoles(out *api.Alert) {
 	src, _ := netip.ParseAddr(out.SrcIP) // either may be missing
 	dst, _ := netip.ParseAddr(out.DestIP)
 	r, inside := readRoles(&alert.Alert{
-		Detector: out.Detector, Msg: out.Msg, Class: out.Category, Proto: out.Proto, AppProto: out.AppProto, Indicator: out.Indicator, Metadata: out.Metadata,
-		Src: netip.AddrPortFrom(src, out.SrcPort), Dst: netip.AddrPortFrom(dst, out.DestPort),
+		Detector:  out.Detector,
+		Msg:       out.Msg,
+		Class:     out.Category,
+		Proto:     out.Proto,
+		AppProto:  out.AppProto,
+		Indicator: out.Indicator,
+		Metadata:  out.Metadata,
+		Src:       netip.AddrPortFrom(src, out.SrcPort),
+		Dst:       netip.AddrPortFrom(dst, out.DestPort),
 	})
 	at := [...]string{alert.SideSource: out.SrcIP, alert.SideDestination: out.DestIP}
 	out.Attacker = at[r.Attacker]
@@ -110,7 +122,8 @@ func SetRoles(out *api.Alert) {
 	}
 	// An older node labelled the destination's asset, or else the source's. If both ends are inside, the name is
 	// therefore not certain to be the source's.
-	if old := len(out.Metadata[labelVictim]) == 0; out.VictimInside && (!old || r.Victim == alert.SideDestination || !inside(alert.SideDestination)) {
+	if old := len(out.Metadata[labelVictim]) == 0; out.VictimInside &&
+		(!old || r.Victim == alert.SideDestination || !inside(alert.SideDestination)) {
 		out.VictimAsset = out.Asset
 	}
 	out.Outcome, out.SourceInside, out.TargetInside = r.Outcome, inside(alert.SideSource), inside(alert.SideDestination)

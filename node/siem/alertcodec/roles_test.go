@@ -46,7 +46,10 @@ func TestRolesTravelOrAreDerived(t *testing.T) {
 	known := Known{Assets: assets}
 	f("only the origin knows its public address", known.Label(answer("59.0.0.7", nil)), "10.0.0.9(gateway) 59.0.0.7(portal) likely_succeeded")
 	f("an unregistered victim", known.Label(answer("10.0.0.1", nil)), "10.0.0.9(gateway) 10.0.0.1() likely_succeeded")
-	f("a rule with many labels, and one of ours", known.Label(answer("59.0.0.7", map[string][]string{"a": make([]string, 2*wire.AlertLabelsMax), labelVictim: {"dest_ip"}})),
+	f("a rule with many labels, and one of ours", known.Label(answer("59.0.0.7", map[string][]string{
+		"a":         make([]string, 2*wire.AlertLabelsMax),
+		labelVictim: {"dest_ip"},
+	})),
 		"10.0.0.9(gateway) 59.0.0.7(portal) likely_succeeded")
 	f("from an older node", answer("10.0.0.1", nil), "10.0.0.9() 10.0.0.1() likely_succeeded")
 	f("which named the asset at one of the ends", answer("10.0.0.1", map[string][]string{labelAsset: {"gateway"}}), "10.0.0.9() 10.0.0.1() likely_succeeded")

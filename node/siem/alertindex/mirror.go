@@ -34,7 +34,9 @@ const (
 
 // Ledger is the source of alerts.
 type Ledger interface {
-	Numbered(ctx context.Context, from records.Place, b *event.Batch, limit int) (next records.Place, end bool, err error)
+	Numbered(
+		ctx context.Context, from records.Place, b *event.Batch, limit int,
+	) (next records.Place, end bool, err error)
 	Place() (records.Place, error)
 	Watch() <-chan struct{}
 }
@@ -71,7 +73,15 @@ type Mirror struct {
 
 // New returns a mirror of the ledger in the store of a node.
 func New(from Ledger, to Store, node string, retention time.Duration, log *slog.Logger) *Mirror {
-	return &Mirror{ledger: from, store: to, node: node, retention: retention, log: log, flushNow: make(chan struct{}, 1), advanced: make(chan struct{})}
+	return &Mirror{
+		ledger:    from,
+		store:     to,
+		node:      node,
+		retention: retention,
+		log:       log,
+		flushNow:  make(chan struct{}, 1),
+		advanced:  make(chan struct{}),
+	}
 }
 
 // Run copies until ctx ends.
@@ -179,7 +189,10 @@ func (m *Mirror) findStart(ctx context.Context) (from, known records.Place, err 
 		return from, known, err
 	}
 	from, known = records.Place{1, 1}, records.Place{1, 1}
-	q := victorialogs.Query{Query: fmt.Sprintf("{event.dataset=%q,%s=%q} | stats by (event.kind) max(event.sequence) m", alertcodec.KindAlert, event.Node, m.node)}
+	q := victorialogs.Query{
+		Query: fmt.Sprintf("{event.dataset=%q,%s=%q} | stats by (event.kind) max(event.sequence) m",
+			alertcodec.KindAlert, event.Node, m.node),
+	}
 	err = m.store.Query(ctx, event.ClassAlert, q, func(r victorialogs.Row) error {
 		n, err := strconv.ParseUint(r.Get("m"), 10, 64)
 		known.After(n)
@@ -206,8 +219,14 @@ func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error
 	}
 	has := map[string]bool{}
 	if len(ids) > 0 {
-		q := victorialogs.Query{Query: fmt.Sprintf("{event.dataset=%q,%s=%q} event.id:in(%s) | fields event.id", alertcodec.KindAlert, event.Node, m.node, strings.Join(ids, ","))}
-		if err := m.store.Query(ctx, event.ClassAlert, q, func(r victorialogs.Row) error { has[r.Get("event.id")] = true; return nil }); err != nil {
+		q := victorialogs.Query{
+			Query: fmt.Sprintf("{event.dataset=%q,%s=%q} event.id:in(%s) | fields event.id", alertcodec.KindAlert,
+				event.Node, m.node, strings.Join(ids, ",")),
+		}
+		if err := m.store.Query(ctx, event.ClassAlert, q, func(r victorialogs.Row) error {
+			has[r.Get("event.id")] = true
+			return nil
+		}); err != nil {
 			return err
 		}
 	}
@@ -233,7 +252,8 @@ func (m *Mirror) Current(ctx context.Context) bool {
 		generation := m.generation
 		moved := m.advanced
 		m.mu.Unlock()
-		if generation != 0 && generation == m.store.Generation(event.ClassAlert) && at[0] >= want[0] && at[1] >= want[1] {
+		if generation != 0 && generation == m.store.Generation(event.ClassAlert) && at[0] >= want[0] &&
+			at[1] >= want[1] {
 			return m.store.Flush(ctx, event.ClassAlert) == nil
 		}
 		select {

@@ -75,7 +75,9 @@ func Inside(homeNet string, vars map[string]string) (func(netip.Addr) bool, erro
 }
 
 // Read appends the scenarios in files to list. A scenario whose name is already taken is refused.
-func Read(list []*scenario.Scenario, files []sigma.File, options rule.Options) (_ []*scenario.Scenario, refused []string) {
+func Read(
+	list []*scenario.Scenario, files []sigma.File, options rule.Options,
+) (_ []*scenario.Scenario, refused []string) {
 	for _, f := range files {
 		read, errs := scenario.Read(f.Name, f.Text, options)
 		for _, err := range errs {
@@ -84,9 +86,11 @@ func Read(list []*scenario.Scenario, files []sigma.File, options rule.Options) (
 		for _, s := range read {
 			switch {
 			case len(list) == scenario.Max:
-				return list, append(refused, fmt.Sprintf("%s: there are more than %d scenarios in all", f.Name, scenario.Max))
+				return list, append(refused,
+					fmt.Sprintf("%s: there are more than %d scenarios in all", f.Name, scenario.Max))
 			case slices.ContainsFunc(list, func(other *scenario.Scenario) bool { return other.Name == s.Name }):
-				refused = append(refused, fmt.Sprintf("%s: another file or document has a scenario %q: give this one another name", f.Name, s.Name))
+				refused = append(refused, fmt.Sprintf(
+					"%s: another file or document has a scenario %q: give this one another name", f.Name, s.Name))
 			default:
 				list = append(list, s)
 			}
@@ -163,7 +167,9 @@ func (mo Models) Build(docs []policy.Document) (func(context.Context) (int, erro
 }
 
 func sortHighestFirst(docs []policy.Document) []policy.Document {
-	return slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int { return cmp.Compare(a.String(), b.String()) })
+	return slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
+		return cmp.Compare(a.String(), b.String())
+	})
 }
 
 // rebuild calls set and then rebuilds the detector. Without scenarios, no model is unpacked and no event is examined.

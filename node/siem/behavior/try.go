@@ -98,7 +98,9 @@ func (c *countingSink) Event(e *event.Event) {
 }
 
 // Try runs files through scenarios, one after the other.
-func Try(ctx context.Context, list []*scenario.Scenario, homeNet string, paths []string) (found []Finding, events int, err error) {
+func Try(
+	ctx context.Context, list []*scenario.Scenario, homeNet string, paths []string,
+) (found []Finding, events int, err error) {
 	inside, err := Inside(homeNet, nil)
 	if err != nil {
 		return nil, 0, err
@@ -107,11 +109,14 @@ func Try(ctx context.Context, list []*scenario.Scenario, homeNet string, paths [
 	if err != nil {
 		return nil, 0, err
 	}
-	sink := countingSink{Sink: scenario.NewDetector(list, scenario.Site{Inside: inside}, model, &scenario.Memory{}).NewJudge(func(a *alert.Alert) {
-		if len(found) < findingsMax {
-			found = append(found, FindingOf(a))
-		}
-	})}
+	sink := countingSink{
+		Sink: scenario.NewDetector(list, scenario.Site{Inside: inside}, model,
+			&scenario.Memory{}).NewJudge(func(a *alert.Alert) {
+			if len(found) < findingsMax {
+				found = append(found, FindingOf(a))
+			}
+		}),
+	}
 	for _, path := range paths {
 		if err := cmp.Or(Play(ctx, path, &sink), ctx.Err()); err != nil {
 			return nil, 0, err
@@ -125,7 +130,13 @@ func Try(ctx context.Context, list []*scenario.Scenario, homeNet string, paths [
 
 // FindingOf converts an alert to a Finding.
 func FindingOf(a *alert.Alert) Finding {
-	f := Finding{Time: a.Time, Scenario: a.Rule, Level: a.Level().String(), Entity: a.Entity, Why: cmp.Or(strings.Join(a.Metadata[scenario.LabelWhy], "; "), a.Msg)}
+	f := Finding{
+		Time:     a.Time,
+		Scenario: a.Rule,
+		Level:    a.Level().String(),
+		Entity:   a.Entity,
+		Why:      cmp.Or(strings.Join(a.Metadata[scenario.LabelWhy], "; "), a.Msg),
+	}
 	if a.Src.IsValid() {
 		f.Source = a.Src.Addr().String()
 	}

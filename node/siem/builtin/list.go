@@ -28,13 +28,20 @@ func parseSelectors(on bool, selectors []string) (list builtin.Switches, err err
 
 func (s *Service) list(chosen builtin.Switches) api.Builtin {
 	docs, _ := s.inForce()
-	out := api.Builtin{State: state(docs), Version: s.cfg.Version, Digest: catalog.Digest(), Detections: []api.BuiltinDetection{}}
+	out := api.Builtin{
+		State:      state(docs),
+		Version:    s.cfg.Version,
+		Digest:     catalog.Digest(),
+		Detections: []api.BuiltinDetection{},
+	}
 	for _, d := range catalog.Detections() {
 		one := describe(docs, &d)
 		if _, selected := chosen.Lookup(&d); selected {
 			out.Detections = append(out.Detections, one)
 		}
-		i := slices.IndexFunc(out.Groups, func(g api.BuiltinGroup) bool { return g.Part == one.Part && g.Category == one.Category })
+		i := slices.IndexFunc(out.Groups, func(g api.BuiltinGroup) bool {
+			return g.Part == one.Part && g.Category == one.Category
+		})
 		if i < 0 {
 			i = len(out.Groups)
 			out.Groups = append(out.Groups, api.BuiltinGroup{Part: one.Part, Category: one.Category})
@@ -51,7 +58,8 @@ func (s *Service) list(chosen builtin.Switches) api.Builtin {
 func (s *Service) Detection(id string) (api.BuiltinDetection, error) {
 	d, ok := catalog.Find(id)
 	if !ok {
-		return api.BuiltinDetection{}, api.Problemf(api.CodeNotFound, "see: fengsui builtin list all", "no built-in detection has the id %.60q", id)
+		return api.BuiltinDetection{}, api.Problemf(api.CodeNotFound, "see: fengsui builtin list all",
+			"no built-in detection has the id %.60q", id)
 	}
 	docs, _ := s.inForce()
 	return describe(docs, &d), nil

@@ -29,7 +29,8 @@ const (
 
 // MarkNewSite makes the node of a data directory switch built-in detection on at its first start, if it founds a site.
 func MarkNewSite(data string) error {
-	return durable.WriteFile(filepath.Join(data, newSiteMarkerFile), []byte("Built-in detection is switched on at the first start.\n"), 0o600)
+	return durable.WriteFile(filepath.Join(data, newSiteMarkerFile),
+		[]byte("Built-in detection is switched on at the first start.\n"), 0o600)
 }
 
 func isMarkedNew(data string) bool {
@@ -82,7 +83,8 @@ func (s *Service) Switch(ctx context.Context, r api.BuiltinSwitch) (api.Builtin,
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return api.Builtin{}, api.Problemf(api.CodeTimeout, "see: fengsui policy status builtin "+name, "version %d is issued, but this node does not run it yet", version)
+			return api.Builtin{}, api.Problemf(api.CodeTimeout, "see: fengsui policy status builtin "+name,
+				"version %d is issued, but this node does not run it yet", version)
 		}
 	}
 }
@@ -112,16 +114,24 @@ func (s *Service) issueSwitches(ctx context.Context, name string, more builtin.S
 			list, err = builtin.ParseSwitches(text)
 		}
 		if err != nil {
-			return 0, api.Problemf(api.CodeConflict, "roll it back: fengsui policy rollback builtin "+name, "the policy builtin %s cannot be read: %v", name, err)
+			return 0, api.Problemf(api.CodeConflict, "roll it back: fengsui policy rollback builtin "+name,
+				"the policy builtin %s cannot be read: %v", name, err)
 		}
 	}
 	for _, one := range more {
 		list = list.With(one, catalog.Detections())
 	}
 	if len(list) > builtin.SwitchesMax {
-		return 0, api.Problemf(api.CodeBadRequest, "switch whole categories", "the policy would have more than %d switches", builtin.SwitchesMax)
+		return 0, api.Problemf(api.CodeBadRequest, "switch whole categories",
+			"the policy would have more than %d switches", builtin.SwitchesMax)
 	}
-	draft := issue.Draft{Kind: policy.KindBuiltin, Name: name, Body: []byte(list.String()), Replaces: newest.GetVersion(), First: newest == nil}
+	draft := issue.Draft{
+		Kind:     policy.KindBuiltin,
+		Name:     name,
+		Body:     []byte(list.String()),
+		Replaces: newest.GetVersion(),
+		First:    newest == nil,
+	}
 	if name == NameSite {
 		draft.Terms = &wire.Terms{Sites: []string{s.cfg.Site.String()}}
 	}

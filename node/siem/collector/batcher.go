@@ -100,7 +100,8 @@ func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, pa
 	if result == logread.Unread {
 		from.Unread()
 	}
-	if e.Time != 0 && e.Class != event.ClassTraffic { // a flow's time is its start, so it says nothing about the sender's clock
+	// a flow's time is its start, so it says nothing about the sender's clock
+	if e.Time != 0 && e.Class != event.ClassTraffic {
 		from.Dated(time.Unix(0, e.Time), now, w.reader.AssumedZone())
 	}
 	return w.countAndAdd(from, len(raw), now)
@@ -127,7 +128,8 @@ func (w *worker) countAndAdd(from *logs.Sender, size int, now time.Time) error {
 	return w.add(from, now)
 }
 
-// isPlausible reports whether a sender's time can be kept. After a jump of this node's clock, the time that the node expected counts too.
+// isPlausible reports whether a sender's time can be kept. After a jump of this node's clock, the time that the node
+// expected counts too.
 func (c *Collector) isPlausible(claimed, now time.Time) bool {
 	if logs.Plausible(claimed, now.Add(day-c.cfg.Kept), now) {
 		return true
@@ -194,7 +196,8 @@ func (w *worker) flushBatch() error {
 	w.keepLast()
 	err := w.appendToJournal()
 	if w.blocking {
-		w.c.journalFailing.Store(err != nil) // until the journal recovers, each line is flushed alone, so that its caller gets the error
+		// until the journal recovers, each line is flushed alone, so that its caller gets the error
+		w.c.journalFailing.Store(err != nil)
 	}
 	if err != nil {
 		w.lostBatches++

@@ -51,13 +51,24 @@ func sampleLines(n int) []byte {
 	for i := range n {
 		switch i % 4 {
 		case 0:
-			fmt.Fprintf(&out, "<38>%s bastion%d sshd[%d]: Failed password for invalid user admin from %s port %d ssh2\n", at, i&7, r.IntN(30000), address(), r.IntN(60000)+1024)
+			fmt.Fprintf(&out,
+				"<38>%s bastion%d sshd[%d]: Failed password for invalid user admin from %s port %d ssh2\n", at, i&7,
+				r.IntN(30000), address(), r.IntN(60000)+1024)
 		case 1:
-			fmt.Fprintf(&out, "<190>%s web%02d nginx: %s - - [%s] \"GET /portal/index.php?id=%d HTTP/1.1\" 200 %d \"https://www.example.gov.cn/\" \"Mozilla/5.0 (Windows NT 10.0; Win64; x64)\"\n", at, i&15, address(), now.Format("02/Jan/2006:15:04:05 -0700"), r.IntN(100000), r.IntN(50000))
+			fmt.Fprintf(&out,
+				"<190>%s web%02d nginx: %s - - [%s] \"GET /portal/index.php?id=%d HTTP/1.1\" 200 %d "+
+					"\"https://www.example.gov.cn/\" \"Mozilla/5.0 (Windows NT 10.0; Win64; x64)\"\n",
+				at, i&15, address(), now.Format("02/Jan/2006:15:04:05 -0700"), r.IntN(100000), r.IntN(50000))
 		case 2:
-			fmt.Fprintf(&out, "<190>%s FW-DC-01 %%%%01SECLOG/6/SESSION_TEARDOWN(l):IPVer=4,Protocol=tcp,SourceIP=10.20.1.%d,DestinationIP=%s,SourcePort=%d,DestinationPort=443,SourceNatIP=192.0.2.10,SourceNatPort=%d,BeginTime=%d,EndTime=%d,SendPkts=9,SendBytes=%d,RcvPkts=7,RcvBytes=%d,SourceVpnID=0,DestinationVpnID=0,SourceZone=trust,DestinationZone=untrust,PolicyName=trust-untrust,CloseReason=tcp-fin,ApplicationName=HTTPS.\n", at, r.IntN(250), address(), r.IntN(60000)+1024, r.IntN(60000), now.Unix()-9, now.Unix(), r.IntN(9000), r.IntN(90000))
+			fmt.Fprintf(&out,
+				"<190>%s FW-DC-01 %%%%01SECLOG/6/SESSION_TEARDOWN(l):IPVer=4,Protocol=tcp,SourceIP=10.20.1.%d,DestinationIP=%s,SourcePort=%d,DestinationPort=443,SourceNatIP=192.0.2.10,SourceNatPort=%d,BeginTime=%d,EndTime=%d,SendPkts=9,SendBytes=%d,RcvPkts=7,RcvBytes=%d,SourceVpnID=0,DestinationVpnID=0,SourceZone=trust,DestinationZone=untrust,PolicyName=trust-untrust,CloseReason=tcp-fin,ApplicationName=HTTPS.\n",
+				at, r.IntN(250), address(), r.IntN(60000)+1024, r.IntN(60000), now.Unix()-9, now.Unix(), r.IntN(9000), r.IntN(90000))
 		case 3:
-			fmt.Fprintf(&out, "<134>id=tos time=\"%s\" fw=TopsecOS  pri=6 type=ac  recorder=FW-NAT src=10.20.2.%d dst=%s sport=%d dport=8081 smac=00:00:5e:00:53:3e dmac=00:00:5e:00:01:58 proto=tcp indev=eth21 outdev=eth22 user= rule=accept connid=%d parentid=0 dpiid=0 natid=0 policyid=8059 msg=\"null\"\n", day, r.IntN(250), address(), r.IntN(60000)+1024, r.IntN(1<<30))
+			fmt.Fprintf(&out,
+				"<134>id=tos time=\"%s\" fw=TopsecOS  pri=6 type=ac  recorder=FW-NAT src=10.20.2.%d dst=%s "+
+					"sport=%d dport=8081 smac=00:00:5e:00:53:3e dmac=00:00:5e:00:01:58 proto=tcp indev=eth21 "+
+					"outdev=eth22 user= rule=accept connid=%d parentid=0 dpiid=0 natid=0 policyid=8059 msg=\"null\"\n",
+				day, r.IntN(250), address(), r.IntN(60000)+1024, r.IntN(1<<30))
 		}
 	}
 	return out.Bytes()

@@ -24,12 +24,17 @@ type runState struct {
 const (
 	openTimeout        = 10 * time.Second       // for an input to start listening
 	failureGracePeriod = 500 * time.Millisecond // for an input without a listener to report a failure
-	stopTimeout        = 5 * time.Second        // for an input to stop; it has closed its port, but may be waiting for a full journal
+	// for an input to stop; it has closed its port, but may be waiting for a full journal
+	stopTimeout = 5 * time.Second
 )
 
 func (c *Collector) newInput(in Input) *input {
 	return &input{
-		Input: in, c: c, senders: map[string]*logs.Sender{}, log: c.cfg.Logger.With("input", in.Name), firstOpen: make(chan error, 1),
+		Input:     in,
+		c:         c,
+		senders:   map[string]*logs.Sender{},
+		log:       c.cfg.Logger.With("input", in.Name),
+		firstOpen: make(chan error, 1),
 	}
 }
 
@@ -150,7 +155,8 @@ func Explain(err error) error {
 	case errors.Is(err, syscall.EADDRINUSE):
 		return fmt.Errorf("%w: choose another port, or stop the program that holds it (`ss -tulpn` names it)", err)
 	case errors.Is(err, syscall.EACCES):
-		return fmt.Errorf("%w: a port below 1024 takes the capability CAP_NET_BIND_SERVICE; give it to the program, or choose a higher port", err)
+		return fmt.Errorf("%w: a port below 1024 takes the capability CAP_NET_BIND_SERVICE; give it to the program, or choose a higher port",
+			err)
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
 		return fmt.Errorf("%w: that is no address of this machine; 0.0.0.0 stands for all of them", err)
 	}

@@ -51,9 +51,10 @@ type Config struct {
 
 	SendersMax, MultilineMax int // senders per input, and records that wait for further lines; 0 = the default
 
-	PositionsKept time.Duration           // how long the positions of a removed input are kept; 0 = for ever
-	Configured    func(input string) bool // reports whether an input is configured, even if it cannot be added; may be nil
-	RemoveFile    func(path string) error // deletes a position file; nil = durable.Remove
+	PositionsKept time.Duration // how long the positions of a removed input are kept; 0 = for ever
+	// reports whether an input is configured, even if it cannot be added; may be nil
+	Configured func(input string) bool
+	RemoveFile func(path string) error // deletes a position file; nil = durable.Remove
 }
 
 // Silence describes a sender that has stopped sending, possibly together with other senders of its input.
@@ -166,7 +167,8 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case now := <-batches.C:
-			if err := errors.Join(c.flushFragments(now.Add(-logread.JoinWithin)), c.flushBatches(maxBatchAge)); err != nil && ctx.Err() == nil {
+			if err := errors.Join(c.flushFragments(now.Add(-logread.JoinWithin)),
+				c.flushBatches(maxBatchAge)); err != nil && ctx.Err() == nil {
 				c.cfg.Logger.Error("logs could not be given to the journal", "error", err)
 			}
 		case now := <-silence.C:
@@ -202,8 +204,10 @@ func (c *Collector) recordPanic(part string, from *logs.Sender, e *event.Event, 
 	now := time.Now()
 	from.Malformed(part+" panicked", []byte(e.Text(event.EventOriginal)), now)
 	var p *task.Panic
-	if last := c.lastPanicLog.Load(); errors.As(err, &p) && now.UnixNano()-last > int64(time.Minute) && c.lastPanicLog.CompareAndSwap(last, now.UnixNano()) {
-		c.cfg.Logger.Error(part+" panicked on a log: this is a bug, please report it", "sender", from.Name, "panic", p.Value, "stack", string(p.Stack))
+	if last := c.lastPanicLog.Load(); errors.As(err, &p) && now.UnixNano()-last > int64(time.Minute) &&
+		c.lastPanicLog.CompareAndSwap(last, now.UnixNano()) {
+		c.cfg.Logger.Error(part+" panicked on a log: this is a bug, please report it", "sender", from.Name,
+			"panic", p.Value, "stack", string(p.Stack))
 	}
 }
 

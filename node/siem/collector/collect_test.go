@@ -201,7 +201,8 @@ func TestNobodyForgesOurNames(t *testing.T) {
 			t.Fatal(err)
 		}
 		e := m.events[0]
-		if text := string(e.AppendJSON(nil)); e.Text(event.Sender) != "10.0.0.9" || e.Text(event.Collector) != "in" || e.Text(event.LogsourceProduct) == "x1" || strings.Count(text, `"fengsui.sender"`) != 1 {
+		if text := string(e.AppendJSON(nil)); e.Text(event.Sender) != "10.0.0.9" || e.Text(event.Collector) != "in" ||
+			e.Text(event.LogsourceProduct) == "x1" || strings.Count(text, `"fengsui.sender"`) != 1 {
 			t.Errorf("%s became %s", line, text)
 		}
 	}

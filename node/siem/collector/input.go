@@ -75,7 +75,8 @@ func (in *input) run(ctx context.Context) {
 	in.setState(StateRunning, nil)
 	for { // after a failure the state stays until the input listens or has reached its source
 		started := time.Now()
-		err := task.Catch(func() error { return in.Run.Run(in.withReceipts(ctx), in) }) // a panic only pauses this input
+		// a panic only pauses this input
+		err := task.Catch(func() error { return in.Run.Run(in.withReceipts(ctx), in) })
 		if ctx.Err() != nil {
 			return
 		}
@@ -156,7 +157,16 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 		s = in.senders[name]
 	}
 	if s == nil {
-		s = &logs.Sender{Input: in.Name, Kind: in.Kind, Name: name, Addr: addr, Unit: in.Unit, Pack: in.Pack, Zone: in.Zone, Encoding: in.Encoding}
+		s = &logs.Sender{
+			Input:    in.Name,
+			Kind:     in.Kind,
+			Name:     name,
+			Addr:     addr,
+			Unit:     in.Unit,
+			Pack:     in.Pack,
+			Zone:     in.Zone,
+			Encoding: in.Encoding,
+		}
 		in.senders[name] = s
 		if name == overflowSender {
 			s.Ends()
@@ -170,7 +180,9 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 func (in *input) forgetSilent(now time.Time) (missed []Silence) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.silent = slices.DeleteFunc(in.silent, func(s logs.SenderStatus) bool { return in.senders[s.Name] != nil || now.Sub(s.Last) > silentRetention })
+	in.silent = slices.DeleteFunc(in.silent, func(s logs.SenderStatus) bool {
+		return in.senders[s.Name] != nil || now.Sub(s.Last) > silentRetention
+	})
 	for key, s := range in.senders {
 		since, silent := s.Silent(now)
 		if !silent {
@@ -185,7 +197,8 @@ func (in *input) forgetSilent(now time.Time) (missed []Silence) {
 			in.silent = append(in.silent, was)
 		}
 	}
-	slices.SortFunc(in.silent, func(a, b logs.SenderStatus) int { return cmp.Compare(b.Lines, a.Lines) }) // so that spoofed addresses cannot displace a real device
+	// so that spoofed addresses cannot displace a real device
+	slices.SortFunc(in.silent, func(a, b logs.SenderStatus) int { return cmp.Compare(b.Lines, a.Lines) })
 	in.silent = slices.Clone(in.silent[:min(len(in.silent), silentMax)])
 	slices.SortFunc(missed, func(a, b Silence) int {
 		return cmp.Or(cmp.Compare(b.lines, a.lines), cmp.Compare(a.From.Name, b.From.Name))
@@ -282,7 +295,14 @@ func (c *Collector) Status() []Status {
 	var out []Status
 	for _, in := range c.list() {
 		in.mu.Lock()
-		s := Status{Name: in.Name, Kind: in.Kind, State: cmp.Or(in.state, StateWaiting), At: slices.Clone(in.listenAddrs), Err: in.err, Unreadable: in.unreadable}
+		s := Status{
+			Name:       in.Name,
+			Kind:       in.Kind,
+			State:      cmp.Or(in.state, StateWaiting),
+			At:         slices.Clone(in.listenAddrs),
+			Err:        in.err,
+			Unreadable: in.unreadable,
+		}
 		if in.forgotten.Lines > 0 || len(in.forgotten.Faults) > 0 {
 			was := in.forgotten
 			was.Input = in.Name

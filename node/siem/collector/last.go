@@ -81,7 +81,8 @@ func (c *Collector) Last(name string) ([]*event.Event, bool) {
 		own.Event(0, e)
 		out = append(out, e)
 	}
-	slices.SortStableFunc(out, func(a, b *event.Event) int { return cmp.Compare(a.Ingest, b.Ingest) }) // workers flush in any order
+	// workers flush in any order
+	slices.SortStableFunc(out, func(a, b *event.Event) int { return cmp.Compare(a.Ingest, b.Ingest) })
 	slices.Reverse(out)
 	return out, true
 }

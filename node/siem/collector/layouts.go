@@ -31,7 +31,8 @@ func (c *Collector) loadLayouts() {
 		err = c.memory.LoadLayouts(text)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		c.cfg.Logger.Error("the columns of W3C logs are lost until their senders repeat #Fields", "file", layoutsFile, "error", err)
+		c.cfg.Logger.Error("the columns of W3C logs are lost until their senders repeat #Fields", "file", layoutsFile,
+			"error", err)
 	}
 	c.layouts.saved = c.memory.LayoutChanges()
 	c.layouts.tried.Store(c.layouts.saved)

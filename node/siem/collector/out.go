@@ -71,7 +71,9 @@ func (w *lineWriter) trackHeld(d *worker, from *logs.Sender, err error) error {
 func (w *lineWriter) saveHeld() error {
 	for _, from := range w.held {
 		err := w.withWorker(func(d *worker) error {
-			return d.addDelayed(func(now time.Time, emit func(*logs.Sender)) { d.reader.Save(from, now, &d.event, emit) })
+			return d.addDelayed(func(now time.Time, emit func(*logs.Sender)) {
+				d.reader.Save(from, now, &d.event, emit)
+			})
 		})
 		if err != nil {
 			return err
@@ -93,7 +95,9 @@ func (c *Collector) flushFragments(cutoff time.Time) error {
 		return nil
 	}
 	return c.open(logs.Wait, 0).withWorker(func(d *worker) error {
-		return d.addDelayed(func(now time.Time, emit func(*logs.Sender)) { d.reader.Flush(cutoff, now, &d.event, emit) })
+		return d.addDelayed(func(now time.Time, emit func(*logs.Sender)) {
+			d.reader.Flush(cutoff, now, &d.event, emit)
+		})
 	})
 }
 

@@ -25,7 +25,8 @@ var positionName = regexp.MustCompile(`^[0-9a-f]{32}$`)
 type owner struct {
 	Files   map[string]bool `json:"files"`
 	Removed time.Duration   `json:"removed,omitempty"`
-	Checked time.Time       `json:"checked,omitzero"` // when Removed was last updated; zero while the input is configured
+	// when Removed was last updated; zero while the input is configured
+	Checked time.Time `json:"checked,omitzero"`
 }
 
 // owners tracks which input has which positions.

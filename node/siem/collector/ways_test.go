@@ -47,7 +47,9 @@ func TestTheSameLinesByEveryWayIn(t *testing.T) {
 		"sshd[7]: Failed password for USER from IP port 22 ssh2", "sshd[7]: message repeated 3 times: [ Failed password for USER from IP port 22 ssh2]",
 		"sudo: USER : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/bin/ls", "CRON[9]: (USER) CMD (ping IP)", "app: user=USER src=IP action=login", "app: 用户登录失败 IP",
 		`nginx: IP - USER [12/Nov/2020:15:00:00 +0000] "GET /a?b HTTP/1.1" 200 5 "-" "curl"`, "CEF:0|V|P|1|9|scan|7|src=IP suser=USER",
-		"kernel: IN=eth0 OUT= SRC=IP DST=10.0.0.1 LEN=40 PROTO=TCP SPT=1 DPT=22", `app: {"user":"USER","src_ip":"IP"}`, "postfix/smtpd[3]: connect from unknown[IP]",
+		"kernel: IN=eth0 OUT= SRC=IP DST=10.0.0.1 LEN=40 PROTO=TCP SPT=1 DPT=22",
+		`app: {"user":"USER","src_ip":"IP"}`,
+		"postfix/smtpd[3]: connect from unknown[IP]",
 	}
 	rnd, lines, quoted := rand.New(rand.NewPCG(1, 2)), []string{}, []string{}
 	for i := range 1000 {
@@ -129,7 +131,8 @@ func TestTheSameLinesByEveryWayIn(t *testing.T) {
 		return before + strings.Join(quoted, after+between+before) + after
 	}
 	records := func(before, after string) string {
-		return `{"resourceLogs":[{"scopeLogs":[{"logRecords":[` + each(`{"observedTimeUnixNano":"1700000000000000000","body":`+before, after+"}", ",") + `]}]}]}`
+		return `{"resourceLogs":[{"scopeLogs":[{"logRecords":[` +
+			each(`{"observedTimeUnixNano":"1700000000000000000","body":`+before, after+"}", ",") + `]}]}]}`
 	}
 	lokiJSON := func(key string) string { // as Fluent Bit sends by default
 		var values []string

@@ -16,7 +16,8 @@ type layeredSet[File, Set any] struct {
 	compile func([]File, []override.Change) (Set, []ruleRefusal)
 	install func(Set) (size int)
 
-	mu              sync.Mutex // held from compiling to installing, so that the last set installed has the newest version of every layer
+	// held from compiling to installing, so that the last set installed has the newest version of every layer
+	mu              sync.Mutex
 	issued, builtin []File
 	Overrides       []override.Change
 	changes         int // counts changes of builtin and Overrides
@@ -27,7 +28,9 @@ type ruleRefusal struct{ file, reason string }
 
 // build implements the Build method of policy.Builder. A built-in rule that is refused because an issued rule has its
 // ID does not cause any policy to be refused.
-func (l *layeredSet[File, Set]) build(issued []File, documents map[string]policy.Key) (func(context.Context) (int, error), map[policy.Key]string) {
+func (l *layeredSet[File, Set]) build(
+	issued []File, documents map[string]policy.Key,
+) (func(context.Context) (int, error), map[policy.Key]string) {
 	l.mu.Lock()
 	builtin := l.builtin
 	overrides := l.Overrides

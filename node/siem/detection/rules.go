@@ -59,7 +59,12 @@ type Rules struct {
 func NewRules(cfg *config.Config) *Rules {
 	r := &Rules{
 		Engine: engine.New(nil), Shared: &signature.Shared{}, others: map[string]engine.Detector{},
-		Opt: signature.Options{HomeNet: cfg.HomeNet, ExternalNet: cfg.ExternalNet, Vars: cfg.Vars, Names: &signature.Names{}},
+		Opt: signature.Options{
+			HomeNet:     cfg.HomeNet,
+			ExternalNet: cfg.ExternalNet,
+			Vars:        cfg.Vars,
+			Names:       &signature.Names{},
+		},
 	}
 	r.SignatureSet.compile = r.compileSignatures
 	r.SignatureSet.install = r.installSignatures
@@ -198,7 +203,9 @@ func (b signatureBuilder) Build(docs []policy.Document) (func(context.Context) (
 	return b.SignatureSet.build(sources, byName)
 }
 
-func (r *Rules) compileSignatures(sources []signature.Source, overrides []override.Change) (*signature.Set, []ruleRefusal) {
+func (r *Rules) compileSignatures(
+	sources []signature.Source, overrides []override.Change,
+) (*signature.Set, []ruleRefusal) {
 	changed := override.Apply(sources, r.Options(), overrides)
 	set, refusals := signature.Compile(changed.Sources, changed.Options)
 	var list []ruleRefusal
@@ -296,7 +303,8 @@ func CheckSigma(name string, body []byte) error {
 	if len(reasons) == 0 {
 		return nil
 	}
-	return api.Problemf(api.CodeBadRequest, "mend or leave out these rules; `fengsui sigma --rules DIR` checks them", "refused: %s", policy.Reasons(reasons))
+	return api.Problemf(api.CodeBadRequest, "mend or leave out these rules; `fengsui sigma --rules DIR` checks them",
+		"refused: %s", policy.Reasons(reasons))
 }
 
 // CheckIndicators refuses to sign a list with a value that can never match. Lines that cannot be parsed are left to the
@@ -309,7 +317,9 @@ func CheckIndicators(name string, body []byte) error {
 	if len(reasons) == 0 {
 		return nil
 	}
-	return api.Problemf(api.CodeBadRequest, "correct these lines, or make the list with `fengsui intel convert --to list FILE`", "refused: %s", policy.Reasons(reasons))
+	return api.Problemf(api.CodeBadRequest,
+		"correct these lines, or make the list with `fengsui intel convert --to list FILE`", "refused: %s",
+		policy.Reasons(reasons))
 }
 
 // Indicators returns the policy builder for indicator lists.

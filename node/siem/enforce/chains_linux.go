@@ -27,7 +27,13 @@ type chain struct {
 
 func newChain(name string, hook *nftables.ChainHook, rules [][]expr.Any) chain {
 	accept := nftables.ChainPolicyAccept
-	header := &nftables.Chain{Name: name, Type: nftables.ChainTypeFilter, Hooknum: hook, Priority: nftables.ChainPriorityRef(chainPriority), Policy: &accept}
+	header := &nftables.Chain{
+		Name:     name,
+		Type:     nftables.ChainTypeFilter,
+		Hooknum:  hook,
+		Priority: nftables.ChainPriorityRef(chainPriority),
+		Policy:   &accept,
+	}
 	return chain{header, rules}
 }
 

@@ -142,7 +142,8 @@ func newEnforcer(cfg Config, open func(string) (kernel, error)) (*Enforcer, erro
 		cfg.Namespace = config.NamespaceHost
 	}
 	if cfg.Namespace != config.NamespaceHost && cfg.Namespace != config.NamespacePrivate {
-		return nil, fmt.Errorf("enforce namespace %q: want %s or %s", cfg.Namespace, config.NamespaceHost, config.NamespacePrivate)
+		return nil, fmt.Errorf("enforce namespace %q: want %s or %s", cfg.Namespace, config.NamespaceHost,
+			config.NamespacePrivate)
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.NewTextHandler(io.Discard, nil))

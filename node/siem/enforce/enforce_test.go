@@ -161,7 +161,12 @@ func (k *fakeKernel) close() error  { return nil }
 
 func withFake(t *testing.T, k *fakeKernel) *Enforcer {
 	t.Helper()
-	e, err := newEnforcer(Config{Mode: config.EnforceNftables, Namespace: config.NamespacePrivate, Site: "440106", Node: "n1"}, func(string) (kernel, error) { return k, nil })
+	e, err := newEnforcer(Config{
+		Mode:      config.EnforceNftables,
+		Namespace: config.NamespacePrivate,
+		Site:      "440106",
+		Node:      "n1",
+	}, func(string) (kernel, error) { return k, nil })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -41,13 +41,18 @@ func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, duration t
 	duration = max(duration, minTimeout)
 	families := &nftables.Set{Table: t, Name: isolationSet, KeyType: nftables.TypeNFProto, HasTimeout: true}
 	callers := &nftables.Set{Table: t, Name: callersSet, KeyType: nftables.TypeInetService, HasTimeout: true}
-	members := []nftables.SetElement{{Key: []byte{unix.NFPROTO_IPV4}, Timeout: duration}, {Key: []byte{unix.NFPROTO_IPV6}, Timeout: duration}}
+	members := []nftables.SetElement{
+		{Key: []byte{unix.NFPROTO_IPV4}, Timeout: duration},
+		{Key: []byte{unix.NFPROTO_IPV6}, Timeout: duration},
+	}
 	if err := errors.Join(conn.AddSet(families, members), conn.AddSet(callers, nil)); err != nil {
 		return fmt.Errorf("isolate the host: %w", err)
 	}
 	queueChains(conn, t, []chain{
-		newChain("input", nftables.ChainHookInput, isolationRules(isolationExceptions(source, nodes, allow, callers), families)),
-		newChain("output", nftables.ChainHookOutput, isolationRules(isolationExceptions(destination, nodes, allow, callers), families)),
+		newChain("input", nftables.ChainHookInput,
+			isolationRules(isolationExceptions(source, nodes, allow, callers), families)),
+		newChain("output", nftables.ChainHookOutput,
+			isolationRules(isolationExceptions(destination, nodes, allow, callers), families)),
 		newChain("forward", nftables.ChainHookForward, isolationRules(nil, families)),
 	})
 	if err := conn.Flush(); err != nil {
@@ -116,7 +121,9 @@ const (
 
 // isolationExceptions returns the matches for traffic that an isolation allows. remote is the side of the packet that
 // belongs to the other machine.
-func isolationExceptions(remote side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set) [][]expr.Any {
+func isolationExceptions(
+	remote side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set,
+) [][]expr.Any {
 	const loopback = 1
 	local := destination - remote
 	device := expr.MetaKeyIIF
@@ -133,10 +140,17 @@ func isolationExceptions(remote side, nodes []netip.AddrPort, allow []netip.Pref
 	// A node's address and port are easy to forge, so they alone must not give access to the host's other services.
 	caller := []expr.Any{local.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: callers.Name, SetID: callers.ID}}
 	if remote == destination {
-		caller[1] = &expr.Dynset{SrcRegKey: 1, SetName: callers.Name, SetID: callers.ID, Operation: unix.NFT_DYNSET_OP_UPDATE, Timeout: callerTimeout}
+		caller[1] = &expr.Dynset{
+			SrcRegKey: 1,
+			SetName:   callers.Name,
+			SetID:     callers.ID,
+			Operation: unix.NFT_DYNSET_OP_UPDATE,
+			Timeout:   callerTimeout,
+		}
 	}
 	for _, n := range nodes {
-		list = append(list, slices.Concat(remote.matchPrefix(netip.PrefixFrom(n.Addr(), n.Addr().BitLen())), udp, remote.matchPort(n.Port()), caller))
+		list = append(list, slices.Concat(remote.matchPrefix(netip.PrefixFrom(n.Addr(), n.Addr().BitLen())), udp,
+			remote.matchPort(n.Port()), caller))
 	}
 	for _, p := range allow {
 		list = append(list, remote.matchPrefix(p.Masked()))
@@ -185,6 +199,12 @@ func (s side) matchPrefix(p netip.Prefix) []expr.Any {
 	}
 	return append(metaIs(expr.MetaKeyNFPROTO, family),
 		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: first + size*uint32(s), Len: size},
-		&expr.Bitwise{SourceRegister: 1, DestRegister: 1, Len: size, Mask: net.CIDRMask(p.Bits(), p.Addr().BitLen()), Xor: make([]byte, size)},
+		&expr.Bitwise{
+			SourceRegister: 1,
+			DestRegister:   1,
+			Len:            size,
+			Mask:           net.CIDRMask(p.Bits(), p.Addr().BitLen()),
+			Xor:            make([]byte, size),
+		},
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: p.Addr().AsSlice()})
 }

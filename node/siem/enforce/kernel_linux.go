@@ -67,7 +67,8 @@ func translateError(err error) error {
 		return nil
 	case errors.Is(err, unix.EPERM), errors.Is(err, unix.EACCES):
 		return &Refusal{ErrCapability, "nftables takes CAP_NET_ADMIN, which the process lacks"}
-	case errors.Is(err, unix.EPROTONOSUPPORT), errors.Is(err, unix.EAFNOSUPPORT), errors.Is(err, unix.EOPNOTSUPP), errors.Is(err, unix.EINVAL):
+	case errors.Is(err, unix.EPROTONOSUPPORT), errors.Is(err, unix.EAFNOSUPPORT), errors.Is(err, unix.EOPNOTSUPP),
+		errors.Is(err, unix.EINVAL):
 		return &Refusal{ErrUnsupported, "this kernel has no nf_tables (" + err.Error() + ")"}
 	}
 	return err
@@ -138,8 +139,22 @@ func (n *netfilter) remove() error {
 func (l layout) sets() []*nftables.Set {
 	t := inetTable(TableName)
 	return []*nftables.Set{
-		{Table: t, Name: "v4", KeyType: nftables.TypeIPAddr, Interval: true, HasTimeout: l.timeouts, Comment: "blocked by policy"},
-		{Table: t, Name: "v6", KeyType: nftables.TypeIP6Addr, Interval: true, HasTimeout: l.timeouts, Comment: "blocked by policy"},
+		{
+			Table:      t,
+			Name:       "v4",
+			KeyType:    nftables.TypeIPAddr,
+			Interval:   true,
+			HasTimeout: l.timeouts,
+			Comment:    "blocked by policy",
+		},
+		{
+			Table:      t,
+			Name:       "v6",
+			KeyType:    nftables.TypeIP6Addr,
+			Interval:   true,
+			HasTimeout: l.timeouts,
+			Comment:    "blocked by policy",
+		},
 	}
 }
 
@@ -224,8 +239,14 @@ const (
 // its own port. Forwarded packets never belong to the node, and are never exempt.
 func (l layout) chains(sets []*nftables.Set) []chain {
 	v4, v6 := sets[0], sets[1]
-	dropFrom := [][]expr.Any{dropRule(v4, unix.NFPROTO_IPV4, offsetSaddr4, sizeAddr4), dropRule(v6, unix.NFPROTO_IPV6, offsetSaddr6, sizeAddr6)}
-	dropTo := [][]expr.Any{dropRule(v4, unix.NFPROTO_IPV4, offsetDaddr4, sizeAddr4), dropRule(v6, unix.NFPROTO_IPV6, offsetDaddr6, sizeAddr6)}
+	dropFrom := [][]expr.Any{
+		dropRule(v4, unix.NFPROTO_IPV4, offsetSaddr4, sizeAddr4),
+		dropRule(v6, unix.NFPROTO_IPV6, offsetSaddr6, sizeAddr6),
+	}
+	dropTo := [][]expr.Any{
+		dropRule(v4, unix.NFPROTO_IPV4, offsetDaddr4, sizeAddr4),
+		dropRule(v6, unix.NFPROTO_IPV6, offsetDaddr6, sizeAddr6),
+	}
 	return []chain{
 		newChain("input", nftables.ChainHookInput, slices.Concat(l.acceptMesh(destination), dropFrom, dropTo)),
 		newChain("forward", nftables.ChainHookForward, slices.Concat(dropFrom, dropTo)),
@@ -251,7 +272,8 @@ func (l layout) acceptMesh(own side) [][]expr.Any {
 	rule := slices.Concat(address, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP), own.matchPort(l.mesh.Port()))
 	accept := &expr.Verdict{Kind: expr.VerdictAccept}
 	rules := [][]expr.Any{append(rule, accept)}
-	if addr.Is6() { // unlike ARP, neighbour discovery passes through these chains, and peers on the link are unreachable without it
+	// unlike ARP, neighbour discovery passes through these chains, and peers on the link are unreachable without it
+	if addr.Is6() {
 		rules = append(rules, append(icmpv6Types(neighbourSolicitation, neighbourAdvertisement), accept))
 	}
 	return rules

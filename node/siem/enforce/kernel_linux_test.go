@@ -207,7 +207,8 @@ func TestPacketsAreDroppedAndPassAgain(t *testing.T) {
 	if !r.passes(two, here) || e.Status().State != StateIdle {
 		t.Errorf("after removal: %+v", e.Status())
 	}
-	if err := e.Apply(t.Context(), blocks(t, "10.9.0.0/24")); !errors.Is(err, ErrGuard) || !strings.Contains(err.Error(), "this machine's own address 10.9.0.1") {
+	if err := e.Apply(t.Context(), blocks(t, "10.9.0.0/24")); !errors.Is(err, ErrGuard) ||
+		!strings.Contains(err.Error(), "this machine's own address 10.9.0.1") {
 		t.Errorf("own address: %v", err)
 	}
 }
@@ -316,8 +317,10 @@ func TestUserNamespaceIsEnough(t *testing.T) {
 	cmd := exec.Command(self)
 	cmd.Dir, cmd.Env = "/", []string{helperEnv + "=" + config.NamespacePrivate}
 	cmd.SysProcAttr = &syscall.SysProcAttr{
-		Credential: &syscall.Credential{Uid: 0, Gid: 0}, Cloneflags: syscall.CLONE_NEWUSER,
-		UidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: 65534, Size: 1}}, GidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: 65534, Size: 1}},
+		Credential:  &syscall.Credential{Uid: 0, Gid: 0},
+		Cloneflags:  syscall.CLONE_NEWUSER,
+		UidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: 65534, Size: 1}},
+		GidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: 65534, Size: 1}},
 	}
 	out, err := cmd.Output()
 	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.ENOSPC) {

@@ -25,7 +25,10 @@ const (
 // machine's own addresses must not be blocked.
 func checkSafe(prefixes []netip.Prefix, checkOwnAddrs bool) error {
 	if len(prefixes) > entriesMax {
-		return &Refusal{ErrGuard, fmt.Sprintf("the list has %d entries, at most %d are enforced%s", len(prefixes), entriesMax, refusalSuffix)}
+		return &Refusal{
+			ErrGuard,
+			fmt.Sprintf("the list has %d entries, at most %d are enforced%s", len(prefixes), entriesMax, refusalSuffix),
+		}
 	}
 	var ownAddrs []netip.Addr
 	if checkOwnAddrs {
@@ -96,8 +99,9 @@ func ownAddresses() []netip.Addr {
 const (
 	forever time.Duration = math.MaxInt64
 
-	minTimeout = 20 * time.Millisecond     // the kernel rounds down to its ticks, and takes zero for no timeout
-	maxTimeout = 10 * 365 * 24 * time.Hour // some kernels overflow on much longer timeouts, so the node ends such blocks itself
+	minTimeout = 20 * time.Millisecond // the kernel rounds down to its ticks, and takes zero for no timeout
+	// some kernels overflow on much longer timeouts, so the node ends such blocks itself
+	maxTimeout = 10 * 365 * 24 * time.Hour
 )
 
 // addrRange is an inclusive range of addresses of one family, and the time for which it is blocked.

@@ -114,7 +114,11 @@ func (e *Enforcer) inspectLocked() tableState {
 		return got
 	}
 	damage := e.addNodeName(err)
-	e.outage = &outage{Gap: Gap{From: e.lastIntact, Reason: damage.Error()}, damage: damage, hadBlocks: e.written.hasBlocks()}
+	e.outage = &outage{
+		Gap:       Gap{From: e.lastIntact, Reason: damage.Error()},
+		damage:    damage,
+		hadBlocks: e.written.hasBlocks(),
+	}
 	e.since = e.cfg.Now()
 	if e.outage.hadBlocks {
 		e.cfg.Logger.Warn("the blocks in the kernel were changed from outside", "error", damage)
@@ -131,7 +135,8 @@ func (e *Enforcer) noteFailedRepairLocked(err error) {
 	e.outage.repairErr = err
 	if first && e.outage.hadBlocks {
 		gap := Gap{From: e.outage.From, Reason: e.outage.cause().Error()}
-		e.cfg.Logger.Error("blocks are not in force and cannot be restored; the node keeps trying", "since", gap.From, "error", gap.Reason)
+		e.cfg.Logger.Error("blocks are not in force and cannot be restored; the node keeps trying", "since", gap.From,
+			"error", gap.Reason)
 		e.unreported = appendGap(e.unreported, gap)
 	}
 }

@@ -85,10 +85,12 @@ var (
 // punctuation around the values. The values are unchanged.
 func normalizeAssetLine(line string) string {
 	address, rest := firstWord(line)
-	return foldAddress(address) + " " + assetQuoted.ReplaceAllString(strings.TrimSpace(assetKey.ReplaceAllString(rest, " $1=")), `="$1"$2`)
+	return foldAddress(address) +
+		" " + assetQuoted.ReplaceAllString(strings.TrimSpace(assetKey.ReplaceAllString(rest, " $1=")), `="$1"$2`)
 }
 
-// openPlaces reads places_file. It may be very large, so it is decoded in memory only if its beginning is not plain UTF-8.
+// openPlaces reads places_file. It may be very large, so it is decoded in memory only if its beginning is not plain
+// UTF-8.
 func openPlaces(path string) (*place.Table, error) {
 	file, err := os.Open(path)
 	if err != nil {

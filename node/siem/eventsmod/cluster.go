@@ -75,13 +75,15 @@ func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 		if !n.Up {
 			problems = append(problems, fmt.Sprintf("storage node %s is down: %s", n.Address, n.Error))
 		} else if n.usedFraction() >= victorialogs.DiskAlarm {
-			problems = append(problems, fmt.Sprintf("storage node %s is %.0f %% full: add another", n.Address, 100*n.usedFraction()))
+			problems = append(problems,
+				fmt.Sprintf("storage node %s is %.0f %% full: add another", n.Address, 100*n.usedFraction()))
 		}
 	}
 	problems = append(problems, m.copyProblems()...)
 	problems = append(problems, m.listClockProblems()...)
 	for _, check := range m.storageChecks() {
-		if check.Error != "" && len(problems) == 0 { // a storage node that is down also fails the count, and is already reported
+		// a storage node that is down also fails the count, and is already reported
+		if check.Error != "" && len(problems) == 0 {
 			problems = append(problems, fmt.Sprintf("the stored %s could not be counted: %v", check.Class, check.Error))
 		}
 	}
@@ -100,14 +102,22 @@ func (m *Module) listClockProblems() (problems []string) {
 	for _, n := range m.Store.Nodes() {
 		if n.Err == nil && !n.UntrustedTime.IsZero() {
 			shown := beijing.Format(n.UntrustedTime, time.DateTime)
-			problems = append(problems, fmt.Sprintf("storage node %s has paused deletion by age, because its clock says %s: correct that clock", n.Address, shown))
+			problems = append(problems, fmt.Sprintf(
+				"storage node %s has paused deletion by age, because its clock says %s: correct that clock", n.Address,
+				shown))
 		}
 	}
 	return problems
 }
 
 func (m *Module) clusterRoutes(r *api.Router) {
-	api.Handle(r, "node", api.Operation{Method: "GET", Path: RouteStorageNodes, ID: "storage-nodes", Need: user.RightSystem, Summary: "The storage nodes, as this node sees them"},
+	api.Handle(r, "node", api.Operation{
+		Method:  "GET",
+		Path:    RouteStorageNodes,
+		ID:      "storage-nodes",
+		Need:    user.RightSystem,
+		Summary: "The storage nodes, as this node sees them",
+	},
 		func(context.Context, *api.NoInput) ([]StorageNode, error) { return m.storageNodes(), nil })
 	m.storageCheckRoutes(r)
 }
@@ -117,20 +127,31 @@ func clusterCommands() []command.Command {
 }
 
 func storeNodesCommand() command.Command {
-	return command.ForNode("store nodes", "", 0, 0, "list the storage nodes", `Shows each address of store.nodes (copy 1) and store.mirror_nodes (copy 2) as this node sees it. A copy is complete when all its storage nodes are up
+	return command.ForNode("store nodes", "", 0, 0, "list the storage nodes",
+		`Shows each address of store.nodes (copy 1) and store.mirror_nodes (copy 2) as this node sees it. A copy is complete when all its storage nodes are up
 and it has no events to catch up on.
 
     fengsui store nodes`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			all, err := api.Get[[]StorageNode](ctx, c, RouteStorageNodes, nil)
-			if err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				all, err := api.Get[[]StorageNode](ctx, c, RouteStorageNodes, nil)
+				if err != nil {
+					return err
+				}
+				return command.PrintAll(f, all, []string{
+					"address", "answers", "disk used", "copy", "complete", "error…",
+				},
+					func(n StorageNode) []any {
+						return []any{
+							n.Address,
+							command.YesNo(n.Up),
+							fmt.Sprintf("%.0f %%", 100*n.usedFraction()),
+							n.Copy,
+							command.YesNo(n.Complete),
+							f.Env.Message(n.Error),
+						}
+					})
 			}
-			return command.PrintAll(f, all, []string{"address", "answers", "disk used", "copy", "complete", "error…"}, func(n StorageNode) []any {
-				return []any{n.Address, command.YesNo(n.Up), fmt.Sprintf("%.0f %%", 100*n.usedFraction()), n.Copy, command.YesNo(n.Complete), f.Env.Message(n.Error)}
-			})
-		}
-	})
+		})
 }
 
 func storeKeyCommand() command.Command {
@@ -160,7 +181,9 @@ func storeKeyCommand() command.Command {
 
 func storeServeCommand() command.Command {
 	return command.Command{
-		Name: "store serve", Args: "--dir DIR [--listen ADDRESS:PORT] [--key FILE] [--events DAYS] [--logs DAYS] [--alerts DAYS] [--json]", Summary: "run a storage node",
+		Name:    "store serve",
+		Args:    "--dir DIR [--listen ADDRESS:PORT] [--key FILE] [--events DAYS] [--logs DAYS] [--alerts DAYS] [--json]",
+		Summary: "run a storage node",
 		Help: `Keeps a share of a site's events in DIR, for the nodes that list it in store.nodes. It listens at TCP port 7410, and the key is DIR/store.key.
 Events and logs are kept for 184 days and alerts for 366; the site's own settings may not ask for more.
 
@@ -195,7 +218,11 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 		return err
 	}
 	cfg.Dir, cfg.Command = *dir, []string{self, EngineWord}
-	cfg.Clock = clockguard.Open(clockguard.Config{Dir: *dir, DataFiles: []string{"*/data/partitions/*/datadb"}, Logger: cfg.Logger})
+	cfg.Clock = clockguard.Open(clockguard.Config{
+		Dir:       *dir,
+		DataFiles: []string{"*/data/partitions/*/datadb"},
+		Logger:    cfg.Logger,
+	})
 	store, err := victorialogs.New(cfg)
 	if err == nil {
 		err = durable.EnsureDir(*dir, 0o700)
@@ -214,9 +241,10 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	}
 	defer func() { _ = listener.Close() }() // the server may have closed it
 	at := listener.Addr().String()
-	err = command.Present(f, map[string]string{"listen": at}, systemd.Ready(e.Getenv("NOTIFY_SOCKET"), at), func(map[string]string) string {
-		return f.Sprintf("the storage node listens at %s", at) + "\n"
-	})
+	err = command.Present(f, map[string]string{"listen": at}, systemd.Ready(e.Getenv("NOTIFY_SOCKET"), at),
+		func(map[string]string) string {
+			return f.Sprintf("the storage node listens at %s", at) + "\n"
+		})
 	if err != nil {
 		return err
 	}

@@ -26,7 +26,9 @@ import (
 
 func storeTailCommand() command.Command {
 	return command.Command{
-		Name: "store tail", Args: "[FILTER] [--last 10] [--stop] [--json]", Summary: "print events as this node receives them, until Ctrl-C",
+		Name:    "store tail",
+		Args:    "[FILTER] [--last 10] [--stop] [--json]",
+		Summary: "print events as this node receives them, until Ctrl-C",
 		Help: `Reads flows, transactions, files and logs from the node's journal, before they are in the store. The node need not be running.
 FILTER is the first part of a search, in LogsQL. --last counts events before FILTER. --stop exits after the existing events.
 
@@ -105,7 +107,9 @@ func appendEvent(dst []byte, e *event.Event) []byte {
 
 func storeVerifyCommand() command.Command {
 	return command.Command{
-		Name: "store verify", Args: "[--mend] [--local] [--yes] [--json]", Summary: "check this node's stored events for damage",
+		Name:    "store verify",
+		Args:    "[--mend] [--local] [--yes] [--json]",
+		Summary: "check this node's stored events for damage",
 		Help: `Verifies the checksum of every batch in the journal, and each finished file of journal and store against the SM3 that the node signed (in the store,
 when the day is over). The node may be running. Exit code 1 when something is damaged or was changed. --mend sets damaged parts of the store aside, so
 that the rest of their day can be searched; fengsui store restore restores a whole day from a backup.
@@ -180,7 +184,11 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 			Unchecked []string                        `json:"unchecked,omitempty"`
 		}{found, store, missing, external.unchecked})
 	} else {
-		lines := []any{"journal", e.Sprintf("%d events in %d batches, %d files, %d MB; %d files are as they were signed", found.Events, found.Batches, found.Files, found.Bytes>>20, found.Signed)}
+		lines := []any{
+			"journal",
+			e.Sprintf("%d events in %d batches, %d files, %d MB; %d files are as they were signed", found.Events,
+				found.Batches, found.Files, found.Bytes>>20, found.Signed),
+		}
 		for _, d := range found.Damaged {
 			lines = append(lines, "damaged", e.Sprintf("%s at byte %d: %d events are lost", d.File, d.Offset, d.Events))
 		}

@@ -81,22 +81,29 @@ func loadNodeIdentity(f *command.Flags) (dir string, cfg *config.Config, cred *e
 }
 
 // verifyStore checks the storages, and quarantines damaged parts if repair is set. It also returns lines for display.
-func verifyStore(ctx context.Context, e command.Env, dir string, key *gmcrypto.PublicKey, repair bool) (all map[string]maintenance.Findings, lines []any, err error) {
+func verifyStore(
+	ctx context.Context, e command.Env, dir string, key *gmcrypto.PublicKey, repair bool,
+) (all map[string]maintenance.Findings, lines []any, err error) {
 	all = map[string]maintenance.Findings{}
 	err = eachStorage(dir, func(s classStorage) error {
-		found, err := maintenance.Verify(ctx, s.dir, func(text, signature []byte) error { return key.Verify(maintenance.Label, text, signature) })
+		found, err := maintenance.Verify(ctx, s.dir, func(text, signature []byte) error {
+			return key.Verify(maintenance.Label, text, signature)
+		})
 		if err != nil {
 			return err
 		}
 		all[s.class] = found
-		lines = append(lines, s.class, e.Sprintf("%d days, %d MB; %d parts are as they were signed, %d are not signed yet", found.Days, found.Bytes>>20, found.Parts, found.Unsigned))
+		lines = append(lines, s.class,
+			e.Sprintf("%d days, %d MB; %d parts are as they were signed, %d are not signed yet", found.Days,
+				found.Bytes>>20, found.Parts, found.Unsigned))
 		for _, day := range found.Changed {
 			lines = append(lines, "changed", e.Sprintf("what was signed of %s is not the node's", day))
 		}
 		for _, d := range found.Damaged {
 			description := fmt.Sprintf("%s %s: %s", d.Day, d.Part, e.Message(d.Why))
 			if d.Rows > 0 {
-				description = e.Sprintf("%d events between %s and %s: %s of %s: %s", d.Rows, command.FormatTime(d.From), command.FormatTime(d.To), d.Part, d.Day, e.Message(d.Why))
+				description = e.Sprintf("%d events between %s and %s: %s of %s: %s", d.Rows,
+					command.FormatTime(d.From), command.FormatTime(d.To), d.Part, d.Day, e.Message(d.Why))
 			}
 			lines = append(lines, "damaged", description)
 			if repair {
@@ -114,16 +121,19 @@ func verifyStore(ctx context.Context, e command.Env, dir string, key *gmcrypto.P
 
 func storeBackupCommand() command.Command {
 	return command.Command{
-		Name: "store backup", Args: "--to DIR [--json]", Summary: "back up this node's events to a directory, encrypted",
+		Name:    "store backup",
+		Args:    "--to DIR [--json]",
+		Summary: "back up this node's events to a directory, encrypted",
 		Help: `Copies flows, transactions, files, logs and alerts, day by day, whether or not the node runs. A second backup into the same directory copies only what is new.
 It is encrypted with the site's data key, which is in the site's own backup: take that too (fengsui node backup). DIR should be on another machine's disk.
 Events on storage nodes or at store.url are not copied: the exit code is then 1.
 
     fengsui store backup --to /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
-			return copyStore(ctx, e, args, "to", func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error) {
-				return maintenance.Backup(ctx, s.dir, backupDir, s.class, s.engine, vault)
-			})
+			return copyStore(ctx, e, args,
+				"to", func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error) {
+					return maintenance.Backup(ctx, s.dir, backupDir, s.class, s.engine, vault)
+				})
 		},
 	}
 }
@@ -137,17 +147,24 @@ in too, without duplicates. The node must belong to the site that made the backu
 
     fengsui store restore --from /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
-			return copyStore(ctx, e, args, "from", func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error) {
-				if _, err := os.Stat(backupDir); errors.Is(err, os.ErrNotExist) {
-					return maintenance.Copied{}, nil
-				}
-				return maintenance.Restore(ctx, backupDir, s.dir, s.class, s.engine, vault)
-			})
+			return copyStore(ctx, e, args,
+				"from", func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error) {
+					if _, err := os.Stat(backupDir); errors.Is(err, os.ErrNotExist) {
+						return maintenance.Copied{}, nil
+					}
+					return maintenance.Restore(ctx, backupDir, s.dir, s.class, s.engine, vault)
+				})
 		},
 	}
 }
 
-func copyStore(_ context.Context, e command.Env, args []string, flagName string, f func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error)) error {
+func copyStore(
+	_ context.Context,
+	e command.Env,
+	args []string,
+	flagName string,
+	f func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error),
+) error {
 	fl := command.NewFlags(e).ForNode()
 	other := fl.String(flagName, "", "directory of the backup")
 	if err := fl.ParseArgs(args, 0, 0, ""); err != nil {
@@ -180,10 +197,12 @@ func copyStore(_ context.Context, e command.Env, args []string, flagName string,
 			damage = errors.Join(damage, fmt.Errorf("%s: the backup has lost %s", s.class, what))
 		}
 		for _, day := range done.Kept {
-			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n", command.Word(s.class), day)
+			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n",
+				command.Word(s.class), day)
 		}
 		if len(done.Skipped) > 0 && s.engine != nil {
-			e.Notef("%s: days that the store has begun stay as they are while the node runs; to fill them, stop it and restore again\n", command.Word(s.class))
+			e.Notef("%s: days that the store has begun stay as they are while the node runs; to fill them, stop it and restore again\n",
+				command.Word(s.class))
 		}
 		return err
 	})
@@ -239,8 +258,11 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	}
 	days := func(d int) time.Duration { return time.Duration(d) * 24 * time.Hour }
 	own := victorialogs.Config{
-		Node: cfg.Site + "/" + cfg.Node, Dir: filepath.Join(dir, format.StoreDir), Command: []string{self, EngineWord},
-		Retention: victorialogs.Kept{days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays)}, Logger: slog.New(slog.DiscardHandler),
+		Node:      cfg.Site + "/" + cfg.Node,
+		Dir:       filepath.Join(dir, format.StoreDir),
+		Command:   []string{self, EngineWord},
+		Retention: victorialogs.Kept{days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays)},
+		Logger:    slog.New(slog.DiscardHandler),
 	}
 	cluster := own
 	if cfg.Store.URL != "" {
@@ -278,10 +300,18 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		}
 		defer func(dir string) { err = errors.Join(err, victorialogs.MarkMirrorSuspect(dir)) }(own.Dir)
 	}
-	m := maintenance.Move{Dir: own.Dir, Node: own.Node, From: from, To: to, OnDayDone: func(class string, day time.Time, rows uint64) {
-		e.Notef("%s  %s  %d\n", day.Format(time.DateOnly), command.Word(class), rows)
-	}}
-	rows, err := m.Run(ctx, storeClasses(), func(class string) ([]string, error) { return maintenance.Days(filepath.Join(own.Dir, class)) })
+	m := maintenance.Move{
+		Dir:  own.Dir,
+		Node: own.Node,
+		From: from,
+		To:   to,
+		OnDayDone: func(class string, day time.Time, rows uint64) {
+			e.Notef("%s  %s  %d\n", day.Format(time.DateOnly), command.Word(class), rows)
+		},
+	}
+	rows, err := m.Run(ctx, storeClasses(), func(class string) ([]string, error) {
+		return maintenance.Days(filepath.Join(own.Dir, class))
+	})
 	if err == nil {
 		err = to.Drain(ctx)
 	}

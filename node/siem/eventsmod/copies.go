@@ -49,8 +49,12 @@ func (m *Module) MissingLogs() string {
 // openCopies opens the service that copies logs to other nodes. The store and the pump must be open.
 func (m *Module) openCopies() (err error) {
 	cfg := logcopy.Config{
-		Dir: filepath.Join(m.Config.Data, format.CopiesDir), Node: m.Config.Node, Journal: m.Journal, Sealer: m.Cred.Sealer, Peers: m.otherNodes,
-		Clock: m.Clock,
+		Dir:     filepath.Join(m.Config.Data, format.CopiesDir),
+		Node:    m.Config.Node,
+		Journal: m.Journal,
+		Sealer:  m.Cred.Sealer,
+		Peers:   m.otherNodes,
+		Clock:   m.Clock,
 		Dial: func(ctx context.Context, node string) (net.Conn, error) {
 			return m.mesh.OpenNode(ctx, node, link.KindLogCopy)
 		},
@@ -67,8 +71,12 @@ func (m *Module) openCopies() (err error) {
 			alerts := accounts[event.ClassAlert]
 			return logs.Taken - logs.Waiting + alerts.Taken - alerts.Waiting
 		},
-		StoreFlushDelay: victorialogs.DurabilityDelay, Keep: m.Store.Retention(event.ClassLog),
-		Wait: m.Config.Store.CopyWait, Disabled: m.Config.Store.CopyOff, Adopt: m.Config.Store.Adopt, Logger: m.Log.With("part", "log copies"),
+		StoreFlushDelay: victorialogs.DurabilityDelay,
+		Keep:            m.Store.Retention(event.ClassLog),
+		Wait:            m.Config.Store.CopyWait,
+		Disabled:        m.Config.Store.CopyOff,
+		Adopt:           m.Config.Store.Adopt,
+		Logger:          m.Log.With("part", "log copies"),
 	}
 	if m.Config.Store.IsExternal() {
 		cfg.Keep = externalStoreCopyTTL
@@ -77,9 +85,16 @@ func (m *Module) openCopies() (err error) {
 	if err != nil {
 		return err
 	}
-	m.mesh.Link.Handle(link.KindLogCopy, func(ctx context.Context, s *link.Stream) { m.copies.Serve(ctx, s.Peer().Node, s) })
+	m.mesh.Link.Handle(link.KindLogCopy, func(ctx context.Context, s *link.Stream) {
+		m.copies.Serve(ctx, s.Peer().Node, s)
+	})
 	m.Lifecycle.Add(lifecycle.Service{
-		Name: "log copies", Order: 175, Budget: 3 * time.Second, Run: m.copies.Run, Restart: true, Why: "the inputs have ended, and their last logs have a copy",
+		Name:    "log copies",
+		Order:   175,
+		Budget:  3 * time.Second,
+		Run:     m.copies.Run,
+		Restart: true,
+		Why:     "the inputs have ended, and their last logs have a copy",
 	})
 	m.Health.Add("copies", func(context.Context) (telemetry.State, string) {
 		if problem := m.copies.Status().Problem; problem != "" {
@@ -87,11 +102,19 @@ func (m *Module) openCopies() (err error) {
 		}
 		return telemetry.OK, ""
 	})
-	m.Gauge("fengsui_log_copy_waiting", "Logs taken since the start that no second node has yet.", func() uint64 { return m.copies.Status().Waiting })
-	m.Gauge("fengsui_log_copy_backlog_bytes", "Size of earlier logs whose copy is being made again.", func() uint64 { return uint64(m.copies.Status().Backlog) })
-	m.Gauge("fengsui_log_copy_bytes", "Disk that copies of logs take on this node.", func() uint64 { return uint64(m.copies.Status().Bytes) })
+	m.Gauge("fengsui_log_copy_waiting", "Logs taken since the start that no second node has yet.", func() uint64 {
+		return m.copies.Status().Waiting
+	})
+	m.Gauge("fengsui_log_copy_backlog_bytes", "Size of earlier logs whose copy is being made again.", func() uint64 {
+		return uint64(m.copies.Status().Backlog)
+	})
+	m.Gauge("fengsui_log_copy_bytes", "Disk that copies of logs take on this node.", func() uint64 {
+		return uint64(m.copies.Status().Bytes)
+	})
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_log_copy_timeouts_total", Help: "Acknowledgements given before a second node had the logs.", Kind: telemetry.Counter,
+		Name: "fengsui_log_copy_timeouts_total",
+		Help: "Acknowledgements given before a second node had the logs.",
+		Kind: telemetry.Counter,
 		Read: func(emit func(float64, ...string)) { emit(float64(m.copies.Status().UncopiedCommits)) },
 	})
 	return nil
@@ -114,5 +137,12 @@ func (m *Module) copyStatus() *api.LogCopyStatus {
 	if !s.Active || m.Config.Store.CopyOff && s.Bytes == 0 {
 		return nil
 	}
-	return &api.LogCopyStatus{Waiting: s.Waiting, Backlog: s.Backlog, Uncopied: s.Uncopied, Restoring: s.Restoring, Bytes: s.Bytes, Error: s.Problem}
+	return &api.LogCopyStatus{
+		Waiting:   s.Waiting,
+		Backlog:   s.Backlog,
+		Uncopied:  s.Uncopied,
+		Restoring: s.Restoring,
+		Bytes:     s.Bytes,
+		Error:     s.Problem,
+	}
 }

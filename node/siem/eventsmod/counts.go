@@ -95,7 +95,9 @@ func (m *Module) watchStore(ctx context.Context) error {
 }
 
 // watchCounts raises an alert when the store has lost events.
-func (m *Module) watchCounts(ctx context.Context, storages func() []victorialogs.State, mark func(event.Class) counts.Mark) {
+func (m *Module) watchCounts(
+	ctx context.Context, storages func() []victorialogs.State, mark func(event.Class) counts.Mark,
+) {
 	for len(m.eventCounts) > 0 && task.Sleep(ctx, droppedCheckInterval) {
 		states := storages()
 		for _, c := range m.eventCounts {
@@ -146,7 +148,8 @@ func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64
 		err = r.Recount(ctx, c.engine, to.At)
 		gaps, _ = r.Gaps(c.dir, to.At)
 	}
-	if err := ctx.Err(); err != nil { // a stopping node raises no alert, and a loss saved in the record would never be raised later
+	// a stopping node raises no alert, and a loss saved in the record would never be raised later
+	if err := ctx.Err(); err != nil {
 		return 0, err
 	}
 	for _, g := range gaps {
@@ -174,7 +177,12 @@ func (m *Module) raiseLoss(c *classCounts, rule string, n uint64, hours ...strin
 		metadata["lost_hours"] = hours
 	}
 	m.Raise(&alert.Alert{
-		Detector: alert.Collection, Rule: rule, Class: "Stored events lost", Grade: alert.High, Severity: int(alert.High), Entity: "store:" + c.record.Node + "/" + c.name,
+		Detector: alert.Collection,
+		Rule:     rule,
+		Class:    "Stored events lost",
+		Grade:    alert.High,
+		Severity: int(alert.High),
+		Entity:   "store:" + c.record.Node + "/" + c.name,
 		Msg:      fmt.Sprintf("the event store of %s has lost %d %s", c.record.Node, n, c.name),
 		Metadata: metadata,
 	})
@@ -193,9 +201,11 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 		missing := sumMissing(gaps)
 		switch err = errors.Join(countErr, err); {
 		case missing > 0:
-			return telemetry.Degraded, fmt.Sprintf("%d acknowledged %s are missing from the store: run fengsui store verify", missing, c.name)
+			return telemetry.Degraded, fmt.Sprintf(
+				"%d acknowledged %s are missing from the store: run fengsui store verify", missing, c.name)
 		case time.Since(droppedAt) < recountInterval:
-			return telemetry.Degraded, fmt.Sprintf("the store's engine has dropped at least %d %s: see the node's log", dropped, c.name)
+			return telemetry.Degraded, fmt.Sprintf("the store's engine has dropped at least %d %s: see the node's log",
+				dropped, c.name)
 		case err != nil:
 			return telemetry.Degraded, fmt.Sprintf("the stored %s could not be counted: %v", c.name, err)
 		}
@@ -205,7 +215,9 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 
 // verifyCounts compares each storage with its count record. With accept, the missing events are not reported again. It
 // also returns lines for display.
-func verifyCounts(ctx context.Context, e command.Env, data string, accept bool) (missing map[string][]counts.Gap, lines []any, err error) {
+func verifyCounts(
+	ctx context.Context, e command.Env, data string, accept bool,
+) (missing map[string][]counts.Gap, lines []any, err error) {
 	missing = map[string][]counts.Gap{}
 	err = eachStorage(data, func(s classStorage) error {
 		r, err := counts.Load(s.dir)
@@ -219,7 +231,8 @@ func verifyCounts(ctx context.Context, e command.Env, data string, accept bool) 
 		how := "as last counted by the node, which is stopped"
 		if engine, runs := s.engine.(counts.Counter); runs {
 			if err := r.Recount(ctx, engine, time.Now()); err != nil {
-				lines = append(lines, "not counted", e.Message(err.Error())) // a damaged part can fail the query, and must still be listed
+				// a damaged part can fail the query, and must still be listed
+				lines = append(lines, "not counted", e.Message(err.Error()))
 				how = "as last counted by the node"
 			} else {
 				how = "counted now"
@@ -230,11 +243,15 @@ func verifyCounts(ctx context.Context, e command.Env, data string, accept bool) 
 			found = found + d.Found
 			acknowledged = acknowledged + d.Acknowledged
 		}
-		lines = append(lines, "counts", e.Sprintf("%d of %d %s acknowledged until %s are stored (%s)", found, acknowledged, command.Word(s.class), command.FormatTime(r.Mark.At), command.Word(how)))
+		lines = append(lines,
+			"counts", e.Sprintf("%d of %d %s acknowledged until %s are stored (%s)", found, acknowledged,
+				command.Word(s.class), command.FormatTime(r.Mark.At), command.Word(how)))
 		gaps, unreadable := r.Gaps(s.dir, time.Now())
 		for _, g := range gaps {
 			missing[s.class] = append(missing[s.class], g)
-			lines = append(lines, "missing", e.Sprintf("%d of %d %s of %s", g.Acknowledged-g.Found, g.Acknowledged, command.Word(s.class), g.Day))
+			lines = append(lines,
+				"missing",
+				e.Sprintf("%d of %d %s of %s", g.Acknowledged-g.Found, g.Acknowledged, command.Word(s.class), g.Day))
 		}
 		if accept && (len(gaps) > 0 || unreadable != nil) {
 			lines = append(lines, "accepted", e.Sprintf("the missing %s are not reported again", command.Word(s.class)))

@@ -42,7 +42,13 @@ func TestMissingLogsDegradeHealthAndFailVerify(t *testing.T) {
 	data, log, m := t.TempDir(), slog.New(slog.DiscardHandler), &Module{Host: &module.Host{}}
 	self, err := os.Executable()
 	must(err)
-	m.Store, err = victorialogs.New(victorialogs.Config{Node: node, Dir: filepath.Join(data, format.StoreDir), Command: []string{self, EngineWord}, MinFree: 1 << 20, Logger: log})
+	m.Store, err = victorialogs.New(victorialogs.Config{
+		Node:    node,
+		Dir:     filepath.Join(data, format.StoreDir),
+		Command: []string{self, EngineWord},
+		MinFree: 1 << 20,
+		Logger:  log,
+	})
 	must(err)
 	m.Journal, err = wal.Open(wal.Config{Dir: filepath.Join(data, format.EventsDir), Logger: log})
 	must(err)

@@ -67,15 +67,33 @@ func (m *Module) open(h *module.Host) error {
 	m.Health.Add("events", m.checkEvents)
 	if m.Store != nil {
 		m.Lifecycle.Add(
-			lifecycle.Service{Name: "store", Order: 130, Budget: 25 * time.Second, Run: m.Store.Run, Restart: true, Why: "it writes what it has taken"},
-			lifecycle.Service{Name: "alerts for the store", Order: 140, Budget: 3 * time.Second, Run: m.Index.Run, Why: "the ledger has them all"},
+			lifecycle.Service{
+				Name:    "store",
+				Order:   130,
+				Budget:  25 * time.Second,
+				Run:     m.Store.Run,
+				Restart: true,
+				Why:     "it writes what it has taken",
+			},
+			lifecycle.Service{
+				Name:   "alerts for the store",
+				Order:  140,
+				Budget: 3 * time.Second,
+				Run:    m.Index.Run,
+				Why:    "the ledger has them all",
+			},
 			lifecycle.Service{
 				Name: "manifests of the store", Order: 160, Budget: 3 * time.Second, Run: m.watchStore, Restart: true,
 				Why: "what is not signed today is signed tomorrow",
 			},
 			lifecycle.Service{
-				Name: "way to the store", Order: 170, Budget: 3 * time.Second, Run: m.Pump.Run, Restart: true, Close: m.Pump.Close,
-				Why: "nothing new for a store that is about to end",
+				Name:    "way to the store",
+				Order:   170,
+				Budget:  3 * time.Second,
+				Run:     m.Pump.Run,
+				Restart: true,
+				Close:   m.Pump.Close,
+				Why:     "nothing new for a store that is about to end",
 			},
 		)
 		return m.openCopies()
@@ -85,7 +103,8 @@ func (m *Module) open(h *module.Host) error {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.WithOrder(390, storeTailCommand(), storeVerifyCommand(), storeBackupCommand(), storeRestoreCommand(), storeMoveCommand()),
+		command.WithOrder(390, storeTailCommand(), storeVerifyCommand(), storeBackupCommand(), storeRestoreCommand(),
+			storeMoveCommand()),
 		clusterCommands(),
 		[]command.Command{{Name: EngineWord, Hidden: true, Run: runEngine}},
 	)

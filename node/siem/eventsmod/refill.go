@@ -148,10 +148,12 @@ func sumMissing(gaps []counts.Gap) (missing uint64) {
 // hourRange returns the start of the first hour and the end of the last, in Beijing time.
 func hourRange(gaps ...counts.Gap) (from, to string) {
 	const layout = "2006-01-02 15:04"
-	return beijing.Format(startOfHour(gaps[0]), layout), beijing.Format(startOfHour(gaps[len(gaps)-1]).Add(time.Hour), layout)
+	return beijing.Format(startOfHour(gaps[0]),
+		layout), beijing.Format(startOfHour(gaps[len(gaps)-1]).Add(time.Hour), layout)
 }
 
-// lostEvents returns how many acknowledged events of a class the store has lost. It also describes the losses that no operator has accepted.
+// lostEvents returns how many acknowledged events of a class the store has lost. It also describes the losses that no
+// operator has accepted.
 func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
 	for _, c := range m.eventCounts {
 		if c.class == class {
@@ -167,7 +169,8 @@ func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
 	gaps, _ := state.Record.Gaps(state.Dir, m.Clock.Now()) // without the list of accepted losses, all are reported
 	if len(gaps) > 0 {
 		from, to := hourRange(gaps...)
-		problem = fmt.Sprintf("the storage nodes have lost %d %s between %s and %s: run fengsui store verify", sumMissing(gaps), state.Class, from, to)
+		problem = fmt.Sprintf("the storage nodes have lost %d %s between %s and %s: run fengsui store verify",
+			sumMissing(gaps), state.Class, from, to)
 	}
 	return state.Record.Lost(), problem
 }
@@ -184,7 +187,8 @@ func (m *Module) copyProblems() (problems []string) {
 			}
 		}
 		if cause != nil {
-			problems = append(problems, fmt.Sprintf("the copy on %s is not complete (%s): %v", key, strings.Join(classes, ", "), cause))
+			problems = append(problems,
+				fmt.Sprintf("the copy on %s is not complete (%s): %v", key, strings.Join(classes, ", "), cause))
 		}
 	}
 	return problems

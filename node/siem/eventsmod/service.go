@@ -23,7 +23,13 @@ import (
 // there is one.
 func (m *Module) openEvents() (err error) {
 	log := m.Log.With("part", "events")
-	m.Journal, err = wal.Open(wal.Config{Dir: filepath.Join(m.Config.Data, format.EventsDir), BytesMax: m.Config.Limits.EventBytes, Sign: m.signJournalManifest, Sealer: m.Cred.Sealer, Logger: log})
+	m.Journal, err = wal.Open(wal.Config{
+		Dir:      filepath.Join(m.Config.Data, format.EventsDir),
+		BytesMax: m.Config.Limits.EventBytes,
+		Sign:     m.signJournalManifest,
+		Sealer:   m.Cred.Sealer,
+		Logger:   log,
+	})
 	if err != nil {
 		return err
 	}
@@ -32,8 +38,14 @@ func (m *Module) openEvents() (err error) {
 	}
 	days := func(d int) time.Duration { return time.Duration(d) * 24 * time.Hour }
 	cfg := victorialogs.Config{
-		Node: m.Site.String() + "/" + m.Config.Node, URL: m.Config.Store.URL, Quota: m.Config.Store.Quota, NewEncryptor: m.masking.Sealing(), Logger: log,
-		Retention: victorialogs.Kept{days(m.Config.Store.EventDays), days(m.Config.Store.LogDays), days(m.Config.Store.AlertDays)},
+		Node:         m.Site.String() + "/" + m.Config.Node,
+		URL:          m.Config.Store.URL,
+		Quota:        m.Config.Store.Quota,
+		NewEncryptor: m.masking.Sealing(),
+		Logger:       log,
+		Retention: victorialogs.Kept{
+			days(m.Config.Store.EventDays), days(m.Config.Store.LogDays), days(m.Config.Store.AlertDays),
+		},
 	}
 	if cfg.URL == "" {
 		cfg.Dir = filepath.Join(m.Config.Data, format.StoreDir)
@@ -51,7 +63,13 @@ func (m *Module) openEvents() (err error) {
 		mirror.Clock = m.Clock
 		m.Index.mirrors = append(m.Index.mirrors, mirror)
 	}
-	pump := eventstore.Config{Journal: m.Journal, Engine: &victorialogs.Ordered{Store: copies[0]}, IsRefused: isRefusal, Hold: victorialogs.DurabilityDelay, Logger: log}
+	pump := eventstore.Config{
+		Journal:   m.Journal,
+		Engine:    &victorialogs.Ordered{Store: copies[0]},
+		IsRefused: isRefusal,
+		Hold:      victorialogs.DurabilityDelay,
+		Logger:    log,
+	}
 	if m.nodes != nil {
 		m.pumpToStorageNodes(&pump)
 	}
@@ -92,7 +110,8 @@ func (m *Module) attestStore(ctx context.Context) error {
 		case <-time.After(attestInterval):
 		}
 		for _, s := range m.Store.States() {
-			if err := maintenance.Attest(ctx, filepath.Join(m.Config.Data, format.StoreDir, s.Class), m.Clock.Now(), sign, verify); err != nil && ctx.Err() == nil {
+			if err := maintenance.Attest(ctx, filepath.Join(m.Config.Data, format.StoreDir, s.Class), m.Clock.Now(),
+				sign, verify); err != nil && ctx.Err() == nil {
 				m.Log.Error("events could not be signed", "class", s.Class, "error", err)
 			}
 		}
@@ -101,7 +120,13 @@ func (m *Module) attestStore(ctx context.Context) error {
 
 func (m *Module) EventsStatus() api.EventsStatus {
 	j := m.Journal.Stats()
-	out := api.EventsStatus{Taken: j.Taken.Sum(), Bytes: j.PinnedBytes, BytesMax: j.BytesMax, Shed: j.Shed, Classes: []api.EventAccount{}}
+	out := api.EventsStatus{
+		Taken:    j.Taken.Sum(),
+		Bytes:    j.PinnedBytes,
+		BytesMax: j.BytesMax,
+		Shed:     j.Shed,
+		Classes:  []api.EventAccount{},
+	}
 	if j.Err != nil {
 		out.Error = j.Err.Error()
 	}
@@ -111,7 +136,15 @@ func (m *Module) EventsStatus() api.EventsStatus {
 	out.Copies = m.copyStatus()
 	states := m.Store.States()
 	for class, a := range m.Pump.Accounts() {
-		row := api.EventAccount{Class: a.Class, Taken: a.Taken, Stored: a.Delivered, Waiting: a.Waiting, Refused: a.Refused, Missed: a.Missed, Balanced: a.Balanced()}
+		row := api.EventAccount{
+			Class:    a.Class,
+			Taken:    a.Taken,
+			Stored:   a.Delivered,
+			Waiting:  a.Waiting,
+			Refused:  a.Refused,
+			Missed:   a.Missed,
+			Balanced: a.Balanced(),
+		}
 		row.Lost, row.Loss = m.lostEvents(event.Class(class))
 		row.Lost = min(row.Lost, row.Stored) // the store may have had events that did not come through this journal
 		row.Stored -= row.Lost
@@ -129,9 +162,14 @@ func (m *Module) EventsStatus() api.EventsStatus {
 
 // registerEventMetrics registers the metrics that account for events.
 func (m *Module) registerEventMetrics() {
-	m.Gauge("fengsui_event_journal_bytes", "Size of what waits for the store in the event journal.", func() uint64 { return uint64(m.Journal.Stats().PinnedBytes) })
+	m.Gauge("fengsui_event_journal_bytes", "Size of what waits for the store in the event journal.", func() uint64 {
+		return uint64(m.Journal.Stats().PinnedBytes)
+	})
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_events_shed_total", Help: "Events given up because the journal had no room for them.", Kind: telemetry.Counter, Labels: []string{"kind"},
+		Name:   "fengsui_events_shed_total",
+		Help:   "Events given up because the journal had no room for them.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"kind"},
 		Read: func(emit func(float64, ...string)) {
 			for kind, count := range m.Journal.Stats().Shed {
 				emit(float64(count), kind)
@@ -148,12 +186,19 @@ func (m *Module) registerEventMetrics() {
 			},
 		})
 	}
-	account(telemetry.Counter, "fengsui_events_taken_total", "Events taken into the journal since it began.", func(a api.EventAccount) uint64 { return a.Taken })
-	account(telemetry.Counter, "fengsui_events_stored_total", "Events that are safe in the store.", func(a api.EventAccount) uint64 { return a.Stored + a.Lost })
-	account(telemetry.Gauge, "fengsui_events_lost", "Events that were counted as stored, and that the store has lost since.", func(a api.EventAccount) uint64 { return a.Lost })
-	account(telemetry.Gauge, "fengsui_events_waiting", "Events in the journal that are not safe in the store yet.", func(a api.EventAccount) uint64 { return a.Waiting })
-	account(telemetry.Counter, "fengsui_events_refused_total", "Events the store refused for good.", func(a api.EventAccount) uint64 { return a.Refused })
-	account(telemetry.Counter, "fengsui_events_missed_total", "Events lost in the journal by a damaged disk.", func(a api.EventAccount) uint64 { return a.Missed })
+	account(telemetry.Counter, "fengsui_events_taken_total", "Events taken into the journal since it began.",
+		func(a api.EventAccount) uint64 { return a.Taken })
+	account(telemetry.Counter, "fengsui_events_stored_total", "Events that are safe in the store.",
+		func(a api.EventAccount) uint64 { return a.Stored + a.Lost })
+	account(telemetry.Gauge,
+		"fengsui_events_lost", "Events that were counted as stored, and that the store has lost since.",
+		func(a api.EventAccount) uint64 { return a.Lost })
+	account(telemetry.Gauge, "fengsui_events_waiting", "Events in the journal that are not safe in the store yet.",
+		func(a api.EventAccount) uint64 { return a.Waiting })
+	account(telemetry.Counter, "fengsui_events_refused_total", "Events the store refused for good.",
+		func(a api.EventAccount) uint64 { return a.Refused })
+	account(telemetry.Counter, "fengsui_events_missed_total", "Events lost in the journal by a damaged disk.",
+		func(a api.EventAccount) uint64 { return a.Missed })
 }
 
 // checkEvents is the health check that events are reaching the store.
@@ -175,7 +220,9 @@ func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
 	if m.Store != nil {
 		for _, s := range m.Store.States() {
 			if s.Alarm {
-				return telemetry.Degraded, fmt.Sprintf("the volume of the event store is %.0f %% full: give it room; nothing is deleted before its time", 100*s.Used)
+				return telemetry.Degraded, fmt.Sprintf(
+					"the volume of the event store is %.0f %% full: give it room; nothing is deleted before its time",
+					100*s.Used)
 			}
 		}
 	}

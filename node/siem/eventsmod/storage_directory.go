@@ -22,7 +22,8 @@ func watchStorageDirectory(ctx context.Context, dir string) error {
 			now, err := os.Stat(path)
 			before := known[class]
 			if before != nil && (errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(before, now)) {
-				return fmt.Errorf("%s was deleted or replaced: start the storage node again, and the site refills it", path)
+				return fmt.Errorf("%s was deleted or replaced: start the storage node again, and the site refills it",
+					path)
 			}
 			if err == nil {
 				known[class] = now

@@ -45,10 +45,24 @@ func (m *Module) storageChecks() []StorageCheck {
 }
 
 func (m *Module) storageCheckRoutes(r *api.Router) {
-	show := api.Operation{Method: "GET", Path: RouteStorageCheck, ID: "storage-check", Need: user.RightSystem, Summary: "The last count of this node's events on the storage nodes"}
-	api.Handle(r, "node", show, func(context.Context, *api.NoInput) ([]StorageCheck, error) { return m.storageChecks(), nil })
+	show := api.Operation{
+		Method:  "GET",
+		Path:    RouteStorageCheck,
+		ID:      "storage-check",
+		Need:    user.RightSystem,
+		Summary: "The last count of this node's events on the storage nodes",
+	}
+	api.Handle(r, "node", show, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
+		return m.storageChecks(), nil
+	})
 
-	start := api.Operation{Method: "POST", Path: RouteStorageCheck, ID: "start-storage-check", Need: user.RightSystem, Summary: "Count this node's events on the storage nodes, and send missing ones again"}
+	start := api.Operation{
+		Method:  "POST",
+		Path:    RouteStorageCheck,
+		ID:      "start-storage-check",
+		Need:    user.RightSystem,
+		Summary: "Count this node's events on the storage nodes, and send missing ones again",
+	}
 	start.Reads = true
 	api.Handle(r, "node", start, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
 		if m.refill != nil {
@@ -138,13 +152,16 @@ func (f *externalFindings) addRecord(e command.Env, data string, check StorageCh
 			stored += hour.Found
 			acknowledged += hour.Acknowledged
 		}
-		f.lines = append(f.lines, "counts", e.Sprintf("%d of %d %s are on the storage nodes", stored, acknowledged, class))
+		f.lines = append(f.lines,
+			"counts", e.Sprintf("%d of %d %s are on the storage nodes", stored, acknowledged, class))
 	}
 	gaps, unreadable := record.Gaps(dir, time.Now())
 	for _, g := range gaps {
 		from, to := hourRange(g)
 		f.missing[check.Class] = append(f.missing[check.Class], g)
-		f.lines = append(f.lines, "missing", e.Sprintf("%d of %d %s between %s and %s", g.Acknowledged-g.Found, g.Acknowledged, class, from, to))
+		f.lines = append(f.lines,
+			"missing",
+			e.Sprintf("%d of %d %s between %s and %s", g.Acknowledged-g.Found, g.Acknowledged, class, from, to))
 	}
 	if accept && (len(gaps) > 0 || unreadable != nil) {
 		f.lines = append(f.lines, "accepted", e.Sprintf("the missing %s are not reported again", class))
@@ -156,7 +173,8 @@ func (f *externalFindings) addRecord(e command.Env, data string, check StorageCh
 	return nil
 }
 
-// checkBackupCoverage fails for a node whose events are kept on other machines, because store backup copies only this node's files.
+// checkBackupCoverage fails for a node whose events are kept on other machines, because store backup copies only this
+// node's files.
 func checkBackupCoverage(settings config.Store) error {
 	switch {
 	case len(settings.Nodes) > 0:

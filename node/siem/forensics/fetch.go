@@ -34,13 +34,28 @@ type Requester struct{ Site, User, Why string }
 // Fetch gets an alert's evidence from the site that raised it. If that site cannot provide it, the error is an
 // *api.Problem.
 func Fetch(ctx context.Context, hub *query.Hub, requester Requester, a *api.Alert) (out api.AlertEvidence, err error) {
-	expr, err := json.Marshal(request{Alert: a.ID, Node: a.Sensor, Packets: strings.Join(a.Metadata[api.LabelEvidence], ""), Events: a.Events, Time: a.Time, Rule: RuleOf(a)})
+	expr, err := json.Marshal(request{
+		Alert:   a.ID,
+		Node:    a.Sensor,
+		Packets: strings.Join(a.Metadata[api.LabelEvidence], ""),
+		Events:  a.Events,
+		Time:    a.Time,
+		Rule:    RuleOf(a),
+	})
 	if err != nil {
 		return out, fmt.Errorf("write a request for evidence: %w", err)
 	}
 	q := &wire.Query{
-		Id: make([]byte, wire.IDBytes), Asker: requester.Site, User: requester.User, Why: requester.Why, Scope: a.Origin, Store: evidenceStore, Expr: string(expr),
-		Limit: wire.QueryRowsMax, BudgetBytes: wire.QueryBytesMax, RemainingMs: uint32(fetchTimeout.Milliseconds()),
+		Id:          make([]byte, wire.IDBytes),
+		Asker:       requester.Site,
+		User:        requester.User,
+		Why:         requester.Why,
+		Scope:       a.Origin,
+		Store:       evidenceStore,
+		Expr:        string(expr),
+		Limit:       wire.QueryRowsMax,
+		BudgetBytes: wire.QueryBytesMax,
+		RemainingMs: uint32(fetchTimeout.Milliseconds()),
 	}
 	_, _ = rand.Read(q.Id) // never fails
 	answer, err := hub.Ask(ctx, q)
@@ -64,12 +79,14 @@ func missingEvidenceError(answer *query.Answer, a *api.Alert) error {
 	for _, s := range answer.Sites {
 		switch s.GetCompleteness() {
 		case wire.Offline:
-			return api.Problemf(api.CodeUnavailable, "the evidence stays there: ask again when the line is back", "%s is cut off", a.Origin)
+			return api.Problemf(api.CodeUnavailable, "the evidence stays there: ask again when the line is back",
+				"%s is cut off", a.Origin)
 		case wire.Late, wire.Partial:
 			return api.Problemf(api.CodeTimeout, "try again", "%s/%s did not answer in time", a.Origin, a.Sensor)
 		case wire.Refused:
 			return api.Problemf(api.CodeRefused, "", "%s does not give it: %s", a.Origin, s.GetText())
 		}
 	}
-	return api.Problemf(api.CodeNotFound, "`fengsui alert packets ID` on that node says why", "%s/%s has no evidence of this alert", a.Origin, a.Sensor)
+	return api.Problemf(api.CodeNotFound, "`fengsui alert packets ID` on that node says why",
+		"%s/%s has no evidence of this alert", a.Origin, a.Sensor)
 }

@@ -31,7 +31,11 @@ func Read(ctx context.Context, a *api.Alert, stored api.AlertEvidence) (e Eviden
 		addr, _ := netip.ParseAddr(ip) // without an address, the largest flow is used
 		return netip.AddrPortFrom(addr, port)
 	}
-	raised := transcript.Alert{Source: endpoint(a.SrcIP, a.SrcPort), Destination: endpoint(a.DestIP, a.DestPort), Time: a.Time}
+	raised := transcript.Alert{
+		Source:      endpoint(a.SrcIP, a.SrcPort),
+		Destination: endpoint(a.DestIP, a.DestPort),
+		Time:        a.Time,
+	}
 	for _, h := range stored.Hits {
 		raised.Hits = append(raised.Hits, transcript.Hit{Buffer: h.Buffer, Data: h.Data, From: h.From, To: h.To})
 	}
@@ -47,7 +51,8 @@ func Read(ctx context.Context, a *api.Alert, stored api.AlertEvidence) (e Eviden
 // point where it may have been masked or truncated.
 func quotedPayload(a *api.Alert) string {
 	for _, explanation := range a.Metadata["why"] {
-		if payload, found := strings.CutPrefix(explanation, alert.PayloadPrefix); found && a.Detector == webattack.Name {
+		if payload, found := strings.CutPrefix(explanation,
+			alert.PayloadPrefix); found && a.Detector == webattack.Name {
 			for _, marker := range [...]string{"…", "**", "·"} {
 				payload, _, _ = strings.Cut(payload, marker)
 			}

@@ -127,7 +127,8 @@ func sigmaText(bundle, key string) string {
 		for document := range strings.SplitSeq(string(f.Text), "\n---") {
 			for line := range strings.Lines(document) {
 				name, value, _ := strings.Cut(line, ":")
-				if (name == "id" || name == "name" || name == "title" || name == "scenario") && strings.Trim(value, " \t\r\n'\"") == key {
+				if (name == "id" || name == "name" || name == "title" || name == "scenario") &&
+					strings.Trim(value, " \t\r\n'\"") == key {
 					return strings.TrimSpace(document)
 				}
 			}
@@ -155,7 +156,8 @@ func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
 	}
 	all := []string{text}
 	err := r.eachSignature(ctx, func(one *rule.Rule) {
-		if one.Text != text && slices.ContainsFunc(flowbits(one, "set"), func(name string) bool { return slices.Contains(needs, name) }) {
+		if one.Text != text &&
+			slices.ContainsFunc(flowbits(one, "set"), func(name string) bool { return slices.Contains(needs, name) }) {
 			all = append(all, one.Text)
 		}
 	})
@@ -177,12 +179,17 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 		}
 		options.Names = &signature.Names{} // a fresh registry, because the running engine's holds its data sets
 		// If the rule no longer exists, the packets are returned without match positions.
-		explainer, err = signature.NewExplainer([]signature.Source{{Name: "rule", Text: text}}, options, req.Rule.GID, req.Rule.SID)
+		explainer, err = signature.NewExplainer([]signature.Source{{Name: "rule", Text: text}}, options, req.Rule.GID,
+			req.Rule.SID)
 		if err == nil {
 			inspectors = append(inspectors, explainer)
 		}
 	}
-	p := pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs()}, inspectors, nil)
+	p := pipeline.New(pipeline.Config{
+		IgnoreChecksums: true,
+		Midstream:       true,
+		Repairs:         pipeline.AllRepairs(),
+	}, inspectors, nil)
 	defer p.Close()
 	if err := p.Run(ctx, source.PcapBytes(req.Packets, e.Capture)); err != nil || explainer == nil {
 		return err
@@ -196,7 +203,14 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 	})
 	for _, s := range nearest.Steps {
 		if s.Held && s.Mark[1] > s.Mark[0] {
-			e.Hits = append(e.Hits, api.EvidenceHit{Option: s.What, Buffer: s.Buffer, Data: s.Data, Offset: s.Offset, From: s.Mark[0], To: s.Mark[1]})
+			e.Hits = append(e.Hits, api.EvidenceHit{
+				Option: s.What,
+				Buffer: s.Buffer,
+				Data:   s.Data,
+				Offset: s.Offset,
+				From:   s.Mark[0],
+				To:     s.Mark[1],
+			})
 		}
 	}
 	return nil
@@ -212,6 +226,7 @@ func (captureCounter) Transaction(*packet.Packet, *flow.Flow, flow.Direction, pr
 // FlowEnd keeps the counts of the largest flow. In a tunnel, the same packets belong to two flows.
 func (c captureCounter) FlowEnd(f *flow.Flow) {
 	if f.Count[0].Packets+f.Count[1].Packets > c.Packets[0]+c.Packets[1] {
-		c.Packets, c.Bytes, c.Span = [2]uint64{f.Count[0].Packets, f.Count[1].Packets}, [2]uint64{f.Count[0].Bytes, f.Count[1].Bytes}, f.Last.Sub(f.First)
+		c.Packets, c.Bytes, c.Span = [2]uint64{f.Count[0].Packets, f.Count[1].Packets},
+			[2]uint64{f.Count[0].Bytes, f.Count[1].Bytes}, f.Last.Sub(f.First)
 	}
 }

@@ -22,9 +22,10 @@ import (
 )
 
 const (
-	captureBytesMax   = 8 << 20 // fits into one answer as base64, together with the events
-	rowBytes          = 128 << 10
-	eventSearchWindow = 31 * 24 * time.Hour // how far before its alert an event is searched for; longer than any rule's window
+	captureBytesMax = 8 << 20 // fits into one answer as base64, together with the events
+	rowBytes        = 128 << 10
+	// how far before its alert an event is searched for; longer than any rule's window
+	eventSearchWindow = 31 * 24 * time.Hour
 )
 
 // Searcher answers queries for the evidence that one node stores, and passes all other queries to Next. Every node of
@@ -39,12 +40,15 @@ type Searcher struct {
 }
 
 // Search implements query.Searcher. The rows are chunks of one JSON-encoded api.AlertEvidence.
-func (s *Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
+func (s *Searcher) Search(
+	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+) (uint64, *wire.Figures, error) {
 	if q.GetStore() != evidenceStore {
 		return s.Next.Search(ctx, q, found)
 	}
 	var r request
-	if err := json.Unmarshal([]byte(q.GetExpr()), &r); err != nil || q.GetWhy() == "" || q.GetUser() == "" || len(r.Alert) != 2*wire.IDBytes {
+	if err := json.Unmarshal([]byte(q.GetExpr()),
+		&r); err != nil || q.GetWhy() == "" || q.GetUser() == "" || len(r.Alert) != 2*wire.IDBytes {
 		return 0, nil, wire.Refuse(wire.CodeQuery, "evidence is asked for by its alert, with a name and a reason")
 	}
 	e, err := s.collect(ctx, q, &r)
@@ -55,7 +59,8 @@ func (s *Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.R
 	if err != nil {
 		return 0, nil, fmt.Errorf("write evidence: %w", err)
 	}
-	if e.Capture != nil && !strings.HasPrefix(r.Packets, r.Alert) { // audit the capture that was actually read, whichever alert the request named
+	// audit the capture that was actually read, whichever alert the request named
+	if e.Capture != nil && !strings.HasPrefix(r.Packets, r.Alert) {
 		r.Alert += " " + r.Packets
 	}
 	if q.GetAsker() != s.Site || !isLocalCaller(ctx) {
@@ -66,7 +71,12 @@ func (s *Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.R
 	n := uint64(0)
 	for piece := range slices.Chunk(payload, rowBytes) {
 		n++
-		if !found(&wire.Row{Origin: s.Site, Type: evidenceStore, Id: binary.BigEndian.AppendUint64(make([]byte, 8), n), Payload: piece}) {
+		if !found(&wire.Row{
+			Origin:  s.Site,
+			Type:    evidenceStore,
+			Id:      binary.BigEndian.AppendUint64(make([]byte, 8), n),
+			Payload: piece,
+		}) {
 			break
 		}
 	}
@@ -106,7 +116,8 @@ func (s *Searcher) readCapture(name string) ([]byte, error) {
 	}
 	data, err := io.ReadAll(io.LimitReader(f, captureBytesMax+1))
 	if len(data) > captureBytesMax {
-		err = wire.Refuse(wire.CodeTooLarge, "the packets are more than %d MiB: take them at the node with `fengsui alert packets`", captureBytesMax>>20)
+		err = wire.Refuse(wire.CodeTooLarge,
+			"the packets are more than %d MiB: take them at the node with `fengsui alert packets`", captureBytesMax>>20)
 	}
 	return data, errors.Join(err, f.Close())
 }
@@ -123,7 +134,13 @@ func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, r *request) (l
 		if len(list) >= len(numbers) {
 			break
 		}
-		eventQuery := &wire.Query{Asker: q.GetAsker(), Store: storeName, Expr: expr, Limit: wire.AlertEventsMax + 1, Since: r.Time.Add(-eventSearchWindow).UnixNano()}
+		eventQuery := &wire.Query{
+			Asker: q.GetAsker(),
+			Store: storeName,
+			Expr:  expr,
+			Limit: wire.AlertEventsMax + 1,
+			Since: r.Time.Add(-eventSearchWindow).UnixNano(),
+		}
 		if _, _, err := s.Next.Search(ctx, eventQuery, func(row *wire.Row) bool {
 			var e api.Event
 			if json.Unmarshal(row.GetPayload(), &e) == nil {

@@ -20,7 +20,13 @@ func Syslog(body Formatter) Formatter {
 	const facility = 16 // local0
 	return func(dst []byte, e *event.Event) []byte {
 		// Severities map to critical, error, warning and notice. Events without one are informational.
-		severity := [...]int{event.SeverityNone: 6, event.SeverityLow: 5, event.SeverityMedium: 4, event.SeverityHigh: 3, event.SeverityCritical: 2}[min(e.Severity, event.SeverityCritical)]
+		severity := [...]int{
+			event.SeverityNone:     6,
+			event.SeverityLow:      5,
+			event.SeverityMedium:   4,
+			event.SeverityHigh:     3,
+			event.SeverityCritical: 2,
+		}[min(e.Severity, event.SeverityCritical)]
 		dst = append(strconv.AppendInt(append(dst, '<'), int64(facility*8+severity), 10), ">1 "...)
 		dst = e.When().AppendFormat(dst, "2006-01-02T15:04:05.000000Z07:00")
 		dst = append(dst, ' ')

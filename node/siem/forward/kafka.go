@@ -25,7 +25,12 @@ type kafka struct {
 // Send implements Transport.
 func (k *kafka) Send(ctx context.Context, messages [][]byte) (undelivered [][]byte, err error) {
 	if k.client == nil {
-		options := []kgo.Opt{kgo.SeedBrokers(k.brokers...), kgo.DefaultProduceTopic(k.topic), kgo.ProducerBatchCompression(kgo.ZstdCompression()), kgo.RecordDeliveryTimeout(sendTimeout)}
+		options := []kgo.Opt{
+			kgo.SeedBrokers(k.brokers...),
+			kgo.DefaultProduceTopic(k.topic),
+			kgo.ProducerBatchCompression(kgo.ZstdCompression()),
+			kgo.RecordDeliveryTimeout(sendTimeout),
+		}
 		if k.tls != nil {
 			options = append(options, kgo.DialTLSConfig(k.tls))
 		}

@@ -43,7 +43,11 @@ func TestForms(t *testing.T) {
 		form       Formatter
 	}{
 		{"syslog", "<131>1 2026-12-17T08:00:00.000005Z 440106-n1 fengsui - sshd - " + string(e.AppendJSON(nil)), Syslog(JSON)},
-		{"CEF", `CEF:0|Fengsui|fengsui|1.0|sshd|a\|b=c\\d|8|rt=1797494400000 src=203.0.113.9 suser=root dvchost=440106/n1 msg=Failed password for root\=root\nrootkit 张三root`, CEF("1.0")},
+		{
+			"CEF",
+			`CEF:0|Fengsui|fengsui|1.0|sshd|a\|b=c\\d|8|rt=1797494400000 src=203.0.113.9 suser=root dvchost=440106/n1 msg=Failed password for root\=root\nrootkit 张三root`,
+			CEF("1.0"),
+		},
 	} {
 		if got := string(c.form(nil, e)); got != c.want {
 			t.Errorf("%s\ngot  %s\nwant %s", c.name, got, c.want)
@@ -107,7 +111,13 @@ func TestATargetGetsEverythingItWants(t *testing.T) {
 			t.Fatal(err)
 		}
 		from, wire := &given{batches: 5}, &picky{}
-		target := New(Config{Name: "soc", Sources: []Source{from}, Open: func() Transport { return wire }, Filter: filter, Form: func(dst []byte, e *event.Event) []byte { return append(dst, e.Kind...) }})
+		target := New(Config{
+			Name:    "soc",
+			Sources: []Source{from},
+			Open:    func() Transport { return wire },
+			Filter:  filter,
+			Form:    func(dst []byte, e *event.Event) []byte { return append(dst, e.Kind...) },
+		})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() { done <- target.Run(ctx) }()
@@ -215,7 +225,16 @@ func TestWebhook(t *testing.T) {
 	for _, c := range []struct {
 		status       int
 		fail, refuse bool
-	}{{200, false, false}, {204, false, false}, {302, true, false}, {400, true, true}, {413, true, true}, {401, true, false}, {429, true, false}, {503, true, false}} {
+	}{
+		{200, false, false},
+		{204, false, false},
+		{302, true, false},
+		{400, true, true},
+		{413, true, true},
+		{401, true, false},
+		{429, true, false},
+		{503, true, false},
+	} {
 		status = c.status
 		left, err := w.Send(t.Context(), [][]byte{[]byte("{1}"), []byte("{2}")})
 		if (err != nil) != c.fail || errors.Is(err, ErrRefused) != c.refuse || (len(left) > 0) != c.fail || got != "Bearer secret {1}\n{2}\n" {

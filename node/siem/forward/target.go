@@ -125,7 +125,8 @@ func (t *Target) forwardBatch(ctx context.Context, transport Transport, from Sou
 		return err
 	})
 	if p := (*task.Panic)(nil); errors.As(err, &p) {
-		t.cfg.Logger.Error("sharing panicked on some events, which are left out: this is a bug, please report it", "target", t.cfg.Name, "panic", p.Value, "stack", string(p.Stack))
+		t.cfg.Logger.Error("sharing panicked on some events, which are left out: this is a bug, please report it",
+			"target", t.cfg.Name, "panic", p.Value, "stack", string(p.Stack))
 		refused = uint64(b.Len())
 		t.updateStats(func(s *Stats) { s.Refused += refused })
 		return from.Settle(0, refused)

@@ -28,7 +28,8 @@ type webhook struct {
 
 // Send implements Transport.
 func (w *webhook) Send(ctx context.Context, messages [][]byte) ([][]byte, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, w.url, bytes.NewReader(append(bytes.Join(messages, []byte("\n")), '\n')))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, w.url,
+		bytes.NewReader(append(bytes.Join(messages, []byte("\n")), '\n')))
 	if err != nil {
 		return messages, fmt.Errorf("ask %s: %w", w.url, err)
 	}

@@ -71,13 +71,24 @@ func (w *Watch) currentFeeds() (list []api.Feed, more int) {
 	states := map[string]string{"running": "well", "done": "done", "standby": "waiting"}
 	for _, s := range w.Sources() {
 		list = append(list, api.Feed{
-			ID: "capture:" + s.Name, Kind: "capture", Name: s.Name, State: cmp.Or(states[s.State], "failed"), Error: s.Error,
+			ID:    "capture:" + s.Name,
+			Kind:  "capture",
+			Name:  s.Name,
+			State: cmp.Or(states[s.State], "failed"),
+			Error: s.Error,
 			Total: api.FeedSample{At: now, Read: s.Packets, Lost: s.Dropped},
 		})
 	}
 	for _, in := range w.Inputs() {
 		more += max(0, in.Count-len(in.Senders))
-		input := api.Feed{ID: "input:" + in.Name, Kind: in.Type, Name: in.Name, Input: in.Name, State: cmp.Or(states[in.State], in.State), Error: in.Error}
+		input := api.Feed{
+			ID:    "input:" + in.Name,
+			Kind:  in.Type,
+			Name:  in.Name,
+			Input: in.Name,
+			State: cmp.Or(states[in.State], in.State),
+			Error: in.Error,
+		}
 		input.Total.At = now
 		listed := len(list)
 		for _, s := range in.Senders {
@@ -163,7 +174,12 @@ func (h history) evaluate(f *api.Feed) {
 }
 
 func sampleDelta(a, b api.FeedSample) api.FeedSample {
-	return api.FeedSample{At: b.At, Read: saturatingSub(b.Read, a.Read), Unread: saturatingSub(b.Unread, a.Unread), Lost: saturatingSub(b.Lost, a.Lost)}
+	return api.FeedSample{
+		At:     b.At,
+		Read:   saturatingSub(b.Read, a.Read),
+		Unread: saturatingSub(b.Unread, a.Unread),
+		Lost:   saturatingSub(b.Lost, a.Lost),
+	}
 }
 
 // saturatingSub returns a-b, or zero if b is larger, because a reopened source restarts its counters.

@@ -120,7 +120,8 @@ func (s *Service) Ways(where privacy.Where, extra ...privacy.Rule) func() *priva
 func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	c := privacy.NewMasker(s.Answers())
 	c.Start(e)
-	a.Line, a.Entity = string(c.Text(nil, event.EventOriginal, []byte(a.Line))), string(c.Text(nil, 0, []byte(a.Entity)))
+	a.Line, a.Entity = string(c.Text(nil, event.EventOriginal, []byte(a.Line))),
+		string(c.Text(nil, 0, []byte(a.Entity)))
 	for _, reasons := range [][]string{a.Metadata[scenario.LabelWhy], a.Metadata[scenario.LabelWhyZH]} {
 		for i, text := range reasons {
 			reasons[i] = string(c.Text(nil, 0, []byte(text)))

@@ -12,7 +12,9 @@ import (
 
 func TestADryRunSeesMaskedPackets(t *testing.T) {
 	const clear, masked = "GET /?tel=13812345678&password=hunter2\r\nCookie: a=b\r\n", "GET /?tel=***********&password=*******\r\nCookie:****\r\n"
-	data := append([]byte{0x45, 0, 0, byte(28 + len(clear)), 0, 0, 0, 0, 64, 17, 0, 0, 10, 0, 0, 1, 10, 0, 0, 2, 4, 0, 4, 1, 0, byte(8 + len(clear)), 0, 0}, clear...)
+	data := append([]byte{
+		0x45, 0, 0, byte(28 + len(clear)), 0, 0, 0, 0, 64, 17, 0, 0, 10, 0, 0, 1, 10, 0, 0, 2, 4, 0, 4, 1, 0, byte(8 + len(clear)), 0, 0,
+	}, clear...)
 	sample := recent.Traffic{Kept: 1, Runs: [][]source.Frame{{{Data: data, OrigLen: len(data), Link: packet.LinkRaw}}}}
 	for more, want := range map[string]uint64{"": 1, "source.ip hide": 0} {
 		rules, err := privacy.Parse("test", privacy.Builtin+more)

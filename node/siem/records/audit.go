@@ -52,7 +52,9 @@ func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(
 	}
 }
 
-func (r *Reader) auditBatch(e *journal.Entry, f *api.AuditFilter, reveal func(*api.AuditLine), yield func(*api.AuditLine) error) error {
+func (r *Reader) auditBatch(
+	e *journal.Entry, f *api.AuditFilter, reveal func(*api.AuditLine), yield func(*api.AuditLine) error,
+) error {
 	if e.Gap != nil || f.Site != "" && f.Site != e.Origin.String() {
 		return nil
 	}
@@ -70,8 +72,13 @@ func (r *Reader) auditBatch(e *journal.Entry, f *api.AuditFilter, reveal func(*a
 func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.AuditLine {
 	after := e.After()
 	out := api.AuditLine{
-		Site: e.Origin.String(), Seq: e.First + i, Position: e.Position + i, At: time.Unix(0, rec.At), Topics: []string{},
-		Before: hex.EncodeToString(e.Before[:]), After: hex.EncodeToString(after[:]),
+		Site:     e.Origin.String(),
+		Seq:      e.First + i,
+		Position: e.Position + i,
+		At:       time.Unix(0, rec.At),
+		Topics:   []string{},
+		Before:   hex.EncodeToString(e.Before[:]),
+		After:    hex.EncodeToString(after[:]),
 	}
 	if rec.Type != audit.Type || len(rec.Parts) == 0 || rec.Parts[0].Withheld() {
 		return out
@@ -154,9 +161,17 @@ func (r *Reader) AuditChains(top bool) ([]api.AuditChain, error) {
 	var chains []api.AuditChain
 	for _, site := range slices.Sorted(maps.Keys(latest)) { // a site's code sorts before those below it
 		l := latest[site]
-		c := api.AuditChain{Site: site, Name: site, Written: l.Produced, Signed: l.Signed, Disputed: l.Disputed > 0, Top: top && site == r.cfg.Site.String()}
+		c := api.AuditChain{
+			Site:     site,
+			Name:     site,
+			Written:  l.Produced,
+			Signed:   l.Signed,
+			Disputed: l.Disputed > 0,
+			Top:      top && site == r.cfg.Site.String(),
+		}
 		for _, x := range receipts {
-			if x.Origin == site && x.Class == l.Class && x.Epoch == l.Epoch && (c.Receipt == nil || x.Through > c.Receipt.Through) {
+			if x.Origin == site && x.Class == l.Class && x.Epoch == l.Epoch &&
+				(c.Receipt == nil || x.Through > c.Receipt.Through) {
 				c.Receipt = &x
 			}
 		}

@@ -69,12 +69,19 @@ func (lines AuditLines) WriteCSV(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if err := out.Write(strings.Fields("at site seq actor name roles from kind object whom what refused chain")); err != nil {
+	if err := out.Write(strings.Fields(
+		"at site seq actor name roles from kind object whom what refused chain")); err != nil {
 		return err
 	}
 	err = lines(func(l *api.AuditLine) error {
 		return out.Write([]string{
-			spreadsheet.Timestamp(l.At.Truncate(time.Second)), l.Site, fmt.Sprint(l.Seq), l.Actor, l.Name, strings.Trim(fmt.Sprint(l.Roles), "[]"), l.From,
+			spreadsheet.Timestamp(l.At.Truncate(time.Second)),
+			l.Site,
+			fmt.Sprint(l.Seq),
+			l.Actor,
+			l.Name,
+			strings.Trim(fmt.Sprint(l.Roles), "[]"),
+			l.From,
 			fmt.Sprint(l.Kind), l.Object, l.ObjectName, l.What, l.Refused, l.After,
 		})
 	})

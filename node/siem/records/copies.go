@@ -26,7 +26,9 @@ func (r *Reader) Holdings() *wire.Holdings {
 // SearchCopies is like Search, but searches the alerts that other sites have delivered. For a site with nil holdings it
 // searches all of them, and otherwise only those beyond the site's holdings. The returned counts include only sites
 // that have anything to search.
-func (r *Reader) SearchCopies(ctx context.Context, q Query, sites map[identity.Site]*wire.Holdings, found func(*Found)) (map[identity.Site]uint64, error) {
+func (r *Reader) SearchCopies(
+	ctx context.Context, q Query, sites map[identity.Site]*wire.Holdings, found func(*Found),
+) (map[identity.Site]uint64, error) {
 	matched := map[identity.Site]uint64{}
 	beyond := map[journal.Lane]uint64{}
 	_, streams, err := r.alertStreams()

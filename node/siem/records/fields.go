@@ -55,9 +55,26 @@ func fieldRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) *fieldquery.
 		return netip.AddrPortFrom(addr, uint16(port))
 	}
 	return &fieldquery.Row{
-		Site: l.Origin, Sensor: l.Sensor, Class: wire.ClassAlert.Word(), ID: l.ID, Time: l.Time, Detected: l.Detected, Detector: l.Detector,
-		SID: a.GetSignatureId(), GID: uint64(l.GID), Rev: uint64(l.Rev), Msg: l.Msg, Category: l.Category, Severity: uint64(a.GetSeverity()),
-		Proto: l.Proto, AppProto: l.AppProto, Src: endpoint(a.GetSrcIp(), a.GetSrcPort()), Dst: endpoint(a.GetDestIp(), a.GetDestPort()),
-		FlowID: l.FlowID, Action: l.Action, Indicator: l.Indicator, Count: l.Count,
+		Site:      l.Origin,
+		Sensor:    l.Sensor,
+		Class:     wire.ClassAlert.Word(),
+		ID:        l.ID,
+		Time:      l.Time,
+		Detected:  l.Detected,
+		Detector:  l.Detector,
+		SID:       a.GetSignatureId(),
+		GID:       uint64(l.GID),
+		Rev:       uint64(l.Rev),
+		Msg:       l.Msg,
+		Category:  l.Category,
+		Severity:  uint64(a.GetSeverity()),
+		Proto:     l.Proto,
+		AppProto:  l.AppProto,
+		Src:       endpoint(a.GetSrcIp(), a.GetSrcPort()),
+		Dst:       endpoint(a.GetDestIp(), a.GetDestPort()),
+		FlowID:    l.FlowID,
+		Action:    l.Action,
+		Indicator: l.Indicator,
+		Count:     l.Count,
 	}
 }

@@ -68,19 +68,22 @@ func (r *Reader) AlarmSequence() uint64 {
 
 // OfType returns a function that reads the records of one class and type. That function scans at most limit records
 // from a position, yields the origin and payload of those of the type, and returns the position to continue from.
-func (r *Reader) OfType(class wire.Class, recordType string) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
+func (r *Reader) OfType(
+	class wire.Class, recordType string,
+) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
 	return func(ctx context.Context, from uint64, limit int, yield func(identity.Site, []byte)) (uint64, error) {
 		w := &walk{r: r, from: [...]journalCursor{{class: class, at: from, next: from}, {end: true}}}
-		_, err := w.each(ctx, func(*journal.Entry) bool { return true }, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
-			if rec.Type == recordType {
-				yield(e.Origin, rec.Payload())
-			}
-			limit--
-			if limit == 0 {
-				return errStopWalk
-			}
-			return nil
-		})
+		_, err := w.each(ctx, func(*journal.Entry) bool { return true },
+			func(e *journal.Entry, _ uint64, rec *journal.Record) error {
+				if rec.Type == recordType {
+					yield(e.Origin, rec.Payload())
+				}
+				limit--
+				if limit == 0 {
+					return errStopWalk
+				}
+				return nil
+			})
 		return w.from[0].at, err
 	}
 }

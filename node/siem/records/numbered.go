@@ -23,7 +23,9 @@ func (r *Reader) Watch() <-chan struct{} { return r.cfg.Ledger.Watch() }
 // Numbered fills b with up to limit alerts of all sites, as events, starting at from. An event's sequence number
 // identifies the alert in this ledger: it is twice the position in its journal, plus one for the less urgent journal.
 // end reports whether the end of the journals was reached.
-func (r *Reader) Numbered(ctx context.Context, from Place, b *event.Batch, limit int) (next Place, end bool, err error) {
+func (r *Reader) Numbered(
+	ctx context.Context, from Place, b *event.Batch, limit int,
+) (next Place, end bool, err error) {
 	b.Reset()
 	w := r.walk(cursor(from), false)
 	var e event.Event

@@ -29,7 +29,13 @@ func (r *Reader) StreamsOf(origin identity.Site) (streams []*journal.LaneState, 
 
 // BatchesOf calls each for the batches and gaps of one class that an origin has committed since a time, in reverse
 // order of arrival.
-func (r *Reader) BatchesOf(ctx context.Context, origin identity.Site, class wire.Class, since time.Time, each func(*journal.Entry) error) error {
+func (r *Reader) BatchesOf(
+	ctx context.Context,
+	origin identity.Site,
+	class wire.Class,
+	since time.Time,
+	each func(*journal.Entry) error,
+) error {
 	for at, end := uint64(0), false; !end; {
 		list, next, last, err := r.page(ctx, class, at, true)
 		if err = errors.Join(err, ctx.Err()); err != nil {

@@ -9,14 +9,21 @@ import (
 
 // Own calls each for this site's own records of a class and type, starting at from, until each returns false. It
 // returns the position to continue from.
-func (r *Reader) Own(ctx context.Context, class wire.Class, recordType string, from uint64, each func(position uint64, payload []byte) bool) (uint64, error) {
+func (r *Reader) Own(
+	ctx context.Context,
+	class wire.Class,
+	recordType string,
+	from uint64,
+	each func(position uint64, payload []byte) bool,
+) (uint64, error) {
 	w := &walk{r: r, from: [...]journalCursor{{class: class, at: from, next: from}, {end: true}}}
-	_, err := w.each(ctx, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site }, func(_ *journal.Entry, _ uint64, rec *journal.Record) error {
-		if rec.Type == recordType && !each(w.from[0].at-1, rec.Payload()) {
-			return errStopWalk
-		}
-		return nil
-	})
+	_, err := w.each(ctx, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site },
+		func(_ *journal.Entry, _ uint64, rec *journal.Record) error {
+			if rec.Type == recordType && !each(w.from[0].at-1, rec.Payload()) {
+				return errStopWalk
+			}
+			return nil
+		})
 	if err == nil && w.unread > 0 { // continuing would skip the unreadable records permanently
 		err = ErrIncomplete
 	}

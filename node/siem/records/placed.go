@@ -11,7 +11,12 @@ import (
 
 // Each calls yield for every alert from a position on in the wanted batches, with its number (see Numbered). It returns
 // the position to continue from, even after an error.
-func (r *Reader) Each(ctx context.Context, from Place, wanted func(*journal.Entry) bool, yield func(a *wire.Alert, in *journal.Entry, number uint64)) (Place, error) {
+func (r *Reader) Each(
+	ctx context.Context,
+	from Place,
+	wanted func(*journal.Entry) bool,
+	yield func(a *wire.Alert, in *journal.Entry, number uint64),
+) (Place, error) {
 	w := r.walk(cursor(from), false)
 	_, err := w.each(ctx, wanted, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 		if a := r.decodeMatching(matcher{}, e, rec); a != nil {
@@ -32,24 +37,26 @@ func (w *walk) alertNumber(e *journal.Entry) uint64 {
 func (r *Reader) ByNumber(ctx context.Context, number uint64) (found *api.PlacedAlert, err error) {
 	w := r.walk(cursor{number >> 1, number >> 1}, false)
 	w.from[1-number&1].end = true
-	_, err = w.each(ctx, func(*journal.Entry) bool { return true }, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if w.alertNumber(e) == number {
-			found = r.placedAlert(e, seq, rec)
-		}
-		return errStopWalk
-	})
+	_, err = w.each(ctx, func(*journal.Entry) bool { return true },
+		func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+			if w.alertNumber(e) == number {
+				found = r.placedAlert(e, seq, rec)
+			}
+			return errStopWalk
+		})
 	return found, err
 }
 
 // ByID is like ByNumber, but searches for the alert's ID, newest first.
 func (r *Reader) ByID(ctx context.Context, id journal.ID) (found *api.PlacedAlert, err error) {
-	_, err = r.walk(cursor{}, true).each(ctx, matcher{id: id}.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if rec.ID != id {
-			return nil
-		}
-		found = r.placedAlert(e, seq, rec)
-		return errStopWalk
-	})
+	_, err = r.walk(cursor{}, true).each(ctx, matcher{id: id}.mayMatchBatch,
+		func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+			if rec.ID != id {
+				return nil
+			}
+			found = r.placedAlert(e, seq, rec)
+			return errStopWalk
+		})
 	return found, err
 }
 
@@ -58,5 +65,9 @@ func (r *Reader) placedAlert(e *journal.Entry, seq uint64, rec *journal.Record) 
 	if a == nil {
 		return nil
 	}
-	return &api.PlacedAlert{Alert: apiAlert(a, e, seq, rec), Committed: e.IngestTime().UTC(), Delivered: r.isDelivered(e)}
+	return &api.PlacedAlert{
+		Alert:     apiAlert(a, e, seq, rec),
+		Committed: e.IngestTime().UTC(),
+		Delivered: r.isDelivered(e),
+	}
 }

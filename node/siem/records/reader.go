@@ -101,7 +101,9 @@ func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
 
 // mayMatchBatch reports whether any record of a batch can match.
 func (m matcher) mayMatchBatch(e *journal.Entry) bool {
-	return e.First > m.seen[e.Lane] && (m.origin == "" || m.origin == e.Origin) && (m.id == journal.ID{} || e.Holds(m.id)) && (m.since.IsZero() || e.To >= m.since.UnixNano()) && (m.until.IsZero() || e.From < m.until.UnixNano())
+	return e.First > m.seen[e.Lane] && (m.origin == "" || m.origin == e.Origin) &&
+		(m.id == journal.ID{} || e.Holds(m.id)) && (m.since.IsZero() || e.To >= m.since.UnixNano()) &&
+		(m.until.IsZero() || e.From < m.until.UnixNano())
 }
 
 // inTimeRange reports whether the record's event time is within the range.
@@ -205,7 +207,13 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 	w := r.walk(from, false)
 	end, err := w.each(ctx, j.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		if j.matchesAll() && j.inTimeRange(rec) || r.decodeMatching(j, e, rec) != nil {
-			page.IDs = append(page.IDs, api.AlertID{ID: rec.ID.String(), Origin: e.Origin.String(), Epoch: e.Epoch, Class: e.Class.Word(), Seq: seq})
+			page.IDs = append(page.IDs, api.AlertID{
+				ID:     rec.ID.String(),
+				Origin: e.Origin.String(),
+				Epoch:  e.Epoch,
+				Class:  e.Class.Word(),
+				Seq:    seq,
+			})
 		}
 		if len(page.IDs) >= f.Limit {
 			return errStopWalk
@@ -321,7 +329,9 @@ func (r *Reader) Search(ctx context.Context, q Query, found func(*Found)) (match
 	return r.search(ctx, q, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site }, found)
 }
 
-func (r *Reader) search(ctx context.Context, q Query, wanted func(*journal.Entry) bool, found func(*Found)) (matched uint64, err error) {
+func (r *Reader) search(
+	ctx context.Context, q Query, wanted func(*journal.Entry) bool, found func(*Found),
+) (matched uint64, err error) {
 	j, err := parseMatcher(q.Expr)
 	if err != nil {
 		return 0, err
@@ -329,17 +339,18 @@ func (r *Reader) search(ctx context.Context, q Query, wanted func(*journal.Entry
 	j.since, j.until = q.Since, q.Until
 	seen := 0
 	w := r.walk(cursor{}, true)
-	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && j.mayMatchBatch(e) }, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
-		seen++
-		if seen > searchRecordsMax {
-			return ErrIncomplete
-		}
-		if a := r.decodeMatching(j, e, rec); a != nil {
-			matched++
-			found(&Found{rec.ID, rec.At, rec.Type, rec, e, a, j})
-		}
-		return nil
-	})
+	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && j.mayMatchBatch(e) },
+		func(e *journal.Entry, _ uint64, rec *journal.Record) error {
+			seen++
+			if seen > searchRecordsMax {
+				return ErrIncomplete
+			}
+			if a := r.decodeMatching(j, e, rec); a != nil {
+				matched++
+				found(&Found{rec.ID, rec.At, rec.Type, rec, e, a, j})
+			}
+			return nil
+		})
 	switch {
 	case err != nil && ctx.Err() != nil:
 		err = ErrIncomplete

@@ -24,7 +24,13 @@ func (r *Reader) Receipts() ([]api.Receipt, error) {
 		for _, s := range l.signed {
 			if s.Kind == journal.Receipts {
 				out = append(out, api.Receipt{
-					Origin: l.Origin.String(), Epoch: l.Epoch, Class: l.Class.Word(), By: s.By.String(), Through: s.Seq, Head: fmt.Sprintf("%x", s.Head), At: time.Unix(0, s.At).UTC(),
+					Origin:  l.Origin.String(),
+					Epoch:   l.Epoch,
+					Class:   l.Class.Word(),
+					By:      s.By.String(),
+					Through: s.Seq,
+					Head:    fmt.Sprintf("%x", s.Head),
+					At:      time.Unix(0, s.At).UTC(),
 				})
 			}
 		}
@@ -56,7 +62,13 @@ func (r *Reader) Export(ctx context.Context, q api.ExportRequest) (api.Export, e
 	return out, nil
 }
 
-func (r *Reader) export(ctx context.Context, f io.Writer, want func(journal.Lane) bool, q api.ExportRequest, out *api.Export) error {
+func (r *Reader) export(
+	ctx context.Context,
+	f io.Writer,
+	want func(journal.Lane) bool,
+	q api.ExportRequest,
+	out *api.Export,
+) error {
 	all, err := r.streams()
 	if err != nil {
 		return err
@@ -81,7 +93,14 @@ func (r *Reader) export(ctx context.Context, f io.Writer, want func(journal.Lane
 		// This site signs the end of each branch, which the origin may not have signed yet: with a head for its own
 		// records, and with a receipt for those of other sites.
 		for _, e := range l.Ends {
-			s := journal.Statement{Kind: journal.Receipts, By: r.cfg.Site, Lane: l.Lane, Seq: e.Last, Head: e.After, At: time.Now().UnixNano()}
+			s := journal.Statement{
+				Kind: journal.Receipts,
+				By:   r.cfg.Site,
+				Lane: l.Lane,
+				Seq:  e.Last,
+				Head: e.After,
+				At:   time.Now().UnixNano(),
+			}
 			if l.Origin == r.cfg.Site {
 				s.Kind = journal.Headed
 			}
@@ -105,7 +124,8 @@ func (r *Reader) export(ctx context.Context, f io.Writer, want func(journal.Lane
 		held[l.Lane] = l.Ends
 	}
 	for _, class := range classes {
-		if err := r.exportClass(ctx, w, class, func(e *journal.Entry) bool { return want(e.Lane) && held[e.Lane].Spans(e.Link()) }, q, out); err != nil {
+		if err := r.exportClass(ctx, w, class,
+			func(e *journal.Entry) bool { return want(e.Lane) && held[e.Lane].Spans(e.Link()) }, q, out); err != nil {
 			return err
 		}
 	}
@@ -113,7 +133,14 @@ func (r *Reader) export(ctx context.Context, f io.Writer, want func(journal.Lane
 	return w.Close()
 }
 
-func (r *Reader) exportClass(ctx context.Context, w *proof.Writer, class wire.Class, want func(*journal.Entry) bool, q api.ExportRequest, out *api.Export) error {
+func (r *Reader) exportClass(
+	ctx context.Context,
+	w *proof.Writer,
+	class wire.Class,
+	want func(*journal.Entry) bool,
+	q api.ExportRequest,
+	out *api.Export,
+) error {
 	for at, end := uint64(1), false; !end; {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -138,7 +165,8 @@ func (r *Reader) exportClass(ctx context.Context, w *proof.Writer, class wire.Cl
 			if err != nil {
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: "it cannot be read: " + err.Error()}
 			}
-			if journal.RootOf(journal.Leaves(records)) != e.Root { // in the file, only the next batch would reveal the change
+			// in the file, only the next batch would reveal the change
+			if journal.RootOf(journal.Leaves(records)) != e.Root {
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changedText(len(records))}
 			}
 			if q.Withhold {

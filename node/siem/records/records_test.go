@@ -57,8 +57,19 @@ func (s *site) add(t testing.TB, origin identity.Site, ids ...int) {
 		id := journal.ID([]byte(fmt.Sprintf("%016d", n)))
 		at := time.Date(2026, 11, 20, 0, 0, n, 0, time.UTC).UnixNano()
 		payload, err := alertcodec.EncodeAlert(&wire.Alert{
-			Id: id[:], Timestamp: at, Detected: at, Detector: "signature", SignatureId: uint64(n), Signature: fmt.Sprintf("rule %d", n), Severity: uint32(1 + n%3),
-			Proto: "TCP", SrcIp: []byte{10, 0, 0, byte(n)}, DestIp: []byte{192, 168, 0, 1}, DestPort: 80, Node: "n1", Count: 1,
+			Id:          id[:],
+			Timestamp:   at,
+			Detected:    at,
+			Detector:    "signature",
+			SignatureId: uint64(n),
+			Signature:   fmt.Sprintf("rule %d", n),
+			Severity:    uint32(1 + n%3),
+			Proto:       "TCP",
+			SrcIp:       []byte{10, 0, 0, byte(n)},
+			DestIp:      []byte{192, 168, 0, 1},
+			DestPort:    80,
+			Node:        "n1",
+			Count:       1,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -70,7 +81,14 @@ func (s *site) add(t testing.TB, origin identity.Site, ids ...int) {
 		t.Fatal(err)
 	}
 	s.number++
-	f := journal.Formed{Origin: origin, Class: wire.ClassAlert, Process: journal.Process{1}, Number: s.number, Outline: b.Outline, Sealed: b.Seal(s.sealer, wire.ClassAlert)}
+	f := journal.Formed{
+		Origin:  origin,
+		Class:   wire.ClassAlert,
+		Process: journal.Process{1},
+		Number:  s.number,
+		Outline: b.Outline,
+		Sealed:  b.Seal(s.sealer, wire.ClassAlert),
+	}
 	if _, err := s.Propose(t.Context(), ledger.Command{Kind: journal.KindAppend, Body: f.Encode()}); err != nil {
 		t.Fatal(err)
 	}
@@ -128,7 +146,8 @@ func TestPagesCoverEverythingOnce(t *testing.T) {
 		t.Fatalf("filtered: %v, %v", sids(p.Alerts), err)
 	}
 	a := p.Alerts[0]
-	if a.SrcIP != "10.0.0.42" || a.DestPort != 80 || a.Msg != "rule 42" || a.Origin != "440106" || a.Sensor != "n1" || a.Class != "alert" || a.Seq != 42 || a.Epoch == 0 {
+	if a.SrcIP != "10.0.0.42" || a.DestPort != 80 || a.Msg != "rule 42" || a.Origin != "440106" || a.Sensor != "n1" ||
+		a.Class != "alert" || a.Seq != 42 || a.Epoch == 0 {
 		t.Fatalf("fields: %+v", a)
 	}
 	p, err = r.Alerts(t.Context(), api.AlertFilter{Limit: 100, After: a.Position})
@@ -139,7 +158,11 @@ func TestPagesCoverEverythingOnce(t *testing.T) {
 	if err != nil || !slices.Equal(sids(p.Alerts), []int{50, 49, 48}) {
 		t.Fatalf("newest: %v, %v", sids(p.Alerts), err)
 	}
-	p, err = r.Alerts(t.Context(), api.AlertFilter{Limit: 9, Since: time.Date(2026, 11, 20, 0, 0, 10, 0, time.UTC), Until: time.Date(2026, 11, 20, 0, 0, 12, 0, time.UTC)})
+	p, err = r.Alerts(t.Context(), api.AlertFilter{
+		Limit: 9,
+		Since: time.Date(2026, 11, 20, 0, 0, 10, 0, time.UTC),
+		Until: time.Date(2026, 11, 20, 0, 0, 12, 0, time.UTC),
+	})
 	if err != nil || !slices.Equal(sids(p.Alerts), []int{10, 11}) {
 		t.Fatalf("by time: %v, %v", sids(p.Alerts), err)
 	}
@@ -245,7 +268,10 @@ func TestSearchFindsOwnAlerts(t *testing.T) {
 	if err != nil || n != 100 || len(sids) != 100 || sids[0] != "300" {
 		t.Fatalf("matched %d, rows %v: %v", n, sids, err)
 	}
-	n, err = r.Search(t.Context(), Query{Since: time.Date(2026, 11, 20, 0, 0, 10, 0, time.UTC), Until: time.Date(2026, 11, 20, 0, 0, 12, 0, time.UTC)}, func(f *Found) {
+	n, err = r.Search(t.Context(), Query{
+		Since: time.Date(2026, 11, 20, 0, 0, 10, 0, time.UTC),
+		Until: time.Date(2026, 11, 20, 0, 0, 12, 0, time.UTC),
+	}, func(f *Found) {
 		if f.Get("message") == "" || len(f.Payload()) == 0 {
 			t.Error("a match without its fields")
 		}

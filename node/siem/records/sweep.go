@@ -21,7 +21,8 @@ type Sweep struct {
 	unread     uint64 // records in damaged files
 }
 
-// maxOldBatches is how many batches in a row must be too old for a sweep to end. A few may have been received while the clock was behind.
+// maxOldBatches is how many batches in a row must be too old for a sweep to end. A few may have been received while the
+// clock was behind.
 const maxOldBatches = 1000
 
 // Sweep returns a Sweep over the alerts of all sites.

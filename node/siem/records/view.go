@@ -16,7 +16,9 @@ const pageBytes = 256 << 10
 
 // page reads entries of a class from a position on or, if back is set, before it. next is the position to continue
 // from, and end reports whether the end of the journal was reached.
-func (r *Reader) page(ctx context.Context, class wire.Class, at uint64, back bool) (list []*journal.Entry, next uint64, end bool, err error) {
+func (r *Reader) page(
+	ctx context.Context, class wire.Class, at uint64, back bool,
+) (list []*journal.Entry, next uint64, end bool, err error) {
 	read := journal.Read
 	if back {
 		read = journal.ReadBack
@@ -37,11 +39,14 @@ func (r *Reader) page(ctx context.Context, class wire.Class, at uint64, back boo
 		case run.Expired:
 			at = run.End()
 		case r.cfg.Archive == nil:
-			return nil, at, false, fmt.Errorf("run %d of %s lies in a segment, and nobody reads segments here", run.Number, class.Word())
+			return nil, at, false, fmt.Errorf("run %d of %s lies in a segment, and nobody reads segments here",
+				run.Number, class.Word())
 		case back:
-			return r.readArchived(ctx, run, page.Next-1, func(e *journal.Entry) bool { return e.Position < page.Next }, back)
+			return r.readArchived(ctx, run, page.Next-1, func(e *journal.Entry) bool { return e.Position < page.Next },
+				back)
 		default:
-			return r.readArchived(ctx, run, page.Next, func(e *journal.Entry) bool { return e.Position+uint64(e.Records) > page.Next }, back)
+			return r.readArchived(ctx, run, page.Next,
+				func(e *journal.Entry) bool { return e.Position+uint64(e.Records) > page.Next }, back)
 		}
 		if at <= 1 && back {
 			return nil, 1, true, nil
@@ -50,7 +55,9 @@ func (r *Reader) page(ctx context.Context, class wire.Class, at uint64, back boo
 }
 
 // readArchived reads the entries around a position from an archive segment.
-func (r *Reader) readArchived(ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, back bool) (list []*journal.Entry, next uint64, end bool, err error) {
+func (r *Reader) readArchived(
+	ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, back bool,
+) (list []*journal.Entry, next uint64, end bool, err error) {
 	all, err := r.cfg.Archive.Around(ctx, run, position)
 	if err != nil {
 		return nil, 0, false, fmt.Errorf("reading run %d of %s: %w", run.Number, run.Class.Word(), err)
@@ -61,7 +68,8 @@ func (r *Reader) readArchived(ctx context.Context, run *journal.Run, position ui
 		}
 	}
 	if len(list) == 0 {
-		return nil, 0, false, fmt.Errorf("reading run %d of %s: its segment does not hold position %d", run.Number, run.Class.Word(), position)
+		return nil, 0, false, fmt.Errorf("reading run %d of %s: its segment does not hold position %d", run.Number,
+			run.Class.Word(), position)
 	}
 	if !back {
 		last := list[len(list)-1]
@@ -135,7 +143,16 @@ func (r *Reader) Balance(top bool) (api.Balances, error) {
 	streams, err := r.streams()
 	for _, l := range streams {
 		a := api.Balance{
-			Origin: l.Origin.String(), Epoch: l.Epoch, Class: l.Class.Word(), Produced: l.Produced(), Delivered: l.Delivered(), Shed: l.Shed, Pending: l.Pending(), Branches: len(l.Ends), Disputed: l.Disputed, Halted: l.Halted(),
+			Origin:    l.Origin.String(),
+			Epoch:     l.Epoch,
+			Class:     l.Class.Word(),
+			Produced:  l.Produced(),
+			Delivered: l.Delivered(),
+			Shed:      l.Shed,
+			Pending:   l.Pending(),
+			Branches:  len(l.Ends),
+			Disputed:  l.Disputed,
+			Halted:    l.Halted(),
 		}
 		if top { // the top site has no parent to deliver to
 			a.Delivered, a.Pending = l.Produced()-l.Shed, 0

@@ -119,7 +119,11 @@ var errStopWalk = errors.New("enough")
 // each calls f for every record, with its batch and sequence number, until f returns errStopWalk or fails. Only batches
 // for which wanted returns true are decrypted. end reports whether all records were seen. When f is called, the walk's
 // cursor is already past the record.
-func (w *walk) each(ctx context.Context, wanted func(*journal.Entry) bool, f func(e *journal.Entry, seq uint64, rec *journal.Record) error) (end bool, err error) {
+func (w *walk) each(
+	ctx context.Context,
+	wanted func(*journal.Entry) bool,
+	f func(e *journal.Entry, seq uint64, rec *journal.Record) error,
+) (end bool, err error) {
 	for {
 		s, e, err := w.next(ctx)
 		if err != nil || e == nil {
@@ -132,7 +136,8 @@ func (w *walk) each(ctx context.Context, wanted func(*journal.Entry) bool, f fun
 		records, err := w.r.cfg.Codec.Records(e, w.r.cfg.Sealer)
 		if err != nil {
 			// One batch that cannot be read must not hide the rest.
-			w.r.cfg.Logger.Error("a batch cannot be read", "lane", e.Lane.String(), "first", e.First, "records", e.Records, "error", err)
+			w.r.cfg.Logger.Error("a batch cannot be read", "lane", e.Lane.String(), "first", e.First,
+				"records", e.Records, "error", err)
 			s.advancePast(e, w.back)
 			continue
 		}

@@ -72,7 +72,12 @@ func (svc *Service) Save(ctx context.Context, s Search) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("write a saved search: %w", err)
 	}
-	err = svc.propose(ctx, command{ID: id, IsNew: s.ID == "", Shared: s.Shared, Sealed: svc.Sealer.Seal(nil, plain, []byte(sealContext))})
+	err = svc.propose(ctx, command{
+		ID:     id,
+		IsNew:  s.ID == "",
+		Shared: s.Shared,
+		Sealed: svc.Sealer.Seal(nil, plain, []byte(sealContext)),
+	})
 	return hex.EncodeToString(id), err
 }
 

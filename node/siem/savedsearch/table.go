@@ -55,7 +55,8 @@ func NewTable() *Table { return &Table{} }
 // Apply applies one command. Only its owner may change a search, except that the command line may change any.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind != KindSaved || c.Version > 1 {
-		return nil, fmt.Errorf("command kind %d, version %d, does not belong to saved searches: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, does not belong to saved searches: upgrade this node",
+			c.Kind, c.Version)
 	}
 	var body command
 	if err := json.Unmarshal(c.Body, &body); err != nil {

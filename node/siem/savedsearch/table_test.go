@@ -23,7 +23,14 @@ func TestTable(t *testing.T) {
 			t.Fatal(err)
 		}
 		n++
-		return ledger.Command{Kind: KindSaved, Version: 1, At: time.Unix(1_800_000_000+int64(n), 0), ID: [16]byte{n}, Actor: ledger.Actor{Type: ledger.ActorUser, Number: user}, Body: body}
+		return ledger.Command{
+			Kind:    KindSaved,
+			Version: 1,
+			At:      time.Unix(1_800_000_000+int64(n), 0),
+			ID:      [16]byte{n},
+			Actor:   ledger.Actor{Type: ledger.ActorUser, Number: user},
+			Body:    body,
+		}
 	}
 	id := bytes.Repeat([]byte{1}, idBytes)
 	steps := []struct {
@@ -44,7 +51,8 @@ func TestTable(t *testing.T) {
 	}
 	for i, r := range fsmtest.RoundTrip(t, spec(), list...) {
 		var refused *ledger.Refusal
-		if code := uint32(0); errors.As(r.Err, &refused) != (steps[i].want != 0) || refused != nil && refused.Code != steps[i].want || r.Err != nil && refused == nil {
+		if code := uint32(0); errors.As(r.Err, &refused) != (steps[i].want != 0) ||
+			refused != nil && refused.Code != steps[i].want || r.Err != nil && refused == nil {
 			t.Errorf("step %d: %v, want %d, %d", i, r.Err, steps[i].want, code)
 		}
 	}

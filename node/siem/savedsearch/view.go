@@ -19,7 +19,12 @@ func (svc *Service) List(owner uint32) ([]Search, error) {
 			if r.Owner != owner && !r.Shared {
 				return nil
 			}
-			s := Search{ID: hex.EncodeToString(id), Shared: r.Shared, Owner: r.Owner, Changed: time.Unix(0, r.Changed).UTC()}
+			s := Search{
+				ID:      hex.EncodeToString(id),
+				Shared:  r.Shared,
+				Owner:   r.Owner,
+				Changed: time.Unix(0, r.Changed).UTC(),
+			}
 			plain, err := svc.Sealer.Open(nil, r.Sealed, []byte(sealContext))
 			var c content
 			if err == nil {

@@ -43,7 +43,13 @@ func site(t *testing.T) (*Site, *event.Batch) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	store, err := victorialogs.New(victorialogs.Config{Node: node, Dir: t.TempDir(), Command: []string{self, engineWord}, MinFree: 1 << 20, Logger: slog.New(slog.DiscardHandler)})
+	store, err := victorialogs.New(victorialogs.Config{
+		Node:    node,
+		Dir:     t.TempDir(),
+		Command: []string{self, engineWord},
+		MinFree: 1 << 20,
+		Logger:  slog.New(slog.DiscardHandler),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -164,8 +170,24 @@ func TestStoreAndMemoryAgree(t *testing.T) {
 		return n
 	}
 	for _, text := range []string{
-		"", "root", "line 17", "guest or 5", "!root", "message:guest", "event.severity:>=高危", "event.severity:in(low, critical)", "user.name:=root tags:=t3", "tags:in(t1, t2)",
-		"event.id:=440106/n1/5017", "event.sequence:range[5100, 5200)", "user.name:r*", "user.name:~\"^g.*t$\"", "absent:x", "user.name:*", "absent:\"\"", "{event.dataset=\"sshd\"} 31m",
+		"",
+		"root",
+		"line 17",
+		"guest or 5",
+		"!root",
+		"message:guest",
+		"event.severity:>=高危",
+		"event.severity:in(low, critical)",
+		"user.name:=root tags:=t3",
+		"tags:in(t1, t2)",
+		"event.id:=440106/n1/5017",
+		"event.sequence:range[5100, 5200)",
+		"user.name:r*",
+		"user.name:~\"^g.*t$\"",
+		"absent:x",
+		"user.name:*",
+		"absent:\"\"",
+		"{event.dataset=\"sshd\"} 31m",
 		"_time:59m", "event.dataset:=sshd 440106", "i(ROOT)", "*oo*", "len_range(4, 4)", "user.name:i(GUEST) -tags:t1",
 	} {
 		// A relative time moves while the store is asked, so its count lies between those before and after. For other filters these are equal.

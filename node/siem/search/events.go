@@ -24,7 +24,9 @@ const (
 )
 
 // searchEvents queries the event store.
-func (s *Site) searchEvents(ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, only ...string) (n uint64, stats *wire.Figures, err error) {
+func (s *Site) searchEvents(
+	ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, only ...string,
+) (n uint64, stats *wire.Figures, err error) {
 	if s.Store == nil {
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "it keeps no events")
 	}
@@ -41,7 +43,12 @@ func (s *Site) searchEvents(ctx context.Context, c event.Class, q *wire.Query, f
 	if err != nil {
 		return 0, nil, err
 	}
-	storeQuery := victorialogs.Query{Query: parsed.Text, Start: timeFromNanos(q.GetSince()), End: timeFromNanos(q.GetUntil()), Only: only}
+	storeQuery := victorialogs.Query{
+		Query: parsed.Text,
+		Start: timeFromNanos(q.GetSince()),
+		End:   timeFromNanos(q.GetUntil()),
+		Only:  only,
+	}
 	if fast, ok := logsql.Indexed(x.Text, now, sealed); ok {
 		storeQuery.Query, storeQuery.Indexed = fast, true
 	}
@@ -91,7 +98,8 @@ type eventSearch struct {
 // limited to one site.
 func (s *eventSearch) runPiped() (n uint64, _ *wire.Figures, err error) {
 	if s.masking != nil || s.q.GetSubtree() || s.q.GetFigure() != nil || s.q.GetAfter() != nil {
-		return 0, nil, wire.Refuse(wire.CodeQuery, "what stands behind \"|\" is computed by one site alone: ask site by site, or for a count, top or histogram")
+		return 0, nil, wire.Refuse(wire.CodeQuery,
+			"what stands behind \"|\" is computed by one site alone: ask site by site, or for a count, top or histogram")
 	}
 	if s.q.GetLimit() == 0 {
 		n, err = s.site.Store.Count(s.ctx, s.class, s.storeQuery)
@@ -103,7 +111,12 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Figures, err error) {
 		id := rowID("", ^n) // preserves the order of the rows
 		n++
 		if wanted {
-			wanted = s.found(&wire.Row{Origin: s.site.Records.Site().String(), Id: id, Type: TypeGroup, Payload: encodeRow(r)})
+			wanted = s.found(&wire.Row{
+				Origin:  s.site.Records.Site().String(),
+				Id:      id,
+				Type:    TypeGroup,
+				Payload: encodeRow(r),
+			})
 		}
 		return nil
 	})
@@ -166,7 +179,8 @@ func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row,
 	storeQuery := s.storeQuery
 	storeQuery.Start = time.Unix(0, at)
 	storeQuery.End = time.Unix(0, at+1)
-	if after != nil && after.GetOrigin() == s.site.Records.Site().String() { // sequence numbers of other sites are unrelated to this site's
+	// sequence numbers of other sites are unrelated to this site's
+	if after != nil && after.GetOrigin() == s.site.Records.Site().String() {
 		var sequence uint64
 		for _, b := range after.GetId()[:8] {
 			sequence = sequence<<8 | uint64(b)
@@ -194,7 +208,13 @@ func (s *eventSearch) row(r victorialogs.Row) (*wire.Row, error) {
 	}
 	sequence, _ := strconv.ParseUint(r.Get("event.sequence"), 10, 64) // a row from another program may have none
 	id := rowID(r.Get(event.Node.String()), sequence)
-	return &wire.Row{Origin: s.site.Records.Site().String(), Id: id, Type: TypeEvent, At: at.UnixNano(), Payload: encodeRow(s.maskRow(r))}, nil
+	return &wire.Row{
+		Origin:  s.site.Records.Site().String(),
+		Id:      id,
+		Type:    TypeEvent,
+		At:      at.UnixNano(),
+		Payload: encodeRow(s.maskRow(r)),
+	}, nil
 }
 
 // encodeRow encodes a row as a flat JSON object with this program's field names. If the result is too large for a link,
@@ -236,7 +256,8 @@ func appendMembers(b []byte, r victorialogs.Row, limit int) []byte {
 }
 
 func (s *eventSearch) histogram(f *wire.Figure) (n uint64, _ *wire.Figures, err error) {
-	list, err := s.site.Store.Histogram(s.ctx, s.class, s.storeQuery, time.Duration(f.GetStep()), time.Duration(f.GetOffset()))
+	list, err := s.site.Store.Histogram(s.ctx, s.class, s.storeQuery, time.Duration(f.GetStep()),
+		time.Duration(f.GetOffset()))
 	stats := &wire.Figures{}
 	for _, b := range list {
 		n += b.Count
@@ -252,7 +273,8 @@ func (s *eventSearch) top(f *wire.Figure) (*wire.Figures, error) {
 		for i, v := range only {
 			quoted[i] = strconv.Quote(v)
 		}
-		storeQuery.Only = append(slices.Clip(storeQuery.Only), strconv.Quote(field)+":in("+strings.Join(quoted, ",")+")")
+		storeQuery.Only = append(slices.Clip(storeQuery.Only),
+			strconv.Quote(field)+":in("+strings.Join(quoted, ",")+")")
 	}
 	list, rest, err := s.site.Store.Top(s.ctx, s.class, storeQuery, field, query.ValueLimit(f))
 	if err != nil {

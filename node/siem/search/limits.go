@@ -27,7 +27,8 @@ func ProgramLimits() Limits     { return Limits{5 * time.Second, 1, 1000, 24 * t
 // that cannot be parsed is accepted, so that the site that runs it reports the error.
 func (l Limits) Check(q *wire.Query, now time.Time) error {
 	parsed, err := logsql.Parse(logsql.Expand(q.GetExpr()).Text, now, nil)
-	if err != nil || parsed.Selective || !parsed.Piped && q.GetFigure().GetField() == "" || q.GetStore() == "" || q.GetStore() == Alerts {
+	if err != nil || parsed.Selective || !parsed.Piped && q.GetFigure().GetField() == "" || q.GetStore() == "" ||
+		q.GetStore() == Alerts {
 		return nil
 	}
 	from, to := parsed.From, min(parsed.To, now.UnixNano())
@@ -40,7 +41,8 @@ func (l Limits) Check(q *wire.Query, now time.Time) error {
 	if from != math.MinInt64 && to-from <= int64(l.Range+time.Minute) {
 		return nil
 	}
-	return fmt.Errorf("this reads every row of more than %d days: add a filter, or a time such as _time:%dd", l.Range/(24*time.Hour), l.Range/(24*time.Hour))
+	return fmt.Errorf("this reads every row of more than %d days: add a filter, or a time such as _time:%dd",
+		l.Range/(24*time.Hour), l.Range/(24*time.Hour))
 }
 
 // ConcurrencyLimit counts the queries in progress for each caller.

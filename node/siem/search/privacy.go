@@ -62,7 +62,8 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 		lines = lines || all || isWholeLine(name)
 	}
 	if lines && masking.DropsPlain(s.Seals) {
-		return wire.Refuse(wire.CodeForbidden, "lines of this site hold fields that do not leave it: name the field to look in, or ask there")
+		return wire.Refuse(wire.CodeForbidden,
+			"lines of this site hold fields that do not leave it: name the field to look in, or ask there")
 	}
 	top := q.GetFigure().GetField()
 	if n, known := event.Lookup(top); known && masking.Changes(n) || slices.Contains(q.GetHidden(), top) {

@@ -48,7 +48,8 @@ func TestEveryRowFitsTheLink(t *testing.T) {
 	long := "kiwi " + strings.Repeat("\x01", 60_000)
 	b := encodeRow(victorialogs.Row{{Name: "_msg", Text: long}, {Name: "event.original", Text: long}, {Name: "source.ip", Text: "192.0.2.1"}})
 	var e map[string]string
-	if err := json.Unmarshal(b, &e); err != nil || len(b) > wire.RecordPayloadBytesMax || e["source.ip"] != "192.0.2.1" || !strings.HasPrefix(e["message"], "kiwi") {
+	if err := json.Unmarshal(b, &e); err != nil || len(b) > wire.RecordPayloadBytesMax ||
+		e["source.ip"] != "192.0.2.1" || !strings.HasPrefix(e["message"], "kiwi") {
 		t.Errorf("%d bytes from %q: %v", len(b), e["source.ip"], err)
 	}
 }

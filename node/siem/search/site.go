@@ -51,7 +51,9 @@ func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) 
 	var err error
 	switch q.GetStore() {
 	case "", Alerts:
-		if q.GetLimit() == 0 && s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) && s.Mirror.Current(ctx) { // counting in the store is faster than scanning the ledger
+		// counting in the store is faster than scanning the ledger
+		if q.GetLimit() == 0 && s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) &&
+			s.Mirror.Current(ctx) {
 			own := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
 			n, stats, err = s.searchEvents(ctx, event.ClassAlert, q, found, own)
 		} else {
@@ -67,7 +69,8 @@ func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) 
 		n, stats, err = s.searchEvents(ctx, event.ClassLog, q, found)
 		err = cmp.Or(err, s.checkBacklog(event.ClassLog), s.checkMissing())
 	default:
-		return 0, nil, wire.Refuse(wire.CodeQuery, "there is no store %q: ask %s, %s or %s", q.GetStore(), Alerts, Events, Logs)
+		return 0, nil, wire.Refuse(wire.CodeQuery, "there is no store %q: ask %s, %s or %s", q.GetStore(), Alerts,
+			Events, Logs)
 	}
 	var parseErr *logsql.Error
 	var fieldsErr *fieldquery.Error
@@ -106,7 +109,8 @@ func timeFromNanos(ns int64) time.Time {
 
 // compareRows defines the order of rows in an answer.
 func compareRows(a, b *wire.Row) int {
-	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()), bytes.Compare(a.GetId(), b.GetId()))
+	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()),
+		bytes.Compare(a.GetId(), b.GetId()))
 }
 
 // page keeps the first limit rows, in order, of the rows added to it.
@@ -119,7 +123,8 @@ type page struct {
 
 // wants reports whether a row currently belongs on the page, so that its payload is built only if needed.
 func (p *page) wants(r *wire.Row) bool {
-	return p.limit > 0 && (p.after == nil || compareRows(p.after, r) < 0) && (p.last == nil || compareRows(r, p.last) < 0)
+	return p.limit > 0 && (p.after == nil || compareRows(p.after, r) < 0) &&
+		(p.last == nil || compareRows(r, p.last) < 0)
 }
 
 func (p *page) add(r *wire.Row) {
@@ -149,11 +154,17 @@ func (s *Site) SearchCopies(
 }
 
 // searchAlerts builds rows and statistics from the matches of a ledger search.
-func searchAlerts(q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error) (*wire.Figures, error) {
+func searchAlerts(
+	q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error,
+) (*wire.Figures, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
 	f := q.GetFigure()
 	counts, steps := map[string]uint64{}, map[int64]uint64{}
-	recordQuery := records.Query{Expr: q.GetExpr(), Since: timeFromNanos(q.GetSince()), Until: timeFromNanos(q.GetUntil())}
+	recordQuery := records.Query{
+		Expr:  q.GetExpr(),
+		Since: timeFromNanos(q.GetSince()),
+		Until: timeFromNanos(q.GetUntil()),
+	}
 	err := search(recordQuery, func(m *records.Found) {
 		row := &wire.Row{Origin: m.Origin().String(), Id: m.ID[:], Type: m.Type, At: m.At}
 		if p.wants(row) {

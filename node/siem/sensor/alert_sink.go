@@ -52,7 +52,16 @@ type alertSink struct {
 type totals struct{ raised, emitted, unfolded atomic.Uint64 }
 
 func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
-	o := &alertSink{site: s.cfg.Site, node: s.cfg.Node, in: s.cfg.Intake, job: job, ctx: ctx, log: s.cfg.Logger, total: &s.total, groupOf: s.cfg.Group}
+	o := &alertSink{
+		site:    s.cfg.Site,
+		node:    s.cfg.Node,
+		in:      s.cfg.Intake,
+		job:     job,
+		ctx:     ctx,
+		log:     s.cfg.Logger,
+		total:   &s.total,
+		groupOf: s.cfg.Group,
+	}
 	o.known = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
 	o.fold = alert.NewFold(s.cfg.FoldWindow, func() [16]byte { return s.cfg.Intake.NewID() }, o.emit)
 	o.fold.Limit(s.cfg.FoldsMax)

@@ -62,7 +62,8 @@ func made[T any](v T, err error) T {
 }
 
 func TestAllocationsOfAnEvent(t *testing.T) {
-	builtin := scenario.NewDetector(scenario.On(catalog.Select(nil).Scenarios), scenario.Site{Inside: netip.Addr.IsPrivate}, made(dnswatch.Shipped()), &scenario.Memory{})
+	builtin := scenario.NewDetector(scenario.On(catalog.Select(nil).Scenarios),
+		scenario.Site{Inside: netip.Addr.IsPrivate}, made(dnswatch.Shipped()), &scenario.Memory{})
 	for _, c := range []struct {
 		name      string
 		detectors []engine.Detector

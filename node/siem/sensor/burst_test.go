@@ -113,9 +113,15 @@ func burstStore(t *testing.T) (*wal.Journal, *eventstore.Pump, func() uint64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	seals := privacy.NewSeals(sealer, []privacy.Kind{privacy.Credential, privacy.Person, privacy.Excerpt, privacy.Phone, privacy.Identity, privacy.Card, privacy.Email})
+	seals := privacy.NewSeals(sealer, []privacy.Kind{
+		privacy.Credential, privacy.Person, privacy.Excerpt, privacy.Phone, privacy.Identity, privacy.Card, privacy.Email,
+	})
 	s, err := victorialogs.New(victorialogs.Config{
-		Node: "440106/n1", Dir: t.TempDir(), Command: []string{self, engineWord}, NewEncryptor: func() victorialogs.FieldEncryptor { return seals.Sealing() }, Logger: slog.New(slog.DiscardHandler),
+		Node:         "440106/n1",
+		Dir:          t.TempDir(),
+		Command:      []string{self, engineWord},
+		NewEncryptor: func() victorialogs.FieldEncryptor { return seals.Sealing() },
+		Logger:       slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -56,7 +56,16 @@ type observer struct {
 
 // newObserver returns an observer and starts its writer. close stops the writer.
 func newObserver(store Events, evaluator Evaluator, source string, file bool) *observer {
-	o := &observer{store: store, evaluator: evaluator, source: source, blocking: file, lost: map[string]uint64{}, free: make(chan *page, pagesPerWorker), full: make(chan *page, pagesPerWorker), done: make(chan struct{})}
+	o := &observer{
+		store:     store,
+		evaluator: evaluator,
+		source:    source,
+		blocking:  file,
+		lost:      map[string]uint64{},
+		free:      make(chan *page, pagesPerWorker),
+		full:      make(chan *page, pagesPerWorker),
+		done:      make(chan struct{}),
+	}
 	for range pagesPerWorker {
 		o.free <- &page{lost: map[string]uint64{}}
 	}

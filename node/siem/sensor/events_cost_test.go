@@ -62,7 +62,8 @@ func TestEventsCost(t *testing.T) {
 		taken = after.Taken.Sum() - before.Taken.Sum()
 		ratios, walls = append(ratios, without.Seconds()/with.Seconds()), append(walls, wallWithout.Seconds()/wallWith.Seconds())
 		t.Logf("%.2f µs a packet without, %.2f with its events kept: %.3f events a packet, %.2f µs an event, %d shed, %.0f bytes an event",
-			without.Seconds()*1e6/n, with.Seconds()*1e6/n, float64(taken)/n, (with-without).Seconds()*1e6/float64(taken), len(after.Shed), float64(after.Bytes-before.Bytes)/float64(taken))
+			without.Seconds()*1e6/n, with.Seconds()*1e6/n, float64(taken)/n,
+			(with-without).Seconds()*1e6/float64(taken), len(after.Shed), float64(after.Bytes-before.Bytes)/float64(taken))
 	}
 	slices.Sort(ratios)
 	slices.Sort(walls)

@@ -69,8 +69,15 @@ func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 		return end.Addr().Unmap().String()
 	}
 	b := &api.Alert{
-		Origin: s.site.String(), Detector: a.Detector, SID: a.SID, Rule: a.Rule, Indicator: a.Indicator, Entity: a.Entity,
-		SrcIP: address(a.Src), DestIP: address(a.Dst), Detected: time.Now(),
+		Origin:    s.site.String(),
+		Detector:  a.Detector,
+		SID:       a.SID,
+		Rule:      a.Rule,
+		Indicator: a.Indicator,
+		Entity:    a.Entity,
+		SrcIP:     address(a.Src),
+		DestIP:    address(a.Dst),
+		Detected:  time.Now(),
 	}
 	b.Time = cmp.Or(a.Time, b.Detected)
 	if s.replayed != "" {
@@ -92,7 +99,8 @@ func captureComment(a *alert.Alert) string {
 	if a.Detector == alert.Intel {
 		title = fmt.Sprintf("%s (indicator %s)", a.Msg, a.Indicator)
 	}
-	return fmt.Sprintf("%s %s %s -> %s, %s, alert %x", title, a.Proto, formatEndpoint(a.Src), formatEndpoint(a.Dst), a.Time.UTC().Format("2006-01-02T15:04:05.000000Z"), a.ID)
+	return fmt.Sprintf("%s %s %s -> %s, %s, alert %x", title, a.Proto, formatEndpoint(a.Src), formatEndpoint(a.Dst),
+		a.Time.UTC().Format("2006-01-02T15:04:05.000000Z"), a.ID)
 }
 
 func formatEndpoint(a netip.AddrPort) string {

@@ -110,7 +110,8 @@ func TestACriticalAlertOutlastsAFlood(t *testing.T) {
 		f.store.Flush()
 	}
 	f.end()
-	if a, st := f.records[300], f.store.Stats(); a.SID != 2024217 || !f.hasPackets(a) || st.Bytes > 1<<20 || st.NoRoom == 0 || st.Displaced > 0 || st.Refused+st.Lost > 0 {
+	if a, st := f.records[300],
+		f.store.Stats(); a.SID != 2024217 || !f.hasPackets(a) || st.Bytes > 1<<20 || st.NoRoom == 0 || st.Displaced > 0 || st.Refused+st.Lost > 0 {
 		t.Errorf("%+v, %+v", a, st)
 	}
 }

@@ -33,7 +33,9 @@ type Loss struct {
 }
 
 func (l Loss) since(then Loss) Loss {
-	return Loss{l.Read - then.Read, l.Dropped - then.Dropped, l.DropSteps - then.DropSteps, l.Evictions - then.Evictions}
+	return Loss{
+		l.Read - then.Read, l.Dropped - then.Dropped, l.DropSteps - then.DropSteps, l.Evictions - then.Evictions,
+	}
 }
 
 // healthTracker tracks the health of the sources, by name.
@@ -142,7 +144,9 @@ func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeli
 // updateLoss updates the loss statistics from the source's counters since it was added.
 func (h *sourceHealth) updateLoss(total Loss, sample bool) {
 	total.DropSteps = h.loss.DropSteps
-	if len(h.losses) == 0 || total.Read < h.loss.Read || total.Dropped < h.loss.Dropped || total.Evictions < h.loss.Evictions { // changed settings restart the counters
+	// changed settings restart the counters
+	if len(h.losses) == 0 || total.Read < h.loss.Read || total.Dropped < h.loss.Dropped ||
+		total.Evictions < h.loss.Evictions {
 		h.losses, total.DropSteps = []Loss{{}}, 0
 	}
 	if sample {
@@ -152,7 +156,8 @@ func (h *sourceHealth) updateLoss(total Loss, sample bool) {
 		h.losses = append(h.losses[max(0, len(h.losses)-healthSamples):], total)
 	}
 	h.loss = total
-	h.LastMinute, h.LastTenMinutes = total.since(h.losses[max(0, len(h.losses)-1-minuteSamples)]), total.since(h.losses[0])
+	h.LastMinute, h.LastTenMinutes = total.since(h.losses[max(0, len(h.losses)-1-minuteSamples)]),
+		total.since(h.losses[0])
 }
 
 // Pipeline returns the sensor's pipeline configuration.

@@ -101,7 +101,13 @@ func (h *frameHead) toLastPacket() api.LastPacket {
 	const arp = 0x0806
 	switch {
 	case p.Src.IsValid():
-		out.Protocol = cmp.Or(map[packet.Proto]string{1: "ICMP", 6: "TCP", 17: "UDP", 47: "GRE", 58: "ICMPv6"}[p.Proto], "IP "+strconv.Itoa(int(p.Proto)))
+		out.Protocol = cmp.Or(map[packet.Proto]string{
+			1:  "ICMP",
+			6:  "TCP",
+			17: "UDP",
+			47: "GRE",
+			58: "ICMPv6",
+		}[p.Proto], "IP "+strconv.Itoa(int(p.Proto)))
 		out.SrcIP = p.Src.String()
 		out.SrcPort = p.SrcPort
 		out.DestIP = p.Dst.String()

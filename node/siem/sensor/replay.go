@@ -33,8 +33,9 @@ type replay struct {
 
 	job *ingest.Job
 
-	mu    sync.Mutex
-	src   source.Source // src, work and out are released at the end, because a worker holds memory for flows and evidence
+	mu sync.Mutex
+	// src, work and out are released at the end, because a worker holds memory for flows and evidence
+	src   source.Source
 	work  *worker
 	out   *alertSink
 	last  api.Replay // their final counters
@@ -88,8 +89,14 @@ func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src sourc
 	s.number++
 	ctx, cancel := context.WithCancel(s.base)
 	j := &replay{
-		id: "r" + strconv.FormatUint(s.number, 10), path: r.Path, started: time.Now(), cancel: cancel, done: make(chan struct{}),
-		src: src, job: &ingest.Job{}, state: "running",
+		id:      "r" + strconv.FormatUint(s.number, 10),
+		path:    r.Path,
+		started: time.Now(),
+		cancel:  cancel,
+		done:    make(chan struct{}),
+		src:     src,
+		job:     &ingest.Job{},
+		state:   "running",
 	}
 	j.out = newAlertSink(ctx, s, j.job)
 	j.out.grouped = r.Speed <= 0
@@ -157,7 +164,8 @@ func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 	j.mu.Unlock()
 	close(j.done)
 	st := j.status()
-	s.cfg.Logger.Info("replay has ended", "id", j.id, "state", st.State, "packets", st.Packets, "alerts", st.Alerts, "committed", st.Committed, "error", err)
+	s.cfg.Logger.Info("replay has ended", "id", j.id, "state", st.State, "packets", st.Packets, "alerts", st.Alerts,
+		"committed", st.Committed, "error", err)
 }
 
 func (r *replay) status() api.Replay {
@@ -184,7 +192,12 @@ func (r *replay) status() api.Replay {
 func (r *replay) counters() api.Replay {
 	c := r.src.Counters()
 	return api.Replay{
-		Packets: c.Frames, Bytes: c.Bytes, Flows: r.work.pipe.Stats().Flows.Created, Raised: r.out.raised.Load(), Alerts: r.out.emitted.Load(), CutOff: c.Truncated > 0,
+		Packets: c.Frames,
+		Bytes:   c.Bytes,
+		Flows:   r.work.pipe.Stats().Flows.Created,
+		Raised:  r.out.raised.Load(),
+		Alerts:  r.out.emitted.Load(),
+		CutOff:  c.Truncated > 0,
 	}
 }
 

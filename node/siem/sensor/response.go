@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	// responseWait is how long, by the packets' clock, an alert about an HTTP request waits for the status of the response.
+	// responseWait is how long, by the packets' clock, an alert about an HTTP request waits for the status of the
+	// response.
 	responseWait = time.Second
 	// waitingMax limits the alerts that wait in one worker. Further ones are forwarded at once.
 	waitingMax = 256

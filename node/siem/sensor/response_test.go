@@ -13,7 +13,16 @@ func TestAlertsWaitForAResponseOnlyBriefly(t *testing.T) {
 	var passed []*alert.Alert
 	g, now := &annotator{flow: &flow.Flow{ID: 1}, raise: func(a raisedAlert) { passed = append(passed, a.Alert) }}, time.Unix(1000, 0)
 	request := func(flowID uint64) {
-		g.forwardOrHold(raisedAlert{Alert: &alert.Alert{Time: now, Detector: alert.Signature, Class: "Web Application Attack", AppProto: "http", Client: alert.SideSource, FlowID: flowID}})
+		g.forwardOrHold(raisedAlert{
+			Alert: &alert.Alert{
+				Time:     now,
+				Detector: alert.Signature,
+				Class:    "Web Application Attack",
+				AppProto: "http",
+				Client:   alert.SideSource,
+				FlowID:   flowID,
+			},
+		})
 	}
 	request(1)
 	request(2)

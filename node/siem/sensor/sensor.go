@@ -65,21 +65,30 @@ type Config struct {
 	Hints func([]pipeline.Fault) []api.BlindSpot
 	// NewEvaluator creates the detector for events. If it is nil, events are not evaluated.
 	NewEvaluator func(emit func(*alert.Alert)) Evaluator
-	// OpenFile and OpenInterface open sources; an interface may give several, each of which gets a pipeline of its own. Repeat counts
-	// passes; rebase moves packet times so that the first packet happens now.
-	OpenFile      func(c Source, rebase bool) (source.Source, error)
-	OpenInterface func(c Source, notice func(cause error)) ([]source.Source, error) // notice is called when the interface goes away, and with nil when it returns
-	Zones         *zone.Table                                                       // nil: alerts get no zone labels
-	Assets        asset.Directory                                                   // nil: alerts do not name the affected asset
-	Home          func(netip.Addr) bool                                             // the home network; nil: the private addresses
-	Enrich        func(e *event.Event)                                              // adds known data about an event's addresses; may be nil
-	Evidence      *evidence.Store                                                   // nil: no packets are kept; closed when Run ends
-	EvidenceOff   bool                                                              // no packets are kept until KeepEvidence turns it on
-	Group         func(*api.Alert) string                                           // names an alert's group, which protects its evidence; nil: not known
-	Events        Events                                                            // nil: flows, transactions, files and anomalies are not kept
-	Governor      *governor.Governor                                                // nil: nothing is shed; run by Run
-	Background    []Task                                                            // run by Run for as long as a worker may need them
-	Logger        *slog.Logger
+	// OpenFile and OpenInterface open sources; an interface may give several, each of which gets a pipeline of its own.
+	// Repeat counts passes; rebase moves packet times so that the first packet happens now.
+	OpenFile func(c Source, rebase bool) (source.Source, error)
+	// notice is called when the interface goes away, and with nil when it returns
+	OpenInterface func(c Source, notice func(cause error)) ([]source.Source, error)
+	Zones         *zone.Table // nil: alerts get no zone labels
+	// nil: alerts do not name the affected asset
+	Assets asset.Directory
+	// the home network; nil: the private addresses
+	Home func(netip.Addr) bool
+	// adds known data about an event's addresses; may be nil
+	Enrich func(e *event.Event)
+	// nil: no packets are kept; closed when Run ends
+	Evidence *evidence.Store
+	// no packets are kept until KeepEvidence turns it on
+	EvidenceOff bool
+	// names an alert's group, which protects its evidence; nil: not known
+	Group func(*api.Alert) string
+	// nil: flows, transactions, files and anomalies are not kept
+	Events   Events
+	Governor *governor.Governor // nil: nothing is shed; run by Run
+	// run by Run for as long as a worker may need them
+	Background []Task
+	Logger     *slog.Logger
 }
 
 // Sensor runs sources and replays.
@@ -365,7 +374,15 @@ func (s *Sensor) Sources() []api.CaptureStatus {
 		for _, r := range w.runs {
 			c = addCounters(c, r.Counters())
 		}
-		st := api.CaptureStatus{Name: w.Name, Kind: "pcap", State: w.state, Packets: c.Frames, Bytes: c.Bytes, Dropped: c.KernelDrops, Outages: c.Outages}
+		st := api.CaptureStatus{
+			Name:    w.Name,
+			Kind:    "pcap",
+			State:   w.state,
+			Packets: c.Frames,
+			Bytes:   c.Bytes,
+			Dropped: c.KernelDrops,
+			Outages: c.Outages,
+		}
 		if w.Interface != "" {
 			st.Kind, st.Interface = "interface", w.Interface
 		}

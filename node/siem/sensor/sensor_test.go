@@ -216,7 +216,10 @@ func TestReplayBackPressureLosesNothing(t *testing.T) {
 }
 
 func TestReplayCancelAndRefusals(t *testing.T) {
-	b := start(t, 0, nil, map[string]func() *tape{"hold": func() *tape { return &tape{n: 1, hold: true} }, "bad": func() *tape { return &tape{fail: errors.New("cut short")} }})
+	b := start(t, 0, nil, map[string]func() *tape{
+		"hold": func() *tape { return &tape{n: 1, hold: true} },
+		"bad":  func() *tape { return &tape{fail: errors.New("cut short")} },
+	})
 	hold := file(t, "hold")
 	j := startReplay(t, b, api.ReplayRequest{Path: hold})
 	got, err := b.sensor.Cancel(t.Context(), j.ID)
@@ -248,7 +251,9 @@ func TestReplayCancelAndRefusals(t *testing.T) {
 func TestConfiguredSources(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tries := 0
-		b := start(t, time.Minute, []Source{{Name: "f", Path: "/x/file"}, {Name: "i", Interface: "eth0"}, {Name: "none", Path: "/x/none"}}, map[string]func() *tape{
+		b := start(t, time.Minute, []Source{
+			{Name: "f", Path: "/x/file"}, {Name: "i", Interface: "eth0"}, {Name: "none", Path: "/x/none"},
+		}, map[string]func() *tape{
 			"file": func() *tape { return &tape{n: 10} },
 			"eth0": func() *tape {
 				if tries++; tries < 3 {
@@ -259,7 +264,8 @@ func TestConfiguredSources(t *testing.T) {
 		})
 		<-time.After(10 * time.Second)
 		st := b.sensor.Sources()
-		if st[0].State != "done" || st[0].Packets != 10 || st[1].State != "running" || st[1].Packets != 5 || st[2].State != "failed" || st[2].Error != "not a capture" {
+		if st[0].State != "done" || st[0].Packets != 10 || st[1].State != "running" || st[1].Packets != 5 ||
+			st[2].State != "failed" || st[2].Error != "not a capture" {
 			t.Errorf("%+v", st)
 		}
 		if n := b.count(); n != 2+1+1+2 {

@@ -13,11 +13,13 @@ import (
 // unpackedBytesMax limits the decompressed size of an uploaded capture.
 const unpackedBytesMax = 16 << 30
 
-// Upload replays a capture while it arrives, and returns when the replay has ended. in is not read after that. Nothing is written to disk.
+// Upload replays a capture while it arrives, and returns when the replay has ended. in is not read after that. Nothing
+// is written to disk.
 func (s *Sensor) Upload(ctx context.Context, name string, in io.Reader) (api.Replay, error) {
 	src, release, err := source.PcapStream(name, in, unpackedBytesMax)
 	if errors.Is(err, source.ErrFormat) || errors.Is(err, source.ErrLinkType) {
-		return api.Replay{}, api.Problemf(api.CodeBadRequest, "choose a pcap or pcapng file, plain or compressed with gzip, zstd or lz4", "%v", err)
+		return api.Replay{}, api.Problemf(api.CodeBadRequest,
+			"choose a pcap or pcapng file, plain or compressed with gzip, zstd or lz4", "%v", err)
 	} else if err != nil {
 		return api.Replay{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}

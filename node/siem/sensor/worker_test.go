@@ -116,7 +116,8 @@ func TestLoadReachesTheWorkers(t *testing.T) {
 		}
 		w.pipe.Flush()
 		st, shed := s.Load()
-		if st.Level != level || (level > 0) != (shed.CutBytes+shed.FlowBytes > 50<<10) || (level == 0) != (j.packets == 200 && shed.Flows == 0 && shed.Cuts == 0) && level == governor.LevelMax {
+		if st.Level != level || (level > 0) != (shed.CutBytes+shed.FlowBytes > 50<<10) ||
+			(level == 0) != (j.packets == 200 && shed.Flows == 0 && shed.Cuts == 0) && level == governor.LevelMax {
 			t.Errorf("level %d: %+v, %+v, %d packets shown", level, st, shed, j.packets)
 		}
 		s.retire(w)

@@ -32,7 +32,9 @@ func (m *Manager) PutSource(ctx context.Context, c api.CollectChange) (api.Colle
 		if err := checkName(current.sources, kindSource, c.Name, source.Name, sourcesMax); err != nil {
 			return "", err
 		}
-		others := slices.DeleteFunc(slices.Clone(current.sources), func(it item) bool { return it.origin == api.OriginAPI && it.name == c.Name })
+		others := slices.DeleteFunc(slices.Clone(current.sources), func(it item) bool {
+			return it.origin == api.OriginAPI && it.name == c.Name
+		})
 		if err := checkConflict(others, sourceItem(api.OriginAPI, source)); err != nil {
 			return "", api.Problemf(api.CodeConflict, "", "%v", err)
 		}
@@ -47,7 +49,8 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collec
 	values := settingsWithName(c)
 	for key, text := range c.Files {
 		if len(text) > fileBytesMax {
-			return api.Collected{}, api.Problemf(api.CodeTooLarge, "", "the text of %.40q is larger than %d KiB", key, fileBytesMax>>10)
+			return api.Collected{}, api.Problemf(api.CodeTooLarge, "", "the text of %.40q is larger than %d KiB", key,
+				fileBytesMax>>10)
 		}
 		values[key] = filesDir // placeholder for the file's path until validation is done
 	}
@@ -59,7 +62,9 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collec
 		if err := checkName(current.inputs, kindInput, c.Name, in.Name, inputsMax); err != nil {
 			return "", err
 		}
-		others := slices.DeleteFunc(slices.Clone(current.inputs), func(it item) bool { return it.origin == api.OriginAPI && it.name == c.Name })
+		others := slices.DeleteFunc(slices.Clone(current.inputs), func(it item) bool {
+			return it.origin == api.OriginAPI && it.name == c.Name
+		})
 		if err := checkConflict(others, inputItem(api.OriginAPI, in)); err != nil {
 			return "", api.Problemf(api.CodeConflict, "", "%v", err)
 		}
@@ -102,7 +107,9 @@ func settingsWithName(c api.CollectChange) config.Values {
 }
 
 func findAPIItem(list []api.Collected, name string) api.Collected {
-	if i := slices.IndexFunc(list, func(c api.Collected) bool { return c.Name == name && c.Origin == api.OriginAPI }); i >= 0 {
+	if i := slices.IndexFunc(list, func(c api.Collected) bool {
+		return c.Name == name && c.Origin == api.OriginAPI
+	}); i >= 0 {
 		return list[i]
 	}
 	return api.Collected{}
@@ -128,10 +135,13 @@ func checkName(list []item, kind, old, name string, maxItems int) error {
 		}
 	}
 	switch {
-	case strings.Contains(name, "/") || strings.Trim(name, ".") == "" || name != strings.TrimSpace(name) || kind == kindSource && name == "replays":
-		return api.Problemf(api.CodeBadRequest, "", "name: %q cannot be used; choose one without slashes, and without spaces at its ends", name)
+	case strings.Contains(name, "/") || strings.Trim(name, ".") == "" || name != strings.TrimSpace(name) ||
+		kind == kindSource && name == "replays":
+		return api.Problemf(api.CodeBadRequest,
+			"", "name: %q cannot be used; choose one without slashes, and without spaces at its ends", name)
 	case name != old && slices.ContainsFunc(list, func(it item) bool { return it.name == name }):
-		return api.Problemf(api.CodeConflict, "give this one another name, or change that one", "there is already the %s %s", kind, name)
+		return api.Problemf(api.CodeConflict, "give this one another name, or change that one",
+			"there is already the %s %s", kind, name)
 	case old == "" && len(list) >= maxItems:
 		return api.Problemf(api.CodeRefused, "remove one first", "a node has at most %d %ss", maxItems, kind)
 	}

@@ -22,8 +22,14 @@ type confinable interface{ Confine(tail.Scope) }
 // remoteScope returns the paths that an input created over the network may read.
 func remoteScope(file *config.Config) tail.Scope {
 	c := file.Console
-	secret := []string{file.Data, file.Path, file.PassphraseFile, c.Key, c.Certificate, c.PassphraseFile, c.TLCP.SigningKey, c.TLCP.EncryptionKey}
-	return tail.Scope{Within: c.LogDirectories, Except: slices.DeleteFunc(secret, func(path string) bool { return path == "" })}
+	secret := []string{
+		file.Data, file.Path, file.PassphraseFile, c.Key,
+		c.Certificate, c.PassphraseFile, c.TLCP.SigningKey, c.TLCP.EncryptionKey,
+	}
+	return tail.Scope{
+		Within: c.LogDirectories,
+		Except: slices.DeleteFunc(secret, func(path string) bool { return path == "" }),
+	}
 }
 
 // remoteTypes lists the input types that may be created over the network. The others connect to an address of the
@@ -36,7 +42,8 @@ func remoteTypes() []string {
 func checkRemoteInput(current *state, c api.CollectChange, in config.Input) error {
 	const operator = "the node's operator can do that: fengsui input add"
 	if !slices.Contains(remoteTypes(), in.Type) {
-		return api.Problemf(api.CodeNotAllowed, operator, "an input of type %s connects to other machines, and cannot be set from the console", in.Type)
+		return api.Problemf(api.CodeNotAllowed, operator,
+			"an input of type %s connects to other machines, and cannot be set from the console", in.Type)
 	}
 	var before map[string]string
 	for _, it := range current.inputs {
@@ -46,14 +53,18 @@ func checkRemoteInput(current *state, c api.CollectChange, in config.Input) erro
 	}
 	for key, path := range in.Files() {
 		if _, sent := c.Files[key]; path != "" && !sent && path != before[key] {
-			return api.Problemf(api.CodeNotAllowed, "send its text under files; to name a file, ask the node's operator", "%s cannot name a file of the machine from the console", key)
+			return api.Problemf(api.CodeNotAllowed,
+				"send its text under files; to name a file, ask the node's operator",
+				"%s cannot name a file of the machine from the console", key)
 		}
 	}
 	s := remoteScope(current.file)
 	for _, pattern := range localPatterns(in) {
 		if slices.Contains(strings.Split(pattern, "/"), "..") || !s.Allows(existingPrefix(pattern)) {
-			return api.Problemf(api.CodeNotAllowed, "the node's operator names such directories in console.log_directories",
-				"%s is outside the directories whose logs may be read from the console: %s", pattern, strings.Join(s.Within, ", "))
+			return api.Problemf(api.CodeNotAllowed,
+				"the node's operator names such directories in console.log_directories",
+				"%s is outside the directories whose logs may be read from the console: %s", pattern,
+				strings.Join(s.Within, ", "))
 		}
 	}
 	return nil
@@ -102,7 +113,8 @@ func checkReadable(file *config.Config, in config.Input, confined bool) error {
 			return err
 		}
 		if info, err := os.Stat(pattern); err == nil && info.IsDir() {
-			return fmt.Errorf("%s is a directory: name the files in it, such as %s", pattern, filepath.Join(pattern, "*.log"))
+			return fmt.Errorf("%s is a directory: name the files in it, such as %s", pattern,
+				filepath.Join(pattern, "*.log"))
 		}
 		names, _ := filepath.Glob(pattern) // the pattern is already validated
 		var refused error
@@ -135,7 +147,8 @@ func checkCanOpen(path string) error {
 	case errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("there is no directory %s on the node's machine", path)
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("the node may not read %s: give its user the right, such as by `setfacl -m u:fengsui:rX`, or by the group adm", path)
+		return fmt.Errorf("the node may not read %s: give its user the right, such as by `setfacl -m u:fengsui:rX`, or by the group adm",
+			path)
 	}
 	return err
 }

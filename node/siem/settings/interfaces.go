@@ -21,8 +21,13 @@ func (m *Manager) Interfaces() ([]api.NetworkInterface, error) {
 	out := []api.NetworkInterface{}
 	for _, i := range list {
 		iface := api.NetworkInterface{
-			Name: i.Name, Up: i.Flags&net.FlagUp != 0, Carrier: i.Flags&net.FlagRunning != 0, Loopback: i.Flags&net.FlagLoopback != 0, MAC: i.HardwareAddr.String(),
-			Addresses: []string{}, Received: counts[i.Name],
+			Name:      i.Name,
+			Up:        i.Flags&net.FlagUp != 0,
+			Carrier:   i.Flags&net.FlagRunning != 0,
+			Loopback:  i.Flags&net.FlagLoopback != 0,
+			MAC:       i.HardwareAddr.String(),
+			Addresses: []string{},
+			Received:  counts[i.Name],
 		}
 		addrs, _ := i.Addrs() // the interface may have been removed meanwhile
 		for _, a := range addrs {

@@ -186,13 +186,19 @@ func (m *Manager) Evidence() bool { return m.current.Load().evidence().Keep }
 func (m *Manager) Settings() api.Settings {
 	current := m.current.Load()
 	out := api.Settings{
-		Node: current.file.Node, Sources: []api.Collected{}, Inputs: []api.Collected{}, HomeNetworks: current.homeNetworks(), Evidence: current.evidence(),
+		Node:           current.file.Node,
+		Sources:        []api.Collected{},
+		Inputs:         []api.Collected{},
+		HomeNetworks:   current.homeNetworks(),
+		Evidence:       current.evidence(),
 		LogDirectories: append([]string{}, current.file.Console.LogDirectories...),
 	}
 	sources, inputs := m.hooks.Sources(), m.hooks.Inputs()
 	for _, it := range current.sources {
 		c := it.toAPI()
-		if i := slices.IndexFunc(sources, func(s api.CaptureStatus) bool { return s.Name == it.name }); i >= 0 && it.disabledErr == nil {
+		if i := slices.IndexFunc(sources, func(s api.CaptureStatus) bool {
+			return s.Name == it.name
+		}); i >= 0 && it.disabledErr == nil {
 			c.State = sources[i].State
 			c.Error = sources[i].Error
 			c.Count = sources[i].Packets
@@ -202,7 +208,9 @@ func (m *Manager) Settings() api.Settings {
 	}
 	for _, it := range current.inputs {
 		c := it.toAPI()
-		if i := slices.IndexFunc(inputs, func(s api.InputStatus) bool { return s.Name == it.name }); i >= 0 && it.disabledErr == nil {
+		if i := slices.IndexFunc(inputs, func(s api.InputStatus) bool {
+			return s.Name == it.name
+		}); i >= 0 && it.disabledErr == nil {
 			c.State = inputs[i].State
 			c.Error = inputs[i].Error
 			c.Count = inputs[i].Lines
@@ -215,7 +223,8 @@ func (m *Manager) Settings() api.Settings {
 
 // errFromFile returns the error for an attempt to change a setting of the configuration file.
 func errFromFile(what string) error {
-	return api.Problemf(api.CodeConflict, "change it there, then: fengsui node reload", "%s is set in the configuration file", what)
+	return api.Problemf(api.CodeConflict, "change it there, then: fengsui node reload",
+		"%s is set in the configuration file", what)
 }
 
 // SetHomeNetworks sets the internal networks. An empty list means the default.
@@ -238,7 +247,8 @@ func (m *Manager) SetHomeNetworks(ctx context.Context, networks []string) (api.H
 func (m *Manager) KeepEvidence(ctx context.Context, keep bool) (api.EvidenceSetting, error) {
 	err := m.change(ctx, func(previous *state, s *stored) (string, error) {
 		if previous.evidence().Origin == api.OriginFile {
-			return "", api.Problemf(api.CodeConflict, "change it there, and restart the node", "evidence.dir is set in the configuration file")
+			return "", api.Problemf(api.CodeConflict, "change it there, and restart the node",
+				"evidence.dir is set in the configuration file")
 		}
 		s.Evidence = &keep
 		return "", nil
@@ -288,7 +298,8 @@ func (m *Manager) Setup(accounts, notified bool) api.Setup {
 // Skip sets whether a setup step is skipped at this node.
 func (m *Manager) Skip(ctx context.Context, step string, skipped bool) error {
 	if !slices.Contains([]string{stepInterface, stepInputs, stepNotification}, step) {
-		return api.Problemf(api.CodeBadRequest, "", "only %s, %s and %s can be skipped", stepInterface, stepInputs, stepNotification)
+		return api.Problemf(api.CodeBadRequest, "", "only %s, %s and %s can be skipped", stepInterface, stepInputs,
+			stepNotification)
 	}
 	return m.change(ctx, func(_ *state, s *stored) (string, error) {
 		s.Skipped = slices.DeleteFunc(slices.Clone(s.Skipped), func(other string) bool { return other == step })

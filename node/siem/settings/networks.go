@@ -16,10 +16,13 @@ const networksMax = 1024
 // ParseNetworks parses addresses, networks and ranges (a-b), and returns them as CIDR networks. Each text may hold
 // several, and common variants of punctuation are accepted.
 func ParseNetworks(texts []string) ([]string, error) {
-	text := strings.NewReplacer("。", ".", "~", "-", "—", "-", "–", "-", "\ufeff", "").Replace(width.Fold.String(strings.Join(texts, ",")))
+	text := strings.NewReplacer("。", ".", "~", "-", "—", "-", "–", "-", "\ufeff",
+		"").Replace(width.Fold.String(strings.Join(texts, ",")))
 	text = strings.NewReplacer(" - ", "-", " -", "-", "- ", "-").Replace(text)
 	var out []string
-	for i, word := range strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;、[]", r) }) {
+	for i, word := range strings.FieldsFunc(text, func(r rune) bool {
+		return unicode.IsSpace(r) || strings.ContainsRune(",;、[]", r)
+	}) {
 		list, problem := parsePrefixes(word)
 		if problem != "" {
 			return nil, fmt.Errorf("entry %d, %.60q, %s", i+1, word, problem)

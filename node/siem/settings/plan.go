@@ -55,7 +55,14 @@ func (s *state) running() []item {
 }
 
 func sourceItem(origin string, c config.Capture) item {
-	return item{kind: kindSource, name: c.Name, origin: origin, values: c.Values(), source: c, fingerprint: fmt.Sprintf("%#v", c)}
+	return item{
+		kind:        kindSource,
+		name:        c.Name,
+		origin:      origin,
+		values:      c.Values(),
+		source:      c,
+		fingerprint: fmt.Sprintf("%#v", c),
+	}
 }
 
 func inputItem(origin string, in config.Input) item {

@@ -115,7 +115,8 @@ func TestTheFileWins(t *testing.T) {
 	b.wants("", err)
 	b.was("+eth1 [10.1.0.0/16]")
 
-	failed, err := b.Reload(t.Context(), b.file("capture: {home_net: [10.2.0.0/16], sources: [{interface: eth1, name: m}]}\ninputs: [{type: http, name: a}, {type: http, name: bad2}]"))
+	failed, err := b.Reload(t.Context(), b.file("capture: {home_net: [10.2.0.0/16], sources: [{interface: eth1, name: m}]}\ninputs: [{type: http, "+
+		"name: a}, {type: http, name: bad2}]"))
 	if err != nil || !slices.Equal(failed, []string{"input bad2: cannot be opened"}) {
 		t.Error(failed, err)
 	}
@@ -179,7 +180,10 @@ func TestTheConsoleReadsOnlyLogs(t *testing.T) {
 
 func TestTokensAreStoredAndGoWithTheirInput(t *testing.T) {
 	b := newBench(t, t.TempDir(), "")
-	made, err := b.PutInput(t.Context(), api.CollectChange{CollectRequest: api.CollectRequest{Settings: config.Values{"type": "http"}, Files: map[string]string{"tokens_file": "\ufefft0ken web"}}})
+	made, err := b.PutInput(t.Context(),
+		api.CollectChange{
+			CollectRequest: api.CollectRequest{Settings: config.Values{"type": "http"}, Files: map[string]string{"tokens_file": "\ufefft0ken web"}},
+		})
 	b.wants("", err)
 	b.wants("", b.input("http", false, made.Settings)) // as the console sends it back
 	path := made.Settings.Text("tokens_file")
@@ -199,7 +203,10 @@ func TestAUDPPortIsNotShared(t *testing.T) {
 	}
 	defer taken.Close()
 	b := newBench(t, t.TempDir(), "")
-	if err := b.input("", false, config.Values{"type": "netflow", "listen": taken.LocalAddr().String()}); err == nil || !strings.Contains(err.Error(), "choose another port") {
+	if err := b.input("", false, config.Values{
+		"type":   "netflow",
+		"listen": taken.LocalAddr().String(),
+	}); err == nil || !strings.Contains(err.Error(), "choose another port") {
 		t.Error(err)
 	}
 }

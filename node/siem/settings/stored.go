@@ -33,7 +33,8 @@ type stored struct {
 type entry struct {
 	Name     string        `json:"name"`
 	Settings config.Values `json:"settings"`
-	Confined bool          `json:"confined,omitempty"` // created over the network, so it may read only in console.log_directories
+	// created over the network, so it may read only in console.log_directories
+	Confined bool `json:"confined,omitempty"`
 }
 
 func index(list []entry, name string) int {
@@ -60,7 +61,8 @@ func readStored(dir string) (s stored, err error) {
 		return s, err
 	}
 	if err := json.Unmarshal(text, &s); err != nil {
-		return s, fmt.Errorf("%s is damaged: %w; correct it, or remove it and add the interfaces and inputs again", path, err)
+		return s, fmt.Errorf("%s is damaged: %w; correct it, or remove it and add the interfaces and inputs again",
+			path, err)
 	}
 	return s, nil
 }

@@ -64,7 +64,10 @@ type Service struct {
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, windows: docstore.Open[*MaintenanceWindow](cfg.Docs, "maintenance windows", windowsMax),
-		uptime: lwwstore.NewCollection[[]span](cfg.Observations, lwwstore.Options{Name: "uptime", Keep: (monthsMax + 1) * 31 * 24 * time.Hour}),
+		uptime: lwwstore.NewCollection[[]span](cfg.Observations, lwwstore.Options{
+			Name: "uptime",
+			Keep: (monthsMax + 1) * 31 * 24 * time.Hour,
+		}),
 	}
 }
 
@@ -142,7 +145,8 @@ func (s *Service) save(up span) {
 		stored, _, err := s.uptime.Get(s.cfg.Site, key)
 		list := union(append(slices.Clone(stored), part))
 		if len(list) > spansMax {
-			i := slices.Index(list, slices.MinFunc(list[1:len(list)-1], func(a, b span) int { return cmp.Compare(a.length(), b.length()) }))
+			i := slices.Index(list,
+				slices.MinFunc(list[1:len(list)-1], func(a, b span) int { return cmp.Compare(a.length(), b.length()) }))
 			list = slices.Delete(list, i, i+1)
 		}
 		if err == nil && !slices.Equal(list, stored) {
@@ -221,7 +225,8 @@ func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (Maintenanc
 			changes = append(changes, s.windows.Remove(old))
 		}
 	}
-	return w, s.cfg.Docs.Commit(ctx, "maintenance "+w.ID, "announced from "+w.From.Format(time.RFC3339)+" to "+w.To.Format(time.RFC3339), changes...)
+	return w, s.cfg.Docs.Commit(ctx, "maintenance "+w.ID,
+		"announced from "+w.From.Format(time.RFC3339)+" to "+w.To.Format(time.RFC3339), changes...)
 }
 
 // Cancel removes a window that has not begun.

@@ -67,7 +67,11 @@ func TestMonthsSeparatePlannedFromUnplannedDowntime(t *testing.T) {
 		s := New(testConfig(t))
 		february := monthOf(time.Now()).AddDate(0, 1, 0)
 		march, april := february.AddDate(0, 1, 0), february.AddDate(0, 2, 0)
-		if _, err := s.Announce(t.Context(), MaintenanceWindow{From: march.Add(-10 * time.Minute), To: march.Add(30 * time.Minute), Reason: "换电源"}); err != nil {
+		if _, err := s.Announce(t.Context(), MaintenanceWindow{
+			From:   march.Add(-10 * time.Minute),
+			To:     march.Add(30 * time.Minute),
+			Reason: "换电源",
+		}); err != nil {
 			t.Fatal(err)
 		}
 		<-time.After(time.Until(april) - time.Second)

@@ -42,7 +42,12 @@ type AvailabilityReport struct {
 // Report computes the availability up to now.
 func (s *Service) Report() (AvailabilityReport, error) {
 	now := time.Now()
-	r := AvailabilityReport{Target: Target, Months: []AvailabilityPeriod{}, Outages: []SiteOutage{}, Windows: []MaintenanceWindow{}}
+	r := AvailabilityReport{
+		Target:  Target,
+		Months:  []AvailabilityPeriod{},
+		Outages: []SiteOutage{},
+		Windows: []MaintenanceWindow{},
+	}
 	windows, err := s.windows.All()
 	if err != nil {
 		return r, err
@@ -62,9 +67,14 @@ func (s *Service) Report() (AvailabilityReport, error) {
 	planned = union(planned)
 	down := gaps(up, now.Unix())
 	for i := len(down) - 1; i >= 0 && len(r.Outages) < outagesMax; i-- {
-		r.Outages = append(r.Outages, SiteOutage{From: time.Unix(down[i][0], 0), To: time.Unix(down[i][1], 0), Planned: overlap(down[i], planned)})
+		r.Outages = append(r.Outages, SiteOutage{
+			From:    time.Unix(down[i][0], 0),
+			To:      time.Unix(down[i][1], 0),
+			Planned: overlap(down[i], planned),
+		})
 	}
-	for month := monthOf(now); len(r.Months) < monthsMax && month.AddDate(0, 1, 0).Unix() > up[0][0]; month = month.AddDate(0, -1, 0) {
+	for month := monthOf(now); len(r.Months) < monthsMax &&
+		month.AddDate(0, 1, 0).Unix() > up[0][0]; month = month.AddDate(0, -1, 0) {
 		observed := span{max(month.Unix(), up[0][0]), min(month.AddDate(0, 1, 0).Unix(), now.Unix())}
 		p := AvailabilityPeriod{Month: month.Format(monthLayout), Observed: max(0, observed.length())}
 		for _, d := range down {

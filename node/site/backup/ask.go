@@ -60,7 +60,8 @@ func (st *Store) answerRequest(ctx context.Context, s session, child identity.Si
 	if handler == nil {
 		return s.writeMessage(answer{Refusal: fmt.Sprintf("%.80q %s", r.Ask, notInBackupText)})
 	}
-	if _, busy := st.activeRequests.LoadOrStore(child, true); busy { // one at a time, because each request reads much of this site's data
+	// one at a time, because each request reads much of this site's data
+	if _, busy := st.activeRequests.LoadOrStore(child, true); busy {
 		return s.writeMessage(answer{Refusal: "another request of this site is being answered"})
 	}
 	defer st.activeRequests.Delete(child)

@@ -47,7 +47,13 @@ func segment(t testing.TB, a *archive.Archive, run uint64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := b.Add(t.Context(), archive.Batch{Lane: archive.Lane{Origin: "440000", Epoch: 1}, Position: 1, Sequence: 1, Records: 1, Body: []byte("alert")}, archive.Outline{}); err != nil {
+	if err := b.Add(t.Context(), archive.Batch{
+		Lane:     archive.Lane{Origin: "440000", Epoch: 1},
+		Position: 1,
+		Sequence: 1,
+		Records:  1,
+		Body:     []byte("alert"),
+	}, archive.Outline{}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := b.Finish(); err != nil {

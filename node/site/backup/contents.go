@@ -57,7 +57,10 @@ func (s *Site) writeContents(ctx context.Context, dir string, note *Note) (names
 	if s.Contents == nil {
 		return nil, 0, nil
 	}
-	w := &Writer{ctx: ctx, contents: Contents{Items: map[string][]string{}, store: chunkStore{dir, s.Credentials.Sealer}}}
+	w := &Writer{
+		ctx:      ctx,
+		contents: Contents{Items: map[string][]string{}, store: chunkStore{dir, s.Credentials.Sealer}},
+	}
 	facts, err := s.Contents(w)
 	if err != nil {
 		return nil, 0, err
@@ -71,7 +74,8 @@ func (s *Site) writeContents(ctx context.Context, dir string, note *Note) (names
 		return nil, 0, err
 	}
 	if len(list) > listBytesMax {
-		return nil, 0, fmt.Errorf("the list of the backup's files has %d MiB, at most %d", len(list)>>20, listBytesMax>>20)
+		return nil, 0, fmt.Errorf("the list of the backup's files has %d MiB, at most %d", len(list)>>20,
+			listBytesMax>>20)
 	}
 	note.Contents, _, err = w.contents.store.put(list)
 	if err != nil {

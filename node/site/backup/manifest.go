@@ -117,7 +117,8 @@ func parseManifest(b []byte, dir string) (*Copy, error) {
 	if !ok {
 		return nil, errors.New("its note is cut off")
 	}
-	var declared struct { // decode the versions first, because a newer manifest may give its other fields different types
+	// decode the versions first, because a newer manifest may give its other fields different types
+	var declared struct {
 		Format int `json:"format"`
 		Data   int `json:"data_format"`
 	}
@@ -176,7 +177,8 @@ func (c *Copy) verify(site *gmcrypto.PublicKey) error {
 		return fmt.Errorf("read the backup's state: %w", err)
 	}
 	if n != c.Bytes || !bytes.Equal(h.Sum(nil), c.Digest) {
-		return fmt.Errorf("%s is damaged: it is not the state that its note names; an older backup may lie beside it", f.Name())
+		return fmt.Errorf("%s is damaged: it is not the state that its note names; an older backup may lie beside it",
+			f.Name())
 	}
 	return nil
 }

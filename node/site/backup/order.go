@@ -37,7 +37,8 @@ func lastBackupName(made []api.Backup) string {
 	return last
 }
 
-// chooseArrivalTime returns the modification time for the files of an incoming backup, which is later than that of every backup in dir.
+// chooseArrivalTime returns the modification time for the files of an incoming backup, which is later than that of
+// every backup in dir.
 func chooseArrivalTime(dir string) (time.Time, error) {
 	names, err := listManifests(dir)
 	if err != nil {

@@ -91,7 +91,16 @@ func (m *Manager) take(ctx context.Context, s Site, dir string) (api.Backup, []s
 	if err != nil {
 		return api.Backup{}, nil, err
 	}
-	return api.Backup{Note: t.Note, At: t.At, Index: t.Index, StateBytes: t.State, Segments: t.Segments, Copied: t.Copied, Key: key, UnverifiedReason: t.Untried}, t.chunks, nil
+	return api.Backup{
+		Note:             t.Note,
+		At:               t.At,
+		Index:            t.Index,
+		StateBytes:       t.State,
+		Segments:         t.Segments,
+		Copied:           t.Copied,
+		Key:              key,
+		UnverifiedReason: t.Untried,
+	}, t.chunks, nil
 }
 
 // sendToParent makes a backup and sends it to the parent. Segments are sent straight from the archive, because the
@@ -151,14 +160,16 @@ func (m *Manager) Run(ctx context.Context) error {
 	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for task.Sleep(ctx, pause) {
 		pause = pollInterval
-		if plan := m.Plan(); !plan.active() || !isDue(plan.Every, History(m.Data), keyAtStart, m.keyFingerprint(), time.Since(began)) {
+		if plan := m.Plan(); !plan.active() ||
+			!isDue(plan.Every, History(m.Data), keyAtStart, m.keyFingerprint(), time.Since(began)) {
 			retry.Reset()
 			continue
 		}
 		made, err := m.Take(ctx, "")
 		if err == nil {
 			retry.Reset()
-			m.Logger.Info("a backup was made", "note", made.Note, "new_segments", made.Copied, "tried", made.UnverifiedReason == "")
+			m.Logger.Info("a backup was made", "note", made.Note, "new_segments", made.Copied,
+				"tried", made.UnverifiedReason == "")
 		} else if ctx.Err() == nil {
 			pause = retry.Next()
 			m.lastErr.Store(&err)

@@ -69,7 +69,8 @@ func (st *Store) Used() map[string]int64 {
 
 // quotaUsage counts the used bytes as pruneBackups does, but removes nothing.
 func quotaUsage(dir string) (used int64) {
-	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error { // the next backup reports unreadable files
+	// the next backup reports unreadable files
+	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
 		if err == nil && !e.IsDir() {
 			if info, err := e.Info(); err == nil {
 				used += max(info.Size(), fileBytesMin)
@@ -84,7 +85,8 @@ func quotaUsage(dir string) (used int64) {
 func (st *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
 	s, end := newSession(ctx, conn)
 	defer end()
-	if start, _ := s.in.Peek(len(requestStart)); string(start) == requestStart { // the next read returns any error again
+	// the next read returns any error again
+	if start, _ := s.in.Peek(len(requestStart)); string(start) == requestStart {
 		return st.answerRequest(ctx, s, child.Site)
 	}
 	err := st.serve(s, filepath.Join(st.Dir, child.Site.String()))
@@ -130,7 +132,8 @@ func (st *Store) serve(s session, dir string) error {
 		if held := segment && touch(path, arrival) == nil; !held {
 			size := max(o.Bytes, fileBytesMin)
 			if free := st.Quota() - used; size > free {
-				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", st.Name, uint64(size-free-1)>>20+1)
+				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", st.Name,
+					uint64(size-free-1)>>20+1)
 			}
 			used += size
 			if err := s.receive(path, o.Bytes, arrival); err != nil {
@@ -216,7 +219,8 @@ func pruneBackups(dir string) (used int64, err error) {
 			return err
 		}
 		name := strings.TrimSuffix(e.Name(), partSuffix)
-		if datedName.MatchString(name) && !kept[e.Name()] || segmentName.MatchString(name) && info.ModTime().Before(since) {
+		if datedName.MatchString(name) && !kept[e.Name()] ||
+			segmentName.MatchString(name) && info.ModTime().Before(since) {
 			return durable.Remove(path)
 		}
 		used += max(info.Size(), fileBytesMin)

@@ -27,7 +27,8 @@ type Site struct {
 	State func(w io.Writer) (index uint64, err error)
 	// ListSegments lists the segments that the state currently refers to, newest first. Nil means that there are none.
 	ListSegments func() ([]archive.Digest, error)
-	Pieces       archive.Source // source of the segments, on this node or another; nil = only count them, and the caller copies them
+	// source of the segments, on this node or another; nil = only count them, and the caller copies them
+	Pieces archive.Source
 	// Contents adds the data outside the ledger, and returns metadata about it that is stored as JSON. Nil means that
 	// there is no such data.
 	Contents func(*Writer) (facts any, err error)
@@ -76,7 +77,15 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 	if err != nil {
 		return nil, err
 	}
-	note := Note{Format: manifestFormat, Data: format.Current, At: at, Node: s.Node, Version: s.Version, State: nameTime.Format(nameLayout) + stateSuffix, Keys: keys}
+	note := Note{
+		Format:  manifestFormat,
+		Data:    format.Current,
+		At:      at,
+		Node:    s.Node,
+		Version: s.Version,
+		State:   nameTime.Format(nameLayout) + stateSuffix,
+		Keys:    keys,
+	}
 	if err := s.writeState(filepath.Join(dir, note.State), &note); err != nil {
 		return nil, fmt.Errorf("copying the state: %w", err)
 	}
@@ -92,11 +101,22 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 	if err := s.writeManifest(path, &note); err != nil {
 		return nil, err
 	}
-	t := &Taken{Note: path, At: at, Index: note.Index, State: note.Bytes, Segments: note.Segments, Copied: copied, chunks: names, fresh: fresh}
-	if err := s.prepareTrial(note.Bytes); err != nil { // keep the backup, which matters all the more when a disk is filling up
+	t := &Taken{
+		Note:     path,
+		At:       at,
+		Index:    note.Index,
+		State:    note.Bytes,
+		Segments: note.Segments,
+		Copied:   copied,
+		chunks:   names,
+		fresh:    fresh,
+	}
+	// keep the backup, which matters all the more when a disk is filling up
+	if err := s.prepareTrial(note.Bytes); err != nil {
 		t.Untried = err.Error()
 	} else if err := s.trialRestore(ctx, path); err != nil { // remove it, so that it does not displace good backups
-		return nil, fmt.Errorf("its trial restore failed: %w", errors.Join(err, durable.Remove(path), durable.Remove(stateFileOf(path))))
+		return nil, fmt.Errorf("its trial restore failed: %w",
+			errors.Join(err, durable.Remove(path), durable.Remove(stateFileOf(path))))
 	}
 	return t, errors.Join(removeOldBackups(dir), sweepChunks(dir, s.Credentials.Sealer))
 }
@@ -156,7 +176,11 @@ func (s *Site) copySegments(ctx context.Context, dir string, note *Note, nameTim
 	if s.Pieces == nil {
 		return 0, nil
 	}
-	target, err := archive.Open(archive.Config{Dir: filepath.Join(dir, segmentsDir), Sealer: s.Credentials.Sealer, Source: s.Pieces})
+	target, err := archive.Open(archive.Config{
+		Dir:    filepath.Join(dir, segmentsDir),
+		Sealer: s.Credentials.Sealer,
+		Source: s.Pieces,
+	})
 	if err != nil {
 		return 0, fmt.Errorf("opening the backup's segments: %w", err)
 	}
@@ -183,7 +207,8 @@ func (s *Site) writeManifest(path string, note *Note) error {
 	if err != nil {
 		return fmt.Errorf("signing the backup: %w", err)
 	}
-	return durable.WriteFile(path, append(append(raw, '\n'), base64.StdEncoding.EncodeToString(signature)+"\n"...), 0o600)
+	return durable.WriteFile(path, append(append(raw, '\n'), base64.StdEncoding.EncodeToString(signature)+"\n"...),
+		0o600)
 }
 
 // sweepSegments removes the segments that no retained state refers to. It goes by modification time, because each
@@ -219,7 +244,9 @@ func removeOldBackups(dir string) error {
 
 // CopySegments copies the backup's segments into a node's archive. It returns those that are damaged; all others are
 // intact.
-func (c *Copy) CopySegments(ctx context.Context, to string, sealer archive.Sealer) (copied int, damaged []archive.Digest, err error) {
+func (c *Copy) CopySegments(
+	ctx context.Context, to string, sealer archive.Sealer,
+) (copied int, damaged []archive.Digest, err error) {
 	from, err := archive.Open(archive.Config{Dir: filepath.Join(c.dir, segmentsDir), Sealer: sealer})
 	if err != nil {
 		return 0, nil, fmt.Errorf("opening the backup's segments: %w", err)

@@ -24,7 +24,8 @@ func (s *Site) prepareTrial(stateBytes int64) error {
 	if s.Scratch == "" {
 		return errors.New("there is no directory for it")
 	}
-	return errors.Join(os.RemoveAll(s.Scratch), durable.CheckFreeSpace(filepath.Dir(s.Scratch), 2*uint64(stateBytes)+minFreeBytes))
+	return errors.Join(os.RemoveAll(s.Scratch),
+		durable.CheckFreeSpace(filepath.Dir(s.Scratch), 2*uint64(stateBytes)+minFreeBytes))
 }
 
 // trialRestore restores a backup's state into a temporary directory, and reads a sample of its segments. It cannot
@@ -90,7 +91,8 @@ func (c *Copy) NewestKeys(key *gmcrypto.PrivateKey) *enrol.Recoverable {
 			continue
 		}
 		site, sealer, err := other.Keys.Open(key)
-		if err == nil && site.Verify(manifestLabel, other.raw, other.signature) == nil && c.isDecryptableBy(key, sealer) {
+		if err == nil && site.Verify(manifestLabel, other.raw, other.signature) == nil &&
+			c.isDecryptableBy(key, sealer) {
 			newest = other
 		}
 	}

@@ -16,12 +16,13 @@ func newShowCommand() command.Command {
 	const help = `After a jump of the clock, or a shutdown of more than 12 hours, a node deletes nothing because of the new time until it is confirmed.
 
     fengsui clock show`
-	return command.ForNode("clock show", "", 0, 0, "show whether the node trusts its clock", help, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			status, err := api.Get[clockguard.ClockStatus](ctx, c, RouteClock, nil)
-			return printStatus(f, status, err)
-		}
-	})
+	return command.ForNode("clock show", "", 0, 0, "show whether the node trusts its clock", help,
+		func(f *command.Flags) command.Action {
+			return func(ctx context.Context, c *api.Client) error {
+				status, err := api.Get[clockguard.ClockStatus](ctx, c, RouteClock, nil)
+				return printStatus(f, status, err)
+			}
+		})
 }
 
 func newConfirmCommand() command.Command {
@@ -29,20 +30,23 @@ func newConfirmCommand() command.Command {
 then ends by itself. Other nodes, storage nodes and sites below follow if their clocks show the same time.
 
     fengsui clock confirm`
-	return command.ForNode("clock confirm", "", 0, 0, "confirm that the node's clock is right", help, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			status, err := api.Get[clockguard.ClockStatus](ctx, c, RouteClock, nil)
-			if err != nil || status.Trusted {
+	return command.ForNode("clock confirm", "", 0, 0, "confirm that the node's clock is right", help,
+		func(f *command.Flags) command.Action {
+			return func(ctx context.Context, c *api.Client) error {
+				status, err := api.Get[clockguard.ClockStatus](ctx, c, RouteClock, nil)
+				if err != nil || status.Trusted {
+					return printStatus(f, status, err)
+				}
+				err = f.Confirm("The node's clock says %s. Everything that has expired by that time will be deleted.",
+					command.FormatTime(status.System))
+				if err != nil {
+					return err
+				}
+				status, err = api.Post[clockguard.ClockStatus](ctx, c, RouteConfirmations,
+					ClockConfirmation{Time: status.System})
 				return printStatus(f, status, err)
 			}
-			err = f.Confirm("The node's clock says %s. Everything that has expired by that time will be deleted.", command.FormatTime(status.System))
-			if err != nil {
-				return err
-			}
-			status, err = api.Post[clockguard.ClockStatus](ctx, c, RouteConfirmations, ClockConfirmation{Time: status.System})
-			return printStatus(f, status, err)
-		}
-	})
+		})
 }
 
 func printStatus(f *command.Flags, status clockguard.ClockStatus, err error) error {

@@ -1,4 +1,5 @@
-// Package clockmod reports jumps of the system clock, and lets an operator or another node of the site confirm them. Package clockguard detects them.
+// Package clockmod reports jumps of the system clock, and lets an operator or another node of the site confirm them.
+// Package clockguard detects them.
 package clockmod
 
 import (
@@ -37,13 +38,21 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.Health.Add("clock jump", m.checkHealth)
-	m.Gauge("fengsui_clock_unconfirmed", "1 while deletion by age is paused because the clock is not trusted.", func() uint64 {
-		if m.Clock.Trusted() {
-			return 0
-		}
-		return 1
+	m.Gauge("fengsui_clock_unconfirmed", "1 while deletion by age is paused because the clock is not trusted.",
+		func() uint64 {
+			if m.Clock.Trusted() {
+				return 0
+			}
+			return 1
+		})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "clock",
+		Order:   65,
+		Budget:  4 * time.Second,
+		Run:     m.run,
+		Restart: true,
+		Why:     "it asks other nodes, and saves the last known time",
 	})
-	m.Lifecycle.Add(lifecycle.Service{Name: "clock", Order: 65, Budget: 4 * time.Second, Run: m.run, Restart: true, Why: "it asks other nodes, and saves the last known time"})
 	return nil
 }
 

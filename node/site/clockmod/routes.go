@@ -24,7 +24,13 @@ type ClockConfirmation struct {
 
 func (m *Module) addRoutes(r *api.Router) {
 	const tag = "node"
-	show := api.Operation{Method: "GET", Path: RouteClock, ID: "clock", Need: user.RightLook, Summary: "Whether this node trusts its clock"}
+	show := api.Operation{
+		Method:  "GET",
+		Path:    RouteClock,
+		ID:      "clock",
+		Need:    user.RightLook,
+		Summary: "Whether this node trusts its clock",
+	}
 	api.HandleStored(r, tag, show, func(context.Context, *api.NoInput) (clockguard.ClockStatus, error) {
 		return m.Clock.Status(), nil
 	})

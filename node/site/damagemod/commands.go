@@ -16,7 +16,12 @@ const RouteAcknowledge = api.Prefix + "/damage/acknowledge"
 
 func (m *Module) routes(r *api.Router) {
 	api.Handle(r, "node", api.Operation{
-		Method: "POST", Path: RouteAcknowledge, ID: "acknowledge-damage", Audited: true, Need: user.RightSystem, Summary: "Accept the loss of damaged files",
+		Method:  "POST",
+		Path:    RouteAcknowledge,
+		ID:      "acknowledge-damage",
+		Audited: true,
+		Need:    user.RightSystem,
+		Summary: "Accept the loss of damaged files",
 	}, func(ctx context.Context, in *api.Body[api.LossAcknowledgement]) ([]api.FileLoss, error) {
 		if in.Body.All == (len(in.Body.Files) > 0) {
 			return nil, api.Problemf(api.CodeBadRequest, "", "give either files or all")
@@ -36,8 +41,11 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return command.WithOrder(65, command.Command{
-		Name: "node acknowledge", Args: "FILE… | --all [--json]", Summary: "accept the loss of damaged files, so that the node is healthy again",
-		Help: `A damaged file of the data directory is reported by ` + "`fengsui node status`" + `, /healthz and the doctor until it is restored. This ends the report
+		Name:    "node acknowledge",
+		Args:    "FILE… | --all [--json]",
+		Summary: "accept the loss of damaged files, so that the node is healthy again",
+		Help: `A damaged file of the data directory is reported by ` +
+			"`fengsui node status`" + `, /healthz and the doctor until it is restored. This ends the report
 for files that cannot be restored. FILE is the name that the status shows. It repairs and deletes nothing.
 
     fengsui node acknowledge shelves.db` + command.NodeFlagsHelp,
@@ -55,7 +63,8 @@ func runAcknowledge(ctx context.Context, e command.Env, args []string) error {
 	if *all == (len(f.Args) > 0) {
 		return command.Usagef("want either files or --all")
 	}
-	acknowledged, err := api.Post[[]api.FileLoss](ctx, c, RouteAcknowledge, api.LossAcknowledgement{Files: f.Args, All: *all})
+	acknowledged, err := api.Post[[]api.FileLoss](ctx, c, RouteAcknowledge,
+		api.LossAcknowledgement{Files: f.Args, All: *all})
 	if err != nil {
 		return err
 	}
@@ -84,7 +93,9 @@ func StatusLines(e command.Env, list []api.FileLoss) (lines []any) {
 			text += e.Sprintf(", kept as %s", l.Aside)
 		}
 		if l.Refilled.IsZero() {
-			lines = append(lines, "damaged", text, "  lost", l.Lost.In(e.Lang()), "  remedy", e.Sprintf("%s; to accept the loss: fengsui node acknowledge %s", l.Remedy.In(e.Lang()), l.File))
+			lines = append(lines, "damaged", text, "  lost", l.Lost.In(e.Lang()),
+				"  remedy",
+				e.Sprintf("%s; to accept the loss: fengsui node acknowledge %s", l.Remedy.In(e.Lang()), l.File))
 		} else {
 			lines = append(lines, "refilled", text+": "+l.Remedy.In(e.Lang()))
 		}

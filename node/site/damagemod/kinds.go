@@ -60,46 +60,129 @@ func kinds(cfg *config.Config) []datadir.Kind {
 	const copied, immutable, database = datadir.Copied, datadir.Immutable, datadir.Database
 	return []datadir.Kind{
 		configKind(),
-		{Name: kindKeys, Patterns: in("node.key", "node.crt", "trust.pem"), Form: copied, Permanent: true, Essential: true, Valid: isCompletePEM, Parsed: true},
+		{
+			Name:      kindKeys,
+			Patterns:  in("node.key", "node.crt", "trust.pem"),
+			Form:      copied,
+			Permanent: true,
+			Essential: true,
+			Valid:     isCompletePEM,
+			Parsed:    true,
+		},
 		{Name: kindKeys, Patterns: in("data.key", "site.key.sealed"), Form: copied, Permanent: true, Essential: true},
-		{Name: kindKeys, Patterns: in("member.json"), Form: copied, Permanent: true, Essential: true, Valid: json.Valid, Parsed: true},
+		{
+			Name:      kindKeys,
+			Patterns:  in("member.json"),
+			Form:      copied,
+			Permanent: true,
+			Essential: true,
+			Valid:     json.Valid,
+			Parsed:    true,
+		},
 		{Name: kindKeys, Patterns: in("recovery.pub"), Form: copied, Permanent: true},
 		{Name: kindCache, Patterns: in(format.File, mesh.StartsFile), Form: copied, Permanent: true, Valid: isNumber},
 		{Name: kindCache, Patterns: in(mesh.NodesFile), Form: copied, Permanent: true, Valid: json.Valid, Parsed: true},
-		{Name: kindSettings, Patterns: in("settings.json"), Form: copied, Permanent: true, Valid: json.Valid, Parsed: true},
+		{
+			Name:      kindSettings,
+			Patterns:  in("settings.json"),
+			Form:      copied,
+			Permanent: true,
+			Valid:     json.Valid,
+			Parsed:    true,
+		},
 		{Name: kindSettings, Patterns: in("settings.d/*"), Form: copied, Valid: isText},
 		{Name: kindSettings, Patterns: in("new-site"), KeepInPlace: true},
 
 		{Name: kindLedger, Patterns: in(stateFile), Form: database, Permanent: true, Open: true, Parsed: true},
-		{Name: kindLedger, Patterns: in("raft/log/wal-meta.db"), Form: database, Permanent: true, Open: true, MoveAside: dropLog},
+		{
+			Name:      kindLedger,
+			Patterns:  in("raft/log/wal-meta.db"),
+			Form:      database,
+			Permanent: true,
+			Open:      true,
+			MoveAside: dropLog,
+		},
 		{Name: kindLedger, Patterns: in("raft/log/*.wal"), Queue: true, Open: true, MoveAside: dropLog},
-		{Name: kindLedger, Patterns: in("raft/snapshots/*/*"), Form: immutable, Bulk: true, Open: true, MoveAside: dropSnapshot},
+		{
+			Name:      kindLedger,
+			Patterns:  in("raft/snapshots/*/*"),
+			Form:      immutable,
+			Bulk:      true,
+			Open:      true,
+			MoveAside: dropSnapshot,
+		},
 		{Name: kindSpool, Patterns: in("spool/*.seg"), Form: datadir.Appended, KeepInPlace: true},
 		{Name: kindSpool, Patterns: in("spool-format1/*"), KeepInPlace: true, Bulk: true},
 		{Name: kindArchive, Patterns: in("archive/??/*"), Form: immutable, Bulk: true, KeepInPlace: true},
 
 		{Name: kindObservations, Patterns: in("shelves.db"), Form: database, Permanent: true, Open: true},
 		{Name: kindIntel, Patterns: in("intel/*"), Form: immutable, Bulk: true},
-		{Name: kindBaseline, Patterns: in("addresses"), Permanent: true, Valid: func(b []byte) bool { _, err := asset.DecodeSeen(b); return err == nil }},
+		{
+			Name:      kindBaseline,
+			Patterns:  in("addresses"),
+			Permanent: true,
+			Valid:     func(b []byte) bool { _, err := asset.DecodeSeen(b); return err == nil },
+		},
 		{Name: kindBaseline, Patterns: in("baselines", "business"), Permanent: true},
 
 		{Name: kindJournal, Patterns: in("events/*.events"), Queue: true, Bulk: true, KeepInPlace: true},
 		{Name: kindManifest, Patterns: in("events/*.manifest", "store/*/manifests/*"), Bulk: true, KeepInPlace: true},
-		{Name: kindPosition, Patterns: in("events/*.position"), Form: copied, Permanent: true, Bulk: true, Valid: json.Valid, Parsed: true},
-		{Name: kindPosition, Patterns: in("events/*.alerts"), Form: copied, Permanent: true, Bulk: true, Valid: isTextLine, Parsed: true},
+		{
+			Name:      kindPosition,
+			Patterns:  in("events/*.position"),
+			Form:      copied,
+			Permanent: true,
+			Bulk:      true,
+			Valid:     json.Valid,
+			Parsed:    true,
+		},
+		{
+			Name:      kindPosition,
+			Patterns:  in("events/*.alerts"),
+			Form:      copied,
+			Permanent: true,
+			Bulk:      true,
+			Valid:     isTextLine,
+			Parsed:    true,
+		},
 		{Name: kindPosition, Patterns: in("positions/*"), Permanent: true, Bulk: true, Valid: isValidPosition},
-		{Name: kindStore, Patterns: in("store/*/data/partitions/????????"), Form: datadir.Folder, Bulk: true, Expired: func(name string) bool { return dayExpired(cfg, name) }},
+		{
+			Name:     kindStore,
+			Patterns: in("store/*/data/partitions/????????"),
+			Form:     datadir.Folder,
+			Bulk:     true,
+			Expired:  func(name string) bool { return dayExpired(cfg, name) },
+		},
 
-		{Name: kindEvidence, Patterns: in("evidence/*.pcapng", "evidence/*.sealed"), Form: immutable, MaxFiles: 10000, Bulk: true, KeepInPlace: true},
+		{
+			Name:        kindEvidence,
+			Patterns:    in("evidence/*.pcapng", "evidence/*.sealed"),
+			Form:        immutable,
+			MaxFiles:    10000,
+			Bulk:        true,
+			KeepInPlace: true,
+		},
 		{Name: kindEvidenceIndex, Patterns: in("evidence/index"), Bulk: true, KeepInPlace: true},
-		{Name: kindBackups, Patterns: in("backups/*/*.backup", "backups/*/*.state", "backups/*/segments/??/*"), Form: immutable, Bulk: true},
+		{
+			Name:     kindBackups,
+			Patterns: in("backups/*/*.backup", "backups/*/*.state", "backups/*/segments/??/*"),
+			Form:     immutable,
+			Bulk:     true,
+		},
 		{Name: kindRelease, Patterns: in(releasesFile), WrittenUnlocked: true, Valid: json.Valid},
-		{Name: kindCache, Patterns: in("releases/installation.json"), Harmless: true, WrittenUnlocked: true, Valid: json.Valid},
+		{
+			Name:            kindCache,
+			Patterns:        in("releases/installation.json"),
+			Harmless:        true,
+			WrittenUnlocked: true,
+			Valid:           json.Valid,
+		},
 		{Name: kindRelease, Patterns: in("releases/fengsui-*"), Form: immutable, Bulk: true, Open: true},
 
 		{Name: kindCache, Patterns: in("cases.db"), Form: database, Harmless: true, Open: true},
 		{Name: kindCache, Patterns: in("blobs/*"), Form: immutable, Bulk: true, Harmless: true},
-		{Name: kindCache, Patterns: in("copies/*/*"), Bulk: true, Harmless: true, KeepInPlace: true}, // the nodes compare these files themselves
+		// the nodes compare these files themselves
+		{Name: kindCache, Patterns: in("copies/*/*"), Bulk: true, Harmless: true, KeepInPlace: true},
 		{Name: kindCache, Patterns: in("known-addresses"), Harmless: true, Valid: isText},
 		{Name: kindCache, Patterns: in("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},
 		{Name: kindCache, Patterns: in("store/*/counts/*.json"), Harmless: true, Valid: json.Valid},
@@ -144,6 +227,8 @@ func dayExpired(cfg *config.Config, name string) bool {
 	began, err := time.Parse("20060102", day)
 	_, aside := os.Stat(filepath.Join(cfg.Data, format.StoreDir, class, "quarantine", day))
 	const legalDays = 184 // retained regardless of the configuration
-	days := max(legalDays, map[string]int{"events": cfg.Store.EventDays, "logs": cfg.Store.LogDays, "alerts": cfg.Store.AlertDays}[class])
-	return err != nil || aside == nil || cfg.Store.Off || cfg.Store.IsExternal() || time.Since(began) > time.Duration(days-1)*24*time.Hour
+	days := max(legalDays,
+		map[string]int{"events": cfg.Store.EventDays, "logs": cfg.Store.LogDays, "alerts": cfg.Store.AlertDays}[class])
+	return err != nil || aside == nil || cfg.Store.Off || cfg.Store.IsExternal() ||
+		time.Since(began) > time.Duration(days-1)*24*time.Hour
 }

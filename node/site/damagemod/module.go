@@ -51,15 +51,23 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.Health.Add("damage", m.checkHealth)
-	m.Gauge("fengsui_damaged_files", "Damaged files of the data directory that are neither refilled nor acknowledged.", func() (n uint64) {
-		for _, l := range m.Inventory.Losses() {
-			if l.Refilled.IsZero() {
-				n += uint64(1 + l.More)
+	m.Gauge("fengsui_damaged_files", "Damaged files of the data directory that are neither refilled nor acknowledged.",
+		func() (n uint64) {
+			for _, l := range m.Inventory.Losses() {
+				if l.Refilled.IsZero() {
+					n += uint64(1 + l.More)
+				}
 			}
-		}
-		return n
+			return n
+		})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "inventory",
+		Order:   55,
+		Budget:  2 * time.Second,
+		Run:     m.run,
+		Restart: true,
+		Why:     "it asks the ledger and the archive",
 	})
-	m.Lifecycle.Add(lifecycle.Service{Name: "inventory", Order: 55, Budget: 2 * time.Second, Run: m.run, Restart: true, Why: "it asks the ledger and the archive"})
 	return nil
 }
 
@@ -83,7 +91,12 @@ func (m *Module) run(ctx context.Context) error {
 func (m *Module) watchState() {
 	if n := m.mesh.State.Stats().Unreadable; n > m.unreadable {
 		m.unreadable = n
-		m.Inventory.Report(datadir.Loss{File: stateFile, Kind: kindLedger, Problem: datadir.Unreadable, Aside: stateFile + ".aside"})
+		m.Inventory.Report(datadir.Loss{
+			File:    stateFile,
+			Kind:    kindLedger,
+			Problem: datadir.Unreadable,
+			Aside:   stateFile + ".aside",
+		})
 	}
 }
 

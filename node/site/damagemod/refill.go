@@ -37,7 +37,8 @@ func (m *Module) refill(ctx context.Context) {
 		case kindObservations: // another node has sent everything up to the loss, or has stopped sending
 			was := m.copied
 			m.copied = m.Observations.LastPeerChange()
-			restored = m.copied >= uint64(l.Found.UnixNano()) || m.copied > 0 && m.copied == was && len(m.mesh.LivePeers()) > 0
+			restored = m.copied >= uint64(l.Found.UnixNano()) ||
+				m.copied > 0 && m.copied == was && len(m.mesh.LivePeers()) > 0
 		case kindArchive:
 			restored = m.refillSegment(ctx, l.File)
 		case kindBackups:
@@ -81,7 +82,8 @@ func (m *Module) refillSegment(ctx context.Context, name string) bool {
 // backedUpSince reports whether the child has sent a complete backup since a file of an earlier one, backups/SITE/…,
 // was lost.
 func (m *Module) backedUpSince(l datadir.Loss) bool {
-	entries, _ := os.ReadDir(filepath.Join(m.Config.Data, filepath.Join(strings.Split(l.File, "/")[:2]...))) // on error there is no backup
+	// on error there is no backup
+	entries, _ := os.ReadDir(filepath.Join(m.Config.Data, filepath.Join(strings.Split(l.File, "/")[:2]...)))
 	return slices.ContainsFunc(entries, func(e os.DirEntry) bool {
 		info, err := e.Info()
 		return err == nil && path.Ext(e.Name()) == ".backup" && info.ModTime().After(l.Found)

@@ -44,7 +44,8 @@ func CheckRelease(data string) error {
 	}
 	name := "releases/" + filepath.Base(state.Current.File)
 	if problem := datadir.Verify(data, name); problem != "" {
-		return errors.Join(datadir.Discard(data, kindRelease, name, problem), datadir.Discard(data, kindRelease, releasesFile, datadir.Unreadable))
+		return errors.Join(datadir.Discard(data, kindRelease, name, problem),
+			datadir.Discard(data, kindRelease, releasesFile, datadir.Unreadable))
 	}
 	return nil
 }
@@ -54,7 +55,8 @@ func CheckRelease(data string) error {
 func CheckFormat(data string) error {
 	err := format.Check(data)
 	if err != nil && !errors.As(err, new(*format.NewerError)) {
-		if declared, spareErr := format.Of(filepath.Join(data, datadir.SpareDir)); spareErr == nil && declared == format.Current {
+		if declared, spareErr := format.Of(filepath.Join(data,
+			datadir.SpareDir)); spareErr == nil && declared == format.Current {
 			return nil
 		}
 	}

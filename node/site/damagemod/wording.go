@@ -14,7 +14,8 @@ func lossTexts(kind string) (lost, remedy api.Wording) {
 	w, ok := map[string][4]string{
 		kindKeys: {
 			"本节点的密钥或证书", "a key or certificate of this node",
-			"从本站点的其他节点或本目录的副本复制该文件，然后重启节点", "copy the file from another node of the site or from a copy of this directory, and restart the node",
+			"从本站点的其他节点或本目录的副本复制该文件，然后重启节点",
+			"copy the file from another node of the site or from a copy of this directory, and restart the node",
 		},
 		kindSettings: {
 			"本节点的设置", "settings of this node",
@@ -28,7 +29,8 @@ func lossTexts(kind string) (lost, remedy api.Wording) {
 		},
 		kindSpool: {
 			"等待入库的告警", "alerts that waited for the ledger",
-			"损坏位置之前的告警仍会写入；其余无副本，可回放该时段的抓包文件", "those before the damage are still delivered; the others have no copy: replay a capture of that time, if there is one",
+			"损坏位置之前的告警仍会写入；其余无副本，可回放该时段的抓包文件",
+			"those before the damage are still delivered; the others have no copy: replay a capture of that time, if there is one",
 		},
 		kindArchive: {
 			"已归档的记录", "archived records",
@@ -56,7 +58,8 @@ func lossTexts(kind string) (lost, remedy api.Wording) {
 		},
 		kindStore: {
 			"事件存储中某一天的事件", "stored events of one day",
-			"用 fengsui store restore 从事件存储的备份恢复", "bring them back from a backup of the store with fengsui store restore",
+			"用 fengsui store restore 从事件存储的备份恢复",
+			"bring them back from a backup of the store with fengsui store restore",
 		},
 		kindPosition: {
 			"日志输入或转发的读取位置", "the read position of a log input or of forwarding",
@@ -84,7 +87,8 @@ func lossTexts(kind string) (lost, remedy api.Wording) {
 		},
 		datadir.KindRecord: {
 			"数据目录的文件清单，以及此前报告的损失", "the list of this directory's files, and the losses reported before",
-			"清单已重建，但无法得知同时被删除的文件；请核对漏洞、资产和告警", "it is made anew, but files deleted with it go unnoticed: check vulnerabilities, assets and alerts",
+			"清单已重建，但无法得知同时被删除的文件；请核对漏洞、资产和告警",
+			"it is made anew, but files deleted with it go unnoticed: check vulnerabilities, assets and alerts",
 		},
 	}[kind]
 	if !ok {
@@ -97,13 +101,24 @@ func lossTexts(kind string) (lost, remedy api.Wording) {
 func describe(list []datadir.Loss) []api.FileLoss {
 	out := make([]api.FileLoss, 0, len(list))
 	for _, l := range list {
-		f := api.FileLoss{File: l.File, Kind: l.Kind, Problem: l.Problem, Found: l.Found, Aside: l.Aside, Refilled: l.Refilled, More: l.More}
+		f := api.FileLoss{
+			File:     l.File,
+			Kind:     l.Kind,
+			Problem:  l.Problem,
+			Found:    l.Found,
+			Aside:    l.Aside,
+			Refilled: l.Refilled,
+			More:     l.More,
+		}
 		f.Lost, f.Remedy = lossTexts(l.Kind)
 		switch {
 		case !l.Refilled.IsZero():
 			_, f.Remedy = lossTexts(datadir.KindIntact)
 		case l.Restart:
-			f.Remedy = api.Wording{ZH: "文件正在使用，请重启节点；" + f.Remedy.ZH, EN: "the file is in use: restart the node; " + f.Remedy.EN}
+			f.Remedy = api.Wording{
+				ZH: "文件正在使用，请重启节点；" + f.Remedy.ZH,
+				EN: "the file is in use: restart the node; " + f.Remedy.EN,
+			}
 		}
 		out = append(out, f)
 	}

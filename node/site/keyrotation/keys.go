@@ -134,7 +134,8 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 		return false, err
 	}
 	c := m.cfg.Credentials
-	if !m.cfg.IsLeader() || !shared.HasNode(c.Member.Node) { // a revoked node must not generate the keys that the others will use
+	// a revoked node must not generate the keys that the others will use
+	if !m.cfg.IsLeader() || !shared.HasNode(c.Member.Node) {
 		return false, nil
 	}
 	top, now := c.IsTop(), time.Now()
@@ -165,7 +166,9 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 		return true, m.certify(ctx, shared)
 	case shared.Number > 0 && len(shared.Missing) > 0:
 		return true, m.commit(ctx, shared, m.currentSecrets())
-	case !top && (!now.Before(renewAt(c.SiteCertificate())) || m.hasNewerIssuer(c.SiteChain()) || m.issuerNoLongerAbove(c.SiteChain())):
+	case !top &&
+		(!now.Before(renewAt(c.SiteCertificate())) || m.hasNewerIssuer(c.SiteChain()) ||
+			m.issuerNoLongerAbove(c.SiteChain())):
 		return true, m.certify(ctx, shared)
 	}
 	return m.cfg.Resign(ctx)
@@ -196,7 +199,8 @@ func (m *Manager) learnRoots() (announced []*identity.Certificate, err error) {
 	}
 	changed, err := m.cfg.Credentials.UpdateRoots(announced, time.Now())
 	if changed {
-		m.cfg.Logger.Info("the tree has another root", "root", announced[0].Fingerprint().String(), "earlier", len(announced)-1)
+		m.cfg.Logger.Info("the tree has another root", "root", announced[0].Fingerprint().String(),
+			"earlier", len(announced)-1)
 	}
 	return announced, err
 }
@@ -246,7 +250,8 @@ func (m *Manager) rootDue(now time.Time) bool {
 		m.lastNotDue = now
 		return false
 	}
-	return m.cfg.Register.ChildConnectedAfter(at) || now.Sub(m.lastNotDue) > rootRenewalDelay // monotonic, so a clock jump does not lengthen it
+	// monotonic, so a clock jump does not lengthen it
+	return m.cfg.Register.ChildConnectedAfter(at) || now.Sub(m.lastNotDue) > rootRenewalDelay
 }
 
 // renewAt returns the time at two thirds of a certificate's validity.

@@ -38,7 +38,8 @@ func (m *Mesh) withFormerAgents(cfg link.Config) link.Config {
 	verify, admit := cfg.Verify, cfg.Admit
 	cfg.Verify = func(chain []*identity.Certificate) (identity.Peer, error) {
 		p, err := verify(chain)
-		if err == nil && p.Role == identity.RoleEnrolling && p.Node == "agent" && a.beginHandshake(p.Key.Fingerprint()) {
+		if err == nil && p.Role == identity.RoleEnrolling && p.Node == "agent" &&
+			a.beginHandshake(p.Key.Fingerprint()) {
 			p.Show = a.chain
 		}
 		return p, err

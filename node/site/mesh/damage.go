@@ -28,7 +28,12 @@ func (m *Mesh) raftDir() string { return filepath.Join(m.Config.Data, format.Raf
 // raftFiles returns the configuration for working on the files of a closed cluster.
 func (m *Mesh) raftFiles() cluster.Config {
 	cfg := cluster.Config{
-		Node: m.Cred.Member.Node, Dir: m.raftDir(), Advertise: m.Link.Advertise(), FSM: m.State, FreeBytesMin: uint64(m.Config.Limits.FreeBytes), Logger: m.Log.With("part", "raft"),
+		Node:         m.Cred.Member.Node,
+		Dir:          m.raftDir(),
+		Advertise:    m.Link.Advertise(),
+		FSM:          m.State,
+		FreeBytesMin: uint64(m.Config.Limits.FreeBytes),
+		Logger:       m.Log.With("part", "raft"),
 	}
 	if m.opt.Raft != nil {
 		m.opt.Raft(&cfg)
@@ -47,11 +52,18 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 		if repairErr != nil {
 			return nil, errors.Join(err, repairErr)
 		}
-		m.Inventory.Report(datadir.Loss{File: format.RaftDir + "/log", Kind: KindLedger, Problem: datadir.Unreadable, Aside: aside})
+		m.Inventory.Report(datadir.Loss{
+			File:    format.RaftDir + "/log",
+			Kind:    KindLedger,
+			Problem: datadir.Unreadable,
+			Aside:   aside,
+		})
 		err = cluster.ErrLogLost
 	case !errors.Is(err, cluster.ErrMissing):
 		return c, err
-	case !slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool { return l.Kind == KindLedger && l.Refilled.IsZero() }):
+	case !slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool {
+		return l.Kind == KindLedger && l.Refilled.IsZero()
+	}):
 		m.Inventory.Report(datadir.Loss{File: format.RaftDir, Kind: KindLedger, Problem: datadir.Unreadable})
 	}
 	if others, known := m.otherNodes(); !known || len(others) > 0 {
@@ -93,7 +105,8 @@ func (m *Mesh) refill(ctx context.Context) error {
 		if err == nil {
 			err = cluster.Rejoin(ctx, m.raftFiles(), conn)
 		}
-		if errors.Is(err, cluster.ErrNoLeader) && known && slices.Equal(others, []string{g.Name}) { // one node of two cannot become leader alone
+		// one node of two cannot become leader alone
+		if errors.Is(err, cluster.ErrNoLeader) && known && slices.Equal(others, []string{g.Name}) {
 			err = cluster.Reseed(m.raftFiles(), &cluster.Server{Node: g.Name, Address: g.Addr})
 		}
 		if err == nil {
@@ -101,16 +114,23 @@ func (m *Mesh) refill(ctx context.Context) error {
 		}
 		m.Log.Info("asking for the leader's state", "asked", g.Name, "error", err)
 	}
-	return fmt.Errorf("%w, and no leader answers: start the other nodes; if they are lost too, run fengsui node recover on the best one, or fengsui node restore", cluster.ErrLogLost)
+	return fmt.Errorf("%w, and no leader answers: start the other nodes; if they are lost too, run fengsui node recover on the best one, or fengsui node restore",
+		cluster.ErrLogLost)
 }
 
 // repairStartCount raises a start count that was lost, or restored from an older copy, to the value in this disk's
 // state. With too low a count, the node would stop as an old copy of itself.
 func (m *Mesh) repairStartCount() error {
-	if !slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool { return l.File == StartsFile && !l.Found.Before(m.Started) }) {
+	if !slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool {
+		return l.File == StartsFile && !l.Found.Before(m.Started)
+	}) {
 		return nil
 	}
-	seen, err := register.Starts(m.Table(schema.TableRegister), identity.Peer{Site: m.Site, Node: m.Cred.Member.Node, Key: m.Cred.NodeKey.Public()})
+	seen, err := register.Starts(m.Table(schema.TableRegister), identity.Peer{
+		Site: m.Site,
+		Node: m.Cred.Member.Node,
+		Key:  m.Cred.NodeKey.Public(),
+	})
 	if err != nil || seen <= m.starts {
 		return err
 	}

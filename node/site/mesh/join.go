@@ -67,7 +67,8 @@ func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
 				m.Log.Debug("asking how often this node was seen to start", "asked", s.Node, "error", err)
 				continue
 			case site.Starts > own:
-				return fmt.Errorf("%w: %s has seen it start %d times, the disk counts %d: empty the directory and enrol it anew (fengsui node remove %s at another node, then node invite)",
+				return fmt.Errorf("%w: %s has seen it start %d times, the disk counts %d: empty the directory and enrol it anew "+
+					"(fengsui node remove %s at another node, then node invite)",
 					ErrOldCopy, s.Node, site.Starts, own, m.Cred.Member.Node)
 			}
 			answered[s.Node] = true
@@ -159,7 +160,8 @@ func (m *Mesh) runGossip(ctx context.Context) error {
 			if ctx.Err() != nil {
 				break
 			}
-			if _, err := m.Gossip.Join([]string{addr}); err != nil { // one at a time, because each may block for two seconds and cannot be cancelled
+			// one at a time, because each may block for two seconds and cannot be cancelled
+			if _, err := m.Gossip.Join([]string{addr}); err != nil {
 				m.Log.Debug("gossip found nobody", "at", addr, "error", err)
 			}
 		}

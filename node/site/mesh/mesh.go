@@ -60,8 +60,15 @@ func (m *Mesh) connect() error {
 	m.Auth = peerauth.New(m.Site, m.Ledger.Table(schema.TableRegister), &m.Lineage, m.Cred.Member.NodeKeys)
 	m.restoreNodeKeys()
 	m.Link, err = link.Open(m.withFormerAgents(link.Config{
-		Listen: m.Config.Listen, Advertise: m.Config.Advertise, Key: m.Cred.NodeKey, Chain: m.Cred.Chain, Verify: Verifier(m.Cred.Trust), Admit: m.Auth.Admit,
-		KnownFile: filepath.Join(m.Config.Data, knownAddressesFile), PacketConn: m.opt.Socket, Logger: m.Log.With("part", "link"),
+		Listen:     m.Config.Listen,
+		Advertise:  m.Config.Advertise,
+		Key:        m.Cred.NodeKey,
+		Chain:      m.Cred.Chain,
+		Verify:     Verifier(m.Cred.Trust),
+		Admit:      m.Auth.Admit,
+		KnownFile:  filepath.Join(m.Config.Data, knownAddressesFile),
+		PacketConn: m.opt.Socket,
+		Logger:     m.Log.With("part", "link"),
 	}))
 	if err != nil {
 		return err
@@ -82,8 +89,15 @@ func (m *Mesh) connect() error {
 func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 	layer := m.Link.RaftLayer()
 	cfg := cluster.Config{
-		Node: m.Cred.Member.Node, Dir: filepath.Join(m.Config.Data, format.RaftDir), Advertise: m.Link.Advertise(), FSM: m.State,
-		Layer: layer, Forward: m.forward, Confirm: m.confirmDisk, FreeBytesMin: uint64(m.Config.Limits.FreeBytes), Logger: m.Log.With("part", "raft"),
+		Node:         m.Cred.Member.Node,
+		Dir:          filepath.Join(m.Config.Data, format.RaftDir),
+		Advertise:    m.Link.Advertise(),
+		FSM:          m.State,
+		Layer:        layer,
+		Forward:      m.forward,
+		Confirm:      m.confirmDisk,
+		FreeBytesMin: uint64(m.Config.Limits.FreeBytes),
+		Logger:       m.Log.With("part", "raft"),
 	}
 	if size := uint64(m.Config.Limits.RaftLogBytes); size != 0 {
 		cfg.SnapshotBytes = size / 3 * 2

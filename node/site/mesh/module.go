@@ -66,10 +66,38 @@ func (m *Mesh) open(h *module.Host) error {
 		return errors.Join(err, m.leaveGossip(), m.closeCluster(), m.closeLink())
 	}
 	m.Lifecycle.Add(
-		lifecycle.Service{Name: "link", Order: 10, Budget: 3 * time.Second, Run: m.Link.Run, Close: m.closeLink, Why: "everything later talks over it"},
-		lifecycle.Service{Name: "door", Order: 20, Budget: time.Second, Run: m.runAuthorizer, Restart: true, Why: "a revocation ends open sessions, to the last"},
-		lifecycle.Service{Name: "raft", Order: 30, Budget: 12 * time.Second, Run: m.runCluster, Close: m.closeCluster, Why: "proposals are answered before the log closes"},
-		lifecycle.Service{Name: "gossip", Order: 40, Budget: 5 * time.Second, Run: m.runGossip, Close: m.leaveGossip, Why: "the others hear that this node leaves"},
+		lifecycle.Service{
+			Name:   "link",
+			Order:  10,
+			Budget: 3 * time.Second,
+			Run:    m.Link.Run,
+			Close:  m.closeLink,
+			Why:    "everything later talks over it",
+		},
+		lifecycle.Service{
+			Name:    "door",
+			Order:   20,
+			Budget:  time.Second,
+			Run:     m.runAuthorizer,
+			Restart: true,
+			Why:     "a revocation ends open sessions, to the last",
+		},
+		lifecycle.Service{
+			Name:   "raft",
+			Order:  30,
+			Budget: 12 * time.Second,
+			Run:    m.runCluster,
+			Close:  m.closeCluster,
+			Why:    "proposals are answered before the log closes",
+		},
+		lifecycle.Service{
+			Name:   "gossip",
+			Order:  40,
+			Budget: 5 * time.Second,
+			Run:    m.runGossip,
+			Close:  m.leaveGossip,
+			Why:    "the others hear that this node leaves",
+		},
 	)
 	m.registerMetrics()
 	m.Health.Add("state machine", m.checkState)

@@ -19,7 +19,8 @@ import (
 const NodesFile = "nodes.json"
 
 func (m *Mesh) loadNodeKeys() (nodeKeys enrol.NodeKeys) {
-	if b, err := os.ReadFile(filepath.Join(m.Config.Data, NodesFile)); err != nil || json.Unmarshal(b, &nodeKeys) != nil {
+	if b, err := os.ReadFile(filepath.Join(m.Config.Data,
+		NodesFile)); err != nil || json.Unmarshal(b, &nodeKeys) != nil {
 		return nil
 	}
 	return nodeKeys

@@ -8,8 +8,8 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// clockCheckingProposer marks commands while this node's clock is not trusted. Tables expire entries by the time of the command that they apply,
-// so one node with a wrong clock would otherwise delete them on every node.
+// clockCheckingProposer marks commands while this node's clock is not trusted. Tables expire entries by the time of the
+// command that they apply, so one node with a wrong clock would otherwise delete them on every node.
 type clockCheckingProposer struct {
 	next  ledger.Proposer
 	clock *clockguard.Guard

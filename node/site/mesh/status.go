@@ -29,9 +29,22 @@ func (m *Mesh) MetaOf(node string) gossip.Meta {
 func (m *Mesh) Status() api.ClusterStatus {
 	leader, ok := m.Cluster.Leader()
 	index, term := m.State.Applied()
-	out := api.ClusterStatus{Leader: leader, IsLeader: m.Cluster.IsLeader(), Quorum: ok, Index: index, Term: term, Nodes: []api.NodeStatus{}}
+	out := api.ClusterStatus{
+		Leader:   leader,
+		IsLeader: m.Cluster.IsLeader(),
+		Quorum:   ok,
+		Index:    index,
+		Term:     term,
+		Nodes:    []api.NodeStatus{},
+	}
 	for _, s := range m.Cluster.Servers() {
-		out.Nodes = append(out.Nodes, api.NodeStatus{Name: s.Node, Addr: s.Address, Voter: s.Voter, Alive: m.Alive(s.Node), Leader: ok && s.Node == leader})
+		out.Nodes = append(out.Nodes, api.NodeStatus{
+			Name:   s.Node,
+			Addr:   s.Address,
+			Voter:  s.Voter,
+			Alive:  m.Alive(s.Node),
+			Leader: ok && s.Node == leader,
+		})
 	}
 	slices.SortFunc(out.Nodes, func(a, b api.NodeStatus) int { return cmp.Compare(a.Name, b.Name) })
 	return out
@@ -49,7 +62,9 @@ func (m *Mesh) Voters() (list []string) {
 
 // LivePeers lists the other nodes that are alive. The leader, which is the busiest, comes last.
 func (m *Mesh) LivePeers() (list []string) {
-	servers := slices.DeleteFunc(m.Cluster.Servers(), func(s cluster.Server) bool { return s.Node == m.Cred.Member.Node || !m.Alive(s.Node) })
+	servers := slices.DeleteFunc(m.Cluster.Servers(), func(s cluster.Server) bool {
+		return s.Node == m.Cred.Member.Node || !m.Alive(s.Node)
+	})
 	for _, leader := range []bool{false, true} {
 		for _, s := range servers {
 			if s.Leader == leader {
@@ -62,7 +77,8 @@ func (m *Mesh) LivePeers() (list []string) {
 
 func (m *Mesh) checkStreams(context.Context) (telemetry.State, string) {
 	if list := m.Halted(); len(list) > 0 {
-		return telemetry.Degraded, strings.Join(list, ", ") + " halted: its records were changed on the way here (fengsui help ledger resume)"
+		return telemetry.Degraded, strings.Join(list, ", ") +
+			" halted: its records were changed on the way here (fengsui help ledger resume)"
 	}
 	return telemetry.OK, ""
 }
@@ -72,33 +88,61 @@ func (m *Mesh) checkState(context.Context) (telemetry.State, string) {
 		return telemetry.Failing, err.Error()
 	}
 	if s := m.State.Stats(); s.Panics > 0 {
-		return telemetry.Degraded, fmt.Sprintf("%d commands were refused because a part of the program failed on them: report it with this node's log", s.Panics)
+		return telemetry.Degraded, fmt.Sprintf(
+			"%d commands were refused because a part of the program failed on them: report it with this node's log",
+			s.Panics)
 	}
 	if s := m.State.Stats(); s.Unreadable > 0 {
 		return telemetry.Degraded, "the ledger's state could not be read and was made anew from log and snapshots: look at the disk"
 	}
 	if s := m.Cluster.Stats(); s.Differing > 0 {
-		return telemetry.Degraded, fmt.Sprintf("%d other nodes hold another state of the ledger, and neither side is the majority: compare what they show, and replace the one that is wrong (fengsui node replace)", s.Differing)
+		return telemetry.Degraded, fmt.Sprintf("%d other nodes hold another state of the ledger, and neither side is the majority: compare what "+
+			"they show, and replace the one that is wrong (fengsui node replace)",
+			s.Differing)
 	}
 	if s := m.State.Stats(); s.Untold > 0 {
-		return telemetry.Degraded, fmt.Sprintf("%d commands stand without their line in the audit: report it with this node's log", s.Untold)
+		return telemetry.Degraded, fmt.Sprintf(
+			"%d commands stand without their line in the audit: report it with this node's log", s.Untold)
 	}
 	return telemetry.OK, ""
 }
 
 func (m *Mesh) registerMetrics() {
-	m.Counter("fengsui_ledger_commands_total", "Commands applied to the state.", func() uint64 { return m.State.Stats().Commands })
-	m.Counter("fengsui_ledger_entries_total", "Log entries applied to the state.", func() uint64 { return m.State.Stats().Entries })
-	m.Counter("fengsui_ledger_panics_total", "Commands refused because a table failed on them.", func() uint64 { return m.State.Stats().Panics })
-	m.Counter("fengsui_ledger_failures_total", "Times this node's part in the site's agreement has failed.", m.Cluster.Failures)
-	m.Gauge("fengsui_ledger_read_only", "Whether the ledger takes no commands from this node.", func() uint64 { return module.Bool(m.Cluster.ReadOnly() != nil) })
-	m.Gauge("fengsui_ledger_applied_index", "Position of the state in the log.", func() uint64 { i, _ := m.State.Applied(); return i })
-	m.Gauge("fengsui_ledger_log_bytes", "Disk that the Raft log takes, with its snapshots and its reserve.", m.raftBytes)
-	m.Gauge("fengsui_ledger_leader", "Whether this node leads its site.", func() uint64 { return module.Bool(m.Cluster.IsLeader()) })
-	m.Gauge("fengsui_link_connections", "Standing authenticated connections.", func() uint64 { return uint64(m.Link.Stats().Connections) })
-	m.Counter("fengsui_link_sent_bytes_total", "Plaintext bytes sent to other nodes.", func() uint64 { return m.Link.Stats().BytesSent })
-	m.Counter("fengsui_link_received_bytes_total", "Plaintext bytes received from other nodes.", func() uint64 { return m.Link.Stats().BytesReceived })
-	m.Counter("fengsui_link_streams_refused_total", "Streams of peers refused.", func() uint64 { return m.Link.Stats().StreamsRefused })
+	m.Counter("fengsui_ledger_commands_total", "Commands applied to the state.", func() uint64 {
+		return m.State.Stats().Commands
+	})
+	m.Counter("fengsui_ledger_entries_total", "Log entries applied to the state.", func() uint64 {
+		return m.State.Stats().Entries
+	})
+	m.Counter("fengsui_ledger_panics_total", "Commands refused because a table failed on them.", func() uint64 {
+		return m.State.Stats().Panics
+	})
+	m.Counter("fengsui_ledger_failures_total", "Times this node's part in the site's agreement has failed.",
+		m.Cluster.Failures)
+	m.Gauge("fengsui_ledger_read_only", "Whether the ledger takes no commands from this node.", func() uint64 {
+		return module.Bool(m.Cluster.ReadOnly() != nil)
+	})
+	m.Gauge("fengsui_ledger_applied_index", "Position of the state in the log.", func() uint64 {
+		i, _ := m.State.Applied()
+		return i
+	})
+	m.Gauge("fengsui_ledger_log_bytes", "Disk that the Raft log takes, with its snapshots and its reserve.",
+		m.raftBytes)
+	m.Gauge("fengsui_ledger_leader", "Whether this node leads its site.", func() uint64 {
+		return module.Bool(m.Cluster.IsLeader())
+	})
+	m.Gauge("fengsui_link_connections", "Standing authenticated connections.", func() uint64 {
+		return uint64(m.Link.Stats().Connections)
+	})
+	m.Counter("fengsui_link_sent_bytes_total", "Plaintext bytes sent to other nodes.", func() uint64 {
+		return m.Link.Stats().BytesSent
+	})
+	m.Counter("fengsui_link_received_bytes_total", "Plaintext bytes received from other nodes.", func() uint64 {
+		return m.Link.Stats().BytesReceived
+	})
+	m.Counter("fengsui_link_streams_refused_total", "Streams of peers refused.", func() uint64 {
+		return m.Link.Stats().StreamsRefused
+	})
 }
 
 func (m *Mesh) raftBytes() (total uint64) {

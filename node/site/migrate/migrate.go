@@ -105,12 +105,15 @@ func run(cfg Config, done func(string)) error {
 	m.Logger.Info("migrating the data directory", "dir", cfg.Dir, "from", 1, "to", format.Current)
 	if err := m.build(keys); err != nil {
 		err = errors.Join(err, os.RemoveAll(m.work))
-		return fmt.Errorf("migrate %s from format 1 to %d (it is unchanged, and the earlier release still runs on it): %w", cfg.Dir, format.Current, err)
+		return fmt.Errorf(
+			"migrate %s from format 1 to %d (it is unchanged, and the earlier release still runs on it): %w", cfg.Dir,
+			format.Current, err)
 	}
 	if err := m.install(); err != nil {
 		return fmt.Errorf("migrate %s from format 1 to %d (start again to go on): %w", cfg.Dir, format.Current, err)
 	}
-	m.Logger.Info("the data directory is migrated; the old files can be deleted", "old", filepath.Join(cfg.Dir, oldFilesDir), "took", time.Since(began).Round(time.Millisecond))
+	m.Logger.Info("the data directory is migrated; the old files can be deleted",
+		"old", filepath.Join(cfg.Dir, oldFilesDir), "took", time.Since(began).Round(time.Millisecond))
 	return nil
 }
 

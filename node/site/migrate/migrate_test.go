@@ -115,7 +115,8 @@ func TestKilledAtEveryStep(t *testing.T) {
 	for step, dir := range left {
 		t.Run(step, func(t *testing.T) {
 			got := openMigrated(t, Config{Dir: dir, Tables: tables})
-			if index, _ := got.state.Applied(); index != wantIndex || !reflect.DeepEqual(got.lanes(), want.lanes()) || !reflect.DeepEqual(got.cred.Member, want.cred.Member) {
+			if index, _ := got.state.Applied(); index != wantIndex || !reflect.DeepEqual(got.lanes(), want.lanes()) ||
+				!reflect.DeepEqual(got.cred.Member, want.cred.Member) {
 				t.Error("the result differs from that of a migration that was not killed")
 			}
 			snapshots, _ := filepath.Glob(filepath.Join(dir, raftDir, "snapshots", "*", "state.bin"))
@@ -199,7 +200,12 @@ func TestSpoolIsDeliveredOnce(t *testing.T) {
 	errLost := errors.New("the answer was lost")
 	lose, agreed := true, false
 	spool := &Spool{
-		Dir: cfg.Dir, Site: "440106", Sealer: o.cred.Sealer, Codec: codec, Journal: ledger.New(o.state, nil).Table(schema.TableJournal), Logger: slog.New(slog.DiscardHandler),
+		Dir:     cfg.Dir,
+		Site:    "440106",
+		Sealer:  o.cred.Sealer,
+		Codec:   codec,
+		Journal: ledger.New(o.state, nil).Table(schema.TableJournal),
+		Logger:  slog.New(slog.DiscardHandler),
 		Applied: func() (uint64, uint64) {
 			if agreed {
 				return 0, 1 << 20

@@ -136,13 +136,16 @@ func (o *oldRecord) convert() journal.Record {
 		return r
 	}
 	salt := gmcrypto.SM3([]byte("fengsui format 1 salt"), o.payload)
-	r.Level, r.Parts = level, []journal.Part{{Tag: journal.What, Data: detection}, journal.SaltedPart(journal.Who, parties, salt)}
+	r.Level, r.Parts = level, []journal.Part{
+		{Tag: journal.What, Data: detection}, journal.SaltedPart(journal.Who, parties, salt),
+	}
 	return r
 }
 
 // epochID derives an ID for an epoch of format 1, which had only numbers.
 func epochID(l journal.Lane) journal.Hash {
-	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"), string(l.Origin)), l.Epoch))
+	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"), string(l.Origin)),
+		l.Epoch))
 }
 
 // field is one field of a protobuf message.

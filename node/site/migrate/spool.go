@@ -121,7 +121,8 @@ func (s *Spool) Run(ctx context.Context) error {
 			break
 		}
 		if ctx.Err() == nil {
-			s.Logger.Warn("alerts spooled by the earlier release are not in the ledger yet", "records", s.Waiting(), "error", err)
+			s.Logger.Warn("alerts spooled by the earlier release are not in the ledger yet", "records", s.Waiting(),
+				"error", err)
 		}
 		retry.Wait(ctx)
 	}
@@ -159,7 +160,8 @@ func (s *Spool) deliver(ctx context.Context) error {
 		return err
 	}
 	for _, where := range damaged {
-		s.Logger.Error("a spool segment of the earlier release is damaged: the records before the damage are in the ledger", "where", where, "kept", filepath.Join(s.Dir, oldFilesDir, spoolDir))
+		s.Logger.Error("a spool segment of the earlier release is damaged: the records before the damage are in the ledger",
+			"where", where, "kept", filepath.Join(s.Dir, oldFilesDir, spoolDir))
 	}
 	s.Logger.Info("the spool of the earlier release is in the ledger", "records", count)
 	s.waiting.Store(0)
@@ -223,7 +225,8 @@ func (d *delivery) add(ctx context.Context, sealed []byte) error {
 	}
 	r, class, err := d.open(sealed)
 	if err != nil {
-		d.Logger.Error("a record spooled by the earlier release cannot be read", "error", err, "kept", filepath.Join(d.Dir, oldFilesDir, spoolDir))
+		d.Logger.Error("a record spooled by the earlier release cannot be read", "error", err,
+			"kept", filepath.Join(d.Dir, oldFilesDir, spoolDir))
 		return nil
 	}
 	if known, err := wasMigrated(d.Journal, r.ID); err != nil || known || d.seen[r.ID] {
@@ -261,7 +264,14 @@ func (d *delivery) flush(ctx context.Context) error {
 		return err
 	}
 	d.numbers[d.class]++
-	formed := journal.Formed{Origin: d.Site, Class: d.class, Process: d.process, Number: d.numbers[d.class], Outline: b.Outline, Sealed: b.Seal(d.Sealer, d.class)}
+	formed := journal.Formed{
+		Origin:  d.Site,
+		Class:   d.class,
+		Process: d.process,
+		Number:  d.numbers[d.class],
+		Outline: b.Outline,
+		Sealed:  b.Seal(d.Sealer, d.class),
+	}
 	answers, err := d.Append(ctx, [][]byte{formed.Encode()})
 	if err != nil {
 		return err

@@ -75,7 +75,8 @@ func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 // version(1) flags(1) at(8) id(16) n(4) body(n), and a CRC-32C.
 func translateEntry(b []byte) ([]byte, error) {
 	end := len(b) - 4
-	if end < 4 || b[0] != 1 || crc32.Checksum(b[:end], crc32.MakeTable(crc32.Castagnoli)) != binary.BigEndian.Uint32(b[end:]) {
+	if end < 4 || b[0] != 1 ||
+		crc32.Checksum(b[:end], crc32.MakeTable(crc32.Castagnoli)) != binary.BigEndian.Uint32(b[end:]) {
 		return nil, errors.New("it is damaged, or not of format 1")
 	}
 	r := reader{b: b[:end], off: 2}

@@ -82,7 +82,14 @@ func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, e
 
 func (m *migration) raft(cred *enrol.Credentials, dir string, f *fsm.FSM) cluster.Config {
 	// The address is required but unused. The disk reserve is created when the node runs.
-	return cluster.Config{Node: cred.Member.Node, Dir: filepath.Join(dir, raftDir), Advertise: "127.0.0.1:1", FSM: f, FreeBytesMin: 4096, Logger: m.Logger}
+	return cluster.Config{
+		Node:         cred.Member.Node,
+		Dir:          filepath.Join(dir, raftDir),
+		Advertise:    "127.0.0.1:1",
+		FSM:          f,
+		FreeBytesMin: 4096,
+		Logger:       m.Logger,
+	}
 }
 
 // converter builds the new state from the old one.
@@ -100,7 +107,8 @@ type converter struct {
 func (c *converter) convertRow(table string, key, value []byte) []byte {
 	const oneStart = "\x80\x01\x01" // field 16 of wire.Member
 	node, isNode := strings.CutPrefix(string(key), "m\x02"+c.cred.Member.Site.String()+"\x00")
-	if table == schema.TableRegister && isNode && slices.ContainsFunc(c.servers, func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
+	if table == schema.TableRegister && isNode &&
+		slices.ContainsFunc(c.servers, func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
 		return slices.Concat(value, []byte(oneStart))
 	}
 	return value
@@ -112,7 +120,12 @@ func (c *converter) write(dir string) (err error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
 	}
-	db, err := bbolt.Open(filepath.Join(dir, stateFile), 0o600, &bbolt.Options{NoSync: true, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType, PageSize: c.from.DB().Info().PageSize})
+	db, err := bbolt.Open(filepath.Join(dir, stateFile), 0o600, &bbolt.Options{
+		NoSync:         true,
+		NoFreelistSync: true,
+		FreelistType:   bbolt.FreelistMapType,
+		PageSize:       c.from.DB().Info().PageSize,
+	})
 	if err != nil {
 		return fmt.Errorf("create the new state: %w", err)
 	}
@@ -183,7 +196,13 @@ func (c *converter) addEpoch(to journal.Importer, l journal.Lane) (err error) {
 		at = max(at, crt.NotBefore().UnixNano())
 	}
 	if site := c.cred.Member.Site; l.Origin != site {
-		grant := journal.Statement{Kind: journal.Granted, By: site, Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch}, Head: epoch.Life, At: at}
+		grant := journal.Statement{
+			Kind: journal.Granted,
+			By:   site,
+			Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch},
+			Head: epoch.Life,
+			At:   at,
+		}
 		epoch.Grant, err = grant.Sign(signer{c.cred})
 		if err != nil {
 			return err
@@ -207,7 +226,13 @@ func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 			return fmt.Errorf("record %d of lane %s: %w", h.seq, h.stream.Lane, err)
 		}
 		err = to.Add(journal.Imported{
-			Lane: h.stream.Lane, Life: epochID(h.stream.Lane), First: h.seq, Ingest: h.ingest, Received: h.received, Batch: batch, Delivered: h.seq <= h.stream.delivered,
+			Lane:      h.stream.Lane,
+			Life:      epochID(h.stream.Lane),
+			First:     h.seq,
+			Ingest:    h.ingest,
+			Received:  h.received,
+			Batch:     batch,
+			Delivered: h.seq <= h.stream.delivered,
 		}, c.cred.Sealer)
 		if err != nil {
 			return err
@@ -245,7 +270,8 @@ func (c *converter) check(tx *bbolt.Tx) error {
 			return err
 		}
 		if found[l.Lane] != l.high || now.Produced() != l.high || now.Delivered() != l.delivered {
-			return fmt.Errorf("lane %s had %d records, %d of them delivered; after the conversion %d can be read, %d are delivered",
+			return fmt.Errorf(
+				"lane %s had %d records, %d of them delivered; after the conversion %d can be read, %d are delivered",
 				l.Lane, l.high, l.delivered, found[l.Lane], now.Delivered())
 		}
 	}
@@ -289,7 +315,8 @@ func (c *converter) checkRecord(e *journal.Entry) error {
 		return err
 	}
 	want, got := old.convert(), list[0]
-	if got.ID != old.id || got.At != old.at || got.Type != old.kind || e.Received != old.received || e.Ingest != old.ingest ||
+	if got.ID != old.id || got.At != old.at || got.Type != old.kind || e.Received != old.received ||
+		e.Ingest != old.ingest ||
 		len(got.Payload()) != len(old.payload) || !bytes.Equal(got.Payload(), want.Payload()) {
 		return errors.New("it differs from the old one")
 	}

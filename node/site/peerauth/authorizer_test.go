@@ -44,7 +44,10 @@ func TestAdmit(t *testing.T) {
 	}
 	d := New("440100", l.Handle, nil, NodeKeys{"n3": told.Key.Public().Fingerprint(), "n2": told.Key.Public().Fingerprint()})
 	d.SetReady(true)
-	inside := []link.Kind{link.KindLink, link.KindRaft, link.KindGossip, link.KindForward, link.KindMember, link.KindSegment, link.KindLogCopy, link.KindQuery, link.KindBlob, link.KindObservations, link.KindEnrol}
+	inside := []link.Kind{
+		link.KindLink, link.KindRaft, link.KindGossip, link.KindForward, link.KindMember,
+		link.KindSegment, link.KindLogCopy, link.KindQuery, link.KindBlob, link.KindObservations, link.KindEnrol,
+	}
 	kinds := append([]link.Kind{link.KindRenew, link.KindHeartbeat, link.KindUpload, link.KindIssue, link.KindActs, link.KindCases, 99}, inside...)
 	for name, c := range map[string]struct {
 		peer identity.Peer

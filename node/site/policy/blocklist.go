@@ -56,7 +56,8 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 	for _, d := range docs {
 		list, spared, problems := parseBlocklist(d.Body, b.Site, protected)
 		if len(spared) > 0 && b.Logger != nil {
-			b.Logger.Warn("addresses that this site needs are not blocked", "document", d.Key.String(), "addresses", spared)
+			b.Logger.Warn("addresses that this site needs are not blocked", "document", d.Key.String(),
+				"addresses", spared)
 		}
 		if len(problems) > 0 {
 			refused[d.Key] = Reasons(problems)
@@ -89,7 +90,9 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 
 // keepLongest sorts blocks by prefix, and for each prefix keeps the block that ends last.
 func keepLongest(blocks []Block) []Block {
-	slices.SortFunc(blocks, func(a, b Block) int { return cmp.Or(a.Prefix.Compare(b.Prefix), compareEnds(b.Until, a.Until)) })
+	slices.SortFunc(blocks, func(a, b Block) int {
+		return cmp.Or(a.Prefix.Compare(b.Prefix), compareEnds(b.Until, a.Until))
+	})
 	return slices.CompactFunc(blocks, func(a, b Block) bool { return a.Prefix == b.Prefix })
 }
 

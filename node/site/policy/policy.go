@@ -47,7 +47,11 @@ const (
 // Kinds lists the kinds in the order in which they are applied at startup. Block lists come before anything that must
 // be compiled.
 func Kinds() []string {
-	return []string{KindBlocklist, KindBuiltin, KindOverrides, KindRuleset, KindSigma, KindModel, KindScenario, KindTraits, KindBusiness, KindWebsites, KindPacks, KindIndicators, KindMasking, KindClasses, KindSuppress, KindPlan, KindCalendar, KindCatalog}
+	return []string{
+		KindBlocklist, KindBuiltin, KindOverrides, KindRuleset, KindSigma, KindModel, KindScenario, KindTraits,
+		KindBusiness, KindWebsites, KindPacks, KindIndicators, KindMasking,
+		KindClasses, KindSuppress, KindPlan, KindCalendar, KindCatalog,
+	}
 }
 
 // Known reports whether nodes apply documents of the given kind.
@@ -287,7 +291,12 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 	}
 }
 
-func (a *Applier) install(ctx context.Context, heads []Head, reasons map[Key]string, install func(context.Context) (int, error)) (result, error) {
+func (a *Applier) install(
+	ctx context.Context,
+	heads []Head,
+	reasons map[Key]string,
+	install func(context.Context) (int, error),
+) (result, error) {
 	size, err := install(ctx)
 	if ctx.Err() != nil {
 		return result{}, ctx.Err()
@@ -299,7 +308,11 @@ func (a *Applier) install(ctx context.Context, heads []Head, reasons map[Key]str
 			}
 		}
 		a.log.Warn("documents could not be put into force: the reason is in their status", "documents", len(heads))
-		return result{verdicts: verdicts(heads, reasons), failed: true, noneInForce: errors.Is(err, ErrNoneInForce)}, nil
+		return result{
+			verdicts:    verdicts(heads, reasons),
+			failed:      true,
+			noneInForce: errors.Is(err, ErrNoneInForce),
+		}, nil
 	}
 	return result{verdicts: verdicts(heads, reasons), size: size}, nil
 }
@@ -401,7 +414,8 @@ func TooMany(docs []Document) map[Key]string {
 				largest = k
 			}
 		}
-		refused[largest] = fmt.Sprintf("%d rules, %d in all documents together: a node takes %d", counts[largest], all, rulesMax)
+		refused[largest] = fmt.Sprintf("%d rules, %d in all documents together: a node takes %d", counts[largest], all,
+			rulesMax)
 		all -= counts[largest]
 		delete(counts, largest)
 	}

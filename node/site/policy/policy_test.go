@@ -62,7 +62,11 @@ func head(kind, name string, bodies ...string) Head {
 func TestARefusedVersionLeavesTheOlderOneInForce(t *testing.T) {
 	b := &lines{}
 	a := New(map[string]Builder{KindRuleset: b}, nil)
-	v, err := a.Apply(t.Context(), []Head{head(KindRuleset, "x", "a1", "a2 bad bad bad bad", "a3 bad"), head(KindRuleset, "y", "b1"), head(KindRuleset, "z", "bad")})
+	v, err := a.Apply(t.Context(), []Head{
+		head(KindRuleset, "x", "a1", "a2 bad bad bad bad", "a3 bad"),
+		head(KindRuleset, "y", "b1"),
+		head(KindRuleset, "z", "bad"),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -238,7 +242,11 @@ func FuzzBlocklist(f *testing.F) {
 // Rules over what a node compiles are refused before anything is compiled, and the smaller documents stand.
 func TestTooManyRules(t *testing.T) {
 	doc := func(name string, rules int) Document {
-		return Document{Key: Key{"440000", KindRuleset, name}, Version: 1, Body: []byte("# a comment\n\n" + strings.Repeat("alert ip any any -> any any (sid:1;)\n", rules))}
+		return Document{
+			Key:     Key{"440000", KindRuleset, name},
+			Version: 1,
+			Body:    []byte("# a comment\n\n" + strings.Repeat("alert ip any any -> any any (sid:1;)\n", rules)),
+		}
 	}
 	got := TooMany([]Document{doc("base", 40_000), doc("flood", 400_000), doc("own", 60_000)})
 	if len(got) != 1 || got[Key{"440000", KindRuleset, "flood"}] != "400000 rules, 500000 in all documents together: a node takes 100000" {

@@ -73,7 +73,9 @@ func (d *draft) parentOf(site identity.Site) identity.Site {
 }
 
 func (d *draft) children(site identity.Site) []identity.Site {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(d.reports)), func(s identity.Site) bool { return d.parentOf(s) != site || d.Places[s].Retired })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(d.reports)), func(s identity.Site) bool {
+		return d.parentOf(s) != site || d.Places[s].Retired
+	})
 }
 
 // hasCurrentTopology reports whether a site has reported that it uses the current topology document.
@@ -86,8 +88,11 @@ func (d *draft) hasCurrentTopology(site identity.Site) bool {
 func (d *draft) checkNoneAhead() error {
 	for _, site := range d.children(d.Top) {
 		if v := d.bestReport(site).GetChart(); v > d.baseVersion {
-			return wire.Refuse(wire.CodeConflict, "%s goes by chart %d and this site by %d, as after a restored backup: fengsui topology export there, "+
-				"topology import here; or give any order with --force, which undoes what was ordered since", site, v, d.baseVersion)
+			return wire.Refuse(wire.CodeConflict,
+				"%s goes by chart %d and this site by %d, as after a restored backup: fengsui topology export there, "+
+					"topology import here; or give any order with --force, which undoes what was ordered since", site,
+				v,
+				d.baseVersion)
 		}
 	}
 	return nil
@@ -98,7 +103,8 @@ func (d *draft) checkNoneAhead() error {
 func (d *draft) advance() (progressed bool) {
 	for _, site := range d.Sites() {
 		p := d.Places[site]
-		if key := d.reportFrom(site, p.Parent).GetKey(); d.hasCurrentTopology(p.Parent) && !p.Pinned && !bytes.Equal(key, p.Key) && (len(key) > 0 || !p.Retired) {
+		if key := d.reportFrom(site, p.Parent).GetKey(); d.hasCurrentTopology(p.Parent) && !p.Pinned &&
+			!bytes.Equal(key, p.Key) && (len(key) > 0 || !p.Retired) {
 			p.Key, p.Retired = key, false
 			d.notef("%s has another key of %s on record, or none", p.Parent, site)
 		}
@@ -107,7 +113,8 @@ func (d *draft) advance() (progressed bool) {
 			p.Former, progressed = p.Parent, true
 			d.setParent(&p, p.Next)
 			d.notef("%s has moved from %s to %s", site, p.Former, p.Parent)
-		case p.Former != "" && d.hasCurrentTopology(p.Parent) && d.hasCurrentTopology(p.Former) && !slices.Contains(d.bestReport(p.Former).GetOwes(), string(site)):
+		case p.Former != "" && d.hasCurrentTopology(p.Parent) && d.hasCurrentTopology(p.Former) &&
+			!slices.Contains(d.bestReport(p.Former).GetOwes(), string(site)):
 			d.notef("%s has handed over all of %s", p.Former, site)
 			p.Former, progressed = "", true
 		}
@@ -138,7 +145,8 @@ func (d *draft) finish() *topology.Document {
 	if len(d.notes) == 0 && (len(stations) == 0 || reflect.DeepEqual(stations, d.Stations)) {
 		return nil
 	}
-	d.Stations, d.Note = stations, wire.Clip(cmp.Or(strings.Join(d.notes, "; "), "a parent has other addresses, or another certificate"))
+	d.Stations, d.Note = stations, wire.Clip(cmp.Or(strings.Join(d.notes, "; "),
+		"a parent has other addresses, or another certificate"))
 	return &d.Document
 }
 

@@ -66,7 +66,8 @@ func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 		return p, wire.Refuse(wire.CodeConflict, "%s is retired", o.Site)
 	case p.Parent != "":
 		return p, nil
-	case r.SiteState == nil && o.Verb == topology.Move && o.Key != "" && o.Force: // its parent is gone, or does not report it
+	case r.SiteState == nil && o.Verb == topology.Move && o.Key != "" && o.Force:
+		// its parent is gone, or does not report it
 		return topology.Place{Parent: d.Top}, nil
 	case r.SiteState == nil:
 		return p, wire.Refuse(wire.CodeNotFound, "no site %s is known here: see fengsui topology show", o.Site)
@@ -96,20 +97,24 @@ func (d *draft) checkCanCarry(to, site identity.Site, p *topology.Place) error {
 	case !p.Pinned && own.SiteState != nil && own.Certified == 0:
 		return noTopologySupportError(site)
 	case len(p.Key) == 0:
-		return wire.Refuse(wire.CodeConflict, "%s vouches for no key of %s: it is revoked there, or that site runs an older release", p.Parent, site)
+		return wire.Refuse(wire.CodeConflict,
+			"%s vouches for no key of %s: it is revoked there, or that site runs an older release", p.Parent, site)
 	}
 	return nil
 }
 
 func noTopologySupportError(site identity.Site) error {
-	return wire.Refuse(wire.CodeConflict, "%s has not said that it follows charts: it has not reported yet, runs an older release, or is another maker's platform", site)
+	return wire.Refuse(wire.CodeConflict,
+		"%s has not said that it follows charts: it has not reported yet, runs an older release, or is another maker's platform",
+		site)
 }
 
 func (d *draft) move(p *topology.Place, o topology.Order) error {
 	if o.Key != "" {
 		key, err := hex.DecodeString(o.Key)
 		if err != nil || len(key) != wire.DigestBytes {
-			return wire.Refuse(wire.CodeMalformed, "a key is %d hex digits, as fengsui topology show --json prints it at %s", 2*wire.DigestBytes, o.Site)
+			return wire.Refuse(wire.CodeMalformed,
+				"a key is %d hex digits, as fengsui topology show --json prints it at %s", 2*wire.DigestBytes, o.Site)
 		}
 		p.Key, p.Pinned = key, true
 	}
@@ -128,7 +133,8 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 		p.Next, p.Pinned = "", false
 	case o.To == p.Parent || o.To == p.Next && o.Key == "": // a repeated order
 	case p.Former != "" && p.Former != o.To:
-		return wire.Refuse(wire.CodeConflict, "%s has not handed over all of %s yet: wait, or add --force", p.Former, o.Site)
+		return wire.Refuse(wire.CodeConflict, "%s has not handed over all of %s yet: wait, or add --force", p.Former,
+			o.Site)
 	default:
 		p.Next = o.To
 		d.notef("%s is to move from %s to %s", o.Site, p.Parent, o.To)
@@ -162,7 +168,9 @@ func (d *draft) drain(p *topology.Place, o topology.Order) error {
 	p.Drained = true
 	d.notef("%s is drained", o.Site)
 	d.removeReferences(o)
-	staying := slices.DeleteFunc(d.children(o.Site), func(s identity.Site) bool { return d.Places[s].Next != "" && !o.Force })
+	staying := slices.DeleteFunc(d.children(o.Site), func(s identity.Site) bool {
+		return d.Places[s].Next != "" && !o.Force
+	})
 	return d.applyToEach(staying, topology.Order{Verb: topology.Move, To: o.To, Force: o.Force})
 }
 
@@ -187,16 +195,20 @@ func (d *draft) retire(p *topology.Place, o topology.Order) error {
 	case p.Retired:
 		return nil
 	case len(children) > 0:
-		return wire.Refuse(wire.CodeConflict, "%s is the parent of %v: fengsui topology drain %s --to SITE", o.Site, children, o.Site)
+		return wire.Refuse(wire.CodeConflict, "%s is the parent of %v: fengsui topology drain %s --to SITE", o.Site,
+			children, o.Site)
 	case len(p.Key) == 0:
 		return wire.Refuse(wire.CodeConflict, "no key of %s is known here: revoke it at %s", o.Site, p.Parent)
 	case o.Force:
 	case !p.Drained || !p.Settled():
 		return wire.Refuse(wire.CodeConflict, "%s is at work: fengsui topology drain %s", o.Site, o.Site)
 	case !r.Live:
-		return wire.Refuse(wire.CodeConflict, "%s cannot be reached, so what it still holds is not known: wait, or give that up with --force", o.Site)
+		return wire.Refuse(wire.CodeConflict,
+			"%s cannot be reached, so what it still holds is not known: wait, or give that up with --force", o.Site)
 	case !d.hasCurrentTopology(o.Site) || r.Backlog > 0:
-		return wire.Refuse(wire.CodeConflict, "%s has not said yet that all is delivered (%d records wait): wait, or give them up with --force", o.Site, r.Backlog)
+		return wire.Refuse(wire.CodeConflict,
+			"%s has not said yet that all is delivered (%d records wait): wait, or give them up with --force", o.Site,
+			r.Backlog)
 	}
 	d.removeReferences(o)
 	*p = topology.Place{Name: p.Name, Key: p.Key, Parent: p.Parent, Past: p.Past, Retired: true}

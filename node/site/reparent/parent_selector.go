@@ -14,9 +14,11 @@ import (
 )
 
 const (
-	unreachableAfter = wire.HeartbeatLost + time.Second // without an answer; longer than a leader election at the parent
+	// without an answer; longer than a leader election at the parent
+	unreachableAfter = wire.HeartbeatLost + time.Second
 	probeTimeout     = 4 * time.Second
-	minBackupStay    = 30 * time.Second // every switch costs a pass through the journal, and a recovered parent may fail again
+	// every switch costs a pass through the journal, and a recovered parent may fail again
+	minBackupStay = 30 * time.Second
 )
 
 // ParentSelector chooses the site that the uplink connects to. All fields are required.
@@ -71,7 +73,8 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.Way) {
 		changed := p.Tree.Changed()
 		unreachable := min(time.Since(began), time.Since(p.LastHeartbeat())) > unreachableAfter
 		p.selectFirstAvailable(ctx, candidates(p.ways(), current.Site, unreachable, time.Since(began) > minBackupStay))
-		if now := p.Way(); now.Site != current.Site || (now.Role == topology.Direct) != (current.Role == topology.Direct) {
+		if now := p.Way(); now.Site != current.Site ||
+			(now.Role == topology.Direct) != (current.Role == topology.Direct) {
 			p.Logger.Warn("the line upward goes to another site", "from", current.Site, "to", now.Site, "as", now.Role)
 			return
 		}

@@ -20,14 +20,15 @@ import (
 // Planner creates the topology documents of a tree. Every node has one, but only those at the top site accept orders.
 // All fields are required.
 type Planner struct {
-	Site, Top        identity.Site
-	Ledger           *ledger.Handle // the register's table
-	Register         *register.Server
-	Signer           register.Signer
-	Roots            register.Trust // also trusts earlier roots
-	Self             func() *wire.SiteState
-	IsLeader         func() bool
-	ChildrenReported func() (bool, error)      // reports whether the children have had time to report since this node started
+	Site, Top identity.Site
+	Ledger    *ledger.Handle // the register's table
+	Register  *register.Server
+	Signer    register.Signer
+	Roots     register.Trust // also trusts earlier roots
+	Self      func() *wire.SiteState
+	IsLeader  func() bool
+	// reports whether the children have had time to report since this node started
+	ChildrenReported func() (bool, error)
 	Settle           func(ctx context.Context) // waits until this node has applied committed writes
 	Logger           *slog.Logger
 
@@ -62,7 +63,8 @@ func (p *Planner) beginDraft() (d *draft, current bool, err error) {
 		return nil, false, err
 	}
 	reports, err := register.Reports(p.Ledger, p.Site)
-	return newDraft(held, p.Self(), reports, time.Now()), held != nil && bytes.Equal(signed.Chain[0], p.Signer.Chain()[0]), err
+	return newDraft(held, p.Self(), reports,
+		time.Now()), held != nil && bytes.Equal(signed.Chain[0], p.Signer.Chain()[0]), err
 }
 
 func (p *Planner) publish(ctx context.Context, c *topology.Document) error {
@@ -83,7 +85,8 @@ func (p *Planner) publish(ctx context.Context, c *topology.Document) error {
 // ApplyOrder commits an order and returns the resulting topology document. A move has only started at that point.
 func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Document, error) {
 	if p.Site != p.Top {
-		return topology.Document{}, wire.Refuse(wire.CodeForbidden, "the tree is changed at %s, the topmost site: ask a node there", p.Top)
+		return topology.Document{}, wire.Refuse(wire.CodeForbidden,
+			"the tree is changed at %s, the topmost site: ask a node there", p.Top)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()

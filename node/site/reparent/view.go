@@ -62,9 +62,21 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	site := identity.Site(s.GetSite())
 	p := doc.Place(site)
 	out := api.TopologySite{
-		Site: s.GetSite(), Name: s.GetName(), Parent: s.GetParent(), Link: "offline", Nodes: []api.TopologyNode{}, Children: []api.TopologySite{},
-		ThirdParty: thirdparty.IsPlatform(s), Version: s.GetVersion(), Key: hex.EncodeToString(s.GetKey()), Offset: (*time.Duration)(s.Offset),
-		Backlog: s.GetBacklog(), TopologyVersion: s.GetChart(), Probe: s.GetProbe(), MoveError: s.GetTrouble(), TooOld: register.TooOld(s),
+		Site:            s.GetSite(),
+		Name:            s.GetName(),
+		Parent:          s.GetParent(),
+		Link:            "offline",
+		Nodes:           []api.TopologyNode{},
+		Children:        []api.TopologySite{},
+		ThirdParty:      thirdparty.IsPlatform(s),
+		Version:         s.GetVersion(),
+		Key:             hex.EncodeToString(s.GetKey()),
+		Offset:          (*time.Duration)(s.Offset),
+		Backlog:         s.GetBacklog(),
+		TopologyVersion: s.GetChart(),
+		Probe:           s.GetProbe(),
+		MoveError:       s.GetTrouble(),
+		TooOld:          register.TooOld(s),
 	}
 	if p.Parent != "" {
 		out.Place, out.Role = &p, doc.RoleOf(identity.Site(s.GetParent()), site)
@@ -74,7 +86,11 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	}
 	for _, n := range s.GetNodes() {
 		out.Nodes = append(out.Nodes, api.TopologyNode{
-			Name: n.GetNode(), Addr: n.GetAddress(), Alive: n.GetAlive(), Leader: n.GetLeader(), Version: cmp.Or(n.GetVersion(), s.GetVersion()),
+			Name:    n.GetNode(),
+			Addr:    n.GetAddress(),
+			Alive:   n.GetAlive(),
+			Leader:  n.GetLeader(),
+			Version: cmp.Or(n.GetVersion(), s.GetVersion()),
 		})
 	}
 	out.Counts = map[string]uint64{wire.ClassAlert.Word(): 0, wire.ClassAlarm.Word(): 0}

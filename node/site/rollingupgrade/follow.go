@@ -20,7 +20,8 @@ const (
 	pollInterval    = 500 * time.Millisecond
 	maxPollInterval = time.Minute // a site may wait for a dead node for days
 	fetchRetryDelay = 2 * time.Second
-	maxClockSkew    = 48 * time.Hour // an order dated further ahead comes from a wrong clock, or is meant to block all others
+	// an order dated further ahead comes from a wrong clock, or is meant to block all others
+	maxClockSkew = 48 * time.Hour
 )
 
 // Site is the interface to the site that a Follower needs. [Service] implements it.
@@ -121,11 +122,13 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	if current, err := f.Site.StoredOrder(); err != nil || current == nil || current.ID != o.ID { // this replica had not yet seen the cancellation
+	// this replica had not yet seen the cancellation
+	if current, err := f.Site.StoredOrder(); err != nil || current == nil || current.ID != o.ID {
 		return pollInterval, err
 	}
 	if reason := waitReason(f.Node, nodes); reason != "" {
-		return min(max(time.Since(f.stagedAt)/50, pollInterval), maxPollInterval), f.Site.ReportStage(ctx, o, Ready, reason)
+		return min(max(time.Since(f.stagedAt)/50, pollInterval),
+			maxPollInterval), f.Site.ReportStage(ctx, o, Ready, reason)
 	}
 	coverage, err := f.Coverage(ctx)
 	if err != nil {
@@ -167,8 +170,10 @@ func (f *Follower) finalStage(o *StoredOrder, s upgrade.State) (stage, detail st
 		return Done, runsPrefix + f.Version + newerSuffix
 	case !o.Older && direction == release.Unknown:
 		return Failed, unknownOrderError(o.Version, f.Version, f.Node).Error()
-	case !o.own && release.Compare(o.Version, installed) == release.Older: // otherwise a compromised city could reinstall any vulnerable release that was ever signed
-		return Failed, fmt.Sprintf("%s is older than the installed %s: only this site itself can order that", release.Describe(o.Version), release.Describe(installed))
+	case !o.own && release.Compare(o.Version, installed) == release.Older:
+		// otherwise a compromised city could reinstall any vulnerable release that was ever signed
+		return Failed, fmt.Sprintf("%s is older than the installed %s: only this site itself can order that",
+			release.Describe(o.Version), release.Describe(installed))
 	case !hasBundle:
 		return Failed, "no bundle for " + runtime.GOARCH + " was given"
 	}

@@ -124,9 +124,13 @@ func TestASiteIsUpgradedOneNodeAtATime(t *testing.T) {
 		arrange     func(*site)
 		turns, says string // the latter is n2's last word
 	}{
-		"all is well":       {func(*site) {}, all, "runs 2.0.0"},
-		"the line is cut":   {func(s *site) { s.cutFor = 20 * time.Second }, all, "runs 2.0.0"},
-		"health fails":      {func(s *site) { s.ill = "n2" }, "n1 trying, n1 done, n2 trying, n2 failed", "back on 1.0.0: 2.0.0 was not healthy within 20s (capture: eth1 is lost)"},
+		"all is well":     {func(*site) {}, all, "runs 2.0.0"},
+		"the line is cut": {func(s *site) { s.cutFor = 20 * time.Second }, all, "runs 2.0.0"},
+		"health fails": {
+			func(s *site) { s.ill = "n2" },
+			"n1 trying, n1 done, n2 trying, n2 failed",
+			"back on 1.0.0: 2.0.0 was not healthy within 20s (capture: eth1 is lost)",
+		},
 		"a node is down":    {func(s *site) { s.nodes[0].Alive = false }, "", "waits for n1, which is down"},
 		"the last refuses":  {func(s *site) { s.distrusts = "n3" }, "", "stays as it is, since n3 has failed"},
 		"an older version":  {func(s *site) { s.order.Version = "0.9.0" }, "", "runs 1.0.0, which is newer"},

@@ -23,7 +23,10 @@ func TestADateDoesNotOutrankTheProvince(t *testing.T) {
 		"an earlier release, dated ahead": {ahead, now - 9, nil, "440000"},
 		"an earlier release, given later": {now + 9, now + 9, nil, "440100"},
 	} {
-		province := &StoredOrder{Issuer: "440000", Order: Order{Terms{Settle: time.Second, Within: time.Minute}, now, "3.0.0", map[string]blob.Ref{runtime.GOARCH: {}}}}
+		province := &StoredOrder{
+			Issuer: "440000",
+			Order:  Order{Terms{Settle: time.Second, Within: time.Minute}, now, "3.0.0", map[string]blob.Ref{runtime.GOARCH: {}}},
+		}
 		got := selectOrder([]*StoredOrder{{Issuer: "440100", Order: Order{ID: c.id}, received: c.received, after: c.after}, province})
 		if got.Issuer != c.want {
 			t.Errorf("%s: the order of %s counts", name, got.Issuer)

@@ -87,7 +87,8 @@ func (svc *Service) Receive(p Piece) (Received, error) {
 	defer func() { _ = f.Close() }() // a lost write makes the verification fail
 	size := p.Offset + int64(len(p.Data))
 	if have, err := f.Seek(0, io.SeekEnd); err != nil || have != p.Offset || size > bundle.BytesMax {
-		return Received{}, refusef("a piece at %d does not follow the %d bytes that have come, or the bundle is too large", p.Offset, have)
+		return Received{}, refusef(
+			"a piece at %d does not follow the %d bytes that have come, or the bundle is too large", p.Offset, have)
 	}
 	if _, err := f.Write(p.Data); err != nil || !p.Last {
 		return Received{}, err
@@ -103,7 +104,8 @@ func (svc *Service) Receive(p Piece) (Received, error) {
 func (svc *Service) open(r io.ReaderAt, size int64) (*bundle.Bundle, error) {
 	b, err := bundle.Open(r, size, svc.Keys())
 	if errors.Is(err, bundle.ErrSigner) {
-		err = fmt.Errorf("%w; if that is the key of your releases, list it in upgrade.keys of %s/%s and reload", err, svc.Site, svc.Node)
+		err = fmt.Errorf("%w; if that is the key of your releases, list it in upgrade.keys of %s/%s and reload", err,
+			svc.Site, svc.Node)
 	}
 	return b, err
 }
@@ -149,7 +151,8 @@ func (svc *Service) Order(ctx context.Context, r Request) (Status, error) {
 	case len(r.Targets) > 0: // each target's nodes check their own architecture
 		o.Below = true
 	case !hasBundle:
-		return Status{}, refusef("the bundle is for %s, this machine is %s", strings.Join(slices.Sorted(maps.Keys(o.Bundles)), ", "), runtime.GOARCH)
+		return Status{}, refusef("the bundle is for %s, this machine is %s",
+			strings.Join(slices.Sorted(maps.Keys(o.Bundles)), ", "), runtime.GOARCH)
 	}
 	subtree, err := svc.Subtree(ctx)
 	if err != nil {

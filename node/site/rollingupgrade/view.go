@@ -49,14 +49,20 @@ func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder
 		docs, err := issue.Documents(b)
 		for _, doc := range docs {
 			h := doc.GetHeader()
-			if h.GetKind() != documentKind || h.GetBodySize() > orderBytesMax || !svc.Tree.Contains(identity.Site(h.GetIssuer()), svc.Site) {
+			if h.GetKind() != documentKind || h.GetBodySize() > orderBytesMax ||
+				!svc.Tree.Contains(identity.Site(h.GetIssuer()), svc.Site) {
 				continue
 			}
 			body, err := issue.Body(b, svc.Sealer, doc)
 			if err != nil {
 				return err
 			}
-			o := &StoredOrder{Issuer: h.GetIssuer(), own: h.GetIssuer() == svc.Site.String(), header: h, received: doc.GetReceived()}
+			o := &StoredOrder{
+				Issuer:   h.GetIssuer(),
+				own:      h.GetIssuer() == svc.Site.String(),
+				header:   h,
+				received: doc.GetReceived(),
+			}
 			var read document
 			if json.Unmarshal(body, &read) != nil {
 				continue
@@ -135,7 +141,13 @@ func (svc *Service) ReportStage(ctx context.Context, o *StoredOrder, stage, deta
 	case Failed:
 		state = wire.StateRefused
 	}
-	return svc.Reporter.Report(ctx, issue.Report{Key: issue.KeyOf(o.header), Version: o.header.GetVersion(), State: state, Reason: reason, At: time.Now()})
+	return svc.Reporter.Report(ctx, issue.Report{
+		Key:     issue.KeyOf(o.header),
+		Version: o.header.GetVersion(),
+		State:   state,
+		Reason:  reason,
+		At:      time.Now(),
+	})
 }
 
 // Status is the state of an upgrade.
@@ -166,5 +178,10 @@ func (svc *Service) Status(ctx context.Context) (Status, error) {
 		return Status{}, err
 	}
 	nodes = slices.DeleteFunc(nodes, func(p Progress) bool { return !svc.concerns(o, identity.Site(p.Site)) })
-	return Status{Version: o.Version, Issuer: o.Issuer, Ordered: time.Unix(0, o.ID), Nodes: nodes}, svc.fillProgress(o, nodes)
+	return Status{
+		Version: o.Version,
+		Issuer:  o.Issuer,
+		Ordered: time.Unix(0, o.ID),
+		Nodes:   nodes,
+	}, svc.fillProgress(o, nodes)
 }

@@ -47,7 +47,9 @@ func (p *Pacer) Next(now time.Time, current *wire.SiteHealth) *wire.SiteHealth {
 		next.Problems = append(next.Problems, s.problem)
 	}
 	next.Problems = worstProblems(next.Problems)
-	same := slices.EqualFunc(next.Problems, p.sent.GetProblems(), func(a, b *wire.SiteProblem) bool { return keyOf(a) == keyOf(b) })
+	same := slices.EqualFunc(next.Problems, p.sent.GetProblems(), func(a, b *wire.SiteProblem) bool {
+		return keyOf(a) == keyOf(b)
+	})
 	if p.sent == nil || now.Sub(p.sentAt) >= statsInterval || !same && p.changes.AllowN(now, 1) {
 		p.sent, p.sentAt = next, now
 	}

@@ -30,7 +30,9 @@ const (
 
 // rank orders levels, worst first. An unknown level from a later release counts as degraded.
 func rank(level string) int {
-	return slices.Index([]string{api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown, api.SiteWarning}, normalizeLevel(level))
+	return slices.Index([]string{
+		api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown, api.SiteWarning,
+	}, normalizeLevel(level))
 }
 
 func normalizeLevel(level string) string {

@@ -63,14 +63,29 @@ func Title(id string) api.Wording { return cmp.Or(titles[id], api.Wording{ZH: id
 // said that it is stuck.
 func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	out := api.SiteHealth{
-		State: api.SiteOK, Reported: h.GetEnforcement() != "", Stale: h != nil && !reached, Waiting: h.GetWaiting(), Captures: int(h.GetCaptures()), Inputs: int(h.GetInputs()),
-		Rules: int(h.GetRules()), Indicators: int(h.GetIndicators()), Blocked: int(h.GetBlocked()), Enforcement: api.SiteUnknown, Problems: []api.SiteProblem{},
+		State:       api.SiteOK,
+		Reported:    h.GetEnforcement() != "",
+		Stale:       h != nil && !reached,
+		Waiting:     h.GetWaiting(),
+		Captures:    int(h.GetCaptures()),
+		Inputs:      int(h.GetInputs()),
+		Rules:       int(h.GetRules()),
+		Indicators:  int(h.GetIndicators()),
+		Blocked:     int(h.GetBlocked()),
+		Enforcement: api.SiteUnknown,
+		Problems:    []api.SiteProblem{},
 	}
 	if slices.Contains([]string{EnforcementOn, EnforcementOff, EnforcementFailing}, h.GetEnforcement()) {
 		out.Enforcement = h.GetEnforcement()
 	}
 	for _, p := range worstProblems(slices.Clone(h.GetProblems())) {
-		out.Problems = append(out.Problems, api.SiteProblem{ID: p.Id, Level: normalizeLevel(p.Level), Node: p.Node, Title: Title(p.Id), Detail: p.Detail})
+		out.Problems = append(out.Problems, api.SiteProblem{
+			ID:     p.Id,
+			Level:  normalizeLevel(p.Level),
+			Node:   p.Node,
+			Title:  Title(p.Id),
+			Detail: p.Detail,
+		})
 	}
 	if len(out.Problems) > 0 && out.Problems[0].Level != api.SiteWarning {
 		out.State = out.Problems[0].Level
@@ -83,7 +98,8 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 
 // HasProblem reports whether a site currently has one of these problems.
 func HasProblem(h api.SiteHealth, ids ...string) bool {
-	return !h.Stale && slices.ContainsFunc(h.Problems, func(p api.SiteProblem) bool { return slices.Contains(ids, p.ID) })
+	return !h.Stale &&
+		slices.ContainsFunc(h.Problems, func(p api.SiteProblem) bool { return slices.Contains(ids, p.ID) })
 }
 
 // Describe returns one line with the problems of a site that wanted accepts, and the number of alerts waiting for its
@@ -115,7 +131,8 @@ func AtLevel(levels ...string) func(api.SiteProblem) bool {
 type Below struct {
 	Count                                        int
 	Stuck, Blind, CannotBlock, KeysWait, Unknown []api.TopologySite
-	Sensing, Blocking                            int // numbers of sites that have a data source, and that enforce block lists
+	// numbers of sites that have a data source, and that enforce block lists
+	Sensing, Blocking int
 }
 
 // Survey classifies the sites below the top of a tree. Third-party platforms report no health, and are left out.

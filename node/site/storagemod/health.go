@@ -17,11 +17,25 @@ func (m *Module) HistoryStatus() api.HistoryStatus {
 	s := m.History.Stats()
 	parts := make([]api.HistoryShare, 0, len(s.Usage.Shares))
 	for _, p := range s.Usage.Shares {
-		parts = append(parts, api.HistoryShare{Site: p.Site.String(), Bytes: p.Bytes, Share: p.FairShare, Waits: p.Throttled})
+		parts = append(parts, api.HistoryShare{
+			Site:  p.Site.String(),
+			Bytes: p.Bytes,
+			Share: p.FairShare,
+			Waits: p.Throttled,
+		})
 	}
 	return api.HistoryStatus{
-		Segments: s.Usage.Segments, Bytes: s.Usage.Bytes, Quota: s.Usage.Quota, Days: s.Usage.Days, Waiting: s.Waiting, Missing: s.Missing,
-		Damaged: len(m.Archive.Stats().Damaged), Shed: s.Usage.Shed, Alarm: s.Usage.Alarm, Error: s.LastError, Parts: parts,
+		Segments: s.Usage.Segments,
+		Bytes:    s.Usage.Bytes,
+		Quota:    s.Usage.Quota,
+		Days:     s.Usage.Days,
+		Waiting:  s.Waiting,
+		Missing:  s.Missing,
+		Damaged:  len(m.Archive.Stats().Damaged),
+		Shed:     s.Usage.Shed,
+		Alarm:    s.Usage.Alarm,
+		Error:    s.LastError,
+		Parts:    parts,
 	}
 }
 
@@ -30,7 +44,8 @@ func (m *Module) checkHistory(context.Context) (telemetry.State, string) {
 	damaged := m.Archive.Stats().Damaged
 	switch {
 	case len(damaged) > 0:
-		return telemetry.Degraded, "segment " + damaged[0].String() + " is damaged and is being mended from another node"
+		return telemetry.Degraded, "segment " + damaged[0].String() +
+			" is damaged and is being mended from another node"
 	case s.Alarm != "":
 		return telemetry.Degraded, s.Alarm
 	case s.Error != "":
@@ -40,7 +55,11 @@ func (m *Module) checkHistory(context.Context) (telemetry.State, string) {
 }
 
 func diskFull(since time.Time) *ledger.ReadOnly {
-	return &ledger.ReadOnly{Why: "the disk of the site's leader is nearly full: make room there", Since: since, Err: cluster.ErrLowSpace}
+	return &ledger.ReadOnly{
+		Why:   "the disk of the site's leader is nearly full: make room there",
+		Since: since,
+		Err:   cluster.ErrLowSpace,
+	}
 }
 
 // orStall returns ro or, if that is nil, a low-disk error that waiting records have encountered. This is how a follower
@@ -71,7 +90,9 @@ func DescribeReadOnly(ro *ledger.ReadOnly, in ingest.Stats) string {
 		ro = &ledger.ReadOnly{Why: ro.Why + " (" + api.QuorumAdvice + ")", Since: ro.Since}
 	}
 	if in.Unspooled > 0 {
-		return fmt.Sprintf("%v; this node's disk takes nothing either: %d records are in memory alone and lost if it stops", ro, in.Unspooled)
+		return fmt.Sprintf(
+			"%v; this node's disk takes nothing either: %d records are in memory alone and lost if it stops", ro,
+			in.Unspooled)
 	}
 	return ro.Error()
 }
@@ -88,24 +109,46 @@ func (m *Module) checkIntake(context.Context) (telemetry.State, string) {
 	s := m.Intake.Stats()
 	switch {
 	case s.Shed > 0 || s.Damaged > 0:
-		return telemetry.Degraded, fmt.Sprintf("%d records dropped, %d damaged in the spool since the start", s.Shed, s.Damaged)
+		return telemetry.Degraded, fmt.Sprintf("%d records dropped, %d damaged in the spool since the start", s.Shed,
+			s.Damaged)
 	case s.Waiting:
-		return telemetry.Degraded, fmt.Sprintf("%d records wait for the ledger, %d of them on disk", uint64(s.Queued)+s.Spooled, s.Spooled)
+		return telemetry.Degraded, fmt.Sprintf("%d records wait for the ledger, %d of them on disk",
+			uint64(s.Queued)+s.Spooled, s.Spooled)
 	}
 	return telemetry.OK, ""
 }
 
 func (m *Module) countStorage() {
-	m.Counter("fengsui_intake_committed_total", "Records the ledger has taken.", func() uint64 { return m.Intake.Stats().Committed })
-	m.Counter("fengsui_intake_shed_total", "Records given up because queue and spool were full.", func() uint64 { return m.Intake.Stats().Shed })
-	m.Counter("fengsui_intake_refused_total", "Records the ledger refused for good.", func() uint64 { return m.Intake.Stats().Refused })
-	m.Gauge("fengsui_intake_queued", "Records waiting in memory.", func() uint64 { return uint64(m.Intake.Stats().Queued) })
-	m.Gauge("fengsui_intake_exposed", "Records in memory alone because the disk takes nothing.", func() uint64 { return m.Intake.Stats().Unspooled })
+	m.Counter("fengsui_intake_committed_total", "Records the ledger has taken.", func() uint64 {
+		return m.Intake.Stats().Committed
+	})
+	m.Counter("fengsui_intake_shed_total", "Records given up because queue and spool were full.", func() uint64 {
+		return m.Intake.Stats().Shed
+	})
+	m.Counter("fengsui_intake_refused_total", "Records the ledger refused for good.", func() uint64 {
+		return m.Intake.Stats().Refused
+	})
+	m.Gauge("fengsui_intake_queued", "Records waiting in memory.", func() uint64 {
+		return uint64(m.Intake.Stats().Queued)
+	})
+	m.Gauge("fengsui_intake_exposed", "Records in memory alone because the disk takes nothing.", func() uint64 {
+		return m.Intake.Stats().Unspooled
+	})
 	m.Gauge("fengsui_intake_spooled", "Records waiting on disk.", func() uint64 { return m.Intake.Stats().Spooled })
-	m.Gauge("fengsui_history_segments", "Segments of closed history that the ledger names.", func() uint64 { return m.History.Stats().Usage.Segments })
+	m.Gauge("fengsui_history_segments", "Segments of closed history that the ledger names.", func() uint64 {
+		return m.History.Stats().Usage.Segments
+	})
 	m.Gauge("fengsui_history_bytes", "Size of these segments.", func() uint64 { return m.History.Stats().Usage.Bytes })
-	m.Gauge("fengsui_history_waiting", "Closed runs whose records are still in the state.", func() uint64 { return m.History.Stats().Waiting })
-	m.Gauge("fengsui_history_missing", "Segments that this node still has to fetch.", func() uint64 { return m.History.Stats().Missing })
-	m.Gauge("fengsui_history_shed", "Records given up for room that would still be kept.", func() uint64 { return m.History.Stats().Usage.Shed })
-	m.Counter("fengsui_history_damaged_blocks_total", "Damaged blocks found on this node's disk.", func() uint64 { return m.Archive.Stats().BlocksDamaged })
+	m.Gauge("fengsui_history_waiting", "Closed runs whose records are still in the state.", func() uint64 {
+		return m.History.Stats().Waiting
+	})
+	m.Gauge("fengsui_history_missing", "Segments that this node still has to fetch.", func() uint64 {
+		return m.History.Stats().Missing
+	})
+	m.Gauge("fengsui_history_shed", "Records given up for room that would still be kept.", func() uint64 {
+		return m.History.Stats().Usage.Shed
+	})
+	m.Counter("fengsui_history_damaged_blocks_total", "Damaged blocks found on this node's disk.", func() uint64 {
+		return m.Archive.Stats().BlocksDamaged
+	})
 }

@@ -35,10 +35,19 @@ func (m *Module) openHistory() (err error) {
 	if err != nil {
 		return err
 	}
-	client := fetch.NewClient(fetch.Config{BytesPerSecond: fetchBytesPerSecond, Nodes: m.mesh.LivePeers, Open: func(ctx context.Context, node string) (net.Conn, error) {
-		return m.mesh.OpenNode(ctx, node, link.KindSegment)
-	}})
-	m.Archive, err = archive.Open(archive.Config{Dir: filepath.Join(m.Config.Data, format.ArchiveDir), Sealer: m.Cred.Sealer, Source: client, Rest: m.blockPause})
+	client := fetch.NewClient(fetch.Config{
+		BytesPerSecond: fetchBytesPerSecond,
+		Nodes:          m.mesh.LivePeers,
+		Open: func(ctx context.Context, node string) (net.Conn, error) {
+			return m.mesh.OpenNode(ctx, node, link.KindSegment)
+		},
+	})
+	m.Archive, err = archive.Open(archive.Config{
+		Dir:    filepath.Join(m.Config.Data, format.ArchiveDir),
+		Sealer: m.Cred.Sealer,
+		Source: client,
+		Rest:   m.blockPause,
+	})
 	if err != nil {
 		return err
 	}
@@ -57,9 +66,20 @@ func (m *Module) openHistory() (err error) {
 		quota = size / 100 * defaultQuotaPercent
 	}
 	m.History = archiver.New(archiver.Config{
-		Site: m.Site, Node: m.Config.Node, Ledger: m.Table(schema.TableJournal), Archive: m.Archive, Sealer: m.Cred.Sealer, Codec: m.Codec,
-		IsLeader: m.Cluster.IsLeader, Voters: m.mesh.Voters, IsTop: func() bool { return m.Parent() == nil }, Child: m.mesh.ChildOf, ReadBarrier: m.Cluster.Catchup,
-		Keep: archiver.Keep{Days: m.Config.History.Days, Bytes: quota}, Clock: m.Clock, Logger: m.Log.With("part", "history"),
+		Site:        m.Site,
+		Node:        m.Config.Node,
+		Ledger:      m.Table(schema.TableJournal),
+		Archive:     m.Archive,
+		Sealer:      m.Cred.Sealer,
+		Codec:       m.Codec,
+		IsLeader:    m.Cluster.IsLeader,
+		Voters:      m.mesh.Voters,
+		IsTop:       func() bool { return m.Parent() == nil },
+		Child:       m.mesh.ChildOf,
+		ReadBarrier: m.Cluster.Catchup,
+		Keep:        archiver.Keep{Days: m.Config.History.Days, Bytes: quota},
+		Clock:       m.Clock,
+		Logger:      m.Log.With("part", "history"),
 	})
 	return nil
 }

@@ -19,14 +19,22 @@ import (
 
 func (m *Module) openIntake() (err error) {
 	log := m.Log.With("part", "intake")
-	m.spool, err = ingest.OpenSpool(filepath.Join(m.Config.Data, format.SpoolDir), m.Config.Limits.SpoolBytes, m.Clock, log)
+	m.spool, err = ingest.OpenSpool(filepath.Join(m.Config.Data, format.SpoolDir), m.Config.Limits.SpoolBytes, m.Clock,
+		log)
 	if err != nil {
 		return err
 	}
 	m.Lifecycle.OnClose(m.spool.Close)
 	m.spool.Remove = m.Inventory.Remove
 	m.Intake, err = ingest.New(ingest.Config{
-		Site: m.Site, Codec: m.Codec, Sealer: m.Cred.Sealer, Append: m.mesh.AppendOwn, Permanent: isPermanent, Queue: m.Config.Limits.AlertQueue, Spool: m.spool, Logger: log,
+		Site:      m.Site,
+		Codec:     m.Codec,
+		Sealer:    m.Cred.Sealer,
+		Append:    m.mesh.AppendOwn,
+		Permanent: isPermanent,
+		Queue:     m.Config.Limits.AlertQueue,
+		Spool:     m.spool,
+		Logger:    log,
 	})
 	return err
 }
@@ -36,32 +44,48 @@ func (m *Module) openIntake() (err error) {
 func isPermanent(err error) bool {
 	var refusal *ledger.Refusal
 	var code *wire.Error
-	return errors.As(err, &refusal) || errors.Is(err, ledger.ErrInvalid) || errors.As(err, &code) && code.Code != wire.CodeUnavailable
+	return errors.As(err, &refusal) || errors.Is(err, ledger.ErrInvalid) ||
+		errors.As(err, &code) && code.Code != wire.CodeUnavailable
 }
 
 func (m *Module) openOldSpool() error {
 	m.OldSpool = &migrate.Spool{
-		Dir: m.Config.Data, Site: m.Site, Sealer: m.Cred.Sealer, Codec: m.Codec, Journal: m.Table(schema.TableJournal), Applied: m.mesh.State.Applied,
-		Append: m.mesh.AppendOwn, Logger: m.Log.With("part", "intake"),
+		Dir:     m.Config.Data,
+		Site:    m.Site,
+		Sealer:  m.Cred.Sealer,
+		Codec:   m.Codec,
+		Journal: m.Table(schema.TableJournal),
+		Applied: m.mesh.State.Applied,
+		Append:  m.mesh.AppendOwn,
+		Logger:  m.Log.With("part", "intake"),
 	}
 	return nil
 }
 
 func (m *Module) openObservations() (err error) {
 	m.Observations, err = lwwstore.Open(lwwstore.Config{
-		Site: m.Site, Path: filepath.Join(m.Config.Data, "shelves.db"), Sealer: m.Cred.Sealer, Tree: &m.Lineage, Logger: m.Log.With("part", "shelves"),
-		Bytes: int64(m.Limits.Value(limits.Observations)), BytesBelow: int64(m.Limits.Value(limits.ObservationsBelow)),
-		Damaged: func() error { return m.Inventory.PutAside("shelves.db") },
-		Clock:   m.Clock,
+		Site:       m.Site,
+		Path:       filepath.Join(m.Config.Data, "shelves.db"),
+		Sealer:     m.Cred.Sealer,
+		Tree:       &m.Lineage,
+		Logger:     m.Log.With("part", "shelves"),
+		Bytes:      int64(m.Limits.Value(limits.Observations)),
+		BytesBelow: int64(m.Limits.Value(limits.ObservationsBelow)),
+		Damaged:    func() error { return m.Inventory.PutAside("shelves.db") },
+		Clock:      m.Clock,
 	})
 	if err != nil {
 		return err
 	}
 	m.Lifecycle.OnClose(m.Observations.Close)
-	m.Counter("fengsui_shelf_refused_total", "Observations that found no room, or came from a site that may not speak for them.", m.Observations.Refused)
+	m.Counter("fengsui_shelf_refused_total",
+		"Observations that found no room, or came from a site that may not speak for them.", m.Observations.Refused)
 	m.Counter("fengsui_shelf_unread_total", "Times a kept observation could not be read.", m.Observations.Unreadable)
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_observation_items", Help: "This site's items in a collection of the observation store.", Kind: telemetry.Gauge, Labels: []string{"collection"},
+		Name:   "fengsui_observation_items",
+		Help:   "This site's items in a collection of the observation store.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"collection"},
 		Read: func(emit func(float64, ...string)) {
 			for name, u := range m.Observations.Collections() {
 				emit(float64(u.Items), name)
@@ -77,7 +101,9 @@ func (m *Module) openObservations() (err error) {
 func (m *Module) checkObservations(context.Context) (telemetry.State, string) {
 	for _, id := range []limits.ID{limits.Observations, limits.ObservationsBelow} {
 		if u := m.Limits.Use(id); limits.NearlyFull(u.Used, u.Effective) {
-			return telemetry.Degraded, fmt.Sprintf("the observation store uses %d of %d MB and refuses new items when it is full: raise %s", u.Used>>20, u.Effective>>20, u.Key)
+			return telemetry.Degraded, fmt.Sprintf(
+				"the observation store uses %d of %d MB and refuses new items when it is full: raise %s", u.Used>>20,
+				u.Effective>>20, u.Key)
 		}
 	}
 	if what := m.Observations.LastRefusal(); what != "" {

@@ -37,12 +37,31 @@ func (m *Module) open(h *module.Host) error {
 		}
 	}
 	m.Lifecycle.Add(
-		lifecycle.Service{Name: "history", Order: 50, Budget: 3 * time.Second, Run: m.History.Run, Restart: true, Why: "it proposes, and asks other nodes"},
 		lifecycle.Service{
-			Name: "intake", Order: 90, Budget: 4 * time.Second, Run: m.Intake.Run, Drain: m.Intake.Drain, Close: m.spool.Close,
-			Why: "what was detected reaches the ledger or the disk before the ledger stops",
+			Name:    "history",
+			Order:   50,
+			Budget:  3 * time.Second,
+			Run:     m.History.Run,
+			Restart: true,
+			Why:     "it proposes, and asks other nodes",
 		},
-		lifecycle.Service{Name: "migrated spool", Order: 100, Budget: 3 * time.Second, Run: m.OldSpool.Run, Restart: true, Why: "it proposes"},
+		lifecycle.Service{
+			Name:   "intake",
+			Order:  90,
+			Budget: 4 * time.Second,
+			Run:    m.Intake.Run,
+			Drain:  m.Intake.Drain,
+			Close:  m.spool.Close,
+			Why:    "what was detected reaches the ledger or the disk before the ledger stops",
+		},
+		lifecycle.Service{
+			Name:    "migrated spool",
+			Order:   100,
+			Budget:  3 * time.Second,
+			Run:     m.OldSpool.Run,
+			Restart: true,
+			Why:     "it proposes",
+		},
 	)
 	m.countStorage()
 	m.Health.Add("ledger", m.checkLedger)

@@ -20,8 +20,14 @@ func (t *Tree) localBlob(ref blob.Ref) []byte {
 
 func (t *Tree) openBlobs() (err error) {
 	t.Blobs, err = blob.NewStore(blob.Config{
-		Site: t.Site, Dir: filepath.Join(t.Config.Data, "blobs"), Sealer: t.Cred.Sealer, Leads: t.Cluster.IsLeader, Sources: t.blobSources,
-		Kept: t.localBlob, BytesMax: int64(t.Limits.Value(limits.BlobCache)), Logger: t.Log.With("part", "blobs"),
+		Site:     t.Site,
+		Dir:      filepath.Join(t.Config.Data, "blobs"),
+		Sealer:   t.Cred.Sealer,
+		Leads:    t.Cluster.IsLeader,
+		Sources:  t.blobSources,
+		Kept:     t.localBlob,
+		BytesMax: int64(t.Limits.Value(limits.BlobCache)),
+		Logger:   t.Log.With("part", "blobs"),
 	})
 	if err == nil {
 		t.Serve(link.KindBlob, t.Blobs.Serve)
@@ -34,10 +40,16 @@ func (t *Tree) openBlobs() (err error) {
 func (t *Tree) blobSources() (list []blob.Source) {
 	leader, _ := t.Cluster.Leader()
 	for _, node := range t.aliveNodes() {
-		list = append(list, blob.Source{Relay: node == leader, Open: func(ctx context.Context) (net.Conn, error) { return t.mesh.OpenNode(ctx, node, link.KindBlob) }})
+		list = append(list, blob.Source{
+			Relay: node == leader,
+			Open:  func(ctx context.Context) (net.Conn, error) { return t.mesh.OpenNode(ctx, node, link.KindBlob) },
+		})
 	}
 	if leader == t.Config.Node && t.Parent() != nil {
-		list = append(list, blob.Source{Relay: true, Open: func(ctx context.Context) (net.Conn, error) { return t.Up.Open(ctx, link.KindBlob) }})
+		list = append(list, blob.Source{
+			Relay: true,
+			Open:  func(ctx context.Context) (net.Conn, error) { return t.Up.Open(ctx, link.KindBlob) },
+		})
 	}
 	return list
 }

@@ -90,8 +90,10 @@ func TestBenchChildren(t *testing.T) {
 			simulation := must(ownUsage())(t).CPU - before.CPU
 			t.Logf("%d children: %s: %v", size, name, took)
 			r.add(what, "%v", took)
-			r.add("  "+name+": cores used by the parent, and by the children", "%.2f, %.2f", u.CPU.Seconds()/took.Seconds(), simulation.Seconds()/took.Seconds())
-			r.add("  "+name+": the parent's CPU and allocations for each child", "%v, %d", (u.CPU / time.Duration(children)).Round(time.Microsecond), u.Allocations/uint64(children))
+			r.add("  "+name+": cores used by the parent, and by the children", "%.2f, %.2f",
+				u.CPU.Seconds()/took.Seconds(), simulation.Seconds()/took.Seconds())
+			r.add("  "+name+": the parent's CPU and allocations for each child", "%v, %d",
+				(u.CPU / time.Duration(children)).Round(time.Microsecond), u.Allocations/uint64(children))
 			return took, u
 		}
 		r.add("children", "%d", size)
@@ -104,7 +106,8 @@ func TestBenchChildren(t *testing.T) {
 
 		for _, count := range []int{blockedCount / 10, blockedCount} {
 			var apply func()
-			reached, _ := step(fmt.Sprint("policy", count), fmt.Sprintf("a block list of %d addresses reaches all", count), size, func() { apply = p.block(count) })
+			reached, _ := step(fmt.Sprint("policy", count),
+				fmt.Sprintf("a block list of %d addresses reaches all", count), size, func() { apply = p.block(count) })
 			step(fmt.Sprint("reports", count), fmt.Sprintf("all report the %d as applied", count), size, func() {
 				apply()
 				p.until("reports", p.pollEvery(), p.applied)

@@ -124,7 +124,12 @@ func (p *province) blockAtEach(children []*child) {
 	p.t.Helper()
 	p.each(children, enrolAtOnce, func(ctx context.Context, c *child) error {
 		name := "own-" + c.site.String()
-		issued, err := p.IssuePolicy(ctx, api.PolicyRequest{Kind: policy.KindBlocklist, Name: name, Targets: []string{c.site.String()}, Body: []byte("45.0.0.1\n")})
+		issued, err := p.IssuePolicy(ctx, api.PolicyRequest{
+			Kind:    policy.KindBlocklist,
+			Name:    name,
+			Targets: []string{c.site.String()},
+			Body:    []byte("45.0.0.1\n"),
+		})
 		if err == nil {
 			_, err = c.apply(ctx, issue.Key{Issuer: parentSite, Kind: policy.KindBlocklist, Name: name}, issued.Version)
 		}

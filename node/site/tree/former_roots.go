@@ -116,7 +116,8 @@ func (f *formerRoots) store(ctx context.Context, from identity.Site, list []enro
 		}
 		r.Until = r.Until.UTC()
 		doc := &formerDocument{Head: docstore.Head{ID: id}, FormerRoots: r}
-		if err := f.docs.Commit(ctx, "former root of "+r.Site.String(), "accepted for signatures until "+r.Until.Format(time.RFC3339), f.all.Put(doc)); err != nil {
+		if err := f.docs.Commit(ctx, "former root of "+r.Site.String(),
+			"accepted for signatures until "+r.Until.Format(time.RFC3339), f.all.Put(doc)); err != nil {
 			return err
 		}
 	}
@@ -142,12 +143,15 @@ func (f *formerRoots) serve(ctx context.Context, conn net.Conn, peer identity.Pe
 }
 
 // uplink exchanges former roots with the parent, at once and after each change.
-func (f *formerRoots) uplink(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
+func (f *formerRoots) uplink(
+	ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error),
+) error {
 	retry := task.Backoff{First: time.Second, Max: 10 * time.Minute}
 	for ctx.Err() == nil {
 		changed := f.all.Watch()
 		if err := f.exchange(ctx, parent, open); err != nil {
-			f.t.Log.Debug("the former roots were not exchanged with the parent", "error", err) // an earlier release does not support this
+			// an earlier release does not support this
+			f.t.Log.Debug("the former roots were not exchanged with the parent", "error", err)
 			retry.Wait(ctx)
 			continue
 		}
@@ -161,7 +165,9 @@ func (f *formerRoots) uplink(ctx context.Context, parent identity.Site, open fun
 	return nil
 }
 
-func (f *formerRoots) exchange(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
+func (f *formerRoots) exchange(
+	ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error),
+) error {
 	if err := f.store(ctx, f.t.Site, f.own()); err != nil {
 		return err
 	}

@@ -68,8 +68,10 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 			continue
 		}
 		gathered = time.Now()
-		t.health.site.Store(sampleOf(pacer.Next(gathered, sitehealth.Merge(append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)...))))
-		if leaderless && time.Since(reportedAt) >= leaderlessReportInterval && !slices.ContainsFunc(t.aliveNodes(), func(node string) bool { return node < t.Config.Node }) {
+		t.health.site.Store(sampleOf(pacer.Next(gathered,
+			sitehealth.Merge(append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)...))))
+		if leaderless && time.Since(reportedAt) >= leaderlessReportInterval &&
+			!slices.ContainsFunc(t.aliveNodes(), func(node string) bool { return node < t.Config.Node }) {
 			reportedAt = time.Now()
 			if err := t.reportHealth(ctx); err != nil {
 				t.Log.Debug("the parent has not heard that this site has no leader", "error", err)

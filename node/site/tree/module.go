@@ -1,4 +1,5 @@
-// Package tree joins a site to its parent and its children, through the four interfaces: register, upload, issue and query.
+// Package tree joins a site to its parent and its children, through the four interfaces: register, upload, issue and
+// query.
 package tree
 
 import (
@@ -88,11 +89,32 @@ func (t *Tree) open(h *module.Host) error {
 		return err
 	}
 	health := func() []byte { return t.health.node.Load().ifFresh().encoded }
-	t.Serve(link.KindMember, (&membership.Handler{Join: t.admitNode, Site: t.siteStateFor, Vitals: t.Vitals, Health: health}).Serve)
+	t.Serve(link.KindMember,
+		(&membership.Handler{Join: t.admitNode, Site: t.siteStateFor, Vitals: t.Vitals, Health: health}).Serve)
 	t.Lifecycle.Add(
-		lifecycle.Service{Name: "cascade", Order: 70, Budget: 3 * time.Second, Run: t.run, Why: "sessions end while the ledger still takes their last batch"},
-		lifecycle.Service{Name: "line", Order: 80, Budget: 2 * time.Second, Run: t.gossipNodeState, Restart: true, Why: "it asks the cascade, and tells by gossip"},
-		lifecycle.Service{Name: "site health", Order: 505, Budget: time.Second, Run: t.watchHealth, Restart: true, Why: "services that stop are no fault to report"},
+		lifecycle.Service{
+			Name:   "cascade",
+			Order:  70,
+			Budget: 3 * time.Second,
+			Run:    t.run,
+			Why:    "sessions end while the ledger still takes their last batch",
+		},
+		lifecycle.Service{
+			Name:    "line",
+			Order:   80,
+			Budget:  2 * time.Second,
+			Run:     t.gossipNodeState,
+			Restart: true,
+			Why:     "it asks the cascade, and tells by gossip",
+		},
+		lifecycle.Service{
+			Name:    "site health",
+			Order:   505,
+			Budget:  time.Second,
+			Run:     t.watchHealth,
+			Restart: true,
+			Why:     "services that stop are no fault to report",
+		},
 	)
 	t.registerMetrics()
 	t.Health.Add("parent", t.checkParent)

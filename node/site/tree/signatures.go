@@ -28,8 +28,10 @@ func (t *Tree) openSignatures() {
 		Upgraded: t.allNodesSign, Standby: t.isStandbyRelay, AcceptUnsigned: t.Config.AcceptUnsigned,
 	})
 	t.Observations.Signatures = t.Signatures
-	t.Counter("fengsui_signatures_refused_total", "Observations, acts and case events that were altered, or lacked a required signature.", t.Signatures.Refused)
-	t.Counter("fengsui_signatures_missing_total", "Observations, acts and case events that were accepted unsigned.", t.Signatures.Unsigned)
+	t.Counter("fengsui_signatures_refused_total",
+		"Observations, acts and case events that were altered, or lacked a required signature.", t.Signatures.Refused)
+	t.Counter("fengsui_signatures_missing_total", "Observations, acts and case events that were accepted unsigned.",
+		t.Signatures.Unsigned)
 	t.Health.Add("signatures", t.checkSignatures)
 }
 
@@ -39,7 +41,9 @@ func (t *Tree) checkSignatures(context.Context) (telemetry.State, string) {
 	case refusal != "":
 		return telemetry.Degraded, refusal
 	case len(unsigned) > 0:
-		return telemetry.OK, fmt.Sprintf("unsigned data of %d sites was accepted, such as %s: a node on its way runs an earlier release", len(unsigned), unsigned[:min(len(unsigned), 5)])
+		return telemetry.OK, fmt.Sprintf(
+			"unsigned data of %d sites was accepted, such as %s: a node on its way runs an earlier release",
+			len(unsigned), unsigned[:min(len(unsigned), 5)])
 	}
 	return telemetry.OK, ""
 }
@@ -62,10 +66,12 @@ func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
 	topo := t.Lineage.Document()
 	for _, site := range topo.Sites() {
 		p := topo.Place(site)
-		if p.Backup == "" || p.Backup == p.Next || p.Backup == p.Former || !topo.Contains(relay, p.Backup) || !topo.Contains(site, origin) || topo.Contains(relay, origin) {
+		if p.Backup == "" || p.Backup == p.Next || p.Backup == p.Former || !topo.Contains(relay, p.Backup) ||
+			!topo.Contains(site, origin) || topo.Contains(relay, origin) {
 			continue
 		}
-		reports, _ := register.Reports(t.Table(schema.TableRegister), t.Site) // a ledger that cannot be read is reported elsewhere
+		// a ledger that cannot be read is reported elsewhere
+		reports, _ := register.Reports(t.Table(schema.TableRegister), t.Site)
 		return slices.ContainsFunc(reports, func(r register.Report) bool {
 			return r.Live && r.Site == site.String() && r.Parent == p.Parent.String()
 		})
@@ -113,7 +119,8 @@ func (s signingStore) Put(ctx context.Context, id, action string, data []byte) e
 	if old := all[id]; old != nil {
 		r.Version = old.Version
 	}
-	if err := s.docs.Commit(ctx, id, action, s.records.Put(r)); !errors.Is(err, docstore.ErrChanged) { // ErrChanged means that another session has just stored it
+	// ErrChanged means that another session has just stored it
+	if err := s.docs.Commit(ctx, id, action, s.records.Put(r)); !errors.Is(err, docstore.ErrChanged) {
 		return err
 	}
 	return nil

@@ -192,7 +192,11 @@ func (c *child) connect(addr string, start <-chan struct{}) error {
 }
 
 func (c *child) loops(transport *link.Transport, addr string) ([]func(context.Context) error, error) {
-	line, err := uplink.New(uplink.Config{Transport: transport, Logger: quiet, Parent: func() uplink.Parent { return uplink.Parent{Site: parentSite, Addrs: []string{addr}} }})
+	line, err := uplink.New(uplink.Config{
+		Transport: transport,
+		Logger:    quiet,
+		Parent:    func() uplink.Parent { return uplink.Parent{Site: parentSite, Addrs: []string{addr}} },
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -211,7 +215,14 @@ func (c *child) loops(transport *link.Transport, addr string) ([]func(context.Co
 		Site: c.site, Ledger: c.ledger.Table(schema.TableIssue), Sealer: c.sealer, Trust: c.trust, Open: open(link.KindIssue), Logger: quiet,
 	})
 	up, errs[2] = upload.NewClient(upload.ClientConfig{
-		Origin: c.site, Ledger: c.ledger.Table(schema.TableJournal), Sealer: c.sealer, Codec: c.codec, Signer: c, Trust: c.trust, Open: open(link.KindUpload), Logger: quiet,
+		Origin: c.site,
+		Ledger: c.ledger.Table(schema.TableJournal),
+		Sealer: c.sealer,
+		Codec:  c.codec,
+		Signer: c,
+		Trust:  c.trust,
+		Open:   open(link.KindUpload),
+		Logger: quiet,
 	})
 	hub, errs[3] = query.NewHub(query.HubConfig{Site: c.site, Searcher: c, Known: func() ([]query.Place, error) { return nil, nil }, Logger: quiet})
 	asked, errs[4] = query.NewClient(query.ClientConfig{Site: c.site, Hub: hub, Open: open(link.KindQuery), Logger: quiet})
@@ -241,8 +252,18 @@ func (c *child) produce(ctx context.Context, count int) error {
 	for range count {
 		now := time.Now()
 		a := &alert.Alert{
-			Time: now, First: now, Last: now, Count: 1, Detector: "signature", SID: 2_000_001, Msg: "SQL injection in a URL", Severity: 3, Proto: "TCP", Action: "allowed",
-			Src: netip.MustParseAddrPort("198.51.100.7:40000"), Dst: netip.MustParseAddrPort("10.106.0.80:80"),
+			Time:     now,
+			First:    now,
+			Last:     now,
+			Count:    1,
+			Detector: "signature",
+			SID:      2_000_001,
+			Msg:      "SQL injection in a URL",
+			Severity: 3,
+			Proto:    "TCP",
+			Action:   "allowed",
+			Src:      netip.MustParseAddrPort("198.51.100.7:40000"),
+			Dst:      netip.MustParseAddrPort("10.106.0.80:80"),
 		}
 		rand.Read(a.ID[:])
 		of, r, err := alertcodec.AlertRecord(a, c.site, "n1", now)

@@ -21,9 +21,17 @@ import (
 // Invite creates a one-time enrolment token.
 func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, error) {
 	if t.Config.Probe {
-		return api.Invite{}, api.Problemf(api.CodeRefused, "invite at "+t.Parent().GetSite(), "%s is a probe: one node, with nothing below it", t.Site)
+		return api.Invite{}, api.Problemf(api.CodeRefused, "invite at "+t.Parent().GetSite(),
+			"%s is a probe: one node, with nothing below it", t.Site)
 	}
-	inv := register.Invitation{Purpose: wire.PurposeNode, Site: t.Site, Node: r.Name, Valid: r.TTL, Approved: true, By: t.ActorName(ctx)}
+	inv := register.Invitation{
+		Purpose:  wire.PurposeNode,
+		Site:     t.Site,
+		Node:     r.Name,
+		Valid:    r.TTL,
+		Approved: true,
+		By:       t.ActorName(ctx),
+	}
 	if r.Purpose == "site" {
 		site, err := identity.ParseSite(r.Site)
 		if err != nil {
@@ -47,20 +55,37 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 	if err != nil {
 		return api.Invite{}, err
 	}
-	out := api.Invite{ID: hex.EncodeToString(parsed.GetInviteId()), Token: token, Purpose: r.Purpose, Site: inv.Site.String(), State: "open", Expires: time.Unix(parsed.GetExpires(), 0)}
+	out := api.Invite{
+		ID:      hex.EncodeToString(parsed.GetInviteId()),
+		Token:   token,
+		Purpose: r.Purpose,
+		Site:    inv.Site.String(),
+		State:   "open",
+		Expires: time.Unix(parsed.GetExpires(), 0),
+	}
 	return out, nil
 }
 
 func siteOf(m *wire.Member) api.Site {
 	words := map[wire.EnrolState]string{
-		wire.EnrolPending: "pending", wire.EnrolApproved: "approved", wire.EnrolRejected: "rejected", wire.EnrolRevoked: "revoked", wire.EnrolMoved: "moved",
+		wire.EnrolPending:  "pending",
+		wire.EnrolApproved: "approved",
+		wire.EnrolRejected: "rejected",
+		wire.EnrolRevoked:  "revoked",
+		wire.EnrolMoved:    "moved",
 	}
 	if m.GetStandby() {
 		words[wire.EnrolApproved] = "standby"
 	}
 	out := api.Site{
-		Site: m.GetSite(), Name: m.GetName(), State: words[m.GetState()], Reason: m.GetReason(), Requested: time.Unix(0, m.GetAskedAt()),
-		Fingerprint: hex.EncodeToString(m.GetKey()), Link: "never", Holder: m.GetLink().GetNode(),
+		Site:        m.GetSite(),
+		Name:        m.GetName(),
+		State:       words[m.GetState()],
+		Reason:      m.GetReason(),
+		Requested:   time.Unix(0, m.GetAskedAt()),
+		Fingerprint: hex.EncodeToString(m.GetKey()),
+		Link:        "never",
+		Holder:      m.GetLink().GetNode(),
 	}
 	if m.GetDecidedAt() != 0 {
 		out.Decided = time.Unix(0, m.GetDecidedAt())
@@ -85,19 +110,28 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 	case !slices.ContainsFunc(servers, func(s cluster.Server) bool { return s.Node != node && s.Voter }):
 		return out, api.Problemf(api.CodeConflict, "", "%s is the last node of %s with a vote", node, t.Site)
 	}
-	if node == t.Config.Node { // a node that leaves voluntarily must not take history with it; a stolen one is removed regardless
+	// a node that leaves voluntarily must not take history with it; a stolen one is removed regardless
+	if node == t.Config.Node {
 		runs, err := t.mesh.Runs()
 		if err != nil {
 			return out, err
 		}
 		if alone := HeldOnlyBy(node, runs, t.mesh.Voters()); alone > 0 {
-			return out, api.Problemf(api.CodeConflict, "wait until `fengsui node status` of another node shows none to be fetched", "%d segments of history lie on %s only", alone, node)
+			return out, api.Problemf(api.CodeConflict,
+				"wait until `fengsui node status` of another node shows none to be fetched",
+				"%d segments of history lie on %s only", alone, node)
 		}
 	}
 	if err := t.listUnregistered(ctx, node); err != nil {
 		return out, api.LedgerProblem(err)
 	}
-	if err := t.Register.Revoke(ctx, register.Decision{Purpose: wire.PurposeNode, Site: t.Site, Node: node, By: t.ActorName(ctx), Reason: reason}); err != nil {
+	if err := t.Register.Revoke(ctx, register.Decision{
+		Purpose: wire.PurposeNode,
+		Site:    t.Site,
+		Node:    node,
+		By:      t.ActorName(ctx),
+		Reason:  reason,
+	}); err != nil {
 		return out, api.LedgerProblem(err)
 	}
 	out.Revoked = true
@@ -132,7 +166,8 @@ func (t *Tree) checkNoPlatformOverlap(site identity.Site) error {
 	all, err := t.Platforms.Platforms()
 	for _, p := range all {
 		if p.Overlaps(site) {
-			return api.Problemf(api.CodeConflict, "revoke that first: fengsui platform revoke", "%s overlaps the platform %s", site, p.Site)
+			return api.Problemf(api.CodeConflict, "revoke that first: fengsui platform revoke",
+				"%s overlaps the platform %s", site, p.Site)
 		}
 	}
 	return err
@@ -168,7 +203,8 @@ func (t *Tree) listUnregistered(ctx context.Context, node string) error {
 // segment.
 func HeldOnlyBy(node string, runs []*journal.Run, nodes []string) (count int) {
 	for _, r := range runs {
-		if r.Dropped && !r.Expired && !slices.ContainsFunc(r.Holders, func(h string) bool { return h != node && slices.Contains(nodes, h) }) {
+		if r.Dropped && !r.Expired &&
+			!slices.ContainsFunc(r.Holders, func(h string) bool { return h != node && slices.Contains(nodes, h) }) {
 			count++
 		}
 	}

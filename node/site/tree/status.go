@@ -21,14 +21,24 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 	}
 	st := t.Up.State()
 	leader, _ := t.Cluster.Leader()
-	out := &api.ParentStatus{Site: p.Site.String(), Connected: st.Connected, Holder: leader, Addr: st.Addr, Since: st.Since, Addrs: p.Addrs, Waits: t.Up.waits()}
+	out := &api.ParentStatus{
+		Site:      p.Site.String(),
+		Connected: st.Connected,
+		Holder:    leader,
+		Addr:      st.Addr,
+		Since:     st.Since,
+		Addrs:     p.Addrs,
+		Waits:     t.Up.waits(),
+	}
 	if st.Err != nil {
 		out.Error = st.Err.Error()
 	}
 	if errors.Is(st.Err, link.ErrRefused) { // the parent gives no reason, and a wrong clock invalidates certificates
-		out.Error += " (this clock says " + time.Now().Format(time.DateTime+" MST") + ": a clock that is wrong, here or there, is a common reason)"
+		out.Error += " (this clock says " + time.Now().Format(time.DateTime+" MST") +
+			": a clock that is wrong, here or there, is a common reason)"
 	}
-	if beat := t.Up.heartbeat(); st.Connected && !beat.Connected { // a link on which the parent accepts nothing counts as down
+	// a link on which the parent accepts nothing counts as down
+	if beat := t.Up.heartbeat(); st.Connected && !beat.Connected {
 		out.Connected = false
 		out.Since = beat.Since
 		out.Error = "it answers at " + st.Addr + " and takes nothing from this site yet"
@@ -36,7 +46,8 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 			out.Since = st.Since
 		}
 		if errors.Is(beat.Err, link.ErrKindUnknown) {
-			out.Error += ": it runs release " + register.FirstRelease + ", which is too old for this one, " + t.Version + ": upgrade it; alerts wait here"
+			out.Error += ": it runs release " + register.FirstRelease + ", which is too old for this one, " +
+				t.Version + ": upgrade it; alerts wait here"
 		} else if beat.Err != nil {
 			out.Error += ": " + beat.Err.Error()
 		}
@@ -59,7 +70,8 @@ const keyRefusalThreshold = 15 * time.Second
 // addAdvice explains why there is no link and how to fix it, if the network is not the cause.
 func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 	revoked := t.mesh.Link.Revoked()
-	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) && t.Up.unansweredFor() > keyRefusalThreshold && time.Now().Before(t.Cred.SiteCertificate().NotAfter())
+	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) &&
+		t.Up.unansweredFor() > keyRefusalThreshold && time.Now().Before(t.Cred.SiteCertificate().NotAfter())
 	switch {
 	case p.Holder == "":
 		p.Error = "this site has no leader, and only the leader holds the link"
@@ -70,8 +82,10 @@ func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 	case errors.Is(err, link.ErrRevoked) || revoked != nil && revoked.By.String() == p.Site || heartbeatRefused:
 		p.Error = "it refuses this site's key, which was revoked or has been replaced, as after restoring an older backup"
 		p.Advice = &api.Wording{
-			ZH: fmt.Sprintf("在 %[1]s 执行 fengsui site revoke %[2]s 和 fengsui site invite %[2]s；然后停止本节点，执行 fengsui node init --invite FILE，数据会保留", p.Site, t.Site),
-			EN: fmt.Sprintf("at %[1]s: fengsui site revoke %[2]s, then fengsui site invite %[2]s; stop this node and run fengsui node init --invite FILE, which keeps the data", p.Site, t.Site),
+			ZH: fmt.Sprintf("在 %[1]s 执行 fengsui site revoke %[2]s 和 fengsui site invite %[2]s；然后停止本节点，执行 fengsui node init --invite FILE，数据会保留",
+				p.Site, t.Site),
+			EN: fmt.Sprintf("at %[1]s: fengsui site revoke %[2]s, then fengsui site invite %[2]s; stop this node and run fengsui node init --invite FILE, which keeps the data",
+				p.Site, t.Site),
 		}
 	case errors.Is(err, link.ErrRefused) || errors.Is(err, link.ErrUntrusted):
 		p.Advice = &api.Wording{
@@ -79,7 +93,10 @@ func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 			EN: "the parent answers, but a certificate is not accepted: compare both clocks, and the roots in fengsui node status",
 		}
 	case err == nil && p.Addr != "" || errors.Is(err, link.ErrNotReady) || errors.Is(err, link.ErrBusy):
-		p.Advice = &api.Wording{ZH: "上级有应答，但暂不接收：在上级执行 fengsui node doctor", EN: "the parent answers, but takes nothing now: run fengsui node doctor there"}
+		p.Advice = &api.Wording{
+			ZH: "上级有应答，但暂不接收：在上级执行 fengsui node doctor",
+			EN: "the parent answers, but takes nothing now: run fengsui node doctor there",
+		}
 	}
 }
 
@@ -101,22 +118,41 @@ func (t *Tree) checkParent(context.Context) (telemetry.State, string) {
 func (t *Tree) checkClockOffset(context.Context) (telemetry.State, string) {
 	off, known := t.Up.Offset()
 	if known && off.Abs() > reparent.OffsetMax {
-		return telemetry.Degraded, fmt.Sprintf("this clock and the parent's are %v apart: is NTP running here and there?", off.Abs().Round(time.Second))
+		return telemetry.Degraded, fmt.Sprintf(
+			"this clock and the parent's are %v apart: is NTP running here and there?", off.Abs().Round(time.Second))
 	}
 	return telemetry.OK, ""
 }
 
 func (t *Tree) registerMetrics() {
-	t.Counter("fengsui_upload_received_total", "Records taken in from children.", func() uint64 { return t.upload.Stats().Records })
-	t.Counter("fengsui_upload_duplicates_total", "Batches of children that changed nothing: repeats, rivals, news out of order.", func() uint64 { return t.upload.Stats().Passed })
-	t.Counter("fengsui_upload_refused_total", "Batches and sessions of children refused.", func() uint64 { return t.upload.Stats().Refused })
-	t.Counter("fengsui_upload_malformed_total", "Upload sessions ended by a malformed frame.", func() uint64 { return t.upload.Stats().Malformed })
-	t.Gauge("fengsui_upload_sent", "Records acknowledged by the parent since this node holds the uplink.", func() uint64 { return t.Up.Uploads().Delivered })
+	t.Counter("fengsui_upload_received_total", "Records taken in from children.", func() uint64 {
+		return t.upload.Stats().Records
+	})
+	t.Counter("fengsui_upload_duplicates_total",
+		"Batches of children that changed nothing: repeats, rivals, news out of order.", func() uint64 {
+			return t.upload.Stats().Passed
+		})
+	t.Counter("fengsui_upload_refused_total", "Batches and sessions of children refused.", func() uint64 {
+		return t.upload.Stats().Refused
+	})
+	t.Counter("fengsui_upload_malformed_total", "Upload sessions ended by a malformed frame.", func() uint64 {
+		return t.upload.Stats().Malformed
+	})
+	t.Gauge("fengsui_upload_sent", "Records acknowledged by the parent since this node holds the uplink.",
+		func() uint64 { return t.Up.Uploads().Delivered })
 	t.Counter("fengsui_blob_received_bytes_total", "Bytes of large bodies fetched.", t.Blobs.Received)
 	t.Counter("fengsui_blobs_damaged_total", "Large bodies thrown away for a wrong digest.", t.Blobs.Damaged)
-	t.Counter("fengsui_documents_sent_total", "Documents sent to children.", func() uint64 { return t.issue.Stats().Documents })
+	t.Counter("fengsui_documents_sent_total", "Documents sent to children.", func() uint64 {
+		return t.issue.Stats().Documents
+	})
 	t.Counter("fengsui_queries_total", "Questions put to this node.", func() uint64 { return t.Hub.Stats().Asked })
-	t.Gauge("fengsui_children_sessions", "Heartbeat sessions of children held here.", func() uint64 { return uint64(t.Register.Stats().Open) })
-	t.Gauge("fengsui_parent_connected", "Whether this node has a line to the parent.", func() uint64 { return module.Bool(t.Up.State().Connected) })
-	t.Counter("fengsui_upload_waits_total", "Batches and lanes of children that were told to wait, since there is no room for more of theirs.", func() uint64 { return t.upload.Stats().Waits })
+	t.Gauge("fengsui_children_sessions", "Heartbeat sessions of children held here.", func() uint64 {
+		return uint64(t.Register.Stats().Open)
+	})
+	t.Gauge("fengsui_parent_connected", "Whether this node has a line to the parent.", func() uint64 {
+		return module.Bool(t.Up.State().Connected)
+	})
+	t.Counter("fengsui_upload_waits_total",
+		"Batches and lanes of children that were told to wait, since there is no room for more of theirs.",
+		func() uint64 { return t.upload.Stats().Waits })
 }

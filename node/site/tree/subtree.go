@@ -73,7 +73,9 @@ func (t *Tree) forwardQuery(ctx context.Context, node string) (net.Conn, error) 
 type lateSearcher struct{ t *Tree }
 
 // Search implements query.Searcher.
-func (s lateSearcher) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
+func (s lateSearcher) Search(
+	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+) (uint64, *wire.Figures, error) {
 	return s.t.Searcher.Search(ctx, q, found)
 }
 

@@ -24,8 +24,17 @@ import (
 func (t *Tree) openSteering() {
 	log := t.Log.With("part", "topology")
 	t.Planner = &reparent.Planner{
-		Site: t.Site, Top: t.Cred.Root().Site(), Ledger: t.Table(schema.TableRegister), Register: t.Register, Signer: t.Signer(), Roots: t.Cred.Trust.Present(),
-		Self: t.ownState, IsLeader: t.Cluster.IsLeader, ChildrenReported: t.childrenReported, Settle: t.Settle, Logger: log,
+		Site:             t.Site,
+		Top:              t.Cred.Root().Site(),
+		Ledger:           t.Table(schema.TableRegister),
+		Register:         t.Register,
+		Signer:           t.Signer(),
+		Roots:            t.Cred.Trust.Present(),
+		Self:             t.ownState,
+		IsLeader:         t.Cluster.IsLeader,
+		ChildrenReported: t.childrenReported,
+		Settle:           t.Settle,
+		Logger:           log,
 	}
 	t.selector = &reparent.ParentSelector{
 		Site: t.Site, Tree: &t.Lineage, Probe: t.probeUplink, Logger: log,
@@ -105,7 +114,9 @@ func (t *Tree) adoptionRefusal() string {
 
 // addCounts adds the site's reconciliation counts to its own state.
 func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*journal.LaneState) {
-	leaving := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool { return topo.Place(site).Former != t.Site })
+	leaving := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool {
+		return topo.Place(site).Former != t.Site
+	})
 	for _, l := range streams {
 		if s.Parent != "" && l.Pending() > 0 {
 			s.Backlog += l.Pending()
@@ -146,12 +157,14 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 		return telemetry.Degraded, err.Error()
 	}
 	if way := t.selector.Way(); t.Cluster.IsLeader() && (way.Role == topology.Backup || way.Role == topology.Direct) {
-		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(), way.Site, way.Role)
+		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(),
+			way.Site, way.Role)
 	}
 	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	for s := range view.All() {
 		if s.TooOld {
-			return telemetry.Degraded, fmt.Sprintf("%s runs release %s, which is too old to deliver its alerts: upgrade it", s.Site, register.FirstRelease)
+			return telemetry.Degraded, fmt.Sprintf(
+				"%s runs release %s, which is too old to deliver its alerts: upgrade it", s.Site, register.FirstRelease)
 		}
 	}
 	if named, count := reparent.ClocksOff(view); count > 0 {

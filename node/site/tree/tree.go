@@ -32,17 +32,36 @@ func (t *Tree) openServers() error {
 	authority := enrol.Authority{Credentials: t.Cred, NodeKeys: t.mesh.NodeKeys, Clock: t.Clock}
 	var err error
 	t.Register, err = register.NewServer(register.ServerConfig{
-		Site: t.Site, Node: t.Config.Node, Ledger: t.Table(schema.TableRegister), Issuer: authority, Secrets: authority,
-		Tree: &t.Lineage, Trust: enrol.Signatures{Credentials: t.Cred}, Above: t.AskAbove, ClockTrusted: t.Clock.Trusted,
-		Root: func() gmcrypto.Fingerprint { return t.Cred.Root().Fingerprint() }, Nodes: t.mesh.Addrs, Leads: t.Cluster.IsLeader, Alive: t.mesh.Alive, Logger: log,
-		Release: t.Version,
+		Site:         t.Site,
+		Node:         t.Config.Node,
+		Ledger:       t.Table(schema.TableRegister),
+		Issuer:       authority,
+		Secrets:      authority,
+		Tree:         &t.Lineage,
+		Trust:        enrol.Signatures{Credentials: t.Cred},
+		Above:        t.AskAbove,
+		ClockTrusted: t.Clock.Trusted,
+		Root:         func() gmcrypto.Fingerprint { return t.Cred.Root().Fingerprint() },
+		Nodes:        t.mesh.Addrs,
+		Leads:        t.Cluster.IsLeader,
+		Alive:        t.mesh.Alive,
+		Logger:       log,
+		Release:      t.Version,
 	})
 	if err != nil {
 		return err
 	}
 	t.upload, err = upload.NewServer(upload.ServerConfig{
-		Tree: &t.Lineage,
-		Site: t.Site, Ledger: t.Table(schema.TableJournal), Sealer: sealer, Codec: t.Codec, Away: t.History, Waits: t.History.ThrottleReason, Signer: t.Signer(), Trust: t.Cred.Trust.Present(), Logger: log,
+		Tree:   &t.Lineage,
+		Site:   t.Site,
+		Ledger: t.Table(schema.TableJournal),
+		Sealer: sealer,
+		Codec:  t.Codec,
+		Away:   t.History,
+		Waits:  t.History.ThrottleReason,
+		Signer: t.Signer(),
+		Trust:  t.Cred.Trust.Present(),
+		Logger: log,
 	})
 	if err != nil {
 		return err
@@ -63,16 +82,34 @@ func (t *Tree) openServers() error {
 		return err
 	}
 	t.Hub, err = query.NewHub(query.HubConfig{
-		Site: t.Site, Tree: &t.Lineage, Known: t.knownSites, Locate: t.locateChild, Forward: t.forwardQuery, Others: t.otherEventNodes, Logger: log,
+		Site:     t.Site,
+		Tree:     &t.Lineage,
+		Known:    t.knownSites,
+		Locate:   t.locateChild,
+		Forward:  t.forwardQuery,
+		Others:   t.otherEventNodes,
+		Logger:   log,
 		Holdings: func() *wire.Holdings { return t.Holdings() },
-		Searcher: lateSearcher{t}, Living: t.aliveNodes, Foreign: func(child identity.Site) query.Searcher { return t.Platforms.Searcher(child) },
+		Searcher: lateSearcher{t},
+		Living:   t.aliveNodes,
+		Foreign:  func(child identity.Site) query.Searcher { return t.Platforms.Searcher(child) },
 	})
 	if err != nil {
 		return err
 	}
 	t.Keys = keyrotation.New(keyrotation.Config{
-		Credentials: t.Cred, Register: t.Register, NodeKeys: t.mesh.NodeKeys, IsLeader: t.Cluster.IsLeader, LeaderChanged: t.Cluster.LeaderWatch,
-		Open: t.Up.openRenew, Renewed: t.mesh.Link.Renewed, Parent: t.parentChain, Tree: &t.Lineage, Roots: roots{t}, Resign: t.resignStalePolicy, Logger: log,
+		Credentials:   t.Cred,
+		Register:      t.Register,
+		NodeKeys:      t.mesh.NodeKeys,
+		IsLeader:      t.Cluster.IsLeader,
+		LeaderChanged: t.Cluster.LeaderWatch,
+		Open:          t.Up.openRenew,
+		Renewed:       t.mesh.Link.Renewed,
+		Parent:        t.parentChain,
+		Tree:          &t.Lineage,
+		Roots:         roots{t},
+		Resign:        t.resignStalePolicy,
+		Logger:        log,
 	})
 	t.openSteering()
 	t.openFormerRoots()

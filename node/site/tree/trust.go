@@ -62,7 +62,8 @@ func RootsStatus(certs []*identity.Certificate) []api.Root {
 // RenewRoot generates a new root of trust.
 func (t *Tree) RenewRoot(ctx context.Context) ([]api.Root, error) {
 	if !t.Cred.IsTop() {
-		return nil, api.Problemf(api.CodeConflict, "ask a node of that site", "the root of trust is drawn at %s, the topmost site", t.Cred.Root().Site())
+		return nil, api.Problemf(api.CodeConflict, "ask a node of that site",
+			"the root of trust is drawn at %s, the topmost site", t.Cred.Root().Site())
 	}
 	line, err := t.Keys.RenewRoot(ctx)
 	if err != nil {
@@ -79,7 +80,8 @@ func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) er
 	defer tick.Stop()
 	for {
 		if last := t.Up.parent.get(); last == nil || last.Retired() {
-			if s, err := up.Open(ctx, link.KindRenew); err == nil { // otherwise the link is down, which is reported elsewhere
+			// otherwise the link is down, which is reported elsewhere
+			if s, err := up.Open(ctx, link.KindRenew); err == nil {
 				_ = s.Close()
 				t.Up.parent.set(s)
 				t.recordParent(ctx, nil)
@@ -114,7 +116,8 @@ func (t *Tree) removeRevokedNodes(ctx context.Context) {
 		again := time.Minute
 		if c.IsLeader() {
 			for _, s := range c.Servers() {
-				if revoked, err := register.NodeRevoked(t.Table(schema.TableRegister), t.Site, s.Node); err != nil || !revoked || s.Node == t.Config.Node {
+				if revoked, err := register.NodeRevoked(t.Table(schema.TableRegister), t.Site,
+					s.Node); err != nil || !revoked || s.Node == t.Config.Node {
 					continue
 				}
 				rctx, cancel := context.WithTimeout(ctx, mesh.JoinTimeout)
@@ -161,11 +164,13 @@ func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) e
 	if err != nil {
 		return err
 	}
-	listed, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node) // the first node of a migrated site is not listed, but has its log
+	// the first node of a migrated site is not listed, but has its log
+	listed, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node)
 	if err != nil {
 		return err
 	}
-	if listed && seen == 0 && slices.ContainsFunc(c.Servers(), func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
+	if listed && seen == 0 &&
+		slices.ContainsFunc(c.Servers(), func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
 		if err := c.Remove(ctx, node); err != nil {
 			return err
 		}

@@ -193,7 +193,11 @@ func (t *Tree) holdUplink(ctx context.Context) {
 // parent's record. leave stops them all.
 func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Context) error, error) {
 	log := t.Log.With("part", "uplink")
-	line, err := uplink.New(uplink.Config{Transport: t.mesh.Link, Parent: func() uplink.Parent { return t.locateAncestor(way.Site) }, Logger: log})
+	line, err := uplink.New(uplink.Config{
+		Transport: t.mesh.Link,
+		Parent:    func() uplink.Parent { return t.locateAncestor(way.Site) },
+		Logger:    log,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -214,33 +218,59 @@ func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Conte
 		}
 	}
 	up, err := upload.NewClient(upload.ClientConfig{
-		Origin: t.Site, Ledger: t.Table(schema.TableJournal), Sealer: t.Cred.Sealer, Codec: t.Codec, Away: t.History, Signer: t.Signer(), Trust: t.Cred.Trust.Present(), Open: open(link.KindUpload),
-		Fresh: t.Cluster.Catchup, Child: t.mesh.ChildOf, Urgent: way.Role == topology.Direct, Logger: log,
+		Origin: t.Site,
+		Ledger: t.Table(schema.TableJournal),
+		Sealer: t.Cred.Sealer,
+		Codec:  t.Codec,
+		Away:   t.History,
+		Signer: t.Signer(),
+		Trust:  t.Cred.Trust.Present(),
+		Open:   open(link.KindUpload),
+		Fresh:  t.Cluster.Catchup,
+		Child:  t.mesh.ChildOf,
+		Urgent: way.Role == topology.Direct,
+		Logger: log,
 	})
 	if err != nil {
 		return nil, err
 	}
 	down, err := issue.NewClient(issue.ClientConfig{
-		Site: t.Site, Ledger: t.Table(schema.TableIssue), Sealer: t.Cred.Sealer, Trust: enrol.Signatures{Credentials: t.Cred}, Open: open(link.KindIssue), Logger: log,
-		Tree: &t.Lineage, Blobs: t.Blobs,
+		Site:   t.Site,
+		Ledger: t.Table(schema.TableIssue),
+		Sealer: t.Cred.Sealer,
+		Trust:  enrol.Signatures{Credentials: t.Cred},
+		Open:   open(link.KindIssue),
+		Logger: log,
+		Tree:   &t.Lineage,
+		Blobs:  t.Blobs,
 	})
 	if err != nil {
 		return nil, err
 	}
-	queries, err := query.NewClient(query.ClientConfig{Site: t.Site, Hub: t.Hub, Open: open(link.KindQuery), Logger: log})
+	queries, err := query.NewClient(query.ClientConfig{
+		Site:   t.Site,
+		Hub:    t.Hub,
+		Open:   open(link.KindQuery),
+		Logger: log,
+	})
 	if err != nil {
 		return nil, err
 	}
 	replies := make(chan *wire.HeartbeatReply, 1)
-	beat, err := register.NewHeartbeat(register.HeartbeatConfig{Open: open(link.KindHeartbeat), Summary: t.Subtree, Logger: log, OnReply: func(r *wire.HeartbeatReply) {
-		if r.GetClockTrusted() {
-			t.Clock.CompareWithParent(time.Unix(0, r.GetTime()))
-		}
-		select {
-		case replies <- r:
-		default: // the previous reply is still being recorded
-		}
-	}})
+	beat, err := register.NewHeartbeat(register.HeartbeatConfig{
+		Open:    open(link.KindHeartbeat),
+		Summary: t.Subtree,
+		Logger:  log,
+		OnReply: func(r *wire.HeartbeatReply) {
+			if r.GetClockTrusted() {
+				t.Clock.CompareWithParent(time.Unix(0, r.GetTime()))
+			}
+			select {
+			case replies <- r:
+			default: // the previous reply is still being recorded
+			}
+		},
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -337,7 +367,9 @@ func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
 		return
 	}
 	if len(nodes) > 0 && t.Up.State().Site.String() == p.Site {
-		p.Nodes = slices.SortedFunc(slices.Values(nodes), func(a, b *wire.NodeAddress) int { return strings.Compare(a.GetNode(), b.GetNode()) })
+		p.Nodes = slices.SortedFunc(slices.Values(nodes), func(a, b *wire.NodeAddress) int {
+			return strings.Compare(a.GetNode(), b.GetNode())
+		})
 	}
 	if s := t.Up.parent.get(); s != nil {
 		register.RecordParentKey(p, s.Peer())
@@ -380,7 +412,8 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 				cut = p.DisconnectedSince.UTC().Format(time.RFC3339)
 			}
 		}
-		if meta, role := t.mesh.MetaOf(t.Config.Node), t.Role(); meta.Cut != cut || meta.Role != role || meta.Signs != t.isSigning() {
+		if meta, role := t.mesh.MetaOf(t.Config.Node),
+			t.Role(); meta.Cut != cut || meta.Role != role || meta.Signs != t.isSigning() {
 			meta.Cut = cut
 			meta.Role = role
 			meta.Signs = t.isSigning()

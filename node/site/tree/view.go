@@ -25,7 +25,13 @@ func (t *Tree) Invites(context.Context) ([]api.Invite, error) {
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		invites, err := register.Invites(b)
 		for _, i := range invites {
-			out := api.Invite{ID: hex.EncodeToString(i.GetId()), Purpose: "site", Site: i.GetSite(), Expires: time.Unix(0, i.GetExpires()), State: "open"}
+			out := api.Invite{
+				ID:      hex.EncodeToString(i.GetId()),
+				Purpose: "site",
+				Site:    i.GetSite(),
+				Expires: time.Unix(0, i.GetExpires()),
+				State:   "open",
+			}
 			if i.GetPurpose() == wire.PurposeNode {
 				out.Purpose = "node"
 			}
@@ -171,8 +177,17 @@ func (t *Tree) ownState() *wire.SiteState {
 	certificate := t.Cred.SiteCertificate()
 	key := certificate.PublicKey().Fingerprint()
 	s := &wire.SiteState{
-		Site: t.Site.String(), Name: t.SiteName(), Version: t.Version, Since: t.Started.UnixNano(), Key: key[:], Certified: certificate.NotBefore().Unix(),
-		Chart: topo.Number(), Probe: t.Config.Probe, Refuses: t.adoptionRefusal(), Trouble: t.selector.MoveError(), Health: t.health.site.Load().ifFresh().encoded,
+		Site:      t.Site.String(),
+		Name:      t.SiteName(),
+		Version:   t.Version,
+		Since:     t.Started.UnixNano(),
+		Key:       key[:],
+		Certified: certificate.NotBefore().Unix(),
+		Chart:     topo.Number(),
+		Probe:     t.Config.Probe,
+		Refuses:   t.adoptionRefusal(),
+		Trouble:   t.selector.MoveError(),
+		Health:    t.health.site.Load().ifFresh().encoded,
 	}
 	leader, _ := t.Cluster.Leader()
 	for _, srv := range t.Cluster.Servers() {
@@ -180,7 +195,12 @@ func (t *Tree) ownState() *wire.SiteState {
 		if err != nil {
 			addr = srv.Address
 		}
-		node := &wire.NodeState{Node: srv.Node, Address: addr, Alive: t.mesh.Alive(srv.Node), Leader: srv.Node == leader}
+		node := &wire.NodeState{
+			Node:    srv.Node,
+			Address: addr,
+			Alive:   t.mesh.Alive(srv.Node),
+			Leader:  srv.Node == leader,
+		}
 		if v := t.mesh.MetaOf(srv.Node).Version; v != s.Version {
 			node.Version = v
 		}
@@ -234,7 +254,8 @@ func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 		_, err := issue.SignedBy(d.GetHeader(), enrol.Signatures{Credentials: t.Cred}, time.Now())
 		return !errors.Is(err, identity.ErrUntrusted)
 	})
-	if err != nil || len(docs) == 0 { // the usual case, also after each enrolment; the code below reads a record of every child
+	// the usual case, also after each enrolment; the code below reads a record of every child
+	if err != nil || len(docs) == 0 {
 		return false, err
 	}
 	if reported, err := t.childrenReported(); err != nil || !reported {
@@ -244,7 +265,8 @@ func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	var body []byte
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) (err error) {
 		for _, d := range docs {
-			if highest, err := issue.Highest(b, issue.KeyOf(d.GetHeader())); err != nil || highest > d.GetHeader().GetVersion() {
+			if highest, err := issue.Highest(b,
+				issue.KeyOf(d.GetHeader())); err != nil || highest > d.GetHeader().GetVersion() {
 				continue
 			}
 			stale = d
@@ -275,7 +297,8 @@ func (t *Tree) childrenReported() (bool, error) {
 		children, err := register.Members(b, wire.PurposeSite)
 		for _, c := range children {
 			l := c.GetLink()
-			if c.GetState() == wire.EnrolApproved && !c.GetStandby() && (!l.GetOnline() || now.Sub(time.Unix(0, l.GetSince())) < childReportDelay) {
+			if c.GetState() == wire.EnrolApproved && !c.GetStandby() &&
+				(!l.GetOnline() || now.Sub(time.Unix(0, l.GetSince())) < childReportDelay) {
 				reported = false
 			}
 		}

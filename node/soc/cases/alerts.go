@@ -13,7 +13,9 @@ import (
 
 // hopsOfGroups returns the attack steps for alert groups within a subtree, the earliest first, and the site of the
 // first group named.
-func (e *Engine) hopsOfGroups(ctx context.Context, within identity.Site, groups []string) (hops []Hop, first identity.Site, err error) {
+func (e *Engine) hopsOfGroups(
+	ctx context.Context, within identity.Site, groups []string,
+) (hops []Hop, first identity.Site, err error) {
 	for _, id := range groups {
 		hop, site, err := e.Alerts(ctx, id)
 		if err != nil {
@@ -22,7 +24,8 @@ func (e *Engine) hopsOfGroups(ctx context.Context, within identity.Site, groups 
 		if !e.Lineage.Contains(within, site) {
 			return nil, "", invalidf("the alerts %s are not of %s or below it", id, within)
 		}
-		if e.affectedAddress(site, hop) != hop.Target { // an alert names the asset at its own site's end, which is not the target here
+		// an alert names the asset at its own site's end, which is not the target here
+		if e.affectedAddress(site, hop) != hop.Target {
 			hop.Asset = ""
 		}
 		hop.Asset = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset)
@@ -39,7 +42,9 @@ func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
 	if hop.Own != "" {
 		return hop.Own
 	}
-	if known := func(address string) bool { return e.Directory.Asset(site, address) != Asset{} }; known(hop.Source) && !known(hop.Target) {
+	if known := func(address string) bool {
+		return e.Directory.Asset(site, address) != Asset{}
+	}; known(hop.Source) && !known(hop.Target) {
 		return hop.Source
 	}
 	return hop.Target
@@ -47,7 +52,11 @@ func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
 
 func (ch *change) addHops(hops []Hop) {
 	for _, hop := range hops {
-		e := &event{What: AlertsAdded, Hop: &hop, texts: texts{Text: hop.How, Attrs: map[string]string{"source": hop.Source, "target": hop.Target}}}
+		e := &event{
+			What:  AlertsAdded,
+			Hop:   &hop,
+			texts: texts{Text: hop.How, Attrs: map[string]string{"source": hop.Source, "target": hop.Target}},
+		}
 		if slices.ContainsFunc(ch.path(), func(h Hop) bool { return h.Group == hop.Group }) {
 			e.Text = fmt.Sprintf("%s ×%d", hop.How, hop.Count)
 		} else if isPlausibleTime(hop.At) {
@@ -66,7 +75,8 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 	var numbers []string
 	err := e.withFreshIndex(ctx, func(x *index) {
 		for _, f := range x.entries {
-			if r := f.row; r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero() && len(r.Groups) > 0 && time.Since(r.Changed) < maxGroupAge {
+			if r := f.row; r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero() &&
+				len(r.Groups) > 0 && time.Since(r.Changed) < maxGroupAge {
 				numbers = append(numbers, f.number)
 			}
 		}
@@ -81,7 +91,8 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 			if known.Group == "" || time.Since(known.At) > maxGroupAge {
 				continue
 			}
-			if current, _, hopsErr := e.hopsOfGroups(ctx, c.Site, []string{known.Group}); hopsErr == nil && current[0].Count >= 2*max(1, known.Count) {
+			if current, _, hopsErr := e.hopsOfGroups(ctx, c.Site,
+				[]string{known.Group}); hopsErr == nil && current[0].Count >= 2*max(1, known.Count) {
 				ch.addHops(current)
 			}
 		}

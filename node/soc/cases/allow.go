@@ -11,7 +11,8 @@ import (
 // refuse returns the reason why an event is not allowed now, or nil. It does not check that the caller holds the
 // event's role.
 func (c *caseState) refuse(who Caller, e *event) *Refusal {
-	allowedAfterClose := oneOf(e.What, Signed, Receipted, Faulted) || c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
+	allowedAfterClose := oneOf(e.What, Signed, Receipted, Faulted) ||
+		c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
 	switch {
 	case !c.isPermitted(who, e):
 		return staffOnly()
@@ -22,7 +23,8 @@ func (c *caseState) refuse(who Caller, e *event) *Refusal {
 	case e.What == Faulted && !c.tree.Above(c.here, c.Site):
 		return refusal("谎报、瞒报由上级认定", "a site above finds that")
 	}
-	if r := cmp.Or(c.refuseOutOfOrder(e), c.refuseWarning(e), c.refuseAuthor(e), c.refuseExcess(e)); r != nil || !c.isEvaluated(e) || e.What == Recorded {
+	if r := cmp.Or(c.refuseOutOfOrder(e), c.refuseWarning(e), c.refuseAuthor(e),
+		c.refuseExcess(e)); r != nil || !c.isEvaluated(e) || e.What == Recorded {
 		return r
 	}
 	if r := eval.Refuse(c.plan, c.calendar, c.evalCase, c.toEvalEvent(e)); r != nil {
@@ -51,7 +53,8 @@ func (c *caseState) isPermitted(who Caller, e *event) bool {
 	case oneOf(e.What, TaskDone, TaskReopened):
 		return c.Kind != KindIncident
 	}
-	return oneOf(e.What, Noted, UsersWarned, fileAdded, FileWithdrawn, reported) || c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked)
+	return oneOf(e.What, Noted, UsersWarned, fileAdded, FileWithdrawn, reported) ||
+		c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked)
 }
 
 func (c *caseState) refuseUntil(what string) *Refusal {
@@ -64,7 +67,8 @@ func alreadyDone() *Refusal { return refusal("已经做过了", "that has been d
 func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 	responding := c.isResponding()
 	switch {
-	case oneOf(e.What, occurred, verified, noticeSent) && c.first(e.What) != nil, e.What == retestAsked && follows(c.last(retestAsked), c.last(retested)):
+	case oneOf(e.What, occurred, verified, noticeSent) && c.first(e.What) != nil,
+		e.What == retestAsked && follows(c.last(retestAsked), c.last(retested)):
 		return alreadyDone() // a repeat would restart its clocks
 	case e.What == responseStarted && responding && !follows(c.last(regraded), c.last(responseStarted)):
 		return alreadyDone()
@@ -72,7 +76,8 @@ func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 		return refusal("级别没有变", "it has that level")
 	case c.Kind == KindIncident && (e.What == regraded || c.inChain(e.What)) && c.grading() == nil:
 		return c.refuseUntil(c.gradedBy())
-	case e.What != regraded && c.grading() != nil && c.isEvaluated(e) && !oneOf(e.Attrs["level"], "", c.grading().Attrs["level"]):
+	case e.What != regraded && c.grading() != nil && c.isEvaluated(e) &&
+		!oneOf(e.Attrs["level"], "", c.grading().Attrs["level"]):
 		return c.refuseUntil(regraded)
 	case e.What == responseEnded && !responding:
 		return c.refuseUntil(responseStarted)
@@ -91,7 +96,10 @@ func (c *caseState) checkPreconditions(e *event) *Refusal {
 		return refusal("没有写转交给谁", "no receiver")
 	case c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked, retested, closed) && c.first(noticeSent) == nil:
 		return c.refuseUntil(noticeSent)
-	case e.What == extended && !slices.ContainsFunc(c.view.Clocks, func(k eval.Clock) bool { return k.ID == e.Attrs["clock"] && k.Rule.Extend != nil && !k.Done() }):
+	case e.What == extended &&
+		!slices.ContainsFunc(c.view.Clocks, func(k eval.Clock) bool {
+			return k.ID == e.Attrs["clock"] && k.Rule.Extend != nil && !k.Done()
+		}):
 		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotExtendable})
 	case e.What == UsersWarned && (c.Unit.ID == "" || c.here != c.Site):
 		return refusal("须在事发单位所属站点办理，且事件已指明单位", "that takes an incident of one of this site's units")
@@ -143,12 +151,24 @@ func (c *caseState) refuseClosing() *Refusal {
 }
 
 var refusalTexts = map[eval.Reason]string{
-	eval.WrongRole: "不属于该角色的职责", eval.WrongIssuer: "无权发布该级别的预警", eval.WrongOrder: "前一步还没有做", eval.FieldMissing: "必填项未填写",
-	eval.NotApproved: "尚未批准", eval.NoReason: "未填写理由", eval.NotExtendable: "该时限不可延长", eval.NotOpen: "该级别不可越级报告", eval.CriterionUnmet: "条件尚未满足",
+	eval.WrongRole:      "不属于该角色的职责",
+	eval.WrongIssuer:    "无权发布该级别的预警",
+	eval.WrongOrder:     "前一步还没有做",
+	eval.FieldMissing:   "必填项未填写",
+	eval.NotApproved:    "尚未批准",
+	eval.NoReason:       "未填写理由",
+	eval.NotExtendable:  "该时限不可延长",
+	eval.NotOpen:        "该级别不可越级报告",
+	eval.CriterionUnmet: "条件尚未满足",
 }
 
 func (c *caseState) fromPlanRefusal(r *eval.Refusal) *Refusal {
-	out := &Refusal{Message: Word{cmp.Or(r.Message, refusalTexts[r.Reason]), string(r.Reason)}, Missing: r.Missing, Clause: r.Clause, Needs: c.officeName(r.Needs)}
+	out := &Refusal{
+		Message: Word{cmp.Or(r.Message, refusalTexts[r.Reason]), string(r.Reason)},
+		Missing: r.Missing,
+		Clause:  r.Clause,
+		Needs:   c.officeName(r.Needs),
+	}
 	if zh, en, both := strings.Cut(r.Needs, " | "); both {
 		out.Needs = c.renameLeadingOffice(Word{zh, en})
 	}
@@ -170,7 +190,10 @@ func (c *caseState) admit(who Caller, in Entry) (*event, error) {
 		return e, formErr
 	}
 	if !c.holdsRole(who, e.By) && e.Stated == "" {
-		return e, &Refusal{Message: Word{"你不担任这个角色，代为记录要写明对方是谁", "the role is not yours; to write down its word, state who gave it"}, Needs: c.officeName(e.By)}
+		return e, &Refusal{
+			Message: Word{"你不担任这个角色，代为记录要写明对方是谁", "the role is not yours; to write down its word, state who gave it"},
+			Needs:   c.officeName(e.By),
+		}
 	}
 	return e, nil
 }

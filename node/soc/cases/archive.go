@@ -39,7 +39,12 @@ func (e *Engine) archivedEvents(ctx context.Context, number string) (events []*e
 		err = json.Unmarshal(content, &stored)
 	}
 	for _, k := range stored {
-		k.Event.act = acts.Act{ID: k.ID, Case: acts.Case{Topic: k.Topic, Home: k.Home, Key: number}, Origin: k.Origin, At: k.Entered}
+		k.Event.act = acts.Act{
+			ID:     k.ID,
+			Case:   acts.Case{Topic: k.Topic, Home: k.Home, Key: number},
+			Origin: k.Origin,
+			At:     k.Entered,
+		}
 		events = append(events, &k.Event)
 	}
 	return events, err
@@ -71,7 +76,8 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 				continue
 			}
 			f.retryAt, x.stale[f] = time.Now().Add(archiveRetryDelay), true
-			if series, n := splitNumber(c.number); n == 0 || x.highest[series] != n { // the newest case stays, because the next number is derived from it
+			// the newest case stays, because the next number is derived from it
+			if series, n := splitNumber(c.number); n == 0 || x.highest[series] != n {
 				ready[c.number] = f.events
 			}
 		}
@@ -91,7 +97,9 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 }
 
 // archiveCase stores a case and its files in the vault, and returns the acts that the ledger no longer needs to keep.
-func (e *Engine) archiveCase(ctx context.Context, number string, events []*event, neighbours []identity.Site) (releasable []acts.Act, err error) {
+func (e *Engine) archiveCase(
+	ctx context.Context, number string, events []*event, neighbours []identity.Site,
+) (releasable []acts.Act, err error) {
 	for _, ev := range events {
 		releasable = append(releasable, ev.act)
 	}

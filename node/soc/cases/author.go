@@ -33,14 +33,16 @@ func (c *caseState) refuseAuthor(e *event) *Refusal {
 // authors returns the people of this site who wrote the text that an approval covers. If the approval was already
 // given, later edits are ignored.
 func (c *caseState) authors(approval *event, given bool) (list []Person) {
-	if draft := c.byID[approval.Attrs["event"]]; approval.What == PublicCleared && draft != nil && draft.origin() == c.here {
+	if draft := c.byID[approval.Attrs["event"]]; approval.What == PublicCleared && draft != nil &&
+		draft.origin() == c.here {
 		return []Person{draft.Who}
 	}
 	if approval.What != DocumentApproved {
 		return nil
 	}
 	for _, e := range c.all(drafted, opened) {
-		wrote := e.What == drafted && e.Attrs["form"] == approval.Attrs["form"] || e.What == opened && c.Kind == KindTicket
+		wrote := e.What == drafted && e.Attrs["form"] == approval.Attrs["form"] ||
+			e.What == opened && c.Kind == KindTicket
 		if wrote && e.origin() == c.here && e.Who.Name != Operator && (!given || compareEvents(e, approval) < 0) {
 			list = append(list, e.Who)
 		}
@@ -51,7 +53,9 @@ func (c *caseState) authors(approval *event, given bool) (list []Person) {
 // needsApprover reports whether a notice needs the approval of plan.NoticeApprover at a site. It does if the role has a
 // holder there, unless the same text was sent before.
 func (c *caseState) needsApprover(site identity.Site, text map[string]string) bool {
-	same := slices.DeleteFunc(c.all(DocumentApproved, noticeSent), func(e *event) bool { return e.origin() != site || !maps.Equal(e.Fields, text) })
+	same := slices.DeleteFunc(c.all(DocumentApproved, noticeSent), func(e *event) bool {
+		return e.origin() != site || !maps.Equal(e.Fields, text)
+	})
 	if len(same) > 0 {
 		return same[0].What == DocumentApproved
 	}

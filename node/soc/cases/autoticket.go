@@ -65,10 +65,15 @@ func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error
 	}
 	for _, hop := range waiting {
 		address := e.affectedAddress(site, hop)
-		if drafts >= draftsMax || covered[hop.Group] || covered[address] || e.Directory.Asset(site, address).Unit == "" {
+		if drafts >= draftsMax || covered[hop.Group] || covered[address] ||
+			e.Directory.Asset(site, address).Unit == "" {
 			continue
 		}
-		_, openErr := e.Open(ctx, systemCaller, Opening{Kind: KindTicket, Groups: []string{hop.Group}, Unverified: true})
+		_, openErr := e.Open(ctx, systemCaller, Opening{
+			Kind:       KindTicket,
+			Groups:     []string{hop.Group},
+			Unverified: true,
+		})
 		err, covered[address] = errors.Join(err, openErr), true
 		drafts++
 	}

@@ -59,7 +59,13 @@ func BenchmarkLists(b *testing.B) {
 		clear(s.records[batch*1000:]) // lists read the catalogue alone
 		s.mu.Unlock()
 	}
-	filters := map[string]Filter{"all": {}, "open": {State: "open"}, "closed": {State: "closed"}, "absent unit": {Unit: "school"}, "absent text": {Text: "struts"}}
+	filters := map[string]Filter{
+		"all":         {},
+		"open":        {State: "open"},
+		"closed":      {State: "closed"},
+		"absent unit": {Unit: "school"},
+		"absent text": {Text: "struts"},
+	}
 	for _, name := range slices.Sorted(maps.Keys(filters)) {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
@@ -114,7 +120,8 @@ func BenchmarkWarning(b *testing.B) {
 		counties = append(counties, s)
 	}
 	for b.Loop() {
-		n, issue := must(issuer.Open(b.Context(), officer, Opening{Kind: KindWarning, Title: "Log4j", Colour: "黄"})).Number, Entry{What: warningIssued, Fields: map[string]string{}}
+		n, issue := must(issuer.Open(b.Context(), officer,
+			Opening{Kind: KindWarning, Title: "Log4j", Colour: "黄"})).Number, Entry{What: warningIssued, Fields: map[string]string{}}
 		for _, name := range must(issuer.Enter(b.Context(), officer, n, entry(warningProposed))).Forms[0].Missing {
 			issue.Fields[name] = "无"
 		}

@@ -48,7 +48,8 @@ type caseState struct {
 func findOpening(number string, events []*event) (first *event) {
 	for _, e := range events {
 		h := e.Head
-		if h == nil || h.Site != e.act.Case.Home || !isPlausibleTime(h.Opened) || !oneOf(h.Kind, KindIncident, KindTicket, KindWarning, KindPeriod, KindRegister) {
+		if h == nil || h.Site != e.act.Case.Home || !isPlausibleTime(h.Opened) ||
+			!oneOf(h.Kind, KindIncident, KindTicket, KindWarning, KindPeriod, KindRegister) {
 			continue
 		}
 		opener := e.origin()
@@ -98,7 +99,8 @@ func (h *head) planOf(edition *activeplan.Edition) *plan.Plan {
 
 func (e *Engine) newCaseState(number string, h *head, edition *activeplan.Edition, events []*event) *caseState {
 	c := &caseState{
-		head: h, number: number, here: e.Log.Site, now: time.Now().In(edition.Zone), edition: edition, plan: h.planOf(edition), calendar: e.Plans.Calendar(),
+		head: h, number: number, here: e.Log.Site,
+		now: time.Now().In(edition.Zone), edition: edition, plan: h.planOf(edition), calendar: e.Plans.Calendar(),
 		tree: e.Lineage, directory: e.Directory, mask: e.Mask, verify: e.Verify, allEvents: slices.Clone(events),
 		messenger: e.Messenger, notified: e.Notified, siteName: e.SiteName, installed: e.Installed, guard: e.Clock,
 	}
@@ -126,7 +128,10 @@ func (c *caseState) replay() {
 
 	// The evaluator accepts the first event and all its prerequisites without checks, so the first event must not be
 	// one that a user chose.
-	c.evalCase = eval.Case{Facts: map[string]string{}, Events: []eval.Event{{What: opened, At: c.Opened.In(c.plan.Zone)}}}
+	c.evalCase = eval.Case{
+		Facts:  map[string]string{},
+		Events: []eval.Event{{What: opened, At: c.Opened.In(c.plan.Zone)}},
+	}
 	maps.Copy(c.evalCase.Facts, c.Facts)
 	until := c.now
 	for _, e := range c.events {
@@ -143,7 +148,8 @@ func (c *caseState) replay() {
 	if c.Kind == KindPeriod {
 		c.evalCase.Modes = map[string]eval.Span{c.Mode: {From: c.From.In(c.plan.Zone), Until: c.Until.In(c.plan.Zone)}}
 	}
-	c.evalCase.Since = earliest(c.evalCase.Events[0].At, c.installed) // also used for a site below, whose installation date is not known here
+	// also used for a site below, whose installation date is not known here
+	c.evalCase.Since = earliest(c.evalCase.Events[0].At, c.installed)
 	for _, r := range c.plan.Registers {
 		for _, u := range c.directory.Units(c.actingSite(), r.From...) {
 			c.evalCase.Units = append(c.evalCase.Units, u.ID)
@@ -155,15 +161,19 @@ func (c *caseState) replay() {
 // isTrusted reports whether an event's origin is entitled to enter it. The plan's rules are not checked again, because
 // the origin checked them against the events that it knew.
 func (c *caseState) isTrusted(e *event) bool {
-	if home := e.act.Case.Home; home != c.Site && (!c.Kind.isBroadcast() || !c.wasAbove(c.Site, home) || !isAnswer(e.What) || e.hasForm()) {
+	if home := e.act.Case.Home; home != c.Site &&
+		(!c.Kind.isBroadcast() || !c.wasAbove(c.Site, home) || !isAnswer(e.What) || e.hasForm()) {
 		return false
 	}
 	switch {
 	case e.What == "", oneOf(e.What, drafted, notified) && e.origin() != c.here:
 		return false
-	case e.What == Recorded && len(c.plan.Registers) == 0 && c.Kind != KindRegister, e.hasForm() && builtinEvents[e.What] != "":
+	case e.What == Recorded && len(c.plan.Registers) == 0 && c.Kind != KindRegister,
+		e.hasForm() && builtinEvents[e.What] != "":
 		return false
-	case e.Signature != nil && (e.Stated != "" || !takesSignature(e.What) && e.What != Signed || len(e.Signature.Digest) > attrMax): // the next approval quotes the digest
+		// the next approval quotes the digest
+	case e.Signature != nil &&
+		(e.Stated != "" || !takesSignature(e.What) && e.What != Signed || len(e.Signature.Digest) > attrMax):
 		return false
 	case e.What == Faulted:
 		return c.wasAbove(e.origin(), c.Site)
@@ -178,7 +188,8 @@ func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.
 
 // isAnswer reports whether the sites below may add this kind of event to a warning or period.
 func isAnswer(what string) bool {
-	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, Recorded, Receipted, FileWithdrawn, fileAdded, delivered, notified)
+	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, Recorded, Receipted,
+		FileWithdrawn, fileAdded, delivered, notified)
 }
 
 // actingSite returns the site whose duties are shown. In a warning or period, each site below has its own duties.
@@ -201,7 +212,15 @@ func (c *caseState) isEvaluated(e *event) bool {
 }
 
 func (c *caseState) toEvalEvent(e *event) eval.Event {
-	j := eval.Event{ID: e.id(), Number: uint64(len(c.evalCase.Events)), At: e.At.In(c.plan.Zone), What: e.What, By: e.By, To: e.To, Attrs: e.Attrs}
+	j := eval.Event{
+		ID:     e.id(),
+		Number: uint64(len(c.evalCase.Events)),
+		At:     e.At.In(c.plan.Zone),
+		What:   e.What,
+		By:     e.By,
+		To:     e.To,
+		Attrs:  e.Attrs,
+	}
 	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == Recorded {
 		j.By = cmp.Or(e.Attrs["unit"], e.By)
 		if len(r.Done) > 0 {
@@ -242,7 +261,8 @@ func (c *caseState) applyCorrections() {
 // evaluated on may not, and a document is corrected by a new version.
 func (c *caseState) isCorrectable(e *event, key string) bool {
 	_, fact := c.plan.Fact(key)
-	return c.isEvaluated(e) && !e.hasForm() && !c.inChain(e.What) && (fact || oneOf(key, "at", "class", "answered") || key == "level" && e.Attrs[key] != "")
+	return c.isEvaluated(e) && !e.hasForm() && !c.inChain(e.What) &&
+		(fact || oneOf(key, "at", "class", "answered") || key == "level" && e.Attrs[key] != "")
 }
 
 func (c *caseState) all(kinds ...string) (list []*event) {
@@ -282,7 +302,9 @@ func (c *caseState) closingEvent() *event { return c.first(closed, Dismissed, wa
 
 // grading returns the event that last decided the level, or nil.
 func (c *caseState) grading() *event {
-	return c.lastMatching(func(e *event) bool { return e.Attrs["level"] != "" && matchesEvent(c.plan.Levels.DecidedBy, e.What) })
+	return c.lastMatching(func(e *event) bool {
+		return e.Attrs["level"] != "" && matchesEvent(c.plan.Levels.DecidedBy, e.What)
+	})
 }
 
 func matchesEvent(patterns []plan.Pattern, what string) bool {

@@ -43,7 +43,8 @@ func (c *caseState) clocks() []clock {
 		}
 		k := c.newClock(run)
 		if ended := earliest(run.Ended, end.time()); k.isOpen() && !ended.IsZero() {
-			missed := k.State == Overdue && k.Due.Before(ended) && (end == nil || end.What != Dismissed || c.grading() != nil)
+			missed := k.State == Overdue && k.Due.Before(ended) &&
+				(end == nil || end.What != Dismissed || c.grading() != nil)
 			neverMade := run.Ended.IsZero() && end.What == closed && k.isReport() && !k.May && !k.Due.IsZero()
 			if !missed && !neverMade {
 				continue
@@ -53,7 +54,8 @@ func (c *caseState) clocks() []clock {
 		list = append(list, k)
 	}
 	for _, e := range c.events {
-		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.here, c.Site) { // offices above the province have no key
+		// offices above the province have no key
+		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.here, c.Site) {
 			list = append(list, c.signatureClock(e))
 		}
 	}
@@ -66,19 +68,33 @@ func (c *caseState) clocksOf(who Caller, all []clock) []clock {
 	if who.Staff {
 		return all
 	}
-	return append(c.confirmationClocks(c.unitOf(who)), slices.DeleteFunc(slices.Clone(all), func(k clock) bool { return !c.isUnitRole(k.derived.From) })...)
+	return append(c.confirmationClocks(c.unitOf(who)),
+		slices.DeleteFunc(slices.Clone(all), func(k clock) bool { return !c.isUnitRole(k.derived.From) })...)
 }
 
 func (c *caseState) newClock(derived eval.Clock) clock {
 	k := clock{derived: derived, Clock: Clock{
-		ID: derived.ID, What: Word(derived.What), From: c.officeName(derived.From), To: c.officeNames(derived.To), Via: c.localize("via", derived.Via), After: c.localize("event", derived.After),
-		Period: derived.Period, Start: derived.Start, Due: derived.Due.Ends(), May: derived.May, Past: derived.Done() && !derived.Ended.IsZero(), Provisional: derived.Provisional(), Clause: derived.Clause,
+		ID:          derived.ID,
+		What:        Word(derived.What),
+		From:        c.officeName(derived.From),
+		To:          c.officeNames(derived.To),
+		Via:         c.localize("via", derived.Via),
+		After:       c.localize("event", derived.After),
+		Period:      derived.Period,
+		Start:       derived.Start,
+		Due:         derived.Due.Ends(),
+		May:         derived.May,
+		Past:        derived.Done() && !derived.Ended.IsZero(),
+		Provisional: derived.Provisional(),
+		Clause:      derived.Clause,
 	}}
 	var lastReport time.Time
 	if derived.Rule != nil {
 		k.Within = localizeSpan(c.plan, derived.Rule.Within)
 		if !derived.Rule.Again.IsZero() && derived.Ended.IsZero() && c.closingEvent() == nil {
-			lastReport = c.lastMatching(func(e *event) bool { return e.What == reported && e.By == derived.From && c.isEvaluated(e) }).time()
+			lastReport = c.lastMatching(func(e *event) bool {
+				return e.What == reported && e.By == derived.From && c.isEvaluated(e)
+			}).time()
 			k.Again = c.after(latest(derived.Start, lastReport), derived.Rule.Again)
 		}
 	} else if u, ok := findUnit(c.directory.Units(c.actingSite()), derived.From); ok {
@@ -88,7 +104,8 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 		k.Alarm = c.after(derived.Start, c.plan.Alarm)
 	}
 	switch {
-	case derived.Done() && cmp.Or(k.Due, k.Alarm).IsZero() && !c.zeroIfFuture(k.Again).IsZero(): // the next report is due, and the first has no verdict to preserve
+	case derived.Done() && cmp.Or(k.Due, k.Alarm).IsZero() && !c.zeroIfFuture(k.Again).IsZero():
+		// the next report is due, and the first has no verdict to preserve
 		k.State, k.Start = Running, latest(derived.Start, lastReport)
 	case derived.Done():
 		k.Done = derived.Met
@@ -141,8 +158,13 @@ func (c *caseState) evaluateMet(k *Clock, by *event) {
 func (c *caseState) signatureClock(approval *event) clock {
 	within := cmp.Or(c.plan.SignWithin, plan.Span{N: 24, Unit: plan.Hours})
 	run := eval.Clock{
-		ID: "signature." + approval.id(), What: plan.Word{ZH: "补签", EN: "signature"}, From: approval.By, After: approval.What, Start: approval.At,
-		Due: plan.Due{At: c.after(approval.At, within)}, Met: c.signatureEvent(approval).time(),
+		ID:    "signature." + approval.id(),
+		What:  plan.Word{ZH: "补签", EN: "signature"},
+		From:  approval.By,
+		After: approval.What,
+		Start: approval.At,
+		Due:   plan.Due{At: c.after(approval.At, within)},
+		Met:   c.signatureEvent(approval).time(),
 	}
 	if run.Met.IsZero() {
 		run.Open = []string{""}
@@ -172,7 +194,10 @@ func (c *caseState) showClock(who Caller, k clock) Clock {
 		k.Offer = c.offer(who, Entry{What: confirmed, Attrs: map[string]string{"event": c.announcement().id()}})
 	case k.record != nil:
 		attrs := map[string]string{"register": c.Register, "replaces": k.record.id()}
-		k.Offer = &Offer{Name: k.What, Entry: Entry{What: Recorded, Attrs: attrs, Fields: maps.Clone(k.record.Fields), Text: k.record.Text}}
+		k.Offer = &Offer{
+			Name:  k.What,
+			Entry: Entry{What: Recorded, Attrs: attrs, Fields: maps.Clone(k.record.Fields), Text: k.record.Text},
+		}
 	case rule == nil:
 		attrs := map[string]string{"register": k.ID}
 		if k.Period != "" {
@@ -183,7 +208,12 @@ func (c *caseState) showClock(who Caller, k clock) Clock {
 		}
 		k.Offer = &Offer{Name: k.What, Entry: Entry{What: Recorded, Attrs: attrs}}
 	case k.isReport():
-		k.Offer = c.offer(who, Entry{What: reported, By: k.derived.From, To: receiversOf(&k.derived), Attrs: map[string]string{"via": cmp.Or(k.derived.Via, byPhone)}})
+		k.Offer = c.offer(who, Entry{
+			What:  reported,
+			By:    k.derived.From,
+			To:    receiversOf(&k.derived),
+			Attrs: map[string]string{"via": cmp.Or(k.derived.Via, byPhone)},
+		})
 	default:
 		in := entryOf(rule.Done[0])
 		in.To = k.derived.To

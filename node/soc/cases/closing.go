@@ -59,7 +59,8 @@ func shortID(e *event) string { return fmt.Sprintf("%.*s", sealedIDLen, e.id()) 
 func sealDigest(events []*event) string {
 	var text []byte
 	for _, e := range events {
-		text = fmt.Appendf(text, "%q %q %q %d %q %q %q\n", e.id(), e.origin(), e.What, e.At.UnixNano(), e.By, e.To, e.Who.Name)
+		text = fmt.Appendf(text, "%q %q %q %d %q %q %q\n", e.id(), e.origin(), e.What, e.At.UnixNano(), e.By, e.To,
+			e.Who.Name)
 	}
 	return sm3Of(text)
 }

@@ -150,7 +150,8 @@ func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 			e.editions.byDigest[h.Plan] = found
 			if e.Lineage.Above(e.Log.Site, h.Site) {
 				if err := e.Plans.Check(found); err != nil {
-					e.Log.Logger.Warn("a case from below is evaluated by a plan that is not allowed here", "case", opening.act.Case.Key, "error", fmt.Sprintf("%.500s", err))
+					e.Log.Logger.Warn("a case from below is evaluated by a plan that is not allowed here",
+						"case", opening.act.Case.Key, "error", fmt.Sprintf("%.500s", err))
 				}
 			}
 			return found, nil
@@ -229,12 +230,13 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 	}
 	if who.Staff && c.Kind == KindIncident && v.Closed.IsZero() && v.Class.EN != "" {
 		// Each is not used here, because an incident must be shown even while the archive is being indexed.
-		_, _, err = e.walk(ctx, who, Filter{Kind: KindIncident, State: "closed", Class: v.Class.EN}, maxArchiveRowsPerPage, func(r *Row) bool {
-			if r.Outcome == "" {
-				v.Like = append(v.Like, *r)
-			}
-			return len(v.Like) < similarCasesMax
-		})
+		_, _, err = e.walk(ctx, who, Filter{Kind: KindIncident, State: "closed", Class: v.Class.EN},
+			maxArchiveRowsPerPage, func(r *Row) bool {
+				if r.Outcome == "" {
+					v.Like = append(v.Like, *r)
+				}
+				return len(v.Like) < similarCasesMax
+			})
 	}
 	return v, err
 }
@@ -260,7 +262,14 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, which string)
 			continue
 		}
 		text, _ := c.finalText(f.Fields, nil)
-		p := c.document(Report{Form: f.Name, At: c.now, Site: c.here, Who: who.Person, Fields: inFormOrder(c.form(which), text), Approvals: f.Approvals})
+		p := c.document(Report{
+			Form:      f.Name,
+			At:        c.now,
+			Site:      c.here,
+			Who:       who.Person,
+			Fields:    inFormOrder(c.form(which), text),
+			Approvals: f.Approvals,
+		})
 		for _, o := range f.Send {
 			p.By = c.officeName(o.Entry.By)
 			p.To = append(p.To, c.officeNames(o.Entry.To)...)

@@ -18,10 +18,18 @@ const (
 
 // requiredAttrs lists the attributes that each kind of entry must have. "text" stands for the entry's Text.
 var requiredAttrs = map[string][]string{
-	Noted: {"text"}, Decided: {"text"}, Called: {"text"}, Dismissed: {"outcome", "reason"}, HopAdded: {"source", "target", "text"}, MemberJoined: {"name"},
-	MemberLeft: {"name"}, TaskAdded: {"text"}, TaskDone: {"task"}, TaskReopened: {"task"}, FileWithdrawn: {"sm3"}, DocumentApproved: {"form"}, Signed: {"event"},
-	Receipted: {"event"}, Corrected: {"event", "reason"}, Faulted: {"finding", "reason"}, PublicDrafted: {"text"}, Recorded: {"register"},
-	reported: {"via"}, verified: {"level"}, graded: {"level"}, regraded: {"level"}, retested: {"result"}, extended: {"clock", "until"}, plan.StepDone: {"step"},
+	Noted:        {"text"},
+	Decided:      {"text"},
+	Called:       {"text"},
+	Dismissed:    {"outcome", "reason"},
+	HopAdded:     {"source", "target", "text"},
+	MemberJoined: {"name"},
+	MemberLeft:   {"name"}, TaskAdded: {"text"}, TaskDone: {"task"},
+	TaskReopened: {"task"}, FileWithdrawn: {"sm3"}, DocumentApproved: {"form"}, Signed: {"event"},
+	Receipted: {"event"}, Corrected: {"event", "reason"},
+	Faulted: {"finding", "reason"}, PublicDrafted: {"text"}, Recorded: {"register"},
+	reported: {"via"}, verified: {"level"}, graded: {"level"},
+	regraded: {"level"}, retested: {"result"}, extended: {"clock", "until"}, plan.StepDone: {"step"},
 	warningProposed: {"colour"}, warningIssued: {"colour"}, warningRaised: {"colour"}, warningLowered: {"colour"},
 	UsersWarned: {"text"}, VulnerabilityAdded: {"vulnerability"}, AttackersNamed: {"text"}, Summarised: {"text"},
 }
@@ -29,7 +37,13 @@ var requiredAttrs = map[string][]string{
 // parseEntry converts an entry to an event, with stored names and with defaults filled in. It validates the entry
 // itself, but not against the plan's rules.
 func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
-	e := &event{What: c.plan.StoredName("event", in.What), By: c.storedRoleName(in.By), Who: who.Person, Unit: c.unitOf(who), At: c.eventTime(in.At)}
+	e := &event{
+		What: c.plan.StoredName("event", in.What),
+		By:   c.storedRoleName(in.By),
+		Who:  who.Person,
+		Unit: c.unitOf(who),
+		At:   c.eventTime(in.At),
+	}
 	e.Text = strings.TrimSpace(in.Text)
 	e.Stated = strings.TrimSpace(in.Stated)
 	if !c.supportsEvent(e.What) {
@@ -54,7 +68,9 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 		return nil, invalidf("the plan has no role %q", in.By)
 	}
 	if !who.Staff { // a unit cannot grade anything or speak for another party
-		maps.DeleteFunc(e.Attrs, func(key, _ string) bool { return !oneOf(key, "task", "sm3", "via", "answered", "event") })
+		maps.DeleteFunc(e.Attrs, func(key, _ string) bool {
+			return !oneOf(key, "task", "sm3", "via", "answered", "event")
+		})
 		e.At, e.Stated = c.eventTime(time.Time{}), ""
 		if !c.isPermitted(who, e) {
 			return nil, staffOnly()
@@ -89,7 +105,8 @@ func (c *caseState) eventTime(given time.Time) time.Time {
 // supportsEvent reports whether an event can occur in this kind of case.
 func (c *caseState) supportsEvent(what string) bool {
 	switch {
-	case builtinEvents[what] == "" && !slices.ContainsFunc(c.plan.Events, func(w plan.Word) bool { return w.EN == what }):
+	case builtinEvents[what] == "" &&
+		!slices.ContainsFunc(c.plan.Events, func(w plan.Word) bool { return w.EN == what }):
 		return false
 	case what == Recorded || c.Kind == KindRegister:
 		return what == Recorded && len(c.plan.Registers) > 0
@@ -105,7 +122,8 @@ func (c *caseState) supportsEvent(what string) bool {
 		return c.Kind == KindTicket
 	case what == closed:
 		return c.Kind != KindWarning
-	case oneOf(what, occurred, verified, graded, regraded, responseStarted, responseEnded, Faulted, UsersWarned, VulnerabilityAdded):
+	case oneOf(what, occurred, verified, graded, regraded, responseStarted, responseEnded, Faulted, UsersWarned,
+		VulnerabilityAdded):
 		return c.Kind == KindIncident
 	}
 	return true
@@ -126,7 +144,8 @@ func normalizeAttrs(p *plan.Plan, attrs map[string]string) (map[string]string, e
 		}
 		stored, ok := normalizeAttr(p, key, v)
 		if !ok || utf8.RuneCountInString(key+v) > attrMax {
-			return nil, invalidf("%.60q is no %.60s that the plan knows, or longer than %d characters", v, given, attrMax)
+			return nil, invalidf("%.60q is no %.60s that the plan knows, or longer than %d characters", v, given,
+				attrMax)
 		}
 		out[key] = stored
 	}
@@ -166,7 +185,9 @@ func (c *caseState) checkFactNames(e *event) error {
 		return nil
 	}
 	for _, key := range slices.Sorted(maps.Keys(e.Attrs)) {
-		if _, ok := c.plan.Fact(key); !ok && !oneOf(key, "class", "reason", "clause", "subject", "result", "outcome", "via", "answered", "step", "form") {
+		if _, ok := c.plan.Fact(key); !ok &&
+			!oneOf(key, "class", "reason", "clause", "subject", "result", "outcome", "via", "answered", "step",
+				"form") {
 			return invalidf("the plan asks no %.60q", key)
 		}
 	}
@@ -273,9 +294,13 @@ func (c *caseState) checkTargets(e *event) error {
 	case Signed:
 		ok = other != nil && takesSignature(other.What) && c.signatureEvent(other) == nil
 	case Receipted:
-		ok = other != nil && other.What == reported && !slices.ContainsFunc(e.To, func(to string) bool { return !oneOf(to, other.To...) })
+		ok = other != nil && other.What == reported &&
+			!slices.ContainsFunc(e.To, func(to string) bool { return !oneOf(to, other.To...) })
 	case retested:
-		ok = e.Attrs["vulnerability"] == "" || slices.ContainsFunc(c.vulnerabilities(), func(v Vulnerability) bool { return v.Name == e.Attrs["vulnerability"] })
+		ok = e.Attrs["vulnerability"] == "" ||
+			slices.ContainsFunc(c.vulnerabilities(), func(v Vulnerability) bool {
+				return v.Name == e.Attrs["vulnerability"]
+			})
 	case AttackersNamed:
 		_, err := parseNetworks(e.Text)
 		return err
@@ -298,7 +323,8 @@ func (c *caseState) checkTargets(e *event) error {
 func (c *caseState) checkCorrection(e, other *event, isOwn bool) error {
 	for key := range e.Attrs {
 		if isOwn && !oneOf(key, "event", "reason") && !c.isCorrectable(other, key) {
-			return invalidf("the %.60s of %q cannot be corrected: enter it anew, or send a new version", key, other.What)
+			return invalidf("the %.60s of %q cannot be corrected: enter it anew, or send a new version", key,
+				other.What)
 		}
 	}
 	if at, given := parseDueTime(e.Attrs["at"], c.plan.Zone); given && at.At.After(c.now) {

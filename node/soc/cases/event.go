@@ -135,15 +135,22 @@ func (e *Engine) encode(ev event) ([]byte, error) {
 	}
 	body, err := json.Marshal(ev)
 	if len(body) > wire.ActBodyBytesMax {
-		return nil, invalidf("an entry holds %d KiB with its form: shorten it, and add the rest as a file", wire.ActBodyBytesMax>>10)
+		return nil, invalidf("an entry holds %d KiB with its form: shorten it, and add the rest as a file",
+			wire.ActBodyBytesMax>>10)
 	}
 	return body, err
 }
 
 func (e *Engine) maskTexts(t texts) texts {
-	out := texts{Text: e.Mask(t.Text), Stated: e.Mask(t.Stated), Attrs: maps.Clone(t.Attrs), Fields: maps.Clone(t.Fields)}
+	out := texts{
+		Text:   e.Mask(t.Text),
+		Stated: e.Mask(t.Stated),
+		Attrs:  maps.Clone(t.Attrs),
+		Fields: maps.Clone(t.Fields),
+	}
 	for key, v := range t.Attrs {
-		if !oneOf(key, "event", "task", "needs", "digest", "sm3", "replaces") { // digits in these may look like a telephone number
+		// digits in these may look like a telephone number
+		if !oneOf(key, "event", "task", "needs", "digest", "sm3", "replaces") {
 			out.Attrs[key] = e.Mask(v)
 		}
 	}
@@ -162,7 +169,8 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 		return nil, errors.New("it cannot have happened then")
 	}
 	if a.Origin != e.Log.Site {
-		if _, err := json.Marshal(ev); err != nil { // some times can be parsed but not marshalled, and one would break every list
+		// some times can be parsed but not marshalled, and one would break every list
+		if _, err := json.Marshal(ev); err != nil {
 			return nil, err
 		}
 	} else if ev.Unit != "" {
@@ -172,7 +180,8 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 		}
 	}
 	if a.Origin == e.Log.Site && ev.Unmasked != nil {
-		if typed, err := e.Log.Sealer.Open(nil, ev.Unmasked, unmaskedContext(a.Case.Key)); err == nil { // on error the site has lost that key, and the masked texts stay
+		// on error the site has lost that key, and the masked texts stay
+		if typed, err := e.Log.Sealer.Open(nil, ev.Unmasked, unmaskedContext(a.Case.Key)); err == nil {
 			if err := json.Unmarshal(typed, &ev.texts); err != nil {
 				return nil, err
 			}

@@ -36,7 +36,14 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 	for _, ev := range c.allEvents {
 		// Any county can write under this number, and a forged receipt would invalidate the whole file.
 		if a := ev.act; a.Case.Topic != topicLocal && (a.Case.Home == c.Site || c.byID[a.ID] != nil) {
-			k := archivedEvent{ID: a.ID, Topic: a.Case.Topic, Home: a.Case.Home, Origin: a.Origin, Entered: a.At, Event: *ev}
+			k := archivedEvent{
+				ID:      a.ID,
+				Topic:   a.Case.Topic,
+				Home:    a.Case.Home,
+				Origin:  a.Origin,
+				Entered: a.At,
+				Event:   *ev,
+			}
 			k.Event.texts = e.maskTexts(ev.texts)
 			x.Events = append(x.Events, k)
 		}
@@ -49,10 +56,18 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 	sites := []identity.Site{e.Site}
 	var events []*event
 	for _, k := range e.Events {
-		k.Event.act = acts.Act{ID: k.ID, Case: acts.Case{Topic: k.Topic, Home: k.Home, Key: e.Number}, Origin: k.Origin, At: k.Entered}
+		k.Event.act = acts.Act{
+			ID:     k.ID,
+			Case:   acts.Case{Topic: k.Topic, Home: k.Home, Key: e.Number},
+			Origin: k.Origin,
+			At:     k.Entered,
+		}
 		events, sites = append(events, &k.Event), append(sites, k.Home, k.Origin)
 	}
-	if slices.ContainsFunc(sites, func(s identity.Site) bool { _, err := identity.ParseSite(s.String()); return err != nil }) {
+	if slices.ContainsFunc(sites, func(s identity.Site) bool {
+		_, err := identity.ParseSite(s.String())
+		return err != nil
+	}) {
 		return Row{}, nil, invalidf("the export names a site that cannot be")
 	}
 	first := findOpening(e.Number, events)
@@ -65,8 +80,16 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 		return Row{}, nil, err
 	}
 	c := &caseState{
-		head: first.Head, number: e.Number, here: e.Site, now: e.At.In(edition.Zone), edition: edition, plan: first.Head.planOf(edition), calendar: calendar,
-		directory: noDirectory{}, mask: func(text string) string { return text }, allEvents: events,
+		head:      first.Head,
+		number:    e.Number,
+		here:      e.Site,
+		now:       e.At.In(edition.Zone),
+		edition:   edition,
+		plan:      first.Head.planOf(edition),
+		calendar:  calendar,
+		directory: noDirectory{},
+		mask:      func(text string) string { return text },
+		allEvents: events,
 	}
 	c.replay()
 	var list []Clock

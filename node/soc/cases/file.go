@@ -26,7 +26,15 @@ const (
 
 // magicNumbers maps file extensions to the bytes that such files must begin with.
 var magicNumbers = map[string]string{
-	".png": "\x89PNG", ".jpg": "\xff\xd8\xff", ".jpeg": "\xff\xd8\xff", ".gif": "GIF8", ".pdf": "%PDF-", ".zip": "PK", ".docx": "PK", ".xlsx": "PK", ".gz": "\x1f\x8b",
+	".png":  "\x89PNG",
+	".jpg":  "\xff\xd8\xff",
+	".jpeg": "\xff\xd8\xff",
+	".gif":  "GIF8",
+	".pdf":  "%PDF-",
+	".zip":  "PK",
+	".docx": "PK",
+	".xlsx": "PK",
+	".gz":   "\x1f\x8b",
 }
 
 func (c *caseState) fileKey(sm3 string) acts.Case {
@@ -41,10 +49,13 @@ func (u Upload) check() (*File, error) {
 		f.SM3, f.Bytes = sm3Of(u.Content), int64(len(u.Content))
 	}
 	switch {
-	case u.Name == "" || strings.ContainsFunc(u.Name, func(r rune) bool { return oneOf(r, '/', '\\') || !unicode.IsGraphic(r) }):
+	case u.Name == "" ||
+		strings.ContainsFunc(u.Name, func(r rune) bool { return oneOf(r, '/', '\\') || !unicode.IsGraphic(r) }):
 		return nil, invalidf("%q is no name of a file", u.Name)
 	case len(u.Content) > FileBytesMax:
-		return nil, invalidf("a file has at most %d MiB: of a larger one give digest and size, and say where it is kept", FileBytesMax>>20)
+		return nil, invalidf(
+			"a file has at most %d MiB: of a larger one give digest and size, and say where it is kept",
+			FileBytesMax>>20)
 	case f.SM3 == "":
 		return nil, invalidf("%s is empty: give its content, or its digest", u.Name)
 	case !oneOf(u.SM3, "", f.SM3):
@@ -62,19 +73,29 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 		return View{}, err
 	}
 	return e.amend(ctx, who, number, fileAdded, func(ch *change) error {
-		ev := &event{What: fileAdded, Who: who.Person, Unit: ch.unitOf(who), File: f, texts: texts{Text: u.Text, Attrs: map[string]string{"name": u.Name, "sm3": f.SM3}}}
+		ev := &event{
+			What:  fileAdded,
+			Who:   who.Person,
+			Unit:  ch.unitOf(who),
+			File:  f,
+			texts: texts{Text: u.Text, Attrs: map[string]string{"name": u.Name, "sm3": f.SM3}},
+		}
 		if r := ch.refuse(who, ev); r != nil {
 			return r
 		}
 		own := len(slices.DeleteFunc(ch.ownFiles(), func(o *event) bool { return o.Unit != ev.Unit }))
 		if ch.Kind == KindRegister || own >= filesMax || ev.Unit != "" && own >= unitFilesMax {
-			return invalidf("a site's staff add at most %d files to a case, a unit %d, and nobody any to a register", filesMax, unitFilesMax)
+			return invalidf("a site's staff add at most %d files to a case, a unit %d, and nobody any to a register",
+				filesMax, unitFilesMax)
 		}
 		ch.add(ev)
 		known, err := e.Log.Holds(ch.fileKey(f.SM3))
 		for piece := range slices.Chunk(u.Content, pieceBytes) {
 			if !known {
-				ch.extraActs = append(ch.extraActs, acts.Draft{Case: ch.fileKey(f.SM3), Body: append([]byte{byte(len(ch.extraActs))}, piece...)})
+				ch.extraActs = append(ch.extraActs, acts.Draft{
+					Case: ch.fileKey(f.SM3),
+					Body: append([]byte{byte(len(ch.extraActs))}, piece...),
+				})
 			}
 		}
 		return err
@@ -86,7 +107,9 @@ func (c *caseState) ownFiles() []*event {
 }
 
 func (c *caseState) fileEvent(sm3 string) *event {
-	return c.lastMatching(func(e *event) bool { return e.What == fileAdded && e.origin() == c.here && e.Attrs["sm3"] == sm3 })
+	return c.lastMatching(func(e *event) bool {
+		return e.What == fileAdded && e.origin() == c.here && e.Attrs["sm3"] == sm3
+	})
 }
 
 // files lists the case's files without the withdrawn ones. Those stay on the timeline and can still be fetched.
@@ -97,7 +120,16 @@ func (c *caseState) files(who Caller) (list []File) {
 		}
 		list = slices.DeleteFunc(list, func(f File) bool { return f.Site == e.origin() && f.SM3 == e.Attrs["sm3"] })
 		if f := e.File; f != nil {
-			list = append(list, File{Name: e.Attrs["name"], SM3: f.SM3, Bytes: f.Bytes, Text: e.Text, At: e.At, Who: e.Who, Site: e.origin(), Here: f.Here && e.origin() == c.here})
+			list = append(list, File{
+				Name:  e.Attrs["name"],
+				SM3:   f.SM3,
+				Bytes: f.Bytes,
+				Text:  e.Text,
+				At:    e.At,
+				Who:   e.Who,
+				Site:  e.origin(),
+				Here:  f.Here && e.origin() == c.here,
+			})
 		}
 	}
 	return list
@@ -137,7 +169,13 @@ func (e *Engine) File(ctx context.Context, who Caller, number, sm3 string) (Uplo
 		if err != nil {
 			return Upload{}, fmt.Errorf("read the file %s of %s: %w", sm3, number, err)
 		}
-		return Upload{Name: added.Attrs["name"], Content: content, SM3: sm3, Bytes: added.File.Bytes, Text: added.Text}, nil
+		return Upload{
+			Name:    added.Attrs["name"],
+			Content: content,
+			SM3:     sm3,
+			Bytes:   added.File.Bytes,
+			Text:    added.Text,
+		}, nil
 	}
 	return Upload{}, fmt.Errorf("%w: this site keeps no file %q of %s", ErrUnknown, sm3, number)
 }

@@ -80,8 +80,15 @@ func (c *caseState) draft(f *plan.Form, with *event) []FormItem {
 			switch v, ok := e.Fields[field.Name]; {
 			case !ok || e.Attrs["form"] != f.EN:
 			case e.What == drafted:
-				fields[i] = FormItem{Value: v, Who: e.Who, At: e.At, Version: fields[i].Version + 1, Merged: oneOf(field.Name, e.Merged...)}
-			case e.hasForm() && fields[i].Version == 0: // a site that forwards a document starts from the text that it received
+				fields[i] = FormItem{
+					Value:   v,
+					Who:     e.Who,
+					At:      e.At,
+					Version: fields[i].Version + 1,
+					Merged:  oneOf(field.Name, e.Merged...),
+				}
+			case e.hasForm() && fields[i].Version == 0:
+				// a site that forwards a document starts from the text that it received
 				fields[i].Value = v
 			}
 		}
@@ -177,7 +184,9 @@ func (c *caseState) formatMinute(t time.Time) string {
 }
 
 // finalText returns the masked text that is signed and leaves the site, and the names of the empty fields.
-func (c *caseState) finalText(draft []FormItem, overrides map[string]string) (text map[string]string, missing []string) {
+func (c *caseState) finalText(
+	draft []FormItem, overrides map[string]string,
+) (text map[string]string, missing []string) {
 	text = map[string]string{}
 	for _, f := range draft {
 		text[f.Name] = c.mask(strings.TrimSpace(cmp.Or(overrides[f.Name], f.Value)))
@@ -248,7 +257,8 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	next := steps[len(given)]
 	if e.What == DocumentApproved && oneOf(e.By, "", next.Who) {
 		e.By = next.Who
-		if unchanged, _ := c.finalText(c.draft(f, e), nil); e.Stated == "" && e.Who.Name != Operator && !maps.Equal(unchanged, e.Fields) {
+		if unchanged, _ := c.finalText(c.draft(f, e),
+			nil); e.Stated == "" && e.Who.Name != Operator && !maps.Equal(unchanged, e.Fields) {
 			return selfApprovalRefusal()
 		}
 		return nil
@@ -260,13 +270,16 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 
 // approvals returns the approval steps that a form needs at a site, and the events of the steps already taken for the
 // given text.
-func (c *caseState) approvals(f *plan.Form, site identity.Site, text map[string]string) (steps []plan.Sign, given []*event) {
+func (c *caseState) approvals(
+	f *plan.Form, site identity.Site, text map[string]string,
+) (steps []plan.Sign, given []*event) {
 	steps = slices.DeleteFunc(slices.Clone(f.Approve), func(s plan.Sign) bool {
 		return !c.isRoleAt(s.Who, site) || s.Who == plan.NoticeApprover && !c.needsApprover(site, text)
 	})
 	for _, s := range steps {
 		e := c.lastMatching(func(e *event) bool {
-			return e.What == DocumentApproved && e.origin() == site && e.By == s.Who && maps.Equal(e.Fields, text) && !oneOf(e, given...)
+			return e.What == DocumentApproved && e.origin() == site && e.By == s.Who && maps.Equal(e.Fields, text) &&
+				!oneOf(e, given...)
 		})
 		if e == nil {
 			break
@@ -292,10 +305,16 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 	out.Missing, out.Digest, out.Approvals = missing, digestOf(text), c.approvalSteps(who, f, c.here, text)
 	if i := slices.IndexFunc(out.Approvals, func(s Step) bool { return s.At.IsZero() }); i >= 0 {
 		next := &out.Approvals[i]
-		next.Offer = c.offer(who, Entry{What: DocumentApproved, By: next.Role.EN, Attrs: map[string]string{"form": f.EN, "digest": out.Digest}})
+		next.Offer = c.offer(who, Entry{
+			What:  DocumentApproved,
+			By:    next.Role.EN,
+			Attrs: map[string]string{"form": f.EN, "digest": out.Digest},
+		})
 	}
 	send := func(in Entry) {
-		if !slices.ContainsFunc(out.Send, func(o Offer) bool { return o.Entry.By == in.By && slices.Equal(o.Entry.To, in.To) }) {
+		if !slices.ContainsFunc(out.Send, func(o Offer) bool {
+			return o.Entry.By == in.By && slices.Equal(o.Entry.To, in.To)
+		}) {
 			out.Send = appendOffer(out.Send, c.offer(who, in))
 		}
 	}
@@ -321,7 +340,9 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 }
 
 func (c *caseState) wasSent(by string, text map[string]string) bool {
-	return c.lastMatching(func(e *event) bool { return e.What == reported && e.By == by && maps.Equal(e.Fields, text) }) != nil
+	return c.lastMatching(func(e *event) bool {
+		return e.What == reported && e.By == by && maps.Equal(e.Fields, text)
+	}) != nil
 }
 
 func inFormOrder(f *plan.Form, text map[string]string) (fields []FormItem) {
@@ -357,7 +378,10 @@ func (c *caseState) reports(who Caller) (list []Report) {
 		}
 		if e.What == reported {
 			r.Receipts = c.receipts(e)
-			if c.tree.Above(c.here, e.origin()) && !slices.ContainsFunc(r.Receipts, func(r Receipt) bool { return r.Site == c.here && r.Who != Person{} }) {
+			if c.tree.Above(c.here, e.origin()) &&
+				!slices.ContainsFunc(r.Receipts, func(r Receipt) bool {
+					return r.Site == c.here && r.Who != Person{}
+				}) {
 				r.Offer = c.offer(who, Entry{What: Receipted, Attrs: map[string]string{"event": e.id()}})
 			}
 		}
@@ -367,7 +391,15 @@ func (c *caseState) reports(who Caller) (list []Report) {
 }
 
 func (c *caseState) report(e *event) Report {
-	return Report{ID: e.id(), Version: 1, At: e.At.In(c.plan.Zone), Site: e.origin(), Who: e.Who, By: c.officeName(e.By), To: c.officeNames(e.To)}
+	return Report{
+		ID:      e.id(),
+		Version: 1,
+		At:      e.At.In(c.plan.Zone),
+		Site:    e.origin(),
+		Who:     e.Who,
+		By:      c.officeName(e.By),
+		To:      c.officeNames(e.To),
+	}
 }
 
 func (c *caseState) document(r Report) Document {
@@ -417,7 +449,8 @@ func (c *caseState) documentToSign(e *event) Document {
 		{"事由", c.Title},
 		{"事项", c.localize("subject", e.Attrs["subject"]).ZH},
 		{"级别", e.Basis.Level},
-		{"决定", c.localize("role", e.By).ZH + c.localize("event", e.What).ZH}, // uses the plan's name of the office, because a site can be renamed
+		// uses the plan's name of the office, because a site can be renamed
+		{"决定", c.localize("role", e.By).ZH + c.localize("event", e.What).ZH},
 		{"意见", opinion},
 		{"前一签名", e.Basis.Signature},
 	} {
@@ -430,10 +463,15 @@ func (c *caseState) documentToSign(e *event) Document {
 
 // editEvent returns the event for a change to a draft. Text that the writer has not seen is kept above the new text.
 func (c *caseState) editEvent(who Caller, f *plan.Form, in Edit) *event {
-	e := &event{What: drafted, Who: who.Person, texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: maps.Clone(in.Fields)}}
+	e := &event{
+		What:  drafted,
+		Who:   who.Person,
+		texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: maps.Clone(in.Fields)},
+	}
 	for _, now := range c.draft(f, e) {
 		v, edited := in.Fields[now.Name]
-		if edited && in.Seen[now.Name] < now.Version && (now.Who != who.Person || now.Merged) && !strings.Contains(v, now.Value) {
+		if edited && in.Seen[now.Name] < now.Version && (now.Who != who.Person || now.Merged) &&
+			!strings.Contains(v, now.Value) {
 			e.Fields[now.Name], e.Merged = now.Value+"\n"+v, append(e.Merged, now.Name)
 		}
 	}

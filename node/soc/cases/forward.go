@@ -23,7 +23,8 @@ func (c *caseState) shouldForward(who Caller, e *event) bool {
 		return who.Staff && e.Text != ""
 	}
 	return e.What == reported && slices.ContainsFunc(c.view.Clocks, func(k eval.Clock) bool {
-		return k.From == e.By && (who.Staff || !k.Done()) && !slices.ContainsFunc(units, func(role string) bool { return !oneOf(role, k.To...) })
+		return k.From == e.By && (who.Staff || !k.Done()) &&
+			!slices.ContainsFunc(units, func(role string) bool { return !oneOf(role, k.To...) })
 	})
 }
 
@@ -42,7 +43,8 @@ func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 			n.Everyone = true
 			n.Urgent = true
 		case reported:
-			n.Text, n.Units = c.number+" "+cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)+"："+c.Title+"\n"+c.mask(e.Text), c.unitsIn(e.To)
+			n.Text, n.Units = c.number+" "+cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)+"："+c.Title+
+				"\n"+c.mask(e.Text), c.unitsIn(e.To)
 		default:
 			n.Text, n.Units = c.mask(e.Text), c.unitsIn(e.To)
 		}
@@ -89,7 +91,11 @@ func (c *caseState) acknowledgements(who Caller, k *eval.Clock) (list []Acknowle
 			a.At = e.At
 			a.Who = cmp.Or(e.Attrs["answered"], e.Who.Full, e.Who.Name)
 		} else {
-			a.Offer = c.offer(who, Entry{What: Receipted, To: []string{to}, Attrs: map[string]string{"event": report.id()}}, "answered")
+			a.Offer = c.offer(who, Entry{
+				What:  Receipted,
+				To:    []string{to},
+				Attrs: map[string]string{"event": report.id()},
+			}, "answered")
 		}
 		list = append(list, a)
 	}

@@ -83,7 +83,8 @@ func TestACountyIsCutOffForThreeDays(t *testing.T) {
 		}
 		above.enter(officer, n, entry(Noted).saying("联系不上"))
 		pass(3 * day)
-		is(t, "overdue 1 true", above.view(n).clock("report.call-gov").State, len(above.told("below/report.call-gov")), home.view(n).clock("report.paper-gov").Unproven)
+		is(t, "overdue 1 true", above.view(n).clock("report.call-gov").State, len(above.told("below/report.call-gov")),
+			home.view(n).clock("report.paper-gov").Unproven)
 		is(t, "1 1 0", len(home.told("remind/closure.3")), len(home.told("due/closure.3")), len(home.told("report.call-gov")))
 
 		home.mend()
@@ -129,7 +130,11 @@ func TestNobodyActsInARoleThatIsNotTheirs(t *testing.T) {
 
 		forge := func(s *site, e event) {
 			e.At = time.Now()
-			must(s.Log.Append(t.Context(), "", acts.Draft{Case: acts.Case{Topic: topicShared, Home: s.Log.Site, Key: n}, Body: must(json.Marshal(e)), Unjudged: true}))
+			must(s.Log.Append(t.Context(), "", acts.Draft{
+				Case:     acts.Case{Topic: topicShared, Home: s.Log.Site, Key: n},
+				Body:     must(json.Marshal(e)),
+				Unjudged: true,
+			}))
 		}
 		before := len(above.view(n).Timeline)
 		forge(home, event{What: approved, By: "vice mayor in charge"})
@@ -229,8 +234,11 @@ func TestACaseKeepsItsPlan(t *testing.T) {
 		old := home.incident()
 		issue := func(within string) map[policy.Key]string {
 			install, refused := home.Plans.Plans().Build([]policy.Document{
-				{Key: policy.Key{Issuer: county}, Body: []byte("id: own\nplan: 区预案 | own\nbased_on: default\ntake: all\nclocks:\n  - {id: report.call-gov, what: 报告 | report, " +
-					"after: [核实, 重新定级], from: 县政府, to: 市政府办公室(市政府总值班室), via: 电话, within: " + within + ", clause: '4.1'}")},
+				{
+					Key: policy.Key{Issuer: county},
+					Body: []byte("id: own\nplan: 区预案 | own\nbased_on: default\ntake: all\nclocks:\n  - {id: report.call-gov, what: 报告 | report, " +
+						"after: [核实, 重新定级], from: 县政府, to: 市政府办公室(市政府总值班室), via: 电话, within: " + within + ", clause: '4.1'}"),
+				},
 				{Key: policy.Key{Issuer: city}, Body: defaultPlans().InForce().Document},
 			})
 			must(install(t.Context()))

@@ -39,7 +39,11 @@ type index struct {
 
 func newIndex() index {
 	return index{
-		mu: make(ctxMutex, 1), entries: map[string]*indexEntry{}, stale: map[*indexEntry]bool{}, pending: map[*indexEntry]bool{}, highest: map[string]int{},
+		mu:        make(ctxMutex, 1),
+		entries:   map[string]*indexEntry{},
+		stale:     map[*indexEntry]bool{},
+		pending:   map[*indexEntry]bool{},
+		highest:   map[string]int{},
 		unitUsage: map[string]storageUsage{},
 	}
 }
@@ -156,7 +160,8 @@ func (e *Engine) refresh(ctx context.Context, f *indexEntry) {
 		return
 	}
 	if n := len(c.allEvents) - len(c.events); n > f.ignored {
-		e.Log.Logger.Warn("events of a case do not count: they cannot be read, or were not their site's to say", "case", f.number, "events", n)
+		e.Log.Logger.Warn("events of a case do not count: they cannot be read, or were not their site's to say",
+			"case", f.number, "events", n)
 		e.ignored.Add(uint64(n - f.ignored))
 		f.ignored = n
 	}

@@ -50,7 +50,8 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 	}
 	var all []job
 	if c.concerns(c.here) {
-		all = slices.Concat(c.updateJobs(), c.handoverJobs(), c.forwardJobs(done), c.deliveryJobs(done), c.reachJobs(done), c.recordJobs(clocks))
+		all = slices.Concat(c.updateJobs(), c.handoverJobs(), c.forwardJobs(done), c.deliveryJobs(done),
+			c.reachJobs(done), c.recordJobs(clocks))
 		for _, k := range clocks {
 			all = append(all, c.reminderJobs(k)...)
 			if k.isOpen() && !k.Due.IsZero() {
@@ -102,9 +103,16 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 		responsibleDepth = depth(c.actingSite())
 	}
 	add := func(kind string, at time.Time, zh, en string, roles ...string) *Notice {
-		n := c.noticeFor(Word{k.From.ZH + k.Via.ZH + k.What.ZH + zh, strings.Join(strings.Fields(k.From.EN+" "+k.Via.EN+" "+k.What.EN), " ") + ": " + en}, roles...)
+		n := c.noticeFor(Word{
+			k.From.ZH + k.Via.ZH + k.What.ZH + zh,
+			strings.Join(strings.Fields(k.From.EN+" "+k.Via.EN+" "+k.What.EN), " ") + ": " + en,
+		}, roles...)
 		n.Clock = true
-		list = append(list, job{key: fmt.Sprintf("%s/%s/%s/%d", kind, k.ID, k.derived.From, at.Unix()), at: at, notice: n})
+		list = append(list, job{
+			key:    fmt.Sprintf("%s/%s/%s/%d", kind, k.ID, k.derived.From, at.Unix()),
+			at:     at,
+			notice: n,
+		})
 		return n
 	}
 	ours := responsibleDepth == depth(c.here)
@@ -115,7 +123,8 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 			add("missed", c.after(k.Again, k.derived.Rule.Again), "：两次没有续报", "two in a row were missed").Leader = true
 		}
 	}
-	if !k.isOpen() || k.May || k.State == Paused || k.ID == confirmClock { // deliveryJobs sends the reminders for confirmClock
+	// deliveryJobs sends the reminders for confirmClock
+	if !k.isOpen() || k.May || k.State == Paused || k.ID == confirmClock {
 		return list
 	}
 	if ours && len(k.derived.EscalateTo) > 0 {
@@ -123,7 +132,8 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	}
 	if ours && k.State == Running && !k.Due.IsZero() {
 		half := k.Due.Add(-k.Due.Sub(cmp.Or(k.Start, plan.Midnight(k.Due))) / 2)
-		add("remind", cmp.Or(k.derived.Remind.At, half), "："+c.formatMinute(k.Due)+" 到期", "due "+c.formatMinute(k.Due), k.derived.From).Left = plan.HalfLeft
+		add("remind", cmp.Or(k.derived.Remind.At, half), "："+c.formatMinute(k.Due)+" 到期", "due "+c.formatMinute(k.Due),
+			k.derived.From).Left = plan.HalfLeft
 	}
 	if ours && !end.IsZero() {
 		n := add("due", end.Add(time.Nanosecond), "：时间已到，还没有完成", "the time is over", k.derived.From)
@@ -136,7 +146,8 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 		}
 	}
 	if responsibleDepth == depth(c.here)+1 && !k.Due.IsZero() && oneOf(c.Kind, KindIncident, KindTicket) {
-		add("below", end.Add(time.Nanosecond), "：下级超时，本级还没有收到", "overdue below, for all that is known here").Urgent = c.Kind == KindIncident
+		add("below", end.Add(time.Nanosecond), "：下级超时，本级还没有收到",
+			"overdue below, for all that is known here").Urgent = c.Kind == KindIncident
 	}
 	return list
 }
@@ -151,17 +162,25 @@ func (c *caseState) updateJobs() (list []job) {
 	home, open := c.here == c.Site, c.closingEvent() == nil
 	for _, e := range c.events {
 		var n *Notice
-		addressed := e.What == reported && c.tree.Above(c.here, e.origin()) && slices.ContainsFunc(e.To, func(role string) bool { return c.isOffice(role) && c.isRoleAt(role, c.here) })
+		addressed := e.What == reported && c.tree.Above(c.here, e.origin()) &&
+			slices.ContainsFunc(e.To, func(role string) bool { return c.isOffice(role) && c.isRoleAt(role, c.here) })
 		switch {
 		case addressed && e.Attrs["via"] == inWriting:
 			list = append(list, job{key: "receipt/" + e.id(), receipt: receiptFor(e, nil)})
 			n = c.noticeFor(Word{"收到书面报告", "a written report has come"}, e.To...)
 		case !open || c.Kind.isBroadcast():
-		case c.Kind == KindTicket && home && e.What == opened && e.Who == Person{} && c.Source == "alert" && c.first(assessed) == nil:
-			n = &Notice{Title: Word{"告警无人认领，已自动起草工单，请核实", "alerts that nobody took have become a ticket: verify it"}, Duty: true, Analyst: true}
-		case c.Kind == KindTicket && home && oneOf(e.What, noticeSent, retested, extended, Noted) && e.Unit == "" && c.first(noticeSent) != nil:
+		case c.Kind == KindTicket && home && e.What == opened && e.Who == Person{} && c.Source == "alert" &&
+			c.first(assessed) == nil:
+			n = &Notice{
+				Title:   Word{"告警无人认领，已自动起草工单，请核实", "alerts that nobody took have become a ticket: verify it"},
+				Duty:    true,
+				Analyst: true,
+			}
+		case c.Kind == KindTicket && home && oneOf(e.What, noticeSent, retested, extended, Noted) && e.Unit == "" &&
+			c.first(noticeSent) != nil:
 			n = &Notice{Title: c.localize("event", e.What), Units: []string{c.Unit.ID}}
-		case home && (e.Unit != "" || e.origin() != c.here) && oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded),
+		case home && (e.Unit != "" || e.origin() != c.here) &&
+			oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded),
 			c.tree.Above(c.here, e.origin()) && oneOf(e.What, verified, graded, regraded):
 			n = c.noticeFor(c.localize("event", e.What))
 		}
@@ -189,7 +208,11 @@ func (c *caseState) listReminders() (list []job) {
 	}
 	for _, t := range c.tasks("") {
 		if home && t.Done.IsZero() && !t.Due.IsZero() {
-			list = append(list, job{key: "task/" + t.ID, at: t.Due, notice: &Notice{Title: Word{"任务到期：" + t.Do.ZH, "task due: " + t.Do.EN}, Duty: true, Clock: true}})
+			list = append(list, job{
+				key:    "task/" + t.ID,
+				at:     t.Due,
+				notice: &Notice{Title: Word{"任务到期：" + t.Do.ZH, "task due: " + t.Do.EN}, Duty: true, Clock: true},
+			})
 		}
 	}
 	return list
@@ -213,7 +236,8 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	}
 	if key := "receipt/" + a.id(); !done[key] {
 		list = append(list, job{key: key, receipt: receiptFor(a, nil)})
-		if len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, func(t identity.Site) bool { return c.tree.Contains(t, c.here) }) {
+		if len(c.Targets) == 0 ||
+			slices.ContainsFunc(c.Targets, func(t identity.Site) bool { return c.tree.Contains(t, c.here) }) {
 			for units := range slices.Chunk(c.directory.Units(c.here), maxUnitsPerNotice) {
 				list = append(list, job{key: key, receipt: receiptFor(a, units)})
 			}
@@ -239,7 +263,8 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	everybody := func(Receiver) bool { return true }
 	reminder := Word{"请确认收到。" + title.ZH, "please confirm: " + title.EN}
 	addNotice("news/"+a.id(), time.Time{}, title, everybody)
-	if at := c.after(a.At, c.plan.Warning.Remind); !at.IsZero() && (c.closingEvent() == nil || c.closingEvent() == a && c.now.Sub(at) < maxClearingReminderDelay) {
+	if at := c.after(a.At, c.plan.Warning.Remind); !at.IsZero() &&
+		(c.closingEvent() == nil || c.closingEvent() == a && c.now.Sub(at) < maxClearingReminderDelay) {
 		key := "remind/" + a.id()
 		if n := addNotice(key, at, reminder, everybody); !done[key] && !at.After(c.now) {
 			n.People = c.unconfirmedPeople()
@@ -250,7 +275,9 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	}
 	for _, e := range c.all(Reminded) {
 		if c.tree.Carried(e.origin(), c.here) {
-			addNotice("news/"+e.id(), time.Time{}, reminder, func(r Receiver) bool { return slices.ContainsFunc(r.Reminded, e.At.Equal) })
+			addNotice("news/"+e.id(), time.Time{}, reminder, func(r Receiver) bool {
+				return slices.ContainsFunc(r.Reminded, e.At.Equal)
+			})
 		}
 	}
 	return list

@@ -29,7 +29,13 @@ func (r *Row) sortKey() string { return sortKeyAt(r.Opened) + r.Number }
 
 // tags returns the keys by which the archive finds a row without decoding it.
 func (r *Row) tags() []string {
-	tags := []string{"kind " + string(r.Kind), "drill " + strconv.FormatBool(r.Drill), "unit " + r.Unit.ID, "class " + r.Class.EN, "site " + r.Site.String()[:6]}
+	tags := []string{
+		"kind " + string(r.Kind),
+		"drill " + strconv.FormatBool(r.Drill),
+		"unit " + r.Unit.ID,
+		"class " + r.Class.EN,
+		"site " + r.Site.String()[:6],
+	}
 	for _, id := range r.Groups {
 		tags = append(tags, "group "+id)
 	}
@@ -37,9 +43,16 @@ func (r *Row) tags() []string {
 }
 
 func (f *Filter) tags(who Caller) []string {
-	tags := []string{"group " + f.Group, "unit " + f.Unit, "class " + f.Class, "kind " + string(f.Kind), "drill " + strconv.FormatBool(f.Drill)}
+	tags := []string{
+		"group " + f.Group,
+		"unit " + f.Unit,
+		"class " + f.Class,
+		"kind " + string(f.Kind),
+		"drill " + strconv.FormatBool(f.Drill),
+	}
 	if f.Kind != "" && !f.Kind.isBroadcast() { // warnings and periods concern all sites and units below their issuer
-		if strings.HasSuffix(f.Scope, "!") || depth(identity.Site(f.Scope)) >= countyDepth { // the counties of a city may change
+		// the counties of a city may change
+		if strings.HasSuffix(f.Scope, "!") || depth(identity.Site(f.Scope)) >= countyDepth {
 			tags = append(tags, fmt.Sprintf("site %.6s", f.Scope))
 		}
 		if !who.Staff && len(who.Units) == 1 {
@@ -52,14 +65,20 @@ func (f *Filter) tags(who Caller) []string {
 func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
 	code, alone := strings.CutSuffix(f.Scope, "!")
 	scope := identity.Site(code)
-	return r.Drill == f.Drill && oneOf(f.Kind, "", r.Kind) && oneOf(f.Unit, "", r.Unit.ID) && oneOf(f.Class, "", r.Class.EN) &&
+	return r.Drill == f.Drill && oneOf(f.Kind, "", r.Kind) && oneOf(f.Unit, "", r.Unit.ID) &&
+		oneOf(f.Class, "", r.Class.EN) &&
 		(f.State == "" || r.Closed.IsZero() == (f.State == "open")) &&
-		(oneOf(scope, "", r.Site) || !alone && tree.Carried(scope, r.Site) || r.Kind.isBroadcast() && tree.Contains(r.Site, scope)) &&
+		(oneOf(scope, "", r.Site) || !alone && tree.Carried(scope, r.Site) ||
+			r.Kind.isBroadcast() && tree.Contains(r.Site, scope)) &&
 		!r.Opened.Before(f.From) && (f.To.IsZero() || r.Opened.Before(f.To)) &&
 		(f.Group == "" || oneOf(f.Group, r.Groups...)) && oneOf(f.Level, 0, r.Level.Rank) &&
-		containsAny(f.Source, r.SourceIPs) && (containsAny(f.Target, r.TargetIPs) || containsAny(f.Target, []string{r.Address})) &&
-		(oneOf(f.Asset, "", r.Address) || strings.Contains(strings.ToLower(strings.Join(r.AssetNames, "\n")), strings.ToLower(f.Asset))) &&
-		(f.Text == "" || strings.Contains(strings.ToLower(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address), strings.ToLower(f.Text)))
+		containsAny(f.Source, r.SourceIPs) &&
+		(containsAny(f.Target, r.TargetIPs) || containsAny(f.Target, []string{r.Address})) &&
+		(oneOf(f.Asset, "", r.Address) ||
+			strings.Contains(strings.ToLower(strings.Join(r.AssetNames, "\n")), strings.ToLower(f.Asset))) &&
+		(f.Text == "" ||
+			strings.Contains(strings.ToLower(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address),
+				strings.ToLower(f.Text)))
 }
 
 // addEnds adds a step's addresses and asset to the row, without duplicates.
@@ -70,7 +89,8 @@ func (r *Row) addEnds(hop Hop) {
 		}
 		return append(list, v)
 	}
-	r.SourceIPs, r.TargetIPs, r.AssetNames = add(r.SourceIPs, hop.Source), add(r.TargetIPs, hop.Target), add(r.AssetNames, hop.Asset)
+	r.SourceIPs, r.TargetIPs, r.AssetNames = add(r.SourceIPs, hop.Source), add(r.TargetIPs, hop.Target),
+		add(r.AssetNames, hop.Asset)
 }
 
 // networkOf parses an address or a network. Any other text yields an invalid prefix.
@@ -109,7 +129,9 @@ func (f *Filter) check(who Caller) error {
 
 // walk calls each for the matching rows of the ledger and the archive, the newest first. It returns the number of open
 // cases and, if it stopped after decoding maxArchiveRows, the sort key at which it stopped.
-func (e *Engine) walk(ctx context.Context, who Caller, f Filter, maxArchiveRows int, each func(*Row) bool) (open int, stoppedAt string, err error) {
+func (e *Engine) walk(
+	ctx context.Context, who Caller, f Filter, maxArchiveRows int, each func(*Row) bool,
+) (open int, stoppedAt string, err error) {
 	if err := f.check(who); err != nil {
 		return 0, "", err
 	}
@@ -241,7 +263,8 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	var rows []*Row
 	if err := e.withFreshIndex(ctx, func(x *index) {
 		for _, entry := range x.entries {
-			if r := entry.row; r != nil && (r.Urgent != nil || r.Active) && e.canSee(who, r) && f.matches(r, e.Lineage) {
+			if r := entry.row; r != nil && (r.Urgent != nil || r.Active) && e.canSee(who, r) &&
+				f.matches(r, e.Lineage) {
 				rows = append(rows, r)
 			}
 		}

@@ -169,7 +169,8 @@ func TestAnExerciseMarksTheAttackingTeamAndEndsWithASummary(t *testing.T) {
 		}
 		above.mu.Unlock()
 		pass(3 * idlePoll)
-		is(t, "["+n+"] [] ["+n+"]", above.list(officer, Filter{Group: "g0"}), above.list(officer, Filter{Group: "g1"}), above.list(officer, Filter{Group: "g2"}))
+		is(t, "["+n+"] [] ["+n+"]", above.list(officer, Filter{Group: "g0"}), above.list(officer, Filter{Group: "g1"}),
+			above.list(officer, Filter{Group: "g2"}))
 		is(t, "4 [] 2", len(home.view(n).Tasks), home.view(n).Attackers, len(above.view(n).Attackers))
 		above.refuses(officer, n, entry(closed), Summarised)
 		above.enter(officer, n, above.view(n).offered(Summarised).Entry, entry(closed))

@@ -13,20 +13,38 @@ import (
 
 // promptedAttrs lists the attributes that a person must add to an offer, by kind of event.
 var promptedAttrs = map[string][]string{
-	verified: {"class", "facts", "level"}, graded: {"class", "facts", "level"}, regraded: {"facts", "level", "reason"}, retested: {"result"}, "state": {"facts"},
-	released: {"text"}, Summarised: {"text"},
-	extended: {"until", "reason"}, Dismissed: {"outcome", "reason"}, warningProposed: {"colour"}, warningRaised: {"colour"}, warningLowered: {"colour"},
+	verified:        {"class", "facts", "level"},
+	graded:          {"class", "facts", "level"},
+	regraded:        {"facts", "level", "reason"},
+	retested:        {"result"},
+	"state":         {"facts"},
+	released:        {"text"},
+	Summarised:      {"text"},
+	extended:        {"until", "reason"},
+	Dismissed:       {"outcome", "reason"},
+	warningProposed: {"colour"},
+	warningRaised:   {"colour"},
+	warningLowered:  {"colour"},
 }
 
 // offer dry-runs an entry, with placeholders for the values that the person will add. It returns nil if the entry is
 // not available to this caller.
 func (c *caseState) offer(who Caller, in Entry, ask ...string) *Offer {
-	o := &Offer{Name: c.localize("event", in.What), Entry: in, Ask: append(ask, promptedAttrs[in.What]...), Sign: takesSignature(in.What) || in.What == Signed}
+	o := &Offer{
+		Name:  c.localize("event", in.What),
+		Entry: in,
+		Ask:   append(ask, promptedAttrs[in.What]...),
+		Sign:  takesSignature(in.What) || in.What == Signed,
+	}
 	if in.What == reported && in.Attrs["via"] != inWriting {
 		o.Ask = append(o.Ask, "answered")
 	}
 	placeholders := map[string]string{
-		"reason": "-", "result": "passed", "outcome": "withdrawn", "until": c.formatMinute(c.now), "level": c.plan.LevelKey(plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)),
+		"reason":  "-",
+		"result":  "passed",
+		"outcome": "withdrawn",
+		"until":   c.formatMinute(c.now),
+		"level":   c.plan.LevelKey(plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)),
 	}
 	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Ask...) })
 	maps.Copy(placeholders, in.Attrs)
@@ -126,7 +144,8 @@ func (c *caseState) offers(who Caller) (list []Offer) {
 func (c *caseState) awaitedEntries() (list []Entry) {
 	applies := func(procedure string, levels []plan.Level) bool {
 		return (len(levels) == 0 || oneOf(c.view.Level, levels...)) &&
-			(procedure == "" || slices.ContainsFunc(c.view.Procedures, func(p eval.Procedure) bool { return p.ID == procedure }))
+			(procedure == "" ||
+				slices.ContainsFunc(c.view.Procedures, func(p eval.Procedure) bool { return p.ID == procedure }))
 	}
 	var patterns []plan.Pattern
 	undone := map[string]bool{} // for example by a new draft
@@ -134,12 +153,16 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 		patterns = append(patterns, s.After...)
 	}
 	for _, g := range c.plan.Gates {
-		if !applies(g.Procedure, g.Levels) || !slices.ContainsFunc(g.For, func(p plan.Pattern) bool { return c.supportsEvent(p.Event) }) {
+		if !applies(g.Procedure, g.Levels) ||
+			!slices.ContainsFunc(g.For, func(p plan.Pattern) bool { return c.supportsEvent(p.Event) }) {
 			continue
 		}
 		for _, need := range slices.Concat(g.Needs, slices.Concat(g.NeedsAny...)) {
 			patterns = append(patterns, *cmp.Or(need.Event, &plan.Pattern{Event: "state"}))
-			if need.Event != nil && slices.ContainsFunc(g.Since, func(p plan.Pattern) bool { return follows(c.last(p.Event), c.lastLike(entryOf(*need.Event))) }) {
+			if need.Event != nil &&
+				slices.ContainsFunc(g.Since, func(p plan.Pattern) bool {
+					return follows(c.last(p.Event), c.lastLike(entryOf(*need.Event)))
+				}) {
 				undone[need.Event.Event] = true
 			}
 		}
@@ -152,9 +175,11 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 	}
 	for _, p := range patterns {
 		in := entryOf(p)
-		elsewhere := oneOf(in.What, discovered, reported, verified, graded, regraded, retested, closed, responseStarted, responseEnded, plan.StepDone)
+		elsewhere := oneOf(in.What, discovered, reported, verified, graded, regraded, retested, closed,
+			responseStarted, responseEnded, plan.StepDone)
 		happened := !oneOf(in.What, "state", released) && !undone[in.What] && c.lastLike(in) != nil
-		if !elsewhere && !happened && !slices.ContainsFunc(list, func(o Entry) bool { return reflect.DeepEqual(o, in) }) {
+		if !elsewhere && !happened &&
+			!slices.ContainsFunc(list, func(o Entry) bool { return reflect.DeepEqual(o, in) }) {
 			list = append(list, in)
 		}
 	}
@@ -163,7 +188,8 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 
 func (c *caseState) lastLike(in Entry) *event {
 	return c.lastMatching(func(e *event) bool {
-		return e.What == in.What && oneOf(in.By, "", e.By) && e.Attrs["subject"] == in.Attrs["subject"] && oneOf(in.Attrs["result"], "", e.Attrs["result"])
+		return e.What == in.What && oneOf(in.By, "", e.By) && e.Attrs["subject"] == in.Attrs["subject"] &&
+			oneOf(in.Attrs["result"], "", e.Attrs["result"])
 	})
 }
 
@@ -175,7 +201,8 @@ func takesSignature(what string) bool {
 // the site of its role.
 func (c *caseState) signatureEvent(approval *event) *event {
 	return c.lastMatching(func(e *event) bool {
-		return e.Signature != nil && e.Stated == "" && (e == approval || e.What == Signed && e.Attrs["event"] == approval.id() && e.By == approval.By)
+		return e.Signature != nil && e.Stated == "" &&
+			(e == approval || e.What == Signed && e.Attrs["event"] == approval.id() && e.By == approval.By)
 	})
 }
 
@@ -215,13 +242,20 @@ func (c *caseState) chains() (list []chain) {
 		return c.warningChains()
 	}
 	for _, rule := range c.view.Chains {
-		if c.Kind != KindIncident || c.grading() == nil || rule.Event == responseEnded && c.first(responseStarted) == nil {
+		if c.Kind != KindIncident || c.grading() == nil ||
+			rule.Event == responseEnded && c.first(responseStarted) == nil {
 			continue
 		}
-		ch := chain{Chain: rule.Chain, subject: Word(rule.Subject), steps: slices.Concat(rule.Steps, rule.Then), attrs: map[string]string{"subject": rule.Subject.EN}}
+		ch := chain{
+			Chain:   rule.Chain,
+			subject: Word(rule.Subject),
+			steps:   slices.Concat(rule.Steps, rule.Then),
+			attrs:   map[string]string{"subject": rule.Subject.EN},
+		}
 		for _, s := range ch.steps {
 			ch.taken = append(ch.taken, c.lastMatching(func(e *event) bool {
-				return e.What == s.Event.EN && (e.By == s.Who || e.What == informed && oneOf(s.Who, e.To...)) && (e.What == rule.Event || e.Attrs["subject"] == rule.Subject.EN)
+				return e.What == s.Event.EN && (e.By == s.Who || e.What == informed && oneOf(s.Who, e.To...)) &&
+					(e.What == rule.Event || e.Attrs["subject"] == rule.Subject.EN)
 			}))
 		}
 		list = append(list, ch)

@@ -36,7 +36,8 @@ func (c *caseState) officeNames(roles []string) (words []Word) {
 // tierOf splits 县政府 into 县 and 政府.
 func tierOf(name string) (tier, rest string) {
 	for _, tier := range []string{"县", "市", "省"} {
-		if rest, ok := strings.CutPrefix(name, tier); ok && !strings.HasPrefix(name, "市场") && !strings.HasPrefix(name, "市政工") {
+		if rest, ok := strings.CutPrefix(name,
+			tier); ok && !strings.HasPrefix(name, "市场") && !strings.HasPrefix(name, "市政工") {
 			return tier, rest
 		}
 	}
@@ -70,7 +71,8 @@ func (c *caseState) tierName(at int) string {
 
 // renameLeadingOffice renames the office with which a Chinese sentence of the plan begins.
 func (c *caseState) renameLeadingOffice(w Word) Word {
-	if role, ok := c.plan.Role(c.leadingRole(w.ZH)); ok && w.ZH != w.EN { // text that a user typed is the same in both languages
+	// text that a user typed is the same in both languages
+	if role, ok := c.plan.Role(c.leadingRole(w.ZH)); ok && w.ZH != w.EN {
 		w.ZH = c.officeName(role.EN).ZH + strings.TrimPrefix(w.ZH, role.ZH)
 	}
 	return w

@@ -20,9 +20,21 @@ func TestOfficesAreNamedByTheTierAndTheNameOfTheSite(t *testing.T) {
 		city:     "市委网信办 省委办公室(信息科) 省政府办公室(省政府总值班室) 省政府分管副省长 上级政府总值班室 事发单位",
 		province: "省委网信办 上级党委办公室(信息科) 上级政府办公室(政府总值班室) 上级政府分管领导 上级政府总值班室 事发单位",
 	} {
-		c := &caseState{head: &head{Kind: KindIncident, Site: site}, here: site, plan: defaultPlans().InForce().Plan, siteName: func(s identity.Site) string { return names[s] }}
+		c := &caseState{
+			head:     &head{Kind: KindIncident, Site: site},
+			here:     site,
+			plan:     defaultPlans().InForce().Plan,
+			siteName: func(s identity.Site) string { return names[s] },
+		}
 		var got []any
-		for _, role := range []string{"county cyberspace office", "city party committee office", cityGovernment, "vice mayor in charge", "provincial government duty room", "incident unit"} {
+		for _, role := range []string{
+			"county cyberspace office",
+			"city party committee office",
+			cityGovernment,
+			"vice mayor in charge",
+			"provincial government duty room",
+			"incident unit",
+		} {
 			got = append(got, c.officeName(role).ZH)
 		}
 		is(t, want, got...)

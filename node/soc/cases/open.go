@@ -37,7 +37,8 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 	}
 	if len(hops) > 0 {
 		first := hops[0]
-		in.Title, in.Source, in.Occurred = cmp.Or(in.Title, first.How), cmp.Or(in.Source, "alert"), cmp.Or(in.Occurred, earliest(first.At, time.Now()))
+		in.Title, in.Source, in.Occurred = cmp.Or(in.Title, first.How), cmp.Or(in.Source, "alert"),
+			cmp.Or(in.Occurred, earliest(first.At, time.Now()))
 		if !in.Kind.isBroadcast() {
 			in.Address = cmp.Or(in.Address, e.affectedAddress(site, first))
 			in.Severity = cmp.Or(in.Severity, first.Level)
@@ -117,8 +118,16 @@ func findUnit(units []Unit, name string) (Unit, bool) {
 
 func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 	h := &head{
-		Kind: in.Kind, Site: cmp.Or(in.Site, e.Log.Site), Plan: p.Digest, Opened: time.Now().In(p.Zone), Title: fmt.Sprintf("%.*s", titleMax, e.Mask(strings.TrimSpace(in.Title))),
-		Address: in.Address, Source: cmp.Or(in.Source, "hand"), Targets: in.Targets, Indicators: in.Indicators, Drill: in.Drill,
+		Kind:       in.Kind,
+		Site:       cmp.Or(in.Site, e.Log.Site),
+		Plan:       p.Digest,
+		Opened:     time.Now().In(p.Zone),
+		Title:      fmt.Sprintf("%.*s", titleMax, e.Mask(strings.TrimSpace(in.Title))),
+		Address:    in.Address,
+		Source:     cmp.Or(in.Source, "hand"),
+		Targets:    in.Targets,
+		Indicators: in.Indicators,
+		Drill:      in.Drill,
 	}
 	if in.Source == "" && h.Site != e.Log.Site {
 		h.Source = "above"
@@ -159,7 +168,8 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 			return nil, invalidf("a warning wants its colour")
 		}
 	case KindPeriod:
-		h.Mode, h.From, h.Until = cmp.Or(p.StoredName("mode", in.Mode), "key_period"), plan.Midnight(cmp.Or(in.From, h.Opened).In(p.Zone)), plan.Midnight(in.Until.In(p.Zone))
+		h.Mode, h.From, h.Until = cmp.Or(p.StoredName("mode", in.Mode), "key_period"),
+			plan.Midnight(cmp.Or(in.From, h.Opened).In(p.Zone)), plan.Midnight(in.Until.In(p.Zone))
 		if !isPlausibleTime(h.From) || h.Until.Before(h.From) || h.Until.Sub(h.From) > periodMax {
 			return nil, invalidf("a period wants its last day, within a year of its first")
 		}
@@ -222,7 +232,13 @@ func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
 		}
 		ch.add(&event{What: discovered, At: began, Who: who.Person, Unit: unit})
 	}
-	ch.add(&event{What: opened, At: ch.Opened, Who: who.Person, Unit: unit, texts: texts{Text: in.Text, Informant: in.Informant}})
+	ch.add(&event{
+		What:  opened,
+		At:    ch.Opened,
+		Who:   who.Person,
+		Unit:  unit,
+		texts: texts{Text: in.Text, Informant: in.Informant},
+	})
 	ch.addVerdict(who, in)
 	if len(in.Fields) > 0 {
 		f := cmp.Or(cmp.Or(ch.forms()...), &plan.Form{})
@@ -238,7 +254,8 @@ func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
 		next = Entry{What: reported, Attrs: map[string]string{"via": inWriting}}
 	}
 	ch.replay()
-	if e, err := ch.admit(who, next); err == nil && !in.Unverified { // otherwise the view offers the entry and lists the missing parts
+	// otherwise the view offers the entry and lists the missing parts
+	if e, err := ch.admit(who, next); err == nil && !in.Unverified {
 		ch.add(e)
 	}
 	return nil

@@ -21,7 +21,9 @@ const (
 const attackersMax = 200 // addresses and networks
 
 func parseNetworks(text string) (list []netip.Prefix, err error) {
-	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;，；、", r) }) {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool {
+		return unicode.IsSpace(r) || strings.ContainsRune(",;，；、", r)
+	}) {
 		network, err := netip.ParsePrefix(word)
 		if a, errAddr := netip.ParseAddr(word); errAddr == nil {
 			network, err = a.Unmap().Prefix(a.Unmap().BitLen())
@@ -118,7 +120,8 @@ func (c *caseState) summaryOffer(who Caller) *Offer {
 		}
 	}
 	feedback := c.count(func(e *event) bool { return e.What == Noted && (e.origin() != c.Site || e.Unit != "") })
-	text := fmt.Sprintf("%s：送达 %d 家，确认 %d 家，完成全部任务 %d 家，收到反馈 %d 条。", c.Title, len(receivers), answered, finished, feedback)
+	text := fmt.Sprintf("%s：送达 %d 家，确认 %d 家，完成全部任务 %d 家，收到反馈 %d 条。", c.Title, len(receivers), answered, finished,
+		feedback)
 	if path := c.path(); c.Mode == exercise {
 		targets := map[string]bool{}
 		for _, hop := range path {

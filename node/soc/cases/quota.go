@@ -35,7 +35,8 @@ func (c *caseState) quotaOf(origin identity.Site, e *event) (s quotaKey, limit i
 	switch county := origin[:6]; {
 	case c.isEvaluated(e) && e.What != Recorded:
 		return quotaKey{county, "played"}, costlyEventsMax
-	case oneOf(e.What, DocumentApproved, PublicCleared, Corrected, TaskAdded, MemberJoined, MemberLeft, Reminded, VulnerabilityAdded, AttackersNamed):
+	case oneOf(e.What, DocumentApproved, PublicCleared, Corrected, TaskAdded, MemberJoined, MemberLeft, Reminded,
+		VulnerabilityAdded, AttackersNamed):
 		return quotaKey{county, e.What}, costlyEventsMax
 	default:
 		return quotaKey{county: county}, eventsMax
@@ -58,8 +59,11 @@ func (c *caseState) refuseExcess(e *event) *Refusal {
 	countEvaluated := func(whose func(*event) bool) int {
 		return c.count(func(o *event) bool { return whose(o) && c.isEvaluated(o) })
 	}
-	if c.count(own) >= unitEventsMax || c.isEvaluated(&placed) && (countEvaluated(own) >= unitCostlyEventsMax || countEvaluated(ofUnits) >= costlyEventsMax/2) {
-		return refusal("单位在这件事里的记录已到上限，请电话联系运营中心", "the unit has entered as many events as a case takes: telephone the centre")
+	if c.count(own) >= unitEventsMax ||
+		c.isEvaluated(&placed) &&
+			(countEvaluated(own) >= unitCostlyEventsMax || countEvaluated(ofUnits) >= costlyEventsMax/2) {
+		return refusal("单位在这件事里的记录已到上限，请电话联系运营中心",
+			"the unit has entered as many events as a case takes: telephone the centre")
 	}
 	return nil
 }
@@ -95,7 +99,8 @@ func (e *Engine) checkStorageQuota(ctx context.Context, ch *change) error {
 			return err
 		}
 		if w.events >= unitEventBytesMax || ev.File != nil && ev.File.Here && w.files >= unitFileBytesMax {
-			return refusal("单位的存储份额已用完，办结归档后恢复，请电话联系运营中心", "the unit has used its share until its cases are archived: telephone the centre")
+			return refusal("单位的存储份额已用完，办结归档后恢复，请电话联系运营中心",
+				"the unit has used its share until its cases are archived: telephone the centre")
 		}
 	}
 	return nil
@@ -114,7 +119,8 @@ func (e *Engine) checkUnverified(ctx context.Context, who Caller) error {
 		return true
 	})
 	if waiting >= unitUnverifiedMax {
-		return refusal("已有多起事件等待核实，请补充到其中，或电话联系运营中心", "many incidents of the unit wait to be verified: add to one of them, or telephone the centre")
+		return refusal("已有多起事件等待核实，请补充到其中，或电话联系运营中心",
+			"many incidents of the unit wait to be verified: add to one of them, or telephone the centre")
 	}
 	return err
 }

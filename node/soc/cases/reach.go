@@ -76,7 +76,9 @@ var reachTexts = map[string]Word{
 }
 
 func (c *caseState) lastReach(sent *event) *event {
-	return c.lastMatching(func(e *event) bool { return e.Reach != nil && e.origin() == c.Site && e.Attrs["event"] == sent.id() })
+	return c.lastMatching(func(e *event) bool {
+		return e.Reach != nil && e.origin() == c.Site && e.Attrs["event"] == sent.id()
+	})
 }
 
 // reach returns the delivery status of the ticket's last notice. A reply from the unit, or an answered call, also

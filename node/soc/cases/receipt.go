@@ -22,7 +22,8 @@ func (c *caseState) receipts(report *event) (list []Receipt) {
 // receiptText returns the text that a site signs on receiving a report, so that the sender can prove delivery without
 // the receiver's help. The report's ID is its digest.
 func receiptText(number string, receipt, report *event) []byte {
-	return fmt.Appendf(nil, "%q %q %d %q %q %q %d", number, receipt.Attrs["event"], report.At.UnixNano(), report.By, report.To, report.Attrs["via"], receipt.At.UnixNano())
+	return fmt.Appendf(nil, "%q %q %d %q %q %q %d", number, receipt.Attrs["event"], report.At.UnixNano(), report.By,
+		report.To, report.Attrs["via"], receipt.At.UnixNano())
 }
 
 // signReceipt signs an event if it is the receipt for a report.
@@ -52,7 +53,8 @@ func (e *Export) CheckReceipts(verify func(by identity.Site, at time.Time, text,
 	}
 	for _, k := range e.Events {
 		if report := reports[k.Event.Attrs["event"]]; report != nil && isReceipt(k.Event.What) {
-			if err := verify(k.Origin, k.Event.At, receiptText(e.Number, &k.Event, report), k.Event.SiteSignature); err != nil {
+			if err := verify(k.Origin, k.Event.At, receiptText(e.Number, &k.Event, report),
+				k.Event.SiteSignature); err != nil {
 				return fmt.Errorf("check a receipt: %w", err)
 			}
 		}

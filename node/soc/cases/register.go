@@ -56,7 +56,14 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 	}
 	c, err := e.load(ctx, Caller{Staff: true}, number) // Register and Record restrict a unit to its own records
 	if errors.Is(err, ErrUnknown) {
-		return e.newCaseState(number, &head{Kind: KindRegister, Site: site, Plan: edition.Digest, Opened: time.Now(), Title: r.What.ZH, Register: id}, edition, nil), nil
+		return e.newCaseState(number, &head{
+			Kind:     KindRegister,
+			Site:     site,
+			Plan:     edition.Digest,
+			Opened:   time.Now(),
+			Title:    r.What.ZH,
+			Register: id,
+		}, edition, nil), nil
 	}
 	return c, err
 }
@@ -78,17 +85,29 @@ func (e *Engine) Registers(ctx context.Context, who Caller, site identity.Site) 
 	return list, nil
 }
 
-var periods = map[plan.Period]Word{plan.EachDay: {"每日", "daily"}, plan.EachMonth: {"每月", "monthly"}, plan.EachYear: {"每年", "yearly"}}
+var periods = map[plan.Period]Word{
+	plan.EachDay:   {"每日", "daily"},
+	plan.EachMonth: {"每月", "monthly"},
+	plan.EachYear:  {"每年", "yearly"},
+}
 
 // showRegister returns a register without its records.
 func (c *caseState) showRegister(who Caller, site identity.Site, id string) RecordList {
 	r := cmp.Or(registerOf(c.plan, id), &plan.RecordList{})
-	out := RecordList{ID: id, What: Word(r.What), Fields: r.Fields, Cycle: periods[r.Each], Clause: r.Clause, Count: len(c.recordsFor(who, site, id))}
+	out := RecordList{
+		ID:     id,
+		What:   Word(r.What),
+		Fields: r.Fields,
+		Cycle:  periods[r.Each],
+		Clause: r.Clause,
+		Count:  len(c.recordsFor(who, site, id)),
+	}
 	if !r.Every.IsZero() {
 		out.Cycle = localizeCycle(c.plan, r.Every)
 	}
 	for _, k := range c.clocks() {
-		if k.isOpen() && c.actingSite() == site && (who.Staff && k.ID == id || k.record != nil && mayRead(who, k.record)) {
+		if k.isOpen() && c.actingSite() == site &&
+			(who.Staff && k.ID == id || k.record != nil && mayRead(who, k.record)) {
 			out.Clocks = append(out.Clocks, c.showClock(who, k))
 		}
 	}
@@ -116,7 +135,9 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 		return out, nil
 	}
 	if r.FilesPlan {
-		newest := c.lastMatching(func(e *event) bool { return e.What == Recorded && e.Head != nil && e.Attrs["replaces"] == "" })
+		newest := c.lastMatching(func(e *event) bool {
+			return e.What == Recorded && e.Head != nil && e.Attrs["replaces"] == ""
+		})
 		out.Unfiled = newest == nil || newest.Head.Plan != c.edition.Digest
 	}
 	out.Columns, err = e.columnsOf(ctx, who, r, units)
@@ -128,7 +149,9 @@ func mayRead(who Caller, record *event) bool {
 }
 
 func (c *caseState) recordsFor(who Caller, site identity.Site, id string) []*event {
-	return slices.DeleteFunc(c.records(site), func(e *event) bool { return e.Attrs["register"] != id || !mayRead(who, e) })
+	return slices.DeleteFunc(c.records(site), func(e *event) bool {
+		return e.Attrs["register"] != id || !mayRead(who, e)
+	})
 }
 
 // showRecords returns the records that the caller may read, the newest first.
@@ -198,7 +221,11 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	case r == nil:
 		return invalidf("%s keeps no register %q", c.number, e.Attrs["register"])
 	case r.During != "" && c.Kind != KindPeriod:
-		return &Refusal{Message: Word{"现在不在这个时期", "no such period is in force"}, Needs: c.localize("mode", r.During), Clause: r.Clause}
+		return &Refusal{
+			Message: Word{"现在不在这个时期", "no such period is in force"},
+			Needs:   c.localize("mode", r.During),
+			Clause:  r.Clause,
+		}
 	case e.hasForm():
 		return invalidf("a record takes no form")
 	case old != "" && (c.byID[old] == nil || c.byID[old].origin() != c.here):
@@ -286,8 +313,14 @@ func (c *caseState) recordClocks() (list []clock) {
 		}
 		add := func(suffix, name string, start time.Time, due plan.Due) {
 			k := c.newClock(eval.Clock{
-				ID: "record." + e.id() + suffix, What: plan.Word{ZH: r.What.ZH + "（" + name + "）", EN: r.What.EN + " (" + name + ")"}, Period: name, Clause: r.Clause,
-				Start: start, Due: due, Remind: plan.Due{At: due.At.Add(-min(maxExpiryNotice, due.At.Sub(start)/2))}, Open: []string{""},
+				ID:     "record." + e.id() + suffix,
+				What:   plan.Word{ZH: r.What.ZH + "（" + name + "）", EN: r.What.EN + " (" + name + ")"},
+				Period: name,
+				Clause: r.Clause,
+				Start:  start,
+				Due:    due,
+				Remind: plan.Due{At: due.At.Add(-min(maxExpiryNotice, due.At.Sub(start)/2))},
+				Open:   []string{""},
 			})
 			k.record = e
 			list = append(list, k)
@@ -315,9 +348,22 @@ func (c *caseState) recordJobs(clocks []clock) (list []job) {
 	for _, e := range c.records(c.here) {
 		name := "（" + recordName(r, e) + "）"
 		if r.Approval && e.Attrs[attrApproves] == "" && len(missingFields(r, e.Fields)) == 0 {
-			list = append(list, job{key: "approve/" + e.id(), notice: &Notice{Title: Word{r.What.ZH + name + "：等待审批", r.What.EN + ": a record waits for approval"}, Duty: true, Leader: true}})
+			list = append(list, job{
+				key: "approve/" + e.id(),
+				notice: &Notice{
+					Title:  Word{r.What.ZH + name + "：等待审批", r.What.EN + ": a record waits for approval"},
+					Duty:   true,
+					Leader: true,
+				},
+			})
 		} else if e.Unit != "" {
-			list = append(list, job{key: "news/" + e.id(), notice: &Notice{Title: Word{r.What.ZH + name + "：单位已提交", r.What.EN + ": a unit has sent a record"}, Duty: true}})
+			list = append(list, job{
+				key: "news/" + e.id(),
+				notice: &Notice{
+					Title: Word{r.What.ZH + name + "：单位已提交", r.What.EN + ": a unit has sent a record"},
+					Duty:  true,
+				},
+			})
 		}
 	}
 	for _, k := range clocks {
@@ -334,12 +380,21 @@ func (c *caseState) escalationJobs(r *plan.RecordList, k clock) (list []job) {
 	for i, chain := range r.Escalate {
 		at := k.Due.Add(time.Nanosecond)
 		for step, to := range chain.To {
-			n := &Notice{Title: Word{k.What.ZH + "：" + chain.Name + "至" + to, k.What.EN + ": escalated to " + to}, Duty: true, Clock: true}
+			n := &Notice{
+				Title: Word{k.What.ZH + "：" + chain.Name + "至" + to, k.What.EN + ": escalated to " + to},
+				Duty:  true,
+				Clock: true,
+			}
 			if role, ok := c.plan.Role(to); ok {
 				n.Roles = []string{role.EN}
 			}
-			list = append(list, job{key: fmt.Sprintf("escalate/%s/%d/%d/%d", c.firstVersion(k.record).id(), k.Due.Unix(), i, step), at: at, notice: n})
-			at = c.after(at.Add(-time.Second), chain.Every).Add(time.Second) // not from the first moment of the next day
+			list = append(list, job{
+				key:    fmt.Sprintf("escalate/%s/%d/%d/%d", c.firstVersion(k.record).id(), k.Due.Unix(), i, step),
+				at:     at,
+				notice: n,
+			})
+			// not from the first moment of the next day
+			at = c.after(at.Add(-time.Second), chain.Every).Add(time.Second)
 		}
 	}
 	return list

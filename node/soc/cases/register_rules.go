@@ -42,7 +42,8 @@ func storedDate(text string, zone *time.Location) string {
 		return text
 	}
 	switch d, err := document.ParseDate(text, zone); {
-	case err != nil || !strings.ContainsAny(text, "-/.年－／．") && len(text) != len("20270331"): // a bare number is not read as a spreadsheet's serial date here
+	case err != nil || !strings.ContainsAny(text, "-/.年－／．") && len(text) != len("20270331"):
+		// a bare number is not read as a spreadsheet's serial date here
 		return text
 	case d.HasClock:
 		return d.Time.In(zone).Format(minuteLayout)
@@ -107,7 +108,8 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 		}
 	}
 	for _, d := range r.Deadlines { // a mistyped year would postpone the renewal indefinitely
-		if since, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" && since.At.After(c.now.Add(clockSlack)) {
+		if since, ok := parseDueTime(e.Fields[d.After],
+			c.plan.Zone); ok && d.Fill == "" && since.At.After(c.now.Add(clockSlack)) {
 			return invalidf("%s cannot be in the future: %s", d.After, e.Fields[d.After])
 		}
 	}
@@ -185,7 +187,11 @@ func approveRecord(r *plan.RecordList, old, e *event) error {
 		return refusal("起草人不能自己批准", "who has drafted it cannot approve it")
 	}
 	if missing := missingFields(r, old.Fields); len(missing) > 0 {
-		return &Refusal{Message: Word{"这些项没有填写或没有通过", "these items are empty or have not passed"}, Missing: missing, Clause: r.Clause}
+		return &Refusal{
+			Message: Word{"这些项没有填写或没有通过", "these items are empty or have not passed"},
+			Missing: missing,
+			Clause:  r.Clause,
+		}
 	}
 	e.Fields, e.Text = old.Fields, old.Text
 	delete(e.Attrs, "unit")
@@ -208,7 +214,9 @@ func (c *caseState) previous(e *event) *event {
 // writes records without checking them.
 func (c *caseState) isApproved(r *plan.RecordList, e *event) bool {
 	old := c.previous(e)
-	return e.Attrs[attrApproves] != "" && old != nil && old.Who.Name != e.Who.Name && maps.Equal(old.Fields, e.Fields) && len(missingFields(r, e.Fields)) == 0
+	return e.Attrs[attrApproves] != "" && old != nil && old.Who.Name != e.Who.Name &&
+		maps.Equal(old.Fields, e.Fields) &&
+		len(missingFields(r, e.Fields)) == 0
 }
 
 // admitUnitRecord validates a record from a unit's user, who may write only the fields that are open to units, and only
@@ -232,10 +240,16 @@ func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*
 		}
 	}
 	if c.count(func(o *event) bool { return o.Unit == unit }) >= unitEventsMax {
-		return nil, refusal("单位在这件事里的记录已到上限，请电话联系运营中心", "the unit has entered as many events as a case takes: telephone the centre")
+		return nil, refusal("单位在这件事里的记录已到上限，请电话联系运营中心",
+			"the unit has entered as many events as a case takes: telephone the centre")
 	}
 	fields[r.UnitField()] = unit
-	e, err := c.admit(Caller{Person: who.Person, Staff: true}, Entry{What: Recorded, Text: in.Text, Fields: fields, Attrs: map[string]string{"register": r.ID, "replaces": replaces}})
+	e, err := c.admit(Caller{Person: who.Person, Staff: true}, Entry{
+		What:   Recorded,
+		Text:   in.Text,
+		Fields: fields,
+		Attrs:  map[string]string{"register": r.ID, "replaces": replaces},
+	})
 	if err == nil {
 		e.Unit = unit
 	}
@@ -254,7 +268,8 @@ func (e *Engine) referenceValues(ctx context.Context, column plan.Column) (value
 		return nil, err
 	}
 	for _, record := range slices.Backward(c.records(c.here)) {
-		if v := strings.TrimSpace(record.Fields[column.Other]); v != "" && len(values) < choicesMax && !slices.Contains(values, v) {
+		if v := strings.TrimSpace(record.Fields[column.Other]); v != "" && len(values) < choicesMax &&
+			!slices.Contains(values, v) {
 			values = append(values, v)
 		}
 	}
@@ -270,7 +285,8 @@ func (e *Engine) checkReferences(ctx context.Context, r *plan.RecordList, record
 		if values, err := e.referenceValues(ctx, column); err != nil {
 			return err
 		} else if !slices.Contains(values, v) {
-			return invalidf("%s takes a %s of the register %s, not %.60q", column.Field, column.Other, column.Register, v)
+			return invalidf("%s takes a %s of the register %s, not %.60q", column.Field, column.Other, column.Register,
+				v)
 		}
 	}
 	return nil
@@ -281,7 +297,12 @@ func (e *Engine) checkReferences(ctx context.Context, r *plan.RecordList, record
 const kindFiling Kind = "filing"
 
 func (c *caseState) filingHead() *head {
-	return &head{Kind: kindFiling, Site: c.here, Plan: c.edition.Digest, Title: fmt.Sprintf("%s（第 %d 版）", c.edition.Name.ZH, c.edition.Version)}
+	return &head{
+		Kind:  kindFiling,
+		Site:  c.here,
+		Plan:  c.edition.Digest,
+		Title: fmt.Sprintf("%s（第 %d 版）", c.edition.Name.ZH, c.edition.Version),
+	}
 }
 
 // FiledPlan returns the text of the plan that a record of this site, or of one below, has filed.

@@ -69,7 +69,8 @@ func TestADeviceIsAssessedAndApprovedBySomebodyElse(t *testing.T) {
 		home.refusesRecord(analyst, "admission", stale, "changed meanwhile")
 		home.refusesRecord(officer, "admission", approvalOf(r), "cannot approve")
 		home.refusesRecord(archives, "admission", approvalOf(r), "staff")
-		home.refuses(officer, county+"-register-admission", entry(Recorded, "register", "admission", "replaces", r.Records[0].ID, attrApproves, "true"), "cannot approve")
+		home.refuses(officer, county+"-register-admission",
+			entry(Recorded, "register", "admission", "replaces", r.Records[0].ID, attrApproves, "true"), "cannot approve")
 		is(t, "1 false 1", r.Count, r.Records[0].InForce(), len(home.told("approve/")))
 
 		forged := approvalOf(r)
@@ -190,7 +191,8 @@ func TestZonesHaveAHistoryAndTheBoundaryAnApproval(t *testing.T) {
 }
 
 func ownPlan(t *testing.T, version int, more string) (text string, plans *activeplan.Service) {
-	file, text := filepath.Join(t.TempDir(), "plan.yaml"), fmt.Sprintf("id: own\nplan: 县预案 | own plan\nversion: %d\nbased_on: default\ntake: all\n%s", version, more)
+	file, text := filepath.Join(t.TempDir(), "plan.yaml"), fmt.Sprintf(
+		"id: own\nplan: 县预案 | own plan\nversion: %d\nbased_on: default\ntake: all\n%s", version, more)
 	must(0, os.WriteFile(file, []byte(text), 0o600))
 	return text, must(activeplan.Open(file))
 }

@@ -77,7 +77,14 @@ const versionsShown = 20
 
 func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Record {
 	unit, _ := findUnit(units, e.Attrs["unit"])
-	out := Record{ID: e.id(), At: e.At, Who: e.Who, By: cmp.Or(Word{unit.Name, unit.Name}, c.officeName(e.By)), Text: e.Text, Fields: e.Fields}
+	out := Record{
+		ID:     e.id(),
+		At:     e.At,
+		Who:    e.Who,
+		By:     cmp.Or(Word{unit.Name, unit.Name}, c.officeName(e.By)),
+		Text:   e.Text,
+		Fields: e.Fields,
+	}
 	out.Late = c.view.Verdicts[cmp.Or(e.Attrs["replaces"], e.id())].Late || c.missedDeadline(r, e)
 	out.Unit, out.Missing = e.Attrs["unit"], missingFields(r, e.Fields)
 	if r.Approval && c.isApproved(r, e) {
@@ -126,13 +133,20 @@ func valuesOf(column plan.Column, units []Unit) (values []string) {
 	return values
 }
 
-func (e *Engine) columnsOf(ctx context.Context, who Caller, r *plan.RecordList, units []Unit) (list []RecordColumn, err error) {
+func (e *Engine) columnsOf(
+	ctx context.Context, who Caller, r *plan.RecordList, units []Unit,
+) (list []RecordColumn, err error) {
 	for _, name := range r.Fields {
 		if !who.Staff && !slices.Contains(r.Units, name) {
 			continue
 		}
 		column := r.Column(name)
-		out := RecordColumn{Name: name, Kind: column.Kind, Values: valuesOf(column, units), Required: slices.Contains(r.Key, name) || slices.Contains(r.Required, name)}
+		out := RecordColumn{
+			Name:     name,
+			Kind:     column.Kind,
+			Values:   valuesOf(column, units),
+			Required: slices.Contains(r.Key, name) || slices.Contains(r.Required, name),
+		}
 		if column.Kind == plan.ColumnReference {
 			out.Values, err = e.referenceValues(ctx, column)
 			if err != nil {
@@ -151,7 +165,8 @@ func sumUp(r *plan.RecordList, s plan.Sum, records []Record, units []Unit) Recor
 	}
 	for _, record := range records {
 		value := record.Fields[s.By]
-		if unit, ok := findUnit(units, record.Unit); ok && column.Kind == plan.ColumnUnit { // the unit may have been renamed
+		// the unit may have been renamed
+		if unit, ok := findUnit(units, record.Unit); ok && column.Kind == plan.ColumnUnit {
 			value = unit.Name
 		}
 		row := rows[value]
@@ -211,7 +226,9 @@ func (e *Engine) Attachments(ctx context.Context, report string, from time.Time)
 	staff := Caller{Staff: true}
 	for i := range registers {
 		r := &registers[i]
-		rules := slices.DeleteFunc(slices.Clone(r.Attach), func(a plan.Attachment) bool { return !slices.Contains(a.To, report) })
+		rules := slices.DeleteFunc(slices.Clone(r.Attach), func(a plan.Attachment) bool {
+			return !slices.Contains(a.To, report)
+		})
 		if len(rules) == 0 {
 			continue
 		}
@@ -223,7 +240,8 @@ func (e *Engine) Attachments(ctx context.Context, report string, from time.Time)
 		}
 		a := Attachment{Name: Word(r.What), Columns: r.Fields}
 		for _, record := range c.showRecords(r, c.here, staff, nil) {
-			if record.Fields[r.Settled] != "" && record.At.Before(from) || !slices.ContainsFunc(rules, func(a plan.Attachment) bool { return a.If.Holds(record.Fields) }) {
+			if record.Fields[r.Settled] != "" && record.At.Before(from) ||
+				!slices.ContainsFunc(rules, func(a plan.Attachment) bool { return a.If.Holds(record.Fields) }) {
 				continue
 			}
 			a.Count++

@@ -186,7 +186,11 @@ func TestCasesUnderAnEarlierPlanGoOn(t *testing.T) {
 		s := newSite(t, county, must(activeplan.Open("")))
 		install, refused := s.Plans.Plans().Build([]policy.Document{{Key: policy.Key{Issuer: county}, Body: []byte(text + "notify: {anything: at all}\n")}})
 		must(install(t.Context()))
-		n, period := s.open(Opening{Kind: KindTicket, Title: "弱口令", Unit: "档案馆"}), s.open(Opening{Kind: KindPeriod, Mode: exercise, Title: "演习", Until: time.Now()})
+		n, period := s.open(Opening{
+			Kind:  KindTicket,
+			Title: "弱口令",
+			Unit:  "档案馆",
+		}), s.open(Opening{Kind: KindPeriod, Mode: exercise, Title: "演习", Until: time.Now()})
 		install, _ = s.Plans.Plans().Build(nil)
 		must(install(t.Context()))
 		s.finish(n, "incident notice")

@@ -109,7 +109,8 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 	j := c.toEvalEvent(e)
 	for _, r := range c.plan.Roles {
 		j.By = r.EN
-		if refused := eval.Refuse(c.plan, c.calendar, c.evalCase, j); refused == nil || !oneOf(refused.Reason, eval.WrongRole, eval.WrongIssuer) {
+		if refused := eval.Refuse(c.plan, c.calendar, c.evalCase,
+			j); refused == nil || !oneOf(refused.Reason, eval.WrongRole, eval.WrongIssuer) {
 			allowed = append(allowed, r.EN)
 		}
 	}
@@ -129,8 +130,13 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 func (c *caseState) roleMatters(e *event) bool {
 	reserved := func(s plan.Step) bool { return len(s.By) > 0 }
 	return e.What == extended || c.inChain(e.What) ||
-		slices.ContainsFunc(c.plan.Gates, func(g plan.Gate) bool { return len(g.By) > 0 && (matchesEvent(g.For, e.What) || e.Attrs["step"] != "") }) ||
-		e.Attrs["step"] != "" && slices.ContainsFunc(c.plan.Procedures, func(p plan.Procedure) bool { return slices.ContainsFunc(p.Steps, reserved) })
+		slices.ContainsFunc(c.plan.Gates, func(g plan.Gate) bool {
+			return len(g.By) > 0 && (matchesEvent(g.For, e.What) || e.Attrs["step"] != "")
+		}) ||
+		e.Attrs["step"] != "" &&
+			slices.ContainsFunc(c.plan.Procedures, func(p plan.Procedure) bool {
+				return slices.ContainsFunc(p.Steps, reserved)
+			})
 }
 
 // canSee reports whether the caller may see a case.
@@ -141,7 +147,8 @@ func (e *Engine) canSee(who Caller, r *Row) bool {
 	case r.Kind.isBroadcast():
 		return !r.Sent.IsZero() && e.Lineage.Contains(r.Site, e.Log.Site)
 	}
-	return r.Site == e.Log.Site && r.Unit.ID != "" && oneOf(r.Unit.ID, who.Units...) && (r.Kind == KindIncident || !r.Sent.IsZero())
+	return r.Site == e.Log.Site && r.Unit.ID != "" && oneOf(r.Unit.ID, who.Units...) &&
+		(r.Kind == KindIncident || !r.Sent.IsZero())
 }
 
 // unitOf returns the unit for which a unit's user acts in this case.

@@ -55,7 +55,8 @@ func (e *Engine) runBackground(ctx context.Context, closed <-chan []*caseState) 
 			err = errors.Join(err, e.followAlerts(ctx), e.draftTickets(ctx), e.markExercises(ctx))
 		}
 		if err != nil && ctx.Err() == nil {
-			e.Log.Logger.Warn("the archive or the alerts of cases are not up to date, and will be tried again", "error", err)
+			e.Log.Logger.Warn("the archive or the alerts of cases are not up to date, and will be tried again",
+				"error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -99,7 +100,8 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 		if jobCount := w.add(c); c.wasAbove(c.here, c.Site[:6]) {
 			e.limiter.charge(c.Site, jobCount)
 			if e.limiter.wait(c.Site) > 0 {
-				e.Log.Logger.Warn("a site below asks for too many receipts and notices: its next ones wait", "site", c.Site, "wait", e.limiter.wait(c.Site))
+				e.Log.Logger.Warn("a site below asks for too many receipts and notices: its next ones wait",
+					"site", c.Site, "wait", e.limiter.wait(c.Site))
 			}
 		}
 	}

@@ -25,10 +25,28 @@ func (c *caseState) level() Level {
 func (c *caseState) row(clocks []clock) Row {
 	class, _ := c.plan.Class(c.evalCase.Facts["class"])
 	r := Row{
-		Number: c.number, Kind: c.Kind, Title: c.Title, Site: c.Site, Unit: c.Unit, Address: c.Address, Source: c.Source, Drill: c.Drill,
-		Class: Word(class.Word), Family: Word(class.Group), Level: c.level(), Severity: c.Severity, Mode: c.Mode, From: c.From, Until: c.Until,
-		Occurred: c.first(occurred, discovered).time(), Opened: c.Opened, Sent: c.first(noticeSent, warningIssued).time(), Closed: c.closingEvent().time(),
-		Answered: c.first(verified, graded, fixed, retestAsked).time(), Conduct: c.conduct(clocks), Reach: c.reach(),
+		Number:   c.number,
+		Kind:     c.Kind,
+		Title:    c.Title,
+		Site:     c.Site,
+		Unit:     c.Unit,
+		Address:  c.Address,
+		Source:   c.Source,
+		Drill:    c.Drill,
+		Class:    Word(class.Word),
+		Family:   Word(class.Group),
+		Level:    c.level(),
+		Severity: c.Severity,
+		Mode:     c.Mode,
+		From:     c.From,
+		Until:    c.Until,
+		Occurred: c.first(occurred, discovered).time(),
+		Opened:   c.Opened,
+		Sent:     c.first(noticeSent, warningIssued).time(),
+		Closed:   c.closingEvent().time(),
+		Answered: c.first(verified, graded, fixed, retestAsked).time(),
+		Conduct:  c.conduct(clocks),
+		Reach:    c.reach(),
 	}
 	for _, e := range c.events {
 		if e.act.Case.Topic != topicLocal {
@@ -173,13 +191,15 @@ func (c *caseState) members() (list []Member) {
 // canRead reports whether the caller may read an event. A unit may read its ticket. In other cases it may read only its
 // own events and the announcements.
 func (c *caseState) canRead(who Caller, e *event) bool {
-	return who.Staff || e.What != notified && e.Reach == nil && c.Kind == KindTicket || isAnnouncement(e.What) || e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
+	return who.Staff || e.What != notified && e.Reach == nil && c.Kind == KindTicket || isAnnouncement(e.What) ||
+		e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
 }
 
 // objections evaluates each event again against all earlier events, some of which its site may not have known, and
 // returns the refusals by event ID.
 func (c *caseState) objections() map[string]*Refusal {
-	if c.Kind == KindRegister || !c.tree.Contains(c.here, c.Site) { // sites below a warning's issuer do not know its proposals
+	// sites below a warning's issuer do not know its proposals
+	if c.Kind == KindRegister || !c.tree.Contains(c.here, c.Site) {
 		return nil
 	}
 	found, before := map[string]*Refusal{}, c.evalCase
@@ -201,13 +221,26 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 	reach := reachKey{}
 	for _, e := range c.events {
 		amongReceivers := c.Kind.isBroadcast() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
-		if amongReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" || !c.canRead(who, e) {
+		if amongReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" ||
+			!c.canRead(who, e) {
 			continue
 		}
 		l := Line{
-			ID: e.id(), At: e.At, Entered: e.act.At, Site: e.origin(), Who: e.Who, OfUnit: e.Unit != "", What: c.localize("event", e.What), By: c.officeName(e.By),
-			To: c.officeNames(e.To), Attrs: map[string]Word{}, Text: e.Text, Stated: e.Stated, Corrected: e.corrected, Objection: objections[e.id()],
-			Unsigned: e.act.Unsigned,
+			ID:        e.id(),
+			At:        e.At,
+			Entered:   e.act.At,
+			Site:      e.origin(),
+			Who:       e.Who,
+			OfUnit:    e.Unit != "",
+			What:      c.localize("event", e.What),
+			By:        c.officeName(e.By),
+			To:        c.officeNames(e.To),
+			Attrs:     map[string]Word{},
+			Text:      e.Text,
+			Stated:    e.Stated,
+			Corrected: e.corrected,
+			Objection: objections[e.id()],
+			Unsigned:  e.act.Unsigned,
 		}
 		if e.Reach != nil {
 			now := reachKey{e.Attrs["event"], e.Reach.State}
@@ -220,7 +253,9 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 		for key, v := range e.Attrs {
 			l.Attrs[key] = localizeValue(c.plan, key, v)
 		}
-		if i := slices.IndexFunc(tasks, func(t task) bool { return oneOf(t.ID, e.Attrs["task"], stepPrefix+e.Attrs["step"]) }); i >= 0 {
+		if i := slices.IndexFunc(tasks, func(t task) bool {
+			return oneOf(t.ID, e.Attrs["task"], stepPrefix+e.Attrs["step"])
+		}); i >= 0 {
 			l.Attrs["task"] = c.renameLeadingOffice(tasks[i].Do)
 		}
 		lines = append(lines, l)
@@ -232,8 +267,15 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 func (c *caseState) show(who Caller, sites []identity.Site) View {
 	clocks, tasks := c.clocks(), c.tasks(c.unitOf(who))
 	v := View{
-		Row: c.row(clocks).redactFor(who), Now: c.now, Asset: c.Asset, Plan: nameOf(c.edition), Stages: c.stages(), Timeline: c.timeline(who, tasks), Files: c.files(who),
-		Indicators: c.Indicators, Offers: c.offers(who),
+		Row:        c.row(clocks).redactFor(who),
+		Now:        c.now,
+		Asset:      c.Asset,
+		Plan:       nameOf(c.edition),
+		Stages:     c.stages(),
+		Timeline:   c.timeline(who, tasks),
+		Files:      c.files(who),
+		Indicators: c.Indicators,
+		Offers:     c.offers(who),
 	}
 	for _, k := range c.clocksOf(who, clocks) {
 		v.Clocks = append(v.Clocks, c.showClock(who, k))
@@ -266,14 +308,17 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 
 func (c *caseState) showStaff(who Caller, v *View, sites []identity.Site) {
 	v.Informant, v.Facts, v.Members, v.Receivers = c.opening().Informant, c.facts(), c.members(), c.receivers(sites)
-	v.InCharge, v.People, v.Vulnerabilities, v.Seal = c.inCharge(), c.confirmations(), c.vulnerabilities(), c.checkSeal()
+	v.InCharge, v.People, v.Vulnerabilities, v.Seal = c.inCharge(), c.confirmations(), c.vulnerabilities(),
+		c.checkSeal()
 	v.Summary = cmp.Or(c.last(Summarised), &event{}).Text
 	for _, network := range c.attackers() {
 		v.Attackers = append(v.Attackers, network.String())
 	}
 	v.Advice, v.Preview = advise(c.plan, c.tables(), v.Facts), c.preview
 	if draft := c.last(PublicDrafted); draft != nil {
-		cleared := c.lastMatching(func(e *event) bool { return e.What == PublicCleared && e.Attrs["event"] == draft.id() })
+		cleared := c.lastMatching(func(e *event) bool {
+			return e.What == PublicCleared && e.Attrs["event"] == draft.id()
+		})
 		step := c.showStep(who, plan.Sign{Event: plan.Word(c.localize("event", PublicCleared))}, cleared)
 		if cleared == nil {
 			step.Offer = c.offer(who, Entry{What: PublicCleared, Attrs: map[string]string{"event": draft.id()}})

@@ -126,7 +126,14 @@ func newSite(t testing.TB, code identity.Site, library *activeplan.Service, abov
 		Mask: strings.NewReplacer("13812345678", "138****5678").Replace,
 		Tree: func() (Tree, error) { defer s.locked()(); return s.tree, nil },
 		Alerts: func(_ context.Context, group string) (Hop, identity.Site, error) {
-			return Hop{At: time.Now().Add(-time.Minute), Source: "198.51.100.88", Target: "10.0.0.8", How: "网页后门", Count: s.alerts.Load(), Group: group}, county, nil
+			return Hop{
+				At:     time.Now().Add(-time.Minute),
+				Source: "198.51.100.88",
+				Target: "10.0.0.8",
+				How:    "网页后门",
+				Count:  s.alerts.Load(),
+				Group:  group,
+			}, county, nil
 		},
 		Notified: func(string) ([]Addressee, error) { defer s.locked()(); return s.people, nil },
 		Groups: func(_ context.Context, q GroupQuery) ([]Hop, error) {

@@ -34,7 +34,12 @@ func (c *caseState) tasks(unit string) (list []task) {
 		}
 	}
 	for _, d := range c.view.Duties {
-		add(Task{ID: "duty." + d.EN, Do: Word(d.Word), Owner: c.officeName(c.leadingRole(d.ZH)).ZH, Clause: d.Clause}, "")
+		add(Task{
+			ID:     "duty." + d.EN,
+			Do:     Word(d.Word),
+			Owner:  c.officeName(c.leadingRole(d.ZH)).ZH,
+			Clause: d.Clause,
+		}, "")
 	}
 	for i, text := range c.Tasks {
 		add(Task{ID: strconv.Itoa(i + 1), Do: Word{text, text}}, "")

@@ -48,7 +48,11 @@ func TestAClosedCaseLeavesTheLedgerWhenTheCityHasIt(t *testing.T) {
 		first, n, last := home.open(ticket()), home.open(ticket()), home.open(ticket())
 		home.line.Cut()
 		proof := Upload{Name: "重启.png", Content: fmt.Appendf(nil, "\x89PNG%200000d", 1)}
-		for _, wrong := range []Upload{{Name: "a.png", Content: []byte("MZ")}, {Name: "../a", Content: []byte("a")}, {Name: "a", Content: []byte("a"), SM3: sm3Of(nil)}} {
+		for _, wrong := range []Upload{
+			{Name: "a.png", Content: []byte("MZ")},
+			{Name: "../a", Content: []byte("a")},
+			{Name: "a", Content: []byte("a"), SM3: sm3Of(nil)},
+		} {
 			_, err := home.Attach(t.Context(), archives, n, wrong)
 			is(t, "true", errors.Is(err, ErrInvalid))
 		}
@@ -72,7 +76,8 @@ func TestAClosedCaseLeavesTheLedgerWhenTheCityHasIt(t *testing.T) {
 			is(t, timeline, s.view(n).Timeline)
 			is(t, "true", bytes.Equal(must(s.File(t.Context(), archives, n, sm3)).Content, proof.Content))
 			page := must(s.List(t.Context(), archives, Filter{Kind: KindTicket, Scope: county, Text: "log4j", Limit: 2}))
-			is(t, fmt.Sprintf("%s %s [%s] []", last, n, first), page.Rows[0].Number, page.Rows[1].Number, s.list(archives, Filter{After: page.Next}), s.list(school, Filter{}))
+			is(t, fmt.Sprintf("%s %s [%s] []", last, n, first), page.Rows[0].Number, page.Rows[1].Number,
+				s.list(archives, Filter{After: page.Next}), s.list(school, Filter{}))
 			s.refuses(officer, n, entry(Noted).saying("later"), "read-only")
 		}
 	})

@@ -85,7 +85,8 @@ func parseOwnAddress(who Caller, text string) (string, error) {
 		}
 	}
 	if !owned {
-		return "", refusal("该地址不属于本单位，请留空并写在情况说明中", "the address is not the unit's own: leave it out, and name it in the text")
+		return "", refusal("该地址不属于本单位，请留空并写在情况说明中",
+			"the address is not the unit's own: leave it out, and name it in the text")
 	}
 	return addr.Unmap().String(), nil
 }

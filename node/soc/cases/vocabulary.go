@@ -14,10 +14,11 @@ import (
 // Built-in events, which every plan has in addition to its own. Each comment lists the fields and attributes (attrs) of
 // the Entry.
 const (
-	Noted            = "noted"          // Text; also used for a ticket's conversation
-	Decided          = "decided"        // Text
-	Called           = "called"         // Text; attrs: answered. A call that is not a report
-	Dismissed        = "dismissed"      // attrs: outcome (false alarm, handed over, withdrawn), reason, receiver. Closes the case
+	Noted   = "noted"   // Text; also used for a ticket's conversation
+	Decided = "decided" // Text
+	Called  = "called"  // Text; attrs: answered. A call that is not a report
+	// attrs: outcome (false alarm, handed over, withdrawn), reason, receiver. Closes the case
+	Dismissed        = "dismissed"
 	AlertsAdded      = "alerts added"   // Groups
 	HopAdded         = "hop added"      // Text; attrs: source, target
 	MemberJoined     = "member joined"  // attrs: name, duty, office, phone; or register and record
@@ -36,10 +37,11 @@ const (
 	PublicCleared    = "public cleared" // must be entered by a person other than the author
 	Recorded         = "register entry" // Fields; attrs: register, day, month, year, replaces
 
-	UsersWarned        = "users warned"        // Text, for all people of the incident's unit
-	VulnerabilityAdded = "vulnerability added" // attrs: vulnerability. It must pass its own retest before the incident can close
-	AttackersNamed     = "attackers named"     // Text: addresses and networks of an exercise's attacking team
-	Summarised         = "summarised"          // Text: the summary of a period
+	UsersWarned = "users warned" // Text, for all people of the incident's unit
+	// attrs: vulnerability. It must pass its own retest before the incident can close
+	VulnerabilityAdded = "vulnerability added"
+	AttackersNamed     = "attackers named" // Text: addresses and networks of an exercise's attacking team
+	Summarised         = "summarised"      // Text: the summary of a period
 )
 
 // Events that the program enters by itself.
@@ -86,9 +88,12 @@ const (
 
 // builtinEvents holds the Chinese names of the built-in events that users may enter.
 var builtinEvents = map[string]string{
-	Noted: "添加记录", Decided: "决定", Called: "通话", Dismissed: "排除", AlertsAdded: "关联告警", HopAdded: "补充攻击路径", MemberJoined: "加入工作组",
-	MemberLeft: "退出工作组", TaskAdded: "添加任务", TaskDone: "完成任务", TaskReopened: "重开任务", FileWithdrawn: "撤回文件", DocumentApproved: "签批", Signed: "补签",
-	Receipted: "签收", Corrected: "更正", Faulted: "认定", Reminded: "催办", PublicDrafted: "起草公开信息", PublicCleared: "批准公开", Recorded: "登记",
+	Noted: "添加记录", Decided: "决定", Called: "通话",
+	Dismissed: "排除", AlertsAdded: "关联告警", HopAdded: "补充攻击路径", MemberJoined: "加入工作组",
+	MemberLeft: "退出工作组", TaskAdded: "添加任务", TaskDone: "完成任务",
+	TaskReopened: "重开任务", FileWithdrawn: "撤回文件", DocumentApproved: "签批", Signed: "补签",
+	Receipted: "签收", Corrected: "更正", Faulted: "认定",
+	Reminded: "催办", PublicDrafted: "起草公开信息", PublicCleared: "批准公开", Recorded: "登记",
 	UsersWarned: "通知本单位用户", VulnerabilityAdded: "登记漏洞", AttackersNamed: "登记攻击队地址", Summarised: "提交总结",
 }
 
@@ -125,7 +130,14 @@ func localizeValue(p *plan.Plan, key, value string) Word {
 	return localize(p, key, value)
 }
 
-var spanUnits = map[plan.Unit]string{plan.Minutes: "分钟", plan.Hours: "小时", plan.Days: "天", plan.Workdays: "个工作日", plan.Months: "个月", plan.Years: "年"}
+var spanUnits = map[plan.Unit]string{
+	plan.Minutes:  "分钟",
+	plan.Hours:    "小时",
+	plan.Days:     "天",
+	plan.Workdays: "个工作日",
+	plan.Months:   "个月",
+	plan.Years:    "年",
+}
 
 func localizeSpan(p *plan.Plan, s plan.Span) Word {
 	switch s.N {
@@ -141,7 +153,10 @@ func localizeSpan(p *plan.Plan, s plan.Span) Word {
 func localizeCycle(p *plan.Plan, s plan.Span) Word {
 	every := localizeSpan(p, s)
 	if s.N == 1 {
-		return Word{"每" + strings.Replace(spanUnits[s.Unit], "个月", "月", 1), "every " + strings.TrimPrefix(every.EN, "1 ")}
+		return Word{
+			"每" + strings.Replace(spanUnits[s.Unit], "个月", "月", 1),
+			"every " + strings.TrimPrefix(every.EN, "1 "),
+		}
 	}
 	return Word{"每 " + every.ZH, "every " + every.EN}
 }
@@ -183,7 +198,14 @@ func wordsOf(list []plan.Word) []Word {
 }
 
 func vocabulary(p *activeplan.Edition) Vocabulary {
-	v := Vocabulary{Plan: nameOf(p), Events: wordsOf(p.Events), Classes: []Choice{}, Facts: []Choice{}, Colours: []Word{}, Forms: []Choice{}}
+	v := Vocabulary{
+		Plan:    nameOf(p),
+		Events:  wordsOf(p.Events),
+		Classes: []Choice{},
+		Facts:   []Choice{},
+		Colours: []Word{},
+		Forms:   []Choice{},
+	}
 	for _, c := range p.Classes {
 		family := Word(cmp.Or(c.Group, c.Word))
 		if n := len(v.Classes); n == 0 || v.Classes[n-1].Name != family {

@@ -71,7 +71,8 @@ func (c *caseState) refuseWarning(e *event) *Refusal {
 		return c.refuseUntil(warningIssued)
 	case a != nil && oneOf(e.What, warningIssued, Dismissed):
 		return refusal("已经发布了", "it has been issued")
-	case e.What == warningRaised && c.colourOf(e).Level >= c.colour().Level, e.What == warningLowered && c.colourOf(e).Level <= c.colour().Level:
+	case e.What == warningRaised && c.colourOf(e).Level >= c.colour().Level,
+		e.What == warningLowered && c.colourOf(e).Level <= c.colour().Level:
 		return refusal("升级要更高的颜色，降级要更低的", "raising takes a graver colour, lowering a milder one")
 	case e.What == confirmed && e.Attrs["event"] != a.id():
 		return refusal("预警刚有变化，请再看一遍", "it has changed: read it again")
@@ -88,7 +89,8 @@ func (c *caseState) confirmation(unit string) *event {
 	a := c.announcement()
 	return c.lastMatching(func(e *event) bool {
 		own := e.Unit == unit && e.origin() == c.here && len(e.To) == 0
-		return e.What == confirmed && (own || oneOf(addressee{c.here, unit}, c.addresseesOf(e)...)) && e.Attrs["event"] == a.id()
+		return e.What == confirmed && (own || oneOf(addressee{c.here, unit}, c.addresseesOf(e)...)) &&
+			e.Attrs["event"] == a.id()
 	})
 }
 
@@ -97,12 +99,18 @@ const confirmClock = "confirm"
 // confirmationClocks returns the clock of a unit, or of this site, that has yet to confirm.
 func (c *caseState) confirmationClocks(unit string) []clock {
 	a := c.announcement()
-	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.here) || unit == "" && c.here == c.Site || c.confirmation(unit) != nil {
+	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.here) || unit == "" && c.here == c.Site ||
+		c.confirmation(unit) != nil {
 		return nil
 	}
 	within := c.plan.Warning.Remind
 	k := c.newClock(eval.Clock{
-		ID: confirmClock, What: plan.Word(c.localize("event", confirmed)), After: a.What, Start: a.At, Due: plan.Due{At: c.after(a.At, within)}, Open: []string{""},
+		ID:    confirmClock,
+		What:  plan.Word(c.localize("event", confirmed)),
+		After: a.What,
+		Start: a.At,
+		Due:   plan.Due{At: c.after(a.At, within)},
+		Open:  []string{""},
 	})
 	k.Within = localizeSpan(c.plan, within)
 	return []clock{k}
@@ -122,16 +130,24 @@ func (c *caseState) warningChains() []chain {
 		level = min(level, c.colourOf(since).Level)
 	}
 	for i, rule := range c.plan.Warning.Chains {
-		if !oneOf(level, rule.Levels...) || slices.ContainsFunc(rule.If, func(cond plan.Cond) bool { return !cond.Holds(cmp.Or(facts[cond.Key], "false")) }) {
+		if !oneOf(level, rule.Levels...) ||
+			slices.ContainsFunc(rule.If, func(cond plan.Cond) bool {
+				return !cond.Holds(cmp.Or(facts[cond.Key], "false"))
+			}) {
 			continue
 		}
-		ch := chain{Chain: &c.plan.Warning.Chains[i], subject: c.localize("event", what), attrs: map[string]string{"colour": colour.EN}}
+		ch := chain{
+			Chain:   &c.plan.Warning.Chains[i],
+			subject: c.localize("event", what),
+			attrs:   map[string]string{"colour": colour.EN},
+		}
 		for _, s := range rule.Steps {
 			if s.Event.EN == warningIssued {
 				s.Event = plan.Word(ch.subject)
 			}
 			ch.steps = append(ch.steps, s)
-			ch.taken = append(ch.taken, c.lastMatching(func(e *event) bool { return e.What == s.Event.EN && follows(e, since) }))
+			ch.taken = append(ch.taken,
+				c.lastMatching(func(e *event) bool { return e.What == s.Event.EN && follows(e, since) }))
 		}
 		return []chain{ch}
 	}
@@ -174,7 +190,10 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 	}
 	list = append(list, Entry{What: warningProposed}, Entry{What: warningCleared}, Entry{What: closed})
 	for _, colour := range c.plan.Warning.Colours {
-		if what := map[plan.Level]string{-1: warningRaised, 1: warningLowered}[colour.Level-c.colour().Level]; what != "" {
+		if what := map[plan.Level]string{
+			-1: warningRaised,
+			1:  warningLowered,
+		}[colour.Level-c.colour().Level]; what != "" {
 			if c.proposal() != nil && what == c.nextAnnouncement() {
 				colour = c.nextColour()
 			}
@@ -187,7 +206,10 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 // isAddressedTo reports whether a warning or period is for a site. Sites on the path to a target are included.
 func (c *caseState) isAddressedTo(site identity.Site) bool {
 	return c.tree.Contains(c.Site, site) &&
-		(len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, func(t identity.Site) bool { return c.tree.Contains(t, site) || c.tree.Contains(site, t) }))
+		(len(c.Targets) == 0 ||
+			slices.ContainsFunc(c.Targets, func(t identity.Site) bool {
+				return c.tree.Contains(t, site) || c.tree.Contains(site, t)
+			}))
 }
 
 // concerns reports whether a site shows the case at all.
@@ -258,7 +280,9 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	for _, r := range all {
 		list = append(list, *r)
 	}
-	slices.SortFunc(list, func(a, b Receiver) int { return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit.ID, b.Unit.ID)) })
+	slices.SortFunc(list, func(a, b Receiver) int {
+		return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit.ID, b.Unit.ID))
+	})
 	return list
 }
 
@@ -308,14 +332,17 @@ type Confirmation struct {
 // ownConfirmations returns the confirmations of the last announcement that were entered at this site.
 func (c *caseState) ownConfirmations() []*event {
 	id := c.announcement().id()
-	return slices.DeleteFunc(c.all(confirmed), func(e *event) bool { return e.origin() != c.here || e.Attrs["event"] != id })
+	return slices.DeleteFunc(c.all(confirmed), func(e *event) bool {
+		return e.origin() != c.here || e.Attrs["event"] != id
+	})
 }
 
 // hasConfirmed reports whether a person has confirmed the last announcement for a unit, or for the site if unit is "".
 func (c *caseState) hasConfirmed(who Person, unit string) bool {
 	id := c.announcement().id()
 	return c.lastMatching(func(e *event) bool {
-		return e.What == confirmed && e.Who.Name == who.Name && e.Unit == unit && len(e.To) == 0 && e.origin() == c.here && e.Attrs["event"] == id
+		return e.What == confirmed && e.Who.Name == who.Name && e.Unit == unit && len(e.To) == 0 &&
+			e.origin() == c.here && e.Attrs["event"] == id
 	}) != nil
 }
 

@@ -52,7 +52,8 @@ func TestAWarningIsIssuedRaisedAndCleared(t *testing.T) {
 		top.enter(officer, n, entry(warningRaised, "colour", "橙"))
 		far.mend()
 		v = far.view(n)
-		is(t, "orange 3 [预警级别 发布机关] [440106 440106archives 440106school 440111]", v.Colour.EN, v.Reports[2].Version, v.Reports[2].Changed, top.view(n).waiting())
+		is(t, "orange 3 [预警级别 发布机关] [440106 440106archives 440106school 440111]", v.Colour.EN, v.Reports[2].Version,
+			v.Reports[2].Changed, top.view(n).waiting())
 
 		top.enter(officer, n, entry(TaskAdded, "until", "2000-01-02 09:00").saying("关闭外网端口"))
 		tasks := near.view(n).Tasks

@@ -30,7 +30,12 @@ func (ch *change) add(e *event) {
 	for _, seen := range ch.allEvents { // this site may know fewer events than their writers did
 		e.Order = max(e.Order, min(seen.Order, math.MaxUint32-1)+1)
 	}
-	e.act = acts.Act{ID: strconv.Itoa(len(ch.added)), Origin: ch.here, At: ch.now, Case: acts.Case{Topic: ch.topicOf(e), Home: ch.actingSite(), Key: ch.number}}
+	e.act = acts.Act{
+		ID:     strconv.Itoa(len(ch.added)),
+		Origin: ch.here,
+		At:     ch.now,
+		Case:   acts.Case{Topic: ch.topicOf(e), Home: ch.actingSite(), Key: ch.number},
+	}
 	if oneOf(e.What, opened, warningIssued) { // the sites below have not seen the draft
 		e.Head = ch.head
 	}
@@ -49,7 +54,8 @@ func (c *caseState) topicOf(e *event) string {
 		return topicLocal
 	case isAnnouncement(e.What), c.Kind == KindPeriod && e.What == opened:
 		return topicDown
-	case c.Kind.isBroadcast() && c.announcement() != nil && (oneOf(e.What, TaskAdded, Reminded, Signed, closed) || e.What == confirmed && len(e.To) > 0):
+	case c.Kind.isBroadcast() && c.announcement() != nil &&
+		(oneOf(e.What, TaskAdded, Reminded, Signed, closed) || e.What == confirmed && len(e.To) > 0):
 		return topicDown
 	}
 	return topicShared
@@ -96,7 +102,8 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 // write commits the change that decide returns, and calls decide again if the case changed concurrently. action is for
 // the audit trail.
 func (e *Engine) write(ctx context.Context, action string, decide func() (*change, error)) error {
-	if !isCommutative(action) { // avoids conflicts, which the ledger would resolve by refusing all writers but one each time
+	// avoids conflicts, which the ledger would resolve by refusing all writers but one each time
+	if !isCommutative(action) {
 		if err := e.writeMu.lock(ctx); err != nil {
 			return err
 		}
@@ -124,7 +131,9 @@ func (e *Engine) write(ctx context.Context, action string, decide func() (*chang
 }
 
 // amend writes to an existing case and returns its new view.
-func (e *Engine) amend(ctx context.Context, who Caller, number, action string, decide func(*change) error) (View, error) {
+func (e *Engine) amend(
+	ctx context.Context, who Caller, number, action string, decide func(*change) error,
+) (View, error) {
 	if err := e.write(ctx, action, func() (*change, error) {
 		c, err := e.load(ctx, who, number)
 		if err != nil {
@@ -158,7 +167,11 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 			return err
 		}
 		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 { // the next version starts from these fields
-			ch.add(&event{What: drafted, Who: who.Person, texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: in.Fields}})
+			ch.add(&event{
+				What:  drafted,
+				Who:   who.Person,
+				texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: in.Fields},
+			})
 		}
 		ch.add(ev)
 		return e.sign(ctx, who, ch.caseState, ev)

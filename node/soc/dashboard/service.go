@@ -58,7 +58,9 @@ func New(source Source) *Service {
 }
 
 // Situation counts the alerts that arrived since the last call, and sums up the origins for which include returns true.
-func (s *Service) Situation(ctx context.Context, now time.Time, include func(origin string) bool) (api.Situation, error) {
+func (s *Service) Situation(
+	ctx context.Context, now time.Time, include func(origin string) bool,
+) (api.Situation, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w := windowAt(now)
@@ -124,7 +126,14 @@ func (s *Service) count(a *api.Alert, w window) {
 		s.minutes[at.Unix()/60] = m
 	}
 	m.sites[a.Origin] = addLevels(m.sites[a.Origin], one)
-	for aspect, text := range [numAspects]string{byKind: a.Category, bySource: a.SrcIP, byTarget: a.DestIP, byZone: a.Zone, byAttacker: a.Attacker, byVictim: a.Victim} {
+	for aspect, text := range [numAspects]string{
+		byKind:     a.Category,
+		bySource:   a.SrcIP,
+		byTarget:   a.DestIP,
+		byZone:     a.Zone,
+		byAttacker: a.Attacker,
+		byVictim:   a.Victim,
+	} {
 		v, known := value{a.Origin, text}, m.values[aspect]
 		switch {
 		case text == "":

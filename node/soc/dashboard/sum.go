@@ -75,7 +75,8 @@ func (s *Service) sumMinutes(out *api.Situation, include func(string) bool) {
 			}
 		}
 	}
-	out.Kinds, out.Sources, out.Targets = top(sums[byKind], topMax), top(sums[bySource], topMax), top(sums[byTarget], topMax)
+	out.Kinds, out.Sources, out.Targets = top(sums[byKind], topMax), top(sums[bySource], topMax),
+		top(sums[byTarget], topMax)
 	out.Attackers, out.Victims = top(sums[byAttacker], topMax), top(sums[byVictim], topMax)
 	out.Zones = top(sums[byZone], zonesMax)
 }

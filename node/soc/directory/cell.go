@@ -16,11 +16,14 @@ import (
 // for the column's parser to reject.
 
 // placeholders are texts that people put in a cell that has no value.
-var placeholders = []string{"-", "--", "—", "——", "–", "/", "\\", "无", "暂无", "没有", "未知", "不详", "待定", "不涉及", "空", "n/a", "none", "null"}
+var placeholders = []string{
+	"-", "--", "—", "——", "–", "/", "\\", "无", "暂无", "没有", "未知", "不详", "待定", "不涉及", "空", "n/a", "none", "null",
+}
 
 // isPlaceholder reports whether a cell holds only a placeholder.
 func (c column) isPlaceholder(cell string) bool {
-	if c.required && c.name != "name" && !c.isFilled() || c.name == "cii" && synonyms[document.Fold(cell)] == no || slices.Contains(c.values(), cell) {
+	if c.required && c.name != "name" && !c.isFilled() || c.name == "cii" && synonyms[document.Fold(cell)] == no ||
+		slices.Contains(c.values(), cell) {
 		return false
 	}
 	return slices.Contains(placeholders, strings.ToLower(document.Fold(cell)))
@@ -86,7 +89,8 @@ func normalizeAddress(text string) string {
 // of a /24 or wider network.
 func normalizeNetwork(text string) string {
 	text = normalizeNumbers(text)
-	if stars := strings.Count(text, "*"); stars > 0 && stars < 4 && strings.HasSuffix(text, strings.Repeat(".*", stars)) {
+	if stars := strings.Count(text, "*"); stars > 0 && stars < 4 &&
+		strings.HasSuffix(text, strings.Repeat(".*", stars)) {
 		return fmt.Sprintf("%s/%d", strings.ReplaceAll(text, "*", "0"), 32-8*stars)
 	}
 	at := strings.IndexAny(text, "/ -~")
@@ -137,7 +141,8 @@ func normalizePhone(text string) string {
 	text = extension.ReplaceAllString(areaCode.ReplaceAllString(text, "$1$2-"), "-$1")
 	text = phonePattern.FindString(strings.ReplaceAll(text, " ", ""))
 	at := strings.LastIndexByte(text, '-')
-	if dialableNumber.MatchString(strings.ReplaceAll(text, "-", "")) || at >= 7 && len(text)-at-1 <= 6 && dialableNumber.MatchString(strings.ReplaceAll(text[:at], "-", "")) {
+	if dialableNumber.MatchString(strings.ReplaceAll(text, "-", "")) ||
+		at >= 7 && len(text)-at-1 <= 6 && dialableNumber.MatchString(strings.ReplaceAll(text[:at], "-", "")) {
 		return text
 	}
 	return ""

@@ -57,11 +57,12 @@ type column struct {
 // format describes the values that a column accepts.
 type format struct {
 	required    bool
-	isReference bool                                              // the value names something that must exist
-	want        string                                            // the expected form, for error messages
-	normalize   func(cell string) string                          // cleans a table cell before parsing; nil means normalizeText
-	parse       func(k *references, text string) string           // returns the stored form, or "" for invalid text
-	display     func(k *references, value string, zh bool) string // the reverse of parse; nil shows the stored form
+	isReference bool   // the value names something that must exist
+	want        string // the expected form, for error messages
+	// cleans a table cell before parsing; nil means normalizeText
+	normalize func(cell string) string
+	parse     func(k *references, text string) string           // returns the stored form, or "" for invalid text
+	display   func(k *references, value string, zh bool) string // the reverse of parse; nil shows the stored form
 }
 
 // references holds everything that entries may refer to: other entries, plan roles and accounts.
@@ -95,7 +96,8 @@ func (c column) set(k *references, texts []string) *Fault {
 			continue
 		}
 		if utf8.RuneCountInString(value) > maxValueRunes || len(texts) > maxListValues {
-			return faultf(c.name, text, "long", "at most %d letters, and %d values in a list", maxValueRunes, maxListValues)
+			return faultf(c.name, text, "long", "at most %d letters, and %d values in a list", maxValueRunes,
+				maxListValues)
 		}
 		if !utf8.ValidString(value) || strings.ContainsFunc(value, unicode.IsControl) {
 			return faultf(c.name, text, "malformed", "%q is not one line of text", text)
@@ -209,47 +211,73 @@ var (
 	// fullName removes spaces, because people pad two-character names to the width of three.
 	fullName = format{required: true, normalize: document.FoldName}
 
-	phone = format{want: "one number that can be called, like 13800138000 or 020-83123456-801", normalize: normalizePhone, parse: func(_ *references, text string) string {
-		if phonePattern.MatchString(text) { // the form that earlier releases stored and filed
+	phone = format{
+		want:      "one number that can be called, like 13800138000 or 020-83123456-801",
+		normalize: normalizePhone,
+		parse: func(_ *references, text string) string {
+			if phonePattern.MatchString(text) { // the form that earlier releases stored and filed
+				return text
+			}
+			return normalizePhone(text)
+		},
+	}
+
+	login = format{
+		want:      "a business system and an account, such as benefits:li.na",
+		normalize: document.Fold,
+		parse: func(_ *references, text string) string {
+			if system, account, _ := strings.Cut(text, ":"); system == "" || account == "" {
+				return ""
+			}
+			return strings.ToLower(text)
+		},
+	}
+
+	mailbox = format{
+		want:      "one mail address",
+		normalize: normalizeMail,
+		parse: func(_ *references, text string) string {
+			if a, err := mail.ParseAddress(text); err != nil || a.Address != text {
+				return ""
+			}
 			return text
-		}
-		return normalizePhone(text)
-	}}
+		},
+	}
 
-	login = format{want: "a business system and an account, such as benefits:li.na", normalize: document.Fold, parse: func(_ *references, text string) string {
-		if system, account, _ := strings.Cut(text, ":"); system == "" || account == "" {
+	address = format{
+		required:  true,
+		want:      "an address like 10.20.6.11",
+		normalize: normalizeAddress,
+		parse: func(_ *references, text string) string {
+			if a, err := netip.ParseAddr(text); err == nil && a.Zone() == "" {
+				return a.Unmap().String()
+			}
 			return ""
-		}
-		return strings.ToLower(text)
-	}}
+		},
+	}
 
-	mailbox = format{want: "one mail address", normalize: normalizeMail, parse: func(_ *references, text string) string {
-		if a, err := mail.ParseAddress(text); err != nil || a.Address != text {
+	network = format{
+		want:      "a network like 10.20.0.0/16",
+		normalize: normalizeNetwork,
+		parse: func(_ *references, text string) string {
+			if p, err := netip.ParsePrefix(text); err == nil {
+				return p.Masked().String()
+			}
 			return ""
-		}
-		return text
-	}}
+		},
+	}
 
-	address = format{required: true, want: "an address like 10.20.6.11", normalize: normalizeAddress, parse: func(_ *references, text string) string {
-		if a, err := netip.ParseAddr(text); err == nil && a.Zone() == "" {
-			return a.Unmap().String()
-		}
-		return ""
-	}}
-
-	network = format{want: "a network like 10.20.0.0/16", normalize: normalizeNetwork, parse: func(_ *references, text string) string {
-		if p, err := netip.ParsePrefix(text); err == nil {
-			return p.Masked().String()
-		}
-		return ""
-	}}
-
-	accountName = format{isReference: true, want: "an account of this site", normalize: document.Fold, parse: func(k *references, text string) string {
-		if slices.Contains(k.accounts, text) {
-			return text
-		}
-		return ""
-	}}
+	accountName = format{
+		isReference: true,
+		want:        "an account of this site",
+		normalize:   document.Fold,
+		parse: func(k *references, text string) string {
+			if slices.Contains(k.accounts, text) {
+				return text
+			}
+			return ""
+		},
+	}
 
 	roleName = format{
 		isReference: true, want: "a role of the plan",

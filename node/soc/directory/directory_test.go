@@ -98,7 +98,9 @@ func TestAnExportImportsAsNoChange(t *testing.T) {
 
 func TestEntriesMustFitEachOther(t *testing.T) {
 	b, ctx := directorytest.County(t, docstoretest.New(t)), t.Context()
-	same(t, outcome(b.Units.Import(ctx, directorytest.Rows("name,parent,roles", "网信办,教育局", "教育局,网信办", "甲,,皇帝", "乙,甲"), false)), "1 1 0, 3 parent circle, 4 roles unknown")
+	same(t,
+		outcome(b.Units.Import(ctx, directorytest.Rows("name,parent,roles", "网信办,教育局", "教育局,网信办", "甲,,皇帝", "乙,甲"), false)),
+		"1 1 0, 3 parent circle, 4 roles unknown")
 	same(t, sure(b.View()).Unit("乙").Parent, "")
 	persons := directorytest.Rows("name,account,deputy,mail", "甲,chen", "乙,nobody", "丙,,丙", "丁,,,\"a@b.cn\r\nBcc: c@d.cn\"")
 	same(t, outcome(b.Persons.Import(ctx, persons, false)), "0 0 0, 2 account twice, 3 account unknown, 4 deputy circle, 5 mail malformed")

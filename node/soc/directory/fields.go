@@ -18,8 +18,11 @@ var headings = map[string]map[string]heading{
 	"unit": {
 		"name": {"示例单位", "单位名称 单位全称 单位 机构名称 机构全称 组织名称 部门名称 成员单位 成员单位名称 机构 部门 科室名称 " +
 			"unit unit_name organisation organization organisation_name organization_name org department agency"},
-		"parent": {"", "上级单位名称 上级机构 上级部门 上级组织 上级主管单位 上级主管部门 主管单位 主管部门 隶属单位 所属单位 父级单位 上级 parent_unit parent_name parent_organisation parent_organization"},
-		"roles":  {"", "应急角色 应急预案角色 预案中的角色 role plan_role plan_roles"},
+		"parent": {
+			"",
+			"上级单位名称 上级机构 上级部门 上级组织 上级主管单位 上级主管部门 主管单位 主管部门 隶属单位 所属单位 父级单位 上级 parent_unit parent_name parent_organisation parent_organization",
+		},
+		"roles": {"", "应急角色 应急预案角色 预案中的角色 role plan_role plan_roles"},
 		"networks": {"192.0.2.0/24", "IP网段 IP地址段 IP段 地址段 网络地址 地址范围 IP范围 IP地址范围 单位网段 所属网段 内网网段 子网 " +
 			"network subnet subnets cidr ip_range ip_ranges"},
 		"group": {"", "帐号组 用户组 账户组 account_group user_group"},
@@ -30,7 +33,10 @@ var headings = map[string]map[string]heading{
 		"title": {"科员", "职位 职务职称 职务/职称 现任职务 岗位 职称 job_title position job"},
 		"phone": {"13800138000", "手机 手机号 手机号码 移动电话 联系手机 手机电话 联系电话 电话号码 联系方式 联系号码 办公电话 固定电话 座机 值班电话 " +
 			"mobile mobile_phone mobile_number cell cellphone phone_number telephone tel"},
-		"mail":     {"name@example.cn", "电子邮箱 电子邮件 邮箱地址 邮件地址 电子邮件地址 电子信箱 联系邮箱 工作邮箱 邮件 email email_address mail_address"},
+		"mail": {
+			"name@example.cn",
+			"电子邮箱 电子邮件 邮箱地址 邮件地址 电子邮件地址 电子信箱 联系邮箱 工作邮箱 邮件 email email_address mail_address",
+		},
 		"language": {"", "通知语言 lang"},
 		"account":  {"", "帐号 登录账号 登录帐号 平台账号"},
 		"roles":    {"", "应急角色 应急预案角色 预案中的角色 plan_role plan_roles"},
@@ -67,13 +73,20 @@ var ambiguousAliases = strings.Fields("机房 管理员 业务 设备 资产 联
 func (l *List[E, P]) fields() (fields []table.Field) {
 	for _, c := range tableColumns(P(new(E))) {
 		h := headings[l.kind][c.name]
-		f := table.Field{Name: c.name, ZH: c.zh, Required: c.required, Example: h.example, Aliases: strings.Fields(h.aliases)}
+		f := table.Field{
+			Name:     c.name,
+			ZH:       c.zh,
+			Required: c.required,
+			Example:  h.example,
+			Aliases:  strings.Fields(h.aliases),
+		}
 		fields = append(fields, f)
 	}
 	return fields
 }
 
-// Template returns the headings and an example row, which an import leaves out. It has no column of IDs, which people would fill with running numbers.
+// Template returns the headings and an example row, which an import leaves out. It has no column of IDs, which people
+// would fill with running numbers.
 func (l *List[E, P]) Template(zh bool) [][]string {
 	return table.Template(slices.DeleteFunc(l.fields(), func(f table.Field) bool { return f.Name == "id" }), zh)
 }

@@ -65,7 +65,12 @@ func (s *Service) bookmark(id string) (bookmark, error) {
 
 // File calls send with a record for each change since its last successful call, or for every entry if the parent is
 // new. mask masks the name of an asset's owner.
-func (s *Service) File(ctx context.Context, parent string, mask func(string) string, send func(context.Context, [][]byte) error) error {
+func (s *Service) File(
+	ctx context.Context,
+	parent string,
+	mask func(string) string,
+	send func(context.Context, [][]byte) error,
+) error {
 	mark, err := s.bookmark("filed")
 	if err != nil {
 		return err
@@ -82,10 +87,12 @@ func (s *Service) File(ctx context.Context, parent string, mask func(string) str
 	if err := errors.Join(errUnits, errPersons, errAssets); err != nil || mark.Changes == from {
 		return err
 	}
-	list := slices.Concat(buildFilings("unit", units, mask), buildFilings("person", persons, mask), buildFilings("asset", assets, mask))
+	list := slices.Concat(buildFilings("unit", units, mask), buildFilings("person", persons, mask),
+		buildFilings("asset", assets, mask))
 	if full {
 		list = append(list, filing{End: true})
-	} else if units.Full || persons.Full || assets.Full { // the removal history is incomplete, so the next call starts a new round
+	} else if units.Full || persons.Full || assets.Full {
+		// the removal history is incomplete, so the next call starts a new round
 		list, mark.Parent = nil, ""
 	}
 	records := make([][]byte, len(list))
@@ -181,7 +188,9 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 
 // Journal calls show for up to limit filings, starting at position from, each with its origin as established by the
 // cascade. It returns the next position.
-type Journal func(ctx context.Context, from uint64, limit int, show func(origin identity.Site, record []byte)) (next uint64, err error)
+type Journal func(
+	ctx context.Context, from uint64, limit int, show func(origin identity.Site, record []byte),
+) (next uint64, err error)
 
 // Collect copies the filings of the sites below until none are left.
 func (s *Service) Collect(ctx context.Context, read Journal) error {
@@ -299,7 +308,8 @@ func (s *Service) Views() (map[identity.Site]*View, error) {
 		s.below, s.belowAt = viewsOf(copies), at
 	}
 	all := maps.Clone(s.below)
-	maps.DeleteFunc(all, func(site identity.Site, _ *View) bool { return !s.cfg.Tree.Above(s.cfg.Site, site) }) // the site has moved away, or its records are only relayed here
+	// the site has moved away, or its records are only relayed here
+	maps.DeleteFunc(all, func(site identity.Site, _ *View) bool { return !s.cfg.Tree.Above(s.cfg.Site, site) })
 	all[s.cfg.Site] = own
 	return all, err
 }

@@ -22,7 +22,9 @@ type RecoveryResult struct {
 // RecoverFilings applies this site's own filings, oldest first, which were lost in a restore at the time restored. It
 // keeps entries that were changed locally since then, and the fields that filings omit. mask must be the one given to
 // File. It is idempotent.
-func (s *Service) RecoverFilings(ctx context.Context, records [][]byte, restored time.Time, mask func(string) string) (out RecoveryResult, err error) {
+func (s *Service) RecoverFilings(
+	ctx context.Context, records [][]byte, restored time.Time, mask func(string) string,
+) (out RecoveryResult, err error) {
 	units := map[string]*Unit{}
 	persons := map[string]*Person{}
 	assets := map[string]*Asset{}
@@ -51,7 +53,9 @@ func (s *Service) RecoverFilings(ctx context.Context, records [][]byte, restored
 	}
 	err = errors.Join(
 		s.Units.recoverEntries(ctx, units, restored, &out, func(e, old *Unit) { e.Group = old.Group }),
-		s.Persons.recoverEntries(ctx, persons, restored, &out, func(e, old *Person) { e.Account, e.Logins = old.Account, old.Logins }),
+		s.Persons.recoverEntries(ctx, persons, restored, &out, func(e, old *Person) {
+			e.Account, e.Logins = old.Account, old.Logins
+		}),
 		s.Assets.recoverEntries(ctx, assets, restored, &out, func(e, old *Asset) {
 			if old.Owner != "" && (e.Owner == mask(old.Owner) || e.Owner == "***") {
 				e.Owner = old.Owner
@@ -65,7 +69,13 @@ func (s *Service) RecoverFilings(ctx context.Context, records [][]byte, restored
 }
 
 // recoverEntries stores filed entries. complete fills in the fields that an entry's filing omits.
-func (l *List[E, P]) recoverEntries(ctx context.Context, filed map[string]P, restored time.Time, out *RecoveryResult, complete func(e, old P)) error {
+func (l *List[E, P]) recoverEntries(
+	ctx context.Context,
+	filed map[string]P,
+	restored time.Time,
+	out *RecoveryResult,
+	complete func(e, old P),
+) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	present, err := l.collection.All()
@@ -118,7 +128,9 @@ func (l *List[E, P]) recoverEntries(ctx context.Context, filed map[string]P, res
 	return nil
 }
 
-func (l *List[E, P]) replayRemovals(ctx context.Context, filed map[string]P, restored time.Time, out *RecoveryResult) error {
+func (l *List[E, P]) replayRemovals(
+	ctx context.Context, filed map[string]P, restored time.Time, out *RecoveryResult,
+) error {
 	present, err := l.collection.All()
 	for id, e := range filed {
 		if old := present[id]; err != nil || e != nil || old == nil || old.Heading().Changed.After(restored) {

@@ -73,7 +73,10 @@ const (
 func notesOf(counts map[string]int) (notes []Note) {
 	for _, n := range []Note{
 		{Code: noteExample, Text: "rows left out as the template's example"},
-		{Code: noteNumbering, Text: "rows whose 编号 is taken as the table's own numbering, not as an id (map the column to id if it is one)"},
+		{
+			Code: noteNumbering,
+			Text: "rows whose 编号 is taken as the table's own numbering, not as an id (map the column to id if it is one)",
+		},
 		{Code: noteSheetUnit, Text: "rows that take their unit from the name of their sheet or a heading above them"},
 		{Code: noteNoUnit, Text: "new entries without a unit"},
 		{Code: noteKept, Text: "empty cells that leave a stored value as it is (--clear-empty clears them)"},
@@ -93,7 +96,8 @@ func notesOf(counts map[string]int) (notes []Note) {
 func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Imported, error) {
 	out := Imported{Faults: []*Fault{}}
 	rows, summary, err := readRows[P](u, l.fields())
-	if dryRun && errors.Is(err, table.ErrNoHeader) && len(summary.Columns) > 0 { // the preview shows the columns, so that they can be mapped
+	// the preview shows the columns, so that they can be mapped
+	if dryRun && errors.Is(err, table.ErrNoHeader) && len(summary.Columns) > 0 {
 		return emptyImportResult(summary, err.Error()), nil
 	} else if err != nil {
 		return out, docstore.Invalidf("%v", err)
@@ -105,14 +109,16 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 		return out, err
 	}
 	if len(r.rows) == 0 && len(rows) > 0 {
-		return emptyImportResult(summary, "the table holds only the template's example: replace it with your own rows"), nil
+		return emptyImportResult(summary,
+			"the table holds only the template's example: replace it with your own rows"), nil
 	} else if len(rows) == 0 && len(summary.Skipped) > 0 {
 		return emptyImportResult(summary, "no row was read: all were skipped"), nil
 	}
 	r.buildEntries()
 	changes := r.tally(&out)
 	if len(r.present)+out.Added > l.maxEntries {
-		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull, l.maxEntries, l.kind, len(r.present), out.Added)
+		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull,
+			l.maxEntries, l.kind, len(r.present), out.Added)
 	}
 	if u.Typed && len(changes) <= 1 {
 		if dryRun {
@@ -178,7 +184,12 @@ func (im *importer[E, P]) changes(row *row[P], old P) (list []Change) {
 	for i, c := range row.entry.columns() {
 		if !slices.Equal(before[i].values(), c.values()) {
 			list = append(list, Change{
-				Sheet: row.Sheet, Row: row.Number, Name: nameOf(old), Column: c.name, From: before[i].formatCell(im.k, false), To: c.formatCell(im.k, false),
+				Sheet:  row.Sheet,
+				Row:    row.Number,
+				Name:   nameOf(old),
+				Column: c.name,
+				From:   before[i].formatCell(im.k, false),
+				To:     c.formatCell(im.k, false),
 			})
 		}
 	}
@@ -277,7 +288,8 @@ func (im *importer[E, P]) buildEntries() {
 		row.fault = f
 		if f != nil {
 			if _, has := row.cells[f.Column]; f.Code == "missing" && !has && !im.Typed {
-				f.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" + f.Column
+				f.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" +
+					f.Column
 			}
 			continue
 		}
@@ -286,7 +298,8 @@ func (im *importer[E, P]) buildEntries() {
 		im.k.addEntry(e)
 	}
 	for _, row := range im.rows { // a reference to a bad row keeps its old value until a corrected table is imported
-		if other := peerRef(row.entry); row.fault == nil && other != nil && *other != "" && rowOf[*other] == nil && im.present[*other] == nil {
+		if other := peerRef(row.entry); row.fault == nil && other != nil && *other != "" && rowOf[*other] == nil &&
+			im.present[*other] == nil {
 			im.notes[noteReference]++
 			*other = ""
 			if im.present[row.id] != nil {

@@ -170,15 +170,26 @@ func TestWorkbooksAsOfficesMakeThem(t *testing.T) {
 			workbook(sheet{name: "教育局", rows: []string{assetHead, a}}, sheet{name: "2.卫健局资产台账（2026）", rows: []string{assetHead, b}}),
 			"2 0 0: 乙机,卫健局 | 甲机,教育局",
 		},
-		"column before sheet": {workbook(sheet{name: "教育局", rows: []string{assetHead + ",单位", a + ",卫健局", b}}, sheet{name: "说明", rows: []string{"请如实填写"}}), "2 0 0: 乙机,教育局 | 甲机,卫健局"},
-		"sheet of no unit":    {workbook(sheet{name: "教育局下属学校", rows: []string{assetHead, a}}, sheet{name: "卫健局", rows: []string{assetHead, b}}), "2 0 0: 乙机,卫健局 | 甲机,"},
-		"title":               {workbook(sheet{"表", []string{"资产登记表", "填报日期：2026年12月1日", assetHead, a}, [2]string{"A1", "F1"}}), "1 0 0: 甲机,"},
-		"error value":         {workbook(sheet{name: "表", rows: []string{assetHead, a, strings.Replace(b, "陈一", "#N/A", 1)}}), "1 0 0, 3  unreadable: 甲机,"},
-		"error value in CSV":  {csv(assetHead, strings.Replace(a, "办公", "#REF!", 1)), "0 0 0, 2  unreadable: "},
-		"CR":                  {csv(assetHead + "\r" + a + "\r" + b), "2 0 0: 乙机, | 甲机,"},
-		"semicolons in GBK":   {directory.Upload{Content: sure(simplifiedchinese.GBK.NewEncoder().Bytes([]byte(strings.ReplaceAll(assetHead+"\r\n"+a, ",", ";"))))}, "1 0 0: 甲机,"},
+		"column before sheet": {
+			workbook(sheet{name: "教育局", rows: []string{assetHead + ",单位", a + ",卫健局", b}}, sheet{name: "说明", rows: []string{"请如实填写"}}),
+			"2 0 0: 乙机,教育局 | 甲机,卫健局",
+		},
+		"sheet of no unit": {
+			workbook(sheet{name: "教育局下属学校", rows: []string{assetHead, a}}, sheet{name: "卫健局", rows: []string{assetHead, b}}),
+			"2 0 0: 乙机,卫健局 | 甲机,",
+		},
+		"title":              {workbook(sheet{"表", []string{"资产登记表", "填报日期：2026年12月1日", assetHead, a}, [2]string{"A1", "F1"}}), "1 0 0: 甲机,"},
+		"error value":        {workbook(sheet{name: "表", rows: []string{assetHead, a, strings.Replace(b, "陈一", "#N/A", 1)}}), "1 0 0, 3  unreadable: 甲机,"},
+		"error value in CSV": {csv(assetHead, strings.Replace(a, "办公", "#REF!", 1)), "0 0 0, 2  unreadable: "},
+		"CR":                 {csv(assetHead + "\r" + a + "\r" + b), "2 0 0: 乙机, | 甲机,"},
+		"semicolons in GBK": {
+			directory.Upload{Content: sure(simplifiedchinese.GBK.NewEncoder().Bytes([]byte(strings.ReplaceAll(assetHead+"\r\n"+a, ",", ";"))))},
+			"1 0 0: 甲机,",
+		},
 		"Unicode text": {
-			directory.Upload{Content: sure(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes([]byte(strings.ReplaceAll(assetHead+"\r\n"+a, ",", "\t"))))},
+			directory.Upload{
+				Content: sure(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes([]byte(strings.ReplaceAll(assetHead+"\r\n"+a, ",", "\t")))),
+			},
 			"1 0 0: 甲机,",
 		},
 	} {
@@ -208,7 +219,9 @@ func TestUsualHeadings(t *testing.T) {
 		"序号,联系人,部门,单位名称,职务,办公电话,手机号码,邮箱地址":             "1,王三,办公室,教育局,科长,83123456,13800138000,w@example.cn",
 	} {
 		b := offices(t)
-		same(t, outcome(b.Persons.Import(ctx, csv(head, row), false))+stored(b.Persons, "name", "unit", "title", "phone", "mail"), "1 0 0王三,教育局,科长,13800138000,w@example.cn")
+		same(t,
+			outcome(b.Persons.Import(ctx, csv(head, row), false))+stored(b.Persons, "name", "unit", "title", "phone", "mail"),
+			"1 0 0王三,教育局,科长,13800138000,w@example.cn")
 	}
 	b := offices(t)
 	same(t, outcome(b.Units.Import(ctx, csv("单位名称,主管部门,IP地址段", "一中,教 育 局,10.3.0.0/16"), false)), "1 0 0")
@@ -253,29 +266,76 @@ func cellsOf[E any, P directory.Pointer[E]](t *testing.T, l *directory.List[E, P
 func TestCellsAreRepairedOrRefused(t *testing.T) {
 	b := directorytest.Empty(docstoretest.New(t), "440106")
 	cellsOf(t, b.Persons, "姓名,电话", "王三", "phone", map[string]string{
-		"138 0013 8000": "13800138000", "\u202d１３８００１３８０００\u202c": "13800138000", "138\u00a00013\u00a08000": "13800138000", "+86 138-0013-8000": "+86138-0013-8000",
-		"（020）83123456": "020-83123456", "020—83123456转801": "020-83123456-801", "0751-8123456-12": "0751-8123456-12", "8312 3456": "83123456", "12345": "12345",
-		"13800138000（微信同号）": "13800138000", "400-810-1234": "400-810-1234", "+852 2123 4567": "+85221234567",
-		"13800138000 13900139000": "", "1380013800013900139000": "", "13800138000/13900139000": "", "13800138000-13900139000": "", "13800138000\n13900139000": "",
-		"020-83123456 801": "", "83123456 801": "", "83123456 83123457": "", "1380013800": "", "138001380001": "", "138-0013-800": "", "1.38E+10": "", "138****8000": "",
-		"138-0013-80001": "", "020-8312345": "",
+		"138 0013 8000": "13800138000",
+		"\u202d１３８００１３８０００\u202c":  "13800138000",
+		"138\u00a00013\u00a08000":  "13800138000",
+		"+86 138-0013-8000":        "+86138-0013-8000",
+		"（020）83123456":            "020-83123456",
+		"020—83123456转801":         "020-83123456-801",
+		"0751-8123456-12":          "0751-8123456-12",
+		"8312 3456":                "83123456",
+		"12345":                    "12345",
+		"13800138000（微信同号）":        "13800138000",
+		"400-810-1234":             "400-810-1234",
+		"+852 2123 4567":           "+85221234567",
+		"13800138000 13900139000":  "",
+		"1380013800013900139000":   "",
+		"13800138000/13900139000":  "",
+		"13800138000-13900139000":  "",
+		"13800138000\n13900139000": "",
+		"020-83123456 801":         "",
+		"83123456 801":             "",
+		"83123456 83123457":        "",
+		"1380013800":               "",
+		"138001380001":             "",
+		"138-0013-800":             "",
+		"1.38E+10":                 "",
+		"138****8000":              "",
+		"138-0013-80001":           "",
+		"020-8312345":              "",
 	})
 	cellsOf(t, b.Persons, "姓名,邮箱", "王三", "mail", map[string]string{"w＠example。cn": "w@example.cn", "a@example.cn b@example.cn": ""})
 	cellsOf(t, b.Assets, "名称,类型,业务系统,部署位置,责任人,IP", "甲,服务器,办公,机房,陈一", "ip", map[string]string{
-		"１０．７．６．１": "10.7.6.1", "10。7。6。2": "10.7.6.2", "\u200e10.7.6.3\u00a0": "10.7.6.3", "10. 7. 6. 4": "10.7.6.4", "10.7.6.5/24": "10.7.6.5",
-		"10.7.6.6（内网）": "10.7.6.6", "２００１：DB8：：１": "2001:db8::1",
-		"10.7.6.0/24": "", "10.7.6.1 10.7.6.2": "", "10.7.6.1、10.7.6.2": "", "10.7.6.1-9": "", "10.7.6.1 0": "", "10.7.6.1(10.7.6.2)": "", "10.7.6.1/10.7.6.2": "",
+		"１０．７．６．１":             "10.7.6.1",
+		"10。7。6。2":             "10.7.6.2",
+		"\u200e10.7.6.3\u00a0": "10.7.6.3",
+		"10. 7. 6. 4":          "10.7.6.4",
+		"10.7.6.5/24":          "10.7.6.5",
+		"10.7.6.6（内网）":         "10.7.6.6",
+		"２００１：DB8：：１":          "2001:db8::1",
+		"10.7.6.0/24":          "",
+		"10.7.6.1 10.7.6.2":    "",
+		"10.7.6.1、10.7.6.2":    "",
+		"10.7.6.1-9":           "",
+		"10.7.6.1 0":           "",
+		"10.7.6.1(10.7.6.2)":   "",
+		"10.7.6.1/10.7.6.2":    "",
 	})
 	cellsOf(t, b.Units, "名称,网段", "甲局", "networks", map[string]string{
 		"10.1.0.0/255.255.0.0": "10.1.0.0/16", "10.1.0.0 255.255.0.0": "10.1.0.0/16", "10.1.2.*": "10.1.2.0/24", "10.1.2.0～10.1.3.255": "10.1.2.0/23",
 		"１０.1.0.0／16；10.2.0.0/16": "10.1.0.0/16; 10.2.0.0/16", "10.1.2.1-10.1.2.9": "", "10.1.2.255-10.1.2.0": "", "10.1.0.0/255.0.255.0": "", "10.1.0.0": "",
 	})
 	const row = "甲,服务器,10.7.6.1,办公,机房,陈一"
-	cellsOf(t, b.Assets, assetHead+",是否关基", row, "cii", map[string]string{"√": "yes", "是": "yes", "Ｙ": "yes", "TRUE": "yes", "×": "no", "否": "no", "/": "no", "也许": "", "三级": ""})
+	cellsOf(t, b.Assets, assetHead+",是否关基", row, "cii", map[string]string{
+		"√":    "yes",
+		"是":    "yes",
+		"Ｙ":    "yes",
+		"TRUE": "yes",
+		"×":    "no",
+		"否":    "no",
+		"/":    "no",
+		"也许":   "",
+		"三级":   "",
+	})
 	cellsOf(t, b.Assets, assetHead+",等保级别", row, "importance", map[string]string{
 		"三级": "important", "3级": "important", "等保 三级": "important", "3": "important", "第二级": "general", "四级": "especially_important", "六级": "",
 	})
-	cellsOf(t, b.Assets, assetHead+",重要程度", row, "importance", map[string]string{"核心": "especially_important", "重 要": "important", "Especially Important": "especially_important", "1": ""})
+	cellsOf(t, b.Assets, assetHead+",重要程度", row, "importance", map[string]string{
+		"核心":                   "especially_important",
+		"重 要":                  "important",
+		"Especially Important": "especially_important",
+		"1":                    "",
+	})
 }
 
 func TestPaddedNamesAreOnePerson(t *testing.T) {

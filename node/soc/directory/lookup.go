@@ -28,8 +28,12 @@ type View struct {
 
 // index sorts the lists and fills the maps.
 func (v *View) index() *View {
-	slices.SortFunc(v.Units, func(a, b *Unit) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
-	slices.SortFunc(v.Persons, func(a, b *Person) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(v.Units, func(a, b *Unit) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
+	})
+	slices.SortFunc(v.Persons, func(a, b *Person) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
+	})
 	v.units = map[string]*Unit{}
 	v.assets = make(map[netip.Addr]*Asset, len(v.Assets))
 	v.persons = map[string]*Person{}
@@ -223,7 +227,8 @@ func (v *View) Holdings(p *plan.Plan, tiers ...string) []Holding {
 	return list
 }
 
-// UnitAt returns the ID of the unit that owns an address, or "" if none does. Of units that claim the same network, it is the first by name.
+// UnitAt returns the ID of the unit that owns an address, or "" if none does. Of units that claim the same network, it
+// is the first by name.
 func (v *View) UnitAt(a netip.Addr) string {
 	owners := v.ownership.OwnersOf(a)
 	if len(owners) == 0 {
@@ -252,7 +257,8 @@ func (v *View) Addresses() map[netip.Prefix]asset.Asset {
 		}
 	}
 	for at, a := range v.assets {
-		all[netip.PrefixFrom(at, at.BitLen())] = asset.Asset{Name: a.Name, Unit: v.UnitName(v.UnitAt(at)), Owner: a.Owner}
+		all[netip.PrefixFrom(at,
+			at.BitLen())] = asset.Asset{Name: a.Name, Unit: v.UnitName(v.UnitAt(at)), Owner: a.Owner}
 	}
 	return all
 }

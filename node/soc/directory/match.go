@@ -109,14 +109,16 @@ func (im *importer[E, P]) conflict(row *row[P], old P) *Fault {
 	advice := "if both exist, give them different names"
 	switch _, asset := Entry(old).(*Asset); {
 	case row.byID:
-		advice = fmt.Sprintf("its 编号 (id) %s names that entry, so leave the column out if it is the table's own numbering", row.id)
+		advice = fmt.Sprintf(
+			"its 编号 (id) %s names that entry, so leave the column out if it is the table's own numbering", row.id)
 	case asset:
 		advice = "an address belongs to one asset of a site"
 	case column == "phone":
 		advice = "give the unit, to tell namesakes apart"
 	}
 	value := im.displayValue(row.entry, column)
-	return faultf(column, value, "conflict", "the row would turn %s into %s; %s; --overwrite replaces the entry", im.describe(old), im.describe(row.entry), advice)
+	return faultf(column, value, "conflict", "the row would turn %s into %s; %s; --overwrite replaces the entry",
+		im.describe(old), im.describe(row.entry), advice)
 }
 
 func unitConflict(old, e *Unit, byID bool) (column string) {
@@ -169,7 +171,8 @@ func assetConflict(old, e *Asset, byID bool) (column string) {
 func (im *importer[E, P]) describe(e P) string {
 	var traits []string
 	for _, c := range e.columns() {
-		if slices.Contains([]string{"ip", "unit", "parent", "phone", "system", "place", "owner"}, c.name) && c.isFilled() {
+		if slices.Contains([]string{"ip", "unit", "parent", "phone", "system", "place", "owner"}, c.name) &&
+			c.isFilled() {
 			traits = append(traits, c.formatCell(im.k, false))
 		}
 	}

@@ -20,9 +20,14 @@ type Ownership struct {
 	claims   map[Owner][]netip.Prefix // networks first, then assets by address
 }
 
-// Ownership combines the directory's units with the networks of groups of accounts. The networks of a unit's group are also the unit's.
+// Ownership combines the directory's units with the networks of groups of accounts. The networks of a unit's group are
+// also the unit's.
 func (v *View) Ownership(groupNetworks map[string][]netip.Prefix) *Ownership {
-	o := &Ownership{assets: map[netip.Addr][]Owner{}, networks: map[netip.Prefix][]Owner{}, claims: map[Owner][]netip.Prefix{}}
+	o := &Ownership{
+		assets:   map[netip.Addr][]Owner{},
+		networks: map[netip.Prefix][]Owner{},
+		claims:   map[Owner][]netip.Prefix{},
+	}
 	for _, u := range v.Units {
 		for _, network := range slices.Concat(v.networks(u.ID), groupNetworks[u.Group]) {
 			o.addNetwork(Owner{Unit: u.ID}, network)
@@ -65,7 +70,8 @@ func (o *Ownership) addNetwork(owner Owner, network netip.Prefix) {
 	}
 }
 
-// addAsset is called after all networks have been added. It leaves out an asset whose network has the same owner, since that changes nothing.
+// addAsset is called after all networks have been added. It leaves out an asset whose network has the same owner, since
+// that changes nothing.
 func (o *Ownership) addAsset(owner Owner, addr netip.Addr) {
 	before := o.OwnersOf(addr)
 	if len(before) == 1 && before[0] == owner {
@@ -122,5 +128,6 @@ func (o *Ownership) Equal(other *Ownership) bool {
 	if o.IsEmpty() || other.IsEmpty() {
 		return o.IsEmpty() && other.IsEmpty()
 	}
-	return maps.EqualFunc(o.networks, other.networks, slices.Equal) && maps.EqualFunc(o.assets, other.assets, slices.Equal)
+	return maps.EqualFunc(o.networks, other.networks, slices.Equal) &&
+		maps.EqualFunc(o.assets, other.assets, slices.Equal)
 }

@@ -28,14 +28,21 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 	hasUnits := slices.ContainsFunc(fields, func(f table.Field) bool { return f.Name == "unit" })
 	spare := spareColumns(&t.Summary, u.Columns, fields)
 	for _, in := range t.Rows {
-		row := &row[P]{Sheet: in.Sheet, Number: in.Number, cells: map[string]string{}, loneText: loneCell(in, hasUnits), example: isExample(in)}
+		row := &row[P]{
+			Sheet:    in.Sheet,
+			Number:   in.Number,
+			cells:    map[string]string{},
+			loneText: loneCell(in, hasUnits),
+			example:  isExample(in),
+		}
 		for _, f := range fields {
 			if cell, has := in.Cell(f.Name); has {
 				row.cells[f.Name] = cell
 			}
 		}
 		mergeSpareColumns(row.cells, in, spare)
-		if level := document.Fold(row.cells["importance"]); len(level) == 1 && level >= "1" && level <= "5" && strings.Contains(in.Heading("importance"), "保") {
+		if level := document.Fold(row.cells["importance"]); len(level) == 1 && level >= "1" && level <= "5" &&
+			strings.Contains(in.Heading("importance"), "保") {
 			row.cells["importance"] = level + "级"
 		}
 		if in.Fault != "" {
@@ -68,7 +75,8 @@ func spareColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) 
 	for _, heading := range s.Ignored() {
 		key := document.Heading(heading)
 		for _, f := range fields {
-			if f.Name == "phone" && slices.Contains(f.Aliases, key) || f.Name == "networks" && slices.Contains(maskHeadings, key) {
+			if f.Name == "phone" && slices.Contains(f.Aliases, key) ||
+				f.Name == "networks" && slices.Contains(maskHeadings, key) {
 				spare[key] = f.Name
 			}
 		}
@@ -90,7 +98,8 @@ func mergeSpareColumns(cells map[string]string, in table.Row, spare map[string]s
 		cell, has := cells[field]
 		switch {
 		case !has || more == "" || slices.Contains(placeholders, more):
-		case field == "phone" && (cell == "" || slices.Contains(placeholders, document.Fold(cell))) && normalizePhone(more) != "":
+		case field == "phone" && (cell == "" || slices.Contains(placeholders, document.Fold(cell))) &&
+			normalizePhone(more) != "":
 			cells[field] = more
 		case field == "networks" && cell != "" && !strings.ContainsAny(document.Fold(cell), "/-~*"):
 			cells[field] = cell + "/" + strings.TrimPrefix(more, "/")
@@ -102,7 +111,9 @@ func mergeSpareColumns(cells map[string]string, in table.Row, spare map[string]s
 func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	o := table.Options{Fields: slices.Clone(fields), Mapping: u.Columns, RowsMax: RowsMax}
 	for i, f := range fields {
-		o.Fields[i].Aliases = filterSlice(f.Aliases, func(alias string) bool { return !slices.Contains(ambiguousAliases, alias) })
+		o.Fields[i].Aliases = filterSlice(f.Aliases, func(alias string) bool {
+			return !slices.Contains(ambiguousAliases, alias)
+		})
 	}
 	t, err := table.Read(u.Content, o)
 	if t == nil {
@@ -111,7 +122,8 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	again := false
 	for _, heading := range t.Summary.Ignored() {
 		for i, f := range fields {
-			if alias := document.Heading(heading); slices.Contains(f.Aliases, alias) && !slices.Contains(o.Fields[i].Aliases, alias) {
+			if alias := document.Heading(heading); slices.Contains(f.Aliases, alias) &&
+				!slices.Contains(o.Fields[i].Aliases, alias) {
 				o.Fields[i].Aliases = append(o.Fields[i].Aliases, alias)
 				again = true
 			}
@@ -138,7 +150,9 @@ func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table
 		column := table.Column{Heading: fmt.Sprintf("%.64s", heading)}
 		key := document.Heading(heading)
 		for _, f := range fields {
-			if slices.ContainsFunc(append([]string{f.Name, f.ZH}, f.Aliases...), func(name string) bool { return document.Heading(name) == key }) {
+			if slices.ContainsFunc(append([]string{f.Name, f.ZH}, f.Aliases...), func(name string) bool {
+				return document.Heading(name) == key
+			}) {
 				if _, twice := typed.cells[f.Name]; twice {
 					return nil, nil, fmt.Errorf("%s is given twice", f.Name)
 				}
@@ -199,7 +213,9 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fields int) bool {
 			return false
 		}
 	}
-	if slices.ContainsFunc(im.summary.Columns, func(c table.Column) bool { return c.Field == "id" && strings.TrimSpace(c.Heading) == "id" }) {
+	if slices.ContainsFunc(im.summary.Columns, func(c table.Column) bool {
+		return c.Field == "id" && strings.TrimSpace(c.Heading) == "id"
+	}) {
 		return false
 	}
 	key := P(new(E)).keys()[0].column
@@ -210,7 +226,8 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fields int) bool {
 		if id == "" {
 			continue
 		}
-		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fields && im.present[id] != nil { // only the ID can match the row, or the table is an export
+		// only the ID can match the row, or the table is an export
+		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fields && im.present[id] != nil {
 			return false
 		}
 		if runningNumber.MatchString(id) || !idPattern.MatchString(id) {

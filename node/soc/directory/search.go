@@ -95,7 +95,8 @@ func (f *Filter) matches(a *Asset) bool {
 	if f.units != nil && !slices.Contains(f.units, a.Unit) {
 		return false
 	}
-	return is(f.Type, a.Type) && is(f.Place, a.Place) && is(f.System, a.System) && (f.Tag == "" || slices.Contains(a.Tags, f.Tag))
+	return is(f.Type, a.Type) && is(f.Place, a.Place) && is(f.System, a.System) &&
+		(f.Tag == "" || slices.Contains(a.Tags, f.Tag))
 }
 
 func (f Found) containsAll(words []string) bool {
@@ -103,7 +104,8 @@ func (f Found) containsAll(words []string) bool {
 		return true
 	}
 	a := f.Asset
-	text := strings.ToLower(strings.Join(append([]string{a.Name, a.Type, a.IP, a.System, a.Place, a.Owner, f.Unit}, a.Tags...), " "))
+	text := strings.ToLower(strings.Join(append([]string{a.Name, a.Type, a.IP, a.System, a.Place, a.Owner, f.Unit},
+		a.Tags...), " "))
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 }
 
@@ -112,7 +114,13 @@ func (f Found) count(counts map[string]int, chosen string) (in bool) {
 	for _, s := range [...]struct {
 		name string
 		has  bool
-	}{{"all", true}, {"important", f.Asset.Importance != General}, {"cii", f.Asset.CII}, {"unclaimed", f.Unit == ""}, {"overdue", f.Overdue}} {
+	}{
+		{"all", true},
+		{"important", f.Asset.Importance != General},
+		{"cii", f.Asset.CII},
+		{"unclaimed", f.Unit == ""},
+		{"overdue", f.Overdue},
+	} {
 		if s.has {
 			counts[s.name]++
 			in = in || s.name == chosen
@@ -127,7 +135,9 @@ func Largest(counts map[string]int) []Group {
 	for value, n := range counts {
 		list = append(list, Group{value, n})
 	}
-	slices.SortFunc(list, func(a, b Group) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value)) })
+	slices.SortFunc(list, func(a, b Group) int {
+		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value))
+	})
 	if len(list) <= groupsMax {
 		return list
 	}

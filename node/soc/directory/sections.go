@@ -17,7 +17,8 @@ const skipsMax = 200 // skipped rows that a summary lists
 var (
 	// sheetSuffix matches the text that follows a unit's name on the tab of a sheet.
 	sheetSuffix = regexp.MustCompile(`(信息|网络|资产|设备|人员|联络员|联系人|通讯录|台账|台帐|清单|名单|登记|汇总|统计|明细|表|年|[-_ ()0-9])+$`)
-	titleUnit   = regexp.MustCompile(`(?:^| )(?:填报|填表|报送|所属)?单位(?:名称)?(?:\([^)]*\))? ?: ?([^ ]+?)(?:\([盖公签]章\))?(?: |$)`)
+	titleUnit   = regexp.MustCompile(
+		`(?:^| )(?:填报|填表|报送|所属)?单位(?:名称)?(?:\([^)]*\))? ?: ?([^ ]+?)(?:\([盖公签]章\))?(?: |$)`)
 	// sectionMark matches the number before a section heading, or the count after it.
 	sectionMark   = regexp.MustCompile(`^(?:[一二三四五六七八九十]{1,3}[、.]|\([一二三四五六七八九十]{1,3}\)) ?| ?\(共? ?\d+ ?[人名台个项家]\):?$`)
 	sectionNumber = regexp.MustCompile(`^\(?[一二三四五六七八九十]{1,3}[)、.]?$`)
@@ -65,7 +66,10 @@ func (im *importer[E, P]) applySections() {
 			continue
 		case hasUnits && sectioned || person && unitLike.MatchString(text):
 			unit = ofSheet
-			row.fault = faultf("", row.loneText, "unknown", "%.64q stands alone like the heading of a section, but is not a unit of the directory: add the unit, or fill a second cell", row.loneText)
+			row.fault = faultf("", row.loneText,
+				"unknown",
+				"%.64q stands alone like the heading of a section, but is not a unit of the directory: add the unit, or fill a second cell",
+				row.loneText)
 		}
 		if hasUnits && row.cells["unit"] == "" {
 			row.sheetUnit = unit
@@ -79,7 +83,12 @@ func (im *importer[E, P]) skipHeading(row *row[P]) {
 	s := im.summary
 	s.Rows--
 	if len(s.Skipped) < skipsMax {
-		s.Skipped = append(s.Skipped, table.Skip{Sheet: row.Sheet, Row: row.Number, Code: table.SkipHeading, Text: fmt.Sprintf("%.60s", row.loneText)})
+		s.Skipped = append(s.Skipped, table.Skip{
+			Sheet: row.Sheet,
+			Row:   row.Number,
+			Code:  table.SkipHeading,
+			Text:  fmt.Sprintf("%.60s", row.loneText),
+		})
 	} else if s.Skipped[len(s.Skipped)-1].Code != table.SkipMore {
 		s.Skipped = append(s.Skipped, table.Skip{Code: table.SkipMore})
 	}
@@ -88,7 +97,8 @@ func (im *importer[E, P]) skipHeading(row *row[P]) {
 // unitOfSheet returns the ID of the unit that a sheet is named after, or else that its title names.
 func (im *importer[E, P]) unitOfSheet(sheet string) string {
 	name := matchName(sheet) // not by ID: a sheet called 1 does not name a unit
-	if id := cmp.Or(im.k.unitNames[name], im.k.unitNames[sheetSuffix.ReplaceAllString(strings.TrimLeft(name, "0123456789.、-_ "), "")]); id != "" {
+	if id := cmp.Or(im.k.unitNames[name],
+		im.k.unitNames[sheetSuffix.ReplaceAllString(strings.TrimLeft(name, "0123456789.、-_ "), "")]); id != "" {
 		return id
 	}
 	for _, skip := range im.summary.Skipped {

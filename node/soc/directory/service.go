@@ -58,7 +58,11 @@ type Service struct {
 
 // New returns a Service. Data is loaded on first use.
 func New(cfg Config) *Service {
-	b := &Service{cfg: cfg, copies: docstore.Open[*entryCopy](cfg.Docs, "filed entries", copiesMax), bookmarks: docstore.Open[*bookmark](cfg.Docs, "bookmarks", 2)}
+	b := &Service{
+		cfg:       cfg,
+		copies:    docstore.Open[*entryCopy](cfg.Docs, "filed entries", copiesMax),
+		bookmarks: docstore.Open[*bookmark](cfg.Docs, "bookmarks", 2),
+	}
 	b.Units = newList(b, "unit", unitsMax, func(v *View) []*Unit { return v.Units })
 	b.Persons = newList(b, "person", personsMax, func(v *View) []*Person { return v.Persons })
 	b.Assets = newList(b, "asset", assetsMax, func(v *View) []*Asset { return v.Assets })
@@ -133,8 +137,12 @@ type (
 
 func newList[E any, P Pointer[E]](b *Service, kind string, maxEntries int, entriesOf func(*View) []P) *List[E, P] {
 	return &List[E, P]{
-		service: b, kind: kind, maxEntries: maxEntries, entriesOf: entriesOf,
-		collection: docstore.Open[P](b.cfg.Docs, kind+"s", maxEntries), undo: docstore.Open[*undoPart](b.cfg.Docs, kind+" imports", undoPartsMax),
+		service:    b,
+		kind:       kind,
+		maxEntries: maxEntries,
+		entriesOf:  entriesOf,
+		collection: docstore.Open[P](b.cfg.Docs, kind+"s", maxEntries),
+		undo:       docstore.Open[*undoPart](b.cfg.Docs, kind+" imports", undoPartsMax),
 	}
 }
 
@@ -250,7 +258,8 @@ func (l *List[E, P]) putChanges(entries []P) (object, action string, changes []d
 // describePrivileges returns the audit text for the fields of an entry that grant authority.
 func describePrivileges(e Entry) (text string) {
 	for _, c := range e.columns() {
-		if value := strings.Join(c.values(), ", "); value != "" && slices.Contains([]string{"unit", "roles", "deputy", "group"}, c.name) {
+		if value := strings.Join(c.values(), ", "); value != "" &&
+			slices.Contains([]string{"unit", "roles", "deputy", "group"}, c.name) {
 			text += "; " + c.name + ": " + value
 		}
 	}
@@ -276,7 +285,8 @@ func (l *List[E, P]) Remove(ctx context.Context, id string) error {
 func (v *View) references(e Entry) int {
 	switch e := e.(type) {
 	case *Unit:
-		return len(v.staff[e.ID]) + len(filterSlice(v.Units, func(u *Unit) bool { return u.Parent == e.ID })) + len(filterSlice(v.Assets, func(a *Asset) bool { return a.Unit == e.ID }))
+		return len(v.staff[e.ID]) + len(filterSlice(v.Units, func(u *Unit) bool { return u.Parent == e.ID })) +
+			len(filterSlice(v.Assets, func(a *Asset) bool { return a.Unit == e.ID }))
 	case *Person:
 		return len(filterSlice(v.Persons, func(p *Person) bool { return p.Deputy == e.ID }))
 	}

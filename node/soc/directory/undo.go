@@ -78,9 +78,11 @@ func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches 
 		size := undoEntryBytes + len(u.Before)
 		total += size
 		if total > undoBytesMax {
-			return nil, docstore.Invalidf("the table replaces more than %d MiB, too much to be undone: split it", undoBytesMax>>20)
+			return nil, docstore.Invalidf("the table replaces more than %d MiB, too much to be undone: split it",
+				undoBytesMax>>20)
 		}
-		if n := len(batches); n == 0 || len(batches[n-1].entries) == batchMax || batches[n-1].bytes+size > partBytesMax {
+		if n := len(batches); n == 0 || len(batches[n-1].entries) == batchMax ||
+			batches[n-1].bytes+size > partBytesMax {
 			batches = append(batches, &batch[P]{})
 		}
 		b := batches[len(batches)-1]
@@ -130,11 +132,13 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 		b.part.Import = id
 		b.part.Order = order
 		object, action, changes := l.putChanges(b.entries)
-		if err := l.service.cfg.Docs.Commit(ctx, object, action+"; import "+id, slices.Concat(changes, forget, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
+		if err := l.service.cfg.Docs.Commit(ctx, object, action+"; import "+id,
+			slices.Concat(changes, forget, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
 			if done == 0 {
 				return err
 			}
-			return fmt.Errorf("after %d of %d rows were entered (import the table again, or undo %s): %w", done, total, id, err)
+			return fmt.Errorf("after %d of %d rows were entered (import the table again, or undo %s): %w", done, total,
+				id, err)
 		}
 		done, forget = done+len(b.entries), nil
 	}
@@ -177,7 +181,8 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	}
 	at := slices.IndexFunc(history, func(parts []*undoPart) bool { return id == "" || parts[0].Import == id })
 	if at < 0 {
-		return u.out, fmt.Errorf("%w: no such import of %ss: it is undone already, or is not among the last %d", docstore.ErrUnknown, l.kind, undoImportsMax)
+		return u.out, fmt.Errorf("%w: no such import of %ss: it is undone already, or is not among the last %d",
+			docstore.ErrUnknown, l.kind, undoImportsMax)
 	}
 	u.out.ID = history[at][0].Import
 	u.present, err = l.collection.All()

@@ -75,7 +75,9 @@ func (w *alertWatcher) poll(ctx context.Context) error {
 		return nil
 	}
 	rules, errRules := w.Notifier.Rules()
-	sent, err := w.Notifier.Notices(func(n *notify.Notice) bool { return n.Kind == notify.KindAlert && now.Sub(n.At) < 7*24*time.Hour })
+	sent, err := w.Notifier.Notices(func(n *notify.Notice) bool {
+		return n.Kind == notify.KindAlert && now.Sub(n.At) < 7*24*time.Hour
+	})
 	if err = errors.Join(err, errRules); err != nil {
 		return err
 	}
@@ -87,9 +89,17 @@ func (w *alertWatcher) poll(ctx context.Context) error {
 	return errors.Join(err, w.confirmHandledCalls(ctx, sent))
 }
 
-func (w *alertWatcher) notifyClass(ctx context.Context, class alertClass, rules *notify.Rules, sent []*notify.Notice, now time.Time) error {
+func (w *alertWatcher) notifyClass(
+	ctx context.Context, class alertClass, rules *notify.Rules, sent []*notify.Notice, now time.Time,
+) error {
 	escalationDelay := time.Duration(rules.EscalateMinutes) * time.Minute
-	f := triage.Filter{Scope: triage.Scope(w.cfg.Site + "!"), From: now.Add(-staleGroupAge), Levels: []string{class.level}, States: []string{string(triage.StateOpen)}, Limit: groupsMax}
+	f := triage.Filter{
+		Scope:  triage.Scope(w.cfg.Site + "!"),
+		From:   now.Add(-staleGroupAge),
+		Levels: []string{class.level},
+		States: []string{string(triage.StateOpen)},
+		Limit:  groupsMax,
+	}
 	if class.below {
 		f.Scope, f.From = "", f.From.Add(-3*escalationDelay)
 	}
@@ -106,7 +116,9 @@ func (w *alertWatcher) notifyClass(ctx context.Context, class alertClass, rules 
 }
 
 // messages returns the messages to send for the open groups. Both open and sent are ordered newest first.
-func (c alertClass) messages(site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time) (messages []notify.Message) {
+func (c alertClass) messages(
+	site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time,
+) (messages []notify.Message) {
 	remaining := rules.Cap
 	tries := maxAttemptsPerWindow
 	notified := map[triage.ID]bool{}
@@ -132,7 +144,9 @@ func (c alertClass) messages(site identity.Site, open []triage.Group, rules *not
 		g := &open[i]
 		received := cmp.Or(g.Received, g.Last) // the event store does not provide Received
 		tiers := (len(g.Origin.Prefix()) - len(site.Prefix())) / 2
-		due := slices.MinFunc([]time.Time{g.First, received}, time.Time.Compare).Add(time.Duration(tiers*rules.EscalateMinutes) * time.Minute) // the origin's clock may be ahead
+		// the origin's clock may be ahead
+		due := slices.MinFunc([]time.Time{g.First, received},
+			time.Time.Compare).Add(time.Duration(tiers*rules.EscalateMinutes) * time.Minute)
 		switch {
 		case notified[g.ID] || c.below && (g.Origin == site || due.After(now)):
 		case !due.After(lastSummary) && !received.After(lastSummary): // covered by a summary, and silent since
@@ -156,8 +170,14 @@ func (c alertClass) messages(site identity.Site, open []triage.Group, rules *not
 
 func (c alertClass) message(key, link string, title, body notify.Text) notify.Message {
 	return notify.Message{
-		Key: c.name + "/" + key, Kind: notify.KindAlert, To: []notify.Address{{Post: duty.Officer}}, Link: link, Urgent: c.isUrgent(), Confirm: true,
-		Title: notify.Text{ZH: c.label.ZH + "：" + title.ZH, EN: c.label.EN + ": " + title.EN}, Body: body,
+		Key:     c.name + "/" + key,
+		Kind:    notify.KindAlert,
+		To:      []notify.Address{{Post: duty.Officer}},
+		Link:    link,
+		Urgent:  c.isUrgent(),
+		Confirm: true,
+		Title:   notify.Text{ZH: c.label.ZH + "：" + title.ZH, EN: c.label.EN + ": " + title.EN},
+		Body:    body,
 	}
 }
 
@@ -173,7 +193,8 @@ func (c alertClass) groupMessage(g *triage.Group) notify.Message {
 		if !g.Known() {
 			words = append(words, strings.Trim(g.Source+" → "+g.Target, " →"))
 		}
-		return strings.Join(slices.DeleteFunc(append(words, g.Asset, outcome), func(w string) bool { return w == "" }), " · ")
+		return strings.Join(slices.DeleteFunc(append(words, g.Asset, outcome), func(w string) bool { return w == "" }),
+			" · ")
 	}
 	outcome := outcomes[g.Outcome]
 	return c.message(string(g.ID), "/alerts/"+string(g.ID), notify.Text{ZH: cmp.Or(g.TitleZH, g.Msg), EN: g.Msg},
@@ -181,7 +202,9 @@ func (c alertClass) groupMessage(g *triage.Group) notify.Message {
 }
 
 var outcomes = map[alert.Outcome]notify.Text{
-	alert.OutcomeAttempt: {ZH: "攻击尝试", EN: "attempt"}, alert.OutcomeFailed: {ZH: "攻击失败", EN: "failed"}, alert.OutcomeSucceeded: {ZH: "疑似成功", EN: "likely succeeded"},
+	alert.OutcomeAttempt:   {ZH: "攻击尝试", EN: "attempt"},
+	alert.OutcomeFailed:    {ZH: "攻击失败", EN: "failed"},
+	alert.OutcomeSucceeded: {ZH: "疑似成功", EN: "likely succeeded"},
 }
 
 // summaryMessage returns the summary of a flood. It lists each alert title once, with the number of its groups.
@@ -207,7 +230,10 @@ func (c alertClass) summaryMessage(groups []*triage.Group, now time.Time) notify
 	body.ZH += "告警较多，已合并通知，请到平台查看。"
 	body.EN += "They are too many for a message each: see the console."
 	return c.message(fmt.Sprintf("more/%d", now.Unix()), "/alerts?severity="+c.level,
-		notify.Text{ZH: fmt.Sprintf("另有 %d 组（%s）", len(groups), titles[0].ZH), EN: fmt.Sprintf("%d more groups (%s)", len(groups), titles[0].EN)}, body)
+		notify.Text{
+			ZH: fmt.Sprintf("另有 %d 组（%s）", len(groups), titles[0].ZH),
+			EN: fmt.Sprintf("%d more groups (%s)", len(groups), titles[0].EN),
+		}, body)
 }
 
 // confirmHandledCalls ends the calls for groups that a user at any tier has taken or closed.

@@ -38,9 +38,20 @@ func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
 	v := svc.viewOf(site)
 	at, _ := netip.ParseAddr(address) // an invalid address matches nothing
 	a := cmp.Or(v.AssetAt(at), &directory.Asset{})
-	known := cases.Asset{Name: a.Name, System: a.System, Place: a.Place, Unit: v.UnitAt(at), CII: a.CII, Vital: a.Importance == directory.EspeciallyImportant}
+	known := cases.Asset{
+		Name:   a.Name,
+		System: a.System,
+		Place:  a.Place,
+		Unit:   v.UnitAt(at),
+		CII:    a.CII,
+		Vital:  a.Importance == directory.EspeciallyImportant,
+	}
 	known.Important = known.Vital || a.Importance == directory.Important
-	for _, mark := range [][2]string{{"state_secret", "state secret"}, {"sensitive", "important sensitive information"}, {"key_data", "key data"}} {
+	for _, mark := range [][2]string{
+		{"state_secret", "state secret"},
+		{"sensitive", "important sensitive information"},
+		{"key_data", "key data"},
+	} {
 		if slices.Contains(a.Data, mark[0]) {
 			known.Data = cmp.Or(known.Data, mark[1])
 		}
@@ -181,7 +192,12 @@ func (svc *Service) Notified(key string) (list []cases.Addressee, err error) {
 		for _, r := range n.Rounds {
 			for _, p := range r.People {
 				if !r.At.IsZero() {
-					list = append(list, cases.Addressee{ID: p.Person, Account: p.Account, Name: p.Name, Unit: n.For.Unit})
+					list = append(list, cases.Addressee{
+						ID:      p.Person,
+						Account: p.Account,
+						Name:    p.Name,
+						Unit:    n.For.Unit,
+					})
 				}
 			}
 		}

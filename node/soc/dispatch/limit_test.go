@@ -27,7 +27,13 @@ func TestTestsThatStartTogetherKeepToTheLimit(t *testing.T) {
 	}
 	people := county.View
 	o := &Service{Duty: duty.New(docs, people)}
-	o.Notifier = notify.New(notify.Config{Docs: docs, People: people, Duty: o.Duty, Members: func() map[string][]string { return nil }, Logger: slog.New(slog.DiscardHandler)})
+	o.Notifier = notify.New(notify.Config{
+		Docs:    docs,
+		People:  people,
+		Duty:    o.Duty,
+		Members: func() map[string][]string { return nil },
+		Logger:  slog.New(slog.DiscardHandler),
+	})
 	var sent atomic.Int32
 	var callers sync.WaitGroup
 	for i := range 2 * testsMax {

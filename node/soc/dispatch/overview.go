@@ -43,14 +43,22 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 	if site == svc.cfg.Site { // for other sites, only the filed persons are known
 		tier = tierOf(site, p)
 	}
-	c := Contacts{Site: site, Sites: slices.Sorted(maps.Keys(all)), Units: v.Units, Persons: v.Persons, Roles: v.Holdings(p, tier), Unfiled: []string{}}
+	c := Contacts{
+		Site:    site,
+		Sites:   slices.Sorted(maps.Keys(all)),
+		Units:   v.Units,
+		Persons: v.Persons,
+		Roles:   v.Holdings(p, tier),
+		Unfiled: []string{},
+	}
 	for i, h := range c.Roles {
 		if h.Role == plan.NoticeApprover {
 			c.Roles[i].Ours, c.Roles[i].Lack = false, ""
 		}
 	}
 	for _, u := range v.Units {
-		if u.Parent == "" && (len(v.FiledAs(u.ID, directory.FiledLeader)) == 0 || len(v.FiledAs(u.ID, directory.FiledResponder)) == 0) {
+		if u.Parent == "" &&
+			(len(v.FiledAs(u.ID, directory.FiledLeader)) == 0 || len(v.FiledAs(u.ID, directory.FiledResponder)) == 0) {
 			c.Unfiled = append(c.Unfiled, u.ID)
 		}
 	}
@@ -109,8 +117,14 @@ func (svc *Service) notifyRosterGaps(ctx context.Context) error {
 		open := slices.DeleteFunc(w.Holders, func(s duty.Seat) bool { return s.Person != "" })
 		if when := w.Start.Format("01-02 15:04 ") + w.Shift; len(open) > 0 {
 			messages = append(messages, notify.Message{
-				Key: fmt.Sprint("gap/", w.Start.Unix(), open), Kind: notify.KindDuty, To: []notify.Address{{Post: duty.Leader}}, Link: "/duty",
-				Title:  notify.Text{ZH: fmt.Sprintf("排班有空缺：%s少 %d 人", when, len(open)), EN: fmt.Sprintf("A gap in the roster: %s is short of %d", when, len(open))},
+				Key:  fmt.Sprint("gap/", w.Start.Unix(), open),
+				Kind: notify.KindDuty,
+				To:   []notify.Address{{Post: duty.Leader}},
+				Link: "/duty",
+				Title: notify.Text{
+					ZH: fmt.Sprintf("排班有空缺：%s少 %d 人", when, len(open)),
+					EN: fmt.Sprintf("A gap in the roster: %s is short of %d", when, len(open)),
+				},
 				Urgent: time.Until(w.Start) < time.Hour,
 			})
 		}
@@ -128,8 +142,11 @@ func (svc *Service) notifyFailingChannels(ctx context.Context) error {
 	for _, s := range channels {
 		if name := s.Channel.ID; s.Error != "" && !s.Channel.Off {
 			err = errors.Join(err, svc.Notifier.Send(ctx, notify.Message{
-				Key: "broken/" + name + time.Now().In(duty.Zone).Format("/20060102"), Kind: notify.KindDuty, To: []notify.Address{{Post: duty.Officer}},
-				Title: notify.Text{ZH: "通道发不出去：" + name, EN: "The channel " + name + " fails"}, Link: "/duty/notices?only=troubled",
+				Key:   "broken/" + name + time.Now().In(duty.Zone).Format("/20060102"),
+				Kind:  notify.KindDuty,
+				To:    []notify.Address{{Post: duty.Officer}},
+				Title: notify.Text{ZH: "通道发不出去：" + name, EN: "The channel " + name + " fails"},
+				Link:  "/duty/notices?only=troubled",
 			}))
 		}
 	}
@@ -160,13 +177,22 @@ func (svc *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Noti
 		return nil, err
 	case len(recent) >= testsMax:
 		return nil, fmt.Errorf("%w: %d tests were sent within ten minutes", docstore.ErrFull, testsMax)
-	case t.Channel != "" && !slices.ContainsFunc(channels, func(s notify.ChannelStatus) bool { return s.Channel.ID == t.Channel }):
+	case t.Channel != "" &&
+		!slices.ContainsFunc(channels, func(s notify.ChannelStatus) bool { return s.Channel.ID == t.Channel }):
 		return nil, fmt.Errorf("%w: the channel %q", docstore.ErrUnknown, t.Channel)
 	}
 	m := notify.Message{
-		Key: testKeyPrefix + docstore.NewID(), Kind: notify.KindDuty, To: t.To, Only: t.Channel, Urgent: true, Confirm: t.Channel == "",
-		Title: notify.Text{ZH: "试呼：收到请确认", EN: "Test call: please confirm"},
-		Body:  notify.Text{ZH: by + " 正在测试通知是否可达，并非真实事件。", EN: by + " is testing notifications. This is not an incident."},
+		Key:     testKeyPrefix + docstore.NewID(),
+		Kind:    notify.KindDuty,
+		To:      t.To,
+		Only:    t.Channel,
+		Urgent:  true,
+		Confirm: t.Channel == "",
+		Title:   notify.Text{ZH: "试呼：收到请确认", EN: "Test call: please confirm"},
+		Body: notify.Text{
+			ZH: by + " 正在测试通知是否可达，并非真实事件。",
+			EN: by + " is testing notifications. This is not an incident.",
+		},
 	}
 	if !m.Confirm {
 		m.Title = notify.Text{ZH: "通道测试：" + t.Channel, EN: "Test of the channel " + t.Channel}

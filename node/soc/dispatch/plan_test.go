@@ -36,7 +36,14 @@ func underPlan(t *testing.T, chapter string) *Service {
 		},
 	}}
 	o.Duty = duty.New(docs, o.Directory.View)
-	o.Notifier = notify.New(notify.Config{Docs: docs, People: o.Directory.View, Duty: o.Duty, Members: o.members, Plan: o.notifyPlan, Logger: slog.New(slog.DiscardHandler)})
+	o.Notifier = notify.New(notify.Config{
+		Docs:    docs,
+		People:  o.Directory.View,
+		Duty:    o.Duty,
+		Members: o.members,
+		Plan:    o.notifyPlan,
+		Logger:  slog.New(slog.DiscardHandler),
+	})
 	for _, g := range []gateway.Gateway{
 		{Kind: gateway.SMS, Address: "https://sms.example/?to={phone}&text={text}", Expect: "OK"}, {Kind: gateway.Webhook, Address: "https://hook.example/"},
 	} {

@@ -41,7 +41,8 @@ func (svc *Service) checkTestRepeats(m notify.Message, channels []notify.Channel
 	}
 	for _, r := range recipients {
 		if received[identity{r.Person, r.Account}] >= maxTestsPerPerson {
-			return fmt.Errorf("%w: %s has had %d such tests within ten minutes", docstore.ErrFull, r.Name, maxTestsPerPerson)
+			return fmt.Errorf("%w: %s has had %d such tests within ten minutes", docstore.ErrFull, r.Name,
+				maxTestsPerPerson)
 		}
 	}
 	return nil

@@ -58,9 +58,24 @@ type Service struct {
 // New returns a Service. Data is loaded on first use.
 func New(cfg Config) *Service {
 	o := &Service{cfg: cfg}
-	o.Directory = directory.New(directory.Config{Site: cfg.Site, Tree: cfg.Tree, Docs: cfg.Docs, Plan: cfg.Plan, Accounts: o.accountNames, Logger: cfg.Logger})
+	o.Directory = directory.New(directory.Config{
+		Site:     cfg.Site,
+		Tree:     cfg.Tree,
+		Docs:     cfg.Docs,
+		Plan:     cfg.Plan,
+		Accounts: o.accountNames,
+		Logger:   cfg.Logger,
+	})
 	o.Duty = duty.New(cfg.Docs, o.Directory.View)
-	o.Notifier = notify.New(notify.Config{Site: cfg.Name, Docs: cfg.Docs, People: o.Directory.View, Duty: o.Duty, Members: o.members, Plan: o.notifyPlan, Logger: cfg.Logger})
+	o.Notifier = notify.New(notify.Config{
+		Site:    cfg.Name,
+		Docs:    cfg.Docs,
+		People:  o.Directory.View,
+		Duty:    o.Duty,
+		Members: o.members,
+		Plan:    o.notifyPlan,
+		Logger:  cfg.Logger,
+	})
 	return o
 }
 

@@ -15,7 +15,8 @@ import (
 )
 
 // dashes normalizes the separators that people write between the two ends of a range.
-var dashes = strings.NewReplacer("——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~", "至", "~", "到", "~", " - ", "~", " to ", "~")
+var dashes = strings.NewReplacer("——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~", "至", "~", "到",
+	"~", " - ", "~", " to ", "~")
 
 func foldRange(cell string) string {
 	return dashes.Replace(strings.ToLower(document.Fold(strings.ReplaceAll(cell, "\n", " "))))
@@ -29,9 +30,12 @@ type weekdays uint8
 func (w weekdays) has(t time.Time) bool { return w>>((t.Weekday()+6)%7)&1 == 1 }
 
 var (
-	weekdayWord = regexp.MustCompile(`(?:每?周|星期|礼拜)\s*[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|thu(?:rs?)?|fri|sat(?:ur)?|sun)(?:day)?\b`)
-	weekdayMark = strings.NewReplacer("周末", "67,", "双休日", "67,", "weekends", "67,", "weekend", "67,", "工作日", "1~5,", "weekdays", "1~5,", "每天", "1~7,", "每日", "1~7,", "daily", "1~7,",
-		"一", "1", "二", "2", "三", "3", "四", "4", "五", "5", "六", "6", "日", "7", "天", "7", "每周", "", "周", "", "星期", "", "礼拜", "", "-", "~", " ", "", "和", ",", "、", ",", "/", ",",
+	weekdayWord = regexp.MustCompile(
+		`(?:每?周|星期|礼拜)\s*[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|thu(?:rs?)?|fri|sat(?:ur)?|sun)(?:day)?\b`)
+	weekdayMark = strings.NewReplacer("周末", "67,", "双休日", "67,", "weekends", "67,", "weekend", "67,", "工作日", "1~5,",
+		"weekdays", "1~5,", "每天", "1~7,", "每日", "1~7,", "daily", "1~7,",
+		"一", "1", "二", "2", "三", "3", "四", "4", "五", "5", "六", "6", "日", "7", "天", "7", "每周", "", "周", "", "星期", "",
+		"礼拜", "", "-", "~", " ", "", "和", ",", "、", ",", "/", ",",
 		"mon", "1", "tue", "2", "wed", "3", "thu", "4", "fri", "5", "sat", "6", "sun", "7")
 	weekdayList = regexp.MustCompile(`^(?:[1-7](?:~[1-7])?,*)+$`)
 )
@@ -63,7 +67,8 @@ func parseWeekdays(cell string) (set weekdays) {
 
 // parseNamedWeekdays is like parseWeekdays, for a cell that may also hold a date, so bare digits are not weekdays.
 func parseNamedWeekdays(cell string) weekdays {
-	if !strings.ContainsFunc(cell, unicode.IsLetter) || strings.ContainsAny(cell, "日号") && strings.ContainsFunc(cell, unicode.IsDigit) {
+	if !strings.ContainsFunc(cell, unicode.IsLetter) ||
+		strings.ContainsAny(cell, "日号") && strings.ContainsFunc(cell, unicode.IsDigit) {
 		return 0
 	}
 	return parseWeekdays(cell)
@@ -137,7 +142,8 @@ func parseDay(text string, near time.Time, follows bool) (time.Time, error) {
 	}
 	var best time.Time
 	for year := near.Year() - 1; year <= near.Year()+1; year++ {
-		if t := time.Date(year, time.Month(month), dayOfMonth, 0, 0, 0, 0, Zone); best.IsZero() || t.Sub(near).Abs() < best.Sub(near).Abs() {
+		if t := time.Date(year, time.Month(month), dayOfMonth, 0, 0, 0, 0,
+			Zone); best.IsZero() || t.Sub(near).Abs() < best.Sub(near).Abs() {
 			best = t
 		}
 	}
@@ -249,7 +255,9 @@ func (p personFinder) find(cell string) (ids []string, err error) {
 	if person := p.view.Person(cell); person != nil {
 		return []string{person.ID}, nil
 	}
-	for _, part := range strings.FieldsFunc(telephone.ReplaceAllString(cell, " "), func(r rune) bool { return isListMark(r) || r == '/' }) {
+	for _, part := range strings.FieldsFunc(telephone.ReplaceAllString(cell, " "), func(r rune) bool {
+		return isListMark(r) || r == '/'
+	}) {
 		words := strings.FieldsFunc(part, func(r rune) bool { return strings.ContainsRune(" ():", r) })
 		for len(words) > 0 {
 			var id string
@@ -275,13 +283,17 @@ func (p personFinder) takeName(words []string) (id string, rest []string, err er
 			found = []*directory.Person{person}
 		}
 		if len(rest) > 0 {
-			described := slices.DeleteFunc(slices.Clone(found), func(e *directory.Person) bool { return e.Title != rest[0] && p.view.UnitName(e.Unit) != rest[0] })
+			described := slices.DeleteFunc(slices.Clone(found), func(e *directory.Person) bool {
+				return e.Title != rest[0] && p.view.UnitName(e.Unit) != rest[0]
+			})
 			if len(described) > 0 {
 				found, rest = described, rest[1:]
 			}
 		}
 		if len(found) > 1 {
-			return "", nil, fmt.Errorf("%d persons of the directory are called %s: add the unit in brackets, or write the id", len(found), name)
+			return "", nil, fmt.Errorf(
+				"%d persons of the directory are called %s: add the unit in brackets, or write the id", len(found),
+				name)
 		}
 		if len(found) == 1 {
 			return found[0].ID, rest, nil

@@ -29,7 +29,12 @@ const dayShift, nightShift = "day_shift", "night_shift"
 func Fields() []table.Field {
 	words := strings.Fields
 	return []table.Field{
-		{Name: "date", ZH: "日期", Aliases: words("值班日期 值守日期 起止日期 开始日期 起始日期 dates day from"), Example: formatDate(time.Now().Add(day))},
+		{
+			Name:    "date",
+			ZH:      "日期",
+			Aliases: words("值班日期 值守日期 起止日期 开始日期 起始日期 dates day from"),
+			Example: formatDate(time.Now().Add(day)),
+		},
 		{Name: "until", ZH: "结束日期", Aliases: words("截止日期 终止日期 to")},
 		{Name: "weekday", ZH: "星期", Aliases: words("星期几 周几 weekdays")},
 		{Name: "shift", ZH: "班次", Aliases: words("班别 值班班次 班次名称"), Example: "全天"},
@@ -76,7 +81,12 @@ var postWords = func() map[string]string {
 }()
 
 var (
-	postWord  = regexp.MustCompile(`(?i)(` + strings.Join(slices.SortedFunc(maps.Keys(postWords), func(a, b string) int { return cmp.Or(len(b)-len(a), cmp.Compare(a, b)) }), "|") + `)(?:姓名)?(?: ?\(?[1-9一二三四ab]\)?$)?`)
+	postWord = regexp.MustCompile(`(?i)(` +
+		strings.Join(slices.SortedFunc(maps.Keys(postWords), func(a, b string) int {
+			return cmp.Or(len(b)-len(a), cmp.Compare(a, b))
+		}),
+			"|") +
+		`)(?:姓名)?(?: ?\(?[1-9一二三四ab]\)?$)?`)
 	shiftWord = regexp.MustCompile(`^((白|日|早|中|晚|[大小]?夜|全天)班?|上午|下午|晚上|白天|夜间|(day|night)( shift)?)(值班)?$`)
 )
 
@@ -87,7 +97,8 @@ func cutPost(text string) (post, rest string) {
 	if m == nil {
 		return "", text
 	}
-	return postWords[strings.ToLower(m[1])], strings.TrimSpace(emptyPair.ReplaceAllString(strings.Replace(text, m[0], "", 1), ""))
+	return postWords[strings.ToLower(m[1])], strings.TrimSpace(emptyPair.ReplaceAllString(strings.Replace(text, m[0],
+		"", 1), ""))
 }
 
 // headingFieldPrefix begins the name of a field that is derived from a heading.
@@ -110,7 +121,8 @@ func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	}
 	var err error
 	c.hours, err = parseHours(rest)
-	return c, err == nil && (shiftWord.MatchString(c.hours.name) || c.hours.start != unstated && !strings.ContainsAny(c.hours.name, "电话"))
+	return c, err == nil &&
+		(shiftWord.MatchString(c.hours.name) || c.hours.start != unstated && !strings.ContainsAny(c.hours.name, "电话"))
 }
 
 // withTwoRowHeadings adds fields for headings of two rows, such as 白班 above 值班员. The table reader joins only the
@@ -155,7 +167,9 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	found := scanColumns(source, o)
 	if slices.ContainsFunc(found, func(c table.Column) bool { return c.Field == "shift" }) {
 		// 白班 is a cell here, and must not make its row look like headings.
-		o.Fields = slices.DeleteFunc(o.Fields, func(f table.Field) bool { return f.Name == dayShift || f.Name == nightShift })
+		o.Fields = slices.DeleteFunc(o.Fields, func(f table.Field) bool {
+			return f.Name == dayShift || f.Name == nightShift
+		})
 		found = scanColumns(source, o)
 	}
 	columns := map[string]personColumn{}
@@ -168,7 +182,10 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 			continue
 		}
 		maps.DeleteFunc(o.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
-		if _, twice := columns[key]; twice && slices.ContainsFunc(found, func(other table.Column) bool { return other.Heading == in.Heading && other.Field != in.Field }) {
+		if _, twice := columns[key]; twice &&
+			slices.ContainsFunc(found, func(other table.Column) bool {
+				return other.Heading == in.Heading && other.Field != in.Field
+			}) {
 			o.Mapping[in.Heading] = "" // the reader maps only one column to a field; rows are read by position
 			continue
 		}
@@ -185,10 +202,12 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		message, _, _ := strings.Cut(err.Error(), ", "+headingFieldPrefix)
 		return nil, nil, errors.New(message)
 	}
-	if _, named := columns[nameHeading]; named && len(t.Rows) > 0 && slices.ContainsFunc(t.Summary.Skipped, func(k table.Skip) bool {
-		return k.Code == table.SkipHeading && k.Sheet == t.Rows[0].Sheet && k.Row < t.Rows[0].Number
-	}) {
-		return nil, nil, errors.New("the headings take two rows, so the post of the column 姓名 is not clear: write them in one row")
+	if _, named := columns[nameHeading]; named && len(t.Rows) > 0 &&
+		slices.ContainsFunc(t.Summary.Skipped, func(k table.Skip) bool {
+			return k.Code == table.SkipHeading && k.Sheet == t.Rows[0].Sheet && k.Row < t.Rows[0].Number
+		}) {
+		return nil, nil, errors.New(
+			"the headings take two rows, so the post of the column 姓名 is not clear: write them in one row")
 	}
 	t.Summary.Fields = Fields()
 	for i, c := range t.Summary.Columns {

@@ -64,15 +64,18 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 	if dryRun {
 		return out, nil
 	}
-	err = svc.replace(ctx, all, next, fmt.Sprintf("roster %s to %s", formatDate(s.days[0]), formatDate(s.days[len(s.days)-1])))
+	err = svc.replace(ctx, all, next,
+		fmt.Sprintf("roster %s to %s", formatDate(s.days[0]), formatDate(s.days[len(s.days)-1])))
 	out.Applied = err == nil
 	return out, err
 }
 
 // ImportRoster is like SetRoster, but returns an import result that shows the first week.
 func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Imported, error) {
-	if len(r.Shifts) > shiftsMax || slices.ContainsFunc(r.Shifts, Shift.exceedsLimits) { // the API's schema has not validated a roster inside a file
-		return Imported{}, docstore.Invalidf("a roster has at most %d shifts, each with a name of 1 to 32 characters and at most %d persons for a post", shiftsMax, turnMax)
+	// the API's schema has not validated a roster inside a file
+	if len(r.Shifts) > shiftsMax || slices.ContainsFunc(r.Shifts, Shift.exceedsLimits) {
+		return Imported{}, docstore.Invalidf("a roster has at most %d shifts, each with a name of 1 to 32 characters and at most %d persons for a post",
+			shiftsMax, turnMax)
 	}
 	v, errPeople := svc.people()
 	swaps, errSwaps := svc.swaps.All()
@@ -92,11 +95,14 @@ func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Im
 }
 
 func (s Shift) exceedsLimits() bool {
-	return s.Name == "" || utf8.RuneCountInString(s.Name) > 32 || slices.ContainsFunc(s.Turns, func(t Assignment) bool { return len(t.Persons) > turnMax })
+	return s.Name == "" || utf8.RuneCountInString(s.Name) > 32 ||
+		slices.ContainsFunc(s.Turns, func(t Assignment) bool { return len(t.Persons) > turnMax })
 }
 
 // planRosters converts a table to rosters. It returns at least one roster, or at least one fault.
-func planRosters(t *table.Table, columns map[string]personColumn, v *directory.View, all map[string]*Roster) (*schedule, []*Roster, []Fault) {
+func planRosters(
+	t *table.Table, columns map[string]personColumn, v *directory.View, all map[string]*Roster,
+) (*schedule, []*Roster, []Fault) {
 	r := rowReader{people: newPersonFinder(v), columns: columns, skipped: t.Summary.Skipped, near: time.Now()}
 	for _, row := range t.Rows {
 		r.read(row)
@@ -104,14 +110,22 @@ func planRosters(t *table.Table, columns map[string]personColumn, v *directory.V
 			return nil, nil, r.faults
 		}
 		if r.cellDays > cellDaysMax {
-			return nil, nil, []Fault{{Sheet: row.Sheet, Row: row.Number, Text: "the rows up to here name the same days far more often than they have shifts and posts"}}
+			return nil, nil, []Fault{
+				{
+					Sheet: row.Sheet,
+					Row:   row.Number,
+					Text:  "the rows up to here name the same days far more often than they have shifts and posts",
+				},
+			}
 		}
 	}
 	posts := slices.DeleteFunc(Posts(), func(post string) bool { // an empty column is not a post that must be filled
 		return !slices.ContainsFunc(r.entries, func(e entry) bool { return e.post == post && e.persons != nil })
 	})
 	if len(posts) == 0 && len(r.faults) == 0 {
-		return nil, nil, []Fault{{Text: "the table names nobody: it needs a column such as 值班员 or 带班领导, with persons in it"}}
+		return nil, nil, []Fault{
+			{Text: "the table names nobody: it needs a column such as 值班员 or 带班领导, with persons in it"},
+		}
 	}
 	today := formatDate(time.Now())
 	s, present := &schedule{fail: r.fail}, cmp.Or(inForce(all, today), &Roster{})
@@ -121,7 +135,12 @@ func planRosters(t *table.Table, columns map[string]personColumn, v *directory.V
 		return nil, nil, r.faults
 	}
 	if past := slices.IndexFunc(s.days, func(d time.Time) bool { return formatDate(d) >= today }); past < 0 {
-		return nil, nil, []Fault{{Text: "the table ended on " + formatDate(s.days[len(s.days)-1]) + ": who was on duty before today is not changed"}}
+		return nil, nil, []Fault{
+			{
+				Text: "the table ended on " + formatDate(s.days[len(s.days)-1]) +
+					": who was on duty before today is not changed",
+			},
+		}
 	} else if past > 0 && len(all) > 0 {
 		s.days = s.days[past:]
 		s.note("days before today are left as they were: %d", past)
@@ -160,7 +179,8 @@ func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*
 	}
 	first, last := s.days[0], s.days[len(s.days)-1]
 	if between := int(last.Sub(first)/day) + 1 - len(s.days); between > 0 {
-		s.note("days between %s and %s that the table does not name stay as they were planned: %d", formatDate(first), formatDate(last), between)
+		s.note("days between %s and %s that the table does not name stay as they were planned: %d", formatDate(first),
+			formatDate(last), between)
 	}
 	if after := formatDate(last.Add(day)); next[after].isStaffed() {
 		s.note("from %s on, the earlier roster holds again", after)
@@ -209,10 +229,11 @@ func (r *Roster) isStaffed() bool {
 
 // watches returns the shifts of the table's days as they will be after the import.
 func (s *schedule) watches(v *directory.View, rosters map[string]*Roster, swaps map[string]*storedSwap) []Watch {
-	list := slices.DeleteFunc(watchesOf(v, rosters, swaps, s.days[0], s.days[len(s.days)-1].Add(day)), func(w Watch) bool {
-		_, named := slices.BinarySearchFunc(s.days, timeAt(formatDate(w.Start), "00:00"), time.Time.Compare)
-		return !named
-	})
+	list := slices.DeleteFunc(watchesOf(v, rosters, swaps, s.days[0], s.days[len(s.days)-1].Add(day)),
+		func(w Watch) bool {
+			_, named := slices.BinarySearchFunc(s.days, timeAt(formatDate(w.Start), "00:00"), time.Time.Compare)
+			return !named
+		})
 	open, instead := 0, 0
 	for _, w := range list {
 		for _, holder := range w.Holders {

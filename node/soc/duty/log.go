@@ -43,7 +43,13 @@ func (svc *Service) sortedNotes() ([]*Note, error) {
 
 // Write adds a note by the named author.
 func (svc *Service) Write(ctx context.Context, by, kind, text string) error {
-	n := &Note{Head: docstore.Head{ID: docstore.NewID()}, Kind: kind, Text: strings.TrimSpace(text), By: by, At: time.Now().UTC()}
+	n := &Note{
+		Head: docstore.Head{ID: docstore.NewID()},
+		Kind: kind,
+		Text: strings.TrimSpace(text),
+		By:   by,
+		At:   time.Now().UTC(),
+	}
 	if n.Text == "" && kind != KindTakeover {
 		return docstore.Invalidf("a note needs a text")
 	}
@@ -84,5 +90,6 @@ func (svc *Service) Finish(ctx context.Context, by, id, outcome string) error {
 func (svc *Service) Notes(from, to time.Time) ([]*Note, error) {
 	all, err := svc.sortedNotes()
 	within := func(t time.Time) bool { return !t.Before(from) && t.Before(to) }
-	return append([]*Note{}, slices.DeleteFunc(all, func(n *Note) bool { return !n.isOpen() && !within(n.At) && !within(n.Done) })...), err
+	return append([]*Note{},
+		slices.DeleteFunc(all, func(n *Note) bool { return !n.isOpen() && !within(n.At) && !within(n.Done) })...), err
 }

@@ -111,7 +111,13 @@ type Service struct {
 
 // New returns a Service.
 func New(s *docstore.Store, people func() (*directory.View, error)) *Service {
-	return &Service{s, people, docstore.Open[*Roster](s, "rosters", rostersMax), docstore.Open[*storedSwap](s, "swaps", swapsMax), docstore.Open[*Note](s, "duty notes", notesMax)}
+	return &Service{
+		s,
+		people,
+		docstore.Open[*Roster](s, "rosters", rostersMax),
+		docstore.Open[*storedSwap](s, "swaps", swapsMax),
+		docstore.Open[*Note](s, "duty notes", notesMax),
+	}
 }
 
 func formatDate(t time.Time) string { return t.In(Zone).Format(time.DateOnly) }
@@ -173,7 +179,9 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 		if timeAt(r.From, s.Start).Format("15:04") != s.Start || i > 0 && r.Shifts[i-1].Start == s.Start {
 			return docstore.Invalidf("the shift %q needs a start of its own, like 08:00", s.Name)
 		}
-		slices.SortFunc(s.Turns, func(a, b Assignment) int { return slices.Index(Posts(), a.Post) - slices.Index(Posts(), b.Post) })
+		slices.SortFunc(s.Turns, func(a, b Assignment) int {
+			return slices.Index(Posts(), a.Post) - slices.Index(Posts(), b.Post)
+		})
 		for j, t := range s.Turns {
 			if !slices.Contains(Posts(), t.Post) || j > 0 && s.Turns[j-1].Post == t.Post {
 				return docstore.Invalidf("the shift %q may have each of %s once", s.Name, strings.Join(Posts(), ", "))
@@ -206,7 +214,8 @@ func (svc *Service) Swap(ctx context.Context, s Swap) error {
 	if err = errors.Join(err, errPeople, errWatch); err != nil {
 		return err
 	}
-	if w == nil || !w.End.After(time.Now()) || time.Until(w.Start) > retention || !slices.ContainsFunc(w.Holders, func(holder Seat) bool { return holder.Post == s.Post }) {
+	if w == nil || !w.End.After(time.Now()) || time.Until(w.Start) > retention ||
+		!slices.ContainsFunc(w.Holders, func(holder Seat) bool { return holder.Post == s.Post }) {
 		return docstore.Invalidf("no watch of the coming year has the post %q at that time", s.Post)
 	}
 	if err := resolvePersonID(v, &s.Person); err != nil {
@@ -220,7 +229,8 @@ func (svc *Service) Swap(ctx context.Context, s Swap) error {
 	}
 	id := swapID(w.Start, s.Post)
 	doc := &storedSwap{docstore.Head{ID: id, Version: cmp.Or(all[id], &storedSwap{}).Version}, s}
-	return svc.store.Commit(ctx, "watch "+id, fmt.Sprintf("given to person %q", s.Person), append(changes, svc.swaps.Put(doc))...)
+	return svc.store.Commit(ctx, "watch "+id, fmt.Sprintf("given to person %q", s.Person),
+		append(changes, svc.swaps.Put(doc))...)
 }
 
 // Watches lists the shifts that overlap the interval from from to to.
@@ -234,7 +244,9 @@ func (svc *Service) Watches(from, to time.Time) ([]Watch, error) {
 	return watchesOf(v, rosters, swaps, from, to), nil
 }
 
-func watchesOf(v *directory.View, rosters map[string]*Roster, swaps map[string]*storedSwap, from, to time.Time) []Watch {
+func watchesOf(
+	v *directory.View, rosters map[string]*Roster, swaps map[string]*storedSwap, from, to time.Time,
+) []Watch {
 	list, now := []Watch{}, time.Now()
 	for at := from.Add(-day); at.Before(to.Add(2 * day)); at = at.Add(day) {
 		r := inForce(rosters, formatDate(at))

@@ -68,7 +68,12 @@ func (r *rowReader) fail(place Fault, err error) {
 }
 
 func (r *rowReader) faultAt(field string) Fault {
-	return Fault{Sheet: r.row.Sheet, Row: r.row.Number, Column: r.headings[field], Value: fmt.Sprintf("%.100s", r.cells[field])}
+	return Fault{
+		Sheet:  r.row.Sheet,
+		Row:    r.row.Number,
+		Column: r.headings[field],
+		Value:  fmt.Sprintf("%.100s", r.cells[field]),
+	}
 }
 
 // load reads a row's cells. 同上 repeats the cell above, and so does an empty date, which is often written only once for
@@ -121,11 +126,15 @@ func (r *rowReader) read(row table.Row) {
 		r.fail(r.faultAt(""), errors.New(row.Fault))
 		return
 	}
-	if slices.ContainsFunc(r.names, func(c rowNamesColumn) bool { return document.Heading(r.cells[c.field]) == nameHeading }) { // 带班领导 above 姓名, 职务 and 电话
+	// 带班领导 above 姓名, 职务 and 电话
+	if slices.ContainsFunc(r.names, func(c rowNamesColumn) bool {
+		return document.Heading(r.cells[c.field]) == nameHeading
+	}) {
 		r.nonNameColumns = map[string]bool{}
 		for _, c := range r.names {
 			below := document.Heading(r.cells[c.field])
-			r.nonNameColumns[c.field] = below != nameHeading && below != "" && below != document.Heading(r.headings[c.field])
+			r.nonNameColumns[c.field] = below != nameHeading && below != "" &&
+				below != document.Heading(r.headings[c.field])
 		}
 		r.cells = nil
 		return

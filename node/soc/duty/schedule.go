@@ -30,10 +30,11 @@ func (s *slot) add(post string, persons []string) {
 // schedule holds a table's shifts for each day.
 type schedule struct {
 	weekly bool
-	days   []time.Time             // in order; for a weekly table, seven from today
-	slots  map[int64]map[int]*slot // by the day's Unix time and the start minute, which is unstated for entries without a shift
-	names  map[int]string          // of the shifts, by start
-	starts []int                   // in order
+	days   []time.Time // in order; for a weekly table, seven from today
+	// by the day's Unix time and the start minute, which is unstated for entries without a shift
+	slots  map[int64]map[int]*slot
+	names  map[int]string // of the shifts, by start
+	starts []int          // in order
 	notes  []string
 	fail   func(Fault, error)
 }
@@ -142,7 +143,8 @@ func (s *schedule) put(d time.Time, e entry) {
 		s.slots[d.Unix()][e.hours.start] = at
 	}
 	if at.name != e.hours.name && at.name != "" && e.hours.name != "" && at.name != allDay && e.hours.name != allDay {
-		s.fail(e.place, fmt.Errorf("%.32s and %.32s both begin at %s: give their hours", at.name, e.hours.name, formatClock(at.start)))
+		s.fail(e.place, fmt.Errorf("%.32s and %.32s both begin at %s: give their hours", at.name, e.hours.name,
+			formatClock(at.start)))
 	}
 	at.add(e.post, e.persons)
 	if len(at.posts[e.post]) > 1 && e.persons != nil {
@@ -194,14 +196,19 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 		default:
 			continue
 		}
-		list = append(list, Shift{Name: fmt.Sprintf("%.32s", cmp.Or(name, formatClock(start))), Start: formatClock(start), Turns: s.assignPosts(at, allDaySlot, posts)})
+		list = append(list, Shift{
+			Name:  fmt.Sprintf("%.32s", cmp.Or(name, formatClock(start))),
+			Start: formatClock(start),
+			Turns: s.assignPosts(at, allDaySlot, posts),
+		})
 	}
 	return list
 }
 
 func (s *schedule) noteEarlyEnd(at *slot, next int) {
 	if at.end != unstated && !at.covers(at.start+(next-at.start+minutesPerDay-1)%minutesPerDay) {
-		s.note("the shift from %s ends at %s in the table, but lasts until the next one begins at %s", formatClock(at.start), formatClock(at.end), formatClock(next))
+		s.note("the shift from %s ends at %s in the table, but lasts until the next one begins at %s",
+			formatClock(at.start), formatClock(at.end), formatClock(next))
 	}
 }
 
@@ -232,7 +239,8 @@ func (s *schedule) assignPosts(at, allDaySlot *slot, posts []string) (turns []As
 		}
 	}
 	if len(further) > 0 {
-		s.fail(place, errors.New("too many persons for one shift: it has one leader, one officer, one analyst and one backup"))
+		s.fail(place,
+			errors.New("too many persons for one shift: it has one leader, one officer, one analyst and one backup"))
 	}
 	for _, post := range Posts() {
 		if id, ok := holder[post]; ok {
@@ -244,7 +252,8 @@ func (s *schedule) assignPosts(at, allDaySlot *slot, posts []string) (turns []As
 
 func sameShape(a, b []Shift) bool {
 	return slices.EqualFunc(a, b, func(a, b Shift) bool {
-		return a.Name == b.Name && a.Start == b.Start && slices.EqualFunc(a.Turns, b.Turns, func(a, b Assignment) bool { return a.Post == b.Post })
+		return a.Name == b.Name && a.Start == b.Start &&
+			slices.EqualFunc(a.Turns, b.Turns, func(a, b Assignment) bool { return a.Post == b.Post })
 	})
 }
 
@@ -256,7 +265,8 @@ func (s *schedule) rosters(posts []string) (list []*Roster) {
 	}
 	for i, d := range s.days {
 		shifts := s.shifts(d, posts)
-		if i == 0 || d.Sub(s.days[i-1]) != day || list[len(list)-1].length() == turnMax || !sameShape(list[len(list)-1].Shifts, shifts) {
+		if i == 0 || d.Sub(s.days[i-1]) != day || list[len(list)-1].length() == turnMax ||
+			!sameShape(list[len(list)-1].Shifts, shifts) {
 			list = append(list, &Roster{From: formatDate(d), Shifts: shifts})
 			continue
 		}

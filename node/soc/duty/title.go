@@ -14,7 +14,8 @@ import (
 var (
 	// monthInTitle also captures a following day, so that a month can be distinguished from a date.
 	monthInTitle = regexp.MustCompile(`(?:(\d{4}) ?年 ?)?(\d{1,2}) ?月( ?\d|[一二三四五六七八九十]+[日号])?`)
-	monthWords   = strings.NewReplacer("十一月", "11月", "十二月", "12月", "一月", "1月", "元月", "1月", "二月", "2月", "三月", "3月", "四月", "4月", "五月", "5月", "六月", "6月",
+	monthWords   = strings.NewReplacer("十一月", "11月", "十二月", "12月", "一月", "1月", "元月", "1月", "二月", "2月", "三月", "3月",
+		"四月", "4月", "五月", "5月", "六月", "6月",
 		"七月", "7月", "八月", "8月", "九月", "9月", "十月", "10月")
 	dayAlone = regexp.MustCompile(`^(\d{1,2})(?:$|[日号])|^(\d{1,2})[-~]\d{1,2}[日号]`)
 )

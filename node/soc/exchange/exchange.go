@@ -73,12 +73,15 @@ func (s *Service) Incidents(ctx context.Context, platform identity.Site) ([]Shar
 		ids[r.Number] = r.Reference
 	}
 	own := func(group string) bool { return strings.HasPrefix(group, platform.String()+"-") }
-	err = s.cases.Each(ctx, platformCaller(platform), cases.Filter{Kind: cases.KindIncident, State: "open"}, func(r *cases.Row) bool {
-		if id := ids[r.Number]; id != "" || slices.ContainsFunc(r.Groups, own) {
-			list = append(list, SharedIncident{r.Number, id, r.Title, r.Class, r.Level.Rank, r.Stage, r.Occurred, r.Changed})
-		}
-		return len(list) < listMax
-	})
+	err = s.cases.Each(ctx, platformCaller(platform), cases.Filter{Kind: cases.KindIncident, State: "open"},
+		func(r *cases.Row) bool {
+			if id := ids[r.Number]; id != "" || slices.ContainsFunc(r.Groups, own) {
+				list = append(list, SharedIncident{
+					r.Number, id, r.Title, r.Class, r.Level.Rank, r.Stage, r.Occurred, r.Changed,
+				})
+			}
+			return len(list) < listMax
+		})
 	return list, err
 }
 

@@ -63,15 +63,25 @@ func (s *Service) ReportIncident(ctx context.Context, platform identity.Site, r 
 	if _, err := netip.ParseAddr(r.Address); err != nil && r.Address != "" {
 		return ReportedCase{}, docstore.Invalidf("address: %q is no IP address", r.Address)
 	}
-	return s.openOnce(ctx, platform, r.ID, cases.Opening{Kind: cases.KindIncident, Title: r.Title, Text: r.Text, Occurred: r.Occurred, Address: r.Address}, "")
+	return s.openOnce(ctx, platform, r.ID, cases.Opening{
+		Kind:     cases.KindIncident,
+		Title:    r.Title,
+		Text:     r.Text,
+		Occurred: r.Occurred,
+		Address:  r.Address,
+	}, "")
 }
 
-// ReportWarning opens the draft of a warning. Its text is a note, because the text of an opening would count as this site's own assessment.
+// ReportWarning opens the draft of a warning. Its text is a note, because the text of an opening would count as this
+// site's own assessment.
 func (s *Service) ReportWarning(ctx context.Context, platform identity.Site, r WarningReport) (ReportedCase, error) {
-	return s.openOnce(ctx, platform, r.ID, cases.Opening{Kind: cases.KindWarning, Title: r.Title, Colour: r.Colour}, r.Text)
+	return s.openOnce(ctx, platform, r.ID, cases.Opening{Kind: cases.KindWarning, Title: r.Title, Colour: r.Colour},
+		r.Text)
 }
 
-func (s *Service) openOnce(ctx context.Context, platform identity.Site, reference string, o cases.Opening, note string) (ReportedCase, error) {
+func (s *Service) openOnce(
+	ctx context.Context, platform identity.Site, reference string, o cases.Opening, note string,
+) (ReportedCase, error) {
 	ctx, cancel := context.WithTimeout(ctx, openTimeout/2)
 	defer cancel()
 	sum := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, o.Kind, reference))
@@ -105,20 +115,26 @@ func (s *Service) openOnce(ctx context.Context, platform identity.Site, referenc
 		}
 		v, err = s.cases.Open(ctx, who, o)
 		if errors.Is(err, cases.ErrInvalid) { // nothing was written, so the corrected report need not wait
-			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r)) // on error the next call waits for openTimeout
+			// on error the next call waits for openTimeout
+			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r))
 		}
 		if err != nil {
 			return ReportedCase{}, err
 		}
 	}
-	if note != "" && !slices.ContainsFunc(v.Timeline, func(l cases.Line) bool { return l.What.EN == cases.Noted && l.Who == who.Person }) {
+	if note != "" &&
+		!slices.ContainsFunc(v.Timeline, func(l cases.Line) bool {
+			return l.What.EN == cases.Noted && l.Who == who.Person
+		}) {
 		if _, err := s.cases.Enter(ctx, who, v.Number, cases.Entry{What: cases.Noted, Text: note}); err != nil {
 			return ReportedCase{}, err
 		}
 	}
 	done := *r
 	done.Number = v.Number
-	return ReportedCase{v.Number, repeated}, s.commit(ctx, who.Name, fmt.Sprintf("report filed as %s", v.Number), s.receipts.Put(&done))
+	return ReportedCase{
+		v.Number, repeated,
+	}, s.commit(ctx, who.Name, fmt.Sprintf("report filed as %s", v.Number), s.receipts.Put(&done))
 }
 
 var errInProgress = fmt.Errorf("%w: an earlier call with this id is under way", thirdparty.ErrBusy)
@@ -133,9 +149,15 @@ func (s *Service) commit(ctx context.Context, object, what string, changes ...do
 
 // findOpenedCase returns the case of a call that ended before it completed its receipt, or the zero View if that call
 // opened none.
-func (s *Service) findOpenedCase(ctx context.Context, who cases.Caller, o cases.Opening, first time.Time) (cases.View, error) {
+func (s *Service) findOpenedCase(
+	ctx context.Context, who cases.Caller, o cases.Opening, first time.Time,
+) (cases.View, error) {
 	var numbers []string
-	err := s.cases.Each(ctx, who, cases.Filter{Kind: o.Kind, Scope: s.cases.Log.Site.String() + "!", From: first.Add(-openTimeout)}, func(r *cases.Row) bool {
+	err := s.cases.Each(ctx, who, cases.Filter{
+		Kind:  o.Kind,
+		Scope: s.cases.Log.Site.String() + "!",
+		From:  first.Add(-openTimeout),
+	}, func(r *cases.Row) bool {
 		if r.Source == caseSource {
 			numbers = append(numbers, r.Number)
 		}
@@ -152,14 +174,19 @@ func (s *Service) findOpenedCase(ctx context.Context, who cases.Caller, o cases.
 // reserve stores a receipt without a number, within the platform's limits, and returns it as stored.
 func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 	open, who := map[string]bool{}, platformCaller(r.Platform)
-	if err := s.cases.Each(ctx, who, cases.Filter{State: "open"}, func(c *cases.Row) bool { open[c.Number] = true; return true }); err != nil {
+	if err := s.cases.Each(ctx, who, cases.Filter{State: "open"}, func(c *cases.Row) bool {
+		open[c.Number] = true
+		return true
+	}); err != nil {
 		return nil, err
 	}
 	all, err := s.receiptsOf(r.Platform)
 	if err != nil {
 		return nil, err
 	}
-	settled := slices.DeleteFunc(slices.Clone(all), func(x *receipt) bool { return open[x.Number] || x.Number == "" && time.Since(x.Changed) < openTimeout })
+	settled := slices.DeleteFunc(slices.Clone(all), func(x *receipt) bool {
+		return open[x.Number] || x.Number == "" && time.Since(x.Changed) < openTimeout
+	})
 	if len(all)-len(settled) >= openMax {
 		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy, openMax)
 	}

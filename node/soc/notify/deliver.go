@@ -50,7 +50,8 @@ type pendingWork struct {
 }
 
 func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
-	a := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)} // at most a minute, because the clock may be changed
+	// at most a minute, because the clock may be changed
+	a := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)}
 	due := func(at time.Time) bool {
 		if at.After(now) && at.Before(a.next) {
 			a.next = at
@@ -188,7 +189,9 @@ func nextBatch(c *Channel, deliveries []dueDelivery, robot func() *pacer) batch 
 // sendBatch attempts the deliveries of a batch and stores the result in each.
 func (n *Notifier) sendBatch(ctx context.Context, s *snapshot, c *Channel, b batch) {
 	if b.robot != nil {
-		b.robot.post(c, b.deliveries, func() error { return n.cfg.Post(&c.Gateway, ctx, s.robotMessage(n.cfg.Site, b.deliveries)) })
+		b.robot.post(c, b.deliveries, func() error {
+			return n.cfg.Post(&c.Gateway, ctx, s.robotMessage(n.cfg.Site, b.deliveries))
+		})
 		return
 	}
 	var posting task.Group
@@ -278,7 +281,14 @@ func (s *snapshot) gatewayMessage(site string, e dueDelivery) gateway.Message {
 	n := e.notice
 	person := e.deliveryIn(e.notice).Person
 	language := ""
-	l := gateway.Message{ID: fmt.Sprintf("%s-%d-%d", n.ID, e.round, e.delivery), Site: site, Kind: n.Kind, At: n.At.In(duty.Zone), Urgent: n.Urgent, Drill: n.Drill}
+	l := gateway.Message{
+		ID:     fmt.Sprintf("%s-%d-%d", n.ID, e.round, e.delivery),
+		Site:   site,
+		Kind:   n.Kind,
+		At:     n.At.In(duty.Zone),
+		Urgent: n.Urgent,
+		Drill:  n.Drill,
+	}
 	for _, r := range n.Rounds[e.round].People {
 		if p := s.people.Person(r.Person); p != nil && (person == "" || person == p.ID) {
 			l.To = append(l.To, gateway.Contact{Name: p.Name, Phone: p.Phone, Mail: p.Mail})
@@ -298,7 +308,8 @@ func (s *snapshot) gatewayMessage(site string, e dueDelivery) gateway.Message {
 	if n.Drill {
 		mark = drillMark.In(language)
 	}
-	fill := strings.NewReplacer("{site}", site, "{title}", strings.TrimPrefix(l.Title, mark), "{body}", n.Body.In(language), "{time}", l.At.Format("01-02 15:04"), "{link}", l.Link)
+	fill := strings.NewReplacer("{site}", site, "{title}", strings.TrimPrefix(l.Title, mark),
+		"{body}", n.Body.In(language), "{time}", l.At.Format("01-02 15:04"), "{link}", l.Link)
 	l.Text = mark + strings.TrimSpace(fill.Replace(s.rules.Template.In(language)))
 	return l
 }

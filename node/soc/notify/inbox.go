@@ -32,7 +32,14 @@ func (n *Notifier) Inbox(account string) (Inbox, error) {
 	list, err := n.Notices(func(notice *Notice) bool { return notice.recipient(account) != nil })
 	box := Inbox{Items: []Item{}}
 	for _, notice := range list[:min(len(list), inboxMax)] {
-		item := Item{notice.Message, notice.ID, notice.At, !notice.recipient(account).Read.IsZero(), notice.AwaitsConfirmation(), notice.Answer}
+		item := Item{
+			notice.Message,
+			notice.ID,
+			notice.At,
+			!notice.recipient(account).Read.IsZero(),
+			notice.AwaitsConfirmation(),
+			notice.Answer,
+		}
 		box.Items = append(box.Items, item)
 		if !item.Read {
 			box.Unread++

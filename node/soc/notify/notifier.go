@@ -67,7 +67,8 @@ func New(cfg Config) *Notifier {
 		cfg:      cfg,
 		rules:    docstore.Open[*Rules](cfg.Docs, "notification rules", 1),
 		channels: docstore.Open[*Channel](cfg.Docs, "channels", channelsMax),
-		notices:  docstore.Open[*Notice](cfg.Docs, "notices", 2*noticesMax), // headroom for nodes that send at the same time
+		// headroom for nodes that send at the same time
+		notices: docstore.Open[*Notice](cfg.Docs, "notices", 2*noticesMax),
 	}
 }
 
@@ -120,7 +121,8 @@ func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 				continue
 			}
 			seen[m.Key] = true
-			for i, notice := range slices.Backward(s.buildNotices(m)) { // notice 0 is stored last, so its presence means that all are stored
+			// notice 0 is stored last, so its presence means that all are stored
+			for i, notice := range slices.Backward(s.buildNotices(m)) {
 				notice.ID = n.noticeID(m.Key, i)
 				if present[notice.ID] == nil {
 					fresh = append(fresh, notice)
@@ -177,7 +179,10 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 	m.Title = m.Title.truncated(titleMax)
 	m.Body = m.Body.truncated(bodyMax)
 	if m.Drill {
-		m.Title = Text{ZH: drillMark.ZH + strings.TrimPrefix(m.Title.ZH, drillMark.ZH), EN: drillMark.EN + strings.TrimPrefix(m.Title.EN, drillMark.EN)}
+		m.Title = Text{
+			ZH: drillMark.ZH + strings.TrimPrefix(m.Title.ZH, drillMark.ZH),
+			EN: drillMark.EN + strings.TrimPrefix(m.Title.EN, drillMark.EN),
+		}
 	}
 	notified := map[Recipient]bool{}
 	for _, a := range m.To {
@@ -190,7 +195,9 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 				continue
 			case !m.Confirm:
 				n.State, n.Rounds = Notified, p.rounds[:1]
-				n.Rounds[0].People = slices.DeleteFunc(n.Rounds[0].People, func(r Recipient) bool { return notified[r] })
+				n.Rounds[0].People = slices.DeleteFunc(n.Rounds[0].People, func(r Recipient) bool {
+					return notified[r]
+				})
 			}
 			for _, r := range n.Rounds[0].People {
 				notified[r] = true

@@ -41,9 +41,19 @@ func newRoom(t *testing.T, gateways ...gateway.Gateway) *room {
 	s := docstoretest.New(t)
 	people := directorytest.County(t, s).View
 	members := func() map[string][]string { return map[string][]string{"teachers": {"wang", "chen"}} }
-	r := &room{t: t, Notifier: New(Config{Site: "天河区", Docs: s, People: people, Duty: duty.New(s, people), Members: members, Logger: slog.New(slog.DiscardHandler)})}
-	turns := []duty.Assignment{{Post: duty.Officer, Persons: []string{"chen"}}, {Post: duty.Backup, Persons: []string{"zheng"}}, {Post: duty.Leader, Persons: []string{"luo"}}}
-	sure(0, r.cfg.Duty.SetRoster(t.Context(), duty.Roster{From: time.Now().AddDate(0, 0, -3).Format(time.DateOnly), Shifts: []duty.Shift{{Start: "08:00", Turns: turns}}}))
+	r := &room{
+		t:        t,
+		Notifier: New(Config{Site: "天河区", Docs: s, People: people, Duty: duty.New(s, people), Members: members, Logger: slog.New(slog.DiscardHandler)}),
+	}
+	turns := []duty.Assignment{
+		{Post: duty.Officer, Persons: []string{"chen"}},
+		{Post: duty.Backup, Persons: []string{"zheng"}},
+		{Post: duty.Leader, Persons: []string{"luo"}},
+	}
+	sure(0, r.cfg.Duty.SetRoster(t.Context(), duty.Roster{
+		From:   time.Now().AddDate(0, 0, -3).Format(time.DateOnly),
+		Shifts: []duty.Shift{{Start: "08:00", Turns: turns}},
+	}))
 	for _, g := range gateways {
 		sure(0, r.SetChannel(t.Context(), Channel{Head: docstore.Head{ID: g.Kind}, Gateway: g}, true))
 	}
@@ -231,7 +241,8 @@ func TestAStoredSMSChannelWithoutExpectSendsButIsNeverAccepted(t *testing.T) {
 	for changed := r.notices.Watch(); r.notice("a").HasUnattemptedDelivery(); changed = r.notices.Watch() {
 		<-changed
 	}
-	if n, s := r.notice("a"), sure(r.Channels())[0]; receipt(n) != "told; sms unchecked" || !n.Unchecked() || s.Accepted != 0 || s.Unchecked != 1 || len(web.Accepted) != 1 {
+	if n, s := r.notice("a"),
+		sure(r.Channels())[0]; receipt(n) != "told; sms unchecked" || !n.Unchecked() || s.Accepted != 0 || s.Unchecked != 1 || len(web.Accepted) != 1 {
 		t.Errorf("%s; %+v", receipt(n), s)
 	}
 }

@@ -13,11 +13,12 @@ import (
 )
 
 const (
-	paceWindow           = time.Minute + paceMargin
-	paceMargin           = 2 * time.Second // allows for clock skew between this node and the robot
-	minSummaryBacklog    = 6               // this many non-urgent messages due together become a summary
-	reservedPosts        = 2               // an urgent burst is summarized early enough to leave this many posts
-	maxAttemptsWithTitle = 3               // after this many attempts a summary omits the title, which the robot may be rejecting
+	paceWindow        = time.Minute + paceMargin
+	paceMargin        = 2 * time.Second // allows for clock skew between this node and the robot
+	minSummaryBacklog = 6               // this many non-urgent messages due together become a summary
+	reservedPosts     = 2               // an urgent burst is summarized early enough to leave this many posts
+	// after this many attempts a summary omits the title, which the robot may be rejecting
+	maxAttemptsWithTitle = 3
 )
 
 // postsMax gives, for each priority, the number of posts of any priority in a window at which a message must wait. A
@@ -64,7 +65,8 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 			if d.State == Accepted && (!d.Summary || !summaries[d.At.UnixNano()]) {
 				summaries[d.At.UnixNano()] = summaries[d.At.UnixNano()] || d.Summary
 				p.posts = append(p.posts, now.Add(min(d.At.Sub(now), 0)))
-			} else if d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error()) && d.At.After(p.resume) && !n.Changed.Before(c.Changed) {
+			} else if d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error()) &&
+				d.At.After(p.resume) && !n.Changed.Before(c.Changed) {
 				p.resume = now.Add(min(d.At.Sub(now), c.Cooldown()+paceMargin))
 			}
 		}
@@ -86,7 +88,9 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 	if postsLeft <= 0 {
 		return batch{retryAt: p.posts[-postsLeft].Add(paceWindow)}
 	}
-	deliveries = slices.DeleteFunc(deliveries, func(e dueDelivery) bool { return priority(e.notice) != priority(first) })
+	deliveries = slices.DeleteFunc(deliveries, func(e dueDelivery) bool {
+		return priority(e.notice) != priority(first)
+	})
 	urgent := priority(first) < len(postsMax)-1
 	if len(deliveries) > postsLeft && postsLeft <= reservedPosts+1 || !urgent && len(deliveries) >= minSummaryBacklog {
 		return batch{deliveries: deliveries[:min(len(deliveries), batchMax)], robot: p}
@@ -138,11 +142,14 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 		summary.Rounds[0].People = people.rounds[0].People
 	}
 	const rest = "另有 %d 条，请在平台查看"
-	runesLeft := gateway.MaxRobotRunes - utf8.RuneCountInString(s.gatewayMessage(site, dueDelivery{notice: summary}).Text+rest) - 4 // digits and line ends
+	// digits and line ends
+	runesLeft := gateway.MaxRobotRunes - utf8.RuneCountInString(s.gatewayMessage(site,
+		dueDelivery{notice: summary}).Text+rest) - 4
 	var lines []string
 	for _, e := range deliveries {
 		line := fmt.Sprintf("· %.60s", strings.Join(strings.Fields(e.notice.Title.In("zh")), " "))
-		if size := utf8.RuneCountInString(line) + 1; size <= runesLeft && e.deliveryIn(e.notice).Tries < maxAttemptsWithTitle {
+		if size := utf8.RuneCountInString(line) + 1; size <= runesLeft &&
+			e.deliveryIn(e.notice).Tries < maxAttemptsWithTitle {
 			lines, runesLeft = append(lines, line), runesLeft-size
 		}
 	}

@@ -56,7 +56,8 @@ func (s *snapshot) parties(a Address) (list []party) {
 			list = append(list, s.parties(Address{Unit: u.ID})...)
 		}
 	case a.Post != "":
-		for _, post := range slices.Concat([]string{a.Post, duty.Officer}, s.escalationPosts, []string{duty.Backup, duty.Leader}) {
+		for _, post := range slices.Concat([]string{a.Post, duty.Officer}, s.escalationPosts,
+			[]string{duty.Backup, duty.Leader}) {
 			p.addRound(post, s.actingRecipients(s.people.Person(s.watch.Holder(post)))...)
 		}
 	case s.people.Unit(a.Unit) != nil:

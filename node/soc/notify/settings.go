@@ -34,8 +34,14 @@ const rulesID = "rules"
 
 func defaultRules() *Rules {
 	r := &Rules{
-		Ways: map[string][]string{}, QuietFrom: "22:00", QuietUntil: "07:00", Wait: 2, NonUrgentWait: 30, EscalateMinutes: 10, Cap: 5,
-		Template: Text{ZH: "【{site}】{title}\n{body}\n{link}", EN: "[{site}] {title}\n{body}\n{link}"},
+		Ways:            map[string][]string{},
+		QuietFrom:       "22:00",
+		QuietUntil:      "07:00",
+		Wait:            2,
+		NonUrgentWait:   30,
+		EscalateMinutes: 10,
+		Cap:             5,
+		Template:        Text{ZH: "【{site}】{title}\n{body}\n{link}", EN: "[{site}] {title}\n{body}\n{link}"},
 	}
 	for _, kind := range Kinds() {
 		r.Ways[kind] = gateway.Kinds()
@@ -57,9 +63,12 @@ func (n *Notifier) Rules() (*Rules, error) {
 func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 	ways := map[string][]string{}
 	for _, kind := range Kinds() {
-		ways[kind] = slices.DeleteFunc(gateway.Kinds(), func(way string) bool { return !slices.Contains(r.Ways[kind], way) })
+		ways[kind] = slices.DeleteFunc(gateway.Kinds(), func(way string) bool {
+			return !slices.Contains(r.Ways[kind], way)
+		})
 		if len(ways[kind]) == 0 || len(ways[kind]) != len(r.Ways[kind]) {
-			return docstore.Invalidf("messages of the kind %s need two ways: the inbox, and some of %s", kind, strings.Join(gateway.Kinds(), ", "))
+			return docstore.Invalidf("messages of the kind %s need two ways: the inbox, and some of %s", kind,
+				strings.Join(gateway.Kinds(), ", "))
 		}
 	}
 	u, err := url.Parse(r.Console)
@@ -92,7 +101,8 @@ func sinceMidnight(clock string) time.Duration {
 func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	const day = 24 * time.Hour
 	end := sinceMidnight(r.QuietUntil)
-	length, left := (end-sinceMidnight(r.QuietFrom)+day)%day, (end-sinceMidnight(now.In(duty.Zone).Format("15:04"))+day)%day
+	length, left := (end-sinceMidnight(r.QuietFrom)+day)%day,
+		(end-sinceMidnight(now.In(duty.Zone).Format("15:04"))+day)%day
 	if m.Urgent || left == 0 || left > length {
 		return now
 	}
@@ -127,7 +137,8 @@ func (c Channel) redacted() Channel {
 	return c
 }
 
-var channelName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`) }) // compiled lazily: it takes a megabyte, which an agent must not allocate
+// compiled lazily: it takes a megabyte, which an agent must not allocate
+var channelName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`) })
 
 // SetChannel creates or updates a channel. Redacted values are kept only if nothing else in the gateway changes;
 // otherwise anyone who may edit a channel could have its secret sent to themselves. For a similar reason, only the
@@ -150,7 +161,8 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) err
 	if c.Kind == gateway.SMS && c.Protocol == gateway.MAS {
 		c.Expect = gateway.ExpectMAS
 	}
-	if err := c.Check(); err != nil && (old == nil || old.Gateway != c.Gateway) { // an invalid gateway stored by an earlier release can still be switched on and off
+	// an invalid gateway stored by an earlier release can still be switched on and off
+	if err := c.Check(); err != nil && (old == nil || old.Gateway != c.Gateway) {
 		return docstore.Invalidf("%v", err)
 	}
 	auditText := "saved: " + c.Kind
@@ -204,7 +216,9 @@ func (n *Notifier) Channels() ([]ChannelStatus, error) {
 				}
 			}
 		}
-		list = append(list, ChannelStatus{c.redacted(), counts[Accepted], counts[Failed], counts[Waiting], last, counts[Unchecked]})
+		list = append(list, ChannelStatus{
+			c.redacted(), counts[Accepted], counts[Failed], counts[Waiting], last, counts[Unchecked],
+		})
 	}
 	return list, err
 }

@@ -29,7 +29,8 @@ func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 			continue
 		}
 		if len(cells) < 3 {
-			return nil, fmt.Errorf("%s:%d: %q is no day of the calendar; write date,weekday,off or work,occasion", file, n, text)
+			return nil, fmt.Errorf("%s:%d: %q is no day of the calendar; write date,weekday,off or work,occasion",
+				file, n, text)
 		}
 		day, err := time.Parse(dateLayout, cells[0])
 		if err != nil {

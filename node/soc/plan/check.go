@@ -166,7 +166,8 @@ func (r *reader) checkCycles() {
 			seen := map[string]bool{}
 			for todo := slices.Clone(waits[f.Event]); len(todo) > 0; todo = todo[1:] {
 				if todo[0] == f.Event && len(f.Where) == 0 {
-					r.addProblem(g.at, "%s waits for itself: no step of the circle can ever be taken", r.plan.ChineseName(chapterEvent, f.Event))
+					r.addProblem(g.at, "%s waits for itself: no step of the circle can ever be taken",
+						r.plan.ChineseName(chapterEvent, f.Event))
 					return
 				}
 				if !seen[todo[0]] {
@@ -190,7 +191,10 @@ func (r *reader) checkStart() {
 		}
 		for i, n := range r.plan.Levels.Names {
 			l := Level(i + 1)
-			if len(chains) > 0 && !slices.ContainsFunc(chains, func(c Chain) bool { return len(c.Levels) == 0 || slices.Contains(c.Levels, l) }) {
+			if len(chains) > 0 &&
+				!slices.ContainsFunc(chains, func(c Chain) bool {
+					return len(c.Levels) == 0 || slices.Contains(c.Levels, l)
+				}) {
 				r.addProblem(chains[0].at, "nobody signs for %s at level %s: add a chain", chains[0].Subject.ZH, n.Key)
 			}
 		}

@@ -103,7 +103,8 @@ func flatten(all lines, where string, n *node) lines {
 // of the default plan, and the copies that sites made of them, have such rows.
 func omitsDataKindCondition(mine map[string]string, where string) bool {
 	row, condition, _ := strings.Cut(where, "/if/")
-	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && mine[where] == "" && mine[row+"/if/数据威胁"] != ""
+	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && mine[where] == "" &&
+		mine[row+"/if/数据威胁"] != ""
 }
 
 // CheckAgainst validates p against the parent site's plan. Values that the parent has fixed must be equal, and the time
@@ -114,21 +115,28 @@ func (p *Plan) CheckAgainst(parent *Plan) error {
 	for _, chapter := range parent.fixed {
 		where := strings.ReplaceAll(chapter, ".", "/")
 		for _, l := range theirs {
-			if (l.where == where || strings.HasPrefix(l.where, where+"/")) && mine[l.where] != l.value && !omitsDataKindCondition(mine, l.where) {
-				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q", l.where, parent.ID, l.value, mine[l.where]))
+			if (l.where == where || strings.HasPrefix(l.where, where+"/")) && mine[l.where] != l.value &&
+				!omitsDataKindCondition(mine, l.where) {
+				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q",
+					l.where, parent.ID, l.value, mine[l.where]))
 			}
 		}
 	}
 	for _, t := range parent.Clocks {
-		if !slices.ContainsFunc(parent.tighten, func(prefix string) bool { return t.ID == prefix || strings.HasPrefix(t.ID, prefix+".") }) {
+		if !slices.ContainsFunc(parent.tighten, func(prefix string) bool {
+			return t.ID == prefix || strings.HasPrefix(t.ID, prefix+".")
+		}) {
 			continue
 		}
 		i := slices.IndexFunc(p.Clocks, func(c Clock) bool { return c.ID == t.ID })
 		switch {
 		case i < 0:
-			problems = append(problems, p.root.get("id").problem("the clock %s of %s is missing; its time may be shorter, but it must be there", t.ID, parent.ID))
+			problems = append(problems, p.root.get("id").problem(
+				"the clock %s of %s is missing; its time may be shorter, but it must be there", t.ID, parent.ID))
 		case p.Clocks[i].Within.longerThan(t.Within):
-			problems = append(problems, p.Clocks[i].at.problem("%s allows %s; %s allows only %s", t.ID, p.Clocks[i].Within, parent.ID, t.Within))
+			problems = append(problems,
+				p.Clocks[i].at.problem("%s allows %s; %s allows only %s", t.ID, p.Clocks[i].Within, parent.ID,
+					t.Within))
 		}
 	}
 	if len(problems) == 0 {

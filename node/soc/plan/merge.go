@@ -15,7 +15,13 @@ func expandRows(n *node) []*node {
 			continue
 		}
 		for _, row := range rows.items() {
-			expanded := &node{file: row.file, line: row.line, column: row.column, isMap: true, keys: slices.Clone(row.keys)}
+			expanded := &node{
+				file:   row.file,
+				line:   row.line,
+				column: row.column,
+				isMap:  true,
+				keys:   slices.Clone(row.keys),
+			}
 			for _, m := range rule.keys {
 				if m.key.text != "rows" && row.get(m.key.text) == nil {
 					expanded.keys = append(expanded.keys, m)
@@ -49,7 +55,8 @@ func mergeNodes(base, own *node, chapter string) *node {
 	case base.isMap && own.isMap:
 		merged.keys = nil
 		for _, m := range base.keys {
-			if o := own.get(m.key.text); o != nil && chapter == "notify" && m.key.text != "rules" { // else channels and posts could only be added
+			// else channels and posts could only be added
+			if o := own.get(m.key.text); o != nil && chapter == "notify" && m.key.text != "rules" {
 				m.value = o
 			} else if o != nil {
 				m.value = mergeNodes(m.value, o, chapter)
@@ -65,7 +72,8 @@ func mergeNodes(base, own *node, chapter string) *node {
 		mine := expandRows(own)
 		remaining := slices.DeleteFunc(expandRows(base), func(rule *node) bool {
 			id := rule.get("id")
-			return id != nil && slices.ContainsFunc(mine, func(o *node) bool { i := o.get("id"); return i != nil && i.text == id.text })
+			return id != nil &&
+				slices.ContainsFunc(mine, func(o *node) bool { i := o.get("id"); return i != nil && i.text == id.text })
 		})
 		merged.list = slices.Concat(mine, remaining)
 		if chapter == "flow" { // in flow, the last match wins

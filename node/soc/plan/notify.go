@@ -48,16 +48,26 @@ const (
 
 var (
 	notifyKinds    = []Word{{"告警", ForAlert}, {"时限", ForClock}, {"事件", "incident"}, {"预警", "warning"}, {"工单", "ticket"}}
-	notifyChannels = []Word{{"平台", ViaInbox}, {"短信", "sms"}, {"邮件", "mail"}, {"即时通讯", ViaChat}, {"接口", "webhook"}, {"文件", "file"}}
-	notifyPosts    = []Word{{"值班人员", "officer"}, {"分析员", "analyst"}, {"备班", "backup"}, {"带班领导", "leader"}, {"经办人", postOwner}, {"上一级值班", postParent}}
-	severities     = []Word{{"危急", "critical"}, {"高危", "high"}, {"中危", "medium"}, {"低危", "low"}}
+	notifyChannels = []Word{
+		{"平台", ViaInbox}, {"短信", "sms"}, {"邮件", "mail"}, {"即时通讯", ViaChat}, {"接口", "webhook"}, {"文件", "file"},
+	}
+	notifyPosts = []Word{
+		{"值班人员", "officer"},
+		{"分析员", "analyst"},
+		{"备班", "backup"},
+		{"带班领导", "leader"},
+		{"经办人", postOwner},
+		{"上一级值班", postParent},
+	}
+	severities = []Word{{"危急", "critical"}, {"高危", "high"}, {"中危", "medium"}, {"低危", "low"}}
 )
 
 // MatchingRules returns the rules for a kind of message. severity applies to alerts, and left is the stage of a
 // deadline.
 func (n *Notify) MatchingRules(kind string, severity int, left string) []NotifyRule {
 	return slices.DeleteFunc(slices.Clone(n.Rules), func(r NotifyRule) bool {
-		return r.For != kind || r.Severities != nil && !slices.Contains(r.Severities, severity) || r.Left != "" && r.Left != left
+		return r.For != kind || r.Severities != nil && !slices.Contains(r.Severities, severity) ||
+			r.Left != "" && r.Left != left
 	})
 }
 
@@ -81,7 +91,8 @@ func (r *reader) notify(n *node) {
 				{"from", func(n *node) { out.QuietFrom = own.timeOfDay(n) }},
 				{"until", func(n *node) { out.QuietUntil = own.timeOfDay(n) }},
 				{"except", func(n *node) {
-					out.ClocksBreakQuiet = slices.Contains(own.choices(n, []Word{severities[0], severities[1], {"时限", ForClock}}), ForClock)
+					out.ClocksBreakQuiet = slices.Contains(own.choices(n,
+						[]Word{severities[0], severities[1], {"时限", ForClock}}), ForClock)
 				}},
 			})
 			own.requireKeys(n, "quiet", "from", "until")
@@ -90,7 +101,9 @@ func (r *reader) notify(n *node) {
 		{"emergency", func(n *node) { out.Emergency = uniqueNonEmpty(own.role(n)) }},
 	})
 	// A plan may inherit this chapter without the roles that it names, so problems in inherited text are dropped.
-	out.Problems = slices.DeleteFunc(sortProblems(own.problems), func(p Problem) bool { return p.File != r.plan.root.file })
+	out.Problems = slices.DeleteFunc(sortProblems(own.problems), func(p Problem) bool {
+		return p.File != r.plan.root.file
+	})
 }
 
 func (r *reader) notifyRule(n *node) (rule NotifyRule) {
@@ -100,13 +113,15 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 		{"for", func(n *node) { rule.For = r.choice(n, notifyKinds...) }},
 		{"severity", func(n *node) {
 			for _, name := range r.choices(n, severities) {
-				rule.Severities = append(rule.Severities, 1+slices.IndexFunc(severities, func(w Word) bool { return w.EN == name }))
+				rule.Severities = append(rule.Severities,
+					1+slices.IndexFunc(severities, func(w Word) bool { return w.EN == name }))
 			}
 		}},
 		{"left", func(n *node) { rule.Left = r.choice(n, Word{"一半", HalfLeft}, Word{"0分钟", NoneLeft}) }},
 		{"to", func(n *node) {
 			for _, i := range n.items() {
-				if role, ok := r.plan.Role(i.text); ok && !slices.ContainsFunc(notifyPosts, func(w Word) bool { return w.ZH == role.ZH }) {
+				if role, ok := r.plan.Role(i.text); ok &&
+					!slices.ContainsFunc(notifyPosts, func(w Word) bool { return w.ZH == role.ZH }) {
 					rule.Roles = append(rule.Roles, role.EN)
 				} else {
 					rule.Posts = append(rule.Posts, dutyPosts(r.choices(i, notifyPosts))...)
@@ -117,7 +132,9 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 		{"ticket", func(n *node) { rule.Ticket = r.duration(n) }},
 	}...))
 	r.requireKeys(n, "a rule of notify", "for")
-	if (rule.Severities != nil || rule.Ticket != 0) && rule.For != ForAlert || rule.Left != "" && rule.For != ForClock || rule.Ticket != 0 && rule.Severities == nil {
+	if (rule.Severities != nil || rule.Ticket != 0) && rule.For != ForAlert ||
+		rule.Left != "" && rule.For != ForClock ||
+		rule.Ticket != 0 && rule.Severities == nil {
 		r.addProblem(n, "severity belongs to a rule for 告警, ticket to one with severity, and left to one for 时限")
 	}
 	if len(r.problems) > before { // a partly read rule would match more than intended

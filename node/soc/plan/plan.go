@@ -63,7 +63,8 @@ const tierUnits = "units"
 
 // Roles to which the program gives a meaning.
 const (
-	NoticeApprover = "notice approver" // approves a ticket's notice only if the role is assigned, so it never counts as vacant
+	// approves a ticket's notice only if the role is assigned, so it never counts as vacant
+	NoticeApprover = "notice approver"
 	AllUnits       = "units concerned" // every unit of the directory
 )
 

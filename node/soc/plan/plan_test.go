@@ -80,7 +80,8 @@ func TestEveryMistakeHasItsPlace(t *testing.T) {
 	f("核实 | verified", "核实 | occurred", `"occurred" already stands for 发生`)
 	f("id: small\n", "id: small\nid: twice\n", "small.yaml:2:")
 	f("id: small\n", "id: small\nlanguage: 9\n", "upgrade it first")
-	f("within: 1小时, clause: 3}", "within: 1小时, clause: 3}\n  - {id: first, what: 报告, after: 发生, within: 立即, clause: 3}", "first stands here for the second time")
+	f("within: 1小时, clause: 3}",
+		"within: 1小时, clause: 3}\n  - {id: first, what: 报告, after: 发生, within: 立即, clause: 3}", "first stands here for the second time")
 	f(small, "", "small.yaml:1:1: ")
 	f(small, strings.Repeat("[", 100_000), "nested deeper")
 	f(small, "\xff", "not UTF-8")

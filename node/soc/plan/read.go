@@ -58,7 +58,8 @@ func (r *reader) chapters() []handler {
 		{"id", func(n *node) { p.ID = r.text(n) }},
 		{"language", func(n *node) {
 			if v := r.number(n); v > languageVersion {
-				r.addProblem(n, "the plan is written in language %d; this program reads up to %d: upgrade it first", v, languageVersion)
+				r.addProblem(n, "the plan is written in language %d; this program reads up to %d: upgrade it first", v,
+					languageVersion)
 			}
 		}},
 		{"plan", func(n *node) { p.Name = r.word("plan", n) }},
@@ -75,7 +76,9 @@ func (r *reader) chapters() []handler {
 		{"events", r.events},
 		{"words", r.vocabulary},
 		{"at_once", func(n *node) {
-			r.object(n, "at_once", []handler{{"alarm_after", func(n *node) { p.Alarm = r.span(n) }}, {"product", ignore}})
+			r.object(n, "at_once", []handler{
+				{"alarm_after", func(n *node) { p.Alarm = r.span(n) }}, {"product", ignore},
+			})
 		}},
 		{"sign_within", func(n *node) { p.SignWithin = r.span(n) }},
 		{"facts", r.facts},
@@ -176,7 +179,9 @@ func (r *reader) zone(n *node) {
 	at, err := time.Parse("-07:00", r.text(n))
 	_, offset := at.Zone()
 	if err != nil || max(offset, -offset) >= 24*60*60 { // times with such an offset cannot be serialized
-		r.addProblem(n, "%q is no fixed difference; write \"+08:00\". Names of zones are not taken: their rules differ between machines", n.text)
+		r.addProblem(n,
+			"%q is no fixed difference; write \"+08:00\". Names of zones are not taken: their rules differ between machines",
+			n.text)
 		return
 	}
 	r.plan.Zone = time.FixedZone(n.text, offset)
@@ -229,7 +234,9 @@ const (
 
 // uniqueNameChapters are the chapters in which an English name may belong to only one Chinese term, because events and
 // roles are stored by that name.
-var uniqueNameChapters = []string{chapterRole, chapterEvent, chapterFact, chapterClass, chapterForm, chapterMode, chapterClock, chapterAlias}
+var uniqueNameChapters = []string{
+	chapterRole, chapterEvent, chapterFact, chapterClass, chapterForm, chapterMode, chapterClock, chapterAlias,
+}
 
 func isASCII(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r > 126 })
@@ -246,7 +253,8 @@ func (r *reader) words(chapter string, n *node) []Word {
 func (r *reader) roles(n *node) {
 	for _, m := range n.keys {
 		if !slices.Contains([]string{"here", "up1", "up2", "up3", tierUnits, "outside"}, m.key.text) {
-			r.addProblem(m.key, "%q is no place of a role; there are here, up1, up2, up3, units and outside", m.key.text)
+			r.addProblem(m.key, "%q is no place of a role; there are here, up1, up2, up3, units and outside",
+				m.key.text)
 		}
 		for _, w := range r.words(chapterRole, m.value) {
 			r.plan.Roles = append(r.plan.Roles, Role{w, m.key.text})
@@ -323,7 +331,8 @@ func (r *reader) inherit(resolve Resolver) error {
 	merged := &node{file: root.file, line: root.line, column: root.column, isMap: true, keys: slices.Clone(root.keys)}
 	var errs []error
 	for _, m := range base.root.keys {
-		if !slices.Contains(take, m.key.text) && (!slices.Contains(take, "all") || slices.Contains(nonInheritedChapters, m.key.text)) {
+		if !slices.Contains(take, m.key.text) &&
+			(!slices.Contains(take, "all") || slices.Contains(nonInheritedChapters, m.key.text)) {
 			continue
 		}
 		inherited := withoutRules(m.value, drop)

@@ -177,7 +177,8 @@ func (r *rulesReader) column(field string, n *node) {
 		c.Register = register
 		c.Other = other
 	} else {
-		c.Kind = r.choice(n, Word{"数", ColumnNumber}, Word{"日期", ColumnDate}, Word{"地址", ColumnAddress}, Word{"单位", ColumnUnit})
+		c.Kind = r.choice(n, Word{"数", ColumnNumber}, Word{"日期", ColumnDate}, Word{"地址", ColumnAddress},
+			Word{"单位", ColumnUnit})
 	}
 	r.rules.Columns = append(r.rules.Columns, c)
 }
@@ -248,7 +249,16 @@ func (r *rulesReader) escalate(n *node) {
 }
 
 func (r *rulesReader) attach(n *node) {
-	reports := []Word{{"日报", "daily"}, {"周报", "week"}, {"月报", "month"}, {"半年报", "half"}, {"年报", "year"}, {"重保专报", "key"}, {"首次报告", "first"}, {"验收报告", "accept"}}
+	reports := []Word{
+		{"日报", "daily"},
+		{"周报", "week"},
+		{"月报", "month"},
+		{"半年报", "half"},
+		{"年报", "year"},
+		{"重保专报", "key"},
+		{"首次报告", "first"},
+		{"验收报告", "accept"},
+	}
 	for _, rule := range n.items() {
 		var a Attachment
 		r.object(rule, "attach", []handler{

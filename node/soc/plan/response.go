@@ -60,7 +60,9 @@ const RuleAlertOnly = "intel-unconfirmed"
 
 // Matches reports whether an alert group with these properties triggers the action.
 func (a *Alerts) Matches(level int, count uint64, detector, rule, category string) bool {
-	return rule != RuleAlertOnly && level <= a.Level && count >= uint64(a.Count) && emptyOrContains(a.Detectors, detector) && emptyOrContains(a.Rules, rule) && emptyOrContains(a.Categories, category)
+	return rule != RuleAlertOnly && level <= a.Level && count >= uint64(a.Count) &&
+		emptyOrContains(a.Detectors, detector) && emptyOrContains(a.Rules, rule) &&
+		emptyOrContains(a.Categories, category)
 }
 
 func emptyOrContains(list []string, value string) bool {
@@ -89,7 +91,8 @@ func (r *reader) responseRules(n *node) {
 // stepAct reads the response action of a procedure step.
 func (r *reader) stepAct(n *node, p *Procedure, number int) *Act {
 	a := &Act{ID: p.ID + "/" + strconv.Itoa(number), Source: Source{Clause: StepClause(p.Clause, number), at: n}}
-	r.act(n, a, []handler{{"until", func(n *node) { a.Until = r.intBetween(n, number+1, len(p.at.get("steps").items())) }}})
+	r.act(n, a,
+		[]handler{{"until", func(n *node) { a.Until = r.intBetween(n, number+1, len(p.at.get("steps").items())) }}})
 	return a
 }
 
@@ -154,7 +157,12 @@ var durationPattern = regexp.MustCompile(`^([1-9]\d{0,3}) ?(秒|分钟|小时|�
 func (r *reader) duration(n *node) (d time.Duration) {
 	if m := durationPattern.FindStringSubmatch(n.text); m != nil {
 		count, _ := strconv.Atoi(m[1]) // four digits
-		d = time.Duration(count) * map[string]time.Duration{"秒": time.Second, "分钟": time.Minute, "小时": time.Hour, "天": 24 * time.Hour}[m[2]]
+		d = time.Duration(count) * map[string]time.Duration{
+			"秒":  time.Second,
+			"分钟": time.Minute,
+			"小时": time.Hour,
+			"天":  24 * time.Hour,
+		}[m[2]]
 	}
 	if d == 0 || d > MaxActDuration {
 		r.addProblem(n, "%q is no time for an act; write 30秒, 20分钟, 24小时, or up to 90天", n.text)

@@ -7,7 +7,9 @@ import (
 )
 
 // eventKeys are the attributes that an event may have besides the plan's facts.
-var eventKeys = []string{"by", "to", "via", "subject", "level", "result", "outcome", "change", "step", "form", "colour", "reason"}
+var eventKeys = []string{
+	"by", "to", "via", "subject", "level", "result", "outcome", "change", "step", "form", "colour", "reason",
+}
 
 // patterns reads event patterns, such as 核实, [核实, 重新定级] or {报告: {to: 市网安办}}.
 func (r *reader) patterns(n *node) []Pattern {

@@ -55,7 +55,15 @@ func readSpan(text string) (Span, bool) {
 	}
 	n, err := strconv.Atoi(m[1])
 	units := map[string]Unit{
-		"分钟": Minutes, "小时": Hours, "天": Days, "日": Days, "个工作日": Workdays, "工作日": Workdays, "个月": Months, "月": Months, "年": Years,
+		"分钟":   Minutes,
+		"小时":   Hours,
+		"天":    Days,
+		"日":    Days,
+		"个工作日": Workdays,
+		"工作日":  Workdays,
+		"个月":   Months,
+		"月":    Months,
+		"年":    Years,
 	}
 	return Span{N: n, Unit: units[m[2]]}, err == nil && (units[m[2]] != Years || n <= maxYears)
 }

@@ -150,7 +150,9 @@ func (b *builder) node(from ast.Node, depth int) (*node, error) {
 	case *ast.BoolNode, *ast.IntegerNode, *ast.FloatNode:
 		n.isScalar, n.text = true, from.GetToken().Value
 	default:
-		return nil, Problems{n.problem("%s has no meaning in a plan: write the value out", strings.ToLower(from.Type().String()))}
+		return nil, Problems{
+			n.problem("%s has no meaning in a plan: write the value out", strings.ToLower(from.Type().String())),
+		}
 	}
 	return n, nil
 }

@@ -89,7 +89,8 @@ func (r *reader) chains(n *node) {
 			{"then", func(n *node) { c.Then = r.chainSteps(n) }},
 		}...))
 		r.requireKeys(rule, "a chain", "subject", "steps")
-		c.Event = r.plan.words[chapterEvent][c.Subject.ZH] // a subject such as 启动响应 is also the event that the chain allows
+		// a subject such as 启动响应 is also the event that the chain allows
+		c.Event = r.plan.words[chapterEvent][c.Subject.ZH]
 		r.plan.Chains = append(r.plan.Chains, c)
 	}
 }
@@ -198,7 +199,11 @@ func (r *reader) step(n *node, p *Procedure, number int) Step {
 		s.Do = r.word("step", n)
 		return s
 	}
-	g := Gate{Procedure: p.ID, Step: number, For: []Pattern{{StepDone, []Cond{{Key: "step", In: []string{strconv.Itoa(number)}}}}}}
+	g := Gate{
+		Procedure: p.ID,
+		Step:      number,
+		For:       []Pattern{{StepDone, []Cond{{Key: "step", In: []string{strconv.Itoa(number)}}}}},
+	}
 	g.Clause = StepClause(p.Clause, number)
 	r.object(n, "a step", []handler{
 		{"do", func(n *node) { s.Do = r.word("step", n) }},

@@ -17,7 +17,12 @@ import (
 
 // checkAction returns a refusal if the caller may not take the action in the report's current state.
 func (svc *Service) checkAction(who Caller, c *workflow, action string) error {
-	allowed := map[string][]string{Draft: {actionWrite, Recount, Discard, Submit}, Submitted: {Return, Review}, Reviewed: {Return, Issue}, Issued: {Send, Read, Correct}}
+	allowed := map[string][]string{
+		Draft:     {actionWrite, Recount, Discard, Submit},
+		Submitted: {Return, Review},
+		Reviewed:  {Return, Issue},
+		Issued:    {Send, Read, Correct},
+	}
 	switch {
 	case !slices.Contains(allowed[c.State], action):
 		return refusal("报告不在这一步，刷新后再看", "cannot "+action+" a report in the state "+c.State)
@@ -104,7 +109,12 @@ func (svc *Service) applyStep(ctx context.Context, r *report, step Step, q Reque
 	case Recount:
 		return svc.recount(ctx, r)
 	case Return:
-		*c, r.Content = workflow{Head: c.Head, Texts: c.Texts, Authors: c.Authors, Returned: step}, &content{Figures: r.Content.Figures, Attachments: r.Content.Attachments}
+		*c, r.Content = workflow{
+			Head:     c.Head,
+			Texts:    c.Texts,
+			Authors:  c.Authors,
+			Returned: step,
+		}, &content{Figures: r.Content.Figures, Attachments: r.Content.Attachments}
 		c.State = Draft
 		return nil
 	case Submit:
@@ -117,7 +127,8 @@ func (svc *Service) applyStep(ctx context.Context, r *report, step Step, q Reque
 		return refusal("报告改过了，重新看过再签", "the document is not the one you have read: read it again")
 	}
 	s, err := svc.Sign(ctx, statement)
-	c.State, c.Steps, c.Signatures = map[string]string{Review: Reviewed, Issue: Issued}[q.Action], append(c.Steps, step), append(c.Signatures, s)
+	c.State, c.Steps, c.Signatures = map[string]string{Review: Reviewed, Issue: Issued}[q.Action],
+		append(c.Steps, step), append(c.Signatures, s)
 	return err
 }
 
@@ -170,7 +181,8 @@ func (r *report) verify(id string, trust assertion.Trust) error {
 	if r.Workflow.ID != id || r.Workflow.Site != editionOf(id).Home || len(fmt.Sprint(r.Workflow.Head)) > headBytesMax {
 		return errors.New("its head is not that of this report")
 	}
-	if _, err := json.Marshal(r.Workflow); err != nil { // some times decode but do not encode, and one would break the list
+	// some times decode but do not encode, and one would break the list
+	if _, err := json.Marshal(r.Workflow); err != nil {
 		return err
 	}
 	if r.Workflow.State != Issued || r.Content == nil || r.Content.Frozen == nil || len(r.Workflow.Signatures) != 2 {

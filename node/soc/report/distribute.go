@@ -17,8 +17,10 @@ import (
 
 // Topics in the log of acts. The key is a report's ID. An edition is an issued report as it is sent to other sites.
 const (
-	topicEdition = acts.Down + "report" // its home is the issuing site; a body holds the part number, the number of parts, and that part of the packed report
-	topicReceipt = "report.read"        // its home is the site that read the report
+	// its home is the issuing site; a body holds the part number, the number of parts, and that part of the packed
+	// report
+	topicEdition = acts.Down + "report"
+	topicReceipt = "report.read" // its home is the site that read the report
 )
 
 const (
@@ -61,7 +63,10 @@ func (svc *Service) postEdition(ctx context.Context, r *report) error {
 	}
 	var drafts []acts.Draft
 	for i, part := range parts {
-		drafts = append(drafts, acts.Draft{Case: editionOf(r.Workflow.ID), Body: append([]byte{byte(i), byte(len(parts))}, part...)})
+		drafts = append(drafts, acts.Draft{
+			Case: editionOf(r.Workflow.ID),
+			Body: append([]byte{byte(i), byte(len(parts))}, part...),
+		})
 	}
 	return svc.appendActs(ctx, Send, drafts)
 }
@@ -81,12 +86,13 @@ func (svc *Service) appendActs(ctx context.Context, action string, drafts []acts
 func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
 	const batchSize = 1000
 	var old []acts.Act
-	_, err := svc.Post.Follow(0, func(topic string) bool { return topic == topicEdition && len(old) < batchSize }, func(a acts.Act) {
-		a.Body = nil
-		if svc.Clock.Age(a.At) > editionTTL {
-			old = append(old, a)
-		}
-	})
+	_, err := svc.Post.Follow(0, func(topic string) bool { return topic == topicEdition && len(old) < batchSize },
+		func(a acts.Act) {
+			a.Body = nil
+			if svc.Clock.Age(a.At) > editionTTL {
+				old = append(old, a)
+			}
+		})
 	if err != nil || old == nil {
 		return err
 	}
@@ -110,7 +116,8 @@ func (svc *Service) loadReceived(id string) (*report, error) {
 			parts[a.Body[0]], count = a.Body[2:], int(a.Body[1])
 		}
 	}
-	if place.Home == svc.Site || count == 0 || slices.ContainsFunc(parts[:count], func(p []byte) bool { return p == nil }) {
+	if place.Home == svc.Site || count == 0 ||
+		slices.ContainsFunc(parts[:count], func(p []byte) bool { return p == nil }) {
 		return nil, ErrUnknown
 	}
 	r := &report{}
@@ -148,7 +155,11 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 	for id := range fresh {
 		switch r, err := svc.loadReceived(id); {
 		case err == nil:
-			in.reports[id] = workflow{Head: r.Workflow.Head, Receivers: svc.relevantReceivers(&r.Workflow), Steps: []Step{{At: r.Workflow.lastStep().At}}}
+			in.reports[id] = workflow{
+				Head:      r.Workflow.Head,
+				Receivers: svc.relevantReceivers(&r.Workflow),
+				Steps:     []Step{{At: r.Workflow.lastStep().At}},
+			}
 		case errors.Is(err, errForged):
 			svc.Post.Logger.Warn("a report of another site is not shown", "report", id, "error", err)
 		case !errors.Is(err, ErrUnknown):
@@ -185,7 +196,9 @@ type receipt struct {
 // receivers returns the receivers that the caller may see, each with its first receipt. No site can give a receipt in
 // another site's name.
 func (svc *Service) receivers(who Caller, c *workflow) ([]Receiver, error) {
-	list := slices.DeleteFunc(svc.relevantReceivers(c), func(r Receiver) bool { return !who.Staff && !svc.speaksFor(who, r) })
+	list := slices.DeleteFunc(svc.relevantReceivers(c), func(r Receiver) bool {
+		return !who.Staff && !svc.speaksFor(who, r)
+	})
 	var places []acts.Case
 	waiting := map[[2]string]*Receiver{}
 	for i, r := range list {
@@ -229,7 +242,11 @@ func (svc *Service) acknowledge(ctx context.Context, who Caller, c *workflow) er
 		if err != nil {
 			return fmt.Errorf("write a receipt: %w", err)
 		}
-		drafts = append(drafts, acts.Draft{Case: acts.Case{Topic: topicReceipt, Home: svc.Site, Key: c.ID}, Body: body, Unjudged: true})
+		drafts = append(drafts, acts.Draft{
+			Case:     acts.Case{Topic: topicReceipt, Home: svc.Site, Key: c.ID},
+			Body:     body,
+			Unjudged: true,
+		})
 	}
 	return svc.appendActs(ctx, Read, drafts)
 }

@@ -95,17 +95,23 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 	n, now := f.Total, time.Now()
 	return Indicators{Period: p, Missing: f.Missing, Groups: []IndicatorGroup{
 		{cases.Word{ZH: "安全管理指标", EN: "Management"}, []Indicator{
-			ratioOf("台账按期率", "Registers not overdue", registers, func(r cases.RecordList) bool { return len(r.Clocks) > 0 }, func(r cases.RecordList) bool {
-				return !slices.ContainsFunc(r.Clocks, func(k cases.Clock) bool { return k.State == cases.Overdue })
-			}),
-			ratioOf("责任人备案率", "Units with a filed leader and responder", v.Units, func(u *directory.Unit) bool { return u.Parent == "" }, func(u *directory.Unit) bool {
-				return len(v.FiledAs(u.ID, directory.FiledLeader)) > 0 && len(v.FiledAs(u.ID, directory.FiledResponder)) > 0
-			}),
-			ratioIndicator("事件规范报告率", "Incidents reported properly", n[stats.Incidents]-n[stats.Faulty], n[stats.Incidents]),
+			ratioOf("台账按期率", "Registers not overdue", registers,
+				func(r cases.RecordList) bool { return len(r.Clocks) > 0 }, func(r cases.RecordList) bool {
+					return !slices.ContainsFunc(r.Clocks, func(k cases.Clock) bool { return k.State == cases.Overdue })
+				}),
+			ratioOf("责任人备案率", "Units with a filed leader and responder", v.Units,
+				func(u *directory.Unit) bool { return u.Parent == "" }, func(u *directory.Unit) bool {
+					return len(v.FiledAs(u.ID, directory.FiledLeader)) > 0 &&
+						len(v.FiledAs(u.ID, directory.FiledResponder)) > 0
+				}),
+			ratioIndicator("事件规范报告率", "Incidents reported properly", n[stats.Incidents]-n[stats.Faulty],
+				n[stats.Incidents]),
 		}},
 		{cases.Word{ZH: "安全建设指标", EN: "Construction"}, []Indicator{
 			ratioOf("资产信息完整率", "Assets with all six attributes", v.Assets, nil, (*directory.Asset).Complete),
-			ratioOf("资产按期核对率", "Assets checked within a month", v.Assets, nil, func(a *directory.Asset) bool { return !a.IsOverdue(now) }),
+			ratioOf("资产按期核对率", "Assets checked within a month", v.Assets, nil, func(a *directory.Asset) bool {
+				return !a.IsOverdue(now)
+			}),
 		}},
 		{cases.Word{ZH: "运行能力指标", EN: "Operation"}, []Indicator{
 			ratioIndicator("工单办结率", "Tickets closed", n[stats.Closed], n[stats.Tickets]),
@@ -130,7 +136,8 @@ func (svc *Service) Assess(ctx context.Context, who cases.Caller, period string)
 	entry := cases.Entry{Text: "统计期 " + sheet.Period.Name, Fields: map[string]string{}}
 	for _, g := range sheet.Groups {
 		for n, i := range g.Indicators {
-			entry.Fields[g.Name.ZH] += textIf(int64(n), "\n") + i.Name.ZH + " " + i.Value + textIf(int64(len(i.Basis)), "（"+i.Basis+"）")
+			entry.Fields[g.Name.ZH] += textIf(int64(n), "\n") + i.Name.ZH + " " + i.Value +
+				textIf(int64(len(i.Basis)), "（"+i.Basis+"）")
 		}
 	}
 	return svc.Registers.Record(ctx, who, "kpi", entry)

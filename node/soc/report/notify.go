@@ -17,7 +17,9 @@ const (
 
 // Run notifies users of the reports that wait for them, while this node is the leader, until ctx ends. send must
 // deduplicate messages by their key.
-func (svc *Service) Run(ctx context.Context, isLeader func() bool, send func(context.Context, ...notify.Message) error) error {
+func (svc *Service) Run(
+	ctx context.Context, isLeader func() bool, send func(context.Context, ...notify.Message) error,
+) error {
 	for {
 		select {
 		case <-ctx.Done():
@@ -47,7 +49,12 @@ func (svc *Service) pendingNotifications() (list []notify.Message, _ error) {
 		if time.Since(last.At).Abs() > notifyWindow {
 			continue
 		}
-		m := notify.Message{Key: fmt.Sprint("report/", c.ID, "/", c.State, "/", last.At.Unix()), Kind: "report", Body: notify.Text(c.Title), Link: "/reports/" + c.ID}
+		m := notify.Message{
+			Key:  fmt.Sprint("report/", c.ID, "/", c.State, "/", last.At.Unix()),
+			Kind: "report",
+			Body: notify.Text(c.Title),
+			Link: "/reports/" + c.ID,
+		}
 		switch {
 		case c.State == Issued:
 			m.Title = notify.Text{ZH: c.Issuer + "发来报告，阅后回执", EN: "A report of " + c.Issuer + " asks for your receipt"}

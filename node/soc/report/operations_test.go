@@ -122,7 +122,14 @@ func TestFiveKindsOfReportCountOneSetOfCasesAlike(t *testing.T) {
 			}
 			return nil
 		}
-		for period, want := range map[string]int64{"1999-W07": 7, "1999-12": 31, "1999-H1": 181, "1999-H2": 184, "1999": 365, "1999-01-01_1999-12-31_accept": 365} {
+		for period, want := range map[string]int64{
+			"1999-W07":                     7,
+			"1999-12":                      31,
+			"1999-H1":                      181,
+			"1999-H2":                      184,
+			"1999":                         365,
+			"1999-01-01_1999-12-31_accept": 365,
+		} {
 			v := must(s.Begin(t.Context(), staff("chen"), period))
 			if got := v.Figures.Total[stats.Tickets]; got != want || !must(s.Check(t.Context(), v.ID)).Ties {
 				t.Errorf("%s has %d tickets, want %d in rows that add up", period, got, want)
@@ -145,7 +152,14 @@ func TestIndicatorsOfFourGroupsAreComputedAndRecorded(t *testing.T) {
 		s.Findings = func(string) (open, fixed int, _ error) { return 1, 3, nil }
 		s.Score = func(context.Context, string) (*int, error) { return new(71), nil }
 		s.rows = []cases.Row{
-			{Kind: cases.KindIncident, Site: county, Level: cases.Level{Rank: 2}, Occurred: now.Add(-time.Hour), Opened: now, Answered: now.Add(5 * time.Minute)},
+			{
+				Kind:     cases.KindIncident,
+				Site:     county,
+				Level:    cases.Level{Rank: 2},
+				Occurred: now.Add(-time.Hour),
+				Opened:   now,
+				Answered: now.Add(5 * time.Minute),
+			},
 			{Kind: cases.KindTicket, Site: county, Closed: now},
 			{Kind: cases.KindTicket, Site: county, Late: 1},
 			{Kind: cases.KindTicket, Site: county},

@@ -23,13 +23,22 @@ func (r *report) document(now time.Time) *printdoc.Document {
 	}
 	c, f := &r.Workflow, &r.Content.Figures
 	_, masthead := titleOf(c.Period)
-	d := &printdoc.Document{Marking: "内部资料", Masthead: masthead, Issuer: c.Issuer, Date: printdoc.Date(now), Title: c.Title.ZH}
-	d.Number = textIf(int64(c.Period.Number), fmt.Sprintf("第 %d 期", c.Period.Number)) + textIf(int64(c.Version-1), fmt.Sprintf("（更正，第 %d 版）", c.Version))
+	d := &printdoc.Document{
+		Marking:  "内部资料",
+		Masthead: masthead,
+		Issuer:   c.Issuer,
+		Date:     printdoc.Date(now),
+		Title:    c.Title.ZH,
+	}
+	d.Number = textIf(int64(c.Period.Number), fmt.Sprintf("第 %d 期", c.Period.Number)) +
+		textIf(int64(c.Version-1), fmt.Sprintf("（更正，第 %d 版）", c.Version))
 	tables := 0
 	for i, s := range r.sections() {
-		d.Blocks = append(d.Blocks, printdoc.Block{Heading: string([]rune("一二三四五六七八九十")[i]) + "、" + s.Title.ZH}, printdoc.Block{Text: Fill(s.Body, numbers(f))})
+		d.Blocks = append(d.Blocks, printdoc.Block{Heading: string([]rune("一二三四五六七八九十")[i]) + "、" + s.Title.ZH},
+			printdoc.Block{Text: Fill(s.Body, numbers(f))})
 		if i == 0 {
-			d.Blocks = append(d.Blocks, printdoc.Block{Line: []string{coverageNote(f)}}, printdoc.Block{Chart: dailyChart(f)})
+			d.Blocks = append(d.Blocks, printdoc.Block{Line: []string{coverageNote(f)}},
+				printdoc.Block{Chart: dailyChart(f)})
 		}
 		for _, t := range sections()[i].tablesOf(f) {
 			if len(t.Rows) > 0 {
@@ -48,7 +57,8 @@ func (r *report) document(now time.Time) *printdoc.Document {
 // coverageNote states the period and the gaps of the statistics. Users cannot edit or remove it.
 func coverageNote(f *stats.Figures) string {
 	const minute = "2006-01-02 15:04"
-	return "注：统计期 " + f.Period.From.Format(minute) + " 至 " + f.Until.Add(-1).In(stats.Beijing()).Format(minute) + "，不含演练。" +
+	return "注：统计期 " + f.Period.From.Format(minute) + " 至 " + f.Until.Add(-1).In(stats.Beijing()).Format(minute) +
+		"，不含演练。" +
 		textIf(int64(len(f.Missing)), strings.Join(f.Missing, "、")+"没有完整应答，数据不全。") +
 		textIf(int64(len(f.Kept)), f.Kept+" 以前的告警已过保存期限，可能不全。")
 }
@@ -117,7 +127,10 @@ func riskTables(f *stats.Figures) []printdoc.Table {
 }
 
 func countsTable(of string, rows []stats.Row, total stats.Counts) printdoc.Table {
-	measures := []string{stats.Alerts, stats.High, stats.Vulnerabilities, stats.Unfixed, stats.Tickets, stats.Closed, stats.Late, stats.Incidents}
+	measures := []string{
+		stats.Alerts, stats.High, stats.Vulnerabilities, stats.Unfixed,
+		stats.Tickets, stats.Closed, stats.Late, stats.Incidents,
+	}
 	t := printdoc.Table{Caption: "各" + of + "情况", Columns: []string{of}}
 	for _, m := range measures {
 		t.Columns = append(t.Columns, measureName(m))
@@ -141,20 +154,32 @@ func kindsTable(f *stats.Figures) printdoc.Table {
 }
 
 func incidentTable(f *stats.Figures) printdoc.Table {
-	return itemTable("安全事件", f.Incidents, f.Total[stats.Incidents], "等级", func(i stats.Item) string { return cmp.Or(i.Level.Name.ZH, "未定级") })
-}
-
-func pendingTable(f *stats.Figures) printdoc.Table {
-	return itemTable("未办结的工单", f.Pending, f.Total[stats.Tickets]-f.Total[stats.Closed], "时限", func(i stats.Item) string {
-		return cmp.Or(textIf(int64(i.Late), "超期"), "未到")
+	return itemTable("安全事件", f.Incidents, f.Total[stats.Incidents], "等级", func(i stats.Item) string {
+		return cmp.Or(i.Level.Name.ZH, "未定级")
 	})
 }
 
-func itemTable(caption string, items []stats.Item, all int64, column string, cell func(stats.Item) string) printdoc.Table {
+func pendingTable(f *stats.Figures) printdoc.Table {
+	return itemTable("未办结的工单", f.Pending, f.Total[stats.Tickets]-f.Total[stats.Closed],
+		"时限", func(i stats.Item) string {
+			return cmp.Or(textIf(int64(i.Late), "超期"), "未到")
+		})
+}
+
+func itemTable(
+	caption string, items []stats.Item, all int64, column string, cell func(stats.Item) string,
+) printdoc.Table {
 	caption += textIf(all-int64(len(items)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", all, len(items)))
 	t := printdoc.Table{Caption: caption, Columns: []string{"编号", "日期", "名称", "单位", column, "进度"}}
 	for _, i := range items {
-		t.Rows = append(t.Rows, []string{i.Number, i.Opened.In(stats.Beijing()).Format("01-02"), i.Title, cmp.Or(i.Unit, none), cell(i), i.Stage.ZH})
+		t.Rows = append(t.Rows, []string{
+			i.Number,
+			i.Opened.In(stats.Beijing()).Format("01-02"),
+			i.Title,
+			cmp.Or(i.Unit, none),
+			cell(i),
+			i.Stage.ZH,
+		})
 	}
 	return t
 }
@@ -169,7 +194,8 @@ func (r *report) print(format string, now time.Time) ([]byte, error) {
 	}
 	d.Draft = r.Workflow.State != Issued
 	for _, s := range r.Workflow.Signatures {
-		d.Signatures = append(d.Signatures, map[string]string{Review: "审核：", Issue: "签发："}[s.Step]+s.Line(stats.Beijing()))
+		d.Signatures = append(d.Signatures,
+			map[string]string{Review: "审核：", Issue: "签发："}[s.Step]+s.Line(stats.Beijing()))
 	}
 	return d.Print(format)
 }

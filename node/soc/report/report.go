@@ -115,7 +115,8 @@ type workflow struct {
 type content struct {
 	Figures     stats.Figures      `json:"figures"`
 	Attachments []cases.Attachment `json:"attachments,omitempty"`
-	Frozen      *printdoc.Document `json:"frozen,omitempty"` // as submitted, so that later program versions cannot reword it
+	// as submitted, so that later program versions cannot reword it
+	Frozen *printdoc.Document `json:"frozen,omitempty"`
 }
 
 // View is a report as presented to one caller.

@@ -35,7 +35,20 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 			{Kind: cases.KindWarning, Site: "440000", Answered: time.Now()},
 		}
 		v := s.draft()
-		want := stats.Counts{"alerts": 1234, "high": 1234, "incidents": 2, "level2": 1, "level3": 1, "major": 1, "faulty": 1, "tickets": 2, "closed": 1, "late": 1, "weaknesses": 2, "unfixed": 1}
+		want := stats.Counts{
+			"alerts":     1234,
+			"high":       1234,
+			"incidents":  2,
+			"level2":     1,
+			"level3":     1,
+			"major":      1,
+			"faulty":     1,
+			"tickets":    2,
+			"closed":     1,
+			"late":       1,
+			"weaknesses": 2,
+			"unfixed":    1,
+		}
 		if !maps.Equal(v.Figures.Total, want) {
 			t.Errorf("the total is %v", v.Figures.Total)
 		}
@@ -71,7 +84,11 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 func TestEveryKindOfPeriodHasItsReport(t *testing.T) {
 	inTree(t, func(t *testing.T, s, _ *site) {
 		for period, want := range map[string]string{
-			"1999-W07": "1999 年第 7 周总", "1999-12": "1999 年 12 月总", "1999-H2": "1999 年下半年总", "1999": "1999 年度总", "1999-10-01_1999-10-07": "10 月 1 日至 10 月 7 日重保期总",
+			"1999-W07":              "1999 年第 7 周总",
+			"1999-12":               "1999 年 12 月总",
+			"1999-H2":               "1999 年下半年总",
+			"1999":                  "1999 年度总",
+			"1999-10-01_1999-10-07": "10 月 1 日至 10 月 7 日重保期总",
 		} {
 			v := must(s.Begin(t.Context(), staff("chen"), period))
 			if !strings.HasPrefix(v.Title.ZH, want) || v.ID != city+"-"+period {
@@ -220,7 +237,10 @@ func FuzzReceived(f *testing.F) {
 func BenchmarkMonthlyPDF(b *testing.B) {
 	rows, period, pages := many(400), must(stats.ParsePeriod(stats.Month, time.Now())), 0
 	for b.Loop() {
-		r := report{Workflow: workflow{Head: Head{Period: period, State: Draft}}, Content: &content{Figures: *must(counter(city, &rows).Count(b.Context(), period, time.Now()))}}
+		r := report{
+			Workflow: workflow{Head: Head{Period: period, State: Draft}},
+			Content:  &content{Figures: *must(counter(city, &rows).Count(b.Context(), period, time.Now()))},
+		}
 		pages = bytes.Count(must(r.print(printdoc.PDF, time.Now())), []byte("/Type/Page/"))
 	}
 	if b.ReportMetric(float64(pages), "pages"); pages < 40 {

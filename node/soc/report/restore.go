@@ -24,7 +24,9 @@ func (svc *Service) submitID(c *workflow) (string, error) {
 }
 
 // submitAs submits a draft under another ID, and discards it under its own.
-func (svc *Service) submitAs(ctx context.Context, who Caller, r *report, id string, step Step, q Request) (View, error) {
+func (svc *Service) submitAs(
+	ctx context.Context, who Caller, r *report, id string, step Step, q Request,
+) (View, error) {
 	draft := *r
 	r.Workflow.ID, r.revision = id, 0
 	if err := svc.applyStep(ctx, r, step, q); err != nil {

@@ -31,9 +31,21 @@ func sections() []section {
 		{"units", "分单位情况", "By unit", suggestUnits, func(f *stats.Figures) []printdoc.Table {
 			return []printdoc.Table{countsTable("单位", f.Units, f.Total)}
 		}},
-		{"incidents", "安全事件", "Incidents", suggestIncidents, func(f *stats.Figures) []printdoc.Table { return []printdoc.Table{incidentTable(f)} }},
+		{
+			"incidents",
+			"安全事件",
+			"Incidents",
+			suggestIncidents,
+			func(f *stats.Figures) []printdoc.Table { return []printdoc.Table{incidentTable(f)} },
+		},
 		{"risks", "风险与短板", "Risks and weak points", suggestRisks, riskTables},
-		{"fixes", "整改跟踪", "Rectification", suggestFixes, func(f *stats.Figures) []printdoc.Table { return []printdoc.Table{pendingTable(f)} }},
+		{
+			"fixes",
+			"整改跟踪",
+			"Rectification",
+			suggestFixes,
+			func(f *stats.Figures) []printdoc.Table { return []printdoc.Table{pendingTable(f)} },
+		},
 		{"next", "下一步措施", "Next steps", nil, nil},
 	}
 }
@@ -83,8 +95,17 @@ type Number struct {
 
 func measureName(m string) string {
 	return map[string]string{
-		stats.Alerts: "告警", stats.High: "高危以上", stats.Vulnerabilities: "漏洞", stats.Unfixed: "未修复", stats.Tickets: "工单", stats.Closed: "办结", stats.Late: "超期",
-		stats.Incidents: "事件", stats.Major: "重大以上", stats.Faulty: "报告有问题", stats.Warnings: "预警",
+		stats.Alerts:          "告警",
+		stats.High:            "高危以上",
+		stats.Vulnerabilities: "漏洞",
+		stats.Unfixed:         "未修复",
+		stats.Tickets:         "工单",
+		stats.Closed:          "办结",
+		stats.Late:            "超期",
+		stats.Incidents:       "事件",
+		stats.Major:           "重大以上",
+		stats.Faulty:          "报告有问题",
+		stats.Warnings:        "预警",
 	}[m]
 }
 
@@ -96,7 +117,10 @@ func numbers(f *stats.Figures) (list []Number) {
 	}
 	if r := f.Risk; r != nil {
 		list = append(list, Number{Name: "待修复漏洞", Value: printdoc.Count(r.Total.Open)},
-			Number{Name: "高危以上漏洞", Value: printdoc.Count(r.Total.Levels[0] + r.Total.Levels[1])}, Number{Name: "态势得分", Value: scoreText(r.Total.Score)})
+			Number{
+				Name:  "高危以上漏洞",
+				Value: printdoc.Count(r.Total.Levels[0] + r.Total.Levels[1]),
+			}, Number{Name: "态势得分", Value: scoreText(r.Total.Score)})
 	}
 	change := "持平"
 	if more := f.Total[stats.Alerts] - f.Before; more > 0 {
@@ -107,7 +131,8 @@ func numbers(f *stats.Figures) (list []Number) {
 	return append(list,
 		Number{"办结率", percent(f.Total[stats.Closed], f.Total[stats.Tickets]), stats.Closed},
 		Number{Name: "上期告警", Value: printdoc.Count(f.Before)}, Number{Name: "比上期", Value: change},
-		Number{Name: "平均发现用时", Value: durationText(f.Detect)}, Number{Name: "平均响应用时", Value: durationText(f.Respond)}, Number{Name: "平均办结用时", Value: durationText(f.Close)},
+		Number{Name: "平均发现用时", Value: durationText(f.Detect)}, Number{Name: "平均响应用时", Value: durationText(f.Respond)},
+		Number{Name: "平均办结用时", Value: durationText(f.Close)},
 	)
 }
 
@@ -158,7 +183,10 @@ func (r *report) sections() (list []Section) {
 			s.Body = def.suggest(f)
 		}
 		if unknown := placeholder.FindString(Fill(s.Body, numbers(f))); unknown != "" {
-			s.Gap = cases.Word{ZH: "“" + def.zh + "”里的 " + unknown + " 不是数据", EN: fmt.Sprintf("%s in %q names no number", unknown, def.en)}
+			s.Gap = cases.Word{
+				ZH: "“" + def.zh + "”里的 " + unknown + " 不是数据",
+				EN: fmt.Sprintf("%s in %q names no number", unknown, def.en),
+			}
 		} else if def.suggest == nil && strings.TrimSpace(s.Body) == "" {
 			s.Gap = cases.Word{ZH: "“" + def.zh + "”待填写", EN: fmt.Sprintf("%q is not written yet", def.en)}
 		}
@@ -178,7 +206,9 @@ func textIf(count int64, text string) string {
 
 // topRowsSentence completes a sentence with the names of up to three rows that have the highest counts of a measure.
 func topRowsSentence(sentence string, rows []stats.Row, measure string) string {
-	rows = slices.DeleteFunc(slices.Clone(rows), func(r stats.Row) bool { return r.Name == "" || r.Counts[measure] == 0 })
+	rows = slices.DeleteFunc(slices.Clone(rows), func(r stats.Row) bool {
+		return r.Name == "" || r.Counts[measure] == 0
+	})
 	slices.SortStableFunc(rows, func(a, b stats.Row) int { return int(b.Counts[measure] - a.Counts[measure]) })
 	var names []string
 	for _, r := range rows[:min(len(rows), 3)] {
@@ -193,7 +223,8 @@ func suggestOverview(f *stats.Figures) string {
 }
 
 func suggestRegions(f *stats.Figures) string {
-	return textIf(int64(len(f.Regions)-1), topRowsSentence("告警较多的是", f.Regions, stats.Alerts)+topRowsSentence("安全事件较多的是", f.Regions, stats.Incidents))
+	return textIf(int64(len(f.Regions)-1),
+		topRowsSentence("告警较多的是", f.Regions, stats.Alerts)+topRowsSentence("安全事件较多的是", f.Regions, stats.Incidents))
 }
 
 func suggestUnits(f *stats.Figures) string {
@@ -204,7 +235,8 @@ func suggestIncidents(f *stats.Figures) string {
 	if f.Total[stats.Incidents] == 0 {
 		return "本期没有登记安全事件。"
 	}
-	return "本期发生安全事件 {事件} 起" + textIf(f.Detect.Cases, "，从发生到立案平均 {平均发现用时}") + "。" + textIf(f.Total[stats.Faulty], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
+	return "本期发生安全事件 {事件} 起" + textIf(f.Detect.Cases, "，从发生到立案平均 {平均发现用时}") +
+		"。" + textIf(f.Total[stats.Faulty], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
 }
 
 func suggestRisks(f *stats.Figures) string {
@@ -215,10 +247,12 @@ func suggestRisks(f *stats.Figures) string {
 			now += "安全态势得分 {态势得分} 分。"
 		}
 	}
-	return now + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + topRowsSentence("未修复漏洞较多的是", f.Units, stats.Unfixed) + topRowsSentence("安全事件较多的是", f.Units, stats.Incidents)
+	return now + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + topRowsSentence("未修复漏洞较多的是", f.Units, stats.Unfixed) +
+		topRowsSentence("安全事件较多的是", f.Units, stats.Incidents)
 }
 
 func suggestFixes(f *stats.Figures) string {
-	return "本期开出工单 {工单} 张" + textIf(f.Total[stats.Tickets], "，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张") + "。" + topRowsSentence("超期较多的是", f.Units, stats.Late) +
+	return "本期开出工单 {工单} 张" + textIf(f.Total[stats.Tickets], "，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张") +
+		"。" + topRowsSentence("超期较多的是", f.Units, stats.Late) +
 		textIf(f.Respond.Cases, "事件和工单平均 {平均响应用时}得到响应"+textIf(f.Close.Cases, "，{平均办结用时}办结")+"。")
 }

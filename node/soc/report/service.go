@@ -23,17 +23,18 @@ import (
 // Service manages a site's reports. All fields are required.
 type Service struct {
 	*stats.Counter
-	Name     string // display name of the site
-	Ledger   *ledger.Handle
-	Sealer   *gmcrypto.Sealer
-	Settle   func(context.Context) // waits until this node has applied all committed commands
-	Post     *acts.Log
-	Clock    *clockguard.Guard
-	Trust    assertion.Trust
-	Mask     func(string) string // masks text by the site's policy for outgoing data
-	Units    func() []cases.Unit
-	Sign     func(context.Context, signature.Statement) (*signature.Signature, error) // signs with the caller's key
-	OnIssued func(context.Context, Caller, Head)                                      // called to record an issued report in the plan's register
+	Name   string // display name of the site
+	Ledger *ledger.Handle
+	Sealer *gmcrypto.Sealer
+	Settle func(context.Context) // waits until this node has applied all committed commands
+	Post   *acts.Log
+	Clock  *clockguard.Guard
+	Trust  assertion.Trust
+	Mask   func(string) string // masks text by the site's policy for outgoing data
+	Units  func() []cases.Unit
+	Sign   func(context.Context, signature.Statement) (*signature.Signature, error) // signs with the caller's key
+	// called to record an issued report in the plan's register
+	OnIssued func(context.Context, Caller, Head)
 
 	Registers RecordStore
 	Directory func() (*directory.View, error)
@@ -61,7 +62,9 @@ func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
 	if err := errors.Join(err, errPost); err != nil {
 		return nil, err
 	}
-	all := slices.DeleteFunc(append(own, others...), func(c workflow) bool { return !svc.canRead(who, &c) || svc.Tree.Above(svc.Site, c.Site) != below })
+	all := slices.DeleteFunc(append(own, others...), func(c workflow) bool {
+		return !svc.canRead(who, &c) || svc.Tree.Above(svc.Site, c.Site) != below
+	})
 	slices.SortFunc(all, func(a, b workflow) int {
 		return cmp.Or(b.Period.From.Compare(a.Period.From), b.Version-a.Version, cmp.Compare(a.ID, b.ID))
 	})
@@ -71,7 +74,11 @@ func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
 		if err != nil {
 			return nil, err
 		}
-		e := Entry{Head: c.Head, Receivers: len(receivers), Unread: c.State == Issued && svc.owedReceipts(who, receivers) != nil}
+		e := Entry{
+			Head:      c.Head,
+			Receivers: len(receivers),
+			Unread:    c.State == Issued && svc.owedReceipts(who, receivers) != nil,
+		}
 		e.Receipts = len(slices.DeleteFunc(receivers, func(r Receiver) bool { return r.Read.IsZero() }))
 		list = append(list, e)
 	}
@@ -81,7 +88,9 @@ func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
 // canRead reports whether the caller may read a report. A unit's user may read only reports that were issued to that
 // unit.
 func (svc *Service) canRead(who Caller, c *workflow) bool {
-	return who.Staff || c.State == Issued && c.Site == svc.Site && slices.ContainsFunc(c.Receivers, func(r Receiver) bool { return svc.speaksFor(who, r) })
+	return who.Staff ||
+		c.State == Issued && c.Site == svc.Site &&
+			slices.ContainsFunc(c.Receivers, func(r Receiver) bool { return svc.speaksFor(who, r) })
 }
 
 func (svc *Service) find(who Caller, id string) (*report, error) {
@@ -102,9 +111,18 @@ func (svc *Service) View(who Caller, id string) (View, error) {
 		return View{}, err
 	}
 	c, f := &r.Workflow, &r.Content.Figures
-	v := View{Head: c.Head, Figures: *f, Attachments: r.Content.Attachments, Sections: r.sections(), Numbers: numbers(f), Steps: c.Steps, Returned: c.Returned}
+	v := View{
+		Head:        c.Head,
+		Figures:     *f,
+		Attachments: r.Content.Attachments,
+		Sections:    r.sections(),
+		Numbers:     numbers(f),
+		Steps:       c.Steps,
+		Returned:    c.Returned,
+	}
 	v.Digest = r.document(time.Now()).Digest().String()
-	v.May = slices.DeleteFunc([]string{Recount, Discard, Submit, Return, Review, Issue, Send, Read, Correct}, func(a string) bool { return svc.checkAction(who, c, a) != nil })
+	v.May = slices.DeleteFunc([]string{Recount, Discard, Submit, Return, Review, Issue, Send, Read, Correct},
+		func(a string) bool { return svc.checkAction(who, c, a) != nil })
 	v.Receivers, err = svc.receivers(who, c)
 	return v, err
 }
@@ -138,11 +156,15 @@ func (svc *Service) Begin(ctx context.Context, who Caller, period string) (View,
 		return View{}, err
 	}
 	title, _ := titleOf(p)
-	return svc.begin(ctx, who, workflow{Head: Head{Site: svc.Site, Issuer: svc.Name, Title: title, Period: p, Version: 1}, Texts: map[string]Text{}})
+	return svc.begin(ctx, who, workflow{
+		Head:  Head{Site: svc.Site, Issuer: svc.Name, Title: title, Period: p, Version: 1},
+		Texts: map[string]Text{},
+	})
 }
 
 func (svc *Service) begin(ctx context.Context, who Caller, c workflow) (View, error) {
-	c.State, c.ID = Draft, fmt.Sprintf("%s-%s", svc.Site, c.Period.Name)+textIf(int64(c.Version-1), fmt.Sprint("-v", c.Version))
+	c.State, c.ID = Draft, fmt.Sprintf("%s-%s", svc.Site, c.Period.Name)+
+		textIf(int64(c.Version-1), fmt.Sprint("-v", c.Version))
 	if err := svc.checkAction(who, &c, Recount); err != nil {
 		return View{}, err
 	}
@@ -214,7 +236,9 @@ func (svc *Service) Write(ctx context.Context, who Caller, id, name string, e Ed
 		text := Text{Body: e.Body, Version: old.Version + 1, Who: who.Person, At: time.Now()}
 		if e.Seen != old.Version && e.Body != old.Body {
 			theirs := strings.Split(old.Body, "\n")
-			mine := slices.DeleteFunc(strings.Split(e.Body, "\n"), func(p string) bool { return slices.Contains(theirs, p) })
+			mine := slices.DeleteFunc(strings.Split(e.Body, "\n"), func(p string) bool {
+				return slices.Contains(theirs, p)
+			})
 			text.Body = strings.Join(append(theirs, mine...), "\n")
 			text.Merged = true
 		}

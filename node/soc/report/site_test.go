@@ -52,7 +52,9 @@ func counter(code identity.Site, rows *[]cases.Row) *stats.Counter {
 		},
 		Ask: func(_ context.Context, q *wire.Query) (*query.Answer, error) {
 			return &query.Answer{Matched: 1234, Sites: []*wire.SiteAnswer{
-				{Site: city, Matched: 34, Completeness: wire.Answered}, {Site: county, Matched: 1200, Completeness: wire.Answered}, {Site: silent, Completeness: wire.Offline},
+				{Site: city, Matched: 34, Completeness: wire.Answered},
+				{Site: county, Matched: 1200, Completeness: wire.Answered},
+				{Site: silent, Completeness: wire.Offline},
 			}}, q.Check()
 		},
 		Cases: func(_ context.Context, _ cases.Caller, _ cases.Filter, each func(*cases.Row) bool) error {

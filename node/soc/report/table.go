@@ -54,7 +54,8 @@ func NewTable() *Table { return &Table{} }
 // Apply carries out one command.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind != KindWrite || c.Version > 1 {
-		return nil, fmt.Errorf("command kind %d, version %d, does not belong to reports: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, does not belong to reports: upgrade this node", c.Kind,
+			c.Version)
 	}
 	var body command
 	if err := json.Unmarshal(c.Body, &body); err != nil {
@@ -71,7 +72,10 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case body.Workflow == nil:
 		return nil, errors.Join(b.Delete(workflowKey), b.Delete(contentKey))
 	case old.Revision == 0 && len(reportIDs(b)) >= reportsMax:
-		return nil, &ledger.Refusal{Code: codeFull, Text: fmt.Sprintf("%d reports are as many as a site keeps: discard drafts", reportsMax)}
+		return nil, &ledger.Refusal{
+			Code: codeFull,
+			Text: fmt.Sprintf("%d reports are as many as a site keeps: discard drafts", reportsMax),
+		}
 	}
 	body.Revision++
 	v, err := json.Marshal(body.record)

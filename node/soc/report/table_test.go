@@ -14,7 +14,13 @@ func TestTable(t *testing.T) {
 	steps := []struct {
 		record
 		refused bool
-	}{{record{0, false, text}, false}, {record{0, false, text}, true}, {record{1, false, nil}, false}, {record{0, true, text}, false}, {record{1, false, text}, true}}
+	}{
+		{record{0, false, text}, false},
+		{record{0, false, text}, true},
+		{record{1, false, nil}, false},
+		{record{0, true, text}, false},
+		{record{1, false, text}, true},
+	}
 	var list []ledger.Command
 	for i, s := range steps {
 		body := must(json.Marshal(command{record: s.record, ID: "a", Content: text}))

@@ -62,7 +62,8 @@ func (svc *Service) loadOwn(id string) (*report, error) {
 		if r.revision == 0 {
 			return ErrUnknown
 		}
-		return errors.Join(svc.unseal(prefixWorkflow+id, stored.Workflow, &r.Workflow), svc.unseal(prefixContent+id, b.Get([]byte(prefixContent+id)), &r.Content))
+		return errors.Join(svc.unseal(prefixWorkflow+id, stored.Workflow, &r.Workflow),
+			svc.unseal(prefixContent+id, b.Get([]byte(prefixContent+id)), &r.Content))
 	})
 }
 
@@ -85,7 +86,11 @@ func (svc *Service) listOwn() (list []workflow, err error) {
 // commit stores a report, with optimistic locking on the revision that was read. The content is stored too, unless it
 // is the loaded one.
 func (svc *Service) commit(ctx context.Context, action string, r *report, loaded *content) (err error) {
-	c := command{ID: r.Workflow.ID, Action: action, record: record{Revision: r.revision, Final: r.Workflow.State == Issued}}
+	c := command{
+		ID:     r.Workflow.ID,
+		Action: action,
+		record: record{Revision: r.revision, Final: r.Workflow.State == Issued},
+	}
 	if action != Discard {
 		c.Workflow, err = svc.seal(prefixWorkflow+c.ID, r.Workflow)
 	}

@@ -85,8 +85,15 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 		until = p.To
 	}
 	code, alone := strings.CutSuffix(cmp.Or(scope, c.Site.String()), "!")
-	t := &tally{Counter: c, top: identity.Site(code), alone: alone, names: map[string]string{}, units: map[string]*Row{}}
-	t.Figures = Figures{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}} // browsers query with at most this precision
+	t := &tally{
+		Counter: c,
+		top:     identity.Site(code),
+		alone:   alone,
+		names:   map[string]string{},
+		units:   map[string]*Row{},
+	}
+	// browsers query with at most this precision
+	t.Figures = Figures{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}}
 	for _, s := range sites {
 		code := s.Code.String()
 		t.names[code] = cmp.Or(s.Name, code)
@@ -157,12 +164,15 @@ func (c *Counter) CasesFor(ctx context.Context, selector Selector) (b CaseList, 
 	return b, err
 }
 
-func (c *Counter) eachCase(ctx context.Context, scope string, from, to time.Time, f func(r *cases.Row, measures []string)) error {
+func (c *Counter) eachCase(
+	ctx context.Context, scope string, from, to time.Time, f func(r *cases.Row, measures []string),
+) error {
 	return c.Cases(ctx, cases.Caller{Staff: true}, cases.Filter{From: from, To: to}, func(r *cases.Row) bool {
 		if scope != "" && !c.inScope(scope, r.Site) {
 			return true
 		}
-		if measures := measuresOf(r); measures != nil && !c.Tree.Above(r.Site, c.Site) { // a warning from above is not this site's
+		// a warning from above is not this site's
+		if measures := measuresOf(r); measures != nil && !c.Tree.Above(r.Site, c.Site) {
 			f(r, measures)
 		}
 		return true
@@ -209,16 +219,27 @@ func (t *tally) add(r *cases.Row, measures []string) {
 	t.Close.add(r.Opened, r.Closed)
 }
 
-func (t *tally) runQuery(ctx context.Context, filter string, from, to time.Time, aggregate *wire.Figure) (*query.Answer, error) {
+func (t *tally) runQuery(
+	ctx context.Context, filter string, from, to time.Time, aggregate *wire.Figure,
+) (*query.Answer, error) {
 	a, err := t.Ask(ctx, &wire.Query{
-		Id: []byte(rand.Text()[:wire.IDBytes]), Asker: t.Site.String(), Scope: t.top.String(), Subtree: !t.alone,
-		Expr: filter, Since: from.UnixNano(), Until: to.UnixNano(), Figure: aggregate, BudgetBytes: wire.QueryBytesMax, RemainingMs: uint32(queryTimeout.Milliseconds()),
+		Id:          []byte(rand.Text()[:wire.IDBytes]),
+		Asker:       t.Site.String(),
+		Scope:       t.top.String(),
+		Subtree:     !t.alone,
+		Expr:        filter,
+		Since:       from.UnixNano(),
+		Until:       to.UnixNano(),
+		Figure:      aggregate,
+		BudgetBytes: wire.QueryBytesMax,
+		RemainingMs: uint32(queryTimeout.Milliseconds()),
 	})
 	if err != nil {
 		return nil, err
 	}
 	for _, s := range a.Sites {
-		if name := cmp.Or(t.names[s.GetSite()], s.GetSite()); s.GetCompleteness() != wire.Answered && !slices.Contains(t.Missing, name) {
+		if name := cmp.Or(t.names[s.GetSite()],
+			s.GetSite()); s.GetCompleteness() != wire.Answered && !slices.Contains(t.Missing, name) {
 			t.Missing = append(t.Missing, name)
 		}
 	}
@@ -237,7 +258,8 @@ func (t *tally) countAlerts(ctx context.Context) error {
 		}
 		for _, v := range a.Figures.GetValues() {
 			names := []string{v.GetValue()}
-			_ = json.Unmarshal([]byte(v.GetValue()), &names) // labels are JSON lists; any other value is the name itself
+			// labels are JSON lists; any other value is the name itself
+			_ = json.Unmarshal([]byte(v.GetValue()), &names)
 			unit := t.unit(strings.Join(names, "、"))
 			unit.Filter = fmt.Sprintf("%s:=%q", unitField, v.GetValue())
 			unit.Counts[measure] += int64(v.GetCount())
@@ -264,7 +286,8 @@ func (t *tally) countKindsAndPrevious(ctx context.Context) error {
 			t.Kinds = append(t.Kinds, Value{v.GetValue(), int64(v.GetCount())})
 		}
 	}
-	if from, to := t.Period.previousRange(t.Until); from.After(t.retentionStart()) { // otherwise expired alerts would look like an increase
+	// otherwise expired alerts would look like an increase
+	if from, to := t.Period.previousRange(t.Until); from.After(t.retentionStart()) {
 		a, err = t.runQuery(ctx, "*", from, to, nil)
 		if err != nil {
 			return err
@@ -276,7 +299,10 @@ func (t *tally) countKindsAndPrevious(ctx context.Context) error {
 
 func (t *tally) countDays(ctx context.Context) error {
 	_, east := t.Period.From.Zone()
-	a, err := t.runQuery(ctx, highFilter, t.Period.From, t.Until, &wire.Figure{Step: int64(day), Offset: -int64(east) * int64(time.Second)})
+	a, err := t.runQuery(ctx, highFilter, t.Period.From, t.Until, &wire.Figure{
+		Step:   int64(day),
+		Offset: -int64(east) * int64(time.Second),
+	})
 	if err != nil {
 		return err
 	}

@@ -46,7 +46,8 @@ func tree(now time.Time) *Counter {
 			{Kind: cases.KindIncident, Site: "440300", Opened: now.Add(-time.Second)},
 			{Kind: cases.KindTicket, Site: "440111", Late: 1, Opened: now.Add(-time.Second)},
 			{Kind: cases.KindIncident, Site: "440100", Level: cases.Level{Rank: 1}, Opened: now.AddDate(0, 0, -7).Add(-time.Second)},
-			{Kind: cases.KindIncident, Site: "440100", Level: cases.Level{Rank: 2}, Opened: now.AddDate(0, 0, -7).Add(time.Second)}, // later in its week than now is
+			// later in its week than now is
+			{Kind: cases.KindIncident, Site: "440100", Level: cases.Level{Rank: 2}, Opened: now.AddDate(0, 0, -7).Add(time.Second)},
 		} {
 			if !r.Opened.Before(f.From) && r.Opened.Before(f.To) {
 				each(&r)
@@ -132,7 +133,8 @@ func TestOverviewComparesWithAsMuchOfThePeriodBefore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if was := o.Before; was.Period.Name != periodAt(Week, now.AddDate(0, 0, -7)).Name || was.Total[Incidents] != 1 || was.Total["level1"] != 1 || !was.addsUp(was.Regions) {
+	if was := o.Before; was.Period.Name != periodAt(Week, now.AddDate(0, 0, -7)).Name || was.Total[Incidents] != 1 ||
+		was.Total["level1"] != 1 || !was.addsUp(was.Regions) {
 		t.Errorf("before: %+v", was)
 	}
 	city := o.Now.Regions[slices.IndexFunc(o.Now.Regions, func(r Row) bool { return r.Scope == "440100" })].Counts

@@ -64,7 +64,8 @@ func periodNamed(name string, now time.Time) Period {
 		last, purpose, marked := strings.Cut(last, "_")
 		from, err := time.ParseInLocation(time.DateOnly, first, Beijing())
 		to, errLast := time.ParseInLocation(time.DateOnly, last, Beijing())
-		if err != nil || errLast != nil || to.Before(from) || to.Sub(from) > 365*day || marked && purpose != First && purpose != Acceptance {
+		if err != nil || errLast != nil || to.Before(from) || to.Sub(from) > 365*day ||
+			marked && purpose != First && purpose != Acceptance {
 			return Period{}
 		}
 		return Period{Name: name, Kind: Key, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}

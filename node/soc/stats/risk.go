@@ -38,7 +38,9 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 		level int
 	}
 	found := map[place]int64{}
-	if err := t.EachFinding(func(site identity.Site, unit string, level int) { found[place{site, unit, level}]++ }); err != nil {
+	if err := t.EachFinding(func(site identity.Site, unit string, level int) {
+		found[place{site, unit, level}]++
+	}); err != nil {
 		return nil, fmt.Errorf("count the vulnerabilities: %w", err)
 	}
 	for p := range found {

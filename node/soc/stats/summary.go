@@ -76,7 +76,11 @@ func measuresOf(r *cases.Row) (list []string) {
 	count(Incidents, incident)
 	count(levelOf(r), incident)
 	count(Major, incident && (r.Level.Rank == 1 || r.Level.Rank == 2))
-	count(Faulty, incident && slices.ContainsFunc(r.Conduct, func(c cases.Conduct) bool { return c.Late+c.Missing+c.False+c.Withheld > 0 }))
+	count(Faulty,
+		incident &&
+			slices.ContainsFunc(r.Conduct, func(c cases.Conduct) bool {
+				return c.Late+c.Missing+c.False+c.Withheld > 0
+			}))
 	count(Warnings, r.Kind == cases.KindWarning && !r.Answered.IsZero())
 	return list
 }
@@ -152,9 +156,20 @@ const itemsMax = 500
 // insertItem inserts a case into a sorted list: most severe first, then most deadlines missed, then oldest.
 func insertItem(list []Item, r *cases.Row) []Item {
 	const ungraded = 99
-	item := Item{Number: r.Number, Kind: r.Kind, Title: r.Title, Site: r.Site, Unit: r.Unit.Name, Level: r.Level, Stage: r.Stage, Opened: r.Opened, Late: r.Late}
+	item := Item{
+		Number: r.Number,
+		Kind:   r.Kind,
+		Title:  r.Title,
+		Site:   r.Site,
+		Unit:   r.Unit.Name,
+		Level:  r.Level,
+		Stage:  r.Stage,
+		Opened: r.Opened,
+		Late:   r.Late,
+	}
 	at, _ := slices.BinarySearchFunc(list, item, func(a, b Item) int {
-		return cmp.Or(cmp.Or(a.Level.Rank, ungraded)-cmp.Or(b.Level.Rank, ungraded), b.Late-a.Late, a.Opened.Compare(b.Opened), cmp.Compare(a.Number, b.Number))
+		return cmp.Or(cmp.Or(a.Level.Rank, ungraded)-cmp.Or(b.Level.Rank, ungraded), b.Late-a.Late,
+			a.Opened.Compare(b.Opened), cmp.Compare(a.Number, b.Number))
 	})
 	list = slices.Insert(list, at, item)
 	return list[:min(len(list), itemsMax)]

@@ -130,8 +130,17 @@ func (svc *Service) correlate(groups []*Group, now time.Time) (j correlation, er
 		if state := standings[i].current(now, g).State; state != StateFalse {
 			j.rows = append(j.rows, row{g, standings[i], state})
 			findings = append(findings, correlate.Finding{
-				Site: string(g.Origin), Source: g.Source, Target: g.Target, Port: g.Port, Entity: g.Entity, Stage: g.Stage, Level: alert.Level(g.Level),
-				First: g.First.Add(-ahead[g.Origin]), Last: g.Last.Add(-ahead[g.Origin]), ID: string(g.ID), Roles: g.correlateRoles(),
+				Site:   string(g.Origin),
+				Source: g.Source,
+				Target: g.Target,
+				Port:   g.Port,
+				Entity: g.Entity,
+				Stage:  g.Stage,
+				Level:  alert.Level(g.Level),
+				First:  g.First.Add(-ahead[g.Origin]),
+				Last:   g.Last.Add(-ahead[g.Origin]),
+				ID:     string(g.ID),
+				Roles:  g.correlateRoles(),
 			})
 		}
 	}
@@ -154,8 +163,16 @@ func (c correlation) groupsInSameAttack(id ID) (groups []*Group) {
 func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 	first := c.rows[a.Findings[0]].group
 	out := Attack{
-		ID: first.ID, Level: int(a.Level), Raised: true, Breached: a.Breached, Stages: a.Stages, Attackers: a.Attackers, Victims: a.Victims,
-		First: first.First, Last: a.Last, Groups: len(a.Findings),
+		ID:        first.ID,
+		Level:     int(a.Level),
+		Raised:    true,
+		Breached:  a.Breached,
+		Stages:    a.Stages,
+		Attackers: a.Attackers,
+		Victims:   a.Victims,
+		First:     first.First,
+		Last:      a.Last,
+		Groups:    len(a.Findings),
 	}
 	shown := map[correlate.Stage]int{}
 	for _, i := range a.Findings {
@@ -168,12 +185,14 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 		out.Raised = out.Raised && g.Level > out.Level
 		out.Outcome = out.Outcome.Graver(g.Outcome)
 		for technique := range strings.FieldsSeq(g.Techniques) {
-			if len(out.Techniques) < correlate.NamesMax && correlate.IsTechnique(technique) && !slices.Contains(out.Techniques, technique) {
+			if len(out.Techniques) < correlate.NamesMax && correlate.IsTechnique(technique) &&
+				!slices.Contains(out.Techniques, technique) {
 				out.Techniques = append(out.Techniques, technique)
 			}
 		}
 		shown[g.Stage]++
-		if out.Groups <= stepsMax || shown[g.Stage] <= stepsMax/(len(a.Stages)+1) { // a wide scan must not crowd out the break-in
+		// a wide scan must not crowd out the break-in
+		if out.Groups <= stepsMax || shown[g.Stage] <= stepsMax/(len(a.Stages)+1) {
 			out.Steps = append(out.Steps, g)
 		}
 	}

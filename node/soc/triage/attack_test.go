@@ -56,7 +56,8 @@ func TestTwoAttacksAtOnceStayApart(t *testing.T) {
 			if got := fmt.Sprint(a.Alerts, a.Level, a.Raised, len(a.Victims), a.Stages, a.Techniques); got != want {
 				t.Errorf("got %s, want %s", got, want)
 			}
-			if !slices.IsSortedFunc(a.Steps, func(a, b Group) int { return a.First.Compare(b.First) }) || a.Steps[len(a.Steps)-1].Stage != correlate.Exfiltration {
+			if !slices.IsSortedFunc(a.Steps, func(a, b Group) int { return a.First.Compare(b.First) }) ||
+				a.Steps[len(a.Steps)-1].Stage != correlate.Exfiltration {
 				t.Errorf("steps: %+v", a.Steps)
 			}
 			listed := must(o.List(t.Context(), chen, Filter{Attack: a.ID, Limit: 1000})).Groups

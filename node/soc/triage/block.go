@@ -68,7 +68,8 @@ func (svc *Service) addressOwner(g *Group, address string) (asset string, own bo
 	}
 	a, _ := netip.ParseAddr(address) // an invalid address is not private
 	markedInside := address == g.Source && g.SourceInside || address == g.Target && g.TargetInside
-	sideUnknown := g.Asset != "" && !g.SourceInside && !g.TargetInside // an older node named an asset without saying at which end
+	// an older node named an asset without saying at which end
+	sideUnknown := g.Asset != "" && !g.SourceInside && !g.TargetInside
 	return asset, own || markedInside || sideUnknown || asset != "" || correlate.Private(a)
 }
 

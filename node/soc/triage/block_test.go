@@ -43,7 +43,10 @@ func TestWhatABlockDrops(t *testing.T) {
 			t.Errorf("%+v: %q, want %q", d, got, want)
 		}
 	}
-	shell := o.seen("1", portal, stranger, Group{Asset: "portal", Roles: Roles{Attacker: stranger, Victim: portal, VictimAsset: "portal", VictimInside: true, SourceInside: true}})
+	shell := o.seen("1", portal, stranger, Group{
+		Asset: "portal",
+		Roles: Roles{Attacker: stranger, Victim: portal, VictimAsset: "portal", VictimInside: true, SourceInside: true},
+	})
 	f(shell, Decision{}, "drops "+stranger)
 	f(shell, Decision{}, "nothing")
 	f(shell, Decision{Address: portal, Confirm: []string{portal}}, "victim 10.0.0.1 portal")
@@ -74,7 +77,9 @@ func TestWhatABlockDrops(t *testing.T) {
 }
 
 func TestAnEarlierBlockKeepsItsAddress(t *testing.T) {
-	c := deriveHistory([]acts.Act{{ID: "a", Origin: city, Body: []byte(`{"verb":"block","order":{"detector":"","source":"10.0.0.1","until":"2100-01-01T00:00:00Z"}}`)}})
+	c := deriveHistory([]acts.Act{
+		{ID: "a", Origin: city, Body: []byte(`{"verb":"block","order":{"detector":"","source":"10.0.0.1","until":"2100-01-01T00:00:00Z"}}`)},
+	})
 	if _, line := lineOf(county, &c.acts[0]); line != portal+" at "+county || c.status.BlockedAddress != portal || c.status.Blocked.IsZero() {
 		t.Errorf("%s, %+v", line, c.status)
 	}

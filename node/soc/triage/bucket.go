@@ -86,7 +86,8 @@ func (b *bucket) add(r *row, at int64) {
 	if r.state == StateOpen {
 		b.open++
 	}
-	b.groups, b.alerts, b.level, b.outcome = b.groups+1, b.alerts+g.Count, min(b.level, g.Level), b.outcome.Graver(g.Outcome)
+	b.groups, b.alerts, b.level, b.outcome = b.groups+1, b.alerts+g.Count, min(b.level, g.Level),
+		b.outcome.Graver(g.Outcome)
 }
 
 // fillBuckets fills the listing with one page of buckets.
@@ -114,8 +115,14 @@ func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 	l.Rows = len(buckets)
 	for _, b := range shown {
 		out := Bucket{
-			ID: q.By + ":" + b.key.scope + ":" + b.key.value, Value: b.key.value,
-			Groups: b.groups, Open: b.open, Alerts: b.alerts, Level: b.level, Outcome: b.outcome, Newest: b.newest.withStatus(now),
+			ID:      q.By + ":" + b.key.scope + ":" + b.key.value,
+			Value:   b.key.value,
+			Groups:  b.groups,
+			Open:    b.open,
+			Alerts:  b.alerts,
+			Level:   b.level,
+			Outcome: b.outcome,
+			Newest:  b.newest.withStatus(now),
 		}
 		if q.By != "rule" {
 			out.Site = identity.Site(b.key.scope)

@@ -9,7 +9,8 @@ import (
 func TestClosedGroupsAreThoseOfThisSiteThatAreDealtWith(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, ctx := newOffice(t), t.Context()
-		done, wrong, taken, below := o.raise(city, 1, "192.0.2.1"), o.raise(city, 1, "192.0.2.2"), o.raise(city, 1, "192.0.2.3"), o.raise(county, 1, "192.0.2.4")
+		done, wrong, taken, below := o.raise(city, 1, "192.0.2.1"), o.raise(city, 1, "192.0.2.2"),
+			o.raise(city, 1, "192.0.2.3"), o.raise(county, 1, "192.0.2.4")
 		must(o.Decide(ctx, chen, Decision{Verb: Close, Groups: []ID{done, below}}))
 		must(o.Decide(ctx, chen, Decision{Verb: Take, Groups: []ID{taken}}))
 		marked := must(o.Decide(ctx, chen, Decision{Verb: False, Text: "a scanner of ours", Groups: []ID{wrong}}))

@@ -132,14 +132,19 @@ func (svc *Service) evaluateDecision(by Person, want *Decision, g *Group, s Stat
 	if s.Holder != nil && !s.Holder.covers(by) && want.Verb != Note && !want.Verb.blocksAddress() {
 		action.Over = want.Over
 		if !want.Over {
-			return nil, &Refusal{Code: "held", Text: fmt.Sprintf("%s was first: it is %s", s.Holder, s.State), Holder: s.Holder}
+			return nil, &Refusal{
+				Code:   "held",
+				Text:   fmt.Sprintf("%s was first: it is %s", s.Holder, s.State),
+				Holder: s.Holder,
+			}
 		}
 	}
 	expiry := func(hours int) time.Time {
 		return time.Now().Add(time.Duration(cmp.Or(want.Hours, hours)) * time.Hour).UTC().Truncate(time.Second)
 	}
 	switch {
-	case want.Verb == Take && s.State == StateTaken && !action.Over, want.Verb == Reopen && s.State == StateOpen, want.Verb == Close && s.State == StateDone:
+	case want.Verb == Take && s.State == StateTaken && !action.Over, want.Verb == Reopen && s.State == StateOpen,
+		want.Verb == Close && s.State == StateDone:
 		return nil, nil
 	case want.Verb == Hand && !svc.cfg.Log.Tree.Contains(want.To.Site, g.Origin):
 		return nil, refuse("site", "%s does not see alerts of %s", want.To.Site, g.Origin)
@@ -150,19 +155,24 @@ func (svc *Service) evaluateDecision(by Person, want *Decision, g *Group, s Stat
 		if refusal != nil {
 			return nil, refusal
 		}
-		if want.Hours == 0 && (want.Verb == Block && s.BlockedAddress == address || want.Verb == Isolate && !s.Isolated.IsZero() && want.Address == "") {
+		if want.Hours == 0 &&
+			(want.Verb == Block && s.BlockedAddress == address ||
+				want.Verb == Isolate && !s.Isolated.IsZero() && want.Address == "") {
 			return nil, nil
 		}
 		if refusal := svc.checkConfirmation(want, g, address); refusal != nil {
 			return nil, refusal
 		}
-		action.Verb, action.Isolate, action.Order = Block, want.Verb == Isolate, &Order{GroupKey{Source: address}, expiry(BlockHours)}
+		action.Verb, action.Isolate, action.Order = Block, want.Verb == Isolate,
+			&Order{GroupKey{Source: address}, expiry(BlockHours)}
 	case want.Suppress != "" && g.Detector == "platform":
-		return nil, refuse("foreign", "a foreign platform has raised it, and takes no suppressions: change the rule there")
+		return nil, refuse("foreign",
+			"a foreign platform has raised it, and takes no suppressions: change the rule there")
 	case want.Suppress != "":
 		like, ok := g.widen(want.Suppress)
 		if !ok {
-			return nil, refuse("broad", "it names no rule or no such end, so more than its like would be suppressed: change the rule instead")
+			return nil, refuse("broad",
+				"it names no rule or no such end, so more than its like would be suppressed: change the rule instead")
 		}
 		action.Order = &Order{like, expiry(SuppressHours)}
 	}
@@ -178,7 +188,9 @@ func (k GroupKey) widen(keep string) (GroupKey, bool) {
 	case "target":
 		k.Source = ""
 	}
-	cut := slices.ContainsFunc([]string{k.Rule, k.Indicator, k.Entity}, func(s string) bool { return strings.HasSuffix(s, truncationMark) })
+	cut := slices.ContainsFunc([]string{k.Rule, k.Indicator, k.Entity}, func(s string) bool {
+		return strings.HasSuffix(s, truncationMark)
+	})
 	return k, k.Rule+k.Indicator != "" && k.Source+k.Target+k.Entity != "" && !cut
 }
 
@@ -209,7 +221,9 @@ const attemptsMax = 8
 
 // commitActions calls evaluate for each group and commits the resulting actions. It uses optimistic locking: after a
 // conflict, all groups are evaluated again.
-func (svc *Service) commitActions(ctx context.Context, verb Verb, ids []ID, evaluate func(i int, c history) (*Action, *Refusal)) (Outcome, error) {
+func (svc *Service) commitActions(
+	ctx context.Context, verb Verb, ids []ID, evaluate func(i int, c history) (*Action, *Refusal),
+) (Outcome, error) {
 	for range attemptsMax {
 		out, drafts, err := svc.draftActs(ids, evaluate)
 		if err != nil || len(drafts) == 0 {
@@ -231,7 +245,9 @@ func (svc *Service) commitActions(ctx context.Context, verb Verb, ids []ID, eval
 	return Outcome{}, acts.ErrChanged
 }
 
-func (svc *Service) draftActs(ids []ID, evaluate func(i int, c history) (*Action, *Refusal)) (out Outcome, drafts []acts.Draft, err error) {
+func (svc *Service) draftActs(
+	ids []ID, evaluate func(i int, c history) (*Action, *Refusal),
+) (out Outcome, drafts []acts.Draft, err error) {
 	out = Outcome{Done: []Receipt{}, Refused: []Refusal{}}
 	for i, id := range ids {
 		read, err := svc.cfg.Log.Read(id.asCase())
@@ -243,7 +259,8 @@ func (svc *Service) draftActs(ids []ID, evaluate func(i int, c history) (*Action
 		began, _ := id.dayStart()
 		expires := began.Add(actRetention)
 		if action != nil && !expires.After(action.Order.maxUntil(time.Now())) {
-			refusal = refuse("old", "what is decided about it is kept until %s only", beijing.Format(expires, time.DateOnly))
+			refusal = refuse("old", "what is decided about it is kept until %s only",
+				beijing.Format(expires, time.DateOnly))
 		}
 		switch {
 		case refusal != nil:

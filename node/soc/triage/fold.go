@@ -82,7 +82,9 @@ func byConnection(rows []row) []connectionRow {
 	sorted := make([]connectionRow, 0, len(rows))
 	for i, r := range rows {
 		if g := r.group; g.isPerRequest() {
-			sorted = append(sorted, connectionRow{g.keys.connection + uint64(slices.Index(stateOrder, r.state)), g.Packet.UnixNano(), i})
+			sorted = append(sorted, connectionRow{
+				g.keys.connection + uint64(slices.Index(stateOrder, r.state)), g.Packet.UnixNano(), i,
+			})
 		}
 	}
 	slices.SortFunc(sorted, func(a, b connectionRow) int {
@@ -102,8 +104,10 @@ func countSameRequest(sorted []connectionRow, rows []row) (n int) {
 		g := rows[sorted[n].index].group
 		since := time.Duration(sorted[n].at - began)
 		switch {
-		case since == 0, g.SourcePort != 0 && since <= requestSpan: // without ports there is no connection, and a request is one packet
-		case before.Detector == webattack.Name && g.Detector == alert.Signature && began == sorted[0].at && since <= signatureLag:
+		case since == 0, g.SourcePort != 0 && since <= requestSpan:
+			// without ports there is no connection, and a request is one packet
+		case before.Detector == webattack.Name && g.Detector == alert.Signature && began == sorted[0].at &&
+			since <= signatureLag:
 			began = sorted[n].at
 		default:
 			return n
@@ -117,7 +121,8 @@ func mostInformativeFirst(x, y row) int {
 	if c := cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(b.keys.specificity, a.keys.specificity)); c != 0 {
 		return c
 	}
-	return cmp.Or(cmp.Compare(len(a.Rule), len(b.Rule)), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.ID, b.ID)) // the lowest sid
+	// the lowest sid
+	return cmp.Or(cmp.Compare(len(a.Rule), len(b.Rule)), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.ID, b.ID))
 }
 
 // specificity scores how informative the group's title is. A rule with a Chinese title wins a tie.

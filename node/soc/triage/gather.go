@@ -71,7 +71,8 @@ type recentGroups struct {
 
 // catchUp reads new alerts and returns the horizon: groups may lack alerts older than that.
 func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
-	if since := dayOf(time.Now().Add(-recentSpan - time.Hour)); since.After(r.since) { // an extra hour, for "7 days" by a browser's clock
+	// an extra hour, for "7 days" by a browser's clock
+	if since := dayOf(time.Now().Add(-recentSpan - time.Hour)); since.After(r.since) {
 		r.since = since
 		maps.DeleteFunc(r.groups, func(_ ID, g *Group) bool { return g.Last.Before(since) && g.Received.Before(since) })
 		r.rebuildFreeList()
@@ -123,7 +124,9 @@ func County(s identity.Site) identity.Site { return s[:min(len(s), 6)] }
 // evict removes a tenth of the groups. Each site keeps its most severe and newest groups, and the sites with the most
 // groups lose first, so that one county's flood cannot hide another's alerts.
 func (r *recentGroups) evict() {
-	all := slices.SortedFunc(maps.Values(r.groups), func(a, b *Group) int { return cmp.Or(cmp.Compare(a.Level, b.Level), b.Last.Compare(a.Last)) })
+	all := slices.SortedFunc(maps.Values(r.groups), func(a, b *Group) int {
+		return cmp.Or(cmp.Compare(a.Level, b.Level), b.Last.Compare(a.Last))
+	})
 	var ranks [][]*Group // the first of each site, the second of each, …
 	counts := map[identity.Site]int{}
 	for _, g := range all {
@@ -177,7 +180,9 @@ type cachedResult struct {
 }
 
 // gather returns the groups of the days that the period covers, and whether the result is complete.
-func (c *storeCache) gather(ctx context.Context, scope Scope, from, to time.Time) (groups map[ID]*Group, complete bool, err error) {
+func (c *storeCache) gather(
+	ctx context.Context, scope Scope, from, to time.Time,
+) (groups map[ID]*Group, complete bool, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := cachedResult{scope: scope, from: dayOf(from), to: dayOf(to).Add(day), groups: map[ID]*Group{}}
@@ -217,7 +222,9 @@ func mergeWithStored(fresh, stored *Group) *Group {
 
 // gather returns a superset of the groups in a scope and period. If partial is not zero, some groups before that time
 // are missing.
-func (svc *Service) gather(ctx context.Context, scope Scope, from, to time.Time) (groups []*Group, partial time.Time, err error) {
+func (svc *Service) gather(
+	ctx context.Context, scope Scope, from, to time.Time,
+) (groups []*Group, partial time.Time, err error) {
 	groups, horizon, err := svc.recent.all(ctx)
 	if err != nil || !from.Before(horizon) {
 		return groups, time.Time{}, err

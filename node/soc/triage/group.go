@@ -45,19 +45,20 @@ type Group struct {
 	Origin identity.Site `json:"origin"`
 	GroupKey
 	Roles
-	OutcomeFrom      ID            `json:"outcome_from,omitempty" doc:"the group between the same two that has raised its outcome"`
-	Level            int           `json:"level" doc:"1 critical to 4 low"`
-	Msg              string        `json:"msg"`
-	TitleZH          string        `json:"title_zh,omitempty" doc:"the rule's Chinese title"`
-	Category         string        `json:"category,omitempty"`
-	Port             uint16        `json:"port,omitempty" doc:"of the target"`
-	SourcePort       uint16        `json:"source_port,omitempty" doc:"of the newest alert"`
-	Zone             string        `json:"zone,omitempty" doc:"of the site's own end"`
-	Asset            string        `json:"asset,omitempty" doc:"what stands there"`
-	Count            uint64        `json:"count" doc:"matches, folded repeats included"`
-	First            time.Time     `json:"first"`
-	Last             time.Time     `json:"last"`
-	Received         time.Time     `json:"-"` // when this site committed the newest alert; zero for groups from the event store
+	OutcomeFrom ID        `json:"outcome_from,omitempty" doc:"the group between the same two that has raised its outcome"`
+	Level       int       `json:"level" doc:"1 critical to 4 low"`
+	Msg         string    `json:"msg"`
+	TitleZH     string    `json:"title_zh,omitempty" doc:"the rule's Chinese title"`
+	Category    string    `json:"category,omitempty"`
+	Port        uint16    `json:"port,omitempty" doc:"of the target"`
+	SourcePort  uint16    `json:"source_port,omitempty" doc:"of the newest alert"`
+	Zone        string    `json:"zone,omitempty" doc:"of the site's own end"`
+	Asset       string    `json:"asset,omitempty" doc:"what stands there"`
+	Count       uint64    `json:"count" doc:"matches, folded repeats included"`
+	First       time.Time `json:"first"`
+	Last        time.Time `json:"last"`
+	// when this site committed the newest alert; zero for groups from the event store
+	Received         time.Time     `json:"-"`
 	ReplicationDelay time.Duration `json:"climb_ns,omitempty" doc:"from the detection of the newest to its commit here; absent for groups from the event store"`
 	Status
 

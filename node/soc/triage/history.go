@@ -143,7 +143,8 @@ func deriveHistory(list []acts.Act) (c history) {
 		if json.Unmarshal(raw.Body, &a.Action) != nil {
 			continue
 		}
-		if _, err := json.Marshal(a); err != nil { // some times decode but do not encode, which would break every list with this act
+		// some times decode but do not encode, which would break every list with this act
+		if _, err := json.Marshal(a); err != nil {
 			continue
 		}
 		a.By.Site = raw.Origin // do not trust the site in the body

@@ -226,7 +226,9 @@ func (svc *Service) Matches(ctx context.Context, me Person, f Filter) (Matches, 
 var errNoPages = fmt.Errorf("%w: this answer has no pages: leave out after", ErrInvalid)
 
 // groupsInPeriod returns the groups in a filter's scope and period, and a listing with that period filled in.
-func (svc *Service) groupsInPeriod(ctx context.Context, f *Filter, now time.Time) (groups []*Group, out Listing, err error) {
+func (svc *Service) groupsInPeriod(
+	ctx context.Context, f *Filter, now time.Time,
+) (groups []*Group, out Listing, err error) {
 	out.To = cmp.Or(f.To, now)
 	out.From = cmp.Or(f.From, out.To.Add(-day))
 	if span := out.To.Sub(out.From); span <= 0 || span > spanMax {

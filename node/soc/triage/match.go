@@ -66,7 +66,8 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 	systemOf := svc.systemFinder()
 	groups = slices.DeleteFunc(groups, func(g *Group) bool {
 		return g.Count < f.MinCount || !inNetwork(m.source, g.Source) || !inNetwork(m.target, g.Target) ||
-			len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) || !m.matchesText(g) || f.System != "" && systemOf(g) != f.System
+			len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) ||
+			!m.matchesText(g) || f.System != "" && systemOf(g) != f.System
 	})
 	statuses, err := svc.statusesOf(groups)
 	if err != nil {
@@ -88,7 +89,9 @@ func (m *matcher) matchesText(g *Group) bool {
 		return true
 	}
 	m.text = m.text[:0]
-	for _, s := range [...]string{g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset, g.AttackerAsset} {
+	for _, s := range [...]string{
+		g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset, g.AttackerAsset,
+	} {
 		m.text = append(appendLower(m.text, s), ' ')
 	}
 	return !slices.ContainsFunc(m.words, func(has termMatcher) bool { return !has(g, m.text) })
@@ -156,7 +159,10 @@ func newFacets(f *Filter) *facets {
 // count reports whether a group matches all facets. It counts the group in each facet for which it matches all the
 // others.
 func (f *facets) count(g *Group, state State) bool {
-	values := [...]string{strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone, g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome)}
+	values := [...]string{
+		strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone,
+		g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome),
+	}
 	failed := -1
 	for i, v := range values {
 		if len(f[i].selected) > 0 && !slices.Contains(f[i].selected, v) {
@@ -181,7 +187,9 @@ func (f *facets) tallies() map[string][]Tally {
 		for value, n := range facet.counts {
 			list = append(list, Tally{value, n})
 		}
-		slices.SortFunc(list, func(a, b Tally) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value)) })
+		slices.SortFunc(list, func(a, b Tally) int {
+			return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value))
+		})
 		out[facet.name] = list[:min(len(list), talliesMax)]
 	}
 	return out

@@ -131,7 +131,8 @@ func (o *Orders) refreshActive() (err error) {
 	}
 	o.lastExpiryCheck = now.Unix()
 	o.logPosition, err = o.Log.Changes(o.logPosition, func(c acts.Case, origin identity.Site) {
-		if c.Topic == topic && !topology.Outranks(o.Log.Site, origin) { // sites below neither give nor undo this site's orders
+		// sites below neither give nor undo this site's orders
+		if c.Topic == topic && !topology.Outranks(o.Log.Site, origin) {
 			o.stale[idOf(c)] = true
 		}
 	})
@@ -139,7 +140,8 @@ func (o *Orders) refreshActive() (err error) {
 		return err
 	}
 	isInactive := func(a Act) bool { // a city keeps the orders of the city from which it took over a county
-		return a.Order == nil || a.Undone || len(a.By.Site.Prefix()) != len(o.Log.Site.Prefix()) || !a.Order.Until.After(now)
+		return a.Order == nil || a.Undone || len(a.By.Site.Prefix()) != len(o.Log.Site.Prefix()) ||
+			!a.Order.Until.After(now)
 	}
 	for id, list := range o.active {
 		o.active[id] = slices.DeleteFunc(list, isInactive)
@@ -152,7 +154,9 @@ func (o *Orders) refreshActive() (err error) {
 		o.active[id] = slices.DeleteFunc(deriveHistory(read[0]).acts, isInactive)
 		delete(o.stale, id)
 	}
-	maps.DeleteFunc(o.active, func(id ID, list []Act) bool { return len(list) == 0 || !o.tree.Contains(o.Log.Site, id.asCase().Home) })
+	maps.DeleteFunc(o.active, func(id ID, list []Act) bool {
+		return len(list) == 0 || !o.tree.Contains(o.Log.Site, id.asCase().Home)
+	})
 	return nil
 }
 
@@ -162,6 +166,13 @@ func lineOf(site identity.Site, a *Act) (Document, string) {
 		return Document{policy.KindBlocklist, site}, o.Source + " at " + site.String()
 	}
 	return Document{policy.KindSuppress, site}, policy.Suppression{
-		Site: site.String(), Detector: o.Detector, Rule: o.Rule, Indicator: o.Indicator, Entity: o.Entity, Source: o.Source, Target: o.Target, Until: o.Until,
+		Site:      site.String(),
+		Detector:  o.Detector,
+		Rule:      o.Rule,
+		Indicator: o.Indicator,
+		Entity:    o.Entity,
+		Source:    o.Source,
+		Target:    o.Target,
+		Until:     o.Until,
 	}.String()
 }

@@ -53,7 +53,13 @@ type positioned[T any] struct {
 }
 
 func newPage[T any](o *order, limit int) *page[T] {
-	return &page[T]{o, topN[positioned[T]]{limit: max(limit, 1), compare: func(a, b *positioned[T]) int { return o.compare(&a.position, &b.position) }}}
+	return &page[T]{
+		o,
+		topN[positioned[T]]{
+			limit:   max(limit, 1),
+			compare: func(a, b *positioned[T]) int { return o.compare(&a.position, &b.position) },
+		},
+	}
 }
 
 func (p *page[T]) offer(at position, item T) {
@@ -87,7 +93,8 @@ func (o *order) cursor(p *position) string {
 	if o.name == defaultOrder {
 		return fmt.Sprintf("%d.%s", p.at, p.id)
 	}
-	b, _ := binary.Append(nil, binary.BigEndian, cursorHead{p.missing, p.high, p.low, p.at, uint16(len(p.text))}) // a fixed-size value cannot fail
+	// a fixed-size value cannot fail
+	b, _ := binary.Append(nil, binary.BigEndian, cursorHead{p.missing, p.high, p.low, p.at, uint16(len(p.text))})
 	return o.name + "." + base64.RawURLEncoding.EncodeToString(append(b, p.text+p.id...))
 }
 

@@ -26,7 +26,10 @@ func TestEachKindOfThreatCountsWhatItsFilterLists(t *testing.T) {
 		want   map[string]int
 	}{
 		"threat": {func(v string) Filter { return Filter{Threats: []string{v}} }, map[string]int{"malware": 1, "attack": 7, "data": 3, "violation": 4}},
-		"watch":  {func(v string) Filter { return Filter{Watches: []string{v}} }, map[string]int{"intel": 1, "weakness": 2, "event": 3, "entity": 4, "endpoint": 5}},
+		"watch": {
+			func(v string) Filter { return Filter{Watches: []string{v}} },
+			map[string]int{"intel": 1, "weakness": 2, "event": 3, "entity": 4, "endpoint": 5},
+		},
 		"cause":  {func(v string) Filter { return Filter{Causes: []string{v}} }, map[string]int{"suspicious": 5, "vulnerability": 2, "access": 8}},
 		"device": {func(v string) Filter { return Filter{Devices: []string{v}} }, nil},
 	} {

@@ -54,7 +54,8 @@ func (g *Group) pair() pair { return pair{g.Origin, g.Attacker, g.Victim} }
 // canStillSucceed reports whether later alerts may show that the group's attempt succeeded. That excludes scans, and
 // honeypots, which are never compromised.
 func (g *Group) canStillSucceed() bool {
-	return g.Outcome == alert.OutcomeAttempt && g.Attacker != "" && g.Victim != "" && g.Stage != correlate.Reconnaissance && g.Detector != "decoy"
+	return g.Outcome == alert.OutcomeAttempt && g.Attacker != "" && g.Victim != "" &&
+		g.Stage != correlate.Reconnaissance && g.Detector != "decoy"
 }
 
 // provesCompromise reports whether a group shows that its attacker got in: its outcome says so, or the victim calls
@@ -69,7 +70,8 @@ func (g *Group) provesCompromise() bool {
 func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 	var found *Group
 	for _, p := range proofs {
-		if p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow && (found == nil || p.First.Before(found.First)) {
+		if p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow &&
+			(found == nil || p.First.Before(found.First)) {
 			found = p
 		}
 	}

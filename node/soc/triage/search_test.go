@@ -49,7 +49,8 @@ func TestTheRulesOfOneRequestAreOneRow(t *testing.T) {
 		expect := func(q Query, want string) {
 			t.Helper()
 			q.Limit = 10
-			if l := must(o.Search(ctx, chen, q)); rulesOf(l) != want || q.Fold && l.Rows != len(l.Groups) || l.Total != len(strings.Fields(strings.ReplaceAll(want, "+", " "))) {
+			if l := must(o.Search(ctx, chen, q)); rulesOf(l) != want || q.Fold && l.Rows != len(l.Groups) ||
+				l.Total != len(strings.Fields(strings.ReplaceAll(want, "+", " "))) {
 				t.Errorf("%q in %d rows of %d groups, want %q", rulesOf(l), l.Rows, l.Total, want)
 			}
 		}
@@ -65,8 +66,23 @@ func TestWhatEachColumnSortsBy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := newOffice(t)
 		for _, g := range []Group{
-			{GroupKey: GroupKey{Rule: "10"}, Msg: "ET SCAN alpha", TitleZH: "z", Level: 3, Count: 9, Asset: "b", Roles: Roles{Attacker: "10.0.0.10", Victim: "2001:db8::1", Outcome: alert.OutcomeFailed}},
-			{GroupKey: GroupKey{Rule: "9"}, Msg: "ET EXPLOIT Beta", Level: 1, Count: 10, Asset: "a", Roles: Roles{Attacker: "10.0.0.9", Victim: portal, Outcome: alert.OutcomeSucceeded}},
+			{
+				GroupKey: GroupKey{Rule: "10"},
+				Msg:      "ET SCAN alpha",
+				TitleZH:  "z",
+				Level:    3,
+				Count:    9,
+				Asset:    "b",
+				Roles:    Roles{Attacker: "10.0.0.10", Victim: "2001:db8::1", Outcome: alert.OutcomeFailed},
+			},
+			{
+				GroupKey: GroupKey{Rule: "9"},
+				Msg:      "ET EXPLOIT Beta",
+				Level:    1,
+				Count:    10,
+				Asset:    "a",
+				Roles:    Roles{Attacker: "10.0.0.9", Victim: portal, Outcome: alert.OutcomeSucceeded},
+			},
 			{GroupKey: GroupKey{Rule: "named", Source: "1.1.1.1"}, Msg: "charlie", Level: 2, Count: 1},
 		} {
 			<-time.After(time.Second)
@@ -74,8 +90,19 @@ func TestWhatEachColumnSortsBy(t *testing.T) {
 			o.alerts = append(o.alerts, g)
 		}
 		for how, want := range map[string]string{
-			"time ": "named 9 10", "time asc": "10 9 named", "level ": "9 named 10", "count ": "9 10 named", "title ": "10 9 named", "title_zh ": "9 named 10", "rule ": "9 10 named",
-			"attacker ": "9 10 named", "attacker desc": "10 9 named", "victim ": "9 10 named", "outcome ": "9 10 named", "outcome asc": "10 9 named", "asset desc": "10 9 named",
+			"time ":         "named 9 10",
+			"time asc":      "10 9 named",
+			"level ":        "9 named 10",
+			"count ":        "9 10 named",
+			"title ":        "10 9 named",
+			"title_zh ":     "9 named 10",
+			"rule ":         "9 10 named",
+			"attacker ":     "9 10 named",
+			"attacker desc": "10 9 named",
+			"victim ":       "9 10 named",
+			"outcome ":      "9 10 named",
+			"outcome asc":   "10 9 named",
+			"asset desc":    "10 9 named",
 		} {
 			sort, order, _ := strings.Cut(how, " ")
 			if got := rulesOf(must(o.Search(t.Context(), chen, Query{Filter: Filter{Limit: 9}, Sort: sort, Order: order}))); got != want {
@@ -91,9 +118,21 @@ func (o *office) scatter(random *rand.Rand, n int) {
 	for range n {
 		at := time.Now().Add(-time.Duration(random.IntN(3)) * time.Second)
 		g := Group{
-			Origin: identity.Site(pick(county, sibling)), Level: 1 + random.IntN(4), Count: 1 + random.Uint64N(3), First: at, Last: at, Packet: at, SourcePort: 4000,
-			GroupKey: GroupKey{Detector: "signature", Rule: fmt.Sprint(len(o.alerts) % 97), Source: pick(stranger, "10.0.0.9", "2001:db8::1"), Target: fmt.Sprint("10.0.0.", len(o.alerts)/97)},
-			Msg:      pick("ET INFO a.b", "b", "\xff:", "标题"), Asset: pick("", "portal", "a:b"),
+			Origin:     identity.Site(pick(county, sibling)),
+			Level:      1 + random.IntN(4),
+			Count:      1 + random.Uint64N(3),
+			First:      at,
+			Last:       at,
+			Packet:     at,
+			SourcePort: 4000,
+			GroupKey: GroupKey{
+				Detector: "signature",
+				Rule:     fmt.Sprint(len(o.alerts) % 97),
+				Source:   pick(stranger, "10.0.0.9", "2001:db8::1"),
+				Target:   fmt.Sprint("10.0.0.", len(o.alerts)/97),
+			},
+			Msg:   pick("ET INFO a.b", "b", "\xff:", "标题"),
+			Asset: pick("", "portal", "a:b"),
 		}
 		g.Roles = Roles{Attacker: pick("", g.Source), Victim: pick("", g.Target), Outcome: alert.Outcome(pick("", "failed", "attempt"))}
 		o.alerts = append(o.alerts, g)
@@ -155,7 +194,13 @@ func TestWhatArrivesBetweenPagesShiftsNothing(t *testing.T) {
 		t.Error(got)
 	}
 	for _, wrong := range []Query{
-		{Filter: q.Filter, Sort: "level"}, {Filter: q.Filter}, {Sort: "groups"}, {By: "rule", Sort: "victim"}, {By: "rule", Fold: true}, {By: "colour"}, {Filter: Filter{Bucket: "rule"}},
+		{Filter: q.Filter, Sort: "level"},
+		{Filter: q.Filter},
+		{Sort: "groups"},
+		{By: "rule", Sort: "victim"},
+		{By: "rule", Fold: true},
+		{By: "colour"},
+		{Filter: Filter{Bucket: "rule"}},
 	} {
 		if _, err := o.Search(t.Context(), chen, wrong); !errors.Is(err, ErrInvalid) {
 			t.Errorf("%+v: %v", wrong, err)
@@ -228,7 +273,9 @@ func TestTheAuditNamesWhatIsBlocked(t *testing.T) {
 		many = append(many, Receipt{Address: fmt.Sprint("192.0.2.", i)})
 	}
 	got := []string{auditText(Block, blocked), auditText(Undo, undone), auditText(Take, []Receipt{{}})}
-	if want := []string{"block " + stranger, "undo " + stranger, "take"}; !slices.Equal(got, want) || !strings.HasSuffix(auditText(Block, many), " 192.0.2.19 +2") {
+	if want := []string{
+		"block " + stranger, "undo " + stranger, "take",
+	}; !slices.Equal(got, want) || !strings.HasSuffix(auditText(Block, many), " 192.0.2.19 +2") {
 		t.Error(got, auditText(Block, many))
 	}
 }

@@ -28,15 +28,20 @@ type Alerts interface {
 
 // Config holds the dependencies of a Service. A field is required unless its comment explains the zero value.
 type Config struct {
-	Log         *acts.Log
-	Alerts      Alerts
-	WaitApplied func(ctx context.Context)                                       // waits until this node has applied all commits
-	Blockable   func(at identity.Site, address string) error                    // returns an error if the address must not be blocked
-	Owner       func(at identity.Site, address string) (asset string, own bool) // looks up the asset at an address and whether the site owns it; nil: unknown
-	People      func() ([]Person, error)                                        // users at this site to whom a group may be handed
-	Clocks      func() ClockOffsets                                             // nil: all clocks are correct
+	Log    *acts.Log
+	Alerts Alerts
+	// waits until this node has applied all commits
+	WaitApplied func(ctx context.Context)
+	// returns an error if the address must not be blocked
+	Blockable func(at identity.Site, address string) error
+	// looks up the asset at an address and whether the site owns it; nil: unknown
+	Owner func(at identity.Site, address string) (asset string, own bool)
+	// users at this site to whom a group may be handed
+	People func() ([]Person, error)
+	Clocks func() ClockOffsets // nil: all clocks are correct
 
-	Systems func(at identity.Site) func(netip.Addr) string // the business systems of a site's addresses; nil: none is known
+	// the business systems of a site's addresses; nil: none is known
+	Systems func(at identity.Site) func(netip.Addr) string
 
 	GroupsMax int // limit on recent groups in memory; 0: 120 000
 }
@@ -61,7 +66,11 @@ type cachedStatus struct {
 
 // New returns a Service. It reads nothing until it is queried.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, recent: recentGroups{alerts: cfg.Alerts, maxGroups: cmp.Or(cfg.GroupsMax, groupsMax), groups: map[ID]*Group{}}, older: storeCache{alerts: cfg.Alerts}}
+	return &Service{
+		cfg:    cfg,
+		recent: recentGroups{alerts: cfg.Alerts, maxGroups: cmp.Or(cfg.GroupsMax, groupsMax), groups: map[ID]*Group{}},
+		older:  storeCache{alerts: cfg.Alerts},
+	}
 }
 
 // People lists the users at this site to whom a group may be handed.

@@ -102,7 +102,13 @@ func (svc *Service) Similar(ctx context.Context, id ID) (Similar, error) {
 	best := bestMatches(g, rows)
 	out := Similar{Groups: []SimilarGroup{}, Sources: len(best)}
 	for _, r := range best[:min(len(best), similarMax)] {
-		found := SimilarGroup{Group: *r.group, Source: r.group.actor().name, Reason: r.reason, Similarity: r.similarity, Tool: r.tool}
+		found := SimilarGroup{
+			Group:      *r.group,
+			Source:     r.group.actor().name,
+			Reason:     r.reason,
+			Similarity: r.similarity,
+			Tool:       r.tool,
+		}
 		found.Group.Status = r.status.current(now, r.group)
 		out.Groups = append(out.Groups, found)
 	}
@@ -118,7 +124,8 @@ type resemblance struct {
 func (r resemblance) compare(b resemblance) int {
 	reasons := []string{ByPayload, ByTool, ByRules}
 	return cmp.Or(
-		slices.Index(reasons, r.reason)-slices.Index(reasons, b.reason), b.similarity-r.similarity, b.group.Last.Compare(r.group.Last), cmp.Compare(r.group.ID, b.group.ID),
+		slices.Index(reasons, r.reason)-slices.Index(reasons, b.reason), b.similarity-r.similarity,
+		b.group.Last.Compare(r.group.Last), cmp.Compare(r.group.ID, b.group.ID),
 	)
 }
 
@@ -183,7 +190,8 @@ func ruleOverlaps(me actor, rows []row) map[actor]int {
 		tallies[h.actor] = t
 	}
 	for who, t := range tallies {
-		if overlap := correlate.Overlap(t.common, t.all, tallies[me].all); t.common >= commonRulesMin && overlap >= correlate.SimilarFrom {
+		if overlap := correlate.Overlap(t.common, t.all,
+			tallies[me].all); t.common >= commonRulesMin && overlap >= correlate.SimilarFrom {
 			out[who] = overlap
 		}
 	}

@@ -84,7 +84,10 @@ type order struct {
 }
 
 var (
-	rowSorts            = []string{"time", "level", "count", "outcome", "title", "title_zh", "rule", "attacker", "victim", "asset", "site", "state"}
+	rowSorts = []string{
+		"time", "level", "count", "outcome", "title", "title_zh",
+		"rule", "attacker", "victim", "asset", "site", "state",
+	}
 	bucketSorts         = []string{"time", "level", "count", "outcome", "name", "name_zh", "groups", "open"}
 	descendingByDefault = []string{"time", "level", "count", "outcome", "groups", "open"}
 	stateOrder          = []State{StateOpen, StateHanded, StateTaken, StateDone, StateFalse}

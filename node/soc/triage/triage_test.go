@@ -57,7 +57,15 @@ func newOffice(t testing.TB) *office {
 
 func (o *office) raise(site identity.Site, level int, source string) ID {
 	now := time.Now()
-	g := Group{Origin: site, GroupKey: GroupKey{Detector: "signature", Rule: "7", Source: source, Target: "10.0.0.1"}, Level: level, Count: 1, First: now, Last: now, Received: now}
+	g := Group{
+		Origin:   site,
+		GroupKey: GroupKey{Detector: "signature", Rule: "7", Source: source, Target: "10.0.0.1"},
+		Level:    level,
+		Count:    1,
+		First:    now,
+		Last:     now,
+		Received: now,
+	}
 	o.alerts = append(o.alerts, g)
 	return g.ComputeID()
 }
@@ -198,7 +206,8 @@ func TestPagesFacetsAndAFlood(t *testing.T) {
 		seen := map[ID]uint64{}
 		for f := (Filter{Limit: 7, Levels: []string{"1"}}); ; {
 			l := must(o.List(ctx, chen, f))
-			if got := fmt.Sprint(l.Total, l.Facets["level"], l.Facets["site"], l.Bars[59].Levels, l.Partial.IsZero()); got != "150 [{1 150} {2 150} {4 1}] [{440106 150}] [150 0 0 0] true" {
+			if got := fmt.Sprint(l.Total, l.Facets["level"], l.Facets["site"], l.Bars[59].Levels,
+				l.Partial.IsZero()); got != "150 [{1 150} {2 150} {4 1}] [{440106 150}] [150 0 0 0] true" {
 				t.Fatal(got)
 			}
 			for _, g := range l.Groups {

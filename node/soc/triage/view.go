@@ -25,7 +25,12 @@ type Policies struct {
 
 // Issue implements Publisher.
 func (p *Policies) Issue(ctx context.Context, d Document, body string) error {
-	_, err := p.Publisher.Issue(ctx, issue.Draft{Kind: d.Kind, Name: DocumentPrefix + d.Site.String(), Targets: []identity.Site{d.Site}, Body: []byte(body)})
+	_, err := p.Publisher.Issue(ctx, issue.Draft{
+		Kind:    d.Kind,
+		Name:    DocumentPrefix + d.Site.String(),
+		Targets: []identity.Site{d.Site},
+		Body:    []byte(body),
+	})
 	return err
 }
 

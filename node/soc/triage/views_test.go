@@ -34,8 +34,15 @@ func (o *office) spreadOverThreeHosts() {
 	} {
 		at := began.Add(time.Duration(a.minute) * time.Minute)
 		o.alerts = append(o.alerts, Group{
-			Origin: county, GroupKey: GroupKey{Detector: "signature", Rule: a.msg, Source: a.source, Target: a.target}, Msg: a.msg, Category: a.kind, Stage: a.stage,
-			Level: 3, Count: a.count, First: at, Last: at,
+			Origin:   county,
+			GroupKey: GroupKey{Detector: "signature", Rule: a.msg, Source: a.source, Target: a.target},
+			Msg:      a.msg,
+			Category: a.kind,
+			Stage:    a.stage,
+			Level:    3,
+			Count:    a.count,
+			First:    at,
+			Last:     at,
 		})
 	}
 }
@@ -93,7 +100,9 @@ func TestASpreadOverThreeHostsIsOneAttackInItsTrueOrder(t *testing.T) {
 		for _, g := range a.Steps {
 			steps = append(steps, g.Source+">"+g.Target)
 		}
-		if want := []string{intruder + ">" + webServer, intruder + ">" + webServer, webServer + ">" + fileServer, fileServer + ">" + database}; !slices.Equal(steps, want) {
+		if want := []string{
+			intruder + ">" + webServer, intruder + ">" + webServer, webServer + ">" + fileServer, fileServer + ">" + database,
+		}; !slices.Equal(steps, want) {
 			t.Errorf("steps %q, want %q", steps, want)
 		}
 		if got, want := fmt.Sprint(a.Attackers, a.Victims, a.Stages), "[198.51.100.7] [10.0.0.80 10.0.1.5 10.0.2.9] [access foothold movement]"; got != want {
@@ -107,7 +116,12 @@ func TestAllAlertsAreDistributedByBusinessSystem(t *testing.T) {
 		o := newOffice(t)
 		o.cfg.Systems = func(site identity.Site) func(netip.Addr) string {
 			return func(a netip.Addr) string {
-				return map[string]string{county + webServer: "门户", county + fileServer: "档案", county + database: "档案", county + "10.0.0.1": "OA"}[site.String()+a.String()]
+				return map[string]string{
+					county + webServer:  "门户",
+					county + fileServer: "档案",
+					county + database:   "档案",
+					county + "10.0.0.1": "OA",
+				}[site.String()+a.String()]
 			}
 		}
 		o.spreadOverThreeHosts()

@@ -53,7 +53,8 @@ func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waitin
 		return out, err
 	}
 	first := topN[row]{limit: waitingShown, compare: func(a, b *row) int {
-		return cmp.Or(cmp.Compare(a.group.Level, b.group.Level), a.group.First.Compare(b.group.First), cmp.Compare(a.group.ID, b.group.ID))
+		return cmp.Or(cmp.Compare(a.group.Level, b.group.Level), a.group.First.Compare(b.group.First),
+			cmp.Compare(a.group.ID, b.group.ID))
 	}}
 	for i, g := range groups {
 		s := statuses[i].current(now, g)

@@ -15,7 +15,8 @@ type termMatcher func(g *Group, text []byte) bool
 // because a bulk action on 10.0.0.5 must not affect 10.0.0.52. Any other term matches as a substring.
 func parseTerms(filter string) (words []termMatcher) {
 	for _, typed := range strings.Fields(strings.ToLower(filter)) {
-		plain := strings.ReplaceAll(width.Fold.String(typed), "。", ".") // undo the full-width forms of a Chinese input method
+		// undo the full-width forms of a Chinese input method
+		plain := strings.ReplaceAll(width.Fold.String(typed), "。", ".")
 		if a, err := netip.ParseAddr(plain); err == nil {
 			words = append(words, addressMatcher(a))
 		} else if end, err := netip.ParseAddrPort(plain); err == nil {
@@ -42,7 +43,8 @@ func endpointMatcher(end netip.AddrPort) termMatcher {
 	host := end.Addr().Unmap().String()
 	written := []byte(end.String())
 	return func(g *Group, text []byte) bool {
-		return g.Target == host && g.Port == end.Port() || g.Source == host && g.SourcePort == end.Port() || containsWhole(text, written, "0123456789")
+		return g.Target == host && g.Port == end.Port() || g.Source == host && g.SourcePort == end.Port() ||
+			containsWhole(text, written, "0123456789")
 	}
 }
 

@@ -3,7 +3,12 @@ package triage
 import "testing"
 
 func TestAddressesInAFilterMatchAsAddresses(t *testing.T) {
-	four := &Group{GroupKey: GroupKey{Source: "198.51.100.7", Target: "192.168.121.52", Indicator: "http://203.0.113.9:81/a"}, Port: 5985, SourcePort: 4000, Msg: "OMIGOD 利用"}
+	four := &Group{
+		GroupKey:   GroupKey{Source: "198.51.100.7", Target: "192.168.121.52", Indicator: "http://203.0.113.9:81/a"},
+		Port:       5985,
+		SourcePort: 4000,
+		Msg:        "OMIGOD 利用",
+	}
 	six := &Group{GroupKey: GroupKey{Source: "2001:db8::1a", Target: "2001:db8:1::2"}, Port: 443}
 	for g, filters := range map[*Group]map[string]bool{
 		four: {

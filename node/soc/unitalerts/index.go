@@ -67,7 +67,12 @@ type Index struct {
 // New returns an empty Index, which Run fills.
 func New(cfg Config) *Index {
 	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, defaultMaxBytes)
-	return &Index{cfg: cfg, wake: make(chan struct{}, 1), nextUpdate: make(chan struct{}), store: newStore(cfg.MaxBytes, nil, 0)}
+	return &Index{
+		cfg:        cfg,
+		wake:       make(chan struct{}, 1),
+		nextUpdate: make(chan struct{}),
+		store:      newStore(cfg.MaxBytes, nil, 0),
+	}
 }
 
 // Bytes is about how much memory the index takes.
@@ -176,7 +181,8 @@ func (in *Index) addEntries(entries []entry) {
 	}
 }
 
-// adjustStore brings the store into line with the directory and the clock. If the store lacks alerts that are needed now, the ledger is read again.
+// adjustStore brings the store into line with the directory and the clock. If the store lacks alerts that are needed
+// now, the ledger is read again.
 func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
 	windowStart := now.Add(-window).UnixNano()
 	keepSince := windowStart - int64(windowMargin)

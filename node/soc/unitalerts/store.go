@@ -72,7 +72,13 @@ type store struct {
 }
 
 func newStore(maxBytes int, ownership *directory.Ownership, since int64) *store {
-	return &store{maxBytes: maxBytes, ownership: ownership, since: since, lists: map[directory.Owner]*list{}, titles: map[titleKey]*title{}}
+	return &store{
+		maxBytes:  maxBytes,
+		ownership: ownership,
+		since:     since,
+		lists:     map[directory.Owner]*list{},
+		titles:    map[titleKey]*title{},
+	}
 }
 
 // summarize makes the entry of an alert, with a title that is not shared yet.
@@ -82,7 +88,12 @@ func summarize(a *api.Alert) entry {
 	source, _ := netip.ParseAddr(a.SrcIP)
 	target, _ := netip.ParseAddr(a.DestIP)
 	key := titleKey{msg: a.Msg, msgZH: strings.Join(a.Metadata["title_zh"], " ")}
-	return entry{position: position{a.When().UnixNano(), id}, source: source, target: target, title: &title{titleKey: key}}
+	return entry{
+		position: position{a.When().UnixNano(), id},
+		source:   source,
+		target:   target,
+		title:    &title{titleKey: key},
+	}
 }
 
 // add puts an alert into the list of each owner of its addresses.

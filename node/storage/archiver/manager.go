@@ -20,17 +20,18 @@ import (
 
 // Config configures a Manager. All fields are required.
 type Config struct {
-	Site        identity.Site
-	Node        string
-	Ledger      *ledger.Handle // the journal's table
-	Archive     *archive.Archive
-	Sealer      journal.Sealer
-	Codec       *journal.Codec
-	IsLeader    func() bool                       // reports whether this node leads its site
-	Voters      func() []string                   // returns the site's voting nodes
-	IsTop       func() bool                       // reports whether the site has no parent
-	Child       func(identity.Site) identity.Site // returns the owner of an origin's records: the child that it is below, or this site
-	ReadBarrier func(context.Context) error       // blocks until the local state has all earlier commits
+	Site     identity.Site
+	Node     string
+	Ledger   *ledger.Handle // the journal's table
+	Archive  *archive.Archive
+	Sealer   journal.Sealer
+	Codec    *journal.Codec
+	IsLeader func() bool     // reports whether this node leads its site
+	Voters   func() []string // returns the site's voting nodes
+	IsTop    func() bool     // reports whether the site has no parent
+	// returns the owner of an origin's records: the child that it is below, or this site
+	Child       func(identity.Site) identity.Site
+	ReadBarrier func(context.Context) error // blocks until the local state has all earlier commits
 	Keep        Keep
 	Clock       *clockguard.Guard
 	Logger      *slog.Logger
@@ -43,7 +44,8 @@ const (
 	retryDelay     = 5 * time.Second  // after an error
 	proposeTimeout = 10 * time.Second // for one command
 
-	backlogPollInterval = 100 * time.Millisecond // replaces pollInterval while records arrive faster than they are archived
+	// replaces pollInterval while records arrive faster than they are archived
+	backlogPollInterval = 100 * time.Millisecond
 )
 
 // Thresholds for the number of closed runs still in the state.
@@ -56,7 +58,8 @@ const (
 type Manager struct {
 	cfg Config
 
-	firstUnsettled map[wire.Class]uint64                       // runs with lower numbers need no more work; used only by Run
+	// runs with lower numbers need no more work; used only by Run
+	firstUnsettled map[wire.Class]uint64
 	maintenance    maintenanceState                            // used only by Run
 	usageCache     map[archive.Digest]map[identity.Site]uint64 // bytes per child in each segment; used only by Run
 	trims          map[journal.RunRef]trimResult               // used only by Run
@@ -236,7 +239,9 @@ func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
 		return nil, false
 	case run.Expired:
 		if has {
-			return &job{"removing", run, func(context.Context) error { return m.cfg.Archive.Remove(run.Segment) }}, false
+			return &job{
+				"removing", run, func(context.Context) error { return m.cfg.Archive.Remove(run.Segment) },
+			}, false
 		}
 		return nil, true
 	case !run.Sealed:
@@ -247,7 +252,9 @@ func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
 	case !has || !held:
 		return &job{"holding", run, func(ctx context.Context) error { return m.holdSegment(ctx, run, isLeader) }}, false
 	case !run.Dropped && isLeader && m.hasMajority(run.Holders):
-		return &job{actionDrop, run, command(journal.KindDrop, journal.DropBody(runRef(run), len(m.cfg.Voters())))}, false
+		return &job{
+			actionDrop, run, command(journal.KindDrop, journal.DropBody(runRef(run), len(m.cfg.Voters()))),
+		}, false
 	}
 	return nil, run.Dropped
 }

@@ -101,7 +101,13 @@ func (s *site) produce(class wire.Class, batches, each int) journal.RunRef {
 			s.made++
 			var id journal.ID
 			binary.BigEndian.PutUint64(id[8:], uint64(s.made))
-			list[i] = journal.Record{ID: id, At: s.now.UnixNano(), Type: "alert", Level: 2, Parts: []journal.Part{{Tag: journal.What, Data: fmt.Appendf(nil, "alert %d %s", s.made, strings.Repeat("x", 900))}}}
+			list[i] = journal.Record{
+				ID:    id,
+				At:    s.now.UnixNano(),
+				Type:  "alert",
+				Level: 2,
+				Parts: []journal.Part{{Tag: journal.What, Data: fmt.Appendf(nil, "alert %d %s", s.made, strings.Repeat("x", 900))}},
+			}
 		}
 		b, err := s.codec.Form(list)
 		if err != nil {
@@ -186,7 +192,8 @@ func (s *site) same(got, want []*journal.Entry) {
 		if err := errors.Join(errA, errB); err != nil {
 			s.t.Fatal(err)
 		}
-		if a.Link() != b.Link() || a.Lane != b.Lane || a.Position != b.Position || a.Received != b.Received || !reflect.DeepEqual(a.Outline, b.Outline) || !reflect.DeepEqual(ra, rb) {
+		if a.Link() != b.Link() || a.Lane != b.Lane || a.Position != b.Position || a.Received != b.Received ||
+			!reflect.DeepEqual(a.Outline, b.Outline) || !reflect.DeepEqual(ra, rb) {
 			s.t.Fatalf("entry %d is\n%+v, was\n%+v", i, a.Outline, b.Outline)
 		}
 	}
@@ -376,7 +383,10 @@ func TestGapsCloseNoRun(t *testing.T) {
 	s := newSite(t)
 	life := journal.Hash{1}
 	l := journal.Lane{Origin: "44010601", Epoch: 7, Class: wire.ClassAlert}
-	grant := &journal.Signed{Statement: journal.Statement{Kind: journal.Granted, By: "440106", Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch}, Head: life, At: 1}, Signature: []byte{1}}
+	grant := &journal.Signed{
+		Statement: journal.Statement{Kind: journal.Granted, By: "440106", Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch}, Head: life, At: 1},
+		Signature: []byte{1},
+	}
 	s.propose(journal.KindAttest, journal.AttestBody(grant))
 	before, first, seen := journal.Genesis(l.Origin, l.Epoch, l.Class, life), uint64(1), journal.Ends(nil).Hash()
 	const gaps = 100

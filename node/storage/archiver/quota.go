@@ -108,7 +108,9 @@ func (s *survey) nextEviction(now time.Time) *eviction {
 		}
 	}
 	for _, sites := range [][]identity.Site{overShare, others} {
-		slices.SortFunc(sites, func(a, b identity.Site) int { return cmp.Or(cmp.Compare(s.used[b], s.used[a]), cmp.Compare(a, b)) })
+		slices.SortFunc(sites, func(a, b identity.Site) int {
+			return cmp.Or(cmp.Compare(s.used[b], s.used[a]), cmp.Compare(a, b))
+		})
 		for _, protected := range []bool{false, true} {
 			for _, site := range sites {
 				if run := s.leastUrgentRun(now, site, protected); run != nil {
@@ -127,7 +129,8 @@ func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected boo
 		for _, delivered := range []bool{true, false} {
 			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
 				young := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
-				return r.Dropped && !r.Expired && !r.Held && !r.Next.Any() && s.parts[r][site] > 0 && young == protected && (r.End() <= s.delivered[class]) == delivered
+				return r.Dropped && !r.Expired && !r.Held && !r.Next.Any() && s.parts[r][site] > 0 &&
+					young == protected && (r.End() <= s.delivered[class]) == delivered
 			})
 			if i >= 0 {
 				return s.runs[class][i]
@@ -152,7 +155,8 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 		bytes := s.parts[v.run][v.owner]
 		soleOwner := len(s.parts[v.run]) == 1
 		throttled[v.owner] = v.owner != m.cfg.Site
-		if err == nil && m.cfg.IsLeader() && (!throttled[v.owner] || m.maintenance.throttled[v.owner]) && time.Since(start) < idleInterval {
+		if err == nil && m.cfg.IsLeader() && (!throttled[v.owner] || m.maintenance.throttled[v.owner]) &&
+			time.Since(start) < idleInterval {
 			if err = m.evict(ctx, v, soleOwner); err == nil {
 				s.usage.Bytes -= min(bytes, s.usage.Bytes)
 			}
@@ -195,7 +199,8 @@ func (m *Manager) evict(ctx context.Context, v *eviction, soleOwner bool) (err e
 	if err != nil {
 		return fmt.Errorf("giving up what %s has in %s: %w", v.owner, runRef(v.run), err)
 	}
-	m.cfg.Logger.Error("history: records are given up for room", "run", runRef(v.run).String(), "of", v.owner, "reason", reason)
+	m.cfg.Logger.Error("history: records are given up for room", "run", runRef(v.run).String(), "of", v.owner,
+		"reason", reason)
 	return nil
 }
 
@@ -205,7 +210,9 @@ func (m *Manager) shares(s *survey) (list []FairShare) {
 	for site, bytes := range s.used {
 		list = append(list, FairShare{Site: site, Bytes: bytes, FairShare: share})
 	}
-	slices.SortFunc(list, func(a, b FairShare) int { return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Site, b.Site)) })
+	slices.SortFunc(list, func(a, b FairShare) int {
+		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Site, b.Site))
+	})
 	return list
 }
 

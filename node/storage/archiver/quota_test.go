@@ -26,7 +26,10 @@ func (s *site) child(origin identity.Site, class wire.Class) *child {
 	s.t.Helper()
 	c := &child{s: s, lane: journal.Lane{Origin: origin, Epoch: 7, Class: class}}
 	life := journal.Hash{1}
-	grant := &journal.Signed{Statement: journal.Statement{Kind: journal.Granted, By: "440106", Lane: journal.Lane{Origin: origin, Epoch: 7}, Head: life, At: 1}, Signature: []byte{1}}
+	grant := &journal.Signed{
+		Statement: journal.Statement{Kind: journal.Granted, By: "440106", Lane: journal.Lane{Origin: origin, Epoch: 7}, Head: life, At: 1},
+		Signature: []byte{1},
+	}
 	s.propose(journal.KindAttest, journal.AttestBody(grant))
 	c.first = journal.Genesis(origin, 7, class, life)
 	return c
@@ -112,7 +115,8 @@ func TestAFloodCostsItsSender(t *testing.T) {
 		if w := k.ThrottleReason("44010601", wire.ClassAlert); !strings.Contains(w, "44010601 has") {
 			t.Errorf("n%d tells the flooding county %q", i+1, w)
 		}
-		if w := k.ThrottleReason("44010602", wire.ClassAlert) + k.ThrottleReason("44010601", wire.ClassAlarm) + k.ThrottleReason("44010601", wire.ClassIncident); w != "" {
+		if w := k.ThrottleReason("44010602", wire.ClassAlert) + k.ThrottleReason("44010601", wire.ClassAlarm) +
+			k.ThrottleReason("44010601", wire.ClassIncident); w != "" {
 			t.Errorf("n%d also lets others wait, or what is urgent: %q", i+1, w)
 		}
 	}

@@ -29,12 +29,14 @@ func (m *Manager) readBlock(ctx context.Context, s *archive.Segment, i int) ([]*
 		if !ok {
 			head = journal.Hash(s.HeadIn(b.Stretch, i))
 		}
-		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(s.Run.Class), b.Lane), b.Position, b.Sequence, head, b.Ingest, b.Body)
+		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(s.Run.Class), b.Lane), b.Position, b.Sequence, head,
+			b.Ingest, b.Body)
 		if err != nil {
 			return nil, fmt.Errorf("segment %s: %w", s.Digest, err)
 		}
 		if uint32(e.Records) != b.Records {
-			return nil, fmt.Errorf("segment %s: %w: position %d has %d records, not %d", s.Digest, archive.ErrDamaged, b.Position, e.Records, b.Records)
+			return nil, fmt.Errorf("segment %s: %w: position %d has %d records, not %d", s.Digest, archive.ErrDamaged,
+				b.Position, e.Records, b.Records)
 		}
 		heads[b.Stretch], list[n] = e.After(), e
 	}
@@ -96,7 +98,9 @@ func (m *Manager) Holds(ctx context.Context, l journal.Lane, seq uint64, head jo
 	return false, errors.Join(errs...)
 }
 
-func (m *Manager) segmentHolds(ctx context.Context, s *archive.Segment, l journal.Lane, seq uint64, head journal.Hash) (bool, error) {
+func (m *Manager) segmentHolds(
+	ctx context.Context, s *archive.Segment, l journal.Lane, seq uint64, head journal.Hash,
+) (bool, error) {
 	for _, place := range s.Find(archive.Lane{Origin: string(l.Origin), Epoch: l.Epoch}, seq) {
 		list, err := m.readBlock(ctx, s, place.Block)
 		if err != nil {

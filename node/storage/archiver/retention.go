@@ -43,7 +43,8 @@ const (
 // evicted.
 func sheddableClasses() []wire.Class {
 	return []wire.Class{
-		wire.ClassAlertLog, wire.ClassAsset, wire.ClassKnowledge, wire.ClassStatistics, wire.ClassPosture, wire.ClassIntel,
+		wire.ClassAlertLog, wire.ClassAsset, wire.ClassKnowledge,
+		wire.ClassStatistics, wire.ClassPosture, wire.ClassIntel,
 		wire.ClassAlert, wire.ClassAuthentication, wire.ClassAlarm,
 	}
 }
@@ -70,7 +71,11 @@ type survey struct {
 }
 
 func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
-	s := &survey{runs: map[wire.Class][]*journal.Run{}, delivered: map[wire.Class]uint64{}, usage: Usage{Quota: m.cfg.Keep.Bytes, Days: -1}}
+	s := &survey{
+		runs:      map[wire.Class][]*journal.Run{},
+		delivered: map[wire.Class]uint64{},
+		usage:     Usage{Quota: m.cfg.Keep.Bytes, Days: -1},
+	}
 	first, recent := now, uint64(0)
 	if err := m.forEachJournal(nil, func(state *journal.ClassState, runs []*journal.Run) {
 		class := state.Class
@@ -144,7 +149,10 @@ func (m *Manager) shed(ctx context.Context, run *journal.Run, reason string) err
 	}
 	list := make([]journal.Stretch, len(segment.Stretches))
 	for i, s := range segment.Stretches {
-		list[i] = journal.Stretch{Lane: journalStream(run.Class, s.Lane), Link: journal.Link{First: s.First, Before: s.Before, Last: s.Last, After: s.After}}
+		list[i] = journal.Stretch{
+			Lane: journalStream(run.Class, s.Lane),
+			Link: journal.Link{First: s.First, Before: s.Before, Last: s.Last, After: s.After},
+		}
 	}
 	return m.propose(ctx, journal.KindShed, journal.ShedBody(runRef(run), m.cfg.Site, reason, list))
 }
@@ -246,7 +254,9 @@ func (m *Manager) sweep(ctx context.Context, now time.Time) error {
 		}
 	}
 	m.maintenance.swept = now
-	n, err := m.cfg.Archive.Sweep(m.cfg.Clock.Now().Add(-minSweepAge), func(d archive.Digest) bool { return referenced[d] })
+	n, err := m.cfg.Archive.Sweep(m.cfg.Clock.Now().Add(-minSweepAge), func(d archive.Digest) bool {
+		return referenced[d]
+	})
 	if n > 0 {
 		m.cfg.Logger.Info("history: files that nobody names were removed", "count", n)
 	}
@@ -270,7 +280,8 @@ func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
 	if next == nil {
 		next = first
 	}
-	if next == nil || now.Sub(m.maintenance.scrubbed) < scrubPeriod/time.Duration(s.usage.Segments) || !m.cfg.Archive.Has(*next) {
+	if next == nil || now.Sub(m.maintenance.scrubbed) < scrubPeriod/time.Duration(s.usage.Segments) ||
+		!m.cfg.Archive.Has(*next) {
 		return nil
 	}
 	m.maintenance.lastScrubbed, m.maintenance.scrubbed = *next, now

@@ -51,7 +51,8 @@ func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
 	m.mu.Lock()
 	m.stats.Built++
 	m.mu.Unlock()
-	if err := m.propose(ctx, journal.KindSealed, journal.SealedBody(runRef(run), built.Digest, uint64(built.Bytes), len(m.cfg.Voters()))); err != nil {
+	if err := m.propose(ctx, journal.KindSealed,
+		journal.SealedBody(runRef(run), built.Digest, uint64(built.Bytes), len(m.cfg.Voters()))); err != nil {
 		return err // another leader may have been first; an unreferenced file is swept later
 	}
 	return m.propose(ctx, journal.KindHeld, journal.HeldBody(m.cfg.Node, true, runRef(run)))
@@ -59,7 +60,12 @@ func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
 
 // outline returns the metadata of an entry for the segment's footer.
 func outline(e *journal.Entry) archive.Outline {
-	o := archive.Outline{Before: e.Before, After: e.After(), Event: archive.Span{First: e.From, Last: e.To}, Level: e.Level}
+	o := archive.Outline{
+		Before: e.Before,
+		After:  e.After(),
+		Event:  archive.Span{First: e.From, Last: e.To},
+		Level:  e.Level,
+	}
 	if e.Gap != nil {
 		o.Event = archive.Span{First: e.Ingest, Last: e.Ingest}
 		o.Gap = true
@@ -79,8 +85,10 @@ func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 	if err != nil {
 		return err
 	}
-	if segment.Run.Class != uint8(run.Class) || segment.Run.Number != run.Number || segment.Run.First != run.First || segment.Records() != run.Records {
-		return fmt.Errorf("%w: it is run %d of class %d, positions %d to %d", errSegmentMismatch, segment.Run.Number, segment.Run.Class, segment.Run.First, segment.Run.First+segment.Records()-1)
+	if segment.Run.Class != uint8(run.Class) || segment.Run.Number != run.Number || segment.Run.First != run.First ||
+		segment.Records() != run.Records {
+		return fmt.Errorf("%w: it is run %d of class %d, positions %d to %d", errSegmentMismatch, segment.Run.Number,
+			segment.Run.Class, segment.Run.First, segment.Run.First+segment.Records()-1)
 	}
 	block, list := 0, []*journal.Entry(nil)
 	return m.forEachEntry(run, func(e *journal.Entry) error {
@@ -99,7 +107,8 @@ func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 		}
 		got := list[0]
 		list = list[1:]
-		if got.Link() != e.Link() || got.Lane != e.Lane || got.Position != e.Position || got.Ingest != e.Ingest || got.Received != e.Received || !reflect.DeepEqual(got.Gap, e.Gap) {
+		if got.Link() != e.Link() || got.Lane != e.Lane || got.Position != e.Position || got.Ingest != e.Ingest ||
+			got.Received != e.Received || !reflect.DeepEqual(got.Gap, e.Gap) {
 			return fmt.Errorf("%w: position %d", errSegmentMismatch, e.Position)
 		}
 		return nil

@@ -27,7 +27,13 @@ func (m *Manager) createSegment(run *journal.Run) (*archive.Build, error) {
 }
 
 func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal.Entry) error {
-	batch := archive.Batch{Lane: archive.Lane{Origin: string(e.Origin), Epoch: e.Epoch}, Position: e.Position, Sequence: e.First, Records: uint32(e.Records), Ingest: e.Ingest}
+	batch := archive.Batch{
+		Lane:     archive.Lane{Origin: string(e.Origin), Epoch: e.Epoch},
+		Position: e.Position,
+		Sequence: e.First,
+		Records:  uint32(e.Records),
+		Ingest:   e.Ingest,
+	}
 	var err error
 	if e.Size >= archive.FrameBytesMin {
 		var packed []byte
@@ -68,8 +74,14 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 			if e.Gap == nil && evicted[e.Origin] {
 				result.addGap(e)
 				e = &journal.Entry{
-					Lane: e.Lane, Position: e.Position, First: e.First, Before: e.Before, Ingest: e.Ingest, Received: e.Received,
-					Outline: journal.Outline{Records: e.Records}, Gap: &journal.Gap{After: e.After(), By: m.cfg.Site, Reason: reason, At: now},
+					Lane:     e.Lane,
+					Position: e.Position,
+					First:    e.First,
+					Before:   e.Before,
+					Ingest:   e.Ingest,
+					Received: e.Received,
+					Outline:  journal.Outline{Records: e.Records},
+					Gap:      &journal.Gap{After: e.After(), By: m.cfg.Site, Reason: reason, At: now},
 				}
 			}
 			if err = m.addEntry(ctx, build, e); err != nil {
@@ -84,7 +96,8 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 	if err != nil {
 		return errors.Join(err, build.Discard())
 	}
-	if err := m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(run), built.Digest, uint64(built.Bytes))); err != nil {
+	if err := m.propose(ctx, journal.KindTrim,
+		journal.TrimBody(runRef(run), built.Digest, uint64(built.Bytes))); err != nil {
 		return err
 	}
 	result.segment = journal.Hash(built.Digest)
@@ -125,7 +138,8 @@ func (m *Manager) replaceTrimmedRun(ctx context.Context, r *journal.Run) error {
 	made, known := m.trims[runRef(r)]
 	switch {
 	case m.cfg.IsLeader() && (!known || made.segment != r.Next.Segment):
-		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(r), journal.Hash{}, 0)) // cancel the trim: only the previous leader knew its gaps
+		// cancel the trim: only the previous leader knew its gaps
+		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(r), journal.Hash{}, 0))
 	case !slices.Contains(r.Next.Holders, m.cfg.Node):
 		if err := m.cfg.Archive.Ensure(ctx, archive.Digest(r.Next.Segment)); err != nil {
 			return err
@@ -133,7 +147,8 @@ func (m *Manager) replaceTrimmedRun(ctx context.Context, r *journal.Run) error {
 		return m.propose(ctx, journal.KindHeld, journal.HeldNextBody(m.cfg.Node, runRef(r)))
 	case m.cfg.IsLeader() && m.hasMajority(r.Next.Holders):
 		voters := len(m.cfg.Voters())
-		if err := m.propose(ctx, journal.KindTrimmed, journal.TrimmedBody(runRef(r), r.Next.Segment, voters, made.stretches)); err != nil {
+		if err := m.propose(ctx, journal.KindTrimmed,
+			journal.TrimmedBody(runRef(r), r.Next.Segment, voters, made.stretches)); err != nil {
 			return err
 		}
 		delete(m.trims, runRef(r))

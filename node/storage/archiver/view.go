@@ -24,7 +24,9 @@ func (m *Manager) readPage(class wire.Class, from uint64) (page *journal.Page, e
 
 // forEachJournal calls f for every journal with its runs, oldest first, starting at the run number that from gives for
 // its class.
-func (m *Manager) forEachJournal(from map[wire.Class]uint64, f func(state *journal.ClassState, runs []*journal.Run)) error {
+func (m *Manager) forEachJournal(
+	from map[wire.Class]uint64, f func(state *journal.ClassState, runs []*journal.Run),
+) error {
 	err := m.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		classes, err := journal.Classes(b)
 		if err != nil {

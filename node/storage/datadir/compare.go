@@ -68,7 +68,8 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	}
 	c.now.Bulk, c.was.Bulk = k.Bulk, k.Bulk
 	in.rec.Files[name] = c.now
-	if !c.known || c.now != c.was && (k.Form == Immutable || k.Form == Appended) { // changes to other forms prove nothing after a crash
+	// changes to other forms prove nothing after a crash
+	if !c.known || c.now != c.was && (k.Form == Immutable || k.Form == Appended) {
 		in.markDirty(k)
 	}
 	return c.finding
@@ -91,7 +92,8 @@ func (c *comparison) checkMissing() finding {
 		lost = p != foreign && c.was.Size > 0
 	case k.Queue && !lost: // in a queue, older files would have been removed first
 		for name := range v.rec.Files {
-			lost = name < c.name && path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name) && v.exists(name)
+			lost = name < c.name && path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name) &&
+				v.exists(name)
 			if lost {
 				break
 			}
@@ -186,7 +188,8 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 	c.v.mu.Unlock() // the spool must not wait for this read
 	got, err := checksumFile(ctx, c.v.path(c.name), c.now, true)
 	c.v.mu.Lock()
-	if info, statErr := os.Stat(c.v.path(c.name)); err != nil || statErr != nil || !entryOf(info).sameSizeAndTime(c.now) {
+	if info, statErr := os.Stat(c.v.path(c.name)); err != nil || statErr != nil ||
+		!entryOf(info).sameSizeAndTime(c.now) {
 		return
 	}
 	// A file that was fetched again is re-encrypted, so it has a different checksum but no additional runs of zeros.
@@ -218,7 +221,8 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	case errors.Is(err, boltfile.ErrDamaged):
 		c.markDamaged()
 		c.keepInPlace = c.kind.Parsed
-	case err != nil || !c.was.Summed || found.Tx > c.was.Tx: // not damage, for example another program wrote it through bbolt
+	case err != nil || !c.was.Summed || found.Tx > c.was.Tx:
+		// not damage, for example another program wrote it through bbolt
 	case found.Tx < c.was.Tx: // only the last write is lost
 		c.markDamaged()
 		c.keepInPlace = c.kind.MoveAside == nil
@@ -237,7 +241,8 @@ func (in *Inventory) checksumAll() {
 	for _, bulk := range []bool{false, true} {
 		for _, name := range names {
 			e, k := in.rec.Files[name], in.kindOf(name)
-			if k == nil || k.Bulk != bulk || k.Form != Rewritten && k.Form != Database || e.Bad != "" || e.Summed && bulk {
+			if k == nil || k.Bulk != bulk || k.Form != Rewritten && k.Form != Database || e.Bad != "" ||
+				e.Summed && bulk {
 				continue
 			}
 			e.Summed = false

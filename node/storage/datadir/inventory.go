@@ -27,7 +27,8 @@ const (
 	scanReadBytes   = 64 << 20 // per minute
 	recheckInterval = 7 * 24 * time.Hour
 
-	smallRecordFiles = 2000             // for changes to Bulk files, a record with more files than this is saved only every bulkSaveInterval
+	// for changes to Bulk files, a record with more files than this is saved only every bulkSaveInterval
+	smallRecordFiles = 2000
 	bulkSaveInterval = 10 * time.Minute // see smallRecordFiles
 )
 
@@ -69,12 +70,18 @@ type Inventory struct {
 
 // Lock locks the directory and changes nothing else.
 func Lock(cfg Config) (*Inventory, error) {
-	lockContent, _ := os.ReadFile(filepath.Join(cfg.Dir, lockFile)) // if unreadable, nothing is assumed about the last run
+	// if unreadable, nothing is assumed about the last run
+	lockContent, _ := os.ReadFile(filepath.Join(cfg.Dir, lockFile))
 	unlock, err := durable.LockDir(cfg.Dir)
 	if err != nil {
 		return nil, err
 	}
-	return &Inventory{cfg: cfg, unlock: unlock, lockContent: strings.TrimSpace(string(lockContent)), rec: &record{Files: map[string]entry{}}}, nil
+	return &Inventory{
+		cfg:         cfg,
+		unlock:      unlock,
+		lockContent: strings.TrimSpace(string(lockContent)),
+		rec:         &record{Files: map[string]entry{}},
+	}, nil
 }
 
 // Inspect compares the directory with the record, and must be called before any file is opened. It moves damaged files
@@ -132,7 +139,8 @@ func (in *Inventory) load() error {
 		in.rec.Losses[i].Restart = false
 	}
 	spares, _ := os.ReadDir(in.path(SpareDir)) // spare copies are written after the first record
-	hadRecord := strings.HasPrefix(in.lockContent, tokenPrefix) || slices.ContainsFunc(spares, func(e os.DirEntry) bool { return !IsScratch(e.Name()) })
+	hadRecord := strings.HasPrefix(in.lockContent, tokenPrefix) ||
+		slices.ContainsFunc(spares, func(e os.DirEntry) bool { return !IsScratch(e.Name()) })
 	for i, name := range recordFiles() {
 		switch {
 		case problems[i] == "" || problems[i] == Deleted && (rec == nil && !hadRecord || rec != nil && !rec.Twice):
@@ -260,7 +268,8 @@ func (in *Inventory) Close() error {
 		return err
 	}
 	if err := os.WriteFile(in.path(lockFile), fmt.Appendln(nil, token), 0o600); err != nil {
-		in.cfg.Logger.Warn("the orderly stop could not be noted: the next start checks the files less strictly", "error", err)
+		in.cfg.Logger.Warn("the orderly stop could not be noted: the next start checks the files less strictly",
+			"error", err)
 	}
 	return nil
 }

@@ -65,9 +65,10 @@ type Kind struct {
 	UserEdited      bool // edited by people, so only Restore replaces it
 	Parsed          bool // Valid detects every truncation; for a Database, its owner moves an unreadable file aside
 
-	Valid     func([]byte) bool                 // optional
-	Expired   func(name string) bool            // reports whether a Folder may have been removed by now
-	MoveAside func(name string) (string, error) // optional; replaces the move to damaged/, and is also called for a deleted file
+	Valid   func([]byte) bool      // optional
+	Expired func(name string) bool // reports whether a Folder may have been removed by now
+	// optional; replaces the move to damaged/, and is also called for a deleted file
+	MoveAside func(name string) (string, error)
 }
 
 // isValid checks the content of a Copied file. If Valid is nil, the content is assumed to be text or encrypted, so it

@@ -61,7 +61,8 @@ func (in *Inventory) publishLosses() { in.losses.Store(new(slices.Clone(in.rec.L
 // recordLoss adds a loss, replacing any earlier loss of the same file. The caller must hold mu.
 func (in *Inventory) recordLoss(l Loss) {
 	l.Found, in.urgent = time.Now(), true
-	in.cfg.Logger.Error("a file of the data directory is damaged: see fengsui node status", "file", l.File, "problem", l.Problem, "aside", l.Aside, "refilled", !l.Refilled.IsZero())
+	in.cfg.Logger.Error("a file of the data directory is damaged: see fengsui node status", "file", l.File,
+		"problem", l.Problem, "aside", l.Aside, "refilled", !l.Refilled.IsZero())
 	same := func(o Loss) bool { return o.File == l.File }
 	if i := slices.IndexFunc(in.rec.Losses, same); i >= 0 {
 		l.More = in.rec.Losses[i].More
@@ -103,7 +104,9 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 			l.Aside, _ = filepath.Rel(in.cfg.Dir, l.Aside) // cannot fail: the path is inside Dir
 		}
 		dir := filepath.Dir(f.name) + "/"
-		maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { return strings.HasPrefix(name, dir) && !in.exists(name) })
+		maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool {
+			return strings.HasPrefix(name, dir) && !in.exists(name)
+		})
 	case f.keepInPlace && k.Form == Database: // a hard link would change along with the database
 	default:
 		l.Aside, err = putAside(in.cfg.Dir, f.name, f.keepInPlace)
@@ -155,7 +158,9 @@ func (in *Inventory) Report(l Loss) {
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { return name == l.File || strings.HasPrefix(name, l.File+"/") })
+	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool {
+		return name == l.File || strings.HasPrefix(name, l.File+"/")
+	})
 	if rel, err := filepath.Rel(in.cfg.Dir, l.Aside); err == nil && strings.HasPrefix(l.Aside, in.cfg.Dir) {
 		l.Aside = rel
 	}
@@ -196,7 +201,9 @@ func (in *Inventory) MarkRefilled(l Loss) {
 
 func (in *Inventory) expireLosses() {
 	count := len(in.rec.Losses)
-	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, func(l Loss) bool { return !l.Refilled.IsZero() && time.Since(l.Refilled) > refilledRetention })
+	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, func(l Loss) bool {
+		return !l.Refilled.IsZero() && time.Since(l.Refilled) > refilledRetention
+	})
 	in.urgent = in.urgent || len(in.rec.Losses) < count
 }
 

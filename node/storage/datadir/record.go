@@ -67,7 +67,8 @@ func readRecord(dir string) (newest *record, problems [2]string) {
 			break
 		}
 		r := &record{}
-		if sum, text, _ := bytes.Cut(b, []byte("\n")); string(sum) != fmt.Sprintf("%08x", crc32.ChecksumIEEE(text)) || json.Unmarshal(text, r) != nil || r.Files == nil {
+		if sum, text, _ := bytes.Cut(b, []byte("\n")); string(sum) != fmt.Sprintf("%08x", crc32.ChecksumIEEE(text)) ||
+			json.Unmarshal(text, r) != nil || r.Files == nil {
 			problems[i] = Unreadable
 		} else if newest == nil || r.Number > newest.Number {
 			newest, first = r, b

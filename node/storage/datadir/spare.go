@@ -45,7 +45,8 @@ func (k *Kind) isDamaged(b, earlier []byte) bool {
 	if k.Parsed || !isTruncatedOrZeroed(b, earlier) {
 		return false
 	}
-	return !k.UserEdited || !bytes.HasPrefix(earlier, b) || !bytes.HasSuffix(b, []byte("\n")) && !bytes.ContainsAny(earlier[len(b):][:1], "\r\n")
+	return !k.UserEdited || !bytes.HasPrefix(earlier, b) ||
+		!bytes.HasSuffix(b, []byte("\n")) && !bytes.ContainsAny(earlier[len(b):][:1], "\r\n")
 }
 
 func problemOf(b, earlier []byte, err error) string {
@@ -61,7 +62,9 @@ func problemOf(b, earlier []byte, err error) string {
 // isUnmodified reports whether a file has the size and modification time of its entry.
 func (in *Inventory) isUnmodified(name string) bool {
 	info, err := os.Stat(in.path(name))
-	return err == nil && entryOf(info).sameSizeAndTime(in.rec.Files[name]) && time.Since(info.ModTime()).Abs() > time.Second // a recent file may have been written twice in one clock tick
+	// a recent file may have been written twice in one clock tick
+	return err == nil && entryOf(info).sameSizeAndTime(in.rec.Files[name]) &&
+		time.Since(info.ModTime()).Abs() > time.Second
 }
 
 // syncSpare repairs a Copied file from its spare copy, or the spare copy from the file. The caller must hold mu.
@@ -70,7 +73,8 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	if p == running && in.isUnmodified(name) && in.isUnmodified(spareName) {
 		return nil
 	}
-	if info, err := os.Lstat(in.path(name)); err == nil && !info.Mode().IsRegular() { // a symbolic link: the file is stored elsewhere
+	// a symbolic link: the file is stored elsewhere
+	if info, err := os.Lstat(in.path(name)); err == nil && !info.Mode().IsRegular() {
 		return nil
 	}
 	own, ownErr := os.ReadFile(in.path(name))
@@ -168,7 +172,8 @@ func (in *Inventory) Revert() (done bool) {
 				break
 			}
 			own, err := os.ReadFile(in.path(name))
-			if spare, spareErr := os.ReadFile(in.path(SpareDir + "/" + name)); err == nil && spareErr == nil && !bytes.Equal(own, spare) {
+			if spare, spareErr := os.ReadFile(in.path(SpareDir + "/" + name)); err == nil && spareErr == nil &&
+				!bytes.Equal(own, spare) {
 				names, content = append(names, name), spare
 			}
 		}
@@ -229,7 +234,8 @@ func Verify(dir, name string) string {
 	case now.sameSizeAndTime(was):
 		return was.Bad
 	case now.Size == was.Size && was.Summed:
-		if got, err := checksumFile(context.Background(), filepath.Join(dir, name), now, false); err == nil && got.Sum != was.Sum {
+		if got, err := checksumFile(context.Background(), filepath.Join(dir, name), now,
+			false); err == nil && got.Sum != was.Sum {
 			return Changed
 		}
 	}

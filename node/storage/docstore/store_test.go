@@ -27,10 +27,25 @@ func TestTable(t *testing.T) {
 	steps := []struct {
 		writes string
 		taken  bool
-	}{{a + "," + a, false}, {a, true}, {b + "," + a, false}, {b, true}, {`{"d":"x","id":"a","from":1}`, true}, {`{"d":"x","id":"a"}`, false}, {`{}`, false}, {`7`, false}}
+	}{
+		{a + "," + a, false},
+		{a, true},
+		{b + "," + a, false},
+		{b, true},
+		{`{"d":"x","id":"a","from":1}`, true},
+		{`{"d":"x","id":"a"}`, false},
+		{`{}`, false},
+		{`7`, false},
+	}
 	var list []ledger.Command
 	for i, s := range steps {
-		list = append(list, ledger.Command{Kind: docstore.KindChange, Version: 1, At: time.Unix(1_800_000_000, 0), ID: [16]byte{1, byte(i)}, Body: []byte(`{"writes":[` + s.writes + `]}`)})
+		list = append(list, ledger.Command{
+			Kind:    docstore.KindChange,
+			Version: 1,
+			At:      time.Unix(1_800_000_000, 0),
+			ID:      [16]byte{1, byte(i)},
+			Body:    []byte(`{"writes":[` + s.writes + `]}`),
+		})
 	}
 	for i, r := range fsmtest.RoundTrip(t, fsm.Spec{Name: "cabinet", Kinds: docstore.Kinds(), Table: docstore.NewTable()}, list...) {
 		if (r.Err == nil) != steps[i].taken {

@@ -47,10 +47,11 @@ type command struct {
 // write stores a document, or removes it if Sealed is nil.
 type write struct {
 	Collection string `json:"d"`
-	MaxDocs    uint64 `json:"most"` // the collection's limit; set by the proposer so that replicas of different releases agree
-	ID         string `json:"id"`
-	From       uint32 `json:"from,omitempty"` // the version that it replaces; 0 for a new document
-	Sealed     []byte `json:"sealed,omitempty"`
+	// the collection's limit; set by the proposer so that replicas of different releases agree
+	MaxDocs uint64 `json:"most"`
+	ID      string `json:"id"`
+	From    uint32 `json:"from,omitempty"` // the version that it replaces; 0 for a new document
+	Sealed  []byte `json:"sealed,omitempty"`
 }
 
 // counters holds the counts of a collection. Cards is the number of documents. Removals up to change number Floor have
@@ -88,7 +89,8 @@ func NewTable() *Table { return &Table{} }
 // Apply executes one command.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind != KindChange || c.Version > 1 {
-		return nil, fmt.Errorf("command kind %d, version %d, does not belong to the cabinet: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, does not belong to the cabinet: upgrade this node",
+			c.Kind, c.Version)
 	}
 	var body command
 	if err := json.Unmarshal(c.Body, &body); err != nil {
@@ -119,14 +121,20 @@ func validateWrites(b *bbolt.Bucket, writes []write) error {
 		present, _ := decode[docMeta](b.Get([]byte(key)))
 		switch {
 		case present.Version != w.From, w.From == 0 && w.Sealed == nil:
-			return &ledger.Refusal{Code: codeChanged, Text: fmt.Sprintf("%s %s is at version %d, not %d", w.Collection, w.ID, present.Version, w.From)}
+			return &ledger.Refusal{
+				Code: codeChanged,
+				Text: fmt.Sprintf("%s %s is at version %d, not %d", w.Collection, w.ID, present.Version, w.From),
+			}
 		case w.Sealed == nil:
 			added[w.Collection]--
 		case w.From == 0:
 			t, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
 			added[w.Collection]++
 			if int(t.Cards)+added[w.Collection] > int(w.MaxDocs) {
-				return &ledger.Refusal{Code: codeFull, Text: fmt.Sprintf("a site keeps at most %d %s", w.MaxDocs, w.Collection)}
+				return &ledger.Refusal{
+					Code: codeFull,
+					Text: fmt.Sprintf("a site keeps at most %d %s", w.MaxDocs, w.Collection),
+				}
 			}
 		}
 	}
@@ -143,7 +151,8 @@ func (w write) apply(b *bbolt.Bucket, at int64) (err error) {
 	}
 	if w.Sealed != nil {
 		t.Cards++
-		err = errors.Join(err, b.Put(key, append(encode(docMeta{t.Changes, at, w.From + 1}), w.Sealed...)), b.Put(numberedKey(w.Collection+keyPut, t.Changes), []byte(w.ID)))
+		err = errors.Join(err, b.Put(key, append(encode(docMeta{t.Changes, at, w.From + 1}), w.Sealed...)),
+			b.Put(numberedKey(w.Collection+keyPut, t.Changes), []byte(w.ID)))
 	} else {
 		t.Removed++
 		err = errors.Join(err, b.Delete(key), b.Put(numberedKey(w.Collection+keyRemoved, t.Changes), []byte(w.ID)))

@@ -102,6 +102,7 @@ func (f *feeder) skip() error {
 	f.unsettled = nil
 	f.markUncertain(f.reader.InFlightLimit())
 	f.delivered.Store(at.Before[f.class])
-	f.Logger.Info("a copy skips its backlog in the journal, and will be filled from the other copy", "class", f.name, "copy", f.copyIndex+1)
+	f.Logger.Info("a copy skips its backlog in the journal, and will be filled from the other copy", "class", f.name,
+		"copy", f.copyIndex+1)
 	return f.reader.SkipTo(at)
 }

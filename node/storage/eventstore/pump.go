@@ -230,7 +230,8 @@ func (f *feeder) run(ctx context.Context) {
 // restart rewinds to the last settled position. The engine may or may not have the events sent after it.
 func (f *feeder) restart(generation uint64) {
 	if len(f.unsettled) > 0 {
-		f.Logger.Warn("the store's engine has ended: it is asked what it still has, and gets the rest again", "class", f.name)
+		f.Logger.Warn("the store's engine has ended: it is asked what it still has, and gets the rest again",
+			"class", f.name)
 	}
 	f.generation, f.unsettled = generation, nil
 	f.markUncertain(f.reader.InFlightLimit())
@@ -380,7 +381,8 @@ func (f *feeder) missingEvents(ctx context.Context, b *event.Batch) (*event.Batc
 func (f *feeder) setError(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if err != nil && f.err == nil && !errors.Is(err, errEngineExited) { // restart logs an exit if batches were unsettled
+	// restart logs an exit if batches were unsettled
+	if err != nil && f.err == nil && !errors.Is(err, errEngineExited) {
 		f.Logger.Warn("events wait for the store", "class", f.name, "error", err)
 	}
 	if err != nil {

@@ -36,7 +36,8 @@ func (e *NewerError) Error() string {
 		e.What, e.Found, e.MaxSupported)
 }
 
-// Of returns the format that a data directory declares, 0 if it declares none. A newer one is a *NewerError. It writes nothing.
+// Of returns the format that a data directory declares, 0 if it declares none. A newer one is a *NewerError. It writes
+// nothing.
 func Of(dir string) (int, error) {
 	path := filepath.Join(dir, File)
 	b, err := os.ReadFile(path)
@@ -49,7 +50,8 @@ func Of(dir string) (int, error) {
 	n, err := strconv.Atoi(strings.TrimSpace(strings.TrimPrefix(string(b), "\ufeff")))
 	switch {
 	case err != nil || n < 1:
-		return 0, fmt.Errorf("%s should hold the format of the data directory as a number, and holds %.40q: restore the file, or run the release that wrote it", path, b)
+		return 0, fmt.Errorf("%s should hold the format of the data directory as a number, and holds %.40q: restore the file, or run the release that wrote it",
+			path, b)
 	case n > Current:
 		return n, &NewerError{"the data directory " + dir, n, Current}
 	}

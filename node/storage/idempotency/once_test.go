@@ -37,7 +37,10 @@ func specs() []fsm.Spec {
 		}
 		return &ledger.Command{Kind: kindLine}
 	}
-	return Guard([]fsm.Spec{{Name: "count", Kinds: []uint16{kindCount}, Table: counter{}}, {Name: "lines", Kinds: []uint16{kindLine}, Table: counter{}, Trail: trail}})
+	return Guard([]fsm.Spec{
+		{Name: "count", Kinds: []uint16{kindCount}, Table: counter{}},
+		{Name: "lines", Kinds: []uint16{kindLine}, Table: counter{}, Trail: trail},
+	})
 }
 
 // shaky is a site where each proposal meets the next of its fates: the leader falls (b)efore or (a)fter the commit, there is (n)o leader, the quorum

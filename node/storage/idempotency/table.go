@@ -107,7 +107,8 @@ func (table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	}
 	return nil, errors.Join(
 		b.Put(answerKey(id), bytes.Clone(c.Body[idSize:])),
-		b.Put(binary.BigEndian.AppendUint64([]byte{prefixQueue}, seq), binary.BigEndian.AppendUint64(bytes.Clone(id), uint64(c.At.Unix()))),
+		b.Put(binary.BigEndian.AppendUint64([]byte{prefixQueue}, seq),
+			binary.BigEndian.AppendUint64(bytes.Clone(id), uint64(c.At.Unix()))),
 		prune(b, c.At),
 	)
 }

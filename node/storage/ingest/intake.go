@@ -15,14 +15,16 @@ import (
 
 // Limits and timeouts.
 const (
-	QueueDefault       = 8192 // records in memory
-	minRetryDelay      = 20 * time.Millisecond
-	maxRetryDelay      = time.Second
-	spoolAfter         = 100 * time.Millisecond // a proposal unanswered for this long causes all records in memory to be spooled
-	stalledAfter       = 2 * time.Second        // a proposal unanswered for this long sets Stats.Waiting
+	QueueDefault  = 8192 // records in memory
+	minRetryDelay = 20 * time.Millisecond
+	maxRetryDelay = time.Second
+	// a proposal unanswered for this long causes all records in memory to be spooled
+	spoolAfter         = 100 * time.Millisecond
+	stalledAfter       = 2 * time.Second // a proposal unanswered for this long sets Stats.Waiting
 	proposalBytesMax   = 640 << 10
 	proposalBatchesMax = 64
-	batchRecordsMax    = 256 // larger batches hardly compress better, and each commit rewrites the state's last few batches
+	// larger batches hardly compress better, and each commit rewrites the state's last few batches
+	batchRecordsMax = 256
 )
 
 // ErrStopped is returned by Put once Run has ended.
@@ -205,8 +207,13 @@ func (in *Intake) Drain(ctx context.Context) error {
 // Stats returns the counters.
 func (in *Intake) Stats() Stats {
 	s := Stats{
-		Queued: int(in.queued.Load()), Committed: in.committed.Load(), Shed: in.shed.Load(), Refused: in.refused.Load(), Waiting: in.waiting.Load(),
-		Unspooled: in.unspooled.Load(), Stall: in.stall.Load(),
+		Queued:    int(in.queued.Load()),
+		Committed: in.committed.Load(),
+		Shed:      in.shed.Load(),
+		Refused:   in.refused.Load(),
+		Waiting:   in.waiting.Load(),
+		Unspooled: in.unspooled.Load(),
+		Stall:     in.stall.Load(),
 	}
 	if in.cfg.Spool != nil {
 		s.Spooled, s.Damaged = in.cfg.Spool.Count()

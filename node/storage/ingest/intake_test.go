@@ -126,7 +126,14 @@ func spool(t testing.TB, dir string, most int64) *Spool {
 // start runs an intake; the returned function stops it. What is offered before goes into its first proposals.
 func (s *site) start(sp *Spool, before ...func(*Intake)) (*Intake, func()) {
 	s.t.Helper()
-	in, err := New(Config{Site: "440106", Codec: s.codec, Sealer: plain{}, Append: s.append, Permanent: func(err error) bool { return errors.Is(err, errPermanent) }, Spool: sp})
+	in, err := New(Config{
+		Site:      "440106",
+		Codec:     s.codec,
+		Sealer:    plain{},
+		Append:    s.append,
+		Permanent: func(err error) bool { return errors.Is(err, errPermanent) },
+		Spool:     sp,
+	})
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -285,7 +292,8 @@ func TestFullSpoolShedsAndCounts(t *testing.T) {
 		if st.Shed == 0 || uint64(taken)+st.Shed != 20_000 || st.Spooled == 0 || st.Queued > QueueDefault {
 			t.Errorf("taken %d, %+v", taken, st)
 		}
-		if st.Unspooled == 0 || st.Unspooled > uint64(st.Queued) || st.Stall == nil || st.Stall.Err.Error() != "no leader" || time.Since(st.Stall.Since) < 9*time.Second {
+		if st.Unspooled == 0 || st.Unspooled > uint64(st.Queued) || st.Stall == nil ||
+			st.Stall.Err.Error() != "no leader" || time.Since(st.Stall.Since) < 9*time.Second {
 			t.Errorf("does not say what is at stake and why: %+v, %+v", st, st.Stall)
 		}
 		s.set(nil, false)

@@ -123,21 +123,36 @@ func (r *runner) resume() {
 			continue
 		}
 		s := r.stream(f.Class)
-		s.batches = append(s.batches, &batch{ref: &at, class: f.Class, process: f.Process, number: f.Number, records: at.records, jobsSettled: true})
+		s.batches = append(s.batches, &batch{
+			ref:         &at,
+			class:       f.Class,
+			process:     f.Process,
+			number:      f.Number,
+			records:     at.records,
+			jobsSettled: true,
+		})
 	}
 	// The batches that the process had only in memory are lost. If the ledger did commit one, it recognizes the
 	// placeholder's number as a duplicate.
 	for _, e := range r.cfg.Spool.takeUnspooled() {
 		s := r.stream(e.class)
 		s.batches = append(s.batches, r.placeholder(e.class, e.process, e.number, e.records))
-		r.cfg.Logger.Error("records were in memory alone when the node was killed: the books say so", "class", e.class.Word(), "records", e.records)
+		r.cfg.Logger.Error("records were in memory alone when the node was killed: the books say so",
+			"class", e.class.Word(), "records", e.records)
 		r.hasUnspooledList = true
 	}
 }
 
 // placeholder returns an empty batch that uses up a number and reports lost records.
 func (r *runner) placeholder(class wire.Class, process journal.Process, number uint64, lost uint32) *batch {
-	return &batch{body: journal.Void(r.cfg.Site, class, process, number, lost), class: class, process: process, number: number, lost: lost, jobsSettled: true}
+	return &batch{
+		body:        journal.Void(r.cfg.Site, class, process, number, lost),
+		class:       class,
+		process:     process,
+		number:      number,
+		lost:        lost,
+		jobsSettled: true,
+	}
 }
 
 func (r *runner) stream(class wire.Class) *stream {
@@ -174,7 +189,8 @@ func (r *runner) collect() {
 // formBatch makes a batch from the oldest waiting records.
 func (r *runner) formBatch(s *stream) {
 	if s.lost > 0 { // the placeholder for shed records precedes later records
-		if last := len(s.batches) - 1; last >= s.inFlight && s.batches[last].ref == nil && s.batches[last].lost > 0 && s.batches[last].process == r.process {
+		if last := len(s.batches) - 1; last >= s.inFlight && s.batches[last].ref == nil && s.batches[last].lost > 0 &&
+			s.batches[last].process == r.process {
 			s.batches[last] = r.placeholder(s.class, r.process, s.batches[last].number, s.batches[last].lost+s.lost)
 		} else {
 			s.number++
@@ -212,8 +228,22 @@ func (r *runner) formBatch(s *stream) {
 		return
 	}
 	s.number++
-	f := journal.Formed{Origin: r.cfg.Site, Class: s.class, Process: r.process, Number: s.number, Outline: formed.Outline, Sealed: formed.Seal(r.cfg.Sealer, s.class)}
-	s.batches = append(s.batches, &batch{body: f.Encode(), class: s.class, process: r.process, number: s.number, records: n, jobs: jobs})
+	f := journal.Formed{
+		Origin:  r.cfg.Site,
+		Class:   s.class,
+		Process: r.process,
+		Number:  s.number,
+		Outline: formed.Outline,
+		Sealed:  formed.Seal(r.cfg.Sealer, s.class),
+	}
+	s.batches = append(s.batches, &batch{
+		body:    f.Encode(),
+		class:   s.class,
+		process: r.process,
+		number:  s.number,
+		records: n,
+		jobs:    jobs,
+	})
 }
 
 // propose starts a proposal with the stream's pending records, unless one is already in flight.
@@ -285,7 +315,8 @@ func (r *runner) handleResult(l proposalResult) {
 	s.inFlight, s.since = 0, time.Time{}
 	if l.err != nil {
 		if r.cfg.Permanent(l.err) {
-			r.cfg.Logger.Error("the ledger refused a batch for good", "class", s.class.Word(), "records", s.batches[0].records, "error", l.err)
+			r.cfg.Logger.Error("the ledger refused a batch for good", "class", s.class.Word(),
+				"records", s.batches[0].records, "error", l.err)
 			r.replaceWithPlaceholder(s, s.batches[0])
 		}
 		return // otherwise the node is stopping
@@ -338,7 +369,8 @@ func (r *runner) replaceWithPlaceholder(s *stream, b *batch) {
 // batches was damaged or deleted.
 func (r *runner) fillMissingNumbers(s *stream, from uint64) {
 	first := s.batches[0]
-	r.cfg.Logger.Error("batches of an earlier time are gone: those after them go into the ledger", "class", s.class.Word(), "missing", first.number-from)
+	r.cfg.Logger.Error("batches of an earlier time are gone: those after them go into the ledger",
+		"class", s.class.Word(), "missing", first.number-from)
 	var missing []*batch
 	for n := from; n < first.number; n++ {
 		missing = append(missing, r.placeholder(s.class, first.process, n, 0)) // its record count is unknown
@@ -458,7 +490,8 @@ func (r *runner) recordUnspooled(list []*batch) {
 		return
 	}
 	if err := r.cfg.Spool.recordUnspooled(list); err != nil {
-		r.cfg.Logger.Error("what is in memory alone cannot be written down: if this process is killed, the books will not know of it", "error", err)
+		r.cfg.Logger.Error("what is in memory alone cannot be written down: if this process is killed, the books will not know of it",
+			"error", err)
 		return
 	}
 	r.hasUnspooledList = len(list) > 0

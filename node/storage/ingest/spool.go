@@ -131,7 +131,8 @@ func (s *Spool) load(n uint64, clock *clockguard.Guard) error {
 	})
 	if errors.Is(err, errDamaged) {
 		s.damaged++
-		s.log.Error("a spool segment is damaged: the batches before the damage go into the ledger", "file", s.path(n), "error", err)
+		s.log.Error("a spool segment is damaged: the batches before the damage go into the ledger", "file", s.path(n),
+			"error", err)
 		err = s.linkToQuarantine(n)
 	}
 	s.bytes += seg.size
@@ -160,7 +161,8 @@ func (s *Spool) linkToQuarantine(n uint64) error {
 	if err := durable.EnsureDir(to, 0o700); err != nil {
 		return err
 	}
-	if err := os.Link(s.path(n), filepath.Join(to, filepath.Base(s.path(n)))); err != nil && !errors.Is(err, os.ErrExist) {
+	if err := os.Link(s.path(n),
+		filepath.Join(to, filepath.Base(s.path(n)))); err != nil && !errors.Is(err, os.ErrExist) {
 		return err
 	}
 	return durable.SyncDir(to)
@@ -244,7 +246,12 @@ func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 		body := buf[at+frameHeaderBytes:]
 		binary.BigEndian.PutUint32(buf[at:], uint32(len(body)))
 		binary.BigEndian.PutUint32(buf[at+4:], checksum(body))
-		refs = append(refs, spoolRef{segment: s.number, offset: seg.size + int64(at), size: len(body), records: b.records})
+		refs = append(refs, spoolRef{
+			segment: s.number,
+			offset:  seg.size + int64(at),
+			size:    len(body),
+			records: b.records,
+		})
 	}
 	if len(refs) == 0 {
 		return nil, ErrSpoolFull

@@ -52,7 +52,8 @@ func openUnspooledFile(path string) (*unspooledFile, error) {
 		return nil, errors.Join(fmt.Errorf("reading the file of exposures: %w", err), f.Close())
 	}
 	if n < len(b) && durable.Allocate(f, 0, 2*unspooledHalfBytes) != nil {
-		_, _ = f.WriteAt(b, 0) // the file system cannot preallocate; if it is already full, the first write reports that
+		// the file system cannot preallocate; if it is already full, the first write reports that
+		_, _ = f.WriteAt(b, 0)
 	}
 	for _, half := range [][]byte{b[:unspooledHalfBytes], b[unspooledHalfBytes:]} {
 		if list, writes, ok := parseUnspooled(half); ok && writes > x.writes {
@@ -74,7 +75,11 @@ func parseUnspooled(b []byte) (list []unspooledBatch, writes uint64, ok bool) {
 		return nil, 0, false
 	}
 	for ; n > 0; n-- {
-		e := unspooledBatch{class: wire.Class(b[0]), number: binary.BigEndian.Uint64(b[1+journal.ProcessBytes:]), records: binary.BigEndian.Uint32(b[9+journal.ProcessBytes:])}
+		e := unspooledBatch{
+			class:   wire.Class(b[0]),
+			number:  binary.BigEndian.Uint64(b[1+journal.ProcessBytes:]),
+			records: binary.BigEndian.Uint32(b[9+journal.ProcessBytes:]),
+		}
 		copy(e.process[:], b[1:])
 		if e.class.Valid() && e.number > 0 {
 			list = append(list, e)

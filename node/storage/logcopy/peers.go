@@ -20,7 +20,12 @@ func (s *Service) setPeers() []*peer {
 		if i := slices.IndexFunc(s.peers, func(p *peer) bool { return p.name == name }); i >= 0 {
 			peers = append(peers, s.peers[i])
 		} else {
-			peers = append(peers, &peer{name: name, callLock: make(chan struct{}, 1), files: fileSizes{}, lastSeen: time.Now()})
+			peers = append(peers, &peer{
+				name:     name,
+				callLock: make(chan struct{}, 1),
+				files:    fileSizes{},
+				lastSeen: time.Now(),
+			})
 		}
 	}
 	if !slices.Equal(peers, s.peers) {
@@ -93,7 +98,8 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 		notify(s.wakeShip)
 		notify(s.wakeRepair)
 		notify(s.wakeRestore)
-		for next := time.Now().Add(listInterval); task.Sleep(ctx, retryInterval) && s.isUp(p) && time.Now().Before(next); {
+		for next := time.Now().Add(listInterval); task.Sleep(ctx, retryInterval) && s.isUp(p) &&
+			time.Now().Before(next); {
 			continue
 		}
 	}

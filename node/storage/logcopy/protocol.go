@@ -138,7 +138,9 @@ type peer struct {
 
 // call sends one request. onSuccess runs under the service's mutex before the next call begins, so that the peer's
 // state is updated in order.
-func (s *Service) call(ctx context.Context, p *peer, h header, data []byte, onSuccess func(header, []byte) error) error {
+func (s *Service) call(
+	ctx context.Context, p *peer, h header, data []byte, onSuccess func(header, []byte) error,
+) error {
 	select {
 	case p.callLock <- struct{}{}:
 	case <-ctx.Done():
@@ -168,7 +170,9 @@ func (s *Service) call(ctx context.Context, p *peer, h header, data []byte, onSu
 	return fmt.Errorf("%s: %w", p.name, err)
 }
 
-func (s *Service) exchange(ctx context.Context, p *peer, h header, data []byte) (answer header, body []byte, err error) {
+func (s *Service) exchange(
+	ctx context.Context, p *peer, h header, data []byte,
+) (answer header, body []byte, err error) {
 	if p.conn == nil {
 		dial, cancel := context.WithTimeout(ctx, callTimeout)
 		conn, err := s.cfg.Dial(dial, p.name)

@@ -13,7 +13,8 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// A record is magic 4 · size 4 · CRC-32 of the body 4 · body, little-endian. The body is a batch, compressed with zstd and then encrypted.
+// A record is magic 4 · size 4 · CRC-32 of the body 4 · body, little-endian. The body is a batch, compressed with zstd
+// and then encrypted.
 const (
 	magic             = "FC1\x9d"
 	recordHeaderBytes = 12
@@ -32,7 +33,8 @@ func newCodec(sealer wal.Sealer) codec {
 	return codec{
 		sealer: sealer,
 		encoder: sync.OnceValues(func() (*zstd.Encoder, error) {
-			return zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(1<<20))
+			return zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest),
+				zstd.WithWindowSize(1<<20))
 		}),
 		decoder: sync.OnceValues(func() (*zstd.Decoder, error) {
 			return zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(decodedBytesMax))
@@ -45,7 +47,8 @@ func (c codec) encode(b *event.Batch) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	record := c.sealer.Seal(append([]byte(magic), 0, 0, 0, 0, 0, 0, 0, 0), z.EncodeAll(b.AppendBinary(nil), nil), []byte(recordAAD))
+	record := c.sealer.Seal(append([]byte(magic), 0, 0, 0, 0, 0, 0, 0, 0), z.EncodeAll(b.AppendBinary(nil), nil),
+		[]byte(recordAAD))
 	binary.LittleEndian.PutUint32(record[4:], uint32(len(record)-recordHeaderBytes))
 	binary.LittleEndian.PutUint32(record[8:], crc32.ChecksumIEEE(record[recordHeaderBytes:]))
 	return record, nil
@@ -79,7 +82,8 @@ func splitRecords(file []byte) (bodies [][]byte, end, damaged int) {
 		}
 		size := uint64(binary.LittleEndian.Uint32(file[at+4:]))
 		body := file[at+recordHeaderBytes:]
-		if size == 0 || size > uint64(len(body)) || crc32.ChecksumIEEE(body[:size]) != binary.LittleEndian.Uint32(file[at+8:]) {
+		if size == 0 || size > uint64(len(body)) ||
+			crc32.ChecksumIEEE(body[:size]) != binary.LittleEndian.Uint32(file[at+8:]) {
 			at++
 			continue
 		}

@@ -93,7 +93,8 @@ func (s *Service) isRedundant(p *peer, name string, peerSize, ownSize int64) boo
 	best, size := s.bestHolder(name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return best != nil && best != p && size >= ownSize && ownSize >= peerSize && !s.isPendingLocked(name) && !s.restoring[name]
+	return best != nil && best != p && size >= ownSize && ownSize >= peerSize && !s.isPendingLocked(name) &&
+		!s.restoring[name]
 }
 
 // expireOrphans removes the expired files of removed nodes, and recounts the bytes and owners on this disk. Other

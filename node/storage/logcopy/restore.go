@@ -119,13 +119,14 @@ func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size i
 	have, err := s.beginRestore(name)
 	for err == nil && have < size {
 		var data []byte
-		err = s.call(ctx, p, header{Op: opRead, Owner: owner, Name: name, Offset: have}, nil, func(_ header, body []byte) error {
-			data = body
-			if len(data) == 0 {
-				return fmt.Errorf("it sent nothing of %s", name)
-			}
-			return nil
-		})
+		err = s.call(ctx, p, header{Op: opRead, Owner: owner, Name: name, Offset: have}, nil,
+			func(_ header, body []byte) error {
+				data = body
+				if len(data) == 0 {
+					return fmt.Errorf("it sent nothing of %s", name)
+				}
+				return nil
+			})
 		if err == nil {
 			have, err = s.own.append(name, have, data)
 		}
@@ -264,7 +265,8 @@ func (s *Service) pruneRestoring(marked []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.restoring, func(name string, _ bool) bool {
-		return !slices.Contains(marked, name) && !slices.ContainsFunc(s.peers, func(p *peer) bool { return p.files[name] > own[name] })
+		return !slices.Contains(marked, name) &&
+			!slices.ContainsFunc(s.peers, func(p *peer) bool { return p.files[name] > own[name] })
 	})
 }
 
@@ -299,7 +301,8 @@ func (s *Service) storeFile(ctx context.Context, name string, size int64) error 
 
 // storeClass inserts the missing logs of one class. It relies on sequence numbers increasing within a file.
 func (s *Service) storeClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
-	oldest := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Keep).UnixNano() // the store would put older logs under today's date
+	// the store would put older logs under today's date
+	oldest := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Keep).UnixNano()
 	var all, missing event.Batch
 	var e event.Event
 	var stored []uint64

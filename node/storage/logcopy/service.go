@@ -21,9 +21,10 @@ const (
 	fileBytesDefault = 32 << 20
 	freeMinDefault   = 1536 << 20 // above the store's 1 GiB limit, so that the store has priority
 	fileAgeMax       = 24 * time.Hour
-	minCopyDeadline  = 5 * time.Second // the health check tolerates a missing copy this long, even if Config.Wait is shorter
-	retryInterval    = 2 * time.Second
-	listInterval     = time.Minute
+	// the health check tolerates a missing copy this long, even if Config.Wait is shorter
+	minCopyDeadline = 5 * time.Second
+	retryInterval   = 2 * time.Second
+	listInterval    = time.Minute
 	// peerDownGracePeriod is how long a node may be down before the copies that it holds are made again elsewhere.
 	peerDownGracePeriod = 10 * time.Minute
 )
@@ -38,21 +39,22 @@ type Store interface {
 
 // Config configures a Service.
 type Config struct {
-	Dir             string
-	Node            string
-	Journal         *wal.Journal
-	Clock           *clockguard.Guard
-	Sealer          wal.Sealer
-	Peers           func() []string // the site's other nodes, including those that are down
-	Dial            func(ctx context.Context, node string) (net.Conn, error)
-	Store           func(origin string) Store
-	IsRejected      func(error) bool // reports whether the store has permanently rejected a batch
-	Stored          func() uint64    // how many of the journal's logs and alerts have been handed to the store or skipped
-	StoreFlushDelay time.Duration    // time until the store has written inserted logs to disk
-	Keep            time.Duration    // how long logs are kept
-	Wait            time.Duration    // how long Commit waits for the copy
-	Disabled        bool             // this node's logs are not copied; it still holds copies for others
-	Adopt           []string         // removed nodes whose logs this one takes over
+	Dir        string
+	Node       string
+	Journal    *wal.Journal
+	Clock      *clockguard.Guard
+	Sealer     wal.Sealer
+	Peers      func() []string // the site's other nodes, including those that are down
+	Dial       func(ctx context.Context, node string) (net.Conn, error)
+	Store      func(origin string) Store
+	IsRejected func(error) bool // reports whether the store has permanently rejected a batch
+	// how many of the journal's logs and alerts have been handed to the store or skipped
+	Stored          func() uint64
+	StoreFlushDelay time.Duration // time until the store has written inserted logs to disk
+	Keep            time.Duration // how long logs are kept
+	Wait            time.Duration // how long Commit waits for the copy
+	Disabled        bool          // this node's logs are not copied; it still holds copies for others
+	Adopt           []string      // removed nodes whose logs this one takes over
 	Logger          *slog.Logger
 
 	FileBytes int64  // 0 = 32 MiB
@@ -100,8 +102,15 @@ func Open(cfg Config) (*Service, error) {
 	cfg.FileBytes = cmp.Or(cfg.FileBytes, fileBytesDefault)
 	cfg.FreeMin = cmp.Or(cfg.FreeMin, freeMinDefault)
 	s := &Service{
-		cfg: cfg, codec: newCodec(cfg.Sealer), folders: map[string]*folder{}, owners: map[string]bool{}, restoring: map[string]bool{}, changed: make(chan struct{}),
-		wakeShip: make(chan struct{}, 1), wakeRepair: make(chan struct{}, 1), wakeRestore: make(chan struct{}, 1),
+		cfg:         cfg,
+		codec:       newCodec(cfg.Sealer),
+		folders:     map[string]*folder{},
+		owners:      map[string]bool{},
+		restoring:   map[string]bool{},
+		changed:     make(chan struct{}),
+		wakeShip:    make(chan struct{}, 1),
+		wakeRepair:  make(chan struct{}, 1),
+		wakeRestore: make(chan struct{}, 1),
 	}
 	s.own = s.folder(cfg.Node)
 	for _, f := range s.foldersOnDisk() {
@@ -136,7 +145,8 @@ func (s *Service) folder(owner string) *folder {
 }
 
 func (s *Service) foldersOnDisk() map[string]*folder {
-	entries, _ := os.ReadDir(s.cfg.Dir) // the directory is missing before the first copy; other errors show at the next write
+	// the directory is missing before the first copy; other errors show at the next write
+	entries, _ := os.ReadDir(s.cfg.Dir)
 	all := map[string]*folder{}
 	for _, e := range entries {
 		if e.IsDir() {

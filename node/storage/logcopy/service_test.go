@@ -93,7 +93,8 @@ func TestInputsGoOnWithoutAPeerAndTheCopyCatchesUp(t *testing.T) {
 				if took := n1.take(5); took < 5*time.Second || took > 6*time.Second {
 					s.t.Errorf("five commits took %s, not one wait", took)
 				}
-				if st := n1.Status(); st.Waiting != 50 || st.UncopiedCommits != 5 || !strings.Contains(st.Problem, "50 logs are on this node only") || !strings.Contains(st.Problem, "n2: ") {
+				if st := n1.Status(); st.Waiting != 50 || st.UncopiedCommits != 5 ||
+					!strings.Contains(st.Problem, "50 logs are on this node only") || !strings.Contains(st.Problem, "n2: ") {
 					s.t.Errorf("%+v", st)
 				}
 				n1.off() // what waits is not forgotten

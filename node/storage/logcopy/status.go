@@ -25,7 +25,13 @@ func (s *Service) Status() Status {
 	taken, missing := s.acceptedLogs(), s.Missing()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	st := Status{Active: len(s.peers) > 0 || s.bytes > 0, Backlog: s.backlog, Restoring: len(s.restoring), Bytes: s.bytes, UncopiedCommits: s.uncopiedCommits}
+	st := Status{
+		Active:          len(s.peers) > 0 || s.bytes > 0,
+		Backlog:         s.backlog,
+		Restoring:       len(s.restoring),
+		Bytes:           s.bytes,
+		UncopiedCommits: s.uncopiedCommits,
+	}
 	if s.reader != nil && len(s.peers) > 0 {
 		_, account := s.reader.Reconcile()
 		st.Waiting = taken - min(taken, s.copied)
@@ -40,9 +46,11 @@ func (s *Service) Status() Status {
 	case s.writeErr != nil:
 		st.Problem = fmt.Sprintf("%d logs are on this node only: %v", st.Waiting, s.writeErr)
 	case !s.due.IsZero() && !time.Now().Before(s.due):
-		st.Problem = fmt.Sprintf("%d logs are on this node only, and senders are acknowledged without a copy%s", st.Waiting, s.peerErrorsLocked())
+		st.Problem = fmt.Sprintf("%d logs are on this node only, and senders are acknowledged without a copy%s",
+			st.Waiting, s.peerErrorsLocked())
 	case s.backlog > 0:
-		st.Problem = fmt.Sprintf("%d KiB of earlier logs are on this node only, until they are copied again%s", (s.backlog+1023)>>10, s.peerErrorsLocked())
+		st.Problem = fmt.Sprintf("%d KiB of earlier logs are on this node only, until they are copied again%s",
+			(s.backlog+1023)>>10, s.peerErrorsLocked())
 	}
 	return st
 }
@@ -65,7 +73,9 @@ func (s *Service) peerNamesLocked() (names []string) {
 
 // orphansLocked lists the removed nodes whose files are stored here.
 func (s *Service) orphansLocked(peers []string) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.owners)), func(owner string) bool { return slices.Contains(peers, owner) })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.owners)), func(owner string) bool {
+		return slices.Contains(peers, owner)
+	})
 }
 
 // Missing returns the reason why a search on this node would miss logs, or "" if it would not.
@@ -80,7 +90,8 @@ func (s *Service) Missing() string {
 		return "the event store was lost, and its logs are not yet restored from their copies"
 	}
 	if orphans := s.orphansLocked(peers); len(orphans) > 0 {
-		return fmt.Sprintf("the logs of %s, removed from the site, are in copies only: add a node of that name, or name it in store.adopt on one node", strings.Join(orphans, ", "))
+		return fmt.Sprintf("the logs of %s, removed from the site, are in copies only: add a node of that name, or name it in store.adopt on one node",
+			strings.Join(orphans, ", "))
 	}
 	for _, name := range peers {
 		if s.fresh && !slices.ContainsFunc(s.peers, func(p *peer) bool { return p.name == name && p.tried }) {

@@ -233,13 +233,14 @@ func (s *Service) send(ctx context.Context, name string, size int64) error {
 		if err != nil {
 			return err
 		}
-		err = s.call(ctx, p, header{Op: opAppend, Owner: s.cfg.Node, Name: name, Offset: has}, data, func(answer header, _ []byte) error {
-			if answer.Size == has || answer.Size < 0 {
-				return fmt.Errorf("it took nothing of %s", name)
-			}
-			p.files[name], p.err = answer.Size, nil
-			return nil
-		})
+		err = s.call(ctx, p, header{Op: opAppend, Owner: s.cfg.Node, Name: name, Offset: has}, data,
+			func(answer header, _ []byte) error {
+				if answer.Size == has || answer.Size < 0 {
+					return fmt.Errorf("it took nothing of %s", name)
+				}
+				p.files[name], p.err = answer.Size, nil
+				return nil
+			})
 		if err != nil && ctx.Err() == nil {
 			s.cfg.Logger.Debug("a node does not take copies of logs", "error", err)
 		}

@@ -17,7 +17,8 @@ type exportHeader struct{ Key, Row uint32 }
 func (s *Store) Export(w io.Writer) (err error) {
 	walkErr := s.walk(nil, func(k []byte, r row) {
 		if err == nil {
-			b, _ := binary.Append(nil, binary.BigEndian, exportHeader{uint32(len(k)), uint32(len(r))}) // cannot fail for a fixed-size type
+			// cannot fail for a fixed-size type
+			b, _ := binary.Append(nil, binary.BigEndian, exportHeader{uint32(len(k)), uint32(len(r))})
 			_, err = w.Write(append(append(b, k...), r...))
 		}
 	}, func() bool { return err == nil })
@@ -41,7 +42,9 @@ func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 		if len(page) == 0 {
 			break
 		}
-		if updateErr := s.update(func(t tables) ([]entry, error) { return nil, s.importPage(t, page, own) }); updateErr != nil {
+		if updateErr := s.update(func(t tables) ([]entry, error) {
+			return nil, s.importPage(t, page, own)
+		}); updateErr != nil {
 			return own, updateErr
 		}
 	}

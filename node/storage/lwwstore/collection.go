@@ -64,7 +64,8 @@ func (c *Collection[T]) PutAll(values map[string]T) error {
 			return fmt.Errorf("shelve %s %.80q: %w", c.opts.Name, key, err)
 		}
 		if len(key) > KeyMax || len(text) > ValueMax {
-			return fmt.Errorf("shelve %s %.80q: a key has at most %d bytes and a value %d; these have %d and %d", c.opts.Name, key, KeyMax, ValueMax, len(key), len(text))
+			return fmt.Errorf("shelve %s %.80q: a key has at most %d bytes and a value %d; these have %d and %d",
+				c.opts.Name, key, KeyMax, ValueMax, len(key), len(text))
 		}
 		list = append(list, c.ownEntry(key, s2.Encode(nil, text)))
 	}
@@ -152,7 +153,8 @@ func (c *Collection[T]) decodeItem(e entry) Item[T] {
 		return it
 	}
 	var v *T
-	if text, err := s2.Decode(nil, e.packed); err != nil || json.Unmarshal(text, &v) != nil || e.origin != c.store.cfg.Site && !isEncodable(v) {
+	if text, err := s2.Decode(nil, e.packed); err != nil || json.Unmarshal(text, &v) != nil ||
+		e.origin != c.store.cfg.Site && !isEncodable(v) {
 		c.store.unreadable.Add(1)
 	} else if v != nil {
 		it.Value, it.Deleted = *v, false

@@ -102,7 +102,12 @@ type candidate struct {
 // oldestFirst lists this site's rows of a collection, including tombstones, oldest first.
 func (s *Store) oldestFirst(collection string) (list []candidate, err error) {
 	err = s.walk(itemKey{collection, s.cfg.Site, ""}.bytes(), func(k []byte, r row) {
-		list = append(list, candidate{key: bytes.Clone(k), at: r.at(), usage: usageOf(s.decryptKey(k), r), priority: -1})
+		list = append(list, candidate{
+			key:      bytes.Clone(k),
+			at:       r.at(),
+			usage:    usageOf(s.decryptKey(k), r),
+			priority: -1,
+		})
 	}, func() bool { return true })
 	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(a.at, b.at) })
 	return list, err
@@ -180,7 +185,15 @@ func (s *Store) evict(v *evictor, now time.Time) error {
 		}
 		v.stuckAt = Usage{}
 		v.evicted.Add(uint64(freed.Items))
-		return s.write([]entry{{itemKey: itemKey{cutoffCollection, s.cfg.Site, v.opts.Name}, at: cutoff, replicateUp: v.opts.ReplicateUp, packed: s2.Encode(nil, []byte("true"))}}, nil)
+		return s.write([]entry{
+			{
+				itemKey:     itemKey{cutoffCollection, s.cfg.Site, v.opts.Name},
+				at:          cutoff,
+				replicateUp: v.opts.ReplicateUp,
+				packed:      s2.Encode(nil, []byte("true")),
+			},
+		},
+			nil)
 	}
 	v.stuckAt = have
 	return nil
@@ -201,7 +214,8 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 					continue
 				}
 				e.at, e.unchanged = at+int64(i), true
-				if err := errors.Join(s.replace(t, e.itemKey, c.key, old, s.encodeRow(e, c.key, next, now)), t.log.SetSequence(next)); err != nil {
+				if err := errors.Join(s.replace(t, e.itemKey, c.key, old, s.encodeRow(e, c.key, next, now)),
+					t.log.SetSequence(next)); err != nil {
 					return nil, err
 				}
 				done = append(done, e)

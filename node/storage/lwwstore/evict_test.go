@@ -104,7 +104,8 @@ func TestEvictionConverges(t *testing.T) {
 			}
 			pass(5 * time.Minute)
 			want := keysOf(t, writers[0], "")
-			if len(want) > 100 || len(keysOf(t, writers[0], "r")) != 5 || !slices.Equal(keysOf(t, writers[1], ""), want) || !slices.Equal(keysOf(t, above, ""), want) {
+			if len(want) > 100 || len(keysOf(t, writers[0], "r")) != 5 ||
+				!slices.Equal(keysOf(t, writers[1], ""), want) || !slices.Equal(keysOf(t, above, ""), want) {
 				t.Errorf("seed %d:\nn1   %v\nn2   %v\ncity %v", seed, want, keysOf(t, writers[1], ""), keysOf(t, above, ""))
 			}
 		})

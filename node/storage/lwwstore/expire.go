@@ -11,7 +11,8 @@ import (
 // counts from arrival instead (see sweep).
 func (s *Store) isExpired(p itemKey, at int64) bool {
 	k, known := s.optionsByName.Load(p.collection)
-	return known && p.origin == s.cfg.Site && k.(Options).Keep > 0 && s.cfg.Clock.Age(time.Unix(0, at)) > k.(Options).Keep
+	return known && p.origin == s.cfg.Site && k.(Options).Keep > 0 &&
+		s.cfg.Clock.Age(time.Unix(0, at)) > k.(Options).Keep
 }
 
 // sweep removes expired and evicted items, and the items of sites that are no longer below this one.
@@ -24,7 +25,8 @@ func (s *Store) sweep() error {
 		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, p.origin) {
 			ttl = fallbackTTL
 		}
-		return ttl > 0 && s.cfg.Clock.Age(r.arrived()) > ttl || r.live() && s.isExpired(p, r.at()) || s.isEvicted(t, p, r.at())
+		return ttl > 0 && s.cfg.Clock.Age(r.arrived()) > ttl || r.live() && s.isExpired(p, r.at()) ||
+			s.isEvicted(t, p, r.at())
 	})
 }
 
@@ -35,7 +37,8 @@ func (s *Store) applyCutoffs(list []entry) (err error) {
 	for _, e := range list {
 		if e.collection == cutoffCollection && !done[e.itemKey] {
 			done[e.itemKey] = true
-			err = errors.Join(err, s.removeRows(itemKey{e.key, e.origin, ""}.bytes(), func(t tables, p itemKey, r row) bool { return s.isEvicted(t, p, r.at()) }))
+			err = errors.Join(err, s.removeRows(itemKey{e.key, e.origin, ""}.bytes(),
+				func(t tables, p itemKey, r row) bool { return s.isEvicted(t, p, r.at()) }))
 		}
 	}
 	return err
@@ -47,7 +50,8 @@ func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row
 	var page [][]byte
 	remove := func(t tables) (done []entry, err error) {
 		for _, k := range page {
-			if r := row(t.items.Get(k)); r != nil && shouldRemove(t, parseItemKey(k), r) { // recheck, because the row may have been rewritten
+			// recheck, because the row may have been rewritten
+			if r := row(t.items.Get(k)); r != nil && shouldRemove(t, parseItemKey(k), r) {
 				p := s.decryptKey(k)
 				if !bytes.Equal(s.encryptKey(p), k) { // its key cannot be decrypted
 					continue

@@ -84,7 +84,8 @@ func (s *Store) encryptKey(p itemKey) []byte {
 	if end := strings.IndexAny(p.key, separators); end >= 0 {
 		group = s.group(p.key[:end+1])
 	}
-	return s.cfg.Sealer.SealDeterministicWithKey(1, append(itemKey{p.collection, p.origin, ""}.bytes(), group...), []byte(p.key))
+	return s.cfg.Sealer.SealDeterministicWithKey(1, append(itemKey{p.collection, p.origin, ""}.bytes(), group...),
+		[]byte(p.key))
 }
 
 func (s *Store) group(prefix string) []byte {
@@ -117,7 +118,8 @@ func (s *Store) reopen() error {
 }
 
 func (s *Store) create() error {
-	db, err := boltfile.Open(s.cfg.Path, &bbolt.Options{Timeout: time.Second, FreelistType: bbolt.FreelistMapType}, true)
+	db, err := boltfile.Open(s.cfg.Path, &bbolt.Options{Timeout: time.Second, FreelistType: bbolt.FreelistMapType},
+		true)
 	if err != nil {
 		return fmt.Errorf("open %s: %w", s.cfg.Path, err)
 	}
@@ -169,7 +171,12 @@ type tables struct {
 
 func tablesOf(tx *bbolt.Tx) tables {
 	bucket := func(name string) *bbolt.Bucket { return tx.Bucket([]byte(name)) }
-	return tables{bucket(bucketItems), bucket(bucketLog), bucket(bucketSums), bucket(bucketPeers), map[itemKey]int64{}, new([2]int64)}
+	return tables{
+		bucket(bucketItems), bucket(bucketLog), bucket(bucketSums),
+		bucket(bucketPeers),
+		map[itemKey]int64{},
+		new([2]int64),
+	}
 }
 
 // nextChangeNumber returns the number for a new change. Numbers follow the clock, so that a disk that is rolled back to
@@ -200,7 +207,11 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 	}
 	var done []entry
 	var t tables
-	if err := s.file.Load().db.Update(func(tx *bbolt.Tx) (err error) { t = tablesOf(tx); done, err = change(t); return err }); err != nil {
+	if err := s.file.Load().db.Update(func(tx *bbolt.Tx) (err error) {
+		t = tablesOf(tx)
+		done, err = change(t)
+		return err
+	}); err != nil {
 		return fmt.Errorf("write to %s: %w", s.cfg.Path, err)
 	}
 	for side, n := range t.bytesAdded {
@@ -220,7 +231,8 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			old := row(t.items.Get(k))
 			ahead := from != nil && from.child && e.at > now.Add(maxClockSkew).UnixNano()
 			switch {
-			case e.collection == cutoffCollection && ahead: // given its arrival time, this cutoff would evict everything
+			case e.collection == cutoffCollection && ahead:
+				// given its arrival time, this cutoff would evict everything
 				continue
 			case e.collection != cutoffCollection && (from == nil || ahead):
 				e.at = s.assignTimestamp(t, e.itemKey, old, now)
@@ -242,7 +254,8 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 				refused++
 				continue
 			}
-			if err := errors.Join(s.replace(t, e.itemKey, k, old, r), t.replaceNote(k, n), t.log.SetSequence(next)); err != nil {
+			if err := errors.Join(s.replace(t, e.itemKey, k, old, r), t.replaceNote(k, n),
+				t.log.SetSequence(next)); err != nil {
 				return nil, err
 			}
 			delete(t.cutoffs, e.itemKey)
@@ -261,7 +274,8 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 func (s *Store) assignTimestamp(t tables, p itemKey, old row, now time.Time) int64 {
 	at := max(now.UnixNano(), s.cutoff(t, p)+1)
 	if s.evictor(p.collection) != nil {
-		if at <= s.lastTimestamp && s.lastTimestamp-at < int64(time.Second) { // a larger gap means that the clock was set back
+		// a larger gap means that the clock was set back
+		if at <= s.lastTimestamp && s.lastTimestamp-at < int64(time.Second) {
 			at = s.lastTimestamp + 1
 		}
 		s.lastTimestamp = at
@@ -378,7 +392,9 @@ func (s *Store) each(p itemKey, yield func(entry) bool) error {
 			found = append(found, at)
 		}
 	}, func() bool { return true })
-	slices.SortFunc(found, func(a, b itemKey) int { return cmp.Or(cmp.Compare(a.origin, b.origin), cmp.Compare(a.key, b.key)) })
+	slices.SortFunc(found, func(a, b itemKey) int {
+		return cmp.Or(cmp.Compare(a.origin, b.origin), cmp.Compare(a.key, b.key))
+	})
 	for _, at := range found {
 		if e, err := s.get(at); err != nil || !yield(e) {
 			return err
@@ -396,7 +412,8 @@ func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, 
 		weight := 0
 		at, k := c.Seek(encodeUint64(n + 1))
 		for rows := 0; at != nil && rows < pageRows && size < pageBytes && weight < ValueMax; rows++ {
-			if r := row(t.items.Get(k)); !upward || r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(k).origin) {
+			if r := row(t.items.Get(k)); !upward ||
+				r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(k).origin) {
 				list, size, weight = append(list, s.decodeRowWithProof(t, k, r)), size+len(k)+len(r), weight+r.weight()
 			}
 			last = binary.BigEndian.Uint64(at)

@@ -71,12 +71,14 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 	for {
 		var page []entry
 		err := s.view(func(t tables) {
-			for size, weight := 0, 0; len(keys) > 0 && len(page) < pageRows && size < pageBytes && weight < ValueMax; keys = keys[1:] {
+			for size, weight := 0,
+				0; len(keys) > 0 && len(page) < pageRows && size < pageBytes && weight < ValueMax; keys = keys[1:] {
 				r := row(t.items.Get(keys[0]))
 				if r == nil {
 					continue
 				}
-				if e := s.decodeRowWithProof(t, keys[0], r); r.live() != e.isTombstone() { // do not send an unreadable row as a tombstone
+				// do not send an unreadable row as a tombstone
+				if e := s.decodeRowWithProof(t, keys[0], r); r.live() != e.isTombstone() {
 					page, size, weight = append(page, e), size+len(keys[0])+len(r), weight+r.weight()
 				}
 			}
@@ -121,7 +123,8 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 		if len(page) == 0 {
 			break
 		}
-		page, err = s.verify(ctx, parent, chains, slices.DeleteFunc(page, func(e entry) bool { return !s.acceptsHandBack(e) }))
+		page, err = s.verify(ctx, parent, chains,
+			slices.DeleteFunc(page, func(e entry) bool { return !s.acceptsHandBack(e) }))
 		if err != nil {
 			return received, err
 		}

@@ -24,7 +24,8 @@ const signatureProbe = math.MaxUint64
 // e.at.
 func (e entry) digest() [32]byte {
 	p := e.bytes()
-	return gmcrypto.SM3(encodeUint64(uint64(len(p))), p, encodeUint64(uint64(max(e.at, e.signedAt))), []byte{boolByte(e.replicateUp)}, e.packed)
+	return gmcrypto.SM3(encodeUint64(uint64(len(p))), p, encodeUint64(uint64(max(e.at, e.signedAt))),
+		[]byte{boolByte(e.replicateUp)}, e.packed)
 }
 
 // sign attaches proofs to entries for another site, and returns the certificate chains to send with them.

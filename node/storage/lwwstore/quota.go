@@ -31,7 +31,8 @@ func chargedBytes(p itemKey, r row) int64 {
 
 // charges returns the counter changes for replacing the row old with r. Either may be nil.
 func (s *Store) charges(p itemKey, old, r row) []charge {
-	origin, here, collection := string(p.origin), string(s.cfg.Site), string(itemKey{p.collection, p.origin, ""}.bytes())
+	origin, here, collection := string(p.origin), string(s.cfg.Site),
+		string(itemKey{p.collection, p.origin, ""}.bytes())
 	size := chargedBytes(p, r) - chargedBytes(p, old)
 	quota := int64(lowerSiteQuotaBytes)
 	digits := countyDigits
@@ -41,7 +42,11 @@ func (s *Store) charges(p itemKey, old, r row) []charge {
 	list := []charge{
 		{origin, size, quota},
 		{collection + "bytes", size, quota / 4 * 3}, // a full collection leaves space for the others
-		{collection, int64(boolByte(r.live())) - int64(boolByte(old.live())), int64(s.optionsOf(p.collection).MaxKeysPerOrigin)},
+		{
+			collection,
+			int64(boolByte(r.live())) - int64(boolByte(old.live())),
+			int64(s.optionsOf(p.collection).MaxKeysPerOrigin),
+		},
 	}
 	if strings.HasPrefix(origin, here) { // a county gives each of its own children a separate quota
 		digits = len(here) + 2
@@ -53,7 +58,9 @@ func (s *Store) charges(p itemKey, old, r row) []charge {
 }
 
 func (s *Store) fitsQuotas(t tables, p itemKey, old, r row) bool {
-	return !slices.ContainsFunc(s.charges(p, old, r), func(c charge) bool { return c.amount > 0 && c.limit > 0 && t.sum([]byte(c.sum))+c.amount > c.limit })
+	return !slices.ContainsFunc(s.charges(p, old, r), func(c charge) bool {
+		return c.amount > 0 && c.limit > 0 && t.sum([]byte(c.sum))+c.amount > c.limit
+	})
 }
 
 // estimateMemory estimates the size of a decoded value, as watchers hold it in memory. That is its uncompressed length,

@@ -43,7 +43,11 @@ type Dial func(context.Context) (net.Conn, error)
 
 // Run replicates changes to the other nodes of the site and removes expired items, until ctx ends. It is idle until the
 // store has a file.
-func (s *Store) Run(ctx context.Context, siteNodes func() []string, dial func(ctx context.Context, node string) (net.Conn, error)) error {
+func (s *Store) Run(
+	ctx context.Context,
+	siteNodes func() []string,
+	dial func(ctx context.Context, node string) (net.Conn, error),
+) error {
 	if !s.waitForFile(ctx) {
 		return nil
 	}
@@ -214,7 +218,9 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 // subtree, in collections that replicate upward.
 func (s *Store) acceptsFrom(from identity.Site, e entry) bool {
 	_, err := identity.ParseSite(string(e.origin))
-	if err == nil && (from == s.cfg.Site || e.origin != s.cfg.Site && s.cfg.Tree.Carries(from, e.origin) && s.optionsOf(e.collection).ReplicateUp) {
+	if err == nil &&
+		(from == s.cfg.Site ||
+			e.origin != s.cfg.Site && s.cfg.Tree.Carries(from, e.origin) && s.optionsOf(e.collection).ReplicateUp) {
 		return true
 	}
 	s.refuse(e.itemKey, "is not for "+from.String()+" to bring")
@@ -222,10 +228,13 @@ func (s *Store) acceptsFrom(from identity.Site, e entry) bool {
 }
 
 func encodePage(list []entry, last uint64) []byte {
-	b, _ := binary.Append(nil, binary.BigEndian, pageHeader{last, uint16(len(list))}) // cannot fail for fixed-size types
+	// cannot fail for fixed-size types
+	b, _ := binary.Append(nil, binary.BigEndian, pageHeader{last, uint16(len(list))})
 	for _, e := range list {
 		k := e.bytes()
-		b, _ = binary.Append(b, binary.BigEndian, entryHeader{e.at, e.replicateUp, uint32(len(k)), uint32(len(e.packed))})
+		b, _ = binary.Append(b, binary.BigEndian, entryHeader{
+			e.at, e.replicateUp, uint32(len(k)), uint32(len(e.packed)),
+		})
 		b = append(append(b, k...), e.packed...)
 	}
 	return b
@@ -243,7 +252,8 @@ func readPage(r io.Reader) (list []entry, last uint64, err error) {
 		if err := binary.Read(r, binary.BigEndian, &h); err != nil {
 			return nil, 0, err
 		}
-		if len(list) == pageRows || size > pageBytes || unpacked > ValueMax || h.Place > maxItemKeyBytes || int(h.Packed) > s2.MaxEncodedLen(ValueMax) {
+		if len(list) == pageRows || size > pageBytes || unpacked > ValueMax || h.Place > maxItemKeyBytes ||
+			int(h.Packed) > s2.MaxEncodedLen(ValueMax) {
 			return nil, 0, fmt.Errorf("entry %d of a page: %w", len(list)+1, errOversize)
 		}
 		b := make([]byte, h.Place+h.Packed)

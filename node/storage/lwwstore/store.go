@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	maxClockSkew  = 10 * time.Minute    // a child's later timestamps are replaced by the arrival time, or valid writes would lose to them
+	// a child's later timestamps are replaced by the arrival time, or valid writes would lose to them
+	maxClockSkew  = 10 * time.Minute
 	fallbackTTL   = 90 * 24 * time.Hour // for tombstones, and for collections that only a newer version knows
 	sweepInterval = time.Hour
 )

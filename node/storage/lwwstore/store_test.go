@@ -115,7 +115,8 @@ func TestAChildSpeaksForItselfAndBreaksNoList(t *testing.T) {
 		for _, claims := range []identity.Site{"440111", "440100", "440106"} {
 			liar := lwwstoretest.New(t, claims)
 			lwwstoretest.Join(t, liar, city).SetServe(func(ctx context.Context, c net.Conn) error { return city.Serve(ctx, c, identity.Peer{Site: "440106"}) })
-			must(t, lwwstore.NewCollection[any](liar, lwwstore.Options{Name: "scores", ReplicateUp: true}).PutAll(map[string]any{"a": 7, "b": "fine", "c": nil}))
+			must(t, lwwstore.NewCollection[any](liar,
+				lwwstore.Options{Name: "scores", ReplicateUp: true}).PutAll(map[string]any{"a": 7, "b": "fine", "c": nil}))
 			must(t, lwwstore.NewCollection[string](liar, lwwstore.Options{Name: "private", ReplicateUp: true}).Put("a", "planted"))
 			pass(time.Second)
 		}

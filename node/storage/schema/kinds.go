@@ -7,8 +7,8 @@ type Kind struct {
 	Since  string // version of the program that introduced it
 }
 
-// Kinds lists every command kind. Numbers 100 to 199 belong to cascade/register, 200 to 299 to cascade/journal, 300 to 399 to cascade/issue, 400 to
-// 499 to cascade/query, 500 and up to node.
+// Kinds lists every command kind. Numbers 100 to 199 belong to cascade/register, 200 to 299 to cascade/journal, 300 to
+// 399 to cascade/issue, 400 to 499 to cascade/query, 500 and up to node.
 func Kinds() []Kind {
 	return []Kind{
 		{100, "register invite", "0.1"},

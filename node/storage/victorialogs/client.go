@@ -53,7 +53,14 @@ type client struct {
 }
 
 func newClient(base, node string, account uint32, cls classConfig, p *process, seal func() FieldEncryptor) *client {
-	c := &client{url: strings.TrimSuffix(base, "/"), class: cls, node: node, account: account, proc: p, streams: newStreamAssigner()}
+	c := &client{
+		url:     strings.TrimSuffix(base, "/"),
+		class:   cls,
+		node:    node,
+		account: account,
+		proc:    p,
+		streams: newStreamAssigner(),
+	}
 	if p != nil {
 		c.clock = p.cfg.Clock
 	}
@@ -64,7 +71,12 @@ func newClient(base, node string, account uint32, cls classConfig, p *process, s
 		}
 		return r
 	}
-	t := &http.Transport{MaxIdleConnsPerHost: 16, IdleConnTimeout: 30 * time.Second, DisableCompression: true, WriteBufferSize: 256 << 10}
+	t := &http.Transport{
+		MaxIdleConnsPerHost: 16,
+		IdleConnTimeout:     30 * time.Second,
+		DisableCompression:  true,
+		WriteBufferSize:     256 << 10,
+	}
 	if p != nil {
 		var dial net.Dialer
 		t.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
@@ -147,7 +159,8 @@ func (c *client) encode(b *event.Batch) *rowEncoder {
 	if !c.clock.Trusted() {
 		r.acceptTimesNear(c.clock.Status().Expected, c.class.retention)
 	}
-	r.bytes = slices.Grow(r.bytes, min(2*b.Size(), maxPreallocBytes)) // the pool may drop its buffers, and growing one stepwise copies it five times
+	// the pool may drop its buffers, and growing one stepwise copies it five times
+	r.bytes = slices.Grow(r.bytes, min(2*b.Size(), maxPreallocBytes))
 	var e event.Event
 	for i := range b.Len() {
 		b.Event(i, &e)
@@ -169,7 +182,8 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 		return nil
 	}
 	form := url.Values{"version": {protocolVersion}}
-	if c == event.ClassAlert && cl.proc != nil { // after a crash, the alert index looks for gaps only near the newest alert that it finds
+	// after a crash, the alert index looks for gaps only near the newest alert that it finds
+	if c == event.ClassAlert && cl.proc != nil {
 		form.Set("ordered", "1")
 	}
 	if err := cl.do(ctx, cl.insertPath(), form, r.bytes); err != nil {
@@ -194,7 +208,10 @@ func (s *Store) Has(ctx context.Context, c event.Class, first, last uint64) ([]u
 	if err := s.Flush(ctx, c); err != nil {
 		return nil, err
 	}
-	q := Query{Query: fmt.Sprintf("{%s=%q} %s:range[%d,%d] | fields %s | sort by (%s)", event.Node, cl.node, columnSequence, first, last, columnSequence, columnSequence)}
+	q := Query{
+		Query: fmt.Sprintf("{%s=%q} %s:range[%d,%d] | fields %s | sort by (%s)", event.Node, cl.node, columnSequence,
+			first, last, columnSequence, columnSequence),
+	}
 	var stored []uint64
 	err := s.Query(ctx, c, q, func(r Row) error {
 		n, err := strconv.ParseUint(r.Get(columnSequence), 10, 64)

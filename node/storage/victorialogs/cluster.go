@@ -59,8 +59,10 @@ func (s *Store) checkRetention(node string, flags map[string]string) error {
 	}
 	for _, c := range s.clients {
 		if retention < c.class.retention {
-			return fmt.Errorf("%s keeps events for %d days, %s have to be kept for %d: start it with -retentionPeriod=%dd",
-				node, retention/(24*time.Hour), c.class.name, c.class.retention/(24*time.Hour), c.class.retention/(24*time.Hour))
+			return fmt.Errorf(
+				"%s keeps events for %d days, %s have to be kept for %d: start it with -retentionPeriod=%dd",
+				node, retention/(24*time.Hour), c.class.name, c.class.retention/(24*time.Hour),
+				c.class.retention/(24*time.Hour))
 		}
 	}
 	return nil

@@ -48,7 +48,8 @@ func journalFilter(c event.Class) string {
 // query returns a query over the span. It uses no stream filter, because a killed engine may have written rows but not
 // their stream.
 func (s Span) query(pipes string) Query {
-	text := fmt.Sprintf("%s %s:=%q %s:range[%d,%d) | %s", journalFilter(s.Class), event.Node, s.Node, columnSequence, s.First, s.Next, pipes)
+	text := fmt.Sprintf("%s %s:=%q %s:range[%d,%d) | %s", journalFilter(s.Class), event.Node, s.Node, columnSequence,
+		s.First, s.Next, pipes)
 	return Query{Query: text, Start: s.Start, End: s.End}
 }
 
@@ -71,7 +72,8 @@ func (s *Store) CountByHour(ctx context.Context, span Span) (map[string]uint64, 
 
 // OtherNodes returns, for each other node with events in the store, the sequence number after its last event.
 func (s *Store) OtherNodes(ctx context.Context, c event.Class) (map[string]uint64, error) {
-	text := fmt.Sprintf("%s !%s:=%q %s:* | stats by (%[2]s) max(%[4]s) last", journalFilter(c), event.Node, s.cfg.Node, columnSequence)
+	text := fmt.Sprintf("%s !%s:=%q %s:* | stats by (%[2]s) max(%[4]s) last", journalFilter(c), event.Node, s.cfg.Node,
+		columnSequence)
 	nodes := map[string]uint64{}
 	err := s.Query(ctx, c, Query{Query: text}, func(r Row) error {
 		last, err := strconv.ParseUint(r.Get("last"), 10, 64)
@@ -110,7 +112,12 @@ func (s *Store) shrinkSpan(ctx context.Context, span Span) (Span, uint64, error)
 
 // FindMissing calls found for each piece of a span in which target lacks events that s has, with the sequence numbers
 // of those events.
-func (s *Store) FindMissing(ctx context.Context, target *Store, span Span, found func(piece Span, missing map[uint64]bool) error) error {
+func (s *Store) FindMissing(
+	ctx context.Context,
+	target *Store,
+	span Span,
+	found func(piece Span, missing map[uint64]bool) error,
+) error {
 	span, count, err := s.shrinkSpan(ctx, span)
 	if err != nil || count == 0 {
 		return err
@@ -179,7 +186,8 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 	return copied, err
 }
 
-// StoredTime returns the time under which an event of the journal was stored. It reports false if the event is too old to be stored under that time again.
+// StoredTime returns the time under which an event of the journal was stored. It reports false if the event is too old
+// to be stored under that time again.
 func (s *Store) StoredTime(c event.Class, e *event.Event, now time.Time) (time.Time, bool) {
 	var clock rowEncoder
 	at := e.Time

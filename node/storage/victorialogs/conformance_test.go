@@ -29,7 +29,13 @@ func embedded(t *testing.T, dir string) *victorialogs.Store {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return run(t, victorialogs.Config{Node: node, Dir: dir, Command: []string{self, engineWord}, MinFree: 1 << 20, Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
+	return run(t, victorialogs.Config{
+		Node:    node,
+		Dir:     dir,
+		Command: []string{self, engineWord},
+		MinFree: 1 << 20,
+		Logger:  slog.New(slog.NewTextHandler(t.Output(), nil)),
+	})
 }
 
 func run(t *testing.T, cfg victorialogs.Config) *victorialogs.Store {
@@ -61,7 +67,8 @@ func cluster(t *testing.T) *victorialogs.Store {
 	}
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "victoria-logs")
-	if out, err := testenv.Go(t, "build", "-ldflags", "-s -w", "-o", binary, "github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs").CombinedOutput(); err != nil {
+	if out, err := testenv.Go(t, "build", "-ldflags", "-s -w", "-o", binary,
+		"github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs").CombinedOutput(); err != nil {
 		t.Fatalf("build VictoriaLogs: %v: %s", err, out)
 	}
 	start := func(name string, args ...string) string {
@@ -71,7 +78,8 @@ func cluster(t *testing.T) *victorialogs.Store {
 		}
 		addr := l.Addr().String()
 		l.Close()
-		cmd := exec.Command(binary, append(args, "-httpListenAddr="+addr, "-storageDataPath="+filepath.Join(dir, name), "-search.maxQueryLen=1MB", "-defaultMsgValue=-")...)
+		cmd := exec.Command(binary, append(args, "-httpListenAddr="+addr, "-storageDataPath="+filepath.Join(dir, name),
+			"-search.maxQueryLen=1MB", "-defaultMsgValue=-")...)
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
@@ -158,7 +166,13 @@ func conform(t *testing.T, s *victorialogs.Store) {
 	}
 
 	var newest []string
-	q = victorialogs.Query{Query: "destination.port:=3", Limit: 2, End: start.Add(599 * time.Second), Only: []string{"source.ip:=10.0.0.5"}, Hidden: []string{"tags"}}
+	q = victorialogs.Query{
+		Query:  "destination.port:=3",
+		Limit:  2,
+		End:    start.Add(599 * time.Second),
+		Only:   []string{"source.ip:=10.0.0.5"},
+		Hidden: []string{"tags"},
+	}
 	err = s.Query(ctx, event.ClassTraffic, q, func(r victorialogs.Row) error {
 		newest = append(newest, r.Get("event.sequence")+r.Get("tags"))
 		return nil
@@ -219,7 +233,11 @@ func hostile(t *testing.T, s *victorialogs.Store) {
 		t.Errorf("of %d hostile events %v are there, %v", b.Len(), held, err)
 	}
 	for q, want := range map[string]uint64{
-		`event._:=nameless`: 1, `_msg:="caf\\xe9 \u001b[31m"`: 1, `fengsui.time.claimed:~"^(1999|2200)"`: 2, `event.truncated:=true`: 2, `_msg:=two or fengsui.node:="a liar"`: 0,
+		`event._:=nameless`:                    1,
+		`_msg:="caf\\xe9 \u001b[31m"`:          1,
+		`fengsui.time.claimed:~"^(1999|2200)"`: 2,
+		`event.truncated:=true`:                2,
+		`_msg:=two or fengsui.node:="a liar"`:  0,
 	} {
 		if n, err := s.Count(t.Context(), event.ClassLog, victorialogs.Query{Query: q}); err != nil || n != want {
 			t.Errorf("count %s: %d, %v; want %d", q, n, err, want)

@@ -37,7 +37,11 @@ func OpenDays(dir string) (*Days, error) {
 		var d net.Dialer
 		return d.DialContext(ctx, "unix", socket)
 	}
-	d := &Days{dir: dir, http: &http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}}, dirFile: handle}
+	d := &Days{
+		dir:     dir,
+		http:    &http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}},
+		dirFile: handle,
+	}
 	c, err := dial(context.Background(), "", "")
 	if err == nil {
 		return d, c.Close()
@@ -58,7 +62,8 @@ func (d *Days) Close() error {
 }
 
 func (d *Days) call(ctx context.Context, path, name, value string) ([]byte, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://engine/internal/partition/"+path, strings.NewReader(url.Values{name: {value}}.Encode()))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://engine/internal/partition/"+path,
+		strings.NewReader(url.Values{name: {value}}.Encode()))
 	if err != nil {
 		return nil, err
 	}

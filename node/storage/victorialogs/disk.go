@@ -70,7 +70,8 @@ const measureIntervalTicks = 30
 
 // dirSize returns the total size in bytes of the files under dir.
 func dirSize(dir string) (sum int64) {
-	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error { // files deleted during the walk use no space
+	// files deleted during the walk use no space
+	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
 		if err == nil && e.Type().IsRegular() {
 			if info, err := e.Info(); err == nil {
 				sum += info.Size()
@@ -93,13 +94,15 @@ func (p *process) watchDisk(ctx context.Context) {
 		var volume syscall.Statfs_t
 		if err := syscall.Statfs(p.cfg.Dir, &volume); err == nil {
 			p.mu.Lock()
-			free := int64(volume.Bavail) * volume.Bsize // as in df, blocks reserved for root count toward neither the free space nor the size
+			// as in df, blocks reserved for root count toward neither the free space nor the size
+			free := int64(volume.Bavail) * volume.Bsize
 			p.volumeFree = max(free, 1)
 			changed := p.disk.update(p.quota.effectiveSpace(int64(volume.Blocks-volume.Bfree)*volume.Bsize+free, free))
 			now := p.disk
 			p.mu.Unlock()
 			if changed && now.alarm {
-				p.log.Warn("the event store's volume is filling up: give it room; nothing is deleted before its time", "used", now.usedFraction(), "free", now.free)
+				p.log.Warn("the event store's volume is filling up: give it room; nothing is deleted before its time",
+					"used", now.usedFraction(), "free", now.free)
 			} else if changed {
 				p.log.Info("the event store's volume has room again", "used", now.usedFraction(), "free", now.free)
 			}

@@ -21,7 +21,10 @@ func droppedRows(warning string) uint64 {
 			}
 		}
 	}
-	for _, begin := range []string{"ignoring log entry", "ignoring too long log entry", "skipping log entry", "skipping too long log entry", "dropping log line"} {
+	for _, begin := range []string{
+		"ignoring log entry", "ignoring too long log entry",
+		"skipping log entry", "skipping too long log entry", "dropping log line",
+	} {
 		if strings.HasPrefix(warning, begin) {
 			return 1
 		}
@@ -43,7 +46,10 @@ func (d *Days) Count(ctx context.Context, node string, first, next uint64) (map[
 		return nil, err
 	}
 	s := Store{clients: [numClasses]*client{engine}}
-	q := Query{Query: fmt.Sprintf("%s:=%q %s:range[%d,%d] | stats by (_time:1d) count() n", event.Node, node, columnSequence, first, next-1)}
+	q := Query{
+		Query: fmt.Sprintf("%s:=%q %s:range[%d,%d] | stats by (_time:1d) count() n", event.Node, node, columnSequence,
+			first, next-1),
+	}
 	err := s.Query(ctx, 0, q, func(r Row) error {
 		at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))
 		if err == nil {

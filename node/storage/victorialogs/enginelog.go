@@ -45,7 +45,8 @@ func (l *engineLog) handleLine(line string) {
 		l.log.Error("the event store's engine has dropped events", "events", n, "says", text)
 		return
 	}
-	if level >= slog.LevelError && (l.lastError == "" || strings.HasPrefix(line, "{") || strings.HasPrefix(line, "panic")) {
+	if level >= slog.LevelError &&
+		(l.lastError == "" || strings.HasPrefix(line, "{") || strings.HasPrefix(line, "panic")) {
 		l.lastError = text
 		l.log.Error("event store's engine", "says", text)
 		return
@@ -67,7 +68,8 @@ func (l *engineLog) exitError(err error) error {
 // parseLog parses a line of the engine's log. A line that is not JSON is treated as the output of a crash.
 func parseLog(line string) (slog.Level, string) {
 	v, err := fastjson.Parse(line)
-	if err != nil && strings.Contains(line, " INFO: ") { // written by one of the engine's libraries before logging is set up
+	// written by one of the engine's libraries before logging is set up
+	if err != nil && strings.Contains(line, " INFO: ") {
 		return slog.LevelDebug, line
 	}
 	if err != nil {

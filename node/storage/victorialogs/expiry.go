@@ -72,10 +72,12 @@ func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Tim
 				return nil
 			}
 			*lastEmergency = time.Now()
-			p.log.Warn("the event store is full, so its oldest day is deleted although the clock is not confirmed", "day", day.name)
+			p.log.Warn("the event store is full, so its oldest day is deleted although the clock is not confirmed",
+				"day", day.name)
 		}
 		if err := recordExpiry(p.dir, day.end); err != nil {
-			p.log.Warn("the expiry of a day could not be recorded, so it may be reported as lost", "day", day.name, "error", err)
+			p.log.Warn("the expiry of a day could not be recorded, so it may be reported as lost", "day", day.name,
+				"error", err)
 		}
 		if err := p.deleteDay(ctx, day.name); err != nil {
 			return fmt.Errorf("%s: %w", day.name, err)

@@ -8,8 +8,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// samplePages is how many pages of matches are sampled for their times. With more matches than that, each step of the engine's own
-// search stops after a small part of them.
+// samplePages is how many pages of matches are sampled for their times. With more matches than that, each step of the
+// engine's own search stops after a small part of them.
 const samplePages = 100
 
 // Newest calls yield for the newest q.Limit rows, in any order. The query must be a filter, followed at most by pipes
@@ -53,10 +53,11 @@ func (s *Store) readFirstRows(ctx context.Context, c event.Class, q Query, limit
 	return rows, err
 }
 
-// findPageStart returns a time at or after which at least q.Limit rows match, or the zero time if fewer rows match. It is the time of
-// the page's oldest row if the sample holds all matches, and may be earlier otherwise.
+// findPageStart returns a time at or after which at least q.Limit rows match, or the zero time if fewer rows match. It
+// is the time of the page's oldest row if the sample holds all matches, and may be earlier otherwise.
 func (s *Store) findPageStart(ctx context.Context, c event.Class, q Query) (time.Time, error) {
-	q.Query += fmt.Sprintf("\n| fields _time | limit %d | sort by (_time desc) offset %d limit 1", samplePages*q.Limit, q.Limit-1)
+	q.Query += fmt.Sprintf("\n| fields _time | limit %d | sort by (_time desc) offset %d limit 1", samplePages*q.Limit,
+		q.Limit-1)
 	rows, err := s.readFirstRows(ctx, c, q, 1)
 	if err != nil || len(rows) == 0 {
 		return time.Time{}, err

@@ -41,9 +41,19 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	}
 	c := newClient("http://"+cls.name, cfg.Node, 0, cls, p, cfg.NewEncryptor)
 	pool, err := cluster.New(cluster.Config{
-		Class: cls.name, Sender: cfg.Node + cfg.Purpose, Nodes: cfg.Nodes, Dir: outboxDir(cfg.Dir, cls.name), TLS: key, Days: wholeDays(cls.retention),
-		Hold: DurabilityDelay, Version: protocolVersion, Merger: waitReadyTransport{c.http.Transport, p}, Logger: p.log, Clock: cfg.Clock,
-		Second: cfg.Purpose == mirrorPurpose, OtherDir: otherOutboxDir(cfg, cls.name),
+		Class:    cls.name,
+		Sender:   cfg.Node + cfg.Purpose,
+		Nodes:    cfg.Nodes,
+		Dir:      outboxDir(cfg.Dir, cls.name),
+		TLS:      key,
+		Days:     wholeDays(cls.retention),
+		Hold:     DurabilityDelay,
+		Version:  protocolVersion,
+		Merger:   waitReadyTransport{c.http.Transport, p},
+		Logger:   p.log,
+		Clock:    cfg.Clock,
+		Second:   cfg.Purpose == mirrorPurpose,
+		OtherDir: otherOutboxDir(cfg, cls.name),
 	})
 	if err != nil {
 		return nil, err
@@ -144,7 +154,8 @@ func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([
 		return stored, err
 	}
 	// Exclude the ledger's alerts, which have their own sequence numbers.
-	later := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset, "alert", columnSequence, last, int64(math.MaxInt64))
+	later := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset,
+		"alert", columnSequence, last, int64(math.MaxInt64))
 	if n, err := o.Count(ctx, c, Query{Query: later}); err == nil && n == 0 {
 		next = max(first, 1)
 		if len(stored) > 0 {

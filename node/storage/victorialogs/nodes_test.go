@@ -34,7 +34,13 @@ func TestStorageNodesConformAndSayWhenOneIsMissing(t *testing.T) {
 	key, err := nodes.LoadKey(keyFile)
 	must(err)
 	config := func() victorialogs.Config {
-		return victorialogs.Config{Node: node, Dir: t.TempDir(), Command: []string{self, engineWord}, MinFree: 1 << 20, Logger: slog.New(slog.NewTextHandler(t.Output(), nil))}
+		return victorialogs.Config{
+			Node:    node,
+			Dir:     t.TempDir(),
+			Command: []string{self, engineWord},
+			MinFree: 1 << 20,
+			Logger:  slog.New(slog.NewTextHandler(t.Output(), nil)),
+		}
 	}
 	var addresses []string
 	var stop func()

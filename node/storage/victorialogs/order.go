@@ -31,7 +31,9 @@ var knownColumns = func() *rankedNames {
 		names[n] = event.Name(n).String()
 	}
 	names[event.Message] = columnMessage
-	sorted := slices.Concat(names, []string{columnPart, logsql.WordsField, columnDataset, columnSequence, columnSeverity, columnIngested})
+	sorted := slices.Concat(names, []string{
+		columnPart, logsql.WordsField, columnDataset, columnSequence, columnSeverity, columnIngested,
+	})
 	slices.Sort(sorted)
 	of := func(name string) rankedName {
 		rank, _ := slices.BinarySearch(sorted, name)
@@ -41,8 +43,13 @@ var knownColumns = func() *rankedNames {
 		return rankedName{string(text(nil, name)), uint32(rank + 1)}
 	}
 	c := &rankedNames{
-		part: of(columnPart), words: of(logsql.WordsField), dataset: of(columnDataset),
-		sequence: of(columnSequence), severity: of(columnSeverity), ingested: of(columnIngested), ranks: len(sorted) + 1,
+		part:     of(columnPart),
+		words:    of(logsql.WordsField),
+		dataset:  of(columnDataset),
+		sequence: of(columnSequence),
+		severity: of(columnSeverity),
+		ingested: of(columnIngested),
+		ranks:    len(sorted) + 1,
 	}
 	for _, name := range names {
 		c.byName = append(c.byName, of(name))

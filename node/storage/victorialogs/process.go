@@ -61,7 +61,14 @@ type process struct {
 }
 
 func newProcess(cfg Config, cls classConfig, dir string) *process {
-	return &process{class: cls, dir: dir, cfg: cfg, flush: flushInterval, log: cfg.Logger.With("store", cls.name), upChanged: make(chan struct{})}
+	return &process{
+		class:     cls,
+		dir:       dir,
+		cfg:       cfg,
+		flush:     flushInterval,
+		log:       cfg.Logger.With("store", cls.name),
+		upChanged: make(chan struct{}),
+	}
 }
 
 func (p *process) generation() uint64 {
@@ -145,7 +152,8 @@ func (p *process) run(ctx context.Context) {
 		}
 		exitReason = err.Error()
 		p.setUp(false, exitReason)
-		p.log.Error("the event store's engine ended and is started again; what it had not written comes again from the journal", "error", err)
+		p.log.Error("the event store's engine ended and is started again; what it had not written comes again from the journal",
+			"error", err)
 		if time.Since(began) > time.Minute {
 			retry.Reset()
 		}
@@ -221,7 +229,8 @@ func (p *process) runOnce(ctx context.Context) error {
 				p.log.Debug("the event store's engine ended", "error", err)
 			case <-time.After(stopTimeout):
 				_ = cmd.Process.Kill()
-				p.log.Error("the event store's engine did not end by itself and was killed", "after", stopTimeout, "ended", <-ended)
+				p.log.Error("the event store's engine did not end by itself and was killed", "after", stopTimeout,
+					"ended", <-ended)
 			}
 			return nil
 		}

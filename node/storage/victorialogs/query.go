@@ -30,7 +30,8 @@ type Query struct {
 
 func (q *Query) form() url.Values {
 	f := url.Values{"query": {q.Query}, "extra_filters": q.Only}
-	f.Set("time", time.Now().UTC().Format(time.RFC3339Nano)) // the reference time for "_time:5m", which would otherwise be End
+	// the reference time for "_time:5m", which would otherwise be End
+	f.Set("time", time.Now().UTC().Format(time.RFC3339Nano))
 	if !q.Start.IsZero() {
 		f.Set("start", q.Start.UTC().Format(time.RFC3339Nano))
 	}
@@ -200,7 +201,9 @@ type ValueCount struct {
 
 // Top returns the k most frequent values of a field. If there may be more values, rest is the count of the last one,
 // and so an upper bound for the others.
-func (s *Store) Top(ctx context.Context, c event.Class, q Query, field string, k int) (list []ValueCount, rest uint64, err error) {
+func (s *Store) Top(
+	ctx context.Context, c event.Class, q Query, field string, k int,
+) (list []ValueCount, rest uint64, err error) {
 	name := strconv.Quote(field)
 	q.Query = q.Query + "\n| filter " + name + ":* | top " + strconv.Itoa(k) + " by (" + name + ") hits as n"
 	q.Limit = 0

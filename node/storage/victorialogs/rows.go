@@ -90,8 +90,10 @@ func (r *rowEncoder) setClock(now time.Time, retention time.Duration) {
 
 // timeOf returns the time of an event's row, and whether that differs from the time which the event claims.
 func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
-	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil // detection used the original time of the capture
-	// This is measured from the arrival, so that every copy of the event gets the same time, however late it is written.
+	// detection used the original time of the capture
+	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil
+	// This is measured from the arrival, so that every copy of the event gets the same time, however late it is
+	// written.
 	early := e.Ingest != 0 && e.Time > e.Ingest+(r.newest-r.now)
 	switch {
 	case !replayed && !early && e.Time > r.oldest && e.Time <= r.newest:
@@ -168,7 +170,8 @@ func (r *rowEncoder) addWords() {
 	}
 }
 
-// listWords reads the encoded fields of a row, in which personal data is already encrypted, and reports whether the row needs logsql.WordsField.
+// listWords reads the encoded fields of a row, in which personal data is already encrypted, and reports whether the row
+// needs logsql.WordsField.
 func listWords(words *logsql.Words, fields []byte) bool {
 	words.Reset()
 	for len(fields) > 0 {

@@ -47,7 +47,13 @@ func searchStore(tb testing.TB, dir string, lines int) *victorialogs.Store {
 	self, err := os.Executable()
 	must(err)
 	must(os.MkdirAll(dir, 0o700))
-	s, err := victorialogs.New(victorialogs.Config{Node: node, Dir: dir, Command: []string{self, engineWord}, MinFree: 1 << 20, Logger: slog.New(slog.DiscardHandler)})
+	s, err := victorialogs.New(victorialogs.Config{
+		Node:    node,
+		Dir:     dir,
+		Command: []string{self, engineWord},
+		MinFree: 1 << 20,
+		Logger:  slog.New(slog.DiscardHandler),
+	})
 	must(err)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
@@ -116,14 +122,23 @@ func TestEngineAndMemoryAgreeOnTypedQueries(t *testing.T) {
 		}
 		return n
 	}
-	for typed, want := range map[string]uint64{"登录失败": 25, "登录": 50, "mimikatz": 1, "172.20.3.4": 1, "172.16.0.0/12": 1, "ERROR": 25, "source.ip=10.0.0.0/8": lines} {
+	for typed, want := range map[string]uint64{
+		"登录失败":                 25,
+		"登录":                   50,
+		"mimikatz":             1,
+		"172.20.3.4":           1,
+		"172.16.0.0/12":        1,
+		"ERROR":                25,
+		"source.ip=10.0.0.0/8": lines,
+	} {
 		if got := count(typed); got != want {
 			t.Errorf("%s finds %d, want %d", typed, got, want)
 		}
 	}
 	r := rand.New(rand.NewPCG(7, 8))
 	terms := []string{
-		"失败", "message：地址", "ADMIN*", "病毒mimi", `"accepted PASSWORD"`, "10.128.0.0/9", "message:10.0.0.0/10", "source.ip!=10.0.0.0/9", "host.name=host7", "HOST7", "source.port>30000",
+		"失败", "message：地址", "ADMIN*", "病毒mimi", `"accepted PASSWORD"`,
+		"10.128.0.0/9", "message:10.0.0.0/10", "source.ip!=10.0.0.0/9", "host.name=host7", "HOST7", "source.port>30000",
 		"“登录成功”", "fe80::/10", "【告警】", "message:MimiKatz", "Mozilla/5.0", "ssh2",
 	}
 	term := func() string { return []string{"", "", "!"}[r.IntN(3)] + terms[r.IntN(len(terms))] }
@@ -140,7 +155,8 @@ func BenchmarkSearch(b *testing.B) {
 	}
 	s := searchStore(b, cmp.Or(os.Getenv("FENGSUI_SEARCH_DIR"), b.TempDir()), lines)
 	for _, typed := range []string{
-		"勒索病毒", "登录失败", "mimikatz", "mimi*", "contains_any(mimikatz)", "i(mimikatz)", "password", "contains_any(password)", "message:MimiKatz", "172.20.3.4", "source.ip=10.0.0.0", "172.16.0.0/12",
+		"勒索病毒", "登录失败", "mimikatz", "mimi*", "contains_any(mimikatz)", "i(mimikatz)",
+		"password", "contains_any(password)", "message:MimiKatz", "172.20.3.4", "source.ip=10.0.0.0", "172.16.0.0/12",
 	} {
 		q := searchQuery(b, typed)
 		b.Run(typed+"/count", func(b *testing.B) {

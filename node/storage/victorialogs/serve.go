@@ -28,7 +28,12 @@ func (s *Store) Serve(ctx context.Context, listener net.Listener, key *tls.Confi
 		handler.Clock = s.cfg.Clock
 		mux.Handle(prefix+"/", http.StripPrefix(prefix, handler))
 	}
-	server := &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute, ErrorLog: slog.NewLogLogger(s.cfg.Logger.Handler(), slog.LevelDebug)}
+	server := &http.Server{
+		Handler:           mux,
+		ReadHeaderTimeout: 10 * time.Second,
+		IdleTimeout:       time.Minute,
+		ErrorLog:          slog.NewLogLogger(s.cfg.Logger.Handler(), slog.LevelDebug),
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	all := task.Group{Stop: cancel}
 	defer all.Wait()
@@ -65,6 +70,13 @@ func (e *servedEngine) Status() (cluster.Status, error) {
 	size, sizeErr := durable.VolumeSize(p.dir)
 	free, freeErr := durable.FreeSpace(p.dir)
 	expiredBefore, expiryErr := readExpiry(p.dir)
-	status := cluster.Status{ID: string(id), Days: wholeDays(p.class.retention), Size: size, Free: free, Full: free < uint64(p.cfg.MinFree), ExpiredBefore: expiredBefore}
+	status := cluster.Status{
+		ID:            string(id),
+		Days:          wholeDays(p.class.retention),
+		Size:          size,
+		Free:          free,
+		Full:          free < uint64(p.cfg.MinFree),
+		ExpiredBefore: expiredBefore,
+	}
 	return status, errors.Join(err, sizeErr, freeErr, expiryErr)
 }

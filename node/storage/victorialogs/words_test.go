@@ -96,7 +96,11 @@ func mixedStore(t *testing.T, r phrases) *victorialogs.Store {
 			earlier = earlierRow(earlier, r.pick("", "------------"), at, "_msg", line, "own", own, "id", id)
 		case 5:
 			copied = append(copied, victorialogs.Row{
-				{Name: "_time", Text: at.Format(time.RFC3339Nano)}, {Name: "event.dataset", Text: "syslog"}, {Name: "fengsui.node", Text: node}, {Name: "_msg", Text: line}, {Name: "id", Text: id},
+				{Name: "_time", Text: at.Format(time.RFC3339Nano)},
+				{Name: "event.dataset", Text: "syslog"},
+				{Name: "fengsui.node", Text: node},
+				{Name: "_msg", Text: line},
+				{Name: "id", Text: id},
 			})
 		default:
 			e.Reset("syslog", at)
@@ -109,7 +113,12 @@ func mixedStore(t *testing.T, r phrases) *victorialogs.Store {
 	}
 	batch.Number(1)
 	ctx := t.Context()
-	for _, err := range []error{s.Insert(ctx, event.ClassLog, &batch), s.Copy(ctx, event.ClassLog, copied), s.RawRequest(ctx, event.ClassLog, "/internal/insert", nil, earlier), s.Flush(ctx, event.ClassLog)} {
+	for _, err := range []error{
+		s.Insert(ctx, event.ClassLog, &batch),
+		s.Copy(ctx, event.ClassLog, copied),
+		s.RawRequest(ctx, event.ClassLog, "/internal/insert", nil, earlier),
+		s.Flush(ctx, event.ClassLog),
+	} {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -156,13 +165,25 @@ func TestTheListOfWordsNeverShows(t *testing.T) {
 	if len(answer(t, s, victorialogs.Query{Query: "*:" + listed, Indexed: true})) == 0 {
 		t.Fatal("no row lists its words")
 	}
-	for _, typed := range []string{"*", "admin", "admin;", "admin # remark", "admin | limit 600", "admin | field_names", "admin | pack_json", "admin | facets", "admin | block_stats", "admin | union (*)"} {
+	for _, typed := range []string{
+		"*", "admin", "admin;", "admin # remark", "admin | limit 600",
+		"admin | field_names", "admin | pack_json", "admin | facets", "admin | block_stats", "admin | union (*)",
+	} {
 		rows := answer(t, s, searchQuery(t, typed))
 		if len(rows) == 0 || strings.Contains(strings.Join(rows, ""), logsql.WordsField) {
 			t.Errorf("%s: %d rows, or they show the list", typed, len(rows))
 		}
 	}
-	for _, filter := range []string{listed, "*:" + listed, "_s*:*", "_stream_words:*", `"\x5fstream_words":*`, "\U00017000", "_time:[2020-01-01,2040-01-01) own:in(_s*:x | fields own)", "_msg:in(" + listed + " | fields _msg)"} {
+	for _, filter := range []string{
+		listed,
+		"*:" + listed,
+		"_s*:*",
+		"_stream_words:*",
+		`"\x5fstream_words":*`,
+		"\U00017000",
+		"_time:[2020-01-01,2040-01-01) own:in(_s*:x | fields own)",
+		"_msg:in(" + listed + " | fields _msg)",
+	} {
 		if q := searchQuery(t, "admin "+filter); q.Indexed {
 			t.Errorf("%s can read the list: %s", filter, q.Query)
 		}

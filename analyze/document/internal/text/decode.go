@@ -33,7 +33,8 @@ func Decode(raw []byte) (text []byte, name string, err error) {
 		return nil, "", fmt.Errorf("line %d has bytes that are not valid %s: save the file as UTF-8", line, name)
 	}
 	if at := bytes.IndexByte(text, 0); at >= 0 {
-		return nil, "", fmt.Errorf("this is not text (line %d has a zero byte): save it as text, CSV or XLSX", lineOf(text, at))
+		return nil, "", fmt.Errorf("this is not text (line %d has a zero byte): save it as text, CSV or XLSX",
+			lineOf(text, at))
 	}
 	return text, name, nil
 }
@@ -52,7 +53,8 @@ func CheckIsText(raw []byte) error {
 	case has("PK\x03\x04") && bytes.Contains(raw, []byte("word/document.xml")):
 		return errors.New("this is a Word document: copy its text or table into a text file or a workbook")
 	case has("PK\x03\x04"), has("Rar!\x1a"), has("7z\xbc\xaf"):
-		return errors.New("this is not text but an archive, or a workbook that is not XLSX: unpack it, or save it as XLSX or CSV")
+		return errors.New(
+			"this is not text but an archive, or a workbook that is not XLSX: unpack it, or save it as XLSX or CSV")
 	case has("%PDF-"):
 		return errors.New("this is a PDF: copy its text or table into a text file or a workbook")
 	case has(`{\rtf`):
@@ -144,7 +146,8 @@ func isDamagedUTF8(raw []byte) bool {
 		case size >= 3:
 			score++
 		case r != utf8.RuneError:
-		case i+3 < len(raw) && isDigit(raw[i+1]) && raw[i+2] > 0x80 && isDigit(raw[i+3]): // a character of four bytes in GB 18030
+		case i+3 < len(raw) && isDigit(raw[i+1]) && raw[i+2] > 0x80 && isDigit(raw[i+3]):
+			// a character of four bytes in GB 18030
 			score, size = score-2, 4
 		case i > 0 && raw[i-1] >= 0x80, i+1 < len(raw) && raw[i+1] >= 0x80:
 			score -= 2

@@ -57,7 +57,8 @@ func FoldName(s string) string {
 	for i, word := range words {
 		if i > 0 {
 			before, _ := utf8.DecodeLastRuneInString(words[i-1])
-			if after, _ := utf8.DecodeRuneInString(word); !unicode.Is(unicode.Han, before) || !unicode.Is(unicode.Han, after) {
+			if after, _ := utf8.DecodeRuneInString(word); !unicode.Is(unicode.Han, before) ||
+				!unicode.Is(unicode.Han, after) {
 				b.WriteByte(' ')
 			}
 		}

@@ -121,7 +121,9 @@ func (w *writer) respell(rows [][]string, o Options) {
 	for _, row := range rows[1:] {
 		for i, cell := range row {
 			if day, err := time.Parse(time.DateOnly, cell); err == nil && dates && slices.Contains(o.Dates, i) {
-				cell = day.Format([]string{"2006/1/2", "2006.1.2", "2006年1月2日", "20060102", "2006-1-2", "2-Jan-06"}[w.IntN(6)])
+				cell = day.Format([]string{
+					"2006/1/2", "2006.1.2", "2006年1月2日", "20060102", "2006-1-2", "2-Jan-06",
+				}[w.IntN(6)])
 			}
 			if wide && slices.Contains(o.Folded, i) {
 				cell = strings.Map(fullWidth, cell)
@@ -216,8 +218,10 @@ func (w *writer) workbook(rows [][]string) []byte {
 		}
 		for i := 1; merge && i < len(part); i += 2 {
 			for j, cell := range part[i] {
-				if strings.TrimSpace(cell) != "" && j < len(part[i-1]) && part[i-1][j] == cell && !slices.Equal(part[i], part[i-1]) {
-					check(f.MergeCell(sheet, must(excelize.CoordinatesToCellName(j+1, i)), must(excelize.CoordinatesToCellName(j+1, i+1))))
+				if strings.TrimSpace(cell) != "" && j < len(part[i-1]) && part[i-1][j] == cell &&
+					!slices.Equal(part[i], part[i-1]) {
+					check(f.MergeCell(sheet, must(excelize.CoordinatesToCellName(j+1, i)),
+						must(excelize.CoordinatesToCellName(j+1, i+1))))
 				}
 			}
 		}

@@ -5,7 +5,9 @@ package vector
 // Look examines 1 to BlocksMax blocks of 32 bytes, which must be Readable with two extra bytes. For each block with a
 // window whose two bits are set in table, it sets a bit of some (the highest for the first block) and writes that
 // block's hits.
-func Look(data []byte, blocks int, table []uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16) (some uint64) {
+func Look(
+	data []byte, blocks int, table []uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16,
+) (some uint64) {
 	for done := 0; done < blocks; done++ {
 		skipped, found := Skip(data[done*32:], blocks-done, table, mask, shift, stride)
 		if done += skipped; found != 0 {

@@ -11,14 +11,19 @@ import (
 var There = cpu.X86.HasAVX2
 
 //go:noescape
-func lookAVX2(data *byte, blocks int, table *uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16) (some uint64)
+func lookAVX2(
+	data *byte, blocks int, table *uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16,
+) (some uint64)
 
 // Look examines 1 to BlocksMax blocks of 32 bytes, which must be Readable with two extra bytes. For each block with a
 // window whose two bits are set in table, it sets a bit of some (the highest for the first block) and writes that
 // block's hits.
-func Look(data []byte, blocks int, table []uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16) (some uint64) {
+func Look(
+	data []byte, blocks int, table []uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16,
+) (some uint64) {
 	_ = hits[blocks-1] // bounds check: the assembly has stack space for no more
-	return lookAVX2(unsafe.SliceData(data), blocks, unsafe.SliceData(table), mask, shift, stride, hits) << ((BlocksMax - blocks) & 63)
+	return lookAVX2(unsafe.SliceData(data), blocks, unsafe.SliceData(table), mask, shift, stride,
+		hits) << ((BlocksMax - blocks) & 63)
 }
 
 // Readable reports whether Look may read n bytes from the start of data, which must not be empty. Bytes beyond it are
@@ -34,7 +39,8 @@ func Readable(data []byte, n int) bool {
 func Skip(data []byte, blocks int, table []uint32, mask, shift uint32, stride int) (skipped int, hits uint32) {
 	var each [BlocksMax]uint16
 	for ; skipped < blocks; skipped += BlocksMax {
-		if some := Look(data[skipped*32:], min(blocks-skipped, BlocksMax), table, mask, shift, stride, &each); some != 0 {
+		if some := Look(data[skipped*32:], min(blocks-skipped, BlocksMax), table, mask, shift, stride,
+			&each); some != 0 {
 			first := bits.LeadingZeros64(some)
 			return skipped + first, uint32(each[first])
 		}

@@ -43,7 +43,8 @@ func PostgreSQL(t testing.TB, settings ...string) *Server {
 	for _, setting := range settings {
 		args = append(args, "-c", setting)
 	}
-	s.serve(t, s.command("postgres", args...), syscall.SIGQUIT, "pgx", "postgres://postgres@"+s.Address+"/postgres?sslmode=disable")
+	s.serve(t, s.command("postgres", args...), syscall.SIGQUIT,
+		"pgx", "postgres://postgres@"+s.Address+"/postgres?sslmode=disable")
 	return s
 }
 
@@ -51,10 +52,20 @@ func PostgreSQL(t testing.TB, settings ...string) *Server {
 func MariaDB(t testing.TB, options ...string) *Server {
 	t.Helper()
 	s := prepare(t, "mariadb", "root", "test")
-	small := []string{"--no-defaults", "--basedir=" + string(s.files) + "/usr", "--datadir=" + s.dir + "/data", "--tmpdir=" + s.dir, "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=16M", "--skip-name-resolve"}
+	small := []string{
+		"--no-defaults",
+		"--basedir=" + string(s.files) + "/usr",
+		"--datadir=" + s.dir + "/data",
+		"--tmpdir=" + s.dir,
+		"--innodb-log-file-size=4M",
+		"--innodb-buffer-pool-size=16M",
+		"--skip-name-resolve",
+	}
 	s.run(t, "mariadb-install-db", append(small, "--auth-root-authentication-method=normal")...)
 	s.choosePort(t)
-	args := slices.Concat(small, []string{"--socket=" + s.dir + "/s", "--port=" + s.port, "--bind-address=127.0.0.1", "--character-set-server=utf8mb4"}, options)
+	args := slices.Concat(small, []string{
+		"--socket=" + s.dir + "/s", "--port=" + s.port, "--bind-address=127.0.0.1", "--character-set-server=utf8mb4",
+	}, options)
 	s.serve(t, s.command("mariadbd", args...), syscall.SIGKILL, "mysql", "root@tcp("+s.Address+")/test")
 	s.Exec(t, "ALTER DATABASE test CHARACTER SET utf8mb4")
 	return s

@@ -356,7 +356,8 @@ func (d *Decoder) decodeBrotli(b []byte) error {
 // decodeZstd decodes the buffered input.
 func (d *Decoder) decodeZstd() error {
 	d.ended = true
-	r, err := zstd.NewReader(bytes.NewReader(d.head), zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(16<<20), zstd.WithDecoderMaxWindow(8<<20))
+	r, err := zstd.NewReader(bytes.NewReader(d.head), zstd.WithDecoderConcurrency(1),
+		zstd.WithDecoderMaxMemory(16<<20), zstd.WithDecoderMaxWindow(8<<20))
 	if err != nil {
 		return ErrFormat
 	}

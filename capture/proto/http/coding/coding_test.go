@@ -115,7 +115,13 @@ func TestSeveralMembersAndBareDeflate(t *testing.T) {
 
 // TestNotTheCoding: what is in no coding, or in another one of the DEFLATE family, is shown all the same.
 func TestNotTheCoding(t *testing.T) {
-	texts := []string{"<html>this is plain text, whatever the header says</html>", "{}", "{\"a\": [1, 2, 3]}", "uid=0(root) gid=0(root)", strings.Repeat("K and K ", 3000)}
+	texts := []string{
+		"<html>this is plain text, whatever the header says</html>",
+		"{}",
+		"{\"a\": [1, 2, 3]}",
+		"uid=0(root) gid=0(root)",
+		strings.Repeat("K and K ", 3000),
+	}
 	for _, kind := range []Kind{Gzip, Deflate, Brotli, Zstd} {
 		for _, text := range texts {
 			for _, size := range []int{1, 10, len(text)} {

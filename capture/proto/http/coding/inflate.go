@@ -145,7 +145,8 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, more bool, err er
 		if in.numBits < 14 {
 			return b, true, nil
 		}
-		in.literals, in.distances, in.codes, in.read = int(in.takeBits(5))+257, int(in.takeBits(5))+1, int(in.takeBits(4))+4, 0
+		in.literals, in.distances, in.codes, in.read = int(in.takeBits(5))+257, int(in.takeBits(5))+1,
+			int(in.takeBits(4))+4, 0
 		if in.literals > 286 || in.distances > 30 {
 			return nil, false, ErrFormat
 		}
@@ -319,10 +320,18 @@ func (in *Inflater) useFixed() {
 // lengthBase and distanceBase are the minimum values of the length and distance symbols; lengthExtra and distanceExtra
 // are their numbers of extra bits (RFC 1951 3.2.5). They are read-only.
 var (
-	lengthBase    = [29]uint16{3, 4, 5, 6, 7, 8, 9, 10, 11, 13, 15, 17, 19, 23, 27, 31, 35, 43, 51, 59, 67, 83, 99, 115, 131, 163, 195, 227, 258}
-	lengthExtra   = [29]uint8{0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 3, 3, 4, 4, 4, 4, 5, 5, 5, 5, 0}
-	distanceBase  = [30]uint16{1, 2, 3, 4, 5, 7, 9, 13, 17, 25, 33, 49, 65, 97, 129, 193, 257, 385, 513, 769, 1025, 1537, 2049, 3073, 4097, 6145, 8193, 12289, 16385, 24577}
-	distanceExtra = [30]uint8{0, 0, 0, 0, 1, 1, 2, 2, 3, 3, 4, 4, 5, 5, 6, 6, 7, 7, 8, 8, 9, 9, 10, 10, 11, 11, 12, 12, 13, 13}
+	lengthBase = [29]uint16{
+		3, 4, 5, 6, 7, 8, 9, 10, 11, 13, 15, 17, 19, 23,
+		27, 31, 35, 43, 51, 59, 67, 83, 99, 115, 131, 163, 195, 227, 258,
+	}
+	lengthExtra  = [29]uint8{0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 3, 3, 4, 4, 4, 4, 5, 5, 5, 5, 0}
+	distanceBase = [30]uint16{
+		1, 2, 3, 4, 5, 7, 9, 13, 17, 25, 33, 49, 65, 97, 129,
+		193, 257, 385, 513, 769, 1025, 1537, 2049, 3073, 4097, 6145, 8193, 12289, 16385, 24577,
+	}
+	distanceExtra = [30]uint8{
+		0, 0, 0, 0, 1, 1, 2, 2, 3, 3, 4, 4, 5, 5, 6, 6, 7, 7, 8, 8, 9, 9, 10, 10, 11, 11, 12, 12, 13, 13,
+	}
 )
 
 // decode reads literals and matches until the block ends or the input runs out. A complete match takes at most 48 bits,

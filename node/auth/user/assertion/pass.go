@@ -91,12 +91,14 @@ func Verify(text string, here identity.Site, tree *topology.Lineage, trust Trust
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("the pass is not of this tree: %w", err)
-	case signer.Role != identity.RoleSite || signer.Site != p.From || !tree.Above(p.From, here) || signer.Key.Verify(label, e.Pass, e.Signature) != nil:
+	case signer.Role != identity.RoleSite || signer.Site != p.From || !tree.Above(p.From, here) ||
+		signer.Key.Verify(label, e.Pass, e.Signature) != nil:
 		return nil, errors.New("the pass is not signed by a site above this one")
 	case p.To != here:
 		return nil, fmt.Errorf("the pass is for %s, this is %s", p.To, here)
 	case now.Sub(p.Issued).Abs() > TTL:
-		return nil, fmt.Errorf("the pass was made at %s and is good for %v: fetch another", beijing.Stamp(p.Issued), TTL)
+		return nil, fmt.Errorf("the pass was made at %s and is good for %v: fetch another", beijing.Stamp(p.Issued),
+			TTL)
 	}
 	return &p, nil
 }

@@ -57,10 +57,14 @@ func (d Directories) Public() Directories {
 // KeepSecrets copies omitted secrets from old, unless they would then be sent to a different server than the one they
 // were entered for.
 func (d Directories) KeepSecrets(old Directories) {
-	if current, previous := d.LDAP, old.LDAP; current != nil && previous != nil && current.Password == "" && current.URL == previous.URL && current.Root == previous.Root {
+	if current, previous := d.LDAP,
+		old.LDAP; current != nil && previous != nil && current.Password == "" && current.URL == previous.URL &&
+		current.Root == previous.Root {
 		current.Password = previous.Password
 	}
-	if current, previous := d.OIDC, old.OIDC; current != nil && previous != nil && current.Secret == "" && current.Issuer == previous.Issuer && current.Root == previous.Root {
+	if current, previous := d.OIDC,
+		old.OIDC; current != nil && previous != nil && current.Secret == "" && current.Issuer == previous.Issuer &&
+		current.Root == previous.Root {
 		current.Secret = previous.Secret
 	}
 }

@@ -26,7 +26,8 @@ type LDAP struct {
 func (l *LDAP) attribute() string { return cmp.Or(l.Attribute, "uid") }
 
 func (l *LDAP) check() error {
-	if u, err := url.Parse(l.URL); err != nil || u.Scheme != "ldap" && u.Scheme != "ldaps" || u.Hostname() == "" || u.User != nil {
+	if u, err := url.Parse(l.URL); err != nil || u.Scheme != "ldap" && u.Scheme != "ldaps" || u.Hostname() == "" ||
+		u.User != nil {
 		return fmt.Errorf("ldap.url is %q, want ldaps://host or ldap://host", l.URL)
 	}
 	if _, err := ldap.ParseDN(l.Base); err != nil || l.Base == "" {
@@ -62,8 +63,10 @@ func (l *LDAP) Login(ctx context.Context, name, password string) (Person, error)
 	value := e.GetEqualFoldAttributeValue
 	return Person{
 		Subject: cmp.Or(value("entryUUID"), hex.EncodeToString([]byte(value("objectGUID"))), strings.ToLower(e.DN)),
-		Name:    value(l.attribute()), Full: cmp.Or(value("displayName"), value("cn")), Unit: cmp.Or(value("department"), value("ou")),
-		Groups: e.GetEqualFoldAttributeValues("memberOf"),
+		Name:    value(l.attribute()),
+		Full:    cmp.Or(value("displayName"), value("cn")),
+		Unit:    cmp.Or(value("department"), value("ou")),
+		Groups:  e.GetEqualFoldAttributeValues("memberOf"),
 	}, nil
 }
 
@@ -75,7 +78,8 @@ func (l *LDAP) dial(ctx context.Context) (*ldap.Conn, error) {
 		return nil, err
 	}
 	secure.ServerName = u.Hostname()
-	conn, err := ldap.DialURL(l.URL, ldap.DialWithDialer(&net.Dialer{Timeout: loginTimeout}), ldap.DialWithTLSConfig(secure))
+	conn, err := ldap.DialURL(l.URL, ldap.DialWithDialer(&net.Dialer{Timeout: loginTimeout}),
+		ldap.DialWithTLSConfig(secure))
 	if err != nil {
 		return nil, err
 	}
@@ -94,8 +98,14 @@ func (l *LDAP) find(conn *ldap.Conn, name string) (*ldap.Entry, error) {
 		}
 	}
 	found, err := conn.Search(&ldap.SearchRequest{
-		BaseDN: l.Base, Scope: ldap.ScopeWholeSubtree, SizeLimit: 2, EnforceSizeLimit: true, Filter: "(" + l.attribute() + "=" + ldap.EscapeFilter(name) + ")",
-		Attributes: []string{l.attribute(), "entryUUID", "objectGUID", "displayName", "cn", "department", "ou", "memberOf"},
+		BaseDN:           l.Base,
+		Scope:            ldap.ScopeWholeSubtree,
+		SizeLimit:        2,
+		EnforceSizeLimit: true,
+		Filter:           "(" + l.attribute() + "=" + ldap.EscapeFilter(name) + ")",
+		Attributes: []string{
+			l.attribute(), "entryUUID", "objectGUID", "displayName", "cn", "department", "ou", "memberOf",
+		},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("search %s at %s: %w", l.Base, l.URL, err)

@@ -32,7 +32,8 @@ type OIDC struct {
 
 func isSecureURL(text string) bool {
 	u, err := url.Parse(text)
-	return err == nil && u.Host != "" && u.User == nil && (u.Scheme == "https" || u.Scheme == "http" && isLoopback(u.Hostname()))
+	return err == nil && u.Host != "" && u.User == nil &&
+		(u.Scheme == "https" || u.Scheme == "http" && isLoopback(u.Hostname()))
 }
 
 func (o *OIDC) check() error {
@@ -63,7 +64,12 @@ func (o *OIDC) Begin(ctx context.Context) (*Flow, error) {
 		return nil, err
 	}
 	f := &Flow{state: rand.Text(), nonce: rand.Text(), verifier: oauth2.GenerateVerifier()}
-	f.client = egress.NewClient(egress.Options{Guard: egress.Service, TLS: secure, Redirect: egress.FollowRedirects, Timeout: loginTimeout})
+	f.client = egress.NewClient(egress.Options{
+		Guard:    egress.Service,
+		TLS:      secure,
+		Redirect: egress.FollowRedirects,
+		Timeout:  loginTimeout,
+	})
 	f.client.Transport = guardedTransport{f.client.Transport}
 	f.provider, err = oidc.NewProvider(oidc.ClientContext(ctx, f.client), o.Issuer)
 	if err != nil {
@@ -106,7 +112,12 @@ func (f *Flow) Finish(ctx context.Context, state, code string) (Person, error) {
 	if err := token.Claims(&claims); err != nil {
 		return Person{}, fmt.Errorf("read the provider's token: %w", err)
 	}
-	return Person{Subject: token.Issuer + " " + token.Subject, Name: cmp.Or(claims.Name, token.Subject), Full: claims.Full, Groups: claims.Groups}, nil
+	return Person{
+		Subject: token.Issuer + " " + token.Subject,
+		Name:    cmp.Or(claims.Name, token.Subject),
+		Full:    claims.Full,
+		Groups:  claims.Groups,
+	}, nil
 }
 
 // groups is a claim that is a list of names or a single name. AD FS and others omit the list around a single value.

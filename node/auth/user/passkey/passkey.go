@@ -62,7 +62,11 @@ func newCeremony(o Owner) (*Ceremony, error) {
 		return nil, fmt.Errorf("passkeys need the console to be opened by a host name, not as %q", o.Origin)
 	}
 	c := &Ceremony{user: webauthnUser{Owner: o}, ids: map[string]string{}}
-	c.relyingParty, err = webauthn.New(&webauthn.Config{RPID: u.Hostname(), RPDisplayName: o.Site, RPOrigins: []string{o.Origin}})
+	c.relyingParty, err = webauthn.New(&webauthn.Config{
+		RPID:          u.Hostname(),
+		RPDisplayName: o.Site,
+		RPOrigins:     []string{o.Origin},
+	})
 	if err != nil {
 		return nil, fmt.Errorf("passkeys at %q: %w", o.Origin, err)
 	}
@@ -86,7 +90,8 @@ func BeginRegistration(o Owner) (*Ceremony, error) {
 	if err != nil {
 		return nil, err
 	}
-	options, session, err := c.relyingParty.BeginRegistration(c.user, webauthn.WithExclusions(c.user.credentials.CredentialDescriptors()))
+	options, session, err := c.relyingParty.BeginRegistration(c.user,
+		webauthn.WithExclusions(c.user.credentials.CredentialDescriptors()))
 	if err != nil {
 		return nil, fmt.Errorf("ask for a new passkey: %w", err)
 	}

@@ -97,7 +97,8 @@ func (s *Signature) Verify(trust assertion.Trust) error {
 	if err != nil {
 		return fmt.Errorf("no site of this tree vouches for the signature: %w", err)
 	}
-	if site.Role != identity.RoleSite || site.Site != s.Site || site.Key.Verify(witnessLabel, digest[:], s.Witness) != nil {
+	if site.Role != identity.RoleSite || site.Site != s.Site ||
+		site.Key.Verify(witnessLabel, digest[:], s.Witness) != nil {
 		return fmt.Errorf("site %.12q does not vouch for the signature", s.Site)
 	}
 	return nil

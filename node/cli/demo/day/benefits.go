@@ -31,7 +31,8 @@ resources:
 func (s *Site) BusinessLog(now time.Time) (lines []byte) {
 	accounts := []string{"wu.hao", "he.min", "ma.jun", "zhao.qian", "sun.li", "li.na"}
 	log := func(clerk int, path string, rows int) {
-		lines = fmt.Appendf(lines, `<30>%s shebao benefits: {"app":"benefits","user":%q,"session":"%032x","ip":"10.%d.16.%d","method":"GET","path":%q,"status":200,"rows":%d}`+"\n",
+		lines = fmt.Appendf(lines,
+			`<30>%s shebao benefits: {"app":"benefits","user":%q,"session":"%032x","ip":"10.%d.16.%d","method":"GET","path":%q,"status":200,"rows":%d}`+"\n",
 			now.Format(time.RFC3339), accounts[clerk], clerk+1, s.network, 50+clerk, path, rows)
 	}
 	for clerk := range accounts {
@@ -56,7 +57,8 @@ func (s *Site) APITraffic(now time.Time) *Traces {
 		c := t.packets.TCP(netip.AddrPortFrom(from, s.randomPort()), netip.AddrPortFrom(s.API(), 80)).Handshake()
 		defer c.Close()
 		c.Send(packet.ToServer, fmt.Appendf(nil, "GET %s HTTP/1.1\r\nHost: shebao.example\r\n%s\r\n", path, header))
-		c.Send(packet.ToClient, fmt.Appendf(nil, "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", len(body), body))
+		c.Send(packet.ToClient, fmt.Appendf(nil,
+			"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", len(body), body))
 	}
 	var all []string
 	for n := range 120 {

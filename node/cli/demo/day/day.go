@@ -68,7 +68,8 @@ func (s *Site) Zones() []byte {
 
 // Assets returns the content of the site's assets_file.
 func (s *Site) Assets() []byte {
-	text := fmt.Appendf(nil, "10.%[1]d.8.0/24 name=%[2]s门户网站群 unit=信息中心\n10.%[1]d.16.0/20 name=%[2]s办公终端 unit=信息中心\n", s.network, s.name)
+	text := fmt.Appendf(nil, "10.%[1]d.8.0/24 name=%[2]s门户网站群 unit=信息中心\n10.%[1]d.16.0/20 name=%[2]s办公终端 unit=信息中心\n",
+		s.network, s.name)
 	for _, h := range hosts() {
 		text = fmt.Appendf(text, "%s name=%s%s unit=%s\n", s.addr(h), s.name, h.name, h.unit)
 	}
@@ -98,7 +99,9 @@ func (t *Traces) Pcap() []byte { return t.packets.Pcap(binary.LittleEndian, fals
 // older ones would already have been handled.
 func (s *Site) PastDay(now time.Time) *Traces {
 	const recent = 3 * time.Hour
-	busy := [24]float64{.3, .25, .22, .2, .2, .22, .3, .5, .8, .95, 1, .9, .7, .72, .85, .88, .82, .7, .58, .52, .48, .44, .4, .35}
+	busy := [24]float64{
+		.3, .25, .22, .2, .2, .22, .3, .5, .8, .95, 1, .9, .7, .72, .85, .88, .82, .7, .58, .52, .48, .44, .4, .35,
+	}
 	t := &Traces{packets: packettest.NewCapture()}
 	for at := now.Add(-24 * time.Hour); at.Before(now); {
 		t.packets.Now = at

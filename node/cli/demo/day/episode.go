@@ -28,18 +28,54 @@ const browserUserAgent = "Mozilla/5.0 (X11; Linux loongarch64) Chrome/120.0.0.0"
 func episodes() []episode {
 	return []episode{
 		{weight: 26, hosts: []int{0, 1, 2}, remoteOctet: 201, port: 80, request: "GET /", agent: "Mozilla/5.0 zgrab 2"},
-		{weight: 22, hosts: []int{0, 3, 5}, remoteOctet: 117, port: 80, request: "GET /HNAP1", agent: "Mozilla/5.0 (compatible; Nmap Scripting Engine)"},
+		{
+			weight:      22,
+			hosts:       []int{0, 3, 5},
+			remoteOctet: 117,
+			port:        80,
+			request:     "GET /HNAP1",
+			agent:       "Mozilla/5.0 (compatible; Nmap Scripting Engine)",
+		},
 		{weight: 16, hosts: []int{1, 4}, remoteOctet: 142, port: 80, request: "GET /wwwroot.zip"},
 		{weight: 11, hosts: []int{0, 2}, remoteOctet: 88, port: 8080, request: "GET /actuator/env"},
-		{weight: 7, hosts: []int{3}, remoteOctet: 163, port: 7001, request: "POST /console/j_security_check", body: "j_username=weblogic&j_password=weblogic"},
-		{weight: 9, severe: true, hosts: []int{1}, remoteOctet: 88, port: 80, request: "GET /index.php?s=/app/invokefunction&function=call_user_func_array"},
+		{
+			weight:      7,
+			hosts:       []int{3},
+			remoteOctet: 163,
+			port:        7001,
+			request:     "POST /console/j_security_check",
+			body:        "j_username=weblogic&j_password=weblogic",
+		},
+		{
+			weight:      9,
+			severe:      true,
+			hosts:       []int{1},
+			remoteOctet: 88,
+			port:        80,
+			request:     "GET /index.php?s=/app/invokefunction&function=call_user_func_array",
+		},
 		{weight: 5, severe: true, hosts: []int{2}, remoteOctet: 230, port: 6379, body: "CONFIG SET dir /root/.ssh\r\n"},
-		{weight: 5, severe: true, hosts: []int{6}, remoteOctet: 240, outbound: true, port: 3333, body: `{"id":2,"method":"mining.authorize","params":["w1","x"]}` + "\n"},
+		{
+			weight:      5,
+			severe:      true,
+			hosts:       []int{6},
+			remoteOctet: 240,
+			outbound:    true,
+			port:        3333,
+			body:        `{"id":2,"method":"mining.authorize","params":["w1","x"]}` + "\n",
+		},
 	}
 }
 
 func breach() episode {
-	return episode{severe: true, hosts: []int{0}, remoteOctet: 88, outbound: true, port: 9001, body: "uid=0(root) gid=0(root) groups=0(root)\n"}
+	return episode{
+		severe:      true,
+		hosts:       []int{0},
+		remoteOctet: 88,
+		outbound:    true,
+		port:        9001,
+		body:        "uid=0(root) gid=0(root) groups=0(root)\n",
+	}
 }
 
 // pickEpisode chooses a random episode by weight.
@@ -70,7 +106,8 @@ func (s *Site) addEpisode(t *Traces, e episode) {
 
 	pages := [...]string{"/", "/notice/list", "/service/guide?dept=7", "/booking?mobile=13800138000"}
 	pageView := episode{port: 80, request: "GET " + pages[s.rng.IntN(len(pages))]}
-	s.addConnection(t, netip.AddrFrom4([4]byte{192, 0, 2, byte(100 + s.rng.IntN(100))}), s.addr(hosts()[s.rng.IntN(4)]), pageView, "200 OK")
+	s.addConnection(t, netip.AddrFrom4([4]byte{192, 0, 2, byte(100 + s.rng.IntN(100))}),
+		s.addr(hosts()[s.rng.IntN(4)]), pageView, "200 OK")
 }
 
 func (s *Site) randomPort() uint16 { return uint16(32768 + s.rng.IntN(28000)) }
@@ -85,8 +122,12 @@ func (s *Site) addConnection(t *Traces, from, to netip.Addr, e episode, status s
 	}
 	agent := cmp.Or(e.agent, browserUserAgent)
 	page := "<html><body>" + status + "</body></html>\n"
-	c.Send(packet.ToServer, fmt.Appendf(nil, "%s HTTP/1.1\r\nHost: zwfw.example\r\nUser-Agent: %s\r\nContent-Length: %d\r\n\r\n%s", e.request, agent, len(e.body), e.body))
-	c.Send(packet.ToClient, fmt.Appendf(nil, "HTTP/1.1 %s\r\nServer: nginx\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s", status, len(page), page))
+	c.Send(packet.ToServer, fmt.Appendf(nil,
+		"%s HTTP/1.1\r\nHost: zwfw.example\r\nUser-Agent: %s\r\nContent-Length: %d\r\n\r\n%s", e.request, agent,
+		len(e.body), e.body))
+	c.Send(packet.ToClient, fmt.Appendf(nil,
+		"HTTP/1.1 %s\r\nServer: nginx\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s", status, len(page),
+		page))
 	t.Access = fmt.Appendf(t.Access, "%s - - [%s] \"%s HTTP/1.1\" %.3s %d \"-\" %q\n",
 		from, t.packets.Now.In(logs.China()).Format("02/Jan/2006:15:04:05 -0700"), e.request, status, len(page), agent)
 }

@@ -100,7 +100,13 @@ func TestTheKernelTellsThroughEBPF(t *testing.T) {
 		}
 	})
 	want := []Activity{
-		{PID: uint32(child.Process.Pid), Name: "true", Executable: "/bin/true", ParentName: "activity.test", Command: strings.Join(child.Args, " ")[:argumentBytes]},
+		{
+			PID:        uint32(child.Process.Pid),
+			Name:       "true",
+			Executable: "/bin/true",
+			ParentName: "activity.test",
+			Command:    strings.Join(child.Args, " ")[:argumentBytes],
+		},
 		{PID: 1, Name: "activity.test", To: netip.MustParseAddrPort("127.0.0.9:9")},
 	}
 	if err != nil || !slices.Equal(got, want) {

@@ -21,8 +21,9 @@ const Rules = `-a always,exit -F arch=b64 -S execve,execveat -k fengsui-exec
 -a always,exit -F arch=b64 -S connect -k ` + connectKey + "\n"
 
 const (
-	connectKey = "fengsui-connect" // identifies connect: other calls carry addresses too, and call numbers differ by architecture
-	pendingMax = 256               // system calls whose last record has not arrived
+	// identifies connect: other calls carry addresses too, and call numbers differ by architecture
+	connectKey = "fengsui-connect"
+	pendingMax = 256 // system calls whose last record has not arrived
 	commandMax = 4096
 )
 
@@ -38,9 +39,14 @@ func openAudit() (Source, error) {
 		return nil, fmt.Errorf("listen to the audit subsystem: %w", err)
 	}
 	socket := os.NewFile(uintptr(fd), "audit")
-	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, 1<<20) // on failure the buffer is smaller, and more is counted as lost
-	if err := unix.Bind(fd, &unix.SockaddrNetlink{Family: unix.AF_NETLINK, Groups: unix.AUDIT_NLGRP_READLOG}); err != nil {
-		return nil, errors.Join(fmt.Errorf("listen to the audit subsystem, which takes CAP_AUDIT_READ: %w", err), socket.Close())
+	// on failure the buffer is smaller, and more is counted as lost
+	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, 1<<20)
+	if err := unix.Bind(fd, &unix.SockaddrNetlink{
+		Family: unix.AF_NETLINK,
+		Groups: unix.AUDIT_NLGRP_READLOG,
+	}); err != nil {
+		return nil, errors.Join(fmt.Errorf("listen to the audit subsystem, which takes CAP_AUDIT_READ: %w", err),
+			socket.Close())
 	}
 	return &auditSource{socket: socket}, nil
 }
@@ -62,7 +68,8 @@ func (s *auditSource) Run(ctx context.Context, handle func(Activity)) error {
 		case err != nil:
 			return fmt.Errorf("read from the audit subsystem: %w", err)
 		case n > unix.NLMSG_HDRLEN:
-			if act, complete := pending.add(binary.NativeEndian.Uint16(message[4:]), string(message[unix.NLMSG_HDRLEN:n])); complete {
+			if act, complete := pending.add(binary.NativeEndian.Uint16(message[4:]),
+				string(message[unix.NLMSG_HDRLEN:n])); complete {
 				handle(act)
 			}
 		}
@@ -96,7 +103,8 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 		case kind == unix.AUDIT_SYSCALL:
 			c.setField(key, value)
 		case kind == unix.AUDIT_EXECVE && key != "argc" && !strings.HasSuffix(key, "_len"):
-			if isContinuation := strings.HasSuffix(key, "]") && !strings.HasSuffix(key, "[0]"); c.started && !isContinuation {
+			if isContinuation := strings.HasSuffix(key, "]") &&
+				!strings.HasSuffix(key, "[0]"); c.started && !isContinuation {
 				c.Command += " "
 			}
 			c.Command += unquote(value)

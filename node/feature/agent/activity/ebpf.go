@@ -79,7 +79,12 @@ func (s *ebpfSource) load() error {
 
 func newProgram(code asm.Instructions) (*ebpf.Program, error) {
 	// The kernel lets only programs with a GPL-compatible licence read its memory.
-	return ebpf.NewProgram(&ebpf.ProgramSpec{Name: "fengsui", Type: ebpf.RawTracepoint, Instructions: code, License: "Dual BSD/GPL"})
+	return ebpf.NewProgram(&ebpf.ProgramSpec{
+		Name:         "fengsui",
+		Type:         ebpf.RawTracepoint,
+		Instructions: code,
+		License:      "Dual BSD/GPL",
+	})
 }
 
 func (s *ebpfSource) close() {

@@ -59,10 +59,16 @@ func (a *assembler) exec() asm.Instructions {
 	}
 	return slices.Concat(
 		a.begin(atArguments+argumentBytes),
-		loadArgument(0), a.loadMember(regObject, "task_struct", "real_parent"), parentID, a.copyMember(atParentName, nameBytes, "task_struct", "comm"),
+		loadArgument(0), a.loadMember(regObject, "task_struct", "real_parent"), parentID,
+		a.copyMember(atParentName, nameBytes, "task_struct", "comm"),
 		loadArgument(2), a.loadMember(regObject, "linux_binprm", "filename"),
-		loadAddress(asm.R1, regRecord, atFile), asm.Instructions{asm.Mov.Imm(asm.R2, atArguments-atFile), asm.Mov.Reg(asm.R3, regObject), asm.FnProbeReadKernelStr.Call()},
-		loadArgument(0), a.loadMember(regObject, "task_struct", "mm"), a.loadMember(regScratch, "mm_struct", "arg_end"), a.loadMember(regObject, "mm_struct", "arg_start"),
+		loadAddress(asm.R1, regRecord, atFile), asm.Instructions{
+			asm.Mov.Imm(asm.R2, atArguments-atFile),
+			asm.Mov.Reg(asm.R3, regObject),
+			asm.FnProbeReadKernelStr.Call(),
+		},
+		loadArgument(0), a.loadMember(regObject, "task_struct", "mm"),
+		a.loadMember(regScratch, "mm_struct", "arg_end"), a.loadMember(regObject, "mm_struct", "arg_start"),
 		loadAddress(asm.R1, regRecord, atArguments), asm.Instructions{
 			asm.Sub.Reg(regScratch, regObject),
 			asm.JLE.Imm(regScratch, argumentBytes, "fits"),
@@ -89,12 +95,16 @@ func (a *assembler) connect() asm.Instructions {
 // begin reserves a record and writes the current process's PID, UID and name. An agent in a container sees only that
 // container's processes.
 func (a *assembler) begin(size int32) asm.Instructions {
-	loadPID := asm.Instructions{asm.FnGetCurrentPidTgid.Call(), asm.RSh.Imm(asm.R0, 32), asm.Mov.Reg(regScratch, asm.R0)}
+	loadPID := asm.Instructions{
+		asm.FnGetCurrentPidTgid.Call(), asm.RSh.Imm(asm.R0, 32), asm.Mov.Reg(regScratch, asm.R0),
+	}
 	if a.namespace.Ino != initPIDNamespace {
 		loadPID = append(
 			loadAddress(asm.R3, asm.RFP, -8),
-			asm.LoadImm(asm.R1, int64(a.namespace.Dev), asm.DWord), asm.LoadImm(asm.R2, int64(a.namespace.Ino), asm.DWord), asm.Mov.Imm(asm.R4, 8),
-			asm.FnGetNsCurrentPidTgid.Call(), asm.JNE.Imm(asm.R0, 0, "out"), asm.LoadMem(regScratch, asm.RFP, -4, asm.Word),
+			asm.LoadImm(asm.R1, int64(a.namespace.Dev), asm.DWord),
+			asm.LoadImm(asm.R2, int64(a.namespace.Ino), asm.DWord), asm.Mov.Imm(asm.R4, 8),
+			asm.FnGetNsCurrentPidTgid.Call(), asm.JNE.Imm(asm.R0, 0, "out"),
+			asm.LoadMem(regScratch, asm.RFP, -4, asm.Word),
 		)
 	}
 	return slices.Concat(asm.Instructions{asm.Mov.Reg(regArgs, asm.R1)}, loadPID, asm.Instructions{
@@ -102,14 +112,18 @@ func (a *assembler) begin(size int32) asm.Instructions {
 		asm.JEq.Imm(asm.R0, 0, "full"), asm.Mov.Reg(regRecord, asm.R0),
 		asm.StoreMem(regRecord, atPID, regScratch, asm.Word),
 		asm.FnGetCurrentUidGid.Call(), asm.StoreMem(regRecord, atUID, asm.R0, asm.Word),
-	}, loadAddress(asm.R1, regRecord, atName), asm.Instructions{asm.Mov.Imm(asm.R2, nameBytes), asm.FnGetCurrentComm.Call()})
+	}, loadAddress(asm.R1, regRecord, atName), asm.Instructions{
+		asm.Mov.Imm(asm.R2, nameBytes), asm.FnGetCurrentComm.Call(),
+	})
 }
 
 // end submits the record, or counts a miss if none could be reserved.
 func (a *assembler) end() asm.Instructions {
 	return asm.Instructions{
 		asm.Mov.Reg(asm.R1, regRecord), asm.Mov.Imm(asm.R2, 0), asm.FnRingbufSubmit.Call(), asm.Ja.Label("out"),
-		asm.LoadMapValue(asm.R1, a.missed, 0).WithSymbol("full"), asm.Mov.Imm(asm.R2, 1), asm.StoreXAdd(asm.R1, asm.R2, asm.DWord),
+		asm.LoadMapValue(asm.R1, a.missed, 0).WithSymbol("full"),
+		asm.Mov.Imm(asm.R2, 1),
+		asm.StoreXAdd(asm.R1, asm.R2, asm.DWord),
 		asm.Mov.Imm(asm.R0, 0).WithSymbol("out"), asm.Return(),
 	}
 }
@@ -126,7 +140,8 @@ func loadAddress(to, base asm.Register, offset int32) asm.Instructions {
 
 // loadMember emits to = regObject->member, for a member of 8 bytes.
 func (a *assembler) loadMember(to asm.Register, structure, member string) asm.Instructions {
-	return slices.Concat(loadAddress(asm.R1, asm.RFP, -8), a.readMember(8, structure, member), asm.Instructions{asm.LoadMem(to, asm.RFP, -8, asm.DWord)})
+	return slices.Concat(loadAddress(asm.R1, asm.RFP, -8), a.readMember(8, structure, member),
+		asm.Instructions{asm.LoadMem(to, asm.RFP, -8, asm.DWord)})
 }
 
 // copyMember emits regRecord[at:at+size] = regObject->member.
@@ -139,7 +154,8 @@ func (a *assembler) readMember(size int32, structure, member string) asm.Instruc
 	candidates, _ := a.types.AnyTypesByName(structure) // a missing type is reported below
 	for _, t := range candidates {
 		if offset, ok := offsetOf(t, member); ok {
-			return append(loadAddress(asm.R3, regObject, int32(offset.Bytes())), asm.Mov.Imm(asm.R2, size), asm.FnProbeReadKernel.Call())
+			return append(loadAddress(asm.R3, regObject, int32(offset.Bytes())), asm.Mov.Imm(asm.R2, size),
+				asm.FnProbeReadKernel.Call())
 		}
 	}
 	a.err = fmt.Errorf("this kernel's %s has no %s", structure, member)

@@ -35,7 +35,8 @@ const (
 
 func agentCommand() command.Command {
 	return command.Command{
-		Name: "agent", Args: "--node HOST:PORT --site CODE --root FINGERPRINT --token-file FILE --data DIR [--files GLOB,…] [--journal] [--link MBIT]",
+		Name:    "agent",
+		Args:    "--node HOST:PORT --site CODE --root FINGERPRINT --token-file FILE --data DIR [--files GLOB,…] [--journal] [--link MBIT]",
 		Summary: "send this host's logs to a node",
 		Help: `Follows files and the systemd journal, and sends each line to the node's listen port. Read positions are kept in --data and advance when the node has
 the lines on disk. The node needs an input of type agent whose tokens_file names this host; --root is the fingerprint that its node status shows.
@@ -77,7 +78,8 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return fmt.Errorf("read the agent's token: %w", err)
 	}
-	cfg.Site, cfg.Token, cfg.Rate = identity.Site(*site), strings.TrimSpace(string(document.PlainText(text))), uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
+	cfg.Site, cfg.Token, cfg.Rate = identity.Site(*site), strings.TrimSpace(string(document.PlainText(text))),
+		uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
 	cfg.Inputs, err = agentInputs(*files, *journal)
 	if err != nil {
 		return err
@@ -116,7 +118,9 @@ const defaultDataDir = "/var/lib/fengsui-agent"
 func agentCommands() []command.Command {
 	return []command.Command{
 		{
-			Name: "agent enrol", Args: "TOKEN-FILE [--name NAME] [--node HOST:PORT,…] [--data DIR]", Summary: "enrol this host at a site",
+			Name:    "agent enrol",
+			Args:    "TOKEN-FILE [--name NAME] [--node HOST:PORT,…] [--data DIR]",
+			Summary: "enrol this host at a site",
 			Help: `Creates the host's key and presents the token from fengsui host invite; - is standard input. The name is the host name unless --name is given.
 --node replaces the addresses in the token.
 
@@ -125,7 +129,8 @@ func agentCommands() []command.Command {
 		},
 		{
 			Name: "agent run", Summary: "watch this host, and report to its site",
-			Args: "[--allow isolate,patch,library,samples] [--patch-signed] [--patch-pins FILE] [--libraries DIR] [--watch GLOB,…] [--hear auto|audit|ebpf|off] [--every 1m] [--files GLOB,…] [--journal] [--link MBIT] [--system DIR] [--data DIR]",
+			Args: "[--allow isolate,patch,library,samples] [--patch-signed] [--patch-pins FILE] [--libraries DIR] " +
+				"[--watch GLOB,…] [--hear auto|audit|ebpf|off] [--every 1m] [--files GLOB,…] [--journal] [--link MBIT] [--system DIR] [--data DIR]",
 			Help: `Reports packages, programs, weak configuration, changed files, processes, connections and the named logs. The site can change on this host only what
 --allow names:
 
@@ -156,7 +161,8 @@ installs only files whose SHA-256 is in FILE, as sha256sum prints it. With both,
 		},
 		{
 			Name: "agent rules", Summary: "print the audit rules that the agent listens for",
-			Help: "On a kernel without eBPF, the agent needs these rules to see processes and connections.\n\n    fengsui agent rules > /etc/audit/rules.d/fengsui.rules && augenrules --load",
+			Help: "On a kernel without eBPF, the agent needs these rules to see processes and connections.\n\n    " +
+				"fengsui agent rules > /etc/audit/rules.d/fengsui.rules && augenrules --load",
 			Run: func(_ context.Context, e command.Env, args []string) error {
 				if err := command.NewFlags(e).ParseArgs(args, 0, 0, ""); err != nil {
 					return err
@@ -198,7 +204,13 @@ func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 
 func runEnrolledAgent(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
-	t := agent.Options{Watch: integrity.DefaultPatterns(), Version: e.Version, Dial: agent.DialLink, Firewall: enforce.Isolator{}, AfterScan: resident.Shrink}
+	t := agent.Options{
+		Watch:     integrity.DefaultPatterns(),
+		Version:   e.Version,
+		Dial:      agent.DialLink,
+		Firewall:  enforce.Isolator{},
+		AfterScan: resident.Shrink,
+	}
 	f.StringVar(&t.Data, "data", defaultDataDir, "")
 	f.StringVar(&t.System, "system", "/", "")
 	f.StringVar(&t.Libraries, "libraries", "", "")

@@ -16,8 +16,10 @@ func uploadRate(linkMbps int, sysClassNet fs.FS) int {
 		linkMbps = 0
 		devices, _ := fs.Glob(sysClassNet, "*/device") // bridges and tunnels have none
 		for _, device := range devices {
-			text, _ := fs.ReadFile(sysClassNet, strings.TrimSuffix(device, "device")+"speed") // fails for an interface that is down
-			if speed, _ := strconv.Atoi(strings.TrimSpace(string(text))); speed > 0 && (linkMbps == 0 || speed < linkMbps) {
+			// fails for an interface that is down
+			text, _ := fs.ReadFile(sysClassNet, strings.TrimSuffix(device, "device")+"speed")
+			if speed, _ := strconv.Atoi(strings.TrimSpace(string(text))); speed > 0 &&
+				(linkMbps == 0 || speed < linkMbps) {
 				linkMbps = speed
 			}
 		}

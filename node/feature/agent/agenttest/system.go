@@ -27,7 +27,8 @@ func Write(t testing.TB, root string, mode os.FileMode, files map[string]string)
 }
 
 func control(name, version string) string {
-	return fmt.Sprintf("Package: %s\nVersion: %s\nArchitecture: all\nMaintainer: a test\nDescription: of a test\n", name, version)
+	return fmt.Sprintf("Package: %s\nVersion: %s\nArchitecture: all\nMaintainer: a test\nDescription: of a test\n",
+		name, version)
 }
 
 // System returns the root of a Debian 12 with one package, which owns /usr/sbin/NAME.
@@ -51,7 +52,8 @@ func Deb(t testing.TB, name, version string) string {
 	t.Helper()
 	tree := filepath.Join(t.TempDir(), name)
 	Write(t, tree, 0o644, map[string]string{"DEBIAN/control": control(name, version), "usr/sbin/" + name: version})
-	if out, err := exec.CommandContext(t.Context(), "dpkg-deb", "-Znone", "--build", tree).CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), "dpkg-deb", "-Znone",
+		"--build", tree).CombinedOutput(); err != nil {
 		t.Fatalf("dpkg-deb: %v: %s", err, out)
 	}
 	return tree + ".deb"

@@ -15,11 +15,15 @@ func TestEveryShippedCheckCanPassAndFail(t *testing.T) {
 	const ssh = "etc/ssh/sshd_config"
 	// A file, and what passes and what fails: its text, its mode, a program or a port.
 	examples := map[string][3]string{
-		"empty-password":        {"etc/shadow", "a:!:1::\nb:$6$x:1::", "a::1::"},
-		"password-hash":         {"etc/shadow", "a:$y$j9T$x:1", "a:$1$salt$x:1"},
-		"password-age":          {"etc/login.defs", "PASS_MAX_DAYS\t90", "# PASS_MAX_DAYS 90"},
-		"password-quality":      {"etc/pam.d/system-auth", "password requisite pam_pwquality.so", "password sufficient pam_unix.so"},
-		"password-length":       {"etc/pam.d/system-auth", "password requisite pam_pwquality.so retry=3 minlen=12", "password requisite pam_pwquality.so minlen=6"},
+		"empty-password":   {"etc/shadow", "a:!:1::\nb:$6$x:1::", "a::1::"},
+		"password-hash":    {"etc/shadow", "a:$y$j9T$x:1", "a:$1$salt$x:1"},
+		"password-age":     {"etc/login.defs", "PASS_MAX_DAYS\t90", "# PASS_MAX_DAYS 90"},
+		"password-quality": {"etc/pam.d/system-auth", "password requisite pam_pwquality.so", "password sufficient pam_unix.so"},
+		"password-length": {
+			"etc/pam.d/system-auth",
+			"password requisite pam_pwquality.so retry=3 minlen=12",
+			"password requisite pam_pwquality.so minlen=6",
+		},
 		"ssh-empty-password":    {ssh, "", "permitemptypasswords=YES"},
 		"trusted-hosts":         {"etc/hosts.equiv", "# none", "+"},
 		"login-lockout":         {"etc/pam.d/common-auth", "auth required pam_faillock.so", "#auth required pam_faillock.so"},
@@ -63,7 +67,8 @@ func TestEveryShippedCheckCanPassAndFail(t *testing.T) {
 				_ = os.Chmod(root+"/"+file, os.FileMode(mode))
 			}
 			port, _ := strconv.ParseUint(text, 10, 16)
-			if r := Run([]Check{c}, root, []inventory.Program{{Path: text, Ports: []inventory.Port{{Number: uint16(port)}}}})[0]; r.State != want || strings.Contains(r.Found, "salt") {
+			if r := Run([]Check{c}, root,
+				[]inventory.Program{{Path: text, Ports: []inventory.Port{{Number: uint16(port)}}}})[0]; r.State != want || strings.Contains(r.Found, "salt") {
 				t.Errorf("%q: %v, want %s", text, r, want)
 			}
 		}
@@ -89,7 +94,16 @@ func TestASiteCannotAskForSecrets(t *testing.T) {
 			t.Errorf("%s: %v", file, r)
 		}
 	}
-	for _, wrong := range []string{own("has: x, files: [/etc/../root/x]"), own("has: x, files: [/home/x]"), own("run: id"), own("has: '(', files: [/etc/x]"), own("has: x"), "skip: [none]", "[", "3"} {
+	for _, wrong := range []string{
+		own("has: x, files: [/etc/../root/x]"),
+		own("has: x, files: [/home/x]"),
+		own("run: id"),
+		own("has: '(', files: [/etc/x]"),
+		own("has: x"),
+		"skip: [none]",
+		"[",
+		"3",
+	} {
 		if _, err := Compile(wrong); err == nil {
 			t.Errorf("taken: %s", wrong)
 		}
@@ -125,7 +139,8 @@ func TestResultsSayWhatWasFound(t *testing.T) {
 	}
 	const ssh, more, empty = "etc/ssh/sshd_config", "etc/ssh/sshd_config.d/a.conf", "ssh-empty-password"
 	f(empty, "failed /etc/ssh/sshd_config:3: PermitEmptyPasswords yes (Match)", ssh, "PermitEmptyPasswords no\nMatch User kiosk\n  PermitEmptyPasswords yes")
-	f(empty, "failed /etc/ssh/sshd_config:4: PermitEmptyPasswords yes (Match)", ssh, "Match User a\nPermitEmptyPasswords no\nmatch=Group b\nPermitEmptyPasswords yes")
+	f(empty, "failed /etc/ssh/sshd_config:4: PermitEmptyPasswords yes (Match)", ssh,
+		"Match User a\nPermitEmptyPasswords no\nmatch=Group b\nPermitEmptyPasswords yes")
 	f(empty, "failed /etc/ssh/sshd_config.d/a.conf:2: PermitEmptyPasswords yes (Match)", more, "Match Address 10.0.0.0/8\nPermitEmptyPasswords yes", ssh, "")
 	f(empty, "failed /etc/ssh/sshd_config:1: PermitEmptyPasswords yes", more, "Match User a\nPermitEmptyPasswords no", ssh, "PermitEmptyPasswords yes")
 	f(empty, "failed /etc/ssh/sshd_config:3: PermitEmptyPasswords yes", ssh, "PermitEmptyPasswords no\nMatch all\nPermitEmptyPasswords yes")

@@ -90,7 +90,8 @@ func Compile(own string) ([]Check, error) {
 		site.Checks[i].Own = true
 		site.Skip = append(site.Skip, site.Checks[i].ID)
 	}
-	return append(slices.DeleteFunc(base.Checks, func(c Check) bool { return slices.Contains(site.Skip, c.ID) }), site.Checks...), nil
+	return append(slices.DeleteFunc(base.Checks, func(c Check) bool { return slices.Contains(site.Skip, c.ID) }),
+		site.Checks...), nil
 }
 
 func parse(text string) (d document, err error) {
@@ -147,7 +148,8 @@ func (c *Check) compile() (err error) {
 	}
 	c.Title = Words{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: cmp.Or(c.Title.EN, c.Title.ZH)}
 	for _, f := range c.Files {
-		if _, err := path.Match(f, ""); err != nil || f != path.Clean(f) || !strings.HasPrefix(f, "/etc/") && !strings.HasPrefix(f, "/proc/sys/") {
+		if _, err := path.Match(f, ""); err != nil || f != path.Clean(f) ||
+			!strings.HasPrefix(f, "/etc/") && !strings.HasPrefix(f, "/proc/sys/") {
 			return fmt.Errorf("%q is no pattern of files under /etc or /proc/sys", f)
 		}
 	}

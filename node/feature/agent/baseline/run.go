@@ -77,13 +77,17 @@ func (c *checkRun) run(programs []inventory.Program) (passed bool, found string,
 		}
 		return true, "", nil
 	case len(c.Running) > 0:
-		if slices.ContainsFunc(programs, func(r inventory.Program) bool { return slices.Contains(c.Running, filepath.Base(r.Path)) }) {
+		if slices.ContainsFunc(programs, func(r inventory.Program) bool {
+			return slices.Contains(c.Running, filepath.Base(r.Path))
+		}) {
 			return true, "", nil
 		}
 		return false, fmt.Sprintf("none of these programs runs: %s", strings.Join(c.Running, ", ")), nil
 	case len(c.Closed) > 0:
 		for _, r := range programs {
-			if i := slices.IndexFunc(r.Ports, func(o inventory.Port) bool { return slices.Contains(c.Closed, o.Number) }); i >= 0 {
+			if i := slices.IndexFunc(r.Ports, func(o inventory.Port) bool {
+				return slices.Contains(c.Closed, o.Number)
+			}); i >= 0 {
 				return false, fmt.Sprintf("%s: %d/%s", r.Path, r.Ports[i].Number, r.Ports[i].Transport), nil
 			}
 		}
@@ -203,7 +207,8 @@ func (c *checkRun) eachLine(each func(where, line string) bool) error {
 // isWorldReadable reports whether every user can read a file and traverse the directories above it.
 func (c *checkRun) isWorldReadable(path string) bool {
 	path, err := filepath.EvalSymlinks(path)
-	for need := os.FileMode(0o004); err == nil && path != c.root && path != "/"; path, need = filepath.Dir(path), 0o001 {
+	for need := os.FileMode(0o004); err == nil && path != c.root &&
+		path != "/"; path, need = filepath.Dir(path), 0o001 {
 		if info, err := os.Stat(path); err != nil || info.Mode()&need == 0 {
 			return false
 		}

@@ -18,8 +18,9 @@ import (
 )
 
 const (
-	filesMax        = 20_000
-	reservedSlots   = filesMax / 10 // kept for patterns with few files, so that flooding one directory cannot hide new files elsewhere
+	filesMax = 20_000
+	// kept for patterns with few files, so that flooding one directory cannot hide new files elsewhere
+	reservedSlots   = filesMax / 10
 	smallPatternMax = filesMax / 5
 	hashedBytesMax  = 256 << 20 // a larger file is identified by its size and ctime
 
@@ -31,8 +32,10 @@ const (
 // executables.
 func DefaultPatterns() []string {
 	return []string{
-		"/etc/passwd", "/etc/shadow", "/etc/group", "/etc/sudoers", "/etc/sudoers.d", "/etc/pam.d", "/etc/ssh", "/root/.ssh/authorized_keys", "/home/*/.ssh/authorized_keys",
-		"/etc/ld.so.preload", "/etc/profile", "/etc/profile.d", "/etc/rc.local", "/etc/cron*", "/var/spool/cron", "/etc/systemd/system", "/etc/init.d", "/etc/hosts",
+		"/etc/passwd", "/etc/shadow", "/etc/group", "/etc/sudoers",
+		"/etc/sudoers.d", "/etc/pam.d", "/etc/ssh", "/root/.ssh/authorized_keys", "/home/*/.ssh/authorized_keys",
+		"/etc/ld.so.preload", "/etc/profile", "/etc/profile.d", "/etc/rc.local",
+		"/etc/cron*", "/var/spool/cron", "/etc/systemd/system", "/etc/init.d", "/etc/hosts",
 		"/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/local/sbin",
 	}
 }
@@ -97,9 +100,21 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 		case !known && covers(old.Patterns, name):
 			changes = append(changes, Change{Path: name, What: "added", After: current.String(), At: now})
 		case known && current.Digest != previous.Digest:
-			changes = append(changes, Change{Path: name, What: "content", Before: previous.String(), After: current.String(), At: now})
+			changes = append(changes, Change{
+				Path:   name,
+				What:   "content",
+				Before: previous.String(),
+				After:  current.String(),
+				At:     now,
+			})
 		case known && (current.Mode != previous.Mode || current.UID != previous.UID || current.GID != previous.GID):
-			changes = append(changes, Change{Path: name, What: "rights", Before: previous.String(), After: current.String(), At: now})
+			changes = append(changes, Change{
+				Path:   name,
+				What:   "rights",
+				Before: previous.String(),
+				After:  current.String(),
+				At:     now,
+			})
 		}
 		return ctx.Err()
 	}
@@ -136,7 +151,8 @@ func CheckPatternsMatch(root string, patterns []string) error {
 		}
 	}
 	if len(unmatched) > 0 {
-		return fmt.Errorf("--watch matches nothing, or only a link to a directory, which is not followed: %s", strings.Join(unmatched, ", "))
+		return fmt.Errorf("--watch matches nothing, or only a link to a directory, which is not followed: %s",
+			strings.Join(unmatched, ", "))
 	}
 	return nil
 }
@@ -194,7 +210,8 @@ func inspectFile(path string, previous File, now time.Time) (current File, exist
 		current.Digest = gmcrypto.SM3([]byte(target))
 	case kind == syscall.S_IFREG:
 		sum := gmcrypto.NewSM3()
-		if st.Size > hashedBytesMax || copyRegularFile(sum, path, hashedBytesMax, func(*os.File) bool { return true }) != nil {
+		if st.Size > hashedBytesMax ||
+			copyRegularFile(sum, path, hashedBytesMax, func(*os.File) bool { return true }) != nil {
 			_, _ = fmt.Fprint(sum, st.Size, current.Stamp) // writing to a hash never fails
 		}
 		sum.Sum(current.Digest[:0])
@@ -215,7 +232,8 @@ func CopyPublic(to io.Writer, root, name string, maxBytes int64) error {
 		if info, err := f.Stat(); err != nil || info.Mode()&0o004 == 0 {
 			return false
 		}
-		path, err := os.Readlink(fmt.Sprint("/proc/self/fd/", f.Fd())) // the real path: a parent directory may have been replaced by a link
+		// the real path: a parent directory may have been replaced by a link
+		path, err := os.Readlink(fmt.Sprint("/proc/self/fd/", f.Fd()))
 		for dir := filepath.Dir(path); dir != root && len(dir) > 1; dir = filepath.Dir(dir) {
 			if info, err := os.Stat(dir); err != nil || info.Mode()&0o001 == 0 {
 				return false

@@ -75,8 +75,14 @@ func (c *Collector) Collect(ctx context.Context) (Inventory, error) {
 		release[key] = strings.Trim(value, `"'`)
 	}
 	inv := Inventory{
-		System: strings.ToLower(strings.TrimSpace(release["ID"] + " " + release["VERSION_ID"])), OS: cmp.Or(release["PRETTY_NAME"], "Linux"),
-		Kernel: readTextFile(c.Proc, "sys/kernel/osrelease"), Arch: runtime.GOARCH, Cores: runtime.NumCPU(), Addresses: addresses(), Format: manager.Format, Packages: c.packages,
+		System:    strings.ToLower(strings.TrimSpace(release["ID"] + " " + release["VERSION_ID"])),
+		OS:        cmp.Or(release["PRETTY_NAME"], "Linux"),
+		Kernel:    readTextFile(c.Proc, "sys/kernel/osrelease"),
+		Arch:      runtime.GOARCH,
+		Cores:     runtime.NumCPU(),
+		Addresses: addresses(),
+		Format:    manager.Format,
+		Packages:  c.packages,
 	}
 	for _, path := range slices.Sorted(maps.Keys(running)) {
 		inv.Programs = append(inv.Programs, running[path].program(path, c.owners))

@@ -20,7 +20,12 @@ func TestWhatIsInUse(t *testing.T) {
 		"8/maps": "400000-401000 r--p 0 fe:00 1   " + root + "/usr/sbin/portal\n", "9/maps": "",
 	})
 	for link, target := range map[string]string{
-		"7/exe": root + "/usr/sbin/portal (deleted)", "7/fd/1": "socket:[1]", "7/fd/2": "socket:[2]", "7/fd/3": "socket:[3]", "8/exe": root + "/bin/backup", "9/exe": "/elsewhere",
+		"7/exe":  root + "/usr/sbin/portal (deleted)",
+		"7/fd/1": "socket:[1]",
+		"7/fd/2": "socket:[2]",
+		"7/fd/3": "socket:[3]",
+		"8/exe":  root + "/bin/backup",
+		"9/exe":  "/elsewhere",
 	} {
 		if err := os.Symlink(target, filepath.Join(proc, link)); err != nil {
 			t.Fatal(err)

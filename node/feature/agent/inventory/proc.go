@@ -59,7 +59,8 @@ func (c *Collector) scanProcesses() map[string]*processes {
 		}
 		p := all[path]
 		p.addPorts(filepath.Join(dir, "fd"), sockets)
-		if procRoot, err := os.Stat(filepath.Join(dir, "root")); c.Root == "/" && err == nil && !os.SameFile(root, procRoot) {
+		if procRoot, err := os.Stat(filepath.Join(dir,
+			"root")); c.Root == "/" && err == nil && !os.SameFile(root, procRoot) {
 			continue // a container's files are not those of the host's packages
 		}
 		eachLine(filepath.Join(dir, "maps"), func(line []byte) {

@@ -58,16 +58,17 @@ type Condition struct {
 
 // Report is the status that a host sends at a check-in.
 type Report struct {
-	Nonce     string               `json:"nonce"`
-	Condition Condition            `json:"condition"`
-	Digest    string               `json:"digest"` // digest of the host's findings
-	Findings  *Findings            `json:"findings,omitempty"`
-	Baseline  string               `json:"baseline"` // digest of the host's copy of the site's own checks
-	Changes   []integrity.Change   `json:"changes,omitempty"`
-	Untold    uint16               `json:"untold,omitempty"` // number of further unexplained changes that did not fit in Changes
-	Sample    *Sample              `json:"sample,omitempty"`
-	Outcome   *Outcome             `json:"outcome,omitempty"`
-	NextKey   gmcrypto.Fingerprint `json:"next_key,omitzero"`
+	Nonce     string             `json:"nonce"`
+	Condition Condition          `json:"condition"`
+	Digest    string             `json:"digest"` // digest of the host's findings
+	Findings  *Findings          `json:"findings,omitempty"`
+	Baseline  string             `json:"baseline"` // digest of the host's copy of the site's own checks
+	Changes   []integrity.Change `json:"changes,omitempty"`
+	// number of further unexplained changes that did not fit in Changes
+	Untold  uint16               `json:"untold,omitempty"`
+	Sample  *Sample              `json:"sample,omitempty"`
+	Outcome *Outcome             `json:"outcome,omitempty"`
+	NextKey gmcrypto.Fingerprint `json:"next_key,omitzero"`
 }
 
 // Sample is a program that has appeared on the host, sent for analysis.
@@ -85,7 +86,8 @@ type Outcome struct {
 
 // Answer is the site's reply to a Report.
 type Answer struct {
-	Taken    bool                 `json:"taken"`             // the report was accepted; false if the host's key has expired
+	// the report was accepted; false if the host's key has expired
+	Taken    bool                 `json:"taken"`
 	Renewed  bool                 `json:"renewed,omitempty"` // the site has registered Report.NextKey
 	Order    *Signed              `json:"order,omitempty"`
 	Baseline *string              `json:"baseline,omitempty"`

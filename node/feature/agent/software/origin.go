@@ -59,16 +59,19 @@ func parsePins(name, text string) (pins []string, err error) {
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
 			continue
 		}
-		sum, err := hex.DecodeString(strings.TrimPrefix(words[0], `\`)) // sha256sum marks a line whose file name is escaped
+		// sha256sum marks a line whose file name is escaped
+		sum, err := hex.DecodeString(strings.TrimPrefix(words[0], `\`))
 		if err != nil || len(sum) != sha256.Size {
-			return nil, fmt.Errorf("%s:%d: a line begins with a SHA-256 of 64 hexadecimal digits, as sha256sum prints it", name, i+1)
+			return nil, fmt.Errorf(
+				"%s:%d: a line begins with a SHA-256 of 64 hexadecimal digits, as sha256sum prints it", name, i+1)
 		}
 		pins = append(pins, hex.EncodeToString(sum))
 	}
 	return pins, nil
 }
 
-// Verify refuses a file of the named package that the owner does not accept. It installs nothing and runs no script of the package.
+// Verify refuses a file of the named package that the owner does not accept. It installs nothing and runs no script of
+// the package.
 func (m Manager) Verify(ctx context.Context, o Origin, file, name string) error {
 	if o == (Origin{}) {
 		return nil
@@ -115,7 +118,9 @@ func (m Manager) checkRPMSignature(ctx context.Context, file string) error {
 	err := runCommand(ctx, m.rpm("--checksig", file), func(line []byte) {
 		verdict, isForFile := strings.CutPrefix(string(line), file+": ")
 		words := strings.Fields(verdict)
-		signed = signed || isForFile && slices.ContainsFunc(words, func(w string) bool { return w == "signatures" || w == "pgp" || w == "gpg" })
+		signed = signed ||
+			isForFile &&
+				slices.ContainsFunc(words, func(w string) bool { return w == "signatures" || w == "pgp" || w == "gpg" })
 	})
 	switch {
 	case err != nil:

@@ -60,8 +60,9 @@ func TestADebMustBeInAptsLists(t *testing.T) {
 	}
 	verifies(t, m, Origin{Signed: true}, vendors, "vendor's signature")
 	agenttest.Write(t, root, 0o644, map[string]string{ // as apt-get update leaves them; apt-cache fetches nothing
-		"etc/apt/sources.list":                 "deb file:/vendor ./\n",
-		"var/lib/apt/lists/_vendor_._Packages": fmt.Sprintf("Package: portal\nVersion: 1.1\nArchitecture: all\nFilename: portal.deb\nSize: 1\nSHA256: %s\nDescription: x\n", sum),
+		"etc/apt/sources.list": "deb file:/vendor ./\n",
+		"var/lib/apt/lists/_vendor_._Packages": fmt.Sprintf("Package: portal\nVersion: 1.1\nArchitecture: all\nFilename: portal.deb\nSize: 1\nSHA256: %s\nDescription: x\n",
+			sum),
 	})
 	verifies(t, m, Origin{Signed: true}, vendors, "")
 	verifies(t, m, Origin{Signed: true}, agenttest.Deb(t, "portal", "1.2"), "do not have this file")
@@ -80,7 +81,8 @@ func TestAnRPMMustBeSignedByAnImportedKey(t *testing.T) {
 		}
 	}
 	dir, m := t.TempDir(), Manager{RPM, t.TempDir(), "/var/lib/rpm/rpmdb.sqlite"}
-	agenttest.Write(t, dir, 0o644, map[string]string{"spec": "Name: portal\nVersion: 1.1\nRelease: 1\nSummary: s\nLicense: none\nBuildArch: noarch\n%description\n%files\n"})
+	agenttest.Write(t, dir, 0o644,
+		map[string]string{"spec": "Name: portal\nVersion: 1.1\nRelease: 1\nSummary: s\nLicense: none\nBuildArch: noarch\n%description\n%files\n"})
 	do("rpmbuild", "-bb", "--nodeps", "--define", "_topdir "+dir, "--dbpath", dir, dir+"/spec")
 	do(m.rpm("--initdb")...)
 	file := filepath.Join(dir, "RPMS/noarch/portal-1.1-1.noarch.rpm")

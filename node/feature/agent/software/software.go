@@ -88,7 +88,8 @@ func (m Manager) rpm(args ...string) []string {
 func (m Manager) Installed(ctx context.Context) (list []Package, err error) {
 	switch m.Format {
 	case Deb:
-		list, err = queryPackages(ctx, "dpkg-query", "--admindir", filepath.Join(m.root, "var/lib/dpkg"), "--show", "--showformat", debFields+" ${db:Status-Status}\n")
+		list, err = queryPackages(ctx, "dpkg-query", "--admindir", filepath.Join(m.root, "var/lib/dpkg"), "--show",
+			"--showformat", debFields+" ${db:Status-Status}\n")
 	case RPM:
 		list, err = queryPackages(ctx, m.rpm("--query", "--all", "--queryformat", rpmFields+"\n")...)
 	}
@@ -100,7 +101,8 @@ func (m Manager) Installed(ctx context.Context) (list []Package, err error) {
 
 func queryPackages(ctx context.Context, command ...string) (list []Package, err error) {
 	err = runCommand(ctx, command, func(line []byte) {
-		if f := strings.Fields(string(line)); len(f) >= 3 && f[len(f)-1] != "config-files" && f[len(f)-1] != "not-installed" {
+		if f := strings.Fields(string(line)); len(f) >= 3 && f[len(f)-1] != "config-files" &&
+			f[len(f)-1] != "not-installed" {
 			list = append(list, Package{f[0], f[1], f[2]})
 		}
 	})
@@ -126,10 +128,11 @@ func (m Manager) Owners(ctx context.Context, files []string) (map[string]string,
 	case m.Format == Deb:
 		err = m.eachDebFile(record)
 	case m.Format == RPM:
-		err = runCommand(ctx, m.rpm("--query", "--all", "--queryformat", "[%{=NAME} %{FILENAMES}\n]"), func(line []byte) {
-			name, file, _ := bytes.Cut(line, []byte(" "))
-			record(name, file)
-		})
+		err = runCommand(ctx, m.rpm("--query", "--all", "--queryformat", "[%{=NAME} %{FILENAMES}\n]"),
+			func(line []byte) {
+				name, file, _ := bytes.Cut(line, []byte(" "))
+				record(name, file)
+			})
 	}
 	owners := make(map[string]string, len(files))
 	for _, f := range files {
@@ -160,7 +163,17 @@ func (m Manager) eachDebFile(record func(name, file []byte)) error {
 // installed.
 func (m Manager) Upgrade(ctx context.Context, file, name, version string) error {
 	describe := []string{"dpkg-deb", "--showformat", debFields + "\n", "--show", file}
-	install := []string{"dpkg", "--root", m.root, "--log", filepath.Join(m.root, "var/log/dpkg.log"), "--force-confold", "--refuse-downgrade", "--install", file}
+	install := []string{
+		"dpkg",
+		"--root",
+		m.root,
+		"--log",
+		filepath.Join(m.root, "var/log/dpkg.log"),
+		"--force-confold",
+		"--refuse-downgrade",
+		"--install",
+		file,
+	}
 	if m.Format == RPM {
 		describe = m.rpm("--query", "--package", "--queryformat", rpmFields+"\n", file)
 		install = m.rpm("--upgrade", file)

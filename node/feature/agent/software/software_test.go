@@ -50,7 +50,8 @@ func upgrades(t *testing.T, root string, build func(t testing.TB, name, version 
 		{newer, "portal", "1.1-1", ""},
 		{newer, "portal", "1.1-1", "not older"},
 	} {
-		if err := m.Upgrade(t.Context(), c.file, c.name, c.version); (err == nil) != (c.refusal == "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
+		if err := m.Upgrade(t.Context(), c.file, c.name, c.version); (err == nil) != (c.refusal == "") ||
+			err != nil && !strings.Contains(err.Error(), c.refusal) {
 			t.Errorf("%s %s: %v, want %q", c.name, c.version, err, c.refusal)
 		}
 	}
@@ -72,7 +73,8 @@ func TestRPM(t *testing.T) {
 	build := func(t testing.TB, name, version string) string {
 		dir := t.TempDir()
 		agenttest.Write(t, dir, 0o644, map[string]string{
-			"spec":                  "Name: " + name + "\nVersion: " + strings.TrimSuffix(version, "-1") + "\nRelease: 1\nSummary: s\nLicense: none\nBuildArch: noarch\n%description\n%files\n/usr/sbin/" + name + "\n",
+			"spec": "Name: " + name + "\nVersion: " + strings.TrimSuffix(version, "-1") +
+				"\nRelease: 1\nSummary: s\nLicense: none\nBuildArch: noarch\n%description\n%files\n/usr/sbin/" + name + "\n",
 			"tree/usr/sbin/" + name: version,
 		})
 		do("rpmbuild", "-bb", "--nodeps", "--define", "_topdir "+dir, "--dbpath", dir, "--buildroot", dir+"/tree", dir+"/spec")

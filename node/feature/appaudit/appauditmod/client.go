@@ -18,7 +18,8 @@ func BusinessSystems(ctx context.Context, c *api.Client, days int) ([]*appaudit.
 
 // BusinessGraph returns which accounts or roles read which resources in one system.
 func BusinessGraph(ctx context.Context, c *api.Client, site, name string, days int) (appaudit.Graph, error) {
-	return api.Get[appaudit.Graph](ctx, c, api.Fill(RouteBusinessSystem, name), url.Values{"days": {strconv.Itoa(days)}, "site": {site}})
+	return api.Get[appaudit.Graph](ctx, c, api.Fill(RouteBusinessSystem, name),
+		url.Values{"days": {strconv.Itoa(days)}, "site": {site}})
 }
 
 // Trace traces an alert or a clue, such as a leaked value, to sessions, people and machines.

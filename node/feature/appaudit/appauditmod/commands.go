@@ -27,7 +27,9 @@ import (
 
 func businessLearnCommand() command.Command {
 	return command.Command{
-		Name: "business learn", Args: "NAME FILE… [--column HEADING=FIELD]…", Summary: "propose the description of a business system from a week of its logs",
+		Name:    "business learn",
+		Args:    "NAME FILE… [--column HEADING=FIELD]…",
+		Summary: "propose the description of a business system from a week of its logs",
 		Help: `FILEs are logs, folders of logs or captures of one system, or what 'fengsui query --format jsonl --all' wrote. Correct the proposal, try it with
 'business check', and apply it with 'policy issue business'. Audit logs in CSV, XLSX or JSON are read by their headings. --column names one that is not
 recognised; FIELD is account, role, session, address, method, path, module, action, status, rows, bytes, date or time.
@@ -51,9 +53,11 @@ recognised; FIELD is account, role, session, address, method, path, module, acti
 			}
 			for _, p := range proposal.Polls {
 				if p.Counted {
-					e.Notef("%s is polled every %s but may give out data, so it still counts; if it gives out none, describe it with does: nothing\n", terminal.Clean(p.Pattern()), p.Period)
+					e.Notef("%s is polled every %s but may give out data, so it still counts; if it gives out none, describe it with does: nothing\n",
+						terminal.Clean(p.Pattern()), p.Period)
 				} else {
-					e.Notef("%s is polled every %s by %d clients: the proposal does not count its %d requests\n", terminal.Clean(p.Pattern()), p.Period, p.Clients, p.Acts)
+					e.Notef("%s is polled every %s by %d clients: the proposal does not count its %d requests\n",
+						terminal.Clean(p.Pattern()), p.Period, p.Clients, p.Acts)
 				}
 			}
 			_, err = e.Stdout.Write(proposal.Text)
@@ -70,7 +74,9 @@ func printReadErrors(e command.Env, notes []error) {
 
 func businessCheckCommand() command.Command {
 	return command.Command{
-		Name: "business check", Args: "DESCRIPTION [FILE…] [--column HEADING=FIELD]… [--json]", Summary: "check descriptions of business systems, and run them over logs and captures",
+		Name:    "business check",
+		Args:    "DESCRIPTION [FILE…] [--column HEADING=FIELD]… [--json]",
+		Summary: "check descriptions of business systems, and run them over logs and captures",
 		Help: `FILEs are read one after the other, so name the oldest first; without any, DESCRIPTION is only checked. It needs no node.
 --column is as for 'business learn', and overrides the description's fields.
 
@@ -107,16 +113,21 @@ func businessCheckCommand() command.Command {
 			if len(t.Findings) == 0 {
 				return nil
 			}
-			return command.PrintAll(f, t.Findings, []string{"time", "check", "source", "about", "why…"}, func(x behavior.Finding) []any {
-				return []any{command.FormatTime(x.Time), command.Word(x.Scenario), x.Source, x.Entity, e.Message(x.Why)}
-			})
+			return command.PrintAll(f, t.Findings, []string{"time", "check", "source", "about", "why…"},
+				func(x behavior.Finding) []any {
+					return []any{
+						command.FormatTime(x.Time), command.Word(x.Scenario), x.Source, x.Entity, e.Message(x.Why),
+					}
+				})
 		},
 	}
 }
 
 func businessListCommand() command.Command {
 	return command.Command{
-		Name: "business list", Args: "[--days 7] [--json]", Summary: "list the business systems of this site and those below",
+		Name:    "business list",
+		Args:    "[--days 7] [--json]",
+		Summary: "list the business systems of this site and those below",
 		Help: `A system with no activity has a description, but no event matches it.
 
     fengsui business list --days 1` + command.NodeFlagsHelp,
@@ -131,7 +142,9 @@ func businessListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, list, []string{"site", "system", "acts", "rows", "sensitive", "alerts", "last", "title…"}, func(s *appaudit.System) []any {
+			return command.PrintAll(f, list, []string{
+				"site", "system", "acts", "rows", "sensitive", "alerts", "last", "title…",
+			}, func(s *appaudit.System) []any {
 				return []any{s.Site, s.Name, s.Acts, s.Rows, s.Sensitive, s.Alerts, command.FormatTime(s.Last), s.Title}
 			})
 		},
@@ -140,7 +153,9 @@ func businessListCommand() command.Command {
 
 func businessShowCommand() command.Command {
 	return command.Command{
-		Name: "business show", Args: "SYSTEM [--site CODE] [--days 7] [--json]", Summary: "show who read what in a business system",
+		Name:    "business show",
+		Args:    "SYSTEM [--site CODE] [--days 7] [--json]",
+		Summary: "show who read what in a business system",
 		Help: `Sorted by rows read, most first. For a site below, only roles are known, not accounts.
 
     fengsui business show benefits` + command.NodeFlagsHelp,
@@ -155,9 +170,11 @@ func businessShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, g.Uses, []string{"account", "role", "reads", "rows", "changes", "alerts", "resource…"}, func(u business.Use) []any {
-				return []any{u.Account, u.Role, u.Reads, u.Rows, u.Changes, u.Alerts, u.Resource}
-			})
+			return command.PrintAll(f, g.Uses,
+				[]string{"account", "role", "reads", "rows", "changes", "alerts", "resource…"},
+				func(u business.Use) []any {
+					return []any{u.Account, u.Role, u.Reads, u.Rows, u.Changes, u.Alerts, u.Resource}
+				})
 		},
 	}
 }
@@ -169,11 +186,18 @@ func businessTraceCommand() command.Command {
 		Help: `--clue is a value from a leaked record, and finds who requested it. With --out the trace and its events become an evidence package that the site
 signs; --clear leaves names and numbers in it unmasked. Traces and packages are audited.
 
-    fengsui business trace --system benefits --account li.na --out case-7.zip --reason 'incident 7'` + command.NodeFlagsHelp,
+    fengsui business trace --system benefits --account li.na --out case-7.zip --reason 'incident 7'` +
+			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			var r TraceEvidenceRequest
-			for name, to := range map[string]*string{"system": &r.System, "account": &r.Account, "address": &r.Address, "clue": &r.Clue, "why": &r.Why} {
+			for name, to := range map[string]*string{
+				"system":  &r.System,
+				"account": &r.Account,
+				"address": &r.Address,
+				"clue":    &r.Clue,
+				"why":     &r.Why,
+			} {
 				f.StringVar(to, name, "", "")
 			}
 			f.Alias("reason", "why")
@@ -210,7 +234,14 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 	}
 }
 
-func saveEvidence(ctx context.Context, e command.Env, f *command.Flags, c *api.Client, r TraceEvidenceRequest, file string) error {
+func saveEvidence(
+	ctx context.Context,
+	e command.Env,
+	f *command.Flags,
+	c *api.Client,
+	r TraceEvidenceRequest,
+	file string,
+) error {
 	if _, err := os.Lstat(file); err == nil {
 		return fmt.Errorf("%s exists, and evidence is not overwritten: choose another name", file)
 	}
@@ -226,7 +257,9 @@ func saveEvidence(ctx context.Context, e command.Env, f *command.Flags, c *api.C
 
 func businessVerifyCommand() command.Command {
 	return command.Command{
-		Name: "business verify", Args: "FILE [--root FINGERPRINT] [--json]", Summary: "check an evidence package, without a node and without a network",
+		Name:    "business verify",
+		Args:    "FILE [--root FINGERPRINT] [--json]",
+		Summary: "check an evidence package, without a node and without a network",
 		Help: `Checks each file against its digest, the digests against the site's signature, and its certificates against the root of trust. Anyone can create a
 root, so pass --root the fingerprint that the top site printed when it was created, or compare that with the one shown.
 
@@ -262,6 +295,8 @@ func verifyEvidence(e command.Env, f *command.Flags, file string, archive []byte
 	if root == nil {
 		trust = f.T("the package's own: compare it with the topmost site's")
 	}
-	return command.PrintPairs(e.Stdout, "intact", strings.Join(slices.Sorted(maps.Keys(r.Files)), ", "), "sealed", f.Sprintf("%s at %s", command.FormatTime(r.At), r.Site),
-		"by", terminal.Clean(r.By), "why", terminal.Clean(r.Why), "digest", r.Digest, "root", fmt.Sprintf("%s (%s)", r.Root, trust))
+	return command.PrintPairs(e.Stdout, "intact", strings.Join(slices.Sorted(maps.Keys(r.Files)), ", "),
+		"sealed", f.Sprintf("%s at %s", command.FormatTime(r.At), r.Site),
+		"by", terminal.Clean(r.By), "why", terminal.Clean(r.Why), "digest", r.Digest,
+		"root", fmt.Sprintf("%s (%s)", r.Root, trust))
 }

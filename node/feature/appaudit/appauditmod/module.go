@@ -45,7 +45,17 @@ func New(
 	search *searchmod.Module, dispatch *dispatchmod.Module, cases *casesmod.Module, assets *assetsmod.Module,
 	data *datasecmod.Module,
 ) *Module {
-	m := &Module{policy: policy, masking: masking, records: records, detection: detection, search: search, dispatch: dispatch, cases: cases, assets: assets, data: data}
+	m := &Module{
+		policy:    policy,
+		masking:   masking,
+		records:   records,
+		detection: detection,
+		search:    search,
+		dispatch:  dispatch,
+		cases:     cases,
+		assets:    assets,
+		data:      data,
+	}
 	m.assets.SystemAt = func(a netip.Addr) string { return m.svc.SystemAt(a) }
 	return m
 }
@@ -59,13 +69,21 @@ func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.openBusiness()
 	m.policy.Handle(policy.KindBusiness, m.svc)
-	m.Lifecycle.Add(lifecycle.Service{Name: "business systems", Order: 420, Budget: 3 * time.Second, Run: m.svc.Run, Restart: true, Why: "it stores observations"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "business systems",
+		Order:   420,
+		Budget:  3 * time.Second,
+		Run:     m.svc.Run,
+		Restart: true,
+		Why:     "it stores observations",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { businessRoutes(r, m) }
 
 func commands() []command.Command {
-	return command.WithOrder(460, businessLearnCommand(), businessCheckCommand(), businessListCommand(), businessShowCommand(), businessTraceCommand(),
+	return command.WithOrder(460, businessLearnCommand(), businessCheckCommand(), businessListCommand(),
+		businessShowCommand(), businessTraceCommand(),
 		businessVerifyCommand())
 }

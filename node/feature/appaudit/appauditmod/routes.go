@@ -36,17 +36,36 @@ func businessRoutes(s *api.Router, apps *Module) {
 		Name string `path:"name" maxLength:"48"`
 		Site string `query:"site" pattern:"^[0-9]{0,12}$" doc:"this one, without it"`
 	}
-	o := api.Operation{Method: "GET", Path: RouteBusinessSystems, ID: "business-systems", Need: user.RightAlerts, Summary: "Business systems of this site and those below"}
+	o := api.Operation{
+		Method:  "GET",
+		Path:    RouteBusinessSystems,
+		ID:      "business-systems",
+		Need:    user.RightAlerts,
+		Summary: "Business systems of this site and those below",
+	}
 	api.Handle(s, tag, o, func(ctx context.Context, in *Span) ([]*appaudit.System, error) {
 		return apps.Systems(ctx, in.Days)
 	})
 
-	o = api.Operation{Method: "GET", Path: RouteBusinessSystem, ID: "business-graph", Need: user.RightAlerts, Summary: "Who read what in one system"}
+	o = api.Operation{
+		Method:  "GET",
+		Path:    RouteBusinessSystem,
+		ID:      "business-graph",
+		Need:    user.RightAlerts,
+		Summary: "Who read what in one system",
+	}
 	api.Handle(s, tag, o, func(ctx context.Context, in *systemParams) (appaudit.Graph, error) {
 		return apps.Graph(ctx, in.Site, in.Name, in.Days)
 	})
 
-	o = api.Operation{Method: "POST", Path: RouteTrace, ID: "trace", Reads: true, Need: user.RightAlerts, Summary: "Follow an alert or a clue to session, person and machine"}
+	o = api.Operation{
+		Method:  "POST",
+		Path:    RouteTrace,
+		ID:      "trace",
+		Reads:   true,
+		Need:    user.RightAlerts,
+		Summary: "Follow an alert or a clue to session, person and machine",
+	}
 	api.Handle(s, tag, o, func(ctx context.Context, in *api.Body[trace.Query]) (*trace.Trace, error) {
 		return apps.Trace(ctx, in.Body)
 	})
@@ -56,14 +75,22 @@ func businessRoutes(s *api.Router, apps *Module) {
 		Body []byte
 	}
 	o = api.Operation{
-		Method: "POST", Path: RouteTraceEvidence, ID: "trace-evidence", Reads: true, Approval: user.ApproveRaw, Fetch: true, Need: user.RightTriage,
-		Summary: "A trace with its events as a signed ZIP archive", Text: "`fengsui business verify` checks it without a node. The audit holds its digest.",
+		Method:   "POST",
+		Path:     RouteTraceEvidence,
+		ID:       "trace-evidence",
+		Reads:    true,
+		Approval: user.ApproveRaw,
+		Fetch:    true,
+		Need:     user.RightTriage,
+		Summary:  "A trace with its events as a signed ZIP archive",
+		Text:     "`fengsui business verify` checks it without a node. The audit holds its digest.",
 	}
-	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *api.Body[TraceEvidenceRequest]) (*archive, error) {
-		file, err := apps.Evidence(ctx, in.Body)
-		if err != nil {
-			return nil, s.Problem(ctx, o.ID, err)
-		}
-		return &archive{"application/zip", file}, nil
-	})
+	huma.Register(s.Huma, o.Describe(tag),
+		func(ctx context.Context, in *api.Body[TraceEvidenceRequest]) (*archive, error) {
+			file, err := apps.Evidence(ctx, in.Body)
+			if err != nil {
+				return nil, s.Problem(ctx, o.ID, err)
+			}
+			return &archive{"application/zip", file}, nil
+		})
 }

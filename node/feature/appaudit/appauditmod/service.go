@@ -37,16 +37,25 @@ func (m *Module) openBusiness() {
 			},
 			Table: m.data.Catalog.Table,
 		},
-		Node: m.Config.Node, Observations: m.Observations, File: filepath.Join(m.Config.Data, "business"), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "business"),
-		Damaged: func() { _ = m.Inventory.PutAside("business") }, // on failure, the damaged file is overwritten later
+		Node:         m.Config.Node,
+		Observations: m.Observations,
+		File:         filepath.Join(m.Config.Data, "business"),
+		Sealer:       m.Cred.Sealer,
+		Logger:       m.Log.With("part", "business"),
+		// on failure, the damaged file is overwritten later
+		Damaged: func() { _ = m.Inventory.PutAside("business") },
 		Use:     func(d engine.Detector) { m.detection.Rules.Use(business.Name, d) },
 	})
 	memory := &m.svc.Memory
 	memory.ActorsMax = m.Limits.Value(limits.BusinessActors)
-	m.Limits.Watch(limits.BusinessActors, func() (int64, uint64) { return int64(memory.Actors()), memory.Crowded.Load() })
+	m.Limits.Watch(limits.BusinessActors, func() (int64, uint64) {
+		return int64(memory.Actors()), memory.Crowded.Load()
+	})
 	m.BackupFiles = append(m.BackupFiles, m.svc.BackupFiles)
-	m.Counter("fengsui_business_crowded_total", "Accounts and days of business systems that were forgotten for want of room.", m.svc.Memory.Crowded.Load)
-	m.Counter("fengsui_business_withheld_total", "Alerts beyond what one check raises for one system in an hour.", m.svc.Memory.Withheld.Load)
+	m.Counter("fengsui_business_crowded_total",
+		"Accounts and days of business systems that were forgotten for want of room.", m.svc.Memory.Crowded.Load)
+	m.Counter("fengsui_business_withheld_total", "Alerts beyond what one check raises for one system in an hour.",
+		m.svc.Memory.Withheld.Load)
 }
 
 // displayMasker returns a function that prepares a field's value for this site's users. It applies the same masking as
@@ -122,7 +131,8 @@ func (m *Module) alert(ctx context.Context, text string) (*api.PlacedAlert, erro
 	case a == nil:
 		return nil, api.Problemf(api.CodeNotFound, "", "there is no alert %s", text)
 	case a.Origin != m.Site.String():
-		return nil, api.Problemf(api.CodeRefused, "trace it there", "the events of this alert, and the people behind it, are known at %s", a.Origin)
+		return nil, api.Problemf(api.CodeRefused,
+			"trace it there", "the events of this alert, and the people behind it, are known at %s", a.Origin)
 	}
 	return a, nil
 }
@@ -150,7 +160,14 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 	return &trace.Tracer{
 		Systems: m.svc.Systems(),
 		Search: func(ctx context.Context, s trace.Search) (rows []trace.Row, all bool, err error) {
-			r := api.QueryRequest{Store: s.Store, Expr: s.Expr, Since: s.Since, Until: s.Until, Limit: s.Limit, Deadline: search.InteractiveLimits().Deadline}
+			r := api.QueryRequest{
+				Store:    s.Store,
+				Expr:     s.Expr,
+				Since:    s.Since,
+				Until:    s.Until,
+				Limit:    s.Limit,
+				Deadline: search.InteractiveLimits().Deadline,
+			}
 			page, err := m.search.NextPage(ctx, r)
 			for _, e := range page.Events {
 				rows = append(rows, m.search.Unseal(e, seals))
@@ -176,14 +193,16 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 // the package is returned.
 func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, error) {
 	if r.Clear && !api.CallerOf(ctx).May(user.RightRaw) {
-		return nil, api.Problemf(api.CodeNotAllowed, "", "evidence in clear takes the right %q, which none of your roles has", user.RightRaw)
+		return nil, api.Problemf(api.CodeNotAllowed,
+			"", "evidence in clear takes the right %q, which none of your roles has", user.RightRaw)
 	}
 	t, a, err := m.trace(ctx, r.Query)
 	if err != nil {
 		return nil, err
 	}
 	if t.Events == 0 {
-		return nil, api.Problemf(api.CodeNotFound, "look at the trace first", "no stored event fits: there is nothing to seal")
+		return nil, api.Problemf(api.CodeNotFound, "look at the trace first",
+			"no stored event fits: there is nothing to seal")
 	}
 	var mask func(trace.Row) trace.Row
 	how := "in clear"
@@ -204,11 +223,13 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
-	archive, digest, err := bag.Seal(bag.Label{Site: m.Site, At: time.Now(), By: m.ActorName(ctx), Why: r.Why}, files, m.Cred.SiteKey(), m.Cred.SiteChain())
+	archive, digest, err := bag.Seal(bag.Label{Site: m.Site, At: time.Now(), By: m.ActorName(ctx), Why: r.Why}, files,
+		m.Cred.SiteKey(), m.Cred.SiteChain())
 	if err != nil {
 		return nil, err
 	}
-	if err := m.Disclose(ctx, digest.String(), fmt.Sprintf("evidence package of %s, %d events %s", t.System, t.Events, how), r.Why); err != nil {
+	if err := m.Disclose(ctx, digest.String(),
+		fmt.Sprintf("evidence package of %s, %d events %s", t.System, t.Events, how), r.Why); err != nil {
 		return nil, err
 	}
 	return archive, nil

@@ -25,7 +25,8 @@ func splitSessions(actions []action) (sessions [][]action) {
 		i, known := byID[d.Session]
 		if at, seen := byAddress[d.Address]; !known && seen {
 			last := &sessions[at][len(sessions[at])-1]
-			startsNew := d.Verb == business.Login && last.Verb != business.Login || last.Verb == business.Logout || d.At.Sub(last.At) > sessionIdleTimeout
+			startsNew := d.Verb == business.Login && last.Verb != business.Login || last.Verb == business.Logout ||
+				d.At.Sub(last.At) > sessionIdleTimeout
 			i, known = at, !startsNew && (d.Session == "" || last.Session == "")
 			if known {
 				d.Session = cmp.Or(d.Session, last.Session)
@@ -61,8 +62,15 @@ func sessionRank(actions []action) int64 {
 func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Session {
 	first, last := actions[0], actions[len(actions)-1]
 	s := &Session{
-		ID: shortID(last.Session), Account: first.Account, Program: first.isProgram(), From: first.At, To: last.At, Acts: len(actions), Rows: rowsRead(actions),
-		Inferred: !slices.ContainsFunc(actions, func(d action) bool { return d.isSeed && !d.inferred }), Machines: []*Machine{},
+		ID:       shortID(last.Session),
+		Account:  first.Account,
+		Program:  first.isProgram(),
+		From:     first.At,
+		To:       last.At,
+		Acts:     len(actions),
+		Rows:     rowsRead(actions),
+		Inferred: !slices.ContainsFunc(actions, func(d action) bool { return d.isSeed && !d.inferred }),
+		Machines: []*Machine{},
 	}
 	if s.ID != last.Session {
 		t.trace.sessionIDs[last.Session] = true
@@ -75,7 +83,8 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 		s.Role = cmp.Or(s.Role, d.Role)
 		s.Person = cmp.Or(s.Person, d.row["user.full_name"])
 		t.addStep(s, d, false)
-		if d.Address.IsValid() && !slices.ContainsFunc(s.Machines, func(m *Machine) bool { return m.Address == d.Address.String() }) {
+		if d.Address.IsValid() &&
+			!slices.ContainsFunc(s.Machines, func(m *Machine) bool { return m.Address == d.Address.String() }) {
 			t.addGapIf(len(s.Machines) == machinesMax, Cut)
 			if len(s.Machines) < machinesMax {
 				s.Machines = append(s.Machines, t.identifyMachine(ctx, d))
@@ -86,8 +95,10 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 		}
 	}
 	if export != nil {
-		for _, d := range t.find(ctx, "fengsui.db.statement:*", export.At.Add(-requestStatementWindow), export.At.Add(simultaneousWindow)) {
-			if d.Reads() && d.isProgram() && (d.Rows > 1 && d.Rows == export.Rows || d.Whole && (!d.Counted || !export.Counted)) {
+		for _, d := range t.find(ctx, "fengsui.db.statement:*", export.At.Add(-requestStatementWindow),
+			export.At.Add(simultaneousWindow)) {
+			if d.Reads() && d.isProgram() &&
+				(d.Rows > 1 && d.Rows == export.Rows || d.Whole && (!d.Counted || !export.Counted)) {
 				t.addStep(s, d, true)
 			}
 		}
@@ -116,7 +127,15 @@ func (t *traceBuilder) addStep(s *Session, d action, inferred bool) {
 	}
 	if i < 0 {
 		i = len(s.Steps)
-		s.Steps = append(s.Steps, Step{At: d.At, Event: idOf(d.row), Store: d.store, Verb: d.Verb, Resource: d.Resource, Table: d.Database, Refused: d.Refused})
+		s.Steps = append(s.Steps, Step{
+			At:       d.At,
+			Event:    idOf(d.row),
+			Store:    d.store,
+			Verb:     d.Verb,
+			Resource: d.Resource,
+			Table:    d.Database,
+			Refused:  d.Refused,
+		})
 	}
 	x := &s.Steps[i]
 	x.Acts = x.Acts + 1
@@ -128,12 +147,19 @@ func (t *traceBuilder) addStep(s *Session, d action, inferred bool) {
 // identifyMachine identifies the client from the last DHCP lease before the action, because the address may be
 // reassigned later.
 func (t *traceBuilder) identifyMachine(ctx context.Context, d action) *Machine {
-	m := &Machine{Address: d.Address.String(), Host: d.row["fengsui.db.client_host"], Agent: cmp.Or(d.row["user_agent.original"], d.row["fengsui.db.client"])}
+	m := &Machine{
+		Address: d.Address.String(),
+		Host:    d.row["fengsui.db.client_host"],
+		Agent:   cmp.Or(d.row["user_agent.original"], d.row["fengsui.db.client"]),
+	}
 	m.Asset, m.Place = t.Machine(d.Address)
-	granted := fmt.Sprintf("fengsui.dhcp.assigned_ip:=%q (event.action:=dhcpack or fengsui.dhcp.dhcp_type:=ack)", d.Address)
+	granted := fmt.Sprintf("fengsui.dhcp.assigned_ip:=%q (event.action:=dhcpack or fengsui.dhcp.dhcp_type:=ack)",
+		d.Address)
 	var lease Row
 	for _, store := range []string{logStore, trafficStore} {
-		if rows, _ := t.search(ctx, Search{store, granted, d.At.Add(-2 * week), d.At.Add(time.Second), 1}); len(rows) > 0 && timeOf(rows[0]).After(m.Leased) {
+		if rows, _ := t.search(ctx, Search{
+			store, granted, d.At.Add(-2 * week), d.At.Add(time.Second), 1,
+		}); len(rows) > 0 && timeOf(rows[0]).After(m.Leased) {
 			lease, m.Leased = rows[0], timeOf(rows[0])
 		}
 	}

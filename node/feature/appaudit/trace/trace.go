@@ -139,7 +139,11 @@ func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
 		}
 	}
 	traceJSON, err := json.MarshalIndent(t, "", "  ")
-	return map[string][]byte{"events.jsonl": events.Bytes(), "trace.json": traceJSON, "report.txt": []byte(t.String())}, err
+	return map[string][]byte{
+		"events.jsonl": events.Bytes(),
+		"trace.json":   traceJSON,
+		"report.txt":   []byte(t.String()),
+	}, err
 }
 
 // String returns the trace as a human-readable report.
@@ -158,14 +162,20 @@ func (t *Trace) Report(translate func(string) string) string {
 	for _, s := range t.Sessions {
 		b.WriteByte('\n')
 		line("session", s.ID, fmt.Sprintf(translate("%s to %s"), when(s.From), when(s.To)),
-			fmt.Sprintf(translate("%d acts, %d rows read"), s.Acts, s.Rows), textIf(s.Inferred, translate("inferred from time and amount")))
-		line("account", cmp.Or(s.Account, translate("none")), s.Role, textIf(s.Program, translate("a program")), s.Person, s.Unit)
+			fmt.Sprintf(translate("%d acts, %d rows read"), s.Acts, s.Rows),
+			textIf(s.Inferred, translate("inferred from time and amount")))
+		line("account", cmp.Or(s.Account, translate("none")), s.Role, textIf(s.Program, translate("a program")),
+			s.Person, s.Unit)
 		for _, m := range s.Machines {
-			line("machine", m.Address, m.Host, m.MAC, textIf(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), when(m.Leased))), m.Asset, m.Place, m.Agent)
+			line("machine", m.Address, m.Host, m.MAC,
+				textIf(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), when(m.Leased))), m.Asset, m.Place,
+				m.Agent)
 		}
 		for _, x := range s.Steps {
-			line(beijing.Format(x.At, time.TimeOnly), textIf(x.Asked, "▶ ")+translate(string(x.Verb))+" "+textIf(x.Table, translate("table "))+x.Resource,
-				textIf(x.Acts > 1, fmt.Sprintf(translate("%d times"), x.Acts)), textIf(x.Rows > 0, fmt.Sprintf(translate("%d rows"), x.Rows)),
+			line(beijing.Format(x.At, time.TimeOnly),
+				textIf(x.Asked, "▶ ")+translate(string(x.Verb))+" "+textIf(x.Table, translate("table "))+x.Resource,
+				textIf(x.Acts > 1, fmt.Sprintf(translate("%d times"), x.Acts)),
+				textIf(x.Rows > 0, fmt.Sprintf(translate("%d rows"), x.Rows)),
 				textIf(x.Refused, translate("refused")), textIf(x.Inferred, translate("inferred")))
 		}
 	}

@@ -27,9 +27,10 @@ const (
 	sessionsMax       = 20
 	maxAnonymousSeeds = 5 // actions without a user for which one is inferred
 
-	week                   = 7 * 24 * time.Hour
-	sessionSearchWindow    = 12 * time.Hour   // how long a session may extend before and after its seeds
-	requestStatementWindow = 30 * time.Second // between a request and its statement: a request is logged when it ends, a statement when it begins
+	week                = 7 * 24 * time.Hour
+	sessionSearchWindow = 12 * time.Hour // how long a session may extend before and after its seeds
+	// between a request and its statement: a request is logged when it ends, a statement when it begins
+	requestStatementWindow = 30 * time.Second
 	simultaneousWindow     = 2 * time.Second
 )
 
@@ -106,7 +107,8 @@ func (t *Tracer) FromQuery(ctx context.Context, q Query, now time.Time) (*Trace,
 		return nil, fmt.Errorf("%w: name an alert, an account, an address or a clue", ErrNothingToTrace)
 	}
 	w := t.newBuilder(s)
-	return w.follow(ctx, w.findMatching(ctx, strings.ToLower(q.Account), address, q.Clue, cmp.Or(q.Since, cmp.Or(q.Until, now).Add(-week)), q.Until))
+	return w.follow(ctx, w.findMatching(ctx, strings.ToLower(q.Account), address, q.Clue,
+		cmp.Or(q.Since, cmp.Or(q.Until, now).Add(-week)), q.Until))
 }
 
 // traceBuilder builds one trace. It keeps its first error, after which searches return nothing.
@@ -138,7 +140,14 @@ func timeOf(r Row) time.Time {
 func (a *action) isProgram() bool { return a.Program || a.Database && a.Role == "" }
 
 func (t *Tracer) newBuilder(s *business.System) *traceBuilder {
-	empty := &Trace{System: s.Name, Title: s.Title, Sessions: []*Session{}, Gaps: []Gap{}, rows: map[string]Row{}, sessionIDs: map[string]bool{}}
+	empty := &Trace{
+		System:     s.Name,
+		Title:      s.Title,
+		Sessions:   []*Session{},
+		Gaps:       []Gap{},
+		rows:       map[string]Row{},
+		sessionIDs: map[string]bool{},
+	}
 	return &traceBuilder{Tracer: t, system: s, trace: empty}
 }
 
@@ -176,12 +185,15 @@ func (t *traceBuilder) find(ctx context.Context, expr string, since, until time.
 }
 
 // findMatching returns the actions that match all of the given account, address and clue.
-func (t *traceBuilder) findMatching(ctx context.Context, account string, address netip.Addr, clue string, since, until time.Time) []action {
+func (t *traceBuilder) findMatching(
+	ctx context.Context, account string, address netip.Addr, clue string, since, until time.Time,
+) []action {
 	var expr string
 	if account != "" {
 		var alternatives []string
 		for _, field := range t.system.AccountFields() {
-			alternatives = append(alternatives, fmt.Sprintf("%q:i(%q) or %[1]q:=%[2]q", field, account)) // an encrypted value is found only by exact match
+			// an encrypted value is found only by exact match
+			alternatives = append(alternatives, fmt.Sprintf("%q:i(%q) or %[1]q:=%[2]q", field, account))
 		}
 		expr = "(" + strings.Join(alternatives, " or ") + ")"
 	}
@@ -195,7 +207,8 @@ func (t *traceBuilder) findMatching(ctx context.Context, account string, address
 func systemFilter(s *business.System, store string) string {
 	var alternatives []string
 	for _, server := range s.Servers {
-		alternatives = append(alternatives, fmt.Sprintf("(destination.ip:=%q destination.port:=%d)", server.Addr(), server.Port()))
+		alternatives = append(alternatives,
+			fmt.Sprintf("(destination.ip:=%q destination.port:=%d)", server.Addr(), server.Port()))
 	}
 	for _, selector := range s.Logs {
 		var all []string
@@ -230,7 +243,8 @@ func eventOf(e *event.Event, row Row) *event.Event {
 // requests from the same address at the same time. For a database statement, they are the first non-empty set of:
 // requests with the same row count, nearby exports, and simultaneous requests of a similar kind.
 func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action {
-	requests := slices.DeleteFunc(t.find(ctx, `fengsui.db.statement:""`, seed.At.Add(-requestStatementWindow), seed.At.Add(requestStatementWindow)), func(d action) bool { return d.Account == "" })
+	requests := slices.DeleteFunc(t.find(ctx, `fengsui.db.statement:""`, seed.At.Add(-requestStatementWindow),
+		seed.At.Add(requestStatementWindow)), func(d action) bool { return d.Account == "" })
 	together := func(d action) bool { return d.At.Sub(seed.At).Abs() <= simultaneousWindow }
 	tests := []func(action) bool{func(d action) bool { return d.Address == seed.Address && together(d) }}
 	if seed.Database {
@@ -254,7 +268,9 @@ func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action 
 
 // follow builds the trace from the sessions that contain the seeds, the actions that the query matched.
 func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, error) {
-	anonymous := slices.DeleteFunc(slices.Clone(seeds), func(d action) bool { return d.Account != "" && (!d.Database || !d.isProgram()) })
+	anonymous := slices.DeleteFunc(slices.Clone(seeds), func(d action) bool {
+		return d.Account != "" && (!d.Database || !d.isProgram())
+	})
 	for _, seed := range anonymous[:min(len(anonymous), maxAnonymousSeeds)] {
 		seeds = append(seeds, t.inferRequests(ctx, seed)...)
 	}
@@ -271,7 +287,9 @@ func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, erro
 	for _, actor := range actors[:min(len(actors), sessionsMax)] {
 		sessions = append(sessions, splitSessions(t.addSurrounding(ctx, byActor[actor]))...)
 	}
-	sessions = slices.DeleteFunc(sessions, func(s []action) bool { return !slices.ContainsFunc(s, func(d action) bool { return d.isSeed }) })
+	sessions = slices.DeleteFunc(sessions, func(s []action) bool {
+		return !slices.ContainsFunc(s, func(d action) bool { return d.isSeed })
+	})
 	slices.SortStableFunc(sessions, func(a, b []action) int { return cmp.Compare(sessionRank(b), sessionRank(a)) })
 	t.addGapIf(len(sessions) == 0, NoEvents)
 	t.addGapIf(max(len(sessions), len(actors)) > sessionsMax || len(anonymous) > maxAnonymousSeeds, Cut)
@@ -289,7 +307,8 @@ func (t *traceBuilder) addSurrounding(ctx context.Context, seeds []action) []act
 		if !a.At.Equal(b.At) {
 			return a.At.Compare(b.At)
 		}
-		return cmp.Or(cmp.Compare(idOf(a.row), idOf(b.row)), cmp.Compare(a.Resource, b.Resource), cmp.Compare(a.Verb, b.Verb))
+		return cmp.Or(cmp.Compare(idOf(a.row), idOf(b.row)), cmp.Compare(a.Resource, b.Resource),
+			cmp.Compare(a.Verb, b.Verb))
 	}
 	first := slices.MinFunc(seeds, inOrder)
 	last := slices.MaxFunc(seeds, inOrder)
@@ -297,7 +316,8 @@ func (t *traceBuilder) addSurrounding(ctx context.Context, seeds []action) []act
 		first.Address = netip.Addr{}
 	}
 	if !first.isProgram() && first.Actor() != "" {
-		more := t.findMatching(ctx, first.Account, first.Address, "", first.At.Add(-sessionSearchWindow), last.At.Add(sessionSearchWindow))
+		more := t.findMatching(ctx, first.Account, first.Address, "", first.At.Add(-sessionSearchWindow),
+			last.At.Add(sessionSearchWindow))
 		seeds = append(seeds, slices.DeleteFunc(more, func(d action) bool { return d.Account != first.Account })...)
 	}
 	slices.SortStableFunc(seeds, inOrder)

@@ -25,7 +25,8 @@ import (
 const headBytes = 256 << 10
 
 func hasTableExtension(path string) bool {
-	return slices.Contains([]string{".csv", ".tsv", ".xlsx", ".xls"}, strings.ToLower(filepath.Ext(strings.TrimSuffix(path, ".gz"))))
+	return slices.Contains([]string{".csv", ".tsv", ".xlsx", ".xls"},
+		strings.ToLower(filepath.Ext(strings.TrimSuffix(path, ".gz"))))
 }
 
 // playExport replays a file if it is an exported audit log: a table, or a JSON response that holds a list of records.
@@ -142,7 +143,9 @@ func (p *player) emitRecord(e *event.Event, emit func(*event.Event)) error {
 	return nil
 }
 
-func (p *player) playTable(path string, data []byte, emit func(*event.Event)) (played bool, headings []string, err error) {
+func (p *player) playTable(
+	path string, data []byte, emit func(*event.Event),
+) (played bool, headings []string, err error) {
 	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return false, nil, nil
 	}
@@ -152,7 +155,10 @@ func (p *player) playTable(path string, data []byte, emit func(*event.Event)) (p
 	}
 	var e event.Event
 	var skippedRows skipped
-	summary, err := source.Scan(table.Scanner{Options: table.Options{RowsMax: sortedMax}, IsHeader: p.areHeadings}, func(r table.Row) error {
+	summary, err := source.Scan(table.Scanner{
+		Options:  table.Options{RowsMax: sortedMax},
+		IsHeader: p.areHeadings,
+	}, func(r table.Row) error {
 		if r.Fault != "" {
 			skippedRows.add(r.Place(), errors.New(r.Fault))
 			return nil

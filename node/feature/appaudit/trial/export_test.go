@@ -35,7 +35,8 @@ func actsOf(t testing.TB, name, text string, columns Columns) (string, error) {
 	paths := file(t, name, text)
 	err = p.play(t.Context(), paths, func(e *event.Event) {
 		for _, a := range s.Acts(nil, e) {
-			lines = append(lines, fmt.Sprint(beijing.Format(a.At, time.DateTime), " ", a.Account, " ", a.Role, " ", a.Address, " ", a.Verb, " ", a.Resource, " ", a.Refused))
+			lines = append(lines, fmt.Sprint(beijing.Format(a.At, time.DateTime), " ", a.Account, " ", a.Role,
+				" ", a.Address, " ", a.Verb, " ", a.Resource, " ", a.Refused))
 		}
 	})
 	for _, note := range p.notes {
@@ -69,14 +70,20 @@ func TestAuditLogsAreReadByTheirHeadings(t *testing.T) {
 	f("a.json", "[\n"+second+",\n"+first+"]", paths, nil)
 	f("a.json", `{"code":0,"data":{"total":2,"rows":[`+second+","+first+"]}}", paths, nil)
 	both := first + "\n" + second + "\n"
-	f("a.log", strings.NewReplacer(`"time"`, `"operTime"`, "userName", "oper_name", "clientIp", "operIp", "requestUri", "operUrl", `"2026-12-22T07:19:00Z"`, "1797923940000").Replace(both), paths, nil)
-	f("a.log", strings.NewReplacer(`"time"`, `"sj"`, "userName", "czr", "requestUri", "reason").Replace(both), paths, Columns{"sj": "time", "czr": "account", "reason": "path"})
+	f("a.log",
+		strings.NewReplacer(`"time"`, `"operTime"`, "userName", "oper_name", "clientIp", "operIp", "requestUri",
+			"operUrl", `"2026-12-22T07:19:00Z"`, "1797923940000").Replace(both),
+		paths, nil)
+	f("a.log", strings.NewReplacer(`"time"`, `"sj"`, "userName", "czr", "requestUri", "reason").Replace(both), paths,
+		Columns{"sj": "time", "czr": "account", "reason": "path"})
 	f("a.log", `{"auditTime":"2026-12-22 15:18:00,123","target":{"userName":"citizen"},"operator":{"name":"李","loginName":"li","role":"clerk"},`+
-		`"client":{"ipAddress":"10.1.2.3"},"operation":{"code":"PERSON_VIEW"},"success":false}`, "2026-12-22 15:18:00 li clerk 10.1.2.3 view person_view true", nil)
+		`"client":{"ipAddress":"10.1.2.3"},"operation":{"code":"PERSON_VIEW"},"success":false}`,
+		"2026-12-22 15:18:00 li clerk 10.1.2.3 view person_view true", nil)
 	f("a.csv", "时间,用户,IP,操作\n2026-12-22 15:18,li,10.1.2.3,审批记录查询\n2026-12-22 15:19,li,10.1.2.3,查看登录日志\n",
 		"2026-12-22 15:18:00 li  10.1.2.3 view 审批记录查询 false\n2026-12-22 15:19:00 li  10.1.2.3 view 查看登录日志 false", nil)
 
-	f("a.csv", csv+"昨天,he,clerk,10.1.2.5,查询,成功\r\n2026-12-22,he,clerk,10.1.2.5,查询,成功\r\n", actions+"\n"+`2 records are left out, the first at row 4: "昨天" is not a date like 2026-01-05`, nil)
+	f("a.csv", csv+"昨天,he,clerk,10.1.2.5,查询,成功\r\n2026-12-22,he,clerk,10.1.2.5,查询,成功\r\n",
+		actions+"\n"+`2 records are left out, the first at row 4: "昨天" is not a date like 2026-01-05`, nil)
 	f("a.log", both+strings.Replace(first, `"time"`, `"sj"`, 1)+"\n", paths+"\n1 records are left out because their time was not understood", nil)
 	f("a.log", both+`{"status":Infinity}`+"\n", paths+"\n1 damaged records are left out", nil)
 	if got, err := actsOf(t, "a.csv", "低保系统操作日志\r\n\r\n"+csv, nil); err != nil || !strings.HasPrefix(got, actions+"\n") || !strings.Contains(got, "低保系统操作日志") {
@@ -110,7 +117,8 @@ func TestAProposalKeepsTheFieldsAndNoCitizen(t *testing.T) {
 		t.Fatal(text)
 	}
 	text := strings.NewReplacer(`, hours: "`, `}  # "`).Replace(string(p.Text))
-	if r := must(Try(t.Context(), must(business.Read("a.yaml", []byte(text))), business.Site{}, paths, nil)); r.Acts != 1 || len(r.Findings) != 1 || r.Findings[0].Scenario != "odd-hours" {
+	if r := must(Try(t.Context(), must(business.Read("a.yaml", []byte(text))), business.Site{}, paths,
+		nil)); r.Acts != 1 || len(r.Findings) != 1 || r.Findings[0].Scenario != "odd-hours" {
 		t.Errorf("%+v with\n%s", r, text)
 	}
 }

@@ -102,7 +102,8 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 				names = addName(names, name)
 			}
 		}
-		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano()) // a line without a time gets the time at which it was read
+		// a line without a time gets the time at which it was read
+		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano())
 		if dated := e.Kind == business.KindRecord || p.setTime(e, hasOwnTime) == nil; p.understands(e) {
 			acts++
 			if !dated {
@@ -135,7 +136,8 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	p.anyUnderstood = p.anyUnderstood || acts > undated
 	switch {
 	case undated > 0:
-		p.notes = append(p.notes, fmt.Errorf("%s: %d records are left out because their time was not understood", path, undated))
+		p.notes = append(p.notes,
+			fmt.Errorf("%s: %d records are left out because their time was not understood", path, undated))
 	case acts == 0 && records > 0:
 		p.notes = append(p.notes, fmt.Errorf("%s: none of its %d records was understood", path, records))
 	}
@@ -191,12 +193,14 @@ func parseTime(date, clock string) (time.Time, error) {
 			continue
 		}
 		d, err := document.ParseDate(text, logs.China())
-		if err == nil && d.Year() < 2200 && (d.HasClock || !strings.ContainsAny(text, "-/.年") && len(text) == 5) { // a whole serial number from a spreadsheet means midnight
+		// a whole serial number from a spreadsheet means midnight
+		if err == nil && d.Year() < 2200 && (d.HasClock || !strings.ContainsAny(text, "-/.年") && len(text) == 5) {
 			return d.Time, nil
 		}
 		if err == nil {
 			err = fmt.Errorf("%.40q has no time of day", text)
-		} else if at, _, size := logs.ReadTime([]byte(text), time.Now(), logs.China()); size == len(text) && !isAmbiguousDate(text) {
+		} else if at, _, size := logs.ReadTime([]byte(text), time.Now(),
+			logs.China()); size == len(text) && !isAmbiguousDate(text) {
 			return at, nil
 		}
 		first = cmp.Or(first, err)
@@ -220,7 +224,8 @@ func (p *player) explainNothingUnderstood(err error) error {
 		return err
 	}
 	return fmt.Errorf("no record was understood: each needs a time, and a path or else an account and an action. The fields of the files are: %s. "+
-		"Name them with --column HEADING=FIELD, or under fields in the description; FIELD is one of %s", formatNames(p.seen), strings.Join(business.FieldKeys(), ", "))
+		"Name them with --column HEADING=FIELD, or under fields in the description; FIELD is one of %s",
+		formatNames(p.seen), strings.Join(business.FieldKeys(), ", "))
 }
 
 // sorter passes events through in their order, unless they arrive newest first, as in most exports; then it buffers and

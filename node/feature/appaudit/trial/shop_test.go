@@ -76,8 +76,14 @@ func (s *shop) serve(r *http.Request, sql string) {
 	}
 	account, _, _ := r.BasicAuth()
 	s.log = append(append(s.log, must(json.Marshal(map[string]any{
-		"time": s.now, "app": "shop", "user": account, "ip": netip.MustParseAddrPort(r.RemoteAddr).Addr(), "method": r.Method, "path": r.RequestURI, "status": 200,
-		"rows": done.RowsAffected(),
+		"time":   s.now,
+		"app":    "shop",
+		"user":   account,
+		"ip":     netip.MustParseAddrPort(r.RemoteAddr).Addr(),
+		"method": r.Method,
+		"path":   r.RequestURI,
+		"status": 200,
+		"rows":   done.RowsAffected(),
 	}))...), '\n')
 }
 

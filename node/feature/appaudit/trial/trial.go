@@ -26,7 +26,9 @@ type Columns = table.Mapping
 
 // Try replays logs and captures in sequence. Files do not show which input would have received them, so if there is
 // only one system, they are assumed to belong to it.
-func Try(ctx context.Context, list []*business.System, site business.Site, paths []string, columns Columns) (t Result, err error) {
+func Try(
+	ctx context.Context, list []*business.System, site business.Site, paths []string, columns Columns,
+) (t Result, err error) {
 	in, err := newPlayer(list, columns)
 	if err != nil {
 		return t, err
@@ -51,7 +53,8 @@ func Try(ctx context.Context, list []*business.System, site business.Site, paths
 	}
 	t.Notes = in.notes
 	if err == nil && len(paths) > 0 && t.Acts == 0 && len(t.Findings) == 0 {
-		err = in.explainNothingUnderstood(fmt.Errorf("none of %d events is an act of a described system: compare logs and servers with `fengsui normalize test auto`", t.Events))
+		err = in.explainNothingUnderstood(fmt.Errorf("none of %d events is an act of a described system: compare logs and servers with `fengsui normalize test auto`",
+			t.Events))
 	}
 	if err == nil && len(t.Findings) == findingsMax {
 		err = fmt.Errorf("%d alerts and more: correct the descriptions", findingsMax)
@@ -63,7 +66,8 @@ func Try(ctx context.Context, list []*business.System, site business.Site, paths
 func addNodeFields(e *event.Event, s *business.System) {
 	for _, selector := range s.Logs {
 		for _, c := range selector {
-			if name, _ := event.Lookup(c.Field); (name == event.Collector || name == event.Sender || name == event.LogFilePath) && e.Find(name) == nil {
+			if name, _ := event.Lookup(c.Field); (name == event.Collector || name == event.Sender ||
+				name == event.LogFilePath) && e.Find(name) == nil {
 				e.Str(name, c.Values[0])
 			}
 		}

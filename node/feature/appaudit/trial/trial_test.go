@@ -65,16 +65,31 @@ func TestShop(t *testing.T) {
 		{"B-a sensitive page", once(9, "chen@127.0.1.9", "GET /admin/cards/7"), once(9, li, "GET /admin/cards/7"), "sensitive-page||"},
 		{"B-b 200 repeats a minute", ask(9, li, "POST /customers/7", 130, time.Hour), ask(14, li, "POST /customers/7", 200, time.Minute), "high-frequency||"},
 		{"B-b change at three", once(3, "chen@127.0.1.9", "POST /customers/7"), once(3, li, "POST /customers/7"), "odd-time-change||"},
-		{"B-b mass update", sql("chen", "UPDATE customers SET points = 0 WHERE id < 50"), sql("chen", "UPDATE customers SET points = 0"), "|mass-update|mass-update"},
+		{
+			"B-b mass update",
+			sql("chen", "UPDATE customers SET points = 0 WHERE id < 50"),
+			sql("chen", "UPDATE customers SET points = 0"),
+			"|mass-update|mass-update",
+		},
 		{"B-c odd address", once(9, li, "GET /customers/7"), once(9, "li@127.9.9.9", "GET /customers/7"), "odd-address||"},
 		{"B-c odd hours", once(18, li, "GET /customers/7"), once(23, li, "GET /customers/7"), "odd-hours||"},
 		{"B-c many addresses", roaming(time.Hour), roaming(time.Minute), "many-addresses||"},
 		{"B-c odd port", func(s *shop) { s.dial(s.web.Listener.Addr().String()) }, func(s *shop) { s.dial(backdoor.Listener.Addr().String()) }, "|odd-port|"},
 		{"G-b dump", sql("shop_app", "SELECT * FROM colours"), sql("shop_app", "SELECT * FROM customers"), "|table-dump|table-dump"},
-		{"G-b copy", sql("chen", "COPY (SELECT * FROM customers LIMIT 9) TO STDOUT"), sql("chen", "COPY public.customers TO STDOUT"), "|bulk-export|bulk-export"},
+		{
+			"G-b copy",
+			sql("chen", "COPY (SELECT * FROM customers LIMIT 9) TO STDOUT"),
+			sql("chen", "COPY public.customers TO STDOUT"),
+			"|bulk-export|bulk-export",
+		},
 		{"G-b export in slices", once(9, li, "GET /customers/export/400"), ask(14, li, "GET /customers/export/400", 3, 30*time.Minute), "bulk-export||"},
 		{"G-b injected DROP", sql("chen", "DROP TABLE notes"), once(9, li, "GET /customers/7;DROP%20TABLE%20orders"), "|schema-change|schema-change"},
-		{"G-b burst", ask(3, "bank@127.0.2.1", "GET /api/customers/7", 130, time.Minute), ask(4, "bank@127.0.2.1", "GET /api/customers/7", 160, time.Second), "api-burst||"},
+		{
+			"G-b burst",
+			ask(3, "bank@127.0.2.1", "GET /api/customers/7", 130, time.Minute),
+			ask(4, "bank@127.0.2.1", "GET /api/customers/7", 160, time.Second),
+			"api-burst||",
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := openShop(t, database)

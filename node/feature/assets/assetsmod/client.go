@@ -13,8 +13,10 @@ import (
 
 // Inventory returns a page of assets, registered or found.
 func Inventory(ctx context.Context, c *api.Client, f assets.Filter) (assets.Listing, error) {
-	return api.Get[assets.Listing](ctx, c, RouteInventory, api.Values("scope", string(f.Scope), "q", f.Text, "only", f.Only, "type", f.Type, "place", f.Place,
-		"system", f.System, "tag", f.Tag, "zone", f.Zone, "offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
+	return api.Get[assets.Listing](ctx, c, RouteInventory,
+		api.Values("scope", string(f.Scope), "q", f.Text, "only", f.Only, "type", f.Type, "place", f.Place,
+			"system", f.System, "tag", f.Tag, "zone", f.Zone, "offset", strconv.Itoa(f.Offset),
+			"limit", strconv.Itoa(f.Limit)))
 }
 
 // AddressProfile returns the details of an address.

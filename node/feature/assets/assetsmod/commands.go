@@ -21,7 +21,9 @@ import (
 )
 
 func assetListCommand() command.Command {
-	return command.ForNode("asset list", "[WORD…] [--only WHICH] [--zone ZONE] [--site SITE] [--limit N] [--offset N] [--json]", 0, -1, "list registered and discovered assets",
+	return command.ForNode("asset list",
+		"[WORD…] [--only WHICH] [--zone ZONE] [--site SITE] [--limit N] [--offset N] [--json]", 0, -1,
+		"list registered and discovered assets",
 		`Searches entries, addresses, names, ports and software. --only takes exposed, targeted (vulnerable and attacked), unclaimed, shadow, unseen,
 important, cii, overdue or unapproved.
 
@@ -33,78 +35,113 @@ important, cii, overdue or unapproved.
 			offset := f.Int("offset", 0, "how many to pass over")
 			return func(ctx context.Context, c *api.Client) error {
 				f.Rows("rows")
-				found, err := Inventory(ctx, c, assets.Filter{Scope: triage.Scope(*site), Text: strings.Join(f.Args, " "), Only: *only, Zone: *zone, Limit: *limit, Offset: *offset})
+				found, err := Inventory(ctx, c, assets.Filter{
+					Scope:  triage.Scope(*site),
+					Text:   strings.Join(f.Args, " "),
+					Only:   *only,
+					Zone:   *zone,
+					Limit:  *limit,
+					Offset: *offset,
+				})
 				return command.Present(f, found, err, assettext.For(f).List)
 			}
 		})
 }
 
 func assetShowCommand() command.Command {
-	return command.ForNode("asset show", "IP [--site SITE] [--json]", 1, 1, "show what is known about an internal or external address", `Times are Beijing time.
+	return command.ForNode("asset show", "IP [--site SITE] [--json]", 1, 1,
+		"show what is known about an internal or external address", `Times are Beijing time.
 
     fengsui asset show 10.106.8.11`, func(f *command.Flags) command.Action {
-		site := f.String("site", "", "a site below")
-		return func(ctx context.Context, c *api.Client) error {
-			profile, err := AddressProfile(ctx, c, *site, f.Args[0])
-			if err != nil {
-				return err
-			}
-			page := assettext.Address{Profile: profile}
-			s := profile.Searches
-			ask := func(store, expr, top string) api.QueryResult {
-				found, err := c.Query(ctx, api.QueryRequest{Expr: expr, Store: store, Top: top, Scope: s.Scope, Since: time.Now().Add(-24 * time.Hour), Limit: 20})
+			site := f.String("site", "", "a site below")
+			return func(ctx context.Context, c *api.Client) error {
+				profile, err := AddressProfile(ctx, c, *site, f.Args[0])
 				if err != nil {
-					page.Missing = err.Error()
-				} else if !found.Complete {
-					page.Missing = "not every event store has answered"
+					return err
 				}
-				return found
+				page := assettext.Address{Profile: profile}
+				s := profile.Searches
+				ask := func(store, expr, top string) api.QueryResult {
+					found, err := c.Query(ctx, api.QueryRequest{
+						Expr:  expr,
+						Store: store,
+						Top:   top,
+						Scope: s.Scope,
+						Since: time.Now().Add(-24 * time.Hour),
+						Limit: 20,
+					})
+					if err != nil {
+						page.Missing = err.Error()
+					} else if !found.Complete {
+						page.Missing = "not every event store has answered"
+					}
+					return found
+				}
+				page.Logins = slices.Concat(ask("logs", s.Logins, "").Events, ask("events", s.Logins, "").Events)
+				page.Peers = ask("events", s.Peers, "destination.ip").Top
+				return command.Present(f, page, nil, assettext.For(f).Address)
 			}
-			page.Logins = slices.Concat(ask("logs", s.Logins, "").Events, ask("events", s.Logins, "").Events)
-			page.Peers = ask("events", s.Peers, "destination.ip").Top
-			return command.Present(f, page, nil, assettext.For(f).Address)
-		}
-	})
+		})
 }
 
 func assetClaimCommand() command.Command {
-	return command.ForNode("asset claim", "IP --type TEXT --system TEXT --place TEXT --owner NAME [--name TEXT] [--unit UNIT] [--importance GRADE] [--json]", 1, 1,
-		"register a discovered machine in the directory", `Without --name it keeps its discovered name, or its address. Without --unit it belongs to the unit whose network it is in.
+	return command.ForNode("asset claim",
+		"IP --type TEXT --system TEXT --place TEXT --owner NAME [--name TEXT] [--unit UNIT] [--importance GRADE] [--json]",
+		1, 1,
+		"register a discovered machine in the directory",
+		`Without --name it keeps its discovered name, or its address. Without --unit it belongs to the unit whose network it is in.
 
-    fengsui asset claim 10.106.8.77 --name 考勤机 --type 服务器 --system 考勤 --place 三楼机房 --owner 何俊杰`, func(f *command.Flags) command.Action {
+    fengsui asset claim 10.106.8.77 --name 考勤机 --type 服务器 --system 考勤 --place 三楼机房 --owner 何俊杰`,
+		func(f *command.Flags) command.Action {
 			var a directory.Asset
-			for name, to := range map[string]*string{"name": &a.Name, "type": &a.Type, "system": &a.System, "place": &a.Place, "owner": &a.Owner, "unit": &a.Unit, "importance": &a.Importance} {
+			for name, to := range map[string]*string{
+				"name":       &a.Name,
+				"type":       &a.Type,
+				"system":     &a.System,
+				"place":      &a.Place,
+				"owner":      &a.Owner,
+				"unit":       &a.Unit,
+				"importance": &a.Importance,
+			} {
 				f.StringVar(to, name, "", "of the asset")
 			}
 			return func(ctx context.Context, c *api.Client) error {
 				a.IP = f.Args[0]
 				saved, err := Claim(ctx, c, a)
-				return command.Present(f, saved, err, func(a directory.Asset) string { return f.Sprintf("%s is registered as %s\n", a.IP, a.Name) })
+				return command.Present(f, saved, err, func(a directory.Asset) string {
+					return f.Sprintf("%s is registered as %s\n", a.IP, a.Name)
+				})
 			}
 		})
 }
 
 func assetForgetCommand() command.Command {
-	return command.ForNode("asset forget", "IP [--yes]", 1, 1, "remove a discovered machine until it is found again", `Its entry in the directory stays.
+	return command.ForNode("asset forget", "IP [--yes]", 1, 1, "remove a discovered machine until it is found again",
+		`Its entry in the directory stays.
 
     fengsui asset forget 10.106.8.77`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			if err := f.Confirm("The discovered services and the history of %s will be removed. Its entry in the directory stays.", f.Args[0]); err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				if err := f.Confirm(
+					"The discovered services and the history of %s will be removed. Its entry in the directory stays.",
+					f.Args[0]); err != nil {
+					return err
+				}
+				return ForgetMachine(ctx, c, f.Args[0])
 			}
-			return ForgetMachine(ctx, c, f.Args[0])
-		}
-	})
+		})
 }
 
 func assetAuthoriseCommand() command.Command {
-	return command.ForNode("asset authorise", "TARGET… --reference TEXT --by NAME [--until DAY] [--purpose LIST] [--exclude TARGET]… [--hours 22:00-06:00] [--rate N] [--json]", 1, -1,
+	return command.ForNode("asset authorise",
+		"TARGET… --reference TEXT --by NAME [--until DAY] [--purpose LIST] [--exclude TARGET]… [--hours 22:00-06:00] [--rate N] [--json]",
+		1, -1,
 		"file an owner's authorisation to probe networks or hosts",
 		`A target is a network, an address, a host name or *.domain. --reference names the written authorisation, and --by its signer. It lasts 30 days unless
 --until gives its last day. --purpose takes a comma-separated list of "inventory", "weaknesses" (vulnerabilities) and "data". Hours are Beijing time; the
 rate is probes per second.
 
-    fengsui asset authorise 10.106.0.0/16 --exclude 10.106.30.0/24 --reference 天政数函12号 --by 何俊杰 --hours 22:00-06:00`, func(f *command.Flags) command.Action {
+    fengsui asset authorise 10.106.0.0/16 --exclude 10.106.30.0/24 --reference 天政数函12号 --by 何俊杰 --hours 22:00-06:00`,
+		func(f *command.Flags) command.Action {
 			var p scanpermit.Permit
 			f.StringVar(&p.Reference, "reference", "", "the written authorisation")
 			f.StringVar(&p.GrantedBy, "by", "", "who has signed it")
@@ -115,37 +152,46 @@ rate is probes per second.
 			purposes := f.String("for", scanpermit.Inventory, "purposes")
 			f.Alias("purpose", "for")
 			return func(ctx context.Context, c *api.Client) error {
-				last, err := time.ParseInLocation(time.DateOnly, cmp.Or(*until, beijing.Format(time.Now().AddDate(0, 0, 30), time.DateOnly)), duty.Zone)
+				last, err := time.ParseInLocation(time.DateOnly,
+					cmp.Or(*until, beijing.Format(time.Now().AddDate(0, 0, 30), time.DateOnly)), duty.Zone)
 				if err != nil {
 					return command.Usagef("--until %q is no day like 2027-06-30", *until)
 				}
-				p.Targets, p.Purposes, p.Until = f.Args, strings.Split(*purposes, ","), last.AddDate(0, 0, 1).Add(-time.Second)
+				p.Targets, p.Purposes, p.Until = f.Args, strings.Split(*purposes, ","),
+					last.AddDate(0, 0, 1).Add(-time.Second)
 				p, err = Authorise(ctx, c, p)
-				return command.Present(f, p, err, func(p scanpermit.Permit) string { return assettext.For(f).Authorisations([]scanpermit.Permit{p}) })
+				return command.Present(f, p, err, func(p scanpermit.Permit) string {
+					return assettext.For(f).Authorisations([]scanpermit.Permit{p})
+				})
 			}
 		})
 }
 
 func assetAuthorisationsCommand() command.Command {
-	return command.ForNode("asset authorisations", "[--withdraw ID] [--yes] [--json]", 0, 0, "list the authorisations on file, or withdraw one", `When an authorisation is withdrawn, its probes stop at once.
+	return command.ForNode("asset authorisations", "[--withdraw ID] [--yes] [--json]", 0, 0,
+		"list the authorisations on file, or withdraw one",
+		`When an authorisation is withdrawn, its probes stop at once.
 
     fengsui asset authorisations`, func(f *command.Flags) command.Action {
-		id := f.String("withdraw", "", "an authorisation")
-		return func(ctx context.Context, c *api.Client) error {
-			if *id != "" {
-				if err := f.Confirm("Authorisation %s will be withdrawn, and the scans that depend on it will stop at once.", *id); err != nil {
-					return err
+			id := f.String("withdraw", "", "an authorisation")
+			return func(ctx context.Context, c *api.Client) error {
+				if *id != "" {
+					if err := f.Confirm(
+						"Authorisation %s will be withdrawn, and the scans that depend on it will stop at once.",
+						*id); err != nil {
+						return err
+					}
+					return WithdrawAuthorisation(ctx, c, *id)
 				}
-				return WithdrawAuthorisation(ctx, c, *id)
+				all, err := Authorisations(ctx, c)
+				return command.Present(f, all, err, assettext.For(f).Authorisations)
 			}
-			all, err := Authorisations(ctx, c)
-			return command.Present(f, all, err, assettext.For(f).Authorisations)
-		}
-	})
+		})
 }
 
 func assetScanCommand() command.Command {
-	return command.ForNode("asset scan", "NETWORK… [--ports LIST] [--every HOURS] [--nmap] [--wait] [--json]", 1, -1, "scan authorised networks for machines and services",
+	return command.ForNode("asset scan", "NETWORK… [--ports LIST] [--every HOURS] [--nmap] [--wait] [--json]", 1, -1,
+		"scan authorised networks for machines and services",
 		`A scan needs an authorisation on file, and keeps to its hours, rate and exclusions. --every repeats it. Scanning the same networks and ports again is
 another round of the same scan.
 
@@ -155,7 +201,12 @@ another round of the same scan.
 			nmap := f.Bool("nmap", false, "through nmap")
 			wait := f.Bool("wait", false, "until the round has ended")
 			return func(ctx context.Context, c *api.Client) error {
-				scan, err := SaveScan(ctx, c, assets.Scan{Targets: f.Args, Ports: asset.Ports(*ports), Every: *every, Nmap: *nmap})
+				scan, err := SaveScan(ctx, c, assets.Scan{
+					Targets: f.Args,
+					Ports:   asset.Ports(*ports),
+					Every:   *every,
+					Nmap:    *nmap,
+				})
 				if err != nil {
 					return err
 				}
@@ -163,7 +214,9 @@ another round of the same scan.
 				if err == nil && p.Round.State == assets.Failed {
 					err = fmt.Errorf("the scan has failed: %s", p.Round.Why)
 				}
-				return command.Present(f, p, err, func(p assets.Progress) string { return assettext.For(f).Scans([]assets.Progress{p}) })
+				return command.Present(f, p, err, func(p assets.Progress) string {
+					return assettext.For(f).Scans([]assets.Progress{p})
+				})
 			}
 		})
 }
@@ -193,16 +246,17 @@ func followScan(ctx context.Context, e command.Env, c *api.Client, id string, wa
 }
 
 func assetScansCommand() command.Command {
-	return command.ForNode("asset scans", "[--remove ID] [--json]", 0, 0, "show the progress of scans, or end one", `Removing a scan keeps its results.
+	return command.ForNode("asset scans", "[--remove ID] [--json]", 0, 0, "show the progress of scans, or end one",
+		`Removing a scan keeps its results.
 
     fengsui asset scans`, func(f *command.Flags) command.Action {
-		id := f.String("remove", "", "a scan")
-		return func(ctx context.Context, c *api.Client) error {
-			if *id != "" {
-				return RemoveScan(ctx, c, *id)
+			id := f.String("remove", "", "a scan")
+			return func(ctx context.Context, c *api.Client) error {
+				if *id != "" {
+					return RemoveScan(ctx, c, *id)
+				}
+				all, err := Scans(ctx, c)
+				return command.Present(f, all, err, assettext.For(f).Scans)
 			}
-			all, err := Scans(ctx, c)
-			return command.Present(f, all, err, assettext.For(f).Scans)
-		}
-	})
+		})
 }

@@ -12,13 +12,22 @@ func (m *Module) registered() (cfg coverage.Config, err error) {
 	for site, v := range views {
 		for _, a := range v.Assets {
 			if at, err := netip.ParseAddr(a.IP); err == nil {
-				cfg.Registered = append(cfg.Registered, coverage.Registered{Prefix: netip.PrefixFrom(at, at.BitLen()), Site: site.String(), Asset: a.Name, Unit: v.UnitName(a.Unit)})
+				cfg.Registered = append(cfg.Registered, coverage.Registered{
+					Prefix: netip.PrefixFrom(at, at.BitLen()),
+					Site:   site.String(),
+					Asset:  a.Name,
+					Unit:   v.UnitName(a.Unit),
+				})
 			}
 		}
 		for _, u := range v.Units {
 			for _, text := range u.Networks {
 				if p, err := netip.ParsePrefix(text); err == nil {
-					cfg.Registered = append(cfg.Registered, coverage.Registered{Prefix: p, Site: site.String(), Unit: u.Name})
+					cfg.Registered = append(cfg.Registered, coverage.Registered{
+						Prefix: p,
+						Site:   site.String(),
+						Unit:   u.Name,
+					})
 				}
 			}
 		}

@@ -41,9 +41,10 @@ type Module struct {
 	Service *assets.Service
 
 	// Set by later modules.
-	Survey          vuln.Intake
-	KeyPeriod       func() bool
-	Vulnerabilities func(identity.Site, netip.Addr) (count, level int) // count and worst level of an address's vulnerabilities
+	Survey    vuln.Intake
+	KeyPeriod func() bool
+	// count and worst level of an address's vulnerabilities
+	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
 	SystemAt        func(netip.Addr) string
 }
 
@@ -52,7 +53,15 @@ func New(
 	policy *policymod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, sensor *sensormod.Module,
 	dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module,
 ) *Module {
-	m := &Module{enrich: enrich, events: events, detection: detection, sensor: sensor, dispatch: dispatch, triage: triage, cases: cases}
+	m := &Module{
+		enrich:    enrich,
+		events:    events,
+		detection: detection,
+		sensor:    sensor,
+		dispatch:  dispatch,
+		triage:    triage,
+		cases:     cases,
+	}
 	policy.Registered = m.registered
 	return m
 }
@@ -69,11 +78,27 @@ func (m *Module) open(h *module.Host) error {
 		zones = m.enrich.Zones.Own()
 	}
 	m.Service = assets.New(assets.Config{
-		Site: m.Site, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory, IsLeader: m.Cluster.IsLeader, Logger: m.Log.With("part", "assets"),
-		Docs: m.Documents(), Registers: m.cases.Engine, Node: m.Config.Node, Zones: zones,
-		Inside: m.enrich.Inside, MachinesMax: m.Limits.Value(limits.Machines), ExternalAddressesMax: m.Limits.Value(limits.ExternalAddresses),
-		SightingsMax: m.Limits.Value(limits.PendingSightings), UDPOnlyMax: m.Limits.Value(limits.UDPOnlyMachines),
-		Raise: m.sensor.Raise, System: m.SystemAt, Record: m.events.Journal.Offer, Survey: m.Survey, KeyPeriod: m.KeyPeriod, Vulnerabilities: m.Vulnerabilities,
+		Site:                 m.Site,
+		Tree:                 &m.Lineage,
+		Observations:         m.Observations,
+		Directory:            m.dispatch.Service.Directory,
+		IsLeader:             m.Cluster.IsLeader,
+		Logger:               m.Log.With("part", "assets"),
+		Docs:                 m.Documents(),
+		Registers:            m.cases.Engine,
+		Node:                 m.Config.Node,
+		Zones:                zones,
+		Inside:               m.enrich.Inside,
+		MachinesMax:          m.Limits.Value(limits.Machines),
+		ExternalAddressesMax: m.Limits.Value(limits.ExternalAddresses),
+		SightingsMax:         m.Limits.Value(limits.PendingSightings),
+		UDPOnlyMax:           m.Limits.Value(limits.UDPOnlyMachines),
+		Raise:                m.sensor.Raise,
+		System:               m.SystemAt,
+		Record:               m.events.Journal.Offer,
+		Survey:               m.Survey,
+		KeyPeriod:            m.KeyPeriod,
+		Vulnerabilities:      m.Vulnerabilities,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},
@@ -83,15 +108,25 @@ func (m *Module) open(h *module.Host) error {
 	m.Limits.Watch(limits.ExternalAddresses, m.Service.ExternalAddressesHeld)
 	m.Limits.Watch(limits.PendingSightings, m.Service.Listener.Held)
 	m.Limits.Watch(limits.UDPOnlyMachines, m.Service.UDPOnlyHeld)
-	m.Counter("fengsui_asset_sightings_refused_total", "Sightings of machines that found no room, or came from below and made no sense.", m.Service.Refused)
-	m.Counter("fengsui_asset_leases_ignored_total", "DHCP leases that would have taken an address from a server.", m.Service.LeasesIgnored)
-	m.Lifecycle.Add(lifecycle.Service{Name: "assets", Order: 330, Budget: 4 * time.Second, Run: m.Service.Run, Restart: true, Why: "what the last flows showed is still entered"})
+	m.Counter("fengsui_asset_sightings_refused_total",
+		"Sightings of machines that found no room, or came from below and made no sense.", m.Service.Refused)
+	m.Counter("fengsui_asset_leases_ignored_total", "DHCP leases that would have taken an address from a server.",
+		m.Service.LeasesIgnored)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "assets",
+		Order:   330,
+		Budget:  4 * time.Second,
+		Run:     m.Service.Run,
+		Restart: true,
+		Why:     "what the last flows showed is still entered",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { inventoryRoutes(r, m.Service) }
 
 func commands() []command.Command {
-	return command.WithOrder(300, assetListCommand(), assetShowCommand(), assetClaimCommand(), assetForgetCommand(), assetScanCommand(), assetScansCommand(),
+	return command.WithOrder(300, assetListCommand(), assetShowCommand(), assetClaimCommand(), assetForgetCommand(),
+		assetScanCommand(), assetScansCommand(),
 		assetAuthoriseCommand(), assetAuthorisationsCommand())
 }

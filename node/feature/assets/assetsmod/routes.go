@@ -21,7 +21,12 @@ const (
 	RouteAuthorisations = api.Prefix + "/authorisations"
 )
 
-func handleInventory[I, O any](s *api.Router, assets *assets.Service, o api.Operation, f func(context.Context, *assets.Service, *I) (O, error)) {
+func handleInventory[I, O any](
+	s *api.Router,
+	assets *assets.Service,
+	o api.Operation,
+	f func(context.Context, *assets.Service, *I) (O, error),
+) {
 	api.HandleStored(s, "assets", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, assets, in)
 		if errors.Is(err, scanpermit.ErrRefused) {
@@ -47,11 +52,23 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		IP    string       `path:"ip" maxLength:"64"`
 		Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	}
-	handleInventory(s, svc, api.Operation{Method: "GET", Path: RouteInventory, ID: "inventory", Need: user.RightLook, Summary: "Assets, registered or found, of this site and of those below"},
+	handleInventory(s, svc, api.Operation{
+		Method:  "GET",
+		Path:    RouteInventory,
+		ID:      "inventory",
+		Need:    user.RightLook,
+		Summary: "Assets, registered or found, of this site and of those below",
+	},
 		func(ctx context.Context, b *assets.Service, in *assets.Filter) (assets.Listing, error) {
 			return b.Search(ctx, *in, api.CallerOf(ctx).May(user.RightAlerts))
 		})
-	handleInventory(s, svc, api.Operation{Method: "GET", Path: RouteAddress, ID: "address", Need: user.RightLook, Summary: "What is known of an address, inside or outside"},
+	handleInventory(s, svc, api.Operation{
+		Method:  "GET",
+		Path:    RouteAddress,
+		ID:      "address",
+		Need:    user.RightLook,
+		Summary: "What is known of an address, inside or outside",
+	},
 		func(ctx context.Context, b *assets.Service, in *profileInput) (assets.Profile, error) {
 			a, err := parseAddress(in.IP)
 			if err != nil {
@@ -59,11 +76,24 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 			}
 			return b.Profile(ctx, in.Scope, a, api.CallerOf(ctx).May(user.RightAlerts))
 		})
-	handleInventory(s, svc, api.Operation{Method: "POST", Path: RouteInventory, ID: "claim-machine", Need: user.RightTriage, Summary: "Enter a machine that was found into the directory"},
+	handleInventory(s, svc, api.Operation{
+		Method:  "POST",
+		Path:    RouteInventory,
+		ID:      "claim-machine",
+		Need:    user.RightTriage,
+		Summary: "Enter a machine that was found into the directory",
+	},
 		func(ctx context.Context, b *assets.Service, in *api.Body[directory.Asset]) (*directory.Asset, error) {
 			return b.Claim(ctx, in.Body)
 		})
-	handleInventory(s, svc, api.Operation{Method: "DELETE", Path: RouteAddress, ID: "forget-machine", Need: user.RightTriage, Audited: true, Summary: "Forget a machine until it is found again"},
+	handleInventory(s, svc, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteAddress,
+		ID:      "forget-machine",
+		Need:    user.RightTriage,
+		Audited: true,
+		Summary: "Forget a machine until it is found again",
+	},
 		func(_ context.Context, b *assets.Service, in *addressInput) (struct{}, error) {
 			a, err := parseAddress(in.IP)
 			if err == nil {
@@ -72,29 +102,65 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 			return struct{}{}, err
 		})
 
-	handleInventory(s, svc, api.Operation{Method: "GET", Path: RouteScans, ID: "scans", Need: user.RightLook, Summary: "Scans, and how far each has come"},
+	handleInventory(s, svc, api.Operation{
+		Method:  "GET",
+		Path:    RouteScans,
+		ID:      "scans",
+		Need:    user.RightLook,
+		Summary: "Scans, and how far each has come",
+	},
 		func(_ context.Context, b *assets.Service, _ *api.NoInput) ([]assets.Progress, error) {
 			return b.Scans.List()
 		})
-	handleInventory(s, svc, api.Operation{Method: "POST", Path: RouteScans, ID: "save-scan", Need: user.RightTriage, Summary: "Order a scan of what is authorised, or with its id and version another round"},
+	handleInventory(s, svc, api.Operation{
+		Method:  "POST",
+		Path:    RouteScans,
+		ID:      "save-scan",
+		Need:    user.RightTriage,
+		Summary: "Order a scan of what is authorised, or with its id and version another round",
+	},
 		func(ctx context.Context, b *assets.Service, in *api.Body[assets.Scan]) (*assets.Scan, error) {
 			return b.Scans.Save(ctx, in.Body)
 		})
-	handleInventory(s, svc, api.Operation{Method: "DELETE", Path: RouteScans + "/{id}", ID: "remove-scan", Need: user.RightTriage, Summary: "End a scan"},
+	handleInventory(s, svc, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteScans + "/{id}",
+		ID:      "remove-scan",
+		Need:    user.RightTriage,
+		Summary: "End a scan",
+	},
 		func(ctx context.Context, b *assets.Service, in *api.PathID) (struct{}, error) {
 			return struct{}{}, b.Scans.Remove(ctx, in.ID)
 		})
 
 	// The role that orders scans cannot authorise them.
-	handleInventory(s, svc, api.Operation{Method: "GET", Path: RouteAuthorisations, ID: "authorisations", Need: user.RightLook, Summary: "Authorisations to probe that are on file"},
+	handleInventory(s, svc, api.Operation{
+		Method:  "GET",
+		Path:    RouteAuthorisations,
+		ID:      "authorisations",
+		Need:    user.RightLook,
+		Summary: "Authorisations to probe that are on file",
+	},
 		func(_ context.Context, b *assets.Service, _ *api.NoInput) ([]*scanpermit.Permit, error) {
 			return b.Permits.List()
 		})
-	handleInventory(s, svc, api.Operation{Method: "POST", Path: RouteAuthorisations, ID: "save-authorisation", Need: user.RightIssue, Summary: "File an authorisation, or with its id and version change it"},
+	handleInventory(s, svc, api.Operation{
+		Method:  "POST",
+		Path:    RouteAuthorisations,
+		ID:      "save-authorisation",
+		Need:    user.RightIssue,
+		Summary: "File an authorisation, or with its id and version change it",
+	},
 		func(ctx context.Context, b *assets.Service, in *api.Body[scanpermit.Permit]) (*scanpermit.Permit, error) {
 			return b.Permits.Save(ctx, in.Body)
 		})
-	handleInventory(s, svc, api.Operation{Method: "DELETE", Path: RouteAuthorisations + "/{id}", ID: "withdraw-authorisation", Need: user.RightIssue, Summary: "Withdraw an authorisation: probes under it stop"},
+	handleInventory(s, svc, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteAuthorisations + "/{id}",
+		ID:      "withdraw-authorisation",
+		Need:    user.RightIssue,
+		Summary: "Withdraw an authorisation: probes under it stop",
+	},
 		func(ctx context.Context, b *assets.Service, in *api.PathID) (struct{}, error) {
 			return struct{}{}, b.Permits.Withdraw(ctx, in.ID)
 		})

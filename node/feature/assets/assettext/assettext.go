@@ -57,14 +57,26 @@ func entryAndMachine(r *assets.Row) (*directory.Asset, *asset.Machine) {
 
 // List formats a page of assets with its statistics.
 func (te Text) List(l assets.Listing) string {
-	return Table(te, l.Rows, []string{"site", "ip", "state", "name", "unit", "severity", "seen", "services…"}, func(r assets.Row) []any {
-		a, m := entryAndMachine(&r)
-		var services []string
-		for _, s := range m.Services {
-			services = append(services, strings.TrimSpace(fmt.Sprint(s.Port, " ", s.Software())))
-		}
-		return []any{r.Site, r.IP, command.Word(r.Standing), cmp.Or(a.Name, cmp.Or(m.Names...)), r.Unit, level(r.Weak.Level), FormatTime(m.Last), strings.Join(services, ", ")}
-	}) + te.Sprintf("%d of %d; shadow %d, exposed %d, registered and not seen %d\n", len(l.Rows), l.Total, l.Counts[assets.Shadow], l.Counts["exposed"], l.Counts[assets.Unseen])
+	return Table(te, l.Rows, []string{"site", "ip", "state", "name", "unit", "severity", "seen", "services…"},
+		func(r assets.Row) []any {
+			a, m := entryAndMachine(&r)
+			var services []string
+			for _, s := range m.Services {
+				services = append(services, strings.TrimSpace(fmt.Sprint(s.Port, " ", s.Software())))
+			}
+			return []any{
+				r.Site,
+				r.IP,
+				command.Word(r.Standing),
+				cmp.Or(a.Name, cmp.Or(m.Names...)),
+				r.Unit,
+				level(r.Weak.Level),
+				FormatTime(m.Last),
+				strings.Join(services, ", "),
+			}
+		}) +
+		te.Sprintf("%d of %d; shadow %d, exposed %d, registered and not seen %d\n", len(l.Rows), l.Total,
+			l.Counts[assets.Shadow], l.Counts["exposed"], l.Counts[assets.Unseen])
 }
 
 // Address is the profile of an address with the results of its searches.
@@ -106,51 +118,94 @@ func (te Text) Address(p Address) (out string) {
 	default:
 		out = te.Sprintf("%s is outside\n", p.IP) + te.Facts("first seen", FormatTime(p.Met.First))
 	}
-	out += te.Sprintf("\nAlerts of the last day: %d\n", p.Groups) + Table(te, p.Alerts, []string{"last", "level", "count", "source", "target", "message…"}, func(g triage.Group) []any {
-		return []any{FormatTime(g.Last), level(g.Level), g.Count, g.Source, g.Target, g.Msg}
-	})
+	out += te.Sprintf("\nAlerts of the last day: %d\n", p.Groups) +
+		Table(te, p.Alerts, []string{"last", "level", "count", "source", "target", "message…"},
+			func(g triage.Group) []any {
+				return []any{FormatTime(g.Last), level(g.Level), g.Count, g.Source, g.Target, g.Msg}
+			})
 	at := func(text string) string {
 		t, _ := time.Parse(time.RFC3339, text) // an invalid time is shown as "-"
 		return FormatTime(t)
 	}
-	out += te.T("\nLogins of the last day\n") + Table(te, p.Logins, []string{"time", "by", "user", "from", "to", "outcome"}, func(e api.Event) []any {
-		return []any{at(e["@timestamp"]), e["event.dataset"], cmp.Or(e["user.name"], e["fengsui.db.user"]), e["source.ip"], e["destination.ip"], command.Word(cmp.Or(e["event.outcome"], e["fengsui.db.outcome"]))}
-	})
-	return out + te.T("\nConnections from it in the last day\n") + Table(te, p.Peers, []string{"to", "flows"}, func(v api.ValueCount) []any { return []any{v.Value, v.Count} }) +
+	out += te.T("\nLogins of the last day\n") +
+		Table(te, p.Logins, []string{"time", "by", "user", "from", "to", "outcome"}, func(e api.Event) []any {
+			return []any{
+				at(e["@timestamp"]),
+				e["event.dataset"],
+				cmp.Or(e["user.name"], e["fengsui.db.user"]),
+				e["source.ip"],
+				e["destination.ip"],
+				command.Word(cmp.Or(e["event.outcome"], e["fengsui.db.outcome"])),
+			}
+		})
+	return out + te.T("\nConnections from it in the last day\n") +
+		Table(te, p.Peers, []string{"to", "flows"}, func(v api.ValueCount) []any { return []any{v.Value, v.Count} }) +
 		te.Facts("incomplete", te.Message(p.Missing))
 }
 
 func (te Text) internalAsset(r *assets.Row) string {
 	a, m := entryAndMachine(r)
 	out := te.Sprintf("%s at %s: %s\n", r.IP, r.Site, command.Word(r.Standing)) + te.Facts(
-		"name", a.Name, "type", a.Type, "system", a.System, "place", a.Place, "owner", a.Owner, "unit", r.Unit, "importance", a.Importance,
-		"addresses", formatList(m.Addresses), "called", formatList(m.Names), "runs", m.OS, "marks", formatList(m.Marks), "prints", formatList(m.Prints), "zone", m.Zone,
-		"found by", translateAll(te, m.Sources), "first seen", FormatTime(m.First), "last seen", FormatTime(m.Last), "scanned", FormatTime(m.Scanned),
+		"name", a.Name, "type", a.Type, "system", a.System, "place", a.Place, "owner", a.Owner, "unit", r.Unit,
+		"importance", a.Importance,
+		"addresses", formatList(m.Addresses), "called", formatList(m.Names), "runs", m.OS,
+		"marks", formatList(m.Marks), "prints", formatList(m.Prints), "zone", m.Zone,
+		"found by", translateAll(te, m.Sources), "first seen", FormatTime(m.First), "last seen", FormatTime(m.Last),
+		"scanned", FormatTime(m.Scanned),
 	)
 	if r.Weak.Count > 0 {
 		out += te.Facts("weaknesses", te.Sprintf("%d, the worst %s", r.Weak.Count, level(r.Weak.Level)))
 	}
-	out += te.T("\nServices\n") + Table(te, m.Services, []string{"port", "protocol", "software", "since", "serves…"}, func(s asset.OpenPort) []any {
-		serves := formatList(s.Clients)
-		if !s.Exposed.IsZero() {
-			serves = te.T("the Internet") + " " + serves
-		}
-		return []any{s.Name(), s.Protocol, strings.TrimSpace(s.Product + " " + s.Version), FormatTime(s.First), serves}
-	})
-	return out + te.T("\nHistory\n") + Table(te, m.History, []string{"time", "what", "port", "from", "to"}, func(t asset.Turn) []any { return []any{FormatTime(t.At), command.Word(t.What), t.Port, t.From, t.To} })
+	out += te.T("\nServices\n") +
+		Table(te, m.Services, []string{"port", "protocol", "software", "since", "serves…"},
+			func(s asset.OpenPort) []any {
+				serves := formatList(s.Clients)
+				if !s.Exposed.IsZero() {
+					serves = te.T("the Internet") + " " + serves
+				}
+				return []any{
+					s.Name(),
+					s.Protocol,
+					strings.TrimSpace(s.Product + " " + s.Version),
+					FormatTime(s.First),
+					serves,
+				}
+			})
+	return out + te.T("\nHistory\n") +
+		Table(te, m.History, []string{"time", "what", "port", "from", "to"}, func(t asset.Turn) []any {
+			return []any{FormatTime(t.At), command.Word(t.What), t.Port, t.From, t.To}
+		})
 }
 
 // Scans lists scans.
 func (te Text) Scans(list []assets.Progress) string {
-	return Table(te, list, []string{"id", "targets", "ports", "state", "addresses", "answered", "new", "excluded", "next", "why…"}, func(p assets.Progress) []any {
+	return Table(te, list, []string{
+		"id", "targets", "ports", "state", "addresses", "answered", "new", "excluded", "next", "why…",
+	}, func(p assets.Progress) []any {
 		r := p.Round
-		return []any{p.Scan.ID, formatList(p.Scan.Targets), p.Scan.Ports, command.Word(r.State), fmt.Sprint(r.Passed, "/", r.Total), r.Answered, r.New, r.Excluded, FormatTime(p.Next), te.Message(r.Why)}
+		return []any{
+			p.Scan.ID,
+			formatList(p.Scan.Targets),
+			p.Scan.Ports,
+			command.Word(r.State),
+			fmt.Sprint(r.Passed, "/", r.Total),
+			r.Answered,
+			r.New,
+			r.Excluded,
+			FormatTime(p.Next),
+			te.Message(r.Why),
+		}
 	})
 }
 
 // Authorisations lists authorisations.
 func (te Text) Authorisations(list []scanpermit.Permit) string {
-	return Table(te, list, []string{"id", "reference", "by", "for", "until", "hours", "rate", "targets", "excluded…"}, func(p scanpermit.Permit) []any {
-		return []any{p.ID, p.Reference, p.GrantedBy, translateAll(te, p.Purposes), FormatTime(p.Until), p.Hours, p.Rate, formatList(p.Targets), formatList(p.Exclude)}
+	return Table(te, list, []string{
+		"id", "reference", "by", "for", "until", "hours", "rate", "targets", "excluded…",
+	}, func(p scanpermit.Permit) []any {
+		return []any{
+			p.ID, p.Reference, p.GrantedBy, translateAll(te, p.Purposes),
+			FormatTime(p.Until), p.Hours, p.Rate, formatList(p.Targets), formatList(p.Exclude),
+		}
 	})
 }

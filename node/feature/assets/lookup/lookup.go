@@ -30,7 +30,8 @@ type Context struct {
 // ends in "!". The empty scope is this site's subtree.
 func (c *Context) Covers(scope string, site identity.Site) bool {
 	code, alone := strings.CutSuffix(scope, "!")
-	return c.Tree.Contains(c.Site, site) && (code == "" || identity.Site(code) == site || !alone && c.Tree.Contains(identity.Site(code), site))
+	return c.Tree.Contains(c.Site, site) &&
+		(code == "" || identity.Site(code) == site || !alone && c.Tree.Contains(identity.Site(code), site))
 }
 
 // View is a snapshot of the directories, used while answering one query.
@@ -97,7 +98,9 @@ func (v View) All(site identity.Site) iter.Seq[Asset] {
 
 // Important reports whether the asset is graded as important, or is critical infrastructure.
 func (a *Asset) Important() bool {
-	return a.Entry != nil && (a.Entry.CII || a.Entry.Importance == directory.Important || a.Entry.Importance == directory.EspeciallyImportant)
+	return a.Entry != nil &&
+		(a.Entry.CII || a.Entry.Importance == directory.Important ||
+			a.Entry.Importance == directory.EspeciallyImportant)
 }
 
 // Exposed reports whether a port, or any port if it is 0, has served the Internet. Where no sensor can observe that, a

@@ -30,9 +30,11 @@ func probePayload(port uint16) string {
 	case 102, 502, 515, 2404, 9100, 9101, 9102, 20000, 44818:
 		return ""
 	case 445: // SMB2 NEGOTIATE with the dialects 2.0.2, 2.1 and 3.0
-		return "\x00\x00\x00\x6a\xfeSMB\x40" + strings.Repeat("\x00", 59) + "\x24\x00\x03\x00\x01" + strings.Repeat("\x00", 31) + "\x02\x02\x10\x02\x00\x03"
+		return "\x00\x00\x00\x6a\xfeSMB\x40" + strings.Repeat("\x00", 59) +
+			"\x24\x00\x03\x00\x01" + strings.Repeat("\x00", 31) + "\x02\x02\x10\x02\x00\x03"
 	case 1433: // TDS PRELOGIN: a version, no encryption
-		return "\x12\x01\x00\x1a\x00\x00\x00\x00" + "\x00\x00\x0b\x00\x06\x01\x00\x11\x00\x01\xff" + "\x09\x00\x00\x00\x00\x00\x00"
+		return "\x12\x01\x00\x1a\x00\x00\x00\x00" + "\x00\x00\x0b\x00\x06\x01\x00\x11\x00\x01\xff" +
+			"\x09\x00\x00\x00\x00\x00\x00"
 	case 3389: // X.224 connection request that offers TLS and CredSSP
 		return "\x03\x00\x00\x13\x0e\xe0\x00\x00\x00\x00\x00\x01\x00\x08\x00\x03\x00\x00\x00"
 	case 5432, 54321: // SSLRequest, of PostgreSQL and Kingbase
@@ -70,7 +72,8 @@ func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (g banner, e
 		}
 		leaf := secure.ConnectionState().PeerCertificates[0]
 		g = readBanner(secure, payload)
-		g.service.Protocol, g.service.Print, g.names = "tls", fmt.Sprintf("cert:%x", sha1.Sum(leaf.Raw)), leaf.DNSNames[:min(len(leaf.DNSNames), 4)]
+		g.service.Protocol, g.service.Print, g.names = "tls", fmt.Sprintf("cert:%x", sha1.Sum(leaf.Raw)),
+			leaf.DNSNames[:min(len(leaf.DNSNames), 4)]
 	})
 	return g, err
 }

@@ -17,7 +17,10 @@ import (
 // Nmap scans addresses of one IP family with the nmap program, using its lightest version detection and at most rate
 // probes per second. ports must be sorted.
 func Nmap(ctx context.Context, addrs []netip.Addr, ports []uint16, rate int) ([]asset.Sighting, error) {
-	args := []string{"-oX", "-", "-n", "-Pn", "-sT", "-sV", "--version-light", "--max-retries", "1", "--max-rate", strconv.Itoa(rate), "-p", portRanges(ports)}
+	args := []string{
+		"-oX", "-", "-n", "-Pn", "-sT", "-sV",
+		"--version-light", "--max-retries", "1", "--max-rate", strconv.Itoa(rate), "-p", portRanges(ports),
+	}
 	if addrs[0].Is6() {
 		args = append(args, "-6")
 	}
@@ -29,7 +32,8 @@ func Nmap(ctx context.Context, addrs []netip.Addr, ports []uint16, rate int) ([]
 	cmd.Stderr = &stderr
 	report, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("run nmap (install it on every node, or scan without it): %w %.200s", err, stderr.String())
+		return nil, fmt.Errorf("run nmap (install it on every node, or scan without it): %w %.200s", err,
+			stderr.String())
 	}
 	return readNmap(report)
 }
@@ -109,7 +113,15 @@ func (n *nmapService) toOpenPort(port uint16) (s asset.OpenPort) {
 				s.CPE = n.CPEs[0]
 			}
 		}
-		protocolNames := map[string]string{"ssl": "tls", "microsoft-ds": "smb", "ms-wbt-server": "rdp", "ms-sql-s": "mssql", "postgresql": "pgsql", "domain": "dns", "vnc": "rfb"}
+		protocolNames := map[string]string{
+			"ssl":           "tls",
+			"microsoft-ds":  "smb",
+			"ms-wbt-server": "rdp",
+			"ms-sql-s":      "mssql",
+			"postgresql":    "pgsql",
+			"domain":        "dns",
+			"vnc":           "rfb",
+		}
 		s.Protocol = cmp.Or(protocolNames[n.Tunnel], protocolNames[n.Name], n.Name)
 	}
 	s.Port = port

@@ -23,7 +23,8 @@ func (p *Prober) openRawSocket(to netip.Addr, protocol int) *net.IPConn {
 	if p.Connect {
 		return nil
 	}
-	conn, _ := net.DialIP(fmt.Sprint("ip:", protocol), nil, &net.IPAddr{IP: to.AsSlice()}) // on error, the caller falls back to ordinary connections
+	// on error, the caller falls back to ordinary connections
+	conn, _ := net.DialIP(fmt.Sprint("ip:", protocol), nil, &net.IPAddr{IP: to.AsSlice()})
 	return conn
 }
 
@@ -36,15 +37,19 @@ func pseudoHeader(conn *net.IPConn, to netip.Addr) gopacket.NetworkLayer {
 	return &layers.IPv6{SrcIP: from, DstIP: to.AsSlice()}
 }
 
-func (p *Prober) send(ctx context.Context, conn *net.IPConn, to netip.Addr, packet ...gopacket.SerializableLayer) error {
+func (p *Prober) send(
+	ctx context.Context, conn *net.IPConn, to netip.Addr, packet ...gopacket.SerializableLayer,
+) error {
 	if err := p.Pace(ctx, to); err != nil {
 		return err
 	}
 	out := gopacket.NewSerializeBuffer()
-	if err := gopacket.SerializeLayers(out, gopacket.SerializeOptions{FixLengths: true, ComputeChecksums: true}, packet...); err != nil {
+	if err := gopacket.SerializeLayers(out, gopacket.SerializeOptions{FixLengths: true, ComputeChecksums: true},
+		packet...); err != nil {
 		return fmt.Errorf("build a probe: %w", err)
 	}
-	if _, err := conn.Write(out.Bytes()); errors.Is(err, syscall.EPERM) { // other errors are the network's responses to earlier probes
+	// other errors are the network's responses to earlier probes
+	if _, err := conn.Write(out.Bytes()); errors.Is(err, syscall.EPERM) {
 		return fmt.Errorf("this machine's firewall holds probes back: %w", err)
 	}
 	return nil
@@ -90,7 +95,9 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 		}
 	})()
 	id := uint16(rand.Uint32())
-	request := []gopacket.SerializableLayer{&layers.ICMPv4{TypeCode: layers.CreateICMPv4TypeCode(layers.ICMPv4TypeEchoRequest, 0), Id: id}}
+	request := []gopacket.SerializableLayer{
+		&layers.ICMPv4{TypeCode: layers.CreateICMPv4TypeCode(layers.ICMPv4TypeEchoRequest, 0), Id: id},
+	}
 	if to.Is6() {
 		icmp := &layers.ICMPv6{TypeCode: layers.CreateICMPv6TypeCode(layers.ICMPv6TypeEchoRequest, 0)}
 		if err := icmp.SetNetworkLayerForChecksum(pseudoHeader(conn, to)); err != nil {
@@ -123,7 +130,8 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 	pending := slices.Sorted(slices.Values(ports))
 	defer listen(conn, func(b []byte) {
 		var in layers.TCP
-		if in.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil || in.DstPort != from || !in.ACK || in.Ack != sequence+1 {
+		if in.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil || in.DstPort != from || !in.ACK ||
+			in.Ack != sequence+1 {
 			return
 		}
 		if i, asked := slices.BinarySearch(pending, uint16(in.SrcPort)); asked {
@@ -131,7 +139,13 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 			replies <- reply{uint16(in.SrcPort), in.SYN}
 		}
 	})()
-	out := layers.TCP{SrcPort: from, Seq: sequence, SYN: true, Window: 64240, Options: []layers.TCPOption{{OptionType: layers.TCPOptionKindMSS, OptionData: []byte{0x05, 0xb4}}}}
+	out := layers.TCP{
+		SrcPort: from,
+		Seq:     sequence,
+		SYN:     true,
+		Window:  64240,
+		Options: []layers.TCPOption{{OptionType: layers.TCPOptionKindMSS, OptionData: []byte{0x05, 0xb4}}},
+	}
 	if err := out.SetNetworkLayerForChecksum(pseudoHeader(conn, to)); err != nil {
 		return nil, err
 	}

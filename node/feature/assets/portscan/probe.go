@@ -58,7 +58,9 @@ func (p *Prober) Probe(ctx context.Context, v Target) (asset.Sighting, error) {
 	if err != nil {
 		return s, err
 	}
-	unconfirmed := slices.DeleteFunc(got.unanswered(v.Known), func(port uint16) bool { return !slices.Contains(v.Ports, port) })
+	unconfirmed := slices.DeleteFunc(got.unanswered(v.Known), func(port uint16) bool {
+		return !slices.Contains(v.Ports, port)
+	})
 	more, err := p.connectScan(ctx, v.Addr, unconfirmed)
 	if err != nil {
 		return s, err
@@ -135,7 +137,8 @@ func (p *Prober) dial(ctx context.Context, to netip.AddrPort) (conn net.Conn, re
 	}
 	conn, err = (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", to.String())
 	refused = errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ECONNRESET)
-	if refused || os.IsTimeout(err) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH) || errors.Is(err, syscall.EACCES) {
+	if refused || os.IsTimeout(err) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH) ||
+		errors.Is(err, syscall.EACCES) {
 		err = ctx.Err()
 	}
 	return conn, refused, err

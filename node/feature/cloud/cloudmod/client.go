@@ -10,7 +10,8 @@ import (
 
 // CloudPosture returns the summary of the clouds over the last 24 hours.
 func CloudPosture(ctx context.Context, c *api.Client, f cloud.Filter) (cloud.Posture, error) {
-	return api.Get[cloud.Posture](ctx, c, RouteClouds, api.Values("scope", string(f.Scope), "within", f.Within, "view", f.View))
+	return api.Get[cloud.Posture](ctx, c, RouteClouds,
+		api.Values("scope", string(f.Scope), "within", f.Within, "view", f.View))
 }
 
 // Tenants lists this site's cloud tenants.

@@ -38,48 +38,74 @@ VPCs are known. The unit's users can see this tenant.
 }
 
 func cloudListCommand() command.Command {
-	return command.ForNode("cloud list", "[--json]", 0, 0, "list cloud tenants and the result of their last synchronisation", `Each tenant's cloud is read every five minutes, and when the tenant is changed.
+	return command.ForNode("cloud list", "[--json]", 0, 0,
+		"list cloud tenants and the result of their last synchronisation",
+		`Each tenant's cloud is read every five minutes, and when the tenant is changed.
 
     fengsui cloud list`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			all, err := Tenants(ctx, c)
-			return command.Present(f, all, err, func(all []cloud.Connection) string { return tenantsText(assettext.For(f), all) })
-		}
-	})
+			return func(ctx context.Context, c *api.Client) error {
+				all, err := Tenants(ctx, c)
+				return command.Present(f, all, err, func(all []cloud.Connection) string {
+					return tenantsText(assettext.For(f), all)
+				})
+			}
+		})
 }
 
 func cloudRemoveCommand() command.Command {
-	return command.ForNode("cloud remove", "ID [--yes]", 1, 1, "remove a cloud tenant and its key", `Its logs and alerts stay.
+	return command.ForNode("cloud remove", "ID [--yes]", 1, 1, "remove a cloud tenant and its key",
+		`Its logs and alerts stay.
 
     fengsui cloud remove school`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			if err := f.Confirm("Cloud tenant %s and its key will be removed, and its cloud will not be read any more.", f.Args[0]); err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				if err := f.Confirm(
+					"Cloud tenant %s and its key will be removed, and its cloud will not be read any more.",
+					f.Args[0]); err != nil {
+					return err
+				}
+				return RemoveTenant(ctx, c, f.Args[0])
 			}
-			return RemoveTenant(ctx, c, f.Args[0])
-		}
-	})
+		})
 }
 
 func cloudPostureCommand() command.Command {
-	return command.ForNode("cloud posture", "[KEY] [--view boundary|in-vpc|inter-vpc|management] [--site SITE] [--json]", 0, 1, "summarise the last 24 hours by view, platform, tenant and VPC",
+	return command.ForNode("cloud posture",
+		"[KEY] [--view boundary|in-vpc|inter-vpc|management] [--site SITE] [--json]", 0, 1,
+		"summarise the last 24 hours by view, platform, tenant and VPC",
 		`KEY is a platform, a tenant or a VPC, as shown in the first column.
 
     fengsui cloud posture 440106/school --view boundary`, func(f *command.Flags) command.Action {
 			view := f.String("view", "", "one of the four")
 			site := f.String("site", "", "a site below")
 			return func(ctx context.Context, c *api.Client) error {
-				p, err := CloudPosture(ctx, c, cloud.Filter{Scope: triage.Scope(*site), Within: cmp.Or(f.Args...), View: *view})
-				return command.Present(f, p, err, func(p cloud.Posture) string { return postureText(assettext.For(f), p) })
+				p, err := CloudPosture(ctx, c, cloud.Filter{
+					Scope:  triage.Scope(*site),
+					Within: cmp.Or(f.Args...),
+					View:   *view,
+				})
+				return command.Present(f, p, err, func(p cloud.Posture) string {
+					return postureText(assettext.For(f), p)
+				})
 			}
 		})
 }
 
 // tenantsText formats a list of cloud tenants.
 func tenantsText(x assettext.Text, list []cloud.Connection) string {
-	return assettext.Table(x, list, []string{"id", "name", "platform", "provider", "read", "logs", "findings", "trouble…"}, func(c cloud.Connection) []any {
+	return assettext.Table(x, list, []string{
+		"id", "name", "platform", "provider", "read", "logs", "findings", "trouble…",
+	}, func(c cloud.Connection) []any {
 		t, r := c.Tenant, c.Reading
-		return []any{t.ID, t.Name, t.Platform, command.Word(t.Provider), assettext.FormatTime(r.At), r.Acts, r.Findings, x.Message(cmp.Or(r.Errors["assets"], r.Errors["logs"], r.Errors["findings"]))}
+		return []any{
+			t.ID,
+			t.Name,
+			t.Platform,
+			command.Word(t.Provider),
+			assettext.FormatTime(r.At),
+			r.Acts,
+			r.Findings,
+			x.Message(cmp.Or(r.Errors["assets"], r.Errors["logs"], r.Errors["findings"])),
+		}
 	})
 }
 
@@ -89,7 +115,9 @@ func postureText(x assettext.Text, p cloud.Posture) string {
 		return x.T("no tenant is known here; enter one with: fengsui cloud set\n")
 	}
 	statsTable := func(heading string, rows []*cloud.Figures) string {
-		return assettext.Table(x, rows, []string{heading, "machines", "public", "flows", "bytes", "critical", "high", "medium", "low"}, func(f *cloud.Figures) []any {
+		return assettext.Table(x, rows, []string{
+			heading, "machines", "public", "flows", "bytes", "critical", "high", "medium", "low",
+		}, func(f *cloud.Figures) []any {
 			key := f.Key
 			if heading == "view" {
 				key = x.T(key)
@@ -97,13 +125,19 @@ func postureText(x assettext.Text, p cloud.Posture) string {
 			if f.Unread {
 				key += x.T(" (unread)")
 			}
-			return []any{key, f.Instances, f.Public, f.Flows, f.Bytes, f.Alerts[0], f.Alerts[1], f.Alerts[2], f.Alerts[3]}
+			return []any{
+				key, f.Instances, f.Public, f.Flows, f.Bytes, f.Alerts[0], f.Alerts[1], f.Alerts[2], f.Alerts[3],
+			}
 		}) + "\n"
 	}
 	p.ZoneError = x.Message(p.ZoneError)
 	if p.Incomplete {
 		p.ZoneError += x.T(" not everything is counted")
 	}
-	return statsTable("view", p.Views) + statsTable("platform", p.Platforms) + statsTable("tenant", p.Tenants) + statsTable("vpc", p.VPCs) + x.T("Probes\n") +
-		assettext.Table(x, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any { return []any{p.Node, assettext.FormatTime(p.Last), p.Flows, p.Bytes} }) + x.Facts("trouble", p.ZoneError)
+	return statsTable("view", p.Views) + statsTable("platform", p.Platforms) + statsTable("tenant", p.Tenants) +
+		statsTable("vpc", p.VPCs) + x.T("Probes\n") +
+		assettext.Table(x, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any {
+			return []any{p.Node, assettext.FormatTime(p.Last), p.Flows, p.Bytes}
+		}) +
+		x.Facts("trouble", p.ZoneError)
 }

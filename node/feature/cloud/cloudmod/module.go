@@ -44,7 +44,16 @@ func New(
 	records *recordsmod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module,
 	sensor *sensormod.Module, collector *collectormod.Module, dispatch *dispatchmod.Module, assets *assetsmod.Module,
 ) *Module {
-	return &Module{records: records, enrich: enrich, events: events, detection: detection, sensor: sensor, collector: collector, dispatch: dispatch, assets: assets}
+	return &Module{
+		records:   records,
+		enrich:    enrich,
+		events:    events,
+		detection: detection,
+		sensor:    sensor,
+		collector: collector,
+		dispatch:  dispatch,
+		assets:    assets,
+	}
 }
 
 // Spec implements module.Module.
@@ -57,19 +66,43 @@ func (m *Module) open(h *module.Host) error {
 	const alertBatchSize = 100_000 // alerts read per call, while the caller waits
 	sweep := m.records.Reader.Sweep()
 	m.svc = cloud.New(cloud.Config{
-		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory.View, Zones: m.enrich.Zones,
-		Docs:     m.Documents(),
-		IsLeader: m.Cluster.IsLeader, Logger: m.Log.With("part", "clouds"),
-		SetDetector: func(d engine.Detector) { m.detection.Rules.Use("clouds", d) }, AddSightings: m.assets.Service.AddSightings, Record: m.recordCloud, Raise: m.sensor.Raise,
+		Site:          m.Site,
+		Node:          m.Config.Node,
+		Tree:          &m.Lineage,
+		Observations:  m.Observations,
+		Directory:     m.dispatch.Service.Directory.View,
+		Zones:         m.enrich.Zones,
+		Docs:          m.Documents(),
+		IsLeader:      m.Cluster.IsLeader,
+		Logger:        m.Log.With("part", "clouds"),
+		SetDetector:   func(d engine.Detector) { m.detection.Rules.Use("clouds", d) },
+		AddSightings:  m.assets.Service.AddSightings,
+		Record:        m.recordCloud,
+		Raise:         m.sensor.Raise,
 		KnownMachines: func() []*asset.Machine { return m.assets.Service.Machines(m.Site) },
 		Alerts: func(ctx context.Context, since time.Time, take func(cloud.Threat, map[string][]string)) (bool, error) {
 			return sweep.Next(ctx, since, alertBatchSize, func(a *api.Alert) {
 				from, to := a.Ends(a.SrcIP, a.DestIP)
-				take(cloud.Threat{ID: a.ID, Origin: identity.Site(a.Origin), At: a.Detected, Level: a.Level, Msg: a.Msg, Source: from, Target: to}, a.Metadata)
+				take(cloud.Threat{
+					ID:     a.ID,
+					Origin: identity.Site(a.Origin),
+					At:     a.Detected,
+					Level:  a.Level,
+					Msg:    a.Msg,
+					Source: from,
+					Target: to,
+				}, a.Metadata)
 			})
 		},
 	})
-	m.Lifecycle.Add(lifecycle.Service{Name: "clouds", Order: 350, Budget: 3 * time.Second, Run: m.svc.Run, Restart: true, Why: "the last flows are still counted"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "clouds",
+		Order:   350,
+		Budget:  3 * time.Second,
+		Run:     m.svc.Run,
+		Restart: true,
+		Why:     "the last flows are still counted",
+	})
 	return nil
 }
 

@@ -18,11 +18,24 @@ const (
 
 func cloudRoutes(s *api.Router, clouds *cloud.Service, disp *dispatch.Service) {
 	const tag = "clouds"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteClouds, ID: "cloud-posture", Need: user.RightAlerts, Summary: "The last 24 hours by view, platform, tenant and VPC"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteClouds,
+		ID:      "cloud-posture",
+		Need:    user.RightAlerts,
+		Summary: "The last 24 hours by view, platform, tenant and VPC",
+	},
 		func(ctx context.Context, in *cloud.Filter) (cloud.Posture, error) {
 			return clouds.Posture(ctx, *in)
 		})
-	dispatchmod.HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteClouds + "/mine", ID: "own-cloud-posture", Need: user.RightOwn, Person: true, Summary: "The same for the tenants of one's own unit"},
+	dispatchmod.HandleWithService(s, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteClouds + "/mine",
+		ID:      "own-cloud-posture",
+		Need:    user.RightOwn,
+		Person:  true,
+		Summary: "The same for the tenants of one's own unit",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *cloud.Filter) (cloud.Posture, error) {
 			units, _, err := o.Place(&api.CallerOf(ctx).Session.Account)
 			if err != nil {
@@ -30,13 +43,31 @@ func cloudRoutes(s *api.Router, clouds *cloud.Service, disp *dispatch.Service) {
 			}
 			return clouds.PostureOf(ctx, *in, units)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteTenants, ID: "cloud-tenants", Need: user.RightLook, Summary: "Tenants, and how their clouds were last read"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteTenants,
+		ID:      "cloud-tenants",
+		Need:    user.RightLook,
+		Summary: "Tenants, and how their clouds were last read",
+	},
 		func(context.Context, *api.NoInput) ([]cloud.Connection, error) { return clouds.Connections() })
-	dispatchmod.HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteTenants, ID: "save-cloud-tenant", Need: user.RightSystem, Summary: "Enter a tenant, or with its version change it"},
+	dispatchmod.HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteTenants,
+		ID:      "save-cloud-tenant",
+		Need:    user.RightSystem,
+		Summary: "Enter a tenant, or with its version change it",
+	},
 		func(ctx context.Context, _ *dispatch.Service, in *api.Body[cloud.Tenant]) error {
 			return clouds.Save(ctx, in.Body)
 		})
-	dispatchmod.HandleNoContent(s, disp, tag, api.Operation{Method: "DELETE", Path: RouteTenants + "/{id}", ID: "remove-cloud-tenant", Need: user.RightSystem, Summary: "Forget a tenant and its key"},
+	dispatchmod.HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteTenants + "/{id}",
+		ID:      "remove-cloud-tenant",
+		Need:    user.RightSystem,
+		Summary: "Forget a tenant and its key",
+	},
 		func(ctx context.Context, _ *dispatch.Service, in *api.PathID) error {
 			return clouds.Remove(ctx, in.ID)
 		})

@@ -50,7 +50,8 @@ func (a alibaba) pages(ctx context.Context, service, version, action, path, page
 		}
 		member, _, _ := strings.Cut(path, ".")
 		answer, err := a.do(ctx, action, member, func() (*http.Request, error) {
-			r, err := http.NewRequestWithContext(ctx, http.MethodPost, a.baseURL(service, a.publicURL(service))+"/?"+strings.ReplaceAll(query.Encode(), "+", "%20"), nil)
+			r, err := http.NewRequestWithContext(ctx, http.MethodPost,
+				a.baseURL(service, a.publicURL(service))+"/?"+strings.ReplaceAll(query.Encode(), "+", "%20"), nil)
 			if err != nil {
 				return nil, err
 			}
@@ -69,36 +70,56 @@ func (a alibaba) pages(ctx context.Context, service, version, action, path, page
 }
 
 func (a alibaba) Networks(ctx context.Context) ([]Network, error) {
-	return collect(a.pages(ctx, "vpc", "2016-04-28", "DescribeVpcs", "Vpcs.Vpc", "PageNumber", url.Values{"RegionId": {a.Region}}), func(v value) Network {
-		return Network{
-			ID: v.text("VpcId"), Name: v.text("VpcName"),
-			Prefixes: v.prefixes("CidrBlock", "Ipv6CidrBlock", "SecondaryCidrBlocks.SecondaryCidrBlock", "Ipv6CidrBlocks.Ipv6CidrBlock/Ipv6CidrBlock"),
-		}
-	})
+	return collect(a.pages(ctx, "vpc", "2016-04-28", "DescribeVpcs", "Vpcs.Vpc",
+		"PageNumber", url.Values{"RegionId": {a.Region}}),
+		func(v value) Network {
+			return Network{
+				ID: v.text("VpcId"), Name: v.text("VpcName"),
+				Prefixes: v.prefixes("CidrBlock", "Ipv6CidrBlock", "SecondaryCidrBlocks.SecondaryCidrBlock",
+					"Ipv6CidrBlocks.Ipv6CidrBlock/Ipv6CidrBlock"),
+			}
+		})
 }
 
 func (a alibaba) Instances(ctx context.Context) ([]Instance, error) {
 	const interfaces = "NetworkInterfaces.NetworkInterface/"
-	return collect(a.pages(ctx, "ecs", "2014-05-26", "DescribeInstances", "Instances.Instance", "", url.Values{"RegionId": {a.Region}}), func(v value) Instance {
-		return Instance{
-			ID: v.text("InstanceId"), Name: v.text("InstanceName"), VPC: v.text("VpcAttributes.VpcId"), OS: v.text("OSNameEn", "OSName"), Running: v.text("Status") == "Running",
-			Private: v.addrs("VpcAttributes.PrivateIpAddress.IpAddress", "InnerIpAddress.IpAddress", interfaces+"PrimaryIpAddress", interfaces+"PrivateIpSets.PrivateIpSet/PrivateIpAddress"),
-			Public:  v.addrs("PublicIpAddress.IpAddress", "EipAddress.IpAddress"),
-		}
-	})
+	return collect(a.pages(ctx, "ecs", "2014-05-26", "DescribeInstances", "Instances.Instance",
+		"", url.Values{"RegionId": {a.Region}}),
+		func(v value) Instance {
+			return Instance{
+				ID:      v.text("InstanceId"),
+				Name:    v.text("InstanceName"),
+				VPC:     v.text("VpcAttributes.VpcId"),
+				OS:      v.text("OSNameEn", "OSName"),
+				Running: v.text("Status") == "Running",
+				Private: v.addrs("VpcAttributes.PrivateIpAddress.IpAddress", "InnerIpAddress.IpAddress",
+					interfaces+"PrimaryIpAddress", interfaces+"PrivateIpSets.PrivateIpSet/PrivateIpAddress"),
+				Public: v.addrs("PublicIpAddress.IpAddress", "EipAddress.IpAddress"),
+			}
+		})
 }
 
 func (a alibaba) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
 	query := url.Values{
-		"StartTime": {from.UTC().Format(time.RFC3339)}, "EndTime": {to.UTC().Format(time.RFC3339)}, "LookupAttribute.1.Key": {"EventRW"}, "LookupAttribute.1.Value": {"Write"},
+		"StartTime":               {from.UTC().Format(time.RFC3339)},
+		"EndTime":                 {to.UTC().Format(time.RFC3339)},
+		"LookupAttribute.1.Key":   {"EventRW"},
+		"LookupAttribute.1.Value": {"Write"},
 	}
-	return collect(a.pages(ctx, "actiontrail", "2020-07-06", "LookupEvents", "Events", "", query), func(v value) AuditEvent {
-		return AuditEvent{
-			ID: v.text("eventId"), At: v.time("eventTime"), Name: v.text("eventName"), Service: v.text("serviceName"), Resource: v.text("resourceName"),
-			User: v.text("userIdentity.userName", "userIdentity.principalId"), From: v.addr("sourceIpAddress"), Failed: v.text("errorCode") != "",
-			StopsTrail: v.equalsAny("eventName", "StopLogging", "DeleteTrail"),
-		}
-	})
+	return collect(a.pages(ctx, "actiontrail", "2020-07-06", "LookupEvents", "Events", "", query),
+		func(v value) AuditEvent {
+			return AuditEvent{
+				ID:         v.text("eventId"),
+				At:         v.time("eventTime"),
+				Name:       v.text("eventName"),
+				Service:    v.text("serviceName"),
+				Resource:   v.text("resourceName"),
+				User:       v.text("userIdentity.userName", "userIdentity.principalId"),
+				From:       v.addr("sourceIpAddress"),
+				Failed:     v.text("errorCode") != "",
+				StopsTrail: v.equalsAny("eventName", "StopLogging", "DeleteTrail"),
+			}
+		})
 }
 
 func (alibaba) GlobalAuditEvents(context.Context, time.Time, time.Time) ([]AuditEvent, error) {
@@ -109,10 +130,17 @@ func (a alibaba) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 	const pending, confirmed, handling, blocking = "1", "4", "16", "512"
 	levels := map[string]alert.Level{"serious": alert.High, "suspicious": alert.Medium, "remind": alert.Low}
 	query := url.Values{"From": {"sas"}, "TimeStart": {formatChinaTime(from)}, "TimeEnd": {formatChinaTime(to)}}
-	return collect(a.pages(ctx, "tds", "2018-12-03", "DescribeSuspEvents", "SuspEvents", "CurrentPage", query), func(v value) Finding {
-		return Finding{
-			ID: v.text("Id", "UniqueInfo"), At: v.time("LastTimeStamp", "LastTime"), Kind: v.text("AlarmEventName", "AlarmEventType"), Title: v.text("AlarmEventNameDisplay", "Name"),
-			Level: levels[v.text("Level")], Instance: v.text("InstanceId"), Host: v.addr("IntranetIp"), Settled: !v.equalsAny("EventStatus", "", pending, confirmed, handling, blocking),
-		}
-	})
+	return collect(a.pages(ctx, "tds", "2018-12-03", "DescribeSuspEvents", "SuspEvents", "CurrentPage", query),
+		func(v value) Finding {
+			return Finding{
+				ID:       v.text("Id", "UniqueInfo"),
+				At:       v.time("LastTimeStamp", "LastTime"),
+				Kind:     v.text("AlarmEventName", "AlarmEventType"),
+				Title:    v.text("AlarmEventNameDisplay", "Name"),
+				Level:    levels[v.text("Level")],
+				Instance: v.text("InstanceId"),
+				Host:     v.addr("IntranetIp"),
+				Settled:  !v.equalsAny("EventStatus", "", pending, confirmed, handling, blocking),
+			}
+		})
 }

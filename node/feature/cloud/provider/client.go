@@ -46,7 +46,10 @@ func newHTTP(provider string, roots *x509.CertPool) *http.Client {
 		return egress.Service(a)
 	}
 	return egress.NewClient(egress.Options{
-		Guard: guard, TLS: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}, Proxy: http.ProxyFromEnvironment, Timeout: 30 * time.Second,
+		Guard:   guard,
+		TLS:     &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
+		Proxy:   http.ProxyFromEnvironment,
+		Timeout: 30 * time.Second,
 	})
 }
 
@@ -60,7 +63,8 @@ func (c *client) withRegion(region string) *client {
 }
 
 func (c *client) baseURL(service, public string) string {
-	return strings.NewReplacer("{service}", service, "{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, public), "/"))
+	return strings.NewReplacer("{service}", service,
+		"{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, public), "/"))
 }
 
 // pager fetches a page by its number, counted from 0, or by the token from the previous page. An empty next ends the
@@ -161,7 +165,8 @@ func (v value) embeddedJSON(path string) value {
 func (v value) text(paths ...string) string {
 	for _, path := range paths {
 		if s := v.raw(path); s != "" {
-			return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(s[:min(len(s), textMax)], ""), unicode.IsControl), " ")
+			return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(s[:min(len(s), textMax)], ""),
+				unicode.IsControl), " ")
 		}
 	}
 	return ""
@@ -172,7 +177,8 @@ func (v value) addr(path string) netip.Addr { return cmp.Or(v.addrs(path)...) }
 func (v value) addrs(paths ...string) (list []netip.Addr) {
 	const limit = 16
 	for _, item := range v.list(paths...) {
-		if a, err := netip.ParseAddr(item.raw("")); err == nil && a.Zone() == "" && len(list) < limit && !slices.Contains(list, a.Unmap()) {
+		if a, err := netip.ParseAddr(item.raw("")); err == nil && a.Zone() == "" && len(list) < limit &&
+			!slices.Contains(list, a.Unmap()) {
 			list = append(list, a.Unmap())
 		}
 	}
@@ -182,7 +188,8 @@ func (v value) addrs(paths ...string) (list []netip.Addr) {
 func (v value) prefixes(paths ...string) (list []netip.Prefix) {
 	const limit = 16
 	for _, item := range v.list(paths...) {
-		if p, err := netip.ParsePrefix(item.raw("")); err == nil && len(list) < limit && !slices.Contains(list, p.Masked()) {
+		if p, err := netip.ParsePrefix(item.raw("")); err == nil && len(list) < limit &&
+			!slices.Contains(list, p.Masked()) {
 			list = append(list, p.Masked())
 		}
 	}

@@ -93,7 +93,8 @@ func Open(a Access) (Cloud, error) {
 	case a.Provider == "huawei" && !labelPattern.MatchString(a.Project):
 		return nil, errors.New("give the project's ID: it stands under My Credentials (我的凭证)")
 	case a.CentralRegion+a.CentralProject != "" && !labelPattern.MatchString(a.CentralRegion+a.CentralProject):
-		return nil, errors.New("central_region is a region such as cn-north-4, or none, and central_project is a project's ID")
+		return nil, errors.New(
+			"central_region is a region such as cn-north-4, or none, and central_project is a project's ID")
 	}
 	var roots *x509.CertPool
 	if a.Roots != "" {

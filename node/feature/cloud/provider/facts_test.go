@@ -73,7 +73,11 @@ func TestWhatIsAskedAndWhere(t *testing.T) {
 	c := clientOver(&heard, Access{Region: "cn-north-2-gov-1"})
 	_, _ = alibaba{c}.Networks(t.Context())
 	_, _ = tencent{c}.Findings(t.Context(), time.Time{}, time.Time{})
-	for _, want := range []string{"\nvpc.aliyuncs.com ", `MalWareList{"Filters":[{"Name":"CreateBeginTime"`, `BruteAttackList{"Filters":[{"Name":"ModifyBeginTime"`} {
+	for _, want := range []string{
+		"\nvpc.aliyuncs.com ",
+		`MalWareList{"Filters":[{"Name":"CreateBeginTime"`,
+		`BruteAttackList{"Filters":[{"Name":"ModifyBeginTime"`,
+	} {
 		if !strings.Contains(heard.String(), want) {
 			t.Errorf("no %q in%s", want, &heard)
 		}

@@ -21,14 +21,19 @@ import (
 type huawei struct{ *client }
 
 // get makes a GET request, omitting query parameters that are empty.
-func (h huawei) get(ctx context.Context, service, version, path, member string, query map[string]string) (value, error) {
+func (h huawei) get(
+	ctx context.Context, service, version, path, member string, query map[string]string,
+) (value, error) {
 	values := url.Values{"limit": {strconv.Itoa(pageSize)}}
 	for name, v := range query {
 		if v != "" {
 			values.Set(name, v)
 		}
 	}
-	return h.call(ctx, h.baseURL(service, "https://{service}.{region}.myhuaweicloud.com")+"/"+version+"/"+h.Project+"/"+path+"?"+values.Encode(), path, member)
+	return h.call(ctx,
+		h.baseURL(service, "https://{service}.{region}.myhuaweicloud.com")+"/"+version+"/"+h.Project+"/"+path+
+			"?"+values.Encode(),
+		path, member)
 }
 
 func (h huawei) call(ctx context.Context, address, action, member string) (value, error) {
@@ -64,11 +69,19 @@ func (h huawei) Networks(ctx context.Context) ([]Network, error) {
 
 func (h huawei) Instances(ctx context.Context) ([]Instance, error) {
 	return collect(func(number int, _ string) ([]value, string, error) {
-		answer, err := h.get(ctx, "ecs", "v1", "cloudservers/detail", "servers", map[string]string{"offset": strconv.Itoa(number + 1)}) // offset counts pages, not items
+		// offset counts pages, not items
+		answer, err := h.get(ctx, "ecs", "v1", "cloudservers/detail",
+			"servers", map[string]string{"offset": strconv.Itoa(number + 1)})
 		items := answer.list("servers")
 		return items, nextIfFull(items), err
 	}, func(v value) Instance {
-		in := Instance{ID: v.text("id"), Name: v.text("name"), VPC: v.text("metadata.vpc_id"), OS: v.text("metadata.image_name", "metadata.os_type"), Running: v.text("status") == "ACTIVE"}
+		in := Instance{
+			ID:      v.text("id"),
+			Name:    v.text("name"),
+			VPC:     v.text("metadata.vpc_id"),
+			OS:      v.text("metadata.image_name", "metadata.os_type"),
+			Running: v.text("status") == "ACTIVE",
+		}
 		byVPC := v.at("addresses")
 		for _, a := range byVPC.list(slices.Sorted(maps.Keys(byVPC.members()))...) {
 			if a.text("OS-EXT-IPS:type") == "floating" {
@@ -95,7 +108,9 @@ func (h huawei) GlobalAuditEvents(ctx context.Context, from, to time.Time) (acts
 	if central.Project == "" {
 		central.Project, err = central.findProject(ctx)
 		if err != nil {
-			return nil, fmt.Errorf("logins and changes of rights are not read: give central_project, the project's ID in %s: %w", region, err)
+			return nil, fmt.Errorf(
+				"logins and changes of rights are not read: give central_project, the project's ID in %s: %w", region,
+				err)
 		}
 	}
 	acts, err = central.traces(ctx, "IAM", from, to)
@@ -107,7 +122,8 @@ func (h huawei) GlobalAuditEvents(ctx context.Context, from, to time.Time) (acts
 
 // findProject asks IAM for the region's default project, which has the region's name.
 func (h huawei) findProject(ctx context.Context) (string, error) {
-	answer, err := h.call(ctx, h.baseURL("iam", "https://iam.myhuaweicloud.com")+"/v3/projects?name="+h.Region, "projects", "projects")
+	answer, err := h.call(ctx, h.baseURL("iam", "https://iam.myhuaweicloud.com")+"/v3/projects?name="+h.Region,
+		"projects", "projects")
 	for _, project := range answer.list("projects") {
 		if project.raw("name") == h.Region && labelPattern.MatchString(project.raw("id")) {
 			return project.raw("id"), nil
@@ -119,31 +135,59 @@ func (h huawei) findProject(ctx context.Context) (string, error) {
 // traces lists the audit events of one service, or of all if service is empty.
 func (h huawei) traces(ctx context.Context, service string, from, to time.Time) ([]AuditEvent, error) {
 	return collect(func(_ int, token string) ([]value, string, error) {
-		answer, err := h.get(ctx, "cts", "v3", "traces", "traces", map[string]string{"trace_type": "system", "service_type": service, "from": millis(from), "to": millis(to), "next": token})
+		answer, err := h.get(ctx, "cts", "v3", "traces", "traces", map[string]string{
+			"trace_type":   "system",
+			"service_type": service,
+			"from":         millis(from),
+			"to":           millis(to),
+			"next":         token,
+		})
 		return answer.list("traces"), answer.raw("meta_data.marker"), err
 	}, func(v value) AuditEvent {
 		status, _ := strconv.Atoi(v.raw("code")) // the rating "incident" does not show whether the call succeeded
 		return AuditEvent{
-			ID: v.text("trace_id"), At: v.time("time"), Name: v.text("trace_name"), Service: v.text("service_type"), Resource: v.text("resource_name", "resource_id"),
-			User: v.text("user.name"), From: v.addr("source_ip"), Failed: v.text("trace_rating") == "warning" || status >= http.StatusBadRequest ||
+			ID:       v.text("trace_id"),
+			At:       v.time("time"),
+			Name:     v.text("trace_name"),
+			Service:  v.text("service_type"),
+			Resource: v.text("resource_name", "resource_id"),
+			User:     v.text("user.name"),
+			From:     v.addr("source_ip"),
+			Failed: v.text("trace_rating") == "warning" || status >= http.StatusBadRequest ||
 				strings.HasSuffix(strings.ToLower(v.raw("trace_name")), "loginfailed"),
-			StopsTrail: v.equalsAny("trace_name", "deleteTracker") || v.equalsAny("trace_name", "updateTracker") && v.embeddedJSON("request").equalsAny("status", "disabled"),
+			StopsTrail: v.equalsAny("trace_name", "deleteTracker") ||
+				v.equalsAny("trace_name", "updateTracker") && v.embeddedJSON("request").equalsAny("status", "disabled"),
 		}
 	})
 }
 
 func (h huawei) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
-	levels := map[string]alert.Level{"Critical": alert.Critical, "High": alert.High, "Medium": alert.Medium, "Low": alert.Low}
+	levels := map[string]alert.Level{
+		"Critical": alert.Critical,
+		"High":     alert.High,
+		"Medium":   alert.Medium,
+		"Low":      alert.Low,
+	}
 	return collect(func(number int, _ string) ([]value, string, error) {
 		answer, err := h.get(ctx, "hss", "v5", "event/events", "total_num", map[string]string{
-			"category": "host", "enterprise_project_id": "all_granted_eps", "begin_time": millis(from), "end_time": millis(to), "offset": strconv.Itoa(number * pageSize),
+			"category":              "host",
+			"enterprise_project_id": "all_granted_eps",
+			"begin_time":            millis(from),
+			"end_time":              millis(to),
+			"offset":                strconv.Itoa(number * pageSize),
 		})
 		items := answer.list("data_list")
 		return items, nextIfFull(items), err
 	}, func(v value) Finding {
 		return Finding{
-			ID: v.text("event_id"), At: v.time("occur_time"), Kind: v.text("event_class_id"), Title: v.text("event_name"), Level: levels[v.text("severity")],
-			Instance: v.text("host_id"), Host: v.addr("private_ip"), Settled: v.text("handle_status") == "handled" || v.text("severity") == "Security",
+			ID:       v.text("event_id"),
+			At:       v.time("occur_time"),
+			Kind:     v.text("event_class_id"),
+			Title:    v.text("event_name"),
+			Level:    levels[v.text("severity")],
+			Instance: v.text("host_id"),
+			Host:     v.addr("private_ip"),
+			Settled:  v.text("handle_status") == "handled" || v.text("severity") == "Security",
 		}
 	})
 }

@@ -82,8 +82,13 @@ func (c *client) send(r *http.Request, action, member string) (answer value, err
 		return answer, fmt.Errorf("ask %s for %s: %w", r.URL.Host, action, cmp.Or(errors.Unwrap(err), err))
 	}
 	defer func() { _ = response.Body.Close() }()
-	seconds, _ := strconv.ParseUint(response.Header.Get("Retry-After"), 10, 16) // without a valid value, the usual pause applies
-	failed := &cloudError{action: action, status: response.StatusCode, retryAfter: min(time.Duration(seconds)*time.Second, retryMax)}
+	// without a valid value, the usual pause applies
+	seconds, _ := strconv.ParseUint(response.Header.Get("Retry-After"), 10, 16)
+	failed := &cloudError{
+		action:     action,
+		status:     response.StatusCode,
+		retryAfter: min(time.Duration(seconds)*time.Second, retryMax),
+	}
 	in := json.NewDecoder(io.LimitReader(response.Body, responseBytesMax))
 	in.UseNumber()
 	if err := in.Decode(&answer.v); err != nil {
@@ -96,7 +101,8 @@ func (c *client) send(r *http.Request, action, member string) (answer value, err
 	if _, has := answer.members()[member]; response.StatusCode == http.StatusOK && has {
 		return answer, nil
 	}
-	failed.code, failed.text = answer.text("Code", "Error.Code", "error_code", "error.code"), answer.text("Message", "Error.Message", "error_msg", "error.message")
+	failed.code, failed.text = answer.text("Code", "Error.Code", "error_code", "error.code"),
+		answer.text("Message", "Error.Message", "error_msg", "error.message")
 	if failed.code+failed.text == "" {
 		failed.text = "the answer has no " + member
 	}

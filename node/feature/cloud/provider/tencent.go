@@ -26,11 +26,13 @@ func (t tencent) call(ctx context.Context, service, version, action, member stri
 		return value{}, err
 	}
 	public := "https://{service}.tencentcloudapi.com"
-	if strings.HasSuffix(t.Region, "-fsi") && service != "cwp" { // the finance regions are reached only by their own hosts
+	// the finance regions are reached only by their own hosts
+	if strings.HasSuffix(t.Region, "-fsi") && service != "cwp" {
 		public = "https://{service}.{region}.tencentcloudapi.com"
 	}
 	return t.do(ctx, action, member, func() (*http.Request, error) {
-		r, err := http.NewRequestWithContext(ctx, http.MethodPost, t.baseURL(service, public)+"/", bytes.NewReader(body))
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, t.baseURL(service, public)+"/",
+			bytes.NewReader(body))
 		if err != nil {
 			return nil, err
 		}
@@ -59,17 +61,27 @@ func (t tencent) pages(ctx context.Context, service, version, action, member str
 
 func (t tencent) Networks(ctx context.Context) ([]Network, error) {
 	return collect(t.pages(ctx, "vpc", "2017-03-12", "DescribeVpcs", "VpcSet", object{}), func(v value) Network {
-		return Network{ID: v.text("VpcId"), Name: v.text("VpcName"), Prefixes: v.prefixes("CidrBlock", "Ipv6CidrBlock", "AssistantCidrSet/CidrBlock")}
+		return Network{
+			ID:       v.text("VpcId"),
+			Name:     v.text("VpcName"),
+			Prefixes: v.prefixes("CidrBlock", "Ipv6CidrBlock", "AssistantCidrSet/CidrBlock"),
+		}
 	})
 }
 
 func (t tencent) Instances(ctx context.Context) ([]Instance, error) {
-	return collect(t.pages(ctx, "cvm", "2017-03-12", "DescribeInstances", "InstanceSet", object{}), func(v value) Instance {
-		return Instance{
-			ID: v.text("InstanceId"), Name: v.text("InstanceName"), VPC: v.text("VirtualPrivateCloud.VpcId"), OS: v.text("OsName"), Running: v.text("InstanceState") == "RUNNING",
-			Private: v.addrs("PrivateIpAddresses", "IPv6Addresses"), Public: v.addrs("PublicIpAddresses"),
-		}
-	})
+	return collect(t.pages(ctx, "cvm", "2017-03-12", "DescribeInstances", "InstanceSet", object{}),
+		func(v value) Instance {
+			return Instance{
+				ID:      v.text("InstanceId"),
+				Name:    v.text("InstanceName"),
+				VPC:     v.text("VirtualPrivateCloud.VpcId"),
+				OS:      v.text("OsName"),
+				Running: v.text("InstanceState") == "RUNNING",
+				Private: v.addrs("PrivateIpAddresses", "IPv6Addresses"),
+				Public:  v.addrs("PublicIpAddresses"),
+			}
+		})
 }
 
 // AuditEvents falls back to Guangzhou if CloudAudit does not serve the tenant's region.
@@ -87,7 +99,12 @@ func (tencent) GlobalAuditEvents(context.Context, time.Time, time.Time) ([]Audit
 }
 
 func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
-	parameters := object{"StartTime": from.Unix(), "EndTime": to.Unix(), "MaxResults": pageSize, "LookupAttributes": []object{{"AttributeKey": "ActionType", "AttributeValue": "Write"}}}
+	parameters := object{
+		"StartTime":        from.Unix(),
+		"EndTime":          to.Unix(),
+		"MaxResults":       pageSize,
+		"LookupAttributes": []object{{"AttributeKey": "ActionType", "AttributeValue": "Write"}},
+	}
 	return collect(func(_ int, token string) ([]value, string, error) {
 		if token != "" {
 			parameters["NextToken"] = json.Number(token)
@@ -99,11 +116,18 @@ func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, 
 		return answer.list("Events"), answer.raw("NextToken"), err
 	}, func(v value) AuditEvent {
 		details := v.embeddedJSON("CloudAuditEvent")
-		switchedOff := v.equalsAny("EventName", "ModifyAuditTrack") && details.embeddedJSON("requestParameters").equalsAny("Status", "0")
+		switchedOff := v.equalsAny("EventName", "ModifyAuditTrack") &&
+			details.embeddedJSON("requestParameters").equalsAny("Status", "0")
 		return AuditEvent{
-			ID: v.text("EventId", "RequestID"), At: v.time("EventTime"), Name: v.text("EventName"), Service: v.text("Resources.ResourceType"), Resource: v.text("Resources.ResourceName"),
-			User: v.text("Username"), From: v.addr("SourceIPAddress"),
-			Failed:     !v.equalsAny("ErrorCode", "", "0") || !details.equalsAny("apiErrorCode", "", "0"), // ErrorCode covers only permission errors
+			ID:       v.text("EventId", "RequestID"),
+			At:       v.time("EventTime"),
+			Name:     v.text("EventName"),
+			Service:  v.text("Resources.ResourceType"),
+			Resource: v.text("Resources.ResourceName"),
+			User:     v.text("Username"),
+			From:     v.addr("SourceIPAddress"),
+			// ErrorCode covers only permission errors
+			Failed:     !v.equalsAny("ErrorCode", "", "0") || !details.equalsAny("apiErrorCode", "", "0"),
 			StopsTrail: switchedOff || v.equalsAny("EventName", "StopLogging", "DeleteAudit", "DeleteAuditTrack"),
 		}
 	})
@@ -113,23 +137,43 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 	const version, pending = "2018-02-28", "4"
 	levels := map[string]alert.Level{"1": alert.Low, "2": alert.Medium, "3": alert.High, "4": alert.Critical}
 	during := func(which string, end time.Time) object {
-		return object{"Filters": []object{{"Name": which + "BeginTime", "Values": []string{formatChinaTime(from)}}, {"Name": which + "EndTime", "Values": []string{formatChinaTime(end)}}}}
-	}
-	malware, err := collect(t.pages(ctx, "cwp", version, "DescribeMalWareList", "MalWareList", during("Create", to)), func(v value) Finding {
-		return Finding{
-			ID: v.text("Id"), At: v.time("CreateTime"), Kind: "malware", Title: "恶意文件 " + v.text("VirusName"), Level: cmp.Or(levels[v.text("Level")], alert.High),
-			Instance: v.text("MachineExtraInfo.InstanceID"), Host: v.addr("HostIp"), Settled: cmp.Or(v.text("Status"), pending) != pending,
+		return object{
+			"Filters": []object{
+				{"Name": which + "BeginTime", "Values": []string{formatChinaTime(from)}},
+				{"Name": which + "EndTime", "Values": []string{formatChinaTime(end)}},
+			},
 		}
-	})
+	}
+	malware, err := collect(t.pages(ctx, "cwp", version, "DescribeMalWareList", "MalWareList", during("Create", to)),
+		func(v value) Finding {
+			return Finding{
+				ID:       v.text("Id"),
+				At:       v.time("CreateTime"),
+				Kind:     "malware",
+				Title:    "恶意文件 " + v.text("VirusName"),
+				Level:    cmp.Or(levels[v.text("Level")], alert.High),
+				Instance: v.text("MachineExtraInfo.InstanceID"),
+				Host:     v.addr("HostIp"),
+				Settled:  cmp.Or(v.text("Status"), pending) != pending,
+			}
+		})
 	if err != nil {
 		return malware, err
 	}
 	// Attacks are selected by their last attempt, because a guess may succeed days after the first. The last attempt of
 	// a running attack advances during the query, so the window ends an hour later.
-	guessing, err := collect(t.pages(ctx, "cwp", version, "DescribeBruteAttackList", "BruteAttackList", during("Modify", to.Add(time.Hour))), func(v value) Finding {
+	guessing, err := collect(t.pages(ctx, "cwp", version, "DescribeBruteAttackList",
+		"BruteAttackList", during("Modify", to.Add(time.Hour))), func(v value) Finding {
 		f := Finding{
-			ID: v.text("Id"), At: v.time("ModifyTime", "CreateTime"), Kind: "password-guessing", Title: "密码破解 " + v.text("Protocol"), Level: alert.Low,
-			Instance: v.text("InstanceId"), Source: v.addr("SrcIp"), Host: v.addr("MachineIp"), Settled: cmp.Or(v.text("DataStatus"), "0") != "0",
+			ID:       v.text("Id"),
+			At:       v.time("ModifyTime", "CreateTime"),
+			Kind:     "password-guessing",
+			Title:    "密码破解 " + v.text("Protocol"),
+			Level:    alert.Low,
+			Instance: v.text("InstanceId"),
+			Source:   v.addr("SrcIp"),
+			Host:     v.addr("MachineIp"),
+			Settled:  cmp.Or(v.text("DataStatus"), "0") != "0",
 		}
 		if v.text("Status") == "SUCCESS" {
 			f.Kind = "password-guessed"

@@ -75,7 +75,13 @@ func Open(l Login) (*DB, error) {
 	case l.Kind == Oracle:
 		pool, err = openOracle(l)
 	default:
-		pool, err = (&sqltable.Config{Driver: l.Kind, Address: l.Address, Database: l.Database, User: l.User, TLS: l.TLS}).Connect(l.Password, time.UTC)
+		pool, err = (&sqltable.Config{
+			Driver:   l.Kind,
+			Address:  l.Address,
+			Database: l.Database,
+			User:     l.User,
+			TLS:      l.TLS,
+		}).Connect(l.Password, time.UTC)
 	}
 	if err != nil {
 		return nil, err
@@ -137,9 +143,12 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 		}
 		last := &tables[len(tables)-1]
 		columns++
-		if columns > columnsMax || len(last.Columns) == tableColumnsMax || max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameMax {
+		if columns > columnsMax || len(last.Columns) == tableColumnsMax ||
+			max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameMax {
 			tables = tables[:len(tables)-1]
-			return fmt.Errorf("it lists more than %d columns, or a table that no database can have: let the account see less", columnsMax)
+			return fmt.Errorf(
+				"it lists more than %d columns, or a table that no database can have: let the account see less",
+				columnsMax)
 		}
 		c.Comment = strings.Clone(comment.String[:min(len(comment.String), nameMax)])
 		last.Columns = append(last.Columns, c)

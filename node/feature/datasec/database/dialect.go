@@ -13,12 +13,14 @@ const Oracle = "oracle"
 
 // dialect holds the SQL for one kind of database.
 type dialect struct {
-	session        []string
-	catalogueQuery string            // returns schema, table, rows, column, type, comment; a table's columns are adjacent
-	quotes         string            // the opening and the closing identifier quote
-	textExpr       map[string]string // by column type: an expression for the start of column $ as text; "" is the default
-	selectFormat   string            // takes the columns, the table and the row limit
-	sampleClause   string            // follows the table name; takes a percentage of its pages
+	session []string
+	// returns schema, table, rows, column, type, comment; a table's columns are adjacent
+	catalogueQuery string
+	quotes         string // the opening and the closing identifier quote
+	// by column type: an expression for the start of column $ as text; "" is the default
+	textExpr     map[string]string
+	selectFormat string // takes the columns, the table and the row limit
+	sampleClause string // follows the table name; takes a percentage of its pages
 }
 
 // dialects holds the dialect of each kind. It is read-only.
@@ -31,11 +33,15 @@ var dialects = map[string]dialect{
 			FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace JOIN pg_attribute a ON a.attrelid = c.oid
 			WHERE c.relkind IN ('r', 'p', 'm') AND NOT c.relispartition AND a.attnum > 0 AND NOT a.attisdropped AND n.nspname !~ '^(pg_|information_schema$)'
 			ORDER BY 1, 2, a.attnum`,
-		quotes: `""`, textExpr: map[string]string{"": "left(concat($), 500)", "bytea": "substr($, 1, 500)"}, // a cast could call a function that the table's owner defined
+		// a cast could call a function that the table's owner defined
+		quotes: `""`, textExpr: map[string]string{"": "left(concat($), 500)", "bytea": "substr($, 1, 500)"},
 		selectFormat: "SELECT %s FROM %s LIMIT %d", sampleClause: " TABLESAMPLE SYSTEM (%f)",
 	},
 	sqltable.MySQL: {
-		session: []string{"SET SESSION TRANSACTION READ ONLY", "SET SESSION lock_wait_timeout = 1, innodb_lock_wait_timeout = 1"},
+		session: []string{
+			"SET SESSION TRANSACTION READ ONLY",
+			"SET SESSION lock_wait_timeout = 1, innodb_lock_wait_timeout = 1",
+		},
 		catalogueQuery: `SELECT t.table_schema, t.table_name, t.table_rows, c.column_name, c.data_type, c.column_comment
 			FROM information_schema.tables t JOIN information_schema.columns c ON c.table_schema = t.table_schema AND c.table_name = t.table_name
 			WHERE t.table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND t.engine NOT IN ('FEDERATED', 'CONNECT', 'SPIDER')
@@ -45,22 +51,40 @@ var dialects = map[string]dialect{
 		selectFormat: "SELECT %s FROM %s LIMIT %d",
 	},
 	sqltable.SQLServer: {
-		session: []string{"SET LOCK_TIMEOUT 1000; SET DEADLOCK_PRIORITY LOW; SET TRANSACTION ISOLATION LEVEL READ UNCOMMITTED"},
+		session: []string{
+			"SET LOCK_TIMEOUT 1000; SET DEADLOCK_PRIORITY LOW; SET TRANSACTION ISOLATION LEVEL READ UNCOMMITTED",
+		},
 		catalogueQuery: `SELECT SCHEMA_NAME(t.schema_id), t.name, (SELECT SUM(p.rows) FROM sys.partitions p WHERE p.object_id = t.object_id AND p.index_id < 2),
 			c.name, COALESCE(TYPE_NAME(c.system_type_id), ''), CAST(e.value AS nvarchar(400))
 			FROM sys.tables t JOIN sys.columns c ON c.object_id = t.object_id
 			LEFT JOIN sys.extended_properties e ON e.class = 1 AND e.major_id = c.object_id AND e.minor_id = c.column_id AND e.name = 'MS_Description'
 			WHERE t.is_ms_shipped = 0 ORDER BY 1, 2, c.column_id`,
-		quotes: "[]", textExpr: map[string]string{"": "LEFT(CAST($ AS nvarchar(max)), 500)", "image": "SUBSTRING($, 1, 500)", "varbinary": "SUBSTRING($, 1, 500)", "timestamp": "NULL"},
-		selectFormat: "SELECT TOP (%[3]d) %[1]s FROM %[2]s", sampleClause: " TABLESAMPLE (%f PERCENT)",
+		quotes: "[]",
+		textExpr: map[string]string{
+			"":          "LEFT(CAST($ AS nvarchar(max)), 500)",
+			"image":     "SUBSTRING($, 1, 500)",
+			"varbinary": "SUBSTRING($, 1, 500)",
+			"timestamp": "NULL",
+		},
+		selectFormat: "SELECT TOP (%[3]d) %[1]s FROM %[2]s",
+		sampleClause: " TABLESAMPLE (%f PERCENT)",
 	},
 	Oracle: { // Oracle's readers never wait for locks
 		catalogueQuery: `SELECT t.owner, t.table_name, t.num_rows, c.column_name, NVL2(c.data_type_owner, 'OBJECT', c.data_type), m.comments
 			FROM all_tables t JOIN all_users u ON u.username = t.owner JOIN all_tab_columns c ON c.owner = t.owner AND c.table_name = t.table_name
 			LEFT JOIN all_col_comments m ON m.owner = c.owner AND m.table_name = c.table_name AND m.column_name = c.column_name
 			WHERE u.oracle_maintained = 'N' AND t.temporary = 'N' AND t.nested = 'NO' ORDER BY 1, 2, c.column_id`,
-		quotes: `""`, textExpr: map[string]string{"": "TO_CHAR(SUBSTR($, 1, 500))", "BLOB": "DBMS_LOB.SUBSTR($, 500)", "BFILE": "NULL", "LONG": "NULL", "LONG RAW": "NULL", "OBJECT": "NULL"},
-		selectFormat: "SELECT %s FROM %s WHERE ROWNUM <= %d", sampleClause: " SAMPLE BLOCK (%f)",
+		quotes: `""`,
+		textExpr: map[string]string{
+			"":         "TO_CHAR(SUBSTR($, 1, 500))",
+			"BLOB":     "DBMS_LOB.SUBSTR($, 500)",
+			"BFILE":    "NULL",
+			"LONG":     "NULL",
+			"LONG RAW": "NULL",
+			"OBJECT":   "NULL",
+		},
+		selectFormat: "SELECT %s FROM %s WHERE ROWNUM <= %d",
+		sampleClause: " SAMPLE BLOCK (%f)",
 	},
 }
 

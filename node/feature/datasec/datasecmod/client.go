@@ -45,8 +45,9 @@ func ScanDataSource(ctx context.Context, c *api.Client, name string) error {
 
 // DataAssets lists the site's data assets that match f.
 func DataAssets(ctx context.Context, c *api.Client, f datasec.Filter) (datasec.Listing, error) {
-	return api.Get[datasec.Listing](ctx, c, RouteDataAssets, api.Values("q", f.Text, "source", f.Source, "class", f.Class, "grade", strconv.Itoa(f.Grade), "only", f.Only,
-		"offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
+	return api.Get[datasec.Listing](ctx, c, RouteDataAssets,
+		api.Values("q", f.Text, "source", f.Source, "class", f.Class, "grade", strconv.Itoa(f.Grade), "only", f.Only,
+			"offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
 }
 
 // DataAsset returns a data asset with its fields.

@@ -21,12 +21,16 @@ import (
 )
 
 func dataSetCommand() command.Command {
-	return command.ForNode("data set", "NAME TYPE ADDRESS [DATABASE] [--user U] [--password FILE] [--tls] [--days N] [--ceiling GRADE] [--exclude PATTERN…]", 3, 4,
-		"add a database, a file share or an API to monitor", `TYPE is postgresql, mysql (also MariaDB), sqlserver, oracle, smb (DATABASE is the share), folder (below /mnt or /media) or api (its traffic is read).
+	return command.ForNode("data set",
+		"NAME TYPE ADDRESS [DATABASE] [--user U] [--password FILE] [--tls] [--days N] [--ceiling GRADE] [--exclude PATTERN…]",
+		3, 4,
+		"add a database, a file share or an API to monitor",
+		`TYPE is postgresql, mysql (also MariaDB), sqlserver, oracle, smb (DATABASE is the share), folder (below /mnt or /media) or api (its traffic is read).
 Databases and shares are scanned as soon as an authorisation for "data" covers them, and then every --days. Data of a grade above --ceiling raises an alert.
 The password is read from a file, or with - from standard input. A source of the same name is replaced, and keeps its password.
 
-    fengsui data set social postgresql 10.6.8.20 insurance --user reader --password -`, func(f *command.Flags) command.Action {
+    fengsui data set social postgresql 10.6.8.20 insurance --user reader --password -`,
+		func(f *command.Flags) command.Action {
 			var s datasec.Source
 			f.StringVar(&s.User, "user", "", "to log in with; it needs to read and nothing else")
 			f.Func("password", "file with the password", func(name string) error {
@@ -56,99 +60,136 @@ The password is read from a file, or with - from standard input. A source of the
 }
 
 func dataRemoveCommand() command.Command {
-	return command.ForNode("data remove", "NAME [--yes]", 1, 1, "remove a data source and its findings", `Corrections are kept for a source of the same name.
+	return command.ForNode("data remove", "NAME [--yes]", 1, 1, "remove a data source and its findings",
+		`Corrections are kept for a source of the same name.
 
     fengsui data remove social`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			if err := f.Confirm("Data source %s will be removed with its password and all that was found in it.", f.Args[0]); err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				if err := f.Confirm("Data source %s will be removed with its password and all that was found in it.",
+					f.Args[0]); err != nil {
+					return err
+				}
+				return RemoveDataSource(ctx, c, f.Args[0])
 			}
-			return RemoveDataSource(ctx, c, f.Args[0])
-		}
-	})
+		})
 }
 
 func dataSearchCommand() command.Command {
-	return command.ForNode("data search", "NAME [--json]", 1, 1, "scan a database or share now", `It waits until the scan ends. Interrupting it does not stop the scan.
+	return command.ForNode("data search", "NAME [--json]", 1, 1, "scan a database or share now",
+		`It waits until the scan ends. Interrupting it does not stop the scan.
 
     fengsui data search social`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			status, err := c.Status(ctx)
-			if err == nil {
-				err = ScanDataSource(ctx, c, f.Args[0])
-			}
-			progress, began := f.Env.Progress(), time.Now()
-			defer progress.Done()
-			for err == nil {
-				var p datasec.Posture
-				p, err = DataPosture(ctx, c, status.Site+"!", 1)
-				switch found := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool { return s.Name != f.Args[0] }); {
-				case err != nil:
-				case len(found) == 0:
-					return fmt.Errorf("%s was removed meanwhile", f.Args[0])
-				case found[0].Error != "":
-					return errors.New(found[0].Error)
-				case found[0].State == datasec.Searched:
-					progress.Done()
-					return printDataSources(f, found)
-				default:
-					progress.Show("%s: %s, %s …", f.Args[0], command.Word(found[0].State), command.FormatAge(began))
-					time.Sleep(300 * time.Millisecond)
+			return func(ctx context.Context, c *api.Client) error {
+				status, err := c.Status(ctx)
+				if err == nil {
+					err = ScanDataSource(ctx, c, f.Args[0])
 				}
+				progress, began := f.Env.Progress(), time.Now()
+				defer progress.Done()
+				for err == nil {
+					var p datasec.Posture
+					p, err = DataPosture(ctx, c, status.Site+"!", 1)
+					switch found := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool {
+						return s.Name != f.Args[0]
+					}); {
+					case err != nil:
+					case len(found) == 0:
+						return fmt.Errorf("%s was removed meanwhile", f.Args[0])
+					case found[0].Error != "":
+						return errors.New(found[0].Error)
+					case found[0].State == datasec.Searched:
+						progress.Done()
+						return printDataSources(f, found)
+					default:
+						progress.Show("%s: %s, %s …", f.Args[0], command.Word(found[0].State), command.FormatAge(began))
+						time.Sleep(300 * time.Millisecond)
+					}
+				}
+				return err
 			}
-			return err
-		}
-	})
+		})
 }
 
 func printDataSources(f *command.Flags, sources []datasec.Summary) error {
-	return command.PrintAll(f, sources, []string{"site", "source", "type", "state", "searched", "assets", "grade 3", "grade 4", "unread", "vulnerabilities", "error…"}, func(s datasec.Summary) []any {
+	return command.PrintAll(f, sources, []string{
+		"site", "source", "type", "state", "searched",
+		"assets", "grade 3", "grade 4", "unread", "vulnerabilities", "error…",
+	}, func(s datasec.Summary) []any {
 		vulnerabilities := 0
 		for _, n := range s.Vulnerabilities {
 			vulnerabilities += n
 		}
-		return []any{s.Site, s.Name, command.Word(s.Kind), command.Word(s.State), command.FormatTime(s.Ended), s.Assets, s.Grades[dataclass.Sensitive], s.Grades[dataclass.HighlySensitive], s.Unread, vulnerabilities, f.Env.Message(s.Error)}
+		return []any{
+			s.Site,
+			s.Name,
+			command.Word(s.Kind),
+			command.Word(s.State),
+			command.FormatTime(s.Ended),
+			s.Assets,
+			s.Grades[dataclass.Sensitive],
+			s.Grades[dataclass.HighlySensitive],
+			s.Unread,
+			vulnerabilities,
+			f.Env.Message(s.Error),
+		}
 	})
 }
 
 func dataStatusCommand() command.Command {
-	return command.ForNode("data status", "[--site SITE] [--json]", 0, 0, "list the data sources here and below, and what they contain", `The cause of a failed scan is shown only at the source's own site.
+	return command.ForNode("data status", "[--site SITE] [--json]", 0, 0,
+		"list the data sources here and below, and what they contain",
+		`The cause of a failed scan is shown only at the source's own site.
 
     fengsui data status --site 440106`, func(f *command.Flags) command.Action {
-		scope := f.String("scope", "", "a site and all below it")
-		f.Alias("site", "scope")
-		return func(ctx context.Context, c *api.Client) error {
-			p, err := DataPosture(ctx, c, *scope, 1)
-			if err != nil {
-				return err
+			scope := f.String("scope", "", "a site and all below it")
+			f.Alias("site", "scope")
+			return func(ctx context.Context, c *api.Client) error {
+				p, err := DataPosture(ctx, c, *scope, 1)
+				if err != nil {
+					return err
+				}
+				return printDataSources(f, p.Sources)
 			}
-			return printDataSources(f, p.Sources)
-		}
-	})
+		})
 }
 
 func dataAlertsCommand() command.Command {
-	return command.ForNode("data alerts", "[--site SITE] [--days N] [--json]", 0, 0, "list alerts about data, with type, level and asset", `Shows the newest 200 alert groups that are not closed.
+	return command.ForNode("data alerts", "[--site SITE] [--days N] [--json]", 0, 0,
+		"list alerts about data, with type, level and asset", `Shows the newest 200 alert groups that are not closed.
 
     fengsui data alerts --days 30`, func(f *command.Flags) command.Action {
-		scope := f.String("scope", "", "a site and all below it")
-		days := f.Int("days", 7, "how far back")
-		f.Alias("site", "scope")
-		return func(ctx context.Context, c *api.Client) error {
-			p, err := DataPosture(ctx, c, *scope, *days)
-			if err != nil {
-				return err
+			scope := f.String("scope", "", "a site and all below it")
+			days := f.Int("days", 7, "how far back")
+			f.Alias("site", "scope")
+			return func(ctx context.Context, c *api.Client) error {
+				p, err := DataPosture(ctx, c, *scope, *days)
+				if err != nil {
+					return err
+				}
+				return command.PrintAll(f, p.Alerts, []string{
+					"last", "site", "type", "level", "who", "count", "asset…",
+				},
+					func(a datasec.Alert) []any {
+						return []any{
+							command.FormatTime(a.Last),
+							a.Site,
+							command.Word(a.Type),
+							command.Word(fmt.Sprint(alert.Level(a.Level))),
+							a.Who,
+							a.Count,
+							a.Asset,
+						}
+					})
 			}
-			return command.PrintAll(f, p.Alerts, []string{"last", "site", "type", "level", "who", "count", "asset…"}, func(a datasec.Alert) []any {
-				return []any{command.FormatTime(a.Last), a.Site, command.Word(a.Type), command.Word(fmt.Sprint(alert.Level(a.Level))), a.Who, a.Count, a.Asset}
-			})
-		}
-	})
+		})
 }
 
 func dataListCommand() command.Command {
-	return command.ForNode("data list", "[TEXT] [--grade N] [--class CLASS] [--only table|file|endpoint|weak|unread|ungraded] [--limit N] [--json]", 0, 1,
-		"list this site's tables, files and endpoints with class and grade", `Grades: 1 public, 2 internal, 3 sensitive, 4 highly sensitive; 0 when nothing was recognised.
+	return command.ForNode("data list",
+		"[TEXT] [--grade N] [--class CLASS] [--only table|file|endpoint|weak|unread|ungraded] [--limit N] [--json]", 0,
+		1,
+		"list this site's tables, files and endpoints with class and grade",
+		`Grades: 1 public, 2 internal, 3 sensitive, 4 highly sensitive; 0 when nothing was recognised.
 
     fengsui data list social/ --class identity`, func(f *command.Flags) command.Action {
 			var filter datasec.Filter
@@ -171,16 +212,17 @@ func dataListCommand() command.Command {
 }
 
 func printDataAssets(f *command.Flags, assets ...datasec.Asset) error {
-	return command.PrintAll(f, assets, []string{"id", "grade", "rows", "classes", "trouble", "asset…"}, func(a datasec.Asset) []any {
-		problems := strings.Fields(a.Unread)
-		for _, vulnerability := range a.Vulnerabilities {
-			problems = append(problems, vulnerability.Type)
-		}
-		for i, word := range problems {
-			problems[i] = f.T(word)
-		}
-		return []any{a.ID, a.Grade, a.Rows, strings.Join(a.Classes, ","), strings.Join(problems, ","), a.Title()}
-	})
+	return command.PrintAll(f, assets, []string{"id", "grade", "rows", "classes", "trouble", "asset…"},
+		func(a datasec.Asset) []any {
+			problems := strings.Fields(a.Unread)
+			for _, vulnerability := range a.Vulnerabilities {
+				problems = append(problems, vulnerability.Type)
+			}
+			for i, word := range problems {
+				problems[i] = f.T(word)
+			}
+			return []any{a.ID, a.Grade, a.Rows, strings.Join(a.Classes, ","), strings.Join(problems, ","), a.Title()}
+		})
 }
 
 // findDataAsset looks up a data asset by its ID or as SOURCE/NAME.
@@ -196,38 +238,43 @@ func findDataAsset(ctx context.Context, c *api.Client, name string) (datasec.Ass
 }
 
 func dataShowCommand() command.Command {
-	return command.ForNode("data show", "ASSET [--json]", 1, 1, "show the columns of a data asset, and why each has its class", `ASSET is an ID or SOURCE/NAME.
+	return command.ForNode("data show", "ASSET [--json]", 1, 1,
+		"show the columns of a data asset, and why each has its class", `ASSET is an ID or SOURCE/NAME.
 
     fengsui data show social/public.insured`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			a, err := findDataAsset(ctx, c, f.Args[0])
-			if err == nil && *f.JSON {
-				return command.PrintJSON(f.Env.Stdout, a)
-			}
-			if err == nil {
-				err = printDataAssets(f, a)
-			}
-			if err != nil {
-				return err
-			}
-			fmt.Fprintln(f.Env.Stdout)
-			return command.PrintAll(f, a.Fields, []string{"field", "class", "grade", "matched", "sampled", "by…"}, func(field datasec.Element) []any {
-				if field.Correction != nil {
-					field.Basis = f.Sprintf("a person: %s", field.Correction.Reason)
-				} else {
-					field.Basis = f.T(field.Basis)
+			return func(ctx context.Context, c *api.Client) error {
+				a, err := findDataAsset(ctx, c, f.Args[0])
+				if err == nil && *f.JSON {
+					return command.PrintJSON(f.Env.Stdout, a)
 				}
-				return []any{field.Name, field.Class, field.Grade, field.Matched, field.Sampled, field.Basis}
-			})
-		}
-	})
+				if err == nil {
+					err = printDataAssets(f, a)
+				}
+				if err != nil {
+					return err
+				}
+				fmt.Fprintln(f.Env.Stdout)
+				return command.PrintAll(f, a.Fields, []string{"field", "class", "grade", "matched", "sampled", "by…"},
+					func(field datasec.Element) []any {
+						if field.Correction != nil {
+							field.Basis = f.Sprintf("a person: %s", field.Correction.Reason)
+						} else {
+							field.Basis = f.T(field.Basis)
+						}
+						return []any{field.Name, field.Class, field.Grade, field.Matched, field.Sampled, field.Basis}
+					})
+			}
+		})
 }
 
 func dataCorrectCommand() command.Command {
-	return command.ForNode("data correct", "ASSET [FIELD] [--class CLASS|none] [--grade N] [--everywhere] [--reason TEXT] [--undo]", 1, 2, "correct a class or a grade",
+	return command.ForNode("data correct",
+		"ASSET [FIELD] [--class CLASS|none] [--grade N] [--everywhere] [--reason TEXT] [--undo]", 1, 2,
+		"correct a class or a grade",
 		`Without FIELD it sets the grade of the whole asset. With --everywhere it applies to all columns of that name, also those found later. Scans never change it.
 
-    fengsui data correct social/public.insured bz9 --class health --everywhere --reason "the vendor's name for a diagnosis"`, func(f *command.Flags) command.Action {
+    fengsui data correct social/public.insured bz9 --class health --everywhere --reason "the vendor's name for a diagnosis"`,
+		func(f *command.Flags) command.Action {
 			class := f.String("class", "", "or none")
 			grade := f.Int("grade", 0, "instead of that of the class")
 			reason := f.String("reason", "", "why")
@@ -246,7 +293,13 @@ func dataCorrectCommand() command.Command {
 					}
 					field = a.Fields[i]
 				}
-				correction := datasec.Correction{Asset: a.ID, Field: field.Name, Class: cmp.Or(*class, field.Class), Grade: *grade, Reason: *reason}
+				correction := datasec.Correction{
+					Asset:  a.ID,
+					Field:  field.Name,
+					Class:  cmp.Or(*class, field.Class),
+					Grade:  *grade,
+					Reason: *reason,
+				}
 				switch {
 				case *undo && field.Correction == nil:
 					return errors.New("nobody has corrected that")
@@ -264,19 +317,21 @@ func dataCorrectCommand() command.Command {
 }
 
 func dataClassesCommand() command.Command {
-	return command.ForNode("data classes", "[--json]", 0, 0, "list the classes of data that are in force", `A policy of the kind dataclasses adds to them or replaces them; docs/en/sensitive-data.md describes its format.
+	return command.ForNode("data classes", "[--json]", 0, 0, "list the classes of data that are in force",
+		`A policy of the kind dataclasses adds to them or replaces them; docs/en/sensitive-data.md describes its format.
 
     fengsui data classes`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			classes, err := DataClasses(ctx, c)
-			if err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				classes, err := DataClasses(ctx, c)
+				if err != nil {
+					return err
+				}
+				return command.PrintAll(f, classes, []string{"class", "category", "grade", "name…"},
+					func(c dataclass.Class) []any {
+						return []any{c.ID, command.Word(c.Category), c.Grade, c.Name + " " + c.NameZH}
+					})
 			}
-			return command.PrintAll(f, classes, []string{"class", "category", "grade", "name…"}, func(c dataclass.Class) []any {
-				return []any{c.ID, command.Word(c.Category), c.Grade, c.Name + " " + c.NameZH}
-			})
-		}
-	})
+		})
 }
 
 // examinedFile is one row of the output of `data find`.
@@ -288,7 +343,9 @@ type examinedFile struct {
 
 func dataFindCommand() command.Command {
 	return command.Command{
-		Name: "data find", Args: "PATH… [--classes FILE] [--json]", Summary: "search files and folders for personal and marked data, without a node",
+		Name:    "data find",
+		Args:    "PATH… [--classes FILE] [--json]",
+		Summary: "search files and folders for personal and marked data, without a node",
 		Help: `Lists the files that contain such data or cannot be read, and fails if there are any. Use it before publishing. No value is printed.
 --classes tests a dataclasses policy before it is issued.
 
@@ -325,23 +382,28 @@ func dataFindCommand() command.Command {
 			}
 			progress.Done()
 			if skipped > 0 {
-				f.Notef("%s\n", f.Sprintf("not searched: %d files that are no documents, such as programs, video and links", skipped))
+				f.Notef("%s\n",
+					f.Sprintf("not searched: %d files that are no documents, such as programs, video and links",
+						skipped))
 			}
 			if len(found) == 0 {
 				return nil
 			}
-			return cmp.Or(command.PrintAll(f, found, []string{"holds", "unread", "file…"}, func(file examinedFile) []any {
-				var holds []string
-				for _, l := range file.Holds {
-					holds = append(holds, strings.TrimSuffix(fmt.Sprint(l.Class, " ", l.Matched), " 0"))
-				}
-				return []any{strings.Join(holds, ", "), e.Message(file.Unread), file.File}
-			}), fmt.Errorf("files to look at: %d", len(found)))
+			return cmp.Or(command.PrintAll(f, found, []string{"holds", "unread", "file…"},
+				func(file examinedFile) []any {
+					var holds []string
+					for _, l := range file.Holds {
+						holds = append(holds, strings.TrimSuffix(fmt.Sprint(l.Class, " ", l.Matched), " 0"))
+					}
+					return []any{strings.Join(holds, ", "), e.Message(file.Unread), file.File}
+				}), fmt.Errorf("files to look at: %d", len(found)))
 		},
 	}
 }
 
-func examineFiles(ctx context.Context, scheme *dataclass.Scheme, root string, count func(isDocument bool)) (found []examinedFile, err error) {
+func examineFiles(
+	ctx context.Context, scheme *dataclass.Scheme, root string, count func(isDocument bool),
+) (found []examinedFile, err error) {
 	root, err = filepath.EvalSymlinks(root)
 	if err != nil {
 		return nil, err
@@ -349,7 +411,8 @@ func examineFiles(ctx context.Context, scheme *dataclass.Scheme, root string, co
 	err = filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
 		file := examinedFile{File: name}
 		if err == nil && entry.Type().IsRegular() {
-			file.Holds, err = datasec.Examine(ctx, scheme, func(name string) (fs.File, error) { return os.Open(name) }, name)
+			file.Holds, err = datasec.Examine(ctx, scheme, func(name string) (fs.File, error) { return os.Open(name) },
+				name)
 			count(!errors.Is(err, textextract.ErrNoText))
 		} else if err == nil && !entry.IsDir() {
 			count(false)

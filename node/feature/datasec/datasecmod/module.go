@@ -42,15 +42,27 @@ func New(
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "data security", Routes: m.routes, Commands: commands, Enter: textextract.Enter, Open: m.open}
+	return module.Spec{
+		Name:     "data security",
+		Routes:   m.routes,
+		Commands: commands,
+		Enter:    textextract.Enter,
+		Open:     m.open,
+	}
 }
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
 	m.Catalog, err = datasec.New(datasec.Config{
 		Docs:         m.Documents(),
-		Observations: m.Observations, Tree: &m.Lineage, Mounts: []string{"/mnt", "/media"}, IsLeader: m.Cluster.IsLeader, Logger: m.Log.With("part", "data"),
-		SetDetector: func(tap engine.Detector) { m.detection.Rules.Use(datasec.Detector, tap) }, Raise: m.sensor.Raise, Survey: m.vulns.Survey,
+		Observations: m.Observations,
+		Tree:         &m.Lineage,
+		Mounts:       []string{"/mnt", "/media"},
+		IsLeader:     m.Cluster.IsLeader,
+		Logger:       m.Log.With("part", "data"),
+		SetDetector:  func(tap engine.Detector) { m.detection.Rules.Use(datasec.Detector, tap) },
+		Raise:        m.sensor.Raise,
+		Survey:       m.vulns.Survey,
 		EndpointsMax: m.Limits.Value(limits.APIEndpoints),
 	})
 	if err != nil {
@@ -58,17 +70,28 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	m.Limits.Watch(limits.APIEndpoints, m.Catalog.Endpoints)
 	m.Counter("fengsui_data_calls_judged_total", "Calls to watched APIs that were judged.", m.Catalog.Judged.Load)
-	m.Counter("fengsui_data_calls_missed_total", "Calls to watched APIs that came faster than they could be judged.", m.Catalog.Missed.Load)
-	m.Counter("fengsui_data_calls_unlisted_total", "Calls to endpoints for which the catalogue had no room.", m.Catalog.Unlisted.Load)
-	m.Counter("fengsui_data_unread_total", "Tables and files that a search could not read whole.", m.Catalog.Unread.Load)
+	m.Counter("fengsui_data_calls_missed_total", "Calls to watched APIs that came faster than they could be judged.",
+		m.Catalog.Missed.Load)
+	m.Counter("fengsui_data_calls_unlisted_total", "Calls to endpoints for which the catalogue had no room.",
+		m.Catalog.Unlisted.Load)
+	m.Counter("fengsui_data_unread_total", "Tables and files that a search could not read whole.",
+		m.Catalog.Unread.Load)
 	m.policy.Handle(policy.KindClasses, m.Catalog)
-	m.Lifecycle.Add(lifecycle.Service{Name: "data", Order: 360, Budget: 3 * time.Second, Run: m.Catalog.Run, Restart: true, Why: "it raises alerts"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "data",
+		Order:   360,
+		Budget:  3 * time.Second,
+		Run:     m.Catalog.Run,
+		Restart: true,
+		Why:     "it raises alerts",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { dataRoutes(r, m.Catalog, m.triage.Service) }
 
 func commands() []command.Command {
-	return command.WithOrder(280, dataSetCommand(), dataRemoveCommand(), dataSearchCommand(), dataStatusCommand(), dataListCommand(), dataShowCommand(),
+	return command.WithOrder(280, dataSetCommand(), dataRemoveCommand(), dataSearchCommand(), dataStatusCommand(),
+		dataListCommand(), dataShowCommand(),
 		dataCorrectCommand(), dataClassesCommand(), dataAlertsCommand(), dataFindCommand())
 }

@@ -53,32 +53,93 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 			Days  int          `query:"days" default:"7" minimum:"1" maximum:"180" doc:"how far back alerts count"`
 		}
 	)
-	handleDataRoute(s, api.Operation{Method: "GET", Path: RouteDataPosture, ID: "data-posture", Need: user.RightAlerts, Summary: "Data assets, weaknesses of APIs and alerts about data, here and below"},
+	handleDataRoute(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteDataPosture,
+		ID:      "data-posture",
+		Need:    user.RightAlerts,
+		Summary: "Data assets, weaknesses of APIs and alerts about data, here and below",
+	},
 		func(ctx context.Context, in *period) (datasec.Posture, error) {
-			threats, err := triagemod.MapError(triageService.List(ctx, triageService.Caller(ctx), datasec.ThreatFilter(in.Scope, in.Days)))
+			threats, err := triagemod.MapError(triageService.List(ctx, triageService.Caller(ctx),
+				datasec.ThreatFilter(in.Scope, in.Days)))
 			if err != nil {
 				return datasec.Posture{}, err
 			}
 			return catalog.Posture(in.Scope, threats)
 		})
-	handleDataRoute(s, api.Operation{Method: "GET", Path: RouteDataClasses, ID: "data-classes", Need: user.RightAlerts, Summary: "The classes of data that are in force"},
+	handleDataRoute(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteDataClasses,
+		ID:      "data-classes",
+		Need:    user.RightAlerts,
+		Summary: "The classes of data that are in force",
+	},
 		func(context.Context, *api.NoInput) ([]dataclass.Class, error) { return catalog.Scheme().Classes, nil })
-	handleDataRoute(s, api.Operation{Method: "GET", Path: RouteDataSources, ID: "data-sources", Need: user.RightAlerts, Summary: "Databases, shares and APIs of this site"},
+	handleDataRoute(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteDataSources,
+		ID:      "data-sources",
+		Need:    user.RightAlerts,
+		Summary: "Databases, shares and APIs of this site",
+	},
 		func(context.Context, *api.NoInput) ([]datasec.Source, error) { return catalog.Sources() })
-	handleDataAction(s, api.Operation{Method: "POST", Path: RouteDataSources, ID: "save-data-source", Need: user.RightTriage, Summary: "Add a source of data, or change one"},
+	handleDataAction(s, api.Operation{
+		Method:  "POST",
+		Path:    RouteDataSources,
+		ID:      "save-data-source",
+		Need:    user.RightTriage,
+		Summary: "Add a source of data, or change one",
+	},
 		func(ctx context.Context, in *api.Body[datasec.Source]) error { return catalog.Save(ctx, in.Body) })
-	handleDataAction(s, api.Operation{Method: "DELETE", Path: RouteDataSource, ID: "remove-data-source", Need: user.RightTriage, Summary: "Forget a source and what was found in it"},
+	handleDataAction(s, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteDataSource,
+		ID:      "remove-data-source",
+		Need:    user.RightTriage,
+		Summary: "Forget a source and what was found in it",
+	},
 		func(ctx context.Context, in *which) error { return catalog.Remove(ctx, in.ID) })
-	handleDataAction(s, api.Operation{Method: "POST", Path: RouteDataSearch, ID: "search-data-source", Need: user.RightTriage, Summary: "Have a source searched now"},
+	handleDataAction(s, api.Operation{
+		Method:  "POST",
+		Path:    RouteDataSearch,
+		ID:      "search-data-source",
+		Need:    user.RightTriage,
+		Summary: "Have a source searched now",
+	},
 		func(ctx context.Context, in *which) error { return catalog.Search(ctx, in.ID) })
-	handleDataRoute(s, api.Operation{Method: "GET", Path: RouteDataAssets, ID: "data-assets", Need: user.RightAlerts, Summary: "Tables, files and endpoints of this site, with class and grade"},
+	handleDataRoute(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteDataAssets,
+		ID:      "data-assets",
+		Need:    user.RightAlerts,
+		Summary: "Tables, files and endpoints of this site, with class and grade",
+	},
 		func(_ context.Context, f *datasec.Filter) (datasec.Listing, error) { return catalog.Assets(*f) })
-	handleDataRoute(s, api.Operation{Method: "GET", Path: RouteDataAsset, ID: "data-asset", Need: user.RightAlerts, Summary: "One data asset with its fields"},
+	handleDataRoute(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteDataAsset,
+		ID:      "data-asset",
+		Need:    user.RightAlerts,
+		Summary: "One data asset with its fields",
+	},
 		func(_ context.Context, in *which) (datasec.Asset, error) { return catalog.Asset(in.ID) })
-	handleDataAction(s, api.Operation{Method: "POST", Path: RouteDataCorrections, ID: "correct-data", Need: user.RightTriage, Summary: "Correct a class or a grade"},
+	handleDataAction(s, api.Operation{
+		Method:  "POST",
+		Path:    RouteDataCorrections,
+		ID:      "correct-data",
+		Need:    user.RightTriage,
+		Summary: "Correct a class or a grade",
+	},
 		func(ctx context.Context, in *api.Body[datasec.Correction]) error {
 			return catalog.Correct(ctx, in.Body)
 		})
-	handleDataAction(s, api.Operation{Method: "DELETE", Path: RouteDataCorrection, ID: "withdraw-data-correction", Need: user.RightTriage, Summary: "Take a correction back"},
+	handleDataAction(s, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteDataCorrection,
+		ID:      "withdraw-data-correction",
+		Need:    user.RightTriage,
+		Summary: "Take a correction back",
+	},
 		func(ctx context.Context, in *which) error { return catalog.Withdraw(ctx, in.ID) })
 }

@@ -45,7 +45,8 @@ func (a *Alarm) Look(f Facts) (due []*alert.Alert) {
 	a.outages = slices.DeleteFunc(a.outages, func(t *outage) bool {
 		t.present = slices.Contains(present, t)
 		over := f.Now.Sub(t.last) >= clearAfter
-		if over && t.raisedSeverity != "" && slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Name == t.spot.Source }) {
+		if over && t.raisedSeverity != "" &&
+			slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Name == t.spot.Source }) {
 			due = append(due, a.restoredAlert(t))
 		}
 		return over
@@ -89,7 +90,9 @@ func (a *Alarm) impairedAlert(t *outage) *alert.Alert {
 		level = alert.High
 		rule = map[string]string{NoTraffic: "capture-no-traffic", PacketDrops: "capture-heavy-drops"}[s.ID]
 	}
-	return a.newAlert(t, rule, "Capture impaired", level, wordingf("节点 %[1]s：%[2]s，%[4]s", "node %[1]s: %[3]s: %[5]s", a.Node, s.Title.ZH, s.Title.EN, s.Detail.ZH, s.Detail.EN))
+	return a.newAlert(t, rule, "Capture impaired", level,
+		wordingf("节点 %[1]s：%[2]s，%[4]s", "node %[1]s: %[3]s: %[5]s", a.Node, s.Title.ZH, s.Title.EN, s.Detail.ZH,
+			s.Detail.EN))
 }
 
 func (a *Alarm) restoredAlert(t *outage) *alert.Alert {
@@ -102,7 +105,15 @@ func (a *Alarm) restoredAlert(t *outage) *alert.Alert {
 
 func (a *Alarm) newAlert(t *outage, rule, class string, level alert.Level, text api.Wording) *alert.Alert {
 	return &alert.Alert{
-		Detector: alert.Collection, Rule: rule, Class: class, Grade: level, Severity: int(level), Entity: "capture:" + a.Node + "/" + t.spot.Source,
-		Msg: text.EN, Metadata: map[string][]string{"title_zh": {text.ZH}}, First: t.first, Last: t.last,
+		Detector: alert.Collection,
+		Rule:     rule,
+		Class:    class,
+		Grade:    level,
+		Severity: int(level),
+		Entity:   "capture:" + a.Node + "/" + t.spot.Source,
+		Msg:      text.EN,
+		Metadata: map[string][]string{"title_zh": {text.ZH}},
+		First:    t.first,
+		Last:     t.last,
 	}
 }

@@ -59,8 +59,11 @@ func TestAlarm(t *testing.T) {
 		phases []phase
 		want   string
 	}{
-		"a cable":           {[]phase{{3600, pulled}, {600, fine}}, "30 capture-no-traffic high, 3890 capture-restored low"},
-		"twice":             {[]phase{{60, gone}, {400, fine}, {60, silent}}, "30 capture-no-traffic high, 350 capture-restored low, 490 capture-no-traffic high"},
+		"a cable": {[]phase{{3600, pulled}, {600, fine}}, "30 capture-no-traffic high, 3890 capture-restored low"},
+		"twice": {
+			[]phase{{60, gone}, {400, fine}, {60, silent}},
+			"30 capture-no-traffic high, 350 capture-restored low, 490 capture-no-traffic high",
+		},
 		"a short outage":    {[]phase{{20, pulled}, {600, fine}}, ""},
 		"flapping":          {flapping, "130 capture-no-traffic high"},
 		"never a packet":    {[]phase{{600, begun}}, "340 capture-no-traffic high"},

@@ -47,7 +47,9 @@ func HasSource(capture []api.CaptureStatus, inputs []api.InputStatus) bool {
 }
 
 func readsPackets(list []api.CaptureStatus) bool {
-	return slices.ContainsFunc(list, func(c api.CaptureStatus) bool { return c.Kind == "interface" || c.State == "running" })
+	return slices.ContainsFunc(list, func(c api.CaptureStatus) bool {
+		return c.Kind == "interface" || c.State == "running"
+	})
 }
 
 func readsLogs(list []api.InputStatus) bool {
@@ -69,7 +71,9 @@ func Find(f Facts) []api.BlindSpot {
 
 func sortBySeverity(list []api.BlindSpot) []api.BlindSpot {
 	order := []string{api.SeverityBlind, api.SeverityWarning, api.SeverityNote}
-	slices.SortStableFunc(list, func(a, b api.BlindSpot) int { return slices.Index(order, a.Severity) - slices.Index(order, b.Severity) })
+	slices.SortStableFunc(list, func(a, b api.BlindSpot) int {
+		return slices.Index(order, a.Severity) - slices.Index(order, b.Severity)
+	})
 	return list
 }
 
@@ -87,8 +91,10 @@ func (f *Facts) sourceSpots() []api.BlindSpot {
 	}
 	s := api.BlindSpot{
 		ID: NoSource, Severity: api.SeverityBlind, Title: wordingf("未接入流量或日志", "No traffic or log source"),
-		Detail: wordingf("未配置监听网口和日志输入，无法检测攻击", "no interface is captured and no logs are received, so no attack can be detected"),
-		Advice: wordingf("在控制台的初始设置中添加镜像网口或日志输入（或用 fengsui capture add、input add）", "add a mirror interface or a log input under Setup in the console, or by fengsui capture add or input add"),
+		Detail: wordingf("未配置监听网口和日志输入，无法检测攻击",
+			"no interface is captured and no logs are received, so no attack can be detected"),
+		Advice: wordingf("在控制台的初始设置中添加镜像网口或日志输入（或用 fengsui capture add、input add）",
+			"add a mirror interface or a log input under Setup in the console, or by fengsui capture add or input add"),
 	}
 	switch {
 	case f.Siblings:
@@ -113,10 +119,13 @@ func Rules(d api.Detection) int {
 func noRules(d api.Detection) api.BlindSpot {
 	return api.BlindSpot{
 		ID: NoRules, Severity: api.SeverityBlind, Title: wordingf("无生效的检测规则", "No detection rules in force"),
-		Detail: wordingf("特征规则、Sigma 规则、行为场景和 Web 攻击检测均未生效", "no signature, Sigma rule or scenario is in force, and the web attack detector is off"),
+		Detail: wordingf("特征规则、Sigma 规则、行为场景和 Web 攻击检测均未生效",
+			"no signature, Sigma rule or scenario is in force, and the web attack detector is off"),
 		Advice: map[bool]api.Wording{
-			false: wordingf("启用内置检测（fengsui builtin on），或下发规则集", "switch on built-in detection (fengsui builtin on), or issue a rule set"),
-			true:  wordingf("内置检测的相应部分已关闭：用 fengsui builtin list 查看，或下发规则集", "built-in detection for it is switched off: see fengsui builtin list, or issue a rule set"),
+			false: wordingf("启用内置检测（fengsui builtin on），或下发规则集",
+				"switch on built-in detection (fengsui builtin on), or issue a rule set"),
+			true: wordingf("内置检测的相应部分已关闭：用 fengsui builtin list 查看，或下发规则集",
+				"built-in detection for it is switched off: see fengsui builtin list, or issue a rule set"),
 		}[d.Builtin == api.BuiltinOn],
 	}
 }
@@ -130,7 +139,8 @@ func (f *Facts) ruleSpots() []api.BlindSpot {
 	case readsPackets(f.Capture) && d.Signatures == 0 && !d.Web:
 		s.Severity = api.SeverityWarning
 		s.Title = wordingf("缺少流量内容检测规则", "No rules for the content of traffic")
-		s.Detail = wordingf("正在采集流量，但无特征规则，且未开启 Web 攻击检测", "traffic is captured, but no signature is in force and the web attack detector is off")
+		s.Detail = wordingf("正在采集流量，但无特征规则，且未开启 Web 攻击检测",
+			"traffic is captured, but no signature is in force and the web attack detector is off")
 	case readsLogs(f.Inputs) && d.Sigma+d.Scenarios == 0 && !d.Web:
 		s.Severity = api.SeverityWarning
 		s.Title = wordingf("缺少日志检测规则", "No rules for logs")
@@ -199,27 +209,35 @@ func Links(f Facts) (list []api.CaptureLink) {
 func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool) {
 	h := f.Health[c.Name]
 	s = api.BlindSpot{
-		ID: NoTraffic, Severity: api.SeverityBlind, Source: c.Name, Title: wordingf("%s 无流量", "No traffic on %s", c.Name),
-		Advice: wordingf("检查网线、交换机的镜像配置和该网口的过滤条件", "check the cable, the switch's mirror session and this source's filter"),
+		ID:       NoTraffic,
+		Severity: api.SeverityBlind,
+		Source:   c.Name,
+		Title:    wordingf("%s 无流量", "No traffic on %s", c.Name),
+		Advice: wordingf("检查网线、交换机的镜像配置和该网口的过滤条件",
+			"check the cable, the switch's mirror session and this source's filter"),
 	}
 	switch {
 	case c.Kind != "interface":
 		return s, false
 	case f.isUnplugged(c):
-		s.Detail = wordingf("网口 %s 无载波：网线已拔出，或交换机端口已关闭", "%s has no carrier: the cable is pulled, or the switch's port is down", c.Interface)
+		s.Detail = wordingf("网口 %s 无载波：网线已拔出，或交换机端口已关闭",
+			"%s has no carrier: the cable is pulled, or the switch's port is down", c.Interface)
 	case c.Error != "":
 		s.Detail = wordingf("无法打开网口：%s", "the interface cannot be captured: %s", errors.New(c.Error))
-		s.Advice = wordingf("检查网口名称、链路状态和抓包权限（CAP_NET_RAW）", "check the interface's name, its link, and the right to capture (CAP_NET_RAW)")
+		s.Advice = wordingf("检查网口名称、链路状态和抓包权限（CAP_NET_RAW）",
+			"check the interface's name, its link, and the right to capture (CAP_NET_RAW)")
 	case f.Now.Sub(h.Since) < firstPacketTimeout:
 		return s, false
 	case c.Packets == 0:
 		s.Detail = wordingf("开始监听以来未收到报文", "no packet has arrived since capture began")
 	case f.Now.Sub(cmp.Or(h.LastPacket, h.Since)) > silentAfter:
-		s.Detail = wordingf("已有 %d 分钟未收到报文", "no packet has arrived for %d minutes", int(f.Now.Sub(cmp.Or(h.LastPacket, h.Since)).Minutes()))
+		s.Detail = wordingf("已有 %d 分钟未收到报文", "no packet has arrived for %d minutes",
+			int(f.Now.Sub(cmp.Or(h.LastPacket, h.Since)).Minutes()))
 	case f.Now.Sub(cmp.Or(h.LastTCP, h.Since)) > silentAfter:
 		s.Severity = api.SeverityWarning
 		s.Title = wordingf("%s 无 TCP 流量", "No TCP traffic on %s", c.Name)
-		s.Detail = wordingf("有报文，但已有 %d 分钟无 TCP 流量：未配置镜像的端口只能收到广播", "packets arrive, but no TCP for %d minutes: a port that mirrors nothing receives only broadcasts",
+		s.Detail = wordingf("有报文，但已有 %d 分钟无 TCP 流量：未配置镜像的端口只能收到广播",
+			"packets arrive, but no TCP for %d minutes: a port that mirrors nothing receives only broadcasts",
 			int(f.Now.Sub(cmp.Or(h.LastTCP, h.Since)).Minutes()))
 	default:
 		return s, false
@@ -229,8 +247,12 @@ func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool)
 
 func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 	s = api.BlindSpot{
-		ID: NoTraffic, Severity: api.SeverityBlind, Source: in.Name, Title: wordingf("%s 无日志", "No logs on %s", in.Name),
-		Advice: wordingf("检查发送方的目的地址、端口和中间的防火墙", "check the senders' destination address and port, and firewalls on the way"),
+		ID:       NoTraffic,
+		Severity: api.SeverityBlind,
+		Source:   in.Name,
+		Title:    wordingf("%s 无日志", "No logs on %s", in.Name),
+		Advice: wordingf("检查发送方的目的地址、端口和中间的防火墙",
+			"check the senders' destination address and port, and firewalls on the way"),
 	}
 	switch {
 	case in.State == "failed":
@@ -260,7 +282,8 @@ func (f *Facts) notificationSpots() (list []api.BlindSpot) {
 		s := api.BlindSpot{
 			ID: NobodyOnDuty, Severity: api.SeverityBlind, Title: wordingf("当前无人值班", "Nobody is on duty"),
 			Detail: wordingf("高危告警无指定人员认领", "high and critical alerts are addressed to nobody"),
-			Advice: wordingf("登记人员并排班（控制台“值班”，或 fengsui duty roster）", "enter persons and a roster (Duty in the console, or fengsui duty roster)"),
+			Advice: wordingf("登记人员并排班（控制台“值班”，或 fengsui duty roster）",
+				"enter persons and a roster (Duty in the console, or fengsui duty roster)"),
 		}
 		if r.Deliveries > 0 { // a chat bot or webhook still receives the alerts
 			s.Severity = api.SeverityWarning
@@ -274,12 +297,16 @@ func (f *Facts) notificationSpots() (list []api.BlindSpot) {
 func NotNotified(r notify.Reach) api.BlindSpot {
 	s := api.BlindSpot{
 		ID: NoNotification, Severity: api.SeverityBlind, Title: wordingf("告警无法通知到人", "Nobody is notified of alerts"),
-		Detail: wordingf("未配置告警通知通道，告警仅在控制台可见", "no notification channel is on for alerts, so they are seen only in the console"),
-		Advice: wordingf("添加短信、邮件或群机器人通道（控制台“管理 → 通知”，或 fengsui channel set）", "add a channel for SMS, mail or a chat robot (Admin → Notification in the console, or fengsui channel set)"),
+		Detail: wordingf("未配置告警通知通道，告警仅在控制台可见",
+			"no notification channel is on for alerts, so they are seen only in the console"),
+		Advice: wordingf("添加短信、邮件或群机器人通道（控制台“管理 → 通知”，或 fengsui channel set）",
+			"add a channel for SMS, mail or a chat robot (Admin → Notification in the console, or fengsui channel set)"),
 	}
 	if r.Channels > 0 {
-		s.Detail = wordingf("仅有短信或邮件通道，且当前值班人员均未登记手机号或邮箱", "the only channels are SMS or mail, and nobody on duty has a number or address for them")
-		s.Advice = wordingf("排班，并在通讯录中填写值班人员的手机号或邮箱", "enter a roster, and the phone number or mail address of those on it")
+		s.Detail = wordingf("仅有短信或邮件通道，且当前值班人员均未登记手机号或邮箱",
+			"the only channels are SMS or mail, and nobody on duty has a number or address for them")
+		s.Advice = wordingf("排班，并在通讯录中填写值班人员的手机号或邮箱",
+			"enter a roster, and the phone number or mail address of those on it")
 	}
 	return s
 }

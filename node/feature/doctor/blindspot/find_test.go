@@ -14,9 +14,12 @@ import (
 func well() Facts {
 	now := time.Date(2026, 3, 1, 8, 0, 0, 0, time.UTC)
 	return Facts{
-		Now: now, Started: now.Add(-time.Hour), Detection: api.Detection{Signatures: 10, Sigma: 2}, Reach: &notify.Reach{OnDuty: true, Channels: 1, Deliveries: 1},
-		Capture: []api.CaptureStatus{{Name: "eth1", Kind: "interface", State: "running", Packets: 9}},
-		Health:  map[string]sensor.Health{"eth1": {Since: now.Add(-time.Hour), LastPacket: now, LastTCP: now}},
+		Now:       now,
+		Started:   now.Add(-time.Hour),
+		Detection: api.Detection{Signatures: 10, Sigma: 2},
+		Reach:     &notify.Reach{OnDuty: true, Channels: 1, Deliveries: 1},
+		Capture:   []api.CaptureStatus{{Name: "eth1", Kind: "interface", State: "running", Packets: 9}},
+		Health:    map[string]sensor.Health{"eth1": {Since: now.Add(-time.Hour), LastPacket: now, LastTCP: now}},
 	}
 }
 
@@ -52,8 +55,11 @@ func TestFind(t *testing.T) {
 		change func(*Facts)
 		want   string
 	}{
-		"all is well":            {func(*Facts) {}, ""},
-		"new":                    {func(f *Facts) { *f = Facts{Reach: &notify.Reach{}} }, "no_source blind, no_rules blind, no_notification blind, nobody_on_duty blind"},
+		"all is well": {func(*Facts) {}, ""},
+		"new": {
+			func(f *Facts) { *f = Facts{Reach: &notify.Reach{}} },
+			"no_source blind, no_rules blind, no_notification blind, nobody_on_duty blind",
+		},
 		"a file that has ended":  {func(f *Facts) { f.Capture[0].Kind, f.Capture[0].State = "pcap", "done" }, "no_source blind"},
 		"a city":                 {func(f *Facts) { f.Capture, f.Children, f.Detection = nil, true, api.Detection{} }, "no_source note, no_rules note"},
 		"a second node":          {func(f *Facts) { f.Capture, f.Siblings = nil, true }, "no_source note"},
@@ -88,7 +94,11 @@ func TestFind(t *testing.T) {
 }
 
 func TestOfReplayNamesEveryFault(t *testing.T) {
-	faults := []pipeline.Fault{{Kind: pipeline.FaultMidstream, Count: 1, Of: 90, Handled: true}, {Kind: pipeline.FaultVLAN}, {Kind: pipeline.FaultBadChecksum, Count: 1, Of: 500}}
+	faults := []pipeline.Fault{
+		{Kind: pipeline.FaultMidstream, Count: 1, Of: 90, Handled: true},
+		{Kind: pipeline.FaultVLAN},
+		{Kind: pipeline.FaultBadChecksum, Count: 1, Of: 500},
+	}
 	if got, want := brief(t, OfReplay(faults, api.Detection{})), "no_rules blind, bad_checksum warning, midstream note"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}

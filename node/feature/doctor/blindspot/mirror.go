@@ -14,7 +14,8 @@ const faultsMin = 20
 func mirrorSpots(name string, faults []pipeline.Fault) (list []api.BlindSpot) {
 	for _, f := range faults {
 		// Few segments have length 0, but those are the large ones.
-		if f.Count > 0 && (2*f.Count >= f.Of || f.Count >= faultsMin && (20*f.Count >= f.Of || f.Kind == pipeline.FaultZeroLength)) {
+		if f.Count > 0 &&
+			(2*f.Count >= f.Of || f.Count >= faultsMin && (20*f.Count >= f.Of || f.Kind == pipeline.FaultZeroLength)) {
 			s := spotForFault(f)
 			s.Source = name
 			s.Title = api.Wording{ZH: name + "：" + s.Title.ZH, EN: name + ": " + s.Title.EN}
@@ -88,7 +89,10 @@ func spotForFault(f pipeline.Fault) api.BlindSpot {
 			s.Advice = wordingf("在配置文件中设置 %s，然后重启节点", "set %s in the configuration and restart the node", setting)
 		}
 		if f.Kind == pipeline.FaultOneSided {
-			s.Advice = api.Wording{ZH: "在交换机上同时镜像收发两个方向，或" + s.Advice.ZH, EN: "mirror both directions on the switch, or " + s.Advice.EN}
+			s.Advice = api.Wording{
+				ZH: "在交换机上同时镜像收发两个方向，或" + s.Advice.ZH,
+				EN: "mirror both directions on the switch, or " + s.Advice.EN,
+			}
 		}
 	}
 	s.Detail = api.Wording{

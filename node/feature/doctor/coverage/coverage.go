@@ -106,7 +106,12 @@ func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]s
 	}
 	for _, s := range tree.Children {
 		if s.Probe {
-			probes[s.Site] = ProbeState{ID: s.Site, Name: cmp.Or(s.Name, s.Site), Region: regionOf(s.Site), State: stateOf(s)}
+			probes[s.Site] = ProbeState{
+				ID:     s.Site,
+				Name:   cmp.Or(s.Name, s.Site),
+				Region: regionOf(s.Site),
+				State:  stateOf(s),
+			}
 		}
 	}
 	out := ProbeCoverage{Probes: []ProbeState{}}

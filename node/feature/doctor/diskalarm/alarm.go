@@ -36,8 +36,17 @@ func (a *Alarm) Run(ctx context.Context) error {
 // message builds the notification. Its key includes the date, and the notifier sends each key only once.
 func message(name string, used float64, now time.Time) notify.Message {
 	return notify.Message{
-		Key: "disk/" + name + now.In(duty.Zone).Format("/20060102"), Kind: notify.KindDuty, To: []notify.Address{{Post: duty.Officer}}, Link: "/situation",
-		Title: notify.Text{ZH: fmt.Sprintf("%s 的存储空间已用 %.0f%%", name, 100*used), EN: fmt.Sprintf("The storage of %s is %.0f %% full", name, 100*used)},
-		Body:  notify.Text{ZH: "请扩容。未到保存期限的数据不会被删除，写满后将停止写入。", EN: "Give it room. Nothing is deleted early, and a full store accepts nothing more."},
+		Key:  "disk/" + name + now.In(duty.Zone).Format("/20060102"),
+		Kind: notify.KindDuty,
+		To:   []notify.Address{{Post: duty.Officer}},
+		Link: "/situation",
+		Title: notify.Text{
+			ZH: fmt.Sprintf("%s 的存储空间已用 %.0f%%", name, 100*used),
+			EN: fmt.Sprintf("The storage of %s is %.0f %% full", name, 100*used),
+		},
+		Body: notify.Text{
+			ZH: "请扩容。未到保存期限的数据不会被删除，写满后将停止写入。",
+			EN: "Give it room. Nothing is deleted early, and a full store accepts nothing more.",
+		},
 	}
 }

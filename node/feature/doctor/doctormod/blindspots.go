@@ -27,7 +27,12 @@ func (m *Module) role() string {
 }
 
 func (m *Module) captureFacts() blindspot.Facts {
-	f := blindspot.Facts{Started: m.Started, Capture: m.sensor.Service.Sources(), Health: m.sensor.Service.Health(), Now: time.Now()}
+	f := blindspot.Facts{
+		Started: m.Started,
+		Capture: m.sensor.Service.Sources(),
+		Health:  m.sensor.Service.Health(),
+		Now:     time.Now(),
+	}
 	if slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Interface != "" }) {
 		f.Interfaces, _ = net.Interfaces() // on error, a pulled cable is reported as silence
 	}
@@ -84,7 +89,10 @@ func (m *Module) replayHints(faults []pipeline.Fault) []api.BlindSpot {
 func (m *Module) publishBlindSpots() {
 	m.Health.SetBlindSpots(func(ctx context.Context) any { return m.BlindSpots(ctx) })
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_blind_spots", Help: "Reasons why this node may miss attacks, by severity.", Kind: telemetry.Gauge, Labels: []string{"severity"},
+		Name:   "fengsui_blind_spots",
+		Help:   "Reasons why this node may miss attacks, by severity.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"severity"},
 		Read: func(emit func(float64, ...string)) {
 			count := map[string]float64{api.SeverityBlind: 0, api.SeverityWarning: 0, api.SeverityNote: 0}
 			for _, s := range m.BlindSpots(context.Background()) {
@@ -96,7 +104,10 @@ func (m *Module) publishBlindSpots() {
 		},
 	})
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_blind_spot", Help: "1 for each reason why this node may miss attacks.", Kind: telemetry.Gauge, Labels: []string{"id", "source", "severity"},
+		Name:   "fengsui_blind_spot",
+		Help:   "1 for each reason why this node may miss attacks.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"id", "source", "severity"},
 		Read: func(emit func(float64, ...string)) {
 			seen := map[[3]string]bool{} // an interface and an input may have the same name
 			for _, s := range m.BlindSpots(context.Background()) {
@@ -108,7 +119,10 @@ func (m *Module) publishBlindSpots() {
 		},
 	})
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_capture_faults_total", Help: "Segments or sessions of a configured source with a fault of the capture.", Kind: telemetry.Counter, Labels: []string{"source", "fault"},
+		Name:   "fengsui_capture_faults_total",
+		Help:   "Segments or sessions of a configured source with a fault of the capture.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"source", "fault"},
 		Read: func(emit func(float64, ...string)) {
 			for name, h := range m.sensor.Service.Health() {
 				for _, f := range h.Total {
@@ -121,7 +135,13 @@ func (m *Module) publishBlindSpots() {
 
 func (m *Module) selfTester() *selftest.Tester {
 	t := &selftest.Tester{
-		Site: m.Site, Node: m.Config.Node, Pipeline: m.sensor.Service.Pipeline(), Intake: m.Intake, Status: m.node.Status, Balance: m.records.Balance, Settle: m.Settle,
+		Site:     m.Site,
+		Node:     m.Config.Node,
+		Pipeline: m.sensor.Service.Pipeline(),
+		Intake:   m.Intake,
+		Status:   m.node.Status,
+		Balance:  m.records.Balance,
+		Settle:   m.Settle,
 	}
 	if !m.Config.Probe {
 		t.Notifier = m.dispatch.Service.Notifier

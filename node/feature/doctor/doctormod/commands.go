@@ -21,7 +21,9 @@ const reportBytesMax = 16 << 20
 
 func nodeDoctorCommand() command.Command {
 	return command.Command{
-		Name: "node doctor", Args: "[--modules] [--compliance] [--export FILE] [--verify FILE] [--lang zh|en] [--json]", Summary: "diagnose a node, or check it for compliance",
+		Name:    "node doctor",
+		Args:    "[--modules] [--compliance] [--export FILE] [--verify FILE] [--lang zh|en] [--json]",
+		Summary: "diagnose a node, or check it for compliance",
 		Help: `Checks disk, clock, time service, buffers, privileges, volume encryption, certificates, links and backups, and blind spots in sources, rules, traffic,
 mirroring, notification and duty. At a parent it names the sites below that are stuck, blind, cannot block or report nothing. Each problem comes with
 a remedy.
@@ -137,7 +139,8 @@ func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
 }
 
 func (r doctorRun) printLine(state, name string, w api.Wording) {
-	verdict := terminal.Pad(doctor.Verdict(state).In(r.lang), max(8, terminal.Width(doctor.Verdict(api.Unknown).In(r.lang))))
+	verdict := terminal.Pad(doctor.Verdict(state).In(r.lang),
+		max(8, terminal.Width(doctor.Verdict(api.Unknown).In(r.lang))))
 	out := r.Stdout
 	if state == api.Missing {
 		verdict = terminal.NewStyle(out, r.Getenv).Bad(verdict)

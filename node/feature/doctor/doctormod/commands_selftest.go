@@ -14,7 +14,9 @@ import (
 
 func selfTestCommand() command.Command {
 	return command.Command{
-		Name: "selftest", Args: "[--strict] [--timeout 20s] [--lang zh|en] [--json]", Summary: "test the alert pipeline with a harmless event",
+		Name:    "selftest",
+		Args:    "[--strict] [--timeout 20s] [--lang zh|en] [--json]",
+		Summary: "test the alert pipeline with a harmless event",
 		Help: `Sends a test event through detection, the ledger, notification and the parent site. Each stage is reported as passed, not set up, or failed with a
 remedy. Everyone who would be notified of an alert gets a message marked as a test. The event is in no list or count of alerts.
 
@@ -57,7 +59,12 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	} else {
 		printSelfTest(e, r, *lang)
 	}
-	if err == nil && (!r.Passed || *strict && slices.ContainsFunc(r.BlindSpots, func(s api.BlindSpot) bool { return s.Severity == api.SeverityBlind })) {
+	if err == nil &&
+		(!r.Passed ||
+			*strict &&
+				slices.ContainsFunc(r.BlindSpots, func(s api.BlindSpot) bool {
+					return s.Severity == api.SeverityBlind
+				})) {
 		return command.Exit(1)
 	}
 	return err
@@ -80,5 +87,6 @@ func printSelfTest(e command.Env, r api.SelfTest, lang string) {
 			fmt.Fprintln(e.Stdout, terminal.Pad("", 25), "→", terminal.Clean(advice))
 		}
 	}
-	command.PrintBlindSpots(e.Stdout, slices.DeleteFunc(r.BlindSpots, func(s api.BlindSpot) bool { return s.Severity == api.SeverityNote }), lang)
+	command.PrintBlindSpots(e.Stdout,
+		slices.DeleteFunc(r.BlindSpots, func(s api.BlindSpot) bool { return s.Severity == api.SeverityNote }), lang)
 }

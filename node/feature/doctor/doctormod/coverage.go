@@ -13,9 +13,21 @@ const RouteCoverage = api.Prefix + "/coverage"
 
 func (m *Module) coverageRoutes(r *api.Router) {
 	const tag = "node"
-	api.Handle(r, tag, api.Operation{Method: "GET", Path: RouteCoverage, ID: "coverage", Need: user.RightLook, Summary: "The site's probes, their cables, and the areas that they cover"},
+	api.Handle(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteCoverage,
+		ID:      "coverage",
+		Need:    user.RightLook,
+		Summary: "The site's probes, their cables, and the areas that they cover",
+	},
 		func(ctx context.Context, _ *api.NoInput) (coverage.ProbeCoverage, error) { return m.coverage(ctx) })
-	api.HandleStored(r, tag, api.Operation{Method: "PUT", Path: RouteCoverage, ID: "set-probe-areas", Need: user.RightSystem, Summary: "Say which areas a probe watches"},
+	api.HandleStored(r, tag, api.Operation{
+		Method:  "PUT",
+		Path:    RouteCoverage,
+		ID:      "set-probe-areas",
+		Need:    user.RightSystem,
+		Summary: "Say which areas a probe watches",
+	},
 		func(ctx context.Context, in *api.Body[coverage.ProbeAreas]) (struct{}, error) {
 			now, err := m.coverage(ctx)
 			if err == nil {

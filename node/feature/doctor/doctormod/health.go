@@ -18,7 +18,10 @@ import (
 func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	d, in := m.detection.Status(), m.Intake.Stats()
 	h := &wire.SiteHealth{
-		Waiting: in.Spooled + m.storage.OldSpool.Waiting(), Rules: uint32(d.Signatures + d.Sigma + d.Scenarios), Indicators: uint32(d.Indicators), Blocked: uint32(d.Blocked),
+		Waiting:     in.Spooled + m.storage.OldSpool.Waiting(),
+		Rules:       uint32(d.Signatures + d.Sigma + d.Scenarios),
+		Indicators:  uint32(d.Indicators),
+		Blocked:     uint32(d.Blocked),
 		Enforcement: sitehealth.EnforcementOn,
 	}
 	if in.Waiting { // otherwise the queued records are merely in transit
@@ -51,9 +54,11 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		add(sitehealth.Ledger, api.SiteStuck, refusal.Why)
 	}
 	for _, f := range m.Health.Report(ctx).Findings {
-		inSummary := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name) // the site's summary already covers links, clocks and the sites below
-		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded            // added in the next loop
-		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot || refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
+		// the site's summary already covers links, clocks and the sites below
+		inSummary := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name)
+		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded // added in the next loop
+		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot ||
+			refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
 			continue
 		}
 		add(f.Name, api.SiteDegraded, f.Detail)
@@ -65,7 +70,8 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	for _, s := range m.BlindSpots(ctx) {
 		switch {
 		case s.Severity == api.SeverityNote:
-		case s.Severity == api.SeverityBlind && s.ID != blindspot.NoNotification && s.ID != blindspot.NobodyOnDuty: // such alerts still reach the sites above
+		case s.Severity == api.SeverityBlind && s.ID != blindspot.NoNotification && s.ID != blindspot.NobodyOnDuty:
+			// such alerts still reach the sites above
 			add(s.ID, api.SiteBlind, s.Source)
 		case slices.ContainsFunc(impaired, func(c api.BlindSpot) bool { return c.ID == s.ID && c.Source == s.Source }):
 			add(s.ID, api.SiteDegraded, s.Source)

@@ -66,8 +66,19 @@ func New(
 	dispatch *dispatchmod.Module, intel *threatintelmod.Module, events *eventsmod.Module, node api.Node,
 ) *Module {
 	m := &Module{
-		mesh: mesh, storage: storage, tree: tree, policy: policy, records: records, enrich: enrich, detection: detection, sensor: sensor, collector: collector,
-		dispatch: dispatch, intel: intel, events: events, node: node,
+		mesh:      mesh,
+		storage:   storage,
+		tree:      tree,
+		policy:    policy,
+		records:   records,
+		enrich:    enrich,
+		detection: detection,
+		sensor:    sensor,
+		collector: collector,
+		dispatch:  dispatch,
+		intel:     intel,
+		events:    events,
+		node:      node,
 	}
 	m.tree.Role, m.tree.Vitals = m.role, func() api.Vitals { return m.Service.Vitals() }
 	m.tree.NodeHealth = m.nodeHealth
@@ -87,9 +98,15 @@ func (m *Module) open(h *module.Host) error {
 	c := m.Config
 	in := func(dir string) string { return filepath.Join(c.Data, dir) }
 	m.Service = &doctor.Doctor{
-		Config: c, Version: m.Version, Signer: m.Signer(), Node: m.collectNodeFacts, Peer: m.fetchVitals, VerifyAudit: m.records.VerifyAudit, AddSensor: m.addSensorVitals,
-		Clock:   m.Clock,
-		Expires: func() time.Time { return m.Cred.Certificate().NotAfter() },
+		Config:      c,
+		Version:     m.Version,
+		Signer:      m.Signer(),
+		Node:        m.collectNodeFacts,
+		Peer:        m.fetchVitals,
+		VerifyAudit: m.records.VerifyAudit,
+		AddSensor:   m.addSensorVitals,
+		Clock:       m.Clock,
+		Expires:     func() time.Time { return m.Cred.Certificate().NotAfter() },
 		Shelves: []doctor.DataLocation{
 			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{in(format.StoreDir)}},
 			{Kind: "archive", Days: c.History.Days, Dirs: []string{in(format.ArchiveDir)}},
@@ -102,7 +119,13 @@ func (m *Module) open(h *module.Host) error {
 	if err != nil {
 		return err
 	}
-	m.feeds = &inputstats.Watch{Inputs: m.collector.InputsStatus, Assets: m.enrich.Assets, Sources: func() []api.CaptureStatus { return append(m.sensor.Service.Sources(), m.sensor.Service.Replayed()...) }}
+	m.feeds = &inputstats.Watch{
+		Inputs: m.collector.InputsStatus,
+		Assets: m.enrich.Assets,
+		Sources: func() []api.CaptureStatus {
+			return append(m.sensor.Service.Sources(), m.sensor.Service.Replayed()...)
+		},
+	}
 	for _, z := range zones {
 		m.feeds.Names = append(m.feeds.Names, z.Name)
 	}
@@ -112,10 +135,35 @@ func (m *Module) open(h *module.Host) error {
 	}
 	m.tester, m.areas = m.selfTester(), coverage.OpenAssignments(m.Documents())
 	m.publishBlindSpots()
-	m.Lifecycle.Add(lifecycle.Service{Name: "feeds", Order: 500, Budget: time.Second, Run: m.feeds.Run, Restart: true, Why: "it reads the counters of capture and logs"})
-	m.Lifecycle.Add(lifecycle.Service{Name: "capture alarm", Order: 502, Budget: time.Second, Run: m.runCaptureAlarm, Restart: true, Why: "it raises alerts, and capture that is stopping is no outage"})
-	alarm := &diskalarm.Alarm{Full: m.events.FullVolumes, Send: m.dispatch.Service.Notifier.Send, Logger: m.Log.With("part", "disk alarm")}
-	m.Lifecycle.Add(lifecycle.Service{Name: "disk alarm", Order: 501, Budget: time.Second, Run: alarm.Run, Restart: true, Why: "it proposes"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "feeds",
+		Order:   500,
+		Budget:  time.Second,
+		Run:     m.feeds.Run,
+		Restart: true,
+		Why:     "it reads the counters of capture and logs",
+	})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "capture alarm",
+		Order:   502,
+		Budget:  time.Second,
+		Run:     m.runCaptureAlarm,
+		Restart: true,
+		Why:     "it raises alerts, and capture that is stopping is no outage",
+	})
+	alarm := &diskalarm.Alarm{
+		Full:   m.events.FullVolumes,
+		Send:   m.dispatch.Service.Notifier.Send,
+		Logger: m.Log.With("part", "disk alarm"),
+	}
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "disk alarm",
+		Order:   501,
+		Budget:  time.Second,
+		Run:     alarm.Run,
+		Restart: true,
+		Why:     "it proposes",
+	})
 	return nil
 }
 
@@ -134,7 +182,9 @@ func commands() []command.Command {
 
 func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	out := doctor.Node{Rules: m.People.Rules(), Module: m.Cred.SiteKey().Holder().Module(), Certificates: []api.Expiry{
-		{Kind: "node", Until: m.Cred.Certificate().NotAfter()}, {Kind: "site", Until: m.Cred.SiteCertificate().NotAfter()}, {Kind: "root", Until: m.Cred.Root().NotAfter()},
+		{Kind: "node", Until: m.Cred.Certificate().NotAfter()},
+		{Kind: "site", Until: m.Cred.SiteCertificate().NotAfter()},
+		{Kind: "root", Until: m.Cred.Root().NotAfter()},
 	}}
 	if c := m.Config.Console; c.Listen != "" && !c.Plain {
 		if until, err := m.CA.Expires(); err == nil { // on error, the node's health check reports the cause

@@ -18,18 +18,44 @@ const (
 
 func inspectionRoutes(s *api.Router, doc *doctor.Doctor, feeds func(id string) api.Feeds) {
 	const tag = "node"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteDoctor, ID: "doctor", Need: user.RightSystem, Summary: "What is wrong with the node or its machine, and what to do"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteDoctor,
+		ID:      "doctor",
+		Need:    user.RightSystem,
+		Summary: "What is wrong with the node or its machine, and what to do",
+	},
 		func(ctx context.Context, _ *api.NoInput) (api.Diagnosis, error) { return doc.Diagnose(ctx) })
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteCompliance, ID: "compliance", Need: user.RightSystem, Summary: "Clauses of the standards with their evidence"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteCompliance,
+		ID:      "compliance",
+		Need:    user.RightSystem,
+		Summary: "Clauses of the standards with their evidence",
+	},
 		func(ctx context.Context, _ *api.NoInput) (api.Compliance, error) { return doc.Compliance(ctx) })
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteComplianceExport, ID: "export-compliance", Audited: true, Reads: true, Need: user.RightSystem, Summary: "The clauses as a signed file"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteComplianceExport,
+		ID:      "export-compliance",
+		Audited: true,
+		Reads:   true,
+		Need:    user.RightSystem,
+		Summary: "The clauses as a signed file",
+	},
 		func(ctx context.Context, in *api.Body[api.ComplianceRequest]) (api.ComplianceFile, error) {
 			return doc.Export(ctx, in.Body)
 		})
 	type chosen struct {
 		ID string `query:"id" doc:"the feed whose samples are wanted"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteFeeds, ID: "feeds", Need: user.RightLook, Summary: "Sensors and senders of logs by zone, with their rates"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteFeeds,
+		ID:      "feeds",
+		Need:    user.RightLook,
+		Summary: "Sensors and senders of logs by zone, with their rates",
+	},
 		func(_ context.Context, in *chosen) (api.Feeds, error) { return feeds(in.ID), nil })
 }
 
@@ -37,7 +63,14 @@ func inspectionRoutes(s *api.Router, doc *doctor.Doctor, feeds func(id string) a
 const RouteSelfTest = api.Prefix + "/selftest"
 
 func selfTestRoutes(s *api.Router, selfTest func(context.Context, api.SelfTestRequest) (api.SelfTest, error)) {
-	o := api.Operation{Method: "POST", Path: RouteSelfTest, ID: "selftest", Audited: true, Need: user.RightSystem, Summary: "Pass a harmless test event through detection, ledger, notification and the parent"}
+	o := api.Operation{
+		Method:  "POST",
+		Path:    RouteSelfTest,
+		ID:      "selftest",
+		Audited: true,
+		Need:    user.RightSystem,
+		Summary: "Pass a harmless test event through detection, ledger, notification and the parent",
+	}
 	api.Handle(s, "node", o, func(ctx context.Context, in *api.Body[api.SelfTestRequest]) (api.SelfTest, error) {
 		return selfTest(ctx, in.Body)
 	})

@@ -35,7 +35,11 @@ const (
 )
 
 func internalFailure(err error) outcome {
-	return outcome{api.StageFailed, wordingf("%v", "%v", err), wordingf("查看节点日志；若再次出现，请连同日志一起报告", "see the node's log; if it happens again, report it with the log")}
+	return outcome{
+		api.StageFailed,
+		wordingf("%v", "%v", err),
+		wordingf("查看节点日志；若再次出现，请连同日志一起报告", "see the node's log; if it happens again, report it with the log"),
+	}
 }
 
 // detect returns the record of the test alert, or nil if none was raised. For a node without rules the stage fails, but
@@ -50,11 +54,22 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 		return nil, internalFailure(err)
 	}
 	r.Type, r.Level = RecordType, 0
-	if i := slices.IndexFunc(status.BlindSpots, func(s api.BlindSpot) bool { return s.ID == blindspot.NoRules && s.Severity == api.SeverityBlind }); i >= 0 {
+	if i := slices.IndexFunc(status.BlindSpots, func(s api.BlindSpot) bool {
+		return s.ID == blindspot.NoRules && s.Severity == api.SeverityBlind
+	}); i >= 0 {
 		s := status.BlindSpots[i]
-		return &r, outcome{api.StageFailed, api.Wording{ZH: "测试规则命中，但" + s.Detail.ZH, EN: "the test rule matched, but " + s.Detail.EN}, s.Advice}
+		return &r, outcome{
+			api.StageFailed,
+			api.Wording{ZH: "测试规则命中，但" + s.Detail.ZH, EN: "the test rule matched, but " + s.Detail.EN},
+			s.Advice,
+		}
 	}
-	return &r, outcome{state: api.StagePassed, detail: wordingf("测试请求已解析并命中测试规则；另有 %d 条规则生效", "the test request was parsed and matched the test rule; rules in force: %d", blindspot.Rules(status.Detection))}
+	return &r, outcome{
+		state: api.StagePassed,
+		detail: wordingf("测试请求已解析并命中测试规则；另有 %d 条规则生效",
+			"the test request was parsed and matched the test rule; rules in force: %d",
+			blindspot.Rules(status.Detection)),
+	}
 }
 
 // raise runs the test session through a pipeline and returns its alert. The session uses addresses reserved for
@@ -90,7 +105,10 @@ func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 	}
 	if _, committed := job.Counts(); committed == 1 {
 		t.Settle(ctx)
-		return outcome{state: api.StagePassed, detail: wordingf("测试记录已写入本站点的记录库", "the site's ledger has the test record")}
+		return outcome{
+			state:  api.StagePassed,
+			detail: wordingf("测试记录已写入本站点的记录库", "the site's ledger has the test record"),
+		}
 	}
 	reason := "no answer in time"
 	if s, err := t.Status(context.WithoutCancel(ctx)); err == nil && s.ReadOnly != "" {
@@ -100,13 +118,17 @@ func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 	}
 	return outcome{
 		api.StageFailed, wordingf("记录库未接受测试记录：%s", "the ledger did not take the test record: %s", errors.New(reason)),
-		wordingf("用 fengsui node status 检查本站点过半节点是否在线、磁盘是否有空间", "check with fengsui node status that most nodes of the site run and have room on their disks"),
+		wordingf("用 fengsui node status 检查本站点过半节点是否在线、磁盘是否有空间",
+			"check with fengsui node status that most nodes of the site run and have room on their disks"),
 	}
 }
 
 func (t *Tester) notify(ctx context.Context, id string) outcome {
 	if t.Notifier == nil {
-		return outcome{state: api.StageNotSetUp, detail: wordingf("本节点是探针，由上级站点通知", "this node is a probe: its parent notifies people")}
+		return outcome{
+			state:  api.StageNotSetUp,
+			detail: wordingf("本节点是探针，由上级站点通知", "this node is a probe: its parent notifies people"),
+		}
 	}
 	reach, err := t.Notifier.Reach()
 	if err != nil {
@@ -121,12 +143,20 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 		return strings.HasPrefix(n.Key, keyPrefix) && time.Since(n.At) < 10*time.Minute
 	})
 	if len(recent) >= maxTestNotifications {
-		return outcome{api.StageFailed, wordingf("十分钟内已发出 %d 条自测通知，本次未发送", "nothing was sent: %d self-tests have notified within ten minutes", maxTestNotifications), wordingf("十分钟后再试", "try again in ten minutes")}
+		return outcome{
+			api.StageFailed,
+			wordingf("十分钟内已发出 %d 条自测通知，本次未发送", "nothing was sent: %d self-tests have notified within ten minutes",
+				maxTestNotifications),
+			wordingf("十分钟后再试", "try again in ten minutes"),
+		}
 	}
 	m := notify.AlertMessage()
 	m.Key = keyPrefix + id
 	m.Title = notify.Text{ZH: "【测试】烽燧自测，未发生攻击", EN: "[TEST] Fengsui self-test: no attack"}
-	m.Body = notify.Text{ZH: "真实告警将按相同途径送达。无需处理。编号 " + id, EN: "A real alert would come the same way. There is nothing to do. ID " + id}
+	m.Body = notify.Text{
+		ZH: "真实告警将按相同途径送达。无需处理。编号 " + id,
+		EN: "A real alert would come the same way. There is nothing to do. ID " + id,
+	}
 	if err == nil {
 		err = t.Notifier.Send(ctx, m)
 	}
@@ -161,11 +191,18 @@ func deliveryOutcome(notices []*notify.Notice) outcome {
 	}
 	if len(failed) > 0 || len(accepted) == 0 {
 		return outcome{
-			api.StageFailed, wordingf("测试通知未发出：%s", "the test notification was not delivered: %s", errors.New(strings.Join(failed, "; "))),
-			wordingf("检查通道的地址和密钥，以及本节点到网关的网络（fengsui channel list）", "check the channel's address and secret, and the network to its gateway (fengsui channel list)"),
+			api.StageFailed,
+			wordingf("测试通知未发出：%s", "the test notification was not delivered: %s",
+				errors.New(strings.Join(failed, "; "))),
+			wordingf("检查通道的地址和密钥，以及本节点到网关的网络（fengsui channel list）",
+				"check the channel's address and secret, and the network to its gateway (fengsui channel list)"),
 		}
 	}
-	return outcome{state: api.StagePassed, detail: wordingf("测试通知已提交至通道：%s", "the test notification was accepted by: %s", strings.Join(slices.Compact(accepted), ", "))}
+	return outcome{
+		state: api.StagePassed,
+		detail: wordingf("测试通知已提交至通道：%s", "the test notification was accepted by: %s",
+			strings.Join(slices.Compact(accepted), ", ")),
+	}
 }
 
 // forward waits until the parent has acknowledged all records currently in this site's streams of urgent alerts,
@@ -200,20 +237,30 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 		return internalFailure(err)
 	}
 	if arrived && err == nil {
-		return outcome{state: api.StagePassed, detail: wordingf("上级 %s 已确认收到测试记录", "the parent %s has acknowledged the test record", parent.Site)}
+		return outcome{
+			state:  api.StagePassed,
+			detail: wordingf("上级 %s 已确认收到测试记录", "the parent %s has acknowledged the test record", parent.Site),
+		}
 	}
 	if s, err := t.Status(context.WithoutCancel(ctx)); err == nil && s.Parent != nil {
 		parent = s.Parent
 	}
 	if parent.DisconnectedSince.IsZero() {
 		return outcome{
-			api.StageFailed, wordingf("与上级 %s 的链路正常，但上级未及时确认 %s", "the link to the parent %s is up, but it has not acknowledged in time %s", parent.Site, errors.New(strings.Join(parent.Waits, "; "))),
-			wordingf("可能有积压：在两端查看 fengsui node status，或加大 --timeout", "there may be a backlog: see fengsui node status at both ends, or give a longer --timeout"),
+			api.StageFailed,
+			wordingf("与上级 %s 的链路正常，但上级未及时确认 %s",
+				"the link to the parent %s is up, but it has not acknowledged in time %s", parent.Site,
+				errors.New(strings.Join(parent.Waits, "; "))),
+			wordingf("可能有积压：在两端查看 fengsui node status，或加大 --timeout",
+				"there may be a backlog: see fengsui node status at both ends, or give a longer --timeout"),
 		}
 	}
 	return outcome{
-		api.StageFailed, wordingf("无法连接上级 %s，测试记录在本地等待 %s", "there is no link to the parent %s; the test record waits here %s", parent.Site, "("+strings.TrimSpace(strings.Join(parent.Addrs, " ")+" "+parent.Error)+")"),
-		wordingf("检查上级节点是否在运行，以及防火墙是否放行发往上级的 UDP", "check that the parent runs, and that firewalls let UDP through to it"),
+		api.StageFailed,
+		wordingf("无法连接上级 %s，测试记录在本地等待 %s", "there is no link to the parent %s; the test record waits here %s",
+			parent.Site, "("+strings.TrimSpace(strings.Join(parent.Addrs, " ")+" "+parent.Error)+")"),
+		wordingf("检查上级节点是否在运行，以及防火墙是否放行发往上级的 UDP",
+			"check that the parent runs, and that firewalls let UDP through to it"),
 	}
 }
 

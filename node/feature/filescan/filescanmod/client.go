@@ -11,7 +11,12 @@ import (
 
 // ListSamples lists analysed files.
 func ListSamples(ctx context.Context, c *api.Client, f filescan.Filter) (filescan.Page, error) {
-	return api.Get[filescan.Page](ctx, c, RouteSamples, url.Values{"verdict": {f.Verdict}, "text": {f.Text}, "offset": {strconv.Itoa(f.Offset)}, "limit": {strconv.Itoa(f.Limit)}})
+	return api.Get[filescan.Page](ctx, c, RouteSamples, url.Values{
+		"verdict": {f.Verdict},
+		"text":    {f.Text},
+		"offset":  {strconv.Itoa(f.Offset)},
+		"limit":   {strconv.Itoa(f.Limit)},
+	})
 }
 
 // GetSample returns the report for one file.

@@ -17,7 +17,9 @@ import (
 
 func fileAnalyzeCommand() command.Command {
 	return command.Command{
-		Name: "file judge", Args: "FILE… [--traits FILE | --submit] [--json]", Summary: "analyse files for malware, and explain the verdict",
+		Name:    "file judge",
+		Args:    "FILE… [--traits FILE | --submit] [--json]",
+		Summary: "analyse files for malware, and explain the verdict",
 		Help: `Each file is parsed in a sandbox that can open nothing, and is never run. No node is needed; --traits adds your own traits to the built-in ones. With
 --submit the node analyses the files with the policies in force, and keeps the report. The exit code is 1 unless all are clean.
 
@@ -49,11 +51,13 @@ func fileAnalyzeCommand() command.Command {
 				}
 				switch {
 				case ctx.Err() != nil:
-				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL): // these formats end with a single error object
+				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL):
+					// these formats end with a single error object
 					unread = errors.Join(unread, fmt.Errorf("%s: %s", name, command.ErrorText(err)))
 					err = nil
 				case err != nil:
-					_, err = fmt.Fprintf(e.Stderr, "fengsui: file analyse: %s: %s\n", name, command.OneLine(e.Message(command.ErrorText(err))))
+					_, err = fmt.Fprintf(e.Stderr, "fengsui: file analyse: %s: %s\n", name,
+						command.OneLine(e.Message(command.ErrorText(err))))
 				case *f.JSON:
 					err = command.PrintJSON(e.Stdout, r)
 				default:
@@ -70,7 +74,9 @@ func fileAnalyzeCommand() command.Command {
 
 // newFileAnalyzer returns a function that analyses a file, on the node if submit is set, and otherwise in a local child
 // process.
-func newFileAnalyzer(ctx context.Context, e command.Env, f *command.Flags, traits string, submit bool) (analyze func(string, []byte) (specimen.Report, error), err error) {
+func newFileAnalyzer(
+	ctx context.Context, e command.Env, f *command.Flags, traits string, submit bool,
+) (analyze func(string, []byte) (specimen.Report, error), err error) {
 	var text []byte
 	switch {
 	case submit && traits != "":
@@ -105,7 +111,10 @@ func printReport(e command.Env, r *specimen.Report) error {
 			b.WriteString(e.Sprintf("%s  not read to its end: %s\n", indent, e.Message(p.Unread)))
 		}
 		for _, reason := range p.Reasons {
-			fmt.Fprintf(&b, "%s  +%d %s\n", indent, reason.Weight, strings.Join(append([]string{api.Wording{ZH: cmp.Or(reason.ZH, reason.EN), EN: reason.EN}.In(e.Lang())}, reason.Words...), " · "))
+			fmt.Fprintf(&b, "%s  +%d %s\n", indent, reason.Weight,
+				strings.Join(append([]string{
+					api.Wording{ZH: cmp.Or(reason.ZH, reason.EN), EN: reason.EN}.In(e.Lang()),
+				}, reason.Words...), " · "))
 		}
 		if p.TLSH != "" && (p.Depth == 0 || len(p.Reasons) > 0) {
 			fmt.Fprintf(&b, "%s  %s\n", indent, p.TLSH)
@@ -120,7 +129,9 @@ func printReport(e command.Env, r *specimen.Report) error {
 
 func fileListCommand() command.Command {
 	return command.Command{
-		Name: "file list", Args: "[TEXT] [--verdict malicious|suspicious|unknown|clean] [--limit N] [--json]", Summary: "list the files that this site has analysed",
+		Name:    "file list",
+		Args:    "[TEXT] [--verdict malicious|suspicious|unknown|clean] [--limit N] [--json]",
+		Summary: "list the files that this site has analysed",
 		Help: `TEXT is part of a name, a family, a digest or an address.
 
     fengsui file list --verdict malicious` + command.NodeFlagsHelp,
@@ -132,20 +143,35 @@ func fileListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			page, err := ListSamples(ctx, c, filescan.Filter{Verdict: *verdict, Text: strings.Join(f.Args, ""), Limit: *limit})
+			page, err := ListSamples(ctx, c, filescan.Filter{
+				Verdict: *verdict,
+				Text:    strings.Join(f.Args, ""),
+				Limit:   *limit,
+			})
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, page.Files, []string{"sha256", "verdict", "last", "from", "seen", "name", "why…"}, func(s filescan.Summary) []any {
-				return []any{s.SHA256[:12], command.Word(s.Verdict), command.FormatTime(s.Last.At), command.Word(s.Last.From), s.Seen, s.Last.Name, api.Wording{ZH: cmp.Or(s.Why.ZH, s.Why.EN), EN: s.Why.EN}.In(e.Lang())}
-			})
+			return command.PrintAll(f, page.Files,
+				[]string{"sha256", "verdict", "last", "from", "seen", "name", "why…"}, func(s filescan.Summary) []any {
+					return []any{
+						s.SHA256[:12],
+						command.Word(s.Verdict),
+						command.FormatTime(s.Last.At),
+						command.Word(s.Last.From),
+						s.Seen,
+						s.Last.Name,
+						api.Wording{ZH: cmp.Or(s.Why.ZH, s.Why.EN), EN: s.Why.EN}.In(e.Lang()),
+					}
+				})
 		},
 	}
 }
 
 func fileShowCommand() command.Command {
 	return command.Command{
-		Name: "file show", Args: "SHA256 [--json]", Summary: "show the reasons for a file's verdict, where it was seen, and similar files",
+		Name:    "file show",
+		Args:    "SHA256 [--json]",
+		Summary: "show the reasons for a file's verdict, where it was seen, and similar files",
 		Help: `The beginning of the digest is enough.
 
     fengsui file show 275a021bbfb6` + command.NodeFlagsHelp,
@@ -164,7 +190,8 @@ func fileShowCommand() command.Command {
 			}
 			var lines []any
 			for _, s := range file.Sightings {
-				lines = append(lines, "seen", strings.Join([]string{command.FormatTime(s.At), e.T(s.From), s.Where, s.Name}, " "))
+				lines = append(lines,
+					"seen", strings.Join([]string{command.FormatTime(s.At), e.T(s.From), s.Where, s.Name}, " "))
 			}
 			for _, s := range file.Similar {
 				lines = append(lines, "akin", strings.Join([]string{s.SHA256[:12], e.T(s.Verdict), s.Last.Name}, " "))

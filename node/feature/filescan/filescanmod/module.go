@@ -46,14 +46,26 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	m.Service, err = filescan.New(filescan.Config{Observations: m.Observations, Raise: m.sensor.Raise, Traffic: m.Config.Files.Judge, Logger: m.Log.With("part", "files")})
+	m.Service, err = filescan.New(filescan.Config{
+		Observations: m.Observations,
+		Raise:        m.sensor.Raise,
+		Traffic:      m.Config.Files.Judge,
+		Logger:       m.Log.With("part", "files"),
+	})
 	if err != nil {
 		return err
 	}
 	m.Counter("fengsui_files_judged_total", "Files that were taken apart and judged.", m.Service.Judged.Load)
 	m.Counter("fengsui_files_missed_total", "Files that were to be judged and were not.", m.Service.Missed.Load)
 	m.policy.Handle(policy.KindTraits, m.Service)
-	m.Lifecycle.Add(lifecycle.Service{Name: "files", Order: 320, Budget: 3 * time.Second, Run: m.Service.Run, Restart: true, Why: "it raises alerts"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "files",
+		Order:   320,
+		Budget:  3 * time.Second,
+		Run:     m.Service.Run,
+		Restart: true,
+		Why:     "it raises alerts",
+	})
 	return nil
 }
 
@@ -62,7 +74,15 @@ func (m *Module) routes(r *api.Router) { sampleRoutes(r, m.Service) }
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(180, fileAnalyzeCommand(), fileListCommand(), fileShowCommand()),
-		[]command.Command{{Name: filescan.ChildCommand, Hidden: true, Run: func(_ context.Context, e command.Env, _ []string) error { return filescan.Serve(e.Stdin, e.Stdout) }}},
+		[]command.Command{
+			{
+				Name:   filescan.ChildCommand,
+				Hidden: true,
+				Run: func(_ context.Context, e command.Env, _ []string) error {
+					return filescan.Serve(e.Stdin, e.Stdout)
+				},
+			},
+		},
 	)
 }
 
@@ -72,5 +92,12 @@ func (m *Module) offerStoredFile(s file.Sighting) {
 	if s.Protocol == "smtp" || s.Protocol == "imap" || s.Protocol == "pop3" {
 		from = filescan.FromMail
 	}
-	m.Service.Offer(filescan.Sample{Name: s.Name, From: from, Where: s.Protocol, Src: s.Src, Dst: s.Dst, Open: func() (io.ReadCloser, error) { return m.sensor.Kept.Open(s.Digest) }})
+	m.Service.Offer(filescan.Sample{
+		Name:  s.Name,
+		From:  from,
+		Where: s.Protocol,
+		Src:   s.Src,
+		Dst:   s.Dst,
+		Open:  func() (io.ReadCloser, error) { return m.sensor.Kept.Open(s.Digest) },
+	})
 }

@@ -23,22 +23,45 @@ type SampleUpload struct {
 
 func sampleRoutes(s *api.Router, scanner *filescan.Service) {
 	const tag = "Files"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSamples, ID: "specimens", Need: user.RightAlerts, Summary: "Files that were judged at this site"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteSamples,
+		ID:      "specimens",
+		Need:    user.RightAlerts,
+		Summary: "Files that were judged at this site",
+	},
 		func(_ context.Context, in *filescan.Filter) (filescan.Page, error) {
 			return scanner.List(*in), nil
 		})
 	type which struct {
 		Digest string `path:"sha256" maxLength:"64" doc:"or a beginning that only one has"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSample, ID: "specimen", Need: user.RightAlerts, Summary: "A file's verdict, its reasons, and where it was seen"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteSample,
+		ID:      "specimen",
+		Need:    user.RightAlerts,
+		Summary: "A file's verdict, its reasons, and where it was seen",
+	},
 		func(_ context.Context, in *which) (filescan.File, error) {
 			return toAPIProblem(scanner.File(in.Digest))
 		})
 	api.Handle(s, tag, api.Operation{
-		Method: "POST", Path: RouteSamples, ID: "judge-specimen", Need: user.RightTriage, Audited: true, Waits: true, BodyMax: filescan.BytesMax * 3 / 2, AnyNames: true,
-		Summary: "Have a file judged",
+		Method:   "POST",
+		Path:     RouteSamples,
+		ID:       "judge-specimen",
+		Need:     user.RightTriage,
+		Audited:  true,
+		Waits:    true,
+		BodyMax:  filescan.BytesMax * 3 / 2,
+		AnyNames: true,
+		Summary:  "Have a file judged",
 	}, func(ctx context.Context, in *api.Body[SampleUpload]) (filescan.File, error) {
-		return toAPIProblem(scanner.Analyze(ctx, filescan.Sample{Name: in.Body.Name, From: filescan.FromPerson, Data: in.Body.Content}))
+		return toAPIProblem(scanner.Analyze(ctx, filescan.Sample{
+			Name: in.Body.Name,
+			From: filescan.FromPerson,
+			Data: in.Body.Content,
+		}))
 	})
 }
 

@@ -53,29 +53,49 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "hand-back", Open
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = &handback.Service{
-		Site: m.Site, Parent: func() string { return m.Parent().GetSite() }, Docs: m.Documents(), Restores: restores.Open(m.Documents()),
-		Ledger:       handback.Ledger{Reader: m.records.Reader, Codec: m.Codec, Sealer: m.Cred.Sealer},
-		Observations: m.Observations, Users: m.People, Logger: m.Log.With("part", "hand-back"),
-		OnObservations: m.assets.Service.TakeBack, Directory: m.dispatch.Service.RecoverFilings,
-		RevokeSite: m.revokeSite, RevokePlatform: m.revokePlatform, RevokeHost: m.revokeHost,
+		Site:           m.Site,
+		Parent:         func() string { return m.Parent().GetSite() },
+		Docs:           m.Documents(),
+		Restores:       restores.Open(m.Documents()),
+		Ledger:         handback.Ledger{Reader: m.records.Reader, Codec: m.Codec, Sealer: m.Cred.Sealer},
+		Observations:   m.Observations,
+		Users:          m.People,
+		Logger:         m.Log.With("part", "hand-back"),
+		OnObservations: m.assets.Service.TakeBack,
+		Directory:      m.dispatch.Service.RecoverFilings,
+		RevokeSite:     m.revokeSite,
+		RevokePlatform: m.revokePlatform,
+		RevokeHost:     m.revokeHost,
 	}
 	m.backups.Uplink = m.svc.Uplink
-	m.backups.HandleRequest(handback.AskRecords, func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
-		m.Settle(ctx)
-		return m.svc.Ledger.Serve(ctx, conn, child)
-	})
-	m.backups.HandleRequest(handback.AskObservations, func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
-		return m.Observations.ServeOwn(ctx, conn, child)
-	})
+	m.backups.HandleRequest(handback.AskRecords,
+		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
+			m.Settle(ctx)
+			return m.svc.Ledger.Serve(ctx, conn, child)
+		})
+	m.backups.HandleRequest(handback.AskObservations,
+		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
+			return m.Observations.ServeOwn(ctx, conn, child)
+		})
 	if last, _ := m.svc.Restores.Last(); !last.IsZero() { // an unreadable ledger is reported elsewhere
 		m.Health.Add("restore", m.svc.Check)
-		m.Lifecycle.Add(lifecycle.Service{Name: "restore", Order: 415, Budget: time.Second, Run: m.takeOver, Restart: true, Why: "it proposes"})
+		m.Lifecycle.Add(lifecycle.Service{
+			Name:    "restore",
+			Order:   415,
+			Budget:  time.Second,
+			Run:     m.takeOver,
+			Restart: true,
+			Why:     "it proposes",
+		})
 	}
 	return nil
 }
 
 func (m *Module) takeOver(ctx context.Context) error {
-	for retry := (task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}); m.svc.TakeOver(ctx, m.move) != nil && ctx.Err() == nil; {
+	for retry := (task.Backoff{
+		First: 200 * time.Millisecond,
+		Max:   10 * time.Second,
+	}); m.svc.TakeOver(ctx, m.move) != nil && ctx.Err() == nil; {
 		retry.Wait(ctx)
 	}
 	<-ctx.Done()
@@ -113,7 +133,8 @@ func (m *Module) revokePlatform(ctx context.Context, code, _ string, _ time.Time
 
 func (m *Module) revokeHost(ctx context.Context, name, reason string, _ time.Time) (bool, error) {
 	err := m.hosts.Service.Revoke(ctx, name, reason)
-	if errors.Is(err, docstore.ErrUnknown) || errors.Is(err, docstore.ErrInvalid) { // enrolled after the backup, or already revoked
+	// enrolled after the backup, or already revoked
+	if errors.Is(err, docstore.ErrUnknown) || errors.Is(err, docstore.ErrInvalid) {
 		return false, nil
 	}
 	return true, err

@@ -32,7 +32,8 @@ func verifyConfinement() error {
 	root, errOpen := unix.Open("/", unix.O_RDONLY, 0)
 	_, _ = unix.Close(socket), unix.Close(root)
 	// A client's socket belongs to the node's network namespace, and connect could redirect it to another host.
-	if errConnect := unix.Connect(-1, &unix.SockaddrInet4{}); errSocket == nil || errOpen == nil || errors.Is(errConnect, unix.EBADF) {
+	if errConnect := unix.Connect(-1,
+		&unix.SockaddrInet4{}); errSocket == nil || errOpen == nil || errors.Is(errConnect, unix.EBADF) {
 		return errors.New("it can still open files or connections")
 	}
 	return nil
@@ -75,7 +76,8 @@ func serveClient(role emulator.Role, clientFD, reportFD int) {
 		return
 	}
 	defer func() { _ = client.Close() }()
-	emit := func(l emulator.Line) { _ = json.NewEncoder(report).Encode(l) } // fails only once the node has stopped reading
+	// fails only once the node has stopped reading
+	emit := func(l emulator.Line) { _ = json.NewEncoder(report).Encode(l) }
 	if err := task.Catch(func() error { emulator.Serve(client, role, emit); return nil }); err != nil {
 		emit(emulator.Line{Action: emulator.Exploit, Text: "the decoy has crashed", Answer: err.Error()}.Clean())
 	}

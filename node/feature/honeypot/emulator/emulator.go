@@ -91,7 +91,13 @@ type session struct {
 func Serve(conn net.Conn, role Role, emit func(Line)) {
 	v := &session{Conn: conn, Role: role, emit: emit}
 	v.in = bufio.NewReader(v)
-	if serve := map[string]func(*session){"ssh": serveSSH, "web": serveWeb, "smb": serveSMB, "redis": serveRedis, "mysql": serveMySQL}[role.Service]; serve != nil {
+	if serve := map[string]func(*session){
+		"ssh":   serveSSH,
+		"web":   serveWeb,
+		"smb":   serveSMB,
+		"redis": serveRedis,
+		"mysql": serveMySQL,
+	}[role.Service]; serve != nil {
 		serve(v)
 	}
 	v.mu.Lock()

@@ -30,7 +30,8 @@ func serveMySQL(v *session) {
 	m, salt := &mysql{session: v}, rand.Text()
 	// The greeting has protocol version 10, a connection ID, the capabilities of 4.1 without TLS and compression, utf8,
 	// and a salt in two parts.
-	m.send("\x0a" + mysqlVersion + "\x00" + salt[20:22] + "\x00\x00" + salt[:8] + "\x00" + "\x0f\xa2\x21\x02\x00\x08\x00\x15" + strings.Repeat("\x00", 10) +
+	m.send("\x0a" + mysqlVersion + "\x00" + salt[20:22] + "\x00\x00" + salt[:8] +
+		"\x00" + "\x0f\xa2\x21\x02\x00\x08\x00\x15" + strings.Repeat("\x00", 10) +
 		salt[8:20] + "\x00mysql_native_password\x00")
 	login := m.receive()
 	if len(login) <= mysqlUserOffset {
@@ -86,7 +87,12 @@ func (m *mysql) query(text string) {
 		return
 	}
 	short := func(s string) string { return string([]byte{byte(len(s))}) + s }
-	packets := []string{"\x01", short("def") + "\x00\x00\x00" + short(column) + "\x00" + "\x0c\x21\x00\xff\x00\x00\x00\xfd\x00\x00\x00\x00\x00", mysqlEOF} // one VARCHAR
+	// one VARCHAR
+	packets := []string{
+		"\x01",
+		short("def") + "\x00\x00\x00" + short(column) + "\x00" + "\x0c\x21\x00\xff\x00\x00\x00\xfd\x00\x00\x00\x00\x00",
+		mysqlEOF,
+	}
 	for _, row := range rows {
 		packets = append(packets, short(row))
 	}

@@ -13,7 +13,10 @@ const redisInfo = "# Server\r\nredis_version:5.0.7\r\nredis_mode:standalone\r\no
 type redis struct{ keys, settings map[string]string }
 
 func serveRedis(v *session) {
-	r := redis{map[string]string{"app:version": "3.2.1"}, map[string]string{"dir": "/var/lib/redis", "dbfilename": "dump.rdb"}}
+	r := redis{
+		map[string]string{"app:version": "3.2.1"},
+		map[string]string{"dir": "/var/lib/redis", "dbfilename": "dump.rdb"},
+	}
 	for words := v.readRedisCommand(); words != nil; words = v.readRedisCommand() {
 		if len(words) == 0 {
 			continue

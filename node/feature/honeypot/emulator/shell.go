@@ -25,7 +25,8 @@ func (s *shell) run(line string) string {
 	var out strings.Builder
 	for _, command := range separator.Split(line, commandsMax) {
 		command, _, _ = strings.Cut(command, "|")
-		if words := strings.Fields(strings.TrimPrefix(strings.TrimSpace(command), "sudo ")); len(words) > 0 && !strings.Contains(command, " >") {
+		if words := strings.Fields(strings.TrimPrefix(strings.TrimSpace(command),
+			"sudo ")); len(words) > 0 && !strings.Contains(command, " >") {
 			if answer := s.answer(path.Base(words[0]), strings.Join(words[1:], " ")); answer != "" {
 				out.WriteString(answer + "\n")
 			}
@@ -48,7 +49,8 @@ func (s *shell) answer(program, arguments string) string {
 	switch program {
 	case "exit", "logout":
 		s.exited = true
-	case "cd", "export", "unset", "mkdir", "rm", "cp", "mv", "touch", "chmod", "chattr", "kill", "history", "crontab", "useradd", "sh", "bash":
+	case "cd", "export", "unset", "mkdir", "rm", "cp", "mv", "touch", "chmod", "chattr", "kill", "history", "crontab",
+		"useradd", "sh", "bash":
 	case "whoami":
 		return s.user
 	case "id":
@@ -66,7 +68,8 @@ func (s *shell) answer(program, arguments string) string {
 	case "ps":
 		return "  PID TTY          TIME CMD\n21734 pts/0    00:00:00 bash\n21790 pts/0    00:00:00 ps"
 	case "uname":
-		return cmp.Or(map[string]string{"": "Linux", "-s": "Linux", "-r": kernel, "-m": "x86_64"}[arguments], "Linux "+s.Host+" "+kernel+" #1 SMP x86_64 GNU/Linux")
+		return cmp.Or(map[string]string{"": "Linux", "-s": "Linux", "-r": kernel, "-m": "x86_64"}[arguments],
+			"Linux "+s.Host+" "+kernel+" #1 SMP x86_64 GNU/Linux")
 	case "cat", "head", "more":
 		return cmp.Or(map[string]string{
 			"/etc/passwd":         "root:x:0:0:root:/root:/bin/bash\nmysql:x:27:27::/var/lib/mysql:/bin/false\napp:x:1000:1000::/home/app:/bin/bash",

@@ -39,7 +39,8 @@ func serveSMB(v *session) {
 				v.record(Connect, "negotiate SMB1 alone", "closed")
 				return
 			}
-			request = append([]byte("\xfeSMB\x40"), make([]byte, smbHeader-5)...) // answer the SMB1 request as SMB2 message 0
+			// answer the SMB1 request as SMB2 message 0
+			request = append([]byte("\xfeSMB\x40"), make([]byte, smbHeader-5)...)
 		}
 		if len(request) < smbHeader || !bytes.HasPrefix(request, []byte("\xfeSMB")) {
 			return
@@ -64,7 +65,9 @@ func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
 		const maySign, dialect, since1601 = 1, 0x0202, 11644473600
 		guid := sha256.Sum256([]byte(s.Host))
 		offer := der(0x60, []byte(oidSPNEGO), der(0xa0, der(0x30, der(0xa0, der(0x30, []byte(oidNTLM))))))
-		return 0, pack([]uint16{65, maySign, dialect, 0}, guid[:16], []uint32{0, messageBytesMax, messageBytesMax, messageBytesMax},
+		return 0, pack([]uint16{65, maySign, dialect, 0}, guid[:16], []uint32{
+			0, messageBytesMax, messageBytesMax, messageBytesMax,
+		},
 			[]int64{(time.Now().Unix() + since1601) * 1e7, 0}, []uint16{2 * smbHeader, uint16(len(offer)), 0, 0}, offer)
 	case smbSessionSetup:
 		return s.smbLogin(request)
@@ -83,12 +86,14 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	}
 	var flags uint16
 	var token, wrapped []byte
-	if message := request[at:]; bytes.HasPrefix(message, []byte(ntlmSignature+"\x03")) { // the hashes are not recorded, because they could be cracked
+	// the hashes are not recorded, because they could be cracked
+	if message := request[at:]; bytes.HasPrefix(message, []byte(ntlmSignature+"\x03")) {
 		s.record(Login, ntlmField(message, 28)+`\`+ntlmField(message, 36)+" at "+ntlmField(message, 44), "guest")
 		flags, wrapped = guest, der(0xa0, der(0x0a, []byte{accepted}))
 	} else {
 		status, token = statusMore, ntlmChallenge(s.Host)
-		wrapped = slices.Concat(der(0xa0, der(0x0a, []byte{incomplete})), der(0xa1, []byte(oidNTLM)), der(0xa2, der(0x04, token)))
+		wrapped = slices.Concat(der(0xa0, der(0x0a, []byte{incomplete})), der(0xa1, []byte(oidNTLM)),
+			der(0xa2, der(0x04, token)))
 	}
 	if at != bareAt {
 		token = der(0xa1, der(0x30, wrapped))
@@ -105,7 +110,8 @@ func ntlmChallenge(host string) []byte {
 		names = pack(names, kind, length, name)
 	}
 	names = pack(names, uint32(0))
-	return pack([]byte(ntlmSignature), uint32(2), length, length, []uint32{fixed, negotiateFlags}, []byte(rand.Text()[:8]), uint64(0),
+	return pack([]byte(ntlmSignature), uint32(2), length, length, []uint32{fixed, negotiateFlags},
+		[]byte(rand.Text()[:8]), uint64(0),
 		uint16(len(names)), uint16(len(names)), uint32(fixed+length), []byte(windows2008R2), name, names)
 }
 

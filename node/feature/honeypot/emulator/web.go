@@ -36,9 +36,11 @@ func serveWeb(v *session) {
 		}
 		v.record(action, withoutSecrets(text), answer)
 		if page == "" {
-			page = "<html><head><title>" + answer + "</title></head><body><center><h1>" + answer + "</h1></center><hr><center>nginx</center></body></html>\n"
+			page = "<html><head><title>" + answer + "</title></head><body><center><h1>" + answer +
+				"</h1></center><hr><center>nginx</center></body></html>\n"
 		}
-		v.respond(fmt.Appendf(nil, "HTTP/1.1 %s\r\nServer: nginx\r\nDate: %s\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n",
+		v.respond(fmt.Appendf(nil,
+			"HTTP/1.1 %s\r\nServer: nginx\r\nDate: %s\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n",
 			answer, time.Now().UTC().Format(http.TimeFormat), len(page)))
 		if r.Method != http.MethodHead {
 			v.respond([]byte(page))
@@ -76,7 +78,13 @@ func requestText(r *http.Request, body string) string {
 	var text strings.Builder
 	text.WriteString(r.Method + " " + r.RequestURI + "\n")
 	_ = r.Header.WriteSubset(&text, map[string]bool{
-		"Authorization": true, "Proxy-Authorization": true, "Cookie": true, "Accept": true, "Accept-Encoding": true, "Connection": true, "Content-Length": true,
+		"Authorization":       true,
+		"Proxy-Authorization": true,
+		"Cookie":              true,
+		"Accept":              true,
+		"Accept-Encoding":     true,
+		"Connection":          true,
+		"Content-Length":      true,
 	})
 	return text.String() + "\n" + body
 }

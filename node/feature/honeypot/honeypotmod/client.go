@@ -28,7 +28,8 @@ func RemoveHoneypot(ctx context.Context, c *api.Client, name string) error {
 
 // HoneypotConnections lists the newest connections that match f.
 func HoneypotConnections(ctx context.Context, c *api.Client, f honeypot.Filter) ([]honeypot.Connection, error) {
-	return api.Get[[]honeypot.Connection](ctx, c, RouteHoneypotConnections, api.Values("q", f.Text, "limit", strconv.Itoa(f.Limit)))
+	return api.Get[[]honeypot.Connection](ctx, c, RouteHoneypotConnections,
+		api.Values("q", f.Text, "limit", strconv.Itoa(f.Limit)))
 }
 
 // HoneypotConnection returns one connection with its transcript.

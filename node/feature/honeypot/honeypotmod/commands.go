@@ -17,7 +17,9 @@ import (
 )
 
 func honeypotSetCommand() command.Command {
-	return command.ForNode("decoy set", "NAME [--service ssh|web|smb|redis|mysql] [--listen ADDRESS:PORT] [--on NODE] [--host NAME] [--ignore LIST] [--off]", 1, 1,
+	return command.ForNode("decoy set",
+		"NAME [--service ssh|web|smb|redis|mysql] [--listen ADDRESS:PORT] [--on NODE] [--host NAME] [--ignore LIST] [--off]",
+		1, 1,
 		"add or change a honeypot",
 		`Omitted settings are kept. --host is the host name it presents, and --ignore lists your own scanners. --off closes its port, --off=false opens it again.
 
@@ -31,20 +33,30 @@ func honeypotSetCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				command.ApplyGivenFlags(f, map[string]any{"service": &d.Service, "listen": &d.Listen, "on": &d.Node, "host": &d.Host, "ignore": &d.Ignore, "off": &d.Off})
+				command.ApplyGivenFlags(f, map[string]any{
+					"service": &d.Service,
+					"listen":  &d.Listen,
+					"on":      &d.Node,
+					"host":    &d.Host,
+					"ignore":  &d.Ignore,
+					"off":     &d.Off,
+				})
 				d.ID, d.State = f.Args[0], (honeypot.State{})
 				if d.Service == "" || d.Listen == "" {
 					return command.Usagef("a new decoy wants --service and --listen")
 				}
 				err = SetHoneypot(ctx, c, d)
-				for end := time.Now().Add(30 * time.Second); err == nil && !d.Off && d.State.For.IsZero() && time.Now().Before(end); {
+				for end := time.Now().Add(30 * time.Second); err == nil && !d.Off && d.State.For.IsZero() &&
+					time.Now().Before(end); {
 					<-time.After(100 * time.Millisecond)
 					d, err = findHoneypot(ctx, c, f.Args[0])
 				}
 				if err == nil && !d.Off && d.State.Address == "" {
 					err = fmt.Errorf("%s is set, but %s", d.ID, describeState(f, d))
 				}
-				return command.Present(f, d, err, func(d honeypot.Honeypot) string { return d.ID + " " + describeState(f, d) + "\n" })
+				return command.Present(f, d, err, func(d honeypot.Honeypot) string {
+					return d.ID + " " + describeState(f, d) + "\n"
+				})
 			}
 		})
 }
@@ -62,7 +74,8 @@ func describeState(f *command.Flags, d honeypot.Honeypot) string {
 	case d.Off:
 		return f.T("is off")
 	case s.Address == "":
-		return f.Sprintf("does not listen: %s", cmp.Or(f.Env.Message(s.Problem), f.Sprintf("no word from the node %s", d.Node)))
+		return f.Sprintf("does not listen: %s",
+			cmp.Or(f.Env.Message(s.Problem), f.Sprintf("no word from the node %s", d.Node)))
 	case s.Namespaces:
 		return f.Sprintf("listens at %s, confined by namespaces and seccomp", s.Address)
 	}
@@ -79,72 +92,83 @@ func honeypotNames(ctx context.Context, c *api.Client, _ []string) (names []stri
 }
 
 func honeypotListCommand() command.Command {
-	return command.ForNode("decoy list", "", 0, 0, "list the site's honeypots", `A site has no honeypots until you add one.
+	return command.ForNode("decoy list", "", 0, 0, "list the site's honeypots",
+		`A site has no honeypots until you add one.
 
     fengsui honeypot list`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			all, err := Honeypots(ctx, c)
-			if err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				all, err := Honeypots(ctx, c)
+				if err != nil {
+					return err
+				}
+				return command.PrintAll(f, all, []string{"decoy", "service", "node", "state…"},
+					func(d honeypot.Honeypot) []any { return []any{d.ID, d.Service, d.Node, describeState(f, d)} })
 			}
-			return command.PrintAll(f, all, []string{"decoy", "service", "node", "state…"}, func(d honeypot.Honeypot) []any { return []any{d.ID, d.Service, d.Node, describeState(f, d)} })
-		}
-	})
+		})
 }
 
 func honeypotRemoveCommand() command.Command {
-	return command.ForNode("decoy remove", "NAME [--yes]", 1, 1, "remove a honeypot", `Its recorded connections are kept.
+	return command.ForNode("decoy remove", "NAME [--yes]", 1, 1,
+		"remove a honeypot", `Its recorded connections are kept.
 
     fengsui honeypot remove cache`, func(f *command.Flags) command.Action {
-		f.Complete("NAME", honeypotNames)
-		return func(ctx context.Context, c *api.Client) error {
-			if err := f.Confirm("The honeypot %s will close its port and be removed. Its recorded connections are kept.", f.Args[0]); err != nil {
-				return err
+			f.Complete("NAME", honeypotNames)
+			return func(ctx context.Context, c *api.Client) error {
+				if err := f.Confirm(
+					"The honeypot %s will close its port and be removed. Its recorded connections are kept.",
+					f.Args[0]); err != nil {
+					return err
+				}
+				return RemoveHoneypot(ctx, c, f.Args[0])
 			}
-			return RemoveHoneypot(ctx, c, f.Args[0])
-		}
-	})
+		})
 }
 
 func honeypotConnectionsCommand() command.Command {
-	return command.ForNode("decoy touches", "[WORD] [--limit N]", 0, 1, "list connections to honeypots", `The word is searched for in source, honeypot, service, action and summary.
+	return command.ForNode("decoy touches", "[WORD] [--limit N]", 0, 1, "list connections to honeypots",
+		`The word is searched for in source, honeypot, service, action and summary.
 
     fengsui honeypot connections exploit`, func(f *command.Flags) command.Action {
-		limit := f.Int("limit", 50, "how many")
-		return func(ctx context.Context, c *api.Client) error {
-			all, err := HoneypotConnections(ctx, c, honeypot.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
-			if err != nil {
-				return err
+			limit := f.Int("limit", 50, "how many")
+			return func(ctx context.Context, c *api.Client) error {
+				all, err := HoneypotConnections(ctx, c, honeypot.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
+				if err != nil {
+					return err
+				}
+				return command.PrintAll(f, all, []string{"touch", "began", "source", "decoy", "deed", "gist…"},
+					func(t honeypot.Connection) []any {
+						return []any{
+							t.ID, command.FormatTime(t.Began), t.Source, t.Honeypot, command.Word(t.Action), t.Summary,
+						}
+					})
 			}
-			return command.PrintAll(f, all, []string{"touch", "began", "source", "decoy", "deed", "gist…"}, func(t honeypot.Connection) []any {
-				return []any{t.ID, command.FormatTime(t.Began), t.Source, t.Honeypot, command.Word(t.Action), t.Summary}
-			})
-		}
-	})
+		})
 }
 
 func honeypotShowCommand() command.Command {
-	return command.ForNode("decoy show", "TOUCH", 1, 1, "show the transcript of a honeypot connection", `An alert's metadata names its connection.
+	return command.ForNode("decoy show", "TOUCH", 1, 1, "show the transcript of a honeypot connection",
+		`An alert's metadata names its connection.
 
     fengsui honeypot show 670b5d2c9e41a7ffk3f7`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			t, err := HoneypotConnection(ctx, c, f.Args[0])
-			return command.Present(f, t, err, func(t honeypot.Connection) string {
-				s := f.Sprintf("%s at %s (%s), %s\n", t.Source, t.Honeypot, t.Service, command.FormatTime(t.Began))
-				for _, l := range t.Lines {
-					s += command.Labelled(f.T(string(l.Action)), l.Text) + command.Labelled("  ←", l.Answer)
-				}
-				if t.OmittedLines > 0 {
-					s += f.Sprintf("and %d lines that were not kept\n", t.OmittedLines)
-				}
-				return s
-			})
-		}
-	})
+			return func(ctx context.Context, c *api.Client) error {
+				t, err := HoneypotConnection(ctx, c, f.Args[0])
+				return command.Present(f, t, err, func(t honeypot.Connection) string {
+					s := f.Sprintf("%s at %s (%s), %s\n", t.Source, t.Honeypot, t.Service, command.FormatTime(t.Began))
+					for _, l := range t.Lines {
+						s += command.Labelled(f.T(string(l.Action)), l.Text) + command.Labelled("  ←", l.Answer)
+					}
+					if t.OmittedLines > 0 {
+						s += f.Sprintf("and %d lines that were not kept\n", t.OmittedLines)
+					}
+					return s
+				})
+			}
+		})
 }
 
 func honeypotReportCommand() command.Command {
-	return command.ForNode("decoy report", "[current|FIRST-DAY] [--out FILE]", 0, 1, "show or print the seven-day honeypot reports",
+	return command.ForNode("decoy report", "[current|FIRST-DAY] [--out FILE]", 0, 1,
+		"show or print the seven-day honeypot reports",
 		`Without an argument it lists the finished reports; current is the running seven-day period. FILE ends in .pdf or .docx.
 
     fengsui honeypot report current --out honeypots.pdf`, func(f *command.Flags) command.Action {
@@ -152,7 +176,8 @@ func honeypotReportCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				id := cmp.Or(f.Args...)
 				if *out != "" {
-					file, err := PrintHoneypotReport(ctx, c, cmp.Or(id, honeypot.Current), strings.TrimPrefix(filepath.Ext(*out), "."))
+					file, err := PrintHoneypotReport(ctx, c, cmp.Or(id, honeypot.Current),
+						strings.TrimPrefix(filepath.Ext(*out), "."))
 					if err != nil {
 						return err
 					}
@@ -163,17 +188,23 @@ func honeypotReportCommand() command.Command {
 					if err != nil {
 						return err
 					}
-					return command.PrintAll(f, all, []string{"first day", "touches", "addresses", "inside"}, func(r honeypot.Report) []any { return []any{r.ID, r.Connections, r.Addresses, r.Inside} })
+					return command.PrintAll(f, all, []string{"first day", "touches", "addresses", "inside"},
+						func(r honeypot.Report) []any { return []any{r.ID, r.Connections, r.Addresses, r.Inside} })
 				}
 				r, err := HoneypotReport(ctx, c, id)
 				if err = command.Present(f, r, err, func(r honeypot.Report) string {
-					return f.Sprintf("seven days from %s: touches %d, addresses %d, inside %d\n", beijing.Format(r.From, time.DateOnly), r.Connections, r.Addresses, r.Inside)
+					return f.Sprintf("seven days from %s: touches %d, addresses %d, inside %d\n",
+						beijing.Format(r.From, time.DateOnly), r.Connections, r.Addresses, r.Inside)
 				}); err != nil || *f.JSON {
 					return err
 				}
-				return command.PrintAll(f, r.Sources, []string{"source", "inside", "touches", "last", "deed", "gist…"}, func(s honeypot.Source) []any {
-					return []any{s.Address, s.Inside, s.Connections, command.FormatTime(s.Last), command.Word(s.Action), s.Summary}
-				})
+				return command.PrintAll(f, r.Sources, []string{"source", "inside", "touches", "last", "deed", "gist…"},
+					func(s honeypot.Source) []any {
+						return []any{
+							s.Address, s.Inside, s.Connections,
+							command.FormatTime(s.Last), command.Word(s.Action), s.Summary,
+						}
+					})
 			}
 		})
 }

@@ -40,8 +40,17 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = honeypot.New(honeypot.Config{
-		Site: m.Site, Name: m.SiteName(), Node: m.Config.Node, Docs: m.Documents(), Observations: m.Observations, Memory: childMemoryBytes, IsLeader: m.Cluster.IsLeader,
-		LookupAsset: m.dispatch.LookupAddress, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send, Logger: m.Log.With("part", "decoys"),
+		Site:         m.Site,
+		Name:         m.SiteName(),
+		Node:         m.Config.Node,
+		Docs:         m.Documents(),
+		Observations: m.Observations,
+		Memory:       childMemoryBytes,
+		IsLeader:     m.Cluster.IsLeader,
+		LookupAsset:  m.dispatch.LookupAddress,
+		Raise:        m.sensor.Raise,
+		Notify:       m.dispatch.Service.Notifier.Send,
+		Logger:       m.Log.With("part", "decoys"),
 		Nodes: func() map[string]bool {
 			alive := map[string]bool{}
 			for _, s := range m.Cluster.Servers() {
@@ -52,16 +61,25 @@ func (m *Module) open(h *module.Host) error {
 		},
 	})
 	m.Counter("fengsui_decoy_touches_total", "Connections to decoys.", m.svc.ConnectionCount.Load)
-	m.Counter("fengsui_decoy_shed_total", "Touches that were not played, or whose transcript was not kept.", m.svc.Shed.Load)
+	m.Counter("fengsui_decoy_shed_total", "Touches that were not played, or whose transcript was not kept.",
+		m.svc.Shed.Load)
 	m.TakeOver = append(m.TakeOver, m.svc.Move)
-	m.Lifecycle.Add(lifecycle.Service{Name: "decoys", Order: 410, Budget: 3 * time.Second, Run: m.svc.Run, Restart: true, Why: "the alerts of the last connections still go out"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "decoys",
+		Order:   410,
+		Budget:  3 * time.Second,
+		Run:     m.svc.Run,
+		Restart: true,
+		Why:     "the alerts of the last connections still go out",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { honeypotRoutes(r, m.svc, m.cases.Port()) }
 
 func commands() []command.Command {
-	return command.WithOrder(440, honeypotSetCommand(), honeypotListCommand(), honeypotRemoveCommand(), honeypotConnectionsCommand(), honeypotShowCommand(), honeypotReportCommand())
+	return command.WithOrder(440, honeypotSetCommand(), honeypotListCommand(), honeypotRemoveCommand(),
+		honeypotConnectionsCommand(), honeypotShowCommand(), honeypotReportCommand())
 }
 
 const childMemoryBytes = 512 << 20

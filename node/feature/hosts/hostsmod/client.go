@@ -21,7 +21,9 @@ func HostOverview(ctx context.Context, c *api.Client) (hosts.Overview, error) {
 
 // Hosts lists hosts, the worst first.
 func Hosts(ctx context.Context, c *api.Client, q hosts.Filter) (hosts.Page, error) {
-	return api.Get[hosts.Page](ctx, c, routeHosts, api.Values("q", q.Text, "state", q.State, "lacks", q.Lacks, "fails", q.Fails, "offset", strconv.Itoa(q.Offset), "limit", strconv.Itoa(q.Limit)))
+	return api.Get[hosts.Page](ctx, c, routeHosts,
+		api.Values("q", q.Text, "state", q.State, "lacks", q.Lacks, "fails", q.Fails, "offset", strconv.Itoa(q.Offset),
+			"limit", strconv.Itoa(q.Limit)))
 }
 
 // Host returns the details of one host.

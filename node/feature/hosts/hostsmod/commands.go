@@ -22,16 +22,22 @@ type hostAction = func(context.Context, *api.Client) error
 // arguments. declare adds the flags and returns the action.
 func hostCommand(name, args, summary, help string, declare func(*command.Flags) hostAction) command.Command {
 	want, _, _ := strings.Cut(strings.ReplaceAll(args, "--", "["), "[")
-	return command.Command{Name: "host " + name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, given []string) error {
-		f := command.NewFlags(e).ForNode()
-		words := len(strings.Fields(want))
-		work := declare(f)
-		c, err := f.ParseAndDial(given, words, words, strings.TrimSpace(want))
-		if err != nil {
-			return err
-		}
-		return work(ctx, c)
-	}}
+	return command.Command{
+		Name:    "host " + name,
+		Args:    args,
+		Summary: summary,
+		Help:    help + command.NodeFlagsHelp,
+		Run: func(ctx context.Context, e command.Env, given []string) error {
+			f := command.NewFlags(e).ForNode()
+			words := len(strings.Fields(want))
+			work := declare(f)
+			c, err := f.ParseAndDial(given, words, words, strings.TrimSpace(want))
+			if err != nil {
+				return err
+			}
+			return work(ctx, c)
+		},
+	}
 }
 
 // withArg adapts do for a command with one argument and no flags.
@@ -42,7 +48,9 @@ func withArg(do func(context.Context, *api.Client, string) error) func(*command.
 }
 
 // withConfirmedArg is like withArg, but asks for confirmation first. The prompt is format applied to the argument.
-func withConfirmedArg(format string, do func(context.Context, *api.Client, string) error) func(*command.Flags) hostAction {
+func withConfirmedArg(
+	format string, do func(context.Context, *api.Client, string) error,
+) func(*command.Flags) hostAction {
 	return func(f *command.Flags) hostAction {
 		return func(ctx context.Context, c *api.Client) error {
 			if err := f.Confirm(format, f.Args[0]); err != nil {
@@ -55,34 +63,62 @@ func withConfirmedArg(format string, do func(context.Context, *api.Client, strin
 
 func hostCommands() []command.Command {
 	return []command.Command{
-		hostCommand("invite", "[--hosts 1] [--duration 24h] [--group NAME] [--json]", "create an enrolment token for hosts",
-			"It is shown once. On each host: fengsui agent enrol.\n\n    fengsui host invite --hosts 40 --group 财政局 > token", inviteHosts),
-		hostCommand("invites", "[--json]", "list the valid enrolment tokens", "The tokens themselves are not stored.\n\n    fengsui host invites", listHostInvitations),
-		hostCommand("uninvite", "ID [--yes]", "revoke an enrolment token", "Hosts that have used it stay enrolled.\n\n    fengsui host uninvite 5d41402abc4b2a76b9719d911017c592",
+		hostCommand("invite", "[--hosts 1] [--duration 24h] [--group NAME] [--json]",
+			"create an enrolment token for hosts",
+			"It is shown once. On each host: fengsui agent enrol.\n\n    fengsui host invite --hosts 40 --group 财政局 > token",
+			inviteHosts),
+		hostCommand("invites", "[--json]", "list the valid enrolment tokens",
+			"The tokens themselves are not stored.\n\n    fengsui host invites", listHostInvitations),
+		hostCommand("uninvite", "ID [--yes]", "revoke an enrolment token",
+			"Hosts that have used it stay enrolled.\n\n    fengsui host uninvite 5d41402abc4b2a76b9719d911017c592",
 			withConfirmedArg("Enrolment token %s will be revoked. No more hosts can enrol with it.", UninviteHosts)),
-		hostCommand("score", "[--json]", "score the hosts of this site and of those below", "100 is best; --json has the trend.\n\n    fengsui host score", scoreHosts),
-		hostCommand("list", "[--find TEXT] [--state STATE] [--lacks UPDATE] [--fails CHECK] [--json]", "list hosts, the worst first",
-			"States are waiting, online, silent, isolating, isolated, releasing, loose and revoked.\n\n    fengsui host list --fails ssh-root", listHosts),
-		hostCommand("show", "HOST [--json]", "show a host's problems", "HOST is a name or an address. --json has its packages and programs too.\n\n    fengsui host show web01", showHost),
-		hostCommand("accept", "HOST [--yes]", "accept the file changes on a host", "They stop lowering its score.\n\n    fengsui host accept web01",
+		hostCommand("score", "[--json]", "score the hosts of this site and of those below",
+			"100 is best; --json has the trend.\n\n    fengsui host score", scoreHosts),
+		hostCommand("list", "[--find TEXT] [--state STATE] [--lacks UPDATE] [--fails CHECK] [--json]",
+			"list hosts, the worst first",
+			"States are waiting, online, silent, isolating, isolated, releasing, loose and revoked.\n\n    fengsui host list --fails ssh-root",
+			listHosts),
+		hostCommand("show", "HOST [--json]", "show a host's problems",
+			"HOST is a name or an address. --json has its packages and programs too.\n\n    fengsui host show web01",
+			showHost),
+		hostCommand("accept", "HOST [--yes]", "accept the file changes on a host",
+			"They stop lowering its score.\n\n    fengsui host accept web01",
 			withConfirmedArg("All file changes on host %s will be accepted as harmless.", AcceptHostChanges)),
-		hostCommand("isolate", "HOST --reason TEXT [--duration 4h] [--allow NETWORK,…] [--yes]", "isolate a host from the network for a time",
+		hostCommand("isolate", "HOST --reason TEXT [--duration 4h] [--allow NETWORK,…] [--yes]",
+			"isolate a host from the network for a time",
 			"From its next check-in it can reach only this site's nodes and the allowed networks. Its kernel ends the isolation on time, after 7 days at most.\n\n"+
 				"    fengsui host isolate web01 --reason 'web shell' --allow 10.20.0.5", isolateHost),
-		hostCommand("release", "HOST", "end a host's isolation", "Without a link to the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01", withArg(ReleaseHost)),
-		hostCommand("revoke", "HOST --reason TEXT [--yes]", "revoke a host's enrolment", "Its key becomes invalid, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'", revokeHost),
-		hostCommand("remove", "HOST [--yes]", "remove a revoked host", "Its name can be used again.\n\n    fengsui host remove web01",
+		hostCommand("release", "HOST", "end a host's isolation",
+			"Without a link to the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01",
+			withArg(ReleaseHost)),
+		hostCommand("revoke", "HOST --reason TEXT [--yes]", "revoke a host's enrolment",
+			"Its key becomes invalid, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'",
+			revokeHost),
+		hostCommand("remove", "HOST [--yes]",
+			"remove a revoked host", "Its name can be used again.\n\n    fengsui host remove web01",
 			withConfirmedArg("Host %s will be removed with all that it has reported.", RemoveHost)),
-		hostCommand("baseline", "[--set FILE] [--yes] [--json]", "list or change the baseline checks for hosts", "FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml", hostBaseline),
-		hostCommand("announce", "patch|library NAME VERSION [--file FILE] [--severity high] [--fixes ID,…] [--system NAME] [--arch ARCH] [--note TEXT] [--json]", "announce a patch or a library",
+		hostCommand("baseline", "[--set FILE] [--yes] [--json]", "list or change the baseline checks for hosts",
+			"FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml",
+			hostBaseline),
+		hostCommand("announce",
+			"patch|library NAME VERSION [--file FILE] [--severity high] [--fixes ID,…] [--system NAME] [--arch ARCH] [--note TEXT] [--json]",
+			"announce a patch or a library",
 			"Hosts with an older version are listed as lacking it. NAME is a package, or a library's file. It prints the ID; nothing is sent before host push.\n"+
-				"A file of more than 32 MiB must be on the node's machine.\n\n    fengsui host announce patch nginx 1.22.1-9+deb12u1 --file nginx.deb --system 'debian 12'", announceUpdate),
-		hostCommand("updates", "[--json]", "list patches and libraries, and their progress on hosts", "A host declines when its owner does not allow that kind of update.\n\n    fengsui host updates", listUpdates),
+				"A file of more than 32 MiB must be on the node's machine.\n\n    fengsui host announce patch nginx 1.22.1-9+deb12u1 --file nginx.deb --system 'debian 12'",
+			announceUpdate),
+		hostCommand("updates", "[--json]", "list patches and libraries, and their progress on hosts",
+			"A host declines when its owner does not allow that kind of update.\n\n    fengsui host updates",
+			listUpdates),
 		hostCommand("push", "ID [--first HOST,…] [--soak 30m] [--yes]", "send an update to two hosts, and then to all",
-			"The others follow when the first have the new version and, --soak later, still report and serve their ports. Otherwise the roll-out halts.\n\n    fengsui host push k3vq7mzt2xwa --first test01,test02", pushUpdate),
-		hostCommand("halt", "ID", "stop sending an update to hosts", "host push starts it again.\n\n    fengsui host halt k3vq7mzt2xwa", withArg(HaltHostUpdate)),
-		hostCommand("withdraw", "ID [--yes]", "withdraw an announced update", "Hosts keep what they have installed.\n\n    fengsui host withdraw k3vq7mzt2xwa",
-			withConfirmedArg("Update %s will be withdrawn. Hosts that lack it will not be listed or get it.", WithdrawHostUpdate)),
+			"The others follow when the first have the new version and, --soak later, still report and serve "+
+				"their ports. Otherwise the roll-out halts.\n\n    fengsui host push k3vq7mzt2xwa --first test01,test02",
+			pushUpdate),
+		hostCommand("halt", "ID", "stop sending an update to hosts",
+			"host push starts it again.\n\n    fengsui host halt k3vq7mzt2xwa", withArg(HaltHostUpdate)),
+		hostCommand("withdraw", "ID [--yes]", "withdraw an announced update",
+			"Hosts keep what they have installed.\n\n    fengsui host withdraw k3vq7mzt2xwa",
+			withConfirmedArg("Update %s will be withdrawn. Hosts that lack it will not be listed or get it.",
+				WithdrawHostUpdate)),
 	}
 }
 
@@ -115,7 +151,9 @@ func listHostInvitations(f *command.Flags) hostAction {
 		if err != nil {
 			return err
 		}
-		return command.PrintAll(f, all, []string{"id", "group", "left", "until"}, func(i hosts.Invitation) []any { return []any{i.ID, i.Group, i.Left, command.FormatTime(i.Until)} })
+		return command.PrintAll(f, all, []string{"id", "group", "left", "until"}, func(i hosts.Invitation) []any {
+			return []any{i.ID, i.Group, i.Left, command.FormatTime(i.Until)}
+		})
 	}
 }
 
@@ -133,8 +171,19 @@ func scoreHosts(f *command.Flags) hostAction {
 		if err != nil {
 			return err
 		}
-		return command.PrintAll(f, append([]hosts.Figures{o.Here}, o.Below...), []string{"site", "score", "hosts", "poor", "in use", "silent", "isolated", "as of"}, func(s hosts.Figures) []any {
-			return []any{s.Site, scoreCell(s.Score, s.Sound+s.Fair+s.Poor > 0), s.Hosts, s.Poor, s.InUse, s.Silent, s.Isolated, command.FormatTime(s.At)}
+		return command.PrintAll(f, append([]hosts.Figures{o.Here}, o.Below...), []string{
+			"site", "score", "hosts", "poor", "in use", "silent", "isolated", "as of",
+		}, func(s hosts.Figures) []any {
+			return []any{
+				s.Site,
+				scoreCell(s.Score, s.Sound+s.Fair+s.Poor > 0),
+				s.Hosts,
+				s.Poor,
+				s.InUse,
+				s.Silent,
+				s.Isolated,
+				command.FormatTime(s.At),
+			}
 		})
 	}
 }
@@ -147,15 +196,27 @@ func listHosts(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
 		var rows []hosts.Row
 		for more := true; more; {
-			page, err := Hosts(ctx, c, hosts.Filter{Text: *text, State: *state, Lacks: *lacks, Fails: *fails, Offset: len(rows), Limit: 2000})
+			page, err := Hosts(ctx, c, hosts.Filter{
+				Text:   *text,
+				State:  *state,
+				Lacks:  *lacks,
+				Fails:  *fails,
+				Offset: len(rows),
+				Limit:  2000,
+			})
 			if err != nil {
 				return err
 			}
 			rows = append(rows, page.Rows...)
 			more = len(rows) < page.Total
 		}
-		return command.PrintAll(f, rows, []string{"host", "address", "state", "score", "lacks", "in use", "fails", "changed", "system…"}, func(r hosts.Row) []any {
-			return []any{r.Name, r.Address, command.Word(r.State), scoreCell(r.Score, r.Scored), r.Lacks, r.InUse, r.Failed, r.Changed, r.OS}
+		return command.PrintAll(f, rows, []string{
+			"host", "address", "state", "score", "lacks", "in use", "fails", "changed", "system…",
+		}, func(r hosts.Row) []any {
+			return []any{
+				r.Name, r.Address, command.Word(r.State), scoreCell(r.Score, r.Scored),
+				r.Lacks, r.InUse, r.Failed, r.Changed, r.OS,
+			}
 		})
 	}
 }
@@ -169,10 +230,19 @@ func showHost(f *command.Flags) hostAction {
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, h)
 		}
-		lines := []any{"host", h.Name, "address", h.Address, "system", h.OS, "state", strings.TrimSpace(f.T(h.State) + " " + h.Revoked + f.Env.Message(h.IsolationError)), "seen", command.FormatTime(h.Seen), "allows", strings.Join(h.Agent.Allows, ", "), "hears", h.Agent.Hears}
+		lines := []any{
+			"host", h.Name,
+			"address", h.Address,
+			"system", h.OS,
+			"state", strings.TrimSpace(f.T(h.State) + " " + h.Revoked + f.Env.Message(h.IsolationError)),
+			"seen", command.FormatTime(h.Seen),
+			"allows", strings.Join(h.Agent.Allows, ", "),
+			"hears", h.Agent.Hears,
+		}
 		addLine := func(name, format string, args ...any) { lines = append(lines, name, f.Sprintf(format, args...)) }
 		if h.Scored {
-			addLine("score", "%d: updates cost %d, baseline %d, files %d, silence %d", h.Score, h.Costs.Updates, h.Costs.Baseline, h.Costs.Files, h.Costs.Silence)
+			addLine("score", "%d: updates cost %d, baseline %d, files %d, silence %d", h.Score, h.Costs.Updates,
+				h.Costs.Baseline, h.Costs.Files, h.Costs.Silence)
 		}
 		if i := h.Isolation; i != nil {
 			addLine("isolation", "until %s: %s", command.FormatTime(i.Until), i.Reason)
@@ -188,13 +258,15 @@ func showHost(f *command.Flags) hostAction {
 			case m.Restart:
 				addLine("restart", "%s, for %s %s", programs, m.Name, m.To)
 			case programs != "":
-				addLine("lacks", "%s %s (%s); %s is in use by %s", m.Name, m.To, command.Word(m.Severity), m.Has, programs)
+				addLine("lacks", "%s %s (%s); %s is in use by %s", m.Name, m.To, command.Word(m.Severity), m.Has,
+					programs)
 			default:
 				addLine("lacks", "%s %s (%s)", m.Name, m.To, command.Word(m.Severity))
 			}
 		}
 		for _, check := range h.Checks {
-			switch found := strings.TrimSpace(check.ID + " (" + f.T(check.Severity) + ") " + f.Env.Message(check.Found)); check.State {
+			switch found := strings.TrimSpace(check.ID + " (" + f.T(check.Severity) +
+				") " + f.Env.Message(check.Found)); check.State {
 			case baseline.Failed:
 				addLine("fails", "%s", found)
 			case baseline.Unreadable:
@@ -220,7 +292,9 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 	}
 	waiting := h.Changed - min(len(open), maxChangesShown) // includes changes that the site no longer stores
 	if more := max(0, len(all)-maxChangesShown) + h.Changed - len(open); more > 0 {
-		lines = append(lines, "file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, waiting, len(all)))
+		lines = append(lines,
+			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, waiting,
+				len(all)))
 	}
 	return lines
 }
@@ -232,7 +306,8 @@ func isolateHost(f *command.Flags) hostAction {
 	f.StringVar(&r.Reason, "reason", "", "")
 	f.Var((*command.List)(&r.Allow), "allow", "")
 	return func(ctx context.Context, c *api.Client) error {
-		if err := f.Confirm("Host %s will be isolated from the network for %s. It will reach only this site's nodes and the allowed networks.", f.Args[0], r.For); err != nil {
+		if err := f.Confirm("Host %s will be isolated from the network for %s. It will reach only this site's nodes and the allowed networks.",
+			f.Args[0], r.For); err != nil {
 			return err
 		}
 		return IsolateHost(ctx, c, f.Args[0], r)
@@ -242,7 +317,9 @@ func isolateHost(f *command.Flags) hostAction {
 func revokeHost(f *command.Flags) hostAction {
 	reason := f.String("reason", "", "")
 	return func(ctx context.Context, c *api.Client) error {
-		if err := f.Confirm("Host %s will be revoked. It will stop reporting and take no more orders until it enrols again.", f.Args[0]); err != nil {
+		if err := f.Confirm(
+			"Host %s will be revoked. It will stop reporting and take no more orders until it enrols again.",
+			f.Args[0]); err != nil {
 			return err
 		}
 		return RevokeHost(ctx, c, f.Args[0], *reason)
@@ -257,17 +334,27 @@ func hostBaseline(f *command.Flags) hostAction {
 			return err
 		}
 		if *file == "" {
-			return command.PrintAll(f, b.Checks, []string{"check", "clause", "severity", "failing", "checked", "what must hold…"}, func(c baseline.Check) []any {
-				failing := scoreCell(b.Failing[c.ID], b.Checked[c.ID]+b.Failing[c.ID] > 0)
-				return []any{c.ID, c.Clause, command.Word(c.Severity), failing, b.Checked[c.ID], api.Wording{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: c.Title.EN}.In(f.Env.Lang())}
-			})
+			return command.PrintAll(f, b.Checks,
+				[]string{"check", "clause", "severity", "failing", "checked", "what must hold…"},
+				func(c baseline.Check) []any {
+					failing := scoreCell(b.Failing[c.ID], b.Checked[c.ID]+b.Failing[c.ID] > 0)
+					return []any{
+						c.ID,
+						c.Clause,
+						command.Word(c.Severity),
+						failing,
+						b.Checked[c.ID],
+						api.Wording{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: c.Title.EN}.In(f.Env.Lang()),
+					}
+				})
 		}
 		text, err := command.ReadText(f.Env, *file, 1<<20)
 		if err != nil {
 			return err
 		}
 		if b.Own.Text != "" {
-			if err := f.Confirm("This site's own baseline will be replaced with %s, for all of its hosts.", *file); err != nil {
+			if err := f.Confirm("This site's own baseline will be replaced with %s, for all of its hosts.",
+				*file); err != nil {
 				return err
 			}
 		}
@@ -310,8 +397,13 @@ func listUpdates(f *command.Flags) hostAction {
 		if err != nil {
 			return err
 		}
-		return command.PrintAll(f, all, []string{"id", "kind", "name", "version", "state", "done", "pending", "declines", "failed", "why…"}, func(p hosts.Progress) []any {
-			return []any{p.ID, command.Word(p.Kind), p.Name, p.To, command.Word(p.State), p.Done, p.Pending, p.Declines, p.Failed, f.Env.Message(p.Why)}
+		return command.PrintAll(f, all, []string{
+			"id", "kind", "name", "version", "state", "done", "pending", "declines", "failed", "why…",
+		}, func(p hosts.Progress) []any {
+			return []any{
+				p.ID, command.Word(p.Kind), p.Name, p.To, command.Word(p.State),
+				p.Done, p.Pending, p.Declines, p.Failed, f.Env.Message(p.Why),
+			}
 		})
 	}
 }

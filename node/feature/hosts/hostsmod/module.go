@@ -44,7 +44,15 @@ func New(
 	mesh *mesh.Mesh, tree *tree.Tree, sensor *sensormod.Module, collector *collectormod.Module,
 	assets *assetsmod.Module, vulns *vulnmgmtmod.Module, files *filescanmod.Module,
 ) *Module {
-	return &Module{mesh: mesh, tree: tree, sensor: sensor, collector: collector, assets: assets, vulns: vulns, files: files}
+	return &Module{
+		mesh:      mesh,
+		tree:      tree,
+		sensor:    sensor,
+		collector: collector,
+		assets:    assets,
+		vulns:     vulns,
+		files:     files,
+	}
 }
 
 // Spec implements module.Module.
@@ -56,8 +64,16 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
 	log := m.Log.With("part", "hosts")
 	cfg := hosts.Config{
-		Site: m.Site, Docs: m.Documents(), Observations: m.Observations, Blobs: m.tree.Blobs,
-		Authority: m.Cred, IsLeader: m.Cluster.IsLeader, Raise: m.sensor.Raise, Survey: m.vulns.Survey, Sighted: m.assets.Service.AddSightings, Logger: log,
+		Site:         m.Site,
+		Docs:         m.Documents(),
+		Observations: m.Observations,
+		Blobs:        m.tree.Blobs,
+		Authority:    m.Cred,
+		IsLeader:     m.Cluster.IsLeader,
+		Raise:        m.sensor.Raise,
+		Survey:       m.vulns.Survey,
+		Sighted:      m.assets.Service.AddSightings,
+		Logger:       log,
 		Nodes: func() (list []string) {
 			for _, a := range m.mesh.Addrs() {
 				list = append(list, a.GetAddress())
@@ -82,17 +98,36 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	m.BackupFiles = append(m.BackupFiles, m.backupFiles)
 	m.mesh.Link.Handle(link.KindHost, func(ctx context.Context, s *link.Stream) {
-		from, _ := netip.ParseAddrPort(s.RemoteAddr().String()) // for an agent, this is the source address of its packets
-		if err := m.Service.Serve(ctx, s, hosts.Client{Key: s.Peer().Key.Fingerprint(), From: from.Addr().Unmap(), MarkAuthenticated: s.MarkInvitationVerified}); err != nil {
-			log.Debug("a host was not served to its end", "error", err) // debug only, because any client can cause it; it is counted, and the host logs it
+		// for an agent, this is the source address of its packets
+		from, _ := netip.ParseAddrPort(s.RemoteAddr().String())
+		if err := m.Service.Serve(ctx, s, hosts.Client{
+			Key:               s.Peer().Key.Fingerprint(),
+			From:              from.Addr().Unmap(),
+			MarkAuthenticated: s.MarkInvitationVerified,
+		}); err != nil {
+			// debug only, because any client can cause it; it is counted, and the host logs it
+			log.Debug("a host was not served to its end", "error", err)
 		}
 	})
-	m.AddFamily(telemetry.Family{Name: "fengsui_host_visits_total", Help: "Visits of hosts' agents.", Kind: telemetry.Counter, Labels: []string{"outcome"}, Read: func(emit func(float64, ...string)) {
-		emit(float64(m.Service.CheckIns()), "served")
-		emit(float64(m.Service.Refused()), "refused")
-		emit(float64(m.Service.Preempted()), "slow")
-	}})
-	m.Lifecycle.Add(lifecycle.Service{Name: "hosts", Order: 340, Budget: 3 * time.Second, Run: m.Service.Run, Restart: true, Why: "it proposes, and raises alerts"})
+	m.AddFamily(telemetry.Family{
+		Name:   "fengsui_host_visits_total",
+		Help:   "Visits of hosts' agents.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"outcome"},
+		Read: func(emit func(float64, ...string)) {
+			emit(float64(m.Service.CheckIns()), "served")
+			emit(float64(m.Service.Refused()), "refused")
+			emit(float64(m.Service.Preempted()), "slow")
+		},
+	})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "hosts",
+		Order:   340,
+		Budget:  3 * time.Second,
+		Run:     m.Service.Run,
+		Restart: true,
+		Why:     "it proposes, and raises alerts",
+	})
 	return nil
 }
 

@@ -77,18 +77,45 @@ type idInput struct {
 
 // handleNoResult registers a route whose handler returns only an error.
 func handleNoResult[I any](s *api.Router, o api.Operation, f func(context.Context, *I) error) {
-	api.HandleStored(s, "hosts", o, func(ctx context.Context, in *I) (struct{}, error) { return struct{}{}, f(ctx, in) })
+	api.HandleStored(s, "hosts", o, func(ctx context.Context, in *I) (struct{}, error) {
+		return struct{}{}, f(ctx, in)
+	})
 }
 
 func hostRoutes(s *api.Router, svc *hosts.Service) {
 	f := svc
-	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHostOverview, ID: "fleet", Need: user.RightLook, Summary: "Score and trend of the hosts of this site and those below"},
+	api.HandleStored(s, "hosts", api.Operation{
+		Method:  "GET",
+		Path:    routeHostOverview,
+		ID:      "fleet",
+		Need:    user.RightLook,
+		Summary: "Score and trend of the hosts of this site and those below",
+	},
 		func(context.Context, *api.NoInput) (hosts.Overview, error) { return f.Overview() })
-	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHosts, ID: "hosts", Need: user.RightAlerts, Summary: "Hosts with an agent, the worst first"},
+	api.HandleStored(s, "hosts", api.Operation{
+		Method:  "GET",
+		Path:    routeHosts,
+		ID:      "hosts",
+		Need:    user.RightAlerts,
+		Summary: "Hosts with an agent, the worst first",
+	},
 		func(_ context.Context, in *hosts.Filter) (hosts.Page, error) { return f.Hosts(*in) })
-	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHost, ID: "host", Need: user.RightAlerts, Summary: "All that is known of a host"},
+	api.HandleStored(s, "hosts", api.Operation{
+		Method:  "GET",
+		Path:    routeHost,
+		ID:      "host",
+		Need:    user.RightAlerts,
+		Summary: "All that is known of a host",
+	},
 		func(_ context.Context, in *hostInput) (*hosts.Host, error) { return f.Host(in.Host) })
-	handleNoResult(s, api.Operation{Method: "POST", Path: routeHost + "/isolation", ID: "isolate-host", Need: user.RightIssue, Approval: user.ApprovePolicies, Summary: "Cut a host off its network for a time"},
+	handleNoResult(s, api.Operation{
+		Method:   "POST",
+		Path:     routeHost + "/isolation",
+		ID:       "isolate-host",
+		Need:     user.RightIssue,
+		Approval: user.ApprovePolicies,
+		Summary:  "Cut a host off its network for a time",
+	},
 		func(ctx context.Context, in *hostBodyInput[HostIsolate]) error {
 			i := hosts.Isolation{Until: time.Now().Add(in.Body.For), Reason: in.Body.Reason}
 			for _, text := range in.Body.Allow {
@@ -102,51 +129,139 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 			}
 			return f.Isolate(ctx, in.Host, i)
 		})
-	handleNoResult(s, api.Operation{Method: "DELETE", Path: routeHost + "/isolation", ID: "release-host", Need: user.RightIssue, Summary: "Let an isolated host back"},
+	handleNoResult(s, api.Operation{
+		Method:  "DELETE",
+		Path:    routeHost + "/isolation",
+		ID:      "release-host",
+		Need:    user.RightIssue,
+		Summary: "Let an isolated host back",
+	},
 		func(ctx context.Context, in *hostInput) error { return f.Release(ctx, in.Host) })
-	handleNoResult(s, api.Operation{Method: "POST", Path: routeHost + "/accept", ID: "accept-host-changes", Need: user.RightTriage, Summary: "Accept the changes of a host's files"},
+	handleNoResult(s, api.Operation{
+		Method:  "POST",
+		Path:    routeHost + "/accept",
+		ID:      "accept-host-changes",
+		Need:    user.RightTriage,
+		Summary: "Accept the changes of a host's files",
+	},
 		func(ctx context.Context, in *hostBodyInput[HostAccept]) error {
 			return f.AcceptChanges(ctx, in.Host, in.Body.Counted)
 		})
-	handleNoResult(s, api.Operation{Method: "POST", Path: routeHost + "/revoke", ID: "revoke-host", Need: user.RightIssue, Summary: "Shut a host out"},
+	handleNoResult(s, api.Operation{
+		Method:  "POST",
+		Path:    routeHost + "/revoke",
+		ID:      "revoke-host",
+		Need:    user.RightIssue,
+		Summary: "Shut a host out",
+	},
 		func(ctx context.Context, in *hostBodyInput[HostRevoke]) error {
 			return f.Revoke(ctx, in.Host, in.Body.Reason)
 		})
-	handleNoResult(s, api.Operation{Method: "DELETE", Path: routeHost, ID: "remove-host", Need: user.RightIssue, Summary: "Forget a revoked host"},
+	handleNoResult(s, api.Operation{
+		Method:  "DELETE",
+		Path:    routeHost,
+		ID:      "remove-host",
+		Need:    user.RightIssue,
+		Summary: "Forget a revoked host",
+	},
 		func(ctx context.Context, in *hostInput) error { return f.Remove(ctx, in.Host) })
 
-	api.HandleStored(s, "hosts", api.Operation{Method: "POST", Path: routeHostInvitations, ID: "invite-hosts", Need: user.RightIssue, Summary: "Make a token with which hosts enrol"},
+	api.HandleStored(s, "hosts", api.Operation{
+		Method:  "POST",
+		Path:    routeHostInvitations,
+		ID:      "invite-hosts",
+		Need:    user.RightIssue,
+		Summary: "Make a token with which hosts enrol",
+	},
 		func(ctx context.Context, in *api.Body[HostInvite]) (*hosts.Invitation, error) {
 			return f.Invite(ctx, in.Body.Group, in.Body.Hosts, in.Body.Valid)
 		})
-	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHostInvitations, ID: "host-invitations", Need: user.RightIssue, Summary: "Tokens that hosts can still use"},
+	api.HandleStored(s, "hosts", api.Operation{
+		Method:  "GET",
+		Path:    routeHostInvitations,
+		ID:      "host-invitations",
+		Need:    user.RightIssue,
+		Summary: "Tokens that hosts can still use",
+	},
 		func(context.Context, *api.NoInput) ([]*hosts.Invitation, error) { return f.Invitations() })
-	handleNoResult(s, api.Operation{Method: "DELETE", Path: routeHostInvitations + "/{id}", ID: "uninvite-hosts", Need: user.RightIssue, Summary: "Take a token for hosts back"},
+	handleNoResult(s, api.Operation{
+		Method:  "DELETE",
+		Path:    routeHostInvitations + "/{id}",
+		ID:      "uninvite-hosts",
+		Need:    user.RightIssue,
+		Summary: "Take a token for hosts back",
+	},
 		func(ctx context.Context, in *idInput) error { return f.RevokeInvitation(ctx, in.ID) })
 
-	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHostBaseline, ID: "host-baseline", Need: user.RightAlerts, Summary: "The checks that hosts are held against"},
+	api.HandleStored(s, "hosts", api.Operation{
+		Method:  "GET",
+		Path:    routeHostBaseline,
+		ID:      "host-baseline",
+		Need:    user.RightAlerts,
+		Summary: "The checks that hosts are held against",
+	},
 		func(context.Context, *api.NoInput) (*hosts.Baseline, error) { return f.Baseline() })
-	handleNoResult(s, api.Operation{Method: "PUT", Path: routeHostBaseline, ID: "set-host-baseline", Need: user.RightIssue, Summary: "Skip shipped checks of hosts, and add the site's own"},
+	handleNoResult(s, api.Operation{
+		Method:  "PUT",
+		Path:    routeHostBaseline,
+		ID:      "set-host-baseline",
+		Need:    user.RightIssue,
+		Summary: "Skip shipped checks of hosts, and add the site's own",
+	},
 		func(ctx context.Context, in *api.Body[hosts.OwnChecks]) error { return f.SetBaseline(ctx, in.Body) })
 
 	type push struct {
 		ID   string `path:"id" maxLength:"64"`
 		Body HostPush
 	}
-	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHostUpdates, ID: "host-updates", Need: user.RightAlerts, Summary: "Patches and libraries, and how far hosts are with them"},
+	api.HandleStored(s, "hosts", api.Operation{
+		Method:  "GET",
+		Path:    routeHostUpdates,
+		ID:      "host-updates",
+		Need:    user.RightAlerts,
+		Summary: "Patches and libraries, and how far hosts are with them",
+	},
 		func(context.Context, *api.NoInput) ([]*hosts.Progress, error) { return f.Updates() })
-	api.HandleStored(s, "hosts", api.Operation{Method: "POST", Path: routeHostUpdates, ID: "announce-host-update", Need: user.RightIssue, BodyMax: HostUpdateBytesMax * 3 / 2, Summary: "Announce a patch or a library"}, func(ctx context.Context, in *api.Body[HostAnnounce]) (*hosts.Update, error) {
+	api.HandleStored(s, "hosts", api.Operation{
+		Method:  "POST",
+		Path:    routeHostUpdates,
+		ID:      "announce-host-update",
+		Need:    user.RightIssue,
+		BodyMax: HostUpdateBytesMax * 3 / 2,
+		Summary: "Announce a patch or a library",
+	}, func(ctx context.Context, in *api.Body[HostAnnounce]) (*hosts.Update, error) {
 		return announce(ctx, s, svc, in)
 	})
-	handleNoResult(s, api.Operation{Method: "POST", Path: routeHostUpdate + "/push", ID: "push-host-update", Need: user.RightIssue, Approval: user.ApprovePolicies, Summary: "Send an update to two hosts, and then to all"},
+	handleNoResult(s, api.Operation{
+		Method:   "POST",
+		Path:     routeHostUpdate + "/push",
+		ID:       "push-host-update",
+		Need:     user.RightIssue,
+		Approval: user.ApprovePolicies,
+		Summary:  "Send an update to two hosts, and then to all",
+	},
 		func(ctx context.Context, in *push) error { return f.Push(ctx, in.ID, in.Body.First, in.Body.Soak) })
-	handleNoResult(s, api.Operation{Method: "DELETE", Path: routeHostUpdate + "/push", ID: "halt-host-update", Need: user.RightIssue, Summary: "Send an update to no further host"},
+	handleNoResult(s, api.Operation{
+		Method:  "DELETE",
+		Path:    routeHostUpdate + "/push",
+		ID:      "halt-host-update",
+		Need:    user.RightIssue,
+		Summary: "Send an update to no further host",
+	},
 		func(ctx context.Context, in *idInput) error { return f.Halt(ctx, in.ID) })
-	handleNoResult(s, api.Operation{Method: "DELETE", Path: routeHostUpdate, ID: "withdraw-host-update", Need: user.RightIssue, Summary: "Take the announcement of an update back"},
+	handleNoResult(s, api.Operation{
+		Method:  "DELETE",
+		Path:    routeHostUpdate,
+		ID:      "withdraw-host-update",
+		Need:    user.RightIssue,
+		Summary: "Take the announcement of an update back",
+	},
 		func(ctx context.Context, in *idInput) error { return f.Withdraw(ctx, in.ID) })
 }
 
-func announce(ctx context.Context, s *api.Router, hosts *hosts.Service, in *api.Body[HostAnnounce]) (*hosts.Update, error) {
+func announce(
+	ctx context.Context, s *api.Router, hosts *hosts.Service, in *api.Body[HostAnnounce],
+) (*hosts.Update, error) {
 	a := &in.Body
 	switch {
 	case a.Content != nil:

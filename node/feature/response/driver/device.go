@@ -50,7 +50,8 @@ func (d *Device) Check() error {
 		_, err := d.credentials()
 		return err
 	case ViaHTTP:
-		if u, err := url.Parse(d.Address); err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" || u.User != nil || u.RawQuery != "" {
+		if u, err := url.Parse(d.Address); err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" ||
+			u.User != nil || u.RawQuery != "" {
 			return errors.New("HTTP wants an address such as https://10.0.0.1:8443")
 		}
 	case ViaScript:
@@ -90,7 +91,8 @@ func (d *Device) values() Values {
 // checkFingerprint refuses a peer whose key is not the pinned one, before any secret is sent.
 func (d *Device) checkFingerprint(fingerprint string) error {
 	if fingerprint != d.Fingerprint {
-		return fmt.Errorf("the device shows the key %s, which is not on file: compare it at the device, then enter it as its fingerprint", fingerprint)
+		return fmt.Errorf("the device shows the key %s, which is not on file: compare it at the device, then enter it as its fingerprint",
+			fingerprint)
 	}
 	return nil
 }

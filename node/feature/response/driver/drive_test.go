@@ -134,7 +134,12 @@ func FuzzProfile(f *testing.F) {
 }
 
 func TestAnAddressIsNotFoundInALongerOne(t *testing.T) {
-	for answer, want := range map[string]bool{"deny 2001:db8::1:5": false, "deny 2400:2001:db8::1": false, "2001:db8::1:5, 2001:db8::1/128": true, "2001:db8::1: denied": true} {
+	for answer, want := range map[string]bool{
+		"deny 2001:db8::1:5":             false,
+		"deny 2400:2001:db8::1":          false,
+		"2001:db8::1:5, 2001:db8::1/128": true,
+		"2001:db8::1: denied":            true,
+	} {
 		if got, err := (Check{Present: "${address}"}).evaluate(Values{"address": {"2001:db8::1"}}, answer, nil); err != nil || got != want {
 			t.Errorf("%q: %v, %v", answer, got, err)
 		}

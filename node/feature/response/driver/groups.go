@@ -23,7 +23,10 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 			}
 		}
 	}
-	step := Step{Send: "POST /?RegionId=${region}&SecurityGroupIds=%5B%22${quarantine}%22%5D", Headers: map[string]string{"x-acs-action": "DescribeSecurityGroups"}}
+	step := Step{
+		Send:    "POST /?RegionId=${region}&SecurityGroupIds=%5B%22${quarantine}%22%5D",
+		Headers: map[string]string{"x-acs-action": "DescribeSecurityGroups"},
+	}
 	if err := s.queryJSON(ctx, step, v, &list); err != nil || list.SecurityGroups == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
@@ -33,7 +36,10 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 	}
 	g.openOutbound = found[0].Type != "enterprise"
 
-	step = Step{Send: "POST /?RegionId=${region}&SecurityGroupId=${quarantine}&MaxResults=500", Headers: map[string]string{"x-acs-action": "DescribeSecurityGroupAttribute"}}
+	step = Step{
+		Send:    "POST /?RegionId=${region}&SecurityGroupId=${quarantine}&MaxResults=500",
+		Headers: map[string]string{"x-acs-action": "DescribeSecurityGroupAttribute"},
+	}
 	for first, n := step.Send, 0; n < pagesMax; n++ {
 		var page struct {
 			InnerAccessPolicy, NextToken string
@@ -42,7 +48,8 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 		if err := s.queryJSON(ctx, step, v, &page); err != nil || page.Permissions == nil {
 			return g, cmp.Or(err, errNoRules)
 		}
-		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") { // this policy takes precedence over all rules
+		// this policy takes precedence over all rules
+		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") {
 			return g, fmt.Errorf("%w: %s is a basic group whose members reach each other: use an enterprise group, or set its inner access policy to Drop "+
 				"and drop all outbound traffic", ErrLeaks, v.one("quarantine"))
 		}
@@ -74,7 +81,11 @@ type alibabaRule struct {
 }
 
 func (a alibabaRule) rule() rule {
-	r := rule{outbound: a.Direction == "egress", allow: !strings.EqualFold(a.Policy, "drop"), protocol: emptyIfAny(a.Protocol, "all")}
+	r := rule{
+		outbound: a.Direction == "egress",
+		allow:    !strings.EqualFold(a.Policy, "drop"),
+		protocol: emptyIfAny(a.Protocol, "all"),
+	}
 	r.priority, _ = strconv.Atoi(a.Priority.String()) // a missing priority counts as the highest
 	peer := cmp.Or(a.Source, a.Source6, a.SourceGroup, a.SourceList)
 	own := cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
@@ -83,7 +94,8 @@ func (a alibabaRule) rule() rule {
 	}
 	// A rule that restricts the machine's own side does not apply to all traffic.
 	r.peer = peer
-	r.ports = cmp.Or(emptyIfAny(a.PortRange, "-1/-1"), a.PortList, emptyIfAny(a.SourcePortRange, "-1/-1"), emptyIfAny(own, ipv4, ipv6))
+	r.ports = cmp.Or(emptyIfAny(a.PortRange, "-1/-1"), a.PortList, emptyIfAny(a.SourcePortRange, "-1/-1"),
+		emptyIfAny(own, ipv4, ipv6))
 	return r
 }
 
@@ -99,16 +111,26 @@ func (s *Session) tencentGroup(ctx context.Context, v Values) (g securityGroup, 
 			SecurityGroupPolicySet *struct{ Ingress, Egress []policy }
 		}
 	}
-	step := Step{Send: "POST /", Headers: map[string]string{"x-tc-action": "DescribeSecurityGroupPolicies"}, Body: `{"SecurityGroupId": ${quarantine|json}}`, service: "vpc"}
+	step := Step{
+		Send:    "POST /",
+		Headers: map[string]string{"x-tc-action": "DescribeSecurityGroupPolicies"},
+		Body:    `{"SecurityGroupId": ${quarantine|json}}`,
+		service: "vpc",
+	}
 	if err := s.queryJSON(ctx, step, v, &answer); err != nil || answer.Response.SecurityGroupPolicySet == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
 	set := answer.Response.SecurityGroupPolicySet
 	for i, p := range append(set.Ingress, set.Egress...) {
 		g.rules = append(g.rules, rule{
-			outbound: i >= len(set.Ingress), allow: !strings.EqualFold(p.Action, "drop"), priority: p.PolicyIndex, protocol: emptyIfAny(p.Protocol, "all"),
-			ports: cmp.Or(emptyIfAny(p.Port, "all"), p.ServiceTemplate["ServiceId"], p.ServiceTemplate["ServiceGroupId"]),
-			peer:  cmp.Or(p.CidrBlock, p.Ipv6CidrBlock, p.Group, p.AddressTemplate["AddressId"], p.AddressTemplate["AddressGroupId"]),
+			outbound: i >= len(set.Ingress),
+			allow:    !strings.EqualFold(p.Action, "drop"),
+			priority: p.PolicyIndex,
+			protocol: emptyIfAny(p.Protocol, "all"),
+			ports: cmp.Or(emptyIfAny(p.Port, "all"), p.ServiceTemplate["ServiceId"],
+				p.ServiceTemplate["ServiceGroupId"]),
+			peer: cmp.Or(p.CidrBlock, p.Ipv6CidrBlock, p.Group, p.AddressTemplate["AddressId"],
+				p.AddressTemplate["AddressGroupId"]),
 		})
 	}
 	return g, nil
@@ -132,14 +154,20 @@ func (s *Session) huaweiGroup(ctx context.Context, v Values) (g securityGroup, e
 			} `json:"security_group_rules"`
 		} `json:"security_group"`
 	}
-	if err := s.queryJSON(ctx, Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}, v, &answer); err != nil || answer.Group == nil {
+	if err := s.queryJSON(ctx, Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}, v,
+		&answer); err != nil || answer.Group == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
 	for _, r := range answer.Group.Rules {
 		if r.Enabled == nil || *r.Enabled {
 			g.rules = append(g.rules, rule{
-				outbound: r.Direction == "egress", allow: r.Action != "deny", priority: r.Priority, protocol: r.Protocol, ports: r.Multiport,
-				peer: cmp.Or(r.Prefix, r.Group, r.Addresses, map[bool]string{true: ipv6, false: ipv4}[r.Ethertype == "IPv6"]),
+				outbound: r.Direction == "egress",
+				allow:    r.Action != "deny",
+				priority: r.Priority,
+				protocol: r.Protocol,
+				ports:    r.Multiport,
+				peer: cmp.Or(r.Prefix, r.Group, r.Addresses,
+					map[bool]string{true: ipv6, false: ipv4}[r.Ethertype == "IPv6"]),
 			})
 		}
 	}

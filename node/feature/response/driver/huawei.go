@@ -50,7 +50,8 @@ func (s *Session) subnets(ctx context.Context, v Values) (all []subnet, err erro
 func (s *Session) findSteps(ctx context.Context, j Job, v Values) ([]Step, error) {
 	steps := slices.Clone(s.profile.Acts[j.Act].Find)
 	search := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Send, "/ports?fixed_ips=") })
-	if s.profile.cloud() != "huawei" || !s.profile.Quarantines(j.Act) || search < 0 || emptyIfAny(v.one("vpc"), anyVPC) == "" {
+	if s.profile.cloud() != "huawei" || !s.profile.Quarantines(j.Act) || search < 0 ||
+		emptyIfAny(v.one("vpc"), anyVPC) == "" {
 		return steps, nil
 	}
 	subnets, err := s.subnets(ctx, v)
@@ -61,7 +62,9 @@ func (s *Session) findSteps(ctx context.Context, j Job, v Values) ([]Step, error
 		p, err := netip.ParsePrefix(network)
 		return err == nil && p.Contains(j.Target)
 	}
-	i := slices.IndexFunc(subnets, func(n subnet) bool { return n.VPC == v.one("vpc") && (has(n.CIDR) || has(n.CIDR6)) })
+	i := slices.IndexFunc(subnets, func(n subnet) bool {
+		return n.VPC == v.one("vpc") && (has(n.CIDR) || has(n.CIDR6))
+	})
 	if i < 0 {
 		return nil, fmt.Errorf("%w: no subnet of %s has the address %s", ErrRefused, v.one("vpc"), j.Target)
 	}
@@ -85,7 +88,8 @@ func (s *Session) huaweiPort(ctx context.Context, v Values) (warning string, err
 		return "", err
 	}
 	if len(answer.Ports) == 1 && answer.Ports[0].Filtered != nil && !*answer.Ports[0].Filtered {
-		return "", fmt.Errorf("%w: port security is off for the port %s, so no group applies to it", ErrLeaks, v.one("port"))
+		return "", fmt.Errorf("%w: port security is off for the port %s, so no group applies to it", ErrLeaks,
+			v.one("port"))
 	}
 	if emptyIfAny(v.one("vpc"), anyVPC) != "" {
 		return "", nil

@@ -46,7 +46,8 @@ type Profile struct {
 
 // Act describes one action that a device can take on an address.
 type Act struct {
-	Find   []Step        `yaml:"find"` // read-only steps; the values that they keep are available to all other steps, even after a restart
+	// read-only steps; the values that they keep are available to all other steps, even after a restart
+	Find   []Step        `yaml:"find"`
 	Do     []Step        `yaml:"do"`
 	Check  Check         `yaml:"check"`
 	Undo   []Step        `yaml:"undo"`
@@ -64,7 +65,8 @@ type Step struct {
 	Send    string            `yaml:"send"`
 	Headers map[string]string `yaml:"headers"`
 	Body    string            `yaml:"body"`
-	Keep    map[string]string `yaml:"keep"` // values to extract, by name: a JSON path such as $.ports.id, or a pattern with one group
+	// values to extract, by name: a JSON path such as $.ports.id, or a pattern with one group
+	Keep map[string]string `yaml:"keep"`
 
 	service string // the Tencent Cloud service, if it differs from the profile's
 }
@@ -106,7 +108,8 @@ func Read(text []byte) (*Profile, error) {
 	if parseErr != nil {
 		return nil, parseErr
 	}
-	if len(file.Docs) != 1 || file.Docs[0].Body == nil || len(ast.FilterFile(ast.AnchorType, file))+len(ast.FilterFile(ast.TagType, file)) > 0 {
+	if len(file.Docs) != 1 || file.Docs[0].Body == nil ||
+		len(ast.FilterFile(ast.AnchorType, file))+len(ast.FilterFile(ast.TagType, file)) > 0 {
 		return nil, errors.New("a profile is one YAML document, without anchors and tags")
 	}
 	p := &Profile{}
@@ -140,7 +143,8 @@ func (p *Profile) check() (err error) {
 		return fmt.Errorf("busy: %w", err)
 	}
 	known := (&Device{Profile: p}).values()
-	if err := validateSteps(known, slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close), len(p.Open)); err != nil {
+	if err := validateSteps(known, slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close),
+		len(p.Open)); err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Acts)) {

@@ -44,19 +44,25 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 		return "", nil
 	}
 	_, v := s.actAndValues(j)
-	read := map[string]func(context.Context, Values) (securityGroup, error){"alibaba": s.alibabaGroup, "huawei": s.huaweiGroup, "tencent": s.tencentGroup}
+	read := map[string]func(context.Context, Values) (securityGroup, error){
+		"alibaba": s.alibabaGroup,
+		"huawei":  s.huaweiGroup,
+		"tencent": s.tencentGroup,
+	}
 	g, err := read[s.profile.cloud()](ctx, v)
 	switch {
 	case errors.Is(err, ErrLeaks), ctx.Err() != nil:
 		return "", cmp.Or(err, ctx.Err())
 	case err != nil:
-		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v", v.one("quarantine"), err), nil
+		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v", v.one("quarantine"),
+			err), nil
 	}
 	if leak := g.findLeak(); leak != "" {
 		return "", fmt.Errorf("%w: %s %s", ErrLeaks, v.one("quarantine"), leak)
 	}
 	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, ipv6) {
-		g.warning = v.one("quarantine") + " allows outbound IPv6, if the VPC has it: add a rule that drops all traffic to ::/0"
+		g.warning = v.one("quarantine") +
+			" allows outbound IPv6, if the VPC has it: add a rule that drops all traffic to ::/0"
 	}
 	return g.warning, nil
 }
@@ -103,7 +109,8 @@ func (g securityGroup) findLeak() string {
 		}
 		if r.allow && slices.ContainsFunc(families, func(all string) bool { return !g.denies(r, all) }) {
 			way := map[bool]string{true: "outbound traffic to", false: "inbound traffic from"}[r.outbound]
-			return fmt.Sprintf("allows %s %.100q: remove that rule", way, strings.Join(strings.Fields(r.peer+" "+r.protocol+" "+r.ports), " "))
+			return fmt.Sprintf("allows %s %.100q: remove that rule", way,
+				strings.Join(strings.Fields(r.peer+" "+r.protocol+" "+r.ports), " "))
 		}
 	}
 	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, ipv4) {
@@ -115,7 +122,8 @@ func (g securityGroup) findLeak() string {
 // denies reports whether a rule that takes precedence over r drops all traffic of an address family in r's direction.
 func (g securityGroup) denies(r rule, all string) bool {
 	return slices.ContainsFunc(g.rules, func(d rule) bool {
-		return !d.allow && d.outbound == r.outbound && d.priority <= r.priority && d.protocol == "" && d.ports == "" && d.peer == all
+		return !d.allow && d.outbound == r.outbound && d.priority <= r.priority && d.protocol == "" && d.ports == "" &&
+			d.peer == all
 	})
 }
 

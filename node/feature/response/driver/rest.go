@@ -31,10 +31,21 @@ func newREST(d *Device) restTransport {
 	trust := &tls.Config{MinVersion: tls.VersionTLS12}
 	if d.Fingerprint != "" { // appliances use self-signed certificates
 		trust.InsecureSkipVerify = true
-		trust.VerifyConnection = func(s tls.ConnectionState) error { return d.checkFingerprint(fingerprint(s.PeerCertificates[0])) }
+		trust.VerifyConnection = func(s tls.ConnectionState) error {
+			return d.checkFingerprint(fingerprint(s.PeerCertificates[0]))
+		}
 	}
 	jar, _ := cookiejar.New(nil) // never fails
-	return restTransport{d, egress.NewClient(egress.Options{Guard: egress.Service, TLS: trust, Jar: jar, HandshakeTimeout: stepTimeout, KeepAlive: true})}
+	return restTransport{
+		d,
+		egress.NewClient(egress.Options{
+			Guard:            egress.Service,
+			TLS:              trust,
+			Jar:              jar,
+			HandshakeTimeout: stepTimeout,
+			KeepAlive:        true,
+		}),
+	}
 }
 
 func fingerprint(c *x509.Certificate) string {
@@ -52,7 +63,8 @@ func (r restTransport) send(ctx context.Context, s Step) (string, error) {
 		r.device.lastCloudCall = time.Now()
 	}
 	method, path, _ := strings.Cut(s.Send, " ")
-	request, err := http.NewRequestWithContext(ctx, method, r.origin(s)+"/"+strings.TrimPrefix(path, "/"), strings.NewReader(s.Body))
+	request, err := http.NewRequestWithContext(ctx, method, r.origin(s)+"/"+strings.TrimPrefix(path, "/"),
+		strings.NewReader(s.Body))
 	if err != nil {
 		return "", fmt.Errorf("%w: the step is no method with a path", ErrRefused)
 	}

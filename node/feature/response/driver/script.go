@@ -18,13 +18,19 @@ func (scriptTransport) close() {}
 func (t scriptTransport) send(ctx context.Context, s Step) (string, error) {
 	var out limitedBuffer
 	cmd := exec.CommandContext(ctx, t.device.Address, strings.Fields(s.Send)...)
-	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", "DEVICE_USER=" + t.device.User, "DEVICE_SECRET=" + t.device.Secret}
+	cmd.Env = []string{
+		"PATH=/usr/sbin:/usr/bin:/sbin:/bin",
+		"LANG=C.UTF-8",
+		"DEVICE_USER=" + t.device.User,
+		"DEVICE_SECRET=" + t.device.Secret,
+	}
 	cmd.Stdin = strings.NewReader(s.Body)
 	cmd.Stdout = &out
 	cmd.Stderr = &out
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.WaitDelay = time.Second
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) } // kill the group, or the script's children could act after the undo
+	// kill the group, or the script's children could act after the undo
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	err := cmd.Run()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.Exited() {
 		err = fmt.Errorf("%w with exit status %d", ErrRefused, exit.ExitCode())

@@ -59,7 +59,13 @@ func (d *Device) Open(ctx context.Context, record func(Exchange)) (*Session, err
 	if err != nil {
 		return nil, fmt.Errorf("reach %s: %w", d.Address, err)
 	}
-	s := &Session{profile: d.Profile, transport: conn, values: d.values(), secrets: []string{d.Secret}, record: func(Exchange) {}}
+	s := &Session{
+		profile:   d.Profile,
+		transport: conn,
+		values:    d.values(),
+		secrets:   []string{d.Secret},
+		record:    func(Exchange) {},
+	}
 	tokens, err := s.runSteps(ctx, "open", d.Profile.Open, s.values)
 	if err != nil {
 		conn.close()

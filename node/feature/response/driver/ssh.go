@@ -24,7 +24,9 @@ func (d *Device) credentials() ([]ssh.AuthMethod, error) {
 		}
 		return []ssh.AuthMethod{ssh.PublicKeys(key)}, nil
 	}
-	return []ssh.AuthMethod{ssh.Password(d.Secret), ssh.KeyboardInteractive(func(_, _ string, prompts []string, _ []bool) ([]string, error) {
+	return []ssh.AuthMethod{ssh.Password(d.Secret), ssh.KeyboardInteractive(func(
+		_, _ string, prompts []string, _ []bool,
+	) ([]string, error) {
 		return slices.Repeat([]string{d.Secret}, len(prompts)), nil
 	})}, nil
 }
@@ -142,7 +144,8 @@ func (s *shellTransport) read(minBytes int) (string, error) {
 		n, err := s.stdout.Read(piece)
 		text = append(text, piece[:n]...)
 		last := bytes.LastIndexByte(text, '\n') + 1
-		if last >= minBytes && len(text)-last < terminalColumns && s.prompt.Match(terminalControls.ReplaceAll(text[last:], nil)) {
+		if last >= minBytes && len(text)-last < terminalColumns &&
+			s.prompt.Match(terminalControls.ReplaceAll(text[last:], nil)) {
 			return string(terminalControls.ReplaceAll(text[:last], nil)), nil
 		}
 		if err != nil {

@@ -34,7 +34,10 @@ func (v Values) withJob(j Job, lease time.Duration) Values {
 	all := maps.Clone(v)
 	maps.Copy(all, j.SavedValues)
 	maps.Copy(all, Values{
-		"address": {j.Target.WithZone("").String()}, "family": {family}, "bits": {strconv.Itoa(j.Target.BitLen())}, "seconds": {strconv.Itoa(int(left.Seconds()))},
+		"address": {j.Target.WithZone("").String()},
+		"family":  {family},
+		"bits":    {strconv.Itoa(j.Target.BitLen())},
+		"seconds": {strconv.Itoa(int(left.Seconds()))},
 	})
 	return all
 }

@@ -30,9 +30,16 @@ func profilesCommand() command.Command {
 				return err
 			}
 			if len(f.Args) == 0 {
-				return command.PrintAll(f, all, []string{"profile", "via", "acts", "settings", "for"}, func(p response.Profile) []any {
-					return []any{p.Name, p.Via, actsText(e, p.Acts), strings.Join(slices.Sorted(maps.Keys(p.Settings)), ","), p.Title.In(e.Lang())}
-				})
+				return command.PrintAll(f, all, []string{"profile", "via", "acts", "settings", "for"},
+					func(p response.Profile) []any {
+						return []any{
+							p.Name,
+							p.Via,
+							actsText(e, p.Acts),
+							strings.Join(slices.Sorted(maps.Keys(p.Settings)), ","),
+							p.Title.In(e.Lang()),
+						}
+					})
 			}
 			i := slices.IndexFunc(all, func(p response.Profile) bool { return p.Name == f.Args[0] })
 			if i < 0 {
@@ -45,13 +52,15 @@ func profilesCommand() command.Command {
 
 func setCommand() command.Command {
 	return command.ForNode("linkage set",
-		"NAME [SETTING=VALUE…] [--profile NAME | --described FILE] [--at ADDRESS] [--login USER] [--secret FILE] [--fingerprint SHA256:…] [--networks LIST] [--spare LIST] [--dry] [--json]",
+		"NAME [SETTING=VALUE…] [--profile NAME | --described FILE] [--at ADDRESS] [--login USER] [--secret "+
+			"FILE] [--fingerprint SHA256:…] [--networks LIST] [--spare LIST] [--dry] [--json]",
 		1, -1, "add or change a firewall, switch or cloud",
 		`Omitted settings are kept. --secret is a file, or -, with the password, private key or token. --networks lists the networks whose hosts it isolates,
 and --spare what it never acts against. With --dry its orders only show what they would send; --dry=false ends that. The first dry run shows the
 fingerprint to compare.
 
-    fengsui response set border --profile nftables --at 10.0.0.1:22 --login root --secret id_ed25519`, func(f *command.Flags) command.Action {
+    fengsui response set border --profile nftables --at 10.0.0.1:22 --login root --secret id_ed25519`,
+		func(f *command.Flags) command.Action {
 			for _, name := range []string{"profile", "at", "login", "fingerprint", "networks", "spare"} {
 				f.String(name, "", "of the device")
 			}
@@ -64,11 +73,19 @@ fingerprint to compare.
 					return err
 				}
 				var d response.Device
-				if i := slices.IndexFunc(overview.Devices, func(d response.Device) bool { return d.ID == f.Args[0] }); i >= 0 {
+				if i := slices.IndexFunc(overview.Devices, func(d response.Device) bool {
+					return d.ID == f.Args[0]
+				}); i >= 0 {
 					d = overview.Devices[i]
 				}
 				command.ApplyGivenFlags(f, map[string]any{
-					"profile": &d.Profile, "at": &d.Address, "login": &d.User, "fingerprint": &d.Fingerprint, "networks": &d.Networks, "spare": &d.Spare, "dry": &d.Dry,
+					"profile":     &d.Profile,
+					"at":          &d.Address,
+					"login":       &d.User,
+					"fingerprint": &d.Fingerprint,
+					"networks":    &d.Networks,
+					"spare":       &d.Spare,
+					"dry":         &d.Dry,
 				})
 				d.ID = f.Args[0]
 				if d.Settings == nil {
@@ -96,7 +113,8 @@ fingerprint to compare.
 				}
 				d, err = SetDevice(ctx, c, d)
 				return command.Present(f, d, err, func(d response.Device) string {
-					return f.Sprintf("%s is set; try it with: fengsui response %s ADDRESS --on %[1]s --dry\n", d.ID, d.Acts[0])
+					return f.Sprintf("%s is set; try it with: fengsui response %s ADDRESS --on %[1]s --dry\n", d.ID,
+						d.Acts[0])
 				})
 			}
 		})
@@ -112,31 +130,44 @@ func devicesCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				return command.PrintAll(f, overview.Devices, []string{"device", "profile", "at", "acts", "lease", "dry"}, func(d response.Device) []any {
-					return []any{d.ID, cmp.Or(d.Profile, f.T("(own)")), d.Address, actsText(f.Env, d.Acts), command.Word(strconv.FormatBool(d.Leased)), command.Word(strconv.FormatBool(d.Dry))}
-				})
+				return command.PrintAll(f, overview.Devices,
+					[]string{"device", "profile", "at", "acts", "lease", "dry"}, func(d response.Device) []any {
+						return []any{
+							d.ID,
+							cmp.Or(d.Profile, f.T("(own)")),
+							d.Address,
+							actsText(f.Env, d.Acts),
+							command.Word(strconv.FormatBool(d.Leased)),
+							command.Word(strconv.FormatBool(d.Dry)),
+						}
+					})
 			}
 		})
 }
 
 func removeCommand() command.Command {
-	return command.ForNode("linkage remove", "NAME [--yes]", 1, 1, "remove a response device", `End its open orders first, with fengsui response lift.
+	return command.ForNode("linkage remove", "NAME [--yes]", 1, 1, "remove a response device",
+		`End its open orders first, with fengsui response lift.
 
     fengsui response remove border`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			if err := f.Confirm("Device %s and its credentials will be removed. It will not block or isolate any more.", f.Args[0]); err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				if err := f.Confirm(
+					"Device %s and its credentials will be removed. It will not block or isolate any more.",
+					f.Args[0]); err != nil {
+					return err
+				}
+				return RemoveDevice(ctx, c, f.Args[0])
 			}
-			return RemoveDevice(ctx, c, f.Args[0])
-		}
-	})
+		})
 }
 
 func actCommand(act, summary string) command.Command {
-	return command.ForNode("linkage "+act, "ADDRESS [--reason TEXT] [--duration 1h] [--on DEVICE]… [--dry] [--yes] [--json]", 1, 1, summary,
+	return command.ForNode("linkage "+act,
+		"ADDRESS [--reason TEXT] [--duration 1h] [--on DEVICE]… [--dry] [--yes] [--json]", 1, 1, summary,
 		`It waits for the devices to answer, and fails if one does not comply. --dry logs in, queries the device, and shows what would be sent; anything else needs a reason.
 
-    fengsui response `+act+` 203.0.113.9 --duration 24h --reason 'notice 2026-118'`, func(f *command.Flags) command.Action {
+    fengsui response `+act+` 203.0.113.9 --duration 24h --reason 'notice 2026-118'`,
+		func(f *command.Flags) command.Action {
 			r := response.Request{Act: act}
 			f.StringVar(&r.Reason, "reason", "", "why")
 			f.DurationVar(&r.For, "for", time.Hour, "how long")
@@ -164,9 +195,11 @@ func confirmAct(f *command.Flags, r response.Request) error {
 	case r.Dry:
 		return nil
 	case r.Act == "isolate":
-		return f.Confirm("Host %s will be isolated from the network for %s, on %s. Its services will be unreachable.", r.Target, r.For, devices)
+		return f.Confirm("Host %s will be isolated from the network for %s, on %s. Its services will be unreachable.",
+			r.Target, r.For, devices)
 	}
-	return f.Confirm("Address %s will be blocked for %s, on %s. Everybody behind that address will lose access.", r.Target, r.For, devices)
+	return f.Confirm("Address %s will be blocked for %s, on %s. Everybody behind that address will lose access.",
+		r.Target, r.For, devices)
 }
 
 func actsText(e command.Env, acts []string) string {
@@ -180,7 +213,8 @@ func actsText(e command.Env, acts []string) string {
 // followOrders prints orders once their devices have answered.
 func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err error, orders ...response.Order) error {
 	underWay := func(o response.Order) bool {
-		return o.Ended.IsZero() && o.LastError == "" && o.State != response.Waiting && (o.State != response.Active || o.Lifted != nil)
+		return o.Ended.IsZero() && o.LastError == "" && o.State != response.Waiting &&
+			(o.State != response.Active || o.Lifted != nil)
 	}
 	var printed []string
 	end := time.Now().Add(3 * time.Minute)
@@ -195,7 +229,8 @@ func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err erro
 	}
 	progress.Done()
 	err = command.Present(f, orders, err, func([]response.Order) string { return strings.Join(printed, "\n") })
-	if err == nil && slices.ContainsFunc(orders, func(o response.Order) bool { return o.LastError != "" || underWay(o) }) {
+	if err == nil &&
+		slices.ContainsFunc(orders, func(o response.Order) bool { return o.LastError != "" || underWay(o) }) {
 		return command.Exit(command.ExitFailed)
 	}
 	return err
@@ -206,22 +241,26 @@ func orderText(f *command.Flags, o response.Order) string {
 	if o.Ended.IsZero() {
 		s += f.Sprintf(", until %s", command.FormatTime(o.Until))
 	}
-	s += "\n" + command.Labelled(f.T("reason"), o.Reason) + command.Labelled(f.T("rule"), o.Rule) + command.Labelled(f.T("trouble"), f.Env.Message(o.LastError))
+	s += "\n" + command.Labelled(f.T("reason"), o.Reason) + command.Labelled(f.T("rule"), o.Rule) +
+		command.Labelled(f.T("trouble"), f.Env.Message(o.LastError))
 	s += command.Labelled(f.T("warning"), f.Env.Message(o.Warning))
 	for _, a := range o.Approvals {
-		s += command.Labelled(f.T("approval"), api.Wording{ZH: a.Role.ZH, EN: a.Role.EN}.In(f.Env.Lang())+": "+cmp.Or(a.Who.Name, f.T("awaited")))
+		s += command.Labelled(f.T("approval"),
+			api.Wording{ZH: a.Role.ZH, EN: a.Role.EN}.In(f.Env.Lang())+": "+cmp.Or(a.Who.Name, f.T("awaited")))
 	}
 	for _, e := range o.Exchanges {
 		if e.Dry {
 			e.Phase = "would " + e.Phase
 		}
-		s += command.Labelled(f.T(e.Phase), e.Sent) + command.Labelled("  ← "+f.T(e.Shows), cmp.Or(e.Answer, f.Env.Message(e.Error)))
+		s += command.Labelled(f.T(e.Phase), e.Sent) +
+			command.Labelled("  ← "+f.T(e.Shows), cmp.Or(e.Answer, f.Env.Message(e.Error)))
 	}
 	return s
 }
 
 func listCommand() command.Command {
-	return command.ForNode("linkage list", "[WORD] [--limit N] [--json]", 0, 1, "list the orders sent to response devices",
+	return command.ForNode("linkage list", "[WORD] [--limit N] [--json]", 0, 1,
+		"list the orders sent to response devices",
 		`Open orders come first. The word is searched for in address, device, rule, case and reason.
 
     fengsui response list 203.0.113.9`, func(f *command.Flags) command.Action {
@@ -231,42 +270,61 @@ func listCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				return command.PrintAll(f, overview.Orders, []string{"order", "act", "address", "device", "state", "until", "by", "why…"}, func(o response.Order) []any {
-					return []any{o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State), command.FormatTime(cmp.Or(o.Ended, o.Until)), cmp.Or(o.By.Name, o.Rule), cmp.Or(f.Env.Message(o.LastError), o.Reason)}
-				})
+				return command.PrintAll(f, overview.Orders,
+					[]string{"order", "act", "address", "device", "state", "until", "by", "why…"},
+					func(o response.Order) []any {
+						return []any{
+							o.ID,
+							command.Word(o.Act),
+							o.Target,
+							o.Device,
+							command.Word(o.State),
+							command.FormatTime(cmp.Or(o.Ended, o.Until)),
+							cmp.Or(o.By.Name, o.Rule),
+							cmp.Or(f.Env.Message(o.LastError), o.Reason),
+						}
+					})
 			}
 		})
 }
 
 func showCommand() command.Command {
-	return command.ForNode("linkage show", "ORDER [--json]", 1, 1, "show an order and the device's response", `Secrets are left out.
+	return command.ForNode("linkage show", "ORDER [--json]", 1, 1, "show an order and the device's response",
+		`Secrets are left out.
 
     fengsui response show k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			o, err := GetOrder(ctx, c, f.Args[0])
-			return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
-		}
-	})
+			return func(ctx context.Context, c *api.Client) error {
+				o, err := GetOrder(ctx, c, f.Args[0])
+				return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
+			}
+		})
 }
 
 func approveCommand() command.Command {
-	return command.ForNode("linkage approve", "ORDER [--yes] [--json]", 1, 1, "approve a pending order", `The emergency plan says who may approve. Nobody can approve their own order.
+	return command.ForNode("linkage approve", "ORDER [--yes] [--json]", 1, 1, "approve a pending order",
+		`The emergency plan says who may approve. Nobody can approve their own order.
 
     fengsui response approve k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			if f.WillPrompt() {
-				o, err := GetOrder(ctx, c, f.Args[0])
-				if err == nil {
-					err = confirmAct(f, response.Request{Act: o.Act, Target: o.Target, Devices: []string{o.Device}, For: o.For, Dry: o.Dry})
+			return func(ctx context.Context, c *api.Client) error {
+				if f.WillPrompt() {
+					o, err := GetOrder(ctx, c, f.Args[0])
+					if err == nil {
+						err = confirmAct(f, response.Request{
+							Act:     o.Act,
+							Target:  o.Target,
+							Devices: []string{o.Device},
+							For:     o.For,
+							Dry:     o.Dry,
+						})
+					}
+					if err != nil {
+						return err
+					}
 				}
-				if err != nil {
-					return err
-				}
+				o, err := ApproveOrder(ctx, c, f.Args[0])
+				return followOrders(ctx, f, c, err, o)
 			}
-			o, err := ApproveOrder(ctx, c, f.Args[0])
-			return followOrders(ctx, f, c, err, o)
-		}
-	})
+		})
 }
 
 func liftCommand() command.Command {
@@ -277,7 +335,8 @@ func liftCommand() command.Command {
 			forget := f.Bool("forget", false, "stop trying")
 			return func(ctx context.Context, c *api.Client) error {
 				if *forget {
-					if err := f.Confirm("Order %s will be closed without being undone. What it has set on the device stays until you remove it.", f.Args[0]); err != nil {
+					if err := f.Confirm("Order %s will be closed without being undone. What it has set on the device stays until you remove it.",
+						f.Args[0]); err != nil {
 						return err
 					}
 				}

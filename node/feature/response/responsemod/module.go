@@ -55,7 +55,16 @@ func New(
 	tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module, sensor *sensormod.Module, dispatch *dispatchmod.Module,
 	triage *triagemod.Module, cases *casesmod.Module, hosts *hostsmod.Module,
 ) *Module {
-	return &Module{tree: tree, policy: policy, records: records, sensor: sensor, dispatch: dispatch, triage: triage, cases: cases, hosts: hosts}
+	return &Module{
+		tree:     tree,
+		policy:   policy,
+		records:  records,
+		sensor:   sensor,
+		dispatch: dispatch,
+		triage:   triage,
+		cases:    cases,
+		hosts:    hosts,
+	}
 }
 
 // Spec implements module.Module.
@@ -66,21 +75,42 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = response.New(response.Config{
-		Site: m.Site, Docs: m.Documents(), IsLeader: m.Cluster.IsLeader, Logger: m.Log.With("part", "linkage"), Agents: response.Agents(m.hosts.Service),
-		Plan: func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan }, Incidents: m.cases.Engine, Alerts: m.triage.Service.Service, LastAlert: m.records.Reader.End,
+		Site:       m.Site,
+		Docs:       m.Documents(),
+		IsLeader:   m.Cluster.IsLeader,
+		Logger:     m.Log.With("part", "linkage"),
+		Agents:     response.Agents(m.hosts.Service),
+		Plan:       func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan },
+		Incidents:  m.cases.Engine,
+		Alerts:     m.triage.Service.Service,
+		LastAlert:  m.records.Reader.End,
 		Inside:     func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
 		Blockable:  func(a netip.Addr) error { return policy.Blockable(a.String(), m.tree.Protected()) },
-		TwoPersons: func() bool { return m.People.Rules().NeedsApproval(user.ApprovePolicies) }, FromLogs: m.fromLogs,
+		TwoPersons: func() bool { return m.People.Rules().NeedsApproval(user.ApprovePolicies) },
+		FromLogs:   m.fromLogs,
 		Resolve: func(ctx context.Context, host string) ([]netip.Addr, error) {
 			return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		},
-		Records: m.cases.Engine.KeyedRecords, UnitAt: func(address string) string { return m.dispatch.Service.Asset(m.Site, address).Unit },
-		HasHolder: m.dispatch.Service.HasHolder, Audit: m.auditAct, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send,
+		Records:   m.cases.Engine.KeyedRecords,
+		UnitAt:    func(address string) string { return m.dispatch.Service.Asset(m.Site, address).Unit },
+		HasHolder: m.dispatch.Service.HasHolder,
+		Audit:     m.auditAct,
+		Raise:     m.sensor.Raise,
+		Notify:    m.dispatch.Service.Notifier.Send,
 	})
 	m.Counter("fengsui_linkage_acts_total", "Acts that a device has shown to be in force.", m.svc.Done.Load)
-	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.", m.svc.Failures.Load)
-	m.Counter("fengsui_linkage_orders_held_total", "Orders that had to wait because their alert came from logs, or for two-person approval.", m.svc.Held.Load)
-	m.Lifecycle.Add(lifecycle.Service{Name: "linkage", Order: 240, Budget: 3 * time.Second, Run: m.svc.Run, Restart: true, Why: "it proposes, and writes into cases"})
+	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.",
+		m.svc.Failures.Load)
+	m.Counter("fengsui_linkage_orders_held_total",
+		"Orders that had to wait because their alert came from logs, or for two-person approval.", m.svc.Held.Load)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "linkage",
+		Order:   240,
+		Budget:  3 * time.Second,
+		Run:     m.svc.Run,
+		Restart: true,
+		Why:     "it proposes, and writes into cases",
+	})
 	return nil
 }
 

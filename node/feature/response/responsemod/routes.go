@@ -24,7 +24,13 @@ const (
 	RouteOrder    = RouteOrders + "/{id}"
 )
 
-func handleAsMember[I, O any](s *api.Router, engine casesmod.CasesPort, tag string, o api.Operation, f func(context.Context, cases.Caller, *I) (O, error)) {
+func handleAsMember[I, O any](
+	s *api.Router,
+	engine casesmod.CasesPort,
+	tag string,
+	o api.Operation,
+	f func(context.Context, cases.Caller, *I) (O, error),
+) {
 	casesmod.HandleAsMember(s, engine, tag, o, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
 		out, err := f(ctx, who, in)
 		if errors.Is(err, response.ErrNotAllowed) {
@@ -40,42 +46,104 @@ func registerRoutes(s *api.Router, engine casesmod.CasesPort, svc *response.Serv
 		ID   string `path:"id" maxLength:"64"`
 		Body response.Lifting
 	}
-	handleAsMember(s, engine, tag, api.Operation{Method: "GET", Path: RouteResponse, ID: "linkage", Need: user.RightAlerts, Summary: "Devices that act, the plan's rules for them, and their orders"},
+	handleAsMember(s, engine, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteResponse,
+		ID:      "linkage",
+		Need:    user.RightAlerts,
+		Summary: "Devices that act, the plan's rules for them, and their orders",
+	},
 		func(_ context.Context, _ cases.Caller, in *response.Filter) (response.Overview, error) {
 			return svc.Overview(*in)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteProfiles, ID: "linkage-profiles", Need: user.RightAlerts, Summary: "Kinds of devices that the program knows"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteProfiles,
+		ID:      "linkage-profiles",
+		Need:    user.RightAlerts,
+		Summary: "Kinds of devices that the program knows",
+	},
 		func(context.Context, *api.NoInput) ([]response.Profile, error) { return response.Profiles() })
-	handleAsMember(s, engine, tag, api.Operation{Method: "POST", Path: RouteDevices, ID: "set-linkage-device", Need: user.RightIssue, Recent: true, Summary: "Add or change a device"},
+	handleAsMember(s, engine, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteDevices,
+		ID:      "set-linkage-device",
+		Need:    user.RightIssue,
+		Recent:  true,
+		Summary: "Add or change a device",
+	},
 		func(ctx context.Context, _ cases.Caller, in *api.Body[response.Device]) (response.Device, error) {
 			return svc.SetDevice(ctx, in.Body, api.CallerOf(ctx).Session == nil)
 		})
-	handleAsMember(s, engine, tag, api.Operation{Method: "DELETE", Path: RouteDevice, ID: "remove-linkage-device", Need: user.RightIssue, Summary: "Forget a device without open orders"},
+	handleAsMember(s, engine, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteDevice,
+		ID:      "remove-linkage-device",
+		Need:    user.RightIssue,
+		Summary: "Forget a device without open orders",
+	},
 		func(ctx context.Context, _ cases.Caller, in *api.PathName) (struct{}, error) {
 			return struct{}{}, svc.RemoveDevice(ctx, in.ID)
 		})
-	handleAsMember(s, engine, tag, api.Operation{Method: "POST", Path: RouteDevice + "/trials", ID: "try-linkage-device", Need: user.RightIssue, Summary: "Give one device a dry order"},
+	handleAsMember(s, engine, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteDevice + "/trials",
+		ID:      "try-linkage-device",
+		Need:    user.RightIssue,
+		Summary: "Give one device a dry order",
+	},
 		func(ctx context.Context, who cases.Caller, in *trialInput) ([]*response.Order, error) {
 			in.Body.Dry, in.Body.Devices = true, []string{in.ID}
 			return svc.Submit(ctx, who, in.Body)
 		})
-	handleAsMember(s, engine, tag, api.Operation{Method: "POST", Path: RouteOrders, ID: "give-linkage-order", Need: user.RightTriage, Summary: "Have devices block or isolate an address"},
+	handleAsMember(s, engine, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteOrders,
+		ID:      "give-linkage-order",
+		Need:    user.RightTriage,
+		Summary: "Have devices block or isolate an address",
+	},
 		func(ctx context.Context, who cases.Caller, in *api.Body[response.Request]) ([]*response.Order, error) {
 			return svc.Submit(ctx, who, in.Body)
 		})
-	handleAsMember(s, engine, tag, api.Operation{Method: "GET", Path: RouteOrder, ID: "linkage-order", Need: user.RightAlerts, Summary: "An order, with what the device answered"},
+	handleAsMember(s, engine, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteOrder,
+		ID:      "linkage-order",
+		Need:    user.RightAlerts,
+		Summary: "An order, with what the device answered",
+	},
 		func(_ context.Context, _ cases.Caller, in *api.PathName) (*response.Order, error) {
 			return svc.Order(in.ID)
 		})
-	handleAsMember(s, engine, tag, api.Operation{Method: "POST", Path: RouteOrder + "/approve", ID: "approve-linkage-order", Need: user.RightCases, Recent: true, Summary: "Agree to an order"},
+	handleAsMember(s, engine, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteOrder + "/approve",
+		ID:      "approve-linkage-order",
+		Need:    user.RightCases,
+		Recent:  true,
+		Summary: "Agree to an order",
+	},
 		func(ctx context.Context, who cases.Caller, in *api.PathName) (*response.Order, error) {
 			return svc.Approve(ctx, who, in.ID)
 		})
-	handleAsMember(s, engine, tag, api.Operation{Method: "POST", Path: RouteOrder + "/decline", ID: "decline-linkage-order", Need: user.RightCases, Summary: "Refuse an order"},
+	handleAsMember(s, engine, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteOrder + "/decline",
+		ID:      "decline-linkage-order",
+		Need:    user.RightCases,
+		Summary: "Refuse an order",
+	},
 		func(ctx context.Context, who cases.Caller, in *lifting) (*response.Order, error) {
 			return svc.Decline(ctx, who, in.ID, in.Body.Reason)
 		})
-	handleAsMember(s, engine, tag, api.Operation{Method: "POST", Path: RouteOrder + "/lift", ID: "lift-linkage-order", Need: user.RightTriage, Summary: "End an order before its time"},
+	handleAsMember(s, engine, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteOrder + "/lift",
+		ID:      "lift-linkage-order",
+		Need:    user.RightTriage,
+		Summary: "End an order before its time",
+	},
 		func(ctx context.Context, who cases.Caller, in *lifting) (*response.Order, error) {
 			in.Body.Who = who.Person
 			return svc.Lift(ctx, in.ID, in.Body)
@@ -91,7 +159,13 @@ func coverageRoute(s *api.Router, own func() (*coverage.Index, error)) {
 	type target struct {
 		Target string `query:"target" required:"true" maxLength:"64" doc:"one address"`
 	}
-	api.Handle(s, "linkage", api.Operation{Method: "GET", Path: RouteCoverage, ID: "linkage-coverage", Need: user.RightAlerts, Summary: "The assets and home networks that an order would cut off"},
+	api.Handle(s, "linkage", api.Operation{
+		Method:  "GET",
+		Path:    RouteCoverage,
+		ID:      "linkage-coverage",
+		Need:    user.RightAlerts,
+		Summary: "The assets and home networks that an order would cut off",
+	},
 		func(_ context.Context, in *target) (out TargetCoverage, err error) {
 			a, err := netip.ParseAddr(in.Target)
 			if err != nil || a.Zone() != "" {

@@ -49,7 +49,11 @@ func New(
 			return n, err
 		},
 		Incidents: func(ctx context.Context) (int, error) {
-			l, err := incidents.Engine.List(ctx, cases.Caller{Staff: true}, cases.Filter{Kind: cases.KindIncident, State: "open", Limit: 1})
+			l, err := incidents.Engine.List(ctx, cases.Caller{Staff: true}, cases.Filter{
+				Kind:  cases.KindIncident,
+				State: "open",
+				Limit: 1,
+			})
 			return l.Open, err
 		},
 		Knowledge: func(context.Context) (int, error) {
@@ -82,7 +86,13 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
-	api.Handle(r, "node", api.Operation{Method: "GET", Path: RouteStores, ID: "stores", Need: user.RightLook, Summary: "Each class of data: its store, its retention, and its count by node"},
+	api.Handle(r, "node", api.Operation{
+		Method:  "GET",
+		Path:    RouteStores,
+		ID:      "stores",
+		Need:    user.RightLook,
+		Summary: "Each class of data: its store, its retention, and its count by node",
+	},
 		func(ctx context.Context, _ *api.NoInput) ([]storecatalog.StoredClass, error) {
 			return m.catalog.List(ctx), nil
 		})
@@ -117,17 +127,18 @@ func runList(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	if err := command.PrintAll(f, list, []string{"class", "store", "placement", "days", "count", "by node…"}, func(d storecatalog.StoredClass) []any {
-		var nodes []string
-		for _, n := range d.Nodes {
-			nodes = append(nodes, fmt.Sprint(n.Node, "=", n.Count))
-		}
-		var days any = ""
-		if d.Days > 0 {
-			days = d.Days
-		}
-		return []any{d.Class, d.Store, d.Placement, days, d.Count, strings.Join(nodes, " ")}
-	}); err != nil {
+	if err := command.PrintAll(f, list, []string{"class", "store", "placement", "days", "count", "by node…"},
+		func(d storecatalog.StoredClass) []any {
+			var nodes []string
+			for _, n := range d.Nodes {
+				nodes = append(nodes, fmt.Sprint(n.Node, "=", n.Count))
+			}
+			var days any = ""
+			if d.Days > 0 {
+				days = d.Days
+			}
+			return []any{d.Class, d.Store, d.Placement, days, d.Count, strings.Join(nodes, " ")}
+		}); err != nil {
 		return err
 	}
 	for _, d := range list {

@@ -74,8 +74,13 @@ type Client struct {
 // Open starts a session that reads at most budget bytes.
 func (e Endpoint) Open(budget int64) *Client {
 	o := egress.Options{
-		Guard: egress.Remote(e.Local), TLS: &tls.Config{MinVersion: tls.VersionTLS12}, Redirect: e.redirect, KeepAlive: true,
-		DialTimeout: 10 * time.Second, HandshakeTimeout: 10 * time.Second, HeaderTimeout: time.Minute,
+		Guard:            egress.Remote(e.Local),
+		TLS:              &tls.Config{MinVersion: tls.VersionTLS12},
+		Redirect:         e.redirect,
+		KeepAlive:        true,
+		DialTimeout:      10 * time.Second,
+		HandshakeTimeout: 10 * time.Second,
+		HeaderTimeout:    time.Minute,
 	}
 	if e.Roots != "" {
 		o.TLS.RootCAs = x509.NewCertPool()
@@ -127,13 +132,15 @@ func (c *Client) Get(ctx context.Context, address, accept string) ([]byte, http.
 	}
 	answer, err := c.http.Do(r)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s %w: %w", r.URL.Host, ErrOffline, errors.Unwrap(err)) // unwrapped, because url.Error quotes the URL
+		// unwrapped, because url.Error quotes the URL
+		return nil, nil, fmt.Errorf("%s %w: %w", r.URL.Host, ErrOffline, errors.Unwrap(err))
 	}
 	defer func() { _ = answer.Body.Close() }() // nothing was written, so the error does not matter
 	if answer.StatusCode == http.StatusNotFound {
 		return nil, nil, fmt.Errorf("%s %w", r.URL.Host, ErrNotFound)
 	} else if answer.StatusCode != http.StatusOK {
-		return nil, nil, fmt.Errorf("%s answers %d %s", r.URL.Host, answer.StatusCode, http.StatusText(answer.StatusCode))
+		return nil, nil, fmt.Errorf("%s answers %d %s", r.URL.Host, answer.StatusCode,
+			http.StatusText(answer.StatusCode))
 	}
 	body, err := io.ReadAll(io.LimitReader(answer.Body, c.remaining+1))
 	c.remaining -= int64(len(body))

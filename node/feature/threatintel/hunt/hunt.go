@@ -48,7 +48,14 @@ func IsSearchable(kind string) bool {
 
 // Search calls yield for each group of a node's events, before the given time, that may match the claims. The Group is
 // reused between calls.
-func Search(ctx context.Context, store Store, node string, claims []claim.Claim, before time.Time, yield func(*Group)) error {
+func Search(
+	ctx context.Context,
+	store Store,
+	node string,
+	claims []claim.Claim,
+	before time.Time,
+	yield func(*Group),
+) error {
 	if len(claims) == 0 {
 		return nil
 	}
@@ -57,7 +64,11 @@ func Search(ctx context.Context, store Store, node string, claims []claim.Claim,
 			return err
 		}
 		for _, p := range intel.Places() {
-			q := victorialogs.Query{Query: filter(p, claims), End: before, Only: []string{fmt.Sprintf("{%s=%q}", event.Node, node)}}
+			q := victorialogs.Query{
+				Query: filter(p, claims),
+				End:   before,
+				Only:  []string{fmt.Sprintf("{%s=%q}", event.Node, node)},
+			}
 			span := store.Retention(class) + week
 			oldest := before.Add(-span)
 			if len(claims) > MaxFilterValues || len(q.Query) > filterBytesMax {
@@ -74,7 +85,14 @@ func Search(ctx context.Context, store Store, node string, claims []claim.Claim,
 	return nil
 }
 
-func queryGroups(ctx context.Context, store Store, class event.Class, q victorialogs.Query, p intel.Place, yield func(*Group)) error {
+func queryGroups(
+	ctx context.Context,
+	store Store,
+	class event.Class,
+	q victorialogs.Query,
+	p intel.Place,
+	yield func(*Group),
+) error {
 	by := []string{p.Field.String()}
 	if p.Port {
 		by = append(by, event.DestinationPort.String())
@@ -117,7 +135,8 @@ func filter(p intel.Place, claims []claim.Claim) string {
 			terms = append(terms, fmt.Sprintf("ipv4_range(%q)", c.Value))
 		case p.Kind == intel.IP && network.IsValid():
 			terms = append(terms, fmt.Sprintf("ipv6_range(%q)", c.Value))
-		case p.Kind == intel.URL && c.Kind == threat.URL, (p.Kind == intel.URL || p.Kind == intel.Domain) && strings.HasPrefix(c.Kind, threat.Domain):
+		case p.Kind == intel.URL && c.Kind == threat.URL,
+			(p.Kind == intel.URL || p.Kind == intel.Domain) && strings.HasPrefix(c.Kind, threat.Domain):
 			terms = append(terms, fmt.Sprintf("i(%q)", host))
 		case p.Kind.String() == c.Kind:
 			terms = append(terms, fmt.Sprintf("i(%q)", c.Value))

@@ -40,29 +40,51 @@ func (te Text) reports(list []threatintel.Candidate) string {
 			if c.Why != "" {
 				note = te.Message(c.Why) + "; " + note
 			}
-			rows = append(rows, []any{c.Key, state, c.Independent, r.Origin.String(), command.Word(r.Basis), r.Confidence, hits, te.formatTime(r.Last, time.DateTime), note})
+			rows = append(rows, []any{
+				c.Key,
+				state,
+				c.Independent,
+				r.Origin.String(),
+				command.Word(r.Basis),
+				r.Confidence,
+				hits,
+				te.formatTime(r.Last, time.DateTime),
+				note,
+			})
 		}
 	}
-	return table(te, rows, []string{"candidate", "state", "independent", "origin", "basis", "confidence", "sightings", "last", "evidence…"}, func(row []any) []any { return row })
+	return table(te, rows, []string{
+		"candidate", "state", "independent", "origin", "basis", "confidence", "sightings", "last", "evidence…",
+	}, func(row []any) []any { return row })
 }
 
 // Candidates formats the indicators that sites below have reported, and the counts of refused reports.
 func (te Text) Candidates(p sharing.CandidatePage) string {
 	out := te.reports(p.Rows) + te.truncationNote(len(p.Rows), p.Total) +
-		te.Line("%d new, %d adopted, %d rejected, %d held by a safeguard", p.States[sharing.StateNew], p.States[sharing.StateAdopted], p.States[sharing.StateRejected], p.States[sharing.StateHeld])
+		te.Line("%d new, %d adopted, %d rejected, %d held by a safeguard", p.States[sharing.StateNew],
+			p.States[sharing.StateAdopted], p.States[sharing.StateRejected], p.States[sharing.StateHeld])
 	for _, r := range p.Refused {
-		out += te.Line("refused from %s: %d forged or altered, %d invalid, %d over the limit", r.Child, r.Forged, r.Invalid, r.Full)
+		out += te.Line("refused from %s: %d forged or altered, %d invalid, %d over the limit", r.Child, r.Forged,
+			r.Invalid, r.Full)
 	}
 	return out
 }
 
 // Shared formats the indicators that a site shares.
 func (te Text) Shared(p sharing.SharedPage) string {
-	out := table(te, p.Rows, []string{"indicator", "basis", "confidence", "last", "evidence…"}, func(r sharing.SharedIndicator) []any {
-		return []any{r.Key, command.Word(r.Evidence.Basis), r.Confidence, te.formatTime(r.Evidence.Last, time.DateTime), evidence(r.Evidence, r.Name)}
-	}) + te.truncationNote(len(p.Rows), p.Total)
+	out := table(te, p.Rows, []string{"indicator", "basis", "confidence", "last", "evidence…"},
+		func(r sharing.SharedIndicator) []any {
+			return []any{
+				r.Key,
+				command.Word(r.Evidence.Basis),
+				r.Confidence,
+				te.formatTime(r.Evidence.Last, time.DateTime),
+				evidence(r.Evidence, r.Name),
+			}
+		}) + te.truncationNote(len(p.Rows), p.Total)
 	if p.LeftOut > 0 {
-		out += te.Line("at least %d are marked and not shared: over the limit of %d, or a URL with personal data", p.LeftOut, threatintel.MarkedMax)
+		out += te.Line("at least %d are marked and not shared: over the limit of %d, or a URL with personal data",
+			p.LeftOut, threatintel.MarkedMax)
 	}
 	if p.Parent == "" {
 		return out + te.Line("%d to share; this site has no parent", p.Total)
@@ -89,9 +111,17 @@ func (te Text) lessonState(l sharing.LessonEntry) string {
 
 // Lessons formats a page of lessons.
 func (te Text) Lessons(p sharing.LessonPage) string {
-	return cmp.Or(table(te, p.Rows, []string{"incident", "origin", "state", "added", "class", "title…"}, func(l sharing.LessonEntry) []any {
-		return []any{l.Case, l.Origin.String(), te.lessonState(l), te.formatTime(l.Added, time.DateOnly), l.Class, l.Title}
-	})+te.truncationNote(len(p.Rows), p.Total), te.T("no lesson found\n"))
+	return cmp.Or(table(te, p.Rows, []string{"incident", "origin", "state", "added", "class", "title…"},
+		func(l sharing.LessonEntry) []any {
+			return []any{
+				l.Case,
+				l.Origin.String(),
+				te.lessonState(l),
+				te.formatTime(l.Added, time.DateOnly),
+				l.Class,
+				l.Title,
+			}
+		})+te.truncationNote(len(p.Rows), p.Total), te.T("no lesson found\n"))
 }
 
 // Lesson formats one lesson.

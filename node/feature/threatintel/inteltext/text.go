@@ -66,13 +66,25 @@ func (te Text) Update(source string, u threatintel.Update, trial bool) string {
 
 // Page formats a page of entries and the counts of the whole store.
 func (te Text) Page(p threatintel.Page) string {
-	out := table(te, p.Rows, []string{"indicator", "type", "confidence", "state", "today", "expires", "name…"}, func(r threatintel.Row) []any {
-		return []any{r.Key, command.Word(r.Type), r.Confidence, command.Word(r.State), cmp.Or(r.Seen, &threatintel.Sighting{}).Today, te.formatTime(r.Expires, time.DateOnly), cmp.Or(r.Name, r.Family)}
+	out := table(te, p.Rows, []string{
+		"indicator", "type", "confidence", "state", "today", "expires", "name…",
+	}, func(r threatintel.Row) []any {
+		return []any{
+			r.Key,
+			command.Word(r.Type),
+			r.Confidence,
+			command.Word(r.State),
+			cmp.Or(r.Seen, &threatintel.Sighting{}).Today,
+			te.formatTime(r.Expires, time.DateOnly),
+			cmp.Or(r.Name, r.Family),
+		}
 	})
 	if p.More || p.Cut {
 		out += te.T("… and maybe more: ask more narrowly, or with a higher --limit\n")
 	}
-	out += "\n" + te.Line("%d in force, %d met today, %d blocked, %d expiring, %d disputed", p.InForce, p.Today, p.Blocked, p.Expiring, p.Disputed)
+	out += "\n" +
+		te.Line("%d in force, %d met today, %d blocked, %d expiring, %d disputed", p.InForce, p.Today, p.Blocked,
+			p.Expiring, p.Disputed)
 	if p.Unevaluated > 0 {
 		out += te.Line("%d patterns are not evaluated: there are too many", p.Unevaluated)
 	}
@@ -89,14 +101,21 @@ func (te Text) Findings(all []threatintel.Finding, took time.Duration) (out stri
 	for _, f := range all {
 		known += min(1, len(f.Entries))
 		for _, e := range f.Entries {
-			rows = append(rows, []any{f.Value, e.Key, e.Stage, e.Confidence, command.Word(e.Type), e.Family, e.Actor, e.Platform, command.Word(e.State), cmp.Or(e.Description, e.Name)})
+			rows = append(rows, []any{
+				f.Value, e.Key, e.Stage, e.Confidence, command.Word(e.Type),
+				e.Family, e.Actor, e.Platform, command.Word(e.State), cmp.Or(e.Description, e.Name),
+			})
 		}
 		candidates = append(candidates, f.Candidates...)
 		if f.Error != "" {
-			rows = append(rows, []any{f.Value, "", "", "", "", "", "", "", command.Word("invalid"), te.Message(f.Error)})
+			rows = append(rows, []any{
+				f.Value, "", "", "", "", "", "", "", command.Word("invalid"), te.Message(f.Error),
+			})
 		}
 	}
-	return table(te, rows, []string{"asked", "indicator", "stage", "confidence", "type", "family", "actor", "platform", "state", "description…"}, func(row []any) []any { return row }) +
+	return table(te, rows, []string{
+		"asked", "indicator", "stage", "confidence", "type", "family", "actor", "platform", "state", "description…",
+	}, func(row []any) []any { return row }) +
 		te.reports(candidates) +
 		te.Line("%d of %d known, in %v", known, len(all), took.Round(100*time.Microsecond))
 }
@@ -124,23 +143,36 @@ func (te Text) Details(d threatintel.Details) (out string) {
 		out += te.pair(12, "response", te.T("none automatically: only one other site has reported it"))
 	}
 	for _, b := range d.Blocks {
-		out += te.pair(12, "blocked", te.Sprintf("%s by %s/%s at %s", b.Network, b.Issuer, b.List, cmp.Or(b.Site, te.T("its targets"))))
+		out += te.pair(12,
+			"blocked",
+			te.Sprintf("%s by %s/%s at %s", b.Network, b.Issuer, b.List, cmp.Or(b.Site, te.T("its targets"))))
 	}
-	out += "\n" + table(te, d.Voices, []string{"source", "says", "trust", "weight", "since"}, func(v claim.Voice) []any {
-		verdict := fmt.Sprint(v.Confidence)
-		if v.Benign {
-			verdict += te.T(" harmless")
-		}
-		return []any{v.Site + "/" + v.Source, verdict, v.Trust, v.Weight, te.formatTime(v.Seen, time.DateTime)}
-	})
+	out += "\n" +
+		table(te, d.Voices, []string{"source", "says", "trust", "weight", "since"}, func(v claim.Voice) []any {
+			verdict := fmt.Sprint(v.Confidence)
+			if v.Benign {
+				verdict += te.T(" harmless")
+			}
+			return []any{v.Site + "/" + v.Source, verdict, v.Trust, v.Weight, te.formatTime(v.Seen, time.DateTime)}
+		})
 	first := te.T("not seen")
 	if len(d.Sightings) > 0 {
 		first = te.Sprintf("first seen %d days ago", time.Since(d.Sightings[0].First)/claim.Day)
 	}
-	return out + "\n" + te.Line("%s; stored events were searched at: %s", first, cmp.Or(strings.Join(d.Hunted, " "), te.T("no site"))) +
-		table(te, d.Sightings, []string{"site", "first", "last", "stored", "hits", "today"}, func(s threatintel.Sighting) []any {
-			return []any{s.Site, te.formatTime(s.First, time.DateTime), te.formatTime(s.Last, time.DateTime), s.Stored, s.Hits, s.Today}
-		})
+	return out +
+		"\n" +
+		te.Line("%s; stored events were searched at: %s", first, cmp.Or(strings.Join(d.Hunted, " "), te.T("no site"))) +
+		table(te, d.Sightings, []string{"site", "first", "last", "stored", "hits", "today"},
+			func(s threatintel.Sighting) []any {
+				return []any{
+					s.Site,
+					te.formatTime(s.First, time.DateTime),
+					te.formatTime(s.Last, time.DateTime),
+					s.Stored,
+					s.Hits,
+					s.Today,
+				}
+			})
 }
 
 // Cloud formats the answers of the cloud services.
@@ -151,12 +183,15 @@ func (te Text) Cloud(answers []reputation.Answer) (out string) {
 			out += "  " + te.pair(13, f.Topic, strings.Join(f.Values, ", "))
 		}
 	}
-	return cmp.Or(out, te.T("no cloud service is among the sources: fengsui intel source set NAME threatbook --secret -\n"))
+	return cmp.Or(out,
+		te.T("no cloud service is among the sources: fengsui intel source set NAME threatbook --secret -\n"))
 }
 
 // Sources formats the list of sources.
 func (te Text) Sources(list []threatintel.SourceState) string {
-	return cmp.Or(table(te, list, []string{"source", "kind", "trust", "entries", "parts", "bytes", "updated", "note…"}, func(s threatintel.SourceState) []any {
+	return cmp.Or(table(te, list, []string{
+		"source", "kind", "trust", "entries", "parts", "bytes", "updated", "note…",
+	}, func(s threatintel.SourceState) []any {
 		note := cmp.Or(te.Message(s.Error), s.URL, strings.Join(s.Own, " "))
 		if s.Private {
 			note = te.T("private ") + note
@@ -167,6 +202,15 @@ func (te Text) Sources(list []threatintel.SourceState) string {
 		if s.Silent {
 			note = te.T("SILENT ") + note
 		}
-		return []any{s.Site + "/" + s.Name, command.Word(s.Kind), s.Trust, s.Claims, s.Parts, s.Bytes, te.formatTime(s.Heard, time.DateTime), note}
+		return []any{
+			s.Site + "/" + s.Name,
+			command.Word(s.Kind),
+			s.Trust,
+			s.Claims,
+			s.Parts,
+			s.Bytes,
+			te.formatTime(s.Heard, time.DateTime),
+			note,
+		}
 	}), te.T("no source yet: fengsui intel import FILE, or fengsui intel source set\n"))
 }

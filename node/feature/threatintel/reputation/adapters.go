@@ -2,7 +2,8 @@ package reputation
 
 // topics lists the topics in display order.
 var topics = []string{
-	"type", "detections", "popularity", "created", "updated", "expires", "osint", "samples", "pivots", "addresses", "registration", "domains", "certificate",
+	"type", "detections", "popularity", "created", "updated", "expires",
+	"osint", "samples", "pivots", "addresses", "registration", "domains", "certificate",
 }
 
 // call is one API request. topicPaths gives, for each topic, the JSON paths in the response relative to root. "*"
@@ -14,42 +15,76 @@ type call struct {
 }
 
 type adapter struct {
-	baseURL                 string
-	header, parameter       string            // one of them carries the API key
-	statusPath, messagePath string            // for services that report errors with HTTP 200; a negative status is a refusal
-	noData                  []string          // statuses for an unknown value; any other positive status means an incomplete answer
-	calls                   map[string][]call // for "ip", "domain" and "file"; the first must succeed
+	baseURL           string
+	header, parameter string // one of them carries the API key
+	// for services that report errors with HTTP 200; a negative status is a refusal
+	statusPath, messagePath string
+	// statuses for an unknown value; any other positive status means an incomplete answer
+	noData []string
+	calls  map[string][]call // for "ip", "domain" and "file"; the first must succeed
 }
 
 var adapters = map[string]adapter{
-	"threatbook": {baseURL: "https://api.threatbook.cn", parameter: "apikey", statusPath: "response_code", messagePath: "verbose_msg", noData: []string{"2", "4", "5"}, calls: map[string][]call{
-		"domain": {
-			{"/v3/domain/query?resource={}", "data.*", map[string]string{
-				"type": "judgments.* tags_classes.*.tags.*", "popularity": "rank.*.global_rank", "created": "cur_whois.cdate", "updated": "cur_whois.udate",
-				"expires": "cur_whois.edate", "osint": "intelligences.open_source.*.source", "samples": "samples.*.sha256", "pivots": "cur_ips.*.ip",
-				"registration": "cur_whois.registrar_name cur_whois.registrant_company", "certificate": "cas.*.subject cas.*.fingerprint",
-			}},
-			{"/v3/domain/adv_query?resource={}", "data", map[string]string{"addresses": "history_ips.*.ips.*.ip"}},
-			{"/v3/domain/sub_domains?resource={}", "data", map[string]string{"domains": "sub_domains.data.*"}},
+	"threatbook": {
+		baseURL:     "https://api.threatbook.cn",
+		parameter:   "apikey",
+		statusPath:  "response_code",
+		messagePath: "verbose_msg",
+		noData:      []string{"2", "4", "5"},
+		calls: map[string][]call{
+			"domain": {
+				{"/v3/domain/query?resource={}", "data.*", map[string]string{
+					"type":         "judgments.* tags_classes.*.tags.*",
+					"popularity":   "rank.*.global_rank",
+					"created":      "cur_whois.cdate",
+					"updated":      "cur_whois.udate",
+					"expires":      "cur_whois.edate",
+					"osint":        "intelligences.open_source.*.source",
+					"samples":      "samples.*.sha256",
+					"pivots":       "cur_ips.*.ip",
+					"registration": "cur_whois.registrar_name cur_whois.registrant_company",
+					"certificate":  "cas.*.subject cas.*.fingerprint",
+				}},
+				{"/v3/domain/adv_query?resource={}", "data", map[string]string{"addresses": "history_ips.*.ips.*.ip"}},
+				{"/v3/domain/sub_domains?resource={}", "data", map[string]string{"domains": "sub_domains.data.*"}},
+			},
+			"ip": {
+				{"/v3/ip/query?resource={}", "data.*", map[string]string{
+					"type":         "judgments.* tags_classes.*.tags.*",
+					"updated":      "update_time",
+					"osint":        "intelligences.open_source.*.source",
+					"samples":      "samples.*.sha256",
+					"registration": "basic.carrier asn.info",
+					"certificate":  "cas.*.digital_certificate.subject",
+				}},
+				{
+					"/v3/ip/adv_query?resource={}",
+					"data",
+					map[string]string{"domains": "cur_domains.* history_domains.*.*"},
+				},
+			},
+			"file": {{"/v3/file/report?resource={}", "data", map[string]string{
+				"type":       "summary.threat_level summary.malware_type summary.malware_family",
+				"detections": "summary.multi_engines",
+				"created":    "summary.submit_time",
+				"pivots":     "network.hosts.*",
+				"domains":    "network.domains.*.domain",
+			}}},
 		},
-		"ip": {
-			{"/v3/ip/query?resource={}", "data.*", map[string]string{
-				"type": "judgments.* tags_classes.*.tags.*", "updated": "update_time", "osint": "intelligences.open_source.*.source", "samples": "samples.*.sha256",
-				"registration": "basic.carrier asn.info", "certificate": "cas.*.digital_certificate.subject",
-			}},
-			{"/v3/ip/adv_query?resource={}", "data", map[string]string{"domains": "cur_domains.* history_domains.*.*"}},
-		},
-		"file": {{"/v3/file/report?resource={}", "data", map[string]string{
-			"type": "summary.threat_level summary.malware_type summary.malware_family", "detections": "summary.multi_engines", "created": "summary.submit_time",
-			"pivots": "network.hosts.*", "domains": "network.domains.*.domain",
-		}}},
-	}},
+	},
 	"virustotal": {baseURL: "https://www.virustotal.com", header: "x-apikey", calls: map[string][]call{
 		"domain": {
 			{"/api/v3/domains/{}", "data.attributes", map[string]string{
-				"type": "categories.*", "detections": "last_analysis_stats.malicious", "popularity": "popularity_ranks.*.rank", "created": "creation_date",
-				"updated": "last_update_date", "expires": "expiration_date", "osint": "crowdsourced_context.*.source", "pivots": "last_dns_records.*.value",
-				"registration": "registrar", "certificate": "last_https_certificate.subject.CN last_https_certificate.thumbprint",
+				"type":         "categories.*",
+				"detections":   "last_analysis_stats.malicious",
+				"popularity":   "popularity_ranks.*.rank",
+				"created":      "creation_date",
+				"updated":      "last_update_date",
+				"expires":      "expiration_date",
+				"osint":        "crowdsourced_context.*.source",
+				"pivots":       "last_dns_records.*.value",
+				"registration": "registrar",
+				"certificate":  "last_https_certificate.subject.CN last_https_certificate.thumbprint",
 			}},
 			{"/api/v3/domains/{}/resolutions", "data.*", map[string]string{"addresses": "attributes.ip_address"}},
 			{"/api/v3/domains/{}/relationships/communicating_files", "data.*", map[string]string{"samples": "id"}},
@@ -57,16 +92,23 @@ var adapters = map[string]adapter{
 		},
 		"ip": {
 			{"/api/v3/ip_addresses/{}", "data.attributes", map[string]string{
-				"type": "tags.*", "detections": "last_analysis_stats.malicious", "updated": "last_modification_date", "osint": "crowdsourced_context.*.source",
-				"registration": "as_owner network", "certificate": "last_https_certificate.subject.CN last_https_certificate.thumbprint",
+				"type":         "tags.*",
+				"detections":   "last_analysis_stats.malicious",
+				"updated":      "last_modification_date",
+				"osint":        "crowdsourced_context.*.source",
+				"registration": "as_owner network",
+				"certificate":  "last_https_certificate.subject.CN last_https_certificate.thumbprint",
 			}},
 			{"/api/v3/ip_addresses/{}/resolutions", "data.*", map[string]string{"domains": "attributes.host_name"}},
 			{"/api/v3/ip_addresses/{}/relationships/communicating_files", "data.*", map[string]string{"samples": "id"}},
 		},
 		"file": {
 			{"/api/v3/files/{}", "data.attributes", map[string]string{
-				"type": "popular_threat_classification.suggested_threat_label", "detections": "last_analysis_stats.malicious", "created": "first_submission_date",
-				"updated": "last_analysis_date", "certificate": "signature_info.signers",
+				"type":        "popular_threat_classification.suggested_threat_label",
+				"detections":  "last_analysis_stats.malicious",
+				"created":     "first_submission_date",
+				"updated":     "last_analysis_date",
+				"certificate": "signature_info.signers",
 			}},
 			{"/api/v3/files/{}/relationships/contacted_ips", "data.*", map[string]string{"pivots": "id"}},
 			{"/api/v3/files/{}/relationships/contacted_domains", "data.*", map[string]string{"domains": "id"}},

@@ -66,7 +66,9 @@ func Ask(ctx context.Context, source, service string, at client.Endpoint, x thre
 	answer := Answer{Source: source, State: "answered"}
 	facts := map[string][]string{}
 	for i, c := range calls {
-		body, _, err := conn.Get(ctx, strings.TrimSuffix(at.URL, "/")+strings.Replace(c.path, "{}", url.QueryEscape(x.Value), 1)+key, "application/json")
+		body, _, err := conn.Get(ctx,
+			strings.TrimSuffix(at.URL, "/")+strings.Replace(c.path, "{}", url.QueryEscape(x.Value), 1)+key,
+			"application/json")
 		if err == nil {
 			err = a.read(c, body, facts)
 		}
@@ -112,7 +114,8 @@ func (a adapter) read(c call, body []byte, facts map[string][]string) error {
 				if seconds, err := strconv.ParseInt(text, 10, 64); err == nil && strings.HasSuffix(path, "_date") {
 					text = beijing.Format(time.Unix(seconds, 0), time.DateOnly)
 				}
-				if text != "" && text != "-1" && len(facts[topic]) < valuesMax && !slices.Contains(facts[topic], text) { // -1 means that the domain has no rank
+				// -1 means that the domain has no rank
+				if text != "" && text != "-1" && len(facts[topic]) < valuesMax && !slices.Contains(facts[topic], text) {
 					facts[topic] = append(facts[topic], text)
 				}
 			}

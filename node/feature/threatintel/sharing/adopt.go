@@ -73,7 +73,10 @@ func (s *Service) SetRules(ctx context.Context, r SharingRules) error {
 			return err
 		}
 		next := &storedRules{cmp.Or(all["rules"], &storedRules{Head: docstore.Head{ID: "rules"}}).Head, r}
-		return s.cfg.Docs.Commit(ctx, "rules of sharing", fmt.Sprintf("set: sites %d, trusted %.300s, withheld %v", r.Sites, fmt.Sprint(r.Trusted), r.Withhold), s.rules.Put(next))
+		return s.cfg.Docs.Commit(ctx,
+			"rules of sharing",
+			fmt.Sprintf("set: sites %d, trusted %.300s, withheld %v", r.Sites, fmt.Sprint(r.Trusted), r.Withhold),
+			s.rules.Put(next))
 	})
 }
 
@@ -87,7 +90,8 @@ type decision struct {
 	Origin    identity.Site `json:"origin,omitempty"` // set for a lesson
 	Indicator *claim.Claim  `json:"indicator,omitempty"`
 	Lesson    *Lesson       `json:"lesson,omitempty"`
-	Added     time.Time     `json:"added"` // strictly increasing: nodes search their stored events only for indicators newer than those that they know
+	// strictly increasing: nodes search their stored events only for indicators newer than those that they know
+	Added time.Time `json:"added"`
 }
 
 func (d *decision) state() string {
@@ -123,7 +127,11 @@ func (d *Decisions) Indicators() ([]threatintel.Adopted, uint64, error) {
 		d.change, d.adopted = change, nil
 		for _, one := range slices.SortedFunc(maps.Values(all), oldestFirst) {
 			if one.Indicator != nil {
-				d.adopted = append(d.adopted, threatintel.Adopted{Claim: *one.Indicator, Added: one.Added, AlertOnly: one.Rule == RuleTrusted})
+				d.adopted = append(d.adopted, threatintel.Adopted{
+					Claim:     *one.Indicator,
+					Added:     one.Added,
+					AlertOnly: one.Rule == RuleTrusted,
+				})
 			}
 		}
 	}
@@ -180,7 +188,9 @@ func isWideNetwork(c *claim.Claim) bool {
 
 // decideByRules returns the adoption that the rules call for, or nil.
 func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
-	list = slices.DeleteFunc(list, func(r *report) bool { return r.Item.Indicator != nil && r.Item.Indicator.Confidence < claim.Medium })
+	list = slices.DeleteFunc(list, func(r *report) bool {
+		return r.Item.Indicator != nil && r.Item.Indicator.Confidence < claim.Medium
+	})
 	trusted := slices.IndexFunc(list, func(r *report) bool { return slices.Contains(rules.Trusted, r.Origin.String()) })
 	var d *decision
 	switch {
@@ -189,9 +199,18 @@ func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
 	case trusted < 0:
 		return nil
 	case list[trusted].Item.Lesson != nil:
-		return &decision{Rule: RuleTrusted, Via: s.branch(list[trusted].Origin), Origin: list[trusted].Origin, Lesson: list[trusted].Item.Lesson}
+		return &decision{
+			Rule:   RuleTrusted,
+			Via:    s.branch(list[trusted].Origin),
+			Origin: list[trusted].Origin,
+			Lesson: list[trusted].Item.Lesson,
+		}
 	default:
-		d = &decision{Rule: RuleTrusted, Via: s.branch(list[trusted].Origin), Indicator: s.mergeReports(list[trusted:trusted+1], 1)}
+		d = &decision{
+			Rule:      RuleTrusted,
+			Via:       s.branch(list[trusted].Origin),
+			Indicator: s.mergeReports(list[trusted:trusted+1], 1),
+		}
 	}
 	if isWideNetwork(d.Indicator) || s.guard(d.Indicator) != "" {
 		return nil
@@ -231,7 +250,9 @@ func (q *quota) count(d *decision, n int) {
 func (q *quota) replace(k kind, old, d *decision) bool {
 	q.count(old, -1)
 	all, byRules, byOneChild := k.adoptionLimits()
-	if !d.Rejected && (q.used[k.idPrefix] >= all || d.Rule != "" && q.used[k.idPrefix+" rules"] >= byRules || d.Via != "" && q.used[k.idPrefix+" via "+d.Via.String()] >= byOneChild) {
+	if !d.Rejected &&
+		(q.used[k.idPrefix] >= all || d.Rule != "" && q.used[k.idPrefix+" rules"] >= byRules ||
+			d.Via != "" && q.used[k.idPrefix+" via "+d.Via.String()] >= byOneChild) {
 		q.count(old, 1)
 		return false
 	}
@@ -252,7 +273,9 @@ func (l *leader) applyRules(ctx context.Context) error {
 	if err != nil || len(v.byID)+len(v.decisions) == 0 {
 		return err
 	}
-	return l.runIfChanged("rules", [...]any{v.changes, v.decisionsChange, changed, l.cfg.Tree.Document(), fmt.Sprint(rules, v.children), currentPeriod()}, func() error {
+	return l.runIfChanged("rules", [...]any{
+		v.changes, v.decisionsChange, changed, l.cfg.Tree.Document(), fmt.Sprint(rules, v.children), currentPeriod(),
+	}, func() error {
 		return l.commit(ctx, "candidates", "decided by rule", v.ruleChanges(rules))
 	})
 }

@@ -57,7 +57,9 @@ func (s *Service) currentIndex() (*index, error) {
 		}
 	}
 	for id, list := range x.byID {
-		slices.SortFunc(list, func(a, b *report) int { return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.Origin, b.Origin)) })
+		slices.SortFunc(list, func(a, b *report) int {
+			return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.Origin, b.Origin))
+		})
 		if o := own[id]; o != nil {
 			x.byID[id] = append(list, &report{Origin: s.cfg.Site, Item: o.Item, Received: o.Since})
 		}
@@ -93,7 +95,9 @@ func (s *Service) takeSnapshot() (v *snapshot, err error) {
 
 // activeReports returns the currently valid reports on an item, or nil if none of them is from a site below.
 func (s *snapshot) activeReports(id string) []*report {
-	list := slices.DeleteFunc(slices.Clone(s.byID[id]), func(r *report) bool { return !r.Item.isLive(s.now) || s.branch(r.Origin) == "" })
+	list := slices.DeleteFunc(slices.Clone(s.byID[id]), func(r *report) bool {
+		return !r.Item.isLive(s.now) || s.branch(r.Origin) == ""
+	})
 	if len(list) == 0 || list[0].Origin == s.s.cfg.Site {
 		return nil
 	}
@@ -110,12 +114,23 @@ func (s *snapshot) countIndependent(list []*report) int {
 
 func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 	first := list[0].Item.Indicator
-	c := threatintel.Candidate{Key: first.Key(), Value: first.Value, Profile: first.Profile, State: StateNew, Independent: s.countIndependent(list)}
+	c := threatintel.Candidate{
+		Key:         first.Key(),
+		Value:       first.Value,
+		Profile:     first.Profile,
+		State:       StateNew,
+		Independent: s.countIndependent(list),
+	}
 	for _, r := range list {
 		reported := r.Item.Indicator
 		c.Confidence = max(c.Confidence, reported.Confidence)
 		c.Reports = append(c.Reports, threatintel.Report{
-			Origin: r.Origin, Via: s.branch(r.Origin), Confidence: reported.Confidence, Description: reported.Description, Received: r.Received, Evidence: r.Item.Evidence,
+			Origin:      r.Origin,
+			Via:         s.branch(r.Origin),
+			Confidence:  reported.Confidence,
+			Description: reported.Description,
+			Received:    r.Received,
+			Evidence:    r.Item.Evidence,
 		})
 	}
 	if d := s.decisions[list[0].Item.ID]; d != nil {
@@ -146,7 +161,9 @@ func matches(query string, texts ...string) bool {
 		return true
 	}
 	all := strings.ToLower(strings.Join(texts, "\n"))
-	return !slices.ContainsFunc(strings.Fields(strings.ToLower(query)), func(word string) bool { return !strings.Contains(all, word) })
+	return !slices.ContainsFunc(strings.Fields(strings.ToLower(query)), func(word string) bool {
+		return !strings.Contains(all, word)
+	})
 }
 
 // CandidatePage is a page of candidates. Those with the most independent reports come first; after that the origins
@@ -196,7 +213,8 @@ func sortFairly(list []threatintel.Candidate) {
 	})
 	turn := map[string]int{}
 	for _, by := range []func(threatintel.Report) identity.Site{
-		func(r threatintel.Report) identity.Site { return r.Origin }, func(r threatintel.Report) identity.Site { return r.Via },
+		func(r threatintel.Report) identity.Site { return r.Origin },
+		func(r threatintel.Report) identity.Site { return r.Via },
 	} {
 		taken := map[identity.Site]int{}
 		for _, c := range list {
@@ -218,7 +236,9 @@ func (s *Service) refusals() ([]RefusedReports, error) {
 			sums[r.Child] = RefusedReports{r.Child, sum.Forged + r.Forged, sum.Invalid + r.Invalid, sum.Full + r.Full}
 		}
 	}
-	return slices.SortedFunc(maps.Values(sums), func(a, b RefusedReports) int { return cmp.Compare(a.Child, b.Child) }), err
+	return slices.SortedFunc(maps.Values(sums), func(a, b RefusedReports) int {
+		return cmp.Compare(a.Child, b.Child)
+	}), err
 }
 
 // AddCandidates adds to each finding the candidates for its value, and for the host, domains and networks that contain

@@ -42,15 +42,21 @@ type RefusedReports struct {
 // if the site has since moved to another child.
 func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site, error) {
 	children, err := s.cfg.Children()
-	slices.SortFunc(children, func(a, b identity.Site) int { return cmp.Or(len(a.Prefix())-len(b.Prefix()), cmp.Compare(a, b)) })
+	slices.SortFunc(children, func(a, b identity.Site) int {
+		return cmp.Or(len(a.Prefix())-len(b.Prefix()), cmp.Compare(a, b))
+	})
 	known := map[identity.Site]identity.Site{s.cfg.Site: s.cfg.Site}
 	return func(origin identity.Site) identity.Site {
 		branch, ok := known[origin]
 		if ok {
 			return branch
 		}
-		if i := slices.IndexFunc(children, func(c identity.Site) bool { return s.cfg.Tree.Contains(c, origin) }); i >= 0 {
-			if certifier := slices.IndexFunc(children, func(c identity.Site) bool { return c.Contains(origin) }); certifier >= 0 {
+		if i := slices.IndexFunc(children, func(c identity.Site) bool {
+			return s.cfg.Tree.Contains(c, origin)
+		}); i >= 0 {
+			if certifier := slices.IndexFunc(children, func(c identity.Site) bool {
+				return c.Contains(origin)
+			}); certifier >= 0 {
 				i = certifier
 			}
 			branch = children[i]
@@ -91,7 +97,8 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			}
 			mark.Position, mark.Refused = next, in.refused
 			in.raiseForgeryAlerts() // before the commit: a duplicate alert is better than a lost one
-			if err := l.commit(ctx, "reports from below", "collected", append(in.changes(), l.bookmarks.Put(&mark))); err != nil {
+			if err := l.commit(ctx, "reports from below",
+				"collected", append(in.changes(), l.bookmarks.Put(&mark))); err != nil {
 				return err
 			}
 		}
@@ -116,7 +123,14 @@ type intake struct {
 type quotaKey struct{ child, county identity.Site }
 
 func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
-	in := &intake{s: s, k: k, now: time.Now().UTC(), next: map[string]*report{}, refused: slices.Clone(refused), forged: map[identity.Site]string{}}
+	in := &intake{
+		s:       s,
+		k:       k,
+		now:     time.Now().UTC(),
+		next:    map[string]*report{},
+		refused: slices.Clone(refused),
+		forged:  map[identity.Site]string{},
+	}
 	var treeErr, reportsErr error
 	in.branch, _, treeErr = s.branches()
 	in.stored, reportsErr = s.reports.All()
@@ -124,7 +138,8 @@ func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
 }
 
 func (in *intake) quotaKeys(origin identity.Site) (county, child quotaKey) {
-	child = quotaKey{child: cmp.Or(in.branch(origin), origin[:min(len(origin), 4)]+"00")} // a site that only relays through this one is counted under its city
+	// a site that only relays through this one is counted under its city
+	child = quotaKey{child: cmp.Or(in.branch(origin), origin[:min(len(origin), 4)]+"00")}
 	return quotaKey{child.child, triage.County(origin)}, child
 }
 
@@ -247,7 +262,11 @@ func (in *intake) raiseForgeryAlerts() {
 	for child, reason := range in.forged {
 		in.s.cfg.Logger.Warn("shared intelligence is forged or altered", "child", child, "reason", reason)
 		in.s.cfg.Raise(&alert.Alert{
-			Detector: alert.Collection, Rule: RuleForged, Class: "Intelligence report forged", Severity: 1, Entity: "site:" + child.String(),
+			Detector: alert.Collection,
+			Rule:     RuleForged,
+			Class:    "Intelligence report forged",
+			Severity: 1,
+			Entity:   "site:" + child.String(),
 			Msg:      "forged or altered intelligence has come through " + child.String(),
 			Metadata: map[string][]string{"title_zh": {"经 " + child.String() + " 上报的情报被伪造或篡改"}, "error": {reason}},
 		})

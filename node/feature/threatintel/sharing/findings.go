@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	findingsMax     = 1500           // for honeypots and file analysis, so that scanners leave space for findings that users confirm
+	// for honeypots and file analysis, so that scanners leave space for findings that users confirm
+	findingsMax     = 1500
 	maxFindingAge   = 7 * claim.Day  // older alerts and triage actions are not shared
 	addressTTL      = 30 * claim.Day // counted from when an attacker was last seen
 	refreshInterval = time.Hour      // an ongoing finding is reported again after this
@@ -51,7 +52,9 @@ func (f *Finding) indicator() (claim.Claim, error) {
 }
 
 // outgoingFromFinding converts a finding to an outbox item. It returns an error if the finding must not leave the site.
-func (s *Service) outgoingFromFinding(f *Finding, basis string, guard func(*claim.Claim) string) (o outgoing, err error) {
+func (s *Service) outgoingFromFinding(
+	f *Finding, basis string, guard func(*claim.Claim) string,
+) (o outgoing, err error) {
 	c, err := f.indicator()
 	if err != nil {
 		return o, docstore.Invalidf("%v", err)
@@ -70,7 +73,14 @@ func (s *Service) outgoingFromFinding(f *Finding, basis string, guard func(*clai
 	if c.Kind == threat.IP {
 		c.Until = f.Last.Add(addressTTL)
 	}
-	evidence := threatintel.Evidence{Basis: basis, Alert: string(f.ID), Title: f.Msg, TitleZH: f.TitleZH, First: f.First, Last: f.Last}
+	evidence := threatintel.Evidence{
+		Basis:   basis,
+		Alert:   string(f.ID),
+		Title:   f.Msg,
+		TitleZH: f.TitleZH,
+		First:   f.First,
+		Last:    f.Last,
+	}
 	return outgoing{Item: item{Indicator: &c, Evidence: evidence}, Since: f.Last}, nil
 }
 
@@ -80,7 +90,8 @@ func (e *outboxEdit) addFinding(o outgoing) {
 	basis := o.Item.Evidence.Basis
 	was, live := old.Item.Evidence, old.Item.isLive(e.now)
 	switch {
-	case old.Person && (live || old.Item.Withdrawn), live && (was.Basis == BasisHand || was.Basis == BasisImport || was.Basis == BasisAlert):
+	case old.Person && (live || old.Item.Withdrawn),
+		live && (was.Basis == BasisHand || was.Basis == BasisImport || was.Basis == BasisAlert):
 		return
 	case basis == BasisAlert:
 	case live && o.Since.Sub(was.Last) < refreshInterval, old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
@@ -98,7 +109,11 @@ func (e *outboxEdit) addFinding(o outgoing) {
 
 // advanceBookmark calls read with the position of a bookmark, and commits the changes of read together with the new
 // position.
-func (l *leader) advanceBookmark(ctx context.Context, name string, read func(from uint64, e func() (*outboxEdit, error)) (uint64, error)) error {
+func (l *leader) advanceBookmark(
+	ctx context.Context,
+	name string,
+	read func(from uint64, e func() (*outboxEdit, error)) (uint64, error),
+) error {
 	mark, err := l.bookmark(name)
 	if err != nil {
 		return err
@@ -141,7 +156,8 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 		}
 		next, err := l.cfg.Ledger.Findings(ctx, from, limit, func(f Finding) {
 			basis := BasisOf(f.Detector)
-			if editErr != nil || slices.Contains(rules.Withhold, basis) || l.cfg.Docs.Clock.Age(f.Last) > maxFindingAge {
+			if editErr != nil || slices.Contains(rules.Withhold, basis) ||
+				l.cfg.Docs.Clock.Age(f.Last) > maxFindingAge {
 				return
 			}
 			if o, notShareable := l.outgoingFromFinding(&f, basis, guard); notShareable == nil {
@@ -165,7 +181,9 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 	}
 	return l.advanceBookmark(ctx, "verdicts", func(from uint64, outbox func() (*outboxEdit, error)) (uint64, error) {
 		verdicts, next, err := l.cfg.Triage.Verdicts(from)
-		verdicts = slices.DeleteFunc(verdicts, func(v triage.Verdict) bool { return l.cfg.Docs.Clock.Age(v.At) > maxFindingAge })
+		verdicts = slices.DeleteFunc(verdicts, func(v triage.Verdict) bool {
+			return l.cfg.Docs.Clock.Age(v.At) > maxFindingAge
+		})
 		if err != nil || len(verdicts) == 0 {
 			return next, err
 		}
@@ -179,9 +197,12 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 			byAlert[triage.ID(o.Item.Evidence.Alert)] = o
 		}
 		for _, v := range verdicts {
-			if o := byAlert[v.Group]; o != nil && (v.False && !v.At.Before(o.Since) || v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.Person) {
+			if o := byAlert[v.Group]; o != nil &&
+				(v.False && !v.At.Before(o.Since) ||
+					v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.Person) {
 				e.withdraw(o.ID, v.False)
-			} else if v.False && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0 || !v.False && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert) {
+			} else if v.False && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0 ||
+				!v.False && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert) {
 				err = errors.Join(err, e.applyVerdict(ctx, v, guard))
 			}
 		}
@@ -200,10 +221,12 @@ func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, guard f
 	switch {
 	case notShareable != nil:
 	case v.False: // another group of the same ongoing finding
-		if old := e.get(indicators.id(o.Item.key())); g.Origin == e.s.cfg.Site && old.Item.isLive(e.now) && old.Item.Evidence.Basis == BasisOf(g.Detector) {
+		if old := e.get(indicators.id(o.Item.key())); g.Origin == e.s.cfg.Site && old.Item.isLive(e.now) &&
+			old.Item.Evidence.Basis == BasisOf(g.Detector) {
 			e.withdraw(old.ID, true)
 		}
-	case g.Detector != alert.Intel && o.Item.Indicator.Value == v.Blocked: // a hit on an indicator is not independent evidence for it
+	case g.Detector != alert.Intel && o.Item.Indicator.Value == v.Blocked:
+		// a hit on an indicator is not independent evidence for it
 		o.Since = v.At
 		e.addFinding(o)
 	}
@@ -221,7 +244,8 @@ func (s *Service) Confirm(ctx context.Context, id triage.ID) (string, error) {
 	case g.State == triage.StateFalse:
 		return "", docstore.Invalidf("these alerts are marked false")
 	case g.Detector == alert.Intel:
-		return "", docstore.Invalidf("these alerts are hits on a known indicator, and the sites above see them as sightings")
+		return "", docstore.Invalidf(
+			"these alerts are hits on a known indicator, and the sites above see them as sightings")
 	}
 	o, err := s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, s.cfg.Intel.Guards())
 	if err != nil {

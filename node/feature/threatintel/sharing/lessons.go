@@ -87,11 +87,14 @@ func (s *Service) Lessons(f CandidateFilter) (LessonPage, error) {
 	p := LessonPage{Rows: []LessonEntry{}}
 	all, err := s.allLessons()
 	for _, l := range all {
-		if cmp.Or(f.State, l.State) == l.State && matches(f.Text, l.Case, l.Title, l.Class, l.Summary, l.Cause, l.Handling, l.Advice) {
+		if cmp.Or(f.State, l.State) == l.State &&
+			matches(f.Text, l.Case, l.Title, l.Class, l.Summary, l.Cause, l.Handling, l.Advice) {
 			p.Rows = append(p.Rows, l)
 		}
 	}
-	slices.SortFunc(p.Rows, func(a, b LessonEntry) int { return cmp.Or(b.Added.Compare(a.Added), cmp.Compare(a.Case, b.Case)) })
+	slices.SortFunc(p.Rows, func(a, b LessonEntry) int {
+		return cmp.Or(b.Added.Compare(a.Added), cmp.Compare(a.Case, b.Case))
+	})
 	p.Rows, p.Total = paging.Slice(p.Rows, f.Skip, cmp.Or(f.Limit, paging.DefaultLimit))
 	return p, err
 }
@@ -116,7 +119,13 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 	all := map[string]LessonEntry{}
 	for _, d := range above {
 		for _, l := range d.lessons {
-			all[l.Case] = LessonEntry{Lesson: l.Lesson, Origin: l.Origin, State: StateReceived, From: d.report.Issuer, Added: l.Added}
+			all[l.Case] = LessonEntry{
+				Lesson: l.Lesson,
+				Origin: l.Origin,
+				State:  StateReceived,
+				From:   d.report.Issuer,
+				Added:  l.Added,
+			}
 		}
 	}
 	for id := range v.byID {
@@ -124,7 +133,13 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 			continue
 		}
 		r := v.activeReports(id)[0]
-		l := LessonEntry{Lesson: *r.Item.Lesson, Origin: r.Origin, State: StateNew, From: all[r.Item.key()].From, Added: r.Received}
+		l := LessonEntry{
+			Lesson: *r.Item.Lesson,
+			Origin: r.Origin,
+			State:  StateNew,
+			From:   all[r.Item.key()].From,
+			Added:  r.Received,
+		}
 		if d := v.decisions[id]; d != nil {
 			l.State, l.By, l.Revised = d.state(), d.By, d.Lesson != nil && *d.Lesson != l.Lesson
 		} else if l.From != "" && all[l.Case].Lesson == l.Lesson {
@@ -134,7 +149,13 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 	}
 	for _, o := range own {
 		if l := o.Item.Lesson; l != nil {
-			all[l.Case] = LessonEntry{Lesson: *l, Origin: s.cfg.Site, State: StateOwn, From: all[l.Case].From, Added: o.Since}
+			all[l.Case] = LessonEntry{
+				Lesson: *l,
+				Origin: s.cfg.Site,
+				State:  StateOwn,
+				From:   all[l.Case].From,
+				Added:  o.Since,
+			}
 		}
 	}
 	return all, nil
@@ -143,7 +164,12 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 // receivedDocuments returns the lessons policies that apply to this site, including its own, with the nearest issuer
 // last.
 func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
-	here := issue.Place{Site: s.cfg.Site, Tree: s.cfg.Tree, Now: s.cfg.Docs.Clock.Now(), Runs: func(issue.Key) uint64 { return 0 }}
+	here := issue.Place{
+		Site: s.cfg.Site,
+		Tree: s.cfg.Tree,
+		Now:  s.cfg.Docs.Clock.Now(),
+		Runs: func(issue.Key) uint64 { return 0 },
+	}
 	standings, err := s.cfg.Documents.Standings(here, func(kind string) bool { return kind == DocumentKind })
 	if err != nil {
 		return nil, err
@@ -157,7 +183,9 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 		}
 		d := s.received[st.Key]
 		if version := st.Versions[0].GetHeader().GetVersion(); d == nil || d.report.Version != version {
-			d = &lessonDocument{report: issue.Report{Key: st.Key, Version: version, InForce: version, State: wire.StateApplied}}
+			d = &lessonDocument{
+				report: issue.Report{Key: st.Key, Version: version, InForce: version, State: wire.StateApplied},
+			}
 			d.lessons, err = s.readLessons(st.Versions[0])
 			if err != nil {
 				d.report.State, d.report.InForce, d.report.Reason = wire.StateRefused, 0, fmt.Sprintf("%.300s", err)
@@ -169,7 +197,9 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 		read[st.Key], list = d, append(list, d)
 	}
 	s.received = read
-	slices.SortFunc(list, func(a, b *lessonDocument) int { return len(a.report.Issuer.Prefix()) - len(b.report.Issuer.Prefix()) })
+	slices.SortFunc(list, func(a, b *lessonDocument) int {
+		return len(a.report.Issuer.Prefix()) - len(b.report.Issuer.Prefix())
+	})
 	return list, nil
 }
 
@@ -229,7 +259,11 @@ func (l *leader) publish(ctx context.Context) error {
 		return err
 	}
 	return l.runIfChanged("publish", [...]any{states, decided, shared, len(reports) > 0}, func() error {
-		behind, err := l.isBehind(issue.Key{Issuer: l.cfg.Site, Kind: threatintel.DocumentKind, Name: threatintel.DocumentName})
+		behind, err := l.isBehind(issue.Key{
+			Issuer: l.cfg.Site,
+			Kind:   threatintel.DocumentKind,
+			Name:   threatintel.DocumentName,
+		})
 		if behind && len(reports) > 0 {
 			err = l.cfg.Intel.Republish(ctx)
 		}
@@ -238,7 +272,10 @@ func (l *leader) publish(ctx context.Context) error {
 		if behind {
 			return errors.Join(err, l.publishLessons(ctx, key, true))
 		}
-		return errors.Join(err, failed, l.runIfChanged("lessons", [...]uint64{decided, shared}, func() error { return l.publishLessons(ctx, key, false) }))
+		return errors.Join(err, failed,
+			l.runIfChanged("lessons", [...]uint64{decided, shared}, func() error {
+				return l.publishLessons(ctx, key, false)
+			}))
 	})
 }
 

@@ -18,8 +18,9 @@ import (
 )
 
 const (
-	withdrawnMax   = 5000           // withdrawn and expired items that a site remembers
-	resendInterval = 30 * claim.Day // everything is resent, to replace records that a full or damaged archive lost in transit
+	withdrawnMax = 5000 // withdrawn and expired items that a site remembers
+	// everything is resent, to replace records that a full or damaged archive lost in transit
+	resendInterval = 30 * claim.Day
 )
 
 // outgoing is an item in this site's outbox.
@@ -40,7 +41,13 @@ type outboxEdit struct {
 
 func (s *Service) beginEdit() (*outboxEdit, error) {
 	stored, err := s.outbox.All()
-	e := &outboxEdit{s: s, now: s.cfg.Docs.Clock.Now().UTC(), stored: stored, next: map[string]*outgoing{}, liveCounts: map[string]int{}}
+	e := &outboxEdit{
+		s:          s,
+		now:        s.cfg.Docs.Clock.Now().UTC(),
+		stored:     stored,
+		next:       map[string]*outgoing{},
+		liveCounts: map[string]int{},
+	}
 	for _, o := range stored {
 		e.count(o, 1)
 	}
@@ -152,7 +159,9 @@ func (e *outboxEdit) pruneDead() (list []docstore.Change) {
 	if len(e.stored) <= withdrawnMax {
 		return nil
 	}
-	dead := slices.DeleteFunc(slices.Collect(maps.Values(e.stored)), func(o *outgoing) bool { return o.Item.isLive(e.now) || e.next[o.ID] != nil })
+	dead := slices.DeleteFunc(slices.Collect(maps.Values(e.stored)), func(o *outgoing) bool {
+		return o.Item.isLive(e.now) || e.next[o.ID] != nil
+	})
 	slices.SortFunc(dead, func(a, b *outgoing) int { return cmp.Compare(a.Item.Version, b.Item.Version) })
 	for _, o := range dead[:max(0, len(dead)-withdrawnMax)] {
 		list = append(list, e.s.outbox.Remove(o))
@@ -271,7 +280,8 @@ func (s *Service) Shared(f CandidateFilter) (SharedPage, error) {
 		}
 	}
 	for _, o := range e.stored {
-		if c := o.Item.Indicator; c != nil && o.Item.isLive(e.now) && matches(f.Text, c.Key(), c.Name, c.Family, c.Description) {
+		if c := o.Item.Indicator; c != nil && o.Item.isLive(e.now) &&
+			matches(f.Text, c.Key(), c.Name, c.Family, c.Description) {
 			p.Rows = append(p.Rows, SharedIndicator{c.Key(), *c, o.Item.Evidence})
 		}
 	}

@@ -69,7 +69,8 @@ func (s *statement) sign(signer journal.Signer) ([]byte, error) {
 	for err == nil {
 		e := envelope{Body: body, Chain: signer.Chain()}
 		e.Signature, err = signer.Sign(signatureLabel, sum[:])
-		if err == nil && slices.EqualFunc(e.Chain, signer.Chain(), bytes.Equal) { // otherwise the key has just changed, so retry
+		// otherwise the key has just changed, so retry
+		if err == nil && slices.EqualFunc(e.Chain, signer.Chain(), bytes.Equal) {
 			return json.Marshal(e)
 		}
 	}

@@ -40,7 +40,13 @@ type Ledger interface {
 	Append(ctx context.Context, class wire.Class, records [][]byte) error
 	// Read calls visit for up to limit records of RecordType from a position on, and returns the position at which to
 	// continue.
-	Read(ctx context.Context, class wire.Class, from uint64, limit int, visit func(origin identity.Site, record []byte)) (uint64, error)
+	Read(
+		ctx context.Context,
+		class wire.Class,
+		from uint64,
+		limit int,
+		visit func(origin identity.Site, record []byte),
+	) (uint64, error)
 	// Findings calls visit for the alerts of the site's honeypots and file analysis from a position on. If limit is not
 	// 0, it considers only that many of the latest alerts.
 	Findings(ctx context.Context, from, limit uint64, visit func(Finding)) (uint64, error)

@@ -183,7 +183,8 @@ func FuzzItem(f *testing.F) {
 		}
 		for _, k := range []kind{indicators, lessons} {
 			var it item
-			if json.Unmarshal(text, &it) == nil && it.check(k, "440106") == nil && !it.Withdrawn && (it.ID != k.id(it.key()) || it.Indicator != nil && it.Indicator.TLP == claim.Red) {
+			if json.Unmarshal(text, &it) == nil && it.check(k, "440106") == nil && !it.Withdrawn &&
+				(it.ID != k.id(it.key()) || it.Indicator != nil && it.Indicator.TLP == claim.Red) {
 				t.Errorf("accepted: %s", text)
 			}
 		}

@@ -15,7 +15,12 @@ import (
 
 // Poll fetches the objects that were added to a collection after the cursor. It passes each page to handle as a bundle,
 // until there are no more pages or handle reports that it has enough. It returns the cursor from which to continue.
-func Poll(ctx context.Context, client *client.Client, collection, cursor string, handle func(bundle []byte) (enough bool, err error)) (string, error) {
+func Poll(
+	ctx context.Context,
+	client *client.Client,
+	collection, cursor string,
+	handle func(bundle []byte) (enough bool, err error),
+) (string, error) {
 	u, err := url.Parse(collection)
 	if err != nil || !strings.Contains(u.Path, "/collections/") {
 		return "", errors.New("the URL is not that of a collection: want …/collections/ID/")

@@ -37,7 +37,12 @@ type Store interface {
 	Collections() []Collection
 	// Objects calls visit for the objects added after the given time, in the order in which they were added, until
 	// visit returns false. No two objects have been added in the same microsecond.
-	Objects(ctx context.Context, collection string, after time.Time, visit func(o threat.Object, added time.Time) bool) error
+	Objects(
+		ctx context.Context,
+		collection string,
+		after time.Time,
+		visit func(o threat.Object, added time.Time) bool,
+	) error
 }
 
 type resource = map[string]any
@@ -55,13 +60,19 @@ func Refuse(w http.ResponseWriter, status int, reason string) {
 	if status == http.StatusUnauthorized {
 		w.Header().Set("WWW-Authenticate", `Basic realm="TAXII", Bearer realm="TAXII"`)
 	}
-	writeJSON(w, status, resource{"title": http.StatusText(status), "description": reason, "http_status": strconv.Itoa(status)})
+	writeJSON(w, status, resource{
+		"title":       http.StatusText(status),
+		"description": reason,
+		"http_status": strconv.Itoa(status),
+	})
 }
 
 // Handler serves all paths below Discovery.
 func Handler(store Store, title string) http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) { Refuse(w, http.StatusNotFound, "begin at "+Discovery) })
+	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
+		Refuse(w, http.StatusNotFound, "begin at "+Discovery)
+	})
 	mux.HandleFunc(Discovery+"{$}", func(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, http.StatusOK, resource{"title": title, "default": root, "api_roots": []string{root}})
 	})
@@ -70,18 +81,24 @@ func Handler(store Store, title string) http.Handler {
 	})
 	mux.HandleFunc(root+"collections/{$}", func(w http.ResponseWriter, _ *http.Request) {
 		var list []any
-		for _, c := range slices.SortedFunc(slices.Values(store.Collections()), func(a, b Collection) int { return cmp.Compare(a.ID, b.ID) }) {
+		for _, c := range slices.SortedFunc(slices.Values(store.Collections()), func(a, b Collection) int {
+			return cmp.Compare(a.ID, b.ID)
+		}) {
 			list = append(list, c.resource())
 		}
 		writeJSON(w, http.StatusOK, listResource("collections", list))
 	})
 	objects := listing{store, "objects", func(o threat.Object, _ time.Time) any { return o }}
 	for path, serve := range map[string]func(http.ResponseWriter, *http.Request, Collection){
-		"":                           func(w http.ResponseWriter, _ *http.Request, c Collection) { writeJSON(w, http.StatusOK, c.resource()) },
-		"manifest/":                  listing{store, "objects", manifestRecord}.serve,
-		"objects/":                   objects.serve,
-		"objects/{object}/":          objects.serve,
-		"objects/{object}/versions/": listing{store, "versions", func(o threat.Object, _ time.Time) any { return o["modified"] }}.serve,
+		"": func(w http.ResponseWriter, _ *http.Request, c Collection) {
+			writeJSON(w, http.StatusOK, c.resource())
+		},
+		"manifest/":         listing{store, "objects", manifestRecord}.serve,
+		"objects/":          objects.serve,
+		"objects/{object}/": objects.serve,
+		"objects/{object}/versions/": listing{
+			store, "versions", func(o threat.Object, _ time.Time) any { return o["modified"] },
+		}.serve,
 	} {
 		mux.HandleFunc(root+"collections/{id}/"+path+"{$}", func(w http.ResponseWriter, r *http.Request) {
 			all := store.Collections()
@@ -106,15 +123,27 @@ func Handler(store Store, title string) http.Handler {
 
 func isAcceptable(mediaRange string) bool {
 	kind, parameters, _ := mime.ParseMediaType(mediaRange) // a malformed value yields an empty kind
-	return kind == "*/*" || kind == "application/*" || kind == "application/taxii+json" && cmp.Or(parameters["version"], "2.1") == "2.1"
+	return kind == "*/*" || kind == "application/*" ||
+		kind == "application/taxii+json" && cmp.Or(parameters["version"], "2.1") == "2.1"
 }
 
 func (c Collection) resource() resource {
-	return resource{"id": c.ID, "title": c.Title, "can_read": true, "can_write": false, "media_types": []string{stixType}}
+	return resource{
+		"id":          c.ID,
+		"title":       c.Title,
+		"can_read":    true,
+		"can_write":   false,
+		"media_types": []string{stixType},
+	}
 }
 
 func manifestRecord(o threat.Object, added time.Time) any {
-	return resource{"id": o.ID(), "date_added": formatTimestamp(added), "version": o["modified"], "media_type": stixType}
+	return resource{
+		"id":         o.ID(),
+		"date_added": formatTimestamp(added),
+		"version":    o["modified"],
+		"media_type": stixType,
+	}
 }
 
 // listResource returns a resource that holds the named list. It omits an empty list, as the standard requires.
@@ -159,7 +188,8 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 	})
 	switch page := listResource(l.name, list); {
 	case err != nil:
-		Refuse(w, http.StatusServiceUnavailable, "the collection could not be read through: try again, with added_after if you can")
+		Refuse(w, http.StatusServiceUnavailable,
+			"the collection could not be read through: try again, with added_after if you can")
 	case objectID != "" && list == nil:
 		Refuse(w, http.StatusNotFound, "there is no such object")
 	default:
@@ -202,7 +232,8 @@ func parseFilter(query string) (f filter, err error) {
 
 func (f filter) matches(o threat.Object) bool {
 	for _, field := range []string{"id", "type", "spec_version"} {
-		if wanted := f.Get("match[" + field + "]"); wanted != "" && !slices.Contains(strings.Split(wanted, ","), o.Text(field)) {
+		if wanted := f.Get("match[" + field + "]"); wanted != "" &&
+			!slices.Contains(strings.Split(wanted, ","), o.Text(field)) {
 			return false
 		}
 	}

@@ -12,8 +12,9 @@ import (
 
 // Intel lists entries of the intelligence store.
 func Intel(ctx context.Context, c *api.Client, f threatintel.Filter) (threatintel.Page, error) {
-	return api.Get[threatintel.Page](ctx, c, RouteIntel, api.Values("view", f.View, "q", f.Text, "type", f.Type, "tag", f.Tag, "source", f.Source, "scope", f.Scope,
-		"skip", strconv.Itoa(f.Skip), "limit", strconv.Itoa(f.Limit)))
+	return api.Get[threatintel.Page](ctx, c, RouteIntel,
+		api.Values("view", f.View, "q", f.Text, "type", f.Type, "tag", f.Tag, "source", f.Source, "scope", f.Scope,
+			"skip", strconv.Itoa(f.Skip), "limit", strconv.Itoa(f.Limit)))
 }
 
 // IntelEntry returns an entry with its sightings.

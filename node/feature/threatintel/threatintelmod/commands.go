@@ -46,7 +46,8 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 		stem, _, _ := strings.Cut(strings.ReplaceAll(one.File, " ", "-"), ".")
 		one.Source = cmp.Or(in.Source, fmt.Sprintf("%.48s", stem))
 		if in.Replace && !in.Trial {
-			if err := f.Confirm("The entries of source %s that are not in %s will be removed.", one.Source, name); err != nil {
+			if err := f.Confirm("The entries of source %s that are not in %s will be removed.", one.Source,
+				name); err != nil {
 				return err
 			}
 		}
@@ -66,7 +67,8 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 			if u.Refusal != "" {
 				return accountLines(f.Env, u.Account, u.Table)
 			}
-			return inteltext.For(f.Flags).Update(one.Source, u, in.Trial) + accountLines(f.Env, u.Account, u.Table) + LossLines(f.Env, u.Losses)
+			return inteltext.For(f.Flags).Update(one.Source, u, in.Trial) + accountLines(f.Env, u.Account, u.Table) +
+				LossLines(f.Env, u.Losses)
 		}); err != nil {
 			return err
 		}
@@ -108,7 +110,9 @@ func decideIntel(f *command.Flags, d *threatintel.Decision, done string, values 
 		f.Rows("")
 		for _, d.Value = range values() {
 			key, err := DecideIntel(ctx, c, *d)
-			if err := command.Present(f, key, err, func(k IntelKey) string { return inteltext.For(f).Line("%s %s", command.Word(done), k.Key) }); err != nil {
+			if err := command.Present(f, key, err, func(k IntelKey) string {
+				return inteltext.For(f).Line("%s %s", command.Word(done), k.Key)
+			}); err != nil {
 				return err
 			}
 		}
@@ -117,16 +121,26 @@ func decideIntel(f *command.Flags, d *threatintel.Decision, done string, values 
 }
 
 func intelAddCommand() command.Command {
-	return command.ForNode("intel add", "VALUE… [--name TEXT] [--type TYPE] [--tag TAG] [--confidence N] [--duration D] [--share] [--json]", 1, -1, "add indicators by hand",
+	return command.ForNode("intel add",
+		"VALUE… [--name TEXT] [--type TYPE] [--tag TAG] [--confidence N] [--duration D] [--share] [--json]", 1, -1,
+		"add indicators by hand",
 		`A VALUE is an address, a network, a domain, one of them with a port, a URL, a digest, or a STIX pattern. It is matched here and at every site below,
 against new traffic and logs and against stored data. TYPE is `+strings.Join(claim.Types(), ", ")+`.
 Also: --family --actor --stage --platform --description TEXT, --severity 1…4, --tlp LIGHT (red stays at this site), --kind ja3|hassh|sm3.
 --share also reports it to the sites above.
 
-    fengsui intel add 203.0.113.150:3333 --name 矿池 --family Kinsing --type botnet --duration 720h`, func(f *command.Flags) command.Action {
+    fengsui intel add 203.0.113.150:3333 --name 矿池 --family Kinsing --type botnet --duration 720h`,
+		func(f *command.Flags) command.Action {
 			d := &threatintel.Decision{Act: threatintel.Add}
 			for name, to := range map[string]*string{
-				"kind": &d.Kind, "name": &d.Name, "type": &d.Type, "family": &d.Family, "actor": &d.Actor, "stage": &d.Stage, "platform": &d.Platform, "description": &d.Description,
+				"kind":        &d.Kind,
+				"name":        &d.Name,
+				"type":        &d.Type,
+				"family":      &d.Family,
+				"actor":       &d.Actor,
+				"stage":       &d.Stage,
+				"platform":    &d.Platform,
+				"description": &d.Description,
 			} {
 				f.StringVar(to, name, "", "")
 			}
@@ -157,13 +171,18 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 }
 
 func intelRemoveCommand() command.Command {
-	return command.ForNode("intel remove", "VALUE… [--yes] [--json]", 1, -1, "withdraw what was added, tagged or dismissed by hand",
+	return command.ForNode("intel remove", "VALUE… [--yes] [--json]", 1, -1,
+		"withdraw what was added, tagged or dismissed by hand",
 		`What sources report about the value is kept; "intel dismiss" overrides them.
 
     fengsui intel remove 203.0.113.150:3333`, func(f *command.Flags) command.Action {
-			withdraw := decideIntel(f, &threatintel.Decision{Act: threatintel.Withdraw}, "withdrawn", func() []string { return f.Args })
+			withdraw := decideIntel(f, &threatintel.Decision{Act: threatintel.Withdraw}, "withdrawn", func() []string {
+				return f.Args
+			})
 			return func(ctx context.Context, c *api.Client) error {
-				if err := f.Confirm("What was added, tagged or dismissed by hand for %s will be withdrawn, here and at every site below.", strings.Join(f.Args, ", ")); err != nil {
+				if err := f.Confirm(
+					"What was added, tagged or dismissed by hand for %s will be withdrawn, here and at every site below.",
+					strings.Join(f.Args, ", ")); err != nil {
 					return err
 				}
 				return withdraw(ctx, c)
@@ -172,7 +191,8 @@ func intelRemoveCommand() command.Command {
 }
 
 func intelDismissCommand() command.Command {
-	return command.ForNode("intel dismiss", "VALUE… --reason TEXT [--json]", 1, -1, "mark indicators as false positives, overriding their sources",
+	return command.ForNode("intel dismiss", "VALUE… --reason TEXT [--json]", 1, -1,
+		"mark indicators as false positives, overriding their sources",
 		`It applies here and at every site below, until "intel remove".
 
     fengsui intel dismiss cdn.example.com --reason 'our supplier of updates'`, func(f *command.Flags) command.Action {
@@ -194,12 +214,20 @@ func intelTagCommand() command.Command {
 }
 
 func intelListCommand() command.Command {
-	return command.ForNode("intel list", "[TEXT] [--only today|met|blocked|expiring|disputed] [--type TYPE] [--tag TAG] [--source NAME] [--limit N] [--json]", 0, 1,
-		"list and count the indicators in the library", `The nine types follow the entries, with their counts and sources.
+	return command.ForNode("intel list",
+		"[TEXT] [--only today|met|blocked|expiring|disputed] [--type TYPE] [--tag TAG] [--source NAME] [--limit N] [--json]",
+		0, 1,
+		"list and count the indicators in the library",
+		`The nine types follow the entries, with their counts and sources.
 
     fengsui intel list --only today`, func(f *command.Flags) command.Action {
 			var filter threatintel.Filter
-			for name, to := range map[string]*string{"only": &filter.View, "type": &filter.Type, "tag": &filter.Tag, "source": &filter.Source} {
+			for name, to := range map[string]*string{
+				"only":   &filter.View,
+				"type":   &filter.Type,
+				"tag":    &filter.Tag,
+				"source": &filter.Source,
+			} {
 				f.StringVar(to, name, "", "")
 			}
 			f.IntVar(&filter.Limit, "limit", 30, "")
@@ -213,7 +241,8 @@ func intelListCommand() command.Command {
 }
 
 func intelShowCommand() command.Command {
-	return command.ForNode("intel show", "VALUE [--cloud] [--json]", 1, 1, "show an indicator, its sources, and where it was seen",
+	return command.ForNode("intel show", "VALUE [--cloud] [--json]", 1, 1,
+		"show an indicator, its sources, and where it was seen",
 		`With --cloud the cloud services among the sources are queried instead, which discloses the value to them.
 
     fengsui intel show 198.51.100.88`, func(f *command.Flags) command.Action {
@@ -259,13 +288,16 @@ What sites below have reported is listed as a candidate, with its origin.
 					all = append(all, found...)
 				}
 				progress.Done()
-				return command.Present(f, all, nil, func(all []threatintel.Finding) string { return inteltext.For(f).Findings(all, time.Since(began)) })
+				return command.Present(f, all, nil, func(all []threatintel.Finding) string {
+					return inteltext.For(f).Findings(all, time.Since(began))
+				})
 			}
 		})
 }
 
 func intelExportCommand() command.Command {
-	return command.ForNode("intel export", "FILE [--to stix|gbt36643|misp|csv] [--source NAME] [--json]", 1, 1, "export the library to a file",
+	return command.ForNode("intel export", "FILE [--to stix|gbt36643|misp|csv] [--source NAME] [--json]", 1, 1,
+		"export the library to a file",
 		`Indicators that are marked TLP:RED or AMBER+STRICT, dismissed, or held back by a safeguard are left out.
 
     fengsui intel export ours.json --to gbt36643 --source hand`, func(f *command.Flags) command.Action {
@@ -278,26 +310,31 @@ func intelExportCommand() command.Command {
 				}
 				x.Content = nil
 				return command.Present(f, x, err, func(x threatintel.Exported) string {
-					return inteltext.For(f).Line("%d indicators written as %s", x.Indicators, *to) + LossLines(f.Env, x.Losses)
+					return inteltext.For(f).Line("%d indicators written as %s", x.Indicators, *to) +
+						LossLines(f.Env, x.Losses)
 				})
 			}
 		})
 }
 
 func intelSourcesCommand() command.Command {
-	return command.ForNode("intel sources", "[--json]", 0, 0, "list the threat intelligence sources and their status", `This site's sources come first, then those from above.
+	return command.ForNode("intel sources", "[--json]", 0, 0, "list the threat intelligence sources and their status",
+		`This site's sources come first, then those from above.
 
     fengsui intel sources`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			list, err := IntelSources(ctx, c)
-			return command.Present(f, list, err, inteltext.For(f).Sources)
-		}
-	})
+			return func(ctx context.Context, c *api.Client) error {
+				list, err := IntelSources(ctx, c)
+				return command.Present(f, list, err, inteltext.For(f).Sources)
+			}
+		})
 }
 
 func intelSourceCommand() command.Command {
-	return command.ForNode("intel source", "set|pull|undo|remove NAME [KIND [URL | VALUE…]] [--trust N] [--hours N] [--secret FILE] [--private] [--yes]", 2, -1,
-		"add a feed, pull it, undo its last update, or remove it", `KIND is taxii (a collection), misp-feed, url (one file with the complete list), warninglist, file, the cloud services threatbook and virustotal,
+	return command.ForNode("intel source",
+		"set|pull|undo|remove NAME [KIND [URL | VALUE…]] [--trust N] [--hours N] [--secret FILE] [--private] [--yes]",
+		2, -1,
+		"add a feed, pull it, undo its last update, or remove it",
+		`KIND is taxii (a collection), misp-feed, url (one file with the complete list), warninglist, file, the cloud services threatbook and virustotal,
 or own: names and networks that are never indicators. --trust is its reliability, out of 100. --private keeps it from the sites below.
 The secret is read from a file, or with - from standard input. It is the password of --user U, else the value of --header NAME, else a bearer token.
 Also: --roots FILE, --proxy URL, and --local for a server on the node's own machine.
@@ -339,7 +376,9 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 					}
 					return UndoIntelSource(ctx, c, s.Name)
 				case f.Args[0] == "remove":
-					if err := f.Confirm("Source %s will be removed with its indicators, here and at the sites below that receive it.", s.Name); err != nil {
+					if err := f.Confirm(
+						"Source %s will be removed with its indicators, here and at the sites below that receive it.",
+						s.Name); err != nil {
 						return err
 					}
 					return RemoveIntelSource(ctx, c, s.Name)
@@ -364,6 +403,10 @@ func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s thre
 	}
 	privateGiven := false // changing another setting, such as trust, must not send a private source to the sites below
 	f.Visit(func(given *flag.Flag) { privateGiven = privateGiven || given.Name == "private" })
-	s.Private = s.Private || !privateGiven && slices.ContainsFunc(known, func(k threatintel.SourceState) bool { return k.Mine && k.Name == s.Name && k.Private })
+	s.Private = s.Private ||
+		!privateGiven &&
+			slices.ContainsFunc(known, func(k threatintel.SourceState) bool {
+				return k.Mine && k.Name == s.Name && k.Private
+			})
 	return SetIntelSource(ctx, c, s)
 }

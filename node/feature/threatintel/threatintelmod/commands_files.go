@@ -97,7 +97,9 @@ func (f *intelFlags) readWarningLists(ctx context.Context, top string) error {
 		}
 	}
 	for _, name := range names {
-		if err := command.WithInput(ctx, f.Env, name, func(r io.Reader) error { return f.guard.Read(filepath.Base(name), r) }); err != nil {
+		if err := command.WithInput(ctx, f.Env, name, func(r io.Reader) error {
+			return f.guard.Read(filepath.Base(name), r)
+		}); err != nil {
 			return err
 		}
 	}
@@ -106,7 +108,8 @@ func (f *intelFlags) readWarningLists(ctx context.Context, top string) error {
 
 func intelImportCommand() command.Command {
 	return command.Command{
-		Name: "intel import", Args: "FILE… [--source NAME] [--replace] [--column HEADING=FIELD] [--as warninglist|sample] [--share] [--dry-run] [--yes] [--json]",
+		Name:    "intel import",
+		Args:    "FILE… [--source NAME] [--replace] [--column HEADING=FIELD] [--as warninglist|sample] [--share] [--dry-run] [--yes] [--json]",
 		Summary: "import threat intelligence, or preview the import",
 		Help: `Each file adds to a source, named after the file unless --source is given. --replace removes the source's entries that are not in the file,
 and is refused unless all of the file can be read. --share reports the source to the sites above, until "intel unshare --source".
@@ -149,7 +152,13 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 		objects[o.Type()]++
 	}
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, map[string]any{"files": readings, "objects": objects, "for_sensors": values, "not_for_sensors": left.List(), "stored": false})
+		return command.PrintJSON(e.Stdout, map[string]any{
+			"files":           readings,
+			"objects":         objects,
+			"for_sensors":     values,
+			"not_for_sensors": left.List(),
+			"stored":          false,
+		})
 	}
 	e.Printf("%sobjects: %s\nfor sensors: %s\n%sNothing was stored.\n",
 		readingLines(e, readings), CountsByName(e, objects), CountsByName(e, values), LossLines(e, left.List()))
@@ -158,10 +167,12 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 
 func intelConvertCommand() command.Command {
 	return command.Command{
-		Name: "intel convert", Args: "--to FORMAT FILE… [--out PATH] [--column HEADING=FIELD] [--own NAME…] [--warninglist PATH] [--private] [--json]",
+		Name:    "intel convert",
+		Args:    "--to FORMAT FILE… [--out PATH] [--column HEADING=FIELD] [--own NAME…] [--warninglist PATH] [--private] [--json]",
 		Summary: "convert threat intelligence to another format, or to a list for sensors",
 		Help: `FORMAT is stix, misp, misp-feed (--out is a folder), gbt36643, csv, or list: what "policy issue indicators" takes.
-The result goes to --out and the report of what was lost to standard output; without --out they go to standard output and standard error.` + intelHelp + `
+The result goes to --out and the report of what was lost to standard output; without --out they go to standard output and standard error.` +
+			intelHelp + `
 
     fengsui intel convert --to list apt1.json --own gd.gov.cn --out apt1.list
     fengsui policy issue indicators apt1 apt1.list`,
@@ -181,7 +192,8 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 	case *to == feed.MISPFeed && *out == "":
 		return command.Usagef("--to misp-feed wants --out FOLDER")
 	case *to != feed.List && len(f.own)+len(f.lists) > 0:
-		return command.Usagef("--own and --warninglist guard --to list only: the other formats pass on what the source said")
+		return command.Usagef(
+			"--own and --warninglist guard --to list only: the other formats pass on what the source said")
 	}
 	c, readings, err := f.read(ctx)
 	if err != nil {
@@ -229,7 +241,8 @@ func (f *intelFlags) write(c *threat.Collection, format, out string) ([]document
 func readingLines(e command.Env, readings []feed.Reading) string {
 	var b strings.Builder
 	for _, r := range readings {
-		b.WriteString(e.Sprintf("%s: %s, %s, objects: %d\n%s%s", terminal.Clean(r.File), r.Format, r.Encoding, r.Objects, accountLines(e, r.Account, r.Table), LossLines(e, r.Losses)))
+		b.WriteString(e.Sprintf("%s: %s, %s, objects: %d\n%s%s", terminal.Clean(r.File), r.Format, r.Encoding,
+			r.Objects, accountLines(e, r.Account, r.Table), LossLines(e, r.Losses)))
 	}
 	return b.String()
 }
@@ -239,7 +252,9 @@ func accountLines(e command.Env, a flat.Account, summary *table.Summary) string 
 	if a.Rows == 0 {
 		return ""
 	}
-	lines := []string{e.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", a.Rows, a.Rows-a.Skipped, a.Skipped)}
+	lines := []string{
+		e.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", a.Rows, a.Rows-a.Skipped, a.Skipped),
+	}
 	if summary != nil {
 		var headings []string
 		for _, c := range summary.Columns {
@@ -253,7 +268,8 @@ func accountLines(e command.Env, a flat.Account, summary *table.Summary) string 
 		}
 	}
 	for _, f := range a.Faults {
-		lines = append(lines, fmt.Sprintf("%s: %s: %s", e.Message(f.Place), terminal.Cut(f.Value, 100), e.Message(f.Text)))
+		lines = append(lines,
+			fmt.Sprintf("%s: %s: %s", e.Message(f.Place), terminal.Cut(f.Value, 100), e.Message(f.Text)))
 	}
 	var b strings.Builder
 	for _, line := range lines {

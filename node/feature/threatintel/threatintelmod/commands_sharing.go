@@ -27,7 +27,8 @@ func listAction[T any](f *command.Flags, route string, states bool, text func(T)
 	}
 	return func(ctx context.Context, c *api.Client) error {
 		f.Rows("rows")
-		page, err := api.Get[T](ctx, c, route, api.Values("q", strings.Join(f.Args, " "), "state", *state, "limit", strconv.Itoa(*limit)))
+		page, err := api.Get[T](ctx, c, route,
+			api.Values("q", strings.Join(f.Args, " "), "state", *state, "limit", strconv.Itoa(*limit)))
 		return command.Present(f, page, err, text)
 	}
 }
@@ -37,7 +38,9 @@ func postEach[T any](ctx context.Context, c *api.Client, f *command.Flags, route
 	f.Rows("")
 	for _, r := range requests {
 		key, err := api.Post[IntelKey](ctx, c, route, r)
-		if err := command.Present(f, key, err, func(k IntelKey) string { return inteltext.For(f).Line("%s %s", command.Word(done), k.Key) }); err != nil {
+		if err := command.Present(f, key, err, func(k IntelKey) string {
+			return inteltext.For(f).Line("%s %s", command.Word(done), k.Key)
+		}); err != nil {
 			return err
 		}
 	}
@@ -80,22 +83,29 @@ func decideAction(route, act string) func(*command.Flags) command.Action {
 }
 
 func intelShareCommand() command.Command {
-	return command.ForNode("intel share", "[VALUE…] [--source NAME] [--alert GROUP] [--json]", 0, -1, "report indicators to the sites above",
+	return command.ForNode("intel share", "[VALUE…] [--source NAME] [--alert GROUP] [--json]", 0, -1,
+		"report indicators to the sites above",
 		`A VALUE must have been added by hand. --source shares an imported source, with its later imports. --alert confirms a group of "triage list", and shares its
 attacker or its file. TLP:RED, private sources, mail addresses and patterns stay at this site.
 
-    fengsui intel share 203.0.113.150:3333`, func(f *command.Flags) command.Action { return shareAction(f, false, "shared") })
+    fengsui intel share 203.0.113.150:3333`, func(f *command.Flags) command.Action {
+			return shareAction(f, false, "shared")
+		})
 }
 
 func intelUnshareCommand() command.Command {
-	return command.ForNode("intel unshare", "[VALUE…] [--source NAME] [--json]", 0, -1, "withdraw indicators from the sites above",
+	return command.ForNode("intel unshare", "[VALUE…] [--source NAME] [--json]", 0, -1,
+		"withdraw indicators from the sites above",
 		`They stay in this site's library. An adoption above ends unless other sites report the same. Imports and findings do not share a withdrawn VALUE again.
 
-    fengsui intel unshare 203.0.113.150:3333`, func(f *command.Flags) command.Action { return shareAction(f, true, "withdrawn") })
+    fengsui intel unshare 203.0.113.150:3333`, func(f *command.Flags) command.Action {
+			return shareAction(f, true, "withdrawn")
+		})
 }
 
 func intelSharedCommand() command.Command {
-	return command.ForNode("intel shared", "[TEXT…] [--limit N] [--json]", 0, -1, "list what this site reports to the sites above",
+	return command.ForNode("intel shared", "[TEXT…] [--limit N] [--json]", 0, -1,
+		"list what this site reports to the sites above",
 		`It covers what users have marked, attackers that they have blocked, attackers of honeypots, and malicious files.
 
     fengsui intel shared`, func(f *command.Flags) command.Action {
@@ -104,7 +114,8 @@ func intelSharedCommand() command.Command {
 }
 
 func intelCandidatesCommand() command.Command {
-	return command.ForNode("intel candidates", "[TEXT…] [--state new|adopted|rejected|held] [--limit N] [--json]", 0, -1, "list the indicators that sites below have reported",
+	return command.ForNode("intel candidates", "[TEXT…] [--state new|adopted|rejected|held] [--limit N] [--json]", 0,
+		-1, "list the indicators that sites below have reported",
 		`Each report has a row, with its origin and evidence. The column "independent" counts this site and its direct children: a city and all its counties are one.
 
     fengsui intel candidates --state new`, func(f *command.Flags) command.Action {
@@ -113,7 +124,8 @@ func intelCandidatesCommand() command.Command {
 }
 
 func intelAdoptCommand() command.Command {
-	return command.ForNode("intel adopt", "VALUE… [--json]", 1, -1, "take candidates into the library, here and at every site below",
+	return command.ForNode("intel adopt", "VALUE… [--json]", 1, -1,
+		"take candidates into the library, here and at every site below",
 		`Their alerts may trigger automatic responses. The adoption ends when all reports are withdrawn or have expired; to keep a value, use "intel add".
 
     fengsui intel adopt 203.0.113.150:3333`, decideAction(RouteIntelCandidates, "adopt"))
@@ -127,8 +139,10 @@ func intelRejectCommand() command.Command {
 }
 
 func intelSharingCommand() command.Command {
-	return command.ForNode("intel sharing", "[--sites N] [--trust SITE,…|none] [--withhold alert,honeypot,file|none] [--json]", 0, 0,
-		"show or change what is shared and adopted automatically", `--sites adopts what N independent sites report; 0 turns that off. --trust adopts what one of these sites reports: that raises alerts everywhere, but triggers
+	return command.ForNode("intel sharing",
+		"[--sites N] [--trust SITE,…|none] [--withhold alert,honeypot,file|none] [--json]", 0, 0,
+		"show or change what is shared and adopted automatically",
+		`--sites adopts what N independent sites report; 0 turns that off. --trust adopts what one of these sites reports: that raises alerts everywhere, but triggers
 no automatic response. --withhold names the findings that this site does not share automatically. Omitted settings are kept.
 
     fengsui intel sharing --sites 2 --trust 440106`, func(f *command.Flags) command.Action {
@@ -161,7 +175,8 @@ no automatic response. --withhold names the findings that this site does not sha
 }
 
 func lessonListCommand() command.Command {
-	return command.ForNode("lesson list", "[TEXT…] [--state own|new|adopted|rejected|received] [--limit N] [--json]", 0, -1, "search the lessons from closed incidents",
+	return command.ForNode("lesson list", "[TEXT…] [--state own|new|adopted|rejected|received] [--limit N] [--json]",
+		0, -1, "search the lessons from closed incidents",
 		`Lists this site's own, the candidates from below (new), and those received from above. Every word of TEXT must occur.
 
     fengsui lesson list 勒索 备份`, func(f *command.Flags) command.Action {
@@ -170,23 +185,33 @@ func lessonListCommand() command.Command {
 }
 
 func lessonShowCommand() command.Command {
-	return command.ForNode("lesson show", "INCIDENT [--json]", 1, 1, "show a lesson", `A lesson has the number of its incident.
+	return command.ForNode("lesson show", "INCIDENT [--json]", 1, 1,
+		"show a lesson", `A lesson has the number of its incident.
 
     fengsui lesson show 440106-2026-0042`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			l, err := api.Get[sharing.LessonEntry](ctx, c, api.Fill(RouteLesson, f.Args[0]), nil)
-			return command.Present(f, l, err, inteltext.For(f).Lesson)
-		}
-	})
+			return func(ctx context.Context, c *api.Client) error {
+				l, err := api.Get[sharing.LessonEntry](ctx, c, api.Fill(RouteLesson, f.Args[0]), nil)
+				return command.Present(f, l, err, inteltext.For(f).Lesson)
+			}
+		})
 }
 
 func lessonAddCommand() command.Command {
-	return command.ForNode("lesson add", "INCIDENT --advice TEXT [--summary TEXT] [--cause TEXT] [--handling TEXT] [--title TEXT] [--json]", 1, 1,
-		"write and share the lesson of a closed incident", `It goes to the sites below, and as a candidate to the sites above, with personal data masked. A second one for the same incident replaces the first.
+	return command.ForNode("lesson add",
+		"INCIDENT --advice TEXT [--summary TEXT] [--cause TEXT] [--handling TEXT] [--title TEXT] [--json]", 1, 1,
+		"write and share the lesson of a closed incident",
+		`It goes to the sites below, and as a candidate to the sites above, with personal data masked. A second one for the same incident replaces the first.
 
-    fengsui lesson add 440106-2026-0042 --cause '后台弱口令' --advice '后台限制来源地址，启用双因素认证'`, func(f *command.Flags) command.Action {
+    fengsui lesson add 440106-2026-0042 --cause '后台弱口令' --advice '后台限制来源地址，启用双因素认证'`,
+		func(f *command.Flags) command.Action {
 			var l sharing.Lesson
-			for name, to := range map[string]*string{"title": &l.Title, "summary": &l.Summary, "cause": &l.Cause, "handling": &l.Handling, "advice": &l.Advice} {
+			for name, to := range map[string]*string{
+				"title":    &l.Title,
+				"summary":  &l.Summary,
+				"cause":    &l.Cause,
+				"handling": &l.Handling,
+				"advice":   &l.Advice,
+			} {
 				f.StringVar(to, name, "", "")
 			}
 			return func(ctx context.Context, c *api.Client) error {
@@ -201,17 +226,19 @@ func lessonAddCommand() command.Command {
 }
 
 func lessonRemoveCommand() command.Command {
-	return command.ForNode("lesson remove", "INCIDENT [--yes]", 1, 1, "withdraw a lesson of this site", `It also disappears wherever it was adopted.
+	return command.ForNode("lesson remove", "INCIDENT [--yes]", 1, 1, "withdraw a lesson of this site",
+		`It also disappears wherever it was adopted.
 
     fengsui lesson remove 440106-2026-0042`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			if err := f.Confirm("The lesson of incident %s will be removed, here and wherever it was adopted.", f.Args[0]); err != nil {
+			return func(ctx context.Context, c *api.Client) error {
+				if err := f.Confirm("The lesson of incident %s will be removed, here and wherever it was adopted.",
+					f.Args[0]); err != nil {
+					return err
+				}
+				_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteLesson, f.Args[0]), nil, nil)
 				return err
 			}
-			_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteLesson, f.Args[0]), nil, nil)
-			return err
-		}
-	})
+		})
 }
 
 func lessonAdoptCommand() command.Command {
@@ -222,7 +249,8 @@ func lessonAdoptCommand() command.Command {
 }
 
 func lessonRejectCommand() command.Command {
-	return command.ForNode("lesson reject", "INCIDENT… [--json]", 1, -1, "refuse lessons from below, or end their adoption",
+	return command.ForNode("lesson reject", "INCIDENT… [--json]", 1, -1,
+		"refuse lessons from below, or end their adoption",
 		`No rule adopts them afterwards; "lesson adopt" still can.
 
     fengsui lesson reject 440106-2026-0042`, decideAction(RouteLessons+"/decisions", "reject"))

@@ -55,7 +55,18 @@ func New(
 	sensor *sensormod.Module, dispatch *dispatchmod.Module,
 	masking *maskingmod.Module, records *recordsmod.Module, triage *triagemod.Module, cases *casesmod.Module,
 ) *Module {
-	m := &Module{tree: tree, policy: policy, events: events, detection: detection, sensor: sensor, dispatch: dispatch, masking: masking, records: records, triage: triage, cases: cases}
+	m := &Module{
+		tree:      tree,
+		policy:    policy,
+		events:    events,
+		detection: detection,
+		sensor:    sensor,
+		dispatch:  dispatch,
+		masking:   masking,
+		records:   records,
+		triage:    triage,
+		cases:     cases,
+	}
 	m.tree.KeptBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
 	return m
 }
@@ -67,17 +78,33 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	m.BackupFiles = append(m.BackupFiles, func() ([]string, error) { return []string{filepath.Join(m.Config.Data, "intel")}, nil })
+	m.BackupFiles = append(m.BackupFiles, func() ([]string, error) {
+		return []string{filepath.Join(m.Config.Data, "intel")}, nil
+	})
 	rules, decisions := m.detection.Rules, sharing.OpenDecisions(m.Documents())
 	cfg := threatintel.Config{
-		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Dir: filepath.Join(m.Config.Data, "intel"), Observations: m.Observations, Documents: m.PolicyStore(),
-		Docs: m.Documents(), Adoptions: decisions, BytesMax: m.Limits.Value(limits.IntelMemory), Logger: m.Log.With("part", "intel"),
-		IsLeader: m.Cluster.IsLeader, LeaderChanged: m.Cluster.LeaderWatch, Report: m.policy.Reporter.Report, Fetch: m.fetchBlob,
+		Site:          m.Site,
+		Node:          m.Config.Node,
+		Tree:          &m.Lineage,
+		Dir:           filepath.Join(m.Config.Data, "intel"),
+		Observations:  m.Observations,
+		Documents:     m.PolicyStore(),
+		Docs:          m.Documents(),
+		Adoptions:     decisions,
+		BytesMax:      m.Limits.Value(limits.IntelMemory),
+		Logger:        m.Log.With("part", "intel"),
+		IsLeader:      m.Cluster.IsLeader,
+		LeaderChanged: m.Cluster.LeaderWatch,
+		Report:        m.policy.Reporter.Report,
+		Fetch:         m.fetchBlob,
 		Issue: func(ctx context.Context, d issue.Draft) (*wire.Document, error) {
 			return m.tree.Publisher.Issue(ctx, d)
 		},
-		Use:   func(d engine.Detector) { rules.Use("library", d) },
-		Raise: m.sensor.Raise, Own: m.ownValues, Directory: m.dispatch.Service.Directory.View, Notify: m.dispatch.Service.Notifier.Send,
+		Use:       func(d engine.Detector) { rules.Use("library", d) },
+		Raise:     m.sensor.Raise,
+		Own:       m.ownValues,
+		Directory: m.dispatch.Service.Directory.View,
+		Notify:    m.dispatch.Service.Notifier.Send,
 	}
 	cfg.Below = func() []string { return m.registeredValues(true) }
 	if m.events.Store != nil {
@@ -92,8 +119,16 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Gauge("fengsui_intel_claims", "Claims of the library that are in memory.", m.Service.Claims)
 	m.Gauge("fengsui_intel_bytes", "Memory that they take.", m.Service.Bytes)
 	m.Counter("fengsui_intel_sightings_lost_total", "Sightings of indicators that found no room.", m.Service.Unrecorded)
-	m.Counter("fengsui_intel_patterns_skipped_total", "Times that a costly pattern has sat an event out.", m.Service.Skipped)
-	m.Lifecycle.Add(lifecycle.Service{Name: "library", Order: 300, Budget: 10 * time.Second, Run: m.run, Restart: true, Why: "it proposes, and stores the last sightings"})
+	m.Counter("fengsui_intel_patterns_skipped_total", "Times that a costly pattern has sat an event out.",
+		m.Service.Skipped)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "library",
+		Order:   300,
+		Budget:  10 * time.Second,
+		Run:     m.run,
+		Restart: true,
+		Why:     "it proposes, and stores the last sightings",
+	})
 	return nil
 }
 
@@ -105,10 +140,14 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.WithOrder(200, intelListCommand(), intelShowCommand(), intelLookupCommand(), intelAddCommand(), intelRemoveCommand(), intelDismissCommand(),
-		intelTagCommand(), intelSourcesCommand(), intelSourceCommand(), intelExportCommand(), intelImportCommand(), intelConvertCommand(),
-		intelShareCommand(), intelUnshareCommand(), intelSharedCommand(), intelCandidatesCommand(), intelAdoptCommand(), intelRejectCommand(), intelSharingCommand(),
-		lessonListCommand(), lessonShowCommand(), lessonAddCommand(), lessonRemoveCommand(), lessonAdoptCommand(), lessonRejectCommand())
+	return command.WithOrder(200, intelListCommand(), intelShowCommand(), intelLookupCommand(), intelAddCommand(),
+		intelRemoveCommand(), intelDismissCommand(),
+		intelTagCommand(), intelSourcesCommand(), intelSourceCommand(), intelExportCommand(), intelImportCommand(),
+		intelConvertCommand(),
+		intelShareCommand(), intelUnshareCommand(), intelSharedCommand(), intelCandidatesCommand(),
+		intelAdoptCommand(), intelRejectCommand(), intelSharingCommand(),
+		lessonListCommand(), lessonShowCommand(), lessonAddCommand(), lessonRemoveCommand(), lessonAdoptCommand(),
+		lessonRejectCommand())
 }
 
 // fetchBlob fetches a part of the intelligence store.

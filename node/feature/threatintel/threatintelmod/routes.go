@@ -37,7 +37,12 @@ type IntelKey struct {
 }
 
 // handleIntel is like api.HandleStored, but passes the service to f and converts feed errors.
-func handleIntel[I, O any](s *api.Router, svc *threatintel.Service, o api.Operation, f func(context.Context, *threatintel.Service, *I) (O, error)) {
+func handleIntel[I, O any](
+	s *api.Router,
+	svc *threatintel.Service,
+	o api.Operation,
+	f func(context.Context, *threatintel.Service, *I) (O, error),
+) {
 	api.HandleStored(s, "intel", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, svc, in)
 		if errors.Is(err, threatintel.ErrFeed) {
@@ -52,40 +57,99 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		Key   string `query:"key" required:"true" maxLength:"4200" doc:"or a bare value"`
 		Scope string `query:"scope" pattern:"^([0-9]{6,12}!?)?$"`
 	}
-	handleIntel(s, svc, api.Operation{Method: "GET", Path: RouteIntel, ID: "intel", Need: user.RightAlerts, Summary: "Entries of the library, and its counts"},
+	handleIntel(s, svc, api.Operation{
+		Method:  "GET",
+		Path:    RouteIntel,
+		ID:      "intel",
+		Need:    user.RightAlerts,
+		Summary: "Entries of the library, and its counts",
+	},
 		func(ctx context.Context, l *threatintel.Service, in *threatintel.Filter) (threatintel.Page, error) {
 			return l.List(ctx, *in)
 		})
-	handleIntel(s, svc, api.Operation{Method: "GET", Path: RouteIntel + "/issued", ID: "intel-issued", Need: user.RightAlerts, Summary: "The indicators of policies, which are no part of the library"},
-		func(ctx context.Context, l *threatintel.Service, in *threatintel.IssuedFilter) (threatintel.IssuedPage, error) {
+	handleIntel(s, svc, api.Operation{
+		Method:  "GET",
+		Path:    RouteIntel + "/issued",
+		ID:      "intel-issued",
+		Need:    user.RightAlerts,
+		Summary: "The indicators of policies, which are no part of the library",
+	},
+		func(
+			ctx context.Context, l *threatintel.Service, in *threatintel.IssuedFilter,
+		) (threatintel.IssuedPage, error) {
 			return l.Issued(ctx, *in)
 		})
-	handleIntel(s, svc, api.Operation{Method: "GET", Path: RouteIntel + "/entry", ID: "intel-entry", Need: user.RightAlerts, Summary: "An indicator: who says so, and where it was seen"},
+	handleIntel(s, svc, api.Operation{
+		Method:  "GET",
+		Path:    RouteIntel + "/entry",
+		ID:      "intel-entry",
+		Need:    user.RightAlerts,
+		Summary: "An indicator: who says so, and where it was seen",
+	},
 		func(_ context.Context, l *threatintel.Service, in *entryInput) (threatintel.Details, error) {
 			return l.Details(in.Key, in.Scope)
 		})
-	handleIntel(s, svc, api.Operation{Method: "POST", Path: RouteIntel + "/lookup", ID: "intel-lookup", Reads: true, Need: user.RightAlerts, BodyMax: 4 << 20, Summary: "Look values up"},
+	handleIntel(s, svc, api.Operation{
+		Method:  "POST",
+		Path:    RouteIntel + "/lookup",
+		ID:      "intel-lookup",
+		Reads:   true,
+		Need:    user.RightAlerts,
+		BodyMax: 4 << 20,
+		Summary: "Look values up",
+	},
 		func(_ context.Context, l *threatintel.Service, in *api.Body[IntelValues]) ([]threatintel.Finding, error) {
 			findings := l.LookupAll(in.Body.Values)
 			return findings, shared.AddCandidates(findings)
 		})
-	handleIntel(s, svc, api.Operation{Method: "POST", Path: RouteIntel + "/cloud", ID: "intel-cloud", Reads: true, Audited: true, Need: user.RightTriage, Summary: "Ask the cloud services"},
+	handleIntel(s, svc, api.Operation{
+		Method:  "POST",
+		Path:    RouteIntel + "/cloud",
+		ID:      "intel-cloud",
+		Reads:   true,
+		Audited: true,
+		Need:    user.RightTriage,
+		Summary: "Ask the cloud services",
+	},
 		func(ctx context.Context, l *threatintel.Service, in *api.Body[IntelKey]) ([]reputation.Answer, error) {
 			return l.QueryCloud(ctx, in.Body.Key)
 		})
-	handleIntel(s, svc, api.Operation{Method: "POST", Path: RouteIntel, ID: "intel-decide", Need: user.RightTriage, Approval: user.ApprovePolicies, Summary: "Add, tag, dismiss or withdraw an indicator"},
+	handleIntel(s, svc, api.Operation{
+		Method:   "POST",
+		Path:     RouteIntel,
+		ID:       "intel-decide",
+		Need:     user.RightTriage,
+		Approval: user.ApprovePolicies,
+		Summary:  "Add, tag, dismiss or withdraw an indicator",
+	},
 		func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Decision]) (IntelKey, error) {
 			key, err := l.Decide(ctx, in.Body)
 			return IntelKey{key}, err
 		})
 	handleIntel(s, svc, api.Operation{
-		Method: "POST", Path: RouteIntel + "/import", ID: "intel-import", Need: user.RightTriage, Approval: user.ApprovePolicies, Waits: true,
-		BodyMax: IntelFileBytesMax*4/3 + 4<<10, Summary: "Take a file into the library",
+		Method:   "POST",
+		Path:     RouteIntel + "/import",
+		ID:       "intel-import",
+		Need:     user.RightTriage,
+		Approval: user.ApprovePolicies,
+		Waits:    true,
+		BodyMax:  IntelFileBytesMax*4/3 + 4<<10,
+		Summary:  "Take a file into the library",
 	}, func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Import]) (threatintel.Update, error) {
 		return l.Import(ctx, in.Body)
 	})
-	handleIntel(s, svc, api.Operation{Method: "POST", Path: RouteIntel + "/export", ID: "intel-export", Reads: true, Audited: true, Need: user.RightAlerts, Summary: "The library as a file"},
-		func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Export]) (threatintel.Exported, error) {
+	handleIntel(s, svc, api.Operation{
+		Method:  "POST",
+		Path:    RouteIntel + "/export",
+		ID:      "intel-export",
+		Reads:   true,
+		Audited: true,
+		Need:    user.RightAlerts,
+		Summary: "The library as a file",
+	},
+		func(
+			ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Export],
+		) (threatintel.Exported, error) {
 			return l.Export(ctx, in.Body)
 		})
 	templateRoute(s)
@@ -97,25 +161,48 @@ func intelSourceRoutes(s *api.Router, svc *threatintel.Service) {
 		Name string `path:"name" maxLength:"48"`
 	}
 	change := func(method, path, id, summary string) api.Operation {
-		return api.Operation{Method: method, Path: path, ID: id, Summary: summary, Need: user.RightIssue, Approval: user.ApprovePolicies}
+		return api.Operation{
+			Method:   method,
+			Path:     path,
+			ID:       id,
+			Summary:  summary,
+			Need:     user.RightIssue,
+			Approval: user.ApprovePolicies,
+		}
 	}
-	handleIntel(s, svc, api.Operation{Method: "GET", Path: RouteIntelSources, ID: "intel-sources", Need: user.RightAlerts, Summary: "Sources of intelligence, and how they fare"},
+	handleIntel(s, svc, api.Operation{
+		Method:  "GET",
+		Path:    RouteIntelSources,
+		ID:      "intel-sources",
+		Need:    user.RightAlerts,
+		Summary: "Sources of intelligence, and how they fare",
+	},
 		func(_ context.Context, l *threatintel.Service, _ *api.NoInput) ([]threatintel.SourceState, error) {
 			return l.Sources()
 		})
-	handleIntel(s, svc, change("POST", RouteIntelSources, "set-intel-source", "Enter or change a source of intelligence"),
+	handleIntel(s, svc,
+		change("POST", RouteIntelSources, "set-intel-source", "Enter or change a source of intelligence"),
 		func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Source]) (struct{}, error) {
 			return struct{}{}, l.SetSource(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
-	handleIntel(s, svc, change("DELETE", RouteIntelSource, "remove-intel-source", "Remove a source with all that it has said"),
+	handleIntel(s, svc,
+		change("DELETE", RouteIntelSource, "remove-intel-source", "Remove a source with all that it has said"),
 		func(ctx context.Context, l *threatintel.Service, in *sourceInput) (struct{}, error) {
 			return struct{}{}, l.RemoveSource(ctx, in.Name)
 		})
-	handleIntel(s, svc, change("POST", RouteIntelSource+"/undo", "undo-intel-source", "Take back the last update of a source"),
+	handleIntel(s, svc,
+		change("POST", RouteIntelSource+"/undo", "undo-intel-source", "Take back the last update of a source"),
 		func(ctx context.Context, l *threatintel.Service, in *sourceInput) (struct{}, error) {
 			return struct{}{}, l.Undo(ctx, in.Name)
 		})
-	handleIntel(s, svc, api.Operation{Method: "POST", Path: RouteIntelSource + "/pull", ID: "pull-intel-source", Need: user.RightIssue, Waits: true, Summary: "Ask a feed now"},
+	handleIntel(s, svc, api.Operation{
+		Method:  "POST",
+		Path:    RouteIntelSource + "/pull",
+		ID:      "pull-intel-source",
+		Need:    user.RightIssue,
+		Waits:   true,
+		Summary: "Ask a feed now",
+	},
 		func(ctx context.Context, l *threatintel.Service, in *sourceInput) (threatintel.Update, error) {
 			return l.Pull(ctx, in.Name)
 		})

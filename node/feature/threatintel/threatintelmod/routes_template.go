@@ -28,13 +28,27 @@ func templateRoute(s *api.Router) {
 			Body        []byte
 		}
 	)
-	o := api.Operation{Method: "GET", Path: RouteIntelTemplate, ID: "intel-template", Need: user.RightAlerts, Summary: "A table to fill in with indicators"}
+	o := api.Operation{
+		Method:  "GET",
+		Path:    RouteIntelTemplate,
+		ID:      "intel-template",
+		Need:    user.RightAlerts,
+		Summary: "A table to fill in with indicators",
+	}
 	huma.Register(s.Huma, o.Describe("intel"), func(ctx context.Context, in *request) (*file, error) {
 		rows := table.Template(flat.Fields(), in.Language != "en")
 		var content bytes.Buffer
-		if err := spreadsheet.Write(&content, in.Format, spreadsheet.Table{Name: "indicators", Columns: rows[0], Rows: rows[1:]}); err != nil {
+		if err := spreadsheet.Write(&content, in.Format, spreadsheet.Table{
+			Name:    "indicators",
+			Columns: rows[0],
+			Rows:    rows[1:],
+		}); err != nil {
 			return nil, s.Problem(ctx, o.ID, err)
 		}
-		return &file{spreadsheet.MediaType(in.Format), `attachment; filename="indicators.` + in.Format + `"`, content.Bytes()}, nil
+		return &file{
+			spreadsheet.MediaType(in.Format),
+			`attachment; filename="indicators.` + in.Format + `"`,
+			content.Bytes(),
+		}, nil
 	})
 }

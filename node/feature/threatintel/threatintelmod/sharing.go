@@ -21,17 +21,34 @@ import (
 
 func (m *Module) openSharing(intelCfg threatintel.Config, decisions *sharing.Decisions) {
 	m.Sharing = sharing.New(sharing.Config{
-		Site: m.Site, Tree: &m.Lineage, Docs: intelCfg.Docs, Decisions: decisions, Documents: intelCfg.Documents, Logger: intelCfg.Logger,
-		Intel: m.Service, Ledger: sharingLedger{m}, Triage: m.triage.Service.Service, Signer: m.Signer(), Trust: m.Cred.Trust,
-		IsLeader: intelCfg.IsLeader, LeaderChanged: intelCfg.LeaderChanged, Raise: intelCfg.Raise, Issue: intelCfg.Issue, Report: intelCfg.Report,
-		Parent: func() string { return m.Parent().GetSite() }, Children: m.children,
+		Site:          m.Site,
+		Tree:          &m.Lineage,
+		Docs:          intelCfg.Docs,
+		Decisions:     decisions,
+		Documents:     intelCfg.Documents,
+		Logger:        intelCfg.Logger,
+		Intel:         m.Service,
+		Ledger:        sharingLedger{m},
+		Triage:        m.triage.Service.Service,
+		Signer:        m.Signer(),
+		Trust:         m.Cred.Trust,
+		IsLeader:      intelCfg.IsLeader,
+		LeaderChanged: intelCfg.LeaderChanged,
+		Raise:         intelCfg.Raise,
+		Issue:         intelCfg.Issue,
+		Report:        intelCfg.Report,
+		Parent:        func() string { return m.Parent().GetSite() },
+		Children:      m.children,
 		Mask: func(text string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
 		},
 	})
-	m.Counter("fengsui_intel_reports_forged_total", "Records of shared intelligence that their origin has not signed.", m.Sharing.Forged.Load)
-	m.Counter("fengsui_intel_reports_refused_total", "Indicators and lessons from below that were invalid or over a limit.", m.Sharing.Refused.Load)
-	m.Counter("fengsui_intel_findings_unshared_total", "Findings of this site that were over the limit, and were not shared.", m.Sharing.Unshared.Load)
+	m.Counter("fengsui_intel_reports_forged_total", "Records of shared intelligence that their origin has not signed.",
+		m.Sharing.Forged.Load)
+	m.Counter("fengsui_intel_reports_refused_total",
+		"Indicators and lessons from below that were invalid or over a limit.", m.Sharing.Refused.Load)
+	m.Counter("fengsui_intel_findings_unshared_total",
+		"Findings of this site that were over the limit, and were not shared.", m.Sharing.Unshared.Load)
 }
 
 // run runs the intelligence service and the sharing service until ctx ends.
@@ -49,14 +66,21 @@ type sharingLedger struct{ m *Module }
 
 func (l sharingLedger) Watch() <-chan struct{} { return l.m.records.Reader.Watch() }
 
-func (l sharingLedger) Read(ctx context.Context, class wire.Class, from uint64, limit int, visit func(identity.Site, []byte)) (uint64, error) {
+func (l sharingLedger) Read(
+	ctx context.Context, class wire.Class, from uint64, limit int, visit func(identity.Site, []byte),
+) (uint64, error) {
 	return l.m.records.Reader.OfType(class, sharing.RecordType)(ctx, from, limit, visit)
 }
 
 func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]byte) error {
 	var job ingest.Job
 	for _, body := range bodies {
-		r := journal.Record{ID: l.m.Intake.NewID(), At: time.Now().UnixNano(), Type: sharing.RecordType, Parts: []journal.Part{{Tag: journal.What, Data: body}}}
+		r := journal.Record{
+			ID:    l.m.Intake.NewID(),
+			At:    time.Now().UnixNano(),
+			Type:  sharing.RecordType,
+			Parts: []journal.Part{{Tag: journal.What, Data: body}},
+		}
 		if err := l.m.Intake.Put(ctx, ingest.Record{Class: class, Record: r}, &job); err != nil {
 			return err
 		}
@@ -79,18 +103,22 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, visit f
 	if from >= end {
 		return from, nil
 	}
-	next, err := reader.Own(ctx, wire.ClassAlarm, alertcodec.TypeAlert, from, func(position uint64, payload []byte) bool {
-		w, err := alertcodec.DecodeAlert(alertcodec.TypeAlert, payload)
-		if basis := sharing.BasisOf(w.GetDetector()); err == nil && basis != "" {
-			a := alertcodec.ToAPI(w, l.m.Site.String(), nil)
-			if basis != sharing.BasisFile || a.Severity == 1 { // malicious, not just suspicious
-				f := sharing.Finding{Group: *feed.PartialGroup(&a), Family: append(a.Metadata["malware_family"], "")[0]}
-				f.ID = f.ComputeID()
-				visit(f)
+	next, err := reader.Own(ctx, wire.ClassAlarm, alertcodec.TypeAlert, from,
+		func(position uint64, payload []byte) bool {
+			w, err := alertcodec.DecodeAlert(alertcodec.TypeAlert, payload)
+			if basis := sharing.BasisOf(w.GetDetector()); err == nil && basis != "" {
+				a := alertcodec.ToAPI(w, l.m.Site.String(), nil)
+				if basis != sharing.BasisFile || a.Severity == 1 { // malicious, not just suspicious
+					f := sharing.Finding{
+						Group:  *feed.PartialGroup(&a),
+						Family: append(a.Metadata["malware_family"], "")[0],
+					}
+					f.ID = f.ComputeID()
+					visit(f)
+				}
 			}
-		}
-		return position < end // a flood must not keep the other work waiting
-	})
+			return position < end // a flood must not keep the other work waiting
+		})
 	if errors.Is(err, records.ErrIncomplete) { // the reader has reported the damaged file
 		err = nil
 	}

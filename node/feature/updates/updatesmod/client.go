@@ -26,7 +26,9 @@ func RemoveUpdateSource(ctx context.Context, c *api.Client, name string) error {
 }
 
 // PullUpdateSource updates a source now.
-func PullUpdateSource(ctx context.Context, c *api.Client, name string, p updates.UpdatePull) (updates.UpdateResult, error) {
+func PullUpdateSource(
+	ctx context.Context, c *api.Client, name string, p updates.UpdatePull,
+) (updates.UpdateResult, error) {
 	return api.Post[updates.UpdateResult](ctx, c, api.Fill(RouteUpdateSource, name)+"/pull", p)
 }
 
@@ -38,7 +40,8 @@ func TrustUpdateKey(ctx context.Context, c *api.Client, k updates.UpdateKey) err
 
 // DistrustUpdateKey stops trusting a key to sign offline packages.
 func DistrustUpdateKey(ctx context.Context, c *api.Client, fingerprint string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteUpdateKeys+"/{fingerprint}", fingerprint), nil, nil)
+	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteUpdateKeys+"/{fingerprint}", fingerprint),
+		nil, nil)
 	return err
 }
 

@@ -19,7 +19,8 @@ import (
 )
 
 func updatesListCommand() command.Command {
-	return command.ForNode("updates list", "[--json]", 0, 0, "list the sources of rules and data, and their last results",
+	return command.ForNode("updates list", "[--json]", 0, 0,
+		"list the sources of rules and data, and their last results",
 		`Nothing is fetched from a source until it is turned on. --json also has each source's address.
 
     fengsui updates list`, func(f *command.Flags) command.Action {
@@ -28,7 +29,9 @@ func updatesListCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				return command.PrintAll(f, all.Sources, []string{"source", "kind", "schedule", "entries>", "updated", "licence", "last result…"}, func(s updates.UpdateSource) []any {
+				return command.PrintAll(f, all.Sources, []string{
+					"source", "kind", "schedule", "entries>", "updated", "licence", "last result…",
+				}, func(s updates.UpdateSource) []any {
 					schedule := f.T("off")
 					updated := ""
 					last := ""
@@ -87,19 +90,28 @@ func readFileInto(f *command.Flags, to *string) func(string) error {
 }
 
 func updatesEnableCommand() command.Command {
-	return command.ForNode("updates enable", "SOURCE [--url URL] [--kind KIND] [--hours N] [--proxy URL] [--canary SITE…] [--share PERCENT…] [--at-once] [--json]", 1, 1,
-		"fetch a source now and on a schedule, or change its settings", `Do this at the top site: what it fetches is rolled out to all others, first to a quarter of them. --canary, --share, --observe, --limit and --on-failure
+	return command.ForNode("updates enable",
+		"SOURCE [--url URL] [--kind KIND] [--hours N] [--proxy URL] [--canary SITE…] [--share PERCENT…] [--at-once] [--json]",
+		1, 1,
+		"fetch a source now and on a schedule, or change its settings",
+		`Do this at the top site: what it fetches is rolled out to all others, first to a quarter of them. --canary, --share, --observe, --limit and --on-failure
 set other waves, as in "policy issue"; --at-once uses none. Omitted settings are kept.
 --url names a mirror, and --default-url the publisher again. A source of your own needs --url and --kind ruleset|sigma|catalog|indicators.
 --secret FILE (- is standard input) is the password of --user U, else the value of --header NAME, else a bearer token; give it again with a new --url, --proxy or --roots FILE.
 --local allows a server on the node's own machine.
 
     fengsui updates enable et-open
-    fengsui updates enable cert --kind ruleset --url https://mirror.example.gov.cn/cert.zip --hours 6`, func(f *command.Flags) command.Action {
+    fengsui updates enable cert --kind ruleset --url https://mirror.example.gov.cn/cert.zip --hours 6`,
+		func(f *command.Flags) command.Action {
 			on := true
 			s := updates.UpdateSettings{Enabled: &on}
 			endpointFlags(f, &s.Endpoint)
-			for name, to := range map[string]*string{"url": &s.URL, "kind": &s.Kind, "user": &s.User, "header": &s.Header} {
+			for name, to := range map[string]*string{
+				"url":    &s.URL,
+				"kind":   &s.Kind,
+				"user":   &s.User,
+				"header": &s.Header,
+			} {
 				f.StringVar(to, name, "", "")
 			}
 			f.Func("secret", "", readFileInto(f, &s.Secret))
@@ -137,7 +149,8 @@ func setUpdateSource(ctx context.Context, c *api.Client, f *command.Flags, s upd
 		if !s.Enabled {
 			return f.Sprintf("%s is off; what it has brought stays in force\n", s.Name)
 		}
-		return f.Sprintf("%s is fetched from %s every %d hours; `fengsui updates list` shows the result\n", s.Name, s.URL, s.Hours)
+		return f.Sprintf("%s is fetched from %s every %d hours; `fengsui updates list` shows the result\n", s.Name,
+			s.URL, s.Hours)
 	})
 }
 
@@ -158,7 +171,9 @@ func updatesRemoveCommand() command.Command {
 
     fengsui updates remove cert`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				if err := f.Confirm("The address, secret and results of source %s will be deleted, and it will get no more updates.", f.Args[0]); err != nil {
+				if err := f.Confirm(
+					"The address, secret and results of source %s will be deleted, and it will get no more updates.",
+					f.Args[0]); err != nil {
 					return err
 				}
 				return RemoveUpdateSource(ctx, c, f.Args[0])
@@ -195,7 +210,9 @@ func printUpdates(f *command.Flags, results []updates.UpdateResult) error {
 	f.Rows("")
 	var failed []string
 	for _, r := range results {
-		if err := command.Present(f, r, nil, func(r updates.UpdateResult) string { return r.Source + ": " + terminal.Clean(updateText(f, r)) + "\n" }); err != nil {
+		if err := command.Present(f, r, nil, func(r updates.UpdateResult) string {
+			return r.Source + ": " + terminal.Clean(updateText(f, r)) + "\n"
+		}); err != nil {
 			return err
 		}
 		if r.State == "failed" {
@@ -212,7 +229,9 @@ func printUpdates(f *command.Flags, results []updates.UpdateResult) error {
 
 func updatesPackCommand() command.Command {
 	return command.Command{
-		Name: "updates pack", Args: "SOURCE… --key FILE --out FILE [--proxy URL] [--roots FILE] [--passphrase-file FILE] [--json]", Summary: "create a signed offline update package, without a node",
+		Name:    "updates pack",
+		Args:    "SOURCE… --key FILE --out FILE [--proxy URL] [--roots FILE] [--passphrase-file FILE] [--json]",
+		Summary: "create a signed offline update package, without a node",
 		Help: `Run it on a machine that reaches the Internet, and carry the file to the top site: "updates import". The key is made by "bundle key".
 SOURCE is et-open, sigmahq, cisa-kev, epss, et-compromised, feodo, urlhaus or threatfox; NAME=URL or NAME=FILE takes it from elsewhere, and KIND:NAME=URL or
 KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
@@ -248,18 +267,21 @@ KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
 				return err
 			}
 			signer := key.Public().Fingerprint()
-			return command.Present(f, map[string]any{"sources": packed, "signer": signer, "bytes": len(data)}, durable.WriteFile(*out, data, 0o644), func(map[string]any) string {
-				return f.Sprintf("%s: %d bytes, signed by %s\n", *out, len(data), signer)
-			})
+			return command.Present(f, map[string]any{"sources": packed, "signer": signer, "bytes": len(data)},
+				durable.WriteFile(*out, data, 0o644), func(map[string]any) string {
+					return f.Sprintf("%s: %d bytes, signed by %s\n", *out, len(data), signer)
+				})
 		},
 	}
 }
 
 func updatesTrustCommand() command.Command {
-	return command.ForNode("updates trust", "[FINGERPRINT] [--note TEXT] [--remove] [--json]", 0, 1, "trust a key to sign offline packages, and list the trusted keys",
+	return command.ForNode("updates trust", "[FINGERPRINT] [--note TEXT] [--remove] [--json]", 0, 1,
+		"trust a key to sign offline packages, and list the trusted keys",
 		`The key's holder controls what this site and those below it detect. Get the fingerprint from the holder, not from the package.
 
-    fengsui updates trust "$(cat updates.fingerprint)" --note "provincial CERT"`, func(f *command.Flags) command.Action {
+    fengsui updates trust "$(cat updates.fingerprint)" --note "provincial CERT"`,
+		func(f *command.Flags) command.Action {
 			note := f.String("note", "", "")
 			remove := f.Bool("remove", false, "")
 			return func(ctx context.Context, c *api.Client) (err error) {
@@ -278,7 +300,9 @@ func updatesTrustCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				return command.PrintAll(f, all.Keys, []string{"fingerprint", "note"}, func(k updates.UpdateKey) []any { return []any{k.Fingerprint, k.Note} })
+				return command.PrintAll(f, all.Keys, []string{"fingerprint", "note"}, func(k updates.UpdateKey) []any {
+					return []any{k.Fingerprint, k.Note}
+				})
 			}
 		})
 }

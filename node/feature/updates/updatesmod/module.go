@@ -40,17 +40,29 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.Service = updates.New(updates.Config{
-		Docs: m.Documents(), Policies: policyAdapter{m}, Import: m.intel.Service.Import, IsLeader: m.Cluster.IsLeader, Raise: m.sensor.Raise,
-		Logger: m.Log.With("part", "updates"),
+		Docs:     m.Documents(),
+		Policies: policyAdapter{m},
+		Import:   m.intel.Service.Import,
+		IsLeader: m.Cluster.IsLeader,
+		Raise:    m.sensor.Raise,
+		Logger:   m.Log.With("part", "updates"),
 	})
-	m.Lifecycle.Add(lifecycle.Service{Name: "updates", Order: 310, Budget: 10 * time.Second, Run: m.Service.Run, Restart: true, Why: "it issues policies, and imports indicators"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "updates",
+		Order:   310,
+		Budget:  10 * time.Second,
+		Run:     m.Service.Run,
+		Restart: true,
+		Why:     "it issues policies, and imports indicators",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { updateRoutes(r, m.Service) }
 
 func commands() []command.Command {
-	return command.WithOrder(160, updatesListCommand(), updatesEnableCommand(), updatesDisableCommand(), updatesRemoveCommand(), updatesPullCommand(),
+	return command.WithOrder(160, updatesListCommand(), updatesEnableCommand(), updatesDisableCommand(),
+		updatesRemoveCommand(), updatesPullCommand(),
 		updatesPackCommand(), updatesTrustCommand(), updatesImportCommand())
 }
 
@@ -74,7 +86,9 @@ func (p policyAdapter) Newest(ctx context.Context, kind, name string) (api.Polic
 }
 
 // SkipRefused removes the rules that this node rejects.
-func (p policyAdapter) SkipRefused(ctx context.Context, kind, name string, body []byte) ([]byte, *api.SkippedRules, error) {
+func (p policyAdapter) SkipRefused(
+	ctx context.Context, kind, name string, body []byte,
+) ([]byte, *api.SkippedRules, error) {
 	return p.m.policy.Editor.SkipRefused(ctx, kind, name, body)
 }
 

@@ -19,7 +19,14 @@ const (
 func updateRoutes(s *api.Router, svc *updates.Service) {
 	const tag = "updates"
 	change := func(method, path, id, summary string) api.Operation {
-		return api.Operation{Method: method, Path: path, ID: id, Summary: summary, Need: user.RightIssue, Approval: user.ApprovePolicies}
+		return api.Operation{
+			Method:   method,
+			Path:     path,
+			ID:       id,
+			Summary:  summary,
+			Need:     user.RightIssue,
+			Approval: user.ApprovePolicies,
+		}
 	}
 	type which struct {
 		Name string `path:"name" maxLength:"48"`
@@ -35,13 +42,22 @@ func updateRoutes(s *api.Router, svc *updates.Service) {
 	type key struct {
 		Fingerprint string `path:"fingerprint" maxLength:"200"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteUpdates, ID: "updates", Need: user.RightPolicies, Summary: "Sources of rules and data, and their last results"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteUpdates,
+		ID:      "updates",
+		Need:    user.RightPolicies,
+		Summary: "Sources of rules and data, and their last results",
+	},
 		func(context.Context, *api.NoInput) (updates.Updates, error) { return svc.List() })
-	api.Handle(s, tag, change("POST", RouteUpdateSource, "set-update-source", "Turn a source on or off, change it, or add one"),
+	api.Handle(s, tag,
+		change("POST", RouteUpdateSource, "set-update-source", "Turn a source on or off, change it, or add one"),
 		func(ctx context.Context, in *set) (struct{}, error) {
 			return struct{}{}, api.StoreProblem(svc.Set(ctx, in.Name, in.Body, api.CallerOf(ctx).Local()))
 		})
-	api.Handle(s, tag, change("DELETE", RouteUpdateSource, "remove-update-source", "Forget the settings of a source; what it has brought stays in force"),
+	api.Handle(s, tag,
+		change("DELETE", RouteUpdateSource,
+			"remove-update-source", "Forget the settings of a source; what it has brought stays in force"),
 		func(ctx context.Context, in *which) (struct{}, error) {
 			return struct{}{}, api.StoreProblem(svc.Remove(ctx, in.Name))
 		})
@@ -63,8 +79,9 @@ func updateRoutes(s *api.Router, svc *updates.Service) {
 	upload.Waits = true
 	upload.Audited = true
 	upload.BodyMax = updates.UpdatePackageBytesMax*4/3 + 4<<10
-	api.Handle(s, tag, upload, func(ctx context.Context, in *api.Body[updates.UpdatePackage]) ([]updates.UpdateResult, error) {
-		out, err := svc.Import(ctx, in.Body)
-		return out, api.StoreProblem(err)
-	})
+	api.Handle(s, tag, upload,
+		func(ctx context.Context, in *api.Body[updates.UpdatePackage]) ([]updates.UpdateResult, error) {
+			out, err := svc.Import(ctx, in.Body)
+			return out, api.StoreProblem(err)
+		})
 }

@@ -94,8 +94,17 @@ func (svc *Service) Remove(ctx context.Context, id string) error {
 var (
 	gradesZH = [...]string{"很低", "低", "中", "高", "很高"}
 	wordsZH  = map[string]string{
-		"people": "人为", "system": "系统", "environment": "环境", "nature": "自然", "technical": "技术", "operational": "运行", "managerial": "管理",
-		"reduce": "降低", "avoid": "规避", "transfer": "转移", "accept": "接受",
+		"people":      "人为",
+		"system":      "系统",
+		"environment": "环境",
+		"nature":      "自然",
+		"technical":   "技术",
+		"operational": "运行",
+		"managerial":  "管理",
+		"reduce":      "降低",
+		"avoid":       "规避",
+		"transfer":    "转移",
+		"accept":      "接受",
 	}
 )
 
@@ -113,7 +122,13 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	add := func(asset, what string, r risk.Rating, treatment, measure, owner string) {
 		n := strconv.Itoa(len(risks.Rows) + 1)
 		risks.Rows = append(risks.Rows, []string{
-			n, asset, what, strconv.Itoa(r.Value), strconv.Itoa(r.Threat), strconv.Itoa(r.Weakness), fmt.Sprint(r.Risk.Value, " ", gradesZH[r.Risk.Grade-1]),
+			n,
+			asset,
+			what,
+			strconv.Itoa(r.Value),
+			strconv.Itoa(r.Threat),
+			strconv.Itoa(r.Weakness),
+			fmt.Sprint(r.Risk.Value, " ", gradesZH[r.Risk.Grade-1]),
 		})
 		plan.Rows = append(plan.Rows, []string{n, wordsZH[treatment], cmp.Or(measure, "待定"), cmp.Or(owner, "待定")})
 	}
@@ -127,7 +142,8 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	for _, r := range entries {
 		if e := r.Entry; svc.cfg.Covers(f.Scope, svc.cfg.Site) && strings.Contains(e.Asset, f.Text) {
 			assets.Grades[r.Rating.Risk.Grade-1]++
-			what := fmt.Sprintf("%s：%s（%s威胁；已有措施：%s）", wordsZH[e.Kind], e.Vulnerability, wordsZH[e.Threat], cmp.Or(e.Controls, "无"))
+			what := fmt.Sprintf("%s：%s（%s威胁；已有措施：%s）", wordsZH[e.Kind], e.Vulnerability, wordsZH[e.Threat],
+				cmp.Or(e.Controls, "无"))
 			add(e.Asset, what, r.Rating, e.Treatment, e.Plan, e.Owner)
 		}
 	}
@@ -135,18 +151,27 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	for i, n := range slices.Backward(assets.Grades[:]) {
 		grades = append(grades, fmt.Sprintf("%s %d 项", gradesZH[i], n))
 	}
-	scope := strings.Join(strings.Fields(cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), svc.cfg.Name)+" "+f.Text+" "+f.Only), "，")
-	return &printdoc.Document{Marking: "内部资料", Issuer: svc.cfg.Name, Date: printdoc.Date(assets.At), Title: "信息安全风险评估报告", Blocks: []printdoc.Block{
-		{Heading: "一、评估范围"},
-		{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-computed)},
-		{Heading: "二、评估方法"},
-		{Text: "采用矩阵法，各项均分五级。资产价值取保密性、完整性、可用性中最高的一项；由威胁频率和脆弱性严重程度得出可能性，由资产价值和严重程度得出损失，再由二者得出风险值。无已知脆弱性的资产不评级，但不代表无风险。"},
-		{Heading: "三、风险分析"},
-		{Text: fmt.Sprintf("风险等级为%s。下表列出风险最高的 %d 项资产和登记的风险。", strings.Join(grades, "、"), computed)},
-		{Table: risks},
-		{Heading: "四、风险处置计划"},
-		{Table: plan},
-	}}, nil
+	scope := strings.Join(strings.Fields(cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), svc.cfg.Name)+" "+f.Text+
+		" "+f.Only), "，")
+	return &printdoc.Document{
+		Marking: "内部资料",
+		Issuer:  svc.cfg.Name,
+		Date:    printdoc.Date(assets.At),
+		Title:   "信息安全风险评估报告",
+		Blocks: []printdoc.Block{
+			{Heading: "一、评估范围"},
+			{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-computed)},
+			{Heading: "二、评估方法"},
+			{
+				Text: "采用矩阵法，各项均分五级。资产价值取保密性、完整性、可用性中最高的一项；由威胁频率和脆弱性严重程度得出可能性，由资产价值和严重程度得出损失，再由二者得出风险值。无已知脆弱性的资产不评级，但不代表无风险。",
+			},
+			{Heading: "三、风险分析"},
+			{Text: fmt.Sprintf("风险等级为%s。下表列出风险最高的 %d 项资产和登记的风险。", strings.Join(grades, "、"), computed)},
+			{Table: risks},
+			{Heading: "四、风险处置计划"},
+			{Table: plan},
+		},
+	}, nil
 }
 
 func (a *Asset) treatment() (what, treatment, measure string) {

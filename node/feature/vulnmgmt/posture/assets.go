@@ -64,7 +64,8 @@ type Assets struct {
 func (svc *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
 	chosen, known := risk.Chooser(f.Only)
 	if !known {
-		return Assets{}, docstore.Invalidf("%q is neither an input of the posture nor one of %s", f.Only, strings.Join((^risk.Marks(0)).Names(), ", "))
+		return Assets{}, docstore.Invalidf("%q is neither an input of the posture nor one of %s", f.Only,
+			strings.Join((^risk.Marks(0)).Names(), ", "))
 	}
 	p, err := svc.getSnapshot(ctx, f.Scope)
 	if err != nil {
@@ -132,7 +133,13 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 	if err != nil {
 		return Graph{}, err
 	}
-	g := Graph{Paths: [][]Step{}, Total: len(p.paths), Important: p.count(risk.Important), Unsurveyed: len(p.assets) - p.count(risk.Surveyed), At: p.at}
+	g := Graph{
+		Paths:      [][]Step{},
+		Total:      len(p.paths),
+		Important:  p.count(risk.Important),
+		Unsurveyed: len(p.assets) - p.count(risk.Surveyed),
+		At:         p.at,
+	}
 	through := map[*assetState]int{}
 	for _, path := range p.paths {
 		for _, h := range path {
@@ -140,7 +147,9 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 		}
 	}
 	paths := slices.SortedFunc(slices.Values(p.paths), func(a, b []hop) int {
-		return slices.CompareFunc(a, b, func(x, y hop) int { return cmp.Or(through[y.assetState]-through[x.assetState], x.compare(y.assetKey)) })
+		return slices.CompareFunc(a, b, func(x, y hop) int {
+			return cmp.Or(through[y.assetState]-through[x.assetState], x.compare(y.assetKey))
+		})
 	})
 	for _, path := range paths[:min(len(paths), pathsMax)] {
 		steps := make([]Step, len(path))

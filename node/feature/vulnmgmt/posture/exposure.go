@@ -105,7 +105,8 @@ func containsAny(sorted []string, texts ...string) bool {
 }
 
 func (s subject) matchesAlert(g *triage.Group) bool {
-	return containsAny(s.signatures, g.Rule, g.Indicator, g.Source, g.Target) || containsAny(s.numbers, publicNumber.FindAllString(g.Msg, 8)...)
+	return containsAny(s.signatures, g.Rule, g.Indicator, g.Source, g.Target) ||
+		containsAny(s.numbers, publicNumber.FindAllString(g.Msg, 8)...)
 }
 
 // Exposure matches vulnerabilities against the assets of a scope.
@@ -121,7 +122,9 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	}
 	var timelines []Timeline
 	began, affected := p.at.Add(-day), map[*assetState]bool{}
-	for h := range p.ranking.HostsWith(func(k *vulnmgmt.EnrichedDefinition) bool { return containsAny(target.numbers, k.Number, k.Alias) }) {
+	for h := range p.ranking.HostsWith(func(k *vulnmgmt.EnrichedDefinition) bool {
+		return containsAny(target.numbers, k.Number, k.Alias)
+	}) {
 		affected[p.find(h.Site, h.Host)] = true
 	}
 	for _, s := range p.assets {
@@ -141,7 +144,8 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 			out.Assets = append(out.Assets, e)
 		}
 	}
-	for at := p.at.Add(-min(p.at.Sub(began), alertWindow)).Truncate(time.Hour); at.Before(p.at) && len(timelines) > 0; at = at.Add(time.Hour) {
+	for at := p.at.Add(-min(p.at.Sub(began),
+		alertWindow)).Truncate(time.Hour); at.Before(p.at) && len(timelines) > 0; at = at.Add(time.Hour) {
 		out.Hours = append(out.Hours, countAt(timelines, at))
 	}
 	out.Total = len(timelines)
@@ -164,7 +168,8 @@ func (sn *snapshot) timeline(s *assetState, target subject) (f Timeline, worst v
 		if fixed.After(f.Fixed) {
 			f.Fixed = earlier(fixed, sn.at)
 		}
-		if worst.EnrichedDefinition == nil || w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority) {
+		if worst.EnrichedDefinition == nil ||
+			w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority) {
 			worst = w
 		}
 	}

@@ -57,7 +57,15 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 		}
 		return total
 	}
-	o := Overview{Posture: sum(p.censuses).Posture(), At: p.at, Partial: p.partial, Trend: []Point{}, Sites: []Site{}, Paths: len(p.paths), Cycle: cycle}
+	o := Overview{
+		Posture: sum(p.censuses).Posture(),
+		At:      p.at,
+		Partial: p.partial,
+		Trend:   []Point{},
+		Sites:   []Site{},
+		Paths:   len(p.paths),
+		Cycle:   cycle,
+	}
 	for site, c := range p.censuses {
 		o.Sites = append(o.Sites, Site{site, c.Posture()})
 	}
@@ -83,6 +91,8 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 
 func (o *Overview) addPoint(at time.Time, c risk.Census) {
 	if score := c.Posture().Score; score != nil {
-		o.Trend = append(o.Trend, Point{at, *score, c.Count(risk.Weak), c.Count(risk.Attacked), c.Count(risk.Fallen), c.Count(risk.Ticketed)})
+		o.Trend = append(o.Trend, Point{
+			at, *score, c.Count(risk.Weak), c.Count(risk.Attacked), c.Count(risk.Fallen), c.Count(risk.Ticketed),
+		})
 	}
 }

@@ -48,8 +48,15 @@ func newSite(t testing.TB, code identity.Site) *site {
 	s, cfg := &site{t: t, found: found{}}, vulnmgmttest.Config(t, code)
 	cfg.Found = s.found
 	s.Service = New(Config{
-		Context: cfg.Context, Name: "天河区", Vulnerabilities: vulnmgmt.New(cfg), Cases: cfg.Cases, Observations: cfg.Observations, Docs: cfg.Docs, IsLeader: cfg.IsLeader, Logger: cfg.Logger,
-		Listed: func(host string) (string, bool) { return "botnet", host == vulnmgmttest.Printer },
+		Context:         cfg.Context,
+		Name:            "天河区",
+		Vulnerabilities: vulnmgmt.New(cfg),
+		Cases:           cfg.Cases,
+		Observations:    cfg.Observations,
+		Docs:            cfg.Docs,
+		IsLeader:        cfg.IsLeader,
+		Logger:          cfg.Logger,
+		Listed:          func(host string) (string, bool) { return "botnet", host == vulnmgmttest.Printer },
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {
 			return triage.Listing{Groups: s.alerts}, nil
 		},
@@ -64,8 +71,13 @@ func (s *site) take(survey vuln.Survey) {
 
 func (s *site) alert(rule, source, target string, stage correlate.Stage) {
 	s.alerts = append(s.alerts, triage.Group{
-		Origin: county, GroupKey: triage.GroupKey{Rule: rule, Source: source, Target: target}, Level: 1, Category: string(stage), Stage: stage, First: time.Now(),
-		Status: triage.Status{State: triage.StateOpen},
+		Origin:   county,
+		GroupKey: triage.GroupKey{Rule: rule, Source: source, Target: target},
+		Level:    1,
+		Category: string(stage),
+		Stage:    stage,
+		First:    time.Now(),
+		Status:   triage.Status{State: triage.StateOpen},
 	})
 }
 
@@ -75,7 +87,11 @@ func TestAPathIsGoneWhenItsWeaknessIsMendedNotWhenAccepted(t *testing.T) {
 	s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 	path := vulnmgmttest.Must(s.Paths(t.Context(), "")).Paths[0]
 	vulnmgmttest.Is(t, "outside 门户 CVE-2021-44228 access 学籍库", path[0].How, path[0].Name, path[0].Vulnerability.Number, path[1].How, path[1].Name)
-	vulnmgmttest.Must(s.cfg.Vulnerabilities.Decide(t.Context(), "huang", path[0].Vulnerability.ID, vulnmgmt.Verdict{State: vulnmgmt.Accepted, Reason: "-", Until: time.Now().Add(day)}))
+	vulnmgmttest.Must(s.cfg.Vulnerabilities.Decide(t.Context(), "huang", path[0].Vulnerability.ID, vulnmgmt.Verdict{
+		State:  vulnmgmt.Accepted,
+		Reason: "-",
+		Until:  time.Now().Add(day),
+	}))
 	vulnmgmttest.Is(t, "1", vulnmgmttest.Must(s.Paths(t.Context(), "")).Total)
 	s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.17.1"))
 	vulnmgmttest.Is(t, "0", vulnmgmttest.Must(s.Paths(t.Context(), "")).Total)
@@ -97,7 +113,8 @@ func TestEveryInputOpensTheAssetsThatItCounts(t *testing.T) {
 			}
 		}
 	}
-	vulnmgmttest.Is(t, "[attacked 1/4 fallen 1/4 unregistered 1/4 important_reachable 1/1 unsurveyed 2/4 surveyed_weak 2/2 data_weak 1/1 unanswered 1/1]", counted)
+	vulnmgmttest.Is(t,
+		"[attacked 1/4 fallen 1/4 unregistered 1/4 important_reachable 1/1 unsurveyed 2/4 surveyed_weak 2/2 data_weak 1/1 unanswered 1/1]", counted)
 	for i, a := range vulnmgmttest.Must(s.Assets(t.Context(), Filter{Limit: 4})).Rows {
 		vulnmgmttest.Is(t, []string{"23 门户", "16 学籍库", "13 打印机", "0"}[i], a.Rating.Risk.Value, a.Name)
 	}
@@ -137,7 +154,11 @@ func TestAPackageShowsWhoIsExposedAndWhoFellWhen(t *testing.T) {
 			hours = append(hours, fmt.Sprint(h.Vulnerable, h.Attacked, h.Compromised, h.Fixed))
 		}
 		vulnmgmttest.Is(t, "0 0 0 0, 2 0 0 0, 2 1 0 0, 2 1 1 0, 1 1 1 1", strings.Join(slices.Compact(hours), ", "))
-		warning := vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{Kind: cases.KindWarning, Colour: "yellow", Title: "关于CNNVD-202112-799的预警"}))
+		warning := vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{
+			Kind:   cases.KindWarning,
+			Colour: "yellow",
+			Title:  "关于CNNVD-202112-799的预警",
+		}))
 		vulnmgmttest.Is(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Warning: warning.Number})).Total)
 	})
 }

@@ -49,8 +49,10 @@ type censuses map[identity.Site]risk.Census
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, entries: docstore.Open[*Entry](cfg.Docs, "risks", entriesMax),
-		days:  lwwstore.NewCollection[censuses](cfg.Observations, lwwstore.Options{Name: "posture-days", Keep: 30 * day}),
-		hours: lwwstore.NewCollection[censuses](cfg.Observations, lwwstore.Options{Name: "posture-hours", Keep: 2 * day}),
+		days: lwwstore.NewCollection[censuses](cfg.Observations,
+			lwwstore.Options{Name: "posture-days", Keep: 30 * day}),
+		hours: lwwstore.NewCollection[censuses](cfg.Observations,
+			lwwstore.Options{Name: "posture-hours", Keep: 2 * day}),
 	}
 }
 

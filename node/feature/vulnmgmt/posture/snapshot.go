@@ -99,7 +99,13 @@ func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot,
 	if err := errors.Join(errTree, err); err != nil {
 		return nil, err
 	}
-	p := &snapshot{scope: scope, at: time.Now().UTC(), ranking: g, byPlace: make(map[assetKey]*assetState, len(g.Hosts)), censuses: censuses{}}
+	p := &snapshot{
+		scope:    scope,
+		at:       time.Now().UTC(),
+		ranking:  g,
+		byPlace:  make(map[assetKey]*assetState, len(g.Hosts)),
+		censuses: censuses{},
+	}
 	for _, site := range tree.Sites {
 		if svc.cfg.Covers(scope, site) {
 			for a := range g.Assets.All(site) {
@@ -192,14 +198,19 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 
 func (svc *Service) addAlerts(ctx context.Context, p *snapshot) error {
 	list, err := svc.cfg.Alerts(ctx, triage.Filter{
-		Scope: triage.Scope(p.scope), From: p.at.Add(-alertWindow), Levels: []string{"1", "2", "3"}, States: []string{"open", "taken", "handed", "done"}, Limit: groupsMax,
+		Scope:  triage.Scope(p.scope),
+		From:   p.at.Add(-alertWindow),
+		Levels: []string{"1", "2", "3"},
+		States: []string{"open", "taken", "handed", "done"},
+		Limit:  groupsMax,
 	})
 	p.partial = list.Next != "" || !list.Partial.IsZero()
 	for i := range list.Groups {
 		g := &list.Groups[i]
 		from, to := g.Parties()
 		s, source := p.find(g.Origin, to), p.find(g.Origin, g.Source)
-		if attacker := p.find(g.Origin, from); s == nil || attacker != nil && attacker == source && sourceIsCompromised(g) {
+		if attacker := p.find(g.Origin, from); s == nil ||
+			attacker != nil && attacker == source && sourceIsCompromised(g) {
 			s = attacker
 		}
 		if s == nil || g.Stage == "" && !slices.Contains(attackDetectors, g.Detector) {
@@ -224,17 +235,19 @@ func sourceIsCompromised(g *triage.Group) bool {
 // indicatesBreach reports whether an alert shows that one of its endpoints is compromised. source is true if that
 // endpoint is the alert's source. A resolver that is asked for a malicious name is not compromised.
 func indicatesBreach(g *triage.Group, source bool) bool {
-	return g.Level <= 2 && (g.Stage == correlate.Execution || g.Stage == correlate.Foothold || sourceIsCompromised(g) && source)
+	return g.Level <= 2 &&
+		(g.Stage == correlate.Execution || g.Stage == correlate.Foothold || sourceIsCompromised(g) && source)
 }
 
 func (svc *Service) addTickets(ctx context.Context, p *snapshot) error {
-	return svc.cfg.Cases.Each(ctx, staffCaller, cases.Filter{Kind: cases.KindTicket, State: "open", Scope: p.scope}, func(r *cases.Row) bool {
-		if s := p.find(r.Site, r.Address); s != nil {
-			s.marks |= risk.Ticketed
-			s.marks.Set(risk.Overdue, r.Urgent != nil && r.Urgent.State == cases.Overdue)
-		}
-		return true
-	})
+	return svc.cfg.Cases.Each(ctx, staffCaller, cases.Filter{Kind: cases.KindTicket, State: "open", Scope: p.scope},
+		func(r *cases.Row) bool {
+			if s := p.find(r.Site, r.Address); s != nil {
+				s.marks |= risk.Ticketed
+				s.marks.Set(risk.Overdue, r.Urgent != nil && r.Urgent.State == cases.Overdue)
+			}
+			return true
+		})
 }
 
 // evaluateSite finds the attack paths among the assets of one site, and then rates and counts the assets.

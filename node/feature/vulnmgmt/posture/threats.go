@@ -65,7 +65,8 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 	signatures := map[string][]string{}
 	for _, pack := range svc.cfg.Vulnerabilities.Packages() {
 		for _, f := range pack.Flaws {
-			signatures[f.ID] = slices.Sorted(slices.Values(slices.Concat(signatures[f.ID], pack.Rules, pack.Indicators)))
+			signatures[f.ID] = slices.Sorted(slices.Values(slices.Concat(signatures[f.ID], pack.Rules,
+				pack.Indicators)))
 		}
 	}
 	suffered, looming := threats{}, threats{}
@@ -89,5 +90,6 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 }
 
 func isLooming(w vulnmgmt.Ranked, s *assetState, signatures []string) bool {
-	return w.Exploited && w.State.Exists() && !slices.ContainsFunc(s.alerts, subject{[]string{w.Number}, signatures}.matchesAlert)
+	return w.Exploited && w.State.Exists() &&
+		!slices.ContainsFunc(s.alerts, subject{[]string{w.Number}, signatures}.matchesAlert)
 }

@@ -82,13 +82,15 @@ func title(w *vulnmgmt.Row) string {
 func (te Text) Vulnerabilities(l vulnmgmt.Listing) string {
 	t := terminal.NewTable("priority>", "id", "site", "where…", "asset…", "what…", "tools", "state")
 	for _, w := range l.Rows {
-		t.Row(w.Priority, w.ID, w.Site, hostPort(w.Host, w.Port), w.Asset.Name, title(&w), w.Tools, joinWords(te.T(string(w.State)), w.Ticket))
+		t.Row(w.Priority, w.ID, w.Site, hostPort(w.Host, w.Port), w.Asset.Name, title(&w), w.Tools,
+			joinWords(te.T(string(w.State)), w.Ticket))
 	}
 	if l.Groups != nil {
 		t = terminal.NewTable("group…", "hosts>", "critical>", "high>", "medium>", "low>")
 	}
 	for _, g := range l.Groups {
-		t.Row(joinWords(g.Site.String(), cmp.Or(g.Value, te.T("(all others)")), g.Name), g.Hosts, g.Levels[0], g.Levels[1], g.Levels[2], g.Levels[3])
+		t.Row(joinWords(g.Site.String(), cmp.Or(g.Value, te.T("(all others)")), g.Name), g.Hosts, g.Levels[0],
+			g.Levels[1], g.Levels[2], g.Levels[3])
 	}
 	out := te.render(t) + te.Sprintf("weaknesses: %d, hosts: %d\n", l.Total, l.Hosts)
 	if !l.Catalog {
@@ -115,7 +117,8 @@ func (te Text) Vulnerability(d vulnmgmt.Detail) string {
 	line(te.T("priority"), strconv.Itoa(d.Priority), "=", te.Reasons(d.Points.Reasons(d.Severity, d.EPSS)))
 	line(te.T("state"), te.T(string(d.State)), d.Ticket, formatMinute(cmp.Or(d.Fixed, d.Until)))
 	if d.Decision != nil {
-		line(te.T("decided"), te.Sprintf("%s by %s: %s", command.Word(d.Decision.State), d.Decision.Who, d.Decision.Reason))
+		line(te.T("decided"),
+			te.Sprintf("%s by %s: %s", command.Word(d.Decision.State), d.Decision.Who, d.Decision.Reason))
 	}
 	line(te.T("first seen"), formatMinute(d.First))
 	line(te.T("last seen"), formatMinute(d.Seen))
@@ -154,7 +157,8 @@ func (te Text) Posture(o posture.Overview) string {
 	inputs := terminal.NewTable("area", "score>", "input", "assets>", "among>", "lost>", "of>")
 	for _, p := range o.Parts {
 		for _, in := range p.Inputs {
-			inputs.Row(command.Word(p.Name), formatScore(p.Score), command.Word(in.Name), in.Count, in.Among, fmt.Sprintf("%.1f", in.Lost), in.Points)
+			inputs.Row(command.Word(p.Name), formatScore(p.Score), command.Word(in.Name), in.Count, in.Among,
+				fmt.Sprintf("%.1f", in.Lost), in.Points)
 		}
 	}
 	sites := terminal.NewTable("site", "assets>", "score>", "threat>", "asset>", "vulnerability>", "data>", "response>")
@@ -179,7 +183,8 @@ func (te Text) formatRisk(c risk.Cell) string {
 func (te Text) Assets(l posture.Assets) string {
 	t := terminal.NewTable("risk", "value>", "threat>", "vulnerability>", "site", "asset…", "marks")
 	for _, a := range l.Rows {
-		t.Row(te.formatRisk(a.Rating.Risk), a.Rating.Value, a.Rating.Threat, a.Rating.Weakness, a.Site, joinWords(a.Host, a.Name), te.translateAll(a.Marks))
+		t.Row(te.formatRisk(a.Rating.Risk), a.Rating.Value, a.Rating.Threat, a.Rating.Weakness, a.Site,
+			joinWords(a.Host, a.Name), te.translateAll(a.Marks))
 	}
 	return te.render(t) + te.Sprintf("%d of %d shown\n", len(l.Rows), l.Total)
 }
@@ -191,7 +196,8 @@ func (te Text) Threats(all posture.Threats) string {
 		t.Row(command.Word("yes"), threat.Value, threat.Assets, threat.Important)
 	}
 	for _, threat := range all.Looming {
-		t.Row(command.Word("not yet"), joinWords(te.T(threat.Kind), threat.Value, threat.Title), threat.Assets, threat.Important)
+		t.Row(command.Word("not yet"), joinWords(te.T(threat.Kind), threat.Value, threat.Title), threat.Assets,
+			threat.Important)
 	}
 	return cmp.Or(te.render(t), te.T("No threat to an asset is known.\n"))
 }
@@ -201,10 +207,13 @@ func (te Text) Paths(g posture.Graph) string {
 	t := terminal.NewTable("path>", "site", "how", "machine…", "by…", "id")
 	for i, path := range g.Paths {
 		for _, s := range path {
-			t.Row(i+1, s.Site, command.Word(s.How), joinWords(hostPort(s.Host, s.Port), s.Name), title(s.Vulnerability), cmp.Or(s.Vulnerability, &vulnmgmt.Row{}).ID)
+			t.Row(i+1, s.Site, command.Word(s.How), joinWords(hostPort(s.Host, s.Port), s.Name),
+				title(s.Vulnerability), cmp.Or(s.Vulnerability, &vulnmgmt.Row{}).ID)
 		}
 	}
-	return te.render(t) + te.Sprintf("%d of %d important assets can be reached; assets not surveyed: %d\n", g.Total, g.Important, g.Unsurveyed)
+	return te.render(t) +
+		te.Sprintf("%d of %d important assets can be reached; assets not surveyed: %d\n", g.Total, g.Important,
+			g.Unsurveyed)
 }
 
 // Exposure formats the assets that a warning affects.
@@ -214,10 +223,12 @@ func (te Text) Exposure(e posture.Exposure) string {
 	}
 	t := terminal.NewTable("site", "asset…", "unit…", "vulnerability found", "attacked", "compromised", "fixed")
 	for _, a := range e.Assets {
-		t.Row(a.Site, joinWords(a.Host, a.Name), a.Unit, formatMinute(a.Vulnerable), formatMinute(a.Attacked), formatMinute(a.Compromised), formatMinute(a.Fixed))
+		t.Row(a.Site, joinWords(a.Host, a.Name), a.Unit, formatMinute(a.Vulnerable), formatMinute(a.Attacked),
+			formatMinute(a.Compromised), formatMinute(a.Fixed))
 	}
 	return te.render(t) + te.Sprintf("%s: %d exposed, %d attacked, %d fallen, %d mended; assets not surveyed: %d\n",
-		terminal.Cut(joinWords(e.Numbers...), 70), e.Now.Vulnerable, e.Now.Attacked, e.Now.Compromised, e.Now.Fixed, e.Unsurveyed)
+		terminal.Cut(joinWords(e.Numbers...), 70), e.Now.Vulnerable, e.Now.Attacked, e.Now.Compromised, e.Now.Fixed,
+		e.Unsurveyed)
 }
 
 // Entries formats the manually recorded risks.

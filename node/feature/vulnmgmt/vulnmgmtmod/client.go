@@ -58,7 +58,9 @@ func Posture(ctx context.Context, c *api.Client, scope string) (posture.Overview
 
 // RiskAssets returns the assets with the greatest risk.
 func RiskAssets(ctx context.Context, c *api.Client, f posture.Filter) (posture.Assets, error) {
-	return api.Get[posture.Assets](ctx, c, RouteRisk+"/assets", api.Values("scope", f.Scope, "q", f.Text, "only", f.Only, "offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
+	return api.Get[posture.Assets](ctx, c, RouteRisk+"/assets",
+		api.Values("scope", f.Scope, "q", f.Text, "only", f.Only, "offset", strconv.Itoa(f.Offset),
+			"limit", strconv.Itoa(f.Limit)))
 }
 
 // RiskThreats lists observed and potential threats.
@@ -73,7 +75,8 @@ func AttackPaths(ctx context.Context, c *api.Client, scope string) (posture.Grap
 
 // Exposure lists the assets that the given vulnerabilities affect.
 func Exposure(ctx context.Context, c *api.Client, q posture.Query) (posture.Exposure, error) {
-	return api.Get[posture.Exposure](ctx, c, RouteRisk+"/exposure", api.Values("scope", q.Scope, "package", q.Package, "warning", q.Warning, "q", q.Text))
+	return api.Get[posture.Exposure](ctx, c, RouteRisk+"/exposure",
+		api.Values("scope", q.Scope, "package", q.Package, "warning", q.Warning, "q", q.Text))
 }
 
 // Risks lists the manually recorded risks.

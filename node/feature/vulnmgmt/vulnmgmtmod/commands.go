@@ -14,7 +14,8 @@ import (
 )
 
 func vulnListCommand() command.Command {
-	return command.ForNode("weakness list", "[WORD…] [--site SITE] [--host HOST] [--zone ZONE] [--system NAME] [--state STATE] [--only WHICH] [--by WHAT] [--limit N] [--offset N] [--out FILE] [--json]",
+	return command.ForNode("weakness list",
+		"[WORD…] [--site SITE] [--host HOST] [--zone ZONE] [--system NAME] [--state STATE] [--only WHICH] [--by WHAT] [--limit N] [--offset N] [--out FILE] [--json]",
 		0, -1, "list vulnerabilities, the most urgent first", `--host    an address, a network or a name
 --state   open, ticketed, accepted, false, "mended" (fixed) or all; default: open and ticketed
 --only    critical, high, medium, low, exploited, exposed, important, "flaw" (in software), configuration or password
@@ -23,7 +24,15 @@ func vulnListCommand() command.Command {
 
     fengsui vulnerability list log4j --only exposed`, func(f *command.Flags) command.Action {
 			var q vulnmgmt.Filter
-			for name, value := range map[string]*string{"scope": &q.Scope, "host": &q.Host, "zone": &q.Zone, "system": &q.System, "state": &q.State, "only": &q.Only, "by": &q.By} {
+			for name, value := range map[string]*string{
+				"scope":  &q.Scope,
+				"host":   &q.Host,
+				"zone":   &q.Zone,
+				"system": &q.System,
+				"state":  &q.State,
+				"only":   &q.Only,
+				"by":     &q.By,
+			} {
 				f.StringVar(value, name, "", "")
 			}
 			f.Alias("site", "scope")
@@ -33,7 +42,9 @@ func vulnListCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				q.Text = strings.Join(f.Args, " ")
 				if *out != "" {
-					return fetchAs(*out, func(format string) ([]byte, error) { return VulnerabilityTable(ctx, c, q, format) })
+					return fetchAs(*out, func(format string) ([]byte, error) {
+						return VulnerabilityTable(ctx, c, q, format)
+					})
 				}
 				f.Rows("rows")
 				if q.By != "" {
@@ -58,7 +69,8 @@ func vulnShowCommand() command.Command {
 }
 
 func vulnTicketCommand() command.Command {
-	return command.ForNode("weakness ticket", "ID… [--unit UNIT] [--json]", 1, -1, "open a ticket for the owner of a host with vulnerabilities",
+	return command.ForNode("weakness ticket", "ID… [--unit UNIT] [--json]", 1, -1,
+		"open a ticket for the owner of a host with vulnerabilities",
 		`The ticket closes by itself when a retest finds none of them.
 
     fengsui vulnerability ticket kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
@@ -67,7 +79,8 @@ func vulnTicketCommand() command.Command {
 				ticket, err := TicketVulnerabilities(ctx, c, vulnmgmt.Order{IDs: f.Args, Unit: *unit})
 				return command.Present(f, ticket, err, func(t cases.Row) string {
 					if t.Sent.IsZero() {
-						return f.Sprintf("ticket %s is opened; the plan requires further steps before it is sent\n", t.Number)
+						return f.Sprintf("ticket %s is opened; the plan requires further steps before it is sent\n",
+							t.Number)
 					}
 					return f.Sprintf("ticket %s is sent to %s\n", t.Number, terminal.Clean(t.Unit.Name))
 				})
@@ -88,10 +101,13 @@ func vulnRetestCommand() command.Command {
 }
 
 func vulnDecideCommand() command.Command {
-	return command.ForNode("weakness decide", "ID accepted|false|mended|open [--reason TEXT] [--duration 720h] [--json]", 2, 2, "mark a vulnerability as accepted, false positive or fixed",
+	return command.ForNode("weakness decide",
+		"ID accepted|false|mended|open [--reason TEXT] [--duration 720h] [--json]", 2, 2,
+		"mark a vulnerability as accepted, false positive or fixed",
 		`"accepted" lasts for --duration (30 days), "false" (a false positive) for good, and "mended" (fixed) until the vulnerability is seen again; "open" undoes a decision.
 
-    fengsui vulnerability decide kqzmwhtrbdxaplte false --reason "Debian has fixed it"`, func(f *command.Flags) command.Action {
+    fengsui vulnerability decide kqzmwhtrbdxaplte false --reason "Debian has fixed it"`,
+		func(f *command.Flags) command.Action {
 			reason := f.String("reason", "", "")
 			days := f.Int("days", 30, "")
 			duration := f.Duration("duration", 0, "")
@@ -111,16 +127,20 @@ func vulnDecideCommand() command.Command {
 }
 
 func vulnForgetCommand() command.Command {
-	return command.ForNode("weakness forget", "HOST [--yes] [--json]", 1, 1, "remove the vulnerabilities of a decommissioned host",
+	return command.ForNode("weakness forget", "HOST [--yes] [--json]", 1, 1,
+		"remove the vulnerabilities of a decommissioned host",
 		`They are removed here and at the sites above. Tickets are not changed.
 
     fengsui vulnerability forget 10.1.0.8`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				if err := f.Confirm("All vulnerabilities of %s will be removed, here and at the sites above.", f.Args[0]); err != nil {
+				if err := f.Confirm("All vulnerabilities of %s will be removed, here and at the sites above.",
+					f.Args[0]); err != nil {
 					return err
 				}
 				err := ForgetVulnerabilities(ctx, c, f.Args[0])
-				return command.Present(f, ForgottenHost{Host: f.Args[0]}, err, func(h ForgottenHost) string { return f.Sprintf("the vulnerabilities of %s are removed\n", h.Host) })
+				return command.Present(f, ForgottenHost{Host: f.Args[0]}, err, func(h ForgottenHost) string {
+					return f.Sprintf("the vulnerabilities of %s are removed\n", h.Host)
+				})
 			}
 		})
 }

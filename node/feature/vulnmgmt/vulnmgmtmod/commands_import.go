@@ -26,7 +26,8 @@ import (
 
 func vulnImportCommand() command.Command {
 	return command.Command{
-		Name: "weakness import", Args: "FILE… [--retest] [--tool NAME] [--host HOST…] [--column HEADING=FIELD…] [--dry-run] [--catalog FILE] [--exposed HOST…] [--important HOST…] [--all] [--json]",
+		Name:    "weakness import",
+		Args:    "FILE… [--retest] [--tool NAME] [--host HOST…] [--column HEADING=FIELD…] [--dry-run] [--catalog FILE] [--exposed HOST…] [--important HOST…] [--all] [--json]",
 		Summary: "import vulnerability scanner reports, or preview them",
 		Help: `Reads reports of Acunetix, masscan, Nessus, Nexpose, Nikto, nmap, nuclei, OpenVAS, Qualys, SSLyze, testssl, Trivy, WPScan and ZAP, recognised by their
 content, and plain tables of vulnerabilities (CSV, XLSX). A file that cannot be read is named, the others are read, and the exit code is 1.
@@ -43,7 +44,8 @@ content, and plain tables of vulnerabilities (CSV, XLSX). A file that cannot be 
 --important HOST,…   the most important hosts
 --all                every vulnerability, not the first 20, and the name of every field that was not read; --json always has all
 
-    fengsui vulnerability import --dry-run office.nessus openvas.xml --catalog kev.json --exposed 203.0.113.0/24` + command.NodeFlagsHelp,
+    fengsui vulnerability import --dry-run office.nessus openvas.xml --catalog kev.json --exposed 203.0.113.0/24` +
+			command.NodeFlagsHelp,
 		Run: runVulnImport,
 	}
 }
@@ -76,7 +78,8 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 		return command.Usagef("--catalog, --exposed and --important go with --dry-run: a node knows these by itself")
 	}
 	if !*dry {
-		return uploadReports(ctx, f, vulnmgmt.Upload{Retest: *retest, Tool: *tool, Hosts: hosts, Columns: columns}, *all)
+		return uploadReports(ctx, f, vulnmgmt.Upload{Retest: *retest, Tool: *tool, Hosts: hosts, Columns: columns},
+			*all)
 	}
 	known, err := policymod.ReadCatalogs(ctx, e, catalogs)
 	if err != nil {
@@ -121,10 +124,20 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	isImportant := vuln.Among(important, findings)
 	vuln.Rank(vulns, func(w vuln.Vulnerability) vuln.Circumstances {
 		entry := known.Entry(w.ID)
-		return vuln.Circumstances{Exploited: entry.Exploited, EPSS: entry.EPSS, Exposed: isExposed[w.Host], Important: isImportant[w.Host]}
+		return vuln.Circumstances{
+			Exploited: entry.Exploited,
+			EPSS:      entry.EPSS,
+			Exposed:   isExposed[w.Host],
+			Important: isImportant[w.Host],
+		}
 	})
 	if *f.JSON {
-		err = command.PrintJSON(e.Stdout, map[string]any{"files": files, "findings": findings, "weaknesses": vulns, "stored": false})
+		err = command.PrintJSON(e.Stdout, map[string]any{
+			"files":      files,
+			"findings":   findings,
+			"weaknesses": vulns,
+			"stored":     false,
+		})
 	} else if len(readErrs) < len(files) || len(findings) > 0 {
 		err = printVulnerabilities(e, files, findings, vulns, *all)
 	}
@@ -156,8 +169,10 @@ func tableLines(e command.Env, s *table.Summary) string {
 		return ""
 	}
 	lines := e.Sprintf("%7d  rows read\n", s.Rows)
-	if ignored := s.Ignored(); len(s.Fields) > 0 && ignored != nil { // a scanner's own columns are already listed as losses
-		lines += e.Sprintf("         columns left out (see --column): %s\n", terminal.Clean(strings.Join(ignored, ", ")))
+	// a scanner's own columns are already listed as losses
+	if ignored := s.Ignored(); len(s.Fields) > 0 && ignored != nil {
+		lines += e.Sprintf("         columns left out (see --column): %s\n",
+			terminal.Clean(strings.Join(ignored, ", ")))
 	}
 	for _, note := range s.Notes() {
 		lines += "         " + terminal.Clean(e.Message(note)) + "\n"
@@ -167,10 +182,13 @@ func tableLines(e command.Env, s *table.Summary) string {
 
 func (f scanFile) lines(e command.Env, all bool) string {
 	return e.Sprintf("%s: %s %s, %s, hosts: %d, findings: %d\n%s",
-		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.Count, tableLines(e, f.Table)+scanLosses(e, f.Losses, all))
+		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.Count,
+		tableLines(e, f.Table)+scanLosses(e, f.Losses, all))
 }
 
-func printVulnerabilities(e command.Env, files []scanFile, findings []vuln.Finding, vulns []vuln.Vulnerability, all bool) error {
+func printVulnerabilities(
+	e command.Env, files []scanFile, findings []vuln.Finding, vulns []vuln.Vulnerability, all bool,
+) error {
 	for _, f := range files {
 		if f.Report != nil {
 			e.Printf("%s", f.lines(e, all))
@@ -184,10 +202,12 @@ func printVulnerabilities(e command.Env, files []scanFile, findings []vuln.Findi
 	for i, w := range vulns {
 		severities[w.Severity.String()]++
 		if all || i < 20 {
-			t.Row(w.Priority, command.Endpoint(w.Host, w.Port), w.ID, terminal.Cut(terminal.Clean(w.Title), 80), strings.Join(w.Tools, ","), risktext.Text{Env: e}.Reasons(w.Reasons))
+			t.Row(w.Priority, command.Endpoint(w.Host, w.Port), w.ID, terminal.Cut(terminal.Clean(w.Title), 80),
+				strings.Join(w.Tools, ","), risktext.Text{Env: e}.Reasons(w.Reasons))
 		}
 	}
-	e.Printf("findings: %s\nweaknesses: %s\n", threatintelmod.CountsByName(e, statuses), threatintelmod.CountsByName(e, severities))
+	e.Printf("findings: %s\nweaknesses: %s\n", threatintelmod.CountsByName(e, statuses),
+		threatintelmod.CountsByName(e, severities))
 	if err := t.Print(e.Stdout); err != nil {
 		return err
 	}
@@ -220,7 +240,8 @@ func compressReport(r io.Reader) ([]byte, error) {
 			return sent.Bytes(), err
 		}
 	}
-	return nil, fmt.Errorf("more than %d MiB, or %d MiB when compressed: export it in parts", limit>>20, ScanBytesMax>>20)
+	return nil, fmt.Errorf("more than %d MiB, or %d MiB when compressed: export it in parts", limit>>20,
+		ScanBytesMax>>20)
 }
 
 // uploadReports sends each file to the node. A refused file does not stop the others.
@@ -247,7 +268,8 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 			}
 			return command.Present(f, done, err, func(d vulnmgmt.Imported) string {
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
-					terminal.Clean(name), d.Tool, d.Hosts, d.Findings, d.Information, d.Stale, d.Dropped, tableLines(f.Env, d.Table)+scanLosses(f.Env, d.Losses, all), d.New, d.Fixed)
+					terminal.Clean(name), d.Tool, d.Hosts, d.Findings, d.Information, d.Stale, d.Dropped,
+					tableLines(f.Env, d.Table)+scanLosses(f.Env, d.Losses, all), d.New, d.Fixed)
 			})
 		}))
 	}

@@ -15,7 +15,8 @@ import (
 )
 
 func riskPostureCommand() command.Command {
-	return command.ForNode("risk posture", "[--site SITE] [--json]", 0, 0, "score the security posture in five areas, and compare the sites",
+	return command.ForNode("risk posture", "[--site SITE] [--json]", 0, 0,
+		"score the security posture in five areas, and compare the sites",
 		`Each input is a share of assets; "risk assets --only INPUT" lists them. --site is a site with all below it; with ! after its code, that site alone.
 
     fengsui risk posture --site 440100`, func(f *command.Flags) command.Action {
@@ -29,7 +30,9 @@ func riskPostureCommand() command.Command {
 }
 
 func riskAssetsCommand() command.Command {
-	return command.ForNode("risk assets", "[TEXT] [--site SITE] [--only NAME] [--limit N] [--offset N] [--out FILE] [--json]", 0, 1, "rank assets by risk, or print the assessment",
+	return command.ForNode("risk assets",
+		"[TEXT] [--site SITE] [--only NAME] [--limit N] [--offset N] [--out FILE] [--json]", 0, 1,
+		"rank assets by risk, or print the assessment",
 		`The risk, from 3 to 25, is computed by the matrix method from the asset's value, its threat and its worst vulnerability. --only takes a mark, such as
 important, exposed or unregistered, or an input of the posture. --out FILE.pdf or FILE.docx writes the assessment with its treatment plan.
 
@@ -40,9 +43,17 @@ important, exposed or unregistered, or an input of the posture. --out FILE.pdf o
 			f.Alias("site", "scope")
 			limit, offset := f.Int("limit", 50, ""), f.Int("offset", 0, "")
 			return func(ctx context.Context, c *api.Client) error {
-				filter := posture.Filter{Scope: *scope, Text: strings.Join(f.Args, ""), Only: *only, Limit: *limit, Offset: *offset}
+				filter := posture.Filter{
+					Scope:  *scope,
+					Text:   strings.Join(f.Args, ""),
+					Only:   *only,
+					Limit:  *limit,
+					Offset: *offset,
+				}
 				if *out != "" {
-					return fetchAs(*out, func(format string) ([]byte, error) { return RiskReport(ctx, c, filter, format) })
+					return fetchAs(*out, func(format string) ([]byte, error) {
+						return RiskReport(ctx, c, filter, format)
+					})
 				}
 				f.Rows("rows")
 				list, err := RiskAssets(ctx, c, filter)
@@ -61,7 +72,8 @@ func fetchAs(name string, fetch func(format string) ([]byte, error)) error {
 }
 
 func riskThreatsCommand() command.Command {
-	return command.ForNode("risk threats", "[--site SITE] [--json]", 0, 0, "list observed and potential threats to assets",
+	return command.ForNode("risk threats", "[--site SITE] [--json]", 0, 0,
+		"list observed and potential threats to assets",
 		`Observed threats are the alerts of 7 days. Potential threats are the assets' vulnerabilities that are exploited elsewhere, and indicators that name the assets.
 
     fengsui risk threats`, func(f *command.Flags) command.Action {
@@ -106,7 +118,8 @@ func stepRows(g posture.Graph) (rows []stepRow) {
 }
 
 func riskPathsCommand() command.Command {
-	return command.ForNode("risk paths", "[--site SITE] [--json]", 0, 0, "list possible attack paths to important assets",
+	return command.ForNode("risk paths", "[--site SITE] [--json]", 0, 0,
+		"list possible attack paths to important assets",
 		`A path begins outside or at a compromised machine. It continues to a vulnerable service of which the machine is a client or a neighbour, or to a
 database or a login to which it has access.
 
@@ -124,7 +137,8 @@ database or a login to which it has access.
 }
 
 func riskExposureCommand() command.Command {
-	return command.ForNode("risk exposure", "[NUMBER…] [--package NAME] [--warning NUMBER] [--site SITE] [--json]", 0, -1, "show who is affected by the vulnerabilities of a warning",
+	return command.ForNode("risk exposure", "[NUMBER…] [--package NAME] [--warning NUMBER] [--site SITE] [--json]", 0,
+		-1, "show who is affected by the vulnerabilities of a warning",
 		`Name vulnerabilities by their IDs, by an issued package (fengsui policy issue catalog NAME FILE), or by a warning whose text has their IDs.
 
     fengsui risk exposure CVE-2021-44228`, func(f *command.Flags) command.Action {
@@ -134,14 +148,20 @@ func riskExposureCommand() command.Command {
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
 				f.Rows("assets")
-				e, err := Exposure(ctx, c, posture.Query{Scope: *scope, Package: *pack, Warning: *warning, Text: strings.Join(f.Args, " ")})
+				e, err := Exposure(ctx, c, posture.Query{
+					Scope:   *scope,
+					Package: *pack,
+					Warning: *warning,
+					Text:    strings.Join(f.Args, " "),
+				})
 				return command.Present(f, e, err, risktext.For(f).Exposure)
 			}
 		})
 }
 
 func riskEntriesCommand() command.Command {
-	return command.ForNode("risk entries", "[--save FILE] [--remove ID] [--yes] [--json]", 0, 0, "list, add or remove manually recorded risks",
+	return command.ForNode("risk entries", "[--save FILE] [--remove ID] [--yes] [--json]", 0, 0,
+		"list, add or remove manually recorded risks",
 		`FILE is one entry in JSON, as --json prints them; with id and version it reassesses that risk. docs/en/risk.md has an example.
 
     fengsui risk entries --save cellar.json`, func(f *command.Flags) command.Action {

@@ -53,7 +53,16 @@ func New(
 	policy *policymod.Module, enrich *enrichmod.Module, detection *detectionmod.Module, dispatch *dispatchmod.Module,
 	triage *triagemod.Module, cases *casesmod.Module, intel *threatintelmod.Module, assets *assetsmod.Module,
 ) *Module {
-	m := &Module{policy: policy, enrich: enrich, detection: detection, dispatch: dispatch, triage: triage, cases: cases, intel: intel, assets: assets}
+	m := &Module{
+		policy:    policy,
+		enrich:    enrich,
+		detection: detection,
+		dispatch:  dispatch,
+		triage:    triage,
+		cases:     cases,
+		intel:     intel,
+		assets:    assets,
+	}
 	m.assets.Survey, m.assets.KeyPeriod = m.Survey, m.KeyPeriod
 	m.assets.Vulnerabilities = func(site identity.Site, a netip.Addr) (count, level int) { return m.svc.Worst(site, a) }
 	return m
@@ -66,31 +75,65 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	assets := &lookup.Context{Site: m.Site, Tree: &m.Lineage, Directories: m.dispatch.Service.Directory.Views, Found: m.assets.Service}
+	assets := &lookup.Context{
+		Site:        m.Site,
+		Tree:        &m.Lineage,
+		Directories: m.dispatch.Service.Directory.Views,
+		Found:       m.assets.Service,
+	}
 	docs, log := m.Documents(), m.Log.With("part", "risk")
 	vulns := vulnmgmt.New(vulnmgmt.Config{
-		Context: assets, Observations: m.Observations, Docs: docs, Cases: m.cases.Engine, Mask: m.cases.Engine.Mask, Rescan: m.rescan,
-		IsLeader: m.Cluster.IsLeader, Logger: log, Inside: m.enrich.Inside,
+		Context:      assets,
+		Observations: m.Observations,
+		Docs:         docs,
+		Cases:        m.cases.Engine,
+		Mask:         m.cases.Engine.Mask,
+		Rescan:       m.rescan,
+		IsLeader:     m.Cluster.IsLeader,
+		Logger:       log,
+		Inside:       m.enrich.Inside,
 		Zone: func(a netip.Addr) string {
 			name, _ := m.enrich.Zones.Path(a, a, 0, 0).Names()
 			return name
 		},
 	})
 	m.svc, m.posture = vulns, posture.New(posture.Config{
-		Context: assets, Name: m.SiteName(), Vulnerabilities: vulns, Cases: m.cases.Engine, Observations: m.Observations, Docs: docs, IsLeader: m.Cluster.IsLeader, Logger: log,
-		Listed: m.listedByIntel,
+		Context:         assets,
+		Name:            m.SiteName(),
+		Vulnerabilities: vulns,
+		Cases:           m.cases.Engine,
+		Observations:    m.Observations,
+		Docs:            docs,
+		IsLeader:        m.Cluster.IsLeader,
+		Logger:          log,
+		Listed:          m.listedByIntel,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},
 	})
-	m.Counter("fengsui_weaknesses_dropped_total", "Findings and weaknesses that found no room, or came from below and made no sense.", vulns.Dropped)
+	m.Counter("fengsui_weaknesses_dropped_total",
+		"Findings and weaknesses that found no room, or came from below and made no sense.", vulns.Dropped)
 	m.policy.Handle(policy.KindCatalog, m.svc)
 	m.svc.Traffic.Limit(m.Limits.Value(limits.TrafficVulnerabilities))
 	m.Limits.Watch(limits.TrafficVulnerabilities, m.svc.Traffic.Held)
 	m.detection.Rules.Use("weaknesses", engine.Tap(m.svc.Traffic.Event))
 	m.Lifecycle.Add(
-		lifecycle.Service{Name: "weaknesses", Order: 190, Budget: 10 * time.Second, Run: m.svc.Run, Restart: true, Why: "it enters retests into tickets"},
-		lifecycle.Service{Name: "posture", Order: 200, Budget: 3 * time.Second, Run: m.posture.Run, Restart: true, Why: "it reads cases and alerts"},
+		lifecycle.Service{
+			Name:    "weaknesses",
+			Order:   190,
+			Budget:  10 * time.Second,
+			Run:     m.svc.Run,
+			Restart: true,
+			Why:     "it enters retests into tickets",
+		},
+		lifecycle.Service{
+			Name:    "posture",
+			Order:   200,
+			Budget:  3 * time.Second,
+			Run:     m.posture.Run,
+			Restart: true,
+			Why:     "it reads cases and alerts",
+		},
 	)
 	return nil
 }
@@ -102,8 +145,10 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.WithOrder(190, vulnImportCommand(), vulnListCommand(), vulnShowCommand(), vulnTicketCommand(), vulnRetestCommand(),
-		vulnDecideCommand(), vulnForgetCommand(), riskPostureCommand(), riskAssetsCommand(), riskThreatsCommand(), riskPathsCommand(),
+	return command.WithOrder(190, vulnImportCommand(), vulnListCommand(), vulnShowCommand(), vulnTicketCommand(),
+		vulnRetestCommand(),
+		vulnDecideCommand(), vulnForgetCommand(), riskPostureCommand(), riskAssetsCommand(), riskThreatsCommand(),
+		riskPathsCommand(),
 		riskExposureCommand(), riskEntriesCommand())
 }
 

@@ -55,14 +55,30 @@ func handleRisk[I, O any](s *api.Router, o api.Operation, f func(context.Context
 
 func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 	r := risk.Vulnerabilities
-	handleRisk(s, api.Operation{Method: "GET", Path: RouteVulnerabilities, ID: "weaknesses", Summary: "Vulnerabilities of this site and of those below, the most urgent first"},
+	handleRisk(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteVulnerabilities,
+		ID:      "weaknesses",
+		Summary: "Vulnerabilities of this site and of those below, the most urgent first",
+	},
 		func(_ context.Context, in *vulnmgmt.Filter) (vulnmgmt.Listing, error) { return r.List(*in) })
-	handleRisk(s, api.Operation{Method: "GET", Path: RouteVulnerability, ID: "weakness", Summary: "A vulnerability, and what each tool says of it"},
+	handleRisk(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteVulnerability,
+		ID:      "weakness",
+		Summary: "A vulnerability, and what each tool says of it",
+	},
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Detail, error) {
 			return r.Show(in.ID, api.CallerOf(ctx).May(user.RightRaw))
 		})
 	handleRisk(s, api.Operation{
-		Method: "POST", Path: RouteVulnerabilities + "/import", ID: "import-weaknesses", Audited: true, Waits: true, BodyMax: ScanBytesMax*4/3 + 1<<20, Summary: "Keep what a scanner's report says",
+		Method:  "POST",
+		Path:    RouteVulnerabilities + "/import",
+		ID:      "import-weaknesses",
+		Audited: true,
+		Waits:   true,
+		BodyMax: ScanBytesMax*4/3 + 1<<20,
+		Summary: "Keep what a scanner's report says",
 	}, func(ctx context.Context, in *api.Body[vulnmgmt.Upload]) (vulnmgmt.Imported, error) {
 		return r.Import(ctx, in.Body)
 	})
@@ -70,19 +86,39 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteVulnerabilities + "/template", ID: "weakness-template", Need: user.RightAlerts, Summary: "An example table of vulnerabilities to fill in and import"},
+	casesmod.HandleFile(s, engine, api.Operation{
+		Path:    RouteVulnerabilities + "/template",
+		ID:      "weakness-template",
+		Need:    user.RightAlerts,
+		Summary: "An example table of vulnerabilities to fill in and import",
+	},
 		func(_ context.Context, _ cases.Caller, in *template) (string, []byte, error) {
 			rows := table.Template(scan.TableFields(), in.Language == "zh")
-			t := spreadsheet.Table{Name: map[string]string{"zh": "漏洞导入模板", "en": "vulnerabilities"}[in.Language], Columns: rows[0], Rows: rows[1:]}
+			t := spreadsheet.Table{
+				Name:    map[string]string{"zh": "漏洞导入模板", "en": "vulnerabilities"}[in.Language],
+				Columns: rows[0],
+				Rows:    rows[1:],
+			}
 			var file bytes.Buffer
 			err := spreadsheet.Write(&file, in.Format, t)
 			return t.Name + "." + in.Format, file.Bytes(), err
 		})
-	handleRisk(s, api.Operation{Method: "POST", Path: RouteVulnerabilities + "/forget", ID: "forget-weaknesses", Audited: true, Summary: "Forget all vulnerabilities of a host"},
+	handleRisk(s, api.Operation{
+		Method:  "POST",
+		Path:    RouteVulnerabilities + "/forget",
+		ID:      "forget-weaknesses",
+		Audited: true,
+		Summary: "Forget all vulnerabilities of a host",
+	},
 		func(_ context.Context, in *api.Body[ForgottenHost]) (struct{}, error) {
 			return struct{}{}, r.Forget(in.Body.Host)
 		})
-	handleRisk(s, api.Operation{Method: "POST", Path: RouteVulnerabilities + "/ticket", ID: "ticket-weaknesses", Summary: "Send vulnerabilities to the unit that owns their host"},
+	handleRisk(s, api.Operation{
+		Method:  "POST",
+		Path:    RouteVulnerabilities + "/ticket",
+		ID:      "ticket-weaknesses",
+		Summary: "Send vulnerabilities to the unit that owns their host",
+	},
 		func(ctx context.Context, in *api.Body[vulnmgmt.Order]) (cases.Row, error) {
 			who, err := engine.Caller(ctx)
 			if err != nil {
@@ -94,7 +130,12 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		ID   string `path:"id" maxLength:"64"`
 		Body vulnmgmt.Verdict
 	}
-	handleRisk(s, api.Operation{Method: "POST", Path: RouteVulnerability + "/decision", ID: "decide-weakness", Summary: "Accept a vulnerability, call it false or fixed, or take that back"},
+	handleRisk(s, api.Operation{
+		Method:  "POST",
+		Path:    RouteVulnerability + "/decision",
+		ID:      "decide-weakness",
+		Summary: "Accept a vulnerability, call it false or fixed, or take that back",
+	},
 		func(ctx context.Context, in *verdict) (vulnmgmt.Row, error) {
 			who, err := engine.Caller(ctx)
 			if err != nil {
@@ -102,13 +143,24 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 			}
 			return r.Decide(ctx, cmp.Or(who.Full, who.Name), in.ID, in.Body)
 		})
-	handleRisk(s, api.Operation{Method: "POST", Path: RouteVulnerability + "/retest", ID: "retest-weakness", Audited: true, Summary: "Scan the port of a vulnerability again, under an authorisation on file"},
+	handleRisk(s, api.Operation{
+		Method:  "POST",
+		Path:    RouteVulnerability + "/retest",
+		ID:      "retest-weakness",
+		Audited: true,
+		Summary: "Scan the port of a vulnerability again, under an authorisation on file",
+	},
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Row, error) { return r.Retest(ctx, in.ID) })
 	type export struct {
 		vulnmgmt.Filter
 		Format string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 	}
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteVulnerabilities + "/table", ID: "export-weaknesses", Need: user.RightAlerts, Summary: "All vulnerabilities that a filter chooses, as a table"},
+	casesmod.HandleFile(s, engine, api.Operation{
+		Path:    RouteVulnerabilities + "/table",
+		ID:      "export-weaknesses",
+		Need:    user.RightAlerts,
+		Summary: "All vulnerabilities that a filter chooses, as a table",
+	},
 		func(_ context.Context, _ cases.Caller, in *export) (string, []byte, error) {
 			var file bytes.Buffer
 			t, err := r.Table(in.Filter)
@@ -117,7 +169,12 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 			}
 			return t.Name + "." + in.Format, file.Bytes(), api.StoreProblem(err)
 		})
-	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/packages", ID: "warning-packages", Summary: "The packages of warnings that are in force"},
+	handleRisk(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/packages",
+		ID:      "warning-packages",
+		Summary: "The packages of warnings that are in force",
+	},
 		func(context.Context, *api.NoInput) ([]vulnmgmt.Package, error) {
 			return append([]vulnmgmt.Package{}, r.Packages()...), nil
 		})
@@ -128,29 +185,75 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 	type scoped struct {
 		Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	}
-	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/posture", ID: "posture", Need: user.RightLook, Summary: "The posture in five parts, its inputs, its trend, and that of each site"},
+	handleRisk(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/posture",
+		ID:      "posture",
+		Need:    user.RightLook,
+		Summary: "The posture in five parts, its inputs, its trend, and that of each site",
+	},
 		func(ctx context.Context, in *scoped) (posture.Overview, error) { return d.Overview(ctx, in.Scope) })
-	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/assets", ID: "risk-assets", Summary: "Assets by risk, with their attack surface"},
+	handleRisk(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/assets",
+		ID:      "risk-assets",
+		Summary: "Assets by risk, with their attack surface",
+	},
 		func(ctx context.Context, in *posture.Filter) (posture.Assets, error) { return d.Assets(ctx, *in) })
-	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/threats", ID: "risk-threats", Summary: "Threats that assets have suffered, and those that they have not yet"},
+	handleRisk(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/threats",
+		ID:      "risk-threats",
+		Summary: "Threats that assets have suffered, and those that they have not yet",
+	},
 		func(ctx context.Context, in *scoped) (posture.Threats, error) { return d.Threats(ctx, in.Scope) })
-	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/paths", ID: "attack-paths", Summary: "Possible paths of attack to important assets"},
+	handleRisk(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/paths",
+		ID:      "attack-paths",
+		Summary: "Possible paths of attack to important assets",
+	},
 		func(ctx context.Context, in *scoped) (posture.Graph, error) { return d.Paths(ctx, in.Scope) })
-	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/exposure", ID: "exposure", Summary: "Who has the flaws of a warning, who was attacked and who fell, hour by hour"},
+	handleRisk(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/exposure",
+		ID:      "exposure",
+		Summary: "Who has the flaws of a warning, who was attacked and who fell, hour by hour",
+	},
 		func(ctx context.Context, in *posture.Query) (posture.Exposure, error) { return d.Exposure(ctx, *in) })
-	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/entries", ID: "risks", Summary: "The risks that assessors have entered"},
+	handleRisk(s, api.Operation{
+		Method:  "GET",
+		Path:    RouteRisk + "/entries",
+		ID:      "risks",
+		Summary: "The risks that assessors have entered",
+	},
 		func(context.Context, *api.NoInput) ([]posture.Rated, error) { return d.Entries() })
-	handleRisk(s, api.Operation{Method: "POST", Path: RouteRisk + "/entries", ID: "save-risk", Summary: "Enter a risk, or with its id and version rate it anew"},
+	handleRisk(s, api.Operation{
+		Method:  "POST",
+		Path:    RouteRisk + "/entries",
+		ID:      "save-risk",
+		Summary: "Enter a risk, or with its id and version rate it anew",
+	},
 		func(ctx context.Context, in *api.Body[posture.Entry]) (posture.Rated, error) {
 			return d.Save(ctx, in.Body)
 		})
-	handleRisk(s, api.Operation{Method: "DELETE", Path: RouteRisk + "/entries/{id}", ID: "remove-risk", Summary: "Remove a risk that was entered"},
+	handleRisk(s, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteRisk + "/entries/{id}",
+		ID:      "remove-risk",
+		Summary: "Remove a risk that was entered",
+	},
 		func(ctx context.Context, in *api.PathID) (struct{}, error) { return struct{}{}, d.Remove(ctx, in.ID) })
 	type printed struct {
 		posture.Filter
 		Format string `query:"format" enum:"pdf,docx" default:"pdf"`
 	}
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteRisk + "/report", ID: "risk-report", Need: user.RightAlerts, Summary: "The risk assessment with its plan of treatment"},
+	casesmod.HandleFile(s, engine, api.Operation{
+		Path:    RouteRisk + "/report",
+		ID:      "risk-report",
+		Need:    user.RightAlerts,
+		Summary: "The risk assessment with its plan of treatment",
+	},
 		func(ctx context.Context, _ cases.Caller, in *printed) (string, []byte, error) {
 			report, err := d.Report(ctx, in.Filter)
 			if err != nil {
@@ -162,6 +265,7 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 }
 
 func filterValues(f vulnmgmt.Filter, format string) url.Values {
-	return api.Values("scope", f.Scope, "q", f.Text, "host", f.Host, "zone", f.Zone, "system", f.System, "state", f.State, "only", f.Only, "by", f.By,
+	return api.Values("scope", f.Scope, "q", f.Text, "host", f.Host, "zone", f.Zone, "system", f.System,
+		"state", f.State, "only", f.Only, "by", f.By,
 		"offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit), "format", format)
 }

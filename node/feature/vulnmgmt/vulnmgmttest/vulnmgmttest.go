@@ -68,18 +68,32 @@ func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 	mask := strings.NewReplacer("13812345678", "138****5678").Replace
 	Must(dir.Units.Import(t.Context(), directorytest.Rows("id,name", "school,教育局"), false))
 	Must(dir.Assets.Import(t.Context(), directorytest.Rows("ip,name,type,system,place,owner,unit,importance,data,tags",
-		Portal+",门户,server,学籍,cloud,lin,教育局,,,internet", Database+",学籍库,server,学籍,cloud,lin,教育局,important,sensitive", Printer+",打印机,device,办公,office,lin,教育局"), false))
+		Portal+",门户,server,学籍,cloud,lin,教育局,,,internet", Database+",学籍库,server,学籍,cloud,lin,教育局,important,sensitive",
+		Printer+",打印机,device,办公,office,lin,教育局"),
+		false))
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	engine := cases.New(cases.Config{
-		Log:   &acts.Log{Site: site, Ledger: table.Handle, Sealer: docs.Sealer, Logger: log, Lasting: true},
-		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), noArchive{}, docs.Sealer), Plans: Must(defaultPlans()), Directory: &dispatch.Service{Directory: dir},
-		IsLeader: isLeader, Settle: docs.Settle, Offset: func() time.Duration { return 0 }, Mask: mask,
-		Tree: func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{site}}, nil },
+		Log:       &acts.Log{Site: site, Ledger: table.Handle, Sealer: docs.Sealer, Logger: log, Lasting: true},
+		Vault:     archive.New(filepath.Join(t.TempDir(), "cases.db"), noArchive{}, docs.Sealer),
+		Plans:     Must(defaultPlans()),
+		Directory: &dispatch.Service{Directory: dir},
+		IsLeader:  isLeader,
+		Settle:    docs.Settle,
+		Offset:    func() time.Duration { return 0 },
+		Mask:      mask,
+		Tree:      func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{site}}, nil },
 	})
 	t.Cleanup(func() { _ = engine.Vault.Close() })
 	return vulnmgmt.Config{
-		Context: &lookup.Context{Site: site, Directories: dir.Views}, Observations: lwwstoretest.New(t, site), Docs: docs, Cases: engine, Inside: netip.Addr.IsPrivate,
-		Zone: func(a netip.Addr) string { return map[string]string{Portal: "dmz"}[a.String()] }, Mask: mask, IsLeader: isLeader, Logger: log,
+		Context:      &lookup.Context{Site: site, Directories: dir.Views},
+		Observations: lwwstoretest.New(t, site),
+		Docs:         docs,
+		Cases:        engine,
+		Inside:       netip.Addr.IsPrivate,
+		Zone:         func(a netip.Addr) string { return map[string]string{Portal: "dmz"}[a.String()] },
+		Mask:         mask,
+		IsLeader:     isLeader,
+		Logger:       log,
 	}
 }
 
@@ -118,7 +132,13 @@ func InstallCatalogs(t testing.TB, r *vulnmgmt.Service, bodies ...string) {
 func Scan(tool, host string, numbers ...string) vuln.Survey {
 	s := vuln.Survey{Source: tool, Covered: []vuln.Host{{Address: host}}}
 	for _, number := range numbers {
-		s.Findings = append(s.Findings, vuln.Finding{Host: s.Covered[0], Port: 443, Title: number, IDs: []string{number}, Severity: vuln.High})
+		s.Findings = append(s.Findings, vuln.Finding{
+			Host:     s.Covered[0],
+			Port:     443,
+			Title:    number,
+			IDs:      []string{number},
+			Severity: vuln.High,
+		})
 	}
 	return s
 }

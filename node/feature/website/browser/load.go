@@ -85,7 +85,11 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 	window, shut := chromedp.NewContext(allocated, chromedp.WithRuntimeDisabled())
 	defer shut()
 
-	t := &tab{client: client, events: make(chan any, requestsMax), crashed: func() { end(errors.New("it took too much memory or processor time")) }}
+	t := &tab{
+		client:  client,
+		events:  make(chan any, requestsMax),
+		crashed: func() { end(errors.New("it took too much memory or processor time")) },
+	}
 	if err := chromedp.Listen(window, t.onEvent); err != nil {
 		p.stop()
 		return PageLoad{}, fmt.Errorf("the browser did not start: %w: %s", err, p.stderr)
@@ -126,7 +130,8 @@ func (t *tab) onEvent(event any) {
 		t.loading.Store(false)
 	case *inspector.EventTargetCrashed:
 		t.crashed()
-	case *intercept.EventRequestPaused, *page.EventJavascriptDialogOpening, *page.EventWindowOpen, *network.EventWebSocketCreated:
+	case *intercept.EventRequestPaused, *page.EventJavascriptDialogOpening, *page.EventWindowOpen,
+		*network.EventWebSocketCreated:
 		if t.received.Load() < requestsMax {
 			t.received.Add(1)
 			t.events <- event
@@ -147,7 +152,10 @@ func (t *tab) serve(ctx context.Context) {
 				if answer := t.fetch(ctx, e); answer != nil {
 					_, _ = chromedp.Call(ctx, intercept.FulfillRequest, *answer)
 				} else { // "aborted" keeps the page, whereas any other reason shows the browser's error page
-					_, _ = chromedp.Call(ctx, intercept.FailRequest, intercept.FailRequestParams{RequestID: e.RequestID, ErrorReason: network.ErrorReasonAborted})
+					_, _ = chromedp.Call(ctx, intercept.FailRequest, intercept.FailRequestParams{
+						RequestID:   e.RequestID,
+						ErrorReason: network.ErrorReasonAborted,
+					})
 				}
 			case *page.EventJavascriptDialogOpening:
 				t.mu.Lock()
@@ -169,7 +177,8 @@ func (t *tab) recordStep(s Step, body []byte) {
 	defer t.mu.Unlock()
 	s.URL, s.Error = webpage.Clip(s.URL), webpage.Clip(s.Error)
 	t.result.Trace = append(t.result.Trace, s)
-	if s.Type == "script" || s.Type == "other" && strings.Contains(s.URL, ".js") || bytes.HasPrefix(body, []byte("\x00asm")) {
+	if s.Type == "script" || s.Type == "other" && strings.Contains(s.URL, ".js") ||
+		bytes.HasPrefix(body, []byte("\x00asm")) {
 		t.result.Code = append(t.result.Code, string(body))
 	}
 }
@@ -195,7 +204,12 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 	a := t.client.Do(ctx, r)
 	t.bytes.Add(int64(len(a.Body)))
 	step := Step{
-		Type: strings.ToLower(string(e.ResourceType)), URL: to.String(), Status: a.Status, Bytes: len(a.Body), Inward: errors.Is(a.Err, fetch.ErrNotPublic), Program: IsProgram(a),
+		Type:    strings.ToLower(string(e.ResourceType)),
+		URL:     to.String(),
+		Status:  a.Status,
+		Bytes:   len(a.Body),
+		Inward:  errors.Is(a.Err, fetch.ErrNotPublic),
+		Program: IsProgram(a),
 	}
 	step.Framed = e.FrameID != t.frame
 	if e.ResourceType == network.ResourceTypeDocument && !step.Framed {
@@ -208,13 +222,21 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 	if a.Err != nil || step.Program {
 		return nil
 	}
-	answer := &intercept.FulfillRequestParams{RequestID: e.RequestID, ResponseCode: int64(a.Status), ResponsePhrase: "-", Body: a.Body}
+	answer := &intercept.FulfillRequestParams{
+		RequestID:      e.RequestID,
+		ResponseCode:   int64(a.Status),
+		ResponsePhrase: "-",
+		Body:           a.Body,
+	}
 	if len(a.Body) == 0 {
 		answer.Body = []byte{'\n'} // an empty body would mean "ask the network"
 	}
 	for name, values := range a.Header {
 		for _, value := range values {
-			answer.ResponseHeaders = append(answer.ResponseHeaders, &intercept.HeaderEntry{Name: name, Value: strings.ToValidUTF8(value, "")})
+			answer.ResponseHeaders = append(answer.ResponseHeaders, &intercept.HeaderEntry{
+				Name:  name,
+				Value: strings.ToValidUTF8(value, ""),
+			})
 		}
 	}
 	return answer
@@ -260,7 +282,10 @@ func (t *tab) load(ctx context.Context) error {
 }
 
 func (t *tab) capture(ctx context.Context) error {
-	shot, err := chromedp.Call(ctx, page.CaptureScreenshot, page.CaptureScreenshotParams{Format: page.CaptureScreenshotFormatJpeg, Quality: new(int64(60))})
+	shot, err := chromedp.Call(ctx, page.CaptureScreenshot, page.CaptureScreenshotParams{
+		Format:  page.CaptureScreenshotFormatJpeg,
+		Quality: new(int64(60)),
+	})
 	if err != nil {
 		return err
 	}
@@ -272,6 +297,8 @@ func (t *tab) capture(ctx context.Context) error {
 		return err
 	}
 	call := fmt.Sprintf("(%s)(%q, %d)", appearance, webpage.Attribute, fetch.BodyMax)
-	t.result.HTML, err = chromedp.Run(ctx, chromedp.Evaluate[string](call, func(p *runtime.EvaluateParams) { p.ContextID = world.ExecutionContextID }))
+	t.result.HTML, err = chromedp.Run(ctx, chromedp.Evaluate[string](call, func(p *runtime.EvaluateParams) {
+		p.ContextID = world.ExecutionContextID
+	}))
 	return err
 }

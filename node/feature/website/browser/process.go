@@ -43,7 +43,8 @@ type process struct {
 
 func start(ctx context.Context, program string) (*process, error) {
 	const outputBytesMax = 64 << 20 // chromedp queues all messages without a limit
-	cmd, err := sandbox.Command(ctx, sandbox.Limits{Memory: 2 << 30, CPU: 30 * time.Second}, program, append(strings.Fields(flags), "--user-agent="+fetch.UserAgent)...)
+	cmd, err := sandbox.Command(ctx, sandbox.Limits{Memory: 2 << 30, CPU: 30 * time.Second}, program,
+		append(strings.Fields(flags), "--user-agent="+fetch.UserAgent)...)
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +65,10 @@ func start(ctx context.Context, program string) (*process, error) {
 	cmd.ExtraFiles = []*os.File{childIn, childOut}
 	cmd.Stderr = &p.stderr
 	if err := cmd.Start(); err != nil {
-		return nil, errors.Join(fmt.Errorf("start the browser in namespaces of its own (under systemd, see /usr/share/doc/fengsui/cells.conf): %w", err), p.pipes.Close())
+		return nil, errors.Join(fmt.Errorf(
+			"start the browser in namespaces of its own (under systemd, see /usr/share/doc/fengsui/cells.conf): %w",
+			err),
+			p.pipes.Close())
 	}
 	return p, nil
 }
@@ -79,7 +83,8 @@ func (p *process) stop() {
 // Allocate implements chromedp.Allocator.
 func (p *process) Allocate(ctx context.Context, options ...chromedp.BrowserOption) (*chromedp.Browser, error) {
 	quiet := func(string, ...any) {}
-	return chromedp.NewBrowserTransport(ctx, p.pipes, append(options, chromedp.WithBrowserLogf(quiet), chromedp.WithBrowserErrorf(quiet))...)
+	return chromedp.NewBrowserTransport(ctx, p.pipes,
+		append(options, chromedp.WithBrowserLogf(quiet), chromedp.WithBrowserErrorf(quiet))...)
 }
 
 // Wait implements chromedp.Allocator.

@@ -86,7 +86,8 @@ func documentExtension(r webpage.Ref) string {
 		return ""
 	}
 	query, _ := url.QueryUnescape(r.URL.RawQuery) // a malformed query yields no name
-	for _, ending := range append([]string{path.Ext(r.URL.Path)}, extensionPattern.FindAllString(query+" "+r.Text, 8)...) {
+	for _, ending := range append([]string{path.Ext(r.URL.Path)},
+		extensionPattern.FindAllString(query+" "+r.Text, 8)...) {
 		if textextract.IsDocumentName(ending) {
 			return ending
 		}
@@ -95,16 +96,20 @@ func documentExtension(r webpage.Ref) string {
 }
 
 func isPageURL(u *url.URL) bool {
-	return u.RawQuery == "" && (slices.Contains([]string{".html", ".htm", ".shtml"}, path.Ext(u.Path)) || strings.HasSuffix(u.Path, "/"))
+	return u.RawQuery == "" &&
+		(slices.Contains([]string{".html", ".htm", ".shtml"}, path.Ext(u.Path)) || strings.HasSuffix(u.Path, "/"))
 }
 
 // mayBeFile reports whether a link may be a file and is worth a request. Only its content can confirm that.
 func mayBeFile(r webpage.Ref) bool {
-	return documentExtension(r) != "" || !isPageURL(r.URL) && (downloadURLPattern.MatchString(r.URL.RequestURI()) || downloadTextPattern.MatchString(r.Text))
+	return documentExtension(r) != "" ||
+		!isPageURL(r.URL) &&
+			(downloadURLPattern.MatchString(r.URL.RequestURI()) || downloadTextPattern.MatchString(r.Text))
 }
 
 // quotedFile matches the address of a document in a script, which is how several CMSs write their list of attachments.
-var quotedFile = regexp.MustCompile(`(?i)['"]([^'"\s<>|\\+]{1,300}\.(?:docx?|xlsx?|pdf|ofd|wps|et|csv|zip|rar|7z))\\?['"|]`)
+var quotedFile = regexp.MustCompile(
+	`(?i)['"]([^'"\s<>|\\+]{1,300}\.(?:docx?|xlsx?|pdf|ofd|wps|et|csv|zip|rar|7z))\\?['"|]`)
 
 // collectRefs returns the references of a page, including files that its scripts name and files passed to a viewer.
 func collectRefs(p *webpage.Page) []webpage.Ref {
@@ -139,12 +144,16 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, front map[
 	for _, r := range collectRefs(p) {
 		at := r.URL.String()
 		own := webpage.SameOwner(c.Client.Site, r.URL)
-		if len(at) >= 1000 || at == address || linked[at] || !isSafeToFetch(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
+		if len(at) >= 1000 || at == address || linked[at] || !isSafeToFetch(r.URL) ||
+			!strings.HasPrefix(r.URL.Scheme, "http") {
 			continue
 		}
-		scan := r.Use == webpage.Image && own && (lists || rosterPattern.MatchString(r.Text)) // OCR of every news photograph would cost too much
+		// OCR of every news photograph would cost too much
+		scan := r.Use == webpage.Image && own && (lists || rosterPattern.MatchString(r.Text))
 		guess := !isOfferedFile(r, own) && !scan
-		if guess && (r.Use != webpage.Link || !inner || r.URL.Host != p.URL.Host || isPageURL(r.URL) || front[at] || guesses == guessesMax) {
+		if guess &&
+			(r.Use != webpage.Link || !inner || r.URL.Host != p.URL.Host || isPageURL(r.URL) || front[at] ||
+				guesses == guessesMax) {
 			continue
 		}
 		linked[at] = true
@@ -171,7 +180,9 @@ func isOfferedFile(r webpage.Ref, sameOwner bool) bool {
 }
 
 func (s *Surroundings) removeAttachments(shouldRemove func(Attachment) bool) {
-	s.Attachments = slices.DeleteFunc(s.Attachments, func(a Attachment) bool { return a.Holds == "" && shouldRemove(a) })
+	s.Attachments = slices.DeleteFunc(s.Attachments, func(a Attachment) bool {
+		return a.Holds == "" && shouldRemove(a)
+	})
 }
 
 // findOrAddAttachment finds or adds an attachment. If the list is full, it evicts one that was read and held nothing.
@@ -181,7 +192,9 @@ func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
 		return &s.Attachments[i]
 	}
 	if len(s.Attachments) >= attachmentsMax {
-		i := slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.Holds == "" && (a.Unread == "" || a.Guess) })
+		i := slices.IndexFunc(s.Attachments, func(a Attachment) bool {
+			return a.Holds == "" && (a.Unread == "" || a.Guess)
+		})
 		if i < 0 {
 			s.Overflow = page
 			return nil
@@ -233,7 +246,8 @@ func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []
 
 func (c Checker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
 	c.Client.BodyMax = fileMax
-	return c.Client.Get(ctx, u, http.Header{"Referer": {c.Client.Site.String()}}) // download handlers refuse other referrers
+	// download handlers refuse other referrers
+	return c.Client.Get(ctx, u, http.Header{"Referer": {c.Client.Site.String()}})
 }
 
 // readAttachment updates a from the response, unless ctx ends meanwhile. Earlier findings are kept while the file
@@ -293,14 +307,18 @@ func (c Checker) readFile(ctx context.Context, name string, answer *fetch.Answer
 	defer c.Parsers.releaseReader()
 	var numbers personal.Counter
 	// Any other download counts as a document, so that content without a parser is reported.
-	err = textextract.Extract(ctx, &numbers, "attachment.doc", bytes.NewReader(answer.Body), textextract.Limits{Unpacked: 128 << 20, Time: 2 * time.Minute})
+	err = textextract.Extract(ctx, &numbers, "attachment.doc", bytes.NewReader(answer.Body), textextract.Limits{
+		Unpacked: 128 << 20,
+		Time:     2 * time.Minute,
+	})
 	if tally := numbers.Tally(); tally.Serious() {
 		holds = tally.String()
 	}
 	switch {
 	case answer.Err != nil:
 		err = fetchError(answer.Err)
-	case err == nil && holds == "" && name != "" && isPage(answer) && strings.Contains(answer.Header.Get("Content-Type"), "html"):
+	case err == nil && holds == "" && name != "" && isPage(answer) &&
+		strings.Contains(answer.Header.Get("Content-Type"), "html"):
 		err = errPageInstead
 	}
 	return holds, err
@@ -311,5 +329,6 @@ func isPage(a *fetch.Answer) bool {
 	if strings.HasPrefix(strings.ToLower(a.Header.Get("Content-Disposition")), "attachment") {
 		return false
 	}
-	return textextract.IsPage(a.Body) || strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") && textextract.IsText(a.Body)
+	return textextract.IsPage(a.Body) ||
+		strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") && textextract.IsText(a.Body)
 }

@@ -30,7 +30,9 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	if a.Status/100 == 2 && !isPage(a) && !textextract.IsText(a.Body) && !textextract.IsMedia(a.Body) {
 		var file Attachment
 		c.readAttachment(ctx, &file, c.getFile(ctx, a.URL))
-		v.Signs, j.Partial = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Leak }), file.Unread
+		v.Signs, j.Partial = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool {
+			return s.Kind == webpage.Leak
+		}), file.Unread
 		if file.Holds != "" {
 			v.Signs = append(v.Signs, leakSign(a.URL, file.Holds))
 		}
@@ -61,7 +63,8 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 // Mask redacts personal numbers in signs, in place.
 func Mask(signs []webpage.Sign) []webpage.Sign {
 	for i, s := range signs {
-		signs[i].Why, signs[i].WhyZH, signs[i].Subject = personal.Redact(s.Why), personal.Redact(s.WhyZH), personal.Redact(s.Subject)
+		signs[i].Why, signs[i].WhyZH, signs[i].Subject = personal.Redact(s.Why), personal.Redact(s.WhyZH),
+			personal.Redact(s.Subject)
 	}
 	return signs
 }

@@ -66,7 +66,8 @@ func (c Checker) signs(p *webpage.Page) []webpage.Sign {
 	signs := c.Lexicon.Signs(c.Client.Site, p)
 	for _, r := range p.Refs {
 		if (r.Use == webpage.Redirect || r.URL.Host != p.URL.Host) && c.Listed(r.URL.String()) {
-			signs = append(signs, webpage.NewSign(webpage.Trojan, webpage.Sure, "threat intelligence lists the address", "地址命中威胁情报", r.URL.Scheme+"://"+r.URL.Host))
+			signs = append(signs, webpage.NewSign(webpage.Trojan, webpage.Sure,
+				"threat intelligence lists the address", "地址命中威胁情报", r.URL.Scheme+"://"+r.URL.Host))
 		}
 	}
 	return signs
@@ -76,7 +77,8 @@ func (v *View) parse(source string, parse func(*url.URL, string) (*webpage.Page,
 	v.Source, v.Signs = source, append(v.Signs, findLeak(v.Page.URL, textextract.Plain([]byte(source)))...)
 	page, err := parse(v.Page.URL, source)
 	if err != nil {
-		v.Signs = append(v.Signs, webpage.NewSign(webpage.Defaced, webpage.Sure, "the page is built so that it cannot be read", "页面结构异常，无法解析", err.Error()))
+		v.Signs = append(v.Signs, webpage.NewSign(webpage.Defaced, webpage.Sure,
+			"the page is built so that it cannot be read", "页面结构异常，无法解析", err.Error()))
 		return
 	}
 	v.Page = page
@@ -91,7 +93,8 @@ func findLeak(at *url.URL, text []byte) []webpage.Sign {
 }
 
 func leakSign(at *url.URL, holds string) webpage.Sign {
-	return webpage.NewSign(webpage.Leak, webpage.Sure, "numbers of people lie open", "个人信息未脱敏", at.RequestURI()+" ("+holds+")")
+	return webpage.NewSign(webpage.Leak, webpage.Sure, "numbers of people lie open",
+		"个人信息未脱敏", at.RequestURI()+" ("+holds+")")
 }
 
 // Render opens the page in the browser. On error, the view covers the page's behaviour up to the error.
@@ -113,8 +116,10 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 		case step.Type == browser.Navigation:
 			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: to})
 			status = cmp.Or(step.Status, status)
-		case step.Inward && (step.Type != "image" || to.RawQuery != ""): // editors paste images from their internal network
-			v.Signs = append(v.Signs, webpage.NewSign(webpage.Trojan, webpage.Odd, "the page reaches for the visitor's inner network", "页面试图访问内网", to.Host))
+		case step.Inward && (step.Type != "image" || to.RawQuery != ""):
+			// editors paste images from their internal network
+			v.Signs = append(v.Signs, webpage.NewSign(webpage.Trojan, webpage.Odd,
+				"the page reaches for the visitor's inner network", "页面试图访问内网", to.Host))
 		case !step.Framed && slices.Contains([]string{"script", "xhr", "fetch", "ping", browser.Socket}, step.Type):
 			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Script, URL: to})
 		}

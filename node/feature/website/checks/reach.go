@@ -76,7 +76,9 @@ type KnownAddresses struct {
 
 // Names resolves the website's name with the node's resolver and the given ones. Websites move, and CDNs give each
 // client different answers, so an unknown address is a hijack only if it does not serve the website.
-func (c Checker) Names(ctx context.Context, resolvers []string, w *KnownAddresses) (all []Resolution, signs []webpage.Sign) {
+func (c Checker) Names(
+	ctx context.Context, resolvers []string, w *KnownAddresses,
+) (all []Resolution, signs []webpage.Sign) {
 	name := c.Client.Site.Hostname()
 	if _, err := netip.ParseAddr(name); err == nil {
 		return nil, nil
@@ -93,9 +95,11 @@ func (c Checker) Names(ctx context.Context, resolvers []string, w *KnownAddresse
 		}
 		if err != nil {
 			r.Error = err.Error()
-			signs = append(signs, webpage.NewSign(DNSFailure, webpage.Sure, "the name is not resolved", "域名无法解析", who+": "+r.Error))
+			signs = append(signs,
+				webpage.NewSign(DNSFailure, webpage.Sure, "the name is not resolved", "域名无法解析", who+": "+r.Error))
 		} else if r.Hijacked = !c.pointsToWebsite(ctx, found, w); r.Hijacked {
-			signs = append(signs, webpage.NewSign(DNSHijack, webpage.Sure, "the name leads elsewhere", "域名被解析到别处", who+" → "+strings.Join(r.Addresses, " ")))
+			signs = append(signs, webpage.NewSign(DNSHijack, webpage.Sure, "the name leads elsewhere", "域名被解析到别处",
+				who+" → "+strings.Join(r.Addresses, " ")))
 		}
 		all = append(all, r)
 	}
@@ -109,7 +113,9 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, w *Kno
 			return !slices.ContainsFunc(w.Declared, func(p netip.Prefix) bool { return p.Contains(a) })
 		})
 	}
-	c.Client.Addresses = slices.DeleteFunc(slices.Clone(found), func(a netip.Addr) bool { return slices.Contains(w.Known, a) })
+	c.Client.Addresses = slices.DeleteFunc(slices.Clone(found), func(a netip.Addr) bool {
+		return slices.Contains(w.Known, a)
+	})
 	if len(c.Client.Addresses) == 0 {
 		return true
 	}
@@ -117,7 +123,8 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, w *Kno
 	validCert := a.Certificate != nil && a.Certificate.Fault == "" && !c.Lexicon.Foreign(c.Client.Site, a.URL)
 	switch page := c.Read(ctx, a).Outline; {
 	case len(w.Known) == 0, validCert:
-	case a.Status == 0: // next to a known address, it may be in an address family or network that this node cannot reach
+	case a.Status == 0:
+		// next to a known address, it may be in an address family or network that this node cannot reach
 		return len(c.Client.Addresses) < len(found)
 	case w.HadValidCert, w.Page != nil && (page == nil || webpage.Compare(w.Page, page).Text >= 50):
 		return false

@@ -25,22 +25,35 @@ func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
 		who, whoZH string
 		header     http.Header
 	}{
-		{"search engines", "搜索引擎", http.Header{"User-Agent": {"Mozilla/5.0 (compatible; Baiduspider/2.0; Googlebot/2.1; +http://www.baidu.com/search/spider.html)"}}},
+		{
+			"search engines",
+			"搜索引擎",
+			http.Header{
+				"User-Agent": {
+					"Mozilla/5.0 (compatible; Baiduspider/2.0; Googlebot/2.1; +http://www.baidu.com/search/spider.html)",
+				},
+			},
+		},
 		{"phones that come from a search", "经搜索进入的手机", http.Header{
-			"User-Agent": {"Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Mobile Safari/537.36"},
-			"Referer":    {"https://www.baidu.com/s?wd=google.com"},
+			"User-Agent": {
+				"Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Mobile Safari/537.36",
+			},
+			"Referer": {"https://www.baidu.com/s?wd=google.com"},
 		}},
 	} {
 		a := c.Client.Get(ctx, c.Client.Site, persona.header)
-		if a.Status >= http.StatusBadRequest && a.URL.Host == usual.Page.URL.Host { // firewalls recognize a fake crawler
+		// firewalls recognize a fake crawler
+		if a.Status >= http.StatusBadRequest && a.URL.Host == usual.Page.URL.Host {
 			continue
 		}
 		other := c.Read(ctx, a)
 		if other.Leaks() {
 			other.Source = ""
 		}
-		if more := c.moreLinks(usual.Page, other.Page); len(more) > 1 && persona.header.Get("Referer") == "" { // phones may have a page of their own
-			other.Signs = append(other.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd, "there are links to other domains", "多出外链", strings.Join(more, " ")))
+		// phones may have a page of their own
+		if more := c.moreLinks(usual.Page, other.Page); len(more) > 1 && persona.header.Get("Referer") == "" {
+			other.Signs = append(other.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd,
+				"there are links to other domains", "多出外链", strings.Join(more, " ")))
 		}
 		for _, s := range other.Signs {
 			if !shown[s.Mark()] {
@@ -83,7 +96,8 @@ type Surroundings struct {
 	Digest  uint32            `json:"digest"` // digest of its scripts, styles and images
 	Banners map[string]Banner `json:"banners,omitempty"`
 	Read    []uint32          `json:"read,omitempty"` // checksums of followed links, least recent first
-	Bad     []string          `json:"bad,omitempty"`  // links with findings, followed in every pass until they are fixed
+	// links with findings, followed in every pass until they are fixed
+	Bad []string `json:"bad,omitempty"`
 
 	Attachments []Attachment `json:"attachments,omitempty"`
 	Overflow    string       `json:"overflow,omitempty"` // a page whose attachments exceeded the limit
@@ -93,7 +107,8 @@ type Surroundings struct {
 func sameHostURLs(p *webpage.Page, use webpage.Use, limit int) (list []*url.URL) {
 	seen := map[string]bool{p.URL.RequestURI(): true}
 	for _, r := range p.Refs {
-		if at := r.URL.RequestURI(); r.Use == use && r.URL.Host == p.URL.Host && !seen[at] && len(at) < 1000 && len(list) < limit {
+		if at := r.URL.RequestURI(); r.Use == use && r.URL.Host == p.URL.Host && !seen[at] && len(at) < 1000 &&
+			len(list) < limit {
 			seen[at], list = true, append(list, r.URL)
 		}
 	}
@@ -115,7 +130,8 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 		get(u)
 	}
 	for _, u := range sameHostURLs(p, webpage.Script, 12) {
-		signs = append(signs, annotateLocation(u, c.Lexicon.Signs(c.Client.Site, &webpage.Page{Code: []string{string(get(u))}}))...)
+		signs = append(signs,
+			annotateLocation(u, c.Lexicon.Signs(c.Client.Site, &webpage.Page{Code: []string{string(get(u))}}))...)
 	}
 	banners := map[string]Banner{}
 	for _, u := range sameHostURLs(p, webpage.Image, 4) {
@@ -125,7 +141,8 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 			if now := (Banner{sum, webpage.GridOf(file)}); was.Grid.Differs(now.Grid) < 50 {
 				was = now
 			} else {
-				signs = append(signs, webpage.NewSign(webpage.Defaced, webpage.Odd, "a picture has been overwritten", "图片被替换", fmt.Sprintf("%s (%08x)", u.Path, sum)))
+				signs = append(signs, webpage.NewSign(webpage.Defaced, webpage.Odd, "a picture has been overwritten",
+					"图片被替换", fmt.Sprintf("%s (%08x)", u.Path, sum)))
 			}
 		}
 		banners[u.RequestURI()] = was
@@ -166,7 +183,9 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	links = slices.DeleteFunc(links, func(u *url.URL) bool {
 		return slices.Contains(known.Bad, u.String()) || !isSafeToFetch(u) || textextract.IsDocumentName(u.Path)
 	})
-	slices.SortStableFunc(links, func(a, b *url.URL) int { return slices.Index(known.Read, key(a)) - slices.Index(known.Read, key(b)) })
+	slices.SortStableFunc(links, func(a, b *url.URL) int {
+		return slices.Index(known.Read, key(a)) - slices.Index(known.Read, key(b))
+	})
 	links = links[:min(len(links), linksPerPass)]
 	for _, bad := range known.Bad {
 		if u, err := url.Parse(bad); err == nil {
@@ -175,7 +194,9 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	}
 	known.Bad = nil
 	for _, u := range links {
-		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-remembered):], func(k uint32) bool { return k == key(u) }), key(u))
+		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-remembered):], func(k uint32) bool {
+			return k == key(u)
+		}), key(u))
 		found := onlySure(c.checkLinkedPage(ctx, u, pages, known))
 		signs = append(signs, annotateLocation(u, found)...)
 		if len(found) > 0 && len(known.Bad) < linksPerPass {
@@ -188,12 +209,15 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 // isSafeToFetch reports whether u may be fetched. It excludes programs, audio, video, and links that may have side
 // effects.
 func isSafeToFetch(u *url.URL) bool {
-	return !webpage.MayHaveSideEffects(u) && !webpage.IsProgram(u.Path) && !slices.Contains(strings.Fields(".mp4 .mp3 .flv .avi .wmv .mov"), strings.ToLower(path.Ext(u.Path)))
+	return !webpage.MayHaveSideEffects(u) && !webpage.IsProgram(u.Path) &&
+		!slices.Contains(strings.Fields(".mp4 .mp3 .flv .avi .wmv .mov"), strings.ToLower(path.Ext(u.Path)))
 }
 
 // checkLinkedPage evaluates a linked page and records its attachments. A link that turns out to be a file is recorded
 // as an attachment itself.
-func (c Checker) checkLinkedPage(ctx context.Context, u *url.URL, front map[string]bool, known *Surroundings) []webpage.Sign {
+func (c Checker) checkLinkedPage(
+	ctx context.Context, u *url.URL, front map[string]bool, known *Surroundings,
+) []webpage.Sign {
 	a := c.Client.Get(ctx, u, nil)
 	if a.Status/100 == 2 && (!isPage(a) || a.Err != nil) {
 		known.findOrAddAttachment(u.String(), u.String())

@@ -98,7 +98,8 @@ func (a *Answer) OK() bool { return a.Err == nil && a.Status/100 == 2 }
 func ParseURL(s string) (*url.URL, error) {
 	u, err := url.Parse(s)
 	if err != nil || len(s) > 2000 || u.Hostname() == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, fmt.Errorf("%.80q is no address of a page: write it as https://www.example.gov.cn/, without a password", s)
+		return nil, fmt.Errorf(
+			"%.80q is no address of a page: write it as https://www.example.gov.cn/, without a password", s)
 	}
 	if name, err := idna.Lookup.ToASCII(u.Hostname()); err == nil {
 		u.Host = strings.Replace(u.Host, u.Hostname(), name, 1)
@@ -168,7 +169,8 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 	}
 	host := r.URL.Hostname()
 	port := cmp.Or(r.URL.Port(), defaultPort)
-	isOwnSite := strings.EqualFold(host, c.Site.Hostname()) && (port == c.Site.Port() || port == defaultPort && c.Site.Port() == "")
+	isOwnSite := strings.EqualFold(host, c.Site.Hostname()) &&
+		(port == c.Site.Port() || port == defaultPort && c.Site.Port() == "")
 	addresses := c.Addresses
 	if !isOwnSite || len(addresses) == 0 {
 		done := startTimer(&a.Phases.DNS)
@@ -183,8 +185,14 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 		return conn, err
 	}
 	defer startTimer(&a.Phases.TLS)()
-	config := &tls.Config{ServerName: host, InsecureSkipVerify: true, MinVersion: tls.VersionTLS10, MaxVersion: r.MaxTLS}
-	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) { // a server with old ciphers must not be reported as down
+	config := &tls.Config{
+		ServerName:         host,
+		InsecureSkipVerify: true,
+		MinVersion:         tls.VersionTLS10,
+		MaxVersion:         r.MaxTLS,
+	}
+	// a server with old ciphers must not be reported as down
+	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) {
 		config.CipherSuites = append(config.CipherSuites, suite.ID)
 	}
 	secure := tls.Client(conn, config)
@@ -199,12 +207,18 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 }
 
 // dial tries the addresses in turn, and returns the first one's error when none answers.
-func (c Client) dial(ctx context.Context, addresses []netip.Addr, port string, isOwnSite bool, a *Answer) (_ net.Conn, firstErr error) {
+func (c Client) dial(
+	ctx context.Context, addresses []netip.Addr, port string, isOwnSite bool, a *Answer,
+) (_ net.Conn, firstErr error) {
 	defer startTimer(&a.Phases.Connect)()
-	dialer := egress.Dialer{Guard: func(to netip.Addr) error { return c.checkAddress(to, isOwnSite, c.Inside) }, Timeout: 6 * time.Second}
+	dialer := egress.Dialer{
+		Guard:   func(to netip.Addr) error { return c.checkAddress(to, isOwnSite, c.Inside) },
+		Timeout: 6 * time.Second,
+	}
 	for _, address := range addresses {
 		to, err := netip.ParseAddrPort(net.JoinHostPort(address.String(), port))
-		if err = cmp.Or(err, dialer.Guard.Check(address)); err != nil { // a refusal is reported as such, not as a failed dial
+		// a refusal is reported as such, not as a failed dial
+		if err = cmp.Or(err, dialer.Guard.Check(address)); err != nil {
 			firstErr = cmp.Or(firstErr, err)
 			continue
 		}
@@ -223,10 +237,14 @@ func (c Client) verifyCertificate(host string, chain []*x509.Certificate) *Certi
 	for _, cert := range chain[1:] {
 		intermediates.AddCert(cert)
 	}
-	out := &Certificate{Issuer: fmt.Sprintf("%.100s", cmp.Or(chain[0].Issuer.CommonName, chain[0].Issuer.String())), Until: chain[0].NotAfter}
+	out := &Certificate{
+		Issuer: fmt.Sprintf("%.100s", cmp.Or(chain[0].Issuer.CommonName, chain[0].Issuer.String())),
+		Until:  chain[0].NotAfter,
+	}
 	_, err := chain[0].Verify(x509.VerifyOptions{DNSName: host, Roots: c.Roots, Intermediates: intermediates})
 	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok {
-		err = x509.CertificateInvalidError{Reason: invalid.Reason} // omit the current time, so that the message is the same in every round
+		// omit the current time, so that the message is the same in every round
+		err = x509.CertificateInvalidError{Reason: invalid.Reason}
 	}
 	if err != nil {
 		out.Fault = fmt.Sprintf("%.200s", strings.TrimRight(strings.TrimPrefix(err.Error(), "x509: "), ": "))
@@ -240,9 +258,14 @@ func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar,
 	if err != nil {
 		return err
 	}
-	request.Header = http.Header{"User-Agent": {UserAgent}, "Accept": {"text/html,application/xhtml+xml,*/*;q=0.8"}, "Accept-Language": {"zh-CN,zh;q=0.9"}}
+	request.Header = http.Header{
+		"User-Agent":      {UserAgent},
+		"Accept":          {"text/html,application/xhtml+xml,*/*;q=0.8"},
+		"Accept-Language": {"zh-CN,zh;q=0.9"},
+	}
 	maps.Copy(request.Header, r.Header)
-	request.Header.Del("Accept-Encoding") // lets the transport decompress, so that the limit applies to the decompressed size
+	// lets the transport decompress, so that the limit applies to the decompressed size
+	request.Header.Del("Accept-Encoding")
 	done := startTimer(&a.Phases.Wait)
 	response, err := egress.OverConn(conn, jar, 64<<10).Do(request)
 	done()

@@ -56,9 +56,21 @@ func TestGuard(t *testing.T) {
 	n := Network{IsInternal: netip.MustParsePrefix("59.255.0.0/16").Contains}
 	public, inner, never := [3]bool{true, true, true}, [3]bool{false, false, true}, [3]bool{}
 	for address, want := range map[string][3]bool{
-		"203.0.113.77": public, "2001:db8::77": public,
-		"10.251.3.77": inner, "59.255.1.1": inner, "100.77.3.77": inner, "fd77::77": inner, "::ffff:192.168.251.77": inner,
-		"127.0.0.1": never, "::1": never, "0.0.0.0": never, "169.254.169.254": never, "100.100.100.200": never, "fe80::1%lo": never, "64:ff9b::a00:1": never, "224.0.0.1": never,
+		"203.0.113.77":          public,
+		"2001:db8::77":          public,
+		"10.251.3.77":           inner,
+		"59.255.1.1":            inner,
+		"100.77.3.77":           inner,
+		"fd77::77":              inner,
+		"::ffff:192.168.251.77": inner,
+		"127.0.0.1":             never,
+		"::1":                   never,
+		"0.0.0.0":               never,
+		"169.254.169.254":       never,
+		"100.100.100.200":       never,
+		"fe80::1%lo":            never,
+		"64:ff9b::a00:1":        never,
+		"224.0.0.1":             never,
 	} {
 		a := netip.MustParseAddr(address)
 		if got := [3]bool{n.checkAddress(a, false, true) == nil, n.checkAddress(a, true, false) == nil, n.checkAddress(a, true, true) == nil}; got != want {

@@ -48,7 +48,8 @@ func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.A
 	defer cancel()
 	found, err := r.LookupNetIP(ctx, "ip", name)
 	if dnsErr, ok := errors.AsType[*net.DNSError](err); ok {
-		return nil, &net.DNSError{Name: name, Err: dnsErr.Err, IsTimeout: dnsErr.IsTimeout} // the original error names the system resolver, even if another was queried
+		// the original error names the system resolver, even if another was queried
+		return nil, &net.DNSError{Name: name, Err: dnsErr.Err, IsTimeout: dnsErr.IsTimeout}
 	}
 	for i := range found {
 		found[i] = found[i].Unmap()

@@ -34,7 +34,12 @@ type Vulnerability struct {
 
 // Grade returns the parsed severity, or vuln.Unrated if Severity is invalid.
 func (v Vulnerability) Grade() vuln.Severity {
-	return map[string]vuln.Severity{"low": vuln.Low, "medium": vuln.Medium, "high": vuln.High, "critical": vuln.Critical}[v.Severity]
+	return map[string]vuln.Severity{
+		"low":      vuln.Low,
+		"medium":   vuln.Medium,
+		"high":     vuln.High,
+		"critical": vuln.Critical,
+	}[v.Severity]
 }
 
 // Exposure is a vulnerability that is present if a path returns matching content.
@@ -45,8 +50,10 @@ type Exposure struct {
 
 // Check rejects an exposure that is incomplete, whose Path is not a plain path, or whose pattern matches any page.
 func (e Exposure) Check() error {
-	if e.ID == "" || e.Title == "" || e.TitleZH == "" || e.Grade() == vuln.Unrated || !strings.HasPrefix(e.Path, "/") || strings.Contains(e.Path, "?") {
-		return fmt.Errorf("the exposure %q needs id, title, title_zh, a severity from low to critical, and a path without a query", e.ID)
+	if e.ID == "" || e.Title == "" || e.TitleZH == "" || e.Grade() == vuln.Unrated || !strings.HasPrefix(e.Path, "/") ||
+		strings.Contains(e.Path, "?") {
+		return fmt.Errorf("the exposure %q needs id, title, title_zh, a severity from low to critical, and a path without a query",
+			e.ID)
 	}
 	matchesAnyPage, err := regexp.MatchString(e.Pattern, "<html><body>Not found</body></html>")
 	if matchesAnyPage {
@@ -89,8 +96,12 @@ func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.
 	}
 	c.checkProtections(ctx, home)
 	for _, e := range append(exposures, extra...) {
-		a := c.request(ctx, fetch.Request{URL: home.URL.ResolveReference(&url.URL{Path: e.Path}), Header: http.Header{"Range": {"bytes=0-16383"}}})
-		if matched, _ := regexp.Match(e.Pattern, a.Body); matched && a.Status/100 == 2 { // Check has validated the pattern
+		a := c.request(ctx, fetch.Request{
+			URL:    home.URL.ResolveReference(&url.URL{Path: e.Path}),
+			Header: http.Header{"Range": {"bytes=0-16383"}},
+		})
+		// Check has validated the pattern
+		if matched, _ := regexp.Match(e.Pattern, a.Body); matched && a.Status/100 == 2 {
 			c.Vulnerabilities = append(c.Vulnerabilities, e.Vulnerability)
 		}
 	}
@@ -113,7 +124,8 @@ func (sc *scan) request(ctx context.Context, r fetch.Request) *fetch.Answer {
 	sc.Requests++
 	a := sc.client.Do(ctx, r)
 	// A connection that is only reset does not abort the scan, because that is how a firewall blocks a request.
-	if a.Status == http.StatusTooManyRequests || a.Status == http.StatusServiceUnavailable || !a.Address.IsValid() || errors.Is(a.Err, fetch.ErrTimeout) {
+	if a.Status == http.StatusTooManyRequests || a.Status == http.StatusServiceUnavailable || !a.Address.IsValid() ||
+		errors.Is(a.Err, fetch.ErrTimeout) {
 		sc.err = cmp.Or(a.Err, fmt.Errorf("the server answers with status %d", a.Status))
 	}
 	return a
@@ -128,18 +140,28 @@ func (sc *scan) addIf(found bool, w Vulnerability) {
 func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 	secure, h := home.URL.Scheme == "https", home.Header
 	sc.addIf(!secure, Vulnerability{"plain-http", "", "medium", "Pages travel without encryption", "未启用 HTTPS"})
-	sc.addIf(secure && h.Get("Strict-Transport-Security") == "", Vulnerability{"hsts", "", "low", "Browsers are not told to insist on HTTPS", "未设置 HSTS"})
+	sc.addIf(secure && h.Get("Strict-Transport-Security") == "", Vulnerability{
+		"hsts", "", "low", "Browsers are not told to insist on HTTPS", "未设置 HSTS",
+	})
 	sc.addIf(secure && sc.request(ctx, fetch.Request{URL: home.URL, MaxTLS: tls.VersionTLS11}).Status != 0,
 		Vulnerability{"old-tls", "", "medium", "TLS 1.0 or 1.1 is accepted", "仍支持 TLS 1.0 或 1.1"})
 	sc.addIf(h.Get("X-Frame-Options") == "" && !strings.Contains(h.Get("Content-Security-Policy"), "frame-ancestors"),
 		Vulnerability{"framing", "", "low", "Anybody may frame the page", "未防护点击劫持"})
 	sc.addIf(slices.ContainsFunc(h.Values("Set-Cookie"), func(line string) bool {
 		cookie, err := http.ParseSetCookie(line)
-		return err == nil && strings.Contains(strings.ToLower(cookie.Name), "sess") && (!cookie.HttpOnly || secure && !cookie.Secure)
-	}), Vulnerability{"cookie", "", "low", "The session's cookie lacks HttpOnly or Secure", "会话 Cookie 缺少 HttpOnly 或 Secure"})
+		return err == nil && strings.Contains(strings.ToLower(cookie.Name), "sess") &&
+			(!cookie.HttpOnly || secure && !cookie.Secure)
+	}), Vulnerability{
+		"cookie",
+		"",
+		"low",
+		"The session's cookie lacks HttpOnly or Secure",
+		"会话 Cookie 缺少 HttpOnly 或 Secure",
+	})
 	const foreignOrigin = "https://fengsui.invalid"
 	h = sc.request(ctx, fetch.Request{URL: home.URL, Header: http.Header{"Origin": {foreignOrigin}}}).Header
-	sc.addIf(h.Get("Access-Control-Allow-Origin") == foreignOrigin && h.Get("Access-Control-Allow-Credentials") == "true",
+	sc.addIf(h.Get("Access-Control-Allow-Origin") == foreignOrigin &&
+		h.Get("Access-Control-Allow-Credentials") == "true",
 		Vulnerability{"cors", "", "high", "Any other site may read in a visitor's name", "跨域配置允许任意来源携带凭据"})
 }
 
@@ -170,7 +192,9 @@ func (sc *scan) checkParameters(ctx context.Context, home *fetch.Answer) {
 			a := sc.request(ctx, fetch.Request{URL: &to})
 			sc.addIf(bytes.Contains(a.Body, []byte(tag)) && strings.Contains(a.Header.Get("Content-Type"), "html"),
 				Vulnerability{"xss", where, "high", "A parameter is echoed as HTML", "参数未经转义即输出（跨站脚本）"})
-			sc.addIf(databaseError.Match(a.Body) && !databaseError.Match(home.Body), Vulnerability{"sql", where, "high", "A quote reaches the database", "参数可引发数据库报错（SQL 注入）"})
+			sc.addIf(databaseError.Match(a.Body) && !databaseError.Match(home.Body), Vulnerability{
+				"sql", where, "high", "A quote reaches the database", "参数可引发数据库报错（SQL 注入）",
+			})
 		}
 	}
 }
@@ -192,13 +216,31 @@ func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
 	}
 	for _, w := range sc.Vulnerabilities {
 		s.Findings = append(s.Findings, vuln.Finding{
-			Tool: s.Source, Check: w.ID, Title: w.Title, TitleZH: w.TitleZH, Severity: w.Grade(), Status: vuln.Open, Host: host, Port: port, Protocol: "tcp",
-			Service: home.URL.Scheme, Path: w.Path, URLs: []string{home.URL.Scheme + "://" + home.URL.Host + w.Path}, Seen: sc.At,
+			Tool:     s.Source,
+			Check:    w.ID,
+			Title:    w.Title,
+			TitleZH:  w.TitleZH,
+			Severity: w.Grade(),
+			Status:   vuln.Open,
+			Host:     host,
+			Port:     port,
+			Protocol: "tcp",
+			Service:  home.URL.Scheme,
+			Path:     w.Path,
+			URLs:     []string{home.URL.Scheme + "://" + home.URL.Host + w.Path},
+			Seen:     sc.At,
 		})
 	}
-	named := fmt.Sprintf("%s;%s;%s", home.Header.Get("Server"), home.Header.Get("X-Powered-By"), generator.Find(home.Body))
+	named := fmt.Sprintf("%s;%s;%s", home.Header.Get("Server"), home.Header.Get("X-Powered-By"),
+		generator.Find(home.Body))
 	for _, m := range product.FindAllStringSubmatch(named, 8) {
-		s.Products = append(s.Products, vuln.Product{Host: host, Port: port, Protocol: "tcp", Name: m[1], Version: m[2]})
+		s.Products = append(s.Products, vuln.Product{
+			Host:     host,
+			Port:     port,
+			Protocol: "tcp",
+			Name:     m[1],
+			Version:  m[2],
+		})
 	}
 	return s
 }

@@ -13,7 +13,12 @@ import (
 
 // Websites lists the websites that are monitored at this site and below.
 func Websites(ctx context.Context, c *api.Client, f website.Filter) (website.Overview, error) {
-	return api.Get[website.Overview](ctx, c, RouteWebsites, url.Values{"scope": {f.Scope}, "q": {f.Text}, "only": {f.Only}, "limit": {strconv.Itoa(f.Limit)}})
+	return api.Get[website.Overview](ctx, c, RouteWebsites, url.Values{
+		"scope": {f.Scope},
+		"q":     {f.Text},
+		"only":  {f.Only},
+		"limit": {strconv.Itoa(f.Limit)},
+	})
 }
 
 // Website returns one website. owner may be empty.

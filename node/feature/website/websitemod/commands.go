@@ -21,11 +21,14 @@ import (
 
 func websiteAddCommand() command.Command {
 	return command.Command{
-		Name: "website add", Args: "ID URL [--name TEXT] [--unit TEXT] [--from SITE,…] [--every 5m] [--expect TEXT] [--addresses NET,…] [--resolvers IP,…] [--trusted DOMAIN,…] [--inside] [--paused]",
+		Name: "website add",
+		Args: "ID URL [--name TEXT] [--unit TEXT] [--from SITE,…] [--every 5m] [--expect TEXT] [--addresses " +
+			"NET,…] [--resolvers IP,…] [--trusted DOMAIN,…] [--inside] [--paused]",
 		Summary: "monitor a website, from here or from sites below",
 		Help: `ID is the website's official ID or any short name; an entry of the same ID is replaced. To add many at once, issue a policy of kind websites.
 
-    fengsui website add 4401060001 https://www.example.gov.cn/ --from 440106,440111 --resolvers 114.114.114.114` + command.NodeFlagsHelp,
+    fengsui website add 4401060001 https://www.example.gov.cn/ --from 440106,440111 --resolvers 114.114.114.114` +
+			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			name := f.String("name", "", "what people call it")
@@ -44,8 +47,17 @@ func websiteAddCommand() command.Command {
 			}
 			split := func(s *string) []string { return strings.Fields(strings.ReplaceAll(*s, ",", " ")) }
 			entry := website.Entry{
-				ID: f.Args[0], URL: f.Args[1], Name: *name, Unit: *unit, Expect: *expect, Every: max(1, int(every.Seconds())),
-				Addresses: split(addresses), Resolvers: split(resolvers), Trusted: split(trusted), Inside: *inside, Paused: *paused,
+				ID:        f.Args[0],
+				URL:       f.Args[1],
+				Name:      *name,
+				Unit:      *unit,
+				Expect:    *expect,
+				Every:     max(1, int(every.Seconds())),
+				Addresses: split(addresses),
+				Resolvers: split(resolvers),
+				Trusted:   split(trusted),
+				Inside:    *inside,
+				Paused:    *paused,
 			}
 			for _, site := range split(from) {
 				entry.From = append(entry.From, identity.Site(site))
@@ -64,13 +76,18 @@ func reportDone(f *command.Flags, status string, err error) error {
 
 // websiteActionCommand returns a command that acts on one website. If warning is not empty, it is a format for the
 // website's ID, and the command asks for confirmation with it.
-func websiteActionCommand(verb, summary, help, done, warning string, do func(context.Context, *api.Client, string) error) command.Command {
+func websiteActionCommand(
+	verb, summary, help, done, warning string, do func(context.Context, *api.Client, string) error,
+) command.Command {
 	args := "ID"
 	if warning != "" {
 		args += " [--yes]"
 	}
 	return command.Command{
-		Name: "website " + verb, Args: args, Summary: summary, Help: help + "\n\n    fengsui website " + verb + " 4401060001" + command.NodeFlagsHelp,
+		Name:    "website " + verb,
+		Args:    args,
+		Summary: summary,
+		Help:    help + "\n\n    fengsui website " + verb + " 4401060001" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			c, err := f.ParseAndDial(args, 1, 1, "the ID of a website")
@@ -91,12 +108,14 @@ func websiteRemoveCommand() command.Command {
 }
 
 func websiteCheckCommand() command.Command {
-	return websiteActionCommand("check", "check a website from every probe site now", "If an authorisation is on file, it is also checked for vulnerabilities.",
+	return websiteActionCommand("check", "check a website from every probe site now",
+		"If an authorisation is on file, it is also checked for vulnerabilities.",
 		"is being checked: see fengsui website show", "", CheckWebsite)
 }
 
 func websiteAcceptCommand() command.Command {
-	return websiteActionCommand("accept", "accept a website's current changes as harmless", "Review them first with `fengsui website show`.", "is accepted as it is now",
+	return websiteActionCommand("accept", "accept a website's current changes as harmless",
+		"Review them first with `fengsui website show`.", "is accepted as it is now",
 		"The current changes of website %s will be accepted as harmless, and will raise no more alerts.",
 		func(ctx context.Context, c *api.Client, id string) error {
 			row, err := Website(ctx, c, "", id)
@@ -109,8 +128,11 @@ func websiteAcceptCommand() command.Command {
 
 func websiteListCommand() command.Command {
 	return command.Command{
-		Name: "website list", Args: "[WORD] [--site SITE] [--only unreachable|unsafe] [--limit N] [--json]", Summary: "list availability and safety of websites, the worst first",
-		Help: "A website is up, down for all probe sites, or partly down. Availability covers the last 30 days.\n\n    fengsui website list --only unsafe" + command.NodeFlagsHelp,
+		Name:    "website list",
+		Args:    "[WORD] [--site SITE] [--only unreachable|unsafe] [--limit N] [--json]",
+		Summary: "list availability and safety of websites, the worst first",
+		Help: "A website is up, down for all probe sites, or partly down. Availability covers the last 30 days.\n" +
+			"\n    fengsui website list --only unsafe" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			scope := f.String("scope", "", "this site and all below it")
@@ -121,21 +143,30 @@ func websiteListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			b, err := Websites(ctx, c, website.Filter{Scope: *scope, Only: *only, Limit: *limit, Text: strings.Join(f.Args, "")})
+			b, err := Websites(ctx, c, website.Filter{
+				Scope: *scope,
+				Only:  *only,
+				Limit: *limit,
+				Text:  strings.Join(f.Args, ""),
+			})
 			if err != nil {
 				return err
 			}
 			defer f.Notef("%d of %d websites\n", len(b.Rows), b.All)
-			return command.PrintAll(f, b.Rows, []string{"id", "owner", "reach", "available", "troubles", "url…"}, func(r website.Row) []any {
-				var problems []string
-				for _, kind := range r.Problems {
-					problems = append(problems, e.T(string(kind)))
-				}
-				if r.Unread > 0 {
-					problems = append(problems, e.Sprintf("(%d unread)", r.Unread))
-				}
-				return []any{r.ID, string(r.Owner), command.Word(r.Reach), availability(r), strings.Join(problems, " "), r.URL}
-			})
+			return command.PrintAll(f, b.Rows, []string{"id", "owner", "reach", "available", "troubles", "url…"},
+				func(r website.Row) []any {
+					var problems []string
+					for _, kind := range r.Problems {
+						problems = append(problems, e.T(string(kind)))
+					}
+					if r.Unread > 0 {
+						problems = append(problems, e.Sprintf("(%d unread)", r.Unread))
+					}
+					return []any{
+						r.ID, string(r.Owner), command.Word(r.Reach),
+						availability(r), strings.Join(problems, " "), r.URL,
+					}
+				})
 		},
 	}
 }
@@ -150,7 +181,8 @@ func availability(r website.Row) string {
 func websiteShowCommand() command.Command {
 	return command.Command{
 		Name: "website show", Args: "ID [--site SITE] [--json]", Summary: "show a website as each probe site sees it",
-		Help: "Shows timings by phase, certificate, resolvers, findings, evidence, and the last two vulnerability checks.\n\n    fengsui website show 4401060001" + command.NodeFlagsHelp,
+		Help: "Shows timings by phase, certificate, resolvers, findings, evidence, and the last two " +
+			"vulnerability checks.\n\n    fengsui website show 4401060001" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			owner := f.String("owner", "", "the site that has entered it")
@@ -166,7 +198,8 @@ func websiteShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, r)
 			}
-			err = command.PrintPairs(e.Stdout, "website", r.ID+" "+r.Name, "url", r.URL, "reach", command.Word(r.Reach), "available", availability(r))
+			err = command.PrintPairs(e.Stdout, "website", r.ID+" "+r.Name, "url", r.URL,
+				"reach", command.Word(r.Reach), "available", availability(r))
 			for _, v := range r.ProbeSites {
 				fmt.Fprintln(e.Stdout)
 				err = errors.Join(err, command.PrintPairs(e.Stdout, probeSiteLines(e, v)...))
@@ -188,12 +221,14 @@ func probeSiteLines(e command.Env, v website.ProbeSite) (lines []any) {
 	p := s.Phases
 	add("round", "%s, status %d %s", command.FormatTime(s.At), s.Status, s.Address)
 	add("took", "dns %d, connect %d, tls %d, wait %d, transfer %d ms",
-		p.DNS.Milliseconds(), p.Connect.Milliseconds(), p.TLS.Milliseconds(), p.Wait.Milliseconds(), p.Transfer.Milliseconds())
+		p.DNS.Milliseconds(), p.Connect.Milliseconds(), p.TLS.Milliseconds(), p.Wait.Milliseconds(),
+		p.Transfer.Milliseconds())
 	if c := s.Certificate; c != nil {
 		add("certificate", "of %s, until %s", c.Issuer, command.FormatTime(c.Until))
 	}
 	for _, r := range s.Names {
-		add("resolver", "%s: %s%s", cmp.Or(r.Resolver, e.T("local")), strings.Join(r.Addresses, " "), e.Message(r.Error))
+		add("resolver", "%s: %s%s", cmp.Or(r.Resolver, e.T("local")), strings.Join(r.Addresses, " "),
+			e.Message(r.Error))
 	}
 	add("browser", "%s %s", command.FormatTime(s.Browser.At), e.Message(s.Browser.Error))
 	var signs []webpage.Sign
@@ -209,11 +244,13 @@ func probeSiteLines(e command.Env, v website.ProbeSite) (lines []any) {
 	}
 	for _, episode := range s.Episodes {
 		if episode.Evidence != "" {
-			add("evidence", "%s %s (%s, %s)", v.Site, episode.Evidence, command.Word(episode.Kind), command.FormatTime(episode.Since))
+			add("evidence", "%s %s (%s, %s)", v.Site, episode.Evidence, command.Word(episode.Kind),
+				command.FormatTime(episode.Since))
 		}
 	}
 	for _, c := range s.Checkups {
-		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.FormatTime(c.At), c.Permit, len(c.Vulnerabilities), c.Requests, e.Message(c.Error))
+		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.FormatTime(c.At), c.Permit,
+			len(c.Vulnerabilities), c.Requests, e.Message(c.Error))
 		for _, w := range c.Vulnerabilities {
 			add("  "+e.T(w.Grade().String()), "%s %s", w.Title, w.Path)
 		}
@@ -232,7 +269,8 @@ func signLines(e command.Env, signs []webpage.Sign) (lines []any) {
 func websiteEvidenceCommand() command.Command {
 	return command.Command{
 		Name: "website evidence", Args: "SITE ID [--out DIR] [--json]", Summary: "show how a page had changed",
-		Help: "`fengsui website show` names SITE and ID. --out writes the source and the screenshots.\n\n    fengsui website evidence 440106 k3qzt7m2xw4a --out case-17" + command.NodeFlagsHelp,
+		Help: "`fengsui website show` names SITE and ID. --out writes the source and the screenshots.\n\n    " +
+			"fengsui website evidence 440106 k3qzt7m2xw4a --out case-17" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			dir := f.String("out", "", "a directory for source.txt, before.jpg and after.jpg")
@@ -241,7 +279,11 @@ func websiteEvidenceCommand() command.Command {
 				return err
 			}
 			evidence, err := WebsiteEvidence(ctx, c, f.Args[0], f.Args[1])
-			for name, data := range map[string][]byte{"source.txt": []byte(evidence.Source), "before.jpg": evidence.Before, "after.jpg": evidence.After} {
+			for name, data := range map[string][]byte{
+				"source.txt": []byte(evidence.Source),
+				"before.jpg": evidence.Before,
+				"after.jpg":  evidence.After,
+			} {
 				if *dir != "" && len(data) > 0 {
 					err = cmp.Or(err, os.MkdirAll(*dir, 0o700), os.WriteFile(filepath.Join(*dir, name), data, 0o600))
 				}
@@ -252,8 +294,14 @@ func websiteEvidenceCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, evidence)
 			}
-			changed := f.Sprintf("structure %d%%, text %d%%, picture %d%%", evidence.Change.Structure, evidence.Change.Text, evidence.Change.Picture)
-			lines := append([]any{"url", evidence.URL, "seen", command.FormatTime(evidence.At), "sm3", evidence.SM3, "changed", changed}, signLines(e, evidence.Signs)...)
+			changed := f.Sprintf("structure %d%%, text %d%%, picture %d%%", evidence.Change.Structure,
+				evidence.Change.Text, evidence.Change.Picture)
+			lines := append([]any{
+				"url", evidence.URL,
+				"seen", command.FormatTime(evidence.At),
+				"sm3", evidence.SM3,
+				"changed", changed,
+			}, signLines(e, evidence.Signs)...)
 			for _, line := range evidence.Removed {
 				lines = append(lines, "-", line)
 			}
@@ -267,8 +315,11 @@ func websiteEvidenceCommand() command.Command {
 
 func websiteEvaluateCommand() command.Command {
 	return command.Command{
-		Name: "website judge", Args: "URL [--json]", Summary: "open any URL in a sandboxed browser and report whether it is harmful",
-		Help: "The verdict comes with its reasons and every request that the page made. Its server sees the node's address.\n\n    fengsui website analyse https://example.com/" + command.NodeFlagsHelp,
+		Name:    "website judge",
+		Args:    "URL [--json]",
+		Summary: "open any URL in a sandboxed browser and report whether it is harmful",
+		Help: "The verdict comes with its reasons and every request that the page made. Its server sees the " +
+			"node's address.\n\n    fengsui website analyse https://example.com/" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			c, err := f.ParseAndDial(args, 1, 1, "a URL")
@@ -288,13 +339,16 @@ func websiteEvaluateCommand() command.Command {
 			if j.Partial != "" {
 				f.Notef("analysed in part: %q\n", e.Message(j.Partial))
 			}
-			if err := command.PrintPairs(e.Stdout, append([]any{"verdict", command.Word(j.Verdict), "url", j.URL}, signLines(e, j.Signs)...)...); err != nil || len(j.Trace) == 0 {
+			if err := command.PrintPairs(e.Stdout,
+				append([]any{"verdict", command.Word(j.Verdict), "url", j.URL},
+					signLines(e, j.Signs)...)...); err != nil || len(j.Trace) == 0 {
 				return err
 			}
 			fmt.Fprintln(e.Stdout)
-			return command.PrintAll(f, j.Trace, []string{"request", "status", "bytes", "url…"}, func(s browser.Step) []any {
-				return []any{s.Type, s.Status, s.Bytes, strings.TrimSpace(s.URL + " " + s.Error)}
-			})
+			return command.PrintAll(f, j.Trace, []string{"request", "status", "bytes", "url…"},
+				func(s browser.Step) []any {
+					return []any{s.Type, s.Status, s.Bytes, strings.TrimSpace(s.URL + " " + s.Error)}
+				})
 		},
 	}
 }

@@ -65,27 +65,50 @@ func (m *Module) open(h *module.Host) (err error) {
 	network := fetch.Network{IsInternal: m.enrich.Home, Loopback: m.Config.Websites.Loopback}
 	permits := scanpermit.New(m.Documents())
 	m.Service, err = website.New(website.Config{
-		Site: m.Site, Tree: &m.Lineage, Sites: m.subtreeSites, IsLeader: m.Cluster.IsLeader, Documents: m, Observations: m.Observations, Network: network, Browser: browser.Find,
-		Listed: m.isKnownMalicious, Allows: permits.Allows, KeyPeriod: m.vulns.KeyPeriod, Survey: m.vulns.Survey, Raise: m.sensor.Raise, Logger: m.Log.With("part", "websites"),
+		Site:         m.Site,
+		Tree:         &m.Lineage,
+		Sites:        m.subtreeSites,
+		IsLeader:     m.Cluster.IsLeader,
+		Documents:    m,
+		Observations: m.Observations,
+		Network:      network,
+		Browser:      browser.Find,
+		Listed:       m.isKnownMalicious,
+		Allows:       permits.Allows,
+		KeyPeriod:    m.vulns.KeyPeriod,
+		Survey:       m.vulns.Survey,
+		Raise:        m.sensor.Raise,
+		Logger:       m.Log.With("part", "websites"),
 	})
 	if err != nil {
 		return err
 	}
 	m.Counter("fengsui_website_rounds_total", "Rounds over websites.", m.Service.Rounds.Load)
-	m.Counter("fengsui_website_rounds_failed_total", "Rounds in which a website gave no whole page.", m.Service.Failed.Load)
+	m.Counter("fengsui_website_rounds_failed_total", "Rounds in which a website gave no whole page.",
+		m.Service.Failed.Load)
 	m.Counter("fengsui_website_rounds_late_total", "Rounds that began more than an interval late.", m.Service.Late.Load)
-	m.Counter("fengsui_website_faults_total", "Looks at websites that were not finished or not kept.", m.Service.Faults.Load)
-	m.Counter("fengsui_website_parse_waits_total", "Pages that had to wait for one of the parsers.", m.Service.Parsers.Waits)
+	m.Counter("fengsui_website_faults_total", "Looks at websites that were not finished or not kept.",
+		m.Service.Faults.Load)
+	m.Counter("fengsui_website_parse_waits_total", "Pages that had to wait for one of the parsers.",
+		m.Service.Parsers.Waits)
 	m.policy.Handle(policy.KindWebsites, m.Service)
 	m.policy.Convert(policy.KindWebsites, website.Format())
-	m.Lifecycle.Add(lifecycle.Service{Name: "websites", Order: 430, Budget: 4 * time.Second, Run: m.Service.Run, Restart: true, Why: "its alerts leave through the sensor"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "websites",
+		Order:   430,
+		Budget:  4 * time.Second,
+		Run:     m.Service.Run,
+		Restart: true,
+		Why:     "its alerts leave through the sensor",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { websiteRoutes(r, m.Service) }
 
 func commands() []command.Command {
-	return command.WithOrder(230, websiteAddCommand(), websiteListCommand(), websiteShowCommand(), websiteEvidenceCommand(), websiteCheckCommand(),
+	return command.WithOrder(230, websiteAddCommand(), websiteListCommand(), websiteShowCommand(),
+		websiteEvidenceCommand(), websiteCheckCommand(),
 		websiteAcceptCommand(), websiteRemoveCommand(), websiteEvaluateCommand())
 }
 
@@ -107,7 +130,9 @@ func (m *Module) subtreeSites() (list []identity.Site, err error) {
 }
 
 func (m *Module) isKnownMalicious(url string) bool {
-	return slices.ContainsFunc(m.intel.Service.Lookup(url), func(e threatintel.Entry) bool { return e.State == claim.Active })
+	return slices.ContainsFunc(m.intel.Service.Lookup(url), func(e threatintel.Entry) bool {
+		return e.State == claim.Active
+	})
 }
 
 func (m *Module) versionHistory(name string) (*issue.DocumentInfo, error) {

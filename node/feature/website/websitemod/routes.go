@@ -35,7 +35,12 @@ type URLQuery struct {
 
 // handleWithWatcher registers a route whose handler receives the watcher. It converts the handler's errors to API
 // errors.
-func handleWithWatcher[I, O any](s *api.Router, watcher *website.Watcher, o api.Operation, f func(context.Context, *website.Watcher, *I) (O, error)) {
+func handleWithWatcher[I, O any](
+	s *api.Router,
+	watcher *website.Watcher,
+	o api.Operation,
+	f func(context.Context, *website.Watcher, *I) (O, error),
+) {
 	api.Handle(s, "websites", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, watcher, in)
 		return out, api.StoreProblem(err)
@@ -55,36 +60,85 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 		Site string `path:"site" maxLength:"12"`
 		ID   string `path:"id" maxLength:"64"`
 	}
-	handleWithWatcher(s, watcher, api.Operation{Method: "GET", Path: RouteWebsites, ID: "websites", Need: user.RightLook, Summary: "Availability and safety of the websites watched here and below"},
+	handleWithWatcher(s, watcher, api.Operation{
+		Method:  "GET",
+		Path:    RouteWebsites,
+		ID:      "websites",
+		Need:    user.RightLook,
+		Summary: "Availability and safety of the websites watched here and below",
+	},
 		func(_ context.Context, w *website.Watcher, in *website.Filter) (website.Overview, error) {
 			return w.Overview(*in), nil
 		})
-	handleWithWatcher(s, watcher, api.Operation{Method: "GET", Path: RouteWebsite, ID: "website", Need: user.RightAlerts, Summary: "One website, as each vantage sees it"},
+	handleWithWatcher(s, watcher, api.Operation{
+		Method:  "GET",
+		Path:    RouteWebsite,
+		ID:      "website",
+		Need:    user.RightAlerts,
+		Summary: "One website, as each vantage sees it",
+	},
 		func(_ context.Context, w *website.Watcher, in *websiteInput) (website.Row, error) {
 			return w.Website(website.Key{Owner: identity.Site(in.Owner), ID: in.ID})
 		})
-	handleWithWatcher(s, watcher, api.Operation{Method: "GET", Path: RouteWebsiteEvidence, ID: "website-evidence", Need: user.RightAlerts, Summary: "A page before and after"},
+	handleWithWatcher(s, watcher, api.Operation{
+		Method:  "GET",
+		Path:    RouteWebsiteEvidence,
+		ID:      "website-evidence",
+		Need:    user.RightAlerts,
+		Summary: "A page before and after",
+	},
 		func(_ context.Context, w *website.Watcher, in *evidenceInput) (website.Evidence, error) {
 			return w.Evidence(identity.Site(in.Site), in.ID)
 		})
-	handleWithWatcher(s, watcher, api.Operation{Method: "POST", Path: RouteWebsites, ID: "save-websites", Need: user.RightTriage, Summary: "Enter websites, or change those of the same ID"},
+	handleWithWatcher(s, watcher, api.Operation{
+		Method:  "POST",
+		Path:    RouteWebsites,
+		ID:      "save-websites",
+		Need:    user.RightTriage,
+		Summary: "Enter websites, or change those of the same ID",
+	},
 		func(ctx context.Context, w *website.Watcher, in *api.Body[WebsiteList]) (struct{}, error) {
 			return struct{}{}, w.Save(ctx, in.Body.Websites)
 		})
-	handleWithWatcher(s, watcher, api.Operation{Method: "DELETE", Path: RouteWebsite, ID: "remove-website", Need: user.RightTriage, Summary: "Stop watching a website"},
+	handleWithWatcher(s, watcher, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteWebsite,
+		ID:      "remove-website",
+		Need:    user.RightTriage,
+		Summary: "Stop watching a website",
+	},
 		func(ctx context.Context, w *website.Watcher, in *api.PathID) (struct{}, error) {
 			return struct{}{}, w.Remove(ctx, in.ID)
 		})
-	handleWithWatcher(s, watcher, api.Operation{Method: "POST", Path: RouteWebsite + "/check", ID: "check-website", Need: user.RightTriage, Summary: "Have every vantage look at once"},
+	handleWithWatcher(s, watcher, api.Operation{
+		Method:  "POST",
+		Path:    RouteWebsite + "/check",
+		ID:      "check-website",
+		Need:    user.RightTriage,
+		Summary: "Have every vantage look at once",
+	},
 		func(ctx context.Context, w *website.Watcher, in *api.PathID) (struct{}, error) {
 			return struct{}{}, w.Recheck(ctx, in.ID)
 		})
-	handleWithWatcher(s, watcher, api.Operation{Method: "POST", Path: RouteWebsite + "/accept", ID: "accept-website", Need: user.RightTriage, Summary: "Call a change of a website harmless"},
+	handleWithWatcher(s, watcher, api.Operation{
+		Method:  "POST",
+		Path:    RouteWebsite + "/accept",
+		ID:      "accept-website",
+		Need:    user.RightTriage,
+		Summary: "Call a change of a website harmless",
+	},
 		func(ctx context.Context, w *website.Watcher, in *acceptInput) (struct{}, error) {
 			return struct{}{}, w.Accept(ctx, in.ID, in.Body.Findings)
 		})
 	handleWithWatcher(s, watcher, api.Operation{
-		Method: "POST", Path: RouteEvaluateURL, ID: "judge-url", Need: user.RightTriage, Reads: true, Waits: true, Audited: true, Summary: "Open a URL in a confined browser and judge it",
+		Method:  "POST",
+		Path:    RouteEvaluateURL,
+		ID:      "judge-url",
+		Need:    user.RightTriage,
+		Reads:   true,
+		Waits:   true,
+		Audited: true,
+		Summary: "Open a URL in a confined browser and judge it",
 	}, func(ctx context.Context, w *website.Watcher, in *api.Body[URLQuery]) (checks.Evaluation, error) {
 		return w.CheckURL(ctx, in.Body.URL)
 	})

@@ -1,5 +1,5 @@
-// Package egresstest isolates tests of address guards: names resolve from a table, and connections reach only the test's own servers, even when the
-// guard under test is broken.
+// Package egresstest isolates tests of address guards: names resolve from a table, and connections reach only the
+// test's own servers, even when the guard under test is broken.
 package egresstest
 
 import (
@@ -64,18 +64,28 @@ func (h Hosts) answer(conn net.Conn) {
 		case a.Is4() && q.Type == dnsmessage.TypeA:
 			m.Answers = append(m.Answers, dnsmessage.Resource{Header: header, Body: &dnsmessage.AResource{A: a.As4()}})
 		case a.Is6() && q.Type == dnsmessage.TypeAAAA:
-			m.Answers = append(m.Answers, dnsmessage.Resource{Header: header, Body: &dnsmessage.AAAAResource{AAAA: a.As16()}})
+			m.Answers = append(m.Answers, dnsmessage.Resource{
+				Header: header,
+				Body:   &dnsmessage.AAAAResource{AAAA: a.As16()},
+			})
 		}
 	}
 	if reply, err := m.Pack(); err == nil {
-		_, _ = conn.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(reply))), reply...)) // the resolver reports a failure
+		// the resolver reports a failure
+		_, _ = conn.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(reply))), reply...))
 	}
 }
 
 // Refused returns names for addresses that no caller may reach.
 func Refused() Hosts {
 	return Hosts{
-		"metadata.test": "169.254.169.254", "alibaba.test": "100.100.100.200", "tencent.test": "169.254.0.23", "multicast.test": "224.0.0.1",
-		"nat64.test": "64:ff9b::a9fe:a9fe", "6to4.test": "2002:a9fe:a9fe::1", "teredo.test": "2001:0:c633:6407::5601:5601", "mapped.test": "::ffff:169.254.169.254",
+		"metadata.test":  "169.254.169.254",
+		"alibaba.test":   "100.100.100.200",
+		"tencent.test":   "169.254.0.23",
+		"multicast.test": "224.0.0.1",
+		"nat64.test":     "64:ff9b::a9fe:a9fe",
+		"6to4.test":      "2002:a9fe:a9fe::1",
+		"teredo.test":    "2001:0:c633:6407::5601:5601",
+		"mapped.test":    "::ffff:169.254.169.254",
 	}
 }

@@ -1,4 +1,5 @@
-// Package catalog holds the translations as gettext PO files. It is a package of its own, so that editing one recompiles little.
+// Package catalog holds the translations as gettext PO files. It is a package of its own, so that editing one
+// recompiles little.
 package catalog
 
 import "embed"

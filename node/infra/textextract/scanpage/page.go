@@ -62,7 +62,8 @@ func Each(file []byte, turns int, page func(Page)) error {
 			picture, _, err = image.Decode(bytes.NewReader(file))
 		}
 		if err != nil {
-			if kind == "bmp" || errors.As(err, new(tiff.UnsupportedError)) || errors.As(err, new(jpeg.UnsupportedError)) {
+			if kind == "bmp" || errors.As(err, new(tiff.UnsupportedError)) ||
+				errors.As(err, new(jpeg.UnsupportedError)) {
 				return ErrFormat
 			}
 			return err
@@ -99,7 +100,9 @@ func prepare(picture image.Image, turns int) Page {
 	g := newWhiteImage(size.X, size.Y)
 	draw.Draw(g, g.Rect, picture, picture.Bounds().Min, draw.Over)
 	for max(g.Rect.Dx(), g.Rect.Dy()) > sideMax {
-		g = resample(g, (g.Rect.Dx()+1)/2, (g.Rect.Dy()+1)/2, func(x, y float64) (float64, float64) { return 2*x + 0.5, 2*y + 0.5 })
+		g = resample(g, (g.Rect.Dx()+1)/2, (g.Rect.Dy()+1)/2, func(x, y float64) (float64, float64) {
+			return 2*x + 0.5, 2*y + 0.5
+		})
 	}
 	for range turns {
 		last := float64(g.Rect.Dy() - 1)
@@ -112,7 +115,9 @@ func prepare(picture image.Image, turns int) Page {
 	}
 	if slope != 0 {
 		cx, cy := float64(g.Rect.Dx())/2, float64(g.Rect.Dy())/2
-		g = resample(g, g.Rect.Dx(), g.Rect.Dy(), func(x, y float64) (float64, float64) { return x - slope*(y-cy), y + slope*(x-cx) })
+		g = resample(g, g.Rect.Dx(), g.Rect.Dy(), func(x, y float64) (float64, float64) {
+			return x - slope*(y-cy), y + slope*(x-cx)
+		})
 	}
 	if column, lines := cutTable(g); column != nil {
 		return Page{Image: encodePGM(column), Lines: lines}
@@ -154,7 +159,11 @@ func countTextRows(g *image.Gray) (rows int) {
 }
 
 func newWhiteImage(width, height int) *image.Gray {
-	return &image.Gray{Pix: bytes.Repeat([]byte{0xff}, width*height), Stride: width, Rect: image.Rect(0, 0, width, height)}
+	return &image.Gray{
+		Pix:    bytes.Repeat([]byte{0xff}, width*height),
+		Stride: width,
+		Rect:   image.Rect(0, 0, width, height),
+	}
 }
 
 func encodePGM(g *image.Gray) []byte {
@@ -178,7 +187,8 @@ func resample(g *image.Gray, width, height int, source func(x, y float64) (float
 			right := min(ix+1, w-1)
 			upper := g.Pix[iy*w:]
 			lower := g.Pix[min(iy+1, h-1)*w:]
-			out.Pix[y*width+x] = uint8((float64(upper[ix])*(1-fx)+float64(upper[right])*fx)*(1-fy) + (float64(lower[ix])*(1-fx)+float64(lower[right])*fx)*fy + 0.5)
+			out.Pix[y*width+x] = uint8((float64(upper[ix])*(1-fx)+float64(upper[right])*fx)*(1-fy) +
+				(float64(lower[ix])*(1-fx)+float64(lower[right])*fx)*fy + 0.5)
 		}
 	}
 	return out

@@ -84,7 +84,8 @@ func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 					exact++
 				}
 			} else if start >= 0 && (i == size || i-last > 1) {
-				if length := last - start + 1; length >= minLength && exact*2 >= length && g.isSolid(line*pitch+start*step, length, pitch, step) {
+				if length := last - start + 1; length >= minLength && exact*2 >= length &&
+					g.isSolid(line*pitch+start*step, length, pitch, step) {
 					found = append(found, run{line*pitch + start*step, length})
 				}
 				start = -1
@@ -178,7 +179,8 @@ func (g grid) floodFill(start int) (lines []textLine) {
 		}
 	}
 	bands = slices.DeleteFunc(bands, func(b image.Rectangle) bool { return b.Dx() < 2 || b.Dy() < 5 })
-	if n := len(bands); n > 0 && n <= cellLinesMax && top > 0 && top+len(rows) < g.h && !slices.ContainsFunc(bands, func(b image.Rectangle) bool { return b.Dx() > g.w/2 }) {
+	if n := len(bands); n > 0 && n <= cellLinesMax && top > 0 && top+len(rows) < g.h &&
+		!slices.ContainsFunc(bands, func(b image.Rectangle) bool { return b.Dx() > g.w/2 }) {
 		return []textLine{{bands, id, top + len(rows)/2}}
 	}
 	for _, b := range bands {
@@ -206,7 +208,8 @@ func (g grid) stackLines(cuts []textLine) (*image.Gray, []Line) {
 			continue
 		}
 		text, place := g.joinBands(c, usual*2/3)
-		shown := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())), size.Y+int(scale*float64(text.Rect.Dy())))
+		shown := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())),
+			size.Y+int(scale*float64(text.Rect.Dy())))
 		lines = append(lines, Line{shown, place, c.middle > 0})
 		texts = append(texts, text)
 		size = image.Pt(max(size.X, shown.Max.X+margin), shown.Max.Y+margin)

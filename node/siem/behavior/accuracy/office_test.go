@@ -111,7 +111,8 @@ func (o *office) login(from, user, outcome string) {
 }
 
 func (o *office) flow(from, to string, port, bytes int) {
-	o.add("flow", from, to, port, event.NetworkTransport, "tcp", event.SourceBytes, bytes, event.SourcePackets, 1+bytes/200, event.DestinationPackets, bytes/200)
+	o.add("flow", from, to, port, event.NetworkTransport, "tcp", event.SourceBytes, bytes, event.SourcePackets,
+		1+bytes/200, event.DestinationPackets, bytes/200)
 }
 
 // probe is a connection that nobody answers.

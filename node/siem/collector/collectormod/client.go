@@ -18,7 +18,8 @@ func Interfaces(ctx context.Context, c *api.Client) ([]api.NetworkInterface, err
 	return api.Get[[]api.NetworkInterface](ctx, c, RouteInterfaces, nil)
 }
 
-// PutCollected replaces the source or input of that name, or adds one when the name is empty. route is RouteSources or RouteInputs.
+// PutCollected replaces the source or input of that name, or adds one when the name is empty. route is RouteSources or
+// RouteInputs.
 func PutCollected(ctx context.Context, c *api.Client, route, name string, r api.CollectRequest) (api.Collected, error) {
 	if name == "" {
 		return api.Post[api.Collected](ctx, c, route, r)
@@ -44,7 +45,8 @@ func LastLines(ctx context.Context, c *api.Client, name string) ([]LastLine, err
 
 // SetHomeNetworks sets the networks whose addresses count as internal.
 func SetHomeNetworks(ctx context.Context, c *api.Client, networks []string) (api.HomeNetworks, error) {
-	return api.Call[api.HomeNetworks](ctx, c, http.MethodPut, RouteHomeNetworks, nil, HomeNetworksRequest{append([]string{}, networks...)})
+	return api.Call[api.HomeNetworks](ctx, c, http.MethodPut, RouteHomeNetworks, nil,
+		HomeNetworksRequest{append([]string{}, networks...)})
 }
 
 // KeepEvidence sets whether the packets that cause alerts are kept.

@@ -23,66 +23,106 @@ type collectionKind struct {
 }
 
 func collectCommands() []command.Command {
-	sources := collectionKind{"capture", RouteSources, "interface", "packets", func(s api.Settings) []api.Collected { return s.Sources }}
-	inputs := collectionKind{"input", RouteInputs, "type", "lines", func(s api.Settings) []api.Collected { return s.Inputs }}
+	sources := collectionKind{
+		"capture",
+		RouteSources,
+		"interface",
+		"packets",
+		func(s api.Settings) []api.Collected { return s.Sources },
+	}
+	inputs := collectionKind{
+		"input",
+		RouteInputs,
+		"type",
+		"lines",
+		func(s api.Settings) []api.Collected { return s.Inputs },
+	}
 	const persistenceNote = "It takes effect at once and is kept over a restart."
 	return []command.Command{
-		nodeCommand("capture interfaces", "[--json]", "list the network interfaces of a node's machine", `A mirror port usually has no address, and receives many packets.
+		nodeCommand("capture interfaces", "[--json]", "list the network interfaces of a node's machine",
+			`A mirror port usually has no address, and receives many packets.
 
     fengsui capture interfaces`, 0, 0, listInterfaces),
-		nodeCommand("capture list", "[--json]", "list what a node captures", `Shows the sources of the configuration file, and those added since.
+		nodeCommand("capture list", "[--json]", "list what a node captures",
+			`Shows the sources of the configuration file, and those added since.
 
     fengsui capture list`, 0, 0, sources.print),
-		nodeCommand("capture add", "INTERFACE [KEY=VALUE…] [--json]", "capture an interface", persistenceNote+` An interface that cannot be opened is refused. Keys: name, filter, promiscuous,
+		nodeCommand("capture add", "INTERFACE [KEY=VALUE…] [--json]",
+			"capture an interface",
+			persistenceNote+` An interface that cannot be opened is refused. Keys: name, filter, promiscuous,
 workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 
     fengsui capture add eth1 name=mirror 'filter=not port 22'`, 1, -1, sources.add),
-		nodeCommand("capture change", "NAME KEY=VALUE… [--json]", "change a capture source", `KEY= resets a key to its default. A source from the configuration file can be changed only there.
+		nodeCommand("capture change", "NAME KEY=VALUE… [--json]", "change a capture source",
+			`KEY= resets a key to its default. A source from the configuration file can be changed only there.
 
     fengsui capture change mirror filter=`, 2, -1, sources.change),
 		nodeCommand("capture remove", "NAME [--yes]", "stop capturing an interface", `Its alerts and events stay.
 
     fengsui capture remove mirror`, 1, 1, sources.remove),
-		nodeCommand("capture last", "NAME [--json]", "show the headers of a source's newest packets", `At most 20, the newest first. On a busy interface they are a sample.
+		nodeCommand("capture last", "NAME [--json]", "show the headers of a source's newest packets",
+			`At most 20, the newest first. On a busy interface they are a sample.
 
     fengsui capture last mirror`, 1, 1, lastPackets),
-		nodeCommand("capture home", "[NETWORK… | default] [--json]", "show or set the home networks", `They are the rules' HOME_NET: the protected networks. Addresses, networks and ranges (a-b) are accepted. `+persistenceNote+`
+		nodeCommand("capture home", "[NETWORK… | default] [--json]", "show or set the home networks",
+			`They are the rules' HOME_NET: the protected networks. Addresses, networks and ranges (a-b) are accepted. `+
+				persistenceNote+`
 
     fengsui capture home 10.106.0.0/16 192.168.8.0/24`, 0, -1, homeNetworks),
-		nodeCommand("capture evidence", "[on | off] [--json]", "show or set whether the packets behind alerts are kept", `They are stored encrypted in the data directory, 1 GiB at most. `+persistenceNote+`
+		nodeCommand("capture evidence",
+			"[on | off] [--json]", "show or set whether the packets behind alerts are kept",
+			`They are stored encrypted in the data directory, 1 GiB at most. `+persistenceNote+`
 
     fengsui capture evidence on`, 0, 1, keepEvidence),
-		nodeCommand("input list", "[--json]", "list the log inputs of a node", `Shows the inputs of the configuration file, and those added since.
+		nodeCommand("input list", "[--json]", "list the log inputs of a node",
+			`Shows the inputs of the configuration file, and those added since.
 
     fengsui input list`, 0, 0, inputs.print),
-		nodeCommand("input add", "TYPE [KEY=VALUE…] [--json]", "add a log input", persistenceNote+` A port that cannot be opened is refused. Types and keys are those under inputs in
-`+"`fengsui help config`"+`. Commas separate the items of a list; relative file names are relative to the data directory.
+		nodeCommand("input add", "TYPE [KEY=VALUE…] [--json]",
+			"add a log input",
+			persistenceNote+` A port that cannot be opened is refused. Types and keys are those under inputs in
+`+
+				"`fengsui help config`"+
+				`. Commas separate the items of a list; relative file names are relative to the data directory.
 
     fengsui input add syslog name=devices listen=0.0.0.0:514
     fengsui input add file name=nginx 'paths=/var/log/nginx/*.log'`, 1, -1, inputs.add),
-		nodeCommand("input change", "NAME KEY=VALUE… [--json]", "change a log input", `KEY= resets a key to its default. An input from the configuration file can be changed only there.
+		nodeCommand("input change", "NAME KEY=VALUE… [--json]",
+			"change a log input",
+			`KEY= resets a key to its default. An input from the configuration file can be changed only there.
 
     fengsui input change devices protocol=tcp`, 2, -1, inputs.change),
 		nodeCommand("input remove", "NAME [--yes]", "remove a log input", `Its logs stay.
 
     fengsui input remove devices`, 1, 1, inputs.remove),
-		nodeCommand("input last", "NAME [--json]", "show the newest logs of an input", `At most 20, the newest first, with passwords and personal data masked.
+		nodeCommand("input last", "NAME [--json]", "show the newest logs of an input",
+			`At most 20, the newest first, with passwords and personal data masked.
 
     fengsui input last devices`, 1, 1, lastLines),
 	}
 }
 
 // nodeCommand returns a command that takes only positional arguments and calls a node.
-func nodeCommand(name, args, summary, help string, minArgs, maxArgs int, do func(context.Context, *command.Flags, *api.Client) error) command.Command {
-	return command.Command{Name: name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, rest []string) error {
-		f := command.NewFlags(e).ForNode()
-		want := strings.TrimSpace(strings.TrimSuffix(strings.TrimSuffix(args, "[--json]"), "[--yes]"))
-		c, err := f.ParseAndDial(rest, minArgs, maxArgs, want)
-		if err != nil {
-			return err
-		}
-		return do(ctx, f, c)
-	}}
+func nodeCommand(
+	name, args, summary, help string,
+	minArgs, maxArgs int,
+	do func(context.Context, *command.Flags, *api.Client) error,
+) command.Command {
+	return command.Command{
+		Name:    name,
+		Args:    args,
+		Summary: summary,
+		Help:    help + command.NodeFlagsHelp,
+		Run: func(ctx context.Context, e command.Env, rest []string) error {
+			f := command.NewFlags(e).ForNode()
+			want := strings.TrimSpace(strings.TrimSuffix(strings.TrimSuffix(args, "[--json]"), "[--yes]"))
+			c, err := f.ParseAndDial(rest, minArgs, maxArgs, want)
+			if err != nil {
+				return err
+			}
+			return do(ctx, f, c)
+		},
+	}
 }
 
 func listInterfaces(ctx context.Context, f *command.Flags, c *api.Client) error {
@@ -90,15 +130,22 @@ func listInterfaces(ctx context.Context, f *command.Flags, c *api.Client) error 
 	if err != nil {
 		return err
 	}
-	return command.PrintAll(f, list, []string{"interface", "state", "addresses", "packets>", "captured as"}, func(i api.NetworkInterface) []any {
-		state := "up"
-		if !i.Up {
-			state = "down"
-		} else if !i.Carrier {
-			state = "no link"
-		}
-		return []any{i.Name, command.Word(state), cmp.Or(strings.Join(i.Addresses, " "), "-"), i.Received, cmp.Or(i.Source, "-")}
-	})
+	return command.PrintAll(f, list, []string{"interface", "state", "addresses", "packets>", "captured as"},
+		func(i api.NetworkInterface) []any {
+			state := "up"
+			if !i.Up {
+				state = "down"
+			} else if !i.Carrier {
+				state = "no link"
+			}
+			return []any{
+				i.Name,
+				command.Word(state),
+				cmp.Or(strings.Join(i.Addresses, " "), "-"),
+				i.Received,
+				cmp.Or(i.Source, "-"),
+			}
+		})
 }
 
 func (k collectionKind) print(ctx context.Context, f *command.Flags, c *api.Client) error {
@@ -110,19 +157,26 @@ func (k collectionKind) print(ctx context.Context, f *command.Flags, c *api.Clie
 }
 
 func (k collectionKind) table(f *command.Flags, list ...api.Collected) error {
-	return command.PrintAll(f, list, []string{"name", "set by", "state", k.unit + ">", "settings"}, func(c api.Collected) []any {
-		var settings []string
-		for _, key := range slices.Sorted(maps.Keys(c.Settings)) {
-			value := fmt.Sprint(c.Settings[key])
-			if items, ok := c.Settings[key].([]any); ok {
-				value = strings.ReplaceAll(strings.TrimSpace(fmt.Sprintln(items...)), " ", ",")
+	return command.PrintAll(f, list, []string{"name", "set by", "state", k.unit + ">", "settings"},
+		func(c api.Collected) []any {
+			var settings []string
+			for _, key := range slices.Sorted(maps.Keys(c.Settings)) {
+				value := fmt.Sprint(c.Settings[key])
+				if items, ok := c.Settings[key].([]any); ok {
+					value = strings.ReplaceAll(strings.TrimSpace(fmt.Sprintln(items...)), " ", ",")
+				}
+				if key != "name" && !slices.Contains([]string{"0", "0B"}, value) {
+					settings = append(settings, key+"="+value)
+				}
 			}
-			if key != "name" && !slices.Contains([]string{"0", "0B"}, value) {
-				settings = append(settings, key+"="+value)
+			return []any{
+				c.Name,
+				command.Word(c.Origin),
+				strings.TrimSuffix(f.T(c.State)+": "+f.Env.Message(c.Error), ": "),
+				c.Count,
+				strings.Join(settings, " "),
 			}
-		}
-		return []any{c.Name, command.Word(c.Origin), strings.TrimSuffix(f.T(c.State)+": "+f.Env.Message(c.Error), ": "), c.Count, strings.Join(settings, " ")}
-	})
+		})
 }
 
 func (k collectionKind) add(ctx context.Context, f *command.Flags, c *api.Client) error {
@@ -135,7 +189,8 @@ func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Cli
 		return err
 	}
 	var found *api.Collected
-	for _, one := range k.list(s) { // if it comes from the configuration file, the node explains why it cannot be changed
+	// if it comes from the configuration file, the node explains why it cannot be changed
+	for _, one := range k.list(s) {
 		if one.Name == f.Args[0] {
 			found = &one
 		}
@@ -146,7 +201,9 @@ func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Cli
 	return k.put(ctx, f, c, found.Name, found.Settings)
 }
 
-func (k collectionKind) put(ctx context.Context, f *command.Flags, c *api.Client, name string, values config.Values) error {
+func (k collectionKind) put(
+	ctx context.Context, f *command.Flags, c *api.Client, name string, values config.Values,
+) error {
 	for _, arg := range f.Args[1:] {
 		key, value, ok := strings.Cut(arg, "=")
 		if !ok {
@@ -180,9 +237,16 @@ func lastPackets(ctx context.Context, f *command.Flags, c *api.Client) error {
 	if err != nil {
 		return err
 	}
-	return command.PrintAll(f, list, []string{"time", "protocol", "source", "destination", "bytes>"}, func(p api.LastPacket) []any {
-		return []any{command.FormatTime(p.Time), p.Protocol, cmp.Or(command.Endpoint(p.SrcIP, p.SrcPort), "-"), cmp.Or(command.Endpoint(p.DestIP, p.DestPort), "-"), p.Length}
-	})
+	return command.PrintAll(f, list, []string{"time", "protocol", "source", "destination", "bytes>"},
+		func(p api.LastPacket) []any {
+			return []any{
+				command.FormatTime(p.Time),
+				p.Protocol,
+				cmp.Or(command.Endpoint(p.SrcIP, p.SrcPort), "-"),
+				cmp.Or(command.Endpoint(p.DestIP, p.DestPort), "-"),
+				p.Length,
+			}
+		})
 }
 
 func lastLines(ctx context.Context, f *command.Flags, c *api.Client) error {
@@ -190,7 +254,9 @@ func lastLines(ctx context.Context, f *command.Flags, c *api.Client) error {
 	if err != nil {
 		return err
 	}
-	return command.PrintAll(f, list, []string{"time", "sender", "log"}, func(l LastLine) []any { return []any{command.FormatTime(l.Time), l.Sender, terminal.Clean(l.Text)} })
+	return command.PrintAll(f, list, []string{"time", "sender", "log"}, func(l LastLine) []any {
+		return []any{command.FormatTime(l.Time), l.Sender, terminal.Clean(l.Text)}
+	})
 }
 
 func homeNetworks(ctx context.Context, f *command.Flags, c *api.Client) error {
@@ -208,7 +274,8 @@ func homeNetworks(ctx context.Context, f *command.Flags, c *api.Client) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, s.HomeNetworks)
 	}
-	return command.PrintPairs(f.Env.Stdout, "home networks", strings.Join(s.HomeNetworks.Networks, " "), "set by", command.Word(s.HomeNetworks.Origin))
+	return command.PrintPairs(f.Env.Stdout, "home networks", strings.Join(s.HomeNetworks.Networks, " "),
+		"set by", command.Word(s.HomeNetworks.Origin))
 }
 
 func keepEvidence(ctx context.Context, f *command.Flags, c *api.Client) error {
@@ -228,5 +295,6 @@ func keepEvidence(ctx context.Context, f *command.Flags, c *api.Client) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, s.Evidence)
 	}
-	return command.PrintPairs(f.Env.Stdout, "evidence is kept", command.YesNo(s.Evidence.Keep), "set by", command.Word(s.Evidence.Origin))
+	return command.PrintPairs(f.Env.Stdout, "evidence is kept", command.YesNo(s.Evidence.Keep),
+		"set by", command.Word(s.Evidence.Origin))
 }

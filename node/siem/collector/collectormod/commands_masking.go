@@ -19,7 +19,9 @@ import (
 
 func maskingTestCommand() command.Command {
 	return command.Command{
-		Name: "masking test", Args: "[RULES] [--on answers|sharing|exports] [--json]", Summary: "show how log lines are masked when they leave the site",
+		Name:    "masking test",
+		Args:    "[RULES] [--on answers|sharing|exports] [--json]",
+		Summary: "show how log lines are masked when they leave the site",
 		Help: `Reads lines from standard input, parses them as a node does, and prints the line and the fields that masking changes in answers to sites above, in
 sharing with other systems, or in exports. RULES is a file of masking rules, which override the built-in ones; without it only those are tested. Apply
 it with masking_file in the configuration, or for sites below: fengsui policy issue masking NAME RULES

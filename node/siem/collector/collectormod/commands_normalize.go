@@ -24,7 +24,9 @@ import (
 
 func normalizeTestCommand() command.Command {
 	return command.Command{
-		Name: "normalize test", Args: "PACK|auto [--packs DIR] [--encoding NAME] [--json]", Summary: "show step by step how a log line is parsed into an event",
+		Name:    "normalize test",
+		Args:    "PACK|auto [--packs DIR] [--encoding NAME] [--json]",
+		Summary: "show step by step how a log line is parsed into an event",
 		Help: `Reads lines from standard input and shows for each: the packs that were tried, where each parser stopped and what it expected, the slots that were
 filled, the resulting fields, and the unused parts of the line. PACK is the name of one pack; auto chooses as a node does. --packs DIR adds the packs
 of a directory, or replaces built-in ones with them. --encoding is as for an input. --json prints the events.
@@ -37,7 +39,9 @@ of a directory, or replaces built-in ones with them. --encoding is as for an inp
 
 func normalizeSamplesCommand() command.Command {
 	return command.Command{
-		Name: "normalize samples", Args: "FILE|DIR… [--packs DIR] [--all] [--json]", Summary: "test mapping packs against sample lines",
+		Name:    "normalize samples",
+		Args:    "FILE|DIR… [--packs DIR] [--all] [--json]",
+		Summary: "test mapping packs against sample lines",
 		Help: `Reads sample files: one JSON object per line, {"raw": "the line", "expect": {"source.ip": "…"}, "severity": "高危"}, "raw_b64" for bytes that
 are not UTF-8. Prints a row for each file, followed by its mismatches; --all names every line. Exit code 1 when fewer than
 nine lines in ten have all their fields and their severity.
@@ -49,7 +53,9 @@ nine lines in ten have all their fields and their severity.
 
 func normalizePacksCommand() command.Command {
 	return command.Command{
-		Name: "normalize packs", Args: "[--packs DIR] [--json]", Summary: "list the mapping packs, and how each is selected",
+		Name:    "normalize packs",
+		Args:    "[--packs DIR] [--json]",
+		Summary: "list the mapping packs, and how each is selected",
 		Help: `A pack is selected by the program in a line's header, then by a marker in the line. Some packs guess at lines that no other pack reads.
 --packs DIR adds those of a directory.
 
@@ -64,13 +70,14 @@ func normalizePacksCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, set.About(), []string{"pack", "programs", "markers"}, func(p normalize.About) []any {
-				markers := joinFirstFew(p.Markers, "  ")
-				if markers == "" && p.Guesses {
-					markers = e.T("(guesses)")
-				}
-				return []any{p.Name, joinFirstFew(p.Programs, ", "), markers}
-			})
+			return command.PrintAll(f, set.About(), []string{"pack", "programs", "markers"},
+				func(p normalize.About) []any {
+					markers := joinFirstFew(p.Markers, "  ")
+					if markers == "" && p.Guesses {
+						markers = e.T("(guesses)")
+					}
+					return []any{p.Name, joinFirstFew(p.Programs, ", "), markers}
+				})
 		},
 	}
 }
@@ -159,7 +166,8 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 // printExplanation writes the steps by which one line was parsed.
 func printExplanation(b io.Writer, line []byte, h *logs.Header, x *normalize.Explanation, ev *event.Event) {
 	localize.Fprintf(b, "line     %s\n", terminal.Clean(string(line)))
-	localize.Fprintf(b, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program), orDash(h.PID), command.FormatTime(h.Time))
+	localize.Fprintf(b, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program),
+		orDash(h.PID), command.FormatTime(h.Time))
 	for _, t := range x.Tries {
 		verdict := "does not read it"
 		if t.Fits {
@@ -171,9 +179,11 @@ func printExplanation(b io.Writer, line []byte, h *logs.Header, x *normalize.Exp
 			case s.Fits:
 				localize.Fprintf(b, "  fits   %s\n", terminal.Clean(localize.Sprintf(b, "%s on %s", s.Reader, s.Slot)))
 			case s.Want != "":
-				localize.Fprintf(b, "  stops  %s\n", terminal.Clean(localize.Sprintf(b, "%s at column %d: expected %q", s.Reader, s.At+1, s.Want)))
+				localize.Fprintf(b, "  stops  %s\n",
+					terminal.Clean(localize.Sprintf(b, "%s at column %d: expected %q", s.Reader, s.At+1, s.Want)))
 			default:
-				localize.Fprintf(b, "  stops  %s\n", terminal.Clean(localize.Sprintf(b, "%s on %s: nothing found", s.Reader, s.Slot)))
+				localize.Fprintf(b, "  stops  %s\n",
+					terminal.Clean(localize.Sprintf(b, "%s on %s: nothing found", s.Reader, s.Slot)))
 			}
 		}
 		if t.Fits {
@@ -183,7 +193,8 @@ func printExplanation(b io.Writer, line []byte, h *logs.Header, x *normalize.Exp
 	if x.Fate == normalize.Dropped {
 		localize.Fprintf(b, "dropped  the pack says that nobody needs this line\n")
 	}
-	localize.Fprintf(b, "event    %s, severity %s, %s\n", ev.Kind, sample.Grades[ev.Severity], command.FormatTime(ev.When()))
+	localize.Fprintf(b, "event    %s, severity %s, %s\n", ev.Kind, sample.Grades[ev.Severity],
+		command.FormatTime(ev.When()))
 	list := ev.Fields()
 	for i := 0; i < len(list); i = ev.End(i) {
 		value := string(ev.AppendValue(nil, &list[i]))

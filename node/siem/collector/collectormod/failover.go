@@ -10,7 +10,13 @@ import (
 
 func (m *Module) openFailover() {
 	m.failover = failover.New(failover.Config{
-		Site: m.Site, Node: m.Config.Node, Docs: m.Documents(), Positions: m.Observations, Alive: m.mesh.Alive, Grace: failover.Grace, Logger: m.Log.With("part", "logs"),
+		Site:      m.Site,
+		Node:      m.Config.Node,
+		Docs:      m.Documents(),
+		Positions: m.Observations,
+		Alive:     m.mesh.Alive,
+		Grace:     failover.Grace,
+		Logger:    m.Log.With("part", "logs"),
 		Current: func(ctx context.Context) error {
 			if n := len(m.mesh.Voters()); n == 1 || n == 2 { // with one or two voters, every quorum included this node
 				return nil

@@ -21,7 +21,9 @@ func (m *Module) checkInputs(context.Context) (telemetry.State, string) {
 			if n > 1 {
 				more = fmt.Sprintf(" and %d more files", n-1)
 			}
-			failed = append(failed, fmt.Sprintf("%s: cannot read %q (%s)%s: make it readable, or name it in the input's exclude", in.Name, in.Unreadable[0].Path, in.Unreadable[0].Reason, more))
+			failed = append(failed, fmt.Sprintf(
+				"%s: cannot read %q (%s)%s: make it readable, or name it in the input's exclude", in.Name,
+				in.Unreadable[0].Path, in.Unreadable[0].Reason, more))
 		}
 	}
 	if len(failed) > 0 {

@@ -33,7 +33,11 @@ func TestAnUnreadableFileDegradesHealthUntilItIsGone(t *testing.T) {
 		}
 		files.Paths = []string{path}
 		m := &Module{svc: collector.New(collector.Config{
-			Inputs: []collector.Input{{Name: "app", Run: files}}, Journal: idleJournal{}, Packs: normalize.NewPacks(set), Dir: t.TempDir(), Logger: slog.New(slog.DiscardHandler),
+			Inputs:  []collector.Input{{Name: "app", Run: files}},
+			Journal: idleJournal{},
+			Packs:   normalize.NewPacks(set),
+			Dir:     t.TempDir(),
+			Logger:  slog.New(slog.DiscardHandler),
 		})}
 		ctx, stop := context.WithCancel(t.Context())
 		ended := make(chan error)
@@ -41,7 +45,8 @@ func TestAnUnreadableFileDegradesHealthUntilItIsGone(t *testing.T) {
 		defer func() { stop(); <-ended }()
 		<-time.After(20 * time.Minute) // simulated; its sender is forgotten by then
 		state, why := m.checkInputs(ctx)
-		if s := m.InputsStatus()[0]; state != telemetry.Degraded || !strings.Contains(why, path) || s.UnreadableCount != 1 || !strings.Contains(s.UnreadableFiles[0].Reason, "7z") {
+		if s := m.InputsStatus()[0]; state != telemetry.Degraded || !strings.Contains(why, path) ||
+			s.UnreadableCount != 1 || !strings.Contains(s.UnreadableFiles[0].Reason, "7z") {
 			t.Errorf("%v %q, %+v", state, why, s)
 		}
 		if err := os.Remove(path); err != nil {

@@ -48,7 +48,16 @@ func New(
 	mesh *mesh.Mesh, policy *policymod.Module, masking *maskingmod.Module, settings *settingsmod.Module,
 	enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, sensor *sensormod.Module,
 ) *Module {
-	return &Module{mesh: mesh, policy: policy, masking: masking, settings: settings, enrich: enrich, events: events, detection: detection, sensor: sensor}
+	return &Module{
+		mesh:      mesh,
+		policy:    policy,
+		masking:   masking,
+		settings:  settings,
+		enrich:    enrich,
+		events:    events,
+		detection: detection,
+		sensor:    sensor,
+	}
 }
 
 // Spec implements module.Module.
@@ -68,7 +77,12 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	m.openFailover()
 	m.Lifecycle.Add(lifecycle.Service{
-		Name: "logs", Order: 370, Budget: 18 * time.Second, Run: m.run, Restart: true, Why: "no more logs are taken; those in hand go into the journal, and their senders get an answer",
+		Name:    "logs",
+		Order:   370,
+		Budget:  18 * time.Second,
+		Run:     m.run,
+		Restart: true,
+		Why:     "no more logs are taken; those in hand go into the journal, and their senders get an answer",
 	})
 	m.registerInputMetrics()
 	m.Health.Add("inputs", m.checkInputs)

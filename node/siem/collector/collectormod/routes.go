@@ -72,56 +72,126 @@ type nameInput struct {
 
 func settingsRoutes(s *api.Router, settings settingsPort) {
 	const tag = "settings"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSettings, ID: "settings", Need: user.RightSystem, Summary: "What this node collects, and where each setting comes from"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteSettings,
+		ID:      "settings",
+		Need:    user.RightSystem,
+		Summary: "What this node collects, and where each setting comes from",
+	},
 		func(context.Context, *api.NoInput) (api.Settings, error) { return settings.Settings(), nil })
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteInterfaces, ID: "interfaces", Need: user.RightSystem, Summary: "The network interfaces of this node's machine"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteInterfaces,
+		ID:      "interfaces",
+		Need:    user.RightSystem,
+		Summary: "The network interfaces of this node's machine",
+	},
 		func(context.Context, *api.NoInput) ([]api.NetworkInterface, error) { return settings.Interfaces() })
-	collectRoutes(s, settings, tag, RouteSources, "source", "a capture source", settingsPort.PutSource, settingsPort.RemoveSource)
-	collectRoutes(s, settings, tag, RouteInputs, "input", "a log input", settingsPort.PutInput, settingsPort.RemoveInput)
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSources + "/{name}/packets", ID: "last-packets", Audited: true, Need: user.RightAlerts, Summary: "Headers of some of a source's newest packets"},
+	collectRoutes(s, settings, tag, RouteSources, "source", "a capture source", settingsPort.PutSource,
+		settingsPort.RemoveSource)
+	collectRoutes(s, settings, tag, RouteInputs, "input", "a log input", settingsPort.PutInput,
+		settingsPort.RemoveInput)
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteSources + "/{name}/packets",
+		ID:      "last-packets",
+		Audited: true,
+		Need:    user.RightAlerts,
+		Summary: "Headers of some of a source's newest packets",
+	},
 		func(_ context.Context, in *nameInput) ([]api.LastPacket, error) {
 			return settings.LastPackets(in.Name)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteInputs + "/{name}/lines", ID: "last-lines", Need: user.RightAlerts, Summary: "The newest logs of an input, masked"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteInputs + "/{name}/lines",
+		ID:      "last-lines",
+		Need:    user.RightAlerts,
+		Summary: "The newest logs of an input, masked",
+	},
 		func(ctx context.Context, in *nameInput) ([]LastLine, error) {
 			return settings.LastLines(ctx, in.Name)
 		})
-	api.Handle(s, tag, api.Operation{Method: "PUT", Path: RouteHomeNetworks, ID: "set-home-networks", Need: user.RightSystem, Summary: "Say which addresses are inside"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "PUT",
+		Path:    RouteHomeNetworks,
+		ID:      "set-home-networks",
+		Need:    user.RightSystem,
+		Summary: "Say which addresses are inside",
+	},
 		func(ctx context.Context, in *api.Body[HomeNetworksRequest]) (api.HomeNetworks, error) {
 			out, err := settings.SetHomeNetworks(ctx, in.Body.Networks)
 			return out, auditChange(ctx, s, "set-home-networks", "", in.Body, err)
 		})
-	api.Handle(s, tag, api.Operation{Method: "PUT", Path: RouteKeepEvidence, ID: "keep-evidence", Need: user.RightSystem, Summary: "Say whether the packets behind alerts are kept"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "PUT",
+		Path:    RouteKeepEvidence,
+		ID:      "keep-evidence",
+		Need:    user.RightSystem,
+		Summary: "Say whether the packets behind alerts are kept",
+	},
 		func(ctx context.Context, in *api.Body[KeepEvidenceRequest]) (api.EvidenceSetting, error) {
 			out, err := settings.KeepEvidence(ctx, in.Body.Keep)
 			return out, auditChange(ctx, s, "keep-evidence", "", in.Body, err)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSetup, ID: "setup", Need: user.RightLook, Summary: "How far the first steps at this node are"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteSetup,
+		ID:      "setup",
+		Need:    user.RightLook,
+		Summary: "How far the first steps at this node are",
+	},
 		func(context.Context, *api.NoInput) (api.Setup, error) { return settings.Setup() })
 	type skip struct {
 		Step string `path:"step" maxLength:"32"`
 		Body SkipRequest
 	}
-	api.Handle(s, tag, api.Operation{Method: "PUT", Path: RouteSetup + "/{step}", ID: "skip-setup-step", Need: user.RightSystem, Summary: "Say that a step does not apply at this node"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "PUT",
+		Path:    RouteSetup + "/{step}",
+		ID:      "skip-setup-step",
+		Need:    user.RightSystem,
+		Summary: "Say that a step does not apply at this node",
+	},
 		func(ctx context.Context, in *skip) (api.Setup, error) {
-			if err := auditChange(ctx, s, "skip-setup-step", in.Step, in.Body, settings.Skip(ctx, in.Step, in.Body.Skipped)); err != nil {
+			if err := auditChange(ctx, s, "skip-setup-step", in.Step, in.Body,
+				settings.Skip(ctx, in.Step, in.Body.Skipped)); err != nil {
 				return api.Setup{}, err
 			}
 			return settings.Setup()
 		})
 }
 
-func collectRoutes(s *api.Router, settings settingsPort, tag, path, word, what string, put func(settingsPort, context.Context, api.CollectChange) (api.Collected, error), remove func(settingsPort, context.Context, string) error) {
+func collectRoutes(
+	s *api.Router,
+	settings settingsPort,
+	tag, path, word, what string,
+	put func(settingsPort, context.Context, api.CollectChange) (api.Collected, error),
+	remove func(settingsPort, context.Context, string) error,
+) {
 	const text = "It takes effect at once and is kept over a restart. What cannot be opened is refused, and nothing changes."
 	save := func(ctx context.Context, call, name string, r api.CollectRequest) (api.Collected, error) {
-		out, err := put(settings, ctx, api.CollectChange{Name: name, Operator: api.CallerOf(ctx).Local(), CollectRequest: r})
+		out, err := put(settings, ctx, api.CollectChange{
+			Name:           name,
+			Operator:       api.CallerOf(ctx).Local(),
+			CollectRequest: r,
+		})
 		var asked any = r.Settings
 		if api.CodeOf(err) == api.CodeBadRequest { // an unknown key may be a password
 			asked = nil
 		}
 		return out, auditChange(ctx, s, call, name, asked, err)
 	}
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: path, ID: "add-" + word, Need: user.RightSystem, Status: 201, Summary: "Add " + what, Text: text},
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    path,
+		ID:      "add-" + word,
+		Need:    user.RightSystem,
+		Status:  201,
+		Summary: "Add " + what,
+		Text:    text,
+	},
 		func(ctx context.Context, in *api.Body[api.CollectRequest]) (api.Collected, error) {
 			return save(ctx, "add-"+word, "", in.Body)
 		})
@@ -129,11 +199,24 @@ func collectRoutes(s *api.Router, settings settingsPort, tag, path, word, what s
 		Name string `path:"name" maxLength:"256"`
 		Body api.CollectRequest
 	}
-	api.Handle(s, tag, api.Operation{Method: "PUT", Path: path + "/{name}", ID: "change-" + word, Need: user.RightSystem, Summary: "Replace the settings of " + what, Text: text},
+	api.Handle(s, tag, api.Operation{
+		Method:  "PUT",
+		Path:    path + "/{name}",
+		ID:      "change-" + word,
+		Need:    user.RightSystem,
+		Summary: "Replace the settings of " + what,
+		Text:    text,
+	},
 		func(ctx context.Context, in *change) (api.Collected, error) {
 			return save(ctx, "change-"+word, in.Name, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: path + "/{name}", ID: "remove-" + word, Need: user.RightSystem, Summary: "Remove " + what + "; what it has collected stays"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    path + "/{name}",
+		ID:      "remove-" + word,
+		Need:    user.RightSystem,
+		Summary: "Remove " + what + "; what it has collected stays",
+	},
 		func(ctx context.Context, in *nameInput) (struct{}, error) {
 			return struct{}{}, auditChange(ctx, s, "remove-"+word, in.Name, nil, remove(settings, ctx, in.Name))
 		})

@@ -40,12 +40,20 @@ func inputZone(s string) (*time.Location, error) {
 // openLogs connects the inputs to the mapping packs, the event journal and the ledger.
 func (m *Module) openLogs() error {
 	cfg := collector.Config{
-		Clock:   m.Clock,
-		Journal: m.events.Logs(), Packs: m.Packs.Packs, Dir: filepath.Join(m.Config.Data, positionsDir),
-		Kept: time.Duration(m.Config.History.Days) * 24 * time.Hour, Silent: m.senderSilent, NewEvaluator: m.NewLogEvaluator, Logger: m.Log.With("part", "logs"),
-		SendersMax: m.Limits.Value(limits.InputSenders), MultilineMax: m.Limits.Value(limits.MultilineLogs),
-		PositionsKept: time.Duration(min(max(m.Config.History.Days, m.Config.Store.LogDays), positionDaysMax)) * 24 * time.Hour,
-		Configured:    m.settings.Manager.HasInput, RemoveFile: m.Inventory.Remove,
+		Clock:        m.Clock,
+		Journal:      m.events.Logs(),
+		Packs:        m.Packs.Packs,
+		Dir:          filepath.Join(m.Config.Data, positionsDir),
+		Kept:         time.Duration(m.Config.History.Days) * 24 * time.Hour,
+		Silent:       m.senderSilent,
+		NewEvaluator: m.NewLogEvaluator,
+		Logger:       m.Log.With("part", "logs"),
+		SendersMax:   m.Limits.Value(limits.InputSenders),
+		MultilineMax: m.Limits.Value(limits.MultilineLogs),
+		PositionsKept: time.Duration(min(max(m.Config.History.Days, m.Config.Store.LogDays),
+			positionDaysMax)) * 24 * time.Hour,
+		Configured: m.settings.Manager.HasInput,
+		RemoveFile: m.Inventory.Remove,
 	}
 	cfg.History = m.events.Journal
 	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() } // lazily: it needs the ledger, which has no leader yet
@@ -82,10 +90,19 @@ func (m *Module) addInput(ctx context.Context, in config.Input) error {
 	if in.Failover {
 		in.Run = m.failover.Share(in.Name, in.Run)
 	}
-	m.Packs.Packs.Has(in.Pack)                     // compiles the built-in packs now, so that the first lines do not wait for it
+	// compiles the built-in packs now, so that the first lines do not wait for it
+	m.Packs.Packs.Has(in.Pack)
 	zone, _ := inputZone(in.Zone)                  // validated by checkInput
 	encoding, _ := logs.ParseEncoding(in.Encoding) // validated with the configuration
-	return m.svc.Add(ctx, collector.Input{Name: in.Name, Kind: in.Type, Unit: in.Unit, Pack: in.Pack, Zone: zone, Encoding: encoding, Run: in.Run})
+	return m.svc.Add(ctx, collector.Input{
+		Name:     in.Name,
+		Kind:     in.Type,
+		Unit:     in.Unit,
+		Pack:     in.Pack,
+		Zone:     zone,
+		Encoding: encoding,
+		Run:      in.Run,
+	})
 }
 
 // NewLogEvaluator returns an evaluator for collected events. It uses the same rules and the same alert path as traffic
@@ -103,8 +120,17 @@ func (m *Module) senderSilent(s collector.Silence) {
 		who = fmt.Sprintf("%s and %d others", who, s.Others)
 	}
 	a := &alert.Alert{
-		ID: m.Intake.NewID(), Time: now, Detector: alert.Collection, Msg: fmt.Sprintf("no logs from %s (%s) since %s", who, from.Input, beijing.Format(since, time.DateTime)),
-		Class: "Log source silent", Severity: 2, Action: "allowed", Src: netip.AddrPortFrom(from.Addr, 0), Count: 1, First: since, Last: now,
+		ID:       m.Intake.NewID(),
+		Time:     now,
+		Detector: alert.Collection,
+		Msg:      fmt.Sprintf("no logs from %s (%s) since %s", who, from.Input, beijing.Format(since, time.DateTime)),
+		Class:    "Log source silent",
+		Severity: 2,
+		Action:   "allowed",
+		Src:      netip.AddrPortFrom(from.Addr, 0),
+		Count:    1,
+		First:    since,
+		Last:     now,
 	}
 	class, r, err := alertcodec.AlertRecord(a, m.Site, m.Config.Node, now)
 	if err != nil || !m.Intake.Offer(ingest.Record{Class: class, Record: r}) {
@@ -115,7 +141,14 @@ func (m *Module) senderSilent(s collector.Silence) {
 func (m *Module) InputsStatus() []api.InputStatus {
 	out := []api.InputStatus{}
 	for _, in := range m.svc.Status() {
-		s := api.InputStatus{Name: in.Name, Type: in.Kind, State: in.State, Listens: in.At, Count: len(in.Senders), Senders: []api.SenderStatus{}}
+		s := api.InputStatus{
+			Name:    in.Name,
+			Type:    in.Kind,
+			State:   in.State,
+			Listens: in.At,
+			Count:   len(in.Senders),
+			Senders: []api.SenderStatus{},
+		}
 		if in.Err != nil {
 			s.Error = in.Err.Error()
 		}
@@ -124,7 +157,13 @@ func (m *Module) InputsStatus() []api.InputStatus {
 			s.UnreadableFiles = append(s.UnreadableFiles, api.UnreadableFile(f))
 		}
 		for _, from := range in.Silent {
-			s.Silent = append(s.Silent, api.SenderStatus{Name: from.Name, Lines: from.Lines, Shed: from.Shed, Unread: from.Unread, Last: from.Last})
+			s.Silent = append(s.Silent, api.SenderStatus{
+				Name:   from.Name,
+				Lines:  from.Lines,
+				Shed:   from.Shed,
+				Unread: from.Unread,
+				Last:   from.Last,
+			})
 		}
 		for _, from := range in.Senders {
 			s.Lines = s.Lines + from.Lines
@@ -132,13 +171,28 @@ func (m *Module) InputsStatus() []api.InputStatus {
 			s.Shed = s.Shed + from.Shed
 			s.Cut = s.Cut + from.Cut
 			s.Unread = s.Unread + from.Unread
-			one := api.SenderStatus{Name: from.Name, Lines: from.Lines, Shed: from.Shed, Unread: from.Unread, Last: from.Last}
+			one := api.SenderStatus{
+				Name:   from.Name,
+				Lines:  from.Lines,
+				Shed:   from.Shed,
+				Unread: from.Unread,
+				Last:   from.Last,
+			}
 			if from.Clock.Hours != 0 && len(s.ClockOffsets) < maxSendersInStatus {
-				s.ClockOffsets = append(s.ClockOffsets, api.SenderClockOffset{Sender: from.Name, Hours: from.Clock.Hours, TimeZone: from.Clock.Zone})
+				s.ClockOffsets = append(s.ClockOffsets, api.SenderClockOffset{
+					Sender:   from.Name,
+					Hours:    from.Clock.Hours,
+					TimeZone: from.Clock.Zone,
+				})
 			}
 			for _, f := range from.Faults {
 				s.Malformed += f.Count
-				one.Malformed = append(one.Malformed, api.Malformed{Kind: f.Kind, Count: f.Count, Sample: f.Sample, At: f.At})
+				one.Malformed = append(one.Malformed, api.Malformed{
+					Kind:   f.Kind,
+					Count:  f.Count,
+					Sample: f.Sample,
+					At:     f.At,
+				})
 			}
 			if len(s.Senders) < maxSendersInStatus {
 				s.Senders = append(s.Senders, one)
@@ -158,14 +212,32 @@ func (m *Module) registerInputMetrics() {
 	}{
 		{"fengsui_log_lines_total", "Logs taken by an input.", func(s api.InputStatus) uint64 { return s.Lines }},
 		{"fengsui_log_bytes_total", "Their size.", func(s api.InputStatus) uint64 { return s.Bytes }},
-		{"fengsui_log_shed_total", "Logs of an input that found no room.", func(s api.InputStatus) uint64 { return s.Shed }},
-		{"fengsui_log_malformed_total", "What came to an input and was no log.", func(s api.InputStatus) uint64 { return s.Malformed }},
-		{"fengsui_log_unread_total", "Logs of an input that no mapping pack knew.", func(s api.InputStatus) uint64 { return s.Unread }},
+		{
+			"fengsui_log_shed_total",
+			"Logs of an input that found no room.",
+			func(s api.InputStatus) uint64 { return s.Shed },
+		},
+		{
+			"fengsui_log_malformed_total",
+			"What came to an input and was no log.",
+			func(s api.InputStatus) uint64 { return s.Malformed },
+		},
+		{
+			"fengsui_log_unread_total",
+			"Logs of an input that no mapping pack knew.",
+			func(s api.InputStatus) uint64 { return s.Unread },
+		},
 	} {
-		m.AddFamily(telemetry.Family{Name: c.name, Help: c.help, Kind: telemetry.Counter, Labels: []string{"input"}, Read: func(emit func(float64, ...string)) {
-			for _, s := range m.InputsStatus() {
-				emit(float64(c.read(s)), s.Name)
-			}
-		}})
+		m.AddFamily(telemetry.Family{
+			Name:   c.name,
+			Help:   c.help,
+			Kind:   telemetry.Counter,
+			Labels: []string{"input"},
+			Read: func(emit func(float64, ...string)) {
+				for _, s := range m.InputsStatus() {
+					emit(float64(c.read(s)), s.Name)
+				}
+			},
+		})
 	}
 }

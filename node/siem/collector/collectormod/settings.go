@@ -66,7 +66,11 @@ func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, e
 	if !ok {
 		return nil, api.Problemf(api.CodeNotFound, "", "this node has no input %q", name)
 	}
-	p.m.Recorder.RecordSearch(ctx, audit.Search{Where: search.Logs, What: "read the last lines of", Query: p.m.masking.Quote(name)})
+	p.m.Recorder.RecordSearch(ctx, audit.Search{
+		Where: search.Logs,
+		What:  "read the last lines of",
+		Query: p.m.masking.Quote(name),
+	})
 	masks := privacy.NewMasker(p.m.masking.Answers())
 	seals := p.m.masking.Seals.Sealing()
 	out := []LastLine{}
@@ -83,7 +87,11 @@ func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, e
 		if runes := []rune(text); len(runes) > lineRunesMax {
 			text = string(runes[:lineRunesMax]) + "…"
 		}
-		out = append(out, LastLine{Time: time.Unix(0, e.Ingest), Sender: show(event.Sender, e.Text(event.Sender)), Text: text})
+		out = append(out, LastLine{
+			Time:   time.Unix(0, e.Ingest),
+			Sender: show(event.Sender, e.Text(event.Sender)),
+			Text:   text,
+		})
 	}
 	return out, nil
 }
@@ -104,7 +112,8 @@ func (p settingsPort) Setup() (api.Setup, error) {
 	}
 	staffed := true
 	for _, right := range []user.Right{user.RightSystem, user.RightIssue, user.RightTriage} {
-		staffed = staffed && slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.May(right) })
+		staffed = staffed &&
+			slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.May(right) })
 	}
 	notifies, err := p.m.Notifies()
 	if err != nil {

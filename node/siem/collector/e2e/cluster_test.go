@@ -106,7 +106,9 @@ func sendLogs(t *testing.T, address string, rate int) (acknowledged *atomic.Int6
 				}
 				var body []byte
 				for i := first; i < first+batch; i++ {
-					body = fmt.Appendf(body, "<38>1 - web%02d app - - - clusterproof group%d line %d: GET /portal/item/%d from 10.6.%d.%d answered 200 in %d ms\n", i%40, i/groupLines, i, i*7919%100003, i>>8&255, i&255, i%900)
+					body = fmt.Appendf(body,
+						"<38>1 - web%02d app - - - clusterproof group%d line %d: GET /portal/item/%d from 10.6.%d.%d "+
+							"answered 200 in %d ms\n", i%40, i/groupLines, i, i*7919%100003, i>>8&255, i&255, i%900)
 				}
 				answer, err := client.Post("http://"+address+"/", "text/plain", bytes.NewReader(body))
 				if err != nil {

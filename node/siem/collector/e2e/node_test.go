@@ -42,7 +42,8 @@ func open(t *testing.T, inputs string) *node {
 	t.Helper()
 	binary := program(t)
 	n := &node{t: t, binary: binary, data: filepath.Join(t.TempDir(), "node"), at: map[string]string{}}
-	if out, err := exec.Command(binary, "node", "init", "--data", n.data, "--site", "440000", "--node", "n1", "--listen", "127.0.0.1:0").CombinedOutput(); err != nil {
+	if out, err := exec.Command(binary, "node", "init", "--data", n.data, "--site", "440000", "--node", "n1",
+		"--listen", "127.0.0.1:0").CombinedOutput(); err != nil {
 		t.Fatalf("init: %v\n%s", err, out)
 	}
 	f, err := os.OpenFile(filepath.Join(n.data, "fengsui.yaml"), os.O_APPEND|os.O_WRONLY, 0o600)

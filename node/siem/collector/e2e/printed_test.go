@@ -94,8 +94,10 @@ func TestPrintedSenders(t *testing.T) {
 	rsyslog := func(t *testing.T, config, dir string) {
 		server := testenv.Unpacked(t, "rsyslog")
 		modules, _ := filepath.Glob(string(server) + "/usr/lib/*/rsyslog")
-		config = fmt.Sprintf("global(workDirectory=%q net.enableDNS=\"off\")\nmodule(load=\"imfile\")\ninput(type=\"imfile\" file=%q tag=\"app:\")\n%s", dir, dir+"/app.log", config)
-		run(t, "rsyslogd", server.Command("rsyslogd", "-n", "-M", strings.Join(modules, ":")+"/", "-f", write(t, "rsyslog.conf", config, 0o600), "-i", dir+"/pid"))
+		config = fmt.Sprintf("global(workDirectory=%q net.enableDNS=\"off\")\nmodule(load=\"imfile\")\ninput(type=\"imfile\" file=%q tag=\"app:\")\n%s",
+			dir, dir+"/app.log", config)
+		run(t,
+			"rsyslogd", server.Command("rsyslogd", "-n", "-M", strings.Join(modules, ":")+"/", "-f", write(t, "rsyslog.conf", config, 0o600), "-i", dir+"/pid"))
 	}
 	for _, way := range []string{"RELP", "TCP", "Elasticsearch"} {
 		t.Run("rsyslog "+way, func(t *testing.T) {
@@ -154,7 +156,8 @@ func TestPrintedPythonClients(t *testing.T) {
 	python := filepath.Join(prefix, "bin", "python")
 	if _, err := os.Stat(python); err != nil {
 		testenv.Programs(t, "micromamba")
-		command(t, "micromamba", "create", "-y", "-p", prefix, "-c", "conda-forge", "elasticsearch", "opentelemetry-sdk", "opentelemetry-exporter-otlp-proto-http")
+		command(t, "micromamba", "create", "-y", "-p", prefix, "-c", "conda-forge", "elasticsearch",
+			"opentelemetry-sdk", "opentelemetry-exporter-otlp-proto-http")
 	}
 	m := openManual(t)
 	for word, heading := range map[string]string{"bysdk": "OpenTelemetry SDK", "byclient": "Elasticsearch client for Python"} {

@@ -57,7 +57,9 @@ const syslogInputs = `
 // TestSyslogSenders plays logger, rsyslog in five ways, and snmptrap.
 func TestSyslogSenders(t *testing.T) {
 	secrets := write(t, "snmp", "community public\nuser ops SHA-256 authentic-phrase AES private-phrase\n", 0o600)
-	n := open(t, syslogInputs+"  - {type: agent, tokens_file: "+write(t, "agents", "s3cret web01\n", 0o600)+"}\n  - {type: snmptrap, name: trap, listen: \"127.0.0.1:0\", secrets_file: "+secrets+"}\n")
+	n := open(t,
+		syslogInputs+"  - {type: agent, tokens_file: "+write(t, "agents", "s3cret web01\n", 0o600)+
+			"}\n  - {type: snmptrap, name: trap, listen: \"127.0.0.1:0\", secrets_file: "+secrets+"}\n")
 
 	t.Run("logger", func(t *testing.T) {
 		for _, protocol := range []string{"udp", "tcp"} {
@@ -73,7 +75,11 @@ func TestSyslogSenders(t *testing.T) {
 		text := gb18030(t, "trapwort 端口7")
 		command(t, "snmptrap", append(append([]string{"-v", "2c", "-c", "public"}, trap...), text)...)
 		same(t, n.find(t, "trap", "trapwort"), text)
-		command(t, "snmptrap", append(append([]string{"-v", "3", "-e", "0x8000000001020304", "-u", "ops", "-l", "authPriv", "-a", "SHA-256", "-A", "authentic-phrase", "-x", "AES", "-X", "private-phrase"}, trap...), "v3wort")...)
+		command(t,
+			"snmptrap", append(append([]string{
+				"-v", "3", "-e", "0x8000000001020304", "-u", "ops", "-l", "authPriv",
+				"-a", "SHA-256", "-A", "authentic-phrase", "-x", "AES", "-X", "private-phrase",
+			}, trap...), "v3wort")...)
 		same(t, n.find(t, "trap", "v3wort"), "v3wort")
 	})
 	t.Run("agent", func(t *testing.T) { agent(t, n) })
@@ -95,8 +101,10 @@ func agent(t *testing.T, n *node) {
 	if err := os.WriteFile(filepath.Join(dir, "a.log"), []byte(text+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	run(t, "agent", exec.Command(n.binary, "agent", "--node", s.Listen, "--site", "440000", "--root", s.Roots[0].Fingerprint, "--token-file", write(t, "token", "s3cret\n", 0o600),
-		"--data", dir, "--files", dir+"/*.log", "--link", "100"))
+	run(t,
+		"agent", exec.Command(n.binary, "agent", "--node", s.Listen, "--site", "440000",
+			"--root", s.Roots[0].Fingerprint, "--token-file", write(t, "token", "s3cret\n", 0o600),
+			"--data", dir, "--files", dir+"/*.log", "--link", "100"))
 	e := n.find(t, "agent", "agentwort")
 	same(t, e, text)
 	if e["host.name"] != "web01" || e["fengsui.sender"] != filepath.Join(dir, "a.log") {
@@ -133,7 +141,9 @@ action(type="omelasticsearch" server="127.0.0.1" serverport="{http}" template="d
 	}
 	server := testenv.Unpacked(t, "rsyslog")
 	modules, _ := filepath.Glob(string(server) + "/usr/lib/*/rsyslog") // one folder, called by the processor
-	run(t, "rsyslogd", server.Command("rsyslogd", "-n", "-M", strings.Join(modules, ":")+"/", "-f", write(t, "rsyslog.conf", config, 0o600), "-i", filepath.Join(dir, "pid")))
+	run(t,
+		"rsyslogd", server.Command("rsyslogd", "-n", "-M", strings.Join(modules, ":")+"/",
+			"-f", write(t, "rsyslog.conf", config, 0o600), "-i", filepath.Join(dir, "pid")))
 	for _, input := range []string{"udp", "tcp", "tls", "relp", "http"} {
 		t.Run(input, func(t *testing.T) { same(t, n.find(t, input, "rswort"), text) })
 	}

@@ -87,7 +87,12 @@ func sshServer(t *testing.T) (dir, input string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	config := write(t, "sshd_config", fmt.Sprintf("Port %s\nListenAddress 127.0.0.1\nHostKey %s/host\nAuthorizedKeysFile %s/user.pub\nStrictModes no\nPermitRootLogin prohibit-password\nPidFile none\nSubsystem sftp internal-sftp\n", port, dir, dir), 0o600)
+	config := write(t,
+		"sshd_config",
+		fmt.Sprintf("Port %s\nListenAddress 127.0.0.1\nHostKey %s/host\nAuthorizedKeysFile %s/user.pub\nStrictModes "+
+			"no\nPermitRootLogin prohibit-password\nPidFile none\nSubsystem sftp internal-sftp\n",
+			port, dir, dir),
+		0o600)
 	sshd := server.Command("sshd", "-D", "-e", "-f", config)
 	if os.Geteuid() == 0 { // then it wants an account and a directory to give up its rights in: it gets them in a mount namespace
 		passwd := write(t, "passwd", "root:*:0:0::/run:/bin/sh\nsshd:*:65534:65534::/run/sshd:/bin/false\n", 0o644)
@@ -95,7 +100,8 @@ func sshServer(t *testing.T) (dir, input string) {
 		sshd = exec.Command("unshare", append([]string{"--mount", "sh", "-ec", private, passwd}, sshd.Args...)...)
 	}
 	run(t, "sshd", sshd)
-	return dir, fmt.Sprintf("  - {type: sftp, name: sftp, address: %q, user: %s, key_file: %s/user, known_hosts: %s, paths: [%s/*.log], every: 1s}", address, me.Username, dir, known, dir)
+	return dir, fmt.Sprintf("  - {type: sftp, name: sftp, address: %q, user: %s, key_file: %s/user, known_hosts: %s, paths: [%s/*.log], every: 1s}",
+		address, me.Username, dir, known, dir)
 }
 
 // syslogNG follows a file and sends it over TCP.
@@ -117,7 +123,8 @@ log { source(in); destination(out); };
 	if len(modules) == 0 {
 		t.Fatalf("%s holds no syslog-ng", root)
 	}
-	cmd := server.Command("syslog-ng", "-F", "--no-caps", "-f", config, "-R", dir+"/persist", "-p", dir+"/pid", "-c", dir+"/control", "--module-path", modules[0])
+	cmd := server.Command("syslog-ng", "-F", "--no-caps", "-f", config, "-R", dir+"/persist", "-p", dir+"/pid",
+		"-c", dir+"/control", "--module-path", modules[0])
 	run(t, "syslog-ng", cmd)
 	same(t, n.find(t, "ng", "ngwort"), text)
 }

@@ -173,7 +173,8 @@ func TestStorageNodeLossBeyondTheJournalIsReported(t *testing.T) {
 		t.Errorf("health: %s", health)
 	}
 	s.await("alert", func() error {
-		if out, err := s.cli("alert", "list", "--json"); !bytes.Contains(out, []byte("store-lost-events")) || !bytes.Contains(out, []byte("has lost 2000 logs")) {
+		if out, err := s.cli("alert", "list", "--json"); !bytes.Contains(out, []byte("store-lost-events")) ||
+			!bytes.Contains(out, []byte("has lost 2000 logs")) {
 			return fmt.Errorf("%s: %w", out, err)
 		}
 		return nil

@@ -78,7 +78,10 @@ type Service struct {
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, assignments: docstore.Open[*assignment](cfg.Docs, "input assignments", inputsMax),
-		positions: lwwstore.NewCollection[positions](cfg.Positions, lwwstore.Options{Name: "input positions", MaxKeysPerOrigin: inputsMax}),
+		positions: lwwstore.NewCollection[positions](cfg.Positions, lwwstore.Options{
+			Name:             "input positions",
+			MaxKeysPerOrigin: inputsMax,
+		}),
 	}
 }
 
@@ -185,7 +188,8 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 		description := ""
 		switch {
 		case a.Owner == me && in.shouldReturnHome(a):
-			a.Owner, a.Wanted, a.Serial, description = a.Home, false, max(a.Serial, s.readPositions(in.id).Serial), "handed back to node "+a.Home
+			a.Owner, a.Wanted, a.Serial, description = a.Home, false, max(a.Serial, s.readPositions(in.id).Serial),
+				"handed back to node "+a.Home
 		case a.Owner == me:
 			if owned.IsZero() {
 				owned = time.Now()
@@ -201,7 +205,8 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 		case a.Home == me && !a.Wanted:
 			a.Wanted, description = true, "wanted back by node "+me
 		}
-		if description != "" && s.commit(ctx, &a, description) == nil { // otherwise another node was first, or there is no quorum
+		// otherwise another node was first, or there is no quorum
+		if description != "" && s.commit(ctx, &a, description) == nil {
 			s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", description)
 			continue
 		}

@@ -32,15 +32,24 @@ func builtinListCommand() command.Command {
 			case err != nil:
 				return err
 			case len(f.Args) > 0:
-				return command.PrintAll(f, b.Detections, []string{"id", "category", "state", "level", "title…"}, func(d api.BuiltinDetection) []any {
-					return []any{d.ID, d.Part + "/" + d.Category, command.Word(onOff(d.On)), command.Word(alert.Level(d.Level).String()), api.Wording{ZH: d.Title.ZH, EN: d.Title.ZH + " · " + d.Title.EN}.In(e.Lang())}
-				})
+				return command.PrintAll(f, b.Detections, []string{"id", "category", "state", "level", "title…"},
+					func(d api.BuiltinDetection) []any {
+						return []any{
+							d.ID,
+							d.Part + "/" + d.Category,
+							command.Word(onOff(d.On)),
+							command.Word(alert.Level(d.Level).String()),
+							api.Wording{ZH: d.Title.ZH, EN: d.Title.ZH + " · " + d.Title.EN}.In(e.Lang()),
+						}
+					})
 			case *f.JSON:
 				f.Rows("groups")
 				return command.PrintJSON(e.Stdout, b)
 			}
 			e.Printf("built-in detection of %s (%s): %s\n", b.Version, b.Digest, command.Word(BuiltinState(b.State)))
-			return command.PrintAll(f, b.Groups, []string{"category", "on", "all"}, func(g api.BuiltinGroup) []any { return []any{g.Part + "/" + g.Category, g.On, g.Total} })
+			return command.PrintAll(f, b.Groups, []string{"category", "on", "all"}, func(g api.BuiltinGroup) []any {
+				return []any{g.Part + "/" + g.Category, g.On, g.Total}
+			})
 		},
 	}
 }
@@ -62,7 +71,9 @@ func BuiltinState(state string) string {
 
 func builtinShowCommand() command.Command {
 	return command.Command{
-		Name: "builtin show", Args: "ID [--json]", Summary: "explain a built-in detection, and what to do about its alerts",
+		Name:    "builtin show",
+		Args:    "ID [--json]",
+		Summary: "explain a built-in detection, and what to do about its alerts",
 		Help: `ID is the sid or the rule of an alert.
 
     fengsui builtin show password-guessing` + command.NodeFlagsHelp,
@@ -84,7 +95,10 @@ func builtinShowCommand() command.Command {
 				state += e.Sprintf(", by the policy %s", d.OffBy)
 			}
 			pairs := []any{
-				"id", d.ID, "category", d.Part + "/" + d.Category, "state", state, "level", command.Word(alert.Level(d.Level).String()),
+				"id", d.ID,
+				"category", d.Part + "/" + d.Category,
+				"state", state,
+				"level", command.Word(alert.Level(d.Level).String()),
 				"ATT&CK", strings.Join(d.Techniques, " "), "名称", d.Title.ZH, "含义", d.Meaning.ZH, "处置建议", d.Advice.ZH,
 			}
 			if e.Lang() != "zh" {
@@ -97,7 +111,10 @@ func builtinShowCommand() command.Command {
 
 // isWholePart reports whether a selector selects all detections, or a whole part such as all signatures.
 func isWholePart(selector string) bool {
-	return selector == builtin.All || slices.Contains([]builtin.Part{builtin.Signatures, builtin.Web, builtin.Scenarios, builtin.Sigma}, builtin.Part(selector))
+	return selector == builtin.All ||
+		slices.Contains([]builtin.Part{
+			builtin.Signatures, builtin.Web, builtin.Scenarios, builtin.Sigma,
+		}, builtin.Part(selector))
 }
 
 // builtinSwitchCommand returns the command `builtin on` or `builtin off`.
@@ -111,7 +128,9 @@ func builtinSwitchCommand(on bool) command.Command {
 		example = "fengsui builtin on --subtree"
 	}
 	return command.Command{
-		Name: "builtin " + onOff(on), Args: args + " [--subtree] [--json]", Summary: "switch built-in detections " + onOff(on),
+		Name:    "builtin " + onOff(on),
+		Args:    args + " [--subtree] [--json]",
+		Summary: "switch built-in detections " + onOff(on),
 		Help: selectorHelp + `
 The change is the next version of this site's policy "builtin site", or with --subtree of "builtin subtree", which also holds at every site below.
 A detection runs when some policy switches it on and none switches it off.
@@ -133,7 +152,8 @@ A detection runs when some policy switches it on and none switches it off.
 				if *subtree {
 					where = "at this site and at every site below"
 				}
-				if err := f.Confirm("These built-in detections will raise no more alerts %s: %s.", command.Word(where), strings.Join(r.Select, " ")); err != nil {
+				if err := f.Confirm("These built-in detections will raise no more alerts %s: %s.", command.Word(where),
+					strings.Join(r.Select, " ")); err != nil {
 					return err
 				}
 			}
@@ -144,10 +164,13 @@ A detection runs when some policy switches it on and none switches it off.
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, b)
 			}
-			unchanged := slices.DeleteFunc(slices.Clone(b.Detections), func(d api.BuiltinDetection) bool { return d.On == on })
+			unchanged := slices.DeleteFunc(slices.Clone(b.Detections), func(d api.BuiltinDetection) bool {
+				return d.On == on
+			})
 			e.Printf("detections switched %s: %d\n", command.Word(onOff(on)), len(b.Detections)-len(unchanged))
 			if len(unchanged) > 0 {
-				e.Printf("still off: %d, such as %s by the policy %s\n", len(unchanged), unchanged[0].ID, unchanged[0].OffBy)
+				e.Printf("still off: %d, such as %s by the policy %s\n", len(unchanged), unchanged[0].ID,
+					unchanged[0].OffBy)
 			}
 			return nil
 		},
@@ -174,7 +197,8 @@ A gap is a time in which another program had removed or changed the blocks. The 
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, s)
 			}
-			e.Notef("mode %s, %s since %s, %d packets (%d bytes) dropped\n", command.Word(s.Mode), command.Word(s.State), command.FormatTime(s.Since), s.Packets, s.Bytes)
+			e.Notef("mode %s, %s since %s, %d packets (%d bytes) dropped\n", command.Word(s.Mode),
+				command.Word(s.State), command.FormatTime(s.Since), s.Packets, s.Bytes)
 			if s.Reason != "" {
 				e.Notef("%s\n", terminal.Clean(e.Message(s.Reason)))
 			}

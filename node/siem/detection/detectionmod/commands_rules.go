@@ -16,13 +16,16 @@ import (
 // rulesFlagsHelp ends the help of the commands that read rules.
 const rulesFlagsHelp = `
 
-Rules are read as ` + "`fengsui detect`" + ` reads them: --rules FILE, --home-net LIST, --external-net LIST, --var NAME=VALUE, --vars FILE,
+Rules are read as ` +
+	"`fengsui detect`" +
+	` reads them: --rules FILE, --home-net LIST, --external-net LIST, --var NAME=VALUE, --vars FILE,
 --threshold-file FILE, --reputation-categories FILE, --reputation FILE. --json prints JSON.`
 
 // trafficFlagsHelp precedes rulesFlagsHelp for the commands that read captures.
 const trafficFlagsHelp = `
 
---pcap FILE is repeatable and may be a directory; --checksum-validation=false, --midstream and --async-oneside as in ` + "`fengsui detect`" + `.`
+--pcap FILE is repeatable and may be a directory; --checksum-validation=false, --midstream and --async-oneside as in ` +
+	"`fengsui detect`" + `.`
 
 // runFunc is a command that parses its own flags and prints its own errors.
 type runFunc func(ctx context.Context, args []string, stdout, stderr io.Writer) int
@@ -79,7 +82,9 @@ func isHelpFlag(a string) bool { return a == "-h" || a == "-help" || a == "--hel
 
 func rulesCheckCommand() command.Command {
 	return command.Command{
-		Name: "rules check", Args: "FILE… [--keywords] [--json]", Summary: "check rule files, and list the rejected rules with reasons",
+		Name:    "rules check",
+		Args:    "FILE… [--keywords] [--json]",
+		Summary: "check rule files, and list the rejected rules with reasons",
 		Help: `Compiles rule files, folders of *.rules and archives of them, and lists what is rejected: file:line:column, sid, keyword, reason; then the
 totals by keyword. With --keywords it also counts the rules that use each keyword. Exit code 1 when something is rejected.
 
@@ -91,7 +96,9 @@ totals by keyword. With --keywords it also counts the rules that use each keywor
 
 func rulesExplainCommand() command.Command {
 	return command.Command{
-		Name: "rules explain", Args: "SID --rules FILE… --pcap FILE… [--attempts N] [--json]", Summary: "show step by step where a rule matched a capture, or failed",
+		Name:    "rules explain",
+		Args:    "SID --rules FILE… --pcap FILE… [--attempts N] [--json]",
+		Summary: "show step by step where a rule matched a capture, or failed",
 		Help: `Runs all the rules over the capture, because one rule may test a flag that another sets, and traces the named rule: each condition in order, its
 buffer and offset, and the first failure with its reason and the surrounding bytes. The first line is the verdict. The attempts that got furthest
 follow (3, or --attempts N), then why the rule's header did not match other packets.
@@ -104,7 +111,9 @@ SID may be GID:SID.
 
 func rulesProfileCommand() command.Command {
 	return command.Command{
-		Name: "rules profile", Args: "--rules FILE… --pcap FILE… [--top N] [--sort time|checks|matches|each] [--json]", Summary: "list what each rule costs on a capture",
+		Name:    "rules profile",
+		Args:    "--rules FILE… --pcap FILE… [--top N] [--sort time|checks|matches|each] [--json]",
+		Summary: "list what each rule costs on a capture",
 		Help: `Runs the rules over the capture and lists the most expensive: evaluation time, share of the time of all rules, number of evaluations, number of
 matches, and time per evaluation. A rule is evaluated when the prefilter finds its pattern, or when it has none. A rule that is often evaluated and
 never matches needs a better pattern. The prefilter's own time is not charged to any rule.
@@ -116,7 +125,9 @@ never matches needs a better pattern. The prefilter's own time is not charged to
 
 func detectCommand() command.Command {
 	return command.Command{
-		Name: "detect", Args: "--rules FILE… (--pcap FILE… | --interface NAME) …", Summary: "run rules over captures or an interface, without a node",
+		Name:    "detect",
+		Args:    "--rules FILE… (--pcap FILE… | --interface NAME) …",
+		Summary: "run rules over captures or an interface, without a node",
 		Help: `Prints one line per alert on standard output (with --json as Suricata's EVE), and a summary on standard error. Unsupported rules are listed with file,
 line and reason, and are never partly applied. "fengsui detect --help" lists all flags.
 

@@ -30,7 +30,8 @@ func repeatListFlags(args []string) []string {
 			current = a
 		case strings.HasPrefix(a, "-"):
 			current = ""
-		case current == "--logs" && args[i-1] != current, current == "--rules" && args[i-1] != current && (sigma.IsRule(a) || command.IsDir(a)):
+		case current == "--logs" && args[i-1] != current,
+			current == "--rules" && args[i-1] != current && (sigma.IsRule(a) || command.IsDir(a)):
 			out = append(out, current)
 		}
 		out = append(out, a)
@@ -40,7 +41,8 @@ func repeatListFlags(args []string) []string {
 
 func sigmaCommand() command.Command {
 	return command.Command{
-		Name: "sigma", Args: "--rules DIR… [--logs FILE… | --in logs,events] [--coverage] [--profile] [--events] [--json]",
+		Name:    "sigma",
+		Args:    "--rules DIR… [--logs FILE… | --in logs,events] [--coverage] [--profile] [--events] [--json]",
 		Summary: "run Sigma rules over log files, or over what a node has stored",
 		Help: `Reads Sigma rules in SigmaHQ's format (files, or folders with all their *.yml) and lists the rejected ones: file:line:column, reason. Without
 --logs that is all, and the exit code is 1 when something is rejected.
@@ -75,7 +77,10 @@ Each rule that matched is one line: level, events, files, id, title.
 			f.Var(&files, "logs", "")
 			f.StringVar(&c.LogSource, "logsource", "", "")
 			f.StringVar(&c.Values, "values", "", "")
-			f.Func("encoding", "", func(name string) (err error) { c.Encoding, err = logs.ParseEncoding(name); return err })
+			f.Func("encoding", "", func(name string) (err error) {
+				c.Encoding, err = logs.ParseEncoding(name)
+				return err
+			})
 			f.BoolVar(&c.Events, "events", false, "")
 			f.BoolVar(&c.Coverage, "coverage", false, "")
 			f.BoolVar(&c.Profile, "profile", false, "")
@@ -104,7 +109,8 @@ Each rule that matched is one line: level, events, files, id, title.
 				if err != nil {
 					return command.Usagef("--until: %v", err)
 				}
-				if slices.ContainsFunc(stores, func(s string) bool { return s != "logs" && s != "events" }) || len(c.Logs) > 0 {
+				if slices.ContainsFunc(stores, func(s string) bool { return s != "logs" && s != "events" }) ||
+					len(c.Logs) > 0 {
 					return command.Usagef("--in wants logs, events or both, and no --logs")
 				}
 				asked.Querier, err = f.Client()
@@ -141,7 +147,9 @@ func scenarioShippedCommand() command.Command {
 
 func scenarioTryCommand() command.Command {
 	return command.Command{
-		Name: "scenario try", Args: "[FILE…] [--scenarios FILE|DIR] [--home NETWORKS] [--values FILE] [--json]", Summary: "check scenarios, and run them over captures and logs",
+		Name:    "scenario try",
+		Args:    "[FILE…] [--scenarios FILE|DIR] [--home NETWORKS] [--values FILE] [--json]",
+		Summary: "check scenarios, and run them over captures and logs",
 		Help: `FILEs are captures, logs or folders of logs, read one after the other; without any, the scenarios are only checked. Without --scenarios the shipped ones run.
 --home sets the internal networks, as capture.home_net does; --values gives the values of placeholders.
 
@@ -180,9 +188,10 @@ func scenarioTryCommand() command.Command {
 			if len(found) == 0 {
 				return nil
 			}
-			return command.PrintAll(f, found, []string{"time", "scenario", "source", "about", "why…"}, func(x behavior.Finding) []any {
-				return []any{command.FormatTime(x.Time), x.Scenario, x.Source, cmp.Or(x.Entity, x.Target), x.Why}
-			})
+			return command.PrintAll(f, found, []string{"time", "scenario", "source", "about", "why…"},
+				func(x behavior.Finding) []any {
+					return []any{command.FormatTime(x.Time), x.Scenario, x.Source, cmp.Or(x.Entity, x.Target), x.Why}
+				})
 		},
 	}
 }
@@ -192,7 +201,9 @@ const namesBytesMax = 64 << 20
 
 func dnsNamesCommand() command.Command {
 	return command.Command{
-		Name: "dns names", Args: "FILE [--batches] [--model FILE] [--json]", Summary: "check a file of domain names for generated (DGA) names",
+		Name:    "dns names",
+		Args:    "FILE [--batches] [--model FILE] [--json]",
+		Summary: "check a file of domain names for generated (DGA) names",
 		Help: `FILE has a name in the first column of each line; - is standard input. Prints name, verdict, score (log odds) and reasons, separated by tabs.
 --batches evaluates each 20 consecutive names together, as one host's lookups. Fewer than 1 in 200 ordinary names, or batches, are flagged as generated.
 
@@ -220,7 +231,8 @@ func dnsNamesCommand() command.Command {
 					return command.PrintJSON(out, v)
 				}
 				verdict := map[bool]string{true: "generated", false: "ordinary"}[v.Generated]
-				_, err := fmt.Fprintf(out, "%s\t%s\t%.2f\t%s\n", terminal.Clean(v.Name), e.T(verdict), v.Score, strings.Join(v.Reasons, ", "))
+				_, err := fmt.Fprintf(out, "%s\t%s\t%.2f\t%s\n", terminal.Clean(v.Name), e.T(verdict), v.Score,
+					strings.Join(v.Reasons, ", "))
 				return err
 			})
 			if err := errors.Join(err, out.Flush()); err != nil {

@@ -35,8 +35,13 @@ func (m *Module) openEngine() error {
 		}
 	}
 	m.Watch = &behavior.Service{
-		HomeNet: m.Config.HomeNet, Vars: m.Config.Vars, Values: m.Rules.Values, Places: m.enrich.Places,
-		File: filepath.Join(m.Config.Data, "baselines"), Sealer: m.Cred.Sealer, Use: func(scenarios engine.Detector) { m.Rules.Use("scenarios", scenarios) },
+		HomeNet: m.Config.HomeNet,
+		Vars:    m.Config.Vars,
+		Values:  m.Rules.Values,
+		Places:  m.enrich.Places,
+		File:    filepath.Join(m.Config.Data, "baselines"),
+		Sealer:  m.Cred.Sealer,
+		Use:     func(scenarios engine.Detector) { m.Rules.Use("scenarios", scenarios) },
 	}
 	m.applyLimits()
 	if err := m.Watch.Restore(); err != nil {
@@ -44,8 +49,15 @@ func (m *Module) openEngine() error {
 	}
 	m.BackupFiles = append(m.BackupFiles, m.Watch.BackupFiles)
 	m.enforcer, err = enforce.New(enforce.Config{
-		Mode: m.Config.Enforce.Mode, Namespace: m.Config.Enforce.Namespace, Site: m.Config.Site, Node: m.Config.Node, Mesh: mesh, Logger: m.Log.With("part", "enforce"),
-		Now: m.policy.ExpiryClock, OnGap: m.raiseGap, Reapply: func() { m.policy.Reconciler.Rebuild(policy.KindBlocklist) },
+		Mode:      m.Config.Enforce.Mode,
+		Namespace: m.Config.Enforce.Namespace,
+		Site:      m.Config.Site,
+		Node:      m.Config.Node,
+		Mesh:      mesh,
+		Logger:    m.Log.With("part", "enforce"),
+		Now:       m.policy.ExpiryClock,
+		OnGap:     m.raiseGap,
+		Reapply:   func() { m.policy.Reconciler.Rebuild(policy.KindBlocklist) },
 	})
 	if err != nil {
 		return err
@@ -84,7 +96,14 @@ func (m *Module) Status() api.Detection {
 		if v.Applied {
 			state = "applied"
 		}
-		out.Documents = append(out.Documents, api.AppliedDocument{Issuer: v.Issuer, Kind: v.Kind, Name: v.Name, Version: v.Version, State: state, Reason: v.Reason})
+		out.Documents = append(out.Documents, api.AppliedDocument{
+			Issuer:  v.Issuer,
+			Kind:    v.Kind,
+			Name:    v.Name,
+			Version: v.Version,
+			State:   state,
+			Reason:  v.Reason,
+		})
 	}
 	return out
 }
@@ -92,7 +111,15 @@ func (m *Module) Status() api.Detection {
 // enforcementStatus returns the firewall's state and its blocked entries.
 func (m *Module) enforcementStatus() api.Enforcement {
 	st := m.enforcer.Status()
-	out := api.Enforcement{Mode: st.Mode, State: st.State, Reason: st.Reason, Entries: []string{}, Packets: st.Packets, Bytes: st.Bytes, Since: st.Since}
+	out := api.Enforcement{
+		Mode:    st.Mode,
+		State:   st.State,
+		Reason:  st.Reason,
+		Entries: []string{},
+		Packets: st.Packets,
+		Bytes:   st.Bytes,
+		Since:   st.Since,
+	}
 	for _, p := range st.Entries {
 		out.Entries = append(out.Entries, p.String())
 	}
@@ -109,7 +136,12 @@ func (m *Module) Enforcement(context.Context) (api.Enforcement, error) {
 
 func (m *Module) openBuiltin() *builtin.Service {
 	return builtin.New(builtin.Config{
-		Site: m.Site, Version: m.Version, Data: m.Config.Data, Founder: m.Cred.Member.First, Policies: m.policy.Rollouts, Logger: m.Log.With("part", "built-in detection"),
+		Site:     m.Site,
+		Version:  m.Version,
+		Data:     m.Config.Data,
+		Founder:  m.Cred.Member.First,
+		Policies: m.policy.Rollouts,
+		Logger:   m.Log.With("part", "built-in detection"),
 		Install: func(set catalog.Set) error {
 			m.Rules.SetBuiltin(set)
 			return m.Watch.SetBuiltin(set.Scenarios)

@@ -21,7 +21,8 @@ func (m *Module) checkEnforcement(context.Context) (telemetry.State, string) {
 // needs to be blocked.
 func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 	for _, v := range m.policy.Applier.Summary().Verdicts {
-		if v.Kind == policy.KindBlocklist && !v.Applied && (m.lists.Wanted() > 0 || v.Reason != m.enforcer.Status().Reason) {
+		if v.Kind == policy.KindBlocklist && !v.Applied &&
+			(m.lists.Wanted() > 0 || v.Reason != m.enforcer.Status().Reason) {
 			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", v.Name, v.Issuer, v.Reason)
 		}
 	}
@@ -43,14 +44,24 @@ func (m *Module) applyLimits() {
 
 func (m *Module) registerMetrics() {
 	m.Gauge("fengsui_sigma_rules", "Sigma rules in force.", func() uint64 { return uint64(m.Status().Sigma) })
-	m.Gauge("fengsui_sigma_crowded", "Events that every Sigma rule looked at, since there were too many log sources.", m.Rules.SigmaOverflows)
-	m.Counter("fengsui_scenario_crowded_total", "Addresses, accounts and names that scenarios forgot for want of room.", m.Watch.EvictedKeys)
-	m.Counter("fengsui_scenario_backdated_total", "Times that a scenario counted a log event apart, because it was dated long before the newest of its key.", m.Watch.Backdated)
-	m.Counter("fengsui_web_requests_cut_total", "HTTP requests too large for the web attack detector to read whole.", func() uint64 { return m.Rules.WebStats().Partly })
-	m.Counter("fengsui_web_attacks_unawaited_total", "Web attacks reported without their response, since too many were waiting.", func() uint64 { return m.Rules.WebStats().Hurried })
+	m.Gauge("fengsui_sigma_crowded", "Events that every Sigma rule looked at, since there were too many log sources.",
+		m.Rules.SigmaOverflows)
+	m.Counter("fengsui_scenario_crowded_total",
+		"Addresses, accounts and names that scenarios forgot for want of room.", m.Watch.EvictedKeys)
+	m.Counter("fengsui_scenario_backdated_total",
+		"Times that a scenario counted a log event apart, because it was dated long before the newest of its key.",
+		m.Watch.Backdated)
+	m.Counter("fengsui_web_requests_cut_total", "HTTP requests too large for the web attack detector to read whole.",
+		func() uint64 { return m.Rules.WebStats().Partly })
+	m.Counter("fengsui_web_attacks_unawaited_total",
+		"Web attacks reported without their response, since too many were waiting.", func() uint64 {
+			return m.Rules.WebStats().Hurried
+		})
 	m.Gauge("fengsui_rules", "Signatures in force.", func() uint64 { return uint64(m.Status().Signatures) })
-	m.Counter("fengsui_rule_searches_cut_total", "Searches of rules cut short because they would have taken too long.", m.Rules.Shared.Cut)
-	m.Counter("fengsui_rule_memory_lost_total", "Counts and bits of hosts forgotten early because there were too many.", m.Rules.Shared.Lost)
+	m.Counter("fengsui_rule_searches_cut_total", "Searches of rules cut short because they would have taken too long.",
+		m.Rules.Shared.Cut)
+	m.Counter("fengsui_rule_memory_lost_total",
+		"Counts and bits of hosts forgotten early because there were too many.", m.Rules.Shared.Lost)
 	m.Gauge("fengsui_indicators", "Indicators in force.", func() uint64 { return uint64(m.Status().Indicators) })
 	m.Gauge("fengsui_blocked", "Block list entries in force.", func() uint64 { return uint64(m.Status().Blocked) })
 }

@@ -50,7 +50,13 @@ type Module struct {
 }
 
 // New returns the module, not yet open.
-func New(mesh *mesh.Mesh, tree *tree.Tree, policy *policymod.Module, settings *settingsmod.Module, enrich *enrichmod.Module) *Module {
+func New(
+	mesh *mesh.Mesh,
+	tree *tree.Tree,
+	policy *policymod.Module,
+	settings *settingsmod.Module,
+	enrich *enrichmod.Module,
+) *Module {
 	m := &Module{mesh: mesh, tree: tree, policy: policy, settings: settings, enrich: enrich}
 	m.policy.Fault = m.enforcementProblem
 	m.policy.Runner = m.dryRunnerFor
@@ -88,9 +94,31 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.BuiltinRules = m.Rules.BuiltinRules
 	m.policy.SigmaValues = m.Rules.Values
 	m.Lifecycle.Add(
-		lifecycle.Service{Name: "firewall", Order: 275, Budget: time.Second, Run: m.enforcer.Run, Restart: true, Close: m.close, Why: "policies write to it"},
-		lifecycle.Service{Name: "built-in detection", Order: 290, Budget: time.Second, Run: m.Builtin.Run, Restart: true, Why: "it issues a policy"},
-		lifecycle.Service{Name: "baselines", Order: 440, Budget: 4 * time.Second, Run: m.Watch.Run, Restart: true, Why: "nothing more is learnt"},
+		lifecycle.Service{
+			Name:    "firewall",
+			Order:   275,
+			Budget:  time.Second,
+			Run:     m.enforcer.Run,
+			Restart: true,
+			Close:   m.close,
+			Why:     "policies write to it",
+		},
+		lifecycle.Service{
+			Name:    "built-in detection",
+			Order:   290,
+			Budget:  time.Second,
+			Run:     m.Builtin.Run,
+			Restart: true,
+			Why:     "it issues a policy",
+		},
+		lifecycle.Service{
+			Name:    "baselines",
+			Order:   440,
+			Budget:  4 * time.Second,
+			Run:     m.Watch.Run,
+			Restart: true,
+			Why:     "nothing more is learnt",
+		},
 	)
 	m.registerMetrics()
 	m.Health.Add(sitehealth.Firewall, m.checkEnforcement)
@@ -106,7 +134,8 @@ func (m *Module) routes(r *api.Router) {
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(420, enforceShowCommand(), enforceRemoveCommand()),
-		command.WithOrder(450, builtinListCommand(), builtinShowCommand(), builtinSwitchCommand(true), builtinSwitchCommand(false), detectCommand(), sigmaCommand(),
+		command.WithOrder(450, builtinListCommand(), builtinShowCommand(), builtinSwitchCommand(true),
+			builtinSwitchCommand(false), detectCommand(), sigmaCommand(),
 			scenarioShippedCommand(), scenarioTryCommand(), dnsNamesCommand()),
 		command.WithOrder(480, rulesCheckCommand(), rulesExplainCommand(), rulesProfileCommand()),
 	)

@@ -47,7 +47,8 @@ func (b overridesBuilder) Build(docs []policy.Document) (func(context.Context) (
 // be changed without the node's knowledge, so only block lists are checked.
 func (m *Module) enforcementProblem(kind string) string {
 	if kind == policy.KindBlocklist {
-		if st := m.enforcer.Status(); st.State != enforce.StateRefused || len(st.Entries) == 0 { // otherwise only the latest list was refused
+		// otherwise only the latest list was refused
+		if st := m.enforcer.Status(); st.State != enforce.StateRefused || len(st.Entries) == 0 {
 			return st.Reason
 		}
 	}
@@ -63,11 +64,18 @@ func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
 	switch kind {
 	case policy.KindRuleset:
 		_, rules.SignatureSet.Overrides = m.Rules.SignatureSet.Layers()
-		return reconciler.Runner{Builder: rules.Signatures(), Worker: rules.Worker, Cost: func(ctx context.Context) (uint64, error) { return dryrun.Cost(ctx, rules.Rules) }}
+		return reconciler.Runner{
+			Builder: rules.Signatures(),
+			Worker:  rules.Worker,
+			Cost:    func(ctx context.Context) (uint64, error) { return dryrun.Cost(ctx, rules.Rules) },
+		}
 	case policy.KindIndicators:
 		return reconciler.Runner{Builder: rules.Indicators(), Worker: rules.Worker}
 	case policy.KindBlocklist:
-		return reconciler.Runner{Builder: &policy.Blocklists{Site: m.Config.Site, Enforcer: firewall, Protected: m.tree.Protected}, Worker: firewall.Worker}
+		return reconciler.Runner{
+			Builder: &policy.Blocklists{Site: m.Config.Site, Enforcer: firewall, Protected: m.tree.Protected},
+			Worker:  firewall.Worker,
+		}
 	}
 	return reconciler.Runner{Builder: m.policy.Applier.Builder(kind)}
 }

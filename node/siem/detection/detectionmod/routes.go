@@ -16,16 +16,35 @@ const (
 
 func builtinRoutes(s *api.Router, builtins *builtin.Service) {
 	const tag = "policies"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteBuiltin, ID: "builtin", Need: user.RightPolicies, Summary: "The built-in detections, and which are on"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteBuiltin,
+		ID:      "builtin",
+		Need:    user.RightPolicies,
+		Summary: "The built-in detections, and which are on",
+	},
 		func(_ context.Context, in *api.BuiltinFilter) (api.Builtin, error) { return builtins.List(*in) })
 	type detectionInput struct {
 		ID string `path:"id" maxLength:"200"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteBuiltinDetection, ID: "builtin-detection", Whole: true, Summary: "What a built-in detection means, and what to do"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteBuiltinDetection,
+		ID:      "builtin-detection",
+		Whole:   true,
+		Summary: "What a built-in detection means, and what to do",
+	},
 		func(_ context.Context, in *detectionInput) (api.BuiltinDetection, error) {
 			return builtins.Detection(in.ID)
 		})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteBuiltin, ID: "switch-builtin", Approval: user.ApprovePolicies, Need: user.RightIssue, Summary: "Switch built-in detections on or off"},
+	api.Handle(s, tag, api.Operation{
+		Method:   "POST",
+		Path:     RouteBuiltin,
+		ID:       "switch-builtin",
+		Approval: user.ApprovePolicies,
+		Need:     user.RightIssue,
+		Summary:  "Switch built-in detections on or off",
+	},
 		func(ctx context.Context, in *api.Body[api.BuiltinSwitch]) (api.Builtin, error) {
 			return builtins.Switch(ctx, in.Body)
 		})
@@ -33,7 +52,13 @@ func builtinRoutes(s *api.Router, builtins *builtin.Service) {
 
 // EnforcementRoutes declares the route that shows the blocked addresses.
 func EnforcementRoutes(s *api.Router, enforcement func(context.Context) (api.Enforcement, error)) {
-	api.Handle(s, "node", api.Operation{Method: "GET", Path: api.RouteEnforcement, ID: "enforcement", Need: user.RightPolicies, Summary: "What the block lists do on this node"}, func(ctx context.Context, _ *api.NoInput) (api.Enforcement, error) {
+	api.Handle(s, "node", api.Operation{
+		Method:  "GET",
+		Path:    api.RouteEnforcement,
+		ID:      "enforcement",
+		Need:    user.RightPolicies,
+		Summary: "What the block lists do on this node",
+	}, func(ctx context.Context, _ *api.NoInput) (api.Enforcement, error) {
 		return enforcement(ctx)
 	})
 }

@@ -34,6 +34,13 @@ func (m *Module) open(h *module.Host) (err error) {
 		return int64(known), full
 	})
 	h.BackupFiles = append(h.BackupFiles, m.Addresses.BackupFiles)
-	m.Lifecycle.Add(lifecycle.Service{Name: "addresses", Order: 450, Budget: 4 * time.Second, Run: m.Run, Restart: true, Why: "no more addresses are seen"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "addresses",
+		Order:   450,
+		Budget:  4 * time.Second,
+		Run:     m.Run,
+		Restart: true,
+		Why:     "no more addresses are seen",
+	})
 	return nil
 }

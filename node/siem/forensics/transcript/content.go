@@ -52,8 +52,10 @@ func declaredCharsets(data []byte, contentType string) (list []charset) {
 			list = append(list, charset{name: name})
 		case name == "gbk":
 			list = append(list, charset{name, simplifiedchinese.GB18030})
-		case strings.HasPrefix(name, "utf-16") && !isUTF16(data, charset{name, e}), name == "replacement": // ignored: it would hide ASCII from the reader
-		case name == "windows-1252" && (utf8.Valid(data) || looksLikeGB2312(data)): // ignored: servers declare ISO-8859-1 by default, regardless of the content
+		case strings.HasPrefix(name, "utf-16") && !isUTF16(data, charset{name, e}), name == "replacement":
+			// ignored: it would hide ASCII from the reader
+		case name == "windows-1252" && (utf8.Valid(data) || looksLikeGB2312(data)):
+			// ignored: servers declare ISO-8859-1 by default, regardless of the content
 		default:
 			list = append(list, charset{name, e})
 		}
@@ -119,7 +121,8 @@ func detectCharset(data []byte, contentType string) (best charset, text bool) {
 			break
 		}
 	}
-	return best, (fewestInvalid+controls)*20 <= len(data) // tolerate one stray byte in twenty, such as an exploit's null byte or an old page's bad character
+	// tolerate one stray byte in twenty, such as an exploit's null byte or an old page's bad character
+	return best, (fewestInvalid+controls)*20 <= len(data)
 }
 
 // spans decodes data and splits it at the marks. A mark is extended to whole characters.
@@ -136,7 +139,8 @@ func (c charset) spans(data []byte, marks [][2]int) []Span {
 			if decoder != nil {
 				out := make([]byte, 3*(end-at)+8)
 				var written int
-				written, n, _ = decoder.Transform(out, data[at:end], end == len(data)) // the only error is an incomplete character
+				// the only error is an incomplete character
+				written, n, _ = decoder.Transform(out, data[at:end], end == len(data))
 				text = append(text, out[:written]...)
 			} else {
 				text, n = appendUTF8(text, data[at:end], end == len(data))
@@ -226,7 +230,8 @@ func (f *field) renderText(remaining *budget) Content {
 func (f *field) decodeAs(c charset, remaining *budget) Content {
 	data, offset, marks := f.window(textMax, remaining)
 	out := Content{Spans: c.spans(data, marks), Bytes: int64(len(f.data)), Offset: offset, Shown: len(data)}
-	if len(out.Spans) > 0 && (c.encoding != nil || slices.ContainsFunc(data, func(b byte) bool { return b >= utf8.RuneSelf })) {
+	if len(out.Spans) > 0 &&
+		(c.encoding != nil || slices.ContainsFunc(data, func(b byte) bool { return b >= utf8.RuneSelf })) {
 		out.Charset = c.name
 	}
 	return out

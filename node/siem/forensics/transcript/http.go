@@ -57,7 +57,8 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 		ex.seen++
 		e := &exchange{Exchange: Exchange{Number: ex.seen}, tx: t}
 		t.Ext = e
-		if len(ex.list) == exchangesMax && !t.Begun.After(ex.alert) { // the alert's transaction may still follow, so drop the oldest
+		// the alert's transaction may still follow, so drop the oldest
+		if len(ex.list) == exchangesMax && !t.Begun.After(ex.alert) {
 			*ex.list[0] = exchange{}
 			ex.list = slices.Delete(ex.list, 0, 1)
 		}
@@ -81,7 +82,8 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 	}
 	if dir == flow.ToServer {
 		r := &t.Request
-		e.method, e.url, e.host = append(e.method[:0], r.Method...), append(e.url[:0], r.RawURI...), append(e.host[:0], r.HostRaw...)
+		e.method, e.url, e.host = append(e.method[:0], r.Method...), append(e.url[:0], r.RawURI...),
+			append(e.host[:0], r.HostRaw...)
 	} else {
 		e.Status = t.Response.Status
 	}
@@ -103,7 +105,8 @@ func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 		kind, known := coding.Parse(word)
 		decodable = decodable && (len(encoding) == 0 || known && kind != coding.Other)
 	}
-	failed := slices.Contains(t.Anomalies, "gzip_decompression_failed") || slices.Contains(t.Anomalies, "too_many_encoding_layers")
+	failed := slices.Contains(t.Anomalies, "gzip_decompression_failed") ||
+		slices.Contains(t.Anomalies, "too_many_encoding_layers")
 	switch {
 	case len(encoding) == 0 || from.Body.Wire == 0:
 	case !decodable || failed || from.Body.Total == 0 && from.Body.Wire > emptyCompressedBytesMax:
@@ -190,7 +193,8 @@ func (ex *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool 
 		p.mark()
 	}
 	remaining := budget(shownMax)
-	for _, e := range append([]*exchange{own}, slices.DeleteFunc(ex.list, func(e *exchange) bool { return e == own })...) {
+	for _, e := range append([]*exchange{own},
+		slices.DeleteFunc(ex.list, func(e *exchange) bool { return e == own })...) {
 		e.Request, e.Response = e.sides[flow.ToServer].render(&remaining), e.sides[flow.ToClient].render(&remaining)
 		e.URL, e.Host, e.Method = clip(decodeText(e.url)), clip(decodeText(e.host)), clip(decodeText(e.method))
 		t.Exchanges = append(t.Exchanges, e.Exchange)
@@ -205,7 +209,13 @@ func (m *message) render(remaining *budget) *Message {
 	if m == nil {
 		return nil
 	}
-	out := &Message{Line: m.line.renderText(remaining), Headers: m.headers.renderText(remaining), Body: m.body.render(m.contentType, remaining), Encoding: clip(m.encoding), Notes: m.notes}
+	out := &Message{
+		Line:     m.line.renderText(remaining),
+		Headers:  m.headers.renderText(remaining),
+		Body:     m.body.render(m.contentType, remaining),
+		Encoding: clip(m.encoding),
+		Notes:    m.notes,
+	}
 	out.Body.Bytes = max(out.Body.Bytes, int64(m.total))
 	return out
 }

@@ -25,7 +25,9 @@ func (l location) mark() { l.field.marks = append(l.field.marks, [2]int{l.from, 
 
 // validHits drops hits with invalid bounds. Hits come from another site, so they are untrusted.
 func validHits(hits []Hit) []Hit {
-	hits = slices.DeleteFunc(slices.Clone(hits), func(h Hit) bool { return h.From < 0 || h.To <= h.From || h.To > len(h.Data) || len(h.Data) > 1024 })
+	hits = slices.DeleteFunc(slices.Clone(hits), func(h Hit) bool {
+		return h.From < 0 || h.To <= h.From || h.To > len(h.Data) || len(h.Data) > 1024
+	})
 	return hits[:min(len(hits), hitsMax)]
 }
 
@@ -46,7 +48,8 @@ func locate(h Hit, fields []*field) (best location) {
 				}
 				at += i
 				end := at + len(match)
-				if score := len(match) + commonSuffix(v.data[:at], around[:h.From]) + commonPrefix(v.data[end:], around[h.To:]); score > best.score {
+				if score := len(match) + commonSuffix(v.data[:at], around[:h.From]) +
+					commonPrefix(v.data[end:], around[h.To:]); score > best.score {
 					best = location{f, v.wireOffset(at), v.wireOffset(end), score}
 				}
 				if best.score == len(around) {

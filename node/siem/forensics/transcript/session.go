@@ -101,7 +101,11 @@ func (r *reader) frame(f *source.Frame) {
 	}
 	r.frames++
 	if r.frames <= packetsMax {
-		r.packets = append(r.packets, Packet{Time: jsonSafeTime(f.Time), Bytes: max(f.OrigLen, len(f.Data)), Alert: f.Time.Equal(r.alert.Time)})
+		r.packets = append(r.packets, Packet{
+			Time:  jsonSafeTime(f.Time),
+			Bytes: max(f.OrigLen, len(f.Data)),
+			Alert: f.Time.Equal(r.alert.Time),
+		})
 	}
 }
 
@@ -145,7 +149,8 @@ func (*reader) FlowEnd(*flow.Flow) {}
 func (r *reader) describe(t *Transcript) {
 	s := &r.session
 	if s.matchScore > 0 {
-		t.Client, t.Server, t.CommunityID = endpoint(s.client.Addr(), s.client.Port()), endpoint(s.server.Addr(), s.server.Port()), s.community
+		t.Client, t.Server, t.CommunityID = endpoint(s.client.Addr(), s.client.Port()),
+			endpoint(s.server.Addr(), s.server.Port()), s.community
 	}
 	if s.app.Known() {
 		t.Protocol = s.app.String()

@@ -36,7 +36,10 @@ func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
 	}
 	if c.tcp == nil {
 		c.assembler = stream.NewAssembler(stream.Config{
-			Depth: -1, DirBytesMax: 8 << 20, Midstream: true, Repairs: stream.Repairs{SynAckFirst: true, OneSided: true, Midstream: true},
+			Depth:       -1,
+			DirBytesMax: 8 << 20,
+			Midstream:   true,
+			Repairs:     stream.Repairs{SynAckFirst: true, OneSided: true, Midstream: true},
 		})
 		c.tcp = c.assembler.New()
 	}
@@ -141,7 +144,13 @@ func (c *chunks) write(t *Transcript, alert time.Time, side flow.Direction, hits
 	for n := range shown {
 		i := (own - from + n) % len(shown) // the alert's chunk and those after it use the budget first
 		u := shown[i]
-		t.Stream[i] = Chunk{FromClient: u.dir == flow.ToServer, Time: jsonSafeTime(u.at), Missing: u.missing, Alert: n == 0, Content: u.render("", &remaining)}
+		t.Stream[i] = Chunk{
+			FromClient: u.dir == flow.ToServer,
+			Time:       jsonSafeTime(u.at),
+			Missing:    u.missing,
+			Alert:      n == 0,
+			Content:    u.render("", &remaining),
+		}
 	}
 	if len(shown) < len(c.list) {
 		t.note("stream_limit", int64(len(c.list)-len(shown)))

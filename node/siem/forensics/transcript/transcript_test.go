@@ -109,13 +109,16 @@ func packed(coding, text string) string {
 func TestChunkingAndCompressionAreUndone(t *testing.T) {
 	for _, coding := range []string{"gzip", "deflate", "br", "zstd"} {
 		body := packed(coding, "<b>"+adminGBK+"</b> uid=0(root)")
-		c, v := talk(get("/a?x=1"), "HTTP/1.1 500 Oops\r\nContent-Type: text/html; charset=GBK\r\nContent-Encoding: "+coding+"\r\nTransfer-Encoding: chunked\r\n\r\n"+
-			fmt.Sprintf("5\r\n%s\r\n%x\r\n%s\r\n0\r\n\r\n", body[:5], len(body)-5, body[5:]))
+		c, v := talk(get("/a?x=1"),
+			"HTTP/1.1 500 Oops\r\nContent-Type: text/html; charset=GBK\r\nContent-Encoding: "+coding+"\r\nTransfer-Encoding: chunked\r\n\r\n"+
+				fmt.Sprintf("5\r\n%s\r\n%x\r\n%s\r\n0\r\n\r\n", body[:5], len(body)-5, body[5:]))
 		v.Close()
 		got := build(t, c, Alert{Source: server, Destination: client, Hits: []Hit{hit("file.data", "</b> [uid=0](root)")}})
 		e := got.Exchanges[0]
 		same(t, coding, marked(e.Response.Body), "<b>管理员</b> [uid=0](root)")
-		same(t, coding, fmt.Sprint(e.Method, " ", e.Host, e.URL, " ", e.Status, " ", e.Response.Encoding, e.Response.Notes, got.Notes), "GET oa.example/a?x=1 500 "+coding+"[] []")
+		same(t, coding,
+			fmt.Sprint(e.Method, " ", e.Host, e.URL, " ", e.Status, " ", e.Response.Encoding, e.Response.Notes, got.Notes),
+			"GET oa.example/a?x=1 500 "+coding+"[] []")
 	}
 }
 
@@ -157,7 +160,8 @@ func TestTheAlertsTransactionComesFirst(t *testing.T) {
 	same(t, "by its match", marked(got.Exchanges[0].Request.Line), "GET /q?union=1&id=1%27%20[UNION%20Select]%201 HTTP/1.1")
 	same(t, "order", fmt.Sprint(got.Exchanges[0].Number, got.Exchanges[1].Number, got.Exchanges[2].Number), "2 1 3")
 	same(t, "by its time", marked(build(t, c, Alert{Time: during.Add(-c.Step)}).Exchanges[0].Response.Body), "two")
-	same(t, "a match that is nowhere", fmt.Sprint(build(t, c, Alert{Hits: []Hit{hit("http.uri", "[nowhere]"), {From: 3, To: 9}}}).Notes), "[{match_not_shown 0}]")
+	same(t, "a match that is nowhere",
+		fmt.Sprint(build(t, c, Alert{Hits: []Hit{hit("http.uri", "[nowhere]"), {From: 3, To: 9}}}).Notes), "[{match_not_shown 0}]")
 }
 
 func TestWhatIsMissingIsSaid(t *testing.T) {
@@ -209,7 +213,8 @@ func TestOtherProtocolsAreAStream(t *testing.T) {
 	for _, u := range got.Stream {
 		lines = append(lines, fmt.Sprint(u.FromClient, u.Alert, u.Content.Hex, " ", strings.TrimSpace(marked(u.Content))))
 	}
-	same(t, "stream", strings.Join(lines, "|"), "true false false USER root|false false false 331 Password|true true false PASS [root]|false false false 230 In|true false true 000102ff")
+	same(t, "stream", strings.Join(lines, "|"),
+		"true false false USER root|false false false 331 Password|true true false PASS [root]|false false false 230 In|true false true 000102ff")
 	same(t, "packet", fmt.Sprint(got.Packets[1].Source, " ", got.Packets[1].Flags), "10.0.0.1:80 SYN ACK")
 
 	c = packettest.NewCapture()
@@ -229,7 +234,8 @@ func TestLimits(t *testing.T) {
 	}
 	v.Close()
 	got := build(t, c, Alert{Time: at})
-	same(t, "many", fmt.Sprint(got.Exchanges[0].URL, len(got.Exchanges), len(got.Stream), len(got.Packets)), fmt.Sprint("/200", exchangesMax, chunksMax, packetsMax))
+	same(t, "many", fmt.Sprint(got.Exchanges[0].URL, len(got.Exchanges), len(got.Stream), len(got.Packets)),
+		fmt.Sprint("/200", exchangesMax, chunksMax, packetsMax))
 	same(t, "notes", fmt.Sprint(got.Notes[1:], got.Notes[0].Code), "[{exchanges_limit 250} {stream_limit 400}]packets_limit")
 
 	c, v = talk(get("/"))

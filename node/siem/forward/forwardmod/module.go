@@ -35,7 +35,13 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openTargets(); err != nil {
 		return err
 	}
-	m.Lifecycle.Add(lifecycle.Service{Name: "share", Order: 270, Budget: 3 * time.Second, Run: m.runTargets, Why: "it reads the journal and the ledger"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:   "share",
+		Order:  270,
+		Budget: 3 * time.Second,
+		Run:    m.runTargets,
+		Why:    "it reads the journal and the ledger",
+	})
 	m.registerMetrics()
 	m.Health.Add("share", m.checkHealth)
 	return nil

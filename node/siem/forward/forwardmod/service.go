@@ -35,7 +35,12 @@ func (m *Module) openTargets() error {
 }
 
 func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
-	cfg := forward.Config{Name: c.Name, Node: m.Site.String() + "/" + m.Config.Node, Form: forward.JSON, Logger: m.Log.With("part", "share")}
+	cfg := forward.Config{
+		Name:   c.Name,
+		Node:   m.Site.String() + "/" + m.Config.Node,
+		Form:   forward.JSON,
+		Logger: m.Log.With("part", "share"),
+	}
 	var err error
 	if c.Filter != "" {
 		cfg.Filter, err = logsql.ParseFilter(c.Filter, time.Now())
@@ -43,7 +48,8 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 			return nil, err
 		}
 	}
-	rules, err := privacy.Parse("share", strings.Join(append(ruleLines(c.Hide, " hide"), ruleLines(c.Mask, " mask")...), "\n"))
+	rules, err := privacy.Parse("share",
+		strings.Join(append(ruleLines(c.Hide, " hide"), ruleLines(c.Mask, " mask")...), "\n"))
 	if err != nil {
 		return nil, err
 	}
@@ -58,13 +64,18 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 	if err != nil {
 		return nil, err
 	}
-	classes := map[string]event.Class{"third-party": event.ClassAlert, "logs": event.ClassLog, "events": event.ClassTraffic}
+	classes := map[string]event.Class{
+		"third-party": event.ClassAlert,
+		"logs":        event.ClassLog,
+		"events":      event.ClassTraffic,
+	}
 	for _, what := range c.What {
 		var s forward.Source
 		if class, ok := classes[what]; ok {
 			s, err = forward.FromJournal(m.events.Journal, c.Name, class)
 		} else {
-			s = forward.FromLedger(m.records.Reader, filepath.Join(m.Config.Data, format.EventsDir, "share-"+c.Name+".alerts"))
+			s = forward.FromLedger(m.records.Reader,
+				filepath.Join(m.Config.Data, format.EventsDir, "share-"+c.Name+".alerts"))
 		}
 		if err != nil {
 			return nil, err
@@ -130,7 +141,14 @@ func (m *Module) ShareStatus() []api.ShareStatus {
 	list := []api.ShareStatus{}
 	for i, t := range m.targets {
 		c, st := &m.Config.Share[i], t.Stats()
-		s := api.ShareStatus{Name: c.Name, Type: c.Type, Sent: st.Sent, Filtered: st.Filtered, Refused: st.Refused, Missed: st.Missed}
+		s := api.ShareStatus{
+			Name:     c.Name,
+			Type:     c.Type,
+			Sent:     st.Sent,
+			Filtered: st.Filtered,
+			Refused:  st.Refused,
+			Missed:   st.Missed,
+		}
 		if st.Err != nil {
 			s.Error = st.Err.Error()
 		}
@@ -145,9 +163,21 @@ func (m *Module) registerMetrics() {
 		name, help string
 		read       func(api.ShareStatus) uint64
 	}{
-		{"fengsui_share_sent_total", "Alerts and events that a target has.", func(s api.ShareStatus) uint64 { return s.Sent }},
-		{"fengsui_share_refused_total", "Alerts and events that a target refused for good.", func(s api.ShareStatus) uint64 { return s.Refused }},
-		{"fengsui_share_missed_total", "Events that were gone before a target was there to take them.", func(s api.ShareStatus) uint64 { return s.Missed }},
+		{
+			"fengsui_share_sent_total",
+			"Alerts and events that a target has.",
+			func(s api.ShareStatus) uint64 { return s.Sent },
+		},
+		{
+			"fengsui_share_refused_total",
+			"Alerts and events that a target refused for good.",
+			func(s api.ShareStatus) uint64 { return s.Refused },
+		},
+		{
+			"fengsui_share_missed_total",
+			"Events that were gone before a target was there to take them.",
+			func(s api.ShareStatus) uint64 { return s.Missed },
+		},
 	} {
 		m.AddFamily(telemetry.Family{
 			Name: f.name, Help: f.help, Kind: telemetry.Counter, Labels: []string{"target"},

@@ -1,4 +1,5 @@
-// Package maskingmod puts the site's rules for personal data into force. It opens before anything that stores or shows events.
+// Package maskingmod puts the site's rules for personal data into force. It opens before anything that stores or shows
+// events.
 package maskingmod
 
 import (

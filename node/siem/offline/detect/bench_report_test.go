@@ -22,7 +22,8 @@ var benchModes = map[string]string{"norules": "without rules", "alerts": "rules,
 const benchNotes = `Each run is a process of its own, and loading the rules is not timed. HOME_NET is [192.168.0.0/16,10.0.0.0/8,172.16.0.0/12], EXTERNAL_NET is any, and
 checksums are not checked. Suricata has one packet thread and uses Hyperscan. Flows, transactions and alerts allocate; other packets do not.
 
-In unordered runs (` + "`fengsui detect --unordered`" + `), workers do not wait for each other where hosts share a threshold. Live capture always works that way.
+In unordered runs (` + "`fengsui detect --unordered`" +
+	`), workers do not wait for each other where hosts share a threshold. Live capture always works that way.
 `
 
 // benchRuns lists the rows that BENCH_ONLY leaves. BENCH_HYPERSCAN names these tests built with the tag hyperscan.
@@ -108,15 +109,18 @@ func benchRounds(t *testing.T, runs []benchRun, peer *suricata, dir string, roun
 }
 
 func writeBenchTables(w io.Writer, rows []*benchRow) {
-	fmt.Fprint(w, "| run | workers | thousand packets/s | Mbit/s | CPU s | resident MB | rules | alerts | allocations/packet |\n|---|---|---|---|---|---|---|---|---|\n")
+	fmt.Fprint(w,
+		"| run | workers | thousand packets/s | Mbit/s | CPU s | resident MB | rules | alerts | allocations/packet |\n|---|---|---|---|---|---|---|---|---|\n")
 	var ratios strings.Builder
 	var single *benchRow
 	for _, r := range rows {
 		byWall := slices.SortedFunc(slices.Values(r.results), func(a, b benchResult) int { return cmp.Compare(a.Wall, b.Wall) })
 		mid := byWall[len(byWall)/2]
 		fmt.Fprintf(w, "| %s | %d%s | %s | %.0f | %s | %d | %d | %d | %.2f |\n", benchModes[r.Mode], r.Workers, r.label(),
-			r.spreadOf("%.0f", func(i int) float64 { return float64(r.results[i].Packets) / 1e3 / r.results[i].Wall.Seconds() }), float64(mid.Bytes)*8/1e6/mid.Wall.Seconds(),
-			r.spreadOf("%.2f", func(i int) float64 { return r.results[i].CPU.Seconds() }), mid.RSS/1e6, mid.Rules, mid.Alerts, float64(mid.Mallocs)/float64(mid.Packets))
+			r.spreadOf("%.0f", func(i int) float64 { return float64(r.results[i].Packets) / 1e3 / r.results[i].Wall.Seconds() }),
+			float64(mid.Bytes)*8/1e6/mid.Wall.Seconds(),
+			r.spreadOf("%.2f", func(i int) float64 { return r.results[i].CPU.Seconds() }), mid.RSS/1e6, mid.Rules,
+			mid.Alerts, float64(mid.Mallocs)/float64(mid.Packets))
 		if r.peer != nil {
 			fmt.Fprintf(&ratios, "| CPU time, Suricata ÷ Fengsui: %s%s | %s |\n", benchModes[r.Mode], r.label(),
 				r.spreadOf("%.2f", func(i int) float64 { return r.peer[i].Seconds() / r.results[i].CPU.Seconds() }))
@@ -153,8 +157,9 @@ func benchReport(t *testing.T, pcap string) error {
 	}
 	var doc strings.Builder
 	cpu, _ := exec.CommandContext(t.Context(), "sh", "-c", "grep -m1 'model name' /proc/cpuinfo | cut -d: -f2").Output()
-	fmt.Fprintf(&doc, "# Packets a second\n\nWritten by `make bench-packets`. Figures are the median and the range of %d rounds, in which the runs take turns.\n\n"+
-		"- machine:%s, %d cores, %s/%s, %s\n- rules: %s%s\n\n%s", rounds,
+	fmt.Fprintf(&doc,
+		"# Packets a second\n\nWritten by `make bench-packets`. Figures are the median and the range of %d rounds, in which the runs take turns.\n\n"+
+			"- machine:%s, %d cores, %s/%s, %s\n- rules: %s%s\n\n%s", rounds,
 		strings.TrimRight(string(cpu), "\n"), runtime.NumCPU(), runtime.GOOS, runtime.GOARCH, runtime.Version(), filepath.Base(rulesetFile), beside, benchNotes)
 	for _, c := range []struct{ pcap, title, about, only string }{
 		{pcap, "Many attacks and short flows", "It repeats the captures of the [test data](README.md#test-data) with rewritten addresses.", ""},

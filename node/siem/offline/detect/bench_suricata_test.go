@@ -100,9 +100,11 @@ func (s *suricata) prepare(dir string) error {
 func (s *suricata) measure(ctx context.Context, dir, mode, pcap string) (time.Duration, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	args := append(s.program[1:len(s.program):len(s.program)], "-c", filepath.Join(s.etc, "suricata.yaml"), "--include", filepath.Join(dir, mode+".yaml"), "--runmode", "single",
+	args := append(s.program[1:len(s.program):len(s.program)], "-c", filepath.Join(s.etc, "suricata.yaml"),
+		"--include", filepath.Join(dir, mode+".yaml"), "--runmode", "single",
 		"-k", "none", "-r", pcap, "-S", filepath.Join(dir, "all.rules"), "-l", dir, "--set", "vars.address-groups.EXTERNAL_NET=any",
-		"--set", "detect.sgh-mpm-caching-path="+filepath.Join(filepath.Dir(pcap), "suricata-cache")) // compiling for Hyperscan takes ten times as long as the packets
+		// compiling for Hyperscan takes ten times as long as the packets
+		"--set", "detect.sgh-mpm-caching-path="+filepath.Join(filepath.Dir(pcap), "suricata-cache"))
 	cmd := exec.CommandContext(ctx, s.program[0], args...)
 	if s.magic != "" {
 		cmd.Env = append(os.Environ(), "MAGIC="+s.magic)

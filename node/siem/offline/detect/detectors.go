@@ -45,7 +45,12 @@ func (j *job) loadDetectors() error {
 		}
 		j.extraDetectors = append(j.extraDetectors, yara.NewDetector(set))
 	}
-	for _, d := range []file.Digest{{Name: "md5", New: md5.New}, {Name: "sha1", New: sha1.New}, {Name: "sha256", New: sha256.New}, {Name: "sm3", New: newSM3}} {
+	for _, d := range []file.Digest{
+		{Name: "md5", New: md5.New},
+		{Name: "sha1", New: sha1.New},
+		{Name: "sha256", New: sha256.New},
+		{Name: "sm3", New: newSM3},
+	} {
 		if wanted[d.Name] {
 			j.digests = append(j.digests, d)
 		}

@@ -38,7 +38,8 @@ alert udp any any -> any any (content:"hello"; sid:2;)
 			}
 			alerts, log := detectIn(t, datagrams(9, "hello"), files,
 				"--threshold-file", "threshold.config", "--reputation-categories", "categories", "--reputation", "list", "--vars", "vars")
-			if len(alerts) != 1 || alerts[0].Msg != "数据外泄" || alerts[0].Class != "敏感数据" || alerts[0].Severity != 1 || !strings.Contains(log, "2 loaded 0 refused") {
+			if len(alerts) != 1 || alerts[0].Msg != "数据外泄" || alerts[0].Class != "敏感数据" || alerts[0].Severity != 1 ||
+				!strings.Contains(log, "2 loaded 0 refused") {
 				t.Errorf("%s with %q: %d alerts\n%s", name, end, len(alerts), log)
 			}
 		}

@@ -107,7 +107,9 @@ func newJob(s *settings, set *signature.Set, names *signature.Names, stdout, std
 }
 
 func (j *job) ruleset(set *signature.Set) *engine.Ruleset {
-	return &engine.Ruleset{Detectors: append([]engine.Detector{signature.NewDetector(set, j.shared)}, j.extraDetectors...)}
+	return &engine.Ruleset{
+		Detectors: append([]engine.Detector{signature.NewDetector(set, j.shared)}, j.extraDetectors...),
+	}
 }
 
 // config returns the configuration of each worker's pipeline.
@@ -130,7 +132,12 @@ func (j *job) newWorker() *worker {
 		insp = []pipeline.Inspector{l.recorder, l.detector}
 	}
 	if j.eveOut != nil {
-		l.log = eve.NewLogger(eve.Config{Types: j.s.types, Interface: j.s.iface, Payload: j.s.payload, Packet: j.s.packet}, j.eveOut)
+		l.log = eve.NewLogger(eve.Config{
+			Types:     j.s.types,
+			Interface: j.s.iface,
+			Payload:   j.s.payload,
+			Packet:    j.s.packet,
+		}, j.eveOut)
 		insp = append(insp, l.log)
 	}
 	var sink pipeline.Sink
@@ -158,8 +165,13 @@ func (w *worker) handleAlert(a *alert.Alert) {
 	}
 	if w.recorder != nil {
 		w.recorder.Cut(evidence.Request{
-			ID: a.ID, Rule: uint64(a.GID)<<32 | uint64(a.SID), FlowID: a.FlowID, Time: a.Time, Comment: fmt.Sprintf("[%d:%d:%d] %s", a.GID, a.SID, a.Rev, a.Msg),
-			Level: evidence.Level(a.Level()), Source: a.Src.Addr().String(),
+			ID:      a.ID,
+			Rule:    uint64(a.GID)<<32 | uint64(a.SID),
+			FlowID:  a.FlowID,
+			Time:    a.Time,
+			Comment: fmt.Sprintf("[%d:%d:%d] %s", a.GID, a.SID, a.Rev, a.Msg),
+			Level:   evidence.Level(a.Level()),
+			Source:  a.Src.Addr().String(),
 		})
 	}
 	if j.alertsTo == nil {

@@ -47,10 +47,12 @@ func TestRunEVE(t *testing.T) {
 		t.Fatalf("%s", text)
 	}
 	a := got["alert"][0]
-	if a["src_ip"] != "10.0.0.1" || a["dest_port"] != 53000.0 || a["payload_printable"] != "say hello" || a["pcap_cnt"] != 1.0 || a["direction"] != "to_server" {
+	if a["src_ip"] != "10.0.0.1" || a["dest_port"] != 53000.0 || a["payload_printable"] != "say hello" ||
+		a["pcap_cnt"] != 1.0 || a["direction"] != "to_server" {
 		t.Errorf("alert %v", a)
 	}
-	if a["flow_id"] != got["flow"][0]["flow_id"] || a["community_id"] != got["flow"][0]["community_id"] || got["flow"][0]["flow"].(map[string]any)["alerted"] != true {
+	if a["flow_id"] != got["flow"][0]["flow_id"] || a["community_id"] != got["flow"][0]["community_id"] ||
+		got["flow"][0]["flow"].(map[string]any)["alerted"] != true {
 		t.Errorf("flow %v", got["flow"][0])
 	}
 	// Standard output carries nothing but EVE, and only what was asked for; rules may be left out.

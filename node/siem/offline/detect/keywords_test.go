@@ -105,7 +105,8 @@ func sized(width int, text string) string {
 
 func TestReputationOfZero(t *testing.T) {
 	for _, entry := range []string{"192.168.1.10", "192.168.0.0/16"} {
-		files := numbered("udp any any -> any any", "iprep:src,Seen,=,0", "iprep:src,Seen,<,5", "iprep:src,Seen,!=,5", "iprep:src,Seen,isset", "iprep:dst,Seen,isnotset",
+		files := numbered("udp any any -> any any", "iprep:src,Seen,=,0", "iprep:src,Seen,<,5", "iprep:src,Seen,!=,5",
+			"iprep:src,Seen,isset", "iprep:dst,Seen,isnotset",
 			"iprep:src,Seen,isnotset", "iprep:src,Seen,!=,0", "iprep:dst,Seen,!=,5", "iprep:dst,Seen,=,0", "iprep:both,Seen,<=,0", "iprep:src,Seen,>,0")
 		files["categories"], files["list"] = "3,Seen,text\n", entry+",3,0\n"
 		wantAlerts(t, datagrams(9, "x"), "1 2 3 4 5", files, "--reputation-categories", "categories", "--reputation", "list")
@@ -119,7 +120,8 @@ func TestDatasetMatchesSubdomains(t *testing.T) {
 			query += sized(1, label)
 		}
 		const set = ",bad,type string,load bad.lst,match subdomain"
-		files := numbered("dns any any -> any any", "dns.query; dotprefix; dataset:isset"+set, "dns.query; dataset:isset"+set, "dns.query; dataset:isnotset"+set)
+		files := numbered("dns any any -> any any", "dns.query; dotprefix; dataset:isset"+set,
+			"dns.query; dataset:isset"+set, "dns.query; dataset:isnotset"+set)
 		files["bad.lst"] = base64.StdEncoding.EncodeToString([]byte(".bad.example"))
 		wantAlerts(t, datagrams(53, query+"\x00\x00\x01\x00\x01"), want, files)
 	}
@@ -171,7 +173,8 @@ func TestFingerprintInCapitals(t *testing.T) {
 	option := func(format string) string {
 		return strconv.Quote(strings.ReplaceAll(fmt.Sprintf(format, sum), " ", ":"))
 	}
-	wantAlerts(t, c, "1 2", numbered("tls any any -> any any", "tls.fingerprint:"+option("% x"), "tls.fingerprint:"+option("% X"), "tls.fingerprint:!"+option("% X")))
+	wantAlerts(t, c,
+		"1 2", numbered("tls any any -> any any", "tls.fingerprint:"+option("% x"), "tls.fingerprint:"+option("% X"), "tls.fingerprint:!"+option("% X")))
 }
 
 // The server sends nothing behind its hello, so only a pseudo packet shows that to the rules.
@@ -191,9 +194,11 @@ func TestWeakIKEOffers(t *testing.T) {
 			proposal += part(x[:1] + "\x00\x00" + x[1:])
 		}
 		sa := part(part(proposal))
-		return datagrams(500, "initiate"+strings.Repeat("\x00", 8)+"\x21\x20\x22\x08\x00\x00\x00\x00"+string(binary.BigEndian.AppendUint32(nil, uint32(28+len(sa))))+sa)
+		return datagrams(500,
+			"initiate"+strings.Repeat("\x00", 8)+"\x21\x20\x22\x08\x00\x00\x00\x00"+string(binary.BigEndian.AppendUint32(nil, uint32(28+len(sa))))+sa)
 	}
-	rules := numbered("ikev2 any any -> any any", "app-layer-event:ikev2.weak_crypto_dh", "app-layer-event:ike.weak_crypto_nodh", "app-layer-event:ike.weak_crypto_noauth",
+	rules := numbered("ikev2 any any -> any any", "app-layer-event:ikev2.weak_crypto_dh",
+		"app-layer-event:ike.weak_crypto_nodh", "app-layer-event:ike.weak_crypto_noauth",
 		"flow:to_client; app-layer-event:ike.weak_crypto_dh")
 	const cbc, gcm, sha256, none, modp1536, modp2048 = "\x01\x0c", "\x01\x14", "\x03\x0c", "\x03\x00", "\x04\x05", "\x04\x0e"
 	wantAlerts(t, offer(cbc, sha256, modp2048), "", rules)
@@ -204,18 +209,21 @@ func TestWeakIKEOffers(t *testing.T) {
 
 func TestGoogleQUICReadsEveryLongHeader(t *testing.T) {
 	hello := func(name string) string {
-		return "\xc3Q046\x50\xf1\xf2\xf3\xf4\xf5\xf6\xf7\xf8\x00\x00\x00\x01" + strings.Repeat("h", 12) + "\xa0\x01\x04\x00CHLO\x01\x00\x00\x00SNI\x00\x09\x00\x00\x00" + name
+		return "\xc3Q046\x50\xf1\xf2\xf3\xf4\xf5\xf6\xf7\xf8\x00\x00\x00\x01" + strings.Repeat("h", 12) +
+			"\xa0\x01\x04\x00CHLO\x01\x00\x00\x00SNI\x00\x09\x00\x00\x00" + name
 	}
 	c := datagrams(443, hello("a.example"))
 	c.UDP(serverAt(443), packettest.Client, []byte("\xc3Q046\x05\xf1\xf2\xf3\xf4\xf5\xf6\xf7\xf8\x00\x00\x00\x01REJ\x00"))
 	c.UDP(packettest.Client, serverAt(443), []byte(hello("b.example")))
-	wantAlerts(t, c, "1 1 1 2 3", numbered("quic any any -> any any", `quic.version; content:"Q046"`, `quic.sni; content:"a.example"`, `quic.sni; content:"b.example"`))
+	wantAlerts(t, c,
+		"1 1 1 2 3", numbered("quic any any -> any any", `quic.version; content:"Q046"`, `quic.sni; content:"a.example"`, `quic.sni; content:"b.example"`))
 }
 
 func TestMailWithinMail(t *testing.T) {
 	const inner = "Subject: in\r\nContent-Type: application/octet-stream\r\nContent-Disposition: attachment; filename=\"run.scr\"\r\n\r\nhidden words\r\n"
 	for _, body := range []string{inner, base64.StdEncoding.EncodeToString([]byte(inner)) + "\r\n"} {
-		c := dialogue(25, "", "220 mail ESMTP\r\n", "EHLO a\r\n", "250 ok\r\n", "MAIL FROM:<a@a.example>\r\n", "250 ok\r\n", "RCPT TO:<b@b.example>\r\n", "250 ok\r\n", "DATA\r\n", "354 go\r\n",
+		c := dialogue(25, "", "220 mail ESMTP\r\n", "EHLO a\r\n", "250 ok\r\n", "MAIL FROM:<a@a.example>\r\n",
+			"250 ok\r\n", "RCPT TO:<b@b.example>\r\n", "250 ok\r\n", "DATA\r\n", "354 go\r\n",
 			"Subject: out\r\nContent-Type: message/rfc822\r\nContent-Transfer-Encoding: base64\r\n\r\n"+body+".\r\n", "250 ok\r\n")
 		wantAlerts(t, c, "1 2", numbered("smtp any any -> any any", `file.name; content:"run.scr"`, `file.data; content:"hidden words"`))
 	}

@@ -67,7 +67,8 @@ func TestLive(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := eveRecords(t, string(text))
-	if code != 0 || !strings.Contains(out.String(), "[1:1:0] live") || len(got["flow"]) != 1 || len(got["stats"]) != 1 || !strings.Contains(log.String(), "rules that alerted: 1") {
+	if code != 0 || !strings.Contains(out.String(), "[1:1:0] live") || len(got["flow"]) != 1 || len(got["stats"]) != 1 ||
+		!strings.Contains(log.String(), "rules that alerted: 1") {
 		t.Errorf("exit %d, %q, %q, %d flows", code, out.String(), log.String(), len(got["flow"]))
 	}
 }

@@ -33,7 +33,13 @@ func (r *RuleFiles) Read(names *signature.Names) ([]signature.Source, signature.
 	if err != nil {
 		return nil, signature.Options{}, err
 	}
-	opt := signature.Options{HomeNet: r.HomeNet, ExternalNet: r.ExternalNet, Vars: r.Vars, ReadFile: f.readDataFile, Names: names}
+	opt := signature.Options{
+		HomeNet:     r.HomeNet,
+		ExternalNet: r.ExternalNet,
+		Vars:        r.Vars,
+		ReadFile:    f.readDataFile,
+		Names:       names,
+	}
 	opt.Classes = override.Classes(slices.Concat(f.sources, f.classes), nil)
 	if r.Thresholds != "" {
 		text, err := readText(r.Thresholds)
@@ -57,8 +63,14 @@ func (r *RuleFiles) Read(names *signature.Names) ([]signature.Source, signature.
 
 func (s *settings) ruleFiles() *RuleFiles {
 	return &RuleFiles{
-		Files: s.rules, HomeNet: s.homeNet, ExternalNet: s.external, Vars: s.vars, Thresholds: s.thresholds, Categories: s.categories, Reputation: s.reputation,
-		State: s.state,
+		Files:       s.rules,
+		HomeNet:     s.homeNet,
+		ExternalNet: s.external,
+		Vars:        s.vars,
+		Thresholds:  s.thresholds,
+		Categories:  s.categories,
+		Reputation:  s.reputation,
+		State:       s.state,
 	}
 }
 
@@ -78,7 +90,10 @@ func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature
 		s.digests = map[string]bool{}
 	}
 	for _, digest := range []string{"md5", "sha1", "sha256"} {
-		s.digests[digest] = s.digests[digest] || slices.ContainsFunc(sources, func(x signature.Source) bool { return strings.Contains(x.Text, "file"+digest+":") })
+		s.digests[digest] = s.digests[digest] ||
+			slices.ContainsFunc(sources, func(x signature.Source) bool {
+				return strings.Contains(x.Text, "file"+digest+":")
+			})
 	}
 	set, refusals := signature.Compile(sources, opt)
 	return set, refusals, nil
@@ -87,7 +102,9 @@ func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature
 // WarnUnknownClasses prints a warning that lists the undefined classtypes.
 func WarnUnknownClasses(w io.Writer, set *signature.Set) {
 	if names := override.UnknownClasses(set); len(names) > 0 {
-		localize.Fprintf(w, "warning: unknown classtype %.300s: priority 3 is used; give a classification.config with the rules\n", strings.Join(names, ", "))
+		localize.Fprintf(w,
+			"warning: unknown classtype %.300s: priority 3 is used; give a classification.config with the rules\n",
+			strings.Join(names, ", "))
 	}
 }
 

@@ -144,7 +144,8 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 // check rejects missing, contradictory and out-of-range options.
 func (s *settings) check(typesGiven bool, seconds int) error {
 	switch {
-	case len(s.rules) == 0 && !s.builtin && len(s.indicators) == 0 && len(s.yara) == 0 && s.eve == "" && s.extract == "":
+	case len(s.rules) == 0 && !s.builtin && len(s.indicators) == 0 && len(s.yara) == 0 && s.eve == "" &&
+		s.extract == "":
 		return errors.New("no rules: give --rules FILE or --builtin (or only --eve FILE to write what is seen)")
 	case len(s.pcaps) == 0 && s.iface == "":
 		return errors.New("no traffic: give --pcap FILE or --interface NAME")
@@ -155,7 +156,8 @@ func (s *settings) check(typesGiven bool, seconds int) error {
 	case s.eve == "" && (typesGiven || s.payload || s.packet):
 		return errors.New("--eve-types, --eve-payload and --eve-packet say what --eve FILE writes: give it too")
 	case s.eve == "-" && s.json:
-		return errors.New("--json and --eve - both write to standard output: leave out --json, --eve writes the alerts too")
+		return errors.New(
+			"--json and --eve - both write to standard output: leave out --json, --eve writes the alerts too")
 	case s.workers < 1 || s.workers > workersMax:
 		return fmt.Errorf("--workers %d: want 1 to %d", s.workers, workersMax)
 	case seconds < 0 || seconds > 86400:

@@ -21,7 +21,8 @@ const refusalsListed = 20
 // appendAlert appends an alert as a line of text, or of EVE.
 func appendAlert(line []byte, a *alert.Alert, asJSON bool) ([]byte, error) {
 	if !asJSON {
-		return fmt.Appendf(line, "%s  [%d:%d:%d] %s  [priority %d]  %s%s %s -> %s\n", a.Time.UTC().Format("2006-01-02T15:04:05.000000Z"),
+		return fmt.Appendf(line, "%s  [%d:%d:%d] %s  [priority %d]  %s%s %s -> %s\n",
+			a.Time.UTC().Format("2006-01-02T15:04:05.000000Z"),
 			a.GID, a.SID, a.Rev, a.Msg, a.Severity, a.Proto, appText(a), a.Src, a.Dst), nil
 	}
 	line, err := a.AppendEVE(line)
@@ -42,8 +43,20 @@ func eveAlert(a *alert.Alert) eve.Alert {
 	extra = append(extra, `","detector":`...)
 	extra = strconv.AppendQuote(extra, a.Detector)
 	return eve.Alert{
-		Time: a.Time, Action: a.Action, GID: a.GID, SID: a.SID, Rev: a.Rev, Signature: a.Msg, Category: a.Class, Severity: a.Severity,
-		Metadata: a.Metadata, Src: a.Src, Dst: a.Dst, TxID: a.TxID, HasTx: a.HasTx, Extra: append(extra, '}'),
+		Time:      a.Time,
+		Action:    a.Action,
+		GID:       a.GID,
+		SID:       a.SID,
+		Rev:       a.Rev,
+		Signature: a.Msg,
+		Category:  a.Class,
+		Severity:  a.Severity,
+		Metadata:  a.Metadata,
+		Src:       a.Src,
+		Dst:       a.Dst,
+		TxID:      a.TxID,
+		HasTx:     a.HasTx,
+		Extra:     append(extra, '}'),
 	}
 }
 
@@ -54,7 +67,8 @@ func printRefusals(w io.Writer, refusals []signature.Refusal, all bool) {
 	}
 	if all || len(refusals) <= refusalsListed {
 		for _, r := range refusals {
-			localize.Fprintf(w, "refused %s:%d:%d: sid %d: %s%s\n", r.File, r.Line, r.Column, r.SID, keywordText(r.Keyword), localize.Message(w, r.Reason))
+			localize.Fprintf(w, "refused %s:%d:%d: sid %d: %s%s\n", r.File, r.Line, r.Column, r.SID,
+				keywordText(r.Keyword), localize.Message(w, r.Reason))
 		}
 		return
 	}
@@ -70,11 +84,14 @@ func printRefusals(w io.Writer, refusals []signature.Refusal, all bool) {
 	for name := range counts {
 		names = append(names, name)
 	}
-	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b)) })
+	slices.SortFunc(names, func(a, b string) int {
+		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
+	})
 	localize.Fprintf(w, "refused rules by keyword (--refused lists each):\n")
 	for _, name := range names {
 		r := first[name]
-		localize.Fprintf(w, "%6d  %-22s first: %s:%d: %s\n", counts[name], cmp.Or(name, localize.T(w, "(form)")), r.File, r.Line, localize.Message(w, r.Reason))
+		localize.Fprintf(w, "%6d  %-22s first: %s:%d: %s\n", counts[name], cmp.Or(name, localize.T(w, "(form)")),
+			r.File, r.Line, localize.Message(w, r.Reason))
 	}
 }
 

@@ -91,7 +91,8 @@ func TestEvidenceAndExtract(t *testing.T) {
 	pcap := realCapture(t, "malcolm-CVE-2021-41773-apache_exploit_success.pcap")
 	rules := write(t, "a.rules", `alert http any any -> any any (msg:"dots"; flow:established,to_server; http.uri.raw; content:".%2e/"; sid:7; rev:1;)`)
 	dir := t.TempDir()
-	code, out, log := runCommand("--rules", rules, "--pcap", pcap, "--checksum-validation=false", "--evidence", filepath.Join(dir, "ev"), "--extract", filepath.Join(dir, "files"),
+	code, out, log := runCommand("--rules", rules, "--pcap", pcap, "--checksum-validation=false",
+		"--evidence", filepath.Join(dir, "ev"), "--extract", filepath.Join(dir, "files"),
 		"--eve", filepath.Join(dir, "eve.json"), "--eve-types", "alert,fileinfo")
 	if code != 0 || out == "" {
 		t.Fatal(code, log)

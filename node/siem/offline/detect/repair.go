@@ -33,7 +33,8 @@ func (r repairFlag) Set(list string) error {
 		case pipeline.FaultMidstream:
 			r.Midstream = true
 		default:
-			return fmt.Errorf("%q is not one of all, checksum_offload, zero_length, vlan_mismatch, synack_first, one_direction, midstream", name)
+			return fmt.Errorf("%q is not one of all, checksum_offload, zero_length, vlan_mismatch, synack_first, one_direction, midstream",
+				name)
 		}
 	}
 	return nil
@@ -53,9 +54,11 @@ func writeFaults(w io.Writer, faults []pipeline.Fault) {
 		switch {
 		case f.Count == 0 || descriptions[f.Kind] == "":
 		case f.Handled:
-			localize.Fprintf(w, "%d of %d %s; they were inspected\n", f.Count, f.Of, localize.T(w, descriptions[f.Kind]))
+			localize.Fprintf(w, "%d of %d %s; they were inspected\n", f.Count, f.Of,
+				localize.T(w, descriptions[f.Kind]))
 		default:
-			localize.Fprintf(w, "%d of %d %s; to inspect them, give --repair %s\n", f.Count, f.Of, localize.T(w, descriptions[f.Kind]), f.Kind)
+			localize.Fprintf(w, "%d of %d %s; to inspect them, give --repair %s\n", f.Count, f.Of,
+				localize.T(w, descriptions[f.Kind]), f.Kind)
 		}
 	}
 }

@@ -105,11 +105,22 @@ func checkTraffic(s *settings) error {
 }
 
 func (s *settings) pipeline() pipeline.Config {
-	return pipeline.Config{IgnoreChecksums: !s.checksums, Midstream: s.midstream, AsyncOneside: s.async, Repairs: s.repairs}
+	return pipeline.Config{
+		IgnoreChecksums: !s.checksums,
+		Midstream:       s.midstream,
+		AsyncOneside:    s.async,
+		Repairs:         s.repairs,
+	}
 }
 
 // Traffic runs captures through a rule set, in one worker. emit is called for each alert, in order.
-func Traffic(ctx context.Context, set *signature.Set, pcaps []string, cfg pipeline.Config, emit func(*alert.Alert) error) (Summary, error) {
+func Traffic(
+	ctx context.Context,
+	set *signature.Set,
+	pcaps []string,
+	cfg pipeline.Config,
+	emit func(*alert.Alert) error,
+) (Summary, error) {
 	var sum Summary
 	var failed error
 	eng := engine.New(&engine.Ruleset{Detectors: []engine.Detector{signature.NewDetector(set, &signature.Shared{})}})

@@ -140,10 +140,12 @@ func TestRunArchive(t *testing.T) {
 func TestClassificationConfigGivesThePriority(t *testing.T) {
 	rules := write(t, "own.rules", `alert udp any any -> any any (msg:"leak"; content:"hello"; classtype:data-leak; sid:1;)`+"\n")
 	classes, capture := write(t, "classification.config", "config classification: data-leak,Data leaves the site,1\n"), pcapFile(t, 1, udpFrame("say hello"))
-	if _, out, log := runCommand("--rules", rules, "--pcap", capture); !strings.Contains(out, "priority 3") || !strings.Contains(log, "unknown classtype data-leak") {
+	if _, out, log := runCommand("--rules", rules, "--pcap", capture); !strings.Contains(out, "priority 3") ||
+		!strings.Contains(log, "unknown classtype data-leak") {
 		t.Errorf("without it: %q %q", out, log)
 	}
-	if _, out, log := runCommand("--rules", rules, "--rules", classes, "--pcap", capture); !strings.Contains(out, "priority 1") || strings.Contains(log, "unknown classtype") {
+	if _, out, log := runCommand("--rules", rules, "--rules", classes,
+		"--pcap", capture); !strings.Contains(out, "priority 1") || strings.Contains(log, "unknown classtype") {
 		t.Errorf("with it: %q %q", out, log)
 	}
 }
@@ -204,7 +206,8 @@ func TestTruncatedCapture(t *testing.T) {
 }
 
 func TestReputation(t *testing.T) {
-	r, err := readReputation(write(t, "c.txt", "1,BadHosts,text\n2,Other,text\n"), []string{write(t, "l.txt", "# list\n10.0.0.1,1,100\n192.0.2.0/24,1,7\n192.0.2.0/25,1,9\n2001:db8::/32,2,3\n")})
+	r, err := readReputation(write(t, "c.txt", "1,BadHosts,text\n2,Other,text\n"),
+		[]string{write(t, "l.txt", "# list\n10.0.0.1,1,100\n192.0.2.0/24,1,7\n192.0.2.0/25,1,9\n2001:db8::/32,2,3\n")})
 	if err != nil {
 		t.Fatal(err)
 	}

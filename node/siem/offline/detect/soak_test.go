@@ -137,7 +137,8 @@ func judgeSoak(t *testing.T, all []sample, j *job, length time.Duration) {
 	early, late := all[:len(all)/4], all[len(all)/2:]
 	last := all[len(all)-1]
 	t.Logf("%s: %d packets (%.0f/s), %d EVE records; heap held %s early, %s late; resident %s early, %s late",
-		length, last.packets, float64(last.packets)/length.Seconds(), j.eveOut.Lines(), mib(peak(early, heap)), mib(peak(late, heap)), mib(peak(early, rss)), mib(peak(late, rss)))
+		length, last.packets, float64(last.packets)/length.Seconds(), j.eveOut.Lines(), mib(peak(early, heap)),
+		mib(peak(late, heap)), mib(peak(early, rss)), mib(peak(late, rss)))
 	if a, b := peak(early, heap), peak(late, heap); float64(b) > float64(a)*(1+heapGrowthMax) && b-a > growthSlack {
 		t.Errorf("the heap grew from %s to %s", mib(a), mib(b))
 	}

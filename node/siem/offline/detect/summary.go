@@ -60,7 +60,9 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 			list = append(list, count{name, n, st.Transactions[i]})
 		}
 	}
-	slices.SortFunc(list, func(a, b count) int { return cmp.Or(cmp.Compare(b.flows, a.flows), cmp.Compare(a.name, b.name)) })
+	slices.SortFunc(list, func(a, b count) int {
+		return cmp.Or(cmp.Compare(b.flows, a.flows), cmp.Compare(a.name, b.name))
+	})
 	for _, c := range list {
 		if c.n > 0 {
 			s.protocols = append(s.protocols, fmt.Sprintf("%s %d (%d transactions)", c.name, c.flows, c.n))
@@ -121,20 +123,24 @@ func (s *Summary) print(w io.Writer) {
 		}
 	}
 	if len(s.protocols) > 0 {
-		localize.Fprintf(b, "flows by protocol: %s\n", strings.ReplaceAll(strings.Join(s.protocols, ", "), " transactions)", localize.T(b, " transactions)")))
+		localize.Fprintf(b, "flows by protocol: %s\n",
+			strings.ReplaceAll(strings.Join(s.protocols, ", "), " transactions)", localize.T(b, " transactions)")))
 	}
 	if s.eveFile != "" && s.eveFile != "-" {
 		localize.Fprintf(b, "%d EVE records in %s\n", s.records, s.eveFile)
 	}
 	if s.store != nil {
-		localize.Fprintf(b, "files kept in %s: %d written, %d known already, %d not kept (incomplete, too large, or faster than the disk)\n",
+		localize.Fprintf(b,
+			"files kept in %s: %d written, %d known already, %d not kept (incomplete, too large, or faster than the disk)\n",
 			s.storeDir, s.store.Written, s.store.Known, s.store.Refused)
 		if s.store.Failed > 0 {
-			localize.Fprintf(b, "%d files could not be written to %s: look at its space and rights\n", s.store.Failed, s.storeDir)
+			localize.Fprintf(b, "%d files could not be written to %s: look at its space and rights\n", s.store.Failed,
+				s.storeDir)
 		}
 	}
 	if s.evidence != nil {
-		localize.Fprintf(b, "evidence in %s: %d files written, %d alerts share another's file, %d could not be kept (too many at once, or the disk)\n",
+		localize.Fprintf(b,
+			"evidence in %s: %d files written, %d alerts share another's file, %d could not be kept (too many at once, or the disk)\n",
 			s.evidenceDir, s.evidence.Written, s.evidence.Joined, s.evidence.Refused+s.evidence.Lost+s.evidence.Failed)
 	}
 	s.printLosses(b)
@@ -150,7 +156,9 @@ func (s *Summary) printLosses(b io.Writer) {
 		localize.Fprintf(b, "%d packets were left out by the filter\n", s.filtered)
 	}
 	if s.kernelDrops > 0 {
-		localize.Fprintf(b, "%d packets were dropped by the kernel before they could be read: give more --workers or a narrower --filter\n", s.kernelDrops)
+		localize.Fprintf(b,
+			"%d packets were dropped by the kernel before they could be read: give more --workers or a narrower --filter\n",
+			s.kernelDrops)
 	}
 	if s.Invalid > 0 {
 		localize.Fprintf(b, "%d packets could not be decoded\n", s.Invalid)
@@ -168,20 +176,26 @@ func (s *Summary) printLosses(b io.Writer) {
 		localize.Fprintf(b, "%d flows were evicted early because the flow table was full\n", s.evicted)
 	}
 	if s.txLost > 0 {
-		localize.Fprintf(b, "%d transactions were dropped early because their flow had too many open or held too much\n", s.txLost)
+		localize.Fprintf(b,
+			"%d transactions were dropped early because their flow had too many open or held too much\n", s.txLost)
 	}
 	if s.searchesCut > 0 {
-		localize.Fprintf(b, "%d searches of rules were cut short because they would have taken too long; their rules were taken not to match\n", s.searchesCut)
+		localize.Fprintf(b,
+			"%d searches of rules were cut short because they would have taken too long; their rules were taken not to match\n",
+			s.searchesCut)
 	}
 	if s.hostStateEvicted > 0 {
-		localize.Fprintf(b, "%d counts and bits of hosts were forgotten early because there were too many\n", s.hostStateEvicted)
+		localize.Fprintf(b, "%d counts and bits of hosts were forgotten early because there were too many\n",
+			s.hostStateEvicted)
 	}
 	if s.budget.Times > 0 {
-		localize.Fprintf(b, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n", s.budget.Most>>20, s.budget.Times, s.budget.Bytes>>20)
+		localize.Fprintf(b, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n",
+			s.budget.Most>>20, s.budget.Times, s.budget.Bytes>>20)
 	}
 	if s.BadChecksum > 0 {
-		localize.Fprintf(b, "%d TCP segments with a wrong checksum were not used; if the capture was taken on a host that leaves checksums to its card, "+
-			"give --checksum-validation=false\n", s.BadChecksum)
+		localize.Fprintf(b,
+			"%d TCP segments with a wrong checksum were not used; if the capture was taken on a host that leaves checksums to its card, "+
+				"give --checksum-validation=false\n", s.BadChecksum)
 	}
 	writeFaults(b, s.faults)
 }

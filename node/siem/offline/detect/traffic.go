@@ -107,7 +107,10 @@ func (j *job) setSources(sources ...source.Source) {
 
 // runLive captures from the interface, with one worker for each ring.
 func (j *job) runLive(ctx context.Context) error {
-	sources := source.Live(j.s.iface, j.s.workers, source.LiveOptions{Filter: j.s.filter, Notice: j.reportInterfaceState})
+	sources := source.Live(j.s.iface, j.s.workers, source.LiveOptions{
+		Filter: j.s.filter,
+		Notice: j.reportInterfaceState,
+	})
 	j.setSources(sources...)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -203,7 +206,8 @@ func (j *job) reload() {
 	}
 	j.eng.Swap(j.ruleset(set))
 	j.set.Store(set)
-	localize.Fprintf(j.stderr, "rules reloaded: %d loaded, %d refused, in %s\n", set.Len(), len(refusals), time.Since(begun).Round(time.Millisecond))
+	localize.Fprintf(j.stderr, "rules reloaded: %d loaded, %d refused, in %s\n", set.Len(), len(refusals),
+		time.Since(begun).Round(time.Millisecond))
 	printRefusals(j.stderr, refusals, j.s.refused)
 }
 
@@ -224,8 +228,10 @@ func (j *job) reportStats(ctx context.Context) {
 		t := j.totals()
 		rate := float64(t.Pipeline.Packets-before) / j.s.stats.Seconds()
 		before = t.Pipeline.Packets
-		localize.Fprintf(j.stderr, "stats: %s up, packet time %s, packets %d (%.0f/s), flows %d now, alerts %d, not decoded %d, dropped by kernel %d\n",
-			t.Uptime.Round(time.Second), beijing.Format(t.At, time.DateTime), t.Pipeline.Packets, rate, t.Pipeline.Flows.Now, t.Alerts, t.Pipeline.Invalid, t.KernelDrops)
+		localize.Fprintf(j.stderr,
+			"stats: %s up, packet time %s, packets %d (%.0f/s), flows %d now, alerts %d, not decoded %d, dropped by kernel %d\n",
+			t.Uptime.Round(time.Second), beijing.Format(t.At, time.DateTime), t.Pipeline.Packets, rate,
+			t.Pipeline.Flows.Now, t.Alerts, t.Pipeline.Invalid, t.KernelDrops)
 		if j.eveOut != nil && j.s.types.Has("stats") {
 			eve.WriteStats(j.eveOut, j.s.iface, t)
 		}
@@ -234,7 +240,13 @@ func (j *job) reportStats(ctx context.Context) {
 
 // totals sums the counters of all workers.
 func (j *job) totals() *eve.Totals {
-	t := &eve.Totals{Uptime: time.Since(j.begun), Alerts: j.alerts.Load(), RulesLoaded: j.set.Load().Len(), RulesRefused: j.refused, At: j.begun}
+	t := &eve.Totals{
+		Uptime:       time.Since(j.begun),
+		Alerts:       j.alerts.Load(),
+		RulesLoaded:  j.set.Load().Len(),
+		RulesRefused: j.refused,
+		At:           j.begun,
+	}
 	j.workersMu.Lock()
 	defer j.workersMu.Unlock()
 	for i, l := range j.workers {

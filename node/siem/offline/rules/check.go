@@ -115,7 +115,9 @@ func printCheck(w io.Writer, refusals []signature.Refusal, t *totals) {
 }
 
 func printCounts(w io.Writer, counts map[string]int) {
-	for _, k := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b)) }) {
+	for _, k := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
+	}) {
 		localize.Fprintf(w, "%8d  %s\n", counts[k], k)
 	}
 }

@@ -69,7 +69,8 @@ func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) erro
 		p := &printer{w: localize.WithLanguageOf(stdout, out)}
 		p.explanation(x, attempts)
 		if stats.BadChecksum > 0 {
-			p.line("\n%d TCP segments with a wrong checksum were not used; if the capture was taken on the sending host, give --checksum-validation=false", stats.BadChecksum)
+			p.line("\n%d TCP segments with a wrong checksum were not used; if the capture was taken on the sending host, give --checksum-validation=false",
+				stats.BadChecksum)
 		}
 	}
 	if err != nil {
@@ -89,7 +90,12 @@ type ruleInspector interface {
 
 // run runs the captures through an inspector.
 func (f *flags) run(ctx context.Context, insp ruleInspector) (pipeline.Stats, error) {
-	cfg := pipeline.Config{IgnoreChecksums: !f.checksums, Midstream: f.midstream, AsyncOneside: f.async, Frames: insp.Frames}
+	cfg := pipeline.Config{
+		IgnoreChecksums: !f.checksums,
+		Midstream:       f.midstream,
+		AsyncOneside:    f.async,
+		Frames:          insp.Frames,
+	}
 	w := pipeline.New(cfg, []pipeline.Inspector{insp}, nil)
 	if err := w.Run(ctx, source.PcapFiles(f.pcaps, source.FileOptions{})); err != nil {
 		return pipeline.Stats{}, err

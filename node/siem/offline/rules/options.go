@@ -91,7 +91,13 @@ func (f *flags) files(names []string) (*detect.RuleFiles, error) {
 	}
 	maps.Copy(vars, f.vars)
 	return &detect.RuleFiles{
-		Files: names, HomeNet: f.home, ExternalNet: f.external, Vars: vars, Thresholds: f.thresholds, Categories: f.categories, Reputation: f.reputation,
+		Files:       names,
+		HomeNet:     f.home,
+		ExternalNet: f.external,
+		Vars:        vars,
+		Thresholds:  f.thresholds,
+		Categories:  f.categories,
+		Reputation:  f.reputation,
 	}, nil
 }
 

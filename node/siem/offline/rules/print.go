@@ -57,18 +57,23 @@ func (p *printer) verdict(x *signature.Explanation) string {
 	case x.Alerts > 0 && x.Alerts == x.Matches:
 		return p.sprintf("MATCHED: %s alerted %s in %d packets", id, p.times(x.Alerts), x.Packets)
 	case x.Alerts > 0:
-		return p.sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, p.times(x.Matches), x.Packets, p.times(x.Alerts))
+		return p.sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, p.times(x.Matches), x.Packets,
+			p.times(x.Alerts))
 	case x.Matches > 0:
-		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(x.Matches), x.Packets, p.noAlertReason(x))
+		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(x.Matches), x.Packets,
+			p.noAlertReason(x))
 	case x.Packets == 0:
 		return localize.T(p.w, "NO PACKETS: the capture is empty")
 	case len(x.Attempts) == 0 && x.TxRule && x.Looked == 0 && len(x.Misfits) == 0:
-		return p.sprintf("MISSED: %s looks at transactions, and none of its protocol was seen in %d packets", id, x.Packets)
+		return p.sprintf("MISSED: %s looks at transactions, and none of its protocol was seen in %d packets", id,
+			x.Packets)
 	case len(x.Attempts) == 0:
 		if len(x.Misfits) == 1 {
-			return p.sprintf("MISSED: %s was tried on none of %d packets: %s", id, x.Packets, p.message(x.Misfits[0].Reason))
+			return p.sprintf("MISSED: %s was tried on none of %d packets: %s", id, x.Packets,
+				p.message(x.Misfits[0].Reason))
 		}
-		return p.sprintf("MISSED: %s was tried on none of %d packets: its header or its buffers fit none of them", id, x.Packets)
+		return p.sprintf("MISSED: %s was tried on none of %d packets: its header or its buffers fit none of them", id,
+			x.Packets)
 	}
 	a := &x.Attempts[0]
 	s := a.Steps[len(a.Steps)-1]
@@ -76,7 +81,8 @@ func (p *printer) verdict(x *signature.Explanation) string {
 	if s.Buffer != "" {
 		where = p.sprintf("%s in %s", where, s.Buffer)
 	}
-	return p.sprintf("MISSED: %s did not match in %d packets; it got furthest on %s, where it failed at %s: %s", id, x.Packets, p.packetName(a), where, p.message(s.Detail))
+	return p.sprintf("MISSED: %s did not match in %d packets; it got furthest on %s, where it failed at %s: %s", id,
+		x.Packets, p.packetName(a), where, p.message(s.Detail))
 }
 
 func (p *printer) times(n uint64) string {
@@ -112,7 +118,8 @@ func (p *printer) attempt(n int, a *signature.Attempt) {
 	case a.Matched:
 		outcome = "matched, no alert"
 	}
-	head := p.sprintf("%d. %s  %s  %s %s -> %s", n, p.packetName(a), a.At.UTC().Format(time.RFC3339Nano), a.Proto, a.Src, a.Dst)
+	head := p.sprintf("%d. %s  %s  %s %s -> %s", n, p.packetName(a), a.At.UTC().Format(time.RFC3339Nano), a.Proto,
+		a.Src, a.Dst)
 	if a.Tx != "" {
 		head += ", " + a.Tx
 	}

@@ -149,12 +149,15 @@ func profileJSON(w io.Writer, list []cost, t *profileTotals) error {
 }
 
 func printProfile(w io.Writer, list []cost, t *profileTotals, top int) {
-	localize.Fprintf(w, "%d packets, %d of %d rules judged, %d checks, %d matches, %d alerts; judging took %s of %s\n\n", t.Packets, t.Evaluated, t.Rules, t.Checks, t.Matches, t.Alerts,
+	localize.Fprintf(w,
+		"%d packets, %d of %d rules judged, %d checks, %d matches, %d alerts; judging took %s of %s\n\n", t.Packets,
+		t.Evaluated, t.Rules, t.Checks, t.Matches, t.Alerts,
 		time.Duration(t.Time).Round(time.Microsecond), time.Duration(t.Elapsed).Round(time.Microsecond))
 	localize.Fprintf(w, "      time  share    checks  matches       each  rule\n")
 	for i := range list[:min(len(list), top)] {
 		c := &list[i]
-		localize.Fprintf(w, "%10s %5.1f%% %9d %8d %10s  %d:%d:%d %s\n", time.Duration(c.Time).Round(time.Microsecond), 100*c.Share, c.Checks, c.Matches,
+		localize.Fprintf(w, "%10s %5.1f%% %9d %8d %10s  %d:%d:%d %s\n", time.Duration(c.Time).Round(time.Microsecond),
+			100*c.Share, c.Checks, c.Matches,
 			time.Duration(c.TimePerCheck), c.GID, c.SID, c.Rev, c.Msg)
 	}
 	if len(list) > top {

@@ -107,7 +107,9 @@ func TestProblems(t *testing.T) {
 // TestExplainReal explains rules on a real capture: an exploit of Apache over HTTP.
 func TestExplainReal(t *testing.T) {
 	pcap := capture(t, "malcolm-CVE-2021-41773-apache_exploit_success.pcap")
-	rules := write(t, "a.rules", `alert http any any -> any any (msg:"dots"; flow:established,to_server; http.method; content:"POST"; http.uri.raw; content:"/cgi-bin/"; content:".%2e/"; distance:0; sid:1;)
+	rules := write(t,
+		"a.rules",
+		`alert http any any -> any any (msg:"dots"; flow:established,to_server; http.method; content:"POST"; http.uri.raw; content:"/cgi-bin/"; content:".%2e/"; distance:0; sid:1;)
 alert http any any -> any any (msg:"far"; http.uri.raw; content:"/cgi-bin/"; content:"/bin/sh"; within:8; sid:2;)
 alert http any any -> any any (msg:"other case"; http.method; content:"post"; sid:3;)
 alert http any any -> any any (msg:"marked"; flowbits:isset,seen; http.method; content:"POST"; sid:4;)
@@ -128,7 +130,8 @@ alert http any any -> any any (msg:"often"; http.method; content:"POST"; thresho
 		}
 	}
 	f("1", "MATCHED: rule 1:1 alerted ", `  ok      content:".%2e/"; distance:0 -- found at 9`, "»/cgi-bin/«.%2e/", "  ok    alert")
-	f("2", "MISSED: rule 1:2 did not match in ", `FAILED    content:"/bin/sh"; within:8 -- found at `, "but the last match ended at 9 and within:8 asks that it ends at 17 or before")
+	f("2", "MISSED: rule 1:2 did not match in ", `FAILED    content:"/bin/sh"; within:8 -- found at `,
+		"but the last match ended at 9 and within:8 asks that it ends at 17 or before")
 	f("3", "it got furthest on packet ", `content:"post" in http.method: not found; at 0 it stands in other case, and the rule has no nocase`)
 	f("4", "FAILED  flowbits:isset,seen -- seen is not set: no rule that sets it has matched here before")
 	f("5", "MISSED: rule 1:5 was tried on none of ", "destination port is not in 81")
@@ -136,7 +139,8 @@ alert http any any -> any any (msg:"often"; http.method; content:"POST"; thresho
 	f("7", "MATCHED, NO ALERT: rule 1:7 matched ", "its limit kept this match from becoming an alert")
 	code, out, _ := call(explainRun, "1", "--rules", rules, "--pcap", pcap)
 	if code != 0 || !strings.HasPrefix(out, "MISSED: rule 1:1 looks at transactions, and none of its protocol was seen in ") ||
-		!strings.Contains(out, "TCP segments with a wrong checksum were not used; if the capture was taken on the sending host, give --checksum-validation=false") {
+		!strings.Contains(out,
+			"TCP segments with a wrong checksum were not used; if the capture was taken on the sending host, give --checksum-validation=false") {
 		t.Errorf("%d %q", code, out)
 	}
 	code, out, _ = call(explainRun, "2", "--rules", rules, "--pcap", pcap, "--json", "--checksum-validation=false")
@@ -165,7 +169,8 @@ alert udp any any -> any any (msg:"never"; content:"x"; sid:3;)
 		t.Fatalf("%d %q %q", code, out, log)
 	}
 	var sum profileTotals
-	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &sum); err != nil || sum.Rules != 3 || sum.Evaluated != len(lines)-1 || sum.Alerts == 0 || sum.Time <= 0 || sum.Time > sum.Elapsed {
+	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &sum); err != nil || sum.Rules != 3 ||
+		sum.Evaluated != len(lines)-1 || sum.Alerts == 0 || sum.Time <= 0 || sum.Time > sum.Elapsed {
 		t.Errorf("%v %+v", err, sum)
 	}
 	seen := map[uint32]cost{}
@@ -186,7 +191,12 @@ alert udp any any -> any any (msg:"never"; content:"x"; sid:3;)
 	if code != 0 || !strings.Contains(out, " 1:1:4 often\n") {
 		t.Errorf("%d %q", code, out)
 	}
-	for _, bad := range [][]string{{"--pcap", pcap}, {"--rules", rules}, {"--rules", rules, "--pcap", pcap, "--sort", "name"}, {"--rules", rules, "--pcap", pcap, "x"}} {
+	for _, bad := range [][]string{
+		{"--pcap", pcap},
+		{"--rules", rules},
+		{"--rules", rules, "--pcap", pcap, "--sort", "name"},
+		{"--rules", rules, "--pcap", pcap, "x"},
+	} {
 		if code, out, log := call(profileRun, bad...); code != 2 || out != "" || strings.Count(log, "\n") != 1 {
 			t.Errorf("%v: %d %q %q", bad, code, out, log)
 		}

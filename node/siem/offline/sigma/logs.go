@@ -36,7 +36,9 @@ func IsLog(path string) bool {
 	if ext := filepath.Ext(name); strings.Trim(ext, ".0123456789") == "" { // a rotated log
 		name = strings.TrimSuffix(name, ext)
 	}
-	return slices.Contains([]string{"", ".log", ".json", ".jsonl", ".ndjson", ".evtx", ".txt", ".raw", ".xml"}, filepath.Ext(name))
+	return slices.Contains([]string{
+		"", ".log", ".json", ".jsonl", ".ndjson", ".evtx", ".txt", ".raw", ".xml",
+	}, filepath.Ext(name))
 }
 
 // logFiles lists the files that paths name, searching folders recursively.
@@ -106,7 +108,11 @@ func parseSource(text string) (s logSource, err error) {
 	}
 	for part := range strings.SplitSeq(text, ",") {
 		key, value, _ := strings.Cut(part, "=")
-		to := map[string]*string{"product": &s.product, "category": &s.category, "service": &s.service}[strings.TrimSpace(key)]
+		to := map[string]*string{
+			"product":  &s.product,
+			"category": &s.category,
+			"service":  &s.service,
+		}[strings.TrimSpace(key)]
 		if to == nil || value == "" {
 			return s, fmt.Errorf("--logsource %q: write product=linux,service=auditd, or category=webserver", text)
 		}
@@ -137,7 +143,13 @@ func newReader(s logSource) (*reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &reader{source: s, lines: logread.New(normalize.NewPacks(set), &logread.Memory{}), from: &logs.Sender{}, zeek: zeek.NewReader(), eve: suricata.NewReader()}, nil
+	return &reader{
+		source: s,
+		lines:  logread.New(normalize.NewPacks(set), &logread.Memory{}),
+		from:   &logs.Sender{},
+		zeek:   zeek.NewReader(),
+		eve:    suricata.NewReader(),
+	}, nil
 }
 
 // jsonStart matches the start of a JSON object or an array of objects, but not a line that begins with a time in
@@ -251,7 +263,8 @@ func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
 		err = r.eve(text, e)
 	case v.Exists("ts") && (v.Exists("_path") || v.Exists("@stream")):
 		err = r.zeek(r.path, text, e)
-	case v.Exists("fengsui.node") || !r.asNode && v.Exists("event.dataset") && !v.Exists("ecs.version"): // written by this program
+	case v.Exists("fengsui.node") || !r.asNode && v.Exists("event.dataset") && !v.Exists("ecs.version"):
+		// written by this program
 		err = r.object.Object(e, text)
 		r.setLogSource(e)
 	default:

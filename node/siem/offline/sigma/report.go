@@ -30,7 +30,13 @@ func (r *run) printRefused() error {
 			localize.Fprintf(r.Stderr, "%s\n", terminal.Clean(localize.Sprintf(r.Stderr, "refused: %v", e)))
 			continue
 		}
-		if err := r.printJSON(map[string]any{"kind": "refused", "file": e.File, "line": e.Line, "column": e.Column, "reason": e.Reason}); err != nil {
+		if err := r.printJSON(map[string]any{
+			"kind":   "refused",
+			"file":   e.File,
+			"line":   e.Line,
+			"column": e.Column,
+			"reason": e.Reason,
+		}); err != nil {
 			return err
 		}
 	}
@@ -56,11 +62,14 @@ func (r *run) report(took time.Duration) error {
 	var all []matchSummary
 	for i, rule := range r.set.Rules() {
 		if h := &r.hits[i]; h.events > 0 {
-			all = append(all, matchSummary{"match", rule.ID, rule.Title, rule.Level, rule.File, rule.Techniques(), h.events, h.byFile})
+			all = append(all, matchSummary{
+				"match", rule.ID, rule.Title, rule.Level, rule.File, rule.Techniques(), h.events, h.byFile,
+			})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b matchSummary) int {
-		return cmp.Or(cmp.Compare(slices.Index(levels, a.Level), slices.Index(levels, b.Level)), cmp.Compare(b.Events, a.Events))
+		return cmp.Or(cmp.Compare(slices.Index(levels, a.Level), slices.Index(levels, b.Level)),
+			cmp.Compare(b.Events, a.Events))
 	})
 	table := terminal.NewTable("level", "events>", "files>", "id", "rule…")
 	for _, m := range all {
@@ -101,7 +110,8 @@ func (r *run) report(took time.Duration) error {
 	}
 	fmt.Fprintln(r.Stderr)
 	for _, site := range slices.Sorted(maps.Keys(r.missing)) {
-		localize.Fprintf(r.Stderr, "%s is missing, wholly or in part: %s\n", site, terminal.Clean(localize.Message(r.Stderr, r.missing[site])))
+		localize.Fprintf(r.Stderr, "%s is missing, wholly or in part: %s\n", site,
+			terminal.Clean(localize.Message(r.Stderr, r.missing[site])))
 	}
 	return nil
 }
@@ -180,7 +190,13 @@ func (r *run) printProfile() error {
 		c, rule := costs[i], r.set.Rules()[i]
 		if r.JSON {
 			if err := r.printJSON(map[string]any{
-				"kind": "cost", "id": rule.ID, "title": rule.Title, "nanoseconds": c.Time.Nanoseconds(), "judged": c.Judged, "matched": c.Matched, "always": c.Always,
+				"kind":        "cost",
+				"id":          rule.ID,
+				"title":       rule.Title,
+				"nanoseconds": c.Time.Nanoseconds(),
+				"judged":      c.Judged,
+				"matched":     c.Matched,
+				"always":      c.Always,
 			}); err != nil {
 				return err
 			}
@@ -191,7 +207,9 @@ func (r *run) printProfile() error {
 			if c.Always {
 				trigger = "every event"
 			}
-			table.Row(c.Time.Round(time.Microsecond), fmt.Sprintf("%.1f %%", 100*float64(c.Time)/float64(max(total, 1))), c.Judged, c.Matched, terminal.Word(trigger), rule.Title)
+			table.Row(c.Time.Round(time.Microsecond),
+				fmt.Sprintf("%.1f %%", 100*float64(c.Time)/float64(max(total, 1))), c.Judged, c.Matched,
+				terminal.Word(trigger), rule.Title)
 		}
 	}
 	return r.printTable(table)

@@ -52,7 +52,13 @@ func (r *run) evaluateStored(ctx context.Context) error {
 
 func (r *run) queryRule(ctx context.Context, one *sigma.Rule, store, filter string) error {
 	q := api.QueryRequest{
-		Expr: filter, Store: store, Since: r.Stored.Since, Until: r.Stored.Until, Scope: r.Stored.Scope, Deadline: r.Stored.Deadline, Limit: pageRows,
+		Expr:     filter,
+		Store:    store,
+		Since:    r.Stored.Since,
+		Until:    r.Stored.Until,
+		Scope:    r.Stored.Scope,
+		Deadline: r.Stored.Deadline,
+		Limit:    pageRows,
 	}
 	for {
 		answer, err := r.Stored.Querier.Query(ctx, q)

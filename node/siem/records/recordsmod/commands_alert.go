@@ -22,7 +22,8 @@ import (
 
 func alertListCommand() command.Command {
 	return command.Command{
-		Name: "alert list", Args: "[EXPR] [--site SITE] [--since TIME] [--until TIME] [--limit N | --all] [--oldest] [--json]",
+		Name:    "alert list",
+		Args:    "[EXPR] [--site SITE] [--since TIME] [--until TIME] [--limit N | --all] [--oldest] [--json]",
 		Summary: "list alerts of this site's ledger, own and received",
 		Help: `Lists the newest alerts in ledger order, newest last; --oldest starts from the beginning instead. EXPR is a filter, such as
 'event.severity:>=高危 source.ip:ipv4_range(198.51.100.0/24)', 'sid=1000001 and dest_port=80', or a word.
@@ -47,7 +48,12 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 		return err
 	}
-	filter := api.AlertFilter{Origin: *origin, Expr: strings.Join(f.Args, " "), Limit: *limit, Newest: !*oldest && !*all}
+	filter := api.AlertFilter{
+		Origin: *origin,
+		Expr:   strings.Join(f.Args, " "),
+		Limit:  *limit,
+		Newest: !*oldest && !*all,
+	}
 	var err error
 	filter.Since, err = command.ParseTime(*sinceText)
 	if err != nil {
@@ -78,7 +84,9 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 		if filter.Newest {
 			slices.Reverse(page.Alerts) // print the newest next to the prompt
 		}
-		if err := command.PrintAll(f, page.Alerts, command.AlertHeader, func(a api.Alert) []any { return AlertRow(e, a) }); err != nil {
+		if err := command.PrintAll(f, page.Alerts, command.AlertHeader, func(a api.Alert) []any {
+			return AlertRow(e, a)
+		}); err != nil {
 			return err
 		}
 		if truncated {
@@ -151,7 +159,9 @@ func alertWarnings(ctx context.Context, c *api.Client, expr string) []logsql.War
 func alertShowCommand() command.Command {
 	return command.Command{
 		Name: "alert show", Args: "ID [--json]", Summary: "show the details of an alert",
-		Help: `ID is the record's, as ` + "`alert list --json`" + ` prints it. Alerts of Sigma rules show their subject, the stored events they are based on (event.sequence at the
+		Help: `ID is the record's, as ` +
+			"`alert list --json`" +
+			` prints it. Alerts of Sigma rules show their subject, the stored events they are based on (event.sequence at the
 sensor) and the content of the last of these.
 
     fengsui alert show 0199c2f07c3b7a5e9d41f2a86b0c7d15` + command.NodeFlagsHelp,
@@ -161,7 +171,11 @@ sensor) and the content of the last of these.
 			if err != nil {
 				return err
 			}
-			page, err := c.Alerts(ctx, api.AlertFilter{Expr: "event.id:=" + strconv.Quote(strings.ToLower(f.Args[0])), Limit: 1, Newest: true})
+			page, err := c.Alerts(ctx, api.AlertFilter{
+				Expr:   "event.id:=" + strconv.Quote(strings.ToLower(f.Args[0])),
+				Limit:  1,
+				Newest: true,
+			})
 			if err != nil {
 				return err
 			}
@@ -227,7 +241,9 @@ func showAlert(e command.Env, a api.Alert) error {
 
 func alertTailCommand() command.Command {
 	return command.Command{
-		Name: "alert tail", Args: "[EXPR] [--site SITE] [--from-start] [--json]", Summary: "print alerts as they are committed, until Ctrl-C",
+		Name:    "alert tail",
+		Args:    "[EXPR] [--site SITE] [--from-start] [--json]",
+		Summary: "print alerts as they are committed, until Ctrl-C",
 		Help: `Each alert is printed once, when this site's ledger has it. --from-start prints what is already there first.
 
     fengsui alert tail 'event.severity:>=中危'` + command.NodeFlagsHelp,
@@ -249,7 +265,8 @@ func alertTailCommand() command.Command {
 					return command.PrintJSON(e.Stdout, a)
 				}
 				row := AlertRow(e, a)
-				_, err := fmt.Fprintf(e.Stdout, "%s  %s  %v  %s → %s  %s\n", row[0], row[1], row[2], row[3], row[4], terminal.Clean(fmt.Sprint(row[len(row)-1])))
+				_, err := fmt.Fprintf(e.Stdout, "%s  %s  %v  %s → %s  %s\n", row[0], row[1], row[2], row[3], row[4],
+					terminal.Clean(fmt.Sprint(row[len(row)-1])))
 				return err
 			})
 		},

@@ -15,7 +15,9 @@ import (
 
 func auditListCommand() command.Command {
 	return command.Command{
-		Name: "audit list", Args: "[--since TIME] [--until TIME] [--site CODE] [--topic TOPIC] [--actor TEXT] [--text TEXT] [--kind KIND] [--limit N] [--json]", Summary: "list the audit log, the newest first",
+		Name:    "audit list",
+		Args:    "[--since TIME] [--until TIME] [--site CODE] [--topic TOPIC] [--actor TEXT] [--text TEXT] [--kind KIND] [--limit N] [--json]",
+		Summary: "list the audit log, the newest first",
 		Help: `Every user command that reaches the ledger has an entry, also one that is refused there. So has every change to keys, members, policies in force and
 retention. The entry is written in the command's own transaction. Entries of the sites below are included, without their users' names.
 A kind is a number or words of its name. Topics: login, rights, policy, data, export, refused, notable.
@@ -26,7 +28,8 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 			filter := api.AuditFilter{}
 			addAuditRangeFlags(f, &filter.Since, &filter.Until, &filter.Site)
 			f.StringVar(&filter.Topic, "topic", "", "only lines of this topic")
-			f.StringVar(&filter.Text, "text", "", "only lines with this in a name, an address, the object or what was done")
+			f.StringVar(&filter.Text, "text",
+				"", "only lines with this in a name, an address, the object or what was done")
 			f.StringVar(&filter.Actor, "actor", "", "only by these: a kind, a number or a name")
 			kind := f.String("kind", "", "only commands of this kind")
 			f.IntVar(&filter.Limit, "limit", 100, "lines at most")
@@ -46,7 +49,9 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, list, []string{"at", "site", "actor", "name", "from", "command", "about", "what", "refused"}, func(l api.AuditLine) []any {
+			return command.PrintAll(f, list, []string{
+				"at", "site", "actor", "name", "from", "command", "about", "what", "refused",
+			}, func(l api.AuditLine) []any {
 				kind := kindName(l.Kind)
 				if e.Lang() == "zh" {
 					l.Name = audit.ChineseName(l.Actor, l.Name)
@@ -58,7 +63,17 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 					who, number, _ := strings.Cut(l.Actor, " ")
 					l.Actor = strings.TrimSpace(e.T(who) + " " + number)
 				}
-				return []any{command.FormatTime(l.At), l.Site, l.Actor, l.Name, l.From, kind, strings.TrimSpace(l.Object + " " + l.ObjectName), l.What, l.Refused}
+				return []any{
+					command.FormatTime(l.At),
+					l.Site,
+					l.Actor,
+					l.Name,
+					l.From,
+					kind,
+					strings.TrimSpace(l.Object + " " + l.ObjectName),
+					l.What,
+					l.Refused,
+				}
 			})
 		},
 	}
@@ -90,7 +105,9 @@ func kindName(number uint16) string {
 
 func auditVerifyCommand() command.Command {
 	return command.Command{
-		Name: "audit verify", Args: "[--json]", Summary: "check that no entry of this site's audit log was changed or removed",
+		Name:    "audit verify",
+		Args:    "[--json]",
+		Summary: "check that no entry of this site's audit log was changed or removed",
 		Help: `Checks every entry against its hash, every hash against the chain, and the chain against the site's signatures. To have it checked by others,
 export it: fengsui audit export --format fsx --reason TEXT.
 
@@ -136,7 +153,9 @@ func addAuditRangeFlags(f *command.Flags, since, until *time.Time, site *string)
 
 func auditExportCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "audit export", Args: "--reason TEXT [--format csv|jsonl|fsx] [--since TIME] [--until TIME] [--site CODE]", Summary: "export the audit log to standard output, for an assessor",
+		Name:    "audit export",
+		Args:    "--reason TEXT [--format csv|jsonl|fsx] [--since TIME] [--until TIME] [--site CODE]",
+		Summary: "export the audit log to standard output, for an assessor",
 		Help: `csv and jsonl are for reading. fsx can be checked with fengsui ledger verify on any machine, and therefore always runs to the newest entry. The export
 is itself audited.
 

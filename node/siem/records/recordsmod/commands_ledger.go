@@ -18,7 +18,9 @@ import (
 
 func ledgerBalanceCommand() command.Command {
 	return command.Command{
-		Name: "ledger balance", Args: "[--json]", Summary: "reconcile records: produced = delivered + shed + pending, for every epoch of every origin",
+		Name:    "ledger balance",
+		Args:    "[--json]",
+		Summary: "reconcile records: produced = delivered + shed + pending, for every epoch of every origin",
 		Help: `Prints one row for each origin, class and epoch (the column "life"). An epoch begins when a site starts with an empty ledger, or finds that another
 runs under its name; it is named by its first second. Signed is how far the origin has signed its records, produced what this site holds, delivered
 what its parent holds, shed what was dropped, and pending the rest. More than one branch (the column "strands") means that records are still missing
@@ -47,14 +49,21 @@ standard error, and is "alerts" with --json.
 			for _, l := range b.Streams {
 				total.Add(l)
 			}
-			e.Notef("total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n", total.Produced, total.Delivered, total.Shed, total.Pending)
+			e.Notef("total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n",
+				total.Produced, total.Delivered, total.Shed, total.Pending)
 			for _, l := range b.Streams {
 				if l.Halted {
-					e.Notef("%s/%d/%s is halted: its origin signed another head at record %d than the one here (see: fengsui help ledger resume)\n", l.Origin, l.Epoch, l.Class, l.Disputed)
+					e.Notef("%s/%d/%s is halted: its origin signed another head at record %d than the one here (see: fengsui help ledger resume)\n",
+						l.Origin, l.Epoch, l.Class, l.Disputed)
 				}
 			}
-			return command.PrintAll(f, b.Streams, []string{"origin", "class", "life", "signed>", "produced>", "delivered>", "shed>", "pending>", "strands>"}, func(l api.Balance) []any {
-				return []any{l.Origin, command.Word(l.Class), formatEpoch(e, l.Epoch), l.Signed, l.Produced, l.Delivered, l.Shed, l.Pending, l.Branches}
+			return command.PrintAll(f, b.Streams, []string{
+				"origin", "class", "life", "signed>", "produced>", "delivered>", "shed>", "pending>", "strands>",
+			}, func(l api.Balance) []any {
+				return []any{
+					l.Origin, command.Word(l.Class), formatEpoch(e, l.Epoch), l.Signed,
+					l.Produced, l.Delivered, l.Shed, l.Pending, l.Branches,
+				}
 			})
 		},
 	}
@@ -70,7 +79,9 @@ func formatEpoch(e command.Env, epoch uint32) string {
 
 func ledgerResumeCommand() command.Command {
 	return command.Command{
-		Name: "ledger resume", Args: "LANE --reason TEXT [--yes] [--json]", Summary: "resume a record stream that was halted because it was altered in transit",
+		Name:    "ledger resume",
+		Args:    "LANE --reason TEXT [--yes] [--json]",
+		Summary: "resume a record stream that was halted because it was altered in transit",
 		Help: `LANE names the stream. Origins sign what they send. When a site above finds that a stream's records differ from the signed ones, they were altered in
 between: it accepts no more of the stream, and every site on the path reports that. Compare the sites' exports (fengsui ledger export, ledger verify),
 investigate the site that altered them, and resume the stream. The altered records stay marked in the reconciliation.
@@ -84,7 +95,8 @@ investigate the site that altered them, and resume the stream. The altered recor
 			if err != nil {
 				return err
 			}
-			if err := f.Confirm("The stream %s will be accepted again, although records of it were altered in transit. Those stay marked.", f.Args[0]); err != nil {
+			if err := f.Confirm("The stream %s will be accepted again, although records of it were altered in transit. Those stay marked.",
+				f.Args[0]); err != nil {
 				return err
 			}
 			l, err := Resume(ctx, c, ResumeRequest{Stream: f.Args[0], Reason: *reason})
@@ -117,16 +129,22 @@ sixteen of each stream are kept.
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, list, []string{"origin", "class", "life", "through>", "by", "at", "head"}, func(r api.Receipt) []any {
-				return []any{r.Origin, command.Word(r.Class), formatEpoch(e, r.Epoch), r.Through, r.By, command.FormatTime(r.At), r.Head[:min(len(r.Head), 16)]}
-			})
+			return command.PrintAll(f, list, []string{"origin", "class", "life", "through>", "by", "at", "head"},
+				func(r api.Receipt) []any {
+					return []any{
+						r.Origin, command.Word(r.Class), formatEpoch(e, r.Epoch),
+						r.Through, r.By, command.FormatTime(r.At), r.Head[:min(len(r.Head), 16)],
+					}
+				})
 		},
 	}
 }
 
 func ledgerExportCommand() command.Command {
 	return command.Command{
-		Name: "ledger export", Args: "FILE --reason TEXT [--site SITE] [--class CLASS] [--since TIME] [--withhold who] [--json]", Summary: "export records with their proofs to a file",
+		Name:    "ledger export",
+		Args:    "FILE --reason TEXT [--site SITE] [--class CLASS] [--since TIME] [--withhold who] [--json]",
+		Summary: "export records with their proofs to a file",
 		Help: `The file holds the records, the hashes that chain them, and the signatures of origins and sites above. Anyone can check it without this site:
 fengsui ledger verify FILE. With --withhold who, addresses, accounts and excerpts are replaced by their hashes, so the rest can still be verified. The
 audit log records who exported what, and why.
@@ -174,7 +192,8 @@ audit log records who exported what, and why.
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, out)
 			}
-			e.Printf("%d records of %d streams in %s, %d bytes\n", out.Records, out.Streams, terminal.Clean(out.File), out.Bytes)
+			e.Printf("%d records of %d streams in %s, %d bytes\n", out.Records, out.Streams, terminal.Clean(out.File),
+				out.Bytes)
 			return nil
 		},
 	}
@@ -182,7 +201,9 @@ audit log records who exported what, and why.
 
 func ledgerVerifyCommand() command.Command {
 	return command.Command{
-		Name: "ledger verify", Args: "FILE [--root FINGERPRINT] [--json]", Summary: "check an export, without a node and without a network",
+		Name:    "ledger verify",
+		Args:    "FILE [--root FINGERPRINT] [--json]",
+		Summary: "check an export, without a node and without a network",
 		Help: `Checks every record against its hash, every hash against the chain of its stream, the chain against the signatures of its origin and the sites above,
 and their certificates against the root of trust. The first record that fails is named. Compare the root's fingerprint with the one that the top site
 printed when it was created, or give it with --root.
@@ -213,12 +234,18 @@ printed when it was created, or give it with --root.
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, r)
 			}
-			if err := command.PrintAll(f, r.Lanes, []string{"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts"}, func(l *proof.StreamReport) []any {
-				return []any{l.Origin, command.Word(l.Class.Word()), formatEpoch(e, l.Epoch), l.First, l.Last, l.Records, l.GivenUp, l.Signed, formatLastReceipt(e, l)}
+			if err := command.PrintAll(f, r.Lanes, []string{
+				"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts",
+			}, func(l *proof.StreamReport) []any {
+				return []any{
+					l.Origin, command.Word(l.Class.Word()), formatEpoch(e, l.Epoch), l.First,
+					l.Last, l.Records, l.GivenUp, l.Signed, formatLastReceipt(e, l),
+				}
 			}); err != nil {
 				return err
 			}
-			e.Printf("%d records hold; written by %s at %s\nroot of trust: %s\n", r.Records, r.Site, command.FormatTime(r.At), r.Root)
+			e.Printf("%d records hold; written by %s at %s\nroot of trust: %s\n", r.Records, r.Site,
+				command.FormatTime(r.At), r.Root)
 			return nil
 		},
 	}

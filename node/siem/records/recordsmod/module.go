@@ -52,7 +52,8 @@ func (m *Module) routes(r *api.Router) {
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(210, alertListCommand(), alertShowCommand(), alertTailCommand()),
-		command.WithOrder(400, ledgerBalanceCommand(), ledgerReceiptsCommand(), ledgerExportCommand(), ledgerVerifyCommand(), ledgerResumeCommand(),
+		command.WithOrder(400, ledgerBalanceCommand(), ledgerReceiptsCommand(), ledgerExportCommand(),
+			ledgerVerifyCommand(), ledgerResumeCommand(),
 			auditListCommand(), auditVerifyCommand(), auditExportCommand()),
 	)
 }

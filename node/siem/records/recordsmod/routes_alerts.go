@@ -36,7 +36,15 @@ func (p *AlertParams) filter(limit int) (api.AlertFilter, error) {
 	if p.Newest && p.After != "" {
 		return api.AlertFilter{}, api.Problemf(api.CodeBadRequest, "", "newest and after exclude each other")
 	}
-	return api.AlertFilter{Newest: p.Newest, Origin: p.Origin, Expr: p.Expr, Since: p.Since, Until: p.Until, After: p.After, Limit: limit}, nil
+	return api.AlertFilter{
+		Newest: p.Newest,
+		Origin: p.Origin,
+		Expr:   p.Expr,
+		Since:  p.Since,
+		Until:  p.Until,
+		After:  p.After,
+		Limit:  limit,
+	}, nil
 }
 
 // AlertRoutes declares the routes that list and tail alerts.
@@ -46,7 +54,13 @@ func AlertRoutes(s *api.Router, alerts AlertService) {
 		AlertParams
 		Limit int `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAlerts, ID: "alerts", Need: user.RightAlerts, Summary: "One page of alerts"}, func(ctx context.Context, in *page) (api.AlertPage, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteAlerts,
+		ID:      "alerts",
+		Need:    user.RightAlerts,
+		Summary: "One page of alerts",
+	}, func(ctx context.Context, in *page) (api.AlertPage, error) {
 		f, err := in.filter(in.Limit)
 		if err != nil {
 			return api.AlertPage{}, err
@@ -57,7 +71,13 @@ func AlertRoutes(s *api.Router, alerts AlertService) {
 		AlertParams
 		Limit int `query:"limit" default:"100" minimum:"1" maximum:"50000"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAlertIDs, ID: "alert-ids", Need: user.RightAlerts, Summary: "One page of what makes records the same everywhere, for counting"}, func(ctx context.Context, in *ids) (api.AlertIDPage, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteAlertIDs,
+		ID:      "alert-ids",
+		Need:    user.RightAlerts,
+		Summary: "One page of what makes records the same everywhere, for counting",
+	}, func(ctx context.Context, in *ids) (api.AlertIDPage, error) {
 		f, err := in.filter(in.Limit)
 		if err != nil {
 			return api.AlertIDPage{}, err
@@ -77,7 +97,14 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 		Last   string `header:"Last-Event-ID" doc:"position of the last event that a browser saw"`
 		Accept string `header:"Accept"`
 	}
-	o := api.Operation{Method: "GET", Path: api.RouteAlertTail, ID: "tail-alerts", Need: user.RightAlerts, Waits: true, Summary: "Alerts as they are committed, until the caller hangs up"}
+	o := api.Operation{
+		Method:  "GET",
+		Path:    api.RouteAlertTail,
+		ID:      "tail-alerts",
+		Need:    user.RightAlerts,
+		Waits:   true,
+		Summary: "Alerts as they are committed, until the caller hangs up",
+	}
 	huma.Register(s.Huma, o.Describe(tag), func(_ context.Context, in *from) (*huma.StreamResponse, error) {
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			_, w := humago.Unwrap(ctx)
@@ -85,7 +112,8 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 				in.After = in.Last
 			}
 			out := alertStream{w: w, isSSE: in.Accept == eventStream}
-			err := alerts.Tail(ctx.Context(), api.TailRequest{After: in.After, Origin: in.Origin, Expr: in.Expr}, out.send)
+			err := alerts.Tail(ctx.Context(), api.TailRequest{After: in.After, Origin: in.Origin, Expr: in.Expr},
+				out.send)
 			switch {
 			case err != nil && !out.started:
 				api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))

@@ -18,21 +18,51 @@ type ResumeRequest struct {
 }
 
 // LedgerRoutes declares the routes of balances, receipts, exports and the audit.
-func LedgerRoutes(s *api.Router, balance func(context.Context) (api.Balances, error), svc LedgerService, trail *Module) {
+func LedgerRoutes(
+	s *api.Router,
+	balance func(context.Context) (api.Balances, error),
+	svc LedgerService,
+	trail *Module,
+) {
 	const tag = "books"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteBalance, ID: "balance", Need: user.RightLook, Summary: "The ledger's accounts: produced = delivered + shed + pending"}, func(ctx context.Context, _ *api.NoInput) (api.Balances, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteBalance,
+		ID:      "balance",
+		Need:    user.RightLook,
+		Summary: "The ledger's accounts: produced = delivered + shed + pending",
+	}, func(ctx context.Context, _ *api.NoInput) (api.Balances, error) {
 		return balance(ctx)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteReceipts, ID: "receipts", Need: user.RightLook, Summary: "What the sites above have signed for"}, func(ctx context.Context, _ *api.NoInput) ([]api.Receipt, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteReceipts,
+		ID:      "receipts",
+		Need:    user.RightLook,
+		Summary: "What the sites above have signed for",
+	}, func(ctx context.Context, _ *api.NoInput) ([]api.Receipt, error) {
 		return svc.Receipts(ctx)
 	})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteExports, ID: "export-records", Need: user.RightAudit, Waits: true, Summary: "Write records with their proofs into a file on the node's machine"}, func(ctx context.Context, in *api.Body[api.ExportRequest]) (api.Export, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    api.RouteExports,
+		ID:      "export-records",
+		Need:    user.RightAudit,
+		Waits:   true,
+		Summary: "Write records with their proofs into a file on the node's machine",
+	}, func(ctx context.Context, in *api.Body[api.ExportRequest]) (api.Export, error) {
 		if err := s.CheckPath(ctx, in.Body.To); err != nil {
 			return api.Export{}, err
 		}
 		return svc.Export(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteResume, ID: "resume-lane", Need: user.RightSites, Summary: "Let a disputed lane go on"}, func(ctx context.Context, in *api.Body[ResumeRequest]) (api.Balance, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    api.RouteResume,
+		ID:      "resume-lane",
+		Need:    user.RightSites,
+		Summary: "Let a disputed lane go on",
+	}, func(ctx context.Context, in *api.Body[ResumeRequest]) (api.Balance, error) {
 		return svc.Resume(ctx, in.Body)
 	})
 	auditRoutes(s, svc, trail)
@@ -60,25 +90,52 @@ type AuditExport struct {
 
 func auditRoutes(s *api.Router, svc LedgerService, trail *Module) {
 	const tag = "audit"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAudit, ID: "audit", Need: user.RightAudit, Audited: true, Summary: "Who asked for what, the newest first"}, func(ctx context.Context, in *api.AuditFilter) ([]api.AuditLine, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteAudit,
+		ID:      "audit",
+		Need:    user.RightAudit,
+		Audited: true,
+		Summary: "Who asked for what, the newest first",
+	}, func(ctx context.Context, in *api.AuditFilter) ([]api.AuditLine, error) {
 		return svc.Audit(ctx, *in)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAuditSummary, ID: "audit-summary", Need: user.RightAudit, Summary: "Lines counted by topic, and how far each chain is signed for"}, func(ctx context.Context, in *api.AuditFilter) (api.AuditSummary, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteAuditSummary,
+		ID:      "audit-summary",
+		Need:    user.RightAudit,
+		Summary: "Lines counted by topic, and how far each chain is signed for",
+	}, func(ctx context.Context, in *api.AuditFilter) (api.AuditSummary, error) {
 		return trail.AuditSummary(ctx, *in)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAuditProof, ID: "verify-audit", Need: user.RightAudit, Summary: "Check the site's audit from the first line to the last"}, func(ctx context.Context, _ *api.NoInput) (api.AuditProof, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteAuditProof,
+		ID:      "verify-audit",
+		Need:    user.RightAudit,
+		Summary: "Check the site's audit from the first line to the last",
+	}, func(ctx context.Context, _ *api.NoInput) (api.AuditProof, error) {
 		return svc.VerifyAudit(ctx)
 	})
-	o := api.Operation{Method: "POST", Path: api.RouteAuditExport, ID: "export-audit", Need: user.RightAudit, Waits: true, Summary: "Lines as a file, for who says why"}
-	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *api.Body[AuditExport]) (*huma.StreamResponse, error) {
-		write, err := trail.ExportAudit(ctx, in.Body)
-		if err != nil {
-			return nil, s.Problem(ctx, o.ID, err)
-		}
-		return &huma.StreamResponse{Body: func(ctx huma.Context) {
-			_, w := humago.Unwrap(ctx)
-			w.Header().Set("Content-Disposition", `attachment; filename="audit.`+in.Body.Format+`"`)
-			api.Stream(w, "application/octet-stream", func() error { return write(w) })
-		}}, nil
-	})
+	o := api.Operation{
+		Method:  "POST",
+		Path:    api.RouteAuditExport,
+		ID:      "export-audit",
+		Need:    user.RightAudit,
+		Waits:   true,
+		Summary: "Lines as a file, for who says why",
+	}
+	huma.Register(s.Huma, o.Describe(tag),
+		func(ctx context.Context, in *api.Body[AuditExport]) (*huma.StreamResponse, error) {
+			write, err := trail.ExportAudit(ctx, in.Body)
+			if err != nil {
+				return nil, s.Problem(ctx, o.ID, err)
+			}
+			return &huma.StreamResponse{Body: func(ctx huma.Context) {
+				_, w := humago.Unwrap(ctx)
+				w.Header().Set("Content-Disposition", `attachment; filename="audit.`+in.Body.Format+`"`)
+				api.Stream(w, "application/octet-stream", func() error { return write(w) })
+			}}, nil
+		})
 }

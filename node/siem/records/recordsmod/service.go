@@ -15,7 +15,16 @@ import (
 )
 
 func (m *Module) openReaders() (err error) {
-	m.Reader, err = records.New(records.Config{Site: m.Site, Ledger: m.Table(schema.TableJournal), Codec: m.Codec, Sealer: m.Cred.Sealer, Archive: m.History, Signer: m.Signer(), Trust: m.Cred.Trust.Present(), Logger: m.Log})
+	m.Reader, err = records.New(records.Config{
+		Site:    m.Site,
+		Ledger:  m.Table(schema.TableJournal),
+		Codec:   m.Codec,
+		Sealer:  m.Cred.Sealer,
+		Archive: m.History,
+		Signer:  m.Signer(),
+		Trust:   m.Cred.Trust.Present(),
+		Logger:  m.Log,
+	})
 	return err
 }
 
@@ -82,7 +91,10 @@ func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, 
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
-	if _, err := m.Table(schema.TableJournal).Propose(ctx, ledger.Command{Kind: journal.KindResume, Body: journal.ResumeBody(stream, r.Reason)}); err != nil {
+	if _, err := m.Table(schema.TableJournal).Propose(ctx, ledger.Command{
+		Kind: journal.KindResume,
+		Body: journal.ResumeBody(stream, r.Reason),
+	}); err != nil {
 		var refusal *ledger.Refusal
 		if errors.As(err, &refusal) {
 			return out, api.Problemf(api.CodeConflict, "look at: fengsui ledger balance", "%v", refusal)
@@ -112,5 +124,6 @@ func (m *Module) Export(ctx context.Context, r api.ExportRequest) (api.Export, e
 }
 
 func (m *Module) countRecords() {
-	m.Counter("fengsui_records_unread_total", "Records left out of answers because their files are damaged.", m.Reader.Unread)
+	m.Counter("fengsui_records_unread_total", "Records left out of answers because their files are damaged.",
+		m.Reader.Unread)
 }

@@ -19,7 +19,8 @@ import (
 
 func queryCommand() command.Command {
 	return command.Command{
-		Name: "query", Args: "QUERY [--in alerts|events|logs] [--scope site|subtree|SITE] [--count | --top FIELD | --each 1h] [--strict] [--format csv|jsonl|parquet | --json]",
+		Name:    "query",
+		Args:    "QUERY [--in alerts|events|logs] [--scope site|subtree|SITE] [--count | --top FIELD | --each 1h] [--strict] [--format csv|jsonl|parquet | --json]",
 		Summary: "search alerts, flows and logs of this site and those below it, and see who answered",
 		Help: `QUERY is LogsQL: a word is searched for everywhere, 'source.ip:=10.0.0.7 destination.port:>1024' in fields (docs/fields.md lists them),
 '*' matches all. docs/en/search.md explains it with examples. Alerts can also be chosen as 'severity=1 and src_ip=10.0.0.0/8'
@@ -81,7 +82,17 @@ func newQueryFlags(e command.Env) *queryFlags {
 
 // request converts the flags into a query request.
 func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err error) {
-	r = api.QueryRequest{Reason: *f.reason, Expr: strings.Join(f.Args, " "), Store: *f.in, Scope: *f.scope, Deadline: *f.deadline, Limit: *f.limit, Count: *f.count, Top: *f.top, Step: *f.each}
+	r = api.QueryRequest{
+		Reason:   *f.reason,
+		Expr:     strings.Join(f.Args, " "),
+		Store:    *f.in,
+		Scope:    *f.scope,
+		Deadline: *f.deadline,
+		Limit:    *f.limit,
+		Count:    *f.count,
+		Top:      *f.top,
+		Step:     *f.each,
+	}
 	zone = beijing.Zone()
 	if *f.zone != "" {
 		f.Env.MarkCustomZone()
@@ -248,7 +259,10 @@ func eventSummary(e api.Event) string {
 	}
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(e)) {
-		if !slices.Contains([]string{"@timestamp", "event.dataset", "event.sequence", "event.ingested", "fengsui.node", "fengsui.site", "fengsui.collector"}, name) {
+		if !slices.Contains([]string{
+			"@timestamp", "event.dataset", "event.sequence",
+			"event.ingested", "fengsui.node", "fengsui.site", "fengsui.collector",
+		}, name) {
 			parts = append(parts, name+"="+e[name])
 		}
 	}
@@ -283,7 +297,14 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 		return command.Usagef("--format %s: want %s", *f.format, strings.Join(eventexport.Formats(), ", "))
 	}
 	warn := func(text string) { f.Notef("warning: %s\n", f.Env.Message(text)) }
-	return ExportEvents(ctx, c, ExportEventsRequest{QueryRequest: request, Format: *f.format, All: *f.all, Clear: *f.clear, Excel: *f.excel, Warn: warn}, f.Env.Stdout)
+	return ExportEvents(ctx, c, ExportEventsRequest{
+		QueryRequest: request,
+		Format:       *f.format,
+		All:          *f.all,
+		Clear:        *f.clear,
+		Excel:        *f.excel,
+		Warn:         warn,
+	}, f.Env.Stdout)
 }
 
 // unmaskBatchSize is how many events are requested at once.
@@ -295,7 +316,10 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *ap
 	at := map[string]int{}
 	var ids []string
 	for i, e := range r.Events {
-		if strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") && slices.ContainsFunc(slices.Collect(maps.Values(e)), func(s string) bool { return strings.Contains(s, "<sealed_") }) {
+		if strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") &&
+			slices.ContainsFunc(slices.Collect(maps.Values(e)), func(s string) bool {
+				return strings.Contains(s, "<sealed_")
+			}) {
 			ids, at[id(e)] = append(ids, id(e)), i
 		}
 	}
@@ -345,16 +369,26 @@ func deferredListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, list, []string{"id", "asked", "state", "matched>", "missing>", "query…"}, func(q DeferredQuery) []any {
-				return []any{fmt.Sprintf("%.*s", shortIDDigits, q.Result.ID), command.FormatTime(q.Asked), command.Word(q.State), q.Result.Matched, len(q.Missing), q.Request.Expr}
-			})
+			return command.PrintAll(f, list, []string{"id", "asked", "state", "matched>", "missing>", "query…"},
+				func(q DeferredQuery) []any {
+					return []any{
+						fmt.Sprintf("%.*s", shortIDDigits, q.Result.ID),
+						command.FormatTime(q.Asked),
+						command.Word(q.State),
+						q.Result.Matched,
+						len(q.Missing),
+						q.Request.Expr,
+					}
+				})
 		},
 	}
 }
 
 func deferredShowCommand() command.Command {
 	return command.Command{
-		Name: "question show", Args: "ID [--wait] [--json]", Summary: "print the results that a deferred query has so far",
+		Name:    "question show",
+		Args:    "ID [--wait] [--json]",
+		Summary: "print the results that a deferred query has so far",
 		Help: `--wait waits until all sites have answered or the query expires.
 
     fengsui deferred show 3fa85f64` + command.NodeFlagsHelp,
@@ -392,7 +426,9 @@ func deferredCancelCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			if err := f.Confirm("The deferred query %s will be cancelled, and the results that it has so far will be deleted.", f.Args[0]); err != nil {
+			if err := f.Confirm(
+				"The deferred query %s will be cancelled, and the results that it has so far will be deleted.",
+				f.Args[0]); err != nil {
 				return err
 			}
 			return CancelDeferred(ctx, c, f.Args[0])

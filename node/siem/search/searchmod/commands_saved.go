@@ -12,12 +12,14 @@ import (
 
 func searchSaveCommand() command.Command {
 	return command.Command{
-		Name: "search save", Args: "NAME QUERY [--in alerts|events|logs] [--scope site|subtree|SITE] [--last 24h] [--top FIELD | --each 1h] [--shared] [--yes] [--json]",
+		Name:    "search save",
+		Args:    "NAME QUERY [--in alerts|events|logs] [--scope site|subtree|SITE] [--last 24h] [--top FIELD | --each 1h] [--shared] [--yes] [--json]",
 		Summary: "save a search, for yourself or for everybody at this site",
 		Help: `Saving under the same NAME again replaces it. --last is how far back it looks from the moment it is run. With --shared everybody
 of the site who may search sees it, also in the console.
 
-    fengsui search save 'logins at night' 'event.category:authentication' --in logs --last 12h --shared` + command.NodeFlagsHelp,
+    fengsui search save 'logins at night' 'event.category:authentication' --in logs --last 12h --shared` +
+			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := newQueryFlags(e)
 			last := f.Duration("last", 0, "how far back to look")
@@ -35,7 +37,16 @@ of the site who may search sees it, also in the console.
 			if err != nil {
 				return err
 			}
-			s := SavedSearch{Name: name, Expr: r.Expr, Store: r.Store, Scope: r.Scope, Span: *last, Top: r.Top, Step: r.Step, Shared: *shared}
+			s := SavedSearch{
+				Name:   name,
+				Expr:   r.Expr,
+				Store:  r.Store,
+				Scope:  r.Scope,
+				Span:   *last,
+				Top:    r.Top,
+				Step:   r.Step,
+				Shared: *shared,
+			}
 			if old, err := findSavedSearch(ctx, c, name, true); err != nil {
 				return err
 			} else if old != nil {
@@ -73,9 +84,17 @@ func searchListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, list, []string{"name", "in", "last", "shared", "changed", "query…"}, func(s SavedSearch) []any {
-				return []any{s.Name, command.Word(s.Store), formatSpan(s.Span), command.Word(fmt.Sprint(s.Shared)), command.FormatTime(s.Changed), s.Expr}
-			})
+			return command.PrintAll(f, list, []string{"name", "in", "last", "shared", "changed", "query…"},
+				func(s SavedSearch) []any {
+					return []any{
+						s.Name,
+						command.Word(s.Store),
+						formatSpan(s.Span),
+						command.Word(fmt.Sprint(s.Shared)),
+						command.FormatTime(s.Changed),
+						s.Expr,
+					}
+				})
 		},
 	}
 }

@@ -17,24 +17,32 @@ import (
 
 func (m *Module) deferredQueries() *deferred.Service {
 	return &deferred.Service{
-		Ledger: m.Table(schema.TableDeferred), Sealer: m.Cred.Sealer, Hub: m.tree.Hub, Online: m.policy.Rollouts().Online,
-		Leads: m.Cluster.IsLeader, LeadChanged: m.Cluster.LeaderWatch, Logger: m.Log.With("part", "questions"), Age: m.Clock.Age,
+		Ledger:      m.Table(schema.TableDeferred),
+		Sealer:      m.Cred.Sealer,
+		Hub:         m.tree.Hub,
+		Online:      m.policy.Rollouts().Online,
+		Leads:       m.Cluster.IsLeader,
+		LeadChanged: m.Cluster.LeaderWatch,
+		Logger:      m.Log.With("part", "questions"),
+		Age:         m.Clock.Age,
 	}
 }
 
 // Defer queries the tree, and keeps the query open for the sites that are offline.
 func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, error) {
 	if r.Strict {
-		return DeferredQuery{}, api.Problemf(api.CodeBadRequest, "", "a deferred query cannot be strict: it waits for the sites that are missing")
+		return DeferredQuery{}, api.Problemf(api.CodeBadRequest,
+			"", "a deferred query cannot be strict: it waits for the sites that are missing")
 	}
 	if r.Store == search.Logs {
 		m.AuditSearch(ctx, "searched for", &r.QueryRequest)
 	}
 	var stored deferred.Query
-	if _, err := m.runQueryWith(ctx, r.QueryRequest, func(ctx context.Context, q *wire.Query) (_ *query.Answer, err error) {
-		stored, err = m.deferredQueries().Ask(ctx, q, accountOf(ctx), r.Wait)
-		return stored.Answer, err
-	}); err != nil {
+	if _, err := m.runQueryWith(ctx, r.QueryRequest,
+		func(ctx context.Context, q *wire.Query) (_ *query.Answer, err error) {
+			stored, err = m.deferredQueries().Ask(ctx, q, accountOf(ctx), r.Wait)
+			return stored.Answer, err
+		}); err != nil {
 		return DeferredQuery{}, err
 	}
 	m.Settle(ctx)
@@ -47,7 +55,8 @@ func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, erro
 func (m *Module) callerDeferred(ctx context.Context, id string) ([]deferred.Query, error) {
 	caller := api.CallerOf(ctx)
 	list, err := m.deferredQueries().List(func(h deferred.Head) bool {
-		return strings.HasPrefix(hex.EncodeToString(h.ID), id) && (caller == nil || caller.Session == nil || h.Owner == accountOf(ctx))
+		return strings.HasPrefix(hex.EncodeToString(h.ID), id) &&
+			(caller == nil || caller.Session == nil || h.Owner == accountOf(ctx))
 	})
 	if err == nil && id != "" && len(list) != 1 {
 		err = api.Problemf(api.CodeNotFound, "see: fengsui question list", "there is no question %.40q of yours", id)
@@ -73,7 +82,8 @@ func (m *Module) GetDeferred(ctx context.Context, id string) (none DeferredQuery
 		return none, err
 	}
 	if len(list[0].Query.Hidden) < len(hiddenFields(api.CallerOf(ctx))) {
-		return none, api.Problemf(api.CodeRefused, "ask it again", "this was asked with the right to read raw data, which you do not have now")
+		return none, api.Problemf(api.CodeRefused,
+			"ask it again", "this was asked with the right to read raw data, which you do not have now")
 	}
 	return toDeferredQuery(list[0]), nil
 }
@@ -89,8 +99,21 @@ func (m *Module) Cancel(ctx context.Context, id string) error {
 
 func toDeferredQuery(stored deferred.Query) DeferredQuery {
 	q, aggregate := stored.Query, stored.Query.GetFigure()
-	out := DeferredQuery{Asked: stored.Asked, Until: stored.Until, State: stored.State(time.Now()), Missing: stored.Missing, Result: resultOf(stored.Answer, q)}
-	out.Request = api.QueryRequest{Expr: logsql.Typed(q.Expr), Store: q.Store, Scope: q.Scope, Count: q.Limit == 0 && aggregate == nil, Top: aggregate.GetField(), Step: time.Duration(aggregate.GetStep())}
+	out := DeferredQuery{
+		Asked:   stored.Asked,
+		Until:   stored.Until,
+		State:   stored.State(time.Now()),
+		Missing: stored.Missing,
+		Result:  resultOf(stored.Answer, q),
+	}
+	out.Request = api.QueryRequest{
+		Expr:  logsql.Typed(q.Expr),
+		Store: q.Store,
+		Scope: q.Scope,
+		Count: q.Limit == 0 && aggregate == nil,
+		Top:   aggregate.GetField(),
+		Step:  time.Duration(aggregate.GetStep()),
+	}
 	out.Result.Top = out.Result.Top[:min(len(out.Result.Top), int(aggregate.GetTop()))]
 	return out
 }

@@ -24,7 +24,12 @@ func (m *Module) AuditSearch(ctx context.Context, action string, r *api.QueryReq
 	if r.Scope != "" && r.Scope != "site" {
 		where += ", " + r.Scope
 	}
-	m.Recorder.RecordSearch(ctx, audit.Search{Where: where, What: action, Query: m.masking.Quote(r.Expr), Why: r.Reason})
+	m.Recorder.RecordSearch(ctx, audit.Search{
+		Where: where,
+		What:  action,
+		Query: m.masking.Quote(r.Expr),
+		Why:   r.Reason,
+	})
 }
 
 // hiddenFields lists the fields that a caller may neither read nor query.
@@ -42,11 +47,17 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	var ids []string
 	for _, id := range r.Events {
 		if !strings.HasPrefix(id, m.Site.String()+"/") {
-			return out, api.Problemf(api.CodeRefused, "ask at the site that keeps it", "%q is no event of %s", id, m.Site)
+			return out, api.Problemf(api.CodeRefused, "ask at the site that keeps it", "%q is no event of %s", id,
+				m.Site)
 		}
 		ids = append(ids, fmt.Sprintf("event.id:=%q", id))
 	}
-	found, err := m.runQuery(ctx, api.QueryRequest{Expr: strings.Join(ids, " or "), Store: r.Store, Deadline: search.InteractiveLimits().Deadline, Limit: len(ids)})
+	found, err := m.runQuery(ctx, api.QueryRequest{
+		Expr:     strings.Join(ids, " or "),
+		Store:    r.Store,
+		Deadline: search.InteractiveLimits().Deadline,
+		Limit:    len(ids),
+	})
 	if err != nil {
 		return out, err
 	}
@@ -56,7 +67,8 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	if len(found.Events) == 0 {
 		return out, nil
 	}
-	if err := m.Disclose(ctx, strings.Join(r.Events, " "), fmt.Sprintf("%d events of %s in clear", len(found.Events), r.Store), r.Why); err != nil {
+	if err := m.Disclose(ctx, strings.Join(r.Events, " "),
+		fmt.Sprintf("%d events of %s in clear", len(found.Events), r.Store), r.Why); err != nil {
 		return out, err
 	}
 	for _, e := range found.Events {
@@ -67,7 +79,8 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 
 // Unseal decrypts the encrypted values in an event of this site.
 func (m *Module) Unseal(e api.Event, seals *privacy.Seals) api.Event {
-	if site := e["fengsui.site"]; site != "" && site != m.Site.String() { // this site's ciphertext in another site's event was planted to get it decrypted
+	// this site's ciphertext in another site's event was planted to get it decrypted
+	if site := e["fengsui.site"]; site != "" && site != m.Site.String() {
 		return e
 	}
 	clear := make(api.Event, len(e))
@@ -87,12 +100,14 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 	case r.Count || r.Top != "" || r.Step > 0:
 		return nil, api.Problemf(api.CodeBadRequest, "", "files are written of rows, not of counts")
 	case r.Clear && !api.CallerOf(ctx).May(user.RightRaw):
-		return nil, api.Problemf(api.CodeNotAllowed, "", "events in clear take the right %q, which none of your roles has", user.RightRaw)
+		return nil, api.Problemf(api.CodeNotAllowed,
+			"", "events in clear take the right %q, which none of your roles has", user.RightRaw)
 	}
 	r.Store = cmp.Or(r.Store, search.Alerts)
 	action := "taken as " + r.Format + ":"
 	if r.Clear {
-		if err := m.Disclose(ctx, r.Store, "events in clear, "+action+" "+m.masking.Quote(r.Expr), r.Reason); err != nil {
+		if err := m.Disclose(ctx, r.Store, "events in clear, "+action+" "+m.masking.Quote(r.Expr),
+			r.Reason); err != nil {
 			return nil, err
 		}
 	} else {
@@ -138,7 +153,8 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 			switch {
 			case r.Clear:
 				rows[i] = m.Unseal(e, seals)
-			case parsed.Piped: // masking relies on field names and context, which a piped query controls, so values stay encrypted
+			case parsed.Piped:
+				// masking relies on field names and context, which a piped query controls, so values stay encrypted
 				rows[i] = m.masking.Exports().Map(e)
 			default:
 				rows[i] = m.masking.Exports().Map(m.Unseal(e, seals))

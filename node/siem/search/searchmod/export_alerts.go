@@ -14,7 +14,9 @@ import (
 
 // writeAlerts writes the alerts that a query found. A subtree query has no next page, so a longer result is fetched
 // site by site.
-func (m *Module) writeAlerts(ctx context.Context, out eventexport.Writer, r ExportEventsRequest, first api.QueryResult) error {
+func (m *Module) writeAlerts(
+	ctx context.Context, out eventexport.Writer, r ExportEventsRequest, first api.QueryResult,
+) error {
 	write := func(page api.QueryResult) error {
 		rows := make([]map[string]string, len(page.Rows))
 		for i := range page.Rows {
@@ -62,12 +64,28 @@ func checkComplete(page *api.QueryResult) error {
 func alertFields(a *api.Alert) map[string]string {
 	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") } // 0 becomes ""
 	return map[string]string{
-		"@timestamp": a.When().UTC().Format(time.RFC3339Nano), "event.id": a.ID, "event.severity": strconv.Itoa(5 - a.Level), "event.count": number(a.Count),
-		"event.original": a.Line, "message": a.Msg, "fengsui.site": a.Origin, "observer.name": a.Sensor,
-		"rule.id": cmp.Or(number(uint64(a.SID)), a.Rule), "rule.ruleset": a.Detector, "rule.category": a.Category,
-		"rule.metadata.title_zh": strings.Join(a.Metadata["title_zh"], " "), "threat.indicator.name": a.Indicator,
-		"source.ip": a.SrcIP, "source.port": number(uint64(a.SrcPort)), "destination.ip": a.DestIP, "destination.port": number(uint64(a.DestPort)),
-		"network.transport": strings.ToLower(a.Proto), "network.protocol": a.AppProto,
-		"fengsui.alert.attacker": a.Attacker, "fengsui.alert.victim": a.Victim, "fengsui.alert.outcome": string(a.Outcome), "fengsui.alert.entity": a.Entity,
+		"@timestamp":             a.When().UTC().Format(time.RFC3339Nano),
+		"event.id":               a.ID,
+		"event.severity":         strconv.Itoa(5 - a.Level),
+		"event.count":            number(a.Count),
+		"event.original":         a.Line,
+		"message":                a.Msg,
+		"fengsui.site":           a.Origin,
+		"observer.name":          a.Sensor,
+		"rule.id":                cmp.Or(number(uint64(a.SID)), a.Rule),
+		"rule.ruleset":           a.Detector,
+		"rule.category":          a.Category,
+		"rule.metadata.title_zh": strings.Join(a.Metadata["title_zh"], " "),
+		"threat.indicator.name":  a.Indicator,
+		"source.ip":              a.SrcIP,
+		"source.port":            number(uint64(a.SrcPort)),
+		"destination.ip":         a.DestIP,
+		"destination.port":       number(uint64(a.DestPort)),
+		"network.transport":      strings.ToLower(a.Proto),
+		"network.protocol":       a.AppProto,
+		"fengsui.alert.attacker": a.Attacker,
+		"fengsui.alert.victim":   a.Victim,
+		"fengsui.alert.outcome":  string(a.Outcome),
+		"fengsui.alert.entity":   a.Entity,
 	}
 }

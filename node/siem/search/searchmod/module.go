@@ -1,4 +1,5 @@
-// Package searchmod answers queries over alerts, events and logs, of this site and of those below, and keeps saved searches.
+// Package searchmod answers queries over alerts, events and logs, of this site and of those below, and keeps saved
+// searches.
 package searchmod
 
 import (
@@ -46,7 +47,12 @@ func (m *Module) Spec() module.Spec {
 		Name: "search",
 		Tables: []module.Table{
 			{Name: schema.TableDeferred, Kinds: deferred.Kinds(), Table: deferred.Table{}},
-			{Name: schema.TableSearches, Kinds: savedsearch.Kinds(), Table: savedsearch.NewTable(), Audit: map[uint16]audit.Subject{savedsearch.KindSaved: {Describe: savedsearch.About}}},
+			{
+				Name:  schema.TableSearches,
+				Kinds: savedsearch.Kinds(),
+				Table: savedsearch.NewTable(),
+				Audit: map[uint16]audit.Subject{savedsearch.KindSaved: {Describe: savedsearch.About}},
+			},
 		},
 		Routes: m.routes, Commands: commands, Open: m.open, Ready: m.ready,
 	}
@@ -60,13 +66,21 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) ready() error {
-	m.Lifecycle.Add(lifecycle.Service{Name: "questions", Order: 260, Budget: 3 * time.Second, Run: m.deferredQueries().Run, Restart: true, Why: "it asks the cascade, and proposes"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "questions",
+		Order:   260,
+		Budget:  3 * time.Second,
+		Run:     m.deferredQueries().Run,
+		Restart: true,
+		Why:     "it asks the cascade, and proposes",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { QueryRoutes(r, m, m, m) }
 
 func commands() []command.Command {
-	return command.WithOrder(260, queryCommand(), deferredListCommand(), deferredShowCommand(), deferredCancelCommand(), searchSaveCommand(), searchListCommand(),
+	return command.WithOrder(260, queryCommand(), deferredListCommand(), deferredShowCommand(),
+		deferredCancelCommand(), searchSaveCommand(), searchListCommand(),
 		searchRemoveCommand())
 }

@@ -22,7 +22,13 @@ import (
 
 // localSearcher returns the searcher with which this node answers queries for its site.
 func (m *Module) localSearcher() *search.Site {
-	s := &search.Site{Records: m.records.Reader, Store: m.events.Store, Node: m.Site.String() + "/" + m.Config.Node, Seals: m.masking.Seals, Masking: m.masking.Answers}
+	s := &search.Site{
+		Records: m.records.Reader,
+		Store:   m.events.Store,
+		Node:    m.Site.String() + "/" + m.Config.Node,
+		Seals:   m.masking.Seals,
+		Masking: m.masking.Answers,
+	}
 	if m.events.Pump != nil {
 		s.Stuck, s.Missing = m.events.Pump.Stuck, m.events.MissingLogs
 	}
@@ -94,19 +100,33 @@ func incompleteError(r *api.QueryResult) error {
 		len(missing), len(r.Sites), strings.Join(missing[:min(len(missing), namedMax)], ", "))
 }
 
-func (m *Module) runQueryWith(ctx context.Context, r api.QueryRequest, ask func(context.Context, *wire.Query) (*query.Answer, error)) (api.QueryResult, error) {
+func (m *Module) runQueryWith(
+	ctx context.Context,
+	r api.QueryRequest,
+	ask func(context.Context, *wire.Query) (*query.Answer, error),
+) (api.QueryResult, error) {
 	limits, who := limitsFor(api.CallerOf(ctx))
 	done, ok := m.concurrency.Acquire(who, limits.Concurrent)
 	if !ok {
-		return api.QueryResult{}, api.Problemf(api.CodeBusy, "wait for their answers", "%d questions are under way already", limits.Concurrent)
+		return api.QueryResult{}, api.Problemf(api.CodeBusy, "wait for their answers",
+			"%d questions are under way already", limits.Concurrent)
 	}
 	defer done()
 	r.Deadline = min(r.Deadline, limits.Deadline)
 	r.Limit = min(r.Limit, limits.Rows)
 	q := &wire.Query{
-		Asker: m.Site.String(), Expr: plainExpr(&r), Scope: m.Site.String(), Limit: uint32(r.Limit), BudgetBytes: wire.QueryBytesMax, User: m.ActorName(ctx),
-		RemainingMs: uint32(r.Deadline.Milliseconds()), Store: r.Store, Since: nanos(r.Since), Until: nanos(r.Until), Figure: aggregateOf(r),
-		Hidden: hiddenFields(api.CallerOf(ctx)),
+		Asker:       m.Site.String(),
+		Expr:        plainExpr(&r),
+		Scope:       m.Site.String(),
+		Limit:       uint32(r.Limit),
+		BudgetBytes: wire.QueryBytesMax,
+		User:        m.ActorName(ctx),
+		RemainingMs: uint32(r.Deadline.Milliseconds()),
+		Store:       r.Store,
+		Since:       nanos(r.Since),
+		Until:       nanos(r.Until),
+		Figure:      aggregateOf(r),
+		Hidden:      hiddenFields(api.CallerOf(ctx)),
 	}
 	if q.Figure != nil || r.Count {
 		q.Limit = 0
@@ -119,14 +139,16 @@ func (m *Module) runQueryWith(ctx context.Context, r api.QueryRequest, ask func(
 		code, alone := strings.CutSuffix(r.Scope, "!")
 		site, err := identity.ParseSite(code)
 		if err != nil {
-			return api.QueryResult{}, api.Problemf(api.CodeBadRequest, "write site, subtree, or the code of a site", "scope: %v", err)
+			return api.QueryResult{}, api.Problemf(api.CodeBadRequest, "write site, subtree, or the code of a site",
+				"scope: %v", err)
 		}
 		q.Scope, q.Subtree = site.String(), !alone
 	}
 	if r.After != "" {
 		after, err := parseRowCursor(r.After)
 		if err != nil {
-			return api.QueryResult{}, api.Problemf(api.CodeBadRequest, "use the \"next\" of the page before", "after: %v", err)
+			return api.QueryResult{}, api.Problemf(api.CodeBadRequest, "use the \"next\" of the page before",
+				"after: %v", err)
 		}
 		q.After = after
 	}
@@ -139,8 +161,10 @@ func (m *Module) runQueryWith(ctx context.Context, r api.QueryRequest, ask func(
 	}
 	q.Id = id[:]
 	a, err := ask(ctx, q)
-	if refusal := new(wire.Error); errors.As(err, &refusal) && refusal.Code == wire.CodeUnavailable { // the event store is unavailable; a query needs no quorum
-		return api.QueryResult{}, api.Problemf(api.CodeUnavailable, "look at: fengsui node status, fengsui store verify", "%s", refusal.Text)
+	// the event store is unavailable; a query needs no quorum
+	if refusal := new(wire.Error); errors.As(err, &refusal) && refusal.Code == wire.CodeUnavailable {
+		return api.QueryResult{}, api.Problemf(api.CodeUnavailable,
+			"look at: fengsui node status, fengsui store verify", "%s", refusal.Text)
 	}
 	if err != nil {
 		return api.QueryResult{}, api.LedgerProblem(err)
@@ -191,16 +215,26 @@ func parseRowCursor(s string) (*wire.Row, error) {
 
 func resultOf(a *query.Answer, q *wire.Query) api.QueryResult {
 	words := map[wire.Completeness]string{
-		wire.Answered: "answered", wire.Partial: "partial", wire.Late: "late", wire.Offline: "offline", wire.Refused: "refused",
+		wire.Answered: "answered",
+		wire.Partial:  "partial",
+		wire.Late:     "late",
+		wire.Offline:  "offline",
+		wire.Refused:  "refused",
 	}
 	out := api.QueryResult{
-		ID: hex.EncodeToString(a.ID[:]), Rows: []api.Alert{}, Matched: a.Matched, Complete: a.Complete(), Sites: []api.SiteAnswer{}, Elapsed: a.Took,
+		ID:        hex.EncodeToString(a.ID[:]),
+		Rows:      []api.Alert{},
+		Matched:   a.Matched,
+		Complete:  a.Complete(),
+		Sites:     []api.SiteAnswer{},
+		Elapsed:   a.Took,
 		Truncated: a.Matched > uint64(len(a.Rows)),
 	}
 	for _, r := range a.Rows {
 		if r.GetType() == search.TypeEvent || r.GetType() == search.TypeGroup {
 			var e api.Event
-			if json.Unmarshal(r.GetPayload(), &e) == nil && e != nil { // a newer site may send a payload that is not an event
+			// a newer site may send a payload that is not an event
+			if json.Unmarshal(r.GetPayload(), &e) == nil && e != nil {
 				if r.GetType() == search.TypeEvent {
 					e["fengsui.site"] = r.GetOrigin()
 				}
@@ -225,8 +259,14 @@ func resultOf(a *query.Answer, q *wire.Query) api.QueryResult {
 	for _, s := range a.Sites {
 		copied, fromCopy := a.Copied[identity.Site(s.GetSite())]
 		out.Sites = append(out.Sites, api.SiteAnswer{
-			Site: s.GetSite(), Status: words[s.GetCompleteness()], Rows: s.GetMatched(), Elapsed: time.Duration(s.GetTookMs()) * time.Millisecond, Reason: s.GetText(),
-			FromCopy: fromCopy, CopyRows: copied, TimedOut: s.GetCode() == wire.CodeDeadline,
+			Site:     s.GetSite(),
+			Status:   words[s.GetCompleteness()],
+			Rows:     s.GetMatched(),
+			Elapsed:  time.Duration(s.GetTookMs()) * time.Millisecond,
+			Reason:   s.GetText(),
+			FromCopy: fromCopy,
+			CopyRows: copied,
+			TimedOut: s.GetCode() == wire.CodeDeadline,
 		})
 	}
 	return out

@@ -40,11 +40,13 @@ type ExportEventsRequest struct {
 const headerWarning = "Fengsui-Warning"
 
 // unmaskText is the OpenAPI description of the unmask operation.
-const unmaskText = `Searches show passwords, names of people, telephone numbers, identity and bank cards, mail addresses and excerpts of transfers sealed: as ` + "`<sealed_…>`" + `,
+const unmaskText = `Searches show passwords, names of people, telephone numbers, identity and bank cards, mail addresses and excerpts of transfers sealed: as ` +
+	"`<sealed_…>`" + `,
 equal values as equal texts, in fields and inside the message alike. They can be compared and searched for so.
 
 This call gives the events back as they came in, to the byte. Ask the person for a reason first: the audit names who asked, for which events, and why, before
-anything is shown; without a ledger that takes the line nothing is. Events of sites below cannot be opened here (their values read ` + "`138****5678`" + `): ask there.`
+anything is shown; without a ledger that takes the line nothing is. Events of sites below cannot be opened here (their values read ` +
+	"`138****5678`" + `): ask there.`
 
 // exportText is the OpenAPI description of the export operation.
 const exportText = `The answer is the file. Personal data in it is masked as the site's rules for exports say (policy document of kind masking). The audit names who took
@@ -63,33 +65,67 @@ type QueryService interface {
 // QueryRoutes declares the routes of queries, exports and saved searches.
 func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved SavedService) {
 	const tag = "search"
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteQuery, ID: "query", Reads: true, Need: user.RightAlerts, Summary: "Ask this site and those below it"}, func(ctx context.Context, in *api.Body[api.QueryRequest]) (api.QueryResult, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    api.RouteQuery,
+		ID:      "query",
+		Reads:   true,
+		Need:    user.RightAlerts,
+		Summary: "Ask this site and those below it",
+	}, func(ctx context.Context, in *api.Body[api.QueryRequest]) (api.QueryResult, error) {
 		if err := in.Body.Complete(); err != nil {
 			return api.QueryResult{}, err
 		}
 		return queries.Query(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteUnmask, ID: "unmask-events", Approval: user.ApproveRaw, Fetch: true, Reads: true, Need: user.RightRaw, Summary: "Events as they came in, for who says why", Text: unmaskText}, func(ctx context.Context, in *api.Body[UnmaskRequest]) (Unmasked, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:   "POST",
+		Path:     api.RouteUnmask,
+		ID:       "unmask-events",
+		Approval: user.ApproveRaw,
+		Fetch:    true,
+		Reads:    true,
+		Need:     user.RightRaw,
+		Summary:  "Events as they came in, for who says why",
+		Text:     unmaskText,
+	}, func(ctx context.Context, in *api.Body[UnmaskRequest]) (Unmasked, error) {
 		return queries.Unmask(ctx, in.Body)
 	})
-	o := api.Operation{Method: "POST", Path: api.RouteEventExport, ID: "export-events", Approval: user.ApproveRaw, Fetch: true, Need: user.RightAlerts, Waits: true, Summary: "Events, logs or alerts as a file: CSV, JSON lines or Parquet", Text: exportText}
-	huma.Register(s.Huma, o.Describe(tag), func(_ context.Context, in *api.Body[ExportEventsRequest]) (*huma.StreamResponse, error) {
-		return &huma.StreamResponse{Body: func(ctx huma.Context) {
-			_, w := humago.Unwrap(ctx)
-			in.Body.Warn = func(text string) { w.Header().Add(headerWarning, url.PathEscape(text)) }
-			err := in.Body.Complete()
-			var write func(io.Writer) error
-			if err == nil {
-				write, err = queries.ExportEvents(ctx.Context(), in.Body)
-			}
-			if err != nil {
-				api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))
-				return
-			}
-			w.Header().Set("Content-Disposition", `attachment; filename="events.`+in.Body.Format+`"`)
-			api.Stream(w, map[string]string{"csv": "text/csv; charset=utf-8", "jsonl": "application/x-ndjson", "parquet": "application/vnd.apache.parquet"}[in.Body.Format], func() error { return write(w) })
-		}}, nil
-	})
+	o := api.Operation{
+		Method:   "POST",
+		Path:     api.RouteEventExport,
+		ID:       "export-events",
+		Approval: user.ApproveRaw,
+		Fetch:    true,
+		Need:     user.RightAlerts,
+		Waits:    true,
+		Summary:  "Events, logs or alerts as a file: CSV, JSON lines or Parquet",
+		Text:     exportText,
+	}
+	huma.Register(s.Huma, o.Describe(tag),
+		func(_ context.Context, in *api.Body[ExportEventsRequest]) (*huma.StreamResponse, error) {
+			return &huma.StreamResponse{Body: func(ctx huma.Context) {
+				_, w := humago.Unwrap(ctx)
+				in.Body.Warn = func(text string) { w.Header().Add(headerWarning, url.PathEscape(text)) }
+				err := in.Body.Complete()
+				var write func(io.Writer) error
+				if err == nil {
+					write, err = queries.ExportEvents(ctx.Context(), in.Body)
+				}
+				if err != nil {
+					api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))
+					return
+				}
+				w.Header().Set("Content-Disposition", `attachment; filename="events.`+in.Body.Format+`"`)
+				api.Stream(w,
+					map[string]string{
+						"csv":     "text/csv; charset=utf-8",
+						"jsonl":   "application/x-ndjson",
+						"parquet": "application/vnd.apache.parquet",
+					}[in.Body.Format],
+					func() error { return write(w) })
+			}}, nil
+		})
 	SavedRoutes(s, saved, tag)
 	deferredRoutes(s, deferred, tag)
 }
@@ -120,22 +156,46 @@ func deferredRoutes(s *api.Router, deferred *Module, tag string) {
 	type which struct {
 		ID string `path:"id" minLength:"8" doc:"or the first 8 digits of it"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteDeferredQueries, ID: "defer-question", Need: user.RightAlerts, Summary: "Ask, and let sites that are away answer later"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteDeferredQueries,
+		ID:      "defer-question",
+		Need:    user.RightAlerts,
+		Summary: "Ask, and let sites that are away answer later",
+	},
 		func(ctx context.Context, in *api.Body[DeferRequest]) (DeferredQuery, error) {
 			if err := in.Body.Complete(); err != nil {
 				return DeferredQuery{}, err
 			}
 			return deferred.Defer(ctx, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteDeferredQueries, ID: "questions", Need: user.RightAlerts, Summary: "One's deferred questions"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteDeferredQueries,
+		ID:      "questions",
+		Need:    user.RightAlerts,
+		Summary: "One's deferred questions",
+	},
 		func(ctx context.Context, _ *api.NoInput) ([]DeferredQuery, error) {
 			return deferred.ListDeferred(ctx)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteDeferredQuery, ID: "question", Need: user.RightAlerts, Summary: "A deferred question with its answer so far"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteDeferredQuery,
+		ID:      "question",
+		Need:    user.RightAlerts,
+		Summary: "A deferred question with its answer so far",
+	},
 		func(ctx context.Context, in *which) (DeferredQuery, error) {
 			return deferred.GetDeferred(ctx, in.ID)
 		})
-	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: RouteDeferredQuery, ID: "cancel-question", Need: user.RightAlerts, Summary: "End a deferred question and forget its answer"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteDeferredQuery,
+		ID:      "cancel-question",
+		Need:    user.RightAlerts,
+		Summary: "End a deferred question and forget its answer",
+	},
 		func(ctx context.Context, in *which) (struct{}, error) {
 			return struct{}{}, deferred.Cancel(ctx, in.ID)
 		})
@@ -166,16 +226,34 @@ type SavedService interface {
 
 // SavedRoutes declares the routes of saved searches.
 func SavedRoutes(s *api.Router, saved SavedService, tag string) {
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteSavedSearches, ID: "saved-searches", Need: user.RightAlerts, Summary: "Searches one has saved, and those shared with the site"}, func(ctx context.Context, _ *api.NoInput) ([]SavedSearch, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteSavedSearches,
+		ID:      "saved-searches",
+		Need:    user.RightAlerts,
+		Summary: "Searches one has saved, and those shared with the site",
+	}, func(ctx context.Context, _ *api.NoInput) ([]SavedSearch, error) {
 		return saved.Saved(ctx)
 	})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteSavedSearches, ID: "save-search", Need: user.RightAlerts, Summary: "Save a search; with the id of one, change it"}, func(ctx context.Context, in *api.Body[SavedSearch]) (SavedSearch, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    api.RouteSavedSearches,
+		ID:      "save-search",
+		Need:    user.RightAlerts,
+		Summary: "Save a search; with the id of one, change it",
+	}, func(ctx context.Context, in *api.Body[SavedSearch]) (SavedSearch, error) {
 		return saved.Save(ctx, in.Body)
 	})
 	type which struct {
 		ID string `path:"id"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: api.RouteSavedSearch, ID: "forget-search", Need: user.RightAlerts, Summary: "Forget a saved search"}, func(ctx context.Context, in *which) (struct{}, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    api.RouteSavedSearch,
+		ID:      "forget-search",
+		Need:    user.RightAlerts,
+		Summary: "Forget a saved search",
+	}, func(ctx context.Context, in *which) (struct{}, error) {
 		return struct{}{}, saved.Forget(ctx, in.ID)
 	})
 }

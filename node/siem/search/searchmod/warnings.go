@@ -26,7 +26,8 @@ func plainExpr(r *api.QueryRequest) string {
 func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.QueryResult) []api.QueryWarning {
 	until := time.Now().Add(fieldProbeTimeout)
 	lacks := func(name string) bool {
-		return !slices.ContainsFunc(result.Events, func(e api.Event) bool { return e[name] != "" }) && m.lacksField(ctx, r, name, time.Until(until))
+		return !slices.ContainsFunc(result.Events, func(e api.Event) bool { return e[name] != "" }) &&
+			m.lacksField(ctx, r, name, time.Until(until))
 	}
 	var list []api.QueryWarning
 	x := search.Expand(r.Store, r.Expr)
@@ -45,7 +46,13 @@ func (m *Module) lacksField(ctx context.Context, r *api.QueryRequest, name strin
 	if within < time.Millisecond {
 		return false
 	}
-	probe := api.QueryRequest{Expr: logsql.HasField(name), Store: r.Store, Scope: r.Scope, Count: true, Deadline: within}
+	probe := api.QueryRequest{
+		Expr:     logsql.HasField(name),
+		Store:    r.Store,
+		Scope:    r.Scope,
+		Count:    true,
+		Deadline: within,
+	}
 	if (r.Scope == "" || r.Scope == "site") && (r.Store == search.Events || r.Store == search.Logs) {
 		probe.Expr += " | limit 1"
 	}

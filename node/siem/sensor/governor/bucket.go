@@ -68,7 +68,8 @@ func (b *Bucket) Take(ctx context.Context, n int) error {
 	b.mu.Lock()
 	b.taken += uint64(n)
 	var wait time.Duration
-	for now, burst := b.clock.Now(), b.limiter.Burst(); n > 0; n -= burst { // a limiter refuses more than its burst at once
+	// a limiter refuses more than its burst at once
+	for now, burst := b.clock.Now(), b.limiter.Burst(); n > 0; n -= burst {
 		wait = b.limiter.ReserveN(now, min(n, burst)).DelayFrom(now)
 	}
 	b.waited += wait

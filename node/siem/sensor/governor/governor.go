@@ -72,8 +72,9 @@ const (
 	riseAfterSamples = 2  // samples above the limit
 	fallAfterSamples = 10 // samples below fallShare of the limit
 	fallShare        = 0.8
-	softShare        = 0.9 // share of the memory limit set as the runtime's soft limit, so that GC runs before the limit
-	freeEverySamples = 10  // samples between two requests to release memory
+	// share of the memory limit set as the runtime's soft limit, so that GC runs before the limit
+	softShare        = 0.9
+	freeEverySamples = 10 // samples between two requests to release memory
 )
 
 // Governor monitors this process's resource usage and sets the load level.

@@ -26,7 +26,8 @@ func Self() func() (Reading, error) {
 		}
 		if readings%readingsPerLimitRefresh == 0 {
 			group := cgroupDir(readFileOrEmpty("/proc/self/cgroup"))
-			limit.Processors, limit.Memory = effectiveLimits(readFileOrEmpty("/proc/meminfo"), readFileOrEmpty(group+"/cpu.max"), readFileOrEmpty(group+"/memory.max"))
+			limit.Processors, limit.Memory = effectiveLimits(readFileOrEmpty("/proc/meminfo"),
+				readFileOrEmpty(group+"/cpu.max"), readFileOrEmpty(group+"/memory.max"))
 		}
 		readings++
 		r := limit

@@ -16,7 +16,9 @@ import (
 
 func alertPacketsCommand() command.Command {
 	return command.Command{
-		Name: "alert packets", Args: "NAME --reason TEXT [--out FILE]", Summary: "export an alert's packets to a capture file",
+		Name:    "alert packets",
+		Args:    "NAME --reason TEXT [--out FILE]",
+		Summary: "export an alert's packets to a capture file",
 		Help: `NAME is the evidence name in the alert's metadata, or the alert's id. The packets are stored encrypted on the node that raised the alert. They are
 written as pcapng to FILE ("-": standard output; default: NAME in the current directory). The audit log records who exported them, and why.
 
@@ -29,7 +31,9 @@ written as pcapng to FILE ("-": standard output; default: NAME in the current di
 
 func alertFileCommand() command.Command {
 	return command.Command{
-		Name: "alert file", Args: "SHA256 --reason TEXT [--out FILE]", Summary: "export a file that was extracted from traffic",
+		Name:    "alert file",
+		Args:    "SHA256 --reason TEXT [--out FILE]",
+		Summary: "export a file that was extracted from traffic",
 		Help: `When files.store is set, files are stored encrypted on the node that saw them. The file may be malware: it is written unchanged to FILE ("-": standard
 output; default: SHA256.kept in the current directory). The audit log records who exported it, and why.
 
@@ -77,7 +81,9 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, want, exte
 
 func uplinkLimitCommand() command.Command {
 	return command.Command{
-		Name: "uplink limit", Args: "MBITS|off [--json]", Summary: "limit the bandwidth that records use on the link to the parent, at once",
+		Name:    "uplink limit",
+		Args:    "MBITS|off [--json]",
+		Summary: "limit the bandwidth that records use on the link to the parent, at once",
 		Help: `The limit lasts until the site's leader restarts; then the configuration applies (governor.link, governor.upward).
 
     fengsui uplink limit 2.5` + command.NodeFlagsHelp,
@@ -117,7 +123,9 @@ func uplinkLimitCommand() command.Command {
 
 func captureReplayCommand() command.Command {
 	return command.Command{
-		Name: "capture replay", Args: "FILE [--speed N] [--repeat N] [--own-time] [--wait] [--json]", Summary: "run a capture file through a running node's detection",
+		Name:    "capture replay",
+		Args:    "FILE [--speed N] [--repeat N] [--own-time] [--wait] [--json]",
+		Summary: "run a capture file through a running node's detection",
 		Help: `The alerts are real: they are committed and forwarded to the parent. --speed 1 replays as captured, 0 as fast as possible. Each pass counts
 afresh. The file is read by the node, on the node's machine. --wait returns when all alerts are in the ledger; it shows the
 counts meanwhile, and says why when alerts cannot be committed.
@@ -163,9 +171,11 @@ func runCaptureReplay(ctx context.Context, e command.Env, args []string) error {
 		return nil
 	}
 	e.Printf("replay %s %s: %d packets, %d flows, %d alerts, %d committed, %s\n",
-		r.ID, command.Word(r.State), r.Packets, r.Flows, r.Alerts, r.Committed, r.Ended.Sub(r.Started).Round(time.Millisecond))
+		r.ID, command.Word(r.State), r.Packets, r.Flows, r.Alerts, r.Committed,
+		r.Ended.Sub(r.Started).Round(time.Millisecond))
 	if !r.First.IsZero() {
-		e.Notef("captured from %s to %s; alerts and events are listed under the time of this replay\n", command.FormatTime(r.First), command.FormatTime(r.Last))
+		e.Notef("captured from %s to %s; alerts and events are listed under the time of this replay\n",
+			command.FormatTime(r.First), command.FormatTime(r.Last))
 	}
 	command.PrintBlindSpots(e.Stderr, r.Hints, e.Lang())
 	if r.CutOff {

@@ -58,7 +58,8 @@ func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string)
 			if check.Status == "failing" && !reported[check.Name] {
 				reported[check.Name] = true
 				progress.Done()
-				e.Notef("%d alerts wait to be committed; the health check %s fails: %s\n", r.Alerts-r.Committed, terminal.Clean(check.Name), terminal.Clean(e.Message(check.Detail)))
+				e.Notef("%d alerts wait to be committed; the health check %s fails: %s\n", r.Alerts-r.Committed,
+					terminal.Clean(check.Name), terminal.Clean(e.Message(check.Detail)))
 			}
 		}
 	}

@@ -24,11 +24,14 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 	case len(r.Name) == digestHexLen:
 		kind = "file"
 		if m.Kept == nil {
-			return nil, api.Problemf(api.CodeNotFound, "set files.store to keep files from now on", "this node keeps no files")
+			return nil, api.Problemf(api.CodeNotFound, "set files.store to keep files from now on",
+				"this node keeps no files")
 		}
 		found, err = m.Kept.Open(r.Name)
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil, api.Problemf(api.CodeNotFound, "ask the node that saw it; the oldest files give way to new ones", "nothing under the name %q is on this node", r.Name)
+			return nil, api.Problemf(api.CodeNotFound,
+				"ask the node that saw it; the oldest files give way to new ones",
+				"nothing under the name %q is on this node", r.Name)
 		}
 	default:
 		found, r.Name, err = m.openPackets(ctx, r.Name)
@@ -83,22 +86,30 @@ const (
 func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 	switch e.Cause {
 	case evidence.Recording:
-		return api.Problemf(api.CodeNotFound, "try again in a few seconds", "the packets of %s are still being recorded", id)
+		return api.Problemf(api.CodeNotFound, "try again in a few seconds",
+			"the packets of %s are still being recorded", id)
 	case evidence.TooMany:
-		return api.Problemf(api.CodeNotFound, hintFlood, "the packets of %s were not kept: too many alerts came at once", id)
+		return api.Problemf(api.CodeNotFound, hintFlood,
+			"the packets of %s were not kept: too many alerts came at once", id)
 	case evidence.DiskSlow:
 		return api.Problemf(api.CodeNotFound, hintFlood, "the packets of %s were not kept: the disk was too slow", id)
 	case evidence.DiskError:
-		return api.Problemf(api.CodeNotFound, "`fengsui node status` shows the disk's error", "the packets of %s were not kept: the disk refused them", id)
+		return api.Problemf(api.CodeNotFound, "`fengsui node status` shows the disk's error",
+			"the packets of %s were not kept: the disk refused them", id)
 	case evidence.NoSpace:
-		return api.Problemf(api.CodeNotFound, hintNoSpace, "the packets of %s were not kept: open alert groups and incidents hold the room that its level, rule or source may use", id)
+		return api.Problemf(api.CodeNotFound, hintNoSpace,
+			"the packets of %s were not kept: open alert groups and incidents hold the room that its level, rule or source may use",
+			id)
 	case evidence.Evicted:
-		return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s were deleted at %s: evidence was full", id, beijing.Stamp(e.At))
+		return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s were deleted at %s: evidence was full", id,
+			beijing.Stamp(e.At))
 	case evidence.Flooded:
 		return api.Problemf(api.CodeNotFound, hintFlood,
-			"the packets of %s were deleted at %s: evidence was full, and their rule or source held more than its share", id, beijing.Stamp(e.At))
+			"the packets of %s were deleted at %s: evidence was full, and their rule or source held more than its share",
+			id, beijing.Stamp(e.At))
 	case evidence.Vanished:
-		return api.Problemf(api.CodeNotFound, "", "the packets of %s were written, but something other than this node has deleted the file", id)
+		return api.Problemf(api.CodeNotFound,
+			"", "the packets of %s were written, but something other than this node has deleted the file", id)
 	default:
 		return nil
 	}
@@ -109,22 +120,33 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api.Problem {
 	switch named := a != nil && len(a.Metadata[api.LabelEvidence]) > 0; {
 	case a != nil && a.Proto == "" && !named:
-		return api.Problemf(api.CodeNotFound, "`fengsui triage evidence ID` shows the events behind an alert", "alert %s was not raised on a packet, so it has none", id)
+		return api.Problemf(api.CodeNotFound, "`fengsui triage evidence ID` shows the events behind an alert",
+			"alert %s was not raised on a packet, so it has none", id)
 	case named && (a.Origin != m.Site.String() || a.Sensor != m.Config.Node):
-		return api.Problemf(api.CodeNotFound, "fetch them with `fengsui triage evidence ID`", "alert %s was raised on %s/%s, and its packets stay there", id, a.Origin, a.Sensor)
+		return api.Problemf(api.CodeNotFound, "fetch them with `fengsui triage evidence ID`",
+			"alert %s was raised on %s/%s, and its packets stay there", id, a.Origin, a.Sensor)
 	case named:
 		// A file is created shortly before its first alert is recorded, and one aggregation window before the alert
 		// that counts the repeats.
 		upTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo
 		if !a.Detected.After(upTo.Add(m.Config.FoldWindow + time.Minute)) {
-			return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s are gone: evidence was full, and files of its level were deleted up to %s", id, beijing.Stamp(upTo))
+			return api.Problemf(api.CodeNotFound, hintFull,
+				"the packets of %s are gone: evidence was full, and files of its level were deleted up to %s", id,
+				beijing.Stamp(upTo))
 		}
 		return api.Problemf(api.CodeNotFound, "see this node's log at the time of the alert",
-			"the packets of %s are not on the disk, and did not give way to others: evidence had no room, their write failed or was interrupted, or the file was removed", id)
+			"the packets of %s are not on the disk, and did not give way to others: evidence had no room, their write failed or was interrupted, or the file was removed",
+			id)
 	case !m.settings.Manager.Evidence() && (a == nil || a.Origin == m.Site.String() && a.Sensor == m.Config.Node):
-		return api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on", "this node keeps no packets")
+		return api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on",
+			"this node keeps no packets")
 	case a != nil:
-		return api.Problemf(api.CodeNotFound, "", "no packets were recorded for alert %s: evidence was switched off, too many alerts came at once, or it rests on events", id)
+		return api.Problemf(api.CodeNotFound,
+			"",
+			"no packets were recorded for alert %s: evidence was switched off, too many alerts came at once, or it rests on events",
+			id)
 	}
-	return api.Problemf(api.CodeNotFound, "give an alert's id, or the evidence name in its metadata; `fengsui alert list` shows alerts", "nothing under the name %q is on this node", name)
+	return api.Problemf(api.CodeNotFound,
+		"give an alert's id, or the evidence name in its metadata; `fengsui alert list` shows alerts",
+		"nothing under the name %q is on this node", name)
 }

@@ -10,28 +10,59 @@ import (
 func (m *Module) LoadStatus() api.LoadStatus {
 	st, shed := m.Service.Load()
 	return api.LoadStatus{
-		Level: st.Level, CPU: st.CPU, CPULimit: st.CPULimit, Memory: st.Memory, MemoryLimit: st.MemLimit, Upward: st.Upward, Waited: st.Waited,
-		CutBytes: shed.CutBytes, Flows: shed.Flows, FlowBytes: shed.FlowBytes,
-		TrafficMemory: shed.Budget.Total(), TrafficMemoryMax: shed.Budget.Most, Evictions: shed.Budget.Times, EvictedBytes: shed.Budget.Bytes,
+		Level:            st.Level,
+		CPU:              st.CPU,
+		CPULimit:         st.CPULimit,
+		Memory:           st.Memory,
+		MemoryLimit:      st.MemLimit,
+		Upward:           st.Upward,
+		Waited:           st.Waited,
+		CutBytes:         shed.CutBytes,
+		Flows:            shed.Flows,
+		FlowBytes:        shed.FlowBytes,
+		TrafficMemory:    shed.Budget.Total(),
+		TrafficMemoryMax: shed.Budget.Most,
+		Evictions:        shed.Budget.Times,
+		EvictedBytes:     shed.Budget.Bytes,
 	}
 }
 
 // registerLoadMetrics registers the metrics of load and load shedding.
 func (m *Module) registerLoadMetrics() {
 	addMetric := func(kind telemetry.Kind, name, help string, read func(api.LoadStatus) float64) {
-		m.AddFamily(telemetry.Family{Name: name, Help: help, Kind: kind, Read: func(emit func(float64, ...string)) { emit(read(m.LoadStatus())) }})
+		m.AddFamily(telemetry.Family{
+			Name: name,
+			Help: help,
+			Kind: kind,
+			Read: func(emit func(float64, ...string)) { emit(read(m.LoadStatus())) },
+		})
 	}
-	addMetric(telemetry.Gauge, "fengsui_load_level", "Load level of packet inspection, 0 is all.", func(l api.LoadStatus) float64 { return float64(l.Level) })
-	addMetric(telemetry.Gauge, "fengsui_cpu_percent", "Share of the processors this process used in the last second.", func(l api.LoadStatus) float64 { return l.CPU })
-	addMetric(telemetry.Gauge, "fengsui_memory_percent", "Share of the machine's memory this process holds.", func(l api.LoadStatus) float64 { return l.Memory })
-	addMetric(telemetry.Counter, "fengsui_upward_bytes_total", "Bytes of records sent to the parent site.", func(l api.LoadStatus) float64 { return float64(l.Upward) })
-	addMetric(telemetry.Counter, "fengsui_upward_waited_seconds_total", "Time records waited for their turn upward.", func(l api.LoadStatus) float64 { return l.Waited })
-	addMetric(telemetry.Counter, "fengsui_shed_payload_bytes_total", "Payload not inspected because of load.", func(l api.LoadStatus) float64 { return float64(l.CutBytes) })
-	addMetric(telemetry.Counter, "fengsui_shed_flows_total", "Flows let go because of load.", func(l api.LoadStatus) float64 { return float64(l.Flows) })
-	addMetric(telemetry.Counter, "fengsui_shed_flow_bytes_total", "Payload of flows let go because of load.", func(l api.LoadStatus) float64 { return float64(l.FlowBytes) })
-	addMetric(telemetry.Gauge, "fengsui_traffic_memory_bytes", "Bytes held for the traffic being read.", func(l api.LoadStatus) float64 { return float64(l.TrafficMemory) })
-	addMetric(telemetry.Gauge, "fengsui_traffic_memory_limit_bytes", "Bytes that may be held for it (limits.traffic_memory).", func(api.LoadStatus) float64 { return float64(m.Service.Pipeline().Budget.Total()) })
-	addMetric(telemetry.Counter, "fengsui_traffic_memory_given_way_total", "Times a flow had to let go of what it held because that memory was full.", func(l api.LoadStatus) float64 { return float64(l.Evictions) })
+	addMetric(telemetry.Gauge, "fengsui_load_level", "Load level of packet inspection, 0 is all.",
+		func(l api.LoadStatus) float64 { return float64(l.Level) })
+	addMetric(telemetry.Gauge, "fengsui_cpu_percent", "Share of the processors this process used in the last second.",
+		func(l api.LoadStatus) float64 { return l.CPU })
+	addMetric(telemetry.Gauge, "fengsui_memory_percent", "Share of the machine's memory this process holds.",
+		func(l api.LoadStatus) float64 { return l.Memory })
+	addMetric(telemetry.Counter, "fengsui_upward_bytes_total", "Bytes of records sent to the parent site.",
+		func(l api.LoadStatus) float64 { return float64(l.Upward) })
+	addMetric(telemetry.Counter, "fengsui_upward_waited_seconds_total", "Time records waited for their turn upward.",
+		func(l api.LoadStatus) float64 { return l.Waited })
+	addMetric(telemetry.Counter, "fengsui_shed_payload_bytes_total", "Payload not inspected because of load.",
+		func(l api.LoadStatus) float64 { return float64(l.CutBytes) })
+	addMetric(telemetry.Counter, "fengsui_shed_flows_total", "Flows let go because of load.",
+		func(l api.LoadStatus) float64 { return float64(l.Flows) })
+	addMetric(telemetry.Counter, "fengsui_shed_flow_bytes_total", "Payload of flows let go because of load.",
+		func(l api.LoadStatus) float64 { return float64(l.FlowBytes) })
+	addMetric(telemetry.Gauge, "fengsui_traffic_memory_bytes", "Bytes held for the traffic being read.",
+		func(l api.LoadStatus) float64 { return float64(l.TrafficMemory) })
+	addMetric(telemetry.Gauge, "fengsui_traffic_memory_limit_bytes",
+		"Bytes that may be held for it (limits.traffic_memory).", func(api.LoadStatus) float64 {
+			return float64(m.Service.Pipeline().Budget.Total())
+		})
+	addMetric(telemetry.Counter, "fengsui_traffic_memory_given_way_total",
+		"Times a flow had to let go of what it held because that memory was full.", func(l api.LoadStatus) float64 {
+			return float64(l.Evictions)
+		})
 }
 
 func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
@@ -55,10 +86,19 @@ func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
 }
 
 func (m *Module) registerAlertMetrics() {
-	m.Counter("fengsui_alerts_raised_total", "Alerts raised by detectors, before folding.", func() uint64 { r, _ := m.Service.Counts(); return r })
-	m.Counter("fengsui_alert_records_total", "Alert records made by folding.", func() uint64 { _, e := m.Service.Counts(); return e })
+	m.Counter("fengsui_alerts_raised_total", "Alerts raised by detectors, before folding.", func() uint64 {
+		r, _ := m.Service.Counts()
+		return r
+	})
+	m.Counter("fengsui_alert_records_total", "Alert records made by folding.", func() uint64 {
+		_, e := m.Service.Counts()
+		return e
+	})
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_capture_packets_total", Help: "Packets read from a configured source.", Kind: telemetry.Counter, Labels: []string{"source"},
+		Name:   "fengsui_capture_packets_total",
+		Help:   "Packets read from a configured source.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"source"},
 		Read: func(emit func(float64, ...string)) {
 			for _, s := range m.Service.Sources() {
 				emit(float64(s.Packets), s.Name)
@@ -66,7 +106,10 @@ func (m *Module) registerAlertMetrics() {
 		},
 	})
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_capture_dropped_total", Help: "Packets of a configured source that were lost.", Kind: telemetry.Counter, Labels: []string{"source"},
+		Name:   "fengsui_capture_dropped_total",
+		Help:   "Packets of a configured source that were lost.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"source"},
 		Read: func(emit func(float64, ...string)) {
 			for _, s := range m.Service.Sources() {
 				emit(float64(s.Dropped), s.Name)

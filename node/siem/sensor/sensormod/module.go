@@ -62,7 +62,15 @@ func New(
 	tree *tree.Tree, policy *policymod.Module, masking *maskingmod.Module, settings *settingsmod.Module,
 	enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module,
 ) *Module {
-	m := &Module{tree: tree, policy: policy, masking: masking, settings: settings, enrich: enrich, events: events, detection: detection}
+	m := &Module{
+		tree:      tree,
+		policy:    policy,
+		masking:   masking,
+		settings:  settings,
+		enrich:    enrich,
+		events:    events,
+		detection: detection,
+	}
 	m.tree.Throttle = func(ctx context.Context, c net.Conn) net.Conn { return m.Governor.Bucket().Conn(ctx, c) }
 	m.detection.Raise = m.Raise
 	m.policy.Counters = m.counters
@@ -87,11 +95,29 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	m.Lifecycle.Add(
-		lifecycle.Service{Name: "repeats", Order: 110, Budget: time.Second, Close: m.flushRepeats, Why: "nobody raises an alert any more, and the intake still takes the counts"},
-		lifecycle.Service{Name: "capture", Order: 380, Budget: 5 * time.Second, Run: m.Service.Run, Why: "no new packets: flows end and their alerts come out"},
+		lifecycle.Service{
+			Name:   "repeats",
+			Order:  110,
+			Budget: time.Second,
+			Close:  m.flushRepeats,
+			Why:    "nobody raises an alert any more, and the intake still takes the counts",
+		},
+		lifecycle.Service{
+			Name:   "capture",
+			Order:  380,
+			Budget: 5 * time.Second,
+			Run:    m.Service.Run,
+			Why:    "no new packets: flows end and their alerts come out",
+		},
 	)
 	if m.events.Store != nil {
-		m.Lifecycle.Add(lifecycle.Service{Name: "priority of the store", Order: 150, Budget: time.Second, Run: m.prioritizeCapture, Why: "it only looks at the store"})
+		m.Lifecycle.Add(lifecycle.Service{
+			Name:   "priority of the store",
+			Order:  150,
+			Budget: time.Second,
+			Run:    m.prioritizeCapture,
+			Why:    "it only looks at the store",
+		})
 	}
 	m.registerEvidenceMetrics()
 	m.Health.Add("evidence", m.checkEvidence)

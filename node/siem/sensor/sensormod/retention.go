@@ -36,8 +36,17 @@ func (m *Module) openEvidence() (err error) {
 		}
 	}
 	m.Evidence, err = evidence.NewStore(evidence.StoreConfig{
-		Vault: sealfile.Vault{Sealer: m.Cred.Sealer}, Dir: e.Dir, FilesMax: e.Files, BytesMax: e.Bytes, Hooks: &evidence.Hooks{Decisions: m.decisions, ExpiryNow: m.Clock.Now},
-		Limits: evidence.Limits{RingBytes: int(e.RingBytes), Before: e.Before, After: e.After, Bytes: int(e.CutBytes)},
+		Vault:    sealfile.Vault{Sealer: m.Cred.Sealer},
+		Dir:      e.Dir,
+		FilesMax: e.Files,
+		BytesMax: e.Bytes,
+		Hooks:    &evidence.Hooks{Decisions: m.decisions, ExpiryNow: m.Clock.Now},
+		Limits: evidence.Limits{
+			RingBytes: int(e.RingBytes),
+			Before:    e.Before,
+			After:     e.After,
+			Bytes:     int(e.CutBytes),
+		},
 	})
 	return err
 }
@@ -67,7 +76,8 @@ func (m *Module) watchEvidence(ctx context.Context) error {
 	for {
 		if m.Evidence.Stats().Files > 0 {
 			if err := m.Evidence.Review(); err != nil && ctx.Err() == nil {
-				m.Log.Warn("evidence is ranked by earlier decisions: groups and incidents could not be read", "error", err)
+				m.Log.Warn("evidence is ranked by earlier decisions: groups and incidents could not be read",
+					"error", err)
 			}
 		}
 		select {
@@ -84,11 +94,13 @@ func (m *Module) watchEvidence(ctx context.Context) error {
 
 func (m *Module) logLosses(previous, st evidence.Stats) {
 	if st.NoRoom > previous.NoRoom {
-		m.Log.Warn(noSpaceMessage, "alerts", st.NoRoom-previous.NoRoom, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
+		m.Log.Warn(noSpaceMessage, "alerts", st.NoRoom-previous.NoRoom, "bytes_max", st.BytesMax,
+			"files_max", st.FilesMax)
 	}
 	if countNotStored(st) > countNotStored(previous) {
 		m.Log.Warn("the packets of some alerts were not kept",
-			"too_many", st.Refused-previous.Refused, "disk_slow", st.Lost-previous.Lost, "disk_errors", st.Failed-previous.Failed, "error", st.Error)
+			"too_many", st.Refused-previous.Refused, "disk_slow", st.Lost-previous.Lost,
+			"disk_errors", st.Failed-previous.Failed, "error", st.Error)
 	}
 	if st.Displaced > previous.Displaced {
 		m.Log.Warn("evidence of open alert groups or incidents was deleted: it exceeded evidence.bytes or evidence.files",
@@ -106,11 +118,15 @@ func (m *Module) checkEvidence(context.Context) (telemetry.State, string) {
 func evidenceHealth(st evidence.Stats, now time.Time) (telemetry.State, string) {
 	switch {
 	case now.Sub(st.LastNoRoom) < lossWarningDuration && !st.LastNotKept.After(st.LastNoRoom):
-		return telemetry.Degraded, fmt.Sprintf("evidence has no room: the packets of %d alerts were not kept; close alert groups, or raise evidence.bytes", st.NoRoom)
+		return telemetry.Degraded, fmt.Sprintf("evidence has no room: the packets of %d alerts were not kept; close alert groups, or raise evidence.bytes",
+			st.NoRoom)
 	case now.Sub(st.LastNotKept) < lossWarningDuration:
-		return telemetry.Degraded, fmt.Sprintf("the packets of %d alerts were not kept: %d came too fast, %d met a slow disk, %d a disk error", countNotStored(st), st.Refused, st.Lost, st.Failed)
+		return telemetry.Degraded, fmt.Sprintf(
+			"the packets of %d alerts were not kept: %d came too fast, %d met a slow disk, %d a disk error",
+			countNotStored(st), st.Refused, st.Lost, st.Failed)
 	case now.Sub(st.LastDisplaced) < lossWarningDuration:
-		return telemetry.Degraded, fmt.Sprintf("evidence is full: %d files of open alert groups or incidents were deleted; raise evidence.bytes, or suppress noisy rules", st.Displaced)
+		return telemetry.Degraded, fmt.Sprintf("evidence is full: %d files of open alert groups or incidents were deleted; raise evidence.bytes, or suppress noisy rules",
+			st.Displaced)
 	}
 	return telemetry.OK, ""
 }
@@ -122,14 +138,26 @@ func (m *Module) EvidenceStatus() *api.EvidenceStatus {
 		return nil
 	}
 	out := &api.EvidenceStatus{
-		Files: st.Files, Bytes: st.Bytes, Written: st.Written, Removed: st.Removed, NotKept: countNotStored(st) + st.NoRoom, Error: st.Error,
-		FilesMax: st.FilesMax, BytesMax: st.BytesMax, Displaced: st.Displaced,
+		Files:     st.Files,
+		Bytes:     st.Bytes,
+		Written:   st.Written,
+		Removed:   st.Removed,
+		NotKept:   countNotStored(st) + st.NoRoom,
+		Error:     st.Error,
+		FilesMax:  st.FilesMax,
+		BytesMax:  st.BytesMax,
+		Displaced: st.Displaced,
 	}
 	if out.Error == "" && time.Since(st.LastNoRoom) < lossWarningDuration {
 		out.Error = noSpaceMessage
 	}
 	for i, l := range st.Levels {
-		out.Levels = append(out.Levels, api.EvidenceReach{Level: alert.Level(i + 1).String(), Files: l.Files, Oldest: l.Oldest, RemovedUpTo: l.RemovedUpTo})
+		out.Levels = append(out.Levels, api.EvidenceReach{
+			Level:       alert.Level(i + 1).String(),
+			Files:       l.Files,
+			Oldest:      l.Oldest,
+			RemovedUpTo: l.RemovedUpTo,
+		})
 		if l.Files > 0 && (out.Oldest.IsZero() || l.Oldest.Before(out.Oldest)) {
 			out.Oldest = l.Oldest
 		}
@@ -145,15 +173,29 @@ func (m *Module) registerEvidenceMetrics() {
 			}
 		}})
 	}
-	addMetric(telemetry.Gauge, "fengsui_evidence_files", "Files of alerts' packets on disk.", func(e *api.EvidenceStatus) uint64 { return e.Files })
-	addMetric(telemetry.Gauge, "fengsui_evidence_bytes", "Size of those files.", func(e *api.EvidenceStatus) uint64 { return e.Bytes })
-	addMetric(telemetry.Gauge, "fengsui_evidence_bytes_max", "Limit of that size.", func(e *api.EvidenceStatus) uint64 { return e.BytesMax })
-	addMetric(telemetry.Counter, "fengsui_evidence_written_total", "Files of alerts' packets written.", func(e *api.EvidenceStatus) uint64 { return e.Written })
-	addMetric(telemetry.Counter, "fengsui_evidence_removed_total", "Files of alerts' packets removed to make room.", func(e *api.EvidenceStatus) uint64 { return e.Removed })
-	addMetric(telemetry.Counter, "fengsui_evidence_displaced_total", "Removed files that an open alert group or an incident protected.", func(e *api.EvidenceStatus) uint64 { return e.Displaced })
-	addMetric(telemetry.Counter, "fengsui_evidence_not_kept_total", "Alerts whose packets were not kept.", func(e *api.EvidenceStatus) uint64 { return e.NotKept })
+	addMetric(telemetry.Gauge, "fengsui_evidence_files", "Files of alerts' packets on disk.",
+		func(e *api.EvidenceStatus) uint64 { return e.Files })
+	addMetric(telemetry.Gauge, "fengsui_evidence_bytes", "Size of those files.", func(e *api.EvidenceStatus) uint64 {
+		return e.Bytes
+	})
+	addMetric(telemetry.Gauge, "fengsui_evidence_bytes_max", "Limit of that size.", func(e *api.EvidenceStatus) uint64 {
+		return e.BytesMax
+	})
+	addMetric(telemetry.Counter, "fengsui_evidence_written_total", "Files of alerts' packets written.",
+		func(e *api.EvidenceStatus) uint64 { return e.Written })
+	addMetric(telemetry.Counter, "fengsui_evidence_removed_total", "Files of alerts' packets removed to make room.",
+		func(e *api.EvidenceStatus) uint64 { return e.Removed })
+	addMetric(telemetry.Counter, "fengsui_evidence_displaced_total",
+		"Removed files that an open alert group or an incident protected.", func(e *api.EvidenceStatus) uint64 {
+			return e.Displaced
+		})
+	addMetric(telemetry.Counter, "fengsui_evidence_not_kept_total", "Alerts whose packets were not kept.",
+		func(e *api.EvidenceStatus) uint64 { return e.NotKept })
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_evidence_reach_seconds", Help: "How far back no file of a level was removed.", Kind: telemetry.Gauge, Labels: []string{"level"},
+		Name:   "fengsui_evidence_reach_seconds",
+		Help:   "How far back no file of a level was removed.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"level"},
 		Read: func(emit func(float64, ...string)) {
 			if st := m.EvidenceStatus(); st != nil {
 				for _, l := range st.Levels {

@@ -35,29 +35,51 @@ type EvidenceRequest struct {
 
 // EvidenceRoutes declares the route that serves stored packets and files.
 func EvidenceRoutes(s *api.Router, evidence EvidenceService) {
-	o := api.Operation{Method: "POST", Path: api.RouteEvidence, ID: "evidence", Approval: user.ApproveRaw, Fetch: true, Need: user.RightRaw, Waits: true, Summary: "The packets behind an alert, as pcapng, or a file that was kept"}
-	huma.Register(s.Huma, o.Describe("evidence"), func(_ context.Context, in *api.Body[EvidenceRequest]) (*huma.StreamResponse, error) {
-		return &huma.StreamResponse{Body: func(ctx huma.Context) {
-			_, w := humago.Unwrap(ctx)
-			content, err := evidence.Open(ctx.Context(), in.Body)
-			if err != nil {
-				api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))
-				return
-			}
-			defer func() { _ = content.Close() }()
-			api.Stream(w, "application/octet-stream", func() error {
-				_, err := io.Copy(w, content)
-				return err
-			})
-		}}, nil
-	})
+	o := api.Operation{
+		Method:   "POST",
+		Path:     api.RouteEvidence,
+		ID:       "evidence",
+		Approval: user.ApproveRaw,
+		Fetch:    true,
+		Need:     user.RightRaw,
+		Waits:    true,
+		Summary:  "The packets behind an alert, as pcapng, or a file that was kept",
+	}
+	huma.Register(s.Huma, o.Describe("evidence"),
+		func(_ context.Context, in *api.Body[EvidenceRequest]) (*huma.StreamResponse, error) {
+			return &huma.StreamResponse{Body: func(ctx huma.Context) {
+				_, w := humago.Unwrap(ctx)
+				content, err := evidence.Open(ctx.Context(), in.Body)
+				if err != nil {
+					api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))
+					return
+				}
+				defer func() { _ = content.Close() }()
+				api.Stream(w, "application/octet-stream", func() error {
+					_, err := io.Copy(w, content)
+					return err
+				})
+			}}, nil
+		})
 }
 
 // ReplayRoutes declares the routes that replay captures.
-func ReplayRoutes(s *api.Router, replay func(ctx context.Context, name string, capture io.Reader) (api.Replay, error), replays ReplayService) {
+func ReplayRoutes(
+	s *api.Router,
+	replay func(ctx context.Context, name string, capture io.Reader) (api.Replay, error),
+	replays ReplayService,
+) {
 	const tag = "replays"
 	uploadRoutes(s, replay)
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteReplays, ID: "start-replay", Audited: true, Need: user.RightSystem, Waits: true, Summary: "Run a capture file through the node's detection"}, func(ctx context.Context, in *api.Body[api.ReplayRequest]) (api.Replay, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    api.RouteReplays,
+		ID:      "start-replay",
+		Audited: true,
+		Need:    user.RightSystem,
+		Waits:   true,
+		Summary: "Run a capture file through the node's detection",
+	}, func(ctx context.Context, in *api.Body[api.ReplayRequest]) (api.Replay, error) {
 		r := in.Body
 		if err := s.CheckPath(ctx, r.Path); err != nil {
 			return api.Replay{}, err
@@ -71,14 +93,27 @@ func ReplayRoutes(s *api.Router, replay func(ctx context.Context, name string, c
 		}
 		return replays.Wait(ctx, job.ID)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteReplays, ID: "replays", Need: user.RightSystem, Summary: "The replay jobs since the node started, newest first"}, func(ctx context.Context, _ *api.NoInput) ([]api.Replay, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteReplays,
+		ID:      "replays",
+		Need:    user.RightSystem,
+		Summary: "The replay jobs since the node started, newest first",
+	}, func(ctx context.Context, _ *api.NoInput) ([]api.Replay, error) {
 		return replays.Replays(ctx)
 	})
 	type one struct {
 		ID   string `path:"id"`
 		Wait bool   `query:"wait" doc:"answer when the job has ended"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteReplay, ID: "replay", Need: user.RightSystem, Waits: true, Summary: "One replay job"}, func(ctx context.Context, in *one) (api.Replay, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteReplay,
+		ID:      "replay",
+		Need:    user.RightSystem,
+		Waits:   true,
+		Summary: "One replay job",
+	}, func(ctx context.Context, in *one) (api.Replay, error) {
 		if in.Wait {
 			return replays.Wait(ctx, in.ID)
 		}
@@ -87,13 +122,26 @@ func ReplayRoutes(s *api.Router, replay func(ctx context.Context, name string, c
 	type job struct {
 		ID string `path:"id"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: api.RouteReplay, ID: "cancel-replay", Need: user.RightSystem, Summary: "Stop a replay; what it has raised stays"}, func(ctx context.Context, in *job) (api.Replay, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    api.RouteReplay,
+		ID:      "cancel-replay",
+		Need:    user.RightSystem,
+		Summary: "Stop a replay; what it has raised stays",
+	}, func(ctx context.Context, in *job) (api.Replay, error) {
 		return replays.Cancel(ctx, in.ID)
 	})
 }
 
 func upwardRoutes(s *api.Router, setUpward func(context.Context, api.Upward) (api.Upward, error)) {
-	api.Handle(s, "node", api.Operation{Method: "PUT", Path: api.RouteUpward, ID: "set-upward", Audited: true, Need: user.RightSystem, Summary: "Change what records may use of the line upward"}, func(ctx context.Context, in *api.Body[api.Upward]) (api.Upward, error) {
+	api.Handle(s, "node", api.Operation{
+		Method:  "PUT",
+		Path:    api.RouteUpward,
+		ID:      "set-upward",
+		Audited: true,
+		Need:    user.RightSystem,
+		Summary: "Change what records may use of the line upward",
+	}, func(ctx context.Context, in *api.Body[api.Upward]) (api.Upward, error) {
 		return setUpward(ctx, in.Body)
 	})
 }

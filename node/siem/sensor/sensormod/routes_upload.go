@@ -38,24 +38,37 @@ func (u *upload) Read(p []byte) (int, error) {
 	_ = u.controller.SetReadDeadline(time.Time{})
 	if _, over := errors.AsType[*http.MaxBytesError](err); over {
 		err = uploadTooLarge()
-	} else if err != nil && !errors.Is(err, io.EOF) { // not wrapped, or an unexpected EOF would look like a file that was truncated before the upload
+	} else if err != nil && !errors.Is(err, io.EOF) {
+		// not wrapped, or an unexpected EOF would look like a file that was truncated before the upload
 		err = fmt.Errorf("the upload broke off: %s", err.Error())
 	}
 	return n, err
 }
 
 func uploadTooLarge() *api.Problem {
-	return api.Problemf(api.CodeTooLarge, "compress it with gzip, split it with editcap -c, or run `fengsui capture replay` on the node's machine", "a capture may have at most %d MiB", api.UploadBytesMax>>20)
+	return api.Problemf(api.CodeTooLarge,
+		"compress it with gzip, split it with editcap -c, or run `fengsui capture replay` on the node's machine",
+		"a capture may have at most %d MiB", api.UploadBytesMax>>20)
 }
 
 func uploadRoutes(s *api.Router, replay func(ctx context.Context, name string, capture io.Reader) (api.Replay, error)) {
 	o := api.Operation{
-		Method: "POST", Path: api.RouteReplayUpload, ID: "upload-capture", Need: user.RightSystem, Waits: true, Streams: true,
+		Method:  "POST",
+		Path:    api.RouteReplayUpload,
+		ID:      "upload-capture",
+		Need:    user.RightSystem,
+		Waits:   true,
+		Streams: true,
 		Summary: "Run an uploaded capture through the node's detection",
-		Text:    "The body is a pcap or pcapng file of at most 1 GiB, plain or compressed with gzip, zstd or lz4. It is read while it arrives and is not kept. The answer comes when its alerts are in the ledger.",
+		Text: "The body is a pcap or pcapng file of at most 1 GiB, plain or compressed with gzip, zstd or lz4. " +
+			"It is read while it arrives and is not kept. The answer comes when its alerts are in the ledger.",
 	}
 	described := o.Describe("replays")
-	described.RequestBody = &huma.RequestBody{Content: map[string]*huma.MediaType{"application/octet-stream": {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}}}
+	described.RequestBody = &huma.RequestBody{
+		Content: map[string]*huma.MediaType{
+			"application/octet-stream": {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}},
+		},
+	}
 	huma.Register(s.Huma, described, func(ctx context.Context, in *upload) (*api.Response[api.Replay], error) {
 		job, p := replayUpload(ctx, s, replay, o.ID, in)
 		if s.Core.Recorder != nil {
@@ -72,7 +85,13 @@ func uploadRoutes(s *api.Router, replay func(ctx context.Context, name string, c
 	})
 }
 
-func replayUpload(ctx context.Context, s *api.Router, replay func(ctx context.Context, name string, capture io.Reader) (api.Replay, error), call string, in *upload) (api.Replay, *api.Problem) {
+func replayUpload(
+	ctx context.Context,
+	s *api.Router,
+	replay func(ctx context.Context, name string, capture io.Reader) (api.Replay, error),
+	call string,
+	in *upload,
+) (api.Replay, *api.Problem) {
 	if in.length > api.UploadBytesMax {
 		return api.Replay{}, uploadTooLarge()
 	}

@@ -56,7 +56,10 @@ func (m *Module) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) 
 // tuneGC sets the garbage collector's pace, once per process. A busy node with a small heap would otherwise collect ten
 // times a second. A share above 60% saves 4% of the CPU in the packet benchmark, but lets the heap grow by hundreds of
 // MB.
-var tuneGC = sync.OnceFunc(gctune.Adaptive{Quiet: gctune.Pace{Percent: 60}, Busy: gctune.Pace{Percent: 60, Bytes: 48 << 20}}.Keep)
+var tuneGC = sync.OnceFunc(gctune.Adaptive{
+	Quiet: gctune.Pace{Percent: 60},
+	Busy:  gctune.Pace{Percent: 60, Bytes: 48 << 20},
+}.Keep)
 
 // openSensor connects capture sources and replays to detection and to the ledger's intake.
 func (m *Module) openSensor() error {
@@ -70,15 +73,24 @@ func (m *Module) openSensor() error {
 		tuneGC()
 	}
 	m.Governor = governor.New(governor.Config{
-		Limits: governor.Limits{CPU: g.CPU, Memory: g.Memory, Link: g.Link, Upward: g.Upward}, Logger: m.Log.With("part", "governor"),
-		Alarm: m.raiseOverloadAlert,
+		Limits: governor.Limits{CPU: g.CPU, Memory: g.Memory, Link: g.Link, Upward: g.Upward},
+		Logger: m.Log.With("part", "governor"),
+		Alarm:  m.raiseOverloadAlert,
 	})
 	cfg := sensor.Config{
-		Site: m.Site, Node: m.Config.Node, Intake: m.Intake, FoldWindow: m.Config.FoldWindow, FoldsMax: m.Limits.Value(limits.FoldedAlerts), Logger: log,
+		Site:       m.Site,
+		Node:       m.Config.Node,
+		Intake:     m.Intake,
+		FoldWindow: m.Config.FoldWindow,
+		FoldsMax:   m.Limits.Value(limits.FoldedAlerts),
+		Logger:     log,
 		Pipeline: pipeline.Config{
-			IgnoreChecksums: !m.Config.ChecksumValidation, Repairs: repairs(m.Config.Mirror), Files: files, Budget: m.trafficMemory(),
-			Flow:   flow.Config{FlowsMax: m.Limits.Value(limits.Flows)},
-			Frames: func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
+			IgnoreChecksums: !m.Config.ChecksumValidation,
+			Repairs:         repairs(m.Config.Mirror),
+			Files:           files,
+			Budget:          m.trafficMemory(),
+			Flow:            flow.Config{FlowsMax: m.Limits.Value(limits.Flows)},
+			Frames:          func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
 		},
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return m.detection.Worker(emit) },
 		NewEvaluator: func(emit func(*alert.Alert)) sensor.Evaluator {
@@ -86,9 +98,16 @@ func (m *Module) openSensor() error {
 			j.Cover = m.masking.MaskAlert
 			return j
 		},
-		Hints:    m.Hints,
-		OpenFile: openFile, OpenInterface: openInterface(m.Config.Limits.Workers),
-		Events: m.events.Journal, Zones: m.enrich.Zones, Assets: m.enrich.Assets, Home: m.enrich.Inside, Enrich: m.enrich.TagTraffic, Governor: m.Governor, Background: tasks,
+		Hints:         m.Hints,
+		OpenFile:      openFile,
+		OpenInterface: openInterface(m.Config.Limits.Workers),
+		Events:        m.events.Journal,
+		Zones:         m.enrich.Zones,
+		Assets:        m.enrich.Assets,
+		Home:          m.enrich.Inside,
+		Enrich:        m.enrich.TagTraffic,
+		Governor:      m.Governor,
+		Background:    tasks,
 	}
 	if err := m.openEvidence(); err != nil {
 		return err
@@ -152,7 +171,12 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	if c.Store == "" {
 		return out, nil, nil
 	}
-	keep := file.StoreConfig{Vault: sealfile.Vault{Sealer: m.Cred.Sealer}, Dir: c.Store, BytesMax: c.StoreBytes, FilesMax: c.StoreFiles}
+	keep := file.StoreConfig{
+		Vault:    sealfile.Vault{Sealer: m.Cred.Sealer},
+		Dir:      c.Store,
+		BytesMax: c.StoreBytes,
+		FilesMax: c.StoreFiles,
+	}
 	if c.Judge && m.ScanFiles != nil {
 		m.ScanFiles(out, &keep)
 	}
@@ -184,7 +208,12 @@ func openInterface(workers int) func(c sensor.Source, notice func(error)) ([]sou
 			rings = runtime.NumCPU()
 		}
 		return source.Live(c.Interface, rings, source.LiveOptions{
-			SnapLen: c.SnapLen, RingBytes: int(c.RingBytes), NoPromisc: !c.Promiscuous, Filter: c.Filter, Notice: notice, BlockTimeout: blockTimeout,
+			SnapLen:      c.SnapLen,
+			RingBytes:    int(c.RingBytes),
+			NoPromisc:    !c.Promiscuous,
+			Filter:       c.Filter,
+			Notice:       notice,
+			BlockTimeout: blockTimeout,
 		}), nil
 	}
 }
@@ -203,8 +232,13 @@ func openFile(c sensor.Source, rebase bool) (source.Source, error) {
 // raiseOverloadAlert raises an alert because an overloaded node inspects less, which may be an attacker's goal.
 func (m *Module) raiseOverloadAlert(s governor.Status) {
 	m.Raise(&alert.Alert{
-		Detector: alert.Collection, Rule: "overloaded", Class: "Sensor overloaded", Grade: alert.Medium, Indicator: m.Config.Node,
-		Msg:      fmt.Sprintf("node %s is beyond its limits and inspects less: processors %.0f %%, memory %.0f %%", m.Config.Node, s.CPU, s.Memory),
+		Detector:  alert.Collection,
+		Rule:      "overloaded",
+		Class:     "Sensor overloaded",
+		Grade:     alert.Medium,
+		Indicator: m.Config.Node,
+		Msg: fmt.Sprintf("node %s is beyond its limits and inspects less: processors %.0f %%, memory %.0f %%",
+			m.Config.Node, s.CPU, s.Memory),
 		Metadata: map[string][]string{"title_zh": {"节点负载超限，检测已降级：" + m.Config.Node}},
 	})
 }

@@ -30,9 +30,11 @@ func reportCommand() command.Command {
 				if len(r.Months) > 0 {
 					r.Months = append(r.Months, r.Year)
 				}
-				table := terminal.NewTable("month", "availability", "planned downtime", "unplanned downtime", "target met")
+				table := terminal.NewTable("month", "availability", "planned downtime", "unplanned downtime",
+					"target met")
 				for _, p := range r.Months {
-					table.Row(p.Month, fmt.Sprintf("%.3f %%", p.Percent), seconds(p.Planned), seconds(p.Unplanned), command.YesNo(p.Met))
+					table.Row(p.Month, fmt.Sprintf("%.3f %%", p.Percent), seconds(p.Planned), seconds(p.Unplanned),
+						command.YesNo(p.Met))
 				}
 				err = table.Print(f.Env.Stdout)
 				for _, w := range r.Windows {
@@ -46,11 +48,13 @@ func reportCommand() command.Command {
 func seconds(n int64) string { return (time.Duration(n) * time.Second).String() }
 
 func describe(f *command.Flags, w availability.MaintenanceWindow) string {
-	return f.Sprintf("maintenance %s from %s to %s: %s", w.ID, command.FormatTime(w.From), command.FormatTime(w.To), command.OneLine(w.Reason)) + "\n"
+	return f.Sprintf("maintenance %s from %s to %s: %s", w.ID, command.FormatTime(w.From), command.FormatTime(w.To),
+		command.OneLine(w.Reason)) + "\n"
 }
 
 func announceCommand() command.Command {
-	return command.ForNode("availability announce", "REASON --for DURATION [--from TIME]", 1, 1, "announce a maintenance window",
+	return command.ForNode("availability announce", "REASON --for DURATION [--from TIME]", 1, 1,
+		"announce a maintenance window",
 		`Downtime inside the window is reported as planned. It begins now, or at a later --from, and lasts at most 7 days.
 
     fengsui availability announce 'new power supply' --for 2h`, func(f *command.Flags) command.Action {
@@ -69,7 +73,9 @@ func announceCommand() command.Command {
 				}
 				w.To = w.From.Add(*length)
 				w, err = api.Post[availability.MaintenanceWindow](ctx, c, RouteWindows, w)
-				return command.Present(f, w, err, func(w availability.MaintenanceWindow) string { return describe(f, w) })
+				return command.Present(f, w, err, func(w availability.MaintenanceWindow) string {
+					return describe(f, w)
+				})
 			}
 		})
 }
@@ -81,7 +87,9 @@ func cancelCommand() command.Command {
     fengsui availability cancel 7f3a9c2e`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				done, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteWindow, f.Args[0]), nil, nil)
-				return command.Present(f, done, err, func(struct{}) string { return f.Sprintf("maintenance %s is cancelled", f.Args[0]) + "\n" })
+				return command.Present(f, done, err, func(struct{}) string {
+					return f.Sprintf("maintenance %s is cancelled", f.Args[0]) + "\n"
+				})
 			}
 		})
 }

@@ -36,22 +36,55 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = availability.New(availability.Config{
-		Site: m.Site, Node: m.Config.Node, Docs: m.Documents(), Observations: m.Observations, Logger: m.Log.With("part", "availability"),
-		Serving: func(ctx context.Context) bool { return m.Cluster.Catchup(ctx) == nil && m.Cluster.ReadOnly() == nil },
+		Site:         m.Site,
+		Node:         m.Config.Node,
+		Docs:         m.Documents(),
+		Observations: m.Observations,
+		Logger:       m.Log.With("part", "availability"),
+		Serving: func(ctx context.Context) bool {
+			return m.Cluster.Catchup(ctx) == nil && m.Cluster.ReadOnly() == nil
+		},
 	})
-	m.Lifecycle.Add(lifecycle.Service{Name: "availability", Order: 411, Budget: 4 * time.Second, Run: m.svc.Run, Restart: true, Why: "it notes until when the node was in service"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "availability",
+		Order:   411,
+		Budget:  4 * time.Second,
+		Run:     m.svc.Run,
+		Restart: true,
+		Why:     "it notes until when the node was in service",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) {
 	const tag = "availability"
-	api.HandleStored(r, tag, api.Operation{Method: "GET", Path: RouteAvailability, ID: "availability", Need: user.RightLook, Summary: "The site's availability by month"},
+	api.HandleStored(r, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteAvailability,
+		ID:      "availability",
+		Need:    user.RightLook,
+		Summary: "The site's availability by month",
+	},
 		func(context.Context, *api.NoInput) (availability.AvailabilityReport, error) { return m.svc.Report() })
-	api.HandleStored(r, tag, api.Operation{Method: "POST", Path: RouteWindows, ID: "announce-maintenance", Need: user.RightSystem, Summary: "Announce a maintenance window"},
-		func(ctx context.Context, in *api.Body[availability.MaintenanceWindow]) (availability.MaintenanceWindow, error) {
+	api.HandleStored(r, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteWindows,
+		ID:      "announce-maintenance",
+		Need:    user.RightSystem,
+		Summary: "Announce a maintenance window",
+	},
+		func(
+			ctx context.Context, in *api.Body[availability.MaintenanceWindow],
+		) (availability.MaintenanceWindow, error) {
 			return m.svc.Announce(ctx, in.Body)
 		})
-	api.HandleStored(r, tag, api.Operation{Method: "DELETE", Path: RouteWindow, ID: "cancel-maintenance", Need: user.RightSystem, Summary: "Cancel a maintenance window that has not begun"},
+	api.HandleStored(r, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteWindow,
+		ID:      "cancel-maintenance",
+		Need:    user.RightSystem,
+		Summary: "Cancel a maintenance window that has not begun",
+	},
 		func(ctx context.Context, in *api.PathName) (struct{}, error) {
 			return struct{}{}, m.svc.Cancel(ctx, in.ID)
 		})

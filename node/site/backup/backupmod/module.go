@@ -46,7 +46,14 @@ func (m *Module) open(h *module.Host) error {
 	m.registerMetrics()
 	m.Health.Add("backup", m.svc.Check)
 	if m.Standalone {
-		m.Lifecycle.Add(lifecycle.Service{Name: "backup", Order: 460, Budget: 10 * time.Second, Run: m.svc.Run, Restart: true, Why: "it reads the ledger and uses the uplink"})
+		m.Lifecycle.Add(lifecycle.Service{
+			Name:    "backup",
+			Order:   460,
+			Budget:  10 * time.Second,
+			Run:     m.svc.Run,
+			Restart: true,
+			Why:     "it reads the ledger and uses the uplink",
+		})
 	}
 	return nil
 }

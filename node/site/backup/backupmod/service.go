@@ -45,11 +45,13 @@ func (s segmentSource) Pieces(ctx context.Context, d archive.Digest, first, coun
 // Backup copies the site to a directory on this machine, or to the destination of scheduled backups.
 func (m *Module) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, error) {
 	if within, err := filepath.Rel(m.Config.Data, r.To); err == nil && filepath.IsLocal(within) {
-		return api.Backup{}, api.Problemf(api.CodeBadRequest, "a backup should survive the disk", "%s lies inside the data directory", r.To)
+		return api.Backup{}, api.Problemf(api.CodeBadRequest, "a backup should survive the disk",
+			"%s lies inside the data directory", r.To)
 	}
 	made, err := m.svc.Take(ctx, r.To)
 	if err != nil {
-		return api.Backup{}, api.Problemf(api.CodeRefused, "", "no backup was made: %v", err) // the caller can fix these: no recovery key, another site's directory, a full disk
+		// the caller can fix these: no recovery key, another site's directory, a full disk
+		return api.Backup{}, api.Problemf(api.CodeRefused, "", "no backup was made: %v", err)
 	}
 	return made, nil
 }
@@ -60,10 +62,20 @@ const childBackupsDir = "backups"
 func (m *Module) openBackups() error {
 	m.svc = &backup.Manager{
 		Site: backup.Site{
-			Node: m.Config.Node, Version: m.Version, Credentials: m.Cred, State: m.mesh.State.Copy, ListSegments: m.segments, Pieces: segmentSource{m},
-			Tables: func() []fsm.Spec { return m.mesh.Tables(m.Site) }, Contents: m.contents,
+			Node:         m.Config.Node,
+			Version:      m.Version,
+			Credentials:  m.Cred,
+			State:        m.mesh.State.Copy,
+			ListSegments: m.segments,
+			Pieces:       segmentSource{m},
+			Tables:       func() []fsm.Spec { return m.mesh.Tables(m.Site) },
+			Contents:     m.contents,
 		},
-		Data: m.Config.Data, Archive: filepath.Join(m.Config.Data, format.ArchiveDir), Ensure: m.storage.Archive.Ensure, Plan: m.backupPlan, Logger: m.Log.With("part", "backup"),
+		Data:    m.Config.Data,
+		Archive: filepath.Join(m.Config.Data, format.ArchiveDir),
+		Ensure:  m.storage.Archive.Ensure,
+		Plan:    m.backupPlan,
+		Logger:  m.Log.With("part", "backup"),
 		Open: func(ctx context.Context) (net.Conn, error) {
 			conn, err := m.tree.Up.Open(ctx, link.KindBackup)
 			if err != nil {
@@ -72,11 +84,16 @@ func (m *Module) openBackups() error {
 			return m.tree.Throttle(ctx, conn), nil
 		},
 	}
-	m.store = &backup.Store{Dir: filepath.Join(m.Config.Data, childBackupsDir), Name: m.Config.Site + "/" + m.Config.Node, Quota: func() int64 { return m.Live.Load().Backup.Quota }}
+	m.store = &backup.Store{
+		Dir:   filepath.Join(m.Config.Data, childBackupsDir),
+		Name:  m.Config.Site + "/" + m.Config.Node,
+		Quota: func() int64 { return m.Live.Load().Backup.Quota },
+	}
 	m.store.Handlers = map[string]backup.Handler{}
-	m.tree.Replicate(link.KindBackup, m.store.Serve, func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
-		return m.Uplink(ctx, parent, open)
-	})
+	m.tree.Replicate(link.KindBackup, m.store.Serve,
+		func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
+			return m.Uplink(ctx, parent, open)
+		})
 	return nil
 }
 
@@ -84,7 +101,12 @@ func (m *Module) openBackups() error {
 func (m *Module) HandleRequest(kind string, h backup.Handler) { m.store.Handlers[kind] = h }
 
 func (m *Module) contents(w *backup.Writer) (any, error) {
-	return nodefiles.Node{Config: m.Live.Load(), Observations: m.Observations, Files: m.BackupFiles, ChildBackups: m.store.Dir}.Save(w)
+	return nodefiles.Node{
+		Config:       m.Live.Load(),
+		Observations: m.Observations,
+		Files:        m.BackupFiles,
+		ChildBackups: m.store.Dir,
+	}.Save(w)
 }
 
 func (m *Module) backupPlan() backup.Plan {
@@ -98,7 +120,10 @@ func (m *Module) backupPlan() backup.Plan {
 
 func (m *Module) registerMetrics() {
 	m.AddFamily(telemetry.Family{
-		Name: "fengsui_child_backup_bytes", Help: "Disk that the backups of a child take of backup.quota.", Kind: telemetry.Gauge, Labels: []string{"site"},
+		Name:   "fengsui_child_backup_bytes",
+		Help:   "Disk that the backups of a child take of backup.quota.",
+		Kind:   telemetry.Gauge,
+		Labels: []string{"site"},
 		Read: func(emit func(float64, ...string)) {
 			used := m.store.Used()
 			for _, site := range slices.Sorted(maps.Keys(used)) {

@@ -41,8 +41,11 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	if err == nil {
 		given = config.Peek(path, config.Overrides{}).Portable() // without the environment
 	}
-	if bytes.Contains(before, []byte(config.NewSiteDefaults)) && textOf(given.Keys, "capture.external_net") == "any" { // a default, not a user's choice
-		given.Keys = slices.DeleteFunc(given.Keys, func(s config.Setting) bool { return s.Key == "capture.external_net" })
+	// a default, not a user's choice
+	if bytes.Contains(before, []byte(config.NewSiteDefaults)) && textOf(given.Keys, "capture.external_net") == "any" {
+		given.Keys = slices.DeleteFunc(given.Keys, func(s config.Setting) bool {
+			return s.Key == "capture.external_net"
+		})
 	}
 	if _, held := r.contents.Items[itemConfig]; held {
 		if _, err := r.restoreItem(itemConfig, filepath.Join(r.dir, originalFile)); err != nil {
@@ -64,7 +67,12 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	}
 	var text string
 	for {
-		text = header + config.Portable{Keys: slices.Concat(given.Keys, taken), Lists: lists, Zones: cmp.Or(given.Zones, r.Config.Zones)}.YAML()
+		text = header +
+			config.Portable{
+				Keys:  slices.Concat(given.Keys, taken),
+				Lists: lists,
+				Zones: cmp.Or(given.Zones, r.Config.Zones),
+			}.YAML()
 		_, err := config.Parse(path, filepath.Dir(path), []byte(text))
 		if err == nil {
 			break
@@ -76,7 +84,8 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 		}
 	}
 	r.Settings += len(taken)
-	if len(before) > 0 && !bytes.HasPrefix(before, []byte("# Written by `fengsui node ")) { // a hand-written file, which may have comments
+	// a hand-written file, which may have comments
+	if len(before) > 0 && !bytes.HasPrefix(before, []byte("# Written by `fengsui node ")) {
 		if err := durable.WriteFile(filepath.Join(r.dir, previousFile), before, 0o600); err != nil {
 			return nil, err
 		}
@@ -110,7 +119,8 @@ func (r *restorer) dropSetting(taken *[]config.Setting, lists map[string][][]con
 // quotePath returns a path in quotes. A path inside the configuration file's directory is made relative, so that the
 // directory can be moved.
 func (r *restorer) quotePath(file, path string) string {
-	if within, err := filepath.Rel(filepath.Dir(file), path); err == nil && filepath.IsLocal(within) && filepath.Dir(file) == r.dir {
+	if within, err := filepath.Rel(filepath.Dir(file),
+		path); err == nil && filepath.IsLocal(within) && filepath.Dir(file) == r.dir {
 		path = within
 	}
 	return strconv.Quote(path)
@@ -123,7 +133,9 @@ func (r *restorer) adaptKeys(given config.Portable) (taken []config.Setting, err
 		switch {
 		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key), indexOf(given.Keys, s.Key) >= 0:
 		case s.Key == "advertise" && r.listen != textOf(r.Config.Keys, "listen"):
-			r.Changed = append(r.Changed, Note{s.Key, fmt.Sprintf("was %s; left out, since listen is another", s.Text())})
+			r.Changed = append(r.Changed, Note{
+				s.Key, fmt.Sprintf("was %s; left out, since listen is another", s.Text()),
+			})
 		case s.File && strings.HasPrefix(s.Key, "console."): // these are restored together or not at all
 			s.Value = strconv.Quote(r.rebase(s.Text()))
 			certificates, complete = append(certificates, s), complete && exists(s.Text())
@@ -135,7 +147,9 @@ func (r *restorer) adaptKeys(given config.Portable) (taken []config.Setting, err
 			if reason == "" {
 				taken = append(taken, s)
 			} else if s.Key == "passphrase_file" {
-				r.AddMissing(s.Key, "%s, so this node's key is not encrypted; to have that, put the file there and restore again", reason)
+				r.AddMissing(s.Key,
+					"%s, so this node's key is not encrypted; to have that, put the file there and restore again",
+					reason)
 			} else {
 				r.AddMissing(s.Key, "%s", reason)
 			}
@@ -145,7 +159,9 @@ func (r *restorer) adaptKeys(given config.Portable) (taken []config.Setting, err
 		return append(taken, certificates...), nil
 	}
 	for _, s := range certificates {
-		r.AddMissing(s.Key, "was %s; backups hold no keys of the console, which now has a certificate of the site's own authority", s.Text())
+		r.AddMissing(s.Key,
+			"was %s; backups hold no keys of the console, which now has a certificate of the site's own authority",
+			s.Text())
 	}
 	return taken, nil
 }
@@ -171,7 +187,9 @@ func (r *restorer) adaptLists(given config.Portable) (map[string][][]config.Sett
 				continue
 			}
 			if device := textOf(entry, "interface"); !hasInterface(device) {
-				r.AddMissing(name, "%s: this machine has no interface %s; the source stays in %s, and is tried again and again", entryName, device, config.FileName)
+				r.AddMissing(name,
+					"%s: this machine has no interface %s; the source stays in %s, and is tried again and again",
+					entryName, device, config.FileName)
 			}
 			lists[name] = append(lists[name], entry)
 			r.Settings = r.Settings + 1
@@ -198,7 +216,8 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 		s.Value = strconv.Quote(path)
 	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !isLocal(was):
 		host, port, _ := net.SplitHostPort(was) // isLocal has already parsed it
-		old, _, _ := net.SplitHostPort(reachableAddr(textOf(r.Config.Keys, "listen"), textOf(r.Config.Keys, "advertise")))
+		old, _, _ := net.SplitHostPort(reachableAddr(textOf(r.Config.Keys, "listen"),
+			textOf(r.Config.Keys, "advertise")))
 		now, _, _ := net.SplitHostPort(r.listen)
 		if ip, _ := netip.ParseAddr(now); host != old || !ip.IsValid() || ip.IsUnspecified() {
 			return was + " is no address of this machine", nil

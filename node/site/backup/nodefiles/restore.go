@@ -80,8 +80,10 @@ func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *R
 		out.AddMissing("files", "%s: %v; an older backup may lie beside this one", lost, err)
 		return cfg, nil
 	} else if r == nil {
-		out.AddMissing("files", "%s: release %s, which made this backup, left them out. Import reports and intelligence files (--replace) again; "+
-			"set enforce.mode, console.listen, passphrase_file, sources and inputs in %s; events need fengsui store restore", lost, c.Version, config.FileName)
+		out.AddMissing("files",
+			"%s: release %s, which made this backup, left them out. Import reports and intelligence files (--replace) again; "+
+				"set enforce.mode, console.listen, passphrase_file, sources and inputs in %s; events need fengsui store restore",
+			lost, c.Version, config.FileName)
 		return cfg, nil
 	}
 	r.dir, err = filepath.Abs(cfg.Data)
@@ -134,11 +136,16 @@ func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Seal
 		r.Observations += n
 	}
 	if from.err != nil {
-		r.AddMissing("observations", "all observations after the first %d: %v; an older backup may lie beside this one", r.Observations, from.err)
+		r.AddMissing("observations",
+			"all observations after the first %d: %v; an older backup may lie beside this one", r.Observations,
+			from.err)
 		err = nil
 	}
-	if old := reachableAddr(textOf(r.Config.Keys, "listen"), textOf(r.Config.Keys, "advertise")); own["hosts"] > 0 && old != reachableAddr(cfg.Listen, cfg.Advertise) {
-		r.AddMissing("hosts", "the agents of %d hosts look for the site at %s: give this node that address, or enrol each again (fengsui agent enrol)", own["hosts"], old)
+	if old := reachableAddr(textOf(r.Config.Keys, "listen"),
+		textOf(r.Config.Keys, "advertise")); own["hosts"] > 0 && old != reachableAddr(cfg.Listen, cfg.Advertise) {
+		r.AddMissing("hosts",
+			"the agents of %d hosts look for the site at %s: give this node that address, or enrol each again (fengsui agent enrol)",
+			own["hosts"], old)
 	}
 	return errors.Join(err, store.Close())
 }
@@ -166,7 +173,8 @@ func (r *restorer) restoreItem(item, path string) (complete bool, err error) {
 
 func (r *restorer) noteExcluded() {
 	if r.Events {
-		r.AddMissing("events", "flows and logs have a backup of their own: bring them back before the first start (fengsui store restore)")
+		r.AddMissing("events",
+			"flows and logs have a backup of their own: bring them back before the first start (fengsui store restore)")
 	}
 	if r.Evidence > 0 {
 		r.AddMissing("evidence", "%d files with the packets behind alerts", r.Evidence)
@@ -175,7 +183,8 @@ func (r *restorer) noteExcluded() {
 		r.AddMissing("files.store", "%d files kept from the traffic; the reports about them are back", r.Samples)
 	}
 	if len(r.Children) > 0 {
-		r.AddMissing("backups", "the backups that %s kept here: run fengsui node backup there", strings.Join(r.Children, ", "))
+		r.AddMissing("backups", "the backups that %s kept here: run fengsui node backup there",
+			strings.Join(r.Children, ", "))
 	}
 	for _, reason := range r.Unread {
 		r.AddMissing("files", "could not be read when the backup was made: %s", reason)
@@ -191,17 +200,20 @@ func (r *restorer) checkSettingsFile() {
 			Settings config.Values
 		}
 	}
-	if text, err := os.ReadFile(filepath.Join(r.dir, settingsFile)); err != nil || json.Unmarshal(text, &stored) != nil {
+	if text, err := os.ReadFile(filepath.Join(r.dir,
+		settingsFile)); err != nil || json.Unmarshal(text, &stored) != nil {
 		return // most nodes have none
 	}
 	for _, s := range stored.Sources {
 		if name := s.Settings.Text("interface"); !hasInterface(name) {
-			r.AddMissing("capture", "the source %s: this machine has no interface %s (fengsui capture change)", s.Name, name)
+			r.AddMissing("capture", "the source %s: this machine has no interface %s (fengsui capture change)", s.Name,
+				name)
 		}
 	}
 	for _, in := range stored.Inputs {
 		if addr := in.Settings.Text("listen"); !isLocal(addr) {
-			r.AddMissing("inputs", "the input %s: %s is no address of this machine (fengsui input change)", in.Name, addr)
+			r.AddMissing("inputs", "the input %s: %s is no address of this machine (fengsui input change)", in.Name,
+				addr)
 		}
 	}
 }

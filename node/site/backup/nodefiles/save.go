@@ -54,8 +54,9 @@ type nodeInfo struct {
 type Node struct {
 	Config       *config.Config
 	Observations *lwwstore.Store
-	Files        []func() ([]string, error) // list files and directories in the data directory; missing ones are skipped
-	ChildBackups string                     // directory
+	// list files and directories in the data directory; missing ones are skipped
+	Files        []func() ([]string, error)
+	ChildBackups string // directory
 }
 
 // Save adds a node's files to a backup and returns metadata about the node. An unreadable file is recorded there, and
@@ -66,7 +67,12 @@ func (n Node) Save(w *backup.Writer) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &nodeInfo{Data: data, Config: c.Portable(), Samples: countFiles(c.Files.Store), Evidence: countFiles(c.Evidence.Dir)}
+	f := &nodeInfo{
+		Data:     data,
+		Config:   c.Portable(),
+		Samples:  countFiles(c.Files.Store),
+		Evidence: countFiles(c.Evidence.Dir),
+	}
 	if c.Evidence.Dir == "" {
 		f.Evidence = countFiles(filepath.Join(data, "evidence"))
 	}
@@ -171,5 +177,7 @@ func countFiles(dir string) int {
 	if dir == "" {
 		return 0
 	}
-	return len(slices.DeleteFunc(filesIn(dir), func(path string) bool { return path == filepath.Join(dir, evidence.IndexFile) }))
+	return len(slices.DeleteFunc(filesIn(dir), func(path string) bool {
+		return path == filepath.Join(dir, evidence.IndexFile)
+	}))
 }

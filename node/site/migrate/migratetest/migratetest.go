@@ -82,7 +82,8 @@ func unpack(dir string, release string, names []string) error {
 		for bytes.HasSuffix(b, zeros) { // preallocated space
 			b = b[:len(b)-len(zeros)]
 		}
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, b, 0o600), os.Truncate(path, h.Size)); err != nil {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, b, 0o600),
+			os.Truncate(path, h.Size)); err != nil {
 			return err
 		}
 	}

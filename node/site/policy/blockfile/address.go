@@ -74,7 +74,8 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port
 			return alone, " " + rest, false, nil // a dash before a remark
 		}
 		octet, err := strconv.ParseUint(rest[:n], 10, 8)
-		if after := strings.TrimLeft(rest[n:], " "); err != nil || !a.Is4() || after != "" && !endsEntry(after) && (after == rest[n:] || dash[0] == ' ') {
+		if after := strings.TrimLeft(rest[n:], " "); err != nil || !a.Is4() ||
+			after != "" && !endsEntry(after) && (after == rest[n:] || dash[0] == ' ') {
 			return nil, "", false, fmt.Errorf("%.40q is no range: write its first and last address", a.String()+s)
 		}
 		b := a.As4()
@@ -104,7 +105,8 @@ func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
 	case err != nil || !p.IsValid():
 		return p, fmt.Errorf("%.40q is no mask or prefix length of %s", mask, a)
 	case p.Masked() != p:
-		return p, fmt.Errorf("%s has host bits set: write %s for the network, or %s for the one address", p, p.Masked(), a)
+		return p, fmt.Errorf("%s has host bits set: write %s for the network, or %s for the one address", p,
+			p.Masked(), a)
 	}
 	return p, nil
 }
@@ -129,9 +131,12 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 	if first.Is6() {
 		minBits = rangeBits6
 	}
-	wholeNetworks := first.Is4() && first.As4()[2] == 0 && first.As4()[3] <= 1 && last.As4()[2] == 255 && last.As4()[3] >= 254
+	wholeNetworks := first.Is4() && first.As4()[2] == 0 && first.As4()[3] <= 1 && last.As4()[2] == 255 &&
+		last.As4()[3] >= 254
 	if len(list) > 1 && !wholeNetworks && !netip.PrefixFrom(first, minBits).Contains(last) {
-		return nil, fmt.Errorf("%s and %s are too far apart for a range: write prefixes, or separate two addresses with a comma", first, last)
+		return nil, fmt.Errorf(
+			"%s and %s are too far apart for a range: write prefixes, or separate two addresses with a comma", first,
+			last)
 	}
 	return list, nil
 }

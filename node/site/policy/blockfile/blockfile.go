@@ -147,7 +147,8 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		case err != nil:
 			l.AddError(place, "%v", err)
 		case e.count == 0:
-			pairs.columns = pairs.columns || pairs.lines == 0 && len(strings.Fields(strings.ReplaceAll(s, ",", " "))) > 1 && len(s) < 80
+			pairs.columns = pairs.columns ||
+				pairs.lines == 0 && len(strings.Fields(strings.ReplaceAll(s, ",", " "))) > 1 && len(s) < 80
 			l.handleTitle(place, s)
 		default:
 			pairs.add(number, line, e)
@@ -155,7 +156,8 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		}
 	}
 	if pairs.ambiguous() {
-		l.AddError(listfile.Line(pairs.first), "there are two columns of addresses, of which one may be the victims': give them headings, and name one with --column HEADING=address")
+		l.AddError(listfile.Line(pairs.first),
+			"there are two columns of addresses, of which one may be the victims': give them headings, and name one with --column HEADING=address")
 	}
 }
 
@@ -184,8 +186,11 @@ func gluedNumbers(text []byte) map[int]bool {
 func (l *listBuilder) handleTitle(place, s string) {
 	switch word := cmp.Or(doNotBlockWords.FindString(s), victimWords.FindString(s), targetWords.FindString(s)); {
 	case word != "":
-		l.AddError(place, "%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address", word)
-	case valueLike.MatchString(s) && strings.Count(s, ".") > 2, len(l.seen) > 0 && len(s) == len([]rune(s)) && strings.ContainsAny(s, "0123456789"):
+		l.AddError(place,
+			"%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address",
+			word)
+	case valueLike.MatchString(s) && strings.Count(s, ".") > 2,
+		len(l.seen) > 0 && len(s) == len([]rune(s)) && strings.ContainsAny(s, "0123456789"):
 		l.AddError(place, "%v", notAddressError(s))
 	default:
 		l.Skip(place, "%.40q has no address", s)
@@ -230,8 +235,9 @@ func (l *listBuilder) countEntry() bool {
 // pairDetector detects a table of attackers and victims that has no known heading.
 type pairDetector struct {
 	first, lines, others int
-	columns              bool // tabs, cells or a heading divide the lines, or the second addresses repeat, or only one of a pair is private
-	last                 netip.Prefix
+	// tabs, cells or a heading divide the lines, or the second addresses repeat, or only one of a pair is private
+	columns bool
+	last    netip.Prefix
 }
 
 func (p *pairDetector) add(number int, line string, e parsedLine) {

@@ -17,12 +17,14 @@ import (
 const separators = " \t,、|\"'“”‘’。"
 
 var (
-	refang = strings.NewReplacer("[.]", ".", "(.)", ".", "{.}", ".", "[dot]", ".", "(dot)", ".", "[。]", ".", "【.】", ".", "[:]", ":", "[/]", "/")
+	refang = strings.NewReplacer("[.]", ".", "(.)", ".", "{.}", ".", "[dot]", ".", "(dot)", ".", "[。]", ".", "【.】",
+		".", "[:]", ":", "[/]", "/")
 	// A Chinese input method types 。 for the dot.
 	chineseDots = regexp.MustCompile(`\d{1,3}[.。]\d{1,3}[.。]\d{1,3}[.。]\d{1,3}`)
 	bracketed6  = regexp.MustCompile(`\[([0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f.]*)\]`)
 	numbering   = regexp.MustCompile(`^(?:\(\d{1,6}\)|\[\d{1,6}\]|\d{1,6}(?:\. |[)、]|: )|[-*•·●] ?) *`)
-	dateOrTime  = regexp.MustCompile(`^(?:20\d\d[-/.年]\d\d?[-/.月]\d\d?日?T?)?(?:\d\d?:\d\d(?::\d\d)?(?:Z|\+\d\d:?\d\d)?)?$`)
+	dateOrTime  = regexp.MustCompile(
+		`^(?:20\d\d[-/.年]\d\d?[-/.月]\d\d?日?T?)?(?:\d\d?:\d\d(?::\d\d)?(?:Z|\+\d\d:?\d\d)?)?$`)
 	// labelPattern matches the labels that may precede an address. Any other words there could change its meaning.
 	labelPattern = regexp.MustCompile(`^(?i)(?:[\d.)]*(?:请|需|建议|立即|新增|永久|临时)*(?:封禁|封堵|阻断|拦截|屏蔽|黑名单|恶意|可疑|攻击者?|来?源|扫描|以下|如下|的|` +
 		`ip(?:v[46])?|地址|网?段|c2|cidr|deny|drop|block|from|attacker|source|src|address|[-_:=为])*)$`)
@@ -128,7 +130,8 @@ func parseLine(s string) (e parsedLine, err error) {
 
 func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error) {
 	if len(l.words) > 0 {
-		return "", fmt.Errorf("%.40q stands before %s, so it is not clear that this is to be blocked: list only the addresses to block, or give the table headings and name one with --column HEADING=address",
+		return "", fmt.Errorf("%.40q stands before %s, so it is not clear that this is to be blocked: list only the addresses to "+
+			"block, or give the table headings and name one with --column HEADING=address",
 			strings.Join(l.words, " "), a)
 	}
 	list, rest, port, err := parseSuffix(a, s)
@@ -149,7 +152,8 @@ func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error
 
 func notAddressError(text string) error {
 	if strings.ContainsAny(text, "*") {
-		return fmt.Errorf("%.60q has a wildcard, which may also hide part of one address: write a network as 192.0.2.0/24", text)
+		return fmt.Errorf(
+			"%.60q has a wildcard, which may also hide part of one address: write a network as 192.0.2.0/24", text)
 	}
 	return fmt.Errorf("%.60q is neither an address nor a prefix", text)
 }
@@ -160,7 +164,9 @@ func (l *parsedLine) readAfterSemicolon(gap, s string) (rest string, err error) 
 	switch a, n := addressAt(next); {
 	case n > 0 && strings.HasSuffix(gap, " "):
 		return "", fmt.Errorf("%s behind \" ;\" may be a remark or a second entry: put # or a comma before it", a)
-	case n > 0, l.count == 0, valueLike.MatchString(next[:countLeading(next, "0123456789.*")]) && !dateOrTime.MatchString(next[:countLeading(next, "0123456789.")]):
+	case n > 0, l.count == 0,
+		valueLike.MatchString(next[:countLeading(next, "0123456789.*")]) &&
+			!dateOrTime.MatchString(next[:countLeading(next, "0123456789.")]):
 		return s, nil
 	case next != "":
 		l.remarks = append(l.remarks, next)
@@ -188,12 +194,16 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 	switch number := strings.Trim(word, "0123456789") == ""; {
 	case dateOrTime.MatchString(word):
 		l.looksLikeRecord = true
-	case valueLike.MatchString(word) && (l.count == 0 || countLeading(word, "0123456789") > 0), l.count == 0 && nameLike.MatchString(word):
+	case valueLike.MatchString(word) && (l.count == 0 || countLeading(word, "0123456789") > 0),
+		l.count == 0 && nameLike.MatchString(word):
 		return "", notAddressError(word)
 	case l.count == 0 && len(l.words) == 0 && labelPattern.MatchString(word):
 	case l.count > 0 && len(l.words) == 0 && strings.Contains(" 和 及 与 以及 and & ", " "+word+" "):
-	case l.count > 0 && number && len(l.words) == 0 && (strings.Contains(gap, "、") || l.endsInZero()), l.count > 0 && word == "at":
-		return "", fmt.Errorf("%.20q behind %s is not understood: write each address or prefix in full, and a remark behind #", word, entryText(l.prefixes[len(l.prefixes)-1]))
+	case l.count > 0 && number && len(l.words) == 0 && (strings.Contains(gap, "、") || l.endsInZero()),
+		l.count > 0 && word == "at":
+		return "", fmt.Errorf(
+			"%.20q behind %s is not understood: write each address or prefix in full, and a remark behind #", word,
+			entryText(l.prefixes[len(l.prefixes)-1]))
 	default:
 		l.words, l.looksLikeRecord = append(l.words, word), true
 	}
@@ -217,17 +227,20 @@ func (l *parsedLine) check() error {
 		return nil
 	}
 	if l.count > 1 && l.looksLikeRecord {
-		return errors.New("this looks like a row of a table with several addresses, of which one may be a victim: give the table headings, and name one with --column HEADING=address")
+		return errors.New("this looks like a row of a table with several addresses, of which one may be a victim: give the " +
+			"table headings, and name one with --column HEADING=address")
 	}
 	word := doNotBlockWords.FindString(remark)
 	if !valueLike.MatchString(remark) { // otherwise the word refers to the address in the remark
 		word = cmp.Or(word, victimWords.FindString(remark))
 	}
 	if word != "" {
-		return fmt.Errorf("%s is marked %q: remove the line, or the word if it is to be blocked", entryText(l.prefixes[0]), word)
+		return fmt.Errorf("%s is marked %q: remove the line, or the word if it is to be blocked",
+			entryText(l.prefixes[0]), word)
 	}
 	if word := widerRangeWords.FindString(remark); word != "" && len(l.prefixes) == 1 && l.prefixes[0].IsSingleIP() {
-		return fmt.Errorf("%s is one address, but is marked %q: write a network as a prefix", entryText(l.prefixes[0]), word)
+		return fmt.Errorf("%s is one address, but is marked %q: write a network as a prefix", entryText(l.prefixes[0]),
+			word)
 	}
 	return nil
 }

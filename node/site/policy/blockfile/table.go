@@ -25,7 +25,8 @@ const (
 var (
 	liftedStatusWords = regexp.MustCompile(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
 	// retractionWords applies to any column, so it omits words for a device's reaction to the attack, such as 放行.
-	retractionWords     = regexp.MustCompile(`(?i)(?:^|[^未非不])(?:解[封禁除]|白名单|加白|误报)|(?:勿|不[要予需用]?|无需)(?:封|阻断|拦截)|unblock|whitelist|false positive`)
+	retractionWords = regexp.MustCompile(
+		`(?i)(?:^|[^未非不])(?:解[封禁除]|白名单|加白|误报)|(?:勿|不[要予需用]?|无需)(?:封|阻断|拦截)|unblock|whitelist|false positive`)
 	enforcedStatusWords = regexp.MustCompile(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
 )
 
@@ -41,17 +42,52 @@ func addressHeadings(words ...string) (list []string) {
 
 func fields() []table.Field {
 	return []table.Field{
-		{Name: "address", ZH: "封禁IP", Example: "198.51.100.0/24", Aliases: append(addressHeadings("封禁", "封堵", "阻断", "拦截", "屏蔽", "黑名单", "待封禁", "需封禁", "建议封禁", "block", "blocked"),
-			"封禁对象", "封堵对象", "黑名单", "blocklist", "blacklist")},
-		{Name: "attacker", ZH: "攻击源", Aliases: append(addressHeadings("攻击", "攻击源", "攻击者", "攻击方", "攻击来源", "恶意", "威胁", "可疑", "扫描源", "C2", "attacker", "malicious"), "攻击者", "攻击来源")},
+		{
+			Name:    "address",
+			ZH:      "封禁IP",
+			Example: "198.51.100.0/24",
+			Aliases: append(addressHeadings("封禁", "封堵", "阻断", "拦截", "屏蔽", "黑名单", "待封禁", "需封禁", "建议封禁", "block",
+				"blocked"),
+				"封禁对象", "封堵对象", "黑名单", "blocklist", "blacklist"),
+		},
+		{
+			Name: "attacker",
+			ZH:   "攻击源",
+			Aliases: append(addressHeadings("攻击", "攻击源", "攻击者", "攻击方", "攻击来源", "恶意", "威胁", "可疑", "扫描源", "C2",
+				"attacker", "malicious"), "攻击者", "攻击来源"),
+		},
 		{Name: "source", ZH: "源IP", Aliases: append(addressHeadings("源", "来源", "source", "src"), "src", "sip")},
-		{Name: "ip", ZH: "IP地址", Aliases: []string{"地址", "网段", "IP段", "IP/网段", "IP地址段", "IP地址/段", "地址段", "IP范围", "IPv4", "IPv6", "IPv4地址", "IPv6地址", "ip address", "ip_address", "cidr", "prefix", "network"}},
+		{
+			Name: "ip",
+			ZH:   "IP地址",
+			Aliases: []string{
+				"地址", "网段", "IP段", "IP/网段", "IP地址段", "IP地址/段", "地址段", "IP范围",
+				"IPv4", "IPv6", "IPv4地址", "IPv6地址", "ip address", "ip_address", "cidr", "prefix", "network",
+			},
+		},
 		{Name: "first", ZH: "起始IP", Aliases: addressHeadings("起始", "开始", "start", "first")},
 		{Name: "last", ZH: "结束IP", Aliases: addressHeadings("结束", "终止", "截止", "end", "last")},
 		{Name: "mask", ZH: "掩码", Aliases: []string{"子网掩码", "掩码长度", "掩码位数", "前缀长度", "netmask", "prefix length"}},
-		{Name: "victim", ZH: "受害IP", Aliases: append(addressHeadings("受害", "受害者", "受害主机", "受害资产", "被攻击", "受攻击", "受影响", "资产", "攻击目标", "victim"), "受害者", "受害主机", "受害资产", "攻击目标")},
-		{Name: "destination", ZH: "目的IP", Aliases: append(addressHeadings("目的", "目标", "destination", "dest", "dst", "target"), "dst", "dip", "target")},
-		{Name: "status", ZH: "状态", Aliases: []string{"封禁状态", "处置状态", "处置", "处置方式", "处置措施", "处置建议", "处置结果", "处置情况", "处理情况", "处理结果", "处理状态", "封禁情况", "当前状态", "动作", "操作", "action"}},
+		{
+			Name: "victim",
+			ZH:   "受害IP",
+			Aliases: append(addressHeadings("受害", "受害者", "受害主机", "受害资产", "被攻击", "受攻击", "受影响", "资产", "攻击目标", "victim"),
+				"受害者", "受害主机", "受害资产", "攻击目标"),
+		},
+		{
+			Name: "destination",
+			ZH:   "目的IP",
+			Aliases: append(addressHeadings("目的", "目标", "destination", "dest", "dst", "target"), "dst", "dip",
+				"target"),
+		},
+		{
+			Name: "status",
+			ZH:   "状态",
+			Aliases: []string{
+				"封禁状态", "处置状态", "处置", "处置方式", "处置措施", "处置建议", "处置结果", "处置情况",
+				"处理情况", "处理结果", "处理状态", "封禁情况", "当前状态", "动作", "操作", "action",
+			},
+		},
 		{Name: "blocked", ZH: "是否封禁", Aliases: []string{"是否封堵", "是否阻断", "是否需要封禁"}},
 		{Name: "until", ZH: "解封时间", Aliases: []string{"解封日期", "到期时间", "到期日期", "失效时间", "过期时间", "有效期至", "expires"}},
 		{Name: "remark", ZH: "备注", Example: "scanner", Aliases: []string{"说明", "note", "comment"}},
@@ -83,7 +119,8 @@ func (l *listBuilder) convertTable(t *table.Table) {
 	timed, unknown := false, l.unknownColumns(t)
 	for row := range rows {
 		place, field := row.Place(), blockedField(row)
-		if title := strings.Join(row.Cells, ""); listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
+		if title := strings.Join(row.Cells,
+			""); listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
 			l.handleTitle(place, normalizeLine(title)) // it may be the title of a second table
 			continue
 		}
@@ -93,7 +130,8 @@ func (l *listBuilder) convertTable(t *table.Table) {
 		}
 		e, err := entriesOf(row, field)
 		if err == nil {
-			err = cmp.Or(checkNoVictim(row, field, e, victims), checkRole(row, field), checkNotRetracted(row, field, unknown))
+			err = cmp.Or(checkNoVictim(row, field, e, victims), checkRole(row, field),
+				checkNotRetracted(row, field, unknown))
 		}
 		switch {
 		case err != nil:
@@ -120,12 +158,15 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 	for _, c := range t.Summary.Columns {
 		_, decided := l.Columns[c.Heading]
 		switch {
-		case c.Field != "" && used[c.Field] && !decided && (victimWords.MatchString(c.Heading) || doNotBlockWords.MatchString(c.Heading)):
+		case c.Field != "" && used[c.Field] && !decided &&
+			(victimWords.MatchString(c.Heading) || doNotBlockWords.MatchString(c.Heading)):
 			return fmt.Errorf("the column %q does not seem meant for blocking: %s", c.Heading, chooseColumn)
 		case c.Field != "" && used[c.Field]:
 			chosen = append(chosen, c.Heading)
 		case decided || !slices.ContainsFunc(c.Examples, hasAddress):
-		case c.Field == "" && (used["ip"] || used[""] || used["source"] || labelPattern.MatchString(normalizeLine(c.Heading))) && !victimWords.MatchString(c.Heading) && !targetWords.MatchString(c.Heading):
+		case c.Field == "" &&
+			(used["ip"] || used[""] || used["source"] || labelPattern.MatchString(normalizeLine(c.Heading))) &&
+			!victimWords.MatchString(c.Heading) && !targetWords.MatchString(c.Heading):
 			others = append(others, c.Heading)
 		}
 	}
@@ -139,10 +180,13 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 	for _, skip := range t.Summary.Skipped {
 		text := normalizeLine(skip.Text)
 		if e, err := parseLine(text); err == nil && e.count > 0 && len(e.words) == 0 {
-			return fmt.Errorf("%s has an address, but no known heading above it", strings.TrimSuffix(table.Place(skip.Sheet, skip.Row), ", row 0"))
+			return fmt.Errorf("%s has an address, but no known heading above it",
+				strings.TrimSuffix(table.Place(skip.Sheet, skip.Row), ", row 0"))
 		}
-		if word := cmp.Or(doNotBlockWords.FindString(text), victimWords.FindString(text)); word != "" && used["ip"] && skip.Row > 0 {
-			return fmt.Errorf("row %d speaks of %q, and the heading does not say whose addresses these are: %s", skip.Row, word, chooseColumn)
+		if word := cmp.Or(doNotBlockWords.FindString(text),
+			victimWords.FindString(text)); word != "" && used["ip"] && skip.Row > 0 {
+			return fmt.Errorf("row %d speaks of %q, and the heading does not say whose addresses these are: %s",
+				skip.Row, word, chooseColumn)
 		}
 	}
 	return nil
@@ -155,11 +199,14 @@ func checkRole(row table.Row, field string) error {
 		return nil
 	}
 	if status := listfile.Cell(row, "status"); !listfile.Blank(status) && !enforcedStatusWords.MatchString(status) {
-		return fmt.Errorf("the status %.20q does not say whether to block it: write 封禁 or 解封, or %s", status, chooseColumn)
+		return fmt.Errorf("the status %.20q does not say whether to block it: write 封禁 or 解封, or %s", status,
+			chooseColumn)
 	}
 	for _, cell := range row.Cells {
-		if len(cell) <= roleBytesMax && (victimWords.MatchString(cell) || targetWords.MatchString(cell) || doNotBlockWords.MatchString(cell)) {
-			return fmt.Errorf("%.40q is marked %q: remove the row, or %s", listfile.Cell(row, field), cell, chooseColumn)
+		if len(cell) <= roleBytesMax &&
+			(victimWords.MatchString(cell) || targetWords.MatchString(cell) || doNotBlockWords.MatchString(cell)) {
+			return fmt.Errorf("%.40q is marked %q: remove the row, or %s", listfile.Cell(row, field), cell,
+				chooseColumn)
 		}
 	}
 	return nil
@@ -191,7 +238,9 @@ func checkNotRetracted(row table.Row, field string, unknown map[string]bool) err
 			text = heading
 		}
 		if len(text) <= 2*roleBytesMax && retractionWords.MatchString(text) && unknown[document.Heading(heading)] {
-			return fmt.Errorf("%.40q has %q in the column %.40q: remove the row, or leave that column out with --column HEADING=", listfile.Cell(row, field), cell, heading)
+			return fmt.Errorf(
+				"%.40q has %q in the column %.40q: remove the row, or leave that column out with --column HEADING=",
+				listfile.Cell(row, field), cell, heading)
 		}
 	}
 	return nil
@@ -204,14 +253,16 @@ func (l *listBuilder) skipReason(row table.Row, field string) string {
 	switch {
 	case listfile.Blank(listfile.Cell(row, field)):
 		return "it has no address to block"
-	case field != "address" && (doNotBlockWords.MatchString(row.Sheet) || field == "ip" && victimWords.MatchString(row.Sheet)):
+	case field != "address" &&
+		(doNotBlockWords.MatchString(row.Sheet) || field == "ip" && victimWords.MatchString(row.Sheet)):
 		return "the name of its sheet says that it is not to be blocked"
 	case liftedStatusWords.MatchString(status) && !strings.Contains(status, "未"):
 		return fmt.Sprintf("its status is %.20q", status)
 	case slices.Contains([]string{"否", "no", "n", "false", "0", "×"}, blocked):
 		return fmt.Sprintf("it is marked %q for blocking", blocked)
 	}
-	if until, err := document.ParseDate(listfile.Cell(row, "until"), chinatime.Zone()); err == nil && until.Year() >= 2000 {
+	if until, err := document.ParseDate(listfile.Cell(row, "until"),
+		chinatime.Zone()); err == nil && until.Year() >= 2000 {
 		end := until.Time
 		if !until.HasClock {
 			end = end.AddDate(0, 0, 1)
@@ -265,7 +316,9 @@ func victimsOf(t *table.Table) (list []netip.Addr) {
 
 // addressesIn finds the addresses in any text.
 func addressesIn(text string) (list []netip.Addr) {
-	for word := range strings.FieldsFuncSeq(normalizeLine(text), func(r rune) bool { return !strings.ContainsRune("0123456789abcdefABCDEF:.", r) }) {
+	for word := range strings.FieldsFuncSeq(normalizeLine(text), func(r rune) bool {
+		return !strings.ContainsRune("0123456789abcdefABCDEF:.", r)
+	}) {
 		if a, n := addressAt(strings.TrimPrefix(word, ":")); n > 0 {
 			list = append(list, a)
 		}
@@ -275,17 +328,23 @@ func addressesIn(text string) (list []netip.Addr) {
 
 // checkNoVictim refuses a row that would block a victim.
 func checkNoVictim(row table.Row, field string, e parsedLine, victims []netip.Addr) error {
-	if word := cmp.Or(doNotBlockWords.FindString(listfile.Cell(row, "remark")), retractionWords.FindString(listfile.Cell(row, "reason"))); word != "" && e.count > 0 {
-		return fmt.Errorf("%s is marked %q: remove the row, or leave that column out with --column HEADING=", entryText(e.prefixes[0]), word)
+	if word := cmp.Or(doNotBlockWords.FindString(listfile.Cell(row, "remark")),
+		retractionWords.FindString(listfile.Cell(row, "reason"))); word != "" && e.count > 0 {
+		return fmt.Errorf("%s is marked %q: remove the row, or leave that column out with --column HEADING=",
+			entryText(e.prefixes[0]), word)
 	}
 	for _, p := range e.prefixes {
-		if i, _ := slices.BinarySearchFunc(victims, p.Addr(), netip.Addr.Compare); i < len(victims) && p.Contains(victims[i]) {
-			return fmt.Errorf("%s would block the victim %s: remove the row, or leave the victims' column out with --column HEADING=", entryText(p), victims[i])
+		if i, _ := slices.BinarySearchFunc(victims, p.Addr(),
+			netip.Addr.Compare); i < len(victims) && p.Contains(victims[i]) {
+			return fmt.Errorf(
+				"%s would block the victim %s: remove the row, or leave the victims' column out with --column HEADING=",
+				entryText(p), victims[i])
 		}
 		if (field == "source" || field == "ip") && p.Addr().IsPrivate() {
 			for _, to := range addressesIn(listfile.Cell(row, "destination")) {
 				if !to.IsPrivate() {
-					return fmt.Errorf("%s is an inner address that called %s, so it may be the victim: %s", entryText(p), to, chooseColumn)
+					return fmt.Errorf("%s is an inner address that called %s, so it may be the victim: %s",
+						entryText(p), to, chooseColumn)
 				}
 			}
 		}

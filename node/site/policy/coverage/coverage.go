@@ -47,7 +47,8 @@ type Index struct {
 func New(cfg Config) *Index {
 	x := &Index{cfg: cfg, home: readHome(cfg.HomeNet, cfg.Vars), byPrefix: map[netip.Prefix]Registered{}}
 	for _, r := range slices.SortedFunc(slices.Values(cfg.Registered), func(a, b Registered) int {
-		return cmp.Or(a.Prefix.Addr().Compare(b.Prefix.Addr()), a.Prefix.Bits()-b.Prefix.Bits(), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit, b.Unit))
+		return cmp.Or(a.Prefix.Addr().Compare(b.Prefix.Addr()), a.Prefix.Bits()-b.Prefix.Bits(),
+			cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit, b.Unit))
 	}) {
 		if r.Asset != "" {
 			x.assets = append(x.assets, r)
@@ -67,7 +68,9 @@ func New(cfg Config) *Index {
 
 // indexRangeWithin returns the index range of the items of a sorted list that begin inside p.
 func indexRangeWithin(list []Registered, p netip.Prefix) (from, to int) {
-	from, _ = slices.BinarySearchFunc(list, p.Addr(), func(r Registered, a netip.Addr) int { return r.Prefix.Addr().Compare(a) })
+	from, _ = slices.BinarySearchFunc(list, p.Addr(), func(r Registered, a netip.Addr) int {
+		return r.Prefix.Addr().Compare(a)
+	})
 	n, _ := slices.BinarySearchFunc(list[from:], p, func(r Registered, p netip.Prefix) int {
 		if p.Contains(r.Prefix.Addr()) {
 			return -1
@@ -100,7 +103,8 @@ func (in *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
 	if name := in.home.overlappingMember(p); name != "" {
 		return append(list, api.CoveredNetwork{Kind: "home", Network: name, Site: in.cfg.Site})
 	}
-	if n := overlappingPrivateNetwork(p); list == nil && n.IsValid() { // the home networks of other sites are not known here
+	// the home networks of other sites are not known here
+	if n := overlappingPrivateNetwork(p); list == nil && n.IsValid() {
 		return []api.CoveredNetwork{{Kind: "private", Network: n.String()}}
 	}
 	return list
@@ -125,7 +129,12 @@ func (in *Index) Check(entries []Entry) *api.Coverage {
 		c := api.CoveredEntry{Line: e.Line, Networks: in.networksOf(e.Prefix), AssetCount: to - from}
 		for i, r := range in.assets[from:to] {
 			if i < maxNamedPerEntry {
-				c.Assets = append(c.Assets, api.CoveredAsset{Site: r.Site, Address: r.Prefix.Addr().String(), Name: r.Asset, Unit: r.Unit})
+				c.Assets = append(c.Assets, api.CoveredAsset{
+					Site:    r.Site,
+					Address: r.Prefix.Addr().String(),
+					Name:    r.Asset,
+					Unit:    r.Unit,
+				})
 			}
 			if !counted[from+i] {
 				counted[from+i], out.AssetCount = true, out.AssetCount+1
@@ -133,7 +142,9 @@ func (in *Index) Check(entries []Entry) *api.Coverage {
 		}
 		if c.AssetCount == 0 && e.Prefix.IsSingleIP() && in.cfg.Find != nil {
 			if asset, unit := in.cfg.Find(e.Prefix.Addr()); asset != "" {
-				c.Assets = []api.CoveredAsset{{Site: in.cfg.Site, Address: e.Prefix.Addr().String(), Name: asset, Unit: unit}}
+				c.Assets = []api.CoveredAsset{
+					{Site: in.cfg.Site, Address: e.Prefix.Addr().String(), Name: asset, Unit: unit},
+				}
 				c.AssetCount, out.AssetCount = 1, out.AssetCount+1
 			}
 		}

@@ -84,7 +84,9 @@ func TestCountsAgreeWithASearchOfEveryAssetAndTheWorstEntryIsFirst(t *testing.T)
 		entries, most = append(entries, Entry{Prefix: p}), max(most, n)
 	}
 	c := New(cfg).Check(entries)
-	if c.AssetCount != len(covered) || c.EntryCount != len(covering) || len(c.Entries) != entriesMax || c.Entries[0].AssetCount != most || len(c.Entries[0].Assets) != maxNamedPerEntry {
-		t.Errorf("%d assets under %d entries, first %+v; want %d under %d, first with %d", c.AssetCount, c.EntryCount, c.Entries[0], len(covered), len(covering), most)
+	if c.AssetCount != len(covered) || c.EntryCount != len(covering) || len(c.Entries) != entriesMax ||
+		c.Entries[0].AssetCount != most || len(c.Entries[0].Assets) != maxNamedPerEntry {
+		t.Errorf("%d assets under %d entries, first %+v; want %d under %d, first with %d", c.AssetCount, c.EntryCount,
+			c.Entries[0], len(covered), len(covering), most)
 	}
 }

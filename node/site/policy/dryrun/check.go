@@ -89,5 +89,6 @@ func (ru *Runner) Refusal(draft string) error {
 		return nil
 	}
 	m := list[0]
-	return api.Problemf(api.CodeBadRequest, "", "line %d, column %d: %s", m.Line, m.Column, strings.TrimPrefix(m.Keyword+": "+m.Reason, ": "))
+	return api.Problemf(api.CodeBadRequest, "", "line %d, column %d: %s", m.Line, m.Column,
+		strings.TrimPrefix(m.Keyword+": "+m.Reason, ": "))
 }

@@ -23,7 +23,12 @@ import (
 const CostMax = 300
 
 func newExcerptPipeline(inspector pipeline.Inspector) *pipeline.Pipeline {
-	return pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs(), Budget: budget.New(memoryMax)}, []pipeline.Inspector{inspector}, nil)
+	return pipeline.New(pipeline.Config{
+		IgnoreChecksums: true,
+		Midstream:       true,
+		Repairs:         pipeline.AllRepairs(),
+		Budget:          budget.New(memoryMax),
+	}, []pipeline.Inspector{inspector}, nil)
 }
 
 // Cost returns the number of steps that a set takes per packet of a fixed capture. Unlike a time, it is the same on
@@ -43,7 +48,12 @@ func Cost(ctx context.Context, set *signature.Set) (uint64, error) {
 
 // Replay passes sampled traffic to inspectors, creating a new one for each run. emit receives each alert with the
 // number of the frame that raised it.
-func Replay(ctx context.Context, t recent.Traffic, newInspector func(emit func(*alert.Alert)) pipeline.Inspector, emit func(frame int, a *alert.Alert)) error {
+func Replay(
+	ctx context.Context,
+	t recent.Traffic,
+	newInspector func(emit func(*alert.Alert)) pipeline.Inspector,
+	emit func(frame int, a *alert.Alert),
+) error {
 	frame := 0
 	for _, run := range t.Runs {
 		p := newExcerptPipeline(newInspector(func(a *alert.Alert) { emit(frame, a) }))

@@ -23,7 +23,11 @@ func TestAMistakeIsPlacedInTheDraft(t *testing.T) {
 }
 
 func TestADraftIsTriedBesideTheRuleItWas(t *testing.T) {
-	got, err := new(Runner).Try(t.Context(), api.TrialRequest{RuleDraft: api.RuleDraft{Text: header("${")}, Before: header("${jndi:"), Capture: sampledata.Capture()})
+	got, err := new(Runner).Try(t.Context(), api.TrialRequest{
+		RuleDraft: api.RuleDraft{Text: header("${")},
+		Before:    header("${jndi:"),
+		Capture:   sampledata.Capture(),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

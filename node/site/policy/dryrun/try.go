@@ -54,7 +54,13 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	ctx, cancel := context.WithTimeout(ctx, timeMax)
 	defer cancel()
 	src := source.PcapBytes("the capture", capture)
-	cfg := pipeline.Config{IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs(), Budget: budget.New(memoryMax)} // excerpts seldom begin with a handshake
+	// excerpts seldom begin with a handshake
+	cfg := pipeline.Config{
+		IgnoreChecksums: true,
+		Midstream:       true,
+		Repairs:         pipeline.AllRepairs(),
+		Budget:          budget.New(memoryMax),
+	}
 	if err := pipeline.New(cfg, inspectors, nil).Run(ctx, src); err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
@@ -94,7 +100,8 @@ func decompressCapture(capture []byte) ([]byte, error) {
 		}
 	}
 	if len(capture) > captureBytesMax {
-		return nil, api.Problemf(api.CodeTooLarge, "cut out the flows that matter, or use: fengsui rules explain", "the capture is over %d MiB", captureBytesMax>>20)
+		return nil, api.Problemf(api.CodeTooLarge, "cut out the flows that matter, or use: fengsui rules explain",
+			"the capture is over %d MiB", captureBytesMax>>20)
 	}
 	return capture, nil
 }
@@ -105,11 +112,15 @@ func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 	t.Cut = t.Cut || !all
 	for _, a := range hits {
 		h := api.TrialHit{Packet: a.Packet, Src: a.Src.String(), Dest: a.Dst.String()}
-		i := slices.IndexFunc(t.Hits, func(o api.TrialHit) bool { return o.Packet == h.Packet && o.Src == h.Src && o.Dest == h.Dest })
+		i := slices.IndexFunc(t.Hits, func(o api.TrialHit) bool {
+			return o.Packet == h.Packet && o.Src == h.Src && o.Dest == h.Dest
+		})
 		if i < 0 {
 			for _, s := range a.Steps {
-				if from, to := s.Mark[0], min(s.Mark[1], len(s.Data)); to-from > len(h.Matched) { // the longest match is the most informative
-					h.Lead, h.Matched, h.Trail = printable(s.Data[:from]), printable(s.Data[from:to]), printable(s.Data[to:])
+				// the longest match is the most informative
+				if from, to := s.Mark[0], min(s.Mark[1], len(s.Data)); to-from > len(h.Matched) {
+					h.Lead, h.Matched, h.Trail = printable(s.Data[:from]), printable(s.Data[from:to]),
+						printable(s.Data[to:])
 				}
 			}
 			i, t.Hits = len(t.Hits), append(t.Hits, h)

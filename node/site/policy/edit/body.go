@@ -33,7 +33,8 @@ func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked
 	case len(r.Files) > 0 && len(r.Body) > 0:
 		return out, api.Problemf(api.CodeBadRequest, "", "a policy has a body or files, not both")
 	case len(r.Columns) > 0 && !isList:
-		return out, api.Problemf(api.CodeBadRequest, "", "a policy of kind %s is not read from a table, so it has no columns", r.Kind)
+		return out, api.Problemf(api.CodeBadRequest,
+			"", "a policy of kind %s is not read from a table, so it has no columns", r.Kind)
 	case rulefile.IsArchive(r.Body):
 		r.Files = []api.PolicyFile{{Name: "archive", Content: r.Body}}
 		r.Body = nil
@@ -102,7 +103,8 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 	read, err := format.Read(files, r.Columns)
 	out.Account, out.Table = read.Account, read.Table
 	switch isOffice := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }; {
-	case err != nil && r.Force && !slices.ContainsFunc(files, isOffice): // forced: sign it unconverted, and let the sites accept or refuse it
+	case err != nil && r.Force && !slices.ContainsFunc(files, isOffice):
+		// forced: sign it unconverted, and let the sites accept or refuse it
 		inputs := make([]rulefile.Input, len(files))
 		for i, f := range files {
 			inputs[i].File = f

@@ -67,7 +67,11 @@ func TestCanonicalBodyKeepsItsBytes(t *testing.T) {
 
 func TestWorkbookIsNoArchive(t *testing.T) {
 	var book bytes.Buffer
-	if err := spreadsheet.Write(&book, spreadsheet.XLSX, spreadsheet.Table{Name: "a", Columns: []string{"封禁IP"}, Rows: [][]string{{"45.33.10.7"}}}); err != nil {
+	if err := spreadsheet.Write(&book, spreadsheet.XLSX, spreadsheet.Table{
+		Name:    "a",
+		Columns: []string{"封禁IP"},
+		Rows:    [][]string{{"45.33.10.7"}},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	if got, err := unpacked(t, api.PolicyRequest{Kind: policy.KindBlocklist, Body: book.Bytes()}); err != nil || string(got) != "45.33.10.7\n" {

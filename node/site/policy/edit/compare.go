@@ -35,7 +35,8 @@ func lines(kind, text string) iter.Seq[line] {
 			number++
 			l.end = l.end + len(raw)
 			l.text = strings.TrimRight(raw, " \t\r\n")
-			if head, more := strings.CutSuffix(l.text, `\`); more && kind == policy.KindRuleset && l.end < len(text) && (parts != nil || l.isEntry()) {
+			if head, more := strings.CutSuffix(l.text, `\`); more && kind == policy.KindRuleset && l.end < len(text) &&
+				(parts != nil || l.isEntry()) {
 				parts = append(parts, head)
 				continue
 			}
@@ -50,7 +51,12 @@ func lines(kind, text string) iter.Seq[line] {
 
 // countEntries counts the entries of a document as a user would: rules, packs, or lines other than blanks and comments.
 func countEntries(kind, text string) (n int) {
-	entryPrefix := map[string]string{policy.KindSigma: "title:", policy.KindScenario: "scenario:", policy.KindBusiness: "system:", policy.KindPacks: "pack:"}[kind]
+	entryPrefix := map[string]string{
+		policy.KindSigma:    "title:",
+		policy.KindScenario: "scenario:",
+		policy.KindBusiness: "system:",
+		policy.KindPacks:    "pack:",
+	}[kind]
 	for l := range lines(kind, text) {
 		if l.isEntry() && strings.HasPrefix(l.text, entryPrefix) {
 			n++
@@ -98,7 +104,12 @@ func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
 // compare diffs two documents as sets of lines, which suits the way feeds change. Order and comments are ignored, and a
 // changed rule is recognized by its sid.
 func compare(kind, before, after string) api.PolicyChanges {
-	out := api.PolicyChanges{Title: title(kind, after), Before: countEntries(kind, before), After: countEntries(kind, after), Changes: []api.PolicyChange{}}
+	out := api.PolicyChanges{
+		Title:   title(kind, after),
+		Before:  countEntries(kind, before),
+		After:   countEntries(kind, after),
+		Changes: []api.PolicyChange{},
+	}
 	out.Shrinks = shrinks(out.Before, out.After)
 	list := func(c api.PolicyChange, count *int) {
 		*count++
@@ -136,7 +147,8 @@ func compare(kind, before, after string) api.PolicyChanges {
 func title(kind, text string) string {
 	first, _, _ := strings.Cut(text, "\n")
 	comment, ok := strings.CutPrefix(first, "#")
-	if !ok || kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness || strings.HasSuffix(comment, ".rules") || len([]rune(comment)) > titleMax || sidOf(comment) != 0 {
+	if !ok || kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness ||
+		strings.HasSuffix(comment, ".rules") || len([]rune(comment)) > titleMax || sidOf(comment) != 0 {
 		return ""
 	}
 	return strings.Trim(comment, "#*-= \t\r")

@@ -28,9 +28,10 @@ type Editor struct {
 	Issue    func(context.Context, api.PolicyRequest) (api.Policy, error)
 	// Builtin returns the built-in rules that are in force.
 	Builtin func() ([]signature.Source, []sigma.File)
-	Values  map[string][]string                             // values of placeholders in Sigma rules
-	Formats map[string]listfile.Format                      // for the kinds that may be given as tables
-	Checks  map[string]func(name string, body []byte) error // by kind: checks before signing, which force does not override
+	Values  map[string][]string        // values of placeholders in Sigma rules
+	Formats map[string]listfile.Format // for the kinds that may be given as tables
+	// by kind: checks before signing, which force does not override
+	Checks map[string]func(name string, body []byte) error
 	// Coverage returns the index of the site's own addresses.
 	Coverage func() (*coverage.Index, error)
 
@@ -77,7 +78,8 @@ func (e *Editor) Guard(r api.PolicyRequest) error {
 	}
 	text, _ := policy.Text(r.Body) // see Editor.text
 	if before, after := countEntries(r.Kind, old), countEntries(r.Kind, text); shrinks(before, after) {
-		return api.Problemf(api.CodeShrinks, `if that is meant, add --shrink (in the API "shrink": true)`, "%s %s would shrink from %d entries to %d", r.Kind, r.Name, before, after)
+		return api.Problemf(api.CodeShrinks, `if that is meant, add --shrink (in the API "shrink": true)`,
+			"%s %s would shrink from %d entries to %d", r.Kind, r.Name, before, after)
 	}
 	return nil
 }
@@ -131,7 +133,8 @@ func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wir
 		return nil, nil, err
 	}
 	if len(list) == 0 {
-		return nil, nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list", "%s has issued no policy %s/%s", key.Issuer, key.Kind, key.Name)
+		return nil, nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list", "%s has issued no policy %s/%s",
+			key.Issuer, key.Kind, key.Name)
 	}
 	for _, d := range list {
 		h := d.GetHeader()
@@ -150,7 +153,9 @@ func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wir
 
 // Changes compares two versions. If issuer is empty, it uses the nearest site that has issued a document with that
 // name.
-func (e *Editor) Changes(_ context.Context, issuer, kind, name string, from, to uint64) (out api.PolicyChanges, err error) {
+func (e *Editor) Changes(
+	_ context.Context, issuer, kind, name string, from, to uint64,
+) (out api.PolicyChanges, err error) {
 	all, err := e.Rollouts.Shelf.Documents()
 	if err != nil {
 		return out, err
@@ -210,7 +215,8 @@ func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.Rollback
 		return none, versionNotKeptError(d.Versions)
 	}
 	if older == nil {
-		return none, api.Problemf(api.CodeConflict, "to put it out of force: fengsui policy withdraw", "%s %s has no earlier content", kind, name)
+		return none, api.Problemf(api.CodeConflict, "to put it out of force: fengsui policy withdraw",
+			"%s %s has no earlier content", kind, name)
 	}
 	body, err := e.Rollouts.Shelf.Body(older)
 	if err != nil {

@@ -103,7 +103,8 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 		return nil
 	}
 	sites, _ := e.Rollouts.Sites(ctx, r) // see Preview
-	own, now, w := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}, time.Now(), newChangeIndex(r.Kind, changes)
+	own, now, w := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}, time.Now(),
+		newChangeIndex(r.Kind, changes)
 	note := func(site string, by issue.Key, found map[string][]int) {
 		for _, i := range slices.Concat(found[""], found[site]) {
 			c := &changes[i]
@@ -126,7 +127,8 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 	read := map[version]map[string][]int{}
 	for _, site := range sites {
 		note(site, own, draft)
-		all, err := e.Rollouts.Shelf.Standings(issue.Place{Site: identity.Site(site), Tree: e.Rollouts.Tree, Now: now}, func(kind string) bool { return kind == r.Kind })
+		all, err := e.Rollouts.Shelf.Standings(issue.Place{Site: identity.Site(site), Tree: e.Rollouts.Tree, Now: now},
+			func(kind string) bool { return kind == r.Kind })
 		if err != nil {
 			return err
 		}
@@ -155,7 +157,8 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 
 // overrides reports whether this site's document replaces a default from a site above.
 func (e *Editor) overrides(own issue.Key, s issue.Standing) bool {
-	return s.Name == own.Name && e.Rollouts.Tree.Above(s.Issuer, own.Issuer) && issue.TermsOf(s.Versions[0].GetHeader()).Default
+	return s.Name == own.Name && e.Rollouts.Tree.Above(s.Issuer, own.Issuer) &&
+		issue.TermsOf(s.Versions[0].GetHeader()).Default
 }
 
 // unexpired returns the text of a version without its expired lines.

@@ -62,7 +62,12 @@ func (e *Editor) ruleSets() (sets []ruleSet, err error) {
 			if err != nil {
 				return nil, err
 			}
-			sets = append(sets, ruleSet{signature.Source{Name: issue.KeyOf(h).String(), Text: text}, h.GetIssuer(), h.GetName(), h.GetVersion()})
+			sets = append(sets, ruleSet{
+				signature.Source{Name: issue.KeyOf(h).String(), Text: text},
+				h.GetIssuer(),
+				h.GetName(),
+				h.GetVersion(),
+			})
 		}
 	}
 	builtin, _ := e.Builtin()
@@ -153,7 +158,16 @@ func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, err
 }
 
 func toRuleOverride(key policy.Key, c override.Change) api.RuleOverride {
-	return api.RuleOverride{Issuer: key.Issuer, Name: key.Name, Text: c.String(), Action: c.Action, Selector: c.Selector, Value: c.Value, With: c.With, Note: c.Note}
+	return api.RuleOverride{
+		Issuer:   key.Issuer,
+		Name:     key.Name,
+		Text:     c.String(),
+		Action:   c.Action,
+		Selector: c.Selector,
+		Value:    c.Value,
+		With:     c.With,
+		Note:     c.Note,
+	}
 }
 
 func setOutcome(into *api.RuleOverride, o override.Outcome) {
@@ -204,15 +218,24 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	}
 	if history, err := e.Rollouts.Shelf.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return out, err
-	} else if issue.Unfinished(d, history.Progress) { // a new version would send the unfinished one's changes to all sites at once
-		return out, api.Problemf(api.CodeConflict, "let it finish, or roll it back", "version %d of the overrides %s is rolling out", d.GetVersion(), r.Name)
+	} else if issue.Unfinished(d, history.Progress) {
+		// a new version would send the unfinished one's changes to all sites at once
+		return out, api.Problemf(api.CodeConflict, "let it finish, or roll it back",
+			"version %d of the overrides %s is rolling out", d.GetVersion(), r.Name)
 	}
 	text, out.Removed, err = editOverrideList(text, added, r.Remove)
 	if err != nil {
 		return out, err
 	}
 	out.Policy, err = e.Issue(ctx, api.PolicyRequest{
-		Kind: policy.KindOverrides, Name: r.Name, Body: []byte(text), Targets: d.GetTargets(), Terms: rollout.PolicyOf(d).Terms, Replaces: d.GetVersion(), Shrink: true, Empty: true,
+		Kind:     policy.KindOverrides,
+		Name:     r.Name,
+		Body:     []byte(text),
+		Targets:  d.GetTargets(),
+		Terms:    rollout.PolicyOf(d).Terms,
+		Replaces: d.GetVersion(),
+		Shrink:   true,
+		Empty:    true,
 	})
 	if err != nil {
 		return out, err
@@ -230,7 +253,8 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 		}
 	}
 	for _, c := range added {
-		out.Added = append(out.Added, cmp.Or(counted[c.String()], toRuleOverride(key, c))) // the list may be meant for other sites
+		// the list may be meant for other sites
+		out.Added = append(out.Added, cmp.Or(counted[c.String()], toRuleOverride(key, c)))
 	}
 	return out, err
 }
@@ -285,7 +309,9 @@ func editOverrideList(text string, added []override.Change, remove []string) (af
 		}
 	}
 	if i := slices.Index(found, false); i >= 0 {
-		return "", 0, api.Problemf(api.CodeNotFound, "see: fengsui override list; one from a site above is undone by adding its opposite", "this site has no override %.200q", remove[i])
+		return "", 0, api.Problemf(api.CodeNotFound,
+			"see: fengsui override list; one from a site above is undone by adding its opposite",
+			"this site has no override %.200q", remove[i])
 	}
 	for _, c := range added {
 		b.WriteString(c.String() + "\n")

@@ -82,7 +82,10 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 					r.Overrides = append(r.Overrides, layer.list[n])
 				}
 				out.Rules = append(out.Rules, r)
-				compiled = append(compiled, signature.Source{Name: strconv.Itoa(len(compiled)), Text: cmp.Or(effect.Text, text)})
+				compiled = append(compiled, signature.Source{
+					Name: strconv.Itoa(len(compiled)),
+					Text: cmp.Or(effect.Text, text),
+				})
 			}
 		}
 	}
@@ -112,7 +115,8 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 			return none, err
 		}
 		if len(taken.Rules) > 0 {
-			return none, api.Problemf(api.CodeConflict, "choose another", "sid %d is taken in the rule set %s of %s", sid, taken.Rules[0].Name, taken.Rules[0].Issuer)
+			return none, api.Problemf(api.CodeConflict, "choose another", "sid %d is taken in the rule set %s of %s",
+				sid, taken.Rules[0].Name, taken.Rules[0].Issuer)
 		}
 	}
 	d, set, err := e.newestOwn(policy.KindRuleset, r.Name)
@@ -121,22 +125,33 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 	}
 	if history, err := e.Rollouts.Shelf.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return none, err
-	} else if issue.Unfinished(d, history.Progress) { // a new version would send the unfinished one's changes to all sites at once
-		return none, api.Problemf(api.CodeConflict, "let it finish, or roll it back", "version %d of the rule set %s is rolling out", d.GetVersion(), r.Name)
+	} else if issue.Unfinished(d, history.Progress) {
+		// a new version would send the unfinished one's changes to all sites at once
+		return none, api.Problemf(api.CodeConflict, "let it finish, or roll it back",
+			"version %d of the rule set %s is rolling out", d.GetVersion(), r.Name)
 	}
 	if r.Off {
 		text = "# " + text
 	}
 	set, ok := replaceRule(set, r.SID, text)
 	if !ok {
-		return none, api.Problemf(api.CodeNotFound, "a rule from above is changed by the site that issued it", "this site's rule set %s has no rule %d", r.Name, r.SID)
+		return none, api.Problemf(api.CodeNotFound, "a rule from above is changed by the site that issued it",
+			"this site's rule set %s has no rule %d", r.Name, r.SID)
 	}
 	if r.Replaces == 0 {
 		r.Replaces = d.GetVersion()
 	}
 	return e.Issue(ctx, api.PolicyRequest{
-		Kind: policy.KindRuleset, Name: r.Name, Targets: d.GetTargets(), Body: []byte(set), Replaces: r.Replaces, Shrink: true, Empty: true,
-		Terms: rollout.PolicyOf(d).Terms, Force: r.Off, // so that a set with two bad rules can be fixed one rule at a time
+		Kind:     policy.KindRuleset,
+		Name:     r.Name,
+		Targets:  d.GetTargets(),
+		Body:     []byte(set),
+		Replaces: r.Replaces,
+		Shrink:   true,
+		Empty:    true,
+		// so that a set with two bad rules can be fixed one rule at a time
+		Terms: rollout.PolicyOf(d).Terms,
+		Force: r.Off,
 	})
 }
 

@@ -60,9 +60,12 @@ func Entries(kind string, body []byte) int {
 
 // SkipRefused removes from a draft the rules for which this node would refuse it, including those whose ID another
 // policy uses. skipped is nil if there are none.
-func (e *Editor) SkipRefused(ctx context.Context, kind, name string, body []byte) (kept []byte, skipped *api.SkippedRules, err error) {
+func (e *Editor) SkipRefused(
+	ctx context.Context, kind, name string, body []byte,
+) (kept []byte, skipped *api.SkippedRules, err error) {
 	if kind != policy.KindRuleset && kind != policy.KindSigma {
-		return nil, nil, api.Problemf(api.CodeBadRequest, "", "rules are skipped in the kinds ruleset and sigma, not in %s", kind)
+		return nil, nil, api.Problemf(api.CodeBadRequest,
+			"", "rules are skipped in the kinds ruleset and sigma, not in %s", kind)
 	}
 	if !utf8.Valid(body) { // gzip, or lines that are left out below
 		file, err := bodyFile(body)
@@ -120,7 +123,9 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 	var out bytes.Buffer
 	for l := range lines(policy.KindRuleset, text) {
 		raw, reason := text[l.start:l.end], ""
-		for last := l.number + strings.Count(strings.TrimSuffix(raw, "\n"), "\n"); len(refusals) > 0 && refusals[0].Line <= last; refusals = refusals[1:] {
+		for last := l.number +
+			strings.Count(strings.TrimSuffix(raw, "\n"),
+				"\n"); len(refusals) > 0 && refusals[0].Line <= last; refusals = refusals[1:] {
 			reason = strings.TrimPrefix(refusals[0].Keyword+": "+refusals[0].Reason, ": ")
 		}
 		if !l.isEntry() {

@@ -115,7 +115,11 @@ func (r *Reading) Files(yield func(Source) bool) {
 // Table reads a file as a table. If the file has no known heading, t is nil and lines is its text, or for a workbook
 // its cells as CSV. Both are nil after an error. Call Use to process the table.
 func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
-	t, err := table.Read(s.Content, table.Options{Fields: r.Format.Fields, Mapping: r.Columns, RowsMax: r.Format.RowsMax})
+	t, err := table.Read(s.Content, table.Options{
+		Fields:  r.Format.Fields,
+		Mapping: r.Columns,
+		RowsMax: r.Format.RowsMax,
+	})
 	if err == nil {
 		return t, nil
 	}
@@ -142,7 +146,9 @@ func (r *Reading) onlySheet(content []byte) ([]byte, error) {
 		return nil, err
 	}
 	sheets := 0
-	summary, _ := workbook.Scan(table.Scanner{IsHeader: func([]string) bool { sheets++; return true }}, func(table.Row) error { return nil }) // only counts
+	// only counts
+	summary, _ := workbook.Scan(table.Scanner{IsHeader: func([]string) bool { sheets++; return true }},
+		func(table.Row) error { return nil })
 	if sheets > 1 {
 		return nil, errors.New("the workbook has several sheets, and none has a known heading: begin with the template, or name the columns with --column HEADING=FIELD")
 	}

@@ -9,7 +9,9 @@ import (
 
 // PolicyChanges compares two versions of a policy. If to is 0, the newest version is used. If from is 0, the last
 // earlier version with different content is used.
-func PolicyChanges(ctx context.Context, c *api.Client, issuer, kind, name string, from, to uint64) (api.PolicyChanges, error) {
+func PolicyChanges(
+	ctx context.Context, c *api.Client, issuer, kind, name string, from, to uint64,
+) (api.PolicyChanges, error) {
 	v := api.Values("issuer", issuer, "from", strconv.FormatUint(from, 10), "to", strconv.FormatUint(to, 10))
 	return api.Get[api.PolicyChanges](ctx, c, api.Fill(RoutePolicyChanges, kind, name), v)
 }

@@ -30,7 +30,9 @@ const policyBytesMax = 32 << 20
 
 func policyIssueCommand() command.Command {
 	return command.Command{
-		Name: "policy issue", Args: "KIND NAME FILE… [--site SITE…] [--canary SITE…] [--share PERCENT…] [--column HEADING=FIELD…] [--empty] [--shrink] [--skip-refused] [--force] [--yes] [--json]", Summary: "issue a policy, such as a rule set, indicator list or block list, to the sites below",
+		Name:    "policy issue",
+		Args:    "KIND NAME FILE… [--site SITE…] [--canary SITE…] [--share PERCENT…] [--column HEADING=FIELD…] [--empty] [--shrink] [--skip-refused] [--force] [--yes] [--json]",
+		Summary: "issue a policy, such as a rule set, indicator list or block list, to the sites below",
 		Help: `KIND is ruleset (Suricata rules), sigma (Sigma rules over logs and flows; files, or a folder with all its *.yml), scenario (behaviour over time),
 business (descriptions of systems), model (of generated names), traits (of files), packs (mapping packs for logs), indicators (one per line, such as
 "ip 203.0.113.7") or blocklist (addresses and prefixes, one per line; enforced by nodes that are allowed to). FILE "-" is standard input; files may
@@ -95,7 +97,11 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 
 // joinBody joins files into the body of one policy.
 func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Input) ([]byte, error) {
-	if kind == policy.KindCatalog && !slices.ContainsFunc(inputs, func(in rulefile.Input) bool { return in.Content == nil || rulefile.IsArchive(in.Content) }) && !slices.Contains(names, "-") {
+	if kind == policy.KindCatalog &&
+		!slices.ContainsFunc(inputs, func(in rulefile.Input) bool {
+			return in.Content == nil || rulefile.IsArchive(in.Content)
+		}) &&
+		!slices.Contains(names, "-") {
 		return compactCatalogBody(e, names) // this variant reports the entries that could not be read
 	}
 	body, err := rulefile.Join(kind, inputs)
@@ -131,7 +137,9 @@ func readInputs(e command.Env, kind string, names []string) ([]rulefile.Input, e
 
 // issueWithShrinkPrompt issues a policy. If it would shrink by half or more, a user at a terminal is asked to confirm.
 // A script must pass --shrink, because --yes does not imply it.
-func issueWithShrinkPrompt(e command.Env, f *command.Flags, shrink bool, issue func(shrink bool) (api.Policy, error)) error {
+func issueWithShrinkPrompt(
+	e command.Env, f *command.Flags, shrink bool, issue func(shrink bool) (api.Policy, error),
+) error {
 	p, err := issue(shrink)
 	var refusal *api.Problem
 	if in, ok := e.Stdin.(*os.File); ok && terminal.IsTerminal(in) {
@@ -175,7 +183,9 @@ func printConversionSummary(e command.Env, a *api.PolicyAccount, t *table.Summar
 
 func policyRollbackCommand() command.Command {
 	return command.Command{
-		Name: "policy rollback", Args: "KIND NAME [--to VERSION] [--shrink] [--yes] [--json]", Summary: "roll a policy back to its previous content",
+		Name:    "policy rollback",
+		Args:    "KIND NAME [--to VERSION] [--shrink] [--yes] [--json]",
+		Summary: "roll a policy back to its previous content",
 		Help: `Issues the content and the targets of an earlier version as the next one: versions never go backwards. Without --to it is the last version
 that differs from the newest, so a second rollback undoes the first. Eight versions are kept. Only the issuer can do this.
 A roll-out in progress reverts at once to the version that the other sites still have.
@@ -189,9 +199,12 @@ A roll-out in progress reverts at once to the version that the other sites still
 			if err != nil {
 				return err
 			}
-			prompt := f.Sprintf("Policy %s %s will go back to its previous content and targets, at every site.", f.Args[0], f.Args[1])
+			prompt := f.Sprintf("Policy %s %s will go back to its previous content and targets, at every site.",
+				f.Args[0], f.Args[1])
 			if *to != 0 {
-				prompt = f.Sprintf("Policy %s %s will go back to the content and targets of version %d, at every site.", f.Args[0], f.Args[1], *to)
+				prompt = f.Sprintf(
+					"Policy %s %s will go back to the content and targets of version %d, at every site.", f.Args[0],
+					f.Args[1], *to)
 			}
 			if err := f.Confirm("%s", prompt); err != nil {
 				return err
@@ -205,7 +218,9 @@ A roll-out in progress reverts at once to the version that the other sites still
 
 func policyDiffCommand() command.Command {
 	return command.Command{
-		Name: "policy diff", Args: "KIND NAME [--from VERSION] [--to VERSION] [--issuer SITE] [--json]", Summary: "show what changed between two versions of a policy",
+		Name:    "policy diff",
+		Args:    "KIND NAME [--from VERSION] [--to VERSION] [--issuer SITE] [--json]",
+		Summary: "show what changed between two versions of a policy",
 		Help: `Shows removed and added lines, ignoring order and comments; the first 500 changes. Without versions it shows the last change.
 
     fengsui policy diff ruleset base` + command.NodeFlagsHelp,
@@ -256,9 +271,19 @@ func policyListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, all, []string{"kind", "name", "version>", "issuer", "created", "targets", "states"}, func(p api.Policy) []any {
-				return []any{p.Kind, p.Name, p.Version, p.Issuer, command.FormatTime(p.Created), cmp.Or(rollouttext.Terms(e.Printer(), p), e.T("all below")), stateText(e, p.States)}
-			})
+			return command.PrintAll(f, all,
+				[]string{"kind", "name", "version>", "issuer", "created", "targets", "states"},
+				func(p api.Policy) []any {
+					return []any{
+						p.Kind,
+						p.Name,
+						p.Version,
+						p.Issuer,
+						command.FormatTime(p.Created),
+						cmp.Or(rollouttext.Terms(e.Printer(), p), e.T("all below")),
+						stateText(e, p.States),
+					}
+				})
 		},
 	}
 }
@@ -303,7 +328,8 @@ func policyShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, p)
 			}
-			e.Notef("%s %s version %d issued by %s at %s, digest %s\n", p.Kind, p.Name, p.Version, p.Issuer, command.FormatTime(p.Created), p.Digest)
+			e.Notef("%s %s version %d issued by %s at %s, digest %s\n", p.Kind, p.Name, p.Version, p.Issuer,
+				command.FormatTime(p.Created), p.Digest)
 			_, err = e.Stdout.Write(p.Body)
 			return err
 		},

@@ -19,7 +19,8 @@ func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.P
 	}
 	prompt := f.Sprintf("The addresses of block list %s will be blocked at this site and the sites below.", r.Name)
 	if len(r.Targets) > 0 {
-		prompt = f.Sprintf("The addresses of block list %s will be blocked at %s and the sites below.", r.Name, strings.Join(r.Targets, ", "))
+		prompt = f.Sprintf("The addresses of block list %s will be blocked at %s and the sites below.", r.Name,
+			strings.Join(r.Targets, ", "))
 	}
 	switch preview, err := PreviewPolicy(ctx, c, r); {
 	case err != nil: // an older node has no preview
@@ -31,7 +32,8 @@ func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.P
 }
 
 func coveredLines(f *command.Flags, covers *api.Coverage) string {
-	text := f.Sprintf("\nEntries that cover your own networks or assets: %d. Registered assets cut off: %d.", covers.EntryCount, covers.AssetCount)
+	text := f.Sprintf("\nEntries that cover your own networks or assets: %d. Registered assets cut off: %d.",
+		covers.EntryCount, covers.AssetCount)
 	for _, e := range covers.Entries[:min(len(covers.Entries), maxCoveredEntriesShown)] {
 		var names []string
 		for _, a := range e.Assets {

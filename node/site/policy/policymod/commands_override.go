@@ -14,7 +14,8 @@ import (
 )
 
 func overrideAddCommand() command.Command {
-	return command.ForNode("override add", "ACTION SELECTOR [VALUE…] [--reason TEXT] [--name NAME] [--json]", 2, -1, "disable or change rules in a way that survives their updates",
+	return command.ForNode("override add", "ACTION SELECTOR [VALUE…] [--reason TEXT] [--name NAME] [--json]", 2, -1,
+		"disable or change rules in a way that survives their updates",
 		`The override applies at this site and below, to built-in rules too. In a conflict the later one wins, and a site's own wins over one from above.
 
 ACTION    disable | enable | level SELECTOR critical|high|medium|low | threshold SELECTOR "type limit, track by_src, count 1, seconds 60"
@@ -41,7 +42,8 @@ func overridesFlag(f *command.Flags) *string {
 }
 
 func overrideRemoveCommand() command.Command {
-	return command.ForNode("override remove", "SELECTOR [--action ACTION] [--name NAME] [--json]", 1, -1, "remove overrides of this site",
+	return command.ForNode("override remove", "SELECTOR [--action ACTION] [--name NAME] [--json]", 1, -1,
+		"remove overrides of this site",
 		`Removes every override with that selector, or only that of one action. A line of "override list" is understood too.
 
     fengsui override remove 2029994`, func(f *command.Flags) command.Action {
@@ -55,11 +57,13 @@ func overrideRemoveCommand() command.Command {
 }
 
 func overrideImportCommand() command.Command {
-	return command.ForNode("override import", "FILE… [--name NAME] [--json]", 1, -1, "add suricata-update's disable.conf, enable.conf and modify.conf to the overrides",
+	return command.ForNode("override import", "FILE… [--name NAME] [--json]", 1, -1,
+		"add suricata-update's disable.conf, enable.conf and modify.conf to the overrides",
 		`Files are recognised by their names, and applied in that order; classification.config is read too. FILE may be a folder or an archive of them. A file of any other
 name holds overrides as "override list" prints them. If a line cannot be read, nothing is added.
 
-    fengsui override import /etc/suricata/disable.conf /etc/suricata/modify.conf`, func(f *command.Flags) command.Action {
+    fengsui override import /etc/suricata/disable.conf /etc/suricata/modify.conf`,
+		func(f *command.Flags) command.Action {
 			name := overridesFlag(f)
 			return func(ctx context.Context, c *api.Client) error {
 				inputs, err := readInputs(f.Env, policy.KindOverrides, f.Args)
@@ -70,7 +74,10 @@ name holds overrides as "override list" prints them. If a line cannot be read, n
 				if err != nil {
 					return err
 				}
-				return changeOverrides(ctx, c, f, api.OverrideRequest{Name: *name, Files: []api.PolicyFile{{Name: "overrides", Content: append(list, '\n')}}})
+				return changeOverrides(ctx, c, f, api.OverrideRequest{
+					Name:  *name,
+					Files: []api.PolicyFile{{Name: "overrides", Content: append(list, '\n')}},
+				})
 			}
 		})
 }
@@ -83,7 +90,9 @@ func changeOverrides(ctx context.Context, c *api.Client, f *command.Flags, r api
 			fmt.Fprintf(&b, "%s: %s\n", terminal.Clean(o.Text), terminal.Clean(overrideEffect(f, o)))
 		}
 		p := out.Policy
-		return b.String() + f.Sprintf("%d added, %d removed; %s %s version %d issued by %s\n", len(out.Added), out.Removed, p.Kind, p.Name, p.Version, p.Issuer)
+		return b.String() +
+			f.Sprintf("%d added, %d removed; %s %s version %d issued by %s\n", len(out.Added), out.Removed, p.Kind,
+				p.Name, p.Version, p.Issuer)
 	})
 }
 
@@ -114,9 +123,10 @@ func overrideListCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				return command.PrintAll(f, all, []string{"issuer", "policy", "override", "effect…"}, func(o api.RuleOverride) []any {
-					return []any{o.Issuer, o.Name, o.Text, overrideEffect(f, o)}
-				})
+				return command.PrintAll(f, all, []string{"issuer", "policy", "override", "effect…"},
+					func(o api.RuleOverride) []any {
+						return []any{o.Issuer, o.Name, o.Text, overrideEffect(f, o)}
+					})
 			}
 		})
 }

@@ -106,7 +106,9 @@ func timeFlagParser(into *time.Time) func(string) error {
 
 func policyCheckCommand() command.Command {
 	return command.Command{
-		Name: "policy check", Args: "KIND NAME FILE… [--column HEADING=FIELD…] [--dry-run] [--json]", Summary: "check a policy at every site, without issuing it",
+		Name:    "policy check",
+		Args:    "KIND NAME FILE… [--column HEADING=FIELD…] [--dry-run] [--json]",
+		Summary: "check a policy at every site, without issuing it",
 		Help: `Takes the arguments of "policy issue". Reports how many entries are added and removed, which site would refuse it and why, and what the rules cost. With --dry-run each
 site also tries it on a sample of its own recent traffic, beside what it runs now. Fails when a site would refuse it or the cost is over the limit.
 ` + termsHelp + `
@@ -143,7 +145,9 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 
 func policyStatusCommand() command.Command {
 	return command.Command{
-		Name: "policy status", Args: "KIND NAME [--wait] [--nodes] [--issuer SITE] [--json]", Summary: "show a policy's status at every site",
+		Name:    "policy status",
+		Args:    "KIND NAME [--wait] [--nodes] [--issuer SITE] [--json]",
+		Summary: "show a policy's status at every site",
 		Help: `Prints one row for each target site: issued, received, waiting, applied, refused, held, ended, or unknown since its link went down; with the version
 that runs there. --nodes prints one row per node. --wait returns when a roll-out has ended and every reachable site has reported; it fails when the
 roll-out was stopped, a site has refused, or no site is targeted.
@@ -184,15 +188,19 @@ roll-out was stopped, a site has refused, or no site is targeted.
 }
 
 func policyPauseCommand() command.Command {
-	return policyActionCommand("pause", "paused", "pause a roll-out before its next wave", "Sites that have the new version keep it.")
+	return policyActionCommand("pause", "paused", "pause a roll-out before its next wave",
+		"Sites that have the new version keep it.")
 }
 
 func policyResumeCommand() command.Command {
-	return policyActionCommand("resume", "resumed", "resume a roll-out", "If a failed health check had stopped it, the sites that failed are excluded from the measures that they failed.")
+	return policyActionCommand("resume", "resumed",
+		"resume a roll-out",
+		"If a failed health check had stopped it, the sites that failed are excluded from the measures that they failed.")
 }
 
 func policyWithdrawCommand() command.Command {
-	c := policyActionCommand("withdraw", "withdrawn", "withdraw a policy from all sites", `It is also withdrawn at sites that hold it. "policy rollback" brings it back.`)
+	c := policyActionCommand("withdraw", "withdrawn", "withdraw a policy from all sites",
+		`It is also withdrawn at sites that hold it. "policy rollback" brings it back.`)
 	c.Args = "KIND NAME [--yes] [--json]"
 	return c
 }
@@ -207,12 +215,16 @@ func policyHoldCommand() command.Command {
 }
 
 func policyReleaseCommand() command.Command {
-	return policyActionCommand("release", "released", "end this site's hold on a policy", "The newest version comes into force.")
+	return policyActionCommand("release", "released", "end this site's hold on a policy",
+		"The newest version comes into force.")
 }
 
 func policyActionCommand(verb, pastTense, summary, help string) command.Command {
 	return command.Command{
-		Name: "policy " + verb, Args: "KIND NAME [--json]", Summary: summary, Help: help + "\n\n    fengsui policy " + verb + " ruleset base" + command.NodeFlagsHelp,
+		Name:    "policy " + verb,
+		Args:    "KIND NAME [--json]",
+		Summary: summary,
+		Help:    help + "\n\n    fengsui policy " + verb + " ruleset base" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			var r api.PolicyAct
@@ -230,7 +242,8 @@ func policyActionCommand(verb, pastTense, summary, help string) command.Command 
 				return err
 			}
 			if verb == "withdraw" {
-				if err := f.Confirm("Policy %s %s will be withdrawn from every site: what it detects or blocks is no longer detected or blocked.", f.Args[0], f.Args[1]); err != nil {
+				if err := f.Confirm("Policy %s %s will be withdrawn from every site: what it detects or blocks is no longer detected or blocked.",
+					f.Args[0], f.Args[1]); err != nil {
 					return err
 				}
 			}
@@ -251,7 +264,9 @@ func policyActionCommand(verb, pastTense, summary, help string) command.Command 
 
 func policyDriftCommand() command.Command {
 	return command.Command{
-		Name: "policy drift", Args: "[--repair] [--json]", Summary: "compare the policies that nodes really run with those issued",
+		Name:    "policy drift",
+		Args:    "[--repair] [--json]",
+		Summary: "compare the policies that nodes really run with those issued",
 		Help: `untrue: the node has reported something else, or its firewall was changed externally. behind: it holds, has refused, or has not received the newest
 version. stray: it runs a policy that is not meant for it. unknown: it did not answer. --repair makes the listed sites apply their policies again;
 without it the command fails when anything is untrue or stray.
@@ -269,9 +284,10 @@ without it the command fails when anything is untrue or stray.
 				return err
 			}
 			e.Notef("nodes that answered: %d; findings: %d\n", d.Nodes, len(d.Findings))
-			if err := command.PrintAll(f, d.Findings, []string{"site", "node", "policy", "finding", "detail…"}, func(x api.DriftFinding) []any {
-				return []any{x.Site, x.Node, x.Document, command.Word(x.Finding), e.Message(x.Detail)}
-			}); err != nil {
+			if err := command.PrintAll(f, d.Findings, []string{"site", "node", "policy", "finding", "detail…"},
+				func(x api.DriftFinding) []any {
+					return []any{x.Site, x.Node, x.Document, command.Word(x.Finding), e.Message(x.Detail)}
+				}); err != nil {
 				return err
 			}
 			var sites []string
@@ -295,7 +311,9 @@ without it the command fails when anything is untrue or stray.
 
 func policyLabelCommand() command.Command {
 	return command.Command{
-		Name: "policy label", Args: "[LABEL SITE… | LABEL --remove] [--json]", Summary: "label sites, for --label and --canary",
+		Name:    "policy label",
+		Args:    "[LABEL SITE… | LABEL --remove] [--json]",
+		Summary: "label sites, for --label and --canary",
 		Help: `Gives the label to these sites and no others, and lists all labels. A policy that is already signed keeps its sites.
 
     fengsui policy label pilot 440106 440305` + command.NodeFlagsHelp,
@@ -318,7 +336,9 @@ func policyLabelCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, labels, []string{"label", "sites"}, func(l api.PolicyLabel) []any { return []any{l.Label, strings.Join(l.Sites, " ")} })
+			return command.PrintAll(f, labels, []string{"label", "sites"}, func(l api.PolicyLabel) []any {
+				return []any{l.Label, strings.Join(l.Sites, " ")}
+			})
 		},
 	}
 }

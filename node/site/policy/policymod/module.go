@@ -74,7 +74,12 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	m.Reporter, err = issue.NewReporter(issue.ReporterConfig{Site: m.Site, Node: m.Config.Node, Ledger: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer})
+	m.Reporter, err = issue.NewReporter(issue.ReporterConfig{
+		Site:   m.Site,
+		Node:   m.Config.Node,
+		Ledger: m.Table(schema.TableIssue),
+		Sealer: m.Cred.Sealer,
+	})
 	return err
 }
 
@@ -82,15 +87,34 @@ func (m *Module) ready() error {
 	log := m.Log.With("part", "documents")
 	m.Applier = policy.New(m.builders, log)
 	m.Applier.Now = m.ExpiryClock
-	m.Reconciler = reconciler.New(context.Background(), reconciler.Config{ // applies the policies in the ledger before the first packet is read
-		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Store: m.PolicyStore(), Applier: m.Applier, Reporter: m.Reporter, Logger: log,
-		Counters: m.Counters, Fault: m.Fault, NewRunner: m.Runner, Traffic: m.Traffic, Blob: m.tree.Blobs.Bytes,
-		Mask: m.MaskTraffic, Disclose: m.Disclose, Clock: m.Clock,
-		Failing: func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
+	// applies the policies in the ledger before the first packet is read
+	m.Reconciler = reconciler.New(context.Background(), reconciler.Config{
+		Site:      m.Site,
+		Node:      m.Config.Node,
+		Tree:      &m.Lineage,
+		Store:     m.PolicyStore(),
+		Applier:   m.Applier,
+		Reporter:  m.Reporter,
+		Logger:    log,
+		Counters:  m.Counters,
+		Fault:     m.Fault,
+		NewRunner: m.Runner,
+		Traffic:   m.Traffic,
+		Blob:      m.tree.Blobs.Bytes,
+		Mask:      m.MaskTraffic,
+		Disclose:  m.Disclose,
+		Clock:     m.Clock,
+		Failing:   func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})
 	m.tree.Searcher = reconciler.Searcher{Manager: m.Reconciler, Next: m.tree.Searcher}
 	m.Editor = &edit.Editor{
-		Rollouts: m.Rollouts(), Runner: m.Trials, Issue: m.Issue, Builtin: m.BuiltinRules, Values: m.SigmaValues, Formats: m.formats, Checks: m.checks,
+		Rollouts: m.Rollouts(),
+		Runner:   m.Trials,
+		Issue:    m.Issue,
+		Builtin:  m.BuiltinRules,
+		Values:   m.SigmaValues,
+		Formats:  m.formats,
+		Checks:   m.checks,
 		Coverage: m.Coverage,
 	}
 	m.rollouts = m.Rollouts()
@@ -99,7 +123,14 @@ func (m *Module) ready() error {
 			Name: "roll-outs", Order: 250, Budget: 3 * time.Second, Run: m.rollouts.Run, Restart: true,
 			Why: "it issues policies, and must not take closing links for sites that fail",
 		},
-		lifecycle.Service{Name: "documents", Order: 280, Budget: 10 * time.Second, Run: m.Reconciler.Run, Restart: true, Why: "detection keeps its rules until the last packet"},
+		lifecycle.Service{
+			Name:    "documents",
+			Order:   280,
+			Budget:  10 * time.Second,
+			Run:     m.Reconciler.Run,
+			Restart: true,
+			Why:     "detection keeps its rules until the last packet",
+		},
 	)
 	return nil
 }
@@ -136,9 +167,12 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.WithOrder(150, policyIssueCommand(), policyListCommand(), policyStatusCommand(), policyShowCommand(), policyDiffCommand(), policyRollbackCommand(),
-		policyCheckCommand(), policyPauseCommand(), policyResumeCommand(), policyWithdrawCommand(), policyHoldCommand(), policyReleaseCommand(),
-		policyDriftCommand(), policyLabelCommand(), overrideAddCommand(), overrideListCommand(), overrideRemoveCommand(),
+	return command.WithOrder(150, policyIssueCommand(), policyListCommand(), policyStatusCommand(),
+		policyShowCommand(), policyDiffCommand(), policyRollbackCommand(),
+		policyCheckCommand(), policyPauseCommand(), policyResumeCommand(), policyWithdrawCommand(),
+		policyHoldCommand(), policyReleaseCommand(),
+		policyDriftCommand(), policyLabelCommand(), overrideAddCommand(), overrideListCommand(),
+		overrideRemoveCommand(),
 		overrideImportCommand())
 }
 
@@ -163,10 +197,12 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 		return api.Policy{}, err
 	}
 	if read.Refusal != "" {
-		return api.Policy{}, api.Problemf(api.CodeBadRequest, "nothing was signed", "%s %s would be refused: %s", r.Kind, r.Name, read.Refusal)
+		return api.Policy{}, api.Problemf(api.CodeBadRequest, "nothing was signed", "%s %s would be refused: %s",
+			r.Kind, r.Name, read.Refusal)
 	}
 	if !r.Empty && policy.Empty(r.Body) {
-		return api.Policy{}, api.Problemf(api.CodeBadRequest, "look at the file; to put out of force what this name held, add --empty (in the API \"empty\": true)",
+		return api.Policy{}, api.Problemf(api.CodeBadRequest,
+			"look at the file; to put out of force what this name held, add --empty (in the API \"empty\": true)",
 			"%s %s has no entry, only empty lines or comments", r.Kind, r.Name)
 	}
 	if check := m.checks[r.Kind]; check != nil {
@@ -187,7 +223,8 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 // checkEditable returns an error for a policy that users may not issue manually.
 func (m *Module) checkEditable(kind, name string) error {
 	if m.Reserved(name) {
-		return api.Problemf(api.CodeRefused, "undo the decision at its alert, or choose another name", "%s is written from what people decide about alerts", name)
+		return api.Problemf(api.CodeRefused, "undo the decision at its alert, or choose another name",
+			"%s is written from what people decide about alerts", name)
 	}
 	if !policy.Known(kind) {
 		return api.Problemf(api.CodeBadRequest, "", "kind is %q, want one of %v", kind, policy.Kinds())
@@ -212,8 +249,19 @@ func (m *Module) PolicyStatus(ctx context.Context, issuer, kind, name string) (a
 
 func (m *Module) Rollouts() *rollout.Service {
 	return &rollout.Service{
-		Site: m.Site, Tree: &m.Lineage, Shelf: m.PolicyStore(), Publisher: m.tree.Publisher, Reconciler: m.Reconciler, Hub: m.tree.Hub, Blobs: m.tree.Blobs,
-		Topology: m.tree.Topology, Departed: m.tree.Departed, Editable: m.checkEditable, Committed: m.FinishProposal,
-		IsLeader: m.Cluster.IsLeader, LeaderChanged: m.Cluster.LeaderWatch, Logger: m.Log.With("part", "roll-outs"),
+		Site:          m.Site,
+		Tree:          &m.Lineage,
+		Shelf:         m.PolicyStore(),
+		Publisher:     m.tree.Publisher,
+		Reconciler:    m.Reconciler,
+		Hub:           m.tree.Hub,
+		Blobs:         m.tree.Blobs,
+		Topology:      m.tree.Topology,
+		Departed:      m.tree.Departed,
+		Editable:      m.checkEditable,
+		Committed:     m.FinishProposal,
+		IsLeader:      m.Cluster.IsLeader,
+		LeaderChanged: m.Cluster.LeaderWatch,
+		Logger:        m.Log.With("part", "roll-outs"),
 	}
 }

@@ -14,10 +14,24 @@ func PolicyRoutes(s *api.Router, editor *edit.Editor, policies PolicyService, ro
 	rolloutRoutes(s, editor, rollouts)
 	overrideRoutes(s, editor)
 	const tag = "policies"
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RoutePolicies, ID: "issue-policy", Approval: user.ApprovePolicies, Need: user.RightIssue, BodyMax: api.BodyBytesMax, Summary: "Sign and commit a document, or a newer version of one"}, func(ctx context.Context, in *api.Body[api.PolicyRequest]) (api.Policy, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:   "POST",
+		Path:     api.RoutePolicies,
+		ID:       "issue-policy",
+		Approval: user.ApprovePolicies,
+		Need:     user.RightIssue,
+		BodyMax:  api.BodyBytesMax,
+		Summary:  "Sign and commit a document, or a newer version of one",
+	}, func(ctx context.Context, in *api.Body[api.PolicyRequest]) (api.Policy, error) {
 		return policies.Issue(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicies, ID: "policies", Need: user.RightPolicies, Summary: "The newest version of every document, own and received"}, func(ctx context.Context, _ *api.NoInput) ([]api.Policy, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RoutePolicies,
+		ID:      "policies",
+		Need:    user.RightPolicies,
+		Summary: "The newest version of every document, own and received",
+	}, func(ctx context.Context, _ *api.NoInput) ([]api.Policy, error) {
 		return policies.Policies(ctx)
 	})
 	type policyParams struct {
@@ -25,10 +39,22 @@ func PolicyRoutes(s *api.Router, editor *edit.Editor, policies PolicyService, ro
 		Name   string `path:"name"`
 		Issuer string `query:"issuer" doc:"site that issued it; needed where several did"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicy, ID: "policy", Need: user.RightPolicies, Summary: "One document with its body"}, func(ctx context.Context, in *policyParams) (api.Policy, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RoutePolicy,
+		ID:      "policy",
+		Need:    user.RightPolicies,
+		Summary: "One document with its body",
+	}, func(ctx context.Context, in *policyParams) (api.Policy, error) {
 		return policies.Policy(ctx, in.Issuer, in.Kind, in.Name)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicyStatus, ID: "policy-status", Need: user.RightPolicies, Summary: "What every node of the subtree did with a document"}, func(ctx context.Context, in *policyParams) (api.PolicyStatus, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RoutePolicyStatus,
+		ID:      "policy-status",
+		Need:    user.RightPolicies,
+		Summary: "What every node of the subtree did with a document",
+	}, func(ctx context.Context, in *policyParams) (api.PolicyStatus, error) {
 		return policies.PolicyStatus(ctx, in.Issuer, in.Kind, in.Name)
 	})
 }
@@ -60,9 +86,23 @@ func preview(ctx context.Context, s *api.Router, editor *edit.Editor, r *api.Pol
 
 func overrideRoutes(s *api.Router, editor *edit.Editor) {
 	const tag = "policies"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteOverrides, ID: "rule-overrides", Need: user.RightPolicies, Summary: "The overrides in force at this site, in the order in which they apply"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteOverrides,
+		ID:      "rule-overrides",
+		Need:    user.RightPolicies,
+		Summary: "The overrides in force at this site, in the order in which they apply",
+	},
 		func(ctx context.Context, _ *api.NoInput) ([]api.RuleOverride, error) { return editor.Overrides(ctx) })
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteOverrides, ID: "change-rule-overrides", Approval: user.ApprovePolicies, Need: user.RightIssue, BodyMax: 8 << 20, Summary: "Add and remove overrides of rules"},
+	api.Handle(s, tag, api.Operation{
+		Method:   "POST",
+		Path:     RouteOverrides,
+		ID:       "change-rule-overrides",
+		Approval: user.ApprovePolicies,
+		Need:     user.RightIssue,
+		BodyMax:  8 << 20,
+		Summary:  "Add and remove overrides of rules",
+	},
 		func(ctx context.Context, in *api.Body[api.OverrideRequest]) (api.OverrideResult, error) {
 			return editor.ChangeOverrides(ctx, in.Body)
 		})

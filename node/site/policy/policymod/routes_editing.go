@@ -28,11 +28,25 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 		From   uint64 `query:"from" doc:"absent: the last version before that differs"`
 		To     uint64 `query:"to" doc:"absent: the newest"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RoutePolicyChanges, ID: "policy-changes", Need: user.RightPolicies, Summary: "What changed between two versions"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RoutePolicyChanges,
+		ID:      "policy-changes",
+		Need:    user.RightPolicies,
+		Summary: "What changed between two versions",
+	},
 		func(ctx context.Context, in *changesParams) (api.PolicyChanges, error) {
 			return editor.Changes(ctx, in.Issuer, in.Kind, in.Name, in.From, in.To)
 		})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RoutePolicyPreview, ID: "preview-policy", Reads: true, Need: user.RightIssue, BodyMax: api.BodyBytesMax, Summary: "What issuing would change"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    RoutePolicyPreview,
+		ID:      "preview-policy",
+		Reads:   true,
+		Need:    user.RightIssue,
+		BodyMax: api.BodyBytesMax,
+		Summary: "What issuing would change",
+	},
 		func(ctx context.Context, in *api.Body[api.PolicyRequest]) (api.PolicyChanges, error) {
 			out, err := preview(ctx, s, editor, &in.Body)
 			if err == nil && out.Refusal == "" {
@@ -45,21 +59,56 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 		Name string `path:"name"`
 		Body api.RollbackRequest
 	}
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RoutePolicyRollback, ID: "rollback-policy", Approval: user.ApprovePolicies, Need: user.RightIssue, Summary: "Issue earlier content as the next version"},
+	api.Handle(s, tag, api.Operation{
+		Method:   "POST",
+		Path:     RoutePolicyRollback,
+		ID:       "rollback-policy",
+		Approval: user.ApprovePolicies,
+		Need:     user.RightIssue,
+		Summary:  "Issue earlier content as the next version",
+	},
 		func(ctx context.Context, in *rollbackInput) (api.Policy, error) {
 			return editor.Rollback(ctx, in.Kind, in.Name, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteRules, ID: "rules", Need: user.RightPolicies, Summary: "Find rules in the rule sets"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteRules,
+		ID:      "rules",
+		Need:    user.RightPolicies,
+		Summary: "Find rules in the rule sets",
+	},
 		func(ctx context.Context, in *api.RuleFilter) (api.RuleList, error) { return editor.Rules(ctx, *in) })
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteRules, ID: "put-rule", Approval: user.ApprovePolicies, Need: user.RightIssue, Summary: "Add, change or switch off one rule, and issue its set"},
+	api.Handle(s, tag, api.Operation{
+		Method:   "POST",
+		Path:     RouteRules,
+		ID:       "put-rule",
+		Approval: user.ApprovePolicies,
+		Need:     user.RightIssue,
+		Summary:  "Add, change or switch off one rule, and issue its set",
+	},
 		func(ctx context.Context, in *api.Body[api.RuleEdit]) (api.Policy, error) {
 			return editor.PutRule(ctx, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteRuleCheck, ID: "check-rule", Reads: true, Need: user.RightPolicies, Summary: "Say where a rule is wrong"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteRuleCheck,
+		ID:      "check-rule",
+		Reads:   true,
+		Need:    user.RightPolicies,
+		Summary: "Say where a rule is wrong",
+	},
 		func(_ context.Context, in *api.Body[api.RuleDraft]) ([]api.RuleMistake, error) {
 			return trials.Check(in.Body.Text), nil
 		})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteRuleTrial, ID: "try-rule", Reads: true, Need: user.RightPolicies, BodyMax: 12 << 20, Summary: "Try a rule on a capture"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteRuleTrial,
+		ID:      "try-rule",
+		Reads:   true,
+		Need:    user.RightPolicies,
+		BodyMax: 12 << 20,
+		Summary: "Try a rule on a capture",
+	},
 		func(ctx context.Context, in *api.Body[api.TrialRequest]) (api.Trial, error) {
 			return trials.Try(ctx, in.Body)
 		})

@@ -25,8 +25,13 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 		Body api.PolicyAct
 	}
 	for _, o := range []api.Operation{
-		{ID: "pause", Summary: "Open no further wave of a roll-out"}, // pausing is an emergency stop, so it needs no approver
-		{ID: "resume", Approval: user.ApprovePolicies, Summary: "Let a roll-out go on, in spite of what has stopped it"},
+		// pausing is an emergency stop, so it needs no approver
+		{ID: "pause", Summary: "Open no further wave of a roll-out"},
+		{
+			ID:       "resume",
+			Approval: user.ApprovePolicies,
+			Summary:  "Let a roll-out go on, in spite of what has stopped it",
+		},
 		{ID: "withdraw", Approval: user.ApprovePolicies, Summary: "Put a document out of force everywhere"},
 		{ID: "hold", Approval: user.ApprovePolicies, Summary: "Keep this site on one version of a document"},
 		{ID: "release", Summary: "End a hold"},
@@ -44,11 +49,26 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 		Kind string `path:"kind"`
 		Name string `path:"name"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicy + "/gate", ID: "policy-gate", Need: user.RightPolicies, Summary: "Read the gate of an own roll-out now"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RoutePolicy + "/gate",
+		ID:      "policy-gate",
+		Need:    user.RightPolicies,
+		Summary: "Read the gate of an own roll-out now",
+	},
 		func(ctx context.Context, in *policyParams) ([]api.GateReading, error) {
 			return rollouts.Gate(ctx, in.Kind, in.Name)
 		})
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RoutePolicyCheck, ID: "check-policy", Reads: true, Audited: true, Need: user.RightIssue, BodyMax: api.BodyBytesMax, Summary: "What each site would do with a draft"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    RoutePolicyCheck,
+		ID:      "check-policy",
+		Reads:   true,
+		Audited: true,
+		Need:    user.RightIssue,
+		BodyMax: api.BodyBytesMax,
+		Summary: "What each site would do with a draft",
+	},
 		func(ctx context.Context, in *api.Body[api.PolicyCheckRequest]) (api.PolicyCheck, error) {
 			changes, err := preview(ctx, s, editor, &in.Body.PolicyRequest)
 			if err != nil {
@@ -66,15 +86,41 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 			out.Changes, out.Table = changes, changes.Table
 			return out, err
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RoutePolicyDrift, ID: "policy-drift", Need: user.RightPolicies, Summary: "Ask every node what it runs, and compare"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RoutePolicyDrift,
+		ID:      "policy-drift",
+		Need:    user.RightPolicies,
+		Summary: "Ask every node what it runs, and compare",
+	},
 		func(ctx context.Context, _ *api.NoInput) (api.PolicyDrift, error) { return rollouts.Drift(ctx) })
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RoutePolicyRepair, ID: "repair-policies", Audited: true, Need: user.RightIssue, Summary: "Have sites put their documents into force anew"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    RoutePolicyRepair,
+		ID:      "repair-policies",
+		Audited: true,
+		Need:    user.RightIssue,
+		Summary: "Have sites put their documents into force anew",
+	},
 		func(ctx context.Context, in *api.Body[api.PolicyRepair]) (struct{}, error) {
 			return struct{}{}, rollouts.Repair(ctx, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RoutePolicyLabels, ID: "policy-labels", Need: user.RightPolicies, Summary: "The labels that this site has given"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RoutePolicyLabels,
+		ID:      "policy-labels",
+		Need:    user.RightPolicies,
+		Summary: "The labels that this site has given",
+	},
 		func(context.Context, *api.NoInput) ([]api.PolicyLabel, error) { return rollouts.Labels() })
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RoutePolicyLabels, ID: "label-sites", Approval: user.ApprovePolicies, Need: user.RightIssue, Summary: "Give a label to sites"},
+	api.Handle(s, tag, api.Operation{
+		Method:   "POST",
+		Path:     RoutePolicyLabels,
+		ID:       "label-sites",
+		Approval: user.ApprovePolicies,
+		Need:     user.RightIssue,
+		Summary:  "Give a label to sites",
+	},
 		func(ctx context.Context, in *api.Body[api.PolicyLabel]) (struct{}, error) {
 			return struct{}{}, rollouts.SetLabel(ctx, in.Body)
 		})

@@ -24,17 +24,30 @@ func templateRoutes(s *api.Router, formats map[string]listfile.Format) {
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
-	o := api.Operation{Method: http.MethodGet, Path: RoutePolicyTemplate, ID: "policy-template", Need: user.RightPolicies, Summary: "A table with the headings of a kind of policy, and one example row"}
-	huma.Register(s.Huma, o.Describe("policies"), func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
-		format := formats[in.Kind]
-		fields := slices.DeleteFunc(slices.Clone(format.Fields), func(f table.Field) bool { return !slices.Contains(format.Template, f.Name) })
-		rows := table.Template(fields, in.Language != "en")
-		return &huma.StreamResponse{Body: func(ctx huma.Context) {
-			_, w := humago.Unwrap(ctx)
-			w.Header().Set("Content-Disposition", `attachment; filename="`+in.Kind+"."+in.Format+`"`)
-			api.Stream(w, spreadsheet.MediaType(in.Format), func() error {
-				return spreadsheet.Write(w, in.Format, spreadsheet.Table{Name: in.Kind, Columns: rows[0], Rows: rows[1:]})
+	o := api.Operation{
+		Method:  http.MethodGet,
+		Path:    RoutePolicyTemplate,
+		ID:      "policy-template",
+		Need:    user.RightPolicies,
+		Summary: "A table with the headings of a kind of policy, and one example row",
+	}
+	huma.Register(s.Huma, o.Describe("policies"),
+		func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
+			format := formats[in.Kind]
+			fields := slices.DeleteFunc(slices.Clone(format.Fields), func(f table.Field) bool {
+				return !slices.Contains(format.Template, f.Name)
 			})
-		}}, nil
-	})
+			rows := table.Template(fields, in.Language != "en")
+			return &huma.StreamResponse{Body: func(ctx huma.Context) {
+				_, w := humago.Unwrap(ctx)
+				w.Header().Set("Content-Disposition", `attachment; filename="`+in.Kind+"."+in.Format+`"`)
+				api.Stream(w, spreadsheet.MediaType(in.Format), func() error {
+					return spreadsheet.Write(w, in.Format, spreadsheet.Table{
+						Name:    in.Kind,
+						Columns: rows[0],
+						Rows:    rows[1:],
+					})
+				})
+			}}, nil
+		})
 }

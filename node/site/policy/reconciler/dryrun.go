@@ -30,7 +30,9 @@ type Runner struct {
 
 // CheckDraft builds a draft together with the other policies in force, as if it had been issued. It changes nothing on
 // the node.
-func (mgr *Manager) CheckDraft(ctx context.Context, key issue.Key, body []byte, dryRun bool) (out api.SiteCheck, err error) {
+func (mgr *Manager) CheckDraft(
+	ctx context.Context, key issue.Key, body []byte, dryRun bool,
+) (out api.SiteCheck, err error) {
 	refuse := func(reason string) (api.SiteCheck, error) {
 		return api.SiteCheck{State: "refuses", Reason: reason}, nil
 	}
@@ -95,8 +97,13 @@ func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before,
 			return nil, nil, err
 		}
 		text, _ := policy.Text(body) // cannot fail, because the policy is in force
-		doc := policy.Document{Key: v.Key, Version: v.InForce, Body: policy.Unexpired(v.Key, []byte(text), mgr.cfg.Applier.Now())}
-		overridden := v.Name == key.Name && mgr.cfg.Tree.Above(other.Issuer, key.Issuer) && issue.TermsOf(d.Version(v.InForce).GetHeader()).Default
+		doc := policy.Document{
+			Key:     v.Key,
+			Version: v.InForce,
+			Body:    policy.Unexpired(v.Key, []byte(text), mgr.cfg.Applier.Now()),
+		}
+		overridden := v.Name == key.Name && mgr.cfg.Tree.Above(other.Issuer, key.Issuer) &&
+			issue.TermsOf(d.Version(v.InForce).GetHeader()).Default
 		before = append(before, doc)
 		if other != key && !overridden {
 			after = append(after, doc)
@@ -108,7 +115,9 @@ func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before,
 }
 
 // dryRun replays the same recent traffic against the policies in force and against the draft.
-func (mgr *Manager) dryRun(ctx context.Context, key issue.Key, before []policy.Document, draft Runner) (*api.DryRun, error) {
+func (mgr *Manager) dryRun(
+	ctx context.Context, key issue.Key, before []policy.Document, draft Runner,
+) (*api.DryRun, error) {
 	traffic := mgr.cfg.Traffic()
 	if key.Issuer != mgr.cfg.Site {
 		traffic = mgr.cfg.Mask(traffic)
@@ -127,7 +136,8 @@ func (mgr *Manager) dryRun(ctx context.Context, key issue.Key, before []policy.D
 	for i, runner := range []Runner{current, draft} {
 		record := func(frame int, a *alert.Alert) {
 			raised := frames[frame]
-			raised[i] = append(raised[i], fmt.Sprintf("%.100s", cmp.Or(a.Indicator, fmt.Sprintf("sid %d %s", a.SID, a.Msg))))
+			raised[i] = append(raised[i],
+				fmt.Sprintf("%.100s", cmp.Or(a.Indicator, fmt.Sprintf("sid %d %s", a.SID, a.Msg))))
 			frames[frame] = raised
 		}
 		if err := dryrun.Replay(ctx, traffic, runner.Worker, record); err != nil {
@@ -180,7 +190,11 @@ func attributeToExisting(before, after []string) {
 func MostChanged(hits []api.DryRunHit) (list []api.DryRunHit) {
 	sums := map[string]api.DryRunHit{}
 	for _, h := range hits {
-		sums[h.What] = api.DryRunHit{What: h.What, Before: sums[h.What].Before + h.Before, After: sums[h.What].After + h.After}
+		sums[h.What] = api.DryRunHit{
+			What:   h.What,
+			Before: sums[h.What].Before + h.Before,
+			After:  sums[h.What].After + h.After,
+		}
 	}
 	change := func(h api.DryRunHit) uint64 { return max(h.Before, h.After) - min(h.Before, h.After) }
 	for _, h := range sums {

@@ -20,7 +20,12 @@ func udp(from, to string) source.Frame {
 }
 
 func TestADryRunShowsOnlyEntriesThatChangeWhatIsDropped(t *testing.T) {
-	frames := []source.Frame{udp("198.51.100.8", "10.106.8.11"), udp("198.51.100.9", "10.106.8.11"), udp("192.0.2.1", "10.106.8.11"), udp("203.0.113.70", "10.111.0.1")}
+	frames := []source.Frame{
+		udp("198.51.100.8", "10.106.8.11"),
+		udp("198.51.100.9", "10.106.8.11"),
+		udp("192.0.2.1", "10.106.8.11"),
+		udp("203.0.113.70", "10.111.0.1"),
+	}
 	bench := func(string) Runner {
 		wall := &dryrun.Firewall{}
 		return Runner{Builder: &policy.Blocklists{Enforcer: wall, Protected: func() []netip.Addr { return nil }}, Worker: wall.Worker}

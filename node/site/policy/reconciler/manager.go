@@ -40,9 +40,10 @@ type Config struct {
 	Fault     func(kind string) string   // why applied policies of a kind have no effect on this node; "" if they do
 	NewRunner func(kind string) Runner
 	Traffic   func() recent.Traffic
-	Mask      func(recent.Traffic) recent.Traffic                       // masks personal data, for a dry run requested by a site above
-	Disclose  func(ctx context.Context, object, what, why string) error // writes an audit entry
-	Blob      func(context.Context, blob.Ref) ([]byte, error)
+	// masks personal data, for a dry run requested by a site above
+	Mask     func(recent.Traffic) recent.Traffic
+	Disclose func(ctx context.Context, object, what, why string) error // writes an audit entry
+	Blob     func(context.Context, blob.Ref) ([]byte, error)
 }
 
 // Manager keeps a site's policies in force on one node.
@@ -63,7 +64,14 @@ type Manager struct {
 
 // New returns a Manager that has applied the policies in the ledger, so that they are in force from the first packet.
 func New(ctx context.Context, cfg Config) *Manager {
-	k := &Manager{cfg: cfg, wakes: wakeChannels{}, repairs: wakeChannels{}, jobs: make(chan func()), satisfied: map[issue.Key]uint64{}, marks: map[issue.Key]versionMark{}}
+	k := &Manager{
+		cfg:       cfg,
+		wakes:     wakeChannels{},
+		repairs:   wakeChannels{},
+		jobs:      make(chan func()),
+		satisfied: map[issue.Key]uint64{},
+		marks:     map[issue.Key]versionMark{},
+	}
 	for _, kind := range policy.Kinds() {
 		k.wakes[kind] = make(chan struct{}, 1)
 		k.repairs[kind] = make(chan struct{}, 1)
@@ -195,11 +203,16 @@ func keyOf(k issue.Key) policy.Key {
 }
 
 func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standing, error) {
-	return mgr.cfg.Store.Standings(issue.Place{Site: mgr.cfg.Site, Tree: mgr.cfg.Tree, Now: mgr.cfg.Clock.Now(), Runs: func(key issue.Key) uint64 {
-		mgr.mu.Lock()
-		defer mgr.mu.Unlock()
-		return mgr.satisfied[key]
-	}}, wanted)
+	return mgr.cfg.Store.Standings(issue.Place{
+		Site: mgr.cfg.Site,
+		Tree: mgr.cfg.Tree,
+		Now:  mgr.cfg.Clock.Now(),
+		Runs: func(key issue.Key) uint64 {
+			mgr.mu.Lock()
+			defer mgr.mu.Unlock()
+			return mgr.satisfied[key]
+		},
+	}, wanted)
 }
 
 // Heads lists the policies that should be in force.
@@ -220,7 +233,8 @@ func (mgr *Manager) heads(all []issue.Standing) (heads []policy.Head) {
 			version := v.GetHeader().GetVersion()
 			notAfter := issue.TermsOf(v.GetHeader()).NotAfter
 			if notAfter != 0 {
-				until = policy.EarlierEnd(until, time.Unix(0, notAfter)) // the expiry of a version also ends all earlier versions
+				// the expiry of a version also ends all earlier versions
+				until = policy.EarlierEnd(until, time.Unix(0, notAfter))
 			}
 			h.Versions = append(h.Versions, version)
 			h.Until[version] = until
@@ -252,12 +266,20 @@ func (mgr *Manager) report(ctx context.Context, reported map[issue.Key]issue.Rep
 			}
 			reported[o.Key] = last
 		}
-		r := issue.Report{Key: o.Key, Version: o.Newest.GetVersion(), State: o.State, Reason: wire.Clip(o.Reason), InForce: o.inForce, At: time.Now().Round(0)}
+		r := issue.Report{
+			Key:     o.Key,
+			Version: o.Newest.GetVersion(),
+			State:   o.State,
+			Reason:  wire.Clip(o.Reason),
+			InForce: o.inForce,
+			At:      time.Now().Round(0),
+		}
 		r.Usual = mgr.markVersion(ctx, o, last)
 		if r.Version == last.Version && r.State == last.State && r.Reason == last.Reason && r.InForce == last.InForce {
 			continue
 		}
-		if !r.At.After(last.At) && r.Version == last.Version { // the later report wins, so keep the order even if the clock was set back
+		// the later report wins, so keep the order even if the clock was set back
+		if !r.At.After(last.At) && r.Version == last.Version {
 			r.At = last.At.Add(time.Nanosecond)
 		}
 		changed = append(changed, r)
@@ -268,7 +290,8 @@ func (mgr *Manager) report(ctx context.Context, reported map[issue.Key]issue.Rep
 	}
 	for _, r := range changed {
 		reported[r.Key] = r
-		mgr.cfg.Logger.Info("a document has been dealt with", "document", r.Key.String(), "version", r.Version, "in_force", r.InForce)
+		mgr.cfg.Logger.Info("a document has been dealt with", "document", r.Key.String(), "version", r.Version,
+			"in_force", r.InForce)
 	}
 	return nil
 }
@@ -282,5 +305,12 @@ func (mgr *Manager) lastReport(key issue.Key) (issue.Report, error) {
 		return issue.Report{}, err
 	}
 	s := states[i]
-	return issue.Report{Version: s.Version, State: s.State, Reason: s.Reason, InForce: s.InForce, Usual: s.Usual, At: time.Unix(0, s.At)}, nil
+	return issue.Report{
+		Version: s.Version,
+		State:   s.State,
+		Reason:  s.Reason,
+		InForce: s.InForce,
+		Usual:   s.Usual,
+		At:      time.Unix(0, s.At),
+	}, nil
 }

@@ -56,7 +56,9 @@ type Searcher struct {
 }
 
 // Search implements query.Searcher.
-func (s Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
+func (s Searcher) Search(
+	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+) (uint64, *wire.Figures, error) {
 	if q.GetStore() != query.StoreNodes {
 		return s.Next.Search(ctx, q, found)
 	}
@@ -111,7 +113,9 @@ func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, Running{key.String(), v.InForce, d.Version(v.InForce).GetHeader().GetBodyDigest(), faults[v.Kind]})
+		list = append(list, Running{
+			key.String(), v.InForce, d.Version(v.InForce).GetHeader().GetBodyDigest(), faults[v.Kind],
+		})
 	}
 	return list, nil
 }
@@ -132,7 +136,8 @@ func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (none api
 	}
 	if q.DryRun {
 		reason := fmt.Sprintf("asked by %s for a draft with the SM3 digest %x", key.Issuer, gmcrypto.SM3(body))
-		if err := mgr.cfg.Disclose(ctx, fmt.Sprintf("%.120s", key), "dry run on the recent packets of "+mgr.cfg.Node, reason); err != nil {
+		if err := mgr.cfg.Disclose(ctx, fmt.Sprintf("%.120s", key), "dry run on the recent packets of "+mgr.cfg.Node,
+			reason); err != nil {
 			return none, wire.Refuse(wire.CodeUnavailable, "the dry run cannot be written to its audit: %w", err)
 		}
 	}

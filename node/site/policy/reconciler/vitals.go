@@ -24,7 +24,8 @@ type Counters struct {
 
 // ratesSince returns the rates between an earlier reading and this one.
 func (c Counters) ratesSince(from Counters) *wire.Usual {
-	grown := func(now, then uint64) float64 { return float64(now - min(now, then)) } // a reopened source restarts its counters
+	// a reopened source restarts its counters
+	grown := func(now, then uint64) float64 { return float64(now - min(now, then)) }
 	span := c.At.Sub(from.At)
 	dropped := grown(c.Dropped, from.Dropped)
 	rates := &wire.Usual{Alerts: grown(c.Alerts, from.Alerts) / max(span, time.Second).Seconds()}

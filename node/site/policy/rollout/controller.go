@@ -72,7 +72,8 @@ func (c controller) stepAll(ctx context.Context) (waits []time.Duration) {
 		}
 		running, err := c.step(ctx, key)
 		if err != nil && ctx.Err() == nil {
-			c.Logger.Warn("a roll-out could not take its next step, and will try again", "document", key.String(), "error", err)
+			c.Logger.Warn("a roll-out could not take its next step, and will try again", "document", key.String(),
+				"error", err)
 		}
 		if running || err != nil {
 			waits = append(waits, min(max(time.Duration(plan.Watch)/5, minPollInterval), maxPollInterval))
@@ -111,8 +112,10 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 		c.unhealthySince[key] = time.Now()
 	}
 	switch {
-	case len(failures(readings, measureUnhealthy)) > 0 || len(failed) > 0 && time.Since(c.unhealthySince[key]) >= unhealthyGracePeriod:
-		log.Warn("a roll-out has failed its gate", "measure", failed[0].Measure, "value", failed[0].Value, "limit", failed[0].Limit, "sites", failed[0].Sites)
+	case len(failures(readings, measureUnhealthy)) > 0 ||
+		len(failed) > 0 && time.Since(c.unhealthySince[key]) >= unhealthyGracePeriod:
+		log.Warn("a roll-out has failed its gate", "measure", failed[0].Measure, "value", failed[0].Value,
+			"limit", failed[0].Limit, "sites", failed[0].Sites)
 		progress.Paused = true
 	case len(failed) > 0 || !ready:
 		return true, nil
@@ -128,7 +131,9 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 }
 
 // readGate queries the health of the sites in the open waves, and evaluates the gate.
-func (svc *Service) readGate(ctx context.Context, history *issue.DocumentInfo) (readings []*wire.Reading, ready bool, err error) {
+func (svc *Service) readGate(
+	ctx context.Context, history *issue.DocumentInfo,
+) (readings []*wire.Reading, ready bool, err error) {
 	s, err := svc.statusReader(ctx)
 	if err != nil {
 		return nil, false, err
@@ -139,14 +144,21 @@ func (svc *Service) readGate(ctx context.Context, history *issue.DocumentInfo) (
 		return nil, false, err
 	}
 	h := history.Newest()
-	g := gate{version: h.Version, plan: issue.TermsOf(h).Rollout, progress: history.Current(), nodes: st.Nodes, now: time.Now()}
+	g := gate{
+		version:  h.Version,
+		plan:     issue.TermsOf(h).Rollout,
+		progress: history.Current(),
+		nodes:    st.Nodes,
+		now:      time.Now(),
+	}
 	var open []string
 	for _, site := range st.Sites {
 		if site.Wave <= len(g.progress.Passed)+1 {
 			g.sites, open = append(g.sites, site), append(open, site.Site)
 		}
 	}
-	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskVitals, Kind: h.Kind, Name: h.Name}, open, queryTimeout)
+	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskVitals, Kind: h.Kind, Name: h.Name},
+		open, queryTimeout)
 	if err != nil {
 		return nil, false, err
 	}

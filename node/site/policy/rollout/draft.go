@@ -27,13 +27,16 @@ const (
 func tiers() []string { return []string{"province", "city", "county"} }
 
 // buildDraft converts a request to the draft that is signed, and lists its target sites.
-func (svc *Service) buildDraft(ctx context.Context, r api.PolicyRequest) (draft issue.Draft, sites []api.TopologySite, err error) {
+func (svc *Service) buildDraft(
+	ctx context.Context, r api.PolicyRequest,
+) (draft issue.Draft, sites []api.TopologySite, err error) {
 	if err := svc.Editable(r.Kind, r.Name); err != nil {
 		return draft, nil, err
 	}
 	draft = issue.Draft{Kind: r.Kind, Name: r.Name, Body: r.Body, Replaces: r.Replaces}
 	for _, t := range r.Targets {
-		site, err := svc.parseSubtreeSite("target", strings.TrimSuffix(t, "/*")) // a target always includes its subtree, with or without "/*"
+		// a target always includes its subtree, with or without "/*"
+		site, err := svc.parseSubtreeSite("target", strings.TrimSuffix(t, "/*"))
 		if err != nil {
 			return draft, nil, err
 		}
@@ -57,7 +60,8 @@ func (svc *Service) buildDraft(ctx context.Context, r api.PolicyRequest) (draft 
 	}
 	sites = svc.targetSites(header, all)
 	if len(sites) == 0 && (len(r.Terms.Labels)+len(r.Terms.Tiers) > 0 || r.Rollout != nil) {
-		return draft, nil, badRequestf("no site of the subtree of %s meets all of these targets, tiers and labels", svc.Site)
+		return draft, nil, badRequestf("no site of the subtree of %s meets all of these targets, tiers and labels",
+			svc.Site)
 	}
 	if r.Rollout != nil {
 		draft.Terms.Rollout, err = svc.planWaves(r.Rollout, sites, labels)
@@ -186,8 +190,10 @@ func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 	for _, doc := range all {
 		other := issue.KeyOf(doc.GetHeader())
 		needs[other] = issue.TermsOf(doc.GetHeader()).Needs
-		if t.Withdrawn && slices.ContainsFunc(needs[other], func(n *wire.DocumentVersion) bool { return issue.KeyOf(n) == key }) {
-			return api.Problemf(api.CodeConflict, "withdraw that first, or issue it without the need", "%s %s is needed by %s %s", key.Kind, key.Name, other.Kind, other.Name)
+		if t.Withdrawn &&
+			slices.ContainsFunc(needs[other], func(n *wire.DocumentVersion) bool { return issue.KeyOf(n) == key }) {
+			return api.Problemf(api.CodeConflict, "withdraw that first, or issue it without the need",
+				"%s %s is needed by %s %s", key.Kind, key.Name, other.Kind, other.Name)
 		}
 	}
 	needs[key] = t.Needs
@@ -210,14 +216,22 @@ func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 }
 
 // planWaves distributes the sites among the waves of a roll-out.
-func (svc *Service) planWaves(r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string) (*wire.Rollout, error) {
-	plan := &wire.Rollout{Id: rand.Uint64() | 1, Watch: int64(cmp.Or(r.Watch, defaultWatchPeriod)), RollBack: r.OnFailure == "rollback", Limits: defaultLimits()}
+func (svc *Service) planWaves(
+	r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string,
+) (*wire.Rollout, error) {
+	plan := &wire.Rollout{
+		Id:       rand.Uint64() | 1,
+		Watch:    int64(cmp.Or(r.Watch, defaultWatchPeriod)),
+		RollBack: r.OnFailure == "rollback",
+		Limits:   defaultLimits(),
+	}
 	if w := time.Duration(plan.Watch); w < time.Second || w > maxWatchPeriod {
 		return nil, badRequestf("a wave is watched for %s: want 1s to %s", w, maxWatchPeriod)
 	}
 	for measure, limit := range r.Limits {
 		if _, known := plan.Limits[measure]; !known || limit < 0 {
-			return nil, badRequestf("limit %.20q=%v: want alerts, drops, cpu, refused or ailing, and 0 or more", measure, limit)
+			return nil, badRequestf("limit %.20q=%v: want alerts, drops, cpu, refused or ailing, and 0 or more",
+				measure, limit)
 		}
 		plan.Limits[measure] = limit
 	}
@@ -230,7 +244,9 @@ func (svc *Service) planWaves(r *api.RolloutPlan, sites []api.TopologySite, labe
 			}
 		}
 		if len(canaries) == before {
-			return nil, badRequestf("canary %.40q is no site in the subtree of %s that this document is meant for, and no label of one", name, svc.Site)
+			return nil, badRequestf(
+				"canary %.40q is no site in the subtree of %s that this document is meant for, and no label of one",
+				name, svc.Site)
 		}
 	}
 	canaries = distinct(canaries)

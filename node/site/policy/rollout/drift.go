@@ -41,7 +41,11 @@ func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) 
 		for _, node := range nodes {
 			out.Nodes++
 			for history, st := range statuses {
-				f := api.DriftFinding{Site: site, Node: wire.Clip(node.Node), Document: issue.KeyOf(history.Newest()).String()}
+				f := api.DriftFinding{
+					Site:     site,
+					Node:     wire.Clip(node.Node),
+					Document: issue.KeyOf(history.Newest()).String(),
+				}
 				f.Finding, f.Detail = findDrift(history, st, site, node)
 				if f.Finding != "" {
 					out.Findings = append(out.Findings, f)
@@ -64,11 +68,15 @@ func firstMatch[T any](list []T, matches func(T) bool) (item T) {
 }
 
 // findDrift compares one policy on one node with its expected state. The finding is "" if they agree.
-func findDrift(history *issue.DocumentInfo, st api.PolicyStatus, site string, node reconciler.Reply) (finding, detail string) {
+func findDrift(
+	history *issue.DocumentInfo, st api.PolicyStatus, site string, node reconciler.Reply,
+) (finding, detail string) {
 	name := issue.KeyOf(history.Newest()).String()
 	newest := st.Policy.Version
 	runs := firstMatch(node.Runs, func(r reconciler.Running) bool { return r.Document == name })
-	reported := firstMatch(st.Nodes, func(n api.PolicyState) bool { return n.Site == site && n.Node == node.Node && n.Version == newest })
+	reported := firstMatch(st.Nodes, func(n api.PolicyState) bool {
+		return n.Site == site && n.Node == node.Node && n.Version == newest
+	})
 	targeted := slices.ContainsFunc(st.Sites, func(s api.PolicySite) bool { return s.Site == site })
 	has := "runs no version"
 	if runs.Version > 0 {
@@ -85,7 +93,8 @@ func findDrift(history *issue.DocumentInfo, st api.PolicyStatus, site string, no
 	case reported.State == "applied" && runs.Version != newest, reported.State == "ended" && runs.Version > 0:
 		return "untrue", fmt.Sprintf("reported version %d as %s, and %s", newest, reported.State, has)
 	case runs.Version != newest && reported.State != "ended" && reported.State != "waiting":
-		return "behind", strings.TrimSuffix(fmt.Sprintf("%s; version %d is %s: %s", has, newest, cmp.Or(reported.State, "on its way"), reported.Reason), ": ")
+		return "behind", strings.TrimSuffix(fmt.Sprintf("%s; version %d is %s: %s", has, newest,
+			cmp.Or(reported.State, "on its way"), reported.Reason), ": ")
 	}
 	return "", ""
 }
@@ -99,7 +108,8 @@ func (svc *Service) Repair(ctx context.Context, r api.PolicyRepair) error {
 	}
 	_, missing, err := svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskRepair}, r.Sites, queryTimeout)
 	if site := firstMatch(r.Sites, func(s string) bool { return missing[s] != "" }); site != "" {
-		return api.Problemf(api.CodeRefused, "", "%d of %d sites could not be told; %s: %s", len(missing), len(r.Sites), site, missing[site])
+		return api.Problemf(api.CodeRefused, "", "%d of %d sites could not be told; %s: %s", len(missing),
+			len(r.Sites), site, missing[site])
 	}
 	return err
 }

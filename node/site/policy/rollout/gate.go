@@ -12,22 +12,30 @@ import (
 
 // These are the measures that a gate checks.
 const (
-	measureAlerts    = "alerts"  // alerts of all sites that run the version, as a multiple of the baseline
-	measureDrops     = "drops"   // increase at the worst node, in per cent of its packets
-	measureCPU       = "cpu"     // increase at the worst node, in per cent of its processors
-	measureRefused   = "refused" // number of sites that refused the version
-	measureUnhealthy = "ailing"  // sites with a node that has started failing, or stopped responding after applying the version
+	measureAlerts  = "alerts"  // alerts of all sites that run the version, as a multiple of the baseline
+	measureDrops   = "drops"   // increase at the worst node, in per cent of its packets
+	measureCPU     = "cpu"     // increase at the worst node, in per cent of its processors
+	measureRefused = "refused" // number of sites that refused the version
+	// sites with a node that has started failing, or stopped responding after applying the version
+	measureUnhealthy = "ailing"
 	measureStalled   = "stalled" // sites for which a wave has waited too long
 )
 
 const (
-	minBaselineAlerts = 10               // minimum baseline per watch period, so that three alerts after one is not a flood
+	// minimum baseline per watch period, so that three alerts after one is not a flood
+	minBaselineAlerts = 10
 	maxSiteWeight     = 10               // cap on one site's baseline, as a multiple of the median site's
 	stallTimeout      = 15 * time.Minute // time after the watch period until a wave counts as stalled
 )
 
 func defaultLimits() map[string]float64 {
-	return map[string]float64{measureAlerts: 3, measureDrops: 0.1, measureCPU: 10, measureRefused: 0, measureUnhealthy: 0}
+	return map[string]float64{
+		measureAlerts:    3,
+		measureDrops:     0.1,
+		measureCPU:       10,
+		measureRefused:   0,
+		measureUnhealthy: 0,
+	}
 }
 
 // clampReading limits a value reported by another site, so that sums and JSON encoding cannot fail on it.
@@ -40,7 +48,9 @@ func clampReading(v float64) float64 {
 
 // failures returns the readings that are over their limits, except those of one measure.
 func failures(readings []*wire.Reading, except string) []*wire.Reading {
-	return slices.DeleteFunc(slices.Clone(readings), func(r *wire.Reading) bool { return r.Value <= r.Limit || r.Measure == except })
+	return slices.DeleteFunc(slices.Clone(readings), func(r *wire.Reading) bool {
+		return r.Value <= r.Limit || r.Measure == except
+	})
 }
 
 // excuseFailures makes the gate ignore the failures that stopped a roll-out, for those sites and those measures only.
@@ -91,7 +101,8 @@ func (g *gate) read() (readings []*wire.Reading, ready bool) {
 		g.countSites(measureUnhealthy, g.isUnhealthy),
 	}
 	awaited := g.pendingSites()
-	if len(awaited.Sites) > 0 && g.now.Sub(timeOf(max(g.progress.Changed, g.plan.Begins))) > time.Duration(g.plan.Watch)+stallTimeout {
+	if len(awaited.Sites) > 0 &&
+		g.now.Sub(timeOf(max(g.progress.Changed, g.plan.Begins))) > time.Duration(g.plan.Watch)+stallTimeout {
 		readings = append(readings, awaited)
 	}
 	return readings, len(awaited.Sites) == 0
@@ -141,7 +152,8 @@ func (g *gate) alertRate() *wire.Reading {
 	})
 	if len(allUsual) > 0 { // a site with a high baseline, real or claimed, must not hide a flood at the others
 		median := slices.Sorted(slices.Values(allUsual))[(len(allUsual)-1)/2]
-		r.Value = max(ratioToBaseline(allSeen, allUsual, math.Inf(1)), ratioToBaseline(allSeen, allUsual, maxSiteWeight*median))
+		r.Value = max(ratioToBaseline(allSeen, allUsual, math.Inf(1)),
+			ratioToBaseline(allSeen, allUsual, maxSiteWeight*median))
 	}
 	return r
 }
@@ -167,7 +179,10 @@ func (g *gate) isUnhealthy(s api.PolicySite) bool {
 			applied++
 		}
 	}
-	return g.isInLatestWave(s) && len(vitals) < applied || slices.ContainsFunc(vitals, func(v reconciler.Vitals) bool { return v.Now.GetFailing() && !v.Usual.GetFailing() })
+	return g.isInLatestWave(s) && len(vitals) < applied ||
+		slices.ContainsFunc(vitals, func(v reconciler.Vitals) bool {
+			return v.Now.GetFailing() && !v.Usual.GetFailing()
+		})
 }
 
 // pendingSites returns the sites for which the latest wave is still waiting. It does not wait for a site that is

@@ -35,7 +35,8 @@ func addHealth(out *api.PolicySite, site api.TopologySite, d *wire.Document) {
 	case out.Reason != "" || !isPending(out.State) && out.State != "unknown":
 	case h.State == api.SiteStuck:
 		out.Reason = sitehealth.Describe(h, sitehealth.AtLevel(api.SiteStuck)).EN
-	case d.GetKind() == policy.KindBlocklist && h.Enforcement == sitehealth.EnforcementOff && !issue.TermsOf(d).Withdrawn:
+	case d.GetKind() == policy.KindBlocklist && h.Enforcement == sitehealth.EnforcementOff &&
+		!issue.TermsOf(d).Withdrawn:
 		out.Reason = "cannot block: enforcement is off there"
 	}
 }

@@ -21,12 +21,15 @@ import (
 
 const (
 	queryTimeout = 5 * time.Second
-	checkTimeout = time.Minute // a draft must be transferred and compiled; a retry does not transfer the same data again
+	// a draft must be transferred and compiled; a retry does not transfer the same data again
+	checkTimeout = time.Minute
 )
 
 // queryNodes sends a query to every live node of the given sites. It returns the replies by site and, for each site
 // whose replies are incomplete, the reason.
-func (svc *Service) queryNodes(ctx context.Context, nodeQuery reconciler.Query, sites []string, timeout time.Duration) (map[string][]reconciler.Reply, map[string]string, error) {
+func (svc *Service) queryNodes(
+	ctx context.Context, nodeQuery reconciler.Query, sites []string, timeout time.Duration,
+) (map[string][]reconciler.Reply, map[string]string, error) {
 	replies := map[string][]reconciler.Reply{}
 	missing := map[string]string{}
 	expr, err := json.Marshal(nodeQuery)
@@ -34,8 +37,16 @@ func (svc *Service) queryNodes(ctx context.Context, nodeQuery reconciler.Query, 
 		return replies, missing, err
 	}
 	q := &wire.Query{
-		Id: make([]byte, wire.IDBytes), Asker: svc.Site.String(), Scope: svc.Site.String(), Subtree: true, Only: sites, Store: query.StoreNodes, Expr: string(expr),
-		Limit: wire.QueryRowsMax, BudgetBytes: wire.QueryBytesMax, RemainingMs: uint32(timeout.Milliseconds()),
+		Id:          make([]byte, wire.IDBytes),
+		Asker:       svc.Site.String(),
+		Scope:       svc.Site.String(),
+		Subtree:     true,
+		Only:        sites,
+		Store:       query.StoreNodes,
+		Expr:        string(expr),
+		Limit:       wire.QueryRowsMax,
+		BudgetBytes: wire.QueryBytesMax,
+		RemainingMs: uint32(timeout.Milliseconds()),
 	}
 	_, _ = rand.Read(q.Id) // never fails
 	answer, err := svc.Hub.Ask(ctx, q)
@@ -64,7 +75,9 @@ func (svc *Service) queryNodes(ctx context.Context, nodeQuery reconciler.Query, 
 }
 
 // querySites is like queryNodes, but the sites may include third-party platforms, which cannot be queried.
-func (svc *Service) querySites(ctx context.Context, q reconciler.Query, sites []api.TopologySite, timeout time.Duration) (map[string][]reconciler.Reply, map[string]string, error) {
+func (svc *Service) querySites(
+	ctx context.Context, q reconciler.Query, sites []api.TopologySite, timeout time.Duration,
+) (map[string][]reconciler.Reply, map[string]string, error) {
 	var native []string
 	for _, s := range sites {
 		if !s.ThirdParty {
@@ -93,7 +106,13 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 	if err != nil {
 		return out, err
 	}
-	replies, missing, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskCheck, Kind: r.Kind, Name: r.Name, Draft: ref, DryRun: r.DryRun}, sites, checkTimeout)
+	replies, missing, err := svc.querySites(ctx, reconciler.Query{
+		Ask:    reconciler.AskCheck,
+		Kind:   r.Kind,
+		Name:   r.Name,
+		Draft:  ref,
+		DryRun: r.DryRun,
+	}, sites, checkTimeout)
 	out = api.PolicyCheck{CostMax: dryrun.CostMax, Sites: []api.SiteCheck{}}
 	for _, s := range sites {
 		one := api.SiteCheck{Site: s.Site, State: "accepts"}
@@ -101,7 +120,8 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 			one.State, one.Reason = "unknown", reason
 		}
 		for _, reply := range replies[s.Site] {
-			if c := reply.Check; c.State == "refuses" || c.State == "holds" && one.State == "accepts" && !draft.Terms.Mandatory {
+			if c := reply.Check; c.State == "refuses" ||
+				c.State == "holds" && one.State == "accepts" && !draft.Terms.Mandatory {
 				one.State, one.Reason = c.State, wire.Clip(c.Reason)
 			}
 			one.Cost = max(one.Cost, reply.Check.Cost)
@@ -130,7 +150,8 @@ func addDryRuns(a, b *api.DryRun) *api.DryRun {
 	if a == nil || b == nil {
 		return cmp.Or(a, b)
 	}
-	a.Packets, a.Before, a.After, a.Hits = a.Packets+b.Packets, a.Before+b.Before, a.After+b.After, reconciler.MostChanged(append(a.Hits, b.Hits...))
+	a.Packets, a.Before, a.After, a.Hits = a.Packets+b.Packets, a.Before+b.Before, a.After+b.After,
+		reconciler.MostChanged(append(a.Hits, b.Hits...))
 	if a.PerDay != nil && b.PerDay != nil {
 		*a.PerDay += *b.PerDay
 	}

@@ -13,7 +13,9 @@ import (
 func TestASiteIsAsFarAsItsSlowestLivingNode(t *testing.T) {
 	site := api.TopologySite{Link: "online", Nodes: []api.TopologyNode{{Name: "n1", Alive: true}, {Name: "n2", Alive: true}, {Name: "n3"}}}
 	for want, n2 := range map[string]*wire.DocumentState{
-		"applied": {Version: 2, State: wire.StateApplied}, "received": {Version: 1, State: wire.StateApplied}, "refused": {Version: 2, State: wire.StateRefused},
+		"applied":  {Version: 2, State: wire.StateApplied},
+		"received": {Version: 1, State: wire.StateApplied},
+		"refused":  {Version: 2, State: wire.StateRefused},
 	} {
 		n2.Node = "n2"
 		told := []*wire.DocumentState{{Node: "n1", Version: 2, State: wire.StateApplied}, n2, {Node: "n3", Version: 2, State: wire.StateWaiting}}
@@ -30,7 +32,8 @@ func wellCanaries() *gate {
 		progress: &wire.Progress{}, replies: map[string][]reconciler.Reply{}, now: time.Unix(60, 0),
 	}
 	for _, site := range []string{"a", "b"} {
-		g.sites, g.nodes = append(g.sites, api.PolicySite{Site: site, Wave: 1, State: "applied"}), append(g.nodes, api.PolicyState{Site: site, Version: 2, State: "applied"})
+		g.sites, g.nodes = append(g.sites,
+			api.PolicySite{Site: site, Wave: 1, State: "applied"}), append(g.nodes, api.PolicyState{Site: site, Version: 2, State: "applied"})
 		usual := func() *wire.Usual { return &wire.Usual{Alerts: 1, Drops: 2, Cpu: 30} }
 		g.replies[site] = []reconciler.Reply{{Vitals: reconciler.Vitals{Version: 2, For: time.Minute, Now: usual(), Usual: usual()}}}
 	}
@@ -89,7 +92,10 @@ func TestSharesOfAProvince(t *testing.T) {
 		sites = append(sites, api.TopologySite{Site: fmt.Sprintf("44%02d%02d", i/7, i%7), Link: "online"})
 	}
 	desk := &Service{Site: "440000"}
-	plan, err := desk.planWaves(&api.RolloutPlan{Canaries: []string{"440106", "pilot"}, Shares: []int{1, 25, 100}}, sites, map[string][]string{"pilot": {"440106", "440305", "440402"}})
+	plan, err := desk.planWaves(&api.RolloutPlan{
+		Canaries: []string{"440106", "pilot"},
+		Shares:   []int{1, 25, 100},
+	}, sites, map[string][]string{"pilot": {"440106", "440305", "440402"}})
 	if err != nil || len(plan.Waves) != 3 || len(plan.Waves[0].Sites) != 3 || len(plan.Waves[1].Sites) != 33 {
 		t.Fatalf("%v: %v", plan, err)
 	}

@@ -64,7 +64,8 @@ func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Po
 		case err != nil:
 			return none, err
 		case len(left) > 0:
-			return none, api.Problemf(api.CodeShrinks, `if that is meant, add --shrink (in the API "shrink": true); to try it at some sites first, use --canary`,
+			return none, api.Problemf(api.CodeShrinks,
+				`if that is meant, add --shrink (in the API "shrink": true); to try it at some sites first, use --canary`,
 				"%s %s would go out of force at %d of its sites, such as %s", r.Kind, r.Name, len(left), left[0])
 		}
 	}
@@ -86,10 +87,13 @@ func (svc *Service) Vet(ctx context.Context, r api.PolicyRequest) error {
 		if svc.mayApplyElsewhere(ctx, r) {
 			hint += `; where other sites differ from this one, add --force (in the API "force": true)`
 		}
-		return api.Problemf(api.CodeBadRequest, hint, "%s %s would be refused: %s%s", r.Kind, r.Name, wire.Clip(local.Reason), widePunctuationHint(r))
+		return api.Problemf(api.CodeBadRequest, hint, "%s %s would be refused: %s%s", r.Kind, r.Name,
+			wire.Clip(local.Reason), widePunctuationHint(r))
 	case local.Cost > dryrun.CostMax:
-		return api.Problemf(api.CodeBadRequest, "`fengsui rules profile` names the costly rules; --force signs it all the same",
-			"with %s %s the rules would cost %d steps a packet, over the limit of %d", r.Kind, r.Name, local.Cost, dryrun.CostMax)
+		return api.Problemf(api.CodeBadRequest,
+			"`fengsui rules profile` names the costly rules; --force signs it all the same",
+			"with %s %s the rules would cost %d steps a packet, over the limit of %d", r.Kind, r.Name, local.Cost,
+			dryrun.CostMax)
 	}
 	return nil
 }
@@ -99,11 +103,13 @@ func (svc *Service) Vet(ctx context.Context, r api.PolicyRequest) error {
 func (svc *Service) mayApplyElsewhere(ctx context.Context, r api.PolicyRequest) bool {
 	text, textErr := policy.Text(r.Body)
 	_, sites, err := svc.buildDraft(ctx, r)
-	if textErr != nil || err != nil || !slices.ContainsFunc(sites, func(s api.TopologySite) bool { return s.Site != svc.Site.String() }) {
+	if textErr != nil || err != nil ||
+		!slices.ContainsFunc(sites, func(s api.TopologySite) bool { return s.Site != svc.Site.String() }) {
 		return false
 	}
 	switch r.Kind {
-	case policy.KindBlocklist, policy.KindRuleset, policy.KindSigma: // protected addresses, variables and placeholders differ between sites
+	case policy.KindBlocklist, policy.KindRuleset, policy.KindSigma:
+		// protected addresses, variables and placeholders differ between sites
 		return widePunctuationHint(r) == ""
 	}
 	return svc.Reconciler.AcceptsAlone(svc.key(r.Kind, r.Name), []byte(text))
@@ -112,7 +118,10 @@ func (svc *Service) mayApplyElsewhere(ctx context.Context, r api.PolicyRequest) 
 // widePunctuationHint returns a hint that locates a full-width punctuation mark in a YAML policy, or "". The parser's
 // error shows only the consequences of such a mark.
 func widePunctuationHint(r api.PolicyRequest) string {
-	if slices.Contains([]string{policy.KindPlan, policy.KindWebsites, policy.KindPacks, policy.KindSigma, policy.KindScenario, policy.KindBusiness}, r.Kind) {
+	if slices.Contains([]string{
+		policy.KindPlan, policy.KindWebsites, policy.KindPacks,
+		policy.KindSigma, policy.KindScenario, policy.KindBusiness,
+	}, r.Kind) {
 		for _, file := range sigma.Unbundle(r.Name, r.Body) {
 			if p := config.WidePunctuation(file.Text); p != nil {
 				return fmt.Sprintf("; %s:%d:%d: %s", file.Name, p.Line, p.Column, p.Text)
@@ -148,9 +157,11 @@ func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.Documen
 		_, err = svc.find(svc.Site.String(), kind, name) // called only for its error message
 		return nil, cmp.Or(err, badRequestf("%s %s has just been issued: try again", kind, name))
 	case history.Newest() == nil:
-		return nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list; one from above can only be held", "%s has issued no policy %s/%s", svc.Site, kind, name)
+		return nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list; one from above can only be held",
+			"%s has issued no policy %s/%s", svc.Site, kind, name)
 	case version != 0 && version != history.Newest().Version:
-		return nil, api.Problemf(api.CodeConflict, "look at what came since", "%s %s is at version %d, not %d", kind, name, history.Newest().Version, version)
+		return nil, api.Problemf(api.CodeConflict, "look at what came since", "%s %s is at version %d, not %d", kind,
+			name, history.Newest().Version, version)
 	}
 	return history, nil
 }
@@ -183,7 +194,8 @@ func (svc *Service) Act(ctx context.Context, verb, kind, name string, r api.Poli
 	}
 	progress, pause := history.Current(), verb == "pause"
 	if !issue.Unfinished(history.Newest(), progress) {
-		return none, api.Problemf(api.CodeConflict, "see: fengsui policy status", "%s %s version %d is not rolling out", kind, name, history.Newest().Version)
+		return none, api.Problemf(api.CodeConflict, "see: fengsui policy status",
+			"%s %s version %d is not rolling out", kind, name, history.Newest().Version)
 	}
 	if progress.Paused != pause {
 		progress.Paused = pause
@@ -197,7 +209,9 @@ func (svc *Service) Act(ctx context.Context, verb, kind, name string, r api.Poli
 
 // Restore reissues an earlier version as the next one, to all its sites at once. If earlier is nil, it withdraws the
 // policy.
-func (svc *Service) Restore(ctx context.Context, history *issue.DocumentInfo, earlier *wire.StoredDocument) (none api.Policy, err error) {
+func (svc *Service) Restore(
+	ctx context.Context, history *issue.DocumentInfo, earlier *wire.StoredDocument,
+) (none api.Policy, err error) {
 	newest := history.Newest()
 	body, err := svc.Shelf.Body(earlier)
 	if err != nil {
@@ -206,20 +220,29 @@ func (svc *Service) Restore(ctx context.Context, history *issue.DocumentInfo, ea
 	var draft issue.Draft
 	if earlier == nil {
 		draft = issue.ReissueDraft(newest, nil)
-		draft.Terms = &wire.Terms{Withdrawn: true, Tiers: draft.Terms.Tiers, Sites: draft.Terms.Sites, Labels: draft.Terms.Labels}
+		draft.Terms = &wire.Terms{
+			Withdrawn: true,
+			Tiers:     draft.Terms.Tiers,
+			Sites:     draft.Terms.Sites,
+			Labels:    draft.Terms.Labels,
+		}
 	} else {
 		draft = issue.ReissueDraft(earlier.GetHeader(), body)
 		draft.Terms.Rollout = nil
 		draft.Terms.Base = baseFor(draft.Terms, history, time.Now())
 	}
-	if err := svc.checkNeeds(issue.KeyOf(newest), draft.Terms); err != nil && !issue.Unfinished(newest, history.Progress) { // rolling back an unfinished roll-out is always allowed
+	// rolling back an unfinished roll-out is always allowed
+	if err := svc.checkNeeds(issue.KeyOf(newest),
+		draft.Terms); err != nil && !issue.Unfinished(newest, history.Progress) {
 		return none, err
 	}
 	draft.Replaces = newest.Version
 	return svc.publish(ctx, draft)
 }
 
-func (svc *Service) setHold(ctx context.Context, on bool, kind, name string, r api.PolicyAct) (none api.Policy, err error) {
+func (svc *Service) setHold(
+	ctx context.Context, on bool, kind, name string, r api.PolicyAct,
+) (none api.Policy, err error) {
 	if err := svc.Editable(kind, name); err != nil {
 		return none, err
 	}

@@ -30,9 +30,16 @@ func stateName(s wire.State) string { return strings.ToLower(strings.TrimPrefix(
 func PolicyOf(d *wire.Document) api.Policy {
 	t := issue.TermsOf(d)
 	out := api.Policy{
-		Issuer: d.GetIssuer(), Kind: d.GetKind(), Name: d.GetName(), Version: d.GetVersion(), Targets: append([]string{}, d.GetTargets()...),
-		Created: time.Unix(0, d.GetCreated()), Bytes: int(d.GetBodySize()), Digest: hex.EncodeToString(d.GetBodyDigest()),
-		Withdrawn: t.Withdrawn, Terms: api.PolicyTerms{Labels: t.Labels, From: timeOf(t.NotBefore), Until: timeOf(t.NotAfter)},
+		Issuer:    d.GetIssuer(),
+		Kind:      d.GetKind(),
+		Name:      d.GetName(),
+		Version:   d.GetVersion(),
+		Targets:   append([]string{}, d.GetTargets()...),
+		Created:   time.Unix(0, d.GetCreated()),
+		Bytes:     int(d.GetBodySize()),
+		Digest:    hex.EncodeToString(d.GetBodyDigest()),
+		Withdrawn: t.Withdrawn,
+		Terms:     api.PolicyTerms{Labels: t.Labels, From: timeOf(t.NotBefore), Until: timeOf(t.NotAfter)},
 	}
 	for i, name := range tiers() {
 		if slices.Contains(t.Tiers, uint32(i+1)) {
@@ -78,7 +85,8 @@ func (svc *Service) Online(ctx context.Context) map[string]bool {
 
 func (svc *Service) targetSites(doc *wire.Document, all []api.TopologySite) []api.TopologySite {
 	return slices.DeleteFunc(slices.Clone(all), func(s api.TopologySite) bool {
-		return !issue.AppliesTo(svc.Tree, doc, identity.Site(s.Site)) || s.ThirdParty && !thirdparty.IsSupportedKind(doc.GetKind())
+		return !issue.AppliesTo(svc.Tree, doc, identity.Site(s.Site)) ||
+			s.ThirdParty && !thirdparty.IsSupportedKind(doc.GetKind())
 	})
 }
 
@@ -96,11 +104,17 @@ func (svc *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error)
 		return svc.Shelf.DocumentInfo(issue.KeyOf(docs[0].GetHeader()))
 	}
 	if len(docs) > 1 {
-		return nil, api.Problemf(api.CodeConflict, "say which issuer", "%s and %s have both issued %s/%s", docs[0].Header.Issuer, docs[1].Header.Issuer, kind, name)
+		return nil, api.Problemf(api.CodeConflict, "say which issuer", "%s and %s have both issued %s/%s",
+			docs[0].Header.Issuer, docs[1].Header.Issuer, kind, name)
 	}
-	if v, err := svc.Shelf.Highest(issue.Key{Issuer: cmp.Or(identity.Site(issuer), svc.Site), Kind: kind, Name: name}); err != nil || v > 0 {
+	if v, err := svc.Shelf.Highest(issue.Key{
+		Issuer: cmp.Or(identity.Site(issuer), svc.Site),
+		Kind:   kind,
+		Name:   name,
+	}); err != nil || v > 0 {
 		return nil, api.Problemf(api.CodeNotFound, "issue it again: those below take the next version",
-			"%s/%s is not at this site, but others hold it up to version %d: it came after the backup this site was restored from", kind, name, v)
+			"%s/%s is not at this site, but others hold it up to version %d: it came after the backup this site was restored from",
+			kind, name, v)
 	}
 	return nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list", "no policy %s/%s at this site", kind, name)
 }
@@ -230,22 +244,35 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 		reports[st.Site] = append(reports[st.Site], st)
 	}
 	for _, st := range states {
-		if st.Node == "" && len(reports[st.Site]) > 1 || s.isDeparted(st.Site, st.Node) { // a site-level state says only that the site has received the policy
+		// a site-level state says only that the site has received the policy
+		if st.Node == "" && len(reports[st.Site]) > 1 || s.isDeparted(st.Site, st.Node) {
 			continue
 		}
 		word := stateName(st.State)
-		if st.State == wire.StateApplied && st.Version == newest.Version && isExpired(newest) && s.nonReporting[st.Site] {
+		if st.State == wire.StateApplied && st.Version == newest.Version && isExpired(newest) &&
+			s.nonReporting[st.Site] {
 			word = "unknown"
 		}
-		out.Nodes = append(out.Nodes, api.PolicyState{Site: st.Site, Node: st.Node, Version: st.Version, State: word, Reason: st.Reason, At: timeOf(st.At)})
-		if !issue.AppliesTo(s.Tree, newest, identity.Site(st.Site)) { // the site has moved since, and no longer reports on this policy
+		out.Nodes = append(out.Nodes, api.PolicyState{
+			Site:    st.Site,
+			Node:    st.Node,
+			Version: st.Version,
+			State:   word,
+			Reason:  st.Reason,
+			At:      timeOf(st.At),
+		})
+		// the site has moved since, and no longer reports on this policy
+		if !issue.AppliesTo(s.Tree, newest, identity.Site(st.Site)) {
 			word = stateName(wire.StateEnded)
 		}
 		out.Policy.States[[]string{"pending", word, "ahead"}[1+cmp.Compare(st.Version, newest.Version)]]++
 	}
 	plan := issue.TermsOf(newest).Rollout
 	for _, site := range s.targetSites(newest, s.candidates(newest)) {
-		one := siteState(site, newest.Version, slices.DeleteFunc(reports[site.Site], func(st *wire.DocumentState) bool { return s.isDeparted(st.Site, st.Node) }))
+		one := siteState(site, newest.Version,
+			slices.DeleteFunc(reports[site.Site], func(st *wire.DocumentState) bool {
+				return s.isDeparted(st.Site, st.Node)
+			}))
 		addHealth(&one, site, newest)
 		if plan != nil {
 			one.Wave = issue.WaveOf(plan, identity.Site(site.Site)) + 1
@@ -260,11 +287,14 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 // siteState combines the reports of a site's nodes into one state: that of the live node that is furthest behind.
 func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentState) api.PolicySite {
 	out := api.PolicySite{Site: site.Site, Name: site.Name, State: "issued"}
-	order := []wire.State{wire.StateRefused, wire.StateHeld, wire.StateWaiting, wire.StateReceived, wire.StateEnded, wire.StateApplied}
+	order := []wire.State{
+		wire.StateRefused, wire.StateHeld, wire.StateWaiting, wire.StateReceived, wire.StateEnded, wire.StateApplied,
+	}
 	var worst *wire.DocumentState
 	reported := map[string]bool{}
 	for _, s := range reports {
-		if isReachable(site) && slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }) {
+		if isReachable(site) &&
+			slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }) {
 			continue
 		}
 		out.Holds = max(out.Holds, s.InForce)
@@ -277,14 +307,17 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 			out.State, out.Received = "received", timeOf(s.At)
 		default:
 			reported[s.Node] = true
-			if worst == nil || cmp.Or(cmp.Compare(slices.Index(order, s.State), slices.Index(order, worst.State)), cmp.Compare(worst.At, s.At)) < 0 {
+			if worst == nil ||
+				cmp.Or(cmp.Compare(slices.Index(order, s.State), slices.Index(order, worst.State)),
+					cmp.Compare(worst.At, s.At)) < 0 {
 				worst = s
 			}
 		}
 	}
 	out.At = out.Received
 	if worst != nil {
-		out.State, out.Reason, out.At, out.Holds = stateName(worst.State), worst.Reason, timeOf(worst.At), cmp.Or(worst.InForce, out.Holds)
+		out.State, out.Reason, out.At, out.Holds = stateName(worst.State), worst.Reason, timeOf(worst.At),
+			cmp.Or(worst.InForce, out.Holds)
 		silent := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Alive && !reported[n.Name] })
 		if silent && (worst.State == wire.StateApplied || worst.State == wire.StateEnded) {
 			out.State = "received"
@@ -318,7 +351,8 @@ func aheadNotice(s api.PolicyStatus, site string) string {
 	if s.Policy.Issuer == site {
 		advice = "they keep it until you issue this document again"
 	}
-	return fmt.Sprintf("%d of these hold a version up to %d that this site does not know, as after restoring a backup: %s", n, highest, advice)
+	return fmt.Sprintf("%d of these hold a version up to %d that this site does not know, as after restoring a backup: %s",
+		n, highest, advice)
 }
 
 // rolloutOf returns the roll-out of the newest version, or the roll-out that the newest version interrupted. It returns
@@ -334,17 +368,28 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 	terms := issue.TermsOf(rolled.Newest())
 	progress := rolled.Current()
 	out := &api.Rollout{
-		Version: rolled.Newest().Version, Base: terms.Base, State: "running", Watch: time.Duration(terms.Rollout.Watch), OnFailure: "pause", Gate: readingsOf(progress.Readings),
+		Version:   rolled.Newest().Version,
+		Base:      terms.Base,
+		State:     "running",
+		Watch:     time.Duration(terms.Rollout.Watch),
+		OnFailure: "pause",
+		Gate:      readingsOf(progress.Readings),
 	}
 	if terms.Rollout.RollBack {
 		out.OnFailure = "rollback"
 	}
 	times := slices.Concat([]int64{terms.Rollout.Begins}, progress.Passed, make([]int64, len(terms.Rollout.Waves)))
 	for i, w := range terms.Rollout.Waves {
-		out.Waves = append(out.Waves, api.RolloutWave{Share: int(w.Share), Opened: timeOf(times[i]), Passed: timeOf(times[i+1])})
+		out.Waves = append(out.Waves, api.RolloutWave{
+			Share:  int(w.Share),
+			Opened: timeOf(times[i]),
+			Passed: timeOf(times[i+1]),
+		})
 	}
 	switch {
-	case rolled != d && (issue.TermsOf(d.Newest()).Withdrawn || bytes.Equal(d.Newest().BodyDigest, d.Version(terms.Base).GetHeader().GetBodyDigest())):
+	case rolled != d &&
+		(issue.TermsOf(d.Newest()).Withdrawn ||
+			bytes.Equal(d.Newest().BodyDigest, d.Version(terms.Base).GetHeader().GetBodyDigest())):
 		out.State = "rolled-back"
 	case rolled != d:
 		out.State = "replaced"
@@ -359,7 +404,12 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 func readingsOf(readings []*wire.Reading) []api.GateReading {
 	list := []api.GateReading{}
 	for _, r := range readings {
-		list = append(list, api.GateReading{Measure: r.Measure, Value: clampReading(r.Value), Limit: clampReading(r.Limit), Sites: r.Sites})
+		list = append(list, api.GateReading{
+			Measure: r.Measure,
+			Value:   clampReading(r.Value),
+			Limit:   clampReading(r.Limit),
+			Sites:   r.Sites,
+		})
 	}
 	return list
 }

@@ -51,7 +51,8 @@ func Terms(printer i18n.Printer, p api.Policy) string {
 // Heading prints the summary of a policy's status.
 func Heading(w io.Writer, s api.PolicyStatus) {
 	p, printer := s.Policy, translator(w)
-	fmt.Fprint(w, printer.Sprintf("%s version %d issued by %s at %s\n", terminal.Clean(p.Kind+" "+p.Name), p.Version, p.Issuer, command.FormatTime(p.Created)))
+	fmt.Fprint(w, printer.Sprintf("%s version %d issued by %s at %s\n", terminal.Clean(p.Kind+" "+p.Name), p.Version,
+		p.Issuer, command.FormatTime(p.Created)))
 	for _, line := range []string{Terms(printer, p), printer.Message(s.Notice)} {
 		if line != "" {
 			fmt.Fprintln(w, line)
@@ -80,7 +81,8 @@ func gateFailures(printer i18n.Printer, r *api.Rollout) (list []string) {
 	units := map[string]string{"alerts": " times the usual", "drops": " points more", "cpu": " points more"}
 	for _, g := range r.Gate {
 		if g.Value > g.Limit {
-			list = append(list, terminal.Clean(printer.Sprintf("%s %g%s, limit %g, at %s", g.Measure, math.Round(g.Value*100)/100, printer.T(units[g.Measure]), g.Limit, strings.Join(g.Sites, " "))))
+			list = append(list, terminal.Clean(printer.Sprintf("%s %g%s, limit %g, at %s", g.Measure,
+				math.Round(g.Value*100)/100, printer.T(units[g.Measure]), g.Limit, strings.Join(g.Sites, " "))))
 		}
 	}
 	return list
@@ -88,7 +90,8 @@ func gateFailures(printer i18n.Printer, r *api.Rollout) (list []string) {
 
 // triggersRollback reports whether the gate has failed in a way that rolls the version back automatically.
 func triggersRollback(r *api.Rollout) bool {
-	return r.OnFailure == "rollback" && slices.ContainsFunc(r.Gate, func(g api.GateReading) bool { return g.Value > g.Limit && g.Measure != "stalled" })
+	return r.OnFailure == "rollback" &&
+		slices.ContainsFunc(r.Gate, func(g api.GateReading) bool { return g.Value > g.Limit && g.Measure != "stalled" })
 }
 
 // Status prints one line per site or, if nodes is set, per node.
@@ -96,13 +99,15 @@ func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	if nodes {
 		t := terminal.NewTable("site", "node", "version>", "state", "at", "reason…")
 		for _, n := range s.Nodes {
-			t.Row(n.Site, n.Node, n.Version, command.Word(n.State), command.FormatTime(n.At), reason(w, n.State, n.Reason))
+			t.Row(n.Site, n.Node, n.Version, command.Word(n.State), command.FormatTime(n.At),
+				reason(w, n.State, n.Reason))
 		}
 		return t.Print(w)
 	}
 	t := terminal.NewTable("site", "wave>", "runs>", "state", "since", "health", "reason…")
 	for _, site := range s.Sites {
-		t.Row(site.Site, orDash(site.Wave), orDash(site.Holds), command.Word(site.State), command.FormatTime(site.At), command.Word(site.Health), reason(w, site.State, site.Reason))
+		t.Row(site.Site, orDash(site.Wave), orDash(site.Holds), command.Word(site.State), command.FormatTime(site.At),
+			command.Word(site.Health), reason(w, site.State, site.Reason))
 	}
 	return t.Print(w)
 }
@@ -145,7 +150,8 @@ func Failure(s api.PolicyStatus) error {
 func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	d, printer := c.Changes, translator(w)
 	if d.Refusal == "" {
-		fmt.Fprint(w, printer.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", d.After, d.Before, d.Added, d.Changed, d.Removed))
+		fmt.Fprint(w, printer.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", d.After, d.Before,
+			d.Added, d.Changed, d.Removed))
 	}
 	if d.Shrinks {
 		fmt.Fprintln(w, printer.T("it shrinks by half or more"))
@@ -198,7 +204,8 @@ func CheckError(c api.PolicyCheck) error {
 		return fmt.Errorf("%d of %d sites would refuse it", refusing, len(c.Sites))
 	}
 	if cost > c.CostMax {
-		return fmt.Errorf("the rules would cost %d steps a packet, over the limit of %d; `fengsui rules profile` names the costly ones", cost, c.CostMax)
+		return fmt.Errorf("the rules would cost %d steps a packet, over the limit of %d; `fengsui rules profile` names the costly ones",
+			cost, c.CostMax)
 	}
 	return nil
 }

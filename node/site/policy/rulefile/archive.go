@@ -115,7 +115,8 @@ func (b *unpackBudget) unpack(f File) (files []File, packed bool, err error) {
 		files, err = b.unzip(f.Content)
 	case packed:
 		files, err = b.untar(r)
-	case bytes.HasPrefix(f.Content, []byte("Rar!\x1a")), bytes.HasPrefix(f.Content, []byte("7z\xbc\xaf")), bytes.HasPrefix(f.Content, []byte("\xfd7zXZ")),
+	case bytes.HasPrefix(f.Content, []byte("Rar!\x1a")), bytes.HasPrefix(f.Content, []byte("7z\xbc\xaf")),
+		bytes.HasPrefix(f.Content, []byte("\xfd7zXZ")),
 		bytes.HasPrefix(f.Content, []byte("\x28\xb5\x2f\xfd")), bytes.HasPrefix(f.Content, []byte("BZh9")):
 		err = errors.New("is packed in a format that is not read: use .zip or .tar.gz")
 	default:
@@ -129,7 +130,8 @@ func (b *unpackBudget) unpack(f File) (files []File, packed bool, err error) {
 		return nil, packed, fmt.Errorf("%s %w", f.Name, err)
 	}
 	if packed {
-		files = slices.DeleteFunc(files, func(f File) bool { return strings.HasPrefix(path.Base(f.Name), "._") }) // macOS adds such a metadata file for every file
+		// macOS adds such a metadata file for every file
+		files = slices.DeleteFunc(files, func(f File) bool { return strings.HasPrefix(path.Base(f.Name), "._") })
 		slices.SortStableFunc(files, func(x, y File) int { return strings.Compare(x.Name, y.Name) })
 	}
 	return files, packed, nil

@@ -49,7 +49,8 @@ func IsWanted(kind, name string) bool {
 	case policy.KindSigma, policy.KindScenario, policy.KindBusiness, policy.KindPacks:
 		return ext == ".yml" || ext == ".yaml"
 	}
-	return !strings.HasPrefix(path.Base(name), ".") && !strings.HasPrefix(path.Base(name), "~$") // "~$" marks the lock file of an open workbook
+	// "~$" marks the lock file of an open workbook
+	return !strings.HasPrefix(path.Base(name), ".") && !strings.HasPrefix(path.Base(name), "~$")
 }
 
 func collectParts(kind string, inputs []Input) (all []part, err error) {
@@ -73,7 +74,11 @@ func collectParts(kind string, inputs []Input) (all []part, err error) {
 			}
 		}
 		if len(all) == before {
-			what := map[string]string{policy.KindRuleset: "*.rules file", policy.KindSigma: "*.yml file", policy.KindOverrides: "disable.conf, enable.conf or modify.conf"}[kind]
+			what := map[string]string{
+				policy.KindRuleset:   "*.rules file",
+				policy.KindSigma:     "*.yml file",
+				policy.KindOverrides: "disable.conf, enable.conf or modify.conf",
+			}[kind]
 			return nil, fmt.Errorf("%s %w %s", in.Name, ErrEmpty, cmp.Or(what, "file for a policy of the kind "+kind))
 		}
 	}
@@ -151,7 +156,8 @@ var indicatorLine = regexp.MustCompile(`^(?:[\w-]+ +[^\s,]|(?:ip|cidr|domain|url
 // Indicators decodes a list of indicators. It refuses a table, which may carry sharing markings and dates that only an
 // intelligence import honours.
 func Indicators(f File) ([]byte, error) {
-	isTable := fmt.Errorf("%s is a table or a workbook, not a list of lines such as \"ip 203.0.113.7\": load it with `fengsui intel import`", f.Name)
+	isTable := fmt.Errorf("%s is a table or a workbook, not a list of lines such as \"ip 203.0.113.7\": load it with `fengsui intel import`",
+		f.Name)
 	text, _, err := document.Decode(f.Content)
 	if err != nil && IsOOXMLOrODF(f.Content) {
 		return nil, isTable
@@ -203,7 +209,8 @@ func joinRules(all []part) (body []byte, err error) {
 			}
 			continue
 		case kind != "" && !strings.HasSuffix(p.Name, ".rules"):
-			return nil, fmt.Errorf("%s holds overrides, not rules: issue it as a policy of the kind overrides, or run `fengsui override import`", p.Name)
+			return nil, fmt.Errorf("%s holds overrides, not rules: issue it as a policy of the kind overrides, or run `fengsui override import`",
+				p.Name)
 		case len(all) > 1 || p.container != "":
 			body = append(endLine(body), override.FileLine(p.fullName())...)
 		}
@@ -233,7 +240,8 @@ func Rules(f File) ([]byte, error) {
 // RuleText converts a file of rules to UTF-8. A rule with non-UTF-8 bytes in a pattern is left unchanged, because
 // conversion would change what it matches.
 func RuleText(content []byte) []byte {
-	if bytes.HasPrefix(content, []byte("\xff\xfe")) || bytes.HasPrefix(content, []byte("\xfe\xff")) || bytes.IndexByte(content[:min(len(content), 512)], 0) >= 0 {
+	if bytes.HasPrefix(content, []byte("\xff\xfe")) || bytes.HasPrefix(content, []byte("\xfe\xff")) ||
+		bytes.IndexByte(content[:min(len(content), 512)], 0) >= 0 {
 		if text, err := decode(content); err == nil {
 			return []byte(text)
 		}
@@ -247,7 +255,8 @@ func RuleText(content []byte) []byte {
 	}
 	var out []byte
 	for line := range bytes.Lines(content) {
-		if !utf8.Valid(line) && (bytes.HasPrefix(bytes.TrimSpace(line), []byte("#")) || utf8.Valid(textOptions.ReplaceAll(line, nil))) {
+		if !utf8.Valid(line) &&
+			(bytes.HasPrefix(bytes.TrimSpace(line), []byte("#")) || utf8.Valid(textOptions.ReplaceAll(line, nil))) {
 			if text, err := decode(line); err == nil {
 				line = []byte(text)
 			}
@@ -258,9 +267,11 @@ func RuleText(content []byte) []byte {
 }
 
 // textOptions matches the rule options that hold human-readable text or names, and not bytes to be matched.
-var textOptions = regexp.MustCompile(`(?:^|[(;])\s*(?:msg|metadata|reference|classtype|iprep|dataset|datarep)\s*:(?:\\;|[^;])*`)
+var textOptions = regexp.MustCompile(
+	`(?:^|[(;])\s*(?:msg|metadata|reference|classtype|iprep|dataset|datarep)\s*:(?:\\;|[^;])*`)
 
-// Overrides reads lists of overrides, suricata-update's files and classification.config, in the order in which suricata-update applies them.
+// Overrides reads lists of overrides, suricata-update's files and classification.config, in the order in which
+// suricata-update applies them.
 func Overrides(inputs []Input) ([]override.Change, error) {
 	all, err := collectParts(policy.KindOverrides, inputs)
 	if err != nil {
@@ -270,7 +281,9 @@ func Overrides(inputs []Input) ([]override.Change, error) {
 }
 
 func overridesOf(all []part) (changes []override.Change, err error) {
-	slices.SortStableFunc(all, func(a, b part) int { return cmp.Compare(override.ConfOrder(a.Name), override.ConfOrder(b.Name)) })
+	slices.SortStableFunc(all, func(a, b part) int {
+		return cmp.Compare(override.ConfOrder(a.Name), override.ConfOrder(b.Name))
+	})
 	for _, p := range all {
 		if path.Base(p.Name) == "drop.conf" {
 			return nil, errors.New("drop.conf is not read: sensors watch a copy of the traffic, and drop nothing")
@@ -294,7 +307,8 @@ func overridesOf(all []part) (changes []override.Change, err error) {
 
 func joinOverrides(all []part) (body []byte, err error) {
 	changes, err := overridesOf(all)
-	if err == nil && len(all) == 1 && override.ConfKind(all[0].Name) == "" { // keep the file as it is, with its comments
+	// keep the file as it is, with its comments
+	if err == nil && len(all) == 1 && override.ConfKind(all[0].Name) == "" {
 		text, err := decode(all[0].Content)
 		return []byte(text), err
 	}

@@ -54,7 +54,18 @@ func zipped(t testing.TB, files ...string) []byte {
 func file(name string, content []byte) Input { return Input{File: File{name, content}} }
 
 func TestArchivesOfRulesAreJoined(t *testing.T) {
-	files := []string{"r/b.rules", ruleB, "LICENSE", "text", "r/._a.rules", "\x00\x05", "r/a.rules", "\ufeff" + ruleA, "r/classification.config", "config classification: leak,Leak,1\r\n"}
+	files := []string{
+		"r/b.rules",
+		ruleB,
+		"LICENSE",
+		"text",
+		"r/._a.rules",
+		"\x00\x05",
+		"r/a.rules",
+		"\ufeff" + ruleA,
+		"r/classification.config",
+		"config classification: leak,Leak,1\r\n",
+	}
 	want := "# x:r/a.rules\n" + ruleA + "\n# x:r/b.rules\n" + ruleB + "\n#@config classification: leak,Leak,1\n#@config classification: leak,Ours,2\n"
 	for form, content := range map[string][]byte{"tar.gz": tarGz(t, files...), "zip": zipped(t, files...)} {
 		got, err := Join(policy.KindRuleset, []Input{file("classification.config", []byte("config classification: leak,Ours,2")), file("x", content)})
@@ -78,7 +89,11 @@ func TestPlainFiles(t *testing.T) {
 	}{
 		{policy.KindRuleset, []Input{file("a.rules", []byte(ruleA))}, ruleA},
 		{policy.KindRuleset, []Input{file("my a.rules", []byte(ruleA)), file("b.txt", []byte(ruleB))}, "# my_a.rules\n" + ruleA + "\n# b.txt.rules\n" + ruleB},
-		{policy.KindRuleset, []Input{file("a", []byte("# "+gbk+"\n(msg:\""+gbk+"\"; sid:1;)\n(content:\""+gbk+"\";)"))}, "# 中\n(msg:\"中\"; sid:1;)\n(content:\"" + gbk + "\";)"},
+		{
+			policy.KindRuleset,
+			[]Input{file("a", []byte("# "+gbk+"\n(msg:\""+gbk+"\"; sid:1;)\n(content:\""+gbk+"\";)"))},
+			"# 中\n(msg:\"中\"; sid:1;)\n(content:\"" + gbk + "\";)",
+		},
 		{policy.KindSigma, []Input{file("s.zip", zipped(t, "w/a.yml", "title: a", "version.txt", "1"))}, "#sigma-file w/a.yml\ntitle: a\n"},
 		{policy.KindOverrides, []Input{file("disable.conf", []byte("# old Mac\r1\r2\r"))}, "disable 1\ndisable 2\n"},
 		{policy.KindPacks, []Input{file("a", []byte("pack: a")), file("b", []byte("pack: b"))}, "pack: a\n---\npack: b"},

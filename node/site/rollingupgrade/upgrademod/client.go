@@ -12,7 +12,11 @@ import (
 func SendBundle(ctx context.Context, c *api.Client, data []byte) (string, error) {
 	for at := 0; ; at += rollingupgrade.PieceBytes {
 		end := min(at+rollingupgrade.PieceBytes, len(data))
-		got, err := api.Post[rollingupgrade.Received](ctx, c, RouteBundles, rollingupgrade.Piece{Offset: int64(at), Data: data[at:end], Last: end == len(data)})
+		got, err := api.Post[rollingupgrade.Received](ctx, c, RouteBundles, rollingupgrade.Piece{
+			Offset: int64(at),
+			Data:   data[at:end],
+			Last:   end == len(data),
+		})
 		if err != nil || end == len(data) {
 			return got.Bundle, err
 		}

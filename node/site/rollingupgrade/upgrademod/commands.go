@@ -23,7 +23,8 @@ import (
 
 func upgradeCommand() command.Command {
 	return command.Command{
-		Name: "upgrade", Args: "BUNDLE… [--scope site|subtree] [--site SITE] [--settle 30s] [--within 5m] [--older] [--wait] [--timeout 1h] [--yes] [--json]",
+		Name:    "upgrade",
+		Args:    "BUNDLE… [--scope site|subtree] [--site SITE] [--settle 30s] [--within 5m] [--older] [--wait] [--timeout 1h] [--yes] [--json]",
 		Summary: "upgrade to another version, one node of a site at a time",
 		Help: `Give one bundle for each processor architecture. Each node checks it against upgrade.keys of its own configuration, waits for its turn, and starts the
 new program. The upgrade is kept when no health check is worse than before for --settle. If that is not reached --within the time, or the program
@@ -91,12 +92,15 @@ func confirmUpgrade(f *command.Flags, r rollingupgrade.Request) error {
 	} else if r.Below {
 		where = f.T("this site and all sites below")
 	}
-	return f.Confirm("The nodes of %s will restart with the program of %s, one node of a site at a time.", where, strings.Join(f.Args, ", "))
+	return f.Confirm("The nodes of %s will restart with the program of %s, one node of a site at a time.", where,
+		strings.Join(f.Args, ", "))
 }
 
 func upgradeStatusCommand() command.Command {
 	return command.Command{
-		Name: "upgrade status", Args: "[--wait] [--timeout 1h] [--json]", Summary: "show each node's progress with the newest upgrade",
+		Name:    "upgrade status",
+		Args:    "[--wait] [--timeout 1h] [--json]",
+		Summary: "show each node's progress with the newest upgrade",
 		Help: `A node is fetching, ready, trying, done, or has failed, which makes the exit code 1; unknown is one that has not answered.
 An order is overtaken on a node that was installed, reinstalled or restored after it was given; that node stays as it is.
 
@@ -115,7 +119,9 @@ func upgradeCancelCommand() command.Command {
 	}
 }
 
-func runUpgradeCall(call func(context.Context, *api.Client) (rollingupgrade.Status, error)) func(context.Context, command.Env, []string) error {
+func runUpgradeCall(
+	call func(context.Context, *api.Client) (rollingupgrade.Status, error),
+) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
 		show := upgradePrinter(f, false)
@@ -145,7 +151,9 @@ func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *ap
 		switch err := printUpgrade(f, s); {
 		case err != nil:
 			return err
-		case slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool { return p.Stage == rollingupgrade.Failed }):
+		case slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool {
+			return p.Stage == rollingupgrade.Failed
+		}):
 			return errors.New("it has failed on some nodes; fix the cause and order it again")
 		case isNewOrder && slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool { return p.Overtaken }):
 			return errors.New("some nodes were installed after this order, or their clocks are ahead; check the clocks and order it again")
@@ -169,7 +177,8 @@ func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingu
 		}
 		for i, p := range next.Nodes {
 			if i >= len(s.Nodes) || p.Stage != s.Nodes[i].Stage || p.Detail != s.Nodes[i].Detail {
-				fmt.Fprintln(e.Stderr, terminal.Clean(strings.TrimSuffix(e.Sprintf("%s/%s %s: %s", p.Site, p.Node, stageWord(p), e.Message(p.Detail)), ": ")))
+				fmt.Fprintln(e.Stderr, terminal.Clean(strings.TrimSuffix(e.Sprintf("%s/%s %s: %s", p.Site, p.Node,
+					stageWord(p), e.Message(p.Detail)), ": ")))
 			}
 		}
 		s = next
@@ -188,11 +197,13 @@ func printUpgrade(f *command.Flags, s rollingupgrade.Status) error {
 	case s.Version == "":
 		f.Printf("called off by %s at %s\n", s.Issuer, command.FormatTime(s.Ordered))
 	default:
-		f.Printf("version %s, ordered by %s at %s\n", terminal.Clean(release.Describe(s.Version)), s.Issuer, command.FormatTime(s.Ordered))
+		f.Printf("version %s, ordered by %s at %s\n", terminal.Clean(release.Describe(s.Version)), s.Issuer,
+			command.FormatTime(s.Ordered))
 	}
-	return command.PrintAll(f, s.Nodes, []string{"site", "node", "reached", "stage", "detail"}, func(p rollingupgrade.Progress) []any {
-		return []any{p.Site, p.Node, command.YesNo(p.Alive), stageWord(p), f.Env.Message(p.Detail)}
-	})
+	return command.PrintAll(f, s.Nodes, []string{"site", "node", "reached", "stage", "detail"},
+		func(p rollingupgrade.Progress) []any {
+			return []any{p.Site, p.Node, command.YesNo(p.Alive), stageWord(p), f.Env.Message(p.Detail)}
+		})
 }
 
 func stageWord(p rollingupgrade.Progress) command.Word {
@@ -204,7 +215,9 @@ func stageWord(p rollingupgrade.Progress) command.Word {
 
 func bundleKeyCommand() command.Command {
 	return command.Command{
-		Name: "bundle key", Args: "FILE [--passphrase-file FILE] [--json]", Summary: "create the release signing key, or show its fingerprint",
+		Name:    "bundle key",
+		Args:    "FILE [--passphrase-file FILE] [--json]",
+		Summary: "create the release signing key, or show its fingerprint",
 		Help: `Creates an SM2 key if FILE does not exist, and prints the fingerprint for upgrade.keys. The key's holder controls what nodes run: keep it
 off the nodes.
 
@@ -240,7 +253,9 @@ off the nodes.
 
 func bundleMakeCommand() command.Command {
 	return command.Command{
-		Name: "bundle make", Args: "--key FILE --out FILE [--program FILE] [--version V] [--with DIR] [--passphrase-file FILE]", Summary: "pack and sign a release",
+		Name:    "bundle make",
+		Args:    "--key FILE --out FILE [--program FILE] [--version V] [--with DIR] [--passphrase-file FILE]",
+		Summary: "pack and sign a release",
 		Help: `Packs this program or another, the files of --with, and their checksums. Nodes that run it take their version from the bundle's --version.
 
     fengsui bundle make --key release.key --program bin/fengsui --version 0.3.0 --out fengsui-0.3.0-amd64.tar.zst`,

@@ -82,7 +82,8 @@ func summarizeCoverage(status nodeStatus, issued []policyStatus) upgrade.Coverag
 	for _, document := range detection.Documents {
 		switch {
 		case document.State != "applied", !slices.Contains(ruleKinds, document.Kind):
-		case document.Kind == policy.KindBuiltin && detection.Builtin != api.BuiltinOn: // disabled built-in content adds no rules
+		case document.Kind == policy.KindBuiltin && detection.Builtin != api.BuiltinOn:
+			// disabled built-in content adds no rules
 		default:
 			coverage.Applied = append(coverage.Applied, document.key())
 		}

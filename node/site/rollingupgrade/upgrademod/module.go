@@ -44,42 +44,76 @@ func (m *Module) open(h *module.Host) error {
 	}
 	releases, err := m.svc.Dir.State()
 	m.mesh.State.AvoidRedo(err != nil || releases.Trial != nil) // the follower reports the error
-	starts, err := m.Cred.Starts()                              // this start is counted later, when the node has joined its cluster
+	// this start is counted later, when the node has joined its cluster
+	starts, err := m.Cred.Starts()
 	if err != nil {
 		return err
 	}
 	follower := &rollingupgrade.Follower{
-		Node: m.Config.Node, Version: m.Version, Dir: m.svc.Dir, Site: m.svc, Health: m.trialHealth, Logger: m.Log.With("part", "upgrade"),
-		Confirmed: func() { m.mesh.State.AvoidRedo(false) },
-		Coverage:  func(ctx context.Context) (upgrade.Coverage, error) { return ReadCoverage(ctx, m.Config.Socket()) },
-		Started:   m.Started, FirstStart: starts == 0,
+		Node:       m.Config.Node,
+		Version:    m.Version,
+		Dir:        m.svc.Dir,
+		Site:       m.svc,
+		Health:     m.trialHealth,
+		Logger:     m.Log.With("part", "upgrade"),
+		Confirmed:  func() { m.mesh.State.AvoidRedo(false) },
+		Coverage:   func(ctx context.Context) (upgrade.Coverage, error) { return ReadCoverage(ctx, m.Config.Socket()) },
+		Started:    m.Started,
+		FirstStart: starts == 0,
 	}
-	m.Lifecycle.Add(lifecycle.Service{Name: "upgrade", Order: 470, Budget: 10 * time.Second, Run: follower.Run, Restart: true, Why: "a node that stops would look unhealthy to it"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "upgrade",
+		Order:   470,
+		Budget:  10 * time.Second,
+		Run:     follower.Run,
+		Restart: true,
+		Why:     "a node that stops would look unhealthy to it",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) { upgradeRoutes(r, m.svc) }
 
 func commands() []command.Command {
-	return command.WithOrder(50, upgradeCommand(), upgradeStatusCommand(), upgradeCancelCommand(), bundleKeyCommand(), bundleMakeCommand(), bundleVerifyCommand())
+	return command.WithOrder(50, upgradeCommand(), upgradeStatusCommand(), upgradeCancelCommand(), bundleKeyCommand(),
+		bundleMakeCommand(), bundleVerifyCommand())
 }
 
 func (m *Module) openReleases() error {
-	reporter, err := issue.NewReporter(issue.ReporterConfig{Site: m.Site, Node: m.Config.Node, Ledger: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer})
+	reporter, err := issue.NewReporter(issue.ReporterConfig{
+		Site:   m.Site,
+		Node:   m.Config.Node,
+		Ledger: m.Table(schema.TableIssue),
+		Sealer: m.Cred.Sealer,
+	})
 	m.svc = &rollingupgrade.Service{
-		Site: m.Site, Node: m.Config.Node, Version: m.Version, Dir: upgrade.In(m.Config.Data), Keys: func() []string { return m.Live.Load().UpgradeKeys },
-		Blobs: m.tree.Blobs, Ledger: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer, Publisher: m.tree.Publisher, Reporter: reporter, Catchup: m.Cluster.Catchup,
-		Tree: &m.Lineage,
+		Site:      m.Site,
+		Node:      m.Config.Node,
+		Version:   m.Version,
+		Dir:       upgrade.In(m.Config.Data),
+		Keys:      func() []string { return m.Live.Load().UpgradeKeys },
+		Blobs:     m.tree.Blobs,
+		Ledger:    m.Table(schema.TableIssue),
+		Sealer:    m.Cred.Sealer,
+		Publisher: m.tree.Publisher,
+		Reporter:  reporter,
+		Catchup:   m.Cluster.Catchup,
+		Tree:      &m.Lineage,
 		Members: func() (list []rollingupgrade.Progress) {
 			for _, member := range m.mesh.Status().Nodes {
-				list = append(list, rollingupgrade.Progress{Site: m.Config.Site, Node: member.Name, Alive: member.Alive})
+				list = append(list, rollingupgrade.Progress{
+					Site:  m.Config.Site,
+					Node:  member.Name,
+					Alive: member.Alive,
+				})
 			}
 			return list
 		},
 		Subtree: func(ctx context.Context) ([]rollingupgrade.Progress, error) {
 			tree, err := m.tree.Topology(ctx)
 			if err == nil && len(tree.Nodes) == 0 { // an empty list would make an upgrade seem finished
-				err = api.Problemf(api.CodeUnavailable, "ask again", "this node has just started and does not know its site yet")
+				err = api.Problemf(api.CodeUnavailable,
+					"ask again", "this node has just started and does not know its site yet")
 			}
 			return nodesToUpgrade(tree), err
 		},
@@ -93,7 +127,12 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 	}
 	for _, m := range s.Nodes {
 		version, _, _ := strings.Cut(m.Version, " ") // the first release is shown with a remark
-		list = append(list, rollingupgrade.Progress{Site: s.Site, Node: m.Name, Alive: m.Alive && s.IsReachable(), Version: version})
+		list = append(list, rollingupgrade.Progress{
+			Site:    s.Site,
+			Node:    m.Name,
+			Alive:   m.Alive && s.IsReachable(),
+			Version: version,
+		})
 	}
 	slices.SortFunc(list, func(a, b rollingupgrade.Progress) int { return strings.Compare(a.Node, b.Node) })
 	for _, child := range s.Children {
@@ -106,7 +145,10 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 // health checks that depend on the program.
 func (m *Module) trialHealth(ctx context.Context) []telemetry.Finding {
 	checks := slices.DeleteFunc(m.Health.Report(ctx).Findings, func(f telemetry.Finding) bool {
-		return slices.Contains([]string{"backup", "clock", "clock jump", "topology", "sites", "keys", "block lists", "signatures", "copies", "evidence"}, f.Name)
+		return slices.Contains([]string{
+			"backup", "clock", "clock jump", "topology", "sites",
+			"keys", "block lists", "signatures", "copies", "evidence",
+		}, f.Name)
 	})
 	ctx, cancel := context.WithTimeout(ctx, module.SettleBudget)
 	defer cancel()

@@ -11,9 +11,12 @@ import (
 
 func siteInviteCommand() command.Command {
 	return command.Command{
-		Name: "site invite", Args: "CODE [--name NAME] [--approve] [--duration 24h] [--json]", Summary: "create a one-time token for a site below this one",
+		Name:    "site invite",
+		Args:    "CODE [--name NAME] [--approve] [--duration 24h] [--json]",
+		Summary: "create a one-time token for a site below this one",
 		Help: `Prints the token on standard output. Its holder can ask once to become site CODE below this site, so protect it like a
-key. Without --approve the request then waits for ` + "`fengsui site approve`" + `; with it the site is admitted at once.
+key. Without --approve the request then waits for ` + "`fengsui site approve`" +
+			`; with it the site is admitted at once.
 At the new site: fengsui node init --invite FILE.
 
     fengsui site invite 440106 --name 天河区 --duration 2h > tianhe.token` + command.NodeFlagsHelp,
@@ -26,7 +29,13 @@ At the new site: fengsui node init --invite FILE.
 			if err := f.ParseArgs(args, 1, 1, "one site code, such as 440106"); err != nil {
 				return err
 			}
-			return invite(ctx, f, api.InviteRequest{Purpose: "site", Site: f.Args[0], Name: *name, Approve: *approve, TTL: *ttl})
+			return invite(ctx, f, api.InviteRequest{
+				Purpose: "site",
+				Site:    f.Args[0],
+				Name:    *name,
+				Approve: *approve,
+				TTL:     *ttl,
+			})
 		},
 	}
 }
@@ -79,7 +88,8 @@ func siteRevokeCommand() command.Command {
 
     fengsui site revoke 440106 --reason "keys lost"` + command.NodeFlagsHelp,
 		Run: decide((*api.Client).RevokeSite, true, func(f *command.Flags) error {
-			return f.Confirm("Site %s will be revoked. Its link closes at once, and nothing more arrives from it or through it.\nIt needs a new invitation to join again.", f.Args[0])
+			return f.Confirm("Site %s will be revoked. Its link closes at once, and nothing more arrives from it or through it.\nIt needs a new invitation to join again.",
+				f.Args[0])
 		}),
 	}
 }
@@ -98,7 +108,8 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 			if err != nil {
 				return err
 			}
-			if err := f.Confirm("The root of trust of the whole tree will be replaced, and every site gets a new certificate.\nThe old root stays trusted for a year. This cannot be undone."); err != nil {
+			if err := f.Confirm("The root of trust of the whole tree will be replaced, and every site gets a new certificate.\nThe " +
+				"old root stays trusted for a year. This cannot be undone."); err != nil {
 				return err
 			}
 			roots, err := c.RenewRoot(ctx)
@@ -113,7 +124,11 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 }
 
 // decide is the shared body of approve, reject and revoke.
-func decide(call func(*api.Client, context.Context, string, string) (api.Site, error), hasReason bool, confirm func(*command.Flags) error) func(context.Context, command.Env, []string) error {
+func decide(
+	call func(*api.Client, context.Context, string, string) (api.Site, error),
+	hasReason bool,
+	confirm func(*command.Flags) error,
+) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
 		reason := new(string)
@@ -144,7 +159,8 @@ func decide(call func(*api.Client, context.Context, string, string) (api.Site, e
 func siteListCommand() command.Command {
 	return command.Command{
 		Name: "site list", Args: "[--json]", Summary: "list the sites directly below this one",
-		Help: `Every site that ever asked to join, with its state and its link. ` + "`fengsui topology show`" + ` shows the whole subtree.
+		Help: `Every site that ever asked to join, with its state and its link. ` + "`fengsui topology show`" +
+			` shows the whole subtree.
 
     fengsui site list` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -157,9 +173,14 @@ func siteListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, sites, []string{"site", "name", "state", "link", "since", "requested", "note…"}, func(s api.Site) []any {
-				return []any{s.Site, s.Name, command.Word(s.State), command.Word(s.Link), command.FormatTime(s.Since), command.FormatTime(s.Requested), noteOn(e, s)}
-			})
+			return command.PrintAll(f, sites, []string{"site", "name", "state", "link", "since", "requested", "note…"},
+				func(s api.Site) []any {
+					return []any{
+						s.Site, s.Name, command.Word(s.State),
+						command.Word(s.Link), command.FormatTime(s.Since),
+						command.FormatTime(s.Requested), noteOn(e, s),
+					}
+				})
 		},
 	}
 }
@@ -197,10 +218,13 @@ func siteShowCommand() command.Command {
 				if *f.JSON {
 					return command.PrintJSON(e.Stdout, s)
 				}
-				return command.PrintPairs(e.Stdout, "site", s.Site, "name", s.Name, "state", command.Word(s.State), "reason", noteOn(e, s), "fingerprint", s.Fingerprint,
-					"requested", command.FormatTime(s.Requested), "decided", command.FormatTime(s.Decided), "link", command.Word(s.Link), "since", command.FormatTime(s.Since), "held by", s.Holder)
+				return command.PrintPairs(e.Stdout, "site", s.Site, "name", s.Name, "state", command.Word(s.State),
+					"reason", noteOn(e, s), "fingerprint", s.Fingerprint,
+					"requested", command.FormatTime(s.Requested), "decided", command.FormatTime(s.Decided),
+					"link", command.Word(s.Link), "since", command.FormatTime(s.Since), "held by", s.Holder)
 			}
-			return api.Problemf(api.CodeNotFound, "`fengsui site list` shows those there are", "no site %s below this one", f.Args[0])
+			return api.Problemf(api.CodeNotFound, "`fengsui site list` shows those there are",
+				"no site %s below this one", f.Args[0])
 		},
 	}
 }

@@ -42,9 +42,11 @@ func confirmRemoval(ctx context.Context, f *command.Flags, c *api.Client, name s
 	}
 	if s.Parent == nil {
 		return true, f.Confirm("Node %s will be removed from site %s for good, and the site's keys will be replaced.\n"+
-			"This is the top site: the root of trust of the whole tree will be replaced too, and every site gets a new certificate.", name, s.Site)
+			"This is the top site: the root of trust of the whole tree will be replaced too, and every site gets a new certificate.",
+			name, s.Site)
 	}
-	return false, f.Confirm("Node %s will be removed from site %s for good, and the site's keys will be replaced.", name, s.Site)
+	return false, f.Confirm("Node %s will be removed from site %s for good, and the site's keys will be replaced.",
+		name, s.Site)
 }
 
 func noteNewKeys(f *command.Flags, top bool) {
@@ -73,8 +75,13 @@ func removeNode(ctx context.Context, f *command.Flags, c *api.Client, name, reas
 
 func nodeReplaceCommand() command.Command {
 	return command.Command{
-		Name: "node replace", Args: "NAME [--reason TEXT] [--duration 24h] [--yes] [--json]", Summary: "remove a node and invite a new machine under its name",
-		Help: `Replaces keys as ` + "`fengsui node remove`" + ` does, at the top site the root of trust too. Prints the token on standard output, as ` + "`fengsui node invite`" + ` does.
+		Name:    "node replace",
+		Args:    "NAME [--reason TEXT] [--duration 24h] [--yes] [--json]",
+		Summary: "remove a node and invite a new machine under its name",
+		Help: `Replaces keys as ` +
+			"`fengsui node remove`" +
+			` does, at the top site the root of trust too. Prints the token on standard output, as ` +
+			"`fengsui node invite`" + ` does.
 
     fengsui node replace n2 --reason "disk broken" > n2.token` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -90,7 +97,8 @@ func nodeReplaceCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			if _, err := c.RemoveNode(ctx, f.Args[0], *reason); err != nil && api.CodeOf(err) != api.CodeNotFound { // on a retry, the node is already gone
+			// on a retry, the node is already gone
+			if _, err := c.RemoveNode(ctx, f.Args[0], *reason); err != nil && api.CodeOf(err) != api.CodeNotFound {
 				return err
 			}
 			noteNewKeys(f, top)
@@ -101,8 +109,12 @@ func nodeReplaceCommand() command.Command {
 
 func nodeLeaveCommand() command.Command {
 	return command.Command{
-		Name: "node leave", Args: "[--yes] [--json]", Summary: "take this node out of its site, before it is switched off for good",
-		Help: `The same as ` + "`fengsui node remove`" + ` for the node that is asked. Stop it afterwards and delete its data directory. The last node of a site cannot leave.
+		Name:    "node leave",
+		Args:    "[--yes] [--json]",
+		Summary: "take this node out of its site, before it is switched off for good",
+		Help: `The same as ` +
+			"`fengsui node remove`" +
+			` for the node that is asked. Stop it afterwards and delete its data directory. The last node of a site cannot leave.
 
     fengsui node leave` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -125,7 +137,9 @@ const defaultTTL = 24 * time.Hour
 
 func nodeInviteCommand() command.Command {
 	return command.Command{
-		Name: "node invite", Args: "[NAME] [--duration 24h] [--json]", Summary: "create a one-time token for another node of this site",
+		Name:    "node invite",
+		Args:    "[NAME] [--duration 24h] [--json]",
+		Summary: "create a one-time token for another node of this site",
 		Help: `Prints the token on standard output. At the new machine: fengsui node init --data DIR --site CODE --node NAME --invite FILE.
 
     fengsui node invite n2 > n2.token` + command.NodeFlagsHelp,

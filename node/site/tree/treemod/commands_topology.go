@@ -22,7 +22,9 @@ const treePollInterval = 500 * time.Millisecond
 
 func topologyShowCommand() command.Command {
 	return command.Command{
-		Name: "topology show", Args: "[SITE] [--all] [--health] [--watch] [--json]", Summary: "show this site and everything below it",
+		Name:    "topology show",
+		Args:    "[SITE] [--all] [--health] [--watch] [--json]",
+		Summary: "show this site and everything below it",
 		Help: `Shows the sites as a tree, as last reported. Offset is a site's clock minus its parent's; backlog is the records that its parent lacks. Sites below an
 offline site are "unknown" from then on. With more than 40 sites, healthy ones at the bottom are only counted, unless --all is given. --watch prints
 the tree again whenever it changes.
@@ -72,7 +74,9 @@ func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 
 func topologyMoveCommand() command.Command {
 	return command.Command{
-		Name: "topology move", Args: "SITE --to PARENT [--timeout 2m] [--force] [--yes] [--key HEX] [--json]", Summary: "move a site to another parent",
+		Name:    "topology move",
+		Args:    "SITE --to PARENT [--timeout 2m] [--force] [--yes] [--key HEX] [--json]",
+		Summary: "move a site to another parent",
 		Help: `Run it at the top site. The site keeps its code, and its link until the new parent accepts it; no record is lost or duplicated. The new parent gets
 its history and its cases, and its policies replace the old parent's. Moving it to its present parent cancels a move.
 
@@ -89,7 +93,8 @@ its history and its cases, and its policies replace the old parent's. Moving it 
 			if o.To == "" {
 				return command.Usagef("want --to PARENT")
 			}
-			prompt := o.Sprintf("Site %s and the sites below it will move to %s. The new parent gets its history and cases, and its policies replace the old parent's.", o.Site, o.To)
+			prompt := o.Sprintf("Site %s and the sites below it will move to %s. The new parent gets its history and cases, and its policies replace the old parent's.",
+				o.Site, o.To)
 			done := o.Sprintf("%s is below %s now; both parents know", o.Site, o.To)
 			if o.Force {
 				prompt += "\n" + o.T("The old parent is excluded at once and hands nothing over.")
@@ -118,7 +123,9 @@ func moveBlocker(tree api.TopologySite, site, to identity.Site) string {
 
 func topologyBackupCommand() command.Command {
 	return command.Command{
-		Name: "topology backup", Args: "SITE [--children] (--to PARENT | --direct | --none) [--timeout 2m] [--json]", Summary: "set the backup parent that a site uses while its parent is down",
+		Name:    "topology backup",
+		Args:    "SITE [--children] (--to PARENT | --direct | --none) [--timeout 2m] [--json]",
+		Summary: "set the backup parent that a site uses while its parent is down",
 		Help: `Run it at the top site. After 8 seconds without its parent, the site links to the one given with --to. With --direct, alone or as well, it sends cases
 and the most severe alerts straight to the top site when no other answers. It switches back automatically, and the parent is sent what it has missed.
 --children applies the setting to each child of SITE. A setting replaces the one before.
@@ -151,7 +158,9 @@ and the most severe alerts straight to the top site when no other answers. It sw
 
 func topologyDrainCommand() command.Command {
 	return command.Command{
-		Name: "topology drain", Args: "SITE [--to PARENT] [--undo] [--timeout 2m] [--force] [--yes] [--json]", Summary: "move all children away from a site, and wait until it has no backlog",
+		Name:    "topology drain",
+		Args:    "SITE [--to PARENT] [--undo] [--timeout 2m] [--force] [--yes] [--json]",
+		Summary: "move all children away from a site, and wait until it has no backlog",
 		Help: `Run it at the top site. SITE accepts no more children, and is no site's backup parent. --undo lets it accept children again, but moves none back.
 
     fengsui topology drain 440100 --to 440300` + command.NodeFlagsHelp,
@@ -164,30 +173,35 @@ func topologyDrainCommand() command.Command {
 			}
 			if *undo {
 				o.Verb = topology.Reopen
-			} else if err := o.Confirm("All children of site %s will move to another parent, and it will accept no new ones.\n--undo does not move them back.", o.Site); err != nil {
+			} else if err := o.Confirm("All children of site %s will move to another parent, and it will accept no new ones.\n--undo does not move them back.",
+				o.Site); err != nil {
 				return err
 			}
 			if *undo || o.Force {
 				return o.submit(ctx, "", func(api.TopologySite) string { return "" })
 			}
-			return o.submit(ctx, o.Sprintf("%s is drained: no children, no backlog", o.Site), func(tree api.TopologySite) string {
-				for s := range tree.All() {
-					if p := s.Place; p != nil && !p.Settled() && (p.Parent == o.Site || p.Former == o.Site) {
-						return moveBlocker(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
+			return o.submit(ctx, o.Sprintf("%s is drained: no children, no backlog", o.Site),
+				func(tree api.TopologySite) string {
+					for s := range tree.All() {
+						if p := s.Place; p != nil && !p.Settled() && (p.Parent == o.Site || p.Former == o.Site) {
+							return moveBlocker(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
+						}
 					}
-				}
-				if s := tree.Find(o.Site.String()); s.TopologyVersion != tree.TopologyVersion || s.TopologyVersion < o.result.Version || s.Backlog > 0 {
-					return fmt.Sprintf("%s has yet to say that all is delivered (backlog %d)", o.Site, s.Backlog)
-				}
-				return ""
-			})
+					if s := tree.Find(o.Site.String()); s.TopologyVersion != tree.TopologyVersion ||
+						s.TopologyVersion < o.result.Version || s.Backlog > 0 {
+						return fmt.Sprintf("%s has yet to say that all is delivered (backlog %d)", o.Site, s.Backlog)
+					}
+					return ""
+				})
 		},
 	}
 }
 
 func topologyRetireCommand() command.Command {
 	return command.Command{
-		Name: "topology retire", Args: "SITE [--timeout 2m] [--force] [--yes] [--json]", Summary: "remove a drained site from the tree permanently",
+		Name:    "topology retire",
+		Args:    "SITE [--timeout 2m] [--force] [--yes] [--json]",
+		Summary: "remove a drained site from the tree permanently",
 		Help: `Run it at the top site. The site's key becomes invalid; its records stay at the sites above. Stop its sensors first: later detections are not
 forwarded. --force retires a site that is not drained or cannot be reached, and abandons its backlog.
 

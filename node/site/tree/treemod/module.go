@@ -32,9 +32,11 @@ func (m *Module) routes(r *api.Router) {
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(30, nodeInviteCommand()),
-		command.WithOrder(80, nodeRemoveCommand(), nodeReplaceCommand(), nodeLeaveCommand(), siteInviteCommand(), siteApproveCommand(), siteRejectCommand(),
+		command.WithOrder(80, nodeRemoveCommand(), nodeReplaceCommand(), nodeLeaveCommand(), siteInviteCommand(),
+			siteApproveCommand(), siteRejectCommand(),
 			siteRevokeCommand(), siteRenewRootCommand(), siteListCommand(), siteShowCommand()),
-		command.WithOrder(100, topologyShowCommand(), topologyMoveCommand(), topologyBackupCommand(), topologyDrainCommand(), topologyRetireCommand(),
+		command.WithOrder(100, topologyShowCommand(), topologyMoveCommand(), topologyBackupCommand(),
+			topologyDrainCommand(), topologyRetireCommand(),
 			topologyExportCommand(), topologyImportCommand()),
 	)
 }

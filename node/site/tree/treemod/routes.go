@@ -24,7 +24,13 @@ type SiteService interface {
 
 // TopologyRoutes declares the route that shows the tree.
 func TopologyRoutes(s *api.Router, topologyOf func(context.Context) (api.TopologySite, error)) {
-	api.Handle(s, "node", api.Operation{Method: "GET", Path: api.RouteTopology, ID: "topology", Need: user.RightLook, Summary: "This site and everything below it"}, func(ctx context.Context, _ *api.NoInput) (api.TopologySite, error) {
+	api.Handle(s, "node", api.Operation{
+		Method:  "GET",
+		Path:    api.RouteTopology,
+		ID:      "topology",
+		Need:    user.RightLook,
+		Summary: "This site and everything below it",
+	}, func(ctx context.Context, _ *api.NoInput) (api.TopologySite, error) {
 		return topologyOf(ctx)
 	})
 }
@@ -32,19 +38,38 @@ func TopologyRoutes(s *api.Router, topologyOf func(context.Context) (api.Topolog
 // SiteRoutes declares the routes that invite, admit and remove sites and nodes.
 func SiteRoutes(s *api.Router, sites SiteService) {
 	const tag = "sites"
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteInvites, ID: "invite", Need: user.RightSites, Summary: "Make a one-time enrolment token"}, func(ctx context.Context, in *api.Body[api.InviteRequest]) (api.Invite, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    api.RouteInvites,
+		ID:      "invite",
+		Need:    user.RightSites,
+		Summary: "Make a one-time enrolment token",
+	}, func(ctx context.Context, in *api.Body[api.InviteRequest]) (api.Invite, error) {
 		if err := in.Body.Complete(); err != nil {
 			return api.Invite{}, err
 		}
 		if in.Body.Purpose == "node" && api.CallerOf(ctx).Session != nil {
-			return api.Invite{}, api.Problemf(api.CodeRefused, "ask the node's operator: fengsui node invite", "whoever runs a node holds the site's keys, which no role gives")
+			return api.Invite{}, api.Problemf(api.CodeRefused, "ask the node's operator: fengsui node invite",
+				"whoever runs a node holds the site's keys, which no role gives")
 		}
 		return sites.Invite(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteInvites, ID: "invites", Need: user.RightSites, Summary: "The tokens made and not forgotten yet, without their secrets"}, func(ctx context.Context, _ *api.NoInput) ([]api.Invite, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteInvites,
+		ID:      "invites",
+		Need:    user.RightSites,
+		Summary: "The tokens made and not forgotten yet, without their secrets",
+	}, func(ctx context.Context, _ *api.NoInput) ([]api.Invite, error) {
 		return sites.Invites(ctx)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteSites, ID: "sites", Need: user.RightLook, Summary: "The child sites in the register"}, func(ctx context.Context, _ *api.NoInput) ([]api.Site, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    api.RouteSites,
+		ID:      "sites",
+		Need:    user.RightLook,
+		Summary: "The child sites in the register",
+	}, func(ctx context.Context, _ *api.NoInput) ([]api.Site, error) {
 		return sites.Sites(ctx)
 	})
 	type decision struct {
@@ -64,14 +89,28 @@ func SiteRoutes(s *api.Router, sites SiteService) {
 			return sites.Decide(ctx, in.Site, d.state, in.Body.Reason)
 		})
 	}
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteRoots, ID: "renew-root", Approval: user.ApproveSites, Need: user.RightSites, Summary: "Draw a new root of trust, at the topmost site"}, func(ctx context.Context, _ *api.NoInput) ([]api.Root, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:   "POST",
+		Path:     api.RouteRoots,
+		ID:       "renew-root",
+		Approval: user.ApproveSites,
+		Need:     user.RightSites,
+		Summary:  "Draw a new root of trust, at the topmost site",
+	}, func(ctx context.Context, _ *api.NoInput) ([]api.Root, error) {
 		return sites.RenewRoot(ctx)
 	})
 	type removal struct {
 		Node   string `path:"node"`
 		Reason string `query:"reason"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: api.RouteNode, ID: "remove-node", Approval: user.ApproveSystem, Need: user.RightSystem, Summary: "Take a node out of the site for good"}, func(ctx context.Context, in *removal) (api.NodeRemoval, error) {
+	api.Handle(s, tag, api.Operation{
+		Method:   "DELETE",
+		Path:     api.RouteNode,
+		ID:       "remove-node",
+		Approval: user.ApproveSystem,
+		Need:     user.RightSystem,
+		Summary:  "Take a node out of the site for good",
+	}, func(ctx context.Context, in *removal) (api.NodeRemoval, error) {
 		return sites.RemoveNode(ctx, in.Node, in.Reason)
 	})
 }
@@ -86,7 +125,11 @@ const (
 func treeRoutes(s *api.Router, tree tree.Steering) {
 	const tag = "sites"
 	api.Handle(s, tag, api.Operation{
-		Method: "GET", Path: RouteTopologyDocument, ID: "chart", Need: user.RightLook, Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
+		Method:  "GET",
+		Path:    RouteTopologyDocument,
+		ID:      "chart",
+		Need:    user.RightLook,
+		Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
 	}, func(context.Context, *api.NoInput) (topology.Document, error) { return tree.Document() })
 	api.Handle(s, tag, api.Operation{
 		Method: "POST", Path: RouteTreeOrders, ID: "steer", Need: user.RightSites, Approval: user.ApproveSites,
@@ -95,10 +138,19 @@ func treeRoutes(s *api.Router, tree tree.Steering) {
 		return tree.Steer(ctx, in.Body)
 	})
 	api.Handle(s, tag, api.Operation{
-		Method: "GET", Path: RouteSignedTopology, ID: "export-chart", Need: user.RightSites, Summary: "The signed chart, for a site that no line reaches",
+		Method:  "GET",
+		Path:    RouteSignedTopology,
+		ID:      "export-chart",
+		Need:    user.RightSites,
+		Summary: "The signed chart, for a site that no line reaches",
 	}, func(context.Context, *api.NoInput) (api.SignedTopology, error) { return tree.Export() })
 	api.Handle(s, tag, api.Operation{
-		Method: "POST", Path: RouteSignedTopology, ID: "import-chart", Need: user.RightSites, Approval: user.ApproveSites, Summary: "Take a chart that was carried here",
+		Method:   "POST",
+		Path:     RouteSignedTopology,
+		ID:       "import-chart",
+		Need:     user.RightSites,
+		Approval: user.ApproveSites,
+		Summary:  "Take a chart that was carried here",
 	}, func(ctx context.Context, in *api.Body[api.SignedTopology]) (topology.Document, error) {
 		return tree.Import(ctx, in.Body)
 	})

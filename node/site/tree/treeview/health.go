@@ -15,11 +15,14 @@ import (
 // PrintHealth writes every site's statistics and problems.
 func PrintHealth(w io.Writer, root api.TopologySite) error {
 	sites, tr := slices.Collect(root.All()), translator(w)
-	t := terminal.NewTable("site", "name", "link", "health", "waiting>", "captures>", "inputs>", "rules>", "indicators>", "blocks", "blocked>", "problems…")
+	t := terminal.NewTable("site", "name", "link", "health", "waiting>", "captures>", "inputs>", "rules>",
+		"indicators>", "blocks", "blocked>", "problems…")
 	for _, s := range sites {
 		h := s.Health
-		t.Row(s.Site, s.Name, terminal.Word(s.Link), terminal.Word(h.State), statOrDash(h, h.Waiting), statOrDash(h, h.Captures), statOrDash(h, h.Inputs), statOrDash(h, h.Rules), statOrDash(h, h.Indicators),
-			terminal.Word(h.Enforcement), statOrDash(h, h.Blocked), problems(tr, s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown, api.SiteWarning))
+		t.Row(s.Site, s.Name, terminal.Word(s.Link), terminal.Word(h.State), statOrDash(h, h.Waiting),
+			statOrDash(h, h.Captures), statOrDash(h, h.Inputs), statOrDash(h, h.Rules), statOrDash(h, h.Indicators),
+			terminal.Word(h.Enforcement), statOrDash(h, h.Blocked),
+			problems(tr, s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown, api.SiteWarning))
 	}
 	if err := t.Print(w); err != nil {
 		return err

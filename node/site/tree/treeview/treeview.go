@@ -37,8 +37,9 @@ func translator(w io.Writer) i18n.Printer {
 func Print(w io.Writer, root api.TopologySite, all bool) error {
 	sites := slices.Collect(root.All())
 	p := printer{
-		Table: terminal.NewTable("site", "name", "link", "since", "offset>", "backlog>", "alerts>", "version", "nodes", "health", "sources>", "blocks", "notes"),
-		tr:    translator(w), version: root.Version, collapse: !all && len(sites) > collapseAbove,
+		Table: terminal.NewTable("site", "name", "link", "since", "offset>", "backlog>", "alerts>", "version", "nodes",
+			"health", "sources>", "blocks", "notes"),
+		tr: translator(w), version: root.Version, collapse: !all && len(sites) > collapseAbove,
 	}
 	p.addSite(root, "", "")
 	if err := p.Print(w); err != nil || len(sites) == 1 {
@@ -67,8 +68,10 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 		since = beijing.Format(s.Since, "01-02 15:04:05")
 	}
 	alerts := s.Counts["alert"] + s.Counts["alarm"] // the most severe alerts have a separate class
-	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.Offset), s.Backlog, alerts, s.Version, formatNodes(p.tr, s),
-		terminal.Word(s.Health.State), statOrDash(s.Health, s.Health.Captures+s.Health.Inputs), terminal.Word(s.Health.Enforcement), strings.Join(notes, "; "))
+	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.Offset), s.Backlog, alerts, s.Version,
+		formatNodes(p.tr, s),
+		terminal.Word(s.Health.State), statOrDash(s.Health, s.Health.Captures+s.Health.Inputs),
+		terminal.Word(s.Health.Enforcement), strings.Join(notes, "; "))
 	for i, child := range shown {
 		if i < len(shown)-1 {
 			p.addSite(child, stem+"├ ", stem+"│ ")
@@ -82,8 +85,10 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 // offline.
 func (p *printer) isUnremarkable(s api.TopologySite) bool {
 	odd := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
-	healthy := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockOff && !s.TooOld && s.Backlog < normalBacklogMax && !slices.ContainsFunc(s.Nodes, odd)
-	return len(s.Children) == 0 && (healthy || s.Link == "unknown") && (s.Place == nil || s.Place.Settled() && s.Role == topology.Parent)
+	healthy := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockOff && !s.TooOld &&
+		s.Backlog < normalBacklogMax && !slices.ContainsFunc(s.Nodes, odd)
+	return len(s.Children) == 0 && (healthy || s.Link == "unknown") &&
+		(s.Place == nil || s.Place.Settled() && s.Role == topology.Parent)
 }
 
 func formatOffset(d *time.Duration) string {
@@ -151,7 +156,8 @@ func treeSummary(tr i18n.Printer, sites []api.TopologySite) string {
 			versions[terminal.Clean(s.Version)]++
 		}
 	}
-	return tr.Sprintf("%d sites: %s; %s; backlog %d", len(sites), tally(tr, "%d %s", links), tally(tr, "%d on %s", versions), backlog)
+	return tr.Sprintf("%d sites: %s; %s; backlog %d", len(sites), tally(tr, "%d %s", links),
+		tally(tr, "%d on %s", versions), backlog)
 }
 
 // tally lists counts, the largest first.

@@ -35,7 +35,15 @@ func TestAProvinceFitsAScreen(t *testing.T) {
 	if err := errors.Join(Print(&folded, root, false), Print(&whole, root, true)); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"│ └ 440102", "│ └ 440203", "+5 online", "reports no health", "read-only: disk full; 1046 alerts wait", "+6 unknown since then", "144 sites: 136 online, 6 unknown, 2 offline; 144 on 1.0"} {
+	for _, want := range []string{
+		"│ └ 440102",
+		"│ └ 440203",
+		"+5 online",
+		"reports no health",
+		"read-only: disk full; 1046 alerts wait",
+		"+6 unknown since then",
+		"144 sites: 136 online, 6 unknown, 2 offline; 144 on 1.0",
+	} {
 		if !strings.Contains(folded.String(), want) {
 			t.Errorf("%q is missing in\n%s", want, &folded)
 		}

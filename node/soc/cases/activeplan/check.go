@@ -10,8 +10,10 @@ import (
 
 var shippedDigests = sync.OnceValue(func() (list []string) {
 	list = []string{ // digests of version 1 of the plans default, j1, j2 and l
-		"1a47a5cf97860f5f143cea6930046ec39a8aac556c777b33bd3ceeedb9168cb8", "d79c728e387474b5397427749d2c501c7d4f01cd61d8f680b903068446738305",
-		"a6615a33c576f412f2144429bbad288d7ec253e0f58fb987b48fea3534afd155", "36a55d4add857aae968b5378eed84fb3615d1950a64b0d321ef74b2c506f2ae9",
+		"1a47a5cf97860f5f143cea6930046ec39a8aac556c777b33bd3ceeedb9168cb8",
+		"d79c728e387474b5397427749d2c501c7d4f01cd61d8f680b903068446738305",
+		"a6615a33c576f412f2144429bbad288d7ec253e0f58fb987b48fea3534afd155",
+		"36a55d4add857aae968b5378eed84fb3615d1950a64b0d321ef74b2c506f2ae9",
 	}
 	for _, id := range plan.Shipped() {
 		if e, err := shippedEdition(id); err == nil {
@@ -29,7 +31,8 @@ func (s *Service) Check(attached *Edition) error {
 		return nil
 	}
 	for _, above := range append(slices.Clone(here.above), here) {
-		if err := attached.CheckAgainst(above.Plan); err != nil && (here.Issuer != "" || !slices.Contains(shippedDigests(), attached.Digest)) {
+		if err := attached.CheckAgainst(above.Plan); err != nil &&
+			(here.Issuer != "" || !slices.Contains(shippedDigests(), attached.Digest)) {
 			return fmt.Errorf("checked against %s: %w", above.ID, err)
 		}
 	}

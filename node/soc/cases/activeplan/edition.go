@@ -49,8 +49,11 @@ func readEdition(file string, text []byte, base func(id string) (*Edition, error
 		return nil, err
 	}
 	all := e.joinedTexts()
-	if len(e.texts) > textsMax || len(all) > textBytesMax || bytes.IndexByte(text, 0) >= 0 || len(e.Pack()) > wire.ActBodyBytesMax {
-		return nil, fmt.Errorf("%s cannot travel with a case: it may stand on %d plans, and take %d KiB with them when compressed", file, textsMax-1, wire.ActBodyBytesMax>>10)
+	if len(e.texts) > textsMax || len(all) > textBytesMax || bytes.IndexByte(text, 0) >= 0 ||
+		len(e.Pack()) > wire.ActBodyBytesMax {
+		return nil, fmt.Errorf(
+			"%s cannot travel with a case: it may stand on %d plans, and take %d KiB with them when compressed", file,
+			textsMax-1, wire.ActBodyBytesMax>>10)
 	}
 	e.Digest = digest(all)
 	if e.Zone == nil {
@@ -74,7 +77,8 @@ func (e *Edition) joinedTexts() []byte { return bytes.Join(e.texts, []byte{0}) }
 // Pack returns the edition's texts, compressed, for Unpack.
 func (e *Edition) Pack() []byte {
 	var b bytes.Buffer
-	w, _ := flate.NewWriter(&b, flate.DefaultCompression) // no errors: the level is valid, and writes to a buffer cannot fail
+	// no errors: the level is valid, and writes to a buffer cannot fail
+	w, _ := flate.NewWriter(&b, flate.DefaultCompression)
 	_, _ = w.Write(e.joinedTexts())
 	_ = w.Close()
 	return b.Bytes()

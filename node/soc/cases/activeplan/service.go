@@ -64,7 +64,9 @@ func (s *Service) Plans() policy.Builder { return nearestIssuerBuilder[Edition]{
 
 // Calendars returns the builder for policies of kind policy.KindCalendar.
 func (s *Service) Calendars() policy.Builder {
-	return nearestIssuerBuilder[plan.Calendar]{&s.calendar, func(d policy.Document, _ []*plan.Calendar) (*plan.Calendar, error) {
+	return nearestIssuerBuilder[plan.Calendar]{&s.calendar, func(
+		d policy.Document, _ []*plan.Calendar,
+	) (*plan.Calendar, error) {
 		return plan.ReadCalendar(d.Name, bytes.NewReader(d.Body))
 	}}
 }
@@ -97,12 +99,15 @@ type nearestIssuerBuilder[T any] struct {
 	read    func(d policy.Document, above []*T) (*T, error)
 }
 
-func (n nearestIssuerBuilder[T]) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+func (n nearestIssuerBuilder[T]) Build(
+	docs []policy.Document,
+) (func(context.Context) (int, error), map[policy.Key]string) {
 	var all []*T
 	var last *T
 	refused := map[policy.Key]string{}
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
-		return cmp.Or(cmp.Compare(len(identity.Site(a.Issuer).Prefix()), len(identity.Site(b.Issuer).Prefix())), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(len(identity.Site(a.Issuer).Prefix()), len(identity.Site(b.Issuer).Prefix())),
+			cmp.Compare(a.Name, b.Name))
 	}) {
 		if policy.Empty(d.Body) {
 			continue

@@ -32,7 +32,9 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	if err != nil {
 		return s, err
 	}
-	requested := slices.IndexFunc(versions, func(v outline.Version) bool { return v.Version == cmp.Or(q.Version, current.policyVersion) })
+	requested := slices.IndexFunc(versions, func(v outline.Version) bool {
+		return v.Version == cmp.Or(q.Version, current.policyVersion)
+	})
 	shown, before := current, current
 	switch {
 	case q.Draft != "":
@@ -40,7 +42,10 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 		if current.Issuer != "" && current.Issuer != r.Site.String() {
 			above = append(slices.Clip(above), current)
 		}
-		shown, err = readIssued(policy.Document{Key: policy.Key{Issuer: r.Site.String(), Name: "draft"}, Body: []byte(q.Draft)}, above)
+		shown, err = readIssued(policy.Document{
+			Key:  policy.Key{Issuer: r.Site.String(), Name: "draft"},
+			Body: []byte(q.Draft),
+		}, above)
 		if err == nil && len(shown.Notify.Problems) > 0 {
 			err = shown.Notify.Problems
 		}
@@ -93,7 +98,10 @@ func (r *Reader) versionHistory(key policy.Key) (versions []outline.Version, bod
 			if err != nil {
 				return err
 			}
-			versions = append(versions, outline.Version{Version: d.GetHeader().GetVersion(), At: time.Unix(0, d.GetHeader().GetCreated())})
+			versions = append(versions, outline.Version{
+				Version: d.GetHeader().GetVersion(),
+				At:      time.Unix(0, d.GetHeader().GetCreated()),
+			})
 			bodies = append(bodies, body)
 		}
 		return err

@@ -154,7 +154,8 @@ func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []b
 			back = cursor.Last
 		}
 		for k, v := back(); bytes.Compare(k, first) >= 0; k, v = cursor.Prev() {
-			if order := k[len(prefixTags):]; hasAll(v, tags) && !each(order, b.Get(append([]byte(prefixSummary), order...))) {
+			if order := k[len(prefixTags):]; hasAll(v, tags) &&
+				!each(order, b.Get(append([]byte(prefixSummary), order...))) {
 				return
 			}
 		}

@@ -153,8 +153,15 @@ func (v *Vault) Update(ctx context.Context) error {
 		}
 		var batch []entry
 		next, err := v.journal.Read(ctx, v.next, func(position uint64, record []byte) bool {
-			if l, _, err := v.decodeRecord(record); err == nil { // otherwise it is from an earlier epoch of the site, whose key is lost
-				batch = append(batch, entry{l, position, recordMark(record), v.blindTags(l.Tags), v.sealer.Seal(nil, l.Summary, []byte(l.Order))})
+			// otherwise it is from an earlier epoch of the site, whose key is lost
+			if l, _, err := v.decodeRecord(record); err == nil {
+				batch = append(batch, entry{
+					l,
+					position,
+					recordMark(record),
+					v.blindTags(l.Tags),
+					v.sealer.Seal(nil, l.Summary, []byte(l.Order)),
+				})
 			}
 			return len(batch) < catalogueBatchSize
 		})

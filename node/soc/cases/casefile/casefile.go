@@ -82,7 +82,9 @@ func Open(file []byte) (x *cases.Export, root gmcrypto.Fingerprint, err error) {
 }
 
 // verify checks the signature, and returns the signer's root of trust followed by the earlier roots that it replaced.
-func (e *envelope) verify(label gmcrypto.Label, text []byte, site identity.Site, at time.Time) (roots []gmcrypto.Fingerprint, err error) {
+func (e *envelope) verify(
+	label gmcrypto.Label, text []byte, site identity.Site, at time.Time,
+) (roots []gmcrypto.Fingerprint, err error) {
 	if len(e.Chain) == 0 || len(e.Chain) > identity.ChainMax {
 		return nil, fmt.Errorf("site %.12q has not signed it", site)
 	}
@@ -104,7 +106,8 @@ func (e *envelope) verify(label gmcrypto.Label, text []byte, site identity.Site,
 	if signer.Role != identity.RoleSite || signer.Site != site || signer.Key.Verify(label, text, e.Signature) != nil {
 		return nil, fmt.Errorf("it was changed after site %.12q gave it out", site)
 	}
-	return slices.DeleteFunc(roots, func(r gmcrypto.Fingerprint) bool { // an attacker could append any certificate, so check each root
+	// an attacker could append any certificate, so check each root
+	return slices.DeleteFunc(roots, func(r gmcrypto.Fingerprint) bool {
 		_, err := identity.NewPinned(r).Verify(chain, at)
 		return err != nil && !errors.Is(err, identity.ErrExpired)
 	}), nil

@@ -39,7 +39,9 @@ func (k caseKind) command(c command.Command, example string) command.Command {
 
 func (k caseKind) list() command.Command {
 	return k.command(command.Command{
-		Name: "list", Args: "[WORD] [--state open|closed] [--site SITE] [--unit ID] [--class CLASS] [--level RANK] [--source NET] [--target NET] [--asset NAME] [--since TIME] [--until TIME] [--drill] [--limit N] [--json]",
+		Name: "list",
+		Args: "[WORD] [--state open|closed] [--site SITE] [--unit ID] [--class CLASS] [--level RANK] [--source " +
+			"NET] [--target NET] [--asset NAME] [--since TIME] [--until TIME] [--drill] [--limit N] [--json]",
 		Summary: fmt.Sprintf("list %ss, each with what is due next", k),
 		Help:    "The newest first, of this site and all below it. WORD must occur in number, title, unit or address. --drill lists drills instead.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -79,8 +81,10 @@ func (k caseKind) list() command.Command {
 
 func (k caseKind) lateness() command.Command {
 	return k.command(command.Command{
-		Name: "lateness", Args: "[--site SITE] [--unit ID] [--since TIME] [--until TIME] [--drill] [--json]", Summary: "count late, missing, false and withheld reports by office",
-		Help: "Only reports for which the plan sets a time limit count. Delayed ones were sent in time and received late; false and withheld are findings from above.",
+		Name:    "lateness",
+		Args:    "[--site SITE] [--unit ID] [--since TIME] [--until TIME] [--drill] [--json]",
+		Summary: "count late, missing, false and withheld reports by office",
+		Help:    "Only reports for which the plan sets a time limit count. Delayed ones were sent in time and received late; false and withheld are findings from above.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			filter := k.filterFlags(f)
@@ -110,8 +114,10 @@ func (k caseKind) filterFlags(f *command.Flags) *cases.Filter {
 
 func (k caseKind) show() command.Command {
 	return k.command(command.Command{
-		Name: "show", Args: "NUMBER [--json]", Summary: fmt.Sprintf("show one %s: deadlines, tasks, timeline, and possible actions", k),
-		Help: "The last table lists the events that the plan allows now, as typed after `enter`, and why others must wait.",
+		Name:    "show",
+		Args:    "NUMBER [--json]",
+		Summary: fmt.Sprintf("show one %s: deadlines, tasks, timeline, and possible actions", k),
+		Help:    "The last table lists the events that the plan allows now, as typed after `enter`, and why others must wait.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			_, v, err := k.load(ctx, f, args, 1, 1, "the number of a case")
@@ -126,12 +132,14 @@ func (k caseKind) show() command.Command {
 func (k caseKind) open() command.Command {
 	texts := map[caseKind]struct{ args, summary, help, example string }{
 		incidents: {
-			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source SOURCE] [--informant TEXT] [--occurred TIME]", "open an incident, from alerts or by hand",
+			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source SOURCE] [--informant TEXT] [--occurred TIME]",
+			"open an incident, from alerts or by hand",
 			"Alert groups supply title, address and time. SOURCE is hand, unit, public, department or above. TIME may be an age: 25m.",
 			`"门户网站被篡改" --unit 教育局 --source public --occurred 25m`,
 		},
 		tickets: {
-			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source weakness|check] [--severity 1…4]", "ask a unit to fix something",
+			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source weakness|check] [--severity 1…4]",
+			"ask a unit to fix something",
 			"It goes to --unit, or to the owner of the address, as soon as its notice has all fields: `ticket form` shows them.",
 			`"后台弱口令" --address 10.106.8.12 --source check --class 网络漏洞事件 --text "admin 用的是默认口令" --task "改口令" --field 影响程度=后台可被登录`,
 		},
@@ -142,7 +150,11 @@ func (k caseKind) open() command.Command {
 		},
 	}[k]
 	return k.command(command.Command{
-		Name: "open", Args: "[TITLE] " + texts.args + " [--class CLASS] [--text TEXT] [--task TEXT]… [--field NAME=VALUE]… [--drill] [--json]", Summary: texts.summary, Help: texts.help,
+		Name: "open",
+		Args: "[TITLE] " + texts.args +
+			" [--class CLASS] [--text TEXT] [--task TEXT]… [--field NAME=VALUE]… [--drill] [--json]",
+		Summary: texts.summary,
+		Help:    texts.help,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			o := k.openingFlags(f)
@@ -198,7 +210,8 @@ func (k caseKind) enter() command.Command {
 		warnings:  {"proposed, issued, confirmed, cleared", "confirmed"},
 	}[k]
 	return k.command(command.Command{
-		Name: "enter", Args: "NUMBER EVENT [KEY=VALUE…] [--by ROLE] [--to ROLE]… [--at TIME] [--text TEXT] [--stated NAME] [--group ID]… [--json]",
+		Name:    "enter",
+		Args:    "NUMBER EVENT [KEY=VALUE…] [--by ROLE] [--to ROLE]… [--at TIME] [--text TEXT] [--stated NAME] [--group ID]… [--json]",
 		Summary: "record an event in a case: " + texts.events + " …",
 		Help: `The plan's terms may be Chinese or English; "show" lists what can be entered now, and "noted" with --text always can. --at is when it happened, such
 as 3m for three minutes ago. --stated names the person of another office who reported it. An approval entered here must still be signed by that person
@@ -231,8 +244,10 @@ in the console.`,
 
 func (k caseKind) form() command.Command {
 	return k.command(command.Command{
-		Name: "form", Args: "NUMBER [FIELD=VALUE…] [--form NAME] [--json]", Summary: "show or fill in the draft of a case's official document",
-		Help: "The draft is prefilled from the case, and cannot be sent while a field is MISSING. Without --form it is the plan's first form.",
+		Name:    "form",
+		Args:    "NUMBER [FIELD=VALUE…] [--form NAME] [--json]",
+		Summary: "show or fill in the draft of a case's official document",
+		Help:    "The draft is prefilled from the case, and cannot be sent while a field is MISSING. Without --form it is the plan's first form.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			name := f.String("form", "", "its name in the plan")
@@ -269,7 +284,9 @@ func draftOf(v *cases.View, name string) (*cases.Form, error) {
 	return nil, command.Usagef("no form %q; forms are %s", name, strings.Join(names, ", "))
 }
 
-func fillDraft(ctx context.Context, c *api.Client, number string, form *cases.Form, values []string) (*cases.Form, error) {
+func fillDraft(
+	ctx context.Context, c *api.Client, number string, form *cases.Form, values []string,
+) (*cases.Form, error) {
 	edit := cases.Edit{Fields: map[string]string{}, Seen: map[string]int{}}
 	if err := parseAssignments(edit.Fields, values...); err != nil {
 		return nil, err
@@ -311,7 +328,9 @@ func (k caseKind) attach() command.Command {
 				e.Notef("too large to be kept: only digest and size are entered, so keep the original\n")
 			}
 			added := slices.DeleteFunc(v.Files, func(file cases.File) bool { return file.SM3 != u.SM3 })
-			return command.PrintAll(f, added, []string{"file", "bytes>", "SM3"}, func(file cases.File) []any { return []any{file.Name, file.Bytes, file.SM3} })
+			return command.PrintAll(f, added, []string{"file", "bytes>", "SM3"}, func(file cases.File) []any {
+				return []any{file.Name, file.Bytes, file.SM3}
+			})
 		},
 	}, exampleCase+` disk.img --text "原件在机房保险柜"`)
 }
@@ -341,7 +360,9 @@ func caseClient(f *command.Flags, args []string, minArgs, maxArgs int, want stri
 
 // load fetches the case that the first argument names, and checks its kind. All kinds share one series of numbers, so a
 // typo could otherwise close an incident instead of a ticket.
-func (k caseKind) load(ctx context.Context, f *command.Flags, args []string, minArgs, maxArgs int, want string) (*api.Client, cases.View, error) {
+func (k caseKind) load(
+	ctx context.Context, f *command.Flags, args []string, minArgs, maxArgs int, want string,
+) (*api.Client, cases.View, error) {
 	c, err := caseClient(f, args, minArgs, maxArgs, want)
 	if err != nil {
 		return nil, cases.View{}, err

@@ -55,54 +55,62 @@ func formatMinute(t time.Time) string {
 }
 
 func printRegisters(f *command.Flags, list ...cases.RecordList) error {
-	return command.PrintAll(f, list, []string{"register", "what", "cycle", "records>", "due", "state", "clause"}, func(r cases.RecordList) []any {
-		next := append(r.Clocks, cases.Clock{})[0]
-		return []any{r.ID, r.What.ZH, r.Cycle.ZH, r.Count, formatMinute(next.Due), command.Word(next.State), r.Clause}
-	})
+	return command.PrintAll(f, list, []string{"register", "what", "cycle", "records>", "due", "state", "clause"},
+		func(r cases.RecordList) []any {
+			next := append(r.Clocks, cases.Clock{})[0]
+			return []any{
+				r.ID, r.What.ZH, r.Cycle.ZH, r.Count, formatMinute(next.Due), command.Word(next.State), r.Clause,
+			}
+		})
 }
 
 func registerListCommand() command.Command {
-	return command.ForNode("register list", "[--site SITE] [--json]", 0, 0, "list the plan's registers (台账), and when each is due", `Registers cover training, meetings, staff, equipment, and whatever else the plan requires a site to record.
+	return command.ForNode("register list", "[--site SITE] [--json]", 0, 0,
+		"list the plan's registers (台账), and when each is due",
+		`Registers cover training, meetings, staff, equipment, and whatever else the plan requires a site to record.
 
     fengsui register list`, func(f *command.Flags) command.Action {
-		site := f.String("site", "", "")
-		return func(ctx context.Context, c *api.Client) error {
-			list, err := Registers(ctx, c, *site)
-			if err != nil {
-				return err
+			site := f.String("site", "", "")
+			return func(ctx context.Context, c *api.Client) error {
+				list, err := Registers(ctx, c, *site)
+				if err != nil {
+					return err
+				}
+				return printRegisters(f, list...)
 			}
-			return printRegisters(f, list...)
-		}
-	})
+		})
 }
 
 func registerShowCommand() command.Command {
-	return command.ForNode("register show", "REGISTER [--site SITE] [--json]", 1, 1, "show the records of a register", `The newest first. --json also gives their IDs.
+	return command.ForNode("register show", "REGISTER [--site SITE] [--json]", 1, 1, "show the records of a register",
+		`The newest first. --json also gives their IDs.
 
     fengsui register show training`, func(f *command.Flags) command.Action {
-		site := f.String("site", "", "")
-		return func(ctx context.Context, c *api.Client) error {
-			r, err := Register(ctx, c, *site, f.Args[0])
-			if err != nil {
-				return err
-			}
-			if *f.JSON {
-				f.Rows("records")
-				return command.PrintJSON(f.Env.Stdout, r)
-			}
-			table := render.Register(&r)
-			return command.PrintAll(f, table.Rows, table.Columns, func(row []string) (cells []any) {
-				for _, cell := range row {
-					cells = append(cells, cell)
+			site := f.String("site", "", "")
+			return func(ctx context.Context, c *api.Client) error {
+				r, err := Register(ctx, c, *site, f.Args[0])
+				if err != nil {
+					return err
 				}
-				return cells
-			})
-		}
-	})
+				if *f.JSON {
+					f.Rows("records")
+					return command.PrintJSON(f.Env.Stdout, r)
+				}
+				table := render.Register(&r)
+				return command.PrintAll(f, table.Rows, table.Columns, func(row []string) (cells []any) {
+					for _, cell := range row {
+						cells = append(cells, cell)
+					}
+					return cells
+				})
+			}
+		})
 }
 
 func registerAddCommand() command.Command {
-	return command.ForNode("register add", "REGISTER [FIELD=VALUE…] [--text NOTE] [--by UNIT] [--for DAY|MONTH|YEAR] [--replaces ID] [--json]", 1, -1, "add a record to a register",
+	return command.ForNode("register add",
+		"REGISTER [FIELD=VALUE…] [--text NOTE] [--by UNIT] [--for DAY|MONTH|YEAR] [--replaces ID] [--json]", 1, -1,
+		"add a record to a register",
 		`The fields are the plan's: register show names them. --for says which day, month or year it is for; --replaces corrects a record.
 
     fengsui register add training 内容=钓鱼邮件识别 参加人=42`, func(f *command.Flags) command.Action {
@@ -111,7 +119,13 @@ func registerAddCommand() command.Command {
 			period := f.String("for", "", "")
 			replaces := f.String("replaces", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				entry := cases.Entry{What: cases.Recorded, Text: *note, By: *by, Attrs: map[string]string{}, Fields: map[string]string{}}
+				entry := cases.Entry{
+					What:   cases.Recorded,
+					Text:   *note,
+					By:     *by,
+					Attrs:  map[string]string{},
+					Fields: map[string]string{},
+				}
 				if *replaces != "" {
 					entry.Attrs["replaces"] = *replaces
 				}
@@ -135,29 +149,36 @@ func registerAddCommand() command.Command {
 }
 
 func registerExportCommand() command.Command {
-	return command.ForNode("register export", "REGISTER FILE [--site SITE] [--yes]", 2, 2, "export a register as a table", `FILE ends in .xlsx or .csv.
+	return command.ForNode("register export", "REGISTER FILE [--site SITE] [--yes]", 2, 2,
+		"export a register as a table", `FILE ends in .xlsx or .csv.
 
     fengsui register export training 培训.xlsx`, func(f *command.Flags) command.Action {
-		site := f.String("site", "", "")
-		return func(ctx context.Context, c *api.Client) error {
-			return SaveDocument(f, func(format string) ([]byte, error) { return PrintRegister(ctx, c, *site, f.Args[0], format) }, "xlsx", "csv")
-		}
-	})
+			site := f.String("site", "", "")
+			return func(ctx context.Context, c *api.Client) error {
+				return SaveDocument(f,
+					func(format string) ([]byte, error) { return PrintRegister(ctx, c, *site, f.Args[0], format) },
+					"xlsx", "csv")
+			}
+		})
 }
 
 func planExportCommand() command.Command {
-	return command.ForNode("plan export", "CASE FILE [--yes]", 2, 2, "export a case with its plan, calendar and receipts, for evaluation elsewhere", `FILE ends in .json, and is signed by this site.
+	return command.ForNode("plan export", "CASE FILE [--yes]", 2, 2,
+		"export a case with its plan, calendar and receipts, for evaluation elsewhere",
+		`FILE ends in .json, and is signed by this site.
 
     fengsui plan export 440106-2026-0042 case.json`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			return SaveDocument(f, func(string) ([]byte, error) { return ExportCase(ctx, c, f.Args[0]) }, "json")
-		}
-	})
+			return func(ctx context.Context, c *api.Client) error {
+				return SaveDocument(f, func(string) ([]byte, error) { return ExportCase(ctx, c, f.Args[0]) }, "json")
+			}
+		})
 }
 
 func planEvaluateCommand() command.Command {
 	return command.Command{
-		Name: "plan judge", Args: "FILE [--root FINGERPRINT] [--json]", Summary: "check an exported case against its time limits, without a node",
+		Name:    "plan judge",
+		Args:    "FILE [--root FINGERPRINT] [--json]",
+		Summary: "check an exported case against its time limits, without a node",
 		Help: `Checks the site's signature, then replays the case with the plan and calendar in the file, as at the moment of the export. Times are Beijing time.
 --root is the fingerprint of the tree's root; without it, compare the one that is printed.
 
@@ -191,16 +212,21 @@ func printEvaluation(f *command.Flags, x *cases.Export, root gmcrypto.Fingerprin
 		return err
 	}
 	if !*f.JSON {
-		err = command.PrintPairs(f.Env.Stdout, "case", row.Number+"  "+row.Title, "level", cmp.Or(row.Level.Key, "-"), "signed by", f.Sprintf("%s at %s", x.Site, formatMinute(x.At)), "root", root)
+		err = command.PrintPairs(f.Env.Stdout, "case", row.Number+"  "+row.Title, "level", cmp.Or(row.Level.Key, "-"),
+			"signed by", f.Sprintf("%s at %s", x.Site, formatMinute(x.At)), "root", root)
 	}
-	return errors.Join(err, command.PrintAll(f, clocks, []string{"what", "who", "due", "done", "received", "verdict", "clause"}, func(k cases.Clock) []any {
-		verdict := f.T(k.State)
-		if k.LateBy > 0 {
-			verdict = f.Sprintf("%s by %s", verdict, k.LateBy.Round(time.Second))
-		}
-		if k.Unproven {
-			verdict += f.T(", by the sender's word")
-		}
-		return []any{k.Via.ZH + k.What.ZH, k.From.ZH, formatMinute(k.Due), formatMinute(k.Done), formatMinute(k.Received), verdict, k.Clause}
-	}))
+	return errors.Join(err, command.PrintAll(f, clocks,
+		[]string{"what", "who", "due", "done", "received", "verdict", "clause"}, func(k cases.Clock) []any {
+			verdict := f.T(k.State)
+			if k.LateBy > 0 {
+				verdict = f.Sprintf("%s by %s", verdict, k.LateBy.Round(time.Second))
+			}
+			if k.Unproven {
+				verdict += f.T(", by the sender's word")
+			}
+			return []any{
+				k.Via.ZH + k.What.ZH, k.From.ZH, formatMinute(k.Due),
+				formatMinute(k.Done), formatMinute(k.Received), verdict, k.Clause,
+			}
+		}))
 }

@@ -20,7 +20,11 @@ import (
 func (m *Module) Sites() (list []stats.Site, _ error) {
 	sum, err := m.tree.Subtree()
 	for _, s := range sum.GetSites() {
-		list = append(list, stats.Site{Code: identity.Site(s.GetSite()), Parent: identity.Site(s.GetParent()), Name: s.GetName()})
+		list = append(list, stats.Site{
+			Code:   identity.Site(s.GetSite()),
+			Parent: identity.Site(s.GetParent()),
+			Name:   s.GetName(),
+		})
 	}
 	return list, err
 }
@@ -33,7 +37,9 @@ func (m *Module) Sign(ctx context.Context, statement signature.Statement) (*sign
 }
 
 func (m *Module) signDocument(ctx context.Context, _ cases.Caller, doc cases.Document) (cases.Signature, error) {
-	return render.Sign(&doc, func(statement signature.Statement) (*signature.Signature, error) { return m.Sign(ctx, statement) })
+	return render.Sign(&doc, func(statement signature.Statement) (*signature.Signature, error) {
+		return m.Sign(ctx, statement)
+	})
 }
 
 func (m *Module) verifyDocument(doc cases.Document, s *cases.Signature) error {
@@ -61,5 +67,11 @@ func (m *Module) Seal(x *cases.Export) ([]byte, error) { return casefile.Seal(x,
 
 // Study returns an outline of the plan, compared with a draft or another version as q requests.
 func (m *Module) Study(q outline.Query) (outline.Study, error) {
-	return (&activeplan.Reader{Service: m.Engine.Plans, Site: m.Site, Documents: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer, Held: m.Engine.Directory.HasHolder}).Study(q)
+	return (&activeplan.Reader{
+		Service:   m.Engine.Plans,
+		Site:      m.Site,
+		Documents: m.Table(schema.TableIssue),
+		Sealer:    m.Cred.Sealer,
+		Held:      m.Engine.Directory.HasHolder,
+	}).Study(q)
 }

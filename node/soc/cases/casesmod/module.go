@@ -69,8 +69,13 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Convert(policy.KindCalendar, calendarfile.Format())
 	m.tree.Replicate(link.KindCases, m.Engine.Log.Serve, m.Engine.Log.Uplink)
 	m.Lifecycle.Add(lifecycle.Service{
-		Name: "cases", Order: 180, Budget: 3 * time.Second, Run: m.Engine.Run, Restart: true, Close: m.Engine.Vault.Close,
-		Why: "it proposes, and archives through the intake",
+		Name:    "cases",
+		Order:   180,
+		Budget:  3 * time.Second,
+		Run:     m.Engine.Run,
+		Restart: true,
+		Close:   m.Engine.Vault.Close,
+		Why:     "it proposes, and archives through the intake",
 	})
 	return nil
 }
@@ -84,9 +89,12 @@ func (m *Module) routes(r *api.Router) {
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(120, planExportCommand(), planEvaluateCommand()),
-		command.WithOrder(140, registerListCommand(), registerShowCommand(), registerAddCommand(), registerExportCommand()),
-		command.WithOrder(250, incidents.list(), incidents.show(), incidents.open(), incidents.enter(), incidents.form(), incidents.attach(), incidents.lateness(),
-			tickets.list(), tickets.show(), tickets.open(), tickets.enter(), tickets.form(), tickets.attach(), warnings.list(), warnings.show(),
+		command.WithOrder(140, registerListCommand(), registerShowCommand(), registerAddCommand(),
+			registerExportCommand()),
+		command.WithOrder(250, incidents.list(), incidents.show(), incidents.open(), incidents.enter(),
+			incidents.form(), incidents.attach(), incidents.lateness(),
+			tickets.list(), tickets.show(), tickets.open(), tickets.enter(), tickets.form(), tickets.attach(),
+			warnings.list(), warnings.show(),
 			warnings.open(), warnings.enter(), warnings.form()),
 	)
 }

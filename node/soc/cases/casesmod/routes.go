@@ -49,7 +49,12 @@ type caseInput[T any] struct {
 }
 
 // HandleCase adds a route that requires the right to handle cases, and passes the caller's identity to f.
-func HandleCase[I, O any](s *api.Router, engine CasesPort, o api.Operation, f func(context.Context, cases.Caller, *I) (O, error)) {
+func HandleCase[I, O any](
+	s *api.Router,
+	engine CasesPort,
+	o api.Operation,
+	f func(context.Context, cases.Caller, *I) (O, error),
+) {
 	o.Need = user.RightCases
 	api.Handle(s, "cases", o, func(ctx context.Context, in *I) (out O, err error) {
 		who, err := engine.Caller(ctx)
@@ -94,23 +99,49 @@ func caseRoutes(s *api.Router, engine CasesPort) {
 			SM3    string `path:"sm3" maxLength:"64"`
 		}
 	)
-	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteCases, ID: "cases", Summary: "Incidents, tickets, warnings and periods; a unit's user gets its own"},
+	HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteCases,
+		ID:      "cases",
+		Summary: "Incidents, tickets, warnings and periods; a unit's user gets its own",
+	},
 		func(ctx context.Context, who cases.Caller, f *cases.Filter) (cases.Listing, error) {
 			return engine.List(ctx, who, *f)
 		})
-	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteCasesDue, ID: "cases-due", Summary: "Open clocks of all cases, the soonest first"},
+	HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteCasesDue,
+		ID:      "cases-due",
+		Summary: "Open clocks of all cases, the soonest first",
+	},
 		func(ctx context.Context, who cases.Caller, f *cases.Filter) ([]cases.Due, error) {
 			return engine.Due(ctx, who, *f)
 		})
-	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteCaseConduct, ID: "case-conduct", Summary: "Late, missing, false and withheld reports, by office and unit"},
+	HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteCaseConduct,
+		ID:      "case-conduct",
+		Summary: "Late, missing, false and withheld reports, by office and unit",
+	},
 		func(ctx context.Context, who cases.Caller, f *cases.Filter) ([]cases.Conduct, error) {
 			return engine.Conduct(ctx, who, *f)
 		})
-	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteCaseVocabulary, ID: "case-vocabulary", Summary: "Classes, facts, levels, roles and forms of a plan"},
+	HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteCaseVocabulary,
+		ID:      "case-vocabulary",
+		Summary: "Classes, facts, levels, roles and forms of a plan",
+	},
 		func(ctx context.Context, who cases.Caller, in *vocabularyInput) (cases.Vocabulary, error) {
 			return engine.Vocabulary(ctx, who, in.Case)
 		})
-	HandleCase(s, engine, api.Operation{Method: "POST", Path: RouteCaseAdvice, ID: "case-advice", Reads: true, Summary: "The level that some facts call for, and why"},
+	HandleCase(s, engine, api.Operation{
+		Method:  "POST",
+		Path:    RouteCaseAdvice,
+		ID:      "case-advice",
+		Reads:   true,
+		Summary: "The level that some facts call for, and why",
+	},
 		func(ctx context.Context, who cases.Caller, in *api.Body[AdviceRequest]) (cases.Advice, error) {
 			return engine.Advise(ctx, who, in.Body.Case, in.Body.Facts)
 		})
@@ -118,23 +149,51 @@ func caseRoutes(s *api.Router, engine CasesPort) {
 		func(ctx context.Context, who cases.Caller, in *api.Body[cases.Opening]) (cases.View, error) {
 			return engine.Open(ctx, who, in.Body)
 		})
-	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteCase, ID: "case", Summary: "How a case stands, and what can be done"},
+	HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteCase,
+		ID:      "case",
+		Summary: "How a case stands, and what can be done",
+	},
 		func(ctx context.Context, who cases.Caller, in *numberInput) (cases.View, error) {
 			return engine.View(ctx, who, in.Number)
 		})
-	HandleCase(s, engine, api.Operation{Method: "POST", Path: RouteCaseEvents, ID: "enter-case-event", Summary: "Write down what has happened", Text: "What the plan refuses has its Chinese words in the hint."},
+	HandleCase(s, engine, api.Operation{
+		Method:  "POST",
+		Path:    RouteCaseEvents,
+		ID:      "enter-case-event",
+		Summary: "Write down what has happened",
+		Text:    "What the plan refuses has its Chinese words in the hint.",
+	},
 		func(ctx context.Context, who cases.Caller, in *caseInput[cases.Entry]) (cases.View, error) {
 			return engine.Enter(ctx, who, in.Number, in.Body)
 		})
-	HandleCase(s, engine, api.Operation{Method: "PATCH", Path: RouteCaseForm, ID: "edit-case-form", Summary: "Write into a draft"},
+	HandleCase(s, engine, api.Operation{
+		Method:  "PATCH",
+		Path:    RouteCaseForm,
+		ID:      "edit-case-form",
+		Summary: "Write into a draft",
+	},
 		func(ctx context.Context, who cases.Caller, in *edit) (cases.View, error) {
 			return engine.Edit(ctx, who, in.Number, in.Form, in.Body)
 		})
-	HandleCase(s, engine, api.Operation{Method: "POST", Path: RouteCaseFiles, ID: "add-case-file", BodyMax: cases.FileBytesMax * 3 / 2, Summary: "Add evidence or proof"},
+	HandleCase(s, engine, api.Operation{
+		Method:  "POST",
+		Path:    RouteCaseFiles,
+		ID:      "add-case-file",
+		BodyMax: cases.FileBytesMax * 3 / 2,
+		Summary: "Add evidence or proof",
+	},
 		func(ctx context.Context, who cases.Caller, in *caseInput[cases.Upload]) (cases.View, error) {
 			return engine.Attach(ctx, who, in.Number, in.Body)
 		})
-	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteCaseFile, ID: "case-file", Audited: true, Summary: "A file, checked against its digest"},
+	HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteCaseFile,
+		ID:      "case-file",
+		Audited: true,
+		Summary: "A file, checked against its digest",
+	},
 		func(ctx context.Context, who cases.Caller, in *file) (cases.Upload, error) {
 			return engine.File(ctx, who, in.Number, in.SM3)
 		})
@@ -154,23 +213,40 @@ func registerRoutes(s *api.Router, engine CasesPort) {
 			Body cases.Entry
 		}
 	)
-	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteRegisters, ID: "registers", Summary: "The plan's registers, and when each is due"},
+	HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteRegisters,
+		ID:      "registers",
+		Summary: "The plan's registers, and when each is due",
+	},
 		func(ctx context.Context, who cases.Caller, in *listInput) ([]cases.RecordList, error) {
 			return engine.Registers(ctx, who, in.Site)
 		})
-	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteRegister, ID: "register", Summary: "A register with its records"},
+	HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteRegister,
+		ID:      "register",
+		Summary: "A register with its records",
+	},
 		func(ctx context.Context, who cases.Caller, in *registerInput) (cases.RecordList, error) {
 			return engine.Register(ctx, who, in.Site, in.ID)
 		})
-	HandleCase(s, engine, api.Operation{Method: "POST", Path: RouteRegister, ID: "add-register-record", Summary: "Add a record, or replace one"},
+	HandleCase(s, engine, api.Operation{
+		Method:  "POST",
+		Path:    RouteRegister,
+		ID:      "add-register-record",
+		Summary: "Add a record, or replace one",
+	},
 		func(ctx context.Context, who cases.Caller, in *record) (cases.RecordList, error) {
 			return engine.Record(ctx, who, in.ID, in.Body)
 		})
 }
 
 func caseQuery(f cases.Filter) url.Values {
-	v := api.Values("kind", string(f.Kind), "state", f.State, "scope", f.Scope, "unit", f.Unit, "class", f.Class, "group", f.Group, "q", f.Text,
-		"drill", strconv.FormatBool(f.Drill), "after", f.After, "limit", strconv.Itoa(f.Limit), "source", f.Source, "target", f.Target, "asset", f.Asset)
+	v := api.Values("kind", string(f.Kind), "state", f.State, "scope", f.Scope, "unit", f.Unit, "class", f.Class,
+		"group", f.Group, "q", f.Text,
+		"drill", strconv.FormatBool(f.Drill), "after", f.After, "limit", strconv.Itoa(f.Limit), "source", f.Source,
+		"target", f.Target, "asset", f.Asset)
 	if f.Level != 0 {
 		v.Set("level", strconv.Itoa(f.Level))
 	}
@@ -183,7 +259,13 @@ func caseQuery(f cases.Filter) url.Values {
 }
 
 // HandleAsMember adds a route whose handler receives the caller's roles in the emergency plan.
-func HandleAsMember[I, O any](s *api.Router, engine CasesPort, tag string, o api.Operation, f func(context.Context, cases.Caller, *I) (O, error)) {
+func HandleAsMember[I, O any](
+	s *api.Router,
+	engine CasesPort,
+	tag string,
+	o api.Operation,
+	f func(context.Context, cases.Caller, *I) (O, error),
+) {
 	api.HandleStored(s, tag, o, func(ctx context.Context, in *I) (out O, err error) {
 		who, err := engine.Caller(ctx)
 		if err == nil {

@@ -35,7 +35,12 @@ type fileResponse struct {
 }
 
 // HandleFile adds a GET route that returns a file, whose extension determines the media type. Each download is audited.
-func HandleFile[I any](s *api.Router, engine CasesPort, o api.Operation, f func(context.Context, cases.Caller, *I) (name string, content []byte, err error)) {
+func HandleFile[I any](
+	s *api.Router,
+	engine CasesPort,
+	o api.Operation,
+	f func(context.Context, cases.Caller, *I) (name string, content []byte, err error),
+) {
 	const anyFile = "application/octet-stream"
 	o.Method = http.MethodGet
 	o.Need = cmp.Or(o.Need, user.RightCases)
@@ -80,7 +85,11 @@ func documentRoutes(s *api.Router, engine CasesPort, m *Module) {
 			Format string        `query:"format" enum:"xlsx,csv" default:"xlsx"`
 		}
 	)
-	HandleFile(s, engine, api.Operation{Path: RouteCasePrint, ID: "print-case-paper", Summary: "A form, warning, notice or approval as an official document"},
+	HandleFile(s, engine, api.Operation{
+		Path:    RouteCasePrint,
+		ID:      "print-case-paper",
+		Summary: "A form, warning, notice or approval as an official document",
+	},
 		func(ctx context.Context, who cases.Caller, in *form) (string, []byte, error) {
 			p, err := engine.Document(ctx, who, in.Number, in.Form)
 			if err != nil {
@@ -89,7 +98,11 @@ func documentRoutes(s *api.Router, engine CasesPort, m *Module) {
 			file, err := m.Document(&p).Print(in.Format)
 			return in.Number + " " + p.Form.ZH + "." + in.Format, file, err
 		})
-	HandleFile(s, engine, api.Operation{Path: RouteCaseExport, ID: "export-case", Summary: "A case with its plan and calendar, signed by the site, for: fengsui plan judge"},
+	HandleFile(s, engine, api.Operation{
+		Path:    RouteCaseExport,
+		ID:      "export-case",
+		Summary: "A case with its plan and calendar, signed by the site, for: fengsui plan judge",
+	},
 		func(ctx context.Context, who cases.Caller, in *numberInput) (string, []byte, error) {
 			x, err := engine.Export(ctx, who, in.Number)
 			if err != nil {
@@ -98,7 +111,11 @@ func documentRoutes(s *api.Router, engine CasesPort, m *Module) {
 			file, err := m.Seal(x)
 			return in.Number + ".json", file, err
 		})
-	HandleFile(s, engine, api.Operation{Path: RouteRegisterPrint, ID: "print-register", Summary: "A register as a table"},
+	HandleFile(s, engine, api.Operation{
+		Path:    RouteRegisterPrint,
+		ID:      "print-register",
+		Summary: "A register as a table",
+	},
 		func(ctx context.Context, who cases.Caller, in *register) (string, []byte, error) {
 			var file bytes.Buffer
 			r, err := engine.Register(ctx, who, in.Site, in.ID)
@@ -107,7 +124,14 @@ func documentRoutes(s *api.Router, engine CasesPort, m *Module) {
 			}
 			return r.What.ZH + "." + in.Format, file.Bytes(), err
 		})
-	api.Handle(s, "cases", api.Operation{Method: "POST", Path: RoutePlanStudy, ID: "study-plan", Reads: true, Need: user.RightAlerts, Summary: "A plan as tables, tried and compared"},
+	api.Handle(s, "cases", api.Operation{
+		Method:  "POST",
+		Path:    RoutePlanStudy,
+		ID:      "study-plan",
+		Reads:   true,
+		Need:    user.RightAlerts,
+		Summary: "A plan as tables, tried and compared",
+	},
 		func(_ context.Context, in *api.Body[outline.Query]) (outline.Study, error) {
 			return m.Study(in.Body)
 		})

@@ -38,15 +38,32 @@ func (m *Module) openCases() error {
 	vault := archive.New(filepath.Join(m.Config.Data, catalogueFile), caseJournal{m}, m.Cred.Sealer)
 	vault.Damaged = func() { _ = m.Inventory.PutAside(catalogueFile) } // if this fails, the file is deleted
 	m.Engine = cases.New(cases.Config{
-		Log:   &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableCases), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "cases"), Lasting: true},
-		Vault: vault,
-		Clock: m.Clock,
-		Plans: plans, Lineage: &m.Lineage, Tree: m.caseTree, IsLeader: m.Cluster.IsLeader, Settle: m.Settle, Alerts: m.hopOf,
-		Directory: m.dispatch.Service, Notify: m.dispatch.Service.Notify, Messenger: m.dispatch.Service, Notified: m.dispatch.Service.Notified,
-		Groups:   m.groups,
-		SiteName: (&siteNames{load: m.siteNames}).lookup, Installed: m.Cred.SiteCertificate().NotBefore(),
-		Restored: restores.Open(m.Documents()).Last,
-		Sign:     m.signDocument, Verify: m.verifyDocument,
+		Log: &acts.Log{
+			Site:    m.Site,
+			Tree:    &m.Lineage,
+			Ledger:  m.Table(schema.TableCases),
+			Sealer:  m.Cred.Sealer,
+			Logger:  m.Log.With("part", "cases"),
+			Lasting: true,
+		},
+		Vault:       vault,
+		Clock:       m.Clock,
+		Plans:       plans,
+		Lineage:     &m.Lineage,
+		Tree:        m.caseTree,
+		IsLeader:    m.Cluster.IsLeader,
+		Settle:      m.Settle,
+		Alerts:      m.hopOf,
+		Directory:   m.dispatch.Service,
+		Notify:      m.dispatch.Service.Notify,
+		Messenger:   m.dispatch.Service,
+		Notified:    m.dispatch.Service.Notified,
+		Groups:      m.groups,
+		SiteName:    (&siteNames{load: m.siteNames}).lookup,
+		Installed:   m.Cred.SiteCertificate().NotBefore(),
+		Restored:    restores.Open(m.Documents()).Last,
+		Sign:        m.signDocument,
+		Verify:      m.verifyDocument,
 		SignReceipt: func(receipt []byte) ([]byte, error) { return casefile.SignReceipt(receipt, m.Signer()) },
 		Mask: func(text string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
@@ -57,7 +74,8 @@ func (m *Module) openCases() error {
 		},
 	})
 	m.Engine.Log.Signatures = m.tree.Signatures
-	m.Counter("fengsui_case_events_refused_total", "Events and sessions of other sites that could not be read or were not theirs to say.",
+	m.Counter("fengsui_case_events_refused_total",
+		"Events and sessions of other sites that could not be read or were not theirs to say.",
 		func() uint64 { return m.Engine.Log.Refused() + m.Engine.IgnoredEvents() })
 	return nil
 }
@@ -70,7 +88,11 @@ func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	a := c.Session.Account
 	units, roles, err := m.dispatch.Service.Place(&a)
 	return cases.Caller{
-		Person: cases.Person{Name: a.Name, Full: a.Full}, Staff: a.May(user.RightAlerts), CanSign: c.Session.Token == "", Units: units, Roles: roles,
+		Person:      cases.Person{Name: a.Name, Full: a.Full},
+		Staff:       a.May(user.RightAlerts),
+		CanSign:     c.Session.Token == "",
+		Units:       units,
+		Roles:       roles,
 		OwnsAddress: func(addr netip.Addr) (bool, error) { return m.dispatch.Service.OwnsAddress(&a, addr) },
 	}, err
 }
@@ -123,7 +145,8 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 	}
 	found, err := m.triage.Service.List(ctx, triage.Person{}, f)
 	for _, g := range found.Groups {
-		if q.Waiting == 0 || time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting { // groups could not be triaged while the node was down
+		// groups could not be triaged while the node was down
+		if q.Waiting == 0 || time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting {
 			hops = append(hops, asHop(g))
 		}
 	}
@@ -136,8 +159,16 @@ func asHop(g triage.Group) cases.Hop {
 		g.Asset = g.VictimAsset
 	}
 	return cases.Hop{
-		At: g.First, Source: from, Target: cmp.Or(to, g.Entity), Asset: g.Asset, How: cmp.Or(g.TitleZH, g.Msg), Count: g.Count, Level: g.Level, Group: string(g.ID),
-		Outcome: string(g.Outcome), Own: g.OwnHost(),
+		At:      g.First,
+		Source:  from,
+		Target:  cmp.Or(to, g.Entity),
+		Asset:   g.Asset,
+		How:     cmp.Or(g.TitleZH, g.Msg),
+		Count:   g.Count,
+		Level:   g.Level,
+		Group:   string(g.ID),
+		Outcome: string(g.Outcome),
+		Own:     g.OwnHost(),
 	}
 }
 
@@ -149,7 +180,12 @@ const archivedCase = "archived-case"
 func (j caseJournal) Append(ctx context.Context, records [][]byte) error {
 	var job ingest.Job
 	for _, body := range records {
-		r := journal.Record{ID: j.m.Intake.NewID(), At: time.Now().UnixNano(), Type: archivedCase, Parts: []journal.Part{{Tag: journal.What, Data: body}}}
+		r := journal.Record{
+			ID:    j.m.Intake.NewID(),
+			At:    time.Now().UnixNano(),
+			Type:  archivedCase,
+			Parts: []journal.Part{{Tag: journal.What, Data: body}},
+		}
 		if err := j.m.Intake.Put(ctx, ingest.Record{Class: wire.ClassTicket, Record: r}, &job); err != nil {
 			return err
 		}

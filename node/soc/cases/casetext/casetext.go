@@ -37,7 +37,8 @@ func Conduct(w io.Writer, rows []cases.Conduct) error {
 	p := printerFor(w)
 	t := terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")
 	for _, r := range rows {
-		t.Row(r.Site, p.word(r.Who), r.OnTime, r.Delayed, r.Late, r.Missing, r.False, r.Withheld, strings.Join(r.Cases, " "))
+		t.Row(r.Site, p.word(r.Who), r.OnTime, r.Delayed, r.Late, r.Missing, r.False, r.Withheld,
+			strings.Join(r.Cases, " "))
 	}
 	return t.Print(p.w)
 }
@@ -88,7 +89,8 @@ func (p printer) write(v *cases.View, tables ...*terminal.Table) error {
 	if v.Drill {
 		title = "【演练】" + title
 	}
-	if _, err := fmt.Fprintln(p.w, terminal.Clean(joinNonEmpty("  ", v.Number, title, p.level(&v.Row), p.word(v.Class), v.Unit.Name, p.Sprintf("stage: %s", p.word(v.Stage))))); err != nil {
+	if _, err := fmt.Fprintln(p.w, terminal.Clean(joinNonEmpty("  ", v.Number, title, p.level(&v.Row), p.word(v.Class),
+		v.Unit.Name, p.Sprintf("stage: %s", p.word(v.Stage))))); err != nil {
 		return err
 	}
 	if v.Plan.Conflict != "" {
@@ -118,13 +120,18 @@ func (p printer) stage(r *cases.Row) string {
 // notificationSummary describes who was notified of a ticket or, before it is sent, who would be.
 func (p printer) notificationSummary(v *cases.View) string {
 	messages := map[string]string{
-		cases.Reached: "notified", cases.ReachPending: "notification pending", cases.ReachFailed: "nobody was notified: every channel has failed",
-		cases.ReachNobody: "nobody was notified: the unit has no person with an account or a channel",
+		cases.Reached:      "notified",
+		cases.ReachPending: "notification pending",
+		cases.ReachFailed:  "nobody was notified: every channel has failed",
+		cases.ReachNobody:  "nobody was notified: the unit has no person with an account or a channel",
 	}
 	r := v.Reach
 	if v.Sent.IsZero() {
 		r = v.Preview
-		messages = map[string]string{cases.ReachPending: "would notify", cases.ReachNobody: "would notify nobody: the unit has no person with an account or a channel"}
+		messages = map[string]string{
+			cases.ReachPending: "would notify",
+			cases.ReachNobody:  "would notify nobody: the unit has no person with an account or a channel",
+		}
 	}
 	var people []string
 	for _, person := range r.People {
@@ -156,7 +163,8 @@ func (p printer) clocks(v *cases.View) *terminal.Table {
 		if c.Unproven {
 			state += p.T(", no receipt")
 		}
-		t.Row(joinNonEmpty(" ", p.word(c.Via), p.word(c.What)), p.due(&c), state, joinNonEmpty(" → ", p.word(c.From), p.words(c.To)))
+		t.Row(joinNonEmpty(" ", p.word(c.Via), p.word(c.What)), p.due(&c), state,
+			joinNonEmpty(" → ", p.word(c.From), p.words(c.To)))
 	}
 	return t
 }
@@ -186,7 +194,8 @@ func (p printer) approvals(v *cases.View) *terminal.Table {
 func receivers(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("receiver", "delivered", "confirmed", "by", "tasks done>")
 	for _, r := range v.Receivers {
-		t.Row(joinNonEmpty(" ", string(r.Site), r.Unit.Name), formatMinute(r.Delivered), formatMinute(r.Confirmed), joinNonEmpty(", ", r.Who, r.Via), len(r.Done))
+		t.Row(joinNonEmpty(" ", string(r.Site), r.Unit.Name), formatMinute(r.Delivered), formatMinute(r.Confirmed),
+			joinNonEmpty(", ", r.Who, r.Via), len(r.Done))
 	}
 	return t
 }
@@ -208,7 +217,8 @@ func (p printer) timeline(v *cases.View) *terminal.Table {
 				what = append(what, p.T(key)+"="+p.word(l.Attrs[key]))
 			}
 		}
-		t.Row(formatMinute(l.At), l.Site, joinNonEmpty(p.T(" for "), p.name(l.Who), l.Stated), joinNonEmpty(": ", joinNonEmpty(", ", what...), l.Text))
+		t.Row(formatMinute(l.At), l.Site, joinNonEmpty(p.T(" for "), p.name(l.Who), l.Stated),
+			joinNonEmpty(": ", joinNonEmpty(", ", what...), l.Text))
 	}
 	return t
 }
@@ -273,14 +283,17 @@ func (p printer) arguments(o *cases.Offer) string {
 		args = append(args, "--stated …")
 	}
 	if o.Refusal != nil {
-		args = append(args, p.Sprintf(" # not yet: %s", p.word(cases.Word{ZH: o.Refusal.Chinese(), EN: o.Refusal.Error()})))
+		args = append(args,
+			p.Sprintf(" # not yet: %s", p.word(cases.Word{ZH: o.Refusal.Chinese(), EN: o.Refusal.Error()})))
 	}
 	return strings.Join(args, " ")
 }
 
 // shellQuote quotes a word of a plan for the shell. The plan may come from another site, so its words are untrusted.
 func shellQuote(word string) string {
-	if !strings.ContainsFunc(word, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.' }) {
+	if !strings.ContainsFunc(word, func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.'
+	}) {
 		return word
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"

@@ -17,16 +17,24 @@ func annex(p *cases.Document) (blocks []printdoc.Block) {
 	if len(p.Path) > 0 {
 		steps := &printdoc.Table{Columns: []string{"序号", "时间", "来源", "目标", "手法"}}
 		for i, hop := range p.Path {
-			steps.Rows = append(steps.Rows, []string{strconv.Itoa(i + 1), hop.At.In(stats.Beijing()).Format(minuteLayout), hop.Source, strings.TrimSpace(hop.Target + " " + hop.Asset), hop.How})
+			steps.Rows = append(steps.Rows, []string{
+				strconv.Itoa(i + 1),
+				hop.At.In(stats.Beijing()).Format(minuteLayout),
+				hop.Source,
+				strings.TrimSpace(hop.Target + " " + hop.Asset),
+				hop.How,
+			})
 		}
-		blocks = append(blocks, printdoc.Block{Heading: "附件：攻击路径"}, printdoc.Block{Text: formatAttackPath(p.Path)}, printdoc.Block{Table: steps})
+		blocks = append(blocks, printdoc.Block{Heading: "附件：攻击路径"}, printdoc.Block{Text: formatAttackPath(p.Path)},
+			printdoc.Block{Table: steps})
 	}
 	if len(p.Vulnerabilities) > 0 {
 		retests := &printdoc.Table{Columns: []string{"漏洞", "复测时间", "结果", "说明"}}
 		for _, v := range p.Vulnerabilities {
 			row := []string{v.Name, "", "未复测", v.Text}
 			if !v.Retested.IsZero() {
-				row[1], row[2] = v.Retested.In(stats.Beijing()).Format(minuteLayout), map[bool]string{true: "通过", false: "未通过"}[v.Passed]
+				row[1], row[2] = v.Retested.In(stats.Beijing()).Format(minuteLayout),
+					map[bool]string{true: "通过", false: "未通过"}[v.Passed]
 			}
 			retests.Rows = append(retests.Rows, row)
 		}

@@ -33,12 +33,23 @@ func formBlock(p *cases.Document) (b printdoc.Block) {
 // digest hashes the case number, the form, its template and every field. Date and addressees are left out, because one
 // approved text may be sent later and to several addressees.
 func digest(p *cases.Document) gmcrypto.Fingerprint {
-	return (&printdoc.Document{Number: p.Case.Number, Title: p.Form.ZH, Drill: p.Case.Drill, Blocks: []printdoc.Block{{Text: p.Template}, formBlock(p)}}).Digest()
+	return (&printdoc.Document{
+		Number: p.Case.Number,
+		Title:  p.Form.ZH,
+		Drill:  p.Case.Drill,
+		Blocks: []printdoc.Block{{Text: p.Template}, formBlock(p)},
+	}).Digest()
 }
 
 // Sign uses sign to obtain the signature of the person who approves the document in the role p.By.
 func Sign(p *cases.Document, sign func(signature.Statement) (*signature.Signature, error)) (cases.Signature, error) {
-	s, err := sign(signature.Statement{Case: p.Case.Number, Subject: p.Form.EN, Role: p.By.EN, Level: p.Case.Level.Key, Document: digest(p)})
+	s, err := sign(signature.Statement{
+		Case:     p.Case.Number,
+		Subject:  p.Form.EN,
+		Role:     p.By.EN,
+		Level:    p.Case.Level.Key,
+		Document: digest(p),
+	})
 	if err != nil {
 		return cases.Signature{}, err
 	}
@@ -90,10 +101,18 @@ func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.D
 	if p.Version > 1 {
 		d.Number += fmt.Sprintf("（第 %d 版，改动：%s）", p.Version, strings.Join(p.Changed, "、"))
 	}
-	if p.Case.Kind != cases.KindIncident && p.Template == "" { // warnings and notices get the red masthead of official documents
+	// warnings and notices get the red masthead of official documents
+	if p.Case.Kind != cases.KindIncident && p.Template == "" {
 		d.Masthead, d.Title = "网络安全"+p.Form.ZH, p.Case.Title
 	}
-	values := map[string]string{"收件": addressees(p), "日期": d.Date, "填报人": cmp.Or(p.Who.Full, p.Who.Name), "电话": from.Phone, "发文机关": d.Issuer, "编号": p.Case.Number}
+	values := map[string]string{
+		"收件":   addressees(p),
+		"日期":   d.Date,
+		"填报人":  cmp.Or(p.Who.Full, p.Who.Name),
+		"电话":   from.Phone,
+		"发文机关": d.Issuer,
+		"编号":   p.Case.Number,
+	}
 	for _, step := range p.Approvals {
 		who, line := describeApproval(p, step, trust)
 		values["签发人"], d.Signatures = who, append(d.Signatures, step.What.ZH+"（"+step.Role.ZH+"）："+line)
@@ -122,8 +141,11 @@ func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.D
 // fillLine substitutes the placeholders of a line and returns its parts, omitting labels whose value is empty.
 func fillLine(line string, values map[string]string) (parts []string) {
 	for _, part := range columnGap.Split(line, -1) {
-		text := placeholder.ReplaceAllStringFunc(part, func(name string) string { return values[strings.Trim(name, "{}")] })
-		if bare := text != part && text == placeholder.ReplaceAllString(part, "") && strings.HasSuffix(text, "："); text != "" && !bare {
+		text := placeholder.ReplaceAllStringFunc(part, func(name string) string {
+			return values[strings.Trim(name, "{}")]
+		})
+		if bare := text != part && text == placeholder.ReplaceAllString(part, "") &&
+			strings.HasSuffix(text, "："); text != "" && !bare {
 			parts = append(parts, text)
 		}
 	}
@@ -161,13 +183,17 @@ func describeApproval(p *cases.Document, step cases.Step, trust assertion.Trust)
 
 // Register returns the records of a register as a table.
 func Register(r *cases.RecordList) spreadsheet.Table {
-	t := spreadsheet.Table{Name: r.What.ZH, Columns: slices.Concat([]string{"登记时间"}, r.Fields, []string{"说明", "责任单位", "登记人", "迟"})}
+	t := spreadsheet.Table{
+		Name:    r.What.ZH,
+		Columns: slices.Concat([]string{"登记时间"}, r.Fields, []string{"说明", "责任单位", "登记人", "迟"}),
+	}
 	for _, record := range r.Records {
 		row := []string{record.At.In(stats.Beijing()).Format("2006-01-02 15:04")}
 		for _, name := range r.Fields {
 			row = append(row, record.Fields[name])
 		}
-		t.Rows = append(t.Rows, append(row, record.Text, record.By.ZH, cmp.Or(record.Who.Full, record.Who.Name), map[bool]string{true: "是"}[record.Late]))
+		t.Rows = append(t.Rows, append(row, record.Text, record.By.ZH, cmp.Or(record.Who.Full, record.Who.Name),
+			map[bool]string{true: "是"}[record.Late]))
 	}
 	return t
 }

@@ -16,13 +16,21 @@ func situationRoutes(s *api.Router, overview *dashboard.Service) {
 	type scope struct {
 		Origins []string `query:"origins" maxItems:"1000" doc:"codes of sites; left out: all"`
 	}
-	o := api.Operation{Method: "GET", Path: RouteSituation, ID: "situation", Need: user.RightLook, Summary: "Alerts by hour, day, level and site"}
+	o := api.Operation{
+		Method:  "GET",
+		Path:    RouteSituation,
+		ID:      "situation",
+		Need:    user.RightLook,
+		Summary: "Alerts by hour, day, level and site",
+	}
 	api.Handle(s, "alerts", o, func(ctx context.Context, in *scope) (api.Situation, error) {
 		wanted := map[string]bool{}
 		for _, code := range in.Origins {
 			wanted[code] = true
 		}
-		out, err := overview.Situation(ctx, time.Now(), func(origin string) bool { return len(wanted) == 0 || wanted[origin] })
+		out, err := overview.Situation(ctx, time.Now(), func(origin string) bool {
+			return len(wanted) == 0 || wanted[origin]
+		})
 		if !api.CallerOf(ctx).May(user.RightAlerts) {
 			out.Sources = []api.ValueCount{}
 			out.Targets = []api.ValueCount{}

@@ -27,7 +27,8 @@ func (m *Module) ownAlerts(ctx context.Context, in *ownAlertParams) (api.OwnAler
 	limits := search.InteractiveLimits()
 	done, ok := m.ownAlertCalls.Acquire(account.Name, limits.Concurrent)
 	if !ok {
-		return api.OwnAlerts{}, api.Problemf(api.CodeBusy, "wait for their answers", "%d questions are under way already", limits.Concurrent)
+		return api.OwnAlerts{}, api.Problemf(api.CodeBusy, "wait for their answers",
+			"%d questions are under way already", limits.Concurrent)
 	}
 	defer done()
 	ctx, cancel := context.WithTimeout(ctx, limits.Deadline)
@@ -47,7 +48,15 @@ func (m *Module) ownAlertRoutes(s *api.Router) {
 	}, m.ownAlerts)
 }
 
-func glimpse(ctx context.Context, s *api.Router, alerts recordsmod.AlertService, balance func(context.Context) (api.Balances, error), policies policymod.PolicyService, topologyOf func(context.Context) (api.TopologySite, error), _ *api.NoInput) (api.Glimpse, error) {
+func glimpse(
+	ctx context.Context,
+	s *api.Router,
+	alerts recordsmod.AlertService,
+	balance func(context.Context) (api.Balances, error),
+	policies policymod.PolicyService,
+	topologyOf func(context.Context) (api.TopologySite, error),
+	_ *api.NoInput,
+) (api.Glimpse, error) {
 	out := api.Glimpse{Sites: []api.GlimpseSite{}}
 	if who := api.CallerOf(ctx).Session; !who.ByLink() || !who.Account.May(user.RightLook) {
 		return out, nil
@@ -55,7 +64,12 @@ func glimpse(ctx context.Context, s *api.Router, alerts recordsmod.AlertService,
 	top, treeErr := topologyOf(ctx)
 	for queue := []api.TopologySite{top}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
 		t := queue[0]
-		out.Sites = append(out.Sites, api.GlimpseSite{Site: t.Site, Name: t.Name, Parent: t.Parent, Online: t.Link == "online" || t.Link == "self"})
+		out.Sites = append(out.Sites, api.GlimpseSite{
+			Site:   t.Site,
+			Name:   t.Name,
+			Parent: t.Parent,
+			Online: t.Link == "online" || t.Link == "self",
+		})
 	}
 	balances, balanceErr := balance(ctx)
 	for _, l := range balances.Streams {
@@ -84,8 +98,20 @@ func glimpse(ctx context.Context, s *api.Router, alerts recordsmod.AlertService,
 	return out, errors.Join(treeErr, balanceErr, alertsErr, policiesErr)
 }
 
-func ownRoutes(s *api.Router, alerts recordsmod.AlertService, balance func(context.Context) (api.Balances, error), policies policymod.PolicyService, topologyOf func(context.Context) (api.TopologySite, error)) {
-	api.Handle(s, "me", api.Operation{Method: "GET", Path: api.RouteGlimpse, ID: "glimpse", Person: true, Summary: "The tree at work, for who came by a link and will have the right to look"}, func(ctx context.Context, in *api.NoInput) (api.Glimpse, error) {
+func ownRoutes(
+	s *api.Router,
+	alerts recordsmod.AlertService,
+	balance func(context.Context) (api.Balances, error),
+	policies policymod.PolicyService,
+	topologyOf func(context.Context) (api.TopologySite, error),
+) {
+	api.Handle(s, "me", api.Operation{
+		Method:  "GET",
+		Path:    api.RouteGlimpse,
+		ID:      "glimpse",
+		Person:  true,
+		Summary: "The tree at work, for who came by a link and will have the right to look",
+	}, func(ctx context.Context, in *api.NoInput) (api.Glimpse, error) {
 		return glimpse(ctx, s, alerts, balance, policies, topologyOf, in)
 	})
 }

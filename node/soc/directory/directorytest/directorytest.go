@@ -18,7 +18,13 @@ var defaultPlan = sync.OnceValues(func() (*plan.Plan, error) { return plan.Load(
 // Empty returns the directory of a site that has the accounts chen, zheng, luo and lin.
 func Empty(s *docstore.Store, site identity.Site) *directory.Service {
 	accounts := func() ([]string, error) { return []string{"chen", "zheng", "luo", "lin"}, nil }
-	return directory.New(directory.Config{Site: site, Docs: s, Plan: defaultPlan, Accounts: accounts, Logger: slog.New(slog.DiscardHandler)})
+	return directory.New(directory.Config{
+		Site:     site,
+		Docs:     s,
+		Plan:     defaultPlan,
+		Accounts: accounts,
+		Logger:   slog.New(slog.DiscardHandler),
+	})
 }
 
 // Rows makes a CSV file of lines.
@@ -35,7 +41,8 @@ func County(t testing.TB, s *docstore.Store) *directory.Service {
 		}
 	}
 	b := Empty(s, "440106")
-	mustImport(b.Units.Import(t.Context(), Rows("id,name,roles,group,networks", "office,网信办,县委网信办", "school,教育局,成员单位,teachers,10.1.0.0/16"), false))
+	mustImport(b.Units.Import(t.Context(),
+		Rows("id,name,roles,group,networks", "office,网信办,县委网信办", "school,教育局,成员单位,teachers,10.1.0.0/16"), false))
 	mustImport(b.Persons.Import(t.Context(), Rows(
 		"id,name,unit,account,phone,mail,filed,deputy,roles,language",
 		"chen,陈志远,网信办,chen,10000000001,chen@example.cn,responder,郑凯",

@@ -21,8 +21,9 @@ func Directory(ctx context.Context, c *api.Client, site string) (dispatch.Contac
 
 // Assets returns a page of assets.
 func Assets(ctx context.Context, c *api.Client, f directory.Filter) (directory.Inventory, error) {
-	return api.Get[directory.Inventory](ctx, c, RouteAssets, api.Values("scope", f.Scope, "q", f.Text, "only", f.Only, "type", f.Type, "place", f.Place, "system", f.System,
-		"tag", f.Tag, "offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
+	return api.Get[directory.Inventory](ctx, c, RouteAssets,
+		api.Values("scope", f.Scope, "q", f.Text, "only", f.Only, "type", f.Type, "place", f.Place, "system", f.System,
+			"tag", f.Tag, "offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
 }
 
 // ImportEntries imports a table of "units", "persons" or "assets".
@@ -37,7 +38,8 @@ func UndoImport(ctx context.Context, c *api.Client, kind, id string) (directory.
 
 // EntriesTemplate returns a table to fill in.
 func EntriesTemplate(ctx context.Context, c *api.Client, kind, format, language string) ([]byte, error) {
-	return c.File(ctx, api.Fill(RouteDirectory+"/{kind}/template", kind), api.Values("format", format, "language", language))
+	return c.File(ctx, api.Fill(RouteDirectory+"/{kind}/template", kind),
+		api.Values("format", format, "language", language))
 }
 
 // ExportEntries writes the entries as a table.
@@ -107,7 +109,8 @@ func SendTestNotice(ctx context.Context, c *api.Client, t dispatch.Test) ([]*not
 
 // Notices returns notices with their delivery status.
 func Notices(ctx context.Context, c *api.Client, f dispatch.Filter) (dispatch.Receipts, error) {
-	return api.Get[dispatch.Receipts](ctx, c, RouteNotices, api.Values("only", f.Only, "key", f.Key, "offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
+	return api.Get[dispatch.Receipts](ctx, c, RouteNotices,
+		api.Values("only", f.Only, "key", f.Key, "offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
 }
 
 // ConfirmNotice confirms a notice on behalf of a person who was reached in another way.

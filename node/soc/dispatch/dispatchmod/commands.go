@@ -22,7 +22,9 @@ import (
 )
 
 func directoryListCommand() command.Command {
-	return kindCommand("directory list", "KIND [WORD…] [--site SITE] [--only important|cii|unclaimed|overdue] [--limit N] [--json]", 1, -1, "list units, persons or assets",
+	return kindCommand("directory list",
+		"KIND [WORD…] [--site SITE] [--only important|cii|unclaimed|overdue] [--limit N] [--json]", 1, -1,
+		"list units, persons or assets",
 		`KIND is units, persons or assets. --site shows what a site below has filed. Assets are those of the whole subtree; words, --only and --limit choose among them.
 
     fengsui directory list assets 教育局 --only important`, func(f *command.Flags) command.Action {
@@ -32,7 +34,12 @@ func directoryListCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				f.Rows(f.Args[0])
 				if f.Args[0] == "assets" {
-					found, err := Assets(ctx, c, directory.Filter{Scope: *site, Text: strings.Join(f.Args[1:], " "), Only: *only, Limit: *limit})
+					found, err := Assets(ctx, c, directory.Filter{
+						Scope: *site,
+						Text:  strings.Join(f.Args[1:], " "),
+						Only:  *only,
+						Limit: *limit,
+					})
 					return command.Present(f, found, err, dispatchtext.For(f.Env.Stdout).Assets)
 				}
 				if len(f.Args) > 1 || *only != "" {
@@ -58,8 +65,11 @@ func directoryRolesCommand() command.Command {
 				if err := command.Present(f, all, err, dispatchtext.For(f.Env.Stdout).Roles); err != nil {
 					return err
 				}
-				if vacant := slices.DeleteFunc(all.Roles, func(h directory.Holding) bool { return h.Lack != "nobody" }); len(vacant) > 0 {
-					return fmt.Errorf("nobody holds %d of the plan's roles; give one with: fengsui directory set persons name=… roles=%s", len(vacant), vacant[0].ZH)
+				if vacant := slices.DeleteFunc(all.Roles, func(h directory.Holding) bool {
+					return h.Lack != "nobody"
+				}); len(vacant) > 0 {
+					return fmt.Errorf(
+						"nobody holds %d of the plan's roles; give one with: fengsui directory set persons name=… roles=%s", len(vacant), vacant[0].ZH)
 				}
 				return nil
 			}
@@ -78,12 +88,14 @@ func importEntries(ctx context.Context, f *command.Flags, c *api.Client, t Table
 }
 
 func directorySetCommand() command.Command {
-	return kindCommand("directory set", "KIND COLUMN=VALUE… [--json]", 2, -1, "add or change a unit, a person or an asset",
+	return kindCommand("directory set", "KIND COLUMN=VALUE… [--json]", 2, -1,
+		"add or change a unit, a person or an asset",
 		`It works like an import of one row. The entry is found by id, or else a unit by name, a person by name and unit, an asset by ip. An empty value clears a column.
 units: name parent roles networks group; persons: name unit title phone mail language account roles filed deputy logins;
 assets: name type ip system place owner unit importance cii data tags.
 
-    fengsui directory set persons name=李慧 unit=教育局 phone=13800138000 filed=responder`, func(f *command.Flags) command.Action {
+    fengsui directory set persons name=李慧 unit=教育局 phone=13800138000 filed=responder`,
+		func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				table := spreadsheet.Table{Rows: [][]string{nil}}
 				for _, pair := range f.Args[1:] {
@@ -104,20 +116,24 @@ assets: name type ip system place owner unit importance cii data tags.
 }
 
 func directoryRemoveCommand() command.Command {
-	return kindCommand("directory remove", "KIND ID [--yes]", 2, 2, "remove a unit, a person or an asset", `An entry that other entries refer to is not removed: change those first.
+	return kindCommand("directory remove", "KIND ID [--yes]", 2, 2, "remove a unit, a person or an asset",
+		`An entry that other entries refer to is not removed: change those first.
 
     fengsui directory remove assets k3v7q2m4xw5a`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			if err := f.Confirm("The entry %s will be removed from the %s of the directory. This cannot be undone.", f.Args[1], command.Word(f.Args[0])); err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				if err := f.Confirm("The entry %s will be removed from the %s of the directory. This cannot be undone.",
+					f.Args[1], command.Word(f.Args[0])); err != nil {
+					return err
+				}
+				return RemoveEntry(ctx, c, f.Args[0], f.Args[1])
 			}
-			return RemoveEntry(ctx, c, f.Args[0], f.Args[1])
-		}
-	})
+		})
 }
 
 func directoryImportCommand() command.Command {
-	return kindCommand("directory import", "KIND FILE [--column HEADING=FIELD]… [--overwrite] [--clear-empty] [--dry-run] [--json]", 2, 2, "import a table of units, persons or assets",
+	return kindCommand("directory import",
+		"KIND FILE [--column HEADING=FIELD]… [--overwrite] [--clear-empty] [--dry-run] [--json]", 2, 2,
+		"import a table of units, persons or assets",
 		`FILE is CSV, TSV or XLSX. Valid rows are imported and invalid ones listed; the corrected file may be imported again. Nothing is removed.
 A row that would turn an entry into a different thing is refused, and a field left empty keeps the stored value. "directory set" lists the fields.
 
@@ -138,18 +154,22 @@ A row that would turn an entry into a different thing is refused, and a field le
 }
 
 func directoryUndoCommand() command.Command {
-	return kindCommand("directory undo", "KIND [ID] [--yes] [--json]", 1, 2, "undo an import of units, persons or assets",
+	return kindCommand("directory undo", "KIND [ID] [--yes] [--json]", 1, 2,
+		"undo an import of units, persons or assets",
 		`Removes what the import added and restores what it changed. ID is printed by the import; without it, the latest is undone. The last 10 of each kind are kept.
 Entries that have changed since, or that others name, stay and are listed, and the command fails.
 
     fengsui directory undo assets`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				which := cmp.Or(strings.Join(f.Args[1:], ""), f.T("the latest"))
-				if err := f.Confirm("An import of %s (%s) will be undone: what it added is removed, and what it changed is restored.", command.Word(f.Args[0]), which); err != nil {
+				if err := f.Confirm(
+					"An import of %s (%s) will be undone: what it added is removed, and what it changed is restored.",
+					command.Word(f.Args[0]), which); err != nil {
 					return err
 				}
 				done, err := UndoImport(ctx, c, f.Args[0], strings.Join(f.Args[1:], ""))
-				if err = command.Present(f, done, err, dispatchtext.For(f.Env.Stdout).Undone); err == nil && done.Refused > 0 {
+				if err = command.Present(f, done, err,
+					dispatchtext.For(f.Env.Stdout).Undone); err == nil && done.Refused > 0 {
 					return command.Exit(command.ExitFailed)
 				}
 				return err
@@ -158,7 +178,8 @@ Entries that have changed since, or that others name, stay and are listed, and t
 }
 
 func directoryTemplateCommand() command.Command {
-	return kindCommand("directory template", "KIND [FILE] [--language zh|en]", 1, 2, "write a table of units, persons or assets to fill in",
+	return kindCommand("directory template", "KIND [FILE] [--language zh|en]", 1, 2,
+		"write a table of units, persons or assets to fill in",
 		`FILE ends in .csv or .xlsx, and must not exist; without it, CSV is printed. An import leaves the example row out.
 
     fengsui directory template assets 资产.xlsx`, func(f *command.Flags) command.Action {
@@ -179,7 +200,8 @@ func directoryTemplateCommand() command.Command {
 					_, err = f.Env.Stdout.Write(content)
 					return err
 				}
-				file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // do not overwrite a table that may have been filled in
+				// do not overwrite a table that may have been filled in
+				file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 				if err != nil {
 					return err
 				}
@@ -190,7 +212,8 @@ func directoryTemplateCommand() command.Command {
 }
 
 func directoryExportCommand() command.Command {
-	return kindCommand("directory export", "KIND FILE [--site SITE] [--language zh|en] [--yes]", 2, 2, "export units, persons or assets as a table",
+	return kindCommand("directory export", "KIND FILE [--site SITE] [--language zh|en] [--yes]", 2, 2,
+		"export units, persons or assets as a table",
 		`FILE ends in .csv or .xlsx. An import reads it back.
 
     fengsui directory export assets 资产.xlsx`, func(f *command.Flags) command.Action {
@@ -198,12 +221,17 @@ func directoryExportCommand() command.Command {
 			language := f.String("language", "zh", "of the headings")
 			return func(ctx context.Context, c *api.Client) error {
 				if info, err := os.Stat(f.Args[1]); err == nil && info.Mode().IsRegular() {
-					if err := f.Confirm("The existing file %s will be overwritten by this export.", f.Args[1]); err != nil {
+					if err := f.Confirm("The existing file %s will be overwritten by this export.",
+						f.Args[1]); err != nil {
 						return err
 					}
 				}
 				var file bytes.Buffer
-				want := TableExport{Format: strings.TrimPrefix(filepath.Ext(f.Args[1]), "."), Site: *site, Language: *language}
+				want := TableExport{
+					Format:   strings.TrimPrefix(filepath.Ext(f.Args[1]), "."),
+					Site:     *site,
+					Language: *language,
+				}
 				if err := ExportEntries(ctx, c, f.Args[0], want, &file); err != nil {
 					return err
 				}
@@ -226,37 +254,40 @@ func parseDutyTime(text string) (time.Time, error) {
 }
 
 func dutyShowCommand() command.Command {
-	return command.ForNode("duty show", "[--week DAY] [--json]", 0, 0, "show who is on duty, and the handover notes", `Times are Beijing time.
+	return command.ForNode("duty show", "[--week DAY] [--json]", 0, 0, "show who is on duty, and the handover notes",
+		`Times are Beijing time.
 
     fengsui duty show --week 2027-01-04`, func(f *command.Flags) command.Action {
-		week := f.String("week", "now", "a day of the week to show")
-		return func(ctx context.Context, c *api.Client) error {
-			within, err := parseDutyTime(*week)
-			if err != nil {
-				return err
+			week := f.String("week", "now", "a day of the week to show")
+			return func(ctx context.Context, c *api.Client) error {
+				within, err := parseDutyTime(*week)
+				if err != nil {
+					return err
+				}
+				overview, err := Duty(ctx, c, within)
+				return command.Present(f, overview, err, dispatchtext.For(f.Env.Stdout).Overview)
 			}
-			overview, err := Duty(ctx, c, within)
-			return command.Present(f, overview, err, dispatchtext.For(f.Env.Stdout).Overview)
-		}
-	})
+		})
 }
 
 func dutySwapCommand() command.Command {
-	return command.ForNode("duty swap", "WHEN POST PERSON", 3, 3, "give one post of one shift to somebody else", `WHEN is now, or any moment of the shift.
+	return command.ForNode("duty swap", "WHEN POST PERSON", 3, 3, "give one post of one shift to somebody else",
+		`WHEN is now, or any moment of the shift.
 
     fengsui duty swap '2027-01-03 20:00' officer 江晨`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			at, err := parseDutyTime(f.Args[0])
-			if err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				at, err := parseDutyTime(f.Args[0])
+				if err != nil {
+					return err
+				}
+				return SwapDuty(ctx, c, duty.Swap{Start: at, Post: f.Args[1], Person: f.Args[2]})
 			}
-			return SwapDuty(ctx, c, duty.Swap{Start: at, Post: f.Args[1], Person: f.Args[2]})
-		}
-	})
+		})
 }
 
 func dutyNoteCommand() command.Command {
-	return command.ForNode("duty note", "TEXT [--kind log|handover|takeover | --done ID]", 1, 1, "write into the duty log",
+	return command.ForNode("duty note", "TEXT [--kind log|handover|takeover | --done ID]", 1, 1,
+		"write into the duty log",
 		`A handover is shown to every shift until somebody says with --done how it ended.
 
     fengsui duty note '11 点起主线割接' --kind handover`, func(f *command.Flags) command.Action {
@@ -272,11 +303,15 @@ func dutyNoteCommand() command.Command {
 }
 
 func channelSetCommand() command.Command {
-	return command.ForNode("channel set", "NAME WAY ADDRESS [--secret FILE] [--user U] [--from MAIL] [--body T] [--expect T] [--protocol mas --company C --sign S] [--roots FILE] [--local] [--off] [--yes]", 3, 3,
-		"add or replace a notification channel", `WAY is sms, mail, wecom, dingtalk, webhook or file; docs/en/notification.md has an example of each. A channel of the same name is replaced whole.
+	return command.ForNode("channel set",
+		"NAME WAY ADDRESS [--secret FILE] [--user U] [--from MAIL] [--body T] [--expect T] [--protocol mas --company C --sign S] [--roots FILE] [--local] [--off] [--yes]",
+		3, 3,
+		"add or replace a notification channel",
+		`WAY is sms, mail, wecom, dingtalk, webhook or file; docs/en/notification.md has an example of each. A channel of the same name is replaced whole.
 The secret is read from a file, or with - from standard input. --local allows a gateway on the node's own machine.
 
-    fengsui channel set mail mail smtp://mail.example.gov.cn:587 --from soc@example.gov.cn --user soc --secret -`, func(f *command.Flags) command.Action {
+    fengsui channel set mail mail smtp://mail.example.gov.cn:587 --from soc@example.gov.cn --user soc --secret -`,
+		func(f *command.Flags) command.Action {
 			var ch notify.Channel
 			fromFile := func(to *string) func(string) error {
 				return func(name string) error {
@@ -290,8 +325,10 @@ The secret is read from a file, or with - from standard input. --local allows a 
 			f.StringVar(&ch.User, "user", "", "to log in with")
 			f.StringVar(&ch.From, "from", "", "the sender of mail")
 			f.StringVar(&ch.Body, "body", "", "what an SMS gateway is sent")
-			f.StringVar(&ch.Expect, "expect", "", "text that only its successful answer contains, or 'HTTP 2xx' if the status alone tells")
-			f.StringVar(&ch.Protocol, "protocol", "", "mas for China Mobile's cloud MAS, instead of --body and --expect")
+			f.StringVar(&ch.Expect, "expect",
+				"", "text that only its successful answer contains, or 'HTTP 2xx' if the status alone tells")
+			f.StringVar(&ch.Protocol, "protocol",
+				"", "mas for China Mobile's cloud MAS, instead of --body and --expect")
 			f.StringVar(&ch.Company, "company", "", "the company name at MAS (ecName)")
 			f.StringVar(&ch.Sign, "sign", "", "the code of the SMS signature at MAS")
 			f.BoolVar(&ch.Local, "local", false, "the gateway may be on the node's machine")
@@ -304,8 +341,11 @@ The secret is read from a file, or with - from standard input. --local allows a 
 				if err != nil {
 					return err
 				}
-				if i := slices.IndexFunc(present, func(s notify.ChannelStatus) bool { return s.Channel.ID == ch.ID }); i >= 0 {
-					if err := f.Confirm("The channel %s will be replaced whole: its secret and every setting that is not given again are lost.", ch.ID); err != nil {
+				if i := slices.IndexFunc(present, func(s notify.ChannelStatus) bool {
+					return s.Channel.ID == ch.ID
+				}); i >= 0 {
+					if err := f.Confirm(
+						"The channel %s will be replaced whole: its secret and every setting that is not given again are lost.", ch.ID); err != nil {
 						return err
 					}
 					ch.Version = present[i].Channel.Version
@@ -316,51 +356,57 @@ The secret is read from a file, or with - from standard input. --local allows a 
 }
 
 func channelListCommand() command.Command {
-	return command.ForNode("channel list", "[--json]", 0, 0, "list the notification channels", `Shows each channel's delivery results for the last 24 hours.
+	return command.ForNode("channel list", "[--json]", 0, 0, "list the notification channels",
+		`Shows each channel's delivery results for the last 24 hours.
 
     fengsui channel list`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			list, err := Channels(ctx, c)
-			return command.Present(f, list, err, dispatchtext.For(f.Env.Stdout).Channels)
-		}
-	})
+			return func(ctx context.Context, c *api.Client) error {
+				list, err := Channels(ctx, c)
+				return command.Present(f, list, err, dispatchtext.For(f.Env.Stdout).Channels)
+			}
+		})
 }
 
 func channelRemoveCommand() command.Command {
-	return command.ForNode("channel remove", "NAME [--yes]", 1, 1, "remove a notification channel", `Messages that are queued for it fail.
+	return command.ForNode("channel remove", "NAME [--yes]", 1, 1, "remove a notification channel",
+		`Messages that are queued for it fail.
 
     fengsui channel remove mail`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			if err := f.Confirm("The channel %s will be removed with its secret. Messages that are queued for it will fail.", f.Args[0]); err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				if err := f.Confirm(
+					"The channel %s will be removed with its secret. Messages that are queued for it will fail.",
+					f.Args[0]); err != nil {
+					return err
+				}
+				return RemoveChannel(ctx, c, f.Args[0])
 			}
-			return RemoveChannel(ctx, c, f.Args[0])
-		}
-	})
+		})
 }
 
 func notifyRulesCommand() command.Command {
-	return command.ForNode("notify rules", "[FILE]", 0, 1, "show or change the notification rules", `Prints the rules as JSON. A file changes only the settings it names, such as {"wait_minutes": 5}.
+	return command.ForNode("notify rules", "[FILE]", 0, 1, "show or change the notification rules",
+		`Prints the rules as JSON. A file changes only the settings it names, such as {"wait_minutes": 5}.
 
     fengsui notify rules`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			rules, err := NotifyRules(ctx, c)
-			if err != nil {
-				return err
+			return func(ctx context.Context, c *api.Client) error {
+				rules, err := NotifyRules(ctx, c)
+				if err != nil {
+					return err
+				}
+				if len(f.Args) == 0 {
+					return command.PrintJSON(f.Env.Stdout, rules)
+				}
+				if err := command.ReadDocument(f, &rules); err != nil {
+					return err
+				}
+				return SetNotifyRules(ctx, c, rules)
 			}
-			if len(f.Args) == 0 {
-				return command.PrintJSON(f.Env.Stdout, rules)
-			}
-			if err := command.ReadDocument(f, &rules); err != nil {
-				return err
-			}
-			return SetNotifyRules(ctx, c, rules)
-		}
-	})
+		})
 }
 
 func notifyTestCommand() command.Command {
-	return command.ForNode("notify test", "[--person NAME | --unit NAME | --role ROLE] [--channel NAME] [--json]", 0, 0, "send a test notification",
+	return command.ForNode("notify test", "[--person NAME | --unit NAME | --role ROLE] [--channel NAME] [--json]", 0,
+		0, "send a test notification",
 		`Notifies everyone on duty, or those you name, and prints the receipts after trying each channel. It fails when a channel has not accepted the message.
 
     fengsui notify test --person 陈志远 --channel mail`, func(f *command.Flags) command.Action {
@@ -376,12 +422,14 @@ func notifyTestCommand() command.Command {
 					test.To = []notify.Address{to}
 				}
 				var r dispatch.Receipts
-				for r.Notices, err = SendTestNotice(ctx, c, test); err == nil && slices.ContainsFunc(r.Notices, (*notify.Notice).HasUnattemptedDelivery); {
+				for r.Notices, err = SendTestNotice(ctx, c, test); err == nil &&
+					slices.ContainsFunc(r.Notices, (*notify.Notice).HasUnattemptedDelivery); {
 					time.Sleep(100 * time.Millisecond)
 					r, err = Notices(ctx, c, dispatch.Filter{Key: r.Notices[0].Key, Limit: 1000})
 				}
 				r.Total = cmp.Or(r.Total, len(r.Notices))
-				failed := slices.ContainsFunc(r.Notices, (*notify.Notice).NeedsAttention) || slices.ContainsFunc(r.Notices, (*notify.Notice).Unchecked)
+				failed := slices.ContainsFunc(r.Notices, (*notify.Notice).NeedsAttention) ||
+					slices.ContainsFunc(r.Notices, (*notify.Notice).Unchecked)
 				if err = command.Present(f, r, err, dispatchtext.For(f.Env.Stdout).Receipts); err == nil && failed {
 					return command.Exit(command.ExitFailed)
 				}
@@ -391,7 +439,8 @@ func notifyTestCommand() command.Command {
 }
 
 func notifyListCommand() command.Command {
-	return command.ForNode("notify list", "[--only calling|troubled|test] [--limit N] [--json]", 0, 0, "list notifications and their delivery status",
+	return command.ForNode("notify list", "[--only calling|troubled|test] [--limit N] [--json]", 0, 0,
+		"list notifications and their delivery status",
 		`"accepted" means that the gateway took the message; "confirmed" means that a person acknowledged it.
 
     fengsui notify list --only troubled`, func(f *command.Flags) command.Action {
@@ -406,15 +455,21 @@ func notifyListCommand() command.Command {
 }
 
 func notifyConfirmCommand() command.Command {
-	return command.ForNode("notify confirm", "ID HOW", 2, 2, "acknowledge a notification", `Use it for a person who was reached another way. HOW is recorded in the receipt.
+	return command.ForNode("notify confirm", "ID HOW", 2, 2, "acknowledge a notification",
+		`Use it for a person who was reached another way. HOW is recorded in the receipt.
 
     fengsui notify confirm 9f2c41d07be3a6558c10-0 '电话找到了郑凯'`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error { return ConfirmNotice(ctx, c, f.Args[0], f.Args[1]) }
-	})
+			return func(ctx context.Context, c *api.Client) error { return ConfirmNotice(ctx, c, f.Args[0], f.Args[1]) }
+		})
 }
 
 // kindCommand returns a command whose first argument selects a list of the directory.
-func kindCommand(name, args string, minArgs, maxArgs int, summary, help string, declare func(*command.Flags) command.Action) command.Command {
+func kindCommand(
+	name, args string,
+	minArgs, maxArgs int,
+	summary, help string,
+	declare func(*command.Flags) command.Action,
+) command.Command {
 	return command.ForNode(name, args, minArgs, maxArgs, summary, help, func(f *command.Flags) command.Action {
 		do := declare(f)
 		return func(ctx context.Context, c *api.Client) error {

@@ -55,26 +55,44 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.Service = dispatch.New(dispatch.Config{
-		Site: m.Site, Name: m.SiteName(), Tree: &m.Lineage, IsLeader: m.Cluster.IsLeader, Logger: m.Log.With("part", "office"),
+		Site:          m.Site,
+		Name:          m.SiteName(),
+		Tree:          &m.Lineage,
+		IsLeader:      m.Cluster.IsLeader,
+		Logger:        m.Log.With("part", "office"),
 		Docs:          m.Documents(),
 		Plan:          func() (*plan.Plan, error) { return m.Plan(), nil },
 		Accounts:      func() ([]user.Account, error) { return m.People.Accounts() },
 		GroupNetworks: func() (map[string][]netip.Prefix, error) { return m.People.GroupNetworks() },
-		Alerts:        m.Alerts, AlarmCount: m.records.Reader.AlarmSequence, SetAddresses: m.enrich.Assets.Set,
-		Parent: func() string { return m.Parent().GetSite() },
+		Alerts:        m.Alerts,
+		AlarmCount:    m.records.Reader.AlarmSequence,
+		SetAddresses:  m.enrich.Assets.Set,
+		Parent:        func() string { return m.Parent().GetSite() },
 		Mask: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))
 		},
-		File: m.commitDirectory, ReadFilings: m.records.Reader.OfType(wire.ClassAsset, directory.RecordType),
+		File:        m.commitDirectory,
+		ReadFilings: m.records.Reader.OfType(wire.ClassAsset, directory.RecordType),
 	})
 	notifier := m.Service.Notifier
-	m.Counter("fengsui_deliveries_accepted_total", "Messages to people that a gateway has taken.", notifier.Accepted.Load)
-	m.Counter("fengsui_deliveries_failed_total", "Messages to people that were given up on one channel.", notifier.Failed.Load)
-	m.Counter("fengsui_notices_unreached_total", "Notices that nobody confirmed, or for which the directory knows nobody.", notifier.Unreached.Load)
+	m.Counter("fengsui_deliveries_accepted_total", "Messages to people that a gateway has taken.",
+		notifier.Accepted.Load)
+	m.Counter("fengsui_deliveries_failed_total", "Messages to people that were given up on one channel.",
+		notifier.Failed.Load)
+	m.Counter("fengsui_notices_unreached_total",
+		"Notices that nobody confirmed, or for which the directory knows nobody.", notifier.Unreached.Load)
 	m.Gauge("fengsui_notices", "Notices that this site keeps.", notifier.Len)
 	m.Gauge("fengsui_registered_assets", "Assets in this site's directory.", m.Service.Directory.AssetCount)
-	m.Counter("fengsui_filings_refused_total", "Entries of directories below that were left out.", m.Service.Directory.Refused)
-	m.Lifecycle.Add(lifecycle.Service{Name: "office", Order: 230, Budget: 3 * time.Second, Run: m.Service.Run, Restart: true, Why: "it proposes, and files through the intake"})
+	m.Counter("fengsui_filings_refused_total", "Entries of directories below that were left out.",
+		m.Service.Directory.Refused)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "office",
+		Order:   230,
+		Budget:  3 * time.Second,
+		Run:     m.Service.Run,
+		Restart: true,
+		Why:     "it proposes, and files through the intake",
+	})
 	return nil
 }
 
@@ -87,10 +105,13 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.WithOrder(290, directoryListCommand(), directorySetCommand(), directoryRemoveCommand(), directoryImportCommand(), directoryExportCommand(),
+		command.WithOrder(290, directoryListCommand(), directorySetCommand(), directoryRemoveCommand(),
+			directoryImportCommand(), directoryExportCommand(),
 			directoryUndoCommand(), directoryTemplateCommand(), directoryRolesCommand()),
-		command.WithOrder(320, dutyShowCommand(), dutyRosterCommand(), dutySwapCommand(), dutyNoteCommand(), channelSetCommand(), channelListCommand(),
-			channelRemoveCommand(), notifyRulesCommand(), notifyTestCommand(), notifyListCommand(), notifyConfirmCommand()),
+		command.WithOrder(320, dutyShowCommand(), dutyRosterCommand(), dutySwapCommand(), dutyNoteCommand(),
+			channelSetCommand(), channelListCommand(),
+			channelRemoveCommand(), notifyRulesCommand(), notifyTestCommand(), notifyListCommand(),
+			notifyConfirmCommand()),
 	)
 }
 
@@ -105,7 +126,12 @@ func (m *Module) LookupAddress(a netip.Addr) (asset string, inside bool) {
 func (m *Module) commitDirectory(ctx context.Context, filings [][]byte) error {
 	var job ingest.Job
 	for _, body := range filings {
-		r := journal.Record{ID: m.Intake.NewID(), At: time.Now().UnixNano(), Type: directory.RecordType, Parts: []journal.Part{{Tag: journal.What, Data: body}}}
+		r := journal.Record{
+			ID:    m.Intake.NewID(),
+			At:    time.Now().UnixNano(),
+			Type:  directory.RecordType,
+			Parts: []journal.Part{{Tag: journal.What, Data: body}},
+		}
 		if err := m.Intake.Put(ctx, ingest.Record{Class: wire.ClassAsset, Record: r}, &job); err != nil {
 			return err
 		}
@@ -127,5 +153,6 @@ func (m *Module) CanNotify() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return roster != nil && slices.ContainsFunc(channels, func(s notify.ChannelStatus) bool { return !s.Channel.Off }), nil
+	return roster != nil &&
+		slices.ContainsFunc(channels, func(s notify.ChannelStatus) bool { return !s.Channel.Off }), nil
 }

@@ -36,7 +36,8 @@ type RosterImport struct {
 
 // rosterJSON decodes a roster file in JSON. It returns nil for any other file, such as a table.
 func rosterJSON(content []byte) (*duty.Roster, error) {
-	if start := document.Fold(fmt.Sprintf("%.64s", document.PlainText(content))); !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
+	if start := document.Fold(fmt.Sprintf("%.64s",
+		document.PlainText(content))); !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
 		return nil, nil
 	}
 	r := &duty.Roster{From: beijing.Format(time.Now(), time.DateOnly)}
@@ -46,7 +47,11 @@ func rosterJSON(content []byte) (*duty.Roster, error) {
 func rosterRoutes(s *api.Router, disp *dispatch.Service) {
 	const tag = "duty"
 	HandleWithService(s, disp, tag, api.Operation{
-		Method: "POST", Path: RouteRosterImport, ID: "import-roster", Need: user.RightTriage, BodyMax: duty.TableBytesMax*4/3 + 64<<10,
+		Method:  "POST",
+		Path:    RouteRosterImport,
+		ID:      "import-roster",
+		Need:    user.RightTriage,
+		BodyMax: duty.TableBytesMax*4/3 + 64<<10,
 		Summary: "Put a roster table in force, unless a row is bad",
 	}, func(ctx context.Context, o *dispatch.Service, in *api.Body[RosterImport]) (duty.Imported, error) {
 		r, err := rosterJSON(in.Body.Content)
@@ -70,16 +75,32 @@ func rosterRoutes(s *api.Router, disp *dispatch.Service) {
 			Body        []byte
 		}
 	)
-	template := api.Operation{Method: "GET", Path: RouteRosterTemplate, ID: "roster-template", Need: user.RightLook, Summary: "A roster table to fill in"}
+	template := api.Operation{
+		Method:  "GET",
+		Path:    RouteRosterTemplate,
+		ID:      "roster-template",
+		Need:    user.RightLook,
+		Summary: "A roster table to fill in",
+	}
 	described := template.Describe(tag)
-	described.Responses = map[string]*huma.Response{"200": {Content: map[string]*huma.MediaType{"application/octet-stream": {}}}}
+	described.Responses = map[string]*huma.Response{
+		"200": {Content: map[string]*huma.MediaType{"application/octet-stream": {}}},
+	}
 	huma.Register(s.Huma, described, func(ctx context.Context, in *wanted) (*file, error) {
 		var out bytes.Buffer
 		rows := duty.Template(in.Language != "en")
-		if err := spreadsheet.Write(&out, in.Format, spreadsheet.Table{Name: "roster", Columns: rows[0], Rows: rows[1:]}); err != nil {
+		if err := spreadsheet.Write(&out, in.Format, spreadsheet.Table{
+			Name:    "roster",
+			Columns: rows[0],
+			Rows:    rows[1:],
+		}); err != nil {
 			return nil, s.Problem(ctx, template.ID, err)
 		}
-		return &file{spreadsheet.MediaType(in.Format), `attachment; filename="roster.` + in.Format + `"`, out.Bytes()}, nil
+		return &file{
+			spreadsheet.MediaType(in.Format),
+			`attachment; filename="roster.` + in.Format + `"`,
+			out.Bytes(),
+		}, nil
 	})
 }
 
@@ -89,7 +110,8 @@ func ImportRoster(ctx context.Context, c *api.Client, r RosterImport) (duty.Impo
 }
 
 func dutyRosterCommand() command.Command {
-	return command.ForNode("duty roster", "FILE [--dry-run] [--column HEADING=FIELD]… [--yes] [--json]", 1, 1, "apply a duty roster",
+	return command.ForNode("duty roster", "FILE [--dry-run] [--column HEADING=FIELD]… [--yes] [--json]", 1, 1,
+		"apply a duty roster",
 		`FILE is a table (CSV or XLSX) with headings such as 日期, 星期, 班次, 时间, 带班领导 and 值班员. One with dates sets those days; one with only
 weekdays repeats every week. If a row is bad, nothing is applied. --column says what a heading means: date, until, weekday, shift, hours, start, end,
 post, leader, officer, analyst, backup, day_shift or night_shift.
@@ -110,10 +132,12 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 				if err != nil {
 					return command.Usagef("read %s: %v", f.Args[0], err)
 				}
-				if f.WillPrompt() && !request.Trial && f.Args[0] != "-" { // standard input has been consumed, so it cannot hold a confirmation
+				// standard input has been consumed, so it cannot hold a confirmation
+				if f.WillPrompt() && !request.Trial && f.Args[0] != "-" {
 					overview, err := Duty(ctx, c, time.Now())
 					if err == nil && overview.Roster != nil {
-						err = f.Confirm("%s will replace the present duty roster for the days that it covers.", f.Args[0])
+						err = f.Confirm("%s will replace the present duty roster for the days that it covers.",
+							f.Args[0])
 					}
 					if err != nil {
 						return err
@@ -123,7 +147,8 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 					return SetRoster(ctx, c, *r)
 				}
 				done, err := ImportRoster(ctx, c, request)
-				if err = command.Present(f, done, err, dispatchtext.For(f.Env.Stdout).RosterImported); err == nil && len(done.Faults) > 0 {
+				if err = command.Present(f, done, err,
+					dispatchtext.For(f.Env.Stdout).RosterImported); err == nil && len(done.Faults) > 0 {
 					return command.Exit(command.ExitFailed)
 				}
 				return err

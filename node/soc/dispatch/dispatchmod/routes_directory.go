@@ -49,7 +49,13 @@ type TableExport struct {
 }
 
 // HandleWithService is like api.Handle, but passes the dispatch service to f and converts store errors to API problems.
-func HandleWithService[I, O any](s *api.Router, disp *dispatch.Service, tag string, o api.Operation, f func(context.Context, *dispatch.Service, *I) (O, error)) {
+func HandleWithService[I, O any](
+	s *api.Router,
+	disp *dispatch.Service,
+	tag string,
+	o api.Operation,
+	f func(context.Context, *dispatch.Service, *I) (O, error),
+) {
 	api.Handle(s, tag, o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, disp, in)
 		return out, api.StoreProblem(err)
@@ -57,7 +63,13 @@ func HandleWithService[I, O any](s *api.Router, disp *dispatch.Service, tag stri
 }
 
 // HandleNoContent is like HandleWithService, for a route without a response body.
-func HandleNoContent[I any](s *api.Router, disp *dispatch.Service, tag string, o api.Operation, f func(context.Context, *dispatch.Service, *I) error) {
+func HandleNoContent[I any](
+	s *api.Router,
+	disp *dispatch.Service,
+	tag string,
+	o api.Operation,
+	f func(context.Context, *dispatch.Service, *I) error,
+) {
 	HandleWithService(s, disp, tag, o, func(ctx context.Context, o *dispatch.Service, in *I) (struct{}, error) {
 		return struct{}{}, f(ctx, o, in)
 	})
@@ -68,42 +80,104 @@ func directoryRoutes(s *api.Router, disp *dispatch.Service) {
 	type whose struct {
 		Site string `query:"site" pattern:"^[0-9]{6,12}$" doc:"one below, instead of this one"`
 	}
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteDirectory, ID: "directory", Need: user.RightLook, Summary: "Units, persons, and who holds which role of the plan"},
+	HandleWithService(s, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteDirectory,
+		ID:      "directory",
+		Need:    user.RightLook,
+		Summary: "Units, persons, and who holds which role of the plan",
+	},
 		func(_ context.Context, o *dispatch.Service, in *whose) (dispatch.Contacts, error) {
 			return o.Contacts(identity.Site(in.Site))
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteAssets, ID: "assets", Need: user.RightLook, Summary: "Assets of this site and of those below"},
+	HandleWithService(s, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteAssets,
+		ID:      "assets",
+		Need:    user.RightLook,
+		Summary: "Assets of this site and of those below",
+	},
 		func(_ context.Context, o *dispatch.Service, in *directory.Filter) (directory.Inventory, error) {
 			return o.Directory.Search(*in, time.Now())
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteAssets + "/mine", ID: "own-assets", Need: user.RightOwn, Person: true, Summary: "The assets of one's own unit"},
+	HandleWithService(s, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteAssets + "/mine",
+		ID:      "own-assets",
+		Need:    user.RightOwn,
+		Person:  true,
+		Summary: "The assets of one's own unit",
+	},
 		func(ctx context.Context, o *dispatch.Service, _ *api.NoInput) (directory.Inventory, error) {
 			return o.OwnAssets(&api.CallerOf(ctx).Session.Account)
 		})
 	// Units and persons determine who may sign and who sees which tickets, so changing them needs the right to manage
 	// accounts.
-	entryRoutes(s, disp, tag, "unit", user.RightUsers, func(o *dispatch.Service) *directory.Units { return o.Directory.Units })
-	entryRoutes(s, disp, tag, "person", user.RightUsers, func(o *dispatch.Service) *directory.Persons { return o.Directory.Persons })
-	entryRoutes(s, disp, tag, "asset", user.RightTriage, func(o *dispatch.Service) *directory.Assets { return o.Directory.Assets })
+	entryRoutes(s, disp, tag, "unit", user.RightUsers, func(o *dispatch.Service) *directory.Units {
+		return o.Directory.Units
+	})
+	entryRoutes(s, disp, tag, "person", user.RightUsers, func(o *dispatch.Service) *directory.Persons {
+		return o.Directory.Persons
+	})
+	entryRoutes(s, disp, tag, "asset", user.RightTriage, func(o *dispatch.Service) *directory.Assets {
+		return o.Directory.Assets
+	})
 }
 
-func entryRoutes[E any, P directory.Pointer[E]](s *api.Router, disp *dispatch.Service, tag, noun string, need user.Right, list func(*dispatch.Service) *directory.List[E, P]) {
+func entryRoutes[E any, P directory.Pointer[E]](
+	s *api.Router,
+	disp *dispatch.Service,
+	tag, noun string,
+	need user.Right,
+	list func(*dispatch.Service) *directory.List[E, P],
+) {
 	plural := noun + "s"
 	path := RouteDirectory + "/" + plural
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path, ID: "save-" + noun, Need: need, Summary: "Enter one of the " + plural + ", or with its id and version change it"},
+	HandleWithService(s, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    path,
+		ID:      "save-" + noun,
+		Need:    need,
+		Summary: "Enter one of the " + plural + ", or with its id and version change it",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[E]) (P, error) {
 			return list(o).Save(ctx, in.Body)
 		})
-	HandleNoContent(s, disp, tag, api.Operation{Method: "DELETE", Path: path + "/{id}", ID: "remove-" + noun, Need: need, Summary: "Remove one of the " + plural},
+	HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    path + "/{id}",
+		ID:      "remove-" + noun,
+		Need:    need,
+		Summary: "Remove one of the " + plural,
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
 			return list(o).Remove(ctx, in.ID)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path + "/import", ID: "import-" + plural, Need: need, BodyMax: TableBytesMax*4/3 + 1<<16, Summary: "Enter a table of " + plural},
+	HandleWithService(s, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    path + "/import",
+		ID:      "import-" + plural,
+		Need:    need,
+		BodyMax: TableBytesMax*4/3 + 1<<16,
+		Summary: "Enter a table of " + plural,
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[TableImport]) (directory.Imported, error) {
 			t := in.Body
-			return list(o).Import(ctx, directory.Upload{Content: t.Content, Columns: t.Columns, Overwrite: t.Overwrite, ClearEmpty: t.ClearEmpty, Typed: t.Typed}, t.Trial)
+			return list(o).Import(ctx, directory.Upload{
+				Content:    t.Content,
+				Columns:    t.Columns,
+				Overwrite:  t.Overwrite,
+				ClearEmpty: t.ClearEmpty,
+				Typed:      t.Typed,
+			}, t.Trial)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path + "/import/undo", ID: "undo-import-" + plural, Need: need, Summary: "Undo an import of " + plural},
+	HandleWithService(s, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    path + "/import/undo",
+		ID:      "undo-import-" + plural,
+		Need:    need,
+		Summary: "Undo an import of " + plural,
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[ImportUndo]) (directory.Undone, error) {
 			return list(o).Undo(ctx, in.Body.ID)
 		})
@@ -111,18 +185,33 @@ func entryRoutes[E any, P directory.Pointer[E]](s *api.Router, disp *dispatch.Se
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
-	template := api.Operation{Method: "GET", Path: path + "/template", ID: "template-" + plural, Need: user.RightLook, Summary: "A table of " + plural + " to fill in"}
+	template := api.Operation{
+		Method:  "GET",
+		Path:    path + "/template",
+		ID:      "template-" + plural,
+		Need:    user.RightLook,
+		Summary: "A table of " + plural + " to fill in",
+	}
 	huma.Register(s.Huma, template.Describe(tag), func(_ context.Context, in *form) (*huma.StreamResponse, error) {
 		return tableResponse(plural, in.Format, list(disp).Template(in.Language != "en")), nil
 	})
-	export := api.Operation{Method: "POST", Path: path + "/export", ID: "export-" + plural, Need: need, Audited: true, Reads: true, Summary: "All " + plural + " as a table"}
-	huma.Register(s.Huma, export.Describe(tag), func(ctx context.Context, in *api.Body[TableExport]) (*huma.StreamResponse, error) {
-		rows, err := list(disp).Export(identity.Site(in.Body.Site), in.Body.Language != "en")
-		if err != nil {
-			return nil, s.Problem(ctx, export.ID, err)
-		}
-		return tableResponse(plural, in.Body.Format, rows), nil
-	})
+	export := api.Operation{
+		Method:  "POST",
+		Path:    path + "/export",
+		ID:      "export-" + plural,
+		Need:    need,
+		Audited: true,
+		Reads:   true,
+		Summary: "All " + plural + " as a table",
+	}
+	huma.Register(s.Huma, export.Describe(tag),
+		func(ctx context.Context, in *api.Body[TableExport]) (*huma.StreamResponse, error) {
+			rows, err := list(disp).Export(identity.Site(in.Body.Site), in.Body.Language != "en")
+			if err != nil {
+				return nil, s.Problem(ctx, export.ID, err)
+			}
+			return tableResponse(plural, in.Body.Format, rows), nil
+		})
 }
 
 // tableResponse sends rows, headings first, as a file.

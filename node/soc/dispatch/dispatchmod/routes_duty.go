@@ -64,7 +64,13 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 	type week struct {
 		Within time.Time `query:"week" doc:"any moment of it; without one, this week"`
 	}
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteDuty, ID: "duty", Need: user.RightLook, Summary: "Who is on duty now and in a week, and the log"},
+	HandleWithService(s, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteDuty,
+		ID:      "duty",
+		Need:    user.RightLook,
+		Summary: "Who is on duty now and in a week, and the log",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *week) (dispatch.Overview, error) {
 			b, err := o.DutyOverview(in.Within)
 			if !api.CallerOf(ctx).May(user.RightAlerts) {
@@ -72,19 +78,43 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 			}
 			return b, err
 		})
-	HandleNoContent(s, disp, tag, api.Operation{Method: "PUT", Path: RouteRoster, ID: "set-roster", Need: user.RightTriage, Summary: "Put a roster in force from a day on"},
+	HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "PUT",
+		Path:    RouteRoster,
+		ID:      "set-roster",
+		Need:    user.RightTriage,
+		Summary: "Put a roster in force from a day on",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[duty.Roster]) error {
 			return o.Duty.SetRoster(ctx, in.Body)
 		})
-	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteSwaps, ID: "swap-duty", Need: user.RightTriage, Summary: "Give one post of one watch to somebody else"},
+	HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteSwaps,
+		ID:      "swap-duty",
+		Need:    user.RightTriage,
+		Summary: "Give one post of one watch to somebody else",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[duty.Swap]) error {
 			return o.Duty.Swap(ctx, in.Body)
 		})
-	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteDutyNotes, ID: "write-duty-note", Need: user.RightTriage, Summary: "Write into the log, hand over, take over"},
+	HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteDutyNotes,
+		ID:      "write-duty-note",
+		Need:    user.RightTriage,
+		Summary: "Write into the log, hand over, take over",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[DutyLine]) error {
 			return o.Duty.Write(ctx, callerName(ctx), in.Body.Kind, in.Body.Text)
 		})
-	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteDutyNoteDone, ID: "finish-duty-note", Need: user.RightTriage, Summary: "Say that what was handed over is done"},
+	HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteDutyNoteDone,
+		ID:      "finish-duty-note",
+		Need:    user.RightTriage,
+		Summary: "Say that what was handed over is done",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *remarkOn) error {
 			return o.Duty.Finish(ctx, callerName(ctx), in.ID, in.Body.Text)
 		})
@@ -92,11 +122,23 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 
 func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 	const tag = "notification"
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteChannels, ID: "channels", Need: user.RightSystem, Summary: "Channels without their secrets, and how they fare"},
+	HandleWithService(s, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteChannels,
+		ID:      "channels",
+		Need:    user.RightSystem,
+		Summary: "Channels without their secrets, and how they fare",
+	},
 		func(_ context.Context, o *dispatch.Service, _ *api.NoInput) ([]notify.ChannelStatus, error) {
 			return o.Notifier.Channels()
 		})
-	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteChannels, ID: "save-channel", Need: user.RightSystem, Summary: "Enter a channel, or with its version change it"},
+	HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteChannels,
+		ID:      "save-channel",
+		Need:    user.RightSystem,
+		Summary: "Enter a channel, or with its version change it",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[notify.Channel]) error {
 			if in.Body.Kind == gateway.File {
 				if err := s.CheckPath(ctx, in.Body.Address); err != nil {
@@ -105,42 +147,100 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 			}
 			return o.Notifier.SetChannel(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
-	HandleNoContent(s, disp, tag, api.Operation{Method: "DELETE", Path: RouteChannel, ID: "remove-channel", Need: user.RightSystem, Summary: "Remove a channel"},
+	HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "DELETE",
+		Path:    RouteChannel,
+		ID:      "remove-channel",
+		Need:    user.RightSystem,
+		Summary: "Remove a channel",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
 			return o.Notifier.RemoveChannel(ctx, in.ID)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteNotifyRules, ID: "notify-rules", Need: user.RightLook, Summary: "What goes which way, and when"},
+	HandleWithService(s, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteNotifyRules,
+		ID:      "notify-rules",
+		Need:    user.RightLook,
+		Summary: "What goes which way, and when",
+	},
 		func(_ context.Context, o *dispatch.Service, _ *api.NoInput) (*notify.Rules, error) {
 			return o.Notifier.Rules()
 		})
-	HandleNoContent(s, disp, tag, api.Operation{Method: "PUT", Path: RouteNotifyRules, ID: "set-notify-rules", Need: user.RightSystem, Summary: "Change what goes which way, and when"},
+	HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "PUT",
+		Path:    RouteNotifyRules,
+		ID:      "set-notify-rules",
+		Need:    user.RightSystem,
+		Summary: "Change what goes which way, and when",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[notify.Rules]) error {
 			return o.Notifier.SetRules(ctx, in.Body)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: RouteNotifyTests, ID: "test-call", Need: user.RightTriage, OrNeed: user.RightSystem, Summary: "Try whether people can be reached, or a channel"},
+	HandleWithService(s, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteNotifyTests,
+		ID:      "test-call",
+		Need:    user.RightTriage,
+		OrNeed:  user.RightSystem,
+		Summary: "Try whether people can be reached, or a channel",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[dispatch.Test]) ([]*notify.Notice, error) {
 			return o.Test(ctx, callerName(ctx), in.Body)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteNotices, ID: "notices", Need: user.RightLook, Summary: "What became of messages; all of them for who may read alerts"},
+	HandleWithService(s, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteNotices,
+		ID:      "notices",
+		Need:    user.RightLook,
+		Summary: "What became of messages; all of them for who may read alerts",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
 			return o.ListReceipts(*in, api.CallerOf(ctx).May(user.RightAlerts))
 		})
-	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteNoticeConfirm, ID: "end-call", Need: user.RightTriage, Summary: "End a call, and say who was reached how"},
+	HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteNoticeConfirm,
+		ID:      "end-call",
+		Need:    user.RightTriage,
+		Summary: "End a call, and say who was reached how",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *remarkOn) error {
 			_, err := o.Notifier.Confirm(ctx, in.ID, "", notify.Answer{By: callerName(ctx), Note: in.Body.Text})
 			return err
 		})
 
 	me := func(ctx context.Context) *user.Account { return &api.CallerOf(ctx).Session.Account }
-	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteInbox, ID: "inbox", Person: true, Whole: true, Summary: "What one has been told"},
+	HandleWithService(s, disp, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteInbox,
+		ID:      "inbox",
+		Person:  true,
+		Whole:   true,
+		Summary: "What one has been told",
+	},
 		func(ctx context.Context, o *dispatch.Service, _ *api.NoInput) (notify.Inbox, error) {
 			return o.Notifier.Inbox(me(ctx).Name)
 		})
-	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteInbox + "/read", ID: "read-inbox", Person: true, Whole: true, Summary: "Mark notices as seen"},
+	HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteInbox + "/read",
+		ID:      "read-inbox",
+		Person:  true,
+		Whole:   true,
+		Summary: "Mark notices as seen",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[InboxSeen]) error {
 			return o.Notifier.MarkRead(ctx, me(ctx).Name, in.Body.IDs)
 		})
-	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteInbox + "/{id}/confirm", ID: "confirm-notice", Person: true, Whole: true, Summary: "Confirm a notice, which ends its call"},
+	HandleNoContent(s, disp, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteInbox + "/{id}/confirm",
+		ID:      "confirm-notice",
+		Person:  true,
+		Whole:   true,
+		Summary: "Confirm a notice, which ends its call",
+	},
 		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
 			return o.Confirm(ctx, in.ID, me(ctx))
 		})

@@ -76,7 +76,8 @@ func (p Printer) Units(c dispatch.Contacts) string {
 		if slices.Contains(c.Unfiled, u.ID) {
 			filing = "incomplete"
 		}
-		t.Row(u.ID, u.Version, u.Name, name("unit", u.Parent), terminal.Word(filing), strings.Join(u.Networks, ", "), name("role", u.Roles...))
+		t.Row(u.ID, u.Version, u.Name, name("unit", u.Parent), terminal.Word(filing), strings.Join(u.Networks, ", "),
+			name("role", u.Roles...))
 	}
 	return p.render(t)
 }
@@ -86,7 +87,8 @@ func (p Printer) Persons(c dispatch.Contacts) string {
 	t := terminal.NewTable("id", "version", "name", "unit", "phone", "mail", "account", "filed", "deputy", "roles")
 	name := nameResolver(c)
 	for _, x := range c.Persons {
-		t.Row(x.ID, x.Version, x.Name, name("unit", x.Unit), x.Phone, x.Mail, x.Account, p.filingRole(x.Filed), name("person", x.Deputy), name("role", x.Roles...))
+		t.Row(x.ID, x.Version, x.Name, name("unit", x.Unit), x.Phone, x.Mail, x.Account, p.filingRole(x.Filed),
+			name("person", x.Deputy), name("role", x.Roles...))
 	}
 	return p.render(t)
 }
@@ -103,7 +105,8 @@ func (p Printer) Roles(c dispatch.Contacts) string {
 	name := nameResolver(c)
 	for _, r := range c.Roles {
 		if r.Ours || len(r.Persons) > 0 {
-			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Lack], terminal.Cut(name("person", r.Persons...), 60))
+			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Lack],
+				terminal.Cut(name("person", r.Persons...), 60))
 		}
 	}
 	return p.render(t)
@@ -121,7 +124,8 @@ func (p Printer) Assets(found directory.Inventory) string {
 		if a.CII {
 			marks = append(marks, p.T("CII"))
 		}
-		t.Row(f.Site.String(), a.ID, a.IP, a.Name, a.Type, a.System, a.Place, f.Unit, a.Owner, strings.Join(marks, ", "))
+		t.Row(f.Site.String(), a.ID, a.IP, a.Name, a.Type, a.System, a.Place, f.Unit, a.Owner,
+			strings.Join(marks, ", "))
 	}
 	return p.render(t) + p.Sprintf("%d of %d\n", len(found.Assets), found.Total)
 }
@@ -177,7 +181,8 @@ func (p Printer) Channels(list []notify.ChannelStatus) string {
 		if s.Error == "" && s.Unchecked > 0 {
 			s.Error = p.Sprintf("%d %v", s.Unchecked, gateway.ErrUnchecked)
 		}
-		t.Row(s.Channel.ID, terminal.Word(s.Channel.Kind), s.Channel.Address, terminal.Word(fmt.Sprint(!s.Channel.Off)), s.Accepted, s.Waiting, s.Failed, s.Error)
+		t.Row(s.Channel.ID, terminal.Word(s.Channel.Kind), s.Channel.Address,
+			terminal.Word(fmt.Sprint(!s.Channel.Off)), s.Accepted, s.Waiting, s.Failed, s.Error)
 	}
 	return p.render(t)
 }
@@ -189,7 +194,8 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 		b.WriteString(strings.TrimRight(terminal.Clean(p.Sprintf(format, args...)), " ") + "\n")
 	}
 	deliveryLine := func(at time.Time, who, channel, state, why string) {
-		line("  %s  %s %s %s  %s", formatMinute(at), terminal.Pad(who, 10), terminal.Pad(channel, 10), terminal.Pad(p.T(state), 8), p.Message(why))
+		line("  %s  %s %s %s  %s", formatMinute(at), terminal.Pad(who, 10), terminal.Pad(channel, 10),
+			terminal.Pad(p.T(state), 8), p.Message(why))
 	}
 	inbox := p.T("inbox")
 	for _, n := range r.Notices {

@@ -41,7 +41,8 @@ func (p Printer) Imported(kind string, done directory.Imported, typed bool) stri
 			fmt.Fprintln(&b, p.T("more values change; --json lists the first 1000"))
 			break
 		}
-		b.WriteString(p.Sprintf("%s: %s of %q changes from %q to %q\n", p.Message(c.Place()), c.Column, c.Name, c.From, c.To))
+		b.WriteString(p.Sprintf("%s: %s of %q changes from %q to %q\n", p.Message(c.Place()), c.Column, c.Name, c.From,
+			c.To))
 	}
 	for _, n := range done.Notes {
 		b.WriteString(p.Sprintf("%s: %d\n", p.Message(n.Text), n.Count))
@@ -49,7 +50,8 @@ func (p Printer) Imported(kind string, done directory.Imported, typed bool) stri
 	if done.Undo != "" {
 		b.WriteString(p.Sprintf("to undo it: fengsui directory undo %s %s\n", kind, done.Undo))
 	}
-	return b.String() + p.Sprintf("%d new, %d changed, %d as they were, %d bad\n", done.Added, done.Changed, done.Unchanged, done.Bad)
+	return b.String() +
+		p.Sprintf("%d new, %d changed, %d as they were, %d bad\n", done.Added, done.Changed, done.Unchanged, done.Bad)
 }
 
 // Undone formats the result of undoing an import: the entries that remain, and the counts.
@@ -58,5 +60,7 @@ func (p Printer) Undone(done directory.Undone) string {
 	for _, r := range done.Refusals {
 		b.WriteString(p.Sprintf("%s %q: %s\n", r.ID, r.Name, p.Message(r.Text)))
 	}
-	return b.String() + p.Sprintf("import %s: %d removed, %d restored, %d refused\n", done.ID, done.Removed, done.Restored, done.Refused)
+	return b.String() +
+		p.Sprintf("import %s: %d removed, %d restored, %d refused\n", done.ID, done.Removed, done.Restored,
+			done.Refused)
 }

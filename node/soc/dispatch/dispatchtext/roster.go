@@ -51,5 +51,7 @@ func (p Printer) RosterImported(done duty.Imported) string {
 	if !done.Applied {
 		state = p.T("not applied (dry run)")
 	}
-	return out.String() + read + p.Sprintf("%d shifts from %s: %s\n", len(done.Watches), beijing.Format(done.Watches[0].Start, "2006-01-02 15:04")+span, state)
+	return out.String() + read +
+		p.Sprintf("%d shifts from %s: %s\n", len(done.Watches),
+			beijing.Format(done.Watches[0].Start, "2006-01-02 15:04")+span, state)
 }

@@ -37,20 +37,46 @@ func withAPIError[T any](v T, err error) (T, error) {
 
 func (m *Module) routes(r *api.Router) {
 	const bodyMax = 32 << 10
-	thirdpartymod.Handle(r, api.Operation{Method: "GET", Path: "/incidents", ID: "platform-incidents", Summary: "Open incidents that the platform has reported, or that rest on its alerts"},
+	thirdpartymod.Handle(r, api.Operation{
+		Method:  "GET",
+		Path:    "/incidents",
+		ID:      "platform-incidents",
+		Summary: "Open incidents that the platform has reported, or that rest on its alerts",
+	},
 		func(ctx context.Context, p thirdparty.Platform, _ *api.NoInput) ([]exchange.SharedIncident, error) {
 			return withAPIError(m.svc.Incidents(ctx, p.Site))
 		})
-	thirdpartymod.Handle(r, api.Operation{Method: "POST", Path: "/incidents", ID: "platform-report-incident", BodyMax: bodyMax, Summary: "Report an incident"},
-		func(ctx context.Context, p thirdparty.Platform, in *api.Body[exchange.IncidentReport]) (exchange.ReportedCase, error) {
+	thirdpartymod.Handle(r, api.Operation{
+		Method:  "POST",
+		Path:    "/incidents",
+		ID:      "platform-report-incident",
+		BodyMax: bodyMax,
+		Summary: "Report an incident",
+	},
+		func(
+			ctx context.Context, p thirdparty.Platform, in *api.Body[exchange.IncidentReport],
+		) (exchange.ReportedCase, error) {
 			return withAPIError(m.svc.ReportIncident(ctx, p.Site, in.Body))
 		})
-	thirdpartymod.Handle(r, api.Operation{Method: "GET", Path: "/warnings", ID: "platform-warnings", Summary: "The warnings in force for the platform"},
+	thirdpartymod.Handle(r, api.Operation{
+		Method:  "GET",
+		Path:    "/warnings",
+		ID:      "platform-warnings",
+		Summary: "The warnings in force for the platform",
+	},
 		func(ctx context.Context, p thirdparty.Platform, _ *api.NoInput) ([]exchange.SharedWarning, error) {
 			return withAPIError(m.svc.Warnings(ctx, p.Site))
 		})
-	thirdpartymod.Handle(r, api.Operation{Method: "POST", Path: "/warnings", ID: "platform-report-warning", BodyMax: bodyMax, Summary: "Propose a warning"},
-		func(ctx context.Context, p thirdparty.Platform, in *api.Body[exchange.WarningReport]) (exchange.ReportedCase, error) {
+	thirdpartymod.Handle(r, api.Operation{
+		Method:  "POST",
+		Path:    "/warnings",
+		ID:      "platform-report-warning",
+		BodyMax: bodyMax,
+		Summary: "Propose a warning",
+	},
+		func(
+			ctx context.Context, p thirdparty.Platform, in *api.Body[exchange.WarningReport],
+		) (exchange.ReportedCase, error) {
 			return withAPIError(m.svc.ReportWarning(ctx, p.Site, in.Body))
 		})
 }

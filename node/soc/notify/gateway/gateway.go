@@ -97,7 +97,8 @@ func (g *Gateway) Check() error {
 	case !slices.Contains(Kinds(), g.Kind):
 		return fmt.Errorf("the kind is one of %s", strings.Join(Kinds(), ", "))
 	case err != nil || u.Hostname() == "" || u.User != nil || !slices.Contains(schemes, u.Scheme):
-		return fmt.Errorf("the address is a URL without user and password that begins with %s://", strings.Join(schemes, ":// or "))
+		return fmt.Errorf("the address is a URL without user and password that begins with %s://",
+			strings.Join(schemes, ":// or "))
 	case g.Roots != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(g.Roots)):
 		return errors.New("roots holds no certificate in PEM")
 	case g.Kind == Mail && (u.Port() == "" || !isMailbox(g.From)):
@@ -115,7 +116,8 @@ func (g *Gateway) Send(ctx context.Context, l Message) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	l.Title = document.EscapeControls(l.Title)
-	l.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(l.Text)) // a lone CR is a line end too
+	// a lone CR is a line end too
+	l.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(l.Text))
 	switch g.Kind {
 	case Mail:
 		return g.sendMail(ctx, l)

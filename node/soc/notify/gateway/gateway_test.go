@@ -26,7 +26,12 @@ func sure[T any](v T, err error) T {
 
 // hostile is a letter whose texts an attacker has chosen.
 func hostile() gateway.Message {
-	return gateway.Message{ID: "n-1", Title: "告警\r\nBcc: spy@example.com", Text: `","to":"1&a=<@all>{secret}`, To: []gateway.Contact{{Phone: "100", Mail: "chen@example.cn"}}}
+	return gateway.Message{
+		ID:    "n-1",
+		Title: "告警\r\nBcc: spy@example.com",
+		Text:  `","to":"1&a=<@all>{secret}`,
+		To:    []gateway.Contact{{Phone: "100", Mail: "chen@example.cn"}},
+	}
 }
 
 func TestMailKeepsTextsOutOfItsHeaders(t *testing.T) {
@@ -76,7 +81,8 @@ func TestWebhookAndDingTalkAreSigned(t *testing.T) {
 	if got := <-hook.Accepted; got.Header.Get("X-Fengsui-Signature") != fmt.Sprintf("sha256=%x", sign(got.Header.Get("X-Fengsui-Timestamp")+"."+got.Body)) {
 		t.Errorf("%+v", got)
 	}
-	if q := sure(url.Parse((<-robot.Accepted).Target)).Query(); q.Get("key") != "robotkey" || q.Get("sign") != base64.StdEncoding.EncodeToString(sign(q.Get("timestamp")+"\nopen sesame")) {
+	if q := sure(url.Parse((<-robot.Accepted).Target)).Query(); q.Get("key") != "robotkey" ||
+		q.Get("sign") != base64.StdEncoding.EncodeToString(sign(q.Get("timestamp")+"\nopen sesame")) {
 		t.Error(q)
 	}
 }

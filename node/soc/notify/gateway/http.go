@@ -31,8 +31,13 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 		return nil, fmt.Errorf("%w: the address is no URL", ErrRefused)
 	}
 	r.Header = header
-	client := egress.NewClient(egress.Options{Guard: egress.Remote(g.Local), TLS: g.tlsConfig(""), MaxHeaderBytes: maxResponseBytes})
-	answer, err := client.Transport.RoundTrip(r) // a redirect is rejected by its status code, regardless of its Location
+	client := egress.NewClient(egress.Options{
+		Guard:          egress.Remote(g.Local),
+		TLS:            g.tlsConfig(""),
+		MaxHeaderBytes: maxResponseBytes,
+	})
+	// a redirect is rejected by its status code, regardless of its Location
+	answer, err := client.Transport.RoundTrip(r)
 	if err != nil {
 		return nil, sanitizeError(err)
 	}

@@ -107,14 +107,17 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	return "the message", err
 }
 
-var qualifiedName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^([a-z0-9][a-z0-9-]*\.)+[a-z][a-z0-9-]*$`) })
+var qualifiedName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^([a-z0-9][a-z0-9-]*\.)+[a-z][a-z0-9-]*$`)
+})
 
 // ehloName returns the name for EHLO. RFC 5321 §4.1.1.1 requires a fully qualified name or an address literal, and many
 // servers reject anything else.
 func ehloName(host, from string, local net.Addr) string {
 	for _, name := range []string{host, from[strings.LastIndex(from, "@")+1:]} {
 		name = strings.ToLower(name)
-		if qualifiedName().MatchString(name) && !strings.HasPrefix(name, "localhost.") && !slices.Contains([]string{".localdomain", ".local", ".novalocal"}, path.Ext(name)) {
+		if qualifiedName().MatchString(name) && !strings.HasPrefix(name, "localhost.") &&
+			!slices.Contains([]string{".localdomain", ".local", ".novalocal"}, path.Ext(name)) {
 			return name
 		}
 	}
@@ -152,7 +155,8 @@ func (a *smtpAuth) Next(_ []byte, more bool) (answer []byte, err error) {
 func encodeSubject(title string) string {
 	const plainBytes, wordBytes = 69, 39 // the lengths that fit after "Subject: "
 	title = fmt.Sprintf("%.200s", strings.Join(strings.Fields(strings.ToValidUTF8(title, "\uFFFD")), " "))
-	if len(title) <= plainBytes && !strings.Contains(title, "=?") && !strings.ContainsFunc(title, func(r rune) bool { return r < ' ' || r > '~' }) {
+	if len(title) <= plainBytes && !strings.Contains(title, "=?") &&
+		!strings.ContainsFunc(title, func(r rune) bool { return r < ' ' || r > '~' }) {
 		return title
 	}
 	var words []string
@@ -185,7 +189,8 @@ func (g *Gateway) compose(l Message) []byte {
 		b.WriteString(header[0] + ": " + header[1] + "\r\n")
 	}
 	b.WriteString("\r\n")
-	for line := range slices.Chunk([]byte(strings.NewReplacer("\r\n", "\r\n", "\r", "\r\n", "\n", "\r\n").Replace(l.Text)), lineBytes) {
+	for line := range slices.Chunk([]byte(strings.NewReplacer("\r\n", "\r\n", "\r", "\r\n", "\n",
+		"\r\n").Replace(l.Text)), lineBytes) {
 		b.WriteString(base64.StdEncoding.EncodeToString(line) + "\r\n")
 	}
 	return b.Bytes()

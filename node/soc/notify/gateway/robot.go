@@ -85,5 +85,9 @@ func (g *Gateway) signedAddress() string {
 	if strings.Contains(g.Address, "?") {
 		separator = "&"
 	}
-	return g.Address + separator + url.Values{"timestamp": {now}, "sign": {base64.StdEncoding.EncodeToString(g.sign(now + "\n" + g.Secret))}}.Encode()
+	return g.Address + separator +
+		url.Values{
+			"timestamp": {now},
+			"sign":      {base64.StdEncoding.EncodeToString(g.sign(now + "\n" + g.Secret))},
+		}.Encode()
 }

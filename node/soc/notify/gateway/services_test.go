@@ -94,7 +94,8 @@ func TestAnSMSIsAcceptedOnlyByTheExpectedAnswer(t *testing.T) {
 	}
 	s := gatewaytest.HTTP(t, gateway.SMS, "余额不足")
 	s.Expect = ""
-	if err := s.Send(t.Context(), to("100")); !errors.Is(err, gateway.ErrUnchecked) || len(s.Accepted) != 1 || !strings.Contains(fmt.Sprint(s.Check()), "needs expect") {
+	if err := s.Send(t.Context(), to("100")); !errors.Is(err, gateway.ErrUnchecked) || len(s.Accepted) != 1 ||
+		!strings.Contains(fmt.Sprint(s.Check()), "needs expect") {
 		t.Errorf("without expect: %v, %v", err, s.Check())
 	}
 }
@@ -103,7 +104,13 @@ func TestAnSMSIsAcceptedOnlyByTheExpectedAnswer(t *testing.T) {
 func TestMailKeepsToItsRFCs(t *testing.T) {
 	s := gatewaytest.SMTP(t)
 	for _, title := range []string{"Test", strings.Repeat("危急告警𠮷a", 30), strings.Repeat("long ", 30) + "end", "=?utf-8?b?b3RoZXI=?=", "bell\a"} {
-		l := gateway.Message{ID: "n-1", At: time.Unix(1e9, 0), Title: title, Text: strings.Repeat("一行\r\n二行\n", 40), To: []gateway.Contact{{Mail: "chen@example.cn"}}}
+		l := gateway.Message{
+			ID:    "n-1",
+			At:    time.Unix(1e9, 0),
+			Title: title,
+			Text:  strings.Repeat("一行\r\n二行\n", 40),
+			To:    []gateway.Contact{{Mail: "chen@example.cn"}},
+		}
 		sure(0, s.Send(t.Context(), l))
 		raw := (<-s.Accepted).Body
 		for line := range strings.SplitSeq(raw, "\r\n") {
@@ -113,7 +120,8 @@ func TestMailKeepsToItsRFCs(t *testing.T) {
 		}
 		m := sure(mail.ReadMessage(strings.NewReader(raw)))
 		subject, text := sure(new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))), sure(io.ReadAll(base64.NewDecoder(base64.StdEncoding, m.Body)))
-		if subject != strings.ReplaceAll(title, "\a", `\u0007`) || string(text) != strings.Repeat("一行\r\n二行\r\n", 40) || !sure(m.Header.Date()).Equal(l.At) || m.Header.Get("Message-ID") != "<n-1@example.cn>" {
+		if subject != strings.ReplaceAll(title, "\a", `\u0007`) || string(text) != strings.Repeat("一行\r\n二行\r\n", 40) ||
+			!sure(m.Header.Date()).Equal(l.At) || m.Header.Get("Message-ID") != "<n-1@example.cn>" {
 			t.Errorf("%q:\n%s", title, raw)
 		}
 	}

@@ -41,7 +41,8 @@ func (g *Gateway) checkSMS(query string) error {
 	case !strings.Contains(query+g.Body, "{phone}") || !strings.Contains(query+g.Body, "{text}"):
 		return errors.New("the body or the query of an SMS gateway names {phone} and {text}")
 	case strings.TrimSpace(g.Expect) == "":
-		return fmt.Errorf(`an SMS gateway needs expect: text that only a successful answer contains, like "code":0, or %s if it refuses by HTTP status`, ExpectStatus)
+		return fmt.Errorf(`an SMS gateway needs expect: text that only a successful answer contains, like "code":0, or %s if it refuses by HTTP status`,
+			ExpectStatus)
 	}
 	return nil
 }
@@ -82,8 +83,10 @@ func (g *Gateway) sendSMS(ctx context.Context, l Message) error {
 	if g.Protocol == MAS {
 		return g.sendMAS(ctx, domesticNumber(number), text)
 	}
-	fill := func(template string, escape func(string) string) string { // one pass, so that {secret} in the message text is not expanded
-		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(l.ID), "{secret}", escape(g.Secret)).Replace(template)
+	// one pass, so that {secret} in the message text is not expanded
+	fill := func(template string, escape func(string) string) string {
+		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(l.ID),
+			"{secret}", escape(g.Secret)).Replace(template)
 	}
 	body := strings.TrimSpace(g.Body)
 	mediaType := "application/x-www-form-urlencoded"
@@ -118,7 +121,8 @@ func (g *Gateway) sendSMS(ctx context.Context, l Message) error {
 func responseContains(answer []byte, expect string) bool {
 	var compact bytes.Buffer
 	return containsWhole(string(answer), expect) ||
-		json.Compact(&compact, answer) == nil && containsWhole(compact.String(), strings.NewReplacer(`" : `, `":`, `": `, `":`, `, "`, `,"`).Replace(expect))
+		json.Compact(&compact, answer) == nil &&
+			containsWhole(compact.String(), strings.NewReplacer(`" : `, `":`, `": `, `":`, `, "`, `,"`).Replace(expect))
 }
 
 // containsWhole reports whether text contains part, without matching inside a number: the result code 1 matches neither
@@ -155,12 +159,19 @@ func (g *Gateway) sendMAS(ctx context.Context, number, text string) error {
 	text = strings.ToValidUTF8(text, "\uFFFD")                                     // as JSON will carry it
 	mac := md5.Sum([]byte(g.Company + g.User + g.Secret + number + text + g.Sign)) //nolint:gosec // MAS prescribes it
 	request, err := json.Marshal(map[string]string{
-		"ecName": g.Company, "apId": g.User, "mobiles": number, "content": text, "sign": g.Sign, "addSerial": "", "mac": fmt.Sprintf("%x", mac),
+		"ecName":    g.Company,
+		"apId":      g.User,
+		"mobiles":   number,
+		"content":   text,
+		"sign":      g.Sign,
+		"addSerial": "",
+		"mac":       fmt.Sprintf("%x", mac),
 	})
 	if err != nil {
 		return fmt.Errorf("write the request: %w", err)
 	}
-	body, err := g.call(ctx, g.Address, http.Header{"Content-Type": {jsonType + "; charset=utf-8"}}, base64.StdEncoding.AppendEncode(nil, request))
+	body, err := g.call(ctx, g.Address, http.Header{"Content-Type": {jsonType + "; charset=utf-8"}},
+		base64.StdEncoding.AppendEncode(nil, request))
 	var answer struct {
 		Rspcod  string
 		Success bool

@@ -33,15 +33,37 @@ func Format() listfile.Format {
 	return listfile.Format{
 		RowsMax: maxRows, Template: []string{"date", "weekday", "day", "occasion"},
 		Fields: []table.Field{
-			{Name: "date", ZH: "日期", Example: "2027-01-01", Aliases: []string{"时间", "起止日期", "起止时间", "开始日期", "起始日期", "开始时间", "公历日期", "start", "from", "dates"}},
+			{
+				Name:    "date",
+				ZH:      "日期",
+				Example: "2027-01-01",
+				Aliases: []string{"时间", "起止日期", "起止时间", "开始日期", "起始日期", "开始时间", "公历日期", "start", "from", "dates"},
+			},
 			{Name: "end", ZH: "结束日期", Aliases: []string{"截止日期", "终止日期", "结束时间", "to", "until"}},
 			{Name: "year", ZH: "年份", Aliases: []string{"年度", "年"}},
 			{Name: "weekday", ZH: "星期", Example: "Fri", Aliases: []string{"星期几", "周几", "周", "week"}},
-			{Name: "day", ZH: "安排", Example: off, Aliases: []string{"类型", "日期类型", "类别", "状态", "性质", "休/班", "班/休", "放假/上班", "上班/放假", "上班/休息", "休息/上班", "工作安排", "type", "status"}},
-			{Name: "occasion", ZH: "节日", Example: "元旦", Aliases: []string{"节假日", "节日名称", "节假日名称", "假期", "假期名称", "名称", "事由", "holiday", "name"}},
+			{
+				Name:    "day",
+				ZH:      "安排",
+				Example: off,
+				Aliases: []string{
+					"类型", "日期类型", "类别", "状态", "性质", "休/班", "班/休",
+					"放假/上班", "上班/放假", "上班/休息", "休息/上班", "工作安排", "type", "status",
+				},
+			},
+			{
+				Name:    "occasion",
+				ZH:      "节日",
+				Example: "元旦",
+				Aliases: []string{"节假日", "节日名称", "节假日名称", "假期", "假期名称", "名称", "事由", "holiday", "name"},
+			},
 			{Name: "remark", ZH: "备注", Aliases: []string{"说明", "note"}},
 			{Name: "days_off", ZH: "放假日期", Aliases: []string{"放假时间", "放假安排", "休息日期", "放假调休日期", "放假起止日期", "放假开始日期"}},
-			{Name: "days_worked", ZH: "上班日期", Aliases: []string{"调休上班", "调休上班日期", "调休上班时间", "调休上班日", "补班", "补班日期", "补班时间", "上班时间"}},
+			{
+				Name:    "days_worked",
+				ZH:      "上班日期",
+				Aliases: []string{"调休上班", "调休上班日期", "调休上班时间", "调休上班日", "补班", "补班日期", "补班时间", "上班时间"},
+			},
 			{Name: "is_off", ZH: "是否放假", Aliases: []string{"是否休息", "是否节假日", "是否休息日", "isOffDay", "is_holiday"}},
 			{Name: "is_worked", ZH: "是否上班", Aliases: []string{"是否工作日", "is_workday"}},
 		},
@@ -72,7 +94,8 @@ func convert(r *listfile.Reading) []byte {
 			break
 		}
 		c.year = 0
-		if beginsWithDate.MatchString(document.Fold(string(s.Text[:min(len(s.Text), 64)]))) { // a first row that begins with a date is no header, even if it contains 节假日
+		// a first row that begins with a date is no header, even if it contains 节假日
+		if beginsWithDate.MatchString(document.Fold(string(s.Text[:min(len(s.Text), 64)]))) {
 			c.lines(s.Text)
 		} else if t, text := r.Table(s); t != nil {
 			c.table(t)
@@ -89,8 +112,10 @@ func convert(r *listfile.Reading) []byte {
 
 func (c *calendar) table(t *table.Table) {
 	for _, skip := range t.Summary.Skipped {
-		if words := strings.Fields(document.Fold(skip.Text)); len(words) > 1 && beginsWithDate.MatchString(words[0]) && slices.ContainsFunc(words, func(w string) bool { return kindOf(w) != "" }) {
-			c.AddError(table.Place(skip.Sheet, skip.Row), "%.40q is a day, but was not read as a row: begin with the template", skip.Text)
+		if words := strings.Fields(document.Fold(skip.Text)); len(words) > 1 && beginsWithDate.MatchString(words[0]) &&
+			slices.ContainsFunc(words, func(w string) bool { return kindOf(w) != "" }) {
+			c.AddError(table.Place(skip.Sheet, skip.Row),
+				"%.40q is a day, but was not read as a row: begin with the template", skip.Text)
 		}
 	}
 	years := map[string]int{} // by sheet
@@ -114,7 +139,8 @@ func (c *calendar) table(t *table.Table) {
 		case strings.HasPrefix(date, "#"):
 			continue
 		case listfile.Blank(date) && listfile.Blank(daysOff) && listfile.Blank(daysWorked):
-			c.AddError(place, "it has no date; if the dates are in a column that was not recognised, name it with --column HEADING=date")
+			c.AddError(place,
+				"it has no date; if the dates are in a column that was not recognised, name it with --column HEADING=date")
 		case !listfile.Blank(date):
 			kind, err := kindOfRow(row)
 			if err != nil {
@@ -149,9 +175,11 @@ func titleYear(t *table.Table, sheet string) (year int) {
 func kindOf(word string) string {
 	word = strings.ToLower(strings.ReplaceAll(word, " ", ""))
 	switch word {
-	case off, "holiday", "dayoff", "rest", "休", "假", "休息", "休息日", "放假", "休假", "假日", "假期", "节假日", "法定节假日", "法定假日", "放假调休", "调休放假", "补休", "补假", "周末", "公休", "公休日":
+	case off, "holiday", "dayoff", "rest", "休", "假", "休息", "休息日", "放假", "休假", "假日", "假期", "节假日", "法定节假日", "法定假日",
+		"放假调休", "调休放假", "补休", "补假", "周末", "公休", "公休日":
 		return off
-	case work, "workday", "workingday", "班", "上班", "工作", "工作日", "补班", "调班", "调休上班", "调休补班", "调休工作日", "上班(调休)", "调休(上班)", "正常上班":
+	case work, "workday", "workingday", "班", "上班", "工作", "工作日", "补班", "调班", "调休上班", "调休补班", "调休工作日", "上班(调休)",
+		"调休(上班)", "正常上班":
 		return work
 	}
 	return ""
@@ -242,7 +270,8 @@ func (c *calendar) add(d day, text, weekday string, year int) {
 	for _, date := range dates {
 		switch other, known := c.days[date]; {
 		case known && other.kind != d.kind:
-			c.AddError(d.place, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind, other.place)
+			c.AddError(d.place, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind,
+				other.place)
 		case known:
 			c.Skip(d.place, "%s stands in %s already", date.Format(time.DateOnly), other.place)
 		case c.Entry() > maxRows:

@@ -41,7 +41,8 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 		return nil, fmt.Errorf("%.40q is too long for dates", text)
 	}
 	if strings.Contains(text, "放假") && (strings.Contains(text, "上班") || strings.Contains(text, "补班")) {
-		return nil, fmt.Errorf("%.40q names days off and working days together: give each their own row or column", text)
+		return nil, fmt.Errorf("%.40q names days off and working days together: give each their own row or column",
+			text)
 	}
 	var previous time.Time
 	plain := rangeMark.ReplaceAllString(dateAnnotation.ReplaceAllString(text, ""), "~")
@@ -77,7 +78,8 @@ func parseRange(item string, previous time.Time, year int) (first, last time.Tim
 	}
 	for i := range len(item) { // a hyphen joins a range, and also the parts of a date
 		if !isRange && item[i] == '-' {
-			if date, parseErr := parseDate(item[:i], previous, year); parseErr == nil && !dayAlone.MatchString(item[:i]) {
+			if date, parseErr := parseDate(item[:i], previous,
+				year); parseErr == nil && !dayAlone.MatchString(item[:i]) {
 				first = date
 				to = item[i+1:]
 				isRange = true
@@ -130,8 +132,11 @@ func parseWeekday(word string) (time.Weekday, bool) {
 	for _, prefix := range []string{"星期", "礼拜", "周"} {
 		word = strings.TrimPrefix(word, prefix)
 	}
-	for w, names := range [][]string{{"日", "天", "7", "0"}, {"一", "1"}, {"二", "2"}, {"三", "3"}, {"四", "4"}, {"五", "5"}, {"六", "6"}} {
-		if slices.Contains(names, word) || len(word) >= 3 && strings.HasPrefix(strings.ToLower(time.Weekday(w).String()), word) {
+	for w, names := range [][]string{
+		{"日", "天", "7", "0"}, {"一", "1"}, {"二", "2"}, {"三", "3"}, {"四", "4"}, {"五", "5"}, {"六", "6"},
+	} {
+		if slices.Contains(names, word) ||
+			len(word) >= 3 && strings.HasPrefix(strings.ToLower(time.Weekday(w).String()), word) {
 			return time.Weekday(w), true
 		}
 	}
@@ -143,7 +148,8 @@ func checkWeekday(date time.Time, word string) error {
 	if w, ok := parseWeekday(word); ok && w == date.Weekday() {
 		return nil
 	}
-	if same, err := parseDate(word, time.Time{}, 0); err == nil && same.Equal(date) { // a workbook cell may hold the date itself, formatted as a weekday
+	// a workbook cell may hold the date itself, formatted as a weekday
+	if same, err := parseDate(word, time.Time{}, 0); err == nil && same.Equal(date) {
 		return nil
 	}
 	return fmt.Errorf("%s is a %s, not %.20q", date.Format(time.DateOnly), date.Format("Mon"), word)

@@ -66,7 +66,15 @@ type evaluator struct {
 }
 
 func newEvaluator(p *plan.Plan, c *plan.Calendar, k Case) *evaluator {
-	g := &evaluator{Plan: p, calendar: c, initialFacts: k.Facts, units: k.Units, since: k.Since, modes: k.Modes, events: applyCorrections(k.Events)}
+	g := &evaluator{
+		Plan:         p,
+		calendar:     c,
+		initialFacts: k.Facts,
+		units:        k.Units,
+		since:        k.Since,
+		modes:        k.Modes,
+		events:       applyCorrections(k.Events),
+	}
 	slices.SortStableFunc(g.events, func(a, b Event) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Origin, b.Origin), cmp.Compare(a.Number, b.Number))
 	})

@@ -106,7 +106,9 @@ func (ev *evaluator) refuseChain(i int) (role, order *Refusal) {
 	if len(places) == 0 {
 		return nil, nil
 	}
-	at := slices.IndexFunc(places, func(p chainPosition) bool { return e.By == "" || e.What == notified || ev.hasRole(e.By, p.role) })
+	at := slices.IndexFunc(places, func(p chainPosition) bool {
+		return e.By == "" || e.What == notified || ev.hasRole(e.By, p.role)
+	})
 	if at < 0 {
 		needs := places[0]
 		if needs.step == len(c.Steps) { // name the signature that is still missing
@@ -116,7 +118,8 @@ func (ev *evaluator) refuseChain(i int) (role, order *Refusal) {
 				}
 			}
 		}
-		return newRefusal(WrongRole, c.Clause, ev.describeStep(plan.Sign{Event: plan.Word{EN: e.What}, Who: needs.role})), nil
+		return newRefusal(WrongRole, c.Clause,
+			ev.describeStep(plan.Sign{Event: plan.Word{EN: e.What}, Who: needs.role})), nil
 	}
 	for n, s := range c.Steps[:places[at].step] {
 		if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
@@ -138,8 +141,15 @@ func (ev *evaluator) describeStep(s plan.Sign) string {
 // Verb returns the present-tense verb for an event, such as "reviews" for "reviewed".
 func Verb(event string) string {
 	verbs := map[string]string{
-		notified: "is told", filed: "is filed with", "proposed": "proposes", "reviewed": "reviews", approved: "approves", warningProposed: "proposes",
-		warningIssued: "issues", "response started": "starts", "response ended": "ends",
+		notified:           "is told",
+		filed:              "is filed with",
+		"proposed":         "proposes",
+		"reviewed":         "reviews",
+		approved:           "approves",
+		warningProposed:    "proposes",
+		warningIssued:      "issues",
+		"response started": "starts",
+		"response ended":   "ends",
 	}
 	if v := verbs[event]; v != "" {
 		return v

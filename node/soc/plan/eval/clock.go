@@ -108,8 +108,19 @@ func owners(roles []string) []string {
 func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clockRun {
 	began := ev.events[start].At
 	r := clockRun{rule: rule, start: start, end: end, Clock: Clock{
-		ID: rule.ID, What: rule.What, From: from, To: rule.To, Any: rule.Any, Via: rule.Via, Start: began, Due: ev.calendar.After(began, rule.Within),
-		May: rule.May, Clause: rule.Clause, EscalateTo: rule.Tell, Rule: rule, After: ev.events[start].What,
+		ID:         rule.ID,
+		What:       rule.What,
+		From:       from,
+		To:         rule.To,
+		Any:        rule.Any,
+		Via:        rule.Via,
+		Start:      began,
+		Due:        ev.calendar.After(began, rule.Within),
+		May:        rule.May,
+		Clause:     rule.Clause,
+		EscalateTo: rule.Tell,
+		Rule:       rule,
+		After:      ev.events[start].What,
 	}}
 	if end < ev.last() {
 		r.Ended = ev.events[end+1].At
@@ -207,12 +218,14 @@ func (ev *evaluator) fulfillingEvent(r *clockRun, to string) int {
 			continue
 		}
 		if len(r.rule.Done) > 0 {
-			if ev.matchesAny(r.rule.Done, i) && ev.countsFor(e, r.rule, r.From) && (to == "" || len(e.To) == 0 || ev.isAddressedTo(e, to)) {
+			if ev.matchesAny(r.rule.Done, i) && ev.countsFor(e, r.rule, r.From) &&
+				(to == "" || len(e.To) == 0 || ev.isAddressedTo(e, to)) {
 				return i
 			}
 			continue
 		}
-		if e.What == reported && (r.From == "" || ev.hasRole(e.By, r.From)) && (to == "" || ev.isAddressedTo(e, to)) && viaSatisfies(e.Attrs["via"], r.Via) {
+		if e.What == reported && (r.From == "" || ev.hasRole(e.By, r.From)) && (to == "" || ev.isAddressedTo(e, to)) &&
+			viaSatisfies(e.Attrs["via"], r.Via) {
 			return i
 		}
 	}
@@ -237,6 +250,7 @@ func (ev *evaluator) countsFor(e *Event, rule *plan.Clock, from string) bool {
 		return true
 	}
 	return !slices.ContainsFunc(ev.Clocks, func(c plan.Clock) bool {
-		return len(c.Done) > 0 && c.Done[0].Event == rule.Done[0].Event && c.Procedure == rule.Procedure && ev.hasAnyRole(e.By, c.From)
+		return len(c.Done) > 0 && c.Done[0].Event == rule.Done[0].Event && c.Procedure == rule.Procedure &&
+			ev.hasAnyRole(e.By, c.From)
 	})
 }

@@ -48,7 +48,8 @@ func Unanswered(p *plan.Plan, tables []plan.Table, facts map[string]string, leve
 	g := newEvaluator(p, nil, Case{Facts: facts})
 	for _, row := range slices.Concat(tables...) {
 		open := slices.DeleteFunc(slices.Clone(row.If), func(c plan.Cond) bool { return g.holds([]plan.Cond{c}, -1) })
-		if (level == 0 || row.Level < level) && len(open) == 1 && len(row.If) > 1 && facts[open[0].Key] == "" && !slices.Contains(keys, open[0].Key) {
+		if (level == 0 || row.Level < level) && len(open) == 1 && len(row.If) > 1 && facts[open[0].Key] == "" &&
+			!slices.Contains(keys, open[0].Key) {
 			keys = append(keys, open[0].Key)
 		}
 	}

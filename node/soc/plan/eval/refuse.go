@@ -58,7 +58,12 @@ func Refuse(p *plan.Plan, c *plan.Calendar, k Case, e Event) *Refusal {
 		role, order = g.refuseChain(i)
 	}
 	for _, check := range []func(int) *Refusal{
-		func(int) *Refusal { return role }, g.refuseStepRole, g.refuseClosed, g.refuseExtension, g.refuseDueTime, g.refuseGates,
+		func(int) *Refusal { return role },
+		g.refuseStepRole,
+		g.refuseClosed,
+		g.refuseExtension,
+		g.refuseDueTime,
+		g.refuseGates,
 		func(int) *Refusal { return order }, g.refuseStepOrder, g.refuseForm,
 	} {
 		if r := check(i); r != nil {
@@ -75,7 +80,9 @@ func (ev *evaluator) refuseClosed(i int) *Refusal {
 		return nil
 	}
 	matchesReport := func(c *plan.Clock) bool {
-		return len(c.Done) == 0 && ev.hasAnyRole(e.By, c.From) && slices.ContainsFunc(c.To, func(to string) bool { return ev.isAddressedTo(e, to) }) && viaSatisfies(e.Attrs["via"], c.Via)
+		return len(c.Done) == 0 && ev.hasAnyRole(e.By, c.From) &&
+			slices.ContainsFunc(c.To, func(to string) bool { return ev.isAddressedTo(e, to) }) &&
+			viaSatisfies(e.Attrs["via"], c.Via)
 	}
 	var first *plan.Clock
 	for n := range ev.Clocks {
@@ -110,7 +117,10 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 		}
 		switch {
 		case c.Extend == nil:
-			if fixed == nil && slices.ContainsFunc(ev.Clocks, func(o plan.Clock) bool { return o.Extend != nil && o.What.EN == c.What.EN }) {
+			if fixed == nil &&
+				slices.ContainsFunc(ev.Clocks, func(o plan.Clock) bool {
+					return o.Extend != nil && o.What.EN == c.What.EN
+				}) {
 				fixed = c
 			}
 		case len(c.Extend.By) > 0 && e.By != "" && !ev.hasAnyRole(e.By, c.Extend.By):
@@ -139,7 +149,9 @@ func (ev *evaluator) refuseDueTime(i int) (r *Refusal) {
 			if p.Event != e.What {
 				continue
 			}
-			by := slices.IndexFunc(p.Where, func(c plan.Cond) bool { return c.Key == "by" && len(c.In) > 0 && !ev.hasAnyRole(e.By, c.In) })
+			by := slices.IndexFunc(p.Where, func(c plan.Cond) bool {
+				return c.Key == "by" && len(c.In) > 0 && !ev.hasAnyRole(e.By, c.In)
+			})
 			if by < 0 {
 				return nil
 			}
@@ -153,7 +165,8 @@ func (ev *evaluator) refuseGates(i int) *Refusal {
 	e := &ev.events[i]
 	for n := range ev.Gates {
 		gate := &ev.Gates[n]
-		if !ev.procedureApplies(gate.Procedure) || !ev.matchesAny(gate.For, i) || !levelMatches(ev.ruleLevel(i, i), gate.Levels) ||
+		if !ev.procedureApplies(gate.Procedure) || !ev.matchesAny(gate.For, i) ||
+			!levelMatches(ev.ruleLevel(i, i), gate.Levels) ||
 			len(gate.After) > 0 && ev.latestMatch(gate.After, i-1) < 0 {
 			continue
 		}
@@ -217,7 +230,8 @@ func (ev *evaluator) unmetNeeds(needs []plan.Need, since, i int) []plan.Need {
 
 // precedesFirstStep reports whether p names a procedure step earlier than the one with which the case began.
 func (ev *evaluator) precedesFirstStep(p *plan.Pattern) bool {
-	return p.Event == plan.StepDone && len(p.Where) == 1 && len(p.Where[0].In) == 1 && stepOf(&ev.events[0]) > atoiOrZero(p.Where[0].In[0])
+	return p.Event == plan.StepDone && len(p.Where) == 1 && len(p.Where[0].In) == 1 &&
+		stepOf(&ev.events[0]) > atoiOrZero(p.Where[0].In[0])
 }
 
 // refuseForm refuses a form with empty fields, and names them all.

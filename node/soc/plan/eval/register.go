@@ -51,7 +51,12 @@ func (ev *evaluator) isRecordOf(r *plan.RecordList, from string, i int) bool {
 }
 
 func (ev *evaluator) newRegisterRun(r *plan.RecordList, from string) clockRun {
-	return clockRun{rule: &plan.Clock{}, start: -1, end: ev.last(), Clock: Clock{ID: r.ID, What: r.What, From: from, To: r.To, Clause: r.Clause}}
+	return clockRun{
+		rule:  &plan.Clock{},
+		start: -1,
+		end:   ev.last(),
+		Clock: Clock{ID: r.ID, What: r.What, From: from, To: r.To, Clause: r.Clause},
+	}
 }
 
 // intervalRuns returns the deadlines of a register that is due a fixed span after its last record. Each record starts a
@@ -102,7 +107,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 			if _, twice := done[name]; !twice {
 				done[name] = i
 			}
-			if day, err := time.ParseInLocation(periodLayout(r.Each), name, now.Location()); err == nil && day.Before(first) {
+			if day, err := time.ParseInLocation(periodLayout(r.Each), name,
+				now.Location()); err == nil && day.Before(first) {
 				first = day
 			}
 		}

@@ -71,7 +71,8 @@ func (ev *evaluator) refuseStepOrder(i int) *Refusal {
 		}
 		for before, s := range p.Steps[:n-1] {
 			if !s.May && !done[before+1] {
-				r := newRefusal(WrongOrder, plan.StepClause(p.Clause, before+1), s.Do.ZH+" | step "+strconv.Itoa(before+1))
+				r := newRefusal(WrongOrder, plan.StepClause(p.Clause, before+1),
+					s.Do.ZH+" | step "+strconv.Itoa(before+1))
 				r.Step = plan.StepClause(p.Clause, n)
 				return r
 			}

@@ -195,7 +195,9 @@ func (ev *evaluator) addChains(v *View) {
 	if at := ev.latestWarning(ev.last()); at >= 0 {
 		c := ev.warningChain(at)
 		add(c, func(n int) bool {
-			return slices.ContainsFunc(ev.events, func(e Event) bool { return e.What == c.Steps[n].Event.EN && ev.hasRole(e.By, c.Steps[n].Who) })
+			return slices.ContainsFunc(ev.events, func(e Event) bool {
+				return e.What == c.Steps[n].Event.EN && ev.hasRole(e.By, c.Steps[n].Who)
+			})
 		})
 	}
 	for n := range ev.Plan.Chains {

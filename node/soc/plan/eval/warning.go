@@ -70,7 +70,8 @@ func (ev *evaluator) Colours() []plan.Colour { return ev.Plan.Warning.Colours }
 // severe of the two colours.
 func (ev *evaluator) warningChain(i int) *plan.Chain {
 	level := ev.colourOf(i).Level
-	if before := ev.latestWarning(i - 1); before >= 0 && ev.events[before].What != warningCleared && ev.events[i].What != warningProposed {
+	if before := ev.latestWarning(i - 1); before >= 0 && ev.events[before].What != warningCleared &&
+		ev.events[i].What != warningProposed {
 		if l := ev.colourOf(before).Level; l != 0 && l < level {
 			level = l
 		}
@@ -100,7 +101,8 @@ func (ev *evaluator) refuseWarning(i int) (role, order *Refusal) {
 		return nil, nil
 	}
 	if e.By != "" && !slices.ContainsFunc(places, func(p chainPosition) bool { return ev.hasRole(e.By, p.role) }) {
-		return newRefusal(reason, c.Clause, ev.describeStep(plan.Sign{Event: plan.Word{EN: what}, Who: places[0].role})), nil
+		return newRefusal(reason, c.Clause,
+			ev.describeStep(plan.Sign{Event: plan.Word{EN: what}, Who: places[0].role})), nil
 	}
 	for _, s := range c.Steps[:places[0].step] {
 		if s.Event.EN == warningProposed && !ev.wasProposed(i) {

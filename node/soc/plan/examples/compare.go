@@ -103,7 +103,8 @@ func (c *comparison) checkClocks(e *Expect) {
 func (c *comparison) matchesClock(w Clock, k eval.Clock, to []string) bool {
 	same := func(want, have string) bool { return want == "" || want == have }
 	receivers := slices.Concat(w.To, w.ToAny)
-	return emptyOrEqual(w.What, k.What) && same(roleName(c.plan, w.From), k.From) && same(w.Via, k.Via) && same(w.Clause, k.Clause) &&
+	return emptyOrEqual(w.What, k.What) && same(roleName(c.plan, w.From), k.From) && same(w.Via, k.Via) &&
+		same(w.Clause, k.Clause) &&
 		(w.ToAny == nil || k.Any) && (w.Optional == nil || *w.Optional == k.May) &&
 		!slices.ContainsFunc(receivers, func(r string) bool { return !slices.Contains(to, roleName(c.plan, r)) }) &&
 		sameTime(w.Start, plan.Due{At: k.Start}) && sameTime(w.Due, k.Due) && sameTime(w.Remind, k.Remind) &&
@@ -135,7 +136,8 @@ func (c *comparison) describeSimilar(w Clock, all []eval.Clock) string {
 	var near []string
 	for _, k := range all {
 		if emptyOrEqual(w.What, k.What) && (w.From == "" || w.From == k.From) {
-			near = append(near, fmt.Sprintf("%s from %q to %s%s start %s due %s%s", k.ID, k.From, joinNames(k.To), k.Via, k.Start.Format("01-02 15:04"), k.Due.At.Format("2006-01-02 15:04"), k.Due.Word))
+			near = append(near, fmt.Sprintf("%s from %q to %s%s start %s due %s%s", k.ID, k.From, joinNames(k.To),
+				k.Via, k.Start.Format("01-02 15:04"), k.Due.At.Format("2006-01-02 15:04"), k.Due.Word))
 		}
 	}
 	if near == nil {
@@ -146,7 +148,16 @@ func (c *comparison) describeSimilar(w Clock, all []eval.Clock) string {
 
 func (c Clock) String() string {
 	var parts []string
-	for _, p := range [][2]string{{"", c.What}, {"from ", c.From}, {"to ", strings.Join(slices.Concat(c.To, c.ToAny), ", ")}, {"via ", c.Via}, {"start ", c.Start}, {"due ", c.Due}, {"for ", c.Day + c.Month + c.Year}, {"by ", c.Clause}} {
+	for _, p := range [][2]string{
+		{"", c.What},
+		{"from ", c.From},
+		{"to ", strings.Join(slices.Concat(c.To, c.ToAny), ", ")},
+		{"via ", c.Via},
+		{"start ", c.Start},
+		{"due ", c.Due},
+		{"for ", c.Day + c.Month + c.Year},
+		{"by ", c.Clause},
+	} {
 		if p[1] != "" {
 			parts = append(parts, p[0]+p[1])
 		}
@@ -215,7 +226,8 @@ func (c *comparison) checkChain(want []Sign) {
 	for _, chain := range c.view.Chains {
 		at := 0
 		for _, s := range slices.Concat(chain.Steps, chain.Then) {
-			if at < len(want) && roleName(c.plan, want[at].Who) == s.Who && slices.Equal(stems(want[at].Does), stems(eval.Verb(s.Event.EN))) {
+			if at < len(want) && roleName(c.plan, want[at].Who) == s.Who &&
+				slices.Equal(stems(want[at].Does), stems(eval.Verb(s.Event.EN))) {
 				at++
 			}
 		}
@@ -230,7 +242,8 @@ func (c *comparison) checkEscalations(want []Escalation) {
 	have := slices.Clone(c.view.Escalations)
 	for _, w := range want {
 		i := slices.IndexFunc(have, func(t eval.Escalation) bool {
-			return sameTime(w.At, plan.Due{At: t.At}) && sameSet(w.To, t.To) && (w.Because == "" || w.Because == t.Because)
+			return sameTime(w.At, plan.Due{At: t.At}) && sameSet(w.To, t.To) &&
+				(w.Because == "" || w.Because == t.Because)
 		})
 		if i < 0 {
 			c.addDiff("nobody is told at %s: %s", w.At, w.Because)
@@ -252,8 +265,10 @@ func (c *comparison) checkWarning(w *Warning) {
 	if state == "" {
 		state = "none"
 	}
-	if state != w.Is || w.Colour != "" && w.Colour != have.Colour.EN || w.Level != "" && w.Level != c.plan.LevelKey(have.Colour.Level) {
-		c.addDiff("the warning is %s %s %s, expected %s %s %s", state, have.Colour.EN, c.plan.LevelKey(have.Colour.Level), w.Is, w.Colour, w.Level)
+	if state != w.Is || w.Colour != "" && w.Colour != have.Colour.EN ||
+		w.Level != "" && w.Level != c.plan.LevelKey(have.Colour.Level) {
+		c.addDiff("the warning is %s %s %s, expected %s %s %s", state, have.Colour.EN,
+			c.plan.LevelKey(have.Colour.Level), w.Is, w.Colour, w.Level)
 	}
 }
 
@@ -263,7 +278,8 @@ func (c *comparison) checkProcedure(e *Expect) {
 	}
 	var near []string
 	for _, p := range c.view.Procedures {
-		fits := e.Procedure == nil || e.Procedure.Clause == p.Clause && (e.Procedure.Steps == 0 || e.Procedure.Steps == len(p.Steps))
+		fits := e.Procedure == nil ||
+			e.Procedure.Clause == p.Clause && (e.Procedure.Steps == 0 || e.Procedure.Steps == len(p.Steps))
 		fits = fits && (e.Steps == nil || len(e.Steps) == len(p.Steps))
 		for i := 0; fits && i < len(e.Steps); i++ {
 			fits = matchesWord(e.Steps[i], p.Steps[i].Do)

@@ -88,7 +88,8 @@ func TestScopeAndLevelDecideOnReportAndWarning(t *testing.T) {
 		"several regions": {"upward warning", "upward warning", "upward warning", "upward warning"},
 	} {
 		for i, level := range []string{"I", "II", "III", "IV"} {
-			course, err := Play(plans["l"], calendar, &Scenario{Events: []map[string]any{{"at": "2026-08-24 09:00", "what": "verified", "level": level, "reach": reach}}})
+			course, err := Play(plans["l"], calendar,
+				&Scenario{Events: []map[string]any{{"at": "2026-08-24 09:00", "what": "verified", "level": level, "reach": reach}}})
 			if err != nil {
 				t.Fatal(err)
 			}

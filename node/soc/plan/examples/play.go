@@ -31,7 +31,11 @@ func Play(p *plan.Plan, c *plan.Calendar, s *Scenario) (*Result, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: facts: %w", s.File, err)
 	}
-	result := &Result{Case: k, Refused: map[string]*eval.Refusal{}, Now: time.Date(2026, 1, 1, 0, 0, 0, 0, chinatime.Zone())}
+	result := &Result{
+		Case:    k,
+		Refused: map[string]*eval.Refusal{},
+		Now:     time.Date(2026, 1, 1, 0, 0, 0, 0, chinatime.Zone()),
+	}
 	for n, fields := range s.Events {
 		e, err := parseEvent(p, fields, n+1)
 		if err != nil {
@@ -95,7 +99,8 @@ func Check(p *plan.Plan, c *plan.Calendar, s *Scenario) ([]string, error) {
 func unknownEvents(p *plan.Plan, result *Result) (list []string) {
 	for _, e := range result.Case.Events {
 		known := slices.ContainsFunc(p.Events, func(w plan.Word) bool { return w.EN == e.What })
-		if line := fmt.Sprintf("the plan has no event %q, so no rule applies to it", e.What); !known && !slices.Contains(list, line) {
+		if line := fmt.Sprintf("the plan has no event %q, so no rule applies to it",
+			e.What); !known && !slices.Contains(list, line) {
 			list = append(list, line)
 		}
 	}

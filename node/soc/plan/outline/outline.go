@@ -87,7 +87,10 @@ func Of(p *plan.Plan) *Outline {
 	for _, c := range p.Chains {
 		steps := slices.Concat(c.Steps, c.Then)
 		if i := slices.IndexFunc(steps, func(s plan.Sign) bool { return s.Event.EN == c.Event }); i >= 0 {
-			o.addCell(&o.Chains, Row{Name: Word(c.Subject)}, c.Levels, Outcome{Text: localize(p, "role", steps[i].Who), Clause: c.Clause})
+			o.addCell(&o.Chains, Row{Name: Word(c.Subject)}, c.Levels, Outcome{
+				Text:   localize(p, "role", steps[i].Who),
+				Clause: c.Clause,
+			})
 		}
 	}
 	for _, x := range p.Procedures {
@@ -137,7 +140,8 @@ func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 		}
 		row.Name, answer = q.Name, Word{fmt.Sprint(c.Least, " 以上"), fmt.Sprint(c.Least, " or more")}
 		if len(c.In) > 0 {
-			answer = join("或", " or ", slices.DeleteFunc(slices.Clone(q.Values), func(v Word) bool { return !c.Holds(v.EN) })...)
+			answer = join("或",
+				" or ", slices.DeleteFunc(slices.Clone(q.Values), func(v Word) bool { return !c.Holds(v.EN) })...)
 		}
 	}
 	o.addCell(&o.Criteria, row, []plan.Level{r.Level}, Outcome{Rule: rule, Text: answer, Clause: r.Clause})
@@ -180,7 +184,14 @@ func spanText(p *plan.Plan, s plan.Span) Word {
 	if s.Word != "" {
 		return localize(p, "due", s.Word)
 	}
-	units := map[plan.Unit]string{plan.Minutes: "分钟", plan.Hours: "小时", plan.Days: "天", plan.Workdays: "个工作日", plan.Months: "个月", plan.Years: "年"}
+	units := map[plan.Unit]string{
+		plan.Minutes:  "分钟",
+		plan.Hours:    "小时",
+		plan.Days:     "天",
+		plan.Workdays: "个工作日",
+		plan.Months:   "个月",
+		plan.Years:    "年",
+	}
 	w := Word{fmt.Sprint(s.N, " ", units[s.Unit]), s.String()}
 	if s.N == 1 {
 		w.EN = w.EN[:len(w.EN)-1]

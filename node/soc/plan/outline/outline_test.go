@@ -44,7 +44,11 @@ func TestAnExample(t *testing.T) {
 		t.Fatal(err)
 	}
 	at := time.Date(2026, 12, 17, 14, 18, 0, 0, p.Zone)
-	got := Try(p, nil, Example{map[string]string{"class": "backdoor implantation", "object": "important", "loss": "fairly_large"}, at.Add(-54 * time.Minute), at})
+	got := Try(p, nil, Example{
+		map[string]string{"class": "backdoor implantation", "object": "important", "loss": "fairly_large"},
+		at.Add(-54 * time.Minute),
+		at,
+	})
 	var due []string
 	for _, c := range got.Clocks[1:] {
 		due = append(due, c.Due.Format("02 15:04"))

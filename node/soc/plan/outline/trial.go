@@ -53,13 +53,17 @@ func Try(p *plan.Plan, c *plan.Calendar, e Example) *Trial {
 	v := eval.Derive(p, c, k, now)
 	t := &Trial{Level: int(v.Level), Clause: v.Because}
 	t.Rule = 1 + slices.IndexFunc(slices.Concat(p.Levels.Tables...), func(r plan.Row) bool {
-		return r.Level == v.Level && !slices.ContainsFunc(r.If, func(c plan.Cond) bool { return !c.Holds(cmp.Or(e.Facts[c.Key], "false")) })
+		return r.Level == v.Level &&
+			!slices.ContainsFunc(r.If, func(c plan.Cond) bool { return !c.Holds(cmp.Or(e.Facts[c.Key], "false")) })
 	})
 	for _, x := range v.Clocks {
 		if year := x.Due.Ends().Year(); year < 1 || year > 9999 { // such a year cannot be shown or encoded as JSON
 			continue
 		}
-		t.Clocks = append(t.Clocks, Obligation{dutyText(p, x.What, x.Via), localize(p, "role", x.From), localize(p, "role", x.To...), x.Due.Ends(), localize(p, "due", x.Due.Word)})
+		t.Clocks = append(t.Clocks, Obligation{
+			dutyText(p, x.What, x.Via), localize(p, "role", x.From),
+			localize(p, "role", x.To...), x.Due.Ends(), localize(p, "due", x.Due.Word),
+		})
 	}
 	slices.SortStableFunc(t.Clocks, func(a, b Obligation) int { return a.Due.Compare(b.Due) })
 	for _, x := range v.Procedures {

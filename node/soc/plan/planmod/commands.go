@@ -50,7 +50,8 @@ func planListCommand() command.Command {
 				}
 				all = append(all, row{id, p.Name.ZH, len(p.Clocks), len(p.Gates), len(p.Registers)})
 			}
-			return command.PrintAll(f, all, []string{"id", "plan", "clocks>", "gates>", "registers>"}, func(r row) []any { return []any{r.ID, r.Name, r.Clocks, r.Gates, r.Lists} })
+			return command.PrintAll(f, all, []string{"id", "plan", "clocks>", "gates>", "registers>"},
+				func(r row) []any { return []any{r.ID, r.Name, r.Clocks, r.Gates, r.Lists} })
 		},
 	}
 }
@@ -145,7 +146,8 @@ func planError(err error) error {
 func planDiffCommand() command.Command {
 	return command.Command{
 		Name: "plan diff", Args: "OLD NEW [--json]", Summary: "compare two emergency plans",
-		Help: `Rules are matched by their ids, so their order and formatting do not matter. + was added, - removed, ~ changed.` + planNameHelp + `
+		Help: `Rules are matched by their ids, so their order and formatting do not matter. + was added, - removed, ~ changed.` +
+			planNameHelp + `
 
     fengsui plan diff default 440106.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
@@ -179,7 +181,9 @@ func planDiffCommand() command.Command {
 
 func planTryCommand() command.Command {
 	return command.Command{
-		Name: "plan try", Args: "EXAMPLE [--plan PLAN] [--at TIME]", Summary: "run an example case: who must do what by when, what is refused, who signs",
+		Name:    "plan try",
+		Args:    "EXAMPLE [--plan PLAN] [--at TIME]",
+		Summary: "run an example case: who must do what by when, what is refused, who signs",
 		Help: `An example is a text file: what is known of a case, and what happened when (docs/en/plan.md). Prints what the plan demands after the last event, or
 --at another time. --plan takes another plan than the one that the example names.` + planNameHelp + `
 
@@ -251,7 +255,8 @@ func printResult(e command.Env, p *plan.Plan, c *examples.Result) error {
 	if v.Level != 0 {
 		level = p.LevelKey(v.Level) + " " + p.Levels.Names[v.Level-1].ZH
 	}
-	if err := command.PrintPairs(e.Stdout, "time", c.Now.Format("2006-01-02 15:04"), "level", level+"  "+v.Because, "state", v.State.ZH); err != nil {
+	if err := command.PrintPairs(e.Stdout, "time", c.Now.Format("2006-01-02 15:04"), "level", level+"  "+v.Because,
+		"state", v.State.ZH); err != nil {
 		return err
 	}
 	clocks := terminal.NewTable("what", "who", "to", "how", "from", "due", "state", "clause")
@@ -263,7 +268,8 @@ func printResult(e command.Env, p *plan.Plan, c *examples.Result) error {
 		if !k.Start.IsZero() {
 			start = k.Start.Format("01-02 15:04")
 		}
-		clocks.Row(k.What.ZH, cmp.Or(p.ChineseName("role", k.From), "-"), roleNames(p, k.To), p.ChineseName("via", k.Via), start, dueText(p, k.Due), clockState(e, k, c.Now), k.Clause)
+		clocks.Row(k.What.ZH, cmp.Or(p.ChineseName("role", k.From), "-"), roleNames(p, k.To),
+			p.ChineseName("via", k.Via), start, dueText(p, k.Due), clockState(e, k, c.Now), k.Clause)
 	}
 	if _, err := fmt.Fprintln(e.Stdout); err != nil {
 		return err
@@ -274,12 +280,14 @@ func printResult(e command.Env, p *plan.Plan, c *examples.Result) error {
 	var b strings.Builder
 	for _, event := range c.Case.Events {
 		if verdict, ok := v.Verdicts[event.ID]; ok && verdict.Late {
-			b.WriteString(e.Sprintf("late     %s %s: %s\n", event.At.Format("01-02 15:04"), p.ChineseName("event", event.What), verdict.By.Round(time.Minute)))
+			b.WriteString(e.Sprintf("late     %s %s: %s\n", event.At.Format("01-02 15:04"),
+				p.ChineseName("event", event.What), verdict.By.Round(time.Minute)))
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(c.Refused)) {
 		r := c.Refused[id]
-		b.WriteString(e.Sprintf("refused  %s: %s %s %s %s\n", id, e.T(string(r.Reason)), r.Needs, strings.Join(r.Missing, ", "), r.Clause))
+		b.WriteString(e.Sprintf("refused  %s: %s %s %s %s\n", id, e.T(string(r.Reason)), r.Needs,
+			strings.Join(r.Missing, ", "), r.Clause))
 	}
 	for _, t := range v.Escalations {
 		b.WriteString(e.Sprintf("told     %s %s %s\n", t.At.Format("01-02 15:04"), roleNames(p, t.To), t.Because))
@@ -335,7 +343,9 @@ func clockState(e command.Env, k eval.Clock, now time.Time) string {
 
 func planExamplesCommand() command.Command {
 	return command.Command{
-		Name: "plan examples", Args: "FILE|DIR… [--plan PLAN] [--json]", Summary: "test an emergency plan against worked examples",
+		Name:    "plan examples",
+		Args:    "FILE|DIR… [--plan PLAN] [--json]",
+		Summary: "test an emergency plan against worked examples",
 		Help: `Runs every example against the plan that it names, or against --plan, and prints for each failure what the plan demands instead. Exit code 1 when an
 example fails. An unreadable example counts as a failure.` + planNameHelp + `
 
@@ -416,7 +426,8 @@ func exampleFiles(args []string) ([]string, error) {
 	var files []string
 	for _, arg := range args {
 		err := filepath.WalkDir(arg, func(path string, d fs.DirEntry, err error) error {
-			if err == nil && !d.IsDir() && (path == arg || filepath.Ext(path) == ".yaml" || filepath.Ext(path) == ".yml") {
+			if err == nil && !d.IsDir() &&
+				(path == arg || filepath.Ext(path) == ".yaml" || filepath.Ext(path) == ".yml") {
 				files = append(files, path)
 			}
 			return err

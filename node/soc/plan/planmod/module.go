@@ -16,5 +16,6 @@ func New() *Module { return &Module{} }
 func (m *Module) Spec() module.Spec { return module.Spec{Name: "emergency plans", Commands: commands} }
 
 func commands() []command.Command {
-	return command.WithOrder(110, planListCommand(), planShowCommand(), planCheckCommand(), planDiffCommand(), planTryCommand(), planExamplesCommand())
+	return command.WithOrder(110, planListCommand(), planShowCommand(), planCheckCommand(), planDiffCommand(),
+		planTryCommand(), planExamplesCommand())
 }

@@ -17,56 +17,61 @@ const periodHelp = `PERIOD is 2026-12, 2026-W51, 2026-H2, 2026, the days of a ke
 2026-12-26 is a daily report. _first or _accept after two days makes a first threat analysis or an acceptance report.`
 
 func reportStatsCommand() command.Command {
-	return command.ForNode("report stats", "PERIOD [--units] [--json]", 1, 1, "count a period's alerts, tickets and incidents, by region or unit", periodHelp+`
+	return command.ForNode("report stats", "PERIOD [--units] [--json]", 1, 1,
+		"count a period's alerts, tickets and incidents, by region or unit", periodHelp+`
 
     fengsui report stats month --units`, func(f *command.Flags) command.Action {
-		units := f.Bool("units", false, "")
-		return func(ctx context.Context, c *api.Client) error {
-			summary, err := Statistics(ctx, c, f.Args[0])
-			if err != nil {
-				return err
-			}
-			f.Rows("regions")
-			if *units {
-				f.Rows("units")
-			}
-			if *f.JSON {
-				return command.PrintJSON(f.Env.Stdout, summary)
-			}
-			rows := summary.Regions
-			total := stats.Row{Name: f.T("total"), Counts: summary.Total}
-			if *units {
-				rows = summary.Units
-			}
-			if summary.Missing != nil {
-				total.Name += f.Sprintf(", without answers of %d sites", len(summary.Missing))
-			}
-			return command.PrintAll(f, append(rows, total), strings.Fields("name "+strings.Join(stats.Measures(), "> ")+">"), func(r stats.Row) []any {
-				cells := []any{cmp.Or(r.Name, f.T("others"))}
-				for _, m := range stats.Measures() {
-					cells = append(cells, r.Counts[m])
+			units := f.Bool("units", false, "")
+			return func(ctx context.Context, c *api.Client) error {
+				summary, err := Statistics(ctx, c, f.Args[0])
+				if err != nil {
+					return err
 				}
-				return cells
-			})
-		}
-	})
+				f.Rows("regions")
+				if *units {
+					f.Rows("units")
+				}
+				if *f.JSON {
+					return command.PrintJSON(f.Env.Stdout, summary)
+				}
+				rows := summary.Regions
+				total := stats.Row{Name: f.T("total"), Counts: summary.Total}
+				if *units {
+					rows = summary.Units
+				}
+				if summary.Missing != nil {
+					total.Name += f.Sprintf(", without answers of %d sites", len(summary.Missing))
+				}
+				return command.PrintAll(f, append(rows, total),
+					strings.Fields("name "+strings.Join(stats.Measures(), "> ")+">"), func(r stats.Row) []any {
+						cells := []any{cmp.Or(r.Name, f.T("others"))}
+						for _, m := range stats.Measures() {
+							cells = append(cells, r.Counts[m])
+						}
+						return cells
+					})
+			}
+		})
 }
 
 func reportListCommand() command.Command {
-	return command.ForNode("report list", "[--below] [--json]", 0, 0, "list weekly, monthly and other periodic reports", `Lists the site's own reports and those from above; with --below, those of the sites below.
+	return command.ForNode("report list", "[--below] [--json]", 0, 0,
+		"list weekly, monthly and other periodic reports",
+		`Lists the site's own reports and those from above; with --below, those of the sites below.
 
     fengsui report list`, func(f *command.Flags) command.Action {
-		below := f.Bool("below", false, "")
-		return func(ctx context.Context, c *api.Client) error {
-			list, err := Reports(ctx, c, *below)
-			if err != nil {
-				return err
+			below := f.Bool("below", false, "")
+			return func(ctx context.Context, c *api.Client) error {
+				list, err := Reports(ctx, c, *below)
+				if err != nil {
+					return err
+				}
+				return command.PrintAll(f, list, []string{"report", "state", "read>", "title…"},
+					func(e periodic.Entry) []any {
+						return []any{e.ID, command.Word(e.State), fmt.Sprint(e.Receipts, "/", e.Receivers), e.Title.ZH}
+					})
 			}
-			return command.PrintAll(f, list, []string{"report", "state", "read>", "title…"}, func(e periodic.Entry) []any {
-				return []any{e.ID, command.Word(e.State), fmt.Sprint(e.Receipts, "/", e.Receivers), e.Title.ZH}
-			})
-		}
-	})
+		})
 }
 
 // showingReport returns an action that prints the report that call returns.
@@ -86,12 +91,19 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 				may[i] += "（" + f.T(action) + "）"
 			}
 		}
-		lines := []any{"report", v.ID + "  " + v.Title.ZH, "state", command.Word(v.State), "you may", strings.Join(may, ", "), "digest", v.Digest}
+		lines := []any{
+			"report", v.ID + "  " + v.Title.ZH,
+			"state", command.Word(v.State),
+			"you may", strings.Join(may, ", "),
+			"digest", v.Digest,
+		}
 		if v.Figures.Missing != nil {
 			lines = append(lines, "no answer", strings.Join(v.Figures.Missing, ", "))
 		}
 		for _, s := range v.Sections {
-			lines = append(lines, sectionName(f, &s), cmp.Or(api.Wording{ZH: s.Gap.ZH, EN: s.Gap.EN}.In(f.Env.Lang()), strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " "), "-"))
+			lines = append(lines, sectionName(f, &s),
+				cmp.Or(api.Wording{ZH: s.Gap.ZH, EN: s.Gap.EN}.In(f.Env.Lang()),
+					strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " "), "-"))
 		}
 		for _, s := range v.Steps {
 			lines = append(lines, s.Action, command.FormatTime(s.At)+"  "+s.Who.Name)
@@ -109,24 +121,31 @@ func sectionName(f *command.Flags, s *periodic.Section) string {
 }
 
 func reportNewCommand() command.Command {
-	return command.ForNode("report new", "PERIOD [--json]", 1, 1, "draft the report of a period, with its numbers and suggested texts", periodHelp+`
+	return command.ForNode("report new", "PERIOD [--json]", 1, 1,
+		"draft the report of a period, with its numbers and suggested texts", periodHelp+`
 If the period already has a report, that one is shown.
 
     fengsui report new month`, func(f *command.Flags) command.Action {
-		return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) { return BeginReport(ctx, c, f.Args[0]) })
-	})
+			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+				return BeginReport(ctx, c, f.Args[0])
+			})
+		})
 }
 
 func reportShowCommand() command.Command {
-	return command.ForNode("report show", "REPORT [--json]", 1, 1, "show a report: texts, signatures, receipts", `Its tables are in: report print REPORT tables.xlsx.
+	return command.ForNode("report show", "REPORT [--json]", 1, 1, "show a report: texts, signatures, receipts",
+		`Its tables are in: report print REPORT tables.xlsx.
 
     fengsui report show 440106-2026-12`, func(f *command.Flags) command.Action {
-		return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) { return Report(ctx, c, f.Args[0]) })
-	})
+			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+				return Report(ctx, c, f.Args[0])
+			})
+		})
 }
 
 func reportWriteCommand() command.Command {
-	return command.ForNode("report write", "REPORT SECTION TEXT [--replace] [--yes] [--json]", 3, 3, "write the text of a section of a draft",
+	return command.ForNode("report write", "REPORT SECTION TEXT [--replace] [--yes] [--json]", 3, 3,
+		"write the text of a section of a draft",
 		`SECTION is overview, regions, units, incidents, risks, fixes or next. {告警}, {事件} and the like are placeholders for numbers. A suggested text is
 replaced; what a person has written stays above the new text, unless you --replace it.
 
@@ -140,7 +159,8 @@ replaced; what a person has written stays above the new text, unless you --repla
 				edit := periodic.Edit{Body: f.Args[2]}
 				for _, s := range v.Sections {
 					if s.ID == f.Args[1] && *replace {
-						if err := f.Confirm("The text of the section %s of report %s will be replaced.", s.ID, v.ID); err != nil {
+						if err := f.Confirm("The text of the section %s of report %s will be replaced.", s.ID,
+							v.ID); err != nil {
 							return v, err
 						}
 						edit.Seen = s.Version
@@ -152,7 +172,8 @@ replaced; what a person has written stays above the new text, unless you --repla
 }
 
 func reportActCommand() command.Command {
-	return command.ForNode("report act", "REPORT ACTION [--reason TEXT] [--issuer OFFICE] [--units] [--yes] [--json]", 2, 2, "move a report forward or back in its workflow",
+	return command.ForNode("report act", "REPORT ACTION [--reason TEXT] [--issuer OFFICE] [--units] [--yes] [--json]",
+		2, 2, "move a report forward or back in its workflow",
 		`ACTION is recount, discard, submit, return, send, read or correct. Reviewing and issuing are done in the console, where people sign with their own keys.
 With submit, --issuer names the office under the masthead and --units sends it to the site's units too.
 
@@ -170,39 +191,51 @@ With submit, --issuer names the office under the masthead and --units sends it t
 						return periodic.View{}, err
 					}
 				}
-				return ActOnReport(ctx, c, f.Args[0], periodic.Request{Action: f.Args[1], Reason: *reason, Issuer: *issuer, Units: *units})
+				return ActOnReport(ctx, c, f.Args[0], periodic.Request{
+					Action: f.Args[1],
+					Reason: *reason,
+					Issuer: *issuer,
+					Units:  *units,
+				})
 			})
 		})
 }
 
 func reportCheckCommand() command.Command {
-	return command.ForNode("report check", "REPORT [--json]", 1, 1, "rerun the queries behind a report's numbers", `Lists the numbers that differ now. Exit code 1 when there is one.
+	return command.ForNode("report check", "REPORT [--json]", 1, 1, "rerun the queries behind a report's numbers",
+		`Lists the numbers that differ now. Exit code 1 when there is one.
 
     fengsui report check 440106-2026-12`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			check, err := CheckReport(ctx, c, f.Args[0])
-			switch {
-			case err != nil:
-				return err
-			case *f.JSON:
-				err = command.PrintJSON(f.Env.Stdout, check)
-			default:
-				lines := []any{"equal", f.Sprintf("%d of %d numbers", check.Numbers-len(check.Differ), check.Numbers), "totals tie", command.Word(fmt.Sprint(check.Ties))}
-				for _, d := range check.Differ {
-					lines = append(lines, d.Measure, f.Sprintf("%s: %d, now %d", cmp.Or(d.Row, f.T("total")), d.Was, d.Is))
+			return func(ctx context.Context, c *api.Client) error {
+				check, err := CheckReport(ctx, c, f.Args[0])
+				switch {
+				case err != nil:
+					return err
+				case *f.JSON:
+					err = command.PrintJSON(f.Env.Stdout, check)
+				default:
+					lines := []any{
+						"equal", f.Sprintf("%d of %d numbers", check.Numbers-len(check.Differ), check.Numbers),
+						"totals tie", command.Word(fmt.Sprint(check.Ties)),
+					}
+					for _, d := range check.Differ {
+						lines = append(lines, d.Measure,
+							f.Sprintf("%s: %d, now %d", cmp.Or(d.Row, f.T("total")), d.Was, d.Is))
+					}
+					err = command.PrintPairs(f.Env.Stdout,
+						append(lines, "no answer", cmp.Or(strings.Join(check.Missing, ", "), "-"))...)
 				}
-				err = command.PrintPairs(f.Env.Stdout, append(lines, "no answer", cmp.Or(strings.Join(check.Missing, ", "), "-"))...)
+				if err == nil && (check.Differ != nil || !check.Ties) {
+					return command.Exit(command.ExitFailed)
+				}
+				return err
 			}
-			if err == nil && (check.Differ != nil || !check.Ties) {
-				return command.Exit(command.ExitFailed)
-			}
-			return err
-		}
-	})
+		})
 }
 
 func reportPrintCommand() command.Command {
-	return command.ForNode("report print", "REPORT|CASE FILE [--form FORM] [--yes]", 2, 2, "print a periodic report, or a form of a case, as an official document",
+	return command.ForNode("report print", "REPORT|CASE FILE [--form FORM] [--yes]", 2, 2,
+		"print a periodic report, or a form of a case, as an official document",
 		`FILE ends in .pdf or .docx, or in .xlsx for the tables of a periodic report. With --form it is a case's: the name of a form for its draft, or the ID
 of a report or approval.
 
@@ -215,7 +248,9 @@ of a report or approval.
 						return casesmod.PrintCaseDocument(ctx, c, f.Args[0], *form, format)
 					}, "pdf", "docx")
 				}
-				return casesmod.SaveDocument(f, func(format string) ([]byte, error) { return PrintReport(ctx, c, f.Args[0], format) }, "pdf", "docx", "xlsx")
+				return casesmod.SaveDocument(f,
+					func(format string) ([]byte, error) { return PrintReport(ctx, c, f.Args[0], format) }, "pdf",
+					"docx", "xlsx")
 			}
 		})
 }

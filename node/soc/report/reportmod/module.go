@@ -54,8 +54,15 @@ func New(tree *tree.Tree, dispatch *dispatchmod.Module, triage *triagemod.Module
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
 	return module.Spec{
-		Name:   "reports",
-		Tables: []module.Table{{Name: schema.TableReports, Kinds: report.Kinds(), Table: report.NewTable(), Audit: map[uint16]audit.Subject{report.KindWrite: {Describe: report.DescribeCommand}}}},
+		Name: "reports",
+		Tables: []module.Table{
+			{
+				Name:  schema.TableReports,
+				Kinds: report.Kinds(),
+				Table: report.NewTable(),
+				Audit: map[uint16]audit.Subject{report.KindWrite: {Describe: report.DescribeCommand}},
+			},
+		},
 		Routes: m.routes, Commands: commands, Open: m.open,
 	}
 }
@@ -63,7 +70,14 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = m.newService()
-	m.Lifecycle.Add(lifecycle.Service{Name: "reports", Order: 210, Budget: 3 * time.Second, Run: m.runReports, Restart: true, Why: "it hands messages to notification"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "reports",
+		Order:   210,
+		Budget:  3 * time.Second,
+		Run:     m.runReports,
+		Restart: true,
+		Why:     "it hands messages to notification",
+	})
 	return nil
 }
 
@@ -73,25 +87,42 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.WithOrder(130, reportStatsCommand(), reportListCommand(), reportNewCommand(), reportShowCommand(), reportWriteCommand(), reportCheckCommand(),
+	return command.WithOrder(130, reportStatsCommand(), reportListCommand(), reportNewCommand(), reportShowCommand(),
+		reportWriteCommand(), reportCheckCommand(),
 		reportActCommand(), reportPrintCommand())
 }
 
 func (m *Module) newService() *report.Service {
 	return &report.Service{
 		Counter: &stats.Counter{
-			Site: m.Site, Tree: &m.Lineage, KeptDays: min(m.Config.History.Days, m.Config.Store.AlertDays), Sites: m.cases.Sites, Cases: m.cases.Engine.Each,
-			Workload: m.triage.Service.Workloads, Findings: m.Risk.Findings, EachFinding: m.Risk.EachFinding, Score: m.Risk.Score,
+			Site:        m.Site,
+			Tree:        &m.Lineage,
+			KeptDays:    min(m.Config.History.Days, m.Config.Store.AlertDays),
+			Sites:       m.cases.Sites,
+			Cases:       m.cases.Engine.Each,
+			Workload:    m.triage.Service.Workloads,
+			Findings:    m.Risk.Findings,
+			EachFinding: m.Risk.EachFinding,
+			Score:       m.Risk.Score,
 			Ask: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 				q.User = m.ActorName(ctx)
 				return m.tree.Hub.Ask(ctx, q)
 			},
 		},
-		Clock:    m.Clock,
-		Restored: restores.Open(m.Documents()).Last,
-		Name:     m.SiteName(), Ledger: m.Table(schema.TableReports), Sealer: m.Cred.Sealer, Settle: m.Settle, Post: m.cases.Engine.Log, Trust: m.Cred.Trust,
-		Mask: m.cases.Engine.Mask, Units: func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) }, Sign: m.cases.Sign, OnIssued: m.recordInRegister,
-		Registers: m.cases.Engine, Directory: m.dispatch.Service.Directory.View,
+		Clock:     m.Clock,
+		Restored:  restores.Open(m.Documents()).Last,
+		Name:      m.SiteName(),
+		Ledger:    m.Table(schema.TableReports),
+		Sealer:    m.Cred.Sealer,
+		Settle:    m.Settle,
+		Post:      m.cases.Engine.Log,
+		Trust:     m.Cred.Trust,
+		Mask:      m.cases.Engine.Mask,
+		Units:     func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) },
+		Sign:      m.cases.Sign,
+		OnIssued:  m.recordInRegister,
+		Registers: m.cases.Engine,
+		Directory: m.dispatch.Service.Directory.View,
 	}
 }
 
@@ -107,7 +138,8 @@ func (m *Module) recordInRegister(ctx context.Context, who report.Caller, h repo
 	if h.Period.Kind == stats.Month {
 		entry.Attrs = map[string]string{stats.Month: h.Period.Name}
 	}
-	if _, err := m.cases.Engine.Record(ctx, who.Caller, h.Period.Kind, entry); err != nil && !errors.Is(err, cases.ErrUnknown) {
+	if _, err := m.cases.Engine.Record(ctx, who.Caller, h.Period.Kind,
+		entry); err != nil && !errors.Is(err, cases.ErrUnknown) {
 		m.Log.Warn("a report is issued but not in the plan's register: enter it there", "report", h.ID, "error", err)
 	}
 }

@@ -36,10 +36,18 @@ type NewReport struct {
 	Period string `json:"period" maxLength:"30" doc:"2026-12, 2026-W51, 2026-H2, 2026, 2026-12-26, 2026-10-01_2026-10-07, the same with _first or _accept; week, month, half or year for the present one"`
 }
 
-func handleReport[I, O any](s *api.Router, engine casesmod.CasesPort, o api.Operation, f func(context.Context, report.Caller, *I) (O, error)) {
+func handleReport[I, O any](
+	s *api.Router,
+	engine casesmod.CasesPort,
+	o api.Operation,
+	f func(context.Context, report.Caller, *I) (O, error),
+) {
 	casesmod.HandleCase(s, engine, o, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
 		session := api.CallerOf(ctx).Session
-		out, err := f(ctx, report.Caller{Caller: who, Leader: session != nil && slices.Contains(session.Account.Roles, user.RoleLeader)}, in)
+		out, err := f(ctx, report.Caller{
+			Caller: who,
+			Leader: session != nil && slices.Contains(session.Account.Roles, user.RoleLeader),
+		}, in)
 		return out, reportProblem(err)
 	})
 }
@@ -82,7 +90,12 @@ func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.
 			Site   identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
 		}
 	)
-	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteTrend, ID: "statistics-trend", Summary: "Incidents, and the times to detect and respond, over twelve months"},
+	casesmod.HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteTrend,
+		ID:      "statistics-trend",
+		Summary: "Incidents, and the times to detect and respond, over twelve months",
+	},
 		forStaff(func(ctx context.Context, in *trend) ([]stats.TrendMonth, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
@@ -90,17 +103,31 @@ func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.
 			}
 			return reports.Trend(ctx, in.Scope, p, time.Now())
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteIndicators, ID: "indicators-sheet", Summary: "The computed indicators of a performance assessment"},
+	casesmod.HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteIndicators,
+		ID:      "indicators-sheet",
+		Summary: "The computed indicators of a performance assessment",
+	},
 		forStaff(func(ctx context.Context, in *sheet) (report.Indicators, error) {
 			return reports.Indicators(ctx, in.Period)
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{Method: "POST", Path: RouteIndicators, ID: "record-indicators", Summary: "Enter the indicators of a period into the register kpi"},
+	casesmod.HandleCase(s, engine, api.Operation{
+		Method:  "POST",
+		Path:    RouteIndicators,
+		ID:      "record-indicators",
+		Summary: "Enter the indicators of a period into the register kpi",
+	},
 		func(ctx context.Context, who cases.Caller, in *api.Body[NewReport]) (cases.RecordList, error) {
 			return forStaff(func(ctx context.Context, in *NewReport) (cases.RecordList, error) {
 				return reports.Assess(ctx, who, in.Period)
 			})(ctx, who, &in.Body)
 		})
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteFiledPlan, ID: "filed-plan", Summary: "The text of a plan that a site has filed"},
+	casesmod.HandleFile(s, engine, api.Operation{
+		Path:    RouteFiledPlan,
+		ID:      "filed-plan",
+		Summary: "The text of a plan that a site has filed",
+	},
 		func(ctx context.Context, who cases.Caller, in *filing) (string, []byte, error) {
 			text, err := engine.FiledPlan(ctx, who, in.Site, in.ID, in.Record)
 			return "plan.yaml", text, err
@@ -134,7 +161,12 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			Format string `query:"format" enum:"pdf,docx,xlsx" default:"pdf"`
 		}
 	)
-	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteStatistics, ID: "statistics", Summary: "Alerts and cases of a period, by region and unit"},
+	casesmod.HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteStatistics,
+		ID:      "statistics",
+		Summary: "Alerts and cases of a period, by region and unit",
+	},
 		forStaff(func(ctx context.Context, in *period) (*stats.Figures, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
@@ -142,7 +174,12 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			}
 			return svc.Statistics(ctx, in.Scope, p, time.Now())
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteOverview, ID: "statistics-overview", Summary: "A period beside the one before, with the response and posture of each region"},
+	casesmod.HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteOverview,
+		ID:      "statistics-overview",
+		Summary: "A period beside the one before, with the response and posture of each region",
+	},
 		forStaff(func(ctx context.Context, in *period) (*stats.Overview, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
@@ -150,31 +187,72 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			}
 			return svc.Overview(ctx, in.Scope, p, time.Now())
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteStatisticCases, ID: "statistic-cases", Summary: "The cases behind a number"},
-		forStaff(func(ctx context.Context, in *stats.Selector) (stats.CaseList, error) { return svc.CasesFor(ctx, *in) }))
-	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteReportCheck, ID: "check-report", Summary: "Ask the questions behind a report's numbers again"},
+	casesmod.HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteStatisticCases,
+		ID:      "statistic-cases",
+		Summary: "The cases behind a number",
+	},
+		forStaff(func(ctx context.Context, in *stats.Selector) (stats.CaseList, error) {
+			return svc.CasesFor(ctx, *in)
+		}))
+	casesmod.HandleCase(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteReportCheck,
+		ID:      "check-report",
+		Summary: "Ask the questions behind a report's numbers again",
+	},
 		forStaff(func(ctx context.Context, in *which) (stats.Check, error) { return svc.Check(ctx, in.ID) }))
-	handleReport(s, engine, api.Operation{Method: "GET", Path: RouteReports, ID: "reports", Summary: "The newest 300 periodic reports"},
+	handleReport(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteReports,
+		ID:      "reports",
+		Summary: "The newest 300 periodic reports",
+	},
 		func(_ context.Context, who report.Caller, in *whose) ([]report.Entry, error) {
 			return svc.List(who, in.Below)
 		})
-	handleReport(s, engine, api.Operation{Method: "POST", Path: RouteReports, ID: "begin-report", Summary: "Draft the report of a period, unless there is one"},
+	handleReport(s, engine, api.Operation{
+		Method:  "POST",
+		Path:    RouteReports,
+		ID:      "begin-report",
+		Summary: "Draft the report of a period, unless there is one",
+	},
 		func(ctx context.Context, who report.Caller, in *api.Body[NewReport]) (report.View, error) {
 			return svc.Begin(ctx, who, in.Body.Period)
 		})
-	handleReport(s, engine, api.Operation{Method: "GET", Path: RouteReport, ID: "report", Summary: "A periodic report, and what can be done"},
+	handleReport(s, engine, api.Operation{
+		Method:  "GET",
+		Path:    RouteReport,
+		ID:      "report",
+		Summary: "A periodic report, and what can be done",
+	},
 		func(_ context.Context, who report.Caller, in *which) (report.View, error) {
 			return svc.View(who, in.ID)
 		})
-	handleReport(s, engine, api.Operation{Method: "PUT", Path: RouteReportSection, ID: "write-report", Summary: "Write the text of a section"},
+	handleReport(s, engine, api.Operation{
+		Method:  "PUT",
+		Path:    RouteReportSection,
+		ID:      "write-report",
+		Summary: "Write the text of a section",
+	},
 		func(ctx context.Context, who report.Caller, in *edit) (report.View, error) {
 			return svc.Write(ctx, who, in.ID, in.Section, in.Body)
 		})
-	handleReport(s, engine, api.Operation{Method: "POST", Path: RouteReportActions, ID: "act-on-report", Summary: "Submit, sign, return, correct or receipt a report"},
+	handleReport(s, engine, api.Operation{
+		Method:  "POST",
+		Path:    RouteReportActions,
+		ID:      "act-on-report",
+		Summary: "Submit, sign, return, correct or receipt a report",
+	},
 		func(ctx context.Context, who report.Caller, in *action) (report.View, error) {
 			return svc.Act(ctx, who, in.ID, in.Body)
 		})
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteReportPrint, ID: "print-report", Summary: "A report as an official document, or its tables"},
+	casesmod.HandleFile(s, engine, api.Operation{
+		Path:    RouteReportPrint,
+		ID:      "print-report",
+		Summary: "A report as an official document, or its tables",
+	},
 		func(_ context.Context, who cases.Caller, in *printing) (string, []byte, error) {
 			file, err := svc.Print(report.Caller{Caller: who}, in.ID, in.Format)
 			return in.ID + "." + in.Format, file, reportProblem(err)

@@ -29,9 +29,25 @@ func TestABacklogBeyondTheLimitLosesItsOldestAlerts(t *testing.T) {
 	sealer, codec := must(gmcrypto.NewSealer(make([]byte, gmcrypto.DataKeySize))), must(journal.NewCodec())
 	for n := uint64(1); n <= 5; n++ {
 		id, at := journal.ID(fmt.Appendf(nil, "%016d", n)), time.Now().UnixNano()
-		payload := must(alertcodec.EncodeAlert(&wire.Alert{Id: id[:], Timestamp: at, Detected: at, Detector: "signature", SignatureId: n, Severity: 2, Node: "n1", Count: 1}))
+		payload := must(alertcodec.EncodeAlert(&wire.Alert{
+			Id:          id[:],
+			Timestamp:   at,
+			Detected:    at,
+			Detector:    "signature",
+			SignatureId: n,
+			Severity:    2,
+			Node:        "n1",
+			Count:       1,
+		}))
 		b := must(codec.Form([]journal.Record{{ID: id, Type: alertcodec.TypeAlert, At: at, Parts: []journal.Part{{Tag: journal.What, Data: payload}}}}))
-		f := journal.Formed{Origin: "440106", Class: wire.ClassAlert, Process: journal.Process{1}, Number: n, Outline: b.Outline, Sealed: b.Seal(sealer, wire.ClassAlert)}
+		f := journal.Formed{
+			Origin:  "440106",
+			Class:   wire.ClassAlert,
+			Process: journal.Process{1},
+			Number:  n,
+			Outline: b.Outline,
+			Sealed:  b.Seal(sealer, wire.ClassAlert),
+		}
 		must(table.Propose(t.Context(), ledger.Command{Kind: journal.KindAppend, Body: f.Encode()}))
 	}
 	f := &Feed{BacklogMax: 2, Records: must(records.New(records.Config{Site: "440106", Ledger: table.Handle, Codec: codec, Sealer: sealer}))}

@@ -60,14 +60,40 @@ type Feed struct {
 // PartialGroup converts one alert to a group.
 func PartialGroup(a *api.Alert) *triage.Group {
 	g := &triage.Group{
-		Origin:   identity.Site(a.Origin),
-		GroupKey: triage.GroupKey{Detector: a.Detector, Rule: a.Rule, Indicator: a.Indicator, Entity: a.Entity, Source: a.SrcIP, Target: a.DestIP},
-		Level:    min(max(a.Level, 1), 4), Msg: a.Msg, Category: a.Category, Port: a.DestPort, Zone: a.Zone, Asset: a.Asset, Count: max(a.Count, 1),
-		TitleZH: strings.Join(a.Metadata["title_zh"], " "), Last: a.Detected, Received: a.Received, SourcePort: a.SrcPort, Packet: a.Time,
-		Roles: a.Roles, Stage: stageOf(a), Techniques: strings.Join(a.Metadata[correlate.LabelTechnique], " "),
-		Payload: correlate.PayloadOf(a.Detector, a.Metadata, a.Line), Family: correlate.FamilyOf(a.Metadata),
+		Origin: identity.Site(a.Origin),
+		GroupKey: triage.GroupKey{
+			Detector:  a.Detector,
+			Rule:      a.Rule,
+			Indicator: a.Indicator,
+			Entity:    a.Entity,
+			Source:    a.SrcIP,
+			Target:    a.DestIP,
+		},
+		Level:      min(max(a.Level, 1), 4),
+		Msg:        a.Msg,
+		Category:   a.Category,
+		Port:       a.DestPort,
+		Zone:       a.Zone,
+		Asset:      a.Asset,
+		Count:      max(a.Count, 1),
+		TitleZH:    strings.Join(a.Metadata["title_zh"], " "),
+		Last:       a.Detected,
+		Received:   a.Received,
+		SourcePort: a.SrcPort,
+		Packet:     a.Time,
+		Roles:      a.Roles,
+		Stage:      stageOf(a),
+		Techniques: strings.Join(a.Metadata[correlate.LabelTechnique], " "),
+		Payload:    correlate.PayloadOf(a.Detector, a.Metadata, a.Line),
+		Family:     correlate.FamilyOf(a.Metadata),
 	}
-	g.Buckets = category.Of(category.Signs{Detector: g.Detector, Class: g.Category, Stage: string(g.Stage), Techniques: g.Techniques, Port: g.Port})
+	g.Buckets = category.Of(category.Signs{
+		Detector:   g.Detector,
+		Class:      g.Category,
+		Stage:      string(g.Stage),
+		Techniques: g.Techniques,
+		Port:       g.Port,
+	})
 	if a.SID != 0 {
 		g.Rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
@@ -205,7 +231,9 @@ const groupingQuery = `| math floor((_time + %s) / 1d) as day
 | sort by (latest desc) limit %d`
 
 // Stored implements triage.Alerts.
-func (f *Feed) Stored(ctx context.Context, scope triage.Scope, from, to time.Time, limit int, visit func(*triage.Group)) error {
+func (f *Feed) Stored(
+	ctx context.Context, scope triage.Scope, from, to time.Time, limit int, visit func(*triage.Group),
+) error {
 	if f.Store == nil {
 		return triage.ErrNoStore
 	}
@@ -220,20 +248,21 @@ func (f *Feed) Stored(ctx context.Context, scope triage.Scope, from, to time.Tim
 		query += ") "
 	}
 	query += fmt.Sprintf(groupingQuery, triage.DayOffset, event.AlertEntity, limit)
-	return f.Store.Query(ctx, event.ClassAlert, victorialogs.Query{Query: query, Start: from, End: to}, func(r victorialogs.Row) error {
-		row := storedRow{}
-		if err := json.Unmarshal([]byte(r.Get("newest")), &row); err != nil {
-			return fmt.Errorf("read a group from the event store: %w", err)
-		}
-		for _, v := range r {
-			row[v.Name] = strings.Clone(v.Text)
-		}
-		for name, text := range row {
-			row[name] = f.Unseal(text)
-		}
-		visit(row.partialGroup())
-		return nil
-	})
+	return f.Store.Query(ctx, event.ClassAlert, victorialogs.Query{Query: query, Start: from, End: to},
+		func(r victorialogs.Row) error {
+			row := storedRow{}
+			if err := json.Unmarshal([]byte(r.Get("newest")), &row); err != nil {
+				return fmt.Errorf("read a group from the event store: %w", err)
+			}
+			for _, v := range r {
+				row[v.Name] = strings.Clone(v.Text)
+			}
+			for name, text := range row {
+				row[name] = f.Unseal(text)
+			}
+			visit(row.partialGroup())
+			return nil
+		})
 }
 
 // storedRow is a result row of the event store. Missing fields read as zero values.
@@ -258,15 +287,30 @@ func (s storedRow) label(name string) string { return strings.Join(s.labels(name
 
 func (s storedRow) partialGroup() *triage.Group {
 	a := api.Alert{
-		Origin: s["fengsui.site"], Detector: s["rule.ruleset"], Rule: s["rule.id"], Indicator: s["threat.indicator.name"], Entity: s[event.AlertEntity.String()],
-		SrcIP: s["source.ip"], DestIP: s["destination.ip"], DestPort: uint16(s.number("destination.port")), Msg: s["_msg"], Category: s["rule.category"],
-		Level: 5 - int(s.number("event.severity")), Count: s.number("matches"), Time: s.time("latest"), Detected: s.time("event.ingested"),
-		Zone: s.label("fengsui_zone"), Asset: s.label("fengsui_asset"), SrcPort: uint16(s.number("source.port")), Metadata: map[string][]string{},
+		Origin:    s["fengsui.site"],
+		Detector:  s["rule.ruleset"],
+		Rule:      s["rule.id"],
+		Indicator: s["threat.indicator.name"],
+		Entity:    s[event.AlertEntity.String()],
+		SrcIP:     s["source.ip"],
+		DestIP:    s["destination.ip"],
+		DestPort:  uint16(s.number("destination.port")),
+		Msg:       s["_msg"],
+		Category:  s["rule.category"],
+		Level:     5 - int(s.number("event.severity")),
+		Count:     s.number("matches"),
+		Time:      s.time("latest"),
+		Detected:  s.time("event.ingested"),
+		Zone:      s.label("fengsui_zone"),
+		Asset:     s.label("fengsui_asset"),
+		SrcPort:   uint16(s.number("source.port")),
+		Metadata:  map[string][]string{},
 	}
 	for _, name := range []string{correlate.LabelStage, correlate.LabelTactic, correlate.LabelTechnique} {
 		a.Metadata[name] = strings.Fields(s.label(name))
 	}
-	for _, name := range append(alertcodec.RoleLabels(), correlate.LabelTarget, alert.LabelOutcome, zone.LabelSource, zone.LabelDestination) {
+	for _, name := range append(alertcodec.RoleLabels(), correlate.LabelTarget, alert.LabelOutcome, zone.LabelSource,
+		zone.LabelDestination) {
 		a.Metadata[name] = s.labels(name)
 	}
 	a.Proto = strings.ToUpper(s["network.transport"])

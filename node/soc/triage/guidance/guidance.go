@@ -54,11 +54,24 @@ func SplitTitle(msg string) (prefix, name string) {
 }
 
 var snortFamilies = map[string]bool{
-	"APP": true, "BROWSER": true, "EXPLOIT": true, "FILE": true, "INDICATOR": true, "MALWARE": true, "OS": true, "POLICY": true, "PROTOCOL": true, "PUA": true, "SERVER": true,
+	"APP":       true,
+	"BROWSER":   true,
+	"EXPLOIT":   true,
+	"FILE":      true,
+	"INDICATOR": true,
+	"MALWARE":   true,
+	"OS":        true,
+	"POLICY":    true,
+	"PROTOCOL":  true,
+	"PUA":       true,
+	"SERVER":    true,
 }
 
 func isUpperCaseWord(s string) bool {
-	return s != "" && !strings.ContainsFunc(s, func(c rune) bool { return (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '_' && c != '-' })
+	return s != "" &&
+		!strings.ContainsFunc(s, func(c rune) bool {
+			return (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '_' && c != '-'
+		})
 }
 
 // Specificity scores how informative a message is: higher if it names a vulnerability, lower if it is informational or

@@ -44,11 +44,23 @@ func withReferences(values ...string) string {
 
 func TestReferencesLeadToWebPagesOnly(t *testing.T) {
 	for value, want := range map[string]string{
-		"cve,2021-44228": "https://www.cve.org/CVERecord?id=CVE-2021-44228", "CVE, CAN-2004-0001": "https://www.cve.org/CVERecord?id=CVE-2004-0001",
-		"url,example.org/a,b?c=d": "http://example.org/a,b?c=d", "url,HTTPS://example.org": "https://example.org", "url,example.org:8080/a": "http://example.org:8080/a",
-		"bugtraq,1234": "https://www.securityfocus.com/bid/1234", "md5," + strings.Repeat("a", 32): "https://www.virustotal.com/gui/file/" + strings.Repeat("a", 32),
-		"url,javascript:alert(1)": "", "url,javascript:1//a.b": "", "url,data:text/html,x": "", "url,ftp://example.org": "", "url,//example.org": "", "url,/alerts": "",
-		"url,good.example@bad.example": "", "md5,../../x": "", "cve,soon": "", "arachnids,28": "",
+		"cve,2021-44228":                 "https://www.cve.org/CVERecord?id=CVE-2021-44228",
+		"CVE, CAN-2004-0001":             "https://www.cve.org/CVERecord?id=CVE-2004-0001",
+		"url,example.org/a,b?c=d":        "http://example.org/a,b?c=d",
+		"url,HTTPS://example.org":        "https://example.org",
+		"url,example.org:8080/a":         "http://example.org:8080/a",
+		"bugtraq,1234":                   "https://www.securityfocus.com/bid/1234",
+		"md5," + strings.Repeat("a", 32): "https://www.virustotal.com/gui/file/" + strings.Repeat("a", 32),
+		"url,javascript:alert(1)":        "",
+		"url,javascript:1//a.b":          "",
+		"url,data:text/html,x":           "",
+		"url,ftp://example.org":          "",
+		"url,//example.org":              "",
+		"url,/alerts":                    "",
+		"url,good.example@bad.example":   "",
+		"md5,../../x":                    "",
+		"cve,soon":                       "",
+		"arachnids,28":                   "",
 	} {
 		if got := OfSignature("m", "", withReferences(value)).References; len(got) != 1 || got[0].URL != want {
 			t.Errorf("%s: %+v, want %q", value, got, want)
@@ -57,7 +69,8 @@ func TestReferencesLeadToWebPagesOnly(t *testing.T) {
 	if got := OfSignature("A (CVE-2021-44228) (CVE-2021-45046)", "", withReferences("cve,2021-44228")).References; len(got) != 2 {
 		t.Errorf("the title's and the rule's, each once: %+v", got)
 	}
-	if got := fmt.Sprint(OfSigma("t", "title: t\nreferences:\n  - https://example.org/a\n  - Internal research").References); got != "[{url https://example.org/a https://example.org/a} {url Internal research }]" {
+	if got := fmt.Sprint(OfSigma("t",
+		"title: t\nreferences:\n  - https://example.org/a\n  - Internal research").References); got != "[{url https://example.org/a https://example.org/a} {url Internal research }]" {
 		t.Error(got)
 	}
 }
@@ -66,7 +79,8 @@ func onlyWebPages(t *testing.T, value string) {
 	t.Helper()
 	list := append(OfSignature(value, "", withReferences(value)).References, OfSigma(value, "references:\n- "+value).References...)
 	for _, r := range list {
-		if u, err := url.Parse(r.URL); r.URL != "" && (err != nil || u.User != nil || !strings.HasPrefix(r.URL, "http://") && !strings.HasPrefix(r.URL, "https://")) {
+		if u, err := url.Parse(r.URL); r.URL != "" &&
+			(err != nil || u.User != nil || !strings.HasPrefix(r.URL, "http://") && !strings.HasPrefix(r.URL, "https://")) {
 			t.Errorf("%q leads to %q", value, r.URL)
 		}
 	}

@@ -63,7 +63,8 @@ func webAddress(s string) string {
 		s = "http://" + s
 	}
 	u, err := url.Parse(s)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || !strings.Contains(u.Hostname(), ".") || u.User != nil {
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || !strings.Contains(u.Hostname(), ".") ||
+		u.User != nil {
 		return ""
 	}
 	return u.String()
@@ -72,7 +73,8 @@ func webAddress(s string) string {
 type references []Reference
 
 func (re *references) add(kind, value string) {
-	if r := newReference(kind, value); r.Name != "" && len(kind)+len(value) <= maxReferenceBytes && len(*re) < referencesMax && !slices.Contains(*re, r) {
+	if r := newReference(kind, value); r.Name != "" && len(kind)+len(value) <= maxReferenceBytes &&
+		len(*re) < referencesMax && !slices.Contains(*re, r) {
 		*re = append(*re, r)
 	}
 }

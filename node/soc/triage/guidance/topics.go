@@ -12,7 +12,8 @@ var (
 		},
 		Text{
 			"核对受害主机是否运行受影响的软件和版本，查看响应及其随后的外连。存在漏洞的，先限制访问再安装补丁；有成功迹象的，隔离主机并转为安全事件。",
-			"Check whether the victim runs the affected version, and look at the response and at its later connections. If it is vulnerable, restrict access and patch it. On signs of success, isolate it and open an incident.",
+			"Check whether the victim runs the affected version, and look at the response and at its later " +
+				"connections. If it is vulnerable, restrict access and patch it. On signs of success, isolate it and open an incident.",
 		},
 	}
 	webAttack = topic{
@@ -23,7 +24,8 @@ var (
 		},
 		Text{
 			"查看请求与响应：响应含有数据库报错、文件内容或命令输出的，按攻击成功处置。封禁持续攻击的外部地址，并请应用的责任单位修复相应参数。",
-			"Read the request and the response: database errors, file contents or command output mean success. Block an outside address that persists, and have the application's owner fix the parameter.",
+			"Read the request and the response: database errors, file contents or command output mean success. " +
+				"Block an outside address that persists, and have the application's owner fix the parameter.",
 		},
 	}
 	webApp = topic{
@@ -78,7 +80,8 @@ var (
 		},
 		Text{
 			"定位内网主机及发起连接的进程，查杀并留存样本。确认感染的，隔离主机、封禁外部地址，并排查有相同告警的其他主机。",
-			"Find the internal host and the process, scan it and keep a sample. If it is infected, isolate it, block the outside address, and check other hosts with the same alert.",
+			"Find the internal host and the process, scan it and keep a sample. If it is infected, isolate it, " +
+				"block the outside address, and check other hosts with the same alert.",
 		},
 	}
 	control = topic{
@@ -89,7 +92,8 @@ var (
 		},
 		Text{
 			"隔离主机并封禁控制端地址，查明进程、启动项和入侵途径，更换该主机用过的口令。来源是 DNS 服务器或代理的，先从其日志找出真正的主机。",
-			"Isolate the host and block the server. Find the process, its persistence and the way in, and change the passwords used there. If the source is a DNS server or a proxy, find the real host in its log first.",
+			"Isolate the host and block the server. Find the process, its persistence and the way in, and " +
+				"change the passwords used there. If the source is a DNS server or a proxy, find the real host in its log first.",
 		},
 	}
 	targeted = topic{
@@ -166,7 +170,8 @@ var (
 		},
 		Text{
 			"确认是否为已授权的扫描，是则标为误报并抑制该来源。来源在内网的，排查其是否失陷；在外网的，关注其后续告警，并关闭不必要的端口。",
-			"If the scan is authorised, mark it as a false positive and suppress that source. Check an internal source for compromise. For an outside one, watch its later alerts and close unneeded ports.",
+			"If the scan is authorised, mark it as a false positive and suppress that source. Check an " +
+				"internal source for compromise. For an outside one, watch its later alerts and close unneeded ports.",
 		},
 	}
 	leak = topic{
@@ -188,7 +193,8 @@ var (
 		},
 		Text{
 			"检查服务可用性和带宽，限速或关闭被利用的服务。UDP 来源地址可能是伪造的，封禁前请核实；流量过大的，联系运营商清洗。",
-			"Check the service and the bandwidth, and rate-limit or close the abused service. UDP sources may be forged, so verify before blocking. Ask the carrier to filter a large flood.",
+			"Check the service and the bandwidth, and rate-limit or close the abused service. UDP sources may " +
+				"be forged, so verify before blocking. Ask the carrier to filter a large flood.",
 		},
 	}
 	mining = topic{

@@ -11,7 +11,8 @@ import (
 )
 
 func filterValues(f triage.Filter) url.Values {
-	v := api.Values("scope", string(f.Scope), "q", f.Text, "attack", string(f.Attack), "after", f.After, "bucket", f.Bucket, "source", f.Source, "target", f.Target, "system", f.System)
+	v := api.Values("scope", string(f.Scope), "q", f.Text, "attack", string(f.Attack), "after", f.After,
+		"bucket", f.Bucket, "source", f.Source, "target", f.Target, "system", f.System)
 	if f.MinCount > 0 {
 		v.Set("min_count", strconv.FormatUint(f.MinCount, 10))
 	}

@@ -20,7 +20,9 @@ const exampleGroup = "440106-20261225-9f2c41d07be3a6558c10"
 
 func triageListCommand() command.Command {
 	return command.Command{
-		Name: "triage list", Args: "[WORD…] [--site SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome OUTCOME,…] [--source NET] [--target NET] [--system NAME] [--min-count N] [--since TIME] [--until TIME] [--limit N] [--json]",
+		Name: "triage list",
+		Args: "[WORD…] [--site SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome " +
+			"OUTCOME,…] [--source NET] [--target NET] [--system NAME] [--min-count N] [--since TIME] [--until TIME] [--limit N] [--json]",
 		Summary: "list alert groups and their assignees",
 		Help: `A group is the alerts of one rule between one source and one target, at one site on one day. WORDs must occur in message, rule or addresses.
 States are open, taken, handed, false and done; levels go from 1 (critical) to 4 (low). A level is not the rule's priority, which
@@ -49,7 +51,13 @@ NET is an address or a network. --system takes a business system of the director
 				return err
 			}
 			split := func(s string) []string { return strings.Fields(strings.ReplaceAll(s, ",", " ")) }
-			filter := triage.Filter{Scope: triage.Scope(*scope), Text: strings.Join(f.Args, " "), States: split(*states), Levels: split(*levels), Limit: *limit}
+			filter := triage.Filter{
+				Scope:  triage.Scope(*scope),
+				Text:   strings.Join(f.Args, " "),
+				States: split(*states),
+				Levels: split(*levels),
+				Limit:  *limit,
+			}
 			filter.Attack, filter.Threats, filter.Outcomes = triage.ID(*attack), split(*threats), split(*outcomes)
 			filter.MinCount, filter.Source, filter.Target, filter.System = *minCount, *source, *target, *system
 			filter.From, err = command.ParseTime(*from)
@@ -70,10 +78,24 @@ NET is an address or a network. --system takes a business system of the director
 			}
 			defer e.Notef("%d of %d groups\n", len(list.Groups), list.Total)
 			if !list.Partial.IsZero() {
-				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n", command.FormatTime(list.Partial))
+				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n",
+					command.FormatTime(list.Partial))
 			}
-			return command.PrintAll(f, list.Groups, []string{"group", "last", "level", "count", "source", "attacker", "victim", "outcome", "state", "alert…"}, func(g triage.Group) []any {
-				return []any{string(g.ID), command.FormatTime(g.Last), command.Word(alert.Level(g.Level).String()), g.Count, g.Source, g.Attacker, g.Victim, command.Word(g.Outcome), formatStanding(e, g.Status), groupTitle(e, &g)}
+			return command.PrintAll(f, list.Groups, []string{
+				"group", "last", "level", "count", "source", "attacker", "victim", "outcome", "state", "alert…",
+			}, func(g triage.Group) []any {
+				return []any{
+					string(g.ID),
+					command.FormatTime(g.Last),
+					command.Word(alert.Level(g.Level).String()),
+					g.Count,
+					g.Source,
+					g.Attacker,
+					g.Victim,
+					command.Word(g.Outcome),
+					formatStanding(e, g.Status),
+					groupTitle(e, &g),
+				}
 			})
 		},
 	}
@@ -81,7 +103,9 @@ NET is an address or a network. --system takes a business system of the director
 
 func triageAttacksCommand() command.Command {
 	return command.Command{
-		Name: "triage attacks", Args: "[--site SITE] [--since TIME] [--json]", Summary: "show alert groups correlated into attacks, in order",
+		Name:    "triage attacks",
+		Args:    "[--site SITE] [--since TIME] [--json]",
+		Summary: "show alert groups correlated into attacks, in order",
 		Help: `Groups are one attack when the same attacker, or a machine that it has reached, goes through several stages. Breaches come first.
 
     fengsui triage attacks --since 72h` + command.NodeFlagsHelp,
@@ -122,12 +146,19 @@ func triageAttacksCommand() command.Command {
 func printAttack(f *command.Flags, a *triage.Attack) error {
 	defer fmt.Fprintln(f.Env.Stdout)
 	return errors.Join(
-		command.PrintPairs(f.Env.Stdout, "attack", f.Sprintf("%s: %s, %d alerts in %d groups", a.ID, command.Word(alert.Level(a.Level).String()), a.Alerts, a.Groups),
-			"attackers", strings.Join(a.Attackers, " "), "victims", strings.Join(a.Victims, " "), "outcome", command.Word(a.Outcome),
+		command.PrintPairs(f.Env.Stdout,
+			"attack", f.Sprintf("%s: %s, %d alerts in %d groups", a.ID, command.Word(alert.Level(a.Level).String()),
+				a.Alerts, a.Groups),
+			"attackers", strings.Join(a.Attackers, " "), "victims", strings.Join(a.Victims, " "),
+			"outcome", command.Word(a.Outcome),
 			"techniques", strings.Join(a.Techniques, " ")),
-		command.PrintAll(f, a.Steps, []string{"first", "stage", "source", "target", "count", "outcome", "alert…"}, func(g triage.Group) []any {
-			return []any{command.FormatTime(g.First), command.Word(g.Stage), g.Source, cmp.Or(g.Target, g.Entity), g.Count, command.Word(g.Outcome), groupTitle(f.Env, &g)}
-		}))
+		command.PrintAll(f, a.Steps, []string{"first", "stage", "source", "target", "count", "outcome", "alert…"},
+			func(g triage.Group) []any {
+				return []any{
+					command.FormatTime(g.First), command.Word(g.Stage), g.Source,
+					cmp.Or(g.Target, g.Entity), g.Count, command.Word(g.Outcome), groupTitle(f.Env, &g),
+				}
+			}))
 }
 
 func groupTitle(e command.Env, g *triage.Group) string {
@@ -144,7 +175,8 @@ func formatStanding(e command.Env, s triage.Status) string {
 func triageShowCommand() command.Command {
 	return command.Command{
 		Name: "triage show", Args: "ID [--json]", Summary: "show a group, and who did what about it at any tier",
-		Help: "ID is a group's, or that of one of its alerts.\n\n    fengsui triage show " + exampleGroup + command.NodeFlagsHelp,
+		Help: "ID is a group's, or that of one of its alerts.\n\n    fengsui triage show " + exampleGroup +
+			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			c, err := f.ParseAndDial(args, 1, 1, "the id of a group")
@@ -159,10 +191,14 @@ func triageShowCommand() command.Command {
 				return command.PrintJSON(e.Stdout, found)
 			}
 			g := found.Group
-			if err := command.PrintPairs(e.Stdout, "group", string(g.ID), "alert", groupTitle(e, &g), "source", g.Source, "target", cmp.Or(g.Target, g.Entity),
-				"attacker", cmp.Or(command.WithAssetName(g.Attacker, g.AttackerAsset), e.T("unknown")), "victim", cmp.Or(command.WithAssetName(g.Victim, g.VictimAsset), e.T("unknown")),
+			if err := command.PrintPairs(e.Stdout, "group", string(g.ID), "alert", groupTitle(e, &g),
+				"source", g.Source, "target", cmp.Or(g.Target, g.Entity),
+				"attacker", cmp.Or(command.WithAssetName(g.Attacker, g.AttackerAsset), e.T("unknown")),
+				"victim", cmp.Or(command.WithAssetName(g.Victim, g.VictimAsset), e.T("unknown")),
 				"outcome", cmp.Or(groupOutcome(e, g), e.T("unknown")),
-				"matches", e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)), "state", formatStanding(e, g.Status)); err != nil {
+				"matches",
+				e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)),
+				"state", formatStanding(e, g.Status)); err != nil {
 				return err
 			}
 			if d := found.Builtin; d != nil && e.Lang() == "zh" {
@@ -172,7 +208,12 @@ func triageShowCommand() command.Command {
 			}
 			fmt.Fprintln(e.Stdout)
 			return command.PrintAll(f, found.Acts, []string{"act", "at", "by", "what…"}, func(a triage.Act) []any {
-				return []any{a.ID, command.FormatTime(a.At), a.By.String(), describeAction(e, &a) + blockRefusalNote(ctx, e, c, &g, &a)}
+				return []any{
+					a.ID,
+					command.FormatTime(a.At),
+					a.By.String(),
+					describeAction(e, &a) + blockRefusalNote(ctx, e, c, &g, &a),
+				}
 			})
 		},
 	}
@@ -208,7 +249,8 @@ func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, g *tria
 	if a.Verb != triage.Block || a.Undone {
 		return ""
 	}
-	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin)) // a site above the deciding one has no such policy
+	// a site above the deciding one has no such policy
+	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin))
 	for _, n := range st.Nodes {
 		if n.State == "refused" && n.Site == string(g.Origin) {
 			return e.Sprintf(" (NOT IN FORCE: %s)", e.Message(n.Reason))
@@ -219,7 +261,9 @@ func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, g *tria
 
 func triageActCommand() command.Command {
 	return command.Command{
-		Name: "triage act", Args: "VERB GROUP… [--reason TEXT | --text TEXT] [--to NAME|SITE] [--suppress pair|source|target] [--duration 48h] [--address IP] [--confirm IP,…] [--over] [--yes] [--json]",
+		Name: "triage act",
+		Args: "VERB GROUP… [--reason TEXT | --text TEXT] [--to NAME|SITE] [--suppress pair|source|target] " +
+			"[--duration 48h] [--address IP] [--confirm IP,…] [--over] [--yes] [--json]",
 		Summary: "claim groups, mark false positives, block the attacker, isolate the victim, or hand groups over",
 		Help: `VERB is take, false, block, isolate, hand, note, close or reopen. false needs --reason, note needs --text, hand needs --to. With false, --suppress also silences
 the rule at the group's site, for 720 hours. block makes that site drop the attacker's traffic for 24 hours, isolate the victim's; --duration changes the
@@ -243,7 +287,9 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			if err := f.ParseArgs(args, 2, -1, "a verb and the id of a group"); err != nil {
 				return err
 			}
-			d.Verb, d.Confirm = triage.Verb(f.Args[0]), strings.FieldsFunc(*confirm, func(r rune) bool { return strings.ContainsRune(",，、 ", r) })
+			d.Verb, d.Confirm = triage.Verb(f.Args[0]), strings.FieldsFunc(*confirm, func(r rune) bool {
+				return strings.ContainsRune(",，、 ", r)
+			})
 			for _, id := range f.Args[1:] {
 				d.Groups = append(d.Groups, triage.ID(id))
 			}
@@ -274,7 +320,8 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 func triageUndoCommand() command.Command {
 	return command.Command{
 		Name: "triage undo", Args: "GROUP ACT [--json]", Summary: "undo a triage action, with its block or suppression",
-		Help: "ACT is as `triage act` and `triage show` print it. A site undoes what was done there or below.\n\n    fengsui triage undo " + exampleGroup +
+		Help: "ACT is as `triage act` and `triage show` print it. A site undoes what was done there or below.\n\n    fengsui triage undo " +
+			exampleGroup +
 			" 5d1c09e2b7a84f36c0d9e1f2a3b4c5d6" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
@@ -299,7 +346,9 @@ func printOutcome(e command.Env, f *command.Flags, out triage.Outcome) error {
 		}
 		fmt.Fprintln(e.Stderr, terminal.Clean(string(r.Group)+": "+r.Text))
 	}
-	err := command.PrintAll(f, out.Done, []string{"group", "act"}, func(r triage.Receipt) []any { return []any{string(r.Group), r.Act} })
+	err := command.PrintAll(f, out.Done, []string{"group", "act"}, func(r triage.Receipt) []any {
+		return []any{string(r.Group), r.Act}
+	})
 	switch {
 	case len(out.Refused) > 0:
 		return errors.Join(err, fmt.Errorf("%d done, %d refused", len(out.Done), len(out.Refused)))
@@ -311,11 +360,14 @@ func printOutcome(e command.Env, f *command.Flags, out triage.Outcome) error {
 
 func triageEvidenceCommand() command.Command {
 	return command.Command{
-		Name: "triage evidence", Args: "ID --reason TEXT [--out FILE] [--json]", Summary: "fetch an alert's evidence from the site that raised it",
+		Name:    "triage evidence",
+		Args:    "ID --reason TEXT [--out FILE] [--json]",
+		Summary: "fetch an alert's evidence from the site that raised it",
 		Help: `Prints the rule, the bytes it matched and the log lines it is based on; --out writes the packets as pcapng. ID is an alert's, or a group's for its newest.
 The audit logs of both sites record who asked, and why.
 
-    fengsui triage evidence ` + exampleGroup + ` --reason "incident 2026-17" --out attack.pcapng` + command.NodeFlagsHelp,
+    fengsui triage evidence ` + exampleGroup + ` --reason "incident 2026-17" --out attack.pcapng` +
+			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			reason := f.String("why", "", "the reason, for the audit")
@@ -348,10 +400,12 @@ The audit logs of both sites record who asked, and why.
 			}
 			rows := []any{"packets", fmt.Sprint(x.Packets[0] + x.Packets[1])}
 			for _, h := range x.Hits {
-				rows = append(rows, "matched", e.Sprintf("%s at byte %d of %s: %q", h.Option, h.Offset+h.From, h.Buffer, h.Data))
+				rows = append(rows,
+					"matched", e.Sprintf("%s at byte %d of %s: %q", h.Option, h.Offset+h.From, h.Buffer, h.Data))
 			}
 			for _, one := range x.Events {
-				rows = append(rows, "event", one["@timestamp"]+" "+cmp.Or(one["event.original"], one["message"], one["event.id"]))
+				rows = append(rows,
+					"event", one["@timestamp"]+" "+cmp.Or(one["event.original"], one["message"], one["event.id"]))
 			}
 			return command.PrintPairs(e.Stdout, rows...)
 		},

@@ -22,7 +22,8 @@ func confirmDecision(ctx context.Context, f *command.Flags, c *api.Client, d *tr
 	case d.Verb == triage.Isolate && len(d.Confirm) == 0: // the node rejects it with an error that names the address
 		return nil
 	case d.Verb != triage.Block && d.Verb != triage.Isolate:
-		return f.Confirm("The rules of %d groups will raise no more alerts for the same %s for %d hours.", len(d.Groups), command.Word(d.Suppress), cmp.Or(d.Hours, triage.SuppressHours))
+		return f.Confirm("The rules of %d groups will raise no more alerts for the same %s for %d hours.",
+			len(d.Groups), command.Word(d.Suppress), cmp.Or(d.Hours, triage.SuppressHours))
 	}
 	var lines []string
 	for _, id := range d.Groups {

@@ -10,7 +10,9 @@ import (
 )
 
 // guidance explains the rule of a group or an alert. It is empty for built-in rules, which have their own texts.
-func (ad *Adapter) guidance(ctx context.Context, id string, isBuiltin func(*triage.Group) bool) (guidance.Guidance, error) {
+func (ad *Adapter) guidance(
+	ctx context.Context, id string, isBuiltin func(*triage.Group) bool,
+) (guidance.Guidance, error) {
 	none := guidance.Guidance{References: []guidance.Reference{}}
 	found, err := ad.Open(ctx, id)
 	if err != nil || isBuiltin(&found.Group) {

@@ -50,7 +50,18 @@ func New(
 	records *recordsmod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module,
 	sensor *sensormod.Module, dispatch *dispatchmod.Module,
 ) *Module {
-	m := &Module{mesh: mesh, tree: tree, policy: policy, masking: masking, records: records, enrich: enrich, events: events, detection: detection, sensor: sensor, dispatch: dispatch}
+	m := &Module{
+		mesh:      mesh,
+		tree:      tree,
+		policy:    policy,
+		masking:   masking,
+		records:   records,
+		enrich:    enrich,
+		events:    events,
+		detection: detection,
+		sensor:    sensor,
+		dispatch:  dispatch,
+	}
 	m.policy.Reserved = triage.IsReservedName
 	m.sensor.GroupOf = func(a *api.Alert) string { return string(feed.PartialGroup(a).ComputeID()) }
 	m.dispatch.Alerts = func() *triage.Service { return m.Service.Service }
@@ -75,7 +86,14 @@ func (m *Module) open(h *module.Host) error {
 	m.sensor.AlertByID = m.records.Reader.ByID
 	m.tree.Searcher = m.evidenceSearcher()
 	m.tree.Replicate(link.KindActs, m.Service.acts.Serve, m.Service.acts.Uplink)
-	m.Lifecycle.Add(lifecycle.Service{Name: "orders", Order: 220, Budget: 3 * time.Second, Run: m.runOrders, Restart: true, Why: "it issues policies"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "orders",
+		Order:   220,
+		Budget:  3 * time.Second,
+		Run:     m.runOrders,
+		Restart: true,
+		Why:     "it issues policies",
+	})
 	return nil
 }
 
@@ -91,5 +109,6 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.WithOrder(240, triageListCommand(), triageAttacksCommand(), triageShowCommand(), triageActCommand(), triageUndoCommand(), triageEvidenceCommand())
+	return command.WithOrder(240, triageListCommand(), triageAttacksCommand(), triageShowCommand(), triageActCommand(),
+		triageUndoCommand(), triageEvidenceCommand())
 }

@@ -14,7 +14,8 @@ import (
 	"fengsui/node/soc/triage/guidance"
 )
 
-// builtinOf finds the built-in detection behind a group. An issued rule may have taken its id, so the title must agree too.
+// builtinOf finds the built-in detection behind a group. An issued rule may have taken its id, so the title must agree
+// too.
 func builtinOf(s *api.Router, builtins *builtin.Service, g *triage.Group) *api.BuiltinDetection {
 	d, err := builtins.Detection(g.Rule)
 	if err != nil || d.Title.ZH != g.TitleZH {
@@ -75,25 +76,70 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 	list := func(ctx context.Context, q *triage.Query) (triage.Listing, error) {
 		return MapError(svc.Search(ctx, svc.Caller(ctx), *q))
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertGroups, ID: "alert-groups", Need: user.RightAlerts, Summary: "Groups of like alerts, with facets and a histogram"}, list)
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertExport, ID: "export-alert-groups", Audited: true, Need: user.RightAlerts, Summary: "The same groups, to be written into a file"}, list)
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAttacks, ID: "attacks", Need: user.RightAlerts, Summary: "Groups joined by entity and stage"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteAlertGroups,
+		ID:      "alert-groups",
+		Need:    user.RightAlerts,
+		Summary: "Groups of like alerts, with facets and a histogram",
+	}, list)
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteAlertExport,
+		ID:      "export-alert-groups",
+		Audited: true,
+		Need:    user.RightAlerts,
+		Summary: "The same groups, to be written into a file",
+	}, list)
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteAttacks,
+		ID:      "attacks",
+		Need:    user.RightAlerts,
+		Summary: "Groups joined by entity and stage",
+	},
 		func(ctx context.Context, f *triage.Filter) (triage.Attacks, error) {
 			return MapError(svc.Attacks(ctx, svc.Caller(ctx), *f))
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertSystems, ID: "alerts-by-system", Need: user.RightAlerts, Summary: "The alerts that pass a filter, by business system"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteAlertSystems,
+		ID:      "alerts-by-system",
+		Need:    user.RightAlerts,
+		Summary: "The alerts that pass a filter, by business system",
+	},
 		func(ctx context.Context, f *triage.Filter) (triage.Distribution, error) {
 			return MapError(svc.BySystem(ctx, svc.Caller(ctx), *f))
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertMatches, ID: "matching-alert-groups", Need: user.RightAlerts, Summary: "The ids of all groups that pass a filter, to act on them"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteAlertMatches,
+		ID:      "matching-alert-groups",
+		Need:    user.RightAlerts,
+		Summary: "The ids of all groups that pass a filter, to act on them",
+	},
 		func(ctx context.Context, f *triage.Filter) (triage.Matches, error) {
 			return MapError(svc.Matches(ctx, svc.Caller(ctx), *f))
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertGuidance, ID: "alert-guidance", Need: user.RightAlerts, Summary: "What a rule from elsewhere means by its class, what to do, and its references"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteAlertGuidance,
+		ID:      "alert-guidance",
+		Need:    user.RightAlerts,
+		Summary: "What a rule from elsewhere means by its class, what to do, and its references",
+	},
 		func(ctx context.Context, in *idParam) (guidance.Guidance, error) {
-			return MapError(svc.guidance(ctx, in.ID, func(g *triage.Group) bool { return builtinOf(s, builtins, g) != nil }))
+			return MapError(svc.guidance(ctx, in.ID, func(g *triage.Group) bool {
+				return builtinOf(s, builtins, g) != nil
+			}))
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteWaiting, ID: "waiting-alerts", Need: user.RightLook, Summary: "What waits for a person; who may not read alerts gets the numbers"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteWaiting,
+		ID:      "waiting-alerts",
+		Need:    user.RightLook,
+		Summary: "What waits for a person; who may not read alerts gets the numbers",
+	},
 		func(ctx context.Context, in *scopeParam) (triage.Waiting, error) {
 			w, err := svc.Waiting(ctx, svc.Caller(ctx), in.Scope)
 			if !api.CallerOf(ctx).May(user.RightAlerts) {
@@ -101,7 +147,13 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 			}
 			return w, err
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertGroup, ID: "alert-group", Need: user.RightAlerts, Summary: "One group, and who did what about it"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteAlertGroup,
+		ID:      "alert-group",
+		Need:    user.RightAlerts,
+		Summary: "One group, and who did what about it",
+	},
 		func(ctx context.Context, in *idParam) (AlertGroup, error) {
 			found, err := MapError(svc.Open(ctx, in.ID))
 			if err == nil {
@@ -109,21 +161,53 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 			}
 			return found, err
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertRule, ID: "alert-rule", Need: user.RightPolicies, Summary: "The rule that raised it"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteAlertRule,
+		ID:      "alert-rule",
+		Need:    user.RightPolicies,
+		Summary: "The rule that raised it",
+	},
 		func(ctx context.Context, in *idParam) (AlertRule, error) { return MapError(svc.Rule(ctx, in.ID)) })
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteColleagues, ID: "triage-people", Need: user.RightTriage, Summary: "Who at this site may be handed a group"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "GET",
+		Path:    RouteColleagues,
+		ID:      "triage-people",
+		Need:    user.RightTriage,
+		Summary: "Who at this site may be handed a group",
+	},
 		func(context.Context, *api.NoInput) ([]triage.Person, error) { return svc.People() })
 	decide := func(orders bool) func(context.Context, *api.Body[triage.Decision]) (triage.Outcome, error) {
 		return func(ctx context.Context, in *api.Body[triage.Decision]) (triage.Outcome, error) {
 			if in.Body.CreatesOrder() != orders {
-				return triage.Outcome{}, api.Problemf(api.CodeBadRequest, "", "blocks, isolations and suppressions go to %s, all else to %s", RouteOrders, RouteActs)
+				return triage.Outcome{}, api.Problemf(api.CodeBadRequest,
+					"", "blocks, isolations and suppressions go to %s, all else to %s", RouteOrders, RouteActs)
 			}
 			return MapError(svc.Decide(ctx, svc.Caller(ctx), in.Body))
 		}
 	}
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteActs, ID: "triage", Need: user.RightTriage, Summary: "Take groups, mark them false, hand them on, write a note"}, decide(false))
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteOrders, ID: "triage-order", Approval: user.ApprovePolicies, Need: user.RightTriage, Summary: "Block the attacker, isolate the victim, or suppress"}, decide(true))
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteUndo, ID: "undo-triage", Need: user.RightTriage, Summary: "Take acts back"},
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteActs,
+		ID:      "triage",
+		Need:    user.RightTriage,
+		Summary: "Take groups, mark them false, hand them on, write a note",
+	}, decide(false))
+	api.Handle(s, tag, api.Operation{
+		Method:   "POST",
+		Path:     RouteOrders,
+		ID:       "triage-order",
+		Approval: user.ApprovePolicies,
+		Need:     user.RightTriage,
+		Summary:  "Block the attacker, isolate the victim, or suppress",
+	}, decide(true))
+	api.Handle(s, tag, api.Operation{
+		Method:  "POST",
+		Path:    RouteUndo,
+		ID:      "undo-triage",
+		Need:    user.RightTriage,
+		Summary: "Take acts back",
+	},
 		func(ctx context.Context, in *api.Body[UndoRequest]) (triage.Outcome, error) {
 			return MapError(svc.Undo(ctx, svc.Caller(ctx), in.Body.Acts))
 		})

@@ -20,8 +20,14 @@ func evidenceRoutes(s *api.Router, groups *Adapter) {
 		Body EvidenceRequest
 	}
 	o := api.Operation{
-		Method: "POST", Path: RouteAlertEvidence, ID: "alert-evidence", Reads: true, Approval: user.ApproveRaw, Fetch: true, Need: user.RightRaw,
-		Summary: "Packets with their transcript, matched bytes and log lines, from the site that raised it",
+		Method:   "POST",
+		Path:     RouteAlertEvidence,
+		ID:       "alert-evidence",
+		Reads:    true,
+		Approval: user.ApproveRaw,
+		Fetch:    true,
+		Need:     user.RightRaw,
+		Summary:  "Packets with their transcript, matched bytes and log lines, from the site that raised it",
 	}
 	api.Handle(s, "triage", o, func(ctx context.Context, in *reasoned) (forensics.Evidence, error) {
 		return MapError(groups.FetchEvidence(ctx, in.ID, in.Body.Why))
@@ -35,7 +41,11 @@ func (ad *Adapter) FetchEvidence(ctx context.Context, id, reason string) (forens
 	if err != nil {
 		return forensics.Evidence{}, err
 	}
-	e, err := forensics.Fetch(ctx, ad.m.tree.Hub, forensics.Requester{Site: ad.m.Site.String(), User: ad.m.ActorName(ctx), Why: strings.TrimSpace(reason)}, a)
+	e, err := forensics.Fetch(ctx, ad.m.tree.Hub, forensics.Requester{
+		Site: ad.m.Site.String(),
+		User: ad.m.ActorName(ctx),
+		Why:  strings.TrimSpace(reason),
+	}, a)
 	if err == nil {
 		err = ad.m.Disclose(ctx, a.ID, "evidence from "+a.Origin, reason)
 	}

@@ -15,7 +15,13 @@ func similarRoutes(s *api.Router, groups *Adapter) {
 	type which struct {
 		ID triage.ID `path:"id" maxLength:"64" doc:"of a group"`
 	}
-	api.Handle(s, "triage", api.Operation{Method: "GET", Path: RouteSimilarGroups, ID: "similar-alert-groups", Need: user.RightAlerts, Summary: "Groups of other sources with a similar payload or the same tool"},
+	api.Handle(s, "triage", api.Operation{
+		Method:  "GET",
+		Path:    RouteSimilarGroups,
+		ID:      "similar-alert-groups",
+		Need:    user.RightAlerts,
+		Summary: "Groups of other sources with a similar payload or the same tool",
+	},
 		func(ctx context.Context, in *which) (triage.Similar, error) {
 			return MapError(groups.Similar(ctx, in.ID))
 		})

@@ -49,26 +49,52 @@ type Adapter struct {
 }
 
 func (m *Module) openTriage() error {
-	p := &Adapter{m: m, rules: &forensics.Rules{Heads: func() ([]policy.Head, error) { return m.policy.Reconciler.Heads() }, Options: m.detection.Rules.Options}}
-	p.acts = &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableActs), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "triage")}
+	p := &Adapter{
+		m: m,
+		rules: &forensics.Rules{
+			Heads:   func() ([]policy.Head, error) { return m.policy.Reconciler.Heads() },
+			Options: m.detection.Rules.Options,
+		},
+	}
+	p.acts = &acts.Log{
+		Site:   m.Site,
+		Tree:   &m.Lineage,
+		Ledger: m.Table(schema.TableActs),
+		Sealer: m.Cred.Sealer,
+		Logger: m.Log.With("part", "triage"),
+	}
 	p.acts.Signatures = m.tree.Signatures
 	alerts := m.AlertFeed()
 	alerts.BacklogMax = m.Limits.Value(limits.TriageBacklog)
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
 	p.Service = triage.New(triage.Config{
-		Log: p.acts, Alerts: alerts, WaitApplied: m.Settle, Blockable: p.checkBlockable, Owner: p.owner, People: p.people, Clocks: m.clocks, Systems: m.systemsAt,
-		GroupsMax: m.Limits.Value(limits.AlertGroups),
+		Log:         p.acts,
+		Alerts:      alerts,
+		WaitApplied: m.Settle,
+		Blockable:   p.checkBlockable,
+		Owner:       p.owner,
+		People:      p.people,
+		Clocks:      m.clocks,
+		Systems:     m.systemsAt,
+		GroupsMax:   m.Limits.Value(limits.AlertGroups),
 	})
 	m.Limits.Watch(limits.AlertGroups, p.Service.CacheStats)
 	m.Service = p
-	m.Counter("fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.", m.detection.Suppressions.Held)
+	m.Counter("fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.",
+		m.detection.Suppressions.Held)
 	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.", p.acts.Refused)
 	m.Counter("fengsui_acts_shed_total", "Acts that found no room, or gave way before their time.", p.acts.Shed)
 	return nil
 }
 
 func (m *Module) AlertFeed() *feed.Feed {
-	return &feed.Feed{Tree: &m.Lineage, Records: m.records.Reader, Store: m.events.Store, Node: m.Site.String() + "/" + m.Config.Node, Unseal: m.masking.Seals.OpenValue}
+	return &feed.Feed{
+		Tree:    &m.Lineage,
+		Records: m.records.Reader,
+		Store:   m.events.Store,
+		Node:    m.Site.String() + "/" + m.Config.Node,
+		Unseal:  m.masking.Seals.OpenValue,
+	}
 }
 
 // evidenceSearcher returns the handler for queries from other sites. It answers those for evidence, and passes on the
@@ -77,7 +103,8 @@ func (m *Module) evidenceSearcher() *forensics.Searcher {
 	return &forensics.Searcher{
 		Site: m.Site.String(), Next: m.tree.Searcher, Packets: m.sensor.Evidence, Rules: m.Service.rules,
 		Disclose: func(ctx context.Context, alert, user, reason string) error {
-			return m.Disclose(ledger.WithActor(ctx, ledger.Actor{Type: ledger.ActorSite}, m.records.Reader.SealActor(user)), alert, "evidence given out", reason)
+			return m.Disclose(ledger.WithActor(ctx, ledger.Actor{Type: ledger.ActorSite},
+				m.records.Reader.SealActor(user)), alert, "evidence given out", reason)
 		},
 	}
 }
@@ -135,7 +162,11 @@ func (ad *Adapter) owner(at identity.Site, address string) (asset string, own bo
 // runOrders issues blocks and suppressions until ctx ends.
 func (m *Module) runOrders(ctx context.Context) error {
 	orders := triage.Orders{Log: m.Service.acts, IsLeader: m.Cluster.IsLeader, Publisher: &triage.Policies{
-		Site: m.Site, Ledger: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer, Publisher: m.tree.Publisher, Subtree: m.tree.Subtree,
+		Site:      m.Site,
+		Ledger:    m.Table(schema.TableIssue),
+		Sealer:    m.Cred.Sealer,
+		Publisher: m.tree.Publisher,
+		Subtree:   m.tree.Subtree,
 	}}
 	return orders.Run(ctx)
 }
@@ -157,7 +188,8 @@ func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err err
 		return out, err
 	}
 	newest, err := ad.m.records.Reader.ByNumber(ctx, out.Group.Newest)
-	if newest != nil && feed.PartialGroup(&newest.Alert).ComputeID() == out.Group.ID { // the event store may hold numbers from an earlier ledger
+	// the event store may hold numbers from an earlier ledger
+	if newest != nil && feed.PartialGroup(&newest.Alert).ComputeID() == out.Group.ID {
 		out.Alert = newest
 	}
 	return out, err

@@ -33,8 +33,13 @@ type generator struct {
 func newGenerator(rows int, end time.Time, communityID bool) *generator {
 	r := rand.New(rand.NewPCG(1, 2))
 	return &generator{
-		r: r, client: rand.NewZipf(r, 1.1, 20, clients-1), server: rand.NewZipf(r, 1.05, 2000, servers-1), host: rand.NewZipf(r, 1.1, 10, hosts-1),
-		start: end.Add(-span), step: span / time.Duration(rows), communityID: communityID,
+		r:           r,
+		client:      rand.NewZipf(r, 1.1, 20, clients-1),
+		server:      rand.NewZipf(r, 1.05, 2000, servers-1),
+		host:        rand.NewZipf(r, 1.1, 10, hosts-1),
+		start:       end.Add(-span),
+		step:        span / time.Duration(rows),
+		communityID: communityID,
 	}
 }
 
@@ -86,7 +91,8 @@ func (g *generator) flow(at time.Time, client, server netip.Addr) {
 	g.e.Str(event.FlowState, "closed")
 	g.e.Str(event.FlowEndReason, []string{"fin", "fin", "fin", "rst", "timeout"}[g.r.IntN(5)])
 	if g.communityID {
-		g.e.Str(event.NetworkCommunityID, fmt.Sprintf("1:%016x%08x", g.r.Uint64(), g.r.Uint32())) // as random and as long as a real ID
+		// as random and as long as a real ID
+		g.e.Str(event.NetworkCommunityID, fmt.Sprintf("1:%016x%08x", g.r.Uint64(), g.r.Uint32()))
 	}
 }
 
@@ -116,5 +122,6 @@ func (g *generator) http(at time.Time, client, server netip.Addr) {
 	g.e.Str(event.URLPath, fmt.Sprintf("/%s/%d.html", word, g.r.IntN(5000)))
 	g.e.Uint(event.HTTPResponseStatusCode, []uint64{200, 200, 200, 304, 404, 500}[g.r.IntN(6)])
 	g.e.Uint(event.HTTPResponseBodyBytes, uint64(g.r.ExpFloat64()*8000))
-	g.e.Str(event.UserAgentOriginal, fmt.Sprintf("Mozilla/5.0 (Windows NT 10.0; Win64; x64) Chrome/%d.0", 100+g.r.IntN(30)))
+	g.e.Str(event.UserAgentOriginal,
+		fmt.Sprintf("Mozilla/5.0 (Windows NT 10.0; Win64; x64) Chrome/%d.0", 100+g.r.IntN(30)))
 }

@@ -63,7 +63,12 @@ const (
 
 // Run runs the benchmark.
 func Run(ctx context.Context, b Config) (r *Result, err error) {
-	s, err := victorialogs.New(victorialogs.Config{Node: "000000/bench", Dir: b.Dir, Command: b.Command, Logger: slog.New(slog.DiscardHandler)})
+	s, err := victorialogs.New(victorialogs.Config{
+		Node:    "000000/bench",
+		Dir:     b.Dir,
+		Command: b.Command,
+		Logger:  slog.New(slog.DiscardHandler),
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +102,9 @@ type measurement struct {
 // rows, that storage would merge less and write shorter blocks.
 func (m *measurement) measureInserts(ctx context.Context) error {
 	r, began, cpu := &m.result, time.Now(), cpuTime()
-	if err := m.forEachBatch(func(b *event.Batch) error { return m.store.Insert(ctx, event.ClassTraffic, b) }); err != nil {
+	if err := m.forEachBatch(func(b *event.Batch) error {
+		return m.store.Insert(ctx, event.ClassTraffic, b)
+	}); err != nil {
 		return err
 	}
 	r.PerSecond = float64(m.Rows) / time.Since(began).Seconds()
@@ -163,7 +170,9 @@ func (m *measurement) waitForMerges(ctx context.Context, c event.Class) error {
 		}
 		quiet++
 		for _, name := range []string{
-			`vl_storage_parts{type="storage/inmemory"}`, `vl_active_merges{type="storage/small"}`, `vl_active_merges{type="storage/big"}`,
+			`vl_storage_parts{type="storage/inmemory"}`,
+			`vl_active_merges{type="storage/small"}`,
+			`vl_active_merges{type="storage/big"}`,
 		} {
 			n, err := m.store.Metric(ctx, c, name)
 			if err != nil {
@@ -236,7 +245,13 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 			bare = append(bare, time.Since(began))
 		}
 		slices.Sort(ours[1:]) // the first round only warms the caches
-		m.result.Queries = append(m.result.Queries, Query{q.name, ours[len(ours)/2].Seconds(), cpu / float64(len(ours)), ours[1].Seconds() / slices.Min(bare[1:]).Seconds(), found})
+		m.result.Queries = append(m.result.Queries, Query{
+			q.name,
+			ours[len(ours)/2].Seconds(),
+			cpu / float64(len(ours)),
+			ours[1].Seconds() / slices.Min(bare[1:]).Seconds(),
+			found,
+		})
 	}
 	return nil
 }
@@ -256,7 +271,12 @@ func (m *measurement) searches() []search {
 		return f
 	}
 	count := func(name, query string) search {
-		return search{name, func(ctx context.Context) (uint64, error) { return m.store.Count(ctx, traffic, within(query)) }, "/select/logsql/query", form(query + " | count() n")}
+		return search{
+			name,
+			func(ctx context.Context) (uint64, error) { return m.store.Count(ctx, traffic, within(query)) },
+			"/select/logsql/query",
+			form(query + " | count() n"),
+		}
 	}
 	top := func(name, field string) search {
 		return search{name, func(ctx context.Context) (uint64, error) {

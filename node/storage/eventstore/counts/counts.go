@@ -64,7 +64,8 @@ type Record struct {
 	LostEarlier uint64 `json:"lost_earlier,omitempty"`
 }
 
-// Lost returns how many acknowledged events have gone missing since the record began, whether or not the loss was accepted.
+// Lost returns how many acknowledged events have gone missing since the record began, whether or not the loss was
+// accepted.
 func (r *Record) Lost() uint64 {
 	lost := r.LostEarlier
 	for _, d := range r.Days {
@@ -129,7 +130,9 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	return nil
 }
 
-func (r *Record) addCounts(ctx context.Context, c Counter, days map[string]Day, first, next uint64) (sum uint64, err error) {
+func (r *Record) addCounts(
+	ctx context.Context, c Counter, days map[string]Day, first, next uint64,
+) (sum uint64, err error) {
 	found, err := c.Count(ctx, r.Node, first, next)
 	if err != nil {
 		return 0, fmt.Errorf("count new events: %w", err)

@@ -241,7 +241,8 @@ func (p *parser) parseNot(depth int) (node, error) {
 func (p *parser) parseComparison(name token) (node, error) {
 	f, ok := fields[strings.ToLower(name.text)]
 	if !ok {
-		return nil, p.errorAt(name.pos, "no field %q; there are %s", name.text, strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
+		return nil, p.errorAt(name.pos, "no field %q; there are %s", name.text,
+			strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
 	}
 	operator := p.tok
 	p.hasComparison = true
@@ -280,7 +281,13 @@ func (p *parser) parseComparison(name token) (node, error) {
 
 // operators maps each operator's text to its op. It is read-only.
 var operators = map[string]op{
-	"=": opEqual, "!=": opNotEqual, ">": opGreater, ">=": opGreaterEqual, "<": opLess, "<=": opLessEqual, "~": opContains,
+	"=":  opEqual,
+	"!=": opNotEqual,
+	">":  opGreater,
+	">=": opGreaterEqual,
+	"<":  opLess,
+	"<=": opLessEqual,
+	"~":  opContains,
 }
 
 // parseValue reads the right side of a comparison and builds its matcher.
@@ -315,7 +322,8 @@ func (p *parser) parseValue(f field, name, operator token) (node, error) {
 	default:
 		want, ok := parseTime(v.text, p.now)
 		if !ok {
-			return nil, p.errorAt(v.pos, "%s is a time (2026-11-21T08:00:00+08:00, now-15m), and %q is not", name.text, v.text)
+			return nil, p.errorAt(v.pos, "%s is a time (2026-11-21T08:00:00+08:00, now-15m), and %q is not", name.text,
+				v.text)
 		}
 		n = timeMatch{f.time, o, want}
 	}

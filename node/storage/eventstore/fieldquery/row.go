@@ -76,9 +76,12 @@ var fields = map[string]field{
 	"port": {kind: kindNumber, number: func(r *Row) (uint64, uint64) {
 		return uint64(r.Src.Port()), uint64(r.Dst.Port())
 	}},
-	"src_ip":   addr(func(r *Row) netip.Addr { return r.Src.Addr().Unmap() }),
-	"dest_ip":  addr(func(r *Row) netip.Addr { return r.Dst.Addr().Unmap() }),
-	"ip":       {kind: kindAddr, addr: func(r *Row) (netip.Addr, netip.Addr) { return r.Src.Addr().Unmap(), r.Dst.Addr().Unmap() }},
+	"src_ip":  addr(func(r *Row) netip.Addr { return r.Src.Addr().Unmap() }),
+	"dest_ip": addr(func(r *Row) netip.Addr { return r.Dst.Addr().Unmap() }),
+	"ip": {
+		kind: kindAddr,
+		addr: func(r *Row) (netip.Addr, netip.Addr) { return r.Src.Addr().Unmap(), r.Dst.Addr().Unmap() },
+	},
 	"time":     {kind: kindTime, time: func(r *Row) time.Time { return r.Time }},
 	"detected": {kind: kindTime, time: func(r *Row) time.Time { return r.Detected }},
 }

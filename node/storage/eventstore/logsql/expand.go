@@ -182,7 +182,8 @@ func (e *expander) expandIPv6(name string, negated bool) bool {
 // readAddress consumes and returns a run of words and address punctuation without spaces between them.
 func (e *expander) readAddress() string {
 	begin := e.pos
-	for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) && (e.current().isWord() || e.current().is(":", ".", "/")) {
+	for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) &&
+		(e.current().isWord() || e.current().is(":", ".", "/")) {
 		e.pos++
 	}
 	if e.pos == begin {
@@ -214,7 +215,8 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 		return true
 	case !sign.is("=", "!=", ">", "<") || strings.HasSuffix(name, "*"):
 	case !e.valid && (!sign.spaceBefore || e.peek(1).spaceBefore || isStandardField(name)),
-		e.valid && !negated && isStandardField(name) && (begin == 0 || !e.tok[begin-1].is("not", "!", "-")): // in LogsQL, "not a = b" negates a alone
+		// in LogsQL, "not a = b" negates a alone
+		e.valid && !negated && isStandardField(name) && (begin == 0 || !e.tok[begin-1].is("not", "!", "-")):
 		e.expandComparison(name, e.tok[begin].start)
 		return true
 	}
@@ -237,7 +239,8 @@ func (e *expander) expandComparison(name string, start int) {
 	if e.current().isQuoted() {
 		e.pos++
 	} else {
-		for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) && !e.current().is("(", ")", "|", ";") && !e.current().isQuoted() {
+		for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) && !e.current().is("(", ")", "|", ";") &&
+			!e.current().isQuoted() {
 			e.pos++
 		}
 	}
@@ -293,7 +296,8 @@ func (e *expander) expandValue(name string, negated bool) {
 	text := e.readCompound(false)
 	prefix := e.pos == end-1 && e.current().is("*")
 	isPlainText := e.pos == end || prefix
-	e.anyValue = e.anyValue || name == "" && (!isPlainText || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
+	e.anyValue = e.anyValue ||
+		name == "" && (!isPlainText || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
 	e.pos = end
 	if !isPlainText || text == "" || !e.widen {
 		return
@@ -333,7 +337,8 @@ func (e *expander) noteNarrow(text string) {
 
 func (e *expander) noteField(name string) {
 	// Most logs have no message field, only their original line.
-	if (!isStandardField(name) || name == "message") && !strings.HasSuffix(name, "*") && !slices.Contains(e.unknown, name) {
+	if (!isStandardField(name) || name == "message") && !strings.HasSuffix(name, "*") &&
+		!slices.Contains(e.unknown, name) {
 		e.unknown = append(e.unknown, name)
 	}
 }
@@ -341,7 +346,10 @@ func (e *expander) noteField(name string) {
 // isStandardField reports whether name is in the standard field list or is built into the engine.
 func isStandardField(name string) bool {
 	_, known := event.Lookup(name)
-	return known || slices.Contains([]string{"_time", "_msg", "_stream", "_stream_id", "event.id", "event.dataset", "event.sequence", "event.severity"}, name)
+	return known ||
+		slices.Contains([]string{
+			"_time", "_msg", "_stream", "_stream_id", "event.id", "event.dataset", "event.sequence", "event.severity",
+		}, name)
 }
 
 func joinOr(own, more string) string {

@@ -41,20 +41,31 @@ func TestTypedQueriesFindWhatIsThere(t *testing.T) {
 		}
 	}
 	f(true, "登录失败", `"登录失败"`, "message:失败", "登录*", "ADMIN登录", "admin", "message:admin", "powershell", "power*", "UNION", `"Union Select"`, "172.20.3.4",
-		`message:"/etc/passwd"`, "192.168.10.0/24", "172.16.0.0/12", "source.ip:192.168.0.0/16", "source.ip=192.168.0.0/16", "2001:db8::/32", "destination.ip:2001:db8::/32",
-		"destination.ip=2001:db8::5", "2001:db8::5", "source.ip=192.168.10.7", "source.ip = 192.168.10.7", "source.ip!=10.0.0.0/8", "source.port>=4711", "own=a=b/c", "tags=night",
+		`message:"/etc/passwd"`, "192.168.10.0/24", "172.16.0.0/12", "source.ip:192.168.0.0/16",
+		"source.ip=192.168.0.0/16", "2001:db8::/32", "destination.ip:2001:db8::/32",
+		"destination.ip=2001:db8::5", "2001:db8::5", "source.ip=192.168.10.7", "source.ip = 192.168.10.7",
+		"source.ip!=10.0.0.0/8", "source.port>=4711", "own=a=b/c", "tags=night",
 		"event.severity=高危", "event.severity>=medium", "message=用户*", "source.ip：192.168.10.7", "“union select”　（没有 or 失败）", "失败，来自", "错误：密码（3次）",
 		"source.port：in（1，4711）", "source.port！＝1", "message：“登录”", "!(!失败)", "!失败", "!UNION", "！没有")
 	f(true, "destination.ip=2001:DB8::5", "destination.ip=2001:db8:0:0:0:0:0:5", `destination.ip:="2001:0db8::0005"`, "destination.ip:2001:DB8:0::5",
 		"2001:db8:0:0:0:0:0:5", `"2001:db8:0::5"`, "source.ip=::ffff:192.168.10.7")
 	f(false, "destination.ip=2001:DB8::50", "destination.ip!=2001:DB8:0::5", "2001:db8:0:0:0:0:0:6")
-	f(false, "登录成功", "admi", "dmin", "message:ADMIN", "72.20.3.4", "172.20.3.0/30", "192.168.11.0/24", "fe80::/10", "source.ip=192.168.10.70", "source.ip!=192.168.10.7",
+	f(false, "登录成功", "admi", "dmin", "message:ADMIN", "72.20.3.4", "172.20.3.0/30", "192.168.11.0/24",
+		"fe80::/10", "source.ip=192.168.10.70", "source.ip!=192.168.10.7",
 		"source.ip!=192.168.0.0/16", "tags!=night", "source.port<4711", `!*"失败"*`, "!union", "message=用户")
 }
 
 func TestTermsWithChinesePunctuation(t *testing.T) {
-	for _, text := range []string{"【告警】登录失败", "【ERROR】", "【WARN】：disk", "sshd【22】", "《通知》", "〔2026〕12号", "（一）登录", "……失败", "，来自", "、失败", "『x』", "—失败", "张·三", "￥100", "失败】"} {
-		for q, want := range map[string]bool{text: true, "message:" + text: true, "message：" + text + " source.port=4711": true, "(x or " + text + ")": true, "!" + text: false} {
+	for _, text := range []string{
+		"【告警】登录失败", "【ERROR】", "【WARN】：disk", "sshd【22】", "《通知》", "〔2026〕12号", "（一）登录", "……失败", "，来自", "、失败", "『x』", "—失败", "张·三", "￥100", "失败】",
+	} {
+		for q, want := range map[string]bool{
+			text:              true,
+			"message:" + text: true,
+			"message：" + text + " source.port=4711": true,
+			"(x or " + text + ")":                   true,
+			"!" + text:                              false,
+		} {
 			x := Expand(q)
 			f, err := ParseFilter(x.Text, now())
 			if x.Err != nil || err != nil || f.Match(lineRow("a "+text+" b")) != want || f.Match(lineRow("告警 登录 ERROR")) == want {
@@ -62,7 +73,10 @@ func TestTermsWithChinesePunctuation(t *testing.T) {
 			}
 		}
 	}
-	for _, q := range []string{"source.port：range【1，4711】", "source.port:range【1， 4712）", "source.port:range（1，4711】 【a】", "_time：【2020-01-01，2040-01-01】", "（a）", "source.ip：192。168。10。7"} {
+	for _, q := range []string{
+		"source.port：range【1，4711】", "source.port:range【1， 4712）", "source.port:range（1，4711】 【a】",
+		"_time：【2020-01-01，2040-01-01】", "（a）", "source.ip：192。168。10。7",
+	} {
 		x := Expand(q)
 		if f, err := ParseFilter(x.Text, now()); x.Err != nil || err != nil || !f.Match(lineRow("【a】")) {
 			t.Errorf("%s: %v, %v as %s", q, x.Err, err, x.Text)
@@ -89,7 +103,8 @@ func TestIPv6NetworksMatchInsideText(t *testing.T) {
 		}
 		for range 40 {
 			a := netip.AddrFrom16(change(base, r.IntN(4)))
-			line := pick("来自", "from [", "src:", "a=", "x ") + pick(a.String(), strings.ToUpper(a.String()), a.StringExpanded()) + pick("", "的", "]:443", ": refused", ".443 >", ".", "%eth0")
+			line := pick("来自", "from [", "src:", "a=", "x ") +
+				pick(a.String(), strings.ToUpper(a.String()), a.StringExpanded()) + pick("", "的", "]:443", ": refused", ".443 >", ".", "%eth0")
 			if f.Match(lineRow(line)) != network.Contains(a) {
 				t.Fatalf("%s in %q: want %t", network, line, network.Contains(a))
 			} else if network.Contains(a) {
@@ -104,7 +119,13 @@ func TestIPv6NetworksMatchInsideText(t *testing.T) {
 	if f, err := ParseFilter(Expand(many).Text, now()); err != nil || !f.Match(lineRow("x")) {
 		t.Errorf("the last of many networks does not match a field: %v", err)
 	}
-	for line, want := range map[string]bool{"to 64:ff9b::10.0.0.1 ok": true, "/64:ff9b:0:0:0:0:0:1:8080": true, "1:64:ff9b::1": false, "64:ff9b::1:2:3": false, "64:ff9b:00": false} {
+	for line, want := range map[string]bool{
+		"to 64:ff9b::10.0.0.1 ok":   true,
+		"/64:ff9b:0:0:0:0:0:1:8080": true,
+		"1:64:ff9b::1":              false,
+		"64:ff9b::1:2:3":            false,
+		"64:ff9b:00":                false,
+	} {
 		if f, err := ParseFilter(Expand("64:ff9b::/96").Text, now()); err != nil || f.Match(lineRow(line)) != want {
 			t.Errorf("%s: want %t (%v)", line, want, err)
 		}
@@ -138,7 +159,8 @@ func TestExpansionFindsAllThatPlainLogsQLFinds(t *testing.T) {
 			return not + "(" + filter(depth-1) + pick(" ", " or ", " and ") + filter(depth-1) + ")"
 		}
 		w := pick(words...)
-		return not + pick("", "", "message:", "message:!", "source.ip:", "*:", "source.ip ") + pick(w, w, `"`+w+`"`, w+"*", "="+w, "!="+w, "i("+w+")", "in ("+w+")")
+		return not + pick("", "", "message:", "message:!", "source.ip:", "*:", "source.ip ") +
+			pick(w, w, `"`+w+`"`, w+"*", "="+w, "!="+w, "i("+w+")", "in ("+w+")")
 	}
 	var rows []*Row
 	for range 30 {
@@ -170,7 +192,8 @@ func TestExpansionFindsAllThatPlainLogsQLFinds(t *testing.T) {
 
 func TestExpansionKeepsSealedForms(t *testing.T) {
 	for _, typed := range []string{"zhang", "user.name:zhang", "user.name=zhang", "user.name!=zhang"} {
-		if q, err := Parse(Expand(typed).Text, now(), shouted{}); err != nil || !strings.Contains(q.Text, `"ZHANG"`) || q.Anywhere != (typed == "zhang") || !q.Selective {
+		if q, err := Parse(Expand(typed).Text, now(), shouted{}); err != nil || !strings.Contains(q.Text, `"ZHANG"`) ||
+			q.Anywhere != (typed == "zhang") || !q.Selective {
 			t.Errorf("%s: %+v, %v", typed, q, err)
 		}
 	}

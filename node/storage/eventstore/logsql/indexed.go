@@ -51,8 +51,10 @@ func hasOnlyPlainPipes(list []token) bool {
 		case t.is("join", "union"):
 			return false
 		case t.is("|"):
-			if open != 0 || i+1 == len(list) || !list[i+1].is("stats", "count", "sort", "top", "uniq", "fields", "keep", "delete", "rename", "limit", "head",
-				"first", "last", "filter", "math", "extract", "format") {
+			if open != 0 || i+1 == len(list) ||
+				!list[i+1].is("stats", "count", "sort", "top", "uniq", "fields", "keep", "delete", "rename", "limit",
+					"head",
+					"first", "last", "filter", "math", "extract", "format") {
 				return false
 			}
 		}
@@ -76,11 +78,13 @@ func candidates(text string, prefix bool) string {
 	var all []string
 	for _, word := range words {
 		if lower, upper := strings.ToLower(word), strings.ToUpper(word); lower != upper && len(all) < indexedWordsMax {
-			all = append(all, fmt.Sprintf(`(%s:"%s" or contains_any(%q,%q,%q))`, WordsField, appendHash(nil, wordHash([]byte(word))), lower, upper, upper[:1]+lower[1:]))
+			all = append(all, fmt.Sprintf(`(%s:"%s" or contains_any(%q,%q,%q))`, WordsField,
+				appendHash(nil, wordHash([]byte(word))), lower, upper, upper[:1]+lower[1:]))
 		}
 	}
 	if len(all) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(`(!%s:len_range(%d,%[2]d) or %s:"%s" or %s)`, PartField, PartBytes, WordsField, scanMarker, strings.Join(all, " "))
+	return fmt.Sprintf(`(!%s:len_range(%d,%[2]d) or %s:"%s" or %s)`, PartField, PartBytes, WordsField, scanMarker,
+		strings.Join(all, " "))
 }

@@ -16,8 +16,8 @@ const (
 	hexDigits = "0123456789abcdef"
 	anyGroup  = `[0-9a-fA-F]{1,4}`
 
-	// A colon before an address belongs to a label such as "src:"; after it may come a colon, or a full stop with a port.
-	// No (?i) here: with negated classes it makes the engine's parser many times slower.
+	// A colon before an address belongs to a label such as "src:"; after it may come a colon, or a full stop with a
+	// port. No (?i) here: with negated classes it makes the engine's parser many times slower.
 	beforeIPv6 = `(?:^|[^\w:]:?|[g-zG-Z_]\w*:)`
 	afterIPv6  = `(?:$|[^\w:.]|:(?:$|[^\w:])|\.\d*(?:$|[^\d.]))`
 )

@@ -108,9 +108,11 @@ func TestRewritingChangesNothingElse(t *testing.T) {
 			return pick("", "!", "not ") + "(" + filter(depth-1) + pick(" ", " or ", " and ") + filter(depth-1) + ")"
 		}
 		name := pick("a", "source.ip", `"odd name"`, "x*", "_stream_id", "_msg")
-		value := pick("b", `"c d"`, "'e'", "=f", `="g"`, ">5", "<=7", "~h", `!~"i.*"`, "j*", "*k*", "in(l, m)", "range(1, 5]", "i(n)", "len_range(1, 2)", "(o or p)", "!q", "10.0.0.1:80", "*", `""`, "eq_field(r)")
+		value := pick("b", `"c d"`, "'e'", "=f", `="g"`, ">5", "<=7", "~h", `!~"i.*"`, "j*", "*k*", "in(l, m)",
+			"range(1, 5]", "i(n)", "len_range(1, 2)", "(o or p)", "!q", "10.0.0.1:80", "*", `""`, "eq_field(r)")
 		if name == "_stream_id" {
-			return pick("_time:5m", "_time:[2026-01-01Z,2026-01-02Z)", "_time:2026-01-01T01:02:03Z offset 5h", `{s="t"}`, "_time:day_range[08:00, 18:00] offset 2h")
+			return pick("_time:5m", "_time:[2026-01-01Z,2026-01-02Z)", "_time:2026-01-01T01:02:03Z offset 5h",
+				`{s="t"}`, "_time:day_range[08:00, 18:00] offset 2h")
 		}
 		return name + ":" + value
 	}
@@ -133,7 +135,9 @@ func TestRewritingChangesNothingElse(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	for _, s := range []string{"a", "a:b (c or d)", "event.id:=1/2/3", "_time:5m offset 1h", "tags:in(a", "event.severity:>高危", "'", "a:(b", "{", "*x*", "a | stats count()"} {
+	for _, s := range []string{
+		"a", "a:b (c or d)", "event.id:=1/2/3", "_time:5m offset 1h", "tags:in(a", "event.severity:>高危", "'", "a:(b", "{", "*x*", "a | stats count()",
+	} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
@@ -178,15 +182,33 @@ func TestFiltersJudgeEvents(t *testing.T) {
 		}
 	}
 	for _, text := range []string{
-		"", "password", "root 10.1.2.3", "message:failed*", "message:i(failed)", "source.ip:ipv4_range(10.0.0.0/8)", "source.port:>4000", "event.severity:>=高危", "event.id:=440106/n1/17",
-		"tags:=night", "tags:in(day, \"ssh brute\")", "own.name:=value", `{event.dataset="sshd"}`, "_time:5m", "not absent", "event.dataset:sshd or x", "_time:5m or x", "_time:2026-03-12 root", "!_time:10s root",
+		"",
+		"password",
+		"root 10.1.2.3",
+		"message:failed*",
+		"message:i(failed)",
+		"source.ip:ipv4_range(10.0.0.0/8)",
+		"source.port:>4000",
+		"event.severity:>=高危",
+		"event.id:=440106/n1/17",
+		"tags:=night", "tags:in(day, \"ssh brute\")", "own.name:=value", `{event.dataset="sshd"}`, "_time:5m",
+		"not absent", "event.dataset:sshd or x", "_time:5m or x", "_time:2026-03-12 root", "!_time:10s root",
 	} {
 		f(text, text != "message:failed*")
 	}
-	for _, text := range []string{"absent", "source.port:<4000", "event.severity:危急", "event.id:=440106/n2/17", "tags:=ssh", `{event.dataset="cron"}`, "_time:10s", "!password", "2026", "_time:5m 08", "_time:10s or absent"} {
+	for _, text := range []string{
+		"absent", "source.port:<4000", "event.severity:危急", "event.id:=440106/n2/17", "tags:=ssh",
+		`{event.dataset="cron"}`, "_time:10s", "!password", "2026", "_time:5m 08", "_time:10s or absent",
+	} {
 		f(text, false)
 	}
-	for text, want := range map[string]string{"event.id:=ab12": "ab12", "a event.id:ab12": "ab12", "a or event.id:=ab12": "", "not event.id:ab12": "", "(event.id:ab12)": ""} {
+	for text, want := range map[string]string{
+		"event.id:=ab12":      "ab12",
+		"a event.id:ab12":     "ab12",
+		"a or event.id:=ab12": "",
+		"not event.id:ab12":   "",
+		"(event.id:ab12)":     "",
+	} {
 		if f, err := ParseFilter(text, now()); err != nil || f.ID() != want {
 			t.Errorf("%s asks only for %q, %v; want %q", text, f.ID(), err, want)
 		}

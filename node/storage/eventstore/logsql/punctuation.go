@@ -25,7 +25,8 @@ func normalizePunctuation(src string) *rewriter {
 		switch {
 		case sign == "[", sign == "(" && w.afterRangeName(0):
 			lists++
-		case sign == "(" && (lists > 0 || w.pos > 0 && !t.spaceBefore && w.peek(-1).isWord() && !w.peek(-1).is("not", "and", "or")):
+		case sign == "(" &&
+			(lists > 0 || w.pos > 0 && !t.spaceBefore && w.peek(-1).isWord() && !w.peek(-1).is("not", "and", "or")):
 			lists++
 		case (sign == ")" || sign == "]") && lists > 0:
 			lists--
@@ -63,7 +64,8 @@ func (r *rewriter) rewriteCurlyQuotes() bool {
 func (r *rewriter) quoteSentence() bool {
 	first := r.current()
 	begins := r.pos == 0 || first.spaceBefore || !r.peek(-1).isWord()
-	if !first.isWord() && (!begins || !first.isProsePunctuation() && !r.atProseParenthesis()) || r.opensRange(0) || r.opensRange(1) {
+	if !first.isWord() && (!begins || !first.isProsePunctuation() && !r.atProseParenthesis()) || r.opensRange(0) ||
+		r.opensRange(1) {
 		return false
 	}
 	end := r.pos
@@ -81,7 +83,8 @@ scan:
 		case t.is("）") && open > 0:
 			open--
 		case t.isProsePunctuation():
-			prose = prose || end == r.pos || !t.is("，", "。", "、", "；") // between Latin words these may be meant as LogsQL punctuation
+			// between Latin words these may be meant as LogsQL punctuation
+			prose = prose || end == r.pos || !t.is("，", "。", "、", "；")
 		case !prose || !t.is("：", "！"):
 			break scan
 		}
@@ -100,7 +103,8 @@ scan:
 // operator.
 func (t token) isProsePunctuation() bool {
 	r, _ := utf8.DecodeRuneInString(t.text)
-	return t.is("，", "；", "？") || r >= utf8.RuneSelf && !t.isWord() && (r < '！' || r > '～') && !t.is("“", "”", "‘", "’", "「", "」")
+	return t.is("，", "；", "？") ||
+		r >= utf8.RuneSelf && !t.isWord() && (r < '！' || r > '～') && !t.is("“", "”", "‘", "’", "「", "」")
 }
 
 // atProseParenthesis reports whether the current token is a full-width bracket that belongs to the text and does not
@@ -123,5 +127,6 @@ func (r *rewriter) opensRange(n int) bool {
 }
 
 func (r *rewriter) afterRangeName(n int) bool {
-	return r.pos+n > 0 && r.peek(n-1).is("range", "day_range", "week_range") || r.pos+n > 1 && r.peek(n-1).is(":", "：") && r.peek(n-2).is("_time")
+	return r.pos+n > 0 && r.peek(n-1).is("range", "day_range", "week_range") ||
+		r.pos+n > 1 && r.peek(n-1).is(":", "：") && r.peek(n-2).is("_time")
 }

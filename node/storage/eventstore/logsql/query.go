@@ -46,8 +46,17 @@ func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 	if err != nil {
 		return nil, err
 	}
-	q := &Query{Text: addChinaZone(w.out.String()), Piped: w.current().is("|"), Selective: w.selective, Names: w.names, Parts: w.matchesSubstring}
-	q.Anywhere = w.anywhere || slices.ContainsFunc(w.tok, func(t token) bool { return t.is("|", "options", "eq_field", "le_field", "lt_field") })
+	q := &Query{
+		Text:      addChinaZone(w.out.String()),
+		Piped:     w.current().is("|"),
+		Selective: w.selective,
+		Names:     w.names,
+		Parts:     w.matchesSubstring,
+	}
+	q.Anywhere = w.anywhere ||
+		slices.ContainsFunc(w.tok, func(t token) bool {
+			return t.is("|", "options", "eq_field", "le_field", "lt_field")
+		})
 	parsed, err := logstorage.ParseQueryAtTimestamp(q.Text, now.UnixNano())
 	if err != nil {
 		return nil, w.locateError(q.Text, err)

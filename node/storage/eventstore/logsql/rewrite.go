@@ -120,7 +120,10 @@ func (r *rewriter) skipBrackets() {
 func (r *rewriter) rewriteFilter(named bool) {
 	r.depth++
 	if r.depth > depthMax {
-		r.syntaxErr = &Error{Column: column(r.src, r.current().start), Reason: fmt.Sprintf("brackets within more than %d brackets", depthMax)}
+		r.syntaxErr = &Error{
+			Column: column(r.src, r.current().start),
+			Reason: fmt.Sprintf("brackets within more than %d brackets", depthMax),
+		}
 		r.pos = len(r.tok)
 		return
 	}
@@ -178,7 +181,8 @@ func (r *rewriter) rewriteFieldOrWord(first token) {
 		return
 	}
 	r.pos = name
-	if star && text == "" && (r.peek(1).spaceBefore || r.peek(1).is(")", "|", ";", "")) { // a bare "*" matches everything
+	// a bare "*" matches everything
+	if star && text == "" && (r.peek(1).spaceBefore || r.peek(1).is(")", "|", ";", "")) {
 		r.pos++
 		return
 	}
@@ -195,7 +199,8 @@ func (r *rewriter) readCompound(name bool) string {
 		return r.peek(-1).value()
 	}
 	begin := r.pos
-	for r.pos < len(r.tok) && (r.pos == begin || !r.current().spaceBefore) && (r.current().isWord() || r.current().is("+", "-", "/", ".", "$") || !name && r.current().is(":")) {
+	for r.pos < len(r.tok) && (r.pos == begin || !r.current().spaceBefore) &&
+		(r.current().isWord() || r.current().is("+", "-", "/", ".", "$") || !name && r.current().is(":")) {
 		r.pos++
 	}
 	if r.pos == begin {
@@ -372,5 +377,6 @@ func (r *rewriter) rewriteListFilter() {
 		r.pos++
 		return
 	}
-	r.replace(operator.start, r.peek(-1).end, "json_array_contains_any("+strconv.Quote(text)+r.encryptedListItems(text)+")")
+	r.replace(operator.start, r.peek(-1).end,
+		"json_array_contains_any("+strconv.Quote(text)+r.encryptedListItems(text)+")")
 }

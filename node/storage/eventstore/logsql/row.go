@@ -25,7 +25,8 @@ func (r *Row) Set(e *event.Event, node string) {
 	r.fields = r.fields[:0]
 	r.text = r.text[:0]
 	r.ends = r.ends[:0]
-	r.addFormatted("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) }) // must be the first field; see Match
+	// must be the first field; see Match
+	r.addFormatted("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) })
 	r.add("event.dataset", e.Kind)
 	r.add(event.Node.String(), node)
 	r.addFormatted("_stream", func(b []byte) []byte {

@@ -83,8 +83,8 @@ func (r *rewriter) readTimeValue() span {
 	return span{first.start, first.start + len(text)}
 }
 
-// addChinaZone adds UTC+8 to each time filter that names no zone. The engine would use the zone of its machine, so that the nodes of
-// one search could mean different days.
+// addChinaZone adds UTC+8 to each time filter that names no zone. The engine would use the zone of its machine, so that
+// the nodes of one search could mean different days.
 func addChinaZone(query string) string {
 	var out strings.Builder
 	copied := 0
@@ -106,7 +106,8 @@ func addChinaZone(query string) string {
 	return out.String() + query[copied:]
 }
 
-// checkTimeRanges refuses a range that ends before it begins, because its empty answer would read as "nothing happened".
+// checkTimeRanges refuses a range that ends before it begins, because its empty answer would read as "nothing
+// happened".
 func checkTimeRanges(query string, now time.Time) error {
 	for _, filter := range findTimeFilters(query) {
 		if filter.repeats || len(filter.values) != 2 {
@@ -120,7 +121,10 @@ func checkTimeRanges(query string, now time.Time) error {
 			continue // It only looks like a range, as in the arguments of a pipe.
 		}
 		if from, to := parsed.GetFilterTimeRange(); from > to {
-			return &Error{column(query, filter.start), fmt.Sprintf("the time range is reversed: it starts at %s and ends at %s", start, end)}
+			return &Error{
+				column(query, filter.start),
+				fmt.Sprintf("the time range is reversed: it starts at %s and ends at %s", start, end),
+			}
 		}
 	}
 	return nil

@@ -44,7 +44,8 @@ func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 		} else if ok {
 			wide = "ipv6_range(" + strconv.Quote(term) + ")"
 		}
-		text := fmt.Sprintf("negated, %q excludes only that whole word; to exclude every match, write %s in its place", term, wide)
+		text := fmt.Sprintf("negated, %q excludes only that whole word; to exclude every match, write %s in its place",
+			term, wide)
 		list = append(list, Warning{Code: "narrow_negation", Term: term, Suggestion: wide, Text: text})
 	}
 	return list

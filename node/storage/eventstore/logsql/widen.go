@@ -25,7 +25,8 @@ func isASCIIWordByte(b byte) bool { return b < 0x80 && isWordRune(rune(b)) }
 
 // holdsText reports whether a field may hold free text. The name "" means any field.
 func holdsText(name string) bool {
-	if name == "event.id" || name == "event.severity" || name == "event.dataset" || name == "event.sequence" || strings.HasPrefix(name, "_stream") {
+	if name == "event.id" || name == "event.severity" || name == "event.dataset" || name == "event.sequence" ||
+		strings.HasPrefix(name, "_stream") {
 		return false
 	}
 	n, known := event.Lookup(name)
@@ -179,7 +180,8 @@ func (e *expander) inNetwork(name, text string, wholeValue bool) string {
 	if p.Bits() < 32 {
 		fixed += "."
 	}
-	return filter + " or (" + substring(fixed) + " ~" + strconv.Quote(`(?:^|[^\w.])`+strings.Join(octets, `\.`)+`(?:\W|$)`) + ")"
+	return filter + " or (" + substring(fixed) +
+		" ~" + strconv.Quote(`(?:^|[^\w.])`+strings.Join(octets, `\.`)+`(?:\W|$)`) + ")"
 }
 
 // Nearest returns the standard field that a name was probably meant to be, "" if none is close.

@@ -12,7 +12,8 @@ import (
 const (
 	// WordsField holds a hash of each such word.
 	WordsField = "_stream_words"
-	// PartField is a tag of every stream. It is PartBytes long in the streams whose rows have their words listed; earlier releases wrote a shorter one, or none.
+	// PartField is a tag of every stream. It is PartBytes long in the streams whose rows have their words listed;
+	// earlier releases wrote a shorter one, or none.
 	PartField = "_stream_part"
 	PartBytes = 13
 

@@ -29,12 +29,14 @@ const (
 
 // Copied summarizes a backup or a restore.
 type Copied struct {
-	Days    int      `json:"days"`
-	Parts   int      `json:"parts"`             // parts copied by this run
-	Had     int      `json:"had"`               // parts that were already present
-	Bytes   int64    `json:"bytes"`             // size of the copied parts
-	Skipped []string `json:"skipped,omitempty"` // days that were not fully restored, because the store may already have the events
-	Kept    []string `json:"kept,omitempty"`    // earlier backups of days, kept because they hold more than the store does
+	Days  int   `json:"days"`
+	Parts int   `json:"parts"` // parts copied by this run
+	Had   int   `json:"had"`   // parts that were already present
+	Bytes int64 `json:"bytes"` // size of the copied parts
+	// days that were not fully restored, because the store may already have the events
+	Skipped []string `json:"skipped,omitempty"`
+	// earlier backups of days, kept because they hold more than the store does
+	Kept    []string `json:"kept,omitempty"`
 	Damaged []string `json:"damaged,omitempty"` // damaged items in the backup, each with the reason
 }
 
@@ -54,7 +56,9 @@ func Backup(ctx context.Context, dir, to, name string, engine Engine, vault seal
 	return out, err
 }
 
-func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, vault sealfile.Vault, out *Copied) (err error) {
+func backupDay(
+	ctx context.Context, dir, to, name, day string, engine Engine, vault sealfile.Vault, out *Copied,
+) (err error) {
 	from, target := dayPath(dir, day), filepath.Join(to, day)
 	if engine != nil {
 		from, err = engine.Snapshot(ctx, day)
@@ -71,7 +75,8 @@ func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, va
 	if _, newer := errors.AsType[*format.NewerError](err); newer {
 		return err
 	}
-	if !errors.Is(err, fs.ErrNotExist) && (err != nil || !current.covers(old)) { // the old backup may be the only copy of events that the store has lost
+	// the old backup may be the only copy of events that the store has lost
+	if !errors.Is(err, fs.ErrNotExist) && (err != nil || !current.covers(old)) {
 		archivedName := day + "." + strconv.FormatInt(time.Now().UnixNano(), 10)
 		if err := durable.Move(target, filepath.Join(to, archivedName)); err != nil {
 			return err
@@ -86,12 +91,14 @@ func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, va
 		file := strings.ReplaceAll(p, "/", "-") + encryptedSuffix
 		kept = append(kept, file)
 		// Parts are immutable, and a file gets its final name only when it is complete.
-		if info, err := os.Stat(filepath.Join(target, file)); err == nil && info.Size() == cmp.Or(old.Parts[p], info.Size()) {
+		if info, err := os.Stat(filepath.Join(target,
+			file)); err == nil && info.Size() == cmp.Or(old.Parts[p], info.Size()) {
 			current.Parts[p] = info.Size()
 			out.Had++
 			continue
 		}
-		current.Parts[p], err = writeEncrypted(filepath.Join(target, file), vault, encryptionPurpose(name, day, p), func(w io.Writer) error { return packPart(w, filepath.Join(from, p)) })
+		current.Parts[p], err = writeEncrypted(filepath.Join(target, file), vault, encryptionPurpose(name, day, p),
+			func(w io.Writer) error { return packPart(w, filepath.Join(from, p)) })
 		if err != nil {
 			return err
 		}
@@ -100,10 +107,11 @@ func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, va
 	}
 	text, err := json.Marshal(current)
 	if err == nil {
-		_, err = writeEncrypted(filepath.Join(target, dayIndexFile), vault, encryptionPurpose(name, day, ""), func(w io.Writer) error {
-			_, err := w.Write(text)
-			return err
-		})
+		_, err = writeEncrypted(filepath.Join(target, dayIndexFile), vault, encryptionPurpose(name, day, ""),
+			func(w io.Writer) error {
+				_, err := w.Write(text)
+				return err
+			})
 	}
 	if err != nil {
 		return err
@@ -140,7 +148,9 @@ func encryptionPurpose(name, day, part string) string {
 }
 
 // writeEncrypted writes an encrypted file atomically.
-func writeEncrypted(path string, vault sealfile.Vault, purpose string, fill func(io.Writer) error) (size int64, err error) {
+func writeEncrypted(
+	path string, vault sealfile.Vault, purpose string, fill func(io.Writer) error,
+) (size int64, err error) {
 	f, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return 0, err

@@ -36,7 +36,8 @@ func readDayIndex(dir, name, day string, vault sealfile.Vault) (n dayIndex, err 
 
 // covers reports whether the day has only grown since the earlier index old.
 func (i dayIndex) covers(old dayIndex) bool {
-	return i.Rows >= old.Rows && !slices.ContainsFunc(old.Sources, func(s string) bool { return !slices.Contains(i.Sources, s) })
+	return i.Rows >= old.Rows &&
+		!slices.ContainsFunc(old.Sources, func(s string) bool { return !slices.Contains(i.Sources, s) })
 }
 
 // sources returns the IDs of the storages whose events a day holds: this storage, and those of backups that were
@@ -70,5 +71,6 @@ func addSources(dir, day string, more []string) (disjoint bool, err error) {
 	all := slices.Concat(had, more)
 	slices.Sort(all)
 	disjoint = !slices.ContainsFunc(more, func(s string) bool { return slices.Contains(had, s) })
-	return disjoint, durable.WriteFile(filepath.Join(dir, sourcesDir, day), []byte(strings.Join(slices.Compact(all), "\n")), 0o600)
+	return disjoint, durable.WriteFile(filepath.Join(dir, sourcesDir, day),
+		[]byte(strings.Join(slices.Compact(all), "\n")), 0o600)
 }

@@ -51,7 +51,9 @@ func moveFilter(class event.Class) string {
 }
 
 // Run moves all events, or resumes an interrupted move. days lists the stored days of a class.
-func (m *Move) Run(ctx context.Context, classes map[event.Class]string, days func(class string) ([]string, error)) (rows uint64, err error) {
+func (m *Move) Run(
+	ctx context.Context, classes map[event.Class]string, days func(class string) ([]string, error),
+) (rows uint64, err error) {
 	p := moveCheckpoint{Done: map[string]time.Time{}}
 	text, err := os.ReadFile(filepath.Join(m.Dir, checkpointFile))
 	if err == nil {
@@ -85,7 +87,9 @@ func (m *Move) Run(ctx context.Context, classes map[event.Class]string, days fun
 	return rows, nil
 }
 
-func (m *Move) moveDay(ctx context.Context, class event.Class, name string, day time.Time, p *moveCheckpoint, dedupe *bool) (rows uint64, err error) {
+func (m *Move) moveDay(
+	ctx context.Context, class event.Class, name string, day time.Time, p *moveCheckpoint, dedupe *bool,
+) (rows uint64, err error) {
 	begin, end := day, day.Add(24*time.Hour)
 	if done := p.Done[name]; done.After(begin) {
 		begin = done
@@ -93,7 +97,8 @@ func (m *Move) moveDay(ctx context.Context, class event.Class, name string, day 
 	if !begin.Before(end) {
 		return 0, nil
 	}
-	minutes, err := m.From.Histogram(ctx, class, victorialogs.Query{Query: moveFilter(class), Start: begin, End: end}, time.Minute, 0)
+	minutes, err := m.From.Histogram(ctx, class, victorialogs.Query{Query: moveFilter(class), Start: begin, End: end},
+		time.Minute, 0)
 	if err != nil {
 		return 0, err
 	}
@@ -131,7 +136,9 @@ func (m *Move) saveCheckpoint(p *moveCheckpoint, name string, done time.Time) er
 }
 
 // moveChunk moves the events between from and to. With dedupe, it skips those that the cluster already has.
-func (m *Move) moveChunk(ctx context.Context, class event.Class, from, to time.Time, dedupe bool) (rows uint64, err error) {
+func (m *Move) moveChunk(
+	ctx context.Context, class event.Class, from, to time.Time, dedupe bool,
+) (rows uint64, err error) {
 	q := victorialogs.Query{Query: moveFilter(class) + " | delete _stream, _stream_id", Start: from, End: to}
 	has := map[uint64]bool{}
 	number := func(r victorialogs.Row) uint64 {
@@ -144,7 +151,10 @@ func (m *Move) moveChunk(ctx context.Context, class event.Class, from, to time.T
 		}
 		targetQuery := q
 		targetQuery.Query = fmt.Sprintf("{%s=%q} | fields event.sequence", event.Node, m.Node)
-		if err := m.To.Query(ctx, class, targetQuery, func(r victorialogs.Row) error { has[number(r)] = true; return nil }); err != nil {
+		if err := m.To.Query(ctx, class, targetQuery, func(r victorialogs.Row) error {
+			has[number(r)] = true
+			return nil
+		}); err != nil {
 			return 0, err
 		}
 	}

@@ -42,7 +42,8 @@ func Repair(ctx context.Context, dir, crashOutput string, signed VerifyFunc) (do
 	defer release()
 	days, err := Days(dir)
 	r := &repair{dir: dir, signed: signed, readBudget: maxRepairReadBytes}
-	if m := partPathPattern.FindStringSubmatch(crashOutput); m != nil && !resourceErrorPattern.MatchString(crashOutput) {
+	if m := partPathPattern.FindStringSubmatch(crashOutput); m != nil &&
+		!resourceErrorPattern.MatchString(crashOutput) {
 		r.crashPart = m[1] + "/" + m[2]
 	}
 	for _, day := range slices.Backward(days) {
@@ -80,12 +81,14 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 		}
 		found := Repaired{Path: filepath.Join(path, part), Why: damageErr.Error()}
 		if _, statErr := os.Stat(found.Path); errors.Is(statErr, fs.ErrNotExist) {
-			if err := os.MkdirAll(found.Path, 0o700); err != nil { // so that a missing part is quarantined like any other
+			// so that a missing part is quarantined like any other
+			if err := os.MkdirAll(found.Path, 0o700); err != nil {
 				return err
 			}
 		}
 		if earlier := filepath.Join(r.dir, "quarantine", day); !holdsEvents(part) {
-			_ = os.Rename(earlier, earlier+"-"+time.Now().UTC().Format("20060102T150405")) // an earlier quarantined copy rarely exists
+			// an earlier quarantined copy rarely exists
+			_ = os.Rename(earlier, earlier+"-"+time.Now().UTC().Format("20060102T150405"))
 		}
 		found.Aside, err = Quarantine(ctx, r.dir, nil, Damage{Day: day, Part: part})
 		if err != nil {
@@ -120,7 +123,10 @@ func (r *repair) rebuildPartList(day, partDir string) error {
 	if err != nil {
 		return err
 	}
-	r.done = append(r.done, Repaired{Path: filepath.Join(dir, partsFile), Why: "the list of parts was lost and is made anew"})
+	r.done = append(r.done, Repaired{
+		Path: filepath.Join(dir, partsFile),
+		Why:  "the list of parts was lost and is made anew",
+	})
 	return durable.WriteFile(filepath.Join(dir, partsFile), text, 0o600)
 }
 
@@ -171,11 +177,13 @@ func (r *repair) inspect(day, part string) error {
 		return nil
 	}
 	r.readBudget -= size
-	if known, _ := readManifest(r.dir, day, r.signed); known[part] != "" { // without a valid manifest the part counts as unsigned
+	// without a valid manifest the part counts as unsigned
+	if known, _ := readManifest(r.dir, day, r.signed); known[part] != "" {
 		return new(Findings).check(path, part, known[part])
 	}
 	for _, name := range modifiedLater {
-		if b, _ := os.ReadFile(filepath.Join(path, name)); len(b) >= 8 && bytes.Contains(b, make([]byte, min(len(b), 512))) {
+		if b, _ := os.ReadFile(filepath.Join(path,
+			name)); len(b) >= 8 && bytes.Contains(b, make([]byte, min(len(b), 512))) {
 			return fmt.Errorf("%s is zeroed", name)
 		}
 	}

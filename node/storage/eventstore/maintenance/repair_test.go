@@ -63,7 +63,8 @@ func TestRepairFindsDamageToEachFile(t *testing.T) {
 	// The engine starts without a part that it has blamed, and with a list that was made anew.
 	list, err := listParts(dayPath(whole, day))
 	must(errors.Join(err, os.WriteFile(filepath.Join(dayPath(whole, today.Format(dayLayout)), "datadb", partsFile), nil, 0o600)))
-	if done, err := Repair(t.Context(), whole, "FATAL: data/partitions/"+day+"/"+list[0]+"/index.bin: cannot decompress", signed); err != nil || len(done) != 2 {
+	if done, err := Repair(t.Context(), whole,
+		"FATAL: data/partitions/"+day+"/"+list[0]+"/index.bin: cannot decompress", signed); err != nil || len(done) != 2 {
 		t.Fatalf("%+v, %v", done, err)
 	}
 	s, _ := open(t, root)

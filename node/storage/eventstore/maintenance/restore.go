@@ -40,7 +40,8 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 			out.Damaged = append(out.Damaged, fmt.Sprintf("%s: %v", e.Name(), err))
 			continue
 		}
-		if _, err := os.Stat(dayPath(dir, day)); err == nil && engine != nil { // the day would have to be detached, and the engine drops events for a detached day
+		// the day would have to be detached, and the engine drops events for a detached day
+		if _, err := os.Stat(dayPath(dir, day)); err == nil && engine != nil {
 			out.Skipped = append(out.Skipped, day)
 			continue
 		}
@@ -93,7 +94,8 @@ func mergeDay(stagingDir, day string, disjoint bool, out *Copied) error {
 	}
 	if slices.ContainsFunc(added, holdsEvents) {
 		for _, p := range added {
-			if err := errors.Join(os.RemoveAll(filepath.Join(day, p)), durable.Move(filepath.Join(stagingDir, p), filepath.Join(day, p))); err != nil {
+			if err := errors.Join(os.RemoveAll(filepath.Join(day, p)),
+				durable.Move(filepath.Join(stagingDir, p), filepath.Join(day, p))); err != nil {
 				return err
 			}
 		}
@@ -124,12 +126,14 @@ func unpackDay(from, stagingDir, name, day string, n dayIndex, vault sealfile.Va
 		if !ok || !slices.Contains(partDirs(), partDir) || part != filepath.Base(part) {
 			return fmt.Errorf("%q is no part", p)
 		}
-		size, err := unpackPart(filepath.Join(from, partDir+"-"+part+encryptedSuffix), filepath.Join(stagingDir, p), vault, encryptionPurpose(name, day, p))
+		size, err := unpackPart(filepath.Join(from, partDir+"-"+part+encryptedSuffix), filepath.Join(stagingDir, p),
+			vault, encryptionPurpose(name, day, p))
 		if err == nil {
 			intact, out.Bytes = append(intact, p), out.Bytes+size
 			continue
 		}
-		if removeErr := os.RemoveAll(filepath.Join(stagingDir, p)); removeErr != nil || errors.Is(err, syscall.ENOSPC) { // a local failure, not damage in the backup
+		// a local failure, not damage in the backup
+		if removeErr := os.RemoveAll(filepath.Join(stagingDir, p)); removeErr != nil || errors.Is(err, syscall.ENOSPC) {
 			return errors.Join(err, removeErr)
 		}
 		out.Damaged = append(out.Damaged, fmt.Sprintf("%s %s: %v", day, p, err))

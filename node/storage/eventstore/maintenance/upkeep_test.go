@@ -42,7 +42,13 @@ func open(t *testing.T, dir string) (s *victorialogs.Store, stop func()) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s, err = victorialogs.New(victorialogs.Config{Node: node, Dir: dir, Command: []string{self, engineWord}, MinFree: 1 << 20, Logger: slog.New(slog.DiscardHandler)}); err != nil {
+	if s, err = victorialogs.New(victorialogs.Config{
+		Node:    node,
+		Dir:     dir,
+		Command: []string{self, engineWord},
+		MinFree: 1 << 20,
+		Logger:  slog.New(slog.DiscardHandler),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -137,7 +143,8 @@ func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 		t.Fatal(err)
 	}
 	found, err = Verify(t.Context(), dir, signed)
-	if err != nil || len(found.Damaged) != 1 || found.Damaged[0].Day != day || found.Damaged[0].Rows != lines/3 || found.Damaged[0].From.Format(dayLayout) != day {
+	if err != nil || len(found.Damaged) != 1 || found.Damaged[0].Day != day || found.Damaged[0].Rows != lines/3 ||
+		found.Damaged[0].From.Format(dayLayout) != day {
 		t.Fatalf("%+v, %v", found, err)
 	}
 	s, stop := open(t, root)
@@ -232,7 +239,8 @@ func TestTheDayOfTheDisasterComesBackBesideWhatCameSince(t *testing.T) {
 		}
 	}
 	s, _ = open(t, anew)
-	if old, err := s.Count(t.Context(), event.ClassLog, victorialogs.Query{Query: `{event.dataset="sshd"}`}); err != nil || old != lines || count(t, s) != lines+1 {
+	if old, err := s.Count(t.Context(), event.ClassLog,
+		victorialogs.Query{Query: `{event.dataset="sshd"}`}); err != nil || old != lines || count(t, s) != lines+1 {
 		t.Errorf("%d lines, %d of them from the backup: %v", count(t, s), old, err)
 	}
 }
@@ -318,7 +326,8 @@ func TestEventsMoveOnceHoweverOftenThatIsInterrupted(t *testing.T) {
 			t.Fatal(err)
 		}
 		if stops == 1 { // as if the note of the second day had not reached the disk
-			plan := fmt.Sprintf(`{"done":{"events":%q,"logs":%q}}`, time.Now().Format(time.RFC3339), time.Now().UTC().Truncate(24*time.Hour).Add(-24*time.Hour).Format(time.RFC3339))
+			plan := fmt.Sprintf(`{"done":{"events":%q,"logs":%q}}`, time.Now().Format(time.RFC3339),
+				time.Now().UTC().Truncate(24*time.Hour).Add(-24*time.Hour).Format(time.RFC3339))
 			if err := os.WriteFile(filepath.Join(m.Dir, checkpointFile), []byte(plan), 0o600); err != nil {
 				t.Fatal(err)
 			}

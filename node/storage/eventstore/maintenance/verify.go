@@ -116,7 +116,8 @@ func attestDay(dir, day string, sign SignFunc, signed VerifyFunc) error {
 	if err := durable.EnsureDir(filepath.Join(dir, "manifests"), 0o700); err != nil {
 		return err
 	}
-	return durable.WriteFile(filepath.Join(dir, "manifests", day), fmt.Appendf(text, "signature %s\n", base64.StdEncoding.EncodeToString(signature)), 0o600)
+	return durable.WriteFile(filepath.Join(dir, "manifests", day),
+		fmt.Appendf(text, "signature %s\n", base64.StdEncoding.EncodeToString(signature)), 0o600)
 }
 
 // Damage describes a part that has changed since it was written.
@@ -165,7 +166,8 @@ func Verify(ctx context.Context, dir string, signed VerifyFunc) (out Findings, e
 			}
 			path := filepath.Join(dayPath(dir, day), p)
 			if err := out.check(path, p, known[p]); err != nil {
-				if still, _ := listParts(dayPath(dir, day)); slices.Contains(still, p) { // otherwise it was merged in the meantime
+				// otherwise it was merged in the meantime
+				if still, _ := listParts(dayPath(dir, day)); slices.Contains(still, p) {
 					out.Damaged = append(out.Damaged, newDamage(day, p, path, err))
 				}
 			}
@@ -227,7 +229,8 @@ func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (moved
 	}
 	if engine != nil {
 		if isStillWritten(d.Day, time.Now()) { // the engine drops events that arrive for a detached day
-			return "", fmt.Errorf("put %s of %s aside: events of that day still come in: stop the node first", d.Part, d.Day)
+			return "", fmt.Errorf("put %s of %s aside: events of that day still come in: stop the node first", d.Part,
+				d.Day)
 		}
 		if err := engine.Detach(ctx, d.Day); err != nil {
 			return "", fmt.Errorf("take %s out of the store: %w", d.Day, err)

@@ -28,7 +28,9 @@ type resender struct {
 
 // resendFromJournal sends target the events of span that it lacks in the wanted hours, as far as the journal still has
 // them.
-func (r *round) resendFromJournal(ctx context.Context, target *replica, span victorialogs.Span, wanted func(hour string) bool) (sent uint64, err error) {
+func (r *round) resendFromJournal(
+	ctx context.Context, target *replica, span victorialogs.Span, wanted func(hour string) bool,
+) (sent uint64, err error) {
 	reader, err := r.Journal.Reader(wal.ReaderConfig{Class: &r.class})
 	if err != nil {
 		return 0, err

@@ -14,7 +14,8 @@ import (
 )
 
 const (
-	// maxCopyPasses allows for two copies that each have events which the other lacks, and for a last pass that finds nothing to do.
+	// maxCopyPasses allows for two copies that each have events which the other lacks, and for a last pass that finds
+	// nothing to do.
 	maxCopyPasses = 3
 	// deliveryGrace is the time that another node has to deliver to one copy the events that it has delivered to the
 	// other.
@@ -115,10 +116,18 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 }
 
 // refill sends target the acknowledged events that it lacks, first from the other copy and then from the journal.
-func (r *round) refill(ctx context.Context, target *replica, span victorialogs.Span, want expectation, found map[*replica]hourCounts) error {
+func (r *round) refill(
+	ctx context.Context,
+	target *replica,
+	span victorialogs.Span,
+	want expectation,
+	found map[*replica]hourCounts,
+) error {
 	total := found[target].sum()
 	isShort := func(hour string) bool { return want.lacks(found[target], total, hour) && r.isRetained(hour) }
-	if _, err := r.copyHours(ctx, target, span, found, func(_ *replica, hour string) bool { return isShort(hour) }); err != nil {
+	if _, err := r.copyHours(ctx, target, span, found, func(_ *replica, hour string) bool {
+		return isShort(hour)
+	}); err != nil {
 		return err
 	}
 	total = found[target].sum()
@@ -129,13 +138,16 @@ func (r *round) refill(ctx context.Context, target *replica, span victorialogs.S
 	if err != nil || sent == 0 {
 		return err
 	}
-	r.Logger.Info("events were sent again from the journal", "class", r.state.Class, "copy", target.index+1, "events", sent)
+	r.Logger.Info("events were sent again from the journal", "class", r.state.Class, "copy", target.index+1,
+		"events", sent)
 	found[target], err = r.count(ctx, target, span)
 	return err
 }
 
 // equalizeCopies fills each hour of a suspect target in which the other copy has more events.
-func (r *round) equalizeCopies(ctx context.Context, span victorialogs.Span, found map[*replica]hourCounts) (copied uint64, err error) {
+func (r *round) equalizeCopies(
+	ctx context.Context, span victorialogs.Span, found map[*replica]hourCounts,
+) (copied uint64, err error) {
 	for _, target := range r.targets {
 		if target.suspicion == "" {
 			continue
@@ -152,7 +164,13 @@ func (r *round) equalizeCopies(ctx context.Context, span victorialogs.Span, foun
 }
 
 // copyHours copies the events that target lacks in the wanted hours, newest first, and updates its counts.
-func (r *round) copyHours(ctx context.Context, target *replica, span victorialogs.Span, found map[*replica]hourCounts, wanted func(*replica, string) bool) (copied uint64, err error) {
+func (r *round) copyHours(
+	ctx context.Context,
+	target *replica,
+	span victorialogs.Span,
+	found map[*replica]hourCounts,
+	wanted func(*replica, string) bool,
+) (copied uint64, err error) {
 	for _, source := range r.sources {
 		for _, hour := range slices.Backward(slices.Sorted(maps.Keys(found[source]))) {
 			if source == target || !wanted(source, hour) {
@@ -168,12 +186,14 @@ func (r *round) copyHours(ctx context.Context, target *replica, span victorialog
 	if copied == 0 {
 		return 0, nil
 	}
-	r.Logger.Info("events were copied from the other copy", "class", r.state.Class, "copy", target.index+1, "node", span.Node, "events", copied)
+	r.Logger.Info("events were copied from the other copy", "class", r.state.Class, "copy", target.index+1,
+		"node", span.Node, "events", copied)
 	found[target], err = r.count(ctx, target, span)
 	return copied, err
 }
 
-// suspectShortCopies marks each trusted target that has fewer events than it had, or than the other copy has. The next round refills it.
+// suspectShortCopies marks each trusted target that has fewer events than it had, or than the other copy has. The next
+// round refills it.
 func (r *round) suspectShortCopies(want expectation, found map[*replica]hourCounts) error {
 	known := highestCounts(found)
 	for hour, counted := range want.hours {
@@ -220,7 +240,8 @@ func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 	return others, nil
 }
 
-// compareOtherNodes fails if a target lacks events of another node that the other copy has. Searches at this node cover those events too.
+// compareOtherNodes fails if a target lacks events of another node that the other copy has. Searches at this node cover
+// those events too.
 func (r *round) compareOtherNodes(ctx context.Context, others otherNodes) error {
 	if len(others.next) > 0 && !task.Sleep(ctx, max(0, deliveryGrace-time.Since(others.seen))) {
 		return context.Cause(ctx)
@@ -251,9 +272,10 @@ func (r *round) compareOnly(ctx context.Context, span victorialogs.Span) error {
 			if target.suspicion == "" || found[target][hour] >= n || !r.isRetained(hour) {
 				continue
 			}
-			err := source.store.FindMissing(ctx, target.store, span.InHour(hour), func(victorialogs.Span, map[uint64]bool) error {
-				return fmt.Errorf("the storage nodes do not have all events of node %s yet", span.Node)
-			})
+			err := source.store.FindMissing(ctx, target.store, span.InHour(hour),
+				func(victorialogs.Span, map[uint64]bool) error {
+					return fmt.Errorf("the storage nodes do not have all events of node %s yet", span.Node)
+				})
 			if err != nil {
 				return err
 			}

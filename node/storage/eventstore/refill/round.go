@@ -191,7 +191,8 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 	return record, err
 }
 
-// commit reports new losses and saves the record. While a copy cannot be read, nothing counts as lost: that copy may have it.
+// commit reports new losses and saves the record. While a copy cannot be read, nothing counts as lost: that copy may
+// have it.
 func (r *round) commit(record counts.Record) error {
 	var lost []counts.Gap
 	for _, hour := range slices.Sorted(maps.Keys(record.Days)) {

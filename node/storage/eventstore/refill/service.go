@@ -80,7 +80,11 @@ func New(cfg Config) (*Service, error) {
 		}
 		if record.Node != cfg.Node {
 			next, stored := cfg.Pump.Settled(c.class)
-			record = counts.Record{Node: cfg.Node, Hourly: true, Mark: counts.Mark{Next: next, Stored: stored, At: cfg.Clock.Now()}}
+			record = counts.Record{
+				Node:   cfg.Node,
+				Hourly: true,
+				Mark:   counts.Mark{Next: next, Stored: stored, At: cfg.Clock.Now()},
+			}
 		}
 		record.Retention = storage.Kept
 		if err := record.Save(c.state.Dir); err != nil {

@@ -60,7 +60,8 @@ func (j *Journal) flush() {
 	}
 	j.mu.Lock()
 	if err != nil {
-		j.flushErr = fmt.Errorf("flush the event journal: %w: the disk may be failing; events are taken again when the node has been restarted", err)
+		j.flushErr = fmt.Errorf("flush the event journal: %w: the disk may be failing; events are taken again when the node has been restarted",
+			err)
 		j.cfg.Logger.Error("the event journal takes nothing more", "error", err)
 	} else {
 		j.flushed = end

@@ -86,7 +86,8 @@ func Open(cfg Config) (*Journal, error) {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	if cfg.BytesMax < 4*cfg.SegmentBytes {
-		return nil, fmt.Errorf("open event journal: %d bytes are too few: at least %d", cfg.BytesMax, 4*cfg.SegmentBytes)
+		return nil, fmt.Errorf("open event journal: %d bytes are too few: at least %d", cfg.BytesMax,
+			4*cfg.SegmentBytes)
 	}
 	j := &Journal{cfg: cfg, readers: map[*Reader]bool{}, changed: make(chan struct{}), shed: map[string]uint64{}}
 	j.codecs.New = func() any { return &batchCodec{sealer: cfg.Sealer} }
@@ -197,7 +198,8 @@ func (j *Journal) write(h *header, record []byte) error {
 	case errors.Is(err, ErrFull):
 		return err
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return fmt.Errorf("%w: the disk of %s has no room: make some, nothing that was taken is lost", ErrFull, j.cfg.Dir)
+		return fmt.Errorf("%w: the disk of %s has no room: make some, nothing that was taken is lost", ErrFull,
+			j.cfg.Dir)
 	}
 	return fmt.Errorf("write to the event journal: %w", err)
 }
@@ -278,7 +280,15 @@ type Stats struct {
 func (j *Journal) Stats() Stats {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	st := Stats{Taken: j.total, Next: j.next, Bytes: j.bytes, BytesMax: j.cfg.BytesMax, Segments: len(j.segments), Shed: maps.Clone(j.shed), Err: j.flushErr}
+	st := Stats{
+		Taken:    j.total,
+		Next:     j.next,
+		Bytes:    j.bytes,
+		BytesMax: j.cfg.BytesMax,
+		Segments: len(j.segments),
+		Shed:     maps.Clone(j.shed),
+		Err:      j.flushErr,
+	}
 	if st.Err == nil {
 		st.Err = j.fullErr
 	}

@@ -252,7 +252,8 @@ func TestAFullJournal(t *testing.T) {
 		for ; j.Offer(batch("flow", "dns")); taken += 2 {
 			<-time.After(flushInterval)
 		}
-		if st := j.Stats(); st.PinnedBytes != st.Bytes || taken < 20 || st.Shed["flow"] != 1 || st.Shed["dns"] != 1 || !errors.Is(st.Err, ErrFull) || st.Bytes > 4000 {
+		if st := j.Stats(); st.PinnedBytes != st.Bytes || taken < 20 || st.Shed["flow"] != 1 || st.Shed["dns"] != 1 ||
+			!errors.Is(st.Err, ErrFull) || st.Bytes > 4000 {
 			t.Fatalf("%d taken, %+v", taken, st)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -394,7 +395,8 @@ func TestManifestsTellWhatWasChanged(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, err := Verify(t.Context(), dir, check)
-		if err != nil || got.Signed != files-3 || len(got.Changed) != 2 || !strings.Contains(got.Changed[0], "was changed") || !strings.Contains(got.Changed[1], "forged") {
+		if err != nil || got.Signed != files-3 || len(got.Changed) != 2 ||
+			!strings.Contains(got.Changed[0], "was changed") || !strings.Contains(got.Changed[1], "forged") {
 			t.Errorf("%+v, %v", got, err)
 		}
 	})
@@ -432,7 +434,8 @@ func TestFollowersSeeWhatIsWritten(t *testing.T) {
 		if err := <-done; !errors.Is(err, context.Canceled) || live != want {
 			t.Errorf("while it was written: %q, %v", live, err)
 		}
-		if err := errors.Join(follow(t.Context(), 1000, false, &all), follow(t.Context(), 19, false, &some)); err != nil || all != want || len(strings.Fields(some)) != 20 || !strings.HasSuffix(want, some) {
+		if err := errors.Join(follow(t.Context(), 1000, false, &all),
+			follow(t.Context(), 19, false, &some)); err != nil || all != want || len(strings.Fields(some)) != 20 || !strings.HasSuffix(want, some) {
 			t.Errorf("all: %q; the last ones: %q; %v", all, some, err)
 		}
 	})

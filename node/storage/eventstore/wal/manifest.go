@@ -71,7 +71,8 @@ func (j *Journal) writeNextManifest() bool {
 		signature, err = j.cfg.Sign(text)
 	}
 	if err == nil {
-		err = durable.WriteFile(manifestPath(path), fmt.Appendf(text, "signature %s\n", base64.StdEncoding.EncodeToString(signature)), 0o600)
+		err = durable.WriteFile(manifestPath(path),
+			fmt.Appendf(text, "signature %s\n", base64.StdEncoding.EncodeToString(signature)), 0o600)
 	}
 	if err != nil {
 		j.cfg.Logger.Warn("a file of the event journal has no manifest", "file", path, "error", err)

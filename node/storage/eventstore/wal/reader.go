@@ -18,12 +18,13 @@ const positionSuffix = ".position"
 
 // Position is a point between two batches, with a reader's counts up to that point.
 type Position struct {
-	Next          uint64 `json:"next"`              // sequence number of the first event after it
-	Before        Totals `json:"before"`            // events accepted before it
-	Delivered     uint64 `json:"kept"`              // selected events that were delivered to the reader's destination
-	Refused       uint64 `json:"refused,omitempty"` // selected events that the destination rejected
-	Missed        uint64 `json:"missed,omitempty"`  // selected events that could no longer be read
-	InFlightLimit uint64 `json:"reached,omitempty"` // unsettled events below this number may have been delivered; check before resending
+	Next      uint64 `json:"next"`              // sequence number of the first event after it
+	Before    Totals `json:"before"`            // events accepted before it
+	Delivered uint64 `json:"kept"`              // selected events that were delivered to the reader's destination
+	Refused   uint64 `json:"refused,omitempty"` // selected events that the destination rejected
+	Missed    uint64 `json:"missed,omitempty"`  // selected events that could no longer be read
+	// unsettled events below this number may have been delivered; check before resending
+	InFlightLimit uint64 `json:"reached,omitempty"`
 }
 
 // reserveAhead is how far MarkInFlight overshoots, so that it rarely writes to disk.
@@ -67,7 +68,8 @@ func (j *Journal) Reader(cfg ReaderConfig) (*Reader, error) {
 			found = true
 		}
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
-			return nil, fmt.Errorf("read the position of %s in the event journal: %w: remove the file to begin anew", cfg.Name, err)
+			return nil, fmt.Errorf("read the position of %s in the event journal: %w: remove the file to begin anew",
+				cfg.Name, err)
 		}
 	}
 	r.register(found)
@@ -108,7 +110,8 @@ func readPositions(dir string) ([]Position, error) {
 			readErr = json.Unmarshal(b, &m)
 		}
 		if readErr != nil {
-			err = errors.Join(err, fmt.Errorf("read position %s: %w: remove the file to begin anew", strings.TrimSuffix(filepath.Base(name), positionSuffix), readErr))
+			err = errors.Join(err, fmt.Errorf("read position %s: %w: remove the file to begin anew",
+				strings.TrimSuffix(filepath.Base(name), positionSuffix), readErr))
 		}
 		list = append(list, m)
 	}
@@ -197,7 +200,8 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 			return nil, nil, err
 		}
 		r.offset = at + 1 // the size in its header may be damaged too
-		r.j.cfg.Logger.Error("events in the journal are damaged and skipped", "file", r.file.Name(), "offset", at, "events", found.events.Sum())
+		r.j.cfg.Logger.Error("events in the journal are damaged and skipped", "file", r.file.Name(), "offset", at,
+			"events", found.events.Sum())
 		return nil, nil, nil
 	}
 	if into != b {
@@ -238,7 +242,8 @@ func (r *Reader) openSegment() (size int64, changed <-chan struct{}, err error) 
 	r.j.mu.Lock()
 	var next *segment
 	for _, s := range r.j.segments {
-		if r.file == nil && (next == nil || s.first <= r.current.Next) || r.file != nil && next == nil && s.first > r.segment {
+		if r.file == nil && (next == nil || s.first <= r.current.Next) ||
+			r.file != nil && next == nil && s.first > r.segment {
 			next = s
 		}
 		if r.file != nil && s.first == r.segment && r.offset < s.size {
@@ -346,7 +351,12 @@ func (r *Reader) Reconcile() (taken uint64, b Reconciliation) {
 	defer r.j.mu.Unlock()
 	s := r.settled
 	taken = r.countSelected(r.j.total)
-	return taken, Reconciliation{Delivered: s.Delivered, Refused: s.Refused, Missed: s.Missed, Waiting: taken - r.countSelected(s.Before)}
+	return taken, Reconciliation{
+		Delivered: s.Delivered,
+		Refused:   s.Refused,
+		Missed:    s.Missed,
+		Waiting:   taken - r.countSelected(s.Before),
+	}
 }
 
 // Close saves the reader's position and closes the reader.

@@ -104,7 +104,8 @@ func (h *header) write(dst []byte, segment uint64, offset int64) {
 
 // parseHeader decodes a header and reports whether it is valid.
 func parseHeader(b []byte, segment uint64, offset int64) (h header, ok bool) {
-	if len(b) < headerBytes || string(b[:4]) != magic || headerChecksum(b[:headerBytes-4], segment, offset) != binary.LittleEndian.Uint32(b[headerBytes-4:]) {
+	if len(b) < headerBytes || string(b[:4]) != magic ||
+		headerChecksum(b[:headerBytes-4], segment, offset) != binary.LittleEndian.Uint32(b[headerBytes-4:]) {
 		return h, false
 	}
 	h.size = binary.LittleEndian.Uint32(b[4:])
@@ -181,7 +182,8 @@ func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 	b.Number(0) // stored sequence numbers are relative to the header's
 	c.plain = b.AppendBinary(c.plain[:0])
 	if len(c.plain) > batchBytesMax {
-		return h, fmt.Errorf("append events: a batch of %d bytes is larger than %d: make smaller ones", len(c.plain), batchBytesMax)
+		return h, fmt.Errorf("append events: a batch of %d bytes is larger than %d: make smaller ones", len(c.plain),
+			batchBytesMax)
 	}
 	if c.sealer != nil {
 		if need := s2.MaxEncodedLen(len(c.plain)); cap(c.compressed) < need {

@@ -51,7 +51,13 @@ func listSegments(dir string) ([]*segment, error) {
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, &segment{path: filepath.Join(dir, e.Name()), first: first, size: info.Size(), allocated: info.Size(), dirSynced: true})
+		list = append(list, &segment{
+			path:      filepath.Join(dir, e.Name()),
+			first:     first,
+			size:      info.Size(),
+			allocated: info.Size(),
+			dirSynced: true,
+		})
 	}
 	slices.SortFunc(list, func(a, b *segment) int { return strings.Compare(a.path, b.path) })
 	return list, nil
@@ -104,7 +110,8 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 	case err != nil:
 		return err
 	case s.size < r.size:
-		j.cfg.Logger.Info("the end of the event journal was not written whole and is cut off", "file", s.path, "bytes", r.size-s.size)
+		j.cfg.Logger.Info("the end of the event journal was not written whole and is cut off", "file", s.path,
+			"bytes", r.size-s.size)
 		if err := errors.Join(f.Truncate(s.size), f.Sync()); err != nil {
 			return err
 		}
@@ -183,7 +190,8 @@ func (j *Journal) freeSpace(n int64) error {
 		}
 		if len(j.segments) < 2 || j.segments[0].file != nil || j.isPinned(j.segments[1].start) {
 			if diskLow {
-				return fmt.Errorf("%w: only %d MiB are free on the disk of %s, and %d are left to others: make room, nothing that was taken is lost", ErrFull, free>>20, j.cfg.Dir, j.cfg.FreeMin>>20)
+				return fmt.Errorf("%w: only %d MiB are free on the disk of %s, and %d are left to others: make room, nothing that was taken is lost",
+					ErrFull, free>>20, j.cfg.Dir, j.cfg.FreeMin>>20)
 			}
 			return fmt.Errorf("%w: %d MiB wait for the store", ErrFull, j.bytes>>20)
 		}

@@ -29,7 +29,9 @@ type Findings struct {
 
 // Verify checks the checksum of every batch in dir. Unless verifySignature is nil, it also checks every finished
 // segment against its signed manifest. It changes nothing, and may run while a node is writing to dir.
-func Verify(ctx context.Context, dir string, verifySignature func(text, signature []byte) error) (out Findings, err error) {
+func Verify(
+	ctx context.Context, dir string, verifySignature func(text, signature []byte) error,
+) (out Findings, err error) {
 	list, err := listSegments(dir)
 	if err != nil {
 		return out, fmt.Errorf("verify the event journal: %w", err)
@@ -85,7 +87,11 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, o
 			return err
 		}
 		if before := h.before.Sum(); before > *taken && !(oldest && validEnd == 0 && at == 0) {
-			fi.Damaged = append(fi.Damaged, Damage{File: filepath.Base(s.path), Offset: validEnd, Events: before - *taken})
+			fi.Damaged = append(fi.Damaged, Damage{
+				File:   filepath.Base(s.path),
+				Offset: validEnd,
+				Events: before - *taken,
+			})
 		}
 		at += headerBytes + int64(h.size)
 		validEnd, *taken = at, h.before.plus(h.events).Sum()

@@ -54,7 +54,8 @@ func Join(t testing.TB, from, to *lwwstore.Store) *cascadetest.Link {
 			_ = from.Uplink(t.Context(), link.Open)
 			return
 		}
-		_ = from.Run(t.Context(), func() []string { return []string{"n2"} }, func(ctx context.Context, _ string) (net.Conn, error) { return link.Open(ctx) })
+		_ = from.Run(t.Context(), func() []string { return []string{"n2"} },
+			func(ctx context.Context, _ string) (net.Conn, error) { return link.Open(ctx) })
 	})
 	t.Cleanup(func() { running.Wait(); link.Close() })
 	return link

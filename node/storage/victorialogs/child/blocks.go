@@ -100,7 +100,9 @@ func (b *blockBuffer) decodeRow(row *logstorage.InsertRow, src []byte) (rest []b
 	if err != nil {
 		panic(err) // measureRow and the decoder disagree; the journal resends the rows after the restart
 	}
-	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool { return f.Name == messageName || f.Name == "" }) {
+	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool {
+		return f.Name == messageName || f.Name == ""
+	}) {
 		row.Fields = slices.Insert(row.Fields, 0, logstorage.Field{Value: b.defaultMsg})
 	}
 	return rest

@@ -64,7 +64,11 @@ func insertHandler(blocks *blockBuffer) http.HandlerFunc {
 // split differently.
 func storePart(rows *logstorage.LogRows) {
 	(&vlstorage.Storage{}).MustAddRows(rows)
-	vlstorage.RequestHandler(discardResponse{}, &http.Request{Method: http.MethodPost, URL: &url.URL{Path: "/internal/force_flush"}, Form: url.Values{}})
+	vlstorage.RequestHandler(discardResponse{}, &http.Request{
+		Method: http.MethodPost,
+		URL:    &url.URL{Path: "/internal/force_flush"},
+		Form:   url.Values{},
+	})
 }
 
 // discardResponse lets the engine's HTTP handler be called as a function, because the engine exports no other way to

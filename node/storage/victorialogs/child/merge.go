@@ -45,7 +45,8 @@ func (m *merger) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer context.AfterFunc(current, cancel)()
-	defer context.AfterFunc(current, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })() // a slow reader must not delay a change of nodes
+	// a slow reader must not delay a change of nodes
+	defer context.AfterFunc(current, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })()
 	abortOnLateError(m.next).ServeHTTP(w, r.WithContext(ctx))
 	if current.Err() != nil { // the library ends a cancelled search like a finished one
 		panic(http.ErrAbortHandler)

@@ -109,7 +109,9 @@ func newEngineHandler() http.Handler {
 			serve(r.Context(), w, r)
 		})
 	}
-	mux.Handle("/internal/select/", abortOnLateError(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { internalselect.RequestHandler(r.Context(), w, r) })))
+	mux.Handle("/internal/select/", abortOnLateError(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		internalselect.RequestHandler(r.Context(), w, r)
+	})))
 	mux.HandleFunc("/internal/", func(w http.ResponseWriter, r *http.Request) {
 		if !vlstorage.RequestHandler(w, r) {
 			http.NotFound(w, r)

@@ -16,7 +16,8 @@ var (
 	errBehind  = errors.New("the storage nodes are catching up with the journal")
 )
 
-// Copies sends each search of one class to a pool that has all events. Each pool is a full copy, and is written by its own reader of the journal.
+// Copies sends each search of one class to a pool that has all events. Each pool is a full copy, and is written by its
+// own reader of the journal.
 type Copies struct {
 	pools []*Pool
 	// Behind reports whether a copy has yet to get events from this node's journal. It is set before the pools run.

@@ -184,7 +184,8 @@ func (p *Pool) rememberNewest(segmentPath string) error {
 	return durable.WriteFile(filepath.Join(filepath.Dir(segmentPath), newestFile), text, 0o600)
 }
 
-// detectRollback asks a storage node for the last row that it has written. A directory that was restored from an older copy lacks that row.
+// detectRollback asks a storage node for the last row that it has written. A directory that was restored from an older
+// copy lacks that row.
 func (p *Pool) detectRollback(ctx context.Context, m *member, at session, box *outbox) error {
 	file := filepath.Join(box.dir, newestFile)
 	text, err := os.ReadFile(file)
@@ -238,7 +239,8 @@ func (p *Pool) admitLocked(id string) error {
 		}
 		otherID := filepath.Base(other.box.dir)
 		if superseded && !slices.Contains(p.history.Superseded, otherID) {
-			return errors.New("its events were stored again after it was taken out, and would be found twice: empty its directory")
+			return errors.New(
+				"its events were stored again after it was taken out, and would be found twice: empty its directory")
 		}
 		if inOtherCopy(id) && !inOtherCopy(otherID) {
 			return errors.New("it holds events of the other copy, which would be found twice: empty its directory")

@@ -82,7 +82,8 @@ func (o *outbox) add(body []byte) error {
 		if err != nil {
 			return err
 		}
-		o.file, o.fileOpenedAt, o.size, o.dirNeedsSync, o.segments = file, time.Now(), 0, true, append(o.segments, &segment{path: path})
+		o.file, o.fileOpenedAt, o.size, o.dirNeedsSync, o.segments = file, time.Now(), 0, true,
+			append(o.segments, &segment{path: path})
 	}
 	record := binary.BigEndian.AppendUint32(make([]byte, 0, recordHeaderBytes+len(body)), uint32(len(body)))
 	record = append(binary.BigEndian.AppendUint32(record, crc32.ChecksumIEEE(body)), body...)

@@ -90,14 +90,21 @@ type session struct{ address, token string }
 // New returns a Pool. It contacts no storage node until Run is called.
 func New(cfg Config) (*Pool, error) {
 	p := &Pool{cfg: cfg, checkRequests: make(chan chan struct{}), firstCheckDone: make(chan struct{})}
-	p.http = &http.Transport{TLSClientConfig: cfg.TLS, TLSHandshakeTimeout: checkTimeout, MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second, DisableCompression: true}
+	p.http = &http.Transport{
+		TLSClientConfig:     cfg.TLS,
+		TLSHandshakeTimeout: checkTimeout,
+		MaxIdleConnsPerHost: 4,
+		IdleConnTimeout:     30 * time.Second,
+		DisableCompression:  true,
+	}
 	p.generation.Store(1)
 	p.lacking = func() uint8 { return 0 }
 	if err := p.loadHistory(); err != nil {
 		return nil, err
 	}
 	var err error
-	p.encoder, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20))
+	p.encoder, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
+		zstd.WithWindowSize(1<<20))
 	if err != nil {
 		return nil, err
 	}
@@ -188,8 +195,10 @@ func (p *Pool) state(m *member) (*outbox, session) {
 func (p *Pool) markDown(m *member, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if (m.token != "" || errors.Is(m.downReason, errNotAsked)) && !errors.Is(err, context.Canceled) && !errors.Is(err, errResending) {
-		p.cfg.Logger.Warn("a storage node is down: the others take its events, and its copy is not complete", "address", m.address, "error", err)
+	if (m.token != "" || errors.Is(m.downReason, errNotAsked)) && !errors.Is(err, context.Canceled) &&
+		!errors.Is(err, errResending) {
+		p.cfg.Logger.Warn("a storage node is down: the others take its events, and its copy is not complete",
+			"address", m.address, "error", err)
 	}
 	m.token, m.downReason = "", err
 }
@@ -318,7 +327,8 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 		return err
 	}
 	if status.Days < p.cfg.Days {
-		return fmt.Errorf("it keeps %s for %d days, and %d are required: start it with a larger --%s", p.cfg.Class, status.Days, p.cfg.Days, p.cfg.Class)
+		return fmt.Errorf("it keeps %s for %d days, and %d are required: start it with a larger --%s", p.cfg.Class,
+			status.Days, p.cfg.Days, p.cfg.Class)
 	}
 	box, err := p.identify(m, status.ID)
 	if err != nil {
@@ -381,7 +391,9 @@ func (p *Pool) identify(m *member, id string) (*outbox, error) {
 	if err := durable.WriteFile(filepath.Join(dir, addressFile), []byte(m.address), 0o600); err != nil {
 		return nil, err
 	}
-	m.box, p.orphans = &outbox{dir: dir}, slices.DeleteFunc(p.orphans, func(orphan string) bool { return orphan == dir })
+	m.box, p.orphans = &outbox{dir: dir}, slices.DeleteFunc(p.orphans, func(orphan string) bool {
+		return orphan == dir
+	})
 	return m.box, nil
 }
 

@@ -76,7 +76,11 @@ func (e *fakeEngine) RoundTrip(r *http.Request) (*http.Response, error) {
 		}
 	case pathQuery:
 		for _, r := range e.rows {
-			json.NewEncoder(&out).Encode(map[string]string{"_time": time.Unix(0, r.at).Format(time.RFC3339Nano), "fengsui.node": r.node, columnSequence: r.sequence})
+			json.NewEncoder(&out).Encode(map[string]string{
+				"_time":        time.Unix(0, r.at).Format(time.RFC3339Nano),
+				"fengsui.node": r.node,
+				columnSequence: r.sequence,
+			})
 		}
 	}
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(&out)}, nil
@@ -112,7 +116,16 @@ func testKey(t *testing.T) *tls.Config {
 
 func newSite(t *testing.T, hold time.Duration) *site {
 	s := &site{t: t, engines: map[string]*fakeEngine{}}
-	s.cfg = Config{Class: "logs", Sender: "440000/n1", Dir: t.TempDir(), TLS: testKey(t), Days: 184, Hold: hold, Merger: fakeMerger{}, Logger: slog.New(slog.DiscardHandler)}
+	s.cfg = Config{
+		Class:  "logs",
+		Sender: "440000/n1",
+		Dir:    t.TempDir(),
+		TLS:    testKey(t),
+		Days:   184,
+		Hold:   hold,
+		Merger: fakeMerger{},
+		Logger: slog.New(slog.DiscardHandler),
+	}
 	s.cfg.Nodes = func() []string {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -244,7 +257,8 @@ func TestKilledStorageNodeGetsOnlyWhatItLost(t *testing.T) {
 			t.Errorf("a search that must be whole: %v", err)
 		}
 		ctx, gap := AllowPartial(t.Context())
-		if _, asked, err := s.post(ctx, pathQuery, nil); err != nil || !strings.Contains(gap(), dead) || strings.Contains(asked, dead) || !strings.Contains(asked, alive) {
+		if _, asked, err := s.post(ctx, pathQuery, nil); err != nil || !strings.Contains(gap(), dead) ||
+			strings.Contains(asked, dead) || !strings.Contains(asked, alive) {
 			t.Errorf("a search that may be partial asked %q, lacks %q: %v", asked, gap(), err)
 		}
 		if restartSender {

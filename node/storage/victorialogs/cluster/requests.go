@@ -41,7 +41,8 @@ func isRejected(err error) bool { return hasStatus(err, http.StatusBadRequest) }
 
 // request sends a request to one storage node. body, if not nil, holds zstd-compressed rows.
 func (p *Pool) request(ctx context.Context, to session, path string, body []byte) (io.ReadCloser, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://"+to.address+"/"+p.cfg.Class+path, bytes.NewReader(body))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://"+to.address+"/"+p.cfg.Class+path,
+		bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +116,8 @@ func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 		return p.search(r, body)
 	}
 	answer := &http.Response{StatusCode: http.StatusOK, Body: http.NoBody, Request: r}
-	if e, ok := errors.AsType[*statusError](err); ok && (e.code == http.StatusBadRequest || e.code == http.StatusTooManyRequests) {
+	if e, ok := errors.AsType[*statusError](err); ok &&
+		(e.code == http.StatusBadRequest || e.code == http.StatusTooManyRequests) {
 		answer.StatusCode, answer.Body = e.code, io.NopCloser(strings.NewReader(e.text))
 	} else if err != nil {
 		return nil, err
@@ -213,7 +215,8 @@ func (p *Pool) sessions() (up []session, gap error) {
 	case len(up) == 0:
 		gap = errNoNode
 	case len(down) > 0:
-		gap = fmt.Errorf("%d of %d storage nodes are down and were not searched: %s", len(down), len(p.members), strings.Join(down, ", "))
+		gap = fmt.Errorf("%d of %d storage nodes are down and were not searched: %s", len(down), len(p.members),
+			strings.Join(down, ", "))
 	case len(p.orphans) > 0:
 		gap = errors.New("the last events of a removed storage node are not stored again yet")
 	}

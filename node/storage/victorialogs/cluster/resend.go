@@ -160,7 +160,8 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 	}
 	err = p.insertAt(ctx, to, p.encoder.EncodeAll(body, nil))
 	if isRejected(err) { // retrying forever would keep the storage node out of every search
-		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", to.address, "events", sent, "error", err)
+		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", to.address, "events", sent,
+			"error", err)
 		return 0, nil
 	}
 	return sent, err
@@ -182,7 +183,8 @@ func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (m
 	}
 	formatTime := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
 	form := url.Values{"start": {formatTime(begin)}, "end": {formatTime(end + 1)}, "query": {
-		fmt.Sprintf(`(%[1]s:range[%[2]d,%[3]d] or %[1]s:"") | fields _time, %[4]s, %[1]s`, columnSequence, first, last, event.Node),
+		fmt.Sprintf(`(%[1]s:range[%[2]d,%[3]d] or %[1]s:"") | fields _time, %[4]s, %[1]s`, columnSequence, first, last,
+			event.Node),
 	}}
 	answer, err := p.request(ctx, sess, pathQuery+"?"+form.Encode(), nil)
 	if err != nil {

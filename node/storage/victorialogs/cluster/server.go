@@ -176,7 +176,8 @@ func (s *Server) exchangeReports(r *http.Request, from *sender) map[string]uint8
 	return all
 }
 
-// compareClocks lets a sender's trusted time confirm this machine's. It returns the system time if that is still not trusted.
+// compareClocks lets a sender's trusted time confirm this machine's. It returns the system time if that is still not
+// trusted.
 func (s *Server) compareClocks(r *http.Request) time.Time {
 	if s.Clock == nil {
 		return time.Time{}
@@ -211,13 +212,16 @@ func (s *Server) insert(w http.ResponseWriter, r *http.Request, from *sender, to
 	}
 	defer from.unlock()
 	if still, generation := s.session(token); still != nil {
-		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), generation) // hold the lock until the engine has responded
+		// hold the lock until the engine has responded
+		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), generation)
 		return
 	}
 	http.Error(w, errRestarted.Error(), http.StatusConflict)
 }
 
-func (s *Server) forward(ctx context.Context, w http.ResponseWriter, r *http.Request, body io.Reader, generation uint64) {
+func (s *Server) forward(
+	ctx context.Context, w http.ResponseWriter, r *http.Request, body io.Reader, generation uint64,
+) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://engine"+r.URL.RequestURI(), body)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)

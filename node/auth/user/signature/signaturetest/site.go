@@ -29,5 +29,11 @@ func (s Site) SignAsPerson(statement signature.Statement) (*signature.Signature,
 	if err != nil {
 		return nil, err
 	}
-	return signature.Sign(signature.Claim{Statement: statement, Site: s.CA.Chain[0].Site(), Name: "xu", Full: "许静", At: time.Now()}, key, s)
+	return signature.Sign(signature.Claim{
+		Statement: statement,
+		Site:      s.CA.Chain[0].Site(),
+		Name:      "xu",
+		Full:      "许静",
+		At:        time.Now(),
+	}, key, s)
 }

@@ -12,7 +12,9 @@ import (
 
 // Network returns a random block of eight loopback addresses that no other test is likely to use.
 func Network() netip.Prefix {
-	return netip.PrefixFrom(netip.AddrFrom4([4]byte{127, byte(100 + rand.N(100)), byte(rand.N(256)), byte(8 * rand.N(32))}), 29)
+	return netip.PrefixFrom(netip.AddrFrom4([4]byte{
+		127, byte(100 + rand.N(100)), byte(rand.N(256)), byte(8 * rand.N(32)),
+	}), 29)
 }
 
 // Greet sends greeting to every client that connects, until stop is called or the test ends.

@@ -12,7 +12,13 @@ import (
 var (
 	callsPerSecond = map[string]int{"LookupEvents": 2, "DescribeEvents": 20}
 	pageMax        = map[string]int{
-		"LookupEvents": 50, "DescribeEvents": 50, "DescribeVpcs": 50, "DescribeInstances": 100, "DescribeSuspEvents": 100, "traces": 200, "events": 200,
+		"LookupEvents":       50,
+		"DescribeEvents":     50,
+		"DescribeVpcs":       50,
+		"DescribeInstances":  100,
+		"DescribeSuspEvents": 100,
+		"traces":             200,
+		"events":             200,
 	}
 	auditRegions = []string{"ap-guangzhou", "ap-hongkong", "ap-seoul", "ap-singapore", "ap-tokyo", "eu-frankfurt"}
 )
@@ -49,12 +55,16 @@ func (s *Server) checkLimits(c call) (status int, code string) {
 		if s.Provider == "huawei" {
 			return http.StatusTooManyRequests, "APIGW.0308"
 		}
-		return http.StatusBadRequest, map[string]string{"alibaba": "Throttling.User", "tencent": "RequestLimitExceeded"}[s.Provider]
+		return http.StatusBadRequest, map[string]string{
+			"alibaba": "Throttling.User",
+			"tencent": "RequestLimitExceeded",
+		}[s.Provider]
 	case c.size() > cmp.Or(pageMax[c.action], 100):
 		return http.StatusBadRequest, "InvalidParameter"
 	case c.action == "DescribeEvents" && !slices.Contains(auditRegions, c.Header.Get("X-TC-Region")):
 		return http.StatusBadRequest, "UnsupportedRegion"
-	case c.action == "traces" && (c.Header.Get("Region") == CentralRegion) != (c.Header.Get("X-Project-Id") == CentralProject):
+	case c.action == "traces" &&
+		(c.Header.Get("Region") == CentralRegion) != (c.Header.Get("X-Project-Id") == CentralProject):
 		return http.StatusUnauthorized, "APIGW.0301"
 	}
 	return 0, ""
@@ -69,7 +79,10 @@ func (c call) size() int {
 func (s *Server) fail(w http.ResponseWriter, status int, code string) {
 	form := `{"Response": {"Error": {"Code": %q, "Message": "refused"}}}`
 	if s.Provider != "tencent" { // Tencent always responds with 200
-		form = map[string]string{"alibaba": `{"Code": %q, "Message": "refused"}`, "huawei": `{"error_code": %q, "error_msg": "refused"}`}[s.Provider]
+		form = map[string]string{
+			"alibaba": `{"Code": %q, "Message": "refused"}`,
+			"huawei":  `{"error_code": %q, "error_msg": "refused"}`,
+		}[s.Provider]
 		w.WriteHeader(status)
 	}
 	_, _ = fmt.Fprintf(w, form, code)

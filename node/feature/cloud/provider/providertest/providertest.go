@@ -59,8 +59,13 @@ func Start(t testing.TB, name string) *Server {
 	server := httptest.NewTLSServer(http.HandlerFunc(s.serve))
 	t.Cleanup(server.Close)
 	s.Access = provider.Access{
-		Provider: name, Region: "cn-south-1", Project: "0a1b", Endpoint: server.URL + "/{service}", KeyID: key.ID, Secret: key.Secret,
-		Roots: string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})),
+		Provider: name,
+		Region:   "cn-south-1",
+		Project:  "0a1b",
+		Endpoint: server.URL + "/{service}",
+		KeyID:    key.ID,
+		Secret:   key.Secret,
+		Roots:    string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})),
 	}
 	return s
 }
@@ -84,7 +89,10 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	body, _ := io.ReadAll(r.Body) // a partial body fails the signature check
-	c := call{Request: r, action: cmp.Or(r.Header.Get("X-Acs-Action"), r.Header.Get("X-TC-Action"), path.Base(r.URL.Path))}
+	c := call{
+		Request: r,
+		action:  cmp.Or(r.Header.Get("X-Acs-Action"), r.Header.Get("X-TC-Action"), path.Base(r.URL.Path)),
+	}
 	_ = json.Unmarshal(body, &c.body)
 	service, want := strings.Split(r.URL.Path, "/")[1], ""
 	want, c.signed = signature(s.Provider, service, r.Clone(r.Context()), body)

@@ -47,7 +47,12 @@ func (s *Server) trailPage(c call) object {
 	page := []object{}
 	for _, a := range acts[min(first, end):end] {
 		page = append(page, map[string]object{
-			"alibaba": {"eventId": a.ID, "eventName": a.Name, "serviceName": a.Service, "eventTime": a.At.UTC().Format(time.RFC3339)},
+			"alibaba": {
+				"eventId":     a.ID,
+				"eventName":   a.Name,
+				"serviceName": a.Service,
+				"eventTime":   a.At.UTC().Format(time.RFC3339),
+			},
 			"huawei":  {"trace_id": a.ID, "trace_name": a.Name, "service_type": a.Service, "time": a.At.UnixMilli()},
 			"tencent": {"EventId": a.ID, "EventName": a.Name, "EventTime": strconv.FormatInt(a.At.Unix(), 10)},
 		}[s.Provider])

@@ -1,4 +1,5 @@
-// Package gatewaytest runs real servers on loopback for tests of notification. Those for mail, robots and MAS enforce their services' documented rules.
+// Package gatewaytest runs real servers on loopback for tests of notification. Those for mail, robots and MAS enforce
+// their services' documented rules.
 package gatewaytest
 
 import (
@@ -52,7 +53,8 @@ func HTTP(t testing.TB, kind, answer string) *Server {
 	return s
 }
 
-// SMTP starts a mail server that asks for STARTTLS, a login and, like Postfix with reject_non_fqdn_helo_hostname, a full name in the greeting.
+// SMTP starts a mail server that asks for STARTTLS, a login and, like Postfix with reject_non_fqdn_helo_hostname, a
+// full name in the greeting.
 func SMTP(t testing.TB) *Server {
 	certSource := httptest.NewTLSServer(nil) // started only for its certificate
 	certSource.Close()
@@ -61,8 +63,16 @@ func SMTP(t testing.TB) *Server {
 		t.Fatal(err)
 	}
 	roots := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certSource.Certificate().Raw})
-	s := newServer(gateway.Gateway{Kind: gateway.Mail, Address: "smtp://" + l.Addr().String(), From: "soc@example.cn", User: "soc", Roots: string(roots)})
-	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) { return &session{Server: s, conn: c}, nil }))
+	s := newServer(gateway.Gateway{
+		Kind:    gateway.Mail,
+		Address: "smtp://" + l.Addr().String(),
+		From:    "soc@example.cn",
+		User:    "soc",
+		Roots:   string(roots),
+	})
+	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
+		return &session{Server: s, conn: c}, nil
+	}))
 	server.TLSConfig = certSource.TLS
 	ended := make(chan error)
 	go func() { ended <- server.Serve(l) }()

@@ -85,13 +85,17 @@ func Robot(t testing.TB, kind string) *Server {
 			code = 40035
 		case kind == gateway.WeCom && len(m.Text.Content) > 2048:
 			code = 40058
-		case kind == gateway.DingTalk && (time.Since(time.UnixMilli(at)).Abs() > time.Hour || q.Get("sign") != base64.StdEncoding.EncodeToString(mac.Sum(nil))):
+		case kind == gateway.DingTalk &&
+			(time.Since(time.UnixMilli(at)).Abs() > time.Hour ||
+				q.Get("sign") != base64.StdEncoding.EncodeToString(mac.Sum(nil))):
 			code = 310000
 		default:
 			code = limit.Admit()
 		}
 		if kind == gateway.DingTalk {
-			m.Text.Mobiles = slices.DeleteFunc(m.At.AtMobiles, func(number string) bool { return !strings.Contains(m.Text.Content, "@"+number) })
+			m.Text.Mobiles = slices.DeleteFunc(m.At.AtMobiles, func(number string) bool {
+				return !strings.Contains(m.Text.Content, "@"+number)
+			})
 		}
 		if code == 0 {
 			known := slices.DeleteFunc(m.Text.Mobiles, func(number string) bool { return !mobile.MatchString(number) })
@@ -103,7 +107,13 @@ func Robot(t testing.TB, kind string) *Server {
 
 // MAS starts a gateway of China Mobile. A Request has the number as Target and the text as Body.
 func MAS(t testing.TB) *Server {
-	s := newServer(gateway.Gateway{Kind: gateway.SMS, Protocol: gateway.MAS, Company: "天河区政务服务数据管理局", User: "soc", Sign: "Ab3dE9fGh"})
+	s := newServer(gateway.Gateway{
+		Kind:     gateway.SMS,
+		Protocol: gateway.MAS,
+		Company:  "天河区政务服务数据管理局",
+		User:     "soc",
+		Sign:     "Ab3dE9fGh",
+	})
 	account := s.Gateway
 	return s.serve(t, "/sms/norsubmit", func(_ *http.Request, body []byte) string {
 		var m map[string]string

@@ -9,7 +9,8 @@ import (
 	"bytes"
 	"io"
 	"log"
-	_ "net/http" // the library's last import: waiting for it puts this package after capnslog, which replaces the log's writer
+	// the library's last import: waiting for it puts this package after capnslog, which replaces the log's writer
+	_ "net/http"
 )
 
 var _ = install()
