@@ -17,7 +17,7 @@ const (
 // repeatable is the content of an audit entry that can carry a repeat count.
 type repeatable[T any] interface {
 	comparable
-	withRepeats(times uint64) T
+	undoAgentDecoding(times uint64) T
 }
 
 // aggregator writes one audit entry for each distinct action of an actor, and one more for all its repeats. A page that
@@ -102,7 +102,7 @@ func (a *aggregator[T]) flush(r *trackedAction[T]) bool {
 	}
 	ctx, cancel := context.WithTimeout(r.ctx, writeTimeout)
 	defer cancel()
-	if a.write(ctx, r.action.withRepeats(more)) == nil {
+	if a.write(ctx, r.action.undoAgentDecoding(more)) == nil {
 		return true
 	}
 	a.mu.Lock()
