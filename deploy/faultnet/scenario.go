@@ -14,7 +14,7 @@ type Environment interface {
 	Advance(time.Duration)
 
 	Cut(a, b int)
-	Mend()         // restores every cut link
+	RestoreLinks() // restores every cut link
 	Impair(Faults) // applies to all links
 
 	Stop(machine int) // graceful shutdown
@@ -66,7 +66,7 @@ func (s *Scenario) injectFault() {
 			s.Env.Cut(a, b)
 		}
 	case 2:
-		s.Env.Mend()
+		s.Env.RestoreLinks()
 	case 3:
 		s.Impaired++
 		s.Env.Impair(Faults{
@@ -94,7 +94,7 @@ func (s *Scenario) injectFault() {
 
 // Heal restores every link and starts every machine.
 func Heal(s Environment) {
-	s.Mend()
+	s.RestoreLinks()
 	s.Impair(Faults{Delay: time.Millisecond})
 	for m := range s.Machines() {
 		if !s.Running(m) {

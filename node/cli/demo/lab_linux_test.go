@@ -152,7 +152,7 @@ func (m *machines) move() {
 	m.Detect(moved, 0)
 	m.Kill(moved)
 	m.Start(moved)
-	m.Mend()
+	m.RestoreLinks()
 	m.until(func() error {
 		_, err := m.fengsui(m.ctx, "topology move "+county+" --to "+otherCity+" --data "+m.lab.Nodes[0].Data)
 		return err
@@ -211,7 +211,7 @@ func (m *machines) Cut(a, b int) {
 	m.net.Line(a, b).Cut()
 }
 
-func (m *machines) Mend() {
+func (m *machines) RestoreLinks() {
 	m.tell("cut lines are mended")
 	for line := range m.net.Lines {
 		line.Heal()

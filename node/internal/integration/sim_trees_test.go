@@ -128,7 +128,7 @@ func (s simStage) Running(m int) bool       { return s.nodes[m].node != nil }
 func (s simStage) Detect(m, alerts int)     { s.nodes[m].detect(alerts) }
 func (s simStage) Advance(d time.Duration)  { s.pass(d) }
 func (s simStage) Cut(a, b int)             { s.net.SetCut(s.nodes[a].cfg.Listen, s.nodes[b].cfg.Listen, true) }
-func (s simStage) Mend()                    { s.lines() }
+func (s simStage) RestoreLinks()            { s.lines() }
 func (s simStage) Impair(f faultnet.Faults) { s.net.Impair(f.Loss, f.Delay); s.net.Spread(f.Jitter) }
 func (s simStage) Stop(m int)               { s.nodes[m].off() }
 func (s simStage) Kill(m int)               { s.nodes[m].crash() }
