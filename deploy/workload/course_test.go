@@ -17,7 +17,7 @@ func TestCheatsAreFound(t *testing.T) {
 			cut := false
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 			defer cancel()
-			got, err := s.Run(ctx, Heat{Hops: 1, Cut: true, Time: 100 * time.Millisecond}, Chain{
+			got, err := s.Run(ctx, RunConfig{Hops: 1, Cut: true, Time: 100 * time.Millisecond}, Chain{
 				Cut: func() { cut = copies >= 0 },
 				Send: func(r []byte, _ bool) error {
 					if cut {
@@ -27,7 +27,7 @@ func TestCheatsAreFound(t *testing.T) {
 					}
 					return nil
 				},
-				Mend: func() {
+				Restore: func() {
 					cut = false
 					time.AfterFunc(time.Second, func() {
 						for range copies {

@@ -1,7 +1,7 @@
 // Package workload is the course that Fengsui and its peers run for `make bench-peers`: the same records, pace and
 // stopwatch for each.
 //
-// A contestant runs one [Heat] in a process of its own, with all its servers, its sender and its receiver, so that
+// A contestant runs one [RunConfig] in a process of its own, with all its servers, its sender and its receiver, so that
 // processor time and memory are its alone. The peers stand in deploy/bench, a module of its own; Fengsui stands in
 // node/internal/integration/peers_test.go.
 package workload
@@ -23,9 +23,9 @@ import (
 	"fengsui/federation/task"
 )
 
-// Variable is the environment variable that passes a run's configuration ([Heat]) to a benchmark process, as JSON. The
-// process prints its results ([Figures]) as one line of JSON.
-const Variable = "FENGSUI_HEAT"
+// ConfigEnv is the environment variable that passes a run's configuration ([RunConfig]) to a benchmark process, as JSON. The
+// process prints its results ([Results]) as one line of JSON.
+const ConfigEnv = "FENGSUI_HEAT"
 
 // Parameters of the workload.
 const (
@@ -38,20 +38,20 @@ const (
 	urgentEvery = 10 * time.Millisecond
 )
 
-// Heat is the configuration of one benchmark run.
-type Heat struct {
+// RunConfig is the configuration of one benchmark run.
+type RunConfig struct {
 	Hops int           // links between the sender's server and the receiver's; 0 selects a three-node cluster instead
 	Cut  bool          // the first link is cut for Time
 	Time time.Duration // duration of each phase
 }
 
-// Figures holds the measurements of a run, by name.
-type Figures map[string]float64
+// Results holds the measurements of a run, by name.
+type Results map[string]float64
 
 // Chain controls a chain of servers, each of which stores the records that it forwards.
 type Chain struct {
-	Send      func(record []byte, urgent bool) error // blocks only while the window is full; takes ownership of record
-	Cut, Mend func()                                 // take the first link down and bring it back
+	Send         func(record []byte, urgent bool) error // blocks only while the window is full; takes ownership of record
+	Cut, Restore func()                                 // take the first link down and bring it back
 }
 
 // Stopwatch generates records and tracks their arrival and latency.
@@ -103,8 +103,8 @@ func (s *Stopwatch) Arrive(record []byte) {
 }
 
 // Run runs the workload on a chain. A duplicate record is an error. If a record is lost, Run waits until ctx ends.
-func (s *Stopwatch) Run(ctx context.Context, h Heat, c Chain) (Figures, error) {
-	r := &run{Stopwatch: s, Heat: h, chain: c, results: Figures{}}
+func (s *Stopwatch) Run(ctx context.Context, h RunConfig, c Chain) (Results, error) {
+	r := &run{Stopwatch: s, RunConfig: h, chain: c, results: Results{}}
 	phases := []func(context.Context) error{r.connect, r.steady, r.flood}
 	if h.Cut {
 		phases = []func(context.Context) error{r.connect, r.outage}
@@ -128,9 +128,9 @@ func (s *Stopwatch) Run(ctx context.Context, h Heat, c Chain) (Figures, error) {
 
 type run struct {
 	*Stopwatch
-	Heat
+	RunConfig
 	chain   Chain
-	results Figures
+	results Results
 }
 
 // connect waits until one record has passed through the whole chain.
@@ -209,7 +209,7 @@ func (r *run) outage(ctx context.Context) error {
 	if through := r.arrived.Load() - 1; through > 0 {
 		return fmt.Errorf("%d records came through the cut", through)
 	}
-	r.chain.Mend()
+	r.chain.Restore()
 	restored, backlog := time.Now(), all-1
 	if err := r.drain(ctx, backlog-1); err != nil {
 		return err
@@ -230,7 +230,7 @@ func (r *run) outage(ctx context.Context) error {
 
 // Commit measures the write rate of a cluster, with each client writing one record at a time. write must return once a
 // majority has the record on disk.
-func (s *Stopwatch) Commit(h Heat, write func(client int, record []byte) error) (Figures, error) {
+func (s *Stopwatch) Commit(h RunConfig, write func(client int, record []byte) error) (Results, error) {
 	var clients errgroup.Group
 	began := time.Now()
 	for i := range Clients {
@@ -242,7 +242,7 @@ func (s *Stopwatch) Commit(h Heat, write func(client int, record []byte) error) 
 		})
 	}
 	err := clients.Wait()
-	return Figures{"rate": float64(s.sent.Load()) / time.Since(began).Seconds()}, err
+	return Results{"rate": float64(s.sent.Load()) / time.Since(began).Seconds()}, err
 }
 
 // resourceUsage returns the CPU time and peak memory of this process.

@@ -21,8 +21,8 @@ import (
 
 // TestHeat is Fengsui's part in `make bench-peers`: whole nodes as they are shipped, without event stores. Without a heat it runs a very short one.
 func TestHeat(t *testing.T) {
-	heat := workload.Heat{Hops: 1, Cut: true, Time: 20 * time.Millisecond}
-	if text := os.Getenv(workload.Variable); text != "" {
+	heat := workload.RunConfig{Hops: 1, Cut: true, Time: 20 * time.Millisecond}
+	if text := os.Getenv(workload.ConfigEnv); text != "" {
 		if err := json.Unmarshal([]byte(text), &heat); err != nil {
 			t.Fatal(err)
 		}
@@ -52,7 +52,7 @@ func (n *Node) putRecord(ctx context.Context, class wire.Class, data []byte, job
 	return n.Intake.Put(ctx, ingest.Record{Class: class, Record: r}, job)
 }
 
-func (w *world) chainHeat(ctx context.Context, heat workload.Heat) (workload.Figures, error) {
+func (w *world) chainHeat(ctx context.Context, heat workload.RunConfig) (workload.Results, error) {
 	var chain workload.Chain
 	sites := []string{"440000", "440100", "440106"}[2-heat.Hops:]
 	above := w.add(sites[0], "n1", "")
@@ -62,7 +62,7 @@ func (w *world) chainHeat(ctx context.Context, heat workload.Heat) (workload.Fig
 		var via []string
 		if heat.Cut {
 			line := w.relay(above.cfg.Listen)
-			via, chain.Cut, chain.Mend = line.Fronts(), line.Cut, line.Heal
+			via, chain.Cut, chain.Restore = line.Fronts(), line.Cut, line.Heal
 		}
 		above = w.add(site, "n1", above.invite(api.InviteRequest{Purpose: "site", Site: site, Approve: true}), via...)
 		county = above.shipped()
@@ -117,7 +117,7 @@ func (n *Node) receive(ctx context.Context, class wire.Class, arrive func([]byte
 	return nil
 }
 
-func (w *world) clusterHeat(ctx context.Context, heat workload.Heat) (workload.Figures, error) {
+func (w *world) clusterHeat(ctx context.Context, heat workload.RunConfig) (workload.Results, error) {
 	first := w.add("440000", "n1", "")
 	leader := first.shipped()
 	for _, name := range []string{"n2", "n3"} {
