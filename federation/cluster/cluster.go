@@ -47,9 +47,9 @@ type Cluster struct {
 type runState int
 
 const (
-	opened runState = iota
+	stateOpened runState = iota
 	stateRunning
-	ended
+	stateClosed
 )
 
 // Open locks cfg.Dir, opens the log and the snapshots, and checks that they are consistent with the state. It starts no
@@ -87,7 +87,7 @@ func Open(cfg Config) (*Cluster, error) {
 func (c *Cluster) Bootstrap() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.state != opened {
+	if c.state != stateOpened {
 		return errors.New("bootstrapping: the cluster has been started or closed already")
 	}
 	if err := c.storage.bootstrap(&c.cfg); err != nil {
@@ -110,7 +110,7 @@ func (c *Cluster) fail(err error) {
 // continue. Run may be called only once.
 func (c *Cluster) Run(ctx context.Context) error {
 	c.mu.Lock()
-	if c.state != opened {
+	if c.state != stateOpened {
 		c.mu.Unlock()
 		return fmt.Errorf("running the cluster a second time: %w", ErrClosed)
 	}
@@ -329,8 +329,8 @@ func (c *Cluster) Close() error { return c.closeOnce() }
 func (c *Cluster) shutdown() error {
 	c.mu.Lock()
 	wasRunning := c.state == stateRunning
-	neverRan := c.state == opened
-	c.state = ended
+	neverRan := c.state == stateOpened
+	c.state = stateClosed
 	c.mu.Unlock()
 	if neverRan {
 		close(c.stopped)
