@@ -49,7 +49,7 @@ func certificateRoutes(s *Router) {
 		Method:  "POST",
 		Path:    RouteLoginCertificate,
 		ID:      "login-certificate",
-		Open:    true,
+		Public:  true,
 		Summary: "Log in: the connection's SM2 certificate as the second factor",
 	}
 	handleSessionChange(s, login, func(ctx context.Context, in *Body[Ticket], who *Caller) (string, LoginStep, error) {
@@ -60,12 +60,12 @@ func certificateRoutes(s *Router) {
 		return w.Token, nextLoginStep(w), err
 	})
 	bind := Operation{
-		Method:  "POST",
-		Path:    RouteFactorCertificate,
-		ID:      "bind-certificate",
-		Person:  true,
-		Recent:  true,
-		Summary: "Bind the connection's SM2 certificate as a second factor",
+		Method:          "POST",
+		Path:            RouteFactorCertificate,
+		ID:              "bind-certificate",
+		OwnAccount:      true,
+		NeedsRecentAuth: true,
+		Summary:         "Bind the connection's SM2 certificate as a second factor",
 	}
 	Handle(s, "me", bind, func(ctx context.Context, in *Body[CertificateFactor]) (RecoveryCodes, error) {
 		who := CallerOf(ctx)

@@ -80,7 +80,7 @@ func (ro *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
 	o := OperationOf(ctx)
 	// A failed login must reach the audit whatever its name is, and another platform's report must not be lost over its
 	// title.
-	anyNames := o.Open || o.Platform || o.AnyNames
+	anyNames := o.Public || o.Platform || o.AnyNames
 	checker := bodyChecker{schemas: ro.Huma.OpenAPI().Components.Schemas, checkNames: !anyNames}
 	return checker.checkValue(declared.Content[jsonType].Schema, value)
 }

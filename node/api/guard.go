@@ -32,7 +32,7 @@ const jsonType = "application/json"
 func requireWellFormed(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	p := checkParamsAndHeaders(r, ctx.Operation())
-	if p == nil && !OperationOf(ctx).Streams {
+	if p == nil && !OperationOf(ctx).StreamsBody {
 		p = readBody(w, r, ctx.Operation())
 	}
 	if p != nil {
@@ -267,20 +267,20 @@ func (c *Caller) Refusal(o *Operation) *Problem {
 // refusalFor is like Refusal, but ignores o.OrNeed.
 func (c *Caller) refusalFor(o *Operation) *Problem {
 	switch {
-	case o.Open:
+	case o.Public:
 		return nil
 	case c == nil || c.Anonymous:
 		return Problemf(CodeLogin, "log in", "nobody is logged in, or no longer")
 	case c.Session == nil: // the operator, who could read the node's files anyway
-		if o.Person {
+		if o.OwnAccount {
 			return Problemf(CodeNotAllowed, "log in to the console", "this is about a person's own account")
 		}
 		return nil
-	case c.Session.Locked && !o.Asleep:
+	case c.Session.Locked && !o.AllowLocked:
 		return Problemf(CodeLocked, "show the password or a code", "the session was quiet for too long")
-	case c.Session.Token != "" && (o.Person || !slices.Contains(c.Session.TokenRights, o.Need)):
+	case c.Session.Token != "" && (o.OwnAccount || !slices.Contains(c.Session.TokenRights, o.Need)):
 		return Problemf(CodeNotAllowed, "", "the token %q was not made for this", c.Session.Token)
-	case o.Need == "" && !o.Whole:
+	case o.Need == "" && !o.NeedsSetupDone:
 		return nil
 	case len(c.Session.Todo) > 0:
 		return Problemf(CodeNotAllowed, "first of all: "+c.Session.Todo[0],

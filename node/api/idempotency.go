@@ -69,7 +69,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 // Calls of third-party platforms can be repeated without one.
 func acceptsIdempotencyKey(o *huma.Operation) bool {
 	ours, _ := o.Metadata[MetaOperation].(*Operation)
-	return o.Method != http.MethodGet && ours != nil && !ours.Open && !ours.Reads && !ours.Streams && !ours.Platform &&
+	return o.Method != http.MethodGet && ours != nil && !ours.Public && !ours.ReadOnly && !ours.StreamsBody && !ours.Platform &&
 		respondsWithJSON(o)
 }
 
@@ -84,7 +84,7 @@ func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Contex
 	detached, cancel := context.WithCancel(context.WithoutCancel(ctx.Context()))
 	defer cancel()
 	stop := context.AfterFunc(ctx.Context(), func() {
-		if OperationOf(ctx).Waits || errors.Is(context.Cause(ctx.Context()), http.ErrServerClosed) {
+		if OperationOf(ctx).LongRunning || errors.Is(context.Cause(ctx.Context()), http.ErrServerClosed) {
 			cancel()
 		}
 	})

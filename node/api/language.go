@@ -110,13 +110,13 @@ func languageRoutes(s *Router) {
 		Body     Messages
 	}
 	Handle(s, "node", Operation{
-		Method:  "POST",
-		Path:    RouteTranslations,
-		ID:      "translate",
-		Reads:   true,
-		Asleep:  true,
-		BodyMax: translationBytesMax,
-		Summary: "Translate messages of the node; unknown ones come back unchanged",
+		Method:      "POST",
+		Path:        RouteTranslations,
+		ID:          "translate",
+		ReadOnly:    true,
+		AllowLocked: true,
+		BodyMax:     translationBytesMax,
+		Summary:     "Translate messages of the node; unknown ones come back unchanged",
 	}, func(_ context.Context, in *request) (Messages, error) {
 		language, _ := preferredLanguage(in.Language)
 		out := Messages{Messages: make([]string, len(in.Body.Messages))}

@@ -82,8 +82,8 @@ type SiteAnswer struct {
 	CopyRows uint64 `json:"copy_rows,omitempty" doc:"those of rows that came from the copy"`
 }
 
-// Complete fills in the defaults of a query and rejects invalid values.
-func (r *QueryRequest) Complete() error {
+// Normalize fills in the defaults of a query and rejects invalid values.
+func (r *QueryRequest) Normalize() error {
 	if r.Deadline == 0 {
 		r.Deadline = QueryDeadline
 	}

@@ -41,7 +41,7 @@ func (ro *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
 		}
 	}
 	// A short change was allowed when it began, and its caller must learn the outcome.
-	if r.Method != http.MethodGet && !o.Reads && !o.Waits && respondsWithJSON(ctx.Operation()) {
+	if r.Method != http.MethodGet && !o.ReadOnly && !o.LongRunning && respondsWithJSON(ctx.Operation()) {
 		next(ctx)
 		return
 	}
@@ -115,7 +115,7 @@ func ServeWhileAllowed(ctx huma.Context, check func() *Problem, next func(huma.C
 	var watcher sync.WaitGroup
 	defer watcher.Wait()
 	defer cancel()
-	if OperationOf(ctx).Waits {
+	if OperationOf(ctx).LongRunning {
 		watcher.Go(func() { out.checkPeriodically(callCtx) })
 	}
 	next(humago.NewContext(ctx.Operation(), r.WithContext(callCtx), out))

@@ -62,7 +62,7 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 		Target:    r.URL.RequestURI(),
 		Body:      body.content,
 		From:      who.From.String(),
-		Fetch:     o.Fetch,
+		Fetch:     o.RequesterRepeats,
 	}
 	number, agreed, err := ro.Core.Requests.ClaimOrRequest(ctx.Context(), who.Session.Account.Number, call)
 	if err == nil && !agreed {
@@ -157,11 +157,11 @@ func (ro *Router) executeApproved(ctx context.Context, r *Request) error {
 func requestRoutes(s *Router) {
 	const tag = "requests"
 	Handle(s, tag, Operation{
-		Method:  "GET",
-		Path:    RouteRequests,
-		ID:      "requests",
-		Whole:   true,
-		Summary: "Calls that take a second person: one's own, and all for who decides or audits",
+		Method:         "GET",
+		Path:           RouteRequests,
+		ID:             "requests",
+		NeedsSetupDone: true,
+		Summary:        "Calls that take a second person: one's own, and all for who decides or audits",
 	}, func(ctx context.Context, _ *NoInput) ([]Request, error) {
 		all, err := s.Core.Requests.Requests()
 		out := []Request{}
@@ -176,11 +176,11 @@ func requestRoutes(s *Router) {
 		Number uint32 `path:"number"`
 	}
 	Handle(s, tag, Operation{
-		Method:  "GET",
-		Path:    RouteRequest,
-		ID:      "request",
-		Whole:   true,
-		Summary: "One of them, with the call itself",
+		Method:         "GET",
+		Path:           RouteRequest,
+		ID:             "request",
+		NeedsSetupDone: true,
+		Summary:        "One of them, with the call itself",
 	}, func(ctx context.Context, in *which) (Request, error) {
 		return s.loadRequest(ctx, in.Number)
 	})
@@ -197,14 +197,14 @@ func requestRoutes(s *Router) {
 			"agree",
 			approval.Agreed,
 			Operation{
-				Need:    user.RightRoles,
-				Recent:  true,
-				Summary: "Be the second person; the call is made at once unless who asked has to fetch its answer",
+				Need:            user.RightRoles,
+				NeedsRecentAuth: true,
+				Summary:         "Be the second person; the call is made at once unless who asked has to fetch its answer",
 			},
 		},
 		{"decline", approval.Declined, Operation{Need: user.RightRoles, Summary: "Turn a request down"}},
-		{"explain", approval.Waiting, Operation{Person: true, Whole: true, Summary: "Tell the second person why"}},
-		{"withdraw", approval.Withdrawn, Operation{Person: true, Whole: true, Summary: "Take one's own request back"}},
+		{"explain", approval.Waiting, Operation{OwnAccount: true, NeedsSetupDone: true, Summary: "Tell the second person why"}},
+		{"withdraw", approval.Withdrawn, Operation{OwnAccount: true, NeedsSetupDone: true, Summary: "Take one's own request back"}},
 	} {
 		x.o.Method = "POST"
 		x.o.Path = RouteRequest + "/" + x.verb

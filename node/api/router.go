@@ -148,28 +148,28 @@ type Operation struct {
 	ID           string     // operation id in the OpenAPI document and in generated clients
 	Need         user.Right // required right; "": any logged-in user
 	OrNeed       user.Right // a right that is accepted instead of Need
-	Open         bool       // public: needs no login
+	Public       bool       // public: needs no login
 	Platform     bool       // only for third-party platforms
-	Person       bool       // concerns the caller's own account
+	OwnAccount   bool       // concerns the caller's own account
 	// requires a fully set-up account (self-chosen password and second factor), even without Need
-	Whole  bool
-	Asleep bool // allowed while the session is locked
+	NeedsSetupDone bool
+	AllowLocked    bool // allowed while the session is locked
 	// requires authentication within the last few minutes; an older session is locked first
-	Recent   bool
-	Approval user.ApprovalClass // waits for an approver if the site's rules list this class
-	Fetch    bool               // the response is only for the requester, who repeats the call after approval
-	Audited  bool               // gets an audit entry although it leaves no ledger command
-	Summary  string
-	Text     string // longer description, for API users
+	NeedsRecentAuth  bool
+	Approval         user.ApprovalClass // waits for an approver if the site's rules list this class
+	RequesterRepeats bool               // the response is only for the requester, who repeats the call after approval
+	Audited          bool               // gets an audit entry although it leaves no ledger command
+	Summary          string
+	Description      string // longer description, for API users
 	// long-running, for as long as the caller stays connected: paced replays take hours, and a first backup copies all
 	// history
-	Waits bool
+	LongRunning bool
 	// changes nothing although it is not a GET: it takes no Idempotency-Key, and ends when the caller disconnects
-	Reads    bool
-	Streams  bool  // reads its own body as it arrives, so it cannot be repeated under an Idempotency-Key
-	AnyNames bool  // accepts names with control characters, such as that of a malware sample
-	BodyMax  int64 // maximum body size in bytes; 0 = 1 MiB
-	Status   int   // HTTP status on success; 0 = 200
+	ReadOnly    bool
+	StreamsBody bool  // reads its own body as it arrives, so it cannot be repeated under an Idempotency-Key
+	AnyNames    bool  // accepts names with control characters, such as that of a malware sample
+	BodyMax     int64 // maximum body size in bytes; 0 = 1 MiB
+	Status      int   // HTTP status on success; 0 = 200
 }
 
 // MetaOperation is the key of the *Operation in a huma operation's metadata.
@@ -181,7 +181,7 @@ func (o Operation) Describe(tag string) huma.Operation {
 		Path:            o.Path,
 		OperationID:     o.ID,
 		Summary:         o.Summary,
-		Description:     o.Text,
+		Description:     o.Description,
 		Tags:            []string{tag},
 		DefaultStatus:   o.Status,
 		MaxBodyBytes:    cmp.Or(o.BodyMax, DefaultBodyBytesMax),
@@ -192,7 +192,7 @@ func (o Operation) Describe(tag string) huma.Operation {
 		},
 		Security: []map[string][]string{{"session": {}}, {"token": {}}},
 	}
-	if o.Open {
+	if o.Public {
 		out.Security = nil
 		out.MaxBodyBytes = cmp.Or(o.BodyMax, publicBodyBytesMax)
 	}
@@ -268,7 +268,7 @@ func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem 
 // limitDuration is middleware that applies callTimeout to every call that is not marked Waits. The timeout covers the
 // longest wait of such calls.
 func (ro *Router) limitDuration(ctx huma.Context, next func(huma.Context)) {
-	if OperationOf(ctx).Waits {
+	if OperationOf(ctx).LongRunning {
 		next(ctx)
 		return
 	}

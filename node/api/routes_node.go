@@ -33,7 +33,7 @@ func nodeRoutes(s *Router) {
 		Method:  "GET",
 		Path:    RouteSiteRoot,
 		ID:      "site-root",
-		Open:    true,
+		Public:  true,
 		Summary: "The root by which browsers and senders of logs believe this site",
 	}, func(context.Context, *NoInput) (SiteRoot, error) {
 		pem, err := s.Core.Root()

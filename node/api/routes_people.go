@@ -50,7 +50,7 @@ func handleSessionChange[I, O any](
 			return nil, s.Problem(ctx, o.ID, accountProblem(err))
 		}
 		// the old session's cookie is overwritten, so it could never be logged out
-		if who := CallerOf(ctx); o.Open && who.Session != nil && who.Session.Token == "" {
+		if who := CallerOf(ctx); o.Public && who.Session != nil && who.Session.Token == "" {
 			if err := s.Core.Users.Logout(ctx, who.Secret); err != nil {
 				s.Log.WarnContext(ctx, "the session that a login replaces goes on until it locks", "error", err)
 			}
@@ -103,7 +103,7 @@ func loginRoutes(s *Router) {
 		Method:  "GET",
 		Path:    RouteLoginCaptcha,
 		ID:      "login-picture",
-		Open:    true,
+		Public:  true,
 		Summary: "Letters to be read before logging in",
 	}, func(ctx context.Context, _ *NoInput) (Captcha, error) {
 		id, png, err := people.NewCaptcha(CallerOf(ctx).From)
@@ -116,7 +116,7 @@ func loginRoutes(s *Router) {
 		Method:  "POST",
 		Path:    RouteLogin,
 		ID:      "login",
-		Open:    true,
+		Public:  true,
 		Summary: "Log in: name and password",
 	}, func(ctx context.Context, in *Body[Login], who *Caller) (string, LoginStep, error) {
 		w, err := people.Login(ctx, in.Body.Name, in.Body.Password, in.Body.CaptchaID, in.Body.CaptchaAnswer, who.From)
@@ -126,7 +126,7 @@ func loginRoutes(s *Router) {
 		Method:  "POST",
 		Path:    RouteLoginCode,
 		ID:      "login-code",
-		Open:    true,
+		Public:  true,
 		Summary: "Log in: the second factor",
 	}, func(ctx context.Context, in *Body[LoginCode], who *Caller) (string, LoginStep, error) {
 		w, err := people.Answer(ctx, in.Body.Ticket, in.Body.Code, who.From)
@@ -136,28 +136,28 @@ func loginRoutes(s *Router) {
 		Method:  "POST",
 		Path:    RouteLoginLink,
 		ID:      "login-link",
-		Open:    true,
+		Public:  true,
 		Summary: "Open a new account by a link that is good once",
 	}, func(ctx context.Context, in *Body[LoginLink], who *Caller) (string, LoginStep, error) {
 		w, err := people.LoginWithLink(ctx, in.Body.Link, who.From)
 		return w.Token, nextLoginStep(w), err
 	})
 	handleSessionChange(s, Operation{
-		Method:  "POST",
-		Path:    RouteLogout,
-		ID:      "logout",
-		Person:  true,
-		Asleep:  true,
-		Summary: "Log out",
+		Method:      "POST",
+		Path:        RouteLogout,
+		ID:          "logout",
+		OwnAccount:  true,
+		AllowLocked: true,
+		Summary:     "Log out",
 	}, func(ctx context.Context, _ *NoInput, who *Caller) (string, struct{}, error) {
 		return "", struct{}{}, people.Logout(ctx, who.Secret)
 	})
 	handleSessionChange(s, Operation{
-		Method:  "PUT",
-		Path:    RouteMyPassword,
-		ID:      "set-password",
-		Person:  true,
-		Summary: "Change one's own password; all other sessions end",
+		Method:     "PUT",
+		Path:       RouteMyPassword,
+		ID:         "set-password",
+		OwnAccount: true,
+		Summary:    "Change one's own password; all other sessions end",
 	}, func(ctx context.Context, in *Body[NewPassword], who *Caller) (string, struct{}, error) {
 		token, err := people.SetPassword(ctx, who.Session, in.Body.Old, in.Body.New)
 		return token, struct{}{}, err
@@ -183,12 +183,12 @@ func selfRoutes(s *Router) {
 	const tag = "me"
 	people := s.Core.Users
 	Handle(s, tag, Operation{
-		Method:  "GET",
-		Path:    RouteMe,
-		ID:      "me",
-		Person:  true,
-		Asleep:  true,
-		Summary: "Who is logged in, and what they may do",
+		Method:      "GET",
+		Path:        RouteMe,
+		ID:          "me",
+		OwnAccount:  true,
+		AllowLocked: true,
+		Summary:     "Who is logged in, and what they may do",
 	}, func(ctx context.Context, _ *NoInput) (Me, error) {
 		return s.me(CallerOf(ctx).Session), nil
 	})
@@ -196,33 +196,33 @@ func selfRoutes(s *Router) {
 		Proof string `json:"proof" maxLength:"16384" doc:"the password, a one-time code, or a visitor's new pass"`
 	}
 	Handle(s, tag, Operation{
-		Method:  "POST",
-		Path:    RouteWake,
-		ID:      "wake",
-		Person:  true,
-		Asleep:  true,
-		Summary: "Go on with a session that was quiet for too long",
+		Method:      "POST",
+		Path:        RouteWake,
+		ID:          "wake",
+		OwnAccount:  true,
+		AllowLocked: true,
+		Summary:     "Go on with a session that was quiet for too long",
 	}, func(ctx context.Context, in *Body[proof]) (struct{}, error) {
 		who := CallerOf(ctx)
 		return struct{}{}, accountProblem(people.UnlockSession(ctx, who.Secret, in.Body.Proof, who.From))
 	})
 	Handle(s, tag, Operation{
-		Method:  "POST",
-		Path:    RouteFactorOffer,
-		ID:      "offer-factor",
-		Person:  true,
-		Summary: "Draw the secret of a second factor",
+		Method:     "POST",
+		Path:       RouteFactorOffer,
+		ID:         "offer-factor",
+		OwnAccount: true,
+		Summary:    "Draw the secret of a second factor",
 	}, func(ctx context.Context, in *Body[FactorOffer]) (FactorOffer, error) {
 		o, err := people.OfferFactor(CallerOf(ctx).Session, in.Body.Kind)
 		return FactorOffer{Kind: o.Kind, URL: o.URL, Secret: o.Secret}, accountProblem(err)
 	})
 	Handle(s, tag, Operation{
-		Method:  "POST",
-		Path:    RouteFactors,
-		ID:      "bind-factor",
-		Recent:  true,
-		Person:  true,
-		Summary: "Bind a second factor with its first code",
+		Method:          "POST",
+		Path:            RouteFactors,
+		ID:              "bind-factor",
+		NeedsRecentAuth: true,
+		OwnAccount:      true,
+		Summary:         "Bind a second factor with its first code",
 	}, func(ctx context.Context, in *Body[FactorOffer]) (RecoveryCodes, error) {
 		codes, err := people.Bind(ctx, CallerOf(ctx).Session, user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret},
 			in.Body.Name, in.Body.Code)
@@ -235,43 +235,43 @@ func selfRoutes(s *Router) {
 		ID string `path:"id"`
 	}
 	Handle(s, tag, Operation{
-		Method:  "DELETE",
-		Path:    RouteFactor,
-		ID:      "unbind-factor",
-		Recent:  true,
-		Person:  true,
-		Summary: "Take a second factor away",
+		Method:          "DELETE",
+		Path:            RouteFactor,
+		ID:              "unbind-factor",
+		NeedsRecentAuth: true,
+		OwnAccount:      true,
+		Summary:         "Take a second factor away",
 	}, func(ctx context.Context, in *one) (struct{}, error) {
 		return struct{}{}, accountProblem(people.Unbind(ctx, CallerOf(ctx).Session, in.ID))
 	})
 	Handle(s, tag, Operation{
-		Method:  "GET",
-		Path:    RouteMySessions,
-		ID:      "my-sessions",
-		Person:  true,
-		Summary: "Where one is logged in",
+		Method:     "GET",
+		Path:       RouteMySessions,
+		ID:         "my-sessions",
+		OwnAccount: true,
+		Summary:    "Where one is logged in",
 	}, func(ctx context.Context, _ *NoInput) ([]Session, error) {
 		who := CallerOf(ctx).Session
 		list, err := people.Sessions(who.Account.Number)
 		return sessionsOf(list, who.ID), accountProblem(err)
 	})
 	Handle(s, tag, Operation{
-		Method:  "DELETE",
-		Path:    RouteMySession,
-		ID:      "end-my-session",
-		Recent:  true,
-		Person:  true,
-		Summary: "End one of them",
+		Method:          "DELETE",
+		Path:            RouteMySession,
+		ID:              "end-my-session",
+		NeedsRecentAuth: true,
+		OwnAccount:      true,
+		Summary:         "End one of them",
 	}, func(ctx context.Context, in *one) (struct{}, error) {
 		return struct{}{}, accountProblem(people.End(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
 	Handle(s, tag, Operation{
-		Method:  "GET",
-		Path:    RouteTokens,
-		ID:      "my-tokens",
-		Person:  true,
-		Whole:   true,
-		Summary: "The tokens by which programs act for oneself",
+		Method:         "GET",
+		Path:           RouteTokens,
+		ID:             "my-tokens",
+		OwnAccount:     true,
+		NeedsSetupDone: true,
+		Summary:        "The tokens by which programs act for oneself",
 	}, func(ctx context.Context, _ *NoInput) ([]TokenLine, error) {
 		list, err := people.Tokens(CallerOf(ctx).Session.Account.Number)
 		out := []TokenLine{}
@@ -288,23 +288,23 @@ func selfRoutes(s *Router) {
 		return out, accountProblem(err)
 	})
 	Handle(s, tag, Operation{
-		Method:  "DELETE",
-		Path:    RouteToken,
-		ID:      "end-token",
-		Person:  true,
-		Whole:   true,
-		Summary: "End one of them",
+		Method:         "DELETE",
+		Path:           RouteToken,
+		ID:             "end-token",
+		OwnAccount:     true,
+		NeedsSetupDone: true,
+		Summary:        "End one of them",
 	}, func(ctx context.Context, in *one) (struct{}, error) {
 		return struct{}{}, accountProblem(people.EndToken(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
 	Handle(s, tag, Operation{
-		Method:  "POST",
-		Path:    RouteTokens,
-		ID:      "make-token",
-		Recent:  true,
-		Person:  true,
-		Whole:   true,
-		Summary: "Let a program act for oneself, within some rights, for a time",
+		Method:          "POST",
+		Path:            RouteTokens,
+		ID:              "make-token",
+		NeedsRecentAuth: true,
+		OwnAccount:      true,
+		NeedsSetupDone:  true,
+		Summary:         "Let a program act for oneself, within some rights, for a time",
 	}, func(ctx context.Context, in *Body[TokenRequest]) (Token, error) {
 		if in.Body.Request != "" {
 			return s.issueClientCertificate(ctx, in.Body)
@@ -360,7 +360,7 @@ func sessionsOf(list []user.Session, currentID string) []Session {
 // requireRecentAuth is middleware that locks a session whose last authentication is too old for the call, so that the
 // person at the keyboard must authenticate again.
 func (ro *Router) requireRecentAuth(ctx huma.Context, next func(huma.Context)) {
-	if who := CallerOf(ctx.Context()); OperationOf(ctx).Recent && who.Session != nil && who.Session.Stale {
+	if who := CallerOf(ctx.Context()); OperationOf(ctx).NeedsRecentAuth && who.Session != nil && who.Session.Stale {
 		ro.Core.Users.Lock(who.Session)
 		_, w := humago.Unwrap(ctx)
 		Refuse(w, Problemf(CodeLocked, "show the password or a code, and do it again", "this takes a recent proof"))
@@ -383,7 +383,7 @@ func passkeyRoutes(s *Router) {
 		Method:  "POST",
 		Path:    RouteLoginChallenge,
 		ID:      "login-challenge",
-		Open:    true,
+		Public:  true,
 		Summary: "Log in: something for a passkey to sign",
 	}, func(_ context.Context, in *ticketed) (Challenge, error) {
 		return challenged(people.ChallengeTicket(in.Body.Ticket, in.Origin))
@@ -392,50 +392,50 @@ func passkeyRoutes(s *Router) {
 		Method:  "POST",
 		Path:    RouteLoginPasskey,
 		ID:      "login-passkey",
-		Open:    true,
+		Public:  true,
 		Summary: "Log in: a passkey as the second factor",
 	}, func(ctx context.Context, in *Body[PasskeyAnswer], who *Caller) (string, LoginStep, error) {
 		w, err := people.AnswerPasskey(ctx, in.Body.Ticket, in.Body.Challenge, []byte(in.Body.Credential), who.From)
 		return w.Token, nextLoginStep(w), err
 	})
 	Handle(s, "me", Operation{
-		Method:  "POST",
-		Path:    RouteWakeChallenge,
-		ID:      "wake-challenge",
-		Person:  true,
-		Asleep:  true,
-		Summary: "Something for a passkey to sign, to open a locked session",
+		Method:      "POST",
+		Path:        RouteWakeChallenge,
+		ID:          "wake-challenge",
+		OwnAccount:  true,
+		AllowLocked: true,
+		Summary:     "Something for a passkey to sign, to open a locked session",
 	}, func(ctx context.Context, in *page) (Challenge, error) {
 		return challenged(people.ChallengeSession(CallerOf(ctx).Session, in.Origin))
 	})
 	Handle(s, "me", Operation{
-		Method:  "POST",
-		Path:    RouteWakePasskey,
-		ID:      "wake-passkey",
-		Person:  true,
-		Asleep:  true,
-		Summary: "Open a locked session with a passkey",
+		Method:      "POST",
+		Path:        RouteWakePasskey,
+		ID:          "wake-passkey",
+		OwnAccount:  true,
+		AllowLocked: true,
+		Summary:     "Open a locked session with a passkey",
 	}, func(ctx context.Context, in *Body[PasskeyAnswer]) (struct{}, error) {
 		who := CallerOf(ctx)
 		return struct{}{}, accountProblem(people.UnlockWithPasskey(ctx, who.Secret, in.Body.Challenge,
 			[]byte(in.Body.Credential), who.From))
 	})
 	Handle(s, "me", Operation{
-		Method:  "POST",
-		Path:    RoutePasskeyOffer,
-		ID:      "offer-passkey",
-		Person:  true,
-		Recent:  true,
-		Summary: "Ask a device for a new passkey",
+		Method:          "POST",
+		Path:            RoutePasskeyOffer,
+		ID:              "offer-passkey",
+		OwnAccount:      true,
+		NeedsRecentAuth: true,
+		Summary:         "Ask a device for a new passkey",
 	}, func(ctx context.Context, in *page) (Challenge, error) {
 		return challenged(people.OfferPasskey(CallerOf(ctx).Session, in.Origin))
 	})
 	Handle(s, "me", Operation{
-		Method:  "POST",
-		Path:    RoutePasskeys,
-		ID:      "bind-passkey",
-		Person:  true,
-		Summary: "Bind the passkey that it has made",
+		Method:     "POST",
+		Path:       RoutePasskeys,
+		ID:         "bind-passkey",
+		OwnAccount: true,
+		Summary:    "Bind the passkey that it has made",
 	}, func(ctx context.Context, in *Body[PasskeyAnswer]) (RecoveryCodes, error) {
 		codes, err := people.BindPasskey(ctx, CallerOf(ctx).Session, in.Body.Challenge, in.Body.Name,
 			[]byte(in.Body.Credential))
@@ -451,7 +451,7 @@ func externalLoginRoutes(s *Router) {
 		Method:  "GET",
 		Path:    RouteLoginOptions,
 		ID:      "login-ways",
-		Open:    true,
+		Public:  true,
 		Summary: "What the login page has to know",
 	}, func(context.Context, *NoInput) (LoginWays, error) {
 		rules := people.Rules()
@@ -466,7 +466,7 @@ func externalLoginRoutes(s *Router) {
 		Method:  "POST",
 		Path:    RouteLoginProvider,
 		ID:      "login-provider",
-		Open:    true,
+		Public:  true,
 		Summary: "Log in: where the OpenID provider waits",
 	}, func(ctx context.Context, _ *NoInput) (Ticket, error) {
 		url, ticket, err := people.BeginOIDC(ctx, CallerOf(ctx).From)
@@ -476,7 +476,7 @@ func externalLoginRoutes(s *Router) {
 		Method:  "POST",
 		Path:    RouteLoginReturn,
 		ID:      "login-return",
-		Open:    true,
+		Public:  true,
 		Summary: "Log in: back from the OpenID provider",
 	}, func(ctx context.Context, in *Body[ProviderReturn], who *Caller) (string, LoginStep, error) {
 		w, err := people.FinishOIDC(ctx, in.Body.Ticket, in.Body.State, in.Body.Code, who.From)
@@ -486,20 +486,20 @@ func externalLoginRoutes(s *Router) {
 		Method:  "POST",
 		Path:    RouteLoginPass,
 		ID:      "login-pass",
-		Open:    true,
+		Public:  true,
 		Summary: "Log in with a pass of a site above",
 	}, func(ctx context.Context, in *Body[Pass], who *Caller) (string, LoginStep, error) {
 		w, err := people.LoginVisitor(ctx, in.Body.Pass, who.From)
 		return w.Token, nextLoginStep(w), err
 	})
 	Handle(s, "me", Operation{
-		Method:  "POST",
-		Path:    RoutePasses,
-		ID:      "make-pass",
-		Person:  true,
-		Whole:   true,
-		Recent:  true,
-		Summary: "A pass for a site below: good once, for five minutes",
+		Method:          "POST",
+		Path:            RoutePasses,
+		ID:              "make-pass",
+		OwnAccount:      true,
+		NeedsSetupDone:  true,
+		NeedsRecentAuth: true,
+		Summary:         "A pass for a site below: good once, for five minutes",
 	}, func(ctx context.Context, in *Body[PassRequest]) (Pass, error) {
 		pass, err := people.IssuePass(ctx, CallerOf(ctx).Session, in.Body.Site)
 		return Pass{pass}, accountProblem(err)
@@ -509,24 +509,24 @@ func externalLoginRoutes(s *Router) {
 func lockAndRecoveryRoutes(s *Router) {
 	const tag = "me"
 	Handle(s, tag, Operation{
-		Method:  "POST",
-		Path:    RouteMyLock,
-		ID:      "lock",
-		Person:  true,
-		Asleep:  true,
-		Summary: "Lock the session now",
+		Method:      "POST",
+		Path:        RouteMyLock,
+		ID:          "lock",
+		OwnAccount:  true,
+		AllowLocked: true,
+		Summary:     "Lock the session now",
 	}, func(ctx context.Context, _ *NoInput) (struct{}, error) {
 		s.Core.Users.Lock(CallerOf(ctx).Session)
 		return struct{}{}, nil
 	})
 	Handle(s, tag, Operation{
-		Method:  "POST",
-		Path:    RouteRecovery,
-		ID:      "renew-recovery",
-		Person:  true,
-		Whole:   true,
-		Recent:  true,
-		Summary: "Replace one's recovery codes",
+		Method:          "POST",
+		Path:            RouteRecovery,
+		ID:              "renew-recovery",
+		OwnAccount:      true,
+		NeedsSetupDone:  true,
+		NeedsRecentAuth: true,
+		Summary:         "Replace one's recovery codes",
 	}, func(ctx context.Context, _ *NoInput) (RecoveryCodes, error) {
 		codes, err := s.Core.Users.RenewRecovery(ctx, CallerOf(ctx).Session)
 		return RecoveryCodes{codes}, accountProblem(err)

@@ -33,14 +33,14 @@ func userRoutes(s *Router) {
 		return out, err
 	})
 	Handle(s, tag, Operation{
-		Method:   "POST",
-		Path:     RouteUsers,
-		ID:       "add-user",
-		Approval: user.ApproveUsers,
-		Fetch:    true,
-		Need:     user.RightUsers,
-		Status:   201,
-		Summary:  "Make an account; its first password is shown once",
+		Method:           "POST",
+		Path:             RouteUsers,
+		ID:               "add-user",
+		Approval:         user.ApproveUsers,
+		RequesterRepeats: true,
+		Need:             user.RightUsers,
+		Status:           201,
+		Summary:          "Make an account; its first password is shown once",
 	}, func(ctx context.Context, in *Body[NewUser]) (FirstPassword, error) {
 		u := in.Body
 		if err := checkCanAssignRoles(CallerOf(ctx), u.Roles); err != nil {
@@ -91,13 +91,13 @@ func userRoutes(s *Router) {
 		Number uint32 `path:"number"`
 	}
 	Handle(s, tag, Operation{
-		Method:   "POST",
-		Path:     RouteUserReset,
-		ID:       "reset-user",
-		Approval: user.ApproveUsers,
-		Fetch:    true,
-		Need:     user.RightUsers,
-		Summary:  "Give a new first password and take the second factors away",
+		Method:           "POST",
+		Path:             RouteUserReset,
+		ID:               "reset-user",
+		Approval:         user.ApproveUsers,
+		RequesterRepeats: true,
+		Need:             user.RightUsers,
+		Summary:          "Give a new first password and take the second factors away",
 	}, func(ctx context.Context, in *which) (FirstPassword, error) {
 		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
 			return FirstPassword{}, err
@@ -113,14 +113,14 @@ func userRoutes(s *Router) {
 		return FirstPassword{userOf(&a), first}, accountProblem(err)
 	})
 	Handle(s, tag, Operation{
-		Method:   "POST",
-		Path:     RouteUserLink,
-		ID:       "link-user",
-		Approval: user.ApproveUsers,
-		Fetch:    true,
-		Audited:  true,
-		Need:     user.RightUsers,
-		Summary:  "Make a link that opens a new account once, at this node",
+		Method:           "POST",
+		Path:             RouteUserLink,
+		ID:               "link-user",
+		Approval:         user.ApproveUsers,
+		RequesterRepeats: true,
+		Audited:          true,
+		Need:             user.RightUsers,
+		Summary:          "Make a link that opens a new account once, at this node",
 	}, func(ctx context.Context, in *which) (LoginLink, error) {
 		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
 			return LoginLink{}, err
@@ -181,13 +181,13 @@ func accessRoutes(s *Router) {
 	const tag = "users"
 	people := s.Core.Users
 	Handle(s, tag, Operation{
-		Method:   "PUT",
-		Path:     RouteLoginRules,
-		ID:       "set-login-rules",
-		Need:     user.RightRoles,
-		Approval: user.ApproveRules,
-		Recent:   true,
-		Summary:  "Change what is asked of passwords and logins",
+		Method:          "PUT",
+		Path:            RouteLoginRules,
+		ID:              "set-login-rules",
+		Need:            user.RightRoles,
+		Approval:        user.ApproveRules,
+		NeedsRecentAuth: true,
+		Summary:         "Change what is asked of passwords and logins",
 	}, func(ctx context.Context, in *Body[user.Rules]) (struct{}, error) {
 		return struct{}{}, accountProblem(people.SetRules(ctx, in.Body))
 	})

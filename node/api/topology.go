@@ -107,8 +107,8 @@ type SignedTopology struct {
 	PEM string `json:"pem" maxLength:"900000"`
 }
 
-// Complete fills in the defaults and rejects inconsistent fields.
-func (r *InviteRequest) Complete() error {
+// Normalize fills in the defaults and rejects inconsistent fields.
+func (r *InviteRequest) Normalize() error {
 	switch {
 	case r.Purpose == "site" && r.Site == "":
 		return Problemf(CodeBadRequest, "", "an invite for a site needs the site's code")

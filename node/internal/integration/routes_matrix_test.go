@@ -119,7 +119,7 @@ func TestWhatIsAgreedToBeReadCanBeFetched(t *testing.T) {
 		if path.Post == nil {
 			continue
 		}
-		if o, ok := path.Post.Metadata[api.MetaOperation].(*api.Operation); ok && o.Reads && o.Approval != "" && !o.Fetch {
+		if o, ok := path.Post.Metadata[api.MetaOperation].(*api.Operation); ok && o.ReadOnly && o.Approval != "" && !o.RequesterRepeats {
 			t.Errorf("%s would be carried out for nobody", o.ID)
 		}
 	}

@@ -197,11 +197,11 @@ func slowRoutes(step <-chan struct{}) func(*api.Router) {
 	answer := func(ctx context.Context, _ *api.NoInput) (string, error) { return "secret", await(ctx) }
 	return func(r *api.Router) {
 		api.Handle(r, "test", api.Operation{Method: "GET", Path: api.Prefix + "/search", ID: "search", Need: user.RightAlerts}, answer)
-		api.Handle(r, "test", api.Operation{Method: "POST", Path: api.Prefix + "/job", ID: "job", Need: user.RightAlerts, Waits: true}, answer)
+		api.Handle(r, "test", api.Operation{Method: "POST", Path: api.Prefix + "/job", ID: "job", Need: user.RightAlerts, LongRunning: true}, answer)
 		api.Handle(r, "test", api.Operation{Method: "POST", Path: api.Prefix + "/change", ID: "change", Need: user.RightAlerts},
 			func(context.Context, *api.Body[string]) (string, error) { return "secret", nil })
 
-		export := api.Operation{Method: "POST", Path: api.Prefix + "/export", ID: "export", Need: user.RightAlerts, Waits: true}
+		export := api.Operation{Method: "POST", Path: api.Prefix + "/export", ID: "export", Need: user.RightAlerts, LongRunning: true}
 		huma.Register(r.Huma, export.Describe("test"), func(context.Context, *api.NoInput) (*huma.StreamResponse, error) {
 			return &huma.StreamResponse{Body: func(ctx huma.Context) {
 				_, w := humago.Unwrap(ctx)

@@ -63,7 +63,7 @@ func (m *Module) storageCheckRoutes(r *api.Router) {
 		Need:    user.RightSystem,
 		Summary: "Count this node's events on the storage nodes, and send missing ones again",
 	}
-	start.Reads = true
+	start.ReadOnly = true
 	api.Handle(r, "node", start, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
 		if m.refill != nil {
 			m.refill.Request()

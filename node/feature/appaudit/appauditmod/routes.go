@@ -59,12 +59,12 @@ func businessRoutes(s *api.Router, apps *Module) {
 	})
 
 	o = api.Operation{
-		Method:  "POST",
-		Path:    RouteTrace,
-		ID:      "trace",
-		Reads:   true,
-		Need:    user.RightAlerts,
-		Summary: "Follow an alert or a clue to session, person and machine",
+		Method:   "POST",
+		Path:     RouteTrace,
+		ID:       "trace",
+		ReadOnly: true,
+		Need:     user.RightAlerts,
+		Summary:  "Follow an alert or a clue to session, person and machine",
 	}
 	api.Handle(s, tag, o, func(ctx context.Context, in *api.Body[trace.Query]) (*trace.Trace, error) {
 		return apps.Trace(ctx, in.Body)
@@ -75,15 +75,15 @@ func businessRoutes(s *api.Router, apps *Module) {
 		Body []byte
 	}
 	o = api.Operation{
-		Method:   "POST",
-		Path:     RouteTraceEvidence,
-		ID:       "trace-evidence",
-		Reads:    true,
-		Approval: user.ApproveRaw,
-		Fetch:    true,
-		Need:     user.RightTriage,
-		Summary:  "A trace with its events as a signed ZIP archive",
-		Text:     "`fengsui business verify` checks it without a node. The audit holds its digest.",
+		Method:           "POST",
+		Path:             RouteTraceEvidence,
+		ID:               "trace-evidence",
+		ReadOnly:         true,
+		Approval:         user.ApproveRaw,
+		RequesterRepeats: true,
+		Need:             user.RightTriage,
+		Summary:          "A trace with its events as a signed ZIP archive",
+		Description:      "`fengsui business verify` checks it without a node. The audit holds its digest.",
 	}
 	huma.Register(s.Huma, o.Describe(tag),
 		func(ctx context.Context, in *api.Body[TraceEvidenceRequest]) (*archive, error) {

@@ -29,12 +29,12 @@ func cloudRoutes(s *api.Router, clouds *cloud.Service, disp *dispatch.Service) {
 			return clouds.Posture(ctx, *in)
 		})
 	dispatchmod.HandleWithService(s, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteClouds + "/mine",
-		ID:      "own-cloud-posture",
-		Need:    user.RightOwn,
-		Person:  true,
-		Summary: "The same for the tenants of one's own unit",
+		Method:     "GET",
+		Path:       RouteClouds + "/mine",
+		ID:         "own-cloud-posture",
+		Need:       user.RightOwn,
+		OwnAccount: true,
+		Summary:    "The same for the tenants of one's own unit",
 	},
 		func(ctx context.Context, o *dispatch.Service, in *cloud.Filter) (cloud.Posture, error) {
 			units, _, err := o.Place(&api.CallerOf(ctx).Session.Account)

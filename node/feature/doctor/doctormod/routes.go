@@ -35,13 +35,13 @@ func inspectionRoutes(s *api.Router, doc *doctor.Doctor, feeds func(id string) a
 	},
 		func(ctx context.Context, _ *api.NoInput) (api.Compliance, error) { return doc.Compliance(ctx) })
 	api.Handle(s, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteComplianceExport,
-		ID:      "export-compliance",
-		Audited: true,
-		Reads:   true,
-		Need:    user.RightSystem,
-		Summary: "The clauses as a signed file",
+		Method:   "POST",
+		Path:     RouteComplianceExport,
+		ID:       "export-compliance",
+		Audited:  true,
+		ReadOnly: true,
+		Need:     user.RightSystem,
+		Summary:  "The clauses as a signed file",
 	},
 		func(ctx context.Context, in *api.Body[api.ComplianceRequest]) (api.ComplianceFile, error) {
 			return doc.Export(ctx, in.Body)

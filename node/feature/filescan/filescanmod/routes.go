@@ -47,15 +47,15 @@ func sampleRoutes(s *api.Router, scanner *filescan.Service) {
 			return toAPIProblem(scanner.File(in.Digest))
 		})
 	api.Handle(s, tag, api.Operation{
-		Method:   "POST",
-		Path:     RouteSamples,
-		ID:       "judge-specimen",
-		Need:     user.RightTriage,
-		Audited:  true,
-		Waits:    true,
-		BodyMax:  filescan.BytesMax * 3 / 2,
-		AnyNames: true,
-		Summary:  "Have a file judged",
+		Method:      "POST",
+		Path:        RouteSamples,
+		ID:          "judge-specimen",
+		Need:        user.RightTriage,
+		Audited:     true,
+		LongRunning: true,
+		BodyMax:     filescan.BytesMax * 3 / 2,
+		AnyNames:    true,
+		Summary:     "Have a file judged",
 	}, func(ctx context.Context, in *api.Body[SampleUpload]) (filescan.File, error) {
 		return toAPIProblem(scanner.Analyze(ctx, filescan.Sample{
 			Name: in.Body.Name,

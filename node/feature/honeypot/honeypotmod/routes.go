@@ -37,12 +37,12 @@ func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesP
 	},
 		func(context.Context, cases.Caller, *api.NoInput) ([]honeypot.Honeypot, error) { return svc.Honeypots() })
 	casesmod.HandleAsMember(s, engine, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteHoneypots,
-		ID:      "set-decoy",
-		Need:    user.RightIssue,
-		Recent:  true,
-		Summary: "Set a decoy out, or change it",
+		Method:          "POST",
+		Path:            RouteHoneypots,
+		ID:              "set-decoy",
+		Need:            user.RightIssue,
+		NeedsRecentAuth: true,
+		Summary:         "Set a decoy out, or change it",
 	},
 		func(ctx context.Context, _ cases.Caller, in *api.Body[honeypot.Honeypot]) (struct{}, error) {
 			return struct{}{}, svc.Set(ctx, in.Body)

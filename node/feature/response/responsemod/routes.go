@@ -65,12 +65,12 @@ func registerRoutes(s *api.Router, engine casesmod.CasesPort, svc *response.Serv
 	},
 		func(context.Context, *api.NoInput) ([]response.Profile, error) { return response.Profiles() })
 	handleAsMember(s, engine, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteDevices,
-		ID:      "set-linkage-device",
-		Need:    user.RightIssue,
-		Recent:  true,
-		Summary: "Add or change a device",
+		Method:          "POST",
+		Path:            RouteDevices,
+		ID:              "set-linkage-device",
+		Need:            user.RightIssue,
+		NeedsRecentAuth: true,
+		Summary:         "Add or change a device",
 	},
 		func(ctx context.Context, _ cases.Caller, in *api.Body[response.Device]) (response.Device, error) {
 			return svc.SetDevice(ctx, in.Body, api.CallerOf(ctx).Session == nil)
@@ -117,12 +117,12 @@ func registerRoutes(s *api.Router, engine casesmod.CasesPort, svc *response.Serv
 			return svc.Order(in.ID)
 		})
 	handleAsMember(s, engine, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteOrder + "/approve",
-		ID:      "approve-linkage-order",
-		Need:    user.RightCases,
-		Recent:  true,
-		Summary: "Agree to an order",
+		Method:          "POST",
+		Path:            RouteOrder + "/approve",
+		ID:              "approve-linkage-order",
+		Need:            user.RightCases,
+		NeedsRecentAuth: true,
+		Summary:         "Agree to an order",
 	},
 		func(ctx context.Context, who cases.Caller, in *api.PathName) (*response.Order, error) {
 			return svc.Approve(ctx, who, in.ID)

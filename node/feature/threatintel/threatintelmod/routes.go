@@ -90,26 +90,26 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 			return l.Details(in.Key, in.Scope)
 		})
 	handleIntel(s, svc, api.Operation{
-		Method:  "POST",
-		Path:    RouteIntel + "/lookup",
-		ID:      "intel-lookup",
-		Reads:   true,
-		Need:    user.RightAlerts,
-		BodyMax: 4 << 20,
-		Summary: "Look values up",
+		Method:   "POST",
+		Path:     RouteIntel + "/lookup",
+		ID:       "intel-lookup",
+		ReadOnly: true,
+		Need:     user.RightAlerts,
+		BodyMax:  4 << 20,
+		Summary:  "Look values up",
 	},
 		func(_ context.Context, l *threatintel.Service, in *api.Body[IntelValues]) ([]threatintel.Finding, error) {
 			findings := l.LookupAll(in.Body.Values)
 			return findings, shared.AddCandidates(findings)
 		})
 	handleIntel(s, svc, api.Operation{
-		Method:  "POST",
-		Path:    RouteIntel + "/cloud",
-		ID:      "intel-cloud",
-		Reads:   true,
-		Audited: true,
-		Need:    user.RightTriage,
-		Summary: "Ask the cloud services",
+		Method:   "POST",
+		Path:     RouteIntel + "/cloud",
+		ID:       "intel-cloud",
+		ReadOnly: true,
+		Audited:  true,
+		Need:     user.RightTriage,
+		Summary:  "Ask the cloud services",
 	},
 		func(ctx context.Context, l *threatintel.Service, in *api.Body[IntelKey]) ([]reputation.Answer, error) {
 			return l.QueryCloud(ctx, in.Body.Key)
@@ -127,25 +127,25 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 			return IntelKey{key}, err
 		})
 	handleIntel(s, svc, api.Operation{
-		Method:   "POST",
-		Path:     RouteIntel + "/import",
-		ID:       "intel-import",
-		Need:     user.RightTriage,
-		Approval: user.ApprovePolicies,
-		Waits:    true,
-		BodyMax:  IntelFileBytesMax*4/3 + 4<<10,
-		Summary:  "Take a file into the library",
+		Method:      "POST",
+		Path:        RouteIntel + "/import",
+		ID:          "intel-import",
+		Need:        user.RightTriage,
+		Approval:    user.ApprovePolicies,
+		LongRunning: true,
+		BodyMax:     IntelFileBytesMax*4/3 + 4<<10,
+		Summary:     "Take a file into the library",
 	}, func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Import]) (threatintel.Update, error) {
 		return l.Import(ctx, in.Body)
 	})
 	handleIntel(s, svc, api.Operation{
-		Method:  "POST",
-		Path:    RouteIntel + "/export",
-		ID:      "intel-export",
-		Reads:   true,
-		Audited: true,
-		Need:    user.RightAlerts,
-		Summary: "The library as a file",
+		Method:   "POST",
+		Path:     RouteIntel + "/export",
+		ID:       "intel-export",
+		ReadOnly: true,
+		Audited:  true,
+		Need:     user.RightAlerts,
+		Summary:  "The library as a file",
 	},
 		func(
 			ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Export],
@@ -196,12 +196,12 @@ func intelSourceRoutes(s *api.Router, svc *threatintel.Service) {
 			return struct{}{}, l.Undo(ctx, in.Name)
 		})
 	handleIntel(s, svc, api.Operation{
-		Method:  "POST",
-		Path:    RouteIntelSource + "/pull",
-		ID:      "pull-intel-source",
-		Need:    user.RightIssue,
-		Waits:   true,
-		Summary: "Ask a feed now",
+		Method:      "POST",
+		Path:        RouteIntelSource + "/pull",
+		ID:          "pull-intel-source",
+		Need:        user.RightIssue,
+		LongRunning: true,
+		Summary:     "Ask a feed now",
 	},
 		func(ctx context.Context, l *threatintel.Service, in *sourceInput) (threatintel.Update, error) {
 			return l.Pull(ctx, in.Name)

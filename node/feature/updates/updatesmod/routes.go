@@ -62,7 +62,7 @@ func updateRoutes(s *api.Router, svc *updates.Service) {
 			return struct{}{}, api.StoreProblem(svc.Remove(ctx, in.Name))
 		})
 	now := change("POST", RouteUpdateSource+"/pull", "pull-update-source", "Update a source now")
-	now.Waits = true
+	now.LongRunning = true
 	api.Handle(s, tag, now, func(ctx context.Context, in *pull) (updates.UpdateResult, error) {
 		out, err := svc.Pull(ctx, in.Name, in.Body.Shrink)
 		return out, api.StoreProblem(err)
@@ -76,7 +76,7 @@ func updateRoutes(s *api.Router, svc *updates.Service) {
 			return struct{}{}, api.StoreProblem(svc.Trust(ctx, updates.UpdateKey{Fingerprint: in.Fingerprint}, false))
 		})
 	upload := change("POST", RouteUpdatePackage, "import-update-package", "Apply an offline package")
-	upload.Waits = true
+	upload.LongRunning = true
 	upload.Audited = true
 	upload.BodyMax = updates.UpdatePackageBytesMax*4/3 + 4<<10
 	api.Handle(s, tag, upload,

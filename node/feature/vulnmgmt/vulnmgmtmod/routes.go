@@ -72,13 +72,13 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 			return r.Show(in.ID, api.CallerOf(ctx).May(user.RightRaw))
 		})
 	handleRisk(s, api.Operation{
-		Method:  "POST",
-		Path:    RouteVulnerabilities + "/import",
-		ID:      "import-weaknesses",
-		Audited: true,
-		Waits:   true,
-		BodyMax: ScanBytesMax*4/3 + 1<<20,
-		Summary: "Keep what a scanner's report says",
+		Method:      "POST",
+		Path:        RouteVulnerabilities + "/import",
+		ID:          "import-weaknesses",
+		Audited:     true,
+		LongRunning: true,
+		BodyMax:     ScanBytesMax*4/3 + 1<<20,
+		Summary:     "Keep what a scanner's report says",
 	}, func(ctx context.Context, in *api.Body[vulnmgmt.Upload]) (vulnmgmt.Imported, error) {
 		return r.Import(ctx, in.Body)
 	})

@@ -131,14 +131,14 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 			return struct{}{}, w.Accept(ctx, in.ID, in.Body.Findings)
 		})
 	handleWithWatcher(s, watcher, api.Operation{
-		Method:  "POST",
-		Path:    RouteEvaluateURL,
-		ID:      "judge-url",
-		Need:    user.RightTriage,
-		Reads:   true,
-		Waits:   true,
-		Audited: true,
-		Summary: "Open a URL in a confined browser and judge it",
+		Method:      "POST",
+		Path:        RouteEvaluateURL,
+		ID:          "judge-url",
+		Need:        user.RightTriage,
+		ReadOnly:    true,
+		LongRunning: true,
+		Audited:     true,
+		Summary:     "Open a URL in a confined browser and judge it",
 	}, func(ctx context.Context, w *website.Watcher, in *api.Body[URLQuery]) (checks.Evaluation, error) {
 		return w.CheckURL(ctx, in.Body.URL)
 	})

@@ -184,13 +184,13 @@ func collectRoutes(
 		return out, auditChange(ctx, s, call, name, asked, err)
 	}
 	api.Handle(s, tag, api.Operation{
-		Method:  "POST",
-		Path:    path,
-		ID:      "add-" + word,
-		Need:    user.RightSystem,
-		Status:  201,
-		Summary: "Add " + what,
-		Text:    text,
+		Method:      "POST",
+		Path:        path,
+		ID:          "add-" + word,
+		Need:        user.RightSystem,
+		Status:      201,
+		Summary:     "Add " + what,
+		Description: text,
 	},
 		func(ctx context.Context, in *api.Body[api.CollectRequest]) (api.Collected, error) {
 			return save(ctx, "add-"+word, "", in.Body)
@@ -200,12 +200,12 @@ func collectRoutes(
 		Body api.CollectRequest
 	}
 	api.Handle(s, tag, api.Operation{
-		Method:  "PUT",
-		Path:    path + "/{name}",
-		ID:      "change-" + word,
-		Need:    user.RightSystem,
-		Summary: "Replace the settings of " + what,
-		Text:    text,
+		Method:      "PUT",
+		Path:        path + "/{name}",
+		ID:          "change-" + word,
+		Need:        user.RightSystem,
+		Summary:     "Replace the settings of " + what,
+		Description: text,
 	},
 		func(ctx context.Context, in *change) (api.Collected, error) {
 			return save(ctx, "change-"+word, in.Name, in.Body)

@@ -28,11 +28,11 @@ func builtinRoutes(s *api.Router, builtins *builtin.Service) {
 		ID string `path:"id" maxLength:"200"`
 	}
 	api.Handle(s, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteBuiltinDetection,
-		ID:      "builtin-detection",
-		Whole:   true,
-		Summary: "What a built-in detection means, and what to do",
+		Method:         "GET",
+		Path:           RouteBuiltinDetection,
+		ID:             "builtin-detection",
+		NeedsSetupDone: true,
+		Summary:        "What a built-in detection means, and what to do",
 	},
 		func(_ context.Context, in *detectionInput) (api.BuiltinDetection, error) {
 			return builtins.Detection(in.ID)

@@ -98,12 +98,12 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 		Accept string `header:"Accept"`
 	}
 	o := api.Operation{
-		Method:  "GET",
-		Path:    api.RouteAlertTail,
-		ID:      "tail-alerts",
-		Need:    user.RightAlerts,
-		Waits:   true,
-		Summary: "Alerts as they are committed, until the caller hangs up",
+		Method:      "GET",
+		Path:        api.RouteAlertTail,
+		ID:          "tail-alerts",
+		Need:        user.RightAlerts,
+		LongRunning: true,
+		Summary:     "Alerts as they are committed, until the caller hangs up",
 	}
 	huma.Register(s.Huma, o.Describe(tag), func(_ context.Context, in *from) (*huma.StreamResponse, error) {
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {

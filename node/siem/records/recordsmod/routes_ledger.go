@@ -44,12 +44,12 @@ func LedgerRoutes(
 		return svc.Receipts(ctx)
 	})
 	api.Handle(s, tag, api.Operation{
-		Method:  "POST",
-		Path:    api.RouteExports,
-		ID:      "export-records",
-		Need:    user.RightAudit,
-		Waits:   true,
-		Summary: "Write records with their proofs into a file on the node's machine",
+		Method:      "POST",
+		Path:        api.RouteExports,
+		ID:          "export-records",
+		Need:        user.RightAudit,
+		LongRunning: true,
+		Summary:     "Write records with their proofs into a file on the node's machine",
 	}, func(ctx context.Context, in *api.Body[api.ExportRequest]) (api.Export, error) {
 		if err := s.CheckPath(ctx, in.Body.To); err != nil {
 			return api.Export{}, err
@@ -119,12 +119,12 @@ func auditRoutes(s *api.Router, svc LedgerService, trail *Module) {
 		return svc.VerifyAudit(ctx)
 	})
 	o := api.Operation{
-		Method:  "POST",
-		Path:    api.RouteAuditExport,
-		ID:      "export-audit",
-		Need:    user.RightAudit,
-		Waits:   true,
-		Summary: "Lines as a file, for who says why",
+		Method:      "POST",
+		Path:        api.RouteAuditExport,
+		ID:          "export-audit",
+		Need:        user.RightAudit,
+		LongRunning: true,
+		Summary:     "Lines as a file, for who says why",
 	}
 	huma.Register(s.Huma, o.Describe(tag),
 		func(ctx context.Context, in *api.Body[AuditExport]) (*huma.StreamResponse, error) {

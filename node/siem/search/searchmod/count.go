@@ -12,7 +12,7 @@ import (
 // audited.
 func (m *Module) CountByNode(ctx context.Context, store, expr string, since time.Time) (api.QueryResult, error) {
 	r := api.QueryRequest{Store: store, Expr: expr, Since: since, Top: event.Node.String()}
-	if err := r.Complete(); err != nil {
+	if err := r.Normalize(); err != nil {
 		return api.QueryResult{}, err
 	}
 	return m.runQuery(ctx, r)

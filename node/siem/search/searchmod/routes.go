@@ -66,48 +66,48 @@ type QueryService interface {
 func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved SavedService) {
 	const tag = "search"
 	api.Handle(s, tag, api.Operation{
-		Method:  "POST",
-		Path:    api.RouteQuery,
-		ID:      "query",
-		Reads:   true,
-		Need:    user.RightAlerts,
-		Summary: "Ask this site and those below it",
+		Method:   "POST",
+		Path:     api.RouteQuery,
+		ID:       "query",
+		ReadOnly: true,
+		Need:     user.RightAlerts,
+		Summary:  "Ask this site and those below it",
 	}, func(ctx context.Context, in *api.Body[api.QueryRequest]) (api.QueryResult, error) {
-		if err := in.Body.Complete(); err != nil {
+		if err := in.Body.Normalize(); err != nil {
 			return api.QueryResult{}, err
 		}
 		return queries.Query(ctx, in.Body)
 	})
 	api.Handle(s, tag, api.Operation{
-		Method:   "POST",
-		Path:     api.RouteUnmask,
-		ID:       "unmask-events",
-		Approval: user.ApproveRaw,
-		Fetch:    true,
-		Reads:    true,
-		Need:     user.RightRaw,
-		Summary:  "Events as they came in, for who says why",
-		Text:     unmaskText,
+		Method:           "POST",
+		Path:             api.RouteUnmask,
+		ID:               "unmask-events",
+		Approval:         user.ApproveRaw,
+		RequesterRepeats: true,
+		ReadOnly:         true,
+		Need:             user.RightRaw,
+		Summary:          "Events as they came in, for who says why",
+		Description:      unmaskText,
 	}, func(ctx context.Context, in *api.Body[UnmaskRequest]) (Unmasked, error) {
 		return queries.Unmask(ctx, in.Body)
 	})
 	o := api.Operation{
-		Method:   "POST",
-		Path:     api.RouteEventExport,
-		ID:       "export-events",
-		Approval: user.ApproveRaw,
-		Fetch:    true,
-		Need:     user.RightAlerts,
-		Waits:    true,
-		Summary:  "Events, logs or alerts as a file: CSV, JSON lines or Parquet",
-		Text:     exportText,
+		Method:           "POST",
+		Path:             api.RouteEventExport,
+		ID:               "export-events",
+		Approval:         user.ApproveRaw,
+		RequesterRepeats: true,
+		Need:             user.RightAlerts,
+		LongRunning:      true,
+		Summary:          "Events, logs or alerts as a file: CSV, JSON lines or Parquet",
+		Description:      exportText,
 	}
 	huma.Register(s.Huma, o.Describe(tag),
 		func(_ context.Context, in *api.Body[ExportEventsRequest]) (*huma.StreamResponse, error) {
 			return &huma.StreamResponse{Body: func(ctx huma.Context) {
 				_, w := humago.Unwrap(ctx)
 				in.Body.Warn = func(text string) { w.Header().Add(headerWarning, url.PathEscape(text)) }
-				err := in.Body.Complete()
+				err := in.Body.Normalize()
 				var write func(io.Writer) error
 				if err == nil {
 					write, err = queries.ExportEvents(ctx.Context(), in.Body)
@@ -164,7 +164,7 @@ func deferredRoutes(s *api.Router, deferred *Module, tag string) {
 		Summary: "Ask, and let sites that are away answer later",
 	},
 		func(ctx context.Context, in *api.Body[DeferRequest]) (DeferredQuery, error) {
-			if err := in.Body.Complete(); err != nil {
+			if err := in.Body.Normalize(); err != nil {
 				return DeferredQuery{}, err
 			}
 			return deferred.Defer(ctx, in.Body)

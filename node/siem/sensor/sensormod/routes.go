@@ -36,14 +36,14 @@ type EvidenceRequest struct {
 // EvidenceRoutes declares the route that serves stored packets and files.
 func EvidenceRoutes(s *api.Router, evidence EvidenceService) {
 	o := api.Operation{
-		Method:   "POST",
-		Path:     api.RouteEvidence,
-		ID:       "evidence",
-		Approval: user.ApproveRaw,
-		Fetch:    true,
-		Need:     user.RightRaw,
-		Waits:    true,
-		Summary:  "The packets behind an alert, as pcapng, or a file that was kept",
+		Method:           "POST",
+		Path:             api.RouteEvidence,
+		ID:               "evidence",
+		Approval:         user.ApproveRaw,
+		RequesterRepeats: true,
+		Need:             user.RightRaw,
+		LongRunning:      true,
+		Summary:          "The packets behind an alert, as pcapng, or a file that was kept",
 	}
 	huma.Register(s.Huma, o.Describe("evidence"),
 		func(_ context.Context, in *api.Body[EvidenceRequest]) (*huma.StreamResponse, error) {
@@ -72,13 +72,13 @@ func ReplayRoutes(
 	const tag = "replays"
 	uploadRoutes(s, replay)
 	api.Handle(s, tag, api.Operation{
-		Method:  "POST",
-		Path:    api.RouteReplays,
-		ID:      "start-replay",
-		Audited: true,
-		Need:    user.RightSystem,
-		Waits:   true,
-		Summary: "Run a capture file through the node's detection",
+		Method:      "POST",
+		Path:        api.RouteReplays,
+		ID:          "start-replay",
+		Audited:     true,
+		Need:        user.RightSystem,
+		LongRunning: true,
+		Summary:     "Run a capture file through the node's detection",
 	}, func(ctx context.Context, in *api.Body[api.ReplayRequest]) (api.Replay, error) {
 		r := in.Body
 		if err := s.CheckPath(ctx, r.Path); err != nil {
@@ -107,12 +107,12 @@ func ReplayRoutes(
 		Wait bool   `query:"wait" doc:"answer when the job has ended"`
 	}
 	api.Handle(s, tag, api.Operation{
-		Method:  "GET",
-		Path:    api.RouteReplay,
-		ID:      "replay",
-		Need:    user.RightSystem,
-		Waits:   true,
-		Summary: "One replay job",
+		Method:      "GET",
+		Path:        api.RouteReplay,
+		ID:          "replay",
+		Need:        user.RightSystem,
+		LongRunning: true,
+		Summary:     "One replay job",
 	}, func(ctx context.Context, in *one) (api.Replay, error) {
 		if in.Wait {
 			return replays.Wait(ctx, in.ID)

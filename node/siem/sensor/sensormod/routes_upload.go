@@ -53,14 +53,14 @@ func uploadTooLarge() *api.Problem {
 
 func uploadRoutes(s *api.Router, replay func(ctx context.Context, name string, capture io.Reader) (api.Replay, error)) {
 	o := api.Operation{
-		Method:  "POST",
-		Path:    api.RouteReplayUpload,
-		ID:      "upload-capture",
-		Need:    user.RightSystem,
-		Waits:   true,
-		Streams: true,
-		Summary: "Run an uploaded capture through the node's detection",
-		Text: "The body is a pcap or pcapng file of at most 1 GiB, plain or compressed with gzip, zstd or lz4. " +
+		Method:      "POST",
+		Path:        api.RouteReplayUpload,
+		ID:          "upload-capture",
+		Need:        user.RightSystem,
+		LongRunning: true,
+		StreamsBody: true,
+		Summary:     "Run an uploaded capture through the node's detection",
+		Description: "The body is a pcap or pcapng file of at most 1 GiB, plain or compressed with gzip, zstd or lz4. " +
 			"It is read while it arrives and is not kept. The answer comes when its alerts are in the ledger.",
 	}
 	described := o.Describe("replays")

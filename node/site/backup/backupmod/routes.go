@@ -9,13 +9,13 @@ import (
 
 func backupRoutes(s *api.Router, backups *Module) {
 	api.Handle(s, "node", api.Operation{
-		Method:  "POST",
-		Path:    api.RouteBackups,
-		ID:      "backup",
-		Audited: true,
-		Need:    user.RightSystem,
-		Waits:   true,
-		Summary: "Copy the site to a directory on the node's machine",
+		Method:      "POST",
+		Path:        api.RouteBackups,
+		ID:          "backup",
+		Audited:     true,
+		Need:        user.RightSystem,
+		LongRunning: true,
+		Summary:     "Copy the site to a directory on the node's machine",
 	}, func(ctx context.Context, in *api.Body[api.BackupRequest]) (api.Backup, error) {
 		if err := s.CheckPath(ctx, in.Body.To); err != nil && in.Body.To != "" {
 			return api.Backup{}, err

@@ -39,13 +39,13 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 			return editor.Changes(ctx, in.Issuer, in.Kind, in.Name, in.From, in.To)
 		})
 	api.Handle(s, tag, api.Operation{
-		Method:  "POST",
-		Path:    RoutePolicyPreview,
-		ID:      "preview-policy",
-		Reads:   true,
-		Need:    user.RightIssue,
-		BodyMax: api.BodyBytesMax,
-		Summary: "What issuing would change",
+		Method:   "POST",
+		Path:     RoutePolicyPreview,
+		ID:       "preview-policy",
+		ReadOnly: true,
+		Need:     user.RightIssue,
+		BodyMax:  api.BodyBytesMax,
+		Summary:  "What issuing would change",
 	},
 		func(ctx context.Context, in *api.Body[api.PolicyRequest]) (api.PolicyChanges, error) {
 			out, err := preview(ctx, s, editor, &in.Body)
@@ -90,24 +90,24 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 			return editor.PutRule(ctx, in.Body)
 		})
 	api.Handle(s, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteRuleCheck,
-		ID:      "check-rule",
-		Reads:   true,
-		Need:    user.RightPolicies,
-		Summary: "Say where a rule is wrong",
+		Method:   "POST",
+		Path:     RouteRuleCheck,
+		ID:       "check-rule",
+		ReadOnly: true,
+		Need:     user.RightPolicies,
+		Summary:  "Say where a rule is wrong",
 	},
 		func(_ context.Context, in *api.Body[api.RuleDraft]) ([]api.RuleMistake, error) {
 			return trials.Check(in.Body.Text), nil
 		})
 	api.Handle(s, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteRuleTrial,
-		ID:      "try-rule",
-		Reads:   true,
-		Need:    user.RightPolicies,
-		BodyMax: 12 << 20,
-		Summary: "Try a rule on a capture",
+		Method:   "POST",
+		Path:     RouteRuleTrial,
+		ID:       "try-rule",
+		ReadOnly: true,
+		Need:     user.RightPolicies,
+		BodyMax:  12 << 20,
+		Summary:  "Try a rule on a capture",
 	},
 		func(ctx context.Context, in *api.Body[api.TrialRequest]) (api.Trial, error) {
 			return trials.Try(ctx, in.Body)

@@ -60,14 +60,14 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 			return rollouts.Gate(ctx, in.Kind, in.Name)
 		})
 	api.Handle(s, tag, api.Operation{
-		Method:  "POST",
-		Path:    RoutePolicyCheck,
-		ID:      "check-policy",
-		Reads:   true,
-		Audited: true,
-		Need:    user.RightIssue,
-		BodyMax: api.BodyBytesMax,
-		Summary: "What each site would do with a draft",
+		Method:   "POST",
+		Path:     RoutePolicyCheck,
+		ID:       "check-policy",
+		ReadOnly: true,
+		Audited:  true,
+		Need:     user.RightIssue,
+		BodyMax:  api.BodyBytesMax,
+		Summary:  "What each site would do with a draft",
 	},
 		func(ctx context.Context, in *api.Body[api.PolicyCheckRequest]) (api.PolicyCheck, error) {
 			changes, err := preview(ctx, s, editor, &in.Body.PolicyRequest)

@@ -45,7 +45,7 @@ func SiteRoutes(s *api.Router, sites SiteService) {
 		Need:    user.RightSites,
 		Summary: "Make a one-time enrolment token",
 	}, func(ctx context.Context, in *api.Body[api.InviteRequest]) (api.Invite, error) {
-		if err := in.Body.Complete(); err != nil {
+		if err := in.Body.Normalize(); err != nil {
 			return api.Invite{}, err
 		}
 		if in.Body.Purpose == "node" && api.CallerOf(ctx).Session != nil {

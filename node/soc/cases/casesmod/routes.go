@@ -136,11 +136,11 @@ func caseRoutes(s *api.Router, engine CasesPort) {
 			return engine.Vocabulary(ctx, who, in.Case)
 		})
 	HandleCase(s, engine, api.Operation{
-		Method:  "POST",
-		Path:    RouteCaseAdvice,
-		ID:      "case-advice",
-		Reads:   true,
-		Summary: "The level that some facts call for, and why",
+		Method:   "POST",
+		Path:     RouteCaseAdvice,
+		ID:       "case-advice",
+		ReadOnly: true,
+		Summary:  "The level that some facts call for, and why",
 	},
 		func(ctx context.Context, who cases.Caller, in *api.Body[AdviceRequest]) (cases.Advice, error) {
 			return engine.Advise(ctx, who, in.Body.Case, in.Body.Facts)
@@ -159,11 +159,11 @@ func caseRoutes(s *api.Router, engine CasesPort) {
 			return engine.View(ctx, who, in.Number)
 		})
 	HandleCase(s, engine, api.Operation{
-		Method:  "POST",
-		Path:    RouteCaseEvents,
-		ID:      "enter-case-event",
-		Summary: "Write down what has happened",
-		Text:    "What the plan refuses has its Chinese words in the hint.",
+		Method:      "POST",
+		Path:        RouteCaseEvents,
+		ID:          "enter-case-event",
+		Summary:     "Write down what has happened",
+		Description: "What the plan refuses has its Chinese words in the hint.",
 	},
 		func(ctx context.Context, who cases.Caller, in *caseInput[cases.Entry]) (cases.View, error) {
 			return engine.Enter(ctx, who, in.Number, in.Body)

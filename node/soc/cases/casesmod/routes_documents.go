@@ -125,12 +125,12 @@ func documentRoutes(s *api.Router, engine CasesPort, m *Module) {
 			return r.What.ZH + "." + in.Format, file.Bytes(), err
 		})
 	api.Handle(s, "cases", api.Operation{
-		Method:  "POST",
-		Path:    RoutePlanStudy,
-		ID:      "study-plan",
-		Reads:   true,
-		Need:    user.RightAlerts,
-		Summary: "A plan as tables, tried and compared",
+		Method:   "POST",
+		Path:     RoutePlanStudy,
+		ID:       "study-plan",
+		ReadOnly: true,
+		Need:     user.RightAlerts,
+		Summary:  "A plan as tables, tried and compared",
 	},
 		func(_ context.Context, in *api.Body[outline.Query]) (outline.Study, error) {
 			return m.Study(in.Body)

@@ -43,7 +43,7 @@ func (m *Module) ownAlerts(ctx context.Context, in *ownAlertParams) (api.OwnAler
 
 func (m *Module) ownAlertRoutes(s *api.Router) {
 	api.Handle(s, "me", api.Operation{
-		Method: "GET", Path: api.RouteMyAlerts, ID: "my-alerts", Person: true, Need: user.RightOwn,
+		Method: "GET", Path: api.RouteMyAlerts, ID: "my-alerts", OwnAccount: true, Need: user.RightOwn,
 		Summary: "One page of the alerts about the networks and assets of one's unit",
 	}, m.ownAlerts)
 }
@@ -106,11 +106,11 @@ func ownRoutes(
 	topologyOf func(context.Context) (api.TopologySite, error),
 ) {
 	api.Handle(s, "me", api.Operation{
-		Method:  "GET",
-		Path:    api.RouteGlimpse,
-		ID:      "glimpse",
-		Person:  true,
-		Summary: "The tree at work, for who came by a link and will have the right to look",
+		Method:     "GET",
+		Path:       api.RouteGlimpse,
+		ID:         "glimpse",
+		OwnAccount: true,
+		Summary:    "The tree at work, for who came by a link and will have the right to look",
 	}, func(ctx context.Context, in *api.NoInput) (api.Glimpse, error) {
 		return glimpse(ctx, s, alerts, balance, policies, topologyOf, in)
 	})

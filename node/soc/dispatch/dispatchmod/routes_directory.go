@@ -101,12 +101,12 @@ func directoryRoutes(s *api.Router, disp *dispatch.Service) {
 			return o.Directory.Search(*in, time.Now())
 		})
 	HandleWithService(s, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteAssets + "/mine",
-		ID:      "own-assets",
-		Need:    user.RightOwn,
-		Person:  true,
-		Summary: "The assets of one's own unit",
+		Method:     "GET",
+		Path:       RouteAssets + "/mine",
+		ID:         "own-assets",
+		Need:       user.RightOwn,
+		OwnAccount: true,
+		Summary:    "The assets of one's own unit",
 	},
 		func(ctx context.Context, o *dispatch.Service, _ *api.NoInput) (directory.Inventory, error) {
 			return o.OwnAssets(&api.CallerOf(ctx).Session.Account)
@@ -196,13 +196,13 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		return tableResponse(plural, in.Format, list(disp).Template(in.Language != "en")), nil
 	})
 	export := api.Operation{
-		Method:  "POST",
-		Path:    path + "/export",
-		ID:      "export-" + plural,
-		Need:    need,
-		Audited: true,
-		Reads:   true,
-		Summary: "All " + plural + " as a table",
+		Method:   "POST",
+		Path:     path + "/export",
+		ID:       "export-" + plural,
+		Need:     need,
+		Audited:  true,
+		ReadOnly: true,
+		Summary:  "All " + plural + " as a table",
 	}
 	huma.Register(s.Huma, export.Describe(tag),
 		func(ctx context.Context, in *api.Body[TableExport]) (*huma.StreamResponse, error) {

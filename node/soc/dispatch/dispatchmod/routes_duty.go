@@ -212,34 +212,34 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 
 	me := func(ctx context.Context) *user.Account { return &api.CallerOf(ctx).Session.Account }
 	HandleWithService(s, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteInbox,
-		ID:      "inbox",
-		Person:  true,
-		Whole:   true,
-		Summary: "What one has been told",
+		Method:         "GET",
+		Path:           RouteInbox,
+		ID:             "inbox",
+		OwnAccount:     true,
+		NeedsSetupDone: true,
+		Summary:        "What one has been told",
 	},
 		func(ctx context.Context, o *dispatch.Service, _ *api.NoInput) (notify.Inbox, error) {
 			return o.Notifier.Inbox(me(ctx).Name)
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteInbox + "/read",
-		ID:      "read-inbox",
-		Person:  true,
-		Whole:   true,
-		Summary: "Mark notices as seen",
+		Method:         "POST",
+		Path:           RouteInbox + "/read",
+		ID:             "read-inbox",
+		OwnAccount:     true,
+		NeedsSetupDone: true,
+		Summary:        "Mark notices as seen",
 	},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[InboxSeen]) error {
 			return o.Notifier.MarkRead(ctx, me(ctx).Name, in.Body.IDs)
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteInbox + "/{id}/confirm",
-		ID:      "confirm-notice",
-		Person:  true,
-		Whole:   true,
-		Summary: "Confirm a notice, which ends its call",
+		Method:         "POST",
+		Path:           RouteInbox + "/{id}/confirm",
+		ID:             "confirm-notice",
+		OwnAccount:     true,
+		NeedsSetupDone: true,
+		Summary:        "Confirm a notice, which ends its call",
 	},
 		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
 			return o.Confirm(ctx, in.ID, me(ctx))

@@ -20,14 +20,14 @@ func evidenceRoutes(s *api.Router, groups *Adapter) {
 		Body EvidenceRequest
 	}
 	o := api.Operation{
-		Method:   "POST",
-		Path:     RouteAlertEvidence,
-		ID:       "alert-evidence",
-		Reads:    true,
-		Approval: user.ApproveRaw,
-		Fetch:    true,
-		Need:     user.RightRaw,
-		Summary:  "Packets with their transcript, matched bytes and log lines, from the site that raised it",
+		Method:           "POST",
+		Path:             RouteAlertEvidence,
+		ID:               "alert-evidence",
+		ReadOnly:         true,
+		Approval:         user.ApproveRaw,
+		RequesterRepeats: true,
+		Need:             user.RightRaw,
+		Summary:          "Packets with their transcript, matched bytes and log lines, from the site that raised it",
 	}
 	api.Handle(s, "triage", o, func(ctx context.Context, in *reasoned) (forensics.Evidence, error) {
 		return MapError(groups.FetchEvidence(ctx, in.ID, in.Body.Why))
