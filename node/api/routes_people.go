@@ -81,7 +81,7 @@ func accountProblem(err error) error {
 	case errors.As(err, &denied) && !denied.Until.IsZero():
 		return Problemf(CodeBusy, "wait, or ask an administrator to open the account", "%v", denied)
 	case errors.As(err, &denied):
-		return Problemf(CodeDenied, denied.What, "%v", denied)
+		return Problemf(CodeDenied, denied.Step, "%v", denied)
 	case errors.As(err, &weak):
 		return Problemf(CodeRefused, "", "%v", weak)
 	case errors.Is(err, user.ErrNoSession):

@@ -125,7 +125,7 @@ func userRoutes(s *Router) {
 		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
 			return LoginLink{}, err
 		}
-		link, err := people.Link(in.Number)
+		link, err := people.NewLoginLink(in.Number)
 		if err != nil {
 			return LoginLink{}, Problemf(CodeConflict, "", "%v", err)
 		}

@@ -96,7 +96,7 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 			f.Visit(func(x *flag.Flag) { given[x.Name] = true })
 			rules, changed := roles.Rules, approvalClasses != nil
 			if changed {
-				rules.Second = parseListFlag[user.ApprovalClass](approvalClasses)
+				rules.RequireApproval = parseListFlag[user.ApprovalClass](approvalClasses)
 			}
 			var shown []any
 			for _, b := range rules.Bounds() {
@@ -114,7 +114,7 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 				return command.PrintJSON(f.Env.Stdout, rules)
 			}
 			return command.PrintPairs(f.Env.Stdout,
-				append(shown, ruleName(f, "second"), joinTranslated(f, rules.Second))...)
+				append(shown, ruleName(f, "second"), joinTranslated(f, rules.RequireApproval))...)
 		}
 	})
 }

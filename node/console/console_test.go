@@ -138,7 +138,7 @@ func (d *desk) enter(name string, roles ...user.Role) {
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	link, err := d.people.Link(a.Number)
+	link, err := d.people.NewLoginLink(a.Number)
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -256,7 +256,7 @@ func TestALinkAloneOpensNothingElse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	link, err := d.people.Link(a.Number)
+	link, err := d.people.NewLoginLink(a.Number)
 	if err != nil {
 		t.Fatal(err)
 	}

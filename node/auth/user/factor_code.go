@@ -40,7 +40,7 @@ func (svc *Service) Bind(ctx context.Context, s *Session, o Offer, name, firstCo
 	}
 	step := matchingStep(o.Kind, secret, strings.ReplaceAll(firstCode, " ", ""), time.Now())
 	if step == 0 {
-		return nil, &DeniedError{What: StepCode, Left: svc.Rules().Failures}
+		return nil, &DeniedError{Step: StepCode, AttemptsLeft: svc.Rules().Failures}
 	}
 	return svc.bindFactor(ctx, s, o.Kind, name, secret, step)
 }

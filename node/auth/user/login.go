@@ -16,10 +16,10 @@ import (
 
 // DeniedError reports a refused login. It never reveals whether the account exists.
 type DeniedError struct {
-	Left  int       // attempts left before the account is locked
-	Until time.Time // locked until then
-	What  string    // the step that failed, such as StepPassword
-	Why   string    // the reason; set only if it cannot help a password guesser
+	AttemptsLeft int       // attempts left before the account is locked
+	Until        time.Time // locked until then
+	Step         string    // the step that failed, such as StepPassword
+	Reason       string    // the reason; set only if it cannot help a password guesser
 }
 
 // Error implements error.
@@ -27,16 +27,16 @@ func (d *DeniedError) Error() string {
 	switch {
 	case !d.Until.IsZero():
 		return "locked until " + d.Until.Format(time.RFC3339) + " after too many failures"
-	case d.Why != "":
-		return d.Why
-	case d.What == StepExternal:
+	case d.Reason != "":
+		return d.Reason
+	case d.Step == StepExternal:
 		return "the pass was used before: fetch another"
-	case d.What == StepCaptcha:
+	case d.Step == StepCaptcha:
 		return "the letters of the picture are others"
-	case d.What == StepCode:
-		return fmt.Sprintf("the code is not right; %d tries left", d.Left)
+	case d.Step == StepCode:
+		return fmt.Sprintf("the code is not right; %d tries left", d.AttemptsLeft)
 	}
-	return fmt.Sprintf("name or password is not right; %d tries left", d.Left)
+	return fmt.Sprintf("name or password is not right; %d tries left", d.AttemptsLeft)
 }
 
 // Steps of a login.
@@ -83,7 +83,7 @@ func (svc *Service) Login(
 ) (LoginResult, error) {
 	if w, ok := svc.challenges.redeem(captchaID, time.Now(), false); !ok || w.purpose != forCaptcha ||
 		!strings.EqualFold(w.answer, strings.TrimSpace(captchaAnswer)) {
-		return LoginResult{}, &DeniedError{What: StepCaptcha}
+		return LoginResult{}, &DeniedError{Step: StepCaptcha}
 	}
 	return svc.LoginWithoutCaptcha(ctx, name, password, from)
 }
@@ -119,7 +119,7 @@ func (svc *Service) LoginWithoutCaptcha(
 		// looks like a wrong password, to hide which accounts are local; locks neither account nor source
 		svc.auditFailure(ctx, a, from, reason)
 		left, until := svc.throttle.recordFailure(svc.Rules(), placeholder.Number, netip.Addr{}, time.Now())
-		return LoginResult{}, &DeniedError{Left: left, Until: until, What: StepPassword}
+		return LoginResult{}, &DeniedError{AttemptsLeft: left, Until: until, Step: StepPassword}
 	}
 	return LoginResult{}, svc.denyWithReason(ctx, a, from, reason) // the password was correct
 }
@@ -156,7 +156,7 @@ func (svc *Service) passwordCheck(name, password string) factorCheck {
 			// short enough to be a code, so it counts as a guess even if the directory failed
 			return "", nil
 		default:
-			return "", &DeniedError{What: StepExternal, Why: string(reason)}
+			return "", &DeniedError{Step: StepExternal, Reason: string(reason)}
 		}
 	}
 }
@@ -239,9 +239,9 @@ func (svc *Service) finishLogin(
 // linkFactor is the factor recorded for a session that began with a login link.
 const linkFactor = "link"
 
-// Link returns a one-time login link secret for a new account, valid on this node instead of its first password. It is
+// NewLoginLink returns a one-time login link secret for a new account, valid on this node instead of its first password. It is
 // meant for the first administrator of a site.
-func (svc *Service) Link(number uint32) (string, error) {
+func (svc *Service) NewLoginLink(number uint32) (string, error) {
 	a, err := svc.loadAccount(number)
 	if err != nil {
 		return "", err
@@ -341,7 +341,7 @@ func (svc *Service) beginAttempt(
 	}
 	release()
 	svc.auditFailure(ctx, a, from, failLocked)
-	return nil, &DeniedError{Until: until, What: step}
+	return nil, &DeniedError{Until: until, Step: step}
 }
 
 // denyAndCount counts a failure and returns the error for it. The last allowed failure locks the account on every node
@@ -360,13 +360,13 @@ func (svc *Service) denyAndCount(
 			svc.log.Warn("an account could not be locked at the site's other nodes", "account", a.Number, "error", err)
 		}
 	}
-	return &DeniedError{Left: left, Until: until, What: step}
+	return &DeniedError{AttemptsLeft: left, Until: until, Step: step}
 }
 
 // denyWithReason refuses a login that was not a guess, and reveals the reason to the client.
 func (svc *Service) denyWithReason(ctx context.Context, a *storedAccount, from netip.Addr, reason failure) error {
 	svc.auditFailure(ctx, a, from, reason)
-	return &DeniedError{What: StepExternal, Why: string(reason)}
+	return &DeniedError{Step: StepExternal, Reason: string(reason)}
 }
 
 // auditFailure writes a failed login to the audit trail. An unknown name is not recorded, because it may be a password

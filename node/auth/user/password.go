@@ -16,10 +16,10 @@ import (
 )
 
 // WeakPasswordError reports why a new password was rejected.
-type WeakPasswordError struct{ Why string }
+type WeakPasswordError struct{ Reason string }
 
 // Error implements error.
-func (w *WeakPasswordError) Error() string { return "the new password is not taken: " + w.Why }
+func (w *WeakPasswordError) Error() string { return "the new password is not taken: " + w.Reason }
 
 // SetPassword changes the user's own password. A user who logged in with a link needs no old password. All sessions
 // end, and the calling session gets a new token.

@@ -19,7 +19,7 @@ type Rules struct {
 	IdleMinutes     int             `json:"idle"`     // idle time after which a session is locked
 	SessionHours    int             `json:"hours"`    // maximum lifetime of a session
 	DormantDays     int             `json:"unused"`   // days without a login after which an account is locked
-	Second          []ApprovalClass `json:"second"`   // classes of action that need two-person approval
+	RequireApproval []ApprovalClass `json:"second"`   // classes of action that need two-person approval
 }
 
 const (
@@ -39,7 +39,7 @@ func DefaultRules() Rules {
 		IdleMinutes:     10,
 		SessionHours:    12,
 		DormantDays:     60,
-		Second:          []ApprovalClass{},
+		RequireApproval: []ApprovalClass{},
 	}
 }
 
@@ -88,25 +88,25 @@ func ApprovalClasses() []ApprovalClass {
 // NeedsApproval reports whether actions of class m need two-person approval. Changing the rules needs it as soon as any
 // class does, because one person could otherwise lift the requirement and then act alone.
 func (r Rules) NeedsApproval(m ApprovalClass) bool {
-	return slices.Contains(r.Second, m) || m == ApproveRules && len(r.Second) > 0
+	return slices.Contains(r.RequireApproval, m) || m == ApproveRules && len(r.RequireApproval) > 0
 }
 
 // InvalidError reports an invalid request.
-type InvalidError struct{ Why string }
+type InvalidError struct{ Reason string }
 
 // Error implements error.
-func (e *InvalidError) Error() string { return e.Why }
+func (e *InvalidError) Error() string { return e.Reason }
 
 func invalidf(format string, args ...any) error { return &InvalidError{fmt.Sprintf(format, args...)} }
 
 // Rules returns the current password and login requirements.
 func (svc *Service) Rules() Rules {
 	r := svc.cfg.Rules
-	r.Second = append([]ApprovalClass{}, r.Second...)
+	r.RequireApproval = append([]ApprovalClass{}, r.RequireApproval...)
 	if err := svc.loadSetting(keyRules, &r); err != nil {
 		svc.log.Error("the site's rules for logins cannot be read: the defaults hold, and nobody acts alone",
 			"error", err)
-		r.Second = ApprovalClasses()
+		r.RequireApproval = ApprovalClasses()
 	}
 	return r
 }
@@ -118,12 +118,12 @@ func (svc *Service) SetRules(ctx context.Context, r Rules) error {
 			return invalidf("%s is %d, want %d to %d", n.Name, *n.Value, n.Min, n.Max)
 		}
 	}
-	for _, m := range r.Second {
+	for _, m := range r.RequireApproval {
 		if !slices.Contains(ApprovalClasses(), m) {
 			return invalidf("there is no matter %q for a second person: want %s", m, joinWithCommas(ApprovalClasses()))
 		}
 	}
-	r.Second = append([]ApprovalClass{}, union(r.Second)...)
+	r.RequireApproval = append([]ApprovalClass{}, union(r.RequireApproval)...)
 	return svc.setSetting(ctx, KindRules, r, r.auditText())
 }
 

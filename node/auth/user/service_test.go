@@ -165,7 +165,7 @@ func TestFiveFailuresLockTheAccountEverywhereAndTellNothing(t *testing.T) {
 			for left := 4; left >= 0; left-- {
 				var no *DeniedError
 				_, err := s.login(name, "wrong", office)
-				if !errors.As(err, &no) || no.Left != left || no.Until.IsZero() != (left > 0) {
+				if !errors.As(err, &no) || no.AttemptsLeft != left || no.Until.IsZero() != (left > 0) {
 					t.Fatalf("%s with %d left: %+v, %v", name, left, no, err)
 				}
 			}

@@ -130,7 +130,7 @@ func (svc *Service) LoginVisitor(ctx context.Context, text string, from netip.Ad
 	p, err := assertion.Verify(text, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
 	if err != nil {
 		svc.auditFailure(ctx, nil, from, failPass)
-		return LoginResult{}, &DeniedError{What: StepExternal, Why: err.Error()}
+		return LoginResult{}, &DeniedError{Step: StepExternal, Reason: err.Error()}
 	}
 	all, err := svc.Admissions()
 	if err != nil {

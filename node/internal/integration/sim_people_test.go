@@ -221,7 +221,7 @@ func TestWhatActsOnASubtreeWaitsForASecondPerson(t *testing.T) {
 		operator := city.operatorDesk()
 		liang, fang, liu := operator.hire("liang", user.RoleSecurity), operator.hire("fang", user.RoleSecurity), operator.hire("liu", user.RoleSystem)
 		rules := user.DefaultRules()
-		rules.Second = []user.ApprovalClass{user.ApprovePolicies, user.ApproveUsers}
+		rules.RequireApproval = []user.ApprovalClass{user.ApprovePolicies, user.ApproveUsers}
 		liang.call("", "PUT /roles/rules", rules, nil)
 		var r api.Request
 		is := func(want approval.State) {
