@@ -235,7 +235,7 @@ func (s *scenario) printCommandResult(command string, err error) {
 
 // awaitLinkOnBothSides waits until a site's parent and every node of the site see their link in the state want.
 func (l *Lab) awaitLinkOnBothSides(ctx context.Context, site, want string) error {
-	if err := l.Link(ctx, parentOf(site), site, want); err != nil {
+	if err := l.AwaitLink(ctx, parentOf(site), site, want); err != nil {
 		return err
 	}
 	return poll(ctx, func() (bool, error) {

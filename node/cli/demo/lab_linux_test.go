@@ -235,7 +235,7 @@ func (m *machines) Wipe(i int) {
 // TestWholeCounty measures a county with everything on: a large rule set, evidence, enforcement, console, event store, and a parent.
 func TestWholeCounty(t *testing.T) {
 	tr, ctx := built(t, "bench-county"), t.Context()
-	_, err := tr.lab.Grow(ctx)
+	_, err := tr.lab.BuildTree(ctx)
 	tr.must(err)
 	n := tr.lab.Site(county)[0]
 	_, err = tr.fengsui(ctx, "policy issue ruleset large "+os.Getenv("BENCH_RULES")+" --force --data "+n.Data)

@@ -48,7 +48,7 @@ func (s *scenario) steps(demoCtx context.Context) []step {
 		}
 	}
 	if s.opts.Small {
-		grow := func(ctx context.Context) error { _, err := s.lab.Grow(ctx); return err }
+		grow := func(ctx context.Context) error { _, err := s.lab.BuildTree(ctx); return err }
 		return []step{{"start", withTimeout(grow)}, {"policy", withTimeout(s.policy)}, {"block", withTimeout(s.block)}}
 	}
 	return []step{
@@ -69,7 +69,7 @@ func (s *scenario) steps(demoCtx context.Context) []step {
 // start builds the tree of sites through the real registration.
 func (s *scenario) start(ctx context.Context) error {
 	s.out.beginStep("start", "起", "Eight nodes start, and earn their place in the tree", "建站：邀请、登记、审批、入网")
-	spans, err := s.lab.Grow(ctx)
+	spans, err := s.lab.BuildTree(ctx)
 	if err != nil {
 		return err
 	}

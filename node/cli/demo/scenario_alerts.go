@@ -117,7 +117,7 @@ func (s *scenario) cutLink(ctx context.Context) error {
 		}
 		s.out.row("", "enforces alone: the kernel, asked again, holds the same", fmt.Sprint(len(kernel)))
 	}
-	if err := s.lab.Link(ctx, city, county, "offline"); err != nil {
+	if err := s.lab.AwaitLink(ctx, city, county, "offline"); err != nil {
 		return err
 	}
 	offlineAfter := time.Since(began)

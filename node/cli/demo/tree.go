@@ -17,10 +17,10 @@ import (
 	"fengsui/node/config"
 )
 
-// Grow builds the scenario's tree through the real registration: a province and a city of three nodes, and two counties
+// BuildTree builds the scenario's tree through the real registration: a province and a city of three nodes, and two counties
 // of one. Each site reaches its parent through a relay, and the first county may enforce block lists in its own
 // namespace. Grow returns when all sites have their voters and all links are online, with the time that each site took.
-func (l *Lab) Grow(ctx context.Context) (map[string]time.Duration, error) {
+func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 	for _, site := range []struct {
 		code  string
 		names []string
@@ -75,7 +75,7 @@ func (l *Lab) Grow(ctx context.Context) (map[string]time.Duration, error) {
 		}
 	}
 	for _, pair := range [][2]string{{province, city}, {city, county}, {city, sibling}} {
-		if err := l.Link(ctx, pair[0], pair[1], "online"); err != nil {
+		if err := l.AwaitLink(ctx, pair[0], pair[1], "online"); err != nil {
 			return nil, err
 		}
 	}
@@ -216,8 +216,8 @@ func (l *Lab) AwaitHealthy(ctx context.Context, n *Node) error {
 	return nil
 }
 
-// Link waits until parent sees its link to child in the state want.
-func (l *Lab) Link(ctx context.Context, parent, child, want string) error {
+// AwaitLink waits until parent sees its link to child in the state want.
+func (l *Lab) AwaitLink(ctx context.Context, parent, child, want string) error {
 	err := poll(ctx, func() (bool, error) {
 		sites, err := l.RunningNode(parent).Client().Sites(ctx)
 		for _, c := range sites {
