@@ -163,7 +163,7 @@ func (d *decisions) buildSurvey(name string, s *Status, found *protocol.Findings
 				Severity: parseSeverity(c.Severity),
 				Status:   vuln.Open,
 				Host:     host,
-				Solution: c.Mend,
+				Solution: c.Fix,
 				Evidence: r.Found,
 				Tags:     []string{vuln.TagConfiguration},
 			})

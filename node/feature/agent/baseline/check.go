@@ -38,7 +38,7 @@ type Check struct {
 	Clause   string `json:"clause,omitempty" yaml:"clause"`
 	Severity string `json:"severity" yaml:"severity" enum:"low,medium,high,critical"`
 	Title    Words  `json:"title" yaml:"title"`
-	Mend     string `json:"mend,omitempty" yaml:"mend" doc:"the line or command that puts it right"`
+	Fix      string `json:"mend,omitempty" yaml:"mend" doc:"the line or command that puts it right"`
 	Own      bool   `json:"own,omitempty" yaml:"-"`
 
 	Files   []string `json:"-" yaml:"files"` // glob patterns; if none matches, the check does not apply
