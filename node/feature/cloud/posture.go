@@ -74,9 +74,9 @@ type Filter struct {
 	View   string       `query:"view" enum:"boundary,in-vpc,inter-vpc,management" doc:"narrows everything but the four views themselves"`
 }
 
-// Figures holds the last 24 hours' statistics of a view, a platform, a tenant or a VPC. Traffic between two of them
+// Stats holds the last 24 hours' statistics of a view, a platform, a tenant or a VPC. Traffic between two of them
 // counts for both, and once for a row that contains both.
-type Figures struct {
+type Stats struct {
 	Key       string `json:"key"`
 	Name      string `json:"name,omitempty"`
 	Note      string `json:"note,omitempty" doc:"what it belongs to"`
@@ -96,10 +96,10 @@ type Probe struct {
 
 // Posture summarizes the traffic and alerts of clouds over the last 24 hours.
 type Posture struct {
-	Views      []*Figures          `json:"views"`
-	Platforms  []*Figures          `json:"platforms" doc:"the worst first, as tenants and VPCs"`
-	Tenants    []*Figures          `json:"tenants"`
-	VPCs       []*Figures          `json:"vpcs"`
+	Views      []*Stats            `json:"views"`
+	Platforms  []*Stats            `json:"platforms" doc:"the worst first, as tenants and VPCs"`
+	Tenants    []*Stats            `json:"tenants"`
+	VPCs       []*Stats            `json:"vpcs"`
 	Hours      []triage.Bar        `json:"hours"`
 	Sources    []directory.Group   `json:"sources" doc:"of most alerts; among very many, the counts are lower bounds"`
 	Targets    []directory.Group   `json:"targets"`
@@ -137,25 +137,25 @@ type postureBuilder struct {
 	service     *Service
 	since       time.Time
 	tenantSites map[string][]identity.Site // by tenant ID: the sites that have such a tenant, selected or not
-	rows        map[string][]*Figures      // by site/zone: the rows of its platform, its tenant and, for a VPC, the VPC
-	interVPC    map[*Figures]bool          // VPCs with traffic or alerts to or from other VPCs
+	rows        map[string][]*Stats        // by site/zone: the rows of its platform, its tenant and, for a VPC, the VPC
+	interVPC    map[*Stats]bool            // VPCs with traffic or alerts to or from other VPCs
 }
 
 func (svc *Service) posture(ctx context.Context, f Filter, include func(identity.Site, *Tenant) bool) (Posture, error) {
 	s := &postureBuilder{
 		Posture: Posture{
-			Platforms: []*Figures{},
-			Tenants:   []*Figures{},
-			VPCs:      []*Figures{},
+			Platforms: []*Stats{},
+			Tenants:   []*Stats{},
+			VPCs:      []*Stats{},
 			Latest:    []Threat{},
 			Instances: []provider.Instance{},
 			Probes:    []*Probe{},
 		},
 		Filter: f, service: svc, since: time.Now().UTC().Truncate(time.Hour).Add(-(postureHours - 1) * time.Hour),
-		tenantSites: map[string][]identity.Site{}, rows: map[string][]*Figures{}, interVPC: map[*Figures]bool{},
+		tenantSites: map[string][]identity.Site{}, rows: map[string][]*Stats{}, interVPC: map[*Stats]bool{},
 	}
 	for _, k := range []zone.Kind{zone.Boundary, zone.InVPC, zone.InterVPC, zone.Management} {
-		s.Views = append(s.Views, &Figures{Key: k.String()})
+		s.Views = append(s.Views, &Stats{Key: k.String()})
 	}
 	for i := range time.Duration(postureHours) {
 		s.Hours = append(s.Hours, triage.Bar{At: s.since.Add(i * time.Hour)})
@@ -179,26 +179,26 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 	for vpc := range s.interVPC {
 		s.view(zone.InterVPC.String()).addInstanceCounts(vpc.Instances, vpc.Public)
 	}
-	for _, list := range [][]*Figures{s.Platforms, s.Tenants, s.VPCs} {
-		slices.SortFunc(list, func(a, b *Figures) int {
+	for _, list := range [][]*Stats{s.Platforms, s.Tenants, s.VPCs} {
+		slices.SortFunc(list, func(a, b *Stats) int {
 			return cmp.Or(slices.Compare(b.Alerts[:], a.Alerts[:]), cmp.Compare(a.Key, b.Key))
 		})
 	}
 	return s.Posture, nil
 }
 
-func (f *Figures) addInstanceCounts(instances, public int) {
-	f.Instances, f.Public = f.Instances+instances, f.Public+public
+func (s *Stats) addInstanceCounts(instances, public int) {
+	s.Instances, s.Public = s.Instances+instances, s.Public+public
 }
 
-func findByKey(list []*Figures, key string) *Figures {
-	if i := slices.IndexFunc(list, func(f *Figures) bool { return f.Key == key }); i >= 0 {
+func findByKey(list []*Stats, key string) *Stats {
+	if i := slices.IndexFunc(list, func(f *Stats) bool { return f.Key == key }); i >= 0 {
 		return list[i]
 	}
 	return nil
 }
 
-func (b *postureBuilder) view(name string) *Figures { return findByKey(b.Views, name) }
+func (b *postureBuilder) view(name string) *Stats { return findByKey(b.Views, name) }
 
 func (b *postureBuilder) addTenant(key string, o tenantSummary) {
 	wholeTenant := b.Within == "" || b.Within == o.Platform || b.Within == key
@@ -206,17 +206,17 @@ func (b *postureBuilder) addTenant(key string, o tenantSummary) {
 		return
 	}
 	platform := findByKey(b.Platforms, o.Platform)
-	tenant := &Figures{Key: key, Name: o.Name, Note: o.Platform, Unread: o.Unread}
+	tenant := &Stats{Key: key, Name: o.Name, Note: o.Platform, Unread: o.Unread}
 	if platform == nil {
-		platform = &Figures{Key: o.Platform, Name: o.Platform}
+		platform = &Stats{Key: o.Platform, Name: o.Platform}
 		b.Platforms = append(b.Platforms, platform)
 	}
 	b.Tenants, platform.Unread = append(b.Tenants, tenant), platform.Unread || o.Unread
 	if wholeTenant {
-		b.rows[key+"/"] = []*Figures{platform, tenant}
+		b.rows[key+"/"] = []*Stats{platform, tenant}
 	}
 	for _, v := range o.VPCs[:min(len(o.VPCs), 2*vpcsMax)] {
-		vpc := &Figures{
+		vpc := &Stats{
 			Key:    key + "/" + v.ID,
 			Name:   cmp.Or(v.Name, v.ID),
 			Note:   strings.Join(append([]string{o.Name}, v.Networks...), " "),
@@ -226,12 +226,12 @@ func (b *postureBuilder) addTenant(key string, o tenantSummary) {
 			continue
 		}
 		b.VPCs = append(b.VPCs, vpc)
-		b.rows[vpc.Key] = []*Figures{platform, tenant, vpc}
+		b.rows[vpc.Key] = []*Stats{platform, tenant, vpc}
 		kind := zone.InVPC
 		if v.Management {
 			kind = zone.Management
 		}
-		for _, row := range []*Figures{platform, tenant, vpc, b.view(kind.String())} {
+		for _, row := range []*Stats{platform, tenant, vpc, b.view(kind.String())} {
 			row.addInstanceCounts(v.Instances, v.Public)
 		}
 		b.view(zone.Boundary.String()).addInstanceCounts(v.Public, v.Public)
@@ -260,7 +260,7 @@ func (b *postureBuilder) addInstances(tenants []string) error {
 
 // rowsOf returns the rows of a zone as named by the origin site. The zone's tenant is the origin's own, or else that of
 // the nearest site above.
-func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Figures {
+func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Stats {
 	tenant, _, isVPC := strings.Cut(name, "/")
 	var home identity.Site
 	for _, site := range b.tenantSites[tenant] {
@@ -275,7 +275,7 @@ func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Figures {
 }
 
 // add calls count once for each row that the zone pair touches, and reports whether the filter selects the pair.
-func (b *postureBuilder) add(origin identity.Site, w zonePair, count func(*Figures)) bool {
+func (b *postureBuilder) add(origin identity.Site, w zonePair, count func(*Stats)) bool {
 	view := b.view(w.View)
 	from := b.rowsOf(origin, w.From)
 	to := b.rowsOf(origin, w.To)
@@ -283,7 +283,7 @@ func (b *postureBuilder) add(origin identity.Site, w zonePair, count func(*Figur
 		return false
 	}
 	count(view)
-	for _, rows := range [][]*Figures{from, to} {
+	for _, rows := range [][]*Stats{from, to} {
 		if w.View == zone.InterVPC.String() && len(rows) == 3 {
 			b.interVPC[rows[2]] = true
 		}
@@ -305,7 +305,7 @@ func (b *postureBuilder) addTraffic(it lwwstore.Item[hourlyTraffic]) bool {
 	}
 	probe := &Probe{Node: it.Origin.String() + "/" + it.Value.Node, Last: it.Value.Last}
 	for _, c := range it.Value.Pairs {
-		if b.add(it.Origin, c.zonePair, func(f *Figures) { f.add(c.Volume) }) {
+		if b.add(it.Origin, c.zonePair, func(f *Stats) { f.add(c.Volume) }) {
 			probe.add(c.Volume)
 		}
 	}
@@ -342,7 +342,7 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 	sources, targets := map[string]int{}, map[string]int{}
 	for k, c := range t.buckets {
 		hour := min(k.hour-b.since.Unix()/3600, postureHours-1)
-		if hour < 0 || !b.add(k.origin, k.zonePair, func(f *Figures) { addLevels(&f.Alerts, c.levels) }) {
+		if hour < 0 || !b.add(k.origin, k.zonePair, func(f *Stats) { addLevels(&f.Alerts, c.levels) }) {
 			continue
 		}
 		addLevels(&b.Hours[hour].Levels, c.levels)

@@ -103,7 +103,7 @@ func (s *site) attack(msg, from, to string, vni uint32) {
 	s.alerts = append(s.alerts, a)
 }
 
-func wantHigh(t *testing.T, rows []*Figures, want string) {
+func wantHigh(t *testing.T, rows []*Stats, want string) {
 	t.Helper()
 	var got []string
 	for _, f := range rows {

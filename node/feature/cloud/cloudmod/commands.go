@@ -114,10 +114,10 @@ func postureText(x assettext.Text, p cloud.Posture) string {
 	if len(p.Tenants) == 0 {
 		return x.T("no tenant is known here; enter one with: fengsui cloud set\n")
 	}
-	statsTable := func(heading string, rows []*cloud.Figures) string {
+	statsTable := func(heading string, rows []*cloud.Stats) string {
 		return assettext.Table(x, rows, []string{
 			heading, "machines", "public", "flows", "bytes", "critical", "high", "medium", "low",
-		}, func(f *cloud.Figures) []any {
+		}, func(f *cloud.Stats) []any {
 			key := f.Key
 			if heading == "view" {
 				key = x.T(key)
