@@ -72,16 +72,16 @@ type DataLocation struct {
 
 // Doctor inspects one node. All exported fields are required.
 type Doctor struct {
-	Clock       *clockguard.Guard
-	Config      *config.Config
-	Version     string
-	Shelves     []DataLocation
-	Signer      journal.Signer
-	Expires     func() time.Time // expiry of the node's certificate
-	Node        func(context.Context) (Node, error)
-	Peer        func(ctx context.Context, node string) (api.Vitals, error)
-	VerifyAudit func(context.Context) (api.AuditProof, error)
-	AddSensor   func(*api.Vitals)
+	Clock         *clockguard.Guard
+	Config        *config.Config
+	Version       string
+	DataLocations []DataLocation
+	Signer        journal.Signer
+	Expires       func() time.Time // expiry of the node's certificate
+	Node          func(context.Context) (Node, error)
+	Peer          func(ctx context.Context, node string) (api.Vitals, error)
+	VerifyAudit   func(context.Context) (api.AuditProof, error)
+	AddSensor     func(*api.Vitals)
 
 	sizes  cached[[]api.Stored]
 	proofs cached[proofs]
@@ -208,7 +208,7 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 	}
 	out.Findings = append(out.Findings, f.damageFindings()...)
 	out.Storage, err = d.sizes.get(sizesCacheTTL, func() (list []api.Stored, _ error) {
-		for _, s := range d.Shelves {
+		for _, s := range d.DataLocations {
 			stored := api.Stored{Kind: s.Kind, Days: s.Days}
 			for _, dir := range s.Dirs {
 				stored.Bytes += dirSize(dir)

@@ -184,7 +184,7 @@ func TestAnUnreadableDirectoryIsNotCalledEmpty(t *testing.T) {
 }
 
 func TestClausesBeyondSoftwareKeysAreNamed(t *testing.T) {
-	if got := Sum(sound().compliance().Standards[1]).EN; !strings.HasSuffix(got, "do not meet: 5 c; 8.2 f, g; 8.3 g, h; 8.4 i, j.") {
+	if got := Summarize(sound().compliance().Standards[1]).EN; !strings.HasSuffix(got, "do not meet: 5 c; 8.2 f, g; 8.3 g, h; 8.4 i, j.") {
 		t.Error(got)
 	}
 }

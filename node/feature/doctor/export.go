@@ -43,8 +43,8 @@ func Verdict(state string) api.Wording {
 	}[state]
 }
 
-// Sum counts the clauses of a standard by state, and names those that software keys cannot meet.
-func Sum(s api.Standard) api.Wording {
+// Summarize counts the clauses of a standard by state, and names those that software keys cannot meet.
+func Summarize(s api.Standard) api.Wording {
 	states := map[string]int{}
 	var hardware []string
 	for _, c := range s.Clauses {
@@ -76,7 +76,7 @@ func reportOf(c api.Compliance, standard, language string) report {
 		if standard != "" && s.ID != standard {
 			continue
 		}
-		part := section{Title: s.Title.In(language) + " " + s.Number, Sum: Sum(s).In(language)}
+		part := section{Title: s.Title.In(language) + " " + s.Number, Sum: Summarize(s).In(language)}
 		for _, c := range s.Clauses {
 			var evidence, advice string
 			for _, f := range c.Findings {

@@ -133,7 +133,7 @@ func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
 				r.printAdvice(f)
 			}
 		}
-		fmt.Fprintf(r.Stdout, "%s\n\n", doctor.Sum(s).In(r.lang))
+		fmt.Fprintf(r.Stdout, "%s\n\n", doctor.Summarize(s).In(r.lang))
 	}
 	return missing
 }

@@ -107,7 +107,7 @@ func (m *Module) open(h *module.Host) error {
 		AddSensor:   m.addSensorVitals,
 		Clock:       m.Clock,
 		Expires:     func() time.Time { return m.Cred.Certificate().NotAfter() },
-		Shelves: []doctor.DataLocation{
+		DataLocations: []doctor.DataLocation{
 			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{in(format.StoreDir)}},
 			{Kind: "archive", Days: c.History.Days, Dirs: []string{in(format.ArchiveDir)}},
 			{Kind: "evidence", Dirs: []string{m.sensor.Evidence.Dir(), c.Files.Store}},
