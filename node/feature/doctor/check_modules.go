@@ -76,7 +76,7 @@ func busModule(f *facts) finding {
 func analysisModule(f *facts) finding {
 	return f.withModuleProblems(
 		"analysis", newFinding("", "数据分析", "Analysis").metIf(true, "%d 条规则和场景生效", "rules and scenarios in force: %d",
-			blindspot.Rules(f.Status.Detection)))
+			blindspot.CountRules(f.Status.Detection)))
 }
 
 func displayModule(f *facts) finding {

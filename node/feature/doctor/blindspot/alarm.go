@@ -29,8 +29,8 @@ type outage struct {
 	raisedSeverity string        // severity of the last alert; "" before the first
 }
 
-// Look updates the outages from f and returns the alerts that are due. Call it every few seconds.
-func (a *Alarm) Look(f Facts) (due []*alert.Alert) {
+// Check updates the outages from f and returns the alerts that are due. Call it every few seconds.
+func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
 	var present []*outage
 	for _, s := range OfCapture(f) {
 		if !f.warrantsAlert(s) {

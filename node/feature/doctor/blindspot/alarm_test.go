@@ -83,7 +83,7 @@ func TestAlarm(t *testing.T) {
 				f.Now = f.Now.Add(time.Duration(second) * time.Second)
 				f.Health["eth1"] = sensor.Health{Since: f.Started, LastPacket: f.Now, LastTCP: f.Now}
 				p.change(&f)
-				for _, a := range alarm.Look(f) {
+				for _, a := range alarm.Check(f) {
 					got = append(got, fmt.Sprint(second, " ", a.Rule, " ", a.Level()))
 					if text := a.Msg + a.Metadata["title_zh"][0]; strings.Count(text, "eth1") < 2 || strings.Contains(text, "%!") {
 						t.Errorf("%s is worded %s", name, text)

@@ -107,8 +107,8 @@ func (f *Facts) sourceSpots() []api.BlindSpot {
 	return []api.BlindSpot{s}
 }
 
-// Rules counts the rules that evaluate traffic and logs. Indicators do not count, because they find only known threats.
-func Rules(d api.Detection) int {
+// CountRules counts the rules that evaluate traffic and logs. Indicators do not count, because they find only known threats.
+func CountRules(d api.Detection) int {
 	n := d.Signatures + d.Sigma + d.Scenarios
 	if d.Web {
 		n++
@@ -133,9 +133,9 @@ func noRules(d api.Detection) api.BlindSpot {
 func (f *Facts) ruleSpots() []api.BlindSpot {
 	d, s := f.Detection, noRules(f.Detection)
 	switch {
-	case Rules(d) == 0 && f.needsNoSource() && !f.Siblings:
+	case CountRules(d) == 0 && f.needsNoSource() && !f.Siblings:
 		s.Severity = api.SeverityNote
-	case Rules(d) == 0:
+	case CountRules(d) == 0:
 	case readsPackets(f.Capture) && d.Signatures == 0 && !d.Web:
 		s.Severity = api.SeverityWarning
 		s.Title = wordingf("缺少流量内容检测规则", "No rules for the content of traffic")

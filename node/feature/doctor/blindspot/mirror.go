@@ -27,7 +27,7 @@ func mirrorSpots(name string, faults []pipeline.Fault) (list []api.BlindSpot) {
 
 // OfReplay lists the blind spots that may have hidden attacks in a replayed capture.
 func OfReplay(faults []pipeline.Fault, d api.Detection) (list []api.BlindSpot) {
-	if Rules(d) == 0 {
+	if CountRules(d) == 0 {
 		list = append(list, noRules(d))
 	}
 	for _, f := range faults {

@@ -45,7 +45,7 @@ const alarmInterval = 5 * time.Second
 func (m *Module) runCaptureAlarm(ctx context.Context) error {
 	alarm := blindspot.Alarm{Node: m.Config.Node}
 	for task.Sleep(ctx, alarmInterval) {
-		for _, a := range alarm.Look(m.captureFacts()) {
+		for _, a := range alarm.Check(m.captureFacts()) {
 			m.Log.Warn("the state of capture has changed", "part", "capture", "alert", a.Msg)
 			m.sensor.Raise(a)
 		}

@@ -68,7 +68,7 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 		state: api.StagePassed,
 		detail: wordingf("测试请求已解析并命中测试规则；另有 %d 条规则生效",
 			"the test request was parsed and matched the test rule; rules in force: %d",
-			blindspot.Rules(status.Detection)),
+			blindspot.CountRules(status.Detection)),
 	}
 }
 
