@@ -67,7 +67,7 @@ type Config struct {
 // Service analyses files and stores the reports.
 type Service struct {
 	// counts of files analysed, and of files missed because the queue was full or the analysis failed
-	Judged, Missed atomic.Uint64
+	Analyzed, Missed atomic.Uint64
 
 	cfg           Config
 	site          identity.Site
@@ -192,7 +192,7 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 		if err != nil {
 			return f, err
 		}
-		svc.Judged.Add(1)
+		svc.Analyzed.Add(1)
 		// keep the higher score: a harmless file name must not clear a file seen under a deceptive one
 		if f.Knowledge != knowledge || report.Score >= f.Report.Score {
 			f.Report = report

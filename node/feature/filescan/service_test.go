@@ -30,8 +30,8 @@ func TestAFileIsJudgedOnceAndAgainByNewKnowledge(t *testing.T) {
 	comes := func(verdict string, judged uint64, raised int) {
 		t.Helper()
 		f, err := b.Analyze(t.Context(), Sample{Name: "a.sh", From: FromHost, Where: "web1", Data: []byte("echo grey fox")})
-		if err != nil || f.Report.Verdict != verdict || b.Judged.Load() != judged || len(alerts) != raised {
-			t.Fatalf("%+v, %v; judged %d, raised %d", f, err, b.Judged.Load(), len(alerts))
+		if err != nil || f.Report.Verdict != verdict || b.Analyzed.Load() != judged || len(alerts) != raised {
+			t.Fatalf("%+v, %v; judged %d, raised %d", f, err, b.Analyzed.Load(), len(alerts))
 		}
 	}
 	comes(specimen.Clean, 1, 0)

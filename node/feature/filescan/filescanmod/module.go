@@ -55,7 +55,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	if err != nil {
 		return err
 	}
-	m.Counter("fengsui_files_judged_total", "Files that were taken apart and judged.", m.Service.Judged.Load)
+	m.Counter("fengsui_files_judged_total", "Files that were taken apart and judged.", m.Service.Analyzed.Load)
 	m.Counter("fengsui_files_missed_total", "Files that were to be judged and were not.", m.Service.Missed.Load)
 	m.policy.Handle(policy.KindTraits, m.Service)
 	m.Lifecycle.Add(lifecycle.Service{
