@@ -73,7 +73,7 @@ type Service struct {
 	statuses    *lwwstore.Collection[*Status]
 	findings    *lwwstore.Collection[*protocol.Findings]
 	changes     *lwwstore.Collection[[]integrity.Change]
-	stats       *lwwstore.Collection[Figures]
+	stats       *lwwstore.Collection[SiteStats]
 
 	slots             slotPool
 	downloads         chan struct{}
@@ -109,7 +109,7 @@ func Open(cfg Config) (*Service, error) {
 			Name:             "host-changes",
 			MaxKeysPerOrigin: hostsMax,
 		}),
-		stats: lwwstore.NewCollection[Figures](cfg.Observations, lwwstore.Options{
+		stats: lwwstore.NewCollection[SiteStats](cfg.Observations, lwwstore.Options{
 			Name:             "fleets",
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: 1,

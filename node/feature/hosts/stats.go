@@ -25,8 +25,8 @@ type Tally struct {
 	Score    int `json:"score" doc:"half the mean of all, half the mean of the worst tenth"`
 }
 
-// Figures holds the statistics of one site's hosts. It names no host, and is replicated to the sites above.
-type Figures struct {
+// SiteStats holds the statistics of one site's hosts. It names no host, and is replicated to the sites above.
+type SiteStats struct {
 	Site string `json:"site"`
 	Tally
 	At    time.Time `json:"at"`
@@ -35,8 +35,8 @@ type Figures struct {
 
 // Overview holds the host statistics of this site and of the sites below.
 type Overview struct {
-	Here   Figures       `json:"here"`
-	Below  []Figures     `json:"below,omitempty"`
+	Here   SiteStats     `json:"here"`
+	Below  []SiteStats   `json:"below,omitempty"`
 	Pace   time.Duration `json:"pace_ns" doc:"between two visits of a host"`
 	Events bool          `json:"events" doc:"this node has an input of type agent, and takes processes, connections and logs"`
 }
@@ -48,7 +48,7 @@ func (svc *Service) Overview() (o Overview, err error) {
 		return o, err
 	}
 	o.Pace, o.Events = CheckInInterval(o.Here.Hosts), svc.acceptsEvents()
-	err = svc.stats.Each("", statsKey, func(it lwwstore.Item[Figures]) bool {
+	err = svc.stats.Each("", statsKey, func(it lwwstore.Item[SiteStats]) bool {
 		if v := it.Value; it.Origin != svc.cfg.Site && v.Hosts > 0 {
 			v.Site = it.Origin.String()
 			v.At = it.At
@@ -60,13 +60,13 @@ func (svc *Service) Overview() (o Overview, err error) {
 	return o, err
 }
 
-func (svc *Service) currentStats() (current, stored Figures, err error) {
+func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 	members, err := svc.members.All()
 	if err != nil {
 		return current, stored, err
 	}
 	stored, _, err = svc.stats.Get(svc.cfg.Site, statsKey)
-	current = Figures{Site: svc.cfg.Site.String(), At: time.Now(), Trend: stored.Trend}
+	current = SiteStats{Site: svc.cfg.Site.String(), At: time.Now(), Trend: stored.Trend}
 	var scores []int
 	for _, m := range members {
 		r := rowOf(m, svc.statusOf(m))

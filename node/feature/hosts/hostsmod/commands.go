@@ -171,9 +171,9 @@ func scoreHosts(f *command.Flags) hostAction {
 		if err != nil {
 			return err
 		}
-		return command.PrintAll(f, append([]hosts.Figures{o.Here}, o.Below...), []string{
+		return command.PrintAll(f, append([]hosts.SiteStats{o.Here}, o.Below...), []string{
 			"site", "score", "hosts", "poor", "in use", "silent", "isolated", "as of",
-		}, func(s hosts.Figures) []any {
+		}, func(s hosts.SiteStats) []any {
 			return []any{
 				s.Site,
 				scoreCell(s.Score, s.Sound+s.Fair+s.Poor > 0),
