@@ -44,9 +44,9 @@ type Module struct {
 	triage    *triagemod.Module
 	cases     *casesmod.Module
 
-	Service *threatintel.Service
-	Sharing *sharing.Service
-	Own     []func(below bool) []string // see registeredValues; later modules add their own
+	Service         *threatintel.Service
+	Sharing         *sharing.Service
+	OwnValueSources []func(below bool) []string // see registeredValues; later modules add their own
 }
 
 // New returns the module, not yet open.
@@ -167,7 +167,7 @@ func (m *Module) ownValues() (values []string) {
 // registeredValues lists the websites and assets that the sites below have registered or, if below is false, all the
 // others.
 func (m *Module) registeredValues(below bool) (values []string) {
-	for _, more := range m.Own {
+	for _, more := range m.OwnValueSources {
 		values = append(values, more(below)...)
 	}
 	views, _ := m.dispatch.Service.Directory.Views() // if the ledger is unreadable, the import itself fails

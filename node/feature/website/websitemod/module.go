@@ -51,7 +51,7 @@ func New(
 	intel *threatintelmod.Module, vulns *vulnmgmtmod.Module,
 ) *Module {
 	m := &Module{tree: tree, policy: policy, enrich: enrich, sensor: sensor, intel: intel, vulns: vulns}
-	m.intel.Own = append(m.intel.Own, m.monitoredURLs)
+	m.intel.OwnValueSources = append(m.intel.OwnValueSources, m.monitoredURLs)
 	return m
 }
 
