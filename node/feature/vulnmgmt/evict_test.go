@@ -80,7 +80,7 @@ func TestVulnerabilitiesOfPassingAddressesDoNotFillTheStore(t *testing.T) {
 	for _, row := range rows() {
 		listed[row.Host] = row.State
 	}
-	vulnmgmttest.Is(t, "false open  open", listed["10.8.0.1"], listed[vulnmgmttest.Portal], listed["10.8.0.2"], listed["10.9.29.19"])
+	vulnmgmttest.AssertPrints(t, "false open  open", listed["10.8.0.1"], listed[vulnmgmttest.Portal], listed["10.8.0.2"], listed["10.9.29.19"])
 
 	// Statements are larger than sheets and go first. What is left of such a host has not been mended.
 	for host := range listed {
@@ -106,8 +106,8 @@ func TestVulnerabilitiesOfVanishedMachinesExpire(t *testing.T) {
 		s.take(scan)
 		s.take(noticed("10.8.0.2"))
 		vulnmgmttest.AdvanceTime(12 * time.Hour)
-		vulnmgmttest.Is(t, "[10.1.0.1 10.8.0.1 10.8.0.2 10.8.0.3]", hosts())
+		vulnmgmttest.AssertPrints(t, "[10.1.0.1 10.8.0.1 10.8.0.2 10.8.0.3]", hosts())
 		vulnmgmttest.AdvanceTime(24 * time.Hour)
-		vulnmgmttest.Is(t, "[10.1.0.1 10.8.0.2 10.8.0.3]", hosts())
+		vulnmgmttest.AssertPrints(t, "[10.1.0.1 10.8.0.2 10.8.0.3]", hosts())
 	})
 }

@@ -21,6 +21,6 @@ func TestEachOpenYieldsWhatTheListShowsWithOrWithoutATicket(t *testing.T) {
 			want[fmt.Sprint(r.Site, r.Asset.Unit, map[string]int{vulnmgmttest.Portal: 1, vulnmgmttest.Database: 2}[r.Host])]++
 		}
 		err := s.EachOpen(func(site identity.Site, unit string, level int) { got[fmt.Sprint(site, unit, level)]++ })
-		vulnmgmttest.Is(t, fmt.Sprint(want, 2, nil), got, len(got), err)
+		vulnmgmttest.AssertPrints(t, fmt.Sprint(want, 2, nil), got, len(got), err)
 	})
 }

@@ -63,7 +63,7 @@ func (s *site) stand(want string) {
 	for _, w := range s.rows() {
 		got = append(got, fmt.Sprint(w.Number, " ", w.State, " ", w.Tools))
 	}
-	vulnmgmttest.Is(s.t, want, strings.Join(got, ", "))
+	vulnmgmttest.AssertPrints(s.t, want, strings.Join(got, ", "))
 }
 
 func (s *site) ticket() string {
@@ -82,16 +82,16 @@ func TestAWeaknessIsMendedWhenEveryToolThatFoundItHasLookedAgain(t *testing.T) {
 		old.At, old.Findings[0].Port = time.Now(), 0
 		s.take(old)
 		id := s.rows()[0].ID
-		vulnmgmttest.Is(t, "0", s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal, "CNNVD-202112-799")).New)
+		vulnmgmttest.AssertPrints(t, "0", s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal, "CNNVD-202112-799")).New)
 		s.take(vulnmgmttest.Scan("nmap", vulnmgmttest.Portal))
 		s.take(vuln.Survey{Source: "nessus"})
 		s.stand("CVE-2021-44228 open nessus openvas")
 		s.take(vulnmgmttest.Scan("nessus", vulnmgmttest.Portal))
 		s.stand("CVE-2021-44228 open openvas")
-		vulnmgmttest.Is(t, "1 1", s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal)).Fixed, s.take(old).Stale)
+		vulnmgmttest.AssertPrints(t, "1 1", s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal)).Fixed, s.take(old).Stale)
 		s.stand("CVE-2021-44228 mended openvas")
-		vulnmgmttest.Is(t, "1 open "+id, s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal, "CVE-2021-44228")).New, s.rows()[0].State, s.rows()[0].ID)
-		vulnmgmttest.Is(t, "<nil> 0", s.Forget(vulnmgmttest.Portal), len(s.rows()))
+		vulnmgmttest.AssertPrints(t, "1 open "+id, s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal, "CVE-2021-44228")).New, s.rows()[0].State, s.rows()[0].ID)
+		vulnmgmttest.AssertPrints(t, "<nil> 0", s.Forget(vulnmgmttest.Portal), len(s.rows()))
 	})
 }
 
@@ -103,14 +103,14 @@ func TestRankPagesAndPivotsAgree(t *testing.T) {
 		s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 		for offset, want := range []string{"81 门户", "40 学籍库", "25 打印机", "25"} {
 			w := vulnmgmttest.Must(s.List(vulnmgmt.Filter{Offset: offset, Limit: 1})).Rows[0]
-			vulnmgmttest.Is(t, want, w.Priority, w.Asset.Name)
+			vulnmgmttest.AssertPrints(t, want, w.Priority, w.Asset.Name)
 		}
 		for by, want := range map[string]string{"asset": "4 4", "zone": "2 4", "system": "3 4"} {
 			list, sum := vulnmgmttest.Must(s.List(vulnmgmt.Filter{By: by, Limit: 1})), 0
 			for _, g := range list.Groups {
 				sum += g.Levels[0] + g.Levels[1]
 			}
-			vulnmgmttest.Is(t, want, len(list.Groups), sum)
+			vulnmgmttest.AssertPrints(t, want, len(list.Groups), sum)
 		}
 		for f, want := range map[vulnmgmt.Filter]string{
 			{Text: "学籍 cve-2020"}: "1 1",
@@ -121,7 +121,7 @@ func TestRankPagesAndPivotsAgree(t *testing.T) {
 			{Scope: "440111"}:     "0 0",
 		} {
 			list := vulnmgmttest.Must(s.List(f))
-			vulnmgmttest.Is(t, want, list.Total, list.Counts["high"])
+			vulnmgmttest.AssertPrints(t, want, list.Total, list.Counts["high"])
 		}
 	})
 }
@@ -131,13 +131,13 @@ func TestARetestFailsAndThenClosesTheTicket(t *testing.T) {
 		s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.0"))
 		number := s.ticket()
 		_, err := s.Ticket(t.Context(), analyst, vulnmgmt.Order{IDs: []string{s.rows()[0].ID}})
-		vulnmgmttest.Is(t, "true", errors.Is(err, docstore.ErrInvalid))
+		vulnmgmttest.AssertPrints(t, "true", errors.Is(err, docstore.ErrInvalid))
 		s.versions <- "2.14.1"
 		v := s.enter(owner, number, "retest asked for", nil)
-		vulnmgmttest.Is(t, "fix 复测仍然发现：CVE-2021-44228", v.Stage.EN, v.Timeline[len(v.Timeline)-1].Text)
+		vulnmgmttest.AssertPrints(t, "fix 复测仍然发现：CVE-2021-44228", v.Stage.EN, v.Timeline[len(v.Timeline)-1].Text)
 		s.stand("CVE-2021-44228 ticketed cpe")
 		s.versions <- "2.17.1"
-		vulnmgmttest.Is(t, "closed", s.enter(owner, number, "retest asked for", nil).Stage.EN)
+		vulnmgmttest.AssertPrints(t, "closed", s.enter(owner, number, "retest asked for", nil).Stage.EN)
 		s.stand("CVE-2021-44228 mended cpe")
 	})
 }
@@ -165,7 +165,7 @@ func TestWhatPeopleDecideHoldsAsLongAsItShould(t *testing.T) {
 			s.take(seen)
 			sighted := s.rows()[0].State
 			vulnmgmttest.AdvanceTime(time.Hour)
-			vulnmgmttest.Is(t, fmt.Sprint(c), fmt.Sprintf("{%s %s %s}", w.State, sighted, s.rows()[0].State))
+			vulnmgmttest.AssertPrints(t, fmt.Sprint(c), fmt.Sprintf("{%s %s %s}", w.State, sighted, s.rows()[0].State))
 		}
 	})
 }
@@ -182,7 +182,7 @@ func TestACatalogueThatIsGoneMendsNothing(t *testing.T) {
 		vulnmgmttest.InstallCatalogs(t, s.Service, vulnmgmttest.Log4Shell)
 		vulnmgmttest.AdvanceTime(moment)
 		s.stand("CVE-2021-44228 ticketed cpe")
-		vulnmgmttest.Is(t, number, s.rows()[0].Ticket)
+		vulnmgmttest.AssertPrints(t, number, s.rows()[0].Ticket)
 	})
 }
 
@@ -192,15 +192,15 @@ func TestWeaknessesClimbAndEvidenceStays(t *testing.T) {
 		city := vulnmgmt.New(cfg)
 		lwwstoretest.Join(t, s.cfg.Observations, cfg.Observations)
 		forged := json.RawMessage(`{"lines":[{"id":"short","kind":"flaw"},{"id":"aaaaaaaaaaaaaaaa","kind":"flaw","first":9000000000000000}]}`)
-		vulnmgmttest.Is(t,
+		vulnmgmttest.AssertPrints(t,
 			"<nil>", lwwstore.NewCollection[json.RawMessage](s.cfg.Observations, lwwstore.Options{Name: "weaknesses", ReplicateUp: true}).Put("forged", forged))
 		s.take(vuln.Survey{Source: "zap", Findings: []vuln.Finding{{Host: vuln.Host{Name: "WWW.example.cn"}, Title: "leaks 13812345678", Evidence: "secret"}}})
 		id := s.rows()[0].ID
 		above := vulnmgmttest.Must(city.Show(id, true))
-		vulnmgmttest.Is(t, "www.example.cn leaks 138****5678 0 2", above.Host, above.Title, len(above.Findings), city.Dropped())
-		vulnmgmttest.Is(t, "secret", vulnmgmttest.Must(s.Show(id, true)).Findings[0].Evidence, vulnmgmttest.Must(s.Show(id, false)).Findings[0].Evidence)
+		vulnmgmttest.AssertPrints(t, "www.example.cn leaks 138****5678 0 2", above.Host, above.Title, len(above.Findings), city.Dropped())
+		vulnmgmttest.AssertPrints(t, "secret", vulnmgmttest.Must(s.Show(id, true)).Findings[0].Evidence, vulnmgmttest.Must(s.Show(id, false)).Findings[0].Evidence)
 		_, err := city.Decide(t.Context(), "huang", id, vulnmgmt.Verdict{State: vulnmgmt.FalsePositive, Reason: "-"})
-		vulnmgmttest.Is(t, "true", errors.Is(err, docstore.ErrInvalid))
+		vulnmgmttest.AssertPrints(t, "true", errors.Is(err, docstore.ErrInvalid))
 	})
 }
 
@@ -213,7 +213,7 @@ func TestARestoredSiteCanTakeBackWhatOnlyItsCityHas(t *testing.T) {
 		line.Cut()
 		city.stand("CVE-2021-44228 open nessus")
 		lwwstoretest.Join(t, restored.Observations, above.Observations)
-		vulnmgmttest.Is(t, "true", errors.Is(vulnmgmt.New(restored).Forget(vulnmgmttest.Portal), docstore.ErrUnknown))
+		vulnmgmttest.AssertPrints(t, "true", errors.Is(vulnmgmt.New(restored).Forget(vulnmgmttest.Portal), docstore.ErrUnknown))
 		vulnmgmttest.AdvanceTime(moment)
 		city.stand("")
 	})
@@ -227,14 +227,14 @@ func TestBadReportsMendNothing(t *testing.T) {
 			return err
 		}
 		port := `<ports><port protocol="tcp" portid="80"><state state="open"/><service><cpe>cpe:/a:apache:log4j:2.3</cpe></service></port></ports>`
-		vulnmgmttest.Is(t, "<nil>", retest("<nmaprun>"+fmt.Sprintf(host, port)+"</nmaprun>"))
+		vulnmgmttest.AssertPrints(t, "<nil>", retest("<nmaprun>"+fmt.Sprintf(host, port)+"</nmaprun>"))
 		for _, report := range []string{
 			"", "<nmaprun>" + fmt.Sprintf(host, ""), `<!DOCTYPE a [<!ENTITY b "&b;&b;">]><nmaprun>&b;</nmaprun>`,
 			"<nmaprun>" + fmt.Sprintf(host, "") + `<runstats><finished errormsg="no route"/></runstats></nmaprun>`,
 		} {
-			vulnmgmttest.Is(t, "true", errors.Is(retest(report), docstore.ErrInvalid))
+			vulnmgmttest.AssertPrints(t, "true", errors.Is(retest(report), docstore.ErrInvalid))
 		}
-		vulnmgmttest.Is(t, "<nil>", retest("<nmaprun>"+fmt.Sprintf(host, `<status state="down"/>`)+"</nmaprun>"))
+		vulnmgmttest.AssertPrints(t, "<nil>", retest("<nmaprun>"+fmt.Sprintf(host, `<status state="down"/>`)+"</nmaprun>"))
 		s.stand("CVE-2021-44228 open cpe")
 		vulnmgmttest.Must(s.Import(t.Context(), vulnmgmt.Upload{Retest: true, Tool: "nmap", Hosts: []string{vulnmgmttest.Portal}}))
 		s.stand("CVE-2021-44228 mended cpe")
@@ -248,7 +248,7 @@ func TestAssetsBeyondTheGravestAreOneGroup(t *testing.T) {
 	}
 	vulnmgmttest.Must(r.Ingest(t.Context(), s))
 	groups := vulnmgmttest.Must(r.List(vulnmgmt.Filter{By: "asset"})).Groups
-	vulnmgmttest.Is(t, "201 h549 h100 [0 250 0 0]", len(groups), groups[0].Value, groups[1].Value, groups[200].Levels)
+	vulnmgmttest.AssertPrints(t, "201 h549 h100 [0 250 0 0]", len(groups), groups[0].Value, groups[1].Value, groups[200].Levels)
 }
 
 func TestAHostWithTooManyKeepsTheGravest(t *testing.T) {
@@ -261,5 +261,5 @@ func TestAHostWithTooManyKeepsTheGravest(t *testing.T) {
 	s.Findings[5009].Severity = vuln.Critical
 	out := vulnmgmttest.Must(r.Ingest(t.Context(), s))
 	count, level := r.Worst(county, netip.MustParseAddr(vulnmgmttest.Portal))
-	vulnmgmttest.Is(t, "10 10 5000 1", out.Dropped, r.Dropped(), count, level)
+	vulnmgmttest.AssertPrints(t, "10 10 5000 1", out.Dropped, r.Dropped(), count, level)
 }

@@ -86,15 +86,15 @@ func TestAPathIsGoneWhenItsWeaknessIsMendedNotWhenAccepted(t *testing.T) {
 	s.found.add(vulnmgmttest.Database, asset.OpenPort{Port: 3306, Clients: []netip.Addr{netip.MustParseAddr(vulnmgmttest.Portal)}})
 	s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 	path := vulnmgmttest.Must(s.Paths(t.Context(), "")).Paths[0]
-	vulnmgmttest.Is(t, "outside 门户 CVE-2021-44228 access 学籍库", path[0].How, path[0].Name, path[0].Vulnerability.Number, path[1].How, path[1].Name)
+	vulnmgmttest.AssertPrints(t, "outside 门户 CVE-2021-44228 access 学籍库", path[0].How, path[0].Name, path[0].Vulnerability.Number, path[1].How, path[1].Name)
 	vulnmgmttest.Must(s.cfg.Vulnerabilities.Decide(t.Context(), "huang", path[0].Vulnerability.ID, vulnmgmt.Verdict{
 		State:  vulnmgmt.Accepted,
 		Reason: "-",
 		Until:  time.Now().Add(day),
 	}))
-	vulnmgmttest.Is(t, "1", vulnmgmttest.Must(s.Paths(t.Context(), "")).Total)
+	vulnmgmttest.AssertPrints(t, "1", vulnmgmttest.Must(s.Paths(t.Context(), "")).Total)
 	s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.17.1"))
-	vulnmgmttest.Is(t, "0", vulnmgmttest.Must(s.Paths(t.Context(), "")).Total)
+	vulnmgmttest.AssertPrints(t, "0", vulnmgmttest.Must(s.Paths(t.Context(), "")).Total)
 }
 
 func TestEveryInputOpensTheAssetsThatItCounts(t *testing.T) {
@@ -108,15 +108,15 @@ func TestEveryInputOpensTheAssetsThatItCounts(t *testing.T) {
 	var counted []string
 	for _, part := range vulnmgmttest.Must(s.Overview(t.Context(), "")).Parts {
 		for _, in := range part.Inputs {
-			if vulnmgmttest.Is(t, fmt.Sprint(in.Count), vulnmgmttest.Must(s.Assets(t.Context(), Filter{Only: in.Name})).Total); in.Count > 0 {
+			if vulnmgmttest.AssertPrints(t, fmt.Sprint(in.Count), vulnmgmttest.Must(s.Assets(t.Context(), Filter{Only: in.Name})).Total); in.Count > 0 {
 				counted = append(counted, fmt.Sprint(in.Name, " ", in.Count, "/", in.Among))
 			}
 		}
 	}
-	vulnmgmttest.Is(t,
+	vulnmgmttest.AssertPrints(t,
 		"[attacked 1/4 fallen 1/4 unregistered 1/4 important_reachable 1/1 unsurveyed 2/4 surveyed_weak 2/2 data_weak 1/1 unanswered 1/1]", counted)
 	for i, a := range vulnmgmttest.Must(s.Assets(t.Context(), Filter{Limit: 4})).Rows {
-		vulnmgmttest.Is(t, []string{"23 门户", "16 学籍库", "13 打印机", "0"}[i], a.Rating.Risk.Value, a.Name)
+		vulnmgmttest.AssertPrints(t, []string{"23 门户", "16 学籍库", "13 打印机", "0"}[i], a.Rating.Risk.Value, a.Name)
 	}
 }
 
@@ -127,7 +127,7 @@ func TestTheCityGivesACountyTheScoreThatItGivesItself(t *testing.T) {
 		lwwstoretest.Join(t, home.cfg.Observations, city.cfg.Observations)
 		home.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 		vulnmgmttest.AdvanceTime(time.Minute)
-		vulnmgmttest.Is(t, "81 81", *vulnmgmttest.Must(home.Overview(t.Context(), "")).Score, *vulnmgmttest.Must(city.Overview(t.Context(), "")).Sites[0].Score)
+		vulnmgmttest.AssertPrints(t, "81 81", *vulnmgmttest.Must(home.Overview(t.Context(), "")).Score, *vulnmgmttest.Must(city.Overview(t.Context(), "")).Sites[0].Score)
 	})
 }
 
@@ -142,7 +142,7 @@ func TestAPackageShowsWhoIsExposedAndWhoFellWhen(t *testing.T) {
 		vulnmgmttest.AdvanceTime(time.Minute)
 		vulnmgmttest.InstallCatalogs(t, s.cfg.Vulnerabilities, vulnmgmttest.Log4Shell)
 		vulnmgmttest.AdvanceTime(time.Second)
-		vulnmgmttest.Is(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Now.Vulnerable)
+		vulnmgmttest.AssertPrints(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Now.Vulnerable)
 		s.alert("9001", "203.0.113.9", vulnmgmttest.Portal, correlate.Access)
 		s.alert("7", "203.0.113.9", vulnmgmttest.Printer, correlate.Execution) // another story
 		vulnmgmttest.AdvanceTime(time.Hour)
@@ -153,13 +153,13 @@ func TestAPackageShowsWhoIsExposedAndWhoFellWhen(t *testing.T) {
 		for _, h := range vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Hours {
 			hours = append(hours, fmt.Sprint(h.Vulnerable, h.Attacked, h.Compromised, h.Fixed))
 		}
-		vulnmgmttest.Is(t, "0 0 0 0, 2 0 0 0, 2 1 0 0, 2 1 1 0, 1 1 1 1", strings.Join(slices.Compact(hours), ", "))
+		vulnmgmttest.AssertPrints(t, "0 0 0 0, 2 0 0 0, 2 1 0 0, 2 1 1 0, 1 1 1 1", strings.Join(slices.Compact(hours), ", "))
 		warning := vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{
 			Kind:   cases.KindWarning,
 			Colour: "yellow",
 			Title:  "关于CNNVD-202112-799的预警",
 		}))
-		vulnmgmttest.Is(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Warning: warning.Number})).Total)
+		vulnmgmttest.AssertPrints(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Warning: warning.Number})).Total)
 	})
 }
 
@@ -174,7 +174,7 @@ func TestThreatsSufferedAndNotYet(t *testing.T) {
 	for _, x := range slices.Concat(all.Suffered, all.Looming) {
 		got = append(got, x.Kind, x.Value, x.Assets, x.Important)
 	}
-	vulnmgmttest.Is(t, "category access 1 0 flaw CVE-2021-44228 1 1 indicator 10.1.9.3 1 0", got...)
+	vulnmgmttest.AssertPrints(t, "category access 1 0 flaw CVE-2021-44228 1 1 indicator 10.1.9.3 1 0", got...)
 }
 
 func TestAKeyPeriodShortensTheCycle(t *testing.T) {
@@ -183,11 +183,11 @@ func TestAKeyPeriodShortensTheCycle(t *testing.T) {
 		vulnmgmttest.Run(t, s.Run)
 		vulnmgmttest.AdvanceTime(day)
 		o := vulnmgmttest.Must(s.Overview(t.Context(), ""))
-		vulnmgmttest.Is(t, "24h0m0s 2 3", o.Cycle.Every, len(o.Trend), o.Yesterday.Assets)
+		vulnmgmttest.AssertPrints(t, "24h0m0s 2 3", o.Cycle.Every, len(o.Trend), o.Yesterday.Assets)
 		vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{Kind: cases.KindPeriod, Title: "两会", Until: time.Now().Add(day)}))
 		vulnmgmttest.AdvanceTime(5 * time.Hour)
 		o = vulnmgmttest.Must(s.Overview(t.Context(), ""))
-		vulnmgmttest.Is(t, "1h0m0s 6 两会", o.Cycle.Every, len(o.Trend), o.Cycle.Title)
+		vulnmgmttest.AssertPrints(t, "1h0m0s 6 两会", o.Cycle.Every, len(o.Trend), o.Cycle.Title)
 	})
 }
 
@@ -200,10 +200,10 @@ func TestTheReportHasRisksAndTheirTreatment(t *testing.T) {
 			Factors: risk.Factors{Availability: 5, Threat: 1, Weakness: 4},
 		}))
 		vulnmgmttest.AdvanceTime(8 * day)
-		vulnmgmttest.Is(t, "true false", vulnmgmttest.Must(s.Entries())[0].Stale, vulnmgmttest.Must(s.Save(t.Context(), *saved.Entry)).Stale)
+		vulnmgmttest.AssertPrints(t, "true false", vulnmgmttest.Must(s.Entries())[0].Stale, vulnmgmttest.Must(s.Save(t.Context(), *saved.Entry)).Stale)
 		blocks := vulnmgmttest.Must(s.Report(t.Context(), Filter{})).Blocks
-		vulnmgmttest.Is(t, "[[1 门户 10.1.0.1 技术：CVE-2021-44228 2 4 5 23 高] [2 机房 运行：位于地下（自然威胁；已有措施：无） 5 1 4 14 中]]", blocks[6].Table.Rows)
-		vulnmgmttest.Is(t, "[[1 降低 升级到 2.15.0 或更高版本 教育局] [2 规避 迁入政务云 信息中心]]", blocks[8].Table.Rows)
+		vulnmgmttest.AssertPrints(t, "[[1 门户 10.1.0.1 技术：CVE-2021-44228 2 4 5 23 高] [2 机房 运行：位于地下（自然威胁；已有措施：无） 5 1 4 14 中]]", blocks[6].Table.Rows)
+		vulnmgmttest.AssertPrints(t, "[[1 降低 升级到 2.15.0 或更高版本 教育局] [2 规避 迁入政务云 信息中心]]", blocks[8].Table.Rows)
 	})
 }
 

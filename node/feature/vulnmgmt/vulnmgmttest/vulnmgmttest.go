@@ -51,8 +51,8 @@ func Must[T any](v T, err error) T {
 	return v
 }
 
-// Is checks that the values, printed with spaces between them, equal want.
-func Is(t testing.TB, want string, got ...any) {
+// AssertPrints checks that the values, printed with spaces between them, equal want.
+func AssertPrints(t testing.TB, want string, got ...any) {
 	t.Helper()
 	if text := strings.TrimSpace(fmt.Sprintln(got...)); text != want {
 		t.Errorf("got  %s\nwant %s", text, want)
@@ -124,7 +124,7 @@ func InstallCatalogs(t testing.TB, r *vulnmgmt.Service, bodies ...string) {
 		docs = append(docs, policy.Document{Key: policy.Key{Name: fmt.Sprint(i)}, Body: []byte(body)})
 	}
 	install, refused := r.Build(docs)
-	Is(t, "map[]", refused)
+	AssertPrints(t, "map[]", refused)
 	Must(install(t.Context()))
 }
 
