@@ -27,11 +27,11 @@ type gcSentinel struct {
 	allocated uint64 // total bytes that the process had allocated at began
 }
 
-// Keep applies p to the process's garbage collector from now on.
-func (p Pace) Keep() { Adaptive{p, p}.Keep() }
+// Install applies p to the process's garbage collector from now on.
+func (p Pace) Install() { Adaptive{p, p}.Install() }
 
-// Keep applies a to the process's garbage collector from now on.
-func (a Adaptive) Keep() { (&gcSentinel{pace: a}).afterCollection() }
+// Install applies a to the process's garbage collector from now on.
+func (a Adaptive) Install() { (&gcSentinel{pace: a}).afterCollection() }
 
 // afterCollection sets the GC percentage for the next collection, and creates the next sentinel.
 func (s *gcSentinel) afterCollection() {

@@ -139,7 +139,7 @@ func cpuTime() time.Duration {
 func (r benchRun) measure() (benchResult, error) {
 	var result benchResult
 	if os.Getenv("GOGC") == "" {
-		gcPace().Keep() // as the command does
+		gcPace().Install() // as the command does
 	}
 	s := &settings{external: "any"}
 	set := &signature.Set{}

@@ -44,7 +44,7 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return exitUsage
 	}
 	if os.Getenv("GOGC") == "" {
-		gcPace().Keep()
+		gcPace().Install()
 	}
 	if err := run(ctx, s, stdout, localize.WithLanguageOf(stderr, &lockedWriter{w: stderr})); err != nil {
 		localize.Fprintf(stderr, "fengsui detect: %v\n", err)

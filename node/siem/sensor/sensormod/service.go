@@ -59,7 +59,7 @@ func (m *Module) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) 
 var tuneGC = sync.OnceFunc(gctune.Adaptive{
 	Quiet: gctune.Pace{Percent: 60},
 	Busy:  gctune.Pace{Percent: 60, Bytes: 48 << 20},
-}.Keep)
+}.Install)
 
 // openSensor connects capture sources and replays to detection and to the ledger's intake.
 func (m *Module) openSensor() error {
