@@ -97,7 +97,7 @@ func Run(ctx context.Context, cfg config.Config, opt Options) error {
 	select {
 	case <-ctx.Done():
 		err = nil
-	case err = <-n.Lifecycle.Broken:
+	case err = <-n.Lifecycle.Failed:
 		if !errors.Is(err, upgrade.ErrSwitch) {
 			n.Log.Error("a part of the node cannot go on: stopping", "error", err)
 		}

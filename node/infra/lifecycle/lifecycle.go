@@ -32,8 +32,8 @@ type Service struct {
 // Runner holds the services of one node. Keep, Catch and Restarts are safe for concurrent use; the other methods must
 // be called from one goroutine.
 type Runner struct {
-	// Broken receives the error of the first service that ended without being stopped.
-	Broken chan error
+	// Failed receives the error of the first service that ended without being stopped.
+	Failed chan error
 
 	log     *slog.Logger
 	added   []Service
@@ -59,7 +59,7 @@ type runningService struct {
 
 // New returns a runner without services.
 func New(log *slog.Logger) *Runner {
-	return &Runner{log: log, Broken: make(chan error, 1), panics: map[string]Restart{}}
+	return &Runner{log: log, Failed: make(chan error, 1), panics: map[string]Restart{}}
 }
 
 // Add registers services for StartAll.
@@ -95,7 +95,7 @@ func (r *Runner) Start(s Service) {
 	go func() {
 		var err error
 		if s.Restart {
-			err = r.Keep(ctx, s.Name, s.Run)
+			err = r.Supervise(ctx, s.Name, s.Run)
 		} else {
 			err = r.Catch(s.Name, func() error { return s.Run(ctx) })
 		}
@@ -104,7 +104,7 @@ func (r *Runner) Start(s Service) {
 				err = errors.New("ended by itself")
 			}
 			select {
-			case r.Broken <- fmt.Errorf("%s: %w", s.Name, err):
+			case r.Failed <- fmt.Errorf("%s: %w", s.Name, err):
 			default:
 			}
 		}
@@ -112,9 +112,9 @@ func (r *Runner) Start(s Service) {
 	}()
 }
 
-// Keep supervises run: it calls run, and calls it again after a pause whenever it panics. It returns when run ends in
+// Supervise supervises run: it calls run, and calls it again after a pause whenever it panics. It returns when run ends in
 // any other way.
-func (r *Runner) Keep(ctx context.Context, name string, run func(context.Context) error) error {
+func (r *Runner) Supervise(ctx context.Context, name string, run func(context.Context) error) error {
 	retry := task.Backoff{First: time.Second, Max: time.Minute}
 	for {
 		err := r.Catch(name, func() error { return run(ctx) })

@@ -68,11 +68,11 @@ func TestAStageThatBreaksIsReported(t *testing.T) {
 	r := New(slog.New(slog.DiscardHandler))
 	r.Start(Service{Name: "fine", Budget: time.Second, Run: func(ctx context.Context) error { <-ctx.Done(); return nil }})
 	r.Start(Service{Name: "raft", Budget: time.Second, Run: func(context.Context) error { return errors.New("disk full") }})
-	if err := <-r.Broken; err.Error() != "raft: disk full" {
+	if err := <-r.Failed; err.Error() != "raft: disk full" {
 		t.Errorf("%v", err)
 	}
 	r.Start(Service{Name: "quiet", Budget: time.Second, Run: func(context.Context) error { return nil }})
-	if err := <-r.Broken; err.Error() != "quiet: ended by itself" {
+	if err := <-r.Failed; err.Error() != "quiet: ended by itself" {
 		t.Errorf("%v", err)
 	}
 	if err := r.Stop(); err == nil {
@@ -102,11 +102,11 @@ func TestAPanicIsItsPartsRestart(t *testing.T) {
 		}})
 		<-time.After(10 * time.Second)
 		synctest.Wait()
-		if p := r.Restarts()["history"]; starts != 3 || p.Count != 2 || !strings.Contains(p.Why, "a strange record") || ended || len(r.Broken) != 0 {
+		if p := r.Restarts()["history"]; starts != 3 || p.Count != 2 || !strings.Contains(p.Why, "a strange record") || ended || len(r.Failed) != 0 {
 			t.Errorf("%d starts, %+v", starts, p)
 		}
 		r.Start(Service{Name: "intake", Budget: time.Second, Run: func(context.Context) error { panic("no way on") }})
-		if err := <-r.Broken; !strings.Contains(err.Error(), "intake: panic: no way on") {
+		if err := <-r.Failed; !strings.Contains(err.Error(), "intake: panic: no way on") {
 			t.Errorf("broken by %v", err)
 		}
 		if err := r.Stop(); err == nil || !ended {

@@ -142,7 +142,7 @@ func (n *simNode) damageCase(name, way string, lost ...string) {
 		s.until("the observations after "+name+" was "+way, n.damageHasNotes)
 	}
 	select {
-	case err := <-n.node.Lifecycle.Broken:
+	case err := <-n.node.Lifecycle.Failed:
 		s.t.Fatalf("%s %s ends the node: %v", name, way, err)
 	default:
 	}

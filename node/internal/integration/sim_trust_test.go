@@ -123,7 +123,7 @@ func TestAnOldCopyOfADiskDoesNotVote(t *testing.T) {
 		n3.off()
 		copyDisk(t, old, n3.cfg.Data)
 		n3.on()
-		if err := <-n3.node.Lifecycle.Broken; !errors.Is(err, mesh.ErrOldCopy) {
+		if err := <-n3.node.Lifecycle.Failed; !errors.Is(err, mesh.ErrOldCopy) {
 			t.Errorf("the old copy ended with %v", err)
 		}
 		n3.crash()
@@ -144,7 +144,7 @@ func TestTwinsDoNotLive(t *testing.T) {
 		copyDisk(t, n3.cfg.Data, twin.cfg.Data)
 		s.nodes = append(s.nodes, twin)
 		twin.on()
-		if err := <-n3.node.Lifecycle.Broken; !errors.Is(err, tree.ErrDiskCopy) {
+		if err := <-n3.node.Lifecycle.Failed; !errors.Is(err, tree.ErrDiskCopy) {
 			t.Errorf("the first one ended with %v", err)
 		}
 		n3.crash()
@@ -323,7 +323,7 @@ func TestANewMachineUnderAnOldName(t *testing.T) {
 		s.until("three voters again", func() error { return again.has(3) })
 		s.pass(time.Minute)
 		select {
-		case err := <-again.node.Lifecycle.Broken:
+		case err := <-again.node.Lifecycle.Failed:
 			t.Errorf("the new machine ended with %v", err)
 		default:
 		}

@@ -168,7 +168,7 @@ func (t *Tree) run(ctx context.Context) error {
 	t.mu.Unlock()
 	var loops sync.WaitGroup
 	loops.Go(func() {
-		if err := t.Lifecycle.Keep(ctx, "links of children", t.Register.Run); err != nil && ctx.Err() == nil {
+		if err := t.Lifecycle.Supervise(ctx, "links of children", t.Register.Run); err != nil && ctx.Err() == nil {
 			t.Log.Error("watching the children's links has ended", "error", err)
 		}
 	})
@@ -182,7 +182,7 @@ func (t *Tree) run(ctx context.Context) error {
 		"platforms": t.Platforms.Run,
 		"shelves":   t.runObservationSync,
 	} {
-		loops.Go(func() { _ = t.Lifecycle.Keep(ctx, name, run) }) // always nil
+		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, name, run) }) // always nil
 	}
 	err := t.announceStart(ctx)
 	if err == nil {
