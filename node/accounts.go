@@ -73,7 +73,7 @@ func (n *Node) openAccounts(*module.Host) error {
 			return n.Intake.Offer(ingest.Record{Class: wire.ClassAudit, Record: r})
 		},
 	})
-	n.People = user.New(user.Config{
+	n.Users = user.New(user.Config{
 		Ledger:    n.Table(schema.TableUsers),
 		Sealer:    n.Cred.Sealer,
 		Issuer:    n.SiteName(),
@@ -90,7 +90,7 @@ func (n *Node) openAccounts(*module.Host) error {
 		ReadOnly:  n.Cluster.ReadOnly,
 	})
 	n.Gauge("fengsui_account_numbers_used",
-		"Account numbers of this site that are taken, or were skipped after a restore.", n.People.NumbersUsed)
+		"Account numbers of this site that are taken, or were skipped after a restore.", n.Users.NumbersUsed)
 	c := n.Config.Console
 	n.CA = ca.New(ca.Config{
 		Ledger:      n.Table(schema.TableRoot),
@@ -113,7 +113,7 @@ func (n *Node) openAccounts(*module.Host) error {
 			Name:    "people",
 			Order:   400,
 			Budget:  time.Second,
-			Run:     n.People.Run,
+			Run:     n.Users.Run,
 			Restart: true,
 			Why:     "it proposes",
 		},

@@ -25,7 +25,7 @@ func (n *Node) openConsole() error {
 		Listen:    c.Listen,
 		Rate:      c.Rate,
 		API:       n.Handler(log),
-		Users:     n.People,
+		Users:     n.Users,
 		WithActor: n.WithUser,
 		Console:   console.Pages(),
 		Logger:    log,

@@ -183,7 +183,7 @@ func (n *Node) Handler(log *slog.Logger) http.Handler {
 	core := api.Core{
 		Node:            status{n},
 		Site:            n.SiteName(),
-		Users:           n.People,
+		Users:           n.Users,
 		Requests:        n.approvalService(),
 		Recorder:        n.Recorder,
 		OnOperatorReset: n.alertAccountReset,

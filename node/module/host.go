@@ -72,7 +72,7 @@ type Host struct {
 	TakeOver []func(ctx context.Context, from, to string) error
 
 	// These fields are set by the accounts module, which opens after the site layer and the ledger's reader.
-	People   *user.Service
+	Users    *user.Service
 	Recorder *audit.Recorder
 	CA       *ca.Authority // issues certificates for browsers and log senders
 }

@@ -29,8 +29,8 @@ func (h *Host) AddFamily(f telemetry.Family) {
 	}
 }
 
-// Bool returns the metric value of b: 1 for true, 0 for false.
-func Bool(b bool) uint64 {
+// BoolMetric returns the metric value of b: 1 for true, 0 for false.
+func BoolMetric(b bool) uint64 {
 	if b {
 		return 1
 	}

@@ -177,7 +177,7 @@ func TestAGMBrowserLogsInWithItsCertificate(t *testing.T) {
 	p.call(browser, "POST", api.RouteFactorCertificate, api.CertificateFactor{Name: "UKey"}, nil)
 	p.call(browser, "POST", api.RouteLogout, nil, nil)
 
-	step, err := n.People.LoginWithoutCaptcha(t.Context(), "li", "Lan tai 7 Feng", simOffice) // a test cannot read the picture
+	step, err := n.Users.LoginWithoutCaptcha(t.Context(), "li", "Lan tai 7 Feng", simOffice) // a test cannot read the picture
 	p.check(err)
 	var sessions []api.Session
 	p.call(browser, "POST", api.RouteLoginCertificate, api.Ticket{Ticket: step.Ticket}, nil)

@@ -22,7 +22,7 @@ import (
 // staffed puts somebody on duty, with a cap of two alerts and one minute for the tier below.
 func (n *simNode) staffed(name string) *user.Account {
 	ctx, o := n.s.t.Context(), n.node.dispatch().Service
-	account, _, err := n.node.People.Add(ctx, user.Profile{Name: name}, []user.Role{user.RoleDuty}, time.Time{})
+	account, _, err := n.node.Users.Add(ctx, user.Profile{Name: name}, []user.Role{user.RoleDuty}, time.Time{})
 	sure(o.Directory.Persons.Save(ctx, directory.Person{Name: name, Account: sure(account, err).Name, Phone: "10000000001", Filed: directory.FiledResponder}))
 	shift := duty.Shift{Start: "08:00", Turns: []duty.Assignment{{Post: duty.Officer, Persons: []string{name}}, {Post: duty.Analyst}}}
 	sure(0, o.Duty.SetRoster(ctx, duty.Roster{From: time.Now().AddDate(0, 0, -3).Format(time.DateOnly), Shifts: []duty.Shift{shift}}))

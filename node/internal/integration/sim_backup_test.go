@@ -85,7 +85,7 @@ func TestNumbersDoNotClashAfterTwoRestoresWhileCutOff(t *testing.T) {
 		county := city.child("440106")
 		county.ready()
 		add := func(name string, roles ...user.Role) user.Account {
-			a, _, err := county.node.People.Add(ctx, user.Profile{Name: name}, roles, time.Time{})
+			a, _, err := county.node.Users.Add(ctx, user.Profile{Name: name}, roles, time.Time{})
 			if err != nil {
 				s.t.Fatal(err)
 			}
@@ -101,8 +101,8 @@ func TestNumbersDoNotClashAfterTwoRestoresWhileCutOff(t *testing.T) {
 			accounts = append(accounts, add(title, user.RoleDuty).Number)
 			s.pass(15 * time.Second)
 		}
-		sure(county.node.People.Update(ctx, chen.Number, user.Change{Stopped: new("dismissed")}))
-		sure(county.node.People.Update(ctx, li.Number, user.Change{Roles: []user.Role{user.RoleDuty}}))
+		sure(county.node.Users.Update(ctx, chen.Number, user.Change{Stopped: new("dismissed")}))
+		sure(county.node.Users.Update(ctx, li.Number, user.Change{Roles: []user.Role{user.RoleDuty}}))
 		work("first")
 		city.awaitCase(numbers[0], "first")
 		city.off()
@@ -122,8 +122,8 @@ func TestNumbersDoNotClashAfterTwoRestoresWhileCutOff(t *testing.T) {
 			n.awaitCase(numbers[2], "third")
 		}
 		s.until("the stop and the lost role", func() error {
-			if c, l := sure(county.node.People.AccountByName("chen")),
-				sure(county.node.People.AccountByName("li")); c.Stopped != "dismissed" || len(l.Roles) != 1 {
+			if c, l := sure(county.node.Users.AccountByName("chen")),
+				sure(county.node.Users.AccountByName("li")); c.Stopped != "dismissed" || len(l.Roles) != 1 {
 				return fmt.Errorf("%+v, %+v", c, l)
 			}
 			return nil

@@ -43,7 +43,7 @@ func (d *simDesk) as() context.Context {
 	if d.name == "" {
 		return node.WithOperator(api.WithCaller(ctx, &api.Caller{}), 0)
 	}
-	s, err := node.People.Session(d.token, true)
+	s, err := node.Users.Session(d.token, true)
 	if ctx = api.WithCaller(ctx, &api.Caller{Session: s, Secret: d.token, From: simOffice, Anonymous: err != nil}); err != nil {
 		return ctx
 	}
@@ -93,7 +93,7 @@ func (d *simDesk) hire(name string, role user.Role, groups ...string) *simDesk {
 
 func (d *simDesk) login() {
 	d.n.s.t.Helper()
-	w, err := d.n.node.People.LoginWithoutCaptcha(d.n.s.t.Context(), d.name, d.password, simOffice)
+	w, err := d.n.node.Users.LoginWithoutCaptcha(d.n.s.t.Context(), d.name, d.password, simOffice)
 	if err != nil {
 		d.n.s.t.Fatalf("login of %s: %v", d.name, err)
 	}
@@ -111,7 +111,7 @@ func (d *simDesk) changePassword(want api.Code, to string) {
 
 func (d *simDesk) mistype() {
 	d.n.s.t.Helper()
-	if _, err := d.n.node.People.LoginWithoutCaptcha(d.n.s.t.Context(), d.name, "wrong", simOffice); err == nil {
+	if _, err := d.n.node.Users.LoginWithoutCaptcha(d.n.s.t.Context(), d.name, "wrong", simOffice); err == nil {
 		d.n.s.t.Fatal("a wrong password was taken")
 	}
 }

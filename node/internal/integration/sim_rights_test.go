@@ -228,7 +228,7 @@ func TestLongCallsEndWithTheirRight(t *testing.T) {
 		scene := newRightsScene(n)
 		step := make(chan struct{})
 		caller := *scene.person
-		caller.api = api.Handler(api.Core{Users: n.node.People}, s.log, slowRoutes(step))
+		caller.api = api.Handler(api.Core{Users: n.node.Users}, s.log, slowRoutes(step))
 		wantRefused := func(name string, c *runningCall) {
 			s.pass(2 * time.Second)
 			if !c.hasEnded() || c.w.Code != http.StatusForbidden || c.count("secret") > 0 {

@@ -44,7 +44,7 @@ type officer struct {
 // officer makes an account, logs in, changes the first password, and logs in with the new one.
 func (n *simNode) officer(name string) officer {
 	const password = "Lan tai 7 Feng"
-	ctx, book, from := n.s.t.Context(), n.node.People, netip.MustParseAddr("10.1.1.1")
+	ctx, book, from := n.s.t.Context(), n.node.Users, netip.MustParseAddr("10.1.1.1")
 	_, first, err := book.Add(ctx, user.Profile{Name: name}, []user.Role{user.RoleDuty}, time.Time{})
 	if err != nil {
 		n.s.t.Fatal(err)

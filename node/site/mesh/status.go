@@ -120,7 +120,7 @@ func (m *Mesh) registerMetrics() {
 	m.Counter("fengsui_ledger_failures_total", "Times this node's part in the site's agreement has failed.",
 		m.Cluster.Failures)
 	m.Gauge("fengsui_ledger_read_only", "Whether the ledger takes no commands from this node.", func() uint64 {
-		return module.Bool(m.Cluster.ReadOnly() != nil)
+		return module.BoolMetric(m.Cluster.ReadOnly() != nil)
 	})
 	m.Gauge("fengsui_ledger_applied_index", "Position of the state in the log.", func() uint64 {
 		i, _ := m.State.Applied()
@@ -129,7 +129,7 @@ func (m *Mesh) registerMetrics() {
 	m.Gauge("fengsui_ledger_log_bytes", "Disk that the Raft log takes, with its snapshots and its reserve.",
 		m.raftBytes)
 	m.Gauge("fengsui_ledger_leader", "Whether this node leads its site.", func() uint64 {
-		return module.Bool(m.Cluster.IsLeader())
+		return module.BoolMetric(m.Cluster.IsLeader())
 	})
 	m.Gauge("fengsui_link_connections", "Standing authenticated connections.", func() uint64 {
 		return uint64(m.Link.Stats().Connections)

@@ -150,7 +150,7 @@ func (t *Tree) registerMetrics() {
 		return uint64(t.Register.Stats().Open)
 	})
 	t.Gauge("fengsui_parent_connected", "Whether this node has a line to the parent.", func() uint64 {
-		return module.Bool(t.Up.State().Connected)
+		return module.BoolMetric(t.Up.State().Connected)
 	})
 	t.Counter("fengsui_upload_waits_total",
 		"Batches and lanes of children that were told to wait, since there is no room for more of theirs.",

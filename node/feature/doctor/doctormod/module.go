@@ -181,7 +181,7 @@ func commands() []command.Command {
 }
 
 func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
-	out := doctor.Node{Rules: m.People.Rules(), Module: m.Cred.SiteKey().Holder().Module(), Certificates: []api.Expiry{
+	out := doctor.Node{Rules: m.Users.Rules(), Module: m.Cred.SiteKey().Holder().Module(), Certificates: []api.Expiry{
 		{Kind: "node", Until: m.Cred.Certificate().NotAfter()},
 		{Kind: "site", Until: m.Cred.SiteCertificate().NotAfter()},
 		{Kind: "root", Until: m.Cred.Root().NotAfter()},
@@ -223,7 +223,7 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	out.Reconciliation, errs[3] = m.records.Balance(ctx)
 	out.Receipts, errs[4] = m.records.Receipts(ctx)
 	out.Policies, errs[5] = m.policy.Policies(ctx)
-	out.Accounts, errs[6] = m.People.Accounts()
+	out.Accounts, errs[6] = m.Users.Accounts()
 	return out, errors.Join(errs[:]...)
 }
 

@@ -59,7 +59,7 @@ func (m *Module) open(h *module.Host) error {
 		Restores:       restores.Open(m.Documents()),
 		Ledger:         handback.Ledger{Reader: m.records.Reader, Codec: m.Codec, Sealer: m.Cred.Sealer},
 		Observations:   m.Observations,
-		Users:          m.People,
+		Users:          m.Users,
 		Logger:         m.Log.With("part", "hand-back"),
 		OnObservations: m.assets.Service.TakeBack,
 		Directory:      m.dispatch.Service.RecoverFilings,

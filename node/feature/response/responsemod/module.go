@@ -86,7 +86,7 @@ func (m *Module) open(h *module.Host) error {
 		LastAlert:  m.records.Reader.End,
 		Inside:     func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
 		Blockable:  func(a netip.Addr) error { return policy.Blockable(a.String(), m.tree.Protected()) },
-		TwoPersons: func() bool { return m.People.Rules().NeedsApproval(user.ApprovePolicies) },
+		TwoPersons: func() bool { return m.Users.Rules().NeedsApproval(user.ApprovePolicies) },
 		FromLogs:   m.fromLogs,
 		Resolve: func(ctx context.Context, host string) ([]netip.Addr, error) {
 			return net.DefaultResolver.LookupNetIP(ctx, "ip", host)

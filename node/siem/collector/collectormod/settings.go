@@ -106,7 +106,7 @@ func flowText(e *event.Event) string {
 
 // Setup returns the progress of the initial setup.
 func (p settingsPort) Setup() (api.Setup, error) {
-	accounts, err := p.m.People.Accounts()
+	accounts, err := p.m.Users.Accounts()
 	if err != nil {
 		return api.Setup{}, err
 	}

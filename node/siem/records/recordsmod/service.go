@@ -44,7 +44,7 @@ func (m *Module) Audit(ctx context.Context, f api.AuditFilter) ([]api.AuditLine,
 // auditLines reads the audit trail. In this site's own entries it decrypts the values that users searched for, and
 // resolves account numbers to names.
 func (m *Module) auditLines(ctx context.Context, f api.AuditFilter) records.AuditLines {
-	nameOf := m.People.AuditNameResolver()
+	nameOf := m.Users.AuditNameResolver()
 	return m.Reader.AuditLines(ctx, f, func(l *api.AuditLine) {
 		if l.Site == m.Site.String() {
 			l.What, l.ObjectName = m.masking.Seals.Open(l.What), nameOf(l.Object)

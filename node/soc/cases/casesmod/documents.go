@@ -31,7 +31,7 @@ func (m *Module) Sites() (list []stats.Site, _ error) {
 
 func (m *Module) Sign(ctx context.Context, statement signature.Statement) (*signature.Signature, error) {
 	if c := api.CallerOf(ctx); c != nil {
-		return m.People.Sign(ctx, c.Session, statement)
+		return m.Users.Sign(ctx, c.Session, statement)
 	}
 	return nil, user.ErrNotEntitled
 }
@@ -56,7 +56,7 @@ func (m *Module) Document(sent *cases.Document) *printdoc.Document {
 			from.Site = s.Name
 		}
 	}
-	if a, err := m.People.AccountByName(sent.Who.Name); err == nil && sent.Site == m.Site {
+	if a, err := m.Users.AccountByName(sent.Who.Name); err == nil && sent.Site == m.Site {
 		from.Phone = a.Phone
 	}
 	return render.Document(sent, from, m.Cred.Trust)

@@ -118,7 +118,7 @@ func (ad *Adapter) Caller(ctx context.Context) triage.Person {
 }
 
 func (ad *Adapter) people() ([]triage.Person, error) {
-	accounts, err := ad.m.People.Accounts()
+	accounts, err := ad.m.Users.Accounts()
 	list := []triage.Person{}
 	for _, a := range accounts {
 		if a.May(user.RightTriage) && a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now())) {
