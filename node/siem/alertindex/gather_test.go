@@ -12,7 +12,7 @@ import (
 
 func TestAlertsAreGatheredUnlessSomebodyAsks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, s := &ledger{ends: records.Place{1, 1}, changed: make(chan struct{})}, &store{life: 1}
+		l, s := &ledger{ends: records.Position{1, 1}, changed: make(chan struct{})}, &store{life: 1}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		m := New(l, s, "440106/n1", time.Hour, slog.New(slog.DiscardHandler))

@@ -35,9 +35,9 @@ const (
 // Ledger is the source of alerts.
 type Ledger interface {
 	Numbered(
-		ctx context.Context, from records.Place, b *event.Batch, limit int,
-	) (next records.Place, end bool, err error)
-	Place() (records.Place, error)
+		ctx context.Context, from records.Position, b *event.Batch, limit int,
+	) (next records.Position, end bool, err error)
+	EndPosition() (records.Position, error)
 	Watch() <-chan struct{}
 }
 
@@ -65,10 +65,10 @@ type Mirror struct {
 	checked  atomic.Uint64 // how many of them have completed
 
 	mu         sync.Mutex
-	at         records.Place // everything before is in the store
-	generation uint64        // of the engine that holds them
-	advanced   chan struct{} // closed and replaced when at changes
-	lastError  string        // the last error that was logged
+	at         records.Position // everything before is in the store
+	generation uint64           // of the engine that holds them
+	advanced   chan struct{}    // closed and replaced when at changes
+	lastError  string           // the last error that was logged
 }
 
 // New returns a mirror of the ledger in the store of a node.
@@ -111,7 +111,7 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 		return err
 	}
 	if rechecks != m.checked.Load() {
-		from = records.Place{1, 1}
+		from = records.Position{1, 1}
 	}
 	var b, missing event.Batch
 	for m.store.Generation(event.ClassAlert) == generation && m.rechecks.Load() == rechecks && ctx.Err() == nil {
@@ -168,7 +168,7 @@ func (m *Mirror) wait(ctx context.Context, changed <-chan struct{}) {
 	}
 }
 
-func (m *Mirror) setPosition(at records.Place, generation uint64) {
+func (m *Mirror) setPosition(at records.Position, generation uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.at != at || m.generation != generation {
@@ -180,22 +180,22 @@ func (m *Mirror) setPosition(at records.Place, generation uint64) {
 
 // findStart returns where to begin, and up to where the store may already have alerts. A store that is ahead of the
 // ledger was filled from another ledger, and then every alert is checked.
-func (m *Mirror) findStart(ctx context.Context) (from, known records.Place, err error) {
+func (m *Mirror) findStart(ctx context.Context) (from, known records.Position, err error) {
 	if err := m.store.Flush(ctx, event.ClassAlert); err != nil {
 		return from, known, err
 	}
-	end, err := m.ledger.Place()
+	end, err := m.ledger.EndPosition()
 	if err != nil {
 		return from, known, err
 	}
-	from, known = records.Place{1, 1}, records.Place{1, 1}
+	from, known = records.Position{1, 1}, records.Position{1, 1}
 	q := victorialogs.Query{
 		Query: fmt.Sprintf("{event.dataset=%q,%s=%q} | stats by (event.kind) max(event.sequence) m",
 			alertcodec.KindAlert, event.Node, m.node),
 	}
 	err = m.store.Query(ctx, event.ClassAlert, q, func(r victorialogs.Row) error {
 		n, err := strconv.ParseUint(r.Get("m"), 10, 64)
-		known.After(n)
+		known.AdvancePast(n)
 		return err
 	})
 	for i := range from {
@@ -245,7 +245,7 @@ func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error
 func (m *Mirror) Current(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
-	want, err := m.ledger.Place()
+	want, err := m.ledger.EndPosition()
 	for err == nil {
 		m.mu.Lock()
 		at := m.at

@@ -20,7 +20,7 @@ import (
 // ledger has alerts in two journals, taken in turns.
 type ledger struct {
 	mu      sync.Mutex
-	ends    records.Place
+	ends    records.Position
 	changed chan struct{}
 }
 
@@ -32,7 +32,7 @@ func (l *ledger) grow(n uint64) {
 	l.changed = make(chan struct{})
 }
 
-func (l *ledger) Place() (records.Place, error) {
+func (l *ledger) EndPosition() (records.Position, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.ends, nil
@@ -44,8 +44,8 @@ func (l *ledger) Watch() <-chan struct{} {
 	return l.changed
 }
 
-func (l *ledger) Numbered(_ context.Context, from records.Place, b *event.Batch, most int) (records.Place, bool, error) {
-	ends, _ := l.Place()
+func (l *ledger) Numbered(_ context.Context, from records.Position, b *event.Batch, most int) (records.Position, bool, error) {
+	ends, _ := l.EndPosition()
 	b.Reset()
 	var e event.Event
 	for class := range from {
@@ -124,7 +124,7 @@ func (s *store) Query(_ context.Context, _ event.Class, q victorialogs.Query, sh
 
 func TestStoreHasEveryAlertOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, s := &ledger{ends: records.Place{1, 1}, changed: make(chan struct{})}, &store{life: 1}
+		l, s := &ledger{ends: records.Position{1, 1}, changed: make(chan struct{})}, &store{life: 1}
 		l.grow(1500)
 		ctx, cancel := context.WithCancel(t.Context())
 		m := New(l, s, "440106/n1", 184*24*time.Hour, slog.New(slog.DiscardHandler))
@@ -135,7 +135,7 @@ func TestStoreHasEveryAlertOnce(t *testing.T) {
 			if !m.Current(ctx) {
 				t.Fatalf("%s: the store is behind", when)
 			}
-			ends, _ := l.Place()
+			ends, _ := l.EndPosition()
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			rows := slices.Clone(s.rows)

@@ -8,13 +8,13 @@ import (
 	"fengsui/node/siem/alertcodec"
 )
 
-// Place is a reader's position in each of the alert journals: the position of the next record to read, starting at 1.
-type Place cursor
+// Position is a reader's position in each of the alert journals: the position of the next record to read, starting at 1.
+type Position cursor
 
-// Place returns the position of the current end of the alert journals.
-func (r *Reader) Place() (Place, error) {
+// EndPosition returns the position of the current end of the alert journals.
+func (r *Reader) EndPosition() (Position, error) {
 	c, err := r.ends()
-	return Place(c), err
+	return Position(c), err
 }
 
 // Watch returns a channel that is closed when the ledger changes.
@@ -24,8 +24,8 @@ func (r *Reader) Watch() <-chan struct{} { return r.cfg.Ledger.Watch() }
 // identifies the alert in this ledger: it is twice the position in its journal, plus one for the less urgent journal.
 // end reports whether the end of the journals was reached.
 func (r *Reader) Numbered(
-	ctx context.Context, from Place, b *event.Batch, limit int,
-) (next Place, end bool, err error) {
+	ctx context.Context, from Position, b *event.Batch, limit int,
+) (next Position, end bool, err error) {
 	b.Reset()
 	w := r.walk(cursor(from), false)
 	var e event.Event
@@ -41,8 +41,8 @@ func (r *Reader) Numbered(
 		}
 		return nil
 	})
-	return Place(w.cursor()), end, err
+	return Position(w.cursor()), end, err
 }
 
-// After advances p past the alert with that sequence number, in that alert's journal only.
-func (p *Place) After(sequence uint64) { p[sequence&1] = sequence>>1 + 1 }
+// AdvancePast advances p past the alert with that sequence number, in that alert's journal only.
+func (p *Position) AdvancePast(sequence uint64) { p[sequence&1] = sequence>>1 + 1 }

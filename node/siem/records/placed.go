@@ -13,10 +13,10 @@ import (
 // the position to continue from, even after an error.
 func (r *Reader) Each(
 	ctx context.Context,
-	from Place,
+	from Position,
 	wanted func(*journal.Entry) bool,
 	yield func(a *wire.Alert, in *journal.Entry, number uint64),
-) (Place, error) {
+) (Position, error) {
 	w := r.walk(cursor(from), false)
 	_, err := w.each(ctx, wanted, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 		if a := r.decodeMatching(matcher{}, e, rec); a != nil {
@@ -24,7 +24,7 @@ func (r *Reader) Each(
 		}
 		return nil
 	})
-	return Place(w.cursor()), err
+	return Position(w.cursor()), err
 }
 
 // alertNumber returns the number of the current record of a forward walk.

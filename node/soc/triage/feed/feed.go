@@ -50,7 +50,7 @@ type Feed struct {
 
 	BacklogMax int // alerts that Fresh reads at once; 0: the default
 
-	next  records.Place
+	next  records.Position
 	since time.Time
 
 	reading atomic.Int64
@@ -141,7 +141,7 @@ func fairShare(waiting map[sender]int, capacity int) int {
 
 // skipExcess advances the read position until the remaining batches can be counted quickly. It returns the time up to
 // which it skipped alerts, if any.
-func (f *Feed) skipExcess(ctx context.Context, end records.Place) (missed time.Time, err error) {
+func (f *Feed) skipExcess(ctx context.Context, end records.Position) (missed time.Time, err error) {
 	for i := range end {
 		f.next[i] = max(f.next[i], 1)
 		if end[i] <= f.next[i]+countedMax {
@@ -163,10 +163,10 @@ func (f *Feed) skipExcess(ctx context.Context, end records.Place) (missed time.T
 // sender's oldest alerts.
 func (f *Feed) Fresh(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error) {
 	if since.Before(f.since) {
-		f.next = records.Place{}
+		f.next = records.Position{}
 	}
 	f.since = since
-	end, err := f.Records.Place()
+	end, err := f.Records.EndPosition()
 	if err != nil || end == f.next {
 		return missed, err
 	}
