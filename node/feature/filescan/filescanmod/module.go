@@ -98,6 +98,6 @@ func (m *Module) offerStoredFile(s file.Sighting) {
 		Where: s.Protocol,
 		Src:   s.Src,
 		Dst:   s.Dst,
-		Open:  func() (io.ReadCloser, error) { return m.sensor.Kept.Open(s.Digest) },
+		Open:  func() (io.ReadCloser, error) { return m.sensor.FileStore.Open(s.Digest) },
 	})
 }

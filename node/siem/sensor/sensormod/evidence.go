@@ -23,11 +23,11 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 	switch {
 	case len(r.Name) == digestHexLen:
 		kind = "file"
-		if m.Kept == nil {
+		if m.FileStore == nil {
 			return nil, api.Problemf(api.CodeNotFound, "set files.store to keep files from now on",
 				"this node keeps no files")
 		}
-		found, err = m.Kept.Open(r.Name)
+		found, err = m.FileStore.Open(r.Name)
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil, api.Problemf(api.CodeNotFound,
 				"ask the node that saw it; the oldest files give way to new ones",

@@ -39,10 +39,10 @@ type Module struct {
 	events    *eventsmod.Module
 	detection *detectionmod.Module
 
-	Service  *sensor.Sensor
-	Evidence *evidence.Store
-	Kept     *file.Store // files extracted from traffic; nil if none are stored
-	Governor *governor.Governor
+	Service   *sensor.Sensor
+	Evidence  *evidence.Store
+	FileStore *file.Store // files extracted from traffic; nil if none are stored
+	Governor  *governor.Governor
 
 	// These hooks are set by later modules.
 	Hints     func([]pipeline.Fault) []api.BlindSpot // why a replay may have missed attacks
@@ -126,10 +126,10 @@ func (m *Module) open(h *module.Host) error {
 	m.Limits.Watch(limits.Flows, m.Service.Flows)
 	m.Limits.Watch(limits.FoldedAlerts, m.Service.Folds)
 	m.Gauge("fengsui_file_store_bytes", "Disk that the files extracted from traffic take.", func() uint64 {
-		if m.Kept == nil {
+		if m.FileStore == nil {
 			return 0
 		}
-		return uint64(m.Kept.Size())
+		return uint64(m.FileStore.Size())
 	})
 	m.Health.Add("capture", m.checkCapture)
 	return nil

@@ -184,7 +184,7 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("files.store: %w", err)
 	}
-	out.Store, m.Kept = store, store
+	out.Store, m.FileStore = store, store
 	return out, []sensor.Task{store.Run}, nil
 }
 
