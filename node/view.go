@@ -66,7 +66,7 @@ func (r *RecoveryResult) noteTreePosition(
 	f *fsm.FSM, cfg *config.Config, copied *backup.Copy, sealer *gmcrypto.Sealer,
 ) error {
 	known := nodefiles.Addresses(copied, sealer)
-	place := nodefiles.Place{Address: cmp.Or(known["advertise"], known["listen"])}
+	place := nodefiles.TreePosition{Address: cmp.Or(known["advertise"], known["listen"])}
 	err := f.View(func(tx *bbolt.Tx) error {
 		b := tx.Bucket([]byte(schema.TableRegister))
 		parent, errParent := register.ParentOf(b)

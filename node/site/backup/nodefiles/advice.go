@@ -6,8 +6,8 @@ import (
 	"fengsui/node/config"
 )
 
-// Place is the position of a restored site in the tree, according to its ledger.
-type Place struct {
+// TreePosition is the position of a restored site in the tree, according to its ledger.
+type TreePosition struct {
 	Parent   string
 	Children []string
 	Others   []string // its nodes other than the one that made the backup
@@ -16,7 +16,7 @@ type Place struct {
 
 // AddMissingSinceBackup adds notes about the changes made after a backup, which are not restored, and about the
 // children that will not find the restored node.
-func (r *Result) AddMissingSinceBackup(p Place, cfg *config.Config) {
+func (r *Result) AddMissingSinceBackup(p TreePosition, cfg *config.Config) {
 	if p.Parent == "" {
 		r.AddMissing("later changes",
 			"all that was done here after the backup, since this site has no parent: stop accounts and revoke sites again")
