@@ -93,7 +93,7 @@ func (s *Service) Switch(ctx context.Context, r api.BuiltinSwitch) (api.Builtin,
 // only creates the initial policy of a new site.
 func (s *Service) issueSwitches(ctx context.Context, name string, more builtin.Switches) (uint64, error) {
 	policies := s.cfg.Policies()
-	history, err := policies.Shelf.DocumentInfo(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
+	history, err := policies.Store.DocumentInfo(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
 	if err != nil {
 		return 0, err
 	}
@@ -105,7 +105,7 @@ func (s *Service) issueSwitches(ctx context.Context, name string, more builtin.S
 	case len(more) == 0:
 		return newest.GetVersion(), nil
 	case newest != nil:
-		body, err := policies.Shelf.Body(history.Version(newest.GetVersion()))
+		body, err := policies.Store.Body(history.Version(newest.GetVersion()))
 		if err != nil {
 			return 0, err
 		}

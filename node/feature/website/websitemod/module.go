@@ -136,7 +136,7 @@ func (m *Module) isKnownMalicious(url string) bool {
 }
 
 func (m *Module) versionHistory(name string) (*issue.DocumentInfo, error) {
-	return m.policy.Rollouts().Shelf.DocumentInfo(issue.Key{Issuer: m.Site, Kind: policy.KindWebsites, Name: name})
+	return m.policy.Rollouts().Store.DocumentInfo(issue.Key{Issuer: m.Site, Kind: policy.KindWebsites, Name: name})
 }
 
 // Read implements website.Documents.
@@ -145,7 +145,7 @@ func (m *Module) Read(name string) ([]byte, uint64, error) {
 	if err != nil || d.Newest() == nil {
 		return nil, 0, err
 	}
-	body, err := m.policy.Rollouts().Shelf.Body(d.Versions[0])
+	body, err := m.policy.Rollouts().Store.Body(d.Versions[0])
 	text, errText := policy.Text(body)
 	return []byte(text), d.Newest().Version, errors.Join(err, errText)
 }

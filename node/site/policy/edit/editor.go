@@ -42,14 +42,14 @@ type Editor struct {
 // text returns the text of a version. It is empty for a body that no node can read, so that such a document has no
 // entries and does not block its replacement.
 func (e *Editor) text(d *wire.StoredDocument) (string, error) {
-	body, err := e.Rollouts.Shelf.Body(d)
+	body, err := e.Rollouts.Store.Body(d)
 	text, _ := policy.Text(body)
 	return text, err
 }
 
 // history lists the retained versions, newest first.
 func (e *Editor) history(key issue.Key) ([]*wire.StoredDocument, error) {
-	d, err := e.Rollouts.Shelf.DocumentInfo(key)
+	d, err := e.Rollouts.Store.DocumentInfo(key)
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +156,7 @@ func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wir
 func (e *Editor) Changes(
 	_ context.Context, issuer, kind, name string, from, to uint64,
 ) (out api.PolicyChanges, err error) {
-	all, err := e.Rollouts.Shelf.Documents()
+	all, err := e.Rollouts.Store.Documents()
 	if err != nil {
 		return out, err
 	}
@@ -218,7 +218,7 @@ func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.Rollback
 		return none, api.Problemf(api.CodeConflict, "to put it out of force: fengsui policy withdraw",
 			"%s %s has no earlier content", kind, name)
 	}
-	body, err := e.Rollouts.Shelf.Body(older)
+	body, err := e.Rollouts.Store.Body(older)
 	if err != nil {
 		return none, err
 	}

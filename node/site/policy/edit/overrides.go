@@ -52,7 +52,7 @@ type ruleSet struct {
 }
 
 func (e *Editor) ruleSets() (sets []ruleSet, err error) {
-	all, err := e.Rollouts.Shelf.Documents()
+	all, err := e.Rollouts.Store.Documents()
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +128,7 @@ func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, err
 	if err != nil {
 		return nil, err
 	}
-	SortOverrides(docs, e.Rollouts.Shelf, e.Rollouts.Tree)
+	SortOverrides(docs, e.Rollouts.Store, e.Rollouts.Tree)
 	l := &layer{}
 	var sources []signature.Source
 	for _, s := range sets {
@@ -216,7 +216,7 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	if err != nil {
 		return out, err
 	}
-	if history, err := e.Rollouts.Shelf.DocumentInfo(issue.KeyOf(d)); err != nil {
+	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return out, err
 	} else if issue.Unfinished(d, history.Progress) {
 		// a new version would send the unfinished one's changes to all sites at once

@@ -123,7 +123,7 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 	if err != nil {
 		return none, err
 	}
-	if history, err := e.Rollouts.Shelf.DocumentInfo(issue.KeyOf(d)); err != nil {
+	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return none, err
 	} else if issue.Unfinished(d, history.Progress) {
 		// a new version would send the unfinished one's changes to all sites at once

@@ -251,7 +251,7 @@ func (m *Module) Rollouts() *rollout.Service {
 	return &rollout.Service{
 		Site:          m.Site,
 		Tree:          &m.Lineage,
-		Shelf:         m.PolicyStore(),
+		Store:         m.PolicyStore(),
 		Publisher:     m.tree.Publisher,
 		Reconciler:    m.Reconciler,
 		Hub:           m.tree.Hub,

@@ -38,7 +38,7 @@ type controller struct {
 func (svc *Service) Run(ctx context.Context) error {
 	c := controller{svc, map[issue.Key]time.Time{}}
 	for {
-		changed := svc.Shelf.Ledger.WatchTopic(issue.TopicDocuments)
+		changed := svc.Store.Ledger.WatchTopic(issue.TopicDocuments)
 		elected := svc.LeaderChanged()
 		var again <-chan time.Time
 		if !svc.IsLeader() {
@@ -58,7 +58,7 @@ func (svc *Service) Run(ctx context.Context) error {
 
 // stepAll advances every roll-out once, and returns the delay until each needs its next step.
 func (c controller) stepAll(ctx context.Context) (waits []time.Duration) {
-	docs, err := c.Shelf.Documents()
+	docs, err := c.Store.Documents()
 	if err != nil {
 		c.Logger.Error("roll-outs cannot be read", "error", err)
 		return []time.Duration{maxPollInterval}
@@ -83,7 +83,7 @@ func (c controller) stepAll(ctx context.Context) (waits []time.Duration) {
 }
 
 func (c controller) step(ctx context.Context, key issue.Key) (running bool, err error) {
-	history, err := c.Shelf.DocumentInfo(key)
+	history, err := c.Store.DocumentInfo(key)
 	if err != nil || !issue.Unfinished(history.Newest(), history.Progress) {
 		return false, err
 	}

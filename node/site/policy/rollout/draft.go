@@ -42,7 +42,7 @@ func (svc *Service) buildDraft(
 		}
 		draft.Targets = append(draft.Targets, site)
 	}
-	labels, err := svc.Shelf.Labels()
+	labels, err := svc.Store.Labels()
 	if err != nil {
 		return draft, nil, err
 	}
@@ -70,7 +70,7 @@ func (svc *Service) buildDraft(
 		}
 		draft.Terms.Rollout.Begins = max(time.Now().UnixNano(), draft.Terms.NotBefore)
 	}
-	history, err := svc.Shelf.DocumentInfo(svc.key(r.Kind, r.Name))
+	history, err := svc.Store.DocumentInfo(svc.key(r.Kind, r.Name))
 	if err == nil {
 		draft.Terms.Base = baseFor(draft.Terms, history, time.Now())
 	}
@@ -97,7 +97,7 @@ func (svc *Service) DroppedSites(ctx context.Context, r api.PolicyRequest) ([]st
 }
 
 func (svc *Service) droppedSites(ctx context.Context, draft issue.Draft) (dropped []string, err error) {
-	history, err := svc.Shelf.DocumentInfo(svc.key(draft.Kind, draft.Name))
+	history, err := svc.Store.DocumentInfo(svc.key(draft.Kind, draft.Name))
 	if err != nil || history.Newest() == nil {
 		return nil, err
 	}
@@ -182,7 +182,7 @@ func (svc *Service) buildTerms(key issue.Key, r api.PolicyTerms, labels map[stri
 // checkNeeds refuses terms that would make some policy wait forever, through a dependency cycle or a dependency on a
 // withdrawn policy.
 func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
-	all, err := svc.Shelf.Documents()
+	all, err := svc.Store.Documents()
 	if err != nil {
 		return err
 	}

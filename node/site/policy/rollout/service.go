@@ -31,7 +31,7 @@ import (
 type Service struct {
 	Site       identity.Site
 	Tree       *topology.Lineage
-	Shelf      issue.Store
+	Store      issue.Store
 	Publisher  *issue.Publisher
 	Reconciler *reconciler.Manager
 	Hub        *query.Hub
@@ -149,7 +149,7 @@ func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.Documen
 	if err := svc.Editable(kind, name); err != nil {
 		return nil, err
 	}
-	history, err := svc.Shelf.DocumentInfo(svc.key(kind, name))
+	history, err := svc.Store.DocumentInfo(svc.key(kind, name))
 	switch {
 	case err != nil:
 		return nil, err
@@ -169,11 +169,11 @@ func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.Documen
 // isKnownOnlyBelow reports whether sites below hold a policy of this site that this site itself has no version of, as
 // after a restore.
 func (svc *Service) isKnownOnlyBelow(kind, name string) bool {
-	history, err := svc.Shelf.DocumentInfo(svc.key(kind, name))
+	history, err := svc.Store.DocumentInfo(svc.key(kind, name))
 	if err != nil || history.Newest() != nil {
 		return false
 	}
-	highest, err := svc.Shelf.Highest(svc.key(kind, name))
+	highest, err := svc.Store.Highest(svc.key(kind, name))
 	return err == nil && highest > 0
 }
 
@@ -213,7 +213,7 @@ func (svc *Service) Restore(
 	ctx context.Context, history *issue.DocumentInfo, earlier *wire.StoredDocument,
 ) (none api.Policy, err error) {
 	newest := history.Newest()
-	body, err := svc.Shelf.Body(earlier)
+	body, err := svc.Store.Body(earlier)
 	if err != nil {
 		return none, err
 	}
@@ -263,7 +263,7 @@ func (svc *Service) setHold(
 		}
 		out.Hold = &api.PolicyAct{Version: hold.Version, Why: hold.Why}
 	}
-	return out, svc.committedOrRefused(ctx, svc.Shelf.SetHold(ctx, key, hold))
+	return out, svc.committedOrRefused(ctx, svc.Store.SetHold(ctx, key, hold))
 }
 
 // committedOrRefused is like Committed, for a command that the ledger may refuse.
@@ -276,7 +276,7 @@ func (svc *Service) committedOrRefused(ctx context.Context, err error) error {
 
 // Labels lists the labels that this site has assigned to sites.
 func (svc *Service) Labels() ([]api.PolicyLabel, error) {
-	labels, err := svc.Shelf.Labels()
+	labels, err := svc.Store.Labels()
 	list := []api.PolicyLabel{}
 	for _, name := range slices.Sorted(maps.Keys(labels)) {
 		list = append(list, api.PolicyLabel{Label: name, Sites: labels[name]})
@@ -295,7 +295,7 @@ func (svc *Service) SetLabel(ctx context.Context, l api.PolicyLabel) error {
 			return err
 		}
 	}
-	return svc.committedOrRefused(ctx, svc.Shelf.SetLabel(ctx, l.Label, distinct(l.Sites)))
+	return svc.committedOrRefused(ctx, svc.Store.SetLabel(ctx, l.Label, distinct(l.Sites)))
 }
 
 func distinct(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }

@@ -92,7 +92,7 @@ func (svc *Service) targetSites(doc *wire.Document, all []api.TopologySite) []ap
 
 // find returns the version history of the one policy that matches. issuer may be empty.
 func (svc *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error) {
-	docs, err := svc.Shelf.Documents()
+	docs, err := svc.Store.Documents()
 	if err != nil {
 		return nil, err
 	}
@@ -101,13 +101,13 @@ func (svc *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error)
 		return h.GetKind() != kind || h.GetName() != name || issuer != "" && h.GetIssuer() != issuer
 	})
 	if len(docs) == 1 {
-		return svc.Shelf.DocumentInfo(issue.KeyOf(docs[0].GetHeader()))
+		return svc.Store.DocumentInfo(issue.KeyOf(docs[0].GetHeader()))
 	}
 	if len(docs) > 1 {
 		return nil, api.Problemf(api.CodeConflict, "say which issuer", "%s and %s have both issued %s/%s",
 			docs[0].Header.Issuer, docs[1].Header.Issuer, kind, name)
 	}
-	if v, err := svc.Shelf.Highest(issue.Key{
+	if v, err := svc.Store.Highest(issue.Key{
 		Issuer: cmp.Or(identity.Site(issuer), svc.Site),
 		Kind:   kind,
 		Name:   name,
@@ -124,7 +124,7 @@ func (svc *Service) Policy(issuer, kind, name string) (out api.Policy, err error
 	history, err := svc.find(issuer, kind, name)
 	if err == nil {
 		out = PolicyOf(history.Newest())
-		out.Body, err = svc.Shelf.Body(history.Versions[0])
+		out.Body, err = svc.Store.Body(history.Versions[0])
 	}
 	return out, err
 }
@@ -208,12 +208,12 @@ func (s statusReader) candidates(doc *wire.Document) (list []api.TopologySite) {
 }
 
 func (s statusReader) eachPolicy(yield func(*issue.DocumentInfo, api.PolicyStatus)) error {
-	docs, err := s.Shelf.Documents()
+	docs, err := s.Store.Documents()
 	for _, doc := range docs {
 		if strings.HasPrefix(doc.GetHeader().GetKind(), issue.ProgressPrefix) {
 			continue
 		}
-		history, err := s.Shelf.DocumentInfo(issue.KeyOf(doc.GetHeader()))
+		history, err := s.Store.DocumentInfo(issue.KeyOf(doc.GetHeader()))
 		if err != nil {
 			return err
 		}
@@ -238,7 +238,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 	for _, v := range history.Versions {
 		out.Versions = append(out.Versions, PolicyOf(v.GetHeader()))
 	}
-	states, err := s.Shelf.States(issue.KeyOf(newest))
+	states, err := s.Store.States(issue.KeyOf(newest))
 	reports := map[string][]*wire.DocumentState{}
 	for _, st := range states {
 		reports[st.Site] = append(reports[st.Site], st)
