@@ -15,7 +15,7 @@ func (f *facts) childSiteFindings() []api.Finding {
 		healthy finding, sites []api.TopologySite, wanted func(api.SiteProblem) bool, state, zh, en string,
 	) check {
 		if len(sites) > 0 {
-			named := sitehealth.Name(sites, wanted)
+			named := sitehealth.ListSites(sites, wanted)
 			healthy.State = state
 			healthy.Evidence = api.Wording{ZH: zh + "：" + named.ZH, EN: en + ": " + named.EN}
 			healthy = healthy.withAdvice("查看 fengsui topology show --health，并在该站点执行 fengsui node doctor",

@@ -164,8 +164,8 @@ func Survey(tree api.TopologySite) (b Below) {
 	return b
 }
 
-// Name lists the first few sites, each with the problems that wanted accepts. If wanted is nil, no problems are listed.
-func Name(sites []api.TopologySite, wanted func(api.SiteProblem) bool) api.Wording {
+// ListSites lists the first few sites, each with the problems that wanted accepts. If wanted is nil, no problems are listed.
+func ListSites(sites []api.TopologySite, wanted func(api.SiteProblem) bool) api.Wording {
 	const namedMax = 5
 	var zh, en []string
 	for _, s := range sites[:min(len(sites), namedMax)] {

@@ -153,7 +153,7 @@ func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 	var parts []string
 	add := func(label string, is telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
 		if len(sites) > 0 {
-			parts = append(parts, label+": "+sitehealth.Name(sites, wanted).EN)
+			parts = append(parts, label+": "+sitehealth.ListSites(sites, wanted).EN)
 			state = max(state, is)
 		}
 	}
