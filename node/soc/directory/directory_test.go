@@ -192,7 +192,7 @@ func TestNameAndAddressSufficeForAnAsset(t *testing.T) {
 	}
 	var filed []string
 	for _, a := range sure(city.Below("440106")).Assets {
-		filed = append(filed, fmt.Sprint(a.Name, a.Type, a.System, a.Place, a.Owner, a.Complete()))
+		filed = append(filed, fmt.Sprint(a.Name, a.Type, a.System, a.Place, a.Owner, a.IsComplete()))
 	}
 	same(t, filed, "[门户false 邮件false]")
 }

@@ -74,8 +74,8 @@ func (a *Asset) optionalAttributes() []*string {
 	return []*string{&a.Type, &a.System, &a.Place, &a.Owner}
 }
 
-// Complete reports whether the asset has all six standard attributes.
-func (a *Asset) Complete() bool {
+// IsComplete reports whether the asset has all six standard attributes.
+func (a *Asset) IsComplete() bool {
 	return !slices.ContainsFunc(a.optionalAttributes(), func(s *string) bool { return *s == "" })
 }
 

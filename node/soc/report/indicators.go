@@ -108,7 +108,7 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 				n[stats.Incidents]),
 		}},
 		{cases.Word{ZH: "安全建设指标", EN: "Construction"}, []Indicator{
-			ratioOf("资产信息完整率", "Assets with all six attributes", v.Assets, nil, (*directory.Asset).Complete),
+			ratioOf("资产信息完整率", "Assets with all six attributes", v.Assets, nil, (*directory.Asset).IsComplete),
 			ratioOf("资产按期核对率", "Assets checked within a month", v.Assets, nil, func(a *directory.Asset) bool {
 				return !a.IsOverdue(now)
 			}),

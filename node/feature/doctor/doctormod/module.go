@@ -198,7 +198,7 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	if directory, err := m.dispatch.Service.Directory.View(); err == nil {
 		out.Assets = len(directory.Assets)
 		for _, a := range directory.Assets {
-			if !a.Complete() {
+			if !a.IsComplete() {
 				out.Incomplete++
 			}
 		}
