@@ -146,7 +146,7 @@ func TestCasesAreGradedAndAddressedByTheDirectory(t *testing.T) {
 		county.ready()
 		ctx, o, chen := s.t.Context(), county.node.dispatch().Service, county.staffed("chen")
 		school := sure(o.Directory.Units.Save(ctx, directory.Unit{Name: "教育局", Group: "teachers"}))
-		units, _, err := o.Place(&user.Account{Groups: []string{"teachers"}})
+		units, _, err := o.UnitsAndRoles(&user.Account{Groups: []string{"teachers"}})
 		teacher := cases.Caller{Person: cases.Person{Name: "lin"}, Units: sure(units, err)}
 		server := directory.Asset{Name: "网站", Type: "服务器", IP: "10.6.8.12", System: "教育", Place: "机房", Owner: "林", Unit: "教育局", Data: []string{"key_data"}}
 		for _, want := range []string{"IV", "II"} {

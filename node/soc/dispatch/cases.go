@@ -65,9 +65,9 @@ func (svc *Service) HasHolder(role string) bool {
 	return err != nil || v.Held(role)
 }
 
-// Place returns an account's place in the organisation: its units and roles. At a site without units, the account's
+// UnitsAndRoles returns an account's place in the organisation: its units and roles. At a site without units, the account's
 // groups serve as units.
-func (svc *Service) Place(a *user.Account) (units, roles []string, err error) {
+func (svc *Service) UnitsAndRoles(a *user.Account) (units, roles []string, err error) {
 	v, err := svc.Directory.View()
 	if err != nil {
 		return nil, nil, err

@@ -67,7 +67,7 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 
 // OwnAssets lists the assets of an account's unit.
 func (svc *Service) OwnAssets(a *user.Account) (directory.Inventory, error) {
-	units, _, err := svc.Place(a)
+	units, _, err := svc.UnitsAndRoles(a)
 	if err != nil {
 		return directory.Inventory{}, err
 	}

@@ -39,7 +39,7 @@ type Config struct {
 
 	Parent      func() string // returns "" if there is none
 	Mask        func(name string) string
-	File        func(context.Context, [][]byte) error
+	SendFilings func(context.Context, [][]byte) error
 	ReadFilings directory.Journal
 }
 
@@ -170,7 +170,7 @@ func (svc *Service) syncFilings(ctx context.Context) error {
 		return err
 	}
 	if parent := svc.cfg.Parent(); parent != "" {
-		return svc.Directory.File(ctx, parent, svc.cfg.Mask, svc.cfg.File)
+		return svc.Directory.File(ctx, parent, svc.cfg.Mask, svc.cfg.SendFilings)
 	}
 	return nil
 }

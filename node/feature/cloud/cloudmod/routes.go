@@ -37,7 +37,7 @@ func cloudRoutes(s *api.Router, clouds *cloud.Service, disp *dispatch.Service) {
 		Summary:    "The same for the tenants of one's own unit",
 	},
 		func(ctx context.Context, o *dispatch.Service, in *cloud.Filter) (cloud.Posture, error) {
-			units, _, err := o.Place(&api.CallerOf(ctx).Session.Account)
+			units, _, err := o.UnitsAndRoles(&api.CallerOf(ctx).Session.Account)
 			if err != nil {
 				return cloud.Posture{}, err
 			}

@@ -86,7 +86,7 @@ func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 		return cases.Caller{Person: cases.Person{Name: cases.Operator}, Staff: true}, nil
 	}
 	a := c.Session.Account
-	units, roles, err := m.dispatch.Service.Place(&a)
+	units, roles, err := m.dispatch.Service.UnitsAndRoles(&a)
 	return cases.Caller{
 		Person:      cases.Person{Name: a.Name, Full: a.Full},
 		Staff:       a.May(user.RightAlerts),

@@ -71,7 +71,7 @@ func (m *Module) open(h *module.Host) error {
 		Mask: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))
 		},
-		File:        m.commitDirectory,
+		SendFilings: m.commitDirectory,
 		ReadFilings: m.records.Reader.OfType(wire.ClassAsset, directory.RecordType),
 	})
 	notifier := m.Service.Notifier
