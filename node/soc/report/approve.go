@@ -114,7 +114,7 @@ func (svc *Service) applyStep(ctx context.Context, r *report, step Step, q Reque
 			Texts:    c.Texts,
 			Authors:  c.Authors,
 			Returned: step,
-		}, &content{Figures: r.Content.Figures, Attachments: r.Content.Attachments}
+		}, &content{Stats: r.Content.Stats, Attachments: r.Content.Attachments}
 		c.State = Draft
 		return nil
 	case Submit:

@@ -131,7 +131,7 @@ func TestFiveKindsOfReportCountOneSetOfCasesAlike(t *testing.T) {
 			"1999-01-01_1999-12-31_accept": 365,
 		} {
 			v := must(s.Begin(t.Context(), staff("chen"), period))
-			if got := v.Figures.Total[stats.Tickets]; got != want || !must(s.Check(t.Context(), v.ID)).Ties {
+			if got := v.Stats.Total[stats.Tickets]; got != want || !must(s.Check(t.Context(), v.ID)).Ties {
 				t.Errorf("%s has %d tickets, want %d in rows that add up", period, got, want)
 			}
 		}

@@ -21,7 +21,7 @@ func (r *report) document(now time.Time) *printdoc.Document {
 	if r.Content.Frozen != nil {
 		return r.Content.Frozen
 	}
-	c, f := &r.Workflow, &r.Content.Figures
+	c, f := &r.Workflow, &r.Content.Stats
 	_, masthead := titleOf(c.Period)
 	d := &printdoc.Document{
 		Marking:  "内部资料",

@@ -49,10 +49,10 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 			"weaknesses": 2,
 			"unfixed":    1,
 		}
-		if !maps.Equal(v.Figures.Total, want) {
-			t.Errorf("the total is %v", v.Figures.Total)
+		if !maps.Equal(v.Stats.Total, want) {
+			t.Errorf("the total is %v", v.Stats.Total)
 		}
-		for _, r := range v.Figures.Regions {
+		for _, r := range v.Stats.Regions {
 			for _, m := range stats.Measures()[2:] {
 				if behind := must(s.CasesFor(t.Context(), stats.Selector{Measure: m, Scope: r.Scope})); behind.Count != r.Counts[m] {
 					t.Errorf("%s has %d %s, and %d behind them", r.Name, r.Counts[m], m, behind.Count)
@@ -94,8 +94,8 @@ func TestEveryKindOfPeriodHasItsReport(t *testing.T) {
 			if !strings.HasPrefix(v.Title.ZH, want) || v.ID != city+"-"+period {
 				t.Errorf("%s is %s", v.ID, v.Title.ZH)
 			}
-			if expired := period == "1999" || period == "1999-W07"; strings.Contains(coverageNote(&v.Figures), "已过保存期限") != expired {
-				t.Errorf("%s: %s", period, coverageNote(&v.Figures))
+			if expired := period == "1999" || period == "1999-W07"; strings.Contains(coverageNote(&v.Stats), "已过保存期限") != expired {
+				t.Errorf("%s: %s", period, coverageNote(&v.Stats))
 			}
 			s.act(staff("chen"), v, Submit, `"Next steps" is not written`)
 			s.act(staff("chen"), v, Discard, "")
@@ -239,7 +239,7 @@ func BenchmarkMonthlyPDF(b *testing.B) {
 	for b.Loop() {
 		r := report{
 			Workflow: workflow{Head: Head{Period: period, State: Draft}},
-			Content:  &content{Figures: *must(counter(city, &rows).Count(b.Context(), period, time.Now()))},
+			Content:  &content{Stats: *must(counter(city, &rows).Count(b.Context(), period, time.Now()))},
 		}
 		pages = bytes.Count(must(r.print(printdoc.PDF, time.Now())), []byte("/Type/Page/"))
 	}

@@ -176,7 +176,7 @@ func Fill(text string, list []Number) string {
 
 // sections returns the report's sections with their current texts.
 func (r *report) sections() (list []Section) {
-	f := &r.Content.Figures
+	f := &r.Content.Stats
 	for _, def := range sections() {
 		s := Section{ID: def.id, Title: cases.Word{ZH: def.zh, EN: def.en}, Text: r.Workflow.Texts[def.id]}
 		if s.Version == 0 && def.suggest != nil && r.Workflow.State == Draft {

@@ -110,10 +110,10 @@ func (svc *Service) View(who Caller, id string) (View, error) {
 	if err != nil {
 		return View{}, err
 	}
-	c, f := &r.Workflow, &r.Content.Figures
+	c, f := &r.Workflow, &r.Content.Stats
 	v := View{
 		Head:        c.Head,
-		Figures:     *f,
+		Stats:       *f,
 		Attachments: r.Content.Attachments,
 		Sections:    r.sections(),
 		Numbers:     numbers(f),
@@ -142,11 +142,11 @@ func (svc *Service) Check(ctx context.Context, id string) (stats.Check, error) {
 	if err != nil {
 		return stats.Check{}, err
 	}
-	now, err := svc.Count(ctx, r.Workflow.Period, r.Content.Figures.Until)
+	now, err := svc.Count(ctx, r.Workflow.Period, r.Content.Stats.Until)
 	if err != nil {
 		return stats.Check{}, err
 	}
-	return r.Content.Figures.Compare(now), nil
+	return r.Content.Stats.Compare(now), nil
 }
 
 // Begin drafts the report of a period, or returns the existing one.
@@ -195,7 +195,7 @@ func (svc *Service) recount(ctx context.Context, r *report) error {
 	}
 	p := r.Workflow.Period
 	attachments, err := svc.Registers.Attachments(ctx, cmp.Or(p.Purpose, p.Kind), p.From)
-	r.Content = &content{Figures: *f, Attachments: attachments}
+	r.Content = &content{Stats: *f, Attachments: attachments}
 	return err
 }
 

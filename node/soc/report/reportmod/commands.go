@@ -97,8 +97,8 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 			"you may", strings.Join(may, ", "),
 			"digest", v.Digest,
 		}
-		if v.Figures.Missing != nil {
-			lines = append(lines, "no answer", strings.Join(v.Figures.Missing, ", "))
+		if v.Stats.Missing != nil {
+			lines = append(lines, "no answer", strings.Join(v.Stats.Missing, ", "))
 		}
 		for _, s := range v.Sections {
 			lines = append(lines, sectionName(f, &s),
