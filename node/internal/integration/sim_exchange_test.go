@@ -207,7 +207,7 @@ func TestTenKindsOfDataAreStoredAndShownAbove(t *testing.T) {
 			"tickets":    hasCase(ticket),
 			"intel":      func() bool { return city.intelLists("440106 203.0.113.150") == nil },
 			"statistics": func() bool {
-				var f stats.Figures
+				var f stats.Summary
 				above.call("", "GET /statistics?scope=440106&period="+time.Now().UTC().Add(triage.DayOffset).Format("2006-01"), nil, &f)
 				var alerts api.Situation
 				above.call("", "GET /situation", nil, &alerts)

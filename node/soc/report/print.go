@@ -55,7 +55,7 @@ func (r *report) document(now time.Time) *printdoc.Document {
 }
 
 // coverageNote states the period and the gaps of the statistics. Users cannot edit or remove it.
-func coverageNote(f *stats.Figures) string {
+func coverageNote(f *stats.Summary) string {
 	const minute = "2006-01-02 15:04"
 	return "注：统计期 " + f.Period.From.Format(minute) + " 至 " + f.Until.Add(-1).In(stats.Beijing()).Format(minute) +
 		"，不含演练。" +
@@ -63,7 +63,7 @@ func coverageNote(f *stats.Figures) string {
 		textIf(int64(len(f.Kept)), f.Kept+" 以前的告警已过保存期限，可能不全。")
 }
 
-func dailyChart(f *stats.Figures) *printdoc.Chart {
+func dailyChart(f *stats.Summary) *printdoc.Chart {
 	if f.Total[stats.High] == 0 || len(f.Days) < 2 {
 		return nil
 	}
@@ -74,7 +74,7 @@ func dailyChart(f *stats.Figures) *printdoc.Chart {
 	return c
 }
 
-func (s section) tablesOf(f *stats.Figures) []printdoc.Table {
+func (s section) tablesOf(f *stats.Summary) []printdoc.Table {
 	if s.tables == nil {
 		return nil
 	}
@@ -98,7 +98,7 @@ func attachmentTable(n int, a cases.Attachment) *printdoc.Table {
 	return t
 }
 
-func riskTables(f *stats.Figures) []printdoc.Table {
+func riskTables(f *stats.Summary) []printdoc.Table {
 	tables := []printdoc.Table{kindsTable(f)}
 	if f.Risk == nil {
 		return tables
@@ -145,7 +145,7 @@ func countsTable(of string, rows []stats.Row, total stats.Counts) printdoc.Table
 	return t
 }
 
-func kindsTable(f *stats.Figures) printdoc.Table {
+func kindsTable(f *stats.Summary) printdoc.Table {
 	t := printdoc.Table{Caption: "较多的告警类型", Columns: []string{"类型", "告警", "占比"}}
 	for _, k := range f.Kinds {
 		t.Rows = append(t.Rows, []string{k.Name, printdoc.Count(k.Count), percent(k.Count, f.Total[stats.Alerts])})
@@ -153,13 +153,13 @@ func kindsTable(f *stats.Figures) printdoc.Table {
 	return t
 }
 
-func incidentTable(f *stats.Figures) printdoc.Table {
+func incidentTable(f *stats.Summary) printdoc.Table {
 	return itemTable("安全事件", f.Incidents, f.Total[stats.Incidents], "等级", func(i stats.Item) string {
 		return cmp.Or(i.Level.Name.ZH, "未定级")
 	})
 }
 
-func pendingTable(f *stats.Figures) printdoc.Table {
+func pendingTable(f *stats.Summary) printdoc.Table {
 	return itemTable("未办结的工单", f.Pending, f.Total[stats.Tickets]-f.Total[stats.Closed],
 		"时限", func(i stats.Item) string {
 			return cmp.Or(textIf(int64(i.Late), "超期"), "未到")

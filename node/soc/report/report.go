@@ -113,7 +113,7 @@ type workflow struct {
 }
 
 type content struct {
-	Stats       stats.Figures      `json:"figures"`
+	Stats       stats.Summary      `json:"figures"`
 	Attachments []cases.Attachment `json:"attachments,omitempty"`
 	// as submitted, so that later program versions cannot reword it
 	Frozen *printdoc.Document `json:"frozen,omitempty"`
@@ -122,7 +122,7 @@ type content struct {
 // View is a report as presented to one caller.
 type View struct {
 	Head
-	Stats       stats.Figures      `json:"figures"`
+	Stats       stats.Summary      `json:"figures"`
 	Attachments []cases.Attachment `json:"attachments,omitempty" doc:"what the registers of its site attach"`
 	Sections    []Section          `json:"sections"`
 	Numbers     []Number           `json:"numbers"`

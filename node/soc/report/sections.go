@@ -18,17 +18,17 @@ import (
 // section defines one section of every report, following T/DSAG 003-2025 §7.3.4.
 type section struct {
 	id, zh, en string
-	suggest    func(*stats.Figures) string           // nil: a person must write the text
-	tables     func(*stats.Figures) []printdoc.Table // nil: the section has no tables
+	suggest    func(*stats.Summary) string           // nil: a person must write the text
+	tables     func(*stats.Summary) []printdoc.Table // nil: the section has no tables
 }
 
 func sections() []section {
 	return []section{
 		{"overview", "总体情况", "Overview", suggestOverview, nil},
-		{"regions", "分地区情况", "By region", suggestRegions, func(f *stats.Figures) []printdoc.Table {
+		{"regions", "分地区情况", "By region", suggestRegions, func(f *stats.Summary) []printdoc.Table {
 			return []printdoc.Table{countsTable("地区", f.Regions, f.Total)}
 		}},
-		{"units", "分单位情况", "By unit", suggestUnits, func(f *stats.Figures) []printdoc.Table {
+		{"units", "分单位情况", "By unit", suggestUnits, func(f *stats.Summary) []printdoc.Table {
 			return []printdoc.Table{countsTable("单位", f.Units, f.Total)}
 		}},
 		{
@@ -36,7 +36,7 @@ func sections() []section {
 			"安全事件",
 			"Incidents",
 			suggestIncidents,
-			func(f *stats.Figures) []printdoc.Table { return []printdoc.Table{incidentTable(f)} },
+			func(f *stats.Summary) []printdoc.Table { return []printdoc.Table{incidentTable(f)} },
 		},
 		{"risks", "风险与短板", "Risks and weak points", suggestRisks, riskTables},
 		{
@@ -44,7 +44,7 @@ func sections() []section {
 			"整改跟踪",
 			"Rectification",
 			suggestFixes,
-			func(f *stats.Figures) []printdoc.Table { return []printdoc.Table{pendingTable(f)} },
+			func(f *stats.Summary) []printdoc.Table { return []printdoc.Table{pendingTable(f)} },
 		},
 		{"next", "下一步措施", "Next steps", nil, nil},
 	}
@@ -111,7 +111,7 @@ func measureName(m string) string {
 
 const none = "–"
 
-func numbers(f *stats.Figures) (list []Number) {
+func numbers(f *stats.Summary) (list []Number) {
 	for _, m := range stats.Measures() {
 		list = append(list, Number{measureName(m), printdoc.Count(f.Total[m]), m})
 	}
@@ -217,21 +217,21 @@ func topRowsSentence(sentence string, rows []stats.Row, measure string) string {
 	return textIf(int64(len(names)), sentence+strings.Join(names, "、")+"。")
 }
 
-func suggestOverview(f *stats.Figures) string {
+func suggestOverview(f *stats.Summary) string {
 	return "本期监测到告警 {告警} 条，" + textIf(f.Before, "比上期{比上期}，") + "其中高危以上 {高危以上} 条。通报漏洞 {漏洞} 个，未修复 {未修复} 个。" +
 		"开出工单 {工单} 张，办结 {办结} 张。发生安全事件 {事件} 起，其中重大以上 {重大以上} 起。" + textIf(f.Total[stats.Warnings], "发布预警 {预警} 次。")
 }
 
-func suggestRegions(f *stats.Figures) string {
+func suggestRegions(f *stats.Summary) string {
 	return textIf(int64(len(f.Regions)-1),
 		topRowsSentence("告警较多的是", f.Regions, stats.Alerts)+topRowsSentence("安全事件较多的是", f.Regions, stats.Incidents))
 }
 
-func suggestUnits(f *stats.Figures) string {
+func suggestUnits(f *stats.Summary) string {
 	return topRowsSentence("高危以上告警较多的是", f.Units, stats.High)
 }
 
-func suggestIncidents(f *stats.Figures) string {
+func suggestIncidents(f *stats.Summary) string {
 	if f.Total[stats.Incidents] == 0 {
 		return "本期没有登记安全事件。"
 	}
@@ -239,7 +239,7 @@ func suggestIncidents(f *stats.Figures) string {
 		"。" + textIf(f.Total[stats.Faulty], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
 }
 
-func suggestRisks(f *stats.Figures) string {
+func suggestRisks(f *stats.Summary) string {
 	now := ""
 	if f.Risk != nil {
 		now = "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"
@@ -251,7 +251,7 @@ func suggestRisks(f *stats.Figures) string {
 		topRowsSentence("安全事件较多的是", f.Units, stats.Incidents)
 }
 
-func suggestFixes(f *stats.Figures) string {
+func suggestFixes(f *stats.Summary) string {
 	return "本期开出工单 {工单} 张" + textIf(f.Total[stats.Tickets], "，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张") +
 		"。" + topRowsSentence("超期较多的是", f.Units, stats.Late) +
 		textIf(f.Respond.Cases, "事件和工单平均 {平均响应用时}得到响应"+textIf(f.Close.Cases, "，{平均办结用时}办结")+"。")

@@ -57,7 +57,7 @@ var ErrScope = errors.New("no such site here or below")
 // tally accumulates the statistics of a period.
 type tally struct {
 	*Counter
-	Figures
+	Summary
 	top   identity.Site // top site of the scope
 	alone bool
 	names map[string]string // of sites, by code
@@ -65,13 +65,13 @@ type tally struct {
 }
 
 // Count returns the statistics of a period up to until, for this site and all below it. A report stores this result.
-func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Figures, error) {
+func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Summary, error) {
 	t, err := c.count(ctx, "", p, until)
 	if err != nil {
 		return nil, err
 	}
 	t.Risk, err = t.risk(ctx)
-	return &t.Figures, err
+	return &t.Summary, err
 }
 
 // newTally returns an empty tally with a row for the top site of a scope and, unless the scope is that site alone, a
@@ -93,7 +93,7 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 		units:   map[string]*Row{},
 	}
 	// browsers query with at most this precision
-	t.Figures = Figures{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}}
+	t.Summary = Summary{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}}
 	for _, s := range sites {
 		code := s.Code.String()
 		t.names[code] = cmp.Or(s.Name, code)

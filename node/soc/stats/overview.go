@@ -11,12 +11,12 @@ import (
 // Statistics returns the statistics of a period within a scope, with each region's current vulnerabilities. A scope is
 // a site code, which includes the sites below unless it is followed by "!". The empty scope is this site's whole
 // subtree.
-func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until time.Time) (*Figures, error) {
+func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until time.Time) (*Summary, error) {
 	t, err := c.count(ctx, scope, p, until)
 	if err != nil {
 		return nil, err
 	}
-	return &t.Figures, t.countFindings()
+	return &t.Summary, t.countFindings()
 }
 
 // countFindings counts each row's vulnerabilities with the same query as the list of vulnerabilities, so that the two
@@ -49,8 +49,8 @@ func (t *tally) countFindings() error {
 // Overview is a period's statistics for managers: compared with the previous period, and with each region's response
 // and posture.
 type Overview struct {
-	Now     Figures        `json:"now" doc:"total and regions also count groups, unassigned, taken and take_seconds"`
-	Before  Figures        `json:"before" doc:"as much of the period before as has passed of this one; without units and vulnerabilities"`
+	Now     Summary        `json:"now" doc:"total and regions also count groups, unassigned, taken and take_seconds"`
+	Before  Summary        `json:"before" doc:"as much of the period before as has passed of this one; without units and vulnerabilities"`
 	Score   *int           `json:"score,omitempty" doc:"of the scope's posture now; absent without assets"`
 	Scores  map[string]int `json:"scores" doc:"the same by the scope of a region"`
 	Partial bool           `json:"partial,omitempty" doc:"some alert groups could not be counted"`
@@ -87,7 +87,7 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 		return nil, fmt.Errorf("score the posture: %w", err)
 	}
 	err = now.countFindings()
-	o.Now, o.Before = now.Figures, before.Figures
+	o.Now, o.Before = now.Summary, before.Summary
 	return o, err
 }
 

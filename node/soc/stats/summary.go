@@ -88,9 +88,9 @@ func measuresOf(r *cases.Row) (list []string) {
 // Counts holds numbers by measure. An absent measure is 0.
 type Counts map[string]int64
 
-// Figures holds the statistics of a period. Cases belong to the period in which they were opened, and count with their
+// Summary holds the statistics of a period. Cases belong to the period in which they were opened, and count with their
 // state at the time of counting.
-type Figures struct {
+type Summary struct {
 	Scope     string    `json:"scope,omitempty" doc:"as asked; absent: this site and all below it"`
 	Period    Period    `json:"period"`
 	Until     time.Time `json:"until" doc:"the end of the period, or of what had passed of it"`
@@ -192,8 +192,8 @@ type Difference struct {
 }
 
 // Compare compares every count with that of newer statistics.
-func (f *Figures) Compare(now *Figures) Check {
-	c := Check{Ties: f.addsUp(f.Regions) && f.addsUp(f.Units), Missing: now.Missing}
+func (s *Summary) Compare(now *Summary) Check {
+	c := Check{Ties: s.addsUp(s.Regions) && s.addsUp(s.Units), Missing: now.Missing}
 	compare := func(row string, was, is Counts) {
 		for _, m := range Measures() {
 			c.Numbers++
@@ -202,12 +202,12 @@ func (f *Figures) Compare(now *Figures) Check {
 			}
 		}
 	}
-	compare("", f.Total, now.Total)
+	compare("", s.Total, now.Total)
 	counts := map[string]Counts{}
 	for _, r := range slices.Concat(now.Regions, now.Units) {
 		counts[r.Scope+r.Name] = r.Counts
 	}
-	for _, r := range slices.Concat(f.Regions, f.Units) {
+	for _, r := range slices.Concat(s.Regions, s.Units) {
 		if r.Name != "" {
 			compare(r.Name, r.Counts, counts[r.Scope+r.Name])
 		}
@@ -215,12 +215,12 @@ func (f *Figures) Compare(now *Figures) Check {
 	return c
 }
 
-func (f *Figures) addsUp(rows []Row) bool { return len(f.remainder(rows)) == 0 }
+func (s *Summary) addsUp(rows []Row) bool { return len(s.remainder(rows)) == 0 }
 
 // remainder returns the difference between the total and the sum of the rows.
-func (f *Figures) remainder(rows []Row) Counts {
+func (s *Summary) remainder(rows []Row) Counts {
 	rest := Counts{}
-	for m, n := range f.Total {
+	for m, n := range s.Total {
 		for _, r := range rows {
 			n -= r.Counts[m]
 		}

@@ -8,7 +8,7 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// TrendMonth is one month of a trend, counted in the same way as [Figures].
+// TrendMonth is one month of a trend, counted in the same way as [Summary].
 type TrendMonth struct {
 	Month     string `json:"month" example:"2026-12"`
 	Incidents int64  `json:"incidents"`

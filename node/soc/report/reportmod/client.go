@@ -11,8 +11,8 @@ import (
 )
 
 // Statistics returns the statistics of a period.
-func Statistics(ctx context.Context, c *api.Client, period string) (stats.Figures, error) {
-	return api.Get[stats.Figures](ctx, c, RouteStatistics, api.Values("period", period))
+func Statistics(ctx context.Context, c *api.Client, period string) (stats.Summary, error) {
+	return api.Get[stats.Summary](ctx, c, RouteStatistics, api.Values("period", period))
 }
 
 // Reports lists the site's own reports and those from above or, with below, those from the sites below.

@@ -167,7 +167,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		ID:      "statistics",
 		Summary: "Alerts and cases of a period, by region and unit",
 	},
-		forStaff(func(ctx context.Context, in *period) (*stats.Figures, error) {
+		forStaff(func(ctx context.Context, in *period) (*stats.Summary, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
 				return nil, err
