@@ -32,7 +32,7 @@ type Config struct {
 	// returns the owner of an origin's records: the child that it is below, or this site
 	Child       func(identity.Site) identity.Site
 	ReadBarrier func(context.Context) error // blocks until the local state has all earlier commits
-	Keep        Keep
+	Retention   Retention
 	Clock       *clockguard.Guard
 	Logger      *slog.Logger
 }

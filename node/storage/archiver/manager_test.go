@@ -88,7 +88,7 @@ func (s *site) start(i int) {
 		Site: "440106", Node: name, Ledger: s.ledger.Handle, Archive: a, Sealer: s.sealer, Codec: s.codec, Logger: slog.New(slog.DiscardHandler),
 		IsLeader: func() bool { return s.leader == name }, Voters: func() []string { return []string{"n1", "n2", "n3"} }, IsTop: func() bool { return true },
 		Child:       func(origin identity.Site) identity.Site { return origin[:min(len(origin), 8)] },
-		ReadBarrier: func(context.Context) error { return nil }, Keep: Keep{Days: 365, Bytes: 1 << 40},
+		ReadBarrier: func(context.Context) error { return nil }, Retention: Retention{Days: 365, Bytes: 1 << 40},
 	})
 }
 
@@ -362,7 +362,7 @@ func TestRoomEnds(t *testing.T) {
 				used += s.run(r).Size
 			}
 		}
-		s.nodes[0].cfg.Keep.Bytes = used * 100 / c.part
+		s.nodes[0].cfg.Retention.Bytes = used * 100 / c.part
 		s.nodes[0].maintenance = maintenanceState{}
 		s.turn(0)
 		if got := expired(); !reflect.DeepEqual(got, c.want) {

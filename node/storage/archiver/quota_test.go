@@ -103,7 +103,7 @@ func TestAFloodCostsItsSender(t *testing.T) {
 		used += s.run(r).Size
 	}
 	for _, k := range s.nodes {
-		k.cfg.Keep.Bytes = used * 3 / 4
+		k.cfg.Retention.Bytes = used * 3 / 4
 	}
 	old := archive.Digest(s.run(runs[0]).Segment)
 
@@ -170,8 +170,8 @@ func TestANewLeaderTrimsAnew(t *testing.T) {
 		t.Fatal(err)
 	}
 	lost := s.run(run).Next.Segment
-	s.leader, s.nodes[0].cfg.Keep.Bytes = "n2", 1
-	s.nodes[1].cfg.Keep.Bytes = s.run(run).Size
+	s.leader, s.nodes[0].cfg.Retention.Bytes = "n2", 1
+	s.nodes[1].cfg.Retention.Bytes = s.run(run).Size
 	for range 5 {
 		s.survey()
 	}

@@ -14,8 +14,8 @@ import (
 
 const day = 24 * time.Hour
 
-// Keep is the retention policy: how long records are kept and how much space they may use.
-type Keep struct {
+// Retention is the retention policy: how long records are kept and how much space they may use.
+type Retention struct {
 	Days  int    // for most classes; cases are kept for at least three years
 	Bytes uint64 // for all segments together
 }
@@ -23,8 +23,8 @@ type Keep struct {
 // minCaseRetention is the minimum retention of warnings, incidents and tickets.
 const minCaseRetention = 3 * 365 * day
 
-func (k Keep) forClass(class wire.Class) time.Duration {
-	d := time.Duration(k.Days) * day
+func (r Retention) forClass(class wire.Class) time.Duration {
+	d := time.Duration(r.Days) * day
 	switch class {
 	case wire.ClassWarning, wire.ClassIncident, wire.ClassTicket:
 		return max(d, minCaseRetention)
@@ -74,7 +74,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 	s := &survey{
 		runs:      map[wire.Class][]*journal.Run{},
 		delivered: map[wire.Class]uint64{},
-		usage:     Usage{Quota: m.cfg.Keep.Bytes, Days: -1},
+		usage:     Usage{Quota: m.cfg.Retention.Bytes, Days: -1},
 	}
 	first, recent := now, uint64(0)
 	if err := m.forEachJournal(nil, func(state *journal.ClassState, runs []*journal.Run) {
@@ -83,7 +83,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 		for _, r := range runs {
 			newest := time.Unix(0, r.Newest)
 			opened := time.Unix(0, r.Opened)
-			if m.cfg.Clock.Age(newest) < m.cfg.Keep.forClass(class) {
+			if m.cfg.Clock.Age(newest) < m.cfg.Retention.forClass(class) {
 				s.usage.Shed += r.Given
 				if r.Expired {
 					s.usage.Shed += r.Records - r.Given
@@ -126,7 +126,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 func (m *Manager) expire(ctx context.Context, s *survey) error {
 	for class, runs := range s.runs {
 		for _, r := range runs {
-			if m.cfg.Clock.Age(time.Unix(0, r.Newest)) < m.cfg.Keep.forClass(class) {
+			if m.cfg.Clock.Age(time.Unix(0, r.Newest)) < m.cfg.Retention.forClass(class) {
 				break // the remaining runs are newer
 			}
 			if !r.Dropped || r.Held {
