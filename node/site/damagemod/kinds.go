@@ -93,29 +93,29 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		{Name: kindSettings, Patterns: in("settings.d/*"), Form: copied, Valid: isText},
 		{Name: kindSettings, Patterns: in("new-site"), KeepInPlace: true},
 
-		{Name: kindLedger, Patterns: in(stateFile), Form: database, Permanent: true, Open: true, Parsed: true},
+		{Name: kindLedger, Patterns: in(stateFile), Form: database, Permanent: true, InUse: true, Parsed: true},
 		{
 			Name:      kindLedger,
 			Patterns:  in("raft/log/wal-meta.db"),
 			Form:      database,
 			Permanent: true,
-			Open:      true,
+			InUse:     true,
 			MoveAside: dropLog,
 		},
-		{Name: kindLedger, Patterns: in("raft/log/*.wal"), Queue: true, Open: true, MoveAside: dropLog},
+		{Name: kindLedger, Patterns: in("raft/log/*.wal"), Queue: true, InUse: true, MoveAside: dropLog},
 		{
 			Name:      kindLedger,
 			Patterns:  in("raft/snapshots/*/*"),
 			Form:      immutable,
 			Bulk:      true,
-			Open:      true,
+			InUse:     true,
 			MoveAside: dropSnapshot,
 		},
 		{Name: kindSpool, Patterns: in("spool/*.seg"), Form: datadir.Appended, KeepInPlace: true},
 		{Name: kindSpool, Patterns: in("spool-format1/*"), KeepInPlace: true, Bulk: true},
 		{Name: kindArchive, Patterns: in("archive/??/*"), Form: immutable, Bulk: true, KeepInPlace: true},
 
-		{Name: kindObservations, Patterns: in("shelves.db"), Form: database, Permanent: true, Open: true},
+		{Name: kindObservations, Patterns: in("shelves.db"), Form: database, Permanent: true, InUse: true},
 		{Name: kindIntel, Patterns: in("intel/*"), Form: immutable, Bulk: true},
 		{
 			Name:      kindBaseline,
@@ -177,9 +177,9 @@ func kinds(cfg *config.Config) []datadir.Kind {
 			WrittenUnlocked: true,
 			Valid:           json.Valid,
 		},
-		{Name: kindRelease, Patterns: in("releases/fengsui-*"), Form: immutable, Bulk: true, Open: true},
+		{Name: kindRelease, Patterns: in("releases/fengsui-*"), Form: immutable, Bulk: true, InUse: true},
 
-		{Name: kindCache, Patterns: in("cases.db"), Form: database, Harmless: true, Open: true},
+		{Name: kindCache, Patterns: in("cases.db"), Form: database, Harmless: true, InUse: true},
 		{Name: kindCache, Patterns: in("blobs/*"), Form: immutable, Bulk: true, Harmless: true},
 		// the nodes compare these files themselves
 		{Name: kindCache, Patterns: in("copies/*/*"), Bulk: true, Harmless: true, KeepInPlace: true},

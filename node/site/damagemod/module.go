@@ -80,7 +80,7 @@ func (m *Module) ready() error {
 func (m *Module) run(ctx context.Context) error {
 	for i := 0; task.Sleep(ctx, scanInterval); i++ {
 		m.mesh.SaveNodeKeys(ctx)
-		m.Inventory.Look(ctx, i%scansPerBulkScan == 1)
+		m.Inventory.Scan(ctx, i%scansPerBulkScan == 1)
 		m.watchState()
 		m.refill(ctx)
 	}

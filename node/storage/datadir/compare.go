@@ -102,7 +102,7 @@ func (c *comparison) checkMissing() finding {
 	delete(v.rec.Files, c.name)
 	if lost {
 		c.problem = Deleted
-		if p == running && k.Open && k.Permanent {
+		if p == running && k.InUse && k.Permanent {
 			v.rec.Files[c.name] = entry{Bad: Deleted}
 		}
 	}
@@ -119,7 +119,7 @@ func (in *Inventory) exists(name string) bool {
 func (c *comparison) markDamaged() {
 	c.problem = Changed
 	if c.now.Size < c.was.Size {
-		c.problem = Cut
+		c.problem = Truncated
 	}
 }
 

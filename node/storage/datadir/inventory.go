@@ -214,9 +214,9 @@ func (in *Inventory) Begin() {
 	in.save()
 }
 
-// Look compares the directory of the running node with the record, and records any changes. If bulk is set, it includes
+// Scan compares the directory of the running node with the record, and records any changes. If bulk is set, it includes
 // the Bulk files.
-func (in *Inventory) Look(ctx context.Context, bulk bool) {
+func (in *Inventory) Scan(ctx context.Context, bulk bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.lookLocked(ctx, bulk, scanReadBytes)

@@ -59,7 +59,7 @@ type Kind struct {
 	Bulk            bool // numerous or busy, so checked only once a minute
 	Essential       bool // the node cannot start without it
 	Harmless        bool // losing it loses no data
-	Open            bool // used by the running node, so moved aside only at the next start
+	InUse           bool // used by the running node, so moved aside only at the next start
 	KeepInPlace     bool // its owner salvages the readable parts, so it stays and is hard-linked into damaged/
 	WrittenUnlocked bool // also written while the node is stopped
 	UserEdited      bool // edited by people, so only Restore replaces it

@@ -17,7 +17,7 @@ import (
 // Problems that a file can have. Cut means truncated.
 const (
 	Deleted    = "deleted"
-	Cut        = "cut"
+	Truncated  = "cut"
 	Changed    = "changed"
 	Unreadable = "unreadable"
 )
@@ -91,7 +91,7 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 	switch {
 	case f.intact:
 		l.Kind = KindIntact
-	case f.period == running && k.Open:
+	case f.period == running && k.InUse:
 		l.Restart = true
 		e := in.rec.Files[f.name]
 		e.Bad = f.problem

@@ -54,7 +54,7 @@ func problemOf(b, earlier []byte, err error) string {
 	case err != nil:
 		return Deleted
 	case len(b) < len(earlier):
-		return Cut
+		return Truncated
 	}
 	return Changed
 }
@@ -230,7 +230,7 @@ func Verify(dir, name string) string {
 	was, now := rec.Files[name], entryOf(info)
 	switch {
 	case now.Size < was.Size:
-		return Cut
+		return Truncated
 	case now.sameSizeAndTime(was):
 		return was.Bad
 	case now.Size == was.Size && was.Summed:
