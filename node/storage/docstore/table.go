@@ -56,7 +56,7 @@ type write struct {
 
 // counters holds the counts of a collection. Cards is the number of documents. Removals up to change number Floor have
 // been forgotten.
-type counters struct{ Changes, Cards, Removed, Floor uint64 }
+type counters struct{ Changes, Docs, Removed, Floor uint64 }
 
 // docMeta is the unencrypted metadata of a document.
 type docMeta struct {
@@ -130,7 +130,7 @@ func validateWrites(b *bbolt.Bucket, writes []write) error {
 		case w.From == 0:
 			t, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
 			added[w.Collection]++
-			if int(t.Cards)+added[w.Collection] > int(w.MaxDocs) {
+			if int(t.Docs)+added[w.Collection] > int(w.MaxDocs) {
 				return &ledger.Refusal{
 					Code: codeFull,
 					Text: fmt.Sprintf("a site keeps at most %d %s", w.MaxDocs, w.Collection),
@@ -146,11 +146,11 @@ func (w write) apply(b *bbolt.Bucket, at int64) (err error) {
 	t, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
 	t.Changes++
 	if old, _ := decode[docMeta](b.Get(key)); old.Version != 0 {
-		t.Cards--
+		t.Docs--
 		err = b.Delete(numberedKey(w.Collection+keyPut, old.Change))
 	}
 	if w.Sealed != nil {
-		t.Cards++
+		t.Docs++
 		err = errors.Join(err, b.Put(key, append(encode(docMeta{t.Changes, at, w.From + 1}), w.Sealed...)),
 			b.Put(numberedKey(w.Collection+keyPut, t.Changes), []byte(w.ID)))
 	} else {

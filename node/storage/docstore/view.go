@@ -97,7 +97,7 @@ func (co *Collection[T]) Read() (map[string]T, uint64, error) {
 func (co *Collection[T]) Len() (n uint64) {
 	_ = co.store.Ledger.View(func(b *bbolt.Bucket) error { // reading the documents reports the error
 		t, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
-		n = t.Cards
+		n = t.Docs
 		return nil
 	})
 	return n
