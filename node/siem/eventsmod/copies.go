@@ -72,14 +72,14 @@ func (m *Module) openCopies() (err error) {
 			return logs.Taken - logs.Waiting + alerts.Taken - alerts.Waiting
 		},
 		StoreFlushDelay: victorialogs.DurabilityDelay,
-		Keep:            m.Store.Retention(event.ClassLog),
-		Wait:            m.Config.Store.CopyWait,
+		Retention:       m.Store.Retention(event.ClassLog),
+		CopyTimeout:     m.Config.Store.CopyWait,
 		Disabled:        m.Config.Store.CopyOff,
 		Adopt:           m.Config.Store.Adopt,
 		Logger:          m.Log.With("part", "log copies"),
 	}
 	if m.Config.Store.IsExternal() {
-		cfg.Keep = externalStoreCopyTTL
+		cfg.Retention = externalStoreCopyTTL
 	}
 	m.copies, err = logcopy.Open(cfg)
 	if err != nil {

@@ -302,7 +302,7 @@ func (s *Service) storeFile(ctx context.Context, name string, size int64) error 
 // storeClass inserts the missing logs of one class. It relies on sequence numbers increasing within a file.
 func (s *Service) storeClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
 	// the store would put older logs under today's date
-	oldest := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Keep).UnixNano()
+	oldest := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Retention).UnixNano()
 	var all, missing event.Batch
 	var e event.Event
 	var stored []uint64

@@ -51,8 +51,8 @@ type Config struct {
 	// how many of the journal's logs and alerts have been handed to the store or skipped
 	Stored          func() uint64
 	StoreFlushDelay time.Duration // time until the store has written inserted logs to disk
-	Keep            time.Duration // how long logs are kept
-	Wait            time.Duration // how long Commit waits for the copy
+	Retention       time.Duration // how long logs are kept
+	CopyTimeout     time.Duration // how long Commit waits for the copy
 	Disabled        bool          // this node's logs are not copied; it still holds copies for others
 	Adopt           []string      // removed nodes whose logs this one takes over
 	Logger          *slog.Logger
@@ -188,7 +188,7 @@ func (s *Service) Commit(ctx context.Context) error {
 	if err := s.cfg.Journal.Commit(ctx); err != nil {
 		return err
 	}
-	limit := time.Now().Add(s.cfg.Wait)
+	limit := time.Now().Add(s.cfg.CopyTimeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for s.copied < want && len(s.peers) > 0 {
@@ -223,7 +223,7 @@ func countLogs(t wal.Totals) uint64 { return t.Of(event.ClassLog) + t.Of(event.C
 // logs.
 func (s *Service) startDeadlineLocked(logs uint64) {
 	if s.due.IsZero() && s.copied < logs {
-		s.due = time.Now().Add(max(s.cfg.Wait, minCopyDeadline))
+		s.due = time.Now().Add(max(s.cfg.CopyTimeout, minCopyDeadline))
 		s.dueLogs = logs
 	}
 }
@@ -261,5 +261,5 @@ func sleepOrWake(ctx context.Context, wake <-chan struct{}, d time.Duration) boo
 // isExpired reports whether every log of a file is past its retention.
 func (s *Service) isExpired(name string) bool {
 	begun, _, _ := parseName(name)
-	return s.cfg.Clock.Age(begun) > s.cfg.Keep+fileAgeMax
+	return s.cfg.Clock.Age(begun) > s.cfg.Retention+fileAgeMax
 }

@@ -137,7 +137,7 @@ func (n *node) on(change ...func(*Config)) *node {
 		Dir: filepath.Join(n.dir, "copies"), Node: n.name, Journal: journal, Sealer: n.site.sealer, Peers: n.peers, Dial: n.dial,
 		Store: func(origin string) Store { return storeView{store, origin} }, IsRejected: func(error) bool { return false },
 		Stored:          func() uint64 { return journal.Stats().Taken.Sum() },
-		StoreFlushDelay: 15 * time.Second, Keep: keep, Wait: 5 * time.Second, FileBytes: 600, FreeMin: 1, Logger: slog.New(slog.DiscardHandler),
+		StoreFlushDelay: 15 * time.Second, Retention: keep, CopyTimeout: 5 * time.Second, FileBytes: 600, FreeMin: 1, Logger: slog.New(slog.DiscardHandler),
 	}
 	for _, f := range change {
 		f(&cfg)
