@@ -61,13 +61,13 @@ func New(cfg Config) *Service {
 		byAccount: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{
 			Name:             "business-accounts",
 			MaxKeysPerOrigin: maxKeys,
-			Keep:             ttl,
+			TTL:              ttl,
 		}),
 		byRole: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{
 			Name:             "business-roles",
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: maxKeys,
-			Keep:             ttl,
+			TTL:              ttl,
 		}),
 	}
 }

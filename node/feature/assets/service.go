@@ -96,18 +96,18 @@ func New(cfg Config) *Service {
 		own: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{
 			Name:             "machines",
 			MaxKeysPerOrigin: 2 * asset.MachinesMax,
-			Keep:             machineRetention,
+			TTL:              machineRetention,
 		}),
 		replicated: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{
 			Name:             "filed machines",
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: 2 * asset.MachinesMax,
-			Keep:             machineRetention,
+			TTL:              machineRetention,
 		}),
 		externalAddresses: lwwstore.NewCollection[Acquaintance](cfg.Observations, lwwstore.Options{
 			Name:             "outsiders",
 			MaxKeysPerOrigin: 2 * externalAddressesMax,
-			Keep:             externalAddressRetention,
+			TTL:              externalAddressRetention,
 		}),
 	}
 	b.Scans = newScans(b)

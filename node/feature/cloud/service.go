@@ -104,18 +104,18 @@ func New(cfg Config) *Service {
 		readings:  lwwstore.NewCollection[Reading](cfg.Observations, lwwstore.Options{Name: "cloud readings"}),
 		resources: lwwstore.NewCollection[tenantResources](cfg.Observations, lwwstore.Options{Name: "cloud holdings"}),
 		cursors: lwwstore.NewCollection[feedCursor](cfg.Observations,
-			lwwstore.Options{Name: "cloud trails", Keep: 90 * day}),
+			lwwstore.Options{Name: "cloud trails", TTL: 90 * day}),
 		summaries: lwwstore.NewCollection[tenantSummary](cfg.Observations, lwwstore.Options{
 			Name:             "cloud tenants",
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: tenantsMax,
-			Keep:             30 * day,
+			TTL:              30 * day,
 		}),
 		traffic: lwwstore.NewCollection[hourlyTraffic](cfg.Observations, lwwstore.Options{
 			Name:             "cloud traffic",
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: 1000,
-			Keep:             2 * day,
+			TTL:              2 * day,
 		}),
 	}
 }

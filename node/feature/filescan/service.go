@@ -94,7 +94,7 @@ func New(cfg Config) (*Service, error) {
 	}
 	b.files = lwwstore.NewCollection[File](cfg.Observations, lwwstore.Options{
 		Name: "specimens",
-		Keep: 180 * 24 * time.Hour,
+		TTL:  180 * 24 * time.Hour,
 	})
 	b.traitPolicies.Store(new([]string))
 	return b, b.files.Watch(b.updateIndex)

@@ -69,12 +69,12 @@ func New(cfg Config) *Service {
 		connections: lwwstore.NewCollection[Connection](cfg.Observations, lwwstore.Options{
 			Name:             "decoy-touches",
 			MaxKeysPerOrigin: storedConnectionsMax,
-			Keep:             190 * day,
+			TTL:              190 * day,
 		}),
 		tallies: lwwstore.NewCollection[Source](cfg.Observations, lwwstore.Options{
 			Name:             "decoy-tallies",
 			MaxKeysPerOrigin: talliesMax,
-			Keep:             30 * day,
+			TTL:              30 * day,
 		}),
 	}
 }

@@ -113,7 +113,7 @@ func Open(cfg Config) (*Service, error) {
 			Name:             "fleets",
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: 1,
-			Keep:             trendDays * day,
+			TTL:              trendDays * day,
 		}),
 		slots:     slotPool{semaphore: make(chan struct{}, maxCheckIns)},
 		downloads: make(chan struct{}, downloadsMax),

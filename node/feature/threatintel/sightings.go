@@ -98,7 +98,7 @@ func openSightings(cfg Config) (s *sightings, err error) {
 			Name:             name,
 			ReplicateUp:      !private,
 			MaxKeysPerOrigin: sightingsMax,
-			Keep:             180 * claim.Day,
+			TTL:              180 * claim.Day,
 		})
 		err = errors.Join(err, s.collections[private].Watch(func(it lwwstore.Item[nodeSighting]) {
 			s.updateIndex(sightingKey{it.Origin, it.Key, private}, it.Value)

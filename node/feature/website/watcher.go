@@ -70,13 +70,13 @@ func New(c Config) (*Watcher, error) {
 			Name:             "websites",
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: websitesMax,
-			Keep:             daysKept * day,
+			TTL:              daysKept * day,
 		}),
 		evidence: lwwstore.NewCollection[Evidence](c.Observations, lwwstore.Options{
 			Name:             "website-evidence",
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: 5000,
-			Keep:             186 * day,
+			TTL:              186 * day,
 		}),
 		baselineStore: lwwstore.NewCollection[baselines](c.Observations, lwwstore.Options{
 			Name:             "website-baselines",

@@ -66,7 +66,7 @@ func New(cfg Config) *Service {
 		cfg: cfg, windows: docstore.Open[*MaintenanceWindow](cfg.Docs, "maintenance windows", windowsMax),
 		uptime: lwwstore.NewCollection[[]span](cfg.Observations, lwwstore.Options{
 			Name: "uptime",
-			Keep: (monthsMax + 1) * 31 * 24 * time.Hour,
+			TTL:  (monthsMax + 1) * 31 * 24 * time.Hour,
 		}),
 	}
 }

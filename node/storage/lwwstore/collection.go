@@ -27,7 +27,7 @@ type Options struct {
 	Name             string
 	ReplicateUp      bool          // replicate items to the sites above
 	MaxKeysPerOrigin int           // 0: limited only by the byte quota
-	Keep             time.Duration // TTL, counted from an item's last write; 0: no expiry
+	TTL              time.Duration // TTL, counted from an item's last write; 0: no expiry
 }
 
 // Item is a value or a tombstone.

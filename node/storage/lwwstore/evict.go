@@ -234,13 +234,13 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 func (s *Store) renewReferenced(now time.Time) (err error) {
 	s.evictors.Range(func(_, value any) bool {
 		v := value.(*evictor)
-		if v.opts.Keep == 0 {
+		if v.opts.TTL == 0 {
 			return true
 		}
 		list, listErr := s.oldestFirst(v.opts.Name)
-		due := now.Add(-v.opts.Keep / 4 * 3).UnixNano()
+		due := now.Add(-v.opts.TTL / 4 * 3).UnixNano()
 		list = slices.DeleteFunc(list, func(c candidate) bool { return c.at > due || s.priorityOf(v, &c) < Referenced })
-		err = errors.Join(err, listErr, s.retimestamp(list, now.Add(-v.opts.Keep/2).UnixNano(), now))
+		err = errors.Join(err, listErr, s.retimestamp(list, now.Add(-v.opts.TTL/2).UnixNano(), now))
 		return true
 	})
 	return err

@@ -19,7 +19,7 @@ import (
 
 const day = 24 * time.Hour
 
-var seenKind = lwwstore.Options{Name: "seen", ReplicateUp: true, MaxKeysPerOrigin: 100_000, Keep: 8 * day}
+var seenKind = lwwstore.Options{Name: "seen", ReplicateUp: true, MaxKeysPerOrigin: 100_000, TTL: 8 * day}
 
 // seen is an evicting collection whose values name their worth.
 func seen(s *lwwstore.Store, limit int) *lwwstore.Collection[string] {
@@ -144,7 +144,7 @@ func TestItemsExpireTogetherUnlessReferenced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n1, late, city := lwwstoretest.New(t, "440106"), lwwstoretest.New(t, "440106"), lwwstoretest.New(t, "440100")
 		kind := seenKind
-		kind.Keep = 8 * time.Hour
+		kind.TTL = 8 * time.Hour
 		var all []*lwwstore.Collection[string]
 		for _, s := range []*lwwstore.Store{n1, late, city} {
 			all = append(all, lwwstore.NewCollection[string](s, kind))

@@ -11,8 +11,8 @@ import (
 // counts from arrival instead (see sweep).
 func (s *Store) isExpired(p itemKey, at int64) bool {
 	k, known := s.optionsByName.Load(p.collection)
-	return known && p.origin == s.cfg.Site && k.(Options).Keep > 0 &&
-		s.cfg.Clock.Age(time.Unix(0, at)) > k.(Options).Keep
+	return known && p.origin == s.cfg.Site && k.(Options).TTL > 0 &&
+		s.cfg.Clock.Age(time.Unix(0, at)) > k.(Options).TTL
 }
 
 // sweep removes expired and evicted items, and the items of sites that are no longer below this one.
@@ -21,7 +21,7 @@ func (s *Store) sweep() error {
 		return err
 	}
 	return s.removeRows(nil, func(t tables, p itemKey, r row) bool {
-		ttl := s.optionsOf(p.collection).Keep
+		ttl := s.optionsOf(p.collection).TTL
 		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, p.origin) {
 			ttl = fallbackTTL
 		}

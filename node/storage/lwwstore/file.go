@@ -248,13 +248,13 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			}
 			next := t.nextChangeNumber(now)
 			r := s.encodeRow(e, k, next, arrived)
-			n, fitsQuota := s.newNote(t, e, k, r)
+			n, fitsQuota := s.newRelayInfo(t, e, k, r)
 			if !fitsQuota || !s.fitsQuotas(t, e.itemKey, old, r) || !s.withinLimit(t, e.itemKey, old, r, from) {
 				s.refuse(e.itemKey, "has no more room")
 				refused++
 				continue
 			}
-			if err := errors.Join(s.replace(t, e.itemKey, k, old, r), t.replaceNote(k, n),
+			if err := errors.Join(s.replace(t, e.itemKey, k, old, r), t.replaceRelayInfo(k, n),
 				t.log.SetSequence(next)); err != nil {
 				return nil, err
 			}
@@ -335,7 +335,7 @@ func (s *Store) replace(t tables, p itemKey, k []byte, old, r row) (err error) {
 		err = errors.Join(err, t.log.Delete(old.encodeUint64()))
 	}
 	if r == nil {
-		return errors.Join(err, t.items.Delete(k), t.replaceNote(k, nil))
+		return errors.Join(err, t.items.Delete(k), t.replaceRelayInfo(k, nil))
 	}
 	return errors.Join(err, t.items.Put(k, r), t.log.Put(r.encodeUint64(), k))
 }

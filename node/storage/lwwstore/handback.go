@@ -149,5 +149,5 @@ func (s *Store) acceptsHandBack(e entry) bool {
 		s.refuse(e.itemKey, "is not for the parent to hand back")
 		return false
 	}
-	return kind.Keep == 0 || s.cfg.Clock.Age(time.Unix(0, e.at)) < kind.Keep
+	return kind.TTL == 0 || s.cfg.Clock.Age(time.Unix(0, e.at)) < kind.TTL
 }

@@ -24,18 +24,18 @@ const (
 // child that is charged, a zero byte and, encrypted, the signed timestamp and the proof.
 type relayInfo []byte
 
-const noteHeaderBytes = 16
+const relayInfoHeaderBytes = 16
 
 func (i relayInfo) charged() int64 { return int64(binary.BigEndian.Uint64(i[8:])) }
 
 func (i relayInfo) parts() (payer identity.Site, sealed []byte) {
-	name, sealed, _ := bytes.Cut(i[noteHeaderBytes:], []byte{0})
+	name, sealed, _ := bytes.Cut(i[relayInfoHeaderBytes:], []byte{0})
 	return identity.Site(name), sealed
 }
 
-func (t tables) getNote(k []byte) relayInfo {
+func (t tables) loadRelayInfo(k []byte) relayInfo {
 	if b := t.items.Tx().Bucket([]byte(bucketRelayed)); b != nil {
-		if n := b.Get(k); len(n) > noteHeaderBytes {
+		if n := b.Get(k); len(n) > relayInfoHeaderBytes {
 			return n
 		}
 	}
@@ -63,9 +63,9 @@ func (s *Store) childOf(origin identity.Site) identity.Site {
 	return origin
 }
 
-// newNote returns the note for a new row, or nil for a row of this site. It also reports whether the row fits in the
+// newRelayInfo returns the note for a new row, or nil for a row of this site. It also reports whether the row fits in the
 // child's quota.
-func (s *Store) newNote(t tables, e entry, k []byte, r row) (n relayInfo, fits bool) {
+func (s *Store) newRelayInfo(t tables, e entry, k []byte, r row) (n relayInfo, fits bool) {
 	if e.origin == s.cfg.Site {
 		return nil, true
 	}
@@ -80,7 +80,7 @@ func (s *Store) newNote(t tables, e entry, k []byte, r row) (n relayInfo, fits b
 	if e.proof != nil {
 		n = s.cfg.Sealer.Seal(n, append(encodeUint64(uint64(e.signedAt)), e.proof...), k)
 	}
-	if old := t.getNote(k); old != nil {
+	if old := t.loadRelayInfo(k); old != nil {
 		if payer, _ := old.parts(); payer == child {
 			size -= old.charged()
 		}
@@ -88,9 +88,9 @@ func (s *Store) newNote(t tables, e entry, k []byte, r row) (n relayInfo, fits b
 	return n, size <= 0 || t.sum(subtreeCounter(child))+size <= quota>>s.quotaShift
 }
 
-// replaceNote replaces the note of a row, or removes it if n is nil.
-func (t tables) replaceNote(k []byte, n relayInfo) error {
-	old := t.getNote(k)
+// replaceRelayInfo replaces the note of a row, or removes it if n is nil.
+func (t tables) replaceRelayInfo(k []byte, n relayInfo) error {
+	old := t.loadRelayInfo(k)
 	if old == nil && n == nil {
 		return nil
 	}
@@ -112,7 +112,7 @@ func (t tables) replaceNote(k []byte, n relayInfo) error {
 // decodeRowWithProof is like decodeRow, but also loads the row's proof.
 func (s *Store) decodeRowWithProof(t tables, k []byte, r row) entry {
 	e := s.decodeRow(k, r)
-	if n := t.getNote(k); bytes.HasPrefix(n, r.encodeUint64()) {
+	if n := t.loadRelayInfo(k); bytes.HasPrefix(n, r.encodeUint64()) {
 		if _, sealed := n.parts(); len(sealed) > 0 {
 			if plain, err := s.cfg.Sealer.Open(nil, sealed, k); err == nil && len(plain) > 8 {
 				e.signedAt = int64(binary.BigEndian.Uint64(plain))

@@ -27,9 +27,9 @@ type (
 		Entries uint16
 	}
 	entryHeader struct {
-		At            int64
-		Climbs        bool
-		Place, Packed uint32 // lengths of the item key and the compressed value that follow
+		At               int64
+		ReplicateUp      bool
+		KeyLen, ValueLen uint32 // lengths of the item key and the compressed value that follow
 	}
 )
 
@@ -252,15 +252,15 @@ func readPage(r io.Reader) (list []entry, last uint64, err error) {
 		if err := binary.Read(r, binary.BigEndian, &h); err != nil {
 			return nil, 0, err
 		}
-		if len(list) == pageRows || size > pageBytes || unpacked > ValueMax || h.Place > maxItemKeyBytes ||
-			int(h.Packed) > s2.MaxEncodedLen(ValueMax) {
+		if len(list) == pageRows || size > pageBytes || unpacked > ValueMax || h.KeyLen > maxItemKeyBytes ||
+			int(h.ValueLen) > s2.MaxEncodedLen(ValueMax) {
 			return nil, 0, fmt.Errorf("entry %d of a page: %w", len(list)+1, errOversize)
 		}
-		b := make([]byte, h.Place+h.Packed)
+		b := make([]byte, h.KeyLen+h.ValueLen)
 		if _, err := io.ReadFull(r, b); err != nil {
 			return nil, 0, err
 		}
-		e := entry{itemKey: parseItemKey(b[:h.Place]), at: h.At, replicateUp: h.Climbs, packed: b[h.Place:]}
+		e := entry{itemKey: parseItemKey(b[:h.KeyLen]), at: h.At, replicateUp: h.ReplicateUp, packed: b[h.KeyLen:]}
 		n, err := s2.DecodedLen(e.packed)
 		if !e.isTombstone() && (err != nil || n > ValueMax) {
 			return nil, 0, fmt.Errorf("entry %d of a page, unpacked: %w", len(list)+1, errOversize)

@@ -108,7 +108,7 @@ func (s *Store) optionsOf(name string) Options {
 	if k, ok := s.optionsByName.Load(name); ok {
 		return k.(Options)
 	}
-	return Options{Name: name, ReplicateUp: true, Keep: fallbackTTL}
+	return Options{Name: name, ReplicateUp: true, TTL: fallbackTTL}
 }
 
 // notifyWatchers signals a change and passes the changed entries to watchers. The caller must hold writeMu.

@@ -132,7 +132,7 @@ func TestAShelfHasBoundsInNumberAndTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := lwwstoretest.New(t, "440106")
 		lwwstoretest.Join(t, store, lwwstoretest.New(t, "440106"))
-		s := lwwstore.NewCollection[string](store, lwwstore.Options{Name: "few", MaxKeysPerOrigin: 2, Keep: 90 * time.Minute})
+		s := lwwstore.NewCollection[string](store, lwwstore.Options{Name: "few", MaxKeysPerOrigin: 2, TTL: 90 * time.Minute})
 		must(t, s.Put("a", "1"))
 		told := ""
 		must(t, s.Watch(func(it lwwstore.Item[string]) { told += fmt.Sprint(it.Key, it.Value, " ") }))

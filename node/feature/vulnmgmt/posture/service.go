@@ -50,9 +50,9 @@ func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, entries: docstore.Open[*Entry](cfg.Docs, "risks", entriesMax),
 		days: lwwstore.NewCollection[censuses](cfg.Observations,
-			lwwstore.Options{Name: "posture-days", Keep: 30 * day}),
+			lwwstore.Options{Name: "posture-days", TTL: 30 * day}),
 		hours: lwwstore.NewCollection[censuses](cfg.Observations,
-			lwwstore.Options{Name: "posture-hours", Keep: 2 * day}),
+			lwwstore.Options{Name: "posture-hours", TTL: 2 * day}),
 	}
 }
 
