@@ -81,7 +81,7 @@ func (m *Module) openEvents() (err error) {
 }
 
 func isRefusal(err error) bool {
-	var refusal *victorialogs.Refusal
+	var refusal *victorialogs.QueryError
 	return errors.As(err, &refusal)
 }
 

@@ -74,7 +74,7 @@ func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) 
 	}
 	var parseErr *logsql.Error
 	var fieldsErr *fieldquery.Error
-	var refusal *victorialogs.Refusal
+	var refusal *victorialogs.QueryError
 	switch {
 	case errors.As(err, &fieldsErr):
 		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wire.Clip(fieldsErr.Error()))

@@ -26,11 +26,11 @@ var (
 	ErrFull = errors.New("the event store takes nothing more: its disk, or its quota, is full")
 )
 
-// Refusal is the error for a query that the engine rejected. Text is the engine's message.
-type Refusal struct{ Text string }
+// QueryError is the error for a query that the engine rejected. Text is the engine's message.
+type QueryError struct{ Text string }
 
 // Error returns the engine's message.
-func (r *Refusal) Error() string { return r.Text }
+func (e *QueryError) Error() string { return e.Text }
 
 // maxResponseBytes limits the size of a response that is not streamed.
 const maxResponseBytes = 64 << 20
@@ -130,7 +130,7 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 	if _, reason, found := strings.Cut(text, "err: "); found {
 		text = reason
 	}
-	return nil, &Refusal{text}
+	return nil, &QueryError{text}
 }
 
 // do is like call, but discards the response.

@@ -182,7 +182,7 @@ func conform(t *testing.T, s *victorialogs.Store) {
 		t.Errorf("the newest two before the last, one field hidden: %v, %v", newest, err)
 	}
 
-	var refusal *victorialogs.Refusal
+	var refusal *victorialogs.QueryError
 	if _, err := s.Count(ctx, event.ClassTraffic, victorialogs.Query{Query: "a:b ("}); !errors.As(err, &refusal) {
 		t.Errorf("a question with an open bracket: %v", err)
 	}
