@@ -17,7 +17,7 @@ const etcdConnections = 8
 
 // runEtcd starts three members with their default settings, which sync every commit, and writes to the leader, as
 // Fengsui's clients do.
-func runEtcd(ctx context.Context, heat workload.Heat) (workload.Figures, error) {
+func runEtcd(ctx context.Context, config workload.RunConfig) (workload.Results, error) {
 	address := func(member, port int) string { return fmt.Sprintf("http://127.0.44.%d:%d", 1+member, port) }
 	const clientPort, peerPort = 23790, 23800
 	var members []string
@@ -52,7 +52,7 @@ func runEtcd(ctx context.Context, heat workload.Heat) (workload.Figures, error) 
 			return nil, err
 		}
 	}
-	return new(workload.Stopwatch).Commit(heat, func(i int, record []byte) error {
+	return new(workload.Stopwatch).Commit(config, func(i int, record []byte) error {
 		_, err := conns[i%len(conns)].Put(ctx, string(record[:8]), string(record))
 		return err
 	})

@@ -27,18 +27,18 @@ const stream = "records"
 //
 // The tuned variant uses mirrors, which need one stream per leaf, and acknowledges before it writes, so a killed server
 // loses records.
-func runJetStream(ctx context.Context, heat workload.Heat, who string) (workload.Figures, error) {
+func runJetStream(ctx context.Context, config workload.RunConfig, who string) (workload.Results, error) {
 	var chain workload.Chain
-	tiers := make([]jetstream.JetStream, heat.Hops+1)
+	tiers := make([]jetstream.JetStream, config.Hops+1)
 	hub := ""
-	for i := heat.Hops; i >= 0; i-- {
+	for i := config.Hops; i >= 0; i-- {
 		var err error
-		if i == 0 && heat.Cut {
+		if i == 0 && config.Cut {
 			l := &line{target: hub}
 			if hub, err = l.listen(); err != nil {
 				return nil, err
 			}
-			chain.Cut, chain.Mend = func() { l.set(true) }, func() { l.set(false) }
+			chain.Cut, chain.Restore = func() { l.set(true) }, func() { l.set(false) }
 		}
 		if tiers[i], hub, err = serve(ctx, domain(i), hub, who == synced); err != nil {
 			return nil, err
@@ -66,7 +66,7 @@ func runJetStream(ctx context.Context, heat workload.Heat, who string) (workload
 		}
 	}
 	var watch workload.Stopwatch
-	receiver, err := tiers[heat.Hops].OrderedConsumer(ctx, stream+domain(heat.Hops), jetstream.OrderedConsumerConfig{})
+	receiver, err := tiers[config.Hops].OrderedConsumer(ctx, stream+domain(config.Hops), jetstream.OrderedConsumerConfig{})
 	if err == nil {
 		_, err = receiver.Consume(func(m jetstream.Msg) { watch.Arrive(m.Data()) },
 			jetstream.PullMaxMessages(workload.Window))
@@ -78,7 +78,7 @@ func runJetStream(ctx context.Context, heat workload.Heat, who string) (workload
 		_, err := tiers[0].PublishAsync(stream, record, jetstream.WithStallWait(time.Minute))
 		return err
 	}
-	return watch.Run(ctx, heat, chain)
+	return watch.Run(ctx, config, chain)
 }
 
 func domain(tier int) string { return fmt.Sprint("tier", tier) }

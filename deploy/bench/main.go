@@ -32,10 +32,10 @@ const (
 // row is a row of the table, which compares one metric (figure) of Fengsui and a peer.
 type row struct{ title, figure, peer string }
 
-// event is one benchmark: a run configuration (heat) and the table rows that report its results.
+// event is one benchmark: a run configuration and the table rows that report its results.
 type event struct {
 	title string
-	heat  workload.Heat
+	config  workload.RunConfig
 	rows  []row
 }
 
@@ -54,26 +54,26 @@ func events(part, cut time.Duration) []event {
 		{"p99 at 10 000/s, ms", "p99", synced},
 	}
 	return []event{
-		{"one hop", workload.Heat{Hops: 1, Time: part}, hops},
-		{"two hops", workload.Heat{Hops: 2, Time: part}, hops},
-		{fmt.Sprintf("outage of %v at 20 000/s", cut), workload.Heat{Hops: 1, Cut: true, Time: cut}, []row{
+		{"one hop", workload.RunConfig{Hops: 1, Time: part}, hops},
+		{"two hops", workload.RunConfig{Hops: 2, Time: part}, hops},
+		{fmt.Sprintf("outage of %v at 20 000/s", cut), workload.RunConfig{Hops: 1, Cut: true, Time: cut}, []row{
 			{"seconds to the first record", "first", jetStream},
 			{"effective catch-up, records a second", "catch-up", jetStream},
 			{"p99 of urgent records meanwhile, ms", "p99", jetStream},
 			{"peak memory, MB", "memory", jetStream},
 		}},
 		// JetStream's reconnect delay grows with the outage, so one outage length alone would be misleading.
-		{fmt.Sprintf("outage of %v at 20 000/s", cut/3), workload.Heat{Hops: 1, Cut: true, Time: cut / 3}, []row{
+		{fmt.Sprintf("outage of %v at 20 000/s", cut/3), workload.RunConfig{Hops: 1, Cut: true, Time: cut / 3}, []row{
 			{"seconds to the first record", "first", jetStream},
 			{"effective catch-up, records a second", "catch-up", jetStream},
 		}},
-		{"3 nodes, 512 clients", workload.Heat{Time: part}, []row{{"acknowledged writes a second", "rate", etcd}}},
+		{"3 nodes, 512 clients", workload.RunConfig{Time: part}, []row{{"acknowledged writes a second", "rate", etcd}}},
 	}
 }
 
 // twoHops keeps only the two-hop benchmark, without the slow SyncAlways rows.
 func twoHops(all []event) []event {
-	e := all[slices.IndexFunc(all, func(e event) bool { return e.heat.Hops == 2 })]
+	e := all[slices.IndexFunc(all, func(e event) bool { return e.config.Hops == 2 })]
 	e.rows = slices.DeleteFunc(slices.Clone(e.rows), func(r row) bool { return r.peer == synced })
 	return []event{e}
 }
@@ -86,8 +86,8 @@ func main() {
 	cut := flag.Duration("cut", 30*time.Second, "how long the link is away")
 	flag.Parse()
 	var err error
-	if heat := os.Getenv(workload.Variable); heat != "" {
-		err = contend(flag.Arg(0), heat)
+	if config := os.Getenv(workload.ConfigEnv); config != "" {
+		err = contend(flag.Arg(0), config)
 	} else {
 		list := events(*part, *cut)
 		if *short {
@@ -112,17 +112,17 @@ func compare(nodes string, rounds int, events []event) error {
 				field = append(field, r.peer)
 			}
 		}
-		results := map[string][]workload.Figures{}
+		results := map[string][]workload.Results{}
 		for _, who := range slices.Repeat(field, rounds) {
 			cmd := exec.Command(os.Args[0], who)
 			if who == ours {
 				cmd = exec.Command(nodes, "-test.run", "^TestHeat$")
 			}
-			figures, err := start(cmd, e.heat)
+			result, err := start(cmd, e.config)
 			if err != nil {
 				return fmt.Errorf("%s, %s: %w", e.title, who, err)
 			}
-			results[who] = append(results[who], figures)
+			results[who] = append(results[who], result)
 		}
 		for _, r := range e.rows {
 			we, they := values(results[ours], r.figure), values(results[r.peer], r.figure)
@@ -140,43 +140,43 @@ func compare(nodes string, rounds int, events []event) error {
 }
 
 // start performs one benchmark run in its own process and temporary directory.
-func start(cmd *exec.Cmd, heat workload.Heat) (figures workload.Figures, err error) {
-	text, err := json.Marshal(heat)
+func start(cmd *exec.Cmd, config workload.RunConfig) (result workload.Results, err error) {
+	text, err := json.Marshal(config)
 	if err != nil {
 		return nil, err
 	}
-	dir, err := os.MkdirTemp("", "heat")
+	dir, err := os.MkdirTemp("", "config")
 	if err != nil {
 		return nil, err
 	}
-	cmd.Env, cmd.Stderr = append(os.Environ(), workload.Variable+"="+string(text), "TMPDIR="+dir), os.Stderr
+	cmd.Env, cmd.Stderr = append(os.Environ(), workload.ConfigEnv+"="+string(text), "TMPDIR="+dir), os.Stderr
 	out, err := cmd.Output()
 	if err = errors.Join(err, os.RemoveAll(dir)); err != nil {
 		return nil, fmt.Errorf("%w: %s", err, out)
 	}
-	err = json.NewDecoder(bytes.NewReader(out)).Decode(&figures)
-	return figures, err
+	err = json.NewDecoder(bytes.NewReader(out)).Decode(&result)
+	return result, err
 }
 
-// contend runs the workload in this process, on the peer system named by who. text is the workload.Heat as JSON.
+// contend runs the workload in this process, on the peer system named by who. text is the workload.RunConfig as JSON.
 func contend(who, text string) error {
-	var heat workload.Heat
-	err := json.Unmarshal([]byte(text), &heat)
+	var config workload.RunConfig
+	err := json.Unmarshal([]byte(text), &config)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()
-	var figures workload.Figures
+	var result workload.Results
 	if who == etcd {
-		figures, err = runEtcd(ctx, heat)
+		result, err = runEtcd(ctx, config)
 	} else {
-		figures, err = runJetStream(ctx, heat, who)
+		result, err = runJetStream(ctx, config, who)
 	}
-	return errors.Join(err, json.NewEncoder(os.Stdout).Encode(figures))
+	return errors.Join(err, json.NewEncoder(os.Stdout).Encode(result))
 }
 
-func values(all []workload.Figures, name string) (list []float64) {
+func values(all []workload.Results, name string) (list []float64) {
 	for _, f := range all {
 		list = append(list, f[name])
 	}

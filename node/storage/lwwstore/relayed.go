@@ -8,8 +8,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// bucketRelayed holds a note (relay metadata) for each row of another site, under the row's key. Earlier releases do
-// not update this bucket, so a note is valid only for the change number that it names.
+// bucketRelayed holds a relayInfo for each row of another site, under the row's key. Earlier releases do
+// not update this bucket, so a relayInfo is valid only for the change number that it names.
 const bucketRelayed = "relayed"
 
 // These quotas cover all items of one child and its subtree, including proofs. A child gains no space by inventing
@@ -63,7 +63,7 @@ func (s *Store) childOf(origin identity.Site) identity.Site {
 	return origin
 }
 
-// newRelayInfo returns the note for a new row, or nil for a row of this site. It also reports whether the row fits in the
+// newRelayInfo returns the relayInfo for a new row, or nil for a row of this site. It also reports whether the row fits in the
 // child's quota.
 func (s *Store) newRelayInfo(t tables, e entry, k []byte, r row) (n relayInfo, fits bool) {
 	if e.origin == s.cfg.Site {
@@ -88,7 +88,7 @@ func (s *Store) newRelayInfo(t tables, e entry, k []byte, r row) (n relayInfo, f
 	return n, size <= 0 || t.sum(subtreeCounter(child))+size <= quota>>s.quotaShift
 }
 
-// replaceRelayInfo replaces the note of a row, or removes it if n is nil.
+// replaceRelayInfo replaces the relayInfo of a row, or removes it if n is nil.
 func (t tables) replaceRelayInfo(k []byte, n relayInfo) error {
 	old := t.loadRelayInfo(k)
 	if old == nil && n == nil {
