@@ -29,7 +29,7 @@ func (n *Node) openConsole() error {
 		WithActor: n.WithUser,
 		Console:   console.Pages(),
 		Logger:    log,
-		Platform:  n.tree.Platforms.Owner,
+		Platform:  n.tree.Hooks.Platforms.Owner,
 	}
 	if !c.Plain {
 		cfg.TLS, cfg.TLCP = n.CA.LazyTLS(), n.CA.Identity

@@ -74,7 +74,6 @@ func assemble(opt Options) *Node {
 	n.events = add(n, eventsmod.New(n.mesh, masks, n.records))
 	n.detection = add(n, detectionmod.New(n.mesh, n.tree, n.policy, n.settings, addresses))
 	n.sensor = add(n, sensormod.New(n.tree, n.policy, masks, n.settings, addresses, n.events, n.detection))
-	n.events.Raise = n.sensor.Raise
 	n.collector = add(n,
 		collectormod.New(n.mesh, n.policy, masks, n.settings, addresses, n.events, n.detection, n.sensor))
 	search := add(n, searchmod.New(n.tree, n.policy, masks, n.records, n.events))
@@ -89,21 +88,21 @@ func assemble(opt Options) *Node {
 	reports := add(n, reportmod.New(n.tree, dispatch, triage, cases))
 	add(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch))
 
-	intel := add(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, n.sensor, dispatch, masks, n.records,
+	intel := add(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, dispatch, masks, n.records,
 		triage, cases))
-	add(n, updatesmod.New(n.tree, n.policy, n.sensor, intel))
-	assets := add(n, assetsmod.New(n.policy, addresses, n.events, n.detection, n.sensor, dispatch, triage, cases))
+	add(n, updatesmod.New(n.tree, n.policy, intel))
+	assets := add(n, assetsmod.New(n.policy, addresses, n.events, n.detection, dispatch, triage, cases))
 	vulns := add(n, vulnmgmtmod.New(n.policy, addresses, n.detection, dispatch, triage, cases, intel, assets))
-	reports.Risk = vulns
-	add(n, cloudmod.New(n.records, addresses, n.events, n.detection, n.sensor, n.collector, dispatch, assets))
-	add(n, websitemod.New(n.tree, n.policy, addresses, n.sensor, intel, vulns))
+	reports.Hooks.Risk = vulns
+	add(n, cloudmod.New(n.records, addresses, n.events, n.detection, n.collector, dispatch, assets))
+	add(n, websitemod.New(n.tree, n.policy, addresses, intel, vulns))
 	files := add(n, filescanmod.New(n.policy, n.sensor))
-	data := add(n, datasecmod.New(n.policy, n.detection, n.sensor, triage, vulns))
+	data := add(n, datasecmod.New(n.policy, n.detection, triage, vulns))
 	add(n, appauditmod.New(n.policy, masks, n.records, n.detection, search, dispatch, cases, assets, data))
 	add(n, agentmod.New())
-	hosts := add(n, hostsmod.New(n.mesh, n.tree, n.sensor, n.collector, assets, vulns, files))
-	add(n, responsemod.New(n.tree, n.policy, n.records, n.sensor, dispatch, triage, cases, hosts))
-	add(n, honeypotmod.New(n.mesh, n.sensor, dispatch, cases))
+	hosts := add(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, files))
+	add(n, responsemod.New(n.tree, n.policy, n.records, dispatch, triage, cases, hosts))
+	add(n, honeypotmod.New(n.mesh, dispatch, cases))
 	add(n, handbackmod.New(n.tree, backups, n.records, dispatch, assets, hosts))
 	n.doctor = add(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, addresses, n.detection, n.sensor,
 		n.collector, dispatch, intel, n.events, status{n}))

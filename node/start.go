@@ -81,6 +81,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 			ready = append(ready, step{"prepare the " + s.Name, s.Ready})
 		}
 	}
+	steps = append(steps, step{"connect the modules", func() error { return module.CheckHooks(n.specs()) }})
 	for _, s := range slices.Concat(steps, ready, []step{
 		{"open the console", n.openConsole}, {"open the local API", n.openAPI},
 	}) {

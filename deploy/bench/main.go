@@ -145,7 +145,7 @@ func start(cmd *exec.Cmd, config workload.RunConfig) (result workload.Results, e
 	if err != nil {
 		return nil, err
 	}
-	dir, err := os.MkdirTemp("", "config")
+	dir, err := os.MkdirTemp("", "bench")
 	if err != nil {
 		return nil, err
 	}

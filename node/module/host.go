@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/cascade/issue"
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
@@ -71,10 +72,18 @@ type Host struct {
 	// the restored one.
 	TakeOver []func(ctx context.Context, from, to string) error
 
+	// Alerts is set by the sensor module. Modules that open earlier may use it once their services run.
+	Alerts AlertSink
+
 	// These fields are set by the accounts module, which opens after the site layer and the ledger's reader.
 	Users    *user.Service
 	Recorder *audit.Recorder
 	CA       *ca.Authority // issues certificates for browsers and log senders
+}
+
+// AlertSink takes alerts that come from neither packets nor logs, applies the suppressions and sends them to the ledger.
+type AlertSink interface {
+	Raise(*alert.Alert)
 }
 
 // Table returns a handle to the named ledger table.

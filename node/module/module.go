@@ -2,7 +2,7 @@
 //
 // A feature's service package holds its logic. Its sub-package <name>mod has a constructor that takes the modules it
 // depends on, and a Spec with its tables, routes and commands. node/modules.go lists them all. A module never imports a
-// later one: where it needs something from it, it exports a field that the later module's constructor sets.
+// later one: where it needs something from it, it has a field in its Hooks struct, which the later module sets.
 package module
 
 import (
@@ -29,6 +29,8 @@ type Spec struct {
 	Tables   []Table
 	Routes   func(*api.Router)
 	Commands func() []command.Command
+	// Hooks points to the struct of dependencies that later modules provide; see [CheckHooks].
+	Hooks any
 
 	// Enter is called at the very start of every process. It does not return if the process is a sandboxed child of
 	// this module.

@@ -151,7 +151,7 @@ func TestPlatformsCannotHarmOrSpeakForEachOther(t *testing.T) {
 		n1 := s.add("440100", "n1", "")
 		n2 := n1.peer("n2")
 		n2.ready()
-		g := n2.node.tree.Platforms // the platforms call n2, people ask at n1
+		g := n2.node.tree.Hooks.Platforms // the platforms call n2, people ask at n1
 		join := func(code string) string {
 			r := thirdparty.Registration{Invitation: sure(g.Invite(ctx, code, code)), Nonce: "one"}
 			token := sure(g.Register(ctx, r))
@@ -228,7 +228,7 @@ func TestPlatformsCannotHarmOrSpeakForEachOther(t *testing.T) {
 			t.Errorf("in the tree: %+v", c)
 		}
 
-		refused("revoking", n1.node.tree.Platforms.Revoke(ctx, "440115"), wire.CodeOK)
+		refused("revoking", n1.node.tree.Hooks.Platforms.Revoke(ctx, "440115"), wire.CodeOK)
 		if _, err := good.Upload(ctx, 2, one); !errors.Is(err, thirdparty.ErrUnknown) || !errors.Is(<-ended, thirdparty.ErrUnknown) {
 			t.Errorf("calls under way outlive the revocation: %v", err)
 		}

@@ -36,7 +36,7 @@ type simPlatform struct {
 }
 
 func (d *simDesk) platform(code string) simPlatform {
-	ctx, g := d.n.s.t.Context(), d.n.node.tree.Platforms
+	ctx, g := d.n.s.t.Context(), d.n.node.tree.Hooks.Platforms
 	return simPlatform{d, sure(g.Register(ctx, thirdparty.Registration{Invitation: sure(g.Invite(ctx, code, code)), Nonce: "one"}))}
 }
 

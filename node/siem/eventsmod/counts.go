@@ -168,7 +168,7 @@ func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64
 // events lost in it.
 func (m *Module) raiseLoss(c *classCounts, rule string, n uint64, hours ...string) {
 	m.Log.Error("the event store has lost events: run fengsui store verify", "class", c.name, "events", n)
-	if m.Raise == nil {
+	if m.Alerts == nil {
 		return
 	}
 	chinese := [...]string{event.ClassTraffic: "流量事件", event.ClassLog: "日志", event.ClassAlert: "告警"}[c.class]
@@ -176,7 +176,7 @@ func (m *Module) raiseLoss(c *classCounts, rule string, n uint64, hours ...strin
 	if len(hours) > 0 {
 		metadata["lost_hours"] = hours
 	}
-	m.Raise(&alert.Alert{
+	m.Alerts.Raise(&alert.Alert{
 		Detector: alert.Collection,
 		Rule:     rule,
 		Class:    "Stored events lost",

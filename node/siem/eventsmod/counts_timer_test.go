@@ -56,11 +56,11 @@ func (n *countedNode) restart() {
 	}
 	m := &Module{Host: &module.Host{Log: slog.New(slog.DiscardHandler)}, eventCounts: []*classCounts{c}}
 	ctx, cancel := context.WithCancel(n.t.Context())
-	m.Raise = func(a *alert.Alert) {
+	m.Alerts = alertFunc(func(a *alert.Alert) {
 		if ctx.Err() == nil { // the sensor stops first
 			n.change(func() { n.alerts = append(n.alerts, a) })
 		}
-	}
+	})
 	var running sync.WaitGroup
 	running.Go(func() { m.watchCounts(ctx, n.states, n.mark) })
 	n.m, n.stop = m, func() { cancel(); running.Wait() }
@@ -215,3 +215,8 @@ func TestLogsThatTheEngineDropsAreRaisedOnce(t *testing.T) {
 		n.after(2*time.Hour, "")
 	})
 }
+
+// alertFunc makes a function a module.AlertSink.
+type alertFunc func(*alert.Alert)
+
+func (f alertFunc) Raise(a *alert.Alert) { f(a) }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/analyze/alert"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
@@ -36,7 +35,6 @@ type Module struct {
 	nodes  *victorialogs.Replicated // nil without storage nodes
 	refill *refill.Service          // nil without storage nodes
 
-	Raise       func(*alert.Alert) // set by the node, because the sensor module opens later
 	eventCounts []*classCounts
 }
 

@@ -60,7 +60,7 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 	var gathered, reportedAt time.Time
 	for pause := time.Second; task.Sleep(ctx, pause); {
 		began := time.Now()
-		own := sitehealth.Merge(t.NodeHealth(ctx))
+		own := sitehealth.Merge(t.Hooks.NodeHealth(ctx))
 		t.health.node.Store(sampleOf(own))
 		pause = min(max(healthInterval, 20*time.Since(began)), healthIntervalMax)
 		leaderless := t.isLeaderless()

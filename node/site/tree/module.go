@@ -46,16 +46,7 @@ type Tree struct {
 	Signatures *attest.Service
 	SignsEarly atomic.Bool // for tests: as if the node had run for a day
 
-	// Set by later modules.
-	Platforms *thirdparty.Gateway
-	Searcher  query.Searcher                           // answers queries; a module may wrap the current value
-	Throttle  func(context.Context, net.Conn) net.Conn // limits bulk transfers to the parent
-	Role      func() string                            // returns the role that this node gossips to the others
-	Vitals    func() api.Vitals
-	KeptBlob  func(blob.Ref) []byte // a blob that a module holds, or nil
-
-	NodeHealth func(context.Context) *wire.SiteHealth // this node's part of the site's health
-	Holdings   func() *wire.Holdings                  // see query.HubConfig
+	Hooks Hooks
 
 	health   healthReports
 	upload   *upload.Server
@@ -69,17 +60,38 @@ type Tree struct {
 	serving sync.WaitGroup
 }
 
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// thirdpartymod sets this.
+	Platforms *thirdparty.Gateway
+
+	// searchmod sets these.
+	Searcher query.Searcher        // answers queries; triagemod and policymod wrap it
+	Holdings func() *wire.Holdings // see query.HubConfig
+
+	// sensormod sets this.
+	Throttle func(context.Context, net.Conn) net.Conn // limits bulk transfers to the parent
+
+	// threatintelmod sets this.
+	KeptBlob func(blob.Ref) []byte // returns a blob that the module holds, or nil
+
+	// doctormod sets these.
+	Role       func() string // returns the role that this node gossips to the others
+	Vitals     func() api.Vitals
+	NodeHealth func(context.Context) *wire.SiteHealth // this node's part of the site's health
+}
+
 // New returns the module, not yet open.
 func New(mesh *mesh.Mesh) *Tree {
 	t := &Tree{mesh: mesh}
 	t.uplinks = map[link.Kind]Uplink{}
-	t.KeptBlob = func(blob.Ref) []byte { return nil }
+	t.Hooks.KeptBlob = func(blob.Ref) []byte { return nil }
 	return t
 }
 
 // Spec implements module.Module.
 func (t *Tree) Spec() module.Spec {
-	return module.Spec{Name: "cascade", Open: t.open}
+	return module.Spec{Name: "cascade", Hooks: &t.Hooks, Open: t.open}
 }
 
 func (t *Tree) open(h *module.Host) error {
@@ -90,7 +102,7 @@ func (t *Tree) open(h *module.Host) error {
 	}
 	health := func() []byte { return t.health.node.Load().ifFresh().encoded }
 	t.Serve(link.KindMember,
-		(&membership.Handler{Join: t.admitNode, Site: t.siteStateFor, Vitals: t.Vitals, Health: health}).Serve)
+		(&membership.Handler{Join: t.admitNode, Site: t.siteStateFor, Vitals: t.Hooks.Vitals, Health: health}).Serve)
 	t.Lifecycle.Add(
 		lifecycle.Service{
 			Name:   "cascade",

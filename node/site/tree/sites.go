@@ -163,7 +163,7 @@ func (t *Tree) ChildCodes() (list []identity.Site, _ error) {
 
 // checkNoPlatformOverlap refuses a child's site code under which the child could speak for a third-party platform.
 func (t *Tree) checkNoPlatformOverlap(site identity.Site) error {
-	all, err := t.Platforms.Platforms()
+	all, err := t.Hooks.Platforms.Platforms()
 	for _, p := range all {
 		if p.Overlaps(site) {
 			return api.Problemf(api.CodeConflict, "revoke that first: fengsui platform revoke",

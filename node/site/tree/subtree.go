@@ -76,7 +76,7 @@ type lateSearcher struct{ t *Tree }
 func (s lateSearcher) Search(
 	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
 ) (uint64, *wire.Figures, error) {
-	return s.t.Searcher.Search(ctx, q, found)
+	return s.t.Hooks.Searcher.Search(ctx, q, found)
 }
 
 func (t *Tree) runObservationSync(ctx context.Context) error {

@@ -89,10 +89,10 @@ func (t *Tree) openServers() error {
 		Forward:  t.forwardQuery,
 		Others:   t.otherEventNodes,
 		Logger:   log,
-		Holdings: func() *wire.Holdings { return t.Holdings() },
+		Holdings: func() *wire.Holdings { return t.Hooks.Holdings() },
 		Searcher: lateSearcher{t},
 		Living:   t.aliveNodes,
-		Foreign:  func(child identity.Site) query.Searcher { return t.Platforms.Searcher(child) },
+		Foreign:  func(child identity.Site) query.Searcher { return t.Hooks.Platforms.Searcher(child) },
 	})
 	if err != nil {
 		return err
@@ -179,7 +179,7 @@ func (t *Tree) run(ctx context.Context) error {
 		"chart":  t.Planner.Run,
 		"roll":   func(ctx context.Context) error { t.removeRevokedNodes(ctx); return nil },
 
-		"platforms": t.Platforms.Run,
+		"platforms": t.Hooks.Platforms.Run,
 		"shelves":   t.runObservationSync,
 	} {
 		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, name, run) }) // always nil

@@ -212,7 +212,7 @@ func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Conte
 				last.set(s)
 			}
 			if kind == link.KindUpload || kind == link.KindObservations {
-				return t.Throttle(ctx, s), nil // only bulk data is throttled
+				return t.Hooks.Throttle(ctx, s), nil // only bulk data is throttled
 			}
 			return s, nil
 		}
@@ -413,7 +413,7 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 			}
 		}
 		if meta, role := t.mesh.MetaOf(t.Config.Node),
-			t.Role(); meta.Cut != cut || meta.Role != role || meta.Signs != t.isSigning() {
+			t.Hooks.Role(); meta.Cut != cut || meta.Role != role || meta.Signs != t.isSigning() {
 			meta.Cut = cut
 			meta.Role = role
 			meta.Signs = t.isSigning()

@@ -96,7 +96,7 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 // locateChild lists the other nodes of this site that an online child may be connected to, starting with the one that
 // receives its heartbeat. When a child's link moves, its open sessions stay at the old node.
 func (t *Tree) locateChild(child identity.Site) []string {
-	node := t.Platforms.ConnectedNode(child)
+	node := t.Hooks.Platforms.ConnectedNode(child)
 	_ = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		m, err := register.MemberOf(b, wire.PurposeSite, child, "")
 		if m.GetLink().GetOnline() {
@@ -117,7 +117,7 @@ func (t *Tree) locateChild(child identity.Site) []string {
 // Subtree returns the summary of this site and all sites below it.
 func (t *Tree) Subtree() (sum *wire.Summary, err error) {
 	self := t.ownState()
-	thirdParty, err := t.Platforms.Sites()
+	thirdParty, err := t.Hooks.Platforms.Sites()
 	if err != nil {
 		return nil, err
 	}
@@ -146,7 +146,7 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 		}
 		nodes[s.GetSite()] = list
 	}
-	platforms, err := t.Platforms.Platforms()
+	platforms, err := t.Hooks.Platforms.Platforms()
 	if err != nil {
 		return nil, err
 	}

@@ -56,7 +56,7 @@ func New(
 		assets:    assets,
 		data:      data,
 	}
-	m.assets.SystemAt = func(a netip.Addr) string { return m.svc.SystemAt(a) }
+	m.assets.Hooks.SystemAt = func(a netip.Addr) string { return m.svc.SystemAt(a) }
 	return m
 }
 

@@ -19,7 +19,6 @@ import (
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/eventsmod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -33,42 +32,47 @@ type Module struct {
 	enrich    *enrichmod.Module
 	events    *eventsmod.Module
 	detection *detectionmod.Module
-	sensor    *sensormod.Module
 	dispatch  *dispatchmod.Module
 	triage    *triagemod.Module
 	cases     *casesmod.Module
 
 	Service *assets.Service
 
-	// Set by later modules.
-	Survey    vuln.Intake
-	KeyPeriod func() bool
-	// count and worst level of an address's vulnerabilities
+	Hooks Hooks
+}
+
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// vulnmgmtmod sets these.
+	Survey    vuln.Intake // takes the findings of a scan
+	KeyPeriod func() bool // reports whether the site is in a period of heightened protection
+	// Vulnerabilities returns the count and the worst level of an address's vulnerabilities.
 	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
-	SystemAt        func(netip.Addr) string
+
+	// appauditmod sets this.
+	SystemAt func(netip.Addr) string // returns the business system at an address
 }
 
 // New returns the module, not yet open.
 func New(
-	policy *policymod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, sensor *sensormod.Module,
+	policy *policymod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, 
 	dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module,
 ) *Module {
 	m := &Module{
 		enrich:    enrich,
 		events:    events,
 		detection: detection,
-		sensor:    sensor,
 		dispatch:  dispatch,
 		triage:    triage,
 		cases:     cases,
 	}
-	policy.Registered = m.registered
+	policy.Hooks.Registered = m.registered
 	return m
 }
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "assets", Routes: m.routes, Commands: commands, Open: m.open}
+	return module.Spec{Name: "assets", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open}
 }
 
 func (m *Module) open(h *module.Host) error {
@@ -93,12 +97,12 @@ func (m *Module) open(h *module.Host) error {
 		ExternalAddressesMax: m.Limits.Value(limits.ExternalAddresses),
 		SightingsMax:         m.Limits.Value(limits.PendingSightings),
 		UDPOnlyMax:           m.Limits.Value(limits.UDPOnlyMachines),
-		Raise:                m.sensor.Raise,
-		System:               m.SystemAt,
+		Raise:                m.Alerts.Raise,
+		System:               m.Hooks.SystemAt,
 		Record:               m.events.Journal.Offer,
-		Survey:               m.Survey,
-		KeyPeriod:            m.KeyPeriod,
-		Vulnerabilities:      m.Vulnerabilities,
+		Survey:               m.Hooks.Survey,
+		KeyPeriod:            m.Hooks.KeyPeriod,
+		Vulnerabilities:      m.Hooks.Vulnerabilities,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},

@@ -20,7 +20,6 @@ import (
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/eventsmod"
 	"fengsui/node/siem/records/recordsmod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/soc/dispatch/dispatchmod"
 )
 
@@ -31,7 +30,6 @@ type Module struct {
 	enrich    *enrichmod.Module
 	events    *eventsmod.Module
 	detection *detectionmod.Module
-	sensor    *sensormod.Module
 	collector *collectormod.Module
 	dispatch  *dispatchmod.Module
 	assets    *assetsmod.Module
@@ -42,14 +40,13 @@ type Module struct {
 // New returns the module, not yet open.
 func New(
 	records *recordsmod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module,
-	sensor *sensormod.Module, collector *collectormod.Module, dispatch *dispatchmod.Module, assets *assetsmod.Module,
+	collector *collectormod.Module, dispatch *dispatchmod.Module, assets *assetsmod.Module,
 ) *Module {
 	return &Module{
 		records:   records,
 		enrich:    enrich,
 		events:    events,
 		detection: detection,
-		sensor:    sensor,
 		collector: collector,
 		dispatch:  dispatch,
 		assets:    assets,
@@ -78,7 +75,7 @@ func (m *Module) open(h *module.Host) error {
 		SetDetector:   func(d engine.Detector) { m.detection.Rules.Use("clouds", d) },
 		AddSightings:  m.assets.Service.AddSightings,
 		Record:        m.recordCloud,
-		Raise:         m.sensor.Raise,
+		Raise:         m.Alerts.Raise,
 		KnownMachines: func() []*asset.Machine { return m.assets.Service.Machines(m.Site) },
 		Alerts: func(ctx context.Context, since time.Time, take func(cloud.Threat, map[string][]string)) (bool, error) {
 			return sweep.Next(ctx, since, alertBatchSize, func(a *api.Alert) {

@@ -14,7 +14,6 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/detection/detectionmod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/soc/triage/triagemod"
@@ -25,7 +24,6 @@ type Module struct {
 	*module.Host
 	policy    *policymod.Module
 	detection *detectionmod.Module
-	sensor    *sensormod.Module
 	triage    *triagemod.Module
 	vulns     *vulnmgmtmod.Module
 
@@ -34,10 +32,10 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	policy *policymod.Module, detection *detectionmod.Module, sensor *sensormod.Module, triage *triagemod.Module,
+	policy *policymod.Module, detection *detectionmod.Module, triage *triagemod.Module,
 	vulns *vulnmgmtmod.Module,
 ) *Module {
-	return &Module{policy: policy, detection: detection, sensor: sensor, triage: triage, vulns: vulns}
+	return &Module{policy: policy, detection: detection, triage: triage, vulns: vulns}
 }
 
 // Spec implements module.Module.
@@ -61,7 +59,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		IsLeader:     m.Cluster.IsLeader,
 		Logger:       m.Log.With("part", "data"),
 		SetDetector:  func(tap engine.Detector) { m.detection.Rules.Use(datasec.Detector, tap) },
-		Raise:        m.sensor.Raise,
+		Raise:        m.Alerts.Raise,
 		Survey:       m.vulns.Survey,
 		EndpointsMax: m.Limits.Value(limits.APIEndpoints),
 	})

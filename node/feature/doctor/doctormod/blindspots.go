@@ -47,7 +47,7 @@ func (m *Module) runCaptureAlarm(ctx context.Context) error {
 	for task.Sleep(ctx, alarmInterval) {
 		for _, a := range alarm.Check(m.captureFacts()) {
 			m.Log.Warn("the state of capture has changed", "part", "capture", "alert", a.Msg)
-			m.sensor.Raise(a)
+			m.Alerts.Raise(a)
 		}
 	}
 	return nil

@@ -66,7 +66,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 			h.Enforcement = sitehealth.EnforcementFailing
 		}
 	}
-	impaired := m.sensor.Impaired()
+	impaired := m.sensor.Hooks.Impaired()
 	for _, s := range m.BlindSpots(ctx) {
 		switch {
 		case s.Severity == api.SeverityNote:

@@ -80,11 +80,12 @@ func New(
 		events:    events,
 		node:      node,
 	}
-	m.tree.Role, m.tree.Vitals = m.role, func() api.Vitals { return m.Service.Vitals() }
-	m.tree.NodeHealth = m.nodeHealth
-	m.sensor.Hints = m.replayHints
-	m.collector.Notifies = m.dispatch.CanNotify
-	m.sensor.Impaired = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
+	m.tree.Hooks.Role = m.role
+	m.tree.Hooks.Vitals = func() api.Vitals { return m.Service.Vitals() }
+	m.tree.Hooks.NodeHealth = m.nodeHealth
+	m.sensor.Hooks.Hints = m.replayHints
+	m.collector.Hooks.Notifies = m.dispatch.CanNotify
+	m.sensor.Hooks.Impaired = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
 	return m
 }
 

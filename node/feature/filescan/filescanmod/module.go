@@ -31,7 +31,7 @@ type Module struct {
 // New returns the module, not yet open.
 func New(policy *policymod.Module, sensor *sensormod.Module) *Module {
 	m := &Module{policy: policy, sensor: sensor}
-	m.sensor.ScanFiles = func(c *file.Config, keep *file.StoreConfig) {
+	m.sensor.Hooks.ScanFiles = func(c *file.Config, keep *file.StoreConfig) {
 		c.Wanted = dissect.Worth
 		keep.Kept = m.offerStoredFile
 		keep.FileBytesMax = filescan.BytesMax
@@ -48,7 +48,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
 	m.Service, err = filescan.New(filescan.Config{
 		Observations: m.Observations,
-		Raise:        m.sensor.Raise,
+		Raise:        m.Alerts.Raise,
 		Traffic:      m.Config.Files.Judge,
 		Logger:       m.Log.With("part", "files"),
 	})

@@ -67,7 +67,7 @@ func (m *Module) open(h *module.Host) error {
 		RevokePlatform: m.revokePlatform,
 		RevokeHost:     m.revokeHost,
 	}
-	m.backups.Uplink = m.svc.Uplink
+	m.backups.Hooks.Uplink = m.svc.Uplink
 	m.backups.HandleRequest(handback.AskRecords,
 		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 			m.Settle(ctx)
@@ -122,10 +122,10 @@ func (m *Module) revokeSite(ctx context.Context, code, reason string, restored t
 }
 
 func (m *Module) revokePlatform(ctx context.Context, code, _ string, _ time.Time) (bool, error) {
-	all, err := m.tree.Platforms.Platforms()
+	all, err := m.tree.Hooks.Platforms.Platforms()
 	for _, p := range all {
 		if p.Site.String() == code && p.State != thirdparty.Revoked {
-			return true, m.tree.Platforms.Revoke(ctx, p.Site)
+			return true, m.tree.Hooks.Platforms.Revoke(ctx, p.Site)
 		}
 	}
 	return false, err

@@ -10,7 +10,6 @@ import (
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/mesh"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -20,7 +19,6 @@ import (
 type Module struct {
 	*module.Host
 	mesh     *mesh.Mesh
-	sensor   *sensormod.Module
 	dispatch *dispatchmod.Module
 	cases    *casesmod.Module
 
@@ -28,8 +26,8 @@ type Module struct {
 }
 
 // New returns the module, not yet open.
-func New(mesh *mesh.Mesh, sensor *sensormod.Module, dispatch *dispatchmod.Module, cases *casesmod.Module) *Module {
-	return &Module{mesh: mesh, sensor: sensor, dispatch: dispatch, cases: cases}
+func New(mesh *mesh.Mesh, dispatch *dispatchmod.Module, cases *casesmod.Module) *Module {
+	return &Module{mesh: mesh, dispatch: dispatch, cases: cases}
 }
 
 // Spec implements module.Module.
@@ -48,7 +46,7 @@ func (m *Module) open(h *module.Host) error {
 		Memory:       childMemoryBytes,
 		IsLeader:     m.Cluster.IsLeader,
 		LookupAsset:  m.dispatch.LookupAddress,
-		Raise:        m.sensor.Raise,
+		Raise:        m.Alerts.Raise,
 		Notify:       m.dispatch.Service.Notifier.Send,
 		Logger:       m.Log.With("part", "decoys"),
 		Nodes: func() map[string]bool {

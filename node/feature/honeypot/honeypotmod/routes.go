@@ -28,15 +28,15 @@ func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesP
 		ID     string `path:"id" maxLength:"64"`
 		Format string `query:"format" enum:"pdf,docx" default:"pdf"`
 	}
-	casesmod.HandleAsMember(s, engine, tag, api.Operation{
+	api.HandleStored(s, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteHoneypots,
 		ID:      "decoys",
 		Need:    user.RightAlerts,
 		Summary: "The site's decoys",
 	},
-		func(context.Context, cases.Caller, *api.NoInput) ([]honeypot.Honeypot, error) { return svc.Honeypots() })
-	casesmod.HandleAsMember(s, engine, tag, api.Operation{
+		func(context.Context, *api.NoInput) ([]honeypot.Honeypot, error) { return svc.Honeypots() })
+	api.HandleStored(s, tag, api.Operation{
 		Method:          "POST",
 		Path:            RouteHoneypots,
 		ID:              "set-decoy",
@@ -44,55 +44,55 @@ func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesP
 		NeedsRecentAuth: true,
 		Summary:         "Set a decoy out, or change it",
 	},
-		func(ctx context.Context, _ cases.Caller, in *api.Body[honeypot.Honeypot]) (struct{}, error) {
+		func(ctx context.Context, in *api.Body[honeypot.Honeypot]) (struct{}, error) {
 			return struct{}{}, svc.Set(ctx, in.Body)
 		})
-	casesmod.HandleAsMember(s, engine, tag, api.Operation{
+	api.HandleStored(s, tag, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteHoneypot,
 		ID:      "remove-decoy",
 		Need:    user.RightIssue,
 		Summary: "Take a decoy in",
 	},
-		func(ctx context.Context, _ cases.Caller, in *api.PathName) (struct{}, error) {
+		func(ctx context.Context, in *api.PathName) (struct{}, error) {
 			return struct{}{}, svc.Remove(ctx, in.ID)
 		})
-	casesmod.HandleAsMember(s, engine, tag, api.Operation{
+	api.HandleStored(s, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteHoneypotConnections,
 		ID:      "decoy-touches",
 		Need:    user.RightAlerts,
 		Summary: "Who has touched a decoy, the newest first",
 	},
-		func(_ context.Context, _ cases.Caller, in *honeypot.Filter) ([]honeypot.Connection, error) {
+		func(_ context.Context, in *honeypot.Filter) ([]honeypot.Connection, error) {
 			return svc.Connections(*in)
 		})
-	casesmod.HandleAsMember(s, engine, tag, api.Operation{
+	api.HandleStored(s, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteHoneypotConnection,
 		ID:      "decoy-touch",
 		Need:    user.RightAlerts,
 		Summary: "A touch with its transcript",
 	},
-		func(_ context.Context, _ cases.Caller, in *api.PathName) (honeypot.Connection, error) {
+		func(_ context.Context, in *api.PathName) (honeypot.Connection, error) {
 			return svc.Connection(in.ID)
 		})
-	casesmod.HandleAsMember(s, engine, tag, api.Operation{
+	api.HandleStored(s, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteHoneypotReports,
 		ID:      "decoy-reports",
 		Need:    user.RightAlerts,
 		Summary: "The reports of seven days",
 	},
-		func(context.Context, cases.Caller, *api.NoInput) ([]honeypot.Report, error) { return svc.Reports() })
-	casesmod.HandleAsMember(s, engine, tag, api.Operation{
+		func(context.Context, *api.NoInput) ([]honeypot.Report, error) { return svc.Reports() })
+	api.HandleStored(s, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteHoneypotReport,
 		ID:      "decoy-report",
 		Need:    user.RightAlerts,
 		Summary: `One by its first day, or "current"`,
 	},
-		func(_ context.Context, _ cases.Caller, in *api.PathName) (*honeypot.Report, error) {
+		func(_ context.Context, in *api.PathName) (*honeypot.Report, error) {
 			return svc.Report(in.ID)
 		})
 	casesmod.HandleFile(s, engine, api.Operation{

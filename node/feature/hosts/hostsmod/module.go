@@ -20,7 +20,6 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/collector/collectormod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/tree"
 )
@@ -30,7 +29,6 @@ type Module struct {
 	*module.Host
 	mesh      *mesh.Mesh
 	tree      *tree.Tree
-	sensor    *sensormod.Module
 	collector *collectormod.Module
 	assets    *assetsmod.Module
 	vulns     *vulnmgmtmod.Module
@@ -41,13 +39,12 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	mesh *mesh.Mesh, tree *tree.Tree, sensor *sensormod.Module, collector *collectormod.Module,
+	mesh *mesh.Mesh, tree *tree.Tree, collector *collectormod.Module,
 	assets *assetsmod.Module, vulns *vulnmgmtmod.Module, files *filescanmod.Module,
 ) *Module {
 	return &Module{
 		mesh:      mesh,
 		tree:      tree,
-		sensor:    sensor,
 		collector: collector,
 		assets:    assets,
 		vulns:     vulns,
@@ -70,7 +67,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		Blobs:        m.tree.Blobs,
 		Authority:    m.Cred,
 		IsLeader:     m.Cluster.IsLeader,
-		Raise:        m.sensor.Raise,
+		Raise:        m.Alerts.Raise,
 		Survey:       m.vulns.Survey,
 		Sighted:      m.assets.Service.AddSightings,
 		Logger:       log,

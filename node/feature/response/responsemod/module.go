@@ -23,7 +23,6 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/records/recordsmod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
@@ -41,7 +40,6 @@ type Module struct {
 	tree     *tree.Tree
 	policy   *policymod.Module
 	records  *recordsmod.Module
-	sensor   *sensormod.Module
 	dispatch *dispatchmod.Module
 	triage   *triagemod.Module
 	cases    *casesmod.Module
@@ -52,14 +50,13 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module, sensor *sensormod.Module, dispatch *dispatchmod.Module,
+	tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module, dispatch *dispatchmod.Module,
 	triage *triagemod.Module, cases *casesmod.Module, hosts *hostsmod.Module,
 ) *Module {
 	return &Module{
 		tree:     tree,
 		policy:   policy,
 		records:  records,
-		sensor:   sensor,
 		dispatch: dispatch,
 		triage:   triage,
 		cases:    cases,
@@ -95,7 +92,7 @@ func (m *Module) open(h *module.Host) error {
 		UnitAt:    func(address string) string { return m.dispatch.Service.Asset(m.Site, address).Unit },
 		HasHolder: m.dispatch.Service.HasHolder,
 		Audit:     m.auditAct,
-		Raise:     m.sensor.Raise,
+		Raise:     m.Alerts.Raise,
 		Notify:    m.dispatch.Service.Notifier.Send,
 	})
 	m.Counter("fengsui_linkage_acts_total", "Acts that a device has shown to be in force.", m.svc.Done.Load)

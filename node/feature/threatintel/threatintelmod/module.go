@@ -9,8 +9,6 @@ import (
 
 	"fengsui/analyze/engine"
 	"fengsui/cascade/blob"
-	"fengsui/cascade/issue"
-	"fengsui/cascade/wire"
 	"fengsui/node/api"
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/feature/threatintel/sharing"
@@ -22,7 +20,6 @@ import (
 	"fengsui/node/siem/eventsmod"
 	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records/recordsmod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/cases/casesmod"
@@ -37,7 +34,6 @@ type Module struct {
 	policy    *policymod.Module
 	events    *eventsmod.Module
 	detection *detectionmod.Module
-	sensor    *sensormod.Module
 	dispatch  *dispatchmod.Module
 	masking   *maskingmod.Module
 	records   *recordsmod.Module
@@ -52,7 +48,7 @@ type Module struct {
 // New returns the module, not yet open.
 func New(
 	tree *tree.Tree, policy *policymod.Module, events *eventsmod.Module, detection *detectionmod.Module,
-	sensor *sensormod.Module, dispatch *dispatchmod.Module,
+	dispatch *dispatchmod.Module,
 	masking *maskingmod.Module, records *recordsmod.Module, triage *triagemod.Module, cases *casesmod.Module,
 ) *Module {
 	m := &Module{
@@ -60,14 +56,13 @@ func New(
 		policy:    policy,
 		events:    events,
 		detection: detection,
-		sensor:    sensor,
 		dispatch:  dispatch,
 		masking:   masking,
 		records:   records,
 		triage:    triage,
 		cases:     cases,
 	}
-	m.tree.KeptBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
+	m.tree.Hooks.KeptBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
 	return m
 }
 
@@ -97,11 +92,9 @@ func (m *Module) open(h *module.Host) (err error) {
 		LeaderChanged: m.Cluster.LeaderWatch,
 		Report:        m.policy.Reporter.Report,
 		Fetch:         m.fetchBlob,
-		Issue: func(ctx context.Context, d issue.Draft) (*wire.Document, error) {
-			return m.tree.Publisher.Issue(ctx, d)
-		},
+		Issue: m.policy.IssueDraft,
 		Use:       func(d engine.Detector) { rules.Use("library", d) },
-		Raise:     m.sensor.Raise,
+		Raise:     m.Alerts.Raise,
 		Own:       m.ownValues,
 		Directory: m.dispatch.Service.Directory.View,
 		Notify:    m.dispatch.Service.Notifier.Send,

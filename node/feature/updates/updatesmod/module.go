@@ -11,7 +11,6 @@ import (
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
 )
@@ -21,15 +20,14 @@ type Module struct {
 	*module.Host
 	tree   *tree.Tree
 	policy *policymod.Module
-	sensor *sensormod.Module
 	intel  *threatintelmod.Module
 
 	Service *updates.Service
 }
 
 // New returns the module, not yet open.
-func New(tree *tree.Tree, policy *policymod.Module, sensor *sensormod.Module, intel *threatintelmod.Module) *Module {
-	return &Module{tree: tree, policy: policy, sensor: sensor, intel: intel}
+func New(tree *tree.Tree, policy *policymod.Module, intel *threatintelmod.Module) *Module {
+	return &Module{tree: tree, policy: policy, intel: intel}
 }
 
 // Spec implements module.Module.
@@ -44,7 +42,7 @@ func (m *Module) open(h *module.Host) error {
 		Policies: policyAdapter{m},
 		Import:   m.intel.Service.Import,
 		IsLeader: m.Cluster.IsLeader,
-		Raise:    m.sensor.Raise,
+		Raise:    m.Alerts.Raise,
 		Logger:   m.Log.With("part", "updates"),
 	})
 	m.Lifecycle.Add(lifecycle.Service{

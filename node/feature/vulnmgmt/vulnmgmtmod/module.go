@@ -63,8 +63,9 @@ func New(
 		intel:     intel,
 		assets:    assets,
 	}
-	m.assets.Survey, m.assets.KeyPeriod = m.Survey, m.KeyPeriod
-	m.assets.Vulnerabilities = func(site identity.Site, a netip.Addr) (count, level int) { return m.svc.Worst(site, a) }
+	m.assets.Hooks.Survey = m.Survey
+	m.assets.Hooks.KeyPeriod = m.KeyPeriod
+	m.assets.Hooks.Vulnerabilities = func(site identity.Site, a netip.Addr) (count, level int) { return m.svc.Worst(site, a) }
 	return m
 }
 

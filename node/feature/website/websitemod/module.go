@@ -3,15 +3,11 @@ package websitemod
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"fengsui/analyze/intel/claim"
-	"fengsui/cascade/issue"
-	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/feature/scanpermit"
@@ -25,11 +21,9 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/enrich/enrichmod"
-	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
-	"fengsui/node/storage/docstore"
 )
 
 // Module implements module.Module.
@@ -38,7 +32,6 @@ type Module struct {
 	tree   *tree.Tree
 	policy *policymod.Module
 	enrich *enrichmod.Module
-	sensor *sensormod.Module
 	intel  *threatintelmod.Module
 	vulns  *vulnmgmtmod.Module
 
@@ -47,10 +40,10 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	tree *tree.Tree, policy *policymod.Module, enrich *enrichmod.Module, sensor *sensormod.Module,
+	tree *tree.Tree, policy *policymod.Module, enrich *enrichmod.Module, 
 	intel *threatintelmod.Module, vulns *vulnmgmtmod.Module,
 ) *Module {
-	m := &Module{tree: tree, policy: policy, enrich: enrich, sensor: sensor, intel: intel, vulns: vulns}
+	m := &Module{tree: tree, policy: policy, enrich: enrich, intel: intel, vulns: vulns}
 	m.intel.OwnValueSources = append(m.intel.OwnValueSources, m.monitoredURLs)
 	return m
 }
@@ -77,7 +70,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		Allows:       permits.Allows,
 		KeyPeriod:    m.vulns.KeyPeriod,
 		Survey:       m.vulns.Survey,
-		Raise:        m.sensor.Raise,
+		Raise:        m.Alerts.Raise,
 		Logger:       m.Log.With("part", "websites"),
 	})
 	if err != nil {
@@ -135,35 +128,12 @@ func (m *Module) isKnownMalicious(url string) bool {
 	})
 }
 
-func (m *Module) versionHistory(name string) (*issue.DocumentInfo, error) {
-	return m.policy.Rollouts().Store.DocumentInfo(issue.Key{Issuer: m.Site, Kind: policy.KindWebsites, Name: name})
-}
-
 // Read implements website.Documents.
 func (m *Module) Read(name string) ([]byte, uint64, error) {
-	d, err := m.versionHistory(name)
-	if err != nil || d.Newest() == nil {
-		return nil, 0, err
-	}
-	body, err := m.policy.Rollouts().Store.Body(d.Versions[0])
-	text, errText := policy.Text(body)
-	return []byte(text), d.Newest().Version, errors.Join(err, errText)
+	return m.policy.ReadOwn(policy.KindWebsites, name)
 }
 
 // Write implements website.Documents.
 func (m *Module) Write(ctx context.Context, name string, body []byte, replaces uint64) error {
-	d, err := m.versionHistory(name)
-	if err != nil {
-		return err
-	}
-	draft := issue.Draft{Kind: policy.KindWebsites, Name: name, Body: body, Replaces: replaces, First: replaces == 0}
-	for _, target := range d.Newest().GetTargets() {
-		draft.Targets = append(draft.Targets, identity.Site(target))
-	}
-	_, err = m.tree.Publisher.Issue(ctx, draft)
-	if wire.CodeOf(err) == wire.CodeConflict {
-		m.Settle(ctx)
-		return fmt.Errorf("%w: %w", docstore.ErrChanged, err)
-	}
-	return m.policy.Rollouts().Committed(ctx, err)
+	return m.policy.ReplaceOwn(ctx, policy.KindWebsites, name, body, replaces)
 }

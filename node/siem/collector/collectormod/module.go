@@ -35,12 +35,18 @@ type Module struct {
 	detection *detectionmod.Module
 	sensor    *sensormod.Module
 
-	Notifies func() (bool, error) // reports whether an alert would notify any person; set by a later module
+	Hooks Hooks
 
 	svc      *collector.Collector
 	Packs    *MappingPacks
 	agents   agentRouter
 	failover *failover.Service
+}
+
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// doctormod sets this.
+	Notifies func() (bool, error) // reports whether an alert would notify any person
 }
 
 // New returns the module, not yet open.
@@ -62,7 +68,7 @@ func New(
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "logs", Routes: m.routes, Commands: commands, Open: m.open, Ready: m.ready}
+	return module.Spec{Name: "logs", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open, Ready: m.ready}
 }
 
 func (m *Module) open(h *module.Host) (err error) {

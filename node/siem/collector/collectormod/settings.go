@@ -115,7 +115,7 @@ func (p settingsPort) Setup() (api.Setup, error) {
 		staffed = staffed &&
 			slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.May(right) })
 	}
-	notifies, err := p.m.Notifies()
+	notifies, err := p.m.Hooks.Notifies()
 	if err != nil {
 		return api.Setup{}, err
 	}

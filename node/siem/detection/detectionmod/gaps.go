@@ -10,7 +10,7 @@ import (
 
 // raiseGap raises an alert that records a period in which the blocks were not enforced.
 func (m *Module) raiseGap(gap enforce.Gap) {
-	m.Raise(gapAlert(m.Config.Node, gap))
+	m.Alerts.Raise(gapAlert(m.Config.Node, gap))
 }
 
 func gapAlert(node string, gap enforce.Gap) *alert.Alert {

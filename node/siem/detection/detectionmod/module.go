@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"fengsui/analyze/alert"
 	"fengsui/node/api"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
@@ -40,9 +39,6 @@ type Module struct {
 	Watch        *behavior.Service
 	Builtin      *builtin.Service
 
-	// Raise is set by the sensor.
-	Raise func(*alert.Alert)
-
 	enforcer  *enforce.Enforcer
 	lists     *policy.Blocklists
 	dryRunner *dryrun.Runner // tests drafts of rules
@@ -58,8 +54,8 @@ func New(
 	enrich *enrichmod.Module,
 ) *Module {
 	m := &Module{mesh: mesh, tree: tree, policy: policy, settings: settings, enrich: enrich}
-	m.policy.Fault = m.enforcementProblem
-	m.policy.Runner = m.dryRunnerFor
+	m.policy.Hooks.Fault = m.enforcementProblem
+	m.policy.Hooks.Runner = m.dryRunnerFor
 	return m
 }
 
@@ -90,9 +86,9 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Check(policy.KindIndicators, detection.CheckIndicators)
 	m.policy.Check(policy.KindSigma, detection.CheckSigma)
 	m.policy.Check(policy.KindBuiltin, func(_ string, body []byte) error { return builtin.Check(body) })
-	m.policy.Trials = m.dryRunner
-	m.policy.BuiltinRules = m.Rules.BuiltinRules
-	m.policy.SigmaValues = m.Rules.Values
+	m.policy.Hooks.Trials = m.dryRunner
+	m.policy.Hooks.BuiltinRules = m.Rules.BuiltinRules
+	m.policy.Hooks.SigmaValues = m.Rules.Values
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:    "firewall",

@@ -21,7 +21,7 @@ type Module struct {
 // New returns the module, not yet open.
 func New(platforms *thirdpartymod.Module, policy *policymod.Module) *Module {
 	m := &Module{platforms: platforms, policy: policy}
-	m.platforms.Mask = func(e map[string]string) map[string]string { return m.Answers().Map(e) }
+	m.platforms.Hooks.Mask = func(e map[string]string) map[string]string { return m.Answers().Map(e) }
 	return m
 }
 
@@ -35,6 +35,6 @@ func (m *Module) open(h *module.Host) (err error) {
 		return err
 	}
 	m.policy.Handle(policy.KindMasking, m.Service)
-	m.policy.MaskTraffic = m.Traffic
+	m.policy.Hooks.MaskTraffic = m.Traffic
 	return nil
 }

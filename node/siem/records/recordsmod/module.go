@@ -26,7 +26,7 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(tree *tree.Tree, masking *maskingmod.Module, platforms *thirdpartymod.Module) *Module {
-	platforms.Record = alertcodec.AlertRecord
+	platforms.Hooks.Record = alertcodec.AlertRecord
 	return &Module{tree: tree, masking: masking}
 }
 

@@ -60,8 +60,8 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	m.tree.Searcher = search.Partial{Site: m.localSearcher()}
-	m.tree.Holdings = m.records.Reader.Holdings
+	m.tree.Hooks.Searcher = search.Partial{Site: m.localSearcher()}
+	m.tree.Hooks.Holdings = m.records.Reader.Holdings
 	return nil
 }
 

@@ -55,9 +55,9 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 	id, _, _ := strings.Cut(name, ".")
 	var a *api.PlacedAlert
 	missing := &evidence.MissingError{}
-	if errors.As(err, &missing) && missing.Cause == evidence.Unknown && m.AlertByID != nil {
+	if errors.As(err, &missing) && missing.Cause == evidence.Unknown && m.Hooks.AlertByID != nil {
 		record, _ := journal.ParseID(id) // the store has already validated the name
-		a, err = m.AlertByID(ctx, record)
+		a, err = m.Hooks.AlertByID(ctx, record)
 		if err != nil {
 			return nil, "", api.LedgerProblem(err)
 		}

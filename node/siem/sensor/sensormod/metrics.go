@@ -79,7 +79,7 @@ func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
 			return telemetry.Degraded, s.Name + ": " + s.Error
 		}
 	}
-	if spots := m.Impaired(); len(spots) > 0 {
+	if spots := m.Hooks.Impaired(); len(spots) > 0 {
 		return telemetry.Degraded, spots[0].Title.EN
 	}
 	return telemetry.OK, ""

@@ -44,16 +44,22 @@ type Module struct {
 	FileStore *file.Store // files extracted from traffic; nil if none are stored
 	Governor  *governor.Governor
 
-	// These hooks are set by later modules.
-	Hints     func([]pipeline.Fault) []api.BlindSpot // why a replay may have missed attacks
-	Impaired  func() []api.BlindSpot                 // why the configured sources miss packets
-	ScanFiles func(*file.Config, *file.StoreConfig)  // subscribes to stored files
+	Hooks Hooks
+}
 
-	// These hooks are set by the triage and cases modules. They protect evidence from deletion and explain why it is
-	// missing.
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// doctormod sets these.
+	Hints    func([]pipeline.Fault) []api.BlindSpot // why a replay may have missed attacks
+	Impaired func() []api.BlindSpot                 // why the configured sources miss packets
+
+	// filescanmod sets this.
+	ScanFiles func(*file.Config, *file.StoreConfig) // subscribes to stored files
+
+	// triagemod sets these. They protect evidence from deletion and explain why it is missing.
 	GroupOf        func(*api.Alert) string
 	ClosedGroups   func() (map[string]time.Time, error)
-	IncidentGroups func(context.Context) ([]string, error)
+	IncidentGroups func(context.Context) ([]string, error) // on behalf of casesmod
 	AlertByID      func(context.Context, journal.ID) (*api.PlacedAlert, error)
 }
 
@@ -71,16 +77,16 @@ func New(
 		events:    events,
 		detection: detection,
 	}
-	m.tree.Throttle = func(ctx context.Context, c net.Conn) net.Conn { return m.Governor.Bucket().Conn(ctx, c) }
-	m.detection.Raise = m.Raise
-	m.policy.Counters = m.counters
-	m.policy.Traffic = func() recent.Traffic { return m.Service.Recent() }
+	m.tree.Hooks.Throttle = func(ctx context.Context, c net.Conn) net.Conn { return m.Governor.Bucket().Conn(ctx, c) }
+	m.Alerts = m
+	m.policy.Hooks.Counters = m.counters
+	m.policy.Hooks.Traffic = func() recent.Traffic { return m.Service.Recent() }
 	return m
 }
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "sensor", Routes: m.routes, Commands: commands, Open: m.open}
+	return module.Spec{Name: "sensor", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open}
 }
 
 func (m *Module) open(h *module.Host) error {

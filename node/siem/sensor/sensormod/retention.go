@@ -59,11 +59,11 @@ func defaultEvidenceBytes(volume uint64) int64 {
 func (m *Module) decisions() (d evidence.Decisions, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), decisionsTimeout)
 	defer cancel()
-	if m.ClosedGroups != nil {
-		d.Closed, err = m.ClosedGroups()
+	if m.Hooks.ClosedGroups != nil {
+		d.Closed, err = m.Hooks.ClosedGroups()
 	}
-	if m.IncidentGroups != nil && err == nil {
-		d.Incidents, err = m.IncidentGroups(ctx)
+	if m.Hooks.IncidentGroups != nil && err == nil {
+		d.Incidents, err = m.Hooks.IncidentGroups(ctx)
 	}
 	return d, err
 }

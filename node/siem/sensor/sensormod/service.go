@@ -98,7 +98,7 @@ func (m *Module) openSensor() error {
 			j.Cover = m.masking.MaskAlert
 			return j
 		},
-		Hints:         m.Hints,
+		Hints:         m.Hooks.Hints,
 		OpenFile:      openFile,
 		OpenInterface: openInterface(m.Config.Limits.Workers),
 		Events:        m.events.Journal,
@@ -113,7 +113,7 @@ func (m *Module) openSensor() error {
 		return err
 	}
 	cfg.Background = append(cfg.Background, m.watchEvidence)
-	cfg.Group = m.GroupOf
+	cfg.Group = m.Hooks.GroupOf
 	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.Evidence()
 	m.Service, err = sensor.New(cfg)
 	return err
@@ -177,8 +177,8 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 		BytesMax: c.StoreBytes,
 		FilesMax: c.StoreFiles,
 	}
-	if c.Judge && m.ScanFiles != nil {
-		m.ScanFiles(out, &keep)
+	if c.Judge && m.Hooks.ScanFiles != nil {
+		m.Hooks.ScanFiles(out, &keep)
 	}
 	store, err := file.OpenStore(keep)
 	if err != nil {

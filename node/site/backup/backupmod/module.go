@@ -21,11 +21,16 @@ type Module struct {
 	storage *storagemod.Module
 	tree    *tree.Tree
 
-	// Uplink is set by a later module. It runs on the leader, with streams for requests to the parent (backup.Ask).
-	Uplink tree.Uplink
+	Hooks Hooks
 
 	svc   *backup.Manager
 	store *backup.Store
+}
+
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// handbackmod sets this. It runs on the leader, with streams for requests to the parent (backup.Ask).
+	Uplink tree.Uplink
 }
 
 // New returns the module, not yet open.
@@ -35,7 +40,7 @@ func New(mesh *mesh.Mesh, storage *storagemod.Module, tree *tree.Tree) *Module {
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "backups", Routes: m.routes, Commands: commands, Open: m.open}
+	return module.Spec{Name: "backups", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open}
 }
 
 func (m *Module) open(h *module.Host) error {

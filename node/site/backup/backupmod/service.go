@@ -81,7 +81,7 @@ func (m *Module) openBackups() error {
 			if err != nil {
 				return nil, err
 			}
-			return m.tree.Throttle(ctx, conn), nil
+			return m.tree.Hooks.Throttle(ctx, conn), nil
 		},
 	}
 	m.store = &backup.Store{
@@ -92,7 +92,7 @@ func (m *Module) openBackups() error {
 	m.store.Handlers = map[string]backup.Handler{}
 	m.tree.Replicate(link.KindBackup, m.store.Serve,
 		func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
-			return m.Uplink(ctx, parent, open)
+			return m.Hooks.Uplink(ctx, parent, open)
 		})
 	return nil
 }

@@ -40,22 +40,35 @@ type Module struct {
 	Reconciler *reconciler.Manager
 	Editor     *edit.Editor
 
-	// These fields are set by modules that open later.
-	Reserved     func(name string) bool // names that users may not issue manually
-	Counters     func() reconciler.Counters
-	Traffic      func() recent.Traffic
-	MaskTraffic  func(recent.Traffic) recent.Traffic
-	Fault        func(kind string) string
-	Runner       func(kind string) reconciler.Runner
-	Trials       *dryrun.Runner
-	BuiltinRules func() ([]signature.Source, []sigma.File)
-	SigmaValues  map[string][]string
-	Registered   func() (coverage.Config, error) // the assets and networks of the directory
+	Hooks Hooks
 
 	rollouts *rollout.Service
 	builders map[string]policy.Builder
 	formats  map[string]listfile.Format
 	checks   map[string]func(name string, body []byte) error
+}
+
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// detectionmod sets these.
+	Fault        func(kind string) string            // why this node does not enforce policies of a kind, or ""
+	Runner       func(kind string) reconciler.Runner // for dry runs of a kind of policy
+	Trials       *dryrun.Runner                      // tests drafts of rules
+	BuiltinRules func() ([]signature.Source, []sigma.File)
+	SigmaValues  map[string][]string // may be nil
+
+	// sensormod sets these.
+	Counters func() reconciler.Counters
+	Traffic  func() recent.Traffic // a sample for dry runs
+
+	// maskingmod sets this.
+	MaskTraffic func(recent.Traffic) recent.Traffic
+
+	// triagemod sets this.
+	Reserved func(name string) bool // names that users may not issue manually
+
+	// assetsmod sets this.
+	Registered func() (coverage.Config, error) // the assets and networks of the directory
 }
 
 // New returns the module, not yet open.
@@ -69,11 +82,12 @@ func New(tree *tree.Tree) *Module {
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "policies", Routes: m.routes, Commands: commands, Open: m.open, Ready: m.ready}
+	return module.Spec{Name: "policies", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open, Ready: m.ready}
 }
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
+	m.rollouts = m.newRolloutService()
 	m.Reporter, err = issue.NewReporter(issue.ReporterConfig{
 		Site:   m.Site,
 		Node:   m.Config.Node,
@@ -96,28 +110,28 @@ func (m *Module) ready() error {
 		Applier:   m.Applier,
 		Reporter:  m.Reporter,
 		Logger:    log,
-		Counters:  m.Counters,
-		Fault:     m.Fault,
-		NewRunner: m.Runner,
-		Traffic:   m.Traffic,
+		Counters:  m.Hooks.Counters,
+		Fault:     m.Hooks.Fault,
+		NewRunner: m.Hooks.Runner,
+		Traffic:   m.Hooks.Traffic,
 		Blob:      m.tree.Blobs.Bytes,
-		Mask:      m.MaskTraffic,
+		Mask:      m.Hooks.MaskTraffic,
 		Disclose:  m.Disclose,
 		Clock:     m.Clock,
 		Failing:   func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})
-	m.tree.Searcher = reconciler.Searcher{Manager: m.Reconciler, Next: m.tree.Searcher}
+	m.tree.Hooks.Searcher = reconciler.Searcher{Manager: m.Reconciler, Next: m.tree.Hooks.Searcher}
 	m.Editor = &edit.Editor{
-		Rollouts: m.Rollouts(),
-		Runner:   m.Trials,
+		Rollouts: m.rollouts,
+		Runner:   m.Hooks.Trials,
 		Issue:    m.Issue,
-		Builtin:  m.BuiltinRules,
-		Values:   m.SigmaValues,
+		Builtin:  m.Hooks.BuiltinRules,
+		Values:   m.Hooks.SigmaValues,
 		Formats:  m.formats,
 		Checks:   m.checks,
 		Coverage: m.Coverage,
 	}
-	m.rollouts = m.Rollouts()
+	m.rollouts.Reconciler = m.Reconciler
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name: "roll-outs", Order: 250, Budget: 3 * time.Second, Run: m.rollouts.Run, Restart: true,
@@ -137,11 +151,11 @@ func (m *Module) ready() error {
 
 // Coverage returns an index of the addresses that currently belong to the site.
 func (m *Module) Coverage() (*coverage.Index, error) {
-	cfg, err := m.Registered()
+	cfg, err := m.Hooks.Registered()
 	if err != nil {
 		return nil, err
 	}
-	options := m.Trials.CurrentOptions()
+	options := m.Hooks.Trials.CurrentOptions()
 	cfg.Site = m.Site.String()
 	cfg.HomeNet = options.HomeNet
 	cfg.Vars = options.Vars
@@ -162,7 +176,7 @@ func (m *Module) ExpiryClock() time.Time {
 
 func (m *Module) routes(r *api.Router) {
 	PolicyRoutes(r, m.Editor, m, m.rollouts)
-	editingRoutes(r, m.Editor, m.Trials)
+	editingRoutes(r, m.Editor, m.Hooks.Trials)
 	templateRoutes(r, m.formats)
 }
 
@@ -213,7 +227,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 	if err := m.Editor.Guard(r); err != nil {
 		return api.Policy{}, err
 	}
-	issued, err := m.Rollouts().Issue(ctx, r)
+	issued, err := m.rollouts.Issue(ctx, r)
 	issued.Skipped = read.Skipped
 	issued.Account = read.Account
 	issued.Table = read.Table
@@ -222,7 +236,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 
 // checkEditable returns an error for a policy that users may not issue manually.
 func (m *Module) checkEditable(kind, name string) error {
-	if m.Reserved(name) {
+	if m.Hooks.Reserved(name) {
 		return api.Problemf(api.CodeRefused, "undo the decision at its alert, or choose another name",
 			"%s is written from what people decide about alerts", name)
 	}
@@ -234,26 +248,28 @@ func (m *Module) checkEditable(kind, name string) error {
 
 // Policies lists the newest version of every policy.
 func (m *Module) Policies(ctx context.Context) ([]api.Policy, error) {
-	return m.Rollouts().Policies(ctx)
+	return m.rollouts.Policies(ctx)
 }
 
 // Policy returns one policy with its body.
 func (m *Module) Policy(_ context.Context, issuer, kind, name string) (api.Policy, error) {
-	return m.Rollouts().Policy(issuer, kind, name)
+	return m.rollouts.Policy(issuer, kind, name)
 }
 
 // PolicyStatus returns the state of a policy at every site and node.
 func (m *Module) PolicyStatus(ctx context.Context, issuer, kind, name string) (api.PolicyStatus, error) {
-	return m.Rollouts().Status(ctx, issuer, kind, name)
+	return m.rollouts.Status(ctx, issuer, kind, name)
 }
 
-func (m *Module) Rollouts() *rollout.Service {
+// Rollouts returns the service that issues policies and rolls them out.
+func (m *Module) Rollouts() *rollout.Service { return m.rollouts }
+
+func (m *Module) newRolloutService() *rollout.Service {
 	return &rollout.Service{
 		Site:          m.Site,
 		Tree:          &m.Lineage,
 		Store:         m.PolicyStore(),
 		Publisher:     m.tree.Publisher,
-		Reconciler:    m.Reconciler,
 		Hub:           m.tree.Hub,
 		Blobs:         m.tree.Blobs,
 		Topology:      m.tree.Topology,

@@ -45,7 +45,7 @@ func New(
 	dispatch *dispatchmod.Module, triage *triagemod.Module,
 ) *Module {
 	m := &Module{tree: tree, policy: policy, masking: masking, records: records, dispatch: dispatch, triage: triage}
-	m.dispatch.Plan = func() *plan.Plan { return m.Engine.Plans.InForce().Plan }
+	m.dispatch.Hooks.Plan = func() *plan.Plan { return m.Engine.Plans.InForce().Plan }
 	return m
 }
 

@@ -104,10 +104,11 @@ func (m *Module) caseTree() (t cases.Tree, err error) {
 	if err != nil {
 		return t, err
 	}
-	platforms, err := m.tree.Platforms.Platforms()
+	platforms, err := m.tree.Hooks.Platforms.Platforms()
 	thirdParty := map[identity.Site]bool{}
 	for _, p := range platforms {
-		thirdParty[p.Site], t.Platforms = true, append(t.Platforms, p.Site)
+		thirdParty[p.Site] = true
+		t.Platforms = append(t.Platforms, p.Site)
 	}
 	if parent := m.Parent().GetSite(); parent != "" {
 		t.Neighbours = append(t.Neighbours, identity.Site(parent))

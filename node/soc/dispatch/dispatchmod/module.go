@@ -37,8 +37,15 @@ type Module struct {
 
 	Service *dispatch.Service
 
-	// Set by later modules.
-	Plan   func() *plan.Plan
+	Hooks Hooks
+}
+
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// casesmod sets this.
+	Plan func() *plan.Plan // returns the emergency plan in force
+
+	// triagemod sets this.
 	Alerts func() *triage.Service
 }
 
@@ -49,7 +56,7 @@ func New(masking *maskingmod.Module, records *recordsmod.Module, enrich *enrichm
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "directory, duty and notification", Routes: m.routes, Commands: commands, Open: m.open}
+	return module.Spec{Name: "directory, duty and notification", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open}
 }
 
 func (m *Module) open(h *module.Host) error {
@@ -61,10 +68,10 @@ func (m *Module) open(h *module.Host) error {
 		IsLeader:      m.Cluster.IsLeader,
 		Logger:        m.Log.With("part", "office"),
 		Docs:          m.Documents(),
-		Plan:          func() (*plan.Plan, error) { return m.Plan(), nil },
+		Plan:          func() (*plan.Plan, error) { return m.Hooks.Plan(), nil },
 		Accounts:      func() ([]user.Account, error) { return m.Users.Accounts() },
 		GroupNetworks: func() (map[string][]netip.Prefix, error) { return m.Users.GroupNetworks() },
-		Alerts:        m.Alerts,
+		Alerts:        m.Hooks.Alerts,
 		AlarmCount:    m.records.Reader.AlarmSequence,
 		SetAddresses:  m.enrich.Assets.Set,
 		Parent:        func() string { return m.Parent().GetSite() },

@@ -33,10 +33,15 @@ type Module struct {
 	triage   *triagemod.Module
 	cases    *casesmod.Module
 
-	// Risk must be set before the module opens, by the later module that manages vulnerabilities.
-	Risk Risk
+	Hooks Hooks
 
 	svc *report.Service
+}
+
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	// The node sets this to vulnmgmtmod, before the module opens.
+	Risk Risk
 }
 
 // Risk provides the current vulnerabilities and posture score of a scope.
@@ -55,6 +60,7 @@ func New(tree *tree.Tree, dispatch *dispatchmod.Module, triage *triagemod.Module
 func (m *Module) Spec() module.Spec {
 	return module.Spec{
 		Name: "reports",
+Hooks: &m.Hooks,
 		Tables: []module.Table{
 			{
 				Name:  schema.TableReports,
@@ -101,9 +107,9 @@ func (m *Module) newService() *report.Service {
 			Sites:       m.cases.Sites,
 			Cases:       m.cases.Engine.Each,
 			Workload:    m.triage.Service.Workloads,
-			Findings:    m.Risk.Findings,
-			EachFinding: m.Risk.EachFinding,
-			Score:       m.Risk.Score,
+			Findings:    m.Hooks.Risk.Findings,
+			EachFinding: m.Hooks.Risk.EachFinding,
+			Score:       m.Hooks.Risk.Score,
 			Ask: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 				q.User = m.ActorName(ctx)
 				return m.tree.Hub.Ask(ctx, q)

@@ -62,9 +62,9 @@ func New(
 		sensor:    sensor,
 		dispatch:  dispatch,
 	}
-	m.policy.Reserved = triage.IsReservedName
-	m.sensor.GroupOf = func(a *api.Alert) string { return string(feed.PartialGroup(a).ComputeID()) }
-	m.dispatch.Alerts = func() *triage.Service { return m.Service.Service }
+	m.policy.Hooks.Reserved = triage.IsReservedName
+	m.sensor.Hooks.GroupOf = func(a *api.Alert) string { return string(feed.PartialGroup(a).ComputeID()) }
+	m.dispatch.Hooks.Alerts = func() *triage.Service { return m.Service.Service }
 	return m
 }
 
@@ -82,9 +82,9 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openTriage(); err != nil {
 		return err
 	}
-	m.sensor.ClosedGroups = func() (map[string]time.Time, error) { return m.Service.Closed(m.Config.FoldWindow) }
-	m.sensor.AlertByID = m.records.Reader.ByID
-	m.tree.Searcher = m.evidenceSearcher()
+	m.sensor.Hooks.ClosedGroups = func() (map[string]time.Time, error) { return m.Service.Closed(m.Config.FoldWindow) }
+	m.sensor.Hooks.AlertByID = m.records.Reader.ByID
+	m.tree.Hooks.Searcher = m.evidenceSearcher()
 	m.tree.Replicate(link.KindActs, m.Service.acts.Serve, m.Service.acts.Uplink)
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "orders",
@@ -99,7 +99,7 @@ func (m *Module) open(h *module.Host) error {
 
 // ProtectEvidence sets the function that lists the alert groups of incidents. Their packets are deleted last.
 func (m *Module) ProtectEvidence(groups func(context.Context) ([]string, error)) {
-	m.sensor.IncidentGroups = groups
+	m.sensor.Hooks.IncidentGroups = groups
 }
 
 func (m *Module) routes(r *api.Router) {

@@ -1,0 +1,49 @@
+package policymod
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"fengsui/cascade/issue"
+	"fengsui/cascade/wire"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/site/policy"
+	"fengsui/node/storage/docstore"
+)
+
+// IssueDraft signs and commits a policy that a module has generated. It skips the checks that Issue makes for people.
+func (m *Module) IssueDraft(ctx context.Context, draft issue.Draft) (*wire.Document, error) {
+	return m.tree.Publisher.Issue(ctx, draft)
+}
+
+// ReadOwn returns the text and the newest version of a policy of this site. The version is 0 if there is none.
+func (m *Module) ReadOwn(kind, name string) (body []byte, version uint64, err error) {
+	store := m.PolicyStore()
+	info, err := store.DocumentInfo(issue.Key{Issuer: m.Site, Kind: kind, Name: name})
+	if err != nil || info.Newest() == nil {
+		return nil, 0, err
+	}
+	stored, readErr := store.Body(info.Versions[0])
+	text, decodeErr := policy.Text(stored)
+	return []byte(text), info.Newest().Version, errors.Join(readErr, decodeErr)
+}
+
+// ReplaceOwn issues the next version of a policy of this site to the same targets. It fails with docstore.ErrChanged if
+// replaces is no longer the newest version.
+func (m *Module) ReplaceOwn(ctx context.Context, kind, name string, body []byte, replaces uint64) error {
+	info, err := m.PolicyStore().DocumentInfo(issue.Key{Issuer: m.Site, Kind: kind, Name: name})
+	if err != nil {
+		return err
+	}
+	draft := issue.Draft{Kind: kind, Name: name, Body: body, Replaces: replaces, First: replaces == 0}
+	for _, target := range info.Newest().GetTargets() {
+		draft.Targets = append(draft.Targets, identity.Site(target))
+	}
+	_, err = m.IssueDraft(ctx, draft)
+	if wire.CodeOf(err) == wire.CodeConflict {
+		m.Settle(ctx)
+		return fmt.Errorf("%w: %w", docstore.ErrChanged, err)
+	}
+	return m.FinishProposal(ctx, err)
+}
