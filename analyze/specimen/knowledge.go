@@ -98,7 +98,7 @@ func (k *Knowledge) add(more *Knowledge) error {
 		for _, text := range hashes {
 			h := parseFuzzy(text)
 			if h == nil {
-				return fmt.Errorf("family %s: %.80q is no TLSH; `fengsui file judge` prints a file's", family, text)
+				return fmt.Errorf("family %s: %.80q is no TLSH; `fengsui file analyse` prints a file's", family, text)
 			}
 			k.members = append(k.members, familyMember{family, h})
 		}

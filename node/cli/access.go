@@ -371,7 +371,8 @@ func requestShowCommand() command.Command {
 	})
 }
 
-func requestDecideCommand(verb, summary string) command.Command {
+// requestDecideCommand returns the command "request VERB". The API calls the same decision action.
+func requestDecideCommand(verb, action, summary string) command.Command {
 	return command.AtNode(command.Command{
 		Name:    "request " + verb,
 		Args:    "NUMBER [--reason TEXT] [--json]",
@@ -383,7 +384,7 @@ func requestDecideCommand(verb, summary string) command.Command {
 		why := f.String("why", "", "for who asked")
 		f.Alias("reason", "why")
 		return func(ctx context.Context, c *api.Client) error {
-			r, err := c.DecideRequest(ctx, f.Args[0], verb, *why)
+			r, err := c.DecideRequest(ctx, f.Args[0], action, *why)
 			if err != nil {
 				return err
 			}

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 )
 
@@ -56,14 +55,4 @@ func spellings(listed string) (names []string) {
 		}
 	}
 	return names
-}
-
-var commandInText = regexp.MustCompile(`(fengsui (?:help )?)([a-z-]+(?: [a-z-]+)?)`)
-
-// withListedNames rewrites the commands that a help text quotes.
-func withListedNames(text string) string {
-	return commandInText.ReplaceAllStringFunc(text, func(found string) string {
-		m := commandInText.FindStringSubmatch(found)
-		return m[1] + listedName(m[2])
-	})
 }

@@ -17,7 +17,7 @@ import (
 
 // Description is the part of a command's interface that scripts can rely on.
 type Description struct {
-	Name      string       // as declared in the source
+	Name      string       // as help lists it
 	Spellings []string     // every name that invokes it
 	Flags     []*flag.Flag // nil if another package parses the flags
 	File      string       // source file of its Run function
@@ -31,7 +31,7 @@ func Describe(ctx context.Context) []Description {
 		if c.Hidden {
 			continue
 		}
-		d := Description{Name: c.Name, Spellings: spellings(listedName(c.Name))}
+		d := Description{Name: c.Name, Spellings: spellings(c.Name)}
 		run := runtime.FuncForPC(reflect.ValueOf(c.Run).Pointer())
 		d.File, d.Line = run.FileLine(run.Entry())
 		if f := declaredFlags(ctx, c, nil); f != nil {

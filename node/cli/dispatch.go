@@ -42,7 +42,6 @@ func newCommandTree() commandTree {
 		return known[name]
 	}
 	for _, c := range allCommands() {
-		c.Name = listedName(c.Name)
 		noun, verb, two := strings.Cut(c.Name, " ")
 		node := child(t.root, noun, noun)
 		if two {

@@ -183,7 +183,7 @@ func TestEveryCommandIsFoundByItsName(t *testing.T) {
 	tree := newCommandTree()
 	for _, c := range allCommands() {
 		node, _, rest := tree.find(append(strings.Fields(c.Name), "--json"))
-		if found := tree.commandOf[node]; found == nil || found.Name != listedName(c.Name) || !slices.Equal(rest, []string{"--json"}) {
+		if found := tree.commandOf[node]; found == nil || found.Name != c.Name || c.Name != listedName(c.Name) || !slices.Equal(rest, []string{"--json"}) {
 			t.Errorf("%s: found %s, then %q", c.Name, node.Name(), rest)
 		}
 	}

@@ -160,7 +160,7 @@ func bodyIn(c command.Command, lang string) string {
 			body += "\n\n" + helpzh.Of("help")["node flags"].Body
 		}
 	}
-	return withListedNames(body)
+	return body
 }
 
 func commandHelp(e command.Env, c command.Command) string {

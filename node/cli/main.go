@@ -50,8 +50,8 @@ func ownCommands() []command.Command {
 			groupRemoveCommand(), roleSetCommand(), roleListCommand(), roleRemoveCommand(),
 			visitorAdmitCommand(), visitorListCommand(), visitorEndCommand(), requestListCommand(),
 			requestShowCommand(),
-			requestDecideCommand("agree", "approve a request (two-person approval)"),
-			requestDecideCommand("decline", "reject an approval request")),
+			requestDecideCommand("approve", "agree", "approve a request (two-person approval)"),
+			requestDecideCommand("reject", "decline", "reject an approval request")),
 		command.WithOrder(490, benchLedgerCommand(), benchStoreCommand(), apiCommand(), versionCommand(),
 			completionCommand(), manCommand(), helpCommand()),
 	)
@@ -69,13 +69,9 @@ func allCommands() []command.Command {
 	return all
 }
 
-// commands returns the commands that are not hidden, under the names that help lists.
+// commands returns the commands that are not hidden.
 func commands() []command.Command {
-	all := slices.DeleteFunc(allCommands(), func(c command.Command) bool { return c.Hidden })
-	for i := range all {
-		all[i].Name = listedName(all[i].Name)
-	}
-	return all
+	return slices.DeleteFunc(allCommands(), func(c command.Command) bool { return c.Hidden })
 }
 
 // SystemEnv is the environment of this process.

@@ -246,7 +246,7 @@ func userUnlockCommand() command.Command {
 }
 
 func userStopCommand() command.Command {
-	return singleUserCommand("user stop", "NAME [--yes]",
+	return singleUserCommand("user disable", "NAME [--yes]",
 		"disable an account",
 		`The user's sessions end at once. Past actions stay in the audit log under the user's name.
 

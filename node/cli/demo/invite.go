@@ -106,7 +106,7 @@ func (s *scenario) printInstructions(link string, links map[user.Role]string) {
 		{"incident list", province},
 		{"node status", county},
 		{"enforce show", county},
-		{"ledger balance", city},
+		{"ledger reconcile", city},
 		{"user add duty --role duty --group " + staffGroup + " --link", county},
 	} {
 		s.out.write("     " + s.opts.Program + " " + c[0] + " " + s.out.style.Dim("--data "+s.lab.Site(c[1])[0].Data))

@@ -85,8 +85,8 @@ func checkHashChains(f *facts) finding {
 	return newFinding("chains", "记录以哈希链保护", "Records are chained").
 		metIf(disputed+damaged == 0, "%d 条 SM3 链，%d 条有争议，%d 个文件损坏", "SM3 chains: %d; disputed: %d; damaged files: %d",
 			len(f.Reconciliation.Streams), disputed, damaged).
-		withAdvice("查看 fengsui ledger balance 和 fengsui node status",
-			"see fengsui ledger balance and fengsui node status")
+		withAdvice("查看 fengsui ledger reconcile 和 fengsui node status",
+			"see fengsui ledger reconcile and fengsui node status")
 }
 
 func checkRetention(f *facts) finding {

@@ -69,7 +69,7 @@ func checkUnusedAccounts(f *facts) finding {
 	})
 	return newFinding("unused", "多余账号", "Unused accounts").metIf(stale == 0, "%d 个账号超过 90 天未使用且未锁定",
 		"open accounts unused for over 90 days: %d", stale).
-		withAdvice("用 fengsui user stop 停用这些账号", "stop them: fengsui user stop")
+		withAdvice("用 fengsui user disable 停用这些账号", "stop them: fengsui user disable")
 }
 
 func checkRoleAssigned(role user.Role, zh, en string) check {

@@ -17,7 +17,7 @@ import (
 
 func fileAnalyzeCommand() command.Command {
 	return command.Command{
-		Name:    "file judge",
+		Name:    "file analyse",
 		Args:    "FILE… [--traits FILE | --submit] [--json]",
 		Summary: "analyse files for malware, and explain the verdict",
 		Help: `Each file is parsed in a sandbox that can open nothing, and is never run. No node is needed; --traits adds your own traits to the built-in ones. With

@@ -17,7 +17,7 @@ import (
 )
 
 func honeypotSetCommand() command.Command {
-	return command.ForNode("decoy set",
+	return command.ForNode("honeypot set",
 		"NAME [--service ssh|web|smb|redis|mysql] [--listen ADDRESS:PORT] [--on NODE] [--host NAME] [--ignore LIST] [--off]",
 		1, 1,
 		"add or change a honeypot",
@@ -92,7 +92,7 @@ func honeypotNames(ctx context.Context, c *api.Client, _ []string) (names []stri
 }
 
 func honeypotListCommand() command.Command {
-	return command.ForNode("decoy list", "", 0, 0, "list the site's honeypots",
+	return command.ForNode("honeypot list", "", 0, 0, "list the site's honeypots",
 		`A site has no honeypots until you add one.
 
     fengsui honeypot list`, func(f *command.Flags) command.Action {
@@ -108,7 +108,7 @@ func honeypotListCommand() command.Command {
 }
 
 func honeypotRemoveCommand() command.Command {
-	return command.ForNode("decoy remove", "NAME [--yes]", 1, 1,
+	return command.ForNode("honeypot remove", "NAME [--yes]", 1, 1,
 		"remove a honeypot", `Its recorded connections are kept.
 
     fengsui honeypot remove cache`, func(f *command.Flags) command.Action {
@@ -125,7 +125,7 @@ func honeypotRemoveCommand() command.Command {
 }
 
 func honeypotConnectionsCommand() command.Command {
-	return command.ForNode("decoy touches", "[WORD] [--limit N]", 0, 1, "list connections to honeypots",
+	return command.ForNode("honeypot connections", "[WORD] [--limit N]", 0, 1, "list connections to honeypots",
 		`The word is searched for in source, honeypot, service, action and summary.
 
     fengsui honeypot connections exploit`, func(f *command.Flags) command.Action {
@@ -146,7 +146,7 @@ func honeypotConnectionsCommand() command.Command {
 }
 
 func honeypotShowCommand() command.Command {
-	return command.ForNode("decoy show", "TOUCH", 1, 1, "show the transcript of a honeypot connection",
+	return command.ForNode("honeypot show", "TOUCH", 1, 1, "show the transcript of a honeypot connection",
 		`An alert's metadata names its connection.
 
     fengsui honeypot show 670b5d2c9e41a7ffk3f7`, func(f *command.Flags) command.Action {
@@ -167,7 +167,7 @@ func honeypotShowCommand() command.Command {
 }
 
 func honeypotReportCommand() command.Command {
-	return command.ForNode("decoy report", "[current|FIRST-DAY] [--out FILE]", 0, 1,
+	return command.ForNode("honeypot report", "[current|FIRST-DAY] [--out FILE]", 0, 1,
 		"show or print the seven-day honeypot reports",
 		`Without an argument it lists the finished reports; current is the running seven-day period. FILE ends in .pdf or .docx.
 

@@ -16,7 +16,7 @@ import (
 
 func profilesCommand() command.Command {
 	return command.Command{
-		Name: "linkage profiles", Args: "[NAME] [--json]", Summary: "list the supported kinds of response devices",
+		Name: "response profiles", Args: "[NAME] [--json]", Summary: "list the supported kinds of response devices",
 		Help: `With a name it prints that profile, as a template for a device of your own.
 
     fengsui response profiles ios > ours.yaml`,
@@ -51,7 +51,7 @@ func profilesCommand() command.Command {
 }
 
 func setCommand() command.Command {
-	return command.ForNode("linkage set",
+	return command.ForNode("response set",
 		"NAME [SETTING=VALUE…] [--profile NAME | --described FILE] [--at ADDRESS] [--login USER] [--secret "+
 			"FILE] [--fingerprint SHA256:…] [--networks LIST] [--spare LIST] [--dry] [--json]",
 		1, -1, "add or change a firewall, switch or cloud",
@@ -121,7 +121,7 @@ fingerprint to compare.
 }
 
 func devicesCommand() command.Command {
-	return command.ForNode("linkage devices", "[--json]", 0, 0, "list this site's response devices",
+	return command.ForNode("response devices", "[--json]", 0, 0, "list this site's response devices",
 		`A device with a lease undoes its actions by itself when the connection to it is lost.
 
     fengsui response devices`, func(f *command.Flags) command.Action {
@@ -146,7 +146,7 @@ func devicesCommand() command.Command {
 }
 
 func removeCommand() command.Command {
-	return command.ForNode("linkage remove", "NAME [--yes]", 1, 1, "remove a response device",
+	return command.ForNode("response remove", "NAME [--yes]", 1, 1, "remove a response device",
 		`End its open orders first, with fengsui response lift.
 
     fengsui response remove border`, func(f *command.Flags) command.Action {
@@ -162,7 +162,7 @@ func removeCommand() command.Command {
 }
 
 func actCommand(act, summary string) command.Command {
-	return command.ForNode("linkage "+act,
+	return command.ForNode("response "+act,
 		"ADDRESS [--reason TEXT] [--duration 1h] [--on DEVICE]… [--dry] [--yes] [--json]", 1, 1, summary,
 		`It waits for the devices to answer, and fails if one does not comply. --dry logs in, queries the device, and shows what would be sent; anything else needs a reason.
 
@@ -259,7 +259,7 @@ func orderText(f *command.Flags, o response.Order) string {
 }
 
 func listCommand() command.Command {
-	return command.ForNode("linkage list", "[WORD] [--limit N] [--json]", 0, 1,
+	return command.ForNode("response list", "[WORD] [--limit N] [--json]", 0, 1,
 		"list the orders sent to response devices",
 		`Open orders come first. The word is searched for in address, device, rule, case and reason.
 
@@ -289,7 +289,7 @@ func listCommand() command.Command {
 }
 
 func showCommand() command.Command {
-	return command.ForNode("linkage show", "ORDER [--json]", 1, 1, "show an order and the device's response",
+	return command.ForNode("response show", "ORDER [--json]", 1, 1, "show an order and the device's response",
 		`Secrets are left out.
 
     fengsui response show k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
@@ -301,7 +301,7 @@ func showCommand() command.Command {
 }
 
 func approveCommand() command.Command {
-	return command.ForNode("linkage approve", "ORDER [--yes] [--json]", 1, 1, "approve a pending order",
+	return command.ForNode("response approve", "ORDER [--yes] [--json]", 1, 1, "approve a pending order",
 		`The emergency plan says who may approve. Nobody can approve their own order.
 
     fengsui response approve k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
@@ -328,7 +328,7 @@ func approveCommand() command.Command {
 }
 
 func liftCommand() command.Command {
-	return command.ForNode("linkage lift", "ORDER REASON [--forget] [--yes] [--json]", 2, 2, "end an order early",
+	return command.ForNode("response lift", "ORDER REASON [--forget] [--yes] [--json]", 2, 2, "end an order early",
 		`--forget abandons an undo that keeps failing; you must then clean up the device yourself.
 
     fengsui response lift k3f7q2m5xw4a 'it is the bank'`, func(f *command.Flags) command.Action {

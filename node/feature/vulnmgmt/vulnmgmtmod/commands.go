@@ -14,7 +14,7 @@ import (
 )
 
 func vulnListCommand() command.Command {
-	return command.ForNode("weakness list",
+	return command.ForNode("vulnerability list",
 		"[WORD…] [--site SITE] [--host HOST] [--zone ZONE] [--system NAME] [--state STATE] [--only WHICH] [--by WHAT] [--limit N] [--offset N] [--out FILE] [--json]",
 		0, -1, "list vulnerabilities, the most urgent first", `--host    an address, a network or a name
 --state   open, ticketed, accepted, false, "mended" (fixed) or all; default: open and ticketed
@@ -57,7 +57,7 @@ func vulnListCommand() command.Command {
 }
 
 func vulnShowCommand() command.Command {
-	return command.ForNode("weakness show", "ID [--json]", 1, 1, "show a vulnerability's urgency, source and remedy",
+	return command.ForNode("vulnerability show", "ID [--json]", 1, 1, "show a vulnerability's urgency, source and remedy",
 		`The scanners' output is shown only at the site that has the vulnerability.
 
     fengsui vulnerability show kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
@@ -69,7 +69,7 @@ func vulnShowCommand() command.Command {
 }
 
 func vulnTicketCommand() command.Command {
-	return command.ForNode("weakness ticket", "ID… [--unit UNIT] [--json]", 1, -1,
+	return command.ForNode("vulnerability ticket", "ID… [--unit UNIT] [--json]", 1, -1,
 		"open a ticket for the owner of a host with vulnerabilities",
 		`The ticket closes by itself when a retest finds none of them.
 
@@ -89,7 +89,7 @@ func vulnTicketCommand() command.Command {
 }
 
 func vulnRetestCommand() command.Command {
-	return command.ForNode("weakness retest", "ID [--json]", 1, 1, "rescan the port of a vulnerability",
+	return command.ForNode("vulnerability retest", "ID [--json]", 1, 1, "rescan the port of a vulnerability",
 		`This verifies a finding that was inferred from a service's version, and needs an authorisation on file. For a scanner's findings, use fengsui vulnerability import --retest.
 
     fengsui vulnerability retest kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
@@ -101,7 +101,7 @@ func vulnRetestCommand() command.Command {
 }
 
 func vulnDecideCommand() command.Command {
-	return command.ForNode("weakness decide",
+	return command.ForNode("vulnerability decide",
 		"ID accepted|false|mended|open [--reason TEXT] [--duration 720h] [--json]", 2, 2,
 		"mark a vulnerability as accepted, false positive or fixed",
 		`"accepted" lasts for --duration (30 days), "false" (a false positive) for good, and "mended" (fixed) until the vulnerability is seen again; "open" undoes a decision.
@@ -127,7 +127,7 @@ func vulnDecideCommand() command.Command {
 }
 
 func vulnForgetCommand() command.Command {
-	return command.ForNode("weakness forget", "HOST [--yes] [--json]", 1, 1,
+	return command.ForNode("vulnerability forget", "HOST [--yes] [--json]", 1, 1,
 		"remove the vulnerabilities of a decommissioned host",
 		`They are removed here and at the sites above. Tickets are not changed.
 

@@ -26,7 +26,7 @@ import (
 
 func vulnImportCommand() command.Command {
 	return command.Command{
-		Name:    "weakness import",
+		Name:    "vulnerability import",
 		Args:    "FILE… [--retest] [--tool NAME] [--host HOST…] [--column HEADING=FIELD…] [--dry-run] [--catalog FILE] [--exposed HOST…] [--important HOST…] [--all] [--json]",
 		Summary: "import vulnerability scanner reports, or preview them",
 		Help: `Reads reports of Acunetix, masscan, Nessus, Nexpose, Nikto, nmap, nuclei, OpenVAS, Qualys, SSLyze, testssl, Trivy, WPScan and ZAP, recognised by their

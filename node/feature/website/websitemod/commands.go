@@ -315,7 +315,7 @@ func websiteEvidenceCommand() command.Command {
 
 func websiteEvaluateCommand() command.Command {
 	return command.Command{
-		Name:    "website judge",
+		Name:    "website analyse",
 		Args:    "URL [--json]",
 		Summary: "open any URL in a sandboxed browser and report whether it is harmful",
 		Help: "The verdict comes with its reasons and every request that the page made. Its server sees the " +

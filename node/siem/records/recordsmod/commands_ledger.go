@@ -18,7 +18,7 @@ import (
 
 func ledgerBalanceCommand() command.Command {
 	return command.Command{
-		Name:    "ledger balance",
+		Name:    "ledger reconcile",
 		Args:    "[--json]",
 		Summary: "reconcile records: produced = delivered + shed + pending, for every epoch of every origin",
 		Help: `Prints one row for each origin, class and epoch (the column "life"). An epoch begins when a site starts with an empty ledger, or finds that another

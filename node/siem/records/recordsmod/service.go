@@ -97,7 +97,7 @@ func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, 
 	}); err != nil {
 		var refusal *ledger.Refusal
 		if errors.As(err, &refusal) {
-			return out, api.Problemf(api.CodeConflict, "look at: fengsui ledger balance", "%v", refusal)
+			return out, api.Problemf(api.CodeConflict, "look at: fengsui ledger reconcile", "%v", refusal)
 		}
 		return out, api.LedgerProblem(err)
 	}

@@ -355,7 +355,7 @@ func showDeferred(f *command.Flags, q DeferredQuery, zone *time.Location) error 
 
 func deferredListCommand() command.Command {
 	return command.Command{
-		Name: "question list", Args: "[--json]", Summary: "list deferred queries (those run with --defer)",
+		Name: "deferred list", Args: "[--json]", Summary: "list deferred queries (those run with --defer)",
 		Help: `Lists the open ones, and the others for a week after they expire.
 
     fengsui deferred list` + command.NodeFlagsHelp,
@@ -386,7 +386,7 @@ func deferredListCommand() command.Command {
 
 func deferredShowCommand() command.Command {
 	return command.Command{
-		Name:    "question show",
+		Name:    "deferred show",
 		Args:    "ID [--wait] [--json]",
 		Summary: "print the results that a deferred query has so far",
 		Help: `--wait waits until all sites have answered or the query expires.
@@ -416,7 +416,7 @@ func deferredShowCommand() command.Command {
 
 func deferredCancelCommand() command.Command {
 	return command.Command{
-		Name: "question cancel", Args: "ID [--yes]", Summary: "cancel a deferred query and delete its results",
+		Name: "deferred cancel", Args: "ID [--yes]", Summary: "cancel a deferred query and delete its results",
 		Help: `Sites that are still offline will not be queried.
 
     fengsui deferred cancel 3fa85f64` + command.NodeFlagsHelp,

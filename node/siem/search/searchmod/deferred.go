@@ -59,7 +59,7 @@ func (m *Module) callerDeferred(ctx context.Context, id string) ([]deferred.Quer
 			(caller == nil || caller.Session == nil || h.Owner == accountOf(ctx))
 	})
 	if err == nil && id != "" && len(list) != 1 {
-		err = api.Problemf(api.CodeNotFound, "see: fengsui question list", "there is no question %.40q of yours", id)
+		err = api.Problemf(api.CodeNotFound, "see: fengsui deferred list", "there is no question %.40q of yours", id)
 	}
 	return list, err
 }

@@ -176,7 +176,7 @@ func planExportCommand() command.Command {
 
 func planEvaluateCommand() command.Command {
 	return command.Command{
-		Name:    "plan judge",
+		Name:    "plan evaluate",
 		Args:    "FILE [--root FINGERPRINT] [--json]",
 		Summary: "check an exported case against its time limits, without a node",
 		Help: `Checks the site's signature, then replays the case with the plan and calendar in the file, as at the moment of the export. Times are Beijing time.
