@@ -191,7 +191,8 @@ func (be *bench) makeTemplates() (err error) {
 			be.templates = append(be.templates, records...)
 		}
 	}
-	be.out.Templates, be.Rules = len(be.templates), nil
+	be.out.Templates = len(be.templates)
+	be.Rules = nil
 	if len(be.templates) == 0 {
 		return errors.New("the rules find nothing in the capture")
 	}
@@ -299,7 +300,8 @@ func (be *bench) commitRecords(records int, seed uint64) error {
 						errs <- err
 						return
 					}
-					group, left = append(group, b), left-size
+					group = append(group, b)
+					left = left - size
 				}
 				for len(group) > 0 {
 					answers, err := be.n.mesh.AppendOwn(be.ctx, group)
@@ -385,7 +387,8 @@ func (be *bench) measureCommits() error {
 		if err != nil {
 			return err
 		}
-		quiet, sealing = append(quiet, q), append(sealing, s)
+		quiet = append(quiet, q)
+		sealing = append(sealing, s)
 	}
 	slices.Sort(quiet)
 	slices.Sort(sealing)

@@ -32,7 +32,8 @@ func (n *Node) openConsole() error {
 		Platform:  n.tree.Hooks.Platforms.Owner,
 	}
 	if !c.Plain {
-		cfg.TLS, cfg.TLCP = n.CA.LazyTLS(), n.CA.Identity
+		cfg.TLS = n.CA.LazyTLS()
+		cfg.TLCP = n.CA.Identity
 	}
 	cfg.SkipClientCertificates = c.SkipClientCertificates
 	if c.ClientAuthorities != "" {

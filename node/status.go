@@ -73,11 +73,14 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 		out.State = "read-only"
 	}
 	if reason := storagemod.DescribeReadOnly(s.storage.Refusal(), in); reason != "" {
-		out.State, out.ReadOnly = "read-only", reason
+		out.State = "read-only"
+		out.ReadOnly = reason
 	}
-	out.Restarts, out.Limits = s.restarts(), s.limitsStatus()
+	out.Restarts = s.restarts()
+	out.Limits = s.limitsStatus()
 	out.Damage = s.damage.Losses()
-	out.Keys, out.Halted = s.tree.Keys.LastError(), s.mesh.Halted()
+	out.Keys = s.tree.Keys.LastError()
+	out.Halted = s.mesh.Halted()
 	if r := s.mesh.Link.Revoked(); r != nil && (r.By == s.Site || r.By.String() == s.Parent().GetSite()) {
 		out.Revoked = fmt.Sprintf("%s does not let this node in since %s", r.By, beijing.Stamp(r.At))
 	}

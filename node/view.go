@@ -108,7 +108,8 @@ func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 			if err != nil {
 				return err
 			}
-			all, from = append(all, page.Entries...), page.Next
+			all = append(all, page.Entries...)
+			from = page.Next
 			if page.End || page.Away != nil {
 				return nil
 			}

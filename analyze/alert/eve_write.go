@@ -91,7 +91,8 @@ func appendList(dst []byte, values []string) []byte {
 	dst = append(dst, '[')
 	prefix := ""
 	for _, v := range values {
-		dst, prefix = appendText(dst, prefix, v), ","
+		dst = appendText(dst, prefix, v)
+		prefix = ","
 	}
 	return append(dst, ']')
 }

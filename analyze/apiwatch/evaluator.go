@@ -84,7 +84,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	r := parsedCall{Call: c, vocabulary: &scheme.APIs, members: c.response.fields(maxQuickMembers)}
 	v.Path, r.parameters = c.route()
 	credentials := r.credentials()
-	v.Endpoint, v.Anonymous = c.endpoint(v.Path), credentials == ""
+	v.Endpoint = c.endpoint(v.Path)
+	v.Anonymous = credentials == ""
 	hits := r.disclosedPersonalData()
 	tally := personal.Count(hits)
 	served := len(hits) > 0 || c.status < 300 && !r.failed()
@@ -190,7 +191,8 @@ func columnsOf(members fields) (columns []dataclass.Column) {
 // trackEnumeration records the numeric parameter values with which a caller has fetched records. Behind a proxy,
 // callers differ only by their credentials.
 func (e *Evaluator) trackEnumeration(r *parsedCall, v *Verdict, credentials string, hits []personal.Hit) {
-	responseHash, followed := hash(string(r.response.body)), 0
+	responseHash := hash(string(r.response.body))
+	followed := 0
 	if len(hits) > 0 {
 		responseHash = hash(hits[0].Value, hits[len(hits)-1].Value)
 	}

@@ -64,7 +64,8 @@ func (fi *fields) addJSON(body []byte, limit int) {
 		name          string
 		object, named bool
 	}
-	in, open := json.NewDecoder(bytes.NewReader(body)), []level{{}}
+	in := json.NewDecoder(bytes.NewReader(body))
+	open := []level{{}}
 	in.UseNumber()
 	for token, err := in.Token(); err == nil && len(*fi) < limit && len(open) < 64; token, err = in.Token() {
 		top := &open[len(open)-1]
@@ -86,7 +87,8 @@ func (fi *fields) addJSON(body []byte, limit int) {
 }
 
 func (fi *fields) addXML(body []byte, limit int) {
-	in, name := xml.NewDecoder(bytes.NewReader(body)), ""
+	in := xml.NewDecoder(bytes.NewReader(body))
+	name := ""
 	in.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // the body is already decoded
 	for token, err := in.RawToken(); err == nil && len(*fi) < limit; token, err = in.RawToken() {
 		switch t := token.(type) {

@@ -40,7 +40,8 @@ func ParseTarget(source, address string) (t Target, err error) {
 	}
 	if host, port, err := net.SplitHostPort(address); err == nil {
 		if n, err := strconv.ParseUint(port, 10, 16); err == nil {
-			address, t.port = host, uint16(n)
+			address = host
+			t.port = uint16(n)
 		}
 	}
 	if a, err := netip.ParseAddr(address); err == nil {

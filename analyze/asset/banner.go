@@ -138,7 +138,8 @@ func Recognise(protocol, banner string) OpenPort {
 	// protocols are free text, with dates in them.
 	if m := productNamePattern.FindStringSubmatch(banner); m != nil &&
 		(protocol == "http" || protocol == "ssh" || protocol == "rtsp") {
-		s.Product, s.Version = strings.TrimSpace(m[1]), m[2]
+		s.Product = strings.TrimSpace(m[1])
+		s.Version = m[2]
 	}
 	return s
 }

@@ -92,7 +92,8 @@ type Effect struct {
 // See applies a sighting, by the rules in the package comment.
 func (i *Index) See(s Sighting) Effect {
 	s.Addr, s.At, s.Mark = s.Addr.Unmap(), s.At.UTC(), sanitize(s.Mark)
-	holder, known := i.byAddress[s.Addr], i.byMark[s.Mark]
+	holder := i.byAddress[s.Addr]
+	known := i.byMark[s.Mark]
 	switch {
 	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() || s.Silent && holder == nil:
 		return Effect{}

@@ -71,8 +71,10 @@ func (l *Listener) Held() (waiting int64, shed uint64) {
 func (l *Listener) Drain() (sightings []Sighting, outsiders map[netip.Addr]time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	sightings, outsiders = l.sightings, l.external
-	l.sightings, l.external = nil, map[netip.Addr]time.Time{}
+	sightings = l.sightings
+	outsiders = l.external
+	l.sightings = nil
+	l.external = map[netip.Addr]time.Time{}
 	return sightings, outsiders
 }
 

@@ -52,7 +52,8 @@ func newUpdate(before *Machine, s *Sighting) *update {
 
 func (u *update) recordChange(t Turn) {
 	t.At = u.sighting.At
-	u.changes, u.changed = append(u.changes, t), true
+	u.changes = append(u.changes, t)
+	u.changed = true
 	u.History = append(slices.Clip(u.History[max(len(u.History)+1-historyMax, 0):]), t)
 }
 
@@ -62,7 +63,8 @@ func addUnique[T comparable](list *[]T, values ...T) (grown bool) {
 	var none T
 	for _, v := range values {
 		if v != none && len(*list) < listMax && !slices.Contains(*list, v) {
-			*list, grown = append(slices.Clip(*list), v), true
+			*list = append(slices.Clip(*list), v)
+			grown = true
 		}
 	}
 	return grown
@@ -99,7 +101,8 @@ func (u *update) updateLastSeen(last *time.Time) {
 
 // mergeFrom merges in the record of another machine that has turned out to be the same one.
 func (u *update) mergeFrom(other *Machine) {
-	u.changed, u.UDPOnly = true, u.UDPOnly && other.UDPOnly
+	u.changed = true
+	u.UDPOnly = u.UDPOnly && other.UDPOnly
 	addUnique(&u.Addresses, other.Addresses...)
 	addUnique(&u.Marks, other.Marks...)
 	addUnique(&u.Names, other.Names...)

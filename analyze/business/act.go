@@ -122,7 +122,8 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 	module := lowerAndClip(r.text[slotModule])
 	action := lowerAndClip(r.text[slotAction])
 	if m := requestLine.FindStringSubmatch(target); m != nil {
-		method, target = cmp.Or(method, m[1]), m[2]
+		method = cmp.Or(method, m[1])
+		target = m[2]
 	}
 	if sql == "" && target == "" && e.Text(event.EventCategory) == "authentication" {
 		action = cmp.Or(action, string(Login))
@@ -221,7 +222,8 @@ func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated
 		}
 		// not ALTER: drivers send ALTER SESSION routinely
 		if len(shape.Objects) == 0 && slices.Contains([]string{"DROP", "GRANT", "REVOKE", "FETCH"}, shape.Operation) {
-			shape.Objects, base.Whole = []string{"database"}, false
+			shape.Objects = []string{"database"}
+			base.Whole = false
 		}
 		for i, object := range shape.Objects {
 			a, name := base, lowerAndClip(object)

@@ -136,7 +136,8 @@ func (i *checkInput) checkAgainstPeers() *finding {
 	if !i.Reads() || !i.isPerson() || i.isAnonymousVisitor() {
 		return nil
 	}
-	views, l := i.actor.countView(i.At), &i.terms.Limits
+	views := i.actor.countView(i.At)
+	l := &i.terms.Limits
 	if views < l.Views || i.actor.inCooldown(BulkViewing, i.At) {
 		return nil
 	}

@@ -58,7 +58,8 @@ func (d *Day) Add(u Use) {
 		i, known = d.indexByLink[u.Link]
 	}
 	if !known {
-		i, d.indexByLink[u.Link] = len(d.Uses), len(d.Uses)
+		i = len(d.Uses)
+		d.indexByLink[u.Link] = len(d.Uses)
 		d.Uses = append(d.Uses, Use{Link: u.Link})
 	}
 	to := &d.Uses[i]
@@ -117,7 +118,8 @@ func (d *Day) count(a *Act, alerts int) {
 	}
 	switch {
 	case a.Reads():
-		u.Reads, u.Rows = 1, a.Records()
+		u.Reads = 1
+		u.Rows = a.Records()
 	case !a.Refused && (a.Verb == Change || a.Verb == Alter):
 		u.Changes = 1
 	case alerts == 0:

@@ -225,7 +225,8 @@ func (w *window) add(at time.Time, span time.Duration, amount int64) int64 {
 	slot := at.UnixNano() / int64(span/windowSlots)
 	switch ahead := slot - w.newest; {
 	case w.amounts == nil:
-		w.newest, w.amounts = slot, make([]int64, windowSlots)
+		w.newest = slot
+		w.amounts = make([]int64, windowSlots)
 	case ahead >= windowSlots || ahead <= -windowSlots: // also reset on a jump back, to recover from a wrong clock
 		w.newest = slot
 		clear(w.amounts)

@@ -43,7 +43,8 @@ func Read(file string, text []byte) (list []*System, err error) {
 			r.system(body)
 			r.Need(Named(list, r.s.Name) == nil, body, "%q is there twice", r.s.Name)
 			r.Need(len(list) < SystemsMax, body, "there are more than %d systems", SystemsMax)
-			list, parseErr = append(list, r.s), r.Err
+			list = append(list, r.s)
+			parseErr = r.Err
 		}
 	}
 	if parseErr != nil {
@@ -235,7 +236,8 @@ func (r *reader) pattern(n form.Node) string {
 func (r *reader) page(n form.Node) (p pagePattern) {
 	p.path = r.pattern(n)
 	if method, rest, ok := strings.Cut(p.path, " /"); ok {
-		p.method, p.path = strings.ToUpper(method), "/"+rest
+		p.method = strings.ToUpper(method)
+		p.path = "/" + rest
 	}
 	r.Need(strings.HasPrefix(p.path, "/"), n, "a path is written /citizens/*, /admin/** or POST /do?op=export")
 	p.path, p.parameter, _ = strings.Cut(p.path, "?")

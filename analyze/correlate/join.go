@@ -151,7 +151,8 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 
 func (j *joiner) assign(i int, f *Finding) {
 	victim, other, outward := j.roles(f)
-	a, pivot := j.attackers[other].ifActiveAt(f), false
+	a := j.attackers[other].ifActiveAt(f)
+	pivot := false
 	if h := j.progressByVictim[other]; !outward && h.attack.ifActiveAt(f) != nil && (a == nil || h.stage.isBreach()) {
 		a, pivot = h.attack, true
 	}

@@ -79,7 +79,8 @@ func (s *Sketch) Set(payload string) {
 		if (c == '0' || c == ' ') && c == byte(window) {
 			continue
 		}
-		window, taken = (window<<8|uint32(c))&0xffffff, taken+1
+		window = (window<<8 | uint32(c)) & 0xffffff
+		taken = taken + 1
 		if taken >= 3 {
 			bit := window * 0x9e3779b1 >> (32 - sketchBits)
 			s.size += int(^s.bits[bit/64] >> (bit % 64) & 1)

@@ -117,7 +117,8 @@ func traitsOf(a *alert.Alert) (n ruleTraits) {
 
 // readMessage refines the traits from the message of a signature.
 func (t *ruleTraits) readMessage(a *alert.Alert) {
-	family, msg := messageFamily(a.Msg), strings.ToLower(a.Msg)
+	family := messageFamily(a.Msg)
+	msg := strings.ToLower(a.Msg)
 	mentions := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(msg, w) })
 	}

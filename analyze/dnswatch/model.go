@@ -82,7 +82,8 @@ func (m *Model) Reasons(n Name) (list []Feature) {
 	shares := m.Explain(x[:])
 	for len(list) < reasonsMax && slices.Max(shares) > 0 {
 		i := slices.Index(shares, slices.Max(shares))
-		list, shares[i] = append(list, Features[i]), 0
+		list = append(list, Features[i])
+		shares[i] = 0
 	}
 	return list
 }

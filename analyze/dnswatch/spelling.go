@@ -136,7 +136,8 @@ const randomLetterBits = 4.7
 
 // Measure returns the features of a name that is [Name.Spelt].
 func (s *Spelling) Measure(n Name) [len(Features)]float32 {
-	label, length := n.Label, float32(len(n.Label))
+	label := n.Label
+	length := float32(len(n.Label))
 	var unknown, run, familiar float32
 	for i := 2; i <= len(label); i++ {
 		if g := gramIndex(label, i, 4); s.Quads[g/8]&(1<<(g%8)) == 0 {
@@ -146,7 +147,8 @@ func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 			familiar = max(familiar, run)
 		}
 	}
-	triples, c := s.surprise(label, 3), countChars(label)
+	triples := s.surprise(label, 3)
+	c := countChars(label)
 	return [...]float32{
 		length,
 		s.surprise(label, 1),

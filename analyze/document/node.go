@@ -122,7 +122,8 @@ func (n *Node) Texts(paths string) []string {
 	var texts []string
 	for _, c := range n.All(paths) {
 		if text := strings.TrimSpace(c.text); text != "" {
-			texts, c.read = append(texts, text), true
+			texts = append(texts, text)
+			c.read = true
 		}
 	}
 	return texts
@@ -148,7 +149,8 @@ func (n *Node) Prose(paths string) string {
 	for _, top := range n.All(paths) {
 		top.walk(func(c *Node) {
 			if text := strings.TrimSpace(c.text); text != "" && (c == top || c.shape != shapeAttribute) {
-				lines, c.read = append(lines, text), true
+				lines = append(lines, text)
+				c.read = true
 			}
 		})
 	}

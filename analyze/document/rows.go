@@ -24,7 +24,8 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	if source == nil {
 		source = table.OpenText(f.Text, f.Encoding)
 	}
-	root, before := &Node{shape: shapeList}, f.values
+	root := &Node{shape: shapeList}
+	before := f.values
 	var first Header
 	f.values = 0
 	summary, err := source.Scan(table.Scanner{

@@ -100,7 +100,8 @@ func (f *File) Parse() (err error) {
 }
 
 func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
-	size, buffered := sizeOf(r), bufio.NewReader(r)
+	size := sizeOf(r)
+	buffered := bufio.NewReader(r)
 	r = buffered
 	magic, err := buffered.Peek(2)
 	if err != nil && !errors.Is(err, io.EOF) {

@@ -44,7 +44,8 @@ func (ev *Evaluator) Batch(b *event.Batch) {
 
 func (ev *Evaluator) refresh() {
 	if rs := ev.engine.current.Load(); rs != ev.rs {
-		ev.rs, ev.evaluators = rs, ev.evaluators[:0]
+		ev.rs = rs
+		ev.evaluators = ev.evaluators[:0]
 		for _, d := range rs.Detectors {
 			if t, ok := d.(EventDetector); ok {
 				ev.evaluators = append(ev.evaluators, t.NewJudge(ev.raise))

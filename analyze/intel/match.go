@@ -125,7 +125,8 @@ func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction
 			}
 		}
 		if tx != nil {
-			a.TxID, a.HasTx = tx.ID(), true
+			a.TxID = tx.ID()
+			a.HasTx = true
 		}
 		in.emit(a)
 	}

@@ -128,7 +128,8 @@ func (v *eventView) Values(property int) []string {
 	if v.read[property] {
 		return v.values[property]
 	}
-	e, values := v.event, v.values[property][:0]
+	e := v.event
+	values := v.values[property][:0]
 	for i := range e.Fields() {
 		switch f := &e.Fields()[i]; {
 		case !slices.Contains(properties[property].fields, f.Name()):

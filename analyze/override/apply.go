@@ -74,7 +74,8 @@ type applier struct {
 
 // matchChanges finds the changes that select each signature. Selectors see the rule as it is in its source.
 func (a *applier) matchChanges() {
-	bySID, patterns := map[uint32][]int{}, []int{}
+	bySID := map[uint32][]int{}
+	patterns := []int{}
 	for i, c := range a.changes {
 		if c.selects.matches != nil || c.Action == Class {
 			patterns = append(patterns, i)
@@ -99,7 +100,8 @@ func (a *applier) matchChanges() {
 		for _, i := range slices.Compact(chosen) {
 			switch a.changes[i].Action {
 			case Disable, Enable:
-				e.on, e.switched = a.changes[i].Action == Enable, i+1
+				e.on = a.changes[i].Action == Enable
+				e.switched = i + 1
 			case Level:
 				e.level = i + 1
 			case Threshold:
@@ -250,7 +252,8 @@ func (a *applier) shippedIDs() map[[2]uint32]bool {
 // keepBitSetters keeps disabled rules running if they change a bit that a running rule tests. A rule that is commented
 // out in its source is restored only for a rule that an override has enabled; otherwise the source is left as shipped.
 func (a *applier) keepBitSetters() {
-	setters, taken := map[string][]*entry{}, a.shippedIDs()
+	setters := map[string][]*entry{}
+	taken := a.shippedIDs()
 	var queue, uncommented []*entry
 	for _, e := range a.all {
 		if e.on {

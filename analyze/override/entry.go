@@ -91,7 +91,8 @@ func parseEntries(source int, file, text string) (list []*entry) {
 		}
 		e.rule = parseRule(strings.TrimLeft(joined, "# \t"))
 		if e.rule != nil && e.readIDs() {
-			e.file, e.enabledInSource = file, joined[0] != '#'
+			e.file = file
+			e.enabledInSource = joined[0] != '#'
 			e.on = e.enabledInSource
 			list = append(list, &e)
 		}

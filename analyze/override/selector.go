@@ -113,7 +113,8 @@ func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 		if r.gid == 1 && r.rev == 0 && !isRange {
 			item = strconv.FormatUint(uint64(r.first), 10)
 		}
-		ids, written = append(ids, r), append(written, item)
+		ids = append(ids, r)
+		written = append(written, item)
 	}
 	return ids, strings.Join(written, ","), len(ids) > 0
 }

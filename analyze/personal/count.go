@@ -89,7 +89,8 @@ func (c *Counter) search(size int) {
 
 func (c *Counter) add(hits []Hit) {
 	if c.tally == nil && len(hits) > 0 {
-		c.tally, c.seen = Tally{}, map[string]bool{}
+		c.tally = Tally{}
+		c.seen = map[string]bool{}
 	}
 	for _, h := range hits {
 		if c.seen[h.Value] {

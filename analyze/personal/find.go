@@ -79,7 +79,8 @@ type candidate struct {
 }
 
 func (f *finder) find(hits []Hit, text []byte) []Hit {
-	f.candidates, f.columns = f.candidates[:0], nil
+	f.candidates = f.candidates[:0]
+	f.columns = nil
 	for done := 0; ; {
 		n, ok := nextNumber(text, done)
 		if !ok {

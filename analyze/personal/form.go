@@ -138,7 +138,8 @@ func outsideName(r rune) bool { return r != '*' && (r < utf8.RuneSelf || !unicod
 func Mask(value string) string {
 	before, after := 3, 4
 	if len(value) < 11 {
-		before, after = min(1, len(value)), len(value)/4
+		before = min(1, len(value))
+		after = len(value) / 4
 	}
 	return value[:before] + strings.Repeat("*", len(value)-before-after) + value[len(value)-after:]
 }

@@ -64,7 +64,8 @@ func AppendWords(dst, name []byte) []byte {
 			if rest := bytes.TrimLeftFunc(name[i:], unicode.IsSpace); len(rest) < len(name)-i {
 				i = len(name) - len(rest) - 1
 				if len(rest) > 0 && rest[0] >= utf8.RuneSelf {
-					dst, i = append(dst, rest[0]), i+1
+					dst = append(dst, rest[0])
+					i = i + 1
 				}
 				continue
 			}
@@ -90,7 +91,8 @@ func AppendWords(dst, name []byte) []byte {
 // an order.
 func labelKind(label []byte) (kind Kind) {
 	var buf [2 * labelMax]byte
-	text, table := AppendWords(buf[:0], label), wordsByEnd()
+	text := AppendWords(buf[:0], label)
+	table := wordsByEnd()
 	for end := len(text); end > 0; end-- {
 		if end < len(text) && (isLetter(text[end]) || !utf8.RuneStart(text[end])) {
 			continue

@@ -120,7 +120,8 @@ func flatten(markup []byte) []byte {
 		case atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font:
 			// word processors put them in the middle of numbers
 		case atom.Tr, atom.Table:
-			out, inCell = cells.endRow(out), false
+			out = cells.endRow(out)
+			inCell = false
 			if tag == atom.Table {
 				cells = table{}
 			}

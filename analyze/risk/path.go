@@ -104,7 +104,8 @@ func newGraph(machines []Machine) graph {
 			if at := slices.IndexFunc(m.Openings, func(o Opening) bool {
 				return o.Port == 0 || o.Port == s.Port
 			}); at >= 0 {
-				step.How, step.Opening = AsClient, m.Openings[at].ID
+				step.How = AsClient
+				step.Opening = m.Openings[at].ID
 			} else if !slices.Contains(adminPorts, s.Port) {
 				continue
 			}

@@ -175,7 +175,8 @@ func (c Census) Posture() Posture {
 		var points, lost float64
 		for _, in := range part.Inputs {
 			if in.Among > 0 {
-				points, lost = points+float64(in.Points), lost+in.Lost
+				points = points + float64(in.Points)
+				lost = lost + in.Lost
 			}
 		}
 		if points > 0 {

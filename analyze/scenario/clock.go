@@ -18,7 +18,8 @@ func (v *eventView) setEvent(e *event.Event) {
 	if e.Ingest == 0 { // read from a file, without a node
 		return
 	}
-	came, ahead := time.Unix(0, e.Ingest).UTC(), aheadMax
+	came := time.Unix(0, e.Ingest).UTC()
+	ahead := aheadMax
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
 		v.arrived, ahead = came, logAheadMax
 	}

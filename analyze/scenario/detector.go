@@ -56,7 +56,8 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 				evicted:   &m.evicted,
 				backdated: &m.backdated,
 			})
-			tables[s.id(i)], before = t, t
+			tables[s.id(i)] = t
+			before = t
 		}
 	}
 	slices.Reverse(d.steps) // later steps first, so that one event never completes two

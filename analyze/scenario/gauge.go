@@ -92,7 +92,8 @@ func (b *bucket) add(st *step, s *eventView) *reason {
 		}
 		b.values = append(b.values, sum)
 	}
-	b.level, b.events = b.level+drops, b.events+drops
+	b.level = b.level + drops
+	b.events = b.events + drops
 	if b.level < st.count {
 		return nil
 	}
@@ -196,7 +197,8 @@ func (g *generated) add(_ *step, s *eventView) *reason {
 	r := newReason("%d domains look generated, most of all %s", "%d 个域名像是算法生成的，最明显的是 %s", dnswatch.Batch,
 		worst.Domain())
 	for _, f := range s.model.Reasons(worst) {
-		r.en, r.zh = r.en+"; "+f.Name, r.zh+"；"+f.NameZH
+		r.en = r.en + "; " + f.Name
+		r.zh = r.zh + "；" + f.NameZH
 	}
 	return r
 }

@@ -35,7 +35,8 @@ func Unbundle(name string, text []byte) []File {
 	for len(text) > 0 {
 		if rest, ok := bytes.CutPrefix(text, []byte(fileMark)); ok {
 			line, after, _ := bytes.Cut(rest, []byte("\n"))
-			name, text = string(line), after
+			name = string(line)
+			text = after
 		}
 		end := len(text)
 		if i := bytes.Index(text, []byte("\n"+fileMark)); i >= 0 {

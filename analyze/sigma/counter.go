@@ -76,7 +76,8 @@ func splitGroup(group string) (values []string) {
 	for i := 0; i < len(group); i++ {
 		switch group[i] {
 		case groupSeparator:
-			values, v = append(values, string(v)), v[:0]
+			values = append(values, string(v))
+			v = v[:0]
 			continue
 		case groupEscape:
 			i++
@@ -100,7 +101,8 @@ func (c *Counter) count(j *Evaluator, taps []boundInput, times int, found func(F
 		switch t.to.Window.Type {
 		case rule.ValueCount:
 			v, there := j.groupKey(t.values)
-			ok, h.Value = there, maphash.String(c.seed, v)
+			ok = there
+			h.Value = maphash.String(c.seed, v)
 		case rule.ValueSum, rule.ValueAverage, rule.ValuePercentile, rule.ValueMedian:
 			ok = len(t.values) > 0 && j.heads[t.values[0]] != 0
 			if ok {

@@ -38,7 +38,8 @@ func (d *Detector) Groups() (largest int, evicted uint64) {
 	d.counter.mu.Lock()
 	defer d.counter.mu.Unlock()
 	for _, w := range d.counter.windows {
-		largest, evicted = max(largest, w.Groups()), evicted+w.Evicted
+		largest = max(largest, w.Groups())
+		evicted = evicted + w.Evicted
 	}
 	return largest, evicted
 }
@@ -98,7 +99,8 @@ func Quote(e *event.Event) *alert.Alert {
 }
 
 func (f *Finding) alert() *alert.Alert {
-	a, g := Quote(f.Event), grades[f.Rule.Level]
+	a := Quote(f.Event)
+	g := grades[f.Rule.Level]
 	a.Detector, a.Rule, a.Msg, a.Class, a.Severity, a.Grade = alert.Sigma, f.Rule.Key(), f.Rule.Title,
 		sourceText(f.Rule.Source), g.severity, g.grade
 	if t := f.Rule.Techniques(); len(t) > 0 {

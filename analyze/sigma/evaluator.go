@@ -219,7 +219,8 @@ func (ev *Evaluator) folded(i int32) []byte {
 			ev.lowercase = ev.e.AppendValue(ev.lowercase, f)
 			ev.lowercase = fold(ev.lowercase[:from], ev.lowercase[from:])
 		}
-		v.from, v.to = int32(from), int32(len(ev.lowercase))
+		v.from = int32(from)
+		v.to = int32(len(ev.lowercase))
 	}
 	return ev.lowercase[v.from:v.to]
 }

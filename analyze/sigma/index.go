@@ -129,7 +129,8 @@ func (m *matcher) trigger(c *cond) ([]int32, float64) {
 			if atoms == nil {
 				return nil, 1
 			}
-			all, sum = append(all, atoms...), sum+r
+			all = append(all, atoms...)
+			sum = sum + r
 		}
 		return all, min(sum, 0.999)
 	}

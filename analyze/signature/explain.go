@@ -172,7 +172,8 @@ func (e *Explainer) Frames(app flow.App) []string { return e.worker.Frames(app) 
 
 // FlowEnd implements capture's pipeline.Inspector.
 func (e *Explainer) FlowEnd(f *flow.Flow) {
-	e.chunks, e.views = e.chunks[:0], e.views[:0]
+	e.chunks = e.chunks[:0]
+	e.views = e.views[:0]
 	e.worker.FlowEnd(f)
 }
 
@@ -194,7 +195,8 @@ func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	for _, t := range before {
 		e.recordAttempt(t, p, f, dir)
 	}
-	e.chunks, e.views = e.chunks[:0], e.views[:0]
+	e.chunks = e.chunks[:0]
+	e.views = e.views[:0]
 }
 
 // recordAttempt stores an attempt. If there is one for the same flow or transaction, it keeps the better of the two.

@@ -119,7 +119,8 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 		if s.plan(appFrames) == nil || s.parts[0].buffer.frame != (frameKind{app, frame.Name}) {
 			return nil
 		}
-		app, t.tx = appFrames, "frame "+frame.Protocol()+"."+frame.Name
+		app = appFrames
+		t.tx = "frame " + frame.Protocol() + "." + frame.Name
 	}
 	v.app = app
 	plan := s.plan(app)
@@ -324,7 +325,8 @@ func (e *Explainer) payload(t *ruleTrace) bool {
 			if s.usesAbsoluteOffsets {
 				data = data[e.chunks[i].seen:]
 			}
-			values, names = append(values, data), append(names, "stream")
+			values = append(values, data)
+			names = append(names, "stream")
 		}
 	}
 	packets := !s.onlyStream && (s.wantsPacket || !(w.p.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())))
@@ -432,7 +434,8 @@ func excerpt(s ExplainStep, data []byte, span inspect.Span) ExplainStep {
 	if s.Held && span.From < 0 {
 		return s
 	}
-	from, to := max(span.From, 0), max(span.To, 0)
+	from := max(span.From, 0)
+	to := max(span.To, 0)
 	from, to = min(from, len(data)), min(max(to, from), len(data))
 	margin := max((excerptBytes-(to-from))/2, 8)
 	start := max(from-margin, 0)
@@ -440,7 +443,8 @@ func excerpt(s ExplainStep, data []byte, span inspect.Span) ExplainStep {
 	if end-start > 4*excerptBytes {
 		end = start + 4*excerptBytes
 	}
-	s.Data, s.Offset = slices.Clone(data[start:end]), start
+	s.Data = slices.Clone(data[start:end])
+	s.Offset = start
 	if span.From >= 0 {
 		s.Mark = [2]int{min(from-start, end-start), min(to-start, end-start)}
 	}

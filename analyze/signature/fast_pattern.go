@@ -23,7 +23,8 @@ const (
 // choosePattern picks the content marked fast_pattern if it is usable, or else the longest. For a rule with both
 // payload and transaction keywords it picks from the payload, where the pattern is seen first.
 func (b *builder) choosePattern() prefilterPattern {
-	best, bestLength := prefilterPattern{part: onNothing}, 0
+	best := prefilterPattern{part: onNothing}
+	bestLength := 0
 	var chosen *inspect.Content
 	consider := func(c *inspect.Content, part int) {
 		if c.Negated {

@@ -135,7 +135,8 @@ func (w *Worker) emitAlert(m *match, action Action) {
 		}
 	}
 	if _, frame := m.tx.(*proto.Frame); m.tx != nil && !frame {
-		a.TxID, a.HasTx = m.tx.ID(), true
+		a.TxID = m.tx.ID()
+		a.HasTx = true
 	}
 	w.fillRoles(a, m)
 	w.emit(a)

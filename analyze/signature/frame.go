@@ -50,7 +50,8 @@ func optFrame(b *builder, o rule.Option) error {
 		app, _ := parseApp(protocol)
 		flows := appBit(app)
 		if app == flow.AppDoH2 || app == flow.AppHTTP2 {
-			app, flows = flow.AppHTTP2, withCarrierFlows(flows)
+			app = flow.AppHTTP2
+			flows = withCarrierFlows(flows)
 		}
 		bf := fieldCatalog.frames[frameKind{app, short}]
 		if bf == nil {

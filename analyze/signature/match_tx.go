@@ -137,7 +137,8 @@ func (w *Worker) evaluateTx(t *txView) {
 		}
 	}
 	if len(side.candidates) > 0 {
-		w.currentTxApp, w.currentTxState = txApp, state
+		w.currentTxApp = txApp
+		w.currentTxState = state
 		w.tryCandidates(t, state, progress, complete, bodyDue)
 		w.currentTxApp, w.currentTxState = 0, nil
 	}
@@ -256,7 +257,8 @@ func (w *Worker) scanGrowing(g *txGroup, at int, t *txView, side *txSide, comple
 					w.scanValue(&b.tables[k], data, max(x.seen, 0))
 				}
 			}
-			x.seen, x.next = len(data), 2*len(data)
+			x.seen = len(data)
+			x.next = 2 * len(data)
 			if ended {
 				x.next = -1
 			}

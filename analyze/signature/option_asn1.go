@@ -195,7 +195,8 @@ func berIdentifier(data []byte) (head int, tag uint32, constructed, universal bo
 	if len(data) == 0 {
 		return 0, 0, false, false
 	}
-	constructed, universal = data[0]&0x20 != 0, data[0]&0xc0 == 0
+	constructed = data[0]&0x20 != 0
+	universal = data[0]&0xc0 == 0
 	tag = uint32(data[0] & 0x1f)
 	if tag != 0x1f {
 		return 1, tag, constructed, universal

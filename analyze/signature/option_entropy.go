@@ -17,7 +17,8 @@ func parseFloatTest(text string) (floatTest, error) {
 	op := ""
 	for _, p := range []string{"!=", "<=", ">=", "!", "<", ">", "="} {
 		if rest, ok := strings.CutPrefix(text, p); ok {
-			op, text = p, strings.TrimSpace(rest)
+			op = p
+			text = strings.TrimSpace(rest)
 			break
 		}
 	}

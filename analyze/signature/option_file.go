@@ -84,7 +84,8 @@ func optFileSize(b *builder, o rule.Option) error {
 	dirs, value := bothDirs, o.Value
 	if side, rest, ok := strings.Cut(value, ","); ok {
 		if only := map[string]dirSet{"to_server": toServer, "to_client": toClient}[strings.TrimSpace(side)]; only != 0 {
-			dirs, value = only, strings.TrimSpace(rest)
+			dirs = only
+			value = strings.TrimSpace(rest)
 		}
 	}
 	cond, err := number.Parse(value, 1<<62)

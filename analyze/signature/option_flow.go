@@ -225,7 +225,8 @@ func optAppProto(b *builder, o rule.Option) error {
 	if negated && want.has(flow.AppUnknown) {
 		return errorAt(0, "unknown cannot be negated: name what the protocol should not be")
 	}
-	b.needsPerPacketCheck, b.appProto = true, true
+	b.needsPerPacketCheck = true
+	b.appProto = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
 		if w.f == nil {
 			return false

@@ -63,7 +63,8 @@ func optClass(b *builder, o rule.Option) error {
 	if !ok {
 		class = Class{Text: o.Value, Priority: 3}
 	}
-	b.out.Class, b.out.Category = name, class.Text
+	b.out.Class = name
+	b.out.Category = class.Text
 	if _, given := b.src.First("priority"); !given {
 		b.out.Priority = class.Priority
 	}

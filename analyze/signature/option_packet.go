@@ -128,7 +128,8 @@ func isTooBig(p *packet.Packet) bool  { return p.Kind == packet.KindICMPv6 && p.
 
 // addPacketCheck adds a condition on the packet itself. The pseudo packet at a flow's end never meets it.
 func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
-	b.out.realPacket, b.out.wantsPacket = true, true
+	b.out.realPacket = true
+	b.out.wantsPacket = true
 	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool { return test(w.p) })
 }
@@ -344,7 +345,8 @@ func optGeoIP(b *builder, o rule.Option) error {
 	side := "any"
 	switch strings.ToLower(parts[0]) {
 	case "src", "dst", "dest", "any", "both":
-		side, parts = strings.ToLower(parts[0]), parts[1:]
+		side = strings.ToLower(parts[0])
+		parts = parts[1:]
 	}
 	if len(parts) == 0 {
 		return errorAt(0, "want geoip:src|dst|any|both,country[,country…]")

@@ -32,7 +32,8 @@ func (w *Worker) variables(scope string) *variables {
 	switch {
 	case scope == "pkt":
 		if w.pktvarsOf != w.stats.Packets {
-			w.pktvars, w.pktvarsOf = nil, w.stats.Packets
+			w.pktvars = nil
+			w.pktvarsOf = w.stats.Packets
 		}
 		return &w.pktvars
 	case w.f == nil:

@@ -270,7 +270,8 @@ func (a *assembler) finish() {
 			g := &a.set.groups[kind][dir]
 			for i, to := range []**slot{&g.packet, &g.unstreamed, &g.stream} {
 				if s := a.packets[kind][dir][i]; len(s.entries) > 0 {
-					s.number, s.tcp = slots, packetKind(kind) == kindTCP
+					s.number = slots
+					s.tcp = packetKind(kind) == kindTCP
 					s.finish()
 					slots++
 					*to = &s

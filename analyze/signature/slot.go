@@ -176,7 +176,8 @@ func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 	app := flow.App(k >> 32)
 	dst := s.dst.port(uint16(k >> 16))
 	src := s.src.port(uint16(k))
-	in, n := make([]byte, (len(s.entries)+7)/8), 0
+	in := make([]byte, (len(s.entries)+7)/8)
+	n := 0
 	for i := range s.entries {
 		x := s.entries[i].sig
 		// a transaction rule's flow keyword is checked later
@@ -270,7 +271,8 @@ func (l *ruleList) add(s *sig) {
 		return
 	}
 	if l.ported == nil {
-		l.src, l.dst = new(portBitmap), new(portBitmap)
+		l.src = new(portBitmap)
+		l.dst = new(portBitmap)
 	}
 	l.ported = append(l.ported, s.num)
 	if s.dstPort.IsAny() {

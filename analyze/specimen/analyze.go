@@ -139,13 +139,15 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (b subtree) {
 	if slices.Contains([]string{"pe", "elf", "macro", "text", "shortcut"}, p.Kind) {
 		part.TLSH = fuzzyHash(p.Data)
 		if family, reason := k.nearestFamily(part.TLSH); family != "" {
-			b.family, part.Reasons = family, append(part.Reasons, reason)
+			b.family = family
+			part.Reasons = append(part.Reasons, reason)
 		}
 	}
 	slices.SortStableFunc(part.Reasons, func(a, b Reason) int { return b.Weight - a.Weight })
 	for _, r := range part.Reasons {
 		if !slices.Contains(b.traits, r.Trait) {
-			b.traits, b.score = append(b.traits, r.Trait), b.score+r.Weight
+			b.traits = append(b.traits, r.Trait)
+			b.score = b.score + r.Weight
 		}
 	}
 	part.Unread = p.Unread

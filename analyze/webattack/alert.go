@@ -119,7 +119,8 @@ func (f *finding) explanation(request string) text {
 			if !has {
 				name = string(l)
 			}
-			zh, en = append(zh, name), append(en, string(l))
+			zh = append(zh, name)
+			en = append(en, string(l))
 		}
 		explanation.ZH += "（解码：" + strings.Join(zh, " → ") + "）"
 		explanation.EN += " (decoded: " + strings.Join(en, " → ") + ")"
@@ -145,13 +146,15 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 		level = alert.High
 	}
 	explanation := f.explanation(request)
-	zh, en := []string{explanation.ZH}, []string{explanation.EN}
+	zh := []string{explanation.ZH}
+	en := []string{explanation.EN}
 	if f.excerpt != "" && f.Class != syntax.Smuggling {
 		zh, en = append(zh, "攻击内容："+f.excerpt), append(en, alert.PayloadPrefix+f.excerpt)
 	}
 	switch {
 	case status == 0:
-		zh, en = append(zh, "未见响应"), append(en, "No response was seen")
+		zh = append(zh, "未见响应")
+		en = append(en, "No response was seen")
 	case v.reason.EN == "":
 		zh = append(zh, fmt.Sprintf("状态码 %d，未见得手迹象", status))
 		en = append(en, fmt.Sprintf("Status %d, with no sign that it worked", status))

@@ -265,7 +265,8 @@ func parseDisposition(line, name, file string) (string, string) {
 		rest = strings.TrimSuffix(rest, "\r")
 		value, line, _ = strings.Cut(rest, end)
 		if end != ";" && line != "" && line[0] != ';' && line[0] != ' ' { // a quote inside the name
-			value, line = strings.TrimSuffix(rest, end), ""
+			value = strings.TrimSuffix(rest, end)
+			line = ""
 		}
 		key = strings.TrimSpace(key[strings.LastIndexAny(key, ";:")+1:])
 		switch {

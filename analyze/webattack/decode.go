@@ -57,9 +57,11 @@ func decodePercent(dst []byte, s string, plus byte) []byte {
 			c = plus
 		} else if c == '%' {
 			if r := parseHex(s, i+1, 2); r >= 0 {
-				c, i = byte(r), i+2
+				c = byte(r)
+				i = i + 2
 			} else if r = parseHex(s, i+2, 4); r >= 0 && s[i+1]|0x20 == 'u' {
-				dst, i = utf8.AppendRune(dst, r), i+5
+				dst = utf8.AppendRune(dst, r)
+				i = i + 5
 				continue
 			}
 		}
@@ -93,14 +95,17 @@ func unescape(dst []byte, s string, all bool) []byte {
 		}
 		next := s[i+1]
 		if r := parseHex(s, i+2, 4); next == 'u' && r >= 0 {
-			dst, i = utf8.AppendRune(dst, r), i+5
+			dst = utf8.AppendRune(dst, r)
+			i = i + 5
 		} else if r = parseHex(s, i+2, 2); next == 'x' && r >= 0 {
-			dst, i = append(dst, byte(r)), i+3
+			dst = append(dst, byte(r))
+			i = i + 3
 		} else if !all && next-'0' < 2 && i+3 < len(s) && s[i+2]-'0' < 8 && s[i+3]-'0' < 8 {
 			dst = append(dst, (next-'0')<<6|(s[i+2]-'0')<<3|(s[i+3]-'0'))
 			i = i + 3
 		} else if k := strings.IndexByte(`nrtbf"'\/`, next); all && k >= 0 {
-			dst, i = append(dst, "\n\r\t\b\f\"'\\/"[k]), i+1
+			dst = append(dst, "\n\r\t\b\f\"'\\/"[k])
+			i = i + 1
 		} else {
 			dst = append(dst, c)
 		}
@@ -131,7 +136,8 @@ func decodeEntities(dst []byte, s string) []byte {
 		if s[i+1] != '#' {
 			name, _, terminated := strings.Cut(s[i+1:min(i+9, len(s))], ";")
 			if c, known := lookupEntity(name, terminated); known {
-				dst, i = append(dst, c), i+len(name)+1
+				dst = append(dst, c)
+				i = i + len(name) + 1
 			} else {
 				dst = append(dst, '&')
 			}
@@ -149,7 +155,8 @@ func decodeEntities(dst []byte, s string) []byte {
 			dst = append(dst, '&')
 			continue
 		}
-		dst, i = utf8.AppendRune(dst, rune(r)), end-1
+		dst = utf8.AppendRune(dst, rune(r))
+		i = end - 1
 		if end < len(s) && s[end] == ';' {
 			i++
 		}
@@ -282,7 +289,8 @@ func decodeBase64(dst []byte, s string) []byte {
 			}
 			return dst[:begin]
 		}
-		bits, bitCount = bits<<6&0xffff|int(v), bitCount+6
+		bits = bits<<6&0xffff | int(v)
+		bitCount = bitCount + 6
 		if bitCount >= 8 {
 			bitCount -= 8
 			dst = append(dst, byte(bits>>bitCount))

@@ -212,10 +212,12 @@ func (s *scanner) scanCredentials(value string) {
 // checkFraming detects requests whose length two servers could read differently (request smuggling).
 func (s *scanner) checkFraming(t *http.Transaction, coding string) {
 	h := syntax.Hit{Class: syntax.Smuggling}
-	s.part, s.name = partHeader, "Transfer-Encoding"
+	s.part = partHeader
+	s.name = "Transfer-Encoding"
 	switch r := &t.Request; {
 	case slices.Contains(t.Anomalies, "duplicate_content_length_field_in_request"):
-		h.Form, s.name = formTwoLengths, "Content-Length"
+		h.Form = formTwoLengths
+		s.name = "Content-Length"
 	case !strings.Contains(strings.ToLower(coding), "chunked"):
 		return
 	case r.Get("content-length") != nil:

@@ -182,7 +182,8 @@ func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
 		return t.Complete(flow.ToClient)
 	}
 	if a.status == 0 {
-		a.status, a.latency = r.Status, now.Sub(a.at)
+		a.status = r.Status
+		a.latency = now.Sub(a.at)
 	}
 	done := t.Complete(flow.ToClient)
 	contentType := r.Get("content-type")

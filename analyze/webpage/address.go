@@ -19,7 +19,8 @@ func Resolve(base *url.URL, address string) (*url.URL, error) {
 	path = strings.ReplaceAll(path, `\`, "/")
 	if name, rest, ok := strings.Cut(path, ":"); ok &&
 		(strings.EqualFold(name, "http") || strings.EqualFold(name, "https")) {
-		scheme, path = strings.ToLower(name), rest
+		scheme = strings.ToLower(name)
+		path = rest
 	}
 	if scheme != base.Scheme || strings.HasPrefix(path, "//") {
 		path = strings.TrimLeft(path, "/")

@@ -141,7 +141,8 @@ func isWithinTreeLimits(source string) bool {
 				continue
 			} else if kind != html.EndTagToken {
 				open[string(name)]++
-				unclosed, distinct[string(raw)] = unclosed+1, true
+				unclosed = unclosed + 1
+				distinct[string(raw)] = true
 			} else if open[string(name)] > 0 {
 				open[string(name)]--
 				unclosed--

@@ -125,7 +125,8 @@ func (l benignLists) isNoticeClause(clause, before, name string) bool {
 		if known[at] {
 			run = 0
 		} else {
-			unknown, longest = unknown+weight, max(longest, run)
+			unknown = unknown + weight
+			longest = max(longest, run)
 		}
 	}
 	return (unknown <= 3 || unknown*2 < all) && longest <= 15

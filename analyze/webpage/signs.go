@@ -217,7 +217,8 @@ func registeredDomain(u *url.URL) string {
 
 // Gravest returns up to maxPerKind distinct signs of each kind, ordered by descending weight.
 func Gravest(signs []Sign, maxPerKind int) (out []Sign) {
-	seen, kinds := map[string]bool{}, map[Kind]int{}
+	seen := map[string]bool{}
+	kinds := map[Kind]int{}
 	for _, s := range slices.SortedStableFunc(slices.Values(signs), func(a, b Sign) int {
 		return int(b.Weight - a.Weight)
 	}) {

@@ -104,7 +104,8 @@ var flagNames = [...]struct {
 }
 
 func appendTCP(b []byte, f *flow.Flow) []byte {
-	ts, tc := f.TCPFlags[flow.ToServer], f.TCPFlags[flow.ToClient]
+	ts := f.TCPFlags[flow.ToServer]
+	tc := f.TCPFlags[flow.ToClient]
 	if f.TCP == nil || f.TCP.State == 0 { // Suricata writes no flags for an untracked session
 		ts, tc = 0, 0
 	}

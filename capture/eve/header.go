@@ -34,7 +34,8 @@ func (l *Logger) cachedHeader(f *flow.Flow) *flowHeader {
 	if h.id == f.ID && h.clientPort == f.Client.Port() && len(h.community) > 0 {
 		return h
 	}
-	h.id, h.clientPort = f.ID, f.Client.Port()
+	h.id = f.ID
+	h.clientPort = f.Client.Port()
 	ports := f.Kind == packet.KindTCP || f.Kind == packet.KindUDP || f.Proto == packet.ProtoSCTP
 	for dir := range h.endpoints {
 		src, dst := f.Client, f.Server

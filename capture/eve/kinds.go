@@ -31,7 +31,8 @@ func knownTypes() []string {
 
 // ParseTypes parses a list such as "alert,flow,dns". "all" means every type except decode.
 func ParseTypes(list string) (Types, error) {
-	t, all := Types{names: map[string]bool{}}, knownTypes()
+	t := Types{names: map[string]bool{}}
+	all := knownTypes()
 	for _, name := range strings.Split(list, ",") {
 		name = strings.ReplaceAll(strings.TrimSpace(name), "-", "_")
 		switch {

@@ -45,7 +45,8 @@ func (b *Batch) Number(first uint64) {
 func (b *Batch) Event(i int, e *Event) {
 	var fields, text uint32
 	if i > 0 {
-		fields, text = b.heads[i-1].fieldsEnd, b.heads[i-1].textEnd
+		fields = b.heads[i-1].fieldsEnd
+		text = b.heads[i-1].textEnd
 	}
 	at := &b.heads[i]
 	e.Head = at.Head

@@ -110,7 +110,8 @@ func (t *stringTable) append(dst []byte) []byte {
 func (b *Batch) Decode(src []byte) error {
 	d := decoder{src: src}
 	count := d.readCount(5)
-	fields, kinds := d.readStrings(), d.readStrings()
+	fields := d.readStrings()
+	kinds := d.readStrings()
 	known := make([]Name, len(fields))
 	for i, s := range fields {
 		known[i] = nameByText[s]
@@ -123,7 +124,8 @@ func (b *Batch) Decode(src []byte) error {
 		e.Sequence = prev.Sequence + uint64(d.varint())
 		e.Kind = d.readTableRef(kinds)
 		flags := d.byte()
-		e.Class, e.Severity = Class(flags&15), Severity(flags>>4)
+		e.Class = Class(flags & 15)
+		e.Severity = Severity(flags >> 4)
 		prev = e.Head
 		for range d.readCount(3) {
 			d.readField(&e, fields, known)
@@ -156,7 +158,8 @@ func (d *decoder) uvarint() uint64 {
 func (d *decoder) longUvarint() uint64 {
 	v, n := binary.Uvarint(d.src[d.pos:])
 	if n <= 0 {
-		d.failed, d.pos = true, len(d.src)
+		d.failed = true
+		d.pos = len(d.src)
 		return 0
 	}
 	d.pos += n
@@ -179,7 +182,8 @@ func (d *decoder) byte() byte {
 
 func (d *decoder) bytes(n uint64) []byte {
 	if n > uint64(len(d.src)-d.pos) {
-		d.failed, d.pos = true, len(d.src)
+		d.failed = true
+		d.pos = len(d.src)
 		return nil
 	}
 	d.pos += int(n)
@@ -190,7 +194,8 @@ func (d *decoder) bytes(n uint64) []byte {
 func (d *decoder) readCount(minItemBytes int) int {
 	n := d.uvarint()
 	if n > uint64((len(d.src)-d.pos)/minItemBytes) {
-		d.failed, d.pos = true, len(d.src)
+		d.failed = true
+		d.pos = len(d.src)
 		return 0
 	}
 	return int(n)
@@ -207,7 +212,8 @@ func (d *decoder) readStrings() []string {
 func (d *decoder) readTableRef(list []string) string {
 	n := d.uvarint()
 	if n >= uint64(len(list)) {
-		d.failed, d.pos = true, len(d.src)
+		d.failed = true
+		d.pos = len(d.src)
 		return ""
 	}
 	return list[n]
@@ -216,9 +222,11 @@ func (d *decoder) readTableRef(list []string) string {
 func (d *decoder) readField(e *Event, fields []string, known []Name) {
 	at := d.uvarint()
 	flags := d.byte()
-	t, r := Type(flags&15), listPosition(flags>>4)
+	t := Type(flags & 15)
+	r := listPosition(flags >> 4)
 	if at >= uint64(len(fields)) || t > TypeMAC || r > listNext || r == listNext && len(e.fields) == 0 {
-		d.failed, d.pos = true, len(d.src)
+		d.failed = true
+		d.pos = len(d.src)
 		return
 	}
 	name := known[at]
@@ -229,14 +237,16 @@ func (d *decoder) readField(e *Event, fields []string, known []Name) {
 	switch t {
 	case TypeText:
 		if v > TextMax {
-			d.failed, d.pos = true, len(d.src)
+			d.failed = true
+			d.pos = len(d.src)
 			return
 		}
 		addText(e, name, r, d.bytes(v))
 	case TypeIP:
 		b := d.bytes(v)
 		if v != 4 && v != 16 {
-			d.failed, d.pos = true, len(d.src)
+			d.failed = true
+			d.pos = len(d.src)
 			return
 		}
 		f := Field{name: name, typ: t, position: r, size: uint16(v)}

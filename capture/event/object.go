@@ -95,7 +95,8 @@ func (r *Reader) readList(e *Event, list []*fastjson.Value, depth int) {
 	switch {
 	case objects == 0 && len(list) <= r.fieldsLeft:
 		r.fieldsLeft -= len(list)
-		name, position := e.Name(unsafeString(r.path)), listFirst
+		name := e.Name(unsafeString(r.path))
+		position := listFirst
 		for _, v := range list {
 			if v.Type() != fastjson.TypeNull {
 				e.addJSONValue(name, position, v)

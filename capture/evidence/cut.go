@@ -48,7 +48,8 @@ func (c *cut) addComment(s string) {
 		if len(s) > commentBytes {
 			s = strings.ToValidUTF8(s[:commentBytes], "") + "…"
 		}
-		c.comments, c.saved = append(c.comments, s), false
+		c.comments = append(c.comments, s)
+		c.saved = false
 	}
 }
 

@@ -136,7 +136,8 @@ func (i *index) add(list []fileInfo, flush bool, files int, all func() []fileInf
 		err = f.Sync()
 	}
 	err = errors.Join(err, f.Close())
-	i.records, i.torn = i.records+len(list), err != nil
+	i.records = i.records + len(list)
+	i.torn = err != nil
 	return err
 }
 
@@ -151,7 +152,8 @@ func (i *index) rewrite(list []fileInfo) error {
 	if err != nil {
 		return errors.Join(err, os.Remove(f.Name()))
 	}
-	i.records, i.torn = len(list), false
+	i.records = len(list)
+	i.torn = false
 	return nil
 }
 

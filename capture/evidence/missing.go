@@ -58,7 +58,8 @@ func (l *lossLog) add(id [16]byte, cause Cause, at time.Time) {
 		l.ring = append(l.ring, id)
 	} else {
 		delete(l.byID, l.ring[l.next])
-		l.ring[l.next], l.next = id, (l.next+1)%lossesMax
+		l.ring[l.next] = id
+		l.next = (l.next + 1) % lossesMax
 	}
 	l.byID[id] = loss{at.UnixNano(), cause}
 }
@@ -76,7 +77,8 @@ func (s *Store) missingError(id [16]byte) *MissingError {
 	case s.pending[id]:
 		e.Cause = Recording
 	case known:
-		e.Cause, e.At = l.cause, time.Unix(0, l.at)
+		e.Cause = l.cause
+		e.At = time.Unix(0, l.at)
 	case listed:
 		e.Cause = Vanished
 	}

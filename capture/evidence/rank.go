@@ -161,7 +161,8 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 		}
 		r.groups[f.group] = span{s.first, int32(i)}
 	}
-	closed, incidents := map[uint64]bool{}, hashSet(d.Incidents)
+	closed := map[uint64]bool{}
+	incidents := hashSet(d.Incidents)
 	for name, upTo := range d.Closed {
 		if s, ok := r.groups[hash(name)]; ok && !time.Unix(0, r.files[s.last].at).After(upTo) {
 			closed[hash(name)] = true
@@ -175,9 +176,11 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 		age := now.Sub(time.Unix(0, f.at))
 		switch incident := incidents[f.group] || f.incident && age < incidentRetention; {
 		case incident && end:
-			r.roles[i], r.ranks[i] = endOfIncident, rankIncident+1
+			r.roles[i] = endOfIncident
+			r.ranks[i] = rankIncident + 1
 		case incident:
-			r.roles[i], r.ranks[i] = middleOfIncident, rankIncident
+			r.roles[i] = middleOfIncident
+			r.ranks[i] = rankIncident
 		case closed[f.group] || age >= openGroupTTL:
 			r.roles[i], r.ranks[i] = ofClosed, r.levelIndex(i)*ranksPerLevel+rankClosed
 		case f.group != 0 && !hasFirst[f.groupLevel()]:

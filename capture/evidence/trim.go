@@ -77,7 +77,8 @@ func (s *Store) trim() {
 	if !s.needsEviction(0, 0) {
 		return
 	}
-	now, r := s.cfg.Hooks.Now(), s.recomputeBudget().arrange()
+	now := s.cfg.Hooks.Now()
+	r := s.recomputeBudget().arrange()
 	files, bytes := s.excess(true)
 	files = files + s.cfg.FilesMax/slackParts
 	bytes = bytes + s.cfg.BytesMax/slackParts
@@ -104,7 +105,8 @@ func (s *Store) trim() {
 		files = files - 1
 		bytes = bytes - f.bytes()
 		deleted[f.id] = true
-		overFiles, overBytes = overFiles-1, overBytes-f.bytes()
+		overFiles = overFiles - 1
+		overBytes = overBytes - f.bytes()
 		s.recordEviction(f, r.roles[i], r.ranks[i] == r.levelIndex(i)*ranksPerLevel+rankFlood, now)
 	}
 	s.mu.Lock()

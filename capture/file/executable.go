@@ -145,7 +145,8 @@ func identifyELF(b []byte) (Type, bool) {
 		}
 		return w.le16(at)
 	}
-	word, order := "invalid class", "invalid byte order"
+	word := "invalid class"
+	order := "invalid byte order"
 	switch w.u8(4) {
 	case 1:
 		word = "32-bit"
@@ -158,19 +159,24 @@ func identifyELF(b []byte) (Type, bool) {
 	case 2:
 		order = "MSB"
 	}
-	mime, kind := "application/x-object", "*unknown type*"
+	mime := "application/x-object"
+	kind := "*unknown type*"
 	switch u16(16) {
 	case 1:
 		kind = "relocatable"
 	case 2:
-		mime, kind = "application/x-executable", "executable"
+		mime = "application/x-executable"
+		kind = "executable"
 	case 3:
-		mime, kind = "application/x-sharedlib", "shared object"
+		mime = "application/x-sharedlib"
+		kind = "shared object"
 		if hasInterpreter(w, big) {
-			mime, kind = "application/x-pie-executable", "pie executable"
+			mime = "application/x-pie-executable"
+			kind = "pie executable"
 		}
 	case 4:
-		mime, kind = "application/x-coredump", "core file"
+		mime = "application/x-coredump"
+		kind = "core file"
 	}
 	text := "ELF " + word + " " + order + " " + kind + ", " + elfMachine(u16(18)) +
 		", version 1 (" + elfSystem(w.u8(7)) + ")"

@@ -19,7 +19,8 @@ const identifyBytesMax = 64 << 10
 // arrived.
 func (f *File) Type() Type {
 	if n := min(len(f.Data), identifyBytesMax); f.cachedType.Description == "" || n != f.cachedTypeLen {
-		f.cachedType, f.cachedTypeLen = Identify(f.Data), n
+		f.cachedType = Identify(f.Data)
+		f.cachedTypeLen = n
 	}
 	return f.cachedType
 }

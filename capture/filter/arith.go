@@ -197,7 +197,9 @@ func (b *builder) reserveSlot(a *arith) (int, error) {
 
 // compileLoad returns code that loads proto[index:size] into register A.
 func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
-	base, afterIPv4 := b.layout.netOffset, false // afterIPv4: the data follows a variable-length IPv4 header
+	// afterIPv4: the data follows a variable-length IPv4 header
+	base := b.layout.netOffset
+	afterIPv4 := false
 	switch a.proto {
 	case "ether", "link":
 		base = 0

@@ -313,7 +313,8 @@ func (b *builder) matchMPLS(n *node) (*cond, error) {
 }
 
 func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
-	multi, net := n.word == "multicast", b.layout.netOffset
+	multi := n.word == "multicast"
+	net := b.layout.netOffset
 	switch n.q.proto {
 	case "", "ether", "link":
 		if !b.layout.hasMAC {

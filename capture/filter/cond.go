@@ -152,7 +152,8 @@ func (s step) appendJump(out []bpf.Instruction, distToEnd []int) []bpf.Instructi
 		out = append(out, bpf.Jump{Skip: uint32(len(out) - f)})
 		f = len(out)
 	}
-	skipT, skipF := uint8(len(out)-t), uint8(len(out)-f)
+	skipT := uint8(len(out) - t)
+	skipF := uint8(len(out) - f)
 	if s.compareX {
 		return append(out, bpf.JumpIfX{Cond: s.jump, SkipTrue: skipT, SkipFalse: skipF})
 	}

@@ -60,7 +60,8 @@ func (p *parser) parseQualifiers() (q qualifiers, given bool) {
 		p.pos++
 	}
 	if p.isWord("src") || p.isWord("dst") {
-		q.dir, given = p.next().text, true
+		q.dir = p.next().text
+		given = true
 		// "src or dst" and "src and dst" are one direction; "src or host x" is not.
 		if save := p.pos; true {
 			if kind, ok := p.parseConnective(); ok && (p.isWord("src") || p.isWord("dst")) && p.peek().text != q.dir {
@@ -138,7 +139,8 @@ func (p *parser) parseKeyword() (*node, error) {
 			return nil, p.fail(next, fmt.Sprintf("%s takes a number up to %d", t.text, limit))
 		}
 		p.pos++
-		n.operand, n.hasOperand = value{lo: k, num: true}, true
+		n.operand = value{lo: k, num: true}
+		n.hasOperand = true
 	} else if needed {
 		return nil, p.fail(next, t.text+" needs a length in bytes")
 	}
@@ -167,7 +169,8 @@ func (p *parser) parseValue(q qualifiers) (*node, error) {
 		reason = p.parseNetwork(&n.operand)
 	default:
 		if a, err := netip.ParseAddr(t.text); err == nil && a.Zone() == "" {
-			n.operand.addr, n.operand.bits = a.Unmap(), a.Unmap().BitLen()
+			n.operand.addr = a.Unmap()
+			n.operand.bits = a.Unmap().BitLen()
 		} else if t.kind == tokWord && (protoWords[t.text] || kindWords[t.text] || plainWords[t.text]) {
 			reason = fmt.Sprintf("%q stands where an address should", t.text)
 		} else {

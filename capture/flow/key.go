@@ -25,7 +25,8 @@ func MakeKey(p *packet.Packet) (k Key, swapped, ok bool) {
 // set is MakeKey in place. It works on single words, because copying an array that has just been written word by word
 // stalls the processor.
 func (k *Key) set(p *packet.Packet) (swapped, ok bool) {
-	src, dst := addressWords(p.Src), addressWords(p.Dst)
+	src := addressWords(p.Src)
+	dst := addressWords(p.Dst)
 	sport, dport := p.SrcPort, p.DstPort
 	proto := p.Proto
 	switch p.Kind {
@@ -175,7 +176,8 @@ func quotedPorts(p *packet.Packet) (q quotedTuple, ok bool) {
 		return q, false
 	}
 	// The ICMP message travels in the opposite direction to the packet it quotes.
-	q.src, q.dst = ipv4Words(b[16:20]), ipv4Words(b[12:16])
+	q.src = ipv4Words(b[16:20])
+	q.dst = ipv4Words(b[12:16])
 	q.sport = binary.BigEndian.Uint16(b[n+2:])
 	q.dport = binary.BigEndian.Uint16(b[n:])
 	return q, true

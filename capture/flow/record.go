@@ -66,7 +66,8 @@ func (f *Flow) Header(e *event.Event) {
 func (f *Flow) Record(e *event.Event) {
 	f.Header(e)
 	e.Str(event.NetworkCommunityID, f.CommunityID(0))
-	c, s := &f.Count[ToServer], &f.Count[ToClient]
+	c := &f.Count[ToServer]
+	s := &f.Count[ToClient]
 	e.Uint(event.SourceBytes, c.Bytes)
 	e.Uint(event.SourcePackets, c.Packets)
 	e.Uint(event.DestinationBytes, s.Bytes)
@@ -130,9 +131,11 @@ func (f *Flow) AppendCommunityID(b []byte, seed uint16) []byte {
 	case packet.KindICMP, packet.KindICMPv6:
 		p := packet.Packet{Kind: f.Kind, ICMP: packet.ICMPHeader{Type: f.ICMPType, Code: f.ICMPCode}}
 		other, paired := icmpCounterpart(&p)
-		sport, dport = uint16(f.ICMPType), uint16(other)
+		sport = uint16(f.ICMPType)
+		dport = uint16(other)
 		if !paired {
-			dport, oneWay = uint16(f.ICMPCode), true
+			dport = uint16(f.ICMPCode)
+			oneWay = true
 		}
 	default:
 		ports = f.Proto == packet.ProtoSCTP

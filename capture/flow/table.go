@@ -216,7 +216,8 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 		Last:  p.Time,
 	}
 	t.nextID++
-	f.link.clientIsB, f.link.hash = swapped, hash
+	f.link.clientIsB = swapped
+	f.link.hash = hash
 	src := netip.AddrPortFrom(p.Src, p.SrcPort)
 	dst := netip.AddrPortFrom(p.Dst, p.DstPort)
 	f.Client, f.Server = src, dst
@@ -234,7 +235,8 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 		group = 1
 	case packet.KindICMP, packet.KindICMPv6:
 		group = 2
-		f.ICMPType, f.ICMPCode = p.ICMP.Type, p.ICMP.Code
+		f.ICMPType = p.ICMP.Type
+		f.ICMPCode = p.ICMP.Code
 		if p.Kind == packet.KindICMP {
 			t.stats.ICMP++
 		} else {

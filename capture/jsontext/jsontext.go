@@ -25,7 +25,8 @@ func appendString[T string | []byte](dst []byte, s T, validateAll bool) []byte {
 		}
 		if c >= utf8.RuneSelf {
 			if !validated {
-				validated, invalid = true, !isValidFrom(s, i)
+				validated = true
+				invalid = !isValidFrom(s, i)
 			}
 			if n := runeLen(s, i); n > 0 && !invalid {
 				i += n

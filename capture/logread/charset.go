@@ -53,7 +53,8 @@ func (r *Reader) decode(raw []byte) []byte {
 	if r.converted {
 		return raw
 	}
-	valid, name := utf8.Valid(raw[asciiLen:]), r.from.Encoding
+	valid := utf8.Valid(raw[asciiLen:])
+	name := r.from.Encoding
 	switch {
 	case hasBOM && valid:
 		return raw
@@ -145,7 +146,8 @@ func (r *Reader) undoAgentDecoding(text []byte) []byte {
 func (r *Reader) escape(raw []byte) []byte {
 	const hex = "0123456789abcdef"
 	storeRaw(raw, &r.envelope)
-	r.decoded, r.converted = r.decoded[:0], true
+	r.decoded = r.decoded[:0]
+	r.converted = true
 	for len(raw) > 0 {
 		c, n := utf8.DecodeRune(raw)
 		if c == utf8.RuneError && n == 1 {

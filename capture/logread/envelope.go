@@ -79,7 +79,8 @@ func (r *Reader) addEnvelope(e *event.Event) {
 			e.At(event.EventCreated, time.Unix(0, o.Time))
 		}
 	default:
-		e.Time, r.assumedZone = o.Time, r.envelopeZone
+		e.Time = o.Time
+		r.assumedZone = r.envelopeZone
 	}
 }
 

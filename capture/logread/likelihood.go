@@ -30,7 +30,8 @@ func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 			sure = sure || b[i+1] < 0xa1 // no character of GB 2312
 		}
 		v := classifyWord(b[from:i], from > 0 && isASCIILetter(b[from-1]) || i < len(b) && isASCIILetter(b[i]))
-		odd, sure = odd || v == unlikely, sure || v == likely
+		odd = odd || v == unlikely
+		sure = sure || v == likely
 	}
 	switch {
 	case sure:

@@ -201,7 +201,8 @@ func (r *Reader) applyPacks(line []byte, first string, e *event.Event) Result {
 		r.packs.Listen(&r.trace.Packs)
 	}
 	fate := r.packs.Line(line, &r.header, normalize.Hints{Pack: first, Zone: r.from.Zone, Received: r.now}, e)
-	r.assumedZone, r.trace.Packs.Fate = r.packs.AssumedZone(), fate
+	r.assumedZone = r.packs.AssumedZone()
+	r.trace.Packs.Fate = fate
 	switch fate {
 	case normalize.Read:
 		return Read

@@ -146,7 +146,9 @@ func (l *layout) setColumns(fields string) {
 	has := func(name string) bool { return slices.Contains(names, name) }
 	switch {
 	case has("src-ip") && has("tcpflags"):
-		l.kind, l.local = kindFirewall, l.local || l.software == "" // a file that is resumed repeats #Fields alone
+		// a file that is resumed repeats #Fields alone
+		l.kind = kindFirewall
+		l.local = l.local || l.software == ""
 	case has("x-session"): // the FTP server of IIS
 	case has("cs-uri-stem") || has("cs-uri") || has("cs-method"):
 		if l.software == "" || strings.HasPrefix(l.software, "Microsoft") {
@@ -237,7 +239,8 @@ func (r *Reader) mapRow(l *layout, e *event.Event) {
 	}
 	zone := time.UTC
 	if l.local {
-		zone, r.assumedZone = r.zone(), r.zone()
+		zone = r.zone()
+		r.assumedZone = r.zone()
 	} else {
 		r.assumedZone = nil
 	}

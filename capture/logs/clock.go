@@ -52,7 +52,9 @@ func (s *Sender) Dated(at, now time.Time, assumed *time.Location) {
 		return
 	}
 	c.score.Store(min(score+1, maxOffsetScore))
-	c.hours, c.zoned, c.last = hours, assumed == nil, now
+	c.hours = hours
+	c.zoned = assumed == nil
+	c.last = now
 	if assumed != nil {
 		_, c.offset = at.In(assumed).Zone()
 	}

@@ -78,7 +78,8 @@ func Datagrams(ctx context.Context, in Intake, listen string, open func(Out) Dat
 
 // readDatagrams reads one socket until it fails.
 func readDatagrams(in Intake, s *net.UDPConn, handle DatagramHandler) error {
-	buf, oob := make([]byte, 65536), make([]byte, 64)
+	buf := make([]byte, 65536)
+	oob := make([]byte, 64)
 	senders := map[netip.Addr]*Sender{}
 	lost := uint32(0)
 	d := Datagram{socket: s}

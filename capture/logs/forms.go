@@ -93,7 +93,9 @@ func (s *timeScanner) compactClock(d *date) bool {
 		s.at = from
 		return false
 	}
-	d.hour, d.minute, d.second = n/10000, n/100%100, n%100
+	d.hour = n / 10000
+	d.minute = n / 100 % 100
+	d.second = n % 100
 	if s.skip('.') {
 		d.nano = s.fraction()
 	}

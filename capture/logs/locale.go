@@ -59,7 +59,8 @@ func (s *timeScanner) finish(d *date, now time.Time, zone *time.Location) (at ti
 		}
 	}
 	if offset, ok := s.zone(); ok {
-		zone, zoned = fixedZone(offset), true
+		zone = fixedZone(offset)
+		zoned = true
 	}
 	if before := s.at; d.year == 0 && (!s.skip(' ') || !s.year(d)) {
 		s.at = before

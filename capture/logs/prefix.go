@@ -64,6 +64,7 @@ func (h *Header) parseGlog(b []byte, now time.Time, zone *time.Location) bool {
 	if s.at != 5 && (s.at != 9 || d.year < 1970 || d.year > 2262) || !s.skip(' ') || !s.clock(&d) || !d.isValid() {
 		return false
 	}
-	h.Time, h.Inline = d.toTime(zone, now), true
+	h.Time = d.toTime(zone, now)
+	h.Inline = true
 	return true
 }

@@ -331,7 +331,9 @@ func parseAddr(v []byte) (netip.Addr, bool) {
 	}
 	if ipv4, ok := bytes.CutPrefix(v[:end],
 		[]byte("::")); ok && bytes.Count(ipv4, []byte(".")) == 3 && bytes.IndexByte(ipv4, ':') < 0 {
-		v, end = ipv4, len(ipv4) // Qi'anxin's notation for IPv4
+		// Qi'anxin's notation for IPv4
+		v = ipv4
+		end = len(ipv4)
 	}
 	a, err := netip.ParseAddr(unsafeString(v[:end]))
 	return a.Unmap(), err == nil

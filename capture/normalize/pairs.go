@@ -52,7 +52,10 @@ func (c *compiler) compilePairs(n yamlNode) step {
 				c.slot(v, name)
 			}
 		},
-		"rest": func(v yamlNode) { p.rest, p.keepRest = passthroughRule{"", c.text(v)}, true },
+		"rest": func(v yamlNode) {
+			p.rest = passthroughRule{"", c.text(v)}
+			p.keepRest = true
+		},
 		"left": func(v yamlNode) { p.leftoversOnly = c.boolean(v) },
 	})
 	for _, s := range append(p.separators, p.assignOps...) {

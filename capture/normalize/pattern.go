@@ -192,7 +192,8 @@ func (m *matcher) match(i, at int) bool {
 			if j < 0 {
 				return m.fail(at, q.literal)
 			}
-			end, next = at+j, at+j+len(q.literal)
+			end = at + j
+			next = at + j + len(q.literal)
 		}
 		if q.kind != matchAny && !q.kind.accepts(trim(m.text[at:end])) {
 			return m.fail(at, [...]string{"", "one word", "a number", "an address", "a level"}[q.kind])

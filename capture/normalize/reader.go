@@ -119,7 +119,8 @@ func (r *Reader) Listen(x *Explanation) { r.work.listener = x }
 
 // setTime sets the event's time to one that a pack has parsed.
 func (ps *parseState) setTime(at time.Time, zoned bool) {
-	ps.event.Time, ps.assumedZone = at.UnixNano(), nil
+	ps.event.Time = at.UnixNano()
+	ps.assumedZone = nil
 	if !zoned && at.Location() == ps.hints.zone() {
 		ps.assumedZone = at.Location()
 	}
@@ -156,7 +157,8 @@ func (ps *parseState) unwrapRelayHeader() {
 		return
 	}
 	if inner.Time.IsZero() {
-		inner.Time, inner.Zoned = outer.Time, outer.Zoned
+		inner.Time = outer.Time
+		inner.Zoned = outer.Zoned
 	}
 	if inner.Host == nil {
 		inner.Host = outer.Host

@@ -50,7 +50,8 @@ func (k *keyIndex) hash(key []byte) uint32 {
 func (k *keyIndex) set(key string, value int) {
 	if 2*k.count >= len(k.entries) {
 		old := k.entries
-		k.entries, k.count = make([]indexEntry, 2*len(old)), 0
+		k.entries = make([]indexEntry, 2*len(old))
+		k.count = 0
 		for _, c := range old {
 			if c.value != 0 {
 				k.set(c.key, int(c.value))
@@ -121,7 +122,8 @@ func (m *valueMatcher) add(keys string, value int) {
 		default:
 			w := wildcard{value: value}
 			parts := strings.Split(strings.ToLower(key), "*")
-			w.prefix, w.suffix = parts[0], parts[len(parts)-1]
+			w.prefix = parts[0]
+			w.suffix = parts[len(parts)-1]
 			if len(parts) > 2 {
 				w.infix = parts[1]
 			}

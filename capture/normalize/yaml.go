@@ -117,7 +117,8 @@ func (n yamlNode) texts() ([]string, error) {
 	var errs []error
 	for _, i := range n.items() {
 		s, err := i.text()
-		list, errs = append(list, s), append(errs, err)
+		list = append(list, s)
+		errs = append(errs, err)
 	}
 	return list, errors.Join(errs...)
 }

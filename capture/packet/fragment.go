@@ -101,7 +101,8 @@ func (d *Defragmenter) GiveUp() {
 func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	d.stats.Fragments++
 	d.expire(d.clock.At(p.Time))
-	start, end := int(p.FragOff), int(p.FragOff)+len(p.IPPayload)
+	start := int(p.FragOff)
+	end := int(p.FragOff) + len(p.IPPayload)
 	if end > 0xffff {
 		p.Events.Add(eventForIPVersion(p, EventIPv4FragTooLarge, EventIPv6FragTooLarge))
 		d.stats.Refused++
@@ -137,7 +138,8 @@ func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	rebuilt.DecodeIP(p, d.out)
 	rebuilt.Dubious = rebuilt.Dubious || dubious
 	rebuilt.OrigLen += p.LinkLen // as if it had arrived in one frame
-	rebuilt.Rebuilt, rebuilt.Sound = true, false
+	rebuilt.Rebuilt = true
+	rebuilt.Sound = false
 	rebuilt.ExtHdrs |= ext
 	for i := range events {
 		rebuilt.Events[i] |= events[i]

@@ -11,7 +11,8 @@ func (p *Packet) decodeICMPv4(b []byte) Event {
 	h.Type, h.Code = b[0], b[1]
 	h.Rest = binary.BigEndian.Uint32(b[4:])
 	header := icmpv4HeaderLen(b)
-	p.Transport, p.Payload = b[:header], b[header:]
+	p.Transport = b[:header]
+	p.Payload = b[header:]
 	switch h.Type {
 	case 0, 8, 13, 14, 15, 16, 17, 18:
 		h.HasID = true

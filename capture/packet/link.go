@@ -304,9 +304,11 @@ func (p *Packet) decodePPPProto(b []byte, session bool) Event {
 	if len(b) < 2 {
 		return p.fail(EventPPPTooSmall)
 	}
-	proto, rest := binary.BigEndian.Uint16(b), b[2:]
+	proto := binary.BigEndian.Uint16(b)
+	rest := b[2:]
 	if b[0]&1 == 1 { // protocol field compression: an odd first byte is the whole field
-		proto, rest = uint16(b[0]), b[1:]
+		proto = uint16(b[0])
+		rest = b[1:]
 	}
 	switch proto {
 	case pppIPv4:

@@ -140,7 +140,8 @@ func (o *TCPOptions) parseOption(kind byte, v []byte, p *Packet) bool {
 			return false
 		}
 		p.flagDuplicateOption(o.HasMSS)
-		o.HasMSS, o.MSS = true, binary.BigEndian.Uint16(v)
+		o.HasMSS = true
+		o.MSS = binary.BigEndian.Uint16(v)
 	case 3:
 		if len(v) != 1 {
 			return false

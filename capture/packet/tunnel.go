@@ -232,7 +232,8 @@ func (p *Packet) decodeERSPAN(inner *Packet, b []byte) bool {
 	}
 	inner.inherit(p, b[8:])
 	inner.Depth = p.Depth + 1
-	inner.VLAN, inner.VLANs = [3]uint16{vlan}, 0
+	inner.VLAN = [3]uint16{vlan}
+	inner.VLANs = 0
 	if vlan != 0 {
 		inner.VLANs = 1
 	}
@@ -245,7 +246,8 @@ func skipGRERoutes(b []byte, n int) int {
 		if n+4 > len(b) {
 			return -1
 		}
-		family, size := binary.BigEndian.Uint16(b[n:]), int(b[n+3])
+		family := binary.BigEndian.Uint16(b[n:])
+		size := int(b[n+3])
 		n += 4
 		if family == 0 && size == 0 {
 			return n

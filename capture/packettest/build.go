@@ -84,7 +84,8 @@ func (t TCP) Segment(src, dst netip.Addr, payload []byte) []byte {
 	binary.BigEndian.PutUint16(b[2:], t.DstPort)
 	binary.BigEndian.PutUint32(b[4:], t.Seq)
 	binary.BigEndian.PutUint32(b[8:], t.Ack)
-	b[12], b[13] = byte(n/4)<<4, t.Flags
+	b[12] = byte(n/4) << 4
+	b[13] = t.Flags
 	binary.BigEndian.PutUint16(b[14:], t.Window)
 	binary.BigEndian.PutUint16(b[18:], t.Urgent)
 	copy(b[20:], t.Options)

@@ -108,7 +108,9 @@ func (pi *Pipeline) parse(f *flow.Flow, l *flowState, dir flow.Direction, b []by
 			pi.stopApp(f, l)
 		}
 		if !f.NoPayload {
-			f.NoPayload, f.NoPayloadAt = true, pi.packetNumber // buffered bytes are still inspected once
+			// buffered bytes are still inspected once
+			f.NoPayload = true
+			f.NoPayloadAt = pi.packetNumber
 			l.flush = [2]bool{true, true}
 		}
 	}
@@ -139,14 +141,16 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, l *flowState) {
 		return
 	}
 	l.examinedBytes = [2]int{}
-	l.checkSecond, l.wantsTLS = false, pi.ctx.Next == flow.AppTLS
+	l.checkSecond = false
+	l.wantsTLS = pi.ctx.Next == flow.AppTLS
 	f.AppDone = [2]bool{}
 	f.AppDir = [2]flow.App{}
 	if pi.ctx.Next != flow.AppUnknown {
 		if pi.ctx.Next != flow.AppTLS { // TLS must be confirmed by its first bytes
 			pi.assignProtocol(f, l, pi.ctx.Next, pi.ctx.NextData)
 		}
-		pi.ctx.Next, pi.ctx.NextData = flow.AppUnknown, nil
+		pi.ctx.Next = flow.AppUnknown
+		pi.ctx.NextData = nil
 	}
 }
 
@@ -180,7 +184,8 @@ func (pi *Pipeline) inspectBeforeGap(p *packet.Packet, f *flow.Flow, dir flow.Di
 	pi.makePseudo(f, dir)
 	pi.inspectStream(&pi.pseudo[dir], f, dir)
 	pi.inspectPacket(&pi.pseudo[dir], f, dir)
-	pi.chunksUsed, pi.streamInspected = 0, [2]bool{}
+	pi.chunksUsed = 0
+	pi.streamInspected = [2]bool{}
 }
 
 // handleGap reports a gap to the parser and continues after it.

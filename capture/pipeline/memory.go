@@ -84,7 +84,8 @@ func (fs *flowState) GiveWay() {
 			fs.parser.End(&w.ctx, flow.ToServer, nil)
 			fs.parser.End(&w.ctx, flow.ToClient, nil)
 			w.afterParserCall(fs)
-			fs.parser, fs.ended = nil, [2]bool{true, true}
+			fs.parser = nil
+			fs.ended = [2]bool{true, true}
 		}
 		fs.evictTxs()
 	}

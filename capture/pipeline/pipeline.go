@@ -134,7 +134,8 @@ func (pi *Pipeline) FrameAt(number uint64, f *source.Frame) {
 	pi.stats.Bytes += uint64(len(f.Data))
 	p := &pi.pkts[0]
 	p.Decode(f.Time, f.Data, f.OrigLen, f.Link)
-	p.Number, p.Sound = pi.packetNumber, f.Sound
+	p.Number = pi.packetNumber
+	p.Sound = f.Sound
 	pi.processPacket(p, 0)
 	pi.share.Settle()
 	if pi.stats.Packets%publishEvery == 0 || f.Time.Sub(pi.lastPublished).Abs() >= publishAfter {

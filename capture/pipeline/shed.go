@@ -69,7 +69,8 @@ func (pi *Pipeline) pollLoad() {
 
 // shedLoad sheds work according to the current level. It returns true if the packet needs no further processing.
 func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) bool {
-	shed, n := &pi.stats.Shed, uint64(len(p.Payload))
+	shed := &pi.stats.Shed
+	n := uint64(len(p.Payload))
 	if f.LetGo {
 		shed.FlowPackets++
 		shed.FlowBytes += n

@@ -226,7 +226,8 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, l *flowState, dir fl
 		}
 	}
 	pi.inspectPacket(p, f, dir)
-	pi.chunksUsed, pi.streamInspected = 0, [2]bool{}
+	pi.chunksUsed = 0
+	pi.streamInspected = [2]bool{}
 	if f.TCP != nil && f.TCP.Wanted(dir) {
 		pi.streams.Trim(f.TCP, dir)
 	}

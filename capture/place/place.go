@@ -60,10 +60,12 @@ type span struct{ first, last, place uint32 }
 
 // Read reads the ranges of a file. A header line is skipped.
 func Read(r io.Reader) (*Table, error) {
-	t, numbers := &Table{places: []Place{{}}}, map[Place]uint32{}
+	t := &Table{places: []Place{{}}}
+	numbers := map[Place]uint32{}
 	var spans []span
 	lines := csv.NewReader(r)
-	lines.ReuseRecord, lines.FieldsPerRecord = true, -1
+	lines.ReuseRecord = true
+	lines.FieldsPerRecord = -1
 	for {
 		record, err := lines.Read()
 		if errors.Is(err, io.EOF) {

@@ -72,7 +72,8 @@ func NewFramer(account *budget.Account) *Framer { return &Framer{account: accoun
 
 // Want sets the flow's protocol from here on, and the names of its wanted frames.
 func (fr *Framer) Want(app flow.App, names []string) {
-	fr.app, fr.wanted = app, make([]wantedFrame, len(names))
+	fr.app = app
+	fr.wanted = make([]wantedFrame, len(names))
 	for i, name := range names {
 		fr.wanted[i].name = name
 	}

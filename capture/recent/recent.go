@@ -63,7 +63,8 @@ func (s *Sample) add(e excerpt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	e.bytes += frameOverheadBytes
-	s.excerpts, s.bytes = append(s.excerpts, e), s.bytes+e.bytes
+	s.excerpts = append(s.excerpts, e)
+	s.bytes = s.bytes + e.bytes
 	for s.bytes > maxSampleBytes {
 		s.bytes -= s.excerpts[0].bytes
 		s.excerpts = slices.Delete(s.excerpts, 0, 1)
@@ -91,7 +92,8 @@ func (t *Tap) Frame(f *source.Frame) {
 		t.current.from = f.Time
 		t.excerptEnd = f.Time.Add(excerptDuration).Unix()
 		if f.Time.Sub(t.allowanceStart).Abs() >= period {
-			t.allowance, t.allowanceStart = allowanceBytes, f.Time
+			t.allowance = allowanceBytes
+			t.allowanceStart = f.Time
 		}
 	}
 	t.current.to = f.Time
@@ -106,7 +108,8 @@ func (t *Tap) Frame(f *source.Frame) {
 		t.block = make([]byte, 0, max(blockBytes, len(f.Data)))
 	}
 	t.block = append(t.block, f.Data...)
-	copied, cost := *f, len(f.Data)+frameOverheadBytes
+	copied := *f
+	cost := len(f.Data) + frameOverheadBytes
 	copied.Data = slices.Clip(t.block[len(t.block)-len(f.Data):])
 	t.current.frames = append(t.current.frames, copied)
 	t.current.bytes = t.current.bytes + cost

@@ -186,7 +186,8 @@ func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
 	defer l.counts.publish()
 	f := Frame{Link: l.tap.link, Iface: l.tap.iface}
 	ethernet, shared := l.tap.link == packet.LinkEthernet, l.tap.usesFanout()
-	lastStats, lastTick := time.Now(), time.Now()
+	lastStats := time.Now()
+	lastTick := time.Now()
 	stopped := errors.New("stopped")
 	deliver := func() error {
 		if ctx.Err() != nil {

@@ -135,7 +135,8 @@ func open(path string, c *counts, size int) (*openedFile, error) {
 		if err != nil {
 			return nil, fmt.Errorf("opening capture: %w", err)
 		}
-		in, name = f, filepath.Base(path)
+		in = f
+		name = filepath.Base(path)
 	}
 	plain, release, err := decompress(in, name)
 	if err != nil {

@@ -134,7 +134,8 @@ func (r *ngReader) addInterface(b []byte) error {
 	}
 	i := ngInterface{link: packet.LinkType(r.order.Uint16(b)), snaplen: r.order.Uint32(b[4:]), units: 1_000_000}
 	for b = b[8:]; len(b) >= 4; {
-		code, n := r.order.Uint16(b), int(r.order.Uint16(b[2:]))
+		code := r.order.Uint16(b)
+		n := int(r.order.Uint16(b[2:]))
 		b = b[4:]
 		if code == optEnd || n > len(b) {
 			break
@@ -191,7 +192,8 @@ func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, erro
 		}
 		index = r.order.Uint32(b)
 		stamp = uint64(r.order.Uint32(b[4:]))<<32 | uint64(r.order.Uint32(b[8:]))
-		n, orig = r.order.Uint32(b[12:]), r.order.Uint32(b[16:])
+		n = r.order.Uint32(b[12:])
+		orig = r.order.Uint32(b[16:])
 		b = b[20:]
 	case blockPacket:
 		if len(b) < 20 {
@@ -199,13 +201,15 @@ func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, erro
 		}
 		index = uint32(r.order.Uint16(b))
 		stamp = uint64(r.order.Uint32(b[4:]))<<32 | uint64(r.order.Uint32(b[8:]))
-		n, orig = r.order.Uint32(b[12:]), r.order.Uint32(b[16:])
+		n = r.order.Uint32(b[12:])
+		orig = r.order.Uint32(b[16:])
 		b = b[20:]
 	default:
 		if len(b) < 4 || len(r.ifaces) == 0 {
 			return false, nil
 		}
-		orig, timed = r.order.Uint32(b), false
+		orig = r.order.Uint32(b)
+		timed = false
 		n = orig
 		if s := r.ifaces[0].snaplen; s > 0 {
 			n = min(n, s)

@@ -126,7 +126,8 @@ func (o *order) othersPast(i int, number uint64) bool {
 			continue
 		}
 		p := &o.positions[k]
-		last, current := p.lastSent.Load(), p.current.Load()
+		last := p.lastSent.Load()
+		current := p.current.Load()
 		if current >= number || current > last && frontier >= number {
 			continue
 		}

@@ -16,7 +16,8 @@ func hashAddressPair(p *packet.Packet) (h uint16, ok bool) {
 	}
 	a, b := p.Src.As16(), p.Dst.As16()
 	if x, y, quoted := flow.Quoted(p); quoted {
-		a, b = x.As16(), y.As16()
+		a = x.As16()
+		b = y.As16()
 	}
 	return uint16((mix(a) + mix(b)) * 0x9E3779B97F4A7C15 >> 48), true
 }

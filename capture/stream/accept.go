@@ -20,7 +20,8 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		Note(p, EventInvalidTimestamp)
 		return false
 	}
-	off, ack := sender.offset(t.Seq), receiver.offset(t.Ack)
+	off := sender.offset(t.Seq)
+	ack := receiver.offset(t.Ack)
 	if !s.isAckValid(receiver, ack) {
 		Note(p, EventPacketInvalidAck)
 		Note(p, invalidAckEvent(s.State, t.Flags&packet.FIN != 0))
@@ -53,7 +54,8 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		if !dropped {
 			sender.hasTS, sender.ts, s.lastTS[dir] = true, t.Options.TSVal, p.Time.UnixNano()
 		} else if ack < 0 && (!sender.hasMaybeTS || int32(t.Options.TSVal-sender.maybeTS) > 0) {
-			sender.hasMaybeTS, sender.maybeTS = true, t.Options.TSVal
+			sender.hasMaybeTS = true
+			sender.maybeTS = t.Options.TSVal
 		}
 	}
 	if !lost {
@@ -216,7 +218,8 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 	}
 	if end > a.cfg.Depth && !s.noDepthLimit {
 		if !sender.depthReached {
-			sender.depthReached, sender.depthAt = true, a.cfg.Depth
+			sender.depthReached = true
+			sender.depthAt = a.cfg.Depth
 			a.stats.DepthReached++
 			Note(p, EventDepthReached)
 		}

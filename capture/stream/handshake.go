@@ -31,7 +31,8 @@ const echoTicksMax = 1 << 20
 // hasInvalidEcho reports whether a reply to the SYN echoes a timestamp that the client has not sent. The client drops
 // such a reply, even a RST.
 func (s *Session) hasInvalidEcho(t *packet.TCPHeader) bool {
-	x, o := &s.side[packet.ToServer], &t.Options
+	x := &s.side[packet.ToServer]
+	o := &t.Options
 	return o.HasTimestamp && o.TSEcr != 0 && (!x.hasTS || o.TSEcr-x.ts > echoTicksMax)
 }
 
@@ -231,7 +232,8 @@ func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction)
 		a.selectSynAck(s, t)
 	}
 	if !s.Midstream {
-		seq, ack := x.offset(t.Seq), y.offset(t.Ack)
+		seq := x.offset(t.Seq)
+		ack := y.offset(t.Ack)
 		if seq < 0 || seq > max(x.limit, x.next) {
 			Note(p, EventWrongSeqWrongAck)
 			return false

@@ -107,7 +107,8 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 		w.gapDeliveredOnce = true
 		return true
 	}
-	w.gap, w.gapDeliveredOnce = w.gap && !c.Gap, false
+	w.gap = w.gap && !c.Gap
+	w.gapDeliveredOnce = false
 	w.raw = to
 	return true
 }

@@ -213,7 +213,8 @@ func NewAssembler(cfg Config) *Assembler {
 // Stats returns the counters so far.
 func (a *Assembler) Stats() Stats {
 	s := a.stats
-	s.MemoryNow, s.MemoryPeak = a.pool.used, a.pool.peak
+	s.MemoryNow = a.pool.used
+	s.MemoryPeak = a.pool.peak
 	return s
 }
 

@@ -68,7 +68,8 @@ func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 		}
 	}
 	ended := s.State >= StateTimeWait
-	x, y := &s.side[packet.ToServer], &s.side[packet.ToClient]
+	x := &s.side[packet.ToServer]
+	y := &s.side[packet.ToClient]
 	switch f := p.TCP.Flags; {
 	case f&packet.SYN == 0 || f&(packet.RST|packet.FIN) != 0:
 		return Opening{}, false
@@ -136,7 +137,8 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	case t.Flags&packet.ACK == 0 || !a.cfg.Midstream:
 		return false
 	}
-	s.State, s.Midstream = StateEstablished, true
+	s.State = StateEstablished
+	s.Midstream = true
 	a.stats.Midstream++
 	x.adopt(t.Seq - 1)
 	y.adopt(t.Ack - 1)
@@ -232,7 +234,8 @@ func (a *Assembler) handleReset(s *Session, p *packet.Packet, dir Direction) boo
 	if p.TCP.Flags&packet.ACK != 0 && y.known {
 		y.acked = max(y.acked, min(y.offset(p.TCP.Ack), y.next))
 	}
-	s.stateBeforeReset, s.resetBy = s.State, dir
+	s.stateBeforeReset = s.State
+	s.resetBy = dir
 	s.State, s.Reset = StateClosed, true
 	return true
 }
@@ -240,7 +243,8 @@ func (a *Assembler) handleReset(s *Session, p *packet.Packet, dir Direction) boo
 // resumeAfterReset handles a packet after a RST. If the supposed sender of the RST continues, or the handshake does,
 // the RST was injected and the session resumes. Until then, data from the other side is stored.
 func (a *Assembler) resumeAfterReset(s *Session, p *packet.Packet, dir Direction) bool {
-	s.State, s.Reset = s.stateBeforeReset, false
+	s.State = s.stateBeforeReset
+	s.Reset = false
 	var ok, alive bool
 	if s.stateBeforeReset < StateEstablished {
 		ok = a.handshake(s, p, dir)

@@ -178,7 +178,8 @@ func (w *window) overwriteSuspect(off, rank int64, p []byte) {
 	}
 	kept := make([]span, 0, next-first+2)
 	for _, s := range w.suspect[first:next] {
-		from, to := max(s.from, off, w.delivered), min(s.to, stop)
+		from := max(s.from, off, w.delivered)
+		to := min(s.to, stop)
 		if from >= to || s.rank <= rank {
 			kept = append(kept, s)
 			continue

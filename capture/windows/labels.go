@@ -94,7 +94,8 @@ Signed Signature SignatureStatus PipeName SourceProcessId TargetProcessId Source
 
 // labels and sysmonLabels map labels to value names. They are read-only.
 var labels, sysmonLabels = func() (all, sysmon map[string]string) {
-	all, sysmon = map[string]string{}, map[string]string{}
+	all = map[string]string{}
+	sysmon = map[string]string{}
 	for line := range strings.SplitSeq(strings.TrimSpace(labelList), "\n") {
 		name, list, _ := strings.Cut(line, ": ")
 		for label := range strings.SplitSeq(list, "|") {

@@ -39,7 +39,8 @@ func Complete(e *event.Event) {
 		return
 	}
 	data := func(key string) string {
-		fields, name := e.Fields(), "winlog.event_data."+key
+		fields := e.Fields()
+		name := "winlog.event_data." + key
 		for i := range fields {
 			if e.NameOf(&fields[i]) == name {
 				return strings.TrimPrefix(string(e.AppendValue(nil, &fields[i])), "-")

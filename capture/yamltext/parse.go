@@ -32,7 +32,8 @@ func (e *Error) Error() string { return fmt.Sprintf("%d:%d: %s", e.Line, e.Colum
 func errorAt(t *token.Token, format string, args ...any) *Error {
 	e := &Error{Line: 1, Column: 1, Reason: fmt.Sprintf(format, args...)}
 	if t != nil && t.Position != nil {
-		e.Line, e.Column = t.Position.Line, t.Position.Column
+		e.Line = t.Position.Line
+		e.Column = t.Position.Column
 	}
 	return e
 }
@@ -95,7 +96,8 @@ func checkLimits(tokens token.Tokens) *Error {
 				open = open[:len(open)-1]
 			}
 			if brackets > 0 && t.Type != token.CollectEntryType {
-				open, brackets = open[:len(open)-1], brackets-1
+				open = open[:len(open)-1]
+				brackets = brackets - 1
 			}
 			continue
 		case token.DocumentHeaderType, token.DocumentEndType:

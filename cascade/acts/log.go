@@ -80,7 +80,8 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 		if err := a.Check(); err != nil {
 			return nil, err
 		}
-		stored, seen := l.seal(a), uint32(len(d.Seen))
+		stored := l.seal(a)
+		seen := uint32(len(d.Seen))
 		if d.Unjudged {
 			seen = seenUnchecked
 		}

@@ -145,7 +145,8 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if err := proto.Unmarshal(c.Body, &body); err != nil {
 		return nil, fmt.Errorf("acts: %w", err)
 	}
-	b, now := tx.Bucket(), c.ExpiryTime().UnixNano()
+	b := tx.Bucket()
+	now := c.ExpiryTime().UnixNano()
 	var err error
 	if c.Kind == KindAppend {
 		err = checkUnchanged(b, &body, caseActsMax)

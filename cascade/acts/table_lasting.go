@@ -53,7 +53,8 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if err := proto.Unmarshal(c.Body, &body); err != nil {
 		return nil, fmt.Errorf("acts: %w", err)
 	}
-	b, own := tx.Bucket(), c.Kind == KindAppendLasting
+	b := tx.Bucket()
+	own := c.Kind == KindAppendLasting
 	var err error
 	switch {
 	case c.Kind == KindTaken:

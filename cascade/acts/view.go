@@ -71,7 +71,8 @@ func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act
 				return false
 			}
 			a := l.publicAct(s)
-			a.Place, a.via = seq, identity.Site(s.GetVia())
+			a.Place = seq
+			a.via = identity.Site(s.GetVia())
 			each(a)
 		}
 		after = seq

@@ -111,7 +111,8 @@ func parseChain(b []byte) (chain []*identity.Certificate) {
 		if err != nil {
 			return nil
 		}
-		chain, b = append(chain, c), b[end:]
+		chain = append(chain, c)
+		b = b[end:]
 	}
 	return chain
 }

@@ -71,7 +71,8 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		}
 		it.Proof = nil
 		if k != nil {
-			it.Proof, used[k] = p.encodeForwarded(upgraded), true
+			it.Proof = p.encodeForwarded(upgraded)
+			used[k] = true
 			if p.flags&flagUpgraded != 0 && it.Origin != via {
 				flagged[it.Origin] = true
 			}
@@ -94,7 +95,8 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 	}
 	p, proofErr := parseProof(it.Proof)
 	if proofErr == nil {
-		name, known := keyName(it.Origin, p.key), false
+		name := keyName(it.Origin, p.key)
+		known := false
 		k, known = v.keys[name]
 		if !known {
 			k, err = v.loadKey(name)

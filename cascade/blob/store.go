@@ -85,7 +85,10 @@ func (s *Store) Put(r io.Reader) (Ref, error) {
 	if err != nil {
 		return Ref{}, fmt.Errorf("keep a blob: %w", err)
 	}
-	defer func() { _, _ = f.Close(), os.Remove(f.Name()) }() // a complete file has been synced and renamed by then
+	defer func() {
+		_ = f.Close()
+		_ = os.Remove(f.Name())
+	}() // a complete file has been synced and renamed by then
 	w := &writer{file: f, sealer: s.cfg.Sealer, sum: gmcrypto.NewSM3()}
 	for piece := new(bytes.Buffer); ; piece.Reset() {
 		n, err := piece.ReadFrom(io.LimitReader(r, pieceBytes))

@@ -55,7 +55,8 @@ func (l *Link) Open(ctx context.Context) (net.Conn, error) {
 		return nil, err
 	}
 	l.opened++
-	l.conns[child], l.conns[parent] = true, true
+	l.conns[child] = true
+	l.conns[parent] = true
 	bounded := &boundedConn{Conn: child, link: l}
 	bounded.up.Store(l.up)
 	bounded.down.Store(l.down)

@@ -228,7 +228,8 @@ func (ss *serverSession) dueDocuments(all []*wire.StoredDocument) (due []*wire.S
 			}
 			if base := info.Version(number); base != nil &&
 				(wanted || shouldForward(ss.cfg.Tree, base.GetHeader(), ss.peer.Site)) {
-				due, wanted = append(due, base), true
+				due = append(due, base)
+				wanted = true
 			}
 		}
 		if wanted || shouldForward(ss.cfg.Tree, h, ss.peer.Site) {

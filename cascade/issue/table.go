@@ -200,7 +200,8 @@ func applyCommit(b *bbolt.Bucket, at time.Time, id [16]byte, body []byte) ([]byt
 		return proto.Marshal(result)
 	}
 	if newest == nil && countDocuments(b, prefixDocument) >= wire.DocumentsMax {
-		result.Code, result.Newest = wire.CodeTooLarge, 0
+		result.Code = wire.CodeTooLarge
+		result.Newest = 0
 		return proto.Marshal(result)
 	}
 	for i := len(c.GetSealed()); i < int(doc.GetPieces()); i++ {

@@ -110,7 +110,8 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("accept: %w", err)
 	}
-	streams, order := map[Lane]*LaneState{}, []*LaneState(nil)
+	streams := map[Lane]*LaneState{}
+	order := []*LaneState(nil)
 	value := make([]byte, 0, 256)
 	for _, o := range offers {
 		stream := streams[o.Lane]

@@ -59,7 +59,8 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("journal command %d has version %d, known up to %d: upgrade this node", c.Kind,
 			c.Version, commandFormat)
 	}
-	s, at := store{tx.Bucket()}, c.At.UnixNano()
+	s := store{tx.Bucket()}
+	at := c.At.UnixNano()
 	switch c.Kind {
 	case KindAppend:
 		return s.applyAppend(c)
@@ -351,7 +352,8 @@ func (s store) applyParentProgress(body []byte) error {
 	class.Above = min(r.u64("position"), class.Next)
 	var list []*LaneState
 	for n := int(r.u16("lanes")); n > 0 && r.err == nil; n-- {
-		l, pieces := readStream(&r, class.Class), readEnds(&r)
+		l := readStream(&r, class.Class)
+		pieces := readEnds(&r)
 		stream, err := s.streamState(l)
 		if err != nil {
 			return err

@@ -32,7 +32,8 @@ func (s store) eachEpoch(
 	return s.each(bucketEpochs, appendStr8(nil, string(origin)), func(k, v []byte) (bool, error) {
 		r := reader{b: k}
 		r.str8("origin")
-		epoch, epochID := r.u32("epoch"), r.hash("life")
+		epoch := r.u32("epoch")
+		epochID := r.hash("life")
 		if err := r.end(); err != nil {
 			return false, fmt.Errorf("a life of %s: %w", origin, err)
 		}
@@ -97,7 +98,8 @@ func (s store) checkEpochBudget(v *Signed, at int64, enrolled bool) error {
 func (s store) checkChildBudget(by identity.Site) error {
 	last, children := "", 0
 	err := s.each(bucketEpochs, nil, func(k, grant []byte) (bool, error) {
-		r, g := reader{b: k}, reader{b: grant, off: min(8, len(grant))}
+		r := reader{b: k}
+		g := reader{b: grant, off: min(8, len(grant))}
 		if origin := r.str8("origin"); origin != last && len(grant) > 8 && readStatement(&g).By == by {
 			last, children = origin, children+1
 		}

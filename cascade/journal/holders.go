@@ -40,7 +40,8 @@ func heldBody(node string, status byte, runs []RunRef) []byte {
 // applyHeld records which node has which segments.
 func (s store) applyHeld(body []byte) error {
 	r := reader{b: body}
-	node, status := r.str8("node"), r.u8("what")
+	node := r.str8("node")
+	status := r.u8("what")
 	var list []*Run
 	for n := r.u16("runs"); n > 0 && r.err == nil; n-- {
 		run, err := s.run(wire.Class(r.u8("class")), r.u64("run"))

@@ -62,7 +62,8 @@ func appendFile(b []byte, segment Hash, size uint64, holders []string) []byte {
 }
 
 func readFile(r *reader) (f File) {
-	f.Segment, f.Size = r.hash("segment"), r.u64("size")
+	f.Segment = r.hash("segment")
+	f.Size = r.u64("size")
 	for n := int(r.u8("holders")); n > 0 && r.err == nil; n-- {
 		f.Holders = append(f.Holders, r.str8("holder"))
 	}

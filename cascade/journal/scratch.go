@@ -45,7 +45,8 @@ func (s *scratch) appendLeaves(dst []Hash, records []Record) []Hash {
 			if p := &records[i].Parts[j]; p.withheld != nil {
 				s.leaf = append(s.leaf, p.withheld[:]...)
 			} else {
-				s.leaf, sums = append(s.leaf, sums[0][:]...), sums[1:]
+				s.leaf = append(s.leaf, sums[0][:]...)
+				sums = sums[1:]
 			}
 		}
 		s.hashes.Add(s.leaf)

@@ -88,7 +88,8 @@ func appendStretches(b []byte, stretches []Stretch) []byte {
 
 func readStretches(r *reader, class wire.Class) (list []Stretch) {
 	for n := r.u32("stretches"); n > 0 && r.err == nil; n-- {
-		stream, ends := readStream(r, class), readEnds(r)
+		stream := readStream(r, class)
+		ends := readEnds(r)
 		if r.err == nil && len(ends) != 1 {
 			r.fail("a stretch of %d pieces", len(ends))
 		}
@@ -224,7 +225,8 @@ func (s store) shed(run *Run, at int64, r *reader) error {
 // the records' own heads may have been deleted.
 func (s store) addGaps(l Lane, missing Link, gap Gap, at int64) error {
 	for first, before := missing.First, missing.Before; first <= missing.Last; {
-		g, n := gap, min(missing.Last-first+1, GapRecordsMax)
+		g := gap
+		n := min(missing.Last-first+1, GapRecordsMax)
 		g.After = missing.After
 		if first+n <= missing.Last {
 			g.After = Next(before, first, int(n), at, Hash{})

@@ -69,7 +69,8 @@ func (s *Statement) bytes() []byte {
 }
 
 func readStatement(r *reader) (s Statement) {
-	s.Kind, s.By = r.u8("kind"), identity.Site(r.str8("signer"))
+	s.Kind = r.u8("kind")
+	s.By = identity.Site(r.str8("signer"))
 	s.Origin, s.Epoch, s.Class = identity.Site(r.str8("origin")), r.u32("epoch"), wire.Class(r.u8("class"))
 	s.Seq = r.u64("sequence")
 	s.Head = r.hash("head")

@@ -264,7 +264,8 @@ func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, has
 	if b == nil || b.Bucket(bucketData) == nil {
 		return 0, false, nil
 	}
-	key, runs := headKey(l, seq), b.Bucket(bucketData).Cursor()
+	key := headKey(l, seq)
+	runs := b.Bucket(bucketData).Cursor()
 	k, _ := runs.Seek(runKey(l.Class, math.MaxUint64)) // past all runs of the class
 	if k == nil {
 		k, _ = runs.Last()
@@ -346,7 +347,8 @@ func Differs(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (bool, error) {
 	if err != nil || b == nil || b.Bucket(bucketData) == nil || state.Ends.Twice() {
 		return false, err
 	}
-	data, key := b.Bucket(bucketData), headKey(l, seq)
+	data := b.Bucket(bucketData)
+	key := headKey(l, seq)
 	runs := data.Cursor()
 	for run, _ := runs.Seek([]byte{byte(l.Class)}); len(run) > 0 && run[0] == byte(l.Class); run, _ = runs.Next() {
 		entries := data.Bucket(run)

@@ -125,7 +125,8 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start ti
 	var only []string
 	for _, v := range a.Figures.Values {
 		if v.Count+v.More >= threshold {
-			only, unsure = append(only, v.Value), unsure || v.More > 0
+			only = append(only, v.Value)
+			unsure = unsure || v.More > 0
 		}
 	}
 	if unsure {

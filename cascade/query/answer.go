@@ -77,7 +77,8 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, refused error)
 	if refused != nil && len(sites) == 0 {
 		site := q.GetVia()
 		if site == "" {
-			site, completeness = q.GetScope(), wire.Refused
+			site = q.GetScope()
+			completeness = wire.Refused
 		}
 		st := wire.StatusOf(refused)
 		sites = []*wire.SiteAnswer{{Site: site, Completeness: completeness, Code: st.GetCode(), Text: st.GetText()}}

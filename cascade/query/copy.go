@@ -86,7 +86,8 @@ func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Co
 		if err != nil {
 			note += "; not all of the copy was searched"
 			if s.GetCompleteness() == wire.Answered {
-				s.Completeness, s.Code = wire.Partial, wire.CodeDeadline
+				s.Completeness = wire.Partial
+				s.Code = wire.CodeDeadline
 			}
 		}
 		if s.Text != "" {

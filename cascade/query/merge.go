@@ -67,7 +67,8 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 		return (m.tree.Contains(source, site) || m.tree.Carries(source, site) && slices.Contains(expected, site)) &&
 			m.only.has(name)
 	}
-	from, nodes := &sourceRows{source: source}, map[string]int{}
+	from := &sourceRows{source: source}
+	nodes := map[string]int{}
 	for _, r := range p.rows {
 		if m.q.GetStore() == StoreNodes { // one row per node; more would use up the share of sibling sites further up
 			nodes[r.GetOrigin()]++
@@ -199,7 +200,8 @@ func (m *merger) newestRows() []*wire.Row {
 			break
 		}
 		if !p.addRowLocked(r) { // p is not shared
-			m.firstDropped, m.overBudget = r, p.overBudget
+			m.firstDropped = r
+			m.overBudget = p.overBudget
 			break
 		}
 	}

@@ -162,7 +162,8 @@ func (p *partialResult) addPage(page *wire.AnswerPage) {
 		}
 	}
 	if page.GetLast() {
-		p.sites, p.aggregates = page.GetSites(), page.GetFigures()
+		p.sites = page.GetSites()
+		p.aggregates = page.GetFigures()
 		p.ended = true
 		close(p.complete)
 	}
@@ -175,7 +176,8 @@ func (p *partialResult) addRowLocked(r *wire.Row) bool {
 		p.overBudget = len(p.rows) < p.limit
 		return false
 	}
-	p.rows, p.bytes = append(p.rows, r), p.bytes+size
+	p.rows = append(p.rows, r)
+	p.bytes = p.bytes + size
 	return true
 }
 

@@ -48,7 +48,8 @@ func sameProblems(a, b *wire.Summary) bool {
 		if bytes.Equal(x.Health, y.Health) {
 			return true
 		}
-		hx, hy := DecodeHealth(x.Health), DecodeHealth(y.Health)
+		hx := DecodeHealth(x.Health)
+		hy := DecodeHealth(y.Health)
 		return (hx == nil) == (hy == nil) &&
 			slices.EqualFunc(hx.GetProblems(), hy.GetProblems(), func(p, q *wire.SiteProblem) bool {
 				return p.Id == q.Id && p.Level == q.Level

@@ -69,7 +69,8 @@ func (h *Heartbeat) Run(ctx context.Context) error {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		if h.state.Connected {
-			h.state.Connected, h.state.Since = false, time.Now()
+			h.state.Connected = false
+			h.state.Since = time.Now()
 		}
 		h.state.Err = err
 		return answered, err
@@ -143,7 +144,8 @@ func (h *Heartbeat) recordReply(sent, received time.Time, r *wire.HeartbeatReply
 		h.state.Offset = offset.Round(time.Millisecond)
 	}
 	if !h.state.Connected {
-		h.state.Connected, h.state.Since = true, received
+		h.state.Connected = true
+		h.state.Since = received
 	}
 	h.state.Last = received
 	h.state.RoundTrip = trip

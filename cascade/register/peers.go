@@ -108,7 +108,8 @@ func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site
 		return wire.Refuse(wire.CodeForbidden, "%s is not above %s", peer.Site, here)
 	}
 	if isParent && p.Certified >= newest.Certified {
-		newest.Key, newest.Certified = p.SiteKey, p.Certified
+		newest.Key = p.SiteKey
+		newest.Certified = p.Certified
 	}
 	if len(newest.Key) == 0 || len(peer.Chain) < 2 {
 		return nil

@@ -106,7 +106,8 @@ func fitSummary(sum *wire.Summary) *wire.Summary {
 			b = &branch{}
 			parts = append(parts, b)
 		}
-		b.sites, branchOf[s.Site] = append(b.sites, s), b
+		b.sites = append(b.sites, s)
+		branchOf[s.Site] = b
 	}
 	for _, p := range parts {
 		p.updateSize()

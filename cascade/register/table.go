@@ -288,7 +288,8 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	case cmd.State == wire.EnrolRejected && m.State == wire.EnrolPending:
 	case cmd.State == wire.EnrolRevoked && m.State == wire.EnrolApproved:
 		if m.Link != nil && m.Link.Online {
-			m.Link.Online, m.Link.Since = false, at.UnixNano()
+			m.Link.Online = false
+			m.Link.Since = at.UnixNano()
 		}
 	default:
 		return refusal(wire.CodeConflict, "%s %s is %s", cmd.Site, cmd.Node, stateName(m.State)), nil
@@ -390,7 +391,8 @@ func applyParent(b *bbolt.Bucket, at time.Time, p *wire.Parent) (*wire.Outcome, 
 	if known && old.Site == p.Site {
 		p.Since = old.Since
 		if old.Certified > p.Certified { // the proposer had not seen the newest key
-			p.SiteKey, p.Certified = old.SiteKey, old.Certified
+			p.SiteKey = old.SiteKey
+			p.Certified = old.Certified
 		}
 	}
 	return &wire.Outcome{Code: wire.CodeOK, Parent: p}, put(b, keyParent, p)

@@ -86,7 +86,8 @@ func applyClaim(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (*wire.Ou
 	if err != nil || in == nil {
 		return out, err
 	}
-	in.UsedBy, in.UsedAt = cmd.Key, at.UnixNano()
+	in.UsedBy = cmd.Key
+	in.UsedAt = at.UnixNano()
 	if err := put(b, inviteKey(in.Id), in); err != nil {
 		return nil, err
 	}
@@ -133,6 +134,7 @@ func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Ou
 		return refusal(wire.CodeConflict, "%s has started %d times, this copy of it counts %d",
 			memberName(cmd.Site, cmd.Node), m.Starts, cmd.Count), nil
 	}
-	m.Starts, m.Instance = cmd.Count, cmd.Instance
+	m.Starts = cmd.Count
+	m.Instance = cmd.Instance
 	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
 }

@@ -56,9 +56,11 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 		before := m.State
 		updateMemberFromTopology(m, topo, here)
 		if m.State != before {
-			m.DecidedAt, m.DecidedBy = at.UnixNano(), string(topo.Top)
+			m.DecidedAt = at.UnixNano()
+			m.DecidedBy = string(topo.Top)
 			if m.GetLink().GetOnline() {
-				m.Link.Online, m.Link.Since = false, at.UnixNano()
+				m.Link.Online = false
+				m.Link.Since = at.UnixNano()
 			}
 		}
 		if err := put(b, memberKey(wire.PurposeSite, m.Site, ""), m); err != nil {
@@ -72,7 +74,8 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 // precedence over the document, as does any site's revocation of a key.
 func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here identity.Site) {
 	site := identity.Site(m.Site)
-	p, role := topo.Place(site), topo.RoleOf(here, site)
+	p := topo.Place(site)
+	role := topo.RoleOf(here, site)
 	same := bytes.Equal(m.Key, p.Key)
 	switch {
 	case m.State != wire.EnrolApproved && m.State != wire.EnrolMoved &&
@@ -82,7 +85,8 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here iden
 		m.Standby = false
 		m.Reason = "its parent is " + cmp.Or(string(p.Parent), "another")
 	case p.Retired && (same || bytes.Equal(m.Previous, p.Key)):
-		m.State, m.Reason = wire.EnrolRevoked, "retired"
+		m.State = wire.EnrolRevoked
+		m.Reason = "retired"
 	case role == topology.Parent && m.State == wire.EnrolApproved && !m.Standby:
 	case p.Parent == "": // back at the parent where it enrolled
 		m.State = wire.EnrolApproved

@@ -123,7 +123,8 @@ func parseTokenContent(b []byte) (*wire.Token, error) {
 	if len(b) < tokenHead+n {
 		return nil, cutOff
 	}
-	body, rest := b[tokenHead:tokenHead+n], b[tokenHead+n:]
+	body := b[tokenHead : tokenHead+n]
+	rest := b[tokenHead+n:]
 	if crc32.ChecksumIEEE(body) != binary.BigEndian.Uint32(b[2:]) || len(rest) >= tokenContent ||
 		strings.Trim(string(rest), "\x00") != "" {
 		return nil, &TokenError{Reason: "its parts do not fit together"}

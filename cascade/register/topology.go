@@ -180,7 +180,8 @@ func (s *Server) sendTopologyUpdates(
 		}
 		offer := &wire.ChartOffer{}
 		if !proto.Equal(stored.Chart, theirs) {
-			offer.Chart, theirs = stored.Chart, stored.Chart
+			offer.Chart = stored.Chart
+			theirs = stored.Chart
 		}
 		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			offer.Refusal = wire.StatusOf(err).GetText()

@@ -55,7 +55,8 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 		accepted := map[string]Report{here: {Live: true}}
 		var list []Report
 		for _, s := range reported.Sites {
-			site, parent := identity.Site(s.Site), identity.Site(s.Parent)
+			site := identity.Site(s.Site)
+			parent := identity.Site(s.Parent)
 			above, hasParent := accepted[s.Parent]
 			if !hasParent || s != child && (reserved[s.Site] || topo.RoleOf(parent, site) == "") {
 				continue

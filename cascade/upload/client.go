@@ -296,7 +296,8 @@ func (a *ackBatcher) isFull() bool {
 func (a *ackBatcher) propose(ctx context.Context) {
 	a.mu.Lock()
 	list := a.pending
-	a.pending, a.records = map[wire.Class]*delivery{}, 0
+	a.pending = map[wire.Class]*delivery{}
+	a.records = 0
 	a.mu.Unlock()
 	for class, d := range list {
 		_, err := a.cfg.Ledger.Propose(ctx, ledger.Command{

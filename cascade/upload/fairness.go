@@ -142,7 +142,8 @@ type pacer struct {
 func (p *pacer) onAck(f *sentBatch, last uint64) {
 	switch waited := time.Since(f.at) - p.baseRTT; {
 	case waited > maxQueueDelay && f.number > p.shrunkAt:
-		p.window, p.shrunkAt = max(p.window/2, yieldBytes), last
+		p.window = max(p.window/2, yieldBytes)
+		p.shrunkAt = last
 	case waited < maxQueueDelay/2:
 		p.window = min(p.window+f.bytes, wire.WindowBytes)
 	}

@@ -151,7 +151,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 			}
 		}
 	}
-	affected, records := []*streamState{}, uint64(0)
+	affected := []*streamState{}
+	records := uint64(0)
 	for len(s.inFlight) > 0 && s.inFlight[0].number <= m.GetHandled() {
 		f := s.inFlight[0]
 		s.inFlight = s.inFlight[1:]
@@ -211,7 +212,8 @@ func (s *session) handleHeld(m *wire.UploadHeld) error {
 	if err := s.resyncStream(l, endsFromWire(m.GetEnds().GetStrands())); err != nil {
 		return err
 	}
-	l.asked, l.heldByParent = nil, map[journal.Hash]bool{}
+	l.asked = nil
+	l.heldByParent = map[journal.Hash]bool{}
 	if same {
 		for head, held := range before {
 			l.heldByParent[head] = held

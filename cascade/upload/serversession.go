@@ -180,7 +180,8 @@ func (ss *serverSession) commitLoop(ctx context.Context) error {
 // gatherBatches groups first with the batches that are already queued. next is a dequeued frame that does not belong to
 // the group, or nil.
 func (ss *serverSession) gatherBatches(first incoming) (group []incoming, next *incoming) {
-	group, size := []incoming{first}, first.bytes
+	group = []incoming{first}
+	size := first.bytes
 	for len(group) < journal.AcceptOffersMax {
 		select {
 		case in, more := <-ss.queue:
@@ -190,7 +191,8 @@ func (ss *serverSession) gatherBatches(first incoming) (group []incoming, next *
 			if in.number == 0 || size+in.bytes > proposalBytesMax {
 				return group, &in
 			}
-			group, size = append(group, in), size+in.bytes
+			group = append(group, in)
+			size = size + in.bytes
 		default:
 			return group, nil
 		}

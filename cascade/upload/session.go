@@ -145,7 +145,8 @@ func (s *session) startNewestCursor() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.low.next < start {
-		s.high, s.low.end = cursor{next: start}, start
+		s.high = cursor{next: start}
+		s.low.end = start
 	}
 	return nil
 }
@@ -276,12 +277,14 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	for _, w := range []*cursor{&s.high, &s.low} {
 		s.mu.Lock()
 		idle := w == &s.high && s.low.end == 0
-		need, requested := len(w.pending) == 0, w.next
+		need := len(w.pending) == 0
+		requested := w.next
 		s.mu.Unlock()
 		if idle {
 			continue
 		}
-		from, list := requested, []*journal.Entry(nil)
+		from := requested
+		list := []*journal.Entry(nil)
 		if need {
 			list, from, err = s.readEntries(ctx, requested)
 			if err != nil {
@@ -367,7 +370,8 @@ func (s *session) retrySkippedRun(ctx context.Context) {
 // checking suspected forks.
 func (s *session) runLedgerTasks(ctx context.Context) error {
 	s.mu.Lock()
-	store, suspects := s.unsaved, s.suspectedForks
+	store := s.unsaved
+	suspects := s.suspectedForks
 	s.unsaved, s.suspectedForks = nil, nil
 	s.mu.Unlock()
 	if len(store) > 0 {

@@ -182,7 +182,8 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	defer stop(nil)
 	cmd := exec.CommandContext(ctx, d.Path(r.File), sup.Args...)
 	cmd.Env = append(slices.Clone(sup.Environ), EnvRelease+"="+r.Version, EnvChecksCoverage+"=1")
-	cmd.Stdout, cmd.Stderr = sup.Stdout, sup.Stderr
+	cmd.Stdout = sup.Stdout
+	cmd.Stderr = sup.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = StopBudget
 	defer tie(cmd)()

@@ -142,7 +142,8 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 	c := cursor{b: plain}
 	position, ingest := block.First, int64(0)
 	for len(c.b) > 0 {
-		stretch, records := c.uvarint(), c.uvarint()
+		stretch := c.uvarint()
+		records := c.uvarint()
 		ingest += c.varint()
 		size := c.uvarint()
 		if c.failed || stretch >= uint64(len(f.Stretches)) || records == 0 || records > uint64(block.Records) ||

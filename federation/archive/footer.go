@@ -311,6 +311,7 @@ func (c *cursor) stretch(s *Stretch, blockRecords []uint64) error {
 	if c.failed || records == 0 || s.First+records < s.First {
 		return fmt.Errorf("%w: it is empty or cut off", ErrDamaged)
 	}
-	s.Before, s.Last = s.marks[0].before, s.First+records-1
+	s.Before = s.marks[0].before
+	s.Last = s.First + records - 1
 	return nil
 }

@@ -206,7 +206,8 @@ func (w *walker) checkFreelist() error {
 	}
 	count, ids := u16(b[10:]), b[headerBytes:]
 	if count == 0xFFFF {
-		count, ids = u64(ids), ids[8:]
+		count = u64(ids)
+		ids = ids[8:]
 	}
 	if u16(b[8:]) != freelistPage || count > uint64(len(ids)/8) {
 		return damagedErrorf("page %d is no list of free pages", w.meta.freelist)

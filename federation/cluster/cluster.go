@@ -77,7 +77,8 @@ func Open(cfg Config) (*Cluster, error) {
 		runEnded:      make(chan struct{}),
 		proposerDone:  make(chan struct{}),
 	}
-	s.logs.onFailure, c.notices.stop = c.fail, c.stopped
+	s.logs.onFailure = c.fail
+	c.notices.stop = c.stopped
 	c.closeOnce = sync.OnceValue(c.shutdown)
 	return c, nil
 }

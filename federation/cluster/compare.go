@@ -73,7 +73,8 @@ func (c *Cluster) otherVoters() []Server {
 // compareDigests asks the other voters for their digest at the same entry. It returns ErrDiffers only if more than half
 // of the site agrees on another digest. Without such a majority it logs the difference for an operator to resolve.
 func (c *Cluster) compareDigests(ctx context.Context) error {
-	own, voters := c.lastDigest.Load(), c.otherVoters()
+	own := c.lastDigest.Load()
+	voters := c.otherVoters()
 	countByDigest := map[[32]byte]int{}
 	differ := 0
 	for _, s := range voters {

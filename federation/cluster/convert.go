@@ -66,7 +66,8 @@ func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History
 			return fmt.Errorf("listing the snapshots: %w", err)
 		}
 		if len(snapshots) > 0 {
-			h.Index, h.Term = snapshots[0].Index, snapshots[0].Term
+			h.Index = snapshots[0].Index
+			h.Term = snapshots[0].Term
 		}
 		if last > h.Index {
 			var l raft.Log

@@ -94,7 +94,8 @@ func (c *Cluster) roundTrip(
 
 // abortOnCancel aborts I/O on conn when ctx ends, raft stops, or stillWanted returns false. release ends the watch.
 func (c *Cluster) abortOnCancel(ctx context.Context, conn net.Conn, stillWanted func() bool) (release func()) {
-	over, done := make(chan struct{}), make(chan struct{})
+	over := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		for {

@@ -108,7 +108,8 @@ func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) er
 		return fmt.Errorf("%w: name and address are needed", ledger.ErrInvalid)
 	}
 	r := c.raft.Load()
-	id, addr := raft.ServerID(node), serverAddress(node, address)
+	id := raft.ServerID(node)
+	addr := serverAddress(node, address)
 	current, known := c.member(node)
 	switch {
 	case known && current.Voter && current.Address == address:

@@ -264,7 +264,8 @@ func decodeServers(b []byte) ([]Server, error) {
 	for i := range list {
 		list[i] = Server{Node: c.text(), Address: c.text()}
 		flags := c.u8()
-		list[i].Voter, list[i].Leader = flags&1 != 0, flags&2 != 0
+		list[i].Voter = flags&1 != 0
+		list[i].Leader = flags&2 != 0
 	}
 	return list, c.finish()
 }

@@ -132,7 +132,8 @@ func (c *Cluster) hasSpaceFor(cmds []ledger.Command) bool {
 func (m *monitor) checkLog() {
 	c, logs := m.c, m.c.storage.logs
 	r := c.raft.Load()
-	entries, bytes := logs.entries.Load(), logs.bytes.Load()
+	entries := logs.entries.Load()
+	bytes := logs.bytes.Load()
 	if trailing := trailingEntries(c.cfg.TrailingBytes, entries, bytes); trailing != m.trailing {
 		rc := r.ReloadableConfig()
 		rc.TrailingLogs = trailing

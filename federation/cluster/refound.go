@@ -48,7 +48,9 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 		return fmt.Errorf("reading the term: %w", err)
 	}
 	index, applied := cfg.FSM.Applied()
-	index, term = index+1, max(term, applied)+1 // any message from an old leader has a lower term
+	// any message from an old leader has a lower term
+	index = index + 1
+	term = max(term, applied) + 1
 	data, err := fsm.EncodeEntry(commands)
 	if err != nil {
 		return err

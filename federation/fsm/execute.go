@@ -66,7 +66,8 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 					e.root.Kind, followUpsPerCommandMax, followUpsMax, followUpDepthMax, followUpBytesMax)}},
 			}
 		}
-		next.Version, next.Flags = max(next.Version, 1), 0
+		next.Version = max(next.Version, 1)
+		next.Flags = 0
 		next.At, next.Actor, next.Detail = e.root.At, e.root.Actor, e.root.Detail
 		next.ID = followUpID(e.root.ID, e.followUps)
 		var refusal *ledger.Refusal

@@ -160,7 +160,8 @@ func (f *FSM) Reopen() error {
 	f.recordAside(aside)
 	f.countIgnoredCheckpoint(s)
 	if f.fatal != nil {
-		f.fatal, f.failed = nil, make(chan struct{})
+		f.fatal = nil
+		f.failed = make(chan struct{})
 	}
 	f.watch.notifyAll()
 	return nil

@@ -154,7 +154,8 @@ func reapply(s *store, reg *registry, logs []*raft.Log) error {
 		for rest := logs; len(rest) > 0 && err == nil; {
 			var out *batch
 			out, err = applyLogs(tx, reg, at, rest, known) // stops after a mark
-			at, rest = out.at, rest[len(out.responses):]
+			at = out.at
+			rest = rest[len(out.responses):]
 		}
 		return err
 	}

@@ -190,7 +190,8 @@ func (u *unpacker) put(it item) error {
 	case itemPair:
 		return u.open[len(u.open)-1].Put(it.key, it.value)
 	default: // itemLeave; itemReader rejects other tags
-		u.path, u.open = u.path[:len(u.path)-1], u.open[:len(u.open)-1]
+		u.path = u.path[:len(u.path)-1]
+		u.open = u.open[:len(u.open)-1]
 		return nil
 	}
 }

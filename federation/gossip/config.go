@@ -98,8 +98,10 @@ func (c *Config) memberlistConfig(
 	m.Label = labelPrefix + string(c.Site)
 	m.Transport = transport
 	// memberlist looks at these even when it does not open a socket itself.
-	m.BindAddr, m.BindPort = ip.String(), port
-	m.AdvertiseAddr, m.AdvertisePort = ip.String(), port
+	m.BindAddr = ip.String()
+	m.BindPort = port
+	m.AdvertiseAddr = ip.String()
+	m.AdvertisePort = port
 	m.UDPBufferSize = link.GossipPacketBytes
 	m.TCPTimeout = streamTimeout
 	m.ProbeInterval = c.Tuning.ProbeInterval
@@ -112,7 +114,9 @@ func (c *Config) memberlistConfig(
 	m.DeadNodeReclaimTime = time.Nanosecond
 	m.HandoffQueueDepth = handoffQueueMax
 	m.EnableCompression = false
-	m.GossipVerifyIncoming, m.GossipVerifyOutgoing = false, false // the link already encrypts
+	// the link already encrypts
+	m.GossipVerifyIncoming = false
+	m.GossipVerifyOutgoing = false
 	m.Delegate = d
 	m.Events = d
 	m.Conflict = d

@@ -353,7 +353,8 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	if err != nil {
 		return nil, hello{}, err
 	}
-	c.instance, c.advertise = theirs.instance, theirs.advertise
+	c.instance = theirs.instance
+	c.advertise = theirs.advertise
 	return c, theirs, nil
 }
 

@@ -105,7 +105,8 @@ func (k *knownAddrs) save() error {
 		lines = append(lines, fmt.Sprintf("%d %s\n", at.Unix(), ip))
 	}
 	slices.Sort(lines)
-	k.dirty, k.savedAt = false, time.Now()
+	k.dirty = false
+	k.savedAt = time.Now()
 	if err := durable.WriteFile(k.path, []byte(strings.Join(lines, "")), 0o600); err != nil {
 		return fmt.Errorf("keeping the addresses where nodes came from: %w", err)
 	}

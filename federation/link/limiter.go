@@ -147,7 +147,8 @@ func pickVictim(pool map[*slot]struct{}, next *slot) *slot {
 		list = append(list, s)
 	}
 	for level := range 4 {
-		networks, busiest := map[netip.Prefix][]*slot{}, netip.Prefix{}
+		networks := map[netip.Prefix][]*slot{}
+		busiest := netip.Prefix{}
 		for _, s := range list {
 			p, err := s.ip.Prefix(prefixLengths(s.ip)[level])
 			if err != nil {

@@ -112,7 +112,8 @@ func (t *Transport) Stats() Stats {
 		out.HandshakesFailed[name] = s.failures[r].Load()
 	}
 	conns, dialing := t.registry.snapshot()
-	out.Connections, out.Dialing = len(conns), dialing
+	out.Connections = len(conns)
+	out.Dialing = dialing
 	for _, c := range conns {
 		p := c.peerStats()
 		if p.Retiring {

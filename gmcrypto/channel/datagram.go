@@ -53,8 +53,10 @@ type datagramKeys struct {
 
 func newDatagrams(send, recv [32]byte) *Datagrams {
 	d := new(Datagrams)
-	d.send.secret, d.send.epochBits = send, epochBits
-	d.recv.secret, d.recv.epochBits = recv, epochBits
+	d.send.secret = send
+	d.send.epochBits = epochBits
+	d.recv.secret = recv
+	d.recv.epochBits = epochBits
 	return d
 }
 

@@ -200,7 +200,8 @@ func readMessage(r io.Reader, want byte) ([]byte, error) {
 	if string(h[:4]) != frameMagic {
 		return nil, fmt.Errorf("%w: it does not begin with %s", ErrMalformed, frameMagic)
 	}
-	kind, n := h[5], int(binary.BigEndian.Uint16(h[6:]))
+	kind := h[5]
+	n := int(binary.BigEndian.Uint16(h[6:]))
 	if h[4] != protocolVersion {
 		// The header layout is the same in every version. Draining the body lets the peer finish its write and read the
 		// refusal.

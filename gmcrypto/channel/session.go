@@ -61,7 +61,8 @@ func (s *Session) Datagrams() *Datagrams { return s.datagrams }
 // Destroy it returns nil.
 func (s *Session) Export(label string, n int) []byte {
 	s.mu.Lock()
-	secret, destroyed := s.exporter, s.destroyed
+	secret := s.exporter
+	destroyed := s.destroyed
 	s.mu.Unlock()
 	if destroyed {
 		return nil

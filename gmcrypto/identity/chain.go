@@ -242,7 +242,8 @@ type signatureCache struct {
 
 func (c *signatureCache) check(child, parent *Certificate) error {
 	var id [64]byte
-	a, b := child.Fingerprint(), parent.Fingerprint()
+	a := child.Fingerprint()
+	b := parent.Fingerprint()
 	copy(id[:32], a[:])
 	copy(id[32:], b[:])
 	c.mu.Lock()

@@ -84,7 +84,8 @@ func (w *Writer) Write(p []byte) (n int, err error) {
 		}
 		part := p[:min(len(p), chunkBytes-len(w.pending))]
 		w.pending = append(w.pending, part...)
-		n, p = n+len(part), p[len(part):]
+		n = n + len(part)
+		p = p[len(part):]
 	}
 	return n, w.err
 }
@@ -191,7 +192,8 @@ func (r *Reader) readChunk() error {
 	if err != nil {
 		return fmt.Errorf("%w: chunk %d: %w", ErrDamaged, n, err)
 	}
-	r.plaintext, r.unread = plaintext, plaintext
+	r.plaintext = plaintext
+	r.unread = plaintext
 	if last {
 		return io.EOF
 	}

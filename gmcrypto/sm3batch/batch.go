@@ -51,7 +51,8 @@ func (b *Batch) Sums(dst [][32]byte) [][32]byte {
 			sums[i] = gmcrypto.SM3(b.padded[m.start:m.end])
 		}
 	}
-	b.padded, b.messages = b.padded[:0], b.messages[:0]
+	b.padded = b.padded[:0]
+	b.messages = b.messages[:0]
 	return dst
 }
 
@@ -109,7 +110,8 @@ func (b *Batch) sumVector(sums [][32]byte) {
 					sums[next] = gmcrypto.SM3(b.padded[m.start:m.end])
 					continue
 				}
-				rest[l], index[l] = b.padded[m.start:m.next], next
+				rest[l] = b.padded[m.start:m.next]
+				index[l] = next
 				for i, v := range &initialState {
 					state[i][l] = v
 				}

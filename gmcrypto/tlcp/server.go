@@ -182,7 +182,8 @@ func (h *handshake) receiveSecret(own *Identity, certRequested bool) (secret []b
 	}
 	if len(chain) > 0 {
 		h.peer = chain[0]
-		digest, messages := h.transcript.Sum(nil), h.messages
+		digest := h.transcript.Sum(nil)
+		messages := h.messages
 		signature, err := h.receiveVector(typeCertificateVerify)
 		if err != nil {
 			return nil, err

@@ -61,9 +61,11 @@ func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, s
 	}
 	var macKeys, keys, salts [2][]byte
 	if s == SuiteCBC {
-		macKeys, keys = pair(sm3.Size), pair(keySize)
+		macKeys = pair(sm3.Size)
+		keys = pair(keySize)
 	} else {
-		keys, salts = pair(keySize), pair(saltSize)
+		keys = pair(keySize)
+		salts = pair(saltSize)
 	}
 	var both [2]protection
 	for i := range both {
@@ -115,7 +117,8 @@ func (g *gcm) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	if length < 0 {
 		return nil, false
 	}
-	explicit, sealed := body[:explicitSize], body[explicitSize:]
+	explicit := body[:explicitSize]
+	sealed := body[explicitSize:]
 	plain, err := g.aead.Open(sealed[:0], slices.Concat(g.salt, explicit), sealed, additionalData(seq, kind, length))
 	return plain, err == nil
 }
@@ -150,7 +153,8 @@ func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	if len(body)%sm4.BlockSize != 0 || len(body) <= sm4.BlockSize+sm3.Size {
 		return nil, false
 	}
-	iv, data := body[:sm4.BlockSize], body[sm4.BlockSize:]
+	iv := body[:sm4.BlockSize]
+	data := body[sm4.BlockSize:]
 	cipher.NewCBCDecrypter(c.block, iv).CryptBlocks(data, data)
 
 	padding := data[len(data)-1]

@@ -53,7 +53,8 @@ func isTimeSchema(s *huma.Schema) bool { return s != nil && s.Format == "date-ti
 // refused by the schema.
 func checkTimeRanges(timeText func(name string) string) *Problem {
 	for _, names := range timeRanges {
-		startText, endText := timeText(names[0]), timeText(names[1])
+		startText := timeText(names[0])
+		endText := timeText(names[1])
 		start, startErr := time.Parse(time.RFC3339, startText)
 		end, endErr := time.Parse(time.RFC3339, endText)
 		if startErr != nil || endErr != nil || end.IsZero() {

@@ -136,7 +136,8 @@ func toLegacyTopology(site object) {
 
 // toLegacyBalance merges the alert streams of each origin and epoch into one, and drops all other streams.
 func toLegacyBalance(balance object) {
-	streams, byKey := []object{}, map[[2]any]object{}
+	streams := []object{}
+	byKey := map[[2]any]object{}
 	for _, l := range objectsOf(balance["lanes"]) {
 		if l["class"] != classAlert && l["class"] != classAlarm {
 			continue

@@ -18,7 +18,8 @@ type RecorderPort interface {
 // auditCalls is middleware that records calls refused for lack of rights, and calls marked Audited, which leave no
 // ledger command.
 func (ro *Router) auditCalls(ctx huma.Context, next func(huma.Context)) {
-	o, who := OperationOf(ctx), CallerOf(ctx.Context())
+	o := OperationOf(ctx)
+	who := CallerOf(ctx.Context())
 	if ro.Core.Recorder == nil {
 		next(ctx)
 		return

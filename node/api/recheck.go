@@ -22,7 +22,8 @@ const (
 
 // recheckRights ends a call when its caller loses the session, or a right on which the call relies.
 func (ro *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
-	o, who := OperationOf(ctx), CallerOf(ctx.Context())
+	o := OperationOf(ctx)
+	who := CallerOf(ctx.Context())
 	// Routes that need no right include those that end or renew the caller's own session.
 	if o.Need == "" || !ro.canRecheck(who) {
 		next(ctx)

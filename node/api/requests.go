@@ -48,7 +48,8 @@ type Remark struct {
 // requireApproval is middleware that holds back a call until an approver has agreed, if the site's rules require that.
 // The node's operator holds the site's keys and needs no approval.
 func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
-	o, who := OperationOf(ctx), CallerOf(ctx.Context())
+	o := OperationOf(ctx)
+	who := CallerOf(ctx.Context())
 	if o.Approval == "" || who.Session == nil || ro.Core.Requests == nil ||
 		!ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
 		next(ctx)

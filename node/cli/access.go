@@ -94,7 +94,8 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 			}
 			given := map[string]bool{}
 			f.Visit(func(x *flag.Flag) { given[x.Name] = true })
-			rules, changed := roles.Rules, approvalClasses != nil
+			rules := roles.Rules
+			changed := approvalClasses != nil
 			if changed {
 				rules.RequireApproval = parseListFlag[user.ApprovalClass](approvalClasses)
 			}

@@ -159,7 +159,8 @@ func completeCommand(
 	known := false
 	for _, placeholder := range expectedValues(c, f, pendingFlag, len(positional)) {
 		values, ok := valuesOf(ctx, c, f, placeholder, positional)
-		offers, known = append(offers, values...), known || ok
+		offers = append(offers, values...)
+		known = known || ok
 	}
 	if !known {
 		return nil, cobra.ShellCompDirectiveDefault // let the shell complete file names

@@ -104,7 +104,8 @@ func leadingFlags(args []string) (leading, rest []string) {
 			!slices.Contains([]string{"data", "config", "server", "lang", "o", "output", "json"}, name) {
 			break
 		}
-		leading, args = append(leading, args[:n]...), args[n:]
+		leading = append(leading, args[:n]...)
+		args = args[n:]
 	}
 	return leading, args
 }

@@ -363,7 +363,8 @@ func (s *setup) initNode(ctx context.Context) error {
 		s.printLine("正在加入。若邀请需要审批，请上级执行 fengsui site approve %s。",
 			"Joining. If the invitation needs approval, the parent runs: fengsui site approve %s",
 			s.tokenDefaults["site"])
-		args, e.Stderr = append(args, "--invite", "-"), s.e.Stderr
+		args = append(args, "--invite", "-")
+		e.Stderr = s.e.Stderr
 		if !*s.f.JSON { // print progress in setup's language, although `node init` runs with --json
 			e.Stderr = command.Env{
 				Stderr:  s.e.Stderr,

@@ -153,7 +153,8 @@ func unitFor(root, data string) string {
 	unit, file := "fengsui", "fengsui.service"
 	if name, ok := strings.CutPrefix(data,
 		command.DefaultDataDir+"-"); ok && name != "" && !strings.Contains(name, "/") {
-		unit, file = "fengsui@"+name, "fengsui@.service"
+		unit = "fengsui@" + name
+		file = "fengsui@.service"
 	} else if data != command.DefaultDataDir {
 		return ""
 	}

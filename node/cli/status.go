@@ -53,7 +53,8 @@ func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 // alertsLine formats the alert counters. Alerts can be spooled to disk even when the site has a leader, for example if
 // its disk is full.
 func alertsLine(e command.Env, s api.Status) string {
-	p, disk := s.Pipeline, e.T("on disk without quorum")
+	p := s.Pipeline
+	disk := e.T("on disk without quorum")
 	if s.Cluster.Leader != "" && (p.Spooled > 0 || s.ReadOnly != "") {
 		disk = e.T("on disk")
 	}

@@ -61,7 +61,8 @@ func Nearest(name string, candidates []string) string {
 // names are truncated, because they are not typos.
 func editDistance(a, b string) int {
 	const longest = 64
-	a, b = a[:min(len(a), longest)], b[:min(len(b), longest)]
+	a = a[:min(len(a), longest)]
+	b = b[:min(len(b), longest)]
 	before := make([]int, len(b)+1)
 	prev := make([]int, len(b)+1)
 	row := make([]int, len(b)+1)

@@ -72,7 +72,8 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 			r.Restart = append(r.Restart, path)
 		}
 	}
-	merged.Capture, merged.Inputs = next.Capture, next.Inputs
+	merged.Capture = next.Capture
+	merged.Inputs = next.Inputs
 	merged.explicitKeys = slices.Concat(slices.DeleteFunc(slices.Clone(c.explicitKeys), isReloadable),
 		slices.DeleteFunc(slices.Clone(next.explicitKeys), func(k string) bool { return !isReloadable(k) }))
 	slices.Sort(r.Applied[fixed:])

@@ -77,7 +77,8 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 			text, ok = ruleList(list) // [a,b] is a list to YAML and one value to rules
 		}
 		if _, auto := p.(autoBool); auto && n.Type() == ast.BoolType {
-			text, ok = n.GetToken().Value, true
+			text = n.GetToken().Value
+			ok = true
 		}
 		if !ok {
 			addTypeError(describeType(p))
@@ -277,7 +278,8 @@ func parseSize(s string) (int64, bool) {
 	unit := int64(1)
 	for _, u := range sizeUnits {
 		if head, ok := strings.CutSuffix(s, u.suffix); ok {
-			s, unit = strings.TrimSpace(head), u.bytes
+			s = strings.TrimSpace(head)
+			unit = u.bytes
 			break
 		}
 	}

@@ -62,7 +62,8 @@ func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 			limits, client = s.authenticated, fmt.Sprint("account ", caller.Session.Account.Number)
 		} else if s.cfg.Platform != nil {
 			if code := s.cfg.Platform(caller.Secret); code != "" {
-				limits, client = s.platforms, "platform "+code
+				limits = s.platforms
+				client = "platform " + code
 			}
 		}
 		release, ok := limits.acquire(client, time.Now())
@@ -135,7 +136,8 @@ func (s *Server) identifyCaller(r *http.Request) *api.Caller {
 	if err != nil {
 		return caller
 	}
-	caller.Session, caller.Anonymous = session, false
+	caller.Session = session
+	caller.Anonymous = false
 	return caller
 }
 

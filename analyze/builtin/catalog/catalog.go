@@ -44,7 +44,8 @@ type Set struct {
 
 // Select returns the detections for which on is true; nil selects all.
 func Select(on func(*builtin.Detection) bool) (set Set) {
-	chosen, parts := map[string]bool{}, map[builtin.Part]bool{}
+	chosen := map[string]bool{}
+	parts := map[builtin.Part]bool{}
 	for _, d := range Detections() {
 		if on == nil || on(&d) {
 			chosen[d.ID], parts[d.Part] = true, true

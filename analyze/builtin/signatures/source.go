@@ -79,7 +79,8 @@ func parseCategory(category, text string) ([]entry, error) {
 			}
 			all, starts = append(all, defaults), append(starts, i+1)
 			current = &all[len(all)-1]
-			current.ID, key = strconv.Itoa(sid), "defaults"
+			current.ID = strconv.Itoa(sid)
+			key = "defaults"
 		}
 		if err := current.set(key, value); err != nil {
 			return nil, fmt.Errorf("%d: %w", i+1, err)

@@ -240,7 +240,8 @@ func (l *Learner) inferRoles() (list []*role) {
 			} else if who.role != "" {
 				r.name, r.fromLog = who.role, true
 			}
-			i, list = len(list), append(list, r)
+			i = len(list)
+			list = append(list, r)
 		}
 		if i >= 0 {
 			list[i].members = append(list[i].members, who)

@@ -164,7 +164,8 @@ func periodOf(times []time.Time) time.Duration {
 		for j := i + 1; j < len(times); j++ {
 			gaps = append(gaps, int64(times[j].Sub(times[j-i-1])))
 		}
-		median, near := time.Duration(business.Median(gaps)), 0
+		median := time.Duration(business.Median(gaps))
+		near := 0
 		for _, gap := range gaps {
 			// many logs have a resolution of one second
 			if (time.Duration(gap) - median).Abs() <= max(time.Second, time.Duration(tolerance*float64(median))) {

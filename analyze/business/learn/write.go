@@ -84,7 +84,8 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 // writeFields writes the fields that were given or recognised, so that a person can correct them and a trace can search
 // by them.
 func (l *Learner) writeFields(b *bytes.Buffer) {
-	named, parts := l.reader.NamedFields(), []string{}
+	named := l.reader.NamedFields()
+	parts := []string{}
 	for _, key := range business.FieldKeys() {
 		heading, bestCount := named[key], 0
 		for guess, n := range l.guessed {

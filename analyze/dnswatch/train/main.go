@@ -163,7 +163,8 @@ func boost(python string, rows [][]float32) (ml.Forest, error) {
 		return ml.Forest{}, err
 	}
 	cmd := exec.Command(python, "-c", script)
-	cmd.Stdin, cmd.Stderr = bytes.NewReader(in), os.Stderr
+	cmd.Stdin = bytes.NewReader(in)
+	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
 		return ml.Forest{}, fmt.Errorf("run XGBoost (Debian: python3-xgboost): %w", err)

@@ -158,7 +158,8 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 	if fewer && r.unterminated && !l.ragged && l.rows > 0 {
 		row.Fault = cmp.Or(row.Fault, "the file ends in the middle of this row")
 	}
-	l.ragged, l.rows = l.ragged || fewer, l.rows+1
+	l.ragged = l.ragged || fewer
+	l.rows = l.rows + 1
 	return sc.row(row)
 }
 

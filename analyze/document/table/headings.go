@@ -29,7 +29,8 @@ func newVocabulary(o Options) (*vocabulary, error) {
 	for _, f := range o.Fields {
 		names = append(names, f.Name)
 		for i, heading := range slices.Concat([]string{f.Name, f.ZH}, f.Aliases) {
-			key, penalty := text.Heading(heading), max(i, 1)
+			key := text.Heading(heading)
+			penalty := max(i, 1)
 			if old, taken := v.known[key]; key != "" && (!taken || penalty < old.penalty) {
 				v.known[key] = match{f.Name, penalty}
 			}

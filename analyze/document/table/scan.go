@@ -178,7 +178,8 @@ func (s sheetStart) outranks(other sheetStart) bool {
 }
 
 func (sc *scan) readSheets(sheets []sheet) error {
-	starts, best := make([]sheetStart, len(sheets)), sheetStart{}
+	starts := make([]sheetStart, len(sheets))
+	best := sheetStart{}
 	for i, sh := range sheets {
 		if !sh.hidden {
 			starts[i] = sc.findHeadings(replayRecords(sh.records, nil))
@@ -261,7 +262,8 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 			best = sheetStart{score: score, titles: head[:len(head)-rows], headings: headings, last: r.number}
 			at = len(head)
 		} else if best.score == 0 && r.nonEmptyCells() > widest && !r.comment {
-			best.headings, widest = r.cells, r.nonEmptyCells()
+			best.headings = r.cells
+			widest = r.nonEmptyCells()
 		}
 		// A row that is mostly headings and has data below it ends the search: a later, wider one begins a second
 		// table.

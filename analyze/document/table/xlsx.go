@@ -127,7 +127,8 @@ func (w *workbook) sheetParts() ([][]byte, error) {
 	if len(listed) > SheetsMax {
 		return nil, fmt.Errorf("%w: the workbook has more than %d sheets; split it", ErrTooLarge, SheetsMax)
 	}
-	parts, used := make([][]byte, len(listed)), map[string]bool{}
+	parts := make([][]byte, len(listed))
+	used := map[string]bool{}
 	for i, s := range listed {
 		kind, name := "", ""
 		for _, r := range relations.All {

@@ -53,7 +53,8 @@ func attribute(e xml.StartElement, name string) string {
 // walk calls each for every token of a part, which must be well-formed XML.
 func walk(part []byte, each func(xml.Token) error) error {
 	const depthMax = 32
-	in, depth := xml.NewDecoder(bytes.NewReader(part)), 0
+	in := xml.NewDecoder(bytes.NewReader(part))
+	depth := 0
 	for {
 		token, err := in.Token()
 		if errors.Is(err, io.EOF) {

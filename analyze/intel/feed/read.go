@@ -177,7 +177,8 @@ func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
 	default:
 		return ErrUnknown
 	}
-	r.Account, r.taken = rows.Account, rows.Taken
+	r.Account = rows.Account
+	r.taken = rows.Taken
 	return rows.Err()
 }
 

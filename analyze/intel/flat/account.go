@@ -61,7 +61,8 @@ func (r *Reader) Title(text string) {
 		tlp = threat.MarkOfTag(text)
 	}
 	if threat.Stricter(r.tlp, tlp) != r.tlp {
-		r.tlp, r.tlpText = tlp, strings.TrimSpace(text)
+		r.tlp = tlp
+		r.tlpText = strings.TrimSpace(text)
 	}
 }
 

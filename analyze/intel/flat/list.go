@@ -77,7 +77,8 @@ func (r *Reader) List(text string) bool {
 	for rest := text; rest != "" && r.Err() == nil && (r.Taken > 0 || r.Rows <= 1000); {
 		var line string
 		line, rest, _ = strings.Cut(rest, "\n")
-		number, line = number+1, strings.TrimSpace(line)
+		number = number + 1
+		line = strings.TrimSpace(line)
 		if line != "" && !isComment(line[0]) {
 			r.beginRow(place)
 			l.readLine(line, rest)
@@ -169,7 +170,8 @@ func (l *listReader) readLine(line, rest string) {
 		l.omit("line", notValid, line)
 		return
 	case names != "" && (host == "0.0.0.0" || host == "127.0.0.1"):
-		text, section.kind = strings.TrimSpace(names), threat.Domain
+		text = strings.TrimSpace(names)
+		section.kind = threat.Domain
 	case strings.Contains(text, ",") && tableRow.MatchString(text) && l.labels.holdsValue(text):
 		l.skip("line", notValid, line)
 		return
@@ -204,7 +206,8 @@ func (l *listReader) readLine(line, rest string) {
 func (l *listReader) readHeading(line string, p phrase) {
 	name, detail, _ := strings.Cut(normalizeWidth(line), ":")
 	const longest = 60
-	own, words := l.labels.of(name), strings.Fields(line)
+	own := l.labels.of(name)
+	words := strings.Fields(line)
 	l.files = fileHeading.MatchString(line)
 	switch announces := own.role == neutral || own.role == hostile; {
 	case announces && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"),

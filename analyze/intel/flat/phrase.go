@@ -112,7 +112,8 @@ func (r *phraseReader) value(text string, values []threat.Observable, own label)
 	switch {
 	case own.role == bystander,
 		first && own.role != hostile && (r.section.role == bystander || r.sectionLabel.role == bystander):
-		r.accepting, r.rejected = false, &r.bystanders
+		r.accepting = false
+		r.rejected = &r.bystanders
 	case own.role == hostile, own.role == neutral && r.rejected != &r.bystanders,
 		first && (r.words == "" && r.sectionLabel.role != bystander || own.kind != ""), r.accepting && continues:
 		r.accepting, r.rejected = true, nil

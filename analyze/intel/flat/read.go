@@ -30,7 +30,8 @@ func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses)
 			if i := slices.Index(header, n.Name); i >= 0 {
 				at = i + 1
 			} else {
-				header, at = slices.Insert(header, at, n.Name), at+1
+				header = slices.Insert(header, at, n.Name)
+				at = at + 1
 			}
 		}
 	}
@@ -264,7 +265,8 @@ func rowText(row *document.Node) string {
 func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok bool) {
 	if digest, ok := strings.CutPrefix(word, "filename|"); ok {
 		r.losses.Add("file name beside a digest", document.NotRead, text)
-		word, text = digest, text[1+strings.LastIndexByte(text, '|'):]
+		word = digest
+		text = text[1+strings.LastIndexByte(text, '|'):]
 	}
 	l = r.labels.of(word)
 	switch {

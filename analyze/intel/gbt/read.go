@@ -69,7 +69,8 @@ type entry struct {
 func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	root.Skip("standard|version")
 	var entries []*entry
-	byID, byNode := map[string]*entry{}, map[*node]*entry{}
+	byID := map[string]*entry{}
+	byNode := map[*node]*entry{}
 	walk(root, nil, func(n *node, kind *component, parent *node) {
 		e := readComponent(n, kind, c, losses)
 		id := cmp.Or(n.Text(idPaths), e.object.ID())
@@ -178,7 +179,8 @@ func (e *entry) keepUnknownFields() {
 func (e *entry) readObservables(kind *component, c *threat.Collection, losses *document.Losses) {
 	if kind.name == "indicator" && !document.Named(e.node.Peek("operator|"+expression+"/operator"), "and") {
 		for _, n := range e.node.All(expression + "|.") {
-			name, value := n.Text("type|类型"), n.Text("value|值")
+			name := n.Text("type|类型")
+			value := n.Text("value|值")
 			if x, ok := threat.ParseObservable(name, value); ok {
 				e.observables = append(e.observables, x)
 			} else if value != "" {

@@ -112,7 +112,8 @@ func unpack(part []byte, visit func(p *profile, value []byte, r row)) (profiles 
 			profiles = append(profiles, p)
 		}
 		value := in.readBytes()
-		r.seen, r.until = in.readUvarint(), in.readUvarint()
+		r.seen = in.readUvarint()
+		r.until = in.readUvarint()
 		if in.truncated || int(r.profile) >= len(profiles) || n == PartClaims {
 			return nil, ErrDamaged
 		}

@@ -44,7 +44,8 @@ func patternOf(kind, value string) string {
 	if patternTypes[kind] != "" {
 		return value
 	}
-	kinds, values := []string{kind}, []string{value}
+	kinds := []string{kind}
+	values := []string{value}
 	if kind == "malware-sample" {
 		kind = "filename|md5"
 	}

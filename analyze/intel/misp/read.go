@@ -312,7 +312,8 @@ func (r *reader) galaxies(parent *node) (ids []string) {
 			}
 		}
 		o := threat.New(kind, galaxy+"="+name) // older MISPs give all clusters of a galaxy one UUID
-		o["name"], o[mispPropertyPrefix+"galaxy"] = name, galaxy
+		o["name"] = name
+		o[mispPropertyPrefix+"galaxy"] = galaxy
 		o.Set("description", n.Text("description"))
 		o.SetTime("modified", r.event.Time("modified"))
 		o.Append("labels", n.Texts("tag_name")...)

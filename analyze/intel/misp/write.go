@@ -35,7 +35,8 @@ func Feed(c *threat.Collection) map[string]any {
 	manifest := map[string]record{}
 	files := map[string]any{"manifest.json": manifest}
 	for _, e := range Events(c) {
-		id, head := e.Event.Text("uuid"), maps.Clone(e.Event)
+		id := e.Event.Text("uuid")
+		head := maps.Clone(e.Event)
 		delete(head, "Attribute")
 		delete(head, "Object")
 		manifest[id], files[id+".json"] = head, e
@@ -156,7 +157,8 @@ func (w *writer) event(report threat.Object) Event {
 func (w *writer) takeUnplaced(ids []string) (members []threat.Object) {
 	for _, id := range ids {
 		if o := w.from.Get(id); o != nil && !w.placed[id] {
-			members, w.placed[id] = append(members, o), true
+			members = append(members, o)
+			w.placed[id] = true
 		}
 	}
 	return members
@@ -249,7 +251,8 @@ func (w *writer) wrapSTIXObject(o threat.Object) record {
 		}
 		if text, _ := o[key].(string); text == "" || text != strings.TrimSpace(text) {
 			encoded, _ := json.Marshal(o[key]) // an object holds only JSON values, so this cannot fail
-			a["value"], a["comment"] = string(encoded), asJSON
+			a["value"] = string(encoded)
+			a["comment"] = asJSON
 		}
 		if tlp != "" {
 			appendMember(a, "Tag", record{"name": tlp})

@@ -19,9 +19,11 @@ const instructionsMax = 500
 
 // predicate returns a function that reports whether one value satisfies the comparison, ignoring its NOT.
 func (c Comparison) predicate() (func(string) bool, error) {
-	flags, fold := "(?s)", func(s string) string { return s }
+	flags := "(?s)"
+	fold := func(s string) string { return s }
 	if isCaseInsensitive(c.Path) {
-		flags, fold = "(?is)", strings.ToLower
+		flags = "(?is)"
+		fold = strings.ToLower
 	}
 	switch c.Op {
 	case "LIKE":

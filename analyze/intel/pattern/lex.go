@@ -24,7 +24,8 @@ func (l *lexer) fail(reason string) {
 	if l.err == nil {
 		l.err = fmt.Errorf("column %d: %s", l.start+1, reason)
 	}
-	l.token, l.end = Literal{}, len(l.text)
+	l.token = Literal{}
+	l.end = len(l.text)
 }
 
 func (l *lexer) next() {
@@ -92,7 +93,8 @@ func (l *lexer) quoted(kind Kind, from int) {
 	for i := from; i < len(l.text); i++ {
 		switch l.text[i] {
 		case '\'':
-			l.token, l.end = (Literal{kind, string(text)}), i+1
+			l.token = (Literal{kind, string(text)})
+			l.end = i + 1
 			if !l.token.valid() {
 				l.fail("the value is not what its prefix says")
 			}

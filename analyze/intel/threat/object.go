@@ -123,7 +123,8 @@ func (o Object) Append(key string, texts ...string) {
 // Relate returns a relationship. If seed is empty, the id is derived from the source, the type and the target.
 func Relate(seed, source, how, target string) Object {
 	o := New("relationship", cmp.Or(seed, source+how+target))
-	o["source_ref"], o["target_ref"] = source, target
+	o["source_ref"] = source
+	o["target_ref"] = target
 	o["relationship_type"] = cmp.Or(strings.Join(words.FindAllString(strings.ToLower(how), -1), "-"), "related-to")
 	return o
 }

@@ -66,7 +66,8 @@ func Alternatives(e pattern.Expr) (all []Observable, exact bool) {
 		exact = true
 		for _, term := range e.Terms {
 			some, termExact := Alternatives(term)
-			all, exact = append(all, some...), exact && termExact
+			all = append(all, some...)
+			exact = exact && termExact
 		}
 	}
 	return all, exact
@@ -86,7 +87,8 @@ func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool
 	names := endpointPaths[c.Path]
 	path := strings.Replace(c.Path, "ipv6", "ipv4", 1)
 	if i := slices.IndexFunc(kinds, func(k kind) bool { return k.path != "" && document.Named(path, k.path) }); i >= 0 {
-		names, exact = []string{kinds[i].name}, true
+		names = []string{kinds[i].name}
+		exact = true
 	}
 	for _, v := range c.Values {
 		for _, name := range names {
@@ -111,7 +113,8 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 		switch {
 		case isAboutFile(term):
 			some, _ := Alternatives(term)
-			digests, others = append(digests, some...), others+1
+			digests = append(digests, some...)
+			others = others + 1
 		case equal && endpointPaths[c.Path] != nil && hosts == nil:
 			hosts, _ = observablesOfComparison(c)
 			if hosts == nil {

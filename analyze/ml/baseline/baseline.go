@@ -129,7 +129,8 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 
 // closeDay records the day's peak and returns the median of the last days, or 0 if there are too few.
 func (v *Volume) closeDay(days int) float64 {
-	v.Peaks, v.Peak = append(v.Peaks, v.Peak), 0
+	v.Peaks = append(v.Peaks, v.Peak)
+	v.Peak = 0
 	if len(v.Peaks) < days {
 		return 0
 	}

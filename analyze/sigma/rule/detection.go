@@ -40,7 +40,8 @@ func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
 		if w != nil && len(list) > 1 {
 			return nil, nil, one.errorf("a condition that counts must stand alone")
 		}
-		all, window = append(all, x), w
+		all = append(all, x)
+		window = w
 	}
 	if len(all) == 0 {
 		return nil, nil, n.errorf("there is no condition")

@@ -113,7 +113,8 @@ func parseDocuments(text []byte) ([]*node, error) {
 func (t *tree) node(from ast.Node, depth int) (*node, error) {
 	n := &node{line: 1, column: 1}
 	if token := from.GetToken(); token != nil && token.Position != nil {
-		n.line, n.column = token.Position.Line, token.Position.Column
+		n.line = token.Position.Line
+		n.column = token.Position.Column
 	}
 	t.budget--
 	if t.budget < 0 || depth > depthMax {
@@ -173,7 +174,8 @@ func (t *tree) members(n *node, values []*ast.MappingValueNode, depth int) error
 		}
 		// an omitted value has no position, so use the key's
 		if value.kind == kindNull && value.line == 1 && value.column == 1 {
-			value.line, value.column = key.line, key.column
+			value.line = key.line
+			value.column = key.column
 		}
 		n.keys = append(n.keys, entry{key.text, key, value})
 	}

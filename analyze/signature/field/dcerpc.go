@@ -92,7 +92,8 @@ func parseInterface(value string) (func(v *View) bool, error) {
 			if err != nil {
 				return nil, fmt.Errorf("interface version %q is no number of 16 bits", p[1:])
 			}
-			compare, version = p[0], uint16(n)
+			compare = p[0]
+			version = uint16(n)
 		default:
 			return nil, fmt.Errorf("%q is neither a version with operator nor any_frag", p)
 		}

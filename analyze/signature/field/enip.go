@@ -122,7 +122,8 @@ func cipService(value string) (func(v *View) bool, error) {
 }
 
 func enip() Protocol {
-	commands, statuses := map[string]uint64{}, map[string]uint64{}
+	commands := map[string]uint64{}
+	statuses := map[string]uint64{}
 	for k, w := range n.CommandNames {
 		commands[w] = uint64(k)
 	}

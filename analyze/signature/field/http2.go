@@ -104,7 +104,8 @@ func withDNS(p *Protocol) {
 		get := b.Get
 		b.Need = After(httpproto.Done)
 		b.Get = func(v *View, i int, scratch []byte) ([]byte, bool) {
-			if v = carried(v); v == nil {
+			v = carried(v)
+			if v == nil {
 				return nil, false
 			}
 			return get(v, i, scratch)
@@ -115,7 +116,8 @@ func withDNS(p *Protocol) {
 		get := n.Get
 		n.Need = After(httpproto.Done)
 		n.Get = func(v *View, i int) (uint64, bool) {
-			if v = carried(v); v == nil {
+			v = carried(v)
+			if v == nil {
 				return 0, false
 			}
 			return get(v, i)
@@ -134,7 +136,8 @@ func parseHTTP2Settings(value string) (func(v *View) bool, error) {
 	if at <= 0 {
 		return nil, fmt.Errorf("%q is not a setting with a condition like SETTINGS_ENABLE_PUSH=0", text)
 	}
-	name, condition := strings.ToUpper(text[:at]), text[at:]
+	name := strings.ToUpper(text[:at])
+	condition := text[at:]
 	id, ok := http2proto.SettingNames[name]
 	if !ok {
 		n, err := strconv.ParseUint(name, 0, 16)

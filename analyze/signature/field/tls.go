@@ -246,7 +246,8 @@ func parseSSLVersion(value string) (func(v *View) bool, error) {
 	var want []uint16
 	for _, word := range splitList(value) {
 		if rest, ok := strings.CutPrefix(word, "!"); ok {
-			negated, word = true, strings.TrimSpace(rest)
+			negated = true
+			word = strings.TrimSpace(rest)
 		}
 		v, ok := tlsVersions[strings.ToLower(word)]
 		if !ok || word[0] >= '0' && word[0] <= '9' {

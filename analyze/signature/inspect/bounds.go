@@ -51,7 +51,8 @@ func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
 			if t == c {
 				return int(min(lo, unbounded)), int(min(hi, unbounded)), hi < unbounded
 			}
-			low, high = lo+int64(len(t.Pattern)), hi
+			low = lo + int64(len(t.Pattern))
+			high = hi
 		case *DataAt, *ByteTest, *Check:
 		case *Regex:
 			if !t.Negated {

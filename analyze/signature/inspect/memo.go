@@ -81,7 +81,8 @@ func (m *failureMemo) begin(steps int) (run, base int) {
 		m.runs = 1
 		clear(m.table)
 	}
-	m.run, m.base = m.runs, len(m.failsFrom)
+	m.run = m.runs
+	m.base = len(m.failsFrom)
 	for range steps {
 		m.failsFrom = append(m.failsFrom, math.MaxInt32)
 	}

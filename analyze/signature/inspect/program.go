@@ -61,7 +61,10 @@ type Scratch struct {
 }
 
 // StartRule clears the variables and captures of the previous rule.
-func (s *Scratch) StartRule() { s.Values, s.Captured = [VarsMax]uint64{}, nil }
+func (s *Scratch) StartRule() {
+	s.Values = [VarsMax]uint64{}
+	s.Captured = nil
+}
 
 // Buffer is the input of a program.
 type Buffer struct {
@@ -151,7 +154,8 @@ func (p *Program) Match(s *Scratch, b *Buffer) bool {
 	s.steps = 0
 	s.stop = false
 	s.length = len(b.Data)
-	s.limit, s.overBudget = stepsMax+len(b.Data), false
+	s.limit = stepsMax + len(b.Data)
+	s.overBudget = false
 	ok := p.run(s, b)
 	s.Spent += uint64(s.steps)
 	return ok

@@ -86,7 +86,8 @@ func (m *Multi) index(word string) (err error) {
 	m.which = atIndex
 	for _, prefix := range []string{"oob_or ", "or_out_of_bounds "} {
 		if rest, ok := strings.CutPrefix(word, prefix); ok {
-			m.which, word = atIndexOrAbsent, strings.TrimSpace(rest)
+			m.which = atIndexOrAbsent
+			word = strings.TrimSpace(rest)
 		}
 	}
 	m.position, err = strconv.Atoi(word)

@@ -152,7 +152,8 @@ func parseNumber(text string, limit uint64) (uint64, error) {
 	} else {
 		for _, u := range units {
 			if rest, ok := strings.CutSuffix(word, u.text); ok {
-				word, unit = strings.TrimSpace(rest), u.size
+				word = strings.TrimSpace(rest)
+				unit = u.size
 				break
 			}
 		}

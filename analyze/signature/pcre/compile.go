@@ -30,7 +30,9 @@ func compile(root *node, group int) (*code, error) {
 		return nil, c.err
 	}
 	c.link()
-	c.list, c.spans = slices.Clone(c.list), slices.Clone(c.spans) // drops the spare capacity
+	// drops the spare capacity
+	c.list = slices.Clone(c.list)
+	c.spans = slices.Clone(c.spans)
 	return &c.code, nil
 }
 
@@ -120,7 +122,8 @@ func (c *compiler) build(n *node, next int32) int32 {
 		}
 		return c.addLinear(o, next)
 	case kindConditional:
-		yes, no := c.build(n.subs[0], next), c.build(n.subs[1], next)
+		yes := c.build(n.subs[0], next)
+		no := c.build(n.subs[1], next)
 		if n.index == 0 {
 			return c.look(n.subs[2], yes, no)
 		}
@@ -216,7 +219,8 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 	}
 	minWidth, maxWidth := sub.width()
 	if maxWidth == 0 { // after two empty iterations all groups are set, so a third changes nothing
-		low, high = min(low, 2), min(high, 2)
+		low = min(low, 2)
+		high = min(high, 2)
 	}
 	at := next
 	if high == spanMax {
@@ -252,7 +256,8 @@ func (c *compiler) choice(form repeatForm, iteration, out int32) int32 {
 // loop compiles an unbounded repeat. If once is set, it begins with an iteration instead of the choice.
 func (c *compiler) loop(n *node, next int32, empty, once bool) int32 {
 	choice := c.choice(n.form, noPos, next)
-	back, register := choice, int32(c.registers)
+	back := choice
+	register := int32(c.registers)
 	if empty { // PCRE leaves the loop after an empty iteration
 		c.registers++
 		c.loopRegisters = append(c.loopRegisters, register)

@@ -112,7 +112,8 @@ func (s *spanState) recordFailure(from, to int32, data []byte, set *byteSet) {
 	case from <= s.failTo && to >= s.failFrom,
 		from == s.failTo+1 && set.has(data[s.failTo]),
 		to == s.failFrom-1 && set.has(data[to]):
-		s.failFrom, s.failTo = min(s.failFrom, from), max(s.failTo, to)
+		s.failFrom = min(s.failFrom, from)
+		s.failTo = max(s.failTo, to)
 	default:
 		s.failFrom, s.failTo = from, to
 	}

@@ -66,7 +66,8 @@ func (n *node) width() (low, high int) {
 		low = widthMax
 		for _, sub := range n.subs {
 			l, h := sub.width()
-			low, high = min(low, l), max(high, h)
+			low = min(low, l)
+			high = max(high, h)
 		}
 	case kindGroup, kindAtomic:
 		return n.subs[0].width()

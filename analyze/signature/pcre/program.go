@@ -129,7 +129,8 @@ func (p *program) repeat(n *node, next uint16) uint16 {
 	high := n.max
 	if low > repeatsMax || high > repeatsMax {
 		p.exact = false
-		low, high = min(low, repeatsMax), noMax
+		low = min(low, repeatsMax)
+		high = noMax
 	}
 	at := next
 	if high == noMax {

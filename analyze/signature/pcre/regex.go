@@ -29,8 +29,10 @@ const (
 // Reset sets the step budget for a subject of the given size. It covers all searches until the next Reset.
 func (s *Scratch) Reset(size int) {
 	s.Spent += uint64(s.budget - max(s.search.steps, 0))
-	s.budget, s.exhausted = stepsBase+stepsPerByte*size, false
-	s.search.steps, s.search.memoAfter = s.budget, shortSearch
+	s.budget = stepsBase + stepsPerByte*size
+	s.exhausted = false
+	s.search.steps = s.budget
+	s.search.memoAfter = shortSearch
 }
 
 // Compile compiles an expression. Errors are *SyntaxError.

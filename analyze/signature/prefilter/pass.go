@@ -55,7 +55,8 @@ func newWindow(needle uint32, lower string, offset int) window {
 		if 2*offset > at {
 			at = 0
 		}
-		w.witness, w.witnessAt = key(lower, at, 4), int32(at-offset)
+		w.witness = key(lower, at, 4)
+		w.witnessAt = int32(at - offset)
 	}
 	return w
 }
@@ -174,7 +175,8 @@ func (p *pass) makeTables(used *windowCounter) {
 	p.marks = make([]uint64, max(slots*marksPerSlot/64, 1))
 	p.markShift = uint(32 - bits.TrailingZeros(uint(64*len(p.marks))))
 	order := tableOrder(n)
-	p.shift, p.bits = 32-5-order, make([]uint32, 1<<order/32)
+	p.shift = 32 - 5 - order
+	p.bits = make([]uint32, 1<<order/32)
 }
 
 // homeSlot returns the slot where the search for a key begins. It uses the upper bits of the product, because the lower

@@ -115,7 +115,8 @@ func (b *Builder) BuildShared(c *Cache) *Table {
 				t.longest = max(t.longest, len(p.lower))
 			}
 		}
-		low, ends[i+1] = limit, len(sorted)
+		low = limit
+		ends[i+1] = len(sorted)
 	}
 	for far := len(zoneLimits); far > 0; {
 		near := far - 1

@@ -150,7 +150,8 @@ func (t *Thresholds) Settled(spec *Spec, key Key, now time.Time) (pass, ok bool)
 func (t *Thresholds) backoff(spec *Spec, key Key, c count, now time.Time) bool {
 	if c.next == 0 {
 		c.next = spec.Count
-		c.start, c.end = now, now.Add(24*time.Hour)
+		c.start = now
+		c.end = now.Add(24 * time.Hour)
 	}
 	c.n++
 	pass := c.n == c.next

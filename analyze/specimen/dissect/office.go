@@ -180,9 +180,11 @@ func unhex(text []byte) (out []byte) {
 			}
 		case inWord || depth > 0 || !letter || digit < 0:
 		case half:
-			out[len(out)-1], half = out[len(out)-1]|byte(digit), false
+			out[len(out)-1] = out[len(out)-1] | byte(digit)
+			half = false
 		default:
-			out, half = append(out, byte(digit)<<4), true
+			out = append(out, byte(digit)<<4)
+			half = true
 		}
 	}
 	return out

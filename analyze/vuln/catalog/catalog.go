@@ -98,7 +98,8 @@ func (e *Entry) merge(more *Entry) {
 	if more == nil {
 		return
 	}
-	e.ID, e.Alias = more.ID, cmp.Or(more.Alias, e.Alias)
+	e.ID = more.ID
+	e.Alias = cmp.Or(more.Alias, e.Alias)
 	e.Title = cmp.Or(more.Title, e.Title)
 	e.TitleZH = cmp.Or(more.TitleZH, e.TitleZH)
 	e.Description = cmp.Or(more.Description, e.Description)

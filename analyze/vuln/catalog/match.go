@@ -89,7 +89,8 @@ var packageVersion = regexp.MustCompile(`^(?:\d+:|[vV])?(\d.*?)((?:-\d|\+|[.~]df
 // Affecting infers findings from a product's version. They are only potential, because distributions backport fixes
 // without changing the version.
 func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
-	seen, caveat := identify(cmp.Or(p.CPE, p.Name)), ""
+	seen := identify(cmp.Or(p.CPE, p.Name))
+	caveat := ""
 	rules := c.rules()[seen.name]
 	if len(rules) == 0 {
 		return nil
@@ -172,7 +173,8 @@ func (c *Catalog) Match(findings []vuln.Finding) ([]vuln.Finding, error) {
 		for _, p := range f.Products() {
 			for _, m := range c.Affecting(p) {
 				if at := (place{f.Host.String(), f.Protocol, m.IDs[0], f.Port}); !done[at] {
-					m.Evidence, m.Seen = f.Tool+" saw "+p.CPE, f.Seen
+					m.Evidence = f.Tool + " saw " + p.CPE
+					m.Seen = f.Seen
 					done[at], matches = true, append(matches, m)
 				}
 			}

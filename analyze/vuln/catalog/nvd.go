@@ -159,7 +159,8 @@ func (s *nvdStream) Read(p []byte) (int, error) {
 		more, err = s.from.Read(p[n:])
 		n += more
 	}
-	s.read, s.sinceRecord = s.read+int64(n), s.sinceRecord+int64(n)
+	s.read = s.read + int64(n)
+	s.sinceRecord = s.sinceRecord + int64(n)
 	return n, err
 }
 

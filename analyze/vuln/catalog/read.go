@@ -90,7 +90,8 @@ func (c *Catalog) readFeed(file *document.File) error {
 			}
 			continue
 		case n.Has("dateAdded"):
-			e.Exploited, e.Title = true, n.Text("vulnerabilityName")
+			e.Exploited = true
+			e.Title = n.Text("vulnerabilityName")
 		case n.Has("epss"):
 			var ok bool
 			e.EPSS, ok = number(n, "epss", 1)

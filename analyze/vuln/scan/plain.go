@@ -78,7 +78,8 @@ func TableFields() []table.Field {
 func (r *reader) plainTable(data []byte, o Options) error {
 	t, err := table.Read(data, table.Options{Fields: TableFields(), Mapping: o.Columns})
 	if t != nil {
-		r.Table, t.Summary.Encoding = &t.Summary, r.Encoding
+		r.Table = &t.Summary
+		t.Summary.Encoding = r.Encoding
 	}
 	if errors.Is(err, table.ErrNoHeader) {
 		return fmt.Errorf("%w. As a table of vulnerabilities: %w", ErrUnknown, err)

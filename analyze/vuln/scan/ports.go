@@ -89,7 +89,8 @@ func nmapScript(r *reader, at vuln.Finding, script *node) {
 }
 
 func nmapOutput(r *reader, at vuln.Finding, output string) {
-	at.Evidence, at.Severity = output, vuln.Info
+	at.Evidence = output
+	at.Severity = vuln.Info
 	if at.Check == "vulners" || at.Check == "vulscan" || strings.Contains(at.Evidence, "State: VULNERABLE") {
 		at.IDs = publicIDs(at.Evidence)
 		at.Severity = vuln.Unrated

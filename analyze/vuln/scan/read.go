@@ -221,7 +221,8 @@ func (r *reader) scannerTable(file *document.File) bool {
 	} else if !found {
 		return false
 	}
-	r.Tool, r.Syntax = first.tool, file.Summary.Format
+	r.Tool = first.tool
+	r.Syntax = file.Summary.Format
 	for _, row := range file.Root.All(".") {
 		r.place = row.Place()
 		if r.err != nil {

@@ -87,7 +87,8 @@ func (w *Watch) record(s sighting, e *event.Event) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if now := time.Now(); now.Sub(w.since) > reportInterval {
-		w.reported, w.since = map[sighting]bool{}, now
+		w.reported = map[sighting]bool{}
+		w.since = now
 	}
 	if w.reported[s] {
 		return

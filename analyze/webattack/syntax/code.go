@@ -97,7 +97,8 @@ func findDangerousCall(s string, open int) (begin int, sure bool) {
 	for begin = end; begin > 0 && end-begin < 24 && isWordByte(s[begin-1]); {
 		begin--
 	}
-	name, before := s[begin:end], byteAt(s, begin-1)
+	name := s[begin:end]
+	before := byteAt(s, begin-1)
 	if len(name) < 3 {
 		return -1, false
 	}

@@ -102,8 +102,10 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 	if c.Place != Body && c.Place != Query && c.Place != Markup {
 		return false
 	}
-	prefix, rest := c.lower[:h.At], c.lower[h.At:]
-	before, after := proseScore(prefix), proseScore(rest)
+	prefix := c.lower[:h.At]
+	rest := c.lower[h.At:]
+	before := proseScore(prefix)
+	after := proseScore(rest)
 	if in, alone := inCodeSample(c.lower,
 		h.At); in && (alone || before+after > 0 || isNameIn(c.Name, freeTextParams) && h.At > 0) {
 		return true

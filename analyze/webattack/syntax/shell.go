@@ -172,7 +172,8 @@ func (s *shellCall) runsInterpreter() bool {
 
 // checkChainedCommand checks a command that follows the separator at index from.
 func (c *Checker) checkChainedCommand(k shellCall, from int, separator string) Hit {
-	h, prefix := Hit{Form: formChained, At: from}, c.lower[:from]
+	h := Hit{Form: formChained, At: from}
+	prefix := c.lower[:from]
 	rest := strings.TrimLeft(k.rest, " ")
 	ends := strings.Trim(rest, " ;|&#'\"\r\n\x00/") == "" || rest[0] == '#' && len(rest) < 16
 	if separator == "`" || separator[len(separator)-1] == '(' {
@@ -268,7 +269,8 @@ scan:
 			i, k.disguised = i+1, true
 		case b == '$' && shellSpaceLen(s[i:]) == 0 && oneOf(byteAt(s, i+1), "{(") &&
 			strings.ContainsAny(window(s, i, 8), "})"):
-			i, k.disguised = i+strings.IndexAny(s[i:], "})"), true
+			i = i + strings.IndexAny(s[i:], "})")
+			k.disguised = true
 		case isBlank(b) || oneOf(b, "$<>;|&)`#") || b == ',' && braces:
 			break scan
 		case n == len(name) || !isWordByte(b) && !oneOf(b, "/.?*:[]-"):
@@ -332,7 +334,8 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	quoted := oneOf(a[0], `'"`)
 	a = strings.TrimLeft(a, `'"`)
 	end := skipWhile(a, 0, func(c byte) bool { return !isBlank(c) && !oneOf(c, ";|&`)'\"}#>") })
-	word, after := a[:end], strings.TrimLeft(a[end:], " ")
+	word := a[:end]
+	after := strings.TrimLeft(a[end:], " ")
 	last := after == "" || !isLetter(after[0]) && after[0] < 0x80
 	if s.traits&takesHost != 0 {
 		word, _, _ = strings.Cut(word, "/")

@@ -84,7 +84,8 @@ func (l *sqlLexer) next() {
 	case c == '\\' && byteAt(s, end) == 'n':
 		l.kind, end = tokenNumber, end+1
 	case c == '$' && byteAt(s, end) == '$':
-		l.kind, end = tokenString, len(s)
+		l.kind = tokenString
+		end = len(s)
 		if n := strings.Index(s[i+2:], "$$"); n >= 0 {
 			end = i + n + 4
 		}

@@ -73,7 +73,8 @@ func (p *sqlParser) parseOperators() bool {
 		left, compare := p.constant, false
 		switch p.text {
 		case "and", "or", "xor":
-			p.features, p.inCondition = p.features|featureLogic, true
+			p.features = p.features | featureLogic
+			p.inCondition = true
 		case "&&", "||":
 			p.features = p.features | featureSymbolicLogic
 			p.inCondition = true
@@ -122,7 +123,8 @@ func (p *sqlParser) parseOperand() bool {
 	ok, constant := true, false
 	switch p.kind {
 	case tokenNumber, tokenString:
-		constant, p.features = true, p.features|featureLiteral
+		constant = true
+		p.features = p.features | featureLiteral
 		p.next()
 	case tokenVariable:
 		p.features |= featureLiteral
@@ -145,7 +147,8 @@ func (p *sqlParser) parseOperand() bool {
 		}
 		ok = p.parseName()
 	default:
-		ok, p.features = p.accept("*"), p.features|featureLiteral
+		ok = p.accept("*")
+		p.features = p.features | featureLiteral
 	}
 	p.depth--
 	p.constant = constant
@@ -176,7 +179,8 @@ func (p *sqlParser) parseName() bool {
 	if first == "case" {
 		return p.parseCase()
 	}
-	last, quoteFollows := first, byteAt(p.s, p.pos) == '\''
+	last := first
+	quoteFollows := byteAt(p.s, p.pos) == '\''
 	p.next()
 	if quoteFollows && (len(first) == 1 && oneOf(first[0], "nxbe") || first[0] == '_') {
 		p.next()
@@ -189,7 +193,8 @@ func (p *sqlParser) parseName() bool {
 		if p.kind != tokenWord && p.kind != tokenQuotedName && p.text != "*" {
 			return false
 		}
-		last, p.features = p.text, p.features|featureLiteral
+		last = p.text
+		p.features = p.features | featureLiteral
 		p.next()
 	}
 	qualified := last != first

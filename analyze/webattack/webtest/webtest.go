@@ -69,7 +69,8 @@ func Request(place, value string) string {
 	case "target":
 		method, target = "GET", value
 	case "header":
-		method, extra = "GET", name+": "+value+"\r\n"
+		method = "GET"
+		extra = name + ": " + value + "\r\n"
 		if name == "User-Agent" {
 			agent = ""
 		}
@@ -82,7 +83,8 @@ func Request(place, value string) string {
 	case "json":
 		// marshalling strings cannot fail
 		b, _ := json.Marshal(map[string]any{"page": 1, "data": map[string]string{name: value}})
-		contentType, body = "application/json", string(b)
+		contentType = "application/json"
+		body = string(b)
 	case "xml":
 		var b bytes.Buffer
 		_ = xml.EscapeText(&b, []byte(value)) // writing to a buffer cannot fail

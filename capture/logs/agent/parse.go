@@ -87,7 +87,8 @@ func parseEvent(r *event.Reader, e *event.Event, line []byte, from *logs.Sender)
 	e.Severity = event.SeverityNone
 	e.Sequence = 0
 	e.Ingest = 0
-	file, raw := e.Text(event.Sender), e.Text(event.Raw)
+	file := e.Text(event.Sender)
+	raw := e.Text(event.Raw)
 	e.Disown()
 	e.Str(event.Sender, file)
 	e.Str(event.Raw, raw)

@@ -28,7 +28,8 @@ func serve(ctx context.Context, in logs.Intake, conn net.Conn, authenticate func
 		in.Sender("(unknown)", netip.Addr{}).Malformed("token", nil, time.Now())
 		return ErrToken
 	}
-	from, out := in.Sender(host, netip.Addr{}), in.Open(logs.Wait)
+	from := in.Sender(host, netip.Addr{})
+	out := in.Open(logs.Wait)
 	var r event.Reader
 	for {
 		text, err := readEvents(conn)

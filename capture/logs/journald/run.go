@@ -16,7 +16,8 @@ const maxEntriesPerCommit = 4096
 
 // readEntries reads the journal from a stream of JSON until it ends.
 func readEntries(ctx context.Context, in logs.Intake, r io.Reader) error {
-	out, lines := in.Open(logs.Wait), logs.NewFrames(r, logs.Lines)
+	out := in.Open(logs.Wait)
+	lines := logs.NewFrames(r, logs.Lines)
 	var p fastjson.Parser
 	var cursor []byte
 	from := in.Sender("journal", netip.Addr{})

@@ -253,14 +253,16 @@ func appendAsOneLine(dst, text []byte) []byte {
 		switch c := text[i]; {
 		case c == 0:
 		case c == '>':
-			dst, inTag = append(dst, c), false
+			dst = append(dst, c)
+			inTag = false
 			rest := bytes.TrimLeft(text[i+1:], " \t\r\n")
 			if gap := text[i+1 : len(text)-len(rest)]; len(rest) > 0 && rest[0] == '<' &&
 				bytes.ContainsAny(gap, "\r\n") {
 				i += len(gap)
 			}
 		case c != '\r' && c != '\n':
-			dst, inTag = append(dst, c), inTag || c == '<'
+			dst = append(dst, c)
+			inTag = inTag || c == '<'
 		case inTag:
 			dst = append(dst, ' ')
 		case c == '\r':

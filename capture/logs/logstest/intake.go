@@ -53,7 +53,8 @@ func (in *Intake) Start(input logs.Input) {
 		in.t.Fatalf("settings: %s", problem)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	in.stop, in.done = cancel, make(chan error, 1)
+	in.stop = cancel
+	in.done = make(chan error, 1)
 	in.addrs = nil
 	go func() { in.done <- input.Run(ctx, in) }()
 	in.t.Cleanup(in.Stop)

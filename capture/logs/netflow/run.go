@@ -68,7 +68,8 @@ func (s *exporterState) AddTemplate(version uint16, domain uint32, id uint16, te
 	if err := s.reserveMemory(cost - s.costs[key]); err != nil {
 		return err
 	}
-	s.costs[key], s.decoder.exporters[s.exporter] = cost, s
+	s.costs[key] = cost
+	s.decoder.exporters[s.exporter] = s
 	return s.NetFlowTemplateSystem.AddTemplate(version, domain, id, template)
 }
 
@@ -112,7 +113,8 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 	add := func(fill func(*event.Event)) {
 		if err == nil {
 			err = d.out.Event(from, func(e *event.Event) error {
-				e.Kind, e.Class = event.KindFlow, event.ClassTraffic
+				e.Kind = event.KindFlow
+				e.Class = event.ClassTraffic
 				fill(e)
 				return nil
 			})

@@ -268,7 +268,8 @@ func (b *body) atBrace() bool {
 func (b *body) splitUnclosed() []byte {
 	rest := b.docBuf
 	for at := bytes.Index(rest, []byte("\n{")); at >= 0; at = bytes.Index(rest, []byte("\n{")) {
-		b.pending, rest = append(b.pending, rest[:at]), rest[at+1:]
+		b.pending = append(b.pending, rest[:at])
+		rest = rest[at+1:]
 	}
 	b.pending = append(b.pending, rest)
 	first := b.pending[0]

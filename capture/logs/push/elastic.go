@@ -120,7 +120,8 @@ func readBulk(q *request) error {
 		if len(bytes.TrimSpace(line)) == 0 {
 			continue
 		}
-		action, reason := actionOf(&p, line), reasonBadAction
+		action := actionOf(&p, line)
+		reason := reasonBadAction
 		switch {
 		case action != "":
 			sawAction, orphan = true, false

@@ -30,18 +30,22 @@ var (
 // refuse counts a rejected request and writes the error response. Senders discard data after a 4xx status other than
 // 429, so temporary failures get 503.
 func refuse(w http.ResponseWriter, r *http.Request, from *logs.Sender, err error) {
-	code, kind := http.StatusServiceUnavailable, KindDeferred
+	code := http.StatusServiceUnavailable
+	kind := KindDeferred
 	switch {
 	case errors.Is(err, errToken):
-		code, kind = http.StatusUnauthorized, KindToken
+		code = http.StatusUnauthorized
+		kind = KindToken
 	case errors.Is(err, errPath):
 		code, kind = http.StatusNotFound, KindPath
 	case errors.Is(err, logs.ErrFull):
 		code = http.StatusTooManyRequests
 	case errors.Is(err, errTooLarge):
-		code, kind = http.StatusRequestEntityTooLarge, KindRequest
+		code = http.StatusRequestEntityTooLarge
+		kind = KindRequest
 	case errors.Is(err, errMalformed):
-		code, kind = http.StatusBadRequest, KindRequest
+		code = http.StatusBadRequest
+		kind = KindRequest
 	}
 	if kind == KindDeferred {
 		w.Header().Set("Retry-After", retryAfter)

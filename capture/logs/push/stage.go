@@ -149,7 +149,8 @@ func (f *retryFilter) end(a *storeAttempt, stored bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if stored && a.disconnectErr() != nil {
-		a.storedAt, a.disconnectErr = time.Now(), nil
+		a.storedAt = time.Now()
+		a.disconnectErr = nil
 		return
 	}
 	f.list = slices.DeleteFunc(f.list, func(o *storeAttempt) bool { return o == a })

@@ -165,7 +165,8 @@ func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 		if !ok {
 			return nil, errors.New("the privacy is one of DES, AES, AES192, AES256")
 		}
-		u.PrivacyProtocol, u.PrivacyPassphrase = p, words[4]
+		u.PrivacyProtocol = p
+		u.PrivacyPassphrase = words[4]
 	}
 	return u, nil
 }

@@ -66,7 +66,8 @@ func splitOID(object string) (name, row string) {
 
 // fillTrap fills e from a trap.
 func fillTrap(e *event.Event, sender string, p *gosnmp.SnmpPacket) {
-	oid, rest := "", make([]gosnmp.SnmpPDU, 0, len(p.Variables))
+	oid := ""
+	rest := make([]gosnmp.SnmpPDU, 0, len(p.Variables))
 	for _, v := range p.Variables {
 		switch strings.TrimPrefix(v.Name, ".") {
 		case trapOID:

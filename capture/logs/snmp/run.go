@@ -104,7 +104,8 @@ func (p *Poll) pollLoop(ctx context.Context, in logs.Intake, s *secrets, target 
 	host, port, _ := net.SplitHostPort(target) // validated with the configuration
 	n, _ := strconv.ParseUint(port, 10, 16)
 	addr, _ := netip.ParseAddr(host)
-	from, out := in.Sender(target, addr), in.Open(logs.Wait)
+	from := in.Sender(target, addr)
+	out := in.Open(logs.Wait)
 	tick := time.NewTicker(p.Every)
 	defer tick.Stop()
 	for {

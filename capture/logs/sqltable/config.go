@@ -156,7 +156,8 @@ func (c *Config) selectQuery(hasLowerBound bool) string {
 		placeholder = "$1"
 	}
 	quoted := func(name string) string { return open + strings.ReplaceAll(name, ".", end+"."+open) + end }
-	column, limit := quoted(c.Column), fmt.Sprint(maxRowsPerQuery)
+	column := quoted(c.Column)
+	limit := fmt.Sprint(maxRowsPerQuery)
 	where := ""
 	if hasLowerBound {
 		where = " WHERE " + column + " >= " + placeholder

@@ -78,7 +78,8 @@ func (r *reader) read(line []byte, e *event.Event) error {
 	if kind == "" {
 		return fmt.Errorf("read EVE: it has no event_type")
 	}
-	e.Kind, e.Class = kindOf(kind), event.ClassTraffic
+	e.Kind = kindOf(kind)
+	e.Class = event.ClassTraffic
 	if at, _, n := logs.ReadTime(v.GetStringBytes("timestamp"), time.Now(), time.UTC); n > 0 {
 		e.Time = at.UnixNano()
 	}

@@ -59,7 +59,8 @@ func (r *reader) next() (f frame, err error) {
 		if cap(r.buf) < keep {
 			r.buf = make([]byte, max(keep, 4096))
 		}
-		f.data, f.truncated = r.buf[:keep], size > keep
+		f.data = r.buf[:keep]
+		f.truncated = size > keep
 		if _, err = io.ReadFull(r.r, f.data); err == nil && f.truncated {
 			_, err = r.r.Discard(size - keep)
 		}

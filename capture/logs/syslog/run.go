@@ -54,7 +54,8 @@ const maxPendingAcks = 1024
 
 // serveRELP runs a RELP session. Messages are acknowledged in batches, once they are on disk.
 func serveRELP(ctx context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) error {
-	out, r := in.Open(logs.Wait), newReader(conn)
+	out := in.Open(logs.Wait)
+	r := newReader(conn)
 	var acks []byte
 	pending := 0
 	flush := func() error {

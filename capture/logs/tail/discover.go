@@ -83,7 +83,8 @@ func (f *follower) adoptFinishedArchive(s *source) bool {
 		return false
 	}
 	s.parts, s.packed = parts, true
-	f.retired, f.known[s.ID] = slices.DeleteFunc(f.retired, own), s
+	f.retired = slices.DeleteFunc(f.retired, own)
+	f.known[s.ID] = s
 	return true
 }
 
@@ -187,7 +188,8 @@ func (m *Mark) matchesHead(k *filePart, head []byte) bool {
 
 // resume positions k at the matching mark with the highest offset.
 func (f *follower) resume(s *source, k *filePart, head []byte) error {
-	r, marks := s.content(k), slices.Clip(f.retired)
+	r := s.content(k)
+	marks := slices.Clip(f.retired)
 	for _, o := range f.known {
 		for _, p := range o.parts {
 			if p.Offset >= headBytes && p.Head == k.Head {

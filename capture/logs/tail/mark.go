@@ -138,13 +138,15 @@ func (f *follower) loadPosition() error {
 			if err != nil {
 				return fmt.Errorf("find the lines that were stored last: %w", err)
 			}
-			s.Given, f.journalPointSaved = append(s.Given, tags...), true
+			s.Given = append(s.Given, tags...)
+			f.journalPointSaved = true
 		}
 		for _, t := range s.Given {
 			f.storedTags[t]++
 		}
 	}
-	f.loaded, f.hasUnsavedFile = time.Now(), true
+	f.loaded = time.Now()
+	f.hasUnsavedFile = true
 	return nil
 }
 

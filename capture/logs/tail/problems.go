@@ -35,7 +35,8 @@ func (f *follower) recordProblem(name string, p problem, err error) {
 	if of, ok := errors.AsType[*fs.PathError](err); ok && of.Path == name {
 		err = of.Err
 	}
-	p.reason, p.seenInPoll = err.Error(), true
+	p.reason = err.Error()
+	p.seenInPoll = true
 	known := f.problems[name].reason == p.reason
 	f.problems[name] = p
 	if known {

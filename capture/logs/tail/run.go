@@ -43,7 +43,8 @@ type File interface {
 // stat returns e with the current size and modification time of its open file.
 func stat(file File, e Entry) Entry {
 	if info := infoOf(file); info != nil {
-		e.Size, e.Modified = info.Size(), info.ModTime()
+		e.Size = info.Size()
+		e.Modified = info.ModTime()
 	}
 	return e
 }
@@ -191,7 +192,8 @@ func (f *follower) poll() (more bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	listed, paths := map[string]Entry{}, map[string]bool{}
+	listed := map[string]Entry{}
+	paths := map[string]bool{}
 	defer f.publishProblems(paths)
 	for _, e := range list {
 		if e.Err != nil {
@@ -213,7 +215,8 @@ func (f *follower) poll() (more bool, err error) {
 		}
 	}
 	f.followNewFiles(listed)
-	f.dirty, f.firstRun = f.dirty || f.firstRun, false
+	f.dirty = f.dirty || f.firstRun
+	f.firstRun = false
 	unpacking := false // one archive at a time, to limit memory use
 	for _, s := range f.sources() {
 		if s.packed && unpacking {
@@ -223,7 +226,8 @@ func (f *follower) poll() (more bool, err error) {
 		if err := f.handleError(s, err); err != nil {
 			return false, err
 		}
-		more, unpacking = more || rest, unpacking || rest && s.packed
+		more = more || rest
+		unpacking = unpacking || rest && s.packed
 	}
 	if f.dirty || f.journalPointSaved {
 		return more, f.savePosition(f.emitted)

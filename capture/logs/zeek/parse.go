@@ -261,7 +261,8 @@ func logNameOf(declared, file string) string {
 
 // initEvent sets the kind, class and common fields of an event from the named log.
 func initEvent(e *event.Event, logName string, line []byte) {
-	e.Kind, e.Class = "zeek", event.ClassTraffic
+	e.Kind = "zeek"
+	e.Class = event.ClassTraffic
 	switch logName {
 	case "conn":
 		e.Kind = event.KindFlow
@@ -274,7 +275,9 @@ func initEvent(e *event.Event, logName string, line []byte) {
 	case "files":
 		e.Kind = event.KindFile
 	case "notice":
-		e.Class, e.Severity = event.ClassAlert, event.SeverityMedium // Zeek notices have no severity
+		// Zeek notices have no severity
+		e.Class = event.ClassAlert
+		e.Severity = event.SeverityMedium
 		e.Str(event.EventKind, "alert")
 	}
 	e.Str(event.ObserverProduct, "Zeek")

@@ -6,7 +6,8 @@ import "fengsui/capture/packet"
 // an urgent byte or a FIN.
 func ignoredSegmentScripts() []script {
 	const future = 1 << 30
-	half, rest := attackPart(0, 9), attackPart(9, len(Attack))
+	half := attackPart(0, 9)
+	rest := attackPart(9, len(Attack))
 	// afterFirstHalf sends the first half of the request, lets the server acknowledge it, and then sends list.
 	afterFirstHalf := func(name string, stamps bool, list ...seg) script {
 		return script{"ignored-" + name, func(p *sessionBuilder) {

@@ -38,7 +38,8 @@ func segmentationScripts() []script {
 		}))
 	}
 	with := func(s seg, change func(s *seg)) seg { change(&s); return s }
-	harmless, attack := seg{data: Harmless}, seg{data: Attack}
+	harmless := seg{data: Harmless}
+	attack := seg{data: Attack}
 	decoy := func(name string, change func(s *seg)) {
 		d := with(harmless, change)
 		list = append(list, segmentScript(name+"-decoy", d, attack), segmentScript(name+"-decoy-last", attack, d),

@@ -46,7 +46,8 @@ func (g *generator) session(at time.Time) []source.Frame {
 		g.attack(c)
 		return c.Frames
 	}
-	host, site := g.r.IntN(clients), g.site.Uint64()
+	host := g.r.IntN(clients)
+	site := g.site.Uint64()
 	client := netip.AddrFrom4([4]byte{10, 20, byte(host / 250), byte(1 + host%250)})
 	server := netip.AddrFrom4([4]byte{198, 18, byte(site / 250), byte(1 + site%250)}) // RFC 2544's range for benchmarks
 	name := fmt.Sprintf("%s.site%d.example.com", []string{"www", "static", "api", "video"}[site%4], site)

@@ -26,7 +26,8 @@ func Shapes(sql []byte) (list []Shape) {
 			continue
 		}
 		if len(tokens) > 0 {
-			list, tokens = append(list, shapeOf(tokens)), tokens[:0]
+			list = append(list, shapeOf(tokens))
+			tokens = tokens[:0]
 		}
 		if t.kind == end {
 			return list

@@ -190,7 +190,8 @@ func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Vis
 	isNew := false
 	// A call ID may be reused before the answer arrives; the first-fragment flag then begins another call.
 	if call == nil || h.flags&flagFirst != 0 && call.Sides[dir].Seen || call.Sides[dir].Done {
-		call, isNew = a.beginCall(h), true
+		call = a.beginCall(h)
+		isNew = true
 	}
 	fixed := requestBytes
 	if h.flags&flagObject != 0 && len(b) >= requestBytes+16 {

@@ -158,7 +158,8 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, from, to ui
 		return
 	}
 	f.Data = append([]byte(nil), h.fragment...)
-	f.Sequence, f.Function = f.Data[0]&appSequence, f.Data[1]
+	f.Sequence = f.Data[0] & appSequence
+	f.Function = f.Data[1]
 	body := f.Data[2:]
 	short := false
 	if dir == flow.ToClient {

@@ -119,7 +119,8 @@ func (p *parser) checkUnreadName(off, end int) bool {
 	for length, jumps := -1, 0; off+1 < len(p.msg) && p.msg[off] != 0; {
 		c := int(p.msg[off])
 		if c&0xc0 == 0xc0 {
-			off, jumps = c&0x3f<<8|int(p.msg[off+1]), jumps+1
+			off = c&0x3f<<8 | int(p.msg[off+1])
+			jumps = jumps + 1
 			if off < headerBytes || jumps > jumpsMax {
 				p.malformations |= malformedPointer
 				break

@@ -114,7 +114,8 @@ func (p *PDU) parse(b []byte) bool {
 	}
 	switch p.Command {
 	case CommandRegisterSession:
-		p.Version, p.HasVersion = in.LE16(), true
+		p.Version = in.LE16()
+		p.HasVersion = true
 		in.Skip(2)
 	case CommandListIdentity, CommandListServices, CommandListInterfaces:
 		return p.parseItems(&in)
@@ -139,8 +140,10 @@ func (p *PDU) parseItems(r *wire.Reader) bool {
 		case itemIdentity:
 			ok = p.parseIdentity(&in)
 		case itemServices:
-			p.Version, p.HasVersion = in.LE16(), true
-			p.Capabilities, p.HasService = in.LE16(), true
+			p.Version = in.LE16()
+			p.HasVersion = true
+			p.Capabilities = in.LE16()
+			p.HasService = true
 			name, _, _ := bytes.Cut(in.Rest(), []byte{0})
 			p.ServiceName, _ = wire.Keep(name, textMax)
 			ok = !in.Short()
@@ -158,7 +161,8 @@ func (p *PDU) parseItems(r *wire.Reader) bool {
 }
 
 func (p *PDU) parseIdentity(r *wire.Reader) bool {
-	p.Version, p.HasVersion = r.LE16(), true
+	p.Version = r.LE16()
+	p.HasVersion = true
 	r.Skip(16) // socket address
 	d := &Identity{
 		Vendor:      r.LE16(),
@@ -185,7 +189,8 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 	r := wire.NewReader(b)
 	m := CIP{Service: r.U8()}
 	if m.Service&responseBit != 0 {
-		m.Service, m.Answer = m.Service&^responseBit, true
+		m.Service = m.Service &^ responseBit
+		m.Answer = true
 		r.Skip(1)
 		m.Status = r.U8()
 		for range min(int(r.U8()), attributesMax) {

@@ -126,7 +126,8 @@ func (p *Parser) applyCommand(c *proto.Context, t *Transaction) {
 			t.Anomaly("file_before_port")
 			return
 		}
-		p.transfer.Command, p.transfer.Name = cmd, t.Data
+		p.transfer.Command = cmd
+		p.transfer.Name = t.Data
 		p.transfer = nil // the next transfer needs a new connection
 	}
 }
@@ -301,7 +302,8 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) pr
 		for _, t := range p.waiting {
 			t.finish()
 		}
-		p.waiting, p.multilineCode = p.waiting[:0], nil
+		p.waiting = p.waiting[:0]
+		p.multilineCode = nil
 	}
 	return proto.Continue
 }

@@ -49,11 +49,14 @@ func decodeRuneLenient(b []byte) (r rune, size int) {
 	case c < utf8.RuneSelf:
 		return rune(c), 1
 	case c >= 0xc0 && c < 0xe0:
-		r, more = rune(c&0x1f), 1
+		r = rune(c & 0x1f)
+		more = 1
 	case c >= 0xe0 && c < 0xf0:
-		r, more = rune(c&0x0f), 2
+		r = rune(c & 0x0f)
+		more = 2
 	case c >= 0xf0 && c < 0xf5:
-		r, more = rune(c&0x07), 3
+		r = rune(c & 0x07)
+		more = 3
 	default:
 		return utf8.RuneError, 1
 	}

@@ -72,7 +72,8 @@ func DispositionName(v []byte) []byte {
 		if !ok {
 			continue
 		}
-		key, value = bytes.TrimSpace(key), bytes.TrimSpace(value)
+		key = bytes.TrimSpace(key)
+		value = bytes.TrimSpace(value)
 		switch {
 		case equalFold(key, "filename*"):
 			// charset'language'percent-encoded (RFC 8187)

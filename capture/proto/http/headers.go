@@ -100,7 +100,8 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 				break
 			}
 			if !cloned {
-				line, cloned = bytes.Clone(line), true
+				line = bytes.Clone(line)
+				cloned = true
 			}
 			line = append(append(line, ' '), more...)
 		}

@@ -259,7 +259,8 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 		return h.tx
 	}
 	t := &Transaction{}
-	t.Request.ContentLength, t.Response.ContentLength = -1, -1
+	t.Request.ContentLength = -1
+	t.Response.ContentLength = -1
 	c.Begin(t)
 	h.tx = t
 	if dir == flow.ToServer {
@@ -314,7 +315,8 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 			t.Anomaly(name)
 		}
 	}
-	h.truncated, h.expectRejected = false, false
+	h.truncated = false
+	h.expectRejected = false
 	h.stage = atStart
 	h.tx = nil
 	h.scanned = 0

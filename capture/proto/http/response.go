@@ -23,7 +23,8 @@ func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
 		r.Protocol = line[:i]
 		rest := bytes.TrimLeft(line[i:], " \t")
 		if j := bytes.IndexAny(rest, " \t"); j >= 0 {
-			r.StatCode, r.StatMsg = rest[:j], bytes.TrimSpace(rest[j:])
+			r.StatCode = rest[:j]
+			r.StatMsg = bytes.TrimSpace(rest[j:])
 		} else {
 			r.StatCode = rest
 		}

@@ -144,7 +144,8 @@ func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 			p.failBlock(dir, err)
 		}
 	}
-	endsStream, pushed := h.headersEndStream, h.pushed
+	endsStream := h.headersEndStream
+	pushed := h.pushed
 	h.blockOpen = false
 	h.block = nil
 	h.fields = nil

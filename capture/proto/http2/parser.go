@@ -155,7 +155,8 @@ func (p *Parser) readPreface(c *proto.Context, dir flow.Direction, b []byte) (in
 // isPlausibleFrameHeader reports whether b begins with a plausible frame header.
 func isPlausibleFrameHeader(b []byte) bool {
 	n := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
-	kind, id := b[3], binary.BigEndian.Uint32(b[5:])
+	kind := b[3]
+	id := binary.BigEndian.Uint32(b[5:])
 	switch kind {
 	case FrameData, FrameHeaders, FramePush, FrameContinuation:
 		return id > 0 && id < 1<<24 && n <= 1<<16
@@ -184,7 +185,8 @@ func (p *Parser) connectionAnomaly(c *proto.Context, dir flow.Direction, name st
 // beginConnectionTx begins the transaction for a connection-level frame. It is complete at once in both directions.
 func (p *Parser) beginConnectionTx(c *proto.Context, dir flow.Direction) *Transaction {
 	t := &Transaction{}
-	t.Request.ContentLength, t.Response.ContentLength = -1, -1
+	t.Request.ContentLength = -1
+	t.Response.ContentLength = -1
 	c.Begin(t)
 	t.Request.Protocol = []byte(protocolName)
 	t.Response.Protocol = []byte(protocolName)

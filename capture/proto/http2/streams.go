@@ -18,7 +18,8 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 	}
 	s := &stream{tx: &Transaction{Stream: id}}
 	t := s.tx
-	t.Request.ContentLength, t.Response.ContentLength = -1, -1
+	t.Request.ContentLength = -1
+	t.Response.ContentLength = -1
 	c.Begin(t)
 	if len(p.order) >= streamsMax {
 		t.Anomaly("too_many_streams")

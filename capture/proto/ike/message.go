@@ -131,7 +131,8 @@ func (m *Message) parse(b []byte) bool {
 	if r.Short() || int64(size) != int64(len(b)) {
 		return false
 	}
-	m.protocolsKnown, m.proposalsValid = true, true
+	m.protocolsKnown = true
+	m.proposalsValid = true
 	if m.Major == 1 && m.Flags&flagV1Encrypt != 0 {
 		m.Encrypted = true
 		return true

@@ -110,7 +110,8 @@ func (m *Message) parseDCC() *DCC {
 	d := &DCC{Kind: string(line.Fold(kind, 16))}
 	if len(rest) > 0 && rest[0] == '"' {
 		if name, after, ok := bytes.Cut(rest[1:], []byte{'"'}); ok {
-			d.File, rest = name, bytes.TrimLeft(after, " ")
+			d.File = name
+			rest = bytes.TrimLeft(after, " ")
 		}
 	}
 	if d.File == nil {

@@ -147,7 +147,8 @@ func (m *Message) parseReply(body ber.Reader) bool {
 				return true
 			})
 		case 6:
-			m.Encryption, m.HasEncrypted = parseEncryptionType(e), true
+			m.Encryption = parseEncryptionType(e)
+			m.HasEncrypted = true
 		}
 		return true
 	})
@@ -163,7 +164,8 @@ func (m *Message) parseError(body ber.Reader) bool {
 				return false
 			}
 			n, _ := code.Uint()
-			m.ErrorCode, m.HasError = uint32(n), true
+			m.ErrorCode = uint32(n)
+			m.HasError = true
 		case 7:
 			m.Realm = parseString(e)
 		case 8:

@@ -154,7 +154,8 @@ func (re *Request) parse(op *ber.Element, k *budget) bool {
 		re.Abandoned, _ = op.Uint()
 		return true
 	case DelRequest:
-		re.DN, re.HasDN = k.clone(op.Body), true
+		re.DN = k.clone(op.Body)
+		re.HasDN = true
 		return true
 	case ExtendedRequest:
 		r := op.Inside()
@@ -170,7 +171,8 @@ func (re *Request) parse(op *ber.Element, k *budget) bool {
 	if !ok {
 		return false
 	}
-	re.DN, re.HasDN = k.clone(dn), true
+	re.DN = k.clone(dn)
+	re.HasDN = true
 	switch re.Op {
 	case SearchRequest:
 		return re.parseSearch(&r, k)
@@ -228,7 +230,8 @@ func (re *Request) parseBind(r *ber.Reader, k *budget) bool {
 	}
 	switch auth.ID {
 	case ber.Context(0):
-		re.Simple, re.Password = true, len(auth.Body) > 0
+		re.Simple = true
+		re.Password = len(auth.Body) > 0
 	case ber.Explicit(3):
 		in := auth.Inside()
 		m, ok := readOctetString(&in)
@@ -362,7 +365,8 @@ func (re *Response) parse(op *ber.Element, k *budget) bool {
 	if !ok {
 		return false
 	}
-	re.HasResult, re.Result = true, uint32(min(code, 1<<32-1))
+	re.HasResult = true
+	re.Result = uint32(min(code, 1<<32-1))
 	dn, ok1 := readOctetString(&r)
 	message, ok2 := readOctetString(&r)
 	re.DN, re.Message = k.clone(dn), k.clone(message)

@@ -176,7 +176,8 @@ func decodeExtendedValue(b []byte, first bool) []byte {
 	charset := ""
 	if first {
 		if parts := bytes.SplitN(b, []byte{'\''}, 3); len(parts) == 3 {
-			charset, b = string(parts[0]), parts[2]
+			charset = string(parts[0])
+			b = parts[2]
 		}
 	}
 	out := make([]byte, 0, len(b))

@@ -164,10 +164,12 @@ func (re *Request) parse(b []byte) string {
 	case ReadFIFO:
 		re.Read = Range{true, r.BE16(), 1}
 	case Diagnostics:
-		re.Subfunction, re.HasSub = r.BE16(), true
+		re.Subfunction = r.BE16()
+		re.HasSub = true
 		r.Skip(2)
 	case Encapsulated:
-		re.Subfunction, re.HasSub = uint16(r.U8()), true
+		re.Subfunction = uint16(r.U8())
+		re.HasSub = true
 		r.Skip(r.Len())
 	case ReadFile, WriteFile:
 		r.Skip(int(r.U8()))

@@ -150,7 +150,8 @@ func (p *Parser) finishOneSided(t *Transaction, dir flow.Direction) {
 
 func (p *Parser) handleRequest(c *proto.Context, number uint16, unit, code uint8, body []byte) {
 	t := p.begin(c, number, unit)
-	t.RequestSeen, t.Request.Function = true, code
+	t.RequestSeen = true
+	t.Request.Function = code
 	if code == 0 || code&exceptionBit != 0 {
 		t.Anomaly("invalid_function_code")
 	}

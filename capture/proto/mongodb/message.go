@@ -112,7 +112,8 @@ func (re *request) parseCommand(b []byte) bool {
 		case e.name == "speculativeAuthenticate" && e.kind == bsonDocument:
 			inner := request{}
 			inner.parseCommand(e.body)
-			re.user, re.mechanism = inner.user, inner.mechanism
+			re.user = inner.user
+			re.mechanism = inner.mechanism
 		default:
 			re.parseCredential(&e)
 		}
@@ -278,7 +279,8 @@ func parseReply(op uint32, b []byte) (a reply, ok bool) {
 		if r.Short() {
 			return a, false
 		}
-		a.rows, a.hasRows = uint64(n), true
+		a.rows = uint64(n)
+		a.hasRows = true
 		if n == 1 {
 			a.parseDocument(r.Rest())
 		}
@@ -304,7 +306,8 @@ func (r *reply) parseDocument(b []byte) {
 			r.errorText = string(e.body[:min(len(e.body), 512)])
 			r.failed = r.failed || e.name == "$err"
 		case e.name == "n" && numeric && n >= 0:
-			r.rows, r.hasRows = uint64(n), true
+			r.rows = uint64(n)
+			r.hasRows = true
 		case e.name == "cursor" && e.kind == bsonDocument:
 			r.parseCursor(e.body)
 		case e.name == "writeErrors" && e.kind == bsonArray:
@@ -331,7 +334,8 @@ func (r *reply) parseCursor(b []byte) {
 			return
 		}
 		if (e.name == "firstBatch" || e.name == "nextBatch") && e.kind == bsonArray {
-			r.rows, r.hasRows = countFields(e.body), true
+			r.rows = countFields(e.body)
+			r.hasRows = true
 		}
 	}
 }

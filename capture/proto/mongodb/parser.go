@@ -179,7 +179,8 @@ func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compress
 		if q.user != "" {
 			p.pendingUser, t.User = q.user, q.user
 		} else if strings.EqualFold(q.name, "saslContinue") {
-			t.User, t.login = p.pendingUser, p.pendingUser
+			t.User = p.pendingUser
+			t.login = p.pendingUser
 		}
 	}
 	c.Begin(t)

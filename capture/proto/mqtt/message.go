@@ -154,7 +154,8 @@ func (r *reader) properties(list []Property) (all []Property, ok bool) {
 		case 0x03, 0x08, 0x09, 0x12, PropAuthMethod, 0x16, 0x1a, PropServerReference, PropReasonString:
 			p.Data = in.readPrefixed()
 		case PropUser:
-			p.Name, p.Data = in.readPrefixed(), in.readPrefixed()
+			p.Name = in.readPrefixed()
+			p.Data = in.readPrefixed()
 		default:
 			return list, false
 		}

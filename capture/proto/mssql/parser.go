@@ -147,7 +147,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
 	if isTLS(b) {
 		if p.current != nil && p.current.Login {
-			p.current.Encrypted, p.current.Requested = true, true
+			p.current.Encrypted = true
+			p.current.Requested = true
 		}
 		if p.encrypted && b[0] == 0x17 {
 			p.finish()

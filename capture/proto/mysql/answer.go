@@ -206,7 +206,8 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 		t.Anomaly("malformed_response")
 		return true
 	}
-	a.stage, a.remaining = atColumns, a.columns+endMarks
+	a.stage = atColumns
+	a.remaining = a.columns + endMarks
 	t.AddRows(0)
 	return false
 }
@@ -245,6 +246,7 @@ func (p *Parser) handlePrepareResponse(c *proto.Context, t *Transaction, body []
 		t.Succeed()
 		return true
 	}
-	t.response.stage, t.response.endsAfterColumns = atColumns, true
+	t.response.stage = atColumns
+	t.response.endsAfterColumns = true
 	return false
 }

@@ -139,7 +139,8 @@ func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 	if p.caps&capConnectAttrs != 0 && r.Len() > 0 {
 		in := wire.NewReader(readLenencString(&r))
 		for range 64 {
-			name, value := readLenencString(&in), readLenencString(&in)
+			name := readLenencString(&in)
+			value := readLenencString(&in)
 			if in.Short() {
 				break
 			}

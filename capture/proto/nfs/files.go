@@ -80,7 +80,8 @@ func (p *Parser) transferFor(c *proto.Context, k *call, dir flow.Direction, hand
 	}
 	t := p.begin(c, k)
 	t.Operations = []uint32{operation}
-	t.Name, t.Handle = p.nameOf(handle), bytes.Clone(handle)
+	t.Name = p.nameOf(handle)
+	t.Handle = bytes.Clone(handle)
 	w := &transfer{tx: t, assembler: pieces.New(c.NewFile(dir, t.Name), &p.pool), dir: dir, handle: t.Handle}
 	t.files[dir] = append(t.files[dir], w.assembler.F)
 	p.files = append(p.files, w)

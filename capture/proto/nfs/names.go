@@ -86,19 +86,22 @@ func ProcedureName(version, n uint32) string {
 func Procedure(name string) (v2or3, v4 uint32, inV2or3, inV4 bool) {
 	for i, s := range v3ProcedureNames {
 		if s == name {
-			v2or3, inV2or3 = uint32(i), true
+			v2or3 = uint32(i)
+			inV2or3 = true
 		}
 	}
 	if !inV2or3 {
 		for i, s := range v2ProcedureNames {
 			if s == name {
-				v2or3, inV2or3 = uint32(i), true
+				v2or3 = uint32(i)
+				inV2or3 = true
 			}
 		}
 	}
 	for i, s := range v4OperationNames {
 		if s == name {
-			v4, inV4 = uint32(i)+firstV4Operation, true
+			v4 = uint32(i) + firstV4Operation
+			inV4 = true
 		}
 	}
 	if name == "null" {

@@ -143,14 +143,16 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 	case h.data > 0:
 		n := min(h.data, len(b))
 		h.transfer.write(b[:n])
-		h.data, h.remaining = h.data-n, h.remaining-n
+		h.data = h.data - n
+		h.remaining = h.remaining - n
 		if h.data == 0 {
 			p.finishPiece(h)
 		}
 		return n
 	case h.skip > 0:
 		n := min(h.skip, len(b))
-		h.skip, h.remaining = h.skip-n, h.remaining-n
+		h.skip = h.skip - n
+		h.remaining = h.remaining - n
 		return n
 	case h.outOfSync:
 		return p.resync(h, dir, b)

@@ -109,11 +109,13 @@ func (t *Transaction) parse(b []byte) bool {
 	t.Version, t.Mode = b[0]>>3&7, b[0]&7
 	switch t.Mode {
 	case ModeControl:
-		t.Response, t.OpCode = b[1]&0x80 != 0, b[1]&0x1f
+		t.Response = b[1]&0x80 != 0
+		t.OpCode = b[1] & 0x1f
 		n := int(binary.BigEndian.Uint16(b[10:]))
 		t.Data = append([]byte(nil), b[controlBytes:min(len(b), controlBytes+min(n, dataMax))]...)
 	case ModePrivate:
-		t.Response, t.Request = b[0]&0x80 != 0, b[3]
+		t.Response = b[0]&0x80 != 0
+		t.Request = b[3]
 	default:
 		t.Leap = b[0] >> 6
 		t.Stratum = b[1]

@@ -145,7 +145,8 @@ func readHeader(b []byte) (h header, ok bool) {
 	if k == 0 || length > uint64(len(b)-at-k) {
 		return h, false
 	}
-	h.pnOffset, h.end = at+k, at+k+int(length)
+	h.pnOffset = at + k
+	h.end = at + k + int(length)
 	return h, true
 }
 

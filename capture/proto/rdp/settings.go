@@ -77,7 +77,8 @@ func (t *Transaction) parseClientCore(b []byte) {
 		c.Depth = depths[n]
 	}
 	r.Skip(2) // SASSequence
-	c.KeyboardLayout, c.Build = r.LE32(), r.LE32()
+	c.KeyboardLayout = r.LE32()
+	c.Build = r.LE32()
 	c.Name = utf16Text(r.Bytes(32))
 	c.KeyboardType = r.LE32()
 	c.Seen = !r.Short()

@@ -75,7 +75,8 @@ func (d *decoder) consumeBulk(b []byte) {
 	content := b[:max(0, min(int64(len(b)), d.bulkRemaining-2))]
 	d.bulkRemaining -= int64(len(b))
 	if free := wordMax - len(d.word); len(content) > free {
-		content, d.wordTruncated = content[:free], true
+		content = content[:free]
+		d.wordTruncated = true
 	}
 	d.word = append(d.word, content...)
 }

@@ -182,7 +182,8 @@ func (p *Parser) parseSecurityOffer(c *proto.Context, b []byte) int {
 		if len(b) < 4 {
 			return 0
 		}
-		t.Security, t.SecuritySeen = binary.BigEndian.Uint32(b), true
+		t.Security = binary.BigEndian.Uint32(b)
+		t.SecuritySeen = true
 		p.applySecurityType(c)
 		return 4
 	}
@@ -209,7 +210,8 @@ func (p *Parser) parseSecurityChoice(c *proto.Context, b []byte) int {
 	if len(t.Offered) > 0 && !bytes.Contains(t.Offered, b[:1]) {
 		return p.fail(c, "confused_state", b)
 	}
-	t.Security, t.SecuritySeen = uint32(b[0]), true
+	t.Security = uint32(b[0])
+	t.SecuritySeen = true
 	p.applySecurityType(c)
 	return 1
 }
@@ -244,7 +246,8 @@ func (p *Parser) parseSecurityResult(c *proto.Context, b []byte) int {
 		return 0
 	}
 	t := p.tx
-	t.Result, t.ResultSeen = binary.BigEndian.Uint32(b), true
+	t.Result = binary.BigEndian.Uint32(b)
+	t.ResultSeen = true
 	t.advance(flow.ToClient, SecurityDone)
 	switch {
 	case t.Result == ResultOK:

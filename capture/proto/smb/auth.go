@@ -48,7 +48,8 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 	}
 	flags := le.Uint32(b[60:])
 	field := func(at int) []byte {
-		size, offset := int(le.Uint16(b[at:])), le.Uint32(b[at+4:])
+		size := int(le.Uint16(b[at:]))
+		offset := le.Uint32(b[at+4:])
 		if size == 0 {
 			return nil
 		}

@@ -70,7 +70,8 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, m *header2, b
 	switch m.command {
 	case cmd2Negotiate:
 		p.recordNegotiation(t, 2)
-		t.ClientGUID, t.HasClient = canonicalGUID(body[12:28]), true
+		t.ClientGUID = canonicalGUID(body[12:28])
+		t.HasClient = true
 		n := int(le.Uint16(body[2:]))
 		if 36+2*n > len(body) || n == 0 {
 			t.Anomaly("negotiate_malformed_dialects")
@@ -101,7 +102,8 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, m *header2, b
 		p.copyHandleInfo(t, r.h)
 		p.parseCloseRequest2(r)
 	case cmd2Ioctl:
-		t.Function, t.HasFunction = le.Uint32(body[4:]), true
+		t.Function = le.Uint32(body[4:])
+		t.HasFunction = true
 		if id := [16]byte(body[8:24]); id != relatedHandle {
 			r.h = p.findHandle(id)
 		} else if r.related != nil {
@@ -238,7 +240,8 @@ func (p *Parser) parseSetInfo2(c *proto.Context, r *request, m *header2, b []byt
 	default:
 		return false
 	}
-	r.tx.Function, r.tx.HasFunction = uint32(body[3]), true
+	r.tx.Function = uint32(body[3])
+	r.tx.HasFunction = true
 	p.copyHandleInfo(r.tx, r.h)
 	return true
 }

@@ -119,7 +119,8 @@ func (p *Parser) parseNegotiateResponse1(t *Transaction, m *header1, k block) {
 		t.Anomaly("negotiate_malformed_dialects")
 	}
 	if len(k.words) == 34 && len(k.bytes) >= 16 && m.flags2&flag1Extended != 0 {
-		t.ServerGUID, t.HasServer = bigEndianGUID(k.bytes), true
+		t.ServerGUID = bigEndianGUID(k.bytes)
+		t.HasServer = true
 	}
 }
 
@@ -172,7 +173,8 @@ func (p *Parser) parseReadResponse1(c *proto.Context, r *request, m *header1, k 
 		n = int(le.Uint16(w[10:])) | int(le.Uint16(w[14:]))<<16
 		dataOffset = int(le.Uint16(w[12:]))
 	case k.command == cmd1Read && len(w) >= 2:
-		n, dataOffset = int(le.Uint16(w)), k.at+3
+		n = int(le.Uint16(w))
+		dataOffset = k.at + 3
 	}
 	if r.h == nil || n == 0 {
 		return

@@ -125,10 +125,12 @@ func (p *Parser) parseNegotiateResponse2(t *Transaction, body, b []byte) {
 	}
 	p.dialect = dialectName2(le.Uint16(body[4:]))
 	t.Dialect = p.dialect
-	t.ServerGUID, t.HasServer = canonicalGUID(body[8:24]), true
+	t.ServerGUID = canonicalGUID(body[8:24])
+	t.HasServer = true
 	t.MaxRead = le.Uint32(body[32:])
 	t.MaxWrite = le.Uint32(body[36:])
-	p.maxRead, p.maxWrite = t.MaxRead, t.MaxWrite
+	p.maxRead = t.MaxRead
+	p.maxWrite = t.MaxWrite
 	if t.MaxRead > maxIOBytes {
 		t.Anomaly("negotiate_max_read_size_too_large")
 	}
@@ -165,7 +167,8 @@ func (p *Parser) parseCreateResponse2(r *request, m *header2, body []byte) {
 		Modified: unixTime(le.Uint64(body[24:])), Changed: unixTime(le.Uint64(body[32:])),
 	}
 	t.Size = le.Uint64(body[48:])
-	t.Handle, t.HasHandle = [16]byte(body[64:80]), true
+	t.Handle = [16]byte(body[64:80])
+	t.HasHandle = true
 	r.h.size = t.Size
 	p.registerHandle(r.h, t.Handle)
 }

@@ -169,7 +169,8 @@ func (p *Parser) streamWrite(c *proto.Context, h *half, m *header2, b []byte, si
 
 // streamRead starts streaming the data of a read response. It returns 0 if the message must be buffered instead.
 func (p *Parser) streamRead(c *proto.Context, h *half, m *header2, b []byte, size int) int {
-	dataOffset, n := int(b[66]), int64(le.Uint32(b[68:]))
+	dataOffset := int(b[66])
+	n := int64(le.Uint32(b[68:]))
 	if dataOffset < read2Bytes || int64(dataOffset)+n > int64(size) {
 		return 0
 	}

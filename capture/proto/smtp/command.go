@@ -44,7 +44,8 @@ func (p *Parser) parseCommand(b []byte) verb {
 		p.parseRcptTo(b[len("RCPT TO:"):])
 	case name == "DATA":
 		if t.Mail == nil {
-			p.mode, p.atLineStart = modeDataPending, true
+			p.mode = modeDataPending
+			p.atLineStart = true
 			t.advance(flow.ToServer, InHeader)
 			return verbDataStart
 		}

@@ -42,7 +42,8 @@ func (t *Transaction) Complete(dir flow.Direction) bool { return t.progress[dir]
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
-	c, s := &t.Ident[flow.ToServer], &t.Ident[flow.ToClient]
+	c := &t.Ident[flow.ToServer]
+	s := &t.Ident[flow.ToClient]
 	e.Bytes(event.SSHClientProtoVersion, c.Proto)
 	e.Bytes(event.SSHClientSoftwareVersion, c.Software)
 	e.Bytes(event.SSHClientComments, c.Comments)

@@ -38,7 +38,8 @@ func (t *Transaction) Event(e *event.Event) {
 	if name := VersionName(t.Version); name != "" {
 		kind, number, found := strings.Cut(name, " ")
 		if !found {
-			kind, number = "ssl", strings.TrimPrefix(name, "SSLv")
+			kind = "ssl"
+			number = strings.TrimPrefix(name, "SSLv")
 		}
 		e.Str(event.TLSVersionProtocol, strings.ToLower(kind))
 		e.Str(event.TLSVersion, number)

@@ -154,7 +154,8 @@ func (h *ClientHello) ja4ALPN(b []byte) []byte {
 	first, last := a[0], a[len(a)-1]
 	if !isAlnum(first) || !isAlnum(last) {
 		const digits = "0123456789abcdef"
-		first, last = digits[first>>4], digits[last&15]
+		first = digits[first>>4]
+		last = digits[last&15]
 	}
 	return append(b, first, last)
 }

@@ -169,9 +169,11 @@ func authAttribute(b []byte, name string) string {
 	n := 0
 	switch {
 	case len(rest) > 5 && binary.LittleEndian.Uint32(rest) < 1<<12 && rest[4] > 0 && rest[0] != 1:
-		n, rest = int(rest[4]), rest[5:]
+		n = int(rest[4])
+		rest = rest[5:]
 	case len(rest) > 3 && rest[0] == 1 && rest[1] == rest[2]:
-		n, rest = int(rest[2]), rest[3:]
+		n = int(rest[2])
+		rest = rest[3:]
 	default:
 		return ""
 	}

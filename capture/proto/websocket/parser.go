@@ -99,12 +99,14 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int
 		if len(b) < 4 {
 			return 0, true
 		}
-		t.Length, at = uint64(binary.BigEndian.Uint16(b[2:])), 4
+		t.Length = uint64(binary.BigEndian.Uint16(b[2:]))
+		at = 4
 	case 127:
 		if len(b) < 10 {
 			return 0, true
 		}
-		t.Length, at = binary.BigEndian.Uint64(b[2:]), 10
+		t.Length = binary.BigEndian.Uint64(b[2:])
+		at = 10
 		if t.Length>>63 != 0 {
 			return 0, false
 		}
@@ -149,7 +151,8 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int
 func (s *directionState) reassemble(t *Transaction) {
 	fin := t.Flags&FlagFin != 0
 	if !s.open {
-		s.compressed, s.lost = t.Flags&FlagCompressed != 0, false
+		s.compressed = t.Flags&FlagCompressed != 0
+		s.lost = false
 	}
 	s.lost = s.lost || s.skip > 0
 	if s.open || !fin {

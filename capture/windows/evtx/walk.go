@@ -156,7 +156,8 @@ func (w *walker) beginElement(at, end int, attributes bool) (int, error) {
 	if attributes {
 		at += 4
 	}
-	w.open, w.attribute = append(w.open, element{name: name}), ""
+	w.open = append(w.open, element{name: name})
+	w.attribute = ""
 	return at, err
 }
 

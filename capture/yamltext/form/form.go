@@ -28,7 +28,8 @@ func (r *Reader) Need(ok bool, at ast.Node, format string, args ...any) bool {
 	if !ok && r.Err == nil {
 		r.Err = &yamltext.Error{Line: 1, Column: 1, Reason: fmt.Sprintf(format, args...)}
 		if t := at.GetToken(); t != nil && t.Position != nil {
-			r.Err.Line, r.Err.Column = t.Position.Line, t.Position.Column
+			r.Err.Line = t.Position.Line
+			r.Err.Column = t.Position.Column
 		}
 	}
 	return ok

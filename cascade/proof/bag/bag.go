@@ -157,7 +157,8 @@ func unpack(archive []byte) (map[string][]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("it is no evidence package, or cut short: %w", err)
 	}
-	files, remaining := map[string][]byte{}, uint64(BytesMax)
+	files := map[string][]byte{}
+	remaining := uint64(BytesMax)
 	for _, f := range z.File {
 		// with duplicate names, another program might show the other file
 		if !plainName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil {

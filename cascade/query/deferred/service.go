@@ -109,7 +109,8 @@ func (s *Service) propose(ctx context.Context, c command) error {
 func (s *Service) Run(ctx context.Context) error {
 	tried := map[string]time.Time{} // last attempt, by query ID and site
 	for {
-		changed, elected := s.Ledger.Watch(), s.LeadChanged()
+		changed := s.Ledger.Watch()
+		elected := s.LeadChanged()
 		var timer <-chan time.Time
 		if s.Leads() {
 			wait, err := s.poll(ctx, tried)

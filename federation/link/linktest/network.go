@@ -74,7 +74,8 @@ func (n *Network) Tap(f func(from, to netip.AddrPort, p []byte)) {
 
 // SetCut cuts or restores the path between two addresses, in both directions.
 func (n *Network) SetCut(a, b string, cut bool) {
-	x, y := netip.MustParseAddrPort(a), netip.MustParseAddrPort(b)
+	x := netip.MustParseAddrPort(a)
+	y := netip.MustParseAddrPort(b)
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.cut[[2]netip.AddrPort{x, y}] = cut

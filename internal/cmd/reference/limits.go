@@ -101,7 +101,8 @@ func limitsPage(l language) string {
 		columns := row(w.subjectHeading, w.key, w.value, w.metric, w.atLimitHeading)
 		b.WriteString(strings.Repeat("|---", columns) + "|\n")
 		for _, limit := range list {
-			what, value := localize(limit.What), localize(limit.Default)
+			what := localize(limit.What)
+			value := localize(limit.Default)
 			if len(limit.Files) > 0 {
 				what += w.colon + inlineCode(strings.Join(limit.Files, "`"+w.comma+"`"))
 			}

@@ -95,7 +95,8 @@ func configurationPage(l language) string {
 	starts := topLevelKey.FindAllStringSubmatchIndex(l.example, -1)
 	b.WriteString(l.configuration + fencedBlock("yaml", l.example[:starts[0][0]]))
 	for i, m := range starts {
-		key, end := l.example[m[2]:m[3]], len(l.example)
+		key := l.example[m[2]:m[3]]
+		end := len(l.example)
 		if i+1 < len(starts) {
 			end = starts[i+1][0]
 		}

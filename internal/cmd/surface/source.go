@@ -50,7 +50,8 @@ func compilePackages(fset *token.FileSet, dir string, patterns ...string) ([]lis
 		if err := dec.Decode(&p); err != nil {
 			return nil, nil, err
 		}
-		all, exports[p.ImportPath] = append(all, p), p.Export
+		all = append(all, p)
+		exports[p.ImportPath] = p.Export
 	}
 	return all, importer.ForCompiler(fset, "gc", func(name string) (io.ReadCloser, error) {
 		return os.Open(exports[name])

@@ -65,7 +65,8 @@ func (r *results) read(events io.Reader) error {
 			Elapsed                       float64
 		}
 		if json.Unmarshal(line, &e) != nil {
-			e.Action, e.Output = "build-output", string(line)
+			e.Action = "build-output"
+			e.Output = string(line)
 		}
 		switch t := (testID{e.Package, e.Test}); e.Action {
 		case "build-output":
@@ -136,7 +137,8 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 	for _, t := range r.withAction("fail") {
 		failures = append(failures, t.String())
 	}
-	reasons, skipped := map[string][]testID{}, 0
+	reasons := map[string][]testID{}
+	skipped := 0
 	for _, t := range r.withAction("skip") {
 		reason := cmp.Or(r.outcomes[t].reason, "no reason given")
 		e := allowed.find(t)

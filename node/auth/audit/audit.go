@@ -97,7 +97,8 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	case c.Kind >= 100 && c.Kind < 200:
 		var out *wire.Outcome
 		l.Object, l.What, out = register.DescribeCommand(c.Kind, c.Body, result.Value)
-		code, l.Text = out.GetCode(), out.GetText()
+		code = out.GetCode()
+		l.Text = out.GetText()
 	case c.Kind == journal.KindHalt || c.Kind == journal.KindResume:
 		l.Object, l.What = journal.About(c.Kind, c.Body)
 	case c.Kind == acts.KindAppend:

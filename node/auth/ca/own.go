@@ -125,7 +125,8 @@ func (w *watchedFiles[T]) reload() (*T, error) {
 		if w.err == nil {
 			w.lastGood = fresh
 		}
-		w.modTimes, w.loadedAt = modTimes, time.Now()
+		w.modTimes = modTimes
+		w.loadedAt = time.Now()
 	}
 	return w.lastGood, w.err
 }

@@ -121,7 +121,8 @@ func (c *Credentials) switchTo(
 			Roots: string(identity.MarshalPEM(roots)),
 			Until: now.UTC(),
 		})
-		roots, joined.Chain = []*identity.Certificate{root}, ""
+		roots = []*identity.Certificate{root}
+		joined.Chain = ""
 		// This fails if the old CA has expired, and then no agent would accept the certificate anyway.
 		if crt, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), now.Add(-backdating),
 			identity.Overlap); err == nil {

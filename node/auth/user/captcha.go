@@ -38,7 +38,8 @@ func drawCaptcha() (text string, pngData []byte) {
 	for i := range img.Pix {
 		img.Pix[i] = 0xff
 	}
-	phase, height := rand.Float64()*2*math.Pi, 2+rand.Float64()*3
+	phase := rand.Float64() * 2 * math.Pi
+	height := 2 + rand.Float64()*3
 	wave := func(x, y float64) (int, int) { return int(x), int(y + height*math.Sin(phase+x/14)) }
 	for i := range captchaDigits {
 		n := rand.IntN(len(glyphs))

@@ -24,7 +24,8 @@ func ParseChange(text string) (c Change) {
 	for word := range strings.SplitSeq(text, ", ") {
 		switch first, rest, _ := strings.Cut(word, " "); {
 		case word == "goes on":
-			c.Stopped, list = new(""), ""
+			c.Stopped = new("")
+			list = ""
 		case word == "" || word == "another end" || first == "from" && rest != "":
 			list = ""
 		case first == "roles" && list == "":

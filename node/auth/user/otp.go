@@ -58,7 +58,8 @@ func codeSM3(key, input []byte) uint32 {
 
 // matchingStep returns the time step whose code equals given, or 0 if given matches no currently valid step.
 func matchingStep(kind string, secret []byte, given string, now time.Time) int64 {
-	step, found := now.Unix()/int64(otpStep/time.Second), int64(0)
+	step := now.Unix() / int64(otpStep/time.Second)
+	found := int64(0)
 	for s := step - otpSkew; s <= step+otpSkew; s++ {
 		if subtle.ConstantTimeCompare([]byte(otpCode(kind, secret, s)), []byte(given)) == 1 {
 			found = s

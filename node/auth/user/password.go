@@ -137,7 +137,8 @@ func longestRun(s string) int {
 		} else {
 			n = 1
 		}
-		last, longest = c, max(longest, n)
+		last = c
+		longest = max(longest, n)
 	}
 	return longest
 }
@@ -171,7 +172,8 @@ func (svc *Service) verifyPassword(password string, v []byte) bool {
 	if len(password) > passwordBytesMax || len(v) < head+saltBytes || v[0] != verifierVersion {
 		return false
 	}
-	passes, kib := uint32(v[1]), binary.BigEndian.Uint32(v[2:])
+	passes := uint32(v[1])
+	kib := binary.BigEndian.Uint32(v[2:])
 	if passes == 0 || kib > 1<<20 {
 		return false
 	}

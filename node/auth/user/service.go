@@ -203,7 +203,8 @@ func (svc *Service) Accounts() ([]Account, error) {
 	if err != nil {
 		return nil, err
 	}
-	out, rules := make([]Account, len(list)), svc.Rules()
+	out := make([]Account, len(list))
+	rules := svc.Rules()
 	for i, a := range list {
 		out[i], err = svc.decryptAccount(a)
 		if err != nil {
@@ -359,7 +360,8 @@ func (svc *Service) Reset(ctx context.Context, number uint32) (first string, err
 	c := proofCommand{Number: number, Reset: true}
 	if a.Source == "" {
 		first = firstPassword()
-		c.Password, c.Fresh = svc.newVerifier(first), true
+		c.Password = svc.newVerifier(first)
+		c.Fresh = true
 	}
 	if _, err = svc.propose(ctx, KindProof, c); err != nil {
 		return "", err

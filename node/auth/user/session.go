@@ -419,7 +419,8 @@ func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRec
 			return &ledger.Refusal{Code: codeConflict, Text: "the account has no right " + string(r) + " to give"}
 		}
 	}
-	t.Epoch, t.Made = a.Epoch, time.Now().UnixNano()
+	t.Epoch = a.Epoch
+	t.Made = time.Now().UnixNano()
 	_, err = svc.propose(ctx, KindToken, tokenCommand{Digest: digest[:], Make: &t})
 	return err
 }

@@ -281,7 +281,8 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 	if c.If != 0 && c.If != a.Revision {
 		return 0, refuse(codeStale, "somebody else changed the account meanwhile")
 	}
-	managed, roles := c.Charter.isManager(a), union(a.roles())
+	managed := c.Charter.isManager(a)
+	roles := union(a.roles())
 	if err := c.applyTo(b, a); err != nil {
 		return 0, err
 	}

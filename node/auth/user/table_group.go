@@ -154,7 +154,8 @@ func endAdmission(b *bbolt.Bucket, at time.Time, id string) error {
 		if a.Admission != id {
 			continue
 		}
-		a.Until, a.Epoch = at.UnixNano(), a.Epoch+1
+		a.Until = at.UnixNano()
+		a.Epoch = a.Epoch + 1
 		if err := writeAccount(b, a); err != nil {
 			return err
 		}

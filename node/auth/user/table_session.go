@@ -37,7 +37,8 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 		a); err != nil {
 		return 0, err
 	}
-	a.Seen, a.From = at.UnixNano(), c.Begin.From
+	a.Seen = at.UnixNano()
+	a.From = c.Begin.From
 	return a.Number, errors.Join(writeAccount(b, a), putByDigest(b, prefixSession, c.Digest, c.Begin))
 }
 

@@ -123,7 +123,8 @@ func countFailure[K comparable](
 	if t.n < maxFailures {
 		return maxFailures - t.n, time.Time{}
 	}
-	t.n, t.until = 0, now.Add(time.Duration(minutes)*time.Minute)
+	t.n = 0
+	t.until = now.Add(time.Duration(minutes) * time.Minute)
 	return 0, t.until
 }
 

@@ -41,7 +41,8 @@ func (svc *Service) Admit(ctx context.Context, a Admission) (Admission, error) {
 	case len(a.Roles) == 0:
 		return a, invalidf("an admission needs a role")
 	}
-	a.ID, a.Roles = randomText(8), union(a.Roles)
+	a.ID = randomText(8)
+	a.Roles = union(a.Roles)
 	r := admissionRecord{ID: a.ID, Site: site.String(), Roles: a.Roles, Until: a.Until.UnixNano()}
 	if err = checkRoles(a.Roles); err == nil && a.Name != "" {
 		c := defaultConstraints()

@@ -63,7 +63,8 @@ func (p *printer) printTitle() {
 
 // beginStep starts a step, and prints its symbol and its English and Chinese headings.
 func (p *printer) beginStep(step, sign, heading, chinese string) {
-	p.stepStart, p.stepName = time.Now(), step
+	p.stepStart = time.Now()
+	p.stepName = step
 	p.stepNumber++
 	if !p.json {
 		p.write("")

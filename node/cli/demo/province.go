@@ -85,7 +85,8 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 				return err
 			}
 		}
-		p.top, p.counties = l.Nodes[0], l.Nodes[before:]
+		p.top = l.Nodes[0]
+		p.counties = l.Nodes[before:]
 		err := forEachNode(ctx, l.Nodes[before:], func(ctx context.Context, n *Node) error {
 			if n == p.top {
 				return l.startFirstNode(ctx, n, nil)
@@ -251,7 +252,8 @@ func (p *provinceScenario) killCounties(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	killed, living := time.Now(), len(p.lab.Nodes)-len(dead)
+	killed := time.Now()
+	living := len(p.lab.Nodes) - len(dead)
 	answered, err := p.querySubtree(ctx, living)
 	if err != nil {
 		return err

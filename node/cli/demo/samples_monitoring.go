@@ -155,7 +155,8 @@ func (s *sampleLoader) response(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c, d := s.top.Client(), response.Device{Text: firewallProfile}
+	c := s.top.Client()
+	d := response.Device{Text: firewallProfile}
 	d.ID, d.Address = "边界防火墙", "http://"+at
 	if _, err := responsemod.SetDevice(ctx, c, d); err != nil {
 		return err

@@ -190,7 +190,8 @@ func (s *sampleLoader) risks(ctx context.Context) error {
 
 // registers adds entries to the registers, and plans a key period that has not begun.
 func (s *sampleLoader) registers(ctx context.Context) error {
-	c, today := s.top.Client(), time.Now().In(stats.Beijing())
+	c := s.top.Client()
+	today := time.Now().In(stats.Beijing())
 	date := today.Format(time.DateOnly)
 	var errs []error
 	for id, entry := range map[string]cases.Entry{

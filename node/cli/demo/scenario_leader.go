@@ -158,7 +158,8 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 	s.summary.Detected = a.county
 	s.summary.City = a.city
 	s.summary.Province = a.province
-	s.summary.Lost, s.summary.Duplicated = a.lost, a.duplicated
+	s.summary.Lost = a.lost
+	s.summary.Duplicated = a.duplicated
 	s.out.endStep(map[string]any{"lanes": streams})
 	s.out.printSummary(s.summary.Balance, s.summary)
 	return nil

@@ -38,7 +38,8 @@ func counties(ofCities int) (codes []string) {
 		more = false
 		for _, line := range lines {
 			if sites := strings.Fields(line); rank < len(sites) {
-				codes, more = append(codes, sites[rank][:codeDigits]), true
+				codes = append(codes, sites[rank][:codeDigits])
+				more = true
 			}
 		}
 	}

@@ -29,7 +29,8 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 		name, args, _ := strings.Cut(c.Use, " ")
 		c.Use, c.Short, c.Long = strings.TrimSpace(name+" "+escapeMarkdown(args)), escapeMarkdown(c.Short),
 			helpToMarkdown(c.Long)
-		c.DisableAutoGenTag, c.DisableFlagsInUseLine = true, true
+		c.DisableAutoGenTag = true
+		c.DisableFlagsInUseLine = true
 		c.Flags().Bool("help", false, "") // otherwise cobra adds and lists its own
 		var page bytes.Buffer
 		if err := c.Flags().MarkHidden("help"); err != nil {

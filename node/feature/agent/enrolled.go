@@ -258,7 +258,8 @@ func (e *enrolledAgent) condition() protocol.Condition {
 		c.Faults = append(c.Faults, gap)
 	}
 	if e.kernel != nil {
-		c.Hears, c.Dropped = e.kernel.Name(), c.Dropped+e.kernel.Lost()
+		c.Hears = e.kernel.Name()
+		c.Dropped = c.Dropped + e.kernel.Lost()
 	}
 	return c
 }
@@ -293,10 +294,12 @@ func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
 		errs = append(errs, e.useNextKey())
 	}
 	if a.Baseline != nil {
-		e.state.Baseline, e.lastScan = *a.Baseline, time.Time{}
+		e.state.Baseline = *a.Baseline
+		e.lastScan = time.Time{}
 	}
 	if a.Baseline != nil || a.Root != e.state.Root || !slices.Equal(a.Nodes, e.state.Sisters) {
-		e.state.Root, e.state.Sisters = a.Root, a.Nodes
+		e.state.Root = a.Root
+		e.state.Sisters = a.Nodes
 		errs = append(errs, saveJSON(e.path(stateFile), e.state))
 	}
 	return errors.Join(errs...)

@@ -243,7 +243,8 @@ func (m *isolationManager) saveLocked() error {
 
 func (m *isolationManager) releaseLocked() error {
 	m.active = isolation{}
-	m.deadline, m.lastIntact = time.Time{}, time.Time{}
+	m.deadline = time.Time{}
+	m.lastIntact = time.Time{}
 	m.lastGap = ""
 	return Release(m.data, m.firewall)
 }

@@ -28,7 +28,8 @@ type System struct {
 }
 
 func (s *System) add(d *business.Day) {
-	s.Title, s.Alerts = cmp.Or(s.Title, d.Title), s.Alerts+d.Alerts
+	s.Title = cmp.Or(s.Title, d.Title)
+	s.Alerts = s.Alerts + d.Alerts
 	if d.Last.After(s.Last) {
 		s.Last = d.Last
 	}
@@ -54,7 +55,8 @@ type Graph struct {
 // List returns the systems of this site and the sites below, over the given number of days including today. Those with
 // the most alerts come first.
 func (svc *Service) List(now time.Time, days int) ([]*System, error) {
-	list, known := []*System{}, map[[2]string]*System{}
+	list := []*System{}
+	known := map[[2]string]*System{}
 	find := func(site identity.Site, name string) *System {
 		key := [2]string{site.String(), name}
 		if known[key] == nil {

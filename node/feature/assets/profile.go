@@ -101,7 +101,8 @@ func (svc *Service) Profile(
 	}
 	for _, site := range slices.Sorted(maps.Keys(views)) {
 		if r := svc.rowAt(site, views[site], a); r != nil && p.Row == nil {
-			p.Row, scope = r, triage.Scope(site+"!")
+			p.Row = r
+			scope = triage.Scope(site + "!")
 		} else if r != nil {
 			p.Elsewhere = append(p.Elsewhere, site)
 		}
@@ -129,7 +130,8 @@ func (svc *Service) Profile(
 }
 
 func (svc *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *Row {
-	m, entries := svc.At(site, a), []*directory.Asset{v.AssetAt(a)}
+	m := svc.At(site, a)
+	entries := []*directory.Asset{v.AssetAt(a)}
 	if m != nil {
 		entries = svc.entriesOf(site, m, v, nil)
 	} else if entries[0] == nil {

@@ -133,7 +133,8 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 		if err != nil {
 			return err
 		}
-		addrs, rate = append(addrs, a), min(rate, allowed.Rate)
+		addrs = append(addrs, a)
+		rate = min(rate, allowed.Rate)
 	}
 	var sightings []asset.Sighting
 	err := s.runWhileAllowed(ctx, scan, addrs, func(ctx context.Context) (err error) {

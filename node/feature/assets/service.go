@@ -179,7 +179,8 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	var changes []change
 	var conflicts []leaseConflict
 	var full error
-	writes, now := map[netip.Addr]*asset.Machine{}, time.Now()
+	writes := map[netip.Addr]*asset.Machine{}
+	now := time.Now()
 	svc.mu.Lock()
 	learning := now.Sub(cmp.Or(svc.firstSeen, now)) < asset.Learning
 	for _, s := range sightings {

@@ -36,7 +36,10 @@ type Volume struct {
 	Bytes uint64 `json:"bytes"`
 }
 
-func (v *Volume) add(more Volume) { v.Flows, v.Bytes = v.Flows+more.Flows, v.Bytes+more.Bytes }
+func (v *Volume) add(more Volume) {
+	v.Flows = v.Flows + more.Flows
+	v.Bytes = v.Bytes + more.Bytes
+}
 
 // hourlyTraffic is the traffic that one node saw in one hour.
 type hourlyTraffic struct {
@@ -112,7 +115,8 @@ func (svc *Service) runTrafficWriter(ctx context.Context) {
 
 func (svc *Service) writeTraffic(now time.Time) error {
 	svc.meter.mu.Lock()
-	volumes, truncated := svc.meter.volumes, svc.meter.truncated
+	volumes := svc.meter.volumes
+	truncated := svc.meter.truncated
 	svc.meter.volumes = map[zonePair]*Volume{}
 	svc.meter.truncated = false
 	svc.meter.mu.Unlock()

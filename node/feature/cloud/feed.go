@@ -108,7 +108,8 @@ func (f feed[T]) unreadEnd(items []T, from, to time.Time) time.Time {
 		!slices.IsSortedFunc(items, func(a, b T) int { return f.at(b).Compare(f.at(a)) }) {
 		return time.Time{}
 	}
-	newest, oldest := f.at(items[0]), f.at(items[len(items)-1])
+	newest := f.at(items[0])
+	oldest := f.at(items[len(items)-1])
 	rest := oldest.Add(time.Second) // the next page may have more items from the same second
 	if !newest.After(oldest) || !rest.After(from) || !rest.Before(to) {
 		return time.Time{}

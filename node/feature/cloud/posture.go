@@ -188,7 +188,8 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 }
 
 func (s *Stats) addInstanceCounts(instances, public int) {
-	s.Instances, s.Public = s.Instances+instances, s.Public+public
+	s.Instances = s.Instances + instances
+	s.Public = s.Public + public
 }
 
 func findByKey(list []*Stats, key string) *Stats {
@@ -211,7 +212,8 @@ func (b *postureBuilder) addTenant(key string, o tenantSummary) {
 		platform = &Stats{Key: o.Platform, Name: o.Platform}
 		b.Platforms = append(b.Platforms, platform)
 	}
-	b.Tenants, platform.Unread = append(b.Tenants, tenant), platform.Unread || o.Unread
+	b.Tenants = append(b.Tenants, tenant)
+	platform.Unread = platform.Unread || o.Unread
 	if wholeTenant {
 		b.rows[key+"/"] = []*Stats{platform, tenant}
 	}
@@ -339,7 +341,8 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 		}
 		b.Incomplete = b.Incomplete || !complete || t.lastOverflow.After(b.since)
 	}
-	sources, targets := map[string]int{}, map[string]int{}
+	sources := map[string]int{}
+	targets := map[string]int{}
 	for k, c := range t.buckets {
 		hour := min(k.hour-b.since.Unix()/3600, postureHours-1)
 		if hour < 0 || !b.add(k.origin, k.zonePair, func(f *Stats) { addLevels(&f.Alerts, c.levels) }) {

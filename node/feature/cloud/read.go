@@ -185,7 +185,8 @@ func recordEvents[T any](ctx context.Context, r *reader, items []T, fill func(*e
 		var batch event.Batch
 		for _, item := range chunk {
 			e.Reset(Detector, r.now)
-			e.Class, e.Ingest = event.ClassLog, r.now.UnixNano()
+			e.Class = event.ClassLog
+			e.Ingest = r.now.UnixNano()
 			e.Str(event.CloudProvider, r.tenant.Provider)
 			e.Str(event.CloudRegion, r.tenant.Region)
 			e.Str(event.OrganizationName, r.tenant.Name)
@@ -242,7 +243,8 @@ var loginActions = strings.Fields(`consolesignin consolelogin login loginfailed 
 	iamuserssologinsuccess iamuserssologinfailed`)
 
 func actEvent(e *event.Event, a provider.AuditEvent) time.Time {
-	category, outcome := "configuration", "success"
+	category := "configuration"
+	outcome := "success"
 	if slices.Contains(loginActions, strings.ToLower(a.Name)) {
 		category = "authentication"
 	}

@@ -31,7 +31,8 @@ func (r *tenantResources) mergeVPCs(t *Tenant) []VPC {
 	for _, n := range r.Networks {
 		i := slices.IndexFunc(list, func(v VPC) bool { return v.ID == n.ID })
 		if i < 0 {
-			i, list = len(list), append(list, VPC{ID: n.ID})
+			i = len(list)
+			list = append(list, VPC{ID: n.ID})
 		}
 		list[i].Name = cmp.Or(list[i].Name, n.Name)
 		if len(list[i].Networks) == 0 {
@@ -94,7 +95,8 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 				z.Kind = zone.Management
 			}
 			if v.VNI != 0 {
-				z.VNIs, z.Networks = []uint32{v.VNI}, parsePrefixes(v.Networks)
+				z.VNIs = []uint32{v.VNI}
+				z.Networks = parsePrefixes(v.Networks)
 			}
 			owners.add(z.Name, z.Anywhere...)
 			list = append(list, z)

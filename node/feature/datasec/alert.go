@@ -150,7 +150,8 @@ func (c *Catalog) checkGradeCeiling(s *Source) error {
 	count, grade := 0, 0
 	for _, a := range v.assets {
 		if a.Source == s.ID && a.Grade > s.Ceiling {
-			count, grade = count+1, max(grade, a.Grade)
+			count = count + 1
+			grade = max(grade, a.Grade)
 		}
 	}
 	if count == 0 {

@@ -161,7 +161,8 @@ func (c *Catalog) Build(docs []policy.Document) (func(context.Context) (int, err
 		if next, err := cmp.Or(scheme, dataclass.Builtin()).With(d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
-			scheme, size = next, len(next.Classes)
+			scheme = next
+			size = len(next.Classes)
 		}
 	}
 	return func(context.Context) (int, error) {

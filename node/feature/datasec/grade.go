@@ -92,7 +92,8 @@ func (g grader) grade(a Asset) Asset {
 			f.Correction = g.corrections[fieldKey{"", strings.ToLower(f.Name)}]
 		}
 		if f.Correction != nil {
-			f.Class, f.Grade = f.Correction.Class, f.Correction.Grade
+			f.Class = f.Correction.Class
+			f.Grade = f.Correction.Grade
 		}
 		if class := g.scheme.Class(f.Class); class != nil {
 			f.Grade = cmp.Or(f.Grade, class.Grade)

@@ -96,7 +96,8 @@ func (l *listener) recountEndpoints() {
 
 func (l *listener) flush(ctx context.Context) error {
 	err := errors.Join(l.assets.PutAll(l.pending), l.submitFindings(ctx, l.findings))
-	l.pending, l.findings = map[string]Asset{}, nil
+	l.pending = map[string]Asset{}
+	l.findings = nil
 	l.recountEndpoints()
 	return err
 }

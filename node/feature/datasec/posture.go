@@ -217,7 +217,8 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 		take(*own[name])
 	}
 	err = errors.Join(err, c.summaries.Each("", "", func(it lwwstore.Item[Summary]) bool {
-		it.Value.Site, it.Value.Name = it.Origin, it.Key
+		it.Value.Site = it.Origin
+		it.Value.Name = it.Key
 		if it.Origin != c.cfg.Observations.Site() {
 			take(it.Value)
 		}

@@ -148,7 +148,8 @@ func (s *search) run(ctx context.Context) error {
 		s.progress.State, s.progress.Error, s.progress.Ended = Failed, fmt.Sprintf("%.400s",
 			personal.Redact(strings.Join(strings.Fields(err.Error()), " "))), time.Now()
 	default:
-		s.progress.State, s.progress.Ended = Searched, time.Now()
+		s.progress.State = Searched
+		s.progress.Ended = time.Now()
 	}
 	return s.flush()
 }
@@ -318,7 +319,8 @@ func (s *search) scanFiles(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = share.Close() }() // only read from
-	before, now := s.fileCaches[s.source.ID], fileCache{}
+	before := s.fileCaches[s.source.ID]
+	now := fileCache{}
 	err = share.Walk(s.source.excludes, func(name string, info fs.FileInfo, err error) error {
 		if err != nil {
 			s.unlistedDirs = append(s.unlistedDirs, displayName(name)+"/")

@@ -34,7 +34,8 @@ func newFinding(id, zh, en string) finding {
 
 // metIf sets the state to met or missing, and sets the evidence.
 func (f finding) metIf(met bool, zh, en string, args ...any) finding {
-	f.State, f.Evidence = api.Missing, wordingf(zh, en, args...)
+	f.State = api.Missing
+	f.Evidence = wordingf(zh, en, args...)
 	if met {
 		f.State = api.Met
 	}
@@ -45,7 +46,8 @@ func (f finding) missing(zh, en string, args ...any) finding { return f.metIf(fa
 
 // unknown sets the state to unknown, which means that a person must check, and sets the evidence.
 func (f finding) unknown(zh, en string, args ...any) finding {
-	f.State, f.Evidence = api.Unknown, wordingf(zh, en, args...)
+	f.State = api.Unknown
+	f.Evidence = wordingf(zh, en, args...)
 	return f
 }
 

@@ -201,7 +201,8 @@ func (f *facts) unhealthy(c finding, chosen func(name string) bool) (_ finding, 
 	for _, h := range f.Health.Checks {
 		if h.Status != "ok" && chosen(h.Name) {
 			fault := wordingf("%[1]s：%[3]s", "%[2]s: %[3]s", sitehealth.Title(h.Name).ZH, h.Name, errors.New(h.Detail))
-			zh, en = append(zh, fault.ZH), append(en, fault.EN)
+			zh = append(zh, fault.ZH)
+			en = append(en, fault.EN)
 		}
 	}
 	c.State = api.Missing

@@ -106,7 +106,8 @@ func (c *cached[T]) get(ttl time.Duration, compute func() (T, error)) (T, error)
 		if err != nil {
 			return v, err
 		}
-		c.at, c.value = time.Now(), v
+		c.at = time.Now()
+		c.value = v
 	}
 	return c.value, nil
 }
@@ -115,7 +116,8 @@ func (c *cached[T]) get(ttl time.Duration, compute func() (T, error)) (T, error)
 // since boot.
 func (d *Doctor) Vitals() api.Vitals {
 	const ticksMin = 100 // fewer ticks are too imprecise
-	system, m := os.DirFS("/"), machine{dir: d.Config.Data}
+	system := os.DirFS("/")
+	m := machine{dir: d.Config.Data}
 	m.askKernel()
 	v := api.Vitals{
 		Node:        d.Config.Node,
@@ -137,7 +139,8 @@ func (d *Doctor) Vitals() api.Vitals {
 		d.busy = busy
 		d.ticks = ticks
 	}
-	v.CPU, v.Clock = d.cpu, time.Now()
+	v.CPU = d.cpu
+	v.Clock = time.Now()
 	return v
 }
 

@@ -178,7 +178,8 @@ func Verify(file string) (Signature, error) {
 			return Signature{}, fmt.Errorf("certificate %d of the signature: %w", i+1, err)
 		}
 	}
-	root, signed := chain[len(chain)-1], time.Unix(s.At, 0)
+	root := chain[len(chain)-1]
+	signed := time.Unix(s.At, 0)
 	peer, err := identity.NewTrust(root).Verify(chain, signed)
 	if err != nil {
 		return Signature{}, fmt.Errorf("the signer's certificates: %w", err)

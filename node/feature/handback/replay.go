@@ -156,7 +156,8 @@ func (r *replayer) noteAccount(l audit.Line, signed bool) {
 	}
 	stop := change.Stopped != nil && *change.Stopped != ""
 	if stop || signed && change.Stopped != nil {
-		a.Stopped, a.unsigned = change.Stopped, !signed
+		a.Stopped = change.Stopped
+		a.unsigned = !signed
 	}
 	if signed && change.Roles != nil {
 		a.Roles = change.Roles

@@ -192,7 +192,8 @@ func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, f
 	all, err := s.Restores.List()
 	for _, r := range all {
 		if done := *r; err == nil && r.From != "" {
-			err, done.From = move(ctx, r.From, r.Node), ""
+			err = move(ctx, r.From, r.Node)
+			done.From = ""
 			if err == nil {
 				err = s.Docs.Commit(ctx, "site", r.Node+" has taken the place of "+r.From, s.Restores.Put(&done))
 			}

@@ -94,7 +94,8 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 		tally.merge(v.tally())
 		tallies[key], v.counted = tally, true
 		if v.alerted != v.Action {
-			alerts, v.alerted = append(alerts, v.alert()), v.Action
+			alerts = append(alerts, v.alert())
+			v.alerted = v.Action
 		}
 	}
 	clear(r.pending)

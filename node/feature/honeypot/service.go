@@ -181,7 +181,8 @@ func (svc *Service) Remove(ctx context.Context, name string) error {
 // Honeypots lists the honeypots with their states, sorted by name.
 func (svc *Service) Honeypots() ([]Honeypot, error) {
 	all, err := svc.honeypots.All()
-	list, nodes := []Honeypot{}, svc.cfg.Nodes()
+	list := []Honeypot{}
+	nodes := svc.cfg.Nodes()
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		d := all[name].Honeypot
 		state, _, getErr := svc.states.Get(svc.cfg.Site, name)

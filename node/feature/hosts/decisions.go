@@ -57,7 +57,8 @@ func (svc *Service) decisions() (*decisions, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read the site's baseline of hosts: %w", err)
 		}
-		svc.compiled, svc.compiledText = checks, d.own.Text
+		svc.compiled = checks
+		svc.compiledText = d.own.Text
 	}
 	d.checks = svc.compiled
 	d.clock = svc.cfg.Docs.Clock

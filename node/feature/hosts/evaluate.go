@@ -101,7 +101,8 @@ func resultOf(found *protocol.Findings, check string) baseline.Result {
 // gapIn returns the host's Gap for this update, or nil if the host does not need it. It truncates strings from the
 // host, because statuses are written in one batch, and one that is too large for the store would block all the others.
 func (u *Update) gapIn(found *protocol.Findings, allows []string) *Gap {
-	inv, gap := &found.Inventory, &Gap{Update: u.ID}
+	inv := &found.Inventory
+	gap := &Gap{Update: u.ID}
 	if u.System != "" && inv.System != u.System && !strings.HasPrefix(inv.System, u.System+" ") &&
 		!strings.HasPrefix(inv.System, u.System+".") {
 		return nil

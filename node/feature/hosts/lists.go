@@ -181,7 +181,8 @@ func (svc *Service) Host(host string) (*Host, error) {
 		}
 	}
 	if found != nil {
-		h.Inventory, h.Libraries = &found.Inventory, found.Libraries
+		h.Inventory = &found.Inventory
+		h.Libraries = found.Libraries
 		for _, c := range d.checks {
 			r := resultOf(found, c.ID)
 			h.Checks = append(h.Checks, Checked{c, r.State, r.Found})

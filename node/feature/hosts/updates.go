@@ -90,7 +90,8 @@ const (
 // stateOn returns the update's state on a host. It trusts the inventory over the reported outcome: a host that reports
 // success but still has the old version has failed.
 func (u *Update) stateOn(s *Status) updateState {
-	gap, outcome := s.gap(u.ID), s.outcome(u.orderID())
+	gap := s.gap(u.ID)
+	outcome := s.outcome(u.orderID())
 	switch lacks := gap != nil && !gap.Restart; {
 	case outcome != nil && (lacks || outcome.Error != ""):
 		return failed

@@ -179,7 +179,8 @@ func (f *planFollower) fire(ctx context.Context, a plan.Act, causes []cause) err
 	if err != nil {
 		return err
 	}
-	given, thisHour := map[string][]*Order{}, map[string]bool{}
+	given := map[string][]*Order{}
+	thisHour := map[string]bool{}
 	for _, o := range all {
 		if o.Rule == a.ID {
 			given[o.Target] = append(given[o.Target], o)
@@ -210,7 +211,8 @@ func (f *planFollower) fire(ctx context.Context, a plan.Act, causes []cause) err
 		} else if err != nil {
 			return err
 		}
-		given[target], thisHour[target] = orders, true
+		given[target] = orders
+		thisHour[target] = true
 	}
 	return nil
 }

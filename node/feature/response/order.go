@@ -94,7 +94,10 @@ func (s *Service) isDue(o *Order) bool {
 	return s.cfg.Docs.Clock.HasPassed(begun, o.Until)
 }
 
-func (o *Order) end(s State) { o.State, o.Ended = s, time.Now() }
+func (o *Order) end(s State) {
+	o.State = s
+	o.Ended = time.Now()
+}
 
 func (o *Order) String() string { return fmt.Sprintf("%s %s on %s", o.Act, o.Target, o.Device) }
 
@@ -116,9 +119,11 @@ const approvalTimeout = 24 * time.Hour
 
 // advance updates the order's state, and starts its duration once all approvals are given.
 func (o *Order) advance() {
-	o.State, o.Until = Waiting, o.Asked.Add(approvalTimeout)
+	o.State = Waiting
+	o.Until = o.Asked.Add(approvalTimeout)
 	if o.nextApproval() == nil {
-		o.State, o.Decided = Ordered, time.Now()
+		o.State = Ordered
+		o.Decided = time.Now()
 		o.Until = o.Decided.Add(o.For)
 	}
 }
@@ -313,7 +318,8 @@ func (s *Service) Approve(ctx context.Context, who cases.Caller, id string) (*Or
 			return err
 		}
 		next := o.nextApproval()
-		next.Who, next.At = who.Person, time.Now()
+		next.Who = who.Person
+		next.At = time.Now()
 		o.advance()
 		return nil
 	})

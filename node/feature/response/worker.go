@@ -46,7 +46,9 @@ type schedule struct {
 }
 
 func (s schedule) afterFailure() schedule {
-	s.retry.First, s.retry.Max = minRetryDelay, maxRetryDelay // schedules start as zero values
+	// schedules start as zero values
+	s.retry.First = minRetryDelay
+	s.retry.Max = maxRetryDelay
 	s.next = time.Now().Add(s.retry.Next())
 	return s
 }
@@ -69,7 +71,8 @@ func (w *worker) work(ctx context.Context) {
 			return
 		}
 		v := w.schedules[o.ID]
-		v.due, w.exchanges = w.isDue(o), nil
+		v.due = w.isDue(o)
+		w.exchanges = nil
 		switch err := w.serve(ctx, o); {
 		case err != nil:
 			w.disconnect(ctx)
@@ -229,7 +232,10 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 	if !holds && o.Preexisting { // the preexisting rule has been removed
 		job.SavedValues, err = w.session.Find(ctx, job)
 		if err == nil {
-			err = w.save(ctx, o, func(o *Order) { o.SavedValues, o.Preexisting = job.SavedValues, false })
+			err = w.save(ctx, o, func(o *Order) {
+				o.SavedValues = job.SavedValues
+				o.Preexisting = false
+			})
 		}
 	}
 	if err == nil && (!holds || !o.Preexisting && w.act(o).Lease > 0) {

@@ -105,7 +105,9 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 }
 
 func (c *Catalog) countEvents(ctx context.Context, d StoredClass) StoredClass {
-	d.Placement, d.Counted, d.Nodes = "sharded", "day", []NodeCount{}
+	d.Placement = "sharded"
+	d.Counted = "day"
+	d.Nodes = []NodeCount{}
 	if c.Config.Store.IsExternal() {
 		d.Placement = "cluster"
 	}
@@ -124,7 +126,8 @@ func (c *Catalog) countEvents(ctx context.Context, d StoredClass) StoredClass {
 
 func (c StoredClass) withError(err error) StoredClass {
 	if err != nil {
-		c.Partial, c.Error = true, err.Error()
+		c.Partial = true
+		c.Error = err.Error()
 	}
 	return c
 }

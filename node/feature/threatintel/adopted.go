@@ -111,7 +111,8 @@ func (e *Entry) weighUnconfirmed(now time.Time) {
 		e.AlertOnly = e.State == claim.Active
 		return
 	}
-	e.Profile, e.Standing = claim.Join(others), standing
+	e.Profile = claim.Join(others)
+	e.Standing = standing
 	e.Confidence = confidence
 	e.Voices = append(others, slices.DeleteFunc(e.Voices, func(v claim.Voice) bool { return !unconfirmed(v) })...)
 }

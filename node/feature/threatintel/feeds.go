@@ -82,7 +82,8 @@ func (svc *Service) raiseSilentAlert(ctx context.Context, c sourceDoc, partsLost
 		time.Since(cmp.Or(c.LastUpdate, c.Since)).Hours())
 	a.Metadata = map[string][]string{"title_zh": {"情报来源 " + c.Name + " 停止更新"}}
 	if c.isPulled() {
-		a.Severity, a.Metadata["error"] = 2, []string{c.Error}
+		a.Severity = 2
+		a.Metadata["error"] = []string{c.Error}
 	} else if partsLost {
 		a.Severity, a.Msg = 2, fmt.Sprintf(
 			"intelligence from %s is missing, as after a restore: import its file again with --replace", c.Name)

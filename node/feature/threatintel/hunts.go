@@ -92,7 +92,8 @@ func (svc *Service) newHuntTargets(v *view, manual bool, done huntProgress) (hun
 // hunt searches stored events for the targets and records the sightings. It raises an alert for each value that the
 // site saw before it was known as an indicator.
 func (svc *Service) hunt(ctx context.Context, v *view, q huntTargets) error {
-	entries, sums := map[string]*Entry{}, map[string]Sighting{}
+	entries := map[string]*Entry{}
+	sums := map[string]Sighting{}
 	var matched []*Entry
 	seeker := v.seekerForAll(func(e *Entry) { matched = append(matched, e) })
 	if err := hunt.Search(ctx, svc.cfg.Events, svc.cfg.Site.String()+"/"+svc.cfg.Node, q.claims, q.knownAt,

@@ -95,7 +95,8 @@ func (svc *Service) issuedLists() ([]issuedList, error) {
 		}
 		lists = append(lists, list)
 	}
-	svc.issued.version, svc.issued.lists = versionKeyOf(all), lists
+	svc.issued.version = versionKeyOf(all)
+	svc.issued.lists = lists
 	return lists, nil
 }
 

@@ -161,7 +161,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	if err != nil {
 		return Page{}, err
 	}
-	v, now := svc.view.Load(), svc.cfg.Docs.Clock.Now()
+	v := svc.view.Load()
+	now := svc.cfg.Docs.Clock.Now()
 	p, known, listed := Page{Census: *svc.cachedCounts(v), Rows: []Row{}}, svc.sightedRows(v, f.Scope),
 		map[string]bool{}
 	p.Met = len(known)
@@ -172,7 +173,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	}
 	lookupKeys := map[string]bool{} // entries that match f.Text as a value
 	for _, e := range svc.Lookup(f.Text) {
-		known, lookupKeys[e.Key] = append(known, Row{Entry: e}), true
+		known = append(known, Row{Entry: e})
+		lookupKeys[e.Key] = true
 	}
 	f.Text = strings.ToLower(strings.TrimSpace(f.Text))
 	for _, r := range known {

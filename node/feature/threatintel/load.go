@@ -112,7 +112,8 @@ func (svc *Service) loadCatalogue(old, v *view, d issue.Standing) issue.Report {
 	}
 	for _, s := range v.sources {
 		if s.site == d.Issuer && s.loadError != "" {
-			r.State, r.Reason = wire.StateRefused, s.Name+": "+s.loadError
+			r.State = wire.StateRefused
+			r.Reason = s.Name + ": " + s.loadError
 			if s.waiting {
 				r.State = wire.StateReceived
 			}
@@ -136,7 +137,8 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 	if s.waiting {
 		s.loadError = "its parts have not all come yet"
 	}
-	s.Parts, s.Notes = before.Parts, before.Notes
+	s.Parts = before.Parts
+	s.Notes = before.Notes
 	if s.Kind != before.Kind || svc.loadTables(s, before, svc.cfg.BytesMax-v.bytes) != nil {
 		s.Parts = nil
 		s.Notes = nil
@@ -175,7 +177,8 @@ func (svc *Service) loadTables(s, before *source, freeBytes int) error {
 				return err
 			}
 		}
-		s.tables, freeBytes = append(s.tables, t), freeBytes-t.Bytes
+		s.tables = append(s.tables, t)
+		freeBytes = freeBytes - t.Bytes
 		if freeBytes < 0 {
 			return svc.storeFullError()
 		}
@@ -202,10 +205,13 @@ func (svc *Service) loadWarningList(s, before *source) error {
 func (v *view) add(s *source) {
 	v.sources = append(v.sources, s)
 	for _, t := range s.tables {
-		v.rows, v.bytes = v.rows+t.Len(), v.bytes+t.Bytes
+		v.rows = v.rows + t.Len()
+		v.bytes = v.bytes + t.Bytes
 	}
 	for _, value := range s.Own {
-		_, _ = v.guard.Own(value), v.manualGuard.Own(value) // they were validated when they were entered
+		// they were validated when they were entered
+		_ = v.guard.Own(value)
+		_ = v.manualGuard.Own(value)
 	}
 	if s.list != nil {
 		v.guard.Join(s.list)
@@ -214,7 +220,8 @@ func (v *view) add(s *source) {
 
 // patternsInForce lists the active patterns: manual entries first, then the others, newest first.
 func (v *view) patternsInForce() (texts []string) {
-	listed, now := map[string]bool{}, v.clock.Now()
+	listed := map[string]bool{}
+	now := v.clock.Now()
 	for _, manual := range []bool{true, false} {
 		for _, s := range v.sources {
 			for _, t := range slices.Backward(s.tables) {

@@ -133,7 +133,8 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 	if err != nil {
 		return nil, docstore.Invalidf("%v", err)
 	}
-	x, v := parsed.Observable(), svc.view.Load()
+	x := parsed.Observable()
+	v := svc.view.Load()
 	if host := x.Host(); host != "" {
 		x, _ = threat.ParseObservable("", host)
 	}

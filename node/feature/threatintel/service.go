@@ -154,7 +154,8 @@ func (svc *Service) runTask(ctx context.Context, name string, work backgroundTas
 	// a second is subtracted from each delay: 1, 3, 7 s and so on
 	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay + time.Second}
 	for failing := false; ctx.Err() == nil; {
-		v, leaderChanged := svc.view.Load(), svc.cfg.LeaderChanged()
+		v := svc.view.Load()
+		leaderChanged := svc.cfg.LeaderChanged()
 		again, err := work(ctx, v)
 		if err != nil && !failing && ctx.Err() == nil {
 			svc.cfg.Logger.Warn("a chore of the library has failed, and is tried again", "chore", name, "error", err)

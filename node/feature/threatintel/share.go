@@ -37,7 +37,8 @@ func (svc *Service) Objects(
 	after time.Time,
 	yield func(o threat.Object, added time.Time) bool,
 ) error {
-	v, now := svc.view.Load(), svc.cfg.Docs.Clock.Now()
+	v := svc.view.Load()
+	now := svc.cfg.Docs.Clock.Now()
 	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.collectionID() == collection })
 	return cmp.Or(svc.reader(v).eachClaimSince(i, after, func(d datedClaim) bool {
 		e := v.byKey(d.Key(), now)
@@ -69,7 +70,8 @@ type Exported struct {
 
 // Export writes a file with the objects that TAXII would serve, except revoked ones.
 func (svc *Service) Export(ctx context.Context, x Export) (out Exported, err error) {
-	all, known := threat.NewCollection(time.Now()), x.Source == ""
+	all := threat.NewCollection(time.Now())
+	known := x.Source == ""
 	var losses document.Losses
 	for _, s := range svc.view.Load().sources {
 		if s.Name == x.Source || x.Source == "" && !s.private {

@@ -105,7 +105,8 @@ func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
 	}
 	if err != nil && in.Trial && d.reading.Table != nil { // a preview shows the columns, so that they can be mapped
 		u := d.newUpdate()
-		u.Losses, u.Refusal = d.losses.List(), err.Error()
+		u.Losses = d.losses.List()
+		u.Refusal = err.Error()
 		return u, nil
 	}
 	if err != nil {

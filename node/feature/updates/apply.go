@@ -176,7 +176,8 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 		return failf(failPaused, "the roll-out of version %d is paused: resume it or roll it back", newest.Version)
 	case digest == newest.Digest, digest == u.Digest && u.scheduled:
 		// a scheduled update does not reissue content that was rolled back
-		u.result.State, u.Digest = stateUnchanged, digest
+		u.result.State = stateUnchanged
+		u.Digest = digest
 		return nil
 	case newest.Withdrawn && u.scheduled && newest.Rollout == nil:
 		return failf(failRefused,

@@ -56,7 +56,8 @@ func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 		case trusted && len(keys) >= keysMax:
 			return fmt.Errorf("%w: a site trusts %d keys", docstore.ErrFull, keysMax)
 		case trusted:
-			keys, auditText = append(keys, k), "trusted"
+			keys = append(keys, k)
+			auditText = "trusted"
 		case len(keys) == len(p.Keys):
 			return fmt.Errorf("%w: the key %s", docstore.ErrUnknown, k.Fingerprint)
 		}

@@ -94,7 +94,8 @@ func (s *Service) Run(ctx context.Context) error {
 		}
 		if err != nil && ctx.Err() == nil {
 			s.cfg.Logger.Warn("rule updates wait for the ledger", "error", err)
-			changed, timer = nil, time.After(retryAfter/4)
+			changed = nil
+			timer = time.After(retryAfter / 4)
 		}
 		select {
 		case <-ctx.Done():

@@ -250,7 +250,8 @@ func (r *mergedReports) carryOver(old []entry, k *activeCatalog, now time.Time, 
 			// the catalogue has dropped or renumbered it, so it does not count as fixed
 			continue
 		default:
-			o.Fixed, o.Seen = now.UnixMilli(), 0
+			o.Fixed = now.UnixMilli()
+			o.Seen = 0
 			out.Fixed++
 		}
 		r.Entries = append(r.Entries, o)

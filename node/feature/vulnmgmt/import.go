@@ -52,7 +52,8 @@ func (svc *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 			return Imported{}, err
 		}
 		hosts := len(svc.splitSurvey(s, hosts, &done.Outcome))
-		done.Hosts, done.Findings = hosts, len(s.Findings)
+		done.Hosts = hosts
+		done.Findings = len(s.Findings)
 		return done, nil
 	case err != nil:
 		return Imported{}, docstore.Invalidf("%v", err)
@@ -89,7 +90,8 @@ func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, 
 		}
 	}
 	if u.Retest {
-		s.Covered, err = hosts, report.Complete()
+		s.Covered = hosts
+		err = report.Complete()
 	}
 	return s, hosts, err
 }

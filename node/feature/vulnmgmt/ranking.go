@@ -113,7 +113,8 @@ func (r *Ranked) Span() (first, fixed time.Time) {
 // Of yields the vulnerabilities of host h, ranked in the context of its asset a.
 func (r *Ranking) Of(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
 	return func(yield func(Ranked) bool) {
-		important, exposed := a.Important(), a.Exposed(0)
+		important := a.Important()
+		exposed := a.Exposed(0)
 		for i := range h.items {
 			it := &h.items[i]
 			w := Ranked{
@@ -179,7 +180,8 @@ type Row struct {
 
 // Row expands a Ranked into a Row.
 func (r *Ranking) Row(w Ranked) Row {
-	a, c := r.Assets.At(w.host.Site, w.host.Addr), w.tracking
+	a := r.Assets.At(w.host.Site, w.host.Addr)
+	c := w.tracking
 	return Row{
 		ID:                 c.ID,
 		Site:               w.host.Site,

@@ -56,7 +56,8 @@ func (svc *Service) ingest(ctx context.Context, s vuln.Survey, partlyScanned []v
 	}
 	defer func() { svc.dropped.Add(uint64(out.Dropped)) }()
 	reports := svc.splitSurvey(s, partlyScanned, &out)
-	out.Hosts, out.Findings = len(reports), len(s.Findings)
+	out.Hosts = len(reports)
+	out.Findings = len(s.Findings)
 	for hosts := range slices.Chunk(slices.Sorted(maps.Keys(reports)), hostsPerBatch) {
 		if err := ctx.Err(); err != nil {
 			return out, err
@@ -177,7 +178,8 @@ func trimFinding(f vuln.Finding) vuln.Finding {
 func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*sourceReport, out *Outcome) error {
 	svc.writing.Lock()
 	defer svc.writing.Unlock()
-	all, grows := map[string]sourceReport{}, false
+	all := map[string]sourceReport{}
+	grows := false
 	for _, host := range hosts {
 		for key, update := range reports[host] {
 			st, _, err := svc.sourceReports.Get(svc.cfg.Site, key)
@@ -186,7 +188,8 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 			}
 			before := len(st.Findings)
 			st.merge(update, out)
-			all[key], grows = st, grows || len(st.Findings) > before
+			all[key] = st
+			grows = grows || len(st.Findings) > before
 		}
 	}
 	if grows && svc.index.full() {

@@ -63,7 +63,8 @@ func (mo *monitor) updateFindings(
 	for _, s := range signs {
 		f := Finding{Sign: s, ID: docstore.NewID(), Lens: lens, Since: time.Now()}
 		if i := slices.IndexFunc(before, func(f Finding) bool { return f.Mark() == s.Mark() }); i >= 0 {
-			f.ID, f.Since = before[i].ID, before[i].Since
+			f.ID = before[i].ID
+			f.Since = before[i].Since
 		} else {
 			newSigns[s.Kind] = append(newSigns[s.Kind], s)
 		}

@@ -75,7 +75,10 @@ func (mo *monitor) applyPolicies(k *policySet) {
 	mo.publishedAt = time.Time{}
 }
 
-func (mo *monitor) markUrgent() { mo.urgent[byAround], mo.urgent[byBrowser] = true, true }
+func (mo *monitor) markUrgent() {
+	mo.urgent[byAround] = true
+	mo.urgent[byBrowser] = true
+}
 
 func (mo *monitor) looker() checks.Checker {
 	site, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
@@ -140,7 +143,9 @@ func (mo *monitor) round(ctx context.Context) error {
 	if !mo.publishedAt.IsZero() && time.Since(mo.At) > 2*mo.Entry.interval() {
 		mo.w.Late.Add(1)
 	}
-	mo.At, mo.urgent[byPage], mo.digest = time.Now(), false, 0
+	mo.At = time.Now()
+	mo.urgent[byPage] = false
+	mo.digest = 0
 	if mo.Entry.Paused {
 		return nil
 	}
@@ -153,7 +158,8 @@ func (mo *monitor) round(ctx context.Context) error {
 			a = l.Get(ctx)
 		}
 	}
-	v, where := l.Read(ctx, a), &mo.baselines.Whereabouts
+	v := l.Read(ctx, a)
+	where := &mo.baselines.Whereabouts
 	shown := v
 	notice, placeholder := mo.detectPlaceholder(l, &mo.baselines.Page, &v)
 	where.Page = cmp.Or(mo.baselines.Page.Outline, v.Outline)
@@ -252,13 +258,15 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
-	l, known := mo.looker(), &mo.baselines.Surroundings
+	l := mo.looker()
+	known := &mo.baselines.Surroundings
 	usual := l.Read(ctx, l.Get(ctx))
 	mo.detectPlaceholder(l, &mo.baselines.Page, &usual)
 	if usual.Outline == nil {
 		return nil
 	}
-	v, files := l.Cloaked(ctx, usual), known.Digest
+	v := l.Cloaked(ctx, usual)
+	files := known.Digest
 	v.Signs = slices.Concat(v.Signs, l.Files(ctx, usual.Page, known), l.Links(ctx, usual.Page, known))
 	complete := ctx.Err() == nil
 	v.Signs = append(v.Signs, l.Attachments(reading, known)...)

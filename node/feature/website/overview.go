@@ -88,7 +88,8 @@ type Overview struct {
 // indexSighting caches a sighting from the observation store. A sighting from a site below is untrusted input.
 func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	owner, id, _ := strings.Cut(it.Key, "/")
-	key, s := Key{identity.Site(owner), id}, &it.Value
+	key := Key{identity.Site(owner), id}
+	s := &it.Value
 	if it.Deleted {
 		s = nil
 	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.From, it.Origin) ||

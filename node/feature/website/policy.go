@@ -162,7 +162,8 @@ func newPolicySet() *policySet {
 
 // Build implements policy.Builder.
 func (w *Watcher) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	k, refused := newPolicySet(), map[policy.Key]string{}
+	k := newPolicySet()
+	refused := map[policy.Key]string{}
 	for _, doc := range docs {
 		if err := k.add(doc); err != nil {
 			refused[doc.Key] = err.Error()

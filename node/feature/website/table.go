@@ -126,7 +126,8 @@ func (im *importer) importLines(body []byte) {
 		var urls, words []string
 		for _, word := range splitItems(line) {
 			if before, after, is := strings.Cut(word, ":http"); is {
-				words, word = append(words, before), "http"+after
+				words = append(words, before)
+				word = "http" + after
 			}
 			if _, err := pageURL(word); err == nil || strings.Contains(word, "://") {
 				urls = append(urls, word)
@@ -257,5 +258,6 @@ func (im *importer) add(place string, e Entry) {
 		im.AddError(place, "%v", err)
 		return
 	}
-	im.Websites, im.places[e.ID] = append(im.Websites, e), place
+	im.Websites = append(im.Websites, e)
+	im.places[e.ID] = place
 }

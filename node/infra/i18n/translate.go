@@ -94,7 +94,8 @@ func (in *index) translateJoined(text string, at, depth int) string {
 		separator = "（"
 		end = "）"
 	}
-	first, rest := head, in.translate(tail, depth)
+	first := head
+	rest := in.translate(tail, depth)
 	// any other single word before a colon names a file, a key or a user
 	if separator != "：" || strings.Contains(head, " ") || head == "invalid" {
 		first = in.translate(head, depth)
@@ -154,7 +155,8 @@ func (in *index) phrase(context, text string, depth int) string {
 		if whole := in.phrase(context, param, depth+1); whole != param {
 			return whole
 		}
-		items, known := listSeparator.Split(param, -1), false
+		items := listSeparator.Split(param, -1)
+		known := false
 		for i, item := range items {
 			if len(items) > 1 {
 				items[i] = in.phrase(context, item, depth+1)

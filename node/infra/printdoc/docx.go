@@ -176,7 +176,8 @@ func (c *Chart) image() image.Image {
 	}
 	peak, top := c.peak()
 	for i, b := range c.Bars {
-		colour, eighths := uint32(grey), 8*len(c.Bars)
+		colour := uint32(grey)
+		eighths := 8 * len(c.Bars)
 		if i == peak {
 			colour = red
 		}

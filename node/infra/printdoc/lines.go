@@ -38,7 +38,8 @@ func (s style) width(text string) (sum float64) {
 // wrap breaks text into lines of the given width. A word that is longer than a line is split.
 func (s style) wrap(text string, width float64) (lines []string) {
 	for part := range strings.SplitSeq(text, "\n") {
-		rest, available := []rune(part), width-s.indent
+		rest := []rune(part)
+		available := width - s.indent
 		for ; len(rest) > 0; available = width {
 			n := s.charsOnLine(rest, available)
 			lines = append(lines, strings.TrimSpace(string(rest[:n])))

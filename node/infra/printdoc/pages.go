@@ -20,7 +20,8 @@ func (p *pdfRenderer) draw(format string, args ...any) {
 
 // newPage begins a page.
 func (p *pdfRenderer) newPage() {
-	p.content, p.y = append(p.content, new(bytes.Buffer)), 0
+	p.content = append(p.content, new(bytes.Buffer))
+	p.y = 0
 	p.draw("1 0 0 1 %.2f %.2f cm", areaLeft, pageHeight-areaTop)
 	if p.doc.Draft {
 		p.draw("q .8 .6 -.6 .8 60 -350 cm")

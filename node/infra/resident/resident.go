@@ -26,7 +26,8 @@ func Bytes() int64 { return memoryBytes("VmRSS") }
 // Peak runs work and returns the peak resident memory during it. The kernel's high-water mark is exact but may come
 // from earlier work, so Peak also takes samples.
 func Peak(work func() error) (int64, error) {
-	earlier, sampled := memoryBytes("VmHWM"), make(chan int64)
+	earlier := memoryBytes("VmHWM")
+	sampled := make(chan int64)
 	ctx, stop := context.WithCancel(context.Background())
 	go func() {
 		peak := Bytes()

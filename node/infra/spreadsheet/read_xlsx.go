@@ -90,7 +90,8 @@ func (w *workbook) walk(name string, ended func(e, parent *element) error) error
 	}
 	defer func() { _ = file.Close() }() // read-only
 	limited := &io.LimitedReader{R: file}
-	in, open := xml.NewDecoder(limited), []element{{}}
+	in := xml.NewDecoder(limited)
+	open := []element{{}}
 	for {
 		limited.N = tokenBytesMax
 		token, err := in.Token()

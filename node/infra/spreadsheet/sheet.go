@@ -72,7 +72,8 @@ func writeXLSX(w io.Writer, tables []Table) error {
 		{Name: "workbook.xml", Kind: "sheet.main"},
 		{Name: "styles.xml", Kind: "styles", Content: styles},
 	}
-	sheets, taken := "", map[string]bool{"": true}
+	sheets := ""
+	taken := map[string]bool{"": true}
 	for i, t := range tables {
 		file := fmt.Sprintf("sheet%d.xml", i+1)
 		name := fmt.Sprintf("%.26s", invalidSheetNameChars.ReplaceAllString(t.Name, ""))

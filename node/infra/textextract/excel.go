@@ -202,7 +202,8 @@ func (r *xlsRecord) readString(unicode bool) string {
 		data, _ = personal.Encoding(data).NewDecoder().Bytes(data) // the decoder replaces invalid bytes
 		return string(data)
 	}
-	flags, extra := u16(append(r.readBytes(1), 0), 0), 0
+	flags := u16(append(r.readBytes(1), 0), 0)
+	extra := 0
 	if flags&rich != 0 {
 		extra = 4 * u16(r.readBytes(2), 0)
 	}

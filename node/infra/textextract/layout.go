@@ -94,7 +94,8 @@ func mergeTouching(line []*word) (merged []*word) {
 			// A complete number may overflow its cell, and must not be merged with its neighbour.
 			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isIdentityNumber(last.text) &&
 				!isPersonalNumber(w.text) {
-				last.text, last.right = last.text+w.text, w.right
+				last.text = last.text + w.text
+				last.right = w.right
 				continue
 			}
 		}
@@ -147,7 +148,8 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 					break
 				}
 				more := leadingDigits(next.text)
-				number, parts = number+more, append(parts, next)
+				number = number + more
+				parts = append(parts, next)
 				filled = filled && len(more) <= len(w.text)+1
 				if filled && (isPersonalNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) ||
 					isIdentityNumber(number) {
@@ -200,7 +202,8 @@ func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 // joinCentred joins the two lines of a cell that are above and below the line of its row, so that a heading such as
 // 订单/号 is aligned with its column.
 func joinCentred(lines [][]*word, wraps []wrappedNumber) {
-	joined, taken := map[int][]*word{}, map[*word]bool{}
+	joined := map[int][]*word{}
+	taken := map[*word]bool{}
 	for _, w := range wraps {
 		for _, p := range w.parts {
 			taken[p] = true
@@ -234,7 +237,8 @@ func joinWraps(lines [][]*word, wraps []wrappedNumber) {
 		joined[i] = *w.parts[0]
 		joined[i].text = ""
 		for _, p := range w.parts {
-			joined[i].text, p.text = joined[i].text+p.text, ""
+			joined[i].text = joined[i].text + p.text
+			p.text = ""
 		}
 	}
 	others := make([]int, len(lines))

@@ -71,7 +71,8 @@ func parseNumberList(list string, limit int) (out []float64) {
 			counting = true
 		case err != nil || math.IsNaN(n) || math.Abs(n) > 1e6:
 		case counting:
-			repeat, counting = int(n), false
+			repeat = int(n)
+			counting = false
 		default:
 			for range min(repeat, limit-len(out)) {
 				out = append(out, n)
@@ -108,7 +109,8 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 		if r < unicode.MaxASCII {
 			wide = size / 2
 		}
-		left, base := box[0]+m[0]*x+m[4], box[1]+m[3]*y+m[5]
+		left := box[0] + m[0]*x + m[4]
+		base := box[1] + m[3]*y + m[5]
 		if jumped {
 			run = strings.Builder{}
 			words = append(words, word{left: left, top: base - 0.85*m[3]*size, bottom: base + 0.15*m[3]*size})

@@ -87,7 +87,8 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 	has := func(names ...string) bool {
 		return slices.ContainsFunc(archive.File, func(f *zip.File) bool { return slices.Contains(names, f.Name) })
 	}
-	read, skip := e.readXML, func(string) bool { return false }
+	read := e.readXML
+	skip := func(string) bool { return false }
 	switch {
 	case has("Encryptions.xml") && has("OFD.xml"):
 		return ErrEncrypted

@@ -42,7 +42,8 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 		data = data[1:]
 		switch c {
 		case '{':
-			outer, r.binaryKind = append(outer, r.rtfGroup), ""
+			outer = append(outer, r.rtfGroup)
+			r.binaryKind = ""
 			r.ignored = r.ignored || outer[len(outer)-1].binaryKind != ""
 		case '}':
 			if r.binaryKind != "" {

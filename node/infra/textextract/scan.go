@@ -153,13 +153,15 @@ func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 	}
 	for _, w := range words {
 		i := lineAt(lines, w)
-		shown, p := at("", lines[i].Shown), at(w.text, lines[i].Place)
+		shown := at("", lines[i].Shown)
+		p := at(w.text, lines[i].Place)
 		if scale := p.height() / shown.height(); lines[i].Cell {
 			p.text = cellText(p.text)
 		} else if w.height()*2 < shown.height() { // several lines that touch
 			p.top, p.bottom = p.top+scale*(w.top-shown.top), p.top+scale*(w.bottom-shown.top)
 		}
-		placed, read[i] = append(placed, p), true
+		placed = append(placed, p)
+		read[i] = true
 	}
 	for i, line := range lines {
 		if !read[i] {

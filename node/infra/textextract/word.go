@@ -18,7 +18,8 @@ const (
 // readDOC reads the text through the piece table, which also covers headers, notes and text boxes.
 func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	const encryptedFlag, secondTable, narrow = 0x100, 0x200, 1 << 30
-	main, table := s["worddocument"], s["0table"]
+	main := s["worddocument"]
+	table := s["0table"]
 	if u16(main, docFlags)&secondTable != 0 {
 		table = s["1table"]
 	}
@@ -33,7 +34,8 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 		list = sliceFrom(list, 3+u16(list, 1))
 	}
 	list, complete := sliceAt(list, 5, u32(list, 1))
-	count, marks := (len(list)-4)/12, paragraphMarks(main, table)
+	count := (len(list) - 4) / 12
+	marks := paragraphMarks(main, table)
 	complete = complete && count > 0 && u32(list, 4*count) >= u32(main, docCharacters)
 	var text textBuilder
 	for i := range max(count, 0) {
@@ -93,7 +95,8 @@ const (
 func paragraphMarks(main, table []byte) map[int]paragraphMark {
 	const pageSize, entrySize = 512, 13
 	list, _ := sliceAt(table, u32(main, docParagraphs), u32(main, docParagraphs+4))
-	marks, pages := map[int]paragraphMark{}, (len(list)-4)/8
+	marks := map[int]paragraphMark{}
+	pages := (len(list) - 4) / 8
 	for i := range max(0, min(pages, len(main)/pageSize)) {
 		page, complete := sliceAt(main, pageSize*(u32(list, 4*(pages+1+i))&0x3fffff), pageSize)
 		if !complete {

@@ -81,7 +81,8 @@ func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, want string) erro
 			f.Args = append(f.Args, rest...)
 			break
 		}
-		f.Args, args = append(f.Args, rest[0]), rest[1:]
+		f.Args = append(f.Args, rest[0])
+		args = rest[1:]
 	}
 	if len(f.Args) < minArgs || maxArgs >= 0 && len(f.Args) > maxArgs {
 		if want == "" {

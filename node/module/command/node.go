@@ -21,7 +21,8 @@ import (
 func AtNode(cmd Command, want string, declare func(f *Flags) Action) Command {
 	cmd.Help += NodeFlagsHelp
 	cmd.Run = func(ctx context.Context, e Env, args []string) error {
-		f, n := NewFlags(e).ForNode(), min(len(want), 1)
+		f := NewFlags(e).ForNode()
+		n := min(len(want), 1)
 		do := declare(f)
 		c, err := f.ParseAndDial(args, n, n, want)
 		if err != nil {

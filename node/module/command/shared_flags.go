@@ -165,7 +165,8 @@ func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
 	for i := 0; i < len(args); i++ {
 		switch name, _, hasValue := SplitFlag(args[i]); {
 		case args[i] == "--":
-			rest, i = append(rest, args[i:]...), len(args)
+			rest = append(rest, args[i:]...)
+			i = len(args)
 		case name == "json":
 			common = append(common, args[i])
 		case name != "lang" && name != "o" && name != "output":
@@ -173,7 +174,8 @@ func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
 		case hasValue || i+1 == len(args):
 			common = append(common, args[i])
 		default:
-			common, i = append(common, args[i], args[i+1]), i+1
+			common = append(common, args[i], args[i+1])
+			i = i + 1
 		}
 	}
 	f := NewFlags(e)

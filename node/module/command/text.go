@@ -194,7 +194,8 @@ func checkDuplicateFields(text []byte) error {
 			if !bytes.HasPrefix(bytes.TrimLeft(text[i+1:], jsonSpace), []byte(":")) {
 				continue
 			}
-			name, seen := string(text[start:i+1]), objects[len(objects)-1]
+			name := string(text[start : i+1])
+			seen := objects[len(objects)-1]
 			if seen[name] {
 				return errorAt(text, start, "the field "+name+" is given twice")
 			}

@@ -23,7 +23,8 @@ const textBytesMax = 4096
 func AlertRecord(
 	a *alert.Alert, origin identity.Site, node string, detected time.Time,
 ) (wire.Class, journal.Record, error) {
-	src, dst := a.Src.Addr().Unmap(), a.Dst.Addr().Unmap()
+	src := a.Src.Addr().Unmap()
+	dst := a.Dst.Addr().Unmap()
 	detection := &wire.Alert{
 		Id:          a.ID[:],
 		Timestamp:   timeToNanos(a.Time),

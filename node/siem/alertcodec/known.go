@@ -52,7 +52,8 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 		}
 		break
 	}
-	src, dst := a.Src.Addr().Unmap(), a.Dst.Addr().Unmap()
+	src := a.Src.Addr().Unmap()
+	dst := a.Dst.Addr().Unmap()
 	// no sensor has seen its packets
 	if a.Metadata[zone.LabelWay] == nil && (k.zoneOf(src) != "" || k.zoneOf(dst) != "") {
 		k.Zones.Path(cmp.Or(src, dst), cmp.Or(dst, src), 0, 0).Label(named.Metadata)

@@ -188,7 +188,8 @@ func (m *Mirror) findStart(ctx context.Context) (from, known records.Position, e
 	if err != nil {
 		return from, known, err
 	}
-	from, known = records.Position{1, 1}, records.Position{1, 1}
+	from = records.Position{1, 1}
+	known = records.Position{1, 1}
 	q := victorialogs.Query{
 		Query: fmt.Sprintf("{event.dataset=%q,%s=%q} | stats by (event.kind) max(event.sequence) m",
 			alertcodec.KindAlert, event.Node, m.node),

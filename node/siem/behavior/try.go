@@ -162,7 +162,8 @@ func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 	}
 	size, threshold := 1, m.NameAbove
 	if batches {
-		size, threshold = dnswatch.Batch, m.BatchAbove
+		size = dnswatch.Batch
+		threshold = m.BatchAbove
 	}
 	var v Verdict
 	for line := range strings.Lines(string(text)) {
@@ -171,11 +172,14 @@ func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 			continue
 		}
 		name := dnswatch.Split(columns[0])
-		v.Name, v.Score, rest = cmp.Or(v.Name, columns[0]), v.Score+m.ScoreName(name)/float64(size), rest+1
+		v.Name = cmp.Or(v.Name, columns[0])
+		v.Score = v.Score + m.ScoreName(name)/float64(size)
+		rest = rest + 1
 		if rest < size {
 			continue
 		}
-		v.Generated, v.Score = v.Score > threshold, math.Round(v.Score*1000)/1000
+		v.Generated = v.Score > threshold
+		v.Score = math.Round(v.Score*1000) / 1000
 		if v.Generated && !batches {
 			for _, f := range m.Reasons(name) {
 				v.Reasons = append(v.Reasons, f.Name)

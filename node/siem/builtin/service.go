@@ -123,7 +123,8 @@ func (s *Service) install(docs []document) (running int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	close(s.installed)
-	s.documents, s.installed = docs, make(chan struct{})
+	s.documents = docs
+	s.installed = make(chan struct{})
 	return running, nil
 }
 

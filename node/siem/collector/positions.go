@@ -75,7 +75,8 @@ func (c *Collector) recordOwner(input, path string) {
 		c.owners.byInput[input] = o
 	}
 	if file := filepath.Base(path); !o.Files[file] {
-		o.Files[file], c.owners.changed = true, true
+		o.Files[file] = true
+		c.owners.changed = true
 	}
 }
 

@@ -270,11 +270,14 @@ func (e *Enforcer) Status() Status {
 	}
 	switch {
 	case e.cfg.Mode == config.EnforceOff:
-		s.State, s.Reason = StateOff, e.refusal.Error()
+		s.State = StateOff
+		s.Reason = e.refusal.Error()
 	case e.outage != nil:
-		s.State, s.Reason = StateFailed, e.outage.cause().Error()
+		s.State = StateFailed
+		s.Reason = e.outage.cause().Error()
 	case e.refusal != nil:
-		s.State, s.Reason = StateRefused, e.refusal.Error()
+		s.State = StateRefused
+		s.Reason = e.refusal.Error()
 	}
 	s.Since, s.Packets, s.Bytes, s.Gaps = e.since, e.packets, e.bytes, e.gapsLocked()
 	return s

@@ -146,7 +146,8 @@ func (e *Enforcer) endOutageLocked() {
 	if e.outage == nil {
 		return
 	}
-	gap, hadBlocks := e.outage.Gap, e.outage.hadBlocks
+	gap := e.outage.Gap
+	hadBlocks := e.outage.hadBlocks
 	gap.Until = e.cfg.Now()
 	e.outage, e.since = nil, gap.Until
 	if !hadBlocks {

@@ -72,7 +72,8 @@ func (e *Enforcer) verifyLocked() (got tableState, err error) {
 		generation, _ := e.kernel.generation()
 		got, err = e.compareLocked()
 		if err == nil {
-			e.generation, e.lastIntact = generation, now
+			e.generation = generation
+			e.lastIntact = now
 			return got, nil
 		}
 	}
@@ -113,5 +114,6 @@ func (e *Enforcer) compareRules(got tableState) error {
 func (e *Enforcer) addCountersLocked(got tableState) {
 	e.packets += got.packets - min(got.packets, e.tablePackets)
 	e.bytes += got.bytes - min(got.bytes, e.tableBytes)
-	e.tablePackets, e.tableBytes = got.packets, got.bytes
+	e.tablePackets = got.packets
+	e.tableBytes = got.bytes
 }

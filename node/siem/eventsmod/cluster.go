@@ -217,7 +217,8 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	if err := errors.Join(err, selfErr, keyErr); err != nil {
 		return err
 	}
-	cfg.Dir, cfg.Command = *dir, []string{self, EngineWord}
+	cfg.Dir = *dir
+	cfg.Command = []string{self, EngineWord}
 	cfg.Clock = clockguard.Open(clockguard.Config{
 		Dir:       *dir,
 		DataFiles: []string{"*/data/partitions/*/datadb"},

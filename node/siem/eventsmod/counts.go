@@ -104,7 +104,8 @@ func (m *Module) watchCounts(
 			if n := states[c.class].Dropped; n > c.dropped {
 				m.raiseLoss(c, "store-dropped-events", n-c.dropped)
 				c.mu.Lock()
-				c.dropped, c.droppedAt = n, time.Now()
+				c.dropped = n
+				c.droppedAt = time.Now()
 				c.mu.Unlock()
 			}
 			// Alerts come from the ledger, which keeps them, and not through the journal.
@@ -153,7 +154,8 @@ func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64
 		return 0, err
 	}
 	for _, g := range gaps {
-		oldDay, newDay := before.Days[g.Day], r.Days[g.Day]
+		oldDay := before.Days[g.Day]
+		newDay := r.Days[g.Day]
 		if lacked, lacks := oldDay.Acknowledged-oldDay.Found, newDay.Acknowledged-newDay.Found; lacks > lacked {
 			missing += lacks - lacked
 		}

@@ -183,7 +183,8 @@ func (m *Module) copyProblems() (problems []string) {
 		for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 			err := m.nodes.Router(class).Lacking(i)
 			if err != nil && m.nodes.Pool(i, class).Unreachable() == nil {
-				classes, cause = append(classes, storeClasses()[class]), err
+				classes = append(classes, storeClasses()[class])
+				cause = err
 			}
 		}
 		if cause != nil {

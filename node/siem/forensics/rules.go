@@ -63,7 +63,8 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.texts == nil || r.versions != string(versions) || len(r.texts) >= maxCachedRules {
-		r.versions, r.texts = string(versions), map[RuleID]string{}
+		r.versions = string(versions)
+		r.texts = map[RuleID]string{}
 	}
 	if text, known := r.texts[id]; known {
 		return text, nil

@@ -155,7 +155,8 @@ func (r *Reader) Balance(top bool) (api.Balances, error) {
 			Halted:    l.Halted(),
 		}
 		if top { // the top site has no parent to deliver to
-			a.Delivered, a.Pending = l.Produced()-l.Shed, 0
+			a.Delivered = l.Produced() - l.Shed
+			a.Pending = 0
 		}
 		for _, s := range l.signed {
 			if s.Kind == journal.Headed {

@@ -35,7 +35,8 @@ func (s *Site) searchEvents(
 	if x.Err != nil {
 		return 0, nil, x.Err
 	}
-	now, sealed := time.Now(), s.sealedValues(q, masking)
+	now := time.Now()
+	sealed := s.sealedValues(q, masking)
 	parsed, err := logsql.Parse(x.Text, now, sealed)
 	if err == nil {
 		err = s.checkAllowedFields(q, parsed, masking)
@@ -50,7 +51,8 @@ func (s *Site) searchEvents(
 		Only:  only,
 	}
 	if fast, ok := logsql.Indexed(x.Text, now, sealed); ok {
-		storeQuery.Query, storeQuery.Indexed = fast, true
+		storeQuery.Query = fast
+		storeQuery.Indexed = true
 	}
 	if masking == nil { // for other sites, the hidden fields are needed to mask their values in other fields
 		storeQuery.Hidden = columns(q.GetHidden())
@@ -142,7 +144,8 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 		if err != nil {
 			return nil, err
 		}
-		rows, remaining = same, remaining-len(same)
+		rows = same
+		remaining = remaining - len(same)
 		if end := timeFromNanos(after.GetAt()); storeQuery.End.IsZero() || end.Before(storeQuery.End) {
 			storeQuery.End = end
 		}
@@ -267,7 +270,8 @@ func (s *eventSearch) histogram(f *wire.Figure) (n uint64, _ *wire.Figures, err 
 }
 
 func (s *eventSearch) top(f *wire.Figure) (*wire.Figures, error) {
-	field, storeQuery := logsql.Column(f.GetField()), s.storeQuery
+	field := logsql.Column(f.GetField())
+	storeQuery := s.storeQuery
 	if only := f.GetOnly(); len(only) > 0 {
 		quoted := make([]string, len(only))
 		for i, v := range only {

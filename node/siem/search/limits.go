@@ -31,7 +31,8 @@ func (l Limits) Check(q *wire.Query, now time.Time) error {
 		q.GetStore() == Alerts {
 		return nil
 	}
-	from, to := parsed.From, min(parsed.To, now.UnixNano())
+	from := parsed.From
+	to := min(parsed.To, now.UnixNano())
 	if q.GetSince() != 0 {
 		from = max(from, q.Since)
 	}

@@ -159,7 +159,8 @@ func searchAlerts(
 ) (*wire.Figures, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
 	f := q.GetFigure()
-	counts, steps := map[string]uint64{}, map[int64]uint64{}
+	counts := map[string]uint64{}
+	steps := map[int64]uint64{}
 	recordQuery := records.Query{
 		Expr:  q.GetExpr(),
 		Since: timeFromNanos(q.GetSince()),

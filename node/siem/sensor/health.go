@@ -99,7 +99,8 @@ func (s *Sensor) sampleHealth(now time.Time) map[string]Health {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	due := now.Sub(b.sampled).Abs() >= healthStep
-	out, current := map[string]Health{}, map[string]*sourceHealth{}
+	out := map[string]Health{}
+	current := map[string]*sourceHealth{}
 	for _, src := range sources {
 		l := b.entry(src.Name, now)
 		stats := []pipeline.Stats{l.ended}
@@ -111,7 +112,8 @@ func (s *Sensor) sampleHealth(now time.Time) map[string]Health {
 		sum := pipeline.Sum(stats...)
 		l.update(now, sum.Packets, sum.TCP, s.cfg.Pipeline.Faults(&sum), due)
 		l.updateLoss(Loss{Read: src.Packets, Dropped: src.Dropped, Evictions: sum.Shed.Budget.Times}, due)
-		out[src.Name], current[src.Name] = l.Health, l
+		out[src.Name] = l.Health
+		current[src.Name] = l
 	}
 	b.sources = current
 	if due { // drops replays and removed sources
@@ -130,7 +132,8 @@ func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeli
 	if sample {
 		h.samples = append(h.samples[max(0, len(h.samples)-healthSamples):], total)
 	}
-	h.Total, h.Recent = total, slices.Clone(total)
+	h.Total = total
+	h.Recent = slices.Clone(total)
 	if len(h.samples) <= healthSamples {
 		return
 	}

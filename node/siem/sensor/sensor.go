@@ -293,7 +293,8 @@ func (s *Sensor) runSource(ctx context.Context, w *supervisedSource) error {
 		if err != nil {
 			return err
 		}
-		runs, job = []source.Source{src}, &ingest.Job{}
+		runs = []source.Source{src}
+		job = &ingest.Job{}
 	} else {
 		var err error
 		runs, err = s.cfg.OpenInterface(w.Source, func(cause error) { s.onInterfaceChange(w, cause) })
@@ -384,7 +385,8 @@ func (s *Sensor) Sources() []api.CaptureStatus {
 			Outages: c.Outages,
 		}
 		if w.Interface != "" {
-			st.Kind, st.Interface = "interface", w.Interface
+			st.Kind = "interface"
+			st.Interface = w.Interface
 		}
 		if w.err != nil {
 			st.Error = w.err.Error()

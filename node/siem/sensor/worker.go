@@ -37,7 +37,8 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 		list = append(list, w.rec) // first, so that a frame is assigned to its flow before an alert requests it
 	}
 	g := &annotator{zones: s.cfg.Zones, rec: w.rec, id: s.cfg.Intake.NewID, out: out, raise: out.addAlert}
-	g.detector, w.annotator = s.cfg.Inspector(g.onAlert), g
+	g.detector = s.cfg.Inspector(g.onAlert)
+	w.annotator = g
 	cfg := s.cfg.Pipeline
 	if s.cfg.Governor != nil {
 		cfg.Load = s.cfg.Governor
@@ -100,7 +101,8 @@ func (s *Sensor) Flows() (open int64, evicted uint64) {
 	evicted = s.evicted
 	for w := range s.workers {
 		flows := w.pipe.Stats().Flows
-		open, evicted = open+int64(flows.Now), evicted+flows.Evicted
+		open = open + int64(flows.Now)
+		evicted = evicted + flows.Evicted
 	}
 	return open, evicted
 }

@@ -107,7 +107,8 @@ func (m *Manager) Reload(ctx context.Context, file *config.Config) (failed []str
 // those that could not be opened, by label. The input whose label is exclusive must not share its port.
 func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[string]error {
 	previous := m.current.Swap(next)
-	before, after := previous.running(), next.running()
+	before := previous.running()
+	after := next.running()
 	for _, it := range before {
 		switch {
 		case slices.ContainsFunc(after, it.same):
@@ -193,7 +194,8 @@ func (m *Manager) Settings() api.Settings {
 		Evidence:       current.evidence(),
 		LogDirectories: append([]string{}, current.file.Console.LogDirectories...),
 	}
-	sources, inputs := m.hooks.Sources(), m.hooks.Inputs()
+	sources := m.hooks.Sources()
+	inputs := m.hooks.Inputs()
 	for _, it := range current.sources {
 		c := it.toAPI()
 		if i := slices.IndexFunc(sources, func(s api.CaptureStatus) bool {

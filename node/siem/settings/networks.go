@@ -68,7 +68,8 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix) {
 		for p.Masked().Addr() != first || last.Less(lastAddr(p)) {
 			p = netip.PrefixFrom(first, p.Bits()+1)
 		}
-		list, first = append(list, p), lastAddr(p).Next()
+		list = append(list, p)
+		first = lastAddr(p).Next()
 	}
 	return list
 }

@@ -45,7 +45,8 @@ func (it item) same(other item) bool {
 func (it item) toAPI() api.Collected {
 	c := api.Collected{Name: it.name, Origin: it.origin, Settings: it.values, State: "starting"}
 	if it.disabledErr != nil {
-		c.State, c.Error = "unused", it.disabledErr.Error()
+		c.State = "unused"
+		c.Error = it.disabledErr.Error()
 	}
 	return c
 }
@@ -163,7 +164,8 @@ func (s *state) homeNetworks() api.HomeNetworks {
 	case variable || s.file.IsSet("capture.home_net") || text != config.Default().HomeNet:
 		out.Origin = api.OriginFile
 	case len(s.stored.HomeNetworks) > 0:
-		out.Networks, out.Origin = s.stored.HomeNetworks, api.OriginAPI
+		out.Networks = s.stored.HomeNetworks
+		out.Origin = api.OriginAPI
 	}
 	return out
 }

@@ -109,7 +109,8 @@ func (s *Service) sample(serving bool) (ended span) {
 		s.current[1] = now
 		return span{}
 	}
-	ended, s.current = s.current, (span{})
+	ended = s.current
+	s.current = (span{})
 	if serving {
 		s.current = span{now, now}
 	}

@@ -102,7 +102,8 @@ func (c *chunker) Write(p []byte) (int, error) {
 		c.hash = c.hash<<1 + (mixed^mixed>>29)*0xbf58476d1ce4e5b9
 		if size := len(c.pending) + i + 1 - from; size >= chunkBytesMax ||
 			size >= chunkBytesMin && c.hash>>(64-chunkCutBits) == 0 {
-			c.pending, from = append(c.pending, p[from:i+1]...), i+1
+			c.pending = append(c.pending, p[from:i+1]...)
+			from = i + 1
 			if err := c.flush(); err != nil {
 				return from, err
 			}

@@ -206,7 +206,8 @@ func pruneBackups(dir string) (used int64, err error) {
 		return at
 	}
 	slices.SortFunc(names, func(a, b string) int { return arrivalTime(b).Compare(arrivalTime(a)) })
-	kept, since := map[string]bool{}, time.Time{}
+	kept := map[string]bool{}
+	since := time.Time{}
 	for _, note := range names[:min(len(names), maxBackupsPerChild)] {
 		kept[note], kept[stateFileOf(note)], since = true, true, arrivalTime(note)
 	}

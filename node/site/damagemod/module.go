@@ -123,7 +123,8 @@ func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
 		}
 		i := slices.IndexFunc(groups, func(g *group) bool { return g.text == text })
 		if i < 0 {
-			i, groups = len(groups), append(groups, &group{text: text})
+			i = len(groups)
+			groups = append(groups, &group{text: text})
 		}
 		groups[i].count += 1 + l.More
 		if len(groups[i].files) < reportedFilesMax {

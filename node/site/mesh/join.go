@@ -52,7 +52,8 @@ func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
 		return nil
 	}
 	own := m.starts
-	needed, answered := (len(others)+1)/2, map[string]bool{}
+	needed := (len(others) + 1) / 2
+	answered := map[string]bool{}
 	retry := task.Backoff{First: MinJoinRetryDelay, Max: time.Second}
 	for {
 		for _, s := range others {

@@ -292,7 +292,8 @@ func copyFile(from, to string) (err error) {
 
 // copySparse copies a file, leaving holes for zeros, because the log and the state are preallocated.
 func copySparse(out *os.File, in io.Reader) error {
-	block, zeros := make([]byte, 64<<10), make([]byte, 64<<10)
+	block := make([]byte, 64<<10)
+	zeros := make([]byte, 64<<10)
 	for at := int64(0); ; {
 		n, err := io.ReadFull(in, block)
 		if !bytes.Equal(block[:n], zeros[:n]) {

@@ -166,7 +166,8 @@ func eachField(b []byte, visit func(field)) error {
 		if n <= 0 {
 			return errMessage
 		}
-		f, size := field{number: tag >> 3}, uint64(0)
+		f := field{number: tag >> 3}
+		size := uint64(0)
 		switch tag & 7 {
 		case 0, 2:
 			v, more := binary.Uvarint(b[n:])

@@ -112,14 +112,16 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		err = applyAccept(b, r, at)
 	case kindAcked:
 		for n := r.number(2); n > 0 && r.err == nil && err == nil; n-- {
-			l, seq := getStream(b, r.stream()), r.number(8)
+			l := getStream(b, r.stream())
+			seq := r.number(8)
 			l.delivered = max(l.delivered, min(seq, l.high))
 			if l.high > 0 {
 				err = putStream(b, l)
 			}
 		}
 	case kindEpoch:
-		origin, next := r.text(), uint32(r.number(4))
+		origin := r.text()
+		next := uint32(r.number(4))
 		err = b.Put([]byte{'o'}, appendText(binary.BigEndian.AppendUint32(nil, max(epoch, next)), origin))
 	}
 	if err != nil {
@@ -165,7 +167,8 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
 	r.text() // skip the child that sent them
 	for batches := r.number(2); batches > 0 && r.err == nil; batches-- {
-		l, seq := getStream(b, r.stream()), r.number(8)
+		l := getStream(b, r.stream())
+		seq := r.number(8)
 		for n := r.number(2); n > 0; n, seq = n-1, seq+1 {
 			stored, err := readStored(r, at)
 			if err == nil && seq == l.high+1 { // other records are duplicates, or follow a gap

@@ -141,7 +141,8 @@ func (su *Suppressions) Build(docs []Document) (func(context.Context) (int, erro
 }
 
 func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) error {
-	never, number := time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC), 0
+	never := time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
+	number := 0
 	for line := range strings.Lines(body) {
 		number++
 		if number > suppressionsMax {

@@ -39,7 +39,8 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 		case above == nil:
 			out.Link = "self"
 		case !above.IsReachable(): // its state is unknown since the link to a site above it was lost
-			out.Link, out.Since = "unknown", above.Since
+			out.Link = "unknown"
+			out.Since = above.Since
 		case s.GetSince() == 0:
 			out.Link = "never"
 		case s.GetOnline():

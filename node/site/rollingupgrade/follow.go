@@ -216,7 +216,8 @@ func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Durati
 		f.Logger.Error("a bundle is refused", "version", o.Version, "error", err)
 		return 0, f.Site.ReportStage(ctx, o, Failed, err.Error())
 	}
-	f.stagedFor, f.stagedAt = o.ID, time.Now()
+	f.stagedFor = o.ID
+	f.stagedAt = time.Now()
 	return pollInterval, nil
 }
 
@@ -229,7 +230,8 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 		for _, c := range f.Health(ctx) {
 			before, known := t.Before[c.Name]
 			if known && int(c.State) > before || !known && c.State == telemetry.Failing {
-				healthySince, reason = time.Now(), c.Name+": "+c.Detail
+				healthySince = time.Now()
+				reason = c.Name + ": " + c.Detail
 				break
 			}
 		}

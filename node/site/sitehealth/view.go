@@ -113,7 +113,8 @@ func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 		if detail := cmp.Or(p.Detail, map[string]string{NodeDown: p.Node, NodeSilent: p.Node}[p.ID]); detail != "" {
 			p.Title = api.Wordingf("%[1]s：%[3]s", "%[2]s: %[3]s", p.Title.ZH, p.Title.EN, errors.New(detail))
 		}
-		zh, en = append(zh, p.Title.ZH), append(en, p.Title.EN)
+		zh = append(zh, p.Title.ZH)
+		en = append(en, p.Title.EN)
 		if p.ID == Ledger && h.Waiting > 0 {
 			zh = append(zh, fmt.Sprintf("%d 条告警等待入库", h.Waiting))
 			en = append(en, fmt.Sprintf("%d alerts wait", h.Waiting))
@@ -174,7 +175,8 @@ func ListSites(sites []api.TopologySite, wanted func(api.SiteProblem) bool) api.
 			problems := Describe(s.Health, wanted)
 			name = api.Wording{ZH: s.Site + "（" + problems.ZH + "）", EN: s.Site + " (" + problems.EN + ")"}
 		}
-		zh, en = append(zh, name.ZH), append(en, name.EN)
+		zh = append(zh, name.ZH)
+		en = append(en, name.EN)
 	}
 	if more := len(sites) - namedMax; more > 0 {
 		zh = append(zh, fmt.Sprintf("另有 %d 个", more))

@@ -149,7 +149,8 @@ func (t *Tree) isKeyRefused(child string, online bool, since time.Time) bool {
 // listed, as a node's own are.
 func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 	view, _ := t.View() // an unreadable ledger is reported elsewhere
-	below, state := sitehealth.Survey(view), telemetry.OK
+	below := sitehealth.Survey(view)
+	state := telemetry.OK
 	var parts []string
 	add := func(label string, is telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
 		if len(sites) > 0 {

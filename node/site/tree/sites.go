@@ -91,7 +91,8 @@ func siteOf(m *wire.Member) api.Site {
 		out.Decided = time.Unix(0, m.GetDecidedAt())
 	}
 	if l := m.GetLink(); l != nil {
-		out.Link, out.Since = "offline", time.Unix(0, l.GetSince())
+		out.Link = "offline"
+		out.Since = time.Unix(0, l.GetSince())
 		if l.GetOnline() {
 			out.Link = "online"
 		}

@@ -336,14 +336,16 @@ func (t *Tree) watchStuckLink(ctx context.Context, line *uplink.Uplink, up *uplo
 		now := up.Stats()
 		if now.Delivered != before.Delivered || now.Failures == before.Failures {
 			if now.Delivered != before.Delivered {
-				before, since = now, time.Now()
+				before = now
+				since = time.Now()
 			}
 			continue
 		}
 		if s := last.get(); s != nil && time.Since(since) > linkStuckTimeout && line.Status().Connected {
 			t.Log.Warn("the parent's node takes no records: trying another", "peer", s.Peer().String())
 			line.Avoid(s)
-			before, since = now, time.Now()
+			before = now
+			since = time.Now()
 		}
 	}
 }

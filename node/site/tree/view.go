@@ -209,7 +209,8 @@ func (t *Tree) ownState() *wire.SiteState {
 	s.Parent = t.selector.Way().Site.String()
 	if s.Parent != "" {
 		st := t.Up.State()
-		s.Online, s.Since = st.Connected, st.Since.UnixNano()
+		s.Online = st.Connected
+		s.Since = st.Since.UnixNano()
 	}
 	if offset, known := t.Up.Offset(); known {
 		s.Offset = new(-offset.Nanoseconds())

@@ -30,7 +30,8 @@ func (e *Engine) hopsOfGroups(
 		}
 		hop.Asset = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset)
 		hop.How = e.Mask(hop.How)
-		hops, first = append(hops, hop), cmp.Or(first, site)
+		hops = append(hops, hop)
+		first = cmp.Or(first, site)
 	}
 	slices.SortStableFunc(hops, func(a, b Hop) int { return a.At.Compare(b.At) })
 	return hops, first, nil

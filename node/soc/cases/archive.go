@@ -75,7 +75,8 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 			if f == nil {
 				continue
 			}
-			f.retryAt, x.stale[f] = time.Now().Add(archiveRetryDelay), true
+			f.retryAt = time.Now().Add(archiveRetryDelay)
+			x.stale[f] = true
 			// the newest case stays, because the next number is derived from it
 			if series, n := splitNumber(c.number); n == 0 || x.highest[series] != n {
 				ready[c.number] = f.events

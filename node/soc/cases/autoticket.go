@@ -74,7 +74,8 @@ func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error
 			Groups:     []string{hop.Group},
 			Unverified: true,
 		})
-		err, covered[address] = errors.Join(err, openErr), true
+		err = errors.Join(err, openErr)
+		covered[address] = true
 		drafts++
 	}
 	return err

@@ -239,7 +239,8 @@ func (c *caseState) applyCorrections() {
 			continue
 		}
 		e := *old
-		e.corrected, e.Attrs = true, maps.Clone(e.Attrs)
+		e.corrected = true
+		e.Attrs = maps.Clone(e.Attrs)
 		for key, v := range fix.Attrs {
 			if !c.isCorrectable(old, key) {
 				continue

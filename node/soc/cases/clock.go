@@ -147,7 +147,8 @@ func (c *caseState) evaluateMet(k *Clock, by *event) {
 	case over > tolerance:
 		k.State, k.LateBy = Late, over
 	case k.Received.After(k.Due.Add(tolerance)):
-		k.State, k.LateBy = Delayed, k.Received.Sub(k.Due)
+		k.State = Delayed
+		k.LateBy = k.Received.Sub(k.Due)
 	case over.Abs() < tolerance:
 		k.State = Unclear
 	default:
@@ -170,7 +171,8 @@ func (c *caseState) signatureClock(approval *event) clock {
 		run.Open = []string{""}
 	}
 	k := c.newClock(run)
-	k.Within, k.approval = localizeSpan(c.plan, within), approval
+	k.Within = localizeSpan(c.plan, within)
+	k.approval = approval
 	return k
 }
 

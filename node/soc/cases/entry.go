@@ -71,7 +71,8 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 		maps.DeleteFunc(e.Attrs, func(key, _ string) bool {
 			return !oneOf(key, "task", "sm3", "via", "answered", "event")
 		})
-		e.At, e.Stated = c.eventTime(time.Time{}), ""
+		e.At = c.eventTime(time.Time{})
+		e.Stated = ""
 		if !c.isPermitted(who, e) {
 			return nil, staffOnly()
 		}

@@ -46,7 +46,8 @@ func sm3Of(content []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(conten
 func (u Upload) check() (*File, error) {
 	f := &File{SM3: u.SM3, Bytes: u.Bytes, Here: len(u.Content) > 0}
 	if f.Here {
-		f.SM3, f.Bytes = sm3Of(u.Content), int64(len(u.Content))
+		f.SM3 = sm3Of(u.Content)
+		f.Bytes = int64(len(u.Content))
 	}
 	switch {
 	case u.Name == "" ||

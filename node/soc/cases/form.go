@@ -363,7 +363,8 @@ func (c *caseState) reports(who Caller) (list []Report) {
 		r := c.report(e)
 		r.Form, r.Fields = Word(f.Word), inFormOrder(f, e.Fields)
 		old := before[f.EN]
-		r.Version, r.Changed = old.Version, old.Changed
+		r.Version = old.Version
+		r.Changed = old.Changed
 		if !slices.Equal(old.Fields, r.Fields) {
 			r.Version, r.Changed = old.Version+1, nil
 			for i, field := range old.Fields {
@@ -385,7 +386,8 @@ func (c *caseState) reports(who Caller) (list []Report) {
 				r.Offer = c.offer(who, Entry{What: Receipted, Attrs: map[string]string{"event": e.id()}})
 			}
 		}
-		list, before[f.EN] = append(list, r), r
+		list = append(list, r)
+		before[f.EN] = r
 	}
 	return list
 }
@@ -405,7 +407,8 @@ func (c *caseState) report(e *event) Report {
 func (c *caseState) document(r Report) Document {
 	p := Document{Report: r, Case: c.row(c.clocks())}
 	if f := c.form(r.Form.EN); f != nil && matchesEvent(f.For, reviewFinished) {
-		p.Path, p.Vulnerabilities = c.path(), c.vulnerabilities()
+		p.Path = c.path()
+		p.Vulnerabilities = c.vulnerabilities()
 	}
 	for _, t := range c.plan.Texts {
 		if t.Form == r.Form.ZH {

@@ -71,7 +71,8 @@ func (e *Engine) fillMemberFromRegister(ctx context.Context, who Caller, in Entr
 	if i < 0 {
 		return in, fmt.Errorf("%w: the register %s has no record %.40q", ErrUnknown, r.ID, in.Attrs["record"])
 	}
-	fields, attrs := r.Records[i].Fields, maps.Clone(in.Attrs)
+	fields := r.Records[i].Fields
+	attrs := maps.Clone(in.Attrs)
 	delete(attrs, "record")
 	attrs["name"], attrs["duty"] = fields[cmp.Or(r.Fields...)], cmp.Or(attrs["duty"], fields["专长"], r.What.ZH)
 	attrs["office"], attrs["phone"] = cmp.Or(fields["联系人"], fields["存放地点"]), fields["电话"]

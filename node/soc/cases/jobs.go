@@ -87,7 +87,8 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 		case c.isUnitRole(role) && c.Unit.ID != "" && c.here == c.Site:
 			n.Units = []string{c.Unit.ID}
 		case c.isOffice(role) && c.isRoleAt(role, c.here):
-			n.Roles, n.Duty = append(n.Roles, role), true
+			n.Roles = append(n.Roles, role)
+			n.Duty = true
 		default:
 			n.Duty = true
 		}

@@ -227,7 +227,8 @@ func (e *Engine) List(ctx context.Context, who Caller, f Filter) (Listing, error
 		out.Rows = append(out.Rows, *r)
 		return true
 	})
-	out.Open, out.Next = open, cmp.Or(out.Next, stoppedAt)
+	out.Open = open
+	out.Next = cmp.Or(out.Next, stoppedAt)
 	return out, err
 }
 
@@ -275,7 +276,8 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	slices.SortFunc(rows, func(a, b *Row) int {
 		return cmp.Or(bySoonest(cmp.Or(a.Urgent, none), cmp.Or(b.Urgent, none)), cmp.Compare(a.Number, b.Number))
 	})
-	list, limit := []Due{}, cmp.Or(f.Limit, pageDefault)
+	list := []Due{}
+	limit := cmp.Or(f.Limit, pageDefault)
 	for _, r := range rows[:min(len(rows), limit)] {
 		c, err := e.load(ctx, who, r.Number)
 		if err != nil {
@@ -295,7 +297,8 @@ func (c *Conduct) faults() int { return c.Late + c.Missing + c.False + c.Withhel
 
 // Conduct summarizes how offices and units have reported the matching incidents, ordered by most faults first.
 func (e *Engine) Conduct(ctx context.Context, who Caller, f Filter) ([]Conduct, error) {
-	list, places := []Conduct{}, map[addressee]int{}
+	list := []Conduct{}
+	places := map[addressee]int{}
 	f.Kind = KindIncident
 	err := e.Each(ctx, who, f, func(r *Row) bool {
 		for _, c := range r.Conduct {

@@ -214,7 +214,8 @@ func (c *caseState) showStep(who Caller, s plan.Sign, e *event) Step {
 	}
 	out.At, out.Who, out.Stated = e.At, e.Who, e.Stated
 	if signed := c.signatureEvent(e); signed != nil {
-		out.Who, out.Signature = signed.Who, signed.Signature
+		out.Who = signed.Who
+		out.Signature = signed.Signature
 		if c.verify != nil && c.verify(c.documentToSign(e), signed.Signature) != nil {
 			out.Signature, out.Unsigned = nil, true
 		}

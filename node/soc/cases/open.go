@@ -221,7 +221,8 @@ func assetFacts(p *plan.Plan, a Asset) map[string]string {
 
 // addOpeningEvents adds the first events of a case.
 func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
-	began, unit := earliest(in.Occurred, ch.Opened), ch.unitOf(who)
+	began := earliest(in.Occurred, ch.Opened)
+	unit := ch.unitOf(who)
 	if ch.Kind == KindIncident {
 		ch.add(&event{What: occurred, At: began, Who: who.Person, Unit: unit})
 	}

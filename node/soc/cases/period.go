@@ -70,7 +70,8 @@ func (e *Engine) markExercise(ctx context.Context, number string) error {
 	if err != nil {
 		return err
 	}
-	attackers, until := c.attackers(), c.Until.AddDate(0, 0, 1)
+	attackers := c.attackers()
+	until := c.Until.AddDate(0, 0, 1)
 	over := c.now.After(until.Add(maxGroupAge)) && c.now.After(c.last(AttackersNamed).time().Add(maxGroupAge))
 	if attackers == nil || c.now.Before(c.From) || over {
 		return nil
@@ -110,7 +111,8 @@ func (c *caseState) summaryOffer(who Caller) *Offer {
 		return c.offer(who, Entry{What: Summarised, Text: last.Text})
 	}
 	var answered, finished int
-	receivers, tasks := c.receivers(nil), len(c.tasks(""))
+	receivers := c.receivers(nil)
+	tasks := len(c.tasks(""))
 	for _, r := range receivers {
 		if !r.Confirmed.IsZero() {
 			answered++

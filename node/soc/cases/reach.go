@@ -88,7 +88,8 @@ func (c *caseState) reach() Reach {
 	if sent == nil || c.Kind != KindTicket {
 		return Reach{}
 	}
-	r, report := Reach{State: ReachPending}, c.lastReach(sent)
+	r := Reach{State: ReachPending}
+	report := c.lastReach(sent)
 	switch {
 	case report != nil:
 		r = Reach{report.Reach.State, report.People}
@@ -139,7 +140,8 @@ func (c *caseState) reachReceipt(sent *event) (*event, error) {
 	e := receiptFor(sent, nil)
 	e.Reach = (&reachReport{State: reachUnknown})
 	if o != nil {
-		e.Reach, e.People = &reachReport{o.state(), o.Next}, o.People
+		e.Reach = &reachReport{o.state(), o.Next}
+		e.People = o.People
 	}
 	if before := c.lastReach(sent); before != nil && before.Reach.State == e.Reach.State && !e.Reach.Next.IsZero() {
 		return nil, nil

@@ -33,7 +33,8 @@ func mayAccess(who Caller, r *plan.RecordList) bool {
 // loadRegister returns the case that holds a site's register. That is either a dedicated case, which begins with the
 // first record, or the period during which the register is kept.
 func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Site, id string) (*caseState, error) {
-	edition, site := e.Plans.InForce(), cmp.Or(site, e.Log.Site)
+	edition := e.Plans.InForce()
+	site = cmp.Or(site, e.Log.Site)
 	r := registerOf(edition.Plan, id)
 	switch _, err := identity.ParseSite(site.String()); {
 	case !who.Staff && (r == nil || !mayAccess(who, r) || site != e.Log.Site):
@@ -164,7 +165,8 @@ func (c *caseState) showRecords(r *plan.RecordList, site identity.Site, who Call
 
 // records returns a site's records that have not been replaced.
 func (c *caseState) records(site identity.Site) []*event {
-	all, replaced := c.all(Recorded), map[string]bool{}
+	all := c.all(Recorded)
+	replaced := map[string]bool{}
 	for _, e := range all {
 		replaced[e.Attrs["replaces"]] = true
 	}

@@ -159,7 +159,8 @@ func (e *Engine) columnsOf(
 }
 
 func sumUp(r *plan.RecordList, s plan.Sum, records []Record, units []Unit) RecordSums {
-	rows, column := map[string]RecordSum{}, r.Column(s.By)
+	rows := map[string]RecordSum{}
+	column := r.Column(s.By)
 	for _, v := range valuesOf(column, units) {
 		rows[v] = RecordSum{}
 	}

@@ -202,7 +202,8 @@ func (c *caseState) objections() map[string]*Refusal {
 	if c.Kind == KindRegister || !c.tree.Contains(c.here, c.Site) {
 		return nil
 	}
-	found, before := map[string]*Refusal{}, c.evalCase
+	found := map[string]*Refusal{}
+	before := c.evalCase
 	for i, e := range c.evalCase.Events {
 		before.Events = c.evalCase.Events[:i]
 		if r := eval.Refuse(c.plan, c.calendar, before, e); r != nil {
@@ -265,7 +266,8 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 
 // show returns the view of the case for the caller. sites lists this site and all below it.
 func (c *caseState) show(who Caller, sites []identity.Site) View {
-	clocks, tasks := c.clocks(), c.tasks(c.unitOf(who))
+	clocks := c.clocks()
+	tasks := c.tasks(c.unitOf(who))
 	v := View{
 		Row:        c.row(clocks).redactFor(who),
 		Now:        c.now,

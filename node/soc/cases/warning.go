@@ -119,7 +119,8 @@ func (c *caseState) confirmationClocks(unit string) []clock {
 // warningChains returns the approval chain of the pending change, or else of the last one.
 func (c *caseState) warningChains() []chain {
 	past := c.all(warningIssued, warningRaised, warningLowered, warningCleared)
-	what, colour := c.nextAnnouncement(), c.nextColour()
+	what := c.nextAnnouncement()
+	colour := c.nextColour()
 	if n := len(past); n > 0 && c.proposal() == nil {
 		what, past = past[n-1].What, past[:n-1]
 	}
@@ -304,7 +305,8 @@ func (r *Receiver) apply(e *event) {
 		r.Who = e.Stated
 		r.Via = cmp.Or(e.Attrs["via"], byPhone)
 	default:
-		r.Confirmed, r.Who = e.At, cmp.Or(e.Who.Full, e.Who.Name)
+		r.Confirmed = e.At
+		r.Who = cmp.Or(e.Who.Full, e.Who.Name)
 	}
 }
 
@@ -354,7 +356,8 @@ func (c *caseState) confirmations() (list []Confirmation) {
 		return nil
 	}
 	people, _ := c.notified(c.number + "/news/" + a.id()) // on error, the people who have confirmed are still shown
-	byCode, byAccount := map[string]int{}, map[string]int{}
+	byCode := map[string]int{}
+	byAccount := map[string]int{}
 	add := func(p Addressee) int {
 		if _, twice := byCode[p.code()]; !twice {
 			byCode[p.code()] = len(list)

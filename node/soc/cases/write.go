@@ -180,7 +180,8 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 
 // sign adds the caller's signature to the caller's own approval, or to an approval that awaits a signature.
 func (e *Engine) sign(ctx context.Context, who Caller, c *caseState, ev *event) error {
-	approval, canSign := ev, who.CanSign && e.Sign != nil
+	approval := ev
+	canSign := who.CanSign && e.Sign != nil
 	switch {
 	case ev.What == Signed && !canSign:
 		return refusal("签名要本人登录", "a signature takes a person who has logged in")

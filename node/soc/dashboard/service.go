@@ -134,7 +134,8 @@ func (s *Service) count(a *api.Alert, w window) {
 		byAttacker: a.Attacker,
 		byVictim:   a.Victim,
 	} {
-		v, known := value{a.Origin, text}, m.values[aspect]
+		v := value{a.Origin, text}
+		known := m.values[aspect]
 		switch {
 		case text == "":
 		case len(text) > valueBytesMax, known[v] == 0 && len(known) == valuesMax:

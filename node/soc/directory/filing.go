@@ -305,7 +305,8 @@ func (s *Service) Views() (map[identity.Site]*View, error) {
 	defer s.mu.Unlock()
 	copies, at, err := s.copies.Read()
 	if s.below == nil || at != s.belowAt {
-		s.below, s.belowAt = viewsOf(copies), at
+		s.below = viewsOf(copies)
+		s.belowAt = at
 	}
 	all := maps.Clone(s.below)
 	// the site has moved away, or its records are only relayed here

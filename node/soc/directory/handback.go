@@ -54,7 +54,8 @@ func (s *Service) RecoverFilings(
 	err = errors.Join(
 		s.Units.recoverEntries(ctx, units, restored, &out, func(e, old *Unit) { e.Group = old.Group }),
 		s.Persons.recoverEntries(ctx, persons, restored, &out, func(e, old *Person) {
-			e.Account, e.Logins = old.Account, old.Logins
+			e.Account = old.Account
+			e.Logins = old.Logins
 		}),
 		s.Assets.recoverEntries(ctx, assets, restored, &out, func(e, old *Asset) {
 			if old.Owner != "" && (e.Owner == mask(old.Owner) || e.Owner == "***") {

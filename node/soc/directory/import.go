@@ -145,7 +145,8 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 		if row.fault != nil {
 			out.Bad++
 			if out.Bad <= faultsMax {
-				row.fault.Sheet, row.fault.Row = row.Sheet, row.Number
+				row.fault.Sheet = row.Sheet
+				row.fault.Row = row.Number
 				out.Faults = append(out.Faults, row.fault)
 			}
 			continue

@@ -189,12 +189,14 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 			case (folded == "同上" || folded == "〃") && above != nil && above.Sheet == row.Sheet:
 				cell = above.cells[f.Name]
 			}
-			row.cells[f.Name], example = cell, example && cell == f.Example
+			row.cells[f.Name] = cell
+			example = example && cell == f.Example
 		}
 		if example || row.example {
 			im.notes[noteExample]++
 		} else {
-			im.rows, above = append(im.rows, row), row
+			im.rows = append(im.rows, row)
+			above = row
 		}
 	}
 	im.applySections()

@@ -53,7 +53,8 @@ func (im *importer[E, P]) applySections() {
 			unit = ofSheet
 		}
 		text := matchName(row.loneText)
-		bare, named := sectionMark.ReplaceAllString(text, ""), ""
+		bare := sectionMark.ReplaceAllString(text, "")
+		named := ""
 		if hasUnits {
 			named = cmp.Or(im.k.unitNames[text], im.k.unitNames[strings.Trim(bare, "0123456789.、: ")])
 		}
@@ -61,7 +62,8 @@ func (im *importer[E, P]) applySections() {
 		switch {
 		case text == "" || row.fault != nil:
 		case named != "" || bare != text:
-			unit, sectioned = cmp.Or(named, ofSheet), true
+			unit = cmp.Or(named, ofSheet)
+			sectioned = true
 			im.skipHeading(row)
 			continue
 		case hasUnits && sectioned || person && unitLike.MatchString(text):

@@ -103,7 +103,8 @@ func (s *Service) loadReferences() (*references, error) {
 	for _, u := range v.Units {
 		k.addUnitName(u)
 	}
-	k.units, k.persons = maps.Clone(v.units), maps.Clone(v.persons)
+	k.units = maps.Clone(v.units)
+	k.persons = maps.Clone(v.persons)
 	k.plan, err = s.cfg.Plan()
 	if err == nil {
 		k.accounts, err = s.cfg.Accounts()

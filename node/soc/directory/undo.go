@@ -116,7 +116,8 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 	total := 0
 	done := 0
 	for _, b := range batches {
-		bytes, total = bytes+b.bytes, total+len(b.entries)
+		bytes = bytes + b.bytes
+		total = total + len(b.entries)
 	}
 	for i, parts := range earlier {
 		order = max(order, parts[0].Order+1)
@@ -140,7 +141,8 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 			return fmt.Errorf("after %d of %d rows were entered (import the table again, or undo %s): %w", done, total,
 				id, err)
 		}
-		done, forget = done+len(b.entries), nil
+		done = done + len(b.entries)
+		forget = nil
 	}
 	return nil
 }
@@ -208,7 +210,8 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	for _, id := range slices.Sorted(maps.Keys(u.remove)) {
 		changes = append(changes, l.collection.Remove(u.present[id]))
 	}
-	u.out.Restored, u.out.Removed = len(u.restore), len(u.remove)
+	u.out.Restored = len(u.restore)
+	u.out.Removed = len(u.remove)
 	if u.out.Refused == 0 {
 		changes = append(changes, l.removeUndoParts(history[at])...)
 	}
@@ -241,7 +244,8 @@ func (u *undoState[E, P]) refuse(e P, code, text string) {
 func (u *undoState[E, P]) plan(parts []*undoPart) error {
 	for _, part := range parts {
 		for _, entry := range part.Entries {
-			now, before := u.present[entry.ID], P(new(E))
+			now := u.present[entry.ID]
+			before := P(new(E))
 			if entry.Before != nil {
 				if err := json.Unmarshal(entry.Before, before); err != nil {
 					return fmt.Errorf("read what import %s replaced: %w", part.Import, err)

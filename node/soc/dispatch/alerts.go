@@ -66,7 +66,8 @@ type alertWatcher struct {
 }
 
 func (w *alertWatcher) poll(ctx context.Context) error {
-	alarms, now := w.cfg.AlarmCount(), time.Now()
+	alarms := w.cfg.AlarmCount()
+	now := time.Now()
 	if alarms == w.alarms && now.Sub(w.lastPoll) < pollInterval {
 		return nil
 	}
@@ -101,7 +102,8 @@ func (w *alertWatcher) notifyClass(
 		Limit:  groupsMax,
 	}
 	if class.below {
-		f.Scope, f.From = "", f.From.Add(-3*escalationDelay)
+		f.Scope = ""
+		f.From = f.From.Add(-3 * escalationDelay)
 	}
 	open, err := w.cfg.Alerts().List(ctx, triage.Person{}, f)
 	if err != nil {

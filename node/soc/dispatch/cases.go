@@ -155,7 +155,8 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		m.To = append(m.To, notify.Address{Person: p.ID, Account: p.Account})
 	}
 	if n.Text != "" { // for units that cannot open the case
-		m.Body, m.Link = notify.Text{ZH: n.Text}, ""
+		m.Body = notify.Text{ZH: n.Text}
+		m.Link = ""
 		return m
 	}
 	planned := svc.notifyPlan()
@@ -173,7 +174,8 @@ func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
 	if u := v.Unit(unit); u != nil {
 		group = u.Group
 	}
-	staff, accounts := v.Staff(unit), svc.members()[group]
+	staff := v.Staff(unit)
+	accounts := svc.members()[group]
 	for _, p := range staff[:min(len(staff), maxUnitRecipients)] {
 		list = append(list, notify.Address{Person: p.ID})
 	}

@@ -53,7 +53,8 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 	}
 	for i, h := range c.Roles {
 		if h.Role == plan.NoticeApprover {
-			c.Roles[i].Ours, c.Roles[i].Lack = false, ""
+			c.Roles[i].Ours = false
+			c.Roles[i].Lack = ""
 		}
 	}
 	for _, u := range v.Units {

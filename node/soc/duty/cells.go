@@ -136,7 +136,8 @@ func parseDay(text string, near time.Time, follows bool) (time.Time, error) {
 		}
 		return timeAt(formatDate(d.Time), "00:00"), err
 	}
-	month, dayOfMonth := int(near.Month()), atoiOrZero(m[2])
+	month := int(near.Month())
+	dayOfMonth := atoiOrZero(m[2])
 	if m[1] != "" {
 		month = atoiOrZero(m[1])
 	}
@@ -278,7 +279,8 @@ func (p personFinder) find(cell string) (ids []string, err error) {
 func (p personFinder) takeName(words []string) (id string, rest []string, err error) {
 	for n := min(len(words), wordsMax); n > 0; n-- {
 		name := strings.Join(words[:n], "")
-		found, rest := p.byName[nameKey(name)], words[n:]
+		found := p.byName[nameKey(name)]
+		rest := words[n:]
 		if person := p.view.Person(name); person != nil && person.ID == name {
 			found = []*directory.Person{person}
 		}

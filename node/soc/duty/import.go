@@ -58,7 +58,8 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 		return out, nil
 	}
 	next := s.merge(all, rosters)
-	out.Roster, out.Weekly = rosters[0], s.weekly
+	out.Roster = rosters[0]
+	out.Weekly = s.weekly
 	out.Watches = s.watches(v, next, swaps)
 	out.Notes = append(out.Notes, s.notes...)
 	if dryRun {
@@ -151,7 +152,8 @@ func planRosters(
 
 // merge returns the site's rosters combined with those from a table.
 func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*Roster {
-	next, set := maps.Clone(all), map[string]bool{}
+	next := maps.Clone(all)
+	set := map[string]bool{}
 	if next == nil {
 		next = map[string]*Roster{}
 	}
@@ -177,7 +179,8 @@ func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*
 	if s.weekly {
 		return next
 	}
-	first, last := s.days[0], s.days[len(s.days)-1]
+	first := s.days[0]
+	last := s.days[len(s.days)-1]
 	if between := int(last.Sub(first)/day) + 1 - len(s.days); between > 0 {
 		s.note("days between %s and %s that the table does not name stay as they were planned: %d", formatDate(first),
 			formatDate(last), between)

@@ -87,9 +87,11 @@ func (r *rowReader) load(row table.Row) {
 	r.row = row
 	r.sheet = row.Sheet
 	r.cells = map[string]string{}
-	r.headings, r.names = map[string]string{}, r.names[:0]
+	r.headings = map[string]string{}
+	r.names = r.names[:0]
 	take := func(field, heading, cell string) {
-		r.headings[field], r.cells[field] = heading, cell
+		r.headings[field] = heading
+		r.cells[field] = cell
 		if document.FoldName(cell) == "同上" && r.above[field] != "" {
 			r.cells[field] = r.above[field]
 		}
@@ -164,7 +166,8 @@ func (r *rowReader) read(row table.Row) {
 
 // readDays reads the days of a row. On error it also returns the field concerned.
 func (r *rowReader) readDays(e *entry) (field string, err error) {
-	dates, named := r.cells["date"], r.cells["weekday"]
+	dates := r.cells["date"]
+	named := r.cells["weekday"]
 	e.weekdays = parseWeekdays(named)
 	if e.weekdays == 0 && named != "" {
 		d, err := document.ParseDate(named, Zone) // a spreadsheet repeats the date there, and formats it as a weekday

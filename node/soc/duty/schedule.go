@@ -79,7 +79,8 @@ func (s *schedule) fillHours(entries []entry, present *Roster) {
 		}
 		start, ok := defaultStarts[h.name]
 		if j := slices.IndexFunc(present.Shifts, func(old Shift) bool { return old.Name == h.name }); j >= 0 {
-			start, ok = minuteOf(present.Shifts[j].Start), true
+			start = minuteOf(present.Shifts[j].Start)
+			ok = true
 		}
 		h.start = start
 		if ok {
@@ -94,7 +95,8 @@ func minuteOf(start string) int { return atoiOrZero(start[:2])*60 + atoiOrZero(s
 
 // fill sorts entries into days and shifts.
 func (s *schedule) fill(entries []entry, present *Roster) {
-	s.slots, s.names = map[int64]map[int]*slot{}, map[int]string{}
+	s.slots = map[int64]map[int]*slot{}
+	s.names = map[int]string{}
 	s.weekly = !slices.ContainsFunc(entries, func(e entry) bool { return e.days != nil })
 	var week []time.Time
 	for i := range 7 {
@@ -234,7 +236,8 @@ func (s *schedule) assignPosts(at, allDaySlot *slot, posts []string) (turns []As
 	}
 	for _, post := range []string{Backup, Analyst} {
 		if len(further) > 0 && holder[post] == "" {
-			holder[post], further = further[0], further[1:]
+			holder[post] = further[0]
+			further = further[1:]
 			s.note("where a shift has several persons for one post, the first holds it and the next is its %s", post)
 		}
 	}

@@ -36,13 +36,15 @@ func monthOf(sheet string, skipped []table.Skip) (found titleMonth) {
 		}
 	}
 	for _, m := range monthInTitle.FindAllStringSubmatch(monthWords.Replace(document.Fold(text)), -1) {
-		year, month := atoiOrZero(m[1]), atoiOrZero(m[2])
+		year := atoiOrZero(m[1])
+		month := atoiOrZero(m[2])
 		switch {
 		case m[3] != "":
 		case month < 1 || month > 12, found.month != 0 && month != found.month:
 			return titleMonth{}
 		default:
-			found.year, found.month = max(found.year, year), month
+			found.year = max(found.year, year)
+			found.month = month
 		}
 	}
 	return found

@@ -68,7 +68,8 @@ func (s *Service) Incidents(ctx context.Context, platform identity.Site) ([]Shar
 	if err != nil {
 		return nil, err
 	}
-	ids, list := map[string]string{}, []SharedIncident{}
+	ids := map[string]string{}
+	list := []SharedIncident{}
 	for _, r := range receipts {
 		ids[r.Number] = r.Reference
 	}

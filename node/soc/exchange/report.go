@@ -87,7 +87,8 @@ func (s *Service) openOnce(
 	sum := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, o.Kind, reference))
 	who := platformCaller(platform)
 	id := hex.EncodeToString(sum[:16])
-	o.Source, o.Informant = caseSource, who.Name+" "+reference
+	o.Source = caseSource
+	o.Informant = who.Name + " " + reference
 
 	r, err := s.receipts.Get(id)
 	var v cases.View
@@ -173,7 +174,8 @@ func (s *Service) findOpenedCase(
 
 // reserve stores a receipt without a number, within the platform's limits, and returns it as stored.
 func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
-	open, who := map[string]bool{}, platformCaller(r.Platform)
+	open := map[string]bool{}
+	who := platformCaller(r.Platform)
 	if err := s.cases.Each(ctx, who, cases.Filter{State: "open"}, func(c *cases.Row) bool {
 		open[c.Number] = true
 		return true

@@ -258,19 +258,22 @@ func (dd dueDelivery) outcome(state string) Delivery {
 		d.State = Unchecked
 		return d
 	}
-	d.State, d.Error = Failed, fmt.Sprintf("%.160s", dd.err)
+	d.State = Failed
+	d.Error = fmt.Sprintf("%.160s", dd.err)
 	switch {
 	case dd.throttled && state != Waiting:
 		d.State, d.Error = state, ""
 	case state != Waiting || d.Tries >= maxAttempts || errors.Is(dd.err, gateway.ErrRefused):
 	case !dd.resume.IsZero():
-		d.State, d.At = Waiting, dd.resume.UTC()
+		d.State = Waiting
+		d.At = dd.resume.UTC()
 	default:
 		pause := initialRetryDelay
 		for range d.Tries - 1 {
 			pause *= 3
 		}
-		d.State, d.At = Waiting, d.At.Add(pause)
+		d.State = Waiting
+		d.At = d.At.Add(pause)
 	}
 	return d
 }

@@ -190,7 +190,8 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 			n := &Notice{Message: m, At: s.now, For: p.address, Copy: list != nil, State: Calling, Rounds: p.rounds}
 			switch {
 			case p.rounds == nil:
-				n.State, n.Rounds = NoRecipient, []Round{{}}
+				n.State = NoRecipient
+				n.Rounds = []Round{{}}
 			case !slices.ContainsFunc(p.rounds[0].People, func(r Recipient) bool { return !notified[r] }):
 				continue
 			case !m.Confirm:

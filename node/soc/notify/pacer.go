@@ -112,7 +112,10 @@ func (p *pacer) post(c *Channel, deliveries []dueDelivery, send func() error) {
 	ended := time.Now()
 	for i := range deliveries {
 		e := &deliveries[i]
-		e.ended, e.err, e.throttled, e.summarized = ended, err, held, err == nil && len(deliveries) > 1
+		e.ended = ended
+		e.err = err
+		e.throttled = held
+		e.summarized = err == nil && len(deliveries) > 1
 		if errors.Is(err, gateway.ErrRateLimited) {
 			e.resume = p.resume
 		}
@@ -150,7 +153,8 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 		line := fmt.Sprintf("· %.60s", strings.Join(strings.Fields(e.notice.Title.In("zh")), " "))
 		if size := utf8.RuneCountInString(line) + 1; size <= runesLeft &&
 			e.deliveryIn(e.notice).Tries < maxAttemptsWithTitle {
-			lines, runesLeft = append(lines, line), runesLeft-size
+			lines = append(lines, line)
+			runesLeft = runesLeft - size
 		}
 	}
 	if len(lines) < len(deliveries) {

@@ -27,7 +27,8 @@ func rulesFromPlan(p plan.Notify, channels []*Channel) *Rules {
 		}
 	}
 	if p.QuietFrom != "" && p.QuietUntil != "" {
-		r.QuietFrom, r.QuietUntil = p.QuietFrom, p.QuietUntil
+		r.QuietFrom = p.QuietFrom
+		r.QuietUntil = p.QuietUntil
 	}
 	if p.Ring > 0 {
 		r.Wait = min(waitMax, int((p.Ring+time.Minute-1)/time.Minute))

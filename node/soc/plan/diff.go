@@ -25,8 +25,10 @@ func (c Change) String() string {
 
 // Diff returns the differences between two plans, regardless of formatting. Rules are matched by their ids.
 func Diff(old, changed *Plan) []Change {
-	a, b := old.flatLines(), changed.flatLines()
-	oldValues, newValues := a.values(), b.values()
+	a := old.flatLines()
+	b := changed.flatLines()
+	oldValues := a.values()
+	newValues := b.values()
 	var all []Change
 	for _, l := range a {
 		if now := newValues[l.where]; now != l.value {
@@ -111,7 +113,8 @@ func omitsDataKindCondition(mine map[string]string, where string) bool {
 // limits that it lists under tighten must not be longer.
 func (p *Plan) CheckAgainst(parent *Plan) error {
 	var problems Problems
-	mine, theirs := p.flatLines().values(), parent.flatLines()
+	mine := p.flatLines().values()
+	theirs := parent.flatLines()
 	for _, chapter := range parent.fixed {
 		where := strings.ReplaceAll(chapter, ".", "/")
 		for _, l := range theirs {

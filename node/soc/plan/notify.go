@@ -72,7 +72,8 @@ func (n *Notify) MatchingRules(kind string, severity int, left string) []NotifyR
 }
 
 func (r *reader) notify(n *node) {
-	own, out := &reader{plan: r.plan}, &r.plan.Notify
+	own := &reader{plan: r.plan}
+	out := &r.plan.Notify
 	own.object(n, "notify", []handler{
 		{"channels", func(n *node) { out.Channels = own.choices(n, notifyChannels) }},
 		{"rules", func(n *node) {

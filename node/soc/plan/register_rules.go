@@ -171,7 +171,8 @@ func (r *rulesReader) match(n *node) (m Match) {
 func (r *rulesReader) column(field string, n *node) {
 	c := Column{Field: field}
 	if n.isList {
-		c.Kind, c.Values = ColumnChoice, r.texts(n)
+		c.Kind = ColumnChoice
+		c.Values = r.texts(n)
 	} else if register, other, ok := strings.Cut(n.text, "/"); ok {
 		c.Kind = ColumnReference
 		c.Register = register
@@ -292,7 +293,8 @@ var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, all := &reader{}, map[string]*rulesReader{}
+	r := &reader{}
+	all := map[string]*rulesReader{}
 	for _, m := range root.keys {
 		all[m.key.text] = r.readRules(m.value)
 	}

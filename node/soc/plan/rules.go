@@ -244,7 +244,10 @@ func (r *reader) clocks(n *node) []Clock {
 			{"until", func(n *node) { c.Until = r.patterns(n) }},
 			{"from", func(n *node) { c.From = r.role(n) }},
 			{"to", func(n *node) { c.To = r.role(n) }},
-			{"to_any", func(n *node) { c.To, c.Any = r.role(n), true }},
+			{"to_any", func(n *node) {
+				c.To = r.role(n)
+				c.Any = true
+			}},
 			{"via", func(n *node) { c.Via = r.word("via", n).EN }},
 			{"within", func(n *node) { c.Within = r.span(n) }},
 			{"levels", func(n *node) { c.Levels = r.levelList(n) }},

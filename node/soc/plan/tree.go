@@ -121,7 +121,8 @@ func parse(file string, text []byte) (*node, error) {
 func (b *builder) node(from ast.Node, depth int) (*node, error) {
 	n := &node{file: b.file, line: 1, column: 1}
 	if t := from.GetToken(); t != nil && t.Position != nil {
-		n.line, n.column = t.Position.Line, t.Position.Column
+		n.line = t.Position.Line
+		n.column = t.Position.Column
 	}
 	b.budget--
 	if b.budget < 0 || depth > maxDepth {
@@ -175,7 +176,8 @@ func (b *builder) members(n *node, values []*ast.MappingValueNode, depth int) er
 			return err
 		}
 		if value.isScalar && value.text == "" { // an empty value has no position of its own
-			value.line, value.column = key.line, key.column
+			value.line = key.line
+			value.column = key.column
 		}
 		n.keys = append(n.keys, member{key, value})
 	}

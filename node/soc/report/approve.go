@@ -168,7 +168,8 @@ func (svc *Service) freeze(ctx context.Context, r *report) error {
 func (r *report) statement(n int) signature.Statement {
 	s := signature.Statement{Case: r.Workflow.ID, Subject: "report", Step: Review, Document: r.Content.Frozen.Digest()}
 	if n > 0 {
-		s.Step, s.Previous = Issue, r.Workflow.Signatures[0].Digest()
+		s.Step = Issue
+		s.Previous = r.Workflow.Signatures[0].Digest()
 	}
 	return s
 }

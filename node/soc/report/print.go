@@ -88,7 +88,8 @@ func attachmentTable(n int, a cases.Attachment) *printdoc.Table {
 	t := &printdoc.Table{Caption: fmt.Sprintf("附件 %d　%s", n, a.Name.ZH), Columns: a.Columns, Rows: a.Rows}
 	t.Caption += textIf(int64(a.Count-len(a.Rows)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", a.Count, len(a.Rows)))
 	if len(a.Columns) > columnsMax {
-		t.Columns, t.Rows = []string{"序号", "项目", "内容"}, nil
+		t.Columns = []string{"序号", "项目", "内容"}
+		t.Rows = nil
 		for i, row := range a.Rows {
 			for k, cell := range row {
 				t.Rows = append(t.Rows, []string{strconv.Itoa(i + 1), a.Columns[k], cmp.Or(cell, none)})

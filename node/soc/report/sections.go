@@ -52,7 +52,8 @@ func sections() []section {
 
 // titleOf returns the title and the masthead of a period's report.
 func titleOf(p stats.Period) (title cases.Word, masthead string) {
-	zh, en := fmt.Sprintf("%d 年", p.Year), fmt.Sprint(p.Year)
+	zh := fmt.Sprintf("%d 年", p.Year)
+	en := fmt.Sprint(p.Year)
 	days := p.From.Format("2006 年 1 月 2 日至 ") + p.To.Add(-1).Format("2006 年 1 月 2 日")
 	daysEN := p.From.Format(time.DateOnly) + " to " + p.To.Add(-1).Format(time.DateOnly)
 	switch cmp.Or(p.Purpose, p.Kind) {

@@ -27,7 +27,8 @@ func (t *tally) countFindings() error {
 		if err != nil {
 			return fmt.Errorf("count the vulnerabilities: %w", err)
 		}
-		into[Findings], into[Fixed] = int64(open), int64(fixed)
+		into[Findings] = int64(open)
+		into[Fixed] = int64(fixed)
 		return nil
 	}
 	for _, r := range t.Regions {

@@ -78,7 +78,8 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 		}
 	}
 	if _, err := svc.filterGroups(m, groups, now, func(g *Group) {
-		out.Groups, out.Alerts = out.Groups+1, out.Alerts+g.Count
+		out.Groups = out.Groups + 1
+		out.Alerts = out.Alerts + g.Count
 		if a := attackOf[g]; a != nil {
 			passes[a] = true
 		} else {

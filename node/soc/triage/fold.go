@@ -52,7 +52,8 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 			if n > 1 {
 				requestRows := make([]row, n)
 				for i, t := range sorted[:n] {
-					requestRows[i], folded[t.index] = rows[t.index], true
+					requestRows[i] = rows[t.index]
+					folded[t.index] = true
 				}
 				slices.SortFunc(requestRows, mostInformativeFirst)
 				if !yield(requestRows) {

@@ -83,9 +83,11 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 	}
 	missed, err := r.alerts.Fresh(ctx, r.since, func(part *Group) {
 		if before, after := addPart(r.groups, part); before != nil {
-			r.list[before.place-1], after.place = after, before.place
+			r.list[before.place-1] = after
+			after.place = before.place
 		} else if n := len(r.free); n > 0 {
-			after.place, r.free = r.free[n-1], r.free[:n-1]
+			after.place = r.free[n-1]
+			r.free = r.free[:n-1]
 			r.list[after.place-1] = after
 		} else {
 			r.list, after.place = append(r.list, after), len(r.list)+1

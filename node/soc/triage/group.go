@@ -97,7 +97,8 @@ func mergeGroups(a, b *Group) *Group {
 	for i, word := range a.activeMinutes {
 		sum.activeMinutes[i] |= word
 	}
-	sum.Count, sum.Level = a.Count+b.Count, min(a.Level, b.Level)
+	sum.Count = a.Count + b.Count
+	sum.Level = min(a.Level, b.Level)
 	sum.Payload = cmp.Or(b.Payload, a.Payload)
 	if !b.Known() {
 		sum.Roles = a.Roles
@@ -143,7 +144,8 @@ func (m *minuteBitmap) set(t time.Time) {
 
 // alertTimes yields the times of a group's alerts, oldest first, in Unix nanoseconds with a resolution of one minute.
 func (g *Group) alertTimes(yield func(int64) bool) {
-	first, last := g.First.UnixNano(), g.Last.UnixNano()
+	first := g.First.UnixNano()
+	last := g.Last.UnixNano()
 	began := last - (last+int64(DayOffset))%int64(day)
 	for i := range g.activeMinutes {
 		for word := g.activeMinutes[i]; word != 0; word &= word - 1 {

@@ -115,7 +115,8 @@ func (s *Status) current(now time.Time, g *Group) Status {
 		out.State, out.Holder = StateOpen, nil
 	}
 	if s.Blocked.Before(now) {
-		out.Blocked, out.BlockedAddress = time.Time{}, ""
+		out.Blocked = time.Time{}
+		out.BlockedAddress = ""
 	}
 	if s.Isolated.Before(now) {
 		out.Isolated = time.Time{}
@@ -197,7 +198,8 @@ func (s *Status) apply(a *Act) {
 		if a.Isolate {
 			s.Isolated = a.Order.maxUntil(s.Isolated)
 		} else if a.Order != nil && !a.Order.Until.Before(s.Blocked) {
-			s.Blocked, s.BlockedAddress = a.Order.Until, a.Order.Source
+			s.Blocked = a.Order.Until
+			s.BlockedAddress = a.Order.Source
 		}
 		if s.State == StateOpen {
 			s.State, s.Holder = StateTaken, &by

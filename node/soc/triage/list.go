@@ -169,7 +169,8 @@ func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now ti
 
 // fillRows fills the listing with one page of groups.
 func (l *Listing) fillRows(rows []row, q *Query, o *order, now time.Time) {
-	page, count := newPage[[]row](o, q.Limit), 0
+	page := newPage[[]row](o, q.Limit)
+	count := 0
 	lines := slices.Chunk(rows, 1)
 	if q.Fold {
 		lines = foldRequests(rows)

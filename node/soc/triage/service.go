@@ -138,7 +138,8 @@ func (svc *Service) statusesOf(groups []*Group) (list []*Status, err error) {
 		} else if s, known := svc.statuses[g.ID]; known {
 			list[i] = svc.cacheStatus(g, s)
 		} else {
-			places, cases = append(places, i), append(cases, g.ID.asCase())
+			places = append(places, i)
+			cases = append(cases, g.ID.asCase())
 		}
 	}
 	read, err := svc.cfg.Log.Read(cases...)
@@ -163,7 +164,8 @@ func (svc *Service) cacheStatus(g *Group, s *Status) *Status {
 // invalidateChanged drops the cached status of each group that has a new act since the last call.
 func (svc *Service) invalidateChanged() (err error) {
 	if len(svc.statuses) == 0 || len(svc.statuses) > 3*cmp.Or(svc.cfg.GroupsMax, groupsMax) {
-		svc.statuses, svc.byPlace = map[ID]*Status{}, nil
+		svc.statuses = map[ID]*Status{}
+		svc.byPlace = nil
 		svc.logPosition, err = svc.cfg.Log.End()
 		return err
 	}

@@ -93,7 +93,8 @@ func (svc *Service) Similar(ctx context.Context, id ID) (Similar, error) {
 	if err != nil {
 		return Similar{}, err
 	}
-	now, rows := time.Now(), make([]row, 0, len(all))
+	now := time.Now()
+	rows := make([]row, 0, len(all))
 	for i, other := range all {
 		if state := statuses[i].current(now, other).State; state != StateFalse {
 			rows = append(rows, row{group: other, status: statuses[i], state: state})
@@ -134,11 +135,13 @@ func bestMatches(g *Group, rows []row) []resemblance {
 	me := g.actor()
 	byTitle := map[string]string{}
 	best := map[actor]resemblance{}
-	tool, byRules := g.tool(byTitle), ruleOverlaps(me, rows)
+	tool := g.tool(byTitle)
+	byRules := ruleOverlaps(me, rows)
 	var payload, theirs correlate.Sketch
 	payload.Set(g.Payload)
 	for _, r := range rows {
-		who, found := r.group.actor(), resemblance{row: r}
+		who := r.group.actor()
+		found := resemblance{row: r}
 		if who == me || who.name == "" {
 			continue
 		}
@@ -154,7 +157,8 @@ func bestMatches(g *Group, rows []row) []resemblance {
 			found.similarity = 100
 			found.tool = tool
 		case byRules[who] > 0 && r.group.Detector == g.Detector && r.group.Rule == g.Rule:
-			found.reason, found.similarity = ByRules, byRules[who]
+			found.reason = ByRules
+			found.similarity = byRules[who]
 		default:
 			continue
 		}

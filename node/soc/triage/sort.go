@@ -97,7 +97,8 @@ func newOrder(q *Query, ahead ClockOffsets) (o *order, err error) {
 	o = &order{by: q.By, sort: cmp.Or(q.Sort, "time"), clockOffsets: ahead}
 	sorts := rowSorts
 	if q.By != "" {
-		sorts, o.sort = bucketSorts, cmp.Or(q.Sort, "level")
+		sorts = bucketSorts
+		o.sort = cmp.Or(q.Sort, "level")
 	}
 	switch {
 	case q.By != "" && groupings[q.By] == nil:

@@ -72,7 +72,8 @@ func (svc *Service) BySystem(ctx context.Context, me Person, f Filter) (Distribu
 		if r.state == StateOpen {
 			s.Open++
 		}
-		sums[name], out.Alerts = s, out.Alerts+r.group.Count
+		sums[name] = s
+		out.Alerts = out.Alerts + r.group.Count
 	}
 	all := slices.SortedFunc(maps.Values(sums), func(a, b SystemAlerts) int {
 		return cmp.Or(cmp.Compare(b.Alerts, a.Alerts), cmp.Compare(a.System, b.System))

@@ -33,7 +33,8 @@ const (
 // Waiting returns the groups in a scope that need attention. Every open console page calls it, so it never queries the
 // event store.
 func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waiting, error) {
-	now, out := time.Now(), Waiting{Sites: []Untaken{}}
+	now := time.Now()
+	out := Waiting{Sites: []Untaken{}}
 	groups, horizon, err := svc.recent.all(ctx)
 	if err != nil {
 		return out, err

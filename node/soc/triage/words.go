@@ -32,7 +32,8 @@ func parseTerms(filter string) (words []termMatcher) {
 }
 
 func addressMatcher(a netip.Addr) termMatcher {
-	written, continues := []byte(a.Unmap().String()), "0123456789"
+	written := []byte(a.Unmap().String())
+	continues := "0123456789"
 	if a.Unmap().Is6() {
 		continues += "abcdef:"
 	}

@@ -143,7 +143,8 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	start, tried := time.Now(), map[journal.RunRef]bool{}
+	start := time.Now()
+	tried := map[journal.RunRef]bool{}
 	do := func(j job) {
 		if tried[runRef(j.run)] && j.action == actionDrop {
 			return
@@ -218,7 +219,8 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 	}
 	s.Missing = uint64(len(missing))
 	m.mu.Lock()
-	m.stats.Waiting, m.stats.Missing = s.Waiting, s.Missing
+	m.stats.Waiting = s.Waiting
+	m.stats.Missing = s.Missing
 	m.mu.Unlock()
 	slices.SortStableFunc(missing, func(a, b job) int { return int(min(max(b.run.Newest-a.run.Newest, -1), 1)) })
 	return append(waiting, missing...), nil

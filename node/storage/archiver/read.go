@@ -38,7 +38,8 @@ func (m *Manager) readBlock(ctx context.Context, s *archive.Segment, i int) ([]*
 			return nil, fmt.Errorf("segment %s: %w: position %d has %d records, not %d", s.Digest, archive.ErrDamaged,
 				b.Position, e.Records, b.Records)
 		}
-		heads[b.Stretch], list[n] = e.After(), e
+		heads[b.Stretch] = e.After()
+		list[n] = e
 	}
 	return list, nil
 }

@@ -284,7 +284,8 @@ func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
 		!m.cfg.Archive.Has(*next) {
 		return nil
 	}
-	m.maintenance.lastScrubbed, m.maintenance.scrubbed = *next, now
+	m.maintenance.lastScrubbed = *next
+	m.maintenance.scrubbed = now
 	if err := m.cfg.Archive.Check(ctx, *next, scrubBlockDelay); err != nil {
 		return errors.Join(err, m.cfg.Archive.Ensure(ctx, *next))
 	}

@@ -64,7 +64,8 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 		return err
 	}
 	var result trimResult
-	now, evicted := time.Now().UnixNano(), map[identity.Site]bool{}
+	now := time.Now().UnixNano()
+	evicted := map[identity.Site]bool{}
 	for origin := range segment.Shares() {
 		evicted[identity.Site(origin)] = m.cfg.Child(identity.Site(origin)) == child
 	}

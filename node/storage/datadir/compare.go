@@ -75,7 +75,10 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	return c.finding
 }
 
-func (in *Inventory) markDirty(k *Kind) { in.pending, in.urgent = true, in.urgent || !k.Bulk }
+func (in *Inventory) markDirty(k *Kind) {
+	in.pending = true
+	in.urgent = in.urgent || !k.Bulk
+}
 
 func (c *comparison) checkMissing() finding {
 	k := c.kind
@@ -252,7 +255,9 @@ func (in *Inventory) checksumAll() {
 			}
 			if e.Summed && k.Form == Database {
 				found, err := boltfile.Check(in.path(name), boltfile.Options{})
-				e.Tx, e.Pages, e.Summed = found.Tx, found.Sum, err == nil
+				e.Tx = found.Tx
+				e.Pages = found.Sum
+				e.Summed = err == nil
 				if errors.Is(err, boltfile.ErrDamaged) && e.Size > 0 {
 					e.Bad = Changed
 				}

@@ -60,7 +60,8 @@ func (in *Inventory) publishLosses() { in.losses.Store(new(slices.Clone(in.rec.L
 
 // recordLoss adds a loss, replacing any earlier loss of the same file. The caller must hold mu.
 func (in *Inventory) recordLoss(l Loss) {
-	l.Found, in.urgent = time.Now(), true
+	l.Found = time.Now()
+	in.urgent = true
 	in.cfg.Logger.Error("a file of the data directory is damaged: see fengsui node status", "file", l.File,
 		"problem", l.Problem, "aside", l.Aside, "refilled", !l.Refilled.IsZero())
 	same := func(o Loss) bool { return o.File == l.File }
@@ -183,7 +184,8 @@ func (in *Inventory) PutAside(name string) error {
 func (in *Inventory) clearRestart(name string) {
 	for i, l := range in.rec.Losses {
 		if l.File == name {
-			in.rec.Losses[i].Restart, in.urgent = false, true
+			in.rec.Losses[i].Restart = false
+			in.urgent = true
 		}
 	}
 }

@@ -174,7 +174,8 @@ func (in *Inventory) Revert() (done bool) {
 			own, err := os.ReadFile(in.path(name))
 			if spare, spareErr := os.ReadFile(in.path(SpareDir + "/" + name)); err == nil && spareErr == nil &&
 				!bytes.Equal(own, spare) {
-				names, content = append(names, name), spare
+				names = append(names, name)
+				content = spare
 			}
 		}
 	}

@@ -111,7 +111,8 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 }
 
 func validateWrites(b *bbolt.Bucket, writes []write) error {
-	seen, added := map[string]bool{}, map[string]int{}
+	seen := map[string]bool{}
+	added := map[string]int{}
 	for _, w := range writes {
 		key := w.Collection + keyDoc + w.ID
 		if w.ID == "" || len(key) > idBytesMax || len(w.Sealed) > docBytesMax || seen[key] {

@@ -25,7 +25,8 @@ func (co *Collection[T]) Since(change uint64) (diff Difference[T], err error) {
 	var found []stored
 	err = co.store.Ledger.View(func(b *bbolt.Bucket) error {
 		t, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
-		diff.Change, diff.Full = t.Changes, change < t.Floor || change > t.Changes
+		diff.Change = t.Changes
+		diff.Full = change < t.Floor || change > t.Changes
 		if diff.Full {
 			change = 0
 		}

@@ -365,7 +365,8 @@ func (f *feeder) missingEvents(ctx context.Context, b *event.Batch) (*event.Batc
 			if err != nil {
 				return nil, fmt.Errorf("ask the store what it has: %w", err)
 			}
-			f.present, f.lookedUp = held, [2]uint64{e.Sequence, last}
+			f.present = held
+			f.lookedUp = [2]uint64{e.Sequence, last}
 		}
 		for len(f.present) > 0 && f.present[0] < e.Sequence {
 			f.present = f.present[1:]

@@ -207,7 +207,8 @@ func (r *runner) formBatch(s *stream) {
 		}
 		n++
 	}
-	records, jobs := r.records, map[*Job]uint64{}
+	records := r.records
+	jobs := map[*Job]uint64{}
 	for _, it := range s.waiting[:n] {
 		records = append(records, it.Record.Record)
 		if it.job != nil {

@@ -292,7 +292,8 @@ func (s *Spool) startLocked() error {
 		return errors.Join(fmt.Errorf("start spool segment: %w", err), f.Close())
 	}
 	s.number++
-	s.file, s.segments[s.number] = f, &segment{}
+	s.file = f
+	s.segments[s.number] = &segment{}
 	return nil
 }
 

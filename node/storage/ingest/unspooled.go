@@ -68,7 +68,8 @@ func parseUnspooled(b []byte) (list []unspooledBatch, writes uint64, ok bool) {
 	if len(b) < 14 || binary.BigEndian.Uint32(b) != checksum(b[4:]) {
 		return nil, 0, false
 	}
-	writes, b = binary.BigEndian.Uint64(b[4:]), b[12:]
+	writes = binary.BigEndian.Uint64(b[4:])
+	b = b[12:]
 	n := int(binary.BigEndian.Uint16(b))
 	b = b[2:]
 	if n*unspooledEntryBytes > len(b) {
@@ -132,7 +133,8 @@ func (s *Spool) recordUnspooled(batches []*batch) error {
 		}
 		for i := len(list) - 1; i >= 0; i-- {
 			if last := &list[i]; last.class == e.class && last.process == e.process {
-				last.number, last.records = e.number, last.records+e.records
+				last.number = e.number
+				last.records = last.records + e.records
 				break
 			}
 		}

@@ -87,7 +87,8 @@ func splitRecords(file []byte) (bodies [][]byte, end, damaged int) {
 			at++
 			continue
 		}
-		bodies, damaged = append(bodies, body[:size]), damaged+at-end
+		bodies = append(bodies, body[:size])
+		damaged = damaged + at - end
 		at += recordHeaderBytes + int(size)
 		end = at
 	}

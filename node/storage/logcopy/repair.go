@@ -49,7 +49,8 @@ func (s *Service) uncopied(files fileSizes) (names []string) {
 			return (p.up || time.Since(p.lastSeen) < peerDownGracePeriod) && (p.files[name] >= files[name] || !p.tried)
 		})
 		if !held && files[name] > 0 && !s.isExpired(name) && !s.isPendingLocked(name) {
-			names, s.backlog = append(names, name), s.backlog+files[name]
+			names = append(names, name)
+			s.backlog = s.backlog + files[name]
 		}
 	}
 	return names
@@ -100,7 +101,8 @@ func (s *Service) isRedundant(p *peer, name string, peerSize, ownSize int64) boo
 // expireOrphans removes the expired files of removed nodes, and recounts the bytes and owners on this disk. Other
 // owners expire their files themselves, by their own retention.
 func (s *Service) expireOrphans() {
-	peers, owners := s.cfg.Peers(), map[string]bool{}
+	peers := s.cfg.Peers()
+	owners := map[string]bool{}
 	var bytes int64
 	for owner, f := range s.foldersOnDisk() {
 		files, err := f.list()

@@ -22,7 +22,8 @@ type Status struct {
 
 // Status returns the current status.
 func (s *Service) Status() Status {
-	taken, missing := s.acceptedLogs(), s.Missing()
+	taken := s.acceptedLogs()
+	missing := s.Missing()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st := Status{

@@ -106,7 +106,8 @@ func (w *writer) settle() error {
 		return nil
 	}
 	at := w.at
-	w.at, w.settled = wal.Position{}, time.Now()
+	w.at = wal.Position{}
+	w.settled = time.Now()
 	return w.source.Settle(at, 0, 0)
 }
 
@@ -202,7 +203,8 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 		s.mu.Unlock()
 		return false
 	}
-	t, finished := *s.pending[0], len(s.pending) > 1
+	t := *s.pending[0]
+	finished := len(s.pending) > 1
 	s.mu.Unlock()
 	err := s.send(ctx, t.name, t.size)
 	if deleted := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF); err != nil && (!deleted || !finished) {

@@ -36,7 +36,8 @@ func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 			var item [2][]byte
 			item, err = readExported(in)
 			if err == nil {
-				page, size = append(page, item), size+len(item[0])+len(item[1])
+				page = append(page, item)
+				size = size + len(item[0]) + len(item[1])
 			}
 		}
 		if len(page) == 0 {

@@ -167,7 +167,8 @@ func (s *Store) evict(v *evictor, now time.Time) error {
 		left, n := have, 0
 		for i := 0; i < len(list) && (!left.within(limit, 6) || n > 0 && list[i].at == list[n-1].at); i++ {
 			if s.priorityOf(v, &list[i]) < spared {
-				left, n = left.minus(list[i].usage), i+1
+				left = left.minus(list[i].usage)
+				n = i + 1
 			}
 		}
 		// Spared items must be rewritten, which pays off only if an eighth of the limit is freed.
@@ -209,11 +210,13 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 				if !old.live() || old.at() != c.at {
 					continue
 				}
-				e, next := s.decodeRow(c.key, old), t.nextChangeNumber(now)
+				e := s.decodeRow(c.key, old)
+				next := t.nextChangeNumber(now)
 				if e.isTombstone() { // unreadable; must not be replicated as a tombstone
 					continue
 				}
-				e.at, e.unchanged = at+int64(i), true
+				e.at = at + int64(i)
+				e.unchanged = true
 				if err := errors.Join(s.replace(t, e.itemKey, c.key, old, s.encodeRow(e, c.key, next, now)),
 					t.log.SetSequence(next)); err != nil {
 					return nil, err

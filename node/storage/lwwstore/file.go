@@ -364,7 +364,8 @@ func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r ro
 			for k, r := c.Seek(from); k != nil && bytes.HasPrefix(k, prefix); k, r = c.Next() {
 				rows++
 				if rows > pageRows {
-					from, more = bytes.Clone(k), true
+					from = bytes.Clone(k)
+					more = true
 					return
 				}
 				visitRow(t, k, r)

@@ -72,7 +72,8 @@ func (s *Store) verify(ctx context.Context, from identity.Site, chains [][]byte,
 	var accepted []entry
 	for i, e := range list {
 		if !items[i].Refused {
-			e.proof, e.signedAt = items[i].Proof, max(e.at, e.signedAt)
+			e.proof = items[i].Proof
+			e.signedAt = max(e.at, e.signedAt)
 			accepted = append(accepted, e)
 		}
 	}

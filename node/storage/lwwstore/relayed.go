@@ -69,7 +69,8 @@ func (s *Store) newRelayInfo(t tables, e entry, k []byte, r row) (n relayInfo, f
 	if e.origin == s.cfg.Site {
 		return nil, true
 	}
-	child, quota := s.childOf(e.origin), int64(countyQuotaBytes)
+	child := s.childOf(e.origin)
+	quota := int64(countyQuotaBytes)
 	if digits := len(child.Prefix()); digits <= 2 {
 		quota = provinceQuotaBytes
 	} else if digits < countyDigits {

@@ -145,7 +145,8 @@ func (s *Store) FindMissing(
 	}
 	span.First, span.Next = math.MaxUint64, 0
 	for n := range missing {
-		span.First, span.Next = min(span.First, n), max(span.Next, n+1)
+		span.First = min(span.First, n)
+		span.Next = max(span.Next, n+1)
 	}
 	return found(span, missing)
 }

@@ -210,7 +210,8 @@ func (p *process) runOnce(ctx context.Context) error {
 		select {
 		case <-ready:
 			p.mu.Lock()
-			p.pid, p.lowPriority = cmd.Process.Pid, false
+			p.pid = cmd.Process.Pid
+			p.lowPriority = false
 			p.mu.Unlock()
 			p.setUp(true, "")
 			p.log.Info("the event store's engine answers", "pid", cmd.Process.Pid)

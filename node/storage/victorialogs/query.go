@@ -185,7 +185,8 @@ func (s *Store) Histogram(ctx context.Context, c event.Class, q Query, step, off
 
 // Count returns the number of rows that match q.
 func (s *Store) Count(ctx context.Context, c event.Class, q Query) (n uint64, err error) {
-	q.Query, q.Limit = q.Query+"\n| count() n", 0
+	q.Query = q.Query + "\n| count() n"
+	q.Limit = 0
 	err = s.Query(ctx, c, q, func(r Row) error {
 		n, err = strconv.ParseUint(r.Get("n"), 10, 64)
 		return err

@@ -117,7 +117,8 @@ func (r *rowEncoder) add(e *event.Event) {
 	stream := len(b)
 	b = streamTags(b, partKnown, e.Kind, r.node)
 	size := len(b) - stream
-	b[stream-2], b[stream-1] = byte(size)|0x80, byte(size>>7)
+	b[stream-2] = byte(size) | 0x80
+	b[stream-1] = byte(size >> 7)
 	at, replaced := r.timeOf(e)
 	b = binary.BigEndian.AppendUint64(b, uint64(at))
 	count := len(b)

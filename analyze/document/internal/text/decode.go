@@ -72,11 +72,13 @@ func Convert(raw []byte) (text []byte, name string, bad int) {
 	order, wide := utf16Order(raw)
 	switch valid := utf8.Valid(raw); {
 	case wide:
-		name, from = "UTF-16", unicode.UTF16(order, unicode.UseBOM)
+		name = "UTF-16"
+		from = unicode.UTF16(order, unicode.UseBOM)
 	case valid && !isGBKValidAsUTF8(raw):
 		return bytes.TrimLeft(raw, byteOrderMark), "UTF-8", 0
 	case declaresLatin.Match(raw[:min(len(raw), sampleBytes)]):
-		name, from = "Windows-1252", charmap.Windows1252
+		name = "Windows-1252"
+		from = charmap.Windows1252
 	case !valid && isDamagedUTF8(bytes.TrimPrefix(raw, []byte(byteOrderMark))):
 		name, from = "UTF-8", unicode.UTF8
 	default:

@@ -170,7 +170,8 @@ func (w *writer) csv(rows [][]string) string {
 	} else if w.chance(4, "semicolons") {
 		separator = ";"
 	}
-	quoteAll, width := w.chance(4, "all quoted"), 0
+	quoteAll := w.chance(4, "all quoted")
+	width := 0
 	if w.chance(2, "rows of one width") {
 		width = len(slices.MaxFunc(rows, func(a, b []string) int { return len(a) - len(b) })) + w.IntN(2)
 	}

@@ -138,7 +138,8 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, more bool, err er
 		if n != ^not {
 			return nil, false, ErrFormat
 		}
-		in.stored, in.state = int(n), inStored
+		in.stored = int(n)
+		in.state = inStored
 	case inStored:
 		return in.copyStored(b, sink)
 	case atCounts:

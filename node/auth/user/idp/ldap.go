@@ -120,7 +120,8 @@ func (l *LDAP) find(conn *ldap.Conn, name string) (*ldap.Entry, error) {
 // sameName compares names in the same way as account names are compared. Unicode case folding would be too lax: it
 // equates ſ with s.
 func sameName(a, b string) bool {
-	a, b = strings.ToLower(a), strings.ToLower(b)
+	a = strings.ToLower(a)
+	b = strings.ToLower(b)
 	return a == b
 }
 

@@ -65,7 +65,8 @@ func (c *Claim) Digest() gmcrypto.Fingerprint {
 
 // Sign signs a claim with a person's key, and has their site countersign it.
 func Sign(c Claim, key *gmcrypto.PrivateKey, site assertion.Signer) (s *Signature, err error) {
-	c.Key, c.At = key.Public().Bytes(), c.At.UTC()
+	c.Key = key.Public().Bytes()
+	c.At = c.At.UTC()
 	s, digest := &Signature{Claim: c, Chain: site.Chain()}, c.Digest()
 	s.Own, err = key.Sign(personLabel, digest[:])
 	if err != nil {

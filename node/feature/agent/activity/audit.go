@@ -57,7 +57,8 @@ func (s *auditSource) Lost() uint64 { return s.lost.Load() }
 func (s *auditSource) Run(ctx context.Context, handle func(Activity)) error {
 	defer s.socket.Close()
 	defer context.AfterFunc(ctx, func() { _ = s.socket.Close() })()
-	message, pending := make([]byte, 16<<10), pendingCalls{}
+	message := make([]byte, 16<<10)
+	pending := pendingCalls{}
 	for {
 		n, err := s.socket.Read(message)
 		switch {

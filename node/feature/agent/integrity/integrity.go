@@ -89,7 +89,8 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 				index.Left++
 				return nil
 			}
-			freeSlots, patternFiles = freeSlots-1, patternFiles+1
+			freeSlots = freeSlots - 1
+			patternFiles = patternFiles + 1
 		}
 		current, exists := inspectFile(path, previous, now)
 		if !exists {

@@ -45,7 +45,8 @@ func (p *processes) program(path string, owners map[string]string) Program {
 // scanProcesses walks /proc, and groups the processes by executable. Entries that cannot be read have exited, or are
 // kernel threads.
 func (c *Collector) scanProcesses() map[string]*processes {
-	sockets, all := c.listeningSockets(), map[string]*processes{}
+	sockets := c.listeningSockets()
+	all := map[string]*processes{}
 	root, _ := os.Stat(c.Root)
 	dirs, _ := filepath.Glob(filepath.Join(c.Proc, "[0-9]*"))
 	for _, dir := range dirs {
@@ -110,7 +111,8 @@ func (c *Collector) listeningSockets() map[string]Port {
 			if len(f) < 10 || string(f[3]) != state {
 				return
 			}
-			at, transport := socketAddress(string(f[1])), table[:3]
+			at := socketAddress(string(f[1]))
+			transport := table[:3]
 			if at.IsValid() && !at.Addr().IsLoopback() && (transport == "tcp" || at.Port() < ephemeralFirst) {
 				sockets["socket:["+string(f[9])+"]"] = Port{at.Port(), transport}
 			}

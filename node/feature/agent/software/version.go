@@ -35,13 +35,15 @@ func cutRun(s *string, class func(byte) bool) (run string) {
 	for n < len(*s) && class((*s)[n]) {
 		n++
 	}
-	run, *s = (*s)[:n], (*s)[n:]
+	run = (*s)[:n]
+	*s = (*s)[n:]
 	return run
 }
 
 // compareNumbers compares decimal numbers of any length.
 func compareNumbers(a, b string) int {
-	a, b = strings.TrimLeft(a, "0"), strings.TrimLeft(b, "0")
+	a = strings.TrimLeft(a, "0")
+	b = strings.TrimLeft(b, "0")
 	return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))
 }
 
@@ -60,7 +62,8 @@ func compareDeb(a, b string) int {
 	}
 	other := func(c byte) bool { return !isDigit(c) }
 	for a != "" || b != "" {
-		x, y := cutRun(&a, other), cutRun(&b, other)
+		x := cutRun(&a, other)
+		y := cutRun(&b, other)
 		for i := range max(len(x), len(y)) {
 			if c := cmp.Compare(weight(x, i), weight(y, i)); c != 0 {
 				return c

@@ -162,7 +162,8 @@ func (s *Spool) RemoveOldest() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	first := s.segments[0]
-	s.segments, s.size = s.segments[1:], s.size-first.size
+	s.segments = s.segments[1:]
+	s.size = s.size - first.size
 	return os.RemoveAll(s.path(first))
 }
 

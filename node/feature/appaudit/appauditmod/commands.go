@@ -161,7 +161,8 @@ func businessShowCommand() command.Command {
     fengsui business show benefits` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			site, days := f.String("site", "", ""), f.Int("days", 7, "")
+			site := f.String("site", "", "")
+			days := f.Int("days", 7, "")
 			c, err := f.ParseAndDial(args, 1, 1, "a system")
 			if err != nil {
 				return err

@@ -20,22 +20,26 @@ const (
 // splitSessions groups the actions of one actor into sessions. It uses the system's own session ID or, where an event
 // has none, the address, logins and pauses.
 func splitSessions(actions []action) (sessions [][]action) {
-	byID, byAddress := map[string]int{}, map[netip.Addr]int{}
+	byID := map[string]int{}
+	byAddress := map[netip.Addr]int{}
 	for _, d := range actions {
 		i, known := byID[d.Session]
 		if at, seen := byAddress[d.Address]; !known && seen {
 			last := &sessions[at][len(sessions[at])-1]
 			startsNew := d.Verb == business.Login && last.Verb != business.Login || last.Verb == business.Logout ||
 				d.At.Sub(last.At) > sessionIdleTimeout
-			i, known = at, !startsNew && (d.Session == "" || last.Session == "")
+			i = at
+			known = !startsNew && (d.Session == "" || last.Session == "")
 			if known {
 				d.Session = cmp.Or(d.Session, last.Session)
 			}
 		}
 		if !known {
-			i, sessions = len(sessions), append(sessions, nil)
+			i = len(sessions)
+			sessions = append(sessions, nil)
 		}
-		sessions[i], byAddress[d.Address] = append(sessions[i], d), i
+		sessions[i] = append(sessions[i], d)
+		byAddress[d.Address] = i
 		if d.Session != "" {
 			byID[d.Session] = i
 		}
@@ -60,7 +64,8 @@ func sessionRank(actions []action) int64 {
 }
 
 func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Session {
-	first, last := actions[0], actions[len(actions)-1]
+	first := actions[0]
+	last := actions[len(actions)-1]
 	s := &Session{
 		ID:       shortID(last.Session),
 		Account:  first.Account,

@@ -90,7 +90,8 @@ func (p *player) filesIn(root string) (files []string, err error) {
 func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) error {
 	var records, acts, undated int
 	var names []string
-	began, order := time.Now().UnixNano(), sorter{sink: sink}
+	began := time.Now().UnixNano()
+	order := sorter{sink: sink}
 	emit := func(e *event.Event) {
 		if e.Class != event.ClassLog {
 			sink(e)
@@ -118,7 +119,8 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 		err = behavior.PlayAsNode(ctx, path, engine.Tap(emit))
 	}
 	if errors.As(err, new(*sigma.DamageError)) {
-		p.notes, err = append(p.notes, err), nil
+		p.notes = append(p.notes, err)
+		err = nil
 	}
 	if err != nil {
 		return err
@@ -260,7 +262,8 @@ func (s *sorter) detectOrder() {
 	for i := 1; i < len(s.buffered); i++ {
 		back += cmp.Compare(s.buffered[i-1].Time, s.buffered[i].Time)
 	}
-	s.orderKnown, s.mustSort = true, s.mustSort || back > 0
+	s.orderKnown = true
+	s.mustSort = s.mustSort || back > 0
 }
 
 func (s *sorter) flush() {

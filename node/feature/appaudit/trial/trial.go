@@ -94,7 +94,8 @@ func Learn(ctx context.Context, name string, paths []string, columns Columns) (p
 	if err != nil {
 		return p, err
 	}
-	p.Polls, p.Notes = l.Polls(), in.notes
+	p.Polls = l.Polls()
+	p.Notes = in.notes
 	p.Text, err = l.Propose(name)
 	if l.Acts == 0 {
 		err = in.explainNothingUnderstood(err)

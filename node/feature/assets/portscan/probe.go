@@ -75,7 +75,8 @@ func (p *Prober) Probe(ctx context.Context, v Target) (asset.Sighting, error) {
 		if err != nil {
 			return s, err
 		}
-		g.service.Port, g.service.Transport = port, "tcp"
+		g.service.Port = port
+		g.service.Transport = "tcp"
 		s.Services = append(s.Services, g.service)
 		s.OS = cmp.Or(s.OS, g.system)
 		s.Names = append(s.Names, g.names...)

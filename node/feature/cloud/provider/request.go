@@ -69,7 +69,8 @@ func (c *client) do(ctx context.Context, action, member string, sign func() (*ht
 		if !ok || !throttle.Temporary(failed.status, failed.code) {
 			return answer, err
 		}
-		throttled, pause = err, max(retry.Next(), failed.retryAfter)
+		throttled = err
+		pause = max(retry.Next(), failed.retryAfter)
 	}
 	return value{}, fmt.Errorf("%w (tried %d times)", throttled, triesMax)
 }

@@ -84,7 +84,8 @@ func dataSearchCommand() command.Command {
 				if err == nil {
 					err = ScanDataSource(ctx, c, f.Args[0])
 				}
-				progress, began := f.Env.Progress(), time.Now()
+				progress := f.Env.Progress()
+				began := time.Now()
 				defer progress.Done()
 				for err == nil {
 					var p datasec.Posture
@@ -351,7 +352,8 @@ func dataFindCommand() command.Command {
 
     fengsui data find ./to-publish`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
-			f, scheme := command.NewFlags(e), dataclass.Builtin()
+			f := command.NewFlags(e)
+			scheme := dataclass.Builtin()
 			f.Func("classes", "file with more classes", func(name string) error {
 				text, err := command.ReadText(e, name, 1<<20)
 				if err == nil {

@@ -142,7 +142,8 @@ func (s *Share) list(dir string, limit int) (list []fs.DirEntry, err error) {
 		if err != nil && !errors.Is(err, io.EOF) {
 			return list, err
 		}
-		list, ok = append(list, more...), len(more) > 0
+		list = append(list, more...)
+		ok = len(more) > 0
 	}
 	return list, nil
 }

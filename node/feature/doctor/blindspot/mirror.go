@@ -40,7 +40,8 @@ func OfReplay(faults []pipeline.Fault, d api.Detection) (list []api.BlindSpot) {
 
 func spotForFault(f pipeline.Fault) api.BlindSpot {
 	s := api.BlindSpot{ID: string(f.Kind), Severity: api.SeverityNote, Count: f.Count, Of: max(f.Of, f.Count)}
-	unit, setting := wordingf("个 TCP 会话", "TCP sessions"), ""
+	unit := wordingf("个 TCP 会话", "TCP sessions")
+	setting := ""
 	switch f.Kind {
 	case pipeline.FaultBadChecksum:
 		s.Title = wordingf("校验和错误", "Wrong checksums")

@@ -88,7 +88,8 @@ func areasOf(region string) []string {
 // Evaluate computes the coverage of the site at the root of tree, from the vitals of the nodes that answered and the
 // areas assigned to each probe.
 func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]string) ProbeCoverage {
-	own, probes := regionOf(tree.Site), map[string]ProbeState{}
+	own := regionOf(tree.Site)
+	probes := map[string]ProbeState{}
 	for id := range assigned { // replaced below if the probe still exists
 		p := ProbeState{ID: id, Name: id, Region: regionOf(id), State: Offline}
 		if node, source, local := strings.Cut(id, "/"); local {

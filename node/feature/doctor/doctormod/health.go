@@ -16,7 +16,8 @@ import (
 
 // nodeHealth returns this node's part of the health report that the site sends to its parent.
 func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
-	d, in := m.detection.Status(), m.Intake.Stats()
+	d := m.detection.Status()
+	in := m.Intake.Stats()
 	h := &wire.SiteHealth{
 		Waiting:     in.Spooled + m.storage.OldSpool.Waiting(),
 		Rules:       uint32(d.Signatures + d.Sigma + d.Scenarios),

@@ -78,7 +78,8 @@ func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, 
 		{ID: "parent", Title: wordingf("上报", "Parent site")},
 	}
 	for i := range stages {
-		stages[i].State, stages[i].Detail = api.StageSkipped, skipped
+		stages[i].State = api.StageSkipped
+		stages[i].Detail = skipped
 	}
 	var record *journal.Record
 	runStage(&stages[0], func() (o outcome) {

@@ -30,7 +30,8 @@ func Enter() {
 func verifyConfinement() error {
 	socket, errSocket := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)
 	root, errOpen := unix.Open("/", unix.O_RDONLY, 0)
-	_, _ = unix.Close(socket), unix.Close(root)
+	_ = unix.Close(socket)
+	_ = unix.Close(root)
 	// A client's socket belongs to the node's network namespace, and connect could redirect it to another host.
 	if errConnect := unix.Connect(-1,
 		&unix.SockaddrInet4{}); errSocket == nil || errOpen == nil || errors.Is(errConnect, unix.EBADF) {

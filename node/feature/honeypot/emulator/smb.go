@@ -89,9 +89,11 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	// the hashes are not recorded, because they could be cracked
 	if message := request[at:]; bytes.HasPrefix(message, []byte(ntlmSignature+"\x03")) {
 		s.record(Login, ntlmField(message, 28)+`\`+ntlmField(message, 36)+" at "+ntlmField(message, 44), "guest")
-		flags, wrapped = guest, der(0xa0, der(0x0a, []byte{accepted}))
+		flags = guest
+		wrapped = der(0xa0, der(0x0a, []byte{accepted}))
 	} else {
-		status, token = statusMore, ntlmChallenge(s.Host)
+		status = statusMore
+		token = ntlmChallenge(s.Host)
 		wrapped = slices.Concat(der(0xa0, der(0x0a, []byte{incomplete})), der(0xa1, []byte(oidNTLM)),
 			der(0xa2, der(0x04, token)))
 	}

@@ -41,7 +41,8 @@ func honeypotSetCommand() command.Command {
 					"ignore":  &d.Ignore,
 					"off":     &d.Off,
 				})
-				d.ID, d.State = f.Args[0], (honeypot.State{})
+				d.ID = f.Args[0]
+				d.State = (honeypot.State{})
 				if d.Service == "" || d.Listen == "" {
 					return command.Usagef("a new decoy wants --service and --listen")
 				}

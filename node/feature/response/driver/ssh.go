@@ -66,7 +66,8 @@ func (t sshTransport) send(ctx context.Context, s Step) (string, error) {
 	}
 	defer func() { _ = session.Close() }()
 	var out, stderr limitedBuffer
-	session.Stdout, session.Stderr = &out, &stderr
+	session.Stdout = &out
+	session.Stderr = &stderr
 	if s.Body != "" {
 		session.Stdin = strings.NewReader(s.Body + "\n")
 	}

@@ -24,7 +24,8 @@ var (
 
 // withJob returns a copy of v that also has the job's values.
 func (v Values) withJob(j Job, lease time.Duration) Values {
-	left, family := max(time.Until(j.Until), 0)+time.Second, "6"
+	left := max(time.Until(j.Until), 0) + time.Second
+	family := "6"
 	if lease > 0 {
 		left = min(left, lease)
 	}

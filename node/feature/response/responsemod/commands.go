@@ -178,7 +178,8 @@ func actCommand(act, summary string) command.Command {
 				if r.Reason == "" && !r.Dry {
 					return command.Usagef("say why, with --reason")
 				}
-				r.Target, r.Reason = f.Args[0], cmp.Or(r.Reason, "试运行")
+				r.Target = f.Args[0]
+				r.Reason = cmp.Or(r.Reason, "试运行")
 				if err := confirmAct(f, r); err != nil {
 					return err
 				}

@@ -93,7 +93,8 @@ func registerRoutes(s *api.Router, engine casesmod.CasesPort, svc *response.Serv
 		Summary: "Give one device a dry order",
 	},
 		func(ctx context.Context, who cases.Caller, in *trialInput) ([]*response.Order, error) {
-			in.Body.Dry, in.Body.Devices = true, []string{in.ID}
+			in.Body.Dry = true
+			in.Body.Devices = []string{in.ID}
 			return svc.Submit(ctx, who, in.Body)
 		})
 	handleAsMember(s, engine, tag, api.Operation{

@@ -72,7 +72,8 @@ func Search(
 			span := store.Retention(class) + week
 			oldest := before.Add(-span)
 			if len(claims) > MaxFilterValues || len(q.Query) > filterBytesMax {
-				q.Query, span = p.Field.String()+":*", week
+				q.Query = p.Field.String() + ":*"
+				span = week
 			}
 			for ; q.Query != "" && q.End.After(oldest); q.End = q.Start {
 				q.Start = q.End.Add(-span)

@@ -138,7 +138,8 @@ func (te Text) Lesson(l sharing.LessonEntry) (out string) {
 		{"advice", l.Advice},
 	} {
 		for line := range strings.SplitSeq(cmp.Or(field[1], "-"), "\n") {
-			out, field[0] = out+te.pair(9, field[0], line), ""
+			out = out + te.pair(9, field[0], line)
+			field[0] = ""
 		}
 	}
 	return out

@@ -356,7 +356,8 @@ func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bo
 			d.Origin = list[0].Origin
 			d.Lesson = list[0].Item.Lesson
 		default:
-			action, d.Indicator = "adopted", v.mergeReports(list, 1)
+			action = "adopted"
+			d.Indicator = v.mergeReports(list, 1)
 			d.Indicator.Confidence = max(d.Indicator.Confidence, claim.High)
 			d.Indicator.Seen = v.now
 			if reason := v.guard(d.Indicator); reason != "" {

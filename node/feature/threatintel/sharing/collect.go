@@ -95,7 +95,8 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			for _, r := range records {
 				in.addRecord(r.origin, r.body)
 			}
-			mark.Position, mark.Refused = next, in.refused
+			mark.Position = next
+			mark.Refused = in.refused
 			in.raiseForgeryAlerts() // before the commit: a duplicate alert is better than a lost one
 			if err := l.commit(ctx, "reports from below",
 				"collected", append(in.changes(), l.bookmarks.Put(&mark))); err != nil {
@@ -215,7 +216,8 @@ func (in *intake) reserveSlot(origin identity.Site) bool {
 }
 
 func (in *intake) countUsage() {
-	in.used, in.dead = map[quotaKey]int{}, map[quotaKey][]*report{}
+	in.used = map[quotaKey]int{}
+	in.dead = map[quotaKey][]*report{}
 	for _, r := range in.stored {
 		if !in.k.has(r.Item.ID) {
 			continue

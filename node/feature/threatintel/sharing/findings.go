@@ -97,7 +97,8 @@ func (e *outboxEdit) addFinding(o outgoing) {
 	case live && o.Since.Sub(was.Last) < refreshInterval, old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
 		return
 	case live:
-		o.Since, o.Item.Evidence.First = old.Since, was.First
+		o.Since = old.Since
+		o.Item.Evidence.First = was.First
 	case e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] >= findingsMax:
 		e.s.Unshared.Add(1)
 		return
@@ -150,7 +151,8 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 	}
 	return l.advanceBookmark(ctx, "findings", func(from uint64, outbox func() (*outboxEdit, error)) (uint64, error) {
 		var editErr error
-		guard, limit := l.cfg.Intel.Guards(), uint64(0)
+		guard := l.cfg.Intel.Guards()
+		limit := uint64(0)
 		if from == 0 { // a site that has just been upgraded does not read its whole history
 			limit = rereadMax
 		}
@@ -254,7 +256,8 @@ func (s *Service) Confirm(ctx context.Context, id triage.ID) (string, error) {
 	if !o.Item.isLive(time.Now()) {
 		return "", docstore.Invalidf("the attacker was last seen more than 30 days ago")
 	}
-	o.Since, o.Person = time.Now().UTC(), true
+	o.Since = time.Now().UTC()
+	o.Person = true
 	return o.Item.key(), docstore.Retry(func() error {
 		e, err := s.beginEdit()
 		if err == nil {

@@ -133,7 +133,8 @@ func (it *item) check(k kind, origin identity.Site) (err error) {
 		it.rewriteTexts(strings.Clone)
 		err = it.checkIndicator()
 	case k == lessons && it.Lesson != nil:
-		it.Indicator, it.Evidence = nil, threatintel.Evidence{}
+		it.Indicator = nil
+		it.Evidence = threatintel.Evidence{}
 		it.rewriteTexts(strings.Clone)
 		if !strings.HasPrefix(it.Lesson.Case, origin.String()+"-") || len(it.Lesson.Case) > 100 {
 			err = fmt.Errorf("%.100q is no incident of %s", it.Lesson.Case, origin)

@@ -78,7 +78,8 @@ func (e *outboxEdit) set(old *outgoing, o outgoing) {
 // put masks an item and stores it as the next version, unless nothing has changed.
 func (e *outboxEdit) put(k kind, o outgoing) error {
 	old := e.get(k.id(o.Item.key()))
-	o.Item.ID, o.Item.Version = old.ID, max(old.Item.Version, 1)
+	o.Item.ID = old.ID
+	o.Item.Version = max(old.Item.Version, 1)
 	if c := o.Item.Indicator; c != nil && c.Kind == threat.URL && e.s.cfg.Mask(c.Value) != c.Value {
 		return docstore.Invalidf("the URL holds personal data or a secret, and stays at this site")
 	}
@@ -144,7 +145,8 @@ func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unread []stri
 	}
 	guard := e.s.cfg.Intel.Guards()
 	for id, o := range e.stored {
-		c, basis := o.Item.Indicator, o.Item.Evidence.Basis
+		c := o.Item.Indicator
+		basis := o.Item.Evidence.Basis
 		switch {
 		case c == nil || !o.Item.isLive(e.now) || wanted[c.Key()]:
 		case basis == BasisImport && slices.Contains(unread, o.Item.Evidence.Source):

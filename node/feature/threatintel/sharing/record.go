@@ -90,7 +90,8 @@ func unpack(origin identity.Site, trust journal.Verifier, record []byte) ([]json
 	if len(e.Chain) > wire.ChainCertsMax || len(s.Items) > recordItemsMax {
 		return nil, fmt.Errorf("it has %d certificates and %d items", len(e.Chain), len(s.Items))
 	}
-	chain, at := make([]*identity.Certificate, len(e.Chain)), s.At
+	chain := make([]*identity.Certificate, len(e.Chain))
+	at := s.At
 	for i, der := range e.Chain {
 		var err error
 		chain[i], err = identity.ParseDER(der)

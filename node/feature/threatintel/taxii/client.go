@@ -26,7 +26,8 @@ func Poll(
 		return "", errors.New("the URL is not that of a collection: want …/collections/ID/")
 	}
 	u.Path = strings.TrimSuffix(strings.TrimSuffix(u.Path, "/"), "/objects") + "/objects/"
-	query, requested := u.Query(), map[string]bool{}
+	query := u.Query()
+	requested := map[string]bool{}
 	for next := ""; ; {
 		query.Del("next")
 		if next != "" { // next is valid only with the filters that it was issued for

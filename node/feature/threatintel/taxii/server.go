@@ -170,7 +170,8 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 	ctx, cancel := context.WithTimeout(r.Context(), pageTimeout)
 	defer cancel()
 	var list []any
-	objectID, more := r.PathValue("object"), false
+	objectID := r.PathValue("object")
+	more := false
 	err = l.store.Objects(ctx, c.ID, f.after, func(o threat.Object, added time.Time) bool {
 		if objectID != "" && o.ID() != objectID || !f.matches(o) {
 			return true

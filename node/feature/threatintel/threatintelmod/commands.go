@@ -277,7 +277,8 @@ What sites below have reported is listed as a candidate, with its origin.
 					return command.Usagef("want a VALUE, or --file")
 				}
 				var all []threatintel.Finding
-				began, progress := time.Now(), f.Env.Progress()
+				began := time.Now()
+				progress := f.Env.Progress()
 				defer progress.Done()
 				for values := range slices.Chunk(f.Args, IntelValuesMax) {
 					progress.Count("values looked up", int64(len(all)), int64(len(f.Args)))

@@ -182,7 +182,8 @@ The result goes to --out and the report of what was lost to standard output; wit
 
 func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 	f := newIntelFlags(e)
-	to, out := f.String("to", "", ""), f.String("out", "", "")
+	to := f.String("to", "", "")
+	out := f.String("out", "", "")
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err
 	}

@@ -21,7 +21,8 @@ func SetSharingRules(ctx context.Context, c *api.Client, r sharing.SharingRules)
 
 // listAction returns the action that searches a list for the command's arguments.
 func listAction[T any](f *command.Flags, route string, states bool, text func(T) string) command.Action {
-	state, limit := new(string), f.Int("limit", 50, "")
+	state := new(string)
+	limit := f.Int("limit", 50, "")
 	if states {
 		f.StringVar(state, "state", "", "")
 	}
@@ -48,7 +49,8 @@ func postEach[T any](ctx context.Context, c *api.Client, f *command.Flags, route
 }
 
 func shareAction(f *command.Flags, withdraw bool, done string) command.Action {
-	source, group := f.String("source", "", ""), new(string)
+	source := f.String("source", "", "")
+	group := new(string)
 	if !withdraw {
 		f.StringVar(group, "alert", "", "")
 	}
@@ -161,9 +163,11 @@ no automatic response. --withhold names the findings that this site does not sha
 					case "sites":
 						rules.Sites, changed = *sites, true
 					case "trust":
-						rules.Trusted, changed = withoutNone(trusted), true
+						rules.Trusted = withoutNone(trusted)
+						changed = true
 					case "withhold":
-						rules.Withhold, changed = withoutNone(withheld), true
+						rules.Withhold = withoutNone(withheld)
+						changed = true
 					}
 				})
 				if err == nil && changed {

@@ -65,7 +65,8 @@ var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 type subject struct{ numbers, signatures []string }
 
 func (svc *Service) subjectOf(ctx context.Context, q Query) (s subject, err error) {
-	texts, found := []string{q.Text}, q.Package == ""
+	texts := []string{q.Text}
+	found := q.Package == ""
 	if q.Warning != "" {
 		v, err := svc.cfg.Cases.View(ctx, staffCaller, q.Warning)
 		if err != nil {
@@ -121,7 +122,8 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 		return out, err
 	}
 	var timelines []Timeline
-	began, affected := p.at.Add(-day), map[*assetState]bool{}
+	began := p.at.Add(-day)
+	affected := map[*assetState]bool{}
 	for h := range p.ranking.HostsWith(func(k *vulnmgmt.EnrichedDefinition) bool {
 		return containsAny(target.numbers, k.Number, k.Alias)
 	}) {
@@ -135,7 +137,8 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 		if timeline == (Timeline{}) {
 			continue
 		}
-		timelines, began = append(timelines, timeline), earlier(began, earlier(timeline.Vulnerable, timeline.Attacked))
+		timelines = append(timelines, timeline)
+		began = earlier(began, earlier(timeline.Vulnerable, timeline.Attacked))
 		if len(timelines) <= exposedMax {
 			e := Exposed{AssetRef: s.ref(), Timeline: timeline}
 			if w.EnrichedDefinition != nil {

@@ -88,7 +88,8 @@ func (svc *Service) getSnapshot(ctx context.Context, scope string) (*snapshot, e
 	}
 	p, err := svc.buildSnapshot(ctx, scope)
 	if err == nil && len(p.assets) >= cacheMinAssets {
-		p.cachedUntil, svc.last = time.Now().Add(cacheTTL), p
+		p.cachedUntil = time.Now().Add(cacheTTL)
+		svc.last = p
 	}
 	return p, err
 }
@@ -208,7 +209,8 @@ func (svc *Service) addAlerts(ctx context.Context, p *snapshot) error {
 	for i := range list.Groups {
 		g := &list.Groups[i]
 		from, to := g.Parties()
-		s, source := p.find(g.Origin, to), p.find(g.Origin, g.Source)
+		s := p.find(g.Origin, to)
+		source := p.find(g.Origin, g.Source)
 		if attacker := p.find(g.Origin, from); s == nil ||
 			attacker != nil && attacker == source && sourceIsCompromised(g) {
 			s = attacker
@@ -216,7 +218,8 @@ func (svc *Service) addAlerts(ctx context.Context, p *snapshot) error {
 		if s == nil || g.Stage == "" && !slices.Contains(attackDetectors, g.Detector) {
 			continue
 		}
-		s.alerts, s.marks = append(s.alerts, g), s.marks|risk.Attacked
+		s.alerts = append(s.alerts, g)
+		s.marks = s.marks | risk.Attacked
 		s.marks.Set(risk.Unanswered, g.State == triage.StateOpen && g.Level <= 2)
 		s.marks.Set(risk.Fallen, indicatesBreach(g, s == source) && g.State != triage.StateDone)
 	}

@@ -38,7 +38,8 @@ func (th threats) add(s *assetState, t Threat) {
 		th[t.Value] = new(t)
 	}
 	if known := th[t.Value]; known.last != s {
-		known.last, known.Assets = s, known.Assets+1
+		known.last = s
+		known.Assets = known.Assets + 1
 		if s.marks.Has(risk.Important) {
 			known.Important++
 		}

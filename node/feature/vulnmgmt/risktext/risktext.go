@@ -235,7 +235,8 @@ func (te Text) Exposure(e posture.Exposure) string {
 func (te Text) Entries(list []posture.Rated) string {
 	t := terminal.NewTable("id", "risk", "asset…", "vulnerability…", "treatment", "owner", "rated")
 	for _, r := range list {
-		e, rated := r.Entry, formatMinute(r.Entry.Changed)
+		e := r.Entry
+		rated := formatMinute(r.Entry.Changed)
 		if r.Stale {
 			rated += te.T(", due again")
 		}

@@ -148,7 +148,8 @@ func scanLosses(e command.Env, list []document.Loss, all bool) string {
 	var losses document.Losses
 	for _, l := range list {
 		if l.Why == document.NotRead && !all {
-			l.What, l.Example = "values", e.T("--all names their fields")
+			l.What = "values"
+			l.Example = e.T("--all names their fields")
 		}
 		losses.Merge([]document.Loss{l})
 	}
@@ -194,7 +195,8 @@ func printVulnerabilities(
 			e.Printf("%s", f.lines(e, all))
 		}
 	}
-	statuses, severities := map[string]int{}, map[string]int{}
+	statuses := map[string]int{}
+	severities := map[string]int{}
 	for _, f := range findings {
 		statuses[string(f.Status)]++
 	}
@@ -218,7 +220,8 @@ func printVulnerabilities(
 // compressReport returns a file gzipped for upload. The file is not parsed here, so that the node sees all of its
 // errors.
 func compressReport(r io.Reader) ([]byte, error) {
-	in, limit := bufio.NewReader(r), document.Foreign().Bytes
+	in := bufio.NewReader(r)
+	limit := document.Foreign().Bytes
 	var sent bytes.Buffer
 	var to io.Writer = &sent
 	z := gzip.NewWriter(&sent)

@@ -41,7 +41,8 @@ important, exposed or unregistered, or an input of the posture. --out FILE.pdf o
 			only := f.String("only", "", "")
 			out := f.String("out", "", "")
 			f.Alias("site", "scope")
-			limit, offset := f.Int("limit", 50, ""), f.Int("offset", 0, "")
+			limit := f.Int("limit", 50, "")
+			offset := f.Int("offset", 0, "")
 			return func(ctx context.Context, c *api.Client) error {
 				filter := posture.Filter{
 					Scope:  *scope,

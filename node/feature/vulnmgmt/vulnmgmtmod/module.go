@@ -82,7 +82,8 @@ func (m *Module) open(h *module.Host) error {
 		Directories: m.dispatch.Service.Directory.Views,
 		Found:       m.assets.Service,
 	}
-	docs, log := m.Documents(), m.Log.With("part", "risk")
+	docs := m.Documents()
+	log := m.Log.With("part", "risk")
 	vulns := vulnmgmt.New(vulnmgmt.Config{
 		Context:      assets,
 		Observations: m.Observations,

@@ -175,7 +175,8 @@ func (t *tab) serve(ctx context.Context) {
 func (t *tab) recordStep(s Step, body []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	s.URL, s.Error = webpage.Clip(s.URL), webpage.Clip(s.Error)
+	s.URL = webpage.Clip(s.URL)
+	s.Error = webpage.Clip(s.Error)
 	t.result.Trace = append(t.result.Trace, s)
 	if s.Type == "script" || s.Type == "other" && strings.Contains(s.URL, ".js") ||
 		bytes.HasPrefix(body, []byte("\x00asm")) {
@@ -267,7 +268,8 @@ func (t *tab) load(ctx context.Context) error {
 		return errors.New(webpage.Clip(went.ErrorText))
 	}
 	for end := time.After(loadingMax); ; {
-		served, loading := t.served.Load(), t.loading.Load()
+		served := t.served.Load()
+		loading := t.loading.Load()
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)

@@ -161,7 +161,8 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, front map[
 			guesses++
 		}
 		if a := known.findOrAddAttachment(at, address); a != nil && a.Tried.IsZero() && (!guess || a.Page == address) {
-			a.Name, a.Guess = documentExtension(r), guess
+			a.Name = documentExtension(r)
+			a.Guess = guess
 			if !own {
 				a.Unread = errElsewhere.Error()
 			}
@@ -269,13 +270,15 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 			now.Holds = a.Holds
 		}
 	case answer.Status/100 != 2:
-		now.Sum, err = nil, fetchError(answer.Err)
+		now.Sum = nil
+		err = fetchError(answer.Err)
 	case answer.Err == nil && bytes.Equal(a.Sum, sum[:]):
 	default:
 		now.Holds, err = c.readFile(ctx, a.Name, answer)
 		now.Sum, now.Unread = sum[:], ""
 		if answer.Err != nil || errors.Is(err, textextract.ErrNoTool) {
-			now.Sum, now.Holds = nil, cmp.Or(now.Holds, a.Holds)
+			now.Sum = nil
+			now.Holds = cmp.Or(now.Holds, a.Holds)
 		}
 	}
 	if err != nil {

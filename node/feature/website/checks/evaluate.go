@@ -30,9 +30,10 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	if a.Status/100 == 2 && !isPage(a) && !textextract.IsText(a.Body) && !textextract.IsMedia(a.Body) {
 		var file Attachment
 		c.readAttachment(ctx, &file, c.getFile(ctx, a.URL))
-		v.Signs, j.Partial = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool {
+		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool {
 			return s.Kind == webpage.Leak
-		}), file.Unread
+		})
+		j.Partial = file.Unread
 		if file.Holds != "" {
 			v.Signs = append(v.Signs, leakSign(a.URL, file.Holds))
 		}
@@ -42,7 +43,8 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 		if err != nil {
 			j.Partial = err.Error()
 		}
-		v.Signs, j.Trace = append(v.Signs, rendered.Signs...), rendered.Trace
+		v.Signs = append(v.Signs, rendered.Signs...)
+		j.Trace = rendered.Trace
 		if !v.Leaks() {
 			j.Screenshot = rendered.Screenshot
 		}

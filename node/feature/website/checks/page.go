@@ -105,7 +105,8 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 	}
 	load, err := browser.Open(ctx, c.Browser, c.Client)
 	v.parse(load.HTML, webpage.ParseRendered)
-	v.Screenshot, v.Trace = load.Screenshot, load.Trace
+	v.Screenshot = load.Screenshot
+	v.Trace = load.Trace
 	v.Page.Code, v.Page.Lines = append(v.Page.Code, load.Code...), append(v.Page.Lines, load.Dialogs...)
 	status := 0
 	for _, step := range load.Trace {

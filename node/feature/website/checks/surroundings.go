@@ -60,7 +60,8 @@ func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
 				s.Weight = min(s.Weight+1, webpage.Sure)
 				s.Why = s.Why + ", only for " + persona.who
 				s.WhyZH = s.WhyZH + "，仅对" + persona.whoZH + "显示"
-				v.Signs, v.Source = append(v.Signs, s), other.Source
+				v.Signs = append(v.Signs, s)
+				v.Source = other.Source
 			}
 		}
 	}
@@ -135,7 +136,8 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 	}
 	banners := map[string]Banner{}
 	for _, u := range sameHostURLs(p, webpage.Image, 4) {
-		file, was := get(u), known.Banners[u.RequestURI()]
+		file := get(u)
+		was := known.Banners[u.RequestURI()]
 		if sum := crc32.ChecksumIEEE(file); file != nil && sum != was.Sum {
 			// Editors upload under a new name; intruders overwrite.
 			if now := (Banner{sum, webpage.GridOf(file)}); was.Grid.Differs(now.Grid) < 50 {

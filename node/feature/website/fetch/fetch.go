@@ -274,7 +274,8 @@ func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar,
 	}
 	defer response.Body.Close()
 	defer startTimer(&a.Phases.Transfer)()
-	a.Status, a.Header = response.StatusCode, response.Header
+	a.Status = response.StatusCode
+	a.Header = response.Header
 	a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(maxBodyBytes)+1))
 	if len(a.Body) > maxBodyBytes {
 		return ErrTooLarge

@@ -138,7 +138,8 @@ func (sc *scan) addIf(found bool, w Vulnerability) {
 }
 
 func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
-	secure, h := home.URL.Scheme == "https", home.Header
+	secure := home.URL.Scheme == "https"
+	h := home.Header
 	sc.addIf(!secure, Vulnerability{"plain-http", "", "medium", "Pages travel without encryption", "未启用 HTTPS"})
 	sc.addIf(secure && h.Get("Strict-Transport-Security") == "", Vulnerability{
 		"hsts", "", "low", "Browsers are not told to insist on HTTPS", "未设置 HSTS",

@@ -54,7 +54,8 @@ func (h Hosts) answer(conn net.Conn) {
 	}
 	q := m.Questions[0]
 	addresses, known := h[strings.TrimSuffix(q.Name.String(), ".")]
-	m.Response, m.RecursionAvailable = true, true
+	m.Response = true
+	m.RecursionAvailable = true
 	if !known {
 		m.RCode = dnsmessage.RCodeNameError
 	}

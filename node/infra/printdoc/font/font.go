@@ -120,7 +120,8 @@ func (f *Face) Subset(chars []rune) []byte {
 	index := []byte{0, 1, 0, 0, 0, 7, 0, 64, 0, 2, 0, 48}
 	body := []byte{}
 	for _, tag := range slices.Sorted(maps.Keys(tables)) {
-		table, sum := padded(tables[tag]), uint32(0)
+		table := padded(tables[tag])
+		sum := uint32(0)
 		for word := range slices.Chunk(table, 4) {
 			sum += be.Uint32(word)
 		}

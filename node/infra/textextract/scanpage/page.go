@@ -215,7 +215,8 @@ func whiten(g *image.Gray) {
 	}
 	for top := 0; top < h; top += block {
 		for left := 0; left < w; left += block {
-			right, bottom := min(w, left+block), min(h, top+block)
+			right := min(w, left+block)
+			bottom := min(h, top+block)
 			var levels [256]int
 			for y := top; y < bottom; y++ {
 				for _, v := range g.Pix[y*w+left : y*w+right] {

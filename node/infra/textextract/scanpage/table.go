@@ -45,7 +45,8 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 	for i := range g.area {
 		if g.area[i] == 0 {
 			if found := g.floodFill(i); len(found) > 0 {
-				lines, cells = append(lines, found...), cells+1
+				lines = append(lines, found...)
+				cells = cells + 1
 			}
 		}
 	}
@@ -238,7 +239,8 @@ func (g grid) joinBands(c textLine, gap int) (text *image.Gray, place image.Rect
 		place = place.Union(b)
 	}
 	if c.middle > 0 {
-		place.Min.Y, place.Max.Y = c.middle-gap*3/4, c.middle+gap*3/4+1
+		place.Min.Y = c.middle - gap*3/4
+		place.Max.Y = c.middle + gap*3/4 + 1
 	}
 	text = newWhiteImage(width+2*blur, height+2*blur)
 	left := 0

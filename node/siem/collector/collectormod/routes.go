@@ -58,7 +58,8 @@ func auditChange(ctx context.Context, s *api.Router, call, name string, request 
 	}
 	if err != nil {
 		p := s.Problem(ctx, call, err)
-		err, refused = p, string(p.Code)
+		err = p
+		refused = string(p.Code)
 	}
 	if s.Core.Recorder != nil {
 		s.Core.Recorder.Called(ctx, call, object, refused)

@@ -97,7 +97,8 @@ func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, e
 }
 
 func flowText(e *event.Event) string {
-	from, to := e.Find(event.SourceIP), e.Find(event.DestinationIP)
+	from := e.Find(event.SourceIP)
+	to := e.Find(event.DestinationIP)
 	if from == nil || to == nil {
 		return e.Kind
 	}

@@ -198,12 +198,15 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 				return nil
 			}
 		case a.Owner == "" || !s.cfg.Alive(a.Owner) && time.Since(seen) >= s.cfg.Grace:
-			a.Owner, a.Wanted, description = me, false, "taken by node "+me
+			a.Owner = me
+			a.Wanted = false
+			description = "taken by node " + me
 			if a.Home == "" {
 				a.Home = me
 			}
 		case a.Home == me && !a.Wanted:
-			a.Wanted, description = true, "wanted back by node "+me
+			a.Wanted = true
+			description = "wanted back by node " + me
 		}
 		// otherwise another node was first, or there is no quorum
 		if description != "" && s.commit(ctx, &a, description) == nil {

@@ -224,7 +224,8 @@ func dnsNamesCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			out, counts := bufio.NewWriter(e.Stdout), map[bool]int{}
+			out := bufio.NewWriter(e.Stdout)
+			counts := map[bool]int{}
 			rest, err := behavior.ScoreNames(model, names, *batches, func(v behavior.Verdict) error {
 				counts[v.Generated]++
 				if *f.JSON {

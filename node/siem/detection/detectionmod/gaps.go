@@ -23,7 +23,8 @@ func gapAlert(node string, gap enforce.Gap) *alert.Alert {
 		chinese = fmt.Sprintf("节点 %s 的封禁自 %s 起失效，且无法恢复", node, from)
 	} else {
 		until := beijing.Stamp(gap.Until)
-		a.Rule, a.Grade = "blocks-restored", alert.Medium
+		a.Rule = "blocks-restored"
+		a.Grade = alert.Medium
 		a.Msg = fmt.Sprintf("the blocks of %s were interrupted between %s and %s, and have been restored: %s", node,
 			from, until, gap.Reason)
 		chinese = fmt.Sprintf("节点 %s 的封禁在 %s 至 %s 之间曾中断，现已恢复", node, from, until)

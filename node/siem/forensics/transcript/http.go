@@ -100,7 +100,8 @@ func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 	m.encoding = ""
 	m.notes = nil
 
-	encoding, decodable := from.Get("content-encoding"), true
+	encoding := from.Get("content-encoding")
+	decodable := true
 	for word := range bytes.SplitSeq(encoding, []byte{','}) {
 		kind, known := coding.Parse(word)
 		decodable = decodable && (len(encoding) == 0 || known && kind != coding.Other)
@@ -166,7 +167,8 @@ func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *e
 		var found []location
 		for _, h := range hits {
 			if p := locate(h, m.fields(h.Buffer)); p.field != nil {
-				found, score = append(found, p), score+p.score
+				found = append(found, p)
+				score = score + p.score
 			}
 		}
 		var inspectedAt time.Time

@@ -97,7 +97,8 @@ func unescaped(data []byte) (v view) {
 		c := [1]byte{data[i]}
 		if c[0] == '%' && i+2 < len(data) {
 			if _, err := hex.Decode(c[:], data[i+1:i+3]); err == nil {
-				v.escapes, i = append(v.escapes, len(v.data)), i+2
+				v.escapes = append(v.escapes, len(v.data))
+				i = i + 2
 			}
 		}
 		v.data = append(v.data, c[0])

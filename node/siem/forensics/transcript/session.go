@@ -155,7 +155,8 @@ func (r *reader) describe(t *Transcript) {
 	if s.app.Known() {
 		t.Protocol = s.app.String()
 	}
-	tcp, flags := s.kind == packet.KindTCP, s.flags[0]|s.flags[1]
+	tcp := s.kind == packet.KindTCP
+	flags := s.flags[0] | s.flags[1]
 	for _, n := range [...]struct {
 		holds bool
 		Note

@@ -23,7 +23,8 @@ func (j *job) loadDetectors() error {
 		wanted = map[string]bool{}
 	}
 	if j.s.eve != "" && j.s.types.Has("fileinfo") || j.s.extract != "" {
-		wanted["md5"], wanted["sha256"] = true, true
+		wanted["md5"] = true
+		wanted["sha256"] = true
 	}
 	if len(j.s.indicators) > 0 {
 		set, err := readIndicators(j.s.indicators)

@@ -115,7 +115,8 @@ func (j *job) ruleset(set *signature.Set) *engine.Ruleset {
 // config returns the configuration of each worker's pipeline.
 func (j *job) config() pipeline.Config {
 	cfg := j.s.pipeline()
-	cfg.Budget, cfg.Frames = j.budget, j.eng.Frames
+	cfg.Budget = j.budget
+	cfg.Frames = j.eng.Frames
 	if len(j.digests) > 0 || j.store != nil {
 		cfg.Files = &file.Config{Store: j.store, StoreAll: j.store != nil, Digests: j.digests}
 	}

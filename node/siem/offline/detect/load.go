@@ -46,7 +46,8 @@ func (r *RuleFiles) Read(names *signature.Names) ([]signature.Source, signature.
 		if err != nil {
 			return nil, opt, fmt.Errorf("threshold file: %w", err)
 		}
-		opt.Thresholds, opt.ThresholdName = string(text), r.Thresholds
+		opt.Thresholds = string(text)
+		opt.ThresholdName = r.Thresholds
 	}
 	if r.Categories != "" {
 		rep, err := readReputation(r.Categories, r.Reputation)

@@ -47,8 +47,10 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 	s.Bytes = st.Bytes
 	s.Flows = st.Flows.Created
 	s.Elapsed = elapsed
-	s.Invalid, s.BadChecksum = st.Invalid, st.BadChecksum
-	s.evicted, s.txLost = st.Flows.Evicted, st.TxLost
+	s.Invalid = st.Invalid
+	s.BadChecksum = st.BadChecksum
+	s.evicted = st.Flows.Evicted
+	s.txLost = st.TxLost
 	s.malformed, s.budget = st.InvalidBy(), st.Shed.Budget
 	type count struct {
 		name     string
@@ -87,7 +89,8 @@ func (j *job) summary() Summary {
 	}
 	s.searchesCut, s.hostStateEvicted = j.shared.Cut(), j.shared.Lost()
 	if j.eveOut != nil {
-		s.records, s.eveFile = j.eveOut.Lines(), j.s.eve
+		s.records = j.eveOut.Lines()
+		s.eveFile = j.s.eve
 	}
 	s.rules, s.ruleCount = j.topRules()
 	if j.store != nil {
@@ -96,7 +99,8 @@ func (j *job) summary() Summary {
 	}
 	if j.evidence != nil {
 		st := j.evidence.Stats()
-		s.evidence, s.evidenceDir = &st, j.s.evidence
+		s.evidence = &st
+		s.evidenceDir = j.s.evidence
 	}
 	return s
 }

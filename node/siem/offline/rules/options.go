@@ -74,7 +74,8 @@ func (f *flags) parse(args []string) error {
 		if len(rest) == 0 {
 			break
 		}
-		f.args, args = append(f.args, rest[0]), rest[1:]
+		f.args = append(f.args, rest[0])
+		args = rest[1:]
 	}
 	return nil
 }

@@ -224,7 +224,8 @@ func (r *run) printEvent(f sigma.Finding) {
 	if r.JSON {
 		v := map[string]any{"kind": "event", "id": f.Rule.ID, "title": f.Rule.Title, "event": json.RawMessage(event)}
 		if f.Match != nil {
-			v["group"], v["count"] = f.Group, f.Match.Count
+			v["group"] = f.Group
+			v["count"] = f.Match.Count
 		}
 		_ = r.printJSON(v) // the final report detects a failing writer
 		return

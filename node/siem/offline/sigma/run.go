@@ -103,7 +103,8 @@ func Run(ctx context.Context, c Config) error {
 	}
 	start := time.Now()
 	if c.Stored != nil {
-		r.counted, r.missing = map[string]bool{}, map[string]string{}
+		r.counted = map[string]bool{}
+		r.missing = map[string]string{}
 		err = r.evaluateStored(ctx)
 	} else {
 		err = r.evaluateFiles(ctx)

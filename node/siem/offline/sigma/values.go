@@ -43,7 +43,8 @@ func (s *objectScanner) next() ([]byte, error) {
 				if junk {
 					s.bad++
 				}
-				depth, s.value = 1, append(s.value[:0], c)
+				depth = 1
+				s.value = append(s.value[:0], c)
 				junk = false
 			case ' ', '\t', '\r', ',', '[', ']':
 			case '\n':

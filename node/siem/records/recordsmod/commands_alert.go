@@ -115,7 +115,8 @@ const alertPageMax = 1000
 func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last api.Alert) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	filter.Newest, filter.Limit = !filter.Newest, 1
+	filter.Newest = !filter.Newest
+	filter.Limit = 1
 	end, err := c.Alerts(ctx, filter)
 	return err != nil || len(end.Alerts) > 0 && end.Alerts[0].ID != last.ID
 }

@@ -85,7 +85,8 @@ func parseKind(text string) (uint16, error) {
 	var number uint16
 	for _, k := range schema.Kinds() {
 		if text != "" && (text == fmt.Sprint(k.Number) || strings.Contains(k.Name, text)) {
-			found, number = append(found, k.Name), k.Number
+			found = append(found, k.Name)
+			number = k.Number
 		}
 	}
 	if text != "" && len(found) != 1 {

@@ -98,7 +98,8 @@ func (m *Module) Cancel(ctx context.Context, id string) error {
 }
 
 func toDeferredQuery(stored deferred.Query) DeferredQuery {
-	q, aggregate := stored.Query, stored.Query.GetFigure()
+	q := stored.Query
+	aggregate := stored.Query.GetFigure()
 	out := DeferredQuery{
 		Asked:   stored.Asked,
 		Until:   stored.Until,

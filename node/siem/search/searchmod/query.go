@@ -30,7 +30,8 @@ func (m *Module) localSearcher() *search.Site {
 		Masking: m.masking.Answers,
 	}
 	if m.events.Pump != nil {
-		s.Stuck, s.Missing = m.events.Pump.Stuck, m.events.MissingLogs
+		s.Stuck = m.events.Pump.Stuck
+		s.Missing = m.events.MissingLogs
 	}
 	if m.events.Index != nil {
 		s.Mirror = m.events.Index
@@ -142,7 +143,8 @@ func (m *Module) runQueryWith(
 			return api.QueryResult{}, api.Problemf(api.CodeBadRequest, "write site, subtree, or the code of a site",
 				"scope: %v", err)
 		}
-		q.Scope, q.Subtree = site.String(), !alone
+		q.Scope = site.String()
+		q.Subtree = !alone
 	}
 	if r.After != "" {
 		after, err := parseRowCursor(r.After)

@@ -272,7 +272,8 @@ func (m *Module) counters() reconciler.Counters {
 	c := reconciler.Counters{At: time.Now()}
 	c.Alerts, _ = m.Service.Counts()
 	for _, s := range m.Service.Sources() {
-		c.Packets, c.Dropped = c.Packets+s.Packets, c.Dropped+s.Dropped
+		c.Packets = c.Packets + s.Packets
+		c.Dropped = c.Dropped + s.Dropped
 	}
 	if r, err := governor.Self()(); err == nil && r.Processors > 0 {
 		c.Busy = time.Duration(float64(r.CPU) / r.Processors)

@@ -171,7 +171,8 @@ func (r *restorer) adaptLists(given config.Portable) (map[string][][]config.Sett
 	for _, name := range []string{"capture.sources", "inputs", "share"} {
 		own := lists[name]
 		for _, entry := range r.Config.Lists[name] {
-			entryName, reason := textOf(entry, "name"), ""
+			entryName := textOf(entry, "name")
+			reason := ""
 			if slices.ContainsFunc(own, func(e []config.Setting) bool { return textOf(e, "name") == entryName }) {
 				continue
 			}

@@ -74,7 +74,8 @@ func unpack(dir string, release string, names []string) error {
 		if top, _, _ := strings.Cut(h.Name, "/"); !slices.Contains(names, strings.TrimSuffix(top, ".alerts.json")) {
 			continue
 		}
-		b, path := make([]byte, h.Size), filepath.Join(dir, h.Name)
+		b := make([]byte, h.Size)
+		path := filepath.Join(dir, h.Name)
 		if _, err := io.ReadFull(r, b); err != nil {
 			return err
 		}

@@ -133,7 +133,8 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 			l.body.WriteString(line + "\n")
 			continue
 		}
-		place, s := listfile.Line(number), normalizeLine(line)
+		place := listfile.Line(number)
+		s := normalizeLine(line)
 		if isComment(s) {
 			l.body.WriteString("# " + listfile.Remark(strings.TrimLeft(s, "#/; ")) + "\n")
 			continue
@@ -245,7 +246,8 @@ func (p *pairDetector) add(number int, line string, e parsedLine) {
 		p.others++
 		return
 	}
-	a, b := e.prefixes[0], e.prefixes[len(e.prefixes)-1]
+	a := e.prefixes[0]
+	b := e.prefixes[len(e.prefixes)-1]
 	p.columns = p.columns || strings.Contains(line, "\t") || b == p.last || a.Addr().IsPrivate() != b.Addr().IsPrivate()
 	p.first = cmp.Or(p.first, number)
 	p.lines = p.lines + 1

@@ -205,7 +205,8 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 			"%.20q behind %s is not understood: write each address or prefix in full, and a remark behind #", word,
 			entryText(l.prefixes[len(l.prefixes)-1]))
 	default:
-		l.words, l.looksLikeRecord = append(l.words, word), true
+		l.words = append(l.words, word)
+		l.looksLikeRecord = true
 	}
 	return s[end:], nil
 }

@@ -116,9 +116,11 @@ func (l *listBuilder) convertTable(t *table.Table) {
 		l.AddError("", "%v", err)
 		return
 	}
-	timed, unknown := false, l.unknownColumns(t)
+	timed := false
+	unknown := l.unknownColumns(t)
 	for row := range rows {
-		place, field := row.Place(), blockedField(row)
+		place := row.Place()
+		field := blockedField(row)
 		if title := strings.Join(row.Cells,
 			""); listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
 			l.handleTitle(place, normalizeLine(title)) // it may be the title of a second table

@@ -137,7 +137,8 @@ func (in *Index) Check(entries []Entry) *api.Coverage {
 				})
 			}
 			if !counted[from+i] {
-				counted[from+i], out.AssetCount = true, out.AssetCount+1
+				counted[from+i] = true
+				out.AssetCount = out.AssetCount + 1
 			}
 		}
 		if c.AssetCount == 0 && e.Prefix.IsSingleIP() && in.cfg.Find != nil {
@@ -145,7 +146,8 @@ func (in *Index) Check(entries []Entry) *api.Coverage {
 				c.Assets = []api.CoveredAsset{
 					{Site: in.cfg.Site, Address: e.Prefix.Addr().String(), Name: asset, Unit: unit},
 				}
-				c.AssetCount, out.AssetCount = 1, out.AssetCount+1
+				c.AssetCount = 1
+				out.AssetCount = out.AssetCount + 1
 			}
 		}
 		if c.AssetCount == 0 && c.Networks == nil {
@@ -155,7 +157,8 @@ func (in *Index) Check(entries []Entry) *api.Coverage {
 		if e.Prefix.IsSingleIP() {
 			c.Entry = e.Prefix.Addr().String()
 		}
-		seen[e.Prefix], out.EntryCount = true, out.EntryCount+1
+		seen[e.Prefix] = true
+		out.EntryCount = out.EntryCount + 1
 		out.Entries = append(out.Entries, c)
 		if len(out.Entries) == 2*entriesMax {
 			out.Entries = mostAffected(out.Entries)

@@ -79,7 +79,8 @@ type Firewall struct {
 
 // Apply implements policy.Enforcer.
 func (f *Firewall) Apply(_ context.Context, blocks []policy.Block) error {
-	f.blocked, f.lengths = map[netip.Prefix]bool{}, nil
+	f.blocked = map[netip.Prefix]bool{}
+	f.lengths = nil
 	for _, block := range blocks {
 		p := block.Prefix
 		f.blocked[p] = true

@@ -79,7 +79,8 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	}
 	slices.SortStableFunc(out.Hits, func(a, b api.TrialHit) int { return cmp.Compare(a.Packet, b.Packet) })
 	if len(out.Hits) > hitsMax {
-		out.Hits, out.Cut = out.Hits[:hitsMax], true
+		out.Hits = out.Hits[:hitsMax]
+		out.Cut = true
 	}
 	return out, nil
 }

@@ -101,7 +101,8 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 		return out, err
 	}
 	read, err := format.Read(files, r.Columns)
-	out.Account, out.Table = read.Account, read.Table
+	out.Account = read.Account
+	out.Table = read.Table
 	switch isOffice := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }; {
 	case err != nil && r.Force && !slices.ContainsFunc(files, isOffice):
 		// forced: sign it unconverted, and let the sites accept or refuse it

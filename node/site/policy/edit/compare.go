@@ -44,7 +44,8 @@ func lines(kind, text string) iter.Seq[line] {
 			if !yield(l) {
 				return
 			}
-			l, parts = line{number: number, start: l.end, end: l.end}, nil
+			l = line{number: number, start: l.end, end: l.end}
+			parts = nil
 		}
 	}
 }

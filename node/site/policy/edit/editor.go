@@ -190,7 +190,8 @@ func (e *Editor) Changes(
 
 // differ reports whether two versions differ in content, targets or terms. The waves of the roll-out are ignored.
 func differ(a, b *wire.Document) bool {
-	x, y := rollout.PolicyOf(a), rollout.PolicyOf(b)
+	x := rollout.PolicyOf(a)
+	y := rollout.PolicyOf(b)
 	return x.Digest != y.Digest || !slices.Equal(x.Targets, y.Targets) || !reflect.DeepEqual(x.Terms, y.Terms)
 }
 
@@ -202,7 +203,8 @@ func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.Rollback
 	if err != nil {
 		return none, err
 	}
-	newest, older := d.Newest(), d.Version(r.To)
+	newest := d.Newest()
+	older := d.Version(r.To)
 	if r.To == 0 && issue.Unfinished(newest, d.Progress) {
 		return e.Rollouts.Restore(ctx, d, d.Version(issue.TermsOf(newest).Base))
 	}

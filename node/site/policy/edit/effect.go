@@ -85,7 +85,8 @@ func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
 // findIn returns the changes that a list covers, grouped by the site that the covering line is restricted to; "" means
 // all sites.
 func (i changeIndex) findIn(kind, text string) map[string][]int {
-	found, seen := map[string][]int{}, map[listEntry]bool{}
+	found := map[string][]int{}
+	seen := map[listEntry]bool{}
 	for l := range lines(kind, text) {
 		entry, ok := parseListEntry(kind, l.text)
 		if changes := i[listEntry{prefix: entry.prefix, text: entry.text}]; ok && changes != nil && !seen[entry] {

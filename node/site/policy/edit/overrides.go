@@ -285,7 +285,8 @@ func parseAdded(r api.OverrideRequest) ([]override.Change, error) {
 
 // editOverrideList returns a list without the removed or replaced lines, and with the added ones at its end.
 func editOverrideList(text string, added []override.Change, remove []string) (after string, removed int, err error) {
-	replaced, found := map[string]bool{}, make([]bool, len(remove))
+	replaced := map[string]bool{}
+	found := make([]bool, len(remove))
 	for _, c := range added {
 		replaced[c.Subject()] = true
 	}

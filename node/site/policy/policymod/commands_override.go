@@ -25,7 +25,8 @@ SELECTOR  2019401,2019402 | 2019400-2019499 | group:FILE | classtype:NAME | "met
 
     fengsui override add disable 2029994 --reason "our own scanner"
     fengsui override add level group:emerging-info low`, func(f *command.Flags) command.Action {
-			note, name := f.String("note", "", "why"), overridesFlag(f)
+			note := f.String("note", "", "why")
+			name := overridesFlag(f)
 			f.Alias("reason", "note")
 			return func(ctx context.Context, c *api.Client) error {
 				change, err := override.New(f.Args, *note)

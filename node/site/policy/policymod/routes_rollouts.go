@@ -83,7 +83,8 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 			} else {
 				out, err = rollouts.Check(ctx, in.Body)
 			}
-			out.Changes, out.Table = changes, changes.Table
+			out.Changes = changes
+			out.Table = changes.Table
 			return out, err
 		})
 	api.Handle(s, tag, api.Operation{

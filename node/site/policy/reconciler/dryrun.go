@@ -158,7 +158,8 @@ func (mgr *Manager) dryRun(
 		}
 	}
 	for name, pair := range counts {
-		out.Before, out.After = out.Before+pair[0], out.After+pair[1]
+		out.Before = out.Before + pair[0]
+		out.After = out.After + pair[1]
 		out.Hits = append(out.Hits, api.DryRunHit{What: name, Before: pair[0], After: pair[1]})
 	}
 	out.Hits = MostChanged(out.Hits)
@@ -173,7 +174,8 @@ func (mgr *Manager) dryRun(
 // list reports only its first matching entry, so a new entry that precedes an existing one would otherwise seem to
 // remove the existing one's hits.
 func attributeToExisting(before, after []string) {
-	unmatched, fresh := slices.Clone(before), []int{}
+	unmatched := slices.Clone(before)
+	fresh := []int{}
 	for i, name := range after {
 		if at := slices.Index(unmatched, name); at >= 0 {
 			unmatched = slices.Delete(unmatched, at, at+1)

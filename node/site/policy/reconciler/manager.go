@@ -186,7 +186,8 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 	for _, s := range all {
 		v := policy.VerdictOn(verdicts, keyOf(s.Key))
 		if s.State == 0 && !v.Applied {
-			s.State, s.Reason = wire.StateRefused, v.Reason
+			s.State = wire.StateRefused
+			s.Reason = v.Reason
 		}
 		s.State = cmp.Or(s.State, wire.StateApplied)
 		list = append(list, outcome{s, v.InForce})

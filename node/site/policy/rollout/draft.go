@@ -150,7 +150,8 @@ func (svc *Service) buildTerms(key issue.Key, r api.PolicyTerms, labels map[stri
 		return nil, badRequestf("its validity is more than %d years ahead", maxYearsAhead)
 	}
 	if r.From.After(now) {
-		now, t.NotBefore = r.From, r.From.UnixNano()
+		now = r.From
+		t.NotBefore = r.From.UnixNano()
 	}
 	if !r.Until.IsZero() {
 		t.NotAfter = r.Until.UnixNano()
@@ -280,7 +281,8 @@ func (svc *Service) waveOrder(sites []api.TopologySite, canaries []string) (queu
 		}
 	}
 	slices.SortFunc(queue, func(a, b string) int {
-		x, y := gmcrypto.SM3([]byte(a)), gmcrypto.SM3([]byte(b))
+		x := gmcrypto.SM3([]byte(a))
+		y := gmcrypto.SM3([]byte(b))
 		return bytes.Compare(x[:], y[:])
 	})
 	return queue

@@ -122,7 +122,8 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 		for _, reply := range replies[s.Site] {
 			if c := reply.Check; c.State == "refuses" ||
 				c.State == "holds" && one.State == "accepts" && !draft.Terms.Mandatory {
-				one.State, one.Reason = c.State, wire.Clip(c.Reason)
+				one.State = c.State
+				one.Reason = wire.Clip(c.Reason)
 			}
 			one.Cost = max(one.Cost, reply.Check.Cost)
 			one.DryRun = addDryRuns(one.DryRun, reply.Check.DryRun)

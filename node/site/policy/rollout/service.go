@@ -192,7 +192,8 @@ func (svc *Service) Act(ctx context.Context, verb, kind, name string, r api.Poli
 	if verb == "withdraw" {
 		return svc.Restore(ctx, history, nil)
 	}
-	progress, pause := history.Current(), verb == "pause"
+	progress := history.Current()
+	pause := verb == "pause"
 	if !issue.Unfinished(history.Newest(), progress) {
 		return none, api.Problemf(api.CodeConflict, "see: fengsui policy status",
 			"%s %s version %d is not rolling out", kind, name, history.Newest().Version)

@@ -304,7 +304,8 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 		switch {
 		case s.Version != version || !slices.Contains(order, s.State):
 		case s.Node == "" && s.State == wire.StateReceived:
-			out.State, out.Received = "received", timeOf(s.At)
+			out.State = "received"
+			out.Received = timeOf(s.At)
 		default:
 			reported[s.Node] = true
 			if worst == nil ||

@@ -56,7 +56,8 @@ func IsWanted(kind, name string) bool {
 func collectParts(kind string, inputs []Input) (all []part, err error) {
 	b := &unpackBudget{}
 	for _, in := range inputs {
-		files, isContainer := in.Folder, in.Folder != nil
+		files := in.Folder
+		isContainer := in.Folder != nil
 		if !isContainer {
 			files, isContainer, err = b.unpack(in.File)
 			if err != nil {

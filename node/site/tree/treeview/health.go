@@ -14,7 +14,8 @@ import (
 
 // PrintHealth writes every site's statistics and problems.
 func PrintHealth(w io.Writer, root api.TopologySite) error {
-	sites, tr := slices.Collect(root.All()), translator(w)
+	sites := slices.Collect(root.All())
+	tr := translator(w)
 	t := terminal.NewTable("site", "name", "link", "health", "waiting>", "captures>", "inputs>", "rules>",
 		"indicators>", "blocks", "blocked>", "problems…")
 	for _, s := range sites {

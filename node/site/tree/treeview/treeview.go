@@ -54,7 +54,8 @@ func Print(w io.Writer, root api.TopologySite, all bool) error {
 }
 
 func (p *printer) addSite(s api.TopologySite, branch, stem string) {
-	shown, notes := s.Children, notesOf(p.tr, s)
+	shown := s.Children
+	notes := notesOf(p.tr, s)
 	if p.collapse && branch != "" {
 		shown = slices.DeleteFunc(slices.Clone(shown), p.isUnremarkable)
 	}
@@ -147,7 +148,8 @@ func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 }
 
 func treeSummary(tr i18n.Printer, sites []api.TopologySite) string {
-	links, versions := map[string]int{}, map[string]int{}
+	links := map[string]int{}
+	versions := map[string]int{}
 	var backlog uint64
 	for _, s := range sites {
 		links[strings.Replace(s.Link, "self", "online", 1)]++

@@ -115,7 +115,8 @@ func (n nearestIssuerBuilder[T]) Build(
 		if v, err := n.read(d, all); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
-			all, last = append(all, v), v
+			all = append(all, v)
+			last = v
 		}
 	}
 	return func(context.Context) (int, error) {

@@ -96,7 +96,8 @@ func (c *catalogue) lastIndexed() (position uint64, mark []byte) {
 	}
 	_ = c.view(func(b *bbolt.Bucket) { // on error the catalogue is rebuilt
 		if v := b.Get([]byte(keyLast)); len(v) > 8 {
-			position, mark = binary.BigEndian.Uint64(v), bytes.Clone(v[8:])
+			position = binary.BigEndian.Uint64(v)
+			mark = bytes.Clone(v[8:])
 		}
 	})
 	return position, mark

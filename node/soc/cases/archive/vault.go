@@ -107,7 +107,8 @@ func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read %s in the archive: %w", name, err)
 		}
-		content, want = append(content, piece...), l.Digest
+		content = append(content, piece...)
+		want = l.Digest
 	}
 	if sum := gmcrypto.SM3(content); !bytes.Equal(sum[:], want) {
 		return nil, ErrUnknown

@@ -67,7 +67,8 @@ func (k caseKind) list() command.Command {
 				if err != nil {
 					return err
 				}
-				rows, filter.After = append(rows, page.Rows...), page.Next
+				rows = append(rows, page.Rows...)
+				filter.After = page.Next
 			}
 			if filter.After != "" {
 				defer e.Notef("there are more: raise --limit\n")

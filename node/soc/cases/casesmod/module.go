@@ -59,7 +59,8 @@ func (m *Module) Spec() module.Spec {
 }
 
 func (m *Module) open(h *module.Host) error {
-	m.Host, m.opened = h, time.Now()
+	m.Host = h
+	m.opened = time.Now()
 	if err := m.openCases(); err != nil {
 		return err
 	}

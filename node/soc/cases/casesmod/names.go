@@ -26,7 +26,8 @@ func (n *siteNames) lookup(site identity.Site) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if age := time.Since(n.loadedAt); age > siteNamesTTL || n.names[site] == "" && age > missingNameRetryDelay {
-		n.names, n.loadedAt = n.load(), time.Now()
+		n.names = n.load()
+		n.loadedAt = time.Now()
 	}
 	return n.names[site]
 }

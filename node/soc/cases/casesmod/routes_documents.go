@@ -59,7 +59,8 @@ func HandleFile[I any](
 		kind, disposition := anyFile, "attachment"
 		switch format := path.Ext(name)[1:]; format {
 		case printdoc.PDF:
-			kind, disposition = printdoc.MediaType(format), "inline"
+			kind = printdoc.MediaType(format)
+			disposition = "inline"
 		case printdoc.DOCX:
 			kind = printdoc.MediaType(format)
 		case spreadsheet.CSV, spreadsheet.XLSX:

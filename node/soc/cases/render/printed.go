@@ -103,7 +103,8 @@ func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.D
 	}
 	// warnings and notices get the red masthead of official documents
 	if p.Case.Kind != cases.KindIncident && p.Template == "" {
-		d.Masthead, d.Title = "网络安全"+p.Form.ZH, p.Case.Title
+		d.Masthead = "网络安全" + p.Form.ZH
+		d.Title = p.Case.Title
 	}
 	values := map[string]string{
 		"收件":   addressees(p),

@@ -92,7 +92,8 @@ func glimpse(
 	issued, policiesErr := policies.Policies(ctx)
 	for _, p := range issued {
 		if p.Created.After(out.Issued) {
-			out.Issued, out.Applied = p.Created, p.States["applied"]
+			out.Issued = p.Created
+			out.Applied = p.States["applied"]
 		}
 	}
 	return out, errors.Join(treeErr, balanceErr, alertsErr, policiesErr)

@@ -185,7 +185,8 @@ func directoryTemplateCommand() command.Command {
     fengsui directory template assets 资产.xlsx`, func(f *command.Flags) command.Action {
 			language := f.String("language", "zh", "of the headings")
 			return func(ctx context.Context, c *api.Client) error {
-				name, format := strings.Join(f.Args[1:], ""), spreadsheet.CSV
+				name := strings.Join(f.Args[1:], "")
+				format := spreadsheet.CSV
 				if name != "" {
 					format = strings.ToLower(strings.TrimPrefix(filepath.Ext(name), "."))
 				}

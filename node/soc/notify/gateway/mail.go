@@ -144,7 +144,8 @@ func (a *smtpAuth) Next(_ []byte, more bool) (answer []byte, err error) {
 	case len(a.answers) == 0:
 		err = errors.New("the server asks for more than user and password")
 	default:
-		answer, a.answers = []byte(a.answers[0]), a.answers[1:]
+		answer = []byte(a.answers[0])
+		a.answers = a.answers[1:]
 	}
 	return answer, err
 }

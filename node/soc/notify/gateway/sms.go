@@ -92,7 +92,8 @@ func (g *Gateway) sendSMS(ctx context.Context, l Message) error {
 	mediaType := "application/x-www-form-urlencoded"
 	escape := url.QueryEscape
 	if strings.HasPrefix(body, "<") {
-		mediaType, escape = "text/xml", html.EscapeString
+		mediaType = "text/xml"
+		escape = html.EscapeString
 	} else if strings.IndexAny(body, "{[") == 0 {
 		mediaType, escape = jsonType, escapeJSON
 	}

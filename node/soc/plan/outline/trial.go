@@ -44,7 +44,8 @@ func Try(p *plan.Plan, c *plan.Calendar, e Example) *Trial {
 	}
 	p = new(*p)
 	p.Registers = nil
-	k, now := eval.Case{Facts: e.Facts}, e.Verified.In(p.Zone)
+	k := eval.Case{Facts: e.Facts}
+	now := e.Verified.In(p.Zone)
 	level := eval.Derive(p, c, k, now).Level
 	k.Events = []eval.Event{
 		{Number: 1, At: e.Occurred.In(p.Zone), What: "occurred"},

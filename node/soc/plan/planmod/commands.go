@@ -190,7 +190,8 @@ func planTryCommand() command.Command {
     fengsui plan try tax-hall.yaml --at "2026-11-16 10:00"`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			name, at := f.String("plan", "", ""), f.String("at", "", "")
+			name := f.String("plan", "", "")
+			at := f.String("at", "", "")
 			if err := f.ParseArgs(args, 1, 1, "an example"); err != nil {
 				return err
 			}

@@ -183,7 +183,8 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, visit func(*triage.Gr
 	}, nil); err != nil {
 		return missed, err
 	}
-	limit, all := cmp.Or(f.BacklogMax, backlogMax), 0
+	limit := cmp.Or(f.BacklogMax, backlogMax)
+	all := 0
 	for _, n := range waiting {
 		all += n
 	}

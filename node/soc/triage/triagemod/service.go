@@ -150,7 +150,8 @@ func (ad *Adapter) checkBlockable(at identity.Site, address string) error {
 // directory and, for this site, also the home network and the asset file.
 func (ad *Adapter) owner(at identity.Site, address string) (asset string, own bool) {
 	registered := ad.m.dispatch.Service.Asset(at, address)
-	asset, own = registered.Name, registered.Unit != ""
+	asset = registered.Name
+	own = registered.Unit != ""
 	if a, err := netip.ParseAddr(address); err == nil && at == ad.m.Site {
 		listed, _ := ad.m.enrich.Assets.Find(a)
 		asset = cmp.Or(asset, listed.Name)

@@ -232,7 +232,8 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 			if err != nil {
 				return fmt.Errorf("%s: %w", q.name, err)
 			}
-			ours, found = append(ours, time.Since(began)), n
+			ours = append(ours, time.Since(began))
+			found = n
 			after, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 			if err != nil {
 				return err

@@ -118,7 +118,8 @@ func glob(pattern, have string) bool {
 		if i < 0 {
 			return false
 		}
-		have, rest = have[i+len(part):], more
+		have = have[i+len(part):]
+		rest = more
 	}
 }
 

@@ -36,7 +36,8 @@ func Expand(text string) Expansion {
 	if len(text) > textMax {
 		return x
 	}
-	valid, signs := x.Err == nil, &rewriter{src: text}
+	valid := x.Err == nil
+	signs := &rewriter{src: text}
 	if !valid {
 		signs = normalizePunctuation(text)
 		x.Signs = signs.out.String()

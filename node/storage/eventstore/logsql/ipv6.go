@@ -63,7 +63,8 @@ func groupPattern(value, bits int) string {
 	}
 	pattern := ""
 	for i := range 4 {
-		digit, free := value>>(12-4*i)&15, min(max(4*(i+1)-bits, 0), 4)
+		digit := value >> (12 - 4*i) & 15
+		free := min(max(4*(i+1)-bits, 0), 4)
 		digits := hexDigits[digit : digit+1<<free]
 		pattern += "[" + digits + strings.ToUpper(strings.TrimLeft(digits, "0123456789")) + "]"
 		if i < 3 && value>>(12-4*i) == 0 {

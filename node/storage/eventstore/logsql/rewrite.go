@@ -294,9 +294,13 @@ func (r *rewriter) rewriteField(name string, start int) {
 
 // skipTimeRange skips the value of a time filter. The brackets of a range need not match, as in [a, b).
 func (r *rewriter) skipTimeRange() {
-	sealed, parts := r.sealed, r.matchesSubstring
+	sealed := r.sealed
+	parts := r.matchesSubstring
 	r.sealed = nil
-	defer func() { r.sealed, r.matchesSubstring = sealed, parts }()
+	defer func() {
+		r.sealed = sealed
+		r.matchesSubstring = parts
+	}()
 	if r.current().is("[", "(") {
 		for r.pos < len(r.tok) && !r.current().is("]", ")") {
 			r.pos++

@@ -57,7 +57,8 @@ func inText(name, text string, prefix bool) string {
 		return ""
 	}
 	anyCase := name == "" && strings.ContainsFunc(text, hasCase)
-	pattern, prefilter := regexp.QuoteMeta(text), substring(text)
+	pattern := regexp.QuoteMeta(text)
+	prefilter := substring(text)
 	if anyCase {
 		pattern = "(?i:" + pattern + ")"
 		prefilter = caseInsensitivePrefilter(text)

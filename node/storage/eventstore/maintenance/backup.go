@@ -59,7 +59,8 @@ func Backup(ctx context.Context, dir, to, name string, engine Engine, vault seal
 func backupDay(
 	ctx context.Context, dir, to, name, day string, engine Engine, vault sealfile.Vault, out *Copied,
 ) (err error) {
-	from, target := dayPath(dir, day), filepath.Join(to, day)
+	from := dayPath(dir, day)
+	target := filepath.Join(to, day)
 	if engine != nil {
 		from, err = engine.Snapshot(ctx, day)
 		if err != nil {

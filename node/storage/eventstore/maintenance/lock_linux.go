@@ -14,7 +14,8 @@ func lockEngine(path string) (release func(), free bool) {
 		return func() {}, errors.Is(err, fs.ErrNotExist)
 	}
 	release = func() { // unlock explicitly: a child process that is starting briefly shares the open file
-		_, _ = syscall.Flock(int(f.Fd()), syscall.LOCK_UN), f.Close()
+		_ = syscall.Flock(int(f.Fd()), syscall.LOCK_UN)
+		_ = f.Close()
 	}
 	if syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil {
 		release()

@@ -75,7 +75,8 @@ func mergeDay(stagingDir, day string, disjoint bool, out *Copied) error {
 		return err
 	}
 	if _, err := os.Stat(day); errors.Is(err, fs.ErrNotExist) {
-		out.Days, out.Parts = out.Days+1, out.Parts+len(candidates)
+		out.Days = out.Days + 1
+		out.Parts = out.Parts + len(candidates)
 		if err := os.MkdirAll(filepath.Dir(day), 0o700); err != nil {
 			return err
 		}
@@ -102,7 +103,8 @@ func mergeDay(stagingDir, day string, disjoint bool, out *Copied) error {
 		if err := writeParts(day, append(have, added...)); err != nil {
 			return err
 		}
-		out.Days, out.Parts = out.Days+1, out.Parts+len(added)
+		out.Days = out.Days + 1
+		out.Parts = out.Parts + len(added)
 	}
 	return os.RemoveAll(stagingDir)
 }
@@ -129,7 +131,8 @@ func unpackDay(from, stagingDir, name, day string, n dayIndex, vault sealfile.Va
 		size, err := unpackPart(filepath.Join(from, partDir+"-"+part+encryptedSuffix), filepath.Join(stagingDir, p),
 			vault, encryptionPurpose(name, day, p))
 		if err == nil {
-			intact, out.Bytes = append(intact, p), out.Bytes+size
+			intact = append(intact, p)
+			out.Bytes = out.Bytes + size
 			continue
 		}
 		// a local failure, not damage in the backup

@@ -196,7 +196,8 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 func (r *round) commit(record counts.Record) error {
 	var lost []counts.Gap
 	for _, hour := range slices.Sorted(maps.Keys(record.Days)) {
-		was, is := r.state.Record.Days[hour], record.Days[hour]
+		was := r.state.Record.Days[hour]
+		is := record.Days[hour]
 		lacked := was.Acknowledged - was.Found
 		lacks := is.Acknowledged - is.Found
 		if lacks > lacked && !record.Expired(hour, record.Mark.At) {

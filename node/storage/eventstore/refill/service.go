@@ -136,7 +136,8 @@ func (c *checker) run(ctx context.Context) {
 	var lastKey string
 	for task.Sleep(ctx, pollInterval) {
 		c.mu.Lock()
-		requested, failed := c.requested, c.state.Err != nil
+		requested := c.requested
+		failed := c.state.Err != nil
 		c.requested = false
 		c.mu.Unlock()
 
@@ -163,7 +164,8 @@ func (c *checker) run(ctx context.Context) {
 			c.Logger.Debug("the check of the storage nodes is not complete", "class", c.state.Class, "error", err)
 		}
 		c.mu.Lock()
-		c.state.Err, c.state.Pending = err, c.requested
+		c.state.Err = err
+		c.state.Pending = c.requested
 		c.mu.Unlock()
 	}
 }

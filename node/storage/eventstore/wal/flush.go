@@ -46,7 +46,8 @@ func (j *Journal) flush() {
 	syncDir := false
 	for _, s := range j.segments {
 		if s.file != nil {
-			open, files = append(open, s), append(files, s.file)
+			open = append(open, s)
+			files = append(files, s.file)
 			syncDir = syncDir || !s.dirSynced
 		}
 	}

@@ -93,7 +93,8 @@ func (r *Reader) register(found bool) {
 			r.settled.Missed = r.countSelected(r.settled.Before) // accepted earlier and not available to this reader
 		}
 	}
-	r.current, r.returned = r.settled, r.settled.Next
+	r.current = r.settled
+	r.returned = r.settled.Next
 	j.readers[r] = true
 }
 
@@ -231,7 +232,8 @@ func (r *Reader) advancePast(h *header, returned bool) Position {
 		r.current.Delivered = r.settled.Delivered
 		r.current.Refused = r.settled.Refused
 		r.current.InFlightLimit = r.settled.InFlightLimit
-		r.settled, r.returned = r.current, r.current.Next
+		r.settled = r.current
+		r.returned = r.current.Next
 	}
 	return r.current
 }
@@ -335,7 +337,8 @@ func (r *Reader) Rewind() {
 	r.close()
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	r.current, r.returned = r.settled, r.settled.Next
+	r.current = r.settled
+	r.returned = r.settled.Next
 }
 
 // Reconciliation counts the outcomes of the events that a reader selects.

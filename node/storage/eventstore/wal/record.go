@@ -86,7 +86,8 @@ func headerChecksum(b []byte, segment uint64, offset int64) uint32 {
 
 // write encodes the header into the first bytes of dst.
 func (h *header) write(dst []byte, segment uint64, offset int64) {
-	b, size := append(dst[:0], magic...), h.size
+	b := append(dst[:0], magic...)
+	size := h.size
 	if h.sealed {
 		size |= encryptedFlag
 	}
@@ -200,7 +201,8 @@ func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 	c.packed = c.packed[:cap(c.packed)]
 	body := s2.Encode(c.packed[headerBytes:], c.plain)
 	c.packed = c.packed[:headerBytes+len(body)]
-	h.size, h.checksum = uint32(len(body)), castagnoli(body)
+	h.size = uint32(len(body))
+	h.checksum = castagnoli(body)
 	return h, nil
 }
 

@@ -117,7 +117,8 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 		}
 	}
 	_, err = os.Stat(manifestPath(s.path))
-	s.hasManifest, s.allocated = err == nil, s.size
+	s.hasManifest = err == nil
+	s.allocated = s.size
 	j.bytes += s.size
 	j.segments = append(j.segments, s)
 	return nil

@@ -94,7 +94,8 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, o
 			})
 		}
 		at += headerBytes + int64(h.size)
-		validEnd, *taken = at, h.before.plus(h.events).Sum()
+		validEnd = at
+		*taken = h.before.plus(h.events).Sum()
 		fi.Batches++
 		fi.Events += h.events.Sum()
 	}

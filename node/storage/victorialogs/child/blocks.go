@@ -159,7 +159,8 @@ func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 			continue
 		}
 		delete(b.streams, tags)
-		part, size = append(part, s), size+s.size
+		part = append(part, s)
+		size = size + s.size
 		if size >= blockBytes {
 			b.write(part...)
 			part, size = part[:0], 0

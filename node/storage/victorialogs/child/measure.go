@@ -32,7 +32,8 @@ func measureRow(src []byte, defaultMsg int) (tags []byte, size int, rest []byte,
 	if n <= 0 || count > fieldsMax {
 		return nil, 0, nil, false
 	}
-	size, rest = rowOverhead, rest[timeBytes+n:]
+	size = rowOverhead
+	rest = rest[timeBytes+n:]
 	for range count {
 		var name, value []byte
 		name, rest, ok = cutText(rest)
@@ -44,7 +45,8 @@ func measureRow(src []byte, defaultMsg int) (tags []byte, size int, rest []byte,
 		}
 		nameBytes := len(name)
 		if nameBytes == 0 || string(name) == messageName {
-			nameBytes, defaultMsg = len(messageName), 0
+			nameBytes = len(messageName)
+			defaultMsg = 0
 		}
 		if len(value) > 0 {
 			size += fieldOverhead + nameBytes + len(value)

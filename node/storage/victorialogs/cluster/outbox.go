@@ -153,7 +153,8 @@ func (o *outbox) syncLocked() error {
 	if o.dirNeedsSync {
 		err = errors.Join(err, durable.SyncDir(o.dir))
 	}
-	o.dirtySince, o.dirNeedsSync = time.Time{}, false
+	o.dirtySince = time.Time{}
+	o.dirNeedsSync = false
 	return err
 }
 
@@ -186,7 +187,8 @@ func readSegment(path string) (bodies [][]byte, err error) {
 		if size == 0 || size > uint64(len(rest)) || crc32.ChecksumIEEE(rest[:size]) != sum {
 			break
 		}
-		bodies, rest = append(bodies, rest[:size]), rest[size:]
+		bodies = append(bodies, rest[:size])
+		rest = rest[size:]
 	}
 	return bodies, nil
 }

@@ -127,7 +127,8 @@ func (p *Pool) Run(ctx context.Context) {
 		}
 		p.once.Do(func() { close(p.firstCheckDone) })
 		close(done)
-		done, lastProblem = make(chan struct{}), problem
+		done = make(chan struct{})
+		lastProblem = problem
 		select {
 		case <-ctx.Done():
 			for _, m := range p.listMembers() {
@@ -401,7 +402,8 @@ func (p *Pool) identify(m *member, id string) (*outbox, error) {
 // responded once, because one of them may be a removed storage node under a new address.
 func (p *Pool) adoptOrphans(ctx context.Context) error {
 	p.mu.Lock()
-	orphans, to := slices.Clone(p.orphans), p.pickLocked()
+	orphans := slices.Clone(p.orphans)
+	to := p.pickLocked()
 	unknown := slices.ContainsFunc(p.members, func(m *member) bool { return m.box == nil })
 	p.mu.Unlock()
 	if len(orphans) == 0 || to == nil || unknown {

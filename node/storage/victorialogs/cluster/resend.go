@@ -104,7 +104,8 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 			if err != nil {
 				return sent, fmt.Errorf("%s: %w", path, err)
 			}
-			rows, size = append(rows, more...), size+len(plain)
+			rows = append(rows, more...)
+			size = size + len(plain)
 			if size < resendChunkBytes && i < len(bodies)-1 {
 				continue
 			}
@@ -153,7 +154,8 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 			held[r.rowKey]--
 			continue
 		}
-		body, sent = append(body, r.bytes...), sent+1
+		body = append(body, r.bytes...)
+		sent = sent + 1
 	}
 	if sent == 0 {
 		return 0, nil

@@ -136,7 +136,8 @@ func (s *Server) open(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer from.unlock()
-	generation, token := s.engine.Generation(), rand.Text()
+	generation := s.engine.Generation()
+	token := rand.Text()
 	if generation == 0 {
 		http.Error(w, errStarting.Error(), http.StatusServiceUnavailable)
 		return

@@ -94,7 +94,8 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		action:  cmp.Or(r.Header.Get("X-Acs-Action"), r.Header.Get("X-TC-Action"), path.Base(r.URL.Path)),
 	}
 	_ = json.Unmarshal(body, &c.body)
-	service, want := strings.Split(r.URL.Path, "/")[1], ""
+	service := strings.Split(r.URL.Path, "/")[1]
+	want := ""
 	want, c.signed = signature(s.Provider, service, r.Clone(r.Context()), body)
 	if r.Header.Get("Authorization") != want {
 		if s.Provider != "tencent" {

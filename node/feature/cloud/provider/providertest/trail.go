@@ -40,7 +40,8 @@ func (s *Server) trailPage(c call) object {
 		return elsewhere || a.At.Before(from) || a.At.After(to)
 	})
 	first, _ := strconv.Atoi(c.get("NextToken", "next")) // no token means the first page
-	end, next := min(first+cmp.Or(c.size(), 10), len(acts)), ""
+	end := min(first+cmp.Or(c.size(), 10), len(acts))
+	next := ""
 	if end < len(acts) {
 		next = strconv.Itoa(end)
 	}

@@ -77,7 +77,8 @@ func SMTP(t testing.TB) *Server {
 	ended := make(chan error)
 	go func() { ended <- server.Serve(l) }()
 	t.Cleanup(func() {
-		_, _ = server.Close(), l.Close()
+		_ = server.Close()
+		_ = l.Close()
 		<-ended //nolint:errcheck // it says that it was closed
 	})
 	return s
