@@ -24,7 +24,7 @@ type sivKey struct {
 func newSIVKey(key []byte) (sivKey, error) {
 	block, err := sm4.NewCipher(HKDFSM3(key, nil, "fengsui alike cipher v1", DataKeySize))
 	if err != nil {
-		return sivKey{}, fmt.Errorf("derive a key for equal values: %w", err)
+		return sivKey{}, fmt.Errorf("derive a deterministic encryption key: %w", err)
 	}
 	return sivKey{newKeyedMAC(HKDFSM3(key, nil, "fengsui alike mac v1", 32)), block}, nil
 }

@@ -25,7 +25,7 @@ type Holder interface {
 }
 
 // ErrHeld means that a key cannot be exported, because it never leaves its Holder.
-var ErrHeld = errors.New("the key lies in a cryptographic module and cannot be copied")
+var ErrHeld = errors.New("the key is held in a cryptographic module and cannot be copied")
 
 // HeldKey returns the private key that h holds for pub. It signs, certifies, decrypts and opens channels like any
 // other.

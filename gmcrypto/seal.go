@@ -110,7 +110,7 @@ func (s *Sealer) Add(key []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.keys) == SealKeysMax {
-		return fmt.Errorf("a site can have drawn %d data keys at most", SealKeysMax)
+		return fmt.Errorf("a site can generate at most %d data keys", SealKeysMax)
 	}
 	if len(s.keys) == 0 {
 		s.indexKey = HKDFSM3(key, nil, "fengsui blind index v1", 32)
@@ -163,7 +163,7 @@ func (s *Sealer) awaitKey(number byte) []byte {
 func (s *Sealer) rotateSubKeyLocked() error {
 	st := &sealState{number: byte(len(s.keys))}
 	if _, err := rand.Read(st.salt[:]); err != nil {
-		return fmt.Errorf("draw seal salt: %w", err)
+		return fmt.Errorf("generate seal salt: %w", err)
 	}
 	aead, err := deriveSubKey(s.keys[len(s.keys)-1], st.salt)
 	if err != nil {

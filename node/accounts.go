@@ -151,7 +151,7 @@ func (n *Node) alertAccountReset(a *user.Account) {
 		Metadata: map[string][]string{"title_zh": {"控制台账号在节点命令行上被重置"}},
 	}, n.Site, n.Config.Node, now)
 	if err != nil || !n.Intake.Offer(ingest.Record{Class: class, Record: r}) {
-		n.Log.Error("the sites above learn of a reset from the audit alone: its alert was not taken",
+		n.Log.Error("the alert for an account reset was not queued: higher sites will see the reset only in the audit log",
 			"account", a.Number, "error", err)
 	}
 }

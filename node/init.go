@@ -63,7 +63,7 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 		c.Advertise = []string{cfg.Advertise}
 	}
 	if opt.Token == "" && cfg.Probe {
-		return errors.New("a probe watches for a site above it: give that site's token with --invite")
+		return errors.New("a probe requires a parent site: give that site's token with --invite")
 	}
 	if !opt.NoBuiltin {
 		c.Begin = func() error { return builtin.MarkNewSite(cfg.Data) }

@@ -69,8 +69,8 @@ func (n *Node) reload() (config.Reloaded, error) {
 		r.Failed, err = n.settings.Manager.Reload(context.Background(), updated)
 	}
 	if err != nil {
-		n.Log.Error("the configuration is refused: the node goes on as it was", "error", err)
-		return config.Reloaded{}, api.Problemf(api.CodeRefused, "the node goes on as it was", "%v", err)
+		n.Log.Error("the configuration was rejected: the node keeps its previous configuration", "error", err)
+		return config.Reloaded{}, api.Problemf(api.CodeRefused, "the node keeps its previous configuration", "%v", err)
 	}
 	n.Live.Store(updated)
 	n.Log.Info("the configuration was read again", "applied", strings.Join(r.Applied, ","),

@@ -237,7 +237,8 @@ func explainError(cfg *config.Config, err error) error {
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
 		return fmt.Errorf("%s is not an address of this machine (%w)", cfg.Listen, err)
 	case errors.Is(err, syscall.ENOSPC):
-		return fmt.Errorf("the disk of %s is full: make room and start again, nothing accepted is lost (%w)", cfg.Data,
+		return fmt.Errorf("the disk of %s is full: free up space and start again, nothing accepted is lost (%w)",
+			cfg.Data,
 			errors.Join(durable.CheckFreeSpace(cfg.Data, diskWarnBytes), err))
 	case errors.As(err, &addr) && errors.Is(err, syscall.EACCES):
 		return fmt.Errorf("no right to listen on %s (%w)", cfg.Listen, err)

@@ -34,7 +34,7 @@ func ParseTarget(source, address string) (t Target, err error) {
 	t.network, err = netip.ParsePrefix(address)
 	if err == nil {
 		if t.network.Bits() < 8 {
-			return t, fmt.Errorf("%s is nearly everybody: name your own servers", address)
+			return t, fmt.Errorf("%s is too broad: specify your own servers", address)
 		}
 		return t, nil
 	}
@@ -48,7 +48,8 @@ func ParseTarget(source, address string) (t Target, err error) {
 		t.network = netip.PrefixFrom(a, a.BitLen())
 	} else if t.host = strings.ToLower(address); t.host == "" ||
 		strings.Trim(t.host, "abcdefghijklmnopqrstuvwxyz0123456789.-") != "" {
-		return t, fmt.Errorf("%.80q is no server: write such as 10.1.2.3:8080, 10.1.2.0/24 or api.example.gov.cn",
+		return t, fmt.Errorf(
+			"%.80q is not a server: use a form such as 10.1.2.3:8080, 10.1.2.0/24 or api.example.gov.cn",
 			address)
 	}
 	return t, nil

@@ -27,7 +27,7 @@ func (p Ports) ranges(f func(from, to int)) error {
 		from, errFrom := strconv.ParseUint(first, 10, 16)
 		to, errTo := strconv.ParseUint(last, 10, 16)
 		if errFrom != nil || errTo != nil || from == 0 || from > to {
-			return fmt.Errorf("%.20q is no port: write such as common,8000-8100,9443", part)
+			return fmt.Errorf("%.20q is not a port: use a form such as common,8000-8100,9443", part)
 		}
 		f(int(from), int(to))
 	}

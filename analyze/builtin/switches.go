@@ -86,7 +86,7 @@ func (sw Switches) String() string {
 func (sw Switches) Check(all []Detection) error {
 	for _, s := range sw {
 		if !slices.ContainsFunc(all, func(d Detection) bool { return s.Selector.Selects(&d) }) {
-			err := fmt.Errorf("%.60q is no part, category or id of a built-in detection", s.Selector)
+			err := fmt.Errorf("%.60q is not a part, category or id of a built-in detection", s.Selector)
 			if s.Line > 0 {
 				err = fmt.Errorf("line %d: %w", s.Line, err)
 			}

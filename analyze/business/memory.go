@@ -188,7 +188,7 @@ func (m *Memory) Save() ([]byte, error) {
 		text, err := json.Marshal(r.actors)
 		r.mu.Unlock()
 		if err != nil {
-			return nil, fmt.Errorf("write down the actors of %s: %w", name, err)
+			return nil, fmt.Errorf("save the actors of %s: %w", name, err)
 		}
 		all[name] = text
 	}
@@ -199,7 +199,7 @@ func (m *Memory) Save() ([]byte, error) {
 func (m *Memory) Restore(text []byte) error {
 	var all map[string]map[string]actor
 	if err := json.Unmarshal(text, &all); err != nil {
-		return fmt.Errorf("read what was learnt of business systems: %w", err)
+		return fmt.Errorf("read the learned state of business systems: %w", err)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()

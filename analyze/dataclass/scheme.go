@@ -200,7 +200,7 @@ func (w Words) compile() error {
 	for i, word := range w {
 		w[i] = strings.TrimSpace(string(NameOf(word)))
 		if w[i] == "" {
-			return fmt.Errorf("%.40q is no word, and would match everything", word)
+			return fmt.Errorf("%.40q is not a valid word and would match everything", word)
 		}
 	}
 	return nil

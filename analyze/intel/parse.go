@@ -126,7 +126,7 @@ func (i *Indicator) setField(word string) error {
 	}
 	if strings.HasPrefix(value, `"`) {
 		if len(value) < 2 || !strings.HasSuffix(value, `"`) {
-			return fmt.Errorf("quote of %s has no end", key)
+			return fmt.Errorf("unterminated quote in %s", key)
 		}
 		value = value[1 : len(value)-1]
 	}
@@ -162,7 +162,7 @@ func normalize(kind Kind, text string) (string, error) {
 			return "", fmt.Errorf("%q is not a network", text)
 		}
 		if p.Masked() != p {
-			return "", fmt.Errorf("%q has bits set behind its length: did you mean %s?", text, p.Masked())
+			return "", fmt.Errorf("%q has host bits set: did you mean %s?", text, p.Masked())
 		}
 		return p.String(), nil
 	case Domain:

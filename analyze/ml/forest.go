@@ -41,7 +41,7 @@ func (f *Forest) Check() error {
 		for i, n := range tree {
 			if next := int(n.Next); next != 0 &&
 				(next <= i || next+1 >= len(tree) || int(n.Feature) >= len(f.Features)) {
-				return fmt.Errorf("tree %d, node %d: a fork must name a feature and two later nodes", t, i)
+				return fmt.Errorf("tree %d, node %d: a split must name a feature and two later nodes", t, i)
 			}
 		}
 	}

@@ -171,7 +171,7 @@ func glob(pattern string) (*regexp.Regexp, error) {
 		"]").Replace(regexp.QuoteMeta(pattern))
 	re, err := regexp.Compile("(?i)^" + expr + "$")
 	if err != nil {
-		return nil, fmt.Errorf("%.80q is no pattern of names", pattern)
+		return nil, fmt.Errorf("%.80q is not a valid name pattern", pattern)
 	}
 	return re, nil
 }

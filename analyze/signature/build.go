@@ -291,7 +291,7 @@ func (b *builder) variable(name string) (inspect.Var, bool) {
 
 func (b *builder) newVariable(name string) (inspect.Var, error) {
 	if name == "" || name[0] >= '0' && name[0] <= '9' {
-		return 0, fmt.Errorf("%q is no name for a variable", name)
+		return 0, fmt.Errorf("%q is not a valid variable name", name)
 	}
 	if v, ok := b.vars[name]; ok {
 		return v, nil

@@ -75,7 +75,7 @@ func (b *builder) planFrame() error {
 	s := b.out
 	other := func(p part) bool { return p.buffer != s.parts[0].buffer || p.absent }
 	if len(s.txs) > 0 || s.payload != nil || s.bothSidesOfTx || slices.ContainsFunc(s.parts, other) {
-		return errors.New("a rule on a frame is judged on that frame alone: join it to other buffers by flowbits")
+		return errors.New("a frame rule is evaluated on that frame alone: link it to other buffers with flowbits")
 	}
 	s.plans = []plan{{app: appFrames, dirs: s.dirs, grows: true}}
 	return nil

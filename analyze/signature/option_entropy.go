@@ -25,7 +25,7 @@ func parseFloatTest(text string) (floatTest, error) {
 	low, high, ranged := strings.Cut(text, "-")
 	lo, err := strconv.ParseFloat(strings.TrimSpace(low), 64)
 	if err != nil {
-		return nil, errorAt(0, "%q is no number", low)
+		return nil, errorAt(0, "%q is not a number", low)
 	}
 	if ranged {
 		hi, err := strconv.ParseFloat(strings.TrimSpace(high), 64)

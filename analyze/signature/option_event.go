@@ -126,7 +126,7 @@ func optStreamSize(b *builder, o rule.Option) error {
 	}
 	want, err := strconv.ParseUint(parts[2], 10, 32)
 	if err != nil {
-		return errorAt(0, "%q is no number", parts[2])
+		return errorAt(0, "%q is not a number", parts[2])
 	}
 	compare := map[string]func(n uint64) bool{
 		"=":  func(n uint64) bool { return n == want },

@@ -188,7 +188,7 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 		b.out.txs = append(b.out.txs, txCheck{name: name, apps: appBit(app), tests: []appTest{t}})
 		return nil
 	}
-	return fmt.Errorf("%q is no stage of %s", name, protocol)
+	return fmt.Errorf("%q is not a stage of %s", name, protocol)
 }
 
 // atStage returns a test that holds from the first of stages on, and is evaluated until the next one is reached.

@@ -98,7 +98,8 @@ func (k *Knowledge) add(more *Knowledge) error {
 		for _, text := range hashes {
 			h := parseFuzzy(text)
 			if h == nil {
-				return fmt.Errorf("family %s: %.80q is no TLSH; `fengsui file analyse` prints a file's", family, text)
+				return fmt.Errorf("family %s: %.80q is not a TLSH; `fengsui file analyse` prints a file's TLSH",
+					family, text)
 			}
 			k.members = append(k.members, familyMember{family, h})
 		}
@@ -106,7 +107,7 @@ func (k *Knowledge) add(more *Knowledge) error {
 	for _, sum := range more.Harmless {
 		sum = strings.ToLower(sum)
 		if len(sum) != 64 || strings.Trim(sum, "0123456789abcdef") != "" {
-			return fmt.Errorf("harmless: %.80q is no SHA-256", sum)
+			return fmt.Errorf("harmless: %.80q is not a SHA-256", sum)
 		}
 		k.Harmless = append(k.Harmless, sum)
 	}
@@ -118,7 +119,7 @@ func (t *Trait) compile() error {
 	case t.ID == "" || t.EN == "" || t.ZH == "" || t.Weight < 1 || t.Weight > 100:
 		return errors.New("it needs an id, a weight of 1 to 100, and its reason in en and zh")
 	case len(t.Facts)+len(t.Words) == 0:
-		return errors.New("it would hold for every file: give it facts or words")
+		return errors.New("it would match every file: give it facts or words")
 	case !isSubset(t.In, dissect.Kinds()):
 		return fmt.Errorf("in is %v, want some of %v", t.In, dissect.Kinds())
 	case !isSubset(t.Facts, dissect.Facts()):

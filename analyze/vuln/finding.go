@@ -34,7 +34,7 @@ func (s *Severity) UnmarshalText(word []byte) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%.20q is no severity", word)
+	return fmt.Errorf("%.20q is not a severity", word)
 }
 
 // SeverityOf rates a CVSS score.

@@ -117,14 +117,14 @@ func (s *Seen) Encode() []byte {
 	return b
 }
 
-var errMalformedSeen = errors.New("it is no list of addresses, or cut off")
+var errMalformedSeen = errors.New("not an address list, or truncated")
 
 // DecodeSeen parses the output of Encode.
 func DecodeSeen(b []byte) (*Seen, error) {
 	const headerSize, entrySize = len(seenMagic) + 8, 32
 	if len(b) < headerSize || string(b[:len(seenMagic)]) != seenMagic || (len(b)-headerSize)%entrySize != 0 ||
 		(len(b)-headerSize)/entrySize > seenMax {
-		return nil, fmt.Errorf("read since when addresses are known: %w", errMalformedSeen)
+		return nil, fmt.Errorf("read first-seen times of addresses: %w", errMalformedSeen)
 	}
 	s := NewSeen(time.Unix(0, int64(binary.BigEndian.Uint64(b[len(seenMagic):]))))
 	for b = b[headerSize:]; len(b) > 0; b = b[entrySize:] {

@@ -397,7 +397,7 @@ func (s *Store) filePath(name string) string {
 func (s *Store) Open(name string) (io.ReadCloser, error) {
 	id, valid := parseName(name)
 	if !valid {
-		return nil, fmt.Errorf("evidence: %q is no name of a file: %w", name, fs.ErrNotExist)
+		return nil, fmt.Errorf("evidence: %q is not a valid file name: %w", name, fs.ErrNotExist)
 	}
 	f, err := os.Open(s.filePath(name))
 	if errors.Is(err, fs.ErrNotExist) {

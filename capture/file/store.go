@@ -189,7 +189,7 @@ func isDigest(name string) bool {
 // Open opens a stored file by its SHA-256. It is safe for concurrent use.
 func (s *Store) Open(digest string) (io.ReadCloser, error) {
 	if !isDigest(digest) {
-		return nil, fmt.Errorf("%q is no SHA-256: %w", digest, fs.ErrNotExist)
+		return nil, fmt.Errorf("%q is not a SHA-256: %w", digest, fs.ErrNotExist)
 	}
 	path := s.path(digest)
 	f, err := os.Open(s.diskPath(path))

@@ -59,7 +59,7 @@ const (
 )
 
 // ErrFull is returned by an Out that was opened with Refuse.
-var ErrFull = errors.New("nothing more can be taken now: the store is behind")
+var ErrFull = errors.New("cannot accept more logs now: the event store is backlogged")
 
 // Out receives the logs read by one goroutine. Errors other than ErrFull mean that the program is stopping.
 type Out interface {

@@ -38,7 +38,7 @@ const (
 func Open(path string) (*Table, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("read places: %w", err)
+		return nil, fmt.Errorf("read the geolocation database: %w", err)
 	}
 	defer f.Close()
 	var r io.Reader = bufio.NewReader(f)
@@ -88,7 +88,7 @@ func Read(r io.Reader) (*Table, error) {
 			if line == 1 && !strings.ContainsAny(record[0], ".．。") { // a mistyped range is not a header line
 				continue
 			}
-			return nil, fmt.Errorf("line %d: %q to %q is no range of IPv4 addresses", line, record[0], record[1])
+			return nil, fmt.Errorf("line %d: %q to %q is not an IPv4 address range", line, record[0], record[1])
 		}
 		if len(spans) == rangesMax {
 			return nil, fmt.Errorf("more than %d ranges", rangesMax)

@@ -44,7 +44,7 @@ type Counters struct {
 var (
 	ErrFormat   = errors.New("not a capture file")
 	ErrLinkType = errors.New("unsupported link type")
-	ErrRights   = errors.New("no right to capture")
+	ErrRights   = errors.New("no permission to capture")
 	ErrPlatform = errors.New("not available on this system")
 )
 

@@ -158,7 +158,7 @@ func (z *Zone) check() error {
 	}
 	for _, n := range slices.Concat(z.Networks, z.Anywhere) {
 		if !n.IsValid() || n != n.Masked() {
-			return fmt.Errorf("zone %s: %s has bits set behind its prefix", z.Name, n)
+			return fmt.Errorf("zone %s: %s has host bits set", z.Name, n)
 		}
 	}
 	return nil

@@ -38,7 +38,7 @@ func (l *Log) Release(ctx context.Context, list []Act) error {
 	for _, a := range list {
 		id, err := hex.DecodeString(a.ID)
 		if err != nil {
-			return fmt.Errorf("release act %q: %w", a.ID, err)
+			return fmt.Errorf("release action record %q: %w", a.ID, err)
 		}
 		command.Acts = append(command.Acts, &wire.StoredAct{Id: id, Act: a.storageKey()})
 	}

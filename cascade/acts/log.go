@@ -146,7 +146,7 @@ func (l *Log) seal(a *wire.Act) *wire.StoredAct {
 func (l *Log) unseal(s *wire.StoredAct) (err error) {
 	s.Act.Body, err = l.Sealer.Open(nil, s.Act.Body, sealContext(s.GetId()))
 	if err != nil {
-		return fmt.Errorf("open act %x: %w", s.GetId(), err)
+		return fmt.Errorf("decrypt action record %x: %w", s.GetId(), err)
 	}
 	return nil
 }

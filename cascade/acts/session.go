@@ -247,7 +247,7 @@ func (s *session) receive(ctx context.Context) error {
 			s.endings.Refuse()
 			if !warned {
 				warned = true
-				s.Logger.Warn("acts: a site is not believed: it speaks for others, or hands back what this site did under keys it has lost",
+				s.Logger.Warn("acts: a site is not trusted: it sends records on behalf of other sites, or returns this site's records made under lost keys",
 					"peer", s.peer, "origin", a.GetOrigin(), "home", a.GetHome())
 			}
 		}

@@ -92,7 +92,7 @@ func (w *writer) add(piece []byte) error {
 	index := w.size / pieceBytes
 	w.sealed = w.sealer.Seal(w.sealed[:0], piece, pieceAAD(index))
 	if _, err := w.file.WriteAt(w.sealed, index*sealedBytes); err != nil {
-		return fmt.Errorf("keep a blob: %w", err)
+		return fmt.Errorf("store a blob: %w", err)
 	}
 	w.sum.Write(piece)
 	w.size += int64(len(piece))

@@ -24,7 +24,7 @@ func ParseRef(s string) (Ref, error) {
 	digest, badDigest := hex.DecodeString(head)
 	size, badSize := strconv.ParseInt(tail, 10, 64)
 	if badDigest != nil || badSize != nil || len(digest) != wire.DigestBytes || size < 0 || size > wire.BlobBytesMax {
-		return Ref{}, fmt.Errorf("%.100q names no blob: want 64 hex digits, a dash and a size up to %d", s,
+		return Ref{}, fmt.Errorf("%.100q is not a blob name: want 64 hex digits, a dash and a size up to %d", s,
 			wire.BlobBytesMax)
 	}
 	return Ref{[32]byte(digest), size}, nil

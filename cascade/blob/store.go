@@ -83,7 +83,7 @@ func (s *Store) path(ref Ref) string { return filepath.Join(s.cfg.Dir, ref.Strin
 func (s *Store) Put(r io.Reader) (Ref, error) {
 	f, err := os.CreateTemp(s.cfg.Dir, "*"+partialSuffix)
 	if err != nil {
-		return Ref{}, fmt.Errorf("keep a blob: %w", err)
+		return Ref{}, fmt.Errorf("store a blob: %w", err)
 	}
 	defer func() {
 		_ = f.Close()
@@ -113,7 +113,7 @@ func (s *Store) commitFile(w *writer) error {
 		err = os.Rename(w.file.Name(), s.path(w.ref()))
 	}
 	if err != nil {
-		return fmt.Errorf("keep a blob: %w", err)
+		return fmt.Errorf("store a blob: %w", err)
 	}
 	s.markUsed(w.ref())
 	return s.evict()
@@ -150,7 +150,7 @@ func (s *Store) evict() error {
 		total += chargedBytes(f)
 		if total > s.cfg.BytesMax {
 			s.evicted.Add(1)
-			s.cfg.Logger.Info("a blob gives way to newer ones", "blob", f.Name())
+			s.cfg.Logger.Info("a blob was evicted to make space for newer ones", "blob", f.Name())
 			err = errors.Join(err, os.RemoveAll(filepath.Join(s.cfg.Dir, f.Name())))
 		}
 	}

@@ -158,11 +158,12 @@ func openState(s Sealer, stored *wire.StoredState) (*wire.DocumentState, error) 
 	}
 	reason, err := s.Open(nil, stored.GetReason(), reasonAAD(out))
 	if err != nil {
-		return nil, fmt.Errorf("opening the reason of %s at %s/%s: %w", KeyOf(out), out.GetSite(), out.GetNode(), err)
+		return nil, fmt.Errorf("decrypting the reason of %s at %s/%s: %w", KeyOf(out), out.GetSite(), out.GetNode(),
+			err)
 	}
 	out.Reason = string(reason)
 	return out, nil
 }
 
 // errNotNewer means a commit did not happen because the ledger holds that version or a newer one.
-var errNotNewer = errors.New("not newer than what is held")
+var errNotNewer = errors.New("not newer than the stored version")

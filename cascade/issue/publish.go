@@ -164,7 +164,7 @@ type committer struct {
 func (c committer) commit(ctx context.Context, doc *wire.Document, body []byte) error {
 	bodyID := make([]byte, wire.IDBytes)
 	if _, err := rand.Read(bodyID); err != nil {
-		return fmt.Errorf("naming the body: %w", err)
+		return fmt.Errorf("generating the body id: %w", err)
 	}
 	header := proto.CloneOf(doc)
 	header.Body, header.Detached = nil, false

@@ -300,7 +300,7 @@ func (ss *serverSession) handleResult(ctx context.Context, r *wire.DocumentResul
 		return nil
 	}
 	ss.endings.Refuse()
-	ss.cfg.Logger.Warn("issue: a child does not take a document", "child", ss.peer.Site, "document", KeyOf(r).String(),
+	ss.cfg.Logger.Warn("issue: a child rejected a document", "child", ss.peer.Site, "document", KeyOf(r).String(),
 		"version", r.GetVersion(), "code", r.GetCode())
 	state := &wire.DocumentState{
 		Issuer:  r.GetIssuer(),

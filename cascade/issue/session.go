@@ -288,7 +288,7 @@ func (s *session) sendReport(ctx context.Context, report *wire.StateReport) erro
 			return wire.Refuse(wire.CodeMalformed, "state_ack.through: %d, want %d", through, report.GetThrough())
 		}
 	case <-timeout.C:
-		return fmt.Errorf("the parent owes an acknowledgement for %s", wire.ReceiptTimeout)
+		return fmt.Errorf("no acknowledgement from the parent for %s", wire.ReceiptTimeout)
 	case <-ctx.Done():
 		return ctx.Err()
 	}

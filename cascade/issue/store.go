@@ -62,7 +62,7 @@ func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 	if version, sealed, held := holdOf(b, key); held {
 		reason, err := s.Sealer.Open(nil, sealed, holdKey(key))
 		if err != nil {
-			return nil, fmt.Errorf("opening the reason for holding %s: %w", key, err)
+			return nil, fmt.Errorf("decrypting the reason for holding %s: %w", key, err)
 		}
 		d.Hold = &Hold{version, string(reason)}
 	}

@@ -183,7 +183,7 @@ func (c *Codec) decompress(buf, packed []byte) ([]byte, error) {
 	}
 	var header zstd.Header
 	if err := header.Decode(packed); err != nil || !header.HasFCS || header.FrameContentSize > BatchBytesMax {
-		return nil, fmt.Errorf("a batch does not say its size, or more than %d bytes", BatchBytesMax)
+		return nil, fmt.Errorf("a batch does not declare its size, or declares more than %d bytes", BatchBytesMax)
 	}
 	const spare = 16 // extra capacity that lets the decoder copy whole words
 	plain, err := c.dec.DecodeAll(packed, slices.Grow(buf[:0], int(header.FrameContentSize)+spare))

@@ -96,5 +96,5 @@ func ParseStream(text string) (Lane, error) {
 			}
 		}
 	}
-	return Lane{}, fmt.Errorf("%q names no lane: one is written like 440106/1797498479/alert", text)
+	return Lane{}, fmt.Errorf("%q is not a stream name: use a form such as 440106/1797498479/alert", text)
 }

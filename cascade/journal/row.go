@@ -77,7 +77,7 @@ func sealContext(class wire.Class, root Hash) []byte {
 // Packed decrypts the batch and returns its compressed records; see Codec.Unpack.
 func (e *Entry) Packed(s Sealer) ([]byte, error) {
 	if e.Gap != nil {
-		return nil, fmt.Errorf("opening %s from sequence %d: %d records were given up by %s: %s", e.Lane, e.First,
+		return nil, fmt.Errorf("opening %s from sequence %d: %d records were discarded by %s: %s", e.Lane, e.First,
 			e.Records, e.Gap.By, e.Gap.Reason)
 	}
 	p, err := s.Open(make([]byte, 0, len(e.sealed)), e.sealed, sealContext(e.Class, e.Root))

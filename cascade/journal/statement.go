@@ -117,7 +117,7 @@ func (s *Signed) Verify(trust Verifier) error {
 		return fmt.Errorf("signed by %s (%s), not by %s", peer.Site, peer.Role, s.By)
 	}
 	if s.By != s.Origin && (s.Kind == Headed || !topology.Outranks(s.By, s.Origin)) {
-		return fmt.Errorf("%s has nothing to say about %s", s.By, s.Lane)
+		return fmt.Errorf("%s is not authorized to make statements about %s", s.By, s.Lane)
 	}
 	sum := gmcrypto.SM3(s.bytes())
 	if err := peer.Key.Verify(labels[s.Kind], sum[:], s.Signature); err != nil {

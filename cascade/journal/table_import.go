@@ -46,7 +46,7 @@ func (i Importer) Add(b Imported, sealer Sealer) error {
 		return err
 	}
 	if b.First != stream.Ends.Last()+1 {
-		return fmt.Errorf("lane %s: sequence %d follows %d", b.Lane, b.First, stream.Ends.Last())
+		return fmt.Errorf("stream %s: sequence %d follows %d", b.Lane, b.First, stream.Ends.Last())
 	}
 	e := &Entry{
 		Lane:    b.Lane,
@@ -60,7 +60,7 @@ func (i Importer) Add(b Imported, sealer Sealer) error {
 		e.Before = stream.Ends[0].After
 	}
 	if taken, err := i.s.appendToStream(stream, e, stream.Ends.Hash(), b.Received); err != nil || !taken {
-		return errors.Join(fmt.Errorf("lane %s does not take sequence %d", b.Lane, b.First), err)
+		return errors.Join(fmt.Errorf("stream %s does not accept sequence %d", b.Lane, b.First), err)
 	}
 	if !b.Delivered {
 		return i.s.putStream(stream)

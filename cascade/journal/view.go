@@ -26,7 +26,7 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
 		r := reader{b: k}
 		l := &LaneState{Lane: readStream(&r, wire.Class(r.u8("class")))}
 		if err := r.end(); err != nil {
-			return false, fmt.Errorf("key of a lane: %w", err)
+			return false, fmt.Errorf("key of a stream: %w", err)
 		}
 		list = append(list, l)
 		if err := l.read(v); err != nil || !l.Ends.Twice() {

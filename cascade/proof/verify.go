@@ -129,7 +129,7 @@ func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 			return nil, fmt.Errorf("the export has format %d and was written by a newer release; this program reads up to format 1: install the newer release",
 				number)
 		}
-		return nil, errors.New("this is no export of a ledger, or of another version")
+		return nil, errors.New("not a ledger export, or from a different version")
 	}
 	v := &verifier{
 		signed: map[journal.Lane][]*journal.Signed{},
@@ -181,7 +181,7 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 		}
 		v.Lanes = append(v.Lanes, l)
 		if len(v.Lanes) > streamsMax {
-			return fmt.Errorf("the export names more than %d lanes", streamsMax)
+			return fmt.Errorf("the export lists more than %d streams", streamsMax)
 		}
 	case frameSign:
 		return v.verifyStatement(b)
@@ -242,7 +242,7 @@ func (v *verifier) verifyStatement(b []byte) error {
 func (v *verifier) readStream(f *frameReader) (*StreamReport, error) {
 	i := f.u32()
 	if f.bad || int(i) >= len(v.Lanes) {
-		return nil, fmt.Errorf("the export is damaged: lane %d of %d", i, len(v.Lanes))
+		return nil, fmt.Errorf("the export is damaged: stream %d of %d", i, len(v.Lanes))
 	}
 	return v.Lanes[i], nil
 }

@@ -90,7 +90,7 @@ func (w *Writer) writeFrame(kind byte, content []byte) error {
 func (w *Writer) beginEntry(e *journal.Entry) ([]byte, error) {
 	index, known := w.streamIndex[e.Lane]
 	if !known {
-		return nil, fmt.Errorf("writing the export: lane %s was not announced", e.Lane)
+		return nil, fmt.Errorf("writing the export: stream %s was not declared", e.Lane)
 	}
 	b := binary.BigEndian.AppendUint32(nil, index)
 	b = binary.BigEndian.AppendUint64(b, e.First)

@@ -18,7 +18,7 @@ var ErrCut = errors.New("search ended before it had seen everything")
 
 // ErrBehind is like ErrCut, for a site that has accepted events which cannot be searched yet. The error's text is shown
 // to the requester.
-var ErrBehind = errors.New("its store takes nothing now")
+var ErrBehind = errors.New("its store is not accepting writes now")
 
 // StoreNodes is the store name for queries about the nodes themselves. Every live node is queried, wherever its events
 // are stored.

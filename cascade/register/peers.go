@@ -12,7 +12,7 @@ import (
 )
 
 // ErrOtherKey is wrapped in the refusal of a child whose key differs from the stored one.
-var ErrOtherKey = errors.New("another site key than the one enrolled")
+var ErrOtherKey = errors.New("a site key different from the enrolled one")
 
 // The Check functions authorize a peer against the current state of this replica. They return nil, or a *wire.Error
 // with the reason. Each reads one record and is fast enough to call for every stream.

@@ -36,11 +36,11 @@ type Signer interface {
 func SignTopology(c *topology.Document, signer Signer) (*wire.SignedChart, error) {
 	body, err := json.Marshal(c)
 	if err != nil {
-		return nil, fmt.Errorf("write the chart: %w", err)
+		return nil, fmt.Errorf("write the topology document: %w", err)
 	}
 	signature, err := signer.Sign(topologyLabel, body)
 	if err != nil {
-		return nil, fmt.Errorf("sign the chart: %w", err)
+		return nil, fmt.Errorf("sign the topology document: %w", err)
 	}
 	return &wire.SignedChart{Body: body, Signature: signature, Chain: signer.Chain()}, nil
 }
@@ -139,7 +139,7 @@ func (s *Server) handleTopologyOffer(ctx context.Context, offer *wire.ChartOffer
 		return err
 	default:
 		s.ends.Refuse()
-		s.cfg.Logger.Warn("register: a chart is not believed", "err", err)
+		s.cfg.Logger.Warn("register: a topology document is not trusted", "err", err)
 	}
 	return nil
 }
@@ -214,7 +214,7 @@ func (s *Server) WatchTopology(ctx context.Context, open func(context.Context) (
 		}
 		return false, s.exchangeTopology(ctx, conn, false)
 	}, func(err error) {
-		s.cfg.Logger.Debug("register: the chart's session ended, will open another", "err", err)
+		s.cfg.Logger.Debug("register: the topology session ended, will open another", "err", err)
 	})
 	return nil
 }

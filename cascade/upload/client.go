@@ -145,7 +145,7 @@ func (c *Client) Run(ctx context.Context) error {
 	// A ledger failure stops all sessions, because there is nothing to upload from.
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	wg := task.Group{Stop: func() { cancel(errors.New("a part of it panicked")) }}
+	wg := task.Group{Stop: func() { cancel(errors.New("a component panicked")) }}
 	defer wg.Wait()
 	wg.Go(func() { c.acks.run(ctx) })
 	running := map[wire.Class]bool{}
@@ -306,7 +306,7 @@ func (a *ackBatcher) propose(ctx context.Context) {
 		})
 		if err != nil {
 			if ctx.Err() == nil {
-				a.cfg.Logger.Warn("upload: what was delivered is not written down yet", "lanes", len(d.streams),
+				a.cfg.Logger.Warn("upload: delivery progress is not saved yet", "lanes", len(d.streams),
 					"err", err)
 			}
 			a.requeue(class, d)

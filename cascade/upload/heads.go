@@ -112,7 +112,7 @@ func (s *session) sendHeads() error {
 			}
 		}
 		if err != nil {
-			return fmt.Errorf("showing the head of lane %s: %w", d.Lane, err)
+			return fmt.Errorf("submitting the head of stream %s: %w", d.Lane, err)
 		}
 		if err := s.conn.Write(&wire.UploadUp{
 			Body: &wire.UploadUp_Head{Head: &wire.Statement{Signed: signed.Encode()}},

@@ -189,7 +189,7 @@ func (s *session) planBatch(p *sendPlan, l *streamState, e *journal.Entry, link 
 func (s *session) suspendStream(l *streamState, position uint64, reason string, err error) {
 	if l.phase != phaseRefused {
 		s.stats.refused.Add(1)
-		s.cfg.Logger.Error("upload: a lane waits, and is tried again in a minute", "lane", l.Lane.String(),
+		s.cfg.Logger.Error("upload: a stream is waiting and will be retried in a minute", "lane", l.Lane.String(),
 			"why", reason, "err", err)
 	}
 	if code := wire.CodeOf(err); code == wire.CodeBusy || code == wire.CodeConflict {

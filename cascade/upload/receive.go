@@ -98,7 +98,7 @@ func (s *session) reconcileStream(l *streamState, theirs journal.Ends) error {
 	l.delivered = k.Above
 	regressed := slices.ContainsFunc(k.Above, func(p journal.Link) bool { return !theirs.Spans(p) })
 	if regressed {
-		s.cfg.Logger.Warn("upload: the parent holds less than it did: it was restored, or is another; what it lacks goes up again",
+		s.cfg.Logger.Warn("upload: the parent has fewer records than before: it was restored or replaced; the missing records will be uploaded again",
 			"lane", l.Lane.String())
 	}
 	if regressed || k.Ends.Twice() { // with two epochs in one stream, sequence numbers do not show which was delivered

@@ -317,7 +317,8 @@ func (ss *serverSession) handleAsk(ctx context.Context, m *wire.UploadAsk) error
 				if ctx.Err() != nil {
 					return ctx.Err()
 				}
-				ss.cfg.Logger.Error("upload: a head cannot be looked up in the archive; the lane waits, others go on",
+				ss.cfg.Logger.Error(
+					"upload: a head cannot be looked up in the archive; this stream waits, others continue",
 					"child", ss.peer.Site, "lane", stream.String(), "err", err)
 				code = wire.CodeUnavailable
 				break
@@ -422,7 +423,8 @@ func (ss *serverSession) haltIfDiverged(ctx context.Context, s *journal.Signed) 
 		return ss.unavailableError(ctx, "that a lane is halted", err)
 	}
 	ss.stats.disputed.Add(1)
-	ss.cfg.Logger.Error("upload: nothing more is taken of a lane", "child", ss.peer.Site, "seq", s.Seq,
+	ss.cfg.Logger.Error("upload: a stream is halted and no more of its records are accepted", "child", ss.peer.Site,
+		"seq", s.Seq,
 		"why", ss.haltedMessage(s.Lane))
 	return nil
 }
@@ -467,7 +469,7 @@ func (ss *serverSession) handleHello(ctx context.Context, m *wire.UploadHello) e
 				return ctx.Err()
 			}
 			ss.endings.Refuse()
-			ss.cfg.Logger.Warn("upload: a life of a site is not let in", "child", ss.peer.Site,
+			ss.cfg.Logger.Warn("upload: an epoch of a site was rejected", "child", ss.peer.Site,
 				"lane", stream.String(), "err", err)
 			out.Code, out.Reason = wire.CodeOf(err), wire.StatusOf(err).GetText()
 			continue

@@ -198,7 +198,7 @@ func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 	case <-headsDue:
 		return nil
 	case <-timeout:
-		return fmt.Errorf("the parent owes an answer for %s", wire.ReceiptTimeout)
+		return fmt.Errorf("no response from the parent for %s", wire.ReceiptTimeout)
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -228,7 +228,7 @@ func (s *session) sendHellos(streams []*streamState, first bool) error {
 				return err
 			}
 			if len(k.epochs) == 0 {
-				return fmt.Errorf("no life of lane %s is on record", l.Lane)
+				return fmt.Errorf("no epoch of stream %s is on record", l.Lane)
 			}
 			named := &wire.Lane{Origin: string(l.Origin), Epoch: l.Epoch}
 			for _, epoch := range k.epochs[:min(len(k.epochs), wire.EpochsMax)] {
@@ -319,7 +319,7 @@ func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entr
 			continue
 		}
 		if s.cfg.Away == nil {
-			return nil, from, fmt.Errorf("run %d of %s lies in a segment, and nobody reads segments here",
+			return nil, from, fmt.Errorf("run %d of %s is archived in a segment, and segments cannot be read here",
 				page.Away.Number, s.class.Word())
 		}
 		list, err := s.cfg.Away.Around(ctx, page.Away, from)
@@ -342,7 +342,7 @@ func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entr
 // skipRun defers the rest of a run that cannot be read, so that it does not block the later records of other streams.
 func (s *session) skipRun(run *journal.Run, position uint64, err error) {
 	s.stats.unread.Add(1)
-	s.cfg.Logger.Error("upload: an archived run cannot be read; what follows goes up without it, and it is tried again in a minute",
+	s.cfg.Logger.Error("upload: an archived run cannot be read; later records are uploaded without it, and it will be retried in a minute",
 		"class", run.Class.Word(), "run", run.Number, "position", position, "err", err)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -379,7 +379,7 @@ func (s *session) runLedgerTasks(ctx context.Context) error {
 			Kind: journal.KindAttest,
 			Body: journal.AttestBody(store...),
 		}); err != nil {
-			s.cfg.Logger.Warn("upload: the parent's receipts are not written down", "count", len(store), "err", err)
+			s.cfg.Logger.Warn("upload: the parent's receipts were not saved", "count", len(store), "err", err)
 		}
 	}
 	for _, l := range suspects {
@@ -395,7 +395,7 @@ func (s *session) runLedgerTasks(ctx context.Context) error {
 // the latter case new records get a new epoch. Records that only this site holds are still uploaded.
 func (s *session) checkFork(ctx context.Context, l *streamState) error {
 	if err := s.cfg.Fresh(ctx); err != nil {
-		return fmt.Errorf("checking lane %s: %w", l.Lane, err)
+		return fmt.Errorf("checking stream %s: %w", l.Lane, err)
 	}
 	s.mu.Lock()
 	theirs := l.parentEnds
@@ -411,10 +411,10 @@ func (s *session) checkFork(ctx context.Context, l *streamState) error {
 		Kind: journal.KindNewEpoch,
 		Body: journal.NewEpochBody(s.cfg.Origin, l.Epoch),
 	}); err != nil {
-		return fmt.Errorf("beginning a new life: %w", err)
+		return fmt.Errorf("starting a new epoch: %w", err)
 	}
 	s.stats.epochForks.Add(1)
-	s.cfg.Logger.Error("upload: there are two lives of this site: the parent holds records of its lane that it never had here; new records get an epoch of their own",
+	s.cfg.Logger.Error("upload: this site has two histories: the parent holds records of its stream that never existed here; new records get a new epoch",
 		"lane", l.Lane.String())
 	return nil
 }
@@ -433,7 +433,7 @@ func (s *session) matchOwnHeads(l journal.Lane, theirs journal.Ends) ([]bool, er
 		if !held[i] {
 			held[i], err = s.cfg.Away.Holds(context.Background(), l, p.seq, p.head)
 			if err != nil {
-				return nil, fmt.Errorf("looking for a head of lane %s: %w", l, err)
+				return nil, fmt.Errorf("looking for a head of stream %s: %w", l, err)
 			}
 		}
 	}

@@ -66,7 +66,8 @@ func runJetStream(ctx context.Context, config workload.RunConfig, who string) (w
 		}
 	}
 	var watch workload.Stopwatch
-	receiver, err := tiers[config.Hops].OrderedConsumer(ctx, stream+domain(config.Hops), jetstream.OrderedConsumerConfig{})
+	receiver, err := tiers[config.Hops].OrderedConsumer(ctx, stream+domain(config.Hops),
+		jetstream.OrderedConsumerConfig{})
 	if err == nil {
 		_, err = receiver.Consume(func(m jetstream.Msg) { watch.Arrive(m.Data()) },
 			jetstream.PullMaxMessages(workload.Window))

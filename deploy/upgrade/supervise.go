@@ -127,7 +127,7 @@ func (d Dir) runAndEvaluate(ctx context.Context, sup Supervisor, s State) error 
 	case runErr != nil:
 		reason = "did not run: " + runErr.Error()
 	default:
-		reason = "ended by itself"
+		reason = "exited on its own"
 	}
 	sup.Logger.Error("the new version has failed: going back", "version", s.Trial.Version, "why", reason)
 	if err := d.reject(s, reason); err != nil {

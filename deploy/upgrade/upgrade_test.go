@@ -71,7 +71,7 @@ func TestAProgramThatFailsGivesWay(t *testing.T) {
 		within       time.Duration
 	}{
 		{"#!/bin/sh\nexit 3", "exit status 3", time.Hour},
-		{"#!/bin/sh\nexit 0", "ended by itself", time.Hour},
+		{"#!/bin/sh\nexit 0", "exited on its own", time.Hour},
 		{"#!/bin/sh\nkill -KILL $$", "killed", time.Hour},
 		{"#!/bin/sh\nexit 75", "interrupted 3 times", time.Hour},
 		{"no program", "exec format error", time.Hour},

@@ -23,8 +23,8 @@ import (
 	"fengsui/federation/task"
 )
 
-// ConfigEnv is the environment variable that passes a run's configuration ([RunConfig]) to a benchmark process, as JSON. The
-// process prints its results ([Results]) as one line of JSON.
+// ConfigEnv is the environment variable that passes a run's configuration ([RunConfig]) to a benchmark process, as
+// JSON. The process prints its results ([Results]) as one line of JSON.
 const ConfigEnv = "FENGSUI_HEAT"
 
 // Parameters of the workload.
@@ -50,8 +50,9 @@ type Results map[string]float64
 
 // Chain controls a chain of servers, each of which stores the records that it forwards.
 type Chain struct {
-	Send         func(record []byte, urgent bool) error // blocks only while the window is full; takes ownership of record
-	Cut, Restore func()                                 // take the first link down and bring it back
+	// blocks only while the window is full; takes ownership of record
+	Send         func(record []byte, urgent bool) error
+	Cut, Restore func() // take the first link down and bring it back
 }
 
 // Stopwatch generates records and tracks their arrival and latency.
@@ -207,7 +208,7 @@ func (r *run) outage(ctx context.Context) error {
 	}
 	all := r.sent.Load()
 	if through := r.arrived.Load() - 1; through > 0 {
-		return fmt.Errorf("%d records came through the cut", through)
+		return fmt.Errorf("%d records arrived while the link was cut", through)
 	}
 	r.chain.Restore()
 	restored, backlog := time.Now(), all-1

@@ -19,7 +19,7 @@ var (
 	// ErrDamaged means that data does not match its digest, its authentication tag or its own counts.
 	ErrDamaged = errors.New("segment is damaged")
 	// ErrMissing means that a piece is available neither locally nor from the Source.
-	ErrMissing = errors.New("segment is not to be had")
+	ErrMissing = errors.New("segment is unavailable")
 
 	// errLocalDamage means that the local file is damaged. Another copy of the segment can repair it.
 	errLocalDamage = fmt.Errorf("%w on this disk", ErrDamaged)
@@ -43,7 +43,7 @@ func (d Digest) String() string { return hex.EncodeToString(d[:]) }
 func ParseDigest(s string) (d Digest, err error) {
 	b, err := hex.DecodeString(s)
 	if err != nil || len(b) != len(d) {
-		return d, fmt.Errorf("%q names no segment: %d hexadecimal digits are wanted", s, 2*len(d))
+		return d, fmt.Errorf("%q is not a segment name: want %d hexadecimal digits", s, 2*len(d))
 	}
 	return Digest(b), nil
 }

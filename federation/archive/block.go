@@ -148,7 +148,7 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 		size := c.uvarint()
 		if c.failed || stretch >= uint64(len(f.Stretches)) || records == 0 || records > uint64(block.Records) ||
 			size > BodyBytesMax {
-			return nil, fmt.Errorf("%w: block %d: batch %d cannot be", ErrDamaged, i, len(all))
+			return nil, fmt.Errorf("%w: block %d: batch %d is invalid", ErrDamaged, i, len(all))
 		}
 		s := &f.Stretches[stretch]
 		sequence, seen := next[stretch]

@@ -27,7 +27,7 @@ func (a *Archive) Ensure(ctx context.Context, d Digest) error {
 		return nil
 	}
 	if err := a.restore(ctx, d); err != nil {
-		return fmt.Errorf("making segment %s whole: %w", d, err)
+		return fmt.Errorf("repairing segment %s: %w", d, err)
 	}
 	a.counters.segmentsHealed.Add(1)
 	return nil
@@ -100,12 +100,12 @@ func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.
 // fetchBlocks gets n blocks from the Source, starting at block i, and writes them to part.
 func (a *Archive) fetchBlocks(ctx context.Context, d Digest, f *Footer, i, n int, part *os.File) error {
 	if a.source == nil {
-		return fmt.Errorf("%w: nobody to ask for block %d", ErrMissing, i)
+		return fmt.Errorf("%w: no source to fetch block %d from", ErrMissing, i)
 	}
 	next := i
 	err := a.source.Pieces(ctx, d, i+1, n, func(p []byte) error {
 		if next == i+n || Digest(gmcrypto.SM3(p)) != f.Blocks[next].Digest {
-			return fmt.Errorf("%w: block %d came with other bytes than asked for", ErrDamaged, next)
+			return fmt.Errorf("%w: received block %d differs from the one requested", ErrDamaged, next)
 		}
 		_, err := part.WriteAt(p, f.Blocks[next].offset)
 		durable.WriteBack(part, f.Blocks[next].offset, int64(len(p)))
@@ -114,7 +114,7 @@ func (a *Archive) fetchBlocks(ctx context.Context, d Digest, f *Footer, i, n int
 		return err
 	})
 	if err == nil && next < i+n {
-		err = fmt.Errorf("%w: block %d did not come", ErrMissing, next)
+		err = fmt.Errorf("%w: block %d was not received", ErrMissing, next)
 	}
 	return err
 }
@@ -155,7 +155,7 @@ func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle
 		return err
 	}
 	if first < 0 || count < 1 || count > len(footer.Blocks)+1-first {
-		return fmt.Errorf("giving segment %s: it has %d pieces, asked for %d from %d on", d, len(footer.Blocks)+1,
+		return fmt.Errorf("serving segment %s: it has %d pieces, requested %d starting at %d", d, len(footer.Blocks)+1,
 			count, first)
 	}
 	for i := first; i < first+count; i++ {

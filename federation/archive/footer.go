@@ -250,7 +250,7 @@ func decodeFooter(b []byte) (*Footer, error) {
 		k.Ingest, k.Event = Span{c.i64(), c.i64()}, Span{c.i64(), c.i64()}
 		k.Level, k.ids = c.u8(), c.idRanges()
 		if k.Records == 0 || k.length > sealedBytesMax || next+uint64(k.Records) < next {
-			return nil, fmt.Errorf("%w: footer's block %d of %d cannot be", ErrDamaged, i, blocks)
+			return nil, fmt.Errorf("%w: footer's block %d of %d is invalid", ErrDamaged, i, blocks)
 		}
 		next += uint64(k.Records)
 		offset += int64(k.length)
@@ -268,7 +268,7 @@ func decodeFooter(b []byte) (*Footer, error) {
 		}
 	}
 	if c.failed || len(c.b) != 0 {
-		return nil, fmt.Errorf("%w: footer does not agree with itself", ErrDamaged)
+		return nil, fmt.Errorf("%w: footer is inconsistent", ErrDamaged)
 	}
 	return f, nil
 }
@@ -302,7 +302,7 @@ func (c *cursor) stretch(s *Stretch, blockRecords []uint64) error {
 		m := blockMark{c.u32(), c.u32(), c.u32(), c.hash()}
 		if c.failed || int64(m.block) >= int64(len(blockRecords)) || m.records == 0 ||
 			i > 0 && m.block <= s.marks[i-1].block {
-			return fmt.Errorf("%w: its blocks cannot be", ErrDamaged)
+			return fmt.Errorf("%w: its blocks are invalid", ErrDamaged)
 		}
 		s.marks[i] = m
 		blockRecords[m.block] += uint64(m.records)

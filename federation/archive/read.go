@@ -168,13 +168,13 @@ func (a *Archive) fetchPiece(ctx context.Context, d Digest, piece int, want Dige
 	var got []byte
 	err := a.source.Pieces(ctx, d, piece, 1, func(p []byte) error {
 		if Digest(gmcrypto.SM3(p)) != want {
-			return fmt.Errorf("%w: piece %d came with other bytes than asked for", ErrDamaged, piece)
+			return fmt.Errorf("%w: received piece %d differs from the one requested", ErrDamaged, piece)
 		}
 		got = append([]byte(nil), p...)
 		return nil
 	})
 	if err == nil && got == nil {
-		err = fmt.Errorf("%w: piece %d did not come", ErrMissing, piece)
+		err = fmt.Errorf("%w: piece %d was not received", ErrMissing, piece)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: here %w; elsewhere %w", ErrMissing, localErr, err)
@@ -208,14 +208,14 @@ func readSealedFooter(f *os.File, d Digest) ([]byte, error) {
 	size := int64(binary.BigEndian.Uint32(trailer[:]))
 	if binary.BigEndian.Uint32(trailer[4:]) != trailerMagic || size > footerBytesMax ||
 		size > info.Size()-trailerBytes {
-		return nil, fmt.Errorf("%w: the file does not end as a segment does", errLocalDamage)
+		return nil, fmt.Errorf("%w: the file has no valid segment trailer", errLocalDamage)
 	}
 	sealed := make([]byte, size)
 	if _, err := f.ReadAt(sealed, info.Size()-trailerBytes-size); err != nil {
 		return nil, fmt.Errorf("%w: %w", errLocalDamage, err)
 	}
 	if Digest(gmcrypto.SM3(sealed)) != d {
-		return nil, fmt.Errorf("%w: the footer is not the one that gave the file its name", errLocalDamage)
+		return nil, fmt.Errorf("%w: the footer's digest does not match the file name", errLocalDamage)
 	}
 	return sealed, nil
 }

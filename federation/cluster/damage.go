@@ -85,7 +85,7 @@ func (s *storage) verifyLog() error {
 		case err != nil:
 			return fmt.Errorf("%w: entry %d in %s: %w", ErrLogDamaged, i, s.logs.dir, err)
 		case l.Index != i:
-			return fmt.Errorf("%w: entry %d in %s calls itself %d", ErrLogDamaged, i, s.logs.dir, l.Index)
+			return fmt.Errorf("%w: entry %d in %s has index %d", ErrLogDamaged, i, s.logs.dir, l.Index)
 		}
 	}
 	return nil

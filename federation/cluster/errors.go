@@ -21,7 +21,7 @@ var (
 	// state of another node; see Fetch.
 	ErrMissing = errors.New("entries are missing")
 	// ErrHanging means that raft did not stop in time. This process must not run raft on the same state again.
-	ErrHanging = errors.New("raft has not ended")
+	ErrHanging = errors.New("raft has not stopped")
 	// ErrClosed is returned by calls on a cluster that is stopping or has stopped. A
 	// proposal that returns it has had no effect.
 	ErrClosed = errors.New("the cluster is closed")

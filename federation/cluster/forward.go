@@ -19,7 +19,7 @@ func (c *Cluster) forwardBatch(group []*proposal) {
 	var cmds []ledger.Command
 	for _, p := range group {
 		if p.forwarded || !ok || leader == c.cfg.Node {
-			p.done <- proposalResult{err: fmt.Errorf("%w: this node is not it", ErrNoLeader)}
+			p.done <- proposalResult{err: fmt.Errorf("%w: this node is not the leader", ErrNoLeader)}
 			continue
 		}
 		own = append(own, p)
@@ -138,7 +138,7 @@ func statusError(node string, s status, reply []byte) error {
 		kind = ErrLowSpace
 	case statusOK, statusUnknown:
 	}
-	return fmt.Errorf("%w: %s says: %s", kind, node, text)
+	return fmt.Errorf("%w: %s returned: %s", kind, node, text)
 }
 
 // errorStatus is the inverse of statusError.

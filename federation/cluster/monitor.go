@@ -91,7 +91,7 @@ func updateReserve(cfg *Config) (free uint64, err error) {
 	held := r.Held()
 	switch {
 	case held && free < cfg.FreeBytesMin/4:
-		cfg.Logger.Error("the disk is full: the space kept for revoking, expiring and shedding is given up",
+		cfg.Logger.Error("the disk is full: releasing the space reserved for revocation, expiry and shedding",
 			"free_bytes", free, "kept_bytes", r.Bytes)
 		err = r.Give()
 	case !held && free/3 > cfg.FreeBytesMin:
@@ -100,7 +100,7 @@ func updateReserve(cfg *Config) (free uint64, err error) {
 		return free, nil
 	}
 	if err != nil {
-		cfg.Logger.Warn("the disk's reserve", "error", err)
+		cfg.Logger.Warn("updating the reserved disk space failed", "error", err)
 	}
 	return durable.FreeSpace(cfg.Dir)
 }
@@ -138,7 +138,7 @@ func (m *monitor) checkLog() {
 		rc := r.ReloadableConfig()
 		rc.TrailingLogs = trailing
 		if err := r.ReloadConfig(rc); err != nil {
-			c.cfg.Logger.Warn("the length of the kept log was not changed", "error", err)
+			c.cfg.Logger.Warn("updating the number of retained log entries failed", "error", err)
 		}
 		m.trailing = trailing
 	}

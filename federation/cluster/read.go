@@ -110,7 +110,7 @@ func (c *Cluster) readRound(batch []*readRequest, confirmedTerm *uint64) {
 		forForwarded.index, forForwarded.err = c.readIndex(ctx, r, confirmedTerm)
 		forLocal = forForwarded
 	} else {
-		forForwarded.err = fmt.Errorf("%w: this node is not it", ErrNoLeader)
+		forForwarded.err = fmt.Errorf("%w: this node is not the leader", ErrNoLeader)
 		forLocal = forForwarded
 		if leader, ok := c.Leader(); ok && hasLocalRead(batch) {
 			forLocal.index, forLocal.err = c.leaderReadIndex(ctx, leader)

@@ -30,10 +30,10 @@ func Refound(cfg Config, commands ...ledger.Command) (err error) {
 	log := newLogAdapter(cfg.Logger)
 	s, err := openFiles(&cfg, log)
 	if err != nil {
-		return fmt.Errorf("founding the site anew: %w", err)
+		return fmt.Errorf("re-creating the site: %w", err)
 	}
 	if err := errors.Join(s.refound(&cfg, commands), s.close()); err != nil {
-		return fmt.Errorf("founding the site anew: %w", err)
+		return fmt.Errorf("re-creating the site: %w", err)
 	}
 	return durable.Remove(filepath.Join(cfg.Dir, lostFile))
 }

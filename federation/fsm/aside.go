@@ -98,7 +98,7 @@ func (f *FSM) Keep() error {
 		return err
 	}
 	if err := os.Link(f.path, f.path+asideSuffix); err != nil {
-		return fmt.Errorf("keeping the state: %w", err)
+		return fmt.Errorf("preserving the old state file: %w", err)
 	}
 	return nil
 }

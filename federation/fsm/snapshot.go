@@ -34,7 +34,7 @@ func snapshotHeader(at position) []byte {
 
 func parseSnapshotHeader(b []byte) (position, error) {
 	if string(b[:8]) != snapshotMagic {
-		return position{}, fmt.Errorf("snapshot: %w: does not begin as one", ErrCorrupt)
+		return position{}, fmt.Errorf("snapshot: %w: invalid header", ErrCorrupt)
 	}
 	if f := binary.BigEndian.Uint32(b[8:]); f != snapshotFormat<<16 {
 		return position{}, fmt.Errorf("snapshot of format %d.%d, this version reads %d.0: %w", f>>16, f&0xffff,

@@ -66,7 +66,7 @@ func newRegistry(specs []Spec) (*registry, error) {
 			problems = append(problems, fmt.Errorf("table %q: no table given", s.Name))
 		}
 		if s.Trail != nil && r.trail != nil {
-			problems = append(problems, fmt.Errorf("table %q: another table keeps the trail already", s.Name))
+			problems = append(problems, fmt.Errorf("table %q: another table already records the audit trail", s.Name))
 		}
 		if s.Trail != nil {
 			r.trail = s.Trail

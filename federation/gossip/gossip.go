@@ -241,7 +241,7 @@ func (g *Gossip) UpdateMeta(m Meta) error {
 	}
 	g.meta.Store(&b)
 	if err := g.list.UpdateNode(time.Second); err != nil {
-		return fmt.Errorf("gossip: tell new metadata: %w", err)
+		return fmt.Errorf("gossip: announce new metadata: %w", err)
 	}
 	return nil
 }

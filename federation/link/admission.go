@@ -62,14 +62,15 @@ func (t *Transport) readmit(conns []*conn) {
 		}
 		if err != nil {
 			t.stats.revoked.Add(1)
-			t.log.Warn("link closed: the peer is no longer let in", "peer", c.name(), "err", err)
+			t.log.Warn("link closed: the peer is no longer authorized", "peer", c.name(), "err", err)
 			c.close(codeRevoked)
 			continue
 		}
 		for _, s := range c.servedStreams() {
 			if err := t.admit(p, s.kind); err != nil {
 				t.stats.revoked.Add(1)
-				t.log.Warn("stream ended: the peer may no longer have it", "peer", c.name(), "kind", s.kind, "err", err)
+				t.log.Warn("stream closed: the peer is no longer authorized to use it", "peer", c.name(),
+					"kind", s.kind, "err", err)
 				s.reset(streamKindRefused)
 			}
 		}

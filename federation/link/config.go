@@ -77,7 +77,7 @@ func (c Config) validate() error {
 }
 
 // errNoAdmitFunc rejects streams and datagrams when Config.Admit is nil.
-var errNoAdmitFunc = errors.New("this node takes no streams")
+var errNoAdmitFunc = errors.New("this node accepts no streams")
 
 // admit calls Config.Admit. If that is nil, it allows connections but no streams or datagrams.
 func (t *Transport) admit(p identity.Peer, k Kind) error {

@@ -89,7 +89,7 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		t.registry.remove(c)
 	}
 	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil { // already counted at eviction
-		t.log.Debug("incoming link gave way to others", "err", err)
+		t.log.Debug("incoming link evicted: too many pending handshakes", "err", err)
 		return
 	}
 	if err != nil {
@@ -297,7 +297,7 @@ func (c *conn) readHello(ctx context.Context) (hello, error) {
 		return hello{}, fmt.Errorf("read hello: %w", err)
 	}
 	if kind != messageHello {
-		return hello{}, fmt.Errorf("control message %d where a hello belongs", kind)
+		return hello{}, fmt.Errorf("control message %d where a hello was expected", kind)
 	}
 	return parseHello(body)
 }

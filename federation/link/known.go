@@ -62,12 +62,12 @@ func (k *knownAddrs) load(path string) error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("reading the addresses where nodes came from: %w", err)
+		return fmt.Errorf("reading the known node addresses: %w", err)
 	}
 	defer func() { _ = f.Close() }()
 	k.lastSeen, err = readKnownAddrs(f)
 	if err != nil {
-		return fmt.Errorf("reading the addresses where nodes came from, %s: %w", path, err)
+		return fmt.Errorf("reading the known node addresses from %s: %w", path, err)
 	}
 	return nil
 }
@@ -84,7 +84,7 @@ func readKnownAddrs(r io.Reader) (lastSeen map[netip.Addr]time.Time, err error) 
 		if timeErr != nil || addrErr != nil {
 			bad++
 			if bad == 1 {
-				err = fmt.Errorf("line %d is left out: it is no time and address", n)
+				err = fmt.Errorf("line %d skipped: it is not a time and an address", n)
 			}
 			continue
 		}
@@ -108,7 +108,7 @@ func (k *knownAddrs) save() error {
 	k.dirty = false
 	k.savedAt = time.Now()
 	if err := durable.WriteFile(k.path, []byte(strings.Join(lines, "")), 0o600); err != nil {
-		return fmt.Errorf("keeping the addresses where nodes came from: %w", err)
+		return fmt.Errorf("saving the known node addresses: %w", err)
 	}
 	return nil
 }

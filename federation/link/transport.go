@@ -78,7 +78,7 @@ func Open(cfg Config) (*Transport, error) {
 		return nil, fmt.Errorf("link instance: %w", err)
 	}
 	if err := t.limiter.known.load(cfg.KnownFile); err != nil {
-		t.log.Warn("members may have to wait while strangers crowd the door", "err", err)
+		t.log.Warn("known addresses not loaded: unauthenticated connections may delay members", "err", err)
 	}
 	var err error
 	t.serverTLS, t.clientTLS, err = carrierTLS()
@@ -269,7 +269,9 @@ func (t *Transport) monitor(ctx context.Context) {
 			verified = now
 			t.readmit(conns)
 			if err := t.limiter.known.save(); err != nil {
-				t.log.Warn("members may have to wait after the next start while strangers crowd the door", "err", err)
+				t.log.Warn(
+					"known addresses not saved: unauthenticated connections may delay members after the next start",
+					"err", err)
 			}
 		}
 	}

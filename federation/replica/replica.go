@@ -88,7 +88,7 @@ func (r *Replica) recoverState(ctx context.Context) error {
 	if n := r.cfg.State.Stats().Unreadable; n > r.unreadableLogged {
 		r.unreadableLogged = n
 		r.cfg.Logger.Error(
-			"the state could not be read and has been set aside: it is made anew from log and snapshots",
+			"the state could not be read and has been set aside: rebuilding it from log and snapshots",
 			"error", r.cfg.State.Aside())
 	}
 	ignored := r.cfg.State.Stats().IgnoredCheckpoints
@@ -101,7 +101,7 @@ func (r *Replica) recoverState(ctx context.Context) error {
 			return err
 		}
 		r.needsFetch = false
-		r.cfg.Logger.Warn("the state of another node has taken the place of this one's, which is kept beside it")
+		r.cfg.Logger.Warn("this node's state was replaced with another node's; the old state is kept beside it")
 	}
 	return nil
 }

@@ -62,14 +62,14 @@ func newExchange(key *gmcrypto.PrivateKey, random io.Reader) (*exchange, error) 
 	defer clear(scalar[:])
 	for range 64 { // one sample in 2^32 is rejected; 64 rejections mean a broken source
 		if _, err := io.ReadFull(random, scalar[:]); err != nil {
-			return nil, fmt.Errorf("draw ephemeral key: %w", err)
+			return nil, fmt.Errorf("generate ephemeral key: %w", err)
 		}
 		e, err := ecdh.P256().NewPrivateKey(scalar[:])
 		if err == nil {
 			return &exchange{static: key.Holder(), ephemeral: e}, nil
 		}
 	}
-	return nil, fmt.Errorf("draw ephemeral key: %w: random source gives no usable number", ErrConfig)
+	return nil, fmt.Errorf("generate ephemeral key: %w: random source gives no usable number", ErrConfig)
 }
 
 // point returns the ephemeral public point R, without the leading 0x04.

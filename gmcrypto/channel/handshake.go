@@ -261,12 +261,12 @@ func (h *handshake) verifyPeer(point, chain []byte) error {
 	}
 	switch {
 	case !peer.Key.Equal(leaf.PublicKey()):
-		return fmt.Errorf("%w: Verify answered for another key", ErrPeer)
+		return fmt.Errorf("%w: Verify returned a different key", ErrPeer)
 	case peer.Role != leaf.Role() || peer.Role != identity.RoleNode && peer.Role != identity.RoleEnrolling:
 		return fmt.Errorf("%w: a %s may not open channels", ErrPeer, peer.Role)
 	case h.client && peer.Role == identity.RoleEnrolling:
 		// The name of an enrolling peer is unverified, so it may never be the server.
-		return fmt.Errorf("%w: the server is only a guest", ErrPeer)
+		return fmt.Errorf("%w: the server is only an enrolling peer", ErrPeer)
 	}
 	h.peer = peer
 	return nil

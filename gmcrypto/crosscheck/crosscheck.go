@@ -106,7 +106,7 @@ func checkSM2(in inputs, n int) error {
 		return err
 	}
 	if opened, err := ours.Decrypt(sealed); err != nil || !bytes.Equal(opened, msg) {
-		return errors.New("their ciphertext does not open")
+		return errors.New("their ciphertext does not decrypt")
 	}
 	return nil
 }

@@ -66,7 +66,7 @@ func fromX509(x *smx509.Certificate) (*Certificate, error) {
 		return nil, fmt.Errorf("%w: critical extension %v is not known here", ErrMalformed,
 			x.UnhandledCriticalExtensions[0])
 	case !x.NotBefore.Before(x.NotAfter):
-		return nil, fmt.Errorf("%w: ends before it begins", ErrMalformed)
+		return nil, fmt.Errorf("%w: validity ends before it begins", ErrMalformed)
 	}
 	key, err := gmcrypto.FromECDSA(pub)
 	if err != nil {
@@ -101,11 +101,11 @@ func (c *Certificate) checkUsage() error {
 	}
 	if c.subject.role != RoleSite {
 		if x.IsCA || !x.BasicConstraintsValid || x.KeyUsage != usageNode {
-			return fmt.Errorf("%w: a %s must have key usage signature and key agreement, and be no authority",
+			return fmt.Errorf("%w: a %s must have key usage signature and key agreement, and not be an authority",
 				ErrKeyUsage, c.subject.role)
 		}
 		if c.subject.role == RoleEnrolling && !bytes.Equal(x.RawIssuer, x.RawSubject) {
-			return fmt.Errorf("%w: a guest signs itself", ErrMalformed)
+			return fmt.Errorf("%w: an enrolling peer must use a self-signed certificate", ErrMalformed)
 		}
 		return nil
 	}

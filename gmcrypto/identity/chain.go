@@ -142,7 +142,8 @@ func (t *Trust) verifyEnrolling(chain []*Certificate) (Peer, error) {
 		return Peer{}, newChainError(chain, 0, ErrEnrolmentOnly)
 	}
 	if len(chain) != 1 {
-		return Peer{}, newChainError(chain, 1, fmt.Errorf("%w: nothing may follow a guest", ErrMalformed))
+		return Peer{}, newChainError(chain, 1,
+			fmt.Errorf("%w: nothing may follow an enrolling peer's certificate", ErrMalformed))
 	}
 	if err := c.x.CheckSignature(c.x.SignatureAlgorithm, c.x.RawTBSCertificate, c.x.Signature); err != nil {
 		return Peer{}, newChainError(chain, 0, ErrSignature)
@@ -206,7 +207,8 @@ func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error
 		return newChainError(path, i-1,
 			fmt.Errorf("%w: a node of %s signed by %s", ErrLevel, child.Site(), parent.Site()))
 	case below > parent.x.MaxPathLen:
-		return newChainError(path, i, fmt.Errorf("%w: %d below, %d allowed", ErrPathLength, below, parent.x.MaxPathLen))
+		return newChainError(path, i,
+			fmt.Errorf("%w: %d authorities below it, %d allowed", ErrPathLength, below, parent.x.MaxPathLen))
 	case !namesIssuer(child, parent):
 		return newChainError(path, i-1, fmt.Errorf("%w: it names another issuer", ErrSignature))
 	}

@@ -24,7 +24,7 @@ var (
 	// ErrNotYetValid means that a certificate is not valid yet, but all other checks passed.
 	ErrNotYetValid = errors.New("certificate is not valid yet")
 	// ErrEnrolmentOnly means that the chain is an enrolling peer's self-signed certificate.
-	ErrEnrolmentOnly = errors.New("guest certificate: good for enrolment only")
+	ErrEnrolmentOnly = errors.New("temporary certificate: valid for enrolment only")
 )
 
 // ChainError identifies the rejected certificate of a chain.

@@ -102,7 +102,7 @@ func checkIssuer(ca *gmcrypto.PrivateKey, caCert *Certificate) error {
 	case ca == nil || caCert == nil:
 		return errors.New("no issuing authority")
 	case caCert.Role() != RoleSite:
-		return fmt.Errorf("%w: %s is no authority", ErrKeyUsage, caCert)
+		return fmt.Errorf("%w: %s is not an authority", ErrKeyUsage, caCert)
 	case !ca.Public().Equal(caCert.PublicKey()):
 		return fmt.Errorf("the key does not belong to %s", caCert)
 	}
@@ -126,7 +126,7 @@ func newTemplate(
 	}
 	serial := make([]byte, 16)
 	if _, err := rand.Read(serial); err != nil {
-		return nil, fmt.Errorf("draw serial number: %w", err)
+		return nil, fmt.Errorf("generate serial number: %w", err)
 	}
 	serial[0] = serial[0]&0x7f | 0x40 // positive, and of fixed length
 	from = from.UTC().Truncate(time.Second)

@@ -67,7 +67,7 @@ func ParseRequest(der []byte) (Request, error) {
 		return Request{}, fmt.Errorf("request: %w", err)
 	}
 	if sub.role == RoleEnrolling {
-		return Request{}, fmt.Errorf("request: %w: a guest signs itself", ErrMalformed)
+		return Request{}, fmt.Errorf("request: %w: an enrolling peer must use a self-signed certificate", ErrMalformed)
 	}
 	if err := x.CheckSignature(); err != nil {
 		return Request{}, fmt.Errorf("request %s: %w", sub, ErrSignature)

@@ -42,11 +42,11 @@ func Succeed(
 // CheckLine checks that roots are the successive roots of one tree, newest first, each signed by the next in the slice.
 func CheckLine(roots []*Certificate) error {
 	if len(roots) == 0 || len(roots) > LineMax {
-		return fmt.Errorf("%d roots in a line, want 1 to %d: %w", len(roots), LineMax, ErrMalformed)
+		return fmt.Errorf("%d roots in the rotation chain, want 1 to %d: %w", len(roots), LineMax, ErrMalformed)
 	}
 	for i, c := range roots {
 		if c.Role() != RoleSite || c.Site() != roots[0].Site() {
-			return newChainError(roots, i, fmt.Errorf("%w: it is no root of %s", ErrLevel, roots[0].Site()))
+			return newChainError(roots, i, fmt.Errorf("%w: it is not a root of %s", ErrLevel, roots[0].Site()))
 		}
 		if i == 0 {
 			continue

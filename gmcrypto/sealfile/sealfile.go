@@ -67,7 +67,7 @@ type Writer struct {
 func NewWriter(w io.Writer, s Sealer, context string) (*Writer, error) {
 	name := make([]byte, nameBytes)
 	if _, err := rand.Read(name); err != nil {
-		return nil, fmt.Errorf("naming a sealed file: %w", err)
+		return nil, fmt.Errorf("generating a sealed file ID: %w", err)
 	}
 	if _, err := w.Write(append([]byte(magic), name...)); err != nil {
 		return nil, fmt.Errorf("beginning a sealed file: %w", err)
@@ -142,7 +142,7 @@ func NewReader(r io.Reader, s Sealer, context string) (*Reader, error) {
 		return nil, wrapReadError(err)
 	}
 	if string(head[:len(magic)]) != magic {
-		return nil, fmt.Errorf("%w: it does not begin like one", ErrDamaged)
+		return nil, fmt.Errorf("%w: invalid header", ErrDamaged)
 	}
 	return &Reader{r: r, sealer: s, aad: newChunkAAD(head[len(magic):], context)}, nil
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // ErrUntrusted means that none of the client's roots certifies the server for its name.
-var ErrUntrusted = errors.New("the server's certificate is not believed")
+var ErrUntrusted = errors.New("the server's certificate is not trusted")
 
 const (
 	pemCertificate = "CERTIFICATE"

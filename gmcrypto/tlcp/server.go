@@ -26,7 +26,7 @@ type ServerConfig struct {
 
 // ErrRequestRefused means that a client aborted the handshake when asked for a certificate. GmSSL does so unless it has
 // one from a listed authority.
-var ErrRequestRefused = errors.New("the client gave up at the request for its certificate")
+var ErrRequestRefused = errors.New("the client aborted when asked for its certificate")
 
 // CheckAuthorities refuses a list whose names do not all fit in a request for a certificate.
 func CheckAuthorities(list []*Certificate) error {

@@ -39,8 +39,8 @@ func (c *Caller) SessionIn(users *user.Service, markActive bool) (*user.Session,
 }
 
 func noCertificateProblem() *Problem {
-	return Problemf(CodeRefused, "plug the key in, and open the page anew in a browser that speaks TLCP",
-		"this connection shows no SM2 certificate")
+	return Problemf(CodeRefused, "plug in the USB key, and reopen the page in a browser that supports TLCP",
+		"this connection presented no SM2 certificate")
 }
 
 func certificateRoutes(s *Router) {

@@ -65,7 +65,7 @@ func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 	}
 	if r.Header.Get("If-Match") != "" { // ignoring it would overwrite data that the caller wants to protect
 		return Problemf(CodeBadRequest, "send the revision that you have read in the body: the ledger compares it",
-			"If-Match is not taken")
+			"If-Match is not supported")
 	}
 	return nil
 }
@@ -270,23 +270,23 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 	case o.Public:
 		return nil
 	case c == nil || c.Anonymous:
-		return Problemf(CodeLogin, "log in", "nobody is logged in, or no longer")
+		return Problemf(CodeLogin, "log in", "not logged in, or the session has expired")
 	case c.Session == nil: // the operator, who could read the node's files anyway
 		if o.OwnAccount {
-			return Problemf(CodeNotAllowed, "log in to the console", "this is about a person's own account")
+			return Problemf(CodeNotAllowed, "log in to the console", "this call applies to a user's own account")
 		}
 		return nil
 	case c.Session.Locked && !o.AllowLocked:
-		return Problemf(CodeLocked, "show the password or a code", "the session was quiet for too long")
+		return Problemf(CodeLocked, "enter the password or a one-time code", "the session was idle for too long")
 	case c.Session.Token != "" && (o.OwnAccount || !slices.Contains(c.Session.TokenRights, o.Need)):
-		return Problemf(CodeNotAllowed, "", "the token %q was not made for this", c.Session.Token)
+		return Problemf(CodeNotAllowed, "", "the token %q does not have this permission", c.Session.Token)
 	case o.Need == "" && !o.NeedsSetupDone:
 		return nil
 	case len(c.Session.Todo) > 0:
 		return Problemf(CodeNotAllowed, "first of all: "+c.Session.Todo[0],
-			"a password of one's own and a second factor come before everything else")
+			"set your own password and a second factor first")
 	case o.Need != "" && !c.Session.Account.May(o.Need):
-		return Problemf(CodeNotAllowed, "", "this takes the right %q, which none of your roles has", o.Need)
+		return Problemf(CodeNotAllowed, "", "this requires the permission %q, which none of your roles has", o.Need)
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 		next(huma.WithContext(ctx, idempotency.Call(ctx.Context(), rand.Text())))
 		return
 	case len(key) > keyBytesMax:
-		Refuse(w, Problemf(CodeBadRequest, "take a UUID", "an %s has at most %d bytes", HeaderKey, keyBytesMax))
+		Refuse(w, Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderKey, keyBytesMax))
 		return
 	}
 	if session := CallerOf(ctx.Context()).Session; session != nil {
@@ -51,8 +51,8 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	case first:
 		ro.runAttempt(a, ctx, next)
 	case a.requestHash != request:
-		Refuse(w, Problemf(CodeKeyReused, "draw a new key for each request",
-			"this %s came with another request before", HeaderKey))
+		Refuse(w, Problemf(CodeKeyReused, "generate a new key for each request",
+			"this %s was already used for another request", HeaderKey))
 		return
 	default:
 		w.Header().Set(headerReplayed, "true")
@@ -69,7 +69,8 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 // Calls of third-party platforms can be repeated without one.
 func acceptsIdempotencyKey(o *huma.Operation) bool {
 	ours, _ := o.Metadata[MetaOperation].(*Operation)
-	return o.Method != http.MethodGet && ours != nil && !ours.Public && !ours.ReadOnly && !ours.StreamsBody && !ours.Platform &&
+	return o.Method != http.MethodGet && ours != nil && !ours.Public && !ours.ReadOnly && !ours.StreamsBody &&
+		!ours.Platform &&
 		respondsWithJSON(o)
 }
 
@@ -78,7 +79,7 @@ func acceptsIdempotencyKey(o *huma.Operation) bool {
 func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Context)) {
 	response := newRecording()
 	// remains the response if the handler panics
-	Refuse(response, Problemf(CodeInternal, "this is a bug: please report it", "the call broke inside the node"))
+	Refuse(response, Problemf(CodeInternal, "this is a bug: please report it", "internal error in the node"))
 	defer func() { ro.attempts.end(a, response) }()
 
 	detached, cancel := context.WithCancel(context.WithoutCancel(ctx.Context()))

@@ -240,7 +240,7 @@ func LedgerProblem(err error) error {
 		return err
 	}
 	if errors.Is(err, cluster.ErrLowSpace) {
-		return Problemf(CodeUnavailable, "make room on the disk of the site's leader; nothing accepted is lost", "%v",
+		return Problemf(CodeUnavailable, "free disk space on the site's leader; no accepted data is lost", "%v",
 			err)
 	}
 	switch code.Code {

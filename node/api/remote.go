@@ -37,7 +37,7 @@ func NewRemoteClient(r Remote) (*Client, error) {
 		return nil, Problemf(CodeBadRequest, "write https://host:port", "this is not the address of a node")
 	}
 	if u.Scheme != "https" && (u.Scheme != "http" || !net.ParseIP(u.Hostname()).IsLoopback()) {
-		return nil, Problemf(CodeBadRequest, "write https://", "%s would be asked in clear", r.URL)
+		return nil, Problemf(CodeBadRequest, "write https://", "requests to %s would be sent in cleartext", r.URL)
 	}
 	dial, err := r.dialer(u.Hostname())
 	if err != nil {
@@ -64,13 +64,13 @@ func (r Remote) dialer(host string) (func(ctx context.Context, network, addr str
 	}
 	if r.Credential != nil {
 		return nil, Problemf(CodeBadRequest, "give as root what `fengsui site root --sm2` prints at the node",
-			"an SM2 certificate is shown over TLCP, which takes an SM2 root")
+			"an SM2 certificate is presented over TLCP, which requires an SM2 root")
 	}
 	cfg := &tls.Config{MinVersion: tls.VersionTLS13}
 	if r.Roots != nil {
 		cfg.RootCAs = x509.NewCertPool()
 		if !cfg.RootCAs.AppendCertsFromPEM(r.Roots) {
-			return nil, Problemf(CodeBadRequest, rootHint, "the root is no certificate as PEM")
+			return nil, Problemf(CodeBadRequest, rootHint, "the root is not a PEM certificate")
 		}
 	}
 	return (&tls.Dialer{NetDialer: tcp, Config: cfg}).DialContext, nil

@@ -67,7 +67,7 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	}
 	number, agreed, err := ro.Core.Requests.ClaimOrRequest(ctx.Context(), who.Session.Account.Number, call)
 	if err == nil && !agreed {
-		err = Problemf(CodeApprovalPending, "a security administrator agrees or declines within a day",
+		err = Problemf(CodeApprovalPending, "wait for a security administrator to approve or decline within a day",
 			"request %d waits for approval", number)
 	}
 	if err != nil {
@@ -76,7 +76,8 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	}
 	if p := callAndCaptureProblem(ctx, next); p != nil {
 		if err := ro.Core.Requests.Transition(ctx.Context(), number, approval.Failed, p.Message); err != nil {
-			ro.Log.WarnContext(ctx.Context(), "a request stands as done though its call has failed", "request", number,
+			ro.Log.WarnContext(ctx.Context(), "a request is still marked as done although its call failed",
+				"request", number,
 				"error", err)
 		}
 	}
@@ -149,7 +150,7 @@ func (ro *Router) executeApproved(ctx context.Context, r *Request) error {
 	w := &problemRecorder{ResponseWriter: newRecording()}
 	ro.Huma.Adapter().ServeHTTP(w, call)
 	if p := w.problem(); p != nil {
-		return Problemf(CodeRefused, p.Hint, "request %d is agreed to, and could not be carried out: %s", r.Number,
+		return Problemf(CodeRefused, p.Hint, "request %d was approved, but could not be carried out: %s", r.Number,
 			p.Message)
 	}
 	return nil
@@ -204,8 +205,16 @@ func requestRoutes(s *Router) {
 			},
 		},
 		{"decline", approval.Declined, Operation{Need: user.RightRoles, Summary: "Turn a request down"}},
-		{"explain", approval.Waiting, Operation{OwnAccount: true, NeedsSetupDone: true, Summary: "Tell the second person why"}},
-		{"withdraw", approval.Withdrawn, Operation{OwnAccount: true, NeedsSetupDone: true, Summary: "Take one's own request back"}},
+		{
+			"explain",
+			approval.Waiting,
+			Operation{OwnAccount: true, NeedsSetupDone: true, Summary: "Tell the second person why"},
+		},
+		{
+			"withdraw",
+			approval.Withdrawn,
+			Operation{OwnAccount: true, NeedsSetupDone: true, Summary: "Take one's own request back"},
+		},
 	} {
 		x.o.Method = "POST"
 		x.o.Path = RouteRequest + "/" + x.verb

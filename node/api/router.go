@@ -240,11 +240,12 @@ func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem 
 	case errors.As(err, &p):
 		return p
 	case errors.Is(err, user.ErrKeyLocked):
-		return Problemf(CodeFactorNeeded, "wake the session with a code or a passkey, then ask again", "%v", err)
+		return Problemf(CodeFactorNeeded, "unlock the session with a one-time code or a passkey, then try again", "%v",
+			err)
 	case errors.Is(err, user.ErrNotEntitled):
 		return Problemf(CodeNotAllowed, "sign in the console", "%v", err)
 	case errors.Is(err, idempotency.ErrDone):
-		return Problemf(CodeDone, "look at what is there now", "%v", idempotency.ErrDone)
+		return Problemf(CodeDone, "check the current state", "%v", idempotency.ErrDone)
 	case errors.Is(err, idempotency.ErrOutcomeUnknown):
 		return Problemf(CodeNoQuorum, "it may have been done: look, or send it again with the same "+HeaderKey, "%v",
 			idempotency.ErrOutcomeUnknown)
@@ -258,9 +259,10 @@ func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem 
 		return Problemf(CodeUnavailable, "", "the call was cut off")
 	}
 	reference := rand.Text()[:8]
-	ro.Log.ErrorContext(ctx, "an API call broke", "call", call, "reference", reference, "error", err)
+	ro.Log.ErrorContext(ctx, "an API call failed with an internal error", "call", call, "reference", reference,
+		"error", err)
 	if !CallerOf(ctx).Local() { // an unknown error may reveal internal details
-		return Problemf(CodeInternal, "the node's log says why, under "+reference, "the call broke inside the node")
+		return Problemf(CodeInternal, "the node's log says why, under "+reference, "internal error in the node")
 	}
 	return Problemf(CodeInternal, "", "%v", err)
 }

@@ -52,7 +52,8 @@ func handleSessionChange[I, O any](
 		// the old session's cookie is overwritten, so it could never be logged out
 		if who := CallerOf(ctx); o.Public && who.Session != nil && who.Session.Token == "" {
 			if err := s.Core.Users.Logout(ctx, who.Secret); err != nil {
-				s.Log.WarnContext(ctx, "the session that a login replaces goes on until it locks", "error", err)
+				s.Log.WarnContext(ctx, "the session replaced by a login was not ended and stays active until it locks",
+					"error", err)
 			}
 		}
 		return &sessionResponse[O]{SetCookie: sessionCookie(token), Body: v}, nil
@@ -363,7 +364,8 @@ func (ro *Router) requireRecentAuth(ctx huma.Context, next func(huma.Context)) {
 	if who := CallerOf(ctx.Context()); OperationOf(ctx).NeedsRecentAuth && who.Session != nil && who.Session.Stale {
 		ro.Core.Users.Lock(who.Session)
 		_, w := humago.Unwrap(ctx)
-		Refuse(w, Problemf(CodeLocked, "show the password or a code, and do it again", "this takes a recent proof"))
+		Refuse(w, Problemf(CodeLocked, "enter the password or a one-time code, and try again",
+			"this requires recent authentication"))
 		return
 	}
 	next(ctx)

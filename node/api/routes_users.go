@@ -50,7 +50,7 @@ func userRoutes(s *Router) {
 		if u.Sole {
 			if !CallerOf(ctx).Local() {
 				return FirstPassword{}, Problemf(CodeNotAllowed, "ask the node's operator: fengsui user add --sole",
-					"an account with two offices cannot be made from the console")
+					"an account with two separated administrator roles cannot be created from the console")
 			}
 			add = people.AddSoleOfficer
 		}
@@ -172,7 +172,7 @@ func (c *Caller) isVisitor() bool {
 }
 
 func ownRightsProblem() error {
-	return Problemf(CodeRefused, "ask another administrator", "nobody changes their own rights")
+	return Problemf(CodeRefused, "ask another administrator", "you cannot change your own permissions")
 }
 
 // accessRoutes registers the access settings that go beyond single accounts: login rules, groups, admissions and
@@ -245,7 +245,7 @@ func accessRoutes(s *Router) {
 	}, func(ctx context.Context, in *Body[user.Admission]) (user.Admission, error) {
 		who := CallerOf(ctx)
 		if who.isVisitor() {
-			return user.Admission{}, Problemf(CodeRefused, "ask somebody of this site", "a visitor lets nobody in")
+			return user.Admission{}, Problemf(CodeRefused, "ask somebody of this site", "a visitor cannot admit others")
 		}
 		if err := checkCanAssignRoles(who, in.Body.Roles); err != nil {
 			return user.Admission{}, err
@@ -283,7 +283,7 @@ func accessRoutes(s *Router) {
 	}, func(ctx context.Context, in *Body[idp.Directories]) (struct{}, error) {
 		if CallerOf(ctx).Session != nil {
 			return struct{}{}, Problemf(CodeRefused, "ask the node's operator: fengsui user directories",
-				"whoever names a directory can come in as anybody in it")
+				"whoever configures a directory can log in as any user in it")
 		}
 		return struct{}{}, accountProblem(people.SetDirectories(ctx, in.Body))
 	})
@@ -343,11 +343,11 @@ func checkCanAssignRoles(who *Caller, roles []user.Role) error {
 	for _, r := range roles {
 		if r.IsAdministrative() && who.isVisitor() {
 			return Problemf(CodeNotAllowed, "ask somebody of this site",
-				"an account of the role %s is beyond a visitor: it would outlast the admission", r)
+				"a visitor cannot manage an account of the role %s: it would outlast the admission", r)
 		}
 		if (r == user.RoleSecurity || r == user.RoleAuditor) && !who.Session.Account.May(user.RightRoles) {
 			return Problemf(CodeNotAllowed, "ask the node's operator: fengsui user",
-				"an account of the role %s is beyond you: that office watches yours", r)
+				"you cannot manage an account of the role %s: that role supervises yours", r)
 		}
 	}
 	return nil

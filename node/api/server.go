@@ -192,7 +192,7 @@ func (s *Server) guard(next http.Handler) http.Handler {
 		defer func() {
 			if p := recover(); p != nil {
 				s.cfg.Logger.Error("local API handler panicked", "route", r.Pattern, "panic", fmt.Sprint(p))
-				Refuse(w, Problemf(CodeInternal, "this is a bug: please report it", "the call broke inside the node"))
+				Refuse(w, Problemf(CodeInternal, "this is a bug: please report it", "internal error in the node"))
 			}
 		}()
 		r.Body = http.MaxBytesReader(w, s.withReadTimeout(w, r.Body), BodyLimit(r, BodyBytesMax))

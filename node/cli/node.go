@@ -194,7 +194,8 @@ func initConfig(e command.Env, dir string, values, defaults map[string]string) (
 		return strings.NewReplacer(" # given", "", " # default", "").Replace(b.String())
 	}
 	if unmarked(&a) != unmarked(&b) {
-		return nil, command.Usagef("%s is there already and says otherwise; edit it, or leave the settings out", path)
+		return nil, command.Usagef("%s already exists with different settings; edit it, or leave the settings out",
+			path)
 	}
 	return fromFile, nil
 }

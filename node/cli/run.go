@@ -162,7 +162,7 @@ func runNodeInProcess(
 			Ready: func() {
 				if err := systemd.Ready(e.Getenv("NOTIFY_SOCKET"),
 					fmt.Sprintf("%s/%s, version %s", cfg.Site, cfg.Node, running)); err != nil {
-					logger.Warn("systemd has not heard that the node is ready", "error", err)
+					logger.Warn("notifying systemd that the node is ready failed", "error", err)
 				}
 				if *f.JSON {
 					// fails only if the reader has gone

@@ -381,7 +381,7 @@ func (s *setup) initNode(ctx context.Context) error {
 		return err
 	}
 	if err := json.Unmarshal(out.Bytes(), &s.result); err != nil {
-		return fmt.Errorf("read what node init says: %w", err)
+		return fmt.Errorf("read the output of node init: %w", err)
 	}
 	_ = os.Remove(joining) // the marker is ignored once the node is enrolled
 	if key := s.result.RecoveryKey; key != "" {

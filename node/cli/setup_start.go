@@ -281,7 +281,7 @@ func waitUntilReady(ctx context.Context, client *api.Client, ended <-chan struct
 		case err == nil && st.State == "running":
 			return nil
 		case err == nil && time.Since(st.Started) > quorumTimeout:
-			return fmt.Errorf("the node runs as process %d, and takes no changes (%s): see `fengsui node status`",
+			return fmt.Errorf("the node runs as process %d, but accepts no changes (%s): see `fengsui node status`",
 				st.PID, cmp.Or(st.ReadOnly, "its site has no leader"))
 		}
 		select {

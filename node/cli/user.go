@@ -52,7 +52,7 @@ officer: system, security, duty and analyst in one account, which the compliance
 			if *until != "" {
 				day, err := time.ParseInLocation(time.DateOnly, *until, beijing.Zone())
 				if err != nil {
-					return command.Usagef("--until %s is no day: write 2027-01-31", *until)
+					return command.Usagef("--until %s is not a date: write 2027-01-31", *until)
 				}
 				r.Until = day.AddDate(0, 0, 1)
 			}

@@ -71,7 +71,7 @@ func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 			s.refusals.record("rate", "client", client, "from", caller.From)
 			w.Header().Set("Retry-After", "1")
 			api.Problemf(api.CodeBusy,
-				"try again in a moment", "more calls than the node takes from one client").ServeHTTP(w, r)
+				"try again in a moment", "too many calls from one client").ServeHTTP(w, r)
 			return
 		}
 		defer release()
@@ -80,7 +80,7 @@ func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 				s.cfg.Logger.Error("an API call panicked", "route", r.Pattern, "panic", fmt.Sprint(p),
 					"stack", string(debug.Stack()))
 				api.Problemf(api.CodeInternal, "this is a bug: please report it",
-					"the call broke inside the node").ServeHTTP(w, r)
+					"internal error in the node").ServeHTTP(w, r)
 			}
 		}()
 		ctx := api.WithCaller(r.Context(), caller)

@@ -94,7 +94,7 @@ func (l *listener) handshakeAndQueue(ctx context.Context, raw *admittedConn) {
 }
 
 // errNoClientData is not counted as a refusal, because browsers preconnect and load balancers only probe the port.
-var errNoClientData = errors.New("the client said nothing")
+var errNoClientData = errors.New("the client sent no data")
 
 // plainHTTPResponse answers plain HTTP on the TLS port. It does not redirect, so that a program that sends its token
 // unencrypted notices the mistake.

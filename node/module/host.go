@@ -81,7 +81,8 @@ type Host struct {
 	CA       *ca.Authority // issues certificates for browsers and log senders
 }
 
-// AlertSink takes alerts that come from neither packets nor logs, applies the suppressions and sends them to the ledger.
+// AlertSink takes alerts that come from neither packets nor logs, applies the suppressions and sends them to the
+// ledger.
 type AlertSink interface {
 	Raise(*alert.Alert)
 }

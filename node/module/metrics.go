@@ -25,7 +25,7 @@ func (h *Host) Gauge(name, help string, read func() uint64) {
 // AddFamily publishes a metric with labels. If the name is already taken, it logs an error and skips the metric.
 func (h *Host) AddFamily(f telemetry.Family) {
 	if err := h.Metrics.Add(f); err != nil {
-		h.Log.Error("a number cannot be published", "name", f.Name, "error", err)
+		h.Log.Error("a metric cannot be published", "name", f.Name, "error", err)
 	}
 }
 

@@ -46,7 +46,7 @@ func Parse(kind, value string) (Claim, error) {
 		return newClaim(x, Profile{}), nil
 	}
 	if kind != KindPattern && (kind != "" || !strings.HasPrefix(strings.TrimLeft(value, "( "), "[")) {
-		return Claim{}, fmt.Errorf("%.100q is no address, network, domain, URL, digest, fingerprint or pattern",
+		return Claim{}, fmt.Errorf("%.100q is not an address, network, domain, URL, digest, fingerprint or pattern",
 			strings.TrimSpace(kind+" "+value))
 	}
 	e, err := pattern.Parse(value)

@@ -91,7 +91,7 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 	case file.Syntax == document.Lines:
 		err = reading.readLines(file, c)
 	case len(columns) > 0:
-		err = errors.New("it is no table, so it has no columns to map")
+		err = errors.New("it is not a table, so it has no columns to map")
 	case file.Syntax == document.JSON:
 		err = reading.readJSON(file, c)
 	default:
@@ -115,7 +115,7 @@ func checkSize(text []byte) error {
 	if isJSON := bytes.HasPrefix(start, []byte("{")) ||
 		bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{")); !isJSON {
 		if flat.TooLong(text) {
-			return fmt.Errorf("%w: more than %d rows or values; take them in parts", document.ErrTooLarge,
+			return fmt.Errorf("%w: more than %d rows or values; import them in parts", document.ErrTooLarge,
 				threat.ObjectsMax)
 		}
 		return nil

@@ -27,7 +27,7 @@ const (
 const formatVersion = 1
 
 // ErrDamaged is the error for bytes that are not a valid part.
-var ErrDamaged = errors.New("not a part of a library, or one of a later version")
+var ErrDamaged = errors.New("not an intelligence store shard, or written by a later version")
 
 // Pack encodes as many claims as fit into one part, and returns their number.
 func Pack(claims []claim.Claim) (part []byte, taken int) {

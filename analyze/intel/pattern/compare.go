@@ -116,7 +116,7 @@ func regexpPredicate(expression string) (func(string) bool, error) {
 func Regexp(expression string, maxInstructions int) (*regexp.Regexp, error) {
 	tree, err := syntax.Parse(expression, syntax.Perl)
 	if err != nil {
-		return nil, errors.New("its regular expression is wrong, or needs backtracking")
+		return nil, errors.New("its regular expression is invalid or needs backtracking")
 	}
 	if countInstructions(tree) > maxInstructions {
 		return nil, errors.New("its regular expression is too costly")

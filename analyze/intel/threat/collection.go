@@ -18,7 +18,7 @@ import (
 const ObjectsMax = 1_000_000
 
 // ErrTooMany is the error for more than ObjectsMax. It wraps document.ErrTooLarge.
-var ErrTooMany = fmt.Errorf("%w: more than %d objects; take them in parts", document.ErrTooLarge, ObjectsMax)
+var ErrTooMany = fmt.Errorf("%w: more than %d objects; import them in parts", document.ErrTooLarge, ObjectsMax)
 
 // Collection holds objects in insertion order, with unique ids.
 type Collection struct {

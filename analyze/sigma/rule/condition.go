@@ -206,7 +206,7 @@ func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {
 	c.next++
 	n, err := strconv.ParseFloat(c.peek(), 64)
 	if err != nil {
-		return nil, c.errorf("%q is no number", c.peek())
+		return nil, c.errorf("%q is not a number", c.peek())
 	}
 	c.next++
 	if c.next < len(c.tokens) {

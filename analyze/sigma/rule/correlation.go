@@ -144,7 +144,7 @@ func (co *Correlation) parseCondition(n *node) error {
 		case isBound || e.key == "percentile":
 			v, err := strconv.ParseFloat(e.value.text, 64)
 			if err != nil {
-				return e.value.errorf("%q is no number", e.value.text)
+				return e.value.errorf("%q is not a number", e.value.text)
 			}
 			if isBound {
 				co.Bounds = append(co.Bounds, Bound{order, v})

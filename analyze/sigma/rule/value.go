@@ -42,7 +42,7 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 		}
 		n, ok := ParseExact(text)
 		if !ok {
-			return nil, v.errorf("%q is no number", v.text)
+			return nil, v.errorf("%q is not a number", v.text)
 		}
 		t := Test{Field: m.field, Kind: Number, Order: m.order, Value: n}
 		if m.groups&gTimePart != 0 {

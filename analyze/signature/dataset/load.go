@@ -34,7 +34,7 @@ func (s *Set) Load(text string, scored bool) error {
 			}
 			reputation, err = strconv.ParseUint(strings.TrimSpace(score), 10, 16)
 			if err != nil {
-				return fmt.Errorf("line %d: score %q is no number", line, score)
+				return fmt.Errorf("line %d: score %q is not a number", line, score)
 			}
 		}
 		s.put(string(raw), uint16(reputation))
@@ -55,7 +55,7 @@ func (s *Set) decode(text string) ([]byte, error) {
 func (s *Set) digest(text string) ([]byte, error) {
 	raw, err := hex.DecodeString(text)
 	if err == nil && !s.Takes(raw) {
-		err = fmt.Errorf("%d bytes are no %s", len(raw), s.Kind)
+		err = fmt.Errorf("%d bytes are not a valid %s", len(raw), s.Kind)
 	}
 	return raw, err
 }
@@ -67,7 +67,7 @@ func (s *Set) address(text string) ([]byte, error) {
 	}
 	addr = addr.Unmap()
 	if s.Kind == IPv4 && !addr.Is4() {
-		return nil, fmt.Errorf("%s is no IPv4 address", text)
+		return nil, fmt.Errorf("%s is not an IPv4 address", text)
 	}
 	return addr.AsSlice(), nil
 }
@@ -104,7 +104,7 @@ func (s *Set) LoadJSON(text, valueKey, arrayKey string, lines bool) error {
 	}
 	list, ok := doc.([]any)
 	if !ok {
-		return fmt.Errorf("%q leads to no array", arrayKey)
+		return fmt.Errorf("%q does not point to an array", arrayKey)
 	}
 	found := false
 	for i, element := range list {

@@ -77,7 +77,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 	parts := strings.Split(value, ",")
 	uuid, ok := dcerpc.ParseUUID(strings.TrimSpace(parts[0]))
 	if !ok {
-		return nil, fmt.Errorf("%q is no interface UUID", strings.TrimSpace(parts[0]))
+		return nil, fmt.Errorf("%q is not an interface UUID", strings.TrimSpace(parts[0]))
 	}
 	anyFragment := false
 	compare := byte(0)
@@ -90,7 +90,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 		case i == 0 && len(p) > 1 && strings.IndexByte("<>!=", p[0]) >= 0:
 			n, err := strconv.ParseUint(strings.TrimSpace(p[1:]), 10, 16)
 			if err != nil {
-				return nil, fmt.Errorf("interface version %q is no number of 16 bits", p[1:])
+				return nil, fmt.Errorf("interface version %q is not a 16-bit number", p[1:])
 			}
 			compare = p[0]
 			version = uint16(n)
@@ -141,7 +141,7 @@ func parseOpnum(value string) (func(v *View) bool, error) {
 		low, high, ranged := strings.Cut(strings.TrimSpace(p), "-")
 		from, err := strconv.ParseUint(strings.TrimSpace(low), 10, 16)
 		if err != nil {
-			return nil, fmt.Errorf("operation %q is no number of 16 bits", p)
+			return nil, fmt.Errorf("operation %q is not a 16-bit number", p)
 		}
 		to := from
 		if ranged {

@@ -18,7 +18,7 @@ func parseDNP3Indications(value string) (func(v *View) bool, error) {
 	for _, name := range strings.Split(value, ",") {
 		bit, ok := dnp3proto.Indication(strings.TrimSpace(name))
 		if !ok {
-			return nil, fmt.Errorf("%q is no internal indication", strings.TrimSpace(name))
+			return nil, fmt.Errorf("%q is not an internal indication flag", strings.TrimSpace(name))
 		}
 		want |= bit
 	}

@@ -98,7 +98,7 @@ func cipService(value string) (func(v *View) bool, error) {
 	for i, s := range parts {
 		x, err := strconv.ParseUint(strings.TrimSpace(s), 10, 32)
 		if err != nil || x > limits[i] {
-			return nil, fmt.Errorf("%q is no number up to %d", strings.TrimSpace(s), limits[i])
+			return nil, fmt.Errorf("%q is not a number up to %d", strings.TrimSpace(s), limits[i])
 		}
 		want = append(want, uint32(x))
 	}

@@ -36,7 +36,7 @@ func ikeChosen(value string) (func(v *View) bool, error) {
 	}
 	want, err := strconv.ParseUint(strings.TrimSpace(text), 0, 32)
 	if err != nil {
-		return nil, fmt.Errorf("%q is no number", text)
+		return nil, fmt.Errorf("%q is not a number", text)
 	}
 	return func(v *View) bool {
 		t := ikeTx(v)

@@ -86,7 +86,7 @@ func parseTicketEncryption(value string) (func(v *View) bool, error) {
 			} else if n, ok := krb5proto.EncryptionByName(p); ok {
 				list = append(list, n)
 			} else {
-				return nil, fmt.Errorf("%q is no encryption type", p)
+				return nil, fmt.Errorf("%q is not an encryption type", p)
 			}
 		}
 		if len(list) == 0 {

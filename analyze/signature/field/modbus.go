@@ -43,7 +43,7 @@ func parseModbus(value string) (func(v *View) bool, error) {
 	for _, part := range strings.Split(value, ",") {
 		words := strings.Fields(part)
 		if len(words) < 2 {
-			return nil, fmt.Errorf("%q is not a word and what it asks", strings.TrimSpace(part))
+			return nil, fmt.Errorf("%q is not a keyword followed by a value", strings.TrimSpace(part))
 		}
 		if err := r.parsePart(words[0], strings.Join(words[1:], " ")); err != nil {
 			return nil, err

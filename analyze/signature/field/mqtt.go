@@ -114,7 +114,7 @@ func maskTest(text string) (func(n uint64) bool, error) {
 	}
 	want, err := strconv.ParseUint(strings.TrimSpace(valueText), 0, 64)
 	if err != nil {
-		return nil, fmt.Errorf("%q is no number", valueText)
+		return nil, fmt.Errorf("%q is not a number", valueText)
 	}
 	if want&^mask != 0 {
 		return nil, fmt.Errorf("value %#x has bits outside of the mask %#x", want, mask)

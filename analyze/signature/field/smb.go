@@ -97,7 +97,7 @@ func parseSMBCommand(value string) (func(v *View) bool, error) {
 		first, ok1 := smbproto.Command1(p)
 		second, ok2 := smbproto.Command2(p)
 		if !ok1 && !ok2 {
-			return nil, fmt.Errorf("%q is no command of SMB", p)
+			return nil, fmt.Errorf("%q is not an SMB command", p)
 		}
 		if ok1 {
 			one[first] = true

@@ -348,7 +348,7 @@ func parseDate(text string) (time.Time, error) {
 			return t, nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("%q is no date like 2015-10-22 23:59:59", text)
+	return time.Time{}, fmt.Errorf("%q is not a date like 2015-10-22 23:59:59", text)
 }
 
 // tlsCertDate reads date, <date, >date and date<>date, in UTC.

@@ -115,7 +115,7 @@ func parseMask(text string, limit uint64) (c Condition, err error) {
 		return c, err
 	}
 	if c.lo&^c.hi != 0 {
-		return c, fmt.Errorf("value %d has bits that the mask %d takes away", c.lo, c.hi)
+		return c, fmt.Errorf("value %d has bits outside the mask %d", c.lo, c.hi)
 	}
 	return c, nil
 }

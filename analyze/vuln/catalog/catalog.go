@@ -177,11 +177,11 @@ func (c *Catalog) readPackage(text []byte) error {
 	case err != nil:
 		return fmt.Errorf("read the package: %w", err)
 	case in.More():
-		return errors.New("something follows the package: give each file a document of its own")
+		return errors.New("unexpected data after the package: give each file a document of its own")
 	case len(p.Flaws) == 0:
-		return errors.New("the package names no flaw")
+		return errors.New("the package lists no vulnerabilities")
 	case p.Title != "" && len(p.Flaws)+len(p.Rules)+len(p.Indicators) > maxWarningItems:
-		return fmt.Errorf("a warning names at most %d flaws, rules and indicators", maxWarningItems)
+		return fmt.Errorf("a warning lists at most %d vulnerabilities, rules and indicators", maxWarningItems)
 	}
 	for i := range p.Flaws {
 		e := &p.Flaws[i]
@@ -189,7 +189,8 @@ func (c *Catalog) readPackage(text []byte) error {
 		switch {
 		case !vulnIDPattern.MatchString(e.ID):
 			return fmt.Errorf(
-				"flaw %d: %.50q is no number such as CVE-2021-44228; make one up for a flaw that has none", i+1, e.ID)
+				"vulnerability %d: %.50q is not an ID such as CVE-2021-44228; assign your own if it has none", i+1,
+				e.ID)
 		case e.EPSS < 0 || e.EPSS > 1 || e.Score < 0 || e.Score > 10:
 			return fmt.Errorf("%s: epss lies between 0 and 1, cvss between 0 and 10", e.ID)
 		case slices.ContainsFunc(e.Affects, func(r Range) bool { return identify(r.Product).name == "" }):

@@ -179,7 +179,7 @@ func (c *Catalog) Match(findings []vuln.Finding) ([]vuln.Finding, error) {
 				}
 			}
 			if len(matches) > matchesMax {
-				return nil, fmt.Errorf("%w: more than %d matches of products; take fewer reports at a time",
+				return nil, fmt.Errorf("%w: more than %d product matches; import fewer reports at a time",
 					document.ErrTooLarge, matchesMax)
 			}
 		}

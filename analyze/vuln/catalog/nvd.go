@@ -147,7 +147,7 @@ type nvdStream struct {
 func (s *nvdStream) Read(p []byte) (int, error) {
 	switch {
 	case s.read > nvdBytesMax:
-		return 0, fmt.Errorf("%w: more than %d GiB; take a year at a time", document.ErrTooLarge, nvdBytesMax>>30)
+		return 0, fmt.Errorf("%w: more than %d GiB; import one year at a time", document.ErrTooLarge, nvdBytesMax>>30)
 	case s.sinceRecord >= nvdRecordMax:
 		return 0, fmt.Errorf("%w: a record of more than %d MiB", document.ErrTooLarge, nvdRecordMax>>20)
 	}
@@ -175,7 +175,7 @@ func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
 		case errors.Is(err, io.EOF):
 			return s.losses.List(), nil
 		case err == nil && token != json.Delim('{'):
-			err = errors.New("something follows the feed")
+			err = errors.New("unexpected data after the feed")
 		case err == nil:
 			err = s.page()
 		}
@@ -209,7 +209,7 @@ func (s *nvdStream) page() error {
 
 func (s *nvdStream) list() error {
 	if token, err := s.in.Token(); err != nil || token != json.Delim('[') {
-		return cmp.Or(err, errors.New("its vulnerabilities are no list"))
+		return cmp.Or(err, errors.New("its vulnerabilities field is not a list"))
 	}
 	for s.in.More() {
 		var item struct {
@@ -231,7 +231,8 @@ func (s *nvdStream) list() error {
 		default:
 			s.keptBytes += e.size()
 			if s.keptBytes > nvdKeptMax {
-				return fmt.Errorf("%w: more than %d MiB after condensing; take a year at a time", document.ErrTooLarge,
+				return fmt.Errorf("%w: more than %d MiB after condensing; import one year at a time",
+					document.ErrTooLarge,
 					nvdKeptMax>>20)
 			}
 			s.catalog.put(e)

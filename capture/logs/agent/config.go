@@ -45,7 +45,7 @@ func (c *Config) Check() string { return "" }
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if c.Streams == nil {
-		return errors.New("agents come through the secure port of a node, and this is none")
+		return errors.New("agents connect through a node's secure port, and there is none here")
 	}
 	known, err := loadTokens(c.Tokens)
 	if err != nil {
@@ -86,7 +86,7 @@ func loadTokens(path string) (map[[32]byte]string, error) {
 		}
 		name = strings.TrimSpace(name)
 		if name == "" {
-			return nil, fmt.Errorf("%s: a token has no host: write its name behind it", path)
+			return nil, fmt.Errorf("%s: a token has no host: write the host name after it", path)
 		}
 		out[sha256.Sum256([]byte(token))] = name
 	}

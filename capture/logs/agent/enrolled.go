@@ -24,7 +24,7 @@ func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	if c.running == nil {
-		return errors.New("the input of agents does not run")
+		return errors.New("the agent input is not running")
 	}
 	from := c.running.Sender(host, netip.Addr{})
 	out := c.running.Open(logs.Wait)
@@ -34,7 +34,7 @@ func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 		text, err := readEvents(rest)
 		unpacked += len(text)
 		if unpacked > maxDecompressedBytes {
-			err = errors.New("the events unpack to too much")
+			err = errors.New("the events are too large when unpacked")
 		}
 		if err != nil {
 			if !errors.Is(err, io.EOF) {

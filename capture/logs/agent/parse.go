@@ -31,7 +31,7 @@ func readToken(r io.Reader) ([]byte, error) {
 	}
 	n := binary.BigEndian.Uint16(head[:])
 	if n == 0 || n > tokenMax {
-		return nil, errors.New("an agent's token has no possible length")
+		return nil, errors.New("an agent's token has an invalid length")
 	}
 	token := make([]byte, n)
 	_, err := io.ReadFull(r, token)

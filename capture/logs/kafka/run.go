@@ -108,7 +108,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 			return err
 		}
 		if err := client.CommitRecords(ctx, fetches.Records()...); err != nil && ctx.Err() == nil {
-			return fmt.Errorf("move the group's position: %w", err)
+			return fmt.Errorf("commit the consumer group offset: %w", err)
 		}
 		client.AllowRebalance()
 	}

@@ -69,7 +69,7 @@ func readTokens(path string) (tokens, error) {
 		}
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("%s holds no token: write one a line, and a name behind it", path)
+		return nil, fmt.Errorf("%s contains no token: write one per line, followed by a name", path)
 	}
 	return out, nil
 }

@@ -87,7 +87,7 @@ func (c *Config) authMethod() (ssh.AuthMethod, error) {
 	name := c.Password + c.Key // exactly one of them is set
 	text, err := os.ReadFile(name)
 	if err != nil {
-		return nil, fmt.Errorf("read what to log in with: %w", err)
+		return nil, fmt.Errorf("read login credentials: %w", err)
 	}
 	if c.Key == "" {
 		return ssh.Password(strings.TrimRight(string(text), "\r\n")), nil

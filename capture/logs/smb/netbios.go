@@ -55,7 +55,7 @@ func openSession(conn io.ReadWriter, name string) error {
 	case head[0] == typeNegative:
 		return fmt.Errorf("it refuses a session for the name %s: `nmblookup -A` lists its names", name)
 	}
-	return errors.New("it is no NetBIOS session service: remove netbios_name, or use port 139")
+	return errors.New("it is not a NetBIOS session service: remove netbios_name, or use port 139")
 }
 
 func readHeader(r io.Reader) (head [4]byte, err error) {

@@ -28,7 +28,7 @@ type share struct {
 func (c *Config) connect(ctx context.Context) (*share, error) {
 	password, err := os.ReadFile(c.Password)
 	if err != nil {
-		return nil, fmt.Errorf("read what to log in with: %w", err)
+		return nil, fmt.Errorf("read login credentials: %w", err)
 	}
 	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", c.Address)
 	if err != nil {

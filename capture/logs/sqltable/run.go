@@ -46,7 +46,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		err = json.Unmarshal(text, &p)
 	}
 	if err != nil {
-		return fmt.Errorf("read where the table was left: %w", err)
+		return fmt.Errorf("load the table's read position: %w", err)
 	}
 	pingCtx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()

@@ -40,7 +40,7 @@ func (r *reader) next() (f frame, err error) {
 		return f, err
 	}
 	if end != ' ' {
-		return f, fmt.Errorf("a command was expected behind %d", f.number)
+		return f, fmt.Errorf("a command was expected after %d", f.number)
 	}
 	word, err := r.readCommand()
 	if err != nil {
@@ -53,7 +53,7 @@ func (r *reader) next() (f frame, err error) {
 	}
 	if size > 0 {
 		if end != ' ' {
-			return f, fmt.Errorf("%d bytes were expected behind %q", size, word)
+			return f, fmt.Errorf("%d bytes were expected after %q", size, word)
 		}
 		keep := min(size, logs.FrameMax)
 		if cap(r.buf) < keep {
@@ -79,7 +79,7 @@ func (r *reader) next() (f frame, err error) {
 		}
 	}
 	if end != '\n' {
-		return f, fmt.Errorf("a line feed was expected behind %q", word)
+		return f, fmt.Errorf("a line feed was expected after %q", word)
 	}
 	return f, nil
 }

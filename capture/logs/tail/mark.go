@@ -126,7 +126,7 @@ func (f *follower) loadPosition() error {
 	}
 	var all []positionEntry
 	if err := json.Unmarshal(text, &all); err != nil {
-		return fmt.Errorf("read where files were left: %w", err)
+		return fmt.Errorf("load file read positions: %w", err)
 	}
 	for _, s := range all {
 		if s.Length > 0 {
@@ -193,7 +193,7 @@ func (f *follower) savePosition(more bool) error {
 	}
 	text, err := json.Marshal(append(all, state))
 	if err != nil {
-		return fmt.Errorf("write where files were left: %w", err)
+		return fmt.Errorf("save file read positions: %w", err)
 	}
 	f.dirty = false
 	f.hasUnsavedFile = false

@@ -32,7 +32,7 @@ func Is(head []byte) bool { return bytes.HasPrefix(head, fileMagic) }
 func Read(in io.Reader, e *event.Event, do func()) (bad uint64, err error) {
 	head := make([]byte, headerSize)
 	if _, err := io.ReadFull(in, head); err != nil || !Is(head) {
-		return 0, errors.New("read event log: it does not begin as one")
+		return 0, errors.New("read event log: invalid file header")
 	}
 	w := walker{event: e, chunk: make([]byte, chunkSize)}
 	for {

@@ -55,7 +55,7 @@ func Seal(
 	files = maps.Clone(files)
 	files[labelFile], err = json.MarshalIndent(l, "", "  ")
 	if err != nil {
-		return nil, digest, fmt.Errorf("write the label: %w", err)
+		return nil, digest, fmt.Errorf("write the package description: %w", err)
 	}
 	var sums []byte
 	for _, name := range slices.Sorted(maps.Keys(files)) {
@@ -155,14 +155,14 @@ func (r *Report) checkSigner(signature, certificates []byte, root *gmcrypto.Fing
 func unpack(archive []byte) (map[string][]byte, error) {
 	z, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
 	if err != nil {
-		return nil, fmt.Errorf("it is no evidence package, or cut short: %w", err)
+		return nil, fmt.Errorf("not an evidence package, or truncated: %w", err)
 	}
 	files := map[string][]byte{}
 	remaining := uint64(BytesMax)
 	for _, f := range z.File {
 		// with duplicate names, another program might show the other file
 		if !plainName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil {
-			return nil, fmt.Errorf("%.80q is there twice, or is no plain file", f.Name)
+			return nil, fmt.Errorf("%.80q appears twice, or is not a regular file", f.Name)
 		}
 		if f.UncompressedSize64 > remaining || len(files) == filesMax {
 			return nil, fmt.Errorf("it holds more than %d MiB or %d files", BytesMax>>20, filesMax)

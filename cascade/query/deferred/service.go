@@ -116,7 +116,7 @@ func (s *Service) Run(ctx context.Context) error {
 			wait, err := s.poll(ctx, tried)
 			timer = time.After(wait)
 			if err != nil && ctx.Err() == nil {
-				s.Logger.Warn("a deferred question will be tried again", "error", err)
+				s.Logger.Warn("a deferred query will be retried", "error", err)
 			}
 		}
 		select {

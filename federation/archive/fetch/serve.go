@@ -34,7 +34,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn) error {
 	_ = conn.SetDeadline(time.Now().Add(pieceTimeout))
 	var request [requestBytes]byte
 	if _, err := io.ReadFull(conn, request[:]); err != nil {
-		return fmt.Errorf("reading what segment is asked for: %w", err)
+		return fmt.Errorf("reading the segment request: %w", err)
 	}
 	d := archive.Digest(request[:32])
 	first := binary.BigEndian.Uint32(request[32:])
@@ -45,7 +45,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn) error {
 	case s.slots <- struct{}{}:
 		defer func() { <-s.slots }()
 	case <-slotTimer.C:
-		return refuse(conn, fmt.Errorf("giving segment %s: busy with %d others", d, maxConcurrentRequests))
+		return refuse(conn, fmt.Errorf("serving segment %s: busy with %d others", d, maxConcurrentRequests))
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}

@@ -39,7 +39,7 @@ type Line struct {
 // Decode parses an audit entry.
 func Decode(b []byte) (l Line, err error) {
 	if err = json.Unmarshal(b, &l); err != nil {
-		err = fmt.Errorf("a line of the audit: %w", err)
+		err = fmt.Errorf("invalid audit record: %w", err)
 	}
 	return l, err
 }

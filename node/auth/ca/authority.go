@@ -181,7 +181,7 @@ func (a *Authority) ensureRoot(
 	}
 	key, err = a.cfg.Sealer.Open(nil, r.Key, []byte(aad))
 	if err != nil {
-		return nil, nil, fmt.Errorf("open the key of the site's root for browsers: %w", err)
+		return nil, nil, fmt.Errorf("decrypt the key of the site's root for browsers: %w", err)
 	}
 	return r.Certificate, key, nil
 }
@@ -192,13 +192,13 @@ const rootCommitTimeout = 10 * time.Second
 func (a *Authority) replaceRoot(kind uint16, aad string, now time.Time, generate rootGenerator) error {
 	der, key, err := generate(now)
 	if err != nil {
-		return fmt.Errorf("draw a root for browsers: %w", err)
+		return fmt.Errorf("generate a root certificate for browsers: %w", err)
 	}
 	generated := root{Certificate: der, Key: a.cfg.Sealer.Seal(nil, key, []byte(aad))}
 	ctx, cancel := context.WithTimeout(context.Background(), rootCommitTimeout)
 	defer cancel()
 	if _, err = a.cfg.Ledger.ProposeJSON(ctx, kind, generated); err != nil {
-		return fmt.Errorf("keep a root for browsers: %w", err)
+		return fmt.Errorf("save a root certificate for browsers: %w", err)
 	}
 	if a.cfg.WaitApplied != nil {
 		a.cfg.WaitApplied(ctx)
@@ -223,7 +223,7 @@ func certTemplate(name string, now time.Time, validity time.Duration) *x509.Cert
 func (a *Authority) issueLeaf(root *x509.Certificate, key *ecdsa.PrivateKey, now time.Time) (*tls.Certificate, error) {
 	own, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("draw a key for browsers: %w", err)
+		return nil, fmt.Errorf("generate a key for browsers: %w", err)
 	}
 	t := certTemplate("烽燧 "+a.cfg.Site, now, leafValidity)
 	t.KeyUsage = x509.KeyUsageDigitalSignature

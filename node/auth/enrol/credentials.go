@@ -113,7 +113,8 @@ func (c *Credentials) checkConsistency(keys []*gmcrypto.PrivateKey) error {
 	}
 	switch {
 	case leaf.Role() != identity.RoleNode || leaf.Site() != c.Member.Site || leaf.Node() != c.Member.Node:
-		return fmt.Errorf("%s is of %s, %s says %s/%s", c.store.path(nodeCrtFile), leaf, memberFile, c.Member.Site,
+		return fmt.Errorf("%s belongs to %s, but %s says %s/%s", c.store.path(nodeCrtFile), leaf, memberFile,
+			c.Member.Site,
 			c.Member.Node)
 	case !leaf.PublicKey().Equal(c.NodeKey.Public()):
 		return fmt.Errorf("%s does not belong to %s", c.store.path(nodeCrtFile), nodeKeyFile)

@@ -83,7 +83,8 @@ func (s store) read(name string) ([]byte, error) {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
 	if fi.Size() > fileBytesMax {
-		return nil, fmt.Errorf("read %s: %d bytes cannot be one of ours", s.path(name), fi.Size())
+		return nil, fmt.Errorf("read %s: %d bytes is not a valid size for a file of this program", s.path(name),
+			fi.Size())
 	}
 	b, err := os.ReadFile(s.path(name))
 	if err != nil {

@@ -172,7 +172,7 @@ func requestEnrolment(
 ) (*register.Enrolled, error) {
 	enrolCert, err := identity.NewEnrolmentCertificate(node, cfg.Site, cfg.Node, cfg.Now().Add(-backdating))
 	if err != nil {
-		return nil, fmt.Errorf("make the guest certificate: %w", err)
+		return nil, fmt.Errorf("create the temporary enrolment certificate: %w", err)
 	}
 	verify := register.VerifyParent(t, cfg.Now)
 	transport, err := link.Open(link.Config{
@@ -195,7 +195,7 @@ func requestEnrolment(
 	}
 	defer func() {
 		if err := transport.Close(); err != nil {
-			cfg.Logger.Debug("close the guest's link", "error", err)
+			cfg.Logger.Debug("closing the enrolment link failed", "error", err)
 		}
 	}()
 	reported := map[string]bool{}

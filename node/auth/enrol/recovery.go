@@ -53,14 +53,14 @@ func ParseRecovery(text string) (*gmcrypto.PrivateKey, error) {
 		"B").Replace(strings.ToUpper(text))
 	b, err := base32.StdEncoding.WithPadding(base32.NoPadding).DecodeString(clean)
 	if err != nil || len(b) != recoveryKeyBytes+recoveryCheckBytes {
-		return nil, errors.New("this is no recovery key: it has 11 groups of 5 letters and digits")
+		return nil, errors.New("invalid recovery key format: want 11 groups of 5 letters and digits")
 	}
 	if strings.ReplaceAll(formatRecoveryKey(b[:recoveryKeyBytes]), "-", "") != clean {
-		return nil, errors.New("the recovery key has a slip of the pen: compare it with the original, group by group")
+		return nil, errors.New("the recovery key has a typo: compare it with the original, group by group")
 	}
 	k, err := gmcrypto.ParsePrivateKey(b[:recoveryKeyBytes])
 	if err != nil {
-		return nil, errors.New("this is no recovery key")
+		return nil, errors.New("this is not a recovery key")
 	}
 	return k, nil
 }

@@ -45,11 +45,12 @@ func (c *Credentials) UpdateRoots(roots []*identity.Certificate, now time.Time) 
 		return false, nil
 	}
 	if !slices.ContainsFunc(roots, known[0].Equal) {
-		return false, fmt.Errorf("the roots told do not follow %s, the newest known here: %w", known[0].Fingerprint(),
+		return false, fmt.Errorf("the roots received do not follow %s, the newest known here: %w",
+			known[0].Fingerprint(),
 			identity.ErrUntrusted)
 	}
 	if err := identity.CheckLine(roots); err != nil {
-		return false, fmt.Errorf("the roots told are no line: %w", err)
+		return false, fmt.Errorf("the roots received do not form a chain: %w", err)
 	}
 	if err := c.store.write(trustFile, identity.MarshalPEM(roots)); err != nil {
 		return false, err

@@ -158,7 +158,7 @@ func (c *Credentials) Adopt(
 	}
 	if peer, err := c.Trust.Verify(chain,
 		now); err != nil || peer.Site != c.Member.Site || !peer.Key.Equal(s.SiteKey.Public()) {
-		return s.SiteKey, false, fmt.Errorf("the new certificate of %s is not one: %w", c.Member.Site,
+		return s.SiteKey, false, fmt.Errorf("the new certificate of %s is invalid: %w", c.Member.Site,
 			errors.Join(err, identity.ErrUntrusted))
 	}
 	// keep the old key too: the certificate is written afterwards

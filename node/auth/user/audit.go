@@ -104,7 +104,8 @@ func (r *Rules) auditText() string {
 	for _, n := range r.Bounds() {
 		parts = append(parts, fmt.Sprint(n.Name, " ", *n.Value))
 	}
-	return "login rules: " + joinWithCommas(parts) + "; second person: " + cmp.Or(joinWithCommas(r.RequireApproval), "none")
+	return "login rules: " + joinWithCommas(parts) +
+		"; second person: " + cmp.Or(joinWithCommas(r.RequireApproval), "none")
 }
 
 func (c *groupCommand) auditText() string {

@@ -108,7 +108,7 @@ func (svc *Service) passkeyCheck(challenge string, answer []byte) factorCheck {
 		}
 		id, count, err := w.ceremony.FinishLogin(answer)
 		if err != nil {
-			svc.log.Info("a passkey was not taken", "account", a.Number, "error", err)
+			svc.log.Info("a passkey was rejected", "account", a.Number, "error", err)
 		}
 		for _, f := range a.Factors {
 			switch {

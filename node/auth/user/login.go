@@ -54,7 +54,7 @@ const (
 	failPassword             failure = "wrong name or password"
 	failProof                failure = "wrong proof"
 	failLocked               failure = "locked"
-	failInactive             failure = "the account is stopped or has ended"
+	failInactive             failure = "the account is disabled or has expired"
 	failUnused               failure = "the account was not used for too long"
 	failFirstPasswordExpired failure = "the first password has lapsed"
 	failDirectory            failure = "the directory does not answer"
@@ -239,8 +239,8 @@ func (svc *Service) finishLogin(
 // linkFactor is the factor recorded for a session that began with a login link.
 const linkFactor = "link"
 
-// NewLoginLink returns a one-time login link secret for a new account, valid on this node instead of its first password. It is
-// meant for the first administrator of a site.
+// NewLoginLink returns a one-time login link secret for a new account, valid on this node instead of its first
+// password. It is meant for the first administrator of a site.
 func (svc *Service) NewLoginLink(number uint32) (string, error) {
 	a, err := svc.loadAccount(number)
 	if err != nil {

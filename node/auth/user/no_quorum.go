@@ -53,7 +53,7 @@ func (q *pendingQueue) add(x pendingCommand) error {
 	case q.hasLocked(x.name):
 		return errAlreadyUsed
 	case len(q.list) >= maxPendingCommands:
-		return fmt.Errorf("%w: %d changes wait for the site's majority", ErrBusy, maxPendingCommands)
+		return fmt.Errorf("%w: %d changes are waiting for the site to regain quorum", ErrBusy, maxPendingCommands)
 	}
 	q.list = append(q.list, x)
 	select {
@@ -71,7 +71,7 @@ func (svc *Service) tryPropose(ctx context.Context, kind uint16, body any) (answ
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), proposeTimeout)
 	defer cancel()
 	if _, err = svc.propose(ctx, kind, body); !isDefinitive(err) {
-		svc.log.Warn("the ledger takes nothing: going on without it", "kind", kind, "error", err)
+		svc.log.Warn("the ledger is not accepting writes: continuing without it", "kind", kind, "error", err)
 		return false, nil
 	}
 	return true, err

@@ -104,7 +104,7 @@ func (svc *Service) Rules() Rules {
 	r := svc.cfg.Rules
 	r.RequireApproval = append([]ApprovalClass{}, r.RequireApproval...)
 	if err := svc.loadSetting(keyRules, &r); err != nil {
-		svc.log.Error("the site's rules for logins cannot be read: the defaults hold, and nobody acts alone",
+		svc.log.Error("the site's login rules cannot be read: using the defaults and requiring two-person approval",
 			"error", err)
 		r.RequireApproval = ApprovalClasses()
 	}

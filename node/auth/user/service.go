@@ -179,7 +179,7 @@ func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 		err = json.Unmarshal(p, &out.Profile)
 	}
 	if err != nil {
-		return out, fmt.Errorf("read who account %d is: %w", a.Number, err)
+		return out, fmt.Errorf("read the profile of account %d: %w", a.Number, err)
 	}
 	if from, err := svc.cfg.Sealer.Open(nil, a.From, []byte(fromContext)); err == nil {
 		out.From = string(from)

@@ -46,8 +46,8 @@ func (s *Session) ByLink() bool { return s.Factors == linkFactor }
 
 // Errors of sessions.
 var (
-	ErrNoSession = errors.New("nobody is logged in, or no longer")
-	errInactive  = errors.New("the account is stopped or has ended")
+	ErrNoSession = errors.New("not logged in, or the session has expired")
+	errInactive  = errors.New("the account is disabled or has expired")
 )
 
 const (

@@ -13,9 +13,9 @@ import (
 
 // Errors returned by Sign.
 var (
-	ErrKeyLocked   = errors.New("your signing key is locked until you show your second factor")
+	ErrKeyLocked   = errors.New("your signing key is locked until you verify your second factor")
 	ErrNotEntitled = errors.New(
-		"only a person signs, who is logged in at their own site and whose account is still as it was then")
+		"only a user logged in at their own site, whose account has not changed since, can sign")
 )
 
 // keyUnlockDuration is how long a session may sign after presenting a second factor. It allows for several documents,

@@ -25,7 +25,7 @@ func (s *scenario) createCases(ctx context.Context, sites []trafficSite) error {
 	s.closedIncident = past.Number
 	if err := errors.Join(err, createBreachIncident(ctx, c), createTickets(ctx, c),
 		s.issueWarning(ctx, sites)); err != nil {
-		return fmt.Errorf("lay out the day's cases: %w", err)
+		return fmt.Errorf("create the demo's cases: %w", err)
 	}
 	return nil
 }

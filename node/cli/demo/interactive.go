@@ -95,13 +95,13 @@ func (s *scenario) startDay(ctx context.Context) (sites []trafficSite, err error
 		Name: dayRules,
 		Body: day.Rules(),
 	}); err != nil {
-		return nil, fmt.Errorf("issue the rules of the day: %w", err)
+		return nil, fmt.Errorf("issue the demo's rules: %w", err)
 	}
 	codes := append([]string{county, sibling}, cities()[1:max(1, s.opts.Cities)]...)
 	for i, code := range codes {
 		site, err := s.startSiteDay(ctx, code, 3+60/float64(i+2))
 		if err != nil {
-			return nil, fmt.Errorf("begin the day at %s: %w", siteLabel(code), err)
+			return nil, fmt.Errorf("start the simulated day at %s: %w", siteLabel(code), err)
 		}
 		sites = append(sites, site)
 	}
@@ -141,7 +141,7 @@ func (n *Node) awaitPolicy(ctx context.Context, name string) error {
 func (s *scenario) feedTraces(ctx context.Context, n *Node, t *day.Traces) error {
 	pcap := filepath.Join(s.lab.Dir, "day.pcap")
 	if err := os.WriteFile(pcap, t.Pcap(), 0o600); err != nil {
-		return fmt.Errorf("lay out the day's traffic: %w", err)
+		return fmt.Errorf("prepare the demo's traffic: %w", err)
 	}
 	if _, err := n.replay(ctx, api.ReplayRequest{Path: pcap, OwnTime: true}); err != nil || n.Site != county {
 		return err
@@ -216,7 +216,8 @@ func (s *scenario) runCommand(ctx context.Context, command string) error {
 			return err
 		}
 	}
-	return fmt.Errorf("%q is no order: write cut, mend or attack, and the code of a site below the province", command)
+	return fmt.Errorf("%q is not a command: write cut, mend or attack, and the code of a site below the province",
+		command)
 }
 
 func (s *scenario) printCommandResult(command string, err error) {

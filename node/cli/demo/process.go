@@ -171,7 +171,7 @@ func (n *Node) watch(r *nodeProcess, out io.Reader) {
 	n.mu.Unlock()
 	close(r.exited)
 	if !stopRequested {
-		n.lab.fail(n.failure(fmt.Errorf("ended by itself: %w", exitError(r.err))))
+		n.lab.fail(n.failure(fmt.Errorf("exited unexpectedly: %w", exitError(r.err))))
 	}
 }
 
@@ -212,7 +212,7 @@ func (n *Node) Stop() error {
 	select {
 	case <-r.exited:
 		if r.err != nil {
-			return n.failure(fmt.Errorf("did not stop in order: %w", r.err))
+			return n.failure(fmt.Errorf("did not stop cleanly: %w", r.err))
 		}
 		return nil
 	case <-timer.C:

@@ -142,7 +142,7 @@ func (s *scenario) prepare() error {
 			return fmt.Errorf("read capture: %w", err)
 		}
 	} else if err := os.WriteFile(s.pcap, sampledata.Capture(), 0o600); err != nil {
-		return fmt.Errorf("lay out the capture: %w", err)
+		return fmt.Errorf("write the capture: %w", err)
 	}
 	s.rules = sampledata.Rules()
 	if len(s.opts.Rules) > 0 {

@@ -103,7 +103,7 @@ func (s *sampleLoader) honeypots(ctx context.Context) error {
 			return err
 		}
 		if err := sendToHoneypot(ctx, d.State.Address, h.payload); err != nil {
-			return fmt.Errorf("visit %s: %w", h.name, err)
+			return fmt.Errorf("connect to honeypot %s: %w", h.name, err)
 		}
 	}
 	return nil

@@ -177,7 +177,7 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 	}
 	if !a.equal() {
 		return a, fmt.Errorf(
-			"the ledgers differ: raised %d, county %d, city %d, province %d; %d lost, %d duplicated, %d of nowhere",
+			"the ledgers differ: raised %d, county %d, city %d, province %d; %d lost, %d duplicated, %d unexpected",
 			raised, a.county, a.city, a.province, a.lost, a.duplicated, a.unexpected)
 	}
 	return a, nil

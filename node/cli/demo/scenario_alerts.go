@@ -98,7 +98,7 @@ func (s *scenario) cutLink(ctx context.Context) error {
 		return err
 	}
 	if seen, _ := s.watch.count(tierCity); seen != before {
-		return fmt.Errorf("%d records came through the cut", seen-before)
+		return fmt.Errorf("%d records arrived while the link was cut", seen-before)
 	}
 	s.summary.OfflineDetected = len(own) - before
 	s.out.row(siteLabel(county),
@@ -176,7 +176,7 @@ func (s *scenario) restoreLink(ctx context.Context) error {
 	}
 	first := time.Since(began)
 	if err := s.watch.wait(ctx, tierProvince, have+s.summary.OfflineDetected); err != nil {
-		return fmt.Errorf("wait for the records of the cut: %w", err)
+		return fmt.Errorf("wait for the records created while the link was cut: %w", err)
 	}
 	all := time.Since(began)
 	a, err := s.awaitEqualLedgers(ctx)

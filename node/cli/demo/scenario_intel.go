@@ -36,7 +36,7 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 		Sites:   2,
 		Trusted: []string{county},
 	}); err != nil {
-		return fmt.Errorf("set the province's rules of adoption: %w", err)
+		return fmt.Errorf("set the province's indicator sharing rules: %w", err)
 	}
 	began := time.Now()
 	finding := threatintel.Decision{
@@ -64,7 +64,7 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	pcap := filepath.Join(s.lab.Dir, "intel.pcap")
 	c.TCP(netip.MustParseAddrPort(indicatorIP+":40000"), netip.MustParseAddrPort("10.0.0.10:80")).Handshake().Close()
 	if err := os.WriteFile(pcap, c.Pcap(binary.LittleEndian, false), 0o600); err != nil {
-		return fmt.Errorf("lay out the attacker's traffic: %w", err)
+		return fmt.Errorf("prepare the attacker's traffic: %w", err)
 	}
 	r, err := far.replay(ctx, api.ReplayRequest{Path: pcap, Rebase: true})
 	if err != nil {

@@ -94,7 +94,7 @@ func (s *scenario) awaitLogLine(ctx context.Context, began time.Time) (line stri
 			}
 		}
 		if len(r.Events) > 0 {
-			return false, errors.New("the subtree's logs hold the word and not the line")
+			return false, errors.New("the subtree's logs match the search term but lack the expected line")
 		}
 		return false, nil
 	})

@@ -33,7 +33,7 @@ func (s *scenario) policy(ctx context.Context) error {
 	}
 	status, err := s.lab.Node(county + "/n1").Client().Status(ctx)
 	if err != nil {
-		return fmt.Errorf("ask %s for its detection: %w", county, err)
+		return fmt.Errorf("ask %s for its detection status: %w", county, err)
 	}
 	if status.Detection.Signatures == 0 {
 		return fmt.Errorf("%s says the rules are applied and has none", county)

@@ -79,7 +79,8 @@ func (s *Shape) String() string { return fmt.Sprintf("1,%d,%d", s.Cities, s.Coun
 func (s *Shape) Set(text string) error {
 	var parsed Shape
 	if _, err := fmt.Sscanf(text, "1,%d,%d", &parsed.Cities, &parsed.Counties); err != nil || parsed.String() != text {
-		return fmt.Errorf("%q is no shape: write one province, its cities and its counties, such as 1,21,122", text)
+		return fmt.Errorf("%q is not a valid shape: write one province, its cities and its counties, such as 1,21,122",
+			text)
 	}
 	if parsed.Cities < 1 || parsed.Cities > len(cities()) {
 		return fmt.Errorf("the province has 1 to %d cities, not %d", len(cities()), parsed.Cities)

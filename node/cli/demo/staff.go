@@ -82,7 +82,7 @@ func (s *scenario) setUpStaff(ctx context.Context) error {
 			err = errors.Join(os.MkdirAll(drop, 0o700), dispatchmod.SaveChannel(ctx, c, channel))
 		}
 		if err != nil {
-			return fmt.Errorf("staff %s: %w", siteLabel(code), err)
+			return fmt.Errorf("set up the staff of %s: %w", siteLabel(code), err)
 		}
 	}
 	return nil

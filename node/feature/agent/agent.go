@@ -77,7 +77,7 @@ func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logg
 		},
 	})
 	if err != nil {
-		return nil, fmt.Errorf("open the agent's line: %w", err)
+		return nil, fmt.Errorf("open the agent's connection: %w", err)
 	}
 	return transport, nil
 }
@@ -127,7 +127,7 @@ func (u *uplink) Append(ctx context.Context, b *event.Batch) error {
 			return errors.Join(err, ctx.Err())
 		}
 		pause := retry.Next()
-		u.cfg.Logger.Warn("the node does not take logs and will be asked again", "node", u.cfg.Addr, "error", err,
+		u.cfg.Logger.Warn("the node is not accepting logs; will retry", "node", u.cfg.Addr, "error", err,
 			"after", pause)
 		task.Sleep(ctx, pause)
 	}

@@ -93,7 +93,7 @@ func (d Dial) call(
 	}
 	switch {
 	case err != nil:
-		return fmt.Errorf("greet %s: %w", addr, err)
+		return fmt.Errorf("handshake with %s: %w", addr, err)
 	case welcome.Refusal != "":
 		return fmt.Errorf("%s refuses: %s", addr, welcome.Refusal)
 	}

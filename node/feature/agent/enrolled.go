@@ -61,7 +61,7 @@ func (o *Options) Check() error {
 	}
 	for _, path := range append([]string{o.System}, o.Watch...) {
 		if _, err := filepath.Match(path, ""); err != nil || !filepath.IsAbs(path) || path != filepath.Clean(path) {
-			return fmt.Errorf("%q is no whole path: write such as /var/www, without a slash at its end", path)
+			return fmt.Errorf("%q is not an absolute path: use a form such as /var/www, without a trailing slash", path)
 		}
 	}
 	switch {
@@ -72,7 +72,7 @@ func (o *Options) Check() error {
 	case !slices.Contains([]string{activity.Auto, activity.Audit, activity.EBPF, activity.Off}, o.ActivitySource):
 		return errors.New("--hear is auto, audit, ebpf or off")
 	case o.ScanInterval < time.Second:
-		return errors.New("--every is a second at least")
+		return errors.New("--every must be at least one second")
 	}
 	return o.Patches.Check()
 }

@@ -55,7 +55,7 @@ func (e *enrolledAgent) isolate(ctx context.Context, o *protocol.Order) error {
 		nodes = resolveNodes(ctx, slices.Concat(e.state.Nodes, e.state.Sisters))
 	}
 	if len(nodes) == 0 {
-		return errors.New("no address of a node is known, so the site could not let the host back")
+		return errors.New("no node address is known, so the site could not release the host from isolation")
 	}
 	return e.isolation.begin(isolation{Decided: o.Decided, Nodes: nodes, Allow: o.Allow},
 		min(o.For, protocol.IsolationMax))

@@ -33,13 +33,13 @@ var errRetryLater = errors.New("it will be tried again")
 func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed, nonce string) error {
 	o, err := signed.Open(e.state.Root, e.state.Site, e.state.Name, nonce)
 	if err != nil {
-		return fmt.Errorf("it is not believed: %w", err)
+		return fmt.Errorf("it is not trusted: %w", err)
 	}
 	if o.Do == protocol.DoRelease {
 		if o.Decided.Before(e.isolation.current().Decided) { // stale order, from a node that lags behind its site
 			return nil
 		}
-		e.Logger.Info("the site lets the host back")
+		e.Logger.Info("the site is releasing the host from isolation")
 		return e.isolation.release()
 	}
 	if i := slices.IndexFunc(e.state.Done, func(c completedOrder) bool { return c.Order == o.ID }); i >= 0 {
@@ -53,7 +53,7 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 	if err != nil {
 		e.outcome.Error = err.Error()
 	}
-	e.Logger.Info("an order of the site has come to its end", "order", o.ID, "do", o.Do, "name", o.Name,
+	e.Logger.Info("an order from the site has finished", "order", o.ID, "do", o.Do, "name", o.Name,
 		"version", o.Version, "error", e.outcome.Error)
 	e.state.Done = append(e.state.Done[max(0, len(e.state.Done)-maxCompletedOrders+1):],
 		completedOrder{*e.outcome, signed})
@@ -135,10 +135,10 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 // executable.
 func (e *enrolledAgent) installLibrary(file string, o *protocol.Order) error {
 	if o.Name == "" || strings.HasPrefix(o.Name, ".") || strings.Contains(o.Name, "/") {
-		return fmt.Errorf("%.80q is no plain name of a file", o.Name)
+		return fmt.Errorf("%.80q is not a plain file name", o.Name)
 	}
 	if installed := e.state.Libraries[o.Name]; software.Deb.Compare(o.Version, installed) < 0 {
-		return fmt.Errorf("%s is here in version %s, and libraries do not go back", o.Name, installed)
+		return fmt.Errorf("%s is installed at version %s, and libraries cannot be downgraded", o.Name, installed)
 	}
 	from, err := os.Open(file)
 	if err != nil {

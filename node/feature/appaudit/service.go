@@ -121,7 +121,7 @@ func (svc *Service) applySystems(list []*business.System) {
 	}
 	svc.startOnce.Do(func() {
 		if err := svc.restore(); err != nil && !errors.Is(err, os.ErrNotExist) {
-			svc.cfg.Logger.Warn("what is usual in business systems has to be learnt again", "file", svc.cfg.File,
+			svc.cfg.Logger.Warn("the baselines of business systems must be relearned", "file", svc.cfg.File,
 				"error", err)
 			if svc.cfg.Damaged != nil {
 				svc.cfg.Damaged()
@@ -177,7 +177,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			err = durable.WriteFile(svc.cfg.File, svc.cfg.Sealer.Seal(nil, text, []byte(baselineAAD)), 0o600)
 		}
 		if err := errors.Join(err, svc.flushUsage(time.Now())); err != nil {
-			return fmt.Errorf("write down the use of business systems: %w", err)
+			return fmt.Errorf("record business system usage: %w", err)
 		}
 	}
 	return nil

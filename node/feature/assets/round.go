@@ -26,7 +26,7 @@ const (
 )
 
 // errSuperseded aborts a batch that this node should no longer scan.
-var errSuperseded = errors.New("the scan was changed, or another node leads")
+var errSuperseded = errors.New("the scan was changed, or the leader has changed")
 
 // run executes scans while this node is the leader. The scans take turns by batch, so that a small one does not wait
 // for a large one.
@@ -90,7 +90,7 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 	}
 	err := s.rounds.Put(scan.ID, r)
 	if err != nil {
-		s.service.cfg.Logger.Error("how far a scan has come cannot be written down", "scan", scan.ID, "error", err)
+		s.service.cfg.Logger.Error("scan progress cannot be saved", "scan", scan.ID, "error", err)
 	}
 	return err == nil && r.State == Running
 }

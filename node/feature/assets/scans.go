@@ -89,7 +89,7 @@ func (s *Scan) addresses() (list []netip.Addr, err error) {
 		}
 		bits := p.Addr().BitLen() - p.Bits()
 		if bits > addressBits || len(list)+1<<bits > addressesMax {
-			return nil, fmt.Errorf("one scan takes %d addresses: make several", addressesMax)
+			return nil, fmt.Errorf("a scan covers at most %d addresses: split it", addressesMax)
 		}
 		for a := p.Addr(); p.Contains(a); a = a.Next() {
 			if edge := a == p.Addr() || !p.Contains(a.Next()); !edge || a.Is6() || bits < 2 {

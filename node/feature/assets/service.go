@@ -299,7 +299,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		}
 		if err := svc.Flush(); err != nil && time.Since(warned) > time.Hour {
 			warned = time.Now()
-			svc.cfg.Logger.Warn("not all that traffic shows of machines is kept", "error", err)
+			svc.cfg.Logger.Warn("some host data discovered in traffic was not saved", "error", err)
 		}
 	}
 	return nil

@@ -108,7 +108,7 @@ func (svc *Service) runTrafficWriter(ctx context.Context) {
 		case <-time.After(max(time.Until(last.Add(trafficFlushInterval)), time.Second)):
 		}
 		if err := svc.writeTraffic(time.Now()); err != nil {
-			svc.cfg.Logger.Warn("a minute's traffic of clouds is missing from their figures", "error", err)
+			svc.cfg.Logger.Warn("one minute of cloud traffic is missing from the statistics", "error", err)
 		}
 	}
 }

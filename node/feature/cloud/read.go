@@ -58,7 +58,7 @@ func (svc *Service) readAll(ctx context.Context) {
 			})
 		}
 		if err := all.Wait(); err != nil && ctx.Err() == nil {
-			svc.cfg.Logger.Error("what a cloud has said cannot be kept", "error", err)
+			svc.cfg.Logger.Error("data read from a cloud cannot be saved", "error", err)
 		}
 		var later <-chan time.Time
 		if len(tenants) > 0 || err != nil {

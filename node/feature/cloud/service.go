@@ -129,7 +129,7 @@ var (
 func (t *Tenant) check() error {
 	switch {
 	case !tenantID.MatchString(t.ID):
-		return fmt.Errorf("%.32q is no ID for a tenant: want up to 24 small letters, digits and hyphens", t.ID)
+		return fmt.Errorf("%.32q is not a valid tenant ID: want up to 24 lower-case letters, digits and hyphens", t.ID)
 	case strings.TrimSpace(t.Name) == "" || strings.TrimSpace(t.Platform) == "":
 		return errors.New("name the customer and the cloud platform")
 	case len(t.VPCs) > vpcsMax || t.Provider == "" && len(t.VPCs) == 0:
@@ -138,7 +138,7 @@ func (t *Tenant) check() error {
 	for i, v := range t.VPCs {
 		if !vpcID.MatchString(v.ID) ||
 			slices.ContainsFunc(t.VPCs[:i], func(other VPC) bool { return other.ID == v.ID }) {
-			return fmt.Errorf("%.40q is no ID for a VPC, or stands there twice", v.ID)
+			return fmt.Errorf("%.40q is not a valid VPC ID, or is listed twice", v.ID)
 		}
 		for _, text := range v.Networks {
 			if _, err := scanpermit.ParseNetwork(text); err != nil {

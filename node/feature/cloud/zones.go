@@ -156,7 +156,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		changed := svc.tenants.Watch()
 		var retry <-chan time.Time
 		if err := svc.updateZones(); err != nil {
-			svc.cfg.Logger.Warn("traffic of clouds is told apart as it was before", "error", err)
+			svc.cfg.Logger.Warn("cloud traffic is still classified by the previous zones", "error", err)
 			retry = time.After(time.Minute)
 		}
 		select {

@@ -26,7 +26,7 @@ type Correction struct {
 func (c *Catalog) Correct(ctx context.Context, fix Correction) error {
 	switch {
 	case strings.TrimSpace(fix.Reason) == "":
-		return docstore.Invalidf("say why, for those who come after you")
+		return docstore.Invalidf("give a reason, for future reference")
 	case fix.Field == "" && (fix.Asset == "" || fix.Grade == 0 || fix.Class != ""):
 		return docstore.Invalidf("name a field, or give an asset a grade")
 	case fix.Class != "" && c.Scheme().Class(fix.Class) == nil:

@@ -96,7 +96,7 @@ type searcher struct {
 // avoids reading files again, so that a scan that may run only at night still finishes.
 type fileCache map[string][]dataclass.Label
 
-var errOutdated = errors.New("the source has changed, or another node leads")
+var errOutdated = errors.New("the source has changed, or the leader has changed")
 
 func (s *searcher) searchDue(ctx context.Context) error {
 	sources, err := s.sources.All()

@@ -61,7 +61,7 @@ func (s *Source) normalize(mounts []string) error {
 	}
 	for _, pattern := range s.Exclude {
 		if _, err := path.Match(pattern, ""); err != nil || len(pattern) > 255 || strings.Trim(pattern, "*?./") == "" {
-			return fmt.Errorf("%.60q is no pattern, or one that leaves out everything", pattern)
+			return fmt.Errorf("%.60q is not a valid pattern, or it excludes everything", pattern)
 		}
 	}
 	switch port := defaultPorts[s.Kind]; {
@@ -72,7 +72,7 @@ func (s *Source) normalize(mounts []string) error {
 		_, _, err := s.splitMount(mounts)
 		return err
 	case port == "":
-		return fmt.Errorf("%.40q is no kind of source", s.Kind)
+		return fmt.Errorf("%.40q is not a valid source kind", s.Kind)
 	case s.Database == "" && s.Kind != sqltable.MySQL:
 		return errors.New("name the database or share")
 	case s.host() == "":
@@ -81,7 +81,7 @@ func (s *Source) normalize(mounts []string) error {
 	// Drivers would interpret some addresses as a list of hosts or a socket path, and then connect to a target that was
 	// not authorised.
 	if logs.CheckReach(s.Address) != "" || s.host() == "" || strings.ContainsAny(s.Address, `,/\@()% `) {
-		return fmt.Errorf("%.80q is no address: write host or host:port", s.Address)
+		return fmt.Errorf("%.80q is not an address: write host or host:port", s.Address)
 	}
 	return nil
 }
@@ -140,7 +140,7 @@ func (c *Catalog) Save(ctx context.Context, s Source) error {
 	case s.Password != "" || old.Password == "":
 	case old.Address != s.Address || old.User != s.User || old.TLS && !s.TLS:
 		return docstore.Invalidf(
-			"give the password again: the one on file goes to no other address or user, and not without TLS")
+			"give the password again: the saved one is not sent to another address or user, or without TLS")
 	default:
 		s.Password = old.Password
 	}
@@ -154,7 +154,7 @@ func (c *Catalog) Search(ctx context.Context, name string) error {
 		return err
 	}
 	if s.Kind == API {
-		return docstore.Invalidf("an API is never asked: its endpoints are learnt from traffic")
+		return docstore.Invalidf("an API is never scanned: its endpoints are learnt from traffic")
 	}
 	if _, err := c.checkAuthorised(s); err != nil {
 		return err

@@ -27,7 +27,7 @@ const (
 )
 
 // ErrSize is returned for a file that is empty or too large.
-var ErrSize = errors.New("a file to be judged has 1 byte to 32 MiB")
+var ErrSize = errors.New("a file to analyze must be 1 byte to 32 MiB")
 
 // childRequest precedes the file's content on the child's standard input.
 type childRequest struct {
@@ -85,7 +85,7 @@ func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []st
 	case ctx.Err() != nil:
 		return r, ctx.Err()
 	case len(out) == 0:
-		return r, fmt.Errorf("start the judge of files: %w: %.300s", err, []byte(stderr))
+		return r, fmt.Errorf("start the file analysis process: %w: %.300s", err, []byte(stderr))
 	case json.Unmarshal(out[bytes.LastIndexByte(out, '\n')+1:], &r) == nil && len(r.Parts) > 0:
 		return r, nil
 	}

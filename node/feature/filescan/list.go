@@ -14,7 +14,7 @@ import (
 )
 
 // ErrUnknown means that no report is stored for a file.
-var ErrUnknown = errors.New("no file of that SHA-256 was judged at this site")
+var ErrUnknown = errors.New("no file with that SHA-256 was analyzed at this site")
 
 // File is a site's stored report and sightings for one file.
 type File struct {

@@ -159,7 +159,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			if err != nil && ctx.Err() == nil {
 				svc.Missed.Add(1)
 				if !failing {
-					svc.cfg.Logger.Error("a file was not judged", "from", s.From, "error", err)
+					svc.cfg.Logger.Error("a file was not analyzed", "from", s.From, "error", err)
 				}
 			}
 			failing = err != nil

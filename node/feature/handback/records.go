@@ -52,7 +52,7 @@ const (
 	maxRetainedBytes = 128 << 20
 )
 
-var errTooMuchData = errors.New("it has sent more than a site takes back")
+var errTooMuchData = errors.New("the peer sent more data than a site accepts in a handback")
 
 // Ledger gives read access to the records of a site.
 type Ledger struct {

@@ -89,7 +89,7 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 		pause = pollInterval
 		if err != nil {
 			pause = retry.Next()
-			s.Logger.Debug("the parent has handed nothing back yet", "error", err)
+			s.Logger.Debug("the parent has not returned any data yet", "error", err)
 		}
 	}
 	return nil
@@ -109,7 +109,7 @@ func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
 		if n == 0 {
 			return err
 		}
-		s.Logger.Info("the parent has handed observations back", "items", n)
+		s.Logger.Info("the parent has returned observations", "items", n)
 		return errors.Join(err, s.OnObservations())
 	})
 }
@@ -171,7 +171,7 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 			return err
 		}
 	}
-	s.Logger.Warn("the parent has answered for the time after the backup", "back", strings.Join(out.returned, "; "),
+	s.Logger.Warn("the parent has reported the changes made since the backup", "back", strings.Join(out.returned, "; "),
 		"by_hand", strings.Join(out.needsReview, "; "))
 	return docstore.Retry(func() error {
 		waiting, err := s.pendingRestores()

@@ -65,7 +65,7 @@ func (r *recorder) flush() {
 	if err = errors.Join(err, r.tallies.PutAll(tallies)); err != nil {
 		r.Shed.Add(uint64(len(alerts)))
 		if !r.failing {
-			r.cfg.Logger.Warn("touches of decoys raise their alerts, but are not all kept", "error", err)
+			r.cfg.Logger.Warn("honeypot connections raise alerts, but not all of them are stored", "error", err)
 		}
 	}
 	r.failing = err != nil

@@ -130,7 +130,7 @@ func (svc *Service) writeReports(ctx context.Context) {
 			continue
 		}
 		if err := svc.writeReport(ctx); err != nil && ctx.Err() == nil {
-			svc.cfg.Logger.Warn("the decoys' report is held up, and will be tried again", "error", err)
+			svc.cfg.Logger.Warn("the honeypot report is delayed and will be retried", "error", err)
 		}
 	}
 }

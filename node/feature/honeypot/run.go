@@ -76,7 +76,7 @@ func (svc *Service) publishState(c *storedHoneypot, s State) {
 	}
 	s.For = c.Changed
 	if err := svc.states.Put(c.ID, s); err != nil || s.Problem != "" {
-		svc.cfg.Logger.Warn("a decoy is not well", "decoy", c.ID, "trouble", s.Problem, "error", err)
+		svc.cfg.Logger.Warn("a honeypot is unhealthy", "decoy", c.ID, "trouble", s.Problem, "error", err)
 	}
 }
 

@@ -116,11 +116,11 @@ var (
 func (h *Honeypot) check() error {
 	switch _, err := netip.ParseAddrPort(h.Listen); {
 	case !honeypotNamePattern().MatchString(h.ID) || !hostNamePattern.MatchString(h.Host):
-		return docstore.Invalidf("the names of a decoy and of its host have up to 32 letters, digits and _.-")
+		return docstore.Invalidf("honeypot and host names have up to 32 letters, digits and _.-")
 	case !slices.Contains(emulator.Services(), h.Service):
 		return docstore.Invalidf("the services are %s", strings.Join(emulator.Services(), ", "))
 	case err != nil:
-		return docstore.Invalidf("%q is no address with a port, such as 10.0.0.99:22 or 0.0.0.0:6379", h.Listen)
+		return docstore.Invalidf("%q is not an address with a port, such as 10.0.0.99:22 or 0.0.0.0:6379", h.Listen)
 	}
 	for _, text := range h.Ignore {
 		if !parseNetwork(text).IsValid() {

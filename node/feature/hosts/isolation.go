@@ -40,7 +40,7 @@ func (svc *Service) isolate(ctx context.Context, host string, i Isolation, set f
 	i.Since = time.Now()
 	switch {
 	case !i.isActive() || i.Until.Sub(i.Since) > protocol.IsolationMax:
-		return docstore.Invalidf("an isolation ends within the next 7 days")
+		return docstore.Invalidf("an isolation must end within the next 7 days")
 	case strings.TrimSpace(i.Reason) == "":
 		return docstore.Invalidf("say why the host is isolated")
 	case len(i.Allow) > maxAllowedNetworks ||

@@ -149,7 +149,7 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 	}
 	m = d.members[m.ID]
 	if m == nil || m.Revoked != "" {
-		return errors.New("the host was revoked while it spoke")
+		return errors.New("the host was revoked during its session")
 	}
 	answer := protocol.Answer{
 		Taken: svc.cfg.Docs.Clock.Age(m.KeySince) <= keyExpiryAge,

@@ -189,7 +189,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			err = errors.Join(err, svc.advanceRollouts(ctx), monitor.runOnce())
 		}
 		if err != nil && ctx.Err() == nil {
-			svc.cfg.Logger.Warn("the hosts' books could not be kept, which will be tried again", "error", err)
+			svc.cfg.Logger.Warn("host maintenance failed and will be retried", "error", err)
 		}
 	}
 }

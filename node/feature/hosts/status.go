@@ -161,7 +161,7 @@ func (svc *Service) processFindings(
 		err = svc.cfg.Sighted(buildSighting(m.ID, from, &found.Inventory))
 	}
 	if err != nil { // the host must still get its orders
-		svc.cfg.Logger.Warn("a host's findings were not passed on, which is tried again when they change",
+		svc.cfg.Logger.Warn("a host's findings were not forwarded; will retry when they change",
 			"host", m.ID, "error", err)
 	} else {
 		s.Surveyed = digest

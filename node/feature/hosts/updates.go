@@ -147,7 +147,8 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 		}
 		switch order := software.Deb.Compare(old.To, n.To); {
 		case order > 0 && n.Kind == protocol.DoLibrary:
-			return nil, docstore.Invalidf("%s is announced in version %s, and libraries do not go back", n.Name, old.To)
+			return nil, docstore.Invalidf("%s is announced at version %s, and libraries cannot be downgraded", n.Name,
+				old.To)
 		case order == 0 || n.Kind == protocol.DoLibrary:
 			changes = append(changes, svc.updates.Remove(old))
 		}
@@ -166,7 +167,7 @@ func (svc *Service) Push(ctx context.Context, id string, first []string, soak ti
 	case old.File.Size == 0:
 		return docstore.Invalidf("%s was announced without a file: announce it again with one", old.auditObject())
 	case soak < 0 || soak > 7*day:
-		return docstore.Invalidf("the first hosts try an update for 7 days at most")
+		return docstore.Invalidf("the trial period on the first hosts is at most 7 days")
 	}
 	u := *old
 	u.State = Trial
@@ -186,11 +187,11 @@ func (svc *Service) Push(ctx context.Context, id string, first []string, soak ti
 			u.First[host] = append([]uint16{}, svc.statusOf(m).Ports...)
 		} else if i < len(first) {
 			return docstore.Invalidf(
-				"%.64q cannot go first: it must be a host that reports, lacks the update and allows it", host)
+				"%.64q cannot be among the first hosts: it must be online, lack the update and allow it", host)
 		}
 	}
 	if len(u.First) == 0 {
-		return docstore.Invalidf("no host that reports lacks %s and allows it", u.auditObject())
+		return docstore.Invalidf("no online host lacks %s and allows the update", u.auditObject())
 	}
 	return svc.cfg.Docs.Commit(ctx, u.auditObject(), "push "+u.File.String(), svc.updates.Put(&u))
 }

@@ -45,5 +45,5 @@ func runAgentCommand(ctx context.Context, agents Hosts, words []string) (string,
 		isolated, err := agents.IsHeld(words[1])
 		return strconv.FormatBool(isolated), err
 	}
-	return "", docstore.Invalidf("agents know isolate, release and isolated")
+	return "", docstore.Invalidf("agents support only isolate, release and isolated")
 }

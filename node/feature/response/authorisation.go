@@ -53,7 +53,7 @@ func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, e
 func (s *Service) checkAuthorised(ctx context.Context, o *Order, refusal error) error {
 	customer, err := s.unauthorisedCustomer(ctx, o)
 	if customer != "" {
-		return fmt.Errorf("%w: the customer %s has no authorisation in force for this act: enter one in the register, and have it approved",
+		return fmt.Errorf("%w: the customer %s has no authorisation in force for this action: enter one in the register, and have it approved",
 			refusal, customer)
 	}
 	return err

@@ -97,7 +97,7 @@ func (s *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, 
 	// a dry run needs no approval, and would send any command that the profile calls a check
 	if driver.UsesAgents() && v.Profile == "" && !owner {
 		return Device{}, fmt.Errorf(
-			"%w: take the profile agent; another description of agents is set up at the node's command line",
+			"%w: use the profile agent; other agent profiles are set up at the node's command line",
 			ErrNotAllowed)
 	}
 	if err := s.verifyNew(ctx, &v, driver); err != nil {
@@ -141,7 +141,8 @@ func (s *Service) fillDefaults(v *Device) error {
 	if v.Secret == "" && old.Secret != "" {
 		// otherwise the secret could be sent anywhere
 		if !sameSteps || v.Address != old.Address || old.Fingerprint != "" && v.Fingerprint != old.Fingerprint {
-			return docstore.Invalidf("another address, fingerprint, profile or setting wants the secret anew")
+			return docstore.Invalidf(
+				"changing the address, fingerprint, profile or a setting requires the secret again")
 		}
 		v.Secret = old.Secret
 	}

@@ -141,7 +141,7 @@ type Request struct {
 // Submit gives an order to each applicable device, under the plan's rules for manual orders.
 func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*Order, error) {
 	if r.For < time.Second || r.For > plan.MaxActDuration {
-		return nil, docstore.Invalidf("an act lasts from a second to %v", plan.MaxActDuration)
+		return nil, docstore.Invalidf("an action must last from one second to %v", plan.MaxActDuration)
 	}
 	for _, name := range r.Devices {
 		if _, err := s.devices.Get(name); err != nil {
@@ -215,7 +215,7 @@ func (s *Service) draftOrders(
 		}
 	}
 	if len(orders) == 0 {
-		return nil, docstore.Invalidf("no device can %s %s: look at their acts, their networks and whom they spare",
+		return nil, docstore.Invalidf("no device can %s %s: check their actions, networks and allowlists",
 			a.Do, target)
 	}
 	return orders, nil
@@ -264,7 +264,7 @@ func (s *Service) notifyApprover(ctx context.Context, o *Order) {
 		Title:  notify.Text{ZH: "请审批：" + o.stringZH(), EN: "Please approve: " + o.String()},
 		Body:   notify.Text{ZH: o.Reason},
 	}); err != nil {
-		s.cfg.Logger.Warn("an order waits, and its approver could not be told", "order", o.ID, "error", err)
+		s.cfg.Logger.Warn("an order is pending, and its approver could not be notified", "order", o.ID, "error", err)
 	}
 }
 
@@ -299,14 +299,14 @@ func (s *Service) amend(ctx context.Context, id, action string, change func(*Ord
 // role that has no holder.
 func (s *Service) checkApprover(who cases.Caller, o *Order) error {
 	if o.State != Waiting || s.isDue(o) {
-		return docstore.Invalidf("the order waits for nobody")
+		return docstore.Invalidf("the order is not awaiting approval")
 	}
 	if role := o.nextApproval().Role; !slices.Contains(who.Roles, role.EN) && (s.cfg.HasHolder(role.EN) || !who.Staff) {
 		return fmt.Errorf("%w: the plan leaves this to %s (%s)", ErrNotAllowed, role.ZH, role.EN)
 	}
 	if who.Name == o.By.Name ||
 		slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Who.Name == who.Name }) {
-		return fmt.Errorf("%w: it takes somebody who has neither asked for it nor agreed to it", ErrNotAllowed)
+		return fmt.Errorf("%w: this requires someone who has neither requested nor approved it", ErrNotAllowed)
 	}
 	return nil
 }
@@ -349,7 +349,7 @@ func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error
 		o.Lifted = &l
 		switch {
 		case l.Forget && (o.State != Undoing || o.LastError == ""):
-			return docstore.Invalidf("only an undoing that has failed can be given up: lift the order first")
+			return docstore.Invalidf("only a failed undo can be abandoned: lift the order first")
 		case l.Forget:
 			o.end(Failed)
 		case o.State == Waiting:

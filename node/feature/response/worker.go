@@ -358,7 +358,8 @@ func (w *worker) recordFailure(ctx context.Context, id string, cause error) {
 		return
 	}
 	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = state, cause.Error() }); err != nil {
-		w.cfg.Logger.Warn("an order is stuck, and the ledger does not take the news", "order", id, "trouble", cause,
+		w.cfg.Logger.Warn("an order is stuck, and its state could not be written to the ledger", "order", id,
+			"trouble", cause,
 			"error", err)
 	}
 }

@@ -62,7 +62,7 @@ func (p *Permit) normalize(now time.Time) (err error) {
 		}):
 		return docstore.Invalidf("want one or more of the purposes inventory, weaknesses and data")
 	case !p.Until.After(now) || !p.Until.After(p.From) || p.Until.Sub(now) > validityMax:
-		return docstore.Invalidf("an authorisation ends after it has begun, and within the next three years")
+		return docstore.Invalidf("an authorisation must end after it begins, and within the next three years")
 	case p.Rate < 1 || p.Rate > rateMax:
 		return docstore.Invalidf("want a rate of 1 to %d probes a second", rateMax)
 	}
@@ -135,7 +135,7 @@ func ParseNetwork(text string) (netip.Prefix, error) {
 	}
 	p, err := netip.ParsePrefix(text)
 	if err != nil || p.Addr().Is4In6() {
-		return netip.Prefix{}, fmt.Errorf("%.80q is no network: write such as 10.20.0.0/16 or 10.20.6.11", text)
+		return netip.Prefix{}, fmt.Errorf("%.80q is not a network: use a form such as 10.20.0.0/16 or 10.20.6.11", text)
 	}
 	return p.Masked(), nil
 }
@@ -148,7 +148,7 @@ func parseTarget(text string) (target, error) {
 	name, wildcard := strings.CutPrefix(strings.ToLower(strings.TrimSuffix(text, ".")), "*.")
 	name, err := idna.ToASCII(name)
 	if err != nil || !hostNamePattern().MatchString(name) {
-		return target{}, fmt.Errorf("%.80q is no network, address or host name", text)
+		return target{}, fmt.Errorf("%.80q is not a network, address or host name", text)
 	}
 	if wildcard {
 		name = "*." + name

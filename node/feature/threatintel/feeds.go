@@ -27,7 +27,7 @@ const (
 )
 
 // ErrFeed means that pulling a feed failed.
-var ErrFeed = errors.New("the feed has not delivered")
+var ErrFeed = errors.New("the feed returned no data")
 
 // isSilent reports whether a feed has delivered nothing for a day (T/DSAG 003 §6.6.2), or a file source has not been
 // updated for a month (LD/T 04 §10).
@@ -102,7 +102,7 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 		return u, err
 	}
 	if !old.isPulled() {
-		return u, docstore.Invalidf("%s is no feed", name)
+		return u, docstore.Invalidf("%s is not a feed", name)
 	}
 	c := *old
 	// parts are missing, as after a restore, so pull everything again

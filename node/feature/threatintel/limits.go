@@ -138,7 +138,8 @@ func (w *writer) checkWarningList(g *guard.Guard) error {
 			return w.err
 		}
 		if sampled >= minValuesForRatio && held > sampled/2 {
-			return docstore.Invalidf("the warning list would hold back about %d%% of the source %s: if that source is wrong, remove it first",
+			return docstore.Invalidf(
+				"the warning list would exclude about %d%% of the source %s: if that source is wrong, remove it first",
 				100*held/sampled, s.id())
 		}
 	}

@@ -67,7 +67,7 @@ func (svc *Service) refresh() error {
 	}
 	v.patterns, v.unevaluated = old.patterns.With(v.patternsInForce())
 	if v.unevaluated > old.unevaluated {
-		svc.cfg.Logger.Warn("there are more patterns than are evaluated", "left_out", v.unevaluated,
+		svc.cfg.Logger.Warn("too many patterns: some are not evaluated", "left_out", v.unevaluated,
 			"most", match.PatternsMax)
 	}
 	svc.view.Store(v)

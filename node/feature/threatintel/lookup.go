@@ -101,7 +101,7 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 	within := svc.scopeFilter(scope)
 	e := v.byKey(parsed.Key(), now)
 	if e == nil {
-		return d, fmt.Errorf("%w: the library does not have %.200s", docstore.ErrUnknown, parsed.Key())
+		return d, fmt.Errorf("%w: the intelligence store does not have %.200s", docstore.ErrUnknown, parsed.Key())
 	}
 	blocked, err := svc.loadBlockLines()
 	if err != nil {
@@ -146,7 +146,7 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 		reason = "marked as not to be passed on"
 	}
 	if reason != "" {
-		return nil, docstore.Invalidf("%.200s is %s: nobody outside is asked about it", x.Value, reason)
+		return nil, docstore.Invalidf("%.200s is %s: it is not looked up externally", x.Value, reason)
 	}
 	sources, err := svc.sources.All()
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(sources)), func(name string) bool {

@@ -127,7 +127,8 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 			Seen:    before.Seen,
 		}, nil
 	case d.Act == Withdraw:
-		return none, fmt.Errorf("%w: nobody at this site has entered %.200s; what a source says can be dismissed",
+		return none, fmt.Errorf(
+			"%w: nobody at this site has entered %.200s; an indicator from a source can be dismissed",
 			docstore.ErrUnknown, d.Key())
 	case !fits:
 		return none, fmt.Errorf("%w: withdraw some of what was entered by hand, or import it as a file",
@@ -136,12 +137,12 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 		slices.ContainsFunc(d.Tags, func(tag string) bool { return strings.TrimSpace(tag) == "" || len(tag) > 100 }):
 		return none, docstore.Invalidf("there are up to 16 tags, of 1 to 100 bytes each")
 	case !d.Until.IsZero() && !d.Until.After(d.Seen):
-		return none, docstore.Invalidf("it would have expired already")
+		return none, docstore.Invalidf("the expiry time is in the past")
 	case d.Act == Tag && exists:
 		before.Tags = d.Tags
 		return before, nil
 	case d.Act == Tag && v.byKey(d.Key(), d.Seen) == nil:
-		return none, fmt.Errorf("%w: the library does not have %.200s", docstore.ErrUnknown, d.Key())
+		return none, fmt.Errorf("%w: the intelligence store does not have %.200s", docstore.ErrUnknown, d.Key())
 	case d.Act == Tag:
 		d.Confidence = 0
 	case d.Act == Dismiss && strings.TrimSpace(d.Description) == "":

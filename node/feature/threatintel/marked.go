@@ -38,7 +38,7 @@ func Shareable(c *claim.Claim) error {
 	case len(c.Value) > sharedBytesMax:
 		return fmt.Errorf("a shared value has at most %d bytes", sharedBytesMax)
 	case c.Benign || c.Revoked || c.Confidence <= 0:
-		return errors.New("only what is called malicious is shared")
+		return errors.New("only indicators rated malicious are shared")
 	}
 	return nil
 }

@@ -53,7 +53,7 @@ func (s partStore) put(body []byte) (blob.Ref, error) {
 func (s partStore) get(ref blob.Ref) ([]byte, error) {
 	sealed, err := os.ReadFile(s.path(ref))
 	if err != nil {
-		return nil, fmt.Errorf("read a part of the library: %w", err)
+		return nil, fmt.Errorf("read a part of the intelligence store: %w", err)
 	}
 	body, err := s.sealer.Open(nil, sealed, ref.Digest[:])
 	if err != nil {

@@ -91,7 +91,8 @@ func Open(cfg Config) (l *Service, err error) {
 		return nil, err
 	}
 	if err := l.refresh(); err != nil {
-		cfg.Logger.Error("the library cannot be read: the node starts without it, and tries again", "error", err)
+		cfg.Logger.Error("the intelligence store cannot be read: the node starts without it and will retry",
+			"error", err)
 	}
 	return l, nil
 }
@@ -125,7 +126,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		adopted := svc.watchAdopted()
 		var later <-chan time.Time
 		if err := svc.refresh(); err != nil {
-			svc.cfg.Logger.Warn("the library stays as it is", "error", err)
+			svc.cfg.Logger.Warn("the intelligence store could not be refreshed and is unchanged", "error", err)
 			later = time.After(maxRetryDelay)
 		}
 		if v := svc.view.Load(); len(v.sources)+len(v.reports) > 0 {
@@ -158,7 +159,8 @@ func (svc *Service) runTask(ctx context.Context, name string, work backgroundTas
 		leaderChanged := svc.cfg.LeaderChanged()
 		again, err := work(ctx, v)
 		if err != nil && !failing && ctx.Err() == nil {
-			svc.cfg.Logger.Warn("a chore of the library has failed, and is tried again", "chore", name, "error", err)
+			svc.cfg.Logger.Warn("a threat intelligence background task failed and will be retried", "chore", name,
+				"error", err)
 		}
 		failing = err != nil
 		if failing {

@@ -126,7 +126,7 @@ func (s *Source) check() error {
 	}
 	switch {
 	case (s.Kind == KindOwn) != (len(s.Own) > 0):
-		return fmt.Errorf("a source of the kind %s has names and networks, and no other has", KindOwn)
+		return fmt.Errorf("a source of the kind %s requires names and networks; other kinds cannot have them", KindOwn)
 	case s.URL == "" && slices.Contains([]string{KindFile, KindWarnings, KindOwn}, s.Kind):
 		return nil
 	case s.isCloud() || slices.Contains([]string{KindURL, KindTAXII, KindMISP, KindWarnings}, s.Kind):

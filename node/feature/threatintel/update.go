@@ -27,7 +27,8 @@ const (
 )
 
 func (svc *Service) storeFullError() error {
-	return fmt.Errorf("%w: a library has %d MiB of memory, and a source %d parts; remove a source", docstore.ErrFull,
+	return fmt.Errorf("%w: the intelligence store is limited to %d MiB of memory, and a source to %d parts; remove a source",
+		docstore.ErrFull,
 		svc.cfg.BytesMax>>20, partsMax)
 }
 

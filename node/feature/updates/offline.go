@@ -122,7 +122,7 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 	switch {
 	case errors.Is(err, bundle.ErrUpdateSigner):
 		return nil, nil, api.Problemf(api.CodeRefused,
-			"ask its maker for the key's fingerprint by another way than the package came, then: fengsui updates trust FINGERPRINT",
+			"get the key's fingerprint from the package's maker over a separate channel, then: fengsui updates trust FINGERPRINT",
 			"%v", err)
 	case err != nil:
 		return nil, nil, api.Problemf(api.CodeBadRequest, "copy it again", "%v", err)

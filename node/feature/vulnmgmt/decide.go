@@ -52,11 +52,11 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 		return row, err
 	case row.Site != svc.cfg.Site:
 		return row, docstore.Invalidf(
-			"the weakness is that of %s, which alone decides about it; a ticket can be sent from here", row.Site)
+			"the vulnerability belongs to %s, which alone decides about it; a ticket can be sent from here", row.Site)
 	case v.State != Open && strings.TrimSpace(v.Reason) == "":
-		return row, docstore.Invalidf("a decision wants its reason")
+		return row, docstore.Invalidf("a decision requires a reason")
 	case v.State == Accepted && (!v.Until.After(now) || v.Until.After(now.AddDate(1, 0, 1))):
-		return row, docstore.Invalidf("a weakness is accepted until a day within the next year")
+		return row, docstore.Invalidf("a risk acceptance must end within the next year")
 	}
 	if err := docstore.Retry(func() error {
 		all, err := svc.decisions.All()

@@ -49,7 +49,7 @@ func (svc *Service) Ingest(ctx context.Context, s vuln.Survey) (Outcome, error) 
 // ingest is like Ingest. partlyScanned lists further hosts that were scanned, but not completely.
 func (svc *Service) ingest(ctx context.Context, s vuln.Survey, partlyScanned []vuln.Host) (out Outcome, err error) {
 	if !isValidName(s.Source) {
-		return out, docstore.Invalidf("a survey wants the name of its source")
+		return out, docstore.Invalidf("a scan result requires the name of its source")
 	}
 	if err := svc.load(); err != nil {
 		return out, err
@@ -63,7 +63,7 @@ func (svc *Service) ingest(ctx context.Context, s vuln.Survey, partlyScanned []v
 			return out, err
 		}
 		if err := svc.storeReports(hosts, reports, &out); err != nil {
-			return out, fmt.Errorf("keep what %s has found: %w", s.Source, err)
+			return out, fmt.Errorf("save the findings of %s: %w", s.Source, err)
 		}
 	}
 	return out, nil
@@ -303,13 +303,13 @@ func (svc *Service) Forget(host string) error {
 		return err
 	}
 	if !isValidName(host) {
-		return fmt.Errorf("%w: %.80q is no host", docstore.ErrUnknown, host)
+		return fmt.Errorf("%w: %.80q is not a host", docstore.ErrUnknown, host)
 	}
 	if len(reports) == 0 { // mistyped, or lost in a restore
 		if err := svc.hostRecords.ForceDelete(host); err != nil {
 			return err
 		}
-		return fmt.Errorf("%w: no source of this site has said anything about %.80q; sites above that still list it are told to forget it",
+		return fmt.Errorf("%w: no source of this site has reported %.80q; sites above that still list it are notified to remove it",
 			docstore.ErrUnknown, host)
 	}
 	var keys []string

@@ -59,7 +59,7 @@ func (svc *Service) Ticket(ctx context.Context, caller cases.Caller, o Order) (c
 		}
 	}
 	if len(list) == 0 {
-		return cases.Row{}, docstore.Invalidf("a ticket wants a weakness")
+		return cases.Row{}, docstore.Invalidf("a ticket requires a vulnerability")
 	}
 	in := svc.draftTicket(list)
 	in.Unit = cmp.Or(o.Unit, svc.cfg.Cases.Directory.Asset(in.Site, in.Address).Unit)
@@ -284,7 +284,8 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 	case len(ports) > 0 && !t.scanned:
 		t.scanned = true
 		if err := svc.cfg.Rescan(ctx, h.Addr, ports); err != nil {
-			svc.cfg.Logger.Info("a retest is left to a person, for the host was not scanned", "ticket", t.row.Number,
+			svc.cfg.Logger.Info("a retest must be done manually because the host was not scanned",
+				"ticket", t.row.Number,
 				"error", err)
 		}
 	}

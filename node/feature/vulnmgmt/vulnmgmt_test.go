@@ -90,7 +90,8 @@ func TestAWeaknessIsMendedWhenEveryToolThatFoundItHasLookedAgain(t *testing.T) {
 		s.stand("CVE-2021-44228 open openvas")
 		vulnmgmttest.AssertPrints(t, "1 1", s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal)).Fixed, s.take(old).Stale)
 		s.stand("CVE-2021-44228 mended openvas")
-		vulnmgmttest.AssertPrints(t, "1 open "+id, s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal, "CVE-2021-44228")).New, s.rows()[0].State, s.rows()[0].ID)
+		vulnmgmttest.AssertPrints(t, "1 open "+id,
+			s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal, "CVE-2021-44228")).New, s.rows()[0].State, s.rows()[0].ID)
 		vulnmgmttest.AssertPrints(t, "<nil> 0", s.Forget(vulnmgmttest.Portal), len(s.rows()))
 	})
 }
@@ -198,7 +199,8 @@ func TestWeaknessesClimbAndEvidenceStays(t *testing.T) {
 		id := s.rows()[0].ID
 		above := vulnmgmttest.Must(city.Show(id, true))
 		vulnmgmttest.AssertPrints(t, "www.example.cn leaks 138****5678 0 2", above.Host, above.Title, len(above.Findings), city.Dropped())
-		vulnmgmttest.AssertPrints(t, "secret", vulnmgmttest.Must(s.Show(id, true)).Findings[0].Evidence, vulnmgmttest.Must(s.Show(id, false)).Findings[0].Evidence)
+		vulnmgmttest.AssertPrints(t, "secret", vulnmgmttest.Must(s.Show(id, true)).Findings[0].Evidence,
+			vulnmgmttest.Must(s.Show(id, false)).Findings[0].Evidence)
 		_, err := city.Decide(t.Context(), "huang", id, vulnmgmt.Verdict{State: vulnmgmt.FalsePositive, Reason: "-"})
 		vulnmgmttest.AssertPrints(t, "true", errors.Is(err, docstore.ErrInvalid))
 	})

@@ -45,7 +45,7 @@ func (mo *monitor) saveEvidence(signs []webpage.Sign, was *webpage.Outline, v ch
 	const sourceMax, maxPerDay = 256 << 10, 10
 	mo.evidenceTimes = slices.DeleteFunc(mo.evidenceTimes, func(at time.Time) bool { return time.Since(at) > day })
 	if len(mo.evidenceTimes) >= maxPerDay { // a flapping page must not fill the store
-		mo.w.reportError(mo.key, fmt.Errorf("evidence is kept %d times a day", maxPerDay))
+		mo.w.reportError(mo.key, fmt.Errorf("evidence is saved at most %d times a day", maxPerDay))
 		return ""
 	}
 	e := Evidence{URL: mo.Entry.URL, At: time.Now(), Signs: signs}

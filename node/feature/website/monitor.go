@@ -357,7 +357,7 @@ func (mo *monitor) checkup(ctx context.Context) error {
 		}
 	}
 	if err == nil && mo.has(checks.DNSHijack) {
-		err = errors.New("the name leads to somebody else's server")
+		err = errors.New("the name resolves to somebody else's server")
 	}
 	if err != nil {
 		mo.Forbidden = err.Error()

@@ -94,7 +94,7 @@ func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 		s = nil
 	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.From, it.Origin) ||
 		len(s.Findings)+len(s.Episodes)+len(s.Unread) > 500 {
-		w.reportError(key, fmt.Errorf("%s sent a sighting that makes no sense", it.Origin))
+		w.reportError(key, fmt.Errorf("%s sent an invalid monitoring result", it.Origin))
 		return
 	}
 	w.setSighting(key, it.Origin, s)
@@ -290,7 +290,7 @@ func (w *Watcher) CheckURL(ctx context.Context, address string) (checks.Evaluati
 	case w.urlCheckSlot <- struct{}{}:
 		defer func() { <-w.urlCheckSlot }()
 	case <-ctx.Done():
-		return checks.Evaluation{}, fmt.Errorf("wait for the URLs of others: %w", ctx.Err())
+		return checks.Evaluation{}, fmt.Errorf("wait for the URLs of other sites: %w", ctx.Err())
 	}
 	client := fetch.Client{Network: &w.Network, Site: site}
 	return checks.Checker{

@@ -74,11 +74,11 @@ func (e Entry) check() error {
 	case !idPattern.MatchString(e.ID):
 		return errors.New("an id is up to 64 letters, digits, dots and dashes")
 	case e.Every != 0 && (e.Every < 10 || e.Every > 86400):
-		return errors.New("every is from 10 to 86400 seconds")
+		return errors.New("every must be from 10 to 86400 seconds")
 	case max(len(e.Name), len(e.Unit), len(e.Expect)) > 200 || strings.ContainsFunc(texts, unicode.IsControl):
 		return errors.New("name, unit and expect are one line of at most 200 bytes")
 	case len(e.From) > 8 || len(e.Resolvers) > 4 || max(len(e.Addresses), len(e.Trusted)) > 64:
-		return errors.New("it has at most 8 sites that look, 4 resolvers, 64 addresses and 64 trusted domains")
+		return errors.New("it can have at most 8 probe sites, 4 resolvers, 64 addresses and 64 trusted domains")
 	}
 	for i, site := range e.From {
 		if _, err := identity.ParseSite(string(site)); err != nil || slices.Index(e.From, site) < i {
@@ -87,7 +87,7 @@ func (e Entry) check() error {
 	}
 	for _, r := range e.Resolvers {
 		if _, err := fetch.ResolverAddress(r); err != nil {
-			return fmt.Errorf("the resolver %.60q is no address", r)
+			return fmt.Errorf("the resolver %.60q is not an address", r)
 		}
 	}
 	_, errURL := fetch.ParseURL(e.URL)
@@ -182,7 +182,7 @@ func (s *policySet) add(doc policy.Document) error {
 		return err
 	}
 	if len(s.entries)+len(d.Websites) > websitesMax {
-		return fmt.Errorf("a site knows at most %d websites", websitesMax)
+		return fmt.Errorf("a site can register at most %d websites", websitesMax)
 	}
 	for _, e := range d.Websites {
 		key := Key{issuer, e.ID}

@@ -33,11 +33,12 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	name := w.documentOf(entries[0].ID)
 	for _, e := range entries {
 		if other := w.documentOf(e.ID); other != name {
-			return docstore.Invalidf("these websites belong to two documents, %s and %s: enter them apart", name, other)
+			return docstore.Invalidf("these websites belong to two documents, %s and %s: enter them separately", name,
+				other)
 		}
 		for _, from := range e.From {
 			if !slices.Contains(sites, from) {
-				return docstore.Invalidf("%.20q cannot look at %.64q: it is neither this site nor one below", from,
+				return docstore.Invalidf("%.20q cannot monitor %.64q: it is neither this site nor one below", from,
 					e.ID)
 			}
 		}
@@ -112,7 +113,7 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 		}
 		d, err := readDocument(body)
 		if err != nil {
-			return docstore.Invalidf("the policy websites/%s must be mended first: %v", name, err)
+			return docstore.Invalidf("the policy websites/%s must be fixed first: %v", name, err)
 		}
 		if err := change(&d); err != nil {
 			return err

@@ -191,7 +191,7 @@ func parseSeconds(cell string) (int, error) {
 	d, err := time.ParseDuration(strings.NewReplacer("每", "", " ", "", "分钟", "m", "分", "m", "min", "m", "小时", "h", "秒",
 		"s").Replace(cell))
 	if err != nil || d < time.Second {
-		return 0, fmt.Errorf("%.20q is no interval: write seconds, or 5m", cell)
+		return 0, fmt.Errorf("%.20q is not an interval: write seconds, or 5m", cell)
 	}
 	return int(d.Seconds()), nil
 }

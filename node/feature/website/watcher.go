@@ -229,6 +229,6 @@ func (w *Watcher) deleteUnmonitored(ours func(Key) bool) {
 func (w *Watcher) reportError(key Key, err error) {
 	if err != nil {
 		w.Faults.Add(1)
-		w.Logger.Warn("a look at a website was not finished or not kept", "website", key.String(), "error", err)
+		w.Logger.Warn("a website check was not completed or not saved", "website", key.String(), "error", err)
 	}
 }

@@ -101,7 +101,7 @@ func (r *Runner) Start(s Service) {
 		}
 		if ctx.Err() == nil {
 			if err == nil {
-				err = errors.New("ended by itself")
+				err = errors.New("exited on its own")
 			}
 			select {
 			case r.Failed <- fmt.Errorf("%s: %w", s.Name, err):
@@ -112,8 +112,8 @@ func (r *Runner) Start(s Service) {
 	}()
 }
 
-// Supervise supervises run: it calls run, and calls it again after a pause whenever it panics. It returns when run ends in
-// any other way.
+// Supervise supervises run: it calls run, and calls it again after a pause whenever it panics. It returns when run ends
+// in any other way.
 func (r *Runner) Supervise(ctx context.Context, name string, run func(context.Context) error) error {
 	retry := task.Backoff{First: time.Second, Max: time.Minute}
 	for {
@@ -177,7 +177,7 @@ func (r *Runner) Stop() error {
 	return errors.Join(errs...)
 }
 
-var errStopTimeout = errors.New("did not end")
+var errStopTimeout = errors.New("did not stop")
 
 func (s *runningService) stop() error {
 	ctx, cancel := context.WithTimeout(context.Background(), s.Budget)

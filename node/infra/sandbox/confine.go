@@ -108,12 +108,12 @@ func confineAndExec(limits string, argv []string) error {
 	}
 	if !l.Network {
 		if err := raiseLoopback(); err != nil {
-			return fmt.Errorf("raise loopback: %w", err)
+			return fmt.Errorf("bring up loopback: %w", err)
 		}
 	}
 	if err := errors.Join(dropPrivileges(), installFilter(denyListFilter()),
 		setRlimit(unix.RLIMIT_CPU, ceilSeconds(l.CPU)), setRlimit(unix.RLIMIT_DATA, l.Memory)); err != nil {
-		return fmt.Errorf("give up rights: %w", err)
+		return fmt.Errorf("drop privileges: %w", err)
 	}
 	if err := limitTasks(cmp.Or(l.Tasks, tasksMax)); err != nil {
 		return fmt.Errorf("limit its processes: %w", err)

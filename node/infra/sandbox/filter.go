@@ -40,7 +40,7 @@ func installFilter(code []unix.SockFilter) error {
 	program := unix.SockFprog{Len: uint16(len(code)), Filter: &code[0]}
 	if thread, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_TSYNC,
 		uintptr(unsafe.Pointer(&program))); thread != 0 {
-		return fmt.Errorf("give up system calls: %w", errno)
+		return fmt.Errorf("restrict system calls: %w", errno)
 	}
 	return nil
 }

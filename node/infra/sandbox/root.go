@@ -79,7 +79,7 @@ func bind(root, path string, writable bool) error {
 		err = unix.Mount("", target, "", unix.MS_REMOUNT|unix.MS_BIND|unix.MS_RDONLY|unix.MS_NOSUID|locked, "")
 	}
 	if err != nil {
-		return fmt.Errorf("show %s: %w", path, err)
+		return fmt.Errorf("mount %s: %w", path, err)
 	}
 	return nil
 }

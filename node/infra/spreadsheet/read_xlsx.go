@@ -23,7 +23,7 @@ const (
 	maxSharedStrings = 1 << 20
 )
 
-var errFormat = errors.New("this is no XLSX workbook, or it has a password")
+var errFormat = errors.New("this is not an XLSX workbook, or it is password-protected")
 
 // workbook holds an XLSX archive and the shared strings that its cells refer to.
 type workbook struct {
@@ -99,7 +99,7 @@ func (w *workbook) walk(name string, ended func(e, parent *element) error) error
 		switch {
 		case limited.N == 0 || len(open) > depthMax || len(e.value) > tokenBytesMax ||
 			len(w.sharedStrings) > maxSharedStrings:
-			return fmt.Errorf("%.60q holds more than any table needs", name)
+			return fmt.Errorf("%.60q is too large for a table", name)
 		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:

@@ -26,19 +26,19 @@ import (
 
 // These errors explain why a file was not read, or only in part. Any other error means that the file is damaged.
 var (
-	ErrNoText    = errors.New("it is no document")
+	ErrNoText    = errors.New("it is not a document")
 	ErrEncrypted = errors.New("it is encrypted")
-	ErrTooLarge  = errors.New("it is too large, or packed too often")
-	ErrFormat    = errors.New("its format is not read")
+	ErrTooLarge  = errors.New("it is too large, or has too many layers of compression")
+	ErrFormat    = errors.New("its format is not supported")
 	ErrNoTool    = errors.New("the program that reads it cannot be run")
 	ErrIllegible = errors.New("a scan is not legible")
 )
 
 var (
 	errDamaged          = errors.New("it is damaged or truncated")
-	errTooManyScans     = fmt.Errorf("%w: it has more scanned pages and pictures than are read", ErrTooLarge)
-	errExhausted        = fmt.Errorf("%w: it takes more memory or time than a file may", ErrTooLarge)
-	errUnsupportedImage = fmt.Errorf("%w: it holds a vector picture or an object", ErrFormat)
+	errTooManyScans     = fmt.Errorf("%w: it has too many scanned pages and images", ErrTooLarge)
+	errExhausted        = fmt.Errorf("%w: it exceeds the memory or time limit for a file", ErrTooLarge)
+	errUnsupportedImage = fmt.Errorf("%w: it contains a vector image or an embedded object", ErrFormat)
 )
 
 const (

@@ -52,7 +52,7 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 	}
 	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx),
-			fmt.Errorf("%w: %w (under systemd it takes the drop-in cells.conf)", ErrNoTool, err))
+			fmt.Errorf("%w: %w (under systemd it requires the drop-in cells.conf)", ErrNoTool, err))
 	}
 	_, _ = io.Copy(&out, stdout) // the copy ends with the child, whose exit status says more
 	err = cmd.Wait()

@@ -114,7 +114,7 @@ func TestANodeDoesNotLeaveWithTheOnlyCopy(t *testing.T) {
 		"only one that left before":    {journal.Run{Dropped: true, Holders: []string{"n1", "n9"}}, 1},
 		"another has it":               {journal.Run{Dropped: true, Holders: []string{"n1", "n3"}}, 0},
 		"the records are in the state": {journal.Run{Holders: []string{"n1"}}, 0},
-		"its time is over":             {journal.Run{Dropped: true, Expired: true}, 0},
+		"it timed out":                 {journal.Run{Dropped: true, Expired: true}, 0},
 	} {
 		if got := tree.HeldOnlyBy("n1", []*journal.Run{&c.run}, nodes); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)

@@ -167,7 +167,7 @@ func remoteClient(e Env, url string) (_ *api.Client, err error) {
 		}
 	case r.Token == "":
 		return nil, api.Problemf(api.CodeBadRequest, "see `fengsui help remote`",
-			"a node on another machine takes a token, or a certificate and its key")
+			"a node on another machine requires a token, or a certificate and its key")
 	}
 	return api.NewRemoteClient(r)
 }

@@ -73,7 +73,7 @@ func (f *Flags) checkStream() error {
 		shape.stream = shape.stream || slices.Contains(f.streamFlags, given.Name) && given.Value.String() != "false"
 	})
 	if shape.stream && f.format == FormatCSV {
-		return Usagef("-o csv needs an answer that ends: use -o jsonl")
+		return Usagef("-o csv cannot be used with streaming output: use -o jsonl")
 	}
 	return nil
 }

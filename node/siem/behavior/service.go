@@ -241,7 +241,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			err = durable.WriteFile(svc.File, svc.Sealer.Seal(nil, text, []byte(sealContext)), 0o600)
 		}
 		if err != nil {
-			return fmt.Errorf("write down the baselines: %w", err)
+			return fmt.Errorf("save the baselines: %w", err)
 		}
 	}
 	return nil

@@ -155,10 +155,10 @@ func Explain(err error) error {
 	case errors.Is(err, syscall.EADDRINUSE):
 		return fmt.Errorf("%w: choose another port, or stop the program that holds it (`ss -tulpn` names it)", err)
 	case errors.Is(err, syscall.EACCES):
-		return fmt.Errorf("%w: a port below 1024 takes the capability CAP_NET_BIND_SERVICE; give it to the program, or choose a higher port",
+		return fmt.Errorf("%w: a port below 1024 requires the capability CAP_NET_BIND_SERVICE; give it to the program, or choose a higher port",
 			err)
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
-		return fmt.Errorf("%w: that is no address of this machine; 0.0.0.0 stands for all of them", err)
+		return fmt.Errorf("%w: that is not an address of this machine; 0.0.0.0 stands for all of them", err)
 	}
 	return err
 }

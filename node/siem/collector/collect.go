@@ -169,7 +169,7 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 		case now := <-batches.C:
 			if err := errors.Join(c.flushFragments(now.Add(-logread.JoinWithin)),
 				c.flushBatches(maxBatchAge)); err != nil && ctx.Err() == nil {
-				c.cfg.Logger.Error("logs could not be given to the journal", "error", err)
+				c.cfg.Logger.Error("logs could not be written to the journal", "error", err)
 			}
 		case now := <-silence.C:
 			c.checkSilentSenders(now)

@@ -254,7 +254,7 @@ func (in *input) Keep(key string, position []byte) error {
 		return err
 	}
 	if err := durable.WriteFile(in.positionFile(key), position, 0o600); err != nil {
-		return fmt.Errorf("keep the position of %s: %w", key, err)
+		return fmt.Errorf("save the position of %s: %w", key, err)
 	}
 	in.c.recordOwner(in.Name, in.positionFile(key))
 	return nil

@@ -303,7 +303,7 @@ func CheckSigma(name string, body []byte) error {
 	if len(reasons) == 0 {
 		return nil
 	}
-	return api.Problemf(api.CodeBadRequest, "mend or leave out these rules; `fengsui sigma --rules DIR` checks them",
+	return api.Problemf(api.CodeBadRequest, "fix or remove these rules; `fengsui sigma --rules DIR` checks them",
 		"refused: %s", policy.Reasons(reasons))
 }
 

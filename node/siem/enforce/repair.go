@@ -90,7 +90,7 @@ func (e *Enforcer) repairLocked() (stale bool) {
 	if drift.Abs() <= maxClockDrift {
 		return false
 	}
-	e.cfg.Logger.Info("the clock was set, so the ends of blocks are computed again", "by", drift.Round(time.Second))
+	e.cfg.Logger.Info("the clock was changed, so block expiry times are recomputed", "by", drift.Round(time.Second))
 	e.noteFailedRepairLocked(e.writeLocked(e.written.blocks))
 	return true // lists that had expired by the wrong clock may be valid again
 }
@@ -203,7 +203,7 @@ func (e *Enforcer) replaceWithoutTimeoutsLocked(blocks []policy.Block) error {
 		e.layout.timeouts = true
 		return err
 	}
-	e.cfg.Logger.Warn("this kernel cannot end timed blocks, so they end only while the node runs; Linux 4.18 or later can")
+	e.cfg.Logger.Warn("this kernel cannot expire timed blocks, so they expire only while the node runs; Linux 4.18 or later can")
 	return nil
 }
 

@@ -92,7 +92,7 @@ func (e *Enforcer) compareLocked() (tableState, error) {
 		return got, err
 	}
 	if !e.written.matches(got.ranges, minAge, maxAge) {
-		return got, fmt.Errorf("table inet %s holds other addresses or ends than the list (%d ranges instead of %d): something else changed it",
+		return got, fmt.Errorf("table inet %s has different addresses or expiry times than the list (%d ranges instead of %d): something else changed it",
 			TableName, len(got.ranges), len(e.written.ranges))
 	}
 	return got, nil

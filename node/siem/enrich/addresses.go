@@ -95,7 +95,7 @@ func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
 	}
 	if err != nil {
 		if !errors.Is(err, os.ErrNotExist) {
-			log.Warn("since when addresses are known has to be learnt again", "file", k.file, "error", err)
+			log.Warn("the first-seen times of addresses must be relearned", "file", k.file, "error", err)
 		}
 		k.seen = asset.NewSeen(time.Now())
 	}
@@ -139,7 +139,7 @@ func (ad *Addresses) Run(ctx context.Context) error {
 
 func (ad *Addresses) save() error {
 	if err := durable.WriteFile(ad.file, ad.seen.Encode(), 0o600); err != nil {
-		return fmt.Errorf("write down since when addresses are known: %w", err)
+		return fmt.Errorf("save the first-seen times of addresses: %w", err)
 	}
 	return nil
 }

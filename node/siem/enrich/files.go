@@ -94,7 +94,7 @@ func normalizeAssetLine(line string) string {
 func openPlaces(path string) (*place.Table, error) {
 	file, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("read places: %w", err)
+		return nil, fmt.Errorf("read the geolocation database: %w", err)
 	}
 	defer func() { _ = file.Close() }() // read-only file
 	in := bufio.NewReaderSize(file, sniffBytes)

@@ -260,7 +260,7 @@ func verifyCounts(
 			return r.Accept(s.dir)
 		}
 		if unreadable != nil {
-			return fmt.Errorf("%w; --mend writes it anew", unreadable)
+			return fmt.Errorf("%w; --mend regenerates it", unreadable)
 		}
 		return nil
 	})

@@ -168,7 +168,7 @@ func (f *externalFindings) addRecord(e command.Env, data string, check StorageCh
 		return record.Accept(dir)
 	}
 	if unreadable != nil {
-		return fmt.Errorf("%w; --mend writes it anew", unreadable)
+		return fmt.Errorf("%w; --mend regenerates it", unreadable)
 	}
 	return nil
 }

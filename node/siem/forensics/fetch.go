@@ -79,12 +79,13 @@ func missingEvidenceError(answer *query.Answer, a *api.Alert) error {
 	for _, s := range answer.Sites {
 		switch s.GetCompleteness() {
 		case wire.Offline:
-			return api.Problemf(api.CodeUnavailable, "the evidence stays there: ask again when the line is back",
+			return api.Problemf(api.CodeUnavailable,
+				"the evidence remains at that site: request it again when the link is restored",
 				"%s is cut off", a.Origin)
 		case wire.Late, wire.Partial:
 			return api.Problemf(api.CodeTimeout, "try again", "%s/%s did not answer in time", a.Origin, a.Sensor)
 		case wire.Refused:
-			return api.Problemf(api.CodeRefused, "", "%s does not give it: %s", a.Origin, s.GetText())
+			return api.Problemf(api.CodeRefused, "", "%s did not provide the evidence: %s", a.Origin, s.GetText())
 		}
 	}
 	return api.Problemf(api.CodeNotFound, "`fengsui alert packets ID` on that node says why",

@@ -64,7 +64,7 @@ func (s *ledgerSource) Next(ctx context.Context, b *event.Batch) (err error) {
 	if s.at == "" {
 		s.at, err = s.initialPosition()
 		if err != nil {
-			return fmt.Errorf("find where to go on with alerts: %w", err)
+			return fmt.Errorf("find the resume position for alerts: %w", err)
 		}
 	}
 	b.Reset()

@@ -22,7 +22,7 @@ const (
 )
 
 // ErrRefused is wrapped by errors for messages that the receiver rejects permanently.
-var ErrRefused = errors.New("refused for good")
+var ErrRefused = errors.New("permanently rejected")
 
 // Source provides events in order.
 type Source interface {
@@ -187,7 +187,7 @@ func (t *Target) deliver(ctx context.Context, transport Transport, messages [][]
 			t.updateStats(func(s *Stats) { s.Err = nil })
 			return 0, nil
 		case errors.Is(err, ErrRefused) && len(messages) == 1:
-			t.cfg.Logger.Warn("an event was refused by who it is shared with", "target", t.cfg.Name, "error", err)
+			t.cfg.Logger.Warn("an event was rejected by the forwarding target", "target", t.cfg.Name, "error", err)
 			return 1, nil
 		case errors.Is(err, ErrRefused):
 			half := len(messages) / 2
@@ -214,7 +214,7 @@ func (t *Target) updateStats(change func(*Stats)) {
 func (t *Target) recordError(err error) {
 	t.updateStats(func(s *Stats) {
 		if s.Err == nil {
-			t.cfg.Logger.Warn("events wait for who they are shared with", "target", t.cfg.Name, "error", err)
+			t.cfg.Logger.Warn("events are waiting for the forwarding target", "target", t.cfg.Name, "error", err)
 		}
 		s.Err = err
 	})

@@ -8,7 +8,8 @@ import (
 	"fengsui/node/siem/alertcodec"
 )
 
-// Position is a reader's position in each of the alert journals: the position of the next record to read, starting at 1.
+// Position is a reader's position in each of the alert journals: the position of the next record to read, starting at
+// 1.
 type Position cursor
 
 // EndPosition returns the position of the current end of the alert journals.

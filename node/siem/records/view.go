@@ -39,7 +39,7 @@ func (r *Reader) page(
 		case run.Expired:
 			at = run.End()
 		case r.cfg.Archive == nil:
-			return nil, at, false, fmt.Errorf("run %d of %s lies in a segment, and nobody reads segments here",
+			return nil, at, false, fmt.Errorf("run %d of %s is archived in a segment, and segments cannot be read here",
 				run.Number, class.Word())
 		case back:
 			return r.readArchived(ctx, run, page.Next-1, func(e *journal.Entry) bool { return e.Position < page.Next },

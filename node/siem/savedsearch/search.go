@@ -34,7 +34,7 @@ const (
 // Errors of a Service. Other errors mean that the ledger is currently unavailable.
 var (
 	ErrUnknown = errors.New("there is no such saved search of yours")
-	ErrFull    = fmt.Errorf("%d saved searches are as many as one may have: remove one", maxPerOwner)
+	ErrFull    = fmt.Errorf("the limit of %d saved searches is reached: remove one", maxPerOwner)
 )
 
 // Service stores saved searches.
@@ -61,7 +61,7 @@ func (svc *Service) Save(ctx context.Context, s Search) (string, error) {
 	id := make([]byte, idBytes)
 	if s.ID == "" {
 		if _, err := rand.Read(id); err != nil {
-			return "", fmt.Errorf("draw the number of a saved search: %w", err)
+			return "", fmt.Errorf("generate the ID of a saved search: %w", err)
 		}
 	} else if known, err := hex.DecodeString(s.ID); err != nil || len(known) != idBytes {
 		return "", ErrUnknown

@@ -94,7 +94,7 @@ func (s *Site) checkBacklog(c event.Class) error {
 		return nil
 	}
 	if n := s.Stuck(c); n > 0 {
-		return fmt.Errorf("%w: up to %d events wait for it and were not searched", query.ErrBehind, n)
+		return fmt.Errorf("%w: up to %d events are waiting to be written and were not searched", query.ErrBehind, n)
 	}
 	return nil
 }

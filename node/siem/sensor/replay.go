@@ -122,7 +122,7 @@ func checkReadable(path string) error {
 	case errors.Is(err, fs.ErrPermission):
 		return api.Problemf(api.CodeRefused, "the node runs as another user than you", "the node may not read %s", path)
 	case err != nil:
-		return api.Problemf(api.CodeRefused, "", "look at %s: %v", path, err)
+		return api.Problemf(api.CodeRefused, "", "access %s: %v", path, err)
 	}
 	return nil
 }

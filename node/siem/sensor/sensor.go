@@ -153,7 +153,7 @@ func (s *Sensor) Run(ctx context.Context) error {
 	for _, run := range s.cfg.Background {
 		background.Go(func() {
 			if err := run(backgroundCtx); err != nil && backgroundCtx.Err() == nil {
-				s.cfg.Logger.Error("a part of the sensor has ended", "error", err)
+				s.cfg.Logger.Error("a sensor background task has stopped", "error", err)
 			}
 		})
 	}
@@ -345,8 +345,8 @@ func (s *Sensor) pump(ctx context.Context, src source.Source, w *worker, out *al
 	defer func() {
 		// A packet that causes a panic must stop only its source, not the node. The panic is logged.
 		if r := recover(); r != nil {
-			err = fmt.Errorf("broke on a packet: %v", r)
-			s.cfg.Logger.Error("detection broke on a packet: this is a bug, please report it", "panic", fmt.Sprint(r))
+			err = fmt.Errorf("internal error while processing a packet: %v", r)
+			s.cfg.Logger.Error("detection failed on a packet: this is a bug, please report it", "panic", fmt.Sprint(r))
 		}
 		s.retire(w)
 	}()

@@ -207,9 +207,9 @@ func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (Maintenanc
 	now := time.Now().Truncate(time.Second)
 	switch {
 	case w.From.Before(now.Add(-time.Minute)):
-		return w, docstore.Invalidf("maintenance is announced before it begins")
+		return w, docstore.Invalidf("maintenance must be announced before it begins")
 	case !w.To.After(w.From) || !w.To.After(now) || w.To.Sub(w.From) > windowMax:
-		return w, docstore.Invalidf("maintenance ends after it begins, and within 7 days")
+		return w, docstore.Invalidf("maintenance must end after it begins, and within 7 days")
 	case strings.TrimSpace(w.Reason) == "":
 		return w, docstore.Invalidf("maintenance needs a reason")
 	case w.From.Before(now):

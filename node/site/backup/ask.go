@@ -20,7 +20,7 @@ type request struct {
 const requestStart = `{"ask":`
 
 // ErrNotOffered means that the parent's release does not support a request.
-var ErrNotOffered = errors.New("its release hands nothing back")
+var ErrNotOffered = errors.New("the peer's release does not support sending data back")
 
 // Handler serves one kind of request from a child.
 type Handler func(ctx context.Context, conn io.ReadWriter, child identity.Site) error

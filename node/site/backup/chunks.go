@@ -53,7 +53,7 @@ func (c chunkStore) put(plain []byte) (name string, fresh bool, err error) {
 
 func (c chunkStore) get(name string) ([]byte, error) {
 	if !segmentName.MatchString(name) {
-		return nil, fmt.Errorf("%.80q names no chunk", name)
+		return nil, fmt.Errorf("%.80q is not a valid chunk name", name)
 	}
 	ciphertext, err := os.ReadFile(c.path(name))
 	if errors.Is(err, fs.ErrNotExist) { // a parent of release e345e9c0 stores chunks among the segments

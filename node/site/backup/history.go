@@ -30,7 +30,7 @@ func AddToHistory(data string, entry api.Backup) error {
 	list := append([]api.Backup{entry}, History(data)...)
 	b, err := json.Marshal(list[:min(len(list), maxHistoryEntries)])
 	if err != nil {
-		return fmt.Errorf("note a backup: %w", err)
+		return fmt.Errorf("record a backup: %w", err)
 	}
 	return durable.WriteFile(filepath.Join(data, historyFile), b, 0o600)
 }

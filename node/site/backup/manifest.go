@@ -115,7 +115,7 @@ func readManifest(path string) (*Copy, error) {
 func parseManifest(b []byte, dir string) (*Copy, error) {
 	raw, tail, ok := bytes.Cut(b, []byte("\n"))
 	if !ok {
-		return nil, errors.New("its note is cut off")
+		return nil, errors.New("its manifest is truncated")
 	}
 	// decode the versions first, because a newer manifest may give its other fields different types
 	var declared struct {
@@ -123,7 +123,7 @@ func parseManifest(b []byte, dir string) (*Copy, error) {
 		Data   int `json:"data_format"`
 	}
 	if err := json.Unmarshal(raw, &declared); err != nil {
-		return nil, fmt.Errorf("its note: %w", err)
+		return nil, fmt.Errorf("its manifest: %w", err)
 	}
 	if declared.Data > format.Current {
 		return nil, &format.NewerError{What: "the backup", Found: declared.Data, MaxSupported: format.Current}
@@ -133,10 +133,10 @@ func parseManifest(b []byte, dir string) (*Copy, error) {
 	}
 	c := &Copy{dir: dir, raw: raw}
 	if err := json.Unmarshal(raw, &c.Note); err != nil {
-		return nil, fmt.Errorf("its note: %w", err)
+		return nil, fmt.Errorf("its manifest: %w", err)
 	}
 	if c.Format != manifestFormat {
-		return nil, fmt.Errorf("its note has format %d, this version reads %d", c.Format, manifestFormat)
+		return nil, fmt.Errorf("its manifest has format %d, this version reads %d", c.Format, manifestFormat)
 	}
 	var err error
 	c.signature, err = base64.StdEncoding.DecodeString(strings.TrimSpace(string(tail)))
@@ -144,10 +144,10 @@ func parseManifest(b []byte, dir string) (*Copy, error) {
 		return nil, fmt.Errorf("its signature: %w", err)
 	}
 	if c.Keys == nil || c.State != filepath.Base(c.State) || !strings.HasSuffix(c.State, stateSuffix) {
-		return nil, errors.New("its note lacks keys or state")
+		return nil, errors.New("its manifest lacks keys or state")
 	}
 	if _, err := identity.ParseSite(c.Keys.Site.String()); err != nil {
-		return nil, fmt.Errorf("its note: %w", err)
+		return nil, fmt.Errorf("its manifest: %w", err)
 	}
 	return c, nil
 }
@@ -164,7 +164,7 @@ func (c *Copy) Verify(key *gmcrypto.PrivateKey) (*gmcrypto.Sealer, error) {
 
 func (c *Copy) verify(site *gmcrypto.PublicKey) error {
 	if err := site.Verify(manifestLabel, c.raw, c.signature); err != nil {
-		return fmt.Errorf("the note of this backup was changed after %s had signed it: %w", c.Keys.Site, err)
+		return fmt.Errorf("the manifest of this backup was changed after %s had signed it: %w", c.Keys.Site, err)
 	}
 	f, err := os.Open(filepath.Join(c.dir, c.State))
 	if err != nil {
@@ -177,7 +177,7 @@ func (c *Copy) verify(site *gmcrypto.PublicKey) error {
 		return fmt.Errorf("read the backup's state: %w", err)
 	}
 	if n != c.Bytes || !bytes.Equal(h.Sum(nil), c.Digest) {
-		return fmt.Errorf("%s is damaged: it is not the state that its note names; an older backup may lie beside it",
+		return fmt.Errorf("%s is damaged: it does not match the state in its manifest; the same directory may hold an older backup",
 			f.Name())
 	}
 	return nil

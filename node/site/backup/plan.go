@@ -67,7 +67,7 @@ func (m *Manager) Take(ctx context.Context, dir string) (made api.Backup, err er
 	case plan.Parent != "":
 		made, err = m.sendToParent(ctx, plan.Parent)
 	default:
-		err = errors.New("there is no place for it: give --to DIR, or set backup.dir")
+		err = errors.New("no backup destination: give --to DIR, or set backup.dir")
 	}
 	if err != nil {
 		return api.Backup{}, err
@@ -134,7 +134,7 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 		made.Note, made.Copied, err = send(ctx, conn, append(paths, made.Note))
 	}
 	if err != nil {
-		return made, fmt.Errorf("hand the backup to %s: %w", parent, err)
+		return made, fmt.Errorf("upload the backup to %s: %w", parent, err)
 	}
 	return made, nil
 }

@@ -184,7 +184,7 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 		return err
 	}
 	if !bytes.Equal(want, sum.Sum(nil)) {
-		return errors.Join(errors.New("what has arrived has another digest"), durable.Remove(f.Name()))
+		return errors.Join(errors.New("the received data does not match its digest"), durable.Remove(f.Name()))
 	}
 	if err := errors.Join(f.Truncate(size), touch(f.Name(), arrival), f.Sync()); err != nil {
 		return err

@@ -201,7 +201,7 @@ func (s *Site) copySegments(ctx context.Context, dir string, note *Note, nameTim
 func (s *Site) writeManifest(path string, note *Note) error {
 	raw, err := json.Marshal(note)
 	if err != nil {
-		return fmt.Errorf("writing the backup's note: %w", err)
+		return fmt.Errorf("writing the backup's manifest: %w", err)
 	}
 	signature, err := s.Credentials.SiteKey().Sign(manifestLabel, raw)
 	if err != nil {

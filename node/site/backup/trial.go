@@ -51,7 +51,7 @@ func (s *Site) trialRestore(ctx context.Context, note string) (err error) {
 		return err
 	}
 	if index, _ := state.Applied(); index != c.Index {
-		return fmt.Errorf("the restored state ends at entry %d, its note says %d", index, c.Index)
+		return fmt.Errorf("the restored state ends at entry %d, its manifest says %d", index, c.Index)
 	}
 	if err := s.verifyContents(c); err != nil {
 		return err

@@ -96,7 +96,7 @@ func (m *Manager) Run(ctx context.Context) error {
 				reason += " (" + hint + "; else the parent's clock is)"
 			}
 			m.lastError.Store(&reason)
-			m.cfg.Logger.Warn("the site's keys are not as they should be yet", "error", err)
+			m.cfg.Logger.Warn("the site's keys are not up to date yet", "error", err)
 			wait = retryDelay
 		}
 		if more && err == nil {
@@ -141,7 +141,7 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	top, now := c.IsTop(), time.Now()
 	switch {
 	case shared.Left:
-		m.cfg.Logger.Info("a node has left: drawing new keys for the others")
+		m.cfg.Logger.Info("a node has left: generating new keys for the others")
 		nodeKeys, err := m.cfg.NodeKeys()
 		if err != nil {
 			return false, err
@@ -199,7 +199,7 @@ func (m *Manager) learnRoots() (announced []*identity.Certificate, err error) {
 	}
 	changed, err := m.cfg.Credentials.UpdateRoots(announced, time.Now())
 	if changed {
-		m.cfg.Logger.Info("the tree has another root", "root", announced[0].Fingerprint().String(),
+		m.cfg.Logger.Info("the tree's root of trust has changed", "root", announced[0].Fingerprint().String(),
 			"earlier", len(announced)-1)
 	}
 	return announced, err
@@ -278,11 +278,12 @@ func (m *Manager) adopt(shared *register.Shared) error {
 	}
 	site, renewed, err := m.cfg.Credentials.Adopt(sealed, shared.Chain, time.Now())
 	if err != nil {
-		return fmt.Errorf("taking over the site's keys number %d: %w", shared.Number, err)
+		return fmt.Errorf("adopting generation %d of the site's keys: %w", shared.Number, err)
 	}
 	m.site, m.adopted = site, shared.Number
 	if renewed {
-		m.cfg.Logger.Info("the site has a new key, and this node a certificate by it", "number", shared.Number)
+		m.cfg.Logger.Info("the site has a new key, and this node has a certificate signed by it",
+			"number", shared.Number)
 		m.cfg.Renewed()
 	}
 	return nil
@@ -293,7 +294,7 @@ var errBehind = errors.New("this node has not got the site's present keys")
 
 // errParentBehind means that the parent's node that answered has not yet adopted the certificate that another of its
 // nodes presented.
-var errParentBehind = errors.New("the parent's node certifies with what the parent has replaced")
+var errParentBehind = errors.New("the parent's node signs certificates with a key that the parent has replaced")
 
 // certify asks the parent to certify the site key, and commits the certificate.
 func (m *Manager) certify(ctx context.Context, shared *register.Shared) error {

@@ -161,7 +161,7 @@ func roundTrip(ctx context.Context, conn net.Conn, req request) (rep reply, err 
 		return rep, fmt.Errorf("set deadline: %w", err)
 	}
 	if err := writeFrame(conn, req); err != nil {
-		return rep, fmt.Errorf("ask to %s: %w", req.Op, err)
+		return rep, fmt.Errorf("send %s request: %w", req.Op, err)
 	}
 	if err := readFrame(conn, &rep); err != nil {
 		return rep, fmt.Errorf("read the answer to %s: %w", req.Op, err)

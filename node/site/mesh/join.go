@@ -65,7 +65,7 @@ func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
 			cancel()
 			switch {
 			case err != nil:
-				m.Log.Debug("asking how often this node was seen to start", "asked", s.Node, "error", err)
+				m.Log.Debug("querying this node's start count from a peer", "asked", s.Node, "error", err)
 				continue
 			case site.Starts > own:
 				return fmt.Errorf("%w: %s has seen it start %d times, the disk counts %d: empty the directory and enrol it anew "+
@@ -122,14 +122,14 @@ func (m *Mesh) joinCluster(ctx context.Context) {
 			err := m.join(ctx, addr)
 			switch {
 			case err == nil:
-				m.Log.Info("the site has taken this node in", "asked", addr)
+				m.Log.Info("this node has joined the site", "asked", addr)
 				return
 			case ctx.Err() != nil:
 				return
 			case errors.Is(err, membership.ErrRefused):
 				m.Log.Error("the site refuses this node", "asked", addr, "error", err)
 			default:
-				m.Log.Info("asking to be taken in", "asked", addr, "error", err)
+				m.Log.Info("requesting to join the site", "asked", addr, "error", err)
 			}
 		}
 		if len(m.peers()) == 0 && m.Cluster.IsLeader() { // the only node must update its own address
@@ -163,7 +163,7 @@ func (m *Mesh) runGossip(ctx context.Context) error {
 			}
 			// one at a time, because each may block for two seconds and cannot be cancelled
 			if _, err := m.Gossip.Join([]string{addr}); err != nil {
-				m.Log.Debug("gossip found nobody", "at", addr, "error", err)
+				m.Log.Debug("gossip found no peers", "at", addr, "error", err)
 			}
 		}
 		if !retry.Wait(ctx) {

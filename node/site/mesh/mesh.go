@@ -263,7 +263,7 @@ func (m *Mesh) leaveGossip() error {
 			return
 		}
 		if e := m.Gossip.Leave(leaveTimeout); e != nil {
-			m.Log.Debug("nobody heard this node leave", "error", e)
+			m.Log.Debug("could not announce to peers that this node is leaving", "error", e)
 		}
 		err = m.Gossip.Close()
 	})

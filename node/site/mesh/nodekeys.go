@@ -52,7 +52,7 @@ func (m *Mesh) SaveNodeKeys(ctx context.Context) {
 			err = durable.WriteFile(filepath.Join(m.Config.Data, NodesFile), b, 0o600)
 		}
 		if err != nil {
-			m.Log.Debug("the site's nodes could not be written down", "error", err)
+			m.Log.Debug("the site's node list could not be saved", "error", err)
 		}
 	}
 }

@@ -106,7 +106,7 @@ func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
 		}
 	})
 	if err == nil && !class.Valid() {
-		err = fmt.Errorf("a record of class %d", class)
+		err = fmt.Errorf("a record has invalid class %d", class)
 	}
 	return o, class, err
 }

@@ -277,7 +277,7 @@ func (d *delivery) flush(ctx context.Context) error {
 		return err
 	}
 	if len(answers) != 1 || answers[0].Verdict == journal.Early {
-		return fmt.Errorf("the ledger did not take batch %d", formed.Number)
+		return fmt.Errorf("the ledger did not accept batch %d", formed.Number)
 	}
 	d.batch, d.size = nil, 0
 	return nil

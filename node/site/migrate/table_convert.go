@@ -219,11 +219,11 @@ func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 			return err
 		}
 		if err := h.decrypt(c.cred.Sealer, h.stream.Lane); err != nil {
-			return fmt.Errorf("record %d of lane %s: %w", h.seq, h.stream.Lane, err)
+			return fmt.Errorf("record %d of stream %s: %w", h.seq, h.stream.Lane, err)
 		}
 		batch, err := c.codec.Form([]journal.Record{h.convert()})
 		if err != nil {
-			return fmt.Errorf("record %d of lane %s: %w", h.seq, h.stream.Lane, err)
+			return fmt.Errorf("record %d of stream %s: %w", h.seq, h.stream.Lane, err)
 		}
 		err = to.Add(journal.Imported{
 			Lane:      h.stream.Lane,
@@ -271,7 +271,7 @@ func (c *converter) check(tx *bbolt.Tx) error {
 		}
 		if found[l.Lane] != l.high || now.Produced() != l.high || now.Delivered() != l.delivered {
 			return fmt.Errorf(
-				"lane %s had %d records, %d of them delivered; after the conversion %d can be read, %d are delivered",
+				"stream %s had %d records, %d of them delivered; after the conversion %d can be read, %d are delivered",
 				l.Lane, l.high, l.delivered, found[l.Lane], now.Delivered())
 		}
 	}
@@ -293,7 +293,7 @@ func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Lane]uint64, erro
 			}
 			for _, e := range page.Entries {
 				if err := c.checkRecord(e); err != nil {
-					return nil, fmt.Errorf("record %d of lane %s after the conversion: %w", e.First, e.Lane, err)
+					return nil, fmt.Errorf("record %d of stream %s after the conversion: %w", e.First, e.Lane, err)
 				}
 				found[e.Lane]++
 			}

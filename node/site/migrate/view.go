@@ -39,7 +39,7 @@ func (m *streamMerger) push(l oldStream, seq uint64) error {
 	}
 	r, err := parseStored(m.from.Get(recordKey(l.Lane, seq)))
 	if err != nil {
-		return fmt.Errorf("record %d of lane %s: %w", seq, l.Lane, err)
+		return fmt.Errorf("record %d of stream %s: %w", seq, l.Lane, err)
 	}
 	at := sort.Search(len(m.heads), func(i int) bool { return m.heads[i].received >= r.received })
 	m.heads = slices.Insert(m.heads, at, head{r, l, seq})

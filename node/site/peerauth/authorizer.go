@@ -116,7 +116,7 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 			return register.CheckChild(a.register, p)
 		}
 	}
-	return fmt.Errorf("%s has no business with %s streams of %s", p, k, a.site)
+	return fmt.Errorf("%s is not allowed to use %s streams of %s", p, k, a.site)
 }
 
 // needsReadyNode reports whether a stream must wait until this node is ready. The peer is a node of this site (own), a

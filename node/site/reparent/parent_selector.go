@@ -75,7 +75,8 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.Way) {
 		p.selectFirstAvailable(ctx, candidates(p.ways(), current.Site, unreachable, time.Since(began) > minBackupStay))
 		if now := p.Way(); now.Site != current.Site ||
 			(now.Role == topology.Direct) != (current.Role == topology.Direct) {
-			p.Logger.Warn("the line upward goes to another site", "from", current.Site, "to", now.Site, "as", now.Role)
+			p.Logger.Warn("the uplink has switched to another site", "from", current.Site, "to", now.Site,
+				"as", now.Role)
 			return
 		}
 		var poll <-chan time.Time

@@ -76,7 +76,7 @@ func (p *Planner) publish(ctx context.Context, c *topology.Document) error {
 		err = p.Register.CommitTopology(ctx, signed)
 	}
 	if err == nil {
-		p.Logger.Info("the tree has another chart", "version", c.Version, "change", c.Note)
+		p.Logger.Info("the topology document has changed", "version", c.Version, "change", c.Note)
 		p.Settle(ctx)
 	}
 	return err
@@ -127,7 +127,7 @@ func (p *Planner) Run(ctx context.Context) error {
 	}
 	for task.Sleep(ctx, pollInterval) {
 		if err := p.step(ctx); err != nil && ctx.Err() == nil {
-			p.Logger.Warn("the chart is not up to date yet", "error", err)
+			p.Logger.Warn("the topology document is not up to date yet", "error", err)
 		}
 	}
 	return nil

@@ -249,7 +249,7 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 		case <-time.After(pollInterval):
 		}
 	}
-	f.Logger.Error("the new version is not healthy: going back", "version", t.Version, "why", reason)
+	f.Logger.Error("the new version is not healthy: rolling back", "version", t.Version, "why", reason)
 	if err := f.Dir.Fail(fmt.Sprintf("was not healthy within %s (%s)", t.Within, reason)); err != nil {
 		return err
 	}

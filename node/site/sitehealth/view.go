@@ -165,7 +165,8 @@ func Survey(tree api.TopologySite) (b Below) {
 	return b
 }
 
-// ListSites lists the first few sites, each with the problems that wanted accepts. If wanted is nil, no problems are listed.
+// ListSites lists the first few sites, each with the problems that wanted accepts. If wanted is nil, no problems are
+// listed.
 func ListSites(sites []api.TopologySite, wanted func(api.SiteProblem) bool) api.Wording {
 	const namedMax = 5
 	var zh, en []string

@@ -54,7 +54,7 @@ func (m *Module) openHistory() (err error) {
 	server := fetch.NewServer(m.Archive)
 	m.mesh.Link.Handle(link.KindSegment, func(ctx context.Context, s *link.Stream) {
 		if err := server.Serve(ctx, s); err != nil {
-			m.Log.Debug("a node asked for a segment in vain", "peer", s.Peer().String(), "error", err)
+			m.Log.Debug("a node's segment request failed", "peer", s.Peer().String(), "error", err)
 		}
 	})
 	quota := uint64(m.Config.History.QuotaBytes)

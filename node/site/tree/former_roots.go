@@ -101,7 +101,7 @@ func (f *formerRoots) store(ctx context.Context, from identity.Site, list []enro
 			return err
 		}
 		if !from.Contains(r.Site) {
-			return fmt.Errorf("%s tells of the former roots of %s, which is not below it", from, r.Site)
+			return fmt.Errorf("%s reports the former roots of %s, which is not below it", from, r.Site)
 		}
 		id := gmcrypto.Fingerprint(gmcrypto.SM3([]byte(r.Site), []byte(r.Roots))).String()
 		if _, err := f.all.Get(id); err == nil {
@@ -112,7 +112,7 @@ func (f *formerRoots) store(ctx context.Context, from identity.Site, list []enro
 			return err
 		}
 		if f.t.Site.Above(from) && len(stored) >= formerPerChildMax {
-			return fmt.Errorf("%s tells of more than %d former roots", from, formerPerChildMax)
+			return fmt.Errorf("%s reports more than %d former roots", from, formerPerChildMax)
 		}
 		r.Until = r.Until.UTC()
 		doc := &formerDocument{Head: docstore.Head{ID: id}, FormerRoots: r}

@@ -74,7 +74,7 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 			!slices.ContainsFunc(t.aliveNodes(), func(node string) bool { return node < t.Config.Node }) {
 			reportedAt = time.Now()
 			if err := t.reportHealth(ctx); err != nil {
-				t.Log.Debug("the parent has not heard that this site has no leader", "error", err)
+				t.Log.Debug("the parent could not be notified that this site has no leader", "error", err)
 			}
 		}
 	}

@@ -120,7 +120,7 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 		if alone := HeldOnlyBy(node, runs, t.mesh.Voters()); alone > 0 {
 			return out, api.Problemf(api.CodeConflict,
 				"wait until `fengsui node status` of another node shows none to be fetched",
-				"%d segments of history lie on %s only", alone, node)
+				"%d history segments are stored only on %s", alone, node)
 		}
 	}
 	if err := t.listUnregistered(ctx, node); err != nil {

@@ -63,7 +63,7 @@ func RootsStatus(certs []*identity.Certificate) []api.Root {
 func (t *Tree) RenewRoot(ctx context.Context) ([]api.Root, error) {
 	if !t.Cred.IsTop() {
 		return nil, api.Problemf(api.CodeConflict, "ask a node of that site",
-			"the root of trust is drawn at %s, the topmost site", t.Cred.Root().Site())
+			"the root of trust can only be generated at %s, the topmost site", t.Cred.Root().Site())
 	}
 	line, err := t.Keys.RenewRoot(ctx)
 	if err != nil {

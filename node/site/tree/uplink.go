@@ -168,7 +168,7 @@ func (t *Tree) holdUplink(ctx context.Context) {
 	for _, run := range loops {
 		wg.Go(func() {
 			if err := t.Lifecycle.Catch("uplink", func() error { return run(ctx) }); err != nil && ctx.Err() == nil {
-				t.Log.Error("a loop of the uplink has ended: starting all of them again", "error", err)
+				t.Log.Error("an uplink task has stopped: restarting all of them", "error", err)
 				cancel()
 			}
 		})
@@ -342,7 +342,7 @@ func (t *Tree) watchStuckLink(ctx context.Context, line *uplink.Uplink, up *uplo
 			continue
 		}
 		if s := last.get(); s != nil && time.Since(since) > linkStuckTimeout && line.Status().Connected {
-			t.Log.Warn("the parent's node takes no records: trying another", "peer", s.Peer().String())
+			t.Log.Warn("the parent's node is not accepting records: trying another", "peer", s.Peer().String())
 			line.Avoid(s)
 			before = now
 			since = time.Now()
@@ -377,7 +377,7 @@ func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
 		register.RecordParentKey(p, s.Peer())
 	}
 	if err := t.Register.SetParent(ctx, p); err != nil && ctx.Err() == nil && !errors.Is(err, cluster.ErrNoLeader) {
-		t.Log.Warn("the parent's addresses could not be written down", "error", err)
+		t.Log.Warn("the parent's addresses could not be saved", "error", err)
 	}
 }
 
@@ -420,7 +420,7 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 			meta.Role = role
 			meta.Signs = t.isSigning()
 			if err := t.mesh.Gossip.UpdateMeta(meta); err != nil { // the update still spreads, only later
-				t.Log.Debug("the other nodes have not heard of the line upward yet", "error", err)
+				t.Log.Debug("the uplink status has not reached the other nodes yet", "error", err)
 			}
 		}
 	}

@@ -277,7 +277,7 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, which string)
 		p.Draft = true
 		return p, nil
 	}
-	return Document{}, fmt.Errorf("%w: %s has no paper %q", ErrUnknown, number, which)
+	return Document{}, fmt.Errorf("%w: %s has no official document %q", ErrUnknown, number, which)
 }
 
 // Vocabulary returns the terms of a case's plan, or of the plan in force if number is empty.

@@ -166,7 +166,7 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 		return nil, err
 	}
 	if !isPlausibleTime(ev.At) || ev.At.After(a.At.Add(2*clockSlack)) {
-		return nil, errors.New("it cannot have happened then")
+		return nil, errors.New("the event time is implausible")
 	}
 	if a.Origin != e.Log.Site {
 		// some times can be parsed but not marshalled, and one would break every list

@@ -165,7 +165,7 @@ func (e *Engine) File(ctx context.Context, who Caller, number, sm3 string) (Uplo
 			content, err = e.Vault.Get(ctx, c.fileKey(sm3).Key)
 		}
 		if err == nil && sm3Of(content) != sm3 {
-			err = errors.New("it has not its digest")
+			err = errors.New("its content does not match its digest")
 		}
 		if err != nil {
 			return Upload{}, fmt.Errorf("read the file %s of %s: %w", sm3, number, err)

@@ -160,7 +160,8 @@ func (e *Engine) refresh(ctx context.Context, f *indexEntry) {
 		return
 	}
 	if n := len(c.allEvents) - len(c.events); n > f.ignored {
-		e.Log.Logger.Warn("events of a case do not count: they cannot be read, or were not their site's to say",
+		e.Log.Logger.Warn(
+			"events of a case are ignored: they cannot be read, or their site was not authorized to record them",
 			"case", f.number, "events", n)
 		e.ignored.Add(uint64(n - f.ignored))
 		f.ignored = n

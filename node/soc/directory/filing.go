@@ -152,7 +152,7 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 	var e Entry
 	switch {
 	case len(f.Round) > maxValueRunes:
-		return f, "", errors.New("its round has too long a name")
+		return f, "", errors.New("its sync round name is too long")
 	case f.End || f.Removed != "":
 		return f, f.Removed, nil
 	case f.Unit != nil:
@@ -219,7 +219,7 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 			return err
 		}
 		if lastErr != nil {
-			s.cfg.Logger.Warn("entries that a site below has filed are left out", "last", lastErr)
+			s.cfg.Logger.Warn("directory entries submitted by a site below are skipped", "last", lastErr)
 		}
 		for batch := range slices.Chunk(append(c.changes(s.copies), s.bookmarks.Put(&mark)), batchMax+1) {
 			if err := s.cfg.Docs.Commit(ctx, "directory", "collected", batch...); err != nil {

@@ -138,11 +138,11 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 // readTyped reads the headings and one row literally, because a typed name may look like a heading or a total.
 func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table.Summary, error) {
 	if len(content) > typedBytesMax {
-		return nil, nil, fmt.Errorf("a typed entry has at most %d KiB", typedBytesMax>>10)
+		return nil, nil, fmt.Errorf("a manual entry may have at most %d KiB", typedBytesMax>>10)
 	}
 	lines, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(content, []byte("\ufeff")))).ReadAll()
 	if err != nil || len(lines) != 2 {
-		return nil, nil, errors.New("a typed entry is CSV in UTF-8, with one row of headings and one of values")
+		return nil, nil, errors.New("a manual entry must be CSV in UTF-8, with one row of headings and one of values")
 	}
 	typed := &row[P]{Number: 2, cells: map[string]string{}}
 	summary := &table.Summary{}
@@ -163,7 +163,7 @@ func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table
 		summary.Columns = append(summary.Columns, column)
 	}
 	if len(typed.cells) == 0 {
-		return nil, nil, fmt.Errorf("no column is like %s or %s", fields[0].ZH, fields[0].Name)
+		return nil, nil, fmt.Errorf("no column matches %s or %s", fields[0].ZH, fields[0].Name)
 	}
 	return []*row[P]{typed}, summary, nil
 }

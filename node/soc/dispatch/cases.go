@@ -65,8 +65,8 @@ func (svc *Service) HasHolder(role string) bool {
 	return err != nil || v.Held(role)
 }
 
-// UnitsAndRoles returns an account's place in the organisation: its units and roles. At a site without units, the account's
-// groups serve as units.
+// UnitsAndRoles returns an account's place in the organisation: its units and roles. At a site without units, the
+// account's groups serve as units.
 func (svc *Service) UnitsAndRoles(a *user.Account) (units, roles []string, err error) {
 	v, err := svc.Directory.View()
 	if err != nil {

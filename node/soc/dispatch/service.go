@@ -90,7 +90,8 @@ func (svc *Service) accountNames() (names []string, err error) {
 func (svc *Service) members() map[string][]string {
 	accounts, err := svc.cfg.Accounts()
 	if err != nil {
-		svc.cfg.Logger.Error("accounts cannot be read: of a unit, only those in the directory are told", "error", err)
+		svc.cfg.Logger.Error("accounts cannot be read: only the unit members in the directory are notified",
+			"error", err)
 	}
 	members := map[string][]string{}
 	for _, a := range accounts {

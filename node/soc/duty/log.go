@@ -61,7 +61,7 @@ func (svc *Service) Write(ctx context.Context, by, kind, text string) error {
 		var changes []docstore.Change
 		closed := slices.DeleteFunc(slices.Clone(all), (*Note).isOpen)
 		if n.isOpen() && len(all)-len(closed) >= openMax {
-			return docstore.Invalidf("%d matters are handed on already: mark some as done", openMax)
+			return docstore.Invalidf("there are already %d handover items: mark some as done", openMax)
 		}
 		if len(all) >= notesMax {
 			changes = append(changes, svc.notes.Remove(closed[len(closed)-1]))

@@ -172,7 +172,7 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 		return docstore.Invalidf("a roster has shifts, and begins on a day like 2026-12-01 within a year from now")
 	}
 	if !firstOfSite && r.From < formatDate(time.Now()) {
-		return docstore.Invalidf("who was on duty before today is not changed: let the roster begin today or later")
+		return docstore.Invalidf("shifts before today cannot be changed: start the roster today or later")
 	}
 	slices.SortFunc(r.Shifts, func(a, b Shift) int { return strings.Compare(a.Start, b.Start) })
 	for i, s := range r.Shifts {
@@ -216,7 +216,7 @@ func (svc *Service) Swap(ctx context.Context, s Swap) error {
 	}
 	if w == nil || !w.End.After(time.Now()) || time.Until(w.Start) > retention ||
 		!slices.ContainsFunc(w.Holders, func(holder Seat) bool { return holder.Post == s.Post }) {
-		return docstore.Invalidf("no watch of the coming year has the post %q at that time", s.Post)
+		return docstore.Invalidf("no shift in the coming year has the post %q at that time", s.Post)
 	}
 	if err := resolvePersonID(v, &s.Person); err != nil {
 		return err

@@ -61,7 +61,7 @@ type receipt struct {
 // ReportIncident opens an incident that is yet to be verified.
 func (s *Service) ReportIncident(ctx context.Context, platform identity.Site, r IncidentReport) (ReportedCase, error) {
 	if _, err := netip.ParseAddr(r.Address); err != nil && r.Address != "" {
-		return ReportedCase{}, docstore.Invalidf("address: %q is no IP address", r.Address)
+		return ReportedCase{}, docstore.Invalidf("address: %q is not an IP address", r.Address)
 	}
 	return s.openOnce(ctx, platform, r.ID, cases.Opening{
 		Kind:     cases.KindIncident,

@@ -100,7 +100,7 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 
 // post sends the deliveries in one message, unless the robot is cooling down, and stores the result in each.
 func (p *pacer) post(c *Channel, deliveries []dueDelivery, send func() error) {
-	err := fmt.Errorf("%w: the robot takes nothing for a while", gateway.ErrRateLimited)
+	err := fmt.Errorf("%w: the chat bot is temporarily not accepting messages", gateway.ErrRateLimited)
 	held := time.Now().Before(p.resume)
 	if !held {
 		err = send()

@@ -67,7 +67,8 @@ func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 			return !slices.Contains(r.Ways[kind], way)
 		})
 		if len(ways[kind]) == 0 || len(ways[kind]) != len(r.Ways[kind]) {
-			return docstore.Invalidf("messages of the kind %s need two ways: the inbox, and some of %s", kind,
+			return docstore.Invalidf(
+				"messages of the kind %s need two delivery methods: the inbox, and at least one of %s", kind,
 				strings.Join(gateway.Kinds(), ", "))
 		}
 	}
@@ -78,9 +79,9 @@ func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 	case sinceMidnight(r.QuietFrom) < 0 || sinceMidnight(r.QuietUntil) < 0:
 		return docstore.Invalidf("quiet hours begin and end at a time like 22:00")
 	case r.Console != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http"):
-		return docstore.Invalidf("the console has an address like https://soc.example.gov.cn")
+		return docstore.Invalidf("the console address must look like https://soc.example.gov.cn")
 	case !strings.Contains(r.Template.ZH, "{title}") || !strings.Contains(r.Template.EN, "{title}"):
-		return docstore.Invalidf("the template names {title} in both languages")
+		return docstore.Invalidf("the template must contain {title} in both languages")
 	}
 	r.ID = rulesID
 	r.Ways = ways

@@ -50,7 +50,7 @@ func (p *Plan) Answer(key, value string) (string, error) {
 	if i := slices.IndexFunc(known, func(w Word) bool { return w.ZH == value || w.EN == value }); i >= 0 {
 		return known[i].EN, nil
 	}
-	return "", fmt.Errorf("%.60q is no %.60s that the plan knows; it has: %s", value, key, formatWordList(known))
+	return "", fmt.Errorf("%.60q is not a value of %.60s in the plan; it has: %s", value, key, formatWordList(known))
 }
 
 // maxListedWords keeps an error message from listing all 77 classes.

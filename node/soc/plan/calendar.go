@@ -29,12 +29,12 @@ func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 			continue
 		}
 		if len(cells) < 3 {
-			return nil, fmt.Errorf("%s:%d: %q is no day of the calendar; write date,weekday,off or work,occasion",
+			return nil, fmt.Errorf("%s:%d: %q is not a valid calendar line; write date,weekday,off or work,occasion",
 				file, n, text)
 		}
 		day, err := time.Parse(dateLayout, cells[0])
 		if err != nil {
-			return nil, fmt.Errorf("%s:%d:1: %q is no date; write 2026-05-09", file, n, cells[0])
+			return nil, fmt.Errorf("%s:%d:1: %q is not a date; write 2026-05-09", file, n, cells[0])
 		}
 		if cells[2] != "off" && cells[2] != "work" {
 			return nil, fmt.Errorf("%s:%d: a day is off or work, not %q", file, n, cells[2])

@@ -145,5 +145,5 @@ func (p *Plan) CheckAgainst(parent *Plan) error {
 	if len(problems) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the plan does not keep to the one above: %w", sortProblems(problems))
+	return fmt.Errorf("the plan does not comply with the parent plan: %w", sortProblems(problems))
 }

@@ -40,7 +40,7 @@ func Load(id string) (*Plan, error) {
 func ShippedText(id string) ([]byte, error) {
 	text, err := files.ReadFile(path.Join("plans", id+".yaml"))
 	if err != nil {
-		return nil, fmt.Errorf("there is no plan %q; with the program come %s", id, strings.Join(Shipped(), ", "))
+		return nil, fmt.Errorf("there is no plan %q; the built-in plans are %s", id, strings.Join(Shipped(), ", "))
 	}
 	// A plan's registers may be in a separate file. Users get a single text.
 	if registers, err := files.ReadFile(path.Join("plans", id+".registers.yml")); err == nil {
@@ -81,7 +81,7 @@ func open(file string, depth int) (*Plan, error) {
 			return Load(id)
 		}
 		if depth == maxBaseDepth {
-			return nil, fmt.Errorf("%s stands on more than %d plans, or on itself", file, maxBaseDepth)
+			return nil, fmt.Errorf("%s is based on more than %d plans, or on itself", file, maxBaseDepth)
 		}
 		return open(sibling, depth+1)
 	})

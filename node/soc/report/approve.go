@@ -180,7 +180,7 @@ const headBytesMax = 1 << 10
 // verify returns an error unless the report was reviewed and issued by its own site.
 func (r *report) verify(id string, trust assertion.Trust) error {
 	if r.Workflow.ID != id || r.Workflow.Site != editionOf(id).Home || len(fmt.Sprint(r.Workflow.Head)) > headBytesMax {
-		return errors.New("its head is not that of this report")
+		return errors.New("its header does not match this report")
 	}
 	// some times decode but do not encode, and one would break the list
 	if _, err := json.Marshal(r.Workflow); err != nil {

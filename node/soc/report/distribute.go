@@ -46,7 +46,7 @@ func (svc *Service) send(ctx context.Context, who Caller, id string) error {
 		err = svc.postEdition(ctx, r)
 	}
 	if err != nil {
-		return fmt.Errorf("%s is issued but has not left: send it again: %w", id, err)
+		return fmt.Errorf("%s is issued but was not sent: send it again: %w", id, err)
 	}
 	svc.OnIssued(ctx, who, r.Workflow.Head)
 	return nil
@@ -59,7 +59,7 @@ func (svc *Service) postEdition(ctx context.Context, r *report) error {
 	}
 	parts := slices.Collect(slices.Chunk(packed, partBytes))
 	if len(parts) > partsMax {
-		return fmt.Errorf("it takes %d bytes, more than may travel", len(packed))
+		return fmt.Errorf("it has %d bytes, over the transfer limit", len(packed))
 	}
 	var drafts []acts.Draft
 	for i, part := range parts {
@@ -100,7 +100,7 @@ func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
 }
 
 // errForged is treated like a missing report, but is also logged.
-var errForged = fmt.Errorf("%w: what came under its name is not believed", ErrUnknown)
+var errForged = fmt.Errorf("%w: the content received under its name is not trusted", ErrUnknown)
 
 // loadReceived returns another site's report, once all its parts have arrived.
 func (svc *Service) loadReceived(id string) (*report, error) {

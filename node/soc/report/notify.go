@@ -34,7 +34,7 @@ func (svc *Service) Run(
 			err = errors.Join(err, send(ctx, list...))
 		}
 		if err != nil && ctx.Err() == nil {
-			svc.Post.Logger.Warn("people are told of reports later", "error", err)
+			svc.Post.Logger.Warn("report notifications are delayed", "error", err)
 		}
 	}
 }

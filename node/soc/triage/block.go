@@ -45,7 +45,7 @@ func (d *Decision) normalizeAddresses() error {
 		}
 		a, err := netip.ParseAddr(strings.TrimSpace(text))
 		if err != nil {
-			return fmt.Errorf("%w: %.64q is no IP address", ErrInvalid, text)
+			return fmt.Errorf("%w: %.64q is not an IP address", ErrInvalid, text)
 		}
 		list[i] = a.Unmap().String()
 	}

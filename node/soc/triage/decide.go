@@ -100,9 +100,9 @@ func (svc *Service) normalizeDecision(want *Decision) error {
 	case want.Text == "" && (want.Verb == False || want.Verb == Note):
 		return fmt.Errorf("%w: %q needs a text", ErrInvalid, want.Verb)
 	case want.Suppress != "" && want.Verb != False:
-		return fmt.Errorf("%w: only what is marked false is suppressed", ErrInvalid)
+		return fmt.Errorf("%w: only alerts marked as false positives can be suppressed", ErrInvalid)
 	case (want.To != nil) != (want.Verb == Hand):
-		return fmt.Errorf("%w: %q, and nothing else, says to whom", ErrInvalid, Hand)
+		return fmt.Errorf("%w: %q requires a recipient, and no other action takes one", ErrInvalid, Hand)
 	case want.To == nil:
 		return nil
 	case want.To.Name == "":
@@ -119,7 +119,7 @@ func (svc *Service) normalizeDecision(want *Decision) error {
 	}
 	i := slices.IndexFunc(people, Person{Site: cmp.Or(want.To.Site, svc.cfg.Log.Site), Name: want.To.Name}.covers)
 	if i < 0 {
-		return fmt.Errorf("%w: nobody called %q takes alerts at this site", ErrInvalid, want.To.Name)
+		return fmt.Errorf("%w: nobody named %q handles alerts at this site", ErrInvalid, want.To.Name)
 	}
 	want.To = &people[i]
 	return nil

@@ -233,7 +233,7 @@ func (svc *Service) groupsInPeriod(
 	out.To = cmp.Or(f.To, now)
 	out.From = cmp.Or(f.From, out.To.Add(-day))
 	if span := out.To.Sub(out.From); span <= 0 || span > spanMax {
-		return nil, out, fmt.Errorf("%w: from must lie before to, by ten years at most", ErrInvalid)
+		return nil, out, fmt.Errorf("%w: from must be before to, by ten years at most", ErrInvalid)
 	}
 	groups, out.Partial, err = svc.gather(ctx, f.Scope, out.From, out.To)
 	if err == nil {

@@ -46,7 +46,7 @@ func parseNetwork(name, text string) (netip.Prefix, error) {
 	}
 	network, err := netip.ParsePrefix(text)
 	if err != nil && text != "" {
-		return network, fmt.Errorf("%w: %s: %q is no address or network", ErrInvalid, name, text)
+		return network, fmt.Errorf("%w: %s: %q is not an address or network", ErrInvalid, name, text)
 	}
 	return network, nil
 }

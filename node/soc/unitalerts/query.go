@@ -136,7 +136,7 @@ func parsePosition(text string) (*position, error) {
 	nanos, errNanos := strconv.ParseInt(nanosText, 10, 64)
 	id, errID := journal.ParseID(idText)
 	if errNanos != nil || errID != nil {
-		return nil, api.Problemf(api.CodeBadRequest, "", "after is not the next of an earlier page: %.80q", text)
+		return nil, api.Problemf(api.CodeBadRequest, "", "after is not the next value of an earlier page: %.80q", text)
 	}
 	return &position{nanos, id}, nil
 }

@@ -197,9 +197,9 @@ func (m *Manager) evict(ctx context.Context, v *eviction, soleOwner bool) (err e
 		err = m.trim(ctx, v.run, v.owner, reason)
 	}
 	if err != nil {
-		return fmt.Errorf("giving up what %s has in %s: %w", v.owner, runRef(v.run), err)
+		return fmt.Errorf("discarding the records of %s in %s: %w", v.owner, runRef(v.run), err)
 	}
-	m.cfg.Logger.Error("history: records are given up for room", "run", runRef(v.run).String(), "of", v.owner,
+	m.cfg.Logger.Error("history: records are discarded to free space", "run", runRef(v.run).String(), "of", v.owner,
 		"reason", reason)
 	return nil
 }

@@ -258,7 +258,7 @@ func (m *Manager) sweep(ctx context.Context, now time.Time) error {
 		return referenced[d]
 	})
 	if n > 0 {
-		m.cfg.Logger.Info("history: files that nobody names were removed", "count", n)
+		m.cfg.Logger.Info("history: unreferenced files were removed", "count", n)
 	}
 	return err
 }

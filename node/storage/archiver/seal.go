@@ -19,7 +19,7 @@ func (m *Manager) forEachEntry(run *journal.Run, each func(*journal.Entry) error
 			return err
 		}
 		if len(page.Entries) == 0 {
-			return fmt.Errorf("its records have left the state at position %d", from)
+			return fmt.Errorf("its records were removed from the state store at position %d", from)
 		}
 		for _, e := range page.Entries {
 			if e.Position >= run.End() {
@@ -76,7 +76,7 @@ func outline(e *journal.Entry) archive.Outline {
 	return o
 }
 
-var errSegmentMismatch = errors.New("the segment is not what the state holds")
+var errSegmentMismatch = errors.New("the segment does not match the state store")
 
 // verifySegment reads the whole segment and compares each entry, with its head computed from the records, to the entry
 // in the state.

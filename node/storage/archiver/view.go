@@ -46,7 +46,7 @@ func (m *Manager) forEachJournal(
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("looking through the runs: %w", err)
+		return fmt.Errorf("scanning the archive segments: %w", err)
 	}
 	return nil
 }

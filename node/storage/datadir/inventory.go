@@ -239,7 +239,8 @@ func (in *Inventory) lookLocked(ctx context.Context, bulk bool, budget int64) {
 			err = in.handleDamage(f)
 		}
 		if err != nil && !in.unsaved {
-			in.cfg.Logger.Debug("a file of the data directory could not be looked after", "file", name, "error", err)
+			in.cfg.Logger.Debug("a file of the data directory could not be checked or repaired", "file", name,
+				"error", err)
 		}
 	}
 }
@@ -268,7 +269,7 @@ func (in *Inventory) Close() error {
 		return err
 	}
 	if err := os.WriteFile(in.path(lockFile), fmt.Appendln(nil, token), 0o600); err != nil {
-		in.cfg.Logger.Warn("the orderly stop could not be noted: the next start checks the files less strictly",
+		in.cfg.Logger.Warn("the clean shutdown could not be recorded: the next start checks the files less strictly",
 			"error", err)
 	}
 	return nil

@@ -18,9 +18,9 @@ import (
 // These errors mean that nothing was changed. Services that store documents wrap them.
 var (
 	ErrChanged = errors.New("somebody has changed it meanwhile")
-	ErrFull    = errors.New("there is no more room")
+	ErrFull    = errors.New("the limit has been reached")
 	ErrUnknown = errors.New("not found")
-	ErrInvalid = errors.New("that cannot be kept")
+	ErrInvalid = errors.New("it cannot be saved")
 )
 
 // Invalidf returns an error that wraps ErrInvalid with a formatted reason.

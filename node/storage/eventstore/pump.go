@@ -230,7 +230,7 @@ func (f *feeder) run(ctx context.Context) {
 // restart rewinds to the last settled position. The engine may or may not have the events sent after it.
 func (f *feeder) restart(generation uint64) {
 	if len(f.unsettled) > 0 {
-		f.Logger.Warn("the store's engine has ended: it is asked what it still has, and gets the rest again",
+		f.Logger.Warn("the store's engine has exited: checking what it still has and resending the rest",
 			"class", f.name)
 	}
 	f.generation, f.unsettled = generation, nil

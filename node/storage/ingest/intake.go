@@ -28,7 +28,7 @@ const (
 )
 
 // ErrStopped is returned by Put once Run has ended.
-var ErrStopped = errors.New("the node is stopping and takes no further records")
+var ErrStopped = errors.New("the node is stopping and accepts no further records")
 
 // Record is a record with the class under which it is stored and sent.
 type Record struct {

@@ -137,7 +137,8 @@ func (r *runner) resume() {
 	for _, e := range r.cfg.Spool.takeUnspooled() {
 		s := r.stream(e.class)
 		s.batches = append(s.batches, r.placeholder(e.class, e.process, e.number, e.records))
-		r.cfg.Logger.Error("records were in memory alone when the node was killed: the books say so",
+		r.cfg.Logger.Error(
+			"records were only in memory when the node was killed: the loss is recorded for reconciliation",
 			"class", e.class.Word(), "records", e.records)
 		r.hasUnspooledList = true
 	}
@@ -370,7 +371,7 @@ func (r *runner) replaceWithPlaceholder(s *stream, b *batch) {
 // batches was damaged or deleted.
 func (r *runner) fillMissingNumbers(s *stream, from uint64) {
 	first := s.batches[0]
-	r.cfg.Logger.Error("batches of an earlier time are gone: those after them go into the ledger",
+	r.cfg.Logger.Error("earlier batches are lost: those after them go into the ledger",
 		"class", s.class.Word(), "missing", first.number-from)
 	var missing []*batch
 	for n := from; n < first.number; n++ {
@@ -442,7 +443,8 @@ func (r *runner) handleOverdue(now time.Time) {
 	r.spill()
 	for _, s := range r.streams {
 		if s.inFlight > 0 && now.Sub(s.since) >= stalledAfter && !r.waiting.Swap(true) {
-			r.cfg.Logger.Warn("the ledger does not take records: they are kept on disk", "in memory", r.queued.Load())
+			r.cfg.Logger.Warn("the ledger is not accepting records: they are kept on disk",
+				"in memory", r.queued.Load())
 		}
 	}
 }
@@ -491,7 +493,7 @@ func (r *runner) recordUnspooled(list []*batch) {
 		return
 	}
 	if err := r.cfg.Spool.recordUnspooled(list); err != nil {
-		r.cfg.Logger.Error("what is in memory alone cannot be written down: if this process is killed, the books will not know of it",
+		r.cfg.Logger.Error("the count of records held only in memory cannot be saved: if this process is killed, reconciliation will miss them",
 			"error", err)
 		return
 	}

@@ -120,7 +120,7 @@ func (s *Spool) load(n uint64, clock *clockguard.Guard) error {
 		return err
 	}
 	if clock.Age(fi.ModTime()) > segmentAgeMax {
-		return s.quarantine(n, errors.New("it is older than the ledger's memory of its numbers"))
+		return s.quarantine(n, errors.New("its batch numbers are older than the range that the ledger retains"))
 	}
 	seg := &segment{size: fi.Size()}
 	s.segments[n] = seg

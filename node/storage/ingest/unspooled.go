@@ -43,13 +43,13 @@ type unspooledFile struct {
 func openUnspooledFile(path string) (*unspooledFile, error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
-		return nil, fmt.Errorf("opening the file of exposures: %w", err)
+		return nil, fmt.Errorf("opening the unspooled records file: %w", err)
 	}
 	x := &unspooledFile{file: f}
 	b := make([]byte, 2*unspooledHalfBytes)
 	n, err := f.ReadAt(b, 0)
 	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, errors.Join(fmt.Errorf("reading the file of exposures: %w", err), f.Close())
+		return nil, errors.Join(fmt.Errorf("reading the unspooled records file: %w", err), f.Close())
 	}
 	if n < len(b) && durable.Allocate(f, 0, 2*unspooledHalfBytes) != nil {
 		// the file system cannot preallocate; if it is already full, the first write reports that
@@ -102,14 +102,14 @@ func (f *unspooledFile) write(list []unspooledBatch) error {
 	b = b[:unspooledHalfBytes]
 	binary.BigEndian.PutUint32(b, checksum(b[4:]))
 	if _, err := f.file.WriteAt(b, int64(f.writes%2)*unspooledHalfBytes); err != nil {
-		return fmt.Errorf("writing the file of exposures: %w", err)
+		return fmt.Errorf("writing the unspooled records file: %w", err)
 	}
 	return f.file.Sync()
 }
 
 func (f *unspooledFile) close() error {
 	if err := f.file.Close(); err != nil && !errors.Is(err, os.ErrClosed) {
-		return fmt.Errorf("closing the file of exposures: %w", err)
+		return fmt.Errorf("closing the unspooled records file: %w", err)
 	}
 	return nil
 }

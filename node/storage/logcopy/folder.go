@@ -126,7 +126,7 @@ func (f *folder) append(name string, offset int64, data []byte) (size int64, err
 	}
 	if free, err := durable.FreeSpace(f.dir); err == nil && free < f.freeMin+uint64(len(data)) {
 		return 0, fmt.Errorf(
-			"only %d MiB are free on the disk, and copies of logs leave %d MiB to the store: make room", free>>20,
+			"only %d MiB are free on the disk, and log copies must leave %d MiB for the store: free up space", free>>20,
 			f.freeMin>>20)
 	}
 	file, err := os.OpenFile(f.path(name), os.O_WRONLY|os.O_CREATE, 0o600)

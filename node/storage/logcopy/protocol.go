@@ -94,7 +94,7 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 	}
 	if h.Owner != from { // allowed only for adopting the files of a removed node
 		if peers := s.cfg.Peers(); h.Op == opAppend || len(peers) == 0 || slices.Contains(peers, h.Owner) {
-			return 0, nil, fmt.Errorf("the copies of %s are not for %s", h.Owner, from)
+			return 0, nil, fmt.Errorf("the copies of %s are not accessible to %s", h.Owner, from)
 		}
 	}
 	if _, _, ok := parseName(h.Name); !ok && h.Op != opList {

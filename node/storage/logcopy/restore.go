@@ -123,7 +123,7 @@ func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size i
 			func(_ header, body []byte) error {
 				data = body
 				if len(data) == 0 {
-					return fmt.Errorf("it sent nothing of %s", name)
+					return fmt.Errorf("the peer sent no data for %s", name)
 				}
 				return nil
 			})

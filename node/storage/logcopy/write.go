@@ -238,13 +238,13 @@ func (s *Service) send(ctx context.Context, name string, size int64) error {
 		err = s.call(ctx, p, header{Op: opAppend, Owner: s.cfg.Node, Name: name, Offset: has}, data,
 			func(answer header, _ []byte) error {
 				if answer.Size == has || answer.Size < 0 {
-					return fmt.Errorf("it took nothing of %s", name)
+					return fmt.Errorf("the peer accepted no data for %s", name)
 				}
 				p.files[name], p.err = answer.Size, nil
 				return nil
 			})
 		if err != nil && ctx.Err() == nil {
-			s.cfg.Logger.Debug("a node does not take copies of logs", "error", err)
+			s.cfg.Logger.Debug("a node is not accepting copies of logs", "error", err)
 		}
 	}
 	return ctx.Err()

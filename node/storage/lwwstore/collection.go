@@ -61,10 +61,10 @@ func (c *Collection[T]) PutAll(values map[string]T) error {
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		text, err := json.Marshal(values[key])
 		if err != nil {
-			return fmt.Errorf("shelve %s %.80q: %w", c.opts.Name, key, err)
+			return fmt.Errorf("store %s %.80q: %w", c.opts.Name, key, err)
 		}
 		if len(key) > KeyMax || len(text) > ValueMax {
-			return fmt.Errorf("shelve %s %.80q: a key has at most %d bytes and a value %d; these have %d and %d",
+			return fmt.Errorf("store %s %.80q: a key has at most %d bytes and a value %d; these have %d and %d",
 				c.opts.Name, key, KeyMax, ValueMax, len(key), len(text))
 		}
 		list = append(list, c.ownEntry(key, s2.Encode(nil, text)))

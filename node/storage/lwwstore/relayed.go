@@ -63,8 +63,8 @@ func (s *Store) childOf(origin identity.Site) identity.Site {
 	return origin
 }
 
-// newRelayInfo returns the relayInfo for a new row, or nil for a row of this site. It also reports whether the row fits in the
-// child's quota.
+// newRelayInfo returns the relayInfo for a new row, or nil for a row of this site. It also reports whether the row fits
+// in the child's quota.
 func (s *Store) newRelayInfo(t tables, e entry, k []byte, r row) (n relayInfo, fits bool) {
 	if e.origin == s.cfg.Site {
 		return nil, true

@@ -80,7 +80,7 @@ func (s *Store) Run(
 		case <-time.After(peerPollInterval):
 		case <-sweep:
 			if err := s.sweep(); err != nil {
-				s.cfg.Logger.Error("old items could not be forgotten", "error", err)
+				s.cfg.Logger.Error("old items could not be purged", "error", err)
 			}
 		}
 	}
@@ -101,7 +101,7 @@ func (s *Store) replicateTo(ctx context.Context, dial Dial, upward bool) {
 			return false, err
 		}
 		return false, s.push(ctx, conn, upward)
-	}, func(err error) { s.cfg.Logger.Debug("a peer is not supplied", "upward", upward, "error", err) })
+	}, func(err error) { s.cfg.Logger.Debug("replication to a peer failed", "upward", upward, "error", err) })
 }
 
 func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {

@@ -167,7 +167,7 @@ func (s *Store) write(list []entry, from *peerCursor) error {
 		err = s.applyCutoffs(list)
 	}
 	if err == nil && refused > 0 && from == nil {
-		err = fmt.Errorf("shelve %d of %d %s: %w", refused, len(list), list[0].collection, ErrFull)
+		err = fmt.Errorf("store %d of %d %s: %w", refused, len(list), list[0].collection, ErrFull)
 	}
 	return err
 }

@@ -41,5 +41,5 @@ func (s *Store) Metric(ctx context.Context, c event.Class, name string) (float64
 			return strconv.ParseFloat(value, 64)
 		}
 	}
-	return 0, fmt.Errorf("the engine has no figure %q", name)
+	return 0, fmt.Errorf("the engine has no metric %q", name)
 }

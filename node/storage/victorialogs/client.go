@@ -23,7 +23,7 @@ import (
 // Errors that callers may check for.
 var (
 	ErrDown = errors.New("the event store's engine does not answer; it is started again by itself")
-	ErrFull = errors.New("the event store takes nothing more: its disk, or its quota, is full")
+	ErrFull = errors.New("the event store no longer accepts writes: its disk, or its quota, is full")
 )
 
 // QueryError is the error for a query that the engine rejected. Text is the engine's message.

@@ -15,7 +15,7 @@ func (s *Store) watchCluster(ctx context.Context) error {
 	defer tick.Stop()
 	for {
 		if err := s.CheckCluster(ctx); err != nil && ctx.Err() == nil {
-			s.cfg.Logger.Error("the event store's cluster", "url", s.cfg.URL, "error", err)
+			s.cfg.Logger.Error("the event store's cluster check failed", "url", s.cfg.URL, "error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -89,7 +89,7 @@ func parseRetentionPeriod(s string) (time.Duration, error) {
 	}
 	var n float64
 	if _, err := fmt.Sscanf(s[:len(s)-1], "%g", &n); err != nil {
-		return 0, fmt.Errorf("%q is no duration: %w", s, err)
+		return 0, fmt.Errorf("%q is not a duration: %w", s, err)
 	}
 	return time.Duration(n * float64(unit)), nil
 }

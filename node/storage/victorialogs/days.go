@@ -100,7 +100,7 @@ func (d *Days) Snapshot(ctx context.Context, day string) (string, error) {
 		err = json.Unmarshal(text, &paths)
 	}
 	if err != nil || len(paths) != 1 {
-		return "", fmt.Errorf("freeze %s: %d copies, want one: %w", day, len(paths), err)
+		return "", fmt.Errorf("snapshot %s: %d copies, want one: %w", day, len(paths), err)
 	}
 	return d.absolute(paths[0]), nil
 }

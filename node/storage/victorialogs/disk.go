@@ -101,10 +101,11 @@ func (p *process) watchDisk(ctx context.Context) {
 			now := p.disk
 			p.mu.Unlock()
 			if changed && now.alarm {
-				p.log.Warn("the event store's volume is filling up: give it room; nothing is deleted before its time",
+				p.log.Warn("the event store's volume is filling up: add space; nothing is deleted before it expires",
 					"used", now.usedFraction(), "free", now.free)
 			} else if changed {
-				p.log.Info("the event store's volume has room again", "used", now.usedFraction(), "free", now.free)
+				p.log.Info("the event store's volume has free space again", "used", now.usedFraction(),
+					"free", now.free)
 			}
 		}
 		select {

@@ -7,7 +7,7 @@ import "errors"
 const lowPriorityNice = 19
 
 // errPriority means that this process could lower an engine's priority but not restore it.
-var errPriority = errors.New("the event store's engine cannot step behind packets: the node lacks CAP_SYS_NICE")
+var errPriority = errors.New("the event store's engine cannot run at a lower priority than packet processing: the node lacks CAP_SYS_NICE")
 
 // SetLowPriority gives the engines the lowest CPU priority, or restores their normal priority. If it lacks the
 // permission, it returns an error and changes nothing.

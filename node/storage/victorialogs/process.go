@@ -152,7 +152,7 @@ func (p *process) run(ctx context.Context) {
 		}
 		exitReason = err.Error()
 		p.setUp(false, exitReason)
-		p.log.Error("the event store's engine ended and is started again; what it had not written comes again from the journal",
+		p.log.Error("the event store's engine exited and is being restarted; unwritten events are replayed from the journal",
 			"error", err)
 		if time.Since(began) > time.Minute {
 			retry.Reset()

@@ -10,8 +10,8 @@ type Sink func(b []byte) bool
 
 // ErrFormat means that the input is not valid in its declared coding. ErrFull means that the sink wants no more output.
 var (
-	ErrFormat = errors.New("not in the promised format")
-	ErrFull   = errors.New("more than is wanted")
+	ErrFormat = errors.New("not in the declared format")
+	ErrFull   = errors.New("output limit reached")
 )
 
 const (

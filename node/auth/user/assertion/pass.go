@@ -66,7 +66,7 @@ func (p *Pass) Sign(s Signer) (string, error) {
 	return Prefix + base64.RawURLEncoding.EncodeToString(encoded), err
 }
 
-var errMalformed = errors.New("this is no pass, or not the whole of one")
+var errMalformed = errors.New("the pass is malformed or incomplete")
 
 // Verify decodes a pass, and checks that a site above this one has signed it for this site within TTL.
 func Verify(text string, here identity.Site, tree *topology.Lineage, trust Trust, now time.Time) (*Pass, error) {
@@ -90,7 +90,7 @@ func Verify(text string, here identity.Site, tree *topology.Lineage, trust Trust
 	signer, err := trust.Verify(chain, now)
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("the pass is not of this tree: %w", err)
+		return nil, fmt.Errorf("the pass does not belong to this site tree: %w", err)
 	case signer.Role != identity.RoleSite || signer.Site != p.From || !tree.Above(p.From, here) ||
 		signer.Key.Verify(label, e.Pass, e.Signature) != nil:
 		return nil, errors.New("the pass is not signed by a site above this one")

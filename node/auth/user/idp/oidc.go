@@ -81,7 +81,7 @@ func (o *OIDC) Begin(ctx context.Context) (*Flow, error) {
 	}
 	f.URL = f.oauth.AuthCodeURL(f.state, oidc.Nonce(f.nonce), oauth2.S256ChallengeOption(f.verifier))
 	if !isSecureURL(f.URL) {
-		return nil, fmt.Errorf("%s takes logins at %q, want https", o.Issuer, f.oauth.Endpoint.AuthURL)
+		return nil, fmt.Errorf("%s has the login URL %q, want https", o.Issuer, f.oauth.Endpoint.AuthURL)
 	}
 	return f, nil
 }

@@ -126,7 +126,8 @@ func BeginLogin(o Owner) (*Ceremony, error) {
 		return nil, err
 	}
 	if len(c.ids) == 0 {
-		return nil, fmt.Errorf("no passkey was bound at %s: open the console by the address at which it was", o.Origin)
+		return nil, fmt.Errorf("no passkey was bound at %s: open the console at the address where it was bound",
+			o.Origin)
 	}
 	options, session, err := c.relyingParty.BeginLogin(c.user)
 	if err != nil {

@@ -91,16 +91,16 @@ func (s *Signature) Verify(trust assertion.Trust) error {
 	for i := range chain {
 		chain[i], err = identity.ParseDER(s.Chain[i])
 		if err != nil {
-			return fmt.Errorf("read who vouches for a signature: %w", err)
+			return fmt.Errorf("read the attester of a signature: %w", err)
 		}
 	}
 	site, err := trust.Verify(chain, s.At)
 	if err != nil {
-		return fmt.Errorf("no site of this tree vouches for the signature: %w", err)
+		return fmt.Errorf("no site of this tree attests the signature: %w", err)
 	}
 	if site.Role != identity.RoleSite || site.Site != s.Site ||
 		site.Key.Verify(witnessLabel, digest[:], s.Witness) != nil {
-		return fmt.Errorf("site %.12q does not vouch for the signature", s.Site)
+		return fmt.Errorf("site %.12q does not attest the signature", s.Site)
 	}
 	return nil
 }

@@ -45,7 +45,7 @@ func openAudit() (Source, error) {
 		Family: unix.AF_NETLINK,
 		Groups: unix.AUDIT_NLGRP_READLOG,
 	}); err != nil {
-		return nil, errors.Join(fmt.Errorf("listen to the audit subsystem, which takes CAP_AUDIT_READ: %w", err),
+		return nil, errors.Join(fmt.Errorf("listen to the audit subsystem, which requires CAP_AUDIT_READ: %w", err),
 			socket.Close())
 	}
 	return &auditSource{socket: socket}, nil

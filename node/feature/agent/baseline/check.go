@@ -150,7 +150,7 @@ func (c *Check) compile() (err error) {
 	for _, f := range c.Files {
 		if _, err := path.Match(f, ""); err != nil || f != path.Clean(f) ||
 			!strings.HasPrefix(f, "/etc/") && !strings.HasPrefix(f, "/proc/sys/") {
-			return fmt.Errorf("%q is no pattern of files under /etc or /proc/sys", f)
+			return fmt.Errorf("%q is not a file pattern under /etc or /proc/sys", f)
 		}
 	}
 	c.mode, err = strconv.ParseUint("0"+c.Mode, 8, 9)

@@ -180,7 +180,7 @@ func (c *checkRun) eachLine(each func(where, line string) bool) error {
 			continue
 		}
 		if c.Own && !c.isWorldReadable(path) {
-			return fmt.Errorf("%s is not for everybody to read, and so not for a site's own check", path[len(c.root):])
+			return fmt.Errorf("%s is not world-readable, so a site's custom check cannot read it", path[len(c.root):])
 		}
 		f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 		if err != nil {

@@ -253,7 +253,7 @@ func copyRegularFile(to io.Writer, path string, maxBytes int64, allowed func(*os
 	}
 	defer f.Close()
 	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || !allowed(f) {
-		return fmt.Errorf("%s is no plain file, or not to be read", path)
+		return fmt.Errorf("%s is not a regular file, or may not be read", path)
 	}
 	_, err = io.Copy(to, io.LimitReader(f, maxBytes))
 	return err

@@ -124,7 +124,7 @@ func ParseToken(s string) (t Token, err error) {
 	body, hasPrefix := strings.CutPrefix(strings.TrimSpace(s), tokenPrefix)
 	text, err := base64.RawURLEncoding.DecodeString(body)
 	if !hasPrefix || err != nil || json.Unmarshal(text, &t) != nil || t.Secret == "" {
-		return t, errors.New("that is no whole token for a host: `fengsui host invite` makes one")
+		return t, errors.New("not a complete host token: `fengsui host invite` creates one")
 	}
 	return t, nil
 }

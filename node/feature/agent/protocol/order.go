@@ -82,7 +82,7 @@ func (s *Signed) Open(root gmcrypto.Fingerprint, site identity.Site, host, nonce
 		return nil, err
 	}
 	if o.Host != host || o.Nonce != nonce {
-		return nil, fmt.Errorf("it was given to %q, in another visit", o.Host)
+		return nil, fmt.Errorf("it was issued to %q, in another session", o.Host)
 	}
 	return &o, nil
 }

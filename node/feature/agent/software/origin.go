@@ -51,7 +51,7 @@ func parsePins(name, text string) (pins []string, err error) {
 	case len(text) > pinsBytesMax:
 		return nil, fmt.Errorf("%s is larger than %d MiB", name, pinsBytesMax>>20)
 	case strings.ContainsRune(text, 0):
-		return nil, fmt.Errorf("%s is UTF-16 or no text: save it as UTF-8", name)
+		return nil, fmt.Errorf("%s is UTF-16 or not text: save it as UTF-8", name)
 	}
 	text = strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "").Replace(text)
 	for i, line := range strings.Split(text, "\n") {
@@ -138,7 +138,7 @@ var debName = regexp.MustCompile(`^[a-z0-9][a-z0-9+.-]*$`)
 // lists, and apt verifies them when it downloads them.
 func (m Manager) checkAptLists(ctx context.Context, name, sum string) error {
 	if !debName.MatchString(name) {
-		return fmt.Errorf("%.64q is no name of a package", name)
+		return fmt.Errorf("%.64q is not a valid package name", name)
 	}
 	listed := false
 	err := runCommand(ctx, []string{

@@ -287,7 +287,7 @@ root, so pass --root the fingerprint that the top site printed when it was creat
 func verifyEvidence(e command.Env, f *command.Flags, file string, archive []byte, root *gmcrypto.Fingerprint) error {
 	r, err := bag.Verify(archive, root)
 	if err != nil {
-		return fmt.Errorf("%s does not hold: %w", terminal.Clean(file), err)
+		return fmt.Errorf("%s failed verification: %w", terminal.Clean(file), err)
 	}
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, r)

@@ -132,7 +132,7 @@ func (m *Module) alert(ctx context.Context, text string) (*api.PlacedAlert, erro
 		return nil, api.Problemf(api.CodeNotFound, "", "there is no alert %s", text)
 	case a.Origin != m.Site.String():
 		return nil, api.Problemf(api.CodeRefused,
-			"trace it there", "the events of this alert, and the people behind it, are known at %s", a.Origin)
+			"trace it there", "the events of this alert, and the people involved, are stored at %s", a.Origin)
 	}
 	return a, nil
 }
@@ -194,7 +194,7 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, error) {
 	if r.Clear && !api.CallerOf(ctx).May(user.RightRaw) {
 		return nil, api.Problemf(api.CodeNotAllowed,
-			"", "evidence in clear takes the right %q, which none of your roles has", user.RightRaw)
+			"", "unmasked evidence requires the permission %q, which none of your roles has", user.RightRaw)
 	}
 	t, a, err := m.trace(ctx, r.Query)
 	if err != nil {
@@ -202,7 +202,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	}
 	if t.Events == 0 {
 		return nil, api.Problemf(api.CodeNotFound, "look at the trace first",
-			"no stored event fits: there is nothing to seal")
+			"no stored event matches: cannot create an evidence package")
 	}
 	var mask func(trace.Row) trace.Row
 	how := "in clear"

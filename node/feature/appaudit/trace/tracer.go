@@ -102,7 +102,7 @@ func (t *Tracer) FromQuery(ctx context.Context, q Query, now time.Time) (*Trace,
 	case s == nil:
 		return nil, fmt.Errorf("%w: no business system %q is described here", ErrNothingToTrace, q.System)
 	case q.Address != "" && err != nil:
-		return nil, fmt.Errorf("%w: %q is no address", ErrNothingToTrace, q.Address)
+		return nil, fmt.Errorf("%w: %q is not an address", ErrNothingToTrace, q.Address)
 	case q.Account+q.Address+strings.TrimSpace(q.Clue) == "":
 		return nil, fmt.Errorf("%w: name an alert, an account, an address or a clue", ErrNothingToTrace)
 	}

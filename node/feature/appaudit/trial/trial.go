@@ -53,7 +53,7 @@ func Try(
 	}
 	t.Notes = in.notes
 	if err == nil && len(paths) > 0 && t.Acts == 0 && len(t.Findings) == 0 {
-		err = in.explainNothingUnderstood(fmt.Errorf("none of %d events is an act of a described system: compare logs and servers with `fengsui normalize test auto`",
+		err = in.explainNothingUnderstood(fmt.Errorf("none of %d events belongs to a described system: check logs and servers with `fengsui normalize test auto`",
 			t.Events))
 	}
 	if err == nil && len(t.Findings) == findingsMax {

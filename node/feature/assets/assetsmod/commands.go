@@ -155,7 +155,7 @@ rate is probes per second.
 				last, err := time.ParseInLocation(time.DateOnly,
 					cmp.Or(*until, beijing.Format(time.Now().AddDate(0, 0, 30), time.DateOnly)), duty.Zone)
 				if err != nil {
-					return command.Usagef("--until %q is no day like 2027-06-30", *until)
+					return command.Usagef("--until %q is not a date like 2027-06-30", *until)
 				}
 				p.Targets, p.Purposes, p.Until = f.Args, strings.Split(*purposes, ","),
 					last.AddDate(0, 0, 1).Add(-time.Second)

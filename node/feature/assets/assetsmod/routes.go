@@ -39,7 +39,7 @@ func handleInventory[I, O any](
 func parseAddress(text string) (netip.Addr, error) {
 	a, err := netip.ParseAddr(text)
 	if err != nil {
-		return a, api.Problemf(api.CodeBadRequest, "", "%.64q is no IP address", text)
+		return a, api.Problemf(api.CodeBadRequest, "", "%.64q is not an IP address", text)
 	}
 	return a, nil
 }

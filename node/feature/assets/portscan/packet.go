@@ -50,7 +50,7 @@ func (p *Prober) send(
 	}
 	// other errors are the network's responses to earlier probes
 	if _, err := conn.Write(out.Bytes()); errors.Is(err, syscall.EPERM) {
-		return fmt.Errorf("this machine's firewall holds probes back: %w", err)
+		return fmt.Errorf("this machine's firewall blocks probes: %w", err)
 	}
 	return nil
 }

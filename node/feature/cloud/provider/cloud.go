@@ -85,9 +85,9 @@ func Open(a Access) (Cloud, error) {
 	u, err := url.Parse(c.baseURL("ecs", "https://public"))
 	switch {
 	case !labelPattern.MatchString(a.Region):
-		return nil, fmt.Errorf("%.64q is no region: write such as cn-south-1", a.Region)
+		return nil, fmt.Errorf("%.64q is not a region: use a form such as cn-south-1", a.Region)
 	case a.KeyID == "" || a.Secret == "":
-		return nil, errors.New("give the ID and the secret of an access key that may read, and no more")
+		return nil, errors.New("give the ID and the secret of a read-only access key")
 	case err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil || strings.ContainsAny(a.Endpoint, "?#"):
 		return nil, errors.New("the endpoint is a URL that begins with https://, without user and query")
 	case a.Provider == "huawei" && !labelPattern.MatchString(a.Project):

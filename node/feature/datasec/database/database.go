@@ -147,7 +147,7 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 			max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameMax {
 			tables = tables[:len(tables)-1]
 			return fmt.Errorf(
-				"it lists more than %d columns, or a table that no database can have: let the account see less",
+				"it lists more than %d columns, or an invalid table: restrict what the account can see",
 				columnsMax)
 		}
 		c.Comment = strings.Clone(comment.String[:min(len(comment.String), nameMax)])

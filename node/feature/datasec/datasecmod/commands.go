@@ -303,7 +303,7 @@ func dataCorrectCommand() command.Command {
 				}
 				switch {
 				case *undo && field.Correction == nil:
-					return errors.New("nobody has corrected that")
+					return errors.New("that item has no manual correction")
 				case *undo:
 					return WithdrawDataCorrection(ctx, c, field.Correction.ID)
 				case *everywhere:

@@ -107,7 +107,8 @@ func (f *Facts) sourceSpots() []api.BlindSpot {
 	return []api.BlindSpot{s}
 }
 
-// CountRules counts the rules that evaluate traffic and logs. Indicators do not count, because they find only known threats.
+// CountRules counts the rules that evaluate traffic and logs. Indicators do not count, because they find only known
+// threats.
 func CountRules(d api.Detection) int {
 	n := d.Signatures + d.Sigma + d.Scenarios
 	if d.Web {

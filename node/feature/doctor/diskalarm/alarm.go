@@ -26,7 +26,8 @@ func (a *Alarm) Run(ctx context.Context) error {
 	for task.Sleep(ctx, pollInterval) {
 		for name, used := range a.Full() {
 			if err := a.Send(ctx, message(name, used, time.Now())); err != nil && ctx.Err() == nil {
-				a.Logger.Warn("nobody could be told of a volume that is filling up", "volume", name, "error", err)
+				a.Logger.Warn("the notification about a volume that is filling up could not be sent", "volume", name,
+					"error", err)
 			}
 		}
 	}

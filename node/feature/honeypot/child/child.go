@@ -57,7 +57,7 @@ func serve() error {
 		var role emulator.Role
 		attached, err := unix.ParseSocketControlMessage(rights[:m])
 		if err != nil || len(attached) != 1 || json.Unmarshal(message[:n], &role) != nil {
-			return errors.New("the node sends no more visitors")
+			return errors.New("the node has stopped passing connections")
 		}
 		if fds, _ := unix.ParseUnixRights(&attached[0]); len(fds) == 2 {
 			go serveClient(role, fds[0], fds[1]) // the node waits for it by reading the report socket

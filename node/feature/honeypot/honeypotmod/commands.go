@@ -44,7 +44,7 @@ func honeypotSetCommand() command.Command {
 				d.ID = f.Args[0]
 				d.State = (honeypot.State{})
 				if d.Service == "" || d.Listen == "" {
-					return command.Usagef("a new decoy wants --service and --listen")
+					return command.Usagef("a new honeypot requires --service and --listen")
 				}
 				err = SetHoneypot(ctx, c, d)
 				for end := time.Now().Add(30 * time.Second); err == nil && !d.Off && d.State.For.IsZero() &&

@@ -103,7 +103,7 @@ func (m *Module) open(h *module.Host) (err error) {
 			MarkAuthenticated: s.MarkInvitationVerified,
 		}); err != nil {
 			// debug only, because any client can cause it; it is counted, and the host logs it
-			log.Debug("a host was not served to its end", "error", err)
+			log.Debug("a host session ended with an error", "error", err)
 		}
 	})
 	m.AddFamily(telemetry.Family{

@@ -273,7 +273,7 @@ func announce(
 		return nil, err
 	}
 	if info, err := os.Stat(a.Path); err != nil || !info.Mode().IsRegular() {
-		return nil, api.Problemf(api.CodeBadRequest, "", "%q is no file on the node's machine", a.Path)
+		return nil, api.Problemf(api.CodeBadRequest, "", "%q is not a file on the node's machine", a.Path)
 	}
 	file, err := os.Open(a.Path)
 	if err != nil {

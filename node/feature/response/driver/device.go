@@ -56,7 +56,7 @@ func (d *Device) Check() error {
 		}
 	case ViaScript:
 		if !filepath.IsAbs(d.Address) {
-			return errors.New("the address of a script is its whole path, the same on every node")
+			return errors.New("the address of a script must be its absolute path, the same on every node")
 		}
 	}
 	return nil

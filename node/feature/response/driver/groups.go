@@ -62,7 +62,7 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 		step.Send = first + "&NextToken=${next|query}"
 		v["next"] = []string{page.NextToken}
 	}
-	return g, errors.New("the list of rules does not end")
+	return g, errors.New("the list of rules has too many pages")
 }
 
 type alibabaRule struct {

@@ -42,7 +42,7 @@ func (s *Session) subnets(ctx context.Context, v Values) (all []subnet, err erro
 		step.Send = first + "&marker=${marker|query}"
 		v["marker"] = []string{all[len(all)-1].ID}
 	}
-	return nil, fmt.Errorf("%w: the list of subnets does not end", ErrRefused)
+	return nil, fmt.Errorf("%w: the list of subnets has too many pages", ErrRefused)
 }
 
 // findSteps returns an action's Find steps. For Huawei, the search for a port is narrowed to the subnet of the device's

@@ -126,7 +126,7 @@ func (p *Profile) check() (err error) {
 	case !slices.Contains([]string{"", "basic", "alibaba", "huawei"}, p.Sign) && !strings.HasPrefix(p.Sign, "tencent/"):
 		return fmt.Errorf("sign is basic, alibaba, huawei or tencent/SERVICE, not %q", p.Sign)
 	case p.Via == ViaShell && p.Prompt == "":
-		return errors.New("a shell wants its prompt")
+		return errors.New("a shell profile requires prompt")
 	case len(p.Acts) == 0:
 		return errors.New("there are no acts: describe block, isolate or both")
 	}
@@ -160,7 +160,7 @@ func (a Act) check(name string, known Values) error {
 	case name != "block" && name != "isolate":
 		return errors.New("the acts are block and isolate")
 	case len(a.Do) == 0 || len(a.Undo) == 0 || a.Check.Present == "":
-		return errors.New("an act wants do, undo, and a check with present")
+		return errors.New("an action requires do, undo, and a check with present")
 	case a.Lease != 0 && !a.Timed():
 		return errors.New("a lease wants ${seconds} in a step of do")
 	case a.Lease != 0 && a.Lease < minLease || a.Settle > maxSettle:
@@ -183,7 +183,7 @@ func (a Act) check(name string, known Values) error {
 func validateSteps(known Values, steps []Step, numKeeping int) error {
 	for i, step := range steps {
 		if strings.TrimSpace(step.Send) == "" || i >= numKeeping && len(step.Keep) > 0 {
-			return errors.New("each step wants send, and only those of open and find may keep")
+			return errors.New("each step requires send, and only steps of open and find may use keep")
 		}
 		if _, err := known.fillStep(step); err != nil {
 			return err

@@ -66,7 +66,7 @@ func (r restTransport) send(ctx context.Context, s Step) (string, error) {
 	request, err := http.NewRequestWithContext(ctx, method, r.origin(s)+"/"+strings.TrimPrefix(path, "/"),
 		strings.NewReader(s.Body))
 	if err != nil {
-		return "", fmt.Errorf("%w: the step is no method with a path", ErrRefused)
+		return "", fmt.Errorf("%w: the step is not a method followed by a path", ErrRefused)
 	}
 	if s.Body != "" {
 		request.Header.Set("Content-Type", "application/json")

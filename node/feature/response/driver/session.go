@@ -169,7 +169,7 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 		answer = strings.Join(found, ",")
 	}
 	if err == nil && c.Absent != "" && !present.MatchString(answer) {
-		err = fmt.Errorf("%w: the answer to the check says neither yes nor no", ErrRefused)
+		err = fmt.Errorf("%w: the response to the check is inconclusive", ErrRefused)
 	}
 	return err == nil && present.MatchString(answer), err
 }
@@ -207,7 +207,7 @@ func (s *Session) runSteps(ctx context.Context, phase string, steps []Step, v Va
 			case all == "":
 				return nil, fmt.Errorf("%w: the answer names no %s", ErrRefused, name)
 			case len(all) > keptBytesMax || !safeWord.MatchString(all):
-				return nil, fmt.Errorf("%w: the %s in the answer is not fit to be put into a command", ErrRefused, name)
+				return nil, fmt.Errorf("%w: the %s in the response is not safe to use in a command", ErrRefused, name)
 			}
 			kept[name], v[name] = found, found
 		}

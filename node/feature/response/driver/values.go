@@ -61,7 +61,7 @@ func (v Values) fill(text string, escape func(string) string) (_ string, err err
 func format(list []string, how, argument string) (string, error) {
 	switch {
 	case len(list) == 0:
-		return "", errors.New("nothing has this name")
+		return "", errors.New("this name is not defined")
 	case how == "list":
 		text, err := json.Marshal(list)
 		return string(text), err
@@ -72,7 +72,7 @@ func format(list []string, how, argument string) (string, error) {
 		}
 		return query.Encode(), nil
 	case len(list) > 1:
-		return "", fmt.Errorf("the device has named %d where one is wanted", len(list))
+		return "", fmt.Errorf("the device returned %d items, want one", len(list))
 	case how == "json":
 		text, err := json.Marshal(list[0])
 		return string(text), err
@@ -134,7 +134,7 @@ func (v Values) extract(where, answer string) (found []string, err error) {
 		decoder := json.NewDecoder(strings.NewReader(answer))
 		decoder.UseNumber()
 		if err := decoder.Decode(&root); err != nil {
-			return nil, fmt.Errorf("the answer is no JSON: %w", err)
+			return nil, fmt.Errorf("the response is not JSON: %w", err)
 		}
 		return descend(root, strings.Split(path, ".")), nil
 	}

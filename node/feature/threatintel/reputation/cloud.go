@@ -104,7 +104,7 @@ func (a adapter) read(c call, body []byte, facts map[string][]string) error {
 	status := strings.Join(valuesAtPath(tree, a.statusPath), "")
 	message := fmt.Sprintf("the service says %s: %s", status, strings.Join(valuesAtPath(tree, a.messagePath), ""))
 	if object, _ := tree.(map[string]any); object == nil || status == "" && object["data"] == nil {
-		return errors.New("the answer is not that of this service")
+		return errors.New("the response is not in this service's format")
 	} else if strings.HasPrefix(status, "-") {
 		return errors.New(message)
 	}

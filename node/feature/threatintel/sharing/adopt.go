@@ -55,11 +55,12 @@ func (s *Service) Rules() (SharingRules, error) {
 // SetRules replaces the sharing rules. Adoptions that the old rules made and the new ones would not are withdrawn.
 func (s *Service) SetRules(ctx context.Context, r SharingRules) error {
 	if r.Sites == 1 || r.Sites < 0 {
-		return docstore.Invalidf("independent sites are at least 2; to adopt what one site reports, name it as trusted")
+		return docstore.Invalidf(
+			"at least 2 independent sites are required; to adopt what one site reports, name it as trusted")
 	}
 	for _, code := range r.Trusted {
 		if site, err := identity.ParseSite(code); err != nil || !s.cfg.Tree.Above(s.cfg.Site, site) {
-			return docstore.Invalidf("%.20q is no site below %s", code, s.cfg.Site)
+			return docstore.Invalidf("%.20q is not a site below %s", code, s.cfg.Site)
 		}
 	}
 	for _, basis := range r.Withhold {

@@ -244,7 +244,7 @@ func (s *Service) Confirm(ctx context.Context, id triage.ID) (string, error) {
 	case err != nil:
 		return "", err
 	case g.State == triage.StateFalse:
-		return "", docstore.Invalidf("these alerts are marked false")
+		return "", docstore.Invalidf("these alerts are marked as false positives")
 	case g.Detector == alert.Intel:
 		return "", docstore.Invalidf(
 			"these alerts are hits on a known indicator, and the sites above see them as sightings")

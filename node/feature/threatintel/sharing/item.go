@@ -137,7 +137,7 @@ func (it *item) check(k kind, origin identity.Site) (err error) {
 		it.Evidence = threatintel.Evidence{}
 		it.rewriteTexts(strings.Clone)
 		if !strings.HasPrefix(it.Lesson.Case, origin.String()+"-") || len(it.Lesson.Case) > 100 {
-			err = fmt.Errorf("%.100q is no incident of %s", it.Lesson.Case, origin)
+			err = fmt.Errorf("%.100q is not an incident of %s", it.Lesson.Case, origin)
 		} else if it.Lesson.Advice == "" {
 			err = errors.New("a lesson needs advice")
 		}
@@ -145,7 +145,7 @@ func (it *item) check(k kind, origin identity.Site) (err error) {
 		return errors.New("it is empty")
 	}
 	if err == nil && it.ID != k.id(it.key()) {
-		err = errors.New("its ID is that of another value")
+		err = errors.New("its ID does not match its value")
 	}
 	if err == nil {
 		_, err = json.Marshal(it) // some times can be parsed but not marshaled
@@ -167,9 +167,9 @@ func (it *item) checkIndicator() error {
 	case c.Confidence > 100 || c.Severity < 0 || c.Severity > 4 || c.Seen.IsZero() || len(e.Alert) > 64:
 		return errors.New("its confidence, severity, time or alert is out of range")
 	case !slices.Contains([]string{"", "tlp:clear", "tlp:white", "tlp:green", "tlp:amber", claim.Strict}, c.TLP):
-		return fmt.Errorf("%.40q is no TLP label", c.TLP)
+		return fmt.Errorf("%.40q is not a TLP label", c.TLP)
 	case !slices.Contains([]string{BasisHand, BasisImport, BasisAlert, BasisHoneypot, BasisFile}, e.Basis):
-		return fmt.Errorf("%.40q is no basis", e.Basis)
+		return fmt.Errorf("%.40q is not a valid basis", e.Basis)
 	}
 	if !slices.Contains(claim.Types(), c.Type) {
 		c.Type = claim.Classify(c.Family, c.Name)

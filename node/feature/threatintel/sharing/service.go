@@ -192,7 +192,7 @@ func (s *Service) Run(ctx context.Context) {
 			err = errors.Join(err, l.work(ctx))
 		}
 		if err != nil && !failing && ctx.Err() == nil && !errors.Is(err, docstore.ErrChanged) {
-			s.cfg.Logger.Warn("sharing of intelligence has failed, and is tried again", "error", err)
+			s.cfg.Logger.Warn("intelligence sharing failed and will be retried", "error", err)
 		}
 		pause := expiryCheckInterval
 		failing = err != nil

@@ -50,7 +50,7 @@ func Poll(
 			Objects json.RawMessage
 		}
 		if err := json.Unmarshal(body, &page); err != nil {
-			return "", fmt.Errorf("the answer is no envelope of TAXII 2.1: %w", err)
+			return "", fmt.Errorf("the response is not a TAXII 2.1 envelope: %w", err)
 		}
 		enough, err := handle(fmt.Appendf(nil, `{"type":"bundle","objects":%s}`, cmp.Or(string(page.Objects), "[]")))
 		last, dateErr := time.Parse(time.RFC3339Nano, header.Get(addedLast))

@@ -219,13 +219,13 @@ func parseFilter(query string) (f filter, err error) {
 	}
 	f.limit, err = strconv.Atoi(cmp.Or(f.Get("limit"), strconv.Itoa(pageMax)))
 	if err != nil || f.limit < 1 {
-		return f, fmt.Errorf("the limit %.50q is no positive number", f.Get("limit"))
+		return f, fmt.Errorf("the limit %.50q is not a positive number", f.Get("limit"))
 	}
 	f.limit = min(f.limit, pageMax)
 	if after := cmp.Or(f.Get("next"), f.Get("added_after")); after != "" {
 		f.after, err = time.Parse(time.RFC3339Nano, after)
 		if err != nil {
-			return f, fmt.Errorf("%.50q is no timestamp", after)
+			return f, fmt.Errorf("%.50q is not a timestamp", after)
 		}
 	}
 	return f, nil

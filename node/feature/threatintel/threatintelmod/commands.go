@@ -29,7 +29,7 @@ import (
 func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) error {
 	switch {
 	case len(f.own)+len(f.lists) > 0 || f.guard.Private:
-		return command.Usagef("a node has its own guards: `intel source set NAME own VALUE…` and `intel import --as warninglist FILE`")
+		return command.Usagef("a node uses its own allowlists: `intel source set NAME own VALUE…` and `intel import --as warninglist FILE`")
 	case in.Source != "" && len(f.Args) > 1 && (in.Replace || in.As == threatintel.KindWarnings):
 		return command.Usagef("each file would replace the one before: name one, or leave --source out")
 	}

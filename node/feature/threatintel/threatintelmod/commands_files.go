@@ -194,7 +194,7 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 		return command.Usagef("--to misp-feed wants --out FOLDER")
 	case *to != feed.List && len(f.own)+len(f.lists) > 0:
 		return command.Usagef(
-			"--own and --warninglist guard --to list only: the other formats pass on what the source said")
+			"--own and --warninglist apply to --to list only: the other formats output the source unfiltered")
 	}
 	c, readings, err := f.read(ctx)
 	if err != nil {

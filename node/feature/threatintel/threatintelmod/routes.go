@@ -46,7 +46,7 @@ func handleIntel[I, O any](
 	api.HandleStored(s, "intel", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, svc, in)
 		if errors.Is(err, threatintel.ErrFeed) {
-			err = api.Problemf(api.CodeRefused, "what it has said before stays in force", "%v", err)
+			err = api.Problemf(api.CodeRefused, "the source's previous content stays in force", "%v", err)
 		}
 		return out, err
 	})

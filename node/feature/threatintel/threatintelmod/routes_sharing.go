@@ -151,7 +151,7 @@ func (m *Module) addLesson(ctx context.Context, l sharing.Lesson) (none sharing.
 	case err != nil:
 		return none, casesmod.CaseProblem(err)
 	case incident.Kind != cases.KindIncident || incident.Site != m.Site:
-		return none, docstore.Invalidf("%s is no incident of this site", incident.Number)
+		return none, docstore.Invalidf("%s is not an incident of this site", incident.Number)
 	case incident.Closed.IsZero():
 		return none, docstore.Invalidf("%s is not closed yet", incident.Number)
 	}

@@ -87,7 +87,7 @@ func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]
 	}
 	err := job.Wait(ctx)
 	if _, committed := job.Counts(); err == nil && committed < uint64(len(bodies)) {
-		err = fmt.Errorf("the ledger took %d of %d records", committed, len(bodies))
+		err = fmt.Errorf("the ledger committed %d of %d records", committed, len(bodies))
 	}
 	return err
 }

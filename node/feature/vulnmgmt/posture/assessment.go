@@ -65,7 +65,7 @@ func (svc *Service) Entries() ([]Rated, error) {
 // Save adds a risk, or re-rates an existing one if e has its ID and version.
 func (svc *Service) Save(ctx context.Context, e Entry) (Rated, error) {
 	if e.Factors.Controls > 0 && strings.TrimSpace(e.Controls) == "" {
-		return Rated{}, docstore.Invalidf("controls that lessen a weakness are to be named")
+		return Rated{}, docstore.Invalidf("name the controls that mitigate the vulnerability")
 	}
 	if e.Version == 0 {
 		e.ID = docstore.NewID()

@@ -127,7 +127,8 @@ func TestTheCityGivesACountyTheScoreThatItGivesItself(t *testing.T) {
 		lwwstoretest.Join(t, home.cfg.Observations, city.cfg.Observations)
 		home.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 		vulnmgmttest.AdvanceTime(time.Minute)
-		vulnmgmttest.AssertPrints(t, "81 81", *vulnmgmttest.Must(home.Overview(t.Context(), "")).Score, *vulnmgmttest.Must(city.Overview(t.Context(), "")).Sites[0].Score)
+		vulnmgmttest.AssertPrints(t, "81 81", *vulnmgmttest.Must(home.Overview(t.Context(), "")).Score,
+			*vulnmgmttest.Must(city.Overview(t.Context(), "")).Sites[0].Score)
 	})
 }
 

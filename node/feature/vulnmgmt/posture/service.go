@@ -68,7 +68,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			continue
 		}
 		if err := svc.record(ctx); err != nil && ctx.Err() == nil {
-			svc.cfg.Logger.Warn("the posture was not written down, and will be tried again in an hour", "error", err)
+			svc.cfg.Logger.Warn("the posture was not saved; will retry in an hour", "error", err)
 		}
 	}
 }

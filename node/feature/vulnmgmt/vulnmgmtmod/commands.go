@@ -57,7 +57,8 @@ func vulnListCommand() command.Command {
 }
 
 func vulnShowCommand() command.Command {
-	return command.ForNode("vulnerability show", "ID [--json]", 1, 1, "show a vulnerability's urgency, source and remedy",
+	return command.ForNode("vulnerability show", "ID [--json]", 1, 1,
+		"show a vulnerability's urgency, source and remedy",
 		`The scanners' output is shown only at the site that has the vulnerability.
 
     fengsui vulnerability show kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {

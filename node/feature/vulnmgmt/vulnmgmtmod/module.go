@@ -65,7 +65,9 @@ func New(
 	}
 	m.assets.Hooks.Survey = m.Survey
 	m.assets.Hooks.KeyPeriod = m.KeyPeriod
-	m.assets.Hooks.Vulnerabilities = func(site identity.Site, a netip.Addr) (count, level int) { return m.svc.Worst(site, a) }
+	m.assets.Hooks.Vulnerabilities = func(site identity.Site, a netip.Addr) (count, level int) {
+		return m.svc.Worst(site, a)
+	}
 	return m
 }
 

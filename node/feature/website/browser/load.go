@@ -74,7 +74,7 @@ type PageLoad struct {
 func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, error) {
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
-	defer time.AfterFunc(pageLoadTimeout, func() { end(errors.New("its time is over")) }).Stop()
+	defer time.AfterFunc(pageLoadTimeout, func() { end(errors.New("it timed out")) }).Stop()
 	p, err := start(ctx, program)
 	if err != nil {
 		return PageLoad{}, err

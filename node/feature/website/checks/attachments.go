@@ -31,10 +31,10 @@ const (
 
 // Reasons why an attachment is not read, besides those of textextract.
 var (
-	errWaiting   = errors.New("it waits for its turn")
+	errWaiting   = errors.New("it is queued for reading")
 	errElsewhere = errors.New("it is on another domain")
 	errFileSize  = errors.New("it is larger than 16 MiB")
-	errTooMany   = errors.New("it has more attachments than are remembered")
+	errTooMany   = errors.New("the number of attachments exceeds the limit")
 )
 
 // Attachment is a file that a page links to, as it was last read.

@@ -37,7 +37,7 @@ const UserAgent = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 
 // These errors report a website that responds, but exceeds a limit.
 var (
 	ErrTooLarge  = errors.New("the page is larger than 4 MiB")
-	ErrRedirects = errors.New("the redirects do not end")
+	ErrRedirects = errors.New("too many redirects")
 	ErrTimeout   = errors.New("the answer did not end in time")
 )
 
@@ -99,7 +99,7 @@ func ParseURL(s string) (*url.URL, error) {
 	u, err := url.Parse(s)
 	if err != nil || len(s) > 2000 || u.Hostname() == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https" {
 		return nil, fmt.Errorf(
-			"%.80q is no address of a page: write it as https://www.example.gov.cn/, without a password", s)
+			"%.80q is not a page URL: write it as https://www.example.gov.cn/, without a password", s)
 	}
 	if name, err := idna.Lookup.ToASCII(u.Hostname()); err == nil {
 		u.Host = strings.Replace(u.Host, u.Hostname(), name, 1)
@@ -165,7 +165,7 @@ func startTimer(phase *time.Duration) func() {
 func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Conn, err error) {
 	defaultPort, known := map[string]string{"http": "80", "https": "443"}[r.URL.Scheme]
 	if !known {
-		return nil, fmt.Errorf("%.20q is not the web", r.URL.Scheme)
+		return nil, fmt.Errorf("%.20q is not a web protocol", r.URL.Scheme)
 	}
 	host := r.URL.Hostname()
 	port := cmp.Or(r.URL.Port(), defaultPort)

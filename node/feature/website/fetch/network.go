@@ -35,7 +35,7 @@ func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.A
 	if resolver == "" {
 		resolver = n.Resolver
 	} else if at, err := ResolverAddress(resolver); err != nil || at.Port() != portDNS && !n.Loopback {
-		return nil, fmt.Errorf("%s is no address of a resolver on port %d", resolver, portDNS)
+		return nil, fmt.Errorf("%s is not the address of a resolver on port %d", resolver, portDNS)
 	}
 	r := &net.Resolver{PreferGo: true}
 	if at, err := ResolverAddress(resolver); err == nil {
@@ -80,7 +80,7 @@ func (n *Network) checkAddress(a netip.Addr, isOwnSite, inside bool) error {
 	case class != egress.Public && class != egress.Private:
 		return fmt.Errorf("%w: %s", ErrNotPublic, a)
 	case (class == egress.Private || n.IsInternal != nil && n.IsInternal(a)) && (!isOwnSite || !inside):
-		return fmt.Errorf("%w: %s is reached only for a website that is entered as inside", ErrNotPublic, a)
+		return fmt.Errorf("%w: %s is allowed only for a website that is registered as internal", ErrNotPublic, a)
 	}
 	return nil
 }

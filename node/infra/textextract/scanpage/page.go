@@ -33,8 +33,8 @@ const (
 
 // These errors explain why an image was not prepared. Any other error means that it is damaged.
 var (
-	ErrTooLarge = errors.New("the picture has too many pixels or pages")
-	ErrFormat   = errors.New("this variant of a picture is not decoded")
+	ErrTooLarge = errors.New("the image has too many pixels or pages")
+	ErrFormat   = errors.New("this image encoding is not supported")
 )
 
 // Page is the input for OCR.

@@ -68,7 +68,14 @@ func New(
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "logs", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open, Ready: m.ready}
+	return module.Spec{
+		Name:     "logs",
+		Hooks:    &m.Hooks,
+		Routes:   m.routes,
+		Commands: commands,
+		Open:     m.open,
+		Ready:    m.ready,
+	}
 }
 
 func (m *Module) open(h *module.Host) (err error) {

@@ -65,7 +65,7 @@ func (m *Module) openLogs() error {
 	}
 	m.mesh.Link.Handle(link.KindAgent, func(ctx context.Context, s *link.Stream) {
 		if err := m.agents.serve(ctx, s); err != nil && ctx.Err() == nil {
-			m.Log.Info("an agent was not served to its end", "error", err)
+			m.Log.Info("an agent session ended with an error", "error", err)
 		}
 	})
 	m.svc = collector.New(cfg)

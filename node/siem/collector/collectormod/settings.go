@@ -34,7 +34,7 @@ func (m *Module) attachSettings() error {
 // setHomeNet updates every component that depends on the home networks. Rules are recompiled in the background.
 func (m *Module) setHomeNet(rule string) {
 	if err := m.enrich.SetHome(rule, m.Config.Vars); err != nil { // it was validated before
-		m.Log.Error("the home network stays as it was", "error", err)
+		m.Log.Error("the home network could not be updated and is unchanged", "error", err)
 		return
 	}
 	m.detection.Rules.HomeNet.Store(&rule)

@@ -284,7 +284,7 @@ func (i *intake) Keep(key string, position []byte) error {
 		err = s.positions.Put(i.in.id, p)
 	}
 	if err != nil {
-		return fmt.Errorf("keep the position of %s: %w", key, err)
+		return fmt.Errorf("save the position of %s: %w", key, err)
 	}
 	return i.Intake.Keep(key, position) // also stored locally, in case the input stops being shared
 }

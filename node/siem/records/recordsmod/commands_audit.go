@@ -129,7 +129,7 @@ export it: fengsui audit export --format fsx --reason TEXT.
 				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", p.Lines, p.GivenUp, p.Root)
 			}
 			if !p.Valid {
-				err = errors.Join(err, fmt.Errorf("the audit does not hold: %s", p.Mismatch))
+				err = errors.Join(err, fmt.Errorf("audit verification failed: %s", p.Mismatch))
 			}
 			return err
 		},
@@ -142,7 +142,7 @@ func addAuditRangeFlags(f *command.Flags, since, until *time.Time, site *string)
 		return func(text string) (err error) {
 			*to, err = time.Parse(time.RFC3339, text)
 			if err != nil {
-				return errors.New("it is no time like 2027-01-01T00:00:00+08:00")
+				return errors.New("it is not a time like 2027-01-01T00:00:00+08:00")
 			}
 			return nil
 		}

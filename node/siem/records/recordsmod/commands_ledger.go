@@ -171,7 +171,7 @@ audit log records who exported what, and why.
 			if *since != "" {
 				r.Since, err = time.Parse(time.RFC3339, *since)
 				if err != nil {
-					return command.Usagef("--since: %q is no time like 2027-01-01T00:00:00+08:00", *since)
+					return command.Usagef("--since: %q is not a time like 2027-01-01T00:00:00+08:00", *since)
 				}
 			}
 			r.Withhold = *withhold == "who"
@@ -229,7 +229,7 @@ printed when it was created, or give it with --root.
 			}
 			r, err := proof.Verify(in, pinned)
 			if err = errors.Join(err, in.Close()); err != nil {
-				return fmt.Errorf("%s does not hold: %w", terminal.Clean(f.Args[0]), err)
+				return fmt.Errorf("%s failed verification: %w", terminal.Clean(f.Args[0]), err)
 			}
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, r)

@@ -162,7 +162,7 @@ func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api
 	case s.Expr != "" && !strings.Contains(s.Expr, "|"):
 		r.Expr = "(" + s.Expr + ") " + r.Expr
 	default:
-		return command.Usagef("%q computes something itself: run it without a further query", s.Name)
+		return command.Usagef("%q already contains an aggregation: run it without a further query", s.Name)
 	}
 	r.Store, r.Scope = s.Store, s.Scope
 	if r.Top == "" && r.Step == 0 && !r.Count && *f.format == "" {

@@ -59,7 +59,7 @@ func (m *Module) callerDeferred(ctx context.Context, id string) ([]deferred.Quer
 			(caller == nil || caller.Session == nil || h.Owner == accountOf(ctx))
 	})
 	if err == nil && id != "" && len(list) != 1 {
-		err = api.Problemf(api.CodeNotFound, "see: fengsui deferred list", "there is no question %.40q of yours", id)
+		err = api.Problemf(api.CodeNotFound, "see: fengsui deferred list", "you have no deferred query %.40q", id)
 	}
 	return list, err
 }
@@ -83,7 +83,7 @@ func (m *Module) GetDeferred(ctx context.Context, id string) (none DeferredQuery
 	}
 	if len(list[0].Query.Hidden) < len(hiddenFields(api.CallerOf(ctx))) {
 		return none, api.Problemf(api.CodeRefused,
-			"ask it again", "this was asked with the right to read raw data, which you do not have now")
+			"run the query again", "this query was run with permission to read raw data, which you no longer have")
 	}
 	return toDeferredQuery(list[0]), nil
 }

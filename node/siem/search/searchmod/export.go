@@ -47,7 +47,7 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	var ids []string
 	for _, id := range r.Events {
 		if !strings.HasPrefix(id, m.Site.String()+"/") {
-			return out, api.Problemf(api.CodeRefused, "ask at the site that keeps it", "%q is no event of %s", id,
+			return out, api.Problemf(api.CodeRefused, "ask at the site that keeps it", "%q is not an event of %s", id,
 				m.Site)
 		}
 		ids = append(ids, fmt.Sprintf("event.id:=%q", id))
@@ -98,10 +98,10 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 	limits, _ := limitsFor(api.CallerOf(ctx))
 	switch {
 	case r.Count || r.Top != "" || r.Step > 0:
-		return nil, api.Problemf(api.CodeBadRequest, "", "files are written of rows, not of counts")
+		return nil, api.Problemf(api.CodeBadRequest, "", "only rows can be exported to a file, not counts")
 	case r.Clear && !api.CallerOf(ctx).May(user.RightRaw):
 		return nil, api.Problemf(api.CodeNotAllowed,
-			"", "events in clear take the right %q, which none of your roles has", user.RightRaw)
+			"", "unmasked events require the permission %q, which none of your roles has", user.RightRaw)
 	}
 	r.Store = cmp.Or(r.Store, search.Alerts)
 	action := "taken as " + r.Format + ":"

@@ -109,8 +109,8 @@ func (m *Module) runQueryWith(
 	limits, who := limitsFor(api.CallerOf(ctx))
 	done, ok := m.concurrency.Acquire(who, limits.Concurrent)
 	if !ok {
-		return api.QueryResult{}, api.Problemf(api.CodeBusy, "wait for their answers",
-			"%d questions are under way already", limits.Concurrent)
+		return api.QueryResult{}, api.Problemf(api.CodeBusy, "wait for those queries to finish",
+			"%d queries are already running", limits.Concurrent)
 	}
 	defer done()
 	r.Deadline = min(r.Deadline, limits.Deadline)
@@ -210,7 +210,7 @@ func parseRowCursor(s string) (*wire.Row, error) {
 		err = r.Check()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%q is no place in an answer: %w", s, err)
+		return nil, fmt.Errorf("%q is not a valid page cursor: %w", s, err)
 	}
 	return r, nil
 }

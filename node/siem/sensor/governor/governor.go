@@ -156,7 +156,8 @@ func (g *Governor) measure() {
 		first := g.status.Failures == 1
 		g.mu.Unlock()
 		if first {
-			g.cfg.Logger.Error("own use of the machine cannot be measured: its limits are not kept", "error", err)
+			g.cfg.Logger.Error("the node's resource usage cannot be measured: its limits are not enforced",
+				"error", err)
 		}
 		return
 	}

@@ -30,7 +30,7 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 		found, err = m.FileStore.Open(r.Name)
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil, api.Problemf(api.CodeNotFound,
-				"ask the node that saw it; the oldest files give way to new ones",
+				"query the node that captured it; the oldest files are evicted by new ones",
 				"nothing under the name %q is on this node", r.Name)
 		}
 	default:
@@ -95,10 +95,10 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 		return api.Problemf(api.CodeNotFound, hintFlood, "the packets of %s were not kept: the disk was too slow", id)
 	case evidence.DiskError:
 		return api.Problemf(api.CodeNotFound, "`fengsui node status` shows the disk's error",
-			"the packets of %s were not kept: the disk refused them", id)
+			"the packets of %s were not kept: the disk write failed", id)
 	case evidence.NoSpace:
 		return api.Problemf(api.CodeNotFound, hintNoSpace,
-			"the packets of %s were not kept: open alert groups and incidents hold the room that its level, rule or source may use",
+			"the packets of %s were not kept: open alert groups and incidents occupy the space that its level, rule or source may use",
 			id)
 	case evidence.Evicted:
 		return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s were deleted at %s: evidence was full", id,
@@ -135,7 +135,7 @@ func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api
 				beijing.Stamp(upTo))
 		}
 		return api.Problemf(api.CodeNotFound, "see this node's log at the time of the alert",
-			"the packets of %s are not on the disk, and did not give way to others: evidence had no room, their write failed or was interrupted, or the file was removed",
+			"the packets of %s are not on the disk, and were not evicted: evidence storage had no space, their write failed or was interrupted, or the file was removed",
 			id)
 	case !m.settings.Manager.Evidence() && (a == nil || a.Origin == m.Site.String() && a.Sensor == m.Config.Node):
 		return api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on",
@@ -143,7 +143,7 @@ func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api
 	case a != nil:
 		return api.Problemf(api.CodeNotFound,
 			"",
-			"no packets were recorded for alert %s: evidence was switched off, too many alerts came at once, or it rests on events",
+			"no packets were recorded for alert %s: evidence was switched off, too many alerts came at once, or it is based on events",
 			id)
 	}
 	return api.Problemf(api.CodeNotFound,

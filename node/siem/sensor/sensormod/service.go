@@ -49,7 +49,7 @@ func (m *Module) Raise(a *alert.Alert) {
 // SetUpward changes the bandwidth limit for records on the link to the parent, until the node restarts.
 func (m *Module) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) {
 	m.Governor.Bucket().Set(u.Limit)
-	m.Log.Info("what records may use of the line upward was changed", "bytes a second", u.Limit)
+	m.Log.Info("the uplink bandwidth limit for records was changed", "bytes a second", u.Limit)
 	return u, nil
 }
 
@@ -263,7 +263,7 @@ func (m *Module) prioritizeCapture(ctx context.Context) error {
 		full = st.PinnedBytes > st.BytesMax/2 || full && st.PinnedBytes > st.BytesMax/4
 		if err := m.events.Store.SetLowPriority(m.Service.IsReading() && !full); err != nil && !logged {
 			logged = true
-			m.Log.Info("packets and the event store share the processors alike", "reason", err)
+			m.Log.Info("packet processing and the event store run at the same CPU priority", "reason", err)
 		}
 	}
 }

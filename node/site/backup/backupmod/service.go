@@ -45,7 +45,7 @@ func (s segmentSource) Pieces(ctx context.Context, d archive.Digest, first, coun
 // Backup copies the site to a directory on this machine, or to the destination of scheduled backups.
 func (m *Module) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, error) {
 	if within, err := filepath.Rel(m.Config.Data, r.To); err == nil && filepath.IsLocal(within) {
-		return api.Backup{}, api.Problemf(api.CodeBadRequest, "a backup should survive the disk",
+		return api.Backup{}, api.Problemf(api.CodeBadRequest, "store backups on another disk",
 			"%s lies inside the data directory", r.To)
 	}
 	made, err := m.svc.Take(ctx, r.To)

@@ -76,7 +76,7 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port
 		octet, err := strconv.ParseUint(rest[:n], 10, 8)
 		if after := strings.TrimLeft(rest[n:], " "); err != nil || !a.Is4() ||
 			after != "" && !endsEntry(after) && (after == rest[n:] || dash[0] == ' ') {
-			return nil, "", false, fmt.Errorf("%.40q is no range: write its first and last address", a.String()+s)
+			return nil, "", false, fmt.Errorf("%.40q is not a range: write its first and last address", a.String()+s)
 		}
 		b := a.As4()
 		b[3] = byte(octet)
@@ -103,7 +103,7 @@ func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
 	p := netip.PrefixFrom(a, length)
 	switch {
 	case err != nil || !p.IsValid():
-		return p, fmt.Errorf("%.40q is no mask or prefix length of %s", mask, a)
+		return p, fmt.Errorf("%.40q is not a valid mask or prefix length for %s", mask, a)
 	case p.Masked() != p:
 		return p, fmt.Errorf("%s has host bits set: write %s for the network, or %s for the one address", p,
 			p.Masked(), a)
@@ -114,7 +114,7 @@ func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
 // rangeToPrefixes returns the fewest prefixes that cover exactly the addresses from first to last.
 func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 	if first.Is4() != last.Is4() || last.Less(first) {
-		return nil, fmt.Errorf("%s-%s is no range: it ends before it begins", first, last)
+		return nil, fmt.Errorf("%s-%s is not a range: it ends before it begins", first, last)
 	}
 	for at := first; at.IsValid() && !last.Less(at); at = lastAddress(list[len(list)-1]).Next() {
 		p := netip.PrefixFrom(at, at.BitLen())

@@ -163,7 +163,7 @@ func (l *parsedLine) readAfterSemicolon(gap, s string) (rest string, err error) 
 	next := strings.TrimLeft(s, separators)
 	switch a, n := addressAt(next); {
 	case n > 0 && strings.HasSuffix(gap, " "):
-		return "", fmt.Errorf("%s behind \" ;\" may be a remark or a second entry: put # or a comma before it", a)
+		return "", fmt.Errorf(`%s after " ;" may be a comment or a second entry: put # or a comma before it`, a)
 	case n > 0, l.count == 0,
 		valueLike.MatchString(next[:countLeading(next, "0123456789.*")]) &&
 			!dateOrTime.MatchString(next[:countLeading(next, "0123456789.")]):
@@ -202,7 +202,7 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 	case l.count > 0 && number && len(l.words) == 0 && (strings.Contains(gap, "、") || l.endsInZero()),
 		l.count > 0 && word == "at":
 		return "", fmt.Errorf(
-			"%.20q behind %s is not understood: write each address or prefix in full, and a remark behind #", word,
+			"%.20q after %s is not understood: write each address or prefix in full, and comments after #", word,
 			entryText(l.prefixes[len(l.prefixes)-1]))
 	default:
 		l.words = append(l.words, word)

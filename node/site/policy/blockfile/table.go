@@ -298,7 +298,7 @@ func entriesOf(row table.Row, field string) (all parsedLine, err error) {
 	case !listfile.Blank(last):
 		end, n := addressAt(last)
 		if n != len(last) || !single {
-			return all, fmt.Errorf("%.40q to %.40q is no range", cell, last)
+			return all, fmt.Errorf("%.40q to %.40q is not a range", cell, last)
 		}
 		all.prefixes, err = rangeToPrefixes(all.prefixes[0].Addr(), end)
 	case single:
@@ -345,7 +345,7 @@ func checkNoVictim(row table.Row, field string, e parsedLine, victims []netip.Ad
 		if (field == "source" || field == "ip") && p.Addr().IsPrivate() {
 			for _, to := range addressesIn(listfile.Cell(row, "destination")) {
 				if !to.IsPrivate() {
-					return fmt.Errorf("%s is an inner address that called %s, so it may be the victim: %s",
+					return fmt.Errorf("%s is an internal address that connected to %s, so it may be the victim: %s",
 						entryText(p), to, chooseColumn)
 				}
 			}

@@ -29,7 +29,8 @@ const (
 // Try runs the draft, and the previous version of the rule, over a capture.
 func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, err error) {
 	if !ru.running.TryLock() {
-		return out, api.Problemf(api.CodeBusy, "try again in a few seconds", "another trial runs on this node")
+		return out, api.Problemf(api.CodeBusy, "try again in a few seconds",
+			"another dry run is in progress on this node")
 	}
 	defer ru.running.Unlock()
 	if err := ru.Refusal(r.Text); err != nil {

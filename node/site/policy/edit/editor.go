@@ -217,7 +217,7 @@ func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.Rollback
 		return none, versionNotKeptError(d.Versions)
 	}
 	if older == nil {
-		return none, api.Problemf(api.CodeConflict, "to put it out of force: fengsui policy withdraw",
+		return none, api.Problemf(api.CodeConflict, "to deactivate it: fengsui policy withdraw",
 			"%s %s has no earlier content", kind, name)
 	}
 	body, err := e.Rollouts.Store.Body(older)

@@ -370,7 +370,7 @@ func compactCatalogBody(e command.Env, names []string) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case len(merged.Packages) > 0 && len(names) > 1:
-		return nil, command.Usagef("the package of a warning is a document of its own")
+		return nil, command.Usagef("a warning's package must be issued as a separate document")
 	case len(merged.Packages) > 0:
 		return json.MarshalIndent(merged.Packages[0], "", "  ")
 	}

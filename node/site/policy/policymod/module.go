@@ -82,7 +82,14 @@ func New(tree *tree.Tree) *Module {
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "policies", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open, Ready: m.ready}
+	return module.Spec{
+		Name:     "policies",
+		Hooks:    &m.Hooks,
+		Routes:   m.routes,
+		Commands: commands,
+		Open:     m.open,
+		Ready:    m.ready,
+	}
 }
 
 func (m *Module) open(h *module.Host) (err error) {
@@ -216,7 +223,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 	}
 	if !r.Empty && policy.Empty(r.Body) {
 		return api.Policy{}, api.Problemf(api.CodeBadRequest,
-			"look at the file; to put out of force what this name held, add --empty (in the API \"empty\": true)",
+			`check the file; to clear the existing content under this name, add --empty (in the API "empty": true)`,
 			"%s %s has no entry, only empty lines or comments", r.Kind, r.Name)
 	}
 	if check := m.checks[r.Kind]; check != nil {
@@ -238,7 +245,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 func (m *Module) checkEditable(kind, name string) error {
 	if m.Hooks.Reserved(name) {
 		return api.Problemf(api.CodeRefused, "undo the decision at its alert, or choose another name",
-			"%s is written from what people decide about alerts", name)
+			"%s is generated from alert triage decisions", name)
 	}
 	if !policy.Known(kind) {
 		return api.Problemf(api.CodeBadRequest, "", "kind is %q, want one of %v", kind, policy.Kinds())

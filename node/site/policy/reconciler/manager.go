@@ -148,7 +148,7 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 			later = time.After(min(wait, next))
 		}
 		if err := mgr.report(ctx, reported, outcomes); err != nil && ctx.Err() == nil {
-			mgr.cfg.Logger.Info("states of documents wait for the ledger", "kind", kind, "error", err)
+			mgr.cfg.Logger.Info("document statuses could not be written to the ledger yet", "kind", kind, "error", err)
 			later = time.After(reportRetryDelay)
 		}
 		select {
@@ -291,7 +291,7 @@ func (mgr *Manager) report(ctx context.Context, reported map[issue.Key]issue.Rep
 	}
 	for _, r := range changed {
 		reported[r.Key] = r
-		mgr.cfg.Logger.Info("a document has been dealt with", "document", r.Key.String(), "version", r.Version,
+		mgr.cfg.Logger.Info("a document has been processed", "document", r.Key.String(), "version", r.Version,
 			"in_force", r.InForce)
 	}
 	return nil

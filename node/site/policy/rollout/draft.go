@@ -193,7 +193,8 @@ func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 		needs[other] = issue.TermsOf(doc.GetHeader()).Needs
 		if t.Withdrawn &&
 			slices.ContainsFunc(needs[other], func(n *wire.DocumentVersion) bool { return issue.KeyOf(n) == key }) {
-			return api.Problemf(api.CodeConflict, "withdraw that first, or issue it without the need",
+			return api.Problemf(api.CodeConflict,
+				"withdraw the dependent policy first, or reissue it without the dependency",
 				"%s %s is needed by %s %s", key.Kind, key.Name, other.Kind, other.Name)
 		}
 	}

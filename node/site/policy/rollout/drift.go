@@ -108,7 +108,7 @@ func (svc *Service) Repair(ctx context.Context, r api.PolicyRepair) error {
 	}
 	_, missing, err := svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskRepair}, r.Sites, queryTimeout)
 	if site := firstMatch(r.Sites, func(s string) bool { return missing[s] != "" }); site != "" {
-		return api.Problemf(api.CodeRefused, "", "%d of %d sites could not be told; %s: %s", len(missing),
+		return api.Problemf(api.CodeRefused, "", "%d of %d sites could not be notified; %s: %s", len(missing),
 			len(r.Sites), site, missing[site])
 	}
 	return err

@@ -66,7 +66,7 @@ func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Po
 		case len(left) > 0:
 			return none, api.Problemf(api.CodeShrinks,
 				`if that is meant, add --shrink (in the API "shrink": true); to try it at some sites first, use --canary`,
-				"%s %s would go out of force at %d of its sites, such as %s", r.Kind, r.Name, len(left), left[0])
+				"%s %s would no longer apply at %d of its sites, such as %s", r.Kind, r.Name, len(left), left[0])
 		}
 	}
 	if !r.Force {
@@ -160,7 +160,8 @@ func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.Documen
 		return nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list; one from above can only be held",
 			"%s has issued no policy %s/%s", svc.Site, kind, name)
 	case version != 0 && version != history.Newest().Version:
-		return nil, api.Problemf(api.CodeConflict, "look at what came since", "%s %s is at version %d, not %d", kind,
+		return nil, api.Problemf(api.CodeConflict, "review the changes made since then",
+			"%s %s is at version %d, not %d", kind,
 			name, history.Newest().Version, version)
 	}
 	return history, nil

@@ -104,7 +104,7 @@ func (svc *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error)
 		return svc.Store.DocumentInfo(issue.KeyOf(docs[0].GetHeader()))
 	}
 	if len(docs) > 1 {
-		return nil, api.Problemf(api.CodeConflict, "say which issuer", "%s and %s have both issued %s/%s",
+		return nil, api.Problemf(api.CodeConflict, "specify the issuer", "%s and %s have both issued %s/%s",
 			docs[0].Header.Issuer, docs[1].Header.Issuer, kind, name)
 	}
 	if v, err := svc.Store.Highest(issue.Key{

@@ -123,7 +123,7 @@ func (b *unpackBudget) unpack(f File) (files []File, packed bool, err error) {
 		files = []File{{Name: name}}
 		files[0].Content, err = b.read(r)
 		if err == nil && slices.Contains([]string{".tar", ".tgz", ".zip"}, path.Ext(strings.TrimSuffix(name, ".gz"))) {
-			err = fmt.Errorf("%w: it is no gzip, tar or zip archive, although its name says so", ErrDamaged)
+			err = fmt.Errorf("%w: it is not a gzip, tar or zip archive, despite its extension", ErrDamaged)
 		}
 	}
 	if err != nil {

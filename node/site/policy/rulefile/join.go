@@ -328,7 +328,7 @@ func joinCatalog(all []part) ([]byte, error) {
 	}
 	switch {
 	case len(known.Packages) > 0 && len(all) > 1:
-		return nil, errors.New("the package of a warning is a document of its own")
+		return nil, errors.New("a warning's package must be issued as a separate document")
 	case len(known.Packages) > 0:
 		return json.MarshalIndent(known.Packages[0], "", "  ")
 	case known.Len() == 0:

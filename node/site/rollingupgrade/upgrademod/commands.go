@@ -158,7 +158,7 @@ func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *ap
 		case isNewOrder && slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool { return p.Overtaken }):
 			return errors.New("some nodes were installed after this order, or their clocks are ahead; check the clocks and order it again")
 		case *wait && !s.Ended():
-			return errors.New("it has not ended, and goes on; see `fengsui upgrade status`")
+			return errors.New("the upgrade is still in progress; see `fengsui upgrade status`")
 		}
 		return nil
 	}

@@ -273,7 +273,7 @@ func (o *treeOrder) submit(ctx context.Context, done string, blocker func(api.To
 	for end := time.Now().Add(*o.wait); *o.wait > 0; task.Sleep(ctx, treePollInterval) {
 		tree, err := c.Topology(ctx)
 		if err != nil {
-			return fmt.Errorf("the order stands; looking at what becomes of it: %w", err)
+			return fmt.Errorf("the order remains in effect; checking its progress: %w", err)
 		}
 		reason := terminal.Clean(blocker(tree))
 		if reason == "" {

@@ -50,7 +50,7 @@ func SiteRoutes(s *api.Router, sites SiteService) {
 		}
 		if in.Body.Purpose == "node" && api.CallerOf(ctx).Session != nil {
 			return api.Invite{}, api.Problemf(api.CodeRefused, "ask the node's operator: fengsui node invite",
-				"whoever runs a node holds the site's keys, which no role gives")
+				"running a node gives access to the site's keys, which no role grants")
 		}
 		return sites.Invite(ctx, in.Body)
 	})

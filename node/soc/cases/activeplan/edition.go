@@ -52,7 +52,8 @@ func readEdition(file string, text []byte, base func(id string) (*Edition, error
 	if len(e.texts) > textsMax || len(all) > textBytesMax || bytes.IndexByte(text, 0) >= 0 ||
 		len(e.Pack()) > wire.ActBodyBytesMax {
 		return nil, fmt.Errorf(
-			"%s cannot travel with a case: it may stand on %d plans, and take %d KiB with them when compressed", file,
+			"%s cannot be sent with a case: it may be based on at most %d plans, and take %d KiB with them when compressed",
+			file,
 			textsMax-1, wire.ActBodyBytesMax>>10)
 	}
 	e.Digest = digest(all)
@@ -91,7 +92,7 @@ func Unpack(packed []byte, want string) (*Edition, error) {
 		return nil, fmt.Errorf("unpack a plan: %w", err)
 	}
 	if digest(all) != want {
-		return nil, fmt.Errorf("unpack a plan: it has not the digest %.64s", want)
+		return nil, fmt.Errorf("unpack a plan: it does not match the digest %.64s", want)
 	}
 	return readTextChain(bytes.SplitN(all, []byte{0}, textsMax))
 }

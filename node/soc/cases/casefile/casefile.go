@@ -59,7 +59,7 @@ func SignReceipt(receipt []byte, site assertion.Signer) ([]byte, error) {
 func Open(file []byte) (x *cases.Export, root gmcrypto.Fingerprint, err error) {
 	var e envelope
 	if json.Unmarshal(file, &e) != nil || json.Unmarshal(e.Case, &x) != nil || x == nil {
-		return nil, root, errors.New("this is no export of a case, or not the whole of one")
+		return nil, root, errors.New("this is not a case export, or it is incomplete")
 	}
 	roots, err := e.verify(exportLabel, e.Case, x.Site, x.At)
 	if err != nil {
@@ -104,7 +104,7 @@ func (e *envelope) verify(
 		return nil, fmt.Errorf("read who has signed it: %w", err)
 	}
 	if signer.Role != identity.RoleSite || signer.Site != site || signer.Key.Verify(label, text, e.Signature) != nil {
-		return nil, fmt.Errorf("it was changed after site %.12q gave it out", site)
+		return nil, fmt.Errorf("it was changed after site %.12q exported it", site)
 	}
 	// an attacker could append any certificate, so check each root
 	return slices.DeleteFunc(roots, func(r gmcrypto.Fingerprint) bool {

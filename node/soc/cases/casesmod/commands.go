@@ -370,7 +370,7 @@ func (k caseKind) load(
 	}
 	v, err := Case(ctx, c, f.Args[0])
 	if err == nil && caseKind(v.Kind) != k {
-		err = command.Usagef("%s is no %s: it is the %s %q", v.Number, k, v.Kind, v.Title)
+		err = command.Usagef("%s is not a %s: it is the %s %q", v.Number, k, v.Kind, v.Title)
 	}
 	return c, v, err
 }

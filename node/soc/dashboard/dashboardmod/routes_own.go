@@ -27,8 +27,8 @@ func (m *Module) ownAlerts(ctx context.Context, in *ownAlertParams) (api.OwnAler
 	limits := search.InteractiveLimits()
 	done, ok := m.ownAlertCalls.Acquire(account.Name, limits.Concurrent)
 	if !ok {
-		return api.OwnAlerts{}, api.Problemf(api.CodeBusy, "wait for their answers",
-			"%d questions are under way already", limits.Concurrent)
+		return api.OwnAlerts{}, api.Problemf(api.CodeBusy, "wait for those queries to finish",
+			"%d queries are already running", limits.Concurrent)
 	}
 	defer done()
 	ctx, cancel := context.WithTimeout(ctx, limits.Deadline)

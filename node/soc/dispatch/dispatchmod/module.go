@@ -56,7 +56,13 @@ func New(masking *maskingmod.Module, records *recordsmod.Module, enrich *enrichm
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "directory, duty and notification", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open}
+	return module.Spec{
+		Name:     "directory, duty and notification",
+		Hooks:    &m.Hooks,
+		Routes:   m.routes,
+		Commands: commands,
+		Open:     m.open,
+	}
 }
 
 func (m *Module) open(h *module.Host) error {
@@ -145,7 +151,7 @@ func (m *Module) commitDirectory(ctx context.Context, filings [][]byte) error {
 	}
 	err := job.Wait(ctx)
 	if put, committed := job.Counts(); err == nil && committed < put {
-		err = fmt.Errorf("the ledger took %d of %d records", committed, put)
+		err = fmt.Errorf("the ledger committed %d of %d records", committed, put)
 	}
 	return err
 }

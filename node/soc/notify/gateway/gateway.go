@@ -84,7 +84,7 @@ func (g *Gateway) IsPerRecipient() bool { return g.Kind == Mail || g.Kind == SMS
 func (g *Gateway) Check() error {
 	if g.Kind == File {
 		if !filepath.IsAbs(g.Address) {
-			return errors.New("the address of a file drop is the whole path of a directory")
+			return errors.New("the address of a file drop must be an absolute directory path")
 		}
 		return nil
 	}
@@ -128,7 +128,7 @@ func (g *Gateway) Send(ctx context.Context, l Message) error {
 	}
 	body, err := json.Marshal(l)
 	if err != nil {
-		return fmt.Errorf("write the letter: %w", err)
+		return fmt.Errorf("write the email: %w", err)
 	}
 	if g.Kind == File {
 		return durable.WriteFile(filepath.Join(g.Address, l.ID+".json"), append(body, '\n'), 0o640)

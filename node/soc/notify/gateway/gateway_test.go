@@ -94,7 +94,7 @@ func TestANoIsHeardAndNothingElseIsTold(t *testing.T) {
 		want         string
 	}{
 		{gateway.WeCom, `{"errcode":93000,"errmsg":"inside"}`, 0, "the robot answers errcode 93000"},
-		{gateway.DingTalk, `{"inside":1}`, 0, "the answer is not that of a robot"},
+		{gateway.DingTalk, `{"inside":1}`, 0, "the response is not in the chat bot format"},
 		{gateway.SMS, "no credit", 0, `the gateway's answer does not say "OK"`},
 		{gateway.Webhook, "", 307, "refused: the gateway answers 307"},
 		{gateway.Webhook, "", 503, "the gateway answers 503"},

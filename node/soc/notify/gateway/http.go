@@ -28,7 +28,7 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 	}
 	r, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
 	if err != nil {
-		return nil, fmt.Errorf("%w: the address is no URL", ErrRefused)
+		return nil, fmt.Errorf("%w: the address is not a valid URL", ErrRefused)
 	}
 	r.Header = header
 	client := egress.NewClient(egress.Options{

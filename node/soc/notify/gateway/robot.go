@@ -66,11 +66,11 @@ func (g *Gateway) sendRobot(ctx context.Context, l Message) error {
 	case err != nil:
 		return err
 	case json.Unmarshal(body, &answer) != nil || answer.Errcode == nil:
-		return errors.New("the answer is not that of a robot")
+		return errors.New("the response is not in the chat bot format")
 	case slices.Contains(rateLimitCodes[g.Kind], *answer.Errcode):
-		return fmt.Errorf("%w: the robot answers errcode %d", ErrRateLimited, *answer.Errcode)
+		return fmt.Errorf("%w: the chat bot returned errcode %d", ErrRateLimited, *answer.Errcode)
 	case *answer.Errcode != 0:
-		return fmt.Errorf("the robot answers errcode %d", *answer.Errcode)
+		return fmt.Errorf("the chat bot returned errcode %d", *answer.Errcode)
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func (g *Gateway) checkSMS(query string) error {
 	case g.Protocol != "":
 		return fmt.Errorf("the protocol is %.20q: want %s, or none for a template", g.Protocol, MAS)
 	case !strings.Contains(query+g.Body, "{phone}") || !strings.Contains(query+g.Body, "{text}"):
-		return errors.New("the body or the query of an SMS gateway names {phone} and {text}")
+		return errors.New("the body or the query of an SMS gateway must contain {phone} and {text}")
 	case strings.TrimSpace(g.Expect) == "":
 		return fmt.Errorf(`an SMS gateway needs expect: text that only a successful answer contains, like "code":0, or %s if it refuses by HTTP status`,
 			ExpectStatus)
@@ -113,7 +113,7 @@ func (g *Gateway) sendSMS(ctx context.Context, l Message) error {
 	case strings.TrimSpace(g.Expect) == "":
 		return ErrUnchecked
 	case g.Expect != ExpectStatus && !responseContains(answer, g.Expect):
-		return fmt.Errorf("the gateway's answer does not say %q", g.Expect)
+		return fmt.Errorf("the gateway's response does not contain %q", g.Expect)
 	}
 	return nil
 }

@@ -52,7 +52,7 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 			return nil, err
 		}
 		if last.Before(first) || last.After(first.AddDate(0, 0, maxRangeDays-1)) {
-			return nil, fmt.Errorf("%.40q is no range of 1 to %d days", item, maxRangeDays)
+			return nil, fmt.Errorf("%.40q is not a range of 1 to %d days", item, maxRangeDays)
 		}
 		for date := first; !date.After(last); date = date.AddDate(0, 0, 1) {
 			list = append(list, date)
@@ -60,7 +60,7 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 		previous = last
 	}
 	if len(list) == 0 {
-		return nil, fmt.Errorf("%.40q is no date; write 2027-05-08", text)
+		return nil, fmt.Errorf("%.40q is not a date; write 2027-05-08", text)
 	}
 	if m := inBrackets.FindStringSubmatch(text); m != nil && len(list) == 1 {
 		if _, is := parseWeekday(m[1]); is {
@@ -98,7 +98,7 @@ func parseDate(text string, previous time.Time, year int) (time.Time, error) {
 	short := true
 	if m := dayAlone.FindStringSubmatch(text); m != nil {
 		if previous.IsZero() {
-			return previous, fmt.Errorf("%q is no date; write 2027-05-08", text)
+			return previous, fmt.Errorf("%q is not a date; write 2027-05-08", text)
 		}
 		text = fmt.Sprintf("%d-%d-%s", previous.Year(), previous.Month(), m[1])
 	} else if m := monthDay.FindStringSubmatch(text); m != nil {
@@ -118,11 +118,11 @@ func parseDate(text string, previous time.Time, year int) (time.Time, error) {
 	d, err := document.ParseDate(text, time.UTC)
 	switch {
 	case err != nil && short:
-		return previous, fmt.Errorf("%q is no date", text)
+		return previous, fmt.Errorf("%q is not a date", text)
 	case err != nil:
 		return previous, err
 	case d.Year() < 2000 || d.Year() > 2100:
-		return previous, fmt.Errorf("%.40q is no date between 2000 and 2100", text)
+		return previous, fmt.Errorf("%.40q is not a date between 2000 and 2100", text)
 	}
 	return time.Date(d.Year(), d.Month(), d.Day(), 0, 0, 0, 0, time.UTC), nil
 }

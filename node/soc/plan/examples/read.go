@@ -162,7 +162,7 @@ func Read(file string, r io.Reader) (*Scenario, error) {
 		return nil, fmt.Errorf("read the example %s: %w", file, err)
 	}
 	if len(text) > sizeMax {
-		return nil, fmt.Errorf("%s is larger than %d bytes: an example is one small story", file, sizeMax)
+		return nil, fmt.Errorf("%s is larger than %d bytes: an example should be one short scenario", file, sizeMax)
 	}
 	if _, err := yamltext.Parse(text); err != nil { // enforces limits that the decoder lacks
 		return nil, fmt.Errorf("%s:%w", file, err)
@@ -226,7 +226,7 @@ func parseTime(text string) (time.Time, error) {
 			return t, nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("%q is no time; write \"2026-05-09 14:00\"", text)
+	return time.Time{}, fmt.Errorf(`%q is not a time; write "2026-05-09 14:00"`, text)
 }
 
 // parseEvent parses one event. Terms that the plan defines may be in either language.

@@ -210,7 +210,7 @@ func planTryCommand() command.Command {
 			if *at != "" {
 				result.Now, err = time.ParseInLocation("2006-01-02 15:04", *at, p.Zone)
 				if err != nil {
-					return command.Usagef("--at %q is no time; write \"2026-11-16 10:00\"", *at)
+					return command.Usagef(`--at %q is not a time; write "2026-11-16 10:00"`, *at)
 				}
 				result.View = eval.Derive(p, c, result.Case, result.Now)
 			}

@@ -60,7 +60,7 @@ func (m *Move) Run(
 		err = json.Unmarshal(text, &p)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return 0, fmt.Errorf("read how far the events have moved: %w", err)
+		return 0, fmt.Errorf("read the event migration progress: %w", err)
 	}
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		name := classes[class]

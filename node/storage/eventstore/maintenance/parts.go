@@ -64,7 +64,7 @@ func listParts(day string) (list []string, err error) {
 		}
 		for _, n := range names {
 			if n != filepath.Base(n) {
-				return nil, fmt.Errorf("list the parts of %s: %q is no name", day, n)
+				return nil, fmt.Errorf("list the parts of %s: %q is not a valid name", day, n)
 			}
 			list = append(list, partDir+"/"+n)
 		}
@@ -82,7 +82,7 @@ func listFiles(part string) ([]string, error) {
 	var names []string
 	for _, e := range entries {
 		if !e.Type().IsRegular() {
-			return nil, fmt.Errorf("%s holds %s, which is no file", part, e.Name())
+			return nil, fmt.Errorf("%s holds %s, which is not a file", part, e.Name())
 		}
 		names = append(names, e.Name())
 	}

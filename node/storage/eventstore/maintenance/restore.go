@@ -60,7 +60,7 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 			err = engine.Attach(ctx, day)
 		}
 		if err != nil {
-			return out, fmt.Errorf("bring back the events of %s: %w", day, err)
+			return out, fmt.Errorf("restore the events of %s: %w", day, err)
 		}
 	}
 	return out, nil
@@ -126,7 +126,7 @@ func unpackDay(from, stagingDir, name, day string, n dayIndex, vault sealfile.Va
 	for _, p := range slices.Sorted(maps.Keys(n.Parts)) {
 		partDir, part, ok := strings.Cut(p, "/")
 		if !ok || !slices.Contains(partDirs(), partDir) || part != filepath.Base(part) {
-			return fmt.Errorf("%q is no part", p)
+			return fmt.Errorf("%q is not a part", p)
 		}
 		size, err := unpackPart(filepath.Join(from, partDir+"-"+part+encryptedSuffix), filepath.Join(stagingDir, p),
 			vault, encryptionPurpose(name, day, p))
@@ -179,7 +179,7 @@ func unpackPart(path, to string, vault sealfile.Vault, purpose string) (size int
 			return size, err
 		}
 		if h.Name != filepath.Base(h.Name) {
-			return size, fmt.Errorf("%q is no file of a part", h.Name)
+			return size, fmt.Errorf("%q is not a file of a part", h.Name)
 		}
 		out, err := os.OpenFile(filepath.Join(to, h.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {

@@ -61,16 +61,16 @@ func (j *Journal) flush() {
 	}
 	j.mu.Lock()
 	if err != nil {
-		j.flushErr = fmt.Errorf("flush the event journal: %w: the disk may be failing; events are taken again when the node has been restarted",
+		j.flushErr = fmt.Errorf("flush the event journal: %w: the disk may be failing; events are accepted again after the node is restarted",
 			err)
-		j.cfg.Logger.Error("the event journal takes nothing more", "error", err)
+		j.cfg.Logger.Error("the event journal no longer accepts writes", "error", err)
 	} else {
 		j.flushed = end
 		for i, s := range open {
 			s.dirSynced = true
 			if i < len(open)-1 { // a newer segment is being written
 				if err := j.closeSegment(s); err != nil {
-					j.cfg.Logger.Warn("a file of the event journal was not closed well", "error", err)
+					j.cfg.Logger.Warn("a file of the event journal was not closed cleanly", "error", err)
 				}
 			}
 		}

@@ -112,7 +112,7 @@ func (j *Journal) Append(ctx context.Context, b *event.Batch) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%w, and did not get room in time: %w", err, ctx.Err())
+			return fmt.Errorf("%w, and no space was freed in time: %w", err, ctx.Err())
 		case <-changed:
 		}
 	}
@@ -198,7 +198,7 @@ func (j *Journal) write(h *header, record []byte) error {
 	case errors.Is(err, ErrFull):
 		return err
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return fmt.Errorf("%w: the disk of %s has no room: make some, nothing that was taken is lost", ErrFull,
+		return fmt.Errorf("%w: the disk of %s is full: free up space, nothing accepted is lost", ErrFull,
 			j.cfg.Dir)
 	}
 	return fmt.Errorf("write to the event journal: %w", err)

@@ -191,7 +191,7 @@ func (j *Journal) freeSpace(n int64) error {
 		}
 		if len(j.segments) < 2 || j.segments[0].file != nil || j.isPinned(j.segments[1].start) {
 			if diskLow {
-				return fmt.Errorf("%w: only %d MiB are free on the disk of %s, and %d are left to others: make room, nothing that was taken is lost",
+				return fmt.Errorf("%w: only %d MiB are free on the disk of %s, and %d are reserved: free up space, nothing accepted is lost",
 					ErrFull, free>>20, j.cfg.Dir, j.cfg.FreeMin>>20)
 			}
 			return fmt.Errorf("%w: %d MiB wait for the store", ErrFull, j.bytes>>20)

@@ -55,7 +55,7 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	server.Handler = withBlocks(blocks, server.Handler)
 	go func() { ended <- server.Serve(listener) }()
 	if _, err := io.WriteString(stdout, "ready\n"); err != nil {
-		return fmt.Errorf("tell the parent: %w", err)
+		return fmt.Errorf("notify the parent process: %w", err)
 	}
 	orphaned := make(chan struct{})
 	go func() {
@@ -83,14 +83,14 @@ func listen(socket string) (net.Listener, error) {
 	}
 	name := filepath.Base(socket)
 	if err := os.Remove(name); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return nil, fmt.Errorf("take away the old socket: %w", err)
+		return nil, fmt.Errorf("remove the old socket: %w", err)
 	}
 	l, err := net.Listen("unix", name)
 	if err != nil {
 		return nil, fmt.Errorf("open %s: %w", socket, err)
 	}
 	if err := os.Chmod(name, 0o600); err != nil {
-		return nil, fmt.Errorf("close %s to others: %w", socket, err)
+		return nil, fmt.Errorf("restrict access to %s: %w", socket, err)
 	}
 	return l, nil
 }

@@ -205,7 +205,7 @@ func (p *Pool) markDown(m *member, err error) {
 }
 
 var (
-	errNotAsked  = errors.New("it has not been asked yet")
+	errNotAsked  = errors.New("it has not been contacted yet")
 	errResending = errors.New("it gets the last events of a removed storage node")
 )
 
@@ -360,7 +360,7 @@ var validID = regexp.MustCompile(`^[A-Z2-7]{26}$`)
 // identify returns the outbox of a storage node, unless it is listed twice or its events would be found twice.
 func (p *Pool) identify(m *member, id string) (*outbox, error) {
 	if !validID.MatchString(id) {
-		return nil, errors.New("it is no storage node")
+		return nil, errors.New("it is not a storage node")
 	}
 	if err := p.checkNotInFirstCopy(id); err != nil {
 		return nil, err
