@@ -19,7 +19,7 @@ func TestLibpcapLoopback(t *testing.T) {
 		if os.Getenv("CI") != "" {
 			t.Fatal("in CI there is the right to capture")
 		}
-		t.Skip("no right to capture here")
+		t.Skip("no permission to capture here")
 	}
 	conn, err := net.Dial("udp", "127.0.0.1:9")
 	if err != nil {

@@ -29,7 +29,7 @@ func TestLiveLoopback(t *testing.T) {
 		if os.Getenv("CI") != "" {
 			t.Fatal("in CI there is the right to capture")
 		}
-		t.Skip("no right to capture here")
+		t.Skip("no permission to capture here")
 	} else if err != nil {
 		t.Fatal(err)
 	}

@@ -56,7 +56,7 @@ func TestTheCommandLineFromAnotherMachine(t *testing.T) {
 	issued := grant(fengsui("certificate request "+keyFile, 0, "REQUEST"))
 	certificate, key := "FENGSUI_CLIENT_CERTIFICATE="+file("me.pem", issued.Certificate), "FENGSUI_CLIENT_KEY="+keyFile
 	fengsui("user list", 0, "chen", sm2, certificate, key)
-	fengsui("site list", 1, "was not made for this", sm2, certificate, key)
+	fengsui("site list", 1, "does not have this permission", sm2, certificate, key)
 	fengsui("user list", 2, "--sm2", root, certificate, key)
 
 	var granted []api.TokenLine

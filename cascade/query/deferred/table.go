@@ -136,7 +136,7 @@ func (s *Service) List(wanted func(Head) bool) (list []Query, err error) {
 				err = json.Unmarshal(plain, &q)
 			}
 			if err != nil {
-				return fmt.Errorf("decrypt deferred query %x: %w", h.ID, err)
+				return fmt.Errorf("open deferred question %x: %w", h.ID, err)
 			}
 			list = append(list, q)
 		}

@@ -72,7 +72,7 @@ func (s *site) take(source, content string, replace bool) Update {
 	return must(s.Import(s.t.Context(), Import{Source: source, Content: []byte(content), Replace: replace}))
 }
 
-// is checks the state of a value; "" for one that the library does not have.
+// is checks the state of a value; "" for one that the intelligence store does not have.
 func (s *site) is(value, want string) {
 	s.t.Helper()
 	if got := append(s.Lookup(value), Entry{})[0]; got.State != want {

@@ -64,7 +64,7 @@ func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 		r := reader{b: k, off: 1}
 		l := journal.Lane{Class: wire.Class(r.number(1)), Origin: identity.Site(r.text()), Epoch: uint32(r.number(4))}
 		if err := r.end(); err != nil {
-			return nil, fmt.Errorf("the key of a record stream: %w", err)
+			return nil, fmt.Errorf("the key of a lane: %w", err)
 		}
 		list = append(list, getStream(b, l))
 	}

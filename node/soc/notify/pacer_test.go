@@ -31,7 +31,7 @@ func inGroup(t *testing.T, kind string, play func(*group)) {
 			g.mu.Lock()
 			defer g.mu.Unlock()
 			if strings.Contains(l.Text, "禁词") {
-				return errors.New("the robot answers errcode 430102")
+				return errors.New("the chat bot returned errcode 430102")
 			} else if code := g.limit.Admit(); code != 0 {
 				g.refused++
 				return fmt.Errorf("%w: errcode %d", gateway.ErrRateLimited, code)

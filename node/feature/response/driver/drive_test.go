@@ -48,7 +48,7 @@ func TestMistakesInAProfileAreFoundWhenItIsRead(t *testing.T) {
 		{"via: http", "via: &a http", "anchors"},
 		{"undo:", "redo:", "redo"},
 		{"block:", "reboot:", "block and isolate"},
-		{"DELETE /${zone}", "DELETE /${zones}", "${zones}: nothing has this name"},
+		{"DELETE /${zone}", "DELETE /${zones}", "${zones}: this name is not defined"},
 		{`present: "`, `present: "(`, "missing closing )"},
 		{"zone (.*)", "zone", "one group"},
 		{"|json", "|xml", "formats"},

@@ -26,7 +26,7 @@ func TestThreatBooksCodesDecideTheState(t *testing.T) {
 		{none, none, "unknown  []"},
 		{`{"response_code":4,"verbose_msg":"No Report Found"}`, none, "unknown  []"},
 		{`{"response_code":-4,"verbose_msg":"Frequent Limitation"}`, none, "refused the service says -4: Frequent Limitation []"},
-		{`{"message":"log in to the proxy"}`, none, "refused the answer is not that of this service []"},
+		{`{"message":"log in to the proxy"}`, none, "refused the response is not in this service's format []"},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			_, _ = fmt.Fprint(w, map[string]string{"/v3/ip/query": c[0], "/v3/ip/adv_query": c[1]}[r.URL.Path])

@@ -93,9 +93,9 @@ func TestANoIsHeardAndNothingElseIsTold(t *testing.T) {
 		code         int32
 		want         string
 	}{
-		{gateway.WeCom, `{"errcode":93000,"errmsg":"inside"}`, 0, "the robot answers errcode 93000"},
+		{gateway.WeCom, `{"errcode":93000,"errmsg":"inside"}`, 0, "the chat bot returned errcode 93000"},
 		{gateway.DingTalk, `{"inside":1}`, 0, "the response is not in the chat bot format"},
-		{gateway.SMS, "no credit", 0, `the gateway's answer does not say "OK"`},
+		{gateway.SMS, "no credit", 0, `the gateway's response does not contain "OK"`},
 		{gateway.Webhook, "", 307, "refused: the gateway answers 307"},
 		{gateway.Webhook, "", 503, "the gateway answers 503"},
 	} {

@@ -43,7 +43,7 @@ func TestARobotsRateLimitIsToldFromOtherErrors(t *testing.T) {
 	s.Address, _, _ = strings.Cut(s.Address, "?") // as behind a relay that adds the token
 	sure(0, s.Send(t.Context(), to("")))
 	s.Secret = "wrong"
-	if err := s.Send(t.Context(), to("")); fmt.Sprint(err) != "the robot answers errcode 310000" {
+	if err := s.Send(t.Context(), to("")); fmt.Sprint(err) != "the chat bot returned errcode 310000" {
 		t.Error(err)
 	}
 }
