@@ -48,7 +48,9 @@ func benchEvent() *event.Event {
 	e.Str(event.WinlogComputerName, "pc1.example.org")
 	e.Str(event.ProcessExecutable, `C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe`)
 	e.Str(event.ProcessCommandLine,
-		`"C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe" -NoProfile -ExecutionPolicy Bypass -File "C:\Program Files\Monitoring\collect.ps1" -Interval 60 -Output C:\ProgramData\Monitoring\out.json`)
+		`"C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe" -NoProfile -ExecutionPolicy `+
+			`Bypass -File "C:\Program Files\Monitoring\collect.ps1" -Interval 60 -Output `+
+			`C:\ProgramData\Monitoring\out.json`)
 	e.Str(event.ProcessParentExecutable, `C:\Windows\System32\svchost.exe`)
 	e.Str(event.ProcessParentCommandLine, `C:\Windows\system32\svchost.exe -k netsvcs -p -s Schedule`)
 	e.Str(event.ProcessWorkingDirectory, `C:\Windows\system32\`)

@@ -15,7 +15,9 @@ func TestObject(t *testing.T) {
 	want := `"winlog.event_id":1,"winlog.channel":"Microsoft-Windows-Sysmon/Operational","process.executable":"C:\\a.exe","winlog.event_data.ProcessName":"x"`
 	for _, text := range []string{
 		`{"Event":{"#attributes":{"xmlns":"x"},"System":{"EventID":1,"Channel":"Microsoft-Windows-Sysmon/Operational"},"EventData":{"Image":"C:\\a.exe","Process Name":"x"}}}`,
-		`{"Event":{"System":{"EventID":{"#text":"1","@Qualifiers":""},"Channel":"Microsoft-Windows-Sysmon/Operational"},"EventData":{"Data":[{"@Name":"Image","#text":"C:\\a.exe"},{"Name":"ProcessName","Value":"x"}]}}}`,
+		`{"Event":{"System":{"EventID":{"#text":"1","@Qualifiers":""},` +
+			`"Channel":"Microsoft-Windows-Sysmon/Operational"},"EventData":{"Data":[{"@Name":"Image",` +
+			`"#text":"C:\\a.exe"},{"Name":"ProcessName","Value":"x"}]}}}`,
 		`{"System":{"EventID":1,"Channel":"Microsoft-Windows-Sysmon/Operational"},"UserData":{"X":{"Image":"C:\\a.exe","ProcessName":"x"}}}`,
 		`{"EventID":"1","Channel":"Microsoft-Windows-Sysmon/Operational","Image":"C:\\a.exe","ProcessName":"x"}`,
 		`{"winlog":{"event_id":1,"channel":"Microsoft-Windows-Sysmon/Operational","event_data":{"Image":"C:\\a.exe","ProcessName":"x"}},"process":{"executable":"C:\\a.exe"}}`,

@@ -7,24 +7,35 @@ import (
 
 // positionList names the values of common events in order, as far as all versions of an event agree. A number after a
 // name means that the XML has the value in hexadecimal, with that many bits. SUBJECT and TARGET expand to the parts of
-// an account.
+// an account. An indented line continues the one before it.
 const positionList = `
 security|1102|SUBJECT
-security|4624|SUBJECT TargetUserSid TargetUserName TargetDomainName TargetLogonId:64 LogonType LogonProcessName AuthenticationPackageName WorkstationName LogonGuid TransmittedServices LmPackageName KeyLength ProcessId:64 ProcessName IpAddress IpPort ImpersonationLevel RestrictedAdminMode
-security|4625|SUBJECT TargetUserSid TargetUserName TargetDomainName Status:32 FailureReason SubStatus:32 LogonType LogonProcessName AuthenticationPackageName WorkstationName TransmittedServices LmPackageName KeyLength ProcessId:64 ProcessName IpAddress IpPort
+security|4624|SUBJECT TargetUserSid TargetUserName TargetDomainName TargetLogonId:64 LogonType LogonProcessName
+	AuthenticationPackageName WorkstationName LogonGuid TransmittedServices LmPackageName KeyLength ProcessId:64
+	ProcessName IpAddress IpPort ImpersonationLevel RestrictedAdminMode
+security|4625|SUBJECT TargetUserSid TargetUserName TargetDomainName Status:32 FailureReason SubStatus:32 LogonType
+	LogonProcessName AuthenticationPackageName WorkstationName TransmittedServices LmPackageName KeyLength ProcessId:64
+	ProcessName IpAddress IpPort
 security|4634|TargetUserSid TargetUserName TargetDomainName TargetLogonId:64 LogonType
 security|4647|TargetUserSid TargetUserName TargetDomainName TargetLogonId:64
-security|4648|SUBJECT LogonGuid TargetUserName TargetDomainName TargetLogonGuid TargetServerName TargetInfo ProcessId:64 ProcessName IpAddress IpPort
+security|4648|SUBJECT LogonGuid TargetUserName TargetDomainName TargetLogonGuid TargetServerName TargetInfo
+	ProcessId:64 ProcessName IpAddress IpPort
 security|4672|SUBJECT PrivilegeList
-security|4688|SUBJECT NewProcessId:64 NewProcessName TokenElevationType ProcessId:64 CommandLine TargetUserSid TargetUserName TargetDomainName TargetLogonId:64 ParentProcessName MandatoryLabel
+security|4688|SUBJECT NewProcessId:64 NewProcessName TokenElevationType ProcessId:64 CommandLine TargetUserSid
+	TargetUserName TargetDomainName TargetLogonId:64 ParentProcessName MandatoryLabel
 security|4697|SUBJECT ServiceName ServiceFileName ServiceType:32 ServiceStartType ServiceAccount
 security|4698 4699 4700 4701|SUBJECT TaskName TaskContent
-security|4720|TARGET SUBJECT PrivilegeList SamAccountName DisplayName UserPrincipalName HomeDirectory HomePath ScriptPath ProfilePath UserWorkstations PasswordLastSet AccountExpires PrimaryGroupId AllowedToDelegateTo OldUacValue NewUacValue UserAccountControl UserParameters SidHistory LogonHours
+security|4720|TARGET SUBJECT PrivilegeList SamAccountName DisplayName UserPrincipalName HomeDirectory HomePath
+	ScriptPath ProfilePath UserWorkstations PasswordLastSet AccountExpires PrimaryGroupId AllowedToDelegateTo
+	OldUacValue NewUacValue UserAccountControl UserParameters SidHistory LogonHours
 security|4722 4723 4724 4725 4726 4740 4767|TARGET SUBJECT PrivilegeList
 security|4728 4729 4732 4733 4756 4757|MemberName MemberSid TARGET SUBJECT PrivilegeList
-security|4768|TARGET ServiceName ServiceSid TicketOptions:32 Status:32 TicketEncryptionType:32 PreAuthType IpAddress IpPort CertIssuerName CertSerialNumber CertThumbprint
-security|4769|TargetUserName TargetDomainName ServiceName ServiceSid TicketOptions:32 TicketEncryptionType:32 IpAddress IpPort Status:32 LogonGuid TransmittedServices
-security|4771|TargetUserName TargetSid ServiceName TicketOptions:32 Status:32 PreAuthType IpAddress IpPort CertIssuerName CertSerialNumber CertThumbprint
+security|4768|TARGET ServiceName ServiceSid TicketOptions:32 Status:32 TicketEncryptionType:32 PreAuthType IpAddress
+	IpPort CertIssuerName CertSerialNumber CertThumbprint
+security|4769|TargetUserName TargetDomainName ServiceName ServiceSid TicketOptions:32 TicketEncryptionType:32
+	IpAddress IpPort Status:32 LogonGuid TransmittedServices
+security|4771|TargetUserName TargetSid ServiceName TicketOptions:32 Status:32 PreAuthType IpAddress IpPort
+	CertIssuerName CertSerialNumber CertThumbprint
 security|4776|PackageName TargetUserName Workstation Status:32
 system|7045|ServiceName ImagePath ServiceType StartType AccountName
 microsoft-windows-powershell/operational|4104|MessageNumber MessageTotal ScriptBlockText ScriptBlockId Path
@@ -42,7 +53,8 @@ var valueNames = func() map[eventKey][]string {
 	accounts := strings.NewReplacer(
 		"SUBJECT", "SubjectUserSid SubjectUserName SubjectDomainName SubjectLogonId:64",
 		"TARGET", "TargetUserName TargetDomainName TargetSid")
-	for line := range strings.SplitSeq(strings.TrimSpace(positionList), "\n") {
+	unfolded := strings.ReplaceAll(positionList, "\n\t", " ")
+	for line := range strings.SplitSeq(strings.TrimSpace(unfolded), "\n") {
 		parts := strings.Split(line, "|")
 		for text := range strings.FieldsSeq(parts[1]) {
 			id, _ := strconv.ParseUint(text, 10, 16)

@@ -89,7 +89,7 @@ func TestNodeHoldsLayersAndFewFiles(t *testing.T) {
 	}
 }
 
-// privateWords matches the words that ARCHITECTURE.md replaces by usual ones.
+// privateWords matches words that say too little in the name of a package or an exported type.
 var privateWords = regexp.MustCompile(`^(desk|book|office|register|library|fleet|field|keeper|bench|helm|pilot|cabinet|drawer|card|shelf|shelve|door|cell|part|stage|room|` +
 	`hand|weakness|weaknesse|specimen|estate|paper|letter|exhibit|dossier|board|vantage|visit|turn|cover|depot|question|matter)s?$`)
 
@@ -97,7 +97,7 @@ func TestPackagesAndTypesHaveUsualNames(t *testing.T) {
 	word := regexp.MustCompile(`[A-Z]?[a-z]+`)
 	check := func(s source, name string) {
 		if slices.ContainsFunc(word.FindAllString(name, -1), func(w string) bool { return privateWords.MatchString(strings.ToLower(w)) }) {
-			t.Errorf("%s: rename %s; see the terms in ARCHITECTURE.md", s.path, name)
+			t.Errorf("%s: rename %s after the thing that it is", s.path, name)
 		}
 	}
 	for _, s := range sources(t) {

@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+)
 
 // Severities of a blind spot.
 const (
@@ -11,7 +15,7 @@ const (
 
 // BlindSpot is a reason why a node may miss attacks.
 type BlindSpot struct {
-	ID       string  `json:"id" doc:"no_source, no_rules, no_traffic, packet_drops, traffic_memory, no_notification, nobody_on_duty, sender_clock, or a fault of the capture: bad_checksum, checksum_offload, zero_length, vlan_mismatch, synack_first, one_direction, midstream"`
+	ID       string  `json:"id"`
 	Severity string  `json:"severity" enum:"blind,warning,note"`
 	Source   string  `json:"source,omitempty" doc:"the capture source or log input that it is about"`
 	Title    Wording `json:"title"`
@@ -19,6 +23,15 @@ type BlindSpot struct {
 	Advice   Wording `json:"advice"`
 	Count    uint64  `json:"count,omitempty" doc:"segments or sessions with the fault"`
 	Of       uint64  `json:"of,omitempty" doc:"all segments or sessions"`
+}
+
+// TransformSchema implements huma.SchemaTransformer. It describes ID, which takes too many words for a doc tag.
+func (BlindSpot) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Schema {
+	schema.Properties["id"].Description = "no_source, no_rules, no_traffic, packet_drops, traffic_memory, " +
+		"no_notification, nobody_on_duty, sender_clock, or a fault of the " +
+		"capture: bad_checksum, checksum_offload, zero_length, vlan_mismatch, " +
+		"synack_first, one_direction, midstream"
+	return schema
 }
 
 // States of a stage of the self-test.

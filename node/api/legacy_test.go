@@ -33,7 +33,9 @@ func TestFirstRoutes(t *testing.T) {
 	f("GET /v1/topology", "", "/api/v1/topology", 200, `{"children":[{"counts":{"alarm":2,"alert":3,"audit":9},"link":"unknown"}]}`,
 		200, `{"children":[{"counts":{"alert":5},"link":"offline"}]}`)
 	f("GET /v1/ledger/balance", "", "/api/v1/ledger/balance", 200,
-		`{"lanes":[{"origin":"1","epoch":7,"class":"alert","produced":3,"pending":3},{"origin":"1","epoch":7,"class":"audit","produced":9},{"origin":"1","epoch":7,"class":"alarm","produced":2,"delivered":2}]}`,
+		`{"lanes":[{"origin":"1","epoch":7,"class":"alert","produced":3,"pending":3},{"origin":"1",`+
+			`"epoch":7,"class":"audit","produced":9},{"origin":"1","epoch":7,"class":"alarm",`+
+			`"produced":2,"delivered":2}]}`,
 		200, `{"lanes":[{"class":"alert","delivered":2,"epoch":7,"origin":"1","pending":3,"produced":5,"shed":0}]}`)
 	f("GET /v1/alerts?form=ids&newest=no&limit=&q=sid%3D1", "", "/api/v1/alerts/ids?q=%23v1%0Asid%3D1", 200, `{"ids":[{"class":"alarm","epoch":1,"seq":1}]}`,
 		200, `{"ids":[{"class":"alert","epoch":2147483649,"seq":1}]}`)

@@ -118,7 +118,11 @@ func TestProblemsOfOneKey(t *testing.T) {
 	}
 	f(minimal+"log:\n  levle: info\n", `f.yaml:6:3: log.levle: unknown key; did you mean level?`)
 	f(minimal+"sources: []\n",
-		`f.yaml:5:1: sources: unknown key; remove it; keys here are capture, zones, inputs, share, site, name, node, data, listen, advertise, parent, probe, adopt, accept_unsigned, passphrase_file, zones_file, packs, sigma_values_file, places_file, assets_file, plan, masking_file, files, websites, evidence, governor, history, backup, upgrade, store, enforce, console, metrics, log, limits`)
+		`f.yaml:5:1: sources: unknown key; remove it; keys here are capture, zones, inputs, share, `+
+			`site, name, node, data, listen, advertise, parent, probe, adopt, accept_unsigned, `+
+			`passphrase_file, zones_file, packs, sigma_values_file, places_file, assets_file, plan, `+
+			`masking_file, files, websites, evidence, governor, history, backup, upgrade, store, `+
+			`enforce, console, metrics, log, limits`)
 	f(minimal+"log: {level: loud}\n", `f.yaml:5:14: log.level: "loud" is not one of debug, info, warn, error`)
 	f(minimal+"log: quiet\n", `f.yaml:5:6: log: is text, want keys with values; see `+"`fengsui help config`"+` for the whole file`)
 	f(minimal+"passphrase: hunter2\n",

@@ -14,7 +14,9 @@ import (
 	"fengsui/capture/logs/logstest"
 )
 
-const first = `{"__CURSOR":"s=1;i=1","__REALTIME_TIMESTAMP":"1796633953123456","_HOSTNAME":"h","SYSLOG_IDENTIFIER":"sshd","_PID":"77","PRIORITY":"6","SYSLOG_FACILITY":"10","MESSAGE":"Accepted","X_OWN":"y"}`
+const first = `{"__CURSOR":"s=1;i=1","__REALTIME_TIMESTAMP":"1796633953123456","_HOSTNAME":"h",` +
+	`"SYSLOG_IDENTIFIER":"sshd","_PID":"77","PRIORITY":"6","SYSLOG_FACILITY":"10",` +
+	`"MESSAGE":"Accepted","X_OWN":"y"}`
 
 func TestEntriesAndCursor(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "journalctl") // says what it was asked, then what a journal says

@@ -76,7 +76,8 @@ func TestElastic(t *testing.T) {
 		}
 	}
 	filebeat := `{"create":{"_index":"filebeat-8.17.0"}}
-{"@timestamp":"2026-12-07T02:13:06.000Z","log":{"offset":0,"file":{"path":"/var/log/auth.log"}},"message":"Dec  7 10:13:06 h sshd[1]: 失败","agent":{"type":"filebeat"},"host":{"name":"web01"},"event":{"dataset":"system.auth"}}
+{"@timestamp":"2026-12-07T02:13:06.000Z","log":{"offset":0,"file":{"path":"/var/log/auth.log"}},` +
+		`"message":"Dec  7 10:13:06 h sshd[1]: 失败","agent":{"type":"filebeat"},"host":{"name":"web01"},"event":{"dataset":"system.auth"}}
 {"index":{}}
 broken
 {"delete":{"_id":"1"}}

@@ -11,7 +11,11 @@ import (
 	"fengsui/capture/logs/logstest"
 )
 
-const alertLine = `{"timestamp":"2026-12-07T15:59:46.457984+0200","flow_id":7,"event_type":"alert","src_ip":"78.36.196.213","src_port":51698,"dest_ip":"192.168.1.129","dest_port":445,"proto":"TCP","alert":{"action":"allowed","gid":1,"signature_id":2403388,"rev":66418,"signature":"ET CINS Poor Reputation","category":"Misc Attack","severity":2,"metadata":{"signature_severity":["Major"]}}}`
+const alertLine = `{"timestamp":"2026-12-07T15:59:46.457984+0200","flow_id":7,"event_type":"alert",` +
+	`"src_ip":"78.36.196.213","src_port":51698,"dest_ip":"192.168.1.129","dest_port":445,` +
+	`"proto":"TCP","alert":{"action":"allowed","gid":1,"signature_id":2403388,"rev":66418,` +
+	`"signature":"ET CINS Poor Reputation","category":"Misc Attack","severity":2,` +
+	`"metadata":{"signature_severity":["Major"]}}}`
 
 func TestRecords(t *testing.T) {
 	f := func(line, kind string, class event.Class, severity event.Severity, want map[event.Name]string) {

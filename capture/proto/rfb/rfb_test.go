@@ -31,7 +31,9 @@ var sessions = []struct {
 	{
 		"3.8 without authentication",
 		[]turn{{s, "RFB 003.008\n"}, {c, "RFB 003.008\n"}, {s, "\x02\x01\x02"}, {c, "\x01"}, {s, "\x00\x00\x00\x00"}, {c, "\x01"}, {s, serverInit}},
-		`"fengsui.rfb.authentication.security_type":1,"fengsui.rfb.authentication.security_result":"OK","event.outcome":"success","fengsui.rfb.screen_shared":true,"fengsui.rfb.framebuffer.width":1024`,
+		`"fengsui.rfb.authentication.security_type":1,"fengsui.rfb.authentication.se` +
+			`curity_result":"OK","event.outcome":"success","fengsui.rfb.screen_shared":true,` +
+			`"fengsui.rfb.framebuffer.width":1024`,
 	},
 	{
 		"3.7 with VNC authentication",

@@ -28,16 +28,18 @@ const (
 
 // Filter selects rows. Empty fields match everything.
 type Filter struct {
-	Scope  triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
-	Text   string       `query:"q" maxLength:"256" doc:"words that must all occur: in the entry, addresses, names, ports (22/tcp) or software"`
-	Only   string       `query:"only" enum:"exposed,targeted,unclaimed,shadow,unseen,important,cii,overdue,unapproved" doc:"targeted: has a weakness and open alerts; unclaimed: of no unit, or not registered"`
-	Type   string       `query:"type" maxLength:"64"`
-	Place  string       `query:"place" maxLength:"64"`
-	System string       `query:"system" maxLength:"64"`
-	Tag    string       `query:"tag" maxLength:"64"`
-	Zone   string       `query:"zone" maxLength:"64"`
-	Offset int          `query:"offset" minimum:"0"`
-	Limit  int          `query:"limit" default:"100" minimum:"1" maximum:"1000"`
+	Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
+	Text  string       `query:"q" maxLength:"256" doc:"words that must all occur: in the entry, addresses, names, ports (22/tcp) or software"`
+
+	Only string `query:"only" enum:"exposed,targeted,unclaimed,shadow,unseen,important,cii,overdue,unapproved" doc:"targeted: has a weakness and open alerts; unclaimed: of no unit, or not registered"`
+
+	Type   string `query:"type" maxLength:"64"`
+	Place  string `query:"place" maxLength:"64"`
+	System string `query:"system" maxLength:"64"`
+	Tag    string `query:"tag" maxLength:"64"`
+	Zone   string `query:"zone" maxLength:"64"`
+	Offset int    `query:"offset" minimum:"0"`
+	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
 // Weak summarizes the open vulnerabilities of a machine.

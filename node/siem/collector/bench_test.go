@@ -61,7 +61,12 @@ func sampleLines(n int) []byte {
 				at, i&15, address(), now.Format("02/Jan/2006:15:04:05 -0700"), r.IntN(100000), r.IntN(50000))
 		case 2:
 			fmt.Fprintf(&out,
-				"<190>%s FW-DC-01 %%%%01SECLOG/6/SESSION_TEARDOWN(l):IPVer=4,Protocol=tcp,SourceIP=10.20.1.%d,DestinationIP=%s,SourcePort=%d,DestinationPort=443,SourceNatIP=192.0.2.10,SourceNatPort=%d,BeginTime=%d,EndTime=%d,SendPkts=9,SendBytes=%d,RcvPkts=7,RcvBytes=%d,SourceVpnID=0,DestinationVpnID=0,SourceZone=trust,DestinationZone=untrust,PolicyName=trust-untrust,CloseReason=tcp-fin,ApplicationName=HTTPS.\n",
+				"<190>%s FW-DC-01 %%%%01SECLOG/6/SESSION_TEARDOWN(l):IPVer=4,Protocol=tcp,"+
+					"SourceIP=10.20.1.%d,DestinationIP=%s,SourcePort=%d,DestinationPort=443,"+
+					"SourceNatIP=192.0.2.10,SourceNatPort=%d,BeginTime=%d,EndTime=%d,SendPkts=9,SendBytes=%d,"+
+					"RcvPkts=7,RcvBytes=%d,SourceVpnID=0,DestinationVpnID=0,SourceZone=trust,"+
+					"DestinationZone=untrust,PolicyName=trust-untrust,CloseReason=tcp-fin,"+
+					"ApplicationName=HTTPS.\n",
 				at, r.IntN(250), address(), r.IntN(60000)+1024, r.IntN(60000), now.Unix()-9, now.Unix(), r.IntN(9000), r.IntN(90000))
 		case 3:
 			fmt.Fprintf(&out,

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"fengsui/analyze/document"
+	"fengsui/node/api/enum"
 	"fengsui/node/soc/plan"
 	"fengsui/node/storage/docstore"
 )
@@ -22,17 +23,29 @@ const (
 	yes, no       = "yes", "no"
 )
 
-// Fault is a validation error of an entry.
-type Fault struct {
-	Sheet  string `json:"sheet,omitempty" doc:"of a workbook with rows on several"`
-	Row    int    `json:"row,omitempty" doc:"as a spreadsheet counts"`
-	Column string `json:"column" doc:"empty: the row as a whole"`
-	Value  string `json:"value,omitempty"`
-	Code   string `json:"code" enum:"missing,long,malformed,unknown,twice,circle,conflict,unreadable" doc:"conflict: the row would turn an entry into a different thing; unreadable: an error value or a stray quote"`
-	Text   string `json:"text"`
+// FaultCode is the kind of a Fault.
+type FaultCode = enum.String[faultCodes]
+
+type faultCodes struct{}
+
+// Values implements enum.List.
+func (faultCodes) Values() []string {
+	return []string{
+		"missing", "long", "malformed", "unknown", "twice", "circle", "conflict", "unreadable",
+	}
 }
 
-func faultf(column, value, code, format string, args ...any) *Fault {
+// Fault is a validation error of an entry.
+type Fault struct {
+	Sheet  string    `json:"sheet,omitempty" doc:"of a workbook with rows on several"`
+	Row    int       `json:"row,omitempty" doc:"as a spreadsheet counts"`
+	Column string    `json:"column" doc:"empty: the row as a whole"`
+	Value  string    `json:"value,omitempty"`
+	Code   FaultCode `json:"code" doc:"conflict: the row would turn an entry into a different thing; unreadable: an error value or a stray quote"`
+	Text   string    `json:"text"`
+}
+
+func faultf(column, value string, code FaultCode, format string, args ...any) *Fault {
 	return &Fault{Column: column, Value: fmt.Sprintf("%.80s", value), Code: code, Text: fmt.Sprintf(format, args...)}
 }
 

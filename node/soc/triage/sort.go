@@ -94,11 +94,11 @@ var (
 )
 
 func newOrder(q *Query, ahead ClockOffsets) (o *order, err error) {
-	o = &order{by: q.By, sort: cmp.Or(q.Sort, "time"), clockOffsets: ahead}
+	o = &order{by: q.By, sort: cmp.Or(string(q.Sort), "time"), clockOffsets: ahead}
 	sorts := rowSorts
 	if q.By != "" {
 		sorts = bucketSorts
-		o.sort = cmp.Or(q.Sort, "level")
+		o.sort = cmp.Or(string(q.Sort), "level")
 	}
 	switch {
 	case q.By != "" && groupings[q.By] == nil:

@@ -7,17 +7,25 @@
 //
 // No call was tested against a real cloud. Each was compared with these references:
 //
-//   - Alibaba DescribeVpcs (2016-04-28): Go SDK models and endpoints. Note: government regions use the central host, also for ECS.
+//   - Alibaba DescribeVpcs (2016-04-28): Go SDK models and endpoints. Note: government regions use the central host,
+//     also for ECS.
 //   - DescribeInstances (2014-05-26): the reference's example; SDK models. Note: IPv4 of every interface; no IPv6.
-//   - LookupEvents (2020-07-06): the reference; the SDK's request and endpoints. Note: cn-beijing-gov-1 and several finance regions use the central host. Unchecked: whether every region lists logins.
-//   - DescribeSuspEvents (2018-12-03): TypeScript SDK models; no example. Note: pending, confirmed, being handled and being blocked count as open.
+//   - LookupEvents (2020-07-06): the reference; the SDK's request and endpoints. Note: cn-beijing-gov-1 and several
+//     finance regions use the central host. Unchecked: whether every region lists logins.
+//   - DescribeSuspEvents (2018-12-03): TypeScript SDK models; no example. Note: pending, confirmed, being handled and
+//     being blocked count as open.
 //   - Huawei vpcs (v1): Go SDK models; no example. Note: this version reports no secondary networks.
 //   - cloudservers/detail (v1): the reference; SDK models. Note: offset counts pages; the public cloud prefers marker.
-//   - traces (v3): Go SDK models; no example. Note: updateTracker to disabled stops a trail; the trace's name is inferred from the call's.
+//   - traces (v3): Go SDK models; no example. Note: updateTracker to disabled stops a trail; the trace's name is
+//     inferred from the call's.
 //   - event/events (v5): Go SDK models; no example. Note: hosts, not containers.
-//   - Tencent DescribeVpcs, DescribeInstances (2017-03-12): tencentcloud-cli examples; the SDK's requests. Note: includes secondary networks.
-//   - DescribeEvents (2019-03-19): tencentcloud-cli example; SDK models; the reference. Note: ModifyAuditTrack to status 0 stops a trail. If the region is refused, ap-guangzhou is used. Unchecked: whether it lists all regions' calls.
-//   - DescribeMalWareList, DescribeBruteAttackList (2018-02-28): the same. Note: brute-force attacks are read by their last attempt. Unchecked: the time format in filters.
+//   - Tencent DescribeVpcs, DescribeInstances (2017-03-12): tencentcloud-cli examples; the SDK's requests. Note:
+//     includes secondary networks.
+//   - DescribeEvents (2019-03-19): tencentcloud-cli example; SDK models; the reference. Note: ModifyAuditTrack to
+//     status 0 stops a trail. If the region is refused, ap-guangzhou is used. Unchecked: whether it lists all regions'
+//     calls.
+//   - DescribeMalWareList, DescribeBruteAttackList (2018-02-28): the same. Note: brute-force attacks are read by their
+//     last attempt. Unchecked: the time format in filters.
 //
 // A Cloud is safe for concurrent use.
 package provider

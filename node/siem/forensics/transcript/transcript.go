@@ -17,6 +17,7 @@ import (
 	"fengsui/capture/proto/http"
 	"fengsui/capture/proto/registry"
 	"fengsui/capture/source"
+	"fengsui/node/api/enum"
 )
 
 // Limits. The transcript has a Note when one is reached.
@@ -116,10 +117,24 @@ type Packet struct {
 	Alert       bool      `json:"alert,omitempty" doc:"the alert was raised at it"`
 }
 
+// NoteCode is the kind of a Note.
+type NoteCode = enum.String[noteCodes]
+
+type noteCodes struct{}
+
+// Values implements enum.List.
+func (noteCodes) Values() []string {
+	return []string{
+		"damaged", "no_start", "no_end", "one_sided", "snapped", "not_reassembled", "encrypted", "match_not_shown",
+		"packets_limit", "exchanges_limit", "stream_limit", "unpacked_limit", "gap", "incomplete", "body_limit",
+		"not_unpacked",
+	}
+}
+
 // Note describes data that is missing from the capture or omitted from the transcript.
 type Note struct {
-	Code string `json:"code" enum:"damaged,no_start,no_end,one_sided,snapped,not_reassembled,encrypted,match_not_shown,packets_limit,exchanges_limit,stream_limit,unpacked_limit,gap,incomplete,body_limit,not_unpacked"`
-	N    int64  `json:"n,omitempty" doc:"how many packets, transactions, chunks or bytes"`
+	Code NoteCode `json:"code"`
+	N    int64    `json:"n,omitempty" doc:"how many packets, transactions, chunks or bytes"`
 }
 
 // Build builds the transcript of a capture. For a damaged capture it returns the readable part, with a note. The only
@@ -149,7 +164,7 @@ func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
 	return t, nil
 }
 
-func (t *Transcript) note(code string, n int64) { t.Notes = append(t.Notes, Note{code, n}) }
+func (t *Transcript) note(code NoteCode, n int64) { t.Notes = append(t.Notes, Note{code, n}) }
 
 var (
 	errUnpackLimit = errors.New("too much was unpacked")

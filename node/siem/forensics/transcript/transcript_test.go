@@ -193,7 +193,7 @@ func TestWhatIsMissingIsSaid(t *testing.T) {
 	c, _ = talk(get("/"), ok("", "fine"))
 	file := c.PcapNG(binary.LittleEndian)
 	got, _ = Build(t.Context(), file[:len(file)-9], Alert{})
-	same(t, "a damaged file", got.Notes[0].Code+marked(got.Exchanges[0].Response.Body), "damagedfine")
+	same(t, "a damaged file", string(got.Notes[0].Code)+marked(got.Exchanges[0].Response.Body), "damagedfine")
 }
 
 func TestASessionIsReadFromItsMiddle(t *testing.T) {
@@ -236,7 +236,7 @@ func TestLimits(t *testing.T) {
 	got := build(t, c, Alert{Time: at})
 	same(t, "many", fmt.Sprint(got.Exchanges[0].URL, len(got.Exchanges), len(got.Stream), len(got.Packets)),
 		fmt.Sprint("/200", exchangesMax, chunksMax, packetsMax))
-	same(t, "notes", fmt.Sprint(got.Notes[1:], got.Notes[0].Code), "[{exchanges_limit 250} {stream_limit 400}]packets_limit")
+	same(t, "notes", fmt.Sprint(got.Notes[1:], string(got.Notes[0].Code)), "[{exchanges_limit 250} {stream_limit 400}]packets_limit")
 
 	c, v = talk(get("/"))
 	for window := range slices.Chunk([]byte(ok("", strings.Repeat("a", 3*textMax)+"needle"+strings.Repeat("b", 9000))), 32<<10) {
@@ -253,7 +253,7 @@ func TestLimits(t *testing.T) {
 		v.Send(up, []byte(get("/"))).Send(down, []byte(bomb))
 	}
 	got = build(t, c, Alert{Time: packettest.Start()})
-	same(t, "bombs", got.Notes[0].Code+" "+got.Exchanges[0].Response.Notes[0].Code, "unpacked_limit body_limit")
+	same(t, "bombs", string(got.Notes[0].Code)+" "+string(got.Exchanges[0].Response.Notes[0].Code), "unpacked_limit body_limit")
 	if text, _ := json.Marshal(got); len(text) > 4<<20 {
 		t.Errorf("the transcript of bombs has %d bytes", len(text))
 	}
@@ -330,7 +330,7 @@ func TestBodiesThatNeverEndCountAsUnpacked(t *testing.T) {
 		v.Send(up, []byte(frame(headers, endHeaders, 2*i+1, postGzip)+frame(data, 0, 2*i+1, bomb))).Send(down, []byte(frame(settings, 1, 0, "")))
 	}
 	got := build(t, c, Alert{Time: packettest.Start()})
-	same(t, "note", got.Protocol+" "+got.Notes[0].Code, "http2 unpacked_limit")
+	same(t, "note", got.Protocol+" "+string(got.Notes[0].Code), "http2 unpacked_limit")
 }
 
 func TestALongURLIsNotDecodedForEachPacket(t *testing.T) {

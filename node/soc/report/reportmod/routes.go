@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/danielgtaylor/huma/v2"
+
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -33,7 +35,15 @@ const (
 
 // NewReport asks for the report of a period.
 type NewReport struct {
-	Period string `json:"period" maxLength:"30" doc:"2026-12, 2026-W51, 2026-H2, 2026, 2026-12-26, 2026-10-01_2026-10-07, the same with _first or _accept; week, month, half or year for the present one"`
+	Period string `json:"period" maxLength:"30"`
+}
+
+// TransformSchema implements huma.SchemaTransformer. It describes Period, which takes too many words for a doc tag.
+func (NewReport) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Schema {
+	schema.Properties["period"].Description = "2026-12, 2026-W51, 2026-H2, 2026, 2026-12-26, 2026-10-01_2026-10-07, the" +
+		" same with _first or _accept; week, month, half or year for the present " +
+		"one"
+	return schema
 }
 
 func handleReport[I, O any](
