@@ -183,7 +183,8 @@ func TestCrossExchange(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		theirs, _, _, err := tjsm2.KeyExchangeB(48, id, id, db.tj(), tjPublic(da.pub.raw), rb.tj(), tjPublic(ra.pub.raw))
+		theirs, _, _, err := tjsm2.KeyExchangeB(48, id, id, db.tj(), tjPublic(da.pub.raw), rb.tj(),
+			tjPublic(ra.pub.raw))
 		if err != nil || !bytes.Equal(ours, theirs) {
 			t.Fatal("keys differ", err)
 		}

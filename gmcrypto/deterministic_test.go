@@ -18,7 +18,8 @@ func TestEqualValuesLookAlike(t *testing.T) {
 	for _, text := range []string{"", "z", "13812345678", string(bytes.Repeat([]byte("长"), 10_000))} {
 		sealed := s.SealDeterministic([]byte("x"), []byte(text))
 		if !bytes.Equal(sealed, s.SealDeterministic([]byte("x"), []byte(text))) ||
-			len(sealed) != 1+DeterministicOverhead+len(text) || text != "" && bytes.Contains(sealed, []byte(text)) && len(text) > 1 {
+			len(sealed) != 1+DeterministicOverhead+len(text) ||
+			text != "" && bytes.Contains(sealed, []byte(text)) && len(text) > 1 {
 			t.Errorf("%.20q is sealed as %x", text, sealed[:min(len(sealed), 40)])
 		}
 		if got, err := s.OpenDeterministic([]byte("y"), sealed[1:]); err != nil || string(got) != "y"+text {

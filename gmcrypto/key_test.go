@@ -56,7 +56,14 @@ func TestPublicKeyForms(t *testing.T) {
 	if !p.Equal(k.Public()) || p.Equal(nil) || (*PublicKey)(nil).Equal(p) {
 		t.Fatal("Equal or Bytes is wrong")
 	}
-	for _, bad := range [][]byte{nil, b[:64], append(bytes.Clone(b), 0), b, k.Public().Bytes()[1:], append([]byte{2}, k.Public().Bytes()[1:33]...)} {
+	for _, bad := range [][]byte{
+		nil,
+		b[:64],
+		append(bytes.Clone(b), 0),
+		b,
+		k.Public().Bytes()[1:],
+		append([]byte{2}, k.Public().Bytes()[1:33]...),
+	} {
 		if _, err := ParsePublicKey(bad); err == nil {
 			t.Errorf("accepted %x", bad)
 		}
@@ -184,7 +191,8 @@ func TestKeyFile(t *testing.T) {
 		if err := os.Chmod(path, mode); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := LoadKey(path, nil); !errors.Is(err, ErrKeyFileMode) || !strings.Contains(err.Error(), "chmod 600") {
+		if _, err := LoadKey(path, nil); !errors.Is(err, ErrKeyFileMode) ||
+			!strings.Contains(err.Error(), "chmod 600") {
 			t.Errorf("mode %o: %v", mode, err)
 		}
 	}

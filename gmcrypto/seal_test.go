@@ -147,8 +147,8 @@ func TestOpenCacheIsBounded(t *testing.T) {
 	}
 }
 
-// When a node leaves, the others draw a new key: what was sealed before stays readable to them, what comes after does not
-// to the one who has left.
+// When a node leaves, the others draw a new key: what was sealed before stays readable to them, what comes after does
+// not to the one who has left.
 func TestSealRing(t *testing.T) {
 	first, second := []byte("0123456789abcdef"), []byte("fedcba9876543210")
 	left, stays := newTestSealer(t, first), newTestSealer(t, first)
@@ -176,7 +176,8 @@ func TestSealRing(t *testing.T) {
 	if _, err := stays.Open(nil, old, nil); err != nil {
 		t.Error(err)
 	}
-	if again := stays.Seal(nil, nil, nil); again[0] != 2 || stays.Keys() != 2 || !bytes.Equal(index, stays.BlindIndex("f", []byte("v"))) {
+	if again := stays.Seal(nil, nil, nil); again[0] != 2 || stays.Keys() != 2 ||
+		!bytes.Equal(index, stays.BlindIndex("f", []byte("v"))) {
 		t.Errorf("sealed under key %d of %d", again[0], stays.Keys())
 	}
 	young[0] = 1 // the number of a key cannot be exchanged
@@ -223,7 +224,8 @@ func TestSealFormat(t *testing.T) {
 	mac := hmac.New(func() hash.Hash { return tjsm3.New() }, derive(nil, "fengsui blind index v1", 32))
 	mac.Write([]byte("\x00\x00\x00\x03src10.0.0.1"))
 	const wantIndex = "ff605e952b171fc8da271072633c7aa4"
-	if got := s.BlindIndex("src", []byte("10.0.0.1")); hex.EncodeToString(got) != wantIndex || !bytes.Equal(got, mac.Sum(nil)[:16]) {
+	if got := s.BlindIndex("src",
+		[]byte("10.0.0.1")); hex.EncodeToString(got) != wantIndex || !bytes.Equal(got, mac.Sum(nil)[:16]) {
 		t.Fatalf("blind index is %x, by the other library %x, want %s", got, mac.Sum(nil)[:16], wantIndex)
 	}
 }

@@ -145,7 +145,11 @@ func opGCM(v vector) (string, string) {
 }
 
 func tjPublic(b []byte) *tjsm2.PublicKey {
-	return &tjsm2.PublicKey{Curve: tjsm2.P256Sm2(), X: new(big.Int).SetBytes(b[1:33]), Y: new(big.Int).SetBytes(b[33:65])}
+	return &tjsm2.PublicKey{
+		Curve: tjsm2.P256Sm2(),
+		X:     new(big.Int).SetBytes(b[1:33]),
+		Y:     new(big.Int).SetBytes(b[33:65]),
+	}
 }
 
 func tjPrivate(scalar, public []byte) *tjsm2.PrivateKey {
@@ -228,7 +232,9 @@ func opExchange(v vector) (string, string) {
 	if err != nil {
 		v.t.Fatal(err)
 	}
-	ours := class(bytes.Equal(k, v.bytes("key")) && bytes.Equal(sb[:], v.bytes("sb")) && bytes.Equal(sa[:], v.bytes("sa")), "verify")
+	ours := class(bytes.Equal(k, v.bytes("key")) && bytes.Equal(sb[:], v.bytes("sb")) &&
+		bytes.Equal(sa[:], v.bytes("sa")),
+		"verify")
 
 	tk, _, _, err := tjsm2.KeyExchangeA(16, id, id, tjPrivate(v.bytes("da"), v.bytes("pa")), tjPublic(v.bytes("pb")),
 		tjPrivate(v.bytes("ra"), ra.PublicKey().Bytes()), tjPublic(rb.PublicKey().Bytes()))

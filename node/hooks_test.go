@@ -36,7 +36,8 @@ func TestEveryUnsetHookIsNamed(t *testing.T) {
 func TestEveryHooksStructIsChecked(t *testing.T) {
 	for _, m := range assemble(Options{}).modules {
 		value := reflect.Indirect(reflect.ValueOf(m))
-		if field, ok := value.Type().FieldByName("Hooks"); ok && m.Spec().Hooks != value.FieldByIndex(field.Index).Addr().Interface() {
+		if field, ok := value.Type().FieldByName("Hooks"); ok &&
+			m.Spec().Hooks != value.FieldByIndex(field.Index).Addr().Interface() {
 			t.Errorf("the Spec of %s does not point to its Hooks", value.Type())
 		}
 	}

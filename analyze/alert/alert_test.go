@@ -11,7 +11,8 @@ import (
 func sample() *Alert {
 	at := time.Date(2026, 11, 21, 8, 9, 10, 123456000, time.FixedZone("", 8*3600))
 	return &Alert{
-		ID: NewID(at), Time: at, Detector: Signature, GID: 1, SID: 2100498, Rev: 7, Msg: `GPL "root"`, Class: "Potentially Bad Traffic",
+		ID: NewID(at), Time: at, Detector: Signature, GID: 1,
+		SID: 2100498, Rev: 7, Msg: `GPL "root"`, Class: "Potentially Bad Traffic",
 		Severity: 2, Action: "allowed", Proto: "TCP", AppProto: "http", Src: netip.MustParseAddrPort("10.0.0.1:80"),
 		Dst: netip.MustParseAddrPort("[2001:db8::1]:4444"), FlowID: 42, TxID: 0, HasTx: true,
 		Metadata: map[string][]string{"signature_severity": {"Major"}}, Count: 3, First: at, Last: at, PacketNumber: 9,
@@ -28,7 +29,8 @@ func TestEVERoundTrip(t *testing.T) {
 	if err := json.Unmarshal(line, &m); err != nil {
 		t.Fatal(err)
 	}
-	if m["timestamp"] != "2026-11-21T08:09:10.123456+0800" || m["event_type"] != "alert" || m["dest_port"] != 4444.0 || m["tx_id"] != 0.0 {
+	if m["timestamp"] != "2026-11-21T08:09:10.123456+0800" || m["event_type"] != "alert" || m["dest_port"] != 4444.0 ||
+		m["tx_id"] != 0.0 {
 		t.Errorf("line %s", line)
 	}
 	b, err := ParseEVE(line)

@@ -24,7 +24,12 @@ func marshalEVE(a *Alert) ([]byte, error) {
 			Action: a.Action, GID: a.GID, SignatureID: a.SID, Rev: a.Rev, Signature: a.Msg, Category: a.Class,
 			Severity: a.Severity, Metadata: a.Metadata,
 		},
-		Fengsui: &eveExtra{ID: hex.EncodeToString(a.ID[:]), Detector: a.Detector, Indicator: a.Indicator, Outcome: string(a.Outcome)},
+		Fengsui: &eveExtra{
+			ID:        hex.EncodeToString(a.ID[:]),
+			Detector:  a.Detector,
+			Indicator: a.Indicator,
+			Outcome:   string(a.Outcome),
+		},
 	}
 	if a.Proto == "TCP" || a.Proto == "UDP" || a.Proto == "SCTP" {
 		src, dst := a.Src.Port(), a.Dst.Port()
@@ -59,7 +64,12 @@ func TestAppendEVEEqualsEncodingJSON(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	texts := []string{"", "TCP", "UDP", "SCTP", "plain text", `a "quoted" \ <b> & c`, "攻击\u2028", "\xff\x00\x7f\n"}
 	text := func() string { return texts[rng.IntN(len(texts))] }
-	addrs := []netip.Addr{{}, netip.MustParseAddr("10.0.0.1"), netip.MustParseAddr("::ffff:1.2.3.4"), netip.MustParseAddr(`fe80::1%e"th`)}
+	addrs := []netip.Addr{
+		{},
+		netip.MustParseAddr("10.0.0.1"),
+		netip.MustParseAddr("::ffff:1.2.3.4"),
+		netip.MustParseAddr(`fe80::1%e"th`),
+	}
 	end := func() netip.AddrPort { return netip.AddrPortFrom(addrs[rng.IntN(len(addrs))], uint16(rng.IntN(3))) }
 	when := func() time.Time { return time.Unix(0, rng.Int64()).In(time.FixedZone("", 3600*(rng.IntN(20)-9))) }
 	for range 5000 {

@@ -27,7 +27,9 @@ func TestEVENamesTheTargetAsSuricataDoes(t *testing.T) {
 		Outcome: OutcomeFailed,
 	}
 	line, err := a.AppendEVE(nil)
-	if err != nil || !strings.Contains(string(line), `"source":{"ip":"192.0.2.1","port":4000},"target":{"ip":"10.0.0.1","port":80}`) {
+	if err != nil ||
+		!strings.Contains(string(line),
+			`"source":{"ip":"192.0.2.1","port":4000},"target":{"ip":"10.0.0.1","port":80}`) {
 		t.Fatalf("%s, %v", line, err)
 	}
 	if back, err := ParseEVE(line); err != nil || back.Target != a.Target || back.Outcome != a.Outcome {

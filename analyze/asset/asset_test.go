@@ -46,15 +46,19 @@ func wantMachines(t *testing.T, x *Index, want ...string) {
 
 func TestTrafficShowsMachinesAndAScannerInventsNone(t *testing.T) {
 	c := packettest.NewCapture()
-	c.TCP(end("203.0.113.9:40000"), end("10.0.0.1:8080")).Handshake().Send(packet.ToServer, []byte("GET / HTTP/1.1\r\nHost: a\r\n\r\n")).
-		Send(packet.ToClient, []byte("HTTP/1.1 200 OK\r\nServer: Apache/2.4.49 (Debian)\r\nContent-Length: 0\r\n\r\n")).Close()
-	c.TCP(end("10.0.0.2:40000"), end("10.0.0.3:2222")).Handshake().Send(packet.ToClient, []byte("SSH-2.0-OpenSSH_8.2p1 Ubuntu-4\r\n")).
+	c.TCP(end("203.0.113.9:40000"), end("10.0.0.1:8080")).Handshake().Send(packet.ToServer,
+		[]byte("GET / HTTP/1.1\r\nHost: a\r\n\r\n")).
+		Send(packet.ToClient,
+			[]byte("HTTP/1.1 200 OK\r\nServer: Apache/2.4.49 (Debian)\r\nContent-Length: 0\r\n\r\n")).Close()
+	c.TCP(end("10.0.0.2:40000"), end("10.0.0.3:2222")).Handshake().Send(packet.ToClient,
+		[]byte("SSH-2.0-OpenSSH_8.2p1 Ubuntu-4\r\n")).
 		Send(packet.ToServer, []byte("SSH-2.0-PuTTY\r\n")).Close()
 	var request [236]byte
 	copy(request[:], "\x01\x01\x06")
 	copy(request[28:], "\x02\x00\x00\x00\x00\x07")
 	c.UDP(end("0.0.0.0:68"), end("255.255.255.255:67"),
-		append(request[:], "\x63\x82\x53\x63\x35\x01\x03\x32\x04\x0a\x00\x00\x02\x36\x04\x0a\x00\x00\xfe\x0c\x04PC-7\x3c\x08MSFT 5.0\xff"...))
+		append(request[:],
+			"\x63\x82\x53\x63\x35\x01\x03\x32\x04\x0a\x00\x00\x02\x36\x04\x0a\x00\x00\xfe\x0c\x04PC-7\x3c\x08MSFT 5.0\xff"...))
 	c.UDP(end("10.0.0.4:5353"), end("224.0.0.251:5353"),
 		[]byte("\x00\x00\x84\x00\x00\x00\x00\x01\x00\x00\x00\x00\x03nas\x05local\x00\x00\x01\x80\x01\x00\x00\x00\x78\x00\x04\x0a\x00\x00\x04"))
 
@@ -106,10 +110,25 @@ func TestWhatIsAChangeAndWhatIsNot(t *testing.T) {
 	}{
 		{"first", 0, Sighting{Source: Traffic, Services: web("")}, Found},
 		{"noticed while learning", 0, Sighting{Source: Traffic, Services: []OpenPort{tcp(22, "ssh", "")}}, ""},
-		{"named; 22 is behind a firewall", 0, Sighting{Source: Scan, Probed: "22,80,81", Services: web("nginx/1.18.0")}, ""},
+		{
+			"named; 22 is behind a firewall",
+			0,
+			Sighting{Source: Scan, Probed: "22,80,81", Services: web("nginx/1.18.0")},
+			"",
+		},
 		{"slow to greet", 0, Sighting{Source: Scan, Probed: "80", Services: []OpenPort{tcp(80, "", "")}}, ""},
-		{"tried for the first time", 0, Sighting{Source: Scan, Probed: "90", Services: []OpenPort{tcp(90, "", "")}}, ""},
-		{"one opened, one closed", 0, Sighting{Source: Scan, Probed: "81,90", Services: []OpenPort{tcp(81, "", "")}}, PortOpened + PortClosed},
+		{
+			"tried for the first time",
+			0,
+			Sighting{Source: Scan, Probed: "90", Services: []OpenPort{tcp(90, "", "")}},
+			"",
+		},
+		{
+			"one opened, one closed",
+			0,
+			Sighting{Source: Scan, Probed: "81,90", Services: []OpenPort{tcp(81, "", "")}},
+			PortOpened + PortClosed,
+		},
 		{"upgraded", 0, Sighting{Source: Traffic, Services: web("nginx/1.24.0")}, ServiceChanged},
 		{"the other server of the pool", 0, Sighting{Source: Traffic, Services: web("nginx/1.18.0")}, ""},
 		{"silent", 3 * time.Hour, Sighting{Source: Scan, Silent: true}, WentOffline},
@@ -147,7 +166,8 @@ var greetings = map[string]string{
 func TestAnswersNameTheirSoftware(t *testing.T) {
 	for answer, want := range greetings {
 		s, _ := ReadAnswer([]byte(answer))
-		if got := s.Protocol + " " + s.Software() + " " + strings.TrimRight(strings.TrimPrefix(s.CPE, "cpe:2.3:a:"), ":*"); got != want {
+		if got := s.Protocol + " " + s.Software() +
+			" " + strings.TrimRight(strings.TrimPrefix(s.CPE, "cpe:2.3:a:"), ":*"); got != want {
 			t.Errorf("%q: %s, want %s", answer, got, want)
 		}
 	}

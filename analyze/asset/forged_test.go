@@ -72,7 +72,8 @@ func TestDHCPTakesNoAddressFromAServer(t *testing.T) {
 				n.lease(l[0], l[1])
 			}
 			contested, _ := n.enter()
-			if m := n.At(addr(server)); contested != 1 || m == nil || len(m.Services) != 1 || len(m.Addresses) != 1 || len(m.History) != 1 {
+			if m := n.At(addr(server)); contested != 1 || m == nil || len(m.Services) != 1 || len(m.Addresses) != 1 ||
+				len(m.History) != 1 {
 				t.Errorf("%d leases were contested; the server: %+v", contested, m)
 			}
 

@@ -65,7 +65,9 @@ func TestMistakesAreNamedWithTheirLine(t *testing.T) {
 }
 
 func TestWithMeansAppendingAndStaysShort(t *testing.T) {
-	selectors := []Selector{All, "signatures", "web", "signatures/mining", "9100001", "9100003", "web-xss", "a-later-detection"}
+	selectors := []Selector{
+		All, "signatures", "web", "signatures/mining", "9100001", "9100003", "web-xss", "a-later-detection",
+	}
 	r := rand.New(rand.NewPCG(1, 2))
 	var short, long Switches
 	for range 500 {

@@ -86,11 +86,18 @@ func TestMistakesAreRefusedWithTheirPlace(t *testing.T) {
 
 func TestPagesCannotBeDisguised(t *testing.T) {
 	for target, sensitive := range map[string]bool{
-		"/admin": true, "//ADMIN/users/": true, "/x/..;/%61dmin;a=b/users": true, "http://shop/admin/a.css": true, "/do?a=1&op=gr%61nt": true,
-		"/administration": false, "/news?from=/admin/": false, "/do?op=granted": false,
+		"/admin":                   true,
+		"//ADMIN/users/":           true,
+		"/x/..;/%61dmin;a=b/users": true,
+		"http://shop/admin/a.css":  true,
+		"/do?a=1&op=gr%61nt":       true,
+		"/administration":          false,
+		"/news?from=/admin/":       false,
+		"/do?op=granted":           false,
 	} {
 		o := new(office).open(t, described, Site{})
-		if o.line("Clerk1", "path", target, "http.request.method", "POST"); (o.raised() == "sensitive-page") != sensitive {
+		if o.line("Clerk1", "path", target, "http.request.method",
+			"POST"); (o.raised() == "sensitive-page") != sensitive {
 			t.Errorf("%s: want %v", target, sensitive)
 		}
 	}
@@ -110,7 +117,8 @@ func TestAWrongDescriptionRaisesFewAlertsAndHidesNothing(t *testing.T) {
 	if o.Actors() != len(o.systems["shop"].actors) {
 		t.Errorf("%d actors are counted", o.Actors())
 	}
-	if o.Withheld.Load() < people-maxAlertsPerHour || o.Crowded.Load() == 0 || len(o.systems["shop"].actors) > systemActorsMax {
+	if o.Withheld.Load() < people-maxAlertsPerHour || o.Crowded.Load() == 0 ||
+		len(o.systems["shop"].actors) > systemActorsMax {
 		t.Errorf("%d withheld, %d crowded out", o.Withheld.Load(), o.Crowded.Load())
 	}
 	var reads int64

@@ -42,17 +42,27 @@ func readArchive(t *testing.T, path string) (sources []signature.Source) {
 	}
 }
 
-// alertOf is the alert of a rule between two private addresses, without what the rule says of its target, and the side that it says.
+// alertOf is the alert of a rule between two private addresses, without what the rule says of its target, and the side
+// that it says.
 func alertOf(m *signature.Meta, line string) (a *alert.Alert, target, aimedAt alert.Side) {
-	a = &alert.Alert{Detector: alert.Signature, Msg: m.Msg, Class: m.Category, Metadata: m.Metadata(), Home: m.Home, Client: alert.SideSource}
+	a = &alert.Alert{
+		Detector: alert.Signature,
+		Msg:      m.Msg,
+		Class:    m.Category,
+		Metadata: m.Metadata(),
+		Home:     m.Home,
+		Client:   alert.SideSource,
+	}
 	client, server := uint16(50000), uint16(80)
 	if strings.HasPrefix(line, "alert dns ") {
 		server, a.AppProto = dnsPort, "dns"
 	}
-	if strings.Contains(line, "from_server") || strings.Contains(line, "to_client") || a.AppProto == "dns" && m.Home == alert.SideDestination {
+	if strings.Contains(line, "from_server") || strings.Contains(line, "to_client") ||
+		a.AppProto == "dns" && m.Home == alert.SideDestination {
 		a.Client, client, server = alert.SideDestination, server, client
 	}
-	a.Src, a.Dst = netip.AddrPortFrom(netip.MustParseAddr("10.0.0.1"), client), netip.AddrPortFrom(netip.MustParseAddr("10.0.0.2"), server)
+	a.Src, a.Dst = netip.AddrPortFrom(netip.MustParseAddr("10.0.0.1"), client),
+		netip.AddrPortFrom(netip.MustParseAddr("10.0.0.2"), server)
 	if strings.Contains(line, "flow:") || a.AppProto == "dns" { // or else it does not say who the client is
 		aimedAt = victimRoleOf("", a.Metadata["attack_target"]).side(a.Client)
 	}

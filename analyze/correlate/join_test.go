@@ -11,19 +11,32 @@ import (
 
 func TestWhatBelongsTogether(t *testing.T) {
 	for name, c := range map[string]struct{ story, want string }{ // hour, site, stage, source, target, port
-		"two lows make a high":        {"0 a access 1.1.1.1 10.0.0.1 80; 1 a control 10.0.0.1 2.2.2.2 443", "[0 1] high"},
-		"a scan explains nothing":     {"0 a reconnaissance 1.1.1.1 10.0.0.1 80; 1 a control 10.0.0.1 2.2.2.2 443", ""},
-		"too long ago":                {"0 a access 1.1.1.1 10.0.0.1 80; 7 a control 10.0.0.1 2.2.2.2 443", ""},
-		"one attacker at two sites":   {"0 a reconnaissance 1.1.1.1 10.0.0.1 80; 1 b access 1.1.1.1 10.0.0.1 80", "[0 1] low"},
-		"private addresses of two":    {"0 a access 1.1.1.1 10.0.0.1 80; 1 b control 10.0.0.1 2.2.2.2 443", ""},
-		"a resolver joins nobody":     {"0 a control 10.0.0.1 8.8.8.8 53; 1 a exfiltration 10.0.0.2 8.8.8.8 53", ""},
-		"an answer goes to who asked": {"0 a access 1.1.1.1 10.0.0.1 80; 1 a access 3.3.3.3 10.0.0.1 80; 2 a execution 10.0.0.1 1.1.1.1 5000", "[0 2] high"},
-		"also from a public address":  {"0 a access 1.1.1.1 59.0.0.1 80; 1 a access 3.3.3.3 59.0.0.1 80; 2 a execution 59.0.0.1 1.1.1.1 5000", "[0 2] high"},
+		"two lows make a high": {
+			"0 a access 1.1.1.1 10.0.0.1 80; 1 a control 10.0.0.1 2.2.2.2 443", "[0 1] high",
+		},
+		"a scan explains nothing": {"0 a reconnaissance 1.1.1.1 10.0.0.1 80; 1 a control 10.0.0.1 2.2.2.2 443", ""},
+		"too long ago":            {"0 a access 1.1.1.1 10.0.0.1 80; 7 a control 10.0.0.1 2.2.2.2 443", ""},
+		"one attacker at two sites": {
+			"0 a reconnaissance 1.1.1.1 10.0.0.1 80; 1 b access 1.1.1.1 10.0.0.1 80", "[0 1] low",
+		},
+		"private addresses of two": {"0 a access 1.1.1.1 10.0.0.1 80; 1 b control 10.0.0.1 2.2.2.2 443", ""},
+		"a resolver joins nobody":  {"0 a control 10.0.0.1 8.8.8.8 53; 1 a exfiltration 10.0.0.2 8.8.8.8 53", ""},
+		"an answer goes to who asked": {
+			"0 a access 1.1.1.1 10.0.0.1 80; 1 a access 3.3.3.3 10.0.0.1 80; 2 a execution 10.0.0.1 1.1.1.1 5000",
+			"[0 2] high",
+		},
+		"also from a public address": {
+			"0 a access 1.1.1.1 59.0.0.1 80; 1 a access 3.3.3.3 59.0.0.1 80; 2 a execution 59.0.0.1 1.1.1.1 5000",
+			"[0 2] high",
+		},
 		"who is in keeps the machine": {
 			"0 a execution 1.1.1.1 10.0.0.1 80; 1 a access 3.3.3.3 10.0.0.1 80; 2 a movement 10.0.0.1 10.0.0.2 445",
 			"[0 2] high",
 		},
-		"the order is that of the time": {"2 a impact 10.0.0.2 4.4.4.4 80; 1 a movement 10.0.0.1 10.0.0.2 445; 0 a access 1.1.1.1 10.0.0.1 80", "[2 1 0] high"},
+		"the order is that of the time": {
+			"2 a impact 10.0.0.2 4.4.4.4 80; 1 a movement 10.0.0.1 10.0.0.2 445; 0 a access 1.1.1.1 10.0.0.1 80",
+			"[2 1 0] high",
+		},
 	} {
 		var findings []Finding
 		for line := range strings.SplitSeq(c.story, ";") {

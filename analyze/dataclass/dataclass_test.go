@@ -15,8 +15,10 @@ func column(name, form string) Column {
 	c, r := Column{Name: name}, rand.New(rand.NewPCG(3, 4))
 	for i := range 200 {
 		p := personaltest.Nth(i)
-		c.Values = append(c.Values, strings.NewReplacer("$I", p.Identity, "$P", p.Phone, "$C", p.Card, "$N", p.Name, "$A", p.Address, "$E", p.Email,
-			"$M", personal.Mask(p.Identity), "$R", personaltest.Digits(r, 11), "$4", fmt.Sprintf("%04d", i%50*199), "$#", fmt.Sprint(1000+i)).Replace(form))
+		c.Values = append(c.Values, strings.NewReplacer("$I", p.Identity, "$P", p.Phone, "$C", p.Card, "$N", p.Name,
+			"$A", p.Address, "$E", p.Email,
+			"$M", personal.Mask(p.Identity), "$R", personaltest.Digits(r, 11), "$4", fmt.Sprintf("%04d", i%50*199),
+			"$#", fmt.Sprint(1000+i)).Replace(form))
 	}
 	return c
 }
@@ -89,10 +91,16 @@ func TestADocumentAddsAndReplaces(t *testing.T) {
 
 func TestBadDocumentsAreRefused(t *testing.T) {
 	for keys, want := range map[string]string{
-		"grade: 3, pattern: '.+', telling: true": "everything", "grade: 3, columns: ['*']": "everything", "grade: 3, phrases: [的]": "everything",
-		"grade: 5": "1 to 4", "grade: 3, pattern: '('": "missing closing", "grade: 3, colums: [a]": "colums", "grade: &a 3, name: *a": "aliases",
+		"grade: 3, pattern: '.+', telling: true": "everything",
+		"grade: 3, columns: ['*']":               "everything",
+		"grade: 3, phrases: [的]":                 "everything",
+		"grade: 5":                               "1 to 4",
+		"grade: 3, pattern: '('":                 "missing closing",
+		"grade: 3, colums: [a]":                  "colums",
+		"grade: &a 3, name: *a":                  "aliases",
 	} {
-		if _, err := Builtin().With([]byte("classes: [{id: a, category: personal, " + keys + "}]")); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Builtin().With([]byte("classes: [{id: a, category: personal, " + keys +
+			"}]")); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", keys, err)
 		}
 	}

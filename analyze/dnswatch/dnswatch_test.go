@@ -43,7 +43,8 @@ func TestWatchersTellAbuseFromItsLookalike(t *testing.T) {
 			at, label := time.UnixMilli(1e12+int64(i)), fmt.Sprintf("%x", sha256.Sum256([]byte{byte(i)}))[:40]
 			address := []netip.Addr{netip.AddrFrom4([4]byte{byte(20 + i), 1, 1, 1})}
 			if !abuse {
-				label, address[0] = fmt.Sprint("the-government-service-centre-of-district", i), netip.AddrFrom4([4]byte{20, 1, 1, byte(i)})
+				label, address[0] = fmt.Sprint("the-government-service-centre-of-district", i),
+					netip.AddrFrom4([4]byte{20, 1, 1, byte(i)})
 			}
 			_, found[0] = generated.Add(m, at, Split(label+".com"))
 			_, _, found[1] = tunnel.Add(m, at, Split(label+".example.com"), "")
@@ -57,7 +58,14 @@ func TestWatchersTellAbuseFromItsLookalike(t *testing.T) {
 }
 
 func FuzzNamesAndModels(f *testing.F) {
-	for _, seed := range []string{"www.example.com.cn", "a..com", "\xff\x00.İ.ck", "1.2.3.4", ".ddns.net", `{"trees":[[{"n":1}]],"surprise":["AA=="]}`} {
+	for _, seed := range []string{
+		"www.example.com.cn",
+		"a..com",
+		"\xff\x00.İ.ck",
+		"1.2.3.4",
+		".ddns.net",
+		`{"trees":[[{"n":1}]],"surprise":["AA=="]}`,
+	} {
 		f.Add(seed)
 	}
 	m := model(f)

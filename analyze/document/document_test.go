@@ -34,13 +34,15 @@ func packed(text string) string {
 }
 
 func TestWhatNobodyTookIsReported(t *testing.T) {
-	f := mustRead(t, `{"items":[{"Its-Name":"a","when":"soon","deep":{"x":1,"y":[2,3]}},{"its_name":"b","when":"2020-01-02","empty":""}]}`)
+	f := mustRead(t,
+		`{"items":[{"Its-Name":"a","when":"soon","deep":{"x":1,"y":[2,3]}},{"its_name":"b","when":"2020-01-02","empty":""}]}`)
 	for _, item := range f.Root.All("items") {
 		item.Text("its name")
 		item.Time("when")
 	}
 	f.Losses.Unread(f.Root)
-	if got, want := f.Losses.List(), []Loss{{"items/deep", NotRead, 3, ""}, {"items/when", NotRead, 1, ""}}; !slices.Equal(got, want) {
+	if got, want := f.Losses.List(),
+		[]Loss{{"items/deep", NotRead, 3, ""}, {"items/when", NotRead, 1, ""}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
@@ -81,7 +83,10 @@ func TestBombsAreRefused(t *testing.T) {
 		t.Errorf("endless input: %v", err)
 	}
 	for _, text := range []string{
-		packed(strings.Repeat(" ", 2<<20)), strings.Repeat("[", 100), strings.Repeat("<a>", 100), strings.Repeat("{}", 2000),
+		packed(strings.Repeat(" ", 2<<20)),
+		strings.Repeat("[", 100),
+		strings.Repeat("<a>", 100),
+		strings.Repeat("{}", 2000),
 		strings.Repeat("<a/>", 2000), "<a" + strings.Repeat(` b=""`, widthMax),
 	} {
 		if _, err := Read(strings.NewReader(text), small); !errors.Is(err, ErrTooLarge) {
@@ -89,7 +94,8 @@ func TestBombsAreRefused(t *testing.T) {
 		}
 	}
 	for _, text := range []string{
-		`<!DOCTYPE a [<!ENTITY x "ha"><!ENTITY y "&x;&x;">]><a>&y;</a>`, `<!DOCTYPE a [<!ENTITY % x SYSTEM "file:///etc/passwd">%x;]><a/>`,
+		`<!DOCTYPE a [<!ENTITY x "ha"><!ENTITY y "&x;&x;">]><a>&y;</a>`,
+		`<!DOCTYPE a [<!ENTITY % x SYSTEM "file:///etc/passwd">%x;]><a/>`,
 		`<a><b/>`, `{"a":[1`, `{"a":1}}`, "PK\x03\x04\x00", packed("name")[:15],
 	} {
 		if _, err := Read(strings.NewReader(text), small); err == nil {

@@ -10,9 +10,12 @@ import (
 func TestATimeThatNamesItsZoneIgnoresTheDefault(t *testing.T) {
 	want := time.Date(2026, 1, 5, 2, 0, 0, 0, time.UTC)
 	for _, text := range []string{
-		"2026-01-05 10:00:00 CST", "Jan 5, 2026 10:00:00 CST", "Mon Jan  5 10:00:00 CST 2026", "Mon, 5 Jan 2026 10:00:00 CST",
-		"2026-01-05 10:00:00 GMT+8", "2026-01-05 10:00:00 +08", "2026-01-05 10:00:00 +0800", "2026-01-05T10:00:00+08:00",
-		"Jan 4, 2026 19:00:00 MST", "2026-01-05 02:00:00 UTC", "2026-01-05 02:00:00 GMT", "2026-01-05T02:00:00Z", "1767578400", "1767578400000",
+		"2026-01-05 10:00:00 CST", "Jan 5, 2026 10:00:00 CST",
+		"Mon Jan  5 10:00:00 CST 2026", "Mon, 5 Jan 2026 10:00:00 CST",
+		"2026-01-05 10:00:00 GMT+8", "2026-01-05 10:00:00 +08",
+		"2026-01-05 10:00:00 +0800", "2026-01-05T10:00:00+08:00",
+		"Jan 4, 2026 19:00:00 MST", "2026-01-05 02:00:00 UTC", "2026-01-05 02:00:00 GMT",
+		"2026-01-05T02:00:00Z", "1767578400", "1767578400000",
 	} {
 		for _, zone := range []*time.Location{time.UTC, chinatime.Zone(), time.FixedZone("CST", -6*3600)} {
 			if got, ok := ParseTimeIn(text, zone); !ok || !got.Equal(want) {
@@ -26,7 +29,9 @@ func TestATimeThatNamesItsZoneIgnoresTheDefault(t *testing.T) {
 }
 
 func TestATimeWithoutAZoneTakesTheDefault(t *testing.T) {
-	for _, text := range []string{"2026-01-05 10:00:00", "2026-01-05T10:00:00", "Mon Jan  5 10:00:00 2026", "2026-01-05 10:00:00 XYZ"} {
+	for _, text := range []string{
+		"2026-01-05 10:00:00", "2026-01-05T10:00:00", "Mon Jan  5 10:00:00 2026", "2026-01-05 10:00:00 XYZ",
+	} {
 		inChina, _ := ParseTimeIn(text, chinatime.Zone())
 		inUTC, _ := ParseTime(text)
 		if inChina.Hour() != 2 || inUTC.Hour() != 10 {

@@ -19,7 +19,8 @@ var _ pipeline.Inspector = (*engine.Worker)(nil)
 
 func rules(t *testing.T, shared *signature.Shared, names *signature.Names, text string) *signature.Detector {
 	t.Helper()
-	set, refused := signature.Compile([]signature.Source{{Name: "t.rules", Text: text}}, signature.Options{Names: names})
+	set, refused := signature.Compile([]signature.Source{{Name: "t.rules", Text: text}},
+		signature.Options{Names: names})
 	if len(refused) > 0 {
 		t.Fatalf("refused: %+v", refused)
 	}
@@ -28,8 +29,14 @@ func rules(t *testing.T, shared *signature.Shared, names *signature.Names, text 
 
 func udp(payload string) *packet.Packet {
 	return &packet.Packet{
-		IPVersion: 4, Kind: packet.KindUDP, Proto: packet.ProtoUDP, Src: netip.MustParseAddr("10.0.0.1"), Dst: netip.MustParseAddr("10.0.0.2"),
-		SrcPort: 1000, DstPort: 2000, Payload: []byte(payload),
+		IPVersion: 4,
+		Kind:      packet.KindUDP,
+		Proto:     packet.ProtoUDP,
+		Src:       netip.MustParseAddr("10.0.0.1"),
+		Dst:       netip.MustParseAddr("10.0.0.2"),
+		SrcPort:   1000,
+		DstPort:   2000,
+		Payload:   []byte(payload),
 	}
 }
 
@@ -59,7 +66,9 @@ type loud struct{ emit func(*alert.Alert) }
 
 func (loud) Name() string                                           { return "loud" }
 func (loud) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator { return loud{emit} }
-func (l loud) Event(e *event.Event)                                 { l.emit(&alert.Alert{Detector: "loud", Rule: e.Kind}) }
+func (l loud) Event(e *event.Event) {
+	l.emit(&alert.Alert{Detector: "loud", Rule: e.Kind})
+}
 
 // TestEvents shows events to those detectors that look at events, and packets to the others.
 func TestEvents(t *testing.T) {
@@ -70,7 +79,12 @@ func TestEvents(t *testing.T) {
 	b.Add(&event.Event{Head: event.Head{Kind: "dns"}})
 	b.Add(&event.Event{Head: event.Head{Kind: "http"}})
 	j.Batch(&b)
-	e.Swap(&engine.Ruleset{Detectors: []engine.Detector{rules(t, &signature.Shared{}, &signature.Names{}, `alert udp any any -> any any (sid:1;)`), loud{}}})
+	e.Swap(&engine.Ruleset{
+		Detectors: []engine.Detector{
+			rules(t, &signature.Shared{}, &signature.Names{}, `alert udp any any -> any any (sid:1;)`),
+			loud{},
+		},
+	})
 	j.Batch(&b)
 	j.Event(&event.Event{Head: event.Head{Kind: "dns"}})
 	w := e.NewWorker(func(*alert.Alert) { n += 10 })
@@ -90,7 +104,8 @@ func TestSwapWhilePacketsFlow(t *testing.T) {
 	sets := []*engine.Ruleset{
 		{
 			Detectors: []engine.Detector{
-				rules(t, shared, names, `alert udp any any -> any any (content:"one"; threshold:type limit,track by_src,count 1,seconds 60; sid:1;)`),
+				rules(t, shared, names,
+					`alert udp any any -> any any (content:"one"; threshold:type limit,track by_src,count 1,seconds 60; sid:1;)`),
 			},
 		},
 		{Detectors: []engine.Detector{intel.NewDetector(list)}},

@@ -24,7 +24,8 @@ func TestCostlyPatternsSitOutAndCheapOnesDoNot(t *testing.T) {
 			}
 		}
 		if events < 25_000 || skipped[0] || skipped[50] != wantSkipped {
-			t.Errorf("at %s a pattern: %d events a minute; skipped: the cheap one %t, another %t", cost, events, skipped[0], skipped[50])
+			t.Errorf("at %s a pattern: %d events a minute; skipped: the cheap one %t, another %t", cost, events,
+				skipped[0], skipped[50])
 		}
 	}
 	f(5*time.Microsecond, false)

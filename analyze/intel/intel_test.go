@@ -93,7 +93,8 @@ func TestProblems(t *testing.T) {
 	f := func(line string, column int, reason string) {
 		t.Helper()
 		_, problems := Parse("l", "ip 1.1.1.1\n"+line+"\n")
-		if len(problems) != 1 || problems[0].Line != 2 || problems[0].Column != column || !strings.Contains(problems[0].Reason, reason) {
+		if len(problems) != 1 || problems[0].Line != 2 || problems[0].Column != column ||
+			!strings.Contains(problems[0].Reason, reason) {
 			t.Errorf("%q: %+v", line, problems)
 		}
 	}
@@ -117,13 +118,22 @@ func TestProblems(t *testing.T) {
 func TestInspect(t *testing.T) {
 	var got []string
 	in := NewDetector(load(t, sampleList)).NewInspector(func(a *alert.Alert) { got = append(got, a.Indicator) })
-	p := &packet.Packet{IPVersion: 4, Kind: packet.KindUDP, Src: netip.MustParseAddr("10.0.0.1"), Dst: netip.MustParseAddr("203.0.113.7")}
+	p := &packet.Packet{
+		IPVersion: 4,
+		Kind:      packet.KindUDP,
+		Src:       netip.MustParseAddr("10.0.0.1"),
+		Dst:       netip.MustParseAddr("203.0.113.7"),
+	}
 	f := &flow.Flow{}
 	f.Count[0].Packets = 1
 	in.Packet(p, f, flow.ToServer)
 	f.Count[0].Packets = 2
 	in.Packet(p, f, flow.ToServer) // not again
-	q := &dns.Transaction{Message: dns.Message{Questions: []dns.Question{{Name: []byte("www.bad.example")}, {Name: []byte("ok.example")}}}}
+	q := &dns.Transaction{
+		Message: dns.Message{
+			Questions: []dns.Question{{Name: []byte("www.bad.example")}, {Name: []byte("ok.example")}},
+		},
+	}
 	in.Transaction(p, f, flow.ToServer, q)
 	if fmt.Sprint(got) != "[ip:203.0.113.7 domain:bad.example]" {
 		t.Error(got)
@@ -158,14 +168,17 @@ func TestFindFile(t *testing.T) {
 	if got := find("sm3", bytes.Repeat([]byte{0xab}, 32)); got == "" {
 		t.Error("sm3 not found")
 	}
-	if find("sha256", bytes.Repeat([]byte{0xab}, 32)) != "" || find("md5", nil) != "" || find("md5", make([]byte, 64)) != "" {
+	if find("sha256", bytes.Repeat([]byte{0xab}, 32)) != "" || find("md5", nil) != "" ||
+		find("md5", make([]byte, 64)) != "" {
 		t.Error("found what is not there")
 	}
 }
 
 func TestInspectSSH(t *testing.T) {
 	var got []string
-	in := NewDetector(load(t, "hassh 00112233445566778899aabbccddeeff\n")).NewInspector(func(a *alert.Alert) { got = append(got, a.Indicator) })
+	in := NewDetector(load(t, "hassh 00112233445566778899aabbccddeeff\n")).NewInspector(func(a *alert.Alert) {
+		got = append(got, a.Indicator)
+	})
 	x := &ssh.Transaction{}
 	x.Offer[flow.ToServer].HASSH = []byte("00112233445566778899aabbccddeeff")
 	p := &packet.Packet{IPVersion: 4, Kind: packet.KindTCP, Pseudo: true}
@@ -178,7 +191,8 @@ func TestInspectSSH(t *testing.T) {
 
 func TestMerge(t *testing.T) {
 	s := Merge(load(t, "ip 1.1.1.1 name=a\n"), load(t, "ip 1.1.1.1 name=b\ncidr 10.0.0.0/8\n"))
-	if s.Len() != 2 || s.FindAddr(netip.MustParseAddr("1.1.1.1")).Name != "a" || s.FindAddr(netip.MustParseAddr("10.1.1.1")) == nil {
+	if s.Len() != 2 || s.FindAddr(netip.MustParseAddr("1.1.1.1")).Name != "a" ||
+		s.FindAddr(netip.MustParseAddr("10.1.1.1")) == nil {
 		t.Error("merge lost something")
 	}
 }

@@ -95,7 +95,12 @@ func TestARuleKeptForItsFlowbitsPassesNothing(t *testing.T) {
 }
 
 func TestLevelsAndThresholds(t *testing.T) {
-	for word, want := range map[string]alert.Level{"critical": alert.Critical, "高危": alert.High, "medium": alert.Medium, "LOW": alert.Low} {
+	for word, want := range map[string]alert.Level{
+		"critical": alert.Critical,
+		"高危":       alert.High,
+		"medium":   alert.Medium,
+		"LOW":      alert.Low,
+	} {
 		_, rules, _ := running(t, vendor, parsed(t, "", "level 1,4 "+word))
 		for _, m := range []*signature.Meta{rules[1], rules[4]} {
 			if got := (&alert.Alert{Severity: m.Priority, Metadata: m.Metadata()}).Level(); got != want {
@@ -122,7 +127,8 @@ func TestLevelsAndThresholds(t *testing.T) {
 func TestTheFilesOfSuricataUpdateAreRead(t *testing.T) {
 	disable := parsed(t, "/etc/suricata/disable.conf", "\ufeff# ours\r\n1:1 # too noisy\r\nre:EXPLOIT guess\r\n\r\n")
 	if got, _, _ := running(t, vendor,
-		append(disable, parsed(t, "enable.conf", "9\n")...)); got != "2 3 4 9" || disable[0].String() != "disable 1 # too noisy" {
+		append(disable,
+			parsed(t, "enable.conf", "9\n")...)); got != "2 3 4 9" || disable[0].String() != "disable 1 # too noisy" {
 		t.Errorf("running %q after %v", got, disable)
 	}
 	for line, want := range map[string]string{
@@ -142,7 +148,10 @@ func TestTheFilesOfSuricataUpdateAreRead(t *testing.T) {
 
 func TestAnOverrideNeverBreaksTheSet(t *testing.T) {
 	for list, reason := range map[string]string{
-		"modify 4 content contnet": "sid 4: contnet", "modify 4 sid:4 sid:5": "id", `modify 4 \)$ ""`: "no rule", "enable 8": "sid 8: no_such_keyword",
+		"modify 4 content contnet": "sid 4: contnet",
+		"modify 4 sid:4 sid:5":     "id",
+		`modify 4 \)$ ""`:          "no rule",
+		"enable 8":                 "sid 8: no_such_keyword",
 	} {
 		got, _, res := running(t, vendor, parsed(t, "", list))
 		if o := res.Outcomes[0]; got != "1 2 3 4 5" || o.Failed != 1 || !strings.Contains(o.Reason, reason) {
@@ -187,17 +196,20 @@ func TestWrongLinesAreNamed(t *testing.T) {
 		"modify sigma:x a b":           "for signatures",
 		"config classification: a,b,0": "1 to 255",
 	} {
-		if _, problems := Parse("# first\n" + line); len(problems) != 1 || problems[0].Line != 2 || !strings.Contains(problems[0].Reason, want) {
+		if _, problems := Parse("# first\n" + line); len(problems) != 1 || problems[0].Line != 2 ||
+			!strings.Contains(problems[0].Reason, want) {
 			t.Errorf("%s: %v", line, problems)
 		}
 	}
-	if changes, problems := Parse(strings.Repeat("disable re:x\n", PatternsMax+1)); changes != nil || len(problems) != 1 {
+	if changes, problems := Parse(strings.Repeat("disable re:x\n",
+		PatternsMax+1)); changes != nil || len(problems) != 1 {
 		t.Errorf("over the limit: %d changes, %v", len(changes), problems)
 	}
 }
 
 func TestClassesComeFromRuleSetsAndOverrides(t *testing.T) {
-	lines, problems := ClassLines("# config classification: off,Off,1\nconfig classification: data-leak,Data leaves, for good,1\n")
+	lines, problems := ClassLines(
+		"# config classification: off,Off,1\nconfig classification: data-leak,Data leaves, for good,1\n")
 	text := lines +
 		"alert tcp any any -> any any (classtype:data-leak; sid:1;)\nalert tcp any any -> any any " +
 		"(classtype:odd; sid:2;)\nalert tcp any any -> any any (classtype:unknown; sid:3;)\n"
@@ -208,14 +220,18 @@ func TestClassesComeFromRuleSetsAndOverrides(t *testing.T) {
 		t.Errorf("%v, %+v, unknown %v", problems, rules[1], unknown)
 	}
 	if _, rules, _ = running(t, text,
-		parsed(t, "classification.config", "config classification: data-leak，数据外泄，2")); rules[1].Priority != 2 || rules[1].Category != "数据外泄" {
+		parsed(t,
+			"classification.config",
+			"config classification: data-leak，数据外泄，2")); rules[1].Priority != 2 || rules[1].Category != "数据外泄" {
 		t.Errorf("the site's class does not win: %+v", rules[1])
 	}
 }
 
 func TestSigmaRulesAreSwitchedAndGraded(t *testing.T) {
 	one := func(name, product string) []byte {
-		return fmt.Appendf(nil, "title: About %s\nname: %[1]s\nlevel: low\nlogsource: {product: %s}\ndetection: {a: {x: 1}, condition: a}\n", name, product)
+		return fmt.Appendf(nil,
+			"title: About %s\nname: %[1]s\nlevel: low\nlogsource: {product: %s}\ndetection: {a: {x: 1}, condition: a}\n",
+			name, product)
 	}
 	for list, want := range map[string]string{
 		"disable *":                   "a:low b:low c:low many:high",
@@ -250,7 +266,8 @@ func TestSigmaRulesAreSwitchedAndGraded(t *testing.T) {
 
 func FuzzParse(f *testing.F) {
 	for _, line := range []string{
-		"disable 1:2,3-4 # x", `modify "re:a b" 'x"(y)' "\\1'"`, "level sigma:tag:a.* low", "config classification: a,b,1", "enable metadata:a b",
+		"disable 1:2,3-4 # x", `modify "re:a b" 'x"(y)' "\\1'"`,
+		"level sigma:tag:a.* low", "config classification: a,b,1", "enable metadata:a b",
 	} {
 		f.Add(line)
 	}
@@ -272,7 +289,8 @@ func TestUndefinedClasses(t *testing.T) {
 	for _, class := range []string{"own", "odd", "misc-activity", "odd", "another"} {
 		text += "alert tcp any any -> any any (classtype:" + class + "; sid:1;)\n"
 	}
-	if got := strings.Join(UndefinedClasses(text+"# alert tcp any any -> any any (classtype:off; sid:2;)\n"), " "); got != "another odd" {
+	if got := strings.Join(UndefinedClasses(text+"# alert tcp any any -> any any (classtype:off; sid:2;)\n"),
+		" "); got != "another odd" {
 		t.Errorf("undefined: %q", got)
 	}
 }

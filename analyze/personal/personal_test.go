@@ -40,7 +40,10 @@ var cases = []struct{ text, want string }{
 	{"备注,订单号,手机\n\"a,b\",13710293847,$P", "phone 1"},
 	{"| 类别 | 身份证 |\n|---|---|\n| 低保 | $I |", "identity 1"},
 	{"类别    手机    金额\n低保    $P   12", "phone 1"},
-	{"<table><tr>\n<th>证件号<th>流水号<tr>\n<td><p><span>110105</span><b>19491231002X</b></p></td>\n<td>$C</table>", "identity 1"},
+	{
+		"<table><tr>\n<th>证件号<th>流水号<tr>\n<td><p><span>110105</span><b>19491231002X</b></p></td>\n<td>$C</table>",
+		"identity 1",
+	},
 	{"<dl><dt>手机</dt>\n<dd>$P</dd></dl>", "phone 1"},
 	{`<?xml version="1.0"?><r lxdh="$P"><sfzh><![CDATA[$I]]></sfzh></r>`, "identity 1, phone 1"},
 	{`<input type=hidden name=idcard value=$I>`, "identity 1"},
@@ -85,7 +88,8 @@ func lines(n int, line func(i int) string) string {
 func noise(n int) string {
 	r := rand.New(rand.NewPCG(1, 2))
 	return lines(n, func(int) string {
-		return fmt.Sprintf("张伟,%s,62%s,44010619800101%s", personaltest.Digits(r, 11), personaltest.Digits(r, 17), personaltest.Digits(r, 4))
+		return fmt.Sprintf("张伟,%s,62%s,44010619800101%s", personaltest.Digits(r, 11), personaltest.Digits(r, 17),
+			personaltest.Digits(r, 4))
 	})
 }
 
@@ -118,7 +122,8 @@ func TestCounterFindsInPiecesWhatFindDoesInTheWhole(t *testing.T) {
 }
 
 func TestRedact(t *testing.T) {
-	if got := personal.Redact(numbers.Replace("/files/$I_$P.pdf?n=12345678901")); got != "/files/110***********002X_139****4605.pdf?n=12345678901" {
+	if got := personal.Redact(numbers.Replace(
+		"/files/$I_$P.pdf?n=12345678901")); got != "/files/110***********002X_139****4605.pdf?n=12345678901" {
 		t.Error(got)
 	}
 }

@@ -8,7 +8,13 @@ import (
 
 // The example of docs/en/risk.md.
 func TestTheMatrixAsWorkedByHand(t *testing.T) {
-	f := Factors{Confidentiality: 3, Integrity: 4, Availability: 4, Threat: (Exposed | Exploitable).Threat(), Weakness: 5}
+	f := Factors{
+		Confidentiality: 3,
+		Integrity:       4,
+		Availability:    4,
+		Threat:          (Exposed | Exploitable).Threat(),
+		Weakness:        5,
+	}
 	if got, want := f.Rate(), (Rating{4, 4, 5, Cell{22, 5}, Cell{22, 5}, Cell{25, 5}}); got != want {
 		t.Errorf("got %v, want %v", got, want)
 	}
@@ -41,7 +47,12 @@ func scores(c Census) (text string) {
 
 func TestFixedInputsGiveAFixedScoreWhateverTheSize(t *testing.T) {
 	for _, times := range []int{1, 300} {
-		c := Census{Surveyed: 70 * times, Unregistered: 20 * times, Surveyed | Weak: 8 * times, Surveyed | Attacked | Unanswered: 2 * times}
+		c := Census{
+			Surveyed:                         70 * times,
+			Unregistered:                     20 * times,
+			Surveyed | Weak:                  8 * times,
+			Surveyed | Attacked | Unanswered: 2 * times,
+		}
 		// 100 − 4.2; (60 − 17.9) of 60; 100 − 17.9 − 9.5; no data; (70 − 40) of 70
 		if got := scores(c); got != "threat 96 asset 70 weakness 73 response 43 all 71 " {
 			t.Error(got)
@@ -56,8 +67,16 @@ func TestPathsVanishWithTheirWeaknesses(t *testing.T) {
 	web, app := netip.MustParseAddr("10.0.1.1"), netip.MustParseAddr("10.0.2.1")
 	machines := []Machine{
 		{Address: web, Openings: []Opening{{"ssh", 22, false}, {"log4j", 80, true}}},
-		{Address: app, Openings: []Opening{{"shiro", 8080, false}}, Services: []Service{{Port: 8080, Clients: []netip.Addr{web}}}},
-		{Address: netip.MustParseAddr("10.0.3.1"), Marks: Important, Services: []Service{{Port: 3306, Clients: []netip.Addr{app}}}},
+		{
+			Address:  app,
+			Openings: []Opening{{"shiro", 8080, false}},
+			Services: []Service{{Port: 8080, Clients: []netip.Addr{web}}},
+		},
+		{
+			Address:  netip.MustParseAddr("10.0.3.1"),
+			Marks:    Important,
+			Services: []Service{{Port: 3306, Clients: []netip.Addr{app}}},
+		},
 		{Address: web.Next(), Marks: Important, Openings: []Opening{{"smb", 445, false}}},
 		{
 			Address:  netip.MustParseAddr("10.0.4.1"),

@@ -15,7 +15,9 @@ func logLine(second int, off time.Duration, fields string) *event.Event {
 	return e
 }
 
-var forgedDates = []time.Duration{-90 * 24 * time.Hour, -25 * time.Hour, -61 * time.Minute, -59 * time.Minute, 59 * time.Second, 23 * time.Hour}
+var forgedDates = []time.Duration{
+	-90 * 24 * time.Hour, -25 * time.Hour, -61 * time.Minute, -59 * time.Minute, 59 * time.Second, 23 * time.Hour,
+}
 
 func TestForgedDatesResetNoCount(t *testing.T) {
 	const guessed = `{scenario: a, title: a, by: user.name, within: 10m, steps: [{match: {event.outcome: failure}, bucket: {holds: 5, leak: 2m}}, {match: {event.outcome: success}}]}`
@@ -27,7 +29,8 @@ func TestForgedDatesResetNoCount(t *testing.T) {
 					logLine(i, off-time.Duration(i)*time.Second, "user.name=li event.outcome=failure"))
 			}
 			m := &Memory{}
-			if play(detector(t, read(t, guessed), m), append(events, logLine(20, 0, "user.name=li event.outcome=success"))...) == "" {
+			if play(detector(t, read(t, guessed), m),
+				append(events, logLine(20, 0, "user.name=li event.outcome=success"))...) == "" {
 				t.Errorf("%d failures hide among lines that are off by %v", failures, off)
 			}
 			if (m.Backdated() > 0) != (off < -lateMax) {
@@ -49,7 +52,8 @@ func TestForgedDatesHideNoSurge(t *testing.T) {
 			events = append(events, logLine(4*day+i, off, "user.name=li source.bytes=0"))
 		}
 	}
-	if got := play(detector(t, read(t, surge), &Memory{}), events...); got != "[600 in this hour; the busiest hour of a usual day has 100]" {
+	if got := play(detector(t, read(t, surge), &Memory{}),
+		events...); got != "[600 in this hour; the busiest hour of a usual day has 100]" {
 		t.Errorf("got %q", got)
 	}
 }

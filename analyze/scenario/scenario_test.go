@@ -71,7 +71,8 @@ const (
 // Each case has what comes before, then an event that completes the scenario, and one that is like it and does not.
 func TestEachScenarioAndItsLookalike(t *testing.T) {
 	const get, flow = in +
-		"http.request.method=GET http.response.status_code=", out + "network.transport=tcp source.packets=9 destination.packets=9 destination.port="
+		"http.request.method=GET http.response.status_code=", out +
+		"network.transport=tcp source.packets=9 destination.packets=9 destination.port="
 	const inside, post = " source.ip=10.0.0.1 destination.ip=10.0.1.", in + "http.request.method=POST url.path="
 	const ssh, smb1 = in +
 		"destination.port=22 network.protocol=ssh source.packets=20 destination.packets=15 destination.bytes=", " destination.port=445 fengsui.smb.command=SMB1_COMMAND_TREE_CONNECT_ANDX"
@@ -85,7 +86,13 @@ func TestEachScenarioAndItsLookalike(t *testing.T) {
 	}{
 		{"password-burst", series(4, 0, failed), at(2, failed), at(3, failed), "[5 times in 2s]"},
 		{"short-sessions", series(7, 5, ssh+"3400"), at(35, ssh+"3400"), at(35, ssh+"9000"), "[8 times in 35s]"},
-		{"web-login-guessing", series(29, 0, post+"/doLogin.do"), at(1, post+"/doLogin.do"), at(1, post+"/save.do"), "[30 times in 1s]"},
+		{
+			"web-login-guessing",
+			series(29, 0, post+"/doLogin.do"),
+			at(1, post+"/doLogin.do"),
+			at(1, post+"/save.do"),
+			"[30 times in 1s]",
+		},
 		{
 			"host-sweep",
 			series(5, 0, inside+"#"+syn),
@@ -93,7 +100,13 @@ func TestEachScenarioAndItsLookalike(t *testing.T) {
 			at(1, inside+"9"+strings.Replace(syn, "=S", "=APSF", 1)),
 			"[6 different destination.ip in 1s]",
 		},
-		{"ping-sweep", series(11, 0, inside+"#"+echo+"8"), at(1, inside+"99"+echo+"8"), at(1, inside+"99"+echo+"3"), "[12 different destination.ip in 1s]"},
+		{
+			"ping-sweep",
+			series(11, 0, inside+"#"+echo+"8"),
+			at(1, inside+"99"+echo+"8"),
+			at(1, inside+"99"+echo+"3"),
+			"[12 different destination.ip in 1s]",
+		},
 		{
 			"outbound-scan",
 			series(19, 0, "source.ip=10.0.0.1 destination.ip=1.1.2.#"+syn),
@@ -101,7 +114,13 @@ func TestEachScenarioAndItsLookalike(t *testing.T) {
 			at(1, inside+"9"+syn),
 			"[20 different destination.ip in 1s]",
 		},
-		{"web-scan", series(24, 0, get+"404 url.path=/a#"), at(1, get+"404 url.path=/b"), at(1, get+"404 url.path=/b.png"), "[25 different url.path in 1s]"},
+		{
+			"web-scan",
+			series(24, 0, get+"404 url.path=/a#"),
+			at(1, get+"404 url.path=/b"),
+			at(1, get+"404 url.path=/b.png"),
+			"[25 different url.path in 1s]",
+		},
 		{
 			"smb-worm",
 			series(3, 1, inside+"#"+smb1),
@@ -119,17 +138,47 @@ func TestEachScenarioAndItsLookalike(t *testing.T) {
 		},
 		{"password-guessed", series(15, 1, failed), at(20, in+passed), at(2000, in+passed), "[15 times in 14s]"},
 		{"password-guessed", series(15, 1, failed), at(14, in+passed), at(-1, in+passed), "[15 times in 14s]"},
-		{"login-elsewhere", week, at(7*day, in+passed), at(7*day, "source.ip=10.9.9.9"+passed), "[place 1.1.0.0/16 is not among the habits of 7 days]"},
-		{"login-odd-hour", week, at(7*day+11*3600, out+passed), at(7*day+3600, out+passed), "[hour 3 is not among the habits of 7 days]"},
+		{
+			"login-elsewhere",
+			week,
+			at(7*day, in+passed),
+			at(7*day, "source.ip=10.9.9.9"+passed),
+			"[place 1.1.0.0/16 is not among the habits of 7 days]",
+		},
+		{
+			"login-odd-hour",
+			week,
+			at(7*day+11*3600, out+passed),
+			at(7*day+3600, out+passed),
+			"[hour 3 is not among the habits of 7 days]",
+		},
 		{"weak-password", nil, at(0, in+passed+" tags=weak-password"), at(0, failed+" tags=weak-password"), "[]"},
 		{"illegal-outbound", nil, at(0, flow+"3389"), at(0, in+"destination.port=3389 destination.packets=9"), "[]"},
-		{"exploit-answered", nil, at(0, get+"200 url.original=/../etc/passwd"), at(0, get+"404 url.original=/../etc/passwd"), "[]"},
-		{"exploit-called-back", series(1, 0, in+"url.original=${jndi:x}"), at(1, flow+"1389"), at(1, "source.ip=10.0.0.2 destination.port=1389"), "[]"},
+		{
+			"exploit-answered",
+			nil,
+			at(0, get+"200 url.original=/../etc/passwd"),
+			at(0, get+"404 url.original=/../etc/passwd"),
+			"[]",
+		},
+		{
+			"exploit-called-back",
+			series(1, 0, in+"url.original=${jndi:x}"),
+			at(1, flow+"1389"),
+			at(1, "source.ip=10.0.0.2 destination.port=1389"),
+			"[]",
+		},
 		{
 			"web-shell", series(1, 0, in+"fengsui.file.direction=to_server network.protocol=http file.name=a.jsp"),
 			at(day, get+"200 url.path=/up/a.jsp"), at(day, get+"200 url.path=/index.jsp"), "[]",
 		},
-		{"calling-home", append(series(10, 60, flow+"4444"), at(700, flow+"4444")), at(770, flow+"4444"), at(900, flow+"4444"), "[12 times, about every 1m0s]"},
+		{
+			"calling-home",
+			append(series(10, 60, flow+"4444"), at(700, flow+"4444")),
+			at(770, flow+"4444"),
+			at(900, flow+"4444"),
+			"[12 times, about every 1m0s]",
+		},
 		{
 			"database-sensitive",
 			nil,
@@ -154,7 +203,8 @@ func TestAFloodOfKeysIsCountedAndHidesNothing(t *testing.T) {
 	m := &Memory{}
 	d := detector(t, read(t, five), m)
 	d.steps[0].maxKeys = 100
-	got := play(d, slices.Concat(series(4, 0, "user.name=li"), series(199, 0, "user.name=u#"), series(1, 0, "user.name=li"))...)
+	got := play(d, slices.Concat(series(4, 0, "user.name=li"), series(199, 0, "user.name=u#"),
+		series(1, 0, "user.name=li"))...)
 	if got == "" || len(d.steps[0].keys) != 100 || m.Evicted() != 100 {
 		t.Errorf("alerts %q, %d keys, %d given up", got, len(d.steps[0].keys), m.Evicted())
 	}
@@ -195,7 +245,8 @@ func TestRefusalsSayWhereAndWhy(t *testing.T) {
 		{"title: a", "title: a, off: false", "off says why"},
 		{five, five + "\n---\n" + five, "is there twice"},
 	} {
-		if _, refused := Read("s.yaml", []byte(strings.Replace(five, c[0], c[1], 1)), rule.Options{}); !strings.Contains(fmt.Sprint(refused), c[2]) {
+		if _, refused := Read("s.yaml", []byte(strings.Replace(five, c[0], c[1], 1)),
+			rule.Options{}); !strings.Contains(fmt.Sprint(refused), c[2]) {
 			t.Errorf("%s: got %v, want %s", c[1], refused, c[2])
 		}
 	}
@@ -219,8 +270,10 @@ func BenchmarkHundredScenarios(b *testing.B) {
 		list = append(list, read(b, strings.ReplaceAll(Shipped, "scenario: ", fmt.Sprint("scenario: s", i)))...)
 	}
 	events := slices.Concat(series(250, 1, failed+" user.name=u#"), series(250, 1, "source.ip=10.0.0.#"+passed),
-		series(250, 1, "source.ip=10.0.0.# destination.ip=1.1.1.# destination.port=8443 network.transport=tcp source.packets=9 source.bytes=900"),
-		series(250, 1, out+"source.port=5 dns.id=# dns.question.name=www.site#.com dns.question.type=A dns.answers.data=2.2.2.#"))
+		series(250, 1,
+			"source.ip=10.0.0.# destination.ip=1.1.1.# destination.port=8443 network.transport=tcp source.packets=9 source.bytes=900"),
+		series(250, 1,
+			out+"source.port=5 dns.id=# dns.question.name=www.site#.com dns.question.type=A dns.answers.data=2.2.2.#"))
 	j := detector(b, list[:100], &Memory{}).NewJudge(func(*alert.Alert) {})
 	for i := 0; b.Loop(); i++ {
 		e := events[i%len(events)]

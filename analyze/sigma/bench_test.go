@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// benchRules makes n rules as SigmaHQ's are: some endings of a path, a few words of a command line, a filter. One in ten looks at something else.
+// benchRules makes n rules as SigmaHQ's are: some endings of a path, a few words of a command line, a filter. One in
+// ten looks at something else.
 func benchRules(n int) *sigma.Set {
 	var files []sigma.File
 	for i := range n {

@@ -15,9 +15,10 @@ func TestMeaning(t *testing.T) {
 	f := func(sel, json string, want bool) {
 		t.Helper()
 		text := "title: t\nlogsource: {product: p}\ndetection:\n  sel: " + sel + "\n  condition: sel\n"
-		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(text)}}, rule.Options{Values: map[string][]string{
-			"Admins": {"root", "adm*"}, "Net": {"10.0.0.0/8"}, "Dot": {"a.c"},
-		}})
+		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(text)}},
+			rule.Options{Values: map[string][]string{
+				"Admins": {"root", "adm*"}, "Net": {"10.0.0.0/8"}, "Dot": {"a.c"},
+			}})
 		if len(refused) > 0 {
 			t.Error(refused[0])
 			return
@@ -169,7 +170,8 @@ func TestMeaning(t *testing.T) {
 func TestConditions(t *testing.T) {
 	f := func(condition, holds string) { // holds lists the fields that are there
 		t.Helper()
-		text := "title: t\nlogsource: {category: c}\ndetection:\n  a: {a: 1}\n  ab: {b: 1}\n  _c: {c: 1}\n  condition: " + condition + "\n"
+		text := "title: t\nlogsource: {category: c}\ndetection:\n  a: {a: 1}\n  ab: {b: 1}\n  _c: {c: 1}\n  condition: " +
+			condition + "\n"
 		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(text)}}, rule.Options{})
 		if len(refused) > 0 {
 			t.Error(refused[0])

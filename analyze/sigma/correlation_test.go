@@ -27,7 +27,8 @@ detection: {s: {a: ok}, condition: s}
 func TestCorrelation(t *testing.T) {
 	f := func(rules, events, want string) {
 		t.Helper()
-		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(basics + "---\n" + rules)}}, rule.Options{})
+		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(basics + "---\n" + rules)}},
+			rule.Options{})
 		for _, e := range refused {
 			t.Error(e)
 		}
@@ -75,7 +76,8 @@ func TestCorrelation(t *testing.T) {
 func TestFilters(t *testing.T) {
 	f := func(filter, want string) {
 		t.Helper()
-		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(basics + "---\n" + filter)}}, rule.Options{})
+		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(basics + "---\n" + filter)}},
+			rule.Options{})
 		var got []string
 		for _, e := range refused {
 			got = append(got, e.Reason)
@@ -118,7 +120,9 @@ correlation: {type: temporal, rules: [c, failed], timespan: 1m}
 	for _, e := range refused {
 		reasons = append(reasons, e.Reason)
 	}
-	if n := slices.IndexFunc(reasons, func(s string) bool { return strings.Contains(s, "in a circle") }); len(set.Rules()) != 2 || len(refused) != 4 || n < 0 {
+	if n := slices.IndexFunc(reasons, func(s string) bool {
+		return strings.Contains(s, "in a circle")
+	}); len(set.Rules()) != 2 || len(refused) != 4 || n < 0 {
 		t.Errorf("%d rules left, refused: %q", len(set.Rules()), reasons)
 	}
 	for _, r := range set.Rules() {

@@ -109,7 +109,10 @@ func (c compiled) test(t *rule.Test, v string, e *event.Event) bool {
 }
 
 // words are few, so that random rules and events meet.
-var words = []string{"cmd", ".exe", `C:\`, "Windows", "-enc", " /c ", "é", "É", "中文", "日志", "a", "B", "x86", "%", "{1}", "10.1.2.3", "7", "42", "powershell"}
+var words = []string{
+	"cmd", ".exe", `C:\`, "Windows", "-enc", " /c ", "é", "É", "中文",
+	"日志", "a", "B", "x86", "%", "{1}", "10.1.2.3", "7", "42", "powershell",
+}
 
 func text(r *rand.Rand, pieces []string) string {
 	var b strings.Builder
@@ -123,7 +126,8 @@ var keys = []string{"a", "b", "c", "process.name"}
 
 func randomRule(r *rand.Rand, id int) string {
 	mods := []string{
-		"", "|contains", "|startswith", "|endswith", "|contains|all", "|cased", "|contains|cased", "|re", "|re|i", "|windash|contains", "|neq", "|gt", "|lte",
+		"", "|contains", "|startswith", "|endswith", "|contains|all", "|cased",
+		"|contains|cased", "|re", "|re|i", "|windash|contains", "|neq", "|gt", "|lte",
 		"|exists", "|fieldref", "|fieldref|contains", "|cidr", "|base64offset|contains",
 	}
 	value := func(mod string) string {
@@ -168,7 +172,10 @@ func randomRule(r *rand.Rand, id int) string {
 			fmt.Fprintf(&b, "    %s%s: [%s, %s]\n", keys[k], mod, value(mod), value(mod))
 		}
 	}
-	conditions := []string{"s0", "s0 and s1", "s0 or s1 and not s2", "1 of s*", "all of them", "s0 and not 1 of s1*", "not s0", "(s0 or s1) and s2"}
+	conditions := []string{
+		"s0", "s0 and s1", "s0 or s1 and not s2", "1 of s*",
+		"all of them", "s0 and not 1 of s1*", "not s0", "(s0 or s1) and s2",
+	}
 	fmt.Fprintf(&b, "  condition: %s\n", conditions[r.IntN(len(conditions))])
 	return b.String()
 }
@@ -222,7 +229,8 @@ func TestMatcherIsNaive(t *testing.T) {
 			if total += len(want); !slices.Equal(got, want) {
 				for i, f := range files {
 					if id := fmt.Sprintf("r%d", i); slices.Contains(got, id) != slices.Contains(want, id) {
-						t.Fatalf("seed %d: matcher says %t\n%s%s", seed, slices.Contains(got, id), f.Text, e.AppendJSON(nil))
+						t.Fatalf("seed %d: matcher says %t\n%s%s", seed, slices.Contains(got, id), f.Text,
+							e.AppendJSON(nil))
 					}
 				}
 			}

@@ -20,7 +20,12 @@ func TestSecurity4688IsProcessCreation(t *testing.T) {
 		data, other, condition string
 		want                   bool
 	}{
-		{full, `{ParentImage|endswith: cmd.exe, IntegrityLevel: System, User|contains: AUTHORI, ProcessId: 32, ParentProcessId: 4}`, "image and other", true},
+		{
+			full,
+			`{ParentImage|endswith: cmd.exe, IntegrityLevel: System, User|contains: AUTHORI, ProcessId: 32, ParentProcessId: 4}`,
+			"image and other",
+			true,
+		},
 		{full, `{OriginalFileName: net.exe}`, "image or other", true},
 		{full, `{OriginalFileName: net.exe}`, "image and not other", false},
 		{full, `{OriginalFileName: null}`, "image and other", false},
@@ -29,7 +34,8 @@ func TestSecurity4688IsProcessCreation(t *testing.T) {
 		{old, `{CommandLine: x}`, "image and not other", false},
 		{old, `{ParentImage: x}`, "image and not other", false},
 	} {
-		text := "title: t\nlogsource: {product: windows, category: process_creation}\ndetection:\n  image: {Image|endswith: net.exe}\n  other: " + c.other +
+		text := "title: t\nlogsource: {product: windows, category: process_creation}\ndetection:\n  image: {Image|endswith: net.exe}\n  other: " +
+			c.other +
 			"\n  condition: " + c.condition + "\n"
 		set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(text)}}, rule.Options{})
 		if len(refused) > 0 {

@@ -87,7 +87,8 @@ func matches(t testing.TB, set *sigma.Set, path string) map[string]int {
 	eachEvent(t, path, func(e *event.Event) {
 		id := e.Find(event.WinlogEventID)
 		j.Evaluate(e, func(r *sigma.Rule) {
-			if r.Source.Category != "process_creation" || id == nil || id.Number() != 4688 { // the references were made without this mapping
+			// the references were made without this mapping
+			if r.Source.Category != "process_creation" || id == nil || id.Number() != 4688 {
 				found[r.ID]++
 			}
 		})

@@ -9,7 +9,9 @@ import (
 // TestKeywordsDoNotMeet tells that no keyword of a protocol hides behind one of the engine or a transform.
 func TestKeywordsDoNotMeet(t *testing.T) {
 	engine := buildKeywords()
-	for _, names := range []map[string]bool{namesOf(fieldCatalog.buffers), namesOf(fieldCatalog.numbers), namesOf(fieldCatalog.tests)} {
+	for _, names := range []map[string]bool{
+		namesOf(fieldCatalog.buffers), namesOf(fieldCatalog.numbers), namesOf(fieldCatalog.tests),
+	} {
 		for name := range names {
 			if _, there := engine[name]; there {
 				t.Errorf("%s is a keyword of the engine and of a protocol", name)

@@ -52,9 +52,12 @@ func TestExplain(t *testing.T) {
 		}
 		return x
 	}
-	x := f(`alert udp any any -> any 53 (content:"abc"; content:"xyz"; distance:0; within:4; sid:5;)`, `content:"xyz"; distance:0; within:4`,
-		"found at 9 (ends at 12), but the last match ended at 4 and within:4 asks that it ends at 8 or before", false, 0, "nothing", " abc     xyz", "abd")
-	if a := x.Attempts[0]; a.Packet != 2 || a.Tried != 3 || x.Packets != 3 || len(a.Steps) != 3 || a.Steps[1].Detail != "found at 1" {
+	x := f(`alert udp any any -> any 53 (content:"abc"; content:"xyz"; distance:0; within:4; sid:5;)`,
+		`content:"xyz"; distance:0; within:4`,
+		"found at 9 (ends at 12), but the last match ended at 4 and within:4 asks that it ends at 8 or before", false,
+		0, "nothing", " abc     xyz", "abd")
+	if a := x.Attempts[0]; a.Packet != 2 || a.Tried != 3 || x.Packets != 3 || len(a.Steps) != 3 ||
+		a.Steps[1].Detail != "found at 1" {
 		t.Errorf("%+v", a)
 	}
 	if s := last(t, x); string(s.Data[s.Mark[0]:s.Mark[1]]) != "xyz" {
@@ -63,12 +66,14 @@ func TestExplain(t *testing.T) {
 	f(`alert udp any any -> any 53 (content:"abc"; sid:5;)`, "alert", "", true, 1, "x", "abc")
 	f(`alert udp any any -> any 53 (dsize:>10; content:"abc"; sid:5;)`, "dsize:>10", "does not hold", false, 0, "abc")
 	f(`alert udp any any -> any 53 (content:"abc"; flowbits:isset,seen; sid:5;)
-alert udp any any -> any 53 (content:"zzz"; flowbits:set,seen; sid:6;)`, "flowbits:isset,seen", "seen is not set", false, 0, "abc")
+alert udp any any -> any 53 (content:"zzz"; flowbits:set,seen; sid:6;)`, "flowbits:isset,seen",
+		"seen is not set", false, 0, "abc")
 	// A mark set on the same packet by a rule that is judged before.
 	f(`alert udp any any -> any 53 (content:"abc"; flowbits:isset,seen; sid:5;)
 alert udp any any -> any 53 (content:"abc"; flowbits:set,seen; sid:6;)`, "alert", "", true, 1, "abc")
 	// The rule's own mark keeps it from matching twice.
-	x = f(`alert udp any any -> any 53 (content:"abc"; flowbits:isnotset,seen; flowbits:set,seen; sid:5;)`, "alert", "", true, 1, "abc", "abc")
+	x = f(`alert udp any any -> any 53 (content:"abc"; flowbits:isnotset,seen; flowbits:set,seen; sid:5;)`, "alert",
+		"", true, 1, "abc", "abc")
 	if x.Matches != 1 {
 		t.Errorf("%d matches", x.Matches)
 	}
@@ -88,7 +93,8 @@ func TestExplainMisfits(t *testing.T) {
 		`alert udp any any -> any any (flow:to_client; content:"abc"; sid:5;)`: "asks for the other direction",
 	} {
 		x := explainUDP(t, 5, rule, "abc", "abc")
-		if len(x.Attempts) != 0 || len(x.Misfits) != 1 || x.Misfits[0].Packets != 2 || !strings.Contains(x.Misfits[0].Reason, want) {
+		if len(x.Attempts) != 0 || len(x.Misfits) != 1 || x.Misfits[0].Packets != 2 ||
+			!strings.Contains(x.Misfits[0].Reason, want) {
 			t.Errorf("%s: %+v", rule, x)
 		}
 	}
@@ -96,8 +102,12 @@ func TestExplainMisfits(t *testing.T) {
 
 func TestExplainMissingRules(t *testing.T) {
 	rules := `alert udp any any -> any any (content:"abc"; lua:x; sid:7;)`
-	for sid, want := range map[uint32]string{7: "rule 7 is refused, so it can never match: t.rules:1:", 8: "no rule with sid 8"} {
-		if _, err := NewExplainer([]Source{{Name: "t.rules", Text: rules}}, Options{}, 1, sid); err == nil || !strings.Contains(err.Error(), want) {
+	for sid, want := range map[uint32]string{
+		7: "rule 7 is refused, so it can never match: t.rules:1:",
+		8: "no rule with sid 8",
+	} {
+		if _, err := NewExplainer([]Source{{Name: "t.rules", Text: rules}}, Options{}, 1,
+			sid); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
 	}

@@ -18,17 +18,18 @@ import (
 // onePacket tells whether a rule of these options matches a packet of its own.
 func onePacket(t *testing.T, options string, p *packet.Packet) bool {
 	t.Helper()
-	set, refused := Compile([]Source{{Name: "k", Text: "alert ip any any -> any any (" + options + "; sid:1;)"}}, Options{
-		GeoIP: func(a netip.Addr) string {
-			return map[string]string{"10.0.0.1": "CN", "192.0.2.1": "RU"}[a.String()]
-		},
-		ReadFile: func(_, name string) ([]byte, error) {
-			if name != "bad.lst" {
-				return nil, errors.New("no such file")
-			}
-			return []byte("192.0.2.1\n2001:db8::1\n"), nil
-		},
-	})
+	set, refused := Compile([]Source{{Name: "k", Text: "alert ip any any -> any any (" + options + "; sid:1;)"}},
+		Options{
+			GeoIP: func(a netip.Addr) string {
+				return map[string]string{"10.0.0.1": "CN", "192.0.2.1": "RU"}[a.String()]
+			},
+			ReadFile: func(_, name string) ([]byte, error) {
+				if name != "bad.lst" {
+					return nil, errors.New("no such file")
+				}
+				return []byte("192.0.2.1\n2001:db8::1\n"), nil
+			},
+		})
 	if len(refused) > 0 {
 		t.Errorf("%s: refused: %+v", options, refused[0])
 		return false
@@ -75,23 +76,46 @@ func TestPacketKeywords(t *testing.T) {
 		{
 			plain,
 			[]string{
-				"ttl:64", "ttl:>60", "ttl:60-70", "tos:16", "tos:!8", "id:77", "seq:1000", "ack:2000", "window:8192", "tcp.urp:>4", "tcp.mss:1000-1500",
-				"tcp.wscale:7", "flags:PA", "flags:P+", "flags:*PA", "flags:!0", "tcp.flags:PA,CE", "fragbits:D", "fragbits:!M", "fragoffset:0", "ip_proto:6",
-				"ip_proto:!17", "ip_proto:tcp", "ipopts:rr", "ipopts:any", "ipopts:nop", "vlan.id:100", "vlan.id:200,1", "vlan.id:200,-1", "vlan.id:>50,all",
-				"vlan.layers:2", "dsize:7", "dsize:5<>9", "geoip:src,CN", "geoip:any,RU", "geoip:both,CN,RU", "geoip:dst,!CN", "geoip:RU",
-				`ip.dst; dataset:isset,bad,type ip,load bad.lst`, `ip.src; dataset:isnotset,bad,type ip,load bad.lst`, `ipv4.hdr; content:"|45|"; startswith`,
-				`tcp.hdr; content:"|0f a0|"; depth:2`, "flow.pkts:toserver,1", "flow.age:<10", "content:\"pay\"; content:\"load\"; distance:0",
+				"ttl:64", "ttl:>60", "ttl:60-70", "tos:16", "tos:!8",
+				"id:77", "seq:1000", "ack:2000", "window:8192", "tcp.urp:>4", "tcp.mss:1000-1500",
+				"tcp.wscale:7", "flags:PA", "flags:P+", "flags:*PA", "flags:!0",
+				"tcp.flags:PA,CE", "fragbits:D", "fragbits:!M", "fragoffset:0", "ip_proto:6",
+				"ip_proto:!17", "ip_proto:tcp", "ipopts:rr", "ipopts:any",
+				"ipopts:nop", "vlan.id:100", "vlan.id:200,1", "vlan.id:200,-1", "vlan.id:>50,all",
+				"vlan.layers:2", "dsize:7", "dsize:5<>9", "geoip:src,CN",
+				"geoip:any,RU", "geoip:both,CN,RU", "geoip:dst,!CN", "geoip:RU",
+				`ip.dst; dataset:isset,bad,type ip,load bad.lst`,
+				`ip.src; dataset:isnotset,bad,type ip,load bad.lst`,
+				`ipv4.hdr; content:"|45|"; startswith`,
+				`tcp.hdr; content:"|0f a0|"; depth:2`,
+				"flow.pkts:toserver,1",
+				"flow.age:<10",
+				"content:\"pay\"; content:\"load\"; distance:0",
 			},
 			[]string{
 				"ttl:<64", "tos:8", "id:78", "seq:1", "ack:1", "window:!8192", "tcp.mss:1460-1500",
-				"tcp.wscale:>7", "flags:S", "flags:P", "flags:!PA", "flags:!S", "fragbits:M", "fragbits:D+M", "fragbits:+D",
-				"ip_proto:17", "ipopts:lsrr", "vlan.id:100,1", "vlan.id:100,all", "vlan.layers:1", "dsize:>7", "geoip:src,RU", "geoip:both,CN", "sameip",
-				`ip.src; dataset:isset,bad,type ip,load bad.lst`, "itype:8", "igmp.type:22", "icmpv6.mtu:1280", `ipv6.hdr; content:"|45|"`,
+				"tcp.wscale:>7", "flags:S", "flags:P", "flags:!PA",
+				"flags:!S", "fragbits:M", "fragbits:D+M", "fragbits:+D",
+				"ip_proto:17", "ipopts:lsrr", "vlan.id:100,1", "vlan.id:100,all",
+				"vlan.layers:1", "dsize:>7", "geoip:src,RU", "geoip:both,CN", "sameip",
+				`ip.src; dataset:isset,bad,type ip,load bad.lst`,
+				"itype:8",
+				"igmp.type:22",
+				"icmpv6.mtu:1280",
+				`ipv6.hdr; content:"|45|"`,
 			},
 		},
 		{
 			icmp,
-			[]string{"itype:8", "icode:0", "icmp_id:300", "icmp_seq:2", "itype:>7", `icmpv4.hdr; content:"|08 00|"; startswith`, "ip_proto:icmp"},
+			[]string{
+				"itype:8",
+				"icode:0",
+				"icmp_id:300",
+				"icmp_seq:2",
+				"itype:>7",
+				`icmpv4.hdr; content:"|08 00|"; startswith`,
+				"ip_proto:icmp",
+			},
 			[]string{"itype:0", "icmp_id:3", "flags:S", "tcp.mss:>0", `icmpv6.hdr; content:"|08|"`},
 		},
 		{
@@ -99,7 +123,11 @@ func TestPacketKeywords(t *testing.T) {
 			[]string{"icmpv6.mtu:<1300", "itype:2", "sameip", `ip.src; dataset:isset,bad,type ip,load bad.lst`},
 			[]string{"icmpv6.mtu:>1280", "id:0", "fragbits:!M"},
 		},
-		{igmp, []string{"igmp.type:0x16", `igmp.hdr; content:"|16|"; depth:1`, "ip_proto:igmp"}, []string{"igmp.type:17", "icode:0"}},
+		{
+			igmp,
+			[]string{"igmp.type:0x16", `igmp.hdr; content:"|16|"; depth:1`, "ip_proto:igmp"},
+			[]string{"igmp.type:17", "icode:0"},
+		},
 	} {
 		for _, options := range c.yes {
 			if !onePacket(t, options, c.make()) {
@@ -201,7 +229,9 @@ alert dns any any -> any any (dns.query; dataset:isset,seen; sid:2;)`
 		t.Error("a failure to save is not told")
 	}
 	for _, bad := range []string{
-		"dataset:set,a,type string,save /etc/passwd", "dataset:set,a,type string,state ../x", "dataset:set,a,type string,state x,load y",
+		"dataset:set,a,type string,save /etc/passwd",
+		"dataset:set,a,type string,state ../x",
+		"dataset:set,a,type string,state x,load y",
 		"dataset:set,a",
 		"dataset:put,a,type string",
 		"dataset:isset,a,type float",
@@ -235,7 +265,12 @@ alert tcp any any -> any any (dce_stub_data; byte_extract:1,2,n,dce; byte_math:b
 `)
 		c := &call{}
 		c.OneSide = true
-		c.rpc.Sides[flow.ToServer] = dcerpc.Side{Seen: true, Kind: dcerpc.Request, Little: little, Stub: []byte{1, 2, 5}}
+		c.rpc.Sides[flow.ToServer] = dcerpc.Side{
+			Seen:   true,
+			Kind:   dcerpc.Request,
+			Little: little,
+			Stub:   []byte{1, 2, 5},
+		}
 		f := &flow.Flow{ID: 1, Kind: packet.KindTCP, App: flow.AppDCERPC}
 		p := makePacket(packet.KindTCP, "")
 		r.Transaction(p, f, flow.ToServer, c)
@@ -251,7 +286,8 @@ alert tcp any any -> any any (dce_stub_data; byte_extract:1,2,n,dce; byte_math:b
 }
 
 func TestConfigRules(t *testing.T) {
-	r := newRig(t, `config dns any any -> any any (dns.query; content:"secret"; config:logging disable, type tx, scope tx; sid:1;)`)
+	r := newRig(t,
+		`config dns any any -> any any (dns.query; content:"secret"; config:logging disable, type tx, scope tx; sid:1;)`)
 	for _, name := range []string{"secret.test", "open.test"} {
 		tx := &dns.Transaction{Message: dns.Message{Questions: []dns.Question{{Name: []byte(name)}}}}
 		tx.OneSide = true

@@ -18,7 +18,8 @@ import (
 	"fengsui/capture/pipeline"
 )
 
-var captures = flag.String("captures", "", "write the traffic and rules of testdata/language to this folder, to ask another engine")
+var captures = flag.String("captures",
+	"", "write the traffic and rules of testdata/language to this folder, to ask another engine")
 
 // lesson is a file of testdata/language: traffic and what rules make of it.
 //
@@ -84,7 +85,10 @@ func readLesson(t *testing.T, name string) *lesson {
 
 // begin starts a flow; send sends in it, end closes it.
 func begin(c *packettest.Capture, kind string, from, to uint16) (send func(packet.Direction, []byte), end func()) {
-	ends := [2]netip.AddrPort{netip.AddrPortFrom(packettest.Client.Addr(), from), netip.AddrPortFrom(packettest.Server.Addr(), to)}
+	ends := [2]netip.AddrPort{
+		netip.AddrPortFrom(packettest.Client.Addr(), from),
+		netip.AddrPortFrom(packettest.Server.Addr(), to),
+	}
 	if kind == "udp" {
 		return func(dir packet.Direction, b []byte) { c.UDP(ends[dir], ends[dir.Other()], b) }, func() {}
 	}
@@ -104,7 +108,8 @@ func TestLanguage(t *testing.T) {
 		if *captures != "" {
 			writeLesson(t, filepath.Join(*captures, base), l)
 		}
-		set, refused := signature.Compile([]signature.Source{{Name: base, Text: strings.Join(l.rules, "")}}, signature.Options{})
+		set, refused := signature.Compile([]signature.Source{{Name: base, Text: strings.Join(l.rules, "")}},
+			signature.Options{})
 		for _, r := range refused {
 			t.Errorf("%s:%d: refused: %s: %s", name, r.SID, r.Keyword, r.Reason)
 		}
@@ -125,7 +130,10 @@ func TestLanguage(t *testing.T) {
 
 func writeLesson(t *testing.T, path string, l *lesson) {
 	t.Helper()
-	for suffix, data := range map[string][]byte{".pcap": l.capture.Pcap(binary.LittleEndian, false), ".rules": []byte(strings.Join(l.rules, ""))} {
+	for suffix, data := range map[string][]byte{
+		".pcap":  l.capture.Pcap(binary.LittleEndian, false),
+		".rules": []byte(strings.Join(l.rules, "")),
+	} {
 		if err := os.WriteFile(path+suffix, data, 0o600); err != nil {
 			t.Fatal(err)
 		}

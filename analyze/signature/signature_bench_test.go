@@ -17,7 +17,8 @@ func manyRules(n int) string {
 	rng := rand.New(rand.NewPCG(1, 2))
 	var b strings.Builder
 	for i := range n {
-		fmt.Fprintf(&b, "alert tcp any any -> any any (flow:established; content:\"/%x.%s?id=%d\"; nocase; content:\"|0d 0a|\"; distance:0; ",
+		fmt.Fprintf(&b,
+			"alert tcp any any -> any any (flow:established; content:\"/%x.%s?id=%d\"; nocase; content:\"|0d 0a|\"; distance:0; ",
 			rng.Uint32(), []string{"php", "asp", "exe"}[i%3], i)
 		if i%5 == 0 {
 			fmt.Fprintf(&b, "pcre:\"/^a%d[a-z]+/R\"; ", i)

@@ -49,8 +49,16 @@ func (r *rig) take() []uint32 {
 
 func makePacket(kind packet.Kind, payload string) *packet.Packet {
 	p := &packet.Packet{
-		Time: time.Unix(1000, 0), IPVersion: 4, Kind: kind, Proto: packet.ProtoUDP, Src: netip.MustParseAddr("10.0.0.1"),
-		Dst: netip.MustParseAddr("192.0.2.1"), SrcPort: 4000, DstPort: 80, Payload: []byte(payload), TTL: 64,
+		Time:      time.Unix(1000, 0),
+		IPVersion: 4,
+		Kind:      kind,
+		Proto:     packet.ProtoUDP,
+		Src:       netip.MustParseAddr("10.0.0.1"),
+		Dst:       netip.MustParseAddr("192.0.2.1"),
+		SrcPort:   4000,
+		DstPort:   80,
+		Payload:   []byte(payload),
+		TTL:       64,
 	}
 	if kind == packet.KindTCP {
 		p.Proto = packet.ProtoTCP
@@ -130,7 +138,9 @@ alert http any any -> any any (http.uri; content:"evil"; sid:8;)
 	f := &flow.Flow{ID: 1, Kind: packet.KindUDP, App: flow.AppDNS}
 	f.Count[0].Packets = 1
 	p := makePacket(packet.KindUDP, "\x00\x01evil")
-	tx := &dns.Transaction{Message: dns.Message{Questions: []dns.Question{{Name: []byte("EVIL.test")}, {Name: []byte("evil.test")}}}}
+	tx := &dns.Transaction{
+		Message: dns.Message{Questions: []dns.Question{{Name: []byte("EVIL.test")}, {Name: []byte("evil.test")}}},
+	}
 	tx.OneSide = true
 	r.Transaction(p, f, flow.ToServer, tx)
 	r.Packet(p, f, flow.ToServer)
@@ -231,7 +241,8 @@ func TestRefusals(t *testing.T) {
 			return
 		}
 		r := refused[0]
-		if r.Column != column || r.Keyword != keyword || !strings.Contains(r.Reason, reason) || r.SID != 7 || r.Line != 1 {
+		if r.Column != column || r.Keyword != keyword || !strings.Contains(r.Reason, reason) || r.SID != 7 ||
+			r.Line != 1 {
 			t.Errorf("%s: %+v", rule, r)
 		}
 	}
@@ -300,15 +311,19 @@ suppress gen_id 1, sig_id 3, track by_moon, ip 1.1.1.1
 func TestNoAllocationWithoutMatch(t *testing.T) {
 	var rules strings.Builder
 	for i := range 2000 {
-		fmt.Fprintf(&rules, "alert tcp any any -> any any (flow:established; content:\"pattern-%d\"; sid:%d;)\n", i, i+1)
-		fmt.Fprintf(&rules, "alert udp any any -> any any (content:\"GET\"; content:\"other-%d\"; sid:%d;)\n", i, i+5001)
+		fmt.Fprintf(&rules, "alert tcp any any -> any any (flow:established; content:\"pattern-%d\"; sid:%d;)\n", i,
+			i+1)
+		fmt.Fprintf(&rules, "alert udp any any -> any any (content:\"GET\"; content:\"other-%d\"; sid:%d;)\n", i,
+			i+5001)
 	}
-	rules.WriteString(`alert tcp any any -> any any (content:"/index.html"; content:"absent"; within:20; pcre:"/x\d/"; sid:9001;)` + "\n" +
+	rules.WriteString(`alert tcp any any -> any any (content:"/index.html"; content:"absent"; within:20; pcre:"/x\d/"; sid:9001;)` +
+		"\n" +
 		`alert udp any any -> any any (content:"GET abc"; fast_pattern; content:"absent"; sid:9002;)`)
 	r := newRig(t, rules.String())
 	tcp := &flow.Flow{ID: 1, Kind: packet.KindTCP, TCP: &stream.Session{State: stream.StateEstablished}}
 	udp := &flow.Flow{ID: 2, Kind: packet.KindUDP}
-	p, q := makePacket(packet.KindTCP, strings.Repeat("GET /index.html HTTP/1.1 ", 40)), makePacket(packet.KindUDP, strings.Repeat("GET abc ", 100))
+	p, q := makePacket(packet.KindTCP,
+		strings.Repeat("GET /index.html HTTP/1.1 ", 40)), makePacket(packet.KindUDP, strings.Repeat("GET abc ", 100))
 	chunk := &stream.Chunk{Data: p.Payload, New: len(p.Payload)}
 	once := func() {
 		r.Stream(p, tcp, flow.ToServer, chunk)
@@ -325,7 +340,8 @@ func TestNoAllocationWithoutMatch(t *testing.T) {
 }
 
 func FuzzCompileMatch(f *testing.F) {
-	f.Add(`alert udp any any -> any any (content:"abc"; distance:1; pcre:"/a.c/Ri"; byte_test:2,>,1,0,relative; sid:1;)`, []byte("xxabcabc"))
+	f.Add(`alert udp any any -> any any (content:"abc"; distance:1; pcre:"/a.c/Ri"; byte_test:2,>,1,0,relative; sid:1;)`,
+		[]byte("xxabcabc"))
 	f.Add(`alert ip [10.0.0.0/8,!10.0.0.1] any <> any 1:80 (content:!"a|00|b"; isdataat:!5; flowbits:set,x; threshold:type both,track by_src,count 1,seconds 5; sid:2;)`,
 		[]byte{0, 1})
 	f.Add(`alert dns any any -> any any (dns.query; dotprefix; content:".a"; endswith; base64_decode:relative; base64_data; content:"z"; sid:3;)`,
@@ -341,7 +357,8 @@ func FuzzCompileMatch(f *testing.F) {
 			if kind == packet.KindTCP {
 				w.Stream(p, fl, flow.ToServer, &stream.Chunk{Data: payload, New: len(payload)})
 			}
-			w.Transaction(p, fl, flow.ToServer, &dns.Transaction{Message: dns.Message{Questions: []dns.Question{{Name: payload}}}})
+			w.Transaction(p, fl, flow.ToServer,
+				&dns.Transaction{Message: dns.Message{Questions: []dns.Question{{Name: payload}}}})
 			w.Packet(p, fl, flow.ToServer)
 			w.FlowEnd(fl)
 		}

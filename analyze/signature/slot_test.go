@@ -45,7 +45,8 @@ func TestClassify(t *testing.T) {
 	}
 }
 
-// Port bitmaps, tables by class and bounds from dsize only choose candidates: the alerts are those of trying every rule.
+// Port bitmaps, tables by class and bounds from dsize only choose candidates: the alerts are those of trying every
+// rule.
 func TestCandidatesAgainstAllRules(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	pick := func(list ...string) string { return list[rng.IntN(len(list))] }
@@ -55,7 +56,8 @@ func TestCandidatesAgainstAllRules(t *testing.T) {
 	for range 200 {
 		var rules strings.Builder
 		for sid := 1; sid <= 8; sid++ {
-			fmt.Fprintf(&rules, "alert %s any %s %s any %s (ttl:64; %s %s %s sid:%d;)\n", pick("tcp", "udp"), port(), pick("->", "->", "<>"), port(),
+			fmt.Fprintf(&rules, "alert %s any %s %s any %s (ttl:64; %s %s %s sid:%d;)\n", pick("tcp", "udp"), port(),
+				pick("->", "->", "<>"), port(),
 				pick("", "flow:established;", "flow:not_established;"),
 				pick("", "dsize:4;", "dsize:<6;", "dsize:<=5;", "dsize:2<>7;", "dsize:>3;", "dsize:!4;"),
 				pick("", `content:"ab";`, `content:"b";`, `content:"ba"; offset:1; depth:4;`, `pcre:"/aa/";`), sid)
@@ -81,7 +83,8 @@ func TestCandidatesAgainstAllRules(t *testing.T) {
 			want := r.take()
 			r.Packet(p, f, dir)
 			if got := r.take(); !slices.Equal(got, want) {
-				t.Fatalf("%q from %d to %d, established %t: %v, want %v of\n%s", payload, p.SrcPort, p.DstPort, f.Established(), got, want, &rules)
+				t.Fatalf("%q from %d to %d, established %t: %v, want %v of\n%s", payload, p.SrcPort, p.DstPort,
+					f.Established(), got, want, &rules)
 			}
 			alerts += len(want)
 		}

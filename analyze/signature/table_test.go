@@ -16,7 +16,8 @@ const docFile = "../../docs/conformance.md"
 // The table of keywords stands in the document between these lines.
 const tableBegin, tableEnd = "<!-- keywords: written by the test TestKeywordTable -->", "<!-- end of keywords -->"
 
-// TestKeywordTable holds docs/conformance.md to the keywords that are honoured. FENGSUI_UPDATE_GOLDEN=1 writes them into it.
+// TestKeywordTable holds docs/conformance.md to the keywords that are honoured. FENGSUI_UPDATE_GOLDEN=1 writes them
+// into it.
 func TestKeywordTable(t *testing.T) {
 	doc, err := os.ReadFile(docFile)
 	if err != nil {
@@ -32,7 +33,8 @@ func TestKeywordTable(t *testing.T) {
 		return
 	}
 	if os.Getenv("FENGSUI_UPDATE_GOLDEN") == "" {
-		t.Fatalf("%s lists other keywords than there are; FENGSUI_UPDATE_GOLDEN=1 go test -run KeywordTable writes them", docFile)
+		t.Fatalf("%s lists other keywords than there are; FENGSUI_UPDATE_GOLDEN=1 go test -run KeywordTable writes them",
+			docFile)
 	}
 	if err := os.WriteFile(docFile, []byte(before+tableBegin+"\n"+want+tableEnd+after), 0o644); err != nil {
 		t.Fatal(err)

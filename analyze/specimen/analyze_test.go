@@ -25,7 +25,8 @@ func learn(t testing.TB, documents ...string) *Knowledge {
 func TestVerdicts(t *testing.T) {
 	k := learn(t)
 	for i, s := range samples() {
-		if r := k.Analyze(s.name, []byte(s.data)); r.Verdict != s.verdict || s.trait != "" && r.Gravest().Trait != s.trait {
+		if r := k.Analyze(s.name,
+			[]byte(s.data)); r.Verdict != s.verdict || s.trait != "" && r.Gravest().Trait != s.trait {
 			t.Errorf("sample %d, %s: want %s for %s, got %+v", i, s.name, s.verdict, s.trait, r)
 		}
 	}
@@ -43,7 +44,8 @@ func TestAProgramIsFoundInRealWrappings(t *testing.T) {
 		return k.Analyze(name, data)
 	}
 	want := judge(".exe").Parts[0].SHA256
-	for _, name := range strings.Fields(".7z .zip .bz2.zip .exe.bz2 .tar.gz .exe.html .exe.mbox.base64 .mail .exe.rtf .ole.doc .pdf") {
+	for _, name := range strings.Fields(
+		".7z .zip .bz2.zip .exe.bz2 .tar.gz .exe.html .exe.mbox.base64 .mail .exe.rtf .ole.doc .pdf") {
 		if r := judge(name); !slices.ContainsFunc(r.Parts, func(p Part) bool { return p.SHA256 == want }) {
 			t.Errorf("%s: %+v", name, r)
 		}
@@ -58,7 +60,8 @@ func TestAProgramIsFoundInRealWrappings(t *testing.T) {
 func TestFamiliesAndWhatPeopleHaveCleared(t *testing.T) {
 	body := noise(1, 8000)
 	known := learn(t).Analyze("a", []byte(linux("")+body)).Parts[0]
-	k := learn(t, fmt.Sprintf("families: {Grey Fox: [%s]}\nharmless: [%s]\ntraits: [{id: php-shell, weight: 0}]", known.TLSH, known.SHA256))
+	k := learn(t, fmt.Sprintf("families: {Grey Fox: [%s]}\nharmless: [%s]\ntraits: [{id: php-shell, weight: 0}]",
+		known.TLSH, known.SHA256))
 	for want, data := range map[string]string{
 		"malicious Grey Fox": linux("") + body[:4000] + "another address" + body[4000:],
 		"clean ":             zipped("cleared", linux("")+body, "stranger", linux("")+noise(2, 8000)),
@@ -125,7 +128,8 @@ func FuzzJudge(f *testing.F) {
 		f.Add([]byte(s.data))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if r := k.Analyze("a", data); len(r.Parts) > maxListedParts || r.Parts[0].Size != len(data) || r.Verdict == Clean && r.Parts[0].Unread != "" {
+		if r := k.Analyze("a", data); len(r.Parts) > maxListedParts || r.Parts[0].Size != len(data) ||
+			r.Verdict == Clean && r.Parts[0].Unread != "" {
 			t.Errorf("%+v", r)
 		}
 	})
@@ -140,7 +144,8 @@ func FuzzLearn(f *testing.F) {
 	})
 }
 
-// BenchmarkHarmless judges the files that $FENGSUI_HARMLESS lists, one a line, and names those it would raise an alert for.
+// BenchmarkHarmless judges the files that $FENGSUI_HARMLESS lists, one a line, and names those it would raise an alert
+// for.
 func BenchmarkHarmless(b *testing.B) {
 	list, err := os.ReadFile(os.Getenv("FENGSUI_HARMLESS"))
 	if err != nil {

@@ -8,7 +8,14 @@ import (
 
 func TestFindingsMergeAcrossTools(t *testing.T) {
 	found := func(tool, address, name string, port uint16, title string, ids ...string) Finding {
-		return Finding{Tool: tool, Host: Host{Address: address, Name: name}, Port: port, Title: title, IDs: ids, Status: Open}
+		return Finding{
+			Tool:   tool,
+			Host:   Host{Address: address, Name: name},
+			Port:   port,
+			Title:  title,
+			IDs:    ids,
+			Status: Open,
+		}
 	}
 	findings := []Finding{
 		found("nessus", "192.0.2.1", "a", 443, "Many", "CVE-1", "CVE-2", "CNVD-1"),
@@ -27,19 +34,29 @@ func TestFindingsMergeAcrossTools(t *testing.T) {
 		got = append(got, fmt.Sprintf("%s:%d %s%v %s", w.Host, w.Port, w.ID, w.Tools, w.Severity))
 	}
 	want := []string{
-		"192.0.2.1:443 CVE-1[nessus nuclei openvas] high", "192.0.2.1:443 CVE-2[nessus] unrated", "192.0.2.1:0 CVE-2[openvas] unrated",
-		"192.0.2.1:80 CVE-2[nmap] unrated", "192.0.2.2:80 [nikto zap] unrated", "192.0.2.3:80 [zap] unrated", "b:80 [nikto] unrated",
+		"192.0.2.1:443 CVE-1[nessus nuclei openvas] high",
+		"192.0.2.1:443 CVE-2[nessus] unrated",
+		"192.0.2.1:0 CVE-2[openvas] unrated",
+		"192.0.2.1:80 CVE-2[nmap] unrated",
+		"192.0.2.2:80 [nikto zap] unrated",
+		"192.0.2.3:80 [zap] unrated",
+		"b:80 [nikto] unrated",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
-	if got := Among([]string{"A", "192.0.2.3/32"}, findings); !got["192.0.2.1"] || got["192.0.2.2"] || !got["192.0.2.3"] {
+	if got := Among([]string{"A", "192.0.2.3/32"},
+		findings); !got["192.0.2.1"] || got["192.0.2.2"] || !got["192.0.2.3"] {
 		t.Errorf("among: %v", got)
 	}
 }
 
 func TestWhatIsAttackedComesFirst(t *testing.T) {
-	known := map[string]Circumstances{"port": {Exposed: true}, "used": {Exploited: true}, "portal": {EPSS: 0.25, Exposed: true, Important: true}}
+	known := map[string]Circumstances{
+		"port":   {Exposed: true},
+		"used":   {Exploited: true},
+		"portal": {EPSS: 0.25, Exposed: true, Important: true},
+	}
 	list := []Vulnerability{
 		{ID: "port", Severity: Info},
 		{ID: "unused", Severity: Critical},

@@ -30,16 +30,27 @@ var ordinary = []struct{ name, request string }{
 		webtest.Request("target",
 			"/search?q=%E7%A4%BE%E4%BF%9D+2026&page=2&sort=date&back=https%3A%2F%2Fportal.example%2Fa%3Fb%3D1&token=dGhpcyBpcyBhIHRva2Vu"),
 	},
-	{"json", webtest.Request("body:application/json", `{"user":{"name":"张三","tags":["a","b c"],"note":"line\none"},"page":1,"from":"2026-03-15 08:00:00"}`)},
+	{
+		"json",
+		webtest.Request("body:application/json",
+			`{"user":{"name":"张三","tags":["a","b c"],"note":"line\none"},"page":1,"from":"2026-03-15 08:00:00"}`),
+	},
 	{"xml", webtest.Request("xml", "区政府办公室 (2026)")},
-	{"article", webtest.Request("form:content", strings.Repeat("<p>区政府召开常务会议，研究部署安全生产工作。It's the 3rd (third) meeting.</p>\n", 100))},
+	{
+		"article",
+		webtest.Request("form:content",
+			strings.Repeat("<p>区政府召开常务会议，研究部署安全生产工作。It's the 3rd (third) meeting.</p>\n", 100)),
+	},
 	{"picture", webtest.Request("file:a.jpg", "\xff\xd8\xff"+strings.Repeat("\x00\x91<%\x17\xa3\x5c\x27", 8000))},
 }
 
 func TestOrdinaryRequestsAllocateNothing(t *testing.T) {
 	for _, o := range ordinary {
 		s, tx := newScanner(New(nil)), parse(o.request)
-		if n := testing.AllocsPerRun(5, func() { clear(s.cleanCache[:]); s.scanRequest(tx) }); n > 0 || len(s.found) > 0 {
+		if n := testing.AllocsPerRun(5, func() {
+			clear(s.cleanCache[:])
+			s.scanRequest(tx)
+		}); n > 0 || len(s.found) > 0 {
 			t.Errorf("%s: %v allocations, found %+v", o.name, n, s.found)
 		}
 	}

@@ -41,7 +41,8 @@ func TestMatchesAndNearMisses(t *testing.T) {
 		found = slices.DeleteFunc(found, func(f finding) bool { return f.Doubtful })
 		if c.Label[0] == '-' && len(found) > 0 {
 			t.Errorf("%s %s: false alarm: %s", c.Place, c.Value, found[0].explanation("").EN)
-		} else if c.Label[0] != '-' && !slices.ContainsFunc(found, func(f finding) bool { return detections[f.Class].id == "web-"+c.Label }) {
+		} else if c.Label[0] != '-' &&
+			!slices.ContainsFunc(found, func(f finding) bool { return detections[f.Class].id == "web-"+c.Label }) {
 			t.Errorf("%s %s: no %s in %+v", c.Place, c.Value, c.Label, found)
 		}
 	}

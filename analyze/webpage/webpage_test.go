@@ -80,7 +80,10 @@ func TestAdditions(t *testing.T) {
 }
 
 func TestAtFirstSightOnlySureSignsCount(t *testing.T) {
-	for more, want := range map[string]Kind{`<script src="//cdn.example/a.js"></script>`: "", `<a hidden href="//a.example">博彩</a>`: HiddenLink} {
+	for more, want := range map[string]Kind{
+		`<script src="//cdn.example/a.js"></script>`: "",
+		`<a hidden href="//a.example">博彩</a>`:        HiddenLink,
+	} {
 		var b Baseline
 		if first, second := judge(t, &b, frame+more), judge(t, &b, frame+more); first != want || second != want {
 			t.Errorf("%s: %q, then %q, want %q", more, first, second, want)
@@ -91,20 +94,23 @@ func TestAtFirstSightOnlySureSignsCount(t *testing.T) {
 func TestHiddenLinksAtFirstSight(t *testing.T) {
 	const link = `<a href="http://www.tank.example/">宏达水箱</a>`
 	for more, want := range map[string]Kind{
-		`<div><b>媒体网站</b><ul style="display:none"><li>` + link:                                                                    "",
-		`<div><b>友情链接</b><ul style="display:none"><li><a href="//a.example">水箱厂家</a>`:                                             HiddenLink,
-		`<div style="position:absolute;left:-9999px">` + link:                                                                     HiddenLink,
-		`<div class=links style="display:none">` + link:                                                                           HiddenLink,
-		`<div class=share style="font-size:0"><p style="font-size:1px">` + link:                                                   HiddenLink,
-		`<marquee width=1 height=1>` + link + `</marquee>`:                                                                        HiddenLink,
-		`<div id=a style="display:none">` + link + `</div><script>document.getElementById('a').style.display='none'</script>`:     HiddenLink,
-		`<div id=a style="display:none">` + link + `</div><b onclick="document.getElementById('a').style.display='block'">更多</b>`: "",
-		`<div class=modal hidden>` + link:                                                                                         "",
-		`<nav><ul hidden><li>` + link:                                                                                             "",
-		`<a style="position:absolute;left:-9999px" href="#main">跳到正文</a>`:                                                         "",
-		`<p hidden><a href="//service.weibo.com/share">微博</a>`:                                                                    "",
-		`<p hidden><a href="//paper.example">青山日报</a>`:                                                                            "",
-		`<p hidden><a href="//www.gd.gov.cn">省</a><a href="//www.gz.gov.cn">市</a>` + link:                                         "",
+		`<div><b>媒体网站</b><ul style="display:none"><li>` + link:                        "",
+		`<div><b>友情链接</b><ul style="display:none"><li><a href="//a.example">水箱厂家</a>`: HiddenLink,
+		`<div style="position:absolute;left:-9999px">` + link:                         HiddenLink,
+		`<div class=links style="display:none">` + link:                               HiddenLink,
+		`<div class=share style="font-size:0"><p style="font-size:1px">` + link:       HiddenLink,
+		`<marquee width=1 height=1>` + link +
+			`</marquee>`: HiddenLink,
+		`<div id=a style="display:none">` + link +
+			`</div><script>document.getElementById('a').style.display='none'</script>`: HiddenLink,
+		`<div id=a style="display:none">` + link +
+			`</div><b onclick="document.getElementById('a').style.display='block'">更多</b>`: "",
+		`<div class=modal hidden>` + link:                                                 "",
+		`<nav><ul hidden><li>` + link:                                                     "",
+		`<a style="position:absolute;left:-9999px" href="#main">跳到正文</a>`:                 "",
+		`<p hidden><a href="//service.weibo.com/share">微博</a>`:                            "",
+		`<p hidden><a href="//paper.example">青山日报</a>`:                                    "",
+		`<p hidden><a href="//www.gd.gov.cn">省</a><a href="//www.gz.gov.cn">市</a>` + link: "",
 	} {
 		var b Baseline
 		if first, second := judge(t, &b, frame+more), judge(t, &b, frame+more); first != want || second != want {
@@ -195,7 +201,11 @@ func TestAddressesAreReadAsBrowsersDo(t *testing.T) {
 			t.Errorf("%q gives %v, %v", address, p, err)
 		}
 	}
-	for address, want := range map[string]string{"https:a.js": "/a.js", `img\a%20b?c=\%`: `/img/a%20b?c=\%`, "a//b": "/a//b"} {
+	for address, want := range map[string]string{
+		"https:a.js":     "/a.js",
+		`img\a%20b?c=\%`: `/img/a%20b?c=\%`,
+		"a//b":           "/a//b",
+	} {
 		p, err := Parse(site(), `<img src="`+address+`">`)
 		if err != nil || len(p.Refs) != 1 || p.Refs[0].URL.String() != "https://"+site().Host+want {
 			t.Errorf("%q gives %v, %v", address, p, err)
@@ -225,7 +235,8 @@ func TestPagesThatEscapeTheEstimateEndWithTheirBudget(t *testing.T) {
 		"<p><a" + string(attributes) + ">" + strings.Repeat("<p>x", 4000),
 		"<script><!--</script><p>" + string(tags) + strings.Repeat("<p>x", 4000),
 	} {
-		if _, err := parse(site(), source, false, budget{cpu: time.Hour, bytes: 4 << 20}); !errors.Is(err, errTooComplex) {
+		if _, err := parse(site(), source, false,
+			budget{cpu: time.Hour, bytes: 4 << 20}); !errors.Is(err, errTooComplex) {
 			t.Errorf("%.40s: %v", source, err)
 		}
 	}

@@ -32,11 +32,16 @@ func (c *carrier) Event(*event.Event)                {}
 func (c *carrier) Files(flow.Direction) []*file.File { return c.files }
 
 func TestScan(t *testing.T) {
-	set, problems, err := Compile([]Source{{"good.yar", rules}, {"bad.yar", "rule x {\n condition: nosuch }\n"}, {"inc.yar", `include "/etc/passwd"`}})
+	set, problems, err := Compile([]Source{
+		{"good.yar", rules},
+		{"bad.yar", "rule x {\n condition: nosuch }\n"},
+		{"inc.yar", `include "/etc/passwd"`},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if set.Len() != 2 || len(problems) != 2 || problems[0].File != "bad.yar" || problems[0].Line != 2 || problems[1].File != "inc.yar" {
+	if set.Len() != 2 || len(problems) != 2 || problems[0].File != "bad.yar" || problems[0].Line != 2 ||
+		problems[1].File != "inc.yar" {
 		t.Fatalf("%d rules, problems %v", set.Len(), problems)
 	}
 	var got []*alert.Alert
@@ -59,7 +64,8 @@ func TestScan(t *testing.T) {
 	whole.Close()
 	tx.files = []*file.File{whole}
 	in.Transaction(&packet.Packet{}, nil, flow.ToClient, tx)
-	if len(got) != 1 || got[0].Msg != "a greeting" || got[0].Severity != 3 || got[0].Indicator != "yara:Hello" || got[0].Metadata["scanned"] != nil {
+	if len(got) != 1 || got[0].Msg != "a greeting" || got[0].Severity != 3 || got[0].Indicator != "yara:Hello" ||
+		got[0].Metadata["scanned"] != nil {
 		t.Errorf("%+v", got)
 	}
 }

@@ -11,7 +11,8 @@ import (
 )
 
 func TestTheLongestPrefixCounts(t *testing.T) {
-	table, err := Parse("assets", "# ours\n10.20.0.0/16 unit=信息中心\n10.20.6.11\tunit=信息中心 name=oa-web-1 owner=\"李 工\" # the portal\n2001:db8::/32 unit=v6\n\n")
+	table, err := Parse("assets",
+		"# ours\n10.20.0.0/16 unit=信息中心\n10.20.6.11\tunit=信息中心 name=oa-web-1 owner=\"李 工\" # the portal\n2001:db8::/32 unit=v6\n\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +88,8 @@ func TestTag(t *testing.T) {
 	e.Addr(event.DestinationIP, netip.MustParseAddr("10.20.6.11"))
 	Tag(&e, table, NewSeen(time.Now().Add(-30*24*time.Hour)))
 	if e.Text(event.DestinationUnit) != "信息中心" || e.Text(event.DestinationAsset) != "oa" ||
-		e.Text(event.DestinationOwner) != "李" || e.Find(event.DestinationFirstSeen) == nil || e.Find(event.SourceFirstSeen) != nil {
+		e.Text(event.DestinationOwner) != "李" || e.Find(event.DestinationFirstSeen) == nil ||
+		e.Find(event.SourceFirstSeen) != nil {
 		t.Errorf("%s", e.AppendJSON(nil))
 	}
 }

@@ -83,7 +83,14 @@ func TestSize(t *testing.T) {
 		asked  int64
 		memory uint64
 		want   int64
-	}{{0, 0, 128 << 20}, {0, 2 << 30, 128 << 20}, {0, 24 << 30, 768 << 20}, {0, 1 << 40, 4 << 30}, {1, 24 << 30, 16 << 20}, {8 << 30, 24 << 30, 8 << 30}} {
+	}{
+		{0, 0, 128 << 20},
+		{0, 2 << 30, 128 << 20},
+		{0, 24 << 30, 768 << 20},
+		{0, 1 << 40, 4 << 30},
+		{1, 24 << 30, 16 << 20},
+		{8 << 30, 24 << 30, 8 << 30},
+	} {
 		if got := Size(c.asked, c.memory); got != c.want {
 			t.Errorf("%d asked on a machine of %d: %d, want %d", c.asked, c.memory, got, c.want)
 		}

@@ -52,7 +52,8 @@ func TestGolden(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !bytes.Equal(got, want) {
-			t.Errorf("%s: records differ from testdata; -update writes them anew after a look at the difference", c.capture)
+			t.Errorf("%s: records differ from testdata; -update writes them anew after a look at the difference",
+				c.capture)
 		}
 	}
 }
@@ -67,8 +68,16 @@ func TestAlert(t *testing.T) {
 	p.Decode(time.Unix(1614578399, 853184000), frame, len(frame), packet.LinkEthernet)
 	p.Number = 7
 	l.Alert(eve.Alert{
-		Time: p.Time, Action: "allowed", GID: 1, SID: 5, Rev: 2, Signature: `say "x" é` + "\xff", Category: "Misc activity", Severity: 3,
-		Metadata: map[string][]string{"b": {"2"}, "a": {"1", "1b"}}, Extra: []byte(`{"id":"00"}`),
+		Time:      p.Time,
+		Action:    "allowed",
+		GID:       1,
+		SID:       5,
+		Rev:       2,
+		Signature: `say "x" é` + "\xff",
+		Category:  "Misc activity",
+		Severity:  3,
+		Metadata:  map[string][]string{"b": {"2"}, "a": {"1", "1b"}},
+		Extra:     []byte(`{"id":"00"}`),
 	})
 	l.Packet(&p, nil, flow.ToServer)
 	if err := l.Flush(); err != nil {
@@ -127,7 +136,8 @@ func TestTypes(t *testing.T) {
 	if err != nil || !some.Has("ftp_data") || some.Has("flow") || !some.Has("decode") {
 		t.Errorf("%+v %v", some, err)
 	}
-	if _, err := eve.ParseTypes("alert,flwo"); err == nil || !strings.Contains(err.Error(), `unknown event type "flwo"`) {
+	if _, err := eve.ParseTypes(
+		"alert,flwo"); err == nil || !strings.Contains(err.Error(), `unknown event type "flwo"`) {
 		t.Errorf("%v", err)
 	}
 }
@@ -138,7 +148,14 @@ func TestStats(t *testing.T) {
 	s := pipeline.Stats{Packets: 10, Invalid: 1}
 	s.FlowsByApp[flow.AppDNS] = 3
 	s.Decode[1] = 1
-	eve.WriteStats(out, "", &eve.Totals{At: time.Unix(0, 0), Uptime: 2 * time.Second, KernelDrops: 4, Pipeline: s, Alerts: 5, RulesLoaded: 6})
+	eve.WriteStats(out, "", &eve.Totals{
+		At:          time.Unix(0, 0),
+		Uptime:      2 * time.Second,
+		KernelDrops: 4,
+		Pipeline:    s,
+		Alerts:      5,
+		RulesLoaded: 6,
+	})
 	var r struct {
 		Stats struct {
 			Uptime  int
@@ -176,7 +193,11 @@ func FuzzText(f *testing.F) {
 	f.Fuzz(func(t *testing.T, name string, value []byte) {
 		var b bytes.Buffer
 		l := eve.NewLogger(eve.Config{Types: eve.All(), Payload: true, Packet: true}, eve.NewOutput(&b))
-		l.Alert(eve.Alert{Signature: string(value), Category: name, Metadata: map[string][]string{name: {string(value)}}})
+		l.Alert(eve.Alert{
+			Signature: string(value),
+			Category:  name,
+			Metadata:  map[string][]string{name: {string(value)}},
+		})
 		l.Packet(&packet.Packet{Time: time.Unix(0, 0), Payload: value}, nil, flow.ToServer)
 		if err := l.Flush(); err != nil || !json.Valid(b.Bytes()) {
 			t.Fatalf("%v %q", err, b.Bytes())
@@ -230,7 +251,11 @@ func (*silent) FlowEnd(*flow.Flow)                                {}
 func TestNested(t *testing.T) {
 	dir := needData(t)
 	for _, c := range []struct{ capture, types, want string }{
-		{"ndpi-emotet.pcap", "smtp", `"email":{"from":"\"2080\" <raulparedes@wanadoo.fr>","to":["\"\" <mitzy.torres@2080.cl>"],`},
+		{
+			"ndpi-emotet.pcap",
+			"smtp",
+			`"email":{"from":"\"2080\" <raulparedes@wanadoo.fr>","to":["\"\" <mitzy.torres@2080.cl>"],`,
+		},
 		{"ndpi-quic-28.pcap", "quic", `"ja3":{"hash":"1e022f87823477abd6a79c31d70062d7","string":"771,4865-4866-4867,`},
 		{
 			"malcolm-zerologon-CVE-2020-1472_exploit_win2019.pcap",

@@ -87,7 +87,8 @@ func referenceLog(t testing.TB, path string) []record {
 	return parse(t, path, b.Bytes())
 }
 
-// compared are the event types, what tells two records of one flow apart, and the floor of equal values in per cent. Never written.
+// compared are the event types, what tells two records of one flow apart, and the floor of equal values in per cent.
+// Never written.
 var compared = []struct {
 	kind  string
 	key   func(r record) string
@@ -123,7 +124,8 @@ func left(kind, path string) bool {
 		return true // when a flow is let go, and which packet ends a handshake
 	}
 	for _, p := range []string{
-		"flow_id", "parent_id", "metadata", "flow.exception_policy", "flow.alerted", "tcp.ts_max_regions", "tcp.tc_max_regions", "pkt_src",
+		"flow_id", "parent_id", "metadata", "flow.exception_policy",
+		"flow.alerted", "tcp.ts_max_regions", "tcp.tc_max_regions", "pkt_src",
 		"app_proto_tc", "app_proto_ts",
 	} {
 		if path == p || strings.HasPrefix(path, p+".") {
@@ -149,8 +151,9 @@ type score struct {
 	missing, differ, extra                map[string]int
 }
 
-// TestReferenceLogs compares our records with those of the reference engine: of the records that both have, member by member.
-// EVE=full prints which members differ how often, EVE_ONLY=text restricts it to captures whose name contains the text.
+// TestReferenceLogs compares our records with those of the reference engine: of the records that both have, member by
+// member. EVE=full prints which members differ how often, EVE_ONLY=text restricts it to captures whose name contains
+// the text.
 func TestReferenceLogs(t *testing.T) {
 	dir := needData(t)
 	logs, err := filepath.Glob(filepath.Join(dir, "reference", "*.eve.json.gz"))
@@ -252,7 +255,9 @@ func compareRecords(t *testing.T, name, kind string, key func(record) string, ou
 
 func most(counts map[string]int) []string {
 	var out []string
-	keys := slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b)) })
+	keys := slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
+	})
 	for _, k := range keys[:min(len(keys), 25)] {
 		out = append(out, fmt.Sprintf("%s×%d", k, counts[k]))
 	}

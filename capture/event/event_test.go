@@ -83,7 +83,8 @@ func TestValuesAreFound(t *testing.T) {
 func TestLongValuesAreCutBetweenLetters(t *testing.T) {
 	var e event.Event
 	e.Str(event.Message, "x"+strings.Repeat("例", event.TextMax/3))
-	if got := e.Text(event.Message); len(got) != event.TextMax-2 || !strings.HasSuffix(got, "例") || e.Text(event.EventTruncated) != "true" {
+	if got := e.Text(event.Message); len(got) != event.TextMax-2 || !strings.HasSuffix(got, "例") ||
+		e.Text(event.EventTruncated) != "true" {
 		t.Errorf("%d bytes, truncated %q", len(got), e.Text(event.EventTruncated))
 	}
 }
@@ -141,7 +142,10 @@ func TestObjectsBecomeEvents(t *testing.T) {
 		{`{"n":[1.50,1e400,1.5,18446744073709551615]}`, `"n":["1.50","1e400",1.5,18446744073709551615]`},
 		{`{"m":[1,{"a":2}],"l":[[1]]}`, `"event.rest":"{\"m\":1,\"m\":{\"a\":2},\"l\":[1]}"`},
 		{deep, `"event.rest":"{\"x.x.x.x.x.x.x.x.x\":1}"`},
-		{`{"@timestamp":"yesterday","event.severity":"high","event.dataset":7}`, `"fengsui.time.claimed":"yesterday","event.severity_name":"high"`},
+		{
+			`{"@timestamp":"yesterday","event.severity":"high","event.dataset":7}`,
+			`"fengsui.time.claimed":"yesterday","event.severity_name":"high"`,
+		},
 	} {
 		var r event.Reader
 		var e event.Event
@@ -199,7 +203,8 @@ func FuzzDecode(f *testing.F) {
 		if b.Decode(src) != nil {
 			return
 		}
-		if err := again.Decode(b.AppendBinary(nil)); err != nil || !reflect.DeepEqual(b.AppendBinary(nil), again.AppendBinary(nil)) {
+		if err := again.Decode(b.AppendBinary(nil)); err != nil ||
+			!reflect.DeepEqual(b.AppendBinary(nil), again.AppendBinary(nil)) {
 			t.Fatalf("what was read does not come back: %v", err)
 		}
 		var e event.Event

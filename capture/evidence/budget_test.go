@@ -85,7 +85,8 @@ func TestAnIncidentKeepsAFloodThatFilledTheStore(t *testing.T) {
 	}
 	before := b.store.Stats()
 	b.lacks(b.alert(Low, "scan", "scanner"), NoSpace)
-	if high, critical := b.crowd(High, 50), b.crowd(Critical, 50); len(high) < 8 || len(critical) < 8 || b.bounded().Removed != before.Removed {
+	if high, critical := b.crowd(High, 50),
+		b.crowd(Critical, 50); len(high) < 8 || len(critical) < 8 || b.bounded().Removed != before.Removed {
 		t.Errorf("%d high and %d critical files, %+v", len(high), len(critical), b.store.Stats())
 	}
 }
@@ -117,7 +118,8 @@ func TestLoweredLimitsLeaveRoomForSevereAlerts(t *testing.T) {
 	b := newBench(t, StoreConfig{FilesMax: 64, Vault: vault(t)})
 	b.crowd(Low, 32)
 	b.cfg.FilesMax = 32
-	if b.restart(); b.store.Review() != nil || len(b.crowd(High, 5)) != 2 || len(b.crowd(Critical, 5)) != 2 || b.bounded().Displaced != 4 {
+	if b.restart(); b.store.Review() != nil || len(b.crowd(High, 5)) != 2 || len(b.crowd(Critical, 5)) != 2 ||
+		b.bounded().Displaced != 4 {
 		t.Errorf("%+v", b.store.Stats())
 	}
 }

@@ -42,7 +42,13 @@ type judge struct {
 func (j *judge) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	if f != nil && bytes.HasPrefix(p.Payload, []byte("attack")) {
 		j.n++
-		j.names = append(j.names, j.rec.Cut(Request{ID: [16]byte{1, 15: j.n}, Rule: j.rule, FlowID: f.ID, Time: p.Time, Comment: "alert " + string(p.Payload)}))
+		j.names = append(j.names, j.rec.Cut(Request{
+			ID:      [16]byte{1, 15: j.n},
+			Rule:    j.rule,
+			FlowID:  f.ID,
+			Time:    p.Time,
+			Comment: "alert " + string(p.Payload),
+		}))
 	}
 }
 func (j *judge) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk)          {}
@@ -79,7 +85,14 @@ func newWorld(t *testing.T, cfg StoreConfig) *world {
 
 func (w *world) send(frame []byte) {
 	w.n++
-	f := source.Frame{Time: w.now, Data: frame, OrigLen: len(frame), Link: packet.LinkEthernet, Iface: "eth1", Number: w.n}
+	f := source.Frame{
+		Time:    w.now,
+		Data:    frame,
+		OrigLen: len(frame),
+		Link:    packet.LinkEthernet,
+		Iface:   "eth1",
+		Number:  w.n,
+	}
 	w.judge.rec.Frame(&f)
 	w.pipe.Frame(&f)
 	w.now = w.now.Add(time.Millisecond)
@@ -120,7 +133,8 @@ func payloads(frames []source.Frame) (out []string) {
 	return out
 }
 
-// TestCutHoldsTheFlow: what came before and after, of this flow and no other, in both directions, with times and lengths.
+// TestCutHoldsTheFlow: what came before and after, of this flow and no other, in both directions, with times and
+// lengths.
 func TestCutHoldsTheFlow(t *testing.T) {
 	w := newWorld(t, StoreConfig{})
 	for range 5 {
@@ -132,13 +146,15 @@ func TestCutHoldsTheFlow(t *testing.T) {
 	w.ip(datagram(server, client, "answer"))
 	w.end()
 	frames := w.read(w.judge.names[0])
-	if got, want := strings.Join(payloads(frames), " "), "before before before before before attack 1 answer"; got != want {
+	if got, want := strings.Join(payloads(frames), " "),
+		"before before before before before attack 1 answer"; got != want {
 		t.Errorf("the file holds %q, want %q", got, want)
 	}
 	if f := frames[5]; !f.Time.Equal(start.Add(10*time.Millisecond)) || f.Iface != "eth1" || f.OrigLen != len(f.Data) {
 		t.Errorf("the alert's frame: %+v", f)
 	}
-	if st := w.store.Stats(); st.Cuts != 1 || st.Written != 1 || st.Files != 1 || st.Frames != 13 || st.Lost+st.Failed+st.Refused != 0 || st.Bytes == 0 {
+	if st := w.store.Stats(); st.Cuts != 1 || st.Written != 1 || st.Files != 1 || st.Frames != 13 ||
+		st.Lost+st.Failed+st.Refused != 0 || st.Bytes == 0 {
 		t.Errorf("%+v", st)
 	}
 }
@@ -169,7 +185,9 @@ func TestTsharkReadsIt(t *testing.T) {
 		t.Errorf("tshark reads:\n%s", out)
 	}
 	section, err := exec.Command("capinfos", "-k", path).CombinedOutput()
-	if err == nil && (!strings.Contains(string(section), "alert attack 烽燧") || !strings.Contains(string(section), "alert attack twice")) {
+	if err == nil &&
+		(!strings.Contains(string(section), "alert attack 烽燧") ||
+			!strings.Contains(string(section), "alert attack twice")) {
 		t.Errorf("capinfos reads:\n%s", section)
 	}
 	if w.judge.names[1] != w.judge.names[0] || w.store.Stats().Joined != 1 {
@@ -191,7 +209,8 @@ func TestLimitsOfACut(t *testing.T) {
 	w.now = w.now.Add(2 * time.Second)
 	w.ip(datagram(client, other, "late"))
 	w.end()
-	if got, want := strings.Join(payloads(w.read(w.judge.names[0])), " "), "before before attack after after after"; got != want {
+	if got, want := strings.Join(payloads(w.read(w.judge.names[0])), " "),
+		"before before attack after after after"; got != want {
 		t.Errorf("by packets: %q", got)
 	}
 	if got := strings.Join(payloads(w.read(w.judge.names[1])), " "); got != "attack" {
@@ -253,16 +272,24 @@ func TestFragmentsAndTunnels(t *testing.T) {
 			off |= 0x2000
 		}
 		w.ip(packettest.IP4{Src: client.Addr(), Dst: server.Addr(), Proto: 17, ID: 77, Frag: off}.Packet(piece))
-		w.ip(packettest.IP4{Src: client.Addr(), Dst: server.Addr(), Proto: 17, ID: 78, Frag: 0x2000}.Packet(make([]byte, 8)))
+		w.ip(packettest.IP4{
+			Src:   client.Addr(),
+			Dst:   server.Addr(),
+			Proto: 17,
+			ID:    78,
+			Frag:  0x2000,
+		}.Packet(make([]byte, 8)))
 	}
 	inner := packettest.Ethernet(0x0800, datagram(client, other, "attack in a tunnel"))
-	outer := datagram(netip.MustParseAddrPort("172.16.0.1:5555"), netip.MustParseAddrPort("172.16.0.2:4789"), "\x08\x00\x00\x00\x00\x00\x05\x00"+string(inner))
+	outer := datagram(netip.MustParseAddrPort("172.16.0.1:5555"), netip.MustParseAddrPort("172.16.0.2:4789"),
+		"\x08\x00\x00\x00\x00\x00\x05\x00"+string(inner))
 	w.ip(outer)
 	w.end()
 	if len(w.judge.names) != 2 {
 		t.Fatalf("%d alerts", len(w.judge.names))
 	}
-	if got := w.read(w.judge.names[0]); len(got) != 2 || binary.BigEndian.Uint16(got[0].Data[18:]) != 77 || binary.BigEndian.Uint16(got[1].Data[18:]) != 77 {
+	if got := w.read(w.judge.names[0]); len(got) != 2 || binary.BigEndian.Uint16(got[0].Data[18:]) != 77 ||
+		binary.BigEndian.Uint16(got[1].Data[18:]) != 77 {
 		t.Errorf("of fragments: %+v", got)
 	}
 	if got := w.read(w.judge.names[1]); len(got) != 1 || !bytes.Equal(got[0].Data[14:], outer) {
@@ -270,7 +297,8 @@ func TestFragmentsAndTunnels(t *testing.T) {
 	}
 }
 
-// TestStoreIsBounded: the oldest files go, also those of an earlier run; files of others and halves of writes do not count.
+// TestStoreIsBounded: the oldest files go, also those of an earlier run; files of others and halves of writes do not
+// count.
 func TestStoreIsBounded(t *testing.T) {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
@@ -298,7 +326,9 @@ func TestStoreIsBounded(t *testing.T) {
 	for _, e := range entries {
 		names = append(names, e.Name())
 	}
-	want := []string{Name([16]byte{1, 15: 2}), Name([16]byte{1, 15: 3}), Name([16]byte{1, 15: 4}), "deadbeef.pcapng", "notes.txt"}
+	want := []string{
+		Name([16]byte{1, 15: 2}), Name([16]byte{1, 15: 3}), Name([16]byte{1, 15: 4}), "deadbeef.pcapng", "notes.txt",
+	}
 	if strings.Join(names, " ") != strings.Join(want, " ") {
 		t.Errorf("the directory holds %q, want %q", names, want)
 	}
@@ -335,10 +365,18 @@ func TestDiskRefuses(t *testing.T) {
 
 func TestRecordingAllocatesNothing(t *testing.T) {
 	w := newWorld(t, StoreConfig{})
-	f := source.Frame{Time: start, Data: packettest.Ethernet(0x0800, datagram(client, server, "x")), OrigLen: 43, Link: packet.LinkEthernet}
+	f := source.Frame{
+		Time:    start,
+		Data:    packettest.Ethernet(0x0800, datagram(client, server, "x")),
+		OrigLen: 43,
+		Link:    packet.LinkEthernet,
+	}
 	p := packet.Packet{}
 	fl := flow.Flow{ID: 9}
-	if n := testing.AllocsPerRun(1000, func() { w.judge.rec.Frame(&f); w.judge.rec.Packet(&p, &fl, flow.ToServer) }); n != 0 {
+	if n := testing.AllocsPerRun(1000, func() {
+		w.judge.rec.Frame(&f)
+		w.judge.rec.Packet(&p, &fl, flow.ToServer)
+	}); n != 0 {
 		t.Errorf("%v allocations a frame", n)
 	}
 	w.end()
@@ -349,7 +387,11 @@ func FuzzRecorder(f *testing.F) {
 	f.Add([]byte{1, 2, 0x81, 3, 1, 0x82, 0x81, 5, 0x41, 1, 2, 3})
 	f.Fuzz(func(t *testing.T, script []byte) {
 		dir := t.TempDir()
-		s, err := NewStore(StoreConfig{Dir: dir, FilesMax: 50, Limits: Limits{RingBytes: 700, Packets: 9, Open: 5, After: 40 * time.Second}})
+		s, err := NewStore(StoreConfig{
+			Dir:      dir,
+			FilesMax: 50,
+			Limits:   Limits{RingBytes: 700, Packets: 9, Open: 5, After: 40 * time.Second},
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -359,7 +401,13 @@ func FuzzRecorder(f *testing.F) {
 			flowID := uint64(b&7) + 1
 			switch {
 			case b&0x80 != 0:
-				r.Cut(Request{ID: [16]byte{b, byte(n >> 8), byte(n)}, Rule: uint64(b >> 3 & 3), FlowID: flowID, Time: now, Comment: string(script)})
+				r.Cut(Request{
+					ID:      [16]byte{b, byte(n >> 8), byte(n)},
+					Rule:    uint64(b >> 3 & 3),
+					FlowID:  flowID,
+					Time:    now,
+					Comment: string(script),
+				})
 			case b&0x40 != 0:
 				r.FlowEnd(&flow.Flow{ID: flowID})
 			default:

@@ -45,7 +45,10 @@ func vault(t testing.TB) Vault {
 func newBench(t *testing.T, cfg StoreConfig) *bench {
 	b := &bench{t: t, cfg: cfg, now: start, clock: start, decided: Decisions{Closed: map[string]time.Time{}}}
 	b.cfg.Dir, b.cfg.Limits.RingBytes = t.TempDir(), 1<<16
-	b.cfg.Hooks = &Hooks{Now: func() time.Time { return b.clock }, Decisions: func() (Decisions, error) { return b.decided, nil }}
+	b.cfg.Hooks = &Hooks{
+		Now:       func() time.Time { return b.clock },
+		Decisions: func() (Decisions, error) { return b.decided, nil },
+	}
 	b.restart()
 	t.Cleanup(b.stop)
 	return b
@@ -78,7 +81,15 @@ func (b *bench) request(level Level, rule, src string) Request {
 	b.n++
 	b.now = b.now.Add(time.Second / 350)
 	b.packet(b.n, "attack")
-	q := Request{FlowID: b.n, Time: b.now, Level: level, Kind: rule, Source: src, Group: rule + " " + src, Early: b.early}
+	q := Request{
+		FlowID: b.n,
+		Time:   b.now,
+		Level:  level,
+		Kind:   rule,
+		Source: src,
+		Group:  rule + " " + src,
+		Early:  b.early,
+	}
 	binary.BigEndian.PutUint64(q.ID[8:], b.n)
 	return q
 }
@@ -176,7 +187,8 @@ func TestTheLimitHoldsWhenAllIsProtected(t *testing.T) {
 		}
 	}
 	b.has("of an open group", kept...)
-	if st := b.bounded(); st.Removed > 0 || st.NoRoom < 1900 || st.Files < 120 || st.Levels[0].Files <= st.Levels[3].Files {
+	if st := b.bounded(); st.Removed > 0 || st.NoRoom < 1900 || st.Files < 120 ||
+		st.Levels[0].Files <= st.Levels[3].Files {
 		t.Errorf("%+v", st)
 	}
 }
@@ -252,7 +264,8 @@ func TestRanksSurviveARestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.restart()
-	if after := b.store.Stats().Levels; after != before || !after[3].RemovedUpTo.Equal(start) || !after[0].RemovedUpTo.IsZero() {
+	if after := b.store.Stats().Levels; after != before || !after[3].RemovedUpTo.Equal(start) ||
+		!after[0].RemovedUpTo.IsZero() {
 		t.Errorf("levels %+v, before %+v", after, before)
 	}
 	b.lacks(lost, Unknown)
@@ -271,7 +284,10 @@ func TestRanksSurviveARestart(t *testing.T) {
 }
 
 func TestTheIndexIsBounded(t *testing.T) {
-	x, one := index{dir: t.TempDir(), vault: vault(t)}, []fileInfo{{id: [16]byte{1}, at: 2, origin: origin{3, 4, 5, High}, blocks: 6, incident: true}}
+	x, one := index{
+		dir:   t.TempDir(),
+		vault: vault(t),
+	}, []fileInfo{{id: [16]byte{1}, at: 2, origin: origin{3, 4, 5, High}, blocks: 6, incident: true}}
 	for range 3000 {
 		if err := x.add(one, false, 1, func() []fileInfo { return nil }); err != nil {
 			t.Fatal(err)
@@ -304,7 +320,8 @@ func FuzzIndex(f *testing.F) {
 		if err := x.read(func(f fileInfo) { files = append(files, f) }); err != nil {
 			t.Fatal(err)
 		}
-		if r := newRanking(files, small, 8, Decisions{}, start).arrange(); len(r.order) != len(files) || len(files) > len(data)/recordBytes {
+		if r := newRanking(files, small, 8, Decisions{},
+			start).arrange(); len(r.order) != len(files) || len(files) > len(data)/recordBytes {
 			t.Errorf("%d of %d files are ranked", len(r.order), len(files))
 		}
 	})
@@ -335,7 +352,8 @@ func TestAFloodLeavesOpenCutsToOthers(t *testing.T) {
 			t.Errorf("alert %d lacks what followed it: %v", i, err)
 		}
 	}
-	if st := b.store.Stats(); st.Refused != 350-64 || st.LastNotKept.IsZero() || b.rec.longQuota.used != 0 || len(b.rec.longQuota.held) != 0 {
+	if st := b.store.Stats(); st.Refused != 350-64 || st.LastNotKept.IsZero() || b.rec.longQuota.used != 0 ||
+		len(b.rec.longQuota.held) != 0 {
 		t.Errorf("%+v, %+v", st, b.rec.longQuota)
 	}
 }
@@ -392,7 +410,8 @@ func TestALiveAlertHasItsPacketsAfterASecond(t *testing.T) {
 	b.now = b.now.Add(30 * time.Second)
 	b.packet(b.n, "too late")
 	b.store.Flush()
-	if data, _ := b.read(name); !bytes.Contains(data, []byte("later")) || bytes.Contains(data, []byte("too late")) || b.bounded().Written != 1 {
+	if data, _ := b.read(name); !bytes.Contains(data, []byte("later")) || bytes.Contains(data, []byte("too late")) ||
+		b.bounded().Written != 1 {
 		t.Errorf("%q, %+v", data, b.store.Stats())
 	}
 }
@@ -421,7 +440,10 @@ func TestADraftTakesAFileOnlyWhenItIsKept(t *testing.T) {
 func BenchmarkRank(b *testing.B) {
 	files := make([]fileInfo, 1<<20)
 	for i := range files {
-		files[i] = fileInfo{blocks: 1, origin: origin{uint64(i/2 + 1), uint32(i%500 + 1), uint32(i/8 + 1), Level(i/2%4 + 1)}}
+		files[i] = fileInfo{
+			blocks: 1,
+			origin: origin{uint64(i/2 + 1), uint32(i%500 + 1), uint32(i/8 + 1), Level(i/2%4 + 1)},
+		}
 	}
 	b.ReportAllocs()
 	for b.Loop() {

@@ -67,7 +67,8 @@ func TestEvidenceIsSealed(t *testing.T) {
 	if !errors.Is(err, sealfile.ErrCut) || len(part) < len(whole)/3 || !bytes.HasPrefix(whole, part) {
 		t.Errorf("after the cut %d of %d bytes can be read, %v", len(part), len(whole), err)
 	}
-	if left, err := os.ReadDir(dir); err != nil || len(left) != 2 || left[1].Name() != IndexFile || w.store.Stats().Files != 1 {
+	if left, err := os.ReadDir(dir); err != nil || len(left) != 2 || left[1].Name() != IndexFile ||
+		w.store.Stats().Files != 1 {
 		t.Errorf("the directory holds %v, %v", left, err)
 	}
 }

@@ -64,9 +64,12 @@ func peFile(optional uint16, machine, subsystem, characteristics int, net bool) 
 
 func samples(t testing.TB) map[string][]byte {
 	return map[string][]byte{
-		"PE32 executable (GUI) Intel 80386, for MS Windows, 3 sections":                        peFile(0x10b, 0x14c, 2, 0x102, false),
-		"PE32+ executable (DLL) (console) x86-64, for MS Windows, 3 sections":                  peFile(0x20b, 0x8664, 3, 0x2022, false),
-		"PE32 executable (console) Intel 80386 Mono/.Net assembly, for MS Windows, 3 sections": peFile(0x10b, 0x14c, 3, 0x102, true),
+		"PE32 executable (GUI) Intel 80386, for MS Windows, 3 sections": peFile(0x10b, 0x14c, 2,
+			0x102, false),
+		"PE32+ executable (DLL) (console) x86-64, for MS Windows, 3 sections": peFile(0x20b, 0x8664,
+			3, 0x2022, false),
+		"PE32 executable (console) Intel 80386 Mono/.Net assembly, for MS Windows, 3 sections": peFile(0x10b, 0x14c, 3,
+			0x102, true),
 		"PDF document, version 1.7": []byte("%PDF-1.7\n%\xe2\xe3"),
 		"Microsoft Word 2007+": zipOf(t,
 			"[Content_Types].xml", "_rels/.rels", "word/document.xml"),
@@ -84,26 +87,29 @@ func samples(t testing.TB) map[string][]byte {
 			"\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR\x00\x00\x00\x5a\x00\x00\x00\x5a\x08\x03\x00\x00\x00"),
 		"JPEG image data, JFIF standard 1.01, baseline, precision 8, 200x240, components 3": []byte("\xff\xd8\xff\xe0\x00\x10JFIF\x00\x01\x01\x00\x00\x01\x00\x01\x00\x00\xff\xc0\x00\x11\x08" +
 			"\x00\xf0\x00\xc8\x03\x01\x22\x00"),
-		"compiled Java class data, version 52.0 (Java 1.8)":      []byte("\xca\xfe\xba\xbe\x00\x00\x00\x34\x00\x1d"),
-		"Mach-O universal binary with 2 architectures":           []byte("\xca\xfe\xba\xbe\x00\x00\x00\x02\x01\x00\x00\x07"),
+		"compiled Java class data, version 52.0 (Java 1.8)": []byte("\xca\xfe\xba\xbe\x00\x00\x00\x34\x00\x1d"),
+		"Mach-O universal binary with 2 architectures": []byte(
+			"\xca\xfe\xba\xbe\x00\x00\x00\x02\x01\x00\x00\x07"),
 		"HTML document, ASCII text, with CRLF line terminators":  []byte("<!-- x -->\r\n<html>\r\n"),
 		"XML 1.0 document, ASCII text":                           []byte("<?xml version=\"1.0\"?>\n<a/>\n"),
 		"JSON text data":                                         []byte(`{"a":[1,2]}`),
 		"Bourne-Again shell script, ASCII text executable":       []byte("#!/bin/bash\necho\n"),
 		"DOS batch file, ASCII text, with CRLF line terminators": []byte("@echo off\r\nset a=b\r\n"),
 		"PHP script, ASCII text":                                 []byte("<?php echo 1; ?>\n"),
-		"PowerShell script, ASCII text":                          []byte("$x = New-Object System.Net.WebClient\nWrite-Host hi\n"),
-		"VBScript source, ASCII text":                            []byte("Set x = CreateObject(\"WScript.Shell\")\n"),
-		"PEM certificate":                                        []byte("-----BEGIN CERTIFICATE-----\nMIIB\n"),
-		"Rich Text Format data, version 1, ANSI":                 []byte("{\\rtf1\\ansi x}"),
-		"Unicode text, UTF-8 text":                               []byte("汉字\n"),
-		"ASCII text, with very long lines (900)":                 []byte(strings.Repeat("x", 900) + "\n"),
-		"ISO-8859 text":                                          []byte("caf\xe9\n"),
-		"Unicode text, UTF-16, little-endian text":               []byte("\xff\xfeh\x00i\x00\n\x00"),
+		"PowerShell script, ASCII text": []byte(
+			"$x = New-Object System.Net.WebClient\nWrite-Host hi\n"),
+		"VBScript source, ASCII text":              []byte("Set x = CreateObject(\"WScript.Shell\")\n"),
+		"PEM certificate":                          []byte("-----BEGIN CERTIFICATE-----\nMIIB\n"),
+		"Rich Text Format data, version 1, ANSI":   []byte("{\\rtf1\\ansi x}"),
+		"Unicode text, UTF-8 text":                 []byte("汉字\n"),
+		"ASCII text, with very long lines (900)":   []byte(strings.Repeat("x", 900) + "\n"),
+		"ISO-8859 text":                            []byte("caf\xe9\n"),
+		"Unicode text, UTF-16, little-endian text": []byte("\xff\xfeh\x00i\x00\n\x00"),
 		"data":  []byte("\x00\x01\x02\x03"),
 		"empty": nil,
 		"Composite Document File V2 Document, Little Endian, Name of Creating Application: Microsoft " +
-			"Word, with macros": append(append([]byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"), toUTF16LE("WordDocument")...), toUTF16LE("_VBA_PROJECT")...),
+			"Word, with macros": append(append([]byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"),
+			toUTF16LE("WordDocument")...), toUTF16LE("_VBA_PROJECT")...),
 	}
 }
 

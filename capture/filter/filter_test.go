@@ -34,12 +34,15 @@ var (
 // zoo holds one of everything filters tell apart; with cut also pieces of it.
 func zoo(cut bool) [][]byte {
 	tcp := func(a, b netip.Addr, sp, dp uint16, flags uint8, n int) []byte {
-		return packettest.IP(a, b, 6, packettest.TCP{SrcPort: sp, DstPort: dp, Seq: 7, Ack: 9, Flags: flags}.Segment(a, b, make([]byte, n)))
+		return packettest.IP(a, b, 6,
+			packettest.TCP{SrcPort: sp, DstPort: dp, Seq: 7, Ack: 9, Flags: flags}.Segment(a, b, make([]byte, n)))
 	}
 	udp := func(a, b netip.Addr, sp, dp uint16, n int) []byte {
-		return packettest.IP(a, b, 17, packettest.UDP(netip.AddrPortFrom(a, sp), netip.AddrPortFrom(b, dp), make([]byte, n)))
+		return packettest.IP(a, b, 17,
+			packettest.UDP(netip.AddrPortFrom(a, sp), netip.AddrPortFrom(b, dp), make([]byte, n)))
 	}
-	arp := append([]byte{0, 1, 8, 0, 6, 4, 0, 1, 2, 0, 0, 0, 0, 1}, append(hostA.AsSlice(), append(make([]byte, 6), hostB.AsSlice()...)...)...)
+	arp := append([]byte{0, 1, 8, 0, 6, 4, 0, 1, 2, 0, 0, 0, 0, 1},
+		append(hostA.AsSlice(), append(make([]byte, 6), hostB.AsSlice()...)...)...)
 	var out [][]byte
 	add := func(t uint16, b []byte, vlans ...uint16) { out = append(out, packettest.Ethernet(t, b, vlans...)) }
 	for _, flags := range []uint8{2, 18, 16, 24, 17, 4, 1, 41, 0xc2} {
@@ -62,7 +65,13 @@ func zoo(cut bool) [][]byte {
 	}
 	sctp := append([]byte{0x1f, 0x90, 0, 80}, make([]byte, 20)...)
 	add(0x0800, packettest.IP(hostA, hostB, 132, sctp))
-	add(0x0800, packettest.IP4{Src: hostA, Dst: hostB, Proto: 17, ID: 5, Frag: 0x2000}.Packet(udp(hostA, hostB, 1, 53, 16)[20:]))
+	add(0x0800, packettest.IP4{
+		Src:   hostA,
+		Dst:   hostB,
+		Proto: 17,
+		ID:    5,
+		Frag:  0x2000,
+	}.Packet(udp(hostA, hostB, 1, 53, 16)[20:]))
 	add(0x0800, packettest.IP4{Src: hostA, Dst: hostB, Proto: 17, ID: 5, Frag: 3}.Packet(make([]byte, 30)))
 	add(0x0800, packettest.IP4{
 		Src:     hostA,
@@ -70,7 +79,8 @@ func zoo(cut bool) [][]byte {
 		Proto:   17,
 		Options: []byte{1, 1, 1, 0},
 	}.Packet(udp(hostA, hostB, 1, 53, 16)[20:]))
-	add(0x86dd, packettest.IP6(hostC, netip.MustParseAddr("ff02::fb"), 44, append([]byte{17, 0, 0, 0, 0, 0, 0, 1}, make([]byte, 16)...)))
+	add(0x86dd, packettest.IP6(hostC, netip.MustParseAddr("ff02::fb"), 44,
+		append([]byte{17, 0, 0, 0, 0, 0, 0, 1}, make([]byte, 16)...)))
 	add(0x0800, tcp(hostA, hostB, 40000, 80, 2, 0), 100)
 	add(0x0800, tcp(hostA, hostB, 40000, 80, 2, 0), 0x2064, 7)
 	add(0x86dd, udp(hostC, hostD, 53, 4000, 9), 7)
@@ -104,12 +114,18 @@ func zoo(cut bool) [][]byte {
 // expressions are the forms of the language.
 var expressions = []string{
 	"", "ip", "ip6", "arp", "rarp", "tcp", "udp", "sctp", "icmp", "icmp6", "igmp", "pim", "vrrp", "ah", "esp",
-	"tcp port 80", "udp port 53", "port 53", "src port 53", "dst port 53", "src or dst port 53", "src and dst port 53", "port 80 or 443 or domain",
+	"tcp port 80", "udp port 53", "port 53", "src port 53",
+	"dst port 53", "src or dst port 53", "src and dst port 53", "port 80 or 443 or domain",
 	"portrange 1-1024", "tcp dst portrange 50-90", "tcp port (80 or 443)", "sctp port 80",
-	"host 10.1.2.3", "src host 10.1.2.3", "dst 192.168.7.9", "ip host 10.1.2.3", "arp host 10.1.2.3", "host 2001:db8::1", "ip6 src host 2001:db8::1",
-	"host 10.1.2.3 and 192.168.7.9", "not host 10.1.2.3", "src 10.1.2.3 or dst 10.1.2.3", "src host 10.1.2.3 and not dst port 80",
+	"host 10.1.2.3", "src host 10.1.2.3", "dst 192.168.7.9",
+	"ip host 10.1.2.3", "arp host 10.1.2.3", "host 2001:db8::1", "ip6 src host 2001:db8::1",
+	"host 10.1.2.3 and 192.168.7.9",
+	"not host 10.1.2.3",
+	"src 10.1.2.3 or dst 10.1.2.3",
+	"src host 10.1.2.3 and not dst port 80",
 	"net 10", "net 10.1", "net 192.168.7", "net 10.1.2.0/24",
-	"src net 10.0.0.0/8", "net 10.1.0.0 mask 255.255.0.0", "net 2001:db8::/32", "dst net 2001:db8:0:1::/64", "net 0.0.0.0/0",
+	"src net 10.0.0.0/8", "net 10.1.0.0 mask 255.255.0.0",
+	"net 2001:db8::/32", "dst net 2001:db8:0:1::/64", "net 0.0.0.0/0",
 	"ether host 02:00:00:00:00:01", "ether src 02:00:00:00:00:01", "ether dst 02:00:00:00:00:02",
 	"ether proto 0x0800", "ether proto \\arp", "ether proto 0x88cc",
 	"broadcast", "multicast", "ether broadcast", "ip multicast", "ip6 multicast", "less 100", "greater 500",
@@ -137,7 +153,13 @@ var expressions = []string{
 	"ip6[6] = 58",
 	"icmp[icmptype] = icmp-echo",
 	"icmp[icmptype] != icmp-echo and icmp[icmptype] != icmp-echoreply",
-	"icmp6[icmp6type] = icmp6-neighborsolicit", "udp[4:2] - 8 > 100", "ether[0] & 1 = 1", "ether[12:2] = 0x0806", "arp[6:2] = 1", "len > 100", "len <= 60",
+	"icmp6[icmp6type] = icmp6-neighborsolicit",
+	"udp[4:2] - 8 > 100",
+	"ether[0] & 1 = 1",
+	"ether[12:2] = 0x0806",
+	"arp[6:2] = 1",
+	"len > 100",
+	"len <= 60",
 	"(tcp[12] & 0xf0) >> 2 = 20",
 	"tcp and ip[2:2] - ((ip[0] & 0xf) << 2) - ((tcp[12] & 0xf0) >> 2) != 0",
 	"tcp[((tcp[12] & 0xf0) >> 2) : 4] = 0",
@@ -241,7 +263,8 @@ func TestOtherLinksAgree(t *testing.T) {
 	needTcpdump(t)
 	raw := zooFile(t, 101, 14, true)
 	for _, expr := range []string{
-		"ip", "ip6", "tcp", "udp port 53", "host 10.1.2.3", "net 2001:db8::/32", "tcp[13] & 2 != 0", "not ip", "icmp6", "len > 90", "ip6[6] = 17",
+		"ip", "ip6", "tcp", "udp port 53", "host 10.1.2.3",
+		"net 2001:db8::/32", "tcp[13] & 2 != 0", "not ip", "icmp6", "len > 90", "ip6[6] = 17",
 	} {
 		if got, want := count(t, raw, expr), ask(t, raw, expr); got != want {
 			t.Errorf("raw: %q passes %d packets, with tcpdump %d", expr, got, want)
@@ -252,15 +275,19 @@ func TestOtherLinksAgree(t *testing.T) {
 // TestRandomExpressionsAgree joins forms at random.
 func TestRandomExpressionsAgree(t *testing.T) {
 	needTcpdump(t)
-	file := zooFile(t, 1, 0, false) // tcpdump's optimiser drops loads, and with them the refusal of frames that are cut before them
+	// tcpdump's optimiser drops loads, and with them the refusal of frames that are cut before them
+	file := zooFile(t, 1, 0, false)
 	rng := rand.New(rand.NewPCG(3, 9))
 	var grow func(depth int) string
 	grow = func(depth int) string {
 		if depth == 0 || rng.IntN(4) == 0 {
 			for {
 				e := expressions[1+rng.IntN(len(expressions)-1)]
-				if !strings.Contains(e, "vlan") && !strings.Contains(e, "mpls") && !strings.Contains(e, "pppoe") && !strings.Contains(e, "tcp[12]") {
-					return e // those move offsets for the rest, or read behind the end of short packets, where the order of tests matters
+				if !strings.Contains(e, "vlan") && !strings.Contains(e, "mpls") && !strings.Contains(e, "pppoe") &&
+					!strings.Contains(e, "tcp[12]") {
+					// those move offsets for the rest, or read behind the end of short packets, where the order of
+					// tests matters
+					return e
 				}
 			}
 		}
@@ -327,14 +354,17 @@ func TestRefusals(t *testing.T) {
 			t.Errorf("%q: offset %d, want %d: %v", c.expr, e.Offset, c.offset, err)
 		}
 	}
-	if _, err := filter.Parse(strings.Repeat("tcp or ", 2000) + "tcp"); err == nil || !strings.Contains(err.Error(), "4096 instructions") {
+	if _, err := filter.Parse(strings.Repeat("tcp or ", 2000) + "tcp"); err == nil ||
+		!strings.Contains(err.Error(), "4096 instructions") {
 		t.Errorf("a program that is too long: %v", err)
 	}
 	e, err := filter.Parse("inbound and vlan 5")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := e.Compile(filter.Target{Link: packet.LinkEthernet}); err == nil || !strings.Contains(err.Error(), "does not tell inbound") {
+	if _, err := e.Compile(filter.Target{
+		Link: packet.LinkEthernet,
+	}); err == nil || !strings.Contains(err.Error(), "does not tell inbound") {
 		t.Errorf("inbound in a file: %v", err)
 	}
 }
@@ -354,14 +384,16 @@ func TestFarJumps(t *testing.T) {
 		t.Fatal(err)
 	}
 	for port, want := range map[uint16]bool{999: true, 1000: false, 1077: false, 1149: false, 1150: true} {
-		b := packettest.Ethernet(0x0800, packettest.IP(hostA, hostB, 6, packettest.TCP{SrcPort: 5, DstPort: port}.Segment(hostA, hostB, nil)))
+		b := packettest.Ethernet(0x0800,
+			packettest.IP(hostA, hostB, 6, packettest.TCP{SrcPort: 5, DstPort: port}.Segment(hostA, hostB, nil)))
 		if p.Match(b, len(b)) != want {
 			t.Errorf("port %d: %v", port, !want)
 		}
 	}
 }
 
-// FuzzParse: an expression is refused with a place in it, or gives a program that our machine and that of x/net/bpf run alike.
+// FuzzParse: an expression is refused with a place in it, or gives a program that our machine and that of x/net/bpf run
+// alike.
 func FuzzParse(f *testing.F) {
 	frames := zoo(true)
 	for i, e := range expressions {
@@ -376,7 +408,9 @@ func FuzzParse(f *testing.F) {
 			}
 			return
 		}
-		for _, link := range []packet.LinkType{packet.LinkEthernet, packet.LinkRaw, packet.LinkSLL, packet.LinkNull, packet.LinkPPP} {
+		for _, link := range []packet.LinkType{
+			packet.LinkEthernet, packet.LinkRaw, packet.LinkSLL, packet.LinkNull, packet.LinkPPP,
+		} {
 			p, err := e.Compile(filter.Target{Link: link})
 			if err != nil {
 				continue

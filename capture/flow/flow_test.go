@@ -27,16 +27,19 @@ func decode(t testing.TB, at time.Time, frame []byte) *packet.Packet {
 }
 
 func udp(src, dst netip.AddrPort, vlans ...uint16) []byte {
-	return packettest.Ethernet(0x0800, packettest.IP(src.Addr(), dst.Addr(), 17, packettest.UDP(src, dst, []byte("x"))), vlans...)
+	return packettest.Ethernet(0x0800,
+		packettest.IP(src.Addr(), dst.Addr(), 17, packettest.UDP(src, dst, []byte("x"))), vlans...)
 }
 
 func tcp(src, dst netip.AddrPort, seq uint32, flags uint8) []byte {
-	s := packettest.TCP{SrcPort: src.Port(), DstPort: dst.Port(), Seq: seq, Flags: flags}.Segment(src.Addr(), dst.Addr(), nil)
+	s := packettest.TCP{SrcPort: src.Port(), DstPort: dst.Port(), Seq: seq, Flags: flags}.Segment(src.Addr(),
+		dst.Addr(), nil)
 	return packettest.Ethernet(0x0800, packettest.IP(src.Addr(), dst.Addr(), 6, s))
 }
 
 func icmp(src, dst netip.AddrPort, kind, code uint8, rest []byte) []byte {
-	return packettest.Ethernet(0x0800, packettest.IP(src.Addr(), dst.Addr(), 1, packettest.ICMP(src.Addr(), dst.Addr(), kind, code, rest)))
+	return packettest.Ethernet(0x0800,
+		packettest.IP(src.Addr(), dst.Addr(), 1, packettest.ICMP(src.Addr(), dst.Addr(), kind, code, rest)))
 }
 
 // ended keeps copies of flows that ended.
@@ -60,7 +63,8 @@ func TestBothWaysAreOneFlow(t *testing.T) {
 	}
 	tab.Flush()
 	e := (*list)[0]
-	if e.End != flow.EndShutdown || e.Count[0].Packets != 1 || e.Count[1].Packets != 1 || e.Count[0].Bytes != 43 || e.Duration() != time.Second {
+	if e.End != flow.EndShutdown || e.Count[0].Packets != 1 || e.Count[1].Packets != 1 || e.Count[0].Bytes != 43 ||
+		e.Duration() != time.Second {
 		t.Errorf("record: %+v", e)
 	}
 }
@@ -69,7 +73,11 @@ func TestWhatKeepsFlowsApart(t *testing.T) {
 	tab, _ := newTable(flow.Config{})
 	at := packettest.Start()
 	frames := [][]byte{
-		udp(a4, b4), udp(a4, b4, 5), udp(a4, b4, 5, 6), udp(netip.AddrPortFrom(a4.Addr(), 1), b4), tcp(a4, b4, 1, packet.SYN),
+		udp(a4, b4),
+		udp(a4, b4, 5),
+		udp(a4, b4, 5, 6),
+		udp(netip.AddrPortFrom(a4.Addr(), 1), b4),
+		tcp(a4, b4, 1, packet.SYN),
 		icmp(a4, b4, 8, 0, make([]byte, 4)), icmp(a4, b4, 13, 0, make([]byte, 4)),
 	}
 	for i, b := range frames {
@@ -130,9 +138,11 @@ func TestFullTableEndsTheOldest(t *testing.T) {
 	tab, list := newTable(flow.Config{FlowsMax: 3})
 	at := packettest.Start()
 	for i := range 5 {
-		tab.Packet(decode(t, at.Add(time.Duration(i)*time.Second), udp(netip.AddrPortFrom(a4.Addr(), uint16(1000+i)), b4)))
+		tab.Packet(decode(t, at.Add(time.Duration(i)*time.Second),
+			udp(netip.AddrPortFrom(a4.Addr(), uint16(1000+i)), b4)))
 	}
-	if len(*list) != 2 || (*list)[0].Client.Port() != 1000 || (*list)[1].Client.Port() != 1001 || (*list)[0].End != flow.EndEvicted {
+	if len(*list) != 2 || (*list)[0].Client.Port() != 1000 || (*list)[1].Client.Port() != 1001 ||
+		(*list)[0].End != flow.EndEvicted {
 		t.Errorf("ended: %+v", *list)
 	}
 	if s := tab.Stats(); s.Evicted != 2 || s.Now != 3 {
@@ -160,7 +170,8 @@ func TestReusedPorts(t *testing.T) {
 	if _, _, fresh := tab.Packet(decode(t, at, tcp(a4, b4, 100, packet.SYN))); fresh {
 		t.Error("a repeated SYN replaced its own session")
 	}
-	if _, _, fresh := tab.Packet(decode(t, at, tcp(a4, b4, 999, packet.SYN))); !fresh || (*list)[0].End != flow.EndReused {
+	if _, _, fresh := tab.Packet(decode(t, at,
+		tcp(a4, b4, 999, packet.SYN))); !fresh || (*list)[0].End != flow.EndReused {
 		t.Error("a new SYN joined a closed session")
 	}
 }
@@ -212,7 +223,14 @@ func TestManyFlowsGrowTheTable(t *testing.T) {
 func TestCommunityID(t *testing.T) {
 	f := func(want string, kind packet.Kind, proto packet.Proto, src, dst string, it, ic uint8) {
 		t.Helper()
-		fl := flow.Flow{Kind: kind, Proto: proto, Client: netip.MustParseAddrPort(src), Server: netip.MustParseAddrPort(dst), ICMPType: it, ICMPCode: ic}
+		fl := flow.Flow{
+			Kind:     kind,
+			Proto:    proto,
+			Client:   netip.MustParseAddrPort(src),
+			Server:   netip.MustParseAddrPort(dst),
+			ICMPType: it,
+			ICMPCode: ic,
+		}
 		if got := fl.CommunityID(0); got != want {
 			t.Errorf("%s %s: %s, want %s", src, dst, got, want)
 		}
@@ -221,24 +239,46 @@ func TestCommunityID(t *testing.T) {
 	f("1:LQU9qZlK+B5F3KDmev6m5PMibrg=", packet.KindTCP, 6, "66.35.250.204:80", "128.232.110.120:34855", 0, 0)
 	f("1:d/FP5EW3wiY1vCndhwleRRKHowQ=", packet.KindUDP, 17, "192.168.1.52:54585", "8.8.8.8:53", 0, 0)
 	f("1:X0snYXpgwiv9TZtqg64sgzUn6Dk=", packet.KindICMP, 1, "192.168.0.89:0", "192.168.0.1:0", 8, 0)
-	f("1:dGHyGvjMfljg6Bppwm3bg0LO8TY=", packet.KindICMPv6, 58, "[fe80::200:86ff:fe05:80da]:0", "[fe80::260:97ff:fe07:69ea]:0", 135, 0)
+	f("1:dGHyGvjMfljg6Bppwm3bg0LO8TY=", packet.KindICMPv6, 58, "[fe80::200:86ff:fe05:80da]:0",
+		"[fe80::260:97ff:fe07:69ea]:0", 135, 0)
 }
 
 func TestRecord(t *testing.T) {
 	f := flow.Flow{
-		ID: 7, Kind: packet.KindTCP, Proto: packet.ProtoTCP, Client: a4, Server: b4, VLANs: 1, VLAN: [3]uint16{100},
-		State: flow.StateClosed, First: packettest.Start(), Last: packettest.Start().Add(1500 * time.Millisecond),
-		Count: [2]flow.Counters{{Packets: 3, Bytes: 300}, {Packets: 2, Bytes: 200}}, TCPFlags: [2]uint8{packet.SYN | packet.ACK | packet.FIN, packet.RST},
-		App: flow.AppHTTP, End: flow.EndTimeout,
+		ID:       7,
+		Kind:     packet.KindTCP,
+		Proto:    packet.ProtoTCP,
+		Client:   a4,
+		Server:   b4,
+		VLANs:    1,
+		VLAN:     [3]uint16{100},
+		State:    flow.StateClosed,
+		First:    packettest.Start(),
+		Last:     packettest.Start().Add(1500 * time.Millisecond),
+		Count:    [2]flow.Counters{{Packets: 3, Bytes: 300}, {Packets: 2, Bytes: 200}},
+		TCPFlags: [2]uint8{packet.SYN | packet.ACK | packet.FIN, packet.RST},
+		App:      flow.AppHTTP,
+		End:      flow.EndTimeout,
 	}
 	e := event.Event{}
 	e.Reset(event.KindFlow, f.Last)
 	f.Record(&e)
 	for name, want := range map[event.Name]string{
-		event.SourceIP: "10.0.0.1", event.SourcePort: "40000", event.DestinationIP: "10.0.0.2", event.DestinationPort: "53",
-		event.NetworkTransport: "tcp", event.NetworkProtocol: "http", event.SourceBytes: "300",
-		event.DestinationBytes: "200", event.EventDuration: "1500000000", event.FlowState: "closed", event.FlowEndReason: "timeout",
-		event.FlowTCPFlagsClient: "ASF", event.FlowTCPFlagsServer: "R", event.NetworkVLANID: "100", event.EventStart: "2026-03-01T08:00:00.000000000Z",
+		event.SourceIP:           "10.0.0.1",
+		event.SourcePort:         "40000",
+		event.DestinationIP:      "10.0.0.2",
+		event.DestinationPort:    "53",
+		event.NetworkTransport:   "tcp",
+		event.NetworkProtocol:    "http",
+		event.SourceBytes:        "300",
+		event.DestinationBytes:   "200",
+		event.EventDuration:      "1500000000",
+		event.FlowState:          "closed",
+		event.FlowEndReason:      "timeout",
+		event.FlowTCPFlagsClient: "ASF",
+		event.FlowTCPFlagsServer: "R",
+		event.NetworkVLANID:      "100",
+		event.EventStart:         "2026-03-01T08:00:00.000000000Z",
 	} {
 		if got := e.Text(name); got != want {
 			t.Errorf("%s = %q, want %q", name, got, want)

@@ -10,7 +10,11 @@ import (
 func TestText(t *testing.T) {
 	for _, c := range []struct{ in, text, wire string }{
 		{"", `""`, `""`},
-		{"a\"b\\\n\r\t\b\f\x01\x7f", `"a\"b\\\n\r\t\b\f\u0001` + "\x7f" + `"`, `"a\"b\\\n\r\t\b\f\u0001` + "\x7f" + `"`},
+		{
+			"a\"b\\\n\r\t\b\f\x01\x7f",
+			`"a\"b\\\n\r\t\b\f\u0001` + "\x7f" + `"`,
+			`"a\"b\\\n\r\t\b\f\u0001` + "\x7f" + `"`,
+		},
 		{"例 «x»", `"例 «x»"`, `"例 «x»"`},
 		{"«x» \x97", `"«x» \\x97"`, `"\\xc2\\xabx\\xc2\\xbb \\x97"`},
 		{"x\xe4\xbe", `"x\\xe4\\xbe"`, `"x\\xe4\\xbe"`},

@@ -12,7 +12,8 @@ import (
 func TestFTPOfIIS(t *testing.T) {
 	r, from, now := New(builtin(t), &Memory{}), &logs.Sender{}, time.Now()
 	var e event.Event
-	r.Line(from, []byte("#Fields: date time c-ip cs-username cs-method cs-uri-stem sc-status x-session x-fullpath"), now, &e)
+	r.Line(from, []byte("#Fields: date time c-ip cs-username cs-method cs-uri-stem sc-status x-session x-fullpath"),
+		now, &e)
 	for row, want := range map[string]string{
 		"- USER li 331 s1 -":              "network,,li,",
 		"- PASS *** 530 s1 -":             "authentication,failure,,",
@@ -22,8 +23,11 @@ func TestFTPOfIIS(t *testing.T) {
 		"- ControlChannelOpened - - s1 -": "network,,,",
 	} {
 		r.Line(from, []byte("2020-11-12 02:00:06 203.0.113.8 "+row), now, &e)
-		got := strings.Join([]string{e.Text(event.EventCategory), e.Text(event.EventOutcome), e.Text(event.UserName), e.Text(event.FilePath)}, ",")
-		if all := string(e.AppendJSON(nil)); got != want || strings.Contains(all, `"http.`) || strings.Contains(all, `"url.`) {
+		got := strings.Join([]string{
+			e.Text(event.EventCategory), e.Text(event.EventOutcome), e.Text(event.UserName), e.Text(event.FilePath),
+		}, ",")
+		if all := string(e.AppendJSON(nil)); got != want || strings.Contains(all, `"http.`) ||
+			strings.Contains(all, `"url.`) {
 			t.Errorf("%s: %s", row, all)
 		}
 	}

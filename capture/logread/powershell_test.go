@@ -27,9 +27,12 @@ func TestPowerShellRecords(t *testing.T) {
 	}
 	for _, line := range []string{
 		head + `"TimeCreated":"\/Date(1796281445000)\/",` + text,
-		head + `"TimeCreated":{"value":"\/Date(1796281445000+0800)\/"},"Properties":["System.Diagnostics.Eventing.Reader.EventProperty"],` + text,
+		head +
+			`"TimeCreated":{"value":"\/Date(1796281445000+0800)\/"},"Properties":["System.Diagnostics.Eventing.Reader.EventProperty"],` +
+			text,
 		head + `"TimeCreated":"2026-12-03 15:04:05",` + text,
-		head + `"TimeCreated":"2026-12-03T15:04:05+08:00","Message":null,"Properties":[{"Value":"NTLM"},{"Value":"bo"},{"Value":"PC7"},{"Value":-1073741718}]}`,
+		head +
+			`"TimeCreated":"2026-12-03T15:04:05+08:00","Message":null,"Properties":[{"Value":"NTLM"},{"Value":"bo"},{"Value":"PC7"},{"Value":-1073741718}]}`,
 		`{"EventID":4776,"MachineName":"dc1","Source":"Microsoft-Windows-Security-Auditing","TimeGenerated":"\/Date(1796281445000)\/",` +
 			`"ReplacementStrings":["NTLM","bo","PC7","0xc000006a"]}`,
 	} {
@@ -45,7 +48,10 @@ func TestPowerShellRecords(t *testing.T) {
 	if got := read(script); !strings.Contains(got, `:"Get-Date"`) {
 		t.Errorf("no script: %s", got)
 	}
-	for _, line := range []string{`{"Id":7,"MachineName":"web1","Message":"paid"}`, `{"Id":"a7","ProviderName":"bank","TimeCreated":"2026-12-03T15:04:05Z"}`} {
+	for _, line := range []string{
+		`{"Id":7,"MachineName":"web1","Message":"paid"}`,
+		`{"Id":"a7","ProviderName":"bank","TimeCreated":"2026-12-03T15:04:05Z"}`,
+	} {
 		if got := read(line); strings.Contains(got, "winlog") {
 			t.Errorf("%s is no Windows event: %s", line, got)
 		}

@@ -39,15 +39,19 @@ func TestLastMessageRepeated(t *testing.T) {
 		lastEvent(t, r, five+`|"host.name":"gw"`, first+"gw "+guess, later+"gw "+form)
 		lastEvent(t, r, five+"|!host.name", "<38>"+first+guess, "<38>"+later+form)
 	}
-	lastEvent(t, r, five, first+"gw "+guess, first+"db cron[1]: x", later+"gw last message repeated 2 times", later+"gw "+notice)
-	lastEvent(t, r, five, "<38>1 2020-11-12T02:00:01Z gw sshd 811 - - "+guess[11:], "<38>1 2020-11-12T02:00:31Z gw syslogd - - - "+notice)
-	lastEvent(t, r, five, `{"log":"`+first+"gw "+guess+`\n","stream":"stdout"}`, `{"log":"`+later+"gw "+notice+`\n","stream":"stdout"}`)
+	lastEvent(t, r, five, first+"gw "+guess, first+"db cron[1]: x", later+"gw last message repeated 2 times",
+		later+"gw "+notice)
+	lastEvent(t, r, five, "<38>1 2020-11-12T02:00:01Z gw sshd 811 - - "+guess[11:],
+		"<38>1 2020-11-12T02:00:31Z gw syslogd - - - "+notice)
+	lastEvent(t, r, five, `{"log":"`+first+"gw "+guess+`\n","stream":"stdout"}`,
+		`{"log":"`+later+"gw "+notice+`\n","stream":"stdout"}`)
 	lastEvent(t, r, `"event.count":1|"user.name":"root"`, first+"gw "+guess, later+"gw last message repeated 1 time")
 	lastEvent(t, r, none, later+"gw "+notice)
 	lastEvent(t, r, none, first+"gw "+guess, later+"db "+notice)
 	lastEvent(t, r, none, first+"gw "+guess, later+"gw mallory: "+notice)
 	lastEvent(t, r, none, first+"gw "+guess, later+"gw last message repeated 99999999999 times")
-	lastEvent(t, r, none, first+"gw "+guess, first+"gw app[1]: "+strings.Repeat("x", maxPreviousLineBytes), later+"gw "+notice)
+	lastEvent(t, r, none, first+"gw "+guess, first+"gw app[1]: "+strings.Repeat("x", maxPreviousLineBytes),
+		later+"gw "+notice)
 }
 
 func TestPreviousLinesAreBounded(t *testing.T) {
@@ -67,9 +71,12 @@ func TestFailedWindowsLogonsNeedNoStatus(t *testing.T) {
 	for _, id := range []string{"4625", "4771"} {
 		for _, line := range []string{
 			`{"EventID":` + id + `,"Channel":"Security","TargetUserName":"li"}`,
-			`{"winlog":{"event_id":` + id + `,"channel":"Security","event_data":{"TargetUserName":"li","Status":"0x0"}}}`,
-			`<Event><System><EventID>` + id + `</EventID></System><EventData><Data Name="TargetUserName">li</Data></EventData></Event>`,
-			"MSWinEventLog\t1\tSecurity\t7\tThu Nov 12 10:00:01 2020\t" + id + "\tMicrosoft-Windows-Security-Auditing\tN/A\tN/A\tInformation\tpc1\tLogon\tx",
+			`{"winlog":{"event_id":` + id +
+				`,"channel":"Security","event_data":{"TargetUserName":"li","Status":"0x0"}}}`,
+			`<Event><System><EventID>` + id +
+				`</EventID></System><EventData><Data Name="TargetUserName">li</Data></EventData></Event>`,
+			"MSWinEventLog\t1\tSecurity\t7\tThu Nov 12 10:00:01 2020\t" + id +
+				"\tMicrosoft-Windows-Security-Auditing\tN/A\tN/A\tInformation\tpc1\tLogon\tx",
 		} {
 			lastEvent(t, r, `"event.outcome":"failure"|"event.category":"authentication"`, line)
 		}

@@ -21,7 +21,8 @@ func builtin(t testing.TB) *normalize.Packs {
 func TestOrdinaryLinesAndNamedEncodings(t *testing.T) {
 	r, now := New(builtin(t), &Memory{}), time.Now()
 	var e event.Event
-	from, line := &logs.Sender{}, []byte("<38>Nov 12 10:00:01 gw sshd[8]: Failed password for 张伟 from 203.0.113.8 port 22 ssh2")
+	from, line := &logs.Sender{}, []byte(
+		"<38>Nov 12 10:00:01 gw sshd[8]: Failed password for 张伟 from 203.0.113.8 port 22 ssh2")
 	if n := testing.AllocsPerRun(20, func() { r.Line(from, line, now, &e) }); n > 0 {
 		t.Errorf("%v allocations a line", n)
 	}
@@ -32,7 +33,8 @@ func TestOrdinaryLinesAndNamedEncodings(t *testing.T) {
 		{logs.UTF8, "лΰ", "лΰ"},
 		{"", "登录\xe5\xa4", `登录\xe5\xa4`},
 	} {
-		if r.Line(&logs.Sender{Encoding: c[0]}, []byte(c[1]), now, &e); e.Text(event.EventOriginal) != c[2] || e.Time != 0 {
+		if r.Line(&logs.Sender{Encoding: c[0]}, []byte(c[1]), now,
+			&e); e.Text(event.EventOriginal) != c[2] || e.Time != 0 {
 			t.Errorf("%q: %s", c, e.AppendJSON(nil))
 		}
 	}

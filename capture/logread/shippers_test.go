@@ -9,7 +9,8 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Attributes of OTLP, labels of Loki and fields of Splunk stand beside the line, under the names that JSON shippers use too.
+// Attributes of OTLP, labels of Loki and fields of Splunk stand beside the line, under the names that JSON shippers use
+// too.
 func TestProgramAndHostBesideALine(t *testing.T) {
 	r, now := New(builtin(t), &Memory{}), time.Now()
 	read := func(kind string, beside ...string) string {
@@ -29,13 +30,16 @@ func TestProgramAndHostBesideALine(t *testing.T) {
 		{"syslogtag", "sshd[811]:", "host.name", "gw", "host", "portal.example"},
 	} {
 		got := read(kindHTTP, beside...)
-		for _, want := range []string{`"event.dataset":"sshd"`, `"user.name":"li"`, `"host.name":"gw"`, `"process.pid":811`} {
+		for _, want := range []string{
+			`"event.dataset":"sshd"`, `"user.name":"li"`, `"host.name":"gw"`, `"process.pid":811`,
+		} {
 			if !strings.Contains(got, want) {
 				t.Errorf("%q lacks %s: %s", beside, want, got)
 			}
 		}
 	}
-	if got := read("sql", "program", "sqlplus", "host", "client7"); strings.Contains(got, `"host.name"`) { // columns speak of the database's client
+	// columns speak of the database's client
+	if got := read("sql", "program", "sqlplus", "host", "client7"); strings.Contains(got, `"host.name"`) {
 		t.Errorf("a column became the host: %s", got)
 	}
 }

@@ -28,7 +28,8 @@ func TestNULEndsASyslogMessage(t *testing.T) {
 			t.Errorf("%q: %q", stream, got)
 		}
 	}
-	if got := all(iotest.OneByteReader(strings.NewReader("<11>a\x00<11>b\x00"))); !slices.Equal(got, []string{"<11>a", "<11>b"}) {
+	if got := all(iotest.OneByteReader(strings.NewReader(
+		"<11>a\x00<11>b\x00"))); !slices.Equal(got, []string{"<11>a", "<11>b"}) {
 		t.Errorf("byte by byte: %q", got)
 	}
 	r, w := io.Pipe()

@@ -37,8 +37,13 @@ func TestTimesBehindAPrefix(t *testing.T) {
 		}
 	}
 	for _, line := range []string{
-		"expires 2026-12-20 10:00:05 at the latest", "ERROR 1797732005 bytes were lost", "12 1797732005.5 of the total", "E1399 10:00:05.1 811 a.go:1] x",
-		"1 2 3 2026-12-20 10:00:05 is too far", "<13>ERROR 2026-12-20 10:00:05 is a device's text", "到期 2026-12-20 10:00:05",
+		"expires 2026-12-20 10:00:05 at the latest",
+		"ERROR 1797732005 bytes were lost",
+		"12 1797732005.5 of the total",
+		"E1399 10:00:05.1 811 a.go:1] x",
+		"1 2 3 2026-12-20 10:00:05 is too far",
+		"<13>ERROR 2026-12-20 10:00:05 is a device's text",
+		"到期 2026-12-20 10:00:05",
 	} {
 		var h Header
 		if h.Read([]byte(line), now, China()); !h.Time.IsZero() {

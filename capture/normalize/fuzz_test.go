@@ -27,11 +27,13 @@ func FuzzJSON(f *testing.F) {
 
 func FuzzXML(f *testing.F) {
 	fuzzReader(f, "pack: p\nxml: {rest: {\"\": other}}\nfields: {t.a: a.b, t.b: c}",
-		`<x:E a='1'><a><b c="2">&lt;&#x41;&#65;&no;</b></a><Data Name="c">3</Data></x:E>`, `<a><b/><c></d></a></a></a>`, `<?xml?><!-- --><a b=c d='`)
+		`<x:E a='1'><a><b c="2">&lt;&#x41;&#65;&no;</b></a><Data Name="c">3</Data></x:E>`,
+		`<a><b/><c></d></a></a></a>`, `<?xml?><!-- --><a b=c d='`)
 }
 
 func FuzzCSV(f *testing.F) {
-	fuzzReader(f, "pack: p\ncsv: {columns: [a, b, c]}\nfields: {t.a: a, t.b: b, source.mac: c}", `1,"2 ""x"" ",00:00:5e:00:53:01`, `"`, `"",",`)
+	fuzzReader(f, "pack: p\ncsv: {columns: [a, b, c]}\nfields: {t.a: a, t.b: b, source.mac: c}",
+		`1,"2 ""x"" ",00:00:5e:00:53:01`, `"`, `"",",`)
 }
 
 func FuzzPattern(f *testing.F) {

@@ -62,14 +62,16 @@ func TestPairs(t *testing.T) {
 		{spaces, "id=x a=1 b=2 c=3", "t.a=1 t.b=2 t.c=3"},
 		{spaces, "id=x   c=3  a= b=2", "t.b=2 t.c=3"},
 		{spaces, `id=x a="1 b=2" b="2"`, "t.a=1 b=2 t.b=2"},
-		{spaces, `id=x a="say "yes" now" b=2`, `t.a=say "yes" now t.b=2`},                  // quotes in quotes
-		{spaces, `id=x a="one"b=2`, "t.a=one t.b=2"},                                       // a space is missing
-		{spaces, `id=x a =1 b= 2`, "t.a=1 t.b=2"},                                          // spaces round the sign
-		{spaces, `id=x a = "1 2" b = 2`, "t.a=1 2 t.b=2"},                                  // spaces before a quote, too
-		{colons, `id=x;a=""1""x;乙=2`, `t.a=""1""x t.b=2`},                                  // quotes that close nothing
-		{spaces, `id=x a="never closed`, "t.a=never closed"},                               // cut
-		{spaces, `id=x a=two words b=2`, "t.a=two words t.b=2"},                            // not quoted
-		{spaces, `id=x sql=select x=1 from t host=h a=1`, "t.a=1 t.sql=select x=1 from t"}, // only a known key ends free text
+		{spaces, `id=x a="say "yes" now" b=2`, `t.a=say "yes" now t.b=2`}, // quotes in quotes
+		{spaces, `id=x a="one"b=2`, "t.a=one t.b=2"},                      // a space is missing
+		{spaces, `id=x a =1 b= 2`, "t.a=1 t.b=2"},                         // spaces round the sign
+		// spaces before a quote, too
+		{spaces, `id=x a = "1 2" b = 2`, "t.a=1 2 t.b=2"},
+		{colons, `id=x;a=""1""x;乙=2`, `t.a=""1""x t.b=2`},       // quotes that close nothing
+		{spaces, `id=x a="never closed`, "t.a=never closed"},    // cut
+		{spaces, `id=x a=two words b=2`, "t.a=two words t.b=2"}, // not quoted
+		// only a known key ends free text
+		{spaces, `id=x sql=select x=1 from t host=h a=1`, "t.a=1 t.sql=select x=1 from t"},
 		{spaces, `id=x a=(null) b=N/A c=-`, ""},
 		{commas, "id=x, An attack. (a=1, b=x,y, c d=3).", "t.a=1 t.b=x,y t.c=3"},
 		{commas, "id=x,a(1003)=1,b=f(x).", "t.a=1 t.b=f(x)"},
@@ -93,7 +95,11 @@ func TestReaders(t *testing.T) {
 	const patterns = "pack: p\nprograms: [q]\nread:\n- out: [\"bye {user:word} at {ip:ip}\"]\n- in: \"hello {user*} " +
 		"from {ip}, {{x}\"\nfields: {t.case: \"@case\", user.name: user, source.ip: ip}"
 	for _, c := range []struct{ pack, line, want string }{
-		{json, `{"id":1,"a":"1","b":{"c":"\u4e2d\n\"x"},"l":["x","y"],"x":{"y":{"z":true}}}`, "t.a=1 t.b=中\n\"x t.tags=\"x\",\"y\" kept.under.y.z=true"},
+		{
+			json,
+			`{"id":1,"a":"1","b":{"c":"\u4e2d\n\"x"},"l":["x","y"],"x":{"y":{"z":true}}}`,
+			"t.a=1 t.b=中\n\"x t.tags=\"x\",\"y\" kept.under.y.z=true",
+		},
 		{json, `words [{"id":1,"a":null,"b":[{"c":2},{"c":3}],"l":["x"]}]`, "t.b=2 t.tags=x"},
 		{json, `{"id":1,"a":"1","b":{"c":"cut`, "t.a=1 t.b=cut"},
 		{json, `{"id":1,"a":HIGH,"l":[]}`, "t.a=HIGH"},
@@ -108,8 +114,16 @@ func TestReaders(t *testing.T) {
 		{csv, `one,1`, "t.a=1"},
 		{regex, "Dec  7 10:00:00 q: from 192.0.2.1 twice", "source.ip=192.0.2.1 process.name=q"},
 		{regex, "Dec  7 10:00:00 q: from 192.0.2.1 once", "unread"},
-		{patterns, "Dec  7 10:00:00 q: hello a from b from 192.0.2.1, {x}", "t.case=in user.name=a from b source.ip=192.0.2.1 process.name=q"},
-		{patterns, "Dec  7 10:00:00 q: bye a at 192.0.2.1 now", "t.case=out user.name=a source.ip=192.0.2.1 process.name=q"},
+		{
+			patterns,
+			"Dec  7 10:00:00 q: hello a from b from 192.0.2.1, {x}",
+			"t.case=in user.name=a from b source.ip=192.0.2.1 process.name=q",
+		},
+		{
+			patterns,
+			"Dec  7 10:00:00 q: bye a at 192.0.2.1 now",
+			"t.case=out user.name=a source.ip=192.0.2.1 process.name=q",
+		},
 		{patterns, "Dec  7 10:00:00 q: bye a b at 192.0.2.1 now", "unread"},
 	} {
 		if got := fields(NewReader(NewPacks(set(t, c.pack))), c.line, Hints{}); got != c.want {
@@ -141,14 +155,22 @@ func TestFields(t *testing.T) {
 		{"fields: {t.x: v base64}", "R0VU", "t.x=GET"},
 		{"fields: {t.x: v url}", "%2fa%zz", "t.x=/a%zz"},
 		{"fields: {t.x: v unescape}", `a\=b`, "t.x=a=b"},
-		{"fields: {event.end: v time 15:04:05 01-02-2006}", "11:03:19 12-07-2026", "event.end=2026-12-07T03:03:19.000000000Z"},
+		{
+			"fields: {event.end: v time 15:04:05 01-02-2006}",
+			"11:03:19 12-07-2026",
+			"event.end=2026-12-07T03:03:19.000000000Z",
+		},
 		{"fields: {event.end: v utc}", "2026-12-07 11:03:19", "event.end=2026-12-07T11:03:19.000000000Z"},
 		{"fields: {severity: v}", "高", "severity=3"},
 		{"fields: {severity: v level}", "ERR", "severity=2"},
 		{"fields: {severity: [v nine, v level]}\ntables: {nine: {\"9\": 危急}}", "9", "severity=4"},
 		{"fields: {event.type: v}", "Reset & Logging", "event.type=denied"},
 		{"fields: {event.type: \"=start,allowed\"}", "x", "event.type=start|allowed"},
-		{"by: {v: {a|b*: {t.x: =1}, \"*z\": {t.x: =2}, \"*\": {t.x: =3}}}\nfields: {t.x: =4, t.y: v}", "Bcd", "t.x=1 t.y=Bcd"},
+		{
+			"by: {v: {a|b*: {t.x: =1}, \"*z\": {t.x: =2}, \"*\": {t.x: =3}}}\nfields: {t.x: =4, t.y: v}",
+			"Bcd",
+			"t.x=1 t.y=Bcd",
+		},
 		{"by: {v: {a|b*: {t.x: =1}, \"*z\": {t.x: =2}}}\nfields: {t.x: =4}", "q", "t.x=4"},
 		{"fields: {t.x: _|v}", "second", "t.x=second"},
 	} {
@@ -159,7 +181,8 @@ func TestFields(t *testing.T) {
 }
 
 func TestFates(t *testing.T) {
-	s := set(t, "pack: p\nmarker: [\"val=\"]\nread: \"val={v}\"\nby: {v: {ping: {drop: =yes}, virus: {route: =alert}}}\nfields: {t.v: v}")
+	s := set(t,
+		"pack: p\nmarker: [\"val=\"]\nread: \"val={v}\"\nby: {v: {ping: {drop: =yes}, virus: {route: =alert}}}\nfields: {t.v: v}")
 	r := NewReader(NewPacks(s))
 	for _, c := range []struct {
 		line  string
@@ -200,7 +223,12 @@ func TestHints(t *testing.T) {
 	for _, c := range []struct {
 		hints Hints
 		want  string
-	}{{Hints{}, "unread"}, {Hints{Pack: "a"}, "t.a=x"}, {Hints{Program: "q"}, "t.b=x process.name=q"}, {Hints{Pack: "none"}, "unread"}} {
+	}{
+		{Hints{}, "unread"},
+		{Hints{Pack: "a"}, "t.a=x"},
+		{Hints{Program: "q"}, "t.b=x process.name=q"},
+		{Hints{Pack: "none"}, "unread"},
+	} {
 		if got := fields(r, "x", c.hints); got != c.want {
 			t.Errorf("%+v: got %s, want %s", c.hints, got, c.want)
 		}
@@ -209,8 +237,14 @@ func TestHints(t *testing.T) {
 
 func TestErrorsHaveAPlace(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
-		{"pack: p\nread: \"{v}\"\nfields: {source.ip: v ipp}", `test.yaml:3:21: source.ip: "ipp" is neither a type nor a table of this pack`},
-		{"pack: p\nread: \"{v}\"\nfields: {nowhere: v}", `test.yaml:3:10: "nowhere" is no field: docs/fields.md has the names, and others need a dot`},
+		{
+			"pack: p\nread: \"{v}\"\nfields: {source.ip: v ipp}",
+			`test.yaml:3:21: source.ip: "ipp" is neither a type nor a table of this pack`,
+		},
+		{
+			"pack: p\nread: \"{v}\"\nfields: {nowhere: v}",
+			`test.yaml:3:10: "nowhere" is no field: docs/fields.md has the names, and others need a dot`,
+		},
 		{"pack: p\nreed: x", `test.yaml:2:1: "reed" is no part of a pack`},
 		{"pack: p\nread: \"{v\"", `test.yaml:2:7: "{v": a { is not closed`},
 		{"pack: p\nread: \"{a}{b}\"", `test.yaml:2:7: "{a}{b}": two slots need something between them`},

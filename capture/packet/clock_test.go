@@ -19,7 +19,11 @@ func TestClock(t *testing.T) {
 		{"a long silence", []time.Duration{0, time.Hour}, time.Hour},
 		{"a little out of order", []time.Duration{0, 20, 10, 30, 20, 40}, 40},
 		{"an hour back", []time.Duration{0, 5 * time.Second, -time.Hour, -time.Hour + time.Second}, 6 * time.Second},
-		{"back and forth", []time.Duration{0, -time.Hour, time.Second, -time.Hour + 2*time.Second, 3 * time.Second}, 5 * time.Second},
+		{
+			"back and forth",
+			[]time.Duration{0, -time.Hour, time.Second, -time.Hour + 2*time.Second, 3 * time.Second},
+			5 * time.Second,
+		},
 		{"years ahead", []time.Duration{0, 5 * year, 5*year + time.Second}, time.Second},
 		{"years ahead and back", []time.Duration{0, 5 * year, time.Second, 2 * time.Second}, 2 * time.Second},
 	} {

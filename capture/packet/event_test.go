@@ -27,11 +27,13 @@ func ip6(next uint8, b ...byte) []byte {
 }
 
 func options(o ...byte) []byte {
-	return packettest.Ethernet(0x0800, packettest.IP4{Src: v4a, Dst: v4b, Proto: 200, Options: o}.Packet(make([]byte, 4)))
+	return packettest.Ethernet(0x0800,
+		packettest.IP4{Src: v4a, Dst: v4b, Proto: 200, Options: o}.Packet(make([]byte, 4)))
 }
 
 func tcpOptions(o ...byte) []byte {
-	return packettest.Ethernet(0x0800, packettest.IP(v4a, v4b, 6, packettest.TCP{SrcPort: 1, DstPort: 2, Options: o}.Segment(v4a, v4b, nil)))
+	return packettest.Ethernet(0x0800,
+		packettest.IP(v4a, v4b, 6, packettest.TCP{SrcPort: 1, DstPort: 2, Options: o}.Segment(v4a, v4b, nil)))
 }
 
 func gre(flags, proto uint16, b ...byte) []byte {
@@ -40,7 +42,8 @@ func gre(flags, proto uint16, b ...byte) []byte {
 }
 
 func vxlan(b ...byte) []byte {
-	return ip4(17, packettest.UDP(netip.AddrPortFrom(v4a, 9), netip.AddrPortFrom(v4b, 4789), append([]byte{8, 0, 0, 0, 0, 0, 5, 0}, b...))...)
+	return ip4(17, packettest.UDP(netip.AddrPortFrom(v4a, 9), netip.AddrPortFrom(v4b, 4789),
+		append([]byte{8, 0, 0, 0, 0, 0, 5, 0}, b...))...)
 }
 
 func geneve(proto uint16, b ...byte) []byte {
@@ -129,7 +132,8 @@ func linkCases() []raising {
 		{
 			"too_many_layers",
 			eth,
-			ether(0x8926, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 8, 0),
+			ether(0x8926, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 0x89, 0x26, 0, 0, 0, 0, 0x89,
+				0x26, 0, 0, 0, 0, 8, 0),
 		},
 		{"too_many_layers", eth, nested()},
 	}
@@ -138,7 +142,8 @@ func linkCases() []raising {
 func ip4Cases() []raising {
 	eth := packet.LinkEthernet
 	frag := func(off uint16, n int) []byte {
-		return packettest.Ethernet(0x0800, packettest.IP4{Src: v4a, Dst: v4b, Proto: 17, ID: 9, Frag: off}.Packet(make([]byte, n)))
+		return packettest.Ethernet(0x0800,
+			packettest.IP4{Src: v4a, Dst: v4b, Proto: 17, ID: 9, Frag: off}.Packet(make([]byte, n)))
 	}
 	return []raising{
 		{"ipv4.pkt_too_small", eth, ether(0x0800, zeros[:19]...)},
@@ -186,7 +191,12 @@ func ip4Cases() []raising {
 		{"gre.version1_hdr_too_big", eth, gre(0x3001, 0x880b, 0, 0, 0)},
 		{"erspan.header_too_small", eth, gre(0x1000, 0x88be, 0, 0, 0, 1, 0x10)},
 		{"erspan.unsupported_version", eth, gre(0x1000, 0x88be, append([]byte{0, 0, 0, 1, 0x70, 0}, zeros...)...)},
-		{"erspan.too_many_vlan_layers", eth, packettest.Ethernet(0x0800, gre(0x1000, 0x88be, append([]byte{0, 0, 0, 1, 0x10, 5}, zeros...)...)[14:], 1, 2, 3)},
+		{
+			"erspan.too_many_vlan_layers",
+			eth,
+			packettest.Ethernet(0x0800, gre(0x1000, 0x88be, append([]byte{0, 0, 0, 1, 0x10, 5}, zeros...)...)[14:], 1,
+				2, 3),
+		},
 		{"vxlan.unknown_payload_type", eth, vxlan(ether(0x88cc, zeros...)...)},
 		{"geneve.unknown_payload_type", eth, geneve(0x88cc, zeros...)},
 	}
@@ -244,8 +254,8 @@ func ip6Cases() []raising {
 	}
 }
 
-// TestEveryEventIsRaised: each event of the table comes from a packet, alone or with others; those no packet of one kind
-// can raise are named, with where they are shown.
+// TestEveryEventIsRaised: each event of the table comes from a packet, alone or with others; those no packet of one
+// kind can raise are named, with where they are shown.
 func TestEveryEventIsRaised(t *testing.T) {
 	raised := map[packet.Event]bool{}
 	for _, c := range slices.Concat(linkCases(), ip4Cases(), ip6Cases()) {

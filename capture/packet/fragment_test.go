@@ -55,7 +55,8 @@ func TestDefragOrders(t *testing.T) {
 			if ok {
 				if !bytes.Equal(whole.Payload, udp[8:]) || whole.TransportChecksum() != packet.ChecksumGood ||
 					whole.IPChecksum() != packet.ChecksumGood || !whole.Rebuilt {
-					t.Fatalf("seed %d: wrong packet: %d bytes, checksums %v %v", seed, len(whole.Payload), whole.IPChecksum(), whole.TransportChecksum())
+					t.Fatalf("seed %d: wrong packet: %d bytes, checksums %v %v", seed, len(whole.Payload),
+						whole.IPChecksum(), whole.TransportChecksum())
 				}
 				break
 			}
@@ -80,7 +81,8 @@ func TestDefragIPv6(t *testing.T) {
 	}
 }
 
-// TestDefragOverlap pins the policy for IPv4: earlier arrivals stay, except where a later one begins before and ends behind them.
+// TestDefragOverlap pins the policy for IPv4: earlier arrivals stay, except where a later one begins before and ends
+// behind them.
 func TestDefragOverlap(t *testing.T) {
 	header := datagram(40)[:8]
 	header[4], header[5], header[6], header[7] = 0, 48, 0, 0 // no checksum: the contents are letters
@@ -114,8 +116,8 @@ func TestDefragOverlap(t *testing.T) {
 		part(24, 'C', 8, true), part(40, 'D', 8, false), part(16, 'B', 24, true), part(0, 'A', 16, true))
 }
 
-// TestDefragDying has a piece of a packet come in a fragment that dies on its way: the packet is shown once, however often the others are repeated, and
-// again when the piece has come in fragments that arrive.
+// TestDefragDying has a piece of a packet come in a fragment that dies on its way: the packet is shown once, however
+// often the others are repeated, and again when the piece has come in fragments that arrive.
 func TestDefragDying(t *testing.T) {
 	udp := datagram(1000)
 	part := func(off, n int, ttl uint8) []byte {
@@ -153,7 +155,8 @@ func TestDefragDying(t *testing.T) {
 
 	// Nor does a piece beyond the end that dies on its way keep the packet from being whole.
 	f("first", false, false, part(0, 400, 64))
-	f("far", false, false, packettest.IP4{Src: v4a, Dst: v4b, Proto: 17, ID: 3, Frag: 0x2000 | 4000/8, TTL: 1}.Packet(make([]byte, 8)))
+	f("far", false, false,
+		packettest.IP4{Src: v4a, Dst: v4b, Proto: 17, ID: 3, Frag: 0x2000 | 4000/8, TTL: 1}.Packet(make([]byte, 8)))
 	f("middle", false, false, part(400, 400, 64))
 	f("last", true, false, part(800, 208, 64))
 
@@ -212,7 +215,8 @@ func TestTunnels(t *testing.T) {
 	}
 	ip := func(proto uint8, b ...[]byte) []byte { return packettest.IP(v4a, v4b, proto, bytes.Join(b, nil)) }
 	udp := func(port uint16, b ...[]byte) []byte {
-		return packettest.IP(v4a, v4b, 17, packettest.UDP(netip.AddrPortFrom(v4a, 9999), netip.AddrPortFrom(v4b, port), bytes.Join(b, nil)))
+		return packettest.IP(v4a, v4b, 17,
+			packettest.UDP(netip.AddrPortFrom(v4a, 9999), netip.AddrPortFrom(v4b, port), bytes.Join(b, nil)))
 	}
 	eth := packettest.Ethernet(0x0800, inner)
 	f("gre", ip(47, []byte{0, 0, 8, 0}, inner), true)

@@ -49,7 +49,13 @@ func (c *collector) Event(e *event.Event) { c.events = append(c.events, e.Clone(
 const tunnelsOnly = "malcolm-proto-Tunnels"
 
 // versions maps the reference's TLS version names to ours. Never written.
-var versions = map[string]string{"SSLv3": "ssl 3", "TLSv1": "tls 1.0", "TLS 1.1": "tls 1.1", "TLS 1.2": "tls 1.2", "TLS 1.3": "tls 1.3"}
+var versions = map[string]string{
+	"SSLv3":   "ssl 3",
+	"TLSv1":   "tls 1.0",
+	"TLS 1.1": "tls 1.1",
+	"TLS 1.2": "tls 1.2",
+	"TLS 1.3": "tls 1.3",
+}
 
 // tally compares multisets and keeps sums.
 type tally struct{ same, ours, theirs int }
@@ -82,7 +88,8 @@ func (t *tally) share() float64 {
 func (t *tally) recall() float64 { return 100 * float64(t.same) / float64(max(t.theirs, 1)) }
 
 func (t *tally) String() string {
-	return fmt.Sprintf("%d same, ours %d, reference %d: %.2f %% (of the reference %.2f %%)", t.same, t.ours, t.theirs, t.share(), t.recall())
+	return fmt.Sprintf("%d same, ours %d, reference %d: %.2f %% (of the reference %.2f %%)", t.same, t.ours, t.theirs,
+		t.share(), t.recall())
 }
 
 func text(v any) string {
@@ -143,7 +150,8 @@ func referenceFlows(t *testing.T, path string) (counts, apps, named map[string]i
 		if e.Type != "flow" {
 			continue
 		}
-		counts[bothWays(e.Proto+" "+e.ID, fmt.Sprintf("%d/%d", e.Flow.TS, e.Flow.BTS), fmt.Sprintf("%d/%d", e.Flow.TC, e.Flow.BTC))]++
+		counts[bothWays(e.Proto+" "+e.ID, fmt.Sprintf("%d/%d", e.Flow.TS, e.Flow.BTS),
+			fmt.Sprintf("%d/%d", e.Flow.TC, e.Flow.BTC))]++
 		switch e.App {
 		case "http", "dns", "tls", "mdns":
 			apps[e.App+" "+e.ID]++
@@ -166,12 +174,13 @@ func flowKey(e *event.Event) string {
 		"ipip":      "IP-in-IP",
 		"ipv6":      "IPv6",
 	}[e.Text(event.NetworkTransport)]
-	return bothWays(proto+" "+e.Text(event.NetworkCommunityID), e.Text(event.SourcePackets)+"/"+e.Text(event.SourceBytes),
+	return bothWays(proto+" "+e.Text(event.NetworkCommunityID),
+		e.Text(event.SourcePackets)+"/"+e.Text(event.SourceBytes),
 		e.Text(event.DestinationPackets)+"/"+e.Text(event.DestinationBytes))
 }
 
-// bothWays joins the counters of two directions so that it does not matter which is the client's: where a capture begins
-// with a SYN/ACK we take its sender for the server, the reference takes it for the client.
+// bothWays joins the counters of two directions so that it does not matter which is the client's: where a capture
+// begins with a SYN/ACK we take its sender for the server, the reference takes it for the client.
 func bothWays(id, a, b string) string { return id + " " + min(a, b) + " " + max(a, b) }
 
 // wireText writes bytes the way the reference file does: a name with any byte outside ASCII has each such byte as \xNN.
@@ -249,7 +258,8 @@ func TestAgreement(t *testing.T) {
 				}
 			case event.KindHTTP:
 				ours["http"][fmt.Sprintf("%s %s %s %s", orDash(e.Text(event.HTTPRequestMethod)),
-					orDash(e.Text(event.URLDomain)), orDash(e.Text(event.URLOriginal)), orDash(e.Text(event.HTTPResponseStatusCode)))]++
+					orDash(e.Text(event.URLDomain)), orDash(e.Text(event.URLOriginal)),
+					orDash(e.Text(event.HTTPResponseStatusCode)))]++
 			case event.KindDNS:
 				if e.Text(event.DNSType) == "query" {
 					ours["dns"][wireText(e.Text(event.DNSQuestionName))+" "+e.Text(event.DNSQuestionType)]++
@@ -277,7 +287,8 @@ func TestAgreement(t *testing.T) {
 			theirs["http"][fmt.Sprintf("%s %s %s %s", text(h[0]), text(h[1]), text(h[2]), text(h[3]))]++
 		}
 		for _, h := range want.TLS {
-			theirs["tls"][strings.Join([]string{text(h[0]), versions[text(h[1])], text(h[2]), text(h[3]), text(h[4])}, " ")]++
+			theirs["tls"][strings.Join([]string{text(h[0]), versions[text(h[1])], text(h[2]), text(h[3]), text(h[4])},
+				" ")]++
 		}
 		refCounts, refApps, refNamed := referenceFlows(t, strings.TrimSuffix(ref, ".json")+".eve.json.gz")
 		diff := func(kind string) func(sign, key string, n int) {
@@ -350,7 +361,8 @@ func TestEveryCapture(t *testing.T) {
 			}
 			s := w.Stats()
 			if s.Stream.MemoryNow != 0 || s.Flows.Now != 0 || insp.open != 0 {
-				t.Errorf("%s: left behind: %d stream bytes, %d flows, %d flows not ended for the inspector", f, s.Stream.MemoryNow, s.Flows.Now, insp.open)
+				t.Errorf("%s: left behind: %d stream bytes, %d flows, %d flows not ended for the inspector", f,
+					s.Stream.MemoryNow, s.Flows.Now, insp.open)
 			}
 			if s.Packets == 0 {
 				t.Errorf("%s: no packets read", f)

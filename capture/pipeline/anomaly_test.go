@@ -46,7 +46,9 @@ func TestOddRecognition(t *testing.T) {
 	f("plain HTTP", 0, say{up, get}, say{down, ok})
 	f("plain SSH", 0, say{down, ssh}, say{up, ssh})
 	f("HTTP to an SSH server", flow.AppEventMismatch, say{up, get}, say{down, ssh})
-	f("HTTP answered by noise", flow.AppEventOneDirection, say{up, get}, say{down, "\x00\x01\x02 this is no protocol at all, whatever it is"})
+	f("HTTP answered by noise", flow.AppEventOneDirection, say{up, get}, say{
+		down, "\x00\x01\x02 this is no protocol at all, whatever it is",
+	})
 	f("a server that answers unasked", flow.AppEventWrongDirection, say{down, ok}, say{up, get})
 	f("STARTTLS and no TLS", flow.AppEventNoTLS, say{down, "220 mail.test ESMTP\r\n"}, say{up, "EHLO a.test\r\n"},
 		say{down, "250-mail.test\r\n250 STARTTLS\r\n"},

@@ -36,7 +36,8 @@ func (c *checker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 			from = f.Server
 		}
 		if from.Addr() != p.Src || from.Port() != p.SrcPort {
-			c.t.Errorf("%s: packet %d from %v:%d is shown as %v of flow %v - %v", c.name, p.Number, p.Src, p.SrcPort, dir, f.Client, f.Server)
+			c.t.Errorf("%s: packet %d from %v:%d is shown as %v of flow %v - %v", c.name, p.Number, p.Src, p.SrcPort,
+				dir, f.Client, f.Server)
 		}
 	}
 }

@@ -40,7 +40,8 @@ func FuzzPipeline(f *testing.F) {
 	v.Send(flow.ToServer, []byte("\x16\x03\x01\x00\x05\x01\x00\x00\x01\x03\x15\x03\x01\x00\x02\x02\x28"))
 	v.Raw(flow.ToServer, v.Next(0), 0, packet.RST, nil)
 	v.Send(flow.ToServer, []byte("after the reset"))
-	c.UDP(packettest.Client, netip.MustParseAddrPort("203.0.113.5:53"), []byte("\x00\x07\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x01a\x00\x00\x01\x00\x01"))
+	c.UDP(packettest.Client, netip.MustParseAddrPort("203.0.113.5:53"),
+		[]byte("\x00\x07\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x01a\x00\x00\x01\x00\x01"))
 	f.Add(packed(c), byte(7))
 	for i, c := range disguise.Cases() {
 		if i%7 == 0 {

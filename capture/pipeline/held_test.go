@@ -19,10 +19,17 @@ func TestSegmentsAndFragmentsGiveWay(t *testing.T) {
 		c := packettest.NewCapture()
 		v := c.TCP(netip.AddrPortFrom(packettest.Client.Addr(), uint16(2000+flow)), packettest.Server).Handshake()
 		for i := range 40 { // the first byte never comes
-			v.Raw(packet.ToServer, v.Next(packet.ToServer)+1+uint32(i*len(block)), v.Next(packet.ToClient), packet.ACK, block)
+			v.Raw(packet.ToServer, v.Next(packet.ToServer)+1+uint32(i*len(block)), v.Next(packet.ToClient), packet.ACK,
+				block)
 		}
 		for id := range 40 { // nor does the last fragment
-			h := packettest.IP4{Src: packettest.Client.Addr(), Dst: packettest.Server.Addr(), Proto: 17, ID: uint16(flow*40 + id), Frag: 0x2000}
+			h := packettest.IP4{
+				Src:   packettest.Client.Addr(),
+				Dst:   packettest.Server.Addr(),
+				Proto: 17,
+				ID:    uint16(flow*40 + id),
+				Frag:  0x2000,
+			}
 			c.Add(packettest.Ethernet(packet.EtherTypeIPv4, h.Packet(block)))
 		}
 		for i := range c.Frames {

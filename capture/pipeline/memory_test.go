@@ -48,8 +48,8 @@ func zipped(t *testing.T, head string, size int) []byte {
 	return out.Bytes()
 }
 
-// TestUnansweredRequestsGiveWay: many requests that unpack to much and wait for answers do not fill the memory, all of them
-// are judged, and so are the answers that come after all.
+// TestUnansweredRequestsGiveWay: many requests that unpack to much and wait for answers do not fill the memory, all of
+// them are judged, and so are the answers that come after all.
 func TestUnansweredRequestsGiveWay(t *testing.T) {
 	const flows, requests, most = 10, 200, 16 << 20
 	in := &bodies{}
@@ -67,7 +67,9 @@ func TestUnansweredRequestsGiveWay(t *testing.T) {
 		talks = append(talks, v)
 		for i := range requests {
 			body := zipped(t, fmt.Sprintf("request %d-%d.", k, i), 100<<10)
-			v.Send(flow.ToServer, fmt.Appendf(nil, "POST / HTTP/1.1\r\nHost: h\r\nContent-Encoding: gzip\r\nContent-Length: %d\r\n\r\n%s", len(body), body))
+			v.Send(flow.ToServer, fmt.Appendf(nil,
+				"POST / HTTP/1.1\r\nHost: h\r\nContent-Encoding: gzip\r\nContent-Length: %d\r\n\r\n%s", len(body),
+				body))
 			feed()
 			if held := w.share.Stats().Total(); held > most {
 				t.Fatalf("%d bytes held", held)

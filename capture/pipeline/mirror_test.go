@@ -22,7 +22,8 @@ const (
 // exchange is a whole session: frames 0 to 2 are its handshake, 3 is the request.
 func exchange(client, server netip.AddrPort) *packettest.Capture {
 	c := packettest.NewCapture()
-	c.TCP(client, server).Handshake().Send(flow.ToServer, []byte(mirrorRequest)).Send(flow.ToClient, []byte(mirrorResponse)).Close()
+	c.TCP(client, server).Handshake().Send(flow.ToServer, []byte(mirrorRequest)).Send(flow.ToClient,
+		[]byte(mirrorResponse)).Close()
 	return c
 }
 
@@ -35,7 +36,9 @@ func tag(f *source.Frame, vlan uint16) {
 
 // inStream tells whether inspectors saw text in a stream of that direction.
 func inStream(j *journal, dir flow.Direction, text string) bool {
-	return slices.ContainsFunc(j.lines, func(l string) bool { return strings.Contains(l, "stream "+dir.String()) && strings.Contains(l, text) })
+	return slices.ContainsFunc(j.lines, func(l string) bool {
+		return strings.Contains(l, "stream "+dir.String()) && strings.Contains(l, text)
+	})
 }
 
 func TestMirrorFaultsAreCountedAndRepaired(t *testing.T) {
@@ -68,12 +71,27 @@ func TestMirrorFaultsAreCountedAndRepaired(t *testing.T) {
 			f[0], f[1] = f[1], f[0]
 			return f
 		}, FaultSynAckFirst, FaultSynAckFirst, flow.ToClient},
-		"client only": {func(f []source.Frame) []source.Frame { return slices.DeleteFunc(f, fromServer) }, FaultOneSided, FaultOneSided, flow.ToServer},
+		"client only": {
+			func(f []source.Frame) []source.Frame { return slices.DeleteFunc(f, fromServer) },
+			FaultOneSided,
+			FaultOneSided,
+			flow.ToServer,
+		},
 		"server only": {func(f []source.Frame) []source.Frame {
 			return slices.DeleteFunc(f, func(x source.Frame) bool { return !fromServer(x) })
 		}, FaultOneSided, FaultOneSided, flow.ToClient},
-		"from the request":  {func(f []source.Frame) []source.Frame { return f[3:] }, FaultMidstream, FaultMidstream, flow.ToServer},
-		"from the response": {func(f []source.Frame) []source.Frame { return f[5:] }, FaultMidstream, FaultMidstream, flow.ToClient},
+		"from the request": {
+			func(f []source.Frame) []source.Frame { return f[3:] },
+			FaultMidstream,
+			FaultMidstream,
+			flow.ToServer,
+		},
+		"from the response": {
+			func(f []source.Frame) []source.Frame { return f[5:] },
+			FaultMidstream,
+			FaultMidstream,
+			flow.ToClient,
+		},
 	} {
 		for _, cfg := range []Config{{}, {Repairs: AllRepairs()}} {
 			capture, j, repaired := exchange(packettest.Client, packettest.Server), &journal{}, cfg.Repairs.Offload
@@ -93,9 +111,11 @@ func TestMirrorFaultsAreCountedAndRepaired(t *testing.T) {
 }
 
 func TestZeroLengthOfIPv6(t *testing.T) {
-	c, j := exchange(netip.MustParseAddrPort("[2001:db8::1]:40000"), netip.MustParseAddrPort("[2001:db8::2]:80")), &journal{}
+	c, j := exchange(netip.MustParseAddrPort("[2001:db8::1]:40000"),
+		netip.MustParseAddrPort("[2001:db8::2]:80")), &journal{}
 	c.Frames[3].Data[18], c.Frames[3].Data[19] = 0, 0
-	if s := run(t, Config{Repairs: Repairs{ZeroLength: true}}, c, j, j); s.Mirror.ZeroLength != 1 || !inStream(j, flow.ToServer, "/evil") {
+	if s := run(t, Config{Repairs: Repairs{ZeroLength: true}}, c, j,
+		j); s.Mirror.ZeroLength != 1 || !inStream(j, flow.ToServer, "/evil") {
 		t.Errorf("%+v: %v", s.Mirror, j.lines)
 	}
 }
@@ -108,9 +128,18 @@ func TestDecoysDoNotMisleadRepairs(t *testing.T) {
 		before int // frame of the real session
 		send   func(c *packettest.Capture, v *packettest.Conversation)
 	}{
-		"data before the SYN":     {0, func(_ *packettest.Capture, v *packettest.Conversation) { v.Raw(flow.ToServer, 1001, 7, ack, decoy) }},
-		"SYN/ACK from the client": {0, func(_ *packettest.Capture, v *packettest.Conversation) { v.Raw(flow.ToServer, 5, 7, syn|ack, nil) }},
-		"data before the SYN/ACK": {1, func(_ *packettest.Capture, v *packettest.Conversation) { v.Raw(flow.ToServer, 1001, 7, ack, decoy) }},
+		"data before the SYN": {
+			0,
+			func(_ *packettest.Capture, v *packettest.Conversation) { v.Raw(flow.ToServer, 1001, 7, ack, decoy) },
+		},
+		"SYN/ACK from the client": {
+			0,
+			func(_ *packettest.Capture, v *packettest.Conversation) { v.Raw(flow.ToServer, 5, 7, syn|ack, nil) },
+		},
+		"data before the SYN/ACK": {
+			1,
+			func(_ *packettest.Capture, v *packettest.Conversation) { v.Raw(flow.ToServer, 1001, 7, ack, decoy) },
+		},
 		"no checksum": {3, func(c *packettest.Capture, v *packettest.Conversation) {
 			v.Raw(flow.ToServer, 1001, 0xfffffff1, ack, decoy)
 			clear(c.Frames[0].Data[checksumAt:][:2])
@@ -119,7 +148,8 @@ func TestDecoysDoNotMisleadRepairs(t *testing.T) {
 		extra, all, j := packettest.NewCapture(), exchange(packettest.Client, packettest.Server), &journal{}
 		c.send(extra, extra.TCP(packettest.Client, packettest.Server))
 		all.Frames = slices.Insert(all.Frames, c.before, extra.Frames...)
-		if run(t, Config{Repairs: AllRepairs()}, all, j, j); !inStream(j, flow.ToServer, "/evil") || !inStream(j, flow.ToClient, "200 OK") {
+		if run(t, Config{Repairs: AllRepairs()}, all, j,
+			j); !inStream(j, flow.ToServer, "/evil") || !inStream(j, flow.ToClient, "200 OK") {
 			t.Errorf("%s hid the session: %v", name, j.lines)
 		}
 	}
@@ -134,13 +164,15 @@ func TestTheSameSessionInManyVLANs(t *testing.T) {
 		}
 	}
 	for mode, want := range map[flow.VLANMode]uint64{flow.VLANStrict: vlans, flow.VLANAuto: vlans, flow.VLANIgnore: 1} {
-		if s := run(t, Config{Repairs: Repairs{VLAN: mode}}, all, nil, nil); s.Flows.Created != want || s.Mirror.OneSided != 0 {
+		if s := run(t, Config{Repairs: Repairs{VLAN: mode}}, all, nil,
+			nil); s.Flows.Created != want || s.Mirror.OneSided != 0 {
 			t.Errorf("mode %d: %d flows, want %d; %+v", mode, s.Flows.Created, want, s.Mirror)
 		}
 	}
 }
 
-// offloadedAcks returns a worker with a session whose server leaves checksums to its card, and an acknowledgement of each side.
+// offloadedAcks returns a worker with a session whose server leaves checksums to its card, and an acknowledgement of
+// each side.
 func offloadedAcks(cfg Config) (*Pipeline, []source.Frame) {
 	c, w := exchange(packettest.Client, packettest.Server), New(cfg, nil, nil)
 	for i := range c.Frames[:7] {
@@ -154,7 +186,10 @@ func offloadedAcks(cfg Config) (*Pipeline, []source.Frame) {
 
 func TestRepairsDoNotAllocate(t *testing.T) {
 	w, acks := offloadedAcks(Config{Repairs: AllRepairs()})
-	if n := testing.AllocsPerRun(500, func() { w.Frame(&acks[0]); w.Frame(&acks[1]) }); n > 0 || w.stats.Mirror.Offloaded < 500 {
+	if n := testing.AllocsPerRun(500, func() {
+		w.Frame(&acks[0])
+		w.Frame(&acks[1])
+	}); n > 0 || w.stats.Mirror.Offloaded < 500 {
 		t.Errorf("%v allocations, %+v", n, w.stats.Mirror)
 	}
 }

@@ -151,8 +151,8 @@ func TestEndOfInput(t *testing.T) {
 		event flow`)
 }
 
-// TestGapShowsBothSides: what lies before a hole is shown when the hole is proven, on a pseudo packet where the proof is the other side's; what follows
-// the hole is shown twice.
+// TestGapShowsBothSides: what lies before a hole is shown when the hole is proven, on a pseudo packet where the proof
+// is the other side's; what follows the hole is shown twice.
 func TestGapShowsBothSides(t *testing.T) {
 	c := packettest.NewCapture()
 	v := c.TCP(packettest.Client, netip.MustParseAddrPort("203.0.113.5:9999")).Handshake()
@@ -214,7 +214,8 @@ func TestChecksums(t *testing.T) {
 		t.Errorf("a segment with a wrong checksum was used: %d counted, %v", s.BadChecksum, j.lines)
 	}
 	j = &journal{}
-	if s := run(t, Config{IgnoreChecksums: true}, build(), nil, j); s.BadChecksum != 0 || !slices.Contains(j.lines, "event http") {
+	if s := run(t, Config{IgnoreChecksums: true}, build(), nil,
+		j); s.BadChecksum != 0 || !slices.Contains(j.lines, "event http") {
 		t.Errorf("validation off: %d counted, %v", s.BadChecksum, j.lines)
 	}
 }
@@ -226,11 +227,18 @@ func TestFragmentsAndTunnels(t *testing.T) {
 	udp := packettest.UDP(src, dst, query)
 	part := func(off, n int, more uint16) {
 		c.Add(packettest.Ethernet(
-			0x0800, packettest.IP4{Src: src.Addr(), Dst: dst.Addr(), Proto: 17, ID: 3, Frag: uint16(off/8) | more}.Packet(udp[off:off+n])))
+			0x0800, packettest.IP4{
+				Src:   src.Addr(),
+				Dst:   dst.Addr(),
+				Proto: 17,
+				ID:    3,
+				Frag:  uint16(off/8) | more,
+			}.Packet(udp[off:off+n])))
 	}
 	part(16, len(udp)-16, 0)
 	part(0, 16, 0x2000)
-	inner := packettest.IP(src.Addr(), netip.MustParseAddr("198.51.100.9"), 17, packettest.UDP(src, netip.MustParseAddrPort("198.51.100.9:53"), query))
+	inner := packettest.IP(src.Addr(), netip.MustParseAddr("198.51.100.9"), 17,
+		packettest.UDP(src, netip.MustParseAddrPort("198.51.100.9:53"), query))
 	c.AddIP(netip.MustParseAddr("10.9.9.1"), netip.MustParseAddr("10.9.9.2"), 4, inner)
 	j := &journal{}
 	s := run(t, Config{}, c, j, j)
@@ -269,7 +277,8 @@ func TestMidstreamTurnsRound(t *testing.T) {
 	var got collector
 	run(t, Config{Midstream: true}, c, j, &got)
 	f := got.events[len(got.events)-1]
-	if f.Kind != event.KindFlow || f.Text(event.SourceIP) != packettest.Client.Addr().String() || f.Text(event.DestinationPort) != "80" {
+	if f.Kind != event.KindFlow || f.Text(event.SourceIP) != packettest.Client.Addr().String() ||
+		f.Text(event.DestinationPort) != "80" {
 		t.Errorf("client and server are the wrong way round: %s", f.AppendJSON(nil))
 	}
 }
@@ -287,7 +296,8 @@ func TestUpgradeIsRecognisedAnew(t *testing.T) {
 	var urls []string
 	for _, e := range got.events {
 		if e.Kind == event.KindHTTP {
-			urls = append(urls, e.Text(event.HTTPRequestMethod)+" "+e.Text(event.URLOriginal)+" "+e.Text(event.HTTPResponseStatusCode))
+			urls = append(urls,
+				e.Text(event.HTTPRequestMethod)+" "+e.Text(event.URLOriginal)+" "+e.Text(event.HTTPResponseStatusCode))
 		}
 	}
 	if !slices.Equal(urls, []string{"CONNECT host:80 200", "GET /inside 204"}) {

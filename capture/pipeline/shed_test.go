@@ -91,7 +91,8 @@ func containsLine(lines []string, want string) bool {
 func TestShedLowPriority(t *testing.T) {
 	for _, low := range []bool{false, true} {
 		var seen shown
-		st := run(t, Config{Load: fixed(levelLow), LowPriority: func(*flow.Flow) bool { return low }}, transfer(50_000), &seen, nil)
+		st := run(t, Config{Load: fixed(levelLow), LowPriority: func(*flow.Flow) bool { return low }},
+			transfer(50_000), &seen, nil)
 		if (st.Shed.Flows == 1) != low {
 			t.Errorf("low priority %v: shed %+v", low, st.Shed)
 		}

@@ -22,8 +22,17 @@ func TestTheNarrowerRangeCounts(t *testing.T) {
 		t.Fatal(err)
 	}
 	for addr, want := range map[string]string{
-		"0.255.255.255": "", "1.0.0.0": "澳大利亚", "1.0.0.255": "澳大利亚", "1.0.1.0": "中国福州市", "1.0.2.7": "中国厦门市", "1.0.3.0": "中国福州市",
-		"1.0.4.0": "澳大利亚", "1.1.0.0": "", "255.255.255.255": "保留", "::ffff:1.0.2.7": "中国厦门市", "2001:db8::1": "",
+		"0.255.255.255":   "",
+		"1.0.0.0":         "澳大利亚",
+		"1.0.0.255":       "澳大利亚",
+		"1.0.1.0":         "中国福州市",
+		"1.0.2.7":         "中国厦门市",
+		"1.0.3.0":         "中国福州市",
+		"1.0.4.0":         "澳大利亚",
+		"1.1.0.0":         "",
+		"255.255.255.255": "保留",
+		"::ffff:1.0.2.7":  "中国厦门市",
+		"2001:db8::1":     "",
 	} {
 		if p, _ := table.Find(netip.MustParseAddr(addr)); p.Country+p.City != want {
 			t.Errorf("%s is in %q, want %q", addr, p.Country+p.City, want)
@@ -34,7 +43,8 @@ func TestTheNarrowerRangeCounts(t *testing.T) {
 	e.Addr(event.SourceIP, netip.MustParseAddr("1.0.2.7"))
 	e.Addr(event.DestinationIP, netip.MustParseAddr("10.0.0.1"))
 	table.Tag(&e)
-	if got := string(e.AppendJSON(nil)); !strings.Contains(got, `"source.geo.city_name":"厦门市"`) || strings.Contains(got, "destination.geo") {
+	if got := string(e.AppendJSON(nil)); !strings.Contains(got, `"source.geo.city_name":"厦门市"`) ||
+		strings.Contains(got, "destination.geo") {
 		t.Error(got)
 	}
 }

@@ -9,7 +9,8 @@ import (
 	"fengsui/capture/flow"
 )
 
-// counted reads records of a length byte and content. It waits for short ones and passes over long ones, as real parsers do.
+// counted reads records of a length byte and content. It waits for short ones and passes over long ones, as real
+// parsers do.
 type counted struct {
 	Parser
 	skip int
@@ -82,7 +83,8 @@ func TestFramesAreBounded(t *testing.T) {
 	if frames, lost := cutFrames(t, "pdu", make([]byte, framesMax+5), 1<<20); len(frames) != framesMax || lost != 5 {
 		t.Errorf("%d frames at once, %d counted as lost", len(frames), lost)
 	}
-	if frames, _ := cutFrames(t, StreamFrame, bytes.Repeat([]byte{200}, 2*frameBytesMax), 1400); len(frames) != 1 || len(frames[0]) != frameBytesMax {
+	if frames, _ := cutFrames(t, StreamFrame, bytes.Repeat([]byte{200}, 2*frameBytesMax),
+		1400); len(frames) != 1 || len(frames[0]) != frameBytesMax {
 		t.Errorf("a long stream gives %d frames, or one that is not cut", len(frames))
 	}
 }

@@ -21,7 +21,8 @@ func TestQuietLinksAreKeptWhole(t *testing.T) {
 	var s Sample
 	feed(&s, 61, 100)
 	feed(&s, 9, 100)
-	if got := s.Traffic(); len(got.Runs) != 2 || got.Kept != 70 || got.Seen != 70 || got.Span != time.Minute || got.Runs[0][7].Data[0] != 7 {
+	if got := s.Traffic(); len(got.Runs) != 2 || got.Kept != 70 || got.Seen != 70 || got.Span != time.Minute ||
+		got.Runs[0][7].Data[0] != 7 {
 		t.Errorf("%d runs, %d of %d frames, %s", len(got.Runs), got.Kept, got.Seen, got.Span)
 	}
 }
@@ -29,7 +30,8 @@ func TestQuietLinksAreKeptWhole(t *testing.T) {
 func TestABusyLinkIsSampledWithinBounds(t *testing.T) {
 	var s Sample
 	feed(&s, 3*3600, 60_000)
-	if got := s.Traffic(); got.Kept*60_000 > maxSampleBytes || got.Span < time.Hour || got.Seen != uint64(got.Span.Seconds())+1 {
+	if got := s.Traffic(); got.Kept*60_000 > maxSampleBytes || got.Span < time.Hour ||
+		got.Seen != uint64(got.Span.Seconds())+1 {
 		t.Errorf("%d of %d frames, %s", got.Kept, got.Seen, got.Span)
 	}
 }

@@ -21,13 +21,16 @@ func onWire(id int, packet []byte) []byte {
 	return frame
 }
 
-// TestVethFragmentsAreCounted: several rings deliver every fragment, also of packets that overlap or never become whole, and to the ring of its flow.
+// TestVethFragmentsAreCounted: several rings deliver every fragment, also of packets that overlap or never become
+// whole, and to the ring of its flow.
 func TestVethFragmentsAreCounted(t *testing.T) {
 	in, out := pair(t)
 	var frames [][]byte
 	for host := range byte(40) {
 		p := ip4(17, host+1, 250, udp4(5000, make([]byte, 192)))
-		for id, parts := range [][][2]int{{{0, 200}}, {{0, 96}, {96, 200}}, {{96, 200}, {0, 96}}, {{0, 96}}, {{96, 200}}, {{0, 104}, {96, 200}}} {
+		for id, parts := range [][][2]int{
+			{{0, 200}}, {{0, 96}, {96, 200}}, {{96, 200}, {0, 96}}, {{0, 96}}, {{96, 200}}, {{0, 104}, {96, 200}},
+		} {
 			for _, part := range parts {
 				frames = append(frames, onWire(id, fragment(p, part[0], part[1])))
 			}
@@ -46,7 +49,8 @@ func TestVethFragmentsAreCounted(t *testing.T) {
 	}
 }
 
-// TestVethFragmentedTunnel: a tunnel is spread over the rings until it carries a fragment, and goes to the ring of its fragments afterwards.
+// TestVethFragmentedTunnel: a tunnel is spread over the rings until it carries a fragment, and goes to the ring of its
+// fragments afterwards.
 func TestVethFragmentedTunnel(t *testing.T) {
 	in, out := pair(t)
 	var whole [][]byte
@@ -68,7 +72,8 @@ func TestVethFragmentedTunnel(t *testing.T) {
 		}
 		return perRing
 	}
-	before, parts, after := send(whole...), send(onWire(1, fragment(large, 0, 96)), onWire(1, fragment(large, 96, 200))), send(whole...)
+	before, parts, after := send(whole...), send(onWire(1, fragment(large, 0, 96)),
+		onWire(1, fragment(large, 96, 200))), send(whole...)
 	if before[0]*before[1] == 0 || parts[0]*parts[1] != 0 || after != [2]int{20 * parts[0], 20 * parts[1]} {
 		t.Errorf("frames in each ring: before %v, fragments %v, afterwards %v", before, parts, after)
 	}

@@ -30,7 +30,8 @@ func ip6(src, dst byte) []byte {
 	return h
 }
 
-// TestShareProgram: both directions of a flow go to the same ring, also inside tunnels, where the addresses within decide.
+// TestShareProgram: both directions of a flow go to the same ring, also inside tunnels, where the addresses within
+// decide.
 func TestShareProgram(t *testing.T) {
 	vm, err := bpf.NewVM(fanoutProgram(14, bpf.LoadAbsolute{Off: 12, Size: 2}))
 	if err != nil {
@@ -69,7 +70,11 @@ func TestShareProgram(t *testing.T) {
 		{"VXLAN with a tag inside", tunnel(17, udp4(4789, []byte{8, 0, 0, 0, 0, 0, 7, 0}), func(a, b byte) []byte {
 			return eth(0x8100, append([]byte{0, 5, 8, 0}, plain(a, b)...))
 		}), true},
-		{"GENEVE with options", tunnel(17, udp4(6081, []byte{1, 0, 0x65, 0x58, 0, 0, 7, 0, 9, 9, 9, 9}), ethernet), true},
+		{
+			"GENEVE with options",
+			tunnel(17, udp4(6081, []byte{1, 0, 0x65, 0x58, 0, 0, 7, 0, 9, 9, 9, 9}), ethernet),
+			true,
+		},
 		{"GTP-U", tunnel(17, udp4(2152, []byte{0x30, 255, 0, 40, 0, 0, 0, 1}), plain), true},
 		{"GTP-U with a number", tunnel(17, udp4(2152, []byte{0x32, 255, 0, 44, 0, 0, 0, 1, 0, 1, 0, 0}), plain), true},
 		{"GRE", tunnel(47, []byte{0, 0, 8, 0}, plain), true},
@@ -130,15 +135,19 @@ func TestFragmentsMeetTheirFlow(t *testing.T) {
 	tunnel := vxlan(100, 200, inner)
 	disguised := ip4(17, 100, 200, slices.Concat(udp4(53, nil), tunnel[20:])) // its second fragment looks like a tunnel
 	outer := share(ip4(6, 200, 100, make([]byte, 20)))
-	for i, packet := range [][]byte{fragment(tunnel, 0, 96), fragment(tunnel, 96, 200), fragment(disguised, 0, 8), fragment(disguised, 8, 208)} {
+	for i, packet := range [][]byte{
+		fragment(tunnel, 0, 96), fragment(tunnel, 96, 200), fragment(disguised, 0, 8), fragment(disguised, 8, 208),
+	} {
 		if _, found := fragmentedTunnel(packet, false); share(packet) != outer || found != (i == 0) {
-			t.Errorf("fragment %d has number %d, not %d; taken for a tunnel's first: %v", i, share(packet), outer, found)
+			t.Errorf("fragment %d has number %d, not %d; taken for a tunnel's first: %v", i, share(packet), outer,
+				found)
 		}
 	}
 	first := eth(0x8100, append([]byte{0, 5, 8, 0}, fragment(tunnel, 0, 96)...))
 	key, _ := fragmentedTunnel(first, true)
 	full := append(make([]tunnelKey, tunnelsMax-1), key)
-	if share(tunnel, full...) != outer || share(vxlan(200, 100, inner), key) != outer || share(tunnel, make([]tunnelKey, tunnelsMax+1)...) != outer {
+	if share(tunnel, full...) != outer || share(vxlan(200, 100, inner), key) != outer ||
+		share(tunnel, make([]tunnelKey, tunnelsMax+1)...) != outer {
 		t.Error("whole packets of the tunnel do not follow its fragments")
 	}
 	if share(vxlan(101, 200, inner), full...) != share(inner) {

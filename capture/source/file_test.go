@@ -172,7 +172,8 @@ func TestFormats(t *testing.T) {
 			if strings.Contains(name, "micro") {
 				at = at.Truncate(time.Microsecond)
 			}
-			if !f.Time.Equal(at) || !bytes.Equal(f.Data, want.data) || f.OrigLen != want.orig || f.Link != packet.LinkEthernet || f.Number != uint64(i+1) {
+			if !f.Time.Equal(at) || !bytes.Equal(f.Data, want.data) || f.OrigLen != want.orig ||
+				f.Link != packet.LinkEthernet || f.Number != uint64(i+1) {
 				t.Errorf("%s: frame %d is %+v", name, i, f)
 			}
 			if strings.Contains(name, "pcapng") && f.Iface != "eth9" {
@@ -217,7 +218,12 @@ func TestRefused(t *testing.T) {
 		{"text", []byte("GET / HTTP/1.1\r\n\r\n"), ErrFormat, "begins with 47 45 54 20"},
 		{"cut header", good[:20], ErrFormat, "file header is cut off"},
 		{"version", append(bytes.Clone(good[:4]), append([]byte{9, 0}, good[6:]...)...), ErrFormat, "version 9"},
-		{"wifi", classicFile(binary.LittleEndian, false, 127, nil), ErrLinkType, "IEEE 802.11 with radiotap header (127); radio frames"},
+		{
+			"wifi",
+			classicFile(binary.LittleEndian, false, 127, nil),
+			ErrLinkType,
+			"IEEE 802.11 with radiotap header (127); radio frames",
+		},
 		{"wifi pcapng", ngFile(binary.LittleEndian, 105, testFrames()), ErrLinkType, "IEEE 802.11 (105)"},
 		{"usb", classicFile(binary.BigEndian, false, 249, nil), ErrLinkType, "USBPcap"},
 		{"absurd length", huge, ErrFormat, "claims 1073741824 bytes"},
@@ -226,7 +232,12 @@ func TestRefused(t *testing.T) {
 		{"bzip2", []byte("BZh91AY"), ErrFormat, "bzip2"},
 		{"xz", []byte("\xfd7zXZ\x00"), ErrFormat, "xz"},
 		{"broken gzip", []byte{0x1f, 0x8b, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9}, ErrFormat, "gzip header"},
-		{"pcapng block", append(ngFile(binary.LittleEndian, 1, nil), 6, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0), ErrFormat, "a block claims 1 bytes"},
+		{
+			"pcapng block",
+			append(ngFile(binary.LittleEndian, 1, nil), 6, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0),
+			ErrFormat,
+			"a block claims 1 bytes",
+		},
 	}
 	for _, c := range cases {
 		_, _, err := collect(t, write(t, c.file), FileOptions{})
@@ -237,14 +248,16 @@ func TestRefused(t *testing.T) {
 	if _, _, err := collect(t, filepath.Join(t.TempDir(), "absent"), FileOptions{}); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("absent file: %v", err)
 	}
-	if _, _, err := collect(t, t.TempDir(), FileOptions{}); err == nil || !strings.Contains(err.Error(), "holds no capture file") {
+	if _, _, err := collect(t, t.TempDir(),
+		FileOptions{}); err == nil || !strings.Contains(err.Error(), "holds no capture file") {
 		t.Errorf("directory: %v", err)
 	}
 }
 
 func TestMalformedBlocksAreSkipped(t *testing.T) {
 	b := ngFile(binary.LittleEndian, 1, testFrames())
-	bad := ngBlock(binary.LittleEndian, blockEnhanced, append([]byte{7, 0, 0, 0}, make([]byte, 16)...)) // no interface 7
+	// no interface 7
+	bad := ngBlock(binary.LittleEndian, blockEnhanced, append([]byte{7, 0, 0, 0}, make([]byte, 16)...))
 	got, counters, err := collect(t, write(t, append(b, bad...)), FileOptions{})
 	if err != nil || len(got) != 3 || counters.Invalid != 1 {
 		t.Errorf("%v, %d frames, %+v", err, len(got), counters)
@@ -280,7 +293,8 @@ func TestSpeed(t *testing.T) {
 		t.Fatal(err)
 	}
 	// Frames are due 25 ms and 100 ms after the first; nothing was really waited for.
-	if len(waits) != 2 || waits[0] > 25*time.Millisecond || waits[0] < 5*time.Millisecond || waits[1] > 100*time.Millisecond || waits[1] < 60*time.Millisecond {
+	if len(waits) != 2 || waits[0] > 25*time.Millisecond || waits[0] < 5*time.Millisecond ||
+		waits[1] > 100*time.Millisecond || waits[1] < 60*time.Millisecond {
 		t.Errorf("waited %v", waits)
 	}
 }
@@ -299,7 +313,9 @@ func TestCancel(t *testing.T) {
 		t.Errorf("%v after %d frames", err, n)
 	}
 	stop := errors.New("enough")
-	if err := PcapFile(path, FileOptions{}).Run(context.Background(), func(*Frame) error { return stop }); !errors.Is(err, stop) {
+	if err := PcapFile(path, FileOptions{}).Run(context.Background(), func(*Frame) error {
+		return stop
+	}); !errors.Is(err, stop) {
 		t.Errorf("emit's error: %v", err)
 	}
 }
@@ -309,7 +325,10 @@ func TestReadingAllocatesNothing(t *testing.T) {
 	for range 3000 {
 		frames = append(frames, testFrames()...)
 	}
-	for name, b := range map[string][]byte{"classic": classicFile(binary.LittleEndian, true, 1, frames), "pcapng": ngFile(binary.LittleEndian, 1, frames)} {
+	for name, b := range map[string][]byte{
+		"classic": classicFile(binary.LittleEndian, true, 1, frames),
+		"pcapng":  ngFile(binary.LittleEndian, 1, frames),
+	} {
 		r, err := newReader(bytes.NewReader(b), name, &counts{}, 1<<12)
 		if err != nil {
 			t.Fatal(err)
@@ -338,7 +357,8 @@ func FuzzReader(f *testing.F) {
 		for range len(b) + 1 {
 			err := r.next(&fr)
 			if err != nil {
-				if !errors.Is(err, io.EOF) && !errors.Is(err, errTruncated) && !errors.Is(err, ErrFormat) && !errors.Is(err, ErrLinkType) {
+				if !errors.Is(err, io.EOF) && !errors.Is(err, errTruncated) && !errors.Is(err, ErrFormat) &&
+					!errors.Is(err, ErrLinkType) {
 					t.Fatalf("unnamed error: %v", err)
 				}
 				return

@@ -63,7 +63,9 @@ func TestLibpcapLoopback(t *testing.T) {
 	if err != nil || seen < 3 || other > 0 || s.Counters().Frames < 3 {
 		t.Errorf("%v, seen %d, others %d, %+v", err, seen, other, s.Counters())
 	}
-	if err := Libpcap("lo", LiveOptions{Filter: "tcp prot 80"}).Run(context.Background(), nil); err == nil || !strings.Contains(err.Error(), "filter") {
+	if err := Libpcap("lo",
+		LiveOptions{Filter: "tcp prot 80"}).Run(context.Background(),
+		nil); err == nil || !strings.Contains(err.Error(), "filter") {
 		t.Errorf("a wrong filter: %v", err)
 	}
 }

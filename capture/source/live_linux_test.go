@@ -14,7 +14,8 @@ import (
 )
 
 func TestLiveRefusals(t *testing.T) {
-	if err := CheckInterface("no-such-if0"); err == nil || !strings.Contains(err.Error(), "no such interface; there are lo") {
+	if err := CheckInterface(
+		"no-such-if0"); err == nil || !strings.Contains(err.Error(), "no such interface; there are lo") {
 		t.Errorf("absent interface: %v", err)
 	}
 }
@@ -62,7 +63,8 @@ func TestLiveLoopback(t *testing.T) {
 		}
 	}()
 	err = s.Run(ctx, func(f *Frame) error {
-		if bytes.Contains(f.Data, mark) && f.Data[12] == 8 && f.Data[23] == 17 { // the UDP datagram, not the ICMP answer
+		// the UDP datagram, not the ICMP answer
+		if bytes.Contains(f.Data, mark) && f.Data[12] == 8 && f.Data[23] == 17 {
 			seen++
 		}
 		if bytes.Contains(f.Data, end) {

@@ -49,7 +49,8 @@ func seconds(t *testing.T, s Source) (got []byte) {
 	return got
 }
 
-// TestDirectoryByTime: names say nothing about time; what is no capture is passed over; overlapping files are interleaved.
+// TestDirectoryByTime: names say nothing about time; what is no capture is passed over; overlapping files are
+// interleaved.
 func TestDirectoryByTime(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir, "a.pcap", classicFile(binary.LittleEndian, true, 1, numbered(20, 22, 24)))
@@ -78,7 +79,8 @@ func TestDirectoryByTime(t *testing.T) {
 func TestMoreFilesThanAreOpen(t *testing.T) {
 	dir := t.TempDir()
 	for i := range openMax + 20 {
-		put(t, dir, string(rune('a'+i%26))+string(rune('a'+i/26)), classicFile(binary.LittleEndian, true, 1, numbered(i, 200)))
+		put(t, dir, string(rune('a'+i%26))+string(rune('a'+i/26)),
+			classicFile(binary.LittleEndian, true, 1, numbered(i, 200)))
 	}
 	got := seconds(t, PcapFile(dir, FileOptions{}))
 	if len(got) != 2*(openMax+20) {
@@ -88,7 +90,8 @@ func TestMoreFilesThanAreOpen(t *testing.T) {
 
 func TestFilterOfFiles(t *testing.T) {
 	frame := func(port byte) testFrame {
-		b := append(make([]byte, 12), 8, 0, 0x45, 0, 0, 40, 0, 0, 0, 0, 64, 6, 0, 0, 10, 0, 0, 1, 10, 0, 0, 2, 0, 99, 0, port)
+		b := append(make([]byte, 12), 8, 0, 0x45, 0, 0, 40, 0, 0, 0, 0, 64, 6, 0, 0, 10, 0, 0, 1, 10, 0, 0, 2, 0, 99,
+			0, port)
 		return testFrame{time.Unix(1_700_000_000, 0), append(b, make([]byte, 16)...), 60}
 	}
 	path := write(t, classicFile(binary.LittleEndian, true, 1, []testFrame{frame(80), frame(81), frame(80)}))
@@ -96,7 +99,8 @@ func TestFilterOfFiles(t *testing.T) {
 	if err != nil || len(got) != 2 || c.Frames != 2 || c.Filtered != 1 {
 		t.Errorf("%v, %d frames, %+v", err, len(got), c)
 	}
-	if _, _, err := collect(t, path, FileOptions{Filter: "tcp prot 80"}); err == nil || !strings.Contains(err.Error(), "column 5") {
+	if _, _, err := collect(t, path,
+		FileOptions{Filter: "tcp prot 80"}); err == nil || !strings.Contains(err.Error(), "column 5") {
 		t.Errorf("a wrong filter: %v", err)
 	}
 	if got, _, err := collect(t, path, FileOptions{Filter: "udp", Repeat: 2}); err != nil || len(got) != 0 {
@@ -127,7 +131,8 @@ func FuzzUnpack(f *testing.F) {
 		for err == nil {
 			err = r.next(&fr)
 		}
-		if !errors.Is(err, io.EOF) && !errors.Is(err, errTruncated) && !errors.Is(err, ErrFormat) && !errors.Is(err, ErrLinkType) {
+		if !errors.Is(err, io.EOF) && !errors.Is(err, errTruncated) && !errors.Is(err, ErrFormat) &&
+			!errors.Is(err, ErrLinkType) {
 			t.Fatalf("unnamed error: %v", err)
 		}
 	})

@@ -38,10 +38,12 @@ func TestPcapStream(t *testing.T) {
 	if got, err := read(&packed, 1<<20); err != nil || got.Frames != 6 {
 		t.Errorf("compressed: %+v, %v", got, err)
 	}
-	if got, err := read(bytes.NewReader(plain[:len(plain)-1]), 1<<20); err != nil || got.Frames != 5 || got.Truncated != 1 {
+	if got, err := read(bytes.NewReader(plain[:len(plain)-1]),
+		1<<20); err != nil || got.Frames != 5 || got.Truncated != 1 {
 		t.Errorf("cut off: %+v, %v", got, err)
 	}
-	if _, err := read(bytes.NewReader(plain), 100); err == nil || !strings.Contains(err.Error(), "unpacks to more than") {
+	if _, err := read(bytes.NewReader(plain),
+		100); err == nil || !strings.Contains(err.Error(), "unpacks to more than") {
 		t.Errorf("over the limit: %v", err)
 	}
 	if _, err := read(strings.NewReader(strings.Repeat("no capture ", 9)), 1<<20); !errors.Is(err, source.ErrFormat) {

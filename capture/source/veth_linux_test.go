@@ -56,7 +56,8 @@ func pair(t *testing.T) (in, out string) {
 	if os.Getenv(vethChild) == "" {
 		t.Skip("runs inside TestLiveOnVeth")
 	}
-	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600) // else the kernel talks on the wire too
+	// else the kernel talks on the wire too
+	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600)
 	for _, args := range []string{"link add fs0 type veth peer name fs1", "link set fs0 up", "link set fs1 up"} {
 		if out, err := exec.Command("ip", strings.Fields(args)...).CombinedOutput(); err != nil {
 			t.Fatalf("ip %s: %v: %s", args, err, out)
@@ -72,7 +73,9 @@ func pair(t *testing.T) (in, out string) {
 
 // datagram is a frame of flow number i with a sequence number as payload.
 func datagram(flow, seq int, back bool, port uint16) []byte {
-	b := append([]byte{2, 0, 0, 0, 0, 2, 2, 0, 0, 0, 0, 1, 8, 0, 0x45, 0, 0, 60, 0, 0, 0, 0, 64, 17, 0, 0}, 10, 9, 0, 1, 10, 9, byte(flow>>8), byte(flow))
+	b := append([]byte{
+		2, 0, 0, 0, 0, 2, 2, 0, 0, 0, 0, 1, 8, 0, 0x45, 0, 0, 60, 0, 0, 0, 0, 64, 17, 0, 0,
+	}, 10, 9, 0, 1, 10, 9, byte(flow>>8), byte(flow))
 	src, dst := uint16(20000+flow), port
 	if back {
 		copy(b[26:], []byte{10, 9, byte(flow >> 8), byte(flow), 10, 9, 0, 1})
@@ -234,11 +237,12 @@ func TestVethFanout(t *testing.T) {
 	if perRing[0] == 0 || perRing[1] == 0 {
 		t.Errorf("shared %v", perRing)
 	}
-	t.Logf("measured: %d packets at %s a second in %v over two rings: %d and %d, 0 drops", packets, rate, took.Round(time.Millisecond), perRing[0], perRing[1])
+	t.Logf("measured: %d packets at %s a second in %v over two rings: %d and %d, 0 drops", packets, rate,
+		took.Round(time.Millisecond), perRing[0], perRing[1])
 }
 
-// TestVethDropsAreCounted: a reader that stands still and a ring of 128 KiB must lose packets, and what is lost is known
-// to the packet.
+// TestVethDropsAreCounted: a reader that stands still and a ring of 128 KiB must lose packets, and what is lost is
+// known to the packet.
 func TestVethDropsAreCounted(t *testing.T) {
 	in, out := pair(t)
 	const packets = 30_000
@@ -258,7 +262,8 @@ func TestVethDropsAreCounted(t *testing.T) {
 	if c.KernelDrops == 0 || c.Frames == 0 || c.Frames+c.KernelDrops != packets {
 		t.Errorf("%+v of %d", c, packets)
 	}
-	t.Logf("measured: reader stopped, ring 128 KiB, topspeed: %d sent, %d read, %d dropped and counted", packets, c.Frames, c.KernelDrops)
+	t.Logf("measured: reader stopped, ring 128 KiB, topspeed: %d sent, %d read, %d dropped and counted", packets,
+		c.Frames, c.KernelDrops)
 }
 
 // TestVethFilter: the kernel passes what the expression says and nothing else.
@@ -269,12 +274,13 @@ func TestVethFilter(t *testing.T) {
 		frames = append(frames, datagram(1+i%3, i, false, []uint16{53, 54}[i%2]))
 	}
 	got := 0
-	r := listen(t, out, 2, LiveOptions{Filter: "udp dst port 53 and not host 10.9.0.2", SnapLen: 50}, func(_ int, f *Frame) {
-		if f.Data[33] == 2 || f.Data[37] != 53 || len(f.Data) != 50 || f.OrigLen != 74 {
-			t.Errorf("passed: % x, %d bytes of %d", f.Data, len(f.Data), f.OrigLen)
-		}
-		got++
-	})
+	r := listen(t, out, 2, LiveOptions{Filter: "udp dst port 53 and not host 10.9.0.2", SnapLen: 50},
+		func(_ int, f *Frame) {
+			if f.Data[33] == 2 || f.Data[37] != 53 || len(f.Data) != 50 || f.OrigLen != 74 {
+				t.Errorf("passed: % x, %d bytes of %d", f.Data, len(f.Data), f.OrigLen)
+			}
+			got++
+		})
 	path := wireFile(t, append(frames, datagram(9, 0, false, 53)))
 	replay(t, in, path, "--pps=50000")
 	c := r.until(t, 1001)
@@ -288,7 +294,11 @@ func TestVethVLAN(t *testing.T) {
 	in, out := pair(t)
 	plain := datagram(1, 1, false, 53)
 	frames := [][]byte{
-		plain, tagged(plain, 0x8100, 0x6064), tagged(tagged(plain, 0x8100, 7), 0x88a8, 100), tagged(plain, 0x8100, 0), tagged(plain, 0x8100, 5),
+		plain,
+		tagged(plain, 0x8100, 0x6064),
+		tagged(tagged(plain, 0x8100, 7), 0x88a8, 100),
+		tagged(plain, 0x8100, 0),
+		tagged(plain, 0x8100, 5),
 	}
 	path := wireFile(t, append(frames, datagram(2, 2, false, 54)))
 	var got [][]byte
@@ -306,9 +316,12 @@ func TestVethVLAN(t *testing.T) {
 		}
 	}
 	n := 0
-	r = listen(t, out, 1, LiveOptions{Filter: "vlan 100 and udp dst port 53 or udp dst port 54"}, func(int, *Frame) { n++ })
+	r = listen(t, out, 1, LiveOptions{Filter: "vlan 100 and udp dst port 53 or udp dst port 54"}, func(int, *Frame) {
+		n++
+	})
 	replay(t, in, path, "--pps=10000")
-	r.until(t, 2) // the singly tagged one, and the mark at the end: with two tags the port is not where the filter looks
+	// the singly tagged one, and the mark at the end: with two tags the port is not where the filter looks
+	r.until(t, 2)
 	if n != 2 {
 		t.Errorf("%d frames of VLAN 100", n)
 	}
@@ -321,7 +334,8 @@ func ip(t *testing.T, args string) {
 	}
 }
 
-// TestVethComesBack: an interface that goes down, gets another name, or is removed and made anew is captured again, by all rings; it is told and counted.
+// TestVethComesBack: an interface that goes down, gets another name, or is removed and made anew is captured again, by
+// all rings; it is told and counted.
 func TestVethComesBack(t *testing.T) {
 	in, out := pair(t)
 	notices := make(chan error, 16)

@@ -134,7 +134,8 @@ func run(t *testing.T, workers int, every uint64, src source.Source) (list []*re
 	return list, shared
 }
 
-// TestPairsStayTogether checks that both directions, all ports and ICMP errors of a pair go to one worker, each frame to exactly one, in order.
+// TestPairsStayTogether checks that both directions, all ports and ICMP errors of a pair go to one worker, each frame
+// to exactly one, in order.
 func TestPairsStayTogether(t *testing.T) {
 	src := &frames{}
 	for i := range 6000 {
@@ -241,7 +242,8 @@ func TestLimitBoundsTheWorkersThatRunAndKeepsOrder(t *testing.T) {
 			t.Fatal(err)
 		}
 		if int(most.Load()) > threads || len(passed) != 400 || !slices.IsSorted(passed) {
-			t.Errorf("%d threads: %d workers ran at once; %d passed their gates, sorted %v", threads, most.Load(), len(passed), slices.IsSorted(passed))
+			t.Errorf("%d threads: %d workers ran at once; %d passed their gates, sorted %v", threads, most.Load(),
+				len(passed), slices.IsSorted(passed))
 		}
 	}
 }

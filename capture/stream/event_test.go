@@ -32,15 +32,47 @@ func TestEventsByState(t *testing.T) {
 	}{
 		{"FIN beyond the window", stream.EventFinOutOfWindow, []step{open, up(fin, far, 0, "x")}},
 		{"FIN of bytes never sent", stream.EventFinInvalidAck, []step{open, up(fin, 0, far, "")}},
-		{"bytes again", stream.EventSpuriousRetransmission, []step{open, up(ack, 0, 0, "abc"), down(ack, 0, 3, ""), up(ack, 0, 0, "abc")}},
-		{"server's FIN, then ACK out of order", stream.EventFin1AckWrongSeq, []step{open, serverFIN, up(ack, far, 0, "x")}},
-		{"server's FIN, then FIN out of order", stream.EventFin1FinWrongSeq, []step{open, serverFIN, up(fin, far, 0, "x")}},
+		{
+			"bytes again",
+			stream.EventSpuriousRetransmission,
+			[]step{open, up(ack, 0, 0, "abc"), down(ack, 0, 3, ""), up(ack, 0, 0, "abc")},
+		},
+		{
+			"server's FIN, then ACK out of order",
+			stream.EventFin1AckWrongSeq,
+			[]step{open, serverFIN, up(ack, far, 0, "x")},
+		},
+		{
+			"server's FIN, then FIN out of order",
+			stream.EventFin1FinWrongSeq,
+			[]step{open, serverFIN, up(fin, far, 0, "x")},
+		},
 		{"server's FIN, then a wrong ACK", stream.EventFin1InvalidAck, []step{open, serverFIN, up(ack, 0, far, "")}},
-		{"server's FIN taken, ACK out of order", stream.EventFin2AckWrongSeq, []step{open, serverFIN, serverFINAcked, up(ack, far, 1, "x")}},
-		{"server's FIN taken, FIN out of order", stream.EventFinWrongSeq, []step{open, serverFIN, serverFINAcked, up(fin, far, 1, "x")}},
-		{"server's FIN taken, wrong ACK", stream.EventFin2InvalidAck, []step{open, serverFIN, serverFINAcked, up(ack, 0, far, "")}},
-		{"client's FIN, ACK out of order", stream.EventCloseWaitAckOutOfWindow, []step{open, clientFIN, down(ack, far, 1, "x")}},
-		{"client's FIN, FIN out of order", stream.EventCloseWaitFinOutOfWindow, []step{open, clientFIN, down(fin, far, 1, "x")}},
+		{
+			"server's FIN taken, ACK out of order",
+			stream.EventFin2AckWrongSeq,
+			[]step{open, serverFIN, serverFINAcked, up(ack, far, 1, "x")},
+		},
+		{
+			"server's FIN taken, FIN out of order",
+			stream.EventFinWrongSeq,
+			[]step{open, serverFIN, serverFINAcked, up(fin, far, 1, "x")},
+		},
+		{
+			"server's FIN taken, wrong ACK",
+			stream.EventFin2InvalidAck,
+			[]step{open, serverFIN, serverFINAcked, up(ack, 0, far, "")},
+		},
+		{
+			"client's FIN, ACK out of order",
+			stream.EventCloseWaitAckOutOfWindow,
+			[]step{open, clientFIN, down(ack, far, 1, "x")},
+		},
+		{
+			"client's FIN, FIN out of order",
+			stream.EventCloseWaitFinOutOfWindow,
+			[]step{open, clientFIN, down(fin, far, 1, "x")},
+		},
 		{"SYN and FIN", stream.EventFinSyn, []step{open, up(packet.SYN|packet.FIN, 0, 0, "")}},
 		{
 			"simultaneous open, wrong ACK",
@@ -52,8 +84,16 @@ func TestEventsByState(t *testing.T) {
 			stream.EventSynAck4WHSWrongSyn,
 			[]step{simultaneous, func(f *feeder) { f.send(0, f.isn[0]+7, f.isn[1]+1, packet.SYN|packet.ACK, nil) }},
 		},
-		{"simultaneous open, fifth packet out of order", stream.Event4WHSWrongSeq, []step{simultaneous, down(ack, 7, 0, "")}},
-		{"simultaneous open, fifth packet with a wrong ACK", stream.Event4WHSInvalidAck, []step{simultaneous, down(ack, 0, 7, "")}},
+		{
+			"simultaneous open, fifth packet out of order",
+			stream.Event4WHSWrongSeq,
+			[]step{simultaneous, down(ack, 7, 0, "")},
+		},
+		{
+			"simultaneous open, fifth packet with a wrong ACK",
+			stream.Event4WHSInvalidAck,
+			[]step{simultaneous, down(ack, 0, 7, "")},
+		},
 	} {
 		f := newFeeder(stream.Config{})
 		for _, s := range c.steps {

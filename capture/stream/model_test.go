@@ -21,8 +21,8 @@ type model struct {
 
 func newModel() *model { return &model{bytes: map[int64]byte{}, owner: map[int64]int64{}} }
 
-// add stores a segment by the stated policy: what is contiguous has been delivered and stays. Behind a hole what came first stays, unless the newer
-// segment begins before the stored one.
+// add stores a segment by the stated policy: what is contiguous has been delivered and stays. Behind a hole what came
+// first stays, unless the newer segment begins before the stored one.
 func (m *model) add(off int64, data []byte) {
 	delivered := m.shown
 	for _, there := m.owner[delivered]; there; _, there = m.owner[delivered] {
@@ -108,7 +108,13 @@ func (f *feeder) full(dir packet.Direction, t packettest.TCP, data []byte) bool 
 func (f *feeder) handshake() {
 	scale := []byte{1, 3, 3, 7}
 	f.full(0, packettest.TCP{Seq: f.isn[0], Flags: packet.SYN, Window: 65535, Options: scale}, nil)
-	f.full(1, packettest.TCP{Seq: f.isn[1], Ack: f.isn[0] + 1, Flags: packet.SYN | packet.ACK, Window: 65535, Options: scale}, nil)
+	f.full(1, packettest.TCP{
+		Seq:     f.isn[1],
+		Ack:     f.isn[0] + 1,
+		Flags:   packet.SYN | packet.ACK,
+		Window:  65535,
+		Options: scale,
+	}, nil)
 	f.send(0, f.isn[0]+1, f.isn[1]+1, packet.ACK, nil)
 }
 

@@ -72,15 +72,27 @@ func TestRejected(t *testing.T) {
 		send  send
 		event stream.Event
 	}{
-		{"beyond the window", func(f *feeder) bool { return f.data(65535*128+200, []byte("x")) }, stream.EventEstOutOfWindow},
+		{
+			"beyond the window",
+			func(f *feeder) bool { return f.data(65535*128+200, []byte("x")) },
+			stream.EventEstOutOfWindow,
+		},
 		{"acknowledges what was never sent", func(f *feeder) bool {
 			return f.send(1, f.isn[1]+1, f.isn[0]+1+1<<30, packet.ACK, nil)
 		}, stream.EventPacketInvalidAck},
 		{"RST outside the window", func(f *feeder) bool {
 			return f.send(0, f.isn[0]+1+1<<28, 0, packet.RST, nil)
 		}, stream.EventRSTInvalid},
-		{"SYN again", func(f *feeder) bool { return f.send(0, f.isn[0], 0, packet.SYN, nil) }, stream.EventEstSynResend},
-		{"data without ACK", func(f *feeder) bool { return f.send(0, f.isn[0]+1, 0, 0, []byte("x")) }, stream.EventCount},
+		{
+			"SYN again",
+			func(f *feeder) bool { return f.send(0, f.isn[0], 0, packet.SYN, nil) },
+			stream.EventEstSynResend,
+		},
+		{
+			"data without ACK",
+			func(f *feeder) bool { return f.send(0, f.isn[0]+1, 0, 0, []byte("x")) },
+			stream.EventCount,
+		},
 	}
 	for _, c := range cases {
 		f := newFeeder(stream.Config{})
@@ -99,7 +111,8 @@ func TestRejected(t *testing.T) {
 	}
 }
 
-// TestManyDecoys sends hundreds of bytes that the receiver drops, each between two that it takes, and then the true ones in their places.
+// TestManyDecoys sends hundreds of bytes that the receiver drops, each between two that it takes, and then the true
+// ones in their places.
 func TestManyDecoys(t *testing.T) {
 	f := newFeeder(stream.Config{})
 	f.handshake()
@@ -126,14 +139,27 @@ func stamp(v uint32) []byte {
 
 // stamped sends client bytes with a time stamp.
 func (f *feeder) stamped(off uint32, v uint32, b string) bool {
-	return f.full(0, packettest.TCP{Seq: f.isn[0] + 1 + off, Ack: f.isn[1] + 1, Flags: packet.ACK, Window: 9, Options: stamp(v)}, []byte(b))
+	return f.full(0, packettest.TCP{
+		Seq:     f.isn[0] + 1 + off,
+		Ack:     f.isn[1] + 1,
+		Flags:   packet.ACK,
+		Window:  9,
+		Options: stamp(v),
+	}, []byte(b))
 }
 
-// TestOldTimestamp: old segments are refused where time stamps were agreed on, and only segments in order move the clock.
+// TestOldTimestamp: old segments are refused where time stamps were agreed on, and only segments in order move the
+// clock.
 func TestOldTimestamp(t *testing.T) {
 	f := newFeeder(stream.Config{})
 	f.full(0, packettest.TCP{Seq: f.isn[0], Flags: packet.SYN, Window: 9, Options: stamp(99)}, nil)
-	f.full(1, packettest.TCP{Seq: f.isn[1], Ack: f.isn[0] + 1, Flags: packet.SYN | packet.ACK, Window: 9, Options: stamp(7)}, nil)
+	f.full(1, packettest.TCP{
+		Seq:     f.isn[1],
+		Ack:     f.isn[0] + 1,
+		Flags:   packet.SYN | packet.ACK,
+		Window:  9,
+		Options: stamp(7),
+	}, nil)
 	f.stamped(0, 100, "ab")
 	f.stamped(4, 900, "ef")
 	if f.stamped(2, 50, "XX") {
@@ -244,7 +270,13 @@ func TestUrgentByteIsNotRead(t *testing.T) {
 	f := newFeeder(stream.Config{})
 	f.handshake()
 	f.data(0, []byte("malic"))
-	f.full(0, packettest.TCP{Seq: f.isn[0] + 6, Ack: f.isn[1] + 1, Flags: packet.ACK | packet.URG, Window: 999, Urgent: 1}, []byte("X"))
+	f.full(0, packettest.TCP{
+		Seq:    f.isn[0] + 6,
+		Ack:    f.isn[1] + 1,
+		Flags:  packet.ACK | packet.URG,
+		Window: 999,
+		Urgent: 1,
+	}, []byte("X"))
 	f.data(6, []byte("ious"))
 	f.ack(10)
 	if got := read(f); got != "malicious" {
@@ -380,10 +412,22 @@ func BenchmarkStream(b *testing.B) {
 	var c stream.Chunk
 	var data, ack packet.Packet
 	raw := packettest.IP(client.Addr(), server.Addr(), 6,
-		packettest.TCP{SrcPort: 1, DstPort: 2, Ack: f.isn[1] + 1, Flags: packet.ACK, Window: 65535}.Segment(client.Addr(), server.Addr(), make([]byte, 1400)))
+		packettest.TCP{
+			SrcPort: 1,
+			DstPort: 2,
+			Ack:     f.isn[1] + 1,
+			Flags:   packet.ACK,
+			Window:  65535,
+		}.Segment(client.Addr(), server.Addr(), make([]byte, 1400)))
 	data.Decode(f.now, raw, len(raw), packet.LinkRaw)
 	raw = packettest.IP(server.Addr(), client.Addr(), 6,
-		packettest.TCP{SrcPort: 2, DstPort: 1, Seq: f.isn[1] + 1, Flags: packet.ACK, Window: 65535}.Segment(server.Addr(), client.Addr(), nil))
+		packettest.TCP{
+			SrcPort: 2,
+			DstPort: 1,
+			Seq:     f.isn[1] + 1,
+			Flags:   packet.ACK,
+			Window:  65535,
+		}.Segment(server.Addr(), client.Addr(), nil))
 	ack.Decode(f.now, raw, len(raw), packet.LinkRaw)
 	seq := f.isn[0] + 1
 	b.ReportAllocs()
@@ -413,7 +457,13 @@ func BenchmarkStream(b *testing.B) {
 func TestSignedMidstream(t *testing.T) {
 	f := newFeeder(stream.Config{Midstream: true})
 	signed := append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...)
-	f.full(0, packettest.TCP{Seq: f.isn[0] + 1, Ack: f.isn[1] + 1, Flags: packet.ACK, Window: 9, Options: signed}, []byte("keepalive"))
+	f.full(0, packettest.TCP{
+		Seq:     f.isn[0] + 1,
+		Ack:     f.isn[1] + 1,
+		Flags:   packet.ACK,
+		Window:  9,
+		Options: signed,
+	}, []byte("keepalive"))
 	f.full(1, packettest.TCP{Seq: f.isn[1] + 1, Ack: f.isn[0] + 10, Flags: packet.ACK, Window: 9, Options: signed}, nil)
 	if got := read(f); got != "keepalive" {
 		t.Errorf("got %q", got)

@@ -10,7 +10,8 @@ import (
 	"fengsui/capture/stream"
 )
 
-// TestUrgentAnywhere sends pieces of a text in any order, with urgent pointers anywhere: what is read is the text without some of its bytes, in order.
+// TestUrgentAnywhere sends pieces of a text in any order, with urgent pointers anywhere: what is read is the text
+// without some of its bytes, in order.
 func TestUrgentAnywhere(t *testing.T) {
 	text := make([]byte, 200)
 	for i := range text {

@@ -84,7 +84,12 @@ func FuzzObject(f *testing.F) {
 func TestShipped(t *testing.T) {
 	var e event.Event
 	windows.Object(&e, fastjson.MustParse(`{"winlog":{"event_id":"1","channel":"c"},"process":{"executable":"a","args":["b","c"],"parent":{"pid":7}},"ecs":{"version":"8"}}`))
-	for name, want := range map[string]string{"process.executable": "a", "process.args": "b,c", "process.parent.pid": "7", "ecs.version": ""} {
+	for name, want := range map[string]string{
+		"process.executable": "a",
+		"process.args":       "b,c",
+		"process.parent.pid": "7",
+		"ecs.version":        "",
+	} {
 		if got := e.TextOf(name); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)
 		}

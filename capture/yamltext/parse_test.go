@@ -26,7 +26,8 @@ func TestBounds(t *testing.T) {
 		many("---\na: &x\n- 1\nb: *x\n"): "",
 		"a: |\n  " + many("- ["):         "",
 	} {
-		if _, wrong := Parse([]byte(text)); (wrong == nil) != (want == "") || wrong != nil && !strings.Contains(wrong.Error(), want) {
+		if _, wrong := Parse([]byte(text)); (wrong == nil) != (want == "") ||
+			wrong != nil && !strings.Contains(wrong.Error(), want) {
 			t.Errorf("%.30q: %v, want %q", text, wrong, want)
 		}
 	}
@@ -44,7 +45,9 @@ func (l *longest) Visit(n ast.Node) ast.Visitor {
 
 // FuzzParse looks for a piece that, repeated, nests in the library's eyes and not in ours.
 func FuzzParse(f *testing.F) {
-	for _, s := range []string{"- ", "a:\n", "- a:\n", "-\na:\n", "a: !t\n", "- &x\n", "? a\n: ", "a:\n- b\n", "- [a]\n", "a\n:\n"} {
+	for _, s := range []string{
+		"- ", "a:\n", "- a:\n", "-\na:\n", "a: !t\n", "- &x\n", "? a\n: ", "a:\n- b\n", "- [a]\n", "a\n:\n",
+	} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, piece string) {

@@ -67,8 +67,10 @@ func TestPaths(t *testing.T) {
 	} {
 		p := tab.Path(netip.MustParseAddr(c.src), netip.MustParseAddr(c.dst), c.vlan, c.vni)
 		from, to := p.Names()
-		if from != c.from || to != c.to || p.Class != c.class || p.Class.Direction() != c.direction || p.Way() != c.way {
-			t.Errorf("%s > %s, VLAN %d, VNI %d: %q > %q, %s, %s, %s", c.src, c.dst, c.vlan, c.vni, from, to, p.Class, p.Class.Direction(), p.Way())
+		if from != c.from || to != c.to || p.Class != c.class || p.Class.Direction() != c.direction ||
+			p.Way() != c.way {
+			t.Errorf("%s > %s, VLAN %d, VNI %d: %q > %q, %s, %s, %s", c.src, c.dst, c.vlan, c.vni, from, to, p.Class,
+				p.Class.Direction(), p.Way())
 		}
 	}
 	var none *Table
@@ -84,7 +86,9 @@ func TestLongestPrefix(t *testing.T) {
 		if rng.IntN(2) == 0 {
 			return netip.AddrFrom4([4]byte{10, byte(rng.IntN(3)), byte(rng.IntN(4)), byte(rng.IntN(256))})
 		}
-		return netip.AddrFrom16([16]byte{0x20, 1, 13, byte(rng.IntN(2)), 14: byte(rng.IntN(4)), 15: byte(rng.IntN(256))})
+		return netip.AddrFrom16([16]byte{
+			0x20, 1, 13, byte(rng.IntN(2)), 14: byte(rng.IntN(4)), 15: byte(rng.IntN(256)),
+		})
 	}
 	var tr trie
 	nets := map[netip.Prefix]int{}
@@ -190,7 +194,8 @@ func TestEventsAreTagged(t *testing.T) {
 	}
 }
 
-// FuzzParse: a zone file is refused with a place in it, or makes a table (or one that is refused), and what it says is found.
+// FuzzParse: a zone file is refused with a place in it, or makes a table (or one that is refused), and what it says is
+// found.
 func FuzzParse(f *testing.F) {
 	f.Add(example)
 	f.Add("a in-vpc 0.0.0.0/0 ::/0\nb boundary vlan:1 vni:1 10.0.0.0/8")
@@ -217,7 +222,8 @@ func FuzzParse(f *testing.F) {
 			}
 			for _, n := range z.Networks {
 				got := tab.Find(n.Addr(), vlan, vni)
-				if got == nil || !slices.ContainsFunc(got.Networks, func(p netip.Prefix) bool { return p.Contains(n.Addr()) }) {
+				if got == nil ||
+					!slices.ContainsFunc(got.Networks, func(p netip.Prefix) bool { return p.Contains(n.Addr()) }) {
 					t.Fatalf("%s of %s is found in %+v", n, z.Name, got)
 				}
 			}

@@ -54,11 +54,16 @@ func newSite(t *testing.T, code identity.Site, parent *site) *site {
 func openSite(t *testing.T, of fsm.Spec, code identity.Site, parent *site) *site {
 	table := fsmtest.OpenTable(t, of)
 	s := &site{t: t, state: table.Site.FSM, Log: &Log{
-		Site: code, Ledger: table.Handle, Sealer: must(gmcrypto.NewSealer(fmt.Appendf(nil, "%16s", code))), Logger: slog.New(slog.DiscardHandler),
+		Site:   code,
+		Ledger: table.Handle,
+		Sealer: must(gmcrypto.NewSealer(fmt.Appendf(nil, "%16s", code))),
+		Logger: slog.New(slog.DiscardHandler),
 	}}
 	_, s.Lasting = of.Table.(*LastingTable)
 	if parent != nil {
-		s.line = cascadetest.NewLink(func(ctx context.Context, c net.Conn) error { return parent.Serve(ctx, c, identity.Peer{Site: code}) })
+		s.line = cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
+			return parent.Serve(ctx, c, identity.Peer{Site: code})
+		})
 		var running sync.WaitGroup
 		running.Go(func() { _ = s.Uplink(t.Context(), parent.Site, s.line.Open) })
 		t.Cleanup(func() { s.line.Close(); running.Wait() })
@@ -78,7 +83,12 @@ func settle() { <-time.After(10 * time.Second) }
 
 func (s *site) say(c Case, text string) {
 	synctest.Wait()
-	must(s.Append(s.t.Context(), "say", Draft{Case: c, Seen: must(s.Read(c))[0], Body: []byte(text), Expires: time.Now().Add(time.Hour)}))
+	must(s.Append(s.t.Context(), "say", Draft{
+		Case:    c,
+		Seen:    must(s.Read(c))[0],
+		Body:    []byte(text),
+		Expires: time.Now().Add(time.Hour),
+	}))
 }
 
 func (s *site) heard(c Case) string {
@@ -119,7 +129,8 @@ func TestSitesAgreeWhateverWasCut(t *testing.T) {
 						want = ""
 					}
 					if got := s.heard(at(home)); got != want || s.Refused() > 0 {
-						t.Errorf("seed %d: of %s, %s has %q, want %q; it refused %d", seed, home, s.Site, got, want, s.Refused())
+						t.Errorf("seed %d: of %s, %s has %q, want %q; it refused %d", seed, home, s.Site, got, want,
+							s.Refused())
 					}
 				}
 			}
@@ -160,10 +171,13 @@ func TestARestoredSiteGetsAllBack(t *testing.T) {
 // claim sends acts to the parent as a broken or hostile child would.
 func (s *site) claim(list ...*wire.Act) {
 	c := wire.NewConn(must(s.line.Open(s.t.Context())))
-	err := errors.Join(c.Write(&wire.ActsFrame{Body: &wire.ActsFrame_Hello{Hello: &wire.ActsHello{Version: 1}}}), c.Read(&wire.ActsFrame{}))
+	err := errors.Join(c.Write(&wire.ActsFrame{Body: &wire.ActsFrame_Hello{Hello: &wire.ActsHello{Version: 1}}}),
+		c.Read(&wire.ActsFrame{}))
 	for page := range slices.Chunk(list, wire.PageActsMax) {
 		err = errors.Join(err, c.Write(&wire.ActsFrame{
-			Body: &wire.ActsFrame_Page{Page: &wire.ActsPage{Acts: page, Reached: &wire.LogPlace{Seq: 1, Head: make([]byte, 32)}}},
+			Body: &wire.ActsFrame_Page{
+				Page: &wire.ActsPage{Acts: page, Reached: &wire.LogPlace{Seq: 1, Head: make([]byte, 32)}},
+			},
 		}))
 	}
 	settle()
@@ -173,7 +187,16 @@ func (s *site) claim(list ...*wire.Act) {
 }
 
 func forged(origin, home, text string) *wire.Act {
-	return &wire.Act{Topic: "test", Home: home, Key: "k", Origin: origin, At: math.MaxInt64, Order: math.MaxInt64, Expires: math.MaxInt64, Body: []byte(text)}
+	return &wire.Act{
+		Topic:   "test",
+		Home:    home,
+		Key:     "k",
+		Origin:  origin,
+		At:      math.MaxInt64,
+		Order:   math.MaxInt64,
+		Expires: math.MaxInt64,
+		Body:    []byte(text),
+	}
 }
 
 func TestALyingCountySpeaksOnlyForItself(t *testing.T) {
@@ -223,10 +246,19 @@ func TestTable(t *testing.T) {
 		a := forged(county, county, text)
 		a.Expires = now.Add(after + time.Hour).UnixNano()
 		n++
-		body := must(proto.Marshal(&wire.CommandActs{Via: county, Acts: []*wire.StoredAct{s.seal(a)}, Seen: []uint32{seen}}))
+		body := must(proto.Marshal(&wire.CommandActs{
+			Via:  county,
+			Acts: []*wire.StoredAct{s.seal(a)},
+			Seen: []uint32{seen},
+		}))
 		return ledger.Command{Kind: KindAppend, Version: 1, At: now.Add(after), ID: [16]byte{n}, Body: body}
 	}
-	list := []ledger.Command{command("first", 0, 0), command("first", 0, 0), command("at once", 0, 0), command("a secret", 1, 2*time.Hour)}
+	list := []ledger.Command{
+		command("first", 0, 0),
+		command("first", 0, 0),
+		command("at once", 0, 0),
+		command("a secret", 1, 2*time.Hour),
+	}
 	for i, r := range fsmtest.RoundTrip(t, spec(), list...) {
 		if (r.Err != nil) != (i == 2) {
 			t.Errorf("command %d: %v", i, r.Err)

@@ -30,7 +30,12 @@ func TestTopicsStayOrDescend(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		top := openSite(t, lastingSpec(), province, nil)
 		middle := openSite(t, lastingSpec(), city, top)
-		sites := []*site{top, middle, openSite(t, lastingSpec(), county, middle), openSite(t, lastingSpec(), "440300", top)}
+		sites := []*site{
+			top,
+			middle,
+			openSite(t, lastingSpec(), county, middle),
+			openSite(t, lastingSpec(), "440300", top),
+		}
 		for _, topic := range []string{"test", Local + "test", Down + "test"} {
 			middle.say(Case{topic, city, "k"}, topic)
 		}
@@ -49,7 +54,8 @@ func TestAFullLogHoldsUpAndLosesNothing(t *testing.T) {
 		child := openSite(t, lastingSpec(), county, parent)
 		passed := func() bool { settle(); return must(child.Passed(child.held(), []identity.Site{city})) }
 		child.say(at(county), strings.Repeat("a", 3000))
-		if _, err := child.Append(t.Context(), "", Draft{Case: at(county), Unjudged: true}); !errors.Is(err, ErrQuotaExceeded) || !passed() {
+		if _, err := child.Append(t.Context(),
+			"", Draft{Case: at(county), Unjudged: true}); !errors.Is(err, ErrQuotaExceeded) || !passed() {
 			t.Fatalf("beyond its share: %v, passed %v", err, passed())
 		}
 		must(0, child.Release(t.Context(), child.held()))
@@ -68,8 +74,18 @@ func TestLastingTable(t *testing.T) {
 	s := openSite(t, lastingSpec(), county, nil)
 	var list []ledger.Command
 	for i, kind := range LastingKinds() {
-		body := &wire.CommandActs{Via: county, Acts: []*wire.StoredAct{s.seal(forged(county, county, fmt.Sprint(i%3)))}, Seen: []uint32{0}}
-		list = append(list, ledger.Command{Kind: kind, Version: 1, At: time.Unix(1_800_000_000, 0), ID: [16]byte{byte(i + 1)}, Body: must(proto.Marshal(body))})
+		body := &wire.CommandActs{
+			Via:  county,
+			Acts: []*wire.StoredAct{s.seal(forged(county, county, fmt.Sprint(i%3)))},
+			Seen: []uint32{0},
+		}
+		list = append(list, ledger.Command{
+			Kind:    kind,
+			Version: 1,
+			At:      time.Unix(1_800_000_000, 0),
+			ID:      [16]byte{byte(i + 1)},
+			Body:    must(proto.Marshal(body)),
+		})
 	}
 	for i, r := range fsmtest.RoundTrip(t, lastingSpec(), list...) {
 		if r.Err != nil {

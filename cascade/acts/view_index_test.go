@@ -24,7 +24,11 @@ func TestSessionOfAChildReadsOnlyItsOwnActs(t *testing.T) {
 		for range count {
 			for _, home := range homes {
 				written++
-				drafts = append(drafts, Draft{Case: Case{"test", home, fmt.Sprint(written)}, Body: []byte("x"), Expires: time.Now().Add(time.Hour)})
+				drafts = append(drafts, Draft{
+					Case:    Case{"test", home, fmt.Sprint(written)},
+					Body:    []byte("x"),
+					Expires: time.Now().Add(time.Hour),
+				})
 			}
 		}
 		must(top.Append(t.Context(), "say", drafts...))
@@ -33,7 +37,10 @@ func TestSessionOfAChildReadsOnlyItsOwnActs(t *testing.T) {
 	compare := func(when string, want int) {
 		t.Helper()
 		var read, concerning []uint64
-		if err := s.walkForPeer(s.indexKeys(), 0, func(seq uint64, _ *wire.StoredAct) bool { read = append(read, seq); return true }); err != nil {
+		if err := s.walkForPeer(s.indexKeys(), 0, func(seq uint64, _ *wire.StoredAct) bool {
+			read = append(read, seq)
+			return true
+		}); err != nil {
 			t.Fatal(err)
 		}
 		if err := s.walk(0, func(seq uint64, a *wire.StoredAct) bool {
@@ -45,7 +52,8 @@ func TestSessionOfAChildReadsOnlyItsOwnActs(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !slices.Equal(read, concerning) || len(read) != want {
-			t.Errorf("%s: %d acts are read and %d concern the child, want the same %d", when, len(read), len(concerning), want)
+			t.Errorf("%s: %d acts are read and %d concern the child, want the same %d", when, len(read),
+				len(concerning), want)
 		}
 	}
 	compare("of an empty log", 0)

@@ -120,9 +120,17 @@ func TestWhatARelayCanDo(t *testing.T) {
 		"strip":                   {change: strip, want: "refused"},
 		"an old node at the city": {func(_, city, _ *site) { city.upgraded = false }, strip, "unsigned"},
 		"an old node at home":     {func(_, _, county *site) { county.upgraded = false }, strip, "unsigned"},
-		"a listed downgrade":      {func(p, _, _ *site) { p.cfg.AcceptUnsigned = []string{"440100"} }, strip, "unsigned"},
-		"alter though listed":     {func(p, _, _ *site) { p.cfg.AcceptUnsigned = []string{"440100"} }, func(it *Item) { it.Digest[0]++ }, "refused"},
-		"an idle backup parent":   {func(p, city, _ *site) { p.standby, city.upgraded = true, false }, strip, "refused"},
+		"a listed downgrade": {
+			func(p, _, _ *site) { p.cfg.AcceptUnsigned = []string{"440100"} }, strip, "unsigned",
+		},
+		"alter though listed": {
+			func(p, _, _ *site) { p.cfg.AcceptUnsigned = []string{"440100"} },
+			func(it *Item) { it.Digest[0]++ },
+			"refused",
+		},
+		"an idle backup parent": {
+			func(p, city, _ *site) { p.standby, city.upgraded = true, false }, strip, "refused",
+		},
 		"certificates have ended": {func(_, _, _ *site) { <-time.After(60 * day) }, nil, "signed"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -168,7 +176,8 @@ func FuzzReceive(f *testing.F) {
 	f.Add(items[0].Proof, chains[0])
 	f.Fuzz(func(t *testing.T, proof, chain []byte) {
 		forged := []Item{{Origin: "440106", Proof: proof}}
-		if err := city.Receive(t.Context(), Acts, "440106", [][]byte{chain}, forged); err != nil || outcome(forged[0]) == "signed" {
+		if err := city.Receive(t.Context(), Acts, "440106", [][]byte{chain},
+			forged); err != nil || outcome(forged[0]) == "signed" {
 			t.Errorf("what was never signed is %s: %v", outcome(forged[0]), err)
 		}
 	})

@@ -19,7 +19,10 @@ type site struct {
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{t: t, table: fsmtest.OpenTable(t, fsm.Spec{Name: "journal", Kinds: journal.Kinds(), Table: journal.NewTable()})}
+	s := &site{
+		t:     t,
+		table: fsmtest.OpenTable(t, fsm.Spec{Name: "journal", Kinds: journal.Kinds(), Table: journal.NewTable()}),
+	}
 	s.table.Site.Clock = time.Now
 	return s
 }
@@ -39,7 +42,13 @@ func (s *site) propose(kind uint16, body []byte) {
 
 func (s *site) closeRun() {
 	s.runs++
-	f := journal.Formed{Origin: "440106", Class: wire.ClassAlert, Number: s.runs, Outline: journal.Outline{Records: 1}, Sealed: make([]byte, 10_000)}
+	f := journal.Formed{
+		Origin:  "440106",
+		Class:   wire.ClassAlert,
+		Number:  s.runs,
+		Outline: journal.Outline{Records: 1},
+		Sealed:  make([]byte, 10_000),
+	}
 	s.propose(journal.KindAppend, f.Encode())
 	s.propose(journal.KindClose, journal.CloseBody(journal.RunRef{Class: wire.ClassAlert, Number: s.runs}))
 }

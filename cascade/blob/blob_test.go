@@ -29,15 +29,21 @@ func sure[T any](v T, err error) T {
 
 // below makes the store of a site, and its link to the parent's, if there is one.
 func below(t testing.TB, parent *Store, site identity.Site) (*Store, *cascadetest.Link) {
-	link := cascadetest.NewLink(func(ctx context.Context, c net.Conn) error { return parent.Serve(ctx, c, identity.Peer{Site: site}) })
+	link := cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
+		return parent.Serve(ctx, c, identity.Peer{Site: site})
+	})
 	t.Cleanup(link.Close)
 	var sources []Source
 	if parent != nil {
 		sources = []Source{{Open: link.Open, Relay: true}}
 	}
 	return sure(NewStore(Config{
-		Site: site, Dir: t.TempDir(), Sealer: sure(gmcrypto.NewSealer([]byte(site + "0123456789"))), Leads: func() bool { return true },
-		Sources: func() []Source { return sources }, Logger: slog.New(slog.DiscardHandler),
+		Site:    site,
+		Dir:     t.TempDir(),
+		Sealer:  sure(gmcrypto.NewSealer([]byte(site + "0123456789"))),
+		Leads:   func() bool { return true },
+		Sources: func() []Source { return sources },
+		Logger:  slog.New(slog.DiscardHandler),
 	})), link
 }
 
@@ -48,7 +54,8 @@ func TestABlobCrossesEachLinkOnceAndLiesSealed(t *testing.T) {
 		province, _ := below(t, nil, "440000")
 		city, trunk := below(t, province, "440100")
 		direct := city.cfg.Sources()
-		city.cfg.Sources = func() []Source { <-time.After(4 * wire.ReceiptTimeout); return direct } // the counties have to be told to wait
+		// the counties have to be told to wait
+		city.cfg.Sources = func() []Source { <-time.After(4 * wire.ReceiptTimeout); return direct }
 		ref := sure(province.Put(bytes.NewReader(content())))
 		var wg sync.WaitGroup
 		for _, site := range []identity.Site{"440103", "440106", "440111"} {
@@ -93,7 +100,8 @@ func TestWhatIsNotTheBlobIsNeverHeld(t *testing.T) {
 	ref := Ref{gmcrypto.SM3(content()), int64(len(content()))}
 	expect := func(what string, code wire.Code, files int) {
 		t.Helper()
-		if _, err := county.Bytes(t.Context(), ref); wire.CodeOf(err) != code || len(sure(os.ReadDir(county.cfg.Dir))) != files {
+		if _, err := county.Bytes(t.Context(),
+			ref); wire.CodeOf(err) != code || len(sure(os.ReadDir(county.cfg.Dir))) != files {
 			t.Errorf("%s: %v; want %s and %d files", what, err, code, files)
 		}
 	}
@@ -167,7 +175,13 @@ func FuzzServe(f *testing.F) {
 	ref := sure(s.Put(bytes.NewBufferString("body")))
 	for _, offset := range []int64{0, 3, 5, -1} {
 		var frame bytes.Buffer
-		sure(protodelim.MarshalTo(&frame, &wire.BlobWant{Version: 1, Digest: ref.Digest[:], Size: ref.Size, Offset: offset, Relay: true}))
+		sure(protodelim.MarshalTo(&frame, &wire.BlobWant{
+			Version: 1,
+			Digest:  ref.Digest[:],
+			Size:    ref.Size,
+			Offset:  offset,
+			Relay:   true,
+		}))
 		f.Add(frame.Bytes())
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {

@@ -10,12 +10,14 @@ func TestALargeBodyHoldsNothingUpAndTravelsOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tr := newTree(t)
 		publish := func(key Key, body []byte) {
-			if _, err := tr.places[city].publisher.Issue(t.Context(), Draft{Kind: key.Kind, Name: key.Name, Body: body}); err != nil {
+			if _, err := tr.places[city].publisher.Issue(t.Context(),
+				Draft{Kind: key.Kind, Name: key.Name, Body: body}); err != nil {
 				t.Fatal(err)
 			}
 			synctest.Wait()
 		}
-		rules, blocks, large := Key{city, "ruleset", "r"}, Key{city, "blocklist", "b"}, bytes.Repeat([]byte("a rule\n"), 50_000)
+		rules, blocks, large := Key{city, "ruleset", "r"}, Key{city, "blocklist", "b"},
+			bytes.Repeat([]byte("a rule\n"), 50_000)
 		bulk := tr.places[county].bulk
 		bulk.Freeze(true)
 		publish(rules, large)

@@ -12,7 +12,11 @@ func TestSessionsShareOneListingAndSeeOnlyChanges(t *testing.T) {
 	issue := func(names ...string) {
 		t.Helper()
 		for _, name := range names {
-			if _, err := top.publisher.Issue(t.Context(), Draft{Kind: "blocklist", Name: name, Body: []byte("198.51.100.7")}); err != nil {
+			if _, err := top.publisher.Issue(t.Context(), Draft{
+				Kind: "blocklist",
+				Name: name,
+				Body: []byte("198.51.100.7"),
+			}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -41,7 +45,12 @@ func TestSessionsShareOneListingAndSeeOnlyChanges(t *testing.T) {
 	second := current()
 	issue("b", "a")
 	third := current()
-	for after, want := range map[uint64]string{0: "a2 b1 c1 d2 ", first.revision: "a2 b1 d2 ", second.revision: "a2 b1 ", third.revision: ""} {
+	for after, want := range map[uint64]string{
+		0:               "a2 b1 c1 d2 ",
+		first.revision:  "a2 b1 d2 ",
+		second.revision: "a2 b1 ",
+		third.revision:  "",
+	} {
 		if got := names(third.since(after)); got != want {
 			t.Errorf("after revision %d: %q, want %q", after, got, want)
 		}

@@ -101,20 +101,37 @@ func newTree(t *testing.T) *tree {
 	log := slog.New(slog.DiscardHandler)
 	var running int
 	ran := make(chan error, 3)
-	for _, s := range []struct{ site, parent identity.Site }{{province, ""}, {city, province}, {county, city}, {county2, city}} {
+	for _, s := range []struct{ site, parent identity.Site }{
+		{province, ""}, {city, province}, {county, city}, {county2, city},
+	} {
 		p := &place{ledger: fsmtest.OpenTable(t, spec())}
 		var err error
 		if p.sealer, err = gmcrypto.NewSealer(bytes.Repeat([]byte(s.site[:2]), 8)); err != nil {
 			t.Fatal(err)
 		}
-		p.publisher, err = NewPublisher(PublisherConfig{Site: s.site, Ledger: p.ledger.Handle, Sealer: p.sealer, Signer: all[s.site]})
+		p.publisher, err = NewPublisher(PublisherConfig{
+			Site:   s.site,
+			Ledger: p.ledger.Handle,
+			Sealer: p.sealer,
+			Signer: all[s.site],
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if p.reporter, err = NewReporter(ReporterConfig{Site: s.site, Node: "n1", Ledger: p.ledger.Handle, Sealer: p.sealer}); err != nil {
+		if p.reporter, err = NewReporter(ReporterConfig{
+			Site:   s.site,
+			Node:   "n1",
+			Ledger: p.ledger.Handle,
+			Sealer: p.sealer,
+		}); err != nil {
 			t.Fatal(err)
 		}
-		if p.server, err = NewServer(ServerConfig{Site: s.site, Ledger: p.ledger.Handle, Sealer: p.sealer, Logger: log}); err != nil {
+		if p.server, err = NewServer(ServerConfig{
+			Site:   s.site,
+			Ledger: p.ledger.Handle,
+			Sealer: p.sealer,
+			Logger: log,
+		}); err != nil {
 			t.Fatal(err)
 		}
 		p.bulk = cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
@@ -123,7 +140,11 @@ func newTree(t *testing.T) *tree {
 		t.Cleanup(p.bulk.Close)
 		if s.site != county2 { // which is of a release without blobs
 			if p.blobs, err = blob.NewStore(blob.Config{
-				Site: s.site, Dir: t.TempDir(), Sealer: p.sealer, Kept: Store{p.ledger.Handle, p.sealer}.FindBody, Logger: log,
+				Site:    s.site,
+				Dir:     t.TempDir(),
+				Sealer:  p.sealer,
+				Kept:    Store{p.ledger.Handle, p.sealer}.FindBody,
+				Logger:  log,
 				Sources: func() []blob.Source { return []blob.Source{{Open: p.bulk.Open}} },
 			}); err != nil {
 				t.Fatal(err)
@@ -134,9 +155,17 @@ func newTree(t *testing.T) *tree {
 			continue
 		}
 		up, peer := tr.places[s.parent], identity.Peer{Site: s.site, Node: "n1", Role: identity.RoleNode}
-		p.link = cascadetest.NewLink(func(ctx context.Context, c net.Conn) error { return up.server.Serve(ctx, c, peer) })
+		p.link = cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
+			return up.server.Serve(ctx, c, peer)
+		})
 		p.client, err = NewClient(ClientConfig{
-			Site: s.site, Ledger: p.ledger.Handle, Sealer: p.sealer, Trust: trust, Open: p.link.Open, Blobs: p.blobs, Logger: log,
+			Site:   s.site,
+			Ledger: p.ledger.Handle,
+			Sealer: p.sealer,
+			Trust:  trust,
+			Open:   p.link.Open,
+			Blobs:  p.blobs,
+			Logger: log,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -223,7 +252,8 @@ func (tr *tree) states(site identity.Site, key Key, want ...string) {
 		}
 		got = got[:0]
 		for _, s := range list {
-			got = append(got, strings.TrimSpace(fmt.Sprintf("%s/%s v%d %s %s", s.Site, s.Node, s.Version, strings.ToLower(s.State.String()[6:]), s.Reason)))
+			got = append(got, strings.TrimSpace(fmt.Sprintf("%s/%s v%d %s %s", s.Site, s.Node, s.Version,
+				strings.ToLower(s.State.String()[6:]), s.Reason)))
 		}
 		return strings.Join(got, "\n") == strings.Join(want, "\n")
 	})
@@ -233,7 +263,8 @@ func TestDocumentsDescendAndStatesClimb(t *testing.T) {
 	tr := newTree(t)
 	key := Key{province, "ruleset", "baseline"}
 	large := bytes.Repeat([]byte("alert tcp any any -> any any (msg:\"x\"; sid:1;)\n"), 20_000) // four pieces
-	if _, err := tr.places[province].publisher.Issue(t.Context(), Draft{Kind: "ruleset", Name: "baseline", Body: large}); err != nil {
+	if _, err := tr.places[province].publisher.Issue(t.Context(),
+		Draft{Kind: "ruleset", Name: "baseline", Body: large}); err != nil {
 		t.Fatal(err)
 	}
 	for _, s := range []identity.Site{province, city, county, county2} {
@@ -241,7 +272,13 @@ func TestDocumentsDescendAndStatesClimb(t *testing.T) {
 	}
 	report := func(site identity.Site, version uint64, state wire.State, reason string) {
 		t.Helper()
-		err := tr.places[site].reporter.Report(t.Context(), Report{Key: key, Version: version, State: state, Reason: reason, At: time.Now()})
+		err := tr.places[site].reporter.Report(t.Context(), Report{
+			Key:     key,
+			Version: version,
+			State:   state,
+			Reason:  reason,
+			At:      time.Now(),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -254,7 +291,11 @@ func TestDocumentsDescendAndStatesClimb(t *testing.T) {
 
 	// A newer version while a county is cut off: it has it after the link is back.
 	tr.places[county].link.Cut()
-	if _, err := tr.places[province].publisher.Issue(t.Context(), Draft{Kind: "ruleset", Name: "baseline", Body: []byte("second")}); err != nil {
+	if _, err := tr.places[province].publisher.Issue(t.Context(), Draft{
+		Kind: "ruleset",
+		Name: "baseline",
+		Body: []byte("second"),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	tr.arrives(county2, key, 2, []byte("second"))
@@ -283,7 +324,11 @@ func TestTargets(t *testing.T) {
 		t.Fatal(err)
 	}
 	// Issued later for all; when it is there, the other would have been too.
-	if _, err = tr.places[province].publisher.Issue(t.Context(), Draft{Kind: "blocklist", Name: "all", Body: []byte("192.0.2.2")}); err != nil {
+	if _, err = tr.places[province].publisher.Issue(t.Context(), Draft{
+		Kind: "blocklist",
+		Name: "all",
+		Body: []byte("192.0.2.2"),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	one, all := Key{province, "blocklist", "one"}, Key{province, "blocklist", "all"}
@@ -294,7 +339,8 @@ func TestTargets(t *testing.T) {
 	}
 	tr.states(province, one, "440106/ v1 received")
 	// A city's own document stays in its city, and so do its states.
-	if _, err = tr.places[city].publisher.Issue(t.Context(), Draft{Kind: "ruleset", Name: "local", Body: nil}); err != nil {
+	if _, err = tr.places[city].publisher.Issue(t.Context(),
+		Draft{Kind: "ruleset", Name: "local", Body: nil}); err != nil {
 		t.Fatal(err)
 	}
 	local := Key{city, "ruleset", "local"}
@@ -312,7 +358,8 @@ func TestTargets(t *testing.T) {
 func TestStatesSurviveCutsAnywhere(t *testing.T) {
 	tr := newTree(t)
 	key := Key{province, "ruleset", "r"}
-	if _, err := tr.places[province].publisher.Issue(t.Context(), Draft{Kind: "ruleset", Name: "r", Body: []byte("b")}); err != nil {
+	if _, err := tr.places[province].publisher.Issue(t.Context(),
+		Draft{Kind: "ruleset", Name: "r", Body: []byte("b")}); err != nil {
 		t.Fatal(err)
 	}
 	tr.arrives(county, key, 1, []byte("b"))
@@ -320,7 +367,13 @@ func TestStatesSurviveCutsAnywhere(t *testing.T) {
 		tr.places[county].link.Bound(bound, -1)
 		tr.places[county].link.Drop()
 		reason := fmt.Sprintf("told with %d bytes", bound)
-		err := tr.places[county].reporter.Report(t.Context(), Report{Key: key, Version: 1, State: wire.StateHeld, Reason: reason, At: time.Now()})
+		err := tr.places[county].reporter.Report(t.Context(), Report{
+			Key:     key,
+			Version: 1,
+			State:   wire.StateHeld,
+			Reason:  reason,
+			At:      time.Now(),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -339,7 +392,8 @@ func TestLedgerWithoutQuorum(t *testing.T) {
 	tr := newTree(t)
 	key := Key{province, "ruleset", "r"}
 	tr.places[county].ledger.Site.SetDown(true)
-	if _, err := tr.places[province].publisher.Issue(t.Context(), Draft{Kind: "ruleset", Name: "r", Body: []byte("b")}); err != nil {
+	if _, err := tr.places[province].publisher.Issue(t.Context(),
+		Draft{Kind: "ruleset", Name: "r", Body: []byte("b")}); err != nil {
 		t.Fatal(err)
 	}
 	tr.arrives(county2, key, 1, []byte("b"))
@@ -376,12 +430,16 @@ func TestVerifyRefuses(t *testing.T) {
 	f("a longer body", wire.CodeDigest, signed(city, same), "body!")
 	f("issued by a sister", wire.CodeIssuer, signed(county2, same), "body")
 	f("issued by the site itself", wire.CodeIssuer, signed(county, same), "body")
-	f("in another's name", wire.CodeIssuer, signed(city, func(d *wire.Document) { d.Issuer = string(province) }), "body")
-	f("with another's chain", wire.CodeSignature, signed(city, func(d *wire.Document) { d.Issuer, d.Chain = string(province), all[province].Chain() }), "body")
+	f("in another's name", wire.CodeIssuer, signed(city, func(d *wire.Document) { d.Issuer = string(province) }),
+		"body")
+	f("with another's chain", wire.CodeSignature,
+		signed(city, func(d *wire.Document) { d.Issuer, d.Chain = string(province), all[province].Chain() }), "body")
 	f("without a chain", wire.CodeSignature, signed(city, func(d *wire.Document) { d.Chain = nil }), "body")
-	f("with a broken chain", wire.CodeSignature, signed(city, func(d *wire.Document) { d.Chain[0] = d.Chain[0][:40] }), "body")
+	f("with a broken chain", wire.CodeSignature, signed(city, func(d *wire.Document) { d.Chain[0] = d.Chain[0][:40] }),
+		"body")
 	strangers, _ := authorities(t)
-	f("from another tree", wire.CodeSignature, signed(city, func(d *wire.Document) { d.Chain = strangers[city].Chain() }), "body")
+	f("from another tree", wire.CodeSignature,
+		signed(city, func(d *wire.Document) { d.Chain = strangers[city].Chain() }), "body")
 	for name, change := range map[string]func(*wire.Document){
 		"version": func(d *wire.Document) { d.Version++ },
 		"kind":    func(d *wire.Document) { d.Kind = "indicators" },
@@ -397,15 +455,27 @@ func TestVerifyRefuses(t *testing.T) {
 
 func TestHostileChild(t *testing.T) {
 	tr := newTree(t)
-	if _, err := tr.places[city].publisher.Issue(t.Context(), Draft{Kind: "ruleset", Name: "r", Body: []byte("b")}); err != nil {
+	if _, err := tr.places[city].publisher.Issue(t.Context(),
+		Draft{Kind: "ruleset", Name: "r", Body: []byte("b")}); err != nil {
 		t.Fatal(err)
 	}
-	hello := &wire.IssueUp{Body: &wire.IssueUp_Hello{Hello: &wire.IssueHello{Version: 1, Log: make([]byte, wire.IDBytes)}}}
+	hello := &wire.IssueUp{
+		Body: &wire.IssueUp_Hello{Hello: &wire.IssueHello{Version: 1, Log: make([]byte, wire.IDBytes)}},
+	}
 	report := func(site identity.Site) *wire.IssueUp {
 		return &wire.IssueUp{Body: &wire.IssueUp_Report{Report: &wire.StateReport{
 			Log: bytes.Repeat([]byte{7}, wire.IDBytes), Through: 9,
 			States: []*wire.DocumentState{
-				{Issuer: string(city), Kind: "ruleset", Name: "r", Version: 1, Site: string(site), Node: "n9", State: wire.StateApplied, At: 1},
+				{
+					Issuer:  string(city),
+					Kind:    "ruleset",
+					Name:    "r",
+					Version: 1,
+					Site:    string(site),
+					Node:    "n9",
+					State:   wire.StateApplied,
+					At:      1,
+				},
 			},
 		}}}
 	}
@@ -442,12 +512,19 @@ func TestHostileChild(t *testing.T) {
 func TestNothingInClear(t *testing.T) {
 	tr := newTree(t)
 	secret := "the text of a rule"
-	if _, err := tr.places[province].publisher.Issue(t.Context(), Draft{Kind: "ruleset", Name: "r", Body: []byte(secret)}); err != nil {
+	if _, err := tr.places[province].publisher.Issue(t.Context(),
+		Draft{Kind: "ruleset", Name: "r", Body: []byte(secret)}); err != nil {
 		t.Fatal(err)
 	}
 	key := Key{province, "ruleset", "r"}
 	tr.arrives(county, key, 1, []byte(secret))
-	err := tr.places[county].reporter.Report(t.Context(), Report{Key: key, Version: 1, State: wire.StateRefused, Reason: secret, At: time.Now()})
+	err := tr.places[county].reporter.Report(t.Context(), Report{
+		Key:     key,
+		Version: 1,
+		State:   wire.StateRefused,
+		Reason:  secret,
+		At:      time.Now(),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -469,7 +546,11 @@ func TestPublisherSurvivesRivals(t *testing.T) {
 	errs := make(chan error, 6)
 	for i := range 6 {
 		go func() {
-			_, err := tr.places[province].publisher.Issue(t.Context(), Draft{Kind: "ruleset", Name: "r", Body: fmt.Appendf(nil, "%d", i)})
+			_, err := tr.places[province].publisher.Issue(t.Context(), Draft{
+				Kind: "ruleset",
+				Name: "r",
+				Body: fmt.Appendf(nil, "%d", i),
+			})
 			errs <- err
 		}()
 	}

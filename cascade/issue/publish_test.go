@@ -2,7 +2,8 @@ package issue
 
 import "testing"
 
-// A site restored from a backup does not know what it issued since; those below do. The next version is newer than all of theirs.
+// A site restored from a backup does not know what it issued since; those below do. The next version is newer than all
+// of theirs.
 func TestNextVersionIsNewerThanAnyoneHolds(t *testing.T) {
 	tr := newTree(t)
 	publisher, ledger := tr.places[province].publisher, tr.places[province].ledger

@@ -16,7 +16,12 @@ func TestTargetsTakenBack(t *testing.T) {
 	key := Key{province, "blocklist", "one"}
 	issue := func(version uint64, body string, targets ...identity.Site) {
 		t.Helper()
-		if _, err := tr.places[province].publisher.Issue(t.Context(), Draft{Kind: "blocklist", Name: "one", Targets: targets, Body: []byte(body)}); err != nil {
+		if _, err := tr.places[province].publisher.Issue(t.Context(), Draft{
+			Kind:    "blocklist",
+			Name:    "one",
+			Targets: targets,
+			Body:    []byte(body),
+		}); err != nil {
 			t.Fatal(err)
 		}
 		for _, s := range []identity.Site{city, county, county2} {
@@ -44,7 +49,8 @@ func TestTargetsTakenBack(t *testing.T) {
 func TestLogCutBack(t *testing.T) {
 	tr := newTree(t)
 	key := Key{province, "ruleset", "r"}
-	if _, err := tr.places[province].publisher.Issue(t.Context(), Draft{Kind: "ruleset", Name: "r", Body: []byte("b")}); err != nil {
+	if _, err := tr.places[province].publisher.Issue(t.Context(),
+		Draft{Kind: "ruleset", Name: "r", Body: []byte("b")}); err != nil {
 		t.Fatal(err)
 	}
 	tr.states(city, key, "440100/ v1 received", "440106/ v1 received", "440111/ v1 received")
@@ -60,7 +66,12 @@ func TestLogCutBack(t *testing.T) {
 	if err := proposeStates(t.Context(), tr.places[city].ledger.Handle, ahead); err != nil {
 		t.Fatal(err)
 	}
-	if err := tr.places[county].reporter.Report(t.Context(), Report{Key: key, Version: 1, State: wire.StateApplied, At: time.Now()}); err != nil {
+	if err := tr.places[county].reporter.Report(t.Context(), Report{
+		Key:     key,
+		Version: 1,
+		State:   wire.StateApplied,
+		At:      time.Now(),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	tr.places[county].link.Mend()

@@ -31,7 +31,13 @@ func bodyID(n byte) []byte { return append(make([]byte, wire.IDBytes-1), n) }
 func commitCommand(version uint64, id byte, pieces uint32, sealed ...[]byte) *wire.CommandCommit {
 	return &wire.CommandCommit{
 		Document: &wire.StoredDocument{
-			Header: &wire.Document{Issuer: "440000", Kind: "ruleset", Name: "r", Version: version, BodyDigest: bodyID(id)},
+			Header: &wire.Document{
+				Issuer:     "440000",
+				Kind:       "ruleset",
+				Name:       "r",
+				Version:    version,
+				BodyDigest: bodyID(id),
+			},
 			BodyId: bodyID(id), Pieces: pieces,
 		},
 		Sealed: sealed, Site: "440106",
@@ -42,12 +48,20 @@ func statesCommand(version uint64, at int64, through uint64) *wire.CommandStates
 	return &wire.CommandStates{
 		Child: "440106", Log: bodyID(99), Through: through,
 		States: []*wire.StoredState{{State: &wire.DocumentState{
-			Issuer: "440000", Kind: "ruleset", Name: "r", Version: version, Site: "440106", Node: "n1", State: wire.StateApplied, At: at,
+			Issuer:  "440000",
+			Kind:    "ruleset",
+			Name:    "r",
+			Version: version,
+			Site:    "440106",
+			Node:    "n1",
+			State:   wire.StateApplied,
+			At:      at,
 		}}},
 	}
 }
 
-// What nodes did with documents changes all the time; it wakes nobody who waits for documents and would read all of them.
+// What nodes did with documents changes all the time; it wakes nobody who waits for documents and would read all of
+// them.
 func TestStatesDoNotWakeWhoWaitsForDocuments(t *testing.T) {
 	l := fsmtest.OpenTable(t, spec())
 	commit := func(kind uint16, m proto.Message) {
@@ -73,7 +87,13 @@ func TestTableSnapshot(t *testing.T) {
 	n := byte(0)
 	cmd := func(kind uint16, m proto.Message) ledger.Command {
 		n++
-		return ledger.Command{Kind: kind, Version: 1, At: at.Add(time.Duration(n) * time.Minute), ID: [16]byte{15: n}, Body: encode(t, m)}
+		return ledger.Command{
+			Kind:    kind,
+			Version: 1,
+			At:      at.Add(time.Duration(n) * time.Minute),
+			ID:      [16]byte{15: n},
+			Body:    encode(t, m),
+		}
 	}
 	results := fsmtest.RoundTrip(t, spec(),
 		cmd(KindCommit, commitCommand(1, 1, 1, []byte("sealed"))),
@@ -112,7 +132,10 @@ func TestTableSnapshot(t *testing.T) {
 func TestTableForgets(t *testing.T) {
 	l := fsmtest.OpenTable(t, spec())
 	for v := uint64(1); v <= historyMax+3; v++ {
-		if _, err := l.Propose(t.Context(), ledger.Command{Kind: KindCommit, Body: encode(t, commitCommand(v, byte(v), 1, []byte("piece")))}); err != nil {
+		if _, err := l.Propose(t.Context(), ledger.Command{
+			Kind: KindCommit,
+			Body: encode(t, commitCommand(v, byte(v), 1, []byte("piece"))),
+		}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -153,7 +176,12 @@ func TestTableDropsStaleBodies(t *testing.T) {
 		now := time.Unix(1_760_000_000, 0)
 		stage := func(id byte, at time.Time) error {
 			body := encode(t, &wire.CommandStage{BodyId: bodyID(id), Sealed: []byte("x")})
-			_, err := NewTable().Apply(ledger.NewTx(b), &ledger.Command{Kind: KindStage, Version: 1, At: at, Body: body})
+			_, err := NewTable().Apply(ledger.NewTx(b), &ledger.Command{
+				Kind:    KindStage,
+				Version: 1,
+				At:      at,
+				Body:    body,
+			})
 			return err
 		}
 		for id, at := range []time.Time{now, now.Add(stagedBodyTTL / 2), now.Add(stagedBodyTTL + time.Second)} {

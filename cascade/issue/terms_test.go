@@ -14,7 +14,8 @@ func TestConcerns(t *testing.T) {
 		t.Helper()
 		d := &wire.Document{Issuer: string(province), Targets: targets}
 		if Concerns(d, site) != applies || shouldForward(nil, d, site) != relays {
-			t.Errorf("targets %v at %s: concerns %v, passes %v", targets, site, Concerns(d, site), shouldForward(nil, d, site))
+			t.Errorf("targets %v at %s: concerns %v, passes %v", targets, site, Concerns(d, site),
+				shouldForward(nil, d, site))
 		}
 	}
 	f(nil, county, true, true)
@@ -28,18 +29,33 @@ func TestConcerns(t *testing.T) {
 
 func TestWhatANodeMayFallBackOn(t *testing.T) {
 	staged := func(id, base uint64) *wire.Terms {
-		return &wire.Terms{Base: base, Rollout: &wire.Rollout{Id: id, Waves: []*wire.Wave{{Sites: []string{string(county2)}}, {}}}}
+		return &wire.Terms{
+			Base:    base,
+			Rollout: &wire.Rollout{Id: id, Waves: []*wire.Wave{{Sites: []string{string(county2)}}, {}}},
+		}
 	}
 	for name, c := range map[string]struct {
 		terms    []*wire.Terms // of versions 1, 2 …
 		progress *wire.Progress
 		want     string
 	}{
-		"before its wave":          {[]*wire.Terms{nil, staged(7, 1)}, &wire.Progress{}, "[1]"},
-		"in its wave":              {[]*wire.Terms{nil, staged(7, 1)}, &wire.Progress{Id: 7, Passed: []int64{1}}, "[2 1]"},
-		"signed anew on the way":   {[]*wire.Terms{nil, staged(7, 1), staged(7, 1)}, &wire.Progress{Id: 7, Passed: []int64{1}}, "[3 2 1]"},
-		"after a rollback":         {[]*wire.Terms{nil, staged(7, 1), nil}, &wire.Progress{Id: 7, Passed: []int64{1}}, "[3 1]"},
-		"a second attempt":         {[]*wire.Terms{nil, staged(7, 1), staged(9, 1)}, &wire.Progress{Id: 7, Passed: []int64{1}}, "[1]"},
+		"before its wave": {[]*wire.Terms{nil, staged(7, 1)}, &wire.Progress{}, "[1]"},
+		"in its wave": {
+			[]*wire.Terms{nil, staged(7, 1)}, &wire.Progress{Id: 7, Passed: []int64{1}}, "[2 1]",
+		},
+		"signed anew on the way": {
+			[]*wire.Terms{nil, staged(7, 1), staged(7, 1)},
+			&wire.Progress{Id: 7, Passed: []int64{1}},
+			"[3 2 1]",
+		},
+		"after a rollback": {
+			[]*wire.Terms{nil, staged(7, 1), nil}, &wire.Progress{Id: 7, Passed: []int64{1}}, "[3 1]",
+		},
+		"a second attempt": {
+			[]*wire.Terms{nil, staged(7, 1), staged(9, 1)},
+			&wire.Progress{Id: 7, Passed: []int64{1}},
+			"[1]",
+		},
 		"back before the progress": {[]*wire.Terms{nil, staged(7, 1), staged(9, 2)}, &wire.Progress{}, "[2 1]"},
 		"not past a withdrawal":    {[]*wire.Terms{nil, {Withdrawn: true}, nil}, &wire.Progress{}, "[3]"},
 		"nor past an expiry":       {[]*wire.Terms{nil, {NotAfter: 1}}, &wire.Progress{}, "[]"},

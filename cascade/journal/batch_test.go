@@ -25,10 +25,20 @@ func sample(n int) []Record {
 	ids := NewIDs(Process{1, 2, 3})
 	list := make([]Record, n)
 	for i := range list {
-		list[i] = Record{ID: ids.Next(), At: 1_700_000_000_000_000_000 + int64(i), Level: uint8(1 + i%4), Type: "alert", Parts: []Part{
-			{Tag: What, Data: fmt.Appendf(nil, "signature %d of a scan, seen again and again by the sensor at the gate", i%20)},
-			{Tag: Who, Data: fmt.Appendf(nil, "10.0.%d.%d -> 192.0.2.1:443", i/250, i%250)},
-		}}
+		list[i] = Record{
+			ID:    ids.Next(),
+			At:    1_700_000_000_000_000_000 + int64(i),
+			Level: uint8(1 + i%4),
+			Type:  "alert",
+			Parts: []Part{
+				{
+					Tag: What,
+					Data: fmt.Appendf(nil, "signature %d of a scan, seen again and again by the sensor at the gate",
+						i%20),
+				},
+				{Tag: Who, Data: fmt.Appendf(nil, "10.0.%d.%d -> 192.0.2.1:443", i/250, i%250)},
+			},
+		}
 	}
 	return list
 }
@@ -47,7 +57,8 @@ func TestBatchComesBack(t *testing.T) {
 	if got.Outline != b.Outline {
 		t.Errorf("outline of the receiver %+v, of the sender %+v", got.Outline, b.Outline)
 	}
-	if b.Records != 1000 || b.Level != 4 || b.Low != 1 || b.High != 1000 || b.Process != (Process{1, 2, 3}) || !b.Holds(records[7].ID) || b.Holds(ID{9}) {
+	if b.Records != 1000 || b.Level != 4 || b.Low != 1 || b.High != 1000 || b.Process != (Process{1, 2, 3}) ||
+		!b.Holds(records[7].ID) || b.Holds(ID{9}) {
 		t.Errorf("outline %+v", b.Outline)
 	}
 	back, err := c.Unpack(b.Packed)
@@ -55,7 +66,8 @@ func TestBatchComesBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range back {
-		if back[i].ID != records[i].ID || !bytes.Equal(back[i].Payload(), records[i].Payload()) || back[i].Type != "alert" {
+		if back[i].ID != records[i].ID || !bytes.Equal(back[i].Payload(), records[i].Payload()) ||
+			back[i].Type != "alert" {
 			t.Fatalf("record %d came back as %+v", i, back[i])
 		}
 	}
@@ -82,7 +94,8 @@ func TestWithheldPartsKeepTheRoot(t *testing.T) {
 	if masked.Root != b.Root {
 		t.Error("the root changed with what was withheld")
 	}
-	if back, err := c.Unpack(masked.Packed); err != nil || !back[0].Parts[1].Withheld() || bytes.Contains(back[0].Payload(), []byte("192.0.2.1")) {
+	if back, err := c.Unpack(masked.Packed); err != nil || !back[0].Parts[1].Withheld() ||
+		bytes.Contains(back[0].Payload(), []byte("192.0.2.1")) {
 		t.Errorf("a masked record came back as %+v, %v", back, err)
 	}
 	records[2].Parts[0].Data[0] ^= 1
@@ -119,7 +132,10 @@ func TestGoldenChain(t *testing.T) {
 		At:    2,
 		Level: 3,
 		Type:  "alert",
-		Parts: []Part{{Tag: What, Data: []byte("what")}, {Tag: Who, Data: []byte("who"), salt: bytes.Repeat([]byte{7}, saltBytes)}},
+		Parts: []Part{
+			{Tag: What, Data: []byte("what")},
+			{Tag: Who, Data: []byte("who"), salt: bytes.Repeat([]byte{7}, saltBytes)},
+		},
 	}
 	leaf := Leaves([]Record{r})[0]
 	root := rootOf([]Hash{leaf, leaf})

@@ -14,10 +14,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The model plays the tree with the functions the ledger uses (Take, FateOf, Next, Genesis) and nothing else: sites are values, lines are
-// lists of messages. Counties are copied, restored, burnt, replaced and moved to another city; a city is restored from a backup; messages are
-// late, repeated, reordered and lost; sites give up records and leave gaps. Whatever happens, in the end every record of every living county
-// is at the province once, or in a gap.
+// The model plays the tree with the functions the ledger uses (Take, FateOf, Next, Genesis) and nothing else: sites are
+// values, lines are lists of messages. Counties are copied, restored, burnt, replaced and moved to another city; a city
+// is restored from a backup; messages are late, repeated, reordered and lost; sites give up records and leave gaps.
+// Whatever happens, in the end every record of every living county is at the province once, or in a gap.
 
 // modelLane names a lane; the class is always the same.
 type modelLane struct {
@@ -169,7 +169,12 @@ func (w *world) settle() *county {
 }
 
 func (c *county) copy() *county {
-	return &county{sender: &sender{from: c.from.clone(), to: c.to, views: map[modelLane]*view{}}, code: c.code, epoch: c.epoch, life: c.life}
+	return &county{
+		sender: &sender{from: c.from.clone(), to: c.to, views: map[modelLane]*view{}},
+		code:   c.code,
+		epoch:  c.epoch,
+		life:   c.life,
+	}
 }
 
 // produce appends a batch to the county's own lane.
@@ -196,7 +201,8 @@ func (w *world) produce(c *county) {
 	h.ends, h.pieces = ends, append(h.pieces, p)
 }
 
-// greet looks at a lane; a foreign end in the lane in use means that another life goes on under this name: new records get an epoch of their own.
+// greet looks at a lane; a foreign end in the lane in use means that another life goes on under this name: new records
+// get an epoch of their own.
 func (w *world) greet(c *county, k modelLane) {
 	v, mine := c.look(k), c.from.lane(k)
 	if k.epoch == c.epoch && slices.ContainsFunc(v.ends, func(t Link) bool { return !mine.has(t.Last, t.After) }) {
@@ -352,13 +358,21 @@ func (w *world) judge() error {
 	return nil
 }
 
-// full tells whether a lane has as many strands above as it may: then what cannot be placed stays pending below, where it is shown.
+// full tells whether a lane has as many strands above as it may: then what cannot be placed stays pending below, where
+// it is shown.
 func (w *world) full(k modelLane) bool {
-	return len(w.province.lane(k).ends) == BranchesMax || len(w.cities[0].lane(k).ends) == BranchesMax || len(w.cities[1].lane(k).ends) == BranchesMax
+	return len(w.province.lane(k).ends) == BranchesMax || len(w.cities[0].lane(k).ends) == BranchesMax ||
+		len(w.cities[1].lane(k).ends) == BranchesMax
 }
 
 func play(seed uint64) error {
-	w := &world{r: rand.New(rand.NewPCG(seed, 7)), clock: 100, province: newSite(), cities: [2]*modelSite{newSite(), newSite()}, given: map[int]bool{}}
+	w := &world{
+		r:        rand.New(rand.NewPCG(seed, 7)),
+		clock:    100,
+		province: newSite(),
+		cities:   [2]*modelSite{newSite(), newSite()},
+		given:    map[int]bool{},
+	}
 	for i := range w.relays {
 		w.relays[i] = &sender{from: w.cities[i], to: w.province, views: map[modelLane]*view{}}
 	}

@@ -10,17 +10,30 @@ import (
 	"fengsui/internal/testenv"
 )
 
-// planted are mistakes somebody could make. Each is laid over the source for one build of the tests, and the tests must find it.
+// planted are mistakes somebody could make. Each is laid over the source for one build of the tests, and the tests must
+// find it.
 var planted = []struct {
 	name, file, right, wrong, test string
 }{
-	{"a place is a number, not a head", "ends.go", "s.Last+1 == l.First && s.After == l.Before", "s.Last+1 == l.First", "TestTree"},
+	{
+		"a place is a number, not a head",
+		"ends.go",
+		"s.Last+1 == l.First && s.After == l.Before",
+		"s.Last+1 == l.First",
+		"TestTree",
+	},
 	{"what the sender has seen is ignored", "ends.go", "seen == e.Hash()", "true", "TestTree"},
 	{"delivered is what the numbers say", "ends.go", "has(t.Last, t.After)", "true", "TestTree"},
 	{"doubt is taken for missing", "ends.go", "fate = Doubt", "fate = Missing", "TestTree"},
 	{"no producer marks", "mark.go", "return m, Recognised", "return m, Taken", "TestProducers"},
 	{"a batch may overtake the one before", "mark.go", "number == uint64(m)+1", "number > uint64(m)", "TestProducers"},
-	{"a run leaves the state before a majority has it", "segment.go", "!run.Sealed || len(run.Holders) <= voters/2", "!run.Sealed", "TestTable"},
+	{
+		"a run leaves the state before a majority has it",
+		"segment.go",
+		"!run.Sealed || len(run.Holders) <= voters/2",
+		"!run.Sealed",
+		"TestTable",
+	},
 	{
 		"sent counts as delivered",
 		"../upload/plan.go",
@@ -28,7 +41,13 @@ var planted = []struct {
 		"s.flying[by] += f.bytes; l.above = l.above.With(link); s.acks.add(l.Lane, l.above, 1, 0)",
 		"TestParentLedgerDown",
 	},
-	{"a record the parent lost is not sent again", "../upload/receive.go", "return !theirs.Spans(p)", "return false", "TestRestoredParent"},
+	{
+		"a record the parent lost is not sent again",
+		"../upload/receive.go",
+		"return !theirs.Spans(p)",
+		"return false",
+		"TestRestoredParent",
+	},
 	{"the process's name comes from the disk", "id.go", "rand.Read(p[6:])", "rand.Read(nil)", "TestProducers"},
 }
 

@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// The second model: nodes offer numbered batches to their site, several at a time and with answers that get lost; they are killed, started
-// again with their spool, and copies of their disks are started beside them. What was spooled is taken, and nothing is taken twice.
+// The second model: nodes offer numbered batches to their site, several at a time and with answers that get lost; they
+// are killed, started again with their spool, and copies of their disks are started beside them. What was spooled is
+// taken, and nothing is taken twice.
 
 type offered struct {
 	process Process

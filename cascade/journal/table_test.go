@@ -47,7 +47,14 @@ func (p *producer) append(class wire.Class, number uint64, n int) ledger.Command
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	f := Formed{Origin: "440106", Class: class, Process: p.process, Number: number, Outline: b.Outline, Sealed: b.Seal(p.sealer, class)}
+	f := Formed{
+		Origin:  "440106",
+		Class:   class,
+		Process: p.process,
+		Number:  number,
+		Outline: b.Outline,
+		Sealed:  b.Seal(p.sealer, class),
+	}
 	return p.command(KindAppend, f.Encode())
 }
 
@@ -75,9 +82,13 @@ func TestTable(t *testing.T) {
 		p.command(KindExpire, ExpireBody(run, true)), // refused: the law
 		p.command(KindHold, HoldBody(run, true)),
 		p.command(KindAppend, []byte{1}), // refused: nonsense
-		p.command(KindNote, (&Note{Origin: "440106", Class: wire.ClassAudit, Type: "audit", What: []byte("{}")}).Encode()),
-		p.command(KindNote, (&Note{Origin: "440111", Class: wire.ClassAudit, Type: "audit", What: []byte("{}")}).Encode()), // refused: another site's
-		p.command(KindTrim, TrimBody(run, Hash{10}, 50)),                                                                   // refused: a person holds it
+		p.command(KindNote,
+			(&Note{Origin: "440106", Class: wire.ClassAudit, Type: "audit", What: []byte("{}")}).Encode()),
+		// refused: another site's
+		p.command(KindNote,
+			(&Note{Origin: "440111", Class: wire.ClassAudit, Type: "audit", What: []byte("{}")}).Encode()),
+		// refused: a person holds it
+		p.command(KindTrim, TrimBody(run, Hash{10}, 50)),
 		p.command(KindHold, HoldBody(run, false)),
 		p.command(KindTrim, TrimBody(run, Hash{11}, 50)),
 		p.command(KindTrim, TrimBody(run, Hash{10}, 50)), // another takes its place
@@ -85,7 +96,8 @@ func TestTable(t *testing.T) {
 		p.command(KindTrimmed, TrimmedBody(run, Hash{10}, 3, nil)), // refused: one of three holds it
 		p.command(KindHeld, HeldNextBody("n2", run)),
 		p.command(KindTrimmed, TrimmedBody(run, Hash{11}, 3, nil)), // refused: another one is held
-		p.command(KindTrimmed, TrimmedBody(run, Hash{10}, 3, []Stretch{{Lane{"440106", 1_700_000_001, wire.ClassAlert}, Link{First: 2, Last: 4}}})),
+		p.command(KindTrimmed, TrimmedBody(run, Hash{10}, 3,
+			[]Stretch{{Lane{"440106", 1_700_000_001, wire.ClassAlert}, Link{First: 2, Last: 4}}})),
 	)
 	refused := map[int]string{
 		8:  "majority",
@@ -123,7 +135,9 @@ func TestBudgets(t *testing.T) {
 	f := fsmtest.Open(t, spec())
 	p := newProducer(t, 1)
 	grant := func(by, origin identity.Site, epoch uint32) error {
-		s := &Signed{Statement: Statement{Kind: Granted, By: by, Lane: Lane{Origin: origin, Epoch: epoch}, Head: Hash{1}}}
+		s := &Signed{
+			Statement: Statement{Kind: Granted, By: by, Lane: Lane{Origin: origin, Epoch: epoch}, Head: Hash{1}},
+		}
 		return fsmtest.Apply(t, f, p.command(KindAttest, AttestBody(s)))[0].Err
 	}
 	taken := 0
@@ -167,7 +181,8 @@ func TestLostRecordsAreInTheBooks(t *testing.T) {
 	}
 	if err := f.View(func(tx *bbolt.Tx) error {
 		lanes, err := Streams(tx.Bucket([]byte("journal")), wire.ClassAlert)
-		if len(lanes) != 1 || len(lanes[0].Ends) != 1 || lanes[0].Produced() != uint64(lost)+7 || lanes[0].Shed != uint64(lost) || lanes[0].Pending() != 7 {
+		if len(lanes) != 1 || len(lanes[0].Ends) != 1 || lanes[0].Produced() != uint64(lost)+7 ||
+			lanes[0].Shed != uint64(lost) || lanes[0].Pending() != 7 {
 			t.Errorf("lanes %+v", lanes)
 		}
 		return err

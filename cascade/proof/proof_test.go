@@ -73,7 +73,8 @@ func export(t testing.TB, withhold bool) []byte {
 			for range 3 {
 				number++
 				records = append(records, journal.Record{ID: ids.Next(), Type: "alert", Parts: []journal.Part{
-					{Tag: journal.What, Data: fmt.Appendf(nil, "alert %d", number)}, {Tag: journal.Who, Data: []byte("10.106.8.14")},
+					{Tag: journal.What, Data: fmt.Appendf(nil, "alert %d", number)},
+					{Tag: journal.Who, Data: []byte("10.106.8.14")},
 				}})
 			}
 			b, err := codec.Form(records)
@@ -96,9 +97,24 @@ func export(t testing.TB, withhold bool) []byte {
 		by authority
 		journal.Statement
 	}{
-		{province, journal.Statement{Kind: journal.Granted, By: "440000", Lane: journal.Lane{Origin: "440106", Epoch: 7}, Head: life, At: now}},
-		{county, journal.Statement{Kind: journal.Headed, By: "440106", Lane: lane, Seq: first - 1, Head: head, At: now}},
-		{province, journal.Statement{Kind: journal.Receipts, By: "440000", Lane: lane, Seq: first - 1, Head: head, At: now}},
+		{
+			province,
+			journal.Statement{
+				Kind: journal.Granted,
+				By:   "440000",
+				Lane: journal.Lane{Origin: "440106", Epoch: 7},
+				Head: life,
+				At:   now,
+			},
+		},
+		{
+			county,
+			journal.Statement{Kind: journal.Headed, By: "440106", Lane: lane, Seq: first - 1, Head: head, At: now},
+		},
+		{
+			province,
+			journal.Statement{Kind: journal.Receipts, By: "440000", Lane: lane, Seq: first - 1, Head: head, At: now},
+		},
 	} {
 		one, err := s.Sign(s.by)
 		if err != nil {
@@ -135,7 +151,8 @@ func TestVerify(t *testing.T) {
 			t.Fatal(err)
 		}
 		l := r.Lanes[0]
-		if r.Records != 9 || l.Records != 9 || l.GivenUp != 5 || l.Signed != 14 || len(l.Receipts) != 1 || !l.Whole || (l.Withheld == 9) != withhold {
+		if r.Records != 9 || l.Records != 9 || l.GivenUp != 5 || l.Signed != 14 || len(l.Receipts) != 1 || !l.Whole ||
+			(l.Withheld == 9) != withhold {
 			t.Errorf("%+v, %+v", r, l)
 		}
 		if bytes.Contains(b, []byte("10.106.8.14")) == withhold {
@@ -164,7 +181,8 @@ func TestOneChangedByte(t *testing.T) {
 	b[at] ^= 1
 	_, err := Verify(bytes.NewReader(b), nil)
 	var fault *Fault
-	if !errors.As(err, &fault) || fault.Seq != 5 || fault.Lane.Origin != "440106" || fault.ID == (journal.ID{}) || !strings.Contains(err.Error(), "record 5") {
+	if !errors.As(err, &fault) || fault.Seq != 5 || fault.Lane.Origin != "440106" || fault.ID == (journal.ID{}) ||
+		!strings.Contains(err.Error(), "record 5") {
 		t.Errorf("the fifth record was changed: %v", err)
 	}
 	for n := range 60 {

@@ -11,7 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// TestTopListsOfATreeAreThoseOfTheWhole compares what a tree answers with the sum over all its sites, where these have much of their own.
+// TestTopListsOfATreeAreThoseOfTheWhole compares what a tree answers with the sum over all its sites, where these have
+// much of their own.
 func TestTopListsOfATreeAreThoseOfTheWhole(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tr := newTree(t)
@@ -67,7 +68,8 @@ func TestFiguresSayWhoIsMissing(t *testing.T) {
 		if err != nil || a.Complete() || a.Matched != 3+4+6 || len(a.Rows) != 0 {
 			t.Fatalf("%+v, %v", a, err)
 		}
-		if v := a.Figures.Values; v[0].Value != "a" || v[0].Count != 30 || v[1].Value != string(county2) || v[1].Count != 4 {
+		if v := a.Figures.Values; v[0].Value != "a" || v[0].Count != 30 || v[1].Value != string(county2) ||
+			v[1].Count != 4 {
 			t.Errorf("the top of three of four sites: %v", v)
 		}
 		if i := slices.IndexFunc(a.Sites, func(s *wire.SiteAnswer) bool {
@@ -77,7 +79,8 @@ func TestFiguresSayWhoIsMissing(t *testing.T) {
 		}
 		q = question(province, true)
 		q.Figure = &wire.Figure{Step: 5}
-		if a, err = tr.hubs[province].Ask(t.Context(), q); err != nil || len(a.Figures.Steps) != 4 || a.Figures.Steps[0].Count != 3 {
+		if a, err = tr.hubs[province].Ask(t.Context(),
+			q); err != nil || len(a.Figures.Steps) != 4 || a.Figures.Steps[0].Count != 3 {
 			t.Errorf("by time: %v, %v", a.Figures, err)
 		}
 	})

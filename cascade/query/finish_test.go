@@ -16,7 +16,9 @@ func mute(t *testing.T, tr *tree) (*wire.Conn, <-chan *wire.QueryDown) {
 	child, parent := net.Pipe()
 	go func() { _ = tr.hubs[city].Serve(t.Context(), parent, identity.Peer{Site: county}) }()
 	conn, heard := wire.NewConn(child), make(chan *wire.QueryDown, 64)
-	if err := conn.Write(&wire.QueryUp{Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}}}); err != nil {
+	if err := conn.Write(&wire.QueryUp{
+		Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	go func() {
@@ -35,7 +37,8 @@ func TestAChildThatHangsIsLeftOutUntilItIsHeard(t *testing.T) {
 		expect := func(when string, waits ...bool) {
 			for i, want := range waits {
 				a, err := tr.hubs[province].Ask(t.Context(), question(province, true))
-				if err != nil || a.Took > 0 != want || told(a) != "13 rows of 13; 440000 answered 440100 answered 440106 late 440111 answered" {
+				if err != nil || a.Took > 0 != want ||
+					told(a) != "13 rows of 13; 440000 answered 440100 answered 440106 late 440111 answered" {
 					t.Fatalf("%s, question %d: %+v, %v", when, i+1, a, err)
 				}
 			}
@@ -43,7 +46,9 @@ func TestAChildThatHangsIsLeftOutUntilItIsHeard(t *testing.T) {
 		expect("at first", true, true, true, false, false)
 		<-time.After(breakerCooldown)
 		expect("after the rest", true, false)
-		if err := conn.Write(&wire.QueryUp{Body: &wire.QueryUp_Page{Page: &wire.AnswerPage{Id: make([]byte, wire.IDBytes)}}}); err != nil {
+		if err := conn.Write(&wire.QueryUp{
+			Body: &wire.QueryUp_Page{Page: &wire.AnswerPage{Id: make([]byte, wire.IDBytes)}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()

@@ -37,12 +37,20 @@ func records(site identity.Site, n int) *archive {
 	for i := range n {
 		id := make([]byte, wire.IDBytes)
 		copy(id, fmt.Sprintf("%s-%06d", site, i))
-		a.rows = append(a.rows, &wire.Row{Origin: string(site), Id: id, Type: "alert", At: int64(n - i), Payload: []byte("payload")})
+		a.rows = append(a.rows, &wire.Row{
+			Origin:  string(site),
+			Id:      id,
+			Type:    "alert",
+			At:      int64(n - i),
+			Payload: []byte("payload"),
+		})
 	}
 	return a
 }
 
-func (a *archive) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
+func (a *archive) Search(
+	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+) (uint64, *wire.Figures, error) {
 	if q.GetExpr() != "all" {
 		return 0, nil, wire.Refuse(wire.CodeQuery, "column 1: unknown word")
 	}
@@ -76,7 +84,11 @@ type tree struct {
 
 func newTree(t *testing.T) *tree {
 	t.Helper()
-	tr := &tree{hubs: map[identity.Site]*Hub{}, archives: map[identity.Site]*archive{}, links: map[identity.Site]*cascadetest.Link{}}
+	tr := &tree{
+		hubs:     map[identity.Site]*Hub{},
+		archives: map[identity.Site]*archive{},
+		links:    map[identity.Site]*cascadetest.Link{},
+	}
 	known := map[identity.Site][]Place{
 		province: {{city, city}, {county, city}, {county2, city}},
 		city:     {{county, county}, {county2, county2}},
@@ -96,9 +108,16 @@ func newTree(t *testing.T) *tree {
 	ran := make(chan error, 3)
 	for child, parent := range map[identity.Site]identity.Site{city: province, county: city, county2: city} {
 		peer := identity.Peer{Site: child, Node: "n1", Role: identity.RoleNode}
-		link := cascadetest.NewLink(func(ctx context.Context, c net.Conn) error { return tr.hubs[parent].Serve(ctx, c, peer) })
+		link := cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
+			return tr.hubs[parent].Serve(ctx, c, peer)
+		})
 		tr.links[child] = link
-		client, err := NewClient(ClientConfig{Site: child, Hub: tr.hubs[child], Open: link.Open, Logger: slog.New(slog.DiscardHandler)})
+		client, err := NewClient(ClientConfig{
+			Site:   child,
+			Hub:    tr.hubs[child],
+			Open:   link.Open,
+			Logger: slog.New(slog.DiscardHandler),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -145,11 +164,29 @@ func TestAsk(t *testing.T) {
 		prepare func(*tree)
 		want    string
 	}{
-		{"the whole tree", province, question(province, true), all, "18 rows of 18; 440000 answered 440100 answered 440106 answered 440111 answered"},
+		{
+			"the whole tree",
+			province,
+			question(province, true),
+			all,
+			"18 rows of 18; 440000 answered 440100 answered 440106 answered 440111 answered",
+		},
 		{"one site alone", province, question(province, false), all, "3 rows of 3; 440000 answered"},
 		{"a county asked from the top", province, question(county, false), all, "5 rows of 5; 440106 answered"},
-		{"a city's subtree", province, question(city, true), all, "15 rows of 15; 440100 answered 440106 answered 440111 answered"},
-		{"asked in the middle", city, question(city, true), all, "15 rows of 15; 440100 answered 440106 answered 440111 answered"},
+		{
+			"a city's subtree",
+			province,
+			question(city, true),
+			all,
+			"15 rows of 15; 440100 answered 440106 answered 440111 answered",
+		},
+		{
+			"asked in the middle",
+			city,
+			question(city, true),
+			all,
+			"15 rows of 15; 440100 answered 440106 answered 440111 answered",
+		},
 		{
 			"a link is cut",
 			province,
@@ -243,7 +280,9 @@ func TestFrozenChildDelaysNobody(t *testing.T) {
 		peer := identity.Peer{Site: county, Node: "n2", Role: identity.RoleNode}
 		go func() { served <- tr.hubs[city].Serve(t.Context(), frozen, peer) }()
 		hello := wire.NewConn(child)
-		if err := hello.Write(&wire.QueryUp{Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}}}); err != nil {
+		if err := hello.Write(&wire.QueryUp{
+			Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait() // the newest session of the county is now the frozen one
@@ -275,14 +314,17 @@ func TestAskThroughAnotherNode(t *testing.T) {
 		})
 		defer handed.Close()
 		var other *Hub
-		vain := cascadetest.NewLink(func(ctx context.Context, c net.Conn) error { // a node that hears the county's heart, and has no session for questions
+		// a node that hears the county's heart, and has no session for questions
+		vain := cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
 			return other.Serve(ctx, c, identity.Peer{Site: city, Node: "n2", Role: identity.RoleNode})
 		})
 		defer vain.Close()
 		other, err := NewHub(HubConfig{
 			Site: city, Searcher: tr.archives[city], Logger: slog.New(slog.DiscardHandler),
-			Known:  func() ([]Place, error) { return []Place{{county, county}, {county2, county2}}, nil },
-			Locate: func(child identity.Site) []string { return map[identity.Site][]string{county: {"n3", "n1"}}[child] },
+			Known: func() ([]Place, error) { return []Place{{county, county}, {county2, county2}}, nil },
+			Locate: func(child identity.Site) []string {
+				return map[identity.Site][]string{county: {"n3", "n1"}}[child]
+			},
 			Forward: func(ctx context.Context, node string) (net.Conn, error) {
 				if node == "n3" {
 					return vain.Open(ctx)
@@ -346,7 +388,9 @@ func TestHostileChild(t *testing.T) {
 		peer := identity.Peer{Site: county2, Node: "n9", Role: identity.RoleNode}
 		go func() { served <- tr.hubs[city].Serve(t.Context(), conn, peer) }()
 		c := wire.NewConn(child)
-		if err := c.Write(&wire.QueryUp{Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}}}); err != nil {
+		if err := c.Write(&wire.QueryUp{
+			Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
@@ -395,7 +439,12 @@ func TestAnswersAreCutFairly(t *testing.T) {
 	rows := func(origin identity.Site, count, size int, at int64) *partialResult {
 		p := newPartialResult(&wire.Query{Limit: 1000, BudgetBytes: wire.QueryBytesMax})
 		for i := range count {
-			p.addRow(&wire.Row{Origin: string(origin), Id: fmt.Appendf(nil, "%016d", i), At: at - int64(i), Payload: make([]byte, size)})
+			p.addRow(&wire.Row{
+				Origin:  string(origin),
+				Id:      fmt.Appendf(nil, "%016d", i),
+				At:      at - int64(i),
+				Payload: make([]byte, size),
+			})
 		}
 		return p
 	}
@@ -417,7 +466,8 @@ func TestAnswersAreCutFairly(t *testing.T) {
 		for _, r := range m.answer().Rows {
 			got[r.GetOrigin()]++
 		}
-		if liar := got[string(county)]; got[string(county2)] != c.fromHonest || liar > c.fromLiar+5 || liar < c.fromLiar-1 {
+		if liar := got[string(county)]; got[string(county2)] != c.fromHonest || liar > c.fromLiar+5 ||
+			liar < c.fromLiar-1 {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

@@ -26,9 +26,15 @@ func TestThawedChildAnswersAgain(t *testing.T) {
 		defer child.Close()
 		served := make(chan error, 1)
 		go func() {
-			served <- tr.hubs[city].Serve(t.Context(), frozen, identity.Peer{Site: county, Node: "n2", Role: identity.RoleNode})
+			served <- tr.hubs[city].Serve(t.Context(), frozen, identity.Peer{
+				Site: county,
+				Node: "n2",
+				Role: identity.RoleNode,
+			})
 		}()
-		if err := wire.NewConn(child).Write(&wire.QueryUp{Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}}}); err != nil {
+		if err := wire.NewConn(child).Write(&wire.QueryUp{
+			Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
@@ -62,7 +68,12 @@ func TestLongAnswers(t *testing.T) {
 			places = append(places, Place{s, s})
 		}
 		logger := slog.New(slog.DiscardHandler)
-		low, err := NewHub(HubConfig{Site: city, Searcher: big, Logger: logger, Known: func() ([]Place, error) { return places, nil }})
+		low, err := NewHub(HubConfig{
+			Site:     city,
+			Searcher: big,
+			Logger:   logger,
+			Known:    func() ([]Place, error) { return places, nil },
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -115,7 +126,11 @@ func TestShortListsFitIntoAFrame(t *testing.T) {
 			Matched:      1 << 60,
 		})
 	}
-	page := &wire.QueryUp{Body: &wire.QueryUp_Page{Page: &wire.AnswerPage{Id: make([]byte, wire.IDBytes), Last: true, Sites: truncateSites(sites)}}}
+	page := &wire.QueryUp{
+		Body: &wire.QueryUp_Page{
+			Page: &wire.AnswerPage{Id: make([]byte, wire.IDBytes), Last: true, Sites: truncateSites(sites)},
+		},
+	}
 	if err := page.Check(); err != nil || proto.Size(page)+wire.PageBytesMax > wire.FrameBytesMax {
 		t.Errorf("%d bytes, %v", proto.Size(page), err)
 	}

@@ -28,7 +28,14 @@ func TestWhoIsWho(t *testing.T) {
 	}
 	good := mid.peer("n3")
 	f("child", CheckChild(top.ledger.Handle, good), wire.CodeOK)
-	f("unknown site", CheckChild(top.ledger.Handle, identity.Peer{Site: county, Node: "n1", Role: identity.RoleNode, Chain: good.Chain}), wire.CodeForbidden)
+	f("unknown site",
+		CheckChild(top.ledger.Handle, identity.Peer{
+			Site:  county,
+			Node:  "n1",
+			Role:  identity.RoleNode,
+			Chain: good.Chain,
+		}),
+		wire.CodeForbidden)
 	other := newSite(t, city, top) // certified by the province once, but not the key enrolled
 	f("another key of the site", CheckChild(top.ledger.Handle, (&child{site: other}).peer("n1")), wire.CodeForbidden)
 
@@ -37,7 +44,13 @@ func TestWhoIsWho(t *testing.T) {
 	n1 := own.peer("n1")
 	f("not listed yet", CheckNode(top.ledger.Handle, n1), wire.CodeNotFound)
 	start := func(p identity.Peer, count uint64, instance byte, first bool) error {
-		return top.server.Started(t.Context(), Start{Node: p.Node, Key: p.Key, Count: count, Instance: [wire.IDBytes]byte{instance}, First: first})
+		return top.server.Started(t.Context(), Start{
+			Node:     p.Node,
+			Key:      p.Key,
+			Count:    count,
+			Instance: [wire.IDBytes]byte{instance},
+			First:    first,
+		})
 	}
 	f("first start", start(n1, 1, 1, true), wire.CodeOK)
 	f("told again", start(n1, 1, 1, true), wire.CodeOK)
@@ -56,7 +69,11 @@ func TestWhoIsWho(t *testing.T) {
 			t.Errorf("starts of %s: %d, %v, want %d", c.name, got, err, c.want)
 		}
 	}
-	if err := top.server.Revoke(t.Context(), Decision{Purpose: wire.PurposeNode, Site: province, Node: "n1"}); err != nil {
+	if err := top.server.Revoke(t.Context(), Decision{
+		Purpose: wire.PurposeNode,
+		Site:    province,
+		Node:    "n1",
+	}); err != nil {
 		t.Fatal(err)
 	}
 	f("revoked", CheckNode(top.ledger.Handle, n1), wire.CodeRevoked)
@@ -98,7 +115,11 @@ func TestWithdrawnInviteApprovesNothing(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if _, err := Enrol(ctx, EnrolConfig{
-			Token: must[*wire.Token](t)(ParseToken(waiting)), Request: n.request, ChannelKey: n.channel.Public(), Name: "name", Open: n.link.Open,
+			Token:      must[*wire.Token](t)(ParseToken(waiting)),
+			Request:    n.request,
+			ChannelKey: n.channel.Public(),
+			Name:       "name",
+			Open:       n.link.Open,
 		}); err == nil {
 			t.Fatal("let in without a decision")
 		}

@@ -62,9 +62,12 @@ func newSite(t testing.TB, code identity.Site, parent *site) *site {
 	s := &site{t: t, code: code, key: newKey(t), ledger: fsmtest.OpenTable(t, spec())}
 	from := time.Now().Add(-time.Hour)
 	if parent == nil {
-		s.chain = []*identity.Certificate{must[*identity.Certificate](t)(identity.NewRoot(s.key, code, "root", from, 1000*time.Hour))}
+		s.chain = []*identity.Certificate{
+			must[*identity.Certificate](t)(identity.NewRoot(s.key, code, "root", from, 1000*time.Hour)),
+		}
 	} else {
-		c := must[*identity.Certificate](t)(identity.IssueSite(parent.key, parent.chain[0], code, "site", s.key.Public(), from, 900*time.Hour))
+		c := must[*identity.Certificate](t)(identity.IssueSite(parent.key, parent.chain[0], code,
+			"site", s.key.Public(), from, 900*time.Hour))
 		s.chain = append([]*identity.Certificate{c}, parent.chain...)
 	}
 	s.server = s.newServer("n1")
@@ -85,7 +88,8 @@ func (s *site) newServer(node string) *Server {
 
 // IssueSite implements Issuer.
 func (s *site) IssueSite(_ context.Context, r identity.Request, name string) ([]*identity.Certificate, error) {
-	c, err := identity.IssueSite(s.key, s.chain[0], r.Site, name, r.Key, time.Now().Add(s.ahead-time.Minute), 100*time.Hour)
+	c, err := identity.IssueSite(s.key, s.chain[0], r.Site, name, r.Key, time.Now().Add(s.ahead-time.Minute),
+		100*time.Hour)
 	return append([]*identity.Certificate{c}, s.chain...), err
 }
 
@@ -156,8 +160,12 @@ func (s *site) newcomer(code identity.Site, node string) *newcomer {
 func (n *newcomer) enrol(t testing.TB, token string, change ...func(*EnrolConfig)) (*Enrolled, error) {
 	t.Helper()
 	cfg := EnrolConfig{
-		Token: must[*wire.Token](t)(ParseToken(token)), Request: n.request, ChannelKey: n.channel.Public(), Name: "name",
-		Addresses: []string{"10.1.1.1:7400"}, Open: n.link.Open,
+		Token:      must[*wire.Token](t)(ParseToken(token)),
+		Request:    n.request,
+		ChannelKey: n.channel.Public(),
+		Name:       "name",
+		Addresses:  []string{"10.1.1.1:7400"},
+		Open:       n.link.Open,
 	}
 	for _, f := range change {
 		f(&cfg)
@@ -223,7 +231,8 @@ func TestEnrolSiteWithApproval(t *testing.T) {
 		if _, err := other.enrol(t, token); wire.CodeOf(err) != wire.CodeInviteUsed {
 			t.Errorf("the used invite gave another key %v", err)
 		}
-		if _, err := other.enrol(t, top.invite(Invitation{Purpose: wire.PurposeSite, Site: city, Approved: true})); err != nil {
+		if _, err := other.enrol(t,
+			top.invite(Invitation{Purpose: wire.PurposeSite, Site: city, Approved: true})); err != nil {
 			t.Error(err)
 		}
 	})
@@ -246,11 +255,19 @@ func TestEnrolNode(t *testing.T) {
 		}
 		// Another machine with the same name.
 		if _, err := mid.newcomer(city, "n2").enrol(t,
-			mid.invite(Invitation{Purpose: wire.PurposeNode, Site: city, Approved: true})); wire.CodeOf(err) != wire.CodeNameTaken {
+			mid.invite(Invitation{
+				Purpose:  wire.PurposeNode,
+				Site:     city,
+				Approved: true,
+			})); wire.CodeOf(err) != wire.CodeNameTaken {
 			t.Errorf("a taken name gave %v", err)
 		}
 		if _, err := mid.newcomer(city, "n3").enrol(t,
-			mid.invite(Invitation{Purpose: wire.PurposeNode, Site: city, Node: "n4"})); wire.CodeOf(err) != wire.CodeForbidden {
+			mid.invite(Invitation{
+				Purpose: wire.PurposeNode,
+				Site:    city,
+				Node:    "n4",
+			})); wire.CodeOf(err) != wire.CodeForbidden {
 			t.Errorf("another name than invited gave %v", err)
 		}
 	})
@@ -305,7 +322,12 @@ func TestEnrolRefusals(t *testing.T) {
 		n = top.newcomer(city, "")
 		go func() {
 			top.await("request", func() bool { return top.member(city) != nil })
-			if err := top.server.Reject(t.Context(), Decision{Purpose: wire.PurposeSite, Site: city, By: "li", Reason: "not now"}); err != nil {
+			if err := top.server.Reject(t.Context(), Decision{
+				Purpose: wire.PurposeSite,
+				Site:    city,
+				By:      "li",
+				Reason:  "not now",
+			}); err != nil {
 				t.Error(err)
 			}
 		}()
@@ -347,7 +369,11 @@ func (s *site) child(code identity.Site) *child {
 		Open: c.link.Open,
 		Summary: func() (sum *wire.Summary, err error) {
 			err = c.ledger.View(func(b *bbolt.Bucket) error {
-				sum, err = Subtree(b, &wire.SiteState{Site: string(c.code), Name: "child", Nodes: []*wire.NodeState{{Node: "n1", Alive: true}}})
+				sum, err = Subtree(b, &wire.SiteState{
+					Site:  string(c.code),
+					Name:  "child",
+					Nodes: []*wire.NodeState{{Node: "n1", Alive: true}},
+				})
 				return err
 			})
 			return sum, err
@@ -368,7 +394,8 @@ func (s *site) child(code identity.Site) *child {
 
 func (c *child) peer(node string) identity.Peer {
 	key := newKey(c.t)
-	leaf := must[*identity.Certificate](c.t)(identity.IssueNode(c.key, c.chain[0], node, key.Public(), time.Now().Add(-time.Minute), time.Hour))
+	leaf := must[*identity.Certificate](c.t)(identity.IssueNode(c.key, c.chain[0], node, key.Public(),
+		time.Now().Add(-time.Minute), time.Hour))
 	chain := append([]*identity.Certificate{leaf}, c.chain...)
 	return identity.Peer{Site: c.code, Node: node, Role: identity.RoleNode, Key: key.Public(), Chain: chain}
 }
@@ -392,7 +419,8 @@ func TestHeartbeatAndLinkState(t *testing.T) {
 		}
 		top.await("the county in the province's tree", func() bool {
 			s := tree().Sites
-			return len(s) == 3 && s[2].Site == string(county) && s[2].Parent == string(city) && s[2].Online && len(s[2].Nodes) == 1
+			return len(s) == 3 && s[2].Site == string(county) && s[2].Parent == string(city) && s[2].Online &&
+				len(s[2].Nodes) == 1
 		})
 		if err := tree().Check(); err != nil {
 			t.Errorf("the tree cannot be passed on: %v", err)
@@ -442,7 +470,9 @@ func TestSilentChildIsOffline(t *testing.T) {
 		done := make(chan error, 1)
 		go func() { done <- top.server.ServeHeartbeats(t.Context(), b, mid.peer("n1")) }()
 		c := wire.NewConn(a)
-		if err := c.Write(&wire.RegisterUp{Body: &wire.RegisterUp_Heartbeat{Heartbeat: &wire.Heartbeat{Version: 1, Number: 1}}}); err != nil {
+		if err := c.Write(&wire.RegisterUp{
+			Body: &wire.RegisterUp_Heartbeat{Heartbeat: &wire.Heartbeat{Version: 1, Number: 1}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		if err := c.Read(&wire.RegisterDown{}); err != nil {

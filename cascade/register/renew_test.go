@@ -15,7 +15,9 @@ import (
 )
 
 // renew asks top as a node of the child would, with a present and a wanted key.
-func (c *child) renew(top *site, peer identity.Peer, present, next *gmcrypto.PrivateKey) ([]*identity.Certificate, error) {
+func (c *child) renew(
+	top *site, peer identity.Peer, present, next *gmcrypto.PrivateKey,
+) ([]*identity.Certificate, error) {
 	a, b := net.Pipe()
 	done := make(chan error, 1)
 	go func() { done <- top.server.ServeRenew(context.Background(), b, peer) }()
@@ -61,7 +63,11 @@ func TestRenewal(t *testing.T) {
 		if why := top.member(city).Reason; !strings.Contains(why, "fengsui site approve") {
 			t.Errorf("the register does not say that a person must look: %q", why)
 		}
-		if err := top.server.Approve(t.Context(), Decision{Purpose: wire.PurposeSite, Site: city, By: "li"}); err != nil {
+		if err := top.server.Approve(t.Context(), Decision{
+			Purpose: wire.PurposeSite,
+			Site:    city,
+			By:      "li",
+		}); err != nil {
 			t.Fatal(err)
 		}
 		_, err = mid.renew(top, peer, next, third)
@@ -78,8 +84,8 @@ func TestRenewal(t *testing.T) {
 	})
 }
 
-// A parent whose clock stood ahead for a moment certified a new key from then on. The child refuses that, and gets another certificate when the clock
-// is back.
+// A parent whose clock stood ahead for a moment certified a new key from then on. The child refuses that, and gets
+// another certificate when the clock is back.
 func TestRenewalByAClockAhead(t *testing.T) {
 	top := newSite(t, province, nil)
 	mid := top.child(city)

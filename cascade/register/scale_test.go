@@ -62,7 +62,9 @@ func TestWorkForOneChildDoesNotGrowWithTheOthers(t *testing.T) {
 	} {
 		var allocations []float64
 		for _, count := range []int{10, 200} {
-			withChildren(t, count, func(b *bbolt.Bucket) { allocations = append(allocations, testing.AllocsPerRun(10, func() { work(b) })) })
+			withChildren(t, count, func(b *bbolt.Bucket) {
+				allocations = append(allocations, testing.AllocsPerRun(10, func() { work(b) }))
+			})
 		}
 		if allocations[1] > allocations[0]+10 {
 			t.Errorf("%s: %v allocations with 10 and 200 children", name, allocations)
@@ -97,11 +99,15 @@ func TestManyChildrenAreAllShownAndTheSummaryFits(t *testing.T) {
 		withChildren(t, count, func(b *bbolt.Bucket) {
 			whole := must[*wire.Summary](t)(WholeSubtree(b, &wire.SiteState{Site: string(province)}))
 			sent := fitSummary(whole)
-			if len(whole.Sites) != 1+count || slices.ContainsFunc(whole.Sites[1:], func(s *wire.SiteState) bool { return s.Health == nil || s.Nodes == nil }) {
+			if len(whole.Sites) != 1+count ||
+				slices.ContainsFunc(whole.Sites[1:], func(s *wire.SiteState) bool {
+					return s.Health == nil || s.Nodes == nil
+				}) {
 				t.Errorf("%d children: the site's own view has %d sites, or lacks details", count, len(whole.Sites))
 			}
 			if err := sent.Check(); err != nil || proto.Size(sent) > wire.SummaryBytesMax || len(sent.Sites) <= 1400 {
-				t.Errorf("%d children: %d sites in %d bytes go to the parent: %v", count, len(sent.Sites), proto.Size(sent), err)
+				t.Errorf("%d children: %d sites in %d bytes go to the parent: %v", count, len(sent.Sites),
+					proto.Size(sent), err)
 			}
 		})
 	}

@@ -25,7 +25,11 @@ func TestInventedSitesHideNobody(t *testing.T) {
 			t.Helper()
 			s := &wire.Summary{Site: string(c.code), Sites: []*wire.SiteState{{Site: string(c.code), Name: "child"}}}
 			for i := range below {
-				x := &wire.SiteState{Site: fmt.Sprintf("%s%02d%02d", c.code, i/99+1, i%99+1), Name: name, Parent: string(c.code)}
+				x := &wire.SiteState{
+					Site:   fmt.Sprintf("%s%02d%02d", c.code, i/99+1, i%99+1),
+					Name:   name,
+					Parent: string(c.code),
+				}
 				if name != "" {
 					x.Nodes = []*wire.NodeState{{Node: name, Address: name}}
 				}
@@ -53,7 +57,8 @@ func TestInventedSitesHideNobody(t *testing.T) {
 				}
 			}
 		}
-		if err := sum.Check(); err != nil || proto.Size(sum) > wire.SummaryBytesMax || count[honest.code] != 201 || count[liar.code] < 1000 {
+		if err := sum.Check(); err != nil || proto.Size(sum) > wire.SummaryBytesMax || count[honest.code] != 201 ||
+			count[liar.code] < 1000 {
 			t.Errorf("%d bytes, %v sites, %v", proto.Size(sum), count, err)
 		}
 	})

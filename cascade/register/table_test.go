@@ -28,17 +28,37 @@ func TestTable(t *testing.T) {
 	key := func(b byte) []byte { return bytes.Repeat([]byte{b}, wire.DigestBytes) }
 	invite := func(b byte, site string) *wire.Invite {
 		v := Verifier([]byte{b})
-		return &wire.Invite{Id: id(b), Verifier: v[:], Purpose: wire.PurposeSite, Site: site, Expires: start.Add(time.Hour).UnixNano()}
+		return &wire.Invite{
+			Id:       id(b),
+			Verifier: v[:],
+			Purpose:  wire.PurposeSite,
+			Site:     site,
+			Expires:  start.Add(time.Hour).UnixNano(),
+		}
 	}
 	claim := func(b byte, site string, k byte, secret byte) *wire.CommandClaim {
-		r := &wire.EnrolRequest{Version: 1, Purpose: wire.PurposeSite, InviteId: id(b), Request: []byte{k}, Name: "n", Addresses: []string{"a:1"}}
+		r := &wire.EnrolRequest{
+			Version:   1,
+			Purpose:   wire.PurposeSite,
+			InviteId:  id(b),
+			Request:   []byte{k},
+			Name:      "n",
+			Addresses: []string{"a:1"},
+		}
 		v := Verifier([]byte{secret})
 		p := proof(v[:], r, key(9))
 		r.Proof = p[:]
 		return &wire.CommandClaim{Request: r, Key: key(k), ChannelKey: key(9), Site: site}
 	}
 	decide := func(site string, k byte, s wire.EnrolState) *wire.CommandDecide {
-		return &wire.CommandDecide{Purpose: wire.PurposeSite, Site: site, Key: key(k), State: s, Chain: [][]byte{{1}}, By: "li"}
+		return &wire.CommandDecide{
+			Purpose: wire.PurposeSite,
+			Site:    site,
+			Key:     key(k),
+			State:   s,
+			Chain:   [][]byte{{1}},
+			By:      "li",
+		}
 	}
 	link := func(session byte, online bool) *wire.CommandLink {
 		return &wire.CommandLink{Site: "440100", Node: "n1", Session: id(session), Online: online}

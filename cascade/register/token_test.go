@@ -13,8 +13,14 @@ import (
 
 func sampleToken() *wire.Token {
 	return &wire.Token{
-		Parent: "440000", Addresses: []string{"10.0.0.1:7400", "[2001:db8::1]:7400"}, RootFingerprint: bytes.Repeat([]byte{7}, 32),
-		InviteId: bytes.Repeat([]byte{1}, 16), Secret: bytes.Repeat([]byte{2}, 16), Purpose: wire.PurposeSite, Site: "440100", Expires: 1_800_000_000,
+		Parent:          "440000",
+		Addresses:       []string{"10.0.0.1:7400", "[2001:db8::1]:7400"},
+		RootFingerprint: bytes.Repeat([]byte{7}, 32),
+		InviteId:        bytes.Repeat([]byte{1}, 16),
+		Secret:          bytes.Repeat([]byte{2}, 16),
+		Purpose:         wire.PurposeSite,
+		Site:            "440100",
+		Expires:         1_800_000_000,
 	}
 }
 
@@ -58,7 +64,11 @@ func TestTokenTypos(t *testing.T) {
 				t.Errorf("character %d as %q: said to be in %d to %d", i+1, c, e.From, e.To)
 			}
 		}
-		for name, wrong := range map[string]string{"cut": text[:i], "missing": text[:i] + text[i+1:], "doubled": text[:i] + text[i:i+1] + text[i:]} {
+		for name, wrong := range map[string]string{
+			"cut":     text[:i],
+			"missing": text[:i] + text[i+1:],
+			"doubled": text[:i] + text[i:i+1] + text[i:],
+		} {
 			if _, err := ParseToken(wrong); err == nil {
 				t.Errorf("%s at character %d was accepted", name, i+1)
 			}

@@ -45,7 +45,8 @@ func TestAllocationsOfARecordOverOneHop(t *testing.T) {
 	}
 	runtime.ReadMemStats(&after)
 	allocations := float64(after.Mallocs-before.Mallocs) / float64(len(records))
-	t.Logf("%.2f allocations and %d bytes a record", allocations, (after.TotalAlloc-before.TotalAlloc)/uint64(len(records)))
+	t.Logf("%.2f allocations and %d bytes a record", allocations,
+		(after.TotalAlloc-before.TotalAlloc)/uint64(len(records)))
 	if allocations > allocationsMax {
 		t.Errorf("%.2f allocations a record, at most %v", allocations, allocationsMax)
 	}

@@ -40,7 +40,10 @@ func (a *shelf) leave(s *tier, class wire.Class) {
 		a.t.Fatal(err)
 	}
 	ref := journal.RunRef{Class: class, Number: run.Number}
-	if _, err := s.ledger.Propose(a.t.Context(), ledger.Command{Kind: journal.KindClose, Body: journal.CloseBody(ref)}); err != nil {
+	if _, err := s.ledger.Propose(a.t.Context(), ledger.Command{
+		Kind: journal.KindClose,
+		Body: journal.CloseBody(ref),
+	}); err != nil {
 		a.t.Fatal(err)
 	}
 	var entries []*journal.Entry
@@ -121,7 +124,8 @@ func TestWhatHasLeftTheState(t *testing.T) {
 	shared()
 	synctest.Test(t, func(t *testing.T) {
 		top, mid, low := newTier(t, province), newTier(t, city), newTier(t, county)
-		atLow, atMid := &shelf{t: t, entries: map[uint64][]*journal.Entry{}}, &shelf{t: t, entries: map[uint64][]*journal.Entry{}}
+		atLow, atMid := &shelf{t: t, entries: map[uint64][]*journal.Entry{}},
+			&shelf{t: t, entries: map[uint64][]*journal.Entry{}}
 		low.away, mid.away = atLow, atMid
 		mid.server = mid.newServer()
 		low.under(mid)
@@ -146,7 +150,8 @@ func TestWhatHasLeftTheState(t *testing.T) {
 		if atLow.reads.Load() == 0 || atMid.reads.Load() == 0 {
 			t.Error("nothing was read from the segments: the test does not test")
 		}
-		// A copy of the county that knows less: what it made itself is asked about, although the city has no row of it in its state any more.
+		// A copy of the county that knows less: what it made itself is asked about, although the city has no row of it
+		// in its state any more.
 		restored := again(t, low, backup(t, low))
 		restored.away = atLow
 		restored.under(mid)
@@ -181,7 +186,8 @@ func TestAnUnreadableRunBlocksNobody(t *testing.T) {
 		sibling.produce(wire.ClassAlarm, 5, 5, 50)
 		top.await(b, 5) // the later ones: the first five lie in the run
 		if list, _ := top.held(county2, wire.ClassAlarm); len(list) != 5 || len(top.lanes(county)) > 0 {
-			t.Fatalf("the province holds %d records of one and %d lanes of the other: the test does not test", len(list), len(top.lanes(county)))
+			t.Fatalf("the province holds %d records of one and %d lanes of the other: the test does not test",
+				len(list), len(top.lanes(county)))
 		}
 		if n := mid.client.Stats(); n.Unread == 0 || n.Failures > 0 {
 			t.Errorf("%d runs were passed over, %d sessions failed", n.Unread, n.Failures)

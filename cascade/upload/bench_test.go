@@ -11,8 +11,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// BenchmarkTwoHops measures records/s from a county's ledger to the province's through the city's, over loopback TCP, every ledger a bbolt file with
-// fsync, every batch unpacked, checked and sealed with SM4-GCM at each site.
+// BenchmarkTwoHops measures records/s from a county's ledger to the province's through the city's, over loopback TCP,
+// every ledger a bbolt file with fsync, every batch unpacked, checked and sealed with SM4-GCM at each site.
 func BenchmarkTwoHops(b *testing.B) {
 	for _, size := range []int{200, 1000} {
 		b.Run(fmt.Sprintf("payload=%d", size), func(b *testing.B) {

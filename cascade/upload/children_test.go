@@ -19,7 +19,12 @@ func TestEnrolledChildDeliversBeyondTheBudgetOfOrigins(t *testing.T) {
 		var grants []*journal.Signed
 		for i := range journal.OriginsMax + 1 {
 			about := journal.Lane{Origin: identity.Site(fmt.Sprintf("4401%02d%02d", 20+i/99, 1+i%99)), Epoch: 1}
-			grant, err := journal.Statement{Kind: journal.Granted, By: city, Lane: about, At: time.Now().UnixNano()}.Sign(w.sites[city])
+			grant, err := journal.Statement{
+				Kind: journal.Granted,
+				By:   city,
+				Lane: about,
+				At:   time.Now().UnixNano(),
+			}.Sign(w.sites[city])
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -28,7 +33,10 @@ func TestEnrolledChildDeliversBeyondTheBudgetOfOrigins(t *testing.T) {
 		if kind, err := checkGrant(mid.ledger.Handle, grants[0], true); kind != journal.KindAttest || err != nil {
 			t.Errorf("the first child takes command %d, which earlier releases do not know: %v", kind, err)
 		}
-		if _, err := mid.ledger.Propose(t.Context(), ledger.Command{Kind: journal.KindAttest, Body: journal.AttestBody(grants[1:]...)}); err != nil {
+		if _, err := mid.ledger.Propose(t.Context(), ledger.Command{
+			Kind: journal.KindAttest,
+			Body: journal.AttestBody(grants[1:]...),
+		}); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := checkGrant(mid.ledger.Handle, grants[0], false); err == nil {

@@ -11,8 +11,8 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// A city passes on other records than its county made. The county's own signature shows it at the province: the lane is halted there, both ends say so
-// and what to do, other lanes go on, and a person lets it go on.
+// A city passes on other records than its county made. The county's own signature shows it at the province: the lane is
+// halted there, both ends say so and what to do, other lanes go on, and a person lets it go on.
 func TestADisputedLaneIsHalted(t *testing.T) {
 	shared()
 	synctest.Test(t, func(t *testing.T) {
@@ -25,15 +25,27 @@ func TestADisputedLaneIsHalted(t *testing.T) {
 		top.await(other, 1)
 
 		sign := func(head journal.Hash) *journal.Signed {
-			v, err := journal.Statement{Kind: journal.Headed, By: county, Lane: k, Seq: 3, Head: head, At: time.Now().UnixNano()}.Sign(shared().sites[county])
+			v, err := journal.Statement{
+				Kind: journal.Headed,
+				By:   county,
+				Lane: k,
+				Seq:  3,
+				Head: head,
+				At:   time.Now().UnixNano(),
+			}.Sign(shared().sites[county])
 			if err != nil {
 				t.Fatal(err)
 			}
 			return v
 		}
 		c, _, _ := talk(t, top, mid.peer())
-		exchange(t, c, &wire.UploadUp{Body: &wire.UploadUp_Hello{Hello: &wire.UploadHello{Version: wire.Version, Class: wire.ClassAlert}}})
-		if err := c.Write(&wire.UploadUp{Body: &wire.UploadUp_Head{Head: &wire.Statement{Signed: sign(journal.Hash{7}).Encode()}}}); err != nil {
+		exchange(t, c,
+			&wire.UploadUp{
+				Body: &wire.UploadUp_Hello{Hello: &wire.UploadHello{Version: wire.Version, Class: wire.ClassAlert}},
+			})
+		if err := c.Write(&wire.UploadUp{
+			Body: &wire.UploadUp_Head{Head: &wire.Statement{Signed: sign(journal.Hash{7}).Encode()}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		top.until(func() bool { return top.lane(k).Halted() })
@@ -50,7 +62,10 @@ func TestADisputedLaneIsHalted(t *testing.T) {
 		if st := top.server.Stats(); st.Disputed != 1 {
 			t.Errorf("counted %+v", st)
 		}
-		if _, err := top.ledger.Propose(t.Context(), ledger.Command{Kind: journal.KindResume, Body: journal.ResumeBody(k, "")}); err == nil {
+		if _, err := top.ledger.Propose(t.Context(), ledger.Command{
+			Kind: journal.KindResume,
+			Body: journal.ResumeBody(k, ""),
+		}); err == nil {
 			t.Error("it goes on without a reason")
 		}
 		if _, err := top.ledger.Propose(t.Context(), ledger.Command{
@@ -75,7 +90,14 @@ func TestWhatIsNoDispute(t *testing.T) {
 		low.produce(wire.ClassAlert, 3, 3, 50)
 		top.await(k, 6)
 		halt := func(seq uint64, head journal.Hash) error {
-			v, err := journal.Statement{Kind: journal.Headed, By: county, Lane: k, Seq: seq, Head: head, At: 1}.Sign(shared().sites[county])
+			v, err := journal.Statement{
+				Kind: journal.Headed,
+				By:   county,
+				Lane: k,
+				Seq:  seq,
+				Head: head,
+				At:   1,
+			}.Sign(shared().sites[county])
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -85,7 +107,11 @@ func TestWhatIsNoDispute(t *testing.T) {
 		for name, c := range map[string]struct {
 			seq  uint64
 			head journal.Hash
-		}{"the head that is here": {6, top.lane(k).Ends[0].After}, "inside a batch": {5, journal.Hash{1}}, "not here yet": {9, journal.Hash{1}}} {
+		}{
+			"the head that is here": {6, top.lane(k).Ends[0].After},
+			"inside a batch":        {5, journal.Hash{1}},
+			"not here yet":          {9, journal.Hash{1}},
+		} {
 			if err := halt(c.seq, c.head); err == nil || top.lane(k).Disputed != 0 {
 				t.Errorf("%s halts the lane", name)
 			}

@@ -45,7 +45,14 @@ func (s *tier) bulk(class wire.Class, batches, bytes int) (lane journal.Lane) {
 		if err != nil {
 			s.t.Fatal(err)
 		}
-		f := journal.Formed{Origin: s.site, Class: class, Process: s.process, Number: s.formed[class], Outline: b.Outline, Sealed: b.Seal(s.sealer, class)}
+		f := journal.Formed{
+			Origin:  s.site,
+			Class:   class,
+			Process: s.process,
+			Number:  s.formed[class],
+			Outline: b.Outline,
+			Sealed:  b.Seal(s.sealer, class),
+		}
 		value, err := s.ledger.Propose(context.Background(), commandOf(&f))
 		if err != nil {
 			s.t.Fatal(err)
@@ -59,7 +66,8 @@ func (s *tier) bulk(class wire.Class, batches, bytes int) (lane journal.Lane) {
 	return lane
 }
 
-// Over a line of 32 KB a second, a county's megabytes are under way for minutes. An alarm of its sister is not behind them, whenever it comes.
+// Over a line of 32 KB a second, a county's megabytes are under way for minutes. An alarm of its sister is not behind
+// them, whenever it comes.
 func TestASistersAlarmOvertakesBulk(t *testing.T) {
 	shared()
 	synctest.Test(t, func(t *testing.T) {

@@ -158,7 +158,8 @@ func TestMovedCounty(t *testing.T) {
 	})
 }
 
-// The newest records go first when much waits, be it from before the session or piled up while it lasts; the rest fills the hole.
+// The newest records go first when much waits, be it from before the session or piled up while it lasts; the rest fills
+// the hole.
 func TestNewestFirst(t *testing.T) {
 	shared()
 	for name, during := range map[string]bool{"after a long cut": false, "while the session lasts": true} {
@@ -236,9 +237,14 @@ func TestInventedLives(t *testing.T) {
 		for epoch := uint32(1); epoch < 200; epoch += 100 {
 			h := &wire.UploadHello{Version: wire.Version, Class: wire.ClassAlert}
 			for i := range uint32(100) {
-				h.Lanes = append(h.Lanes, &wire.Lane{Origin: string(county), Epoch: epoch + i, Lives: []*wire.Life{{Life: make([]byte, 32)}}})
+				h.Lanes = append(h.Lanes, &wire.Lane{
+					Origin: string(county),
+					Epoch:  epoch + i,
+					Lives:  []*wire.Life{{Life: make([]byte, 32)}},
+				})
 			}
-			for _, l := range exchange(t, c, &wire.UploadUp{Body: &wire.UploadUp_Hello{Hello: h}}).GetEnds().GetLanes() {
+			for _, l := range exchange(t, c,
+				&wire.UploadUp{Body: &wire.UploadUp_Hello{Hello: h}}).GetEnds().GetLanes() {
 				switch l.GetCode() {
 				case wire.CodeOK:
 					granted++
@@ -282,10 +288,16 @@ func TestHeadsAndReceipts(t *testing.T) {
 			at   *tier
 			kind byte
 			by   *tier
-		}{{mid, journal.Headed, low}, {low, journal.Receipts, mid}, {top, journal.Headed, low}, {mid, journal.Receipts, top}} {
+		}{
+			{mid, journal.Headed, low},
+			{low, journal.Receipts, mid},
+			{top, journal.Headed, low},
+			{mid, journal.Receipts, top},
+		} {
 			want.at.until(func() bool { return len(vouched(want.at, want.kind)) > 0 })
 			v := vouched(want.at, want.kind)[0]
-			if err := v.Verify(shared().trust); err != nil || v.By != want.by.site || v.Seq != 100 || v.Head != low.lane(k).Ends[0].After {
+			if err := v.Verify(shared().trust); err != nil || v.By != want.by.site || v.Seq != 100 ||
+				v.Head != low.lane(k).Ends[0].After {
 				t.Errorf("%s has a statement %d by %s about %d: %v", want.at.site, v.Kind, v.By, v.Seq, err)
 			}
 		}

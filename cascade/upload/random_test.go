@@ -188,7 +188,12 @@ func TestRandomHistories(t *testing.T) {
 		seed := *randomFrom + uint64(i)
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				h := &history{t: t, r: rand.New(rand.NewPCG(seed, 3)), top: newTier(t, province), made: map[identity.Site]int{}}
+				h := &history{
+					t:    t,
+					r:    rand.New(rand.NewPCG(seed, 3)),
+					top:  newTier(t, province),
+					made: map[identity.Site]int{},
+				}
 				for range 2 {
 					c := h.keep(newTier(t, city), nil)
 					c.under(h.top).start()

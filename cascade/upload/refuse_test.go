@@ -17,13 +17,19 @@ import (
 func hello(class wire.Class, origins ...identity.Site) *wire.UploadUp {
 	h := &wire.UploadHello{Version: wire.Version, Class: class}
 	for _, o := range origins {
-		h.Lanes = append(h.Lanes, &wire.Lane{Origin: string(o), Epoch: 7, Lives: []*wire.Life{{Life: bytes.Repeat([]byte{9}, 32)}}})
+		h.Lanes = append(h.Lanes, &wire.Lane{
+			Origin: string(o),
+			Epoch:  7,
+			Lives:  []*wire.Life{{Life: bytes.Repeat([]byte{9}, 32)}},
+		})
 	}
 	return &wire.UploadUp{Body: &wire.UploadUp_Hello{Hello: h}}
 }
 
 // batchOf makes a good batch for the lane that hello named, and the place behind it.
-func batchOf(t *testing.T, number uint64, origin identity.Site, first uint64, before journal.Hash, n int) (*wire.UploadUp, journal.Hash) {
+func batchOf(
+	t *testing.T, number uint64, origin identity.Site, first uint64, before journal.Hash, n int,
+) (*wire.UploadUp, journal.Hash) {
 	t.Helper()
 	var records []journal.Record
 	for i := range n {
@@ -33,7 +39,15 @@ func batchOf(t *testing.T, number uint64, origin identity.Site, first uint64, be
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := &wire.Batch{Number: number, Origin: string(origin), Epoch: 7, FirstSeq: first, Before: before[:], Ingest: 5, Packed: b.Packed}
+	m := &wire.Batch{
+		Number:   number,
+		Origin:   string(origin),
+		Epoch:    7,
+		FirstSeq: first,
+		Before:   before[:],
+		Ingest:   5,
+		Packed:   b.Packed,
+	}
 	if seen := (journal.Ends{}).Hash(); first == 1 {
 		m.Seen = seen[:]
 	}
@@ -45,13 +59,22 @@ func TestBadBatchesHarmNobodyElse(t *testing.T) {
 	s, low := newTier(t, city), newTier(t, county)
 	c, _, _ := talk(t, s, low.peer())
 	lanes := exchange(t, c, hello(wire.ClassAlert, county, county2)).GetEnds().GetLanes()
-	if len(lanes) != 2 || lanes[0].GetCode() != wire.CodeOK || len(lanes[0].GetGrants()) != 1 || lanes[1].GetCode() != wire.CodeOutOfScope {
+	if len(lanes) != 2 || lanes[0].GetCode() != wire.CodeOK || len(lanes[0].GetGrants()) != 1 ||
+		lanes[1].GetCode() != wire.CodeOutOfScope {
 		t.Fatalf("lanes %v", lanes)
 	}
 	life := journal.Hash(bytes.Repeat([]byte{9}, 32))
 	start := journal.Genesis(county, 7, wire.ClassAlert, life)
 	number, held := uint64(0), uint64(0)
-	f := func(name string, code wire.Code, grows uint64, origin identity.Site, first uint64, before journal.Hash, spoil func(*wire.Batch)) journal.Hash {
+	f := func(
+		name string,
+		code wire.Code,
+		grows uint64,
+		origin identity.Site,
+		first uint64,
+		before journal.Hash,
+		spoil func(*wire.Batch),
+	) journal.Hash {
 		t.Helper()
 		number++
 		up, after := batchOf(t, number, origin, first, before, 2)
@@ -152,7 +175,8 @@ func TestServerRefuses(t *testing.T) {
 	}
 }
 
-// A follower answers for a batch when the leader has it, and may get the signed head before it has the batch itself. The child shows a head once.
+// A follower answers for a batch when the leader has it, and may get the signed head before it has the batch itself.
+// The child shows a head once.
 func TestAHeadAheadOfTheReplicaIsNotDropped(t *testing.T) {
 	shared()
 	synctest.Test(t, func(t *testing.T) {
@@ -172,7 +196,9 @@ func TestAHeadAheadOfTheReplicaIsNotDropped(t *testing.T) {
 		for _, catchesUp := range []bool{false, true} {
 			c, _, _ := talk(t, mid, low.peer())
 			exchange(t, c, hello(wire.ClassAlert))
-			if err := c.Write(&wire.UploadUp{Body: &wire.UploadUp_Head{Head: &wire.Statement{Signed: head.Encode()}}}); err != nil {
+			if err := c.Write(&wire.UploadUp{
+				Body: &wire.UploadUp_Head{Head: &wire.Statement{Signed: head.Encode()}},
+			}); err != nil {
 				t.Fatal(err)
 			}
 			if synctest.Wait(); catchesUp {
@@ -180,7 +206,8 @@ func TestAHeadAheadOfTheReplicaIsNotDropped(t *testing.T) {
 			}
 			var down wire.UploadDown
 			err := c.ReadWithin(time.Minute, &down)
-			if err != nil || catchesUp && down.GetReceipt() == nil || !catchesUp && down.GetEnd().GetCode() != wire.CodeUnavailable {
+			if err != nil || catchesUp && down.GetReceipt() == nil ||
+				!catchesUp && down.GetEnd().GetCode() != wire.CodeUnavailable {
 				t.Errorf("the replica catches up: %v; the answer is %v, %v", catchesUp, &down, err)
 			}
 		}
@@ -216,7 +243,9 @@ func TestHeadsWaitForTheirTurn(t *testing.T) {
 			t.Fatal(err)
 		}
 		before := mid.ledger.Site.Commits()
-		if err := c.Write(&wire.UploadUp{Body: &wire.UploadUp_Head{Head: &wire.Statement{Signed: head.Encode()}}}); err != nil {
+		if err := c.Write(&wire.UploadUp{
+			Body: &wire.UploadUp_Head{Head: &wire.Statement{Signed: head.Encode()}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()

@@ -64,7 +64,8 @@ var shared = sync.OnceValue(func() *world {
 	var err error
 	w.codec, err = journal.NewCodec()
 	must(err)
-	b, err := w.codec.Form([]journal.Record{record(county, wire.ClassAlert, 0, 10)}) // what it makes at first use must not belong to a bubble
+	// what it makes at first use must not belong to a bubble
+	b, err := w.codec.Form([]journal.Record{record(county, wire.ClassAlert, 0, 10)})
 	must(err)
 	_, err = w.codec.Unpack(b.Packed)
 	must(err)
@@ -113,7 +114,13 @@ func newTier(t testing.TB, site identity.Site) *tier {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &tier{t: t, site: site, sealer: sealer, process: journal.NewProcess(time.Now()), formed: map[wire.Class]uint64{}}
+	s := &tier{
+		t:       t,
+		site:    site,
+		sealer:  sealer,
+		process: journal.NewProcess(time.Now()),
+		formed:  map[wire.Class]uint64{},
+	}
 	s.ledger = fsmtest.OpenTable(t, fsm.Spec{Name: "journal", Kinds: journal.Kinds(), Table: journal.NewTable()})
 	s.server = s.newServer()
 	return s
@@ -145,7 +152,9 @@ func (s *tier) peer() identity.Peer {
 // under connects s to its parent; nothing moves before start.
 func (s *tier) under(parent *tier) *tier {
 	s.t.Helper()
-	s.link = cascadetest.NewLink(func(ctx context.Context, conn net.Conn) error { return parent.server.Serve(ctx, conn, s.peer()) })
+	s.link = cascadetest.NewLink(func(ctx context.Context, conn net.Conn) error {
+		return parent.server.Serve(ctx, conn, s.peer())
+	})
 	s.client = s.newClient()
 	s.t.Cleanup(func() { s.stop(); s.link.Close() })
 	return s
@@ -223,7 +232,14 @@ func (s *tier) form(class wire.Class, from, n, size int) ledger.Command {
 		s.t.Fatal(err)
 	}
 	s.formed[class]++
-	f := journal.Formed{Origin: s.site, Class: class, Process: s.process, Number: s.formed[class], Outline: b.Outline, Sealed: b.Seal(s.sealer, class)}
+	f := journal.Formed{
+		Origin:  s.site,
+		Class:   class,
+		Process: s.process,
+		Number:  s.formed[class],
+		Outline: b.Outline,
+		Sealed:  b.Seal(s.sealer, class),
+	}
 	return commandOf(&f)
 }
 
@@ -250,7 +266,8 @@ func (s *tier) append(class wire.Class, c ledger.Command) journal.Lane {
 	return journal.Lane{Origin: s.site, Epoch: a.Epoch, Class: class}
 }
 
-// held opens everything a tier holds of an origin's class, and returns which records that are, and how many were given up.
+// held opens everything a tier holds of an origin's class, and returns which records that are, and how many were given
+// up.
 func (s *tier) held(origin identity.Site, class wire.Class) (list []string, gaps int) {
 	s.t.Helper()
 	var entries []*journal.Entry
@@ -331,7 +348,8 @@ func (s *tier) lanes(origin identity.Site) (list []*journal.LaneState) {
 // until blocks until the tier's journal is as f wants it.
 func (s *tier) until(f func() bool) {
 	s.t.Helper()
-	for late := time.After(time.Hour); ; { // sessions that try again for ever keep a bubble from noticing that nothing moves
+	// sessions that try again for ever keep a bubble from noticing that nothing moves
+	for late := time.After(time.Hour); ; {
 		changed := s.ledger.Watch()
 		if f() {
 			return

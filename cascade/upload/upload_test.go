@@ -34,7 +34,12 @@ func TestThreeTiers(t *testing.T) {
 			k2 = low2.produce(wire.ClassAlert, i*10, 10, 100)
 			k3 = mid.produce(wire.ClassAlertLog, i, 1, 100)
 		}
-		for k, n := range map[journal.Lane]int{k: 900, {Origin: county, Epoch: k.Epoch, Class: wire.ClassIncident}: 3, k2: 200, k3: 20} {
+		for k, n := range map[journal.Lane]int{
+			k: 900,
+			{Origin: county, Epoch: k.Epoch, Class: wire.ClassIncident}: 3,
+			k2: 200,
+			k3: 20,
+		} {
 			top.await(k, uint64(n))
 			for _, s := range []*tier{top, mid} {
 				s.check(k.Origin, k.Class, n)
@@ -69,8 +74,8 @@ func TestNothingLingers(t *testing.T) {
 
 func TestCutAtEveryPlace(t *testing.T) {
 	shared()
-	// Places: inside the length, the hello, between frames, inside a batch; and the same for what comes down. Every stream breaks there until one
-	// does not.
+	// Places: inside the length, the hello, between frames, inside a batch; and the same for what comes down. Every
+	// stream breaks there until one does not.
 	broken := false
 	run := func(t *testing.T, up, down int64) {
 		synctest.Test(t, func(t *testing.T) {
@@ -125,7 +130,8 @@ func TestParentLedgerDown(t *testing.T) {
 	})
 }
 
-// A site whose old leader does not know it yet, and a parent with two nodes: sessions cross each other; each record still arrives once.
+// A site whose old leader does not know it yet, and a parent with two nodes: sessions cross each other; each record
+// still arrives once.
 func TestTwoClientsAndTwoServers(t *testing.T) {
 	shared()
 	synctest.Test(t, func(t *testing.T) {

@@ -16,8 +16,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A child with more than its share in a full archive is told so, keeps its records, and sends them when there is room: its alarms and its sister's
-// records never wait.
+// A child with more than its share in a full archive is told so, keeps its records, and sends them when there is room:
+// its alarms and its sister's records never wait.
 func TestAChildIsToldToWait(t *testing.T) {
 	shared()
 	synctest.Test(t, func(t *testing.T) {
@@ -66,7 +66,8 @@ func TestAChildIsToldToWait(t *testing.T) {
 	})
 }
 
-// A bug that one child's session meets ends that session, wherever in it the panic is: it arrives where the session is served.
+// A bug that one child's session meets ends that session, wherever in it the panic is: it arrives where the session is
+// served.
 func TestAPanicEndsItsSession(t *testing.T) {
 	shared()
 	for name, when := range map[string]int{"while greeting": 1, "while reading": 2} {
@@ -83,7 +84,9 @@ func TestAPanicEndsItsSession(t *testing.T) {
 				child, parent := net.Pipe()
 				done := make(chan error, 1)
 				go func() {
-					done <- task.Catch(func() error { return top.server.Serve(context.Background(), parent, low.peer()) })
+					done <- task.Catch(func() error {
+						return top.server.Serve(context.Background(), parent, low.peer())
+					})
 				}()
 				c := wire.NewConn(child)
 				if err := c.Write(hello(wire.ClassAlert, county)); err != nil {

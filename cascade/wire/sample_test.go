@@ -13,18 +13,42 @@ var (
 )
 
 func sampleEnds() *LaneEnds {
-	return &LaneEnds{Origin: "440106", Epoch: 1, Code: CodeOK, Strands: []*Strand{{First: 1, Before: digest32, Last: 6, After: digest32}}}
+	return &LaneEnds{
+		Origin:  "440106",
+		Epoch:   1,
+		Code:    CodeOK,
+		Strands: []*Strand{{First: 1, Before: digest32, Last: 6, After: digest32}},
+	}
 }
 
 func sampleDocument() *Document {
 	return &Document{
-		Issuer: "440000", Kind: "ruleset", Name: "base", Version: 3, Targets: []string{"440100"}, Created: 5, BodySize: 4,
-		BodyDigest: digest32, Body: []byte("body"), Signature: []byte{3}, Chain: [][]byte{{4}, {5}},
+		Issuer:     "440000",
+		Kind:       "ruleset",
+		Name:       "base",
+		Version:    3,
+		Targets:    []string{"440100"},
+		Created:    5,
+		BodySize:   4,
+		BodyDigest: digest32,
+		Body:       []byte("body"),
+		Signature:  []byte{3},
+		Chain:      [][]byte{{4}, {5}},
 	}
 }
 
 func sampleAct() *Act {
-	return &Act{Topic: "triage", Home: "440106", Key: "k", Origin: "440100", At: 4, Order: 5, Expires: 6, Body: []byte("body"), Mark: id16}
+	return &Act{
+		Topic:   "triage",
+		Home:    "440106",
+		Key:     "k",
+		Origin:  "440100",
+		At:      4,
+		Order:   5,
+		Expires: 6,
+		Body:    []byte("body"),
+		Mark:    id16,
+	}
 }
 
 func sampleSummary() *Summary {
@@ -44,20 +68,39 @@ func sampleSummary() *Summary {
 // golden file. Frames are what FuzzFrames starts from.
 func samples() map[string]Message {
 	return map[string]Message{
-		"acts_hello": &ActsFrame{Body: &ActsFrame_Hello{&ActsHello{Version: 1, Held: &LogPlace{Seq: 2, Head: digest32}}}},
-		"acts_page":  &ActsFrame{Body: &ActsFrame_Page{&ActsPage{Acts: []*Act{sampleAct()}, Reached: &LogPlace{Seq: 3, Head: digest32}}}},
+		"acts_hello": &ActsFrame{
+			Body: &ActsFrame_Hello{&ActsHello{Version: 1, Held: &LogPlace{Seq: 2, Head: digest32}}},
+		},
+		"acts_page": &ActsFrame{
+			Body: &ActsFrame_Page{&ActsPage{Acts: []*Act{sampleAct()}, Reached: &LogPlace{Seq: 3, Head: digest32}}},
+		},
 		"upload_up_hello": &UploadUp{
 			Body: &UploadUp_Hello{
 				&UploadHello{
 					Version: 1,
 					Class:   ClassAlert,
-					Lanes:   []*Lane{{Origin: "440106", Epoch: 1, Lives: []*Life{{Life: digest32, Grant: &Statement{Signed: []byte{1}}}}}},
+					Lanes: []*Lane{
+						{
+							Origin: "440106",
+							Epoch:  1,
+							Lives:  []*Life{{Life: digest32, Grant: &Statement{Signed: []byte{1}}}},
+						},
+					},
 				},
 			},
 		},
 		"upload_up_batch": &UploadUp{
 			Body: &UploadUp_Batch{
-				&Batch{Number: 1, Origin: "440106", Epoch: 1, FirstSeq: 7, Before: digest32, Seen: digest32, Ingest: 5, Packed: []byte("packed")},
+				&Batch{
+					Number:   1,
+					Origin:   "440106",
+					Epoch:    1,
+					FirstSeq: 7,
+					Before:   digest32,
+					Seen:     digest32,
+					Ingest:   5,
+					Packed:   []byte("packed"),
+				},
 			},
 		},
 		"upload_up_gap": &UploadUp{
@@ -73,11 +116,18 @@ func samples() map[string]Message {
 				},
 			},
 		},
-		"upload_up_ask":  &UploadUp{Body: &UploadUp_Ask{&UploadAsk{Origin: "440106", Epoch: 1, Places: []*Place{{Seq: 6, Head: digest32}}}}},
+		"upload_up_ask": &UploadUp{
+			Body: &UploadUp_Ask{&UploadAsk{Origin: "440106", Epoch: 1, Places: []*Place{{Seq: 6, Head: digest32}}}},
+		},
 		"upload_up_head": &UploadUp{Body: &UploadUp_Head{&Statement{Signed: []byte{1}}}},
 		"upload_down_ends": &UploadDown{
 			Body: &UploadDown_Ends{
-				&UploadEnds{Version: 1, Handled: 2, Lanes: []*LaneEnds{sampleEnds()}, Refused: []*Refusal{{Number: 2, Code: CodeMalformed, Reason: "no"}}},
+				&UploadEnds{
+					Version: 1,
+					Handled: 2,
+					Lanes:   []*LaneEnds{sampleEnds()},
+					Refused: []*Refusal{{Number: 2, Code: CodeMalformed, Reason: "no"}},
+				},
 			},
 		},
 		"upload_down_held":    &UploadDown{Body: &UploadDown_Held{&UploadHeld{Held: []bool{true}, Ends: sampleEnds()}}},
@@ -96,14 +146,25 @@ func samples() map[string]Message {
 				},
 			},
 		},
-		"register_up_heartbeat": &RegisterUp{Body: &RegisterUp_Heartbeat{&Heartbeat{Version: 1, Number: 2, SentAt: 3, Summary: sampleSummary()}}},
+		"register_up_heartbeat": &RegisterUp{
+			Body: &RegisterUp_Heartbeat{&Heartbeat{Version: 1, Number: 2, SentAt: 3, Summary: sampleSummary()}},
+		},
 		"register_down_enrol": &RegisterDown{
 			Body: &RegisterDown_Enrol{
-				&EnrolReply{Code: CodeOK, State: EnrolApproved, Chain: [][]byte{{1}}, Secrets: []byte{2}, Addresses: []string{"a:1"}, Site: "440000"},
+				&EnrolReply{
+					Code:      CodeOK,
+					State:     EnrolApproved,
+					Chain:     [][]byte{{1}},
+					Secrets:   []byte{2},
+					Addresses: []string{"a:1"},
+					Site:      "440000",
+				},
 			},
 		},
 		"register_down_heartbeat": &RegisterDown{
-			Body: &RegisterDown_Heartbeat{&HeartbeatReply{Number: 2, SentAt: 3, Time: 4, Nodes: []*NodeAddress{{Node: "n1", Address: "a:1"}}}},
+			Body: &RegisterDown_Heartbeat{
+				&HeartbeatReply{Number: 2, SentAt: 3, Time: 4, Nodes: []*NodeAddress{{Node: "n1", Address: "a:1"}}},
+			},
 		},
 		"register_down_end": &RegisterDown{Body: &RegisterDown_End{&Status{Code: CodeProof, Text: "no"}}},
 		"issue_up_hello": &IssueUp{
@@ -118,7 +179,16 @@ func samples() map[string]Message {
 			},
 		},
 		"issue_up_result": &IssueUp{
-			Body: &IssueUp_Result{&DocumentResult{Issuer: "440000", Kind: "ruleset", Name: "base", Version: 3, Code: CodeSignature, Text: "no"}},
+			Body: &IssueUp_Result{
+				&DocumentResult{
+					Issuer:  "440000",
+					Kind:    "ruleset",
+					Name:    "base",
+					Version: 3,
+					Code:    CodeSignature,
+					Text:    "no",
+				},
+			},
 		},
 		"issue_up_report": &IssueUp{
 			Body: &IssueUp_Report{
@@ -126,7 +196,17 @@ func samples() map[string]Message {
 					Log:     id16,
 					Through: 9,
 					States: []*DocumentState{
-						{Issuer: "440000", Kind: "ruleset", Name: "base", Version: 3, Site: "440106", Node: "n1", State: StateRefused, Reason: "line 3", At: 5},
+						{
+							Issuer:  "440000",
+							Kind:    "ruleset",
+							Name:    "base",
+							Version: 3,
+							Site:    "440106",
+							Node:    "n1",
+							State:   StateRefused,
+							Reason:  "line 3",
+							At:      5,
+						},
 					},
 				},
 			},
@@ -162,11 +242,17 @@ func samples() map[string]Message {
 		"query_up_page": &QueryUp{
 			Body: &QueryUp_Page{
 				&AnswerPage{
-					Id:      id16,
-					Rows:    []*Row{{Origin: "440106", Id: id16, Type: "alert", At: 1, Payload: []byte("p")}},
-					Last:    true,
-					Sites:   []*SiteAnswer{{Site: "440106", Completeness: Answered, Matched: 1, TookMs: 2, Code: CodeOK}},
-					Figures: &Figures{Values: []*Value{{Value: "10.0.0.1", Count: 3, More: 1}}, Rest: 1, Steps: []*Step{{At: 1, Count: 2}}},
+					Id:   id16,
+					Rows: []*Row{{Origin: "440106", Id: id16, Type: "alert", At: 1, Payload: []byte("p")}},
+					Last: true,
+					Sites: []*SiteAnswer{
+						{Site: "440106", Completeness: Answered, Matched: 1, TookMs: 2, Code: CodeOK},
+					},
+					Figures: &Figures{
+						Values: []*Value{{Value: "10.0.0.1", Count: 3, More: 1}},
+						Rest:   1,
+						Steps:  []*Step{{At: 1, Count: 2}},
+					},
 				},
 			},
 		},
@@ -210,10 +296,40 @@ func sampleAlert() *Alert {
 		DestPort:  6, Proto: "TCP", AppProto: "http", Direction: "to_server", CommunityId: "1:x",
 		Action: "allowed", Gid: 1, SignatureId: 7, Rev: 8, Signature: "s",
 		Category: "c", Severity: 1, Metadata: []*Alert_Label{{Key: "k", Value: "v"}}, References: []string{"r"},
-		Http: &Alert_HTTP{Hostname: "h", Url: "/", Method: "GET", UserAgent: "u", Protocol: "HTTP/1.1", Status: 200, ContentType: "t", Refer: "f", Length: 9},
-		Dns:  &Alert_DNS{Rrname: "n", Rrtype: "A", Rcode: "NOERROR", TxId: 1},
-		Tls:  &Alert_TLS{Sni: "s", Version: "v", Ja3: "1", Ja3S: "2", Ja4: "3", Alpn: "h2", Subject: "4", Issuer: "5", Fingerprint: "6"},
-		Flow: &Alert_FlowCount{PacketsToServer: 1, PacketsToClient: 2, BytesToServer: 3, BytesToClient: 4, Start: 5}, Count: 1, First: 1, Last: 2, Folds: id16,
+		Http: &Alert_HTTP{
+			Hostname:    "h",
+			Url:         "/",
+			Method:      "GET",
+			UserAgent:   "u",
+			Protocol:    "HTTP/1.1",
+			Status:      200,
+			ContentType: "t",
+			Refer:       "f",
+			Length:      9,
+		},
+		Dns: &Alert_DNS{Rrname: "n", Rrtype: "A", Rcode: "NOERROR", TxId: 1},
+		Tls: &Alert_TLS{
+			Sni:         "s",
+			Version:     "v",
+			Ja3:         "1",
+			Ja3S:        "2",
+			Ja4:         "3",
+			Alpn:        "h2",
+			Subject:     "4",
+			Issuer:      "5",
+			Fingerprint: "6",
+		},
+		Flow: &Alert_FlowCount{
+			PacketsToServer: 1,
+			PacketsToClient: 2,
+			BytesToServer:   3,
+			BytesToClient:   4,
+			Start:           5,
+		},
+		Count:      1,
+		First:      1,
+		Last:       2,
+		Folds:      id16,
 		Origin:     "440106",
 		Node:       "n1",
 		Document:   "440000/ruleset/base@3",

@@ -53,7 +53,8 @@ func TestGolden(t *testing.T) {
 func TestNumbersArePinned(t *testing.T) {
 	var got []string
 	for _, e := range []protoreflect.EnumDescriptor{
-		Class(0).Descriptor(), Code(0).Descriptor(), Purpose(0).Descriptor(), EnrolState(0).Descriptor(), State(0).Descriptor(), Completeness(0).Descriptor(),
+		Class(0).Descriptor(), Code(0).Descriptor(), Purpose(0).Descriptor(),
+		EnrolState(0).Descriptor(), State(0).Descriptor(), Completeness(0).Descriptor(),
 	} {
 		for i := range e.Values().Len() {
 			v := e.Values().Get(i)
@@ -129,11 +130,15 @@ func TestChecksNameTheField(t *testing.T) {
 	f("upload_up_hello", "hello.lanes[0].lives", func(m Message) { m.(*UploadUp).GetHello().Lanes[0].Lives = nil })
 	f("upload_up_hello", "hello.lanes[0].epoch", func(m Message) { m.(*UploadUp).GetHello().Lanes[0].Epoch = 0 })
 	f("upload_down_ends", "ends.version", func(m Message) { m.(*UploadDown).GetEnds().Version = 0 })
-	f("upload_down_ends", "ends.lanes[0].strands", func(m Message) { m.(*UploadDown).GetEnds().Lanes[0].Strands = make([]*Strand, BranchesMax+1) })
+	f("upload_down_ends", "ends.lanes[0].strands", func(m Message) {
+		m.(*UploadDown).GetEnds().Lanes[0].Strands = make([]*Strand, BranchesMax+1)
+	})
 	f("upload_down_ends", "strands[0].last", func(m Message) { m.(*UploadDown).GetEnds().Lanes[0].Strands[0].Last = 0 })
 	f("upload_down_ends", "ends.refused[0].code", func(m Message) { m.(*UploadDown).GetEnds().Refused[0].Code = 0 })
 	f("upload_down_held", "held.ends", func(m Message) { m.(*UploadDown).GetHeld().Ends = nil })
-	f("upload_down_end", "end.text", func(m Message) { m.(*UploadDown).GetEnd().Text = strings.Repeat("x", TextBytesMax+1) })
+	f("upload_down_end", "end.text", func(m Message) {
+		m.(*UploadDown).GetEnd().Text = strings.Repeat("x", TextBytesMax+1)
+	})
 	f("register_up_enrol", "enrol.invite_id", func(m Message) { m.(*RegisterUp).GetEnrol().InviteId = nil })
 	f("register_up_enrol", "enrol.name", func(m Message) { m.(*RegisterUp).GetEnrol().Name = "" })
 	f("register_up_enrol", "enrol.addresses[0]", func(m Message) { m.(*RegisterUp).GetEnrol().Addresses[0] = "" })
@@ -143,7 +148,8 @@ func TestChecksNameTheField(t *testing.T) {
 	}
 	f("register_up_heartbeat", "heartbeat.summary.sites[0].site", s(func(m *Summary) { m.Site = "440000" }))
 	f("register_up_heartbeat", "heartbeat.summary.sites[1].site", s(func(m *Summary) { m.Sites[1].Site = "440100" }))
-	f("register_up_heartbeat", "heartbeat.summary.sites[1].parent", s(func(m *Summary) { m.Sites[1].Parent = "440111" }))
+	f("register_up_heartbeat", "heartbeat.summary.sites[1].parent",
+		s(func(m *Summary) { m.Sites[1].Parent = "440111" }))
 	f("register_up_heartbeat", "nodes[0].node", s(func(m *Summary) { m.Sites[0].Nodes[0].Node = "" }))
 	f("register_down_enrol", "enrol.chain", func(m Message) { m.(*RegisterDown).GetEnrol().Chain = nil })
 	f("token", "secret", func(m Message) { m.(*Token).Secret = nil })
@@ -154,7 +160,8 @@ func TestChecksNameTheField(t *testing.T) {
 	f("issue_down_document", "document.version", d(func(m *Document) { m.Version = 0 }))
 	f("issue_down_document", "document.targets[0]", d(func(m *Document) { m.Targets[0] = "x" }))
 	f("issue_down_document", "document.body", d(func(m *Document) { m.BodySize = 3 }))
-	f("issue_down_document", "document.body_size", d(func(m *Document) { m.BodySize, m.Body = DocumentBodyBytesMax+1, nil }))
+	f("issue_down_document",
+		"document.body_size", d(func(m *Document) { m.BodySize, m.Body = DocumentBodyBytesMax+1, nil }))
 	f("issue_down_document", "document.chain", d(func(m *Document) { m.Chain = nil }))
 	f("issue_down_chunk", "chunk.data", func(m Message) { m.(*IssueDown).GetChunk().Data = nil })
 	f("issue_up_report", "report.states[0].state", func(m Message) { m.(*IssueUp).GetReport().States[0].State = 0 })
@@ -183,7 +190,8 @@ func TestVersions(t *testing.T) {
 func TestErrors(t *testing.T) {
 	cause := errors.New("disk")
 	err := fmt.Errorf("outer: %w", Refuse(CodeUnavailable, "cannot commit: %w", cause))
-	if CodeOf(err) != CodeUnavailable || !errors.Is(err, cause) || !errors.Is(err, &Error{Code: CodeUnavailable}) || errors.Is(err, &Error{Code: CodeBusy}) {
+	if CodeOf(err) != CodeUnavailable || !errors.Is(err, cause) || !errors.Is(err, &Error{Code: CodeUnavailable}) ||
+		errors.Is(err, &Error{Code: CodeBusy}) {
 		t.Errorf("%v lost its code or cause", err)
 	}
 	if s := StatusOf(errors.New("/var/lib/secret")); s.Code != CodeInternal || strings.Contains(s.Text, "secret") {
@@ -280,8 +288,14 @@ func TestTooLargeIsNotSent(t *testing.T) {
 // A maximal batch, and a maximal summary, fit into a frame.
 func TestLimitsFitTogether(t *testing.T) {
 	b := &Batch{
-		Number: math.MaxUint64, Origin: strings.Repeat("4", 18), Epoch: math.MaxUint32, FirstSeq: 1 << 62, Before: digest32, Seen: digest32, Ingest: -1,
-		Packed: make([]byte, PackedBytesMax),
+		Number:   math.MaxUint64,
+		Origin:   strings.Repeat("4", 18),
+		Epoch:    math.MaxUint32,
+		FirstSeq: 1 << 62,
+		Before:   digest32,
+		Seen:     digest32,
+		Ingest:   -1,
+		Packed:   make([]byte, PackedBytesMax),
 	}
 	up := &UploadUp{Body: &UploadUp_Batch{b}}
 	if err := up.Check(); err != nil || proto.Size(up) > FrameBytesMax {
@@ -328,7 +342,15 @@ func TestTextsForPeopleAreCleaned(t *testing.T) {
 	if got := Clip(bad + "\xff"); got != want+"?" {
 		t.Errorf("%q", got)
 	}
-	s := &DocumentState{Issuer: "440000", Kind: "ruleset", Name: "base", Version: 1, Site: "440100", State: StateRefused, Reason: bad}
+	s := &DocumentState{
+		Issuer:  "440000",
+		Kind:    "ruleset",
+		Name:    "base",
+		Version: 1,
+		Site:    "440100",
+		State:   StateRefused,
+		Reason:  bad,
+	}
 	if err := s.Check(); err != nil || s.Reason != want {
 		t.Errorf("%q, %v", s.Reason, err)
 	}

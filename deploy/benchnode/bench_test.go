@@ -27,11 +27,14 @@ func TestHighestRate(t *testing.T) {
 			}
 			return sendRate{packets: rate}, min(1, c.capacity/rate), nil
 		})
-		if most := min(c.capacity, c.sender); err != nil || limited != c.limited || best.packets > most || best.packets*rateStep < most-1 {
+		if most := min(c.capacity,
+			c.sender); err != nil || limited != c.limited || best.packets > most || best.packets*rateStep < most-1 {
 			t.Errorf("%s: %.0f packets/s, limited %v, %v", c.name, best.packets, limited, err)
 		}
 	}
-	if _, _, err := highestRate(0, func(rate float64) (sendRate, float64, error) { return sendRate{packets: max(rate, 900)}, 0, nil }); err == nil {
+	if _, _, err := highestRate(0, func(rate float64) (sendRate, float64, error) {
+		return sendRate{packets: max(rate, 900)}, 0, nil
+	}); err == nil {
 		t.Error("a contestant that loses everything has a rate")
 	}
 }
@@ -45,7 +48,11 @@ func TestReaddressKeepsChecksumsAndNetworks(t *testing.T) {
 	}
 	for _, to := range [][]byte{{203, 0, 255, 250}, {224, 0, 0, 251}} {
 		frame := bytes.Join([][]byte{
-			make([]byte, 12), {0x81, 0, 0, 7, 8, 0}, {0x45, 0, 0, 30, 0, 0, 0, 0, 64, 17, 0x12, 0x34, 10, 1, 2, 3}, to, {0, 53, 0, 53, 0, 10, 0x56, 0x78, 1, 2},
+			make([]byte, 12),
+			{0x81, 0, 0, 7, 8, 0},
+			{0x45, 0, 0, 30, 0, 0, 0, 0, 64, 17, 0x12, 0x34, 10, 1, 2, 3},
+			to,
+			{0, 53, 0, 53, 0, 10, 0x56, 0x78, 1, 2},
 		}, nil)
 		header := frame[18:]
 		ipSum, udpSum := sum(header[:20]), sum(header[12:])
@@ -53,7 +60,8 @@ func TestReaddressKeepsChecksumsAndNetworks(t *testing.T) {
 		if sum(header[:20]) != ipSum || sum(header[12:]) != udpSum {
 			t.Errorf("the checksums do not follow the addresses: % x", header)
 		}
-		if !bytes.Equal(header[12:16], []byte{10, 1, 3, 4}) || !bytes.Equal(header[16:18], to[:2]) || bytes.Equal(header[16:20], to) != (to[0] == 224) {
+		if !bytes.Equal(header[12:16], []byte{10, 1, 3, 4}) || !bytes.Equal(header[16:18], to[:2]) ||
+			bytes.Equal(header[16:20], to) != (to[0] == 224) {
 			t.Errorf("from %v to %v", header[12:16], header[16:20])
 		}
 		for size := ethernetBytes; size < len(frame); size++ {
@@ -99,7 +107,8 @@ func TestJudgeGrowth(t *testing.T) {
 			samples = append(samples, sample{c.name: c.size(i) * mib})
 		}
 		table, err := evaluateGrowth(samples, map[string]int64{"store": 64 * mib}, c.slack)
-		if fails := c.want != strings.ToLower(c.want); !strings.Contains(table, "| "+c.want+" |") || fails != (err != nil) {
+		if fails := c.want != strings.ToLower(c.want); !strings.Contains(table, "| "+c.want+" |") ||
+			fails != (err != nil) {
 			t.Errorf("%s: %v\n%s", c.name, err, table)
 		}
 	}

@@ -13,7 +13,9 @@ func made(t testing.TB) (data []byte, trusted []string) {
 	t.Helper()
 	key, err := gmcrypto.GenerateKey()
 	if err == nil {
-		data, err = Make(Content{"1.2.3", "arm64", []byte("program"), fstest.MapFS{"rules/a.rules": {Data: []byte("alert")}}}, key)
+		data, err = Make(Content{
+			"1.2.3", "arm64", []byte("program"), fstest.MapFS{"rules/a.rules": {Data: []byte("alert")}},
+		}, key)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -23,7 +23,8 @@ func signedUpdate(t testing.TB) (data []byte, key *gmcrypto.PrivateKey, trusted 
 
 func TestAnUpdatePackageOpensOnlyAsItWasSigned(t *testing.T) {
 	data, key, trusted := signedUpdate(t)
-	if u, err := OpenUpdate(data, trusted); err != nil || u.Created.Unix() != 1e9 || len(u.Files) != 1 || string(u.Files[0].Content) != "rules" {
+	if u, err := OpenUpdate(data, trusted); err != nil || u.Created.Unix() != 1e9 || len(u.Files) != 1 ||
+		string(u.Files[0].Content) != "rules" {
 		t.Fatalf("%+v, %v", u, err)
 	}
 	if _, err := OpenUpdate(data, nil); !errors.Is(err, ErrUpdateSigner) {

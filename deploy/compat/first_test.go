@@ -188,14 +188,21 @@ func answers(n *node, first string) map[string]any {
 	old := &node{tree: n.tree, name: n.name, program: first}
 	got := map[string]any{}
 	for _, search := range []string{
-		"severity=1", "sid in (1000002, 7)", "src_ip=198.51.100.0/29 and not port=9999", "msg=severe*", "msg~ARK gid=1 rev>1", "class=alert detected>now-1h",
+		"severity=1",
+		"sid in (1000002, 7)",
+		"src_ip=198.51.100.0/29 and not port=9999",
+		"msg=severe*",
+		"msg~ARK gid=1 rev>1",
+		"class=alert detected>now-1h",
 		"proto=udp or site!=4401*", "sensor=n1 count<=1",
 	} {
 		got["current command line: "+search] = len(n.alerts(search))
 		got[search] = len(old.alerts(search))
-		_, result := n.call("POST", "/v1/query", fmt.Sprintf(`{"expr":%q,"scope":"subtree","deadline_ns":20000000000}`, search))
+		_, result := n.call("POST",
+			"/v1/query", fmt.Sprintf(`{"expr":%q,"scope":"subtree","deadline_ns":20000000000}`, search))
 		got["query "+search] = result["matched"]
-		got["current query "+search] = strings.Count(n.run("query", search, "--scope", "subtree", "--deadline", "20s", "--json"), `"msg":`)
+		got["current query "+search] = strings.Count(n.run("query", search, "--scope", "subtree", "--deadline", "20s",
+			"--json"), `"msg":`)
 	}
 	got["part of a word"] = len(old.alerts("MARK"))
 	_, page := n.call("GET", "/v1/alerts?form=ids&q="+url.QueryEscape("ip=10.0.0.1"), "")

@@ -14,7 +14,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// TestWriteFixtures has the earlier releases write what node/site/migrate/migratetest hands to other tests: make compat-fixtures.
+// TestWriteFixtures has the earlier releases write what node/site/migrate/migratetest hands to other tests: make
+// compat-fixtures.
 func TestWriteFixtures(t *testing.T) {
 	to := os.Getenv("COMPAT_FIXTURES")
 	if to == "" {

@@ -22,7 +22,10 @@ func TestEarlierReleasesWorkBesideThisOne(t *testing.T) {
 }
 
 func testMixedTree(t *testing.T, earlier, current string) {
-	for name, programs := range map[string][2]string{"old province": {earlier, current}, "new province": {current, earlier}} {
+	for name, programs := range map[string][2]string{
+		"old province": {earlier, current},
+		"new province": {current, earlier},
+	} {
 		t.Run(name, func(t *testing.T) {
 			a, b := programs[0], programs[1]
 			province := newTree(t).top(a, "province", "440000")
@@ -36,7 +39,8 @@ func testMixedTree(t *testing.T, earlier, current string) {
 			if out := province.run("topology", "show"); strings.Contains(out, "too old") {
 				t.Error(out)
 			}
-			if got := strings.Count(province.run("query", "marker", "--scope", "subtree", "--deadline", "20s", "--json"), `"msg":`); got != 2*burst {
+			if got := strings.Count(province.run("query", "marker", "--scope", "subtree", "--deadline", "20s",
+				"--json"), `"msg":`); got != 2*burst {
 				t.Errorf("a query of the tree finds %d alerts", got)
 			}
 
@@ -71,7 +75,8 @@ func testBackupsAndExports(t *testing.T, earlier, current string) {
 // buildSite leaves a stopped site with a burst of alerts and an account, and beside it a backup, its key and an export.
 func buildSite(t *testing.T, program string) *node {
 	n := newTree(t).node(program, "site")
-	key, _, _ := strings.Cut(strings.TrimPrefix(n.run(n.initArgs("--site", "440100", "--node", "n1")...), "recovery key: "), "\n")
+	key, _, _ := strings.Cut(strings.TrimPrefix(n.run(n.initArgs("--site", "440100", "--node", "n1")...),
+		"recovery key: "), "\n")
 	n.write("recovery.txt", key+"\n")
 	n.start().run("policy", "issue", "ruleset", "base", n.write("base.rules", rules))
 	n.replay("--wait")
@@ -92,16 +97,19 @@ func testBackupsAtParent(t *testing.T, earlier, current string) {
 		city := newTree(t).top(programs[0], "city", "440100")
 		city.write("token", city.run("site", "invite", "440106", "--approve"))
 		county := city.node(programs[1], "county")
-		key, _, _ := strings.Cut(strings.TrimPrefix(county.run(county.initArgs("--invite", "token")...), "recovery key: "), "\n")
+		key, _, _ := strings.Cut(strings.TrimPrefix(county.run(county.initArgs("--invite", "token")...),
+			"recovery key: "), "\n")
 		county.write("recovery.txt", key+"\n")
 		county.start().run("user", "add", "duty1", "--role", "duty")
 		county.run("node", "backup")
 		stop(county, city)
 		for name, program := range map[string]string{"by-earlier": earlier, "by-current": current} {
 			restored := city.node(program, name)
-			args := restored.initArgs("--from", "city/backups/440106", "--key", "recovery.txt", "--site", "440106", "--node", "n2")
+			args := restored.initArgs("--from", "city/backups/440106", "--key", "recovery.txt", "--site", "440106",
+				"--node", "n2")
 			args[1] = "restore"
-			if out := restored.run(args...); strings.Contains(out, "- files:") != (program != second && programs[1] == second) {
+			if out := restored.run(args...); strings.Contains(out,
+				"- files:") != (program != second && programs[1] == second) {
 				t.Errorf("%s: %s", name, out)
 			}
 			if out := restored.start().run("user", "list"); !strings.Contains(out, "duty1") {

@@ -23,7 +23,8 @@ const (
 	patience = 3 * time.Minute
 	burst    = 10 // alerts of one replay; half of them are severe
 
-	// here is where nodes and commands run. The audit keeps paths, and fixtures must not name a directory of the machine that made them.
+	// here is where nodes and commands run. The audit keeps paths, and fixtures must not name a directory of the
+	// machine that made them.
 	here = "/proc/self/cwd/"
 
 	rules = `alert udp any any -> any 9998 (msg:"Severe marker"; content:"marker"; priority:1; sid:1000001; rev:2;)
@@ -263,7 +264,9 @@ func (n *node) replay(more ...string) {
 		b = append(b, frame...)
 	}
 	n.bursts++
-	n.run(append([]string{"capture", "replay", here + n.write(fmt.Sprintf("%d.pcap", n.bursts), string(b))}, more...)...)
+	n.run(append([]string{
+		"capture", "replay", here + n.write(fmt.Sprintf("%d.pcap", n.bursts), string(b)),
+	}, more...)...)
 }
 
 type object = map[string]any
@@ -271,7 +274,8 @@ type object = map[string]any
 // alerts lists the alerts of our rules that a search finds.
 func (n *node) alerts(search ...string) (list []object) {
 	n.Helper()
-	for line := range strings.Lines(n.run(append([]string{"alert", "list", "--limit", "1000", "--json"}, search...)...)) {
+	for line := range strings.Lines(n.run(append([]string{"alert", "list", "--limit", "1000", "--json"},
+		search...)...)) {
 		var a object
 		n.check(json.Unmarshal([]byte(line), &a))
 		if msg, _ := a["msg"].(string); strings.HasSuffix(msg, "marker") {
@@ -302,9 +306,14 @@ func (n *node) holds(bursts int) {
 // call makes a request on the node's local socket.
 func (n *node) call(method, path, body string) (code int, answer object) {
 	n.Helper()
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return (&net.Dialer{}).DialContext(ctx, "unix", filepath.Join(n.path(), "fengsui.sock"))
-	}}}
+	client := http.Client{
+		Transport: &http.Transport{
+			DisableKeepAlives: true,
+			DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+				return (&net.Dialer{}).DialContext(ctx, "unix", filepath.Join(n.path(), "fengsui.sock"))
+			},
+		},
+	}
 	r, err := http.NewRequestWithContext(n.Context(), method, "http://node"+path, strings.NewReader(body))
 	n.check(err)
 	got, err := client.Do(r)

@@ -22,7 +22,8 @@ func makeBundles(t *testing.T) bundleSet {
 	set.currentVersion = strings.Fields(signer.run("version"))[1]
 	set.trustKey = "upgrade.keys=" + strings.TrimSpace(signer.run("bundle", "key", "release.key"))
 	pack := func(program, version string) string {
-		signer.run("bundle", "make", "--key", "release.key", "--program", program, "--version", version, "--out", version)
+		signer.run("bundle", "make", "--key", "release.key", "--program", program, "--version", version,
+			"--out", version)
 		return filepath.Join(signer.dir, version)
 	}
 	set.secondBundle = pack(program(t, "COMPAT_SECOND"), "e345e9c0")
@@ -137,7 +138,8 @@ func (b bundleSet) testOldOrder(t *testing.T) {
 	stop(n)
 
 	restored := n.node(b.current, "restored")
-	args := restored.initArgs("--from", "backup", "--key", "recovery.txt", "--site", "440100", "--node", "n2", "--set", b.trustKey)
+	args := restored.initArgs("--from", "backup", "--key", "recovery.txt", "--site", "440100", "--node", "n2",
+		"--set", b.trustKey)
 	args[1] = "restore"
 	restored.run(args...)
 	restored.start().shows(overtaken, "upgrade", "status")

@@ -45,7 +45,8 @@ func TestDebianPackageAsPrinted(t *testing.T) {
 	r.play("en/packages.md")
 }
 
-// The service's own hardening must leave room for that of its children: for the judge of files as it is, for cells with the drop-in.
+// The service's own hardening must leave room for that of its children: for the judge of files as it is, for cells with
+// the drop-in.
 func TestChildrenOfThePackagedService(t *testing.T) {
 	r := newRoom(t, needs(t, "E2E_TREE"))
 	r.pack("$E2E_BINARY", "0.2.0", "deb")
@@ -78,16 +79,22 @@ func TestOtherFormatsUnpackAndRun(t *testing.T) {
 	r.pack("$E2E_BINARY", "1.0.0", "deb rpm image bundle")
 	want := r.host(`"$E2E_BINARY" version`)
 	const hasBill = `; grep -q pkg:golang/go.etcd.io/bbolt@ "$(find . -name sbom.cdx.json)"`
-	// The links of what deploy/package/manual copies are checked by TestPackedManualLinksResolve. The manual and the units also name installed files.
+	// The links of what deploy/package/manual copies are checked by TestPackedManualLinksResolve. The manual and the
+	// units also name installed files.
 	manual := t.TempDir()
-	r.host("M=" + manual + `; deploy/package/manual "$M/copy"; (cd "$M/copy"; find . -type f -exec sha256sum {} +) >"$M/sums"
+	r.host("M=" + manual +
+		`; deploy/package/manual "$M/copy"; (cd "$M/copy"; find . -type f -exec sha256sum {} +) >"$M/sums"
 		grep -rhoE '/usr/share/(doc/)?fengsui[[:alnum:]/._-]*[[:alnum:]]' docs/{en,zh} deploy/systemd | sed s,^/usr/,, | sort -u >"$M/named"`)
 	hasManual := func(prefix string) string {
-		return fmt.Sprintf("; (cd %s; xargs ls -d <%[2]s/named; cd share/doc/fengsui; sha256sum --quiet -c %[2]s/sums)", prefix, manual)
+		return fmt.Sprintf(
+			"; (cd %s; xargs ls -d <%[2]s/named; cd share/doc/fengsui; sha256sum --quiet -c %[2]s/sums)", prefix,
+			manual)
 	}
 	for format, script := range map[string]string{
-		"deb": `dpkg-deb -x "$USB"/*.deb .; usr/bin/fengsui version; test -s usr/share/man/man1/fengsui-node.1.gz` + hasBill + hasManual("usr"),
-		"rpm": `rpm --root "$PWD" -i "$USB"/*.rpm; rpm --root "$PWD" -V fengsui; chroot . /usr/bin/fengsui version` + hasBill + hasManual("usr") + `
+		"deb": `dpkg-deb -x "$USB"/*.deb .; usr/bin/fengsui version; test -s usr/share/man/man1/fengsui-node.1.gz` +
+			hasBill + hasManual("usr"),
+		"rpm": `rpm --root "$PWD" -i "$USB"/*.rpm; rpm --root "$PWD" -V fengsui; chroot . /usr/bin/fengsui version` +
+			hasBill + hasManual("usr") + `
 			rpm --root "$PWD" -e fengsui; test -z "$(find usr -type f)"`,
 		"image": `mkdir image; tar -xf "$USB"/*.oci.tar -C image; umoci unpack --image image:1.0.0 run
 			inside() { chroot --userspec 65532:65532 run/rootfs /usr/bin/fengsui "$@"; }
@@ -109,9 +116,12 @@ func TestMonitoredMetricsExist(t *testing.T) {
 		systemctl start fengsui`); err != nil {
 		t.Fatal(out, err)
 	}
-	client := http.Client{Timeout: patience, Transport: &http.Transport{DialContext: func(context.Context, string, string) (net.Conn, error) {
-		return net.Dial("unix", r.dir+"/a/var/lib/fengsui/fengsui.sock")
-	}}}
+	client := http.Client{
+		Timeout: patience,
+		Transport: &http.Transport{DialContext: func(context.Context, string, string) (net.Conn, error) {
+			return net.Dial("unix", r.dir+"/a/var/lib/fengsui/fengsui.sock")
+		}},
+	}
 	res, err := client.Get("http://node/api/v1/metrics")
 	if err != nil {
 		t.Fatal(err)
@@ -125,7 +135,8 @@ func TestMonitoredMetricsExist(t *testing.T) {
 	if !json.Valid([]byte(dashboard)) {
 		t.Error("the dashboard is no JSON")
 	}
-	for _, name := range regexp.MustCompile(`fengsui_\w+`).FindAllString(dashboard+r.host("cat deploy/monitoring/alerts.yml"), -1) {
+	for _, name := range regexp.MustCompile(
+		`fengsui_\w+`).FindAllString(dashboard+r.host("cat deploy/monitoring/alerts.yml"), -1) {
 		if !strings.Contains(string(published), "# TYPE "+name+" ") {
 			t.Errorf("no node publishes %s", name)
 		}

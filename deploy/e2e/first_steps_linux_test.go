@@ -16,7 +16,8 @@ import (
 	"fengsui/internal/testenv"
 )
 
-// A new user's way through the Chinese pages: install, a first alert, a county joins a city, backup, and a restore on another machine.
+// A new user's way through the Chinese pages: install, a first alert, a county joins a city, backup, and a restore on
+// another machine.
 func TestFirstStepsAsPrinted(t *testing.T) {
 	r := newRoom(t, os.Getenv("E2E_TREE"))
 	testenv.Root(t)
@@ -75,7 +76,8 @@ func (r *room) webServer() string {
 	return address
 }
 
-// cable puts a switch between the machines, instead of a shared loopback, so that they can capture and use the default ports.
+// cable puts a switch between the machines, instead of a shared loopback, so that they can capture and use the default
+// ports.
 func (r *room) cable() {
 	r.network, r.cabled = r.namespace(), true
 	r.host("ip -n " + r.network + " link add switch up type bridge")

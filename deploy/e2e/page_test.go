@@ -22,7 +22,8 @@ type step struct {
 var (
 	prompt     = regexp.MustCompile(`^([a-z])# (.*)`)
 	repeatable = regexp.MustCompile(`^(fengsui \w+ (status|show|list|nodes|reconcile|doctor|backup)|journalctl)`)
-	varies     = regexp.MustCompile(`\d{4}-\d\d-\d\d[ T][\d:.]+|\d{8}T\d{6}Z|[0-9a-f]{64}|([A-Z2-7]{5}-){10}[A-Z2-7]{5}`)
+	varies     = regexp.MustCompile(
+		`\d{4}-\d\d-\d\d[ T][\d:.]+|\d{8}T\d{6}Z|[0-9a-f]{64}|([A-Z2-7]{5}-){10}[A-Z2-7]{5}`)
 )
 
 func read(t *testing.T, page string) (steps []step) {
@@ -67,11 +68,14 @@ func missing(printed []string, output string) string {
 	return ""
 }
 
-// play types the commands of a page below docs/, and returns all that they printed. fill holds pairs of a placeholder and its value.
+// play types the commands of a page below docs/, and returns all that they printed. fill holds pairs of a placeholder
+// and its value.
 func (r *room) play(page string, fill ...string) string {
 	var all strings.Builder
 	for _, s := range read(r.t, page) {
-		refused := slices.ContainsFunc(s.printed, func(line string) bool { return strings.HasPrefix(line, "fengsui: ") })
+		refused := slices.ContainsFunc(s.printed, func(line string) bool {
+			return strings.HasPrefix(line, "fengsui: ")
+		})
 		for began := time.Now(); ; <-time.After(300*time.Millisecond + time.Since(began)/20) {
 			out, err := r.machine(s.machine)(strings.NewReplacer(fill...).Replace(s.command))
 			lacks := missing(s.printed, out)

@@ -9,7 +9,8 @@ import (
 	"fengsui/internal/testenv"
 )
 
-// privateSystem makes the writes of a script vanish with its mount namespace. An empty /run hides the machine's systemd from the package's scripts.
+// privateSystem makes the writes of a script vanish with its mount namespace. An empty /run hides the machine's systemd
+// from the package's scripts.
 const privateSystem = `set -eu
 mount -t tmpfs none /run
 for dir in etc usr var; do
@@ -25,7 +26,11 @@ func TestRemovingAPackageRemovesItsTables(t *testing.T) {
 	r.pack("$E2E_BINARY", "1.0.0", "deb rpm")
 	for _, c := range []struct{ install, reinstall, remove string }{
 		{`dpkg -i "$USB"/*.deb`, `dpkg -i "$USB"/*.deb`, "dpkg --purge fengsui"},
-		{`rpm --dbpath /run/rpm -i "$USB"/*.rpm`, `rpm --dbpath /run/rpm --reinstall "$USB"/*.rpm`, "rpm --dbpath /run/rpm -e fengsui"},
+		{
+			`rpm --dbpath /run/rpm -i "$USB"/*.rpm`,
+			`rpm --dbpath /run/rpm --reinstall "$USB"/*.rpm`,
+			"rpm --dbpath /run/rpm -e fengsui",
+		},
 	} {
 		script := filepath.Join(t.TempDir(), "script")
 		lines := []string{
@@ -41,7 +46,10 @@ func TestRemovingAPackageRemovesItsTables(t *testing.T) {
 			t.Fatal(err)
 		}
 		out := r.host("unshare --mount --net --pid --fork --mount-proc sh " + script)
-		for _, want := range []string{"upgraded: table inet filter table inet fengsui table inet fengsui_isolation.", "removed: table inet filter."} {
+		for _, want := range []string{
+			"upgraded: table inet filter table inet fengsui table inet fengsui_isolation.",
+			"removed: table inet filter.",
+		} {
 			if !strings.Contains(out, want) {
 				t.Errorf("%s: want %q in:\n%s", c.remove, want, out)
 			}

@@ -60,7 +60,8 @@ func (r *room) namespace() string {
 func (r *room) host(script string) string {
 	r.t.Helper()
 	cmd := exec.Command("bash", "-euo", "pipefail", "-c", script)
-	cmd.Dir, cmd.Env = "../..", append(os.Environ(), "USB="+r.usb, "RELEASE_KEY="+filepath.Join(r.dir, "release.key"), "LEVEL=1")
+	cmd.Dir, cmd.Env = "../..", append(os.Environ(), "USB="+r.usb, "RELEASE_KEY="+filepath.Join(r.dir, "release.key"),
+		"LEVEL=1")
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		r.t.Fatalf("%s: %v\n%s", script, err, out)
@@ -118,7 +119,15 @@ func (r *room) boot(root, network string) machine {
 func (r *room) directory(root, network string) machine {
 	repository := strings.TrimSpace(r.host("pwd"))
 	path := strings.Join([]string{repository + "/deploy/e2e/testdata/bin", root + "/usr/bin", os.Getenv("PATH")}, ":")
-	shell := []string{"env", "-iC", root, "PATH=" + path, "ROOT=" + root, "E2E_BINARY=" + os.Getenv("E2E_BINARY"), "FENGSUI_DATA=" + root + "/var/lib/fengsui"}
+	shell := []string{
+		"env",
+		"-iC",
+		root,
+		"PATH=" + path,
+		"ROOT=" + root,
+		"E2E_BINARY=" + os.Getenv("E2E_BINARY"),
+		"FENGSUI_DATA=" + root + "/var/lib/fengsui",
+	}
 	if r.cabled {
 		shell, network = append(shell, "nsenter", "--net=/run/netns/"+network), "10.20.0."
 	}
@@ -128,7 +137,9 @@ func (r *room) directory(root, network string) machine {
 		out, err := run(slices.Concat(shell, []string{"bash", "-ec", there.Replace(command)})...)
 		return back.Replace(out), err
 	}
-	r.t.Cleanup(func() { _, _ = m(`for f in *.pid; do systemctl stop "${f%.pid}" & done; wait; systemctl stop fengsui`) })
+	r.t.Cleanup(func() {
+		_, _ = m(`for f in *.pid; do systemctl stop "${f%.pid}" & done; wait; systemctl stop fengsui`)
+	})
 	r.onFailure(m, "shopt -s nullglob; tail -n 25 /dev/null *.log var/lib/*/fengsui.log")
 	return m
 }
@@ -145,6 +156,7 @@ func (r *room) onFailure(m machine, command string) {
 func (r *room) plug(name string) string {
 	own := r.namespace()
 	r.host(fmt.Sprintf(`ip -n %[1]s link add to-%[3]s up master switch type veth peer name eth0 netns %[2]s
-		ip -n %[2]s address add 10.20.0.%[4]d/24 dev eth0; ip -n %[2]s link set eth0 up`, r.network, own, name, name[0]-'a'+1))
+		ip -n %[2]s address add 10.20.0.%[4]d/24 dev eth0; ip -n %[2]s link set eth0 up`, r.network, own, name,
+		name[0]-'a'+1))
 	return own
 }

@@ -211,7 +211,9 @@ func TestRelayRefusesBadTargetsAndFaults(t *testing.T) {
 	r := start(t)
 	nan := 0.0
 	nan /= nan
-	for _, f := range []Faults{{Loss: -0.1}, {Loss: 1.1}, {Reorder: nan}, {Delay: -1}, {Jitter: time.Hour}, {Duplicate: 2}} {
+	for _, f := range []Faults{
+		{Loss: -0.1}, {Loss: 1.1}, {Reorder: nan}, {Delay: -1}, {Jitter: time.Hour}, {Duplicate: 2},
+	} {
 		if err := r.Shape(f); err == nil {
 			t.Errorf("%+v accepted", f)
 		}
@@ -283,7 +285,8 @@ func TestDelayQueueRunsInOrderOfDueTime(t *testing.T) {
 		q.stop()
 		<-done
 		ms := time.Millisecond
-		if !slices.Equal(got, []int{2, 4, 1, 3}) || !slices.Equal(at, []time.Duration{10 * ms, 20 * ms, 30 * ms, 30 * ms}) {
+		if !slices.Equal(got, []int{2, 4, 1, 3}) ||
+			!slices.Equal(at, []time.Duration{10 * ms, 20 * ms, 30 * ms, 30 * ms}) {
 			t.Errorf("%v at %v", got, at)
 		}
 		for range waitingMax {

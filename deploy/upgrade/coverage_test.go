@@ -41,25 +41,34 @@ func TestCoverageIsComparedDuringTrial(t *testing.T) {
 			now.Rules["signatures"] = 440
 			return nil
 		}},
-		"one kind of rules is gone": {want: "lost sources or rules: sigma 64 → 0", change: func(now *Coverage, _ time.Duration) error {
-			now.Rules["sigma"] = 0
-			return nil
-		}},
-		"a policy is not applied": {want: "lost sources or rules: ruleset/base", change: func(now *Coverage, _ time.Duration) error {
-			now.Applied = nil
-			return nil
-		}},
+		"one kind of rules is gone": {
+			want: "lost sources or rules: sigma 64 → 0",
+			change: func(now *Coverage, _ time.Duration) error {
+				now.Rules["sigma"] = 0
+				return nil
+			},
+		},
+		"a policy is not applied": {
+			want: "lost sources or rules: ruleset/base",
+			change: func(now *Coverage, _ time.Duration) error {
+				now.Applied = nil
+				return nil
+			},
+		},
 		"the operator empties a policy": {change: func(now *Coverage, _ time.Duration) error {
 			now.Rules, now.Applied = nil, nil
 			now.Versions["ruleset/base"] = 2
 			return nil
 		}},
-		"an input fails later": {want: "lost sources or rules: input syslog", change: func(now *Coverage, elapsed time.Duration) error {
-			if elapsed > 25*time.Second {
-				now.Sources = now.Sources[:1]
-			}
-			return nil
-		}},
+		"an input fails later": {
+			want: "lost sources or rules: input syslog",
+			change: func(now *Coverage, elapsed time.Duration) error {
+				if elapsed > 25*time.Second {
+					now.Sources = now.Sources[:1]
+				}
+				return nil
+			},
+		},
 		"the operator removes an input": {removed: "input syslog", change: func(now *Coverage, _ time.Duration) error {
 			now.Sources = now.Sources[:1]
 			return nil
@@ -70,9 +79,12 @@ func TestCoverageIsComparedDuringTrial(t *testing.T) {
 			}
 			return nil
 		}},
-		"the node never answers": {want: "did not report its sources and rules: refused", change: func(*Coverage, time.Duration) error {
-			return errors.New("refused")
-		}},
+		"the node never answers": {
+			want: "did not report its sources and rules: refused",
+			change: func(*Coverage, time.Duration) error {
+				return errors.New("refused")
+			},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -111,7 +123,8 @@ func TestProgramWithoutRulesIsRolledBackAfterConfirmingItself(t *testing.T) {
 	}))
 	s, err := d.State()
 	check(t, err)
-	if out.String() != "2.0.0\n" || s.Order != 2 || !strings.Contains(s.Failure, "3.0.0 lost sources or rules: source eth0") {
+	if out.String() != "2.0.0\n" || s.Order != 2 ||
+		!strings.Contains(s.Failure, "3.0.0 lost sources or rules: source eth0") {
 		t.Errorf("%q ran, and the state is %+v", out.String(), s)
 	}
 }

@@ -135,7 +135,8 @@ func TestAPackageThatHasCaughtUpRuns(t *testing.T) {
 }
 
 func TestABundleForAnotherProcessorIsRefused(t *testing.T) {
-	if _, err := In(t.TempDir()).Stage(packed(t, "2.0.0", "vax", speaks)); err == nil || !strings.Contains(err.Error(), "is for vax") {
+	if _, err := In(t.TempDir()).Stage(packed(t, "2.0.0",
+		"vax", speaks)); err == nil || !strings.Contains(err.Error(), "is for vax") {
 		t.Error(err)
 	}
 }

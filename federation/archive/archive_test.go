@@ -41,7 +41,8 @@ type entry struct {
 	Outline
 }
 
-// journal makes n batches of three lanes, one of which lives twice, beginning at a position. The same arguments give the same.
+// journal makes n batches of three lanes, one of which lives twice, beginning at a position. The same arguments give
+// the same.
 func journal(n int, position uint64) []entry {
 	r := rand.New(rand.NewPCG(1, uint64(n)))
 	type life struct {
@@ -49,7 +50,12 @@ func journal(n int, position uint64) []entry {
 		next uint64
 		head Head
 	}
-	lives := []*life{{Lane{"440106", 1}, 1, Head{1}}, {Lane{"440111", 3}, 900, Head{2}}, {Lane{"440106", 1}, 5, Head{3}}, {Lane{"440100", 2}, 1 << 40, Head{4}}}
+	lives := []*life{
+		{Lane{"440106", 1}, 1, Head{1}},
+		{Lane{"440111", 3}, 900, Head{2}},
+		{Lane{"440106", 1}, 5, Head{3}},
+		{Lane{"440100", 2}, 1 << 40, Head{4}},
+	}
 	all := make([]entry, n)
 	for i := range all {
 		l := lives[r.IntN(len(lives))]
@@ -59,8 +65,20 @@ func journal(n int, position uint64) []entry {
 		}
 		at := int64(1_000_000 * (i + r.IntN(50)))
 		e := entry{
-			Batch{Lane: l.lane, Position: position, Sequence: l.next, Records: 1 + r.Uint32N(40), Ingest: at, Body: body},
-			Outline{Before: l.head, Event: Span{at - 500, at - 100}, Level: uint8(r.IntN(5)), IDs: ids(byte(r.IntN(3)), uint64(i)*100, uint64(i)*100+40)},
+			Batch{
+				Lane:     l.lane,
+				Position: position,
+				Sequence: l.next,
+				Records:  1 + r.Uint32N(40),
+				Ingest:   at,
+				Body:     body,
+			},
+			Outline{
+				Before: l.head,
+				Event:  Span{at - 500, at - 100},
+				Level:  uint8(r.IntN(5)),
+				IDs:    ids(byte(r.IntN(3)), uint64(i)*100, uint64(i)*100+40),
+			},
 		}
 		e.After = gmcrypto.SM3(l.head[:], body)
 		l.head, l.next = e.After, l.next+uint64(e.Records)
@@ -174,7 +192,8 @@ func TestABlockThatSwellsIsRefused(t *testing.T) {
 		clear := enc.EncodeAll(make([]byte, 64<<20), []byte{formZstd})
 		f := &Footer{Run: Run{Class: 1, Number: 1, First: 1}}
 		if _, err := a.packer.open(f, 0,
-			a.packer.sealer.Seal(nil, clear, f.Run.blockAAD(0))); !errors.Is(err, zstd.ErrDecoderSizeExceeded) && !errors.Is(err, zstd.ErrWindowSizeExceeded) {
+			a.packer.sealer.Seal(nil, clear, f.Run.blockAAD(0))); !errors.Is(err, zstd.ErrDecoderSizeExceeded) &&
+			!errors.Is(err, zstd.ErrWindowSizeExceeded) {
 			t.Errorf("single segment %v: %v", single, err)
 		}
 	}
@@ -194,7 +213,8 @@ func TestEveryBatchIsFoundByAllItsNames(t *testing.T) {
 			t.Fatalf("position %d is not found", e.Position+last)
 		}
 		k := &s.Blocks[block]
-		if !k.Event.Meets(e.Event) || !k.Ingest.Meets(Span{e.Ingest, e.Ingest}) || k.Level < e.Level || !k.MayHold(e.IDs.First) || !k.MayHold(e.IDs.Last) {
+		if !k.Event.Meets(e.Event) || !k.Ingest.Meets(Span{e.Ingest, e.Ingest}) || k.Level < e.Level ||
+			!k.MayHold(e.IDs.First) || !k.MayHold(e.IDs.Last) {
 			t.Fatalf("block %d does not claim to hold the batch at %d", block, e.Position)
 		}
 		if !followed(t, s, e) {

@@ -157,8 +157,8 @@ func TestALyingSourceIsNotBelieved(t *testing.T) {
 	}
 }
 
-// TestPowerCuts ends a build and a fetch at each moment at which something becomes durable, with the worst that a disk may
-// make of what was not flushed.
+// TestPowerCuts ends a build and a fetch at each moment at which something becomes durable, with the worst that a disk
+// may make of what was not flushed.
 func TestPowerCuts(t *testing.T) {
 	errCut := errors.New("power cut")
 	cuts := map[string]func(d *disk){
@@ -211,7 +211,8 @@ func TestPowerCuts(t *testing.T) {
 			}
 			after := open(t, a.dir, other)
 			wholeOrAbsent(t, after)
-			if err := errors.Join(after.Ensure(t.Context(), built.Digest), after.Check(t.Context(), built.Digest, 0)); err != nil {
+			if err := errors.Join(after.Ensure(t.Context(), built.Digest),
+				after.Check(t.Context(), built.Digest, 0)); err != nil {
 				t.Error(err)
 			}
 		})

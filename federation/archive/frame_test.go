@@ -54,7 +54,9 @@ func TestCompressedBatchesComeBackAsTheyWere(t *testing.T) {
 		}
 		got = append(got, list...)
 	}
-	if !slices.EqualFunc(got, all, func(g Batch, w entry) bool { return g.Sequence == w.Sequence && bytes.Equal(g.Body, w.Body) }) {
+	if !slices.EqualFunc(got, all, func(g Batch, w entry) bool {
+		return g.Sequence == w.Sequence && bytes.Equal(g.Body, w.Body)
+	}) {
 		t.Errorf("%d batches came back, not the %d that were added", len(got), len(all))
 	}
 	if plain := build(t, a, Run{Class: 1, Number: 2, First: 1}, all); len(plain.Footer.Blocks) != len(s.Blocks) {
@@ -69,8 +71,11 @@ func TestOnlyOneWholeFrameIsTaken(t *testing.T) {
 		t.Fatal("a whole frame is refused")
 	}
 	for name, bad := range map[string][]byte{
-		"nothing": nil, "cut short": frame[:len(frame)-1], "a byte behind it": append(slices.Clone(frame), 0), "two frames": slices.Concat(frame, frame),
-		"another size": frameOf(t, make([]byte, size+1)),
+		"nothing":          nil,
+		"cut short":        frame[:len(frame)-1],
+		"a byte behind it": append(slices.Clone(frame), 0),
+		"two frames":       slices.Concat(frame, frame),
+		"another size":     frameOf(t, make([]byte, size+1)),
 	} {
 		if b.Takes(bad, size) || b.AddFrame(t.Context(), Batch{Records: 1}, Outline{}, bad, size) == nil {
 			t.Errorf("%s: taken", name)

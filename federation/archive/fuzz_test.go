@@ -10,8 +10,8 @@ type noSeal struct{}
 func (noSeal) Seal(dst, plaintext, _ []byte) []byte       { return append(dst, plaintext...) }
 func (noSeal) Open(dst, sealed, _ []byte) ([]byte, error) { return append(dst, sealed...), nil }
 
-// FuzzSegment reads footers and blocks that may be anything. What is accepted must be usable: no panic, no more memory than
-// the bytes can stand for, and footers are written back as they were.
+// FuzzSegment reads footers and blocks that may be anything. What is accepted must be usable: no panic, no more memory
+// than the bytes can stand for, and footers are written back as they were.
 func FuzzSegment(f *testing.F) {
 	a, err := Open(Config{Dir: f.TempDir(), Sealer: noSeal{}})
 	if err != nil {

@@ -30,7 +30,8 @@ func filled(t testing.TB) (path string, content []byte) {
 			must(t, errors.Join(err, small.Put([]byte("k"), []byte("v"))))
 			b, err := tx.CreateBucketIfNotExists([]byte("large"))
 			for i := range 100 {
-				err = errors.Join(err, b.Put(fmt.Appendf(nil, "%d-%d", i, round), bytes.Repeat([]byte{1}, 100+i/99*9000)))
+				err = errors.Join(err,
+					b.Put(fmt.Appendf(nil, "%d-%d", i, round), bytes.Repeat([]byte{1}, 100+i/99*9000)))
 			}
 			return err
 		}))
@@ -110,7 +111,9 @@ func TestAMistakeOfTheCallerIsNoDamage(t *testing.T) {
 	path, _ := filled(t)
 	db, err := Open(path, nil, true)
 	must(t, err)
-	if err := db.Update(func(*bbolt.Tx) error { panic("a mistake") }); !errors.Is(err, ErrPanic) || errors.Is(err, ErrDamaged) {
+	if err := db.Update(func(*bbolt.Tx) error {
+		panic("a mistake")
+	}); !errors.Is(err, ErrPanic) || errors.Is(err, ErrDamaged) {
 		t.Error(err)
 	}
 	_, err = readAll(db)

@@ -64,7 +64,9 @@ func BenchmarkRead(b *testing.B) {
 	for name, level := range map[string]Level{"stale": Stale, "leader": Leader} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
-				if err := follower.cluster.Read(context.Background(), level, func(*bbolt.Tx) error { return nil }); err != nil {
+				if err := follower.cluster.Read(context.Background(), level, func(*bbolt.Tx) error {
+					return nil
+				}); err != nil {
 					b.Fatal(err)
 				}
 			}

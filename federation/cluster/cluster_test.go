@@ -134,8 +134,11 @@ func TestProposeRefusesBadCalls(t *testing.T) {
 		"unknown kind": {{Kind: 999}},
 		"too many":     make([]ledger.Command, callCommandsMax+1),
 		"too big":      {{Kind: kindFill, Body: make([]byte, fsm.BodyBytesMax+1)}},
-		"sum":          {{Kind: kindFill, Body: make([]byte, fsm.BodyBytesMax)}, {Kind: kindFill, Body: make([]byte, fsm.EntryBytesTarget)}},
-		"bad time":     {{Kind: kindRecord, At: time.Date(3000, 1, 1, 0, 0, 0, 0, time.UTC)}},
+		"sum": {
+			{Kind: kindFill, Body: make([]byte, fsm.BodyBytesMax)},
+			{Kind: kindFill, Body: make([]byte, fsm.EntryBytesTarget)},
+		},
+		"bad time": {{Kind: kindRecord, At: time.Date(3000, 1, 1, 0, 0, 0, 0, time.UTC)}},
 	} {
 		if _, err := c.Propose(s.ctx(), cmds...); !errors.Is(err, ledger.ErrInvalid) {
 			t.Errorf("%s: %v", name, err)
@@ -236,7 +239,8 @@ func TestMembership(t *testing.T) {
 	// A node that is not there gets no vote, and the site goes on.
 	short, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
 	defer cancel()
-	if err := n1.cluster.AddVoter(short, "ghost", "127.0.0.1:1"); !errors.Is(err, ErrUnknownOutcome) || !strings.Contains(err.Error(), "no vote yet") {
+	if err := n1.cluster.AddVoter(short, "ghost", "127.0.0.1:1"); !errors.Is(err, ErrUnknownOutcome) ||
+		!strings.Contains(err.Error(), "no vote yet") {
 		t.Fatalf("adding a node that is not there: %v", err)
 	}
 	n1.propose(record(1))
@@ -249,11 +253,15 @@ func TestMembership(t *testing.T) {
 	}
 	follower := s.others(s.leader())[0]
 	fourth := s.add(false)
-	s.insist("adding through a follower", func() error { return follower.cluster.AddVoter(s.ctx(), fourth.name, fourth.addr) })
+	s.insist("adding through a follower", func() error {
+		return follower.cluster.AddVoter(s.ctx(), fourth.name, fourth.addr)
+	})
 	fourth.propose(record(2))
 	s.converged(s.nodes...)
 	leader := s.leader()
-	s.insist("removing the leader through a follower", func() error { return fourth.cluster.Remove(s.ctx(), leader.name) })
+	s.insist("removing the leader through a follower", func() error {
+		return fourth.cluster.Remove(s.ctx(), leader.name)
+	})
 	rest := s.others(leader)
 	s.leaderAmong(rest).propose(record(3))
 	s.insist("removing a stranger", func() error { return rest[0].cluster.Remove(s.ctx(), "nobody") })

@@ -27,7 +27,8 @@ func (m *member) fetch(from *member) error {
 	return Fetch(m.site.ctx(), filepath.Join(m.dir, "raft"), m.fsm, conn, slog.New(slog.DiscardHandler))
 }
 
-// TestADifferingReplicaIsOutvoted: a disk gives back other bytes than were written. The other two agree, so this node ends, takes their state and goes on with its own log.
+// TestADifferingReplicaIsOutvoted: a disk gives back other bytes than were written. The other two agree, so this node
+// ends, takes their state and goes on with its own log.
 func TestADifferingReplicaIsOutvoted(t *testing.T) {
 	s := newSite(t, 3, often)
 	for i := range uint64(20) {
@@ -99,7 +100,8 @@ func TestLostStateAndSnapshots(t *testing.T) {
 	m.compact(5000, segmentFiller)
 	s.converged(s.nodes...)
 	m.halt()
-	if err := errors.Join(os.Remove(filepath.Join(m.dir, "state.db")), os.RemoveAll(filepath.Join(m.dir, "raft", "snapshots"))); err != nil {
+	if err := errors.Join(os.Remove(filepath.Join(m.dir, "state.db")),
+		os.RemoveAll(filepath.Join(m.dir, "raft", "snapshots"))); err != nil {
 		t.Fatal(err)
 	}
 	if err := m.tryStart(false); !errors.Is(err, ErrMissing) {

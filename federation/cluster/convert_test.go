@@ -12,7 +12,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// convert moves a stopped node to a new directory. Like a real conversion, it leaves something in the state that no other node has.
+// convert moves a stopped node to a new directory. Like a real conversion, it leaves something in the state that no
+// other node has.
 func (m *member) convert() {
 	t := m.site.t
 	t.Helper()
@@ -42,7 +43,8 @@ func (m *member) convert() {
 				return err
 			}
 			was, own := from.Bucket([]byte("ids")), id(1<<50)
-			return errors.Join(was.ForEach(b.Put), b.SetSequence(was.Sequence()), b.Put(own[:], []byte("12345678"+m.name)))
+			return errors.Join(was.ForEach(b.Put), b.SetSequence(was.Sequence()),
+				b.Put(own[:], []byte("12345678"+m.name)))
 		})
 	})
 	if err := errors.Join(err, db.Close(), old.Close()); err != nil {
@@ -73,7 +75,8 @@ func (m *member) appendAlone(n uint64) {
 			return err
 		}
 		data, err := fsm.EncodeEntry([]ledger.Command{stamped(n)})
-		return errors.Join(err, s.logs.StoreLog(&raft.Log{Index: last + 1, Term: l.Term, Type: raft.LogCommand, Data: data}))
+		return errors.Join(err,
+			s.logs.StoreLog(&raft.Log{Index: last + 1, Term: l.Term, Type: raft.LogCommand, Data: data}))
 	})
 	if err != nil {
 		m.site.t.Fatal(err)

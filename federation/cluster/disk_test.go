@@ -105,7 +105,8 @@ func TestStorageFailureStopsTheNode(t *testing.T) {
 			s.leader().persist(record(1))
 			if c.leader {
 				s.passTo(sick)
-				// A new leader first writes an entry of its own. Were that to fail, it would stop before anything is proposed.
+				// A new leader first writes an entry of its own. Were that to fail, it would stop before anything is
+				// proposed.
 				sick.persist(record(6))
 			}
 			c.fault(disk)
@@ -151,7 +152,8 @@ func (s *site) passTo(m *member) {
 		for _, o := range s.nodes {
 			if o.cluster.IsLeader() {
 				// It fails while the other is behind; then it is tried again.
-				_ = o.cluster.raft.Load().LeadershipTransferToServer(raft.ServerID(m.name), serverAddress(m.name, m.addr)).Error()
+				_ = o.cluster.raft.Load().LeadershipTransferToServer(raft.ServerID(m.name),
+					serverAddress(m.name, m.addr)).Error()
 			}
 		}
 		return m.cluster.IsLeader()

@@ -64,7 +64,8 @@ func TestLeaderCutOffDuringBurst(t *testing.T) {
 		fresh := s.leaderAmong(s.others(old))
 		fresh.propose(record(uint64(round)))
 		b.reach(t, 50)
-		if _, err := old.cluster.Propose(s.ctx(), record(999)); !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrUnknownOutcome) {
+		if _, err := old.cluster.Propose(s.ctx(),
+			record(999)); !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrUnknownOutcome) {
 			t.Fatalf("propose without a quorum: %v", err)
 		}
 		s.net.heal()
@@ -188,7 +189,12 @@ func TestCloseDuringDial(t *testing.T) {
 // instead of being missed.
 func TestOrderlyStopHandsOver(t *testing.T) {
 	s := newSite(t, 3, func(c *Config) {
-		c.Timing = Timing{Heartbeat: 4 * time.Second, Election: 4 * time.Second, Lease: 2 * time.Second, Commit: 5 * time.Millisecond}
+		c.Timing = Timing{
+			Heartbeat: 4 * time.Second,
+			Election:  4 * time.Second,
+			Lease:     2 * time.Second,
+			Commit:    5 * time.Millisecond,
+		}
 	})
 	leader := s.leader()
 	leader.propose(record(1))

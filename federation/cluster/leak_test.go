@@ -30,8 +30,10 @@ func leftGoroutines() string {
 		buf := make([]byte, 1<<20)
 		var left []string
 		for _, g := range strings.Split(string(buf[:runtime.Stack(buf, true)]), "\n\n") {
-			ours := strings.Contains(g, "hashicorp/raft") || strings.Contains(g, "federation/cluster") || strings.Contains(g, "federation/fsm")
-			if ours && !strings.Contains(g, "leftGoroutines") && !strings.Contains(g, "(*Cluster).await") && !strings.Contains(g, "saturationMetric") {
+			ours := strings.Contains(g, "hashicorp/raft") || strings.Contains(g, "federation/cluster") ||
+				strings.Contains(g, "federation/fsm")
+			if ours && !strings.Contains(g, "leftGoroutines") && !strings.Contains(g, "(*Cluster).await") &&
+				!strings.Contains(g, "saturationMetric") {
 				left = append(left, g)
 			}
 		}

@@ -23,7 +23,10 @@ import (
 var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
 
 func sampleServers() []Server {
-	return []Server{{Node: "n1", Address: "10.0.0.1:7001", Voter: true, Leader: true}, {Node: "n2", Address: "[fd00::2]:7001"}}
+	return []Server{
+		{Node: "n1", Address: "10.0.0.1:7001", Voter: true, Leader: true},
+		{Node: "n2", Address: "[fd00::2]:7001"},
+	}
 }
 
 func sampleProposal(t testing.TB) []byte {
@@ -46,7 +49,9 @@ func sampleProposal(t testing.TB) []byte {
 // TestMessagesGolden pins the forward protocol: nodes of two versions speak it.
 func TestMessagesGolden(t *testing.T) {
 	var all bytes.Buffer
-	proposal, err := encodeProposal([]ledger.Command{{Kind: 7, Version: 1, At: time.Unix(1, 2), ID: id(3), Body: []byte("body")}})
+	proposal, err := encodeProposal([]ledger.Command{
+		{Kind: 7, Version: 1, At: time.Unix(1, 2), ID: id(3), Body: []byte("body")},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -217,7 +222,10 @@ func TestMalformedPeers(t *testing.T) {
 			t.Errorf("%s: status %d, %v", name, got, err)
 		}
 	}
-	for name, b := range map[string][]byte{"wrong version": {9, 1, 0, 0, 0, 0}, "too long": {1, 1, 255, 255, 255, 255}} {
+	for name, b := range map[string][]byte{
+		"wrong version": {9, 1, 0, 0, 0, 0},
+		"too long":      {1, 1, 255, 255, 255, 255},
+	} {
 		if _, err := exchange(b); err == nil {
 			t.Errorf("%s: answered", name)
 		}
@@ -247,7 +255,8 @@ func TestStatusesSurviveTheWire(t *testing.T) {
 
 func TestJoinSaysNoEffectOnlyWhenItHoldsForAll(t *testing.T) {
 	ok := proposalResult{results: []ledger.Result{{}}}
-	none, unknown := proposalResult{err: classifyRaftError(errNotLeaderForTest())}, proposalResult{err: ErrUnknownOutcome}
+	none, unknown := proposalResult{err: classifyRaftError(errNotLeaderForTest())},
+		proposalResult{err: ErrUnknownOutcome}
 	for _, c := range []struct {
 		parts []proposalResult
 		want  error

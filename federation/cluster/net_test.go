@@ -28,7 +28,14 @@ type network struct {
 }
 
 func newNetwork(t testing.TB) *network {
-	return &network{t: t, names: map[string]*port{}, addrs: map[string]*port{}, cut: map[[2]string]bool{}, hush: map[string]bool{}, conns: map[*gated]bool{}}
+	return &network{
+		t:     t,
+		names: map[string]*port{},
+		addrs: map[string]*port{},
+		cut:   map[[2]string]bool{},
+		hush:  map[string]bool{},
+		conns: map[*gated]bool{},
+	}
 }
 
 const (

@@ -16,7 +16,8 @@ func TestFollowersApplyWithoutTheCommitTimer(t *testing.T) {
 	for _, m := range s.nodes {
 		m.start(false)
 	}
-	// Without notices a follower is always one entry behind. The first entries may travel before raft has opened its pipelines.
+	// Without notices a follower is always one entry behind. The first entries may travel before raft has opened its
+	// pipelines.
 	var proposed uint64
 	eventually(t, "every node to apply the last entry", func() bool {
 		all := proposed > 0
@@ -51,7 +52,8 @@ func TestNoticeNamesAnEntryThatTheFollowerHasStored(t *testing.T) {
 		}
 	}
 	n := p.nextNotice(entryID{8, 3})
-	if n == nil || string(n.ID) != "n1" || n.Term != 4 || n.PrevLogEntry != 8 || n.PrevLogTerm != 3 || n.LeaderCommitIndex != 8 || len(n.Entries) > 0 {
+	if n == nil || string(n.ID) != "n1" || n.Term != 4 || n.PrevLogEntry != 8 || n.PrevLogTerm != 3 ||
+		n.LeaderCommitIndex != 8 || len(n.Entries) > 0 {
 		t.Fatalf("notice %+v", n)
 	}
 	if n := p.nextNotice(entryID{8, 3}); n != nil {

@@ -91,7 +91,12 @@ type site struct {
 }
 
 func fastTiming() Timing {
-	return Timing{Heartbeat: 300 * time.Millisecond, Election: 300 * time.Millisecond, Lease: 150 * time.Millisecond, Commit: 5 * time.Millisecond}
+	return Timing{
+		Heartbeat: 300 * time.Millisecond,
+		Election:  300 * time.Millisecond,
+		Lease:     150 * time.Millisecond,
+		Commit:    5 * time.Millisecond,
+	}
 }
 
 // newSite starts n nodes; the first bootstraps and adds the others.
@@ -415,8 +420,8 @@ func holds(t testing.TB, have, acked map[[16]byte]uint64) {
 	}
 }
 
-// insist repeats a change of members while its outcome is unknown, as an operator would: a busy machine may cost the leader its
-// lease in the middle of it, and repeating is harmless.
+// insist repeats a change of members while its outcome is unknown, as an operator would: a busy machine may cost the
+// leader its lease in the middle of it, and repeating is harmless.
 func (s *site) insist(what string, change func() error) {
 	s.t.Helper()
 	ctx := s.ctx()

@@ -49,8 +49,8 @@ func TestLaggingFollowerGetsSnapshot(t *testing.T) {
 	if n := lagging.fsm.Stats().Restores; n < 1 {
 		t.Fatalf("%d restores, want one (the leader may send it again when it did not hear of it)", n)
 	}
-	// Once the leader has heard that the snapshot arrived, it goes on with entries; had the node halted before that, the leader
-	// would rightly send the snapshot again.
+	// Once the leader has heard that the snapshot arrived, it goes on with entries; had the node halted before that,
+	// the leader would rightly send the snapshot again.
 	s.leader().persist(record(2))
 	s.converged(s.nodes...)
 	// It can restart on what it got, without restoring again, and goes on.
@@ -124,7 +124,8 @@ func TestCorruptSnapshotIsSetAside(t *testing.T) {
 		t.Fatalf("started without the entries of a corrupt snapshot: %v", err)
 	}
 	m.cluster = nil
-	if kept, err := filepath.Glob(filepath.Join(m.dir, "raft", "quarantine", "*", "state.bin")); err != nil || len(kept) != 1 {
+	if kept, err := filepath.Glob(filepath.Join(m.dir, "raft", "quarantine", "*",
+		"state.bin")); err != nil || len(kept) != 1 {
 		t.Fatalf("quarantine holds %v, %v", kept, err)
 	}
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestAStateThatCannotBeReadIsSetAside damages the file in every way a disk does. Whatever was wrong, the state opens: whole, or empty with the reason and the old file
-// kept.
+// TestAStateThatCannotBeReadIsSetAside damages the file in every way a disk does. Whatever was wrong, the state opens:
+// whole, or empty with the reason and the old file kept.
 func TestAStateThatCannotBeReadIsSetAside(t *testing.T) {
 	const page = 4096
 	damages := map[string]func(b []byte) []byte{
@@ -31,7 +31,8 @@ func TestAStateThatCannotBeReadIsSetAside(t *testing.T) {
 	whole := build(t)
 	for at := 2 * page; at < len(whole); at += 4 * page {
 		damages[fmt.Sprintf("page %d zero", at/page)] = func(b []byte) []byte { clear(b[at : at+page]); return b }
-		damages[fmt.Sprintf("page %d of ones", at/page)] = func(b []byte) []byte { copy(b[at:], bytes.Repeat([]byte{0xff}, page)); return b }
+		damages[fmt.Sprintf("page %d of ones",
+			at/page)] = func(b []byte) []byte { copy(b[at:], bytes.Repeat([]byte{0xff}, page)); return b }
 	}
 	aside := 0
 	for name, damage := range damages {
@@ -50,10 +51,12 @@ func TestAStateThatCannotBeReadIsSetAside(t *testing.T) {
 		if why := f.Aside(); why != nil {
 			aside++
 			kept, err := os.ReadFile(path + ".aside")
-			if err != nil || !bytes.Equal(kept, damaged) || index != 0 || !errors.Is(why, fsm.ErrCorrupt) && !errors.Is(why, fsm.ErrUnreadable) {
+			if err != nil || !bytes.Equal(kept, damaged) || index != 0 ||
+				!errors.Is(why, fsm.ErrCorrupt) && !errors.Is(why, fsm.ErrUnreadable) {
 				t.Errorf("%s: set aside because of %v, applied %d, kept %d bytes, %v", name, why, index, len(kept), err)
 			}
-		} else if index < 99 && len(damaged) > 0 { // the first pages take turns: one less is the state before the last entry
+		} else if index < 99 && len(damaged) > 0 {
+			// the first pages take turns: one less is the state before the last entry
 			t.Errorf("%s: used with %d of 100 entries", name, index)
 		}
 		if _, err := f.Hash(); err != nil {
@@ -92,7 +95,8 @@ func build(t *testing.T) []byte {
 // TestMarksAreTheSameHoweverEntriesAreGrouped: a mark holds the state right after its entry, on every replica.
 func TestMarksAreTheSameHoweverEntriesAreGrouped(t *testing.T) {
 	logs := []*raft.Log{
-		fsmtest.Entry(t, 1, put("a", "1")), fsmtest.Entry(t, 2, put("b", "2"), command(fsm.KindMark, ""), put("c", "3")),
+		fsmtest.Entry(t, 1, put("a", "1")),
+		fsmtest.Entry(t, 2, put("b", "2"), command(fsm.KindMark, ""), put("c", "3")),
 		fsmtest.Entry(t, 3, put("d", "4")), fsmtest.Entry(t, 4, put("e", "5")),
 	}
 	want := fsmtest.Open(t, kvSpec())

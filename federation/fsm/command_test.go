@@ -36,7 +36,8 @@ func golden(t *testing.T, name string, b []byte) {
 		t.Fatal(err)
 	}
 	if text.String() != string(want) {
-		t.Fatalf("%s: the format has changed: nodes of two versions would not understand each other\ngot\n%swant\n%s", path, text.String(), want)
+		t.Fatalf("%s: the format has changed: nodes of two versions would not understand each other\ngot\n%swant\n%s",
+			path, text.String(), want)
 	}
 }
 

@@ -25,7 +25,10 @@ func crashLogs(t testing.TB, first, n uint64) []*raft.Log {
 		cmds := []ledger.Command{
 			command(kindCount, ""),
 			put(fmt.Sprintf("key%d", i%97), strings.Repeat(strconv.FormatUint(i, 10), 1+int(i%200))),
-			chain{Key: fmt.Sprintf("chain%d", i%31), Then: []chain{{Kind: kindCount}, otherPut(fmt.Sprintf("at=%d", i))}}.command(),
+			chain{
+				Key:  fmt.Sprintf("chain%d", i%31),
+				Then: []chain{{Kind: kindCount}, otherPut(fmt.Sprintf("at=%d", i))},
+			}.command(),
 		}
 		if i%3 == 0 {
 			cmds = append(cmds, chain{Key: "undone", Then: []chain{otherPut("at=0"), otherPut("no")}}.command())

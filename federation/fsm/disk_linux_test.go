@@ -69,7 +69,8 @@ func onTinyDisk(t *testing.T, dir string) {
 		l := fsmtest.Entry(t, uint64(i)+1, put("key"+strings.Repeat("k", i), strings.Repeat("v", 50_000)))
 		logs = append(logs, l)
 		if err, bad := f.ApplyBatch([]*raft.Log{l})[0].(error); bad {
-			if !errors.As(err, &fatal) || !errors.Is(err, syscall.ENOSPC) || !strings.Contains(err.Error(), "nothing accepted is lost") {
+			if !errors.As(err, &fatal) || !errors.Is(err, syscall.ENOSPC) ||
+				!strings.Contains(err.Error(), "nothing accepted is lost") {
 				t.Fatalf("full disk reported as %v", err)
 			}
 		} else {

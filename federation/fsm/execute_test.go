@@ -62,19 +62,33 @@ func TestFollowUps(t *testing.T) {
 		do   chain
 		want error
 	}{
-		"two tables":              {chain{Key: "a", Then: []chain{otherPut("b=1"), {Key: "c"}}}, nil},
-		"sees what was done":      {chain{Key: "a", Then: []chain{otherPut("if a")}}, nil},
-		"refused":                 {chain{Key: "a", Then: []chain{otherPut("b=1"), otherPut("no")}}, &ledger.Refusal{Code: 7}},
-		"refused for what it saw": {chain{Key: "a", Then: []chain{otherPut("if b")}}, &ledger.Refusal{Text: "no b there"}},
-		"refused below":           {chain{Key: "a", Then: []chain{{Key: "b", Then: []chain{otherPut("no")}}}}, &ledger.Refusal{Code: 7}},
-		"panic below":             {chain{Key: "a", Then: []chain{otherPut("panic")}}, &ledger.Refusal{Code: ledger.CodePanic}},
-		"unknown kind":            {chain{Key: "a", Then: []chain{{Kind: 999}}}, &ledger.Refusal{Code: ledger.CodeUnknownKind}},
-		"as deep as may be":       {deep(4), nil},
-		"too deep":                {deep(5), &ledger.Refusal{Code: ledger.CodeFollowUps}},
-		"as many as may be":       {wide(16, wide(3, otherPut("b=1"))), nil},
-		"too many of one":         {wide(17, otherPut("b=1")), &ledger.Refusal{Code: ledger.CodeFollowUps}},
-		"too many together":       {wide(13, wide(4, otherPut("b=1"))), &ledger.Refusal{Code: ledger.CodeFollowUps}},
-		"too large together":      {wide(2, otherPut("b="+strings.Repeat("x", 600_000))), &ledger.Refusal{Code: ledger.CodeFollowUps}},
+		"two tables":         {chain{Key: "a", Then: []chain{otherPut("b=1"), {Key: "c"}}}, nil},
+		"sees what was done": {chain{Key: "a", Then: []chain{otherPut("if a")}}, nil},
+		"refused": {
+			chain{Key: "a", Then: []chain{otherPut("b=1"), otherPut("no")}}, &ledger.Refusal{Code: 7},
+		},
+		"refused for what it saw": {
+			chain{Key: "a", Then: []chain{otherPut("if b")}}, &ledger.Refusal{Text: "no b there"},
+		},
+		"refused below": {
+			chain{Key: "a", Then: []chain{{Key: "b", Then: []chain{otherPut("no")}}}},
+			&ledger.Refusal{Code: 7},
+		},
+		"panic below": {
+			chain{Key: "a", Then: []chain{otherPut("panic")}}, &ledger.Refusal{Code: ledger.CodePanic},
+		},
+		"unknown kind": {
+			chain{Key: "a", Then: []chain{{Kind: 999}}}, &ledger.Refusal{Code: ledger.CodeUnknownKind},
+		},
+		"as deep as may be": {deep(4), nil},
+		"too deep":          {deep(5), &ledger.Refusal{Code: ledger.CodeFollowUps}},
+		"as many as may be": {wide(16, wide(3, otherPut("b=1"))), nil},
+		"too many of one":   {wide(17, otherPut("b=1")), &ledger.Refusal{Code: ledger.CodeFollowUps}},
+		"too many together": {wide(13, wide(4, otherPut("b=1"))), &ledger.Refusal{Code: ledger.CodeFollowUps}},
+		"too large together": {
+			wide(2, otherPut("b="+strings.Repeat("x", 600_000))),
+			&ledger.Refusal{Code: ledger.CodeFollowUps},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := fsmtest.Open(t, twoTables()...)
@@ -106,7 +120,8 @@ func TestFollowUpsCarryTimeAndActorAndAnIDOfTheirOwn(t *testing.T) {
 	spy := fsm.Spec{Name: "spy", Kinds: []uint16{50}, Table: spyTable{&seen}}
 	f := fsmtest.Open(t, kvSpec(), spy)
 	c := chain{Key: "a", Then: []chain{{Kind: 50}, {Kind: 50}}}.command()
-	c.Actor, c.Detail, c.Flags = ledger.Actor{Type: ledger.ActorUser, Number: 7, Roles: 3}, []byte("sealed"), ledger.FlagReserve
+	c.Actor, c.Detail, c.Flags = ledger.Actor{Type: ledger.ActorUser, Number: 7, Roles: 3}, []byte("sealed"),
+		ledger.FlagReserve
 	fsmtest.Apply(t, f, c)
 	if len(seen) != 2 || seen[0].ID == seen[1].ID || seen[0].ID == c.ID {
 		t.Fatalf("followed by %+v", seen)

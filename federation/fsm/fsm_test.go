@@ -89,7 +89,8 @@ func TestRefusalsReachTheCaller(t *testing.T) {
 	if string(results[1].Value) != "1" || results[0].Value != nil {
 		t.Fatalf("values %q %q", results[0].Value, results[1].Value)
 	}
-	if !errors.Is(results[2].Err, &ledger.Refusal{Code: 7}) || !errors.Is(results[3].Err, &ledger.Refusal{Text: "no equals sign"}) {
+	if !errors.Is(results[2].Err, &ledger.Refusal{Code: 7}) ||
+		!errors.Is(results[3].Err, &ledger.Refusal{Text: "no equals sign"}) {
 		t.Fatalf("refusals %v, %v", results[2].Err, results[3].Err)
 	}
 	if s := f.Stats(); s.Commands != 4 || s.Refused != 2 || s.Entries != 4 {
@@ -162,7 +163,8 @@ func TestStopsInsteadOfDiverging(t *testing.T) {
 			got := f.ApplyBatch([]*raft.Log{c.log})[0]
 			var fatal *fsm.FatalError
 			err, _ := got.(error)
-			if !errors.As(err, &fatal) || !strings.Contains(err.Error(), c.text) || c.want != nil && !errors.Is(err, c.want) {
+			if !errors.As(err, &fatal) || !strings.Contains(err.Error(), c.text) ||
+				c.want != nil && !errors.Is(err, c.want) {
 				t.Fatalf("answered %v", got)
 			}
 			select {

@@ -105,11 +105,22 @@ func (kv) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 }
 
 func kvSpec() fsm.Spec {
-	return fsm.Spec{Name: "kv", Kinds: []uint16{kindPut, kindDelete, kindCount, kindNest, kindPanic, kindID, kindChain}, MaxVersion: 2, Table: kv{}}
+	return fsm.Spec{
+		Name:       "kv",
+		Kinds:      []uint16{kindPut, kindDelete, kindCount, kindNest, kindPanic, kindID, kindChain},
+		MaxVersion: 2,
+		Table:      kv{},
+	}
 }
 
 func command(kind uint16, body string) ledger.Command {
-	return ledger.Command{Kind: kind, Version: 1, At: time.Unix(1_700_000_000, 5).UTC(), ID: [16]byte{1, 2, 3}, Body: []byte(body)}
+	return ledger.Command{
+		Kind:    kind,
+		Version: 1,
+		At:      time.Unix(1_700_000_000, 5).UTC(),
+		ID:      [16]byte{1, 2, 3},
+		Body:    []byte(body),
+	}
 }
 
 func put(key, value string) ledger.Command { return command(kindPut, key+"="+value) }

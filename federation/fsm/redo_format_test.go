@@ -16,9 +16,13 @@ func sampleRedo(tx uint64, logs ...*raft.Log) []byte {
 }
 
 func TestRedoRecordsBelongToOneCheckpoint(t *testing.T) {
-	logs := []*raft.Log{{Index: 8, Term: 2, Type: raft.LogCommand, Data: []byte("entry")}, {Index: 9, Term: 3, Type: raft.LogConfiguration, Data: []byte{}}}
+	logs := []*raft.Log{
+		{Index: 8, Term: 2, Type: raft.LogCommand, Data: []byte("entry")},
+		{Index: 9, Term: 3, Type: raft.LogConfiguration, Data: []byte{}},
+	}
 	file := sampleRedo(7, logs...)
-	if c, err := decodeRedo(file); err != nil || c.tx != 7 || !reflect.DeepEqual(c.logs, logs) || c.sums[1] != [2]uint32{4, 5} {
+	if c, err := decodeRedo(file); err != nil || c.tx != 7 || !reflect.DeepEqual(c.logs, logs) ||
+		c.sums[1] != [2]uint32{4, 5} {
 		t.Fatalf("%+v, %v", c, err)
 	}
 	copy(file, sampleRedo(8)[:redoHeaderBytes+4])

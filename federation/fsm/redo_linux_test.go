@@ -12,7 +12,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// failWrites makes this process's descriptor of a file read-only. As after a failed write-back, commits then fail and flushes succeed.
+// failWrites makes this process's descriptor of a file read-only. As after a failed write-back, commits then fail and
+// flushes succeed.
 func failWrites(t *testing.T, path string) {
 	t.Helper()
 	readOnly, err := os.Open(path)

@@ -43,7 +43,8 @@ func readDisk(t *testing.T, dir string) (d disk) {
 func (d disk) write(t *testing.T, dir string) string {
 	t.Helper()
 	state := filepath.Join(dir, "state.db")
-	if err := errors.Join(os.WriteFile(state, d.state, 0o600), os.Truncate(state, 16<<20), os.WriteFile(state+".redo", d.redo, 0o600)); err != nil {
+	if err := errors.Join(os.WriteFile(state, d.state, 0o600), os.Truncate(state, 16<<20),
+		os.WriteFile(state+".redo", d.redo, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -156,7 +157,8 @@ func TestAPowerCutLosesNoEntryThatWasApplied(t *testing.T) {
 			torn++
 		}
 		versions = append(versions, now.state)
-		opensAs(t, fmt.Sprint("after step ", step), disk{writtenBack(rng, versions), now.redo}.write(t, after), want, twoTables()...)
+		opensAs(t, fmt.Sprint("after step ", step), disk{writtenBack(rng, versions), now.redo}.write(t, after), want,
+			twoTables()...)
 		if now.checkpoint() != nil {
 			cut := disk{writtenBack(rng, versions), now.redo}
 			what := damageMetas(rng, cut.state, step)
@@ -184,7 +186,8 @@ func TestAReleaseWithMoreTablesRecovers(t *testing.T) {
 	d, want := crashed(t)
 	dir := d.write(t, t.TempDir())
 	opensAs(t, "with another table", dir, want, twoTables()...)
-	if got := fsmtest.Apply(t, openIn(t, dir, twoTables()...), chain{Key: "k", Then: []chain{otherPut("at=1")}}.command()); got[0].Err != nil {
+	if got := fsmtest.Apply(t, openIn(t, dir, twoTables()...),
+		chain{Key: "k", Then: []chain{otherPut("at=1")}}.command()); got[0].Err != nil {
 		t.Fatal(got[0].Err)
 	}
 }
@@ -198,7 +201,9 @@ func TestARedoFileThatTheStateHasOutlivedIsIgnored(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, key := range []string{"d", "e"} {
-		if err := db.Update(func(tx *bbolt.Tx) error { return tx.Bucket([]byte(kvSpec().Name)).Put([]byte(key), []byte("1")) }); err != nil {
+		if err := db.Update(func(tx *bbolt.Tx) error {
+			return tx.Bucket([]byte(kvSpec().Name)).Put([]byte(key), []byte("1"))
+		}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -236,7 +241,8 @@ func TestASecondOpenDoesNotRollBackARunningState(t *testing.T) {
 	f := openIn(t, dir, kvSpec())
 	fsmtest.Apply(t, f, put("a", "1"))
 	before := readDisk(t, dir)
-	if _, err := fsm.Open(dir, []fsm.Spec{kvSpec()}); err == nil || !strings.Contains(err.Error(), "in use by another process") {
+	if _, err := fsm.Open(dir,
+		[]fsm.Spec{kvSpec()}); err == nil || !strings.Contains(err.Error(), "in use by another process") {
 		t.Fatalf("a second Open: %v", err)
 	}
 	if now := readDisk(t, dir); !bytes.Equal(now.state, before.state) || !bytes.Equal(now.redo, before.redo) {

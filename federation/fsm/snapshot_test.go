@@ -20,7 +20,8 @@ import (
 
 func sampleState(t testing.TB) *fsm.FSM {
 	f := fsmtest.Open(t, kvSpec())
-	fsmtest.Apply(t, f, put("a", "1"), put("b", ""), command(kindCount, ""), command(kindNest, "deep/k=v"), put("c", strings.Repeat("long", 70_000)))
+	fsmtest.Apply(t, f, put("a", "1"), put("b", ""), command(kindCount, ""), command(kindNest, "deep/k=v"),
+		put("c", strings.Repeat("long", 70_000)))
 	return f
 }
 
@@ -61,7 +62,8 @@ func TestCorruptSnapshotIsRefused(t *testing.T) {
 	before := fsmtest.Hash(t, f)
 	check := func(how string, b []byte) {
 		t.Helper()
-		if err := f.Restore(io.NopCloser(bytes.NewReader(b))); !errors.Is(err, fsm.ErrCorrupt) && !errors.Is(err, fsm.ErrTooNew) {
+		if err := f.Restore(io.NopCloser(bytes.NewReader(b))); !errors.Is(err, fsm.ErrCorrupt) &&
+			!errors.Is(err, fsm.ErrTooNew) {
 			t.Fatalf("%s: %v", how, err)
 		}
 		if fsmtest.Hash(t, f) != before {
@@ -181,7 +183,8 @@ func TestUnknownBucketSurvives(t *testing.T) {
 	fsmtest.Apply(t, a, put("a", "1"), c)
 	older := fsmtest.Open(t, kvSpec())
 	fsmtest.Restore(t, older, fsmtest.Snapshot(t, a))
-	if fsmtest.Hash(t, older) != fsmtest.Hash(t, a) || !bytes.Equal(fsmtest.Snapshot(t, older), fsmtest.Snapshot(t, a)) {
+	if fsmtest.Hash(t, older) != fsmtest.Hash(t, a) ||
+		!bytes.Equal(fsmtest.Snapshot(t, older), fsmtest.Snapshot(t, a)) {
 		t.Fatal("the older node lost a table that it does not know")
 	}
 }

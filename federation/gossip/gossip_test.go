@@ -38,14 +38,27 @@ func start(tb testing.TB, ca *linktest.CA, id *linktest.Node, listen string) *no
 	if os.Getenv("LINK_LOG") != "" {
 		log = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	}
-	tr, err := link.Open(link.Config{Listen: listen, Key: id.Key, Chain: id.Chain, Admit: linktest.Anything, Verify: linktest.Verify(ca), Logger: log})
+	tr, err := link.Open(link.Config{
+		Listen: listen,
+		Key:    id.Key,
+		Chain:  id.Chain,
+		Admit:  linktest.Anything,
+		Verify: linktest.Verify(ca),
+		Logger: log,
+	})
 	if err != nil {
 		tb.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ran := make(chan error, 1)
 	go func() { ran <- tr.Run(ctx) }()
-	g, err := gossip.Open(gossip.Config{Node: id.Name, Site: id.Site, Transport: tr, Meta: gossip.Meta{Version: "v1", Role: "voter"}, Logger: log})
+	g, err := gossip.Open(gossip.Config{
+		Node:      id.Name,
+		Site:      id.Site,
+		Transport: tr,
+		Meta:      gossip.Meta{Version: "v1", Role: "voter"},
+		Logger:    log,
+	})
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -120,7 +133,8 @@ func TestConverges(t *testing.T) {
 	t.Logf("5 nodes converged in %v", time.Since(began))
 	for _, n := range nodes {
 		for _, m := range n.Members() {
-			if m.Meta.Version != "v1" || m.Meta.Role != "voter" || m.Addr != m.Meta.Addr || !strings.HasPrefix(m.Addr, "127.0.0.1:") {
+			if m.Meta.Version != "v1" || m.Meta.Role != "voter" || m.Addr != m.Meta.Addr ||
+				!strings.HasPrefix(m.Addr, "127.0.0.1:") {
 				t.Errorf("%s sees %+v", n.id.Name, m)
 			}
 		}
@@ -182,7 +196,9 @@ func TestNodeComesBackElsewhere(t *testing.T) {
 	}
 	for _, n := range []*node{nodes[0], nodes[1], again} {
 		n.waitAlive(t, 10*time.Second, 3)
-		linktest.Eventually(t, patience, "the new address is known", func() bool { return n.Members()[2].Addr == again.link.Advertise() })
+		linktest.Eventually(t, patience, "the new address is known", func() bool {
+			return n.Members()[2].Addr == again.link.Advertise()
+		})
 	}
 }
 
@@ -239,7 +255,13 @@ func TestConfig(t *testing.T) {
 	n := start(t, ca, ca.Node(t, "n1"), "127.0.0.1:0")
 	good := gossip.Config{Node: "n1", Site: "440100", Transport: n.link, Logger: slog.New(slog.DiscardHandler)}
 	bad := good
-	bad.Tuning = gossip.Tuning{ProbeInterval: time.Second, ProbeTimeout: time.Second, SuspicionMult: 1, GossipInterval: 1, PushPullInterval: 1}
+	bad.Tuning = gossip.Tuning{
+		ProbeInterval:    time.Second,
+		ProbeTimeout:     time.Second,
+		SuspicionMult:    1,
+		GossipInterval:   1,
+		PushPullInterval: 1,
+	}
 	f(bad)
 	bad = good
 	bad.Meta.Role = strings.Repeat("x", 300)

@@ -42,9 +42,14 @@ func TestACommandCarriesWhoAskedForIt(t *testing.T) {
 			t.Errorf("%s: proposed %+v, %q, %v", name, p.last, v, err)
 		}
 	}
-	p.err = &ReadOnly{Why: "the disk is full", Since: time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC), Err: errors.ErrUnsupported}
+	p.err = &ReadOnly{
+		Why:   "the disk is full",
+		Since: time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC),
+		Err:   errors.ErrUnsupported,
+	}
 	_, err := h.Propose(ctx, Command{})
-	if !errors.Is(err, errors.ErrUnsupported) || err.Error() != "the ledger is read-only since 2027-01-02 11:04:05: the disk is full" {
+	if !errors.Is(err, errors.ErrUnsupported) ||
+		err.Error() != "the ledger is read-only since 2027-01-02 11:04:05: the disk is full" {
 		t.Errorf("read-only: %v", err)
 	}
 }

@@ -29,7 +29,10 @@ func TestRaftOverLayer(t *testing.T) {
 	_, nodes := site(t, 3)
 	var servers []raft.Server
 	for _, n := range nodes {
-		servers = append(servers, raft.Server{ID: raft.ServerID(n.id.Name), Address: raft.ServerAddress(n.id.Name + "@" + n.Advertise())})
+		servers = append(servers, raft.Server{
+			ID:      raft.ServerID(n.id.Name),
+			Address: raft.ServerAddress(n.id.Name + "@" + n.Advertise()),
+		})
 	}
 	var rafts []*raft.Raft
 	var machines []*counter
@@ -40,7 +43,8 @@ func TestRaftOverLayer(t *testing.T) {
 		layer := n.RaftLayer()
 		trans := raft.NewNetworkTransport(layer, 3, 2*time.Second, io.Discard)
 		store := raft.NewInmemStore()
-		if err := raft.BootstrapCluster(conf, store, store, raft.NewInmemSnapshotStore(), trans, raft.Configuration{Servers: servers}); err != nil {
+		if err := raft.BootstrapCluster(conf, store, store, raft.NewInmemSnapshotStore(), trans,
+			raft.Configuration{Servers: servers}); err != nil {
 			t.Fatal(err)
 		}
 		m := &counter{}
@@ -149,7 +153,10 @@ func TestGossipTransport(t *testing.T) {
 	if _, _, err := a.FinalAdvertiseAddr("0.0.0.0", 7); err == nil {
 		t.Error("an address that names no interface was accepted")
 	}
-	if _, err := a.WriteToAddress([]byte("ping"), memberlist.Address{Addr: nodes[1].Advertise(), Name: "n2"}); err != nil {
+	if _, err := a.WriteToAddress([]byte("ping"), memberlist.Address{
+		Addr: nodes[1].Advertise(),
+		Name: "n2",
+	}); err != nil {
 		t.Fatal(err)
 	}
 	if p := <-b.PacketCh(); string(p.Buf) != "ping" || p.From.String() != nodes[0].Advertise() || p.Timestamp.IsZero() {
@@ -161,7 +168,8 @@ func TestGossipTransport(t *testing.T) {
 	if p := <-a.PacketCh(); string(p.Buf) != "pong" {
 		t.Errorf("packet %q", p.Buf)
 	}
-	if _, err := a.WriteTo(make([]byte, link.GossipPacketBytes+1), nodes[1].Advertise()); !errors.Is(err, link.ErrDatagramSize) {
+	if _, err := a.WriteTo(make([]byte, link.GossipPacketBytes+1),
+		nodes[1].Advertise()); !errors.Is(err, link.ErrDatagramSize) {
 		t.Errorf("oversized packet: %v", err)
 	}
 	s, err := a.DialTimeout(nodes[1].Advertise(), 3*time.Second)
@@ -178,7 +186,8 @@ func TestGossipTransport(t *testing.T) {
 		t.Errorf("%d connections", got)
 	}
 	county := start(t, ca.Child(t, "440106").Node(t, "n1"), linktest.Verify(ca))
-	if _, err := county.GossipTransport().DialTimeout(nodes[0].Advertise(), 3*time.Second); !errors.Is(err, link.ErrUntrusted) {
+	if _, err := county.GossipTransport().DialTimeout(nodes[0].Advertise(),
+		3*time.Second); !errors.Is(err, link.ErrUntrusted) {
 		t.Errorf("another site: %v", err)
 	}
 	if err := errors.Join(a.Shutdown(), a.Shutdown(), b.Shutdown()); err != nil {

@@ -14,8 +14,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Both ends run in this process: a real node sees about half of the CPU. On a shared machine the CPU figures (cpu-µs/op)
-// are the ones to trust.
+// Both ends run in this process: a real node sees about half of the CPU. On a shared machine the CPU figures
+// (cpu-µs/op) are the ones to trust.
 
 // cpu gives the processor time of the process so far.
 func cpu(b *testing.B) time.Duration {

@@ -10,7 +10,8 @@ import (
 	"fengsui/federation/link/linktest"
 )
 
-// The first Close waits until its deadline to send the end. A second one must let the simulated clock reach that deadline.
+// The first Close waits until its deadline to send the end. A second one must let the simulated clock reach that
+// deadline.
 func TestTwoClosesOfAStalledStreamReturn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network, ca := linktest.NewNetwork(1), linktest.Root(t, "440000")

@@ -85,7 +85,8 @@ func TestSendDatagramDoesNotBlock(t *testing.T) {
 	began := time.Now()
 	var dropped int
 	for range 100 {
-		if err := a.SendDatagram(link.Target{Addr: relay.Addr()}, link.KindGossip, make([]byte, 1000)); errors.Is(err, link.ErrDatagramDropped) {
+		if err := a.SendDatagram(link.Target{Addr: relay.Addr()}, link.KindGossip,
+			make([]byte, 1000)); errors.Is(err, link.ErrDatagramDropped) {
 			dropped++
 		}
 	}
@@ -140,7 +141,9 @@ func TestNothingInClear(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	linktest.Eventually(t, 5*time.Second, "datagrams arrive", func() bool { return nodes[0].Stats().DatagramsRecv == 50 })
+	linktest.Eventually(t, 5*time.Second, "datagrams arrive", func() bool {
+		return nodes[0].Stats().DatagramsRecv == 50
+	})
 	if seen.Load() < 2*uint64(len(payload)) {
 		t.Fatalf("only %d bytes went through the relay", seen.Load())
 	}

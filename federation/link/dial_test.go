@@ -9,8 +9,8 @@ import (
 	"fengsui/federation/link/linktest"
 )
 
-// The acceptor may open streams as soon as it has the dialler's hello. They must survive when the dialler, still waiting
-// for the reply, no longer needs its dial.
+// The acceptor may open streams as soon as it has the dialler's hello. They must survive when the dialler, still
+// waiting for the reply, no longer needs its dial.
 func TestDialIsFinishedOnceItsHelloIsOut(t *testing.T) {
 	const delay = 100 * time.Millisecond
 	run := func(t *testing.T, ca *linktest.CA, dialler, acceptor *linktest.Node, crossed bool) {
@@ -23,7 +23,8 @@ func TestDialIsFinishedOnceItsHelloIsOut(t *testing.T) {
 		defer giveUp()
 		go func() { _, _ = a.Connect(dial, b.target()) }()
 		if crossed {
-			// By address and a little later than a's packets arrive: b does not know yet whom it dials when a's hello comes.
+			// By address and a little later than a's packets arrive: b does not know yet whom it dials when a's hello
+			// comes.
 			<-time.After(delay + delay/4)
 			go func() { _, _ = b.Connect(ctx, a.anyone()) }()
 		}

@@ -14,8 +14,9 @@ import (
 	"fengsui/federation/link/linktest"
 )
 
-// Strangers at 200 addresses of one network hold every place at the door, and come back as soon as they are thrown out. A member that was never seen
-// there comes in at its first try, again and again. In simulated time, over a line of 40 ms.
+// Strangers at 200 addresses of one network hold every place at the door, and come back as soon as they are thrown out.
+// A member that was never seen there comes in at its first try, again and again. In simulated time, over a line of 40
+// ms.
 func TestAFloodKeepsNoMemberOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := linktest.NewNetwork(1)
@@ -81,7 +82,8 @@ func TestAFloodKeepsNoMemberOut(t *testing.T) {
 		for i := range 8 {
 			member := open(fmt.Sprintf("m%d", i), fmt.Sprintf("203.0.%d.7:1", i))
 			began := time.Now()
-			if err := callEcho(timeout(t, 5*time.Second), member, link.Target{Addr: "10.0.0.1:1"}, []byte("let me in")); err != nil {
+			if err := callEcho(timeout(t, 5*time.Second), member, link.Target{Addr: "10.0.0.1:1"},
+				[]byte("let me in")); err != nil {
 				t.Errorf("member %d: %v", i, err)
 			}
 			if took := time.Since(began); took > time.Second {

@@ -10,7 +10,12 @@ import (
 func TestHelloRoundTrip(t *testing.T) {
 	for _, h := range []hello{
 		{},
-		{flags: helloWait | helloReplaces, instance: [instanceBytes]byte{1, 2, 3}, serial: 1 << 40, advertise: "10.0.0.1:7430"},
+		{
+			flags:     helloWait | helloReplaces,
+			instance:  [instanceBytes]byte{1, 2, 3},
+			serial:    1 << 40,
+			advertise: "10.0.0.1:7430",
+		},
 	} {
 		b := appendHello(nil, h)
 		kind, body, err := readControl(bytes.NewReader(b), make([]byte, controlMessageMax))

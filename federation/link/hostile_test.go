@@ -39,7 +39,11 @@ func newStranger(tb testing.TB, ip string) *stranger {
 }
 
 func (s *stranger) dial(ctx context.Context, to net.Addr) (*quic.Conn, error) {
-	return s.Dial(ctx, to, &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"fengsui/1"}, MinVersion: tls.VersionTLS13},
+	return s.Dial(ctx, to, &tls.Config{
+		InsecureSkipVerify: true,
+		NextProtos:         []string{"fengsui/1"},
+		MinVersion:         tls.VersionTLS13,
+	},
 		&quic.Config{EnableDatagrams: true, MaxIncomingStreams: 100, KeepAlivePeriod: time.Second})
 }
 
@@ -118,7 +122,8 @@ func TestManyStreamsBeforeAuthentication(t *testing.T) {
 	}
 }
 
-// One frame for the highest stream allowed makes QUIC create all streams below it: what that costs us, and for how long.
+// One frame for the highest stream allowed makes QUIC create all streams below it: what that costs us, and for how
+// long.
 func TestStreamBombIsDefused(t *testing.T) {
 	_, nodes := site(t, 1)
 	s := newStranger(t, "127.0.0.1")
@@ -137,7 +142,8 @@ func TestStreamBombIsDefused(t *testing.T) {
 	_, _ = last.Write([]byte{1}) // only the highest is ever sent
 	code := closedWith(t, q, 3*time.Second)
 	runtime.ReadMemStats(&after)
-	t.Logf("stream %d: closed with %#x; both ends allocated %d KiB", last.StreamID(), code, (after.TotalAlloc-before.TotalAlloc)>>10)
+	t.Logf("stream %d: closed with %#x; both ends allocated %d KiB", last.StreamID(), code,
+		(after.TotalAlloc-before.TotalAlloc)>>10)
 	if code != wireProtocol {
 		t.Errorf("closed with %#x", code)
 	}
@@ -215,8 +221,8 @@ func TestNeverFinishing(t *testing.T) {
 	})
 }
 
-// Whoever fills the places of one address shuts out nobody else; from a certain number on, addresses must be proven. In simulated time: a real machine under load
-// lets the first go before the last have come.
+// Whoever fills the places of one address shuts out nobody else; from a certain number on, addresses must be proven. In
+// simulated time: a real machine under load lets the first go before the last have come.
 func TestPlacesPerAddress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := linktest.NewNetwork(1)
@@ -246,7 +252,9 @@ func TestPlacesPerAddress(t *testing.T) {
 		}
 		other := start(t, ca.Node(t, "n2"), linktest.Verify(ca), simulated(t, network, "10.0.0.3:1"))
 		mustEcho(t, other, node, []byte("from elsewhere"))
-		linktest.Eventually(t, 10*time.Second, "the places are free again", func() bool { return node.Stats().Handshaking == 0 })
+		linktest.Eventually(t, 10*time.Second, "the places are free again", func() bool {
+			return node.Stats().Handshaking == 0
+		})
 		local := start(t, ca.Node(t, "n3"), linktest.Verify(ca), simulated(t, network, "10.0.0.2:2"))
 		mustEcho(t, local, node, []byte("from the same address"))
 		_ = s.Close()
@@ -296,7 +304,8 @@ func TestGarbageFlood(t *testing.T) {
 	}()
 	calls := 0
 	for running := true; running; calls++ {
-		if err := callEcho(timeout(t, 10*time.Second), nodes[0].Transport, nodes[1].target(), []byte("during")); err != nil {
+		if err := callEcho(timeout(t, 10*time.Second), nodes[0].Transport, nodes[1].target(),
+			[]byte("during")); err != nil {
 			t.Fatal(err)
 		}
 		select {
@@ -305,7 +314,8 @@ func TestGarbageFlood(t *testing.T) {
 		default:
 		}
 	}
-	t.Logf("%d calls answered during a flood of %d packets; retries %d, waiting %d", calls, packets, nodes[1].Stats().Retries, nodes[1].Stats().Handshaking)
+	t.Logf("%d calls answered during a flood of %d packets; retries %d, waiting %d", calls, packets,
+		nodes[1].Stats().Retries, nodes[1].Stats().Handshaking)
 	if got := nodes[1].Stats(); got.Connections != 1 {
 		t.Errorf("%d connections", got.Connections)
 	}
@@ -314,14 +324,17 @@ func TestGarbageFlood(t *testing.T) {
 func TestWrongCarrierProtocol(t *testing.T) {
 	_, nodes := site(t, 1)
 	s := newStranger(t, "127.0.0.1")
-	_, err := s.Dial(timeout(t, 5*time.Second), nodes[0].Addr(), &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"h3"}}, nil)
+	_, err := s.Dial(timeout(t, 5*time.Second), nodes[0].Addr(),
+		&tls.Config{InsecureSkipVerify: true, NextProtos: []string{"h3"}}, nil)
 	if _, ok := errors.AsType[*quic.TransportError](err); !ok {
 		t.Errorf("another ALPN: %v", err)
 	}
 }
 
 // session authenticates as a member and then leaves the protocol to the test.
-func (s *stranger) session(tb testing.TB, id *linktest.Node, ca *linktest.CA, to net.Addr) (*quic.Conn, *channel.Session) {
+func (s *stranger) session(
+	tb testing.TB, id *linktest.Node, ca *linktest.CA, to net.Addr,
+) (*quic.Conn, *channel.Session) {
 	tb.Helper()
 	q := s.mustDial(tb, to)
 	st, err := q.OpenStreamSync(timeout(tb, 5*time.Second))
@@ -379,7 +392,12 @@ func TestHostileMember(t *testing.T) {
 	mustEcho(t, nodes[0], nodes[1], []byte("before"))
 	s := newStranger(t, "127.0.0.1")
 	evil := ca.Node(t, "n9")
-	f := func(name string, first []byte, then func(q *quic.Conn, sess *channel.Session, c *channel.Conn), want quic.ApplicationErrorCode) {
+	f := func(
+		name string,
+		first []byte,
+		then func(q *quic.Conn, sess *channel.Session, c *channel.Conn),
+		want quic.ApplicationErrorCode,
+	) {
 		t.Run(name, func(t *testing.T) {
 			q, sess := s.session(t, evil, ca, nodes[1].Addr())
 			c := s.control(t, q, sess, first)
@@ -398,13 +416,17 @@ func TestHostileMember(t *testing.T) {
 	f("a short hello", []byte{1, 0, 1, 1}, nil, wireProtocol)
 	f("another version", append([]byte{1, 0, 28, 9}, make([]byte, 27)...), nil, wireProtocol)
 	f("an endless message", []byte{1, 0xff, 0xff}, nil, wireProtocol)
-	f("two hellos", goodHello(), func(_ *quic.Conn, _ *channel.Session, c *channel.Conn) { _, _ = c.Write(goodHello()) }, wireProtocol)
-	f("a malformed retire", goodHello(), func(_ *quic.Conn, _ *channel.Session, c *channel.Conn) { _, _ = c.Write([]byte{2, 0, 1, 0}) }, wireProtocol)
+	f("two hellos", goodHello(),
+		func(_ *quic.Conn, _ *channel.Session, c *channel.Conn) { _, _ = c.Write(goodHello()) }, wireProtocol)
+	f("a malformed retire", goodHello(),
+		func(_ *quic.Conn, _ *channel.Session, c *channel.Conn) { _, _ = c.Write([]byte{2, 0, 1, 0}) }, wireProtocol)
 	f("control stream cut off", goodHello(),
-		func(_ *quic.Conn, _ *channel.Session, c *channel.Conn) { _, _ = c.Write([]byte{2, 0}); _ = c.Close() }, wireProtocol)
+		func(_ *quic.Conn, _ *channel.Session, c *channel.Conn) { _, _ = c.Write([]byte{2, 0}); _ = c.Close() },
+		wireProtocol)
 
 	q, sess := s.session(t, evil, ca, nodes[1].Addr())
-	// The count of connections may still include the one before. A stream ahead of the answering hello would end this one.
+	// The count of connections may still include the one before. A stream ahead of the answering hello would end this
+	// one.
 	if _, err := io.ReadFull(s.control(t, q, sess, goodHello()), make([]byte, 3)); err != nil {
 		t.Fatal("no hello came back:", err)
 	}

@@ -14,7 +14,8 @@ func ip4(a, b, c, d int) netip.Addr {
 	return netip.AddrFrom4([4]byte{byte(a), byte(b), byte(c), byte(d)})
 }
 
-// Whoever floods the door displaces itself: each case fills the places and tells who may still come in, and at whose cost.
+// Whoever floods the door displaces itself: each case fills the places and tells who may still come in, and at whose
+// cost.
 func TestWhoGivesWay(t *testing.T) {
 	flood := func(i int) netip.Addr { return ip4(198, 51, i/200, i%200) }
 	for name, c := range map[string]struct {

@@ -55,12 +55,14 @@ func TestOneConnectionServesBothDirections(t *testing.T) {
 	_, nodes := site(t, 2)
 	mustEcho(t, nodes[0], nodes[1], []byte("there"))
 	mustEcho(t, nodes[1], nodes[0], []byte("and back"))
-	if err := callEcho(timeout(t, 5*time.Second), nodes[1].Transport, nodes[0].anyone(), []byte("by address")); err != nil {
+	if err := callEcho(timeout(t, 5*time.Second), nodes[1].Transport, nodes[0].anyone(),
+		[]byte("by address")); err != nil {
 		t.Fatal(err)
 	}
 	for _, n := range nodes {
 		if got := n.Stats(); got.Connections != 1 || got.Dialed+got.Accepted != 1 {
-			t.Errorf("%s: %d connections, %d dialed, %d accepted; want one in all", n.id.Name, got.Connections, got.Dialed, got.Accepted)
+			t.Errorf("%s: %d connections, %d dialed, %d accepted; want one in all", n.id.Name, got.Connections,
+				got.Dialed, got.Accepted)
 		}
 	}
 }
@@ -83,12 +85,15 @@ func TestRefusals(t *testing.T) {
 	}
 	f("peer does not know our CA", stranger.Node(t, "n2"), ca, server.target(), link.ErrRefused)
 	f("we do not know the peer's CA", ca.Node(t, "n2"), stranger, server.target(), link.ErrUntrusted)
-	f("another node than asked for", city.Node(t, "n1"), ca, link.Target{Addr: server.Advertise(), Site: "440000", Node: "n9"}, link.ErrUntrusted)
-	f("another site than asked for", city.Node(t, "n1"), ca, link.Target{Addr: server.Advertise(), Site: "440100"}, link.ErrUntrusted)
+	f("another node than asked for", city.Node(t, "n1"), ca,
+		link.Target{Addr: server.Advertise(), Site: "440000", Node: "n9"}, link.ErrUntrusted)
+	f("another site than asked for", city.Node(t, "n1"), ca, link.Target{Addr: server.Advertise(), Site: "440100"},
+		link.ErrUntrusted)
 	f("ourselves", server.id, ca, server.anyone(), link.ErrSelf)
 	f("no such host", city.Node(t, "n1"), ca, link.Target{Addr: "not an address"}, link.ErrUnreachable)
 	f("nobody connected", city.Node(t, "n1"), ca, link.Target{Site: "440000", Node: "n1"}, link.ErrNotConnected)
-	linktest.Eventually(t, 5*time.Second, "the server's counts", func() bool { // a client returns before the server has read its refusal
+	// a client returns before the server has read its refusal
+	linktest.Eventually(t, 5*time.Second, "the server's counts", func() bool {
 		failed := server.Stats().HandshakesFailed
 		return failed["untrusted"] > 0 && failed["self"] > 0
 	})
@@ -259,7 +264,9 @@ func TestCloseUnblocksWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := nodes[1].Stats().BytesReceived
-	linktest.Eventually(t, 5*time.Second, "writer blocked", func() bool { return nodes[1].Stats().BytesReceived == before })
+	linktest.Eventually(t, 5*time.Second, "writer blocked", func() bool {
+		return nodes[1].Stats().BytesReceived == before
+	})
 	_ = s.Close()
 	select {
 	case err := <-wrote:

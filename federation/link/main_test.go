@@ -65,9 +65,21 @@ func (n *node) target() link.Target {
 func (n *node) anyone() link.Target { return link.Target{Addr: n.Advertise()} }
 
 // start opens and runs a transport; it is closed with the test.
-func start(tb testing.TB, id *linktest.Node, verify func([]*identity.Certificate) (identity.Peer, error), change ...func(*link.Config)) *node {
+func start(
+	tb testing.TB,
+	id *linktest.Node,
+	verify func([]*identity.Certificate) (identity.Peer, error),
+	change ...func(*link.Config),
+) *node {
 	tb.Helper()
-	cfg := link.Config{Listen: "127.0.0.1:0", Key: id.Key, Chain: id.Chain, Admit: linktest.Anything, Verify: verify, Logger: logger(tb)}
+	cfg := link.Config{
+		Listen: "127.0.0.1:0",
+		Key:    id.Key,
+		Chain:  id.Chain,
+		Admit:  linktest.Anything,
+		Verify: verify,
+		Logger: logger(tb),
+	}
 	for _, f := range change {
 		f(&cfg)
 	}

@@ -11,7 +11,10 @@ import (
 )
 
 func TestLinksFormOverAPathMTUOf1280(t *testing.T) {
-	for name, addrs := range map[string][2]string{"IPv4": {"10.0.0.1:7400", "10.0.0.2:7400"}, "IPv6": {"[fd00::1]:7400", "[fd00::2]:7400"}} {
+	for name, addrs := range map[string][2]string{
+		"IPv4": {"10.0.0.1:7400", "10.0.0.2:7400"},
+		"IPv6": {"[fd00::1]:7400", "[fd00::2]:7400"},
+	} {
 		t.Run(name, func(t *testing.T) {
 			network, ca := linktest.NewNetwork(1), linktest.Root(t, "440000")
 			network.SetMTU(1280)

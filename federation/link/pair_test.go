@@ -50,7 +50,8 @@ func TestSimultaneousDialStorm(t *testing.T) {
 				})
 			}
 			if err := together(count, func(i int) error {
-				return callEcho(timeout(t, 5*time.Second), nodes[i].Transport, nodes[(i+1)%count].target(), []byte("after"))
+				return callEcho(timeout(t, 5*time.Second), nodes[i].Transport, nodes[(i+1)%count].target(),
+					[]byte("after"))
 			}); err != nil {
 				t.Fatal(err)
 			}
@@ -416,7 +417,8 @@ func TestSimulatedNetwork(t *testing.T) {
 				t.Fatal(err)
 			}
 			<-time.After(3 * time.Second)
-			if ca, cb := a.Stats(), b.Stats(); ca.Connections != 1 || cb.Connections != 1 || ca.Retiring+cb.Retiring != 0 {
+			if ca, cb := a.Stats(),
+				b.Stats(); ca.Connections != 1 || cb.Connections != 1 || ca.Retiring+cb.Retiring != 0 {
 				t.Fatalf("round %d: %d and %d connections", i, ca.Connections, cb.Connections)
 			}
 			c, err := a.Connect(within(t, time.Second), tb)

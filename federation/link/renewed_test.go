@@ -10,7 +10,8 @@ import (
 	"fengsui/federation/link/linktest"
 )
 
-// A child learns of its parent's new key only from a new connection. One that was being made at the change must not stay.
+// A child learns of its parent's new key only from a new connection. One that was being made at the change must not
+// stay.
 func TestRenewalDuringAHandshakeRetiresThatConnection(t *testing.T) {
 	for _, renewing := range []string{"parent", "child"} {
 		t.Run(renewing, func(t *testing.T) {

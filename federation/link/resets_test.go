@@ -8,8 +8,9 @@ import (
 	"github.com/quic-go/quic-go"
 )
 
-// withoutResets drops stateless resets. On loopback a closed connection is forgotten after a few milliseconds, and the reset that answers a late
-// packet can overtake the close, whose code the tests check. A reset is a short-header packet that has none of markedIDs.
+// withoutResets drops stateless resets. On loopback a closed connection is forgotten after a few milliseconds, and the
+// reset that answers a late packet can overtake the close, whose code the tests check. A reset is a short-header packet
+// that has none of markedIDs.
 type withoutResets struct{ socket }
 
 // socket hides the methods by which QUIC would read past ReadFrom.

@@ -63,7 +63,13 @@ func TestAFailureIsAPause(t *testing.T) {
 			if err != nil {
 				return nil, err
 			}
-			c, err := cluster.Open(cluster.Config{Node: "n1", Dir: dir, Advertise: "n1", Layer: loopback{l}, FSM: state})
+			c, err := cluster.Open(cluster.Config{
+				Node:      "n1",
+				Dir:       dir,
+				Advertise: "n1",
+				Layer:     loopback{l},
+				FSM:       state,
+			})
 			if err == nil {
 				err = c.Bootstrap()
 			}
@@ -77,7 +83,11 @@ func TestAFailureIsAPause(t *testing.T) {
 	h := ledger.New(state, r).Table("t")
 	await(t, "the first failure", func() bool { return r.Failures() > 2 })
 	var ro *ledger.ReadOnly
-	if _, err := h.Propose(ctx, ledger.Command{Kind: 1, Body: []byte("a")}); !errors.As(err, &ro) || !strings.Contains(ro.Error(), "input/output error") {
+	if _, err := h.Propose(ctx,
+		ledger.Command{
+			Kind: 1,
+			Body: []byte("a"),
+		}); !errors.As(err, &ro) || !strings.Contains(ro.Error(), "input/output error") {
 		t.Fatalf("proposed without a log: %v", err)
 	}
 	since := ro.Since
@@ -102,7 +112,8 @@ func TestAFailureIsAPause(t *testing.T) {
 
 	failures := r.Failures()
 	table.broken.Store(true)
-	if _, err := h.Propose(ctx, ledger.Command{Kind: 1, Body: []byte("b")}); !errors.Is(err, cluster.ErrUnknownOutcome) {
+	if _, err := h.Propose(ctx,
+		ledger.Command{Kind: 1, Body: []byte("b")}); !errors.Is(err, cluster.ErrUnknownOutcome) {
 		t.Fatalf("proposed on a disk that cannot be read: %v", err)
 	}
 	await(t, "the state to fail again and again", func() bool { return r.Failures() > failures+1 })

@@ -36,10 +36,13 @@ func TestBackoffDoublesUpToMax(t *testing.T) {
 		b    Backoff
 		want []time.Duration
 	}{
-		"capped":      {Backoff{First: 1, Max: 9}, []time.Duration{1, 2, 4, 8, 9, 9}},
-		"constant":    {Backoff{First: 5, Max: 5}, []time.Duration{5, 5, 5}},
-		"no overflow": {Backoff{First: 1 << 61, Max: math.MaxInt64}, []time.Duration{1 << 61, 1 << 62, math.MaxInt64, math.MaxInt64}},
-		"zero":        {Backoff{Jitter: true}, []time.Duration{0, 0}},
+		"capped":   {Backoff{First: 1, Max: 9}, []time.Duration{1, 2, 4, 8, 9, 9}},
+		"constant": {Backoff{First: 5, Max: 5}, []time.Duration{5, 5, 5}},
+		"no overflow": {
+			Backoff{First: 1 << 61, Max: math.MaxInt64},
+			[]time.Duration{1 << 61, 1 << 62, math.MaxInt64, math.MaxInt64},
+		},
+		"zero": {Backoff{Jitter: true}, []time.Duration{0, 0}},
 	} {
 		for range 2 {
 			for i, want := range c.want {

@@ -21,7 +21,8 @@ func TestAPanicEndsItsGroupAlone(t *testing.T) {
 	group.Go(func() { err = Catch(outer) })
 	group.Wait()
 	var p *Panic
-	if !errors.As(err, &p) || p.Error() != "panic: a strange frame" || !strings.Contains(string(p.Stack), "TestAPanicEndsItsGroupAlone") {
+	if !errors.As(err, &p) || p.Error() != "panic: a strange frame" ||
+		!strings.Contains(string(p.Stack), "TestAPanicEndsItsGroupAlone") {
 		t.Errorf("caught %v", err)
 	}
 	if err := Catch(func() error { return context.Canceled }); !errors.Is(err, context.Canceled) {

@@ -99,7 +99,12 @@ func (w *world) node(t *testing.T, addr string, id *linktest.Node) (tr *link.Tra
 func simulate(t *testing.T, parents []string, f func(t *testing.T, w *world, stop map[string]func())) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(context.Background())
-		w := &world{net: linktest.NewNetwork(1), ca: linktest.Root(t, "440000"), ids: map[string]*linktest.Node{}, ctx: ctx}
+		w := &world{
+			net: linktest.NewNetwork(1),
+			ca:  linktest.Root(t, "440000"),
+			ids: map[string]*linktest.Node{},
+			ctx: ctx,
+		}
 		w.net.Impair(0, 5*time.Millisecond)
 		stop := map[string]func(){}
 		for i, addr := range parents {
@@ -110,7 +115,11 @@ func simulate(t *testing.T, parents []string, f func(t *testing.T, w *world, sto
 		w.child, stopChild = w.node(t, childAt, w.ca.Child(t, "440100").Node(t, "n1"))
 		w.parent.Store(&uplink.Parent{Site: "440000", Addrs: parents})
 		var err error
-		w.up, err = uplink.New(uplink.Config{Transport: w.child, Parent: func() uplink.Parent { return *w.parent.Load() }, Logger: quiet()})
+		w.up, err = uplink.New(uplink.Config{
+			Transport: w.child,
+			Parent:    func() uplink.Parent { return *w.parent.Load() },
+			Logger:    quiet(),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -194,8 +203,10 @@ func TestResumesAfterCut(t *testing.T) {
 		w.wait(t, "up", up)
 		worst := time.Duration(0)
 		for _, cut := range []time.Duration{
-			100 * time.Millisecond, 500 * time.Millisecond, time.Second, 1700 * time.Millisecond, 2 * time.Second, 2300 * time.Millisecond,
-			3 * time.Second, 4900 * time.Millisecond, 6 * time.Second, 13 * time.Second, 30 * time.Second, 61 * time.Second,
+			100 * time.Millisecond, 500 * time.Millisecond, time.Second,
+			1700 * time.Millisecond, 2 * time.Second, 2300 * time.Millisecond,
+			3 * time.Second, 4900 * time.Millisecond, 6 * time.Second,
+			13 * time.Second, 30 * time.Second, 61 * time.Second,
 		} {
 			w.net.SetCut(childAt, parentA, true)
 			<-time.After(cut)

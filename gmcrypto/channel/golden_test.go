@@ -80,9 +80,15 @@ func newGoldenInputs(t *testing.T) golden {
 	serverCert := cert(identity.IssueNode(h.rootKey, h.root, "n1", s.Public(), from, 10*testYear))
 	scalar := func(k *gmcrypto.PrivateKey) []byte { return k.SM2().D.FillBytes(make([]byte, 32)) }
 	return golden{
-		"client.static": scalar(c), "client.ephemeral": scalar(newKey(t)), "client.cert0": clientCert.Raw(), "client.cert1": h.city.Raw(),
-		"server.static": scalar(s), "server.ephemeral": scalar(newKey(t)), "server.cert0": serverCert.Raw(),
-		"root": h.root.Raw(), "binding": bytes.Repeat([]byte{0xb1}, 32),
+		"client.static":    scalar(c),
+		"client.ephemeral": scalar(newKey(t)),
+		"client.cert0":     clientCert.Raw(),
+		"client.cert1":     h.city.Raw(),
+		"server.static":    scalar(s),
+		"server.ephemeral": scalar(newKey(t)),
+		"server.cert0":     serverCert.Raw(),
+		"root":             h.root.Raw(),
+		"binding":          bytes.Repeat([]byte{0xb1}, 32),
 	}
 }
 
@@ -162,12 +168,19 @@ func (g golden) referenceOutputs(t *testing.T) golden {
 	}
 	fromClient, fromServer := s.stream(4)
 	return golden{
-		"hello": tapC.sent[0], "reply": tapS.sent[0], "confirm": tapC.sent[1],
-		"shared": s.k, "master": s.master, "exporter": s.exporter, "export": s.export("test", 32),
-		"stream.client.data": fromClient.seal(1, []byte("up")), "stream.client.end": fromClient.seal(2, nil),
-		"stream.server.data": fromServer.seal(1, []byte("down")),
-		"datagram.client.1":  s.datagram(true, 1, []byte("up")), "datagram.client.16777216": s.datagram(true, 1<<24, []byte("up")),
-		"datagram.server.1": s.datagram(false, 1, []byte("down")),
+		"hello":                    tapC.sent[0],
+		"reply":                    tapS.sent[0],
+		"confirm":                  tapC.sent[1],
+		"shared":                   s.k,
+		"master":                   s.master,
+		"exporter":                 s.exporter,
+		"export":                   s.export("test", 32),
+		"stream.client.data":       fromClient.seal(1, []byte("up")),
+		"stream.client.end":        fromClient.seal(2, nil),
+		"stream.server.data":       fromServer.seal(1, []byte("down")),
+		"datagram.client.1":        s.datagram(true, 1, []byte("up")),
+		"datagram.client.16777216": s.datagram(true, 1<<24, []byte("up")),
+		"datagram.server.1":        s.datagram(false, 1, []byte("down")),
 	}
 }
 

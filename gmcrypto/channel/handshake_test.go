@@ -49,14 +49,29 @@ func TestPeersRefused(t *testing.T) {
 	otherKey := newKey(t)
 	otherRoot := cert(identity.NewRoot(otherKey, "450000", "", from, testYear))
 	stranger := member{newKey(t), nil}
-	stranger.chain = []*identity.Certificate{cert(identity.IssueNode(otherKey, otherRoot, "n1", stranger.key.Public(), from, testYear)), otherRoot}
+	stranger.chain = []*identity.Certificate{
+		cert(identity.IssueNode(otherKey, otherRoot, "n1", stranger.key.Public(), from, testYear)),
+		otherRoot,
+	}
 	lapsed := member{newKey(t), nil}
-	lapsed.chain = []*identity.Certificate{cert(identity.IssueNode(h.cityKey, h.city, "n2", lapsed.key.Public(), from, time.Minute)), h.city}
+	lapsed.chain = []*identity.Certificate{
+		cert(identity.IssueNode(h.cityKey, h.city, "n2", lapsed.key.Public(), from, time.Minute)),
+		h.city,
+	}
 	early := member{newKey(t), nil}
-	early.chain = []*identity.Certificate{cert(identity.IssueNode(h.cityKey, h.city, "n3", early.key.Public(), h.now.Add(time.Hour), testYear)), h.city}
+	early.chain = []*identity.Certificate{
+		cert(identity.IssueNode(h.cityKey, h.city, "n3", early.key.Public(), h.now.Add(time.Hour), testYear)),
+		h.city,
+	}
 	guest := member{newKey(t), nil}
 	guest.chain = []*identity.Certificate{cert(identity.NewEnrolmentCertificate(guest.key, "440106", "n1", from))}
-	twin := member{h.province.key, []*identity.Certificate{cert(identity.IssueNode(h.cityKey, h.city, "n9", h.province.key.Public(), from, testYear)), h.city}}
+	twin := member{
+		h.province.key,
+		[]*identity.Certificate{
+			cert(identity.IssueNode(h.cityKey, h.city, "n9", h.province.key.Public(), from, testYear)),
+			h.city,
+		},
+	}
 	broken := member{h.cityN.key, []*identity.Certificate{h.cityN.chain[0], otherRoot}}
 
 	f := func(name string, bad member, want error) {
@@ -99,7 +114,12 @@ func TestPeersRefused(t *testing.T) {
 func TestGuestMayDialOnly(t *testing.T) {
 	h := newHouse(t)
 	key := newKey(t)
-	guest := member{key, []*identity.Certificate{must[*identity.Certificate](t)(identity.NewEnrolmentCertificate(key, "440106", "n1", h.now))}}
+	guest := member{
+		key,
+		[]*identity.Certificate{
+			must[*identity.Certificate](t)(identity.NewEnrolmentCertificate(key, "440106", "n1", h.now)),
+		},
+	}
 	open := func(m member) Config {
 		cfg := h.config(m)
 		cfg.Verify = func(chain []*identity.Certificate) (identity.Peer, error) {
@@ -108,7 +128,8 @@ func TestGuestMayDialOnly(t *testing.T) {
 		return cfg
 	}
 	c, s := attempt(t, open(guest), open(h.cityN), nil, nil)
-	if c.err != nil || s.err != nil || s.s.Peer().Role != identity.RoleEnrolling || s.s.Peer().String() != "440106/n1 (guest)" {
+	if c.err != nil || s.err != nil || s.s.Peer().Role != identity.RoleEnrolling ||
+		s.s.Peer().String() != "440106/n1 (guest)" {
 		t.Fatal(c.err, s.err)
 	}
 	c, s = attempt(t, open(h.cityN), open(guest), nil, nil)
@@ -154,7 +175,9 @@ func TestWrongBinding(t *testing.T) {
 
 func TestRefusalsAreHintsOnly(t *testing.T) {
 	h := newHouse(t)
-	c, s := attempt(t, h.config(h.cityN), h.config(h.province), nil, func(int, []byte) []byte { return newRefusal(HintVersion) })
+	c, s := attempt(t, h.config(h.cityN), h.config(h.province), nil, func(int, []byte) []byte {
+		return newRefusal(HintVersion)
+	})
 	var refused *RefusedError
 	if !errors.As(c.err, &refused) || refused.Hint != HintVersion || errors.Is(c.err, ErrVersion) {
 		t.Fatalf("a forged refusal gives %v", c.err)
@@ -243,7 +266,8 @@ func TestDestroyWipes(t *testing.T) {
 		t.Fatal("secrets are left")
 	}
 	cc, _ := net.Pipe()
-	if _, err := client.Stream(cc, 0, true).Write([]byte("x")); !errors.Is(err, ErrDestroyed) || !errors.Is(err, net.ErrClosed) {
+	if _, err := client.Stream(cc, 0,
+		true).Write([]byte("x")); !errors.Is(err, ErrDestroyed) || !errors.Is(err, net.ErrClosed) {
 		t.Fatal(err)
 	}
 	x := exchange{key: [32]byte{1}, confirmA: [32]byte{2}, confirmB: [32]byte{3}}

@@ -19,7 +19,8 @@ func TestHeldKeysCertifySignDecryptAndShakeHands(t *testing.T) {
 	if _, err := identity.NewRequest(key, "440100", "n2"); err != nil {
 		t.Fatal(err)
 	}
-	cert := must[*identity.Certificate](t)(identity.IssueNode(held(h.cityKey), h.city, "n2", key.Public(), h.now, testYear))
+	cert := must[*identity.Certificate](t)(identity.IssueNode(held(h.cityKey), h.city, "n2", key.Public(), h.now,
+		testYear))
 	cc, sc := net.Pipe()
 	ch, sh := sides(h.config(member{key, []*identity.Certificate{cert, h.city, h.root}}), h.config(h.province))
 	if c, s := handshakeOn(t, ch, sh, cc, sc); c.err != nil || s.err != nil {

@@ -59,8 +59,16 @@ func newHouse(t testing.TB) *house {
 	h.root = cert(identity.NewRoot(h.rootKey, "440000", "广东省", from, 20*testYear))
 	h.city = cert(identity.IssueSite(h.rootKey, h.root, "440100", "广州市", h.cityKey.Public(), from, 10*testYear))
 	pk, ck := newKey(t), newKey(t)
-	h.province = member{pk, []*identity.Certificate{cert(identity.IssueNode(h.rootKey, h.root, "n1", pk.Public(), from, testYear)), h.root}}
-	h.cityN = member{ck, []*identity.Certificate{cert(identity.IssueNode(h.cityKey, h.city, "n1", ck.Public(), from, testYear)), h.city, h.root}}
+	h.province = member{
+		pk,
+		[]*identity.Certificate{cert(identity.IssueNode(h.rootKey, h.root, "n1", pk.Public(), from, testYear)), h.root},
+	}
+	h.cityN = member{
+		ck,
+		[]*identity.Certificate{
+			cert(identity.IssueNode(h.cityKey, h.city, "n1", ck.Public(), from, testYear)), h.city, h.root,
+		},
+	}
 	return h
 }
 

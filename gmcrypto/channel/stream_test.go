@@ -75,7 +75,10 @@ func receive(server *Session, id uint64, chunk int, parts ...[]byte) ([]byte, er
 func TestStreamSizes(t *testing.T) {
 	client, server := sessions(t)
 	id := uint64(0)
-	for _, size := range []int{0, 1, 2, 15, 16, 17, 512, 2027, 2028, 2029, RecordBytes - 1, RecordBytes, RecordBytes + 1, 3 * RecordBytes, 100_000} {
+	for _, size := range []int{
+		0, 1, 2, 15, 16, 17, 512,
+		2027, 2028, 2029, RecordBytes - 1, RecordBytes, RecordBytes + 1, 3 * RecordBytes, 100_000,
+	} {
 		for _, chunk := range []int{0, 1, 3, 1000} {
 			id += 4
 			want := make([]byte, size)
@@ -147,7 +150,8 @@ func TestTamperEveryRecordByte(t *testing.T) {
 			all := bytes.Join(records(t, client, id, []byte("one"), []byte("two")), nil)
 			all[i] ^= mask
 			got, err := receive(server, id, 0, all)
-			if err == nil || !errors.Is(err, ErrRecord) && !errors.Is(err, ErrTruncated) || !bytes.HasPrefix([]byte("onetwo"), got) {
+			if err == nil || !errors.Is(err, ErrRecord) && !errors.Is(err, ErrTruncated) ||
+				!bytes.HasPrefix([]byte("onetwo"), got) {
 				t.Fatalf("byte %d ^ %#x: %q, %v", i, mask, got, err)
 			}
 		}
@@ -181,7 +185,9 @@ func TestRecordsMoved(t *testing.T) {
 	f("exchanged", "", ErrRecord, func(r, _, _ [][]byte) [][]byte { return [][]byte{r[1], r[0], r[2], r[3]} })
 	f("end too early", "a", ErrRecord, func(r, _, _ [][]byte) [][]byte { return [][]byte{r[0], r[3]} })
 	f("of another stream", "a", ErrRecord, func(r, o, _ [][]byte) [][]byte { return [][]byte{r[0], o[1]} })
-	f("other stream's end", "abc", ErrRecord, func(r, o, _ [][]byte) [][]byte { return [][]byte{r[0], r[1], r[2], o[3]} })
+	f("other stream's end", "abc", ErrRecord, func(r, o, _ [][]byte) [][]byte {
+		return [][]byte{r[0], r[1], r[2], o[3]}
+	})
 	f("own direction's", "", ErrRecord, func(_, _, b [][]byte) [][]byte { return b })
 	f("after the end", "abc", nil, func(r, _, _ [][]byte) [][]byte { return append(r, r[0], []byte("junk")) })
 	f("invented end", "a", ErrRecord, func(r, _, _ [][]byte) [][]byte {

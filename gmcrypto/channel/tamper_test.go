@@ -164,7 +164,8 @@ func TestSilentPeer(t *testing.T) {
 			cc, sc := net.Pipe()
 			defer func() { _ = sc.Close() }()
 			start := time.Now()
-			if _, err := f(context.Background(), cc, h.config(h.cityN)); err == nil || time.Since(start) != HandshakeTimeMax {
+			if _, err := f(context.Background(), cc,
+				h.config(h.cityN)); err == nil || time.Since(start) != HandshakeTimeMax {
 				t.Fatalf("after %v: %v", time.Since(start), err)
 			}
 		})

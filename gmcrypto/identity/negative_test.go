@@ -96,13 +96,17 @@ func TestParseRefusesSpoilt(t *testing.T) {
 	})
 	f("escaped", ErrMalformed, names("fengsui:node:440106:n%31"))
 	f("common name differs", ErrMalformed, func(c *x509.Certificate) { c.Subject.CommonName = "440106/n2" })
-	f("unprintable organisation", ErrMalformed, func(c *x509.Certificate) { c.Subject.Organization = []string{"a\x07b"} })
+	f("unprintable organisation", ErrMalformed, func(c *x509.Certificate) {
+		c.Subject.Organization = []string{"a\x07b"}
+	})
 	f("DNS name too", ErrMalformed, func(c *x509.Certificate) { c.DNSNames = []string{"example.org"} })
 	f("address too", ErrMalformed, func(c *x509.Certificate) { c.IPAddresses = []net.IP{net.IPv4(1, 2, 3, 4)} })
 	f("mail address too", ErrMalformed, func(c *x509.Certificate) { c.EmailAddresses = []string{"a@b"} })
 	f("node that signs", ErrKeyUsage, func(c *x509.Certificate) { c.KeyUsage |= x509.KeyUsageCertSign })
 	f("node as authority", ErrKeyUsage, func(c *x509.Certificate) { c.IsCA = true })
-	f("node without key agreement", ErrKeyUsage, func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageDigitalSignature })
+	f("node without key agreement", ErrKeyUsage, func(c *x509.Certificate) {
+		c.KeyUsage = x509.KeyUsageDigitalSignature
+	})
 	f("no key usage", ErrKeyUsage, func(c *x509.Certificate) { c.KeyUsage = 0 })
 	f("no basic constraints", ErrKeyUsage, func(c *x509.Certificate) { c.BasicConstraintsValid = false })
 	f("other key's identifier", ErrMalformed, func(c *x509.Certificate) { c.SubjectKeyId = keyID(h.rootKey.Public()) })
@@ -174,7 +178,9 @@ func TestVerifyRefuses(t *testing.T) {
 	now := testDay.Add(time.Hour)
 	trust := NewTrust(h.root)
 	parse := func(der []byte) *Certificate { t.Helper(); return cert(ParseDER(der)) }
-	sign := func(tmpl *x509.Certificate, pub *gmcrypto.PublicKey, ca *Certificate, caKey *gmcrypto.PrivateKey) *Certificate {
+	sign := func(
+		tmpl *x509.Certificate, pub *gmcrypto.PublicKey, ca *Certificate, caKey *gmcrypto.PrivateKey,
+	) *Certificate {
 		t.Helper()
 		return parse(forge(t, tmpl, ca.x.ToX509(), pub.SM2(), caKey.SM2()))
 	}
@@ -209,7 +215,8 @@ func TestVerifyRefuses(t *testing.T) {
 	f("authority for a sibling", ErrLevel, 0, sibling, h.city, h.root)
 	f("authority for its parent", ErrLevel, 0, up, h.city, h.root)
 	f("second authority for itself", ErrLevel, 0, same, h.city, h.root)
-	f("node of a sibling", ErrLevel, 1, cert(IssueNode(evil, sibling, "n1", evil.Public(), testDay, testYear)), sibling, h.city, h.root)
+	f("node of a sibling", ErrLevel, 1, cert(IssueNode(evil, sibling, "n1", evil.Public(), testDay, testYear)),
+		sibling, h.city, h.root)
 	below := sign(nodeTemplate(t, evil.Public()), evil.Public(), h.city, h.cityKey) // a node of 440106
 	f("node of a site below, signed from above", ErrLevel, 0, below, h.city, h.root)
 	twin := cert(IssueSite(h.cityKey, h.city, "440106", "", evil.Public(), testDay, testYear))
@@ -219,7 +226,8 @@ func TestVerifyRefuses(t *testing.T) {
 	short := sign(siteTemplate(t, "440300", evil.Public(), 0), evil.Public(), h.root, h.rootKey)
 	deep := sign(siteTemplate(t, "440301", evil.Public(), 0), evil.Public(), short, evil)
 	f("one authority too many", ErrPathLength, 1, deep, short, h.root)
-	f("node below one too many", ErrPathLength, 2, cert(IssueNode(evil, deep, "n1", evil.Public(), testDay, testYear)), deep, short, h.root)
+	f("node below one too many", ErrPathLength, 2, cert(IssueNode(evil, deep, "n1", evil.Public(), testDay, testYear)),
+		deep, short, h.root)
 
 	// A right name and key identifier over a wrong signature.
 	forged := sign(nodeTemplate(t, evil.Public()), evil.Public(), h.county, h.countyKey)
@@ -269,7 +277,8 @@ func TestVerifyTime(t *testing.T) {
 	f(h.node.NotAfter().Add(time.Second), ErrExpired)
 	f(h.node.NotAfter().Add(100*testYear), ErrExpired)
 	// A lapsed certificate with another fault is not called lapsed.
-	if _, err := NewTrust(h.root).Verify([]*Certificate{h.node, h.city}, testDay.Add(100*testYear)); !errors.Is(err, ErrLevel) {
+	if _, err := NewTrust(h.root).Verify([]*Certificate{h.node, h.city},
+		testDay.Add(100*testYear)); !errors.Is(err, ErrLevel) {
 		t.Error(err)
 	}
 }
@@ -338,7 +347,8 @@ func TestDeepestChain(t *testing.T) {
 	if err != nil || len(peer.Chain) != ChainMax-2 || len(peer.Path()) != 7 {
 		t.Fatal(len(peer.Chain), peer.Path(), err)
 	}
-	if _, err := IssueSite(caKey, ca, "44010601010101", "", newKey(t).Public(), testDay, testYear); !errors.Is(err, ErrPathLength) {
+	if _, err := IssueSite(caKey, ca, "44010601010101", "", newKey(t).Public(), testDay,
+		testYear); !errors.Is(err, ErrPathLength) {
 		t.Fatal(err)
 	}
 }

@@ -18,7 +18,11 @@ type dynasty struct {
 
 func newDynasty(t *testing.T) *dynasty {
 	key := newKey(t)
-	return &dynasty{t, []*Certificate{must[*Certificate](t)(NewRoot(key, "440000", "广东省", testDay, 30*testYear))}, []*gmcrypto.PrivateKey{key}}
+	return &dynasty{
+		t,
+		[]*Certificate{must[*Certificate](t)(NewRoot(key, "440000", "广东省", testDay, 30*testYear))},
+		[]*gmcrypto.PrivateKey{key},
+	}
 }
 
 // heir makes a successor of the root at i, signed with its key.
@@ -42,7 +46,9 @@ func (d *dynasty) city(i int, from time.Time) []*Certificate {
 
 func (d *dynasty) below(key *gmcrypto.PrivateKey, root *Certificate, from time.Time) []*Certificate {
 	d.t.Helper()
-	return []*Certificate{must[*Certificate](d.t)(IssueSite(key, root, "440100", "", newKey(d.t).Public(), from, 10*testYear))}
+	return []*Certificate{
+		must[*Certificate](d.t)(IssueSite(key, root, "440100", "", newKey(d.t).Public(), from, 10*testYear)),
+	}
 }
 
 // TestFollow: who believes which root when.
@@ -72,12 +78,16 @@ func TestFollow(t *testing.T) {
 	f("an older one after it", informed, before, rolled.Add(367*day), ErrExpired)
 	f("the same, with guests", guests, before, rolled.Add(367*day), ErrExpired)
 	f("issued by it after its successor", informed, d.city(2, rolled.Add(day)), rolled.Add(2*day), ErrExpired)
-	f("another successor of it", informed, append(d.below(usurperKey, usurper, rolled.Add(-time.Hour)), usurper), rolled.Add(day), ErrLevel)
+	f("another successor of it", informed, append(d.below(usurperKey, usurper, rolled.Add(-time.Hour)), usurper),
+		rolled.Add(day), ErrLevel)
 	f("the usurper itself", informed, []*Certificate{usurper}, rolled.Add(day), ErrLevel)
 	f("unheard of: one missed", since, append(d.city(0, rolled.Add(testYear)), d.line[0]), rolled.Add(2*testYear), nil)
-	f("unheard of: two missed", behind, append(d.city(0, rolled.Add(testYear)), d.line[0], d.line[1]), rolled.Add(2*testYear), nil)
-	f("unheard of: two missed, no line shown", behind, append(d.city(0, rolled.Add(testYear)), d.line[0]), rolled.Add(2*testYear), ErrUntrusted)
-	f("pinned to the first", NewPinned(d.line[2].Fingerprint()), append(d.city(0, rolled.Add(testYear)), d.line...), rolled.Add(testYear), nil)
+	f("unheard of: two missed", behind, append(d.city(0, rolled.Add(testYear)), d.line[0], d.line[1]),
+		rolled.Add(2*testYear), nil)
+	f("unheard of: two missed, no line shown", behind, append(d.city(0, rolled.Add(testYear)), d.line[0]),
+		rolled.Add(2*testYear), ErrUntrusted)
+	f("pinned to the first", NewPinned(d.line[2].Fingerprint()), append(d.city(0, rolled.Add(testYear)), d.line...),
+		rolled.Add(testYear), nil)
 }
 
 // TestOnlyRootsHaveSuccessors: a city's key makes no second city.
@@ -89,7 +99,8 @@ func TestOnlyRootsHaveSuccessors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := NewTrust(d.line...).Verify([]*Certificate{second, city}, testDay.Add(time.Hour)); !errors.Is(err, ErrLevel) {
+	if _, err := NewTrust(d.line...).Verify([]*Certificate{second, city},
+		testDay.Add(time.Hour)); !errors.Is(err, ErrLevel) {
 		t.Error(err)
 	}
 }

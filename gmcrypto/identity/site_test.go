@@ -63,7 +63,9 @@ func TestNodeNames(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	for _, bad := range []string{"", "N1", "-a", "a-", "a.b", "a/b", "a:b", "节点", " n1", strings.Repeat("x", nodeBytesMax+1)} {
+	for _, bad := range []string{
+		"", "N1", "-a", "a-", "a.b", "a/b", "a:b", "节点", " n1", strings.Repeat("x", nodeBytesMax+1),
+	} {
 		if err := checkNode(bad); err == nil {
 			t.Errorf("accepted %q", bad)
 		}

@@ -22,7 +22,8 @@ func TestPinnedRoot(t *testing.T) {
 	if _, err := pinned.Verify(h.chain(), now); !errors.Is(err, ErrUntrusted) {
 		t.Fatal(err)
 	}
-	if _, err := NewPinned(gmcrypto.Fingerprint{}).Verify(append(h.chain(), h.root), now); !errors.Is(err, ErrUntrusted) {
+	if _, err := NewPinned(gmcrypto.Fingerprint{}).Verify(append(h.chain(), h.root),
+		now); !errors.Is(err, ErrUntrusted) {
 		t.Fatal(err)
 	}
 	// A fingerprint of a node makes nobody an authority.
@@ -87,7 +88,8 @@ func TestGuests(t *testing.T) {
 	h := newHouse(t)
 	open := NewTrust(h.root).WithEnrollingPeers()
 	peer, err := open.Verify([]*Certificate{guest}, testDay.Add(100*testYear)) // a newcomer's clock is anything
-	if err != nil || peer.Role != RoleEnrolling || !peer.Key.Equal(key.Public()) || fmt.Sprint(peer.Path()) != "[440106]" {
+	if err != nil || peer.Role != RoleEnrolling || !peer.Key.Equal(key.Public()) ||
+		fmt.Sprint(peer.Path()) != "[440106]" {
 		t.Fatal(peer, err)
 	}
 	if _, err := NewTrust(h.root).Verify([]*Certificate{guest}, testDay); !errors.Is(err, ErrEnrolmentOnly) {
@@ -152,7 +154,8 @@ func TestPEM(t *testing.T) {
 	}
 	f := func(name, text, wantInError string) {
 		t.Helper()
-		if certs, err := ParsePEM([]byte(text)); !errors.Is(err, ErrMalformed) || !strings.Contains(err.Error(), wantInError) || certs != nil {
+		if certs, err := ParsePEM([]byte(text)); !errors.Is(err, ErrMalformed) ||
+			!strings.Contains(err.Error(), wantInError) || certs != nil {
 			t.Errorf("%s: %v, want %q", name, err, wantInError)
 		}
 	}
@@ -175,7 +178,8 @@ func TestRequest(t *testing.T) {
 			t.Fatal(err)
 		}
 		r, err := ParseRequest(der)
-		if err != nil || r.Site != "440106" || r.Node != node || !r.Key.Equal(key.Public()) || !bytes.Equal(r.Raw, der) {
+		if err != nil || r.Site != "440106" || r.Node != node || !r.Key.Equal(key.Public()) ||
+			!bytes.Equal(r.Raw, der) {
 			t.Fatal(r, err)
 		}
 		for i := range der { // any change breaks the proof or the form

@@ -104,7 +104,8 @@ func TestTampering(t *testing.T) {
 		"an endless chunk":  join(head, []byte{0x7f, 0xff, 0xff, 0xff}),
 		"no such file":      []byte("a pcapng that somebody put here by hand"),
 	} {
-		if got, err := read(s, f, "test"); !errors.Is(err, ErrDamaged) || !bytes.HasPrefix([]byte("first second "), got) {
+		if got, err := read(s, f, "test"); !errors.Is(err, ErrDamaged) ||
+			!bytes.HasPrefix([]byte("first second "), got) {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
 	}

@@ -22,7 +22,10 @@ func TestExamplesOfTheStandard(t *testing.T) {
 		b.Add([]byte("abc"))
 		b.Add([]byte(strings.Repeat("abcd", 16)))
 	}
-	want := []string{"66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0", "debe9ff92275b8a138604889c18e5a4d6fdb70e5387e5765293dcba39c0c5732"}
+	want := []string{
+		"66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0",
+		"debe9ff92275b8a138604889c18e5a4d6fdb70e5387e5765293dcba39c0c5732",
+	}
 	for i, sum := range b.Sums(nil) {
 		if got := hex.EncodeToString(sum[:]); got != want[i%2] {
 			t.Errorf("message %d: %s", i, got)

@@ -50,10 +50,13 @@ func (g gmssl) next(want messageType) (cryptobyte.String, error) {
 
 // hello offers the extensions of GmSSL, which refuses an answer with any that it has not offered.
 func (g gmssl) hello() error {
-	extension := func(number uint16, content []byte) []byte { return append(uint16Bytes(number), vector(2, content)...) }
+	extension := func(number uint16, content []byte) []byte {
+		return append(uint16Bytes(number), vector(2, content)...)
+	}
 	const serverName, supportedGroups, signatureAlgorithms, curveSM2, sm2WithSM3 = 0, 10, 13, 41, 0x0708
 	g.clientRandom = helloRandom()
-	g.send(typeClientHello, uint16Bytes(version), g.clientRandom, vector(1, nil), vector(2, uint16Bytes(uint16(g.suite))), vector(1, []byte{noCompression}),
+	g.send(typeClientHello, uint16Bytes(version), g.clientRandom, vector(1, nil),
+		vector(2, uint16Bytes(uint16(g.suite))), vector(1, []byte{noCompression}),
 		vector(2, slices.Concat(
 			extension(serverName, vector(2, append([]byte{0}, vector(2, []byte(g.cfg.ServerName))...))),
 			extension(supportedGroups, vector(2, uint16Bytes(curveSM2))),
@@ -67,7 +70,8 @@ func (g gmssl) hello() error {
 	}
 	var spoken uint16
 	var session cryptobyte.String
-	if !body.ReadUint16(&spoken) || !body.ReadBytes(&g.serverRandom, randomSize) || !body.ReadUint8LengthPrefixed(&session) ||
+	if !body.ReadUint16(&spoken) || !body.ReadBytes(&g.serverRandom, randomSize) ||
+		!body.ReadUint8LengthPrefixed(&session) ||
 		spoken != version || !bytes.Equal(body, append(uint16Bytes(uint16(g.suite)), noCompression)) {
 		return malformed("ServerHello")
 	}
@@ -96,7 +100,8 @@ func (g gmssl) server() (*Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	return encryption, signing.verify(slices.Concat(g.clientRandom, g.serverRandom, vector(3, encryption.x.Raw)), signature)
+	return encryption, signing.verify(slices.Concat(g.clientRandom, g.serverRandom, vector(3, encryption.x.Raw)),
+		signature)
 }
 
 // request gives up unless the client has a certificate, and the issuer of the last one in its chain is named.
@@ -146,7 +151,8 @@ func (g gmssl) run() error {
 	}
 	g.send(typeClientKeyExchange, vector(2, must(encryption.key.Encrypt(secret))))
 	if asked { // over the messages, not their digest
-		g.send(typeCertificateVerify, vector(2, must(own.Key.CertificateSigner().Sign(rand.Reader, g.messages, sm2.DefaultSM2SignerOpts))))
+		g.send(typeCertificateVerify,
+			vector(2, must(own.Key.CertificateSigner().Sign(rand.Reader, g.messages, sm2.DefaultSM2SignerOpts))))
 	}
 	client, server, err := g.deriveKeys(secret)
 	if err != nil {
@@ -162,13 +168,22 @@ func TestAClientThatBehavesLikeGmSSL(t *testing.T) {
 		served bool
 		hinted bool // the server's error is ErrRequestRefused
 	}{
-		"not asked, without a certificate": {change: func(p *parties) { p.server.AskClients, p.client.Credential = false, nil }, served: true},
-		"not asked, with a certificate":    {change: func(p *parties) { p.server.AskClients = false }, served: true},
-		"its authority is named":           {change: func(p *parties) { p.server.Authorities = []*Certificate{other, p.root.Certificate} }, served: true},
-		"asked, without a certificate":     {change: func(p *parties) { p.client.Credential = nil }, hinted: true},
-		"no authority is named":            {change: func(*parties) {}, hinted: true},
-		"another authority is named":       {change: func(p *parties) { p.server.Authorities = []*Certificate{other} }, hinted: true},
-		"the root is not installed":        {change: func(p *parties) { p.client.Roots = []*Certificate{other} }},
+		"not asked, without a certificate": {
+			change: func(p *parties) { p.server.AskClients, p.client.Credential = false, nil },
+			served: true,
+		},
+		"not asked, with a certificate": {change: func(p *parties) { p.server.AskClients = false }, served: true},
+		"its authority is named": {
+			change: func(p *parties) { p.server.Authorities = []*Certificate{other, p.root.Certificate} },
+			served: true,
+		},
+		"asked, without a certificate": {change: func(p *parties) { p.client.Credential = nil }, hinted: true},
+		"no authority is named":        {change: func(*parties) {}, hinted: true},
+		"another authority is named": {
+			change: func(p *parties) { p.server.Authorities = []*Certificate{other} },
+			hinted: true,
+		},
+		"the root is not installed": {change: func(p *parties) { p.client.Roots = []*Certificate{other} }},
 		"the key is not the certificate's": {change: func(p *parties) {
 			p.server.Authorities, p.client.Credential.Key = []*Certificate{p.root.Certificate}, p.identity.Signing.Key
 		}},
@@ -180,13 +195,16 @@ func TestAClientThatBehavesLikeGmSSL(t *testing.T) {
 				near, far := line(t)
 				served := make(chan error, 1)
 				go func() { served <- answerOnce(t.Context(), far, p.server, answer) }()
-				client, err := runHandshake(t.Context(), near, func(h *handshake) error { return gmssl{h, p.client, suite}.run() })
+				client, err := runHandshake(t.Context(), near, func(h *handshake) error {
+					return gmssl{h, p.client, suite}.run()
+				})
 				if err == nil {
 					if got, err := io.ReadAll(client); err != nil || !bytes.Equal(got, answer) {
 						t.Errorf("read %d bytes of %d: %v", len(got), len(answer), err)
 					}
 				}
-				if refusal := <-served; (err == nil) != c.served || (refusal == nil) != c.served || errors.Is(refusal, ErrRequestRefused) != c.hinted {
+				if refusal := <-served; (err == nil) != c.served || (refusal == nil) != c.served ||
+					errors.Is(refusal, ErrRequestRefused) != c.hinted {
 					t.Errorf("client: %v; server: %v", err, refusal)
 				}
 			})
@@ -213,7 +231,8 @@ func TestAuthoritiesThatDoNotFitARequestAreRefused(t *testing.T) {
 	if err := CheckAuthorities(slices.Repeat([]*Certificate{long}, fit)); err != nil {
 		t.Error(err)
 	}
-	if err := CheckAuthorities(slices.Repeat([]*Certificate{long}, fit+1)); err == nil || !strings.Contains(err.Error(), fmt.Sprint("the first ", fit)) {
+	if err := CheckAuthorities(slices.Repeat([]*Certificate{long}, fit+1)); err == nil ||
+		!strings.Contains(err.Error(), fmt.Sprint("the first ", fit)) {
 		t.Errorf("one too many: %v", err)
 	}
 }

@@ -16,10 +16,19 @@ import (
 func (p *parties) theirs(own ...*Credential) *gmtls.Config {
 	roots := theirx509.NewCertPool()
 	roots.AppendCertsFromPEM(p.root.Certificate.PEM())
-	cfg := &gmtls.Config{GMSupport: &gmtls.GMSupport{}, RootCAs: roots, ClientCAs: roots, ServerName: host, ClientAuth: gmtls.RequireAndVerifyClientCert}
+	cfg := &gmtls.Config{
+		GMSupport:  &gmtls.GMSupport{},
+		RootCAs:    roots,
+		ClientCAs:  roots,
+		ServerName: host,
+		ClientAuth: gmtls.RequireAndVerifyClientCert,
+	}
 	for _, c := range own {
 		key := must(theirx509.ReadPrivateKeyFromPem(must(gmcrypto.MarshalKey(c.Key, nil)), nil))
-		cfg.Certificates = append(cfg.Certificates, gmtls.Certificate{Certificate: [][]byte{c.Certificate.Raw()}, PrivateKey: key})
+		cfg.Certificates = append(cfg.Certificates, gmtls.Certificate{
+			Certificate: [][]byte{c.Certificate.Raw()},
+			PrivateKey:  key,
+		})
 	}
 	return cfg
 }
@@ -61,7 +70,8 @@ func TestAGCMRecordByHand(t *testing.T) {
 	key, salt := block[:16], block[32:36]
 	second := sealed(SuiteGCM, "one", "two")[5+8+3+16:]
 	aead := must(cipher.NewGCM(must(theirsm4.NewCipher(key))))
-	got, err := aead.Open(nil, slices.Concat(salt, second[5:13]), second[13:], []byte{0, 0, 0, 0, 0, 0, 0, 1, 23, 1, 1, 0, 3})
+	got, err := aead.Open(nil, slices.Concat(salt, second[5:13]), second[13:],
+		[]byte{0, 0, 0, 0, 0, 0, 0, 1, 23, 1, 1, 0, 3})
 	if err != nil || string(got) != "two" {
 		t.Errorf("%q, %v", got, err)
 	}

@@ -76,7 +76,12 @@ func TestCBCIsNoPaddingOracle(t *testing.T) {
 	var first []int
 	for padding := range 256 {
 		length := size - 32 - 1 - padding
-		for name, spoil := range map[string]int{"nothing": -1, "MAC": length, "first of padding": length + 32, "middle of padding": size - 1 - padding/2} {
+		for name, spoil := range map[string]int{
+			"nothing":           -1,
+			"MAC":               length,
+			"first of padding":  length + 32,
+			"middle of padding": size - 1 - padding/2,
+		} {
 			c, other := keyed(SuiteCBC, nil)
 			p := c.in.protection.(*cbc)
 			content, iv := randomBytes(length), randomBytes(16)
@@ -99,7 +104,8 @@ func TestCBCIsNoPaddingOracle(t *testing.T) {
 				first = mac.work
 			}
 			if !slices.Equal(mac.work, first) {
-				t.Fatalf("padding %d, %s spoilt: the MAC did other work than for another record of this size", padding, name)
+				t.Fatalf("padding %d, %s spoilt: the MAC did other work than for another record of this size", padding,
+					name)
 			}
 		}
 	}

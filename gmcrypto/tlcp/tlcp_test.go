@@ -50,7 +50,10 @@ func newParties() *parties {
 	p.identity = must(p.root.IssueServer(named("server")))
 	p.server = ServerConfig{Identity: func() (*Identity, error) { return p.identity, nil }, AskClients: true}
 	key := must(gmcrypto.GenerateKey())
-	own := &Credential{Certificate: must(p.root.IssueClient(named("zheng"), must(ParseRequest(must(NewRequest(key)))))), Key: key}
+	own := &Credential{
+		Certificate: must(p.root.IssueClient(named("zheng"), must(ParseRequest(must(NewRequest(key)))))),
+		Key:         key,
+	}
 	p.client = ClientConfig{Roots: []*Certificate{p.root.Certificate}, ServerName: host, Credential: own}
 	return p
 }
@@ -146,18 +149,36 @@ func TestImpostorsAreRefused(t *testing.T) {
 		change func(*parties)
 		want   alert
 	}{
-		"another root":                  {func(p *parties) { p.identity = other.identity }, alertBadCertificate},
-		"no root":                       {func(p *parties) { p.client.Roots = nil }, alertBadCertificate},
-		"another name":                  {func(p *parties) { p.client.ServerName = "elsewhere.example" }, alertBadCertificate},
-		"no name":                       {func(p *parties) { p.client.ServerName = "" }, alertBadCertificate},
-		"ended":                         {func(p *parties) { p.identity = must(p.root.IssueServer(ended)) }, alertBadCertificate},
-		"a client as server":            {func(p *parties) { p.identity.Signing = p.client.Credential }, alertBadCertificate},
-		"one certificate twice":         {func(p *parties) { p.identity.Encryption = p.identity.Signing }, alertBadCertificate},
-		"a stranger's encryption":       {func(p *parties) { p.identity.Encryption = other.identity.Encryption }, alertBadCertificate},
-		"server without signing key":    {func(p *parties) { p.identity.Signing.Key = other.root.Key }, alertDecryptError},
-		"server without encryption key": {func(p *parties) { p.identity.Encryption.Key = other.root.Key }, alertBadRecordMAC},
-		"client without key":            {func(p *parties) { p.client.Credential.Key = other.root.Key }, alertDecryptError},
-		"ECDHE alone":                   {func(p *parties) { p.client.Suites = []Suite{0xe011} }, alertHandshakeFailure},
+		"another root": {func(p *parties) { p.identity = other.identity }, alertBadCertificate},
+		"no root":      {func(p *parties) { p.client.Roots = nil }, alertBadCertificate},
+		"another name": {
+			func(p *parties) { p.client.ServerName = "elsewhere.example" }, alertBadCertificate,
+		},
+		"no name": {func(p *parties) { p.client.ServerName = "" }, alertBadCertificate},
+		"ended": {
+			func(p *parties) { p.identity = must(p.root.IssueServer(ended)) }, alertBadCertificate,
+		},
+		"a client as server": {
+			func(p *parties) { p.identity.Signing = p.client.Credential }, alertBadCertificate,
+		},
+		"one certificate twice": {
+			func(p *parties) { p.identity.Encryption = p.identity.Signing }, alertBadCertificate,
+		},
+		"a stranger's encryption": {
+			func(p *parties) { p.identity.Encryption = other.identity.Encryption }, alertBadCertificate,
+		},
+		"server without signing key": {
+			func(p *parties) { p.identity.Signing.Key = other.root.Key }, alertDecryptError,
+		},
+		"server without encryption key": {
+			func(p *parties) { p.identity.Encryption.Key = other.root.Key }, alertBadRecordMAC,
+		},
+		"client without key": {
+			func(p *parties) { p.client.Credential.Key = other.root.Key }, alertDecryptError,
+		},
+		"ECDHE alone": {
+			func(p *parties) { p.client.Suites = []Suite{0xe011} }, alertHandshakeFailure,
+		},
 	} {
 		p := newParties()
 		c.change(p)
@@ -236,7 +257,8 @@ func (p *parties) flights(t testing.TB) (client, server []byte) {
 	return client, server
 }
 
-// FuzzHandshake plays bytes to a server and to a client. Both draw new randoms, so not even a faithful replay may get through.
+// FuzzHandshake plays bytes to a server and to a client. Both draw new randoms, so not even a faithful replay may get
+// through.
 func FuzzHandshake(f *testing.F) {
 	p := newParties()
 	for range 2 {
@@ -259,13 +281,20 @@ func FuzzHandshake(f *testing.F) {
 func FuzzKeyExchange(f *testing.F) {
 	p := newParties()
 	good := must(p.identity.Encryption.Certificate.key.Encrypt(randomBytes(secretSize)))
-	for _, seed := range [][]byte{good, good[:1], {4}, append([]byte{4}, make([]byte, 40)...), append(p.root.Key.Public().Bytes(), 1)} {
+	for _, seed := range [][]byte{
+		good,
+		good[:1],
+		{4},
+		append([]byte{4}, make([]byte, 40)...),
+		append(p.root.Key.Public().Bytes(), 1),
+	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, encrypted []byte) {
 		h := &handshake{Conn: newConn(&recording{said: bytes.NewReader(nil)}), transcript: gmcrypto.NewSM3()}
 		h.unread = append([]byte{byte(typeClientKeyExchange)}, vector(3, vector(2, encrypted))...)
-		if secret, err := h.receiveSecret(p.identity, false); len(encrypted) > 0 && len(encrypted) < plainMax && len(secret) != secretSize {
+		if secret, err := h.receiveSecret(p.identity, false); len(encrypted) > 0 && len(encrypted) < plainMax &&
+			len(secret) != secretSize {
 			t.Errorf("the server shows that it could not decrypt: %v", err)
 		}
 	})

@@ -31,14 +31,38 @@ var rooms = []room{
 	{"internal/chinatime", nil, "every level reads and writes times in China's zone"},
 	{"internal/archtest", nil, "it reads the source as text"},
 	{"internal/doctest", nil, "it reads the manual as text"},
-	{"internal/cmd", []string{"internal/testenv", "node"}, "the tools of the Makefile look at the program, and are no part of it"},
+	{
+		"internal/cmd",
+		[]string{"internal/testenv", "node"},
+		"the tools of the Makefile look at the program, and are no part of it",
+	},
 	{"gmcrypto", nil, "gmcrypto is the leaf: every room may use it, so it may use none"},
-	{"federation/ledger", nil, "the words in which the site's state is read and changed: tables of every level need them, so they need nobody"},
-	{"federation/topology", []string{"gmcrypto"}, "who stands below whom: every interface between sites asks it, so it knows none of them"},
+	{
+		"federation/ledger",
+		nil,
+		"the words in which the site's state is read and changed: tables of every level need them, so they need nobody",
+	},
+	{
+		"federation/topology",
+		[]string{"gmcrypto"},
+		"who stands below whom: every interface between sites asks it, so it knows none of them",
+	},
 	{"federation", []string{"gmcrypto"}, "federation moves bytes and never decodes an alert"},
-	{"capture", []string{"federation/task", "internal/testenv"}, "capture knows packets and logs, not who asked for them"},
-	{"analyze/signature", []string{"analyze/alert", "analyze/engine", "capture"}, "signatures read packets, flows and transactions, and nothing above"},
-	{"analyze/intel", []string{"analyze/alert", "analyze/document", "analyze/engine", "capture", "gmcrypto"}, "indicators match what capture saw"},
+	{
+		"capture",
+		[]string{"federation/task", "internal/testenv"},
+		"capture knows packets and logs, not who asked for them",
+	},
+	{
+		"analyze/signature",
+		[]string{"analyze/alert", "analyze/engine", "capture"},
+		"signatures read packets, flows and transactions, and nothing above",
+	},
+	{
+		"analyze/intel",
+		[]string{"analyze/alert", "analyze/document", "analyze/engine", "capture", "gmcrypto"},
+		"indicators match what capture saw",
+	},
 	{"analyze/yara", []string{"analyze/alert", "analyze/engine", "capture"}, "YARA reads the files capture saw"},
 	{"analyze", []string{"capture", "gmcrypto"}, "analyze judges events: no network, no Raft"},
 	{
@@ -46,8 +70,16 @@ var rooms = []room{
 		[]string{"gmcrypto", "federation/ledger", "federation/topology", "federation/task"},
 		"an internal rename must not change the wire, and a relay must pass what it cannot read",
 	},
-	{"deploy", []string{"gmcrypto", "federation/durable", "federation/task"}, "deploy gets plain parameters; it must work when the program does not start"},
-	{"node", []string{"gmcrypto", "federation", "capture", "analyze", "cascade", "deploy", "internal/testenv"}, "node is the composition"},
+	{
+		"deploy",
+		[]string{"gmcrypto", "federation/durable", "federation/task"},
+		"deploy gets plain parameters; it must work when the program does not start",
+	},
+	{
+		"node",
+		[]string{"gmcrypto", "federation", "capture", "analyze", "cascade", "deploy", "internal/testenv"},
+		"node is the composition",
+	},
 	{"", []string{"node/cli"}, "main is a door: it calls the CLI and exits"},
 }
 
@@ -57,7 +89,11 @@ var fences = []struct {
 	only    []string
 	why     string
 }{
-	{"github.com/emmansun/gmsm", []string{"gmcrypto"}, "one room owns the SM primitives, so a crypto card can replace them"},
+	{
+		"github.com/emmansun/gmsm",
+		[]string{"gmcrypto"},
+		"one room owns the SM primitives, so a crypto card can replace them",
+	},
 	{"github.com/tjfoc/gmsm", []string{"gmcrypto/crosscheck"}, "the second implementation is for cross-checks only"},
 	{"github.com/quic-go/quic-go", []string{"federation/link"}, "the carrier can change without anyone noticing"},
 	{
@@ -66,7 +102,11 @@ var fences = []struct {
 		"consensus is an implementation detail of cluster (link only adapts a stream layer)",
 	},
 	{"github.com/hashicorp/raft-wal", []string{"federation/cluster"}, "the log store belongs to the group it serves"},
-	{"github.com/hashicorp/memberlist", []string{"federation/gossip", "federation/link"}, "liveness has one owner (link only adapts a transport)"},
+	{
+		"github.com/hashicorp/memberlist",
+		[]string{"federation/gossip", "federation/link"},
+		"liveness has one owner (link only adapts a transport)",
+	},
 	{
 		"github.com/gopacket/gopacket",
 		[]string{"capture/source", "node/feature/assets/portscan"},
@@ -80,12 +120,21 @@ var fences = []struct {
 		[]string{
 			"node/config", "node/feature/website", "analyze/webpage", "node/feature/agent/baseline",
 			"node/soc/plan", "node/feature/response/driver", "capture/event/generate", "capture/normalize",
-			"capture/yamltext", "analyze/dataclass", "analyze/sigma", "analyze/specimen", "analyze/scenario", "analyze/builtin",
+			"capture/yamltext", "analyze/dataclass", "analyze/sigma",
+			"analyze/specimen", "analyze/scenario", "analyze/builtin",
 		},
 		"YAML is read where settings, plans, field names, mapping packs, Sigma rules and scenarios come in",
 	},
-	{"github.com/danielgtaylor/huma/v2", []string{"node/api", modules}, "one description of the API, and everything that is made from it"},
-	{"github.com/prometheus/client_golang", []string{"node/infra/telemetry"}, "parts expose plain counters; one place publishes them"},
+	{
+		"github.com/danielgtaylor/huma/v2",
+		[]string{"node/api", modules},
+		"one description of the API, and everything that is made from it",
+	},
+	{
+		"github.com/prometheus/client_golang",
+		[]string{"node/infra/telemetry"},
+		"parts expose plain counters; one place publishes them",
+	},
 	{
 		"google.golang.org/protobuf",
 		[]string{"cascade", "node/siem/alertcodec", "capture/logs/push"},
@@ -119,9 +168,21 @@ var fences = []struct {
 			"webhooks, watched websites, feeds of intelligence and TAXII, gateways to people, an identity " +
 			"provider, clouds, devices that act, a decoy, the demo's web server; nothing else listens or calls out",
 	},
-	{"github.com/xuri/excelize", []string{"analyze/document/table"}, "one place reads the workbooks of others, within limits"},
-	{"github.com/parquet-go/parquet-go", []string{"node/infra/eventexport"}, "one place writes files for other programs"},
-	{"www.velocidex.com/golang/oleparse", []string{"analyze/specimen/dissect"}, "it can be made to loop: it runs in a confined child"},
+	{
+		"github.com/xuri/excelize",
+		[]string{"analyze/document/table"},
+		"one place reads the workbooks of others, within limits",
+	},
+	{
+		"github.com/parquet-go/parquet-go",
+		[]string{"node/infra/eventexport"},
+		"one place writes files for other programs",
+	},
+	{
+		"www.velocidex.com/golang/oleparse",
+		[]string{"analyze/specimen/dissect"},
+		"it can be made to loop: it runs in a confined child",
+	},
 	{"github.com/chromedp", []string{"node/feature/website/browser"}, "one place drives a browser, and confines it"},
 	{"github.com/go-webauthn", []string{"node/auth/user/passkey"}, "one place reads what devices sign"},
 	{
@@ -314,7 +375,8 @@ func checkBoltFence(t *testing.T, p pkg, file string) {
 	}
 	for _, imp := range f.Imports {
 		if imp.Path.Value == `"go.etcd.io/bbolt"` {
-			t.Errorf("%s/%s imports bbolt: replicated state is read and written in table.go and view.go, so that one can see all of it", p.folder(), file)
+			t.Errorf("%s/%s imports bbolt: replicated state is read and written in table.go and view.go, so that one can see all of it",
+				p.folder(), file)
 		}
 	}
 }
@@ -336,7 +398,8 @@ var sourcesOnce = sync.OnceValues(func() ([]source, error) {
 			return err
 		}
 		if d.IsDir() {
-			if base := d.Name(); name != "." && (strings.HasPrefix(base, ".") || base == "testdata" || base == "bin" || base == "node_modules") {
+			if base := d.Name(); name != "." &&
+				(strings.HasPrefix(base, ".") || base == "testdata" || base == "bin" || base == "node_modules") {
 				return filepath.SkipDir
 			}
 			return nil
@@ -389,7 +452,8 @@ func TestEveryPackageSaysWhatItIs(t *testing.T) {
 	}
 	for dir, name := range names {
 		if docs[dir] != 1 {
-			t.Errorf("%s: package %s has %d package comments, want 1: say what it owns and what it leaves to others", dir, name, docs[dir])
+			t.Errorf("%s: package %s has %d package comments, want 1: say what it owns and what it leaves to others",
+				dir, name, docs[dir])
 		}
 	}
 }
@@ -400,7 +464,8 @@ func TestFilesAndFunctionsFitASitting(t *testing.T) {
 			continue
 		}
 		if _, excused := longFiles[s.path]; s.lines > fileLinesMax && !excused {
-			t.Errorf("%s has %d lines, over %d: find its second idea, or give a reason in longFiles", s.path, s.lines, fileLinesMax)
+			t.Errorf("%s has %d lines, over %d: find its second idea, or give a reason in longFiles", s.path, s.lines,
+				fileLinesMax)
 		}
 		if s.test {
 			continue
@@ -428,7 +493,8 @@ func TestNamesMeanSomething(t *testing.T) {
 	empty := []string{"util", "utils", "common", "helper", "helpers", "types", "models", "misc", "base"}
 	count := map[string]int{}
 	for _, s := range sources(t) {
-		if slices.Contains(empty, s.file.Name.Name) || slices.Contains(empty, strings.TrimSuffix(path.Base(s.path), ".go")) {
+		if slices.Contains(empty, s.file.Name.Name) ||
+			slices.Contains(empty, strings.TrimSuffix(path.Base(s.path), ".go")) {
 			t.Errorf("%s: name it after what it owns", s.path)
 		}
 		if !s.test && !s.made {
@@ -451,22 +517,40 @@ type ban struct {
 
 func deterministic(s source) bool {
 	return !s.test && !within(s.path, "federation/fsm/fsmtest") &&
-		(within(path.Dir(s.path), "federation/fsm") && path.Base(s.path) != "restore.go" && path.Base(s.path) != "open.go" ||
+		(within(path.Dir(s.path), "federation/fsm") && path.Base(s.path) != "restore.go" &&
+			path.Base(s.path) != "open.go" ||
 			stateTable(s))
 }
 
 var bans = []ban{
-	{"time.Now", deterministic, "apply must give the same result on every replica and on replay: time comes stamped by the proposer"},
-	{"rand.*", deterministic, "apply must give the same result on every replica: randomness comes stamped by the proposer"},
-	{"time.Sleep", func(s source) bool { return s.test }, "a sleeping test is slow when it passes and flaky when it fails: wait for what should happen"},
-	{"os.Exit", func(s source) bool { return !s.test && s.file.Name.Name != "main" }, "only the door exits, so that everything else can clean up"},
+	{
+		"time.Now",
+		deterministic,
+		"apply must give the same result on every replica and on replay: time comes stamped by the proposer",
+	},
+	{
+		"rand.*",
+		deterministic,
+		"apply must give the same result on every replica: randomness comes stamped by the proposer",
+	},
+	{
+		"time.Sleep",
+		func(s source) bool { return s.test },
+		"a sleeping test is slow when it passes and flaky when it fails: wait for what should happen",
+	},
+	{
+		"os.Exit",
+		func(s source) bool { return !s.test && s.file.Name.Name != "main" },
+		"only the door exits, so that everything else can clean up",
+	},
 	{
 		"log.*",
 		func(s source) bool { return !s.test && s.file.Name.Name != "quietinit" },
 		"logging goes through the *slog.Logger a part was given, which redacts",
 	},
 	{"os.WriteFile", func(s source) bool {
-		return !s.test && (within(s.path, "federation") || within(s.path, "gmcrypto")) && !within(s.path, "federation/durable")
+		return !s.test && (within(s.path, "federation") || within(s.path, "gmcrypto")) &&
+			!within(s.path, "federation/durable")
 	}, "state is written atomically (federation/durable), or a crash leaves half a file"},
 	{"http.DefaultClient", func(source) bool { return true }, "a client without a timeout waits for ever"},
 }
@@ -513,7 +597,8 @@ var ownHTTPClients = map[string]string{
 
 func TestOutboundHTTPGoesThroughEgress(t *testing.T) {
 	for _, s := range sources(t) {
-		if s.test || within(s.path, "node/infra/egress") || ownHTTPClients[s.path] != "" || !standardNames(s.file)["http"] {
+		if s.test || within(s.path, "node/infra/egress") || ownHTTPClients[s.path] != "" ||
+			!standardNames(s.file)["http"] {
 			continue
 		}
 		pointers := map[ast.Expr]bool{} // *http.Client names a client; any other mention makes one
@@ -523,8 +608,10 @@ func TestOutboundHTTPGoesThroughEgress(t *testing.T) {
 				pointers[n.X] = true
 			case *ast.SelectorExpr:
 				unguarded := []string{"Client", "Transport", "DefaultTransport", "Get", "Head", "Post", "PostForm"}
-				if x, ok := n.X.(*ast.Ident); ok && x.Name == "http" && !pointers[n] && slices.Contains(unguarded, n.Sel.Name) {
-					t.Errorf("%s: http.%s bypasses the address guard: use egress.NewClient", s.fset.Position(n.Pos()), n.Sel.Name)
+				if x, ok := n.X.(*ast.Ident); ok && x.Name == "http" && !pointers[n] &&
+					slices.Contains(unguarded, n.Sel.Name) {
+					t.Errorf("%s: http.%s bypasses the address guard: use egress.NewClient", s.fset.Position(n.Pos()),
+						n.Sel.Name)
 				}
 			}
 			return true

@@ -17,7 +17,8 @@ const asvsRequirements = 70 + 183
 func TestTheASVSListIsWholeAndNamesWhatExists(t *testing.T) {
 	text := namesTests(t, "docs/asvs.md")
 	listed, states := map[string]bool{}, map[string]int{}
-	for _, row := range regexp.MustCompile(`(?m)^\| (\d[\d., ]+) \| .+ \| (.+) \| (.+) \|$`).FindAllStringSubmatch(text, -1) {
+	for _, row := range regexp.MustCompile(
+		`(?m)^\| (\d[\d., ]+) \| .+ \| (.+) \| (.+) \|$`).FindAllStringSubmatch(text, -1) {
 		numbers, state, reason := row[1], row[2], row[3]
 		if state == "tested" && !strings.Contains(reason, "`Test") {
 			t.Errorf("%s is called tested and names no test", numbers)
@@ -60,7 +61,8 @@ func inPages(t *testing.T, pattern string) (found []string) {
 	return found
 }
 
-// Most of what the console shows was written by attackers. It stays text because the means to make anything else of it are not there.
+// Most of what the console shows was written by attackers. It stays text because the means to make anything else of it
+// are not there.
 func TestNothingTurnsTextIntoCode(t *testing.T) {
 	for _, use := range inPages(t,
 		`v-html|(inner|outer|insertAdjacent)HTML|document\.write|srcdoc|\beval\(|new Function|javascript:|window\.(onmessage|addEventListener\('message')`) {
@@ -91,8 +93,10 @@ func TestNothingTurnsTextIntoCode(t *testing.T) {
 	}
 	for _, p := range packages(t) {
 		for _, imp := range p.Imports {
-			if imp == "os/exec" && !slices.Contains(starters, p.folder()) || slices.Contains([]string{"text/template", "plugin", "encoding/gob"}, imp) {
-				t.Errorf("%s imports %s: make sure that no input reaches it, and say so here and in docs/asvs.md", p.folder(), imp)
+			if imp == "os/exec" && !slices.Contains(starters, p.folder()) ||
+				slices.Contains([]string{"text/template", "plugin", "encoding/gob"}, imp) {
+				t.Errorf("%s imports %s: make sure that no input reaches it, and say so here and in docs/asvs.md",
+					p.folder(), imp)
 			}
 		}
 	}

@@ -10,14 +10,19 @@ import (
 
 // foreign are the readers of bytes that others made, beside the protocol parsers, which are found by themselves.
 var foreign = []string{
-	"analyze/asset", "node/feature/assets/portscan", "node/feature/cloud/provider", "analyze/dnswatch", "analyze/personal", "analyze/scenario",
-	"analyze/document", "analyze/intel/feed", "analyze/intel/guard", "analyze/intel/pattern", "analyze/vuln/catalog", "analyze/vuln/scan",
+	"analyze/asset", "node/feature/assets/portscan", "node/feature/cloud/provider",
+	"analyze/dnswatch", "analyze/personal", "analyze/scenario",
+	"analyze/document", "analyze/intel/feed", "analyze/intel/guard",
+	"analyze/intel/pattern", "analyze/vuln/catalog", "analyze/vuln/scan",
 	"analyze/intel", "analyze/intel/claim", "analyze/intel/index",
 	"analyze/signature", "analyze/signature/address", "analyze/signature/pcre", "analyze/signature/rule",
-	"capture/event", "capture/file", "capture/packet", "capture/pipeline", "capture/source", "capture/stream", "capture/yamltext",
+	"capture/event", "capture/file", "capture/packet",
+	"capture/pipeline", "capture/source", "capture/stream", "capture/yamltext",
 	"cascade/wire", "deploy/bundle", "federation/archive", "federation/archive/fetch", "federation/topology",
-	"gmcrypto/channel", "gmcrypto/identity", "gmcrypto/tlcp", "node/site/backup", "node/config", "node/soc/plan", "node/soc/plan/examples",
-	"node/feature/honeypot/emulator", "node/feature/response/driver", "node/infra/spreadsheet", "node/soc/cases/casefile", "node/soc/report",
+	"gmcrypto/channel", "gmcrypto/identity", "gmcrypto/tlcp",
+	"node/site/backup", "node/config", "node/soc/plan", "node/soc/plan/examples",
+	"node/feature/honeypot/emulator", "node/feature/response/driver",
+	"node/infra/spreadsheet", "node/soc/cases/casefile", "node/soc/report",
 	"analyze/webattack", "analyze/apiwatch", "analyze/dataclass", "node/infra/textextract",
 	"analyze/override", "node/site/policy/rulefile", "node/feature/threatintel/sharing",
 }
@@ -25,8 +30,8 @@ var foreign = []string{
 // unparsed are the packages below capture/proto that read no bytes themselves.
 var unparsed = []string{"prototest", "registry", "replay"}
 
-// TestEveryReaderOfForeignBytesIsFuzzed lists parsers without a fuzz target: every package below capture/proto, and those
-// named above.
+// TestEveryReaderOfForeignBytesIsFuzzed lists parsers without a fuzz target: every package below capture/proto, and
+// those named above.
 func TestEveryReaderOfForeignBytesIsFuzzed(t *testing.T) {
 	fuzzed := map[string]bool{}
 	readers := map[string]bool{}
@@ -39,7 +44,8 @@ func TestEveryReaderOfForeignBytesIsFuzzed(t *testing.T) {
 			readers[dir] = true
 		}
 		for _, d := range s.file.Decls {
-			if f, ok := d.(*ast.FuncDecl); ok && s.test && f.Recv == nil && strings.HasPrefix(f.Name.Name, "Fuzz") && calls(f, "Fuzz") {
+			if f, ok := d.(*ast.FuncDecl); ok && s.test && f.Recv == nil && strings.HasPrefix(f.Name.Name, "Fuzz") &&
+				calls(f, "Fuzz") {
 				fuzzed[dir] = true
 			}
 		}

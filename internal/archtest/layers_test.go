@@ -10,8 +10,11 @@ import (
 	"testing"
 )
 
-// layers are the folders of node/. Each imports only those before it. Package node itself stands just below cli, its only importer.
-var layers = []string{"infra", "config", "storage", "auth", "api", "module", "site", "siem", "soc", "feature", "console", "", "cli"}
+// layers are the folders of node/. Each imports only those before it. Package node itself stands just below cli, its
+// only importer.
+var layers = []string{
+	"infra", "config", "storage", "auth", "api", "module", "site", "siem", "soc", "feature", "console", "", "cli",
+}
 
 // layerOf returns the place of a folder in layers, or -1 outside node/.
 func layerOf(folder string) int {
@@ -43,7 +46,8 @@ func TestLayersImportDownward(t *testing.T) {
 
 func TestServicesImportNoModule(t *testing.T) {
 	nodeImports(t, func(from, to string) {
-		if strings.HasSuffix(to, "mod") && !strings.HasSuffix(from, "mod") && from != "node" && !within(from, "node/cli") {
+		if strings.HasSuffix(to, "mod") && !strings.HasSuffix(from, "mod") && from != "node" &&
+			!within(from, "node/cli") {
 			t.Errorf("%s imports %s: a service gets what it needs from its module", from, to)
 		}
 	})
@@ -53,7 +57,8 @@ func TestFeaturesHaveNoCycle(t *testing.T) {
 	feature := regexp.MustCompile(`^node/feature/\w+`)
 	uses := map[string][]string{}
 	nodeImports(t, func(from, to string) {
-		if a, b := feature.FindString(from), feature.FindString(to); a != "" && b != "" && a != b && !slices.Contains(uses[a], b) {
+		if a, b := feature.FindString(from),
+			feature.FindString(to); a != "" && b != "" && a != b && !slices.Contains(uses[a], b) {
 			uses[a] = append(uses[a], b)
 		}
 	})
@@ -96,7 +101,9 @@ var privateWords = regexp.MustCompile(`^(desk|book|office|register|library|fleet
 func TestPackagesAndTypesHaveUsualNames(t *testing.T) {
 	word := regexp.MustCompile(`[A-Z]?[a-z]+`)
 	check := func(s source, name string) {
-		if slices.ContainsFunc(word.FindAllString(name, -1), func(w string) bool { return privateWords.MatchString(strings.ToLower(w)) }) {
+		if slices.ContainsFunc(word.FindAllString(name, -1), func(w string) bool {
+			return privateWords.MatchString(strings.ToLower(w))
+		}) {
 			t.Errorf("%s: rename %s after the thing that it is", s.path, name)
 		}
 	}

@@ -21,8 +21,7 @@ var usualWords = map[string]string{
 }
 
 // olderNames were declared before this check, and are part of a public API or a file format. No name is added here.
-var olderNames = []string{
-}
+var olderNames = []string{}
 
 var wordOfName = regexp.MustCompile(`[A-Z]?[a-z]+`)
 
@@ -40,7 +39,12 @@ func TestNewNamesUseUsualWords(t *testing.T) {
 }
 
 func TestPrivateWordsAreFoundInNames(t *testing.T) {
-	for name, want := range map[string]string{"openLanes": "stream", "judge": "evaluate", "Configure": "", "plane": ""} {
+	for name, want := range map[string]string{
+		"openLanes": "stream",
+		"judge":     "evaluate",
+		"Configure": "",
+		"plane":     "",
+	} {
 		if got := usualWordFor(name); got != want {
 			t.Errorf("%s: got %q, want %q", name, got, want)
 		}

@@ -29,7 +29,8 @@ func TestEveryRequirementStandsOnce(t *testing.T) {
 	shown, open := clauseRows(text, "## Shown", "## Open"), clauseRows(text, "## Open", "## Found")
 	if total := fmt.Sprintf("Of %d requirements %d are shown.", requirements,
 		len(shown)); len(shown)+len(open) != requirements || !strings.Contains(string(text), total) {
-		t.Errorf("%d rows are shown and %d open; the page must have %d and say %q", len(shown), len(open), requirements, total)
+		t.Errorf("%d rows are shown and %d open; the page must have %d and say %q", len(shown), len(open),
+			requirements, total)
 	}
 	reason := regexp.MustCompile(`^(Not built|Not shipped|Not tested|Needs|By design|People's duty|A provider's duty)`)
 	for _, row := range open {
@@ -58,7 +59,8 @@ func TestEveryRequirementStandsOnce(t *testing.T) {
 	}
 }
 
-// TestEveryShownRequirementNamesATestThatCIRuns refuses a row that rests on a benchmark, a long run or the full browser test alone.
+// TestEveryShownRequirementNamesATestThatCIRuns refuses a row that rests on a benchmark, a long run or the full browser
+// test alone.
 func TestEveryShownRequirementNamesATestThatCIRuns(t *testing.T) {
 	text, err := os.ReadFile("docs/requirements.md")
 	if err != nil {
@@ -69,7 +71,9 @@ func TestEveryShownRequirementNamesATestThatCIRuns(t *testing.T) {
 		t.Fatal(".ci/run or .ci/skips.txt is misread")
 	}
 	for _, row := range clauseRows(text, "## Shown", "## Open") {
-		if !slices.ContainsFunc(names.FindAllStringSubmatch(row[len(row)-1], -1), func(m []string) bool { return runs[m[1]] }) {
+		if !slices.ContainsFunc(names.FindAllStringSubmatch(row[len(row)-1], -1), func(m []string) bool {
+			return runs[m[1]]
+		}) {
 			t.Errorf("%s is shown by %s: name a test that .ci/run runs", row[0], row[len(row)-1])
 		}
 	}

@@ -51,7 +51,8 @@ func handWrittenPause(fn *ast.FuncDecl) string {
 	ast.Inspect(fn.Body, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.CallExpr:
-			if slices.Contains([]string{"time.After", "time.NewTimer", "time.Sleep", "task.Sleep"}, types.ExprString(n.Fun)) {
+			if slices.Contains([]string{"time.After", "time.NewTimer", "time.Sleep", "task.Sleep"},
+				types.ExprString(n.Fun)) {
 				shift, ok := n.Args[len(n.Args)-1].(*ast.BinaryExpr)
 				waits, doubles = true, doubles || ok && shift.Op == token.SHL
 			}
@@ -80,7 +81,8 @@ func doublesItself(a *ast.AssignStmt) bool {
 	return false
 }
 
-// onlyWaits tells whether the statements are a select between a context and a timer, with no more than the timer's set-up and returns.
+// onlyWaits tells whether the statements are a select between a context and a timer, with no more than the timer's
+// set-up and returns.
 func onlyWaits(body []ast.Stmt) (found bool) {
 	for _, s := range body {
 		switch s := s.(type) {
@@ -92,7 +94,8 @@ func onlyWaits(body []ast.Stmt) (found bool) {
 		case *ast.SelectStmt:
 			for _, c := range s.Body.List {
 				c, ok := c.(*ast.CommClause)
-				if !ok || len(s.Body.List) != 2 || slices.ContainsFunc(c.Body, func(s ast.Stmt) bool { _, ret := s.(*ast.ReturnStmt); return !ret }) {
+				if !ok || len(s.Body.List) != 2 ||
+					slices.ContainsFunc(c.Body, func(s ast.Stmt) bool { _, ret := s.(*ast.ReturnStmt); return !ret }) {
 					return false
 				}
 				if e, ok := c.Comm.(*ast.ExprStmt); ok && types.ExprString(e.X) == "<-ctx.Done()" {

@@ -37,7 +37,8 @@ func TestNoMutablePackageState(t *testing.T) {
 			if id := baseIdent(e); id != nil && packageLevel(s.file, id) {
 				if at, ok := vars[owner{path.Dir(s.path), id.Name}]; ok {
 					t.Errorf(
-						"%s writes the package variable %s (declared at %s): state belongs to a value someone owns", s.fset.Position(id.Pos()), id.Name, at)
+						"%s writes the package variable %s (declared at %s): state belongs to a value someone owns",
+						s.fset.Position(id.Pos()), id.Name, at)
 				}
 			}
 		}
@@ -106,7 +107,8 @@ func TestEveryTableProvesItsSnapshot(t *testing.T) {
 		}
 		ast.Inspect(s.file, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectorExpr); ok {
-				if x, ok := sel.X.(*ast.Ident); ok && x.Name == "fsmtest" && strings.HasPrefix(sel.Sel.Name, "RoundTrip") {
+				if x, ok := sel.X.(*ast.Ident); ok && x.Name == "fsmtest" &&
+					strings.HasPrefix(sel.Sel.Name, "RoundTrip") {
 					tested[dir] = true
 				}
 			}
@@ -116,7 +118,8 @@ func TestEveryTableProvesItsSnapshot(t *testing.T) {
 	sort.Strings(tables)
 	for _, dir := range tables {
 		if !tested[dir] {
-			t.Errorf("%s/table.go has no test that calls fsmtest.RoundTrip: every table proves that a snapshot restores it whole", dir)
+			t.Errorf("%s/table.go has no test that calls fsmtest.RoundTrip: every table proves that a snapshot restores it whole",
+				dir)
 		}
 	}
 }

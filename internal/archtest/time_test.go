@@ -47,8 +47,10 @@ func TestPeopleReadOneTimeZone(t *testing.T) {
 			if !formats || !printsForPeople(s) || ownZones[s.path] != "" {
 				continue
 			}
-			if layout := types.ExprString(call.Args[len(call.Args)-1]); !strings.HasPrefix(layout, "time.RFC3339") && layout != "time.Now" {
-				t.Errorf("%s: write a time for people with beijing.Format, and for programs as RFC 3339", s.fset.Position(n.Pos()))
+			if layout := types.ExprString(call.Args[len(call.Args)-1]); !strings.HasPrefix(layout, "time.RFC3339") &&
+				layout != "time.Now" {
+				t.Errorf("%s: write a time for people with beijing.Format, and for programs as RFC 3339",
+					s.fset.Position(n.Pos()))
 			}
 		}
 	}

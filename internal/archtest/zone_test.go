@@ -21,7 +21,8 @@ func TestChinasZoneIsDefinedOnce(t *testing.T) {
 		}
 		for n := range ast.Preorder(s.file) {
 			if definesChinasZone(n) {
-				t.Errorf("%s: use internal/chinatime for UTC+8, or list a length of time in eightHourDurations", s.fset.Position(n.Pos()))
+				t.Errorf("%s: use internal/chinatime for UTC+8, or list a length of time in eightHourDurations",
+					s.fset.Position(n.Pos()))
 			}
 		}
 	}

@@ -103,8 +103,8 @@ func shellWords(line string) []string {
 	return slices.DeleteFunc(shellWord.FindAllString(line, -1), func(w string) bool { return w[0] == '#' })
 }
 
-// unequalTwins compares code blocks line by line. The Chinese page may translate comments, placeholders and quoted text,
-// and may add --lang zh to a command, whose output then differs. Everything else is the same.
+// unequalTwins compares code blocks line by line. The Chinese page may translate comments, placeholders and quoted
+// text, and may add --lang zh to a command, whose output then differs. Everything else is the same.
 func unequalTwins(tree fs.FS, p manualPage) (problems []string) {
 	other := map[string]string{"docs/en": "docs/zh", "docs/zh": "docs/en"}[path.Dir(p.name)]
 	name := path.Join(other, path.Base(p.name))
@@ -128,15 +128,16 @@ func unequalTwins(tree fs.FS, p manualPage) (problems []string) {
 	}
 	for i, m := range zh {
 		inChinese := false
-		if !slices.EqualFunc(strings.Split(p.text[m[0]:m[1]], "\n"), strings.Split(en[i], "\n"), func(zh, en string) bool {
-			if shellPrompt.MatchString(zh) {
-				zh, inChinese = strings.Replace(zh, " --lang zh", "", 1), strings.Contains(zh, " --lang zh")
-				en = strings.Replace(en, " --lang zh", "", 1)
-			} else if inChinese {
-				return true
-			}
-			return zh == en || mdHan.MatchString(zh) && slices.EqualFunc(shellWords(zh), shellWords(en), translates)
-		}) {
+		if !slices.EqualFunc(strings.Split(p.text[m[0]:m[1]], "\n"), strings.Split(en[i], "\n"),
+			func(zh, en string) bool {
+				if shellPrompt.MatchString(zh) {
+					zh, inChinese = strings.Replace(zh, " --lang zh", "", 1), strings.Contains(zh, " --lang zh")
+					en = strings.Replace(en, " --lang zh", "", 1)
+				} else if inChinese {
+					return true
+				}
+				return zh == en || mdHan.MatchString(zh) && slices.EqualFunc(shellWords(zh), shellWords(en), translates)
+			}) {
 			problems = append(problems, p.at(m[0])+": the code block differs from its twin's")
 		}
 	}
@@ -176,7 +177,8 @@ func unknownCommands(tree fs.FS, p manualPage) (problems []string) {
 	return problems
 }
 
-// commandProblem checks one simple command against the list. In running text, "fengsui risk" may name a group of commands.
+// commandProblem checks one simple command against the list. In running text, "fengsui risk" may name a group of
+// commands.
 func commandProblem(list string, words []string, inline bool) string {
 	has := func(entry ...string) bool { return strings.Contains(list, "\n"+strings.Join(entry, " ")+"\n") }
 	if len(words) > 0 && shellPrefix.MatchString(words[0]) {
@@ -184,14 +186,17 @@ func commandProblem(list string, words []string, inline bool) string {
 			words = words[1:]
 		}
 	}
-	if len(words) < 2 || words[0] != "fengsui" && words[0] != "./fengsui" && !strings.HasSuffix(words[0], "bin/fengsui") {
+	if len(words) < 2 ||
+		words[0] != "fengsui" && words[0] != "./fengsui" && !strings.HasSuffix(words[0], "bin/fengsui") {
 		return ""
 	}
 	args := words[1:]
-	if first := args[0]; first[0] < 'a' || first[0] > 'z' || strings.HasSuffix(first, ":") || inline && args[len(args)-1] == "v1" {
+	if first := args[0]; first[0] < 'a' || first[0] > 'z' || strings.HasSuffix(first, ":") ||
+		inline && args[len(args)-1] == "v1" {
 		return "" // a placeholder, --version, a printed version or error, or the label of a format
 	}
-	if args[0] == "help" && len(args) > 1 && !slices.Contains([]string{"config", "remote", "output", "exit-codes", "--all"}, args[1]) {
+	if args[0] == "help" && len(args) > 1 &&
+		!slices.Contains([]string{"config", "remote", "output", "exit-codes", "--all"}, args[1]) {
 		return commandProblem(list, append([]string{"fengsui"}, args[1:]...), len(args) == 2) // a noun has a page
 	}
 	name := args[0]
@@ -217,13 +222,15 @@ func commandProblem(list string, words []string, inline bool) string {
 	return ""
 }
 
-// olderWordsInProse checks every page but the glossaries, which explain these words. Names from the code go in backquotes.
+// olderWordsInProse checks every page but the glossaries, which explain these words. Names from the code go in
+// backquotes.
 func olderWordsInProse(_ fs.FS, p manualPage) (problems []string) {
 	if p.name == "docs/en/glossary.md" || p.name == "docs/zh/glossary.md" {
 		return nil
 	}
 	for _, m := range olderWords.FindAllStringIndex(p.prose().blanked(mdLink).text, -1) {
-		problems = append(problems, fmt.Sprintf("%s: %q: docs/en/glossary.md has the usual word", p.at(m[0]), p.text[m[0]:m[1]]))
+		problems = append(problems,
+			fmt.Sprintf("%s: %q: docs/en/glossary.md has the usual word", p.at(m[0]), p.text[m[0]:m[1]]))
 	}
 	return problems
 }
@@ -238,7 +245,8 @@ func checkPages(t *testing.T, tree fs.FS, check func(fs.FS, manualPage) []string
 	t.Helper()
 	pages := 0
 	err := fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() && slices.Contains([]string{".git", ".cache", "bin", "dist", "node_modules", "testdata"}, d.Name()) {
+		if err == nil && d.IsDir() &&
+			slices.Contains([]string{".git", ".cache", "bin", "dist", "node_modules", "testdata"}, d.Name()) {
 			return fs.SkipDir
 		} else if err != nil || path.Ext(name) != ".md" {
 			return err
@@ -262,7 +270,8 @@ func TestManualUsesUsualWords(t *testing.T) { checkManual(t, olderWordsInProse) 
 
 // A word that is added to the glossary's table must be looked for, unless it is also ordinary English.
 func TestEveryOlderWordIsLookedFor(t *testing.T) {
-	ordinary := strings.Fields("books cell chart cut document flaw letters life line matter paper part question touch visit")
+	ordinary := strings.Fields(
+		"books cell chart cut document flaw letters life line matter paper part question touch visit")
 	text, err := os.ReadFile("docs/en/glossary.md")
 	_, table, _ := strings.Cut(string(text), "\n| word | means |")
 	rows := regexp.MustCompile(`(?m)^\| ([^|]+) \|`).FindAllStringSubmatch(table, -1)
@@ -281,7 +290,9 @@ func TestEveryOlderWordIsLookedFor(t *testing.T) {
 func TestManualCheckersFindMistakes(t *testing.T) {
 	block := func(s string) string { return "```\n" + s + "\n```\n" }
 	tree := fstest.MapFS{
-		"docs/en/a.md":                {Data: []byte("# A `b`, c\n## 备份（可选）\n## 备份（可选）\n" + block("$ fengsui node run --data DIR # start\n# Note"))},
+		"docs/en/a.md": {
+			Data: []byte("# A `b`, c\n## 备份（可选）\n## 备份（可选）\n" + block("$ fengsui node run --data DIR # start\n# Note")),
+		},
 		"README.md":                   {Data: []byte(block("make build"))},
 		"deploy/surface/commands.txt": {Data: []byte("#\nhelp\nnode run\nnode run --data VALUE\nnode run --json\n")},
 	}
@@ -294,14 +305,22 @@ func TestManualCheckersFindMistakes(t *testing.T) {
 			"![a](b.png)", "[`a`](en/a.md#a)", "[a](en/a.md#note)", "[a](en/a.md#备份可选-2)", "[a](#y)", "[a]: ../../a.md",
 		}},
 		"code blocks": {unequalTwins, "docs/zh/a.md", block("$ fengsui node run --data 目录 # 启动\n# 说明"), []string{
-			"", block("$ fengsui node run --json 目录\n# Note"), block("$ fengsui node 运行 --data DIR\n# Note"), block("$ fengsui node run --data DIR # start"),
+			"",
+			block("$ fengsui node run --json 目录\n# Note"),
+			block("$ fengsui node 运行 --data DIR\n# Note"),
+			block("$ fengsui node run --data DIR # start"),
 		}},
 		"README":       {unequalTwins, "README.zh-CN.md", block("make build"), []string{block("make all")}},
 		"missing twin": {unequalTwins, "docs/en/a.md", "", nil},
 		"commands": {unknownCommands, "x.md", "`fengsui node` `fengsui help config` `fengsui export v1`\n" +
 			block("a# fengsui node run --data -x '--y' | grep --z # --w\nfengsui went well"), []string{
-			"`fengsui node\nwalk`", "`fengsui help nothing`", block("fengsui node"), block("sudo fengsui node run \\\n  --fast"), block("# fengsui stop"),
-			block("b# for n in 2 3; do echo $n | fengsui node run --json --fast; done"), block("$ x=$(runuser -u fengsui -- fengsui stop)"),
+			"`fengsui node\nwalk`",
+			"`fengsui help nothing`",
+			block("fengsui node"),
+			block("sudo fengsui node run \\\n  --fast"),
+			block("# fengsui stop"),
+			block("b# for n in 2 3; do echo $n | fengsui node run --json --fast; done"),
+			block("$ x=$(runuser -u fengsui -- fengsui stop)"),
 		}},
 		"examples in help": {
 			unknownCommands,

@@ -34,10 +34,15 @@ func TestPackedManualLinksResolve(t *testing.T) { checkPages(t, packManual(t, ".
 
 func TestPackingFollowsEveryKindOfLink(t *testing.T) {
 	wanted := map[string]string{
-		"README.md":    "[![a](pictures/a%20b.png)](a/DESIGN.md#part \"title\") [self](#top) [site](https://example.org/a/unlinked.go)",
-		"docs/en/a.md": "[packs](../../packs/) `f[i](x)` [outside](../../../outside)\n\n[source]: ../../a/示例.go\n",
-		"a/DESIGN.md":  "# Part\n[next](../b/DESIGN.md)", "b/DESIGN.md": "[back](../a/DESIGN.md) [code](b.go#L3)", "b/b.go": "[a](../a/unlinked.go)",
-		"docs/screens/a.png": "", "pictures/a b.png": "", "packs/a.yaml": "", "a/示例.go": "",
+		"README.md":          "[![a](pictures/a%20b.png)](a/DESIGN.md#part \"title\") [self](#top) [site](https://example.org/a/unlinked.go)",
+		"docs/en/a.md":       "[packs](../../packs/) `f[i](x)` [outside](../../../outside)\n\n[source]: ../../a/示例.go\n",
+		"a/DESIGN.md":        "# Part\n[next](../b/DESIGN.md)",
+		"b/DESIGN.md":        "[back](../a/DESIGN.md) [code](b.go#L3)",
+		"b/b.go":             "[a](../a/unlinked.go)",
+		"docs/screens/a.png": "",
+		"pictures/a b.png":   "",
+		"packs/a.yaml":       "",
+		"a/示例.go":            "",
 	}
 	tree := fstest.MapFS{"outside": {}, "source/a/unlinked.go": {}, "source/packs/below/b.yaml": {}}
 	for name, text := range wanted {
@@ -48,12 +53,13 @@ func TestPackingFollowsEveryKindOfLink(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	err := fs.WalkDir(packManual(t, filepath.Join(dir, "source")), ".", func(name string, d fs.DirEntry, err error) error {
-		if err == nil && !d.IsDir() {
-			got = append(got, name)
-		}
-		return err
-	})
+	err := fs.WalkDir(packManual(t, filepath.Join(dir, "source")),
+		".", func(name string, d fs.DirEntry, err error) error {
+			if err == nil && !d.IsDir() {
+				got = append(got, name)
+			}
+			return err
+		})
 	slices.Sort(got)
 	if want := slices.Sorted(maps.Keys(wanted)); err != nil || !slices.Equal(got, want) {
 		t.Errorf("packed %q, want %q: %v", got, want, err)

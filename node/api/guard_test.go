@@ -32,7 +32,8 @@ func FuzzCheckJSON(f *testing.F) {
 	f.Add(strings.Repeat(`{"]\"":[`, 17) + strings.Repeat("]}", 17))
 	f.Add(`{"a":["\\","[["],"b":{"a":1}}`)
 	f.Fuzz(func(t *testing.T, text string) {
-		if checkJSON([]byte(text)) == nil && json.NewDecoder(strings.NewReader(text)).Decode(new(json.RawMessage)) != nil {
+		if checkJSON([]byte(text)) == nil &&
+			json.NewDecoder(strings.NewReader(text)).Decode(new(json.RawMessage)) != nil {
 			t.Error("what a decoder cannot read was let through")
 		}
 	})

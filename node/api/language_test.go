@@ -17,7 +17,8 @@ import (
 )
 
 func askIn(t *testing.T, h http.Handler, who *Caller, language, method, path, body string) *httptest.ResponseRecorder {
-	r, w := httptest.NewRequestWithContext(WithCaller(t.Context(), who), method, path, strings.NewReader(body)), httptest.NewRecorder()
+	r, w := httptest.NewRequestWithContext(WithCaller(t.Context(), who), method, path,
+		strings.NewReader(body)), httptest.NewRecorder()
 	r.Header.Set("Content-Type", jsonType)
 	r.Header.Set(HeaderKey, "k")
 	if language != "" {
@@ -29,17 +30,27 @@ func askIn(t *testing.T, h http.Handler, who *Caller, language, method, path, bo
 
 func localizedHandler() http.Handler {
 	return Localized(withLegacyRoutes(Handler(Core{}, slog.New(slog.DiscardHandler), func(s *Router) {
-		Handle(s, "test", Operation{Method: "POST", Path: Prefix + "/fail", ID: "fail"}, func(context.Context, *NoInput) (string, error) {
-			return "", Problemf(CodeBusy, "try again in a moment", "more than %d calls at once", 7)
-		})
-		Handle(s, "test", Operation{Method: "POST", Path: Prefix + "/kept", ID: "kept"}, func(context.Context, *NoInput) (string, error) {
-			return "", Problemf(CodeRefused, "", "there is no group %q", "log in")
-		})
-		Handle(s, "test", Operation{Method: "GET", Path: RouteAudit, ID: "audit"}, func(context.Context, *NoInput) ([]AuditLine, error) {
-			return []AuditLine{
-				{Kind: audit.KindEvent, Actor: "operator 0", Name: "root at n1", Object: "user 3", What: "call: add-user", Refused: "not_allowed"},
-			}, nil
-		})
+		Handle(s, "test", Operation{Method: "POST", Path: Prefix + "/fail", ID: "fail"},
+			func(context.Context, *NoInput) (string, error) {
+				return "", Problemf(CodeBusy, "try again in a moment", "more than %d calls at once", 7)
+			})
+		Handle(s, "test", Operation{Method: "POST", Path: Prefix + "/kept", ID: "kept"},
+			func(context.Context, *NoInput) (string, error) {
+				return "", Problemf(CodeRefused, "", "there is no group %q", "log in")
+			})
+		Handle(s, "test", Operation{Method: "GET", Path: RouteAudit, ID: "audit"},
+			func(context.Context, *NoInput) ([]AuditLine, error) {
+				return []AuditLine{
+					{
+						Kind:    audit.KindEvent,
+						Actor:   "operator 0",
+						Name:    "root at n1",
+						Object:  "user 3",
+						What:    "call: add-user",
+						Refused: "not_allowed",
+					},
+				}, nil
+			})
 	})))
 }
 
@@ -51,7 +62,8 @@ func TestProblemsAreTranslatedForWhoAsks(t *testing.T) {
 		"": plain, "*": plain, "de": plain, "en-US,zh;q=0.5": identified,
 		"zh-CN,zh;q=0.9": identified + `,"detail_zh":"并发调用超过 7 个","hint_zh":"请稍后重试"`,
 	} {
-		if w := askIn(t, h, &Caller{}, language, "POST", Prefix+"/fail", ""); w.Code != 429 || w.Body.String() != want+"}\n" {
+		if w := askIn(t, h, &Caller{}, language, "POST", Prefix+"/fail",
+			""); w.Code != 429 || w.Body.String() != want+"}\n" {
 			t.Errorf("%q: %d %s", language, w.Code, w.Body)
 		}
 	}
@@ -67,18 +79,26 @@ func TestProblemsAreTranslatedForWhoAsks(t *testing.T) {
 		"by schema": {&Caller{}, RouteTranslations, `{"x":1}`, "body：缺少必填字段 messages；body.x：不支持此字段"},
 	} {
 		var d problemDocument
-		if err := json.Unmarshal(askIn(t, h, c.who, "zh", "POST", c.path, c.body).Body.Bytes(), &d); err != nil || d.DetailZH != c.want {
+		if err := json.Unmarshal(askIn(t, h, c.who, "zh", "POST", c.path, c.body).Body.Bytes(),
+			&d); err != nil || d.DetailZH != c.want {
 			t.Errorf("%s: %+v, %v", name, d, err)
 		}
 	}
-	if zh, en := askIn(t, h, &Caller{}, "zh", "GET", "/v1/x", ""), askIn(t, h, &Caller{}, "", "GET", "/v1/x", ""); zh.Body.String() != en.Body.String() {
+	if zh, en := askIn(t, h, &Caller{}, "zh", "GET", "/v1/x", ""),
+		askIn(t, h, &Caller{}, "", "GET", "/v1/x", ""); zh.Body.String() != en.Body.String() {
 		t.Errorf("the first release's routes answer %s", zh.Body)
 	}
 }
 
 func TestPreferredLanguage(t *testing.T) {
 	for header, want := range map[string]i18n.Language{
-		"": "", "zh;q=0": "", "zh;q=x": "", "zh;q=NaN": "", "fr, ZH-Hans ; Q=0.2": i18n.Chinese, "en;q=0.4,zh;q=0.5": i18n.Chinese, "en,zh": i18n.English,
+		"":                    "",
+		"zh;q=0":              "",
+		"zh;q=x":              "",
+		"zh;q=NaN":            "",
+		"fr, ZH-Hans ; Q=0.2": i18n.Chinese,
+		"en;q=0.4,zh;q=0.5":   i18n.Chinese,
+		"en,zh":               i18n.English,
 	} {
 		if got, named := preferredLanguage(header); got != want || named != (want != "") {
 			t.Errorf("%q: %q, %v", header, got, named)
@@ -92,11 +112,15 @@ func TestEveryRoleCanHaveMessagesTranslated(t *testing.T) {
 		who := &Caller{Session: &user.Session{Locked: true, Account: user.Account{Roles: []user.Role{role}}}}
 		var got Messages
 		w := askIn(t, h, who, "zh", "POST", RouteTranslations, `{"messages":["the spool is full","never heard of"]}`)
-		if err := json.Unmarshal(w.Body.Bytes(), &got); err != nil || !slices.Equal(got.Messages, []string{"暂存区已满", "never heard of"}) {
+		if err := json.Unmarshal(w.Body.Bytes(),
+			&got); err != nil || !slices.Equal(got.Messages, []string{"暂存区已满", "never heard of"}) {
 			t.Errorf("%s: %d %s", role, w.Code, w.Body)
 		}
 	}
-	for body, want := range map[string]int{strings.Repeat(`"a",`, 200) + `"a"`: 422, `"` + strings.Repeat("a", translationBytesMax) + `"`: 413} {
+	for body, want := range map[string]int{
+		strings.Repeat(`"a",`, 200) + `"a"`:                  422,
+		`"` + strings.Repeat("a", translationBytesMax) + `"`: 413,
+	} {
 		if w := askIn(t, h, &Caller{}, "zh", "POST", RouteTranslations, `{"messages":[`+body+`]}`); w.Code != want {
 			t.Errorf("%.20s: %d", body, w.Code)
 		}
@@ -109,7 +133,8 @@ func TestAuditIsTranslatedForWhoAsks(t *testing.T) {
 	} {
 		var lines []AuditLine
 		w := askIn(t, localizedHandler(), &Caller{}, language, "GET", RouteAudit, "")
-		if err := json.Unmarshal(w.Body.Bytes(), &lines); err != nil || lines[0].What != "call: add-user" || !reflect.DeepEqual(lines[0].ZH, want) {
+		if err := json.Unmarshal(w.Body.Bytes(), &lines); err != nil || lines[0].What != "call: add-user" ||
+			!reflect.DeepEqual(lines[0].ZH, want) {
 			t.Errorf("%q: %s", language, w.Body)
 		}
 	}

@@ -80,14 +80,16 @@ func TestEveryCommandHasChineseHelp(t *testing.T) {
 func commandSources(t *testing.T, fset *token.FileSet) map[string][]*ast.File {
 	folders := map[string][]*ast.File{}
 	err := filepath.WalkDir("..", func(path string, d os.DirEntry, err error) error {
-		if err == nil && (d.Name() == "web" || d.Name() == "testdata" || d.Name() == "demo") { // the demo has its own pairs of texts
+		// the demo has its own pairs of texts
+		if err == nil && (d.Name() == "web" || d.Name() == "testdata" || d.Name() == "demo") {
 			return filepath.SkipDir
 		}
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 			return err
 		}
 		text, err := os.ReadFile(path)
-		if err != nil || !regexp.MustCompile(`node/module/command"|node/infra/terminal"|^package command\n`).Match(text) {
+		if err != nil ||
+			!regexp.MustCompile(`node/module/command"|node/infra/terminal"|^package command\n`).Match(text) {
 			return err
 		}
 		file, err := parser.ParseFile(fset, path, text, parser.SkipObjectResolution)
@@ -114,7 +116,8 @@ func literalOf(e ast.Expr) (string, bool) {
 	return "", false
 }
 
-// translatedIn returns the expressions of a node that the framework translates, and whether they are headings of a table.
+// translatedIn returns the expressions of a node that the framework translates, and whether they are headings of a
+// table.
 func translatedIn(n ast.Node) (texts []ast.Expr, headings bool) {
 	elements := func(e ast.Expr) []ast.Expr {
 		if list, ok := e.(*ast.CompositeLit); ok {
@@ -144,7 +147,8 @@ func translatedIn(n ast.Node) (texts []ast.Expr, headings bool) {
 		}
 		switch {
 		case name == nil || len(n.Args) == 0:
-		case slices.Contains([]string{"T", "Sprintf", "Printf", "Notef", "Confirm", "Word", "Show", "Count"}, name.Name):
+		case slices.Contains([]string{"T", "Sprintf", "Printf", "Notef", "Confirm", "Word", "Show", "Count"},
+			name.Name):
 			return n.Args[:1], false
 		case name.Name == "NewTable" || name.Name == "append" && isHeader(n.Args[0]):
 			return n.Args, true

@@ -68,7 +68,8 @@ func (l clockLab) process(node, line string) *exec.Cmd {
 	return l.rawProcess(node, line+" --data @"+node)
 }
 
-// createOldSite creates a site two years ago, since a node does not start with a clock that is earlier than its site's certificate.
+// createOldSite creates a site two years ago, since a node does not start with a clock that is earlier than its site's
+// certificate.
 func (l clockLab) createOldSite(node, flags string) {
 	l.clock(node).Set(-2 * oneYear)
 	if out, err := l.process(node, "node init "+flags).CombinedOutput(); err != nil {
@@ -132,7 +133,8 @@ func (l clockLab) sendLogs(address, word string, ages ...int) {
 // awaitLogs waits until exactly count lines with the word are stored, under whatever date.
 func (l clockLab) awaitLogs(node, word string, count int) {
 	l.Helper()
-	l.prints(node, "query "+word+" --in logs --count --since 2001-01-01T00:00:00Z --until 2099-01-01T00:00:00Z", fmt.Sprintf(`^%d\n`, count))
+	l.prints(node, "query "+word+" --in logs --count --since 2001-01-01T00:00:00Z --until 2099-01-01T00:00:00Z",
+		fmt.Sprintf(`^%d\n`, count))
 }
 
 // volatileFields matches, by list, the fields that change with every start or hour even if the clock is right.
@@ -179,8 +181,9 @@ func (l clockLab) compareLists(when string, before map[string]string) {
 
 func TestWrongClockLosesNothing(t *testing.T) {
 	l := newClockLab(t)
-	l.createOldSite("county", "--site 440106 --node n1 --listen 127.6.0.2:{P} --builtin=false --set websites.loopback=true "+
-		"--set capture.home_net=[10.0.0.0/8,127.6.0.0/16]")
+	l.createOldSite("county",
+		"--site 440106 --node n1 --listen 127.6.0.2:{P} --builtin=false --set websites.loopback=true "+
+			"--set capture.home_net=[10.0.0.0/8,127.6.0.0/16]")
 	stop := l.startNode("county")
 	l.must("county", "user add chen --role duty")
 	l.must("county", "input add syslog name=devices protocol=tcp listen=127.6.0.4:{P}")
@@ -197,7 +200,8 @@ func TestWrongClockLosesNothing(t *testing.T) {
 	work := func() {
 		l.prints("county", "node status", "deletion by age is paused")
 		clock.FireTimers(25 * time.Hour)
-		// The jobs that the timers have started run beside these steps. Some lists also expire their entries when they are read.
+		// The jobs that the timers have started run beside these steps. Some lists also expire their entries when they
+		// are read.
 		l.sendLogs("127.6.0.4", "meanwhile", 3)
 		sent++
 		l.awaitLogs("county", "meanwhile", sent)
@@ -240,7 +244,8 @@ func TestWrongClockLosesNothing(t *testing.T) {
 	l.prints("county", "audit list --limit 20", "confirmed the clock")
 }
 
-// TestConfirmationSpreadsOnlyFromATrustedClock gives a city and both nodes of its county the same jump, as a faulty time server does.
+// TestConfirmationSpreadsOnlyFromATrustedClock gives a city and both nodes of its county the same jump, as a faulty
+// time server does.
 func TestConfirmationSpreadsOnlyFromATrustedClock(t *testing.T) {
 	l := newClockLab(t)
 	const light = " --builtin=false --set store.off=true"
@@ -275,9 +280,11 @@ func TestWrongClockOfAStorageNodeLosesNothing(t *testing.T) {
 	if out, err := l.rawProcess("county", "store key "+keyFile).CombinedOutput(); err != nil {
 		t.Fatalf("store key: %v: %s", err, out)
 	}
-	l.createOldSite("county", "--site 440106 --node n1 --listen 127.8.0.2:{P} --builtin=false --set store.nodes=127.8.0.3:{P} --set store.key_file="+keyFile)
+	l.createOldSite("county",
+		"--site 440106 --node n1 --listen 127.8.0.2:{P} --builtin=false --set store.nodes=127.8.0.3:{P} --set store.key_file="+keyFile)
 	startStorage := func() (stop func()) {
-		return l.start("storage", l.rawProcess("storage", "store serve --dir @storage --listen 127.8.0.3:{P} --key "+keyFile))
+		return l.start("storage",
+			l.rawProcess("storage", "store serve --dir @storage --listen 127.8.0.3:{P} --key "+keyFile))
 	}
 	stop := startStorage()
 	l.startNode("county")

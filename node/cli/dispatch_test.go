@@ -13,7 +13,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// typeLine runs a line on a data directory without a node. In the line, @ is that directory and a pair of apostrophes an empty word.
+// typeLine runs a line on a data directory without a node. In the line, @ is that directory and a pair of apostrophes
+// an empty word.
 func typeLine(t *testing.T, line string) (code int, stdout, stderr string) {
 	var out, errs bytes.Buffer
 	dir := t.TempDir()
@@ -21,7 +22,12 @@ func typeLine(t *testing.T, line string) (code int, stdout, stderr string) {
 	for i := range args {
 		args[i] = strings.TrimSuffix(args[i], "''")
 	}
-	code = run(t.Context(), args, command.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Environ: []string{"FENGSUI_DATA=" + dir}})
+	code = run(t.Context(), args, command.Env{
+		Stdin:   strings.NewReader(""),
+		Stdout:  &out,
+		Stderr:  &errs,
+		Environ: []string{"FENGSUI_DATA=" + dir},
+	})
 	return code, out.String(), strings.ReplaceAll(errs.String(), dir, "@")
 }
 
@@ -35,7 +41,8 @@ func TestHelpFitsAScreenAndHasEveryNoun(t *testing.T) {
 			t.Errorf("more than 60 lines of 80 columns:\n%s", page)
 		}
 		for _, c := range commands() {
-			if noun, _, _ := strings.Cut(c.Name, " "); !strings.Contains(page, "  "+noun+" ") || !strings.Contains(all, "  "+c.Name+"  ") {
+			if noun, _, _ := strings.Cut(c.Name, " "); !strings.Contains(page, "  "+noun+" ") ||
+				!strings.Contains(all, "  "+c.Name+"  ") {
 				t.Errorf("%s is not listed in %s: see nouns.go", c.Name, lang)
 			}
 		}
@@ -116,7 +123,11 @@ func TestEarlierNamesCallTheSameCommand(t *testing.T) {
 func TestErrorsAreJSONForPrograms(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
-		"site list": "not_running", "site list --what": "usage", "sight": "usage", "site": "usage", "certificate request @/absent/key": "failed",
+		"site list":                        "not_running",
+		"site list --what":                 "usage",
+		"sight":                            "usage",
+		"site":                             "usage",
+		"certificate request @/absent/key": "failed",
 	} {
 		wantCode, _, _ := typeLine(t, line)
 		for _, format := range []string{"json", "jsonl"} {
@@ -150,11 +161,13 @@ func TestCompletionWithoutANode(t *testing.T) {
 		"node status --config ''":    ":0",
 		"rules check --keyw":         "--keywords :4",
 	} {
-		if code, out, errs := typeLine(t, "__completeNoDesc "+line); code != 0 || errs != "" || strings.Join(strings.Fields(out), " ") != want {
+		if code, out, errs := typeLine(t,
+			"__completeNoDesc "+line); code != 0 || errs != "" || strings.Join(strings.Fields(out), " ") != want {
 			t.Errorf("%s: exit code %d, %q, want %q; %s", line, code, out, want, errs)
 		}
 	}
-	if got := filterCompletions([]string{"a$(id)", "a b", "a1\tx\n\x1b[2J", "b"}, "a"); !slices.Equal(got, []string{"a1\tx  [2J"}) {
+	if got := filterCompletions([]string{"a$(id)", "a b", "a1\tx\n\x1b[2J", "b"},
+		"a"); !slices.Equal(got, []string{"a1\tx  [2J"}) {
 		t.Errorf("%q", got)
 	}
 }
@@ -166,7 +179,8 @@ func TestManPagesKeepTheirText(t *testing.T) {
 		t.Fatal(errs)
 	}
 	squeeze := func(text string) string { return strings.Join(strings.Fields(text), "") }
-	plain := strings.NewReplacer(`\\`, `\`, `\-`, "-", `\(ga`, "`", `\(aq`, "'", `\&`, "", `\fB`, "", `\fP`, "", "\n.PP", "", "\n.EX", "", "\n.EE", "")
+	plain := strings.NewReplacer(`\\`, `\`, `\-`, "-", `\(ga`, "`", `\(aq`, "'", `\&`, "", `\fB`, "", `\fP`, "",
+		"\n.PP", "", "\n.EX", "", "\n.EE", "")
 	for lang, folder := range map[string]string{"en": "man1", "zh": "zh_CN/man1"} {
 		for _, c := range commands() {
 			page, err := os.ReadFile(filepath.Join(dir, folder, "fengsui-"+strings.ReplaceAll(c.Name, " ", "-")+".1"))
@@ -183,7 +197,8 @@ func TestEveryCommandIsFoundByItsName(t *testing.T) {
 	tree := newCommandTree()
 	for _, c := range allCommands() {
 		node, _, rest := tree.find(append(strings.Fields(c.Name), "--json"))
-		if found := tree.commandOf[node]; found == nil || found.Name != c.Name || c.Name != listedName(c.Name) || !slices.Equal(rest, []string{"--json"}) {
+		if found := tree.commandOf[node]; found == nil || found.Name != c.Name || c.Name != listedName(c.Name) ||
+			!slices.Equal(rest, []string{"--json"}) {
 			t.Errorf("%s: found %s, then %q", c.Name, node.Name(), rest)
 		}
 	}

@@ -15,7 +15,8 @@ import (
 	"fengsui/node/soc/duty"
 )
 
-// spreadsheet FILE CELL… checks that an export opens safely in a Chinese Excel, and has these cells as texts. NOW is a recent Beijing time.
+// spreadsheet FILE CELL… checks that an export opens safely in a Chinese Excel, and has these cells as texts. NOW is a
+// recent Beijing time.
 func checkSpreadsheet(ts *testscript.TestScript, _ bool, args []string) {
 	file, cellsOf := ts.ReadFile(args[0]), csvCells
 	if strings.HasSuffix(args[0], ".xlsx") {
@@ -26,7 +27,9 @@ func checkSpreadsheet(ts *testscript.TestScript, _ bool, args []string) {
 		ts.Fatalf("%s has no cells", args[0])
 	}
 	for _, want := range args[1:] {
-		if !slices.ContainsFunc(cells, func(cell string) bool { return cell == want || want == "NOW" && isRecent(cell) }) {
+		if !slices.ContainsFunc(cells, func(cell string) bool {
+			return cell == want || want == "NOW" && isRecent(cell)
+		}) {
 			ts.Fatalf("%s has no cell %s: %q", args[0], want, cells)
 		}
 	}

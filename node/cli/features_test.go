@@ -11,10 +11,16 @@ import (
 	"fengsui/node/module/command"
 )
 
-// TestFeatureCommands runs scripts in which "onterminal ANSWER DATA ARG…" types a command on a terminal and answers its question.
+// TestFeatureCommands runs scripts in which "onterminal ANSWER DATA ARG…" types a command on a terminal and answers its
+// question.
 func TestFeatureCommands(t *testing.T) {
 	onTerminal := func(ts *testscript.TestScript, neg bool, args []string) {
-		e := command.Env{Stdin: strings.NewReader(args[0] + "\n"), Stdout: ts.Stdout(), Stderr: ts.Stderr(), Terminal: true}
+		e := command.Env{
+			Stdin:    strings.NewReader(args[0] + "\n"),
+			Stdout:   ts.Stdout(),
+			Stderr:   ts.Stderr(),
+			Terminal: true,
+		}
 		line := append([]string{"--data", ts.MkAbs(args[1])}, args[2:]...)
 		if args[1] == "-" {
 			line = args[2:]
@@ -24,8 +30,12 @@ func TestFeatureCommands(t *testing.T) {
 		}
 	}
 	testscript.Run(t, testscript.Params{
-		Dir:  "testdata/features",
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"waitfor": waitFor, "remember": remember, "onterminal": onTerminal},
+		Dir: "testdata/features",
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"waitfor":    waitFor,
+			"remember":   remember,
+			"onterminal": onTerminal,
+		},
 		Setup: func(env *testscript.Env) error {
 			c, err := net.ListenPacket("udp", "127.0.0.1:0")
 			if err != nil {

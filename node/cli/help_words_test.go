@@ -18,13 +18,16 @@ var (
 		`(cabinet|cell|chart|decoy|door|drawer|exhibit|flaw|fleet|lane|linkage|paper|question|specimen|strand|stranger|vantage|visit)s?|touch(es|ed)?|life|` +
 		`second\s+person|the\s+books|(other\s+maker|another\s+maker|foreign\s+platform|played\s+service)s?)\b`)
 
-	// literalText is what users type or the program prints: quotations, flags, dotted names, variables, placeholders and YAML keys.
-	literalText = regexp.MustCompile("(?m)\"[^\"\n]*\"|`[^`\n]*`|--[a-z-]+|\\w+(\\.\\w+)+|\\b[A-Z][A-Z_]+\\b|^[ -]*\\w+:( |$)")
+	// literalText is what users type or the program prints: quotations, flags, dotted names, variables, placeholders
+	// and YAML keys.
+	literalText = regexp.MustCompile(
+		"(?m)\"[^\"\n]*\"|`[^`\n]*`|--[a-z-]+|\\w+(\\.\\w+)+|\\b[A-Z][A-Z_]+\\b|^[ -]*\\w+:( |$)")
 
 	roffToText = strings.NewReplacer(`\-`, "-", `\(ga`, "`", `\(aq`, "'", `\&`, "", `\fB`, "", `\fP`, "")
 )
 
-// olderWordFinder returns a function that lists the older words of a text. The commands' names and synopses do not count.
+// olderWordFinder returns a function that lists the older words of a text. The commands' names and synopses do not
+// count.
 func olderWordFinder() func(text string) []string {
 	var typed []string
 	for _, c := range commands() {
@@ -64,7 +67,9 @@ func TestHelpUsesUsualWords(t *testing.T) {
 		}
 		return out.String()
 	}
-	for _, line := range []string{"help", "help config", "help remote", "help exit-codes", "help output", "help --all", "detect --help"} {
+	for _, line := range []string{
+		"help", "help config", "help remote", "help exit-codes", "help output", "help --all", "detect --help",
+	} {
 		check(line, printed(strings.Fields(line)...))
 	}
 	for _, c := range commands() {
@@ -107,7 +112,8 @@ func TestOlderWordsAreFoundOutsideNames(t *testing.T) {
 func TestConfigurationHelpIsInChinese(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
-	if code := run(t.Context(), []string{"--lang", "zh", "help", "config"}, command.Env{Stdout: &out, Stderr: &out}); code != command.ExitDone {
+	if code := run(t.Context(), []string{"--lang", "zh", "help", "config"},
+		command.Env{Stdout: &out, Stderr: &out}); code != command.ExitDone {
 		t.Fatalf("exit code %d: %s", code, &out)
 	}
 	for _, want := range []string{"# 站点的显示名称", "\nsite: 440106\n", "\n# FENGSUI_LOG_LEVEL "} {

@@ -40,8 +40,8 @@ type killed struct {
 	sent  int
 }
 
-// TestNothingAcknowledgedIsLost kills a node, and the engines of its store with it, at 20 random moments while four senders push logs: every line that was acknowledged is
-// in the journal, and at last in the store, once.
+// TestNothingAcknowledgedIsLost kills a node, and the engines of its store with it, at 20 random moments while four
+// senders push logs: every line that was acknowledged is in the journal, and at last in the store, once.
 func TestNothingAcknowledgedIsLost(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a node 21 times")
@@ -159,7 +159,8 @@ func (k *killed) send(ctx context.Context) {
 			lines = append(lines, fmt.Sprintf("line-%d-of-many", k.sent))
 		}
 		k.mu.Unlock()
-		r, err := http.NewRequestWithContext(ctx, http.MethodPost, k.url, strings.NewReader(strings.Join(lines, "\n")+"\n"))
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, k.url,
+			strings.NewReader(strings.Join(lines, "\n")+"\n"))
 		if err != nil {
 			k.t.Error(err)
 			return
@@ -193,14 +194,15 @@ func (k *killed) inJournal() map[string]int {
 	if err != nil {
 		k.t.Fatal(err)
 	}
-	err = wal.Follow(k.t.Context(), filepath.Join(k.data, format.EventsDir), cred.Sealer, 1<<40, false, func(b *event.Batch) error {
-		var e event.Event
-		for i := range b.Len() {
-			b.Event(i, &e)
-			found[e.Text(event.EventOriginal)]++
-		}
-		return nil
-	})
+	err = wal.Follow(k.t.Context(), filepath.Join(k.data, format.EventsDir), cred.Sealer, 1<<40, false,
+		func(b *event.Batch) error {
+			var e event.Event
+			for i := range b.Len() {
+				b.Event(i, &e)
+				found[e.Text(event.EventOriginal)]++
+			}
+			return nil
+		})
 	if err != nil {
 		k.t.Fatal(err)
 	}
@@ -231,15 +233,18 @@ func (k *killed) stored() {
 
 func (k *killed) inStore() map[string]int {
 	k.t.Helper()
-	client := http.Client{Transport: &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		dir, err := os.Open(filepath.Join(k.data, "store", "logs")) // a socket's path may not be long
-		if err != nil {
-			return nil, err
-		}
-		defer dir.Close()
-		return (&net.Dialer{}).DialContext(ctx, "unix", fmt.Sprintf("/proc/self/fd/%d/engine.sock", dir.Fd()))
-	}}}
-	answer, err := client.PostForm("http://engine/select/logsql/query", url.Values{"query": {"* | fields event.original"}})
+	client := http.Client{
+		Transport: &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+			dir, err := os.Open(filepath.Join(k.data, "store", "logs")) // a socket's path may not be long
+			if err != nil {
+				return nil, err
+			}
+			defer dir.Close()
+			return (&net.Dialer{}).DialContext(ctx, "unix", fmt.Sprintf("/proc/self/fd/%d/engine.sock", dir.Fd()))
+		}},
+	}
+	answer, err := client.PostForm("http://engine/select/logsql/query",
+		url.Values{"query": {"* | fields event.original"}})
 	if err != nil {
 		k.t.Fatal(err)
 	}
@@ -271,6 +276,7 @@ func (k *killed) compare(where string, found map[string]int) {
 		}
 	}
 	if lost+twice > 0 {
-		k.t.Errorf("%s lacks %d of %d acknowledged lines, and has %d of %d more than once", where, lost, len(k.acked), twice, len(found))
+		k.t.Errorf("%s lacks %d of %d acknowledged lines, and has %d of %d more than once", where, lost, len(k.acked),
+			twice, len(found))
 	}
 }

@@ -58,7 +58,9 @@ func firstMissingLine(printed []string, output string) string {
 			continue
 		}
 		pattern := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(collapseSpaces(want)), "…", ".+") + "$")
-		index := slices.IndexFunc(remaining, func(line string) bool { return pattern.MatchString(collapseSpaces(line)) })
+		index := slices.IndexFunc(remaining, func(line string) bool {
+			return pattern.MatchString(collapseSpaces(line))
+		})
 		if index < 0 {
 			return want
 		}
@@ -67,10 +69,12 @@ func firstMissingLine(printed []string, output string) string {
 	return ""
 }
 
-// checkManualExample runs an example in dir, against the node in dir/node if it needs one, and returns how the output differs from the page.
+// checkManualExample runs an example in dir, against the node in dir/node if it needs one, and returns how the output
+// differs from the page.
 func checkManualExample(t *testing.T, dir string, example manualExample) (faults []string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), example.words[0], example.words[1:]...) // TestMain has put fengsui on the path.
+	// TestMain has put fengsui on the path.
+	cmd := exec.CommandContext(t.Context(), example.words[0], example.words[1:]...)
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "LC_ALL=C", "FENGSUI_LANG=en", "FENGSUI_DATA="+filepath.Join(dir, "node"))
 	output, err := cmd.CombinedOutput()
@@ -105,7 +109,8 @@ func TestManualShowsTheOutputOfDetect(t *testing.T) {
 }
 
 func TestManualShowsTheOutputOfSelftest(t *testing.T) {
-	// Holding the port on 127.0.0.1 keeps other tests from choosing it, while the node uses it on another loopback address.
+	// Holding the port on 127.0.0.1 keeps other tests from choosing it, while the node uses it on another loopback
+	// address.
 	reserved, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)

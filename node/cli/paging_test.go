@@ -23,8 +23,9 @@ type listParameter struct {
 	}
 }
 
-// checkLargestPages is the script command "largestpages DATA ROUTE…". It calls every route that has an offset or a limit with the largest
-// values that the route declares, and with the largest integer. The named routes must have rows that the offset passes over.
+// checkLargestPages is the script command "largestpages DATA ROUTE…". It calls every route that has an offset or a
+// limit with the largest values that the route declares, and with the largest integer. The named routes must have rows
+// that the offset passes over.
 func checkLargestPages(t *testing.T, ts *testscript.TestScript, args []string) {
 	c := api.NewClient(filepath.Join(ts.MkAbs(args[0]), api.SocketName))
 	defer c.Close()

@@ -1,13 +1,15 @@
 package cli
 
-// dataKind is one list command, and how a site gets something that it shows. In fill and shows, {T} is "old" before the backup and "new" after it, and {N}
-// is 1 and 2. The last step of fill is repeated until the list shows it if retry is set.
+// dataKind is one list command, and how a site gets something that it shows. In fill and shows, {T} is "old" before the
+// backup and "new" after it, and {N} is 1 and 2. The last step of fill is repeated until the list shows it if retry is
+// set.
 type dataKind struct {
-	list   string
-	fill   []string
-	shows  string // default: {T}-x
-	retry  bool
-	varies bool // the list also tells of the running node, the time or masked names, so only what was filled in is compared
+	list  string
+	fill  []string
+	shows string // default: {T}-x
+	retry bool
+	// the list also tells of the running node, the time or masked names, so only what was filled in is compared
+	varies bool
 }
 
 func dataKinds() []dataKind {
@@ -21,8 +23,10 @@ func dataKinds() []dataKind {
 		one("user list", "user add {T}-x --role duty"),
 		one("visitor list", "visitor admit 440100 --name {T}-x --role analyst --for 8h"),
 		one("directory list units", "directory set units name={T}-x"),
-		one("directory list persons", "directory set persons name={T}-x unit={T}-x phone=1390000111{N} filed=responder"),
-		live("directory list assets", "", "directory set assets name={T}-x type=server ip=10.6.8.{N} system=oa place=a owner=chen unit={T}-x"),
+		one("directory list persons",
+			"directory set persons name={T}-x unit={T}-x phone=1390000111{N} filed=responder"),
+		live("directory list assets",
+			"", "directory set assets name={T}-x type=server ip=10.6.8.{N} system=oa place=a owner=chen unit={T}-x"),
 		live("policy list", "", "policy issue ruleset {T}-x @{T}.rules --force"),
 		one("override list", "override add disable 7{N} --note {T}-x"),
 		{list: "alert list", fill: []string{"capture replay @{T}.pcap --wait"}, retry: true},
@@ -56,8 +60,10 @@ func dataKinds() []dataKind {
 		live("audit list", "group {T}-x"),
 
 		// Lists for which nothing is entered: they must answer as before.
-		one("request list"), one("deferred list"), one("notify list"), one("response devices"), one("response list"), one("honeypot connections"),
-		one("business list"), one("data list"), one("data classes"), one("data alerts"), one("host baseline"), one("updates list"), one("builtin list"),
+		one("request list"), one("deferred list"), one("notify list"),
+		one("response devices"), one("response list"), one("honeypot connections"),
+		one("business list"), one("data list"), one("data classes"),
+		one("data alerts"), one("host baseline"), one("updates list"), one("builtin list"),
 		one("capture list"), live("register list", ""), live("store list", ""),
 		live("risk threats", ""), live("risk paths", ""), one("intel candidates"), one("lesson list"),
 	}
@@ -65,7 +71,10 @@ func dataKinds() []dataKind {
 
 // notOfASite are the list commands that show what comes with the program or the machine.
 func notOfASite() []string {
-	return []string{"plan list", "linkage profiles", "normalize packs", "rules profile", "capture interfaces", "store nodes", "help"}
+	return []string{
+		"plan list", "linkage profiles", "normalize packs",
+		"rules profile", "capture interfaces", "store nodes", "help",
+	}
 }
 
 // dataFiles are the inputs of dataKinds, by name.

@@ -25,7 +25,8 @@ import (
 func TestTheRestoreTestKnowsEveryList(t *testing.T) {
 	for _, c := range commands() {
 		known := slices.ContainsFunc(spellings(c.Name), func(name string) bool {
-			return slices.Contains(notOfASite(), name) || slices.ContainsFunc(dataKinds(), func(k dataKind) bool { return strings.HasPrefix(k.list, name) })
+			return slices.Contains(notOfASite(), name) ||
+				slices.ContainsFunc(dataKinds(), func(k dataKind) bool { return strings.HasPrefix(k.list, name) })
 		})
 		if (strings.HasSuffix(c.Name, " list") || strings.HasPrefix(c.Summary, "list ")) && !known {
 			t.Errorf("%s: add it to dataKinds, and to the table in docs/*/backup.md", c.Name)
@@ -33,7 +34,8 @@ func TestTheRestoreTestKnowsEveryList(t *testing.T) {
 	}
 }
 
-// restoreLab runs nodes as processes and commands in the test. In a command, @ is its directory and {P} a port that it keeps.
+// restoreLab runs nodes as processes and commands in the test. In a command, @ is its directory and {P} a port that it
+// keeps.
 type restoreLab struct {
 	*testing.T
 	dir, port string
@@ -50,7 +52,11 @@ func (l restoreLab) try(node, line string) (string, error) {
 	var out, errs bytes.Buffer
 	ctx, cancel := context.WithTimeout(l.Context(), restorePatience)
 	defer cancel()
-	if code := run(ctx, args, command.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs}); code != command.ExitDone {
+	if code := run(ctx, args, command.Env{
+		Stdin:  strings.NewReader(""),
+		Stdout: &out,
+		Stderr: &errs,
+	}); code != command.ExitDone {
 		return out.String(), fmt.Errorf("%s: exit %d: %s", line, code, &errs)
 	}
 	if to != "" {
@@ -97,7 +103,8 @@ func (l restoreLab) prints(node, line, pattern string) {
 }
 
 func (l restoreLab) start(node string) (kill func()) {
-	cmd := exec.Command("fengsui", "node", "run", "--data", filepath.Join(l.dir, node)) // TestMain has put it on the path
+	// TestMain has put it on the path
+	cmd := exec.Command("fengsui", "node", "run", "--data", filepath.Join(l.dir, node))
 	var log bytes.Buffer
 	cmd.Stderr = &log
 	if err := cmd.Start(); err != nil {
@@ -145,7 +152,8 @@ func (l restoreLab) fill(tag string) map[string]string {
 		for _, k := range dataKinds() {
 			out, err := l.try("county", k.list+" --json")
 			if lists[k.list] = out; err != nil || k.filled() && !strings.Contains(out, k.mark(tag)) {
-				if faults = append(faults, fmt.Sprintf("%s does not show %s: %.300s %v", k.list, k.mark(tag), out, err)); k.retry {
+				if faults = append(faults,
+					fmt.Sprintf("%s does not show %s: %.300s %v", k.list, k.mark(tag), out, err)); k.retry {
 					l.must("county", tagged(k.fill[0], tag))
 				}
 			}
@@ -176,7 +184,8 @@ func documented(t *testing.T, page, list string) (before, after bool) {
 	return false, false
 }
 
-// TestARestoreBringsBackWhatTheManualSays fills a county, backs it up to its city, fills it more, loses its machine, restores it and compares every list.
+// TestARestoreBringsBackWhatTheManualSays fills a county, backs it up to its city, fills it more, loses its machine,
+// restores it and compares every list.
 func TestARestoreBringsBackWhatTheManualSays(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes")
@@ -216,7 +225,8 @@ func TestARestoreBringsBackWhatTheManualSays(t *testing.T) {
 	l.prints("city", "directory list assets --site 440106", "new-x")
 	l.prints("city", "audit list --site 440106 --limit 3", "stopped")
 	l.until(func() (faults []string) { // all is signed for
-		for _, m := range regexp.MustCompile(`"produced":(\d+).*?"signed":(\d+)`).FindAllStringSubmatch(l.must("city", "ledger balance --json"), -1) {
+		for _, m := range regexp.MustCompile(
+			`"produced":(\d+).*?"signed":(\d+)`).FindAllStringSubmatch(l.must("city", "ledger balance --json"), -1) {
 			if m[1] != m[2] {
 				faults = append(faults, m[0])
 			}
@@ -228,7 +238,8 @@ func TestARestoreBringsBackWhatTheManualSays(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(dir, "county")); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(os.Remove(filepath.Join(dir, "assets.txt")), os.Remove(filepath.Join(dir, "secret"))); err != nil {
+	if err := errors.Join(os.Remove(filepath.Join(dir, "assets.txt")),
+		os.Remove(filepath.Join(dir, "secret"))); err != nil {
 		t.Fatal(err)
 	}
 
@@ -238,10 +249,12 @@ func TestARestoreBringsBackWhatTheManualSays(t *testing.T) {
 	for _, m := range regexp.MustCompile(`(?m)^- ([\w. ]+):`).FindAllStringSubmatch(said, -1) {
 		missing = append(missing, m[1])
 	}
-	if got, want := strings.Join(missing, ", "), "assets_file, events, passphrase_file, later alerts, later changes"; got != want {
+	if got, want := strings.Join(missing, ", "),
+		"assets_file, events, passphrase_file, later alerts, later changes"; got != want {
 		t.Errorf("the restore names %s; want %s", got, want)
 	}
-	l.prints("anew", "config check --show", `(?s)127\.6\.0\.0/16.*config\.d.*assets\.txt.*metrics:\s+listen: "127\.6\.0\.2:`)
+	l.prints("anew",
+		"config check --show", `(?s)127\.6\.0\.0/16.*config\.d.*assets\.txt.*metrics:\s+listen: "127\.6\.0\.2:`)
 	l.start("anew")
 	l.prints("anew", "site list", `44010699 .*revoked`)
 	l.prints("anew", "user list", `chen .*stopped`)
@@ -251,7 +264,8 @@ func TestARestoreBringsBackWhatTheManualSays(t *testing.T) {
 			return []string{err.Error()}
 		}
 		defer answer.Body.Close()
-		if text, _ := io.ReadAll(answer.Body); !regexp.MustCompile(`changes that are not repeated: \d+ \(.*group new-x`).Match(text) {
+		if text, _ := io.ReadAll(answer.Body); !regexp.MustCompile(
+			`changes that are not repeated: \d+ \(.*group new-x`).Match(text) {
 			return []string{"health does not list what is not repeated: " + string(text)}
 		}
 		return nil
@@ -284,7 +298,8 @@ func (l restoreLab) compare(atBackup, atLoss map[string]string) {
 			case err != nil:
 				faults = append(faults, err.Error())
 			case k.filled() && got != manual[k.list]:
-				faults = append(faults, fmt.Sprintf("%s: from before and after the backup came %v, the manual says %v", k.list, got, manual[k.list]))
+				faults = append(faults, fmt.Sprintf("%s: from before and after the backup came %v, the manual says %v",
+					k.list, got, manual[k.list]))
 			case !k.varies && rewritten.ReplaceAllString(out, "") != rewritten.ReplaceAllString(want, ""):
 				faults = append(faults, fmt.Sprintf("%s:\n got %.900s\nwant %.900s", k.list, out, want))
 			}

@@ -58,7 +58,12 @@ func TestScripts(t *testing.T) {
 			return c.Close()
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
-			"waitfor": waitFor, "exitcode": exitCode, "prints": printsInTheEnd, "tamper": tamper, "remember": remember, "spreadsheet": checkSpreadsheet,
+			"waitfor":      waitFor,
+			"exitcode":     exitCode,
+			"prints":       printsInTheEnd,
+			"tamper":       tamper,
+			"remember":     remember,
+			"spreadsheet":  checkSpreadsheet,
 			"largestpages": func(ts *testscript.TestScript, _ bool, args []string) { checkLargestPages(t, ts, args) },
 		},
 		Condition: func(cond string) (bool, error) {
@@ -112,7 +117,8 @@ func waitFor(ts *testscript.TestScript, _ bool, args []string) {
 	for range 1500 {
 		var out bytes.Buffer
 		e := command.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out}
-		if run(context.Background(), []string{"node", "status", "--json", "--data", ts.MkAbs(args[0])}, e) == command.ExitDone &&
+		if run(context.Background(), []string{"node", "status", "--json", "--data", ts.MkAbs(args[0])},
+			e) == command.ExitDone &&
 			strings.Contains(out.String(), `"state":"running"`) && strings.Contains(out.String(), `"leader":"n`) {
 			return
 		}
@@ -134,13 +140,16 @@ func TestEveryCommandExplainsItself(t *testing.T) {
 		if !strings.Contains(bodyIn(c, "en"), "    fengsui "+c.Name) {
 			t.Errorf("%s: its help has no example", c.Name)
 		}
-		for _, args := range [][]string{append(strings.Fields(c.Name), "--help"), append([]string{"help"}, strings.Fields(c.Name)...)} {
+		for _, args := range [][]string{
+			append(strings.Fields(c.Name), "--help"), append([]string{"help"}, strings.Fields(c.Name)...),
+		} {
 			var out, errs bytes.Buffer
 			if code := run(t.Context(), args, command.Env{
 				Stdin:  strings.NewReader(""),
 				Stdout: &out,
 				Stderr: &errs,
-			}); code != command.ExitDone || errs.Len() != 0 || !strings.Contains(out.String(), "usage: fengsui "+c.Name) {
+			}); code != command.ExitDone || errs.Len() != 0 ||
+				!strings.Contains(out.String(), "usage: fengsui "+c.Name) {
 				t.Errorf("%v: exit %d, %q %q", args, code, out.String(), errs.String())
 			}
 		}
@@ -157,7 +166,11 @@ func TestEveryCommandExplainsItself(t *testing.T) {
 
 func TestConfigHelpIsAConfiguration(t *testing.T) {
 	var out, errs bytes.Buffer
-	if code := run(t.Context(), []string{"help", "config"}, command.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs}); code != command.ExitDone {
+	if code := run(t.Context(), []string{"help", "config"}, command.Env{
+		Stdin:  strings.NewReader(""),
+		Stdout: &out,
+		Stderr: &errs,
+	}); code != command.ExitDone {
 		t.Fatalf("exit %d %s", code, errs.String())
 	}
 	if _, err := config.Parse("help", "/", out.Bytes()); err != nil {
@@ -196,7 +209,8 @@ func tamper(ts *testscript.TestScript, _ bool, args []string) {
 		}
 		state := ts.ReadFile(name)
 		found = found || strings.Contains(state, args[1])
-		return os.WriteFile(name, []byte(strings.ReplaceAll(state, args[1], args[2])), 0o600) // also in pages that are free by now
+		// also in pages that are free by now
+		return os.WriteFile(name, []byte(strings.ReplaceAll(state, args[1], args[2])), 0o600)
 	}))
 	if !found {
 		ts.Fatalf("the state does not hold %s", args[1])

@@ -20,7 +20,8 @@ func TestSetupAsksUntilItUnderstands(t *testing.T) {
 	e := command.Env{Stdout: &out}
 	s := &setup{e: e, f: command.NewFlags(e), data: t.TempDir(), values: map[string]string{}}
 	s.input = bufio.NewReader(strings.NewReader("/no/such/token\n\n4401\n４４０１０６\r\n天河区\n也许\n否\n"))
-	if err := s.promptForSettings(t.Context()); err != nil || s.values["site"] != "440106" || s.values["name"] != "天河区" || !s.separate {
+	if err := s.promptForSettings(t.Context()); err != nil || s.values["site"] != "440106" ||
+		s.values["name"] != "天河区" || !s.separate {
 		t.Fatalf("%v: %v, %s", err, s.values, &out)
 	}
 	for _, want := range []string{"文件或目录不存在", "应为 6 位数字", "请输入 y 或 n"} {
@@ -64,7 +65,12 @@ const serviceUser = 997
 func TestRootIsSentToTheServiceThatOwnsTheNode(t *testing.T) {
 	testenv.Root(t)
 	root := t.TempDir()
-	for _, dir := range []string{"lib/systemd/system/fengsui.service", "run/systemd/system", command.DefaultDataDir, "srv/fengsui"} {
+	for _, dir := range []string{
+		"lib/systemd/system/fengsui.service",
+		"run/systemd/system",
+		command.DefaultDataDir,
+		"srv/fengsui",
+	} {
 		if err := os.MkdirAll(filepath.Join(root, dir), 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -76,7 +82,8 @@ func TestRootIsSentToTheServiceThatOwnsTheNode(t *testing.T) {
 		os.Chown(root+"/srv/fengsui", serviceUser, serviceUser)); err != nil {
 		t.Fatal(err)
 	}
-	if err := checkNotPackaged(root, command.DefaultDataDir+"/"); err == nil || !strings.HasSuffix(err.Error(), "systemctl start fengsui") {
+	if err := checkNotPackaged(root,
+		command.DefaultDataDir+"/"); err == nil || !strings.HasSuffix(err.Error(), "systemctl start fengsui") {
 		t.Errorf("the service's directory: %v", err)
 	}
 	if err := checkNotPackaged(root, "/srv/fengsui"); err != nil {
@@ -91,9 +98,14 @@ func TestInitByRootLeavesTheFilesToTheirOwner(t *testing.T) {
 	initThen := func(each func(path string, owner uint32) error) {
 		t.Helper()
 		var out bytes.Buffer
-		args := []string{"node", "init", "--data", data, "--site", "440106", "--node", "n1", "--listen", "127.0.0.1:7400"}
+		args := []string{
+			"node", "init", "--data", data, "--site", "440106", "--node", "n1", "--listen", "127.0.0.1:7400",
+		}
 		if code := run(t.Context(), args,
-			command.Env{Stdout: &out, Stderr: &out}); code != command.ExitDone || !strings.Contains(out.String(), "recovery key: ") {
+			command.Env{
+				Stdout: &out,
+				Stderr: &out,
+			}); code != command.ExitDone || !strings.Contains(out.String(), "recovery key: ") {
 			t.Fatalf("exit code %d: %s", code, &out)
 		}
 		if err := filepath.WalkDir(data, func(path string, _ fs.DirEntry, err error) error {

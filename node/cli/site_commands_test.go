@@ -41,31 +41,35 @@ func newRecordingNode(t *testing.T, status api.Status) *recordingNode {
 	n := &recordingNode{dir: dir}
 	server := &httptest.Server{
 		Listener: listener,
-		Config: &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set("Content-Type", "application/json")
-			switch {
-			case r.URL.Path == policymod.RoutePolicyPreview:
-				_, _ = io.WriteString(w,
-					`{"covers":{"entry_count":1,"asset_count":1,"entries":[{"entry":"10.106.0.0/16","assets":[{"address":"10.106.8.11","name":"政务服务网"}]}]}}`)
-			case r.Method != http.MethodGet:
-				body, _ := io.ReadAll(r.Body)
-				n.mu.Lock()
-				n.changes = append(n.changes, r.Method+" "+r.URL.String()+" "+string(body))
-				n.mu.Unlock()
-				w.WriteHeader(http.StatusConflict)
-			case strings.HasSuffix(r.URL.Path, "/users"):
-				_, _ = io.WriteString(w, `[{"number":1,"name":"chen"}]`)
-			default:
-				_ = json.NewEncoder(w).Encode(status)
-			}
-		})},
+		Config: &http.Server{
+			ReadHeaderTimeout: time.Minute,
+			Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Content-Type", "application/json")
+				switch {
+				case r.URL.Path == policymod.RoutePolicyPreview:
+					_, _ = io.WriteString(w,
+						`{"covers":{"entry_count":1,"asset_count":1,"entries":[{"entry":"10.106.0.0/16","assets":[{"address":"10.106.8.11","name":"政务服务网"}]}]}}`)
+				case r.Method != http.MethodGet:
+					body, _ := io.ReadAll(r.Body)
+					n.mu.Lock()
+					n.changes = append(n.changes, r.Method+" "+r.URL.String()+" "+string(body))
+					n.mu.Unlock()
+					w.WriteHeader(http.StatusConflict)
+				case strings.HasSuffix(r.URL.Path, "/users"):
+					_, _ = io.WriteString(w, `[{"number":1,"name":"chen"}]`)
+				default:
+					_ = json.NewEncoder(w).Encode(status)
+				}
+			}),
+		},
 	}
 	server.Start()
 	t.Cleanup(server.Close)
 	return n
 }
 
-// try runs a command line and returns its standard error and the changes that it asked for. FILE stands for a file. With an answer there is a terminal.
+// try runs a command line and returns its standard error and the changes that it asked for. FILE stands for a file.
+// With an answer there is a terminal.
 func (n *recordingNode) try(t *testing.T, line, answer string) (string, []string) {
 	t.Helper()
 	file := filepath.Join(n.dir, "input")
@@ -74,7 +78,12 @@ func (n *recordingNode) try(t *testing.T, line, answer string) (string, []string
 	}
 	var errs strings.Builder
 	args := append(strings.Fields(strings.ReplaceAll(line, "FILE", file)), "--data", n.dir)
-	run(t.Context(), args, command.Env{Stdin: strings.NewReader(answer), Stdout: io.Discard, Stderr: &errs, Terminal: answer != ""})
+	run(t.Context(), args, command.Env{
+		Stdin:    strings.NewReader(answer),
+		Stdout:   io.Discard,
+		Stderr:   &errs,
+		Terminal: answer != "",
+	})
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	changes := n.changes
@@ -108,11 +117,13 @@ func TestHarmfulSiteCommandsAsk(t *testing.T) {
 		"group remove night":                       "Group night",
 		"visitor end k5t2":                         "Admission k5t2",
 	} {
-		if said, changes := n.try(t, line, "n\n"); len(changes) > 0 || !strings.Contains(said, says) || !strings.Contains(said, "nothing was changed") {
+		if said, changes := n.try(t, line, "n\n"); len(changes) > 0 || !strings.Contains(said, says) ||
+			!strings.Contains(said, "nothing was changed") {
 			t.Errorf("%s, declined: %q, changes %q", line, said, changes)
 		}
 		said, _ := n.try(t, line+" --lang zh", "n\n")
-		if question, _, _ := strings.Cut(said, "是否继续"); !strings.Contains(question, "将") || strings.Contains(question, " will ") {
+		if question, _, _ := strings.Cut(said,
+			"是否继续"); !strings.Contains(question, "将") || strings.Contains(question, " will ") {
 			t.Errorf("%s in Chinese: %q", line, said)
 		}
 		if said, changes := n.try(t, line, "y\n"); len(changes) != 1 {
@@ -124,13 +135,16 @@ func TestHarmfulSiteCommandsAsk(t *testing.T) {
 			}
 		}
 	}
-	for _, line := range []string{"topology drain 440100 --undo", "policy pause ruleset base", "site approve 440106", "user unlock chen"} {
+	for _, line := range []string{
+		"topology drain 440100 --undo", "policy pause ruleset base", "site approve 440106", "user unlock chen",
+	} {
 		if said, changes := n.try(t, line, "n\n"); len(changes) != 1 {
 			t.Errorf("%s is harmless: %q, changes %q", line, said, changes)
 		}
 	}
 	below := newRecordingNode(t, api.Status{Site: "440100", Parent: &api.ParentStatus{Site: "440000"}})
-	if said, _ := below.try(t, "node remove n3", "n\n"); !strings.Contains(said, "from site 440100") || strings.Contains(said, "root of trust") {
+	if said, _ := below.try(t, "node remove n3",
+		"n\n"); !strings.Contains(said, "from site 440100") || strings.Contains(said, "root of trust") {
 		t.Errorf("below a parent: %q", said)
 	}
 }
@@ -139,7 +153,8 @@ func TestRestoreAsksBeforeItWrites(t *testing.T) {
 	t.Parallel()
 	n := newRecordingNode(t, api.Status{})
 	said, _ := n.try(t, "node restore --from backups --key FILE --site 440106 --node n4 --listen 127.0.0.1:7400", "n\n")
-	if _, err := os.Stat(filepath.Join(n.dir, "fengsui.yaml")); err == nil || !strings.Contains(said, "former nodes will be revoked") {
+	if _, err := os.Stat(filepath.Join(n.dir,
+		"fengsui.yaml")); err == nil || !strings.Contains(said, "former nodes will be revoked") {
 		t.Errorf("%q, %v", said, err)
 	}
 }
@@ -159,7 +174,8 @@ func TestOlderSiteFlagsMeanTheSame(t *testing.T) {
 		{"topology retire 440100", "--timeout 1s", "--wait 1s", "440100"},
 	} {
 		said, listed := n.try(t, c.line+" "+c.listed, "")
-		if _, older := n.try(t, c.line+" "+c.older, ""); len(listed) != 1 || !strings.Contains(listed[0], c.sent) || !slices.Equal(listed, older) {
+		if _, older := n.try(t, c.line+" "+c.older, ""); len(listed) != 1 || !strings.Contains(listed[0], c.sent) ||
+			!slices.Equal(listed, older) {
 			t.Errorf("%s: %s sends %q (%s), %s sends %q", c.line, c.listed, listed, said, c.older, older)
 		}
 	}
@@ -197,7 +213,8 @@ func TestStatusIsWatchedUntilInterrupted(t *testing.T) {
 	for flag, want := range map[string]string{"--lang=zh": "状态      运行中", "-o=json": `"site":"440000"`} {
 		ctx, cancel := context.WithCancel(t.Context())
 		out := &interrupting{cancel: cancel}
-		code := run(ctx, []string{"node", "status", "--watch", flag, "--data", n.dir}, command.Env{Stdout: out, Stderr: out})
+		code := run(ctx, []string{"node", "status", "--watch", flag, "--data", n.dir},
+			command.Env{Stdout: out, Stderr: out})
 		if cancel(); code != command.ExitDone || !strings.Contains(out.text, want) {
 			t.Errorf("%s: exit %d, %s", flag, code, out.text)
 		}

@@ -85,8 +85,16 @@ func TestOperationsCommandsAskBeforeHarm(t *testing.T) {
 	for _, c := range []struct{ line, says, sends string }{
 		{"triage act block g", "Site 440106 will block all traffic of 203.0.113.9 for 24 hours.", `"verb":"block"`},
 		{"triage act block g --duration 48h --lang zh", "站点 440106 将封禁 203.0.113.9 的全部流量，时长 48 小时。", `"hours":48`},
-		{"triage act isolate g --confirm 10.0.0.7 --hours 2", "cut the host 10.0.0.7 (门户) off the network for 2 hours", `"hours":2`},
-		{"triage act false g --reason scanner --suppress source", "for the same source for 720 hours", `"text":"scanner"`},
+		{
+			"triage act isolate g --confirm 10.0.0.7 --hours 2",
+			"cut the host 10.0.0.7 (门户) off the network for 2 hours",
+			`"hours":2`,
+		},
+		{
+			"triage act false g --reason scanner --suppress source",
+			"for the same source for 720 hours",
+			`"text":"scanner"`,
+		},
 		{"capture remove mirror", "stop capturing mirror", "mirror"},
 		{"input remove devices --lang zh", "日志接入 devices", "devices"},
 		{"channel remove mail", "The channel mail will be removed", "mail"},
@@ -98,17 +106,20 @@ func TestOperationsCommandsAskBeforeHarm(t *testing.T) {
 		{"builtin off all", "no more alerts at this site: all", `"all"`},
 		{"report act 440106-2026-12 discard", "The draft 440106-2026-12 will be deleted", "discard"},
 	} {
-		if code, _, stderr, changes := n.typed(t, c.line, "n\n"); code != command.ExitFailed || !strings.Contains(stderr, c.says) || changes != nil {
+		if code, _, stderr, changes := n.typed(t, c.line, "n\n"); code != command.ExitFailed ||
+			!strings.Contains(stderr, c.says) || changes != nil {
 			t.Errorf("%s, declined: exit code %d, sent %q, said %s", c.line, code, changes, stderr)
 		}
 		for line, reply := range map[string]string{c.line: "y\n", c.line + " --yes": ""} {
 			code, _, stderr, changes := n.typed(t, line, reply)
-			if code != command.ExitDone || len(changes) != 1 || !strings.Contains(changes[0], c.sends) || strings.Contains(stderr, c.says) != (reply != "") {
+			if code != command.ExitDone || len(changes) != 1 || !strings.Contains(changes[0], c.sends) ||
+				strings.Contains(stderr, c.says) != (reply != "") {
 				t.Errorf("%s: exit code %d, sent %q, said %s", line, code, changes, stderr)
 			}
 		}
 	}
-	if code, _, stderr, changes := n.typed(t, "triage act block g --duration 90m", "y\n"); code != command.ExitUsage || changes != nil {
+	if code, _, stderr, changes := n.typed(t, "triage act block g --duration 90m",
+		"y\n"); code != command.ExitUsage || changes != nil {
 		t.Errorf("a duration of 90m: exit code %d, sent %q, said %s", code, changes, stderr)
 	}
 }
@@ -132,7 +143,9 @@ func TestAlertListSaysWhatItLeavesOut(t *testing.T) {
 		limit, _ := strconv.Atoi(q.Get("limit"))
 		from, _ := strconv.Atoi(q.Get("after"))
 		page := api.AlertPage{
-			Alerts: slices.DeleteFunc(slices.Clone(stored[from:]), func(a api.Alert) bool { return q.Has("origin") && a.Origin != q.Get("origin") }),
+			Alerts: slices.DeleteFunc(slices.Clone(stored[from:]), func(a api.Alert) bool {
+				return q.Has("origin") && a.Origin != q.Get("origin")
+			}),
 		}
 		if q.Has("newest") {
 			slices.Reverse(page.Alerts)
@@ -154,12 +167,14 @@ func TestAlertListSaysWhatItLeavesOut(t *testing.T) {
 		{"--origin 440111 --limit 1", 1, true},
 	} {
 		_, stdout, stderr, _ := n.typed(t, "alert list --json "+c.flags, "")
-		if rows := strings.Count(stdout, "\n"); rows != c.rows || strings.Contains(stderr, "--all prints the rest") != c.leftOut {
+		if rows := strings.Count(stdout,
+			"\n"); rows != c.rows || strings.Contains(stderr, "--all prints the rest") != c.leftOut {
 			t.Errorf("%s: %d rows, and %q", c.flags, rows, stderr)
 		}
 	}
 	for language, want := range map[string]string{"zh": "高危 - - 0 - - - SQL 注入", "en": " 1 - - 0 - - - SQL injection"} {
-		if _, stdout, _, _ := n.typed(t, "alert list --limit 1 --lang "+language, ""); !strings.HasSuffix(strings.Join(strings.Fields(stdout), " "), want) {
+		if _, stdout, _, _ := n.typed(t, "alert list --limit 1 --lang "+language,
+			""); !strings.HasSuffix(strings.Join(strings.Fields(stdout), " "), want) {
 			t.Errorf("%s:\n%s", language, stdout)
 		}
 	}
@@ -183,12 +198,17 @@ func TestReplayCountsAndSaysWhyItWaits(t *testing.T) {
 	freed := sync.OnceFunc(func() { close(asked) })
 	n.answer("GET "+api.RouteHealth, func(*http.Request) any {
 		defer freed()
-		return api.Health{Checks: []api.HealthCheck{{Name: "clock", Status: "ok"}, {Name: "disk", Status: "failing", Detail: "3 MiB free"}}}
+		return api.Health{
+			Checks: []api.HealthCheck{
+				{Name: "clock", Status: "ok"}, {Name: "disk", Status: "failing", Detail: "3 MiB free"},
+			},
+		}
 	})
 	code, stdout, stderr, _ := n.typed(t, "capture replay a.pcap --wait", "")
 	if code != command.ExitDone || !strings.Contains(stdout, "7 alerts, 7 committed") ||
 		!strings.Contains(stderr, "replaying: 90 packets, 7 alerts, 0 committed") ||
-		strings.Count(stderr, "7 alerts wait to be committed; the health check disk fails: 3 MiB free\n") != 1 || strings.Contains(stderr, "clock") {
+		strings.Count(stderr, "7 alerts wait to be committed; the health check disk fails: 3 MiB free\n") != 1 ||
+		strings.Contains(stderr, "clock") {
 		t.Errorf("exit code %d\n%s\n%q", code, stdout, stderr)
 	}
 }
@@ -197,7 +217,14 @@ func TestTimesAreBeijingTimeAndSaySoElsewhere(t *testing.T) {
 	t.Parallel()
 	n, beijing := newScriptedNode(t), time.FixedZone("", 8*60*60)
 	n.answer("GET "+triagemod.RouteAlertGroups, func(r *http.Request) any {
-		group := map[string]any{"id": "g", "level": 2, "state": "open", "msg": "Port scan", "title_zh": "端口扫描", "last": r.URL.Query().Get("attack")}
+		group := map[string]any{
+			"id":       "g",
+			"level":    2,
+			"state":    "open",
+			"msg":      "Port scan",
+			"title_zh": "端口扫描",
+			"last":     r.URL.Query().Get("attack"),
+		}
 		return map[string]any{"total": 1, "groups": []any{group}}
 	})
 	_, here := time.Now().Zone()
@@ -208,7 +235,8 @@ func TestTimesAreBeijingTimeAndSaySoElsewhere(t *testing.T) {
 	} {
 		// the mock takes the group's time from --attack
 		_, stdout, stderr, _ := n.typed(t, "triage list --lang zh --attack "+last.UTC().Format(time.RFC3339), "")
-		if !regexp.MustCompile(`高危 .*待处置 +端口扫描`).MatchString(stdout) || !strings.Contains(stdout, last.Format("01-02 15:04")) ||
+		if !regexp.MustCompile(`高危 .*待处置 +端口扫描`).MatchString(stdout) ||
+			!strings.Contains(stdout, last.Format("01-02 15:04")) ||
 			strings.Contains(stderr, "北京时间") != (here != 8*60*60) {
 			t.Errorf("%s:\n%s%s", last, stdout, stderr)
 		}

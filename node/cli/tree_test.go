@@ -29,8 +29,13 @@ func TestATreeOfProcesses(t *testing.T) {
 	}
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
-		Dir:  "testdata/tree",
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"waitfor": waitFor, "exitcode": exitCode, "prints": printsInTheEnd, "clock": withClock},
+		Dir: "testdata/tree",
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"waitfor":  waitFor,
+			"exitcode": exitCode,
+			"prints":   printsInTheEnd,
+			"clock":    withClock,
+		},
 		Setup: func(env *testscript.Env) error {
 			c, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 			if err != nil {
@@ -49,7 +54,8 @@ func printsInTheEnd(ts *testscript.TestScript, _ bool, args []string) {
 	var out bytes.Buffer
 	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); <-time.After(200 * time.Millisecond) {
 		out.Reset()
-		if run(context.Background(), append(args[2:], "--data", ts.MkAbs(args[1])), command.Env{Stdout: &out, Stderr: &out}); want.Match(out.Bytes()) {
+		if run(context.Background(), append(args[2:], "--data", ts.MkAbs(args[1])),
+			command.Env{Stdout: &out, Stderr: &out}); want.Match(out.Bytes()) {
 			ts.Logf("%s", &out)
 			return
 		}
@@ -57,8 +63,9 @@ func printsInTheEnd(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Fatalf("no match in:\n%s", &out)
 }
 
-// clock OFFSET DIR writes DIR/fengsui, a copy of this program whose clock is wrong by that much. Linux has no namespace for the time of day, and Go reads it
-// past every library; but time.Now adds a constant to what the kernel says, and the copy has another.
+// clock OFFSET DIR writes DIR/fengsui, a copy of this program whose clock is wrong by that much. Linux has no namespace
+// for the time of day, and Go reads it past every library; but time.Now adds a constant to what the kernel says, and
+// the copy has another.
 func withClock(ts *testscript.TestScript, _ bool, args []string) {
 	const since1885 = 2682288000 // seconds, at the Unix epoch
 	offset, err := time.ParseDuration(args[0])

@@ -40,8 +40,18 @@ func TestExampleLoadsAndShowsEveryKey(t *testing.T) {
 	want.Files.Store, want.Evidence.Dir = "/var/lib/fengsui/files", "/var/lib/fengsui/evidence"
 	want.Zones = []zone.Zone{
 		{Name: "office", Kind: zone.InVPC, Networks: []netip.Prefix{netip.MustParsePrefix("10.20.0.0/16")}},
-		{Name: "tenant-7", Kind: zone.InVPC, Networks: []netip.Prefix{netip.MustParsePrefix("172.16.0.0/12")}, VNIs: []uint32{7007}},
-		{Name: "admin", Kind: zone.Management, Networks: []netip.Prefix{netip.MustParsePrefix("192.168.99.0/24")}, VLANs: []uint16{99}},
+		{
+			Name:     "tenant-7",
+			Kind:     zone.InVPC,
+			Networks: []netip.Prefix{netip.MustParsePrefix("172.16.0.0/12")},
+			VNIs:     []uint32{7007},
+		},
+		{
+			Name:     "admin",
+			Kind:     zone.Management,
+			Networks: []netip.Prefix{netip.MustParsePrefix("192.168.99.0/24")},
+			VLANs:    []uint16{99},
+		},
 	}
 	want.HomeNet = "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16]"
 	want.Vars = map[string]string{"HTTP_PORTS": "[80,8080]"}
@@ -91,9 +101,14 @@ func TestDefaultsInTheExampleAreTheDefaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	for what, pair := range map[string][2]any{
-		"home_net": {c.HomeNet, e.HomeNet}, "external_net": {c.ExternalNet, e.ExternalNet},
-		"fold_window": {c.FoldWindow, e.FoldWindow}, "checksum_validation": {c.ChecksumValidation, e.ChecksumValidation},
-		"log": {c.Log, e.Log}, "limits": {c.Limits, e.Limits}, "governor": {c.Governor, e.Governor}, "listen": {Default().Listen, e.Listen},
+		"home_net":            {c.HomeNet, e.HomeNet},
+		"external_net":        {c.ExternalNet, e.ExternalNet},
+		"fold_window":         {c.FoldWindow, e.FoldWindow},
+		"checksum_validation": {c.ChecksumValidation, e.ChecksumValidation},
+		"log":                 {c.Log, e.Log},
+		"limits":              {c.Limits, e.Limits},
+		"governor":            {c.Governor, e.Governor},
+		"listen":              {Default().Listen, e.Listen},
 	} {
 		if pair[0] != pair[1] {
 			t.Errorf("%s: default %v, example %v", what, pair[0], pair[1])
@@ -124,58 +139,76 @@ func TestProblemsOfOneKey(t *testing.T) {
 			`masking_file, files, websites, evidence, governor, history, backup, upgrade, store, `+
 			`enforce, console, metrics, log, limits`)
 	f(minimal+"log: {level: loud}\n", `f.yaml:5:14: log.level: "loud" is not one of debug, info, warn, error`)
-	f(minimal+"log: quiet\n", `f.yaml:5:6: log: is text, want keys with values; see `+"`fengsui help config`"+` for the whole file`)
+	f(minimal+"log: quiet\n",
+		`f.yaml:5:6: log: is text, want keys with values; see `+"`fengsui help config`"+` for the whole file`)
 	f(minimal+"passphrase: hunter2\n",
 		`f.yaml:5:1: passphrase: secrets are not written into this file; put it into a file of mode 0600 and use passphrase_file`)
 	f(minimal+"node: n2\n", `f.yaml:5:1: node: given twice, first on line 2; keep one of them`)
 	f(minimal+"name: true\n", `f.yaml:5:7: name: is true or false, want text (put it in quotes)`)
 	f(minimal+"name:\n", `f.yaml:5:7: name: has no value; give one or remove the key`)
 	f(minimal+"name: \"  \"\n", `f.yaml:5:7: name: "  " is empty; give a value or remove the key`)
-	f(minimal+"parent: {via: 10.0.0.1:7}\n", `f.yaml:5:15: parent.via: is text, want a list; write [a, b] or one dash a line`)
+	f(minimal+"parent: {via: 10.0.0.1:7}\n",
+		`f.yaml:5:15: parent.via: is text, want a list; write [a, b] or one dash a line`)
 	f(minimal+"parent: {via: [a, '0.0.0.0:9']}\n",
 		`f.yaml:5:16: parent.via[0]: "a" is not an address to send to; write host:port, such as 10.20.0.11:7400`+"\n"+
 			`f.yaml:5:19: parent.via[1]: "0.0.0.0:9" is every address of a machine, which nobody can send to; write the one address others reach`)
-	f(minimal+"capture: {sources: [{pcap: a, interface: b}]}\n", `f.yaml:5:21: capture.sources[0]: wants exactly one of pcap and interface`)
+	f(minimal+"capture: {sources: [{pcap: a, interface: b}]}\n",
+		`f.yaml:5:21: capture.sources[0]: wants exactly one of pcap and interface`)
 	f(minimal+"capture:\n  sources:\n    - interface: eth0\n      speed: 2\n",
 		`f.yaml:7:7: capture.sources[0].speed: belongs to pcap, not to interface; remove it`)
-	f(minimal+"capture: {sources: [{pcap: a, speed: -1}]}\n", `f.yaml:5:38: capture.sources[0].speed: "-1" is outside 0 to 1000`)
-	f(minimal+"capture: {sources: [{pcap: a, repeat: lots}]}\n", `f.yaml:5:39: capture.sources[0].repeat: "lots" is not a whole number`)
+	f(minimal+"capture: {sources: [{pcap: a, speed: -1}]}\n",
+		`f.yaml:5:38: capture.sources[0].speed: "-1" is outside 0 to 1000`)
+	f(minimal+"capture: {sources: [{pcap: a, repeat: lots}]}\n",
+		`f.yaml:5:39: capture.sources[0].repeat: "lots" is not a whole number`)
 	f(minimal+"capture: {sources: {pcap: a}}\n",
-		`f.yaml:5:20: capture.sources: is keys with values, want a list; start each source with a dash, such as `+"`- interface: eth1`")
-	f(minimal+"capture: {fold_window: 5}\n", `f.yaml:5:24: capture.fold_window: "5" is not a time; write such as 500ms, 30s or 2m`)
+		`f.yaml:5:20: capture.sources: is keys with values, want a list; start each source with a dash, such as `+
+			"`- interface: eth1`")
+	f(minimal+"capture: {fold_window: 5}\n",
+		`f.yaml:5:24: capture.fold_window: "5" is not a time; write such as 500ms, 30s or 2m`)
 	f(minimal+"capture: {vars: {http: 80}}\n",
 		`f.yaml:5:18: capture.vars."http": is not a variable name; use capitals, digits and underscores, such as HTTP_SERVERS`)
 	f(minimal+"capture: {sources: [{interface: a, filter: tcp prot 80}]}\n",
 		`f.yaml:5:44: capture.sources[0].filter: "tcp prot 80" is no filter: column 5: "prot" does not follow here; join tests with and, or`)
-	f(minimal+"capture: {sources: [{pcap: a, ring: 1MiB}]}\n", `f.yaml:5:21: capture.sources[0].ring: belongs to interface, not to pcap; remove it`)
-	f(minimal+"capture: {sources: [{interface: a, rings: 3}]}\n", `f.yaml:5:36: capture.sources[0].rings: unknown key; did you mean ring?`)
-	f(minimal+"zones: {office: x}\n", `f.yaml:5:8: zones: is keys with values, want a list; start each zone with a dash, such as `+"`- name: office`")
+	f(minimal+"capture: {sources: [{pcap: a, ring: 1MiB}]}\n",
+		`f.yaml:5:21: capture.sources[0].ring: belongs to interface, not to pcap; remove it`)
+	f(minimal+"capture: {sources: [{interface: a, rings: 3}]}\n",
+		`f.yaml:5:36: capture.sources[0].rings: unknown key; did you mean ring?`)
+	f(minimal+"zones: {office: x}\n",
+		`f.yaml:5:8: zones: is keys with values, want a list; start each zone with a dash, such as `+"`- name: office`")
 	f(minimal+"zones:\n  - name: a\n    kind: cloud\n    members: [10.0.0.0/8]\n",
 		`f.yaml:7:11: zones[0].kind: "cloud" is not one of boundary, management, in-vpc, inter-vpc`)
 	f(minimal+"zones:\n  - name: a\n    kind: in-vpc\n    members: [10.0.0.1/8]\n",
 		`f.yaml:8:15: zones[0].members[0]: "10.0.0.1/8" is no member of a zone: 10.0.0.1/8 has bits set behind its prefix; write 10.0.0.0/8`)
-	f(minimal+"zones:\n  - {name: a, kind: in-vpc, members: ['vlan:5']}\n  - {name: b, kind: in-vpc, members: ['vlan:5']}\n",
+	f(minimal+
+		"zones:\n  - {name: a, kind: in-vpc, members: ['vlan:5']}\n  - {name: b, kind: in-vpc, members: ['vlan:5']}\n",
 		`f.yaml:7:5: zones[1]: zone b: VLAN 5 already belongs to another zone`)
 	f(minimal+"zones:\n  - kind: in-vpc\n    members: ['vlan:5']\n", `f.yaml:6:5: zones[0]: name is not given`)
 	f(minimal+"files: {digests: [md4]}\n", `f.yaml:5:19: files.digests[0]: "md4" is not one of md5, sha1, sha256, sm3`)
-	f(minimal+"files: {store_bytes: 1GiB}\n", `f.yaml: files.store: is not given although its size is; add the directory, or remove the sizes`)
+	f(minimal+"files: {store_bytes: 1GiB}\n",
+		`f.yaml: files.store: is not given although its size is; add the directory, or remove the sizes`)
 	f(minimal+"governor: {upward: 10}\n",
 		`f.yaml: governor.upward: is a share of a link whose bandwidth is not given; add governor.link in Mbit/s, such as `+"`link: 100`")
 	f(minimal+"governor: {cpu: 150}\n", `f.yaml:5:17: governor.cpu: "150" is outside 0 to 100`)
 	f(minimal+"limits: {raft_log: 1MiB}\n", `f.yaml: limits.raft_log: is 1MiB; write 24MiB or more`)
-	f(minimal+"limits: {spool: 3 apples}\n", `f.yaml:5:17: limits.spool: "3 apples" is not a size; write such as 256MiB or 1GiB`)
+	f(minimal+"limits: {spool: 3 apples}\n",
+		`f.yaml:5:17: limits.spool: "3 apples" is not a size; write such as 256MiB or 1GiB`)
 	f(minimal+"enforce: {namespace: private}\n",
 		`f.yaml: enforce.namespace: is private, which has no meaning while enforce.mode is off; set enforce.mode to nftables or remove enforce.namespace`)
-	f(minimal+"name: &a x\n", `f.yaml:5:7: name: is a YAML reference or tag, which this file does not use, want text (put it in quotes)`)
+	f(minimal+"name: &a x\n",
+		`f.yaml:5:7: name: is a YAML reference or tag, which this file does not use, want text (put it in quotes)`)
 	f(minimal+"---\nname: x\n", `f.yaml:6:1: a second document starts here; keep one document in the file`)
-	f(minimal+"{a: b}: c\n", `f.yaml:5:7: not YAML: found an invalid key for this map; check indentation, colons and quotes there`)
+	f(minimal+"{a: b}: c\n",
+		`f.yaml:5:7: not YAML: found an invalid key for this map; check indentation, colons and quotes there`)
 	f(minimal+"1: b\n", `f.yaml:5:1: a key here is a number; keys are plain words`)
-	f(minimal+"? [a]\n: b\n", `f.yaml:6:1: not YAML: found an invalid key for this map; check indentation, colons and quotes there`)
+	f(minimal+"? [a]\n: b\n",
+		`f.yaml:6:1: not YAML: found an invalid key for this map; check indentation, colons and quotes there`)
 	f("site: 44010x\nnode: n1\ndata: /d\nlisten: 127.0.0.1:0",
 		`f.yaml:1:7: site: "44010x" character 6 is not a digit; a site is its GB/T 2260 code, such as 440106`)
 	f("site: 4401\nnode: N 1\ndata: /d\nlisten: here",
-		`f.yaml:1:7: site: "4401" has 4 digits; a site is its GB/T 2260 code of 6 digits, or 8, 10, … below the county, such as 440106`+"\n"+
-			`f.yaml:2:7: node: "N 1" is not a node name; use up to 32 lower-case letters, digits and dashes, such as n1`+"\n"+
+		`f.yaml:1:7: site: "4401" has 4 digits; a site is its GB/T 2260 code of 6 digits, or 8, 10, … below the county, such as 440106`+
+			"\n"+
+			`f.yaml:2:7: node: "N 1" is not a node name; use up to 32 lower-case letters, digits and dashes, such as n1`+
+			"\n"+
 			`f.yaml:4:9: listen: "here" is not an address to listen at; write IP:port, such as 0.0.0.0:7400 or [::]:7400`)
 	f("site: 440106\nnode: n1\ndata: /d",
 		`f.yaml: advertise: is not given although listen is 0.0.0.0:7400; add the one address other nodes reach, such as `+"`advertise: 10.20.0.11:7400`")
@@ -184,7 +217,8 @@ func TestProblemsOfOneKey(t *testing.T) {
 		"f.yaml: data: is not given; add the data directory, such as `data: /var/lib/fengsui`\n"+
 		"f.yaml: advertise: is not given although listen is 0.0.0.0:7400; add the one address other nodes reach, such as `advertise: 10.20.0.11:7400`")
 	f("\x00\x01", "f.yaml: is not text; is this the right file?")
-	f(strings.Repeat("#", fileBytesMax+1), "f.yaml: is larger than 256 KiB; a configuration is a short text; is this the right file?")
+	f(strings.Repeat("#", fileBytesMax+1),
+		"f.yaml: is larger than 256 KiB; a configuration is a short text; is this the right file?")
 }
 
 func TestNotYAMLTellsTheLine(t *testing.T) {
@@ -209,10 +243,12 @@ func TestRelativeNamesAreRelativeToTheFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	if c.Data != dir || c.Socket() != filepath.Join(dir, SocketName) ||
-		c.PassphraseFile != filepath.Join(dir, "secret") || c.Capture[0].Pcap != filepath.Join(filepath.Dir(dir), "a.pcap") {
+		c.PassphraseFile != filepath.Join(dir, "secret") ||
+		c.Capture[0].Pcap != filepath.Join(filepath.Dir(dir), "a.pcap") {
 		t.Errorf("%+v", c)
 	}
-	if _, err := Load(filepath.Join(dir, "absent.yaml"), Overrides{}); !errors.Is(err, os.ErrNotExist) || !strings.Contains(err.Error(), "fengsui node init") {
+	if _, err := Load(filepath.Join(dir, "absent.yaml"),
+		Overrides{}); !errors.Is(err, os.ErrNotExist) || !strings.Contains(err.Error(), "fengsui node init") {
 		t.Errorf("absent file: %v", err)
 	}
 }
@@ -238,7 +274,8 @@ func TestOverridesWinInOrder(t *testing.T) {
 		t.Fatal(err)
 	}
 	if c.Log.Level != "debug" || c.Log.Format != "json" || c.Node != "n3" ||
-		!reflect.DeepEqual(c.Parent.Via, []string{"a:1", "b:2"}) || c.ChecksumValidation || c.FoldWindow != 2*time.Second {
+		!reflect.DeepEqual(c.Parent.Via, []string{"a:1", "b:2"}) || c.ChecksumValidation ||
+		c.FoldWindow != 2*time.Second {
 		t.Errorf("%+v", c)
 	}
 	_, err = Load(path, Overrides{

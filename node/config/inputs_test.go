@@ -20,7 +20,10 @@ func TestExampleShowsEveryInput(t *testing.T) {
 			if !slices.ContainsFunc(c.Inputs, func(in Input) bool {
 				return in.Type == tr.name &&
 					slices.Contains(c.explicitKeys,
-						inputsPath+"["+strconv.Itoa(slices.IndexFunc(c.Inputs, func(o Input) bool { return o.Name == in.Name }))+"]."+s.Name)
+						inputsPath+
+							"["+
+							strconv.Itoa(slices.IndexFunc(c.Inputs, func(o Input) bool { return o.Name == in.Name }))+
+							"]."+s.Name)
 			}) {
 				t.Errorf("the example does not show %s of %s", s.Name, tr.name)
 			}
@@ -35,14 +38,20 @@ func TestProblemsOfInputs(t *testing.T) {
 			t.Errorf("%q:\ngot  %v\nwant %s", text, err, want)
 		}
 	}
-	f("inputs: [{type: syslog, listn: '1.1.1.1:1'}]\n", `f.yaml:5:25: inputs[0].listn: unknown key; did you mean listen?`)
-	f("inputs: [{listen: '1.1.1.1:1'}]\n", `f.yaml:5:10: inputs[0]: type is not given; add one of `+strings.Join(transportNames(), ", "))
+	f("inputs: [{type: syslog, listn: '1.1.1.1:1'}]\n",
+		`f.yaml:5:25: inputs[0].listn: unknown key; did you mean listen?`)
+	f("inputs: [{listen: '1.1.1.1:1'}]\n",
+		`f.yaml:5:10: inputs[0]: type is not given; add one of `+strings.Join(transportNames(), ", "))
 	f("inputs: [{type: sql, password: x}]\n",
 		`f.yaml:5:22: inputs[0].password: secrets are not written into this file; put it into a file of mode 0600 and use password_file`)
 	f("inputs: [{type: syslog, protocol: udp, tls: true}]\n", `f.yaml:5:10: inputs[0]: tls needs protocol tcp or relp`)
-	f("inputs: [{type: syslog}, {type: syslog}]\n", `f.yaml:5:26: inputs[1]: another input is called "syslog" too; give each a name`)
-	f("inputs: [{type: syslog, time_zone: Mars}]\n", `f.yaml:5:36: inputs[0].time_zone: "Mars" is no time zone; write such as +08:00 or Asia/Urumqi`)
-	f("inputs: {type: syslog}\n", `f.yaml:5:9: inputs: is keys with values, want a list; start each input with a dash, such as `+"`- type: syslog`")
+	f("inputs: [{type: syslog}, {type: syslog}]\n",
+		`f.yaml:5:26: inputs[1]: another input is called "syslog" too; give each a name`)
+	f("inputs: [{type: syslog, time_zone: Mars}]\n",
+		`f.yaml:5:36: inputs[0].time_zone: "Mars" is no time zone; write such as +08:00 or Asia/Urumqi`)
+	f("inputs: {type: syslog}\n",
+		`f.yaml:5:9: inputs: is keys with values, want a list; start each input with a dash, such as `+
+			"`- type: syslog`")
 }
 
 func TestOnlyPullingInputsHaveFailover(t *testing.T) {

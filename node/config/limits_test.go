@@ -12,7 +12,8 @@ func TestEveryLimitHasItsRow(t *testing.T) {
 	settable := limits.Settable()
 	rows := slices.Concat(settable[:], limits.Others())
 	for _, k := range Keys() {
-		if strings.HasPrefix(k.Path, "limits.") && !slices.ContainsFunc(rows, func(l limits.Limit) bool { return l.Key == k.Path }) {
+		if strings.HasPrefix(k.Path, "limits.") &&
+			!slices.ContainsFunc(rows, func(l limits.Limit) bool { return l.Key == k.Path }) {
 			t.Errorf("%s has no row in node/infra/limits", k.Path)
 		}
 	}
@@ -25,7 +26,10 @@ func TestEveryLimitHasItsRow(t *testing.T) {
 
 func TestSettableLimits(t *testing.T) {
 	c, err := Parse("f", "/", []byte(minimal+"limits: {observations: 64MiB, machines: 2_000, first_seen: 0}\n"))
-	if want := (limits.Values{limits.Observations: 64 << 20, limits.Machines: 2000}); err != nil || c.Limits.Settable != want {
+	if want := (limits.Values{
+		limits.Observations: 64 << 20,
+		limits.Machines:     2000,
+	}); err != nil || c.Limits.Settable != want {
 		t.Fatalf("%+v, %v", c, err)
 	}
 	var dump strings.Builder
@@ -42,7 +46,8 @@ func TestSettableLimits(t *testing.T) {
 		"machines: 200001":   "is outside 100 to 200000",
 		"machines: true":     "want a number",
 	} {
-		if _, err := Parse("f", "/", []byte(minimal+"limits: {"+text+"}\n")); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Parse("f",
+			"/", []byte(minimal+"limits: {"+text+"}\n")); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", text, err, want)
 		}
 	}

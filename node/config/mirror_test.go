@@ -26,7 +26,10 @@ func TestTrueFalseOrAuto(t *testing.T) {
 		}
 	}
 	if _, err := Parse("f.yaml",
-		"/", []byte(minimal+"capture: {vlan_tracking: maybe}\n")); err == nil || !strings.Contains(err.Error(), "is not true, false or auto") {
+		"/",
+		[]byte(minimal+
+			"capture: {vlan_tracking: maybe}\n")); err == nil ||
+		!strings.Contains(err.Error(), "is not true, false or auto") {
 		t.Errorf("a wrong word: %v", err)
 	}
 }

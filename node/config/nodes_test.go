@@ -12,7 +12,8 @@ func TestReloadChangesStorageNodesButNotTheKindOfStore(t *testing.T) {
 		c.Store.Nodes = nodes
 		return c
 	}
-	if now, r := with("a:1").Reload(with("a:1", "b:1"), time.Now()); len(now.Store.Nodes) != 2 || !slices.Equal(r.Applied, []string{"store.nodes"}) {
+	if now, r := with("a:1").Reload(with("a:1", "b:1"),
+		time.Now()); len(now.Store.Nodes) != 2 || !slices.Equal(r.Applied, []string{"store.nodes"}) {
 		t.Errorf("one more: %v, %+v", now.Store.Nodes, r)
 	}
 	for _, change := range [][2]*Config{{with(), with("a:1")}, {with("a:1"), with()}} {
@@ -40,7 +41,8 @@ func TestReloadChangesMirrorNodesButNotTheNumberOfCopies(t *testing.T) {
 		"swapped copies": withCopies([]string{b}, []string{a}),
 	} {
 		now, result := running.Reload(next, time.Now())
-		if len(result.Applied) > 0 || !slices.Contains(result.Restart, "store.mirror_nodes") || !slices.Equal(now.Store.MirrorNodes, []string{b}) {
+		if len(result.Applied) > 0 || !slices.Contains(result.Restart, "store.mirror_nodes") ||
+			!slices.Equal(now.Store.MirrorNodes, []string{b}) {
 			t.Errorf("%s: %v, %+v", name, now.Store.MirrorNodes, result)
 		}
 	}

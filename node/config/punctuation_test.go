@@ -30,7 +30,8 @@ func TestFullWidthPunctuationIsNamedWithItsLine(t *testing.T) {
 		_, err := Parse("f.yaml", "/", []byte(text))
 		if err == nil {
 			t.Errorf("%q is taken", text)
-		} else if first, _, _ := strings.Cut(err.Error(), "\n"); !strings.Contains(first, want[0]) || !strings.Contains(first, want[1]) {
+		} else if first, _, _ := strings.Cut(err.Error(),
+			"\n"); !strings.Contains(first, want[0]) || !strings.Contains(first, want[1]) {
 			t.Errorf("%q: %v; want %q", text, err, want)
 		}
 	}

@@ -9,7 +9,8 @@ import (
 func TestLessThanSixMonthsOfRetentionIsRefused(t *testing.T) {
 	for _, key := range []string{"history.days", "store.events", "store.logs", "store.alerts"} {
 		parse := func(days int) error {
-			_, err := Parse("f.yaml", "/dir", fmt.Appendf([]byte(minimal), "%s: %d\n", strings.Replace(key, ".", ":\n  ", 1), days))
+			_, err := Parse("f.yaml",
+				"/dir", fmt.Appendf([]byte(minimal), "%s: %d\n", strings.Replace(key, ".", ":\n  ", 1), days))
 			return err
 		}
 		if err := parse(183); err == nil || !strings.Contains(err.Error(), key+": is 183") {

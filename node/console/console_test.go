@@ -51,14 +51,24 @@ func open(t testing.TB, change func(*console.Config)) *desk {
 		t.Fatal(err)
 	}
 	log := slog.New(slog.DiscardHandler)
-	d := &desk{t: t, people: user.New(user.Config{Ledger: l.Table("users"), Sealer: sealer, Issuer: "天河区", Rules: user.DefaultRules(), KiB: 64})}
+	d := &desk{
+		t: t,
+		people: user.New(user.Config{
+			Ledger: l.Table("users"),
+			Sealer: sealer,
+			Issuer: "天河区",
+			Rules:  user.DefaultRules(),
+			KiB:    64,
+		}),
+	}
 	proofs := ca.New(ca.Config{Ledger: l.Table("authority"), Sealer: sealer, Site: "天河区"})
 	if d.root, err = proofs.Root(); err != nil {
 		t.Fatal(err)
 	}
 	cfg := console.Config{
 		Listen: "127.0.0.1:0", TLS: proofs.LazyTLS(), TLCP: proofs.Identity, Users: d.people, Logger: log,
-		API:     api.Handler(api.Core{Users: d.people, Site: "天河区", Root: proofs.Root, SM2: proofs}, log, refusedRoutes),
+		API: api.Handler(api.Core{Users: d.people, Site: "天河区", Root: proofs.Root, SM2: proofs}, log,
+			refusedRoutes),
 		Console: fstest.MapFS{"index.html": {Data: []byte("<title>烽燧")}, "assets/app-1.js": {Data: []byte("1")}},
 	}
 	if change != nil {
@@ -90,7 +100,10 @@ func (d *desk) another() *http.Client {
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	return &http.Client{Jar: jar, Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: pool, MinVersion: tls.VersionTLS12}}}
+	return &http.Client{
+		Jar:       jar,
+		Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: pool, MinVersion: tls.VersionTLS12}},
+	}
 }
 
 // call makes a call as the console's pages do, and returns the status and the code of a problem.
@@ -131,7 +144,8 @@ func (d *desk) call(method, path string, in, out any, headers ...string) (int, a
 	return res.StatusCode, p.Code
 }
 
-// enter opens a new account by its link, gives it a password and a second factor, and returns the bearer of the session's rights.
+// enter opens a new account by its link, gives it a password and a second factor, and returns the bearer of the
+// session's rights.
 func (d *desk) enter(name string, roles ...user.Role) {
 	d.t.Helper()
 	a, _, err := d.people.Add(d.t.Context(), user.Profile{Name: name}, roles, time.Time{})
@@ -143,7 +157,8 @@ func (d *desk) enter(name string, roles ...user.Role) {
 		d.t.Fatal(err)
 	}
 	var next api.LoginStep
-	if code, why := d.call("POST", api.RouteLoginLink, api.LoginLink{Link: link}, &next); code != 200 || next.Next != "in" {
+	if code, why := d.call("POST", api.RouteLoginLink, api.LoginLink{Link: link},
+		&next); code != 200 || next.Next != "in" {
 		d.t.Fatalf("link: %d %s %+v", code, why, next)
 	}
 	if code, _ := d.call("GET", api.RouteUsers, nil, nil); code != 403 {
@@ -153,7 +168,8 @@ func (d *desk) enter(name string, roles ...user.Role) {
 		d.t.Fatalf("password: %d %s", code, why)
 	}
 	var offer api.FactorOffer
-	if code, why := d.call("POST", api.RouteFactorOffer, api.FactorOffer{Kind: user.FactorTOTP}, &offer); code != 200 || offer.Secret == "" {
+	if code, why := d.call("POST", api.RouteFactorOffer, api.FactorOffer{Kind: user.FactorTOTP},
+		&offer); code != 200 || offer.Secret == "" {
 		d.t.Fatalf("offer: %d %s", code, why)
 	}
 	offer.Code = user.CodeNow(offer.Kind, offer.Secret, time.Now())
@@ -170,20 +186,24 @@ func TestSomebodyComesInAndDoesWhatTheyMay(t *testing.T) {
 	}
 	d.enter("admin", user.RoleSystem)
 	var me api.Me
-	if code, why := d.call("GET", api.RouteMe, nil, &me); code != 200 || me.Name != "admin" || len(me.Todo) != 0 || me.Site != "天河区" {
+	if code, why := d.call("GET", api.RouteMe, nil,
+		&me); code != 200 || me.Name != "admin" || len(me.Todo) != 0 || me.Site != "天河区" {
 		t.Errorf("me: %d %s %+v", code, why, me)
 	}
 	var made api.FirstPassword
-	if code, why := d.call("POST", api.RouteUsers, api.NewUser{Name: "zheng", Roles: []user.Role{user.RoleDuty}}, &made); code != 201 || made.Password == "" {
+	if code, why := d.call("POST", api.RouteUsers, api.NewUser{Name: "zheng", Roles: []user.Role{user.RoleDuty}},
+		&made); code != 201 || made.Password == "" {
 		t.Errorf("a new account: %d %s", code, why)
 	}
-	if code, why := d.call("POST", api.RouteUsers, api.NewUser{Name: "zheng", Roles: []user.Role{user.RoleDuty}}, nil); code != 409 {
+	if code, why := d.call("POST", api.RouteUsers, api.NewUser{Name: "zheng", Roles: []user.Role{user.RoleDuty}},
+		nil); code != 409 {
 		t.Errorf("the same name again: %d %s", code, why)
 	}
 	if code, why := d.call("GET", api.RouteAudit, nil, nil); code != 403 || why != api.CodeNotAllowed {
 		t.Errorf("the system's administrator reads the audit: %d %s", code, why)
 	}
-	if code, _ := d.call("POST", api.RouteLogout, nil, nil, "Sec-Fetch-Site", "cross-site", "Origin", "https://evil.example"); code != 403 {
+	if code, _ := d.call("POST", api.RouteLogout, nil, nil, "Sec-Fetch-Site", "cross-site", "Origin",
+		"https://evil.example"); code != 403 {
 		t.Errorf("another site's page logs people out: %d", code)
 	}
 	thief := *d
@@ -219,10 +239,12 @@ func TestPagesAndHeaders(t *testing.T) {
 		}
 		b, _ := io.ReadAll(res.Body)
 		_ = res.Body.Close()
-		if res.StatusCode != want.code || !strings.Contains(string(b), want.body) || want.cache != "" && res.Header.Get("Cache-Control") != want.cache {
+		if res.StatusCode != want.code || !strings.Contains(string(b), want.body) ||
+			want.cache != "" && res.Header.Get("Cache-Control") != want.cache {
 			t.Errorf("%s: %d %q, cache %q", path, res.StatusCode, b, res.Header.Get("Cache-Control"))
 		}
-		if !strings.Contains(res.Header.Get("Content-Security-Policy"), "default-src 'none'") || res.Header.Get("Strict-Transport-Security") == "" {
+		if !strings.Contains(res.Header.Get("Content-Security-Policy"), "default-src 'none'") ||
+			res.Header.Get("Strict-Transport-Security") == "" {
 			t.Errorf("%s: headers %v", path, res.Header)
 		}
 	}
@@ -274,7 +296,8 @@ func TestATokenEndsWithWhatItStandsFor(t *testing.T) {
 	d.enter("liu", user.RoleSystem)
 	var first, second api.Token
 	for _, to := range []*api.Token{&first, &second} {
-		if code, why := d.call("POST", api.RouteTokens, api.TokenRequest{Name: "backup", Rights: []user.Right{user.RightUsers}, Days: 1}, to); code != 200 {
+		if code, why := d.call("POST", api.RouteTokens,
+			api.TokenRequest{Name: "backup", Rights: []user.Right{user.RightUsers}, Days: 1}, to); code != 200 {
 			t.Fatalf("token: %d %s", code, why)
 		}
 	}
@@ -302,13 +325,15 @@ func TestATokenEndsWithWhatItStandsFor(t *testing.T) {
 
 func TestNobodyFillsTheOfficeThatWatchesTheirs(t *testing.T) {
 	d := open(t, nil)
-	auditor, _, err := d.people.Add(t.Context(), user.Profile{Name: "zheng"}, []user.Role{user.RoleAuditor}, time.Time{})
+	auditor, _, err := d.people.Add(t.Context(), user.Profile{Name: "zheng"}, []user.Role{user.RoleAuditor},
+		time.Time{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	d.enter("liu", user.RoleSystem)
 	for _, r := range []user.Role{user.RoleSecurity, user.RoleAuditor} {
-		if code, _ := d.call("POST", api.RouteUsers, api.NewUser{Name: string(r), Roles: []user.Role{r}}, nil); code != 403 {
+		if code, _ := d.call("POST", api.RouteUsers, api.NewUser{Name: string(r), Roles: []user.Role{r}},
+			nil); code != 403 {
 			t.Errorf("a system administrator makes the %s: %d", r, code)
 		}
 	}

@@ -19,10 +19,14 @@ func TestEachClientHasItsShare(t *testing.T) {
 		}
 		return served
 	}
-	if got := [3]int{flood("a", 0, false), flood("b", 0, false), flood("a", time.Second, false)}; got != [3]int{40, 40, 10} {
+	if got := [3]int{
+		flood("a", 0, false), flood("b", 0, false), flood("a", time.Second, false),
+	}; got != [3]int{40, 40, 10} {
 		t.Errorf("a burst, another's burst, a second later: %v", got)
 	}
-	if got := [2]int{flood("c", time.Minute, true), flood("d", time.Hour, true)}; got != [2]int{2, 1} || len(l.clients) != 2 {
+	if got := [2]int{
+		flood("c", time.Minute, true), flood("d", time.Hour, true),
+	}; got != [2]int{2, 1} || len(l.clients) != 2 {
 		t.Errorf("at once: %v, of %d clients remembered", got, len(l.clients))
 	}
 	if clientKey(netip.MustParseAddr("2001:db8::1")) != clientKey(netip.MustParseAddr("2001:db8::2")) {

@@ -74,7 +74,8 @@ func TestEveryAnswerTellsTheBrowserWhatNotToDo(t *testing.T) {
 				t.Errorf("%s: %s is %q", path, want[0], h.Get(want[0]))
 			}
 		}
-		if h.Get("Access-Control-Allow-Origin") != "" || strings.HasPrefix(path, api.Prefix) && h.Get("Cache-Control") != "no-store" {
+		if h.Get("Access-Control-Allow-Origin") != "" ||
+			strings.HasPrefix(path, api.Prefix) && h.Get("Cache-Control") != "no-store" {
 			t.Errorf("%s may be read by others, or kept: %v", path, h)
 		}
 	}
@@ -83,7 +84,8 @@ func TestEveryAnswerTellsTheBrowserWhatNotToDo(t *testing.T) {
 func TestPagesComePackedAndOnlyOnce(t *testing.T) {
 	d := open(t, nil)
 	_, h := d.head("GET", "/", "Accept-Encoding", "gzip, br")
-	if again, _ := d.head("GET", "/", "If-None-Match", h.Get("ETag")); h.Get("Content-Encoding") != "gzip" || again != 304 {
+	if again, _ := d.head("GET", "/",
+		"If-None-Match", h.Get("ETag")); h.Get("Content-Encoding") != "gzip" || again != 304 {
 		t.Errorf("%v, then %d", h, again)
 	}
 }
@@ -97,7 +99,11 @@ func TestNothingElseIsServed(t *testing.T) {
 		}
 	}
 	for request, want := range map[[2]string]int{
-		{"GET", api.RouteDocument}: 401, {"GET", api.RouteMetrics}: 401, {"TRACE", "/"}: 405, {"TRACE", api.RouteMe}: 405, {"GET", api.RouteLogout}: 405,
+		{"GET", api.RouteDocument}: 401,
+		{"GET", api.RouteMetrics}:  401,
+		{"TRACE", "/"}:             405,
+		{"TRACE", api.RouteMe}:     405,
+		{"GET", api.RouteLogout}:   405,
 	} {
 		if got, _ := d.head(request[0], request[1]); got != want {
 			t.Errorf("%s: %d", request, got)
@@ -130,7 +136,8 @@ func TestACookieIsGuardedAndDiesWithItsSession(t *testing.T) {
 		t.Errorf("a copy of the cookie: %d before the logout, %d after", before, after)
 	}
 	c := must(http.ParseSetCookie(h.Get("Set-Cookie")))
-	if !strings.HasPrefix(c.Name, "__Host-") || !c.Secure || !c.HttpOnly || c.SameSite != http.SameSiteStrictMode || 6*len(secret) < 256 {
+	if !strings.HasPrefix(c.Name, "__Host-") || !c.Secure || !c.HttpOnly || c.SameSite != http.SameSiteStrictMode ||
+		6*len(secret) < 256 {
 		t.Errorf("%v, with %d letters", c, len(secret))
 	}
 }
@@ -151,7 +158,8 @@ func TestAFloodIsRefusedWhateverAddressItClaims(t *testing.T) {
 	stranger := *d
 	stranger.browser = d.another()
 	for i := range 250 {
-		if code, h := stranger.head("GET", api.RouteMe, "X-Forwarded-For", "192.0.2."+strconv.Itoa(i)); code == 429 && h.Get("Retry-After") != "" {
+		if code, h := stranger.head("GET", api.RouteMe,
+			"X-Forwarded-For", "192.0.2."+strconv.Itoa(i)); code == 429 && h.Get("Retry-After") != "" {
 			break
 		}
 	}
@@ -184,7 +192,8 @@ func TestNoRequestIsSmuggledInAnother(t *testing.T) {
 		"Content-Length: 0\r\nContent-Length: 27\r\n\r\n" + hidden,
 		"Transfer-Encoding: xchunked\r\n\r\n" + hidden,
 	} {
-		if heard := d.say([]byte("POST / HTTP/1.1\r\nHost: x\r\n" + rest)); bytes.Count(heard, []byte("HTTP/1.1 ")) != 1 {
+		if heard := d.say([]byte("POST / HTTP/1.1\r\nHost: x\r\n" +
+			rest)); bytes.Count(heard, []byte("HTTP/1.1 ")) != 1 {
 			t.Errorf("%q was answered with %q", rest, heard)
 		}
 	}
@@ -198,7 +207,8 @@ func FuzzHello(f *testing.F) {
 	hello := make([]byte, 4096)
 	f.Add(hello[:must(far.Read(hello))])
 	_ = far.Close()
-	f.Add([]byte("\x16\x01\x01\x00\x2d\x01\x00\x00\x29\x01\x01" + strings.Repeat("r", 32) + "\x00\x00\x02\xe0\x53\x01\x00"))
+	f.Add([]byte("\x16\x01\x01\x00\x2d\x01\x00\x00\x29\x01\x01" + strings.Repeat("r", 32) +
+		"\x00\x00\x02\xe0\x53\x01\x00"))
 	f.Add([]byte("\x16\x01"))
 	f.Fuzz(func(t *testing.T, said []byte) {
 		d.t = t

@@ -25,7 +25,12 @@ func TestTheCommandLineFromAnotherMachine(t *testing.T) {
 	fengsui := func(line string, code int, words string, environ ...string) string {
 		t.Helper()
 		var out bytes.Buffer
-		got := cli.Main(strings.Fields(line), command.Env{Stdin: http.NoBody, Stdout: &out, Stderr: &out, Environ: append(environ, "FENGSUI_SERVER="+d.url)})
+		got := cli.Main(strings.Fields(line), command.Env{
+			Stdin:   http.NoBody,
+			Stdout:  &out,
+			Stderr:  &out,
+			Environ: append(environ, "FENGSUI_SERVER="+d.url),
+		})
 		if got != code || !strings.Contains(out.String(), words) {
 			t.Errorf("fengsui %s: exit code %d, %s", line, got, &out)
 		}

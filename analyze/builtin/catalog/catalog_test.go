@@ -14,7 +14,8 @@ import (
 func TestEveryDetectionIsDescribedInBothLanguages(t *testing.T) {
 	word := regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)*$`)
 	han := func(r rune) bool { return unicode.Is(unicode.Han, r) }
-	taken := map[string]bool{builtin.All: true, "signatures": true, "web": true, "scenarios": true, "sigma": true} // these are selectors
+	// these are selectors
+	taken := map[string]bool{builtin.All: true, "signatures": true, "web": true, "scenarios": true, "sigma": true}
 	for _, d := range Detections() {
 		if taken[d.ID] || !word.MatchString(d.ID) || !word.MatchString(d.Category) {
 			t.Errorf("%s/%s %q: want a category and an id of its own, in lower case", d.Part, d.Category, d.ID)
@@ -25,7 +26,8 @@ func TestEveryDetectionIsDescribedInBothLanguages(t *testing.T) {
 				t.Errorf("%s: the %s is %q and %q", d.ID, what, text.ZH, text.EN)
 			}
 		}
-		if d.Level < alert.Critical || d.Level > alert.Low || len(d.Techniques) == 0 || !correlate.IsTechnique(d.Techniques[0]) {
+		if d.Level < alert.Critical || d.Level > alert.Low || len(d.Techniques) == 0 ||
+			!correlate.IsTechnique(d.Techniques[0]) {
 			t.Errorf("%s: level %d, techniques %v", d.ID, d.Level, d.Techniques)
 		}
 	}
@@ -34,7 +36,8 @@ func TestEveryDetectionIsDescribedInBothLanguages(t *testing.T) {
 func TestSelectLeavesOutWhatIsOff(t *testing.T) {
 	all := Select(nil)
 	some := Select(func(d *builtin.Detection) bool { return d.Part == builtin.Scenarios && d.ID != "port-scan" })
-	if len(some.Scenarios) != len(all.Scenarios)-1 || some.Signatures != "" || some.Sigma != nil || some.Web != nil || len(all.Sigma) == 0 {
+	if len(some.Scenarios) != len(all.Scenarios)-1 || some.Signatures != "" || some.Sigma != nil || some.Web != nil ||
+		len(all.Sigma) == 0 {
 		t.Errorf("%d of %d scenarios, %d of %d Sigma rules, %d bytes of signatures", len(some.Scenarios),
 			len(all.Scenarios), len(some.Sigma), len(all.Sigma), len(some.Signatures))
 	}

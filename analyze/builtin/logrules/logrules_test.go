@@ -21,7 +21,9 @@ func raisedBy(t *testing.T, set *sigma.Set, lines []string) (raised [][]*alert.A
 	if err := os.WriteFile(file, []byte(strings.Join(lines, "")), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	judge := sigma.NewDetector(set).NewJudge(func(a *alert.Alert) { raised[len(raised)-1] = append(raised[len(raised)-1], a) })
+	judge := sigma.NewDetector(set).NewJudge(func(a *alert.Alert) {
+		raised[len(raised)-1] = append(raised[len(raised)-1], a)
+	})
 	err := logs.ReadLogsAsNode(file, func(e *event.Event) {
 		raised = append(raised, nil)
 		judge.Event(e)

@@ -28,7 +28,9 @@ func compile(t testing.TB, rules string) *signature.Set {
 // alerts runs the traffic through the set and returns the alerts by sid.
 func alerts(t *testing.T, set *signature.Set, steps string) map[string]alert.Alert {
 	found := map[string]alert.Alert{}
-	worker := signature.NewWorker(set, &signature.Shared{}, func(a *alert.Alert) { found[strconv.Itoa(int(a.SID))] = *a })
+	worker := signature.NewWorker(set, &signature.Shared{}, func(a *alert.Alert) {
+		found[strconv.Itoa(int(a.SID))] = *a
+	})
 	pipe := pipeline.New(pipeline.Config{}, []pipeline.Inspector{worker}, nil)
 	defer pipe.Close()
 	frames := traffic(t, steps)
@@ -44,10 +46,13 @@ func lines(t *testing.T, name string) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool { return line == "" || line[0] == '#' })
+	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool {
+		return line == "" || line[0] == '#'
+	})
 }
 
-// A case is a line "SID match TRAFFIC", "SID miss TRAFFIC" or "SID miss OLD ==> NEW": the match before it with a part replaced.
+// A case is a line "SID match TRAFFIC", "SID miss TRAFFIC" or "SID miss OLD ==> NEW": the match before it with a part
+// replaced.
 func TestEveryDetectionMatchesAndMisses(t *testing.T) {
 	set := compile(t, Rules(nil))
 	cases := map[string][]string{}
@@ -82,8 +87,10 @@ func runCases(t *testing.T, set *signature.Set, d builtin.Detection, cases []str
 				t.Errorf("%s: no alert on %s", d.Title.EN, steps)
 				continue
 			}
-			if a.Msg != d.Title.EN || a.Level() != d.Level || !slices.Equal(a.Metadata["title_zh"], []string{d.Title.ZH}) ||
-				!slices.Equal(a.Metadata[correlate.LabelTechnique], d.Techniques) || correlate.StageOf("", a.Metadata) == "" {
+			if a.Msg != d.Title.EN || a.Level() != d.Level ||
+				!slices.Equal(a.Metadata["title_zh"], []string{d.Title.ZH}) ||
+				!slices.Equal(a.Metadata[correlate.LabelTechnique], d.Techniques) ||
+				correlate.StageOf("", a.Metadata) == "" {
 				t.Errorf("the alert %+v does not agree with %+v", a, d)
 			}
 		case "miss":

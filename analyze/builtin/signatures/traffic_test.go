@@ -41,7 +41,8 @@ import (
 //	mail TEXT                       an SMTP session
 //	redis WORDS; mysql, pgsql or mssql QUERY
 //
-// In DATA stand \r, \n, \xNN and \\, and between backticks: `x HEX`, `u TEXT` in UTF-16LE, `r COUNT TEXT` repeated, `z COUNT` zeros, `n COUNT` random bytes.
+// In DATA stand \r, \n, \xNN and \\, and between backticks: `x HEX`, `u TEXT` in UTF-16LE, `r COUNT TEXT` repeated, `z
+// COUNT` zeros, `n COUNT` random bytes.
 type script struct {
 	t              *testing.T
 	capture        *packettest.Capture
@@ -53,7 +54,12 @@ type script struct {
 var le, be = binary.LittleEndian, binary.BigEndian
 
 func traffic(t *testing.T, steps string) []source.Frame {
-	s := &script{t: t, capture: packettest.NewCapture(), client: netip.MustParseAddrPort("10.1.1.10:50000"), server: netip.MustParseAddrPort("10.2.2.20:8000")}
+	s := &script{
+		t:       t,
+		capture: packettest.NewCapture(),
+		client:  netip.MustParseAddrPort("10.1.1.10:50000"),
+		server:  netip.MustParseAddrPort("10.2.2.20:8000"),
+	}
 	for step := range strings.SplitSeq(steps, " ;; ") {
 		s.step(step)
 	}
@@ -89,7 +95,8 @@ func (s *script) step(step string) {
 	case "udp<":
 		s.capture.UDP(s.server, s.client, s.data(rest))
 	case "icmp":
-		s.capture.AddIP(s.client.Addr(), s.server.Addr(), 1, packettest.ICMP(s.client.Addr(), s.server.Addr(), uint8(s.number(first)), 0, s.data(more)))
+		s.capture.AddIP(s.client.Addr(), s.server.Addr(), 1,
+			packettest.ICMP(s.client.Addr(), s.server.Addr(), uint8(s.number(first)), 0, s.data(more)))
 	case "icmp6":
 		from, to := netip.MustParseAddr("fe80::1"), netip.MustParseAddr("fe80::2")
 		s.capture.AddIP(from, to, 58, packettest.ICMP(from, to, uint8(s.number(first)), 0, s.data(more)))
@@ -108,7 +115,8 @@ func (s *script) step(step string) {
 		s.put(first, name, s.data(data))
 	case "smb1>", "smb1<":
 		s.port(445)
-		message := sized(4, slices.Concat([]byte("\xffSMB"), s.data("`x "+first+"`"), make([]byte, 32))[:32], s.data(more))
+		message := sized(4, slices.Concat([]byte("\xffSMB"), s.data("`x "+first+"`"), make([]byte, 32))[:32],
+			s.data(more))
 		if verb == "smb1>" {
 			s.up(message)
 		} else {
@@ -254,7 +262,11 @@ func (s *script) dns(kind int, name []byte) {
 }
 
 func (s *script) cert(subject string) {
-	template := &x509.Certificate{SerialNumber: big.NewInt(7), NotBefore: packettest.Start(), NotAfter: packettest.Start().AddDate(1, 0, 0)}
+	template := &x509.Certificate{
+		SerialNumber: big.NewInt(7),
+		NotBefore:    packettest.Start(),
+		NotAfter:     packettest.Start().AddDate(1, 0, 0),
+	}
 	attributes := map[string]int{"CN": 3, "C": 6, "L": 7, "ST": 8, "O": 10, "OU": 11}
 	for part := range strings.SplitSeq(subject, ",") {
 		switch key, value, _ := strings.Cut(part, "="); key {
@@ -289,7 +301,8 @@ func (s *script) cert(subject string) {
 func (s *script) rpc(uuid string, opnum int, stub []byte) {
 	pdu := func(kind, id byte, parts ...[]byte) []byte {
 		body := slices.Concat(parts...)
-		return slices.Concat(le.AppendUint16([]byte{5, 0, kind, 3, 0x10, 0, 0, 0}, uint16(16+len(body))), []byte{0, 0, id, 0, 0, 0}, body)
+		return slices.Concat(le.AppendUint16([]byte{5, 0, kind, 3, 0x10, 0, 0, 0}, uint16(16+len(body))),
+			[]byte{0, 0, id, 0, 0, 0}, body)
 	}
 	id := s.data("`x " + strings.ReplaceAll(uuid, "-", "") + "`")
 	slices.Reverse(id[:4])

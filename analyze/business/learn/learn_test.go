@@ -31,8 +31,8 @@ type worker struct {
 	pages      []string
 }
 
-// office is made-up people whose log names no roles. They differ in pace, their hours differ again, Mondays and the month's end are busy, some stay late or come on
-// a Saturday; a night desk and a program never rest.
+// office is made-up people whose log names no roles. They differ in pace, their hours differ again, Mondays and the
+// month's end are busy, some stay late or come on a Saturday; a night desk and a program never rest.
 type office struct {
 	*rand.Rand
 	staff []worker
@@ -42,10 +42,16 @@ func newOffice(seed uint64) *office {
 	o := &office{Rand: rand.New(rand.NewPCG(seed, 14))}
 	hire := func(role string, n int, pace float64, pages ...string) {
 		for i := range n {
-			o.staff = append(o.staff, worker{fmt.Sprint(role, i), fmt.Sprintf("10.1.%d.%d", i%3, len(o.staff)+1), pace * o.spread(0.45), pages})
+			o.staff = append(o.staff, worker{
+				fmt.Sprint(role, i),
+				fmt.Sprintf("10.1.%d.%d", i%3, len(o.staff)+1),
+				pace * o.spread(0.45),
+				pages,
+			})
 		}
 	}
-	hire("clerk", 8+o.IntN(20), 4+12*o.Float64(), "GET /citizens/%d", "GET /citizens/%d", "POST /search?q=%d", "POST /claims/%d")
+	hire("clerk", 8+o.IntN(20), 4+12*o.Float64(), "GET /citizens/%d", "GET /citizens/%d", "POST /search?q=%d",
+		"POST /claims/%d")
 	hire("auditor", 4, 30, "GET /files/%d", "GET /payments/%d")
 	hire("night", 3, 5, "GET /calls/%d", "POST /calls/%d")
 	hire("sync", 1, 20, "GET /api/v1/changes/%d")
@@ -76,7 +82,9 @@ func (o *office) day(day int) (all []request) {
 			all = append(all, o.hour(w, hour%24, int(w.pace*rush*o.spread(0.5)))...)
 		}
 		if strings.HasPrefix(w.name, "auditor") {
-			all = append(all, request{16 * time.Hour, w.name, w.desk, "GET", "/files/export", int(1500 * o.spread(0.3))})
+			all = append(all, request{
+				16 * time.Hour, w.name, w.desk, "GET", "/files/export", int(1500 * o.spread(0.3)),
+			})
 		}
 	}
 	return all
@@ -164,7 +172,8 @@ func TestAnOrdinaryMonthAndOneWhoViewsTooMuch(t *testing.T) {
 		}
 		slowest = max(slowest, alerts[i].Time.Sub(midnight(37))-14*time.Hour)
 	}
-	if t.Logf("%d offices, 30 days each: needless alerts %v; the slowest was found after %v", *offices, needless, slowest); slowest > time.Hour {
+	if t.Logf("%d offices, 30 days each: needless alerts %v; the slowest was found after %v", *offices, needless,
+		slowest); slowest > time.Hour {
 		t.Fail()
 	}
 }
@@ -180,7 +189,9 @@ func TestAbuseInTheWeekIsNotLearnt(t *testing.T) {
 
 // FuzzPropose has strangers write into the log: the proposal must stay one that can be read.
 func FuzzPropose(f *testing.F) {
-	for _, text := range []string{"li", "a]}\noff: [odd-hours]", "*", "null", "\x00\x7f\xff\u2028", "/a b/[", "true", "<<", `"\`, ".inf"} {
+	for _, text := range []string{
+		"li", "a]}\noff: [odd-hours]", "*", "null", "\x00\x7f\xff\u2028", "/a b/[", "true", "<<", `"\`, ".inf",
+	} {
 		f.Add(text, text)
 	}
 	f.Fuzz(func(t *testing.T, account, where string) {

@@ -29,12 +29,15 @@ func random(format string) func(*rand.Rand, time.Time) string {
 	return func(r *rand.Rand, _ time.Time) string { return fmt.Sprintf(format, r.IntN(1e8)) }
 }
 
-// polledDay has six people of two roles, who view about eleven records an hour through the request views, with pauses that are more even than real ones.
+// polledDay has six people of two roles, who view about eleven records an hour through the request views, with pauses
+// that are more even than real ones.
 func polledDay(r *rand.Rand, day int, views string, timers []timer) (all []request) {
 	for i := range 6 {
 		add := func(at time.Duration, target string) {
 			verb, where, _ := strings.Cut(target, " ")
-			all = append(all, request{at.Truncate(time.Second), fmt.Sprint("u", i), fmt.Sprint("10.1.0.", i+1), verb, where, 1})
+			all = append(all, request{
+				at.Truncate(time.Second), fmt.Sprint("u", i), fmt.Sprint("10.1.0.", i+1), verb, where, 1,
+			})
 		}
 		for at := 9 * time.Hour; at < 15*time.Hour; at += time.Duration(60+r.IntN(540)) * time.Second {
 			add(at, strings.ReplaceAll([]string{views, "GET /audit/file.do?id=N"}[i/4], "N", fmt.Sprint(r.IntN(1e6))))
@@ -107,7 +110,9 @@ func TestPollingHidesNeitherRolesNorABulkViewer(t *testing.T) {
 		t.Fatal("want exactly two passes")
 	}
 	text, err := l.Propose("benefits")
-	for _, want := range []string{"does: nothing}  # 6480 acts, polled every 1m0s by 6 clients", "[u0, u1, u2, u3]", "[u4, u5]"} {
+	for _, want := range []string{
+		"does: nothing}  # 6480 acts, polled every 1m0s by 6 clients", "[u0, u1, u2, u3]", "[u4, u5]",
+	} {
 		if err != nil || !strings.Contains(string(text), want) {
 			t.Fatalf("%v: want %s in\n%s", err, want, text)
 		}
@@ -117,12 +122,21 @@ func TestPollingHidesNeitherRolesNorABulkViewer(t *testing.T) {
 		t.Fatal(err)
 	}
 	var raised []string
-	judge := business.NewDetector(list, business.Site{}, &business.Memory{}).NewJudge(func(a *alert.Alert) { raised = append(raised, a.Rule+" "+a.Entity) })
+	judge := business.NewDetector(list, business.Site{}, &business.Memory{}).NewJudge(func(a *alert.Alert) {
+		raised = append(raised, a.Rule+" "+a.Entity)
+	})
 	r := rand.New(rand.NewPCG(1, 2))
 	play(7, polledDay(r, 7, detail, []timer{poll}), judge.Event)
 	day := polledDay(r, 8, detail, []timer{poll})
 	for i := range 400 {
-		day = append(day, request{13*time.Hour + time.Duration(i)*7500*time.Millisecond, "u1", "10.1.0.2", "GET", fmt.Sprint("/detail.do?id=", i), 1})
+		day = append(day, request{
+			13*time.Hour + time.Duration(i)*7500*time.Millisecond,
+			"u1",
+			"10.1.0.2",
+			"GET",
+			fmt.Sprint("/detail.do?id=", i),
+			1,
+		})
 	}
 	if play(8, day, judge.Event); len(raised) != 1 || !strings.HasPrefix(raised[0], "bulk-viewing user:u1,") {
 		t.Errorf("raised %q", raised)

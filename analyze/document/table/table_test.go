@@ -67,11 +67,15 @@ func TestTextTables(t *testing.T) {
 	f("name,address\n甲,1\n\ufeffaddress,name\n2,乙\n", "row 2: 甲|1", "row 4: 乙|2", "heading 3")
 	f("系统,名称,地址（内网）\nLinux,甲,1\n", "row 2: 甲|1")
 	f("name,address\n\"a\nb\",1\n\nc,2\n", "row 2: a\nb|1", "row 4: c|2")
-	f("name,address,phone\n27\" 屏,1,=\"020\"\n\"a \"b\" c\",2,'0139\n'=1,3,\n", `row 2: 27" 屏|1|020`, `row 3: a "b" c|2|0139`, "row 4: =1|3|")
-	f("name,address,x\n甲,#N/A,\n乙,2,#REF!\n", `row 2: 甲|#N/A ! column "address" has the spreadsheet's error value #N/A`, "row 3: 乙|2")
+	f("name,address,phone\n27\" 屏,1,=\"020\"\n\"a \"b\" c\",2,'0139\n'=1,3,\n", `row 2: 27" 屏|1|020`,
+		`row 3: a "b" c|2|0139`, "row 4: =1|3|")
+	f("name,address,x\n甲,#N/A,\n乙,2,#REF!\n",
+		`row 2: 甲|#N/A ! column "address" has the spreadsheet's error value #N/A`, "row 3: 乙|2")
 	f("name,address,unit\n\"甲,1,a\n乙,2,b\n", "row 2: 甲|1|a ! "+table.QuoteFault, "row 3: 乙|2|b")
-	f("name,address,unit\n甲,1,\"a\n乙,2,b\n丙,3,c\"\n", "row 2: 甲|1|a ! "+table.QuoteFault, "row 3: 乙|2|b", `row 4: 丙|3|c"`)
-	f("name,address\na,b,1\n", "row 2: a|b ! it has more cells than the 2 headings: a cell with a separator in it needs quotes")
+	f("name,address,unit\n甲,1,\"a\n乙,2,b\n丙,3,c\"\n", "row 2: 甲|1|a ! "+table.QuoteFault, "row 3: 乙|2|b",
+		`row 4: 丙|3|c"`)
+	f("name,address\na,b,1\n",
+		"row 2: a|b ! it has more cells than the 2 headings: a cell with a separator in it needs quotes")
 	f("name,address,unit\n甲,1,a\n乙,10.0", "row 2: 甲|1|a", "row 3: 乙|10.0| ! the file ends in the middle of this row")
 	f("name,address\n注册系统,1\ntotalcmd,2\n", "row 2: 注册系统|1", "row 3: totalcmd|2")
 	f("name,address\na\x81\x30\x84\x32b,1\n", "row 2: a\u00a0b|1")
@@ -81,7 +85,9 @@ func TestTextTables(t *testing.T) {
 func TestWorkbooks(t *testing.T) {
 	head := []any{"名称", "地址", "单位"}
 	reads(t, tabletest.Workbook(tabletest.Sheet{
-		Name: "表", Rows: [][]any{{"资产表"}, head, {"甲", 1, "教育局"}, {"乙", 2}, {"丙", 3}}, Merged: []string{"A1:C1", "C3:C4"},
+		Name:   "表",
+		Rows:   [][]any{{"资产表"}, head, {"甲", 1, "教育局"}, {"乙", 2}, {"丙", 3}},
+		Merged: []string{"A1:C1", "C3:C4"},
 	}), "row 3: 甲|1|教育局", "row 4: 乙|2|教育局", "row 5: 丙|3|", "title 1")
 	reads(t, tabletest.Workbook(
 		tabletest.Sheet{Name: "说明", Rows: [][]any{{"单位"}, {"教育局"}}},
@@ -116,7 +122,8 @@ func withSheet(t testing.TB, rows string) []byte {
 		}
 	}
 	w, errCreate := to.Create("xl/worksheets/sheet1.xml")
-	_, errWrite := io.WriteString(w, `<worksheet><sheetData><row><c t="s"><v>0</v></c><c t="s"><v>1</v></c></row>`+rows+`</sheetData></worksheet>`)
+	_, errWrite := io.WriteString(w,
+		`<worksheet><sheetData><row><c t="s"><v>0</v></c><c t="s"><v>1</v></c></row>`+rows+`</sheetData></worksheet>`)
 	if err := errors.Join(err, errCreate, errWrite, to.Close()); err != nil {
 		t.Fatal(err)
 	}
@@ -139,18 +146,30 @@ func TestRefusalsNameTheCause(t *testing.T) {
 		}
 	}
 	for file, want := range map[string]string{
-		"": "empty", "<html><table><tr><td>name": "HTML", "name,address,name,address\na,1,b,2\n": "side by side",
-		"设备,位置\n甲,1\n": `the file has "设备", "位置"`, "\xd0\xcf\x11\xe0\xa1": ".xls", "%PDF-1.7": "PDF", "PK\x03\x04word/document.xml": "Word",
-		"name,address\n甲甲甲,1\n\xff,2\n": "line 3", "名称,name,address\na,b,c\n": "both stand for name", "PK\x03\x04xl/workbook.xml": "damaged",
-		"name\n" + strings.Repeat("x", table.CellBytesMax+1): "row 2, column A", "name" + strings.Repeat(",", 200_000): "fields",
+		"":                                     "empty",
+		"<html><table><tr><td>name":            "HTML",
+		"name,address,name,address\na,1,b,2\n": "side by side",
+		"设备,位置\n甲,1\n":                         `the file has "设备", "位置"`,
+		"\xd0\xcf\x11\xe0\xa1":                 ".xls",
+		"%PDF-1.7":                             "PDF",
+		"PK\x03\x04word/document.xml":          "Word",
+		"name,address\n甲甲甲,1\n\xff,2\n":        "line 3",
+		"名称,name,address\na,b,c\n":             "both stand for name",
+		"PK\x03\x04xl/workbook.xml":            "damaged",
+		"name\n" + strings.Repeat("x", table.CellBytesMax+1): "row 2, column A",
+		"name" + strings.Repeat(",", 200_000):                "fields",
 	} {
 		f([]byte(file), table.Options{}, want)
 	}
 	one := `<row><c><v>1</v></c></row>`
 	for rows, want := range map[string]string{
-		one + "<row><c><v>\x01</v></c></row>" + one: "damaged", `<row><c t="s"><v>9</v></c></row>`: "damaged", `<row r="9"/><row r="3"/>`: "damaged",
-		`<row><c r="XFD2"><v>1</v></c></row>`: "columns", strings.Repeat(one, 500): "more than 3 rows", strings.Repeat(one, 4): "more than 3 rows",
-		strings.Repeat(" ", table.UnpackedMax): "unpacked",
+		one + "<row><c><v>\x01</v></c></row>" + one: "damaged",
+		`<row><c t="s"><v>9</v></c></row>`:          "damaged",
+		`<row r="9"/><row r="3"/>`:                  "damaged",
+		`<row><c r="XFD2"><v>1</v></c></row>`:       "columns",
+		strings.Repeat(one, 500):                    "more than 3 rows",
+		strings.Repeat(one, 4):                      "more than 3 rows",
+		strings.Repeat(" ", table.UnpackedMax):      "unpacked",
 	} {
 		f(withSheet(t, rows), table.Options{RowsMax: 3}, want)
 	}
@@ -161,15 +180,21 @@ func TestRefusalsNameTheCause(t *testing.T) {
 
 func TestMappingCorrectsThePreview(t *testing.T) {
 	file := []byte("设备,位置,单位,\n甲,1,台,x\n")
-	tab, err := table.Read(file, table.Options{Fields: fields(), Mapping: table.Mapping{"设备": "名称", "位置": "address", "单位": "", "(D)": "phone"}})
+	tab, err := table.Read(file, table.Options{
+		Fields:  fields(),
+		Mapping: table.Mapping{"设备": "名称", "位置": "address", "单位": "", "(D)": "phone"},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := show(tab) + fmt.Sprint(tab.Summary.Columns); got != "row 2: 甲|1|x[{设备 name [甲]} {位置 address [1]} {单位  [台]} {(D) phone [x]}]" {
+	if got := show(tab) +
+		fmt.Sprint(tab.Summary.Columns); got != "row 2: 甲|1|x[{设备 name [甲]} {位置 address [1]} {单位  [台]} {(D) phone [x]}]" {
 		t.Error(got)
 	}
 	if tab, err = table.Read([]byte("清单\n设备,位置\n甲,1\n"),
-		table.Options{Fields: fields()}); !errors.Is(err, table.ErrNoHeader) || fmt.Sprint(tab.Summary.Ignored()) != "[设备 位置]" {
+		table.Options{
+			Fields: fields(),
+		}); !errors.Is(err, table.ErrNoHeader) || fmt.Sprint(tab.Summary.Ignored()) != "[设备 位置]" {
 		t.Errorf("without known headings: %v, %+v", err, tab)
 	}
 }
@@ -190,7 +215,11 @@ func sample() [][]string {
 
 func TestEveryFormGivesTheSameRows(t *testing.T) {
 	for seed := range uint64(500) {
-		file, form := tabletest.Table(seed, sample(), tabletest.Options{Fields: fields(), Folded: []int{1, 3}, Dates: []int{4}})
+		file, form := tabletest.Table(seed, sample(), tabletest.Options{
+			Fields: fields(),
+			Folded: []int{1, 3},
+			Dates:  []int{4},
+		})
 		tab, err := table.Read(file, table.Options{Fields: fields()})
 		if err != nil {
 			t.Fatalf("seed %d (%s): %v", seed, form, err)
@@ -200,7 +229,8 @@ func TestEveryFormGivesTheSameRows(t *testing.T) {
 			cell := func(field string) string { text, _ := r.Cell(field); return text }
 			day, _ := document.ParseDate(cell("since"), time.UTC)
 			got = append(got, []string{
-				cell("name") + r.Fault, document.Fold(cell("address")), cell("unit"), document.Fold(cell("phone")), day.Format(time.DateOnly),
+				cell("name") + r.Fault, document.Fold(cell("address")),
+				cell("unit"), document.Fold(cell("phone")), day.Format(time.DateOnly),
 			})
 		}
 		if fmt.Sprintf("%q", got) != fmt.Sprintf("%q", sample()[1:]) {
@@ -215,7 +245,8 @@ func FuzzRead(f *testing.F) {
 		f.Add(file)
 	}
 	f.Fuzz(func(t *testing.T, file []byte) {
-		if tab, err := table.Read(file, table.Options{Fields: fields(), RowsMax: 100}); err == nil && len(tab.Rows) != tab.Summary.Rows {
+		if tab, err := table.Read(file,
+			table.Options{Fields: fields(), RowsMax: 100}); err == nil && len(tab.Rows) != tab.Summary.Rows {
 			t.Errorf("%d rows, of which %d are counted", len(tab.Rows), tab.Summary.Rows)
 		}
 	})
@@ -225,7 +256,8 @@ func FuzzRead(f *testing.F) {
 func FuzzSheet(f *testing.F) {
 	f.Add(`<row r="2"><c r="A2" t="s" s="1"><f>1</f><v>1</v></c><c t="inlineStr"><is><t>a</t></is></c></row></sheetData><mergeCell ref="A2:A9"/><sheetData>`)
 	f.Fuzz(func(t *testing.T, rows string) {
-		if tab, err := table.Read(withSheet(t, rows), table.Options{Fields: fields(), RowsMax: 100}); err == nil && len(tab.Rows) > 100 {
+		if tab, err := table.Read(withSheet(t, rows),
+			table.Options{Fields: fields(), RowsMax: 100}); err == nil && len(tab.Rows) > 100 {
 			t.Errorf("%d rows", len(tab.Rows))
 		}
 	})
@@ -234,8 +266,9 @@ func FuzzSheet(f *testing.F) {
 func BenchmarkRead(b *testing.B) {
 	for _, rows := range []int{10_000, 100_000} {
 		files := map[string][]byte{
-			"csv":  []byte("name,address,unit\n" + strings.Repeat("门户网站,10.0.0.1,教育局\n", rows)),
-			"xlsx": withSheet(b, strings.Repeat(`<row><c t="inlineStr"><is><t>门户网站</t></is></c><c><v>12</v></c></row>`, rows)),
+			"csv": []byte("name,address,unit\n" + strings.Repeat("门户网站,10.0.0.1,教育局\n", rows)),
+			"xlsx": withSheet(b,
+				strings.Repeat(`<row><c t="inlineStr"><is><t>门户网站</t></is></c><c><v>12</v></c></row>`, rows)),
 		}
 		for _, format := range []string{"csv", "xlsx"} {
 			b.Run(fmt.Sprint(format, "/", rows), func(b *testing.B) {

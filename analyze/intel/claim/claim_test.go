@@ -36,18 +36,32 @@ func TestWeigh(t *testing.T) {
 
 func TestAnIndicatorLearnsItsFamilyAndActorAndKeepsThemThroughSTIX(t *testing.T) {
 	var losses document.Losses
-	c, o, malware, actor := threat.NewCollection(now), threat.New("indicator", "i"), threat.New("malware", "m"), threat.New("intrusion-set", "a")
+	c, o, malware, actor := threat.NewCollection(now), threat.New("indicator", "i"), threat.New("malware", "m"),
+		threat.New("intrusion-set", "a")
 	o["pattern"] = "[domain-name:value = 'Bad.example'] OR [file:name LIKE '%.scr' OR mutex:name = 'x']"
 	o["kill_chain_phases"], o["modified"] = []any{map[string]any{"phase_name": "c2"}}, "2025-12-01T00:00:00Z"
-	malware["name"], malware["malware_types"], malware["x_mitre_platforms"], actor["name"] = "Foo", []any{"ransomware"}, []any{"Linux"}, "Bar"
+	malware["name"], malware["malware_types"], malware["x_mitre_platforms"], actor["name"] = "Foo",
+		[]any{"ransomware"}, []any{"Linux"}, "Bar"
 	for _, x := range []threat.Object{
-		o, malware, actor, threat.Relate("", o.ID(), "indicates", malware.ID()), threat.Relate("", actor.ID(), "uses", malware.ID()),
+		o,
+		malware,
+		actor,
+		threat.Relate("", o.ID(), "indicates", malware.ID()),
+		threat.Relate("", actor.ID(), "uses", malware.ID()),
 		threat.Relate("", actor.ID(), "related-to", actor.ID()), threat.Relate("", malware.ID(), "related-to", o.ID()),
 	} {
 		c.Add(x, &losses)
 	}
 	claims := Read(c, &losses)
-	want := Profile{Kind: "domain", Type: "ransomware", Stage: "c2", Family: "Foo", Actor: "Bar", Platform: "Linux", Confidence: defaultConfidence}
+	want := Profile{
+		Kind:       "domain",
+		Type:       "ransomware",
+		Stage:      "c2",
+		Family:     "Foo",
+		Actor:      "Bar",
+		Platform:   "Linux",
+		Confidence: defaultConfidence,
+	}
 	if len(claims) != 2 || !reflect.DeepEqual(claims[0].Profile, want) || claims[1].Kind != KindPattern ||
 		!strings.Contains(fmt.Sprint(losses.List()), "no event has mutex:name") {
 		t.Fatalf("%+v\n%v", claims, losses.List())
@@ -70,7 +84,8 @@ func TestASampleGivesIndicatorsThatNameIt(t *testing.T) {
 			t.Errorf("%+v does not say where it is from", c)
 		}
 	}
-	if got := strings.Join(keys[3:], " "); got != "url:c2.example.com/gate.php domain:drop.example.cn ip:port:203.0.113.9:4444" {
+	if got := strings.Join(keys[3:],
+		" "); got != "url:c2.example.com/gate.php domain:drop.example.cn ip:port:203.0.113.9:4444" {
 		t.Error(got)
 	}
 }

@@ -102,8 +102,8 @@ func sought(t *testing.T, c *threat.Collection) []string {
 	return slices.Sorted(slices.Values(values))
 }
 
-// roundTrip goes through GB/T 36643 and STIX, which must lose nothing, then through MISP, which must keep every object, and through CSV.
-// Sensors must be told the same after each. It returns what the first three lost.
+// roundTrip goes through GB/T 36643 and STIX, which must lose nothing, then through MISP, which must keep every object,
+// and through CSV. Sensors must be told the same after each. It returns what the first three lost.
 func roundTrip(t *testing.T, c *threat.Collection) (report string) {
 	t.Helper()
 	want := sought(t, c)
@@ -114,7 +114,8 @@ func roundTrip(t *testing.T, c *threat.Collection) (report string) {
 			t.Errorf("%s, read as %s: sensors get %v, want %v", format, reading.Format, got, want)
 		}
 		for _, o := range c.Objects {
-			if other := back.Get(o.ID()); format == MISP && other == nil || (format == GBT || format == STIX) && !reflect.DeepEqual(o, other) {
+			if other := back.Get(o.ID()); format == MISP && other == nil ||
+				(format == GBT || format == STIX) && !reflect.DeepEqual(o, other) {
 				t.Fatalf("%s: %v came back as %v", format, o, other)
 			}
 		}
@@ -152,16 +153,20 @@ func TestEverySampleMakesTheRoundTrip(t *testing.T) {
 	for _, name := range slices.Concat(shared(t, "stix21/*.json"), shared(t, "misp/*.json")) {
 		data := content(t, name)
 		c, reading := mustRead(t, data)
-		fmt.Fprintf(&report, "%s: %s, %d objects, %d values\n", filepath.Base(name), reading.Format, reading.Objects, len(sought(t, c)))
+		fmt.Fprintf(&report, "%s: %s, %d objects, %d values\n", filepath.Base(name), reading.Format, reading.Objects,
+			len(sought(t, c)))
 		report.WriteString(lossLines("read", reading.Losses) + roundTrip(t, c))
 		again, _ := mustWrite(t, reading.Format, c)
 		if got, want := essence(t, again), essence(t, data); len(want) == 0 || !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: written in its own format it has %d objects or attributes, which are not its %d", name, len(got), len(want))
+			t.Errorf("%s: written in its own format it has %d objects or attributes, which are not its %d", name,
+				len(got), len(want))
 		}
 	}
-	for _, name := range slices.Concat(shared(t, "*"), shared(t, "*/*")) { // a sample in a new folder or format must not go unnoticed
+	// a sample in a new folder or format must not go unnoticed
+	for _, name := range slices.Concat(shared(t, "*"), shared(t, "*/*")) {
 		info, err := os.Stat(name)
-		if base := filepath.Base(name); err == nil && !info.IsDir() && !aside.MatchString(name) && !strings.Contains("\n"+report.String(), "\n"+base+": ") {
+		if base := filepath.Base(name); err == nil && !info.IsDir() && !aside.MatchString(name) &&
+			!strings.Contains("\n"+report.String(), "\n"+base+": ") {
 			t.Errorf("%s has made no round trip", name)
 		}
 	}
@@ -191,7 +196,8 @@ func essence(t *testing.T, data []byte) map[string]bool {
 	for _, e := range append(top.Response, *cmp.Or(top.Event, &top)) {
 		for _, holder := range append(e.Object, e) {
 			for _, a := range holder.Attribute {
-				if a.Value, a.Comment = strings.TrimSpace(a.Value), strings.TrimSpace(a.Comment); !strings.HasPrefix(holder.Name, "stix-") {
+				if a.Value, a.Comment = strings.TrimSpace(a.Value),
+					strings.TrimSpace(a.Comment); !strings.HasPrefix(holder.Name, "stix-") {
 					found[fmt.Sprint(holder.UUID, a)] = true
 				}
 			}
@@ -209,7 +215,13 @@ func TestVariantsAndBadInput(t *testing.T) {
 		report.WriteString(lossLines("read", reading.Losses) + lossLines("to list", left) + roundTrip(t, c))
 	}
 	golden(t, "testdata/variants.golden", report.String())
-	for _, text := range []string{`{"a":1}`, "<html/>", "Dear colleague,\nhere is the list.", "victim,unit\n45.9.1.2,tax", "1,popular.top\n2,known.top"} {
+	for _, text := range []string{
+		`{"a":1}`,
+		"<html/>",
+		"Dear colleague,\nhere is the list.",
+		"victim,unit\n45.9.1.2,tax",
+		"1,popular.top\n2,known.top",
+	} {
 		if _, err := Read(strings.NewReader(text), threat.NewCollection(now)); !errors.Is(err, ErrUnknown) {
 			t.Errorf("%q: %v", text, err)
 		}
@@ -251,7 +263,8 @@ func TestAFeedIsReadAroundABrokenEvent(t *testing.T) {
 		folder[name] = &fstest.MapFile{Data: data}
 	}
 	reading, err := ReadFolder(folder, back)
-	if err != nil || !slices.Equal(sought(t, back), []string{"a.example"}) || !strings.Contains(fmt.Sprint(reading.Losses), broken) {
+	if err != nil || !slices.Equal(sought(t, back), []string{"a.example"}) ||
+		!strings.Contains(fmt.Sprint(reading.Losses), broken) {
 		t.Errorf("%v, %v", reading, err)
 	}
 }

@@ -111,8 +111,10 @@ func TestValuesAreRepaired(t *testing.T) {
 
 func TestWhatCanNeverMatchOrIsNoAttackerIsReported(t *testing.T) {
 	for line, want := range map[string]string{
-		"45.33.10.256": "", "45.33.10": "", "45,33,10,7": "", "bad,top": "", "invoice.exe": "", digest[1:]: "", "45.33.11.0/255.0.255.0": "",
-		"45.33.11.9-3": "", "45.33.10.7-59.41.1.7": "", "45.33.10.7:80/443": "", "45.33.10.7:99999": "", "sha256 " + digest: "", "恶意IP：45.33.10": "",
+		"45.33.10.256": "", "45.33.10": "", "45,33,10,7": "",
+		"bad,top": "", "invoice.exe": "", digest[1:]: "", "45.33.11.0/255.0.255.0": "",
+		"45.33.11.9-3": "", "45.33.10.7-59.41.1.7": "", "45.33.10.7:80/443": "",
+		"45.33.10.7:99999": "", "sha256 " + digest: "", "恶意IP：45.33.10": "",
 		"受害IP：59.41.1.7": "", "59.41.1.7（受害主机）": "", "详情见 https://cert.example/1": "", "联系邮箱：duty@cert.example": "",
 		"45.33.10.7、45.33.10":           "45.33.10.7",
 		"45.33.10.7 攻击了 59.41.1.7":      "45.33.10.7",
@@ -145,7 +147,8 @@ const notice = `关于防范一批境外恶意地址的通报
 `
 
 func TestANotice(t *testing.T) {
-	if r := reads(t, notice, "bad-one.top 45.33.10.7 http://bad-two.top/a.sh 45.33.10.8 45.33.10.9 45.33.12.0/25", "line 11", "line 16"); r.Incomplete {
+	if r := reads(t, notice, "bad-one.top 45.33.10.7 http://bad-two.top/a.sh 45.33.10.8 45.33.10.9 45.33.12.0/25",
+		"line 11", "line 16"); r.Incomplete {
 		t.Errorf("%+v", r)
 	}
 }
@@ -160,27 +163,37 @@ func TestTheRightColumnIsTaken(t *testing.T) {
 		"45.33.10.0/24")
 	reads(t, "email,domain\nabuse@example.com,bad.top\n", "bad.top")
 	reads(t, "IP地址,子网掩码\n45.33.10.0,255.255.255.0\n", "45.33.10.0/24")
-	reads(t, "类型,情报值\n恶意IP,45.33.30.2\n恶意域名,bad.top\nC2地址,45.33.30.3:443\n木马,b.top\n文件MD5,"+digest+"\n", "45.33.30.2 bad.top 45.33.30.3:443 b.top "+digest)
+	reads(t, "类型,情报值\n恶意IP,45.33.30.2\n恶意域名,bad.top\nC2地址,45.33.30.3:443\n木马,b.top\n文件MD5,"+digest+"\n",
+		"45.33.30.2 bad.top 45.33.30.3:443 b.top "+digest)
 	reads(t, "类型,情报值\n受害IP,59.41.1.7\n文件名,a.zip\nIP,45.33.30.2\n", "45.33.30.2", "row 2", "row 3")
-	reads(t, "Indicator,Data,Note\nsha256,"+digest+"x,loader\ndomain,bad.top,server\nip,45.33.31.1,server\n", "bad.top 45.33.31.1", "row 2")
+	reads(t, "Indicator,Data,Note\nsha256,"+digest+"x,loader\ndomain,bad.top,server\nip,45.33.31.1,server\n",
+		"bad.top 45.33.31.1", "row 2")
 	reads(t, "type,data,note\ndomain,bad.top,server\n", "bad.top")
 	reads(t, "Type,Artifact,Comment\ndomain,bad.top,server\n", "bad.top")
-	reads(t, "恶意IP,备注\n\"45.33.10.7\n45.33.10.8\",a\n45.33.10.9、bad.top（已失效）,b\n", "45.33.10.7 45.33.10.8 45.33.10.9 bad.top")
+	reads(t, "恶意IP,备注\n\"45.33.10.7\n45.33.10.8\",a\n45.33.10.9、bad.top（已失效）,b\n",
+		"45.33.10.7 45.33.10.8 45.33.10.9 bad.top")
 	reads(t, "type,value\rip,45.33.10.7\r", "45.33.10.7")
 
 	const unknown = "单位,对端\n某局,45.33.10.7\n"
 	c := threat.NewCollection(now)
-	for _, text := range []string{unknown, "src_ip,dst_ip\n59.41.1.7,45.33.10.7\n", "net,owner,email\n45.33.10.0/24,Host,abuse@example.com\n"} {
-		if r, err := ReadFile(strings.NewReader(text), c, nil); !errors.Is(err, ErrUnknown) || r.Table == nil || len(c.Objects) > 0 {
+	for _, text := range []string{
+		unknown,
+		"src_ip,dst_ip\n59.41.1.7,45.33.10.7\n",
+		"net,owner,email\n45.33.10.0/24,Host,abuse@example.com\n",
+	} {
+		if r, err := ReadFile(strings.NewReader(text), c,
+			nil); !errors.Is(err, ErrUnknown) || r.Table == nil || len(c.Objects) > 0 {
 			t.Errorf("%q: %+v, %v", text, r, err)
 		}
 	}
 	r, err := ReadFile(strings.NewReader(unknown), c, table.Mapping{"对端": "value", "单位": "source"})
-	if err != nil || values(c) != "45.33.10.7" || c.SourceOf(c.Objects[0]) != "某局" || r.Table.Columns[1].Field != "value" {
+	if err != nil || values(c) != "45.33.10.7" || c.SourceOf(c.Objects[0]) != "某局" ||
+		r.Table.Columns[1].Field != "value" {
 		t.Errorf("%+v, %v", r, err)
 	}
 	for _, text := range []string{"type,value\nip,45.33\n", `{"objects":[{"type":"indicator"}]}`} {
-		if _, err := ReadFile(strings.NewReader(text), threat.NewCollection(now), nil); !errors.Is(err, ErrNothingRead) {
+		if _, err := ReadFile(strings.NewReader(text), threat.NewCollection(now),
+			nil); !errors.Is(err, ErrNothingRead) {
 			t.Errorf("%q: %v", text, err)
 		}
 	}
@@ -189,13 +202,18 @@ func TestTheRightColumnIsTaken(t *testing.T) {
 func TestDatesWithoutAZoneAreChinas(t *testing.T) {
 	midnight := time.Date(2026, 1, 4, 16, 0, 0, 0, time.UTC)
 	for _, date := range []string{
-		"2026-01-05", "2026.1.5", "2026-1-5", "46027", "2026年1月5日", "2026/1/5 0:00", "20260105", "2026-01-05T00:00:00", "2026-01-04T16:00:00Z", "1767542400",
+		"2026-01-05", "2026.1.5", "2026-1-5", "46027", "2026年1月5日",
+		"2026/1/5 0:00", "20260105", "2026-01-05T00:00:00", "2026-01-04T16:00:00Z", "1767542400",
 	} {
-		if c, _ := mustRead(t, []byte("情报值,失效时间\n45.33.40.1,"+date)); len(c.Objects) != 1 || !c.Objects[0].Time("valid_until").Equal(midnight) {
+		if c, _ := mustRead(t,
+			[]byte("情报值,失效时间\n45.33.40.1,"+date)); len(c.Objects) != 1 ||
+			!c.Objects[0].Time("valid_until").Equal(midnight) {
 			t.Errorf("%s: %v", date, c.Objects)
 		}
 	}
-	if c, _ := mustRead(t, []byte("ioc,first_seen_utc\n45.33.40.1,2026-01-04 16:00:00")); !c.Objects[0].Time("valid_from").Equal(midnight) {
+	if c, _ := mustRead(t,
+		[]byte("ioc,first_seen_utc\n45.33.40.1,2026-01-04 16:00:00")); !c.Objects[0].Time(
+		"valid_from").Equal(midnight) {
 		t.Error(c.Objects)
 	}
 	reads(t, "情报值,有效期\na.top,01/02/2026\nb.top,长期\n", "b.top", "row 2")
@@ -218,7 +236,8 @@ func TestSharingMarksHoldValuesBack(t *testing.T) {
 			t.Errorf("%q: sensors get %v of %s", text, got, values(c))
 		}
 		for _, format := range []string{STIX, MISP, GBT, CSV} { // other programs know only the standard mark
-			if data, _ := mustWrite(t, format, c); held && !bytes.Contains(data, []byte("tlp:red")) && !bytes.Contains(data, []byte("5e57c739-391a")) {
+			if data, _ := mustWrite(t, format, c); held && !bytes.Contains(data, []byte("tlp:red")) &&
+				!bytes.Contains(data, []byte("5e57c739-391a")) {
 				t.Errorf("%q as %s: %s", text, format, data)
 			}
 		}
@@ -228,11 +247,17 @@ func TestSharingMarksHoldValuesBack(t *testing.T) {
 			`"}],"Attribute":[{"type":"domain","value":"bad.top","to_ids":true,"Tag":[{"name":"tlp:green"}]}]}}`
 	}
 	for _, mark := range []string{
-		"TLP:RED", "TLP：RED", "TLP RED", "tlp-red", "ＴＬＰ：ＲＥＤ", "TLP2.0:RED", "TLP:红", "TLP:PURPLE", "红色", "内部", "不得共享", "禁止外传", "机密",
+		"TLP:RED", "TLP：RED", "TLP RED", "tlp-red", "ＴＬＰ：ＲＥＤ", "TLP2.0:RED",
+		"TLP:红", "TLP:PURPLE", "红色", "内部", "不得共享", "禁止外传", "机密",
 	} {
 		for _, text := range []string{
-			"value,tlp\nbad.top," + mark, "情报值,密级\nbad.top," + mark, "value,tags\nbad.top,apt;" + mark, "情报值,备注\nbad.top," + mark,
-			"value,tlp\nbad.top," + mark + "\na.top,\nbad.top,green", "bad.top（" + mark + "）", "bad.top," + mark + "\na.top,x",
+			"value,tlp\nbad.top," + mark,
+			"情报值,密级\nbad.top," + mark,
+			"value,tags\nbad.top,apt;" + mark,
+			"情报值,备注\nbad.top," + mark,
+			"value,tlp\nbad.top," + mark + "\na.top,\nbad.top,green",
+			"bad.top（" + mark + "）",
+			"bad.top," + mark + "\na.top,x",
 			stixWith(`"labels":["`+mark+`"]`, ""),
 			stixWith("REF", `"definition":{"tlp":"`+mark+`"}`),
 			stixWith("REF", `"definition":{"statement":"`+mark+`"}`),
@@ -243,15 +268,23 @@ func TestSharingMarksHoldValuesBack(t *testing.T) {
 		}
 	}
 	for _, text := range []string{
-		"value,tlp\nbad.top,ask first", "value,TLP等级\nbad.top,4", "value,是否共享\nbad.top,否", "value,是否涉密\nbad.top,是", "# TLP:RED\nbad.top", "内部资料，不得外传\nbad.top",
-		"恶意地址（TLP：RED）,\n情报值,备注\nbad.top,a", "情报值,名称\nbad.top,a\n注：本表不得外传", stixWith("REF", ""), stixWith("REF", `"definition_type":"iep"`),
+		"value,tlp\nbad.top,ask first", "value,TLP等级\nbad.top,4", "value,是否共享\nbad.top,否",
+		"value,是否涉密\nbad.top,是", "# TLP:RED\nbad.top", "内部资料，不得外传\nbad.top",
+		"恶意地址（TLP：RED）,\n情报值,备注\nbad.top,a",
+		"情报值,名称\nbad.top,a\n注：本表不得外传",
+		stixWith("REF", ""),
+		stixWith("REF", `"definition_type":"iep"`),
 	} {
 		f(text, true)
 	}
 	for _, text := range []string{
 		"value,tlp\nbad.top,TLP：GREEN", "value,tlp\nbad.top,绿色", "value,tlp\nbad.top,公开",
 		"value,tlp\nbad.top,-", "value,是否共享\nbad.top,是", "value,是否涉密\nbad.top,否",
-		"value,tags\nbad.top,内部扫描;RedLine;TLPLoader", "value,tlp\nbad.top,\n45.33,TLP:RED", "# TLP:CLEAR\nbad.top", "bad.top（TLP: green）", misp("tlp:amber"),
+		"value,tags\nbad.top,内部扫描;RedLine;TLPLoader",
+		"value,tlp\nbad.top,\n45.33,TLP:RED",
+		"# TLP:CLEAR\nbad.top",
+		"bad.top（TLP: green）",
+		misp("tlp:amber"),
 		stixWith("REF", `"definition":{"statement":"Copyright 2026"}`), stixWith("REF", `"name":"TLP:GREEN"`),
 	} {
 		f(text, false)
@@ -278,7 +311,8 @@ func TestAReadingSaysWhetherItIsComplete(t *testing.T) {
 func TestTheTemplateIsRead(t *testing.T) {
 	for _, zh := range []bool{true, false} {
 		rows := table.Template(flat.Fields(), zh)
-		if r := reads(t, strings.Join(rows[0], ",")+"\n"+strings.Join(rows[1], ","), "bad.example"); len(r.Losses)+len(r.Table.Ignored()) > 0 {
+		if r := reads(t, strings.Join(rows[0], ",")+"\n"+strings.Join(rows[1], ","),
+			"bad.example"); len(r.Losses)+len(r.Table.Ignored()) > 0 {
 			t.Errorf("%+v", r)
 		}
 	}
@@ -308,7 +342,11 @@ func TestOfficeFormsGiveTheSameResult(t *testing.T) {
 	const seeds = 300
 	for sample, vary := range map[string]func(uint64) ([]byte, string){
 		clean: func(seed uint64) ([]byte, string) {
-			return tabletest.Table(seed, rows, tabletest.Options{Fields: flat.Fields(), Folded: []int{0, 3}, Dates: []int{4}})
+			return tabletest.Table(seed, rows, tabletest.Options{
+				Fields: flat.Fields(),
+				Folded: []int{0, 3},
+				Dates:  []int{4},
+			})
 		},
 		notice: func(seed uint64) ([]byte, string) { return tabletest.Text(seed, notice) },
 	} {
@@ -351,7 +389,10 @@ func TestTooManyRowsAreRefusedBeforeAnyIsBuilt(t *testing.T) {
 
 func BenchmarkImportIndicators(b *testing.B) {
 	for _, n := range []int{10_000, 100_000} {
-		for format, text := range map[string][]byte{List: addresses("", "", n), CSV: addresses("恶意IP,名称,失效时间\n", ",扫描,2027/1/5", n)} {
+		for format, text := range map[string][]byte{
+			List: addresses("", "", n),
+			CSV:  addresses("恶意IP,名称,失效时间\n", ",扫描,2027/1/5", n),
+		} {
 			b.Run(fmt.Sprint(format, "-", n), func(b *testing.B) {
 				for b.Loop() {
 					if r, err := Read(bytes.NewReader(text), threat.NewCollection(now)); err != nil || r.Objects != n {

@@ -21,12 +21,15 @@ func TestVictimsAndHarmlessValuesAreLeftOut(t *testing.T) {
 	}
 	reads(t, "受害主机清单\nIP地址,攻击源IP\n59.41.1.7,45.33.10.7\n", "45.33.10.7")
 	reads(t, "恶意IP清单（已排除误报）\n序号,IP\n1,45.33.10.7\n", "45.33.10.7")
-	reads(t, "IP地址,研判结果\n45.33.10.7,恶意\n223.5.5.5,误报\n223.6.6.6,正常\n45.33.10.8,非误报\n", "45.33.10.7 45.33.10.8", "row 3", "row 4")
+	reads(t, "IP地址,研判结果\n45.33.10.7,恶意\n223.5.5.5,误报\n223.6.6.6,正常\n45.33.10.8,非误报\n", "45.33.10.7 45.33.10.8",
+		"row 3", "row 4")
 	reads(t, "恶意IP,状态\n45.33.10.7,正常\n45.33.10.8,已解封\n45.33.10.9,已失效\n", "45.33.10.7", "row 3", "row 4")
 	reads(t, "IP,是否误报,是否恶意\n45.33.10.7,否,是\n223.5.5.5,是,\n223.6.6.6,,否\n", "45.33.10.7", "row 3", "row 4")
-	reads(t, "网站域名,IP地址,暗链网站,存在暗链的网址,暗链地址\na.example,59.41.1.7,a.example,http://a.example/,http://bad.top/x\n", "http://bad.top/x")
+	reads(t, "网站域名,IP地址,暗链网站,存在暗链的网址,暗链地址\na.example,59.41.1.7,a.example,http://a.example/,http://bad.top/x\n",
+		"http://bad.top/x")
 	reads(t, "样本文件：\n发票.exe\nsetup.zip\nC2：\nbad.zip\n", "bad.zip", "line 2", "line 3")
-	if _, err := ReadFile(strings.NewReader("受害主机清单\n序号,IP\n1,59.41.1.7\n"), threat.NewCollection(now), nil); !errors.Is(err, ErrNothingRead) {
+	if _, err := ReadFile(strings.NewReader("受害主机清单\n序号,IP\n1,59.41.1.7\n"), threat.NewCollection(now),
+		nil); !errors.Is(err, ErrNothingRead) {
 		t.Error("a table of victims:", err)
 	}
 }
@@ -46,8 +49,17 @@ func TestHeadingsOfMarksAndExpiry(t *testing.T) {
 		return c, c.Objects[0]
 	}
 	for column, red := range map[[2]string]bool{
-		{"Traffic Light Protocol", "red"}: true, {"Traffic Light Protocol", "white"}: false, {"信息密级", "秘密"}: true, {"敏感级别", "内部"}: true, {"分发范围", "市级"}: true,
-		{"是否保密", "是"}: true, {"是否保密", "否"}: false, {"能否外发", "否"}: true, {"允许共享", "是"}: false, {"是否禁止共享", "是"}: true, {"共享单位", "教育局"}: false,
+		{"Traffic Light Protocol", "red"}:   true,
+		{"Traffic Light Protocol", "white"}: false,
+		{"信息密级", "秘密"}:                      true,
+		{"敏感级别", "内部"}:                      true,
+		{"分发范围", "市级"}:                      true,
+		{"是否保密", "是"}:                       true,
+		{"是否保密", "否"}:                       false,
+		{"能否外发", "否"}:                       true,
+		{"允许共享", "是"}:                       false,
+		{"是否禁止共享", "是"}:                     true,
+		{"共享单位", "教育局"}:                     false,
 	} {
 		if c, o := first(column[0], column[1]); (c.TLP(o) == threat.Red) != red {
 			t.Errorf("%q gives %q", column, c.TLP(o))

@@ -22,7 +22,8 @@ func TestAnIndexSaysWhatAMapWould(t *testing.T) {
 			for row := range claims {
 				value := fmt.Sprint(random.IntN(2000), ".example")
 				claims[row] = claim.Claim{Value: value, Profile: claim.Profile{Kind: "domain", Name: value[:1]}}
-				want[value] = append(slices.DeleteFunc(want[value], func(at Place) bool { return at.Source == s }), Place{s, p, row})
+				want[value] = append(slices.DeleteFunc(want[value], func(at Place) bool { return at.Source == s }),
+					Place{s, p, row})
 			}
 			part, _ := Pack(claims)
 			table, err := Load(seed, part)
@@ -51,7 +52,11 @@ func TestAnIndexSaysWhatAMapWould(t *testing.T) {
 }
 
 func FuzzLoad(f *testing.F) {
-	part, _ := Pack([]claim.Claim{claim.OfKey("cidr:198.51.0.0/15"), claim.OfKey("url:a.example/x"), claim.OfKey("url:b.example/")})
+	part, _ := Pack([]claim.Claim{
+		claim.OfKey("cidr:198.51.0.0/15"),
+		claim.OfKey("url:a.example/x"),
+		claim.OfKey("url:b.example/"),
+	})
 	plain, _ := s2.Decode(nil, part[1:])
 	f.Add(plain)
 	f.Fuzz(func(_ *testing.T, plain []byte) {

@@ -34,7 +34,8 @@ func fulfilledAt(m *Matcher, words string) int {
 func TestEvaluation(t *testing.T) {
 	f := func(text, words string, want int) {
 		t.Helper()
-		m, err := compile(strings.NewReplacer("#x", "[a:v = 'x']", "#y", "[a:v = 'y']", "#z", "[a:v = 'z']").Replace(text))
+		m, err := compile(strings.NewReplacer("#x", "[a:v = 'x']", "#y", "[a:v = 'y']", "#z",
+			"[a:v = 'z']").Replace(text))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -28,8 +28,13 @@ func TestTheWholeLanguage(t *testing.T) {
 
 func TestWhatIsNoPattern(t *testing.T) {
 	for _, text := range []string{
-		``, `[]`, `a:b = 1`, `[a:b = 1`, `[a:b = 1] ''`, `[a:b = 'c]`, `[a:b = 'c:\d']`, `[a:b > true]`, `[a:b LIKE 1]`, `[a:b IN (1,)]`, `[a:b '=' 1]`,
-		`[a:b = h'f']`, `[a:b = t'2016-13-01T00:00:00Z']`, `[a:b = 1 FOLLOWEDBY a:b = 2]`, `[a:b = 1] REPEATS -1 TIMES`, `[NOT a:b = 1]`,
+		``, `[]`, `a:b = 1`, `[a:b = 1`, `[a:b = 1] ''`,
+		`[a:b = 'c]`, `[a:b = 'c:\d']`, `[a:b > true]`, `[a:b LIKE 1]`, `[a:b IN (1,)]`, `[a:b '=' 1]`,
+		`[a:b = h'f']`,
+		`[a:b = t'2016-13-01T00:00:00Z']`,
+		`[a:b = 1 FOLLOWEDBY a:b = 2]`,
+		`[a:b = 1] REPEATS -1 TIMES`,
+		`[NOT a:b = 1]`,
 		`[a:b = 1] REPEATS 2 TIMES REPEATS 2 TIMES`,
 		strings.Repeat("(", 40) + "[a:b = 1]" + strings.Repeat(")", 40),
 		"[a:b = 1]" + strings.Repeat(" ", bytesMax),

@@ -13,7 +13,8 @@ func TestSlowDriftIsShownAndNotLearnt(t *testing.T) {
 	var v Volume
 	first := map[Verdict]int{}
 	for n := range 90 { // 3 % more each day: never far from the week before
-		if verdict, _ := v.Add(day(n), 100*math.Pow(1.03, float64(max(n-7, 0))), Limits{LearnDays: 7, Times: 5, Floor: 10}); first[verdict] == 0 {
+		if verdict, _ := v.Add(day(n), 100*math.Pow(1.03, float64(max(n-7, 0))),
+			Limits{LearnDays: 7, Times: 5, Floor: 10}); first[verdict] == 0 {
 			first[verdict] = n
 		}
 	}

@@ -16,7 +16,8 @@ func play(c rule.Correlation, hits string) string {
 	w := correlate.New(&c)
 	var out []string
 	match := func(m correlate.Match) {
-		out = append(out, fmt.Sprintf("%s %g %d-%d", m.Group, m.Count, m.First/int64(time.Second), m.Last/int64(time.Second)))
+		out = append(out,
+			fmt.Sprintf("%s %g %d-%d", m.Group, m.Count, m.First/int64(time.Second), m.Last/int64(time.Second)))
 	}
 	for i, line := range strings.Split(hits, ",") {
 		var at int64
@@ -73,15 +74,36 @@ func TestWindows(t *testing.T) {
 	f(ordered, "0 x 0,50 x 0,100 x 1", "x 2 50-100")
 	ordered.Rules = []string{"a", "b", "c"}
 	f(ordered, "0 x 0,1 x 1,2 x 0,3 x 2", "x 3 0-3")
-	f(rule.Correlation{Type: rule.ValueSum, Timespan: minute, Bounds: bound(rule.Greater, 9)}, "0 x 0 5,1 x 0 6", "x 11 0-1")
-	f(rule.Correlation{Type: rule.ValueAverage, Timespan: minute, Bounds: bound(rule.Less, 6)}, "0 x 0 5,1 x 0 6", "x 5.5 0-1")
-	f(rule.Correlation{Type: rule.ValueMedian, Timespan: minute, Bounds: bound(rule.Equal, 5)}, "0 x 0 9,1 x 0 5,2 x 0 1", "x 5 0-2")
-	f(rule.Correlation{Type: rule.ValuePercentile, Percentile: 90, Timespan: minute, Bounds: bound(rule.Equal, 9)}, "0 x 0 9,1 x 0 5,2 x 0 1", "x 9 0-2")
+	f(rule.Correlation{
+		Type:     rule.ValueSum,
+		Timespan: minute,
+		Bounds:   bound(rule.Greater, 9),
+	}, "0 x 0 5,1 x 0 6", "x 11 0-1")
+	f(rule.Correlation{
+		Type:     rule.ValueAverage,
+		Timespan: minute,
+		Bounds:   bound(rule.Less, 6),
+	}, "0 x 0 5,1 x 0 6", "x 5.5 0-1")
+	f(rule.Correlation{
+		Type:     rule.ValueMedian,
+		Timespan: minute,
+		Bounds:   bound(rule.Equal, 5),
+	}, "0 x 0 9,1 x 0 5,2 x 0 1", "x 5 0-2")
+	f(rule.Correlation{
+		Type:       rule.ValuePercentile,
+		Percentile: 90,
+		Timespan:   minute,
+		Bounds:     bound(rule.Equal, 9),
+	}, "0 x 0 9,1 x 0 5,2 x 0 1", "x 9 0-2")
 }
 
 // TestOrderDoesNotMatter plays the same hits in order and shuffled within a minute.
 func TestOrderDoesNotMatter(t *testing.T) {
-	c := rule.Correlation{Type: rule.EventCount, Timespan: time.Minute, Bounds: []rule.Bound{{Order: rule.GreaterEqual, Value: 4}}}
+	c := rule.Correlation{
+		Type:     rule.EventCount,
+		Timespan: time.Minute,
+		Bounds:   []rule.Bound{{Order: rule.GreaterEqual, Value: 4}},
+	}
 	fired := func(times []int64) (n int) {
 		w := correlate.New(&c)
 		for _, at := range times {
@@ -104,10 +126,16 @@ func TestOrderDoesNotMatter(t *testing.T) {
 }
 
 func TestBounds(t *testing.T) {
-	c := rule.Correlation{Type: rule.EventCount, Timespan: time.Hour, Bounds: []rule.Bound{{Order: rule.GreaterEqual, Value: 2}}}
+	c := rule.Correlation{
+		Type:     rule.EventCount,
+		Timespan: time.Hour,
+		Bounds:   []rule.Bound{{Order: rule.GreaterEqual, Value: 2}},
+	}
 	w := correlate.New(&c)
 	for i := range 1<<16 + 10 {
-		w.Add(correlate.Hit{Time: 1, Group: fmt.Sprint(i)}, func(correlate.Match) { t.Fatal("one hit a group is not two") })
+		w.Add(correlate.Hit{Time: 1, Group: fmt.Sprint(i)}, func(correlate.Match) {
+			t.Fatal("one hit a group is not two")
+		})
 	}
 	if w.Evicted != 10 {
 		t.Errorf("%d groups made room, want 10", w.Evicted)
@@ -115,7 +143,11 @@ func TestBounds(t *testing.T) {
 }
 
 func TestALowLimitStillLetsARuleFire(t *testing.T) {
-	w := correlate.New(&rule.Correlation{Type: rule.EventCount, Timespan: time.Hour, Bounds: []rule.Bound{{Order: rule.GreaterEqual, Value: 500}}})
+	w := correlate.New(&rule.Correlation{
+		Type:     rule.EventCount,
+		Timespan: time.Hour,
+		Bounds:   []rule.Bound{{Order: rule.GreaterEqual, Value: 500}},
+	})
 	w.Limit(10)
 	fired := 0
 	for i := range 15 {

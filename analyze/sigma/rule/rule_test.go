@@ -92,16 +92,19 @@ func TestRead(t *testing.T) {
 	}
 	rules := read("action: global\ntitle: t\nlogsource: {product: P}\ndetection:\n  condition: s\n---\ndetection:\n  " +
 		"s: {a: 1}\n---\nlogsource: {service: x}\ndetection:\n  s: {b: 1}\n")
-	if len(rules) != 2 || rules[0].Source.Product != "p" || rules[1].Source.Service != "x" || rules[1].Condition.Test.Field != "b" {
+	if len(rules) != 2 || rules[0].Source.Product != "p" || rules[1].Source.Service != "x" ||
+		rules[1].Condition.Test.Field != "b" {
 		t.Errorf("action: global gives %+v", rules)
 	}
 	rules = read(head +
 		"tags: [attack.t1059.001, attack.execution, cve.2024-1]\ndetection:\n  s: &x {a: 1}\n  t: *x\n  timeframe: 90m\n  condition: 1 of them | count(b) by c, d >= 3\n")
-	if r := rules[0]; fmt.Sprint(r.Techniques()) != "[T1059.001]" || r.Window.Type != ValueCount || r.Window.Timespan != 90*time.Minute ||
+	if r := rules[0]; fmt.Sprint(r.Techniques()) != "[T1059.001]" || r.Window.Type != ValueCount ||
+		r.Window.Timespan != 90*time.Minute ||
 		fmt.Sprint(r.Window.GroupBy, r.Window.Fields, r.Window.Bounds) != "[c d] [b] [{4 3}]" {
 		t.Errorf("%+v %+v", r, r.Window)
 	}
-	if _, refused := Read("r.yml", []byte(head+"detection:\n  s: {a|expand|cidr: '%Net%'}\n  condition: s\n"), Options{Check: true}); len(refused) > 0 {
+	if _, refused := Read("r.yml", []byte(head+"detection:\n  s: {a|expand|cidr: '%Net%'}\n  condition: s\n"),
+		Options{Check: true}); len(refused) > 0 {
 		t.Error(refused[0])
 	}
 	if rules = read("name: build\non: push\n"); len(rules) > 0 {
@@ -114,7 +117,8 @@ func TestRead(t *testing.T) {
 }
 
 func FuzzRead(f *testing.F) {
-	f.Add([]byte(head + "detection:\n  s: {a|windash|contains: [' -x', 1, null]}\n  condition: 1 of them | count() > 1\n  timeframe: 1m\n"))
+	f.Add([]byte(head +
+		"detection:\n  s: {a|windash|contains: [' -x', 1, null]}\n  condition: 1 of them | count() > 1\n  timeframe: 1m\n"))
 	f.Add([]byte("title: t\ncorrelation: {type: value_count, rules: [a], timespan: 5m, condition: {gte: 1, field: x}}\n---\n&a [*a]"))
 	f.Add([]byte(head + "filter:\n  rules: any\n  s:\n  - a|re|i: x(?=y)\n  - b\n  condition: not s\n"))
 	f.Fuzz(func(t *testing.T, text []byte) {

@@ -27,7 +27,8 @@ func TestKinds(t *testing.T) {
 		}
 	}
 	f("string", "Z29vZ2xlLmNvbQ==\n# c\n\n", []byte("google.com"), []byte("Z29vZ2xlLmNvbQ=="), "Z29vZ2xlLmNvbQ==\n")
-	f("md5", strings.Repeat("ab", 16), []byte(strings.Repeat("\xab", 16)), []byte("\xab"), strings.Repeat("ab", 16)+"\n")
+	f("md5", strings.Repeat("ab", 16), []byte(strings.Repeat("\xab", 16)), []byte("\xab"),
+		strings.Repeat("ab", 16)+"\n")
 	f("sha256", strings.Repeat("0c", 32), []byte(strings.Repeat("\x0c", 32)), nil, strings.Repeat("0c", 32)+"\n")
 	f("ipv4", "192.0.2.1", []byte{192, 0, 2, 1}, []byte{192, 0, 2, 2}, "192.0.2.1\n")
 	f("ip", "::ffff:192.0.2.1\n2001:db8::1\n", []byte{192, 0, 2, 1}, make([]byte, 16), "192.0.2.1\n2001:db8::1\n")

@@ -62,7 +62,8 @@ func TestMQTTKeywords(t *testing.T) {
 		"&0x80!=0":                true,
 	}, "user", "username,!username", "&1=2", "&x=1")
 	asks(t, mqtt5(), "mqtt.flags", v, map[string]bool{"!dup,!retain": true, "dup": false}, "qos")
-	asks(t, mqtt5(), "mqtt.connack.session_present", v, map[string]bool{"yes": true, "true": true, "no": false, "false": false}, "maybe")
+	asks(t, mqtt5(), "mqtt.connack.session_present", v,
+		map[string]bool{"yes": true, "true": true, "no": false, "false": false}, "maybe")
 	for _, b := range mqtt5().Buffers {
 		data, ok := b.Get(v, 0, nil)
 		if want := b.Names[0] == "mqtt.connect.clientid"; ok != want || want && string(data) != "me" {
@@ -102,12 +103,14 @@ func TestIKEKeywords(t *testing.T) {
 		"alg_enc=2":     false,
 	},
 		"alg_hash", "alg_what=1", "alg_hash=x")
-	asks(t, protocolOf(flow.AppIKE), "ike.chosen_sa_attribute", &View{Tx: tx, Dir: flow.ToServer}, map[string]bool{"alg_hash=2": false})
+	asks(t, protocolOf(flow.AppIKE), "ike.chosen_sa_attribute", &View{Tx: tx, Dir: flow.ToServer},
+		map[string]bool{"alg_hash=2": false})
 	for _, b := range protocolOf(flow.AppIKE).Buffers {
 		if b.Names[0] != "ike.resp_spi" {
 			continue
 		}
-		if data, ok := b.Get(&View{Tx: tx, Dir: flow.ToClient}, 0, nil); !ok || string(data) != "00000000000000ab" || b.Dirs != ToClient {
+		if data, ok := b.Get(&View{Tx: tx, Dir: flow.ToClient}, 0,
+			nil); !ok || string(data) != "00000000000000ab" || b.Dirs != ToClient {
 			t.Errorf("%q", data)
 		}
 	}

@@ -8,7 +8,9 @@ import (
 
 func TestModbus(t *testing.T) {
 	write := &modbusproto.Transaction{Unit: 10, RequestSeen: true, Request: modbusproto.Request{
-		Function: modbusproto.WriteRegisters, Write: modbusproto.Range{Seen: true, Address: 500, Quantity: 3}, Values: []uint16{1, 250, 3},
+		Function: modbusproto.WriteRegisters,
+		Write:    modbusproto.Range{Seen: true, Address: 500, Quantity: 3},
+		Values:   []uint16{1, 250, 3},
 	}}
 	diagnose := &modbusproto.Transaction{
 		Unit:        1,

@@ -49,7 +49,8 @@ func TestTables(t *testing.T) {
 			check("number", n.Names, n.Dirs, n.Get != nil && n.Max > 0)
 			for word, v := range n.Words {
 				if word != strings.ToLower(word) || v > n.Max {
-					t.Errorf("%s: %s: the word %q is not in lower case, or its value %d is above %d", p.App, n.Names[0], word, v, n.Max)
+					t.Errorf("%s: %s: the word %q is not in lower case, or its value %d is above %d", p.App,
+						n.Names[0], word, v, n.Max)
 				}
 			}
 		}
@@ -81,7 +82,10 @@ func checkEvents(t *testing.T, p *Protocol) {
 func TestReadersOfValues(t *testing.T) {
 	for _, p := range Protocols() {
 		for i := range p.Tests {
-			for _, value := range []string{"", "!", ",", "\"", "<>", "-1", "99999999999999999999", "a,b,c,d,e,f,g", "!!x", "0x", strings.Repeat("x", 1000)} {
+			for _, value := range []string{
+				"", "!", ",", "\"", "<>",
+				"-1", "99999999999999999999", "a,b,c,d,e,f,g", "!!x", "0x", strings.Repeat("x", 1000),
+			} {
 				test, err := p.Tests[i].Parse(value)
 				if err == nil && test == nil {
 					t.Errorf("%s: %s:%q: neither a condition nor an error", p.App, p.Tests[i].Names[0], value)

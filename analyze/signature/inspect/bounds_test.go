@@ -21,7 +21,14 @@ func TestBoundsHold(t *testing.T) {
 		var steps []Step
 		var contents []*Content
 		for range 1 + rng.IntN(3) {
-			c := &Content{Pattern: word(1 + rng.IntN(3)), Negated: rng.IntN(6) == 0, Offset: Plain(0), Depth: Plain(0), Distance: Plain(0), Within: Plain(0)}
+			c := &Content{
+				Pattern:  word(1 + rng.IntN(3)),
+				Negated:  rng.IntN(6) == 0,
+				Offset:   Plain(0),
+				Depth:    Plain(0),
+				Distance: Plain(0),
+				Within:   Plain(0),
+			}
 			switch rng.IntN(4) {
 			case 0:
 				c.HasOffset, c.HasDepth = true, true

@@ -30,8 +30,9 @@ func content(pattern string, offset, depth, distance, within int) *Content {
 	return c
 }
 
-// slow says the obvious way whether contents from index on can be placed, the previous match ending at end. For relative contents every place is tried;
-// an independent content is satisfied by any place, and what follows it leans on its first place or a later one.
+// slow says the obvious way whether contents from index on can be placed, the previous match ending at end. For
+// relative contents every place is tried; an independent content is satisfied by any place, and what follows it leans
+// on its first place or a later one.
 func slow(list []*Content, at, end int, data []byte) bool {
 	if at == len(list) {
 		return true
@@ -121,7 +122,8 @@ func TestContentNegation(t *testing.T) {
 	f("abc", true, not(content("x", none, none, none, none)))
 	f("abcx", true, content("a", none, none, none, none), not(content("x", none, none, 0, 2)))
 	f("abx", false, content("a", none, none, none, none), not(content("x", none, none, 0, 2)))
-	f("a1 a2", true, content("a", none, none, none, none), not(content("1", none, none, 0, 1)), content("2", none, none, 0, none))
+	f("a1 a2", true, content("a", none, none, none, none), not(content("1", none, none, 0, 1)),
+		content("2", none, none, 0, none))
 	f("", true, not(content("u", none, none, none, none)))
 	ends := not(content(".com", none, none, none, none))
 	ends.EndsWith = true
@@ -181,7 +183,10 @@ func TestBytes(t *testing.T) {
 	f("ab", true, content("a", none, none, none, none), &DataAt{Offset: Plain(1), Relative: true})
 	f("ab", false, content("b", none, none, none, none), &DataAt{Offset: Plain(1), Relative: true})
 	f("ab", true, content("b", none, none, none, none), &DataAt{Offset: Plain(1), Relative: true, Negated: true})
-	f("x=YWJj", true, content("=", none, none, none, none), &Base64{Relative: true, Then: NewProgram([]Step{content("abc", none, none, none, none)})})
+	f("x=YWJj", true, content("=", none, none, none, none), &Base64{
+		Relative: true,
+		Then:     NewProgram([]Step{content("abc", none, none, none, none)}),
+	})
 	f("x=YWJj", false, &Base64{Then: NewProgram([]Step{content("abd", none, none, none, none)})})
 }
 
@@ -213,13 +218,15 @@ func regex(t *testing.T, text string, relative, negated bool) *Regex {
 	return &Regex{Expr: r, Relative: relative, Negated: negated}
 }
 
-// TestStepsAreBounded has an attacker's buffers: what used to start again at every byte takes some steps a byte, and what cannot be helped is cut off.
+// TestStepsAreBounded has an attacker's buffers: what used to start again at every byte takes some steps a byte, and
+// what cannot be helped is cut off.
 func TestStepsAreBounded(t *testing.T) {
 	const size = 100_000
 	f := func(unit string, cut bool, steps ...Step) {
 		t.Helper()
 		var s Scratch
-		if NewProgram(steps).Match(&s, &Buffer{Data: bytes.Repeat([]byte(unit), size/len(unit))}) || (s.Exceeds == 1) != cut {
+		if NewProgram(steps).Match(&s, &Buffer{Data: bytes.Repeat([]byte(unit), size/len(unit))}) ||
+			(s.Exceeds == 1) != cut {
 			t.Errorf("%d keywords on %q: matched, or cut off %d times, want %v", len(steps), unit, s.Exceeds, cut)
 		}
 		if s.Regex.GivenUp > 0 {
@@ -231,10 +238,13 @@ func TestStepsAreBounded(t *testing.T) {
 		chain = append(chain, content("a", none, none, 0, none))
 	}
 	f("a", false, append(chain, content("b", none, none, 0, none))...)
-	f("=", false, content("=", none, none, none, none), regex(t, `.+?(?:on(?:focus|blur)|s(?:cript|tyle=))`, true, false))
+	f("=", false, content("=", none, none, none, none),
+		regex(t, `.+?(?:on(?:focus|blur)|s(?:cript|tyle=))`, true, false))
 	f("=", false, content("=", none, none, none, none), regex(t, `^\s*[a-z]+`, true, false))
-	f("a=", false, content("=", none, none, none, none), content("a", none, none, 0, none), regex(t, `^\d`, true, false), content("b", none, none, none, none))
-	f("a", true, content("a", none, none, none, none), content("a", none, none, 0, 90), content("a", none, none, 0, 90), content("b", none, none, 0, 90))
+	f("a=", false, content("=", none, none, none, none), content("a", none, none, 0, none),
+		regex(t, `^\d`, true, false), content("b", none, none, none, none))
+	f("a", true, content("a", none, none, none, none), content("a", none, none, 0, 90),
+		content("a", none, none, 0, 90), content("b", none, none, 0, 90))
 }
 
 // TestMemoryChangesNothing compares programs that learn from what led nowhere with the same ones that do not.
@@ -246,9 +256,14 @@ func TestMemoryChangesNothing(t *testing.T) {
 		case 0:
 			return &DataAt{Offset: Plain(int64(rng.IntN(4))), Relative: true, Negated: rng.IntN(3) == 0}
 		case 1:
-			return &ByteTest{Source: Source{Bytes: Plain(1), Relative: rng.IntN(2) == 0, Offset: Plain(int64(rng.IntN(3)))}, Op: Greater, Value: Plain('a')}
+			return &ByteTest{
+				Source: Source{Bytes: Plain(1), Relative: rng.IntN(2) == 0, Offset: Plain(int64(rng.IntN(3)))},
+				Op:     Greater,
+				Value:  Plain('a'),
+			}
 		case 2:
-			return regex(t, []string{"^a", "a+", "b.?a", `\bc`, "(?<=a)b", "a(?=b)"}[rng.IntN(6)], rng.IntN(3) > 0, rng.IntN(5) == 0)
+			return regex(t, []string{"^a", "a+", "b.?a", `\bc`, "(?<=a)b", "a(?=b)"}[rng.IntN(6)], rng.IntN(3) > 0,
+				rng.IntN(5) == 0)
 		case 3:
 			return &ByteExtract{Source: Source{Bytes: Plain(1), Relative: true}, Into: 0, Multiplier: 1}
 		case 4:
@@ -323,7 +338,12 @@ func FuzzMatch(f *testing.F) {
 		}
 		second.Negated, second.EndsWith = mode&2 != 0, mode&4 != 0
 		steps := []Step{
-			first, &ByteExtract{Source: Source{Bytes: Plain(int64(mode % 9)), Offset: Plain(int64(a)), Relative: mode&8 != 0}, Multiplier: 1}, second,
+			first,
+			&ByteExtract{
+				Source:     Source{Bytes: Plain(int64(mode % 9)), Offset: Plain(int64(a)), Relative: mode&8 != 0},
+				Multiplier: 1,
+			},
+			second,
 			&ByteJump{
 				Source:     Source{Bytes: Plain(int64(mode % 5)), Offset: Plain(int64(b)), Relative: true},
 				Multiplier: uint64(mode),

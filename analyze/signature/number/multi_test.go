@@ -58,7 +58,9 @@ func TestMulti(t *testing.T) {
 	f("&0xc0=0x80", true, 0x81)
 	f("&0xc0!=0x80", true, 0xc1)
 	f("1kb", true, 1024)
-	for _, bad := range []string{"", "x", "5,sometimes", "5,nb", "5,any,1", "5,any,1:2,3", "&3", "&1=2", "count", "fin,nope", "1tb"} {
+	for _, bad := range []string{
+		"", "x", "5,sometimes", "5,nb", "5,any,1", "5,any,1:2,3", "&3", "&1=2", "count", "fin,nope", "1tb",
+	} {
 		if _, err := ParseMulti(bad, 1<<32, words, bitNames); err == nil {
 			t.Errorf("%q accepted", bad)
 		}

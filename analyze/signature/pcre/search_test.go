@@ -12,7 +12,14 @@ import (
 
 func options(flags string) Options {
 	has := func(flag string) bool { return strings.Contains(flags, flag) }
-	return Options{Caseless: has("i"), Multiline: has("m"), DotAll: has("s"), Anchored: has("A"), DollarEnd: has("E"), Ungreedy: has("G")}
+	return Options{
+		Caseless:  has("i"),
+		Multiline: has("m"),
+		DotAll:    has("s"),
+		Anchored:  has("A"),
+		DollarEnd: has("E"),
+		Ungreedy:  has("G"),
+	}
 }
 
 // TestPCRE2 compares with what PCRE2 itself found.
@@ -60,7 +67,8 @@ func TestPCRE2(t *testing.T) {
 func draw(rng *rand.Rand, depth int) string {
 	atom := func() string {
 		list := []string{
-			"a", "b", "ab", ".", "[ab]", "[^a]", `\w`, `\W`, `\s`, `\n`, `\xff`, `^`, `$`, `\b`, `\B`, `\A`, `\z`, `\Z`, `\G`, `\R`, "",
+			"a", "b", "ab", ".", "[ab]", "[^a]", `\w`, `\W`, `\s`, `\n`,
+			`\xff`, `^`, `$`, `\b`, `\B`, `\A`, `\z`, `\Z`, `\G`, `\R`, "",
 			`(?=a)`, `(?!b)`, `(?<=b)`, `(?<!a)`, `(?=.*b)`, "a*", "b+?", "[ab]{1,2}", ".*", `\w++`, "[^b]*?",
 		}
 		return list[rng.IntN(len(list))]
@@ -96,7 +104,8 @@ func drawSubject(rng *rand.Rand, size int) []byte {
 	return subject
 }
 
-// compare holds the automaton and a search that remembers everything against one that remembers nothing. It tells whether the automaton was certain.
+// compare holds the automaton and a search that remembers everything against one that remembers nothing. It tells
+// whether the automaton was certain.
 func compare(t *testing.T, r *Regex, s *Scratch, subject []byte, from int) (exact bool) {
 	t.Helper()
 	search := func(short int) (start, end int, ok bool) {
@@ -110,7 +119,8 @@ func compare(t *testing.T, r *Regex, s *Scratch, subject []byte, from int) (exac
 		return false
 	}
 	if start2, end2, ok := search(0); ok != want || start2 != start || end2 != end {
-		t.Fatalf("%q %+v on %q from %d: %d-%d %v, when it remembers all that failed %d-%d %v", r.text, r.opt, subject, from, start, end, want, start2, end2, ok)
+		t.Fatalf("%q %+v on %q from %d: %d-%d %v, when it remembers all that failed %d-%d %v", r.text, r.opt, subject,
+			from, start, end, want, start2, end2, ok)
 	}
 	switch v, exact := r.runAutomaton(s, subject, from); {
 	case v == cannotMatch && want:
@@ -193,7 +203,8 @@ func TestCost(t *testing.T) {
 	f(`(a+)=\1;`, "a", 10)
 }
 
-// TestBudget checks that a search that would take too long ends as no match, is counted, and ends at the same place each time.
+// TestBudget checks that a search that would take too long ends as no match, is counted, and ends at the same place
+// each time.
 func TestBudget(t *testing.T) {
 	r, err := Compile(`(\w+)\w*(\w+)\w*\2\w*\1!`, Options{})
 	if err != nil {
@@ -215,7 +226,8 @@ func TestBudget(t *testing.T) {
 	}
 }
 
-// TestAutomatonGivesUp has a subject on which the automaton needs a new state nearly every byte: it must fall back, not grow or err.
+// TestAutomatonGivesUp has a subject on which the automaton needs a new state nearly every byte: it must fall back, not
+// grow or err.
 func TestAutomatonGivesUp(t *testing.T) {
 	r, err := Compile(`a[ab]{60}c`, Options{})
 	if err != nil {
@@ -295,7 +307,12 @@ func FuzzCompare(f *testing.F) {
 
 func BenchmarkMatch(b *testing.B) {
 	subject := []byte(strings.Repeat("GET /index.html?q=alpha&lang=en HTTP/1.1\r\nHost: www.example.com\r\n", 20))
-	for _, pattern := range []string{`=.+?(?:on(?:focus|blur)|s(?:cript|tyle=))`, `(?:x|y)z[0-9]{4}`, `[a-z]+\d{3}[a-z]+q`, `(\w)=\1\1`} {
+	for _, pattern := range []string{
+		`=.+?(?:on(?:focus|blur)|s(?:cript|tyle=))`,
+		`(?:x|y)z[0-9]{4}`,
+		`[a-z]+\d{3}[a-z]+q`,
+		`(\w)=\1\1`,
+	} {
 		r, err := Compile(pattern, Options{Caseless: true})
 		if err != nil {
 			b.Fatal(err)

@@ -8,10 +8,12 @@ import (
 	"testing"
 )
 
-// The vectors read past the end of a buffer. That must neither touch the next page nor change the result or the count of comparisons.
+// The vectors read past the end of a buffer. That must neither touch the next page nor change the result or the count
+// of comparisons.
 func TestBytesBeyondTheBufferChangeNothing(t *testing.T) {
 	page := os.Getpagesize()
-	memory, err := syscall.Mmap(-1, 0, 2*page, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_ANON|syscall.MAP_PRIVATE)
+	memory, err := syscall.Mmap(-1, 0, 2*page, syscall.PROT_READ|syscall.PROT_WRITE,
+		syscall.MAP_ANON|syscall.MAP_PRIVATE)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +45,8 @@ func TestBytesBeyondTheBufferChangeNothing(t *testing.T) {
 			table.Scan(inside, &got)
 			table.Scan(atEdge, &want)
 			if !slices.Equal(got.IDs, want.IDs) || got.Tried != want.Tried {
-				t.Fatalf("%q: found %v in %d comparisons, and at the end of a page %v in %d", inside, got.IDs, got.Tried, want.IDs, want.Tried)
+				t.Fatalf("%q: found %v in %d comparisons, and at the end of a page %v in %d", inside, got.IDs,
+					got.Tried, want.IDs, want.Tried)
 			}
 		}
 	}

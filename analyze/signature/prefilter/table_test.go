@@ -62,7 +62,8 @@ func FuzzScan(f *testing.F) {
 	f.Fuzz(func(t *testing.T, list, data []byte) {
 		patterns := bytes.Split(list, []byte("\n"))
 		// bytes.ToLower is not ASCII lowering on bytes that are not ASCII: compare without those.
-		if len(patterns) > 200 || slices.ContainsFunc(append(bytes.Clone(list), data...), func(c byte) bool { return c >= 0x80 }) {
+		if len(patterns) > 200 ||
+			slices.ContainsFunc(append(bytes.Clone(list), data...), func(c byte) bool { return c >= 0x80 }) {
 			return
 		}
 		if got, want := scan(patterns, data), naive(patterns, data); !slices.Equal(got, want) {
@@ -117,7 +118,8 @@ func BenchmarkScan(b *testing.B) {
 			rng := rand.New(rand.NewPCG(1, 1))
 			var builder Builder
 			for i := range n {
-				builder.Add(fmt.Appendf(nil, "/%x.%s?id=%d", rng.Uint32(), []string{"php", "asp", "exe"}[i%3], i), uint32(i))
+				builder.Add(fmt.Appendf(nil, "/%x.%s?id=%d", rng.Uint32(), []string{"php", "asp", "exe"}[i%3], i),
+					uint32(i))
 			}
 			table := builder.Build()
 			data := bytes.Repeat([]byte("GET /a/b/index.html?q=1&lang=en HTTP/1.1\r\nHost: www.example.com\r\nUser-Agent: Mozilla/5.0 (Windows NT 10.0)\r\nAccept: */*\r\n\r\n"), 9)
@@ -167,7 +169,8 @@ func TestBounds(t *testing.T) {
 			for i, p := range list {
 				for at := 0; at+len(p.text) <= len(data); at++ {
 					end := at + len(p.text)
-					if end > seen && (p.to == 0 || at-anchor >= p.from && end-anchor <= p.to) && bytes.EqualFold(data[at:end], p.text) {
+					if end > seen && (p.to == 0 || at-anchor >= p.from && end-anchor <= p.to) &&
+						bytes.EqualFold(data[at:end], p.text) {
 						want = append(want, uint32(i))
 						break
 					}
@@ -205,7 +208,8 @@ func TestSizes(t *testing.T) {
 		table := b.Build()
 		var h Hits
 		for i, text := range texts {
-			data := slices.Concat(bytes.Repeat([]byte{'.'}, rng.IntN(40)), text, bytes.Repeat([]byte{'.'}, rng.IntN(40)))
+			data := slices.Concat(bytes.Repeat([]byte{'.'}, rng.IntN(40)), text,
+				bytes.Repeat([]byte{'.'}, rng.IntN(40)))
 			h.Reset(n)
 			table.Scan(data, &h)
 			if !h.Has(uint32(i)) {
@@ -223,12 +227,15 @@ func checkSkip(t *testing.T, p *pass, data []byte) {
 		n := min(blocks, vector.BlocksMax)
 		some, plain := p.lookAll(data, n, &got), p.lookPlain(data, n, &want)
 		if some != plain || got != want {
-			t.Fatalf("window %d stride %d: blocks %#x, hits %#x; plain %#x, %#x; data %q", p.window, p.stride, some, got, plain, want, data)
+			t.Fatalf("window %d stride %d: blocks %#x, hits %#x; plain %#x, %#x; data %q", p.window, p.stride, some,
+				got, plain, want, data)
 		}
 		if vector.There {
 			first := min(bits.LeadingZeros64(plain), n)
-			if skipped, hits := vector.Skip(data, n, p.bits, p.mask, uint32(p.shift), p.stride); skipped != first || first < n && hits != uint32(want[first]) {
-				t.Fatalf("window %d stride %d: skipped %d blocks, not %d; hits %#x", p.window, p.stride, skipped, first, hits)
+			if skipped, hits := vector.Skip(data, n, p.bits, p.mask, uint32(p.shift),
+				p.stride); skipped != first || first < n && hits != uint32(want[first]) {
+				t.Fatalf("window %d stride %d: skipped %d blocks, not %d; hits %#x", p.window, p.stride, skipped,
+					first, hits)
 			}
 		}
 		data = data[n*blockSize:]

@@ -31,7 +31,8 @@ func TestTeddyVectorsAgainstPlain(t *testing.T) {
 		skipped, hits := vector.Teddy(data, blocks, &masks, &got)
 		wantSkipped, wantHits := vector.TeddyPlain(data, blocks, &masks, &want)
 		if skipped != wantSkipped || hits != wantHits || got != want {
-			t.Fatalf("skipped %d, hits %#x, buckets %x; plain %d, %#x, %x", skipped, hits, got, wantSkipped, wantHits, want)
+			t.Fatalf("skipped %d, hits %#x, buckets %x; plain %d, %#x, %x", skipped, hits, got, wantSkipped, wantHits,
+				want)
 		}
 	}
 }
@@ -40,14 +41,16 @@ func TestTeddyVectorsAgainstPlain(t *testing.T) {
 func occurs(p pattern, data []byte, anchor, seen int) bool {
 	for at := 0; at+len(p.lower) <= len(data); at++ {
 		end := at + len(p.lower)
-		if end > seen && (p.to == noBound || at-anchor >= int(p.from) && end-anchor <= int(p.to)) && equalLower(data[at:end], p.lower) {
+		if end > seen && (p.to == noBound || at-anchor >= int(p.from) && end-anchor <= int(p.to)) &&
+			equalLower(data[at:end], p.lower) {
 			return true
 		}
 	}
 	return false
 }
 
-// Patterns of any bytes are rare enough for Teddy, so they are planted: alone in a teddy, and in tables that join zones and split them by length.
+// Patterns of any bytes are rare enough for Teddy, so they are planted: alone in a teddy, and in tables that join zones
+// and split them by length.
 func TestTeddyAgainstNaive(t *testing.T) {
 	rng := rand.New(rand.NewPCG(8, 2))
 	teddies, found := 0, 0
@@ -79,7 +82,8 @@ func TestTeddyAgainstNaive(t *testing.T) {
 				h.Reset(b.Len())
 				scan(&h)
 				if slices.Sort(h.IDs); !slices.Equal(h.IDs, want) {
-					t.Fatalf("%s: patterns %v data %q seen %d anchor %d: got %v want %v", name, b.patterns, data, seen, anchor, h.IDs, want)
+					t.Fatalf("%s: patterns %v data %q seen %d anchor %d: got %v want %v", name, b.patterns, data, seen,
+						anchor, h.IDs, want)
 				}
 			}
 			check("table", func(h *Hits) { table.scan(data, seen, anchor, h) })

@@ -6,7 +6,9 @@ import (
 )
 
 func readAll(text string) (rules []*Rule, problems []*Problem) {
-	Read("f.rules", text, func(r *Rule) { rules = append(rules, r) }, func(p *Problem) { problems = append(problems, p) })
+	Read("f.rules", text, func(r *Rule) { rules = append(rules, r) }, func(p *Problem) {
+		problems = append(problems, p)
+	})
 	return rules, problems
 }
 
@@ -19,7 +21,8 @@ func TestReadRule(t *testing.T) {
 		t.Fatalf("got %d rules, problems %v", len(rules), problems)
 	}
 	r := rules[0]
-	if r.Src.Text != "[$HOME_NET, !10.0.0.1]" || r.DstPorts.Text != "[80, 443:500]" || r.Direction != BothWays || r.Action.Text != "alert" {
+	if r.Src.Text != "[$HOME_NET, !10.0.0.1]" || r.DstPorts.Text != "[80, 443:500]" || r.Direction != BothWays ||
+		r.Action.Text != "alert" {
 		t.Errorf("header: %+v", r)
 	}
 	if r.Pos.Line != 3 || r.Pos.Column != 1 {

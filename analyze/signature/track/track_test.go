@@ -34,7 +34,8 @@ func TestThresholds(t *testing.T) {
 	f(Backoff, 1, []float64{0, 1, 2, 3, 4, 5, 6, 7}, "11010001")
 }
 
-// TestSettled holds Settled against Pass: where it answers, counting changes neither this outcome nor a later one of the window.
+// TestSettled holds Settled against Pass: where it answers, counting changes neither this outcome nor a later one of
+// the window.
 func TestSettled(t *testing.T) {
 	f := func(kind Kind, count uint32, want string) {
 		t.Helper()
@@ -93,7 +94,8 @@ func TestBits(t *testing.T) {
 	a, c := netip.MustParseAddr("1.1.1.1"), netip.MustParseAddr("2.2.2.2")
 	now := time.Unix(1000, 0)
 	b.Set(PairKey(7, a, c), now, time.Minute)
-	if !b.Has(PairKey(7, c, a), now) || b.Has(PairKey(8, a, c), now) || b.Has(PairKey(7, a, c), now.Add(2*time.Minute)) {
+	if !b.Has(PairKey(7, c, a), now) || b.Has(PairKey(8, a, c), now) ||
+		b.Has(PairKey(7, a, c), now.Add(2*time.Minute)) {
 		t.Error("pair bit is wrong")
 	}
 	b.Unset(PairKey(7, a, c))
@@ -117,7 +119,8 @@ func TestFullTable(t *testing.T) {
 	if b.expiries.len() > entriesMax {
 		t.Errorf("%d entries", b.expiries.len())
 	}
-	if !b.Has(key(entriesMax+extra-1), now) || !b.Has(key(entriesMax/2+extra), now) || !b.Has(key(7), now) || b.Has(key(8), now) {
+	if !b.Has(key(entriesMax+extra-1), now) || !b.Has(key(entriesMax/2+extra), now) || !b.Has(key(7), now) ||
+		b.Has(key(8), now) {
 		t.Error("the wrong bits were forgotten")
 	}
 	if b.Lost() == 0 || b.Lost() > entriesMax/2 {

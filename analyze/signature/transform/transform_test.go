@@ -65,7 +65,8 @@ func TestParse(t *testing.T) {
 	f("gunzip", "", packed(t, func(w io.Writer) io.WriteCloser { return gzip.NewWriter(w) }), "hello hello")
 	f("gunzip", "max-size 5", packed(t, func(w io.Writer) io.WriteCloser { return gzip.NewWriter(w) }), "hello")
 	f("gunzip", "", "plain", "")
-	f("zlib_deflate", "max-size 1kb", packed(t, func(w io.Writer) io.WriteCloser { return zlib.NewWriter(w) }), "hello hello")
+	f("zlib_deflate", "max-size 1kb", packed(t, func(w io.Writer) io.WriteCloser { return zlib.NewWriter(w) }),
+		"hello hello")
 	for _, bad := range [][2]string{
 		{"xor", "0"},
 		{"xor", "zz"},

@@ -25,14 +25,23 @@ func TestAMatchSaysWhy(t *testing.T) {
 		}
 		lost += len(losses)
 	}
-	if got := c.Entry("CVE-2020-0001"); !got.Exploited || got.EPSS != 0.5 || got.Score != 7.5 || got.Description != "d" || lost != 1 {
+	if got := c.Entry("CVE-2020-0001"); !got.Exploited || got.EPSS != 0.5 || got.Score != 7.5 ||
+		got.Description != "d" || lost != 1 {
 		t.Errorf("%v, %d lost", got, lost)
 	}
 	for name, want := range map[string]string{
-		"a:v:web:2.4.9": "v web 2.4.9 is ≥ 2.4.0 and < 2.4.10", "a:v:web:2.4": "v web 2.4 is ≥ 2.4.0 and < 2.4.10",
-		"a:v:ssh:7.4p1": "v ssh 7.4p1 is ≤ 7.4", "a:v:ssh:8.0p1": "v ssh 8.0p1 is listed as 8.0 p1",
-		"a:v:c%2b%2b:1.0.1": "v c++ 1.0.1 is listed as 1.0.1, on certain platforms only",
-		"a:v:web:2.4.10":    "", "a:v:web:2.4.0rc1": "", "a:v:ssh": "", "a:v:ssh:-": "", "a:v:ssh:8.0p2": "", "a:v:c%2b%2b:1.0.1g": "", "o:v:os:1": "",
+		"a:v:web:2.4.9":      "v web 2.4.9 is ≥ 2.4.0 and < 2.4.10",
+		"a:v:web:2.4":        "v web 2.4 is ≥ 2.4.0 and < 2.4.10",
+		"a:v:ssh:7.4p1":      "v ssh 7.4p1 is ≤ 7.4",
+		"a:v:ssh:8.0p1":      "v ssh 8.0p1 is listed as 8.0 p1",
+		"a:v:c%2b%2b:1.0.1":  "v c++ 1.0.1 is listed as 1.0.1, on certain platforms only",
+		"a:v:web:2.4.10":     "",
+		"a:v:web:2.4.0rc1":   "",
+		"a:v:ssh":            "",
+		"a:v:ssh:-":          "",
+		"a:v:ssh:8.0p2":      "",
+		"a:v:c%2b%2b:1.0.1g": "",
+		"o:v:os:1":           "",
 	} {
 		f := vuln.Finding{Status: vuln.Open, CPEs: []string{"cpe:/" + name}}
 		matches, err := c.Match([]vuln.Finding{f, f})
@@ -79,7 +88,8 @@ func TestCNNVDSurvivesCondensing(t *testing.T) {
 	}
 	c := read(t, condensed.String())
 	e := c.Entry("CNNVD-202001-001")
-	if e.ID != "CVE-2020-0001" || e.TitleZH != "Web 跨站脚本漏洞" || e.DescriptionZH != "借助 </style><script> & 参数 <a>" || e.Solution != "升级" || !e.Exploited {
+	if e.ID != "CVE-2020-0001" || e.TitleZH != "Web 跨站脚本漏洞" || e.DescriptionZH != "借助 </style><script> & 参数 <a>" ||
+		e.Solution != "升级" || !e.Exploited {
 		t.Errorf("%+v", e)
 	}
 	if got := why(c, vuln.Product{CPE: "cpe:/a:v:oa", Version: "8.1"}); got != "v oa 8.1 is listed as 8.1" {
@@ -88,16 +98,23 @@ func TestCNNVDSurvivesCondensing(t *testing.T) {
 }
 
 func TestProductsByName(t *testing.T) {
-	c := read(t, warning, `{"flaws":[{"id":"CVE-2020-0003","affects":[{"product":"cpe:/a:openbsd:openssh","before":"9.3"},
+	c := read(t, warning,
+		`{"flaws":[{"id":"CVE-2020-0003","affects":[{"product":"cpe:/a:openbsd:openssh","before":"9.3"},
 	{"product":"cpe:/a:apache:http_server:2.4.49"},{"product":"cpe:/a:oracle:http_server:2.4.50"},{"product":"cpe:/a:f5:nginx","before":"1.20.1"},
 	{"product":"cpe:2.3:a:jenkins:git:*:*:*:*:*:jenkins:*:*"},{"product":"cpe:/a:one:mail"},{"product":"cpe:/a:other:mail"}]}]}`)
 	for p, want := range map[vuln.Product]string{
-		{Name: "log4j-core", Version: "2.14.1"}:                "apache log4j 2.14.1 is ≥ 2.0 and < 2.15.0",
-		{Name: "openssh-server", Version: "1:9.2p1-2+deb12u3"}: "openbsd openssh 9.2p1 is < 9.3; its distribution may have mended it",
-		{Name: "Apache httpd", Version: "2.4.49"}:              "apache http_server 2.4.49 is listed as 2.4.49",
-		{CPE: "cpe:/a:igor_sysoev:nginx:1.18.0"}:               "f5 nginx 1.18.0 is < 1.20.1",
-		{Name: "Apache", Version: "2.4.50"}:                    "", {Name: "git", Version: "2.39"}: "", {Name: "mail", Version: "1"}: "", {Name: "nginx"}: "",
-		{Name: "nginx", Version: "unknown"}: "",
+		{Name: "log4j-core", Version: "2.14.1"}: "apache log4j 2.14.1 is ≥ 2.0 and < 2.15.0",
+		{
+			Name:    "openssh-server",
+			Version: "1:9.2p1-2+deb12u3",
+		}: "openbsd openssh 9.2p1 is < 9.3; its distribution may have mended it",
+		{Name: "Apache httpd", Version: "2.4.49"}: "apache http_server 2.4.49 is listed as 2.4.49",
+		{CPE: "cpe:/a:igor_sysoev:nginx:1.18.0"}:  "f5 nginx 1.18.0 is < 1.20.1",
+		{Name: "Apache", Version: "2.4.50"}:       "",
+		{Name: "git", Version: "2.39"}:            "",
+		{Name: "mail", Version: "1"}:              "",
+		{Name: "nginx"}:                           "",
+		{Name: "nginx", Version: "unknown"}:       "",
 	} {
 		if got := why(c, p); got != want {
 			t.Errorf("%v: %q", p, got)
@@ -109,7 +126,8 @@ func TestADifferenceReplacesWhatIsOlderInEitherOrder(t *testing.T) {
 	year := `{"flaws":[{"id":"CVE-2020-0003","modified":"2020-01-01T00:00:00Z","affects":[{"product":"web","before":"3"}]}]}`
 	day := `{"flaws":[{"id":"CVE-2020-0003","modified":"2020-02-01T00:00:00Z","affects":[{"product":"web","before":"2"}]}]}`
 	for _, c := range []*Catalog{read(t, year, day), read(t, day, year)} {
-		if got := why(c, vuln.Product{Name: "web", Version: "2.5"}) + why(c, vuln.Product{Name: "web", Version: "1"}); got != "web 1 is < 2" {
+		if got := why(c, vuln.Product{Name: "web", Version: "2.5"}) +
+			why(c, vuln.Product{Name: "web", Version: "1"}); got != "web 1 is < 2" {
 			t.Error(got)
 		}
 	}
@@ -117,7 +135,10 @@ func TestADifferenceReplacesWhatIsOlderInEitherOrder(t *testing.T) {
 
 func TestBadFilesAreRefused(t *testing.T) {
 	for _, file := range []string{
-		national[:len(national)-20], strings.Replace(warning, "before", "befor", 1), `{"flaws":[{"id":"CVE-1-1","epss":7}]}`, `{"flaws":[{}]}`,
+		national[:len(national)-20],
+		strings.Replace(warning, "before", "befor", 1),
+		`{"flaws":[{"id":"CVE-1-1","epss":7}]}`,
+		`{"flaws":[{}]}`,
 		`{"flaws":[{"id":"X-1","affects":[{}]}]}`, warning + warning,
 	} {
 		if _, err := New().Read(strings.NewReader(file)); err == nil {

@@ -16,7 +16,8 @@ import (
 )
 
 func metric(kind, source string, score float64, vector string) string {
-	return fmt.Sprintf(`{"source":%q,"type":%q,"cvssData":{"vectorString":%q,"baseScore":%v}}`, source, kind, vector, score)
+	return fmt.Sprintf(`{"source":%q,"type":%q,"cvssData":{"vectorString":%q,"baseScore":%v}}`, source, kind, vector,
+		score)
 }
 
 func record(number int, metrics string) string {
@@ -38,12 +39,18 @@ func packed(text string) string {
 func TestThePrimaryScoreIsTakenWithItsOwnVector(t *testing.T) {
 	vendor31, vendor40 := metric("Secondary", "cna", 6.3, "vendor 3.1"), metric("Secondary", "cna", 5.1, "vendor 4.0")
 	for metrics, want := range map[string]string{
-		`"cvssMetricV40":[` + vendor40 + `],"cvssMetricV31":[` + vendor31 + "," + metric("Primary", "nvd@nist.gov", 9.8, "nvd 3.1") + `]`: "9.8 nvd 3.1",
-		`"cvssMetricV40":[` + vendor40 + `],"cvssMetricV31":[` + vendor31 + `]`:                                                           "6.3 vendor 3.1",
-		`"cvssMetricV31":[` + vendor31 + `],"cvssMetricV40":[` + metric("Primary", "cna", 9.3, "primary 4.0") + `]`:                       "9.3 primary 4.0",
-		`"cvssMetricV31":[` + vendor31 + "," + metric("Secondary", "nvd@nist.gov", 8.8, "nvd 3.1") + `]`:                                  "8.8 nvd 3.1",
-		`"cvssMetricV2":[` + metric("Primary", "", 7.5, "2") + `],"cvssMetricV30":[` + metric("Primary", "", 9.8, "3.0") + `]`:            "9.8 3.0",
-		`"cvssMetricV31":[` + metric("Primary", "", 98, "typo") + "," + vendor31 + `]`:                                                    "6.3 vendor 3.1",
+		`"cvssMetricV40":[` + vendor40 + `],"cvssMetricV31":[` + vendor31 +
+			"," + metric("Primary", "nvd@nist.gov", 9.8, "nvd 3.1") + `]`: "9.8 nvd 3.1",
+		`"cvssMetricV40":[` + vendor40 + `],"cvssMetricV31":[` + vendor31 +
+			`]`: "6.3 vendor 3.1",
+		`"cvssMetricV31":[` + vendor31 + `],"cvssMetricV40":[` + metric("Primary", "cna", 9.3, "primary 4.0") +
+			`]`: "9.3 primary 4.0",
+		`"cvssMetricV31":[` + vendor31 + "," + metric("Secondary", "nvd@nist.gov", 8.8, "nvd 3.1") +
+			`]`: "8.8 nvd 3.1",
+		`"cvssMetricV2":[` + metric("Primary", "", 7.5, "2") +
+			`],"cvssMetricV30":[` + metric("Primary", "", 9.8, "3.0") + `]`: "9.8 3.0",
+		`"cvssMetricV31":[` + metric("Primary", "", 98, "typo") + "," + vendor31 +
+			`]`: "6.3 vendor 3.1",
 		``: "0 ",
 	} {
 		one := record(1, metrics)
@@ -57,7 +64,8 @@ func TestThePrimaryScoreIsTakenWithItsOwnVector(t *testing.T) {
 			"mirror": `{"cve_count":1,"cve_items":[` + one + `]}`,
 		} {
 			e := read(t, file).dated["CVE-2026-0001"]
-			if got := fmt.Sprint(e.Score, " ", e.Vector); got != want || e.Description != "one" || e.Modified.IsZero() || len(e.Affects) != 1 {
+			if got := fmt.Sprint(e.Score,
+				" ", e.Vector); got != want || e.Description != "one" || e.Modified.IsZero() || len(e.Affects) != 1 {
 				t.Errorf("%s: want %s: %+v", form, want, e)
 			}
 		}
@@ -81,7 +89,8 @@ func TestAFeedOfNVDThatIsCutAnywhereIsRefused(t *testing.T) {
 
 func TestBadRecordsOfNVDAreCounted(t *testing.T) {
 	c := New()
-	losses, err := c.Read(strings.NewReader(feedHead + `{"cve":{"id":"x"}},{"cve":{"id":"CVE-2026-0009","metrics":7}},{"cve":` + record(1, "") + `}]}`))
+	losses, err := c.Read(strings.NewReader(feedHead +
+		`{"cve":{"id":"x"}},{"cve":{"id":"CVE-2026-0009","metrics":7}},{"cve":` + record(1, "") + `}]}`))
 	if err != nil || len(losses) != 2 || c.Len() != 1 {
 		t.Error(losses, err, c.Len())
 	}
@@ -134,7 +143,8 @@ func TestAYearOfNVDMayBeLargerThanAFileThatIsReadWhole(t *testing.T) {
 }
 
 func BenchmarkImportNVD(b *testing.B) {
-	padding := "[" + strings.Repeat(`{"url":"https://a.example/advisories/2026/0001","source":"cna","tags":["Patch"]},`, 100) + "{}]"
+	padding := "[" +
+		strings.Repeat(`{"url":"https://a.example/advisories/2026/0001","source":"cna","tags":["Patch"]},`, 100) + "{}]"
 	for _, records := range []int{5000, 50_000} {
 		b.Run(fmt.Sprint(records), func(b *testing.B) {
 			b.SetBytes(int64(records * (len(padding) + len(record(1, "")))))
@@ -152,17 +162,19 @@ func BenchmarkImportNVD(b *testing.B) {
 func TestTheFormsOfEPSS(t *testing.T) {
 	const rows = "cve,epss,percentile\nCVE-2026-0001,7e-05,0.003\nCVE-2026-0002,0.94358,0.99957\n"
 	for form, file := range map[string]string{
-		"daily":        packed("#model_version:v2025.03.14,score_date:2026-05-23T12:55:00Z\n" + rows),
-		"older":        "#model_version:v2023.03.01,score_date:2024-01-02T00:00:00+0000\n" + rows,
-		"no comment":   "cve,epss\nCVE-2026-0001,0.00007\nCVE-2026-0002,0.94358\n",
-		"saved anew":   "\ufeff#model_version:v2025.03.14,score_date:2026-05-23T12:55:00Z,\r\n" + strings.ReplaceAll(rows, "\n", "\r\n"),
+		"daily":      packed("#model_version:v2025.03.14,score_date:2026-05-23T12:55:00Z\n" + rows),
+		"older":      "#model_version:v2023.03.01,score_date:2024-01-02T00:00:00+0000\n" + rows,
+		"no comment": "cve,epss\nCVE-2026-0001,0.00007\nCVE-2026-0002,0.94358\n",
+		"saved anew": "\ufeff#model_version:v2025.03.14,score_date:2026-05-23T12:55:00Z,\r\n" +
+			strings.ReplaceAll(rows, "\n", "\r\n"),
 		"API's answer": `{"status":"OK","total":2,"data":[{"cve":"CVE-2026-0001","epss":"0.000070000","date":"2026-05-23"},{"cve":"CVE-2026-0002","epss":"0.943580000"}]}`,
 	} {
 		if c := read(t, file); c.Entry("CVE-2026-0001").EPSS != 0.00007 || c.Entry("CVE-2026-0002").EPSS != 0.94358 {
 			t.Errorf("%s: %+v", form, c.Entry("CVE-2026-0001"))
 		}
 	}
-	if losses, err := New().Read(strings.NewReader(rows + "2026-0003,0.5,0.5\nCVE-2026-0004\n")); err != nil || len(losses) < 2 {
+	if losses, err := New().Read(strings.NewReader(rows +
+		"2026-0003,0.5,0.5\nCVE-2026-0004\n")); err != nil || len(losses) < 2 {
 		t.Error(losses, err)
 	}
 }
@@ -174,7 +186,8 @@ func TestTheLaterFormOfCNNVD(t *testing.T) {
 <vuln_descript>参数 <a> 未经过滤</vuln_descript></cnnvd_items><cnnvd_items><name>另一个</name><cnnvd_id>CNNVD-202607-102</cnnvd_id><cve_id/>
 <severity><technicalseverity>中危</technicalseverity><overallseverity></overallseverity></severity></cnnvd_items></cnnvd>`)
 	e := c.Entry("CNNVD-202607-101")
-	if e.ID != "CVE-2026-0001" || e.TitleZH != "某网关 命令注入漏洞" || e.Severity != vuln.Critical || e.DescriptionZH != "参数 <a> 未经过滤" {
+	if e.ID != "CVE-2026-0001" || e.TitleZH != "某网关 命令注入漏洞" || e.Severity != vuln.Critical ||
+		e.DescriptionZH != "参数 <a> 未经过滤" {
 		t.Errorf("%+v", e)
 	}
 	if e := c.Entry("CNNVD-202607-102"); e.Severity != vuln.Medium {

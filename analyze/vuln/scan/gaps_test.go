@@ -23,7 +23,8 @@ const (
 	niktoRows    = `"Nikto - v2.5.0/"` + "\n" + `"a.example","10.1.0.1","80","","GET","/","A header is missing."` + "\n"
 )
 
-var nessusRows = nessusHeader + nessusLine(1001, "10.1.0.1") + nessusLine(1002, "10.1.0.1") + nessusLine(1003, "10.1.0.1")
+var nessusRows = nessusHeader + nessusLine(1001, "10.1.0.1") + nessusLine(1002, "10.1.0.1") +
+	nessusLine(1003, "10.1.0.1")
 
 // asRetest gives the reason why a text is no retest, or nil.
 func asRetest(text string) (*Report, error) {
@@ -45,7 +46,10 @@ func TestWhatWasNotReadStopsARetest(t *testing.T) {
 		"lost header":       {nessusLine(1000, "10.1.0.1") + nessusRows, "above the headings"},
 		"JSON without host": {nucleiJSON + `{"template-id":"b","info":{"severity":"high"}}`, "entry 2"},
 		"JSON of another":   {`{"ArtifactName":"a"}` + "\n" + nucleiJSON, "entry"},
-		"XML of another":    {`<nmaprun><host><address addr="10.1.0.1"/></host></nmaprun><NexposeReport><nodes/></NexposeReport>`, "NexposeReport"},
+		"XML of another": {
+			`<nmaprun><host><address addr="10.1.0.1"/></host></nmaprun><NexposeReport><nodes/></NexposeReport>`,
+			"NexposeReport",
+		},
 		"XML without host": {
 			`<report><results><result><name>A</name><host>10.1.0.1</host></result><result><name>B</name></result></results></report>`,
 			"no host",
@@ -61,9 +65,12 @@ func TestWhatWasNotReadStopsARetest(t *testing.T) {
 		"masscan's line":   {strings.Replace(masscanList, "tcp 80", "tcp", 1), "line 3"},
 		"Nikto's line":     {niktoPrinted + "+ GE\nT /: wrapped\n", "line 6"},
 		"Nikto's row":      {niktoRows + `"a.example","10.1.0.1","80` + "\n", "line 3"},
-		"Nexpose's error":  {"Asset IP Address,Vulnerability Title,Vulnerability Test Result Code\n10.1.0.1,A,ve\n10.1.0.1,B,er\n", "row 3"},
-		"table's port":     {"IP地址,端口,漏洞名称\n10.1.0.1,80,甲\n10.1.0.1,八十,乙\n", "row 3"},
-		"table's title":    {"IP地址,端口,漏洞名称\n10.1.0.1,80,甲\n10.1.0.1,80,\n", "row 3"},
+		"Nexpose's error": {
+			"Asset IP Address,Vulnerability Title,Vulnerability Test Result Code\n10.1.0.1,A,ve\n10.1.0.1,B,er\n",
+			"row 3",
+		},
+		"table's port":  {"IP地址,端口,漏洞名称\n10.1.0.1,80,甲\n10.1.0.1,八十,乙\n", "row 3"},
+		"table's title": {"IP地址,端口,漏洞名称\n10.1.0.1,80,甲\n10.1.0.1,80,\n", "row 3"},
 	} {
 		if _, err := asRetest(c.text); err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v", name, err)
@@ -84,7 +91,8 @@ func TestACutReportIsNoRetest(t *testing.T) {
 		nmapGrepable: anyCutShows,
 		masscanList:  anyCutShows,
 		`<nmaprun><host><address addr="10.1.0.1"/><ports><port portid="22"><state state="open"/></port></ports></host></nmaprun>`: anyCutShows,
-		"[\n" + `{"ip":"10.1.0.1","ports":[{"port":22}]},` + "\n" + `{"ip":"10.1.0.1","ports":[{"port":80}]}` + "\n]\n":           anyCutShows,
+		"[\n" + `{"ip":"10.1.0.1","ports":[{"port":22}]},` + "\n" + `{"ip":"10.1.0.1","ports":[{"port":80}]}` +
+			"\n]\n": anyCutShows,
 	} {
 		whole, err := asRetest(text)
 		if err != nil {
@@ -94,7 +102,8 @@ func TestACutReportIsNoRetest(t *testing.T) {
 			if hides && (text[size-1] == '\n' || text[size] == '\n' && text[size-1] == '}') {
 				continue
 			}
-			if r, err := asRetest(text[:size]); err == nil && len(r.Hosts) > 0 && fmt.Sprint(r.Findings) != fmt.Sprint(whole.Findings) {
+			if r, err := asRetest(text[:size]); err == nil && len(r.Hosts) > 0 &&
+				fmt.Sprint(r.Findings) != fmt.Sprint(whole.Findings) {
 				t.Errorf("a retest: %q", text[:size])
 			}
 		}
@@ -117,25 +126,39 @@ func TestOrdinaryFormsAreWholeReports(t *testing.T) {
 		"last cell quoted":      {nessusRows + `1004,,High,10.1.0.1,tcp,443,Flaw,"seen"`, 4},
 		"colours":               {coloured, 1},
 		"the whole screen":      {logo + coloured + "[INF] Scan completed in 1m. 1 matches found.\n", 1},
-		"matcher with space":    {"[2026-01-05 10:00:00] [tech-detect:Google Font API] [http] [info] http://10.1.0.1/ [\"a\"]\n", 1},
-		"a host is down":        {strings.Replace(nmapGrepable, "# Nmap done", "Host: 10.1.0.2 ()\tStatus: Down\n# Nmap done", 1), 2},
-		"scripts of the run":    {strings.Replace(nmapNormal, "Nmap scan report", "Pre-scan script results:\n|_broadcast-ping: none\nNmap scan report", 1), 3},
+		"matcher with space": {
+			"[2026-01-05 10:00:00] [tech-detect:Google Font API] [http] [info] http://10.1.0.1/ [\"a\"]\n",
+			1,
+		},
+		"a host is down": {
+			strings.Replace(nmapGrepable, "# Nmap done", "Host: 10.1.0.2 ()\tStatus: Down\n# Nmap done", 1),
+			2,
+		},
+		"scripts of the run": {
+			strings.Replace(nmapNormal,
+				"Nmap scan report", "Pre-scan script results:\n|_broadcast-ping: none\nNmap scan report", 1),
+			3,
+		},
 		"two of ZAP": {
-			strings.Repeat(`<OWASPZAPReport><site host="10.1.0.1"><alerts><alertitem><alert>A</alert></alertitem></alerts></site></OWASPZAPReport>`, 2),
+			strings.Repeat(`<OWASPZAPReport><site host="10.1.0.1"><alerts><alertitem><alert>A</alert></alertitem></alerts></site></OWASPZAPReport>`,
+				2),
 			2,
 		},
 	} {
-		if r, err := asRetest(c.text); err != nil || len(r.Findings) != c.findings || fmt.Sprint(r.Hosts) != "[10.1.0.1]" {
+		if r, err := asRetest(c.text); err != nil || len(r.Findings) != c.findings ||
+			fmt.Sprint(r.Hosts) != "[10.1.0.1]" {
 			t.Errorf("%s: %v, %v", name, r, err)
 		}
 	}
-	if f := mustRead(t, coloured).Findings[0]; f.Severity != vuln.Critical || f.Port != 8080 || fmt.Sprint(f.IDs) != "[CVE-2021-44228]" {
+	if f := mustRead(t, coloured).Findings[0]; f.Severity != vuln.Critical || f.Port != 8080 ||
+		fmt.Sprint(f.IDs) != "[CVE-2021-44228]" {
 		t.Errorf("%+v", f)
 	}
 }
 
 func TestAFileOfWhichNoRowIsReadIsAnError(t *testing.T) {
-	if err := mustRead(t, nessusHeader+nessusLine(1001, "门户网站")).Usable(); err == nil || !strings.Contains(err.Error(), "row 2: 门户网站") {
+	if err := mustRead(t,
+		nessusHeader+nessusLine(1001, "门户网站")).Usable(); err == nil || !strings.Contains(err.Error(), "row 2: 门户网站") {
 		t.Error(err)
 	}
 	if err := mustRead(t, nessusHeader).Usable(); err != nil {

@@ -67,12 +67,14 @@ func TestHostsAreRepaired(t *testing.T) {
 func TestHostsThatCanMatchNoAssetAreReportedWithTheirRow(t *testing.T) {
 	for _, cell := range []string{
 		"", "N/A", "无", "门户网站", "10.6.9.256", "10.6.9",
-		"10.6.9.x", "10.6.9.*", "010.006.009.020", "10.6.9.0/24", "10.6.9.0/255.255.255.0", "10.6.9.20、21", "10.6.9.20等3台",
+		"10.6.9.x", "10.6.9.*", "010.006.009.020",
+		"10.6.9.0/24", "10.6.9.0/255.255.255.0", "10.6.9.20、21", "10.6.9.20等3台",
 		"10.6.9.20 等", "10.6.9.21-20", "10.0.0.1-10.9.0.1", "10.6.9.20（10.6.9.21）", "10.6.9.20（备用10.6.9.21）",
 		"10.6.9.20, portal", "web server 1", "1.07E+10", "oa.example门户", "同上",
 	} {
 		r := mustRead(t, nessusHeader+nessusLine(1001, "10.1.0.1")+nessusLine(1002, cell))
-		if err := r.Complete(); fmt.Sprint(r.Hosts) != "[10.1.0.1]" || err == nil || !strings.Contains(err.Error(), "row 3") {
+		if err := r.Complete(); fmt.Sprint(r.Hosts) != "[10.1.0.1]" || err == nil ||
+			!strings.Contains(err.Error(), "row 3") {
 			t.Errorf("%q: %v, %v", cell, r.Hosts, err)
 		}
 	}
@@ -97,7 +99,9 @@ func TestAnyListOfAddressesGivesThoseAddresses(t *testing.T) {
 		var cell string
 		var want, got []string
 		for range 1 + random.IntN(5) {
-			a := netip.AddrFrom4([4]byte{10, byte(random.Uint32()), byte(random.Uint32()), byte(random.Uint32())}).String()
+			a := netip.AddrFrom4([4]byte{
+				10, byte(random.Uint32()), byte(random.Uint32()), byte(random.Uint32()),
+			}).String()
 			want = append(want, a)
 			if random.IntN(3) == 0 {
 				a = strings.Map(func(c rune) rune { return c + 0xfee0 }, a)

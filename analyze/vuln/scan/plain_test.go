@@ -16,7 +16,8 @@ import (
 func brief(r *Report) string {
 	var lines []string
 	for _, f := range r.Findings {
-		lines = append(lines, fmt.Sprintf("%s:%d/%s %s %s %s %v", f.Host, f.Port, f.Protocol, f.Title, f.Severity, f.Status, f.IDs))
+		lines = append(lines,
+			fmt.Sprintf("%s:%d/%s %s %s %s %v", f.Host, f.Port, f.Protocol, f.Title, f.Severity, f.Status, f.IDs))
 	}
 	return strings.Join(lines, "; ")
 }
@@ -40,14 +41,20 @@ func TestPlainTables(t *testing.T) {
 
 func TestCellsThatAreNotUnderstoodAreReported(t *testing.T) {
 	r := mustRead(t, "IP地址,漏洞名称,风险等级,状态,发现时间,扫描时间\n10.1.0.1,甲,二级,再说,01/02/2026,2026年1月5日\n")
-	if f := r.Findings[0]; len(r.Losses) != 3 || brief(r) != "10.1.0.1:0/ 甲 unrated open []" || f.Seen.String() != "2026-01-04 16:00:00 +0000 UTC" {
+	if f := r.Findings[0]; len(r.Losses) != 3 || brief(r) != "10.1.0.1:0/ 甲 unrated open []" ||
+		f.Seen.String() != "2026-01-04 16:00:00 +0000 UTC" {
 		t.Error(r.Losses, f)
 	}
 }
 
 func TestOtherTablesAreNoVulnerabilities(t *testing.T) {
-	for _, text := range []string{"编号,名称,IP地址,级别\n1,门户,10.1.0.1,三级\n", "ip,name\n10.1.0.1,web\n", "漏洞名称,CVE编号\n甲,CVE-2020-0001\n"} {
-		if _, err := Read(strings.NewReader(text)); !errors.Is(err, ErrUnknown) || !strings.Contains(err.Error(), "--column") {
+	for _, text := range []string{
+		"编号,名称,IP地址,级别\n1,门户,10.1.0.1,三级\n",
+		"ip,name\n10.1.0.1,web\n",
+		"漏洞名称,CVE编号\n甲,CVE-2020-0001\n",
+	} {
+		if _, err := Read(strings.NewReader(text)); !errors.Is(err, ErrUnknown) ||
+			!strings.Contains(err.Error(), "--column") {
 			t.Errorf("%q: %v", text, err)
 		}
 	}
@@ -59,7 +66,10 @@ func TestColumnsAreMapped(t *testing.T) {
 	if err != nil || r.Usable() == nil || len(r.Table.Columns) != 3 {
 		t.Fatal(r, err)
 	}
-	r, err = ReadWith(strings.NewReader(text), Options{Tool: "Audit", Columns: table.Mapping{"设备": "host", "毛病": "title", "轻重": "severity"}})
+	r, err = ReadWith(strings.NewReader(text), Options{
+		Tool:    "Audit",
+		Columns: table.Mapping{"设备": "host", "毛病": "title", "轻重": "severity"},
+	})
 	if err != nil || r.Tool != "audit" || brief(r) != "10.1.0.1:0/ 甲 high open []" {
 		t.Error(r, err)
 	}
@@ -77,7 +87,8 @@ func TestTheTemplateIsImportedAsItIs(t *testing.T) {
 			}
 		}
 		r, err := asRetest(string(tabletest.Workbook(tabletest.Sheet{Name: "a", Rows: rows})))
-		if err != nil || len(r.Losses) > 0 || brief(r) != "192.0.2.10:443/tcp Apache Log4j 远程代码执行漏洞 high open [CVE-2021-44228]" {
+		if err != nil || len(r.Losses) > 0 ||
+			brief(r) != "192.0.2.10:443/tcp Apache Log4j 远程代码执行漏洞 high open [CVE-2021-44228]" {
 			t.Error(r, err)
 		}
 	}
@@ -85,12 +96,17 @@ func TestTheTemplateIsImportedAsItIs(t *testing.T) {
 
 func TestEverySheetIsReadOrStopsARetest(t *testing.T) {
 	for _, header := range [][]any{{"IP地址", "漏洞名称"}, {"Host", "Plugin Name"}} {
-		sheets := []tabletest.Sheet{{Name: "甲局", Rows: [][]any{header, {"10.1.0.1", "a"}}}, {Name: "乙局", Rows: [][]any{header, {"10.1.0.2", "b"}}}}
-		if r, err := asRetest(string(tabletest.Workbook(sheets...))); err != nil || len(r.Findings) != 2 || r.Syntax != "xlsx" {
+		sheets := []tabletest.Sheet{
+			{Name: "甲局", Rows: [][]any{header, {"10.1.0.1", "a"}}},
+			{Name: "乙局", Rows: [][]any{header, {"10.1.0.2", "b"}}},
+		}
+		if r, err := asRetest(string(tabletest.Workbook(sheets...))); err != nil || len(r.Findings) != 2 ||
+			r.Syntax != "xlsx" {
 			t.Error(r, err)
 		}
 		sheets[1].Rows = sheets[1].Rows[1:]
-		if _, err := asRetest(string(tabletest.Workbook(sheets...))); err == nil || !strings.Contains(err.Error(), "乙局") {
+		if _, err := asRetest(string(tabletest.Workbook(sheets...))); err == nil ||
+			!strings.Contains(err.Error(), "乙局") {
 			t.Error(err)
 		}
 	}
@@ -111,7 +127,11 @@ func TestFilesAsOfficesSaveThem(t *testing.T) {
 	}
 	for name, write := range map[string]func(seed uint64) ([]byte, string){
 		"plain": func(seed uint64) ([]byte, string) {
-			return tabletest.Table(seed, plain, tabletest.Options{Fields: TableFields(), Folded: []int{0, 1, 4}, Dates: []int{5}})
+			return tabletest.Table(seed, plain, tabletest.Options{
+				Fields: TableFields(),
+				Folded: []int{0, 1, 4},
+				Dates:  []int{5},
+			})
 		},
 		"nessus": func(seed uint64) ([]byte, string) {
 			return tabletest.Table(seed, nessus, tabletest.Options{Folded: []int{3}})
@@ -143,7 +163,8 @@ func TestFilesAsOfficesSaveThem(t *testing.T) {
 			}
 			results[result] = form
 		}
-		if t.Logf("%s: %d files, %d refused, %d different results", name, files, refused, len(results)); len(results) != 1 || refused > files/20 {
+		if t.Logf("%s: %d files, %d refused, %d different results", name, files, refused,
+			len(results)); len(results) != 1 || refused > files/20 {
 			t.Errorf("%s: %d refused; %q", name, refused, results)
 		}
 	}
@@ -168,11 +189,15 @@ func TestLimitsOfATable(t *testing.T) {
 
 func BenchmarkImportTable(b *testing.B) {
 	for _, rows := range []int{5000, 50_000, 100_001} {
-		texts := map[string]string{"plain": plainRows(rows), "nessus": nessusHeader + strings.Repeat(nessusLine(1001, "10.1.0.1"), rows)}
+		texts := map[string]string{
+			"plain":  plainRows(rows),
+			"nessus": nessusHeader + strings.Repeat(nessusLine(1001, "10.1.0.1"), rows),
+		}
 		for _, name := range []string{"plain", "nessus"} {
 			b.Run(fmt.Sprint(name, "/", rows), func(b *testing.B) {
 				for b.Loop() {
-					if _, err := Read(strings.NewReader(texts[name])); (err != nil) != (name == "plain" && rows > 100_000) {
+					if _, err := Read(strings.NewReader(texts[name])); (err != nil) != (name == "plain" &&
+						rows > 100_000) {
 						b.Fatal(err)
 					}
 				}
@@ -191,7 +216,9 @@ func TestAFormIsARetestHoweverItIsTyped(t *testing.T) {
 	if err != nil || brief(r) != "10.1.0.1:0/ SQL注入 high open []; 10.1.0.1:0/ Weak password low fixed []" {
 		t.Error(r, err)
 	}
-	for _, other := range []tabletest.Sheet{{Name: "中危", Rows: [][]any{{"门户", "XSS"}}}, {Name: "填表说明", Rows: [][]any{{"10.1.0.1", "XSS"}}}} {
+	for _, other := range []tabletest.Sheet{
+		{Name: "中危", Rows: [][]any{{"门户", "XSS"}}}, {Name: "填表说明", Rows: [][]any{{"10.1.0.1", "XSS"}}},
+	} {
 		if _, err := asRetest(form(other)); !errors.Is(err, ErrIncomplete) {
 			t.Errorf("%v: %v", other, err)
 		}

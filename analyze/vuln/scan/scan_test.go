@@ -59,7 +59,8 @@ func variants(t testing.TB) []txtar.File {
 	return txtar.Parse(content(t, "testdata/variants.txtar")).Files
 }
 
-// entries is what stands once in a report for each finding, so that they can be counted without any reader. SSLyze has none: it does not judge.
+// entries is what stands once in a report for each finding, so that they can be counted without any reader. SSLyze has
+// none: it does not judge.
 var entries = map[string]string{
 	"acunetix": `<ReportItem |"LookupId"`,
 	"masscan":  `"open"`,
@@ -138,7 +139,8 @@ func TestHostsThatWereNotReachedAreNotCovered(t *testing.T) {
 
 func TestOtherFilesAreNotCleanReports(t *testing.T) {
 	for _, text := range []string{
-		`{"a":1}`, `{"export":1}`, `{"alerts":[]}`, `["a"]`, "<report><a/></report>", "<document/>", "<scan/>", "<html/>", "a,b\n1,2", "# a note",
+		`{"a":1}`, `{"export":1}`, `{"alerts":[]}`, `["a"]`, "<report><a/></report>",
+		"<document/>", "<scan/>", "<html/>", "a,b\n1,2", "# a note",
 	} {
 		if _, err := Read(strings.NewReader(text)); !errors.Is(err, ErrUnknown) {
 			t.Errorf("%s: %v", text, err)
@@ -149,7 +151,8 @@ func TestOtherFilesAreNotCleanReports(t *testing.T) {
 func TestASmallReportCannotMeanGigabytes(t *testing.T) {
 	text := `<NexposeReport><nodes><node><tests>` + strings.Repeat(`<test id="a" status="potential"/>`, 2100) +
 		`</tests></node></nodes><VulnerabilityDefinitions>` +
-		`<vulnerability id="a"><description>` + strings.Repeat("x", 1<<19) + `</description></vulnerability></VulnerabilityDefinitions></NexposeReport>`
+		`<vulnerability id="a"><description>` + strings.Repeat("x", 1<<19) +
+		`</description></vulnerability></VulnerabilityDefinitions></NexposeReport>`
 	if _, err := Read(strings.NewReader(text)); !errors.Is(err, document.ErrTooLarge) {
 		t.Error(err)
 	}

@@ -45,12 +45,17 @@ func TestOnlyWhatAServerAcceptsIsAWeakness(t *testing.T) {
 		{"10.0.0.1:6379", "|*2\r\n$4\r\nAUTH\r\n$1\r\nx\r\n|+OK\r\n", "plain-password"},
 		{"10.0.0.1:22", "SSH-1.99-Cisco\r\n|SSH-2.0-x\r\n", "ssh1"},
 		{"10.0.0.1:22", "SSH-2.0-x\r\n|SSH-1.5-x\r\n", ""},
-		{"10.0.0.1:443", "|" + hello("\x01", "\x00\x02\x00\x2f\x01\x00") + "|" + hello("\x02", "\x00\x2f\x00"), "tls1.0"},
+		{
+			"10.0.0.1:443",
+			"|" + hello("\x01", "\x00\x02\x00\x2f\x01\x00") + "|" + hello("\x02", "\x00\x2f\x00"),
+			"tls1.0",
+		},
 		{"10.0.0.1:443", "|" + hello("\x01", "\x00\x02\x00\x2f\x01\x00") + "|\x15\x03\x01\x00\x02\x02\x46", ""},
 	} {
 		capture := packettest.NewCapture()
 		for port := range uint16(2) { // twice is told once
-			talk := capture.TCP(netip.AddrPortFrom(packettest.Client.Addr(), 40000+port), netip.MustParseAddrPort(c.server)).Handshake()
+			talk := capture.TCP(netip.AddrPortFrom(packettest.Client.Addr(), 40000+port),
+				netip.MustParseAddrPort(c.server)).Handshake()
 			for i, turn := range strings.Split(c.talk, "|") {
 				talk.Send([]packet.Direction{packet.ToClient, packet.ToServer}[i%2], []byte(turn))
 			}

@@ -36,7 +36,10 @@ func TestAnsweredWhenCommitted(t *testing.T) {
 	done := make(chan error, 1)
 	go func() {
 		defer there.Close()
-		done <- serve(context.Background(), in, there, func(token []byte) (string, bool) { proved = string(token) == "s3cret"; return "web01", proved })
+		done <- serve(context.Background(), in, there, func(token []byte) (string, bool) {
+			proved = string(token) == "s3cret"
+			return "web01", proved
+		})
 	}()
 	packed, _ := AppendEvents(AppendToken(nil, "s3cret"), nil, batch("one", "二\n三"))
 	if _, err := here.Write(packed); err != nil {
@@ -47,7 +50,9 @@ func TestAnsweredWhenCommitted(t *testing.T) {
 	}
 	in.Committed(2)
 	got := in.Lines(2)
-	for _, want := range []string{`web01|`, `"event.original":"二\n三"`, `"host.name":"web01"`, `"fengsui.sender":"/var/log/a"`, "08:59:13"} {
+	for _, want := range []string{
+		`web01|`, `"event.original":"二\n三"`, `"host.name":"web01"`, `"fengsui.sender":"/var/log/a"`, "08:59:13",
+	} {
 		if !strings.Contains(got[1], want) {
 			t.Errorf("no %s in %s", want, got[1])
 		}
@@ -64,7 +69,9 @@ func TestAnsweredWhenCommitted(t *testing.T) {
 func TestUnknownToken(t *testing.T) {
 	here, there := net.Pipe()
 	go func() { _, _ = here.Write(AppendToken(nil, "guess")); here.Close() }()
-	if err := serve(t.Context(), logstest.New(t), there, func([]byte) (string, bool) { return "", false }); !errors.Is(err, ErrToken) {
+	if err := serve(t.Context(), logstest.New(t), there, func([]byte) (string, bool) {
+		return "", false
+	}); !errors.Is(err, ErrToken) {
 		t.Errorf("got %v", err)
 	}
 }

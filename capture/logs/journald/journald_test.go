@@ -32,7 +32,8 @@ func TestEntriesAndCursor(t *testing.T) {
 	in.Committed(2)
 	got := in.Lines(2)
 	for _, want := range []string{
-		`"event.original":"Accepted"`, `"process.pid":77`, `"log.syslog.priority":86`, `"log.syslog.appname":"sshd"`, `"journald.x_own":"y"`, "08:59:13.123456",
+		`"event.original":"Accepted"`, `"process.pid":77`, `"log.syslog.priority":86`,
+		`"log.syslog.appname":"sshd"`, `"journald.x_own":"y"`, "08:59:13.123456",
 	} {
 		if !strings.Contains(got[0], want) {
 			t.Errorf("no %s in %s", want, got[0])

@@ -56,7 +56,8 @@ func TestASourceThatCannotBeReadIsAnError(t *testing.T) {
 		t.Errorf("a misspelt topic: %v", err)
 	}
 	cluster.Close()
-	if err := c.Run(t.Context(), logstest.New(t)); err == nil || !strings.Contains(err.Error(), "cannot reach Kafka at "+c.Brokers[0]) {
+	if err := c.Run(t.Context(),
+		logstest.New(t)); err == nil || !strings.Contains(err.Error(), "cannot reach Kafka at "+c.Brokers[0]) {
 		t.Errorf("no broker: %v", err)
 	}
 }
@@ -87,9 +88,15 @@ func TestAnExpiredPositionGoesOnWithTheOldestRecord(t *testing.T) {
 	commit, expire := kmsg.NewPtrOffsetCommitRequest(), kmsg.NewPtrDeleteRecordsRequest()
 	commit.Group = "fengsui"
 	commit.Topics = []kmsg.OffsetCommitRequestTopic{
-		{Topic: "audit", TopicID: topics.Topics[0].TopicID, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 1, LeaderEpoch: -1}}},
+		{
+			Topic:      "audit",
+			TopicID:    topics.Topics[0].TopicID,
+			Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 1, LeaderEpoch: -1}},
+		},
 	}
-	expire.Topics = []kmsg.DeleteRecordsRequestTopic{{Topic: "audit", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: 2}}}}
+	expire.Topics = []kmsg.DeleteRecordsRequestTopic{
+		{Topic: "audit", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: 2}}},
+	}
 	for _, request := range []kmsg.Request{commit, expire} {
 		if _, err := client.Request(t.Context(), request); err != nil {
 			t.Fatal(err)

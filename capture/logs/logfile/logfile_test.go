@@ -77,9 +77,12 @@ func TestEveryEncodingGivesTheSameRecords(t *testing.T) {
 		"one\n" + long + "\ntwo\n": {"one", long[:100] + "…", "two"},
 		"<?xml version='1.0'?>\r\n<Events>" + one + two + "</Events>": {one, two},
 		one + "\r\n" + two + one: {one, two, one},
-		"<Events>\n <Event\nxmlns='x'>\n  <Data>a\nb</Data>\n </Event>\n</Events>\n": {"<Event xmlns='x'><Data>a&#10;b</Data></Event>"},
-		"<Event>" + long + "</Event>" + one:                                          {"<Event>" + long[:93] + "…", one},
-		"<Event xmlns='x'><Sys\n" + one:                                              {"<Event xmlns='x'><Sys ", one},
+		"<Events>\n <Event\nxmlns='x'>\n  <Data>a\nb</Data>\n </Event>\n</Events>\n": {
+			"<Event xmlns='x'><Data>a&#10;b</Data></Event>",
+		},
+		"<Event>" + long +
+			"</Event>" + one: {"<Event>" + long[:93] + "…", one},
+		"<Event xmlns='x'><Sys\n" + one: {"<Event xmlns='x'><Sys ", one},
 	} {
 		files := []string{text, bom + text, hole + text}
 		for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
@@ -118,7 +121,8 @@ func TestPackedFilesAreReadOrNamed(t *testing.T) {
 		files = append(files, pack(format, text))
 	}
 	for i, file := range files {
-		if got, err := records(iotest.HalfReader(strings.NewReader(file)), 0); err != nil || !slices.Equal(got, []string{"one", "two"}) {
+		if got, err := records(iotest.HalfReader(strings.NewReader(file)),
+			0); err != nil || !slices.Equal(got, []string{"one", "two"}) {
 			t.Errorf("file %d: %q, %v", i, got, err)
 		}
 		if _, err := records(strings.NewReader(file[:len(file)/2]), 0); !errors.Is(err, ErrDamaged) {
@@ -126,7 +130,8 @@ func TestPackedFilesAreReadOrNamed(t *testing.T) {
 		}
 	}
 	field := func(s string, n int) string { return s + strings.Repeat("\x00", n-len(s)) }
-	wtmp := field("\x07", 4) + field("\x39\x30", 4) + field("pts/0", 32) + field("ts/0root", 36) + field("203.0.113.8", 264) + field("\x91\x22\x33\x69", 44)
+	wtmp := field("\x07", 4) + field("\x39\x30", 4) + field("pts/0", 32) + field("ts/0root", 36) +
+		field("203.0.113.8", 264) + field("\x91\x22\x33\x69", 44)
 	for file, want := range map[string]string{
 		"7z\xbc\xaf\x27\x1c": "7z",
 		"Rar!\x1a\x07\x00":   "RAR",
@@ -135,7 +140,8 @@ func TestPackedFilesAreReadOrNamed(t *testing.T) {
 		pack("zip", wtmp):    "a.log: ",
 		"ElfFile\x00":        "EVTX",
 	} {
-		if _, err := records(strings.NewReader(file), 0); !errors.Is(err, ErrUnreadable) || !strings.Contains(err.Error(), want) {
+		if _, err := records(strings.NewReader(file),
+			0); !errors.Is(err, ErrUnreadable) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", want, err)
 		}
 	}

@@ -37,13 +37,15 @@ const at = 1796633953 // 2026-12-07T08:59:13Z
 
 func version5() []byte {
 	return big(uint16(5), uint16(1), uint32(60000), uint32(at), uint32(0), uint32(1), uint32(0),
-		ip("10.0.0.1"), ip("192.0.2.7"), ip("0.0.0.0"), uint16(3), uint16(4), uint32(9), uint32(900), uint32(50000), uint32(59000), uint16(1234), uint16(443),
+		ip("10.0.0.1"), ip("192.0.2.7"), ip("0.0.0.0"), uint16(3), uint16(4), uint32(9), uint32(900), uint32(50000),
+		uint32(59000), uint16(1234), uint16(443),
 		uint8(0), uint8(0x1b), uint8(6), uint8(0), uint32(0), uint16(0), uint16(0))
 }
 
 func template9() []byte {
 	return big(uint16(9), uint16(1), uint32(60000), uint32(at), uint32(1), uint32(7),
-		set(0, big(uint16(256), uint16(5), uint16(8), uint16(4), uint16(12), uint16(4), uint16(1), uint16(4), uint16(22), uint16(4), uint16(21), uint16(4))))
+		set(0, big(uint16(256), uint16(5), uint16(8), uint16(4), uint16(12), uint16(4), uint16(1), uint16(4),
+			uint16(22), uint16(4), uint16(21), uint16(4))))
 }
 
 func data9() []byte {
@@ -52,7 +54,8 @@ func data9() []byte {
 }
 
 func ipfix() []byte {
-	body := big(set(2, big(uint16(300), uint16(4), uint16(27), uint16(16), uint16(4), uint16(1), uint16(152), uint16(8), uint16(153), uint16(8))),
+	body := big(set(2, big(uint16(300), uint16(4), uint16(27), uint16(16), uint16(4), uint16(1), uint16(152),
+		uint16(8), uint16(153), uint16(8))),
 		set(300, big(ip("2001:db8::1"), uint8(17), uint64(at*1000), uint64(at*1000+250))))
 	return big(uint16(10), uint16(16+len(body)), uint32(at), uint32(1), uint32(7), body)
 }
@@ -65,8 +68,10 @@ func sample() []byte {
 		frame = append(frame, 0)
 	}
 	header := big(uint32(1), uint32(1500), uint32(0), uint32(len(frame)), frame)
-	body := big(uint32(1), uint32(0), uint32(512), uint32(0), uint32(0), uint32(1), uint32(2), uint32(1), uint32(1), uint32(len(header)), header)
-	return big(uint32(5), uint32(1), ip("10.1.1.1"), uint32(0), uint32(1), uint32(1), uint32(1), uint32(1), uint32(len(body)), body)
+	body := big(uint32(1), uint32(0), uint32(512), uint32(0), uint32(0), uint32(1), uint32(2), uint32(1), uint32(1),
+		uint32(len(header)), header)
+	return big(uint32(5), uint32(1), ip("10.1.1.1"), uint32(0), uint32(1), uint32(1), uint32(1), uint32(1),
+		uint32(len(body)), body)
 }
 
 func TestEveryVersion(t *testing.T) {
@@ -92,9 +97,20 @@ func TestEveryVersion(t *testing.T) {
 				`"@timestamp":"2026-12-07T08:59:12.000000000Z"`,
 			},
 		},
-		{[][]byte{data9(), template9(), data9()}, []string{`"source.ip":"10.0.0.9"`, `"source.bytes":77`, `"event.start":"2026-12-07T08:59:03`}},
-		{[][]byte{ipfix()}, []string{`"source.ip":"2001:db8::1"`, `"network.transport":"udp"`, `"event.duration":250000000`}},
-		{[][]byte{sample()}, []string{`"source.ip":"10.0.0.5"`, `"destination.port":80`, `"source.packets":512`, `"source.bytes":768000`}},
+		{
+			[][]byte{data9(), template9(), data9()},
+			[]string{`"source.ip":"10.0.0.9"`, `"source.bytes":77`, `"event.start":"2026-12-07T08:59:03`},
+		},
+		{
+			[][]byte{ipfix()},
+			[]string{`"source.ip":"2001:db8::1"`, `"network.transport":"udp"`, `"event.duration":250000000`},
+		},
+		{
+			[][]byte{sample()},
+			[]string{
+				`"source.ip":"10.0.0.5"`, `"destination.port":80`, `"source.packets":512`, `"source.bytes":768000`,
+			},
+		},
 	} {
 		for _, b := range c.send {
 			if _, err := conn.Write(b); err != nil {
@@ -115,7 +131,8 @@ func TestEveryVersion(t *testing.T) {
 
 func TestRecordsWithoutLengthAreRefused(t *testing.T) {
 	d := decoder{out: nowhere{}, exporters: map[string]*exporterState{}}
-	endless := big(uint16(9), uint16(1), uint32(0), uint32(at), uint32(1), uint32(7), set(0, big(uint16(256), uint16(1), uint16(8), uint16(0))))
+	endless := big(uint16(9), uint16(1), uint32(0), uint32(at), uint32(1), uint32(7),
+		set(0, big(uint16(256), uint16(1), uint16(8), uint16(0))))
 	if wrong, _ := d.decode(&logs.Sender{}, endless); wrong == nil {
 		t.Error("a template that makes endless records is accepted")
 	}
@@ -130,7 +147,8 @@ func TestTemplatesAreBoundedInBytes(t *testing.T) {
 	huge := func(id uint16) []byte {
 		return big(template9()[:20], set(0, big(id, uint16(16000), bytes.Repeat([]byte{0, 1, 0, 4}, 16000))))
 	}
-	if !taken("router", template9()) || !taken("one", huge(256)) || !taken("one", huge(257)) || !taken("one", huge(257)) {
+	if !taken("router", template9()) || !taken("one", huge(256)) || !taken("one", huge(257)) ||
+		!taken("one", huge(257)) {
 		t.Fatal("a template that fits is refused")
 	}
 	if taken("one", huge(258)) {

@@ -62,7 +62,8 @@ func message(version uint16, uptime uint32, sets ...any) []byte {
 
 func flow(version uint16, uptime uint32, fields ...field) []byte {
 	template, data := layout(append(fields, field{1, uint32(15000)}, field{7, uint16(53)}))
-	return message(version, uptime, set((version-9)*2, big(uint16(256), uint16(len(fields)+2), template)), set(256, data))
+	return message(version, uptime, set((version-9)*2, big(uint16(256), uint16(len(fields)+2), template)),
+		set(256, data))
 }
 
 func option(version uint16, scope field, fields ...field) []byte {
@@ -83,7 +84,10 @@ func legacyFlow(interval uint16, uptime, first, last uint32) []byte {
 
 func TestSampledFlowsAreMultiplied(t *testing.T) {
 	system, process := field{1, uint32(0)}, field{143, uint32(1)}
-	samplers := [][]byte{option(9, system, field{48, uint8(1)}, field{50, uint32(100)}), option(9, system, field{48, uint8(2)}, field{50, uint32(500)})}
+	samplers := [][]byte{
+		option(9, system, field{48, uint8(1)}, field{50, uint32(100)}),
+		option(9, system, field{48, uint8(2)}, field{50, uint32(500)}),
+	}
 	port3 := option(9, field{2, uint32(3)}, field{34, uint32(64)})
 	for name, c := range map[string]struct {
 		send [][]byte
@@ -96,18 +100,27 @@ func TestSampledFlowsAreMultiplied(t *testing.T) {
 		"by sampler":          {append(samplers, flow(9, 0, field{48, uint8(1)})), 100},
 		"by interface":        {[][]byte{port3, flow(9, 0, field{10, uint16(3)})}, 64},
 		"another interface":   {[][]byte{port3, flow(9, 0, field{10, uint16(4)})}, 0},
-		"interval and space":  {[][]byte{option(10, process, field{305, uint32(1)}, field{306, uint32(99)}), flow(10, 0)}, 100},
-		"space of none":       {[][]byte{option(10, process, field{305, uint32(1)}, field{306, uint32(0)}), flow(10, 0)}, 0},
+		"interval and space": {
+			[][]byte{option(10, process, field{305, uint32(1)}, field{306, uint32(99)}), flow(10, 0)}, 100,
+		},
+		"space of none": {
+			[][]byte{option(10, process, field{305, uint32(1)}, field{306, uint32(0)}), flow(10, 0)}, 0,
+		},
 		"n of N": {
-			[][]byte{option(10, field{302, uint64(5)}, field{309, uint32(2)}, field{310, uint32(512)}), flow(10, 0, field{302, uint64(5)})},
+			[][]byte{
+				option(10, field{302, uint64(5)}, field{309, uint32(2)}, field{310, uint32(512)}),
+				flow(10, 0, field{302, uint64(5)}),
+			},
 			256,
 		},
 		"probability": {[][]byte{option(10, process, field{311, 0.001}), flow(10, 0)}, 1000},
 		"no number":   {[][]byte{option(10, process, field{311, math.NaN()}), flow(10, 0)}, 0},
 	} {
 		got := decoded(t, c.send...)
-		if got.number(event.FlowSamplingRate) != c.rate || got.number(event.SourceBytes) != 15000*max(c.rate, 1) || got.number(event.SourcePort) != 53 {
-			t.Errorf("%s: rate %d, %d bytes, port %d", name, got.number(event.FlowSamplingRate), got.number(event.SourceBytes), got.number(event.SourcePort))
+		if got.number(event.FlowSamplingRate) != c.rate || got.number(event.SourceBytes) != 15000*max(c.rate, 1) ||
+			got.number(event.SourcePort) != 53 {
+			t.Errorf("%s: rate %d, %d bytes, port %d", name, got.number(event.FlowSamplingRate),
+				got.number(event.SourceBytes), got.number(event.SourcePort))
 		}
 	}
 }
@@ -119,11 +132,16 @@ func TestRelativeTimes(t *testing.T) {
 		send [][]byte
 		ago  int64 // seconds from the flow's end to its export
 	}{
-		"version 5 wraps":    {[][]byte{legacyFlow(0, 6000, beforeWrap, 5000)}, 1},
-		"version 9 wraps":    {[][]byte{flow(9, 6000, field{22, beforeWrap}, field{21, uint32(5000)})}, 1},
-		"header behind":      {[][]byte{flow(9, 58000, uptimes...)}, -1},
-		"start in an option": {[][]byte{option(10, field{143, uint32(1)}, field{160, boot}), flow(10, 0, uptimes...)}, 1},
-		"start long ago":     {[][]byte{option(10, field{143, uint32(1)}, field{160, boot - 1<<32}), flow(10, 0, uptimes...)}, 1},
+		"version 5 wraps": {[][]byte{legacyFlow(0, 6000, beforeWrap, 5000)}, 1},
+		"version 9 wraps": {[][]byte{flow(9, 6000, field{22, beforeWrap}, field{21, uint32(5000)})}, 1},
+		"header behind":   {[][]byte{flow(9, 58000, uptimes...)}, -1},
+		"start in an option": {
+			[][]byte{option(10, field{143, uint32(1)}, field{160, boot}), flow(10, 0, uptimes...)}, 1,
+		},
+		"start long ago": {
+			[][]byte{option(10, field{143, uint32(1)}, field{160, boot - 1<<32}), flow(10, 0, uptimes...)},
+			1,
+		},
 		"start in the flow":  {[][]byte{flow(10, 0, uptimes[0], uptimes[1], field{160, boot})}, 1},
 		"start unknown":      {[][]byte{flow(10, 0, uptimes...)}, 0},
 		"before the export":  {[][]byte{flow(10, 0, field{158, uint32(12e6)}, field{159, uint32(3e6)})}, 3},
@@ -131,7 +149,8 @@ func TestRelativeTimes(t *testing.T) {
 	} {
 		got := decoded(t, c.send...)
 		if got.e.Time != (at-c.ago)*1e9 || time.Duration(got.number(event.EventDuration)) != 9*time.Second {
-			t.Errorf("%s: ends %v before its export, lasts %v", name, time.Duration(at*1e9-got.e.Time), time.Duration(got.number(event.EventDuration)))
+			t.Errorf("%s: ends %v before its export, lasts %v", name, time.Duration(at*1e9-got.e.Time),
+				time.Duration(got.number(event.EventDuration)))
 		}
 	}
 }

@@ -44,11 +44,13 @@ func TestSmallBodiesStaySmall(t *testing.T) {
 	f(lokiPath, []byte("\xc4\xcf\x24\x14\x0a\xc0\xcf\x24\x12\x00\x01\x02\x1d\x00\xb6\x27\x08"), 400, "snappy")
 	f(lokiPath, []byte("\x80\x80\x80\x20"), 413, "more than 32 MiB")
 	f(lokiPath, pack(message(1, empty(300_000))), 413, "reading it takes")
-	f(lokiPath, pack(message(1, message(1, []byte(`{a="`+strings.Repeat("x", 10_000)+`"}`)), empty(20_000))), 413, "reading it takes")
+	f(lokiPath, pack(message(1, message(1, []byte(`{a="`+strings.Repeat("x", 10_000)+`"}`)), empty(20_000))), 413,
+		"reading it takes")
 	f(lokiPath, pack(message(1, empty(500))), 204, "", asSnappy)
 	f(lokiPath, pack([]byte("["+strings.Repeat("0,", 1<<20)+"0]")), 413, "reading it takes", asJSON, asSnappy)
 	f("/v1/logs", pack(message(1, message(2, empty(1<<20)))), 413, "reading it takes", asSnappy)
-	f("/v1/logs", pack([]byte(`{"resourceLogs":[`+strings.Repeat("{},", 1<<20)+"{}]}")), 413, "reading it takes", asJSON, asSnappy)
+	f("/v1/logs", pack([]byte(`{"resourceLogs":[`+strings.Repeat("{},", 1<<20)+"{}]}")), 413,
+		"reading it takes", asJSON, asSnappy)
 	f("/services/collector/raw", pack(bytes.Repeat([]byte("a\n"), 300_000)), 413, "reading it takes", asSnappy)
 }
 
@@ -59,7 +61,8 @@ func TestLabelsAreBounded(t *testing.T) {
 		labels = fmt.Appendf(labels, `l%d="v",`, i)
 	}
 	call(t, "POST", url+lokiPath, s2.EncodeSnappy(nil, message(1, message(1, labels), message(2))))
-	if got := in.Lines(1)[0]; strings.Count(got, `"v"`) != attributesMax || !strings.Contains(got, `"event.truncated":true`) {
+	if got := in.Lines(1)[0]; strings.Count(got, `"v"`) != attributesMax ||
+		!strings.Contains(got, `"event.truncated":true`) {
 		t.Error(got)
 	}
 }
@@ -67,10 +70,13 @@ func TestLabelsAreBounded(t *testing.T) {
 func TestNobodyForgesIdentity(t *testing.T) {
 	in, url := start(t, &Config{})
 	call(t, "POST", url+lokiPath,
-		[]byte(`{"streams":[{"stream":{"event.dataset":"alert","event.sequence":"7","event.severity":"4"},"values":[["0","x"]]}]}`), asJSON)
-	call(t, "POST", url+"/services/collector", []byte(`{"event":"x","fields":{"event.dataset":"alert","event.sequence":7,"event.severity":4}}`))
+		[]byte(`{"streams":[{"stream":{"event.dataset":"alert","event.sequence":"7","event.severity":"4"},"values":[["0","x"]]}]}`),
+		asJSON)
+	call(t, "POST", url+"/services/collector",
+		[]byte(`{"event":"x","fields":{"event.dataset":"alert","event.sequence":7,"event.severity":4}}`))
 	call(t, "POST", url+"/v1/logs", []byte(`{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"attributes":[
-		{"key":"event.dataset","value":{"stringValue":"alert"}},{"key":"event.sequence","value":{"intValue":7}}]}]}]}]}`), asJSON)
+		{"key":"event.dataset","value":{"stringValue":"alert"}},{"key":"event.sequence","value":{"intValue":7}}]}]}]}]}`),
+		asJSON)
 	for _, got := range in.Lines(3) {
 		if !strings.Contains(got, `"event.provider":"alert"`) || strings.Contains(got, `"event.dataset":"alert"`) ||
 			strings.Contains(got, `"event.sequence"`) || strings.Contains(got, `"event.severity"`) {
@@ -93,7 +99,8 @@ func TestOneAddressLeavesRoom(t *testing.T) {
 			go post("192.0.2.1:1", silent)
 		}
 		synctest.Wait()
-		if same, other := post("192.0.2.1:2", strings.NewReader("{}")), post("192.0.2.2:1", strings.NewReader("{}")); same != 429 || other != 200 {
+		if same, other := post("192.0.2.1:2", strings.NewReader("{}")),
+			post("192.0.2.2:1", strings.NewReader("{}")); same != 429 || other != 200 {
 			t.Errorf("the same address gets %d, another %d", same, other)
 		}
 		end.Close()
@@ -124,7 +131,11 @@ func TestBodiesMustKeepComing(t *testing.T) {
 			var err error
 			go func() {
 				defer near.Close()
-				_, err = io.ReadAll(&pacedBody{ReadCloser: near, setDeadline: near.SetReadDeadline, end: time.Now().Add(readTimeout)})
+				_, err = io.ReadAll(&pacedBody{
+					ReadCloser:  near,
+					setDeadline: near.SetReadDeadline,
+					end:         time.Now().Add(readTimeout),
+				})
 			}()
 			for range 60 {
 				<-time.After(time.Second)

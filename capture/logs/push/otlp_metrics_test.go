@@ -30,16 +30,24 @@ func TestOTLPMetricsBecomeTelemetry(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for kind, body := range map[string][]byte{"application/json": []byte(exportOf(someMetrics)), "application/x-protobuf": binary} {
+	for kind, body := range map[string][]byte{
+		"application/json":       []byte(exportOf(someMetrics)),
+		"application/x-protobuf": binary,
+	} {
 		in, url := start(t, &Config{})
-		if code, text := call(t, "POST", url+"/v1/metrics", body, "Content-Type: "+kind); code != 200 || strings.Trim(text, "{}") != "" {
+		if code, text := call(t, "POST", url+"/v1/metrics", body,
+			"Content-Type: "+kind); code != 200 || strings.Trim(text, "{}") != "" {
 			t.Fatalf("%s: %d %s", kind, code, text)
 		}
 		got := in.Lines(3)
 		wants(t, got,
 			[]string{
-				`"@timestamp":"2026-12-07T02:13:06.000000000Z"`, `"event.dataset":"metric"`, `"event.kind":"metric"`, `"metric.name":"system.cpu.utilization"`,
-				`"metric.value":0.25`, `"metric.unit":"1"`, `"labels.cpu":"0"`, `"host.name":"core-sw"`, `"labels.event.kind":"alert"`,
+				`"@timestamp":"2026-12-07T02:13:06.000000000Z"`,
+				`"event.dataset":"metric"`,
+				`"event.kind":"metric"`,
+				`"metric.name":"system.cpu.utilization"`,
+				`"metric.value":0.25`, `"metric.unit":"1"`,
+				`"labels.cpu":"0"`, `"host.name":"core-sw"`, `"labels.event.kind":"alert"`,
 			},
 			[]string{`"metric.name":"ifInOctets"`, `"metric.value":9007199254740993`},
 			[]string{`"metric.count":4`, `"metric.sum":1.5`})
@@ -59,7 +67,11 @@ func TestBadMetricsAreRefusedWithTheirPosition(t *testing.T) {
 		code int
 		want string
 	}{
-		{exportOf(nameless), 400, "resourceMetrics[0].scopeMetrics[0].metrics[0].dataPoints[0]: the metric has no name"},
+		{
+			exportOf(nameless),
+			400,
+			"resourceMetrics[0].scopeMetrics[0].metrics[0].dataPoints[0]: the metric has no name",
+		},
 		{exportOf(valueless), 400, "metrics[0].dataPoints[1]: the data point has no finite value"},
 		{exportOf(`{"name":7}`), 400, "line 1:"},
 		{exportOf(valueless + "," + good + "," + nameless), 200, `"rejectedDataPoints":"3"`},
@@ -69,7 +81,8 @@ func TestBadMetricsAreRefusedWithTheirPosition(t *testing.T) {
 			t.Errorf("%s: %d %s, want %d %s", c.body, code, text, c.code, c.want)
 		}
 	}
-	if code, text := call(t, "POST", url+"/v1/metrics", []byte{0x0a, 0x7f, 1}, "Content-Type: application/x-protobuf"); code != 400 {
+	if code, text := call(t, "POST", url+"/v1/metrics", []byte{0x0a, 0x7f, 1},
+		"Content-Type: application/x-protobuf"); code != 400 {
 		t.Errorf("protobuf that is cut short: %d %s", code, text)
 	}
 	wants(t, in.Lines(1), []string{`"metric.name":"up"`})

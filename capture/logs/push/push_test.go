@@ -70,7 +70,9 @@ func wants(t *testing.T, got []string, want ...[]string) {
 
 func TestElastic(t *testing.T) {
 	in, url := start(t, &Config{})
-	for _, path := range []string{"/", "/_license", "/_cat/health", "/_index_template/filebeat-8.17.0", "/_ilm/policy/filebeat"} {
+	for _, path := range []string{
+		"/", "/_license", "/_cat/health", "/_index_template/filebeat-8.17.0", "/_ilm/policy/filebeat",
+	} {
 		if code, text := call(t, "GET", url+path, nil); code != 200 || !strings.HasPrefix(text, "{") {
 			t.Errorf("%s: %d %s", path, code, text)
 		}
@@ -83,7 +85,8 @@ broken
 {"delete":{"_id":"1"}}
 `
 	code, text := call(t, "POST", url+"/filebeat/_bulk", []byte(filebeat), "Content-Type: application/x-ndjson")
-	if code != 200 || !strings.Contains(text, `"errors":true,"items":[{"create":{"_index":"logs","status":201,`) || strings.Count(text, `"status":400`) != 2 {
+	if code != 200 || !strings.Contains(text, `"errors":true,"items":[{"create":{"_index":"logs","status":201,`) ||
+		strings.Count(text, `"status":400`) != 2 {
 		t.Errorf("%d %s", code, text)
 	}
 	wants(t, in.Lines(1), []string{
@@ -133,7 +136,8 @@ func TestNobodyForgesOurNames(t *testing.T) {
 func TestLoki(t *testing.T) {
 	in, url := start(t, &Config{})
 	body := `{"streams":[{"stream":{"job":"nginx","host":"w1"},"values":[["1796633953000000000","GET /"],["1796633953000000001","GET /x",{"trace":"7"}]]}]}`
-	if code, text := call(t, "POST", url+"/loki/api/v1/push", []byte(body), "Content-Type: application/json"); code != 204 {
+	if code, text := call(t, "POST", url+"/loki/api/v1/push", []byte(body),
+		"Content-Type: application/json"); code != 204 {
 		t.Fatalf("%d %s", code, text)
 	}
 	number := func(n protowire.Number, v uint64) []byte {
@@ -142,11 +146,17 @@ func TestLoki(t *testing.T) {
 	push := message(1, message(1, []byte(`{app="a,b", host="w\"2"}`)),
 		message(2, message(1, number(1, 1796633953), number(2, 5)), message(2, []byte("proto 行")),
 			message(3, message(1, []byte("k")), message(2, []byte("v")))))
-	if code, text := call(t, "POST", url+"/loki/api/v1/push", s2.EncodeSnappy(nil, push), "Content-Type: application/x-protobuf"); code != 204 {
+	if code, text := call(t, "POST", url+"/loki/api/v1/push", s2.EncodeSnappy(nil, push),
+		"Content-Type: application/x-protobuf"); code != 204 {
 		t.Fatalf("%d %s", code, text)
 	}
-	wants(t, in.Lines(3), []string{`"event.original":"GET /"`, `"service.name":"nginx"`, `"host.name":"w1"`, "08:59:13.000000000Z"}, []string{`"trace":"7"`},
-		[]string{`"event.original":"proto 行"`, `"service.name":"a,b"`, `"host.name":"w\"2"`, `"k":"v"`, "08:59:13.000000005Z"})
+	wants(t, in.Lines(3), []string{
+		`"event.original":"GET /"`, `"service.name":"nginx"`, `"host.name":"w1"`, "08:59:13.000000000Z",
+	}, []string{`"trace":"7"`},
+		[]string{
+			`"event.original":"proto 行"`, `"service.name":"a,b"`,
+			`"host.name":"w\"2"`, `"k":"v"`, "08:59:13.000000005Z",
+		})
 }
 
 func TestOTLP(t *testing.T) {
@@ -154,19 +164,25 @@ func TestOTLP(t *testing.T) {
 	body := `{"resourceLogs":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"shop"}}]},"scopeLogs":[{"scope":{"name":"lib"},"logRecords":[
 		{"timeUnixNano":"1796633953000000000","severityText":"ERROR","body":{"stringValue":"paid"},"traceId":"5b8efff798038103d269b633813fc60c","spanId":"eee19b7ec3c1b174",
 		"attributes":[{"key":"n","value":{"intValue":"7"}},{"key":"l","value":{"arrayValue":{"values":[{"stringValue":"x"},{"boolValue":true}]}}}],"unknownMember":1}]}]}]}`
-	if code, text := call(t, "POST", url+"/v1/logs", []byte(body), "Content-Type: application/json"); code != 200 || text != "{}" {
+	if code, text := call(t, "POST", url+"/v1/logs", []byte(body),
+		"Content-Type: application/json"); code != 200 || text != "{}" {
 		t.Fatalf("%d %s", code, text)
 	}
-	packed, err := proto.Marshal(&otlp.LogsData{ResourceLogs: []*otlp.ResourceLogs{{ScopeLogs: []*otlp.ScopeLogs{{LogRecords: []*otlp.LogRecord{{
-		TraceId: bytes.Repeat([]byte{0xab}, 16),
-		Body: &common.AnyValue{Value: &common.AnyValue_KvlistValue{KvlistValue: &common.KeyValueList{Values: []*common.KeyValue{
-			{Key: "user", Value: &common.AnyValue{Value: &common.AnyValue_StringValue{StringValue: "张"}}},
-		}}}},
-	}}}}}}})
+	packed, err := proto.Marshal(&otlp.LogsData{
+		ResourceLogs: []*otlp.ResourceLogs{{ScopeLogs: []*otlp.ScopeLogs{{LogRecords: []*otlp.LogRecord{{
+			TraceId: bytes.Repeat([]byte{0xab}, 16),
+			Body: &common.AnyValue{
+				Value: &common.AnyValue_KvlistValue{KvlistValue: &common.KeyValueList{Values: []*common.KeyValue{
+					{Key: "user", Value: &common.AnyValue{Value: &common.AnyValue_StringValue{StringValue: "张"}}},
+				}}},
+			},
+		}}}}}},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if code, text := call(t, "POST", url+"/v1/logs", packed, "Content-Type: application/x-protobuf"); code != 200 || text != "" {
+	if code, text := call(t, "POST", url+"/v1/logs", packed,
+		"Content-Type: application/x-protobuf"); code != 200 || text != "" {
 		t.Fatalf("%d %s", code, text)
 	}
 	wants(t, in.Lines(2), []string{
@@ -185,7 +201,8 @@ func TestOTLP(t *testing.T) {
 func TestSplunk(t *testing.T) {
 	in, url := start(t, &Config{})
 	body := `{"time":1796633953.5,"host":"h1","source":"/var/log/x","sourcetype":"syslog","event":"text","fields":{"zone":"dmz"}}{"time":"1796633953","event":{"message":"inner","a":1}} {"no":"event"}`
-	if code, text := call(t, "POST", url+"/services/collector/event", []byte(body)); code != 200 || text != `{"text":"Success","code":0}` {
+	if code, text := call(t, "POST", url+"/services/collector/event",
+		[]byte(body)); code != 200 || text != `{"text":"Success","code":0}` {
 		t.Fatalf("%d %s", code, text)
 	}
 	if code, _ := call(t, "POST", url+"/services/collector/raw", []byte("raw 1\n")); code != 200 {
@@ -206,7 +223,10 @@ func TestPackedBodies(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for coding, body := range map[string][]byte{"gzip": gz.Bytes(), "zstd": z.EncodeAll([]byte(`{"msg":"zstd"}`), nil)} {
+	for coding, body := range map[string][]byte{
+		"gzip": gz.Bytes(),
+		"zstd": z.EncodeAll([]byte(`{"msg":"zstd"}`), nil),
+	} {
 		if code, text := call(t, "POST", url, body, "Content-Encoding: "+coding); code != 200 {
 			t.Errorf("%s: %d %s", coding, code, text)
 		}
@@ -219,7 +239,8 @@ func TestPackedBodies(t *testing.T) {
 	if code, _ := call(t, "POST", url, []byte("{"), "Content-Encoding: gzip"); code != 400 {
 		t.Errorf("broken gzip is answered with %d", code)
 	}
-	if code, _ := call(t, "POST", url, append([]byte(`{"a":"`), bytes.Repeat([]byte("x"), documentMax)...)); code != 400 {
+	if code, _ := call(t, "POST", url,
+		append([]byte(`{"a":"`), bytes.Repeat([]byte("x"), documentMax)...)); code != 400 {
 		t.Errorf("an endless document is answered with %d", code)
 	}
 }
@@ -234,7 +255,8 @@ func TestTokensAndBackPressure(t *testing.T) {
 		t.Errorf("without a token: %d", code)
 	}
 	for _, h := range []string{
-		"Bearer s3cret", "Splunk s3cret", "Basic dXNlcjpzM2NyZXQ=", "ApiKey aWQ6czNjcmV0", "ApiKey s3cret", "ApiKey czNjcmV0", "Basic czNjcmV0Og==",
+		"Bearer s3cret", "Splunk s3cret", "Basic dXNlcjpzM2NyZXQ=",
+		"ApiKey aWQ6czNjcmV0", "ApiKey s3cret", "ApiKey czNjcmV0", "Basic czNjcmV0Og==",
 	} {
 		if code, text := call(t, "POST", url, []byte(`{"a":1}`), "Authorization: "+h); code != 200 {
 			t.Errorf("%s: %d %s", h, code, text)

@@ -41,14 +41,16 @@ func (p *pipes) Accept() (net.Conn, error) {
 func TestAStopAnswersWhatIsStoredAndStoresNothingElse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		slow := make(chan struct{})
-		in, l := &watched{Intake: logstest.New(t), after: func() { <-slow }}, &pipes{conns: make(chan net.Conn), closed: make(chan struct{})}
+		in, l := &watched{Intake: logstest.New(t), after: func() { <-slow }},
+			&pipes{conns: make(chan net.Conn), closed: make(chan struct{})}
 		ctx, stop := context.WithCancel(t.Context())
 		ended := make(chan error, 1)
 		go func() { ended <- newServer(in, nil).run(ctx, l) }()
 		post := func(sent string) (net.Conn, <-chan int) {
 			near, far := net.Pipe()
 			l.conns <- far
-			fmt.Fprintf(near, "POST /_bulk HTTP/1.1\r\nHost: node\r\nContent-Length: %d\r\n\r\n%s", 2*len(bulkItem), sent)
+			fmt.Fprintf(near, "POST /_bulk HTTP/1.1\r\nHost: node\r\nContent-Length: %d\r\n\r\n%s", 2*len(bulkItem),
+				sent)
 			code := make(chan int, 1)
 			go func() {
 				defer near.Close()
@@ -70,7 +72,8 @@ func TestAStopAnswersWhatIsStoredAndStoresNothingElse(t *testing.T) {
 		_, _ = io.WriteString(conn, bulkItem)
 		<-time.After(8 * time.Second)
 		close(slow)
-		if a, b, c, err := <-storing, <-late, <-never, <-ended; a != 200 || b != 503 || c == 200 || err != nil || len(in.Lines(0)) != 2 {
+		if a, b, c, err := <-storing, <-late, <-never,
+			<-ended; a != 200 || b != 503 || c == 200 || err != nil || len(in.Lines(0)) != 2 {
 			t.Errorf("answers %d, %d and %d; %d logs; %v", a, b, c, len(in.Lines(0)), err)
 		}
 	})

@@ -59,7 +59,15 @@ func TestWhatARequestLeaves(t *testing.T) {
 			1600,
 			`"errors":false`,
 		},
-		{"broken checksum", "POST /_bulk", packed[:len(packed)-8] + "12345678", "Content-Encoding: gzip", 400, 0, "checksum"},
+		{
+			"broken checksum",
+			"POST /_bulk",
+			packed[:len(packed)-8] + "12345678",
+			"Content-Encoding: gzip",
+			400,
+			0,
+			"checksum",
+		},
 		{
 			"long item",
 			"POST /_bulk",
@@ -81,17 +89,42 @@ func TestWhatARequestLeaves(t *testing.T) {
 		{"no action", "POST /_bulk", doc + doc, "", 400, 0, "no action"},
 		{"long JSON", "POST /", doc + long + doc, "", 200, 2, `"malformed":1`},
 		{"open string", "POST /", doc + `{"a":"b` + "\n" + doc + doc, "", 200, 3, `"malformed":1`},
-		{"open object", "POST /", `{"a":1` + "\n" + doc + `{"a":` + "\n" + doc + doc + `{"a":1,` + "\n" + doc, "", 200, 4, `"malformed":3`},
+		{
+			"open object",
+			"POST /",
+			`{"a":1` + "\n" + doc + `{"a":` + "\n" + doc + doc + `{"a":1,` + "\n" + doc,
+			"",
+			200,
+			4,
+			`"malformed":3`,
+		},
 		{"several lines", "POST /", "\xef\xbb\xbf{\"a\":\r\n{\"b\":[\r\n{},\r\n{}]}\r\n}", "", 200, 1, `"malformed":0`},
 		{"long text", "POST /", "a\n" + long + "b", "Content-Type: text/plain", 200, 3, ""},
 		{"long HEC", "POST /services/collector", doc + long + doc, "", 200, 2, "Success"},
 		{"MessagePack", "POST /", "\x92\xd7\x00", "Content-Type: application/msgpack", 400, 0, "format json"},
-		{"Loki entry", "POST " + lokiPath, string(s2.EncodeSnappy(nil, message(1, message(2), message(2, []byte{0x12, 9}), message(2)))), "", 204, 2, ""},
-		{"Loki cut", "POST " + lokiPath, string(s2.EncodeSnappy(nil, append(message(1, message(2)), 0x0a, 9))), "", 400, 0, ""},
+		{
+			"Loki entry",
+			"POST " + lokiPath,
+			string(s2.EncodeSnappy(nil, message(1, message(2), message(2, []byte{0x12, 9}), message(2)))),
+			"",
+			204,
+			2,
+			"",
+		},
+		{
+			"Loki cut",
+			"POST " + lokiPath,
+			string(s2.EncodeSnappy(nil, append(message(1, message(2)), 0x0a, 9))),
+			"",
+			400,
+			0,
+			"",
+		},
 		{
 			"OTLP record",
 			"POST /v1/logs",
-			string(message(1, message(2, record(text("a")), record(message(3, []byte{0xff})), record(text("\xb5\xc7"))))),
+			string(message(1,
+				message(2, record(text("a")), record(message(3, []byte{0xff})), record(text("\xb5\xc7"))))),
 			"",
 			200,
 			2,
@@ -133,8 +166,10 @@ func TestCutConnectionLeavesNothing(t *testing.T) {
 	for _, path := range []string{"/", "/_bulk", "/services/collector/raw", "/logs/_doc"} {
 		for _, size := range []int{2, len(bulkItem), len(bulkItem) + 20} {
 			in := logstest.New(t)
-			body := io.MultiReader(strings.NewReader((bulkItem + bulkItem)[:size]), iotest.ErrReader(io.ErrUnexpectedEOF))
-			if code, _ := serve(t.Context(), newServer(in, nil), "POST "+path, body); code != 503 || len(in.Lines(0)) > 0 {
+			body := io.MultiReader(strings.NewReader((bulkItem + bulkItem)[:size]),
+				iotest.ErrReader(io.ErrUnexpectedEOF))
+			if code, _ := serve(t.Context(), newServer(in, nil), "POST "+path,
+				body); code != 503 || len(in.Lines(0)) > 0 {
 				t.Errorf("%s after %d bytes: %d, %q", path, size, code, in.Lines(0))
 			}
 		}
@@ -164,7 +199,8 @@ func TestStoreFallsBehindInTheMiddle(t *testing.T) {
 	s := newServer(in, nil)
 	f := func(ctx context.Context, code, stored int) {
 		t.Helper()
-		if got, _ := serve(ctx, s, "POST /_bulk", strings.NewReader(strings.Repeat(bulkItem, 3))); got != code || len(in.Lines(0)) != stored {
+		if got, _ := serve(ctx, s,
+			"POST /_bulk", strings.NewReader(strings.Repeat(bulkItem, 3))); got != code || len(in.Lines(0)) != stored {
 			t.Fatalf("%d with %d stored, want %d with %d", got, len(in.Lines(0)), code, stored)
 		}
 	}
@@ -184,7 +220,8 @@ func TestRefusalsNamePathAndReason(t *testing.T) {
 	serve(t.Context(), newServer(in, tokens{}), "POST /_bulk?token=secret", nil, "Authorization: Bearer secret")
 	serve(t.Context(), newServer(in, nil), "POST /nowhere", nil)
 	got := in.Sender("192.0.2.1", netip.Addr{}).Status().Faults
-	if len(got) != 2 || !strings.HasPrefix(got[0].Sample, "POST /_bulk: 401 a token") || !strings.HasPrefix(got[1].Sample, "POST /nowhere: 404 there is") {
+	if len(got) != 2 || !strings.HasPrefix(got[0].Sample, "POST /_bulk: 401 a token") ||
+		!strings.HasPrefix(got[1].Sample, "POST /nowhere: 404 there is") {
 		t.Errorf("%+v", got)
 	}
 }

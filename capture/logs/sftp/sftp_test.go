@@ -21,12 +21,14 @@ import (
 // serve runs an SSH server that has SFTP and takes one user's key.
 func serve(t *testing.T, host ssh.Signer, user ssh.PublicKey) string {
 	t.Helper()
-	config := &ssh.ServerConfig{PublicKeyCallback: func(_ ssh.ConnMetadata, key ssh.PublicKey) (*ssh.Permissions, error) {
-		if string(key.Marshal()) != string(user.Marshal()) {
-			return nil, os.ErrPermission
-		}
-		return &ssh.Permissions{}, nil
-	}}
+	config := &ssh.ServerConfig{
+		PublicKeyCallback: func(_ ssh.ConnMetadata, key ssh.PublicKey) (*ssh.Permissions, error) {
+			if string(key.Marshal()) != string(user.Marshal()) {
+				return nil, os.ErrPermission
+			}
+			return &ssh.Permissions{}, nil
+		},
+	}
 	config.AddHostKey(host)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -42,8 +42,13 @@ func TestNetBIOSSessionRequest(t *testing.T) {
 	if sent := conn.sent.String(); !strings.HasPrefix(sent, want) || len(sent) != 4+0x44 {
 		t.Errorf("%q", sent)
 	}
-	for answer, want := range map[string]string{"\x83\x00\x00\x01\x82": "refuses", "SSH-2.0": "no NetBIOS", "\x82": "EOF"} {
-		if err := openSession(&scripted{answer: strings.NewReader(answer)}, "A"); err == nil || !strings.Contains(err.Error(), want) {
+	for answer, want := range map[string]string{
+		"\x83\x00\x00\x01\x82": "refuses",
+		"SSH-2.0":              "no NetBIOS",
+		"\x82":                 "EOF",
+	} {
+		if err := openSession(&scripted{answer: strings.NewReader(answer)},
+			"A"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", answer, err)
 		}
 	}
@@ -51,7 +56,9 @@ func TestNetBIOSSessionRequest(t *testing.T) {
 
 func TestKeepAlivesAreLeftOut(t *testing.T) {
 	const alive, message = "\x85\x00\x00\x00", "\x00\x00\x00\x04\x85\x00\x00\x00"
-	got, err := io.ReadAll(&transport{Conn: &scripted{answer: strings.NewReader(alive + message + alive + alive + message)}})
+	got, err := io.ReadAll(&transport{
+		Conn: &scripted{answer: strings.NewReader(alive + message + alive + alive + message)},
+	})
 	if err != nil || string(got) != message+message {
 		t.Errorf("%q, %v", got, err)
 	}
@@ -71,7 +78,9 @@ func samba(t *testing.T, dir string) (address string) {
 	testenv.Root(t)
 	server, state := testenv.Unpacked(t, "samba"), t.TempDir()
 	config, text := state+"/smb.conf", "[global]\nload printers = no\nnetbios name = WEB01\nlog file = "+state+"/log\n"
-	for _, key := range []string{"private dir", "lock directory", "state directory", "cache directory", "pid directory", "ncalrpc dir"} {
+	for _, key := range []string{
+		"private dir", "lock directory", "state directory", "cache directory", "pid directory", "ncalrpc dir",
+	} {
 		text += fmt.Sprintf("%s = %s\n", key, state)
 	}
 	check(t, os.WriteFile(config, []byte(text+"[logs]\npath = "+dir+"\n"), 0o600))
@@ -118,13 +127,15 @@ func TestLogsOfAShareOverTCPAndNetBIOS(t *testing.T) {
 			f, err := os.OpenFile(log, os.O_APPEND|os.O_WRONLY, 0)
 			check(t, err)
 			_, err = f.WriteString("2 before the rotation\r\n")
-			check(t, errors.Join(err, f.Close(), os.Rename(log, log+".1"), os.WriteFile(log, []byte("3 after it\r\n"), 0o600)))
+			check(t, errors.Join(err, f.Close(), os.Rename(log, log+".1"),
+				os.WriteFile(log, []byte("3 after it\r\n"), 0o600)))
 			in.Committed(4)
 			in.Stop()
 			got := in.Lines(4)
 			slices.Sort(got)
 			for _, want := range []string{"0 top", "1 登录失败", "2 before the rotation", "3 after it"} {
-				if len(got) != 4 || !slices.ContainsFunc(got, func(line string) bool { return strings.HasSuffix(line, want) }) {
+				if len(got) != 4 ||
+					!slices.ContainsFunc(got, func(line string) bool { return strings.HasSuffix(line, want) }) {
 					t.Fatalf("%q lacks %q", got, want)
 				}
 			}

@@ -31,7 +31,13 @@ func client(t *testing.T, addr string) *gosnmp.GoSNMP {
 		t.Fatal(err)
 	}
 	n, _ := strconv.ParseUint(port, 10, 16)
-	return &gosnmp.GoSNMP{Target: host, Port: uint16(n), Community: "agency", Version: gosnmp.Version2c, Timeout: 5 * time.Second}
+	return &gosnmp.GoSNMP{
+		Target:    host,
+		Port:      uint16(n),
+		Community: "agency",
+		Version:   gosnmp.Version2c,
+		Timeout:   5 * time.Second,
+	}
 }
 
 func send(t *testing.T, c *gosnmp.GoSNMP, trap gosnmp.SnmpTrap) {
@@ -47,7 +53,10 @@ func send(t *testing.T, c *gosnmp.GoSNMP, trap gosnmp.SnmpTrap) {
 
 func TestTraps(t *testing.T) {
 	in := logstest.New(t)
-	in.Start(&Traps{Listen: "127.0.0.1:0", Secrets: secretsFile(t, "# ours\ncommunity agency\nuser ops SHA256 authentic-phrase AES private-phrase\n")})
+	in.Start(&Traps{
+		Listen:  "127.0.0.1:0",
+		Secrets: secretsFile(t, "# ours\ncommunity agency\nuser ops SHA256 authentic-phrase AES private-phrase\n"),
+	})
 	linkDown := []gosnmp.SnmpPDU{
 		{Name: trapOID, Type: gosnmp.ObjectIdentifier, Value: genericTrapPrefix + "3"},
 		{Name: "1.3.6.1.2.1.2.2.1.2.7", Type: gosnmp.OctetString, Value: "端口7"},
@@ -62,19 +71,37 @@ func TestTraps(t *testing.T) {
 
 	v1 := client(t, in.At())
 	v1.Version = gosnmp.Version1
-	send(t, v1, gosnmp.SnmpTrap{Enterprise: "1.3.6.1.4.1.2011", AgentAddress: "192.0.2.9", GenericTrap: 6, SpecificTrap: 12, Variables: linkDown[2:]})
+	send(t, v1, gosnmp.SnmpTrap{
+		Enterprise:   "1.3.6.1.4.1.2011",
+		AgentAddress: "192.0.2.9",
+		GenericTrap:  6,
+		SpecificTrap: 12,
+		Variables:    linkDown[2:],
+	})
 	in.Lines(3)
 
 	v3 := client(t, in.At())
 	v3.Version, v3.SecurityModel, v3.MsgFlags = gosnmp.Version3, gosnmp.UserSecurityModel, gosnmp.AuthPriv
 	v3.SecurityParameters = &gosnmp.UsmSecurityParameters{
-		UserName: "ops", AuthoritativeEngineID: "\x80\x00\x1f\x88\x80abcd", AuthoritativeEngineBoots: 1, AuthoritativeEngineTime: 1,
-		AuthenticationProtocol: gosnmp.SHA256, AuthenticationPassphrase: "authentic-phrase", PrivacyProtocol: gosnmp.AES, PrivacyPassphrase: "private-phrase",
+		UserName:                 "ops",
+		AuthoritativeEngineID:    "\x80\x00\x1f\x88\x80abcd",
+		AuthoritativeEngineBoots: 1,
+		AuthoritativeEngineTime:  1,
+		AuthenticationProtocol:   gosnmp.SHA256,
+		AuthenticationPassphrase: "authentic-phrase",
+		PrivacyProtocol:          gosnmp.AES,
+		PrivacyPassphrase:        "private-phrase",
 	}
 	send(t, v3, gosnmp.SnmpTrap{Variables: linkDown})
 	got := in.Lines(4)
 	for i, want := range [][]string{
-		{`"event.original":"127.0.0.1 linkDown `, `ifDescr=端口7 1.3.6.1.4.1.9.9.1=42"`, `"snmp.ifDescr":"端口7"`, `"snmp.row":"7"`, `"snmp.1.3.6.1.4.1.9.9.1":42`},
+		{
+			`"event.original":"127.0.0.1 linkDown `,
+			`ifDescr=端口7 1.3.6.1.4.1.9.9.1=42"`,
+			`"snmp.ifDescr":"端口7"`,
+			`"snmp.row":"7"`,
+			`"snmp.1.3.6.1.4.1.9.9.1":42`,
+		},
 		{`"event.action":"linkDown"`},
 		{`"event.code":"1.3.6.1.4.1.2011.0.12"`, `"observer.ip":"192.0.2.9"`},
 		{`"event.action":"linkDown"`},
@@ -96,7 +123,9 @@ func TestTraps(t *testing.T) {
 
 func TestRowsOfTables(t *testing.T) {
 	for object, want := range map[string]string{
-		".1.3.6.1.2.1.2.2.1.10.3": "ifInOctets 3", ".1.3.6.1.2.1.1.5.0": "sysName 0", ".1.3.6.1.4.1.9.1": "1.3.6.1.4.1.9.1 ",
+		".1.3.6.1.2.1.2.2.1.10.3": "ifInOctets 3",
+		".1.3.6.1.2.1.1.5.0":      "sysName 0",
+		".1.3.6.1.4.1.9.1":        "1.3.6.1.4.1.9.1 ",
 	} {
 		if name, row := splitOID(object); name+" "+row != want {
 			t.Errorf("%s is %q row %q, want %q", object, name, row, want)

@@ -36,7 +36,12 @@ func TestRowsThatAppearLate(t *testing.T) {
 	do("INSERT INTO trail VALUES (4, 'after', '')")
 	in.Start(c)
 	got := in.Lines(4)
-	for i, want := range []string{`"sql.who":"张伟"`, `"sql.id":3`, `"sql.who":"late"`, `"event.original":"{\"id\":4,\"who\":\"after\",\"note\":\"\"}"`} {
+	for i, want := range []string{
+		`"sql.who":"张伟"`,
+		`"sql.id":3`,
+		`"sql.who":"late"`,
+		`"event.original":"{\"id\":4,\"who\":\"after\",\"note\":\"\"}"`,
+	} {
 		if !strings.Contains(got[i], want) {
 			t.Errorf("row %d lacks %s: %s", i, want, got[i])
 		}

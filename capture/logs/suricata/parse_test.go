@@ -35,7 +35,11 @@ func TestRecords(t *testing.T) {
 		}
 	}
 	f(alertLine, "suricata", event.ClassAlert, event.SeverityHigh, map[event.Name]string{
-		event.SourceIP: "78.36.196.213", event.DestinationPort: "445", event.NetworkTransport: "tcp", event.RuleID: "2403388", event.EventOriginal: alertLine,
+		event.SourceIP:         "78.36.196.213",
+		event.DestinationPort:  "445",
+		event.NetworkTransport: "tcp",
+		event.RuleID:           "2403388",
+		event.EventOriginal:    alertLine,
 	})
 	f(`{"event_type":"flow","src_ip":"::1","flow":{"bytes_toserver":4056,"start":"2026-06-06T16:38:55.855844+0200"},"new":{"thing":[1,"x"]}}`,
 		"flow", event.ClassTraffic, 0, map[event.Name]string{

@@ -40,7 +40,12 @@ func startTLS(t *testing.T, in *logstest.Intake) *tls.Config {
 	roots := x509.NewCertPool()
 	roots.AddCert(leaf)
 	// With a cache, Go asks for session tickets as OpenSSL always does.
-	return &tls.Config{ServerName: "node", RootCAs: roots, MinVersion: tls.VersionTLS13, ClientSessionCache: tls.NewLRUClientSessionCache(1)}
+	return &tls.Config{
+		ServerName:         "node",
+		RootCAs:            roots,
+		MinVersion:         tls.VersionTLS13,
+		ClientSessionCache: tls.NewLRUClientSessionCache(1),
+	}
 }
 
 // exactReader leaves in the socket what the handshake does not need, as OpenSSL does.

@@ -48,7 +48,9 @@ func TestStream(t *testing.T) {
 	in.Lines(2)
 	fmt.Fprint(dial(t, "tcp", in.At()), "4 <3>cjunk\n6 <4>d\ne")
 	got := in.Lines(4)
-	if want := []string{"127.0.0.1|<1>a", "127.0.0.1|<2>b", "127.0.0.1|<3>c", "127.0.0.1|<4>d\ne"}; !slices.Equal(got, want) {
+	if want := []string{
+		"127.0.0.1|<1>a", "127.0.0.1|<2>b", "127.0.0.1|<3>c", "127.0.0.1|<4>d\ne",
+	}; !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
 	if f := in.Faults(); !slices.Equal(f, []string{"127.0.0.1: frame 1"}) {
@@ -72,7 +74,8 @@ func TestRELPAnswersWhatIsCommitted(t *testing.T) {
 			}
 		}
 	}
-	f("1 open 51 relp_version=0\nrelp_software=test\ncommands=syslog  \n", "1 rsp 59 200 OK", "relp_version=0", "relp_software=fengsui", "commands=syslog")
+	f("1 open 51 relp_version=0\nrelp_software=test\ncommands=syslog  \n", "1 rsp 59 200 OK", "relp_version=0",
+		"relp_software=fengsui", "commands=syslog")
 	f("2 syslog 4 <1>a\n3 syslog 6 <2>b\nc\n", "2 rsp 6 200 OK", "3 rsp 6 200 OK")
 	in.Committed(2)
 	f("4 whoami 0\n", "4 rsp 19 500 unknown command")
@@ -91,7 +94,9 @@ func TestSettingsThatContradict(t *testing.T) {
 }
 
 func FuzzRELP(f *testing.F) {
-	for _, s := range []string{"1 open 5 a\nb=c\n2 syslog 0\n", "3 syslog 99999999 x", "4 close 0 \n", "1 " + strings.Repeat("x", 40)} {
+	for _, s := range []string{
+		"1 open 5 a\nb=c\n2 syslog 0\n", "3 syslog 99999999 x", "4 close 0 \n", "1 " + strings.Repeat("x", 40),
+	} {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {

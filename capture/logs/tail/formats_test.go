@@ -24,13 +24,16 @@ func TestOldPositionsAndOtherFormats(t *testing.T) {
 	in.Start(config(f, nil))
 	in.Committed(4)
 	in.Stop()
-	if got, want := in.Faults(), filepath.Join(f.dir, "a.log.7z")+": unreadable file 1"; !slices.Equal(got, []string{want}) {
+	if got, want := in.Faults(),
+		filepath.Join(f.dir, "a.log.7z")+": unreadable file 1"; !slices.Equal(got, []string{want}) {
 		t.Errorf("faults %q", got)
 	}
 	f.add("xml.log", "<b/></Event></Events>")
 	in.Start(config(f, nil))
 	got := texts(in.Lines(5))
-	if slices.Sort(got); !slices.Equal(got, []string{"#Fields: a", "2", "<Event><a/></Event>", "<Event><b/></Event>", "two"}) {
+	if slices.Sort(got); !slices.Equal(got, []string{
+		"#Fields: a", "2", "<Event><a/></Event>", "<Event><b/></Event>", "two",
+	}) {
 		t.Errorf("got %q", got)
 	}
 }

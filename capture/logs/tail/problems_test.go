@@ -41,7 +41,13 @@ func TestUnreadableFilesAreNamedWhileTheyAre(t *testing.T) {
 		os.Symlink("absent", at("dangling.log"))); err != nil {
 		t.Fatal(err)
 	}
-	for name, text := range map[string]string{"good.log": "a\n", "locked.log": "b\n", "rar.log": rar, "zip.log": packed.String(), "excluded.log": rar} {
+	for name, text := range map[string]string{
+		"good.log":     "a\n",
+		"locked.log":   "b\n",
+		"rar.log":      rar,
+		"zip.log":      packed.String(),
+		"excluded.log": rar,
+	} {
 		f.add(name, text)
 	}
 	var told []string
@@ -51,7 +57,9 @@ func TestUnreadableFilesAreNamedWhileTheyAre(t *testing.T) {
 			told = append(told, file.Path[len(f.dir)+1:])
 		}
 	})
-	rules, place := DefaultRules(), &guarded{localFiles{at("*.log"), at("dir/*.txt"), at("absent/*.txt"), at("absent.txt")}, "locked.log"}
+	rules, place := DefaultRules(), &guarded{
+		localFiles{at("*.log"), at("dir/*.txt"), at("absent/*.txt"), at("absent.txt")}, "locked.log",
+	}
 	rules.Exclude = []string{"excluded.*"}
 	follow := newFollower(ctx, in, place, rules)
 	defer follow.close()
@@ -68,13 +76,15 @@ func TestUnreadableFilesAreNamedWhileTheyAre(t *testing.T) {
 	}
 	wants("dir/*.txt", "locked.log", "loop.log", "rar.log", "zip.log/inner")
 	place.locked = ""
-	if err := errors.Join(os.Remove(at("loop.log")), os.Remove(at("dir")), os.WriteFile(at("rar.log"), []byte("c\n"), 0o600)); err != nil {
+	if err := errors.Join(os.Remove(at("loop.log")), os.Remove(at("dir")),
+		os.WriteFile(at("rar.log"), []byte("c\n"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	wants("zip.log/inner")
 	f.move("zip.log", "elsewhere")
 	wants()
-	if got := texts(in.Lines(0)); len(got) != 3 || !slices.Contains(in.Faults(), at("locked.log")+": unreadable file 1") {
+	if got := texts(in.Lines(0)); len(got) != 3 ||
+		!slices.Contains(in.Faults(), at("locked.log")+": unreadable file 1") {
 		t.Errorf("%q, %q", got, in.Faults())
 	}
 }

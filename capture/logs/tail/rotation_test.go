@@ -44,7 +44,8 @@ func (m *mortal) step() error {
 	if m.steps--; m.steps != 0 {
 		return nil
 	}
-	m.stored, m.batch = append(m.stored, slices.DeleteFunc(m.batch, func(tagged) bool { return m.rand.IntN(3) == 0 })...), nil
+	m.stored, m.batch = append(m.stored,
+		slices.DeleteFunc(m.batch, func(tagged) bool { return m.rand.IntN(3) == 0 })...), nil
 	return errKilled
 }
 
@@ -192,7 +193,13 @@ func TestEveryLineOnceThroughRotationsAndKills(t *testing.T) {
 
 func rotateAndKill(t *testing.T, seed int) {
 	random := rand.New(rand.NewPCG(uint64(seed), 24))
-	r := &rotator{folder: folder{t, t.TempDir()}, rand: random, clock: time.Unix(1e9, 0), wide: random.IntN(4) == 0, dated: random.IntN(2) == 0}
+	r := &rotator{
+		folder: folder{t, t.TempDir()},
+		rand:   random,
+		clock:  time.Unix(1e9, 0),
+		wide:   random.IntN(4) == 0,
+		dated:  random.IntN(2) == 0,
+	}
 	r.header = []string{"", "# header\n", strings.Repeat("# header\n", 150)}[random.IntN(3)]
 	var place Place = localFiles{r.path([]string{"a.log", "a.log*"}[seed%2])}
 	if seed%4 >= 2 {

@@ -167,7 +167,8 @@ func FuzzLines(f *testing.F) {
 			got, rest = append(got, record...), rest[n:]
 		}
 		clean := func(b []byte) string {
-			return strings.ReplaceAll(strings.NewReplacer("\n", "", "\r", "", "\x00", "").Replace(string(b)), "\ufeff", "")
+			return strings.ReplaceAll(strings.NewReplacer("\n", "", "\r", "", "\x00", "").Replace(string(b)), "\ufeff",
+				"")
 		}
 		if len(b) < 60000 && clean(got) != clean(b) {
 			t.Errorf("%q became %q", b, got)

@@ -33,13 +33,15 @@ const bookmark = `<BookmarkList><Bookmark Channel="Security" RecordId="42" IsCur
 
 // sent is a host's message, with an event of each computer.
 func sent(action string, computers ...string) []byte {
-	text := `<s:Envelope ` + namespaces + `><s:Header><a:Action s:mustUnderstand="true">` + action + `</a:Action><a:MessageID>uuid:1</a:MessageID>` +
+	text := `<s:Envelope ` + namespaces + `><s:Header><a:Action s:mustUnderstand="true">` + action +
+		`</a:Action><a:MessageID>uuid:1</a:MessageID>` +
 		`<w:Bookmark>` + bookmark + `</w:Bookmark><w:AckRequested/></s:Header><s:Body><w:Events>`
 	for _, c := range computers {
 		text += "<w:Event><![CDATA[<Event><System><EventID>4625</EventID><Computer>" + c +
 			"</Computer></System><EventData><Data Name='x'>张\x04</Data></EventData></Event>]]></w:Event>"
 	}
-	return must(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes([]byte(text + "</w:Events></s:Body></s:Envelope>")))
+	return must(unicode.UTF16(unicode.LittleEndian,
+		unicode.UseBOM).NewEncoder().Bytes([]byte(text + "</w:Events></s:Body></s:Envelope>")))
 }
 
 func TestAHostSubscribesAndDelivers(t *testing.T) {
@@ -53,10 +55,14 @@ func TestAHostSubscribesAndDelivers(t *testing.T) {
 	post := func(body []byte, status int, wants ...string) {
 		t.Helper()
 		client := http.Client{
-			Timeout:   time.Minute,
-			Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{Certificates: proof, InsecureSkipVerify: true}},
+			Timeout: time.Minute,
+			Transport: &http.Transport{
+				DisableKeepAlives: true,
+				TLSClientConfig:   &tls.Config{Certificates: proof, InsecureSkipVerify: true},
+			},
 		}
-		res, err := client.Post("https://"+in.At()+"/wsman/SubscriptionManager/WEC", "application/soap+xml;charset=UTF-16", bytes.NewReader(body))
+		res, err := client.Post("https://"+in.At()+"/wsman/SubscriptionManager/WEC",
+			"application/soap+xml;charset=UTF-16", bytes.NewReader(body))
 		if err != nil && status == 0 {
 			return
 		} else if err != nil {
@@ -74,13 +80,15 @@ func TestAHostSubscribesAndDelivers(t *testing.T) {
 		}
 	}
 	post(nil, 200)
-	post(sent(actionEnumerate), 200, `<Select Path="Security">*</Select>`, fmt.Sprintf("%X", sha1.Sum(der)), "https://"+in.At()+"/wsman/subscriptions/")
+	post(sent(actionEnumerate), 200, `<Select Path="Security">*</Select>`, fmt.Sprintf("%X", sha1.Sum(der)),
+		"https://"+in.At()+"/wsman/subscriptions/")
 	in.SetFull(true)
 	if post(sent(actionEvents, "PC1"), 503); len(in.Positions()) > 0 {
 		t.Error("the bookmark has moved past what was not stored")
 	}
 	in.SetFull(false)
-	post(sent(actionEvents, "PC1.example.org", "dc.example.org", "pc1.other.org"), 200, actionAck, "<a:RelatesTo>uuid:1<")
+	post(sent(actionEvents, "PC1.example.org", "dc.example.org", "pc1.other.org"), 200, actionAck,
+		"<a:RelatesTo>uuid:1<")
 	in.Committed(1)
 	post(sent(actionHeartbeat), 200, actionAck)
 	post(sent(actionEnumerate), 200, bookmark)

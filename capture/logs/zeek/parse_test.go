@@ -44,7 +44,10 @@ func TestRecords(t *testing.T) {
 		"zeek.dns.AA":       "F",
 		"zeek.dns.rtt":      "",
 	}
-	r := &reader{files: map[string]*columns{}, readHeader: func(string) ([]byte, error) { return nil, errors.New("no need") }}
+	r := &reader{
+		files:      map[string]*columns{},
+		readHeader: func(string) ([]byte, error) { return nil, errors.New("no need") },
+	}
 	for line := range strings.SplitSeq(strings.TrimSpace(head), "\n") {
 		if err := r.read("x.log", []byte(line), nil); !errors.Is(err, logs.ErrSkip) {
 			t.Fatalf("%s: %v", line, err)

@@ -22,7 +22,9 @@ func TestDatabaseAuditsGiveUserStatementAndServer(t *testing.T) {
 		}
 		var e event.Event
 		read(r, samples[0].Raw, "", &e)
-		if got := [3]string{e.Text(event.UserName), e.TextOf("fengsui.db.statement"), e.Text(event.DestinationIP)}; got != want {
+		if got := [3]string{
+			e.Text(event.UserName), e.TextOf("fengsui.db.statement"), e.Text(event.DestinationIP),
+		}; got != want {
 			t.Errorf("%s: got %q, want %q", format, got, want)
 		}
 	}

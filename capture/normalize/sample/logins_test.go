@@ -46,7 +46,8 @@ var verdict = regexp.MustCompile(`^# ?failJSON: ?`)
 // withoutPack are the services among fail2ban's samples that only the reader of sentences knows, and not in every line.
 const withoutPack = "dante guacamole kerio lighttpd-auth monitorix portsentry qmail scanlogd slapd solid-pop3d stunnel suhosin tine20 zoneminder"
 
-// served are lines in which nothing was refused. fail2ban counts them for what was asked, or for lines before them: here that is a rule's business.
+// served are lines in which nothing was refused. fail2ban counts them for what was asked, or for lines before them:
+// here that is a rule's business.
 var served = regexp.MustCompile(`" [23]\d\d \d+ "|Accepted password for|delaying request|: from=<.*nrcpts=0`)
 
 // difference says why a line may be read otherwise than by fail2ban, "" when it may not.
@@ -112,7 +113,8 @@ func TestFailedLogins(t *testing.T) {
 	}
 }
 
-// What a client puts into its name or greeting does not pass for its address: whoever is blocked for it would be somebody else.
+// What a client puts into its name or greeting does not pass for its address: whoever is blocked for it would be
+// somebody else.
 func TestClientsCannotNameAnotherAddress(t *testing.T) {
 	r := reader(t)
 	for _, line := range []string{

@@ -79,7 +79,8 @@ func TestCases(t *testing.T) {
 func TestVendors(t *testing.T) {
 	lines, whole, graded := check(t, filepath.Join(need(t, "cn-vendors"), "*.jsonl"))
 	if whole < 277 || graded < 277 {
-		t.Errorf("of %d lines %d have all fields and %d their severity: it were 277 and 277 of 277", lines, whole, graded)
+		t.Errorf("of %d lines %d have all fields and %d their severity: it were 277 and 277 of 277", lines, whole,
+			graded)
 	}
 }
 
@@ -111,7 +112,8 @@ func TestRelays(t *testing.T) {
 	}
 }
 
-// Times, hosts, CEF, LEEF, Windows text and access logs, and further messages of devices. An empty list expects that a field is absent.
+// Times, hosts, CEF, LEEF, Windows text and access logs, and further messages of devices. An empty list expects that a
+// field is absent.
 func TestFormats(t *testing.T) {
 	for _, file := range []string{"testdata/formats.jsonl", "testdata/devices.jsonl", "testdata/services.jsonl"} {
 		if lines, whole, graded := check(t, file); whole < lines || graded < lines {

@@ -9,11 +9,13 @@ import (
 	"fengsui/capture/event"
 )
 
-// Syslog messages of a hundred makers' devices: most must become more than a message with a header. What every line of a pack has does not count.
+// Syslog messages of a hundred makers' devices: most must become more than a message with a header. What every line of
+// a pack has does not count.
 func TestManyMakers(t *testing.T) {
 	r := reader(t)
 	known := []string{
-		"event.kind", "event.category", "host.name", "host.ip", "observer.vendor", "observer.hostname", "observer.ip", "process.name", "process.pid",
+		"event.kind", "event.category", "host.name", "host.ip",
+		"observer.vendor", "observer.hostname", "observer.ip", "process.name", "process.pid",
 	}
 	full, all := 0, 0
 	for _, line := range lines(t, need(t, "syslog/vendor-syslog.jsonl")) {
@@ -26,7 +28,8 @@ func TestManyMakers(t *testing.T) {
 		if read(r, sample.Message, "", &e) {
 			list := e.Fields()
 			for i := range list {
-				if name := e.NameOf(&list[i]); !slices.Contains(known, name) && !strings.HasPrefix(name, "fengsui.logsource.") {
+				if name := e.NameOf(&list[i]); !slices.Contains(known, name) &&
+					!strings.HasPrefix(name, "fengsui.logsource.") {
 					said++
 				}
 			}

@@ -52,7 +52,8 @@ func TestMask(t *testing.T) {
 	f("ALTER USER u IDENTIFIED WITH sha2 BY 'it''s'", "ALTER USER u IDENTIFIED WITH sha2 BY '***'")
 	f("set password = 'x'", "set password = '***'")
 	f("set password for 'me'@'h' = password('x')", "set password for 'me'@'h' = password('***')")
-	f("create role r with login password 'x' valid until '2030'", "create role r with login password '***' valid until '2030'")
+	f("create role r with login password 'x' valid until '2030'",
+		"create role r with login password '***' valid until '2030'")
 	f("CREATE LOGIN l WITH PASSWORD = N'x'", "CREATE LOGIN l WITH PASSWORD = N'***'")
 }
 

@@ -95,16 +95,19 @@ func TestCalls(t *testing.T) {
 		if len(d.Live.List) != 3 {
 			t.Fatalf("%v: %d transactions", o, len(d.Live.List))
 		}
-		b, r, u := d.Live.List[0].(*Transaction).Call, d.Live.List[1].(*Transaction).Call, d.Live.List[2].(*Transaction).Call
+		b, r, u := d.Live.List[0].(*Transaction).Call, d.Live.List[1].(*Transaction).Call,
+			d.Live.List[2].(*Transaction).Call
 		if b.IsRequest() || len(b.Interfaces) != 2 || b.Interfaces[0].Result != Accepted ||
 			b.Interfaces[1].Result != ProviderRejected || string(b.Endpoint) != "135" {
 			t.Errorf("%v: bind %+v", o, b)
 		}
-		if !r.IsRequest() || r.Opnum != 15 || string(r.Sides[0].Stub) != "first second" || string(r.Sides[1].Stub) != "answer" ||
+		if !r.IsRequest() || r.Opnum != 15 || string(r.Sides[0].Stub) != "first second" ||
+			string(r.Sides[1].Stub) != "answer" ||
 			r.Sides[0].Little != (o.String() == "LittleEndian") || r.Sides[0].Fragments != 2 {
 			t.Errorf("%v: request %+v", o, r)
 		}
-		if len(r.Interfaces) != 1 || r.Interfaces[0].UUID.String() != svcctl || r.Interfaces[0].Major != 2 || r.Interfaces[0].Minor != 0 {
+		if len(r.Interfaces) != 1 || r.Interfaces[0].UUID.String() != svcctl || r.Interfaces[0].Major != 2 ||
+			r.Interfaces[0].Minor != 0 {
 			t.Errorf("%v: interface %+v", o, r.Interfaces)
 		}
 		if u.Opnum != 16 || len(u.Interfaces) != 0 || u.Sides[1].Seen || !d.Live.List[2].Complete(flow.ToClient) {
@@ -223,7 +226,11 @@ func TestDatagrams(t *testing.T) {
 	if m := Recognise(&proto.Probe{Data: one, Datagram: true}); m != proto.Yes {
 		t.Errorf("recognised as %d", m)
 	}
-	for _, b := range [][]byte{one, datagram(Request, flagDGFragment|flagDGLast, 1, "cd"), datagram(Request, flagDGFragment|flagDGLast, 1, "cd")} {
+	for _, b := range [][]byte{
+		one,
+		datagram(Request, flagDGFragment|flagDGLast, 1, "cd"),
+		datagram(Request, flagDGFragment|flagDGLast, 1, "cd"),
+	} {
 		d.Feed(flow.ToServer, b)
 	}
 	d.Feed(flow.ToClient, datagram(Response, 0, 0, "ok"))
@@ -231,7 +238,8 @@ func TestDatagrams(t *testing.T) {
 		t.Fatalf("%d transactions", len(d.Live.List))
 	}
 	c := d.Live.List[0].(*Transaction).Call
-	if string(c.Sides[0].Stub) != "abcd" || string(c.Sides[1].Stub) != "ok" || c.Opnum != 31 || c.Interfaces[0].UUID.String() != svcctl ||
+	if string(c.Sides[0].Stub) != "abcd" || string(c.Sides[1].Stub) != "ok" || c.Opnum != 31 ||
+		c.Interfaces[0].UUID.String() != svcctl ||
 		c.Interfaces[0].Major != 2 || c.Interfaces[0].Minor != 1 {
 		t.Errorf("%+v", c)
 	}

@@ -31,8 +31,17 @@ func TestAck(t *testing.T) {
 	d.Feed(flow.ToClient, message(ack+"\x00\xff"))
 	got := d.JSON()
 	for _, want := range []string{
-		`"fengsui.dhcp.type":"reply"`, `"fengsui.dhcp.id":43981`, `client_mac":"00:01:02:03:04:05"`, `assigned_ip":"10.0.0.9"`, `dhcp_type":"ack"`,
-		`lease_time":3600`, `renewal_time":1800`, `rebinding_time":3150`, `subnet_mask":"255.255.255.0"`, `routers":["10.0.0.1","10.0.0.2"]`, `hostname":"pc"`,
+		`"fengsui.dhcp.type":"reply"`,
+		`"fengsui.dhcp.id":43981`,
+		`client_mac":"00:01:02:03:04:05"`,
+		`assigned_ip":"10.0.0.9"`,
+		`dhcp_type":"ack"`,
+		`lease_time":3600`,
+		`renewal_time":1800`,
+		`rebinding_time":3150`,
+		`subnet_mask":"255.255.255.0"`,
+		`routers":["10.0.0.1","10.0.0.2"]`,
+		`hostname":"pc"`,
 		`params":[1,3]`, `client_id":"00:01:02:03:04:05"`,
 	} {
 		if !strings.Contains(got, want) {

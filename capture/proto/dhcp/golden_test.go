@@ -7,7 +7,8 @@ import (
 	"fengsui/capture/proto/replay"
 )
 
-// The capture has 61 messages (tshark -Y "dhcp && !icmp"); the reference engine logs the 13 acknowledgements among them.
+// The capture has 61 messages (tshark -Y "dhcp && !icmp"); the reference engine logs the 13 acknowledgements among
+// them.
 func TestCapture(t *testing.T) {
 	list := replay.Golden(t, replay.Shared+"pcaps/malcolm-proto-DHCP.pcap", "dhcp", "malcolm.golden")
 	if len(list) != 61 {

@@ -19,8 +19,9 @@ const (
 	getPeers = "d1:ad2:id20:" + id + "9:info_hash20:mnopqrstuvwxyz123456e1:q9:get_peers1:t2:ab1:y1:qe"
 	peers    = "d1:rd2:id20:" + id + "5:nodes26:" + id +
 		"\x0a\x00\x00\x01\x1a\xe15:token8:aoeusnth6:valuesl6:\x0a\x00\x00\x02\x1a\xe26:\x0a\x00\x00\x03\x1a\xe3ee1:t2:ab1:y1:re"
-	announce = "d1:ad2:id20:" + id + "9:info_hash20:mnopqrstuvwxyz1234564:porti6881e5:token8:aoeusnthe1:q13:announce_peer1:t2:ac1:y1:qe"
-	refusal  = "d1:eli201e23:A Generic Error Ocurrede1:t2:ac1:y1:ee"
+	announce = "d1:ad2:id20:" + id +
+		"9:info_hash20:mnopqrstuvwxyz1234564:porti6881e5:token8:aoeusnthe1:q13:announce_peer1:t2:ac1:y1:qe"
+	refusal = "d1:eli201e23:A Generic Error Ocurrede1:t2:ac1:y1:ee"
 )
 
 func TestMessages(t *testing.T) {
@@ -38,7 +39,8 @@ func TestMessages(t *testing.T) {
 			t.Error(got)
 		}
 	}
-	f(ping, `type":"query"`, `request_type":"ping"`, `transaction_id":"6161"`, `client_version":"55543031"`, `.id":"6162636465666768696a30313233343536373839"`)
+	f(ping, `type":"query"`, `request_type":"ping"`, `transaction_id":"6161"`, `client_version":"55543031"`,
+		`.id":"6162636465666768696a30313233343536373839"`)
 	f(getPeers, `info_hash":"6d6e6f707172737475767778797a313233343536"`)
 	f(peers, `type":"response"`, `peers":["10.0.0.2:6882","10.0.0.3:6883"]`, `nodes":["10.0.0.1:6881"]`)
 	f(announce, `port":6881`, `announce_peer`)

@@ -39,8 +39,10 @@ func frame(dir flow.Direction, data string) string {
 func whole(dir flow.Direction, fragment string) string { return frame(dir, "\xc0"+fragment) }
 
 const (
-	readClasses = "\xc3\x01\x3c\x02\x06\x3c\x03\x06\x3c\x04\x06\x3c\x01\x06"                         // classes 1, 2, 3, 0
-	answer      = "\xc3\x81\x96\x00\x01\x02\x00\x00\x01\x81\x01\x1e\x02\x00\x00\x00\x01\x10\x00"     // two binary inputs, an analog
+	// classes 1, 2, 3, 0
+	readClasses = "\xc3\x01\x3c\x02\x06\x3c\x03\x06\x3c\x04\x06\x3c\x01\x06"
+	// two binary inputs, an analog
+	answer      = "\xc3\x81\x96\x00\x01\x02\x00\x00\x01\x81\x01\x1e\x02\x00\x00\x00\x01\x10\x00"
 	operate     = "\xc4\x05\x0c\x01\x28\x01\x00\x0a\x00\x03\x01\x64\x00\x00\x00\x64\x00\x00\x00\x00" // control relay 10
 	operated    = "\xc4\x81\x00\x00\x0c\x01\x28\x01\x00\x0a\x00\x03\x01\x64\x00\x00\x00\x64\x00\x00\x00\x00"
 	unsolicited = "\xf0\x82\x80\x00"
@@ -61,7 +63,8 @@ var sessions = []struct {
 		"classes read",
 		[]turn{{c, whole(c, readClasses)}, {s, whole(s, answer)}},
 		[]string{
-			`"fengsui.dnp3.src":1,"fengsui.dnp3.dst":10`, `"fengsui.dnp3.request.function":"read","fengsui.dnp3.request.objects":["60.2","60.3","60.4","60.1"]`,
+			`"fengsui.dnp3.src":1,"fengsui.dnp3.dst":10`,
+			`"fengsui.dnp3.request.function":"read","fengsui.dnp3.request.objects":["60.2","60.3","60.4","60.1"]`,
 			`"fengsui.dnp3.iin.indicators":["class_1_events","class_2_events","need_time","device_restart"],"fengsui.dnp3.response.objects":["1.2","30.2"]`,
 		},
 	},
@@ -75,11 +78,31 @@ var sessions = []struct {
 		[]turn{{s, whole(s, unsolicited)}, {c, whole(c, "\xd0\x00")}},
 		[]string{`"unsolicited_response","fengsui.dnp3.iin.indicators":["device_restart"]`, `"confirm"`},
 	},
-	{"in two segments", []turn{{c, frame(c, "\x40"+readClasses[:5])}, {c, frame(c, "\x81"+readClasses[5:])}}, []string{`["60.2","60.3","60.4","60.1"]`}},
-	{"a wrong data checksum", []turn{{c, whole(c, readClasses)[:20] + "\x00" + whole(c, readClasses)[21:]}}, []string{`["bad_transport_crc"]`}},
-	{"an object nobody knows", []turn{{c, whole(c, "\xc3\x02\xfe\x63\x00\x01\x02\x00")}}, []string{`["unknown_object"]`}},
-	{"a range without its points", []turn{{c, whole(c, "\xc3\x02\x1e\x02\x00\x01\x09\x00")}}, []string{`["len_too_small"]`}},
-	{"noise before the frame", []turn{{c, "\x05noise \x05\x64"}, {c, whole(c, readClasses)}}, []string{`["len_too_small"]`, `"read"`}},
+	{
+		"in two segments",
+		[]turn{{c, frame(c, "\x40"+readClasses[:5])}, {c, frame(c, "\x81"+readClasses[5:])}},
+		[]string{`["60.2","60.3","60.4","60.1"]`},
+	},
+	{
+		"a wrong data checksum",
+		[]turn{{c, whole(c, readClasses)[:20] + "\x00" + whole(c, readClasses)[21:]}},
+		[]string{`["bad_transport_crc"]`},
+	},
+	{
+		"an object nobody knows",
+		[]turn{{c, whole(c, "\xc3\x02\xfe\x63\x00\x01\x02\x00")}},
+		[]string{`["unknown_object"]`},
+	},
+	{
+		"a range without its points",
+		[]turn{{c, whole(c, "\xc3\x02\x1e\x02\x00\x01\x09\x00")}},
+		[]string{`["len_too_small"]`},
+	},
+	{
+		"noise before the frame",
+		[]turn{{c, "\x05noise \x05\x64"}, {c, whole(c, readClasses)}},
+		[]string{`["len_too_small"]`, `"read"`},
+	},
 }
 
 func play(turns []turn, step int) *prototest.Driver {

@@ -59,7 +59,8 @@ func labels(s string) []byte { return (&builder{}).name(s).b }
 func query() []byte { return message(7, 0x0100, 1, 0, 0, 0).question("www.example.com", TypeA).b }
 
 func answer() []byte {
-	soa := append(append(labels("ns.example.com"), labels("root.example.com")...), 0, 0, 0, 1, 0, 0, 0, 2, 0, 0, 0, 3, 0, 0, 0, 4, 0, 0, 0, 5)
+	soa := append(append(labels("ns.example.com"), labels("root.example.com")...), 0, 0, 0, 1, 0, 0, 0, 2, 0, 0, 0, 3,
+		0, 0, 0, 4, 0, 0, 0, 5)
 	return message(7, 0x8180, 1, 6, 1, 1).question("www.example.com", TypeA).
 		record(TypeCNAME, 60, 5, 'a', 'l', 'i', 'a', 's', 0xc0, 16).
 		record(TypeA, 60, 1, 2, 3, 4).
@@ -77,7 +78,9 @@ func TestParse(t *testing.T) {
 	if err != nil || len(anomalies) != 0 {
 		t.Fatal(err, anomalies)
 	}
-	if m.MsgID != 7 || !m.Response || m.Opcode != 0 || m.RCode != 16 || len(m.Answers) != 6 || len(m.Authorities) != 1 || len(m.Additionals) != 1 {
+	if m.MsgID != 7 || !m.Response || m.Opcode != 0 || m.RCode != 16 || len(m.Answers) != 6 ||
+		len(m.Authorities) != 1 ||
+		len(m.Additionals) != 1 {
 		t.Errorf("%+v", m)
 	}
 	want := []string{"alias.example.com", "1.2.3.4", "2001:db8::", "mx.example.com", "abcde", "1 2 80 srv.host"}
@@ -106,7 +109,8 @@ func TestMalformed(t *testing.T) {
 	whole, cut := answer(), []string{"malformed_data", "invalid_authorities", "invalid_additionals"}
 	for n := len(query()); n < len(whole); n++ {
 		a, err := m.Parse(whole[:n])
-		if err != nil || len(a) != 1 || !slices.Contains(cut, a[0]) || string(m.Questions[0].Name) != "www.example.com" {
+		if err != nil || len(a) != 1 || !slices.Contains(cut, a[0]) ||
+			string(m.Questions[0].Name) != "www.example.com" {
 			t.Errorf("%d bytes of an answer: %v %v", n, err, a)
 		}
 	}
@@ -182,10 +186,15 @@ func TestRecognise(t *testing.T) {
 	}
 	f("port 53", RecogniseDNS, proto.Probe{Data: query(), Datagram: true, ServerPort: 53}, proto.Yes)
 	f("any port", RecogniseDNS, proto.Probe{Data: query(), Datagram: true, ServerPort: 5300}, proto.Yes)
-	f("any port, more behind", RecogniseDNS, proto.Probe{Data: append(query(), 0), Datagram: true, ServerPort: 5300}, proto.No)
+	f("any port, more behind", RecogniseDNS, proto.Probe{Data: append(query(), 0), Datagram: true, ServerPort: 5300},
+		proto.No)
 	f("LLMNR", RecogniseDNS, proto.Probe{Data: query(), Datagram: true, ServerPort: 5355}, proto.No)
 	f("mdns", RecogniseMDNS, proto.Probe{Data: query(), Datagram: true, ServerPort: 5353}, proto.Yes)
-	f("noise on 53", RecogniseDNS, proto.Probe{Data: []byte("GET / HTTP/1.1\r\n\r\n"), Datagram: true, ServerPort: 53}, proto.No)
+	f("noise on 53", RecogniseDNS, proto.Probe{
+		Data:       []byte("GET / HTTP/1.1\r\n\r\n"),
+		Datagram:   true,
+		ServerPort: 53,
+	}, proto.No)
 	f("tcp", RecogniseDNS, proto.Probe{Data: []byte(framed(query())), ServerPort: 53}, proto.Yes)
 	f("tcp, first bytes", RecogniseDNS, proto.Probe{Data: []byte(framed(query())[:6]), ServerPort: 53}, proto.Maybe)
 	f("tcp, other port", RecogniseDNS, proto.Probe{Data: []byte(framed(query())), ServerPort: 99}, proto.Yes)
@@ -233,7 +242,8 @@ func FuzzMessage(f *testing.F) {
 
 func FuzzParser(f *testing.F) {
 	f.Add(append(prototest.Pack(flow.ToServer, framed(query())), prototest.Pack(flow.ToClient, framed(answer()))...))
-	f.Add(append(append(prototest.Pack(flow.ToServer, framed(query())[:9]), 0x1e, 9), prototest.Pack(flow.ToServer, framed(query()))...))
+	f.Add(append(append(prototest.Pack(flow.ToServer, framed(query())[:9]), 0x1e, 9),
+		prototest.Pack(flow.ToServer, framed(query()))...))
 	f.Fuzz(func(_ *testing.T, b []byte) {
 		d := prototest.New(New(false))
 		d.Script(b)

@@ -38,7 +38,8 @@ func identity() string {
 
 const (
 	getAttribute = "\x0e\x03\x20\xf6\x24\x01\x30\x06"
-	multiple     = "\x0a\x02\x20\x02\x24\x01" + "\x02\x00\x06\x00\x0e\x00" + getAttribute + "\x03\x02\x20\x01\x24\x01\x02\x00\x05\x00\x07\x00"
+	multiple     = "\x0a\x02\x20\x02\x24\x01" + "\x02\x00\x06\x00\x0e\x00" + getAttribute +
+		"\x03\x02\x20\x01\x24\x01\x02\x00\x05\x00\x07\x00"
 )
 
 func lines(d *prototest.Driver) []string { return strings.Split(strings.TrimSpace(d.JSON()), "\n") }
@@ -57,9 +58,16 @@ func exchange() [][2]string {
 	return [][2]string{
 		{msg(0x65, 0, 0, "a", "\x01\x00\x00\x00"), msg(0x65, 7, 0, "a", "\x01\x00\x00\x00")},
 		{msg(0x6f, 7, 0, "b", rr(getAttribute)), msg(0x6f, 7, 0, "b", rr("\x8e\x00\x05\x01\x34\x12"))},
-		{msg(0x6f, 7, 0, "c", rr(multiple)), msg(0x6f, 7, 0, "c", rr("\x8a\x00\x00\x00"+"\x02\x00\x06\x00\x0a\x00"+"\x8e\x00\x00\x00"+"\x83\x00\x00\x00"))},
+		{
+			msg(0x6f, 7, 0, "c", rr(multiple)),
+			msg(0x6f, 7, 0,
+				"c", rr("\x8a\x00\x00\x00"+"\x02\x00\x06\x00\x0a\x00"+"\x8e\x00\x00\x00"+"\x83\x00\x00\x00")),
+		},
 		{msg(0x6f, 7, 0, "d", rr(unconnected)), msg(0x6f, 7, 1, "d", "")},
-		{msg(0x04, 0, 0, "e", ""), msg(0x04, 0, 0, "e", "\x01\x00\x00\x01\x14\x00\x01\x00\x20\x00Communications\x00\x00")},
+		{
+			msg(0x04, 0, 0, "e", ""),
+			msg(0x04, 0, 0, "e", "\x01\x00\x00\x01\x14\x00\x01\x00\x20\x00Communications\x00\x00"),
+		},
 		{msg(0x66, 7, 0, "f", ""), ""},
 	}
 }
@@ -77,7 +85,8 @@ func TestExchanges(t *testing.T) {
 		t.Fatalf("%q", got)
 	}
 	has(t, got[0], `register_session`, `session":7`, `protocol_version":1`)
-	has(t, got[1], `send_rr_data`, `cip.service":[14]`, `cip.class":[246]`, `cip.instance":[1]`, `cip.attribute":[6]`, `cip.status":[5]`)
+	has(t, got[1], `send_rr_data`, `cip.service":[14]`, `cip.class":[246]`, `cip.instance":[1]`, `cip.attribute":[6]`,
+		`cip.status":[5]`)
 	has(t, got[2], `cip.service":[10,14,3]`, `cip.attribute":[6,5,7]`, `cip.class":[2,246,1]`, `cip.status":[0,0,0]`)
 	has(t, got[3], `cip.service":[82,14]`, `cip.class":[6,246]`, `status":"invalid_cmd"`)
 	has(t, got[4], `list_services`, `service_name":"Communications"`)
@@ -98,7 +107,8 @@ func TestIdentityByDatagram(t *testing.T) {
 func TestPath(t *testing.T) {
 	var m CIP
 	m.parsePath([]byte("\x21\x00\x34\x12\x26\x00\x78\x56\x34\x12\x31\x00\x02\x00\x91\x03abc\x00\x01\x02\x12\x03\x31\x2e\x30\x00\x80\x01xx\x20\x09"))
-	if len(m.Classes) != 2 || m.Classes[0] != 0x1234 || m.Classes[1] != 9 || m.Instances[0] != 0x12345678 || m.Attributes[0] != 2 || m.Symbols[0] != "abc" {
+	if len(m.Classes) != 2 || m.Classes[0] != 0x1234 || m.Classes[1] != 9 || m.Instances[0] != 0x12345678 ||
+		m.Attributes[0] != 2 || m.Symbols[0] != "abc" {
 		t.Errorf("%+v", m)
 	}
 }
@@ -126,7 +136,12 @@ func TestWaitingIsBounded(t *testing.T) {
 func TestRecognise(t *testing.T) {
 	f := func(port uint16, datagram bool, data string, want proto.Match) {
 		t.Helper()
-		if got := Recognise(&proto.Probe{Dir: ts, ServerPort: port, Datagram: datagram, Data: []byte(data)}); got != want {
+		if got := Recognise(&proto.Probe{
+			Dir:        ts,
+			ServerPort: port,
+			Datagram:   datagram,
+			Data:       []byte(data),
+		}); got != want {
 			t.Errorf("%q: %v, want %v", data, got, want)
 		}
 	}
@@ -140,7 +155,8 @@ func TestRecognise(t *testing.T) {
 	f(port, false, "GET / HTTP/1.1\r\n\r\n......", proto.No)
 }
 
-// TestCaptureFile writes testdata/enip.pcap when it is absent: the exchanges above as a TCP session and a datagram each way.
+// TestCaptureFile writes testdata/enip.pcap when it is absent: the exchanges above as a TCP session and a datagram each
+// way.
 func TestCaptureFile(t *testing.T) {
 	const name = "testdata/enip.pcap"
 	c := packettest.NewCapture()

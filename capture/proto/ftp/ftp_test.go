@@ -51,10 +51,12 @@ func TestCommands(t *testing.T) {
 	if len(c.live.List) != 7 {
 		t.Fatalf("%d transactions", len(c.live.List))
 	}
-	if x := c.tx(0); x.Command != nil || len(x.Replies) != 2 || string(x.Replies[0].Text) != "Hello" || string(x.Replies[1].Code) != "220" {
+	if x := c.tx(0); x.Command != nil || len(x.Replies) != 2 || string(x.Replies[0].Text) != "Hello" ||
+		string(x.Replies[1].Code) != "220" {
 		t.Errorf("greeting %+v", x)
 	}
-	if x := c.tx(2); string(x.Command) != "pass" || string(x.Data) != "secret" || string(x.User) != "anonymous" || string(x.Replies[0].Text) != "In" {
+	if x := c.tx(2); string(x.Command) != "pass" || string(x.Data) != "secret" || string(x.User) != "anonymous" ||
+		string(x.Replies[0].Text) != "In" {
 		t.Errorf("PASS %+v", x)
 	}
 	if x := c.tx(3); len(x.Replies) != 5 || x.Replies[1].Code != nil || string(x.Replies[1].Text) != " MDTM" {
@@ -67,7 +69,8 @@ func TestCommands(t *testing.T) {
 		t.Errorf("QUIT %+v", x)
 	}
 	for i := range c.live.List {
-		if x := c.tx(i); !x.Complete(0) || !x.Complete(1) || len(x.Anomalies) > 0 != (i == 4) { // a file is asked for without a data connection
+		// a file is asked for without a data connection
+		if x := c.tx(i); !x.Complete(0) || !x.Complete(1) || len(x.Anomalies) > 0 != (i == 4) {
 			t.Errorf("%d: not complete, or %v", i, x.Anomalies)
 		}
 	}
@@ -85,7 +88,9 @@ func TestDataConnections(t *testing.T) {
 		c := newControl().talk(lines...)
 		var got []string
 		for _, e := range c.ctx.Expected {
-			got = append(got, e.Server.String()+"<"+e.Client.String()+" "+e.Data.(*Transfer).Command+" "+string(e.Data.(*Transfer).Name))
+			got = append(got,
+				e.Server.String()+"<"+e.Client.String()+" "+e.Data.(*Transfer).Command+
+					" "+string(e.Data.(*Transfer).Name))
 		}
 		if s := strings.Join(got, "|"); s != want {
 			t.Errorf("%q announces %q, want %q", lines, s, want)
@@ -97,7 +102,8 @@ func TestDataConnections(t *testing.T) {
 	f("10.0.0.1:59914<10.0.0.2 STOR f", Active, false, "C: PORT 10,0,0,1,234,10", "S: 200 ok", "C: STOR f")
 	f("10.0.0.1:59914<10.0.0.2 RETR f", Active, true, "C: PORT 10,0,0,9,234,10", "C: RETR f")
 	f("10.0.0.1:6446<10.0.0.2 LIST ", Active, false, "C: EPRT |1|10.0.0.1|6446|", "C: LIST")
-	f("10.0.0.2:41151<10.0.0.1 RETR x", Passive, false, "C: PASV", "S: 227 Entering Passive Mode (10,0,0,2,160,191).", "C: RETR x")
+	f("10.0.0.2:41151<10.0.0.1 RETR x", Passive, false, "C: PASV", "S: 227 Entering Passive Mode (10,0,0,2,160,191).",
+		"C: RETR x")
 	f("10.0.0.2:41151<10.0.0.1 NLST ", Passive, false, "C: PASV", "S: 227 =192,168,9,9,160,191", "C: NLST")
 	f("10.0.0.2:58612<10.0.0.1 APPE y", Passive, false, "C: EPSV", "S: 229 Extended (|||58612|)", "C: APPE y")
 	f("", Passive, false, "C: PASV", "S: 227 nothing", "C: EPSV", "S: 229 (|||99999|)", "C: RETR x")
@@ -153,7 +159,8 @@ func TestDataParser(t *testing.T) {
 
 func TestOddities(t *testing.T) {
 	c := newControl().talk("C: RETR "+strings.Repeat("A", 5000), "S: 550 no")
-	if x := c.tx(0); !slices.Contains(x.Anomalies, "request_command_too_long") || !x.Truncated || len(x.Line) != lineBytesMax {
+	if x := c.tx(0); !slices.Contains(x.Anomalies, "request_command_too_long") || !x.Truncated ||
+		len(x.Line) != lineBytesMax {
 		t.Errorf("%v, %d bytes", x.Anomalies, len(x.Line))
 	}
 	c = newControl().talk("C: HELP", "S: 214 "+strings.Repeat("A", 5000))
@@ -216,8 +223,10 @@ func TestRecognise(t *testing.T) {
 }
 
 func FuzzParser(f *testing.F) {
-	f.Add(append(prototest.Pack(flow.ToServer, "USER a\r\nPORT 1,2,3,4,5,6\r\nRETR x\r\nEPRT |2|::1|99|\r\nPASV\r\nEPSV\r\nAUTH TLS\r\n"),
-		prototest.Pack(flow.ToClient, "220-a\r\n220 b\r\n331 c\r\n200 ok\r\n150 x\r\n226 y\r\n200 ok\r\n227 (1,2,3,4,5,6)\r\n229 (|||7|)\r\n234 go\r\n")...))
+	f.Add(append(prototest.Pack(flow.ToServer,
+		"USER a\r\nPORT 1,2,3,4,5,6\r\nRETR x\r\nEPRT |2|::1|99|\r\nPASV\r\nEPSV\r\nAUTH TLS\r\n"),
+		prototest.Pack(flow.ToClient,
+			"220-a\r\n220 b\r\n331 c\r\n200 ok\r\n150 x\r\n226 y\r\n200 ok\r\n227 (1,2,3,4,5,6)\r\n229 (|||7|)\r\n234 go\r\n")...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		prototest.Check(t, New(false), b, Anomalies)
 	})

@@ -27,7 +27,8 @@ func upload(parts ...string) string {
 		body += "--b\r\nContent-Disposition: form-data; name=\"f\"" + parts[i] + "\r\n\r\n" + parts[i+1] + "\r\n"
 	}
 	body += "--b--\r\n"
-	return fmt.Sprintf("POST /up HTTP/1.1\r\nHost: h\r\nContent-Type: multipart/form-data; boundary=b\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
+	return fmt.Sprintf("POST /up HTTP/1.1\r\nHost: h\r\nContent-Type: multipart/form-data; boundary=b\r\nContent-Length: %d\r\n\r\n%s",
+		len(body), body)
 }
 
 func TestFiles(t *testing.T) {
@@ -49,8 +50,10 @@ func TestFiles(t *testing.T) {
 	f("hole", tc, "/dir/a.bin=ab/truncated", get, tc, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nab", 5, "cd")
 	f("no body, no file", tc, "", get, tc, "HTTP/1.1 304 N\r\n\r\n")
 	f("put", ts, "/p=abc/closed", "PUT /p HTTP/1.1\r\nHost: h\r\nContent-Length: 3\r\n\r\nabc")
-	f("form", ts, "a.txt=one/closed C:\\x\\b.txt=tw\r\no/closed", upload(`; filename="a.txt"`, "one", "", "a field", `; filename="C:\x\b.txt"`, "tw\r\no"))
-	f("form by another type", ts, "a.txt=one/closed", strings.Replace(upload(`; filename="a.txt"`, "one"), "form-data", "Mixed", 1))
+	f("form", ts, "a.txt=one/closed C:\\x\\b.txt=tw\r\no/closed",
+		upload(`; filename="a.txt"`, "one", "", "a field", `; filename="C:\x\b.txt"`, "tw\r\no"))
+	f("form by another type", ts,
+		"a.txt=one/closed", strings.Replace(upload(`; filename="a.txt"`, "one"), "form-data", "Mixed", 1))
 	f("form in pieces", ts, "a.txt=on--be/closed", pieces(upload(`; filename="a.txt"`, "on--be", "", "field"))...)
 	f("form cut", ts, "a.txt=on/truncated", strings.TrimSuffix(upload(`; filename="a.txt"`, "on"), "\r\n--b--\r\n"))
 	d := drive(get, tc, "HTTP/1.1 206 P\r\nContent-Range: bytes 100-102/1000\r\nContent-Length: 3\r\n\r\nabc")
@@ -83,7 +86,8 @@ func TestDigestsCoverAllOfABody(t *testing.T) {
 	}
 	want := md5.Sum([]byte(content))
 	got := live.List[0].(*Transaction).Files(tc)[0]
-	if hex.EncodeToString(got.Sum("md5")) != hex.EncodeToString(want[:]) || got.Size != uint64(len(content)) || len(got.Data) != file.KeepDefault {
+	if hex.EncodeToString(got.Sum("md5")) != hex.EncodeToString(want[:]) || got.Size != uint64(len(content)) ||
+		len(got.Data) != file.KeepDefault {
 		t.Errorf("md5 %x of %d bytes, %d kept", got.Sum("md5"), got.Size, len(got.Data))
 	}
 }
@@ -93,7 +97,8 @@ func TestFailingInnerCoding(t *testing.T) {
 	text := strings.Repeat("not deflate at all, \xff\xff\xff\xff and more of it", 50)
 	body := gzipped(text)
 	for cut := range len(body) {
-		d := drive("GET / HTTP/1.1\r\nHost: h\r\n\r\n", tc, "HTTP/1.1 200 OK\r\nContent-Encoding: deflate, gzip\r\n\r\n", body[:cut], body[cut:])
+		d := drive("GET / HTTP/1.1\r\nHost: h\r\n\r\n", tc,
+			"HTTP/1.1 200 OK\r\nContent-Encoding: deflate, gzip\r\n\r\n", body[:cut], body[cut:])
 		d.End()
 		if b := &tx(t, d, 0).Response.Body; string(b.Data) != text || !b.Done {
 			t.Fatalf("cut at %d: %d bytes of %d", cut, len(b.Data), len(text))

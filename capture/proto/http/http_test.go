@@ -66,7 +66,11 @@ func TestBuffers(t *testing.T) {
 		{"agent", string(q.Get("user-agent")), "curl/8"},
 		{"joined", string(q.Get("accept")), "*/*, text/html"},
 		{"names", string(q.HeaderNames), "\r\nHost\r\nUser-Agent\r\nCookie\r\nAccept\r\n\r\n"},
-		{"headers", string(q.NormHeaders), "Host: WWW.Example.COM:8080\r\nUser-Agent: curl/8\r\nAccept: */*, text/html\r\n"},
+		{
+			"headers",
+			string(q.NormHeaders),
+			"Host: WWW.Example.COM:8080\r\nUser-Agent: curl/8\r\nAccept: */*, text/html\r\n",
+		},
 		{"raw headers", string(q.RawHeaders), get[strings.Index(get, "\n")+1:]},
 		{"start", string(q.Start), get},
 		{"status line", string(r.Line), "HTTP/1.1 200 All right"},
@@ -106,7 +110,8 @@ func TestEveryCut(t *testing.T) {
 			t.Fatalf("response cut at %d:\n%s\nwant\n%s", i, got, want)
 		}
 	}
-	if x := tx(t, whole, 0); string(x.Request.Body.Data) != "abcdefg" || string(x.Request.Trailers[0].Name) != "X-T" || x.Response.Status != 200 {
+	if x := tx(t, whole, 0); string(x.Request.Body.Data) != "abcdefg" || string(x.Request.Trailers[0].Name) != "X-T" ||
+		x.Response.Status != 200 {
 		t.Errorf("%+v", x)
 	}
 	if x := tx(t, whole, 1); x.Response.Status != 404 || string(x.Response.Body.Data) != "rest" {
@@ -115,7 +120,8 @@ func TestEveryCut(t *testing.T) {
 }
 
 func TestGolden(t *testing.T) {
-	d := drive("GET http://a.example/p?x=1 HTTP/1.1\r\nHost: a.example\r\nReferer: http://b/\r\nUser-Agent: ua\r\n\r\n", tc,
+	d := drive("GET http://a.example/p?x=1 HTTP/1.1\r\nHost: a.example\r\nReferer: http://b/\r\nUser-Agent: ua\r\n\r\n",
+		tc,
 		"HTTP/1.1 302 Found\r\nLocation: /new\r\nContent-Type: text/html; charset=utf-8\r\nServer: nginx\r\nContent-Length: 2\r\n\r\nok")
 	want := `{"@timestamp":"1970-01-01T00:00:00.000000000Z","event.dataset":"http","event.category":"web","http.request.method":"GET",` +
 		`"url.original":"http://a.example/p?x=1","url.path":"/p","url.query":"x=1","url.domain":"a.example","user_agent.original":"ua","http.request.referrer":"http://b/",` +
@@ -183,12 +189,14 @@ func TestBodies(t *testing.T) {
 			t.Errorf("%s: %q (truncated %v), want %q", name, b.Data, b.Truncated, want)
 		}
 	}
-	f("length", "Content-Length: 3\r\n", "abcdef", "abcdef", false) // more than announced: clients differ, so it is shown
+	// more than announced: clients differ, so it is shown
+	f("length", "Content-Length: 3\r\n", "abcdef", "abcdef", false)
 	f("until close", "", "abcdef", "abcdef", false)
 	f("cut short", "Content-Length: 9\r\n", "abc", "abc", true)
 	f("chunked", "Transfer-Encoding: chunked\r\n", "2\r\nab\r\n1\r\nc\r\n0\r\n\r\n", "abc", false)
 	f("chunked wins", "Content-Length: 1\r\nTransfer-Encoding: chunked\r\n", "3\r\nabc\r\n0\r\n\r\n", "abc", false)
-	f("gzip", "Content-Encoding: gzip\r\nContent-Length: "+fmt.Sprint(gz.Len())+"\r\n", gz.String(), "zipped text", false)
+	f("gzip", "Content-Encoding: gzip\r\nContent-Length: "+fmt.Sprint(gz.Len())+"\r\n", gz.String(),
+		"zipped text", false)
 	f("gzip until close", "Content-Encoding: x-gzip\r\n", gz.String(), "zipped text", false)
 	f("bare deflate", "Content-Encoding: deflate\r\n", df.String(), "deflated text", false)
 	f("identity", "Content-Encoding: identity\r\n", "plain", "plain", false)
@@ -199,9 +207,11 @@ func TestBodies(t *testing.T) {
 	f("inner coding fails while the outer writes", "Content-Encoding: deflate, gzip\r\n", gzipped(inner), inner, false)
 	f("one coding said twice", "Content-Encoding: gzip, gzip\r\n", gz.String(), "zipped text", false)
 	f("deflate called gzip", "Content-Encoding: gzip\r\n", df.String(), "deflated text", false)
-	f("no chunks at all", "Transfer-Encoding: chunked\r\n", "plain, without a line end", "plain, without a line end", false)
+	f("no chunks at all", "Transfer-Encoding: chunked\r\n", "plain, without a line end", "plain, without a line end",
+		false)
 	f("hexadecimal, but no size", "Transfer-Encoding: chunked\r\n", "facade", "facade", true)
-	f("size after empty lines and zeros", "Transfer-Encoding: chunked\r\n", "\r\n 00000000000000000000003 ;x\r\nabc\r\n0\r\n\r\n", "abc", false)
+	f("size after empty lines and zeros", "Transfer-Encoding: chunked\r\n",
+		"\r\n 00000000000000000000003 ;x\r\nabc\r\n0\r\n\r\n", "abc", false)
 	f("coding not undone", "Content-Encoding: lzma\r\n", "\x8b\x01", "\x8b\x01", false)
 	f("bad chunk", "Transfer-Encoding: chunked\r\n", "zz\r\nabc", "zz\r\nabc", false)
 	f("no body", "Content-Length: 0\r\n", "", "", false)
@@ -254,10 +264,14 @@ func TestMatching(t *testing.T) {
 	resp := func(code int, body string) string {
 		return fmt.Sprintf("HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n%s", code, len(body), body)
 	}
-	f("pipelined", "GET/1=200 GET/2=404 GET/3=500", req("GET", "/1")+req("GET", "/2")+req("GET", "/3"), tc, resp(200, "a")+resp(404, "")+resp(500, "ccc"))
-	f("HEAD has no body", "HEAD/1=200 GET/2=404", req("HEAD", "/1")+req("GET", "/2"), tc, "HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n"+resp(404, "x"))
-	f("304 has no body", "GET/1=304 GET/2=200", req("GET", "/1")+req("GET", "/2"), tc, "HTTP/1.1 304 N\r\nContent-Length: 99\r\n\r\n"+resp(200, "x"))
-	f("interim responses", "GET/1=200", req("GET", "/1"), tc, "HTTP/1.1 103 E\r\n\r\nHTTP/1.1 100 C\r\n\r\n"+resp(200, "x"))
+	f("pipelined", "GET/1=200 GET/2=404 GET/3=500", req("GET", "/1")+req("GET", "/2")+req("GET", "/3"), tc,
+		resp(200, "a")+resp(404, "")+resp(500, "ccc"))
+	f("HEAD has no body", "HEAD/1=200 GET/2=404", req("HEAD", "/1")+req("GET", "/2"), tc,
+		"HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n"+resp(404, "x"))
+	f("304 has no body", "GET/1=304 GET/2=200", req("GET", "/1")+req("GET", "/2"), tc,
+		"HTTP/1.1 304 N\r\nContent-Length: 99\r\n\r\n"+resp(200, "x"))
+	f("interim responses", "GET/1=200", req("GET", "/1"), tc,
+		"HTTP/1.1 103 E\r\n\r\nHTTP/1.1 100 C\r\n\r\n"+resp(200, "x"))
 	f("response alone", "=200", tc, resp(200, "x"))
 	f("request alone", "GET/1=0", req("GET", "/1"))
 	f("incomplete headers", "GET/1=0", "GET /1 HTTP/1.1\r\nHost: h\r\nX-Half")
@@ -266,14 +280,16 @@ func TestMatching(t *testing.T) {
 	f("0.9", "GET/1=0", "GET /1\r\n", tc, "just bytes")
 	f("upgrades that nobody answers", "GET/1=0 GET/2=0 GET/3=0",
 		"GET /1 HTTP/1.1\r\nUpgrade: h2c\r\n\r\nGET /2 HTTP/1.1\r\nUpgrade: h2c\r\n\r\n"+req("GET", "/3"))
-	f("hole in a body", "POST/1=200 GET/2=0", "POST /1 HTTP/1.1\r\nContent-Length: 10\r\n\r\nab", 5, "xyz"+req("GET", "/2"), tc, resp(200, ""))
+	f("hole in a body", "POST/1=200 GET/2=0", "POST /1 HTTP/1.1\r\nContent-Length: 10\r\n\r\nab", 5,
+		"xyz"+req("GET", "/2"), tc, resp(200, ""))
 	f("hole in headers", "GET/1=0 GET/3=0", "GET /1 HTTP/1.1\r\nHost: h", 30, "nal: x\r\n\r\n"+req("GET", "/3"))
 	f("hole in responses", "GET/1=200 GET/2=404", req("GET", "/1")+req("GET", "/2"), tc,
 		"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nab", 20, "tail\r\n"+resp(404, ""))
 }
 
 func TestTunnels(t *testing.T) {
-	d := drive("CONNECT host:443 HTTP/1.1\r\nHost: host:443\r\n\r\n", tc, "HTTP/1.1 200 Established\r\n\r\n\x16\x03\x01")
+	d := drive("CONNECT host:443 HTTP/1.1\r\nHost: host:443\r\n\r\n", tc,
+		"HTTP/1.1 200 Established\r\n\r\n\x16\x03\x01")
 	if d.Verdict != proto.Restart || string(d.Rest(tc)) != "\x16\x03\x01" {
 		t.Errorf("verdict %v, left %q", d.Verdict, d.Rest(tc))
 	}
@@ -310,11 +326,14 @@ func TestAnomalies(t *testing.T) {
 	f("request_line_missing_protocol", "GET /\r\nHost: a\r\n\r\n")
 	f("request_header_host_invalid", "GET / HTTP/1.1\r\nHost: a b\r\n\r\n")
 	f("request_body_unexpected", "GET / HTTP/1.1\r\nHost: a\r\n\r\nname=value\r\n")
-	f("duplicate_content_length_field_in_request", "POST / HTTP/1.1\r\nContent-Length: 2\r\nContent-Length: 3\r\n\r\nab")
-	f("multipart_no_filedata", formHead+"--b\r\nContent-Disposition: form-data; name=x; filename=y\r\n\r\n\r\n--b--\r\n")
+	f("duplicate_content_length_field_in_request",
+		"POST / HTTP/1.1\r\nContent-Length: 2\r\nContent-Length: 3\r\n\r\nab")
+	f("multipart_no_filedata",
+		formHead+"--b\r\nContent-Disposition: form-data; name=x; filename=y\r\n\r\n\r\n--b--\r\n")
 	f("multipart_invalid_header", formHead+"--b\r\nnothing\r\n\r\nx\r\n--b--\r\n")
 	f("multipart_generic_error", "POST / HTTP/1.1\r\nContent-Type: multipart/form-data\r\nContent-Length: 1\r\n\r\nx")
-	f("range_invalid", "GET / HTTP/1.1\r\nHost: a\r\n\r\n", tc, "HTTP/1.1 206 P\r\nContent-Range: bytes 9-3/10\r\nContent-Length: 1\r\n\r\nx")
+	f("range_invalid", "GET / HTTP/1.1\r\nHost: a\r\n\r\n", tc,
+		"HTTP/1.1 206 P\r\nContent-Range: bytes 9-3/10\r\nContent-Length: 1\r\n\r\nx")
 	f("double_encoded_uri", "GET /%2541 HTTP/1.1\r\n\r\n")
 	f("uri_delim_non_compliant", "GET /a\tHTTP/1.1\r\n\r\n")
 	f("request_header_repetition", "GET / HTTP/1.1\r\nHost: a\r\nX: 1\r\nX: 2\r\n\r\n")
@@ -375,10 +394,13 @@ func FuzzParser(f *testing.F) {
 	_, _ = z.Write([]byte("zipped text"))
 	_ = z.Close()
 	f.Add(append(prototest.Pack(ts, get), prototest.Pack(tc, "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nabc")...))
-	f.Add(append(prototest.Pack(ts, "POST /x HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n4;e\r\nabcd\r\n0\r\nT: 1\r\n\r\n"), 0x1e, 3))
+	f.Add(append(prototest.Pack(ts,
+		"POST /x HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n4;e\r\nabcd\r\n0\r\nT: 1\r\n\r\n"),
+		0x1e, 3))
 	f.Add(append(prototest.Pack(ts, "GET /%u0041%2e%2e/ HTTP/1.1\n x: y\n\n"),
 		prototest.Pack(tc, "HTTP/1.1 200 OK\r\nContent-Encoding: gzip, deflate\r\n\r\n"+gz.String())...))
-	f.Add(append(prototest.Pack(ts, "CONNECT a:1 HTTP/1.1\r\n\r\n"), prototest.Pack(tc, "HTTP/1.1 100 C\r\n\r\nHTTP/1.1 200 OK\r\n\r\n")...))
+	f.Add(append(prototest.Pack(ts, "CONNECT a:1 HTTP/1.1\r\n\r\n"),
+		prototest.Pack(tc, "HTTP/1.1 100 C\r\n\r\nHTTP/1.1 200 OK\r\n\r\n")...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(Limits{BodyBytesMax: 4096, HeaderBytesMax: 2048})(false))
 		d.Script(b)

@@ -55,7 +55,8 @@ func (s *side) take() []byte {
 
 func get(path string) []string {
 	return []string{
-		":method", "GET", ":scheme", "http", ":path", path, ":authority", "WWW.Example.com:80", "user-agent", "curl/8", "cookie", "a=1", "cookie", "b=2",
+		":method", "GET", ":scheme", "http", ":path", path, ":authority",
+		"WWW.Example.com:80", "user-agent", "curl/8", "cookie", "a=1", "cookie", "b=2",
 	}
 }
 
@@ -81,9 +82,18 @@ func exchange(t testing.TB) (client, server []byte) {
 	z.Write([]byte("zipped answer"))
 	z.Close()
 	s.WriteSettings()
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 1, BlockFragment: s.block(":status", "200", "content-encoding", "gzip", "server", "x"), EndHeaders: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      1,
+		BlockFragment: s.block(":status", "200", "content-encoding", "gzip", "server", "x"),
+		EndHeaders:    true,
+	})
 	s.WriteData(1, false, gz.Bytes()[:10])
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 3, BlockFragment: s.block(":status", "404"), EndHeaders: true, EndStream: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      3,
+		BlockFragment: s.block(":status", "404"),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
 	s.WriteData(1, true, gz.Bytes()[10:])
 	s.WriteRSTStream(5, xhttp2.ErrCodeCancel)
 	s.WriteGoAway(3, xhttp2.ErrCodeInadequateSecurity, nil)
@@ -119,7 +129,8 @@ func TestStreams(t *testing.T) {
 		if x == nil {
 			t.Fatal("no stream 1")
 		}
-		if string(x.Request.URI) != "/b?q=1" || string(x.Request.Host) != "www.example.com" || string(x.Request.HostRaw) != "WWW.Example.com:80" ||
+		if string(x.Request.URI) != "/b?q=1" || string(x.Request.Host) != "www.example.com" ||
+			string(x.Request.HostRaw) != "WWW.Example.com:80" ||
 			string(x.Request.Line) != "GET /a/../b?q=1 HTTP/2\r\n" || string(x.Request.Cookie) != "a=1; b=2" {
 			t.Errorf("request %q %q %q %q", x.Request.URI, x.Request.Host, x.Request.Line, x.Request.Cookie)
 		}
@@ -134,13 +145,15 @@ func TestStreams(t *testing.T) {
 			t.Errorf("priorities %v", x.Frames[ts].Priorities)
 		}
 		x = streams(d)[3]
-		if string(x.Request.Body.Data) != "first second" || x.Response.Status != 404 || !x.Complete(ts) || !x.Complete(tc) {
+		if string(x.Request.Body.Data) != "first second" || x.Response.Status != 404 || !x.Complete(ts) ||
+			!x.Complete(tc) {
 			t.Errorf("stream 3: %q, status %d", x.Request.Body.Data, x.Response.Status)
 		}
 		if x = streams(d)[5]; x == nil || !slices.Equal(x.Frames[tc].ErrorCodes, []uint32{8}) {
 			t.Errorf("stream 5: %+v", x)
 		}
-		if js := d.JSON(); !strings.Contains(js, "SETTINGS_ENABLE_PUSH=0") || !strings.Contains(js, `"fengsui.http2.error_code":12`) {
+		if js := d.JSON(); !strings.Contains(js, "SETTINGS_ENABLE_PUSH=0") ||
+			!strings.Contains(js, `"fengsui.http2.error_code":12`) {
 			t.Errorf("events:\n%s", js)
 		}
 	}
@@ -157,13 +170,20 @@ func TestUpgraded(t *testing.T) {
 	d := prototest.New(NewExpected(http.Limits{})(http.Switched{Tx: from}))
 	s := newSide()
 	s.WriteSettings()
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 1, BlockFragment: s.block(":status", "200"), EndHeaders: true, EndStream: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      1,
+		BlockFragment: s.block(":status", "200"),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
 	d.Feed(tc, s.take())
 	d.Feed(ts, []byte(preface))
-	if x := streams(d)[1]; x == nil || string(x.Request.URI) != "/x" || string(x.Request.Host) != "h" || x.Response.Status != 200 {
+	if x := streams(d)[1]; x == nil || string(x.Request.URI) != "/x" || string(x.Request.Host) != "h" ||
+		x.Response.Status != 200 {
 		t.Errorf("stream 1: %+v", x)
 	}
-	if x, ok := d.Live.List[0].(*Transaction); !ok || len(x.Frames[ts].Settings) != 2 || x.Frames[ts].Settings[0] != (Setting{3, 100}) {
+	if x, ok := d.Live.List[0].(*Transaction); !ok || len(x.Frames[ts].Settings) != 2 ||
+		x.Frames[ts].Settings[0] != (Setting{3, 100}) {
 		t.Errorf("settings: %+v", x.Frames[ts])
 	}
 }
@@ -202,8 +222,18 @@ func TestAnomalies(t *testing.T) {
 	f("long_frame_data", ts, s.take())
 	f("invalid_client_magic", ts, []byte("GET / HTTP/1.1\r\n\r\n")[1:])
 	s = newSide()
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 3, BlockFragment: s.block(get("/")...), EndHeaders: true, EndStream: true})
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 1, BlockFragment: s.block(get("/")...), EndHeaders: true, EndStream: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      3,
+		BlockFragment: s.block(get("/")...),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      1,
+		BlockFragment: s.block(get("/")...),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
 	f("stream_id_reuse", ts, s.take())
 	s = newSide()
 	s.WriteHeaders(xhttp2.HeadersFrameParam{
@@ -215,7 +245,11 @@ func TestAnomalies(t *testing.T) {
 	f("userinfo_in_uri", ts, s.take())
 	s = newSide()
 	for i := range streamsMax + 1 {
-		s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: uint32(2*i + 1), BlockFragment: s.block(":method", "POST"), EndHeaders: true})
+		s.WriteHeaders(xhttp2.HeadersFrameParam{
+			StreamID:      uint32(2*i + 1),
+			BlockFragment: s.block(":method", "POST"),
+			EndHeaders:    true,
+		})
 	}
 	f("too_many_streams", ts, s.take())
 }
@@ -226,7 +260,12 @@ func TestHoles(t *testing.T) {
 	d.Feed(ts, client[:60])
 	d.Gap(ts, 20)
 	s := newSide()
-	s.WriteHeaders(xhttp2.HeadersFrameParam{StreamID: 7, BlockFragment: s.block(get("/behind")...), EndHeaders: true, EndStream: true})
+	s.WriteHeaders(xhttp2.HeadersFrameParam{
+		StreamID:      7,
+		BlockFragment: s.block(get("/behind")...),
+		EndHeaders:    true,
+		EndStream:     true,
+	})
 	d.Feed(ts, append([]byte("rest of something"), s.take()...))
 	d.End()
 	if x := streams(d)[7]; x == nil || string(x.Request.URI) != "/behind" {

@@ -43,7 +43,9 @@ func init2(encryption, group byte) []byte {
 func main1() []byte {
 	tr := payload(0, "\x01\x01\x00\x00", "\x80\x01\x00\x07", "\x80\x0e\x00\x80", "\x80\x02\x00\x02",
 		"\x80\x03\x00\x01", "\x80\x04\x00\x02", "\x00\x0c\x00\x04\x00\x01\x51\x80")
-	return message(0x10, v1SA, 2, 0, payload(v1Vendor, "\x00\x00\x00\x01\x00\x00\x00\x01", payload(0, "\x01\x01\x00\x01", tr))+payload(0, "\x4a\x13"))
+	return message(0x10, v1SA, 2, 0,
+		payload(v1Vendor, "\x00\x00\x00\x01\x00\x00\x00\x01", payload(0, "\x01\x01\x00\x01", tr))+
+			payload(0, "\x4a\x13"))
 }
 
 func feed(dir flow.Direction, b []byte) (*prototest.Driver, *Transaction) {
@@ -58,23 +60,33 @@ func TestVersion2(t *testing.T) {
 		tx.InitiatorSPI() != "1122334455667788" || tx.Notify[0] != 16388 {
 		t.Errorf("%+v", tx.Message)
 	}
-	if got := strings.Join(tx.Anomalies, " "); got != "weak_crypto_enc weak_crypto_prf weak_crypto_auth weak_crypto_dh" {
+	if got := strings.Join(tx.Anomalies,
+		" "); got != "weak_crypto_enc weak_crypto_prf weak_crypto_auth weak_crypto_dh" {
 		t.Error(got)
 	}
-	if got := d.JSON(); !strings.Contains(got, `alg_enc":3`) || !strings.Contains(got, `"ike_sa_init"`) || !strings.Contains(got, `sa_key_length":128`) {
+	if got := d.JSON(); !strings.Contains(got, `alg_enc":3`) || !strings.Contains(got, `"ike_sa_init"`) ||
+		!strings.Contains(got, `sa_key_length":128`) {
 		t.Error(got)
 	}
 	if _, tx := feed(flow.ToServer, init2(3, 2)); len(tx.Anomalies) != 4 || tx.Chosen() != nil {
 		t.Errorf("a weak offer raises %v and chooses %v", tx.Anomalies, tx.Chosen())
 	}
-	if _, tx := feed(flow.ToClient, init2(12, 0)); !strings.Contains(strings.Join(tx.Anomalies, " "), "weak_crypto_nodh") {
+	if _, tx := feed(flow.ToClient,
+		init2(12, 0)); !strings.Contains(strings.Join(tx.Anomalies, " "), "weak_crypto_nodh") {
 		t.Error(tx.Anomalies)
 	}
 }
 
 func TestVersion1(t *testing.T) {
 	_, tx := feed(flow.ToClient, main1())
-	want := []Attribute{{"alg_enc", 7}, {"sa_key_length", 128}, {"alg_hash", 2}, {"alg_auth", 1}, {"alg_dh", 2}, {"sa_life_duration", 86400}}
+	want := []Attribute{
+		{"alg_enc", 7},
+		{"sa_key_length", 128},
+		{"alg_hash", 2},
+		{"alg_auth", 1},
+		{"alg_dh", 2},
+		{"sa_life_duration", 86400},
+	}
 	got := tx.Chosen()
 	if len(got) != len(want) {
 		t.Fatalf("%v", got)
@@ -93,17 +105,22 @@ func TestOthers(t *testing.T) {
 	if _, tx := feed(flow.ToServer, message(0x10, 8, 32, 1, "cipher")); !tx.Encrypted || len(tx.Anomalies) != 0 {
 		t.Errorf("%+v", tx)
 	}
-	if _, tx := feed(flow.ToServer, message(0x20, v2Encrypted, 35, 8, payload(35, "cipher"))); !tx.Encrypted || len(tx.Anomalies) != 0 {
+	if _, tx := feed(flow.ToServer,
+		message(0x20, v2Encrypted, 35, 8, payload(35, "cipher"))); !tx.Encrypted || len(tx.Anomalies) != 0 {
 		t.Errorf("%+v", tx)
 	}
 	if _, tx := feed(flow.ToServer, append([]byte{0, 0, 0, 0}, main1()...)); tx.Major != 1 || len(tx.Proposals) != 1 {
 		t.Errorf("%+v", tx)
 	}
-	if _, tx := feed(flow.ToServer, message(0x20, v2SA, 34, 8, "\x00\x00\x00\xff")); len(tx.Anomalies) != 1 || tx.Anomalies[0] != "malformed_data" {
+	if _, tx := feed(flow.ToServer,
+		message(0x20, v2SA, 34, 8, "\x00\x00\x00\xff")); len(tx.Anomalies) != 1 || tx.Anomalies[0] != "malformed_data" {
 		t.Errorf("%+v", tx)
 	}
 	if _, tx := feed(flow.ToServer,
-		message(0x20, v2SA, 34, 8, payload(0, payload(0, "\x01\x09\x00\x00")))); strings.Join(tx.Anomalies, " ") != "invalid_proposal unknown_proposal" {
+		message(0x20, v2SA, 34, 8,
+			payload(0,
+				payload(0,
+					"\x01\x09\x00\x00")))); strings.Join(tx.Anomalies, " ") != "invalid_proposal unknown_proposal" {
 		t.Errorf("%+v", tx)
 	}
 }

@@ -38,27 +38,35 @@ func TestSession(t *testing.T) {
 		t.Fatal(len(mail))
 	}
 	d := prototest.New(New(false))
-	list := talk(d, "S: * OK ready", "C: a1 login \"m\\\"e\" secret", "S: * CAPABILITY x\na1 OK in", "C: a2 SELECT INBOX", "S: * 1 EXISTS\na2 OK [READ-WRITE]",
-		"C: a3 UID FETCH 1 (FLAGS BODY.PEEK[])", "S= * 1 FETCH (UID 1 BODY[] {70}\n"+strings.ReplaceAll(mail, "\r\n", "\n"), "S:  FLAGS (\\Seen))\na3 OK done",
-		"C: a4 APPEND Sent (\\Seen) {70}", "S: + go", "C= "+strings.ReplaceAll(mail, "\r\n", "\n"), "C: ", "S: a4 OK stored",
-		"C: a5 IDLE", "S: + idling\n* 2 EXISTS", "C: DONE", "S: a5 OK", "C: a6 NOOP\na7 LOGOUT", "S: a7 BAD order\na6 OK")
+	list := talk(d, "S: * OK ready", "C: a1 login \"m\\\"e\" secret", "S: * CAPABILITY x\na1 OK in",
+		"C: a2 SELECT INBOX", "S: * 1 EXISTS\na2 OK [READ-WRITE]",
+		"C: a3 UID FETCH 1 (FLAGS BODY.PEEK[])",
+		"S= * 1 FETCH (UID 1 BODY[] {70}\n"+strings.ReplaceAll(mail, "\r\n", "\n"), "S:  FLAGS (\\Seen))\na3 OK done",
+		"C: a4 APPEND Sent (\\Seen) {70}", "S: + go", "C= "+strings.ReplaceAll(mail, "\r\n", "\n"), "C: ",
+		"S: a4 OK stored",
+		"C: a5 IDLE", "S: + idling\n* 2 EXISTS", "C: DONE", "S: a5 OK",
+		"C: a6 NOOP\na7 LOGOUT", "S: a7 BAD order\na6 OK")
 	if len(list) != 8 {
 		t.Fatalf("%d transactions\n%s", len(list), d.JSON())
 	}
-	if x := list[1]; string(x.Command) != "LOGIN" || string(x.User) != `m"e` || string(x.Status) != "OK" || len(x.Responses) != 2 {
+	if x := list[1]; string(x.Command) != "LOGIN" || string(x.User) != `m"e` || string(x.Status) != "OK" ||
+		len(x.Responses) != 2 {
 		t.Errorf("LOGIN %+v", x)
 	}
 	if x := list[2]; string(x.Mailbox) != "INBOX" {
 		t.Errorf("SELECT %+v", x)
 	}
 	x := list[3]
-	if string(x.Command) != "UID FETCH" || len(x.Mails[1]) != 1 || len(x.Responses) != 3 || string(x.Responses[1]) != " FLAGS (\\Seen))" {
+	if string(x.Command) != "UID FETCH" || len(x.Mails[1]) != 1 || len(x.Responses) != 3 ||
+		string(x.Responses[1]) != " FLAGS (\\Seen))" {
 		t.Fatalf("FETCH %+v", x)
 	}
-	if f := x.Files(flow.ToClient); len(f) != 1 || string(f[0].Data) != "body" || f[0].State != file.Closed || string(x.Mails[1][0].Body) != "body\r\n" {
+	if f := x.Files(flow.ToClient); len(f) != 1 || string(f[0].Data) != "body" || f[0].State != file.Closed ||
+		string(x.Mails[1][0].Body) != "body\r\n" {
 		t.Errorf("FETCH %+v", f)
 	}
-	if x := list[4]; string(x.Command) != "APPEND" || string(x.Mailbox) != "Sent" || len(x.Files(flow.ToServer)) != 1 || len(x.Requests) != 1 {
+	if x := list[4]; string(x.Command) != "APPEND" || string(x.Mailbox) != "Sent" || len(x.Files(flow.ToServer)) != 1 ||
+		len(x.Requests) != 1 {
 		t.Errorf("APPEND %+v", x)
 	}
 	if x := list[5]; len(x.Requests) != 2 || len(x.Responses) != 3 {
@@ -100,15 +108,24 @@ func TestLogins(t *testing.T) {
 
 func TestLiterals(t *testing.T) {
 	for text, want := range map[string]bool{
-		"* 1 FETCH (BODY[]": true, "* 1 FETCH (BODY[HEADER.FIELDS (From To)]": true, "* 1 FETCH (RFC822": true, "* 1 FETCH (body[]<0>": true,
-		"* 1 FETCH (BODY[2]": false, "* 1 FETCH (BODY[TEXT]": false, "* 1 FETCH (BODY[]<100>": false, "* 1 FETCH (RFC822.TEXT": false, "": false, "x]": false,
+		"* 1 FETCH (BODY[]":                        true,
+		"* 1 FETCH (BODY[HEADER.FIELDS (From To)]": true,
+		"* 1 FETCH (RFC822":                        true,
+		"* 1 FETCH (body[]<0>":                     true,
+		"* 1 FETCH (BODY[2]":                       false,
+		"* 1 FETCH (BODY[TEXT]":                    false,
+		"* 1 FETCH (BODY[]<100>":                   false,
+		"* 1 FETCH (RFC822.TEXT":                   false,
+		"":                                         false,
+		"x]":                                       false,
 	} {
 		if isMail([]byte(text)) != want {
 			t.Errorf("%q: %v", text, !want)
 		}
 	}
 	d := prototest.New(New(false))
-	list := talk(d, "C: a FETCH 1:2 BODY[1]", "S: * 1 FETCH (BODY[1] {3}\nabc BODY[2] {3}\ndef)\n* 2 FETCH (BODY[1] {0}\n)\na OK")
+	list := talk(d, "C: a FETCH 1:2 BODY[1]",
+		"S: * 1 FETCH (BODY[1] {3}\nabc BODY[2] {3}\ndef)\n* 2 FETCH (BODY[1] {0}\n)\na OK")
 	if len(list) != 1 || len(list[0].Mails[1]) != 0 || len(list[0].Responses) != 6 || !list[0].Complete(1) {
 		t.Errorf("%s", d.JSON())
 	}
@@ -182,8 +199,10 @@ func TestRecognise(t *testing.T) {
 
 func FuzzParser(f *testing.F) {
 	f.Add(append(prototest.Pack(flow.ToServer,
-		"a LOGIN {2+}\r\nme x\r\nb AUTHENTICATE PLAIN\r\nAHVzZXIAc2VjcmV0\r\nc APPEND x {70}\r\n"+mail+"\r\nd IDLE\r\nDONE\r\ne FETCH 1 BODY[]\r\n"),
-		prototest.Pack(flow.ToClient, "* OK\r\na OK\r\n+ \r\nb OK\r\nc NO\r\n* 1 FETCH (BODY[] {70}\r\n"+mail+" X)\r\nd OK\r\ne BAD\r\n")...))
+		"a LOGIN {2+}\r\nme x\r\nb AUTHENTICATE PLAIN\r\nAHVzZXIAc2VjcmV0\r\nc APPEND x {70}\r\n"+mail+
+			"\r\nd IDLE\r\nDONE\r\ne FETCH 1 BODY[]\r\n"),
+		prototest.Pack(flow.ToClient,
+			"* OK\r\na OK\r\n+ \r\nb OK\r\nc NO\r\n* 1 FETCH (BODY[] {70}\r\n"+mail+" X)\r\nd OK\r\ne BAD\r\n")...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		prototest.Check(t, New(false), b, Anomalies)
 	})

@@ -32,8 +32,10 @@ func principal(tag byte, parts ...string) string {
 }
 
 func asReq() string {
-	return el(0x6a, el(0x30, num(1, 5), num(2, ASRequest), el(0xa4, el(0x30, principal(1, "alice"), el(0xa2, el(0x1b, "CORP")),
-		principal(3, "krbtgt", "CORP"), num(7, 9), el(0xa8, el(0x30, el(2, "\x12"), el(2, "\x17"), el(2, "\xff\x7b")))))))
+	return el(0x6a, el(0x30, num(1, 5), num(2, ASRequest),
+		el(0xa4, el(0x30, principal(1, "alice"), el(0xa2, el(0x1b, "CORP")),
+			principal(3, "krbtgt", "CORP"), num(7, 9),
+			el(0xa8, el(0x30, el(2, "\x12"), el(2, "\x17"), el(2, "\xff\x7b")))))))
 }
 
 func encrypted(tag, etype byte) string {
@@ -42,11 +44,14 @@ func encrypted(tag, etype byte) string {
 
 func asRep(ticket, etype byte) string {
 	return el(0x6b, el(0x30, num(0, 5), num(1, ASReply), el(0xa3, el(0x1b, "CORP")), principal(4, "alice"),
-		el(0xa5, el(0x61, el(0x30, num(0, 5), el(0xa1, el(0x1b, "CORP")), principal(2, "krbtgt", "CORP"), encrypted(3, ticket)))), encrypted(6, etype)))
+		el(0xa5, el(0x61,
+			el(0x30, num(0, 5), el(0xa1, el(0x1b, "CORP")), principal(2, "krbtgt", "CORP"), encrypted(3, ticket)))),
+		encrypted(6, etype)))
 }
 
 func failure(code byte) string {
-	return el(0x7e, el(0x30, num(0, 5), num(1, Error), num(6, code), el(0xa9, el(0x1b, "CORP")), principal(10, "krbtgt", "CORP"), el(0xab, el(0x1b, "why"))))
+	return el(0x7e, el(0x30, num(0, 5), num(1, Error), num(6, code), el(0xa9, el(0x1b, "CORP")),
+		principal(10, "krbtgt", "CORP"), el(0xab, el(0x1b, "why"))))
 }
 
 // marked puts the length of TCP in front.
@@ -65,7 +70,8 @@ func TestGolden(t *testing.T) {
 	if err != nil || string(want) != d.JSON() {
 		t.Errorf("%v\n%s", err, d.JSON())
 	}
-	if !slices.Contains(d.Live.List[2].Base().Anomalies, "weak_encryption") || d.Live.List[1].(*Transaction).Failed != ASRequest {
+	if !slices.Contains(d.Live.List[2].Base().Anomalies, "weak_encryption") ||
+		d.Live.List[1].(*Transaction).Failed != ASRequest {
 		t.Error("weak encryption or failed request not noted")
 	}
 }
@@ -76,7 +82,8 @@ func TestDatagram(t *testing.T) {
 	d.Feed(flow.ToClient, []byte(asRep(18, 18)))
 	d.Feed(flow.ToClient, []byte("\x6b\x03abc"))
 	q, r := d.Live.List[0].(*Transaction), d.Live.List[1].(*Transaction)
-	if !slices.Equal(q.Offered, []int32{18, 23, -133}) || string(q.Server[1]) != "CORP" || len(r.Anomalies) != 0 || !r.HasEncrypted {
+	if !slices.Equal(q.Offered, []int32{18, 23, -133}) || string(q.Server[1]) != "CORP" || len(r.Anomalies) != 0 ||
+		!r.HasEncrypted {
 		t.Errorf("%+v %+v", q, r)
 	}
 	if a := d.Live.List[2].Base().Anomalies; !slices.Contains(a, "malformed_data") {
@@ -134,14 +141,16 @@ func TestRecognise(t *testing.T) {
 
 func TestNames(t *testing.T) {
 	for _, name := range []string{"rc4-hmac", "aes256-cts-hmac-sha1-96", "rc4-hmac-old"} {
-		if n, ok := EncryptionByName(name); !ok || EncryptionName(n) != name || Weak(n) != strings.HasPrefix(name, "rc4") {
+		if n, ok := EncryptionByName(name); !ok || EncryptionName(n) != name ||
+			Weak(n) != strings.HasPrefix(name, "rc4") {
 			t.Errorf("%s: %d %v", name, n, ok)
 		}
 	}
 }
 
 func FuzzParser(f *testing.F) {
-	f.Add(append(prototest.Pack(0, string(marked(asReq()))), prototest.Pack(1, string(marked(asRep(18, 23))))...), false)
+	f.Add(append(prototest.Pack(0, string(marked(asReq()))), prototest.Pack(1, string(marked(asRep(18, 23))))...),
+		false)
 	f.Add(prototest.Pack(1, string(marked(failure(25)))), false)
 	f.Add(prototest.Pack(0, asReq()), true)
 	f.Fuzz(func(_ *testing.T, b []byte, udp bool) {

@@ -29,17 +29,20 @@ func result(op, code byte, message string) string {
 
 // filter is (&(cn=a\2ab)(!(mail=*))(sn=x*y*)(age>=5)(ou:dn:1.2:=v)).
 func filter() string {
-	return el(0xa0, el(0xa3, el(4, "cn"), el(4, "a*b")), el(0xa2, el(0x87, "mail")), el(0xa4, el(4, "sn"), el(0x30, el(0x80, "x"), el(0x81, "y"))),
+	return el(0xa0, el(0xa3, el(4, "cn"), el(4, "a*b")), el(0xa2, el(0x87, "mail")),
+		el(0xa4, el(4, "sn"), el(0x30, el(0x80, "x"), el(0x81, "y"))),
 		el(0xa5, el(4, "age"), el(4, "5")), el(0xa9, el(0x81, "1.2"), el(0x82, "ou"), el(0x83, "v"), el(0x84, "\xff")))
 }
 
 func search(id byte) string {
-	return msg(id, el(0x63, el(4, "dc=example,dc=com"), el(0x0a, "\x02"), el(0x0a, "\x00"), el(2, "\x05"), el(2, "\x1e"), el(1, "\x00"), filter(),
+	return msg(id, el(0x63, el(4, "dc=example,dc=com"), el(0x0a, "\x02"), el(0x0a, "\x00"), el(2, "\x05"),
+		el(2, "\x1e"), el(1, "\x00"), filter(),
 		el(0x30, el(4, "cn"), el(4, "mail"))))
 }
 
 func entry(id byte) string {
-	return msg(id, el(0x64, el(4, "cn=bob,dc=x"), el(0x30, el(0x30, el(4, "mail"), el(0x31, el(4, "bob@x"), el(4, "b@x"))))))
+	return msg(id, el(0x64, el(4, "cn=bob,dc=x"),
+		el(0x30, el(0x30, el(4, "mail"), el(0x31, el(4, "bob@x"), el(4, "b@x"))))))
 }
 
 func bind(id byte, password string) string {
@@ -62,13 +65,18 @@ func TestGolden(t *testing.T) {
 	s := search(2)
 	feed(d, bind(1, "secret"), "<"+msg(1, result(0x61, 49, "bad password")), s[:9], s[9:],
 		"<"+entry(2)+msg(2, el(0x73, el(4, "ldap://other/"))), "<"+msg(2, result(0x65, 0, "")),
-		msg(3, el(0x66, el(4, "cn=bob"), el(0x30, el(0x30, el(0x0a, "\x02"), el(0x30, el(4, "userPassword"), el(0x31, el(4, "hidden"))))))),
+		msg(3, el(0x66, el(4, "cn=bob"),
+			el(0x30, el(0x30, el(0x0a, "\x02"), el(0x30, el(4, "userPassword"), el(0x31, el(4, "hidden"))))))),
 		"<"+msg(3, result(0x67, 0, "")),
-		msg(4, el(0x68, el(4, "cn=new"), el(0x30, el(0x30, el(4, "objectClass"), el(0x31, el(4, "domain")))))), "<"+msg(4, result(0x69, 68, "there")),
+		msg(4, el(0x68, el(4, "cn=new"), el(0x30, el(0x30, el(4, "objectClass"), el(0x31, el(4, "domain")))))),
+		"<"+msg(4, result(0x69, 68, "there")),
 		msg(5, el(0x4a, "cn=old")), "<"+msg(5, result(0x6b, 0, "")),
-		msg(6, el(0x6c, el(4, "cn=a"), el(4, "cn=b"), el(1, "\xff"), el(0x80, "dc=up"))), "<"+msg(6, result(0x6d, 0, "")),
-		msg(7, el(0x6e, el(4, "cn=a"), el(0x30, el(4, "uid"), el(4, "v")))), "<"+msg(7, result(0x6f, 6, "")), msg(8, el(0x50, "\x02")),
-		"<"+msg(0, el(0x78, el(0x0a, "\x34"), el(4, ""), el(4, "bye"), el(0x8a, "1.3.6.1.4.1.1466.20036"))), "<"+entry(99), msg(9, el(0x42)))
+		msg(6, el(0x6c, el(4, "cn=a"), el(4, "cn=b"), el(1, "\xff"), el(0x80, "dc=up"))),
+		"<"+msg(6, result(0x6d, 0, "")),
+		msg(7, el(0x6e, el(4, "cn=a"), el(0x30, el(4, "uid"), el(4, "v")))), "<"+msg(7, result(0x6f, 6, "")),
+		msg(8, el(0x50, "\x02")),
+		"<"+msg(0, el(0x78, el(0x0a, "\x34"), el(4, ""), el(4, "bye"), el(0x8a, "1.3.6.1.4.1.1466.20036"))),
+		"<"+entry(99), msg(9, el(0x42)))
 	d.End()
 	js := d.JSON()
 	want, err := os.ReadFile("testdata/events.golden")
@@ -83,7 +91,8 @@ func TestGolden(t *testing.T) {
 		t.Error("the filter is not as RFC 4515 writes it")
 	}
 	tx := d.Live.List[1].(*Transaction)
-	if len(tx.Responses) != 3 || len(tx.Responses[0].Attributes) != 2 || string(tx.Responses[0].Attributes[1].Value) != "b@x" || !tx.Complete(flow.ToClient) {
+	if len(tx.Responses) != 3 || len(tx.Responses[0].Attributes) != 2 ||
+		string(tx.Responses[0].Attributes[1].Value) != "b@x" || !tx.Complete(flow.ToClient) {
 		t.Errorf("%+v", tx.Responses)
 	}
 }
@@ -106,7 +115,8 @@ func TestSASL(t *testing.T) {
 	}
 	d := prototest.New(New(false))
 	signed := wrap(0, 3, 3, "sum"+search(1))
-	feed(d, signed[:11], signed[11:], wrap(0, 3, 0, search(2)+"sum"), wrap(0, 3, 5, search(3)[len(search(3))-2:]+"sum"+search(3)[:len(search(3))-2]))
+	feed(d, signed[:11], signed[11:], wrap(0, 3, 0, search(2)+"sum"),
+		wrap(0, 3, 5, search(3)[len(search(3))-2:]+"sum"+search(3)[:len(search(3))-2]))
 	if n := len(d.Live.List); n != 3 || d.Live.List[2].(*Transaction).Request.ID != 3 {
 		t.Fatalf("%d transactions\n%s", n, d.JSON())
 	}
@@ -196,15 +206,22 @@ func TestRecognise(t *testing.T) {
 }
 
 func FuzzParser(f *testing.F) {
-	f.Add(append(prototest.Pack(0, bind(1, "x")+search(2)), prototest.Pack(1, msg(1, result(0x61, 0, ""))+entry(2))...), false)
+	f.Add(append(prototest.Pack(0, bind(1, "x")+search(2)), prototest.Pack(1, msg(1, result(0x61, 0, ""))+entry(2))...),
+		false)
 	f.Add(prototest.Pack(0, msg(6, el(0x6c, el(4, "cn=a"), el(4, "cn=b"), el(1, "\xff"), el(0x80, "dc=up")))), true)
-	f.Add(prototest.Pack(0, "\x00\x00\x00\x40\x05\x04\x00\xff\x00\x03\x00\x03\x00\x00\x00\x00\x00\x00\x00\x00sum"+msg(1, el(0x42))), false)
-	f.Add(prototest.Pack(0, msg(3, el(0x66, el(4, "cn=bob"), el(0x30, el(0x30, el(0x0a, "\x02"), el(0x30, el(4, "p"), el(0x31, el(4, "h")))))))), false)
+	f.Add(prototest.Pack(0,
+		"\x00\x00\x00\x40\x05\x04\x00\xff\x00\x03\x00\x03\x00\x00\x00\x00\x00\x00\x00\x00sum"+msg(1, el(0x42))),
+		false)
+	f.Add(prototest.Pack(
+		0, msg(3, el(0x66, el(4, "cn=bob"),
+			el(0x30, el(0x30, el(0x0a, "\x02"), el(0x30, el(4, "p"), el(0x31, el(4, "h")))))))),
+		false)
 	f.Fuzz(func(t *testing.T, b []byte, udp bool) {
 		d := prototest.New(New(udp))
 		d.Script(b)
 		for _, tx := range d.Live.List {
-			if x := tx.(*Transaction); x.budget.bytes > transactionBytesMax || x.Request != nil && len(x.Request.Filter) > filterMax {
+			if x := tx.(*Transaction); x.budget.bytes > transactionBytesMax ||
+				x.Request != nil && len(x.Request.Filter) > filterMax {
 				t.Errorf("%d bytes, filter of %d kept", x.budget.bytes, len(x.Request.Filter))
 			}
 		}

@@ -36,7 +36,8 @@ func cut(s string, n, limit int) string {
 
 func TestCutter(t *testing.T) {
 	for n := 1; n < 20; n++ {
-		if got, want := cut("one\r\ntwo\n\r\n0123456789abc\r\nthree\r\nrest", n, 8), "[one][two][][01234567…][three]rest"; got != want {
+		if got, want := cut("one\r\ntwo\n\r\n0123456789abc\r\nthree\r\nrest", n, 8),
+			"[one][two][][01234567…][three]rest"; got != want {
 			t.Errorf("pieces of %d: %s, want %s", n, got, want)
 		}
 	}

@@ -63,8 +63,10 @@ func TestFiles(t *testing.T) {
 			}
 		}
 	}
-	f("plain text is no file", "Subject: x\n\nSee HTTP://a.example/b?c=d> and ftp://f.example.\n", "", "a.example/b?c=d", "f.example.")
-	f("the mail is the file", "Content-Disposition: attachment; filename=\"a b.exe\"\n\nMZ\n\nx\n", "a b.exe=MZ\r\n\r\nx")
+	f("plain text is no file", "Subject: x\n\nSee HTTP://a.example/b?c=d> and ftp://f.example.\n", "",
+		"a.example/b?c=d", "f.example.")
+	f("the mail is the file", "Content-Disposition: attachment; filename=\"a b.exe\"\n\nMZ\n\nx\n",
+		"a b.exe=MZ\r\n\r\nx")
 	f("parts", `Content-Type: multipart/mixed; boundary="sep"
 
 preamble http://not.here/
@@ -86,7 +88,8 @@ caf=C3=A9 <a href=3D"http://soft.exam=
 ple/y">
 line=20
 --sep--
-epilogue`, "one.bin=hello world|two.html=café <a href=\"http://soft.example/y\">\r\nline ", "a.example/x", "soft.example/y")
+epilogue`, "one.bin=hello world|two.html=café <a href=\"http://soft.example/y\">\r\nline ", "a.example/x",
+		"soft.example/y")
 	f("nested, one boundary the beginning of the other", `Content-Type: multipart/mixed; boundary=ab
 
 --ab
@@ -121,16 +124,23 @@ Cg0KTVogZGVlcA==
 	f("base64 that is no text", "Content-Type: application/zip\nContent-Transfer-Encoding: base64\n\nUEs=\n", "=PK")
 	f("uuencoded", "Subject: x\n\ntext\nbegin 644 cat.txt\n#0V%T\n`\nend\nmore\n", "cat.txt=Cat")
 	f("uuencoded under another name",
-		"Content-Disposition: attachment; filename=cat.exe\nContent-Transfer-Encoding: x-uuencode\n\nbegin 644 a\n#0V%T\n`\nend\n", "cat.exe=Cat")
+		"Content-Disposition: attachment; filename=cat.exe\nContent-Transfer-Encoding: x-uuencode\n\nbegin 644 a\n#0V%T\n`\nend\n",
+		"cat.exe=Cat")
 	f("begin in a text", "Subject: x\n\nbegin 644 the work\nat once\n", "the work=")
-	f("names in sections", "Content-Type: application/x; name*0=\"long\"; name*1=name; name*2=.exe\n\nx\n", "longname.exe=x")
-	f("a name with character set", "Content-Disposition: attachment; filename*=gb18030'zh'%B7%E9%CB%ED.exe\n\nx\n", "烽隧.exe=x")
-	f("an encoded word as name", "Content-Disposition: attachment; filename=\"=?utf-8?B?54O954enLmV4ZQ==?=\"\n\nx\n", "烽燧.exe=x")
+	f("names in sections", "Content-Type: application/x; name*0=\"long\"; name*1=name; name*2=.exe\n\nx\n",
+		"longname.exe=x")
+	f("a name with character set", "Content-Disposition: attachment; filename*=gb18030'zh'%B7%E9%CB%ED.exe\n\nx\n",
+		"烽隧.exe=x")
+	f("an encoded word as name", "Content-Disposition: attachment; filename=\"=?utf-8?B?54O954enLmV4ZQ==?=\"\n\nx\n",
+		"烽燧.exe=x")
 	f("a folded parameter",
 		"Content-Type: multipart/mixed;\n\tboundary=\"a;b\"\n\n--a;b\nContent-Disposition: attachment;\n filename=\"q\\\"uote;.txt\"\n\nx\n--a;b--\n",
 		"q\"uote;.txt=x")
-	f("a header at its end", "Content-Type: multipart/mixed; boundary=x\n\n--x\nContent-Disposition: attachment; filename=e\n--x--\n", "")
-	f("no last delimiter", "Content-Type: multipart/mixed; boundary=x\n\n--x\nContent-Disposition: attachment; filename=e\n\nbody\n", "e=body")
+	f("a header at its end",
+		"Content-Type: multipart/mixed; boundary=x\n\n--x\nContent-Disposition: attachment; filename=e\n--x--\n", "")
+	f("no last delimiter",
+		"Content-Type: multipart/mixed; boundary=x\n\n--x\nContent-Disposition: attachment; filename=e\n\nbody\n",
+		"e=body")
 }
 
 func TestFields(t *testing.T) {
@@ -166,21 +176,27 @@ http://x.example
 	var e event.Event
 	m.Event(&e)
 	for name, want := range map[event.Name]string{
-		event.EmailSubject: "café noir and more", event.EmailFromAddress: `"A, B" <a@b>,监控 <c@d>`, event.EmailToAddress: "x@y (a, comment)",
-		event.EmailOriginationTimestamp: "2023-04-21T03:10:36.000000000Z", event.EmailURL: "x.example", event.EmailStatus: "PARSE_DONE",
+		event.EmailSubject:              "café noir and more",
+		event.EmailFromAddress:          `"A, B" <a@b>,监控 <c@d>`,
+		event.EmailToAddress:            "x@y (a, comment)",
+		event.EmailOriginationTimestamp: "2023-04-21T03:10:36.000000000Z",
+		event.EmailURL:                  "x.example",
+		event.EmailStatus:               "PARSE_DONE",
 	} {
 		if got := e.Text(name); got != want {
 			t.Errorf("%s %q, want %q", name, got, want)
 		}
 	}
 	sum := md5.Sum([]byte("body line\r\nhttp://x.example\r\n"))
-	if string(m.BodyMD5) != hex.EncodeToString(sum[:]) || string(m.Body) != "body line\r\nhttp://x.example\r\n" || m.Size != uint64(len(mail)) {
+	if string(m.BodyMD5) != hex.EncodeToString(sum[:]) || string(m.Body) != "body line\r\nhttp://x.example\r\n" ||
+		m.Size != uint64(len(mail)) {
 		t.Errorf("body %q, MD5 %s, %d bytes", m.Body, m.BodyMD5, m.Size)
 	}
 	if len(anomalies) > 0 {
 		t.Error(anomalies)
 	}
-	if _, list := read(crlf("Content-Transfer-Encoding: base64\nContent-Type: a/b\n\nQQ==\nQUI=\nQQ=\n=\nQUJD\n"), 1); len(list) > 0 {
+	if _, list := read(crlf("Content-Transfer-Encoding: base64\nContent-Type: a/b\n\nQQ==\nQUI=\nQQ=\n=\nQUJD\n"),
+		1); len(list) > 0 {
 		t.Error(list)
 	}
 }
@@ -255,7 +271,8 @@ func TestGapAndAbort(t *testing.T) {
 func FuzzReader(f *testing.F) {
 	f.Add([]byte("Content-Type: multipart/mixed; boundary=a\r\n\r\n--a\r\nContent-Type: x/y; name=n\r\nContent-Transfer-Encoding: base64\r\n\r\nQUJD\r\n--a--\r\n"),
 		3)
-	f.Add([]byte("Content-Type: message/rfc822\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\nA: =\r\n b\r\n\r\n=41=4\r\n"), 1)
+	f.Add([]byte("Content-Type: message/rfc822\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\nA: =\r\n b\r\n\r\n=41=4\r\n"),
+		1)
 	f.Add([]byte("A: b\n\nbegin 644 x\n#0V%T\n`\nend\nhttp://a.b/\"c"), 5)
 	f.Fuzz(func(t *testing.T, b []byte, n int) {
 		if len(b) > pieceBytesMax { // longer lines are cut where the pieces end
@@ -263,7 +280,8 @@ func FuzzReader(f *testing.F) {
 		}
 		whole, a1 := read(string(b), max(len(b), 1))
 		parts, a2 := read(string(b), min(max(n, 1), 1000))
-		if show(whole) != show(parts) || len(whole.URLs) != len(parts.URLs) || !bytes.Equal(whole.BodyMD5, parts.BodyMD5) || !slices.Equal(a1, a2) {
+		if show(whole) != show(parts) || len(whole.URLs) != len(parts.URLs) ||
+			!bytes.Equal(whole.BodyMD5, parts.BodyMD5) || !slices.Equal(a1, a2) {
 			t.Fatalf("whole %q %q, in pieces %q %q", show(whole), a1, show(parts), a2)
 		}
 		var e event.Event

@@ -33,7 +33,10 @@ var sessions = []struct {
 	},
 	{
 		"registers written", adu(2, "\x10\x01\xf4\x00\x02\x04\x00\x07\x01\x00"), adu(2, "\x10\x01\xf4\x00\x02"),
-		[]string{`"fengsui.modbus.access_type":["write","holding","multiple"]`, `"fengsui.modbus.write.values":[7,256]`},
+		[]string{
+			`"fengsui.modbus.access_type":["write","holding","multiple"]`,
+			`"fengsui.modbus.write.values":[7,256]`,
+		},
 	},
 	{
 		"coils written",
@@ -41,12 +44,21 @@ var sessions = []struct {
 		adu(3, "\x0f\x00\x00\x00\x0a"),
 		[]string{`"fengsui.modbus.write.values":[1,0,0,0,0,0,0,0,0,1]`},
 	},
-	{"refused", adu(4, "\x05\x00\x01\xff\x00"), adu(4, "\x85\x02"), []string{`"fengsui.modbus.exception_code":2,"event.outcome":"failure"`}},
+	{
+		"refused",
+		adu(4, "\x05\x00\x01\xff\x00"),
+		adu(4, "\x85\x02"),
+		[]string{`"fengsui.modbus.exception_code":2,"event.outcome":"failure"`},
+	},
 	{"a value that is none", adu(5, "\x05\x00\x01\x12\x34"), "", []string{`"fengsui.tx.anomalies":["invalid_value"]`}},
 	{"too much at once", adu(6, "\x03\x00\x00\x01\x00"), "", []string{`["invalid_value"]`}},
 	{"cut short", adu(7, "\x03\x00\x00\x01"), "", []string{`["invalid_length"]`}},
 	{"nobody asked", "", adu(8, "\x03\x02\x00\x01"), []string{`["unsolicited_response"]`}},
-	{"another register answered", adu(9, "\x06\x00\x01\x00\x05"), adu(9, "\x06\x00\x02\x00\x05"), []string{`["value_mismatch"]`}},
+	{
+		"another register answered", adu(9, "\x06\x00\x01\x00\x05"),
+		adu(9, "\x06\x00\x02\x00\x05"),
+		[]string{`["value_mismatch"]`},
+	},
 	{"not Modbus after all", "\x00\x01\x00\x07\x00\x03\x01\x03\x00", "", []string{`["invalid_protocol_id"]`}},
 	{"a length that cannot be", "\x00\x01\x00\x00\x02\x00\x01\x03", "", []string{`["invalid_length"]`}},
 	{
@@ -94,7 +106,8 @@ func TestGapGoesOn(t *testing.T) {
 	d.Gap(c, 100)
 	d.Feed(c, []byte("garbage"))
 	d.Feed(c, []byte(adu(2, "\x03\x00\x20\x00\x01")))
-	if got := d.JSON(); !strings.Contains(got, `"fengsui.modbus.read.address":32`) || strings.Contains(got, `"fengsui.modbus.read.address":16`) {
+	if got := d.JSON(); !strings.Contains(got, `"fengsui.modbus.read.address":32`) ||
+		strings.Contains(got, `"fengsui.modbus.read.address":16`) {
 		t.Error(got)
 	}
 }

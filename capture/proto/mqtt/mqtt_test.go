@@ -21,7 +21,9 @@ func str(s string) string { return string([]byte{byte(len(s) >> 8), byte(len(s))
 func packet(first byte, body string) string { return string([]byte{first, byte(len(body))}) + body }
 
 func connect5() string {
-	return packet(0x10, str("MQTT")+"\x05\xc6\x00\x3c"+"\x05\x11\x00\x00\x00\x0a"+str("me")+"\x02\x01\x01"+str("wt")+str("wm")+str("joe")+str("secret"))
+	return packet(0x10,
+		str("MQTT")+"\x05\xc6\x00\x3c"+"\x05\x11\x00\x00\x00\x0a"+str("me")+"\x02\x01\x01"+str("wt")+str("wm")+
+			str("joe")+str("secret"))
 }
 
 func session() *prototest.Driver {
@@ -39,27 +41,33 @@ func TestConnect(t *testing.T) {
 	d := session()
 	tx := d.Live.List[0].(*Transaction)
 	c := tx.First(Connect).Connect
-	if len(d.Live.List) != 1 || !tx.Complete(ts) || tx.Version != 5 || string(c.ClientID) != "me" || string(c.WillTopic) != "wt" ||
-		string(c.WillMessage) != "wm" || string(c.Username) != "joe" || string(c.Password) != "secret" || c.KeepAlive != 60 {
+	if len(d.Live.List) != 1 || !tx.Complete(ts) || tx.Version != 5 || string(c.ClientID) != "me" ||
+		string(c.WillTopic) != "wt" ||
+		string(c.WillMessage) != "wm" || string(c.Username) != "joe" || string(c.Password) != "secret" ||
+		c.KeepAlive != 60 {
 		t.Fatalf("%+v %+v", tx, c)
 	}
 	if props := tx.First(Connect).Props; len(props) != 2 || props[0].Num != 10 || props[1].ID != 1 {
 		t.Errorf("%+v", props)
 	}
-	if ev := d.JSON(); strings.Contains(ev, "secret") || !strings.Contains(ev, `"user.name":"joe"`) || !strings.Contains(ev, `"event.outcome":"success"`) {
+	if ev := d.JSON(); strings.Contains(ev, "secret") || !strings.Contains(ev, `"user.name":"joe"`) ||
+		!strings.Contains(ev, `"event.outcome":"success"`) {
 		t.Error(ev)
 	}
 }
 
 func TestOldVersions(t *testing.T) {
 	d := prototest.New(New(false))
-	d.Feed(ts, []byte(packet(0x10, str("MQIsdp")+"\x03\xc2\x00\x3c"+str("old")+str("joe")))) // password announced, left out
+	// password announced, left out
+	d.Feed(ts, []byte(packet(0x10, str("MQIsdp")+"\x03\xc2\x00\x3c"+str("old")+str("joe"))))
 	d.Feed(tc, []byte(packet(0x20, "\x00\x05")))
 	d.Feed(ts, []byte(packet(0x82, "\x00\x01"+str("a/#")+"\x01"+str("b")+"\x02")))
 	d.Feed(tc, []byte(packet(0x90, "\x00\x01\x01\x80")))
 	got := events(d)
-	if len(got) != 2 || !strings.Contains(got[0], `"event.outcome":"failure"`) || !strings.Contains(got[0], `version":3`) ||
-		!strings.Contains(got[1], `["a/#","b"]`) || !strings.Contains(got[1], "[1,128]") || !strings.Contains(got[1], `["SUBSCRIBE","SUBACK"]`) {
+	if len(got) != 2 || !strings.Contains(got[0], `"event.outcome":"failure"`) ||
+		!strings.Contains(got[0], `version":3`) ||
+		!strings.Contains(got[1], `["a/#","b"]`) || !strings.Contains(got[1], "[1,128]") ||
+		!strings.Contains(got[1], `["SUBSCRIBE","SUBACK"]`) {
 		t.Errorf("%q", got)
 	}
 }
@@ -83,7 +91,8 @@ func TestPublishQualities(t *testing.T) {
 		}
 		x := list[i].(*Transaction)
 		p := x.First(Publish)
-		if got := string(p.Topics[0]) + " " + string(p.Payload) + " " + string(rune('0'+len(x.Messages))); got != want || !x.done || len(x.Anomalies) > 0 {
+		if got := string(p.Topics[0]) + " " + string(p.Payload) +
+			" " + string(rune('0'+len(x.Messages))); got != want || !x.done || len(x.Anomalies) > 0 {
 			t.Errorf("%s, want %s, %v %v", got, want, x.done, x.Anomalies)
 		}
 	}
@@ -181,7 +190,12 @@ func TestUnfinishedAreBounded(t *testing.T) {
 func TestRecognise(t *testing.T) {
 	f := func(dir flow.Direction, port uint16, data string, want proto.Match) {
 		t.Helper()
-		if got := Recognise(&proto.Probe{Dir: dir, ServerPort: port, ClientPort: 50000, Data: []byte(data)}); got != want {
+		if got := Recognise(&proto.Probe{
+			Dir:        dir,
+			ServerPort: port,
+			ClientPort: 50000,
+			Data:       []byte(data),
+		}); got != want {
 			t.Errorf("%q: %v, want %v", data, got, want)
 		}
 	}
@@ -197,13 +211,15 @@ func TestRecognise(t *testing.T) {
 }
 
 func FuzzParser(f *testing.F) {
-	f.Add(append(prototest.Pack(ts, connect5()), prototest.Pack(tc, packet(0x20, "\x00\x00\x00")+packet(0x34, str("t2")+"\x00\x07\x00two"))...))
+	f.Add(append(prototest.Pack(ts, connect5()),
+		prototest.Pack(tc, packet(0x20, "\x00\x00\x00")+packet(0x34, str("t2")+"\x00\x07\x00two"))...))
 	f.Add(append(prototest.Pack(ts, connect5()+packet(0x82, "\x00\x01\x00"+str("a")+"\x01")), 0x1e, 9, 0, 2, 0xc0, 0))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		if p := d.Parser.(*Parser); len(p.waiting) > waitingMax || p.pendingPayload > pendingPayloadMax+waitingMax*reducedPayloadMax || p.pendingPayload < 0 {
+		if p := d.Parser.(*Parser); len(p.waiting) > waitingMax ||
+			p.pendingPayload > pendingPayloadMax+waitingMax*reducedPayloadMax || p.pendingPayload < 0 {
 			t.Fatalf("%d waiting, %d held", len(p.waiting), p.pendingPayload)
 		}
 	})

@@ -51,14 +51,16 @@ func done(status byte, rows byte) string {
 }
 
 func errorToken(n uint32, text string) string {
-	body := string(binary.LittleEndian.AppendUint32(nil, n)) + "\x01\x0e" + string([]byte{byte(len(text)), 0}) + wide(text) + "\x00\x00\x01\x00\x00\x00"
+	body := string(binary.LittleEndian.AppendUint32(nil, n)) + "\x01\x0e" + string([]byte{byte(len(text)), 0}) +
+		wide(text) + "\x00\x00\x01\x00\x00\x00"
 	return "\xaa" + string([]byte{byte(len(body)), byte(len(body) >> 8)}) + body
 }
 
 func ack() string {
 	body := "\x01\x74\x00\x00\x04\x04" + wide("MSSQ") + "\x0f\x00\x07\xd0"
 	env := "\x01\x06" + wide("master") + "\x00"
-	return "\xe3" + string([]byte{byte(len(env)), 0}) + env + "\xad" + string([]byte{byte(len(body)), 0}) + body + done(0, 0)
+	return "\xe3" + string([]byte{byte(len(env)), 0}) + env + "\xad" + string([]byte{byte(len(body)), 0}) + body +
+		done(0, 0)
 }
 
 func session() *prototest.Driver {
@@ -106,13 +108,15 @@ func TestLogin(t *testing.T) {
 func TestBatch(t *testing.T) {
 	d := session()
 	d.Feed(ts, []byte(pkt(1, allHeaders+wide("select a, b from dbo.t"))))
-	columns := "\x81\x02\x00" + "\x00\x00\x00\x00\x08\x00\x38\x01" + wide("a") + "\x00\x00\x00\x00\x08\x00\xe7\x10\x00\x00\x00\x00\x00\x00\x01" + wide("b")
+	columns := "\x81\x02\x00" + "\x00\x00\x00\x00\x08\x00\x38\x01" + wide("a") +
+		"\x00\x00\x00\x00\x08\x00\xe7\x10\x00\x00\x00\x00\x00\x00\x01" + wide("b")
 	rows := "\xd1\x01\x00\x00\x00\x02\x00x\x00" + "\xd2\x02\x02\x00\x00\x00" + "\xd1\x03\x00\x00\x00\xff\xff"
 	d.Feed(tc, []byte(pkt(4, columns+rows+done(0x10, 3))))
 	d.Feed(ts, []byte(pkt(1, allHeaders+wide("selec"))))
 	d.Feed(tc, []byte(pkt(4, errorToken(102, "Incorrect syntax")+done(2, 0))))
 	got := lines(d)
-	has(t, got[1], `"select a, b from dbo.t"`, `["dbo.t"]`, `db.rows":3`, `success`, `db.user":"sa"`, `db.name":"master"`)
+	has(t, got[1], `"select a, b from dbo.t"`, `["dbo.t"]`, `db.rows":3`, `success`, `db.user":"sa"`,
+		`db.name":"master"`)
 	has(t, got[2], `"102"`, `Incorrect syntax`, `failure`)
 }
 
@@ -123,7 +127,8 @@ func TestCalls(t *testing.T) {
 	d := session()
 	d.Feed(ts, []byte(pkt(3, allHeaders+"\xff\xff\x0a\x00\x00\x00"+nvarchar("delete from t")+nvarchar("@p int"))))
 	d.Feed(tc, []byte(pkt(4, "\x79\x00\x00\x00\x00"+"\xfe"+done(0x10, 4)[1:])))
-	d.Feed(ts, []byte(pkt(3, allHeaders+"\xff\xff\x0d\x00\x00\x00"+"\x00\x01\x26\x04\x00"+nvarchar("@p int")+nvarchar("update u set a=@p"))))
+	d.Feed(ts, []byte(pkt(3,
+		allHeaders+"\xff\xff\x0d\x00\x00\x00"+"\x00\x01\x26\x04\x00"+nvarchar("@p int")+nvarchar("update u set a=@p"))))
 	d.Feed(tc, []byte(pkt(4, done(0x10, 1))))
 	d.Feed(ts, []byte(pkt(3, allHeaders+"\x05\x00"+wide("p_get")+"\x00\x00")))
 	d.Feed(tc, []byte(pkt(4, done(0, 0))))
@@ -166,7 +171,12 @@ func TestGap(t *testing.T) {
 func TestRecognise(t *testing.T) {
 	f := func(dir flow.Direction, port uint16, data string, want proto.Match) {
 		t.Helper()
-		if got := Recognise(&proto.Probe{Dir: dir, ServerPort: port, ClientPort: 50000, Data: []byte(data)}); got != want {
+		if got := Recognise(&proto.Probe{
+			Dir:        dir,
+			ServerPort: port,
+			ClientPort: 50000,
+			Data:       []byte(data),
+		}); got != want {
 			t.Errorf("%q: %v, want %v", data, got, want)
 		}
 	}
@@ -192,7 +202,8 @@ func FuzzParser(f *testing.F) {
 	f.Add(in(prototest.Pack(ts, pkt(1, allHeaders+wide("select 1"))), prototest.Pack(tc,
 		pkt(4, "\x81\x01\x00\x00\x00\x00\x00\x08\x00\x38\x00\xd1\x01\x00\x00\x00"+done(0x10, 1)))))
 	f.Add(prototest.Pack(ts, pkt(3,
-		allHeaders+"\xff\xff\x0a\x00\x00\x00\x00\x00\xe7\xff\xff\x00\x00\x00\x00\x00\xfe\xff\xff\xff\xff\xff\xff\xff\x02\x00\x00\x00x\x00\x00\x00\x00\x00")))
+		allHeaders+
+			"\xff\xff\x0a\x00\x00\x00\x00\x00\xe7\xff\xff\x00\x00\x00\x00\x00\xfe\xff\xff\xff\xff\xff\xff\xff\x02\x00\x00\x00x\x00\x00\x00\x00\x00")))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(false))
 		d.Script(b)

@@ -28,7 +28,8 @@ func hello(caps uint32) string {
 }
 
 func login(caps uint32) string {
-	s := le(caps) + le(1<<24) + "\x21" + strings.Repeat("\x00", 23) + "root\x00\x04hash" + "shop\x00" + "caching_sha2_password\x00"
+	s := le(caps) + le(1<<24) + "\x21" + strings.Repeat("\x00", 23) + "root\x00\x04hash" +
+		"shop\x00" + "caching_sha2_password\x00"
 	if caps&capConnectAttrs != 0 {
 		s += "\x13\x0cprogram_name\x05mysql"
 	}
@@ -95,12 +96,14 @@ func TestQuery(t *testing.T) {
 		if caps&capDeprecateEOF != 0 {
 			eof, last = "", pkt(7, "\xfe\x00\x00\x02\x00\x00\x00")
 		}
-		d.Feed(tc, []byte(pkt(1, "\x02")+pkt(2, "def a")+pkt(3, "def b")+eof+pkt(5, "\x011\x03foo")+pkt(6, "\xfb\x03bar")+last))
+		d.Feed(tc, []byte(pkt(1, "\x02")+pkt(2, "def a")+pkt(3, "def b")+eof+pkt(5, "\x011\x03foo")+
+			pkt(6, "\xfb\x03bar")+last))
 		tx := d.Live.List[1].(*Transaction)
 		if !tx.Over || tx.Rows != 2 || string(tx.Lines[0]) != "1,foo" || string(tx.Lines[1]) != "NULL,bar" {
 			t.Errorf("%+v", tx)
 		}
-		has(t, lines(d)[1], `db.statement":"select a,b from t"`, `db.object":["t"]`, `db.rows":2`, `db.operation":"SELECT"`, `db.user":"root"`, `success`)
+		has(t, lines(d)[1], `db.statement":"select a,b from t"`, `db.object":["t"]`,
+			`db.rows":2`, `db.operation":"SELECT"`, `db.user":"root"`, `success`)
 	}
 }
 
@@ -114,7 +117,8 @@ func TestCommands(t *testing.T) {
 	d.Feed(tc, []byte(pkt(1, "\x00\x09\x00\x00\x00\x01\x00\x01\x00\x00\x00\x00")+pkt(2, "param")+
 		pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "column")+pkt(5, "\xfe\x00\x00\x02\x00")))
 	d.Feed(ts, []byte(pkt(0, "\x17\x09\x00\x00\x00\x00\x01\x00\x00\x00")))
-	d.Feed(tc, []byte(pkt(1, "\x01")+pkt(2, "def")+pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "\x00\x00\x01\x00")+pkt(5, "\xfe\x00\x00\x02\x00")))
+	d.Feed(tc, []byte(pkt(1, "\x01")+pkt(2, "def")+pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "\x00\x00\x01\x00")+
+		pkt(5, "\xfe\x00\x00\x02\x00")))
 	d.Feed(ts, []byte(pkt(0, "\x03selec")))
 	d.Feed(tc, []byte(pkt(1, "\xff\x28\x04#42000You have an error")))
 	d.Feed(ts, []byte(pkt(0, "\x19\x09\x00\x00\x00")+pkt(0, "\x01")))
@@ -166,7 +170,12 @@ func TestGap(t *testing.T) {
 func TestRecognise(t *testing.T) {
 	f := func(dir flow.Direction, port uint16, data string, want proto.Match) {
 		t.Helper()
-		if got := Recognise(&proto.Probe{Dir: dir, ServerPort: port, ClientPort: 50000, Data: []byte(data)}); got != want {
+		if got := Recognise(&proto.Probe{
+			Dir:        dir,
+			ServerPort: port,
+			ClientPort: 50000,
+			Data:       []byte(data),
+		}); got != want {
 			t.Errorf("%q: %v, want %v", data, got, want)
 		}
 	}
@@ -180,10 +189,12 @@ func TestRecognise(t *testing.T) {
 }
 
 func FuzzParser(f *testing.F) {
-	start := append(prototest.Pack(tc, hello(baseCaps)), append(prototest.Pack(ts, login(baseCaps)), prototest.Pack(tc, pkt(2, okPacket))...)...)
+	start := append(prototest.Pack(tc, hello(baseCaps)),
+		append(prototest.Pack(ts, login(baseCaps)), prototest.Pack(tc, pkt(2, okPacket))...)...)
 	f.Add(append(start[:len(start):len(start)], append(prototest.Pack(ts, pkt(0, "\x03select a from t")), prototest.Pack(tc, pkt(1, "\x01")+pkt(2, "def")+pkt(3, "\xfe\x00\x00\x02\x00")+pkt(4, "\x01x")+pkt(5, "\xfe\x00\x00\x02\x00"))...)...))
 	f.Add(append(start[:len(start):len(start)], append(prototest.Pack(ts,
-		pkt(0, "\x16select ?")+pkt(0, "\x17\x09\x00\x00\x00")), prototest.Pack(tc, pkt(1, "\x00\x09\x00\x00\x00\x00\x00\x00\x00\x00\x00"))...)...))
+		pkt(0, "\x16select ?")+pkt(0, "\x17\x09\x00\x00\x00")),
+		prototest.Pack(tc, pkt(1, "\x00\x09\x00\x00\x00\x00\x00\x00\x00\x00\x00"))...)...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(false))
 		d.Script(b)

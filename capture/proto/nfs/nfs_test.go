@@ -83,17 +83,20 @@ func TestVersion3(t *testing.T) {
 	}
 	feed(d, callOf(4, 3, v3Commit, handle("file")+u32(0, 0, 0)), "<"+replyOf(4, u32(0)))
 	feed(d, callOf(5, 3, v3Read, handle("file")+u32(0, 0, 9000)), "<"+replyOf(5, read3(data[:9000], 1)))
-	feed(d, callOf(6, 3, v3Rename, handle("dir")+opaque("a.txt")+handle("dir")+opaque("b.txt")), "<"+replyOf(6, u32(13)))
+	feed(d, callOf(6, 3, v3Rename, handle("dir")+opaque("a.txt")+handle("dir")+opaque("b.txt")),
+		"<"+replyOf(6, u32(13)))
 	d.End()
 	list := files(d)
-	if len(list) != 2 || string(list[0].Data) != data || list[0].State != file.Closed || string(list[0].Name) != "a.txt" {
+	if len(list) != 2 || string(list[0].Data) != data || list[0].State != file.Closed ||
+		string(list[0].Name) != "a.txt" {
 		t.Fatalf("%d files\n%s", len(list), d.JSON())
 	}
 	if string(list[1].Data) != data[:9000] || list[1].State != file.Closed || list[1].Dir != flow.ToClient {
 		t.Errorf("read %d bytes, %v", len(list[1].Data), list[1].State)
 	}
 	last := d.Live.List[len(d.Live.List)-1].(*Transaction)
-	if string(last.Name) != "a.txt" || string(last.NewName) != "b.txt" || last.Status != 13 || last.UID != 1000 || string(last.Machine) != "desk1" {
+	if string(last.Name) != "a.txt" || string(last.NewName) != "b.txt" || last.Status != 13 || last.UID != 1000 ||
+		string(last.Machine) != "desk1" {
 		t.Errorf("%+v", last)
 	}
 	for _, tx := range d.Live.List {
@@ -118,7 +121,10 @@ func TestVersion4(t *testing.T) {
 	feed(d, callOf(1, 4, 1, compound(4, seq+u32(opPutFH)+handle("dir")+open+u32(opGetFH))),
 		"<"+
 			replyOf(1,
-				u32(0)+compoundReply(4, seqDone+u32(opPutFH, 0, opOpen, 0)+state+strings.Repeat("\x00", 20)+u32(0, 0, 0)+u32(opGetFH, 0)+handle("file"))),
+				u32(0)+
+					compoundReply(4,
+						seqDone+u32(opPutFH, 0, opOpen, 0)+state+strings.Repeat("\x00", 20)+u32(0, 0, 0)+
+							u32(opGetFH, 0)+handle("file"))),
 		callOf(2, 4, 1, compound(3, seq+u32(opPutFH)+handle("file")+u32(opWrite)+state+u32(0, 0, 2)+opaque(data))),
 		"<"+replyOf(2, u32(0)+compoundReply(3, seqDone+u32(opPutFH, 0, opWrite, 0, 70000, 2, 0, 0))),
 		callOf(3, 4, 1, compound(3, seq+u32(opPutFH)+handle("file")+u32(opRead)+state+u32(0, 0, 70000))),
@@ -129,7 +135,8 @@ func TestVersion4(t *testing.T) {
 		string(list[1].Name) != "f.dat" || list[0].State != file.Closed || list[1].State != file.Closed {
 		t.Fatalf("%d files\n%s", len(list), d.JSON())
 	}
-	if o := d.Live.List[0].(*Transaction); string(o.Name) != "f.dat" || len(o.Operations) != 4 || o.Operations[2] != opOpen {
+	if o := d.Live.List[0].(*Transaction); string(o.Name) != "f.dat" || len(o.Operations) != 4 ||
+		o.Operations[2] != opOpen {
 		t.Errorf("%+v", o)
 	}
 }
@@ -179,7 +186,8 @@ func TestBounds(t *testing.T) {
 		feed(d, write3(i+1000, u32(i), 5, "early"))
 	}
 	p := d.Parser.(*Parser)
-	if len(p.pending) > pendingMax || len(p.handles) > handlesMax || len(p.files) > filesMax || !strings.Contains(d.JSON(), "too_many_transactions") {
+	if len(p.pending) > pendingMax || len(p.handles) > handlesMax || len(p.files) > filesMax ||
+		!strings.Contains(d.JSON(), "too_many_transactions") {
 		t.Errorf("%d calls, %d handles, %d files", len(p.pending), len(p.handles), len(p.files))
 	}
 	d.End()
@@ -201,7 +209,8 @@ func TestRecognise(t *testing.T) {
 	f(tcp(m)[:20], flow.ToServer, false, 2049, proto.Maybe)
 	f([]byte(m), flow.ToServer, true, 2049, proto.Yes)
 	f([]byte(callOf(1, 9, 0, "")), flow.ToServer, true, 2049, proto.No)
-	f([]byte(strings.Replace(m, u32(nfsProgram), u32(100000), 1)), flow.ToServer, true, 2049, proto.No) // the port mapper
+	// the port mapper
+	f([]byte(strings.Replace(m, u32(nfsProgram), u32(100000), 1)), flow.ToServer, true, 2049, proto.No)
 	f(tcp(replyOf(1, u32(0))), flow.ToClient, false, 2049, proto.Yes)
 	f([]byte("\x16\x03\x01\x00\x30"), flow.ToServer, false, 2049, proto.No)
 }
@@ -212,7 +221,9 @@ func FuzzParser(f *testing.F) {
 		false)
 	f.Add(prototest.Pack(0, string(tcp(write3(2, "file", 8, "data")))), false)
 	f.Add(prototest.Pack(
-		0, string(tcp(callOf(2, 4, 1, opaque("")+u32(1, 2, opPutFH)+handle("file")+u32(opWrite)+"ssssssssssssssss"+u32(0, 0, 2)+opaque("abcd"))))),
+		0, string(tcp(callOf(2, 4, 1,
+			opaque("")+u32(1, 2, opPutFH)+handle("file")+u32(opWrite)+"ssssssssssssssss"+u32(0, 0, 2)+
+				opaque("abcd"))))),
 		false)
 	f.Add(prototest.Pack(0, callOf(1, 2, v2Lookup, strings.Repeat("h", 32)+opaque("old"))), true)
 	f.Fuzz(func(t *testing.T, b []byte, udp bool) {
@@ -220,7 +231,8 @@ func FuzzParser(f *testing.F) {
 		d.Script(b)
 		p := d.Parser.(*Parser)
 		if len(p.pending) > pendingMax || len(p.handles) > handlesMax || len(p.files) > 0 || p.pool.Used != 0 {
-			t.Errorf("%d calls, %d handles, %d files, %d bytes held at the end", len(p.pending), len(p.handles), len(p.files), p.pool.Used)
+			t.Errorf("%d calls, %d handles, %d files, %d bytes held at the end", len(p.pending), len(p.handles),
+				len(p.files), p.pool.Used)
 		}
 		d.JSON()
 		Recognise(&proto.Probe{Data: b, Datagram: udp, ServerPort: 2049})

@@ -30,10 +30,12 @@ func TestMessages(t *testing.T) {
 			}
 		}
 	}
-	f(server(), `"fengsui.ntp.version":4`, `mode":"server"`, `stratum":1`, `poll":6`, `precision":-23`, `reference_id":"GPS"`, `2021-09-30T09:21:04.5`)
+	f(server(), `"fengsui.ntp.version":4`, `mode":"server"`, `stratum":1`, `poll":6`, `precision":-23`,
+		`reference_id":"GPS"`, `2021-09-30T09:21:04.5`)
 	f(append(server(), 0, 0, 0, 7, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16), `key_id":7`)
 	f(append(server(), "\x00\x04\x00\x1c........................\x00\x00\x00\x09"...), `key_id":9`)
-	f([]byte("\x16\x82\x00\x01\x00\x00\x00\x00\x00\x00\x00\x03a=1"), `mode":"control"`, `response":true`, `op_code":"read_variables"`, `data":"a=1"`)
+	f([]byte("\x16\x82\x00\x01\x00\x00\x00\x00\x00\x00\x00\x03a=1"), `mode":"control"`,
+		`response":true`, `op_code":"read_variables"`, `data":"a=1"`)
 	f([]byte("\x17\x00\x03\x2a\x00\x00\x00\x00"), `mode":"private"`, `request_code":42`)
 	f([]byte("\x23short"), `malformed_data`)
 	stratum2 := server()

@@ -43,7 +43,8 @@ func has(t *testing.T, got string, wants ...string) {
 
 func TestLogin(t *testing.T) {
 	d := session()
-	has(t, d.JSON(), `db.user":"joe"`, `db.name":"shop"`, `"LOGIN"`, `success`, `server_version":"16.1"`, `client":"psql"`, `"scram-sha-256"`)
+	has(t, d.JSON(), `db.user":"joe"`, `db.name":"shop"`, `"LOGIN"`, `success`, `server_version":"16.1"`,
+		`client":"psql"`, `"scram-sha-256"`)
 	if strings.Contains(d.JSON(), "secret") || !d.Live.List[0].Complete(tc) {
 		t.Error(d.JSON())
 	}
@@ -70,7 +71,8 @@ func TestEncryption(t *testing.T) {
 func TestQueries(t *testing.T) {
 	d := session()
 	d.Feed(ts, []byte(msg('Q', "select * from t; delete from u\x00")))
-	d.Feed(tc, []byte(msg('T', "\x00\x01")+msg('D', "x")+msg('D', "x")+msg('C', "SELECT 2\x00")+msg('C', "DELETE 3\x00")+msg('Z', "I")))
+	d.Feed(tc, []byte(msg('T', "\x00\x01")+msg('D', "x")+msg('D', "x")+msg('C', "SELECT 2\x00")+
+		msg('C', "DELETE 3\x00")+msg('Z', "I")))
 	d.Feed(ts, []byte(msg('Q', "selec\x00")))
 	d.Feed(tc, []byte(msg('E', "C42601\x00Msyntax error\x00\x00")+msg('Z', "I")))
 	got := lines(d)
@@ -144,7 +146,12 @@ func TestGap(t *testing.T) {
 func TestRecognise(t *testing.T) {
 	f := func(dir flow.Direction, port uint16, data string, want proto.Match) {
 		t.Helper()
-		if got := Recognise(&proto.Probe{Dir: dir, ServerPort: port, ClientPort: 50000, Data: []byte(data)}); got != want {
+		if got := Recognise(&proto.Probe{
+			Dir:        dir,
+			ServerPort: port,
+			ClientPort: 50000,
+			Data:       []byte(data),
+		}); got != want {
 			t.Errorf("%q: %v, want %v", data, got, want)
 		}
 	}
@@ -162,14 +169,16 @@ func FuzzParser(f *testing.F) {
 	f.Add(append(login[:len(login):len(login)], append(prototest.Pack(ts, msg('Q', "select 1\x00")),
 		prototest.Pack(tc, msg('T', "")+msg('D', "x")+msg('C', "SELECT 1\x00")+msg('Z', "I"))...)...))
 	f.Add(append(login[:len(login):len(login)], append(prototest.Pack(ts,
-		msg('P', "\x00insert into t values (1)\x00\x00\x00")+msg('B', "\x00\x00")+msg('E', "\x00\x00\x00\x00\x00")+msg('S', "")),
+		msg('P', "\x00insert into t values (1)\x00\x00\x00")+msg('B', "\x00\x00")+msg('E', "\x00\x00\x00\x00\x00")+
+			msg('S', "")),
 		prototest.Pack(tc, msg('1', "")+msg('E', "C1\x00\x00")+msg('Z', "E"))...)...))
 	f.Add(append(prototest.Pack(ts, be(8)+be(codeSSL)), prototest.Pack(tc, "N")...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		if p := d.Parser.(*Parser); len(p.waiting) > 2*waitingMax || len(p.prepared) > preparedMax || len(p.portals) > preparedMax {
+		if p := d.Parser.(*Parser); len(p.waiting) > 2*waitingMax || len(p.prepared) > preparedMax ||
+			len(p.portals) > preparedMax {
 			t.Fatal("not bounded")
 		}
 	})

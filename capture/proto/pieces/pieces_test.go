@@ -88,7 +88,8 @@ func TestFarPiecesAreCountedNotHeld(t *testing.T) {
 		if w.F.Size != 24 || w.F.State != file.Closed || string(w.F.Data) != "abcdefgh" || pool.Used != 0 {
 			t.Errorf("%s: %d bytes, %v, %q, %d wait", c.name, w.F.Size, w.F.State, w.F.Data, pool.Used)
 		}
-		if sum := md5.Sum([]byte("abcdefghijklmnopqrstuvwx")); c.cfg.Digests != nil && !bytes.Equal(w.F.Sum("md5"), sum[:]) {
+		if sum := md5.Sum([]byte(
+			"abcdefghijklmnopqrstuvwx")); c.cfg.Digests != nil && !bytes.Equal(w.F.Sum("md5"), sum[:]) {
 			t.Errorf("%s: the digest is wrong", c.name)
 		}
 	}

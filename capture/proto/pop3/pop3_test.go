@@ -31,11 +31,14 @@ func TestSession(t *testing.T) {
 	d := prototest.New(New(false))
 	list := talk(d, "S: +OK ready", "C: CAPA", "S: +OK list\nUSER\n..x\n.", "C: user me", "S: +OK",
 		"C: PASS secret word", "S: -ERR no", "C: LIST 1\nUIDL", "S: +OK 1 120\n+OK\n1 abc\n.",
-		"C: RETR 1", "S: +OK\nSubject: hi\nContent-Disposition: attachment; filename=f.txt\n\n..dot\nhttp://x.example\n.", "C: QUIT", "S: +OK bye")
+		"C: RETR 1",
+		"S: +OK\nSubject: hi\nContent-Disposition: attachment; filename=f.txt\n\n..dot\nhttp://x.example\n.",
+		"C: QUIT", "S: +OK bye")
 	if len(list) != 8 {
 		t.Fatalf("%d transactions\n%s", len(list), d.JSON())
 	}
-	if x := list[1]; string(x.Command) != "CAPA" || string(x.Status) != "OK" || string(x.Header) != "list" || len(x.Data) != 2 || string(x.Data[1]) != ".x" {
+	if x := list[1]; string(x.Command) != "CAPA" || string(x.Status) != "OK" || string(x.Header) != "list" ||
+		len(x.Data) != 2 || string(x.Data[1]) != ".x" {
 		t.Errorf("CAPA %+v", x)
 	}
 	if x := list[3]; string(x.Status) != "ERR" || len(x.Args) != 2 || string(x.User) != "me" {
@@ -46,7 +49,8 @@ func TestSession(t *testing.T) {
 	}
 	x := list[6]
 	if v, _ := x.Mail.Value("subject"); string(v) != "hi" || len(x.Files(1)) != 1 ||
-		string(x.Files(1)[0].Data) != ".dot\r\nhttp://x.example" || x.Files(1)[0].State != file.Closed || x.Files(0) != nil {
+		string(x.Files(1)[0].Data) != ".dot\r\nhttp://x.example" || x.Files(1)[0].State != file.Closed ||
+		x.Files(0) != nil {
 		t.Errorf("RETR %+v", x.Mail)
 	}
 	for _, x := range list {
@@ -142,8 +146,10 @@ func TestRecognise(t *testing.T) {
 }
 
 func FuzzParser(f *testing.F) {
-	f.Add(append(prototest.Pack(flow.ToServer, "CAPA\r\nUSER a\r\nRETR 1\r\nAUTH PLAIN\r\nAHVzZXIAc2VjcmV0\r\nSTLS\r\n"),
-		prototest.Pack(flow.ToClient, "+OK\r\n+OK\r\nx\r\n.\r\n+OK\r\n+OK\r\nContent-Type: a/b; name=c\r\n\r\nx\r\n.\r\n+ \r\n+OK\r\n+OK\r\n")...))
+	f.Add(append(prototest.Pack(flow.ToServer,
+		"CAPA\r\nUSER a\r\nRETR 1\r\nAUTH PLAIN\r\nAHVzZXIAc2VjcmV0\r\nSTLS\r\n"),
+		prototest.Pack(flow.ToClient,
+			"+OK\r\n+OK\r\nx\r\n.\r\n+OK\r\n+OK\r\nContent-Type: a/b; name=c\r\n\r\nx\r\n.\r\n+ \r\n+OK\r\n+OK\r\n")...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		prototest.Check(t, New(false), b, Anomalies)
 	})

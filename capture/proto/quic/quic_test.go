@@ -141,7 +141,8 @@ func TestOddities(t *testing.T) {
 	f("error_on_data", seal(t, version1, id, []byte{0x3f, 1, 2}, 0))
 	f("error_on_data", seal(t, version1, id, []byte{6, 0, 0x7f, 0xff}, 0))
 	f("crypto_frag_too_long", seal(t, version1, id, append([]byte{6, 0x80, 1, 0, 0, 1}, 'x'), 0))
-	f("error_on_header", be.AppendUint32([]byte{0xc0}, version1), append(be.AppendUint32([]byte{0xc0}, version1), 8, 1, 2))
+	f("error_on_header", be.AppendUint32([]byte{0xc0}, version1),
+		append(be.AppendUint32([]byte{0xc0}, version1), 8, 1, 2))
 }
 
 func TestVersionNegotiation(t *testing.T) {
@@ -160,14 +161,16 @@ func TestGoogle(t *testing.T) {
 	b := []byte("\x09\x01\x02\x03\x04\x05\x06\x07\x08Q043\x01")
 	b = append(b, make([]byte, 12)...)
 	b = append(b, 0xa0, 1, 4, 0)
-	b = append(b, "CHLO\x04\x00\x00\x00PAD\x00\x04\x00\x00\x00SNI\x00\x0d\x00\x00\x00VER\x00\x11\x00\x00\x00UAID\x15\x00\x00\x00----a.exampleQ043agent"...)
+	b = append(b,
+		"CHLO\x04\x00\x00\x00PAD\x00\x04\x00\x00\x00SNI\x00\x0d\x00\x00\x00VER\x00\x11\x00\x00\x00UAID\x15\x00\x00\x00----a.exampleQ043agent"...)
 	if m := Recognise(&proto.Probe{Data: b, Datagram: true, ServerPort: 443}); m != proto.Yes {
 		t.Errorf("recognised: %v", m)
 	}
 	d := prototest.New(New(true))
 	d.Feed(ts, b)
 	x := list(d)[0]
-	if string(x.SNI) != "a.example" || x.CYU != "43,PAD-SNI-VER-UAID" || !bytes.Equal(x.Version[:], []byte("Q043")) || string(x.UserAgent) != "agen" {
+	if string(x.SNI) != "a.example" || x.CYU != "43,PAD-SNI-VER-UAID" || !bytes.Equal(x.Version[:], []byte("Q043")) ||
+		string(x.UserAgent) != "agen" {
 		t.Errorf("%q %q %q", x.SNI, x.CYU, x.UserAgent)
 	}
 }

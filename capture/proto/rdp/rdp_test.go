@@ -52,7 +52,8 @@ func data(key, settings string) string {
 }
 
 var clientSettings = block(blockClientCore,
-	le(0x00080004, 4)+le(1920, 2)+le(1080, 2)+le(0xca01, 2)+le(0xaa03, 2)+le(0x804, 4)+le(2600, 4)+wide("COUNTY-PC", 32)+le(4, 4)+le(0, 4)+le(12, 4)+
+	le(0x00080004, 4)+le(1920, 2)+le(1080, 2)+le(0xca01, 2)+le(0xaa03, 2)+le(0x804, 4)+le(2600, 4)+
+		wide("COUNTY-PC", 32)+le(4, 4)+le(0, 4)+le(12, 4)+
 		wide("", 64)+le(0xca01, 2)+le(1, 2)+le(0, 4)+le(24, 2)+le(7, 2)+le(1, 2)+wide("69712-783", 64)) +
 	block(blockClientNet, le(2, 4)+"rdpdr\x00\x00\x00"+le(0, 4)+"cliprdr\x00"+le(0, 4))
 
@@ -68,12 +69,23 @@ var sessions = []struct {
 			{"c", connect(0xe0, "Cookie: mstshash=admin\r\n")},
 			{"s", connect(0xd0, "")},
 			{"c", data(clientKey, clientSettings)},
-			{"s", data(serverKey, block(blockServerCore, le(0x00080004, 4))+block(blockServerSecurity, le(2, 4)+le(2, 4)))},
+			{
+				"s",
+				data(serverKey,
+					block(blockServerCore, le(0x00080004, 4))+block(blockServerSecurity, le(2, 4)+le(2, 4))),
+			},
 		},
 		[]string{
-			`"fengsui.rdp.cookie":"admin"`, `"fengsui.rdp.protocol":"rdp"`, `"fengsui.rdp.client.client_name":"COUNTY-PC"`, `"fengsui.rdp.client.build":2600`,
-			`"fengsui.rdp.client.color_depth":24`, `"fengsui.rdp.client.product_id":"69712-783"`, `"fengsui.rdp.channels":["rdpdr","cliprdr"]`,
-			`"fengsui.rdp.server.version":"v5"`, `"fengsui.rdp.server.encryption_method":2`, `"fengsui.rdp.client.keyboard_layout":2052`,
+			`"fengsui.rdp.cookie":"admin"`,
+			`"fengsui.rdp.protocol":"rdp"`,
+			`"fengsui.rdp.client.client_name":"COUNTY-PC"`,
+			`"fengsui.rdp.client.build":2600`,
+			`"fengsui.rdp.client.color_depth":24`,
+			`"fengsui.rdp.client.product_id":"69712-783"`,
+			`"fengsui.rdp.channels":["rdpdr","cliprdr"]`,
+			`"fengsui.rdp.server.version":"v5"`,
+			`"fengsui.rdp.server.encryption_method":2`,
+			`"fengsui.rdp.client.keyboard_layout":2052`,
 		},
 	},
 	{
@@ -82,7 +94,10 @@ var sessions = []struct {
 			{"c", connect(0xe0, "Cookie: msts=3640205228.15629.0000\r\n\x01\x00\x08\x00\x00\x00\x00\x00")},
 			{"s", connect(0xd0, "\x03\x00\x08\x00\x05\x00\x00\x00")},
 		},
-		[]string{`"fengsui.rdp.routing_token":"3640205228.15629.0000"`, `"fengsui.rdp.error_code":"hybrid_required_by_server","event.outcome":"failure"`},
+		[]string{
+			`"fengsui.rdp.routing_token":"3640205228.15629.0000"`,
+			`"fengsui.rdp.error_code":"hybrid_required_by_server","event.outcome":"failure"`,
+		},
 	},
 	{
 		"credssp",
@@ -91,9 +106,16 @@ var sessions = []struct {
 			{"s", connect(0xd0, "\x02\x1f\x08\x00\x02\x00\x00\x00")},
 			{"c", "\x16\x03\x01\x00\x04\x0e\x00\x00\x00"},
 		},
-		[]string{`"fengsui.rdp.requested_protocols":["ssl","hybrid","hybrid_ex"],"fengsui.rdp.protocol":"hybrid"`, `"event.dataset":"tls"`},
+		[]string{
+			`"fengsui.rdp.requested_protocols":["ssl","hybrid","hybrid_ex"],"fengsui.rdp.protocol":"hybrid"`,
+			`"event.dataset":"tls"`,
+		},
 	},
-	{"nonsense", [][2]string{{"c", connect(0xe0, "")}, {"c", "GET / HTTP/1.1"}}, []string{`"fengsui.tx.anomalies":["malformed_message"]`}},
+	{
+		"nonsense",
+		[][2]string{{"c", connect(0xe0, "")}, {"c", "GET / HTTP/1.1"}},
+		[]string{`"fengsui.tx.anomalies":["malformed_message"]`},
+	},
 }
 
 func play(turns [][2]string, step int) *prototest.Driver {

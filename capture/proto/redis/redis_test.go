@@ -125,7 +125,9 @@ func TestLongStringsAndGaps(t *testing.T) {
 }
 
 func TestBroken(t *testing.T) {
-	for _, s := range []string{"*99999999999999999999\r\n", "*1\r\n$-9\r\n", "*1\r\n?\r\n", strings.Repeat("*1\r\n", 20)} {
+	for _, s := range []string{
+		"*99999999999999999999\r\n", "*1\r\n$-9\r\n", "*1\r\n?\r\n", strings.Repeat("*1\r\n", 20),
+	} {
 		d := prototest.New(New(false))
 		d.Feed(ts, []byte(s))
 		if d.Verdict != proto.Fail {
@@ -137,7 +139,12 @@ func TestBroken(t *testing.T) {
 func TestRecognise(t *testing.T) {
 	f := func(dir flow.Direction, data string, want proto.Match) {
 		t.Helper()
-		if got := Recognise(&proto.Probe{Dir: dir, ServerPort: 6380, ClientPort: 50000, Data: []byte(data)}); got != want {
+		if got := Recognise(&proto.Probe{
+			Dir:        dir,
+			ServerPort: 6380,
+			ClientPort: 50000,
+			Data:       []byte(data),
+		}); got != want {
 			t.Errorf("%q: %v, want %v", data, got, want)
 		}
 	}
@@ -150,13 +157,16 @@ func TestRecognise(t *testing.T) {
 }
 
 func FuzzParser(f *testing.F) {
-	f.Add(append(prototest.Pack(ts, cmd("AUTH", "x")+cmd("GET", "k")), prototest.Pack(tc, "+OK\r\n*2\r\n$1\r\nx\r\n:1\r\n")...))
-	f.Add(append(append(prototest.Pack(ts, cmd("HELLO", "3")), 0x1e, 9), prototest.Pack(tc, "|1\r\n+a\r\n+b\r\n%1\r\n+server\r\n_\r\n!3\r\nERR\r\n")...))
+	f.Add(append(prototest.Pack(ts, cmd("AUTH", "x")+cmd("GET", "k")),
+		prototest.Pack(tc, "+OK\r\n*2\r\n$1\r\nx\r\n:1\r\n")...))
+	f.Add(append(append(prototest.Pack(ts, cmd("HELLO", "3")), 0x1e, 9),
+		prototest.Pack(tc, "|1\r\n+a\r\n+b\r\n%1\r\n+server\r\n_\r\n!3\r\nERR\r\n")...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		if p := d.Parser.(*Parser); len(p.pending) > pendingMax || len(p.decoders[0].remaining) > depthMax || len(p.decoders[1].remaining) > depthMax {
+		if p := d.Parser.(*Parser); len(p.pending) > pendingMax || len(p.decoders[0].remaining) > depthMax ||
+			len(p.decoders[1].remaining) > depthMax {
 			t.Fatal("not bounded")
 		}
 	})

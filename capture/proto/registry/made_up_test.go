@@ -10,8 +10,9 @@ import (
 	"fengsui/internal/testenv"
 )
 
-// TestAMadeUpProtocol adds a protocol the way doc.go of package proto says: a package of its own, and an entry in three places. The tree is not
-// touched: the compiler is shown the changed files. Rules and records must know the protocol then.
+// TestAMadeUpProtocol adds a protocol the way doc.go of package proto says: a package of its own, and an entry in three
+// places. The tree is not touched: the compiler is shown the changed files. Rules and records must know the protocol
+// then.
 func TestAMadeUpProtocol(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles the sensor anew")
@@ -56,7 +57,8 @@ func TestAMadeUpProtocol(t *testing.T) {
 	entry("capture/flow/app.go", "\tAppDoH2\n", "\tAppEcho\n", `AppDoH2: "doh2",`, ` AppEcho: "echo",`)
 	entry("capture/proto/registry/registry.go", "import (\n", "\t\"fengsui/capture/proto/echo\"\n",
 		"return []proto.Protocol{\n", "\t\t{App: flow.AppEcho, TCP: true, Recognise: echo.Recognise, New: echo.New},\n")
-	entry("analyze/signature/field/protocols.go", "package field\n", "\nimport (\n\t\"fengsui/capture/flow\"\n\t\"fengsui/capture/proto/echo\"\n)\n",
+	entry("analyze/signature/field/protocols.go",
+		"package field\n", "\nimport (\n\t\"fengsui/capture/flow\"\n\t\"fengsui/capture/proto/echo\"\n)\n",
 		"list := []Protocol{\n",
 		`{App: flow.AppEcho, Buffers: []Buffer{{Names: []string{"echo.text"}, Dirs: ToServer, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 			return v.Tx.(*echo.Transaction).Text, i == 0
@@ -73,7 +75,8 @@ func TestAMadeUpProtocol(t *testing.T) {
 	cmd := testenv.Go(t, "run", "-overlay", file, "./capture/proto/echo/try")
 	cmd.Dir = root
 	out, err := cmd.CombinedOutput()
-	if got := string(out); err != nil || !strings.Contains(got, "alert: heard") || !strings.Contains(got, `"echo":{"text":"hello"}`) {
+	if got := string(out); err != nil || !strings.Contains(got, "alert: heard") ||
+		!strings.Contains(got, `"echo":{"text":"hello"}`) {
 		t.Errorf("%v: %s", err, got)
 	}
 }

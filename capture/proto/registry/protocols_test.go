@@ -73,7 +73,8 @@ func (s *shown) path(t *testing.T) string {
 	if rest, ok := strings.CutPrefix(s.capture, "capture/"); ok {
 		p = filepath.Join(captureDir, rest)
 	}
-	if _, err := os.Stat(p); errors.Is(err, fs.ErrNotExist) && os.Getenv("CI") == "" && p != filepath.Join(captureDir, s.capture) {
+	if _, err := os.Stat(p); errors.Is(err, fs.ErrNotExist) && os.Getenv("CI") == "" &&
+		p != filepath.Join(captureDir, s.capture) {
 		t.Skipf("test data is missing: %v", err)
 	} else if err != nil {
 		t.Fatal(err)
@@ -161,7 +162,8 @@ func TestProtocols(t *testing.T) {
 				t.Fatal(err)
 			}
 			if !bytes.Equal(got, want) {
-				t.Errorf("%s differs (go test ./capture/proto/registry -update writes it anew):\n%s", name, firstDifference(got, want))
+				t.Errorf("%s differs (go test ./capture/proto/registry -update writes it anew):\n%s", name,
+					firstDifference(got, want))
 			}
 			if bytes.Contains(got, []byte(": 0 events")) {
 				t.Errorf("%s shows nothing of %s", s.capture, s.app)
@@ -281,18 +283,21 @@ func TestProtocolsDocument(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(have, b.Bytes()) {
-		t.Errorf("%s is not current (go test ./capture/proto/registry -update writes it anew):\n%s", docFile, firstDifference(b.Bytes(), have))
+		t.Errorf("%s is not current (go test ./capture/proto/registry -update writes it anew):\n%s", docFile,
+			firstDifference(b.Bytes(), have))
 	}
 }
 
 const docHead = `# Protocols
 
 This page lists what the protocol parsers read, each with a capture that shows it. A test writes it from the parsers' output
-(` + "`go test ./capture/proto/registry -update`" + `). Captures whose path begins with ` + "`capture/`" + ` are in the repository, and the others
+(` + "`go test ./capture/proto/registry -update`" + `). Captures whose path begins with ` +
+	"`capture/`" + ` are in the repository, and the others
 are in the [test data](README.md#test-data). Where a tshark filter is given, it counts the same number in that capture.
 
 A protocol is recognised by its first bytes, and ports decide only where these are ambiguous. Every parser keeps to the limits
 given, resumes after a gap if it can find a message boundary, and has a fuzz target. Malformed messages are counted and named
-in ` + "`fengsui.tx.anomalies`" + `. Besides the fields listed, all events carry addresses, ports, ` + "`network.*`" + `, the Community ID, and
+in ` + "`fengsui.tx.anomalies`" + `. Besides the fields listed, all events carry addresses, ports, ` +
+	"`network.*`" + `, the Community ID, and
 flow and transaction numbers.
 `

@@ -37,7 +37,12 @@ var protocols = []shown{
 	{
 		app: "tls", title: "TLS up to 1.3", capture: "pcaps/ndpi-alexa-app.pcapng",
 		limits: "handshake message 128 KiB; 16 certificates; 1024 cipher suites",
-		tshark: &second{filter: "tls.handshake.type == 1 && tcp", field: "tls.handshake.random", what: "client hellos", ours: has(event.TLSClientJA3String)},
+		tshark: &second{
+			filter: "tls.handshake.type == 1 && tcp",
+			field:  "tls.handshake.random",
+			what:   "client hellos",
+			ours:   has(event.TLSClientJA3String),
+		},
 	},
 	{
 		app: "mdns", title: "Multicast DNS", capture: "pcaps/malcolm-zeek-agenttesla-detector-ac957a2d.pcap",
@@ -47,18 +52,30 @@ var protocols = []shown{
 	{
 		app: "ssh", title: "SSH up to the encrypted part, with HASSH", capture: "pcaps/zeek-ssh-sshguess.pcap",
 		limits: "identification 255 bytes; key exchange offer 32 KiB",
-		tshark: &second{filter: "ssh.protocol", field: "ssh.protocol", what: "identifications", ours: func(e *eventView) int {
-			return has(event.SSHClientProtoVersion)(e) + has(event.SSHServerProtoVersion)(e)
-		}},
+		tshark: &second{
+			filter: "ssh.protocol",
+			field:  "ssh.protocol",
+			what:   "identifications",
+			ours: func(e *eventView) int {
+				return has(event.SSHClientProtoVersion)(e) + has(event.SSHServerProtoVersion)(e)
+			},
+		},
 	},
 	{
 		app: "smtp", title: "SMTP with MIME", capture: "pcaps/zeek-smtp.pcap",
 		limits: "line 4 KiB; header 64 KiB; MIME 10 levels deep; attachments as files",
-		tshark: &second{filter: "smtp.req.command == \"MAIL\"", field: "smtp.req.command", what: "mails", ours: has(event.SMTPMailFrom)},
+		tshark: &second{
+			filter: "smtp.req.command == \"MAIL\"",
+			field:  "smtp.req.command",
+			what:   "mails",
+			ours:   has(event.SMTPMailFrom),
+		},
 	},
 	{
-		app: "dcerpc", title: "DCE/RPC over TCP and UDP", capture: "pcaps/otrf-covenant_dcsync_dcerpc_drsuapi_DsGetNCChanges.pcap",
-		limits: "64 presentation contexts and 64 waiting calls an association; stub data 64 KiB inspected",
+		app:     "dcerpc",
+		title:   "DCE/RPC over TCP and UDP",
+		capture: "pcaps/otrf-covenant_dcsync_dcerpc_drsuapi_DsGetNCChanges.pcap",
+		limits:  "64 presentation contexts and 64 waiting calls an association; stub data 64 KiB inspected",
 	},
 	{
 		app: "mqtt", title: "MQTT 3.1, 3.1.1 and 5", capture: "pcaps/malcolm-proto-MQTT.pcap",
@@ -86,27 +103,44 @@ var protocols = []shown{
 		tshark: &second{filter: "isakmp", what: "messages"},
 	},
 	{
-		app: "http2", title: "HTTP/2 in clear text, with DNS inside", capture: "suricata-verify-dev/http2-keywords2/input.pcap",
-		limits: "512 open streams; 256 KiB a frame; header lists of 64 KiB and 1024 fields; bodies as HTTP/1",
+		app:     "http2",
+		title:   "HTTP/2 in clear text, with DNS inside",
+		capture: "suricata-verify-dev/http2-keywords2/input.pcap",
+		limits:  "512 open streams; 256 KiB a frame; header lists of 64 KiB and 1024 fields; bodies as HTTP/1",
 	},
 	{
-		app: "websocket", title: "WebSocket behind an upgrade", capture: "suricata-verify-dev/websocket-ping/input.pcap",
-		limits: "64 KiB a frame; 64 KiB a message, also when decompressed",
+		app:     "websocket",
+		title:   "WebSocket behind an upgrade",
+		capture: "suricata-verify-dev/websocket-ping/input.pcap",
+		limits:  "64 KiB a frame; 64 KiB a message, also when decompressed",
 	},
 	{
 		app: "smb", title: "SMB 1, 2 and 3", capture: "pcaps/zeek-smb-smb2.pcap",
 		limits: "256 requests waiting; 256 handles; 64 trees; names 4 KiB; reads and writes as files",
-		tshark: &second{filter: "smb2.cmd==5 && smb2.flags.response==0", field: "smb2.cmd", what: "creates", ours: has(event.SMBDisposition)},
+		tshark: &second{
+			filter: "smb2.cmd==5 && smb2.flags.response==0",
+			field:  "smb2.cmd",
+			what:   "creates",
+			ours:   has(event.SMBDisposition),
+		},
 	},
 	{
 		app: "krb5", title: "Kerberos 5", capture: "pcaps/malcolm-proto-KRB5.pcap",
 		limits: "message 128 KiB over TCP; names of 16 parts; 64 encryption types",
-		tshark: &second{filter: "kerberos.msg_type in {10,11,12,13,30}", field: "frame.number", what: "AS, TGS and error messages"},
+		tshark: &second{
+			filter: "kerberos.msg_type in {10,11,12,13,30}",
+			field:  "frame.number",
+			what:   "AS, TGS and error messages",
+		},
 	},
 	{
 		app: "rdp", title: "RDP up to its encryption", capture: "pcaps/zeek-rdp-rdp-to-ssl.pcap",
 		limits: "PDU 64 KiB; cookie 255 bytes; 31 channels",
-		tshark: &second{filter: "rdp.neg_type == 1", what: "negotiation requests", ours: has(event.RDPRequestedProtocols)},
+		tshark: &second{
+			filter: "rdp.neg_type == 1",
+			what:   "negotiation requests",
+			ours:   has(event.RDPRequestedProtocols),
+		},
 	},
 	{
 		app: "rfb", title: "RFB (VNC) up to the desktop's name", capture: "suricata-verify-dev/rfb-rules/input.pcap",
@@ -116,11 +150,18 @@ var protocols = []shown{
 	{
 		app: "ftp", title: "FTP", capture: "pcaps/zeek-ftp-bruteforce.pcap",
 		limits: "line 4 KiB; 64 reply lines and 64 KiB a command; 128 commands waiting; passwords masked",
-		tshark: &second{filter: "ftp.request.command", field: "ftp.request.command", what: "commands", ours: has(event.FTPCommand)},
+		tshark: &second{
+			filter: "ftp.request.command",
+			field:  "ftp.request.command",
+			what:   "commands",
+			ours:   has(event.FTPCommand),
+		},
 	},
 	{
-		app: "ftp-data", title: "FTP data connections", capture: "suricata-verify-dev/ftp__ftp-upload-active/input.pcap",
-		limits: "4 KiB of a listing; transfers as files",
+		app:     "ftp-data",
+		title:   "FTP data connections",
+		capture: "suricata-verify-dev/ftp__ftp-upload-active/input.pcap",
+		limits:  "4 KiB of a listing; transfers as files",
 	},
 	{
 		app: "sip", title: "SIP over UDP and TCP, with SDP", capture: "pcaps/ndpi-sip.pcap",
@@ -130,7 +171,11 @@ var protocols = []shown{
 	{
 		app: "mysql", title: "MySQL and MariaDB", capture: "pcaps/malcolm-proto-MySQL.pcap",
 		limits: "packet 64 KiB; statement 4 KiB in events; 256 prepared statements; passwords never in events",
-		tshark: &second{filter: "mysql.error_code == 1045", what: "refused logins", ours: equals(event.DBErrorCode, "1045")},
+		tshark: &second{
+			filter: "mysql.error_code == 1045",
+			what:   "refused logins",
+			ours:   equals(event.DBErrorCode, "1045"),
+		},
 	},
 	{
 		app: "pgsql", title: "PostgreSQL", capture: "pcaps/zeek-postgresql-greenhouse-app.pcap",
@@ -145,12 +190,22 @@ var protocols = []shown{
 	{
 		app: "dnp3", title: "DNP3 over TCP", capture: "capture/proto/dnp3/testdata/dnp3.pcap",
 		limits: "fragment 16 KiB; 256 objects a fragment; 64 requests waiting",
-		tshark: &second{filter: "dnp3.al.func == 1", field: "dnp3.al.func", what: "reads", ours: equals(event.DNP3RequestFunction, "read")},
+		tshark: &second{
+			filter: "dnp3.al.func == 1",
+			field:  "dnp3.al.func",
+			what:   "reads",
+			ours:   equals(event.DNP3RequestFunction, "read"),
+		},
 	},
 	{
 		app: "ldap", title: "LDAP and CLDAP", capture: "pcaps/otrf-purplesharp_ad_playbook_I.pcap",
 		limits: "message 256 KiB; nothing that SASL has encrypted; passwords never in events",
-		tshark: &second{filter: "ldap.protocolOp == 3", field: "ldap.protocolOp", what: "searches", ours: equals(event.LDAPRequestOperation, "search_request")},
+		tshark: &second{
+			filter: "ldap.protocolOp == 3",
+			field:  "ldap.protocolOp",
+			what:   "searches",
+			ours:   equals(event.LDAPRequestOperation, "search_request"),
+		},
 	},
 	{
 		app: "pop3", title: "POP3, mails as MIME", capture: "pcaps/zeek-pop3-pop3.pcap",
@@ -169,7 +224,11 @@ var protocols = []shown{
 	{
 		app: "tns", title: "Oracle TNS", capture: "pcaps/ndpi-oracle12.pcapng",
 		limits: "statement 4 KiB in events",
-		tshark: &second{filter: "tns.type == 2", what: "accepted connections", ours: equals(event.DBOperation, "CONNECT")},
+		tshark: &second{
+			filter: "tns.type == 2",
+			what:   "accepted connections",
+			ours:   equals(event.DBOperation, "CONNECT"),
+		},
 	},
 	{
 		app: "imap", title: "IMAP, mails as MIME", capture: "pcaps/ndpi-imap.pcap",
@@ -197,9 +256,11 @@ var protocols = []shown{
 		tshark: &second{filter: "enip && (tcp.dstport == 44818 || udp.dstport == 44818)", what: "requests"},
 	},
 	{
-		app: "bittorrent-dht", title: "BitTorrent's distributed hash table", capture: "capture/proto/dht/testdata/dht.pcap",
-		limits: "64 nodes and 64 peers a message",
-		tshark: &second{filter: "bt-dht", decode: "udp.port==6881,bt-dht", what: "messages"},
+		app:     "bittorrent-dht",
+		title:   "BitTorrent's distributed hash table",
+		capture: "capture/proto/dht/testdata/dht.pcap",
+		limits:  "64 nodes and 64 peers a message",
+		tshark:  &second{filter: "bt-dht", decode: "udp.port==6881,bt-dht", what: "messages"},
 	},
 	{
 		app: "tlcp", title: "TLCP (GB/T 38636)", capture: "capture/proto/tlcp/testdata/tlcp.pcap",

@@ -20,7 +20,8 @@ const (
 	s = flow.ToClient
 )
 
-const serverInit = "\x04\x00\x03\x00\x20\x18\x00\x01\x00\xff\x00\xff\x00\xff\x10\x08\x00\x00\x00\x00" + "\x00\x00\x00\x04desk"
+const serverInit = "\x04\x00\x03\x00\x20\x18\x00\x01\x00\xff\x00\xff\x00\xff\x10\x08\x00\x00\x00\x00" +
+	"\x00\x00\x00\x04desk"
 
 // sessions are conversations with the event they give.
 var sessions = []struct {
@@ -30,7 +31,15 @@ var sessions = []struct {
 }{
 	{
 		"3.8 without authentication",
-		[]turn{{s, "RFB 003.008\n"}, {c, "RFB 003.008\n"}, {s, "\x02\x01\x02"}, {c, "\x01"}, {s, "\x00\x00\x00\x00"}, {c, "\x01"}, {s, serverInit}},
+		[]turn{
+			{s, "RFB 003.008\n"},
+			{c, "RFB 003.008\n"},
+			{s, "\x02\x01\x02"},
+			{c, "\x01"},
+			{s, "\x00\x00\x00\x00"},
+			{c, "\x01"},
+			{s, serverInit},
+		},
 		`"fengsui.rfb.authentication.security_type":1,"fengsui.rfb.authentication.se` +
 			`curity_result":"OK","event.outcome":"success","fengsui.rfb.screen_shared":true,` +
 			`"fengsui.rfb.framebuffer.width":1024`,
@@ -114,7 +123,11 @@ func TestSessions(t *testing.T) {
 
 func TestRecognise(t *testing.T) {
 	for data, want := range map[string]proto.Match{
-		"RFB 003.008\n": proto.Yes, "RF": proto.Maybe, "RFB 003": proto.Maybe, "RFB 003.00x\n": proto.No, "SSH-2.0": proto.No,
+		"RFB 003.008\n": proto.Yes,
+		"RF":            proto.Maybe,
+		"RFB 003":       proto.Maybe,
+		"RFB 003.00x\n": proto.No,
+		"SSH-2.0":       proto.No,
 	} {
 		if got := Recognise(&proto.Probe{Dir: s, Data: []byte(data)}); got != want {
 			t.Errorf("%q: %d, want %d", data, got, want)

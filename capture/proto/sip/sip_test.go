@@ -46,17 +46,21 @@ func check(t *testing.T, how string, list []*Transaction) {
 	q, r := list[0], list[1]
 	from, _ := q.Nth("from", 0)
 	via, _ := q.Nth("via", 1)
-	if string(q.Method) != "INVITE" || string(q.URI) != "sip:you@there" || string(q.Version) != "SIP/2.0" || string(from) != "<sip:me@here> ;tag=1" ||
-		string(via) != "SIP/2.0/UDP two" || string(q.Get("to")) != "you" || string(q.user()) != "me" || string(q.Body) != description {
+	if string(q.Method) != "INVITE" || string(q.URI) != "sip:you@there" || string(q.Version) != "SIP/2.0" ||
+		string(from) != "<sip:me@here> ;tag=1" ||
+		string(via) != "SIP/2.0/UDP two" || string(q.Get("to")) != "you" || string(q.user()) != "me" ||
+		string(q.Body) != description {
 		t.Errorf("%s: request %+v", how, q.Message)
 	}
 	s := q.SDP
-	if s == nil || string(s.Origin) != "me 1 2 IN IP4 10.0.0.1" || string(s.Connection) != "IN IP4 10.0.0.1" || len(s.Emails) != 2 || len(s.Media) != 2 ||
+	if s == nil || string(s.Origin) != "me 1 2 IN IP4 10.0.0.1" || string(s.Connection) != "IN IP4 10.0.0.1" ||
+		len(s.Emails) != 2 || len(s.Media) != 2 ||
 		string(s.Media[0].Connection) != "IN IP4 10.0.0.2" || string(s.Media[0].Key) != "clear:x" ||
 		string(s.Key) != "prompt" || len(s.Attributes) != 2 || string(s.Repeats[0]) != "3 4" {
 		t.Errorf("%s: description %+v", how, s)
 	}
-	if r.Request || string(r.Code) != "180" || string(r.Reason) != "Ringing, still" || string(r.Get("call-id")) != "id@here" || r.SDP != nil {
+	if r.Request || string(r.Code) != "180" || string(r.Reason) != "Ringing, still" ||
+		string(r.Get("call-id")) != "id@here" || r.SDP != nil {
 		t.Errorf("%s: response %+v", how, r.Message)
 	}
 	for _, x := range list {
@@ -84,7 +88,8 @@ func TestMessages(t *testing.T) {
 }
 
 func TestMultipart(t *testing.T) {
-	body := crlf("--b\nContent-Type: application/isup\n\nxyz\n--b\nContent-Type: application/sdp\n\n" + "o=inner\nm=audio\n\n--b--\n")
+	body := crlf("--b\nContent-Type: application/isup\n\nxyz\n--b\nContent-Type: application/sdp\n\n" +
+		"o=inner\nm=audio\n\n--b--\n")
 	d := prototest.New(New(true))
 	d.Feed(flow.ToServer, []byte("INVITE sip:a SIP/2.0\r\nContent-Type: multipart/mixed;boundary=\"b\"\r\n\r\n"+body))
 	if s := txs(d)[0].SDP; s == nil || string(s.Origin) != "inner" || len(s.Media) != 1 {
@@ -149,7 +154,8 @@ func TestRecognise(t *testing.T) {
 func FuzzParser(f *testing.F) {
 	f.Add(prototest.Pack(flow.ToServer, invite+ringing), false)
 	f.Add(prototest.Pack(flow.ToServer, ringing), true)
-	f.Add(prototest.Pack(flow.ToServer, "INVITE sip:a SIP/2.0\r\nc: multipart/mixed;boundary=b\r\nl: 60\r\n\r\n--b\r\nc:application/sdp\r\n\r\nv=0\r\n--b--"),
+	f.Add(prototest.Pack(flow.ToServer,
+		"INVITE sip:a SIP/2.0\r\nc: multipart/mixed;boundary=b\r\nl: 60\r\n\r\n--b\r\nc:application/sdp\r\n\r\nv=0\r\n--b--"),
 		false)
 	f.Fuzz(func(t *testing.T, b []byte, datagram bool) {
 		d := prototest.New(New(datagram))

@@ -44,8 +44,10 @@ func opened1(path, name string) *prototest.Driver {
 	}
 	d.Feed(flow.ToClient, nbss(one(cmd1TreeAndX, true, 1, 3, andXNone(6, func([]byte) {}), []byte(service))))
 	w := wide(name)
-	d.Feed(flow.ToServer, nbss(one(cmd1NTCreate, false, 2, 3, andXNone(48, func(b []byte) { app.PutUint16(b[5:], uint16(len(w))) }), append([]byte{0}, w...))))
-	d.Feed(flow.ToClient, nbss(one(cmd1NTCreate, true, 2, 3, andXNone(68, func(b []byte) { app.PutUint16(b[5:], 0x4001) }), nil)))
+	d.Feed(flow.ToServer, nbss(one(cmd1NTCreate, false, 2, 3,
+		andXNone(48, func(b []byte) { app.PutUint16(b[5:], uint16(len(w))) }), append([]byte{0}, w...))))
+	d.Feed(flow.ToClient,
+		nbss(one(cmd1NTCreate, true, 2, 3, andXNone(68, func(b []byte) { app.PutUint16(b[5:], 0x4001) }), nil)))
 	return d
 }
 
@@ -61,7 +63,8 @@ func write1(offset uint32, place, n int) []byte {
 func TestSMB1File(t *testing.T) {
 	d := opened1(`\\host\data`, `\a.txt`)
 	// The data lies behind padding; then a chain: write and close in one message.
-	d.Feed(flow.ToServer, nbss(one(cmd1WriteAndX, false, 3, 3, write1(0, header1Bytes+1+28+2+3, 5), []byte("\x00\x00\x00hello"))))
+	d.Feed(flow.ToServer,
+		nbss(one(cmd1WriteAndX, false, 3, 3, write1(0, header1Bytes+1+28+2+3, 5), []byte("\x00\x00\x00hello"))))
 	d.Feed(flow.ToClient, nbss(one(cmd1WriteAndX, true, 3, 3, andXNone(12, func([]byte) {}), nil)))
 	words := write1(5, header1Bytes+1+28+2, 6)
 	words[0], words[2] = cmd1Close, header1Bytes+1+28+2+6
@@ -71,17 +74,20 @@ func TestSMB1File(t *testing.T) {
 	answer := andXNone(12, func(b []byte) { b[0], b[2] = cmd1Close, header1Bytes+1+12+2 })
 	d.Feed(flow.ToClient, nbss(append(one(cmd1WriteAndX, true, 4, 3, answer, nil), 0, 0, 0)))
 	list := files(d)
-	if len(list) != 1 || string(list[0].Data) != "hello world" || list[0].State != file.Closed || string(list[0].Name) != `\a.txt` {
+	if len(list) != 1 || string(list[0].Data) != "hello world" || list[0].State != file.Closed ||
+		string(list[0].Name) != `\a.txt` {
 		t.Fatalf("%+v\n%s", list, d.JSON())
 	}
-	if js := d.JSON(); !strings.Contains(js, `"file.path":"\\\\host\\data\\a.txt"`) || !strings.Contains(js, `"fengsui.smb.share_type":"FILE"`) {
+	if js := d.JSON(); !strings.Contains(js, `"file.path":"\\\\host\\data\\a.txt"`) ||
+		!strings.Contains(js, `"fengsui.smb.share_type":"FILE"`) {
 		t.Error(js)
 	}
 }
 
 func TestSMB1Read(t *testing.T) {
 	d := opened1(`\\host\data`, `\b`)
-	d.Feed(flow.ToServer, nbss(one(cmd1ReadAndX, false, 3, 3, andXNone(24, func(b []byte) { app.PutUint16(b[4:], 0x4001) }), nil)))
+	d.Feed(flow.ToServer,
+		nbss(one(cmd1ReadAndX, false, 3, 3, andXNone(24, func(b []byte) { app.PutUint16(b[4:], 0x4001) }), nil)))
 	d.Feed(flow.ToClient, nbss(one(cmd1ReadAndX, true, 3, 3, andXNone(24, func(b []byte) {
 		b[10] = 4
 		b[12] = header1Bytes + 1 + 24 + 2
@@ -123,7 +129,8 @@ func TestSMB1Login(t *testing.T) {
 	m := one(cmd1SessionSetup, false, 1, 0xffff, words, data)
 	d.Feed(flow.ToServer, nbss(m))
 	tx := d.Live.List[0].(*Transaction)
-	if n := tx.NTLM; n == nil || string(n.User) != "bob" || string(n.Domain) != "CORP" || string(tx.System[0]) != "Unix" || string(tx.Manager[0]) != "Samba" {
+	if n := tx.NTLM; n == nil || string(n.User) != "bob" || string(n.Domain) != "CORP" ||
+		string(tx.System[0]) != "Unix" || string(tx.Manager[0]) != "Samba" {
 		t.Errorf("%+v %q", n, tx.System[0])
 	}
 	app.PutUint32(m[5:], 0xc000006d)
@@ -159,8 +166,10 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		p := d.Parser.(*Parser)
-		if len(p.pending) > pendingMax || len(p.handles) > handlesMax || len(p.trees) > treesMax || p.pool.Used > pieces.FlowBytes {
-			t.Errorf("%d requests, %d handles, %d trees, %d bytes", len(p.pending), len(p.handles), len(p.trees), p.pool.Used)
+		if len(p.pending) > pendingMax || len(p.handles) > handlesMax || len(p.trees) > treesMax ||
+			p.pool.Used > pieces.FlowBytes {
+			t.Errorf("%d requests, %d handles, %d trees, %d bytes", len(p.pending), len(p.handles), len(p.trees),
+				p.pool.Used)
 		}
 		for _, dir := range []flow.Direction{flow.ToServer, flow.ToClient} {
 			if n := len(d.Rest(dir)); n > maxBufferedBytes+nbssBytes {

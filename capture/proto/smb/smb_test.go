@@ -160,7 +160,8 @@ func TestWrites(t *testing.T) {
 	d.Feed(flow.ToServer, nbss(two(cmd2Close, false, 20, 5, 0, closing(7))))
 	d.Feed(flow.ToClient, nbss(two(cmd2Close, true, 20, 5, 0, make([]byte, 60))))
 	list := files(d)
-	if len(list) != 1 || string(list[0].Data) != data || list[0].State != file.Closed || string(list[0].Name) != `dir\päth.txt` {
+	if len(list) != 1 || string(list[0].Data) != data || list[0].State != file.Closed ||
+		string(list[0].Name) != `dir\päth.txt` {
 		t.Fatalf("%d files, %+v", len(list), list)
 	}
 	p := d.Parser.(*Parser)
@@ -188,7 +189,8 @@ func TestReads(t *testing.T) {
 	d.Feed(flow.ToClient, m[:300])
 	d.Feed(flow.ToClient, m[300:])
 	d.Feed(flow.ToClient, nbss(two(cmd2Close, true, 32, 5, 0, make([]byte, 60))))
-	if list := files(d); len(list) != 1 || string(list[0].Data) != data || list[0].State != file.Closed || list[0].Dir != flow.ToClient {
+	if list := files(d); len(list) != 1 || string(list[0].Data) != data || list[0].State != file.Closed ||
+		list[0].Dir != flow.ToClient {
 		t.Fatalf("%d files %+v", len(list), list)
 	}
 }
@@ -229,7 +231,8 @@ func TestCompound(t *testing.T) {
 	cl[16] = flag2Related
 	d.Feed(flow.ToServer, nbss(one, wr, cl))
 	re := func(b []byte) []byte { return related(b, len(b)) }
-	d.Feed(flow.ToClient, nbss(re(two(cmd2Create, true, 40, 5, 0, created(0, 9))), re(two(cmd2Write, true, 41, 5, 0, make([]byte, 16))),
+	d.Feed(flow.ToClient, nbss(re(two(cmd2Create, true, 40, 5, 0, created(0, 9))),
+		re(two(cmd2Write, true, 41, 5, 0, make([]byte, 16))),
 		two(cmd2Close, true, 42, 5, 0, make([]byte, 64))))
 	list := files(d)
 	if len(list) != 1 || string(list[0].Name) != "x" || list[0].State != file.Closed || list[0].Size != 5000 {
@@ -254,7 +257,9 @@ func TestRenameAndDelete(t *testing.T) {
 	set(52, 4, make([]byte, 40)) // times: no transaction
 	last := d.Live.List[len(d.Live.List)-2:]
 	re, del := last[0].(*Transaction), last[1].(*Transaction)
-	if string(re.Name) != "old.txt" || string(re.NewName) != "new.txt" || !del.Delete || string(del.Name) != "new.txt" || len(d.Live.List) != 4 {
+	if string(re.Name) != "old.txt" || string(re.NewName) != "new.txt" || !del.Delete ||
+		string(del.Name) != "new.txt" ||
+		len(d.Live.List) != 4 {
 		t.Errorf("%d transactions\n%s", len(d.Live.List), d.JSON())
 	}
 }
@@ -286,10 +291,12 @@ func TestLogin(t *testing.T) {
 	d.Feed(flow.ToServer, sessionSetup(1, token("CORP", "jörg", "PC1")))
 	d.Feed(flow.ToClient, nbss(two(cmd2SessionSetup, true, 1, 0, 0xc000006d, make([]byte, 8))))
 	tx := d.Live.List[0].(*Transaction)
-	if n := tx.NTLM; n == nil || string(n.User) != "jörg" || string(n.Domain) != "CORP" || string(n.Host) != "PC1" || n.Version != "10.0 build 19041 rev 15" {
+	if n := tx.NTLM; n == nil || string(n.User) != "jörg" || string(n.Domain) != "CORP" || string(n.Host) != "PC1" ||
+		n.Version != "10.0 build 19041 rev 15" {
 		t.Errorf("%+v", n)
 	}
-	if js := d.JSON(); !strings.Contains(js, "STATUS_LOGON_FAILURE") || !strings.Contains(js, `"event.outcome":"failure"`) {
+	if js := d.JSON(); !strings.Contains(js, "STATUS_LOGON_FAILURE") ||
+		!strings.Contains(js, `"event.outcome":"failure"`) {
 		t.Error(js)
 	}
 	d.Feed(flow.ToServer, sessionSetup(2, token("CORP", "x", "y")[:50]))
@@ -298,7 +305,8 @@ func TestLogin(t *testing.T) {
 	}
 	ap := []byte("\x60\x3b\x06\x06\x2b\x06\x01\x05\x05\x02\xa0\x31\x30\x2f\xa2\x2d\x04\x2b\x60\x29\x06\x01\x2a\x01\x00" +
 		"\x6e\x22\x30\x20\xa3\x1e\x61\x1c\x30\x1a\xa1\x03\x1b\x01R\xa2\x13\x30\x11\xa1\x0f\x30\x0d\x1b\x04cifs\x1b\x05h.dom")
-	if k := parseKerberos(ap); k == nil || string(k.Realm) != "R" || len(k.Services) != 2 || string(k.Services[1]) != "h.dom" {
+	if k := parseKerberos(ap); k == nil || string(k.Realm) != "R" || len(k.Services) != 2 ||
+		string(k.Services[1]) != "h.dom" {
 		t.Errorf("%+v", k)
 	}
 }
@@ -336,7 +344,8 @@ func TestPipe(t *testing.T) {
 		t.Errorf("bind %+v", b.RPC())
 	}
 	c := r.RPC()
-	if c == nil || c.Opnum != 12 || string(c.Sides[0].Stub) != "stub" || string(c.Sides[1].Stub) != "done" || r.Command != cmd2Ioctl ||
+	if c == nil || c.Opnum != 12 || string(c.Sides[0].Stub) != "stub" || string(c.Sides[1].Stub) != "done" ||
+		r.Command != cmd2Ioctl ||
 		c.Interfaces[0].UUID.String() != "367abb81-9844-35f1-ad32-98f038001003" {
 		t.Errorf("request %+v", c)
 	}
@@ -348,15 +357,18 @@ func TestPipe(t *testing.T) {
 
 func TestNegotiate(t *testing.T) {
 	d := prototest.New(New(false))
-	d.Feed(flow.ToServer, nbss(one(cmd1Negotiate, false, 1, 0xffff, nil, []byte("\x02NT LM 0.12\x00\x02SMB 2.???\x00"))))
+	d.Feed(flow.ToServer,
+		nbss(one(cmd1Negotiate, false, 1, 0xffff, nil, []byte("\x02NT LM 0.12\x00\x02SMB 2.???\x00"))))
 	d.Feed(flow.ToClient, nbss(two(cmd2Negotiate, true, 0, 0, 0, body(64, func(b []byte) {
 		app.PutUint16(b[4:], 0x02ff)
 		app.PutUint32(b[32:], 32<<20)
 	}))))
-	d.Feed(flow.ToServer, nbss(two(cmd2Negotiate, false, 1, 0, 0, append(body(36, func(b []byte) { app.PutUint16(b[2:], 2) }), 2, 2, 0x11, 3))))
+	d.Feed(flow.ToServer, nbss(two(cmd2Negotiate, false, 1, 0, 0,
+		append(body(36, func(b []byte) { app.PutUint16(b[2:], 2) }), 2, 2, 0x11, 3))))
 	d.Feed(flow.ToServer, append([]byte{0, 0, 0, 60}, "\xfdSMB"+strings.Repeat("x", 56)...))
 	a, b := d.Live.List[0].(*Transaction), d.Live.List[1].(*Transaction)
-	if a.Version != 1 || a.Dialect != "2.??" || len(a.Dialects) != 2 || !slices.Contains(a.Anomalies, "negotiate_max_read_size_too_large") {
+	if a.Version != 1 || a.Dialect != "2.??" || len(a.Dialects) != 2 ||
+		!slices.Contains(a.Anomalies, "negotiate_max_read_size_too_large") {
 		t.Errorf("%+v", a)
 	}
 	if b.Version != 2 || strings.Join(b.Dialects, " ") != "2.02 3.11" {
@@ -369,7 +381,8 @@ func TestNegotiate(t *testing.T) {
 
 func TestOdd(t *testing.T) {
 	d := prototest.New(New(false))
-	again := nbss(two(cmd2Negotiate, false, 1, 0, 0, append(body(36, func(b []byte) { app.PutUint16(b[2:], 9) }), 2, 2)))
+	again := nbss(two(cmd2Negotiate, false, 1, 0, 0,
+		append(body(36, func(b []byte) { app.PutUint16(b[2:], 9) }), 2, 2)))
 	d.Feed(flow.ToServer, again)
 	d.Feed(flow.ToServer, again)
 	beyond := treeConnect(3, `\\h\s`)
@@ -379,7 +392,10 @@ func TestOdd(t *testing.T) {
 	d.Feed(flow.ToServer, nbss([]byte("what is this")))
 	d.Feed(flow.ToServer, nbss(two(cmd2Read, false, 5, 5, 0, read(0, 7, 64<<20))))
 	js := d.JSON()
-	for _, name := range []string{"duplicate_negotiate", "negotiate_malformed_dialects", "record_overflow", "malformed_data", "read_request_too_large"} {
+	for _, name := range []string{
+		"duplicate_negotiate", "negotiate_malformed_dialects",
+		"record_overflow", "malformed_data", "read_request_too_large",
+	} {
 		if !strings.Contains(js, name) {
 			t.Errorf("%s is missing in\n%s", name, js)
 		}
@@ -407,7 +423,8 @@ func TestBounds(t *testing.T) {
 	d := opened(`\\h\s`, "f", 0)
 	for i := range uint64(300) {
 		d.Feed(flow.ToServer, nbss(two(cmd2Create, false, 100+i, 5, 0, create("n"))))
-		d.Feed(flow.ToClient, nbss(two(cmd2Create, true, 100+i, 5, 0, body(88, func(b []byte) { app.PutUint64(b[64:], i) }))))
+		d.Feed(flow.ToClient,
+			nbss(two(cmd2Create, true, 100+i, 5, 0, body(88, func(b []byte) { app.PutUint64(b[64:], i) }))))
 		d.Feed(flow.ToServer, treeConnect(5000+i, `\\h\t`))
 		d.Feed(flow.ToServer, nbss(two(cmd2Write, false, 9000+i, 5, 0, write(1<<20+i*200000, 7, long(100000)))))
 	}

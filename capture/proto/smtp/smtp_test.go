@@ -39,9 +39,11 @@ func TestSession(t *testing.T) {
 	talk(d,
 		"S: 220-mx.example\n220 ESMTP", "C: EHLO me.example", "S: 250-mx\n250-PIPELINING\n250 AUTH PLAIN",
 		"C: AUTH PLAIN AHVzZXIAc2VjcmV0", "S: 235 welcome",
-		"C: MAIL FROM:<a@b> SIZE=10\nRCPT TO:<\"x y\"@c>\nrcpt to: <d@e> NOTIFY=NEVER\nDATA", "S: 250 ok\n250 ok\n550 no\n354 go",
+		"C: MAIL FROM:<a@b> SIZE=10\nRCPT TO:<\"x y\"@c>\nrcpt to: <d@e> NOTIFY=NEVER\nDATA",
+		"S: 250 ok\n250 ok\n550 no\n354 go",
 		"C: Subject: one\n\n..dot\n.", "S: 250 queued", "C: RSET", "S: 250 reset",
-		"C: MAIL FROM:<>", "S: 250 ok", "C: BDAT 14", "C= Subject: two\n", "S: 250 14", "C: BDAT 6 LAST", "C= \nbody", "S: 250 done",
+		"C: MAIL FROM:<>", "S: 250 ok", "C: BDAT 14", "C= Subject: two\n", "S: 250 14", "C: BDAT 6 LAST", "C= \nbody",
+		"S: 250 done",
 		"C: QUIT", "S: 221 bye")
 	list := txs(d)
 	if len(list) != 2 {
@@ -55,7 +57,8 @@ func TestSession(t *testing.T) {
 	if a.Mail.Size != uint64(len("Subject: one\r\n\r\n.dot\r\n")) {
 		t.Errorf("the doubled dot stays: %d bytes", a.Mail.Size)
 	}
-	if v, _ := b.Mail.Value("subject"); string(v) != "two" || string(b.MailFrom) != "<>" || string(b.Helo) != "me.example" || !b.Mail.Over || b.Code != 250 {
+	if v, _ := b.Mail.Value("subject"); string(v) != "two" || string(b.MailFrom) != "<>" ||
+		string(b.Helo) != "me.example" || !b.Mail.Over || b.Code != 250 {
 		t.Errorf("%+v, subject %q", b, v)
 	}
 	for _, x := range list {
@@ -82,7 +85,8 @@ func TestLogins(t *testing.T) {
 			t.Errorf("the password in %s", s)
 		}
 	}
-	f("user@x", "C: AUTH LOGIN", "S: 334 VXNlcm5hbWU6", "C: dXNlckB4", "S: 334 UGFzc3dvcmQ6", "C: cHVuamFi", "S: 235 ok")
+	f("user@x", "C: AUTH LOGIN", "S: 334 VXNlcm5hbWU6", "C: dXNlckB4", "S: 334 UGFzc3dvcmQ6", "C: cHVuamFi",
+		"S: 235 ok")
 	f("user@x", "C: AUTH LOGIN dXNlckB4", "S: 334 UGFzc3dvcmQ6", "C: cHVuamFi", "S: 535 no")
 	f("tim", "C: AUTH CRAM-MD5", "S: 334 PDE4OTYu", "C: dGltIGI5MTNhNjAyYzdlZGE3YTQ5NWI0ZTZlNzMzNGQzODkw", "S: 235 ok")
 	f("me@x", "C: AUTH XOAUTH2 dXNlcj1tZUB4AWF1dGg9QmVhcmVyIHB1bmphYgEB", "S: 235 ok")
@@ -160,7 +164,8 @@ func TestOneSide(t *testing.T) {
 
 func TestGap(t *testing.T) {
 	d := prototest.New(New(false))
-	talk(d, "S: 220 ESMTP", "C: MAIL FROM:<a@b>", "S: 250 ok", "C: DATA", "S: 354 go", "C= Content-Disposition: attachment; filename=f\n\nabc\nde")
+	talk(d, "S: 220 ESMTP", "C: MAIL FROM:<a@b>", "S: 250 ok", "C: DATA",
+		"S: 354 go", "C= Content-Disposition: attachment; filename=f\n\nabc\nde")
 	d.Gap(flow.ToServer, 100)
 	talk(d, "C: f\n.", "S: 250 ok")
 	x := txs(d)[0]

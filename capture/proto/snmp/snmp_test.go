@@ -31,12 +31,14 @@ func response() string {
 
 func three(flags, model byte, scoped string) string {
 	usm := tlv(0x30, tlv(4, "\x80\x01"), num(1), num(2), tlv(4, "admin"), tlv(4), tlv(4))
-	return tlv(0x30, num(3), tlv(0x30, num(9), tlv(2, "\x05\xdc"), tlv(4, string([]byte{flags})), num(model)), tlv(4, usm), scoped)
+	return tlv(0x30, num(3), tlv(0x30, num(9), tlv(2, "\x05\xdc"), tlv(4, string([]byte{flags})), num(model)),
+		tlv(4, usm), scoped)
 }
 
 func trap() string {
 	return tlv(0x30, num(0), tlv(4, "x"),
-		tlv(0xa4, tlv(6, "\x2b\x06\x01"), tlv(0x40, "\x0a\x00\x00\x01"), num(3), num(0), tlv(0x43, "\x01"), bind(tlv(4, "eth0"))))
+		tlv(0xa4, tlv(6, "\x2b\x06\x01"), tlv(0x40, "\x0a\x00\x00\x01"), num(3), num(0), tlv(0x43, "\x01"),
+			bind(tlv(4, "eth0"))))
 }
 
 func TestMessages(t *testing.T) {
@@ -51,8 +53,10 @@ func TestMessages(t *testing.T) {
 			}
 		}
 	}
-	f(get("secret"), `"fengsui.snmp.version":2`, `community":"secret"`, `pdu_type":"get_request"`, `request_id":7`, `vars":["1.3.6.1.2.1.1.1.0"]}`)
-	f(response(), `version":1`, `pdu_type":"response"`, `"event.outcome":"failure"`, `error":"noSuchName"`, `values":["4294967295"]`)
+	f(get("secret"), `"fengsui.snmp.version":2`, `community":"secret"`, `pdu_type":"get_request"`,
+		`request_id":7`, `vars":["1.3.6.1.2.1.1.1.0"]}`)
+	f(response(), `version":1`, `pdu_type":"response"`, `"event.outcome":"failure"`,
+		`error":"noSuchName"`, `values":["4294967295"]`)
 	f(trap(), `trap_v1`, `trap_type":"linkUp"`, `trap_oid":"1.3.6.1"`, `trap_address":"10.0.0.1"`, `values":["eth0"]`)
 	f(three(0, 3, tlv(0x30, tlv(4), tlv(4, "ctx"), tlv(0xa8, num(7), num(0), num(0), bind(tlv(6, "\x2b\x06"))))),
 		`version":3`, `usm":"admin"`, `engine_id":"8001"`,
@@ -67,7 +71,8 @@ func TestVersionMismatch(t *testing.T) {
 	d := prototest.New(New(true))
 	d.Feed(flow.ToServer, []byte(get("a")))
 	d.Feed(flow.ToClient, []byte(response()))
-	if got := d.Live.List[1].Base().Anomalies; len(got) != 1 || got[0] != "version_mismatch" || len(d.Live.List[0].Base().Anomalies) != 0 {
+	if got := d.Live.List[1].Base().Anomalies; len(got) != 1 || got[0] != "version_mismatch" ||
+		len(d.Live.List[0].Base().Anomalies) != 0 {
 		t.Error(got)
 	}
 }
@@ -79,7 +84,8 @@ func TestBindingsAreBounded(t *testing.T) {
 		return string([]byte{id, 0x82, byte(len(body) >> 8), byte(len(body))}) + body
 	}
 	var m Message
-	if !m.parse([]byte(wrap(0x30, num(1)+tlv(4, "x")+wrap(0xa0, num(1)+num(0)+num(0)+wrap(0x30, many))))) || len(m.Bindings) != bindingsMax || !m.Cut {
+	if !m.parse([]byte(wrap(0x30, num(1)+tlv(4, "x")+wrap(0xa0, num(1)+num(0)+num(0)+wrap(0x30, many))))) ||
+		len(m.Bindings) != bindingsMax || !m.Cut {
 		t.Errorf("%d bindings", len(m.Bindings))
 	}
 }
@@ -104,7 +110,8 @@ func FuzzParser(f *testing.F) {
 	f.Add([]byte(response()))
 	f.Add([]byte(trap()))
 	f.Add([]byte(three(3, 3, tlv(4, "cipher"))))
-	f.Add([]byte(three(0, 3, tlv(0x30, tlv(4), tlv(4, "ctx"), tlv(0xa8, num(7), num(0), num(0), bind(tlv(6, "\x2b\x06")))))))
+	f.Add([]byte(three(0, 3,
+		tlv(0x30, tlv(4), tlv(4, "ctx"), tlv(0xa8, num(7), num(0), num(0), bind(tlv(6, "\x2b\x06")))))))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(true))
 		d.Feed(flow.ToServer, b)

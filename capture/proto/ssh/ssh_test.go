@@ -35,10 +35,12 @@ func kexInit(lists ...string) []byte {
 // Both sides of a session: the notice lines before the server's banner are those RFC 4253 4.2 allows.
 var (
 	clientSide = "SSH-2.0-OpenSSH_9.6 Ubuntu-3\r\n" +
-		string(kexInit("curve25519-sha256,ext-info-c", "ssh-ed25519", "aes256-ctr", "aes128-ctr", "hmac-c", "hmac-s", "none", "zlib", "", "")) +
+		string(kexInit("curve25519-sha256,ext-info-c", "ssh-ed25519", "aes256-ctr", "aes128-ctr", "hmac-c", "hmac-s",
+			"none", "zlib", "", "")) +
 		string(packet([]byte{30, 1, 2, 3})) + string(packet([]byte{msgNewKeys})) + "\x99\x12\x77 encrypted"
 	serverSide = "Welcome.\r\nNo dogs.\nSSH-1.99-dropbear\n" +
-		string(kexInit("curve25519-sha256", "ssh-rsa", "aes256-ctr", "aes128-ctr", "hmac-c", "hmac-s", "none", "zlib", "", "")) +
+		string(kexInit("curve25519-sha256", "ssh-rsa", "aes256-ctr", "aes128-ctr", "hmac-c", "hmac-s", "none", "zlib",
+			"", "")) +
 		string(packet([]byte{31, 9, 9, 9})) + string(packet([]byte{msgNewKeys})) + "\x01\x02"
 )
 
@@ -68,13 +70,16 @@ func TestSession(t *testing.T) {
 		if string(s.Proto) != "1.99" || string(s.Software) != "dropbear" || s.Comments != nil {
 			t.Errorf("server %q", s.Line)
 		}
-		if want := "curve25519-sha256,ext-info-c;aes256-ctr;hmac-c;none"; string(x.Offer[0].HASSHString) != want || string(x.Offer[0].HASSH) != hash(want) {
+		if want := "curve25519-sha256,ext-info-c;aes256-ctr;hmac-c;none"; string(x.Offer[0].HASSHString) != want ||
+			string(x.Offer[0].HASSH) != hash(want) {
 			t.Errorf("HASSH %s of %s", x.Offer[0].HASSH, x.Offer[0].HASSHString)
 		}
-		if want := "curve25519-sha256;aes128-ctr;hmac-s;zlib"; string(x.Offer[1].HASSHString) != want || string(x.Offer[1].HASSH) != hash(want) {
+		if want := "curve25519-sha256;aes128-ctr;hmac-s;zlib"; string(x.Offer[1].HASSHString) != want ||
+			string(x.Offer[1].HASSH) != hash(want) {
 			t.Errorf("HASSHServer %s of %s", x.Offer[1].HASSH, x.Offer[1].HASSHString)
 		}
-		if d.Verdict != proto.Sealed || !x.Complete(0) || !x.Complete(1) || x.Encrypted != [2]bool{true, true} || len(x.Anomalies) != 0 {
+		if d.Verdict != proto.Sealed || !x.Complete(0) || !x.Complete(1) || x.Encrypted != [2]bool{true, true} ||
+			len(x.Anomalies) != 0 {
 			t.Errorf("pieces of %d: verdict %v, progress %v, %v", piece, d.Verdict, x.progress, x.Anomalies)
 		}
 	}
@@ -137,7 +142,12 @@ func TestGap(t *testing.T) {
 }
 
 func TestRecognise(t *testing.T) {
-	for data, want := range map[string]proto.Match{"SSH-2.0-x\r\n": proto.Yes, "SS": proto.Maybe, "220 x": proto.No, "ssh-": proto.No} {
+	for data, want := range map[string]proto.Match{
+		"SSH-2.0-x\r\n": proto.Yes,
+		"SS":            proto.Maybe,
+		"220 x":         proto.No,
+		"ssh-":          proto.No,
+	} {
 		if got := Recognise(&proto.Probe{Dir: flow.ToClient, Data: []byte(data)}); got != want {
 			t.Errorf("%q: %v, want %v", data, got, want)
 		}

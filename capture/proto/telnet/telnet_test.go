@@ -24,7 +24,8 @@ func session(d *prototest.Driver) []*Transaction {
 		server("\r\n")
 	}
 	server("\xff\xfd\x18\xff\xfd\x27\xff\xfb\x01")
-	d.Feed(flow.ToServer, []byte("\xff\xfb\x18\xff\xfa\x18\x00xterm\xff\xf0\xff\xfa\x27\x00\x00USER\x01-f root\x03A\x01b\xff\xf0"))
+	d.Feed(flow.ToServer,
+		[]byte("\xff\xfb\x18\xff\xfa\x18\x00xterm\xff\xf0\xff\xfa\x27\x00\x00USER\x01-f root\x03A\x01b\xff\xf0"))
 	server("Welcome\r\n\r\nlogin: ")
 	typed("faxe\x7fx\bke", true)
 	server("Password: ")
@@ -55,7 +56,8 @@ func TestSession(t *testing.T) {
 	f := func(i int, kind Kind, line, user, output string) {
 		t.Helper()
 		x := list[i]
-		if x.Kind != kind || string(x.Line) != line || string(x.User) != user || !strings.Contains(string(x.Output), output) {
+		if x.Kind != kind || string(x.Line) != line || string(x.User) != user ||
+			!strings.Contains(string(x.Output), output) {
 			t.Errorf("line %d: kind %d, %q, user %q, output %q", i, x.Kind, x.Line, x.User, x.Output)
 		}
 		if !x.Complete(0) || !x.Complete(1) {
@@ -76,7 +78,8 @@ func TestSession(t *testing.T) {
 		t.Errorf("prompt %q", list[5].Prompt)
 	}
 	s := d.JSON()
-	if strings.Contains(s, "secret") || !strings.Contains(s, `"event.outcome":"failure"`) || !strings.Contains(s, `"process.command_line":"cat /etc/passwd"`) {
+	if strings.Contains(s, "secret") || !strings.Contains(s, `"event.outcome":"failure"`) ||
+		!strings.Contains(s, `"process.command_line":"cat /etc/passwd"`) {
 		t.Errorf("%s", s)
 	}
 }
@@ -88,7 +91,8 @@ func TestLines(t *testing.T) {
 	for _, l := range d.Live.List {
 		got = append(got, string(l.(*Transaction).Line))
 	}
-	if !slices.Equal(got[:5], []string{"one", "two", "three", "\xfffour", "five"}) || len(got[5]) != lineBytesMax || !d.Live.List[5].(*Transaction).Cut {
+	if !slices.Equal(got[:5], []string{"one", "two", "three", "\xfffour", "five"}) || len(got[5]) != lineBytesMax ||
+		!d.Live.List[5].(*Transaction).Cut {
 		t.Errorf("%q", got)
 	}
 }

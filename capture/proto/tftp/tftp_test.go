@@ -55,8 +55,8 @@ func TestRecognise(t *testing.T) {
 	f("", proto.No)
 }
 
-// TestCaptureFile writes testdata/tftp.pcap when it is absent: a read the server answers from a port of its own, a write it
-// refuses.
+// TestCaptureFile writes testdata/tftp.pcap when it is absent: a read the server answers from a port of its own, a
+// write it refuses.
 func TestCaptureFile(t *testing.T) {
 	const name = "testdata/tftp.pcap"
 	c := packettest.NewCapture()

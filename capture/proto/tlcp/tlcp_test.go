@@ -61,9 +61,17 @@ func certificate(t *testing.T, serial int64, usage x509.KeyUsage) gmtls.Certific
 		t.Fatal(err)
 	}
 	template := &x509.Certificate{
-		SerialNumber: big.NewInt(serial), Subject: pkix.Name{Country: []string{"CN"}, Organization: []string{"Fengsui"}, CommonName: "server.example.cn"},
-		NotBefore: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), NotAfter: time.Date(2036, 1, 1, 0, 0, 0, 0, time.UTC),
-		KeyUsage: usage, SignatureAlgorithm: x509.SM2WithSM3, DNSNames: []string{"server.example.cn"},
+		SerialNumber: big.NewInt(serial),
+		Subject: pkix.Name{
+			Country:      []string{"CN"},
+			Organization: []string{"Fengsui"},
+			CommonName:   "server.example.cn",
+		},
+		NotBefore:          time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
+		NotAfter:           time.Date(2036, 1, 1, 0, 0, 0, 0, time.UTC),
+		KeyUsage:           usage,
+		SignatureAlgorithm: x509.SM2WithSM3,
+		DNSNames:           []string{"server.example.cn"},
 	}
 	der, err := x509.CreateCertificate(template, template, &key.PublicKey, key)
 	if err != nil {
@@ -86,7 +94,10 @@ func handshake(t *testing.T) []piece {
 		},
 	})
 	client := gmtls.Client(tap{a, flow.ToServer, &mu, &log}, &gmtls.Config{
-		GMSupport: &gmtls.GMSupport{}, CipherSuites: []uint16{gmtls.GMTLS_SM2_WITH_SM4_SM3}, InsecureSkipVerify: true, ServerName: "server.example.cn",
+		GMSupport:          &gmtls.GMSupport{},
+		CipherSuites:       []uint16{gmtls.GMTLS_SM2_WITH_SM4_SM3},
+		InsecureSkipVerify: true,
+		ServerName:         "server.example.cn",
 	})
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
@@ -144,17 +155,24 @@ func TestHandshakeOfAnotherImplementation(t *testing.T) {
 		t.Fatalf("%T", d.Live.List[0])
 	}
 	if !x.Client.Seen || x.Server.Cipher != 0xe013 || x.Version != tls.VersionTLCP || !x.Established {
-		t.Errorf("client %v, suite %x, version %x, established %v", x.Client.Seen, x.Server.Cipher, x.Version, x.Established)
+		t.Errorf("client %v, suite %x, version %x, established %v", x.Client.Seen, x.Server.Cipher, x.Version,
+			x.Established)
 	}
 	chain := x.Chain[flow.ToClient]
-	if len(chain) < 2 || chain[0].Serial != "51" || chain[1].Serial != "52" || !chain[0].SM2 || chain[0].KeyUsage != 1 || chain[1].KeyUsage != 0b1100 {
+	if len(chain) < 2 || chain[0].Serial != "51" || chain[1].Serial != "52" || !chain[0].SM2 ||
+		chain[0].KeyUsage != 1 ||
+		chain[1].KeyUsage != 0b1100 {
 		t.Fatalf("chain %+v", chain)
 	}
 	if chain[0].Signature != "1.2.156.10197.1.501" || !strings.Contains(chain[0].Subject, "CN=server.example.cn") {
 		t.Errorf("signature %s, subject %s", chain[0].Signature, chain[0].Subject)
 	}
 	js := d.JSON()
-	for _, want := range []string{`"fengsui.tlcp.cipher":"ECC_SM4_CBC_SM3"`, `"fengsui.tlcp.server.encrypt.serial":"52"`, `"tls.version_protocol":"tlcp"`} {
+	for _, want := range []string{
+		`"fengsui.tlcp.cipher":"ECC_SM4_CBC_SM3"`,
+		`"fengsui.tlcp.server.encrypt.serial":"52"`,
+		`"tls.version_protocol":"tlcp"`,
+	} {
 		if !strings.Contains(js, want) {
 			t.Errorf("%s is not in %s", want, js)
 		}
@@ -177,8 +195,10 @@ func TestRecognise(t *testing.T) {
 
 func FuzzParser(f *testing.F) {
 	// The records of a hello of each side, and of a certificate message.
-	f.Add(prototest.Pack(flow.ToServer, "\x16\x01\x01\x00\x2d\x01\x00\x00\x29\x01\x01"+strings.Repeat("r", 32)+"\x00\x00\x02\xe0\x13\x01\x00"))
-	f.Add(prototest.Pack(flow.ToClient, "\x16\x01\x01\x00\x2a\x02\x00\x00\x26\x01\x01"+strings.Repeat("r", 32)+"\x00\xe0\x13\x00"))
+	f.Add(prototest.Pack(flow.ToServer,
+		"\x16\x01\x01\x00\x2d\x01\x00\x00\x29\x01\x01"+strings.Repeat("r", 32)+"\x00\x00\x02\xe0\x13\x01\x00"))
+	f.Add(prototest.Pack(flow.ToClient,
+		"\x16\x01\x01\x00\x2a\x02\x00\x00\x26\x01\x01"+strings.Repeat("r", 32)+"\x00\xe0\x13\x00"))
 	f.Add(prototest.Pack(flow.ToClient, "\x16\x01\x01\x00\x0e\x0b\x00\x00\x0a\x00\x00\x07\x00\x00\x04\x30\x02\x30\x00"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(false))

@@ -41,9 +41,12 @@ func certificate(t testing.TB) tls.Certificate {
 		t.Fatal(err)
 	}
 	template := &x509.Certificate{
-		SerialNumber: big.NewInt(0xabcdef), NotBefore: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), NotAfter: time.Date(2051, 1, 1, 0, 0, 0, 0, time.UTC),
-		Subject:  pkix.Name{Country: []string{"CN"}, Organization: []string{"烽燧"}, CommonName: "server.example"},
-		DNSNames: []string{"server.example", "www.server.example"}, IPAddresses: []net.IP{net.IPv4(10, 0, 0, 1)},
+		SerialNumber: big.NewInt(0xabcdef),
+		NotBefore:    time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
+		NotAfter:     time.Date(2051, 1, 1, 0, 0, 0, 0, time.UTC),
+		Subject:      pkix.Name{Country: []string{"CN"}, Organization: []string{"烽燧"}, CommonName: "server.example"},
+		DNSNames:     []string{"server.example", "www.server.example"},
+		IPAddresses:  []net.IP{net.IPv4(10, 0, 0, 1)},
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
 	if err != nil {
@@ -102,7 +105,8 @@ func TestRealHandshakes(t *testing.T) {
 		}
 		d.Feed(flow.ToClient, server)
 		x := d.Live.List[0].(*Transaction)
-		if string(x.Client.SNI) != "Server.Example" || len(x.Client.ALPN) != 1 || string(x.Client.ALPN[0]) != "h2" || x.Version != version || !x.Established {
+		if string(x.Client.SNI) != "Server.Example" || len(x.Client.ALPN) != 1 || string(x.Client.ALPN[0]) != "h2" ||
+			x.Version != version || !x.Established {
 			t.Errorf("%x: %+v", version, x)
 		}
 		if d.Verdict != proto.Sealed || !x.Complete(flow.ToServer) || !x.Complete(flow.ToClient) {
@@ -119,7 +123,8 @@ func TestRealHandshakes(t *testing.T) {
 			continue
 		}
 		c := x.Chain[flow.ToClient][0]
-		if !bytes.Equal(c.DER, cert.Certificate[0]) || c.Subject != "C=CN, O=烽燧, CN=server.example" || c.Issuer != c.Subject || c.Serial != "00:AB:CD:EF" ||
+		if !bytes.Equal(c.DER, cert.Certificate[0]) || c.Subject != "C=CN, O=烽燧, CN=server.example" ||
+			c.Issuer != c.Subject || c.Serial != "00:AB:CD:EF" ||
 			!c.NotBefore.Equal(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)) || c.NotAfter.Year() != 2051 ||
 			!slices.Equal(c.AltNames, []string{"server.example", "www.server.example", "10.0.0.1"}) {
 			t.Errorf("certificate: %+v", c)
@@ -166,7 +171,8 @@ func hello() []byte {
 	add(0x000b, []byte{1, 0})
 	add(0x000a, vec(2, u16(0x4a4a, 29, 23, 24)))
 	add(0x0015, make([]byte, 10))
-	ciphers := u16(0x2a2a, 0x1301, 0x1302, 0x1303, 0xc02b, 0xc02f, 0xc02c, 0xc030, 0xcca9, 0xcca8, 0xc013, 0xc014, 0x009c, 0x009d, 0x002f, 0x0035)
+	ciphers := u16(0x2a2a, 0x1301, 0x1302, 0x1303, 0xc02b, 0xc02f, 0xc02c, 0xc030, 0xcca9, 0xcca8, 0xc013, 0xc014,
+		0x009c, 0x009d, 0x002f, 0x0035)
 	body := append([]byte{3, 3}, make([]byte, 32)...)
 	body = append(body, 0)
 	body = append(body, vec(2, ciphers)...)
@@ -304,7 +310,8 @@ func TestGolden(t *testing.T) {
 		`"tls.client.server_name":"example.com","tls.client.ja3":"` +
 		md5Hex([]byte(d.Live.List[0].(*Transaction).Client.JA3)) + `","fengsui.tls.client.ja3_string":"` +
 		d.Live.List[0].(*Transaction).Client.JA3 +
-		`","fengsui.tls.client.ja4":"t13d1516h2_8daaf6152771_e5627efa2ab1","fengsui.tls.client.alpn":["h2","http/1.1"],"tls.established":false}` + "\n"
+		`","fengsui.tls.client.ja4":"t13d1516h2_8daaf6152771_e5627efa2ab1","fengsui.tls.client.alpn":["h2","http/1.1"],"tls.established":false}` +
+		"\n"
 	if got := d.JSON(); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

@@ -61,12 +61,14 @@ func has(t *testing.T, got string, wants ...string) {
 }
 
 func TestConnect(t *testing.T) {
-	has(t, session().JSON(), `"CONNECT"`, `service":"orcl"`, `db.client":"sqlplus"`, `client_host":"pc7"`, `os_user":"jim"`, `success`)
+	has(t, session().JSON(), `"CONNECT"`, `service":"orcl"`, `db.client":"sqlplus"`, `client_host":"pc7"`,
+		`os_user":"jim"`, `success`)
 	d := prototest.New(New(false))
 	d.Feed(ts, []byte(connect(descriptor)))
 	d.Feed(tc, []byte(pkt(typeResend, false, "")))
 	d.Feed(ts, []byte(connect(descriptor)))
-	d.Feed(tc, []byte(pkt(typeRefuse, false, "\x22\x00\x00\x50(DESCRIPTION=(VSNNUM=318767104)(ERR=12514)(ERROR_STACK=(ERROR=(CODE=12514)(EMFI=4))))")))
+	d.Feed(tc, []byte(pkt(typeRefuse, false,
+		"\x22\x00\x00\x50(DESCRIPTION=(VSNNUM=318767104)(ERR=12514)(ERROR_STACK=(ERROR=(CODE=12514)(EMFI=4))))")))
 	if got := lines(d); len(got) != 1 {
 		t.Errorf("%q", got)
 	}
@@ -98,7 +100,8 @@ func TestStatements(t *testing.T) {
 	d.Feed(tc, []byte(data("\x10rows")))
 	d.Feed(tc, []byte(data("\x04ORA-01403: no data found\n")))
 	long := "insert into t values ('" + strings.Repeat("x", 90) + "')"
-	d.Feed(ts, []byte(data("\x11\x69\x01\x03\x5e\x08\xfe\x40"+long[:64]+string([]byte{byte(len(long) - 64)})+long[64:]+"\x00\x02\x02")))
+	d.Feed(ts, []byte(data("\x11\x69\x01\x03\x5e\x08\xfe\x40"+long[:64]+string([]byte{byte(len(long) - 64)})+long[64:]+
+		"\x00\x02\x02")))
 	d.Feed(tc, []byte(data("\x04ORA-00942: table or view does not exist\n")))
 	d.Feed(ts, []byte(data("\x03\x0e\x09")))
 	d.Feed(tc, []byte(data("\x09")))
@@ -123,7 +126,12 @@ func TestNoStatement(t *testing.T) {
 func TestRecognise(t *testing.T) {
 	f := func(dir flow.Direction, port uint16, data string, want proto.Match) {
 		t.Helper()
-		if got := Recognise(&proto.Probe{Dir: dir, ServerPort: port, ClientPort: 50000, Data: []byte(data)}); got != want {
+		if got := Recognise(&proto.Probe{
+			Dir:        dir,
+			ServerPort: port,
+			ClientPort: 50000,
+			Data:       []byte(data),
+		}); got != want {
 			t.Errorf("%q: %v, want %v", data, got, want)
 		}
 	}
@@ -136,8 +144,10 @@ func TestRecognise(t *testing.T) {
 func FuzzParser(f *testing.F) {
 	start := append(prototest.Pack(ts, connect(descriptor)), prototest.Pack(tc, accept())...)
 	start = start[:len(start):len(start)]
-	f.Add(append(start, prototest.Pack(ts, data("\x03\x5e\x07\x61\x80\x00\x00\x00\x1bselect * from hr.employees \x01\x01"))...))
-	f.Add(append(start, prototest.Pack(ts, data("\x03\x76\x02\xfe\xff\x03sys\x0d\x00\x00\x00\x0dAUTH_TERMINAL\x05\x00\x00\x00\x05pts/0"))...))
+	f.Add(append(start,
+		prototest.Pack(ts, data("\x03\x5e\x07\x61\x80\x00\x00\x00\x1bselect * from hr.employees \x01\x01"))...))
+	f.Add(append(start, prototest.Pack(ts,
+		data("\x03\x76\x02\xfe\xff\x03sys\x0d\x00\x00\x00\x0dAUTH_TERMINAL\x05\x00\x00\x00\x05pts/0"))...))
 	f.Fuzz(func(_ *testing.T, b []byte) {
 		d := prototest.New(New(false))
 		d.Script(b)

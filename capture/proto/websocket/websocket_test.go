@@ -78,7 +78,8 @@ func TestFrames(t *testing.T) {
 func TestCompression(t *testing.T) {
 	for _, extension := range []string{"permessage-deflate", "permessage-deflate; server_no_context_takeover"} {
 		from := &http.Transaction{}
-		from.SetFields(tc, []http.Header{{Name: []byte("Sec-WebSocket-Extensions"), Value: []byte(extension)}}, "HTTP/1.1")
+		from.SetFields(tc, []http.Header{{Name: []byte("Sec-WebSocket-Extensions"), Value: []byte(extension)}},
+			"HTTP/1.1")
 		d := prototest.New(NewExpected(http.Switched{Tx: from}))
 		var buf bytes.Buffer
 		w, err := flate.NewWriter(&buf, 9)
@@ -99,7 +100,8 @@ func TestCompression(t *testing.T) {
 		second := message("the same words again and again")
 		d.Feed(tc, []byte(frame(0x41, false, second[:2])+frame(0x80, false, second[2:])))
 		x := list(d)
-		if len(x) != 3 || string(x[0].Payload) != "the same words again" || string(x[2].Payload) != "the same words again and again" {
+		if len(x) != 3 || string(x[0].Payload) != "the same words again" ||
+			string(x[2].Payload) != "the same words again and again" {
 			t.Errorf("%s: %q", extension, x[len(x)-1].Payload)
 		}
 	}
@@ -109,7 +111,8 @@ func TestLimits(t *testing.T) {
 	d := prototest.New(New(false))
 	d.Feed(tc, []byte(frame(0x82, false, strings.Repeat("x", 100_000))+frame(0x81, false, "behind")))
 	x := list(d)
-	if len(x) != 2 || len(x[0].Payload) != payloadMax || !slices.Contains(x[0].Anomalies, "skip_end_of_payload") || string(x[1].Payload) != "behind" {
+	if len(x) != 2 || len(x[0].Payload) != payloadMax || !slices.Contains(x[0].Anomalies, "skip_end_of_payload") ||
+		string(x[1].Payload) != "behind" {
 		t.Errorf("%d frames", len(x))
 	}
 	d = prototest.New(New(false))

@@ -82,7 +82,9 @@ func TestFramesGap(t *testing.T) {
 
 func TestReader(t *testing.T) {
 	r := NewReader([]byte{1, 0, 2, 3, 0, 0, 0, 4, 'a', 'b', 0, 'c'})
-	if r.U8() != 1 || r.BE16() != 2 || r.LE16() != 3 || r.Bytes(3)[2] != 4 || string(r.Text()) != "ab" || r.Len() != 1 || r.Short() {
+	if r.U8() != 1 || r.BE16() != 2 || r.LE16() != 3 || r.Bytes(3)[2] != 4 || string(r.Text()) != "ab" ||
+		r.Len() != 1 ||
+		r.Short() {
 		t.Fatalf("%+v", r)
 	}
 	if r.BE32() != 0 || !r.Short() || r.U8() != 0 || r.Rest() != nil {

@@ -156,7 +156,8 @@ func TestDamaged(t *testing.T) {
 	f("empty", nil, 0, 0, true)
 	f("other", []byte(strings.Repeat("x", 5000)), 0, 0, true)
 	f("cut", good[:4096+3000], 1, 0, false)
-	f("a broken chunk before", append(append(append([]byte(nil), good[:4096]...), bytes.Repeat([]byte{7}, 65536)...), chunk...), 1, 1, false)
+	f("a broken chunk before",
+		append(append(append([]byte(nil), good[:4096]...), bytes.Repeat([]byte{7}, 65536)...), chunk...), 1, 1, false)
 	long := bytes.Clone(good)
 	binary.LittleEndian.PutUint32(long[4096+512+4:], 1<<30)
 	f("a record that is too long", long, 0, 1, false)
@@ -169,7 +170,9 @@ func FuzzRead(f *testing.F) {
 	f.Add(file()[4096 : 4096+2048])
 	f.Fuzz(func(t *testing.T, chunk []byte) {
 		var e event.Event
-		if _, err := evtx.Read(bytes.NewReader(slices.Concat(fileHead(), chunk)), &e, func() { e.AppendJSON(nil) }); err != nil {
+		if _, err := evtx.Read(bytes.NewReader(slices.Concat(fileHead(), chunk)), &e, func() {
+			e.AppendJSON(nil)
+		}); err != nil {
 			t.Error(err)
 		}
 	})

@@ -22,7 +22,8 @@ func must[T any](v T, err error) T {
 func sealed(as identity.Site) ([]byte, gmcrypto.Fingerprint) {
 	at, key := time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC), must(gmcrypto.GenerateKey())
 	root := must(identity.NewRoot(key, "440000", "", at, time.Hour))
-	archive, _, err := Seal(Label{Site: as, At: at, Why: "case 7"}, map[string][]byte{"a.txt": []byte("li")}, key, []*identity.Certificate{root})
+	archive, _, err := Seal(Label{Site: as, At: at, Why: "case 7"}, map[string][]byte{"a.txt": []byte("li")}, key,
+		[]*identity.Certificate{root})
 	return must(archive, err), root.Fingerprint()
 }
 

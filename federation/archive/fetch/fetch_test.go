@@ -75,13 +75,14 @@ func TestOneNodeGoesOnWhereAnotherEnds(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := 0
-			err := site(t, all, test.order...).Pieces(t.Context(), archive.Digest{1}, 0, len(segment), func(p []byte) error {
-				if !bytes.Equal(p, segment[got]) {
-					return archive.ErrDamaged
-				}
-				got++
-				return nil
-			})
+			err := site(t, all, test.order...).Pieces(t.Context(), archive.Digest{1}, 0, len(segment),
+				func(p []byte) error {
+					if !bytes.Equal(p, segment[got]) {
+						return archive.ErrDamaged
+					}
+					got++
+					return nil
+				})
 			if !errors.Is(err, test.err) || err == nil && got != len(segment) {
 				t.Errorf("%d pieces, %v; want %v", got, err, test.err)
 			}

@@ -19,7 +19,9 @@ func passingOutput(duration time.Duration) string {
 }
 
 // runWith starts a new runner on the file, as a new call of make fuzz does. It returns the targets that were fuzzed.
-func runWith(ctx context.Context, t *testing.T, file string, duration time.Duration, fuzz func(target) error) ([]target, string, error) {
+func runWith(
+	ctx context.Context, t *testing.T, file string, duration time.Duration, fuzz func(target) error,
+) ([]target, string, error) {
 	t.Helper()
 	progress, err := loadProgress(file)
 	if err != nil {
@@ -48,7 +50,8 @@ func TestStoppedRunContinuesWithTheInterruptedTarget(t *testing.T) {
 		}
 		return nil
 	})
-	if !errors.Is(err, errIncomplete) || !strings.Contains(out, "1 of 3 fuzz targets ran for 20s and passed, 0 failed, 2 are left") {
+	if !errors.Is(err, errIncomplete) ||
+		!strings.Contains(out, "1 of 3 fuzz targets ran for 20s and passed, 0 failed, 2 are left") {
 		t.Fatalf("the stopped run: %v\n%s", err, out)
 	}
 

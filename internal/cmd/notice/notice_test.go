@@ -37,7 +37,8 @@ func TestTheConsolesDependenciesAreFollowedAndItsToolsAreNot(t *testing.T) {
 		t.Errorf("%s %v, want %s", got, err, want)
 	}
 	var bill strings.Builder
-	if err := writeSBOM(&bill, "1.0", parts); err != nil || !strings.Contains(bill.String(), `"purl": "pkg:npm/%40s/a@1"`) {
+	if err := writeSBOM(&bill,
+		"1.0", parts); err != nil || !strings.Contains(bill.String(), `"purl": "pkg:npm/%40s/a@1"`) {
 		t.Errorf("%v: %s", err, &bill)
 	}
 	if _, err := npmPackages([]byte(strings.Replace(lock, `"ISC"`, `""`, 1))); err == nil {

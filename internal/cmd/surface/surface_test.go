@@ -40,7 +40,8 @@ func TestOnlyAdditionsPass(t *testing.T) {
 		{`"properties": {`, `"properties": {"age": {"type": "integer"}, `, ""},
 	} {
 		list, err := extend(released, strings.Replace(example, c.old, c.new, 1))
-		if c.broken == "" && (err != nil || list == released) || c.broken != "" && (err == nil || !strings.Contains(err.Error(), c.broken)) {
+		if c.broken == "" && (err != nil || list == released) ||
+			c.broken != "" && (err == nil || !strings.Contains(err.Error(), c.broken)) {
 			t.Errorf("%s to %s: %v, want %q", c.old, c.new, err, c.broken)
 		}
 	}
@@ -51,7 +52,10 @@ func TestAMovedTypeIsNotPinnedAnew(t *testing.T) {
 	if err != nil || !strings.HasSuffix(table, "\nHost fleet.Host\n") {
 		t.Fatal(table, err)
 	}
-	if _, err := pinNames(table, map[string]string{"Host": "hosts.Host"}); err == nil || !strings.Contains(err.Error(), "write its new name beside Host") {
+	if _, err := pinNames(table,
+		map[string]string{
+			"Host": "hosts.Host",
+		}); err == nil || !strings.Contains(err.Error(), "write its new name beside Host") {
 		t.Error(err)
 	}
 }
@@ -78,7 +82,10 @@ func TestARemovedGoNameIsIncompatible(t *testing.T) {
 func TestARewordedRefusalOfATableFails(t *testing.T) {
 	extend := func(list, refusal string) (string, error) {
 		f, err := refusalFacts(fstest.MapFS{
-			"a/table.go": {Data: []byte("package a\nfunc (t *T) Apply(tx *ledger.Tx) error { return errors.New(\"" + refusal + "\") }")},
+			"a/table.go": {
+				Data: []byte("package a\nfunc (t *T) Apply(tx *ledger.Tx) error { return errors.New(\"" + refusal +
+					"\") }"),
+			},
 			"a/other.go": {Data: []byte("package a\nvar e = errors.New(\"not of a table\")")},
 		})
 		if err != nil {

@@ -27,8 +27,13 @@ func TestTheDetectorRunsWhereverGoroutinesDo(t *testing.T) {
 	add("pointers", "a.go", "", packageInfo{imports: []string{"unsafe"}})
 	add("client", "a.go", "", packageInfo{imports: []string{"parser", "server"}})
 	add("tested", "a.go", "", packageInfo{testImports: []string{"client"}})
-	add("plain", "a.go", "", packageInfo{imports: []string{"parser", "parallel", "pointers"}, testImports: []string{"plain"}})
-	for _, name := range []string{"server", "oneLine", "group", "timer", "parallel", "pointers", "client", "tested", "unknown"} {
+	add("plain", "a.go", "", packageInfo{
+		imports:     []string{"parser", "parallel", "pointers"},
+		testImports: []string{"plain"},
+	})
+	for _, name := range []string{
+		"server", "oneLine", "group", "timer", "parallel", "pointers", "client", "tested", "unknown",
+	} {
 		if !all.needsDetector(name) {
 			t.Errorf("%s would run without the detector", name)
 		}

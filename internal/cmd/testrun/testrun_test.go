@@ -37,19 +37,23 @@ func TestSkipsAreCountedOrFail(t *testing.T) {
 		t.Errorf("%v\n%s", ok, out)
 	}
 	out, ok = summary(t, events, true)
-	if ok || !strings.Contains(out, "FAILED fengsui/a TestRoot skipped: needs root") || !strings.HasSuffix(out, "\n1 passed, 1 failed, 1 skipped\n") {
+	if ok || !strings.Contains(out, "FAILED fengsui/a TestRoot skipped: needs root") ||
+		!strings.HasSuffix(out, "\n1 passed, 1 failed, 1 skipped\n") {
 		t.Errorf("strict: %v\n%s", ok, out)
 	}
 }
 
 func TestNoFailureIsLost(t *testing.T) {
 	for want, more := range map[string]string{
-		"does not compile": `{"Action":"build-output","Output":"does not compile\n"}` + "\n" + `{"Action":"fail","Package":"fengsui/b"}`,
+		"does not compile": `{"Action":"build-output","Output":"does not compile\n"}` +
+			"\n" + `{"Action":"fail","Package":"fengsui/b"}`,
 		"panic: timed out": `{"Action":"output","Package":"fengsui/b","Test":"TestX","Output":"panic: timed out\n"}` +
 			"\n" + `{"Action":"fail","Package":"fengsui/b"}`,
-		"FAILED fengsui/b": `{"Action":"fail","Package":"fengsui/b","Test":"TestX"}` + "\n" + `{"Action":"pass","Package":"fengsui/b","Test":"TestX"}`,
+		"FAILED fengsui/b": `{"Action":"fail","Package":"fengsui/b","Test":"TestX"}` +
+			"\n" + `{"Action":"pass","Package":"fengsui/b","Test":"TestX"}`,
 	} {
-		if out, ok := summary(t, events+more+"\n", false); ok || !strings.Contains(out, want) || !strings.Contains(out, " 1 failed") {
+		if out, ok := summary(t, events+more+"\n",
+			false); ok || !strings.Contains(out, want) || !strings.Contains(out, " 1 failed") {
 			t.Errorf("%s: %v\n%s", want, ok, out)
 		}
 	}
@@ -91,7 +95,8 @@ func TestEveryExcuseNamesWhatExists(t *testing.T) {
 		}
 		kind, what, _ := strings.Cut(e.runBy, ":")
 		if kind == "make" && !strings.Contains(makefiles, "\n"+what+":") ||
-			kind == "child" && !strings.Contains(code, "func "+what+"(") || kind == "env" && !strings.Contains(code, what) {
+			kind == "child" && !strings.Contains(code, "func "+what+"(") ||
+			kind == "env" && !strings.Contains(code, what) {
 			t.Errorf("%s %s: there is no %s", e.pkg, e.pattern, e.runBy)
 		}
 	}

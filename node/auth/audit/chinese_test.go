@@ -26,7 +26,11 @@ func TestActionsReadAsChinese(t *testing.T) {
 			`block 192.0.2.1 on fw: active (order 7f, r1); do "PUT /a" → ""; check "GET /" → "a, b"`,
 			`联动处置|封禁 192.0.2.1，设备 fw，已生效（指令 7f，r1）；执行 "PUT /a" → ""；核查 "GET /" → "a, b"`,
 		},
-		{KindEvent, "block 192.0.2.1 on fw: failed (order 7f, by hand); busy, and closed", "联动处置|封禁 192.0.2.1，设备 fw，失败（指令 7f，手动）；busy, and closed"},
+		{
+			KindEvent,
+			"block 192.0.2.1 on fw: failed (order 7f, by hand); busy, and closed",
+			"联动处置|封禁 192.0.2.1，设备 fw，失败（指令 7f，手动）；busy, and closed",
+		},
 		{user.KindSession, "logged in with password and totp", "登录|口令、动态口令"},
 		{user.KindAccount, "account made, roles system, duty", "新增用户|系统管理员、值班员"},
 		{user.KindAccount, "roles duty, groups duty, another end", "修改用户|值班员，用户组 duty，设置到期时间"},
@@ -40,13 +44,21 @@ func TestActionsReadAsChinese(t *testing.T) {
 		{acts.KindAppend, "triage: take", "认领告警|"},
 		{acts.KindAppendLasting, "incident: opened", "安全事件|新建"},
 		{docstore.KindChange, "saved; unit: u1; roles: duty", "保存|单位 u1，角色 duty"},
-		{docstore.KindChange, "asked to block 192.0.2.1 on a, block 192.0.2.1 on b", "发起联动|在 a 上封禁 192.0.2.1、在 b 上封禁 192.0.2.1"},
+		{
+			docstore.KindChange,
+			"asked to block 192.0.2.1 on a, block 192.0.2.1 on b",
+			"发起联动|在 a 上封禁 192.0.2.1、在 b 上封禁 192.0.2.1",
+		},
 		{
 			docstore.KindChange,
 			"asked to block 192.0.2.1 on a for 8h0m0s, block 192.0.2.1 on b for 30m0s",
 			"发起联动|在 a 上封禁 192.0.2.1（8 小时）、在 b 上封禁 192.0.2.1（30 分钟）",
 		},
-		{KindSearch, "searched for logged out, another end (2 times more): disk full", "查询日志|logged out, another end: disk full（又重复 2 次）"},
+		{
+			KindSearch,
+			"searched for logged out, another end (2 times more): disk full",
+			"查询日志|logged out, another end: disk full（又重复 2 次）",
+		},
 		{KindDisclosure, "packets: 核实：no quorum", "查看原始报文|核实：no quorum"},
 		{
 			KindDisclosure,
@@ -63,8 +75,12 @@ func TestActionsReadAsChinese(t *testing.T) {
 
 func TestNamesStayInObjects(t *testing.T) {
 	for object, want := range map[string]string{
-		"440000/blocklist/logs": "封禁名单 logs（440000）", "group user 3": "用户组 user 3", "logs, subtree": "日志，含全部下级", "440106/n1": "440106/n1",
-		"440000/overrides/local": "规则调整 local（440000）", "440000/suppress/scanner": "误报抑制 scanner（440000）",
+		"440000/blocklist/logs":   "封禁名单 logs（440000）",
+		"group user 3":            "用户组 user 3",
+		"logs, subtree":           "日志，含全部下级",
+		"440106/n1":               "440106/n1",
+		"440000/overrides/local":  "规则调整 local（440000）",
+		"440000/suppress/scanner": "误报抑制 scanner（440000）",
 	} {
 		if got := ChineseObject(object); got != want {
 			t.Errorf("%s: %s, want %s", object, got, want)

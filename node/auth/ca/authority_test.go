@@ -25,7 +25,12 @@ func open(t *testing.T, l *fsmtest.Ledger, own string) *Authority {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := Config{Ledger: l.Table("authority"), Sealer: s, Site: "天河区", Names: []string{"soc.example.gov.cn", "203.0.113.9"}}
+	cfg := Config{
+		Ledger: l.Table("authority"),
+		Sealer: s,
+		Site:   "天河区",
+		Names:  []string{"soc.example.gov.cn", "203.0.113.9"},
+	}
 	if own != "" {
 		cfg.Own.Certificate, cfg.Own.Key = own+".pem", own+".key"
 	}
@@ -144,7 +149,13 @@ func TestTable(t *testing.T) {
 	}
 	now := time.Now()
 	for i, r := range fsmtest.RoundTrip(t, spec(), command(now, 1), command(now.Add(time.Hour), 2),
-		command(now.Add(rootValidity), 3), ledger.Command{Kind: KindRoot, Version: 1, At: now, ID: [16]byte{4}, Body: []byte(`{"certificate":"AA=="}`)}) {
+		command(now.Add(rootValidity), 3), ledger.Command{
+			Kind:    KindRoot,
+			Version: 1,
+			At:      now,
+			ID:      [16]byte{4},
+			Body:    []byte(`{"certificate":"AA=="}`),
+		}) {
 		if (r.Err != nil) != (i == 3) {
 			t.Errorf("command %d: %v", i, r.Err)
 		}

@@ -54,7 +54,9 @@ func TestAUnitsOwnPKCS12AndSM2Pair(t *testing.T) {
 	for want, spoil := range map[string]func(*Own){
 		"console.passphrase_file": func(o *Own) { o.Passphrase = nil },
 		"is not the key of":       func(o *Own) { o.SigningKey = o.EncryptionKey },
-		"swapped":                 func(o *Own) { o.SigningCertificate, o.SigningKey = o.EncryptionCertificate, o.EncryptionKey },
+		"swapped": func(o *Own) {
+			o.SigningCertificate, o.SigningKey = o.EncryptionCertificate, o.EncryptionKey
+		},
 	} {
 		wrong := cfg
 		spoil(&wrong.Own)
@@ -85,7 +87,8 @@ func TestTheEndOfACertificateIsAnnounced(t *testing.T) {
 	}
 	site := open(t, fsmtest.NewLedger(t, spec()), "")
 	must(site.SM2Root())
-	if list := site.Notices(now.Add(rootValidity - rootRenewBefore - 24*time.Hour)); len(list) != 1 || !strings.Contains(list[0].Text, "--sm2") {
+	if list := site.Notices(now.Add(rootValidity - rootRenewBefore - 24*time.Hour)); len(list) != 1 ||
+		!strings.Contains(list[0].Text, "--sm2") {
 		t.Errorf("a day before the root is replaced: %v", list)
 	}
 }

@@ -208,7 +208,8 @@ func TestSecretsReachOnlyTheirNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	s, err := openSecrets(k, sealed, "440000")
-	if err != nil || !s.SiteKey.Public().Equal(c.SiteKey().Public()) || !bytes.Equal(s.DataKeys[0], c.dataKeys[0]) || s.Name != "广东省" {
+	if err != nil || !s.SiteKey.Public().Equal(c.SiteKey().Public()) || !bytes.Equal(s.DataKeys[0], c.dataKeys[0]) ||
+		s.Name != "广东省" {
 		t.Fatalf("opened: %v", err)
 	}
 	if _, err := openSecrets(k, sealed, "440100"); err == nil {
@@ -219,7 +220,8 @@ func TestSecretsReachOnlyTheirNode(t *testing.T) {
 	}
 }
 
-// A clock 100 days ahead makes the node renew its certificate into the future; set back, the node certifies itself by the right time.
+// A clock 100 days ahead makes the node renew its certificate into the future; set back, the node certifies itself by
+// the right time.
 func TestAClockAheadAndBack(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "p1")
 	if err := Create(rootConfig(dir)); err != nil {

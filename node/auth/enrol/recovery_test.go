@@ -75,12 +75,14 @@ func TestASiteComesBackFromItsRecoveryKey(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := kept.Open(stranger); err == nil || !strings.Contains(err.Error(), "does not open the backup of 440000") {
+	if _, _, err := kept.Open(stranger); err == nil ||
+		!strings.Contains(err.Error(), "does not open the backup of 440000") {
 		t.Errorf("another key: %v", err)
 	}
 	foreign := anew
 	foreign.Site = "450000"
-	if err := Restore(foreign, kept, key); err == nil || !strings.Contains(err.Error(), "a backup of 440000, not of 450000") {
+	if err := Restore(foreign, kept,
+		key); err == nil || !strings.Contains(err.Error(), "a backup of 440000, not of 450000") {
 		t.Errorf("another site's backup: %v", err)
 	}
 	for range 2 {

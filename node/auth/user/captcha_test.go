@@ -20,7 +20,11 @@ func TestNobodyLogsInWithoutTheLettersOfAFreshPicture(t *testing.T) {
 		t.Fatalf("with the right letters: %v", err)
 	}
 	fresh, right := picture()
-	for what, shown := range map[string][2]string{"no picture": {}, "a picture that was used": {used, letters}, "wrong letters": {fresh, right + "x"}} {
+	for what, shown := range map[string][2]string{
+		"no picture":              {},
+		"a picture that was used": {used, letters},
+		"wrong letters":           {fresh, right + "x"},
+	} {
 		_, err := s.Login(t.Context(), "li", good, shown[0], shown[1], office)
 		if no, ok := errors.AsType[*DeniedError](err); !ok || no.Step != StepCaptcha {
 			t.Errorf("with %s: %v", what, err)

@@ -12,7 +12,11 @@ import (
 
 // certificate returns a new one that is good for an hour. All bear the same name.
 func (s *site) certificate() *tlcp.Certificate {
-	root, err := tlcp.NewRoot(x509.Certificate{Subject: pkix.Name{CommonName: "li"}, NotBefore: time.Now(), NotAfter: time.Now().Add(time.Hour)})
+	root, err := tlcp.NewRoot(x509.Certificate{
+		Subject:   pkix.Name{CommonName: "li"},
+		NotBefore: time.Now(),
+		NotAfter:  time.Now().Add(time.Hour),
+	})
 	s.must(err)
 	return root.Certificate
 }

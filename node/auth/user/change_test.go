@@ -14,7 +14,8 @@ func TestAChangeIsReadBackFromItsAuditLine(t *testing.T) {
 		{},
 	} {
 		c.Number = 1
-		if got, want := ParseChange(c.auditText()), (Change{Roles: c.Roles, Groups: c.Groups, Stopped: c.Stopped}); !reflect.DeepEqual(got, want) {
+		if got, want := ParseChange(c.auditText()),
+			(Change{Roles: c.Roles, Groups: c.Groups, Stopped: c.Stopped}); !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: got %+v, want %+v", c.auditText(), got, want)
 		}
 	}

@@ -31,8 +31,8 @@ func rootOf(s *httptest.Server) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw}))
 }
 
-// serveLDAP answers binds and searches. Everybody is there, with the password good; all but "guest" are on duty. Like real servers it takes a bind
-// without a password, and ignores spaces around a name.
+// serveLDAP answers binds and searches. Everybody is there, with the password good; all but "guest" are on duty. Like
+// real servers it takes a bind without a password, and ignores spaces around a name.
 func serveLDAP(c net.Conn) {
 	defer c.Close()
 	text := func(s string) *ber.Packet {
@@ -68,10 +68,12 @@ func serveLDAP(c net.Conn) {
 			if name == "guest" {
 				group = "cn=guests,dc=cn"
 			}
-			say(ldap.ApplicationSearchResultEntry, text("uid="+name+",dc=cn"), list(has("uid", name), has("cn", "吴倩"), has("memberOf", group)))
+			say(ldap.ApplicationSearchResultEntry, text("uid="+name+",dc=cn"),
+				list(has("uid", name), has("cn", "吴倩"), has("memberOf", group)))
 			done = ldap.ApplicationSearchResultDone
 		}
-		say(done, ber.NewInteger(ber.ClassUniversal, ber.TypePrimitive, ber.TagEnumerated, code, ""), text(""), text(""))
+		say(done, ber.NewInteger(ber.ClassUniversal, ber.TypePrimitive, ber.TagEnumerated, code, ""), text(""),
+			text(""))
 	}
 }
 
@@ -109,7 +111,8 @@ func TestPeopleComeFromLDAP(t *testing.T) {
 	s.must(s.SetDirectories(ctx, idp.Directories{LDAP: &server}))
 
 	token := s.knock("wu").Token
-	if me := s.me(token); me.Account.Full != "吴倩" || !slices.Equal(me.Account.Roles, []Role{RoleDuty}) || !slices.Equal(me.Todo, []string{TodoFactor}) {
+	if me := s.me(token); me.Account.Full != "吴倩" || !slices.Equal(me.Account.Roles, []Role{RoleDuty}) ||
+		!slices.Equal(me.Todo, []string{TodoFactor}) {
 		t.Errorf("%+v", me)
 	}
 	if s.factor(token, FactorTOTP); s.knock("wu").Token != "" {
@@ -123,13 +126,15 @@ func TestPeopleComeFromLDAP(t *testing.T) {
 	var log strings.Builder
 	var audit failures
 	s.log, s.cfg.Audit = slog.New(slog.NewTextHandler(&log, nil)), &audit
-	if _, err := s.login("guest", good, office); !is[*DeniedError](err) || !strings.Contains(log.String(), `name=guest groups="[cn=guests,dc=cn]"`) ||
+	if _, err := s.login("guest", good, office); !is[*DeniedError](err) ||
+		!strings.Contains(log.String(), `name=guest groups="[cn=guests,dc=cn]"`) ||
 		!slices.Equal(audit.lines, []string{"user of the directory, named in the node's log: " + string(failGroup)}) {
 		t.Errorf("a right password in no group: %v; audit %q; log %s", err, audit.lines, &log)
 	}
 	s.must(ln.Close())
 	for range 25 {
-		if _, err := s.LoginWithoutCaptcha(ctx, "wu", good, office); err == nil || s.UnlockSession(ctx, token, good, office) == nil {
+		if _, err := s.LoginWithoutCaptcha(ctx, "wu", good,
+			office); err == nil || s.UnlockSession(ctx, token, good, office) == nil {
 			t.Fatal("a password was taken without the directory")
 		}
 	}
@@ -147,14 +152,17 @@ func provider(key ed25519.PrivateKey) http.HandlerFunc {
 		w.Header().Set("Content-Type", "application/json")
 		switch r.URL.Path {
 		case "/keys":
-			_, _ = fmt.Fprintf(w, `{"keys":[{"kty":"OKP","crv":"Ed25519","x":%q}]}`, base64.RawURLEncoding.EncodeToString(key[32:]))
+			_, _ = fmt.Fprintf(w, `{"keys":[{"kty":"OKP","crv":"Ed25519","x":%q}]}`,
+				base64.RawURLEncoding.EncodeToString(key[32:]))
 		case "/token":
 			challenge, token, _ := strings.Cut(r.FormValue("code"), " ")
-			if _, secret, _ := r.BasicAuth(); secret == "ours" && challenge == oauth2.S256ChallengeFromVerifier(r.FormValue("code_verifier")) {
+			if _, secret, _ := r.BasicAuth(); secret == "ours" &&
+				challenge == oauth2.S256ChallengeFromVerifier(r.FormValue("code_verifier")) {
 				_, _ = fmt.Fprintf(w, `{"access_token":"a","id_token":%q}`, token)
 			}
 		default:
-			_, _ = fmt.Fprintf(w, `{"issuer":"%[1]s","authorization_endpoint":"%[1]s/in","token_endpoint":"%[1]s/token","jwks_uri":"%[1]s/keys",
+			_, _ = fmt.Fprintf(w,
+				`{"issuer":"%[1]s","authorization_endpoint":"%[1]s/in","token_endpoint":"%[1]s/token","jwks_uri":"%[1]s/keys",
 				"id_token_signing_alg_values_supported":["EdDSA"]}`, "https://"+r.Host)
 		}
 	}
@@ -168,7 +176,12 @@ func TestPeopleComeFromAnOpenIDProvider(t *testing.T) {
 	s.hire("admin", RoleSystem)
 	s.must(s.SetGroup(ctx, Group{Name: "duty", Roles: []Role{RoleDuty}, External: "soc"}))
 	s.must(s.SetDirectories(ctx, idp.Directories{OIDC: &idp.OIDC{
-		Title: "统一身份认证", Issuer: server.URL, Root: rootOf(server), Client: "fengsui", Secret: "ours", Redirect: consoleOrigin + "/login",
+		Title:    "统一身份认证",
+		Issuer:   server.URL,
+		Root:     rootOf(server),
+		Client:   "fengsui",
+		Secret:   "ours",
+		Redirect: consoleOrigin + "/login",
 	}}))
 	shown, err := s.Directories()
 	s.must(err)
@@ -194,11 +207,13 @@ func TestPeopleComeFromAnOpenIDProvider(t *testing.T) {
 		body, err := json.Marshal(said)
 		s.must(err)
 		token := b64([]byte(`{"alg":"EdDSA"}`)) + "." + b64(body)
-		return s.FinishOIDC(ctx, ticket, q.Get("state")+otherState, q.Get("code_challenge")+" "+token+"."+b64(ed25519.Sign(key, []byte(token))), office)
+		return s.FinishOIDC(ctx, ticket, q.Get("state")+otherState,
+			q.Get("code_challenge")+" "+token+"."+b64(ed25519.Sign(key, []byte(token))), office)
 	}
 	w, err := login(key, "", nil)
 	s.must(err)
-	if me := s.me(w.Token); me.Account.Name != "wu" || !slices.Equal(me.Account.Roles, []Role{RoleDuty}) || !slices.Equal(me.Todo, []string{TodoFactor}) {
+	if me := s.me(w.Token); me.Account.Name != "wu" || !slices.Equal(me.Account.Roles, []Role{RoleDuty}) ||
+		!slices.Equal(me.Todo, []string{TodoFactor}) {
 		t.Errorf("%+v", me)
 	}
 	for range 5 {
@@ -216,7 +231,15 @@ func TestPeopleComeFromAnOpenIDProvider(t *testing.T) {
 			t.Errorf("groups %v: %v", groups, err)
 		}
 	}
-	for _, other := range []claims{{"aud": "x"}, {"iss": "x"}, {"exp": 1}, {"nonce": "x"}, {"groups": nil}, {"sub": "8"}, {"preferred_username": "admin"}} {
+	for _, other := range []claims{
+		{"aud": "x"},
+		{"iss": "x"},
+		{"exp": 1},
+		{"nonce": "x"},
+		{"groups": nil},
+		{"sub": "8"},
+		{"preferred_username": "admin"},
+	} {
 		if _, err := login(key, "", other); !is[*DeniedError](err) {
 			t.Errorf("%v: %v", other, err)
 		}

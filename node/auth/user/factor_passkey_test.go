@@ -29,17 +29,22 @@ type device struct {
 func (d device) answer(verb string, options []byte) []byte {
 	var asked struct{ Challenge string }
 	_ = json.Unmarshal(options, &asked)
-	key, host, b64 := ed25519.NewKeyFromSeed(slices.Repeat([]byte{d.seed}, 32)), sha256.Sum256([]byte(consoleHost)), base64.RawURLEncoding.EncodeToString
+	key, host, b64 := ed25519.NewKeyFromSeed(slices.Repeat([]byte{d.seed}, 32)), sha256.Sum256([]byte(consoleHost)),
+		base64.RawURLEncoding.EncodeToString
 	id := []byte("sixteen byte id.")
 	client := fmt.Appendf(nil, `{"type":"webauthn.%s","challenge":%q,"origin":%q}`, verb, asked.Challenge, d.origin)
 	data, sum := binary.BigEndian.AppendUint32(append(host[:], 0x01), d.count), sha256.Sum256(client)
-	response := fmt.Sprintf(`"authenticatorData":%q,"signature":%q`, b64(data), b64(ed25519.Sign(key, slices.Concat(data, sum[:]))))
+	response := fmt.Sprintf(`"authenticatorData":%q,"signature":%q`, b64(data),
+		b64(ed25519.Sign(key, slices.Concat(data, sum[:]))))
 	if verb == "create" {
 		data[32] |= 0x40 // a key follows: no maker, its id, and the key in COSE
-		data = slices.Concat(data, make([]byte, 17), []byte{16}, id, []byte("\xa4\x01\x01\x03\x27\x20\x06\x21\x58\x20"), []byte(key[32:]))
-		response = fmt.Sprintf(`"attestationObject":%q`, b64(slices.Concat([]byte("\xa3cfmtdnonegattStmt\xa0hauthData\x58"), []byte{byte(len(data))}, data)))
+		data = slices.Concat(data, make([]byte, 17), []byte{16}, id,
+			[]byte("\xa4\x01\x01\x03\x27\x20\x06\x21\x58\x20"), []byte(key[32:]))
+		response = fmt.Sprintf(`"attestationObject":%q`,
+			b64(slices.Concat([]byte("\xa3cfmtdnonegattStmt\xa0hauthData\x58"), []byte{byte(len(data))}, data)))
 	}
-	return fmt.Appendf(nil, `{"id":%[1]q,"rawId":%[1]q,"type":"public-key","response":{"clientDataJSON":%q,%s}}`, b64(id), b64(client), response)
+	return fmt.Appendf(nil, `{"id":%[1]q,"rawId":%[1]q,"type":"public-key","response":{"clientDataJSON":%q,%s}}`,
+		b64(id), b64(client), response)
 }
 
 func TestAPasskeyAnswersOnlyItsOwnPageAndOnce(t *testing.T) {
@@ -78,7 +83,12 @@ func TestAPasskeyAnswersOnlyItsOwnPageAndOnce(t *testing.T) {
 }
 
 func FuzzPasskey(f *testing.F) {
-	c, err := passkey.BeginRegistration(passkey.Owner{Site: "天河区", Origin: consoleOrigin, Handle: []byte("li"), Name: "li"})
+	c, err := passkey.BeginRegistration(passkey.Owner{
+		Site:   "天河区",
+		Origin: consoleOrigin,
+		Handle: []byte("li"),
+		Name:   "li",
+	})
 	if err != nil {
 		f.Fatal(err)
 	}

@@ -117,7 +117,8 @@ func TestGuessesThatComeTogetherAreCountedOneByOne(t *testing.T) {
 	for range 15 {
 		all.Go(func() {
 			var no *DeniedError
-			if _, err := s.LoginWithoutCaptcha(t.Context(), "li", "wrong", office); errors.As(err, &no) && no.Until.IsZero() {
+			if _, err := s.LoginWithoutCaptcha(t.Context(), "li",
+				"wrong", office); errors.As(err, &no) && no.Until.IsZero() {
 				spared.Add(1)
 			}
 		})
@@ -178,7 +179,8 @@ func TestWhatIsUsedUpWithoutAMajorityStaysUsedUp(t *testing.T) {
 	_, err := s.Answer(ctx, s.knock("li").Ticket, recovery[0], office)
 	s.must(errors.Join(err, s.Logout(ctx, token)))
 	holds := func(where string) {
-		if _, err := s.Answer(ctx, s.knock("li").Ticket, recovery[0], office); !is[*DeniedError](err) || !s.ended(token) {
+		if _, err := s.Answer(ctx, s.knock("li").Ticket, recovery[0],
+			office); !is[*DeniedError](err) || !s.ended(token) {
 			t.Errorf("%s: the code again: %v; the session has ended: %t", where, err, s.ended(token))
 		}
 	}

@@ -10,7 +10,12 @@ import (
 
 // TestCodes checks the tables of RFC 6238 (SHA-1, cut to six digits) and of GM/T 0021-2012, appendix C.
 func TestCodes(t *testing.T) {
-	for at, want := range map[int64]string{59: "287082", 1111111109: "081804", 1234567890: "005924", 20000000000: "353130"} {
+	for at, want := range map[int64]string{
+		59:          "287082",
+		1111111109:  "081804",
+		1234567890:  "005924",
+		20000000000: "353130",
+	} {
 		if got := otpCode(FactorTOTP, []byte("12345678901234567890"), at/30); got != want {
 			t.Errorf("at %d: %s, want %s", at, got, want)
 		}
@@ -32,7 +37,8 @@ func TestCodes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		input := append(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(nil, c.at), c.event), c.challenge...)
+		input := append(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(nil, c.at), c.event),
+			c.challenge...)
 		if got := fmt.Sprintf("%06d", codeSM3(key, input)); got != c.want {
 			t.Errorf("%s at %d: %s, want %s", c.key, c.at, got, c.want)
 		}

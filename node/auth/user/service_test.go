@@ -51,7 +51,13 @@ func (s *site) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.Re
 
 func open(t *testing.T) *site {
 	s := &site{t: t, real: fsmtest.NewLedger(t, spec())}
-	s.Service = New(Config{Ledger: ledger.New(s.real.FSM, s).Table("users"), Sealer: sealer(t), Issuer: "天河区", Rules: DefaultRules(), KiB: 64})
+	s.Service = New(Config{
+		Ledger: ledger.New(s.real.FSM, s).Table("users"),
+		Sealer: sealer(t),
+		Issuer: "天河区",
+		Rules:  DefaultRules(),
+		KiB:    64,
+	})
 	return s
 }
 
@@ -109,7 +115,9 @@ func TestFromTheFirstPasswordToAFactorAndBackIn(t *testing.T) {
 			t.Fatalf("first session: %+v, %v", me, err)
 		}
 		var weak *WeakPasswordError
-		for _, p := range []string{"short", "alllowercaseletters", "Chen is here 123", "P@ssw0rd-1234", "Abc-12345-xyz", first} {
+		for _, p := range []string{
+			"short", "alllowercaseletters", "Chen is here 123", "P@ssw0rd-1234", "Abc-12345-xyz", first,
+		} {
 			if _, err := s.SetPassword(ctx, me, first, p); !errors.As(err, &weak) {
 				t.Errorf("%q was taken: %v", p, err)
 			}

@@ -59,7 +59,8 @@ func TestForgedSignatures(t *testing.T) {
 	root, stranger := linktest.Root(t, "440000"), linktest.Root(t, "440000")
 	city, trust := root.Child(t, "440100"), identity.NewTrust(root.Chain[0])
 	signed := func(before *linktest.CA, name string) *signature.Signature {
-		s, err := signature.Sign(signature.Claim{Site: "440100", Name: name, At: time.Now()}, stranger.Key, signaturetest.Site{CA: before})
+		s, err := signature.Sign(signature.Claim{Site: "440100", Name: name, At: time.Now()}, stranger.Key,
+			signaturetest.Site{CA: before})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -9,7 +9,8 @@ import (
 	"fengsui/node/storage/docstore/docstoretest"
 )
 
-// withDocuments returns a service with roles of the site's own, and one over the same accounts that knows none, like an earlier release.
+// withDocuments returns a service with roles of the site's own, and one over the same accounts that knows none, like an
+// earlier release.
 func withDocuments(t *testing.T) (now, earlier *Service) {
 	earlier = open(t).Service
 	cfg := earlier.cfg
@@ -42,7 +43,8 @@ func TestBadSiteRolesAreRefused(t *testing.T) {
 	} {
 		expect(t, s.SetRole(t.Context(), c.role), c.want)
 	}
-	for _, right := range Rights() { // whatever only administrators and auditors have stays theirs, but for seeing who has an account
+	// whatever only administrators and auditors have stays theirs, but for seeing who has an account
+	for _, right := range Rights() {
 		if !May([]Role{RoleDuty, RoleAnalyst, RoleLeader, RoleUnit}, right) && right != RightPeople {
 			expect(t, s.SetRole(t.Context(), SiteRole{Role: "a", Rights: []Right{RightLook, right}}), "stays with")
 		}
@@ -70,7 +72,8 @@ func TestAnEarlierReleaseGrantsNothingForASiteRole(t *testing.T) {
 
 	_, err = s.Update(ctx, wu.Number, Change{Roles: []Role{RoleAuditor}})
 	expect(t, err, "nobody may be auditor and 取证")
-	_, err = earlier.Update(ctx, wu.Number, Change{Roles: []Role{RoleAuditor}}) // which does not know that the two are apart
+	// which does not know that the two are apart
+	_, err = earlier.Update(ctx, wu.Number, Change{Roles: []Role{RoleAuditor}})
 	expect(t, err, "")
 	if wu, _ = s.Account(wu.Number); wu.May(RightLook) || !wu.May(RightAudit) {
 		t.Errorf("an auditor has the rights %v", wu.granted)

@@ -55,14 +55,17 @@ func (s *site) startSlapd(server testenv.Server) (urls []string, root string) {
 	key, err := x509.MarshalPKCS8PrivateKey(lender.TLS.Certificates[0].PrivateKey)
 	s.must(err)
 	dir, root := s.t.TempDir(), rootOf(lender)
-	s.must(os.WriteFile(filepath.Join(dir, "key.pem"), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}), 0o600))
+	s.must(os.WriteFile(filepath.Join(dir, "key.pem"), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}),
+		0o600))
 	s.must(os.WriteFile(filepath.Join(dir, "cert.pem"), []byte(root), 0o600))
-	s.must(os.WriteFile(filepath.Join(dir, "slapd.conf"), fmt.Appendf(nil, slapdConfig, server, dir, slapdSuffix), 0o600))
+	s.must(os.WriteFile(filepath.Join(dir, "slapd.conf"), fmt.Appendf(nil, slapdConfig, server, dir, slapdSuffix),
+		0o600))
 
 	var said strings.Builder
 	for range 3 { // another program may take a port first
 		urls = s.freeLDAPAddresses()
-		cmd := server.Command("slapd", "-f", filepath.Join(dir, "slapd.conf"), "-h", strings.Join(urls, " "), "-d", "none")
+		cmd := server.Command("slapd", "-f", filepath.Join(dir, "slapd.conf"), "-h", strings.Join(urls, " "), "-d",
+			"none")
 		log, err := cmd.StderrPipe()
 		s.must(err)
 		s.must(cmd.Start())
@@ -130,8 +133,17 @@ func TestPeopleLogInThroughSlapd(t *testing.T) {
 	add("cn=guests,ou=groups,", "groupOfNames", "member", "uid=guest"+people)
 
 	s.hire("admin", RoleSystem)
-	s.must(s.SetGroup(ctx, Group{Name: "duty", Roles: []Role{RoleDuty}, External: "CN=值班 一组, OU=groups, DC=example, DC=cn"}))
-	directory := idp.LDAP{URL: urls[0], Base: "ou=people, dc=example, dc=cn", Reader: "cn=reader, " + slapdSuffix, Password: "reading"}
+	s.must(s.SetGroup(ctx, Group{
+		Name:     "duty",
+		Roles:    []Role{RoleDuty},
+		External: "CN=值班 一组, OU=groups, DC=example, DC=cn",
+	}))
+	directory := idp.LDAP{
+		URL:      urls[0],
+		Base:     "ou=people, dc=example, dc=cn",
+		Reader:   "cn=reader, " + slapdSuffix,
+		Password: "reading",
+	}
 	s.must(s.SetDirectories(ctx, idp.Directories{LDAP: &directory}))
 	if _, err := s.login("吴倩", good, office); !is[*DeniedError](err) {
 		t.Errorf("an unknown certificate: %v", err)
@@ -139,7 +151,8 @@ func TestPeopleLogInThroughSlapd(t *testing.T) {
 	for i, who := range [][2]string{{"吴倩", "吴倩"}, {"chen.zy", "陈志远"}} {
 		directory.URL, directory.Root = urls[i], root
 		s.must(s.SetDirectories(ctx, idp.Directories{LDAP: &directory}))
-		if a := s.me(s.knock(who[0]).Token).Account; a.Full != who[1] || a.Unit != "网信办" || !slices.Equal(a.Roles, []Role{RoleDuty}) {
+		if a := s.me(s.knock(who[0]).Token).Account; a.Full != who[1] || a.Unit != "网信办" ||
+			!slices.Equal(a.Roles, []Role{RoleDuty}) {
 			t.Errorf("%s: %+v", urls[i], a)
 		}
 	}
@@ -152,10 +165,16 @@ func TestPeopleLogInThroughSlapd(t *testing.T) {
 	for _, c := range []struct {
 		name, password string
 		why            failure
-	}{{"guest", good, failGroup}, {"nobody", good, failGroup}, {"chen.zy", good, failGroup}, {"吴倩", "wrong", failPassword}} {
+	}{
+		{"guest", good, failGroup},
+		{"nobody", good, failGroup},
+		{"chen.zy", good, failGroup},
+		{"吴倩", "wrong", failPassword},
+	} {
 		var audit failures
 		s.cfg.Audit = &audit
-		if _, err := s.login(c.name, c.password, office); !is[*DeniedError](err) || len(audit.lines) != 1 || !strings.HasSuffix(audit.lines[0], string(c.why)) {
+		if _, err := s.login(c.name, c.password, office); !is[*DeniedError](err) || len(audit.lines) != 1 ||
+			!strings.HasSuffix(audit.lines[0], string(c.why)) {
 			t.Errorf("%s: %v; audit %q, want %q", c.name, err, audit.lines, c.why)
 		}
 	}

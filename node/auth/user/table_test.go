@@ -27,7 +27,13 @@ func TestTable(t *testing.T) {
 			t.Fatal(err)
 		}
 		n++
-		return ledger.Command{Kind: kind, Version: 1, At: at.Add(time.Duration(n) * time.Second), ID: [16]byte{n}, Body: b}
+		return ledger.Command{
+			Kind:    kind,
+			Version: 1,
+			At:      at.Add(time.Duration(n) * time.Second),
+			ID:      [16]byte{n},
+			Body:    b,
+		}
 	}
 	index := func(s string) []byte { return []byte(s + strings.Repeat(".", 16-len(s))) }
 	digest := func(s string) []byte { return []byte(s + strings.Repeat(".", 32-len(s))) }
@@ -42,22 +48,58 @@ func TestTable(t *testing.T) {
 		want    uint32 // refusal code
 		said    string
 	}{
-		{command(KindAccount, accountCommand{Index: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleSystem}}), 0, "user 1: account made, roles system"},
-		{command(KindAccount, accountCommand{Index: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleDuty}}), codeNameTaken, ""},
-		{command(KindAccount, accountCommand{Index: index("li"), Profile: []byte("p"), Roles: []Role{RoleSystem, RoleAuditor}}), codeConflict, ""},
 		{
-			command(KindAccount, accountCommand{Index: index("li"), Profile: []byte("p"), Roles: []Role{RoleDuty, RoleAnalyst}}),
+			command(KindAccount, accountCommand{
+				Index:   index("zhang"),
+				Profile: []byte("p"),
+				Roles:   []Role{RoleSystem},
+			}),
+			0,
+			"user 1: account made, roles system",
+		},
+		{
+			command(KindAccount, accountCommand{Index: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleDuty}}),
+			codeNameTaken,
+			"",
+		},
+		{
+			command(KindAccount, accountCommand{
+				Index:   index("li"),
+				Profile: []byte("p"),
+				Roles:   []Role{RoleSystem, RoleAuditor},
+			}),
+			codeConflict,
+			"",
+		},
+		{
+			command(KindAccount, accountCommand{
+				Index:   index("li"),
+				Profile: []byte("p"),
+				Roles:   []Role{RoleDuty, RoleAnalyst},
+			}),
 			0,
 			"user 2: account made, roles duty, analyst",
 		},
 		{command(KindAccount, accountCommand{Number: 1, Stopped: &stopped}), codeLastRemaining, ""},
 		{command(KindAccount, accountCommand{Number: 2, If: 99, Roles: []Role{RoleDuty}}), codeStale, ""},
-		{command(KindAccount, accountCommand{Number: 2, If: 1, Stopped: &stopped, Until: &until}), 0, "user 2: stopped: left, another end"},
+		{
+			command(KindAccount, accountCommand{Number: 2, If: 1, Stopped: &stopped, Until: &until}),
+			0,
+			"user 2: stopped: left, another end",
+		},
 		{command(KindAccount, accountCommand{Number: 9}), codeUnknown, ""},
-		{command(KindProof, proofCommand{Number: 1, Password: []byte("v1"), Fresh: true}), 0, "user 1: first password given"},
+		{
+			command(KindProof, proofCommand{Number: 1, Password: []byte("v1"), Fresh: true}),
+			0,
+			"user 1: first password given",
+		},
 		{command(KindProof, proofCommand{Number: 1, Password: []byte("v2")}), 0, "user 1: password changed"},
 		{
-			command(KindProof, proofCommand{Number: 1, Add: &storedFactor{ID: "f", Kind: FactorTOTP}, Recovery: [][]byte{[]byte("r")}}),
+			command(KindProof, proofCommand{
+				Number:   1,
+				Add:      &storedFactor{ID: "f", Kind: FactorTOTP},
+				Recovery: [][]byte{[]byte("r")},
+			}),
 			0,
 			"user 1: second factor added: totp",
 		},
@@ -69,10 +111,17 @@ func TestTable(t *testing.T) {
 		{command(KindSession, sessionCommand{Digest: digest("a"), Begin: session(4)}), 0, "user 1: logged in with "},
 		{command(KindSession, sessionCommand{Digest: digest("a")}), 0, "user 1: logged out"},
 		{command(KindSession, sessionCommand{User: 1}), 0, "user 1: all sessions ended"},
-		{command(KindLock, lockCommand{Number: 1, Until: until, Failures: 5}), 0, "user 1: locked until 2027-01-15T09:00:00Z after 5 failures"},
+		{
+			command(KindLock, lockCommand{Number: 1, Until: until, Failures: 5}),
+			0,
+			"user 1: locked until 2027-01-15T09:00:00Z after 5 failures",
+		},
 		{command(KindLock, lockCommand{Number: 1}), 0, "user 1: unlocked"},
 		{
-			command(KindToken, tokenCommand{Digest: digest("t"), Make: &tokenRecord{User: 1, Name: "backup", Rights: []Right{RightSystem}, Until: until}}),
+			command(KindToken, tokenCommand{
+				Digest: digest("t"),
+				Make:   &tokenRecord{User: 1, Name: "backup", Rights: []Right{RightSystem}, Until: until},
+			}),
 			0,
 			"user 1: token backup made for system",
 		},
@@ -86,14 +135,26 @@ func TestTable(t *testing.T) {
 		},
 		{command(KindAccount, accountCommand{Number: 2, Groups: []string{"day"}}), codeMissing, ""},
 		{command(KindGroup, groupCommand{Group: Group{Name: "night"}, Remove: true}), 0, "group night: removed"},
-		{command(KindAdmission, admissionCommand{Admission: delegation}), 0, "admission a: delegated to 440100 until 2027-01-15T09:00:00Z, roles system"},
+		{
+			command(KindAdmission, admissionCommand{Admission: delegation}),
+			0,
+			"admission a: delegated to 440100 until 2027-01-15T09:00:00Z, roles system",
+		},
 		{command(KindAdmission, admissionCommand{Admission: delegation, End: true}), 0, "admission a: ended"},
 		{command(KindAccount, accountCommand{Number: 2, Admission: "a"}), codeMissing, ""},
 		{command(KindRules, settingCommand{Value: []byte(`{"length":14}`), AuditText: "longer"}), 0, ": longer"},
 		{command(KindDirectories, settingCommand{Value: []byte(`"c2VhbGVk"`), AuditText: "none"}), 0, ": none"},
 		// What a node of another version proposes is judged by that version's roles, at every node.
-		{command(KindAccount, accountCommand{Number: 2, Roles: []Role{RoleDuty, "clerk"}, Charter: later}), codeConflict, ""},
-		{command(KindAccount, accountCommand{Number: 1, Roles: []Role{RoleSecurity, RoleAuditor}, Charter: later}), 0, "user 1: roles security, auditor"},
+		{
+			command(KindAccount, accountCommand{Number: 2, Roles: []Role{RoleDuty, "clerk"}, Charter: later}),
+			codeConflict,
+			"",
+		},
+		{
+			command(KindAccount, accountCommand{Number: 1, Roles: []Role{RoleSecurity, RoleAuditor}, Charter: later}),
+			0,
+			"user 1: roles security, auditor",
+		},
 	}
 	var list []ledger.Command
 	for _, s := range steps {

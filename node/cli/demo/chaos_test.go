@@ -22,8 +22,8 @@ import (
 // chaosBudget bounds everything one of these tests waits for at a time.
 const chaosBudget = 2 * time.Minute
 
-// labConfig makes processes of this test binary. Where it has the race detector built in, the program is built without: these
-// tests are about hundreds of seconds of crashes, and TestStory runs every part under the detector.
+// labConfig makes processes of this test binary. Where it has the race detector built in, the program is built without:
+// these tests are about hundreds of seconds of crashes, and TestStory runs every part under the detector.
 func labConfig(t *testing.T) LabConfig {
 	t.Helper()
 	c := LabConfig{Environ: []string{"TEST_AS_FENGSUI=1"}, Seed: 1}
@@ -102,7 +102,8 @@ func (tr *tree) must(err error) {
 	}
 }
 
-// TestKillAnyProcessAtAnyMoment kills one process, chosen by chance, at a moment of a burst chosen by chance, twenty times.
+// TestKillAnyProcessAtAnyMoment kills one process, chosen by chance, at a moment of a burst chosen by chance, twenty
+// times.
 func TestKillAnyProcessAtAnyMoment(t *testing.T) {
 	const kills = 20
 	tr := grow(t)
@@ -221,7 +222,8 @@ func TestFrozenChildSlowsNobody(t *testing.T) {
 	thaw := func() { thawed.Do(func() { tr.must(frozen.Thaw()) }) }
 	defer thaw()
 	limit, slow := 4*quiet50+50*time.Millisecond, true
-	for attempt := 0; slow && attempt < 3; attempt++ { // something else on the machine may slow one measurement, a frozen child slows all
+	// something else on the machine may slow one measurement, a frozen child slows all
+	for attempt := 0; slow && attempt < 3; attempt++ {
 		cold50, cold99 := measure()
 		t.Logf("alert up p50/p99: %s/%s with all counties, %s/%s with one frozen", quiet50, quiet99, cold50, cold99)
 		slow = cold50 > limit
@@ -233,7 +235,11 @@ func TestFrozenChildSlowsNobody(t *testing.T) {
 	// A question is answered by its deadline, without the frozen one.
 	const deadline = 1500 * time.Millisecond
 	began := time.Now()
-	q, err := tr.lab.Node(province+"/n1").Client().Query(ctx, api.QueryRequest{Expr: "*", Scope: "subtree", Deadline: deadline})
+	q, err := tr.lab.Node(province+"/n1").Client().Query(ctx, api.QueryRequest{
+		Expr:     "*",
+		Scope:    "subtree",
+		Deadline: deadline,
+	})
 	tr.must(err)
 	if spent := time.Since(began); spent > deadline+time.Second {
 		t.Errorf("the question took %s", spent)
@@ -242,7 +248,8 @@ func TestFrozenChildSlowsNobody(t *testing.T) {
 	for _, a := range q.Sites {
 		status[a.Site] = a.Status
 	}
-	if status[county] != "answered" || status[province] != "answered" || status[sibling] != "late" && status[sibling] != "offline" {
+	if status[county] != "answered" || status[province] != "answered" ||
+		status[sibling] != "late" && status[sibling] != "offline" {
 		t.Errorf("%v", status)
 	}
 
@@ -263,7 +270,11 @@ func (tr *tree) issueWhile(ctx context.Context, not *Node) time.Duration {
 	tr.t.Helper()
 	client := tr.lab.Node(province + "/n1").Client()
 	began := time.Now()
-	p, err := client.IssuePolicy(ctx, api.PolicyRequest{Kind: kindRules, Name: policyName, Body: append(sampledata.Rules(), "# again\n"...)})
+	p, err := client.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: kindRules,
+		Name: policyName,
+		Body: append(sampledata.Rules(), "# again\n"...),
+	})
 	tr.must(err)
 	tr.must(poll(ctx, func() (bool, error) {
 		s, err := client.PolicyStatus(ctx, p.Issuer, kindRules, policyName)

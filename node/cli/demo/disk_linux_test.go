@@ -29,7 +29,8 @@ func TestFullDiskLosesNothingAccepted(t *testing.T) {
 	}
 	size(0, "400m")
 	t.Cleanup(func() {
-		if err := syscall.Unmount(disk, syscall.MNT_DETACH); err != nil { // engines of killed nodes hold it a moment longer
+		// engines of killed nodes hold it a moment longer
+		if err := syscall.Unmount(disk, syscall.MNT_DETACH); err != nil {
 			t.Error(err)
 		}
 	})

@@ -28,8 +28,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// asProgram makes this test binary behave as the fengsui program, so that the processes of a test are built as the test is (with
-// the race detector, where that is asked for).
+// asProgram makes this test binary behave as the fengsui program, so that the processes of a test are built as the test
+// is (with the race detector, where that is asked for).
 const asProgram = "TEST_AS_FENGSUI=1"
 
 func TestMain(m *testing.M) {
@@ -176,7 +176,8 @@ func processesOf(t *testing.T, dir string) []string {
 	var out []string
 	for _, name := range all {
 		b, err := os.ReadFile(name)
-		if err == nil && strings.Contains(string(b), dir) && !strings.HasPrefix(name, fmt.Sprintf("/proc/%d/", os.Getpid())) {
+		if err == nil && strings.Contains(string(b), dir) &&
+			!strings.HasPrefix(name, fmt.Sprintf("/proc/%d/", os.Getpid())) {
 			out = append(out, strings.ReplaceAll(string(b), "\x00", " "))
 		}
 	}
@@ -201,7 +202,8 @@ func gone(t *testing.T, dir string) {
 	}
 }
 
-// telltales are texts of the sample's alerts, rules, names and traffic that must not appear on the wire or on disk in clear.
+// telltales are texts of the sample's alerts, rules, names and traffic that must not appear on the wire or on disk in
+// clear.
 func telltales(t *testing.T) []string {
 	t.Helper()
 	out := []string{
@@ -217,7 +219,8 @@ func telltales(t *testing.T) []string {
 	return out
 }
 
-// TestStory is the demo itself, end to end, in a network namespace of its own so that everything on its loopback is ours.
+// TestStory is the demo itself, end to end, in a network namespace of its own so that everything on its loopback is
+// ours.
 func TestStory(t *testing.T) {
 	long(t)
 	tcpdump, errT := exec.LookPath("tcpdump")
@@ -232,7 +235,8 @@ func TestStory(t *testing.T) {
 	if sniff {
 		attributes = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
 		before = "ip link set lo up; " + tcpdump + " -i lo -s 0 -B 65536 -U -w " + wire + " >/dev/null 2>" + wire +
-			".log & echo $! >" + wire + ".pid; while ! grep -q listening " + wire + ".log 2>/dev/null; do sleep 0.05; done;"
+			".log & echo $! >" + wire + ".pid; while ! grep -q listening " + wire +
+			".log 2>/dev/null; do sleep 0.05; done;"
 	}
 	began := time.Now()
 	p := launch(t, attributes, before, "--once", "--json", "--keep")
@@ -285,7 +289,8 @@ func endOf(t *testing.T, name string) {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for syscall.Kill(pid, syscall.SIGINT) == nil {
-		if state, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid)); err == nil && bytes.Contains(state, []byte(") Z ")) {
+		if state, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat",
+			pid)); err == nil && bytes.Contains(state, []byte(") Z ")) {
 			return // nobody reaps orphans here
 		}
 		<-tick.C
@@ -320,7 +325,8 @@ func checkSummary(t *testing.T, s map[string]any) {
 		return n
 	}
 	detected := number("detected")
-	if detected < 2000 || number("city") != detected || number("province") != detected || number("lost") != 0 || number("duplicated") != 0 {
+	if detected < 2000 || number("city") != detected || number("province") != detected || number("lost") != 0 ||
+		number("duplicated") != 0 {
 		t.Errorf("%v", s)
 	}
 	if number("up_ms_p50") <= 0 || number("up_ms_p99") < number("up_ms_p50") || number("policy_ms") <= 0 ||
@@ -333,8 +339,8 @@ func checkSummary(t *testing.T, s map[string]any) {
 	}
 }
 
-// checkDisk looks for telltales in everything the nodes left: ledgers, spools, logs, configurations. Events, which are searched by their words, lie
-// in clear: for them an encrypted volume is asked for.
+// checkDisk looks for telltales in everything the nodes left: ledgers, spools, logs, configurations. Events, which are
+// searched by their words, lie in clear: for them an encrypted volume is asked for.
 func checkDisk(t *testing.T, dir string) {
 	t.Helper()
 	tales, files := telltales(t), 0
@@ -406,7 +412,8 @@ func checkWire(t *testing.T, name string) {
 		switch protocol {
 		case syscall.IPPROTO_UDP:
 			datagrams++
-		case syscall.IPPROTO_ICMP, syscall.IPPROTO_ICMPV6, 0: // the kernel's own: nobody at the port of a killed process, multicast reports
+		case syscall.IPPROTO_ICMP, syscall.IPPROTO_ICMPV6, 0:
+			// the kernel's own: nobody at the port of a killed process, multicast reports
 		default:
 			t.Errorf("frame %d is of protocol %d, not UDP", frames, protocol)
 		}
@@ -474,7 +481,9 @@ func TestDeadChildIsNamed(t *testing.T) {
 	if code := p.exit(); code != 1 {
 		t.Errorf("exit code %d", code)
 	}
-	for _, want := range []string{"last lines of 440111/n1:", "process 440111/n1: ended by itself: signal: killed", "step "} {
+	for _, want := range []string{
+		"last lines of 440111/n1:", "process 440111/n1: ended by itself: signal: killed", "step ",
+	} {
 		if !strings.Contains(p.errs.String(), want) {
 			t.Errorf("does not say %q:\n%s", want, p.errs.String())
 		}
@@ -489,8 +498,13 @@ func TestBadFilesAreToldBeforeAnythingStarts(t *testing.T) {
 	f := func(want string, args ...string) {
 		t.Helper()
 		var out, errs bytes.Buffer
-		code := cli.Main(append([]string{"demo"}, args...), command.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs})
-		if code != 1 || !strings.Contains(errs.String(), want) || out.Len() != 0 || strings.Count(errs.String(), "\n") != 1 {
+		code := cli.Main(append([]string{"demo"}, args...), command.Env{
+			Stdin:  strings.NewReader(""),
+			Stdout: &out,
+			Stderr: &errs,
+		})
+		if code != 1 || !strings.Contains(errs.String(), want) || out.Len() != 0 ||
+			strings.Count(errs.String(), "\n") != 1 {
 			t.Errorf("%v: exit %d, %q %q", args, code, out.String(), errs.String())
 		}
 	}

@@ -19,7 +19,8 @@ import (
 
 const otherCity = "440300"
 
-// machines are the simulation's tree and a second city, as real processes, each in a network namespace behind the switch. They are a faultnet.Environment.
+// machines are the simulation's tree and a second city, as real processes, each in a network namespace behind the
+// switch. They are a faultnet.Environment.
 type machines struct {
 	*tree
 	ctx   context.Context
@@ -49,7 +50,8 @@ func built(t *testing.T, target string) *tree {
 	return tr
 }
 
-// TestLab plays a story of the simulation. In its middle, on bad lines, a county is moved; then the whole tree is upgraded.
+// TestLab plays a story of the simulation. In its middle, on bad lines, a county is moved; then the whole tree is
+// upgraded.
 func TestLab(t *testing.T) {
 	if _, err := os.Stat("/dev/net/tun"); err != nil {
 		t.Skip(err)
@@ -112,7 +114,10 @@ func (tr *tree) fengsui(ctx context.Context, line string) (string, error) {
 
 func (m *machines) grow(seed uint64) {
 	l := m.lab
-	ids := []string{province + "/n1", province + "/n2", province + "/n3", city + "/n1", otherCity + "/n1", county + "/n1", sibling + "/n1"}
+	ids := []string{
+		province + "/n1", province + "/n2", province + "/n3",
+		city + "/n1", otherCity + "/n1", county + "/n1", sibling + "/n1",
+	}
 	m.net, m.books = faultnet.NewSwitch(len(ids), seed), &reconciler{lab: l}
 	m.t.Cleanup(func() { m.must(m.net.Close()) })
 	key, err := m.fengsui(m.ctx, "bundle key release.key")
@@ -144,7 +149,8 @@ func (m *machines) grow(seed uint64) {
 	m.tell("%s run, each in a network namespace of its own", strings.Join(ids, " "))
 }
 
-// move sends the county to the other city when it has just been cut off and killed, and has alerts that nobody has seen.
+// move sends the county to the other city when it has just been cut off and killed, and has alerts that nobody has
+// seen.
 func (m *machines) move() {
 	const from, moved = 3, 5
 	m.Detect(moved, 0)
@@ -232,7 +238,8 @@ func (m *machines) Wipe(i int) {
 	m.must(errors.Join(os.Truncate(state, 2*4096), os.Truncate(state, info.Size())))
 }
 
-// TestWholeCounty measures a county with everything on: a large rule set, evidence, enforcement, console, event store, and a parent.
+// TestWholeCounty measures a county with everything on: a large rule set, evidence, enforcement, console, event store,
+// and a parent.
 func TestWholeCounty(t *testing.T) {
 	tr, ctx := built(t, "bench-county"), t.Context()
 	_, err := tr.lab.BuildTree(ctx)
@@ -269,5 +276,6 @@ func TestWholeCounty(t *testing.T) {
 	st, err := n.Client().Status(ctx)
 	tr.must(err)
 	t.Logf("%d signatures; a second: %d alerts, %d lines, %d events in all; %d MB resident at most, %.2f of a core",
-		st.Detection.Signatures, alerts/seconds, lines, st.Events.Taken/seconds, most>>20, (measureUsage(n).cpu-before.cpu).Seconds()/seconds)
+		st.Detection.Signatures, alerts/seconds, lines, st.Events.Taken/seconds, most>>20,
+		(measureUsage(n).cpu-before.cpu).Seconds()/seconds)
 }

@@ -24,7 +24,8 @@ func TestCompareFindsEveryKindOfFault(t *testing.T) {
 	f := func(county, city, province []api.AlertID, lost, duplicated, strange int) {
 		t.Helper()
 		a := compareLedgers(county, city, province)
-		if a.lost != lost || a.duplicated != duplicated || a.unexpected != strange || a.equal() != (lost+duplicated+strange == 0) {
+		if a.lost != lost || a.duplicated != duplicated || a.unexpected != strange ||
+			a.equal() != (lost+duplicated+strange == 0) {
 			t.Errorf("%+v, want %d lost, %d duplicated, %d strange", a, lost, duplicated, strange)
 		}
 	}

@@ -57,7 +57,10 @@ func startNode(b *testing.B) benchNode {
 	free := must(net.ListenPacket("udp", "127.0.0.1:0"))
 	_, _ = free.Close(), os.Chmod(n.data, 0o700)
 	n.ask("node", "init", "--site", "440106", "--node", "n1", "--listen", free.LocalAddr().String())
-	agenttest.Write(b, n.data, 0o600, map[string]string{"fengsui.yaml": string(must(os.ReadFile(n.data+"/fengsui.yaml"))) + "inputs:\n  - type: agent\n"})
+	agenttest.Write(b, n.data, 0o600,
+		map[string]string{
+			"fengsui.yaml": string(must(os.ReadFile(n.data+"/fengsui.yaml"))) + "inputs:\n  - type: agent\n",
+		})
 	node := exec.CommandContext(b.Context(), n.program, "node", "run", "--data", n.data)
 	node.Cancel = func() error { return node.Process.Signal(syscall.SIGTERM) }
 	must(0, node.Start())
@@ -83,7 +86,8 @@ func megabytes(pid int, name string) float64 {
 	return figure(string(must(os.ReadFile(fmt.Sprintf("/proc/%d/status", pid)))), name) / 1024
 }
 
-// In namespaces of its own the agent looks at this machine's programs and packages, read-only, and hears 50 programs start each second.
+// In namespaces of its own the agent looks at this machine's programs and packages, read-only, and hears 50 programs
+// start each second.
 const busyHost = `set -e; cd "$1"; mkdir -p system/usr system/var/lib/dpkg
 mount -t proc proc /proc; mount -o bind,ro /usr system/usr; mount -o bind,ro /var/lib/dpkg system/var/lib/dpkg
 echo "$2" | "$0" agent enrol - --name bench --data data
@@ -96,7 +100,10 @@ exec "$0" agent run --data data --system "$1/system" --hear ebpf`
 func BenchmarkAgent(b *testing.B) {
 	n := startNode(b)
 	host := exec.CommandContext(b.Context(), "sh", "-c", busyHost, n.program, b.TempDir(), n.token)
-	host.SysProcAttr, host.Stderr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID, Unshareflags: syscall.CLONE_NEWNS}, os.Stderr
+	host.SysProcAttr, host.Stderr = &syscall.SysProcAttr{
+		Cloneflags:   syscall.CLONE_NEWPID,
+		Unshareflags: syscall.CLONE_NEWNS,
+	}, os.Stderr
 	out := must(host.StdoutPipe())
 	must(0, host.Start())
 	b.Cleanup(func() { _ = host.Wait() })
@@ -119,7 +126,8 @@ func BenchmarkAgent(b *testing.B) {
 	b.ReportMetric(figure(n.ask("host", "show", "bench", "--json"), `"watched"`), "files")
 }
 
-// BenchmarkFleet has 5 000 hosts, each with its own key and address, enrol, bring 500 packages, and then come within a minute with 20 events each.
+// BenchmarkFleet has 5 000 hosts, each with its own key and address, enrol, bring 500 packages, and then come within a
+// minute with 20 events each.
 func BenchmarkFleet(b *testing.B) {
 	const hosts = 5000
 	n := startNode(b)
@@ -162,7 +170,8 @@ func BenchmarkFleet(b *testing.B) {
 			all.Go(func() {
 				start := time.Now()
 				for from(i).call(b.Context(), Home{token.Site, token.Root}, keys[i], token.Nodes[0],
-					protocol.Hello{Host: fmt.Sprint("h", i), Invitation: invitation}, talk) != nil && again.Add(1) < hosts {
+					protocol.Hello{Host: fmt.Sprint("h", i), Invitation: invitation}, talk) != nil &&
+					again.Add(1) < hosts {
 					<-time.After(time.Second)
 				}
 				took[i] = time.Since(start)
@@ -189,7 +198,8 @@ func BenchmarkFleet(b *testing.B) {
 // from dials from an address of the loopback network that is one host's own.
 func from(host int) Dial {
 	return func(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string) (net.Conn, error) {
-		transport := must(openLink(fmt.Sprintf("127.1.%d.%d:0", host/250, host%250+1), home, key, slog.New(slog.DiscardHandler)))
+		transport := must(openLink(fmt.Sprintf("127.1.%d.%d:0", host/250, host%250+1), home, key,
+			slog.New(slog.DiscardHandler)))
 		stream, err := transport.OpenStream(ctx, link.Target{Addr: addr, Site: home.Site}, link.KindHost)
 		if err != nil {
 			_ = transport.Close()

@@ -62,7 +62,12 @@ func (h *fakeHost) must(err error) {
 }
 
 func (h *fakeHost) startAgent() {
-	keeper := newIsolationManager(Options{Data: h.data, Allow: []string{protocol.DoIsolate}, Firewall: h, Logger: slog.New(slog.DiscardHandler)})
+	keeper := newIsolationManager(Options{
+		Data:     h.data,
+		Allow:    []string{protocol.DoIsolate},
+		Firewall: h,
+		Logger:   slog.New(slog.DiscardHandler),
+	})
 	keeper.wallClock = h.wallClock
 	ctx, cancel := context.WithCancel(h.t.Context())
 	var running sync.WaitGroup
@@ -91,7 +96,8 @@ func withIsolatedHost(t *testing.T, test func(t *testing.T, h *fakeHost)) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &fakeHost{t: t, data: t.TempDir()}
 		h.startAgent()
-		h.must(h.keeper.begin(isolation{Nodes: []netip.AddrPort{netip.MustParseAddrPort("192.0.2.1:7400")}}, 10*time.Minute))
+		h.must(h.keeper.begin(isolation{Nodes: []netip.AddrPort{netip.MustParseAddrPort("192.0.2.1:7400")}},
+			10*time.Minute))
 		test(t, h)
 		h.stop()
 	})
@@ -144,7 +150,8 @@ func TestAFirewallReloadIsAGapAndAReleaseIsNone(t *testing.T) {
 		h.must(h.Release())
 		h.wantLeft("after the reload", 8)
 		from := time.Now().Add(-time.Minute)
-		want := "keep the isolation: it was interrupted between " + from.Format(time.RFC3339) + " and " + from.Add(time.Second).Format(time.RFC3339) +
+		want := "keep the isolation: it was interrupted between " + from.Format(time.RFC3339) +
+			" and " + from.Add(time.Second).Format(time.RFC3339) +
 			", and has been restored"
 		if got := h.keeper.describeLastGap(); got != want {
 			t.Errorf("got %q, want %q", got, want)

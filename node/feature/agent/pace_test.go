@@ -12,7 +12,8 @@ func TestPace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		limited, free := newLimiter(burstBytes), newLimiter(0)
 		began := time.Now()
-		for i, want := range []time.Duration{0, 9 * time.Second, 19 * time.Second} { // the first batch goes at once, and the burst is free
+		// the first batch goes at once, and the burst is free
+		for i, want := range []time.Duration{0, 9 * time.Second, 19 * time.Second} {
 			err := errors.Join(pace(t.Context(), free, 1<<20), pace(t.Context(), limited, 10*burstBytes))
 			if at := time.Since(began); err != nil || (at-want).Abs() > time.Millisecond {
 				t.Errorf("batch %d went after %v, want %v: %v", i, at, want, err)

@@ -25,12 +25,20 @@ func TestARestartLosesNoCountAndRepeatsNoAlert(t *testing.T) {
 	var export event.Event
 	export.Reset("json", time.Now())
 	export.Class = event.ClassLog
-	for name, text := range map[string]string{"app": "shop", "user.name": "li.xiaona", "path": "/export", "rows": "5000"} {
+	for name, text := range map[string]string{
+		"app":       "shop",
+		"user.name": "li.xiaona",
+		"path":      "/export",
+		"rows":      "5000",
+	} {
 		export.Str(export.Name(name), text)
 	}
 	alerts := 0
 	cfg := Config{
-		Node: "n1", Observations: lwwstoretest.New(t, "440106"), File: filepath.Join(t.TempDir(), "business"), Sealer: sealer,
+		Node:         "n1",
+		Observations: lwwstoretest.New(t, "440106"),
+		File:         filepath.Join(t.TempDir(), "business"),
+		Sealer:       sealer,
 		Use: func(d engine.Detector) {
 			d.(engine.EventDetector).NewJudge(func(*alert.Alert) { alerts++ }).Event(&export)
 		},
@@ -50,7 +58,8 @@ func TestARestartLosesNoCountAndRepeatsNoAlert(t *testing.T) {
 			t.Fatalf("%v; refused: %v, want the county's", err, refused)
 		}
 	}
-	if list, err := New(cfg).List(export.When(), 1); err != nil || len(list) != 1 || list[0].Rows != 10_000 || alerts != 1 {
+	if list, err := New(cfg).List(export.When(),
+		1); err != nil || len(list) != 1 || list[0].Rows != 10_000 || alerts != 1 {
 		t.Errorf("%v, %d alerts, %v", list, alerts, err)
 	}
 	if kept, err := os.ReadFile(cfg.File); err != nil || bytes.Contains(kept, []byte("li.xiaona")) {

@@ -16,7 +16,11 @@ import (
 func TestAChangeOnADescribedServerNamesItsSystem(t *testing.T) {
 	s, network := newSite(t, lwwstoretest.New(t, county)), portscantest.Network()
 	shop := network.Addr().Next()
-	described := appaudit.New(appaudit.Config{Observations: s.cfg.Observations, File: filepath.Join(t.TempDir(), "business"), Use: func(engine.Detector) {}})
+	described := appaudit.New(appaudit.Config{
+		Observations: s.cfg.Observations,
+		File:         filepath.Join(t.TempDir(), "business"),
+		Use:          func(engine.Detector) {},
+	})
 	apply, _ := described.Build([]policy.Document{{Body: fmt.Appendf(nil, "system: shop\nservers: %s:2201", shop)}})
 	must(apply(t.Context()))
 	s.cfg.System = described.SystemAt

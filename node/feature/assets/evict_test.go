@@ -24,7 +24,11 @@ func TestAFloodOfAddressesDisplacesOnlyItsOwnKind(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	check(s.AddSightings(server(registered, asset.Traffic), server(scanned, asset.Scan), asset.Sighting{Addr: regular, Source: asset.Traffic, At: before}))
+	check(s.AddSightings(server(registered, asset.Traffic), server(scanned, asset.Scan), asset.Sighting{
+		Addr:   regular,
+		Source: asset.Traffic,
+		At:     before,
+	}))
 	check(s.AddSightings(server(regular, asset.Traffic)))
 	check(s.recordExternalAddresses(map[netip.Addr]time.Time{partner: before}))
 	check(s.recordExternalAddresses(map[netip.Addr]time.Time{partner: time.Now()}))
@@ -43,11 +47,14 @@ func TestAFloodOfAddressesDisplacesOnlyItsOwnKind(t *testing.T) {
 			t.Errorf("%s is gone", a)
 		}
 	}
-	if held, evicted := s.MachinesHeld(); held >= 100 || held+int64(evicted) != 603 || len(s.Machines(county)) != int(held) || s.replicated.Len() != held {
-		t.Errorf("%d machines, %d evicted, %d listed, %d for the parent", held, evicted, len(s.Machines(county)), s.replicated.Len())
+	if held, evicted := s.MachinesHeld(); held >= 100 || held+int64(evicted) != 603 ||
+		len(s.Machines(county)) != int(held) || s.replicated.Len() != held {
+		t.Errorf("%d machines, %d evicted, %d listed, %d for the parent", held, evicted, len(s.Machines(county)),
+			s.replicated.Len())
 	}
 	met, _, _ := s.externalAddresses.Get(county, partner.String())
-	if held, evicted := s.ExternalAddressesHeld(); held >= 100 || held+int64(evicted) != 601 || !met.First.Equal(before) {
+	if held, evicted := s.ExternalAddressesHeld(); held >= 100 || held+int64(evicted) != 601 ||
+		!met.First.Equal(before) {
 		t.Errorf("%d external addresses, %d evicted, the partner %+v", held, evicted, met)
 	}
 }
@@ -60,10 +67,14 @@ func TestMachinesKnownFromUDPAloneHaveTheirOwnLimit(t *testing.T) {
 		return asset.Sighting{Addr: addr(ip), Source: asset.Traffic, UDPOnly: true}
 	}
 	err := s.AddSightings(udp("10.0.0.1"), udp("10.0.0.2"), udp("10.0.0.3"))
-	if held, refused := s.UDPOnlyHeld(); !errors.Is(err, lwwstore.ErrFull) || held != 2 || refused != 1 || s.At(county, addr("10.0.0.3")) != nil {
+	if held, refused := s.UDPOnlyHeld(); !errors.Is(err, lwwstore.ErrFull) || held != 2 || refused != 1 ||
+		s.At(county, addr("10.0.0.3")) != nil {
 		t.Errorf("%d are held, %d were refused: %v", held, refused, err)
 	}
-	if err := s.AddSightings(asset.Sighting{Addr: addr("10.0.0.3"), Source: asset.Traffic}); err != nil || s.At(county, addr("10.0.0.3")) == nil {
+	if err := s.AddSightings(asset.Sighting{
+		Addr:   addr("10.0.0.3"),
+		Source: asset.Traffic,
+	}); err != nil || s.At(county, addr("10.0.0.3")) == nil {
 		t.Errorf("a machine that uses TCP was not recorded: %v", err)
 	}
 }

@@ -55,7 +55,11 @@ func newSite(t testing.TB, store *lwwstore.Store) *site {
 		Raise:  func(a *alert.Alert) { s.alerts = append(s.alerts, fmt.Sprint(a.Msg, a.Metadata["business_system"])) },
 		Record: func(b *event.Batch) bool { s.events += b.Len(); return true },
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {
-			return triage.Listing{Groups: []triage.Group{{Origin: county, GroupKey: triage.GroupKey{Source: "203.0.113.9", Target: "10.0.0.3"}}}}, nil
+			return triage.Listing{
+				Groups: []triage.Group{
+					{Origin: county, GroupKey: triage.GroupKey{Source: "203.0.113.9", Target: "10.0.0.3"}},
+				},
+			}, nil
 		},
 		Vulnerabilities: func(_ identity.Site, a netip.Addr) (count, level int) { return min(weak[a], 1), weak[a] },
 	})
@@ -69,7 +73,8 @@ func entry(ip string) directory.Asset {
 func (s *site) register(ip string) { must(s.cfg.Directory.Assets.Save(s.t.Context(), entry(ip))) }
 
 func (s *site) authorise(p scanpermit.Permit, target fmt.Stringer) *scanpermit.Permit {
-	p.Reference, p.GrantedBy, p.Targets, p.Purposes, p.Until = "12", "何", []string{target.String()}, []string{scanpermit.Inventory}, time.Now().Add(7*day)
+	p.Reference, p.GrantedBy, p.Targets, p.Purposes, p.Until = "12", "何", []string{target.String()},
+		[]string{scanpermit.Inventory}, time.Now().Add(7*day)
 	return must(s.Permits.Save(s.t.Context(), p))
 }
 
@@ -106,9 +111,12 @@ func (s *site) wantRows(f Filter, want string) {
 
 func server(a netip.Addr, source string) asset.Sighting {
 	return asset.Sighting{
-		Addr:     a,
-		Source:   source,
-		Services: []asset.OpenPort{{Port: 22, Transport: "tcp", Product: "OpenSSH"}, {Port: 80, Transport: "tcp", Product: "nginx"}},
+		Addr:   a,
+		Source: source,
+		Services: []asset.OpenPort{
+			{Port: 22, Transport: "tcp", Product: "OpenSSH"},
+			{Port: 80, Transport: "tcp", Product: "nginx"},
+		},
 	}
 }
 
@@ -149,7 +157,8 @@ func TestNothingIsScannedWithoutItsAuthorisation(t *testing.T) {
 	s, network := newSite(t, lwwstoretest.New(t, county)), portscantest.Network()
 	order := Scan{Targets: []string{network.String()}, Every: 168}
 	_, errScan := s.Scans.Save(t.Context(), order)
-	if _, err := s.Rescan(t.Context(), network.Addr().Next(), ""); !errors.Is(errScan, scanpermit.ErrRefused) || !errors.Is(err, scanpermit.ErrRefused) {
+	if _, err := s.Rescan(t.Context(), network.Addr().Next(),
+		""); !errors.Is(errScan, scanpermit.ErrRefused) || !errors.Is(err, scanpermit.ErrRefused) {
 		t.Fatal(errScan, err)
 	}
 	tomorrow := s.authorise(scanpermit.Permit{From: time.Now().Add(day)}, network)
@@ -240,7 +249,11 @@ func TestAFloodOfShadowsIsOneAlertMore(t *testing.T) {
 func TestMachinesClimbWithoutTheirNames(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		below, above := newSite(t, lwwstoretest.New(t, county)), newSite(t, lwwstoretest.New(t, "440100"))
-		must(0, below.AddSightings(asset.Sighting{Addr: addr("10.0.0.2"), Source: asset.Traffic, Names: []string{"zhangsan-pc"}}))
+		must(0, below.AddSightings(asset.Sighting{
+			Addr:   addr("10.0.0.2"),
+			Source: asset.Traffic,
+			Names:  []string{"zhangsan-pc"},
+		}))
 		must(0, below.replicated.Put("10.0.0.5", &asset.Machine{}))
 		lwwstoretest.Join(t, below.cfg.Observations, above.cfg.Observations)
 		<-time.After(time.Minute)
@@ -281,7 +294,12 @@ func BenchmarkListOfAHundredThousand(b *testing.B) {
 	}
 	must(s.cfg.Directory.Assets.Import(b.Context(), directorytest.Rows(rows...), false))
 	must(s.cfg.Directory.View())
-	for name, f := range map[string]Filter{"first page": {}, "last page": {Offset: 99_900}, "shadows": {Only: Shadow}, "words": {Text: "nginx 机房"}} {
+	for name, f := range map[string]Filter{
+		"first page": {},
+		"last page":  {Offset: 99_900},
+		"shadows":    {Only: Shadow},
+		"words":      {Text: "nginx 机房"},
+	} {
 		b.Run(name, func(b *testing.B) {
 			for f.Limit = 100; b.Loop(); {
 				if l := must(s.Search(b.Context(), f, true)); len(l.Rows) != f.Limit {

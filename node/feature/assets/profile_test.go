@@ -50,7 +50,8 @@ func TestTheProfileOfAnAddressHasAllItsBlocks(t *testing.T) {
 	}
 
 	p = must(s.Profile(t.Context(), "", addr("203.0.113.9"), true))
-	if got := fmt.Sprint(p.Inside, p.Groups, foundBy(p.Searches.Logins), foundBy(p.Searches.Peers)); got != "false 1 [login-in] [inbound]" {
+	if got := fmt.Sprint(p.Inside, p.Groups, foundBy(p.Searches.Logins),
+		foundBy(p.Searches.Peers)); got != "false 1 [login-in] [inbound]" {
 		t.Errorf("outside: %s", got)
 	}
 }

@@ -25,7 +25,9 @@ func (r *oneRegister) KeyedRecords(context.Context, string) ([]cases.Record, err
 }
 
 func (r *oneRegister) Record(_ context.Context, _ cases.Caller, _ string, in cases.Entry) (cases.RecordList, error) {
-	r.records = slices.DeleteFunc(r.records, func(old cases.Record) bool { return old.Fields[zoneField] == in.Fields[zoneField] })
+	r.records = slices.DeleteFunc(r.records, func(old cases.Record) bool {
+		return old.Fields[zoneField] == in.Fields[zoneField]
+	})
 	r.records = append(r.records, cases.Record{Fields: in.Fields})
 	r.written = append(r.written, in.Fields[zoneField]+" "+in.Fields[kindField]+" "+in.Fields[membersField])
 	return cases.RecordList{}, nil
@@ -42,9 +44,15 @@ func TestAMachineWithoutAnApprovedAdmissionIsFlagged(t *testing.T) {
 	s.wantRows(Filter{Only: "unapproved"}, "")
 	approved := cases.RecordDetails{Approved: time.Now()}
 	for address, state := range map[string]cases.RecordDetails{
-		"10.0.0.1": approved, "10.0.0.5": {Approved: time.Now(), Expired: true}, "10.1.0.0/24": approved, "10.1.0.2": {},
+		"10.0.0.1":    approved,
+		"10.0.0.5":    {Approved: time.Now(), Expired: true},
+		"10.1.0.0/24": approved,
+		"10.1.0.2":    {},
 	} {
-		register.records = append(register.records, cases.Record{Fields: map[string]string{addressField: address}, RecordDetails: state})
+		register.records = append(register.records, cases.Record{
+			Fields:        map[string]string{addressField: address},
+			RecordDetails: state,
+		})
 	}
 	s.wantRows(Filter{Only: "unapproved"}, "10.0.0.2 known, 10.0.0.5 unknown, 10.1.0.2 unknown")
 }

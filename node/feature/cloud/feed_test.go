@@ -31,9 +31,17 @@ func kindOf(b *event.Batch, i int) string {
 // writes are n acts a second apart, the newest of which stops the trail.
 func writes(cloud string, n int, end time.Time) (acts []provider.AuditEvent) {
 	for i := range n {
-		acts = append(acts, provider.AuditEvent{ID: fmt.Sprint("w", i), Name: "RebootInstance", At: end.Add(-time.Duration(i) * time.Second)})
+		acts = append(acts, provider.AuditEvent{
+			ID:   fmt.Sprint("w", i),
+			Name: "RebootInstance",
+			At:   end.Add(-time.Duration(i) * time.Second),
+		})
 	}
-	acts[0].Name = map[string]string{"alibaba": "StopLogging", "huawei": "deleteTracker", "tencent": "DeleteAudit"}[cloud]
+	acts[0].Name = map[string]string{
+		"alibaba": "StopLogging",
+		"huawei":  "deleteTracker",
+		"tencent": "DeleteAudit",
+	}[cloud]
 	return acts
 }
 
@@ -84,7 +92,8 @@ func TestPagesBeforeAFailureAreKeptAndTheRestFollows(t *testing.T) {
 	atEachCloud(t, func(t *testing.T, s *site, cloud *providertest.Server) {
 		cloud.Record(writes(cloud.Provider, 260, s.now)...)
 		ration := func() { // two pages a poll
-			left := map[bool]int{false: 2, true: 3}[cloud.Provider == "tencent"] // which first tries the tenant's region
+			// which first tries the tenant's region
+			left := map[bool]int{false: 2, true: 3}[cloud.Provider == "tencent"]
 			cloud.Throttle(func(action string) bool {
 				if isTrail(action) {
 					left--
@@ -138,7 +147,9 @@ func TestHuaweisLoginsComeFromTheCentralRegion(t *testing.T) {
 			s.enter("portal", changed)
 			s.again("portal")
 			s.wantActs(4, "")
-			if want := []string{"authentication failure", "authentication success", "configuration success"}; !slices.Equal(s.kinds[3:], want) {
+			if want := []string{
+				"authentication failure", "authentication success", "configuration success",
+			}; !slices.Equal(s.kinds[3:], want) {
 				t.Errorf("the logs are %q", s.kinds)
 			}
 		})
@@ -149,7 +160,11 @@ func TestHuaweisLoginsComeFromTheCentralRegion(t *testing.T) {
 func TestInterruptedListsLoseAndRepeatNothing(t *testing.T) {
 	s := newSite(t)
 	for seed := range uint64(20) {
-		random, r := rand.New(rand.NewPCG(seed, 0)), &reader{Service: s.Service, tenant: &Tenant{}, now: s.now.Truncate(time.Second)}
+		random, r := rand.New(rand.NewPCG(seed, 0)), &reader{
+			Service: s.Service,
+			tenant:  &Tenant{},
+			now:     s.now.Truncate(time.Second),
+		}
 		newestFirst, calm, taken := seed%4 != 0, true, map[string]int{}
 		var all []provider.AuditEvent
 		f := feed[provider.AuditEvent]{
@@ -165,7 +180,9 @@ func TestInterruptedListsLoseAndRepeatNothing(t *testing.T) {
 			return nil
 		}
 		f.list = func(_ context.Context, from, to time.Time) ([]provider.AuditEvent, error) {
-			acts := slices.DeleteFunc(slices.Clone(all), func(a provider.AuditEvent) bool { return a.At.Before(from) || a.At.After(to) })
+			acts := slices.DeleteFunc(slices.Clone(all), func(a provider.AuditEvent) bool {
+				return a.At.Before(from) || a.At.After(to)
+			})
 			if slices.SortFunc(acts, func(a, b provider.AuditEvent) int { return a.At.Compare(b.At) }); newestFirst {
 				slices.Reverse(acts)
 			}
@@ -178,7 +195,10 @@ func TestInterruptedListsLoseAndRepeatNothing(t *testing.T) {
 			_ = f.poll(t.Context(), r) // the counts tell
 			r.now, calm = r.now.Add(syncInterval*time.Duration(1+random.IntN(9))), poll >= 22
 			for i := 0; i < 40 && !calm; i++ {
-				all = append(all, provider.AuditEvent{ID: fmt.Sprint(len(all)), At: r.now.Add(-time.Duration(random.IntN(60)) * 10 * time.Second)})
+				all = append(all, provider.AuditEvent{
+					ID: fmt.Sprint(len(all)),
+					At: r.now.Add(-time.Duration(random.IntN(60)) * 10 * time.Second),
+				})
 			}
 		}
 		for _, a := range all {
@@ -194,10 +214,14 @@ func TestMoreThanAPollHoldsIsReadInTheNext(t *testing.T) {
 	r := &reader{Service: s.Service, tenant: &Tenant{}, now: s.now}
 	all := writes("alibaba", 15_000, s.now.Add(maxCatchUpWindow))
 	f := feed[provider.AuditEvent]{
-		lag: auditLag, id: func(a provider.AuditEvent) string { return a.ID }, at: func(a provider.AuditEvent) time.Time { return a.At },
+		lag:    auditLag,
+		id:     func(a provider.AuditEvent) string { return a.ID },
+		at:     func(a provider.AuditEvent) time.Time { return a.At },
 		handle: func(acts []provider.AuditEvent) error { taken += len(acts); return nil },
 		list: func(_ context.Context, from, to time.Time) ([]provider.AuditEvent, error) {
-			acts := slices.DeleteFunc(slices.Clone(all), func(a provider.AuditEvent) bool { return a.At.Before(from) || a.At.After(to) })
+			acts := slices.DeleteFunc(slices.Clone(all), func(a provider.AuditEvent) bool {
+				return a.At.Before(from) || a.At.After(to)
+			})
 			if len(acts) > 10_000 {
 				return acts[:10_000], provider.ErrTooMany
 			}

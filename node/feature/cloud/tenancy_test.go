@@ -122,10 +122,12 @@ func TestACloudsOpenFindingsAlarmOnceAndItsSettledOnesNever(t *testing.T) {
 		s.full = nil
 		s.again("portal")
 		s.again("portal")
-		if c := must(s.Connections())[0]; s.logs != 4 || len(s.alerts) != 2 || c.Reading.Failures != 0 || c.Tenant.Secret != "" {
+		if c := must(s.Connections())[0]; s.logs != 4 || len(s.alerts) != 2 || c.Reading.Failures != 0 ||
+			c.Tenant.Secret != "" {
 			t.Errorf("%s: %d logs, %d alerts, %+v", name, s.logs, len(s.alerts), c.Reading)
 		}
-		if m := s.found.At(netip.MustParseAddr("203.0.113.10")); m == nil || m.Addr().String() != "172.16.1.10" || m.Zone != "portal/vpc-portal" {
+		if m := s.found.At(netip.MustParseAddr("203.0.113.10")); m == nil || m.Addr().String() != "172.16.1.10" ||
+			m.Zone != "portal/vpc-portal" {
 			t.Errorf("%s: the machine behind the public address is %+v", name, m)
 		}
 		p := must(s.Posture(t.Context(), Filter{}))
@@ -158,7 +160,10 @@ func TestACloudThatCannotBeReadAlarmsOnceAndKeepsItsMachines(t *testing.T) {
 func TestATenantSeesOnlyItsOwnThoughAddressesAreTheSame(t *testing.T) {
 	s, same := newSite(t), []string{"172.16.0.0/16"}
 	s.found.See(asset.Sighting{Addr: netip.MustParseAddr("10.9.0.1"), Zone: "school/data"})
-	s.enter("school", Tenant{Unit: "教育局", VPCs: []VPC{{ID: "web", VNI: 1, Networks: same}, {ID: "data", Networks: []string{"10.9.0.0/24"}}}})
+	s.enter("school", Tenant{
+		Unit: "教育局",
+		VPCs: []VPC{{ID: "web", VNI: 1, Networks: same}, {ID: "data", Networks: []string{"10.9.0.0/24"}}},
+	})
 	s.enter("tax", Tenant{Unit: "网信办", VPCs: []VPC{{ID: "web", VNI: 2, Networks: same}}})
 	s.enter("nosy", Tenant{Access: providertest.Serve(t, "tencent")}) // has a machine at 172.16.1.10
 	s.alerts = nil
@@ -174,9 +179,11 @@ func TestATenantSeesOnlyItsOwnThoughAddressesAreTheSame(t *testing.T) {
 	}
 	wantHigh(t, all.Tenants, "school 2, tax 1, nosy 0")
 	wantHigh(t, all.VPCs, "school/web 2, school/data 1, tax/web 1, nosy/vpc-portal 0")
-	wantHigh(t, must(s.Posture(t.Context(), Filter{Within: county + "/school", View: "in-vpc"})).VPCs, "school/web 1, school/data 0")
+	wantHigh(t, must(s.Posture(t.Context(), Filter{Within: county + "/school", View: "in-vpc"})).VPCs,
+		"school/web 1, school/data 0")
 
-	wantHigh(t, must(s.PostureOf(t.Context(), Filter{}, []string{"school"})).Views, "boundary 0, in-vpc 1, inter-vpc 1, management 0")
+	wantHigh(t, must(s.PostureOf(t.Context(), Filter{}, []string{"school"})).Views,
+		"boundary 0, in-vpc 1, inter-vpc 1, management 0")
 	wantHigh(t, must(s.PostureOf(t.Context(), Filter{}, []string{""})).Tenants, "")
 	for _, within := range []string{"", "政务云", county + "/tax", county + "/tax/web", county + "/nosy"} {
 		if text := string(must(json.Marshal(must(s.PostureOf(t.Context(), Filter{Within: within},

@@ -91,7 +91,11 @@ func start(t *testing.T, code identity.Site, changes ...func(*Config)) *site {
 
 func (s *site) authorise(t *testing.T) {
 	_, err := s.permits.Save(t.Context(), scanpermit.Permit{
-		Reference: "12 号", GrantedBy: "何俊杰", Targets: []string{"127.0.0.1"}, Purposes: []string{scanpermit.Data}, Until: time.Now().Add(day),
+		Reference: "12 号",
+		GrantedBy: "何俊杰",
+		Targets:   []string{"127.0.0.1"},
+		Purposes:  []string{scanpermit.Data},
+		Until:     time.Now().Add(day),
 	})
 	check(t, err)
 }

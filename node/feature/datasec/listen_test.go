@@ -26,7 +26,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// office is an API with sound and flawed endpoints. The first part of a path is free, so that each example has endpoints of its own.
+// office is an API with sound and flawed endpoints. The first part of a path is free, so that each example has
+// endpoints of its own.
 func office() http.Handler {
 	type object = map[string]any
 	mux := http.NewServeMux()
@@ -65,7 +66,11 @@ func office() http.Handler {
 	}))
 	serve("/orders", list(func(_ *http.Request, n int) any {
 		r := rand.New(rand.NewPCG(uint64(n), 1))
-		return object{"orderNo": personaltest.Nth(n).Card, "a": personaltest.Digits(r, 18), "b": personaltest.Digits(r, 11)}
+		return object{
+			"orderNo": personaltest.Nth(n).Card,
+			"a":       personaltest.Digits(r, 18),
+			"b":       personaltest.Digits(r, 11),
+		}
 	}))
 	serve("/patient", func(*http.Request, int) any { return object{"xm": "王秀英", "diagnosis": "高血压"} })
 	serve("/news/{n}", func(_ *http.Request, n int) any {
@@ -97,7 +102,8 @@ func (s *site) call(t *testing.T, server *httptest.Server, sensor *pipeline.Pipe
 	check(t, err)
 	capture := packettest.NewCapture()
 	capture.TCP(packettest.Client,
-		netip.MustParseAddrPort("10.1.2.3:80")).Handshake().Send(flow.ToServer, []byte(request)).Send(flow.ToClient, response).Close()
+		netip.MustParseAddrPort("10.1.2.3:80")).Handshake().Send(flow.ToServer, []byte(request)).Send(flow.ToClient,
+		response).Close()
 	for i := range capture.Frames {
 		sensor.Frame(&capture.Frames[i])
 	}
@@ -108,7 +114,12 @@ func TestWeaknessesAndLeaksOfAnAPIAreSeenInItsTraffic(t *testing.T) {
 	t.Parallel()
 	s, server := start(t, "440106"), httptest.NewServer(office())
 	defer server.Close()
-	check(t, s.Save(t.Context(), Source{Head: docstore.Head{ID: "office"}, Kind: API, Address: "10.1.2.0/24", Exclude: []string{"/excluded"}}))
+	check(t, s.Save(t.Context(), Source{
+		Head:    docstore.Head{ID: "office"},
+		Kind:    API,
+		Address: "10.1.2.0/24",
+		Exclude: []string{"/excluded"},
+	}))
 	var tap engine.TrafficDetector
 	until(t, "the tap", func() bool { s.locked(func() { tap, _ = s.tap.(engine.TrafficDetector) }); return tap != nil })
 	sensor := pipeline.New(pipeline.Config{}, []pipeline.Inspector{tap.NewInspector(nil)}, nil)
@@ -137,7 +148,10 @@ func TestWeaknessesAndLeaksOfAnAPIAreSeenInItsTraffic(t *testing.T) {
 
 		{"POST /weak/login", tls, "user=li&password=Admin%40123", "weak-password high"},
 		{"POST /encoded/login", "", `{"user":"li","loginPwd":"MTIzNDU2"}`, "plain-password medium, weak-password high"},
-		{"GET /basic/person/7", "Authorization: Basic YWRtaW46YWRtaW4=", "", "plain-password medium, weak-password high"},
+		{
+			"GET /basic/person/7", "Authorization: Basic YWRtaW46YWRtaW4=",
+			"", "plain-password medium, weak-password high",
+		},
 		{"POST /guessed/login", "", "user=nobody&password=123456", ""},
 		{"POST /plain/login", "", "user=li&password=tide-Lantern-48", "plain-password medium"},
 		{"GET /in-url/login?pwd=tide-Lantern-48", tls, "", "plain-password medium"},
@@ -162,7 +176,8 @@ func TestWeaknessesAndLeaksOfAnAPIAreSeenInItsTraffic(t *testing.T) {
 		}
 		until(t, "the verdict on "+c.line, func() bool { return s.Judged.Load() == sent })
 		s.locked(func() {
-			if told, _ := json.Marshal(s.alerts); strings.Contains(string(told), "Lantern") || strings.Contains(string(told), personaltest.Nth(7).Identity) {
+			if told, _ := json.Marshal(s.alerts); strings.Contains(string(told), "Lantern") ||
+				strings.Contains(string(told), personaltest.Nth(7).Identity) {
 				t.Errorf("an alert gives away what it is about: %s", told)
 			}
 		})
@@ -172,12 +187,15 @@ func TestWeaknessesAndLeaksOfAnAPIAreSeenInItsTraffic(t *testing.T) {
 	}
 	until(t, "the mended weakness to be taken back", func() (told bool) {
 		s.locked(func() {
-			told = slices.ContainsFunc(s.findings, func(f vuln.Finding) bool { return f.Status == vuln.Fixed && f.Path == "/open/person/{id}" })
+			told = slices.ContainsFunc(s.findings, func(f vuln.Finding) bool {
+				return f.Status == vuln.Fixed && f.Path == "/open/person/{id}"
+			})
 		})
 		return told
 	})
 	same(t, s.listed(t, "/open/person"), "GET 10.1.2.3:80/open/person/{id} 3 [identity phone name]")
-	same(t, fmt.Sprint(s.posture(t).Vulnerabilities), "map[enumerable:2 no-login:6 plain-password:5 unmasked:1 weak-password:3]")
+	same(t, fmt.Sprint(s.posture(t).Vulnerabilities),
+		"map[enumerable:2 no-login:6 plain-password:5 unmasked:1 weak-password:3]")
 }
 
 func TestEndpointsBeyondTheLimitAreCountedAndNotListed(t *testing.T) {

@@ -20,11 +20,19 @@ func TestALeakShowsInThePostureWithTypeLevelAndAsset(t *testing.T) {
 	if p := s.posture(t); p.Threats != 0 || len(p.Alerts) != 0 {
 		t.Fatalf("before the leak: %+v", p)
 	}
-	group := triage.Group{GroupKey: triage.GroupKey{Rule: leak.Rule, Indicator: leak.Indicator}, Level: int(leak.Level())}
-	p, err := s.Posture("", triage.Listing{Total: 1, Groups: []triage.Group{group}, Facets: map[string][]triage.Tally{"level": {{Value: "2", Count: 1}}}})
+	group := triage.Group{
+		GroupKey: triage.GroupKey{Rule: leak.Rule, Indicator: leak.Indicator},
+		Level:    int(leak.Level()),
+	}
+	p, err := s.Posture("", triage.Listing{
+		Total:  1,
+		Groups: []triage.Group{group},
+		Facets: map[string][]triage.Tally{"level": {{Value: "2", Count: 1}}},
+	})
 	check(t, err)
 	if len(p.Alerts) != 1 {
 		t.Fatalf("alerts %+v", p.Alerts)
 	}
-	same(t, fmt.Sprintln(p.Threats, p.Levels, p.Alerts[0].Type, p.Alerts[0].Level, p.Alerts[0].Asset), "1 [0 1 0 0] personal-leak 2 social/insured\n")
+	same(t, fmt.Sprintln(p.Threats, p.Levels, p.Alerts[0].Type, p.Alerts[0].Level, p.Alerts[0].Asset),
+		"1 [0 1 0 0] personal-leak 2 social/insured\n")
 }

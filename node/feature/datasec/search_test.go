@@ -21,17 +21,21 @@ import (
 	"fengsui/node/storage/lwwstore/lwwstoretest"
 )
 
-// fill makes a table of people, partly under names that say nothing, and one of random digits under names that say much.
+// fill makes a table of people, partly under names that say nothing, and one of random digits under names that say
+// much.
 func fill(t *testing.T, db *sqltest.Server) {
 	var people, digits []string
 	r := rand.New(rand.NewPCG(5, 6))
 	for i := range 60 {
 		p := personaltest.Nth(i)
 		people = append(people, fmt.Sprintf("(%d, '%s', '%s', %s, 'DA%04d')", i, p.Name, p.Identity, p.Phone, i))
-		digits = append(digits, fmt.Sprintf("('%s', '%s', '62%s')", personaltest.Digits(r, 18), personaltest.Digits(r, 11), personaltest.Digits(r, 17)))
+		digits = append(digits, fmt.Sprintf("('%s', '%s', '62%s')", personaltest.Digits(r, 18),
+			personaltest.Digits(r, 11), personaltest.Digits(r, 17)))
 	}
-	db.Exec(t, "CREATE TABLE insured (id int, xm varchar(20), order_no char(18), c3 bigint, da text)", "INSERT INTO insured VALUES "+strings.Join(people, ","),
-		"CREATE TABLE lottery (id_card text, phone text, c2 text)", "INSERT INTO lottery VALUES "+strings.Join(digits, ","))
+	db.Exec(t, "CREATE TABLE insured (id int, xm varchar(20), order_no char(18), c3 bigint, da text)",
+		"INSERT INTO insured VALUES "+strings.Join(people, ","),
+		"CREATE TABLE lottery (id_card text, phone text, c2 text)",
+		"INSERT INTO lottery VALUES "+strings.Join(digits, ","))
 }
 
 // whileLocked searches while another session holds the table of people.
@@ -65,7 +69,8 @@ func TestPostgreSQLIsSearchedAndGraded(t *testing.T) {
 		s.await(t, Unauthorised)
 		said, err := os.ReadFile(db.Log)
 		check(t, err)
-		if err := s.Search(t.Context(), "social"); !errors.Is(err, scanpermit.ErrRefused) || strings.Contains(string(said), "user=reader") {
+		if err := s.Search(t.Context(),
+			"social"); !errors.Is(err, scanpermit.ErrRefused) || strings.Contains(string(said), "user=reader") {
 			t.Errorf("%v\n%s", err, said)
 		}
 	})
@@ -74,7 +79,10 @@ func TestPostgreSQLIsSearchedAndGraded(t *testing.T) {
 		s.again(t, "social")
 		same(t, s.listed(t, ""), "public.insured 3 [identity phone name]\npublic.lottery 0 []")
 		same(t, s.raised(), "")
-		until(t, "the table to be known by its short name", func() bool { _, grade, _ := s.Table("postgres", "INSURED"); return grade == 3 })
+		until(t, "the table to be known by its short name", func() bool {
+			_, grade, _ := s.Table("postgres", "INSURED")
+			return grade == 3
+		})
 		if kept, _ := json.Marshal(s.stored(insured)); strings.Contains(string(kept), personaltest.Nth(0).Identity) {
 			t.Errorf("a value is kept: %s", kept)
 		}
@@ -86,7 +94,8 @@ func TestPostgreSQLIsSearchedAndGraded(t *testing.T) {
 	t.Run("the schema lies", func(t *testing.T) {
 		db.Exec(t,
 			`CREATE SCHEMA odd; CREATE TABLE odd."x""; DROP TABLE insured; --" AS SELECT order_no::bytea AS "a""$%s", repeat('x', 20000) AS wide FROM insured`,
-			"CREATE VIEW odd.endless AS SELECT pg_sleep(3600)::text", "CREATE MATERIALIZED VIEW odd.hollow AS SELECT 1 AS n WITH NO DATA",
+			"CREATE VIEW odd.endless AS SELECT pg_sleep(3600)::text",
+			"CREATE MATERIALIZED VIEW odd.hollow AS SELECT 1 AS n WITH NO DATA",
 			"CREATE TABLE odd.hidden AS TABLE insured; ALTER TABLE odd.hidden ENABLE ROW LEVEL SECURITY",
 			"CREATE TABLE odd.boastful AS TABLE insured; UPDATE pg_class SET reltuples = 1e30 WHERE relname = 'boastful'",
 			"CREATE TABLE odd.late AS SELECT CASE WHEN n > 9 THEN order_no END AS c, repeat('x', 400) FROM generate_series(1, 30) n, insured ORDER BY n; ANALYZE odd.late")
@@ -100,7 +109,11 @@ odd.x"; DROP TABLE insured; -- 3 [identity]`)
 	})
 	t.Run("corrections are remembered", func(t *testing.T) {
 		check(t, s.Correct(t.Context(), Correction{Asset: insured, Field: "c3", Reason: "the office's own phones"}))
-		check(t, s.Correct(t.Context(), Correction{Field: "BZ9", Class: "health", Reason: "the vendor's name for a diagnosis"}))
+		check(t, s.Correct(t.Context(), Correction{
+			Field:  "BZ9",
+			Class:  "health",
+			Reason: "the vendor's name for a diagnosis",
+		}))
 		db.Exec(t, "CREATE TABLE later (bz9 text)")
 		s.again(t, "social")
 		same(t, s.listed(t, ""), "public.insured 3 [identity name]\npublic.later 4 [health]\npublic.lottery 0 []")
@@ -110,7 +123,10 @@ odd.x"; DROP TABLE insured; -- 3 [identity]`)
 	})
 	t.Run("classes come from above", func(t *testing.T) {
 		install, refused := s.Build([]policy.Document{
-			{Key: policy.Key{Issuer: "440000"}, Body: []byte(`{bulk: 50, classes: [{id: dossier, category: government, grade: 2, columns: [da]}]}`)},
+			{
+				Key:  policy.Key{Issuer: "440000"},
+				Body: []byte(`{bulk: 50, classes: [{id: dossier, category: government, grade: 2, columns: [da]}]}`),
+			},
 			{Key: policy.Key{Issuer: "440106"}, Body: []byte(`bulk: 1000000`)},
 		})
 		if _, err := install(t.Context()); err != nil || len(refused) > 0 {
@@ -125,11 +141,18 @@ func TestMariaDBIsSearchedAndGraded(t *testing.T) {
 	t.Parallel()
 	db, s := sqltest.MariaDB(t), start(t, "440106")
 	fill(t, db)
-	db.Exec(t, "CREATE USER reader@'127.0.0.1' IDENTIFIED BY 'p@ss/w:rd'", "GRANT SELECT ON test.* TO reader@'127.0.0.1'",
+	db.Exec(t, "CREATE USER reader@'127.0.0.1' IDENTIFIED BY 'p@ss/w:rd'",
+		"GRANT SELECT ON test.* TO reader@'127.0.0.1'",
 		"CREATE TABLE `a``b` (`c``?` text COMMENT '出院诊断', d varchar(9), g point) CHARACTER SET gbk",
 		"INSERT INTO `a``b` SELECT '', xm, point(1, 2) FROM insured")
 	s.authorise(t)
-	source := Source{Head: docstore.Head{ID: "social"}, Kind: "mysql", Address: db.Address, User: "reader", Password: "wrong"}
+	source := Source{
+		Head:     docstore.Head{ID: "social"},
+		Kind:     "mysql",
+		Address:  db.Address,
+		User:     "reader",
+		Password: "wrong",
+	}
 	check(t, s.Save(t.Context(), source))
 	if sum := s.await(t, Failed); !strings.Contains(sum.Error, "Access denied") {
 		t.Error(sum.Error)
@@ -147,16 +170,29 @@ func TestAFolderIsSearchedAndOnlyCountsClimb(t *testing.T) {
 	lwwstoretest.Join(t, county.cfg.Observations, city.cfg.Observations)
 	old, dir := simplifiedchinese.GB18030.NewEncoder(), filepath.Join(county.cfg.Mounts[0], "public")
 	for name, text := range map[string]string{
-		"低保/" + p.Identity + ".csv": "类别,身份证号\n低保," + p.Identity, "通知.txt": "联系电话：" + p.Phone, "纪要.txt": "机密★5年", "old/纪要.txt": "机密★5年",
-		"backup": "Salted__1234", "cut.docx": "PK\x03\x04", "setup.exe": "MZ\x00", "../outside.txt": "机密★5年",
+		"低保/" + p.Identity + ".csv": "类别,身份证号\n低保," + p.Identity,
+		"通知.txt":                    "联系电话：" + p.Phone,
+		"纪要.txt":                    "机密★5年",
+		"old/纪要.txt":                "机密★5年",
+		"backup":                    "Salted__1234",
+		"cut.docx":                  "PK\x03\x04",
+		"setup.exe":                 "MZ\x00",
+		"../outside.txt":            "机密★5年",
 	} {
 		name, _ = old.String(name)
 		text, _ = old.String(text)
 		check(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
 		check(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
-	check(t, errors.Join(os.Symlink(".", dir+"/loop"), os.Symlink("../outside.txt", dir+"/out"), syscall.Mkfifo(dir+"/pipe", 0o600)))
-	check(t, county.Save(t.Context(), Source{Head: docstore.Head{ID: "public"}, Kind: Folder, Address: dir, Ceiling: 2, Exclude: []string{"old"}}))
+	check(t, errors.Join(os.Symlink(".", dir+"/loop"), os.Symlink("../outside.txt", dir+"/out"),
+		syscall.Mkfifo(dir+"/pipe", 0o600)))
+	check(t, county.Save(t.Context(), Source{
+		Head:    docstore.Head{ID: "public"},
+		Kind:    Folder,
+		Address: dir,
+		Ceiling: 2,
+		Exclude: []string{"old"},
+	}))
 	county.await(t, Searched)
 	rest := "cut.docx 0 [] damaged\n低保/440***********" + p.Identity[14:] + ".csv 3 [identity]\n纪要.txt 4 [marked]"
 	same(t, county.listed(t, ""), "backup 0 [] encrypted\n"+rest)

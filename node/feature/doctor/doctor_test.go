@@ -37,16 +37,22 @@ func sound() *facts {
 	f.config.Console = config.Console{Listen: ":8443", Clients: []string{"10.0.0.0/24"}}
 	f.Rules, f.Certificates = user.DefaultRules(), []api.Expiry{{Kind: "node", Until: now.Add(60 * day)}}
 	for _, role := range []user.Role{user.RoleSystem, user.RoleSecurity, user.RoleAuditor} {
-		f.Accounts = append(f.Accounts, user.Account{Roles: []user.Role{role}, Seen: now, Factors: []user.Factor{{Kind: user.FactorSM3}}})
+		f.Accounts = append(f.Accounts, user.Account{
+			Roles:   []user.Role{role},
+			Seen:    now,
+			Factors: []user.Factor{{Kind: user.FactorSM3}},
+		})
 		f.Status.Cluster.Nodes = append(f.Status.Cluster.Nodes, api.NodeStatus{Voter: true, Alive: true})
 	}
 	f.Status.Parent, f.Status.History.Days, f.Status.Detection.Signatures = &api.ParentStatus{Connected: true}, 400, 1
-	f.Status.Capture, f.Status.Inputs = []api.CaptureStatus{{Kind: "interface", State: "running"}}, []api.InputStatus{{Count: 1}}
+	f.Status.Capture, f.Status.Inputs = []api.CaptureStatus{{Kind: "interface", State: "running"}},
+		[]api.InputStatus{{Count: 1}}
 	f.Learning, f.Assets, f.IntelSources = 1, 1, 1
 	f.nodes[0].Node, f.nodes[0].Captures = "n1", []api.CaptureLink{{Name: "eth1", State: api.LinkUp}}
 	f.Areas = map[string][]string{"n1/eth1": {"wan", "man", "cloud"}}
 	f.Reconciliation.Streams = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
-	f.Receipts, f.Policies = []api.Receipt{{Class: "audit", By: "440000", At: now}}, []api.Policy{{Kind: "ruleset", Name: "base", Created: now}}
+	f.Receipts, f.Policies = []api.Receipt{{Class: "audit", By: "440000", At: now}},
+		[]api.Policy{{Kind: "ruleset", Name: "base", Created: now}}
 	return f
 }
 
@@ -55,7 +61,8 @@ func findings(t *testing.T, f *facts) map[string]string {
 	for _, s := range f.compliance().Standards {
 		for _, c := range s.Clauses {
 			for _, x := range c.Findings {
-				if all = append(all, x); x.State == api.Missing && c.State != api.Missing || x.State != api.Met && c.State == api.Met {
+				if all = append(all, x); x.State == api.Missing && c.State != api.Missing ||
+					x.State != api.Met && c.State == api.Met {
 					t.Errorf("%s is %s, though %s is %s", c.Number, c.State, x.ID, x.State)
 				}
 			}
@@ -66,7 +73,8 @@ func findings(t *testing.T, f *facts) map[string]string {
 		states[x.ID] = x.State
 		zh, en := x.Evidence.ZH+x.Advice.ZH, x.Evidence.EN+x.Advice.EN
 		han := func(r rune) bool { return unicode.Is(unicode.Han, r) }
-		if strings.Contains(zh+en, "%!") || !strings.ContainsFunc(zh, han) || strings.ContainsFunc(en, han) || (x.State == api.Met) != (x.Advice.EN == "") {
+		if strings.Contains(zh+en, "%!") || !strings.ContainsFunc(zh, han) || strings.ContainsFunc(en, han) ||
+			(x.State == api.Met) != (x.Advice.EN == "") {
 			t.Errorf("badly worded, or without advice: %+v", x)
 		}
 	}
@@ -75,14 +83,16 @@ func findings(t *testing.T, f *facts) map[string]string {
 
 func TestEveryFindingFollowsItsFacts(t *testing.T) {
 	spoil := map[string]func(*facts){
-		"disk":             func(f *facts) { f.used = 10 * f.free },
-		"ntp":              func(f *facts) { f.synced = false },
-		"clock":            func(f *facts) { f.nodes[1].Offset = -2 * time.Second },
-		"buffers":          func(f *facts) { f.wmem = 212992 },
-		"rights":           func(f *facts) { f.config.Capture = []config.Capture{{Interface: "eth1"}} },
-		"files":            func(f *facts) { f.exposedPath = "node.key" },
-		"volume":           func(f *facts) { f.encrypted = false },
-		"certificates":     func(f *facts) { f.Certificates = append(f.Certificates, api.Expiry{Kind: "console", Until: f.now}) },
+		"disk":    func(f *facts) { f.used = 10 * f.free },
+		"ntp":     func(f *facts) { f.synced = false },
+		"clock":   func(f *facts) { f.nodes[1].Offset = -2 * time.Second },
+		"buffers": func(f *facts) { f.wmem = 212992 },
+		"rights":  func(f *facts) { f.config.Capture = []config.Capture{{Interface: "eth1"}} },
+		"files":   func(f *facts) { f.exposedPath = "node.key" },
+		"volume":  func(f *facts) { f.encrypted = false },
+		"certificates": func(f *facts) {
+			f.Certificates = append(f.Certificates, api.Expiry{Kind: "console", Until: f.now})
+		},
 		"links":            func(f *facts) { f.Status.Parent.Connected = false },
 		"nodes":            func(f *facts) { f.Status.Cluster.Nodes[2].Alive = false },
 		"redundancy":       func(f *facts) { f.Status.Cluster.Nodes[2].Voter = false },
@@ -128,11 +138,14 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"display":    "console",
 		"management": "parts",
 	} {
-		spoil["module-"+module] = func(f *facts) { f.Health.Checks = []api.HealthCheck{{Name: name, Status: "failing"}} }
+		spoil["module-"+module] = func(f *facts) {
+			f.Health.Checks = []api.HealthCheck{{Name: name, Status: "failing"}}
+		}
 	}
 	for id, state := range findings(t, sound()) {
 		if (state == api.Met) != (spoil[id] != nil) {
-			t.Errorf("%s is %s at a sound site: what can be met is met there, and has a way to spoil it here", id, state)
+			t.Errorf("%s is %s at a sound site: what can be met is met there, and has a way to spoil it here", id,
+				state)
 		}
 	}
 	for id, change := range spoil {
@@ -184,7 +197,8 @@ func TestAnUnreadableDirectoryIsNotCalledEmpty(t *testing.T) {
 }
 
 func TestClausesBeyondSoftwareKeysAreNamed(t *testing.T) {
-	if got := Summarize(sound().compliance().Standards[1]).EN; !strings.HasSuffix(got, "do not meet: 5 c; 8.2 f, g; 8.3 g, h; 8.4 i, j.") {
+	if got := Summarize(sound().compliance().Standards[1]).EN; !strings.HasSuffix(got,
+		"do not meet: 5 c; 8.2 f, g; 8.3 g, h; 8.4 i, j.") {
 		t.Error(got)
 	}
 }
@@ -192,10 +206,20 @@ func TestClausesBeyondSoftwareKeysAreNamed(t *testing.T) {
 func TestAVolumeIsEncryptedWhenAllBelowItIs(t *testing.T) {
 	luks := &fstest.MapFile{Data: []byte("CRYPT-LUKS2-abc\n")}
 	system := fstest.MapFS{
-		"luks/dm/uuid": luks, "lvm/slaves/dm-0/dm/uuid": luks, "half/slaves/dm-0/dm/uuid": luks, "half/slaves/sdb/uevent": {}, "disk/uevent": {},
-		"verity/dm/uuid": {Data: []byte("CRYPT-VERITY-abc")},
+		"luks/dm/uuid":             luks,
+		"lvm/slaves/dm-0/dm/uuid":  luks,
+		"half/slaves/dm-0/dm/uuid": luks,
+		"half/slaves/sdb/uevent":   {},
+		"disk/uevent":              {},
+		"verity/dm/uuid":           {Data: []byte("CRYPT-VERITY-abc")},
 	}
-	for device, want := range map[string]bool{"luks": true, "lvm": true, "half": false, "disk": false, "verity": false} {
+	for device, want := range map[string]bool{
+		"luks":   true,
+		"lvm":    true,
+		"half":   false,
+		"disk":   false,
+		"verity": false,
+	} {
 		if encrypted(system, device) != want {
 			t.Errorf("%s: want %v", device, want)
 		}

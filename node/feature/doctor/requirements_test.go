@@ -10,7 +10,8 @@ import (
 	"fengsui/node/feature/doctor/blindspot"
 )
 
-// shownClauses tells of each clause in docs/requirements.md whether it is shown. Items such as D-6.7.4-a1 and -a2 are shown as D-6.7.4-a when all are.
+// shownClauses tells of each clause in docs/requirements.md whether it is shown. Items such as D-6.7.4-a1 and -a2 are
+// shown as D-6.7.4-a when all are.
 func shownClauses(t *testing.T) map[string]bool {
 	text, err := os.ReadFile("../../../docs/requirements.md")
 	if err != nil {
@@ -29,7 +30,8 @@ func shownClauses(t *testing.T) map[string]bool {
 	return clauses
 }
 
-// A well-kept site meets a clause of T/DSAG 003 on the compliance page exactly when docs/requirements.md says that the product has it.
+// A well-kept site meets a clause of T/DSAG 003 on the compliance page exactly when docs/requirements.md says that the
+// product has it.
 func TestTheCompliancePageAgreesWithTheRequirements(t *testing.T) {
 	clauses, onPage := shownClauses(t), map[string]bool{}
 	for _, site := range []string{"440000", "440100", "440106"} {
@@ -42,7 +44,8 @@ func TestTheCompliancePageAgreesWithTheRequirements(t *testing.T) {
 			}
 			onPage[id] = true
 			if shown, listed := clauses[id]; !listed || shown != (c.State == api.Met) {
-				t.Errorf("%s is %s at %s: %s. In docs/requirements.md: listed %v, shown %v", id, c.State, site, c.Findings[0].Evidence.EN, listed, shown)
+				t.Errorf("%s is %s at %s: %s. In docs/requirements.md: listed %v, shown %v", id, c.State, site,
+					c.Findings[0].Evidence.EN, listed, shown)
 			}
 		}
 	}
@@ -68,7 +71,9 @@ func TestEachOfSevenModulesHasItsOwnState(t *testing.T) {
 		"module-bus":        {failing("parent"), failing("share")},
 		"module-analysis":   {blind(blindspot.NoRules)},
 		"module-display":    {failing("console"), blind(blindspot.NoNotification)},
-		"module-intel":      {func(f *facts) { f.IntelFailing = []string{"cert"} }, func(f *facts) { f.IntelSources = 0 }},
+		"module-intel": {
+			func(f *facts) { f.IntelFailing = []string{"cert"} }, func(f *facts) { f.IntelSources = 0 },
+		},
 		"module-management": {failing("certificate"), failing("a check of a later release")},
 	}
 	for id, changes := range faults {
@@ -88,7 +93,9 @@ func TestEachOfSevenModulesHasItsOwnState(t *testing.T) {
 func TestDetectionCountsTheProbesOfTheWholeSite(t *testing.T) {
 	f := sound()
 	f.nodes[0].Captures = nil
-	f.Tree.Children = []api.TopologySite{{Site: "44010001", Probe: true, Link: "online", Health: api.SiteHealth{Reported: true, Captures: 1}}}
+	f.Tree.Children = []api.TopologySite{
+		{Site: "44010001", Probe: true, Link: "online", Health: api.SiteHealth{Reported: true, Captures: 1}},
+	}
 	if got := checkDetection(f); got.State != api.Met {
 		t.Errorf("a site whose probe captures: %+v", got)
 	}

@@ -23,20 +23,30 @@ func TestMain(m *testing.M) {
 
 func TestAFileIsJudgedOnceAndAgainByNewKnowledge(t *testing.T) {
 	var alerts []*alert.Alert
-	b, err := New(Config{Observations: lwwstoretest.New(t, "440106"), Raise: func(a *alert.Alert) { alerts = append(alerts, a) }})
+	b, err := New(Config{
+		Observations: lwwstoretest.New(t, "440106"),
+		Raise:        func(a *alert.Alert) { alerts = append(alerts, a) },
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	comes := func(verdict string, judged uint64, raised int) {
 		t.Helper()
-		f, err := b.Analyze(t.Context(), Sample{Name: "a.sh", From: FromHost, Where: "web1", Data: []byte("echo grey fox")})
+		f, err := b.Analyze(t.Context(), Sample{
+			Name:  "a.sh",
+			From:  FromHost,
+			Where: "web1",
+			Data:  []byte("echo grey fox"),
+		})
 		if err != nil || f.Report.Verdict != verdict || b.Analyzed.Load() != judged || len(alerts) != raised {
 			t.Fatalf("%+v, %v; judged %d, raised %d", f, err, b.Analyzed.Load(), len(alerts))
 		}
 	}
 	comes(specimen.Clean, 1, 0)
 	comes(specimen.Clean, 1, 0)
-	install, refused := b.Build([]policy.Document{{Body: []byte("traits: [{id: fox, weight: 70, en: A fox, zh: 狐, words: [[greyfox]]}]")}})
+	install, refused := b.Build([]policy.Document{
+		{Body: []byte("traits: [{id: fox, weight: 70, en: A fox, zh: 狐, words: [[greyfox]]}]")},
+	})
 	if _, err := install(t.Context()); err != nil || len(refused) > 0 {
 		t.Fatal(err, refused)
 	}
@@ -59,7 +69,8 @@ func TestAFileThatAsksForGigabytesEndsItsChildAlone(t *testing.T) {
 	summed := func(s string) string {
 		return string(binary.LittleEndian.AppendUint32([]byte(s), crc32.ChecksumIEEE([]byte(s))))
 	}
-	xz := "\xfd7zXZ\x00" + summed("\x00\x01") + summed("\x02\x00\x21\x01\x27\x00\x00\x00") + "\x01\x00\x00a\x00" // with a dictionary of 3 GiB
+	// with a dictionary of 3 GiB
+	xz := "\xfd7zXZ\x00" + summed("\x00\x01") + summed("\x02\x00\x21\x01\x27\x00\x00\x00") + "\x01\x00\x00a\x00"
 	if r, err := AnalyzeInSandbox(t.Context(), "a.xz", []byte(xz), nil); err != nil || r.Gravest().Trait != "limits" {
 		t.Errorf("%+v, %v", r, err)
 	}

@@ -23,16 +23,28 @@ type signer struct{ *gmcrypto.PrivateKey }
 
 func (signer) Chain() [][]byte { return nil }
 
-// answer is what a parent sends of three lines, of which the second is covered by a head that key has signed. change may alter them first.
+// answer is what a parent sends of three lines, of which the second is covered by a head that key has signed. change
+// may alter them first.
 func answer(codec *journal.Codec, key *gmcrypto.PrivateKey, change func([]*batch)) []byte {
 	var batches []*batch
 	var head journal.Hash
 	var out bytes.Buffer
 	for i := range uint64(3) {
 		b := sure(codec.Form([]journal.Record{
-			{ID: journal.ID{1, byte(i)}, Type: audit.Type, Parts: []journal.Part{{Tag: journal.What, Data: []byte{byte(i)}}}},
+			{
+				ID:    journal.ID{1, byte(i)},
+				Type:  audit.Type,
+				Parts: []journal.Part{{Tag: journal.What, Data: []byte{byte(i)}}},
+			},
 		}))
-		batches = append(batches, &batch{Epoch: 1, Class: wire.ClassAudit, First: i + 1, Before: bytes.Clone(head[:]), Ingest: 100, Packed: b.Packed})
+		batches = append(batches, &batch{
+			Epoch:  1,
+			Class:  wire.ClassAudit,
+			First:  i + 1,
+			Before: bytes.Clone(head[:]),
+			Ingest: 100,
+			Packed: b.Packed,
+		})
 		if head = journal.Next(head, i+1, 1, 100, b.Root); i == 1 {
 			s := journal.Statement{
 				Kind: journal.Headed,

@@ -57,11 +57,17 @@ type site struct {
 func newSite(t *testing.T, decoys ...Honeypot) *site {
 	s := &site{notices: make(chan notify.Message, 10)}
 	s.Service = New(Config{
-		Site: "440106", Name: "天河区", Node: "n1", Docs: docstoretest.New(t), Observations: lwwstoretest.New(t, "440106"), Logger: slog.New(slog.DiscardHandler),
-		IsLeader: func() bool { return true }, LookupAsset: func(a netip.Addr) (string, bool) { return "", a.IsPrivate() },
-		Nodes:  func() map[string]bool { return map[string]bool{"n1": true, "n2": true} },
-		Raise:  func(a *alert.Alert) { s.mu.Lock(); defer s.mu.Unlock(); s.alerts = append(s.alerts, a) },
-		Notify: func(_ context.Context, m ...notify.Message) error { s.notices <- m[0]; return nil },
+		Site:         "440106",
+		Name:         "天河区",
+		Node:         "n1",
+		Docs:         docstoretest.New(t),
+		Observations: lwwstoretest.New(t, "440106"),
+		Logger:       slog.New(slog.DiscardHandler),
+		IsLeader:     func() bool { return true },
+		LookupAsset:  func(a netip.Addr) (string, bool) { return "", a.IsPrivate() },
+		Nodes:        func() map[string]bool { return map[string]bool{"n1": true, "n2": true} },
+		Raise:        func(a *alert.Alert) { s.mu.Lock(); defer s.mu.Unlock(); s.alerts = append(s.alerts, a) },
+		Notify:       func(_ context.Context, m ...notify.Message) error { s.notices <- m[0]; return nil },
 	})
 	for _, d := range decoys {
 		must(0, s.Set(t.Context(), d))
@@ -109,7 +115,8 @@ func (s *site) alarms(t *testing.T, rule string, texts ...string) {
 			if strings.Contains(said+a.Line, stolen) {
 				t.Fatalf("a password is kept: %s", said)
 			}
-			return a.Rule == rule && !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(said, text) })
+			return a.Rule == rule &&
+				!slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(said, text) })
 		})
 	})
 }
@@ -158,7 +165,10 @@ func talk(t *testing.T, address, text, want string) {
 
 func login(t *testing.T, address string) *ssh.Client {
 	passwords := []string{stolen, "123456"}
-	next := ssh.PasswordCallback(func() (p string, _ error) { p, passwords = passwords[0], passwords[1:]; return p, nil })
+	next := ssh.PasswordCallback(func() (p string, _ error) {
+		p, passwords = passwords[0], passwords[1:]
+		return p, nil
+	})
 	c := must(ssh.Dial("tcp", address, &ssh.ClientConfig{
 		User:            "root",
 		Auth:            []ssh.AuthMethod{ssh.RetryableAuthMethod(next, 2)},
@@ -179,10 +189,14 @@ func TestEveryTouchIsAnAlertWithItsTranscript(t *testing.T) {
 			if _ = session.Wait(); !strings.Contains(screen.String(), "uid=0(root)") {
 				t.Errorf("the shell says %q", screen)
 			}
-			s.alarms(t, "ssh.command", "root / ***(11) denied", "root / 123456 accepted", "cd /tmp; id") // the visitor is still there
+			// the visitor is still there
+			s.alarms(t, "ssh.command", "root / ***(11) denied", "root / 123456 accepted", "cd /tmp; id")
 		},
 		"web": func(t *testing.T, address string) {
-			talk(t, address, "POST /login HTTP/1.0\r\nCookie: "+stolen+"\r\nContent-Length: 35\r\n\r\nusername=admin&password="+stolen, "用户名或密码错误")
+			talk(t, address,
+				"POST /login HTTP/1.0\r\nCookie: "+stolen+"\r\nContent-Length: 35\r\n\r\nusername=admin&password="+
+					stolen,
+				"用户名或密码错误")
 			talk(t, address, "GET /a?f=%2e%2e%2fshadow HTTP/1.0\r\n\r\n", "404")
 			talk(t, address, "\x16\x03\x01\x1b[2J", "")
 			s.alarms(t, "web.login", "admin / ***(11)")
@@ -201,7 +215,8 @@ func TestEveryTouchIsAnAlertWithItsTranscript(t *testing.T) {
 		},
 		"redis": func(t *testing.T, address string) {
 			talk(t, address,
-				"auth "+stolen+"\r\n"+strings.Repeat("ping\r\n", 500)+"config set dir /root/.ssh\r\n*3\r\n$6\r\nconfig\r\n$3\r\nget\r\n$3\r\ndir\r\n",
+				"auth "+stolen+"\r\n"+strings.Repeat("ping\r\n", 500)+
+					"config set dir /root/.ssh\r\n*3\r\n$6\r\nconfig\r\n$3\r\nget\r\n$3\r\ndir\r\n",
 				"$10\r\n/root/.ssh")
 			s.alarms(t, "redis.exploit", "config set dir /root/.ssh")
 		},

@@ -17,10 +17,16 @@ import (
 func TestAHostCannotSwellItsStatusUntilNobodysIsWritten(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
 		for i := range 25 {
-			must(s.Announce(t.Context(), Notice{Kind: protocol.DoPatch, Name: "portal", To: fmt.Sprint("2.", i), Severity: "low"}, nil))
+			must(s.Announce(t.Context(), Notice{
+				Kind:     protocol.DoPatch,
+				Name:     "portal",
+				To:       fmt.Sprint("2.", i),
+				Severity: "low",
+			}, nil))
 		}
 		swollen := serving()
-		swollen.Ports = slices.Repeat([]inventory.Port{{Transport: strings.Repeat("<", 512)}}, maxPorts) // six bytes each in JSON
+		// six bytes each in JSON
+		swollen.Ports = slices.Repeat([]inventory.Port{{Transport: strings.Repeat("<", 512)}}, maxPorts)
 		s.puppet("liar").say(protocol.Report{Findings: portal("1.0", swollen)})
 		s.puppet("honest").say(protocol.Report{})
 		pass(3 * batchDelay)
@@ -35,7 +41,8 @@ func TestAHostThatIgnoresItsIsolationAlarmsOnce(t *testing.T) {
 		web := s.puppet("web")
 		comes := func(times int) {
 			for range times {
-				must(web.visit(protocol.Hello{Host: "web"}, protocol.Report{Condition: protocol.Condition{Allows: []string{protocol.DoIsolate}}}))
+				must(web.visit(protocol.Hello{Host: "web"},
+					protocol.Report{Condition: protocol.Condition{Allows: []string{protocol.DoIsolate}}}))
 				pass(time.Minute)
 			}
 		}
@@ -87,7 +94,8 @@ func TestLinkageEndsOnlyItsOwnIsolation(t *testing.T) {
 		then(s.ReleaseHold(ctx, "web"), Online, false)
 		then(errors.Join(s.Hold(ctx, "web", i), s.Isolate(ctx, "web", i)), Isolated, true)
 		then(s.ReleaseHold(ctx, "web"), Isolated, false)
-		then(s.Hold(ctx, "web", Isolation{Until: time.Now().Add(time.Second), Reason: "to cut it short"}), Isolated, true)
+		then(s.Hold(ctx, "web", Isolation{Until: time.Now().Add(time.Second), Reason: "to cut it short"}), Isolated,
+			true)
 		then(s.ReleaseHold(ctx, "web"), Isolated, false)
 	})
 }

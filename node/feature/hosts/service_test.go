@@ -25,7 +25,13 @@ import (
 // patch announces portal 1.1 with a file that holds that package.
 func (s *site) patch(holds string) *Update {
 	file := bytes.NewReader(must(os.ReadFile(agenttest.Deb(s.t, holds, "1.1"))))
-	return must(s.Announce(s.t.Context(), Notice{Kind: protocol.DoPatch, Name: "portal", To: "1.1", Severity: "critical", System: "debian"}, file))
+	return must(s.Announce(s.t.Context(), Notice{
+		Kind:     protocol.DoPatch,
+		Name:     "portal",
+		To:       "1.1",
+		Severity: "critical",
+		System:   "debian",
+	}, file))
 }
 
 func read(path ...string) string {
@@ -36,7 +42,12 @@ func read(path ...string) string {
 // L-5.3-e1.
 func TestUpdatesGoToTwoHostsFirst(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
-		all := []*machine{s.machine("a", "patch", "library"), s.machine("b", "patch", "library"), s.machine("c", "patch", "library"), s.machine("unwilling")}
+		all := []*machine{
+			s.machine("a", "patch", "library"),
+			s.machine("b", "patch", "library"),
+			s.machine("c", "patch", "library"),
+			s.machine("unwilling"),
+		}
 		has := func(want ...string) {
 			t.Helper()
 			for i, m := range all {
@@ -51,7 +62,8 @@ func TestUpdatesGoToTwoHostsFirst(t *testing.T) {
 		library := must(s.Announce(t.Context(), notice, strings.NewReader(" viruses")))
 		pass(10 * time.Second)
 		has("1.0", "1.0", "1.0", "1.0")
-		s.ok(errors.Join(s.Push(t.Context(), patch.ID, []string{"c"}, 20*time.Second), s.Push(t.Context(), library.ID, nil, 20*time.Second)))
+		s.ok(errors.Join(s.Push(t.Context(), patch.ID, []string{"c"}, 20*time.Second),
+			s.Push(t.Context(), library.ID, nil, 20*time.Second)))
 		pass(15 * time.Second)
 		has("1.1 viruses", "1.0 viruses", "1.1", "1.0")
 		pass(30 * time.Second)
@@ -59,7 +71,8 @@ func TestUpdatesGoToTwoHostsFirst(t *testing.T) {
 		if p := must(s.Updates())[1]; p.State != General || p.Done != 3 || p.Declines != 1 {
 			t.Errorf("progress: %+v", p)
 		}
-		if h := s.is("b", Online); h.Lacks != 0 || h.Libraries[0].Version != "27500" || h.Changes[0].Package != "portal" {
+		if h := s.is("b", Online); h.Lacks != 0 || h.Libraries[0].Version != "27500" ||
+			h.Changes[0].Package != "portal" {
 			t.Errorf("after both: %+v", h)
 		}
 		s.alarmed() // a file that its package has replaced is none
@@ -75,7 +88,8 @@ func TestAPatchThatIsSomethingElseIsInstalledNowhere(t *testing.T) {
 		m := s.machine("a", "patch")
 		s.ok(s.Push(t.Context(), s.patch("backdoor").ID, nil, 0))
 		pass(10 * time.Second)
-		if p := must(s.Updates())[0]; p.State != Halted || !strings.Contains(p.Why, "the file holds") || read(m.System, "usr/sbin/backdoor") != "" {
+		if p := must(s.Updates())[0]; p.State != Halted || !strings.Contains(p.Why, "the file holds") ||
+			read(m.System, "usr/sbin/backdoor") != "" {
 			t.Errorf("%+v", p)
 		}
 		s.alarmed("update-halted host:a")
@@ -94,7 +108,11 @@ func portal(version string, programs ...inventory.Program) *protocol.Findings {
 }
 
 func serving() inventory.Program {
-	return inventory.Program{Path: "/usr/sbin/portal", Packages: []string{"portal"}, Ports: []inventory.Port{{Number: 443, Transport: "tcp"}}}
+	return inventory.Program{
+		Path:     "/usr/sbin/portal",
+		Packages: []string{"portal"},
+		Ports:    []inventory.Port{{Number: 443, Transport: "tcp"}},
+	}
 }
 
 func TestATrialThatDoesHarmGoesNoFurther(t *testing.T) {
@@ -156,7 +174,11 @@ func TestScoresFollowWhatIsInUse(t *testing.T) {
 		trend("web", s.is("web", Online).Trend, 85, 70, 55, 100)
 		trend("a host of another system", s.is("other", Online).Trend, 100)
 
-		city := must(Open(Config{Site: "440100", Docs: docstoretest.New(t), Observations: lwwstoretest.New(t, "440100")}))
+		city := must(Open(Config{
+			Site:         "440100",
+			Docs:         docstoretest.New(t),
+			Observations: lwwstoretest.New(t, "440100"),
+		}))
 		lwwstoretest.Join(t, s.cfg.Observations, city.cfg.Observations)
 		pass(time.Minute)
 		trend("the fleet, seen from above", must(city.Overview()).Below[0].Trend, 88, 77, 66, 100)
@@ -186,7 +208,10 @@ func TestAChangedFileAlarmsAndATouchedOneDoesNot(t *testing.T) {
 		agenttest.Write(t, m.System, 0o644, map[string]string{"usr/sbin/portal": "1.0", "tmp/unwatched": "x"})
 		s.restart(m)
 		s.alarmed()
-		agenttest.Write(t, m.System, 0o755, map[string]string{"usr/sbin/portal": "trojan", "usr/sbin/miner": "#!/bin/sh"})
+		agenttest.Write(t, m.System, 0o755, map[string]string{
+			"usr/sbin/portal": "trojan",
+			"usr/sbin/miner":  "#!/bin/sh",
+		})
 		s.restart(m)
 		s.alarmed("file-changed host:web")
 		if h := s.is("web", Online); h.Score != before-10 || !slices.Equal(s.samples, []string{"/usr/sbin/miner"}) {
@@ -202,9 +227,12 @@ func TestASitesOwnBaselineReachesItsHosts(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
 		s.machine("web")
 		s.ok(s.SetBaseline(t.Context(),
-			OwnChecks{Text: "skip: [clock]\nchecks:\n- {id: kylin, severity: high, title: {en: Kylin}, files: [/etc/os-release], has: ^ID=kylin}"}))
+			OwnChecks{
+				Text: "skip: [clock]\nchecks:\n- {id: kylin, severity: high, title: {en: Kylin}, files: [/etc/os-release], has: ^ID=kylin}",
+			}))
 		pass(10 * time.Second)
-		if b := must(s.Baseline()); b.Failing["kylin"] != 1 || b.Failing["clock"] != 0 || must(s.Hosts(Filter{Fails: "kylin"})).Total != 1 {
+		if b := must(s.Baseline()); b.Failing["kylin"] != 1 || b.Failing["clock"] != 0 ||
+			must(s.Hosts(Filter{Fails: "kylin"})).Total != 1 {
 			t.Errorf("failing: %v", b.Failing)
 		}
 		if b := must(s.Baseline()); b.Checked["kylin"] != 1 || b.Checked["selinux"] != 0 {
@@ -218,7 +246,8 @@ func TestAMistypedWatchReachesTheSite(t *testing.T) {
 		m := s.machine("web")
 		m.Watch = append(m.Watch, "/nonexistent-www")
 		s.restart(m)
-		if faults := s.is("web", Online).Agent.Faults; len(faults) != 1 || !strings.HasSuffix(faults[0], ": /nonexistent-www") {
+		if faults := s.is("web", Online).Agent.Faults; len(faults) != 1 ||
+			!strings.HasSuffix(faults[0], ": /nonexistent-www") {
 			t.Errorf("faults: %q", faults)
 		}
 	})
@@ -262,7 +291,8 @@ func TestIsolationAndTheWaysBack(t *testing.T) {
 		m.Allow = nil
 		s.restart(m)
 		then(nil, IsolationLost, false)
-		if h := s.is("web", IsolationLost); !strings.Contains(h.IsolationError, "does not allow") || !errors.Is(order(), docstore.ErrInvalid) {
+		if h := s.is("web", IsolationLost); !strings.Contains(h.IsolationError, "does not allow") ||
+			!errors.Is(order(), docstore.ErrInvalid) {
 			t.Errorf("against the owner's will: %q", h.IsolationError)
 		}
 	})
@@ -298,7 +328,8 @@ func TestAMonthWithoutALine(t *testing.T) {
 		pass(15 * day)
 		s.cut.Store(false)
 		pass(2 * time.Minute)
-		if h := s.is("web", Online); len(h.Changes) != 2 || time.Since(h.Changes[1].At) < 19*day || m.Firewall.Isolated() {
+		if h := s.is("web", Online); len(h.Changes) != 2 || time.Since(h.Changes[1].At) < 19*day ||
+			m.Firewall.Isolated() {
 			t.Errorf("changes %v, isolated %v", h.Changes, m.Firewall.Isolated())
 		}
 	})
@@ -315,7 +346,8 @@ func TestKeysAreRenewedAndRevoked(t *testing.T) {
 				t.Errorf("after %v the key is good for the wrong things", dark)
 			}
 			s.restart(m)
-			if _, err := thief.visit(protocol.Hello{Host: "web"}, nil); err == nil || time.Until(s.is("web", Online).KeyUntil) < 89*day {
+			if _, err := thief.visit(protocol.Hello{Host: "web"},
+				nil); err == nil || time.Until(s.is("web", Online).KeyUntil) < 89*day {
 				t.Fatalf("after %v the old key still opens: %v", dark, err)
 			}
 		}
@@ -366,7 +398,8 @@ func TestAHostSpeaksOnlyForItself(t *testing.T) {
 			Outcome:  &protocol.Outcome{Order: "made up"},
 		})
 		h := s.is("liar", Online)
-		if len(h.OS) > 600 || strings.Contains(h.OS, "\x1b") || len(h.Inventory.Programs) != 500 || h.Changes[0].At.After(time.Now()) {
+		if len(h.OS) > 600 || strings.Contains(h.OS, "\x1b") || len(h.Inventory.Programs) != 500 ||
+			h.Changes[0].At.After(time.Now()) {
 			t.Errorf("not tamed: %.40q, %d programs, %v", h.OS, len(h.Inventory.Programs), h.Changes)
 		}
 		if _, err := s.Host("10.0.0.9"); err == nil || s.surveys["liar"].Covered[0].Address != "" {
@@ -377,7 +410,9 @@ func TestAHostSpeaksOnlyForItself(t *testing.T) {
 		}
 		refused("a flood", protocol.Hello{Host: "liar"}, nil)
 		s.is("victim", Waiting)
-		victim.say(protocol.Report{Findings: &protocol.Findings{Inventory: inventory.Inventory{Addresses: []string{"198.51.100.7"}}}})
+		victim.say(protocol.Report{
+			Findings: &protocol.Findings{Inventory: inventory.Inventory{Addresses: []string{"198.51.100.7"}}},
+		})
 		if h := s.is("198.51.100.7", Online); h.Name != "victim" {
 			t.Errorf("its address finds %s", h.Name)
 		}

@@ -87,7 +87,10 @@ func play(t *testing.T, story func(*testing.T, *site)) {
 			})),
 			Raise:  func(a *alert.Alert) { s.locked(func() { s.alerts = append(s.alerts, a.Rule+" "+a.Entity) }) },
 			Sample: func(_ string, v *protocol.Sample) { s.locked(func() { s.samples = append(s.samples, v.Path) }) },
-			Survey: func(_ context.Context, v vuln.Survey) error { s.locked(func() { s.surveys[v.Scope] = v }); return nil },
+			Survey: func(_ context.Context, v vuln.Survey) error {
+				s.locked(func() { s.surveys[v.Scope] = v })
+				return nil
+			},
 		}))
 		s.stop = s.start(s.Run)
 		story(t, s)
@@ -138,7 +141,11 @@ func (s *site) dial(_ context.Context, _ agent.Home, key *gmcrypto.PrivateKey, _
 	near, far := net.Pipe()
 	go func() {
 		defer far.Close()
-		_ = s.Serve(s.t.Context(), far, Client{Key: key.Public().Fingerprint(), From: netip.MustParseAddr("198.51.100.7"), MarkAuthenticated: func() {}})
+		_ = s.Serve(s.t.Context(), far, Client{
+			Key:               key.Public().Fingerprint(),
+			From:              netip.MustParseAddr("198.51.100.7"),
+			MarkAuthenticated: func() {},
+		})
 	}()
 	return near, nil
 }

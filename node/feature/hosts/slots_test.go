@@ -16,7 +16,8 @@ func (p puppet) stall() (net.Conn, protocol.Welcome) {
 	conn := must(p.site.dial(p.site.t.Context(), agent.Home{}, p.key, ""))
 	p.site.t.Cleanup(func() { _ = conn.Close() })
 	var w protocol.Welcome
-	p.site.ok(errors.Join(protocol.Write(conn, protocol.Hello{Host: p.name}), protocol.Read(conn, protocol.HelloMax, &w)))
+	p.site.ok(errors.Join(protocol.Write(conn, protocol.Hello{Host: p.name}),
+		protocol.Read(conn, protocol.HelloMax, &w)))
 	return conn, w
 }
 
@@ -33,7 +34,8 @@ func TestSlowHostsGiveWay(t *testing.T) {
 		visit := func(within time.Duration, ended uint64) {
 			t.Helper()
 			began := time.Now()
-			if a, err := quick.visit(protocol.Hello{Host: quick.name}, protocol.Report{}); !a.Taken || time.Since(began) > within || s.Preempted() != ended {
+			if a, err := quick.visit(protocol.Hello{Host: quick.name},
+				protocol.Report{}); !a.Taken || time.Since(began) > within || s.Preempted() != ended {
 				t.Fatalf("%+v, %v after %v; %d visits were ended", a, err, time.Since(began), s.Preempted())
 			}
 		}
@@ -59,7 +61,8 @@ func TestSlowHostsGiveWay(t *testing.T) {
 		}
 		var a protocol.Answer
 		oldest := conns[protectedSlots-1]
-		if err := errors.Join(protocol.Write(oldest, protocol.Report{}), protocol.Read(oldest, protocol.FrameMax, &a)); !a.Taken {
+		if err := errors.Join(protocol.Write(oldest, protocol.Report{}),
+			protocol.Read(oldest, protocol.FrameMax, &a)); !a.Taken {
 			t.Errorf("a host on a slow link: %v", err)
 		}
 	})

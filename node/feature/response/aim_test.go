@@ -11,7 +11,10 @@ func TestRulesGoByRoles(t *testing.T) {
 	roles := triage.Roles{Attacker: attacker, Victim: server, VictimInside: true}
 	exploit := &triage.Group{GroupKey: triage.GroupKey{Source: attacker, Target: server}, Roles: roles}
 	shell := &triage.Group{GroupKey: triage.GroupKey{Source: server, Target: attacker}, Roles: roles}
-	lookup := &triage.Group{GroupKey: triage.GroupKey{Source: server, Target: "8.8.8.8"}, Roles: triage.Roles{Victim: server}}
+	lookup := &triage.Group{
+		GroupKey: triage.GroupKey{Source: server, Target: "8.8.8.8"},
+		Roles:    triage.Roles{Victim: server},
+	}
 	for _, c := range []struct {
 		do, whom string
 		g        *triage.Group

@@ -14,7 +14,12 @@ func TestNothingIsDoneToACustomerWithoutItsAuthorisation(t *testing.T) {
 			return must(s.cases.Record(t.Context(), who, id, in)).Records[0].ID
 		}
 		ask := func(act, target string) error {
-			return second(s.Submit(t.Context(), officer, Request{Act: act, Target: target, For: time.Minute, Reason: "a test"}))
+			return second(s.Submit(t.Context(), officer, Request{
+				Act:    act,
+				Target: target,
+				For:    time.Minute,
+				Reason: "a test",
+			}))
 		}
 		customer := map[string]string{"单位": "档案馆", "签约时间": "1999-12-01"}
 		record(officer, "customer", cases.Entry{Fields: customer})

@@ -24,7 +24,8 @@ const (
 	elsewhere = "10.0.0.4" // of an instance in another VPC only
 )
 
-// cloud has one instance in vpc-1, and one with the same address in vpc-2. It answers, throttles and refuses in the shapes that its maker documents.
+// cloud has one instance in vpc-1, and one with the same address in vpc-2. It answers, throttles and refuses in the
+// shapes that its maker documents.
 type cloud struct {
 	name, url      string
 	scheme, change string // the pattern of the call that sets groups
@@ -45,16 +46,20 @@ type cloud struct {
 func newCloud(t *testing.T, name string) *cloud {
 	c := map[string]*cloud{
 		"alibaba": {
-			scheme: "ACS3-HMAC-SHA256 Credential=key,", change: `^POST ModifyInstanceAttribute /\?InstanceId=vm-1(&SecurityGroupIds\.\d=sg-\w)+ $`,
+			scheme:   "ACS3-HMAC-SHA256 Credential=key,",
+			change:   `^POST ModifyInstanceAttribute /\?InstanceId=vm-1(&SecurityGroupIds\.\d=sg-\w)+ $`,
 			list:     `{"RequestId": "1", "PageNumber": 1, "Instances": {"Instance": [%s]}}`,
 			instance: `{"InstanceId": "vm-1", "Status": "Running", "SecurityGroupIds": {"SecurityGroupId": %s}}`,
 		},
 		"huawei": {
-			scheme: "SDK-HMAC-SHA256 Access=key,", change: `^PUT  /v1/p/ports/vm-1 \{"port": \{"security_groups": \[.*\]\}\}$`,
-			list: `{"ports": [%s]}`, instance: `{"id": "vm-1", "status": "ACTIVE", "port_security_enabled": true, "security_groups": %s}`,
+			scheme:   "SDK-HMAC-SHA256 Access=key,",
+			change:   `^PUT  /v1/p/ports/vm-1 \{"port": \{"security_groups": \[.*\]\}\}$`,
+			list:     `{"ports": [%s]}`,
+			instance: `{"id": "vm-1", "status": "ACTIVE", "port_security_enabled": true, "security_groups": %s}`,
 		},
 		"tencent": {
-			scheme: "TC3-HMAC-SHA256 Credential=key/", change: `^POST ModifyInstancesAttribute / \{"InstanceIds": \["vm-1"\], "SecurityGroups": \[.*\]\}$`,
+			scheme:   "TC3-HMAC-SHA256 Credential=key/",
+			change:   `^POST ModifyInstancesAttribute / \{"InstanceIds": \["vm-1"\], "SecurityGroups": \[.*\]\}$`,
 			list:     `{"Response": {"InstanceSet": [%s], "RequestId": "1"}}`,
 			instance: `{"InstanceId": "vm-1", "InstanceState": "RUNNING", "IPv6Addresses": null, "SecurityGroupIds": %s}`,
 		},
@@ -79,8 +84,16 @@ func atEachCloud(t *testing.T, test func(*testing.T, *site, *cloud)) {
 }
 
 func (c *cloud) device() Device {
-	settings := map[string]string{map[bool]string{true: "project", false: "region"}[c.name == "huawei"]: "p", "vpc": "vpc-1", "quarantine": "sg-q"}
-	v := Device{Profile: c.name, Networks: []string{"10.0.0.0/24"}, Access: driver.Access{Address: c.url, User: "key", Secret: "hush", Settings: settings}}
+	settings := map[string]string{
+		map[bool]string{true: "project", false: "region"}[c.name == "huawei"]: "p",
+		"vpc":        "vpc-1",
+		"quarantine": "sg-q",
+	}
+	v := Device{
+		Profile:  c.name,
+		Networks: []string{"10.0.0.0/24"},
+		Access:   driver.Access{Address: c.url, User: "key", Secret: "hush", Settings: settings},
+	}
 	v.ID = c.name
 	return v
 }
@@ -102,10 +115,19 @@ func (c *cloud) expect(t *testing.T, groups string) {
 
 // fail answers with the status and the code of Alibaba, of Huawei, or Tencent's code.
 func (c *cloud) fail(w http.ResponseWriter, alibaba, huawei, tencent string) {
-	status, code, _ := strings.Cut(map[string]string{"alibaba": alibaba, "huawei": huawei, "tencent": "200 " + tencent}[c.name], " ")
+	status, code, _ := strings.Cut(map[string]string{
+		"alibaba": alibaba,
+		"huawei":  huawei,
+		"tencent": "200 " + tencent,
+	}[c.name], " ")
 	w.WriteHeader(must(strconv.Atoi(status)))
 	_, _ = fmt.Fprintf(w,
-		map[string]string{"alibaba": `{"Code": %q}`, "huawei": `{"error_code": %q}`, "tencent": `{"Response": {"Error": {"Code": %q}}}`}[c.name], code)
+		map[string]string{
+			"alibaba": `{"Code": %q}`,
+			"huawei":  `{"error_code": %q}`,
+			"tencent": `{"Response": {"Error": {"Code": %q}}}`,
+		}[c.name],
+		code)
 }
 
 func (c *cloud) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -113,14 +135,17 @@ func (c *cloud) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer c.mu.Unlock()
 	w.Header().Set("Connection", "close") // an idle connection would stop the test's clock
 	body, _ := io.ReadAll(r.Body)
-	call := fmt.Sprintf("%s %s %s %s", r.Method, r.Header.Get("X-Acs-Action")+r.Header.Get("X-Tc-Action"), must(url.QueryUnescape(r.RequestURI)), body)
-	second, nonce := r.Header.Get("X-Acs-Date")+r.Header.Get("X-Sdk-Date")+r.Header.Get("X-Tc-Timestamp"), r.Header.Get("X-Acs-Signature-Nonce")
+	call := fmt.Sprintf("%s %s %s %s", r.Method, r.Header.Get("X-Acs-Action")+r.Header.Get("X-Tc-Action"),
+		must(url.QueryUnescape(r.RequestURI)), body)
+	second, nonce := r.Header.Get("X-Acs-Date")+r.Header.Get("X-Sdk-Date")+
+		r.Header.Get("X-Tc-Timestamp"), r.Header.Get("X-Acs-Signature-Nonce")
 	c.calls[second]++
 	c.calls[nonce]++
 	aboutGroup := strings.Contains(call, "DescribeSecurityGroup") || strings.Contains(call, "/security-groups/")
 	service := map[bool]string{true: "/vpc/tc3_request", false: "/cvm/tc3_request"}[aboutGroup]
 	switch authorization := r.Header.Get("Authorization"); {
-	case !strings.HasPrefix(authorization, c.scheme) || len(body) > 0 && !json.Valid(body) || nonce != "" && c.calls[nonce] > 1,
+	case !strings.HasPrefix(authorization, c.scheme) || len(body) > 0 && !json.Valid(body) ||
+		nonce != "" && c.calls[nonce] > 1,
 		c.name == "tencent" && !strings.Contains(authorization, service):
 		c.fail(w, "400 SignatureDoesNotMatch", "401 APIGW.0301", "AuthFailure.SignatureFailure")
 	case c.calls[second] > 20:
@@ -195,7 +220,8 @@ func (c *cloud) group(call string, query url.Values) string {
 	case strings.Contains(call, "DescribeSecurityGroups ") && kind == "missing":
 		return `{"SecurityGroups": {"SecurityGroup": []}}`
 	case strings.Contains(call, "DescribeSecurityGroups "):
-		return fmt.Sprintf(`{"SecurityGroups": {"SecurityGroup": [{"SecurityGroupId": "sg-q", "SecurityGroupType": %q, "VpcId": "vpc-1"}]}}`, kind)
+		return fmt.Sprintf(`{"SecurityGroups": {"SecurityGroup": [{"SecurityGroupId": "sg-q", "SecurityGroupType": %q, "VpcId": "vpc-1"}]}}`,
+			kind)
 	}
 	at, next := must(strconv.Atoi(cmp.Or(query.Get("NextToken"), "0"))), "" // a rule a page
 	if at+1 < len(c.rules) {

@@ -56,29 +56,64 @@ func TestAQuarantineGroupThatLeaksIsRefused(t *testing.T) {
 		rules         []string
 		leak, warning string
 	}{
-		"alibaba empty basic":            {kind: "normal Accept", leak: "members reach each other"},
-		"alibaba basic, members apart":   {kind: "normal Drop", leak: "basic group, which allows outbound"},
-		"alibaba basic, members linked":  {kind: "normal Accept", rules: []string{aliDrop4, aliDrop6}, leak: "members reach each other"},
+		"alibaba empty basic":          {kind: "normal Accept", leak: "members reach each other"},
+		"alibaba basic, members apart": {kind: "normal Drop", leak: "basic group, which allows outbound"},
+		"alibaba basic, members linked": {
+			kind:  "normal Accept",
+			rules: []string{aliDrop4, aliDrop6},
+			leak:  "members reach each other",
+		},
 		"alibaba basic, closed":          {kind: "normal Drop", rules: []string{aliDrop4, aliDrop6}},
 		"alibaba basic, closed for IPv4": {kind: "normal Drop", rules: []string{aliDrop4}, warning: "outbound IPv6"},
-		"alibaba basic, closed for TCP":  {kind: "normal Drop", rules: []string{with(aliDrop4, "ALL", "TCP")}, leak: "allows outbound"},
-		"alibaba basic, one source":      {kind: "normal Drop", rules: []string{with(aliDrop4, `""`, `"10.9.0.0/24"`)}, leak: "allows outbound"},
-		"alibaba basic, closed inbound":  {kind: "normal Drop", rules: []string{with(aliDrop4, "egress", "ingress")}, leak: "allows outbound"},
-		"alibaba DNS on the last page":   {kind: "enterprise Drop", rules: []string{aliDrop4, aliDrop6, aliDNS}, leak: `to "0.0.0.0/0 UDP 53/53"`},
-		"alibaba DNS behind a denial":    {kind: "enterprise Drop", rules: []string{with(aliDNS, ": 1,", ": 5,"), aliDrop4}},
-		"alibaba no such group":          {kind: "missing", leak: "there is no group sg-q"},
-		"huawei default rules":           {rules: []string{huaweiOut}, leak: "allows outbound"},
+		"alibaba basic, closed for TCP": {
+			kind:  "normal Drop",
+			rules: []string{with(aliDrop4, "ALL", "TCP")},
+			leak:  "allows outbound",
+		},
+		"alibaba basic, one source": {
+			kind:  "normal Drop",
+			rules: []string{with(aliDrop4, `""`, `"10.9.0.0/24"`)},
+			leak:  "allows outbound",
+		},
+		"alibaba basic, closed inbound": {
+			kind:  "normal Drop",
+			rules: []string{with(aliDrop4, "egress", "ingress")},
+			leak:  "allows outbound",
+		},
+		"alibaba DNS on the last page": {
+			kind:  "enterprise Drop",
+			rules: []string{aliDrop4, aliDrop6, aliDNS},
+			leak:  `to "0.0.0.0/0 UDP 53/53"`,
+		},
+		"alibaba DNS behind a denial": {
+			kind:  "enterprise Drop",
+			rules: []string{with(aliDNS, ": 1,", ": 5,"), aliDrop4},
+		},
+		"alibaba no such group": {kind: "missing", leak: "there is no group sg-q"},
+		"huawei default rules":  {rules: []string{huaweiOut}, leak: "allows outbound"},
 		"huawei members": {
 			rules: []string{`{"direction": "ingress", "action": "allow", "remote_group_id": "sg-q"}`},
 			leak:  `inbound traffic from "sg-q"`,
 		},
-		"huawei denied first":          {rules: []string{huaweiOut, huaweiDeny}},
-		"huawei denial switched off":   {rules: []string{huaweiOut, with(huaweiDeny, "{", `{"enabled": false, `)}, leak: "allows outbound"},
-		"huawei IPv6 left":             {rules: []string{with(huaweiOut, "0.0.0.0/0", "::/0"), huaweiDeny}, leak: `to "::/0"`},
-		"tencent allowed first":        {rules: []string{tencentOut, tencentDrop}, leak: "allows outbound"},
-		"tencent denied first":         {rules: []string{tencentDrop, tencentOut}},
-		"tencent denied the other way": {rules: []string{tencentDrop, with(tencentOut, "out", "in")}, leak: "allows inbound"},
-		"tencent one service denied":   {rules: []string{with(tencentDrop, `""`, `"ppm-1"`), tencentOut}, leak: "allows outbound"},
+		"huawei denied first": {rules: []string{huaweiOut, huaweiDeny}},
+		"huawei denial switched off": {
+			rules: []string{huaweiOut, with(huaweiDeny, "{", `{"enabled": false, `)},
+			leak:  "allows outbound",
+		},
+		"huawei IPv6 left": {
+			rules: []string{with(huaweiOut, "0.0.0.0/0", "::/0"), huaweiDeny},
+			leak:  `to "::/0"`,
+		},
+		"tencent allowed first": {rules: []string{tencentOut, tencentDrop}, leak: "allows outbound"},
+		"tencent denied first":  {rules: []string{tencentDrop, tencentOut}},
+		"tencent denied the other way": {
+			rules: []string{tencentDrop, with(tencentOut, "out", "in")},
+			leak:  "allows inbound",
+		},
+		"tencent one service denied": {
+			rules: []string{with(tencentDrop, `""`, `"ppm-1"`), tencentOut},
+			leak:  "allows outbound",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withCloud(t, strings.Fields(name)[0], func(t *testing.T, s *site, c *cloud) {
@@ -87,7 +122,8 @@ func TestAQuarantineGroupThatLeaksIsRefused(t *testing.T) {
 				wait(time.Second)
 				id := s.ask(plan.Isolate, server, time.Hour)
 				if g.leak == "" {
-					if o := s.reaches(id, Active); !strings.Contains(o.Warning, g.warning) || g.warning == "" && o.Warning != "" {
+					if o := s.reaches(id, Active); !strings.Contains(o.Warning, g.warning) ||
+						g.warning == "" && o.Warning != "" {
 						t.Errorf("the warning is %q, want %q", o.Warning, g.warning)
 					}
 					c.expect(t, "sg-q")
@@ -140,7 +176,11 @@ func TestAKeyThatMayNotReadGroupsIsolatesWithAWarning(t *testing.T) {
 }
 
 func TestThrottlingDelaysAnOrderAndDoesNotEndIt(t *testing.T) {
-	for phase, pattern := range map[string]string{"all": ".", "change": "^PUT|Modify", "check after the change": "vm-1"} {
+	for phase, pattern := range map[string]string{
+		"all":                    ".",
+		"change":                 "^PUT|Modify",
+		"check after the change": "vm-1",
+	} {
 		t.Run(phase, func(t *testing.T) {
 			atEachCloud(t, func(t *testing.T, s *site, c *cloud) {
 				throttleUntil := func(state State, order func() string) string {
@@ -148,7 +188,8 @@ func TestThrottlingDelaysAnOrderAndDoesNotEndIt(t *testing.T) {
 					c.set(func() {
 						was = c.groups[0]
 						c.busy = func(call string) bool {
-							return regexp.MustCompile(pattern).MatchString(call) && (pattern != "vm-1" || c.groups[0] != was)
+							return regexp.MustCompile(pattern).MatchString(call) &&
+								(pattern != "vm-1" || c.groups[0] != was)
 						}
 					})
 					id := order()
@@ -184,7 +225,8 @@ func TestAHuaweiPortWithoutPortSecurityIsNotShownAsIsolated(t *testing.T) {
 	withCloud(t, "huawei", func(t *testing.T, s *site, c *cloud) {
 		c.set(func() { c.unguarded = true })
 		s.add(c.name, c.device())
-		refused(t, errors.New(s.reaches(s.ask(plan.Isolate, server, time.Hour), Failed).LastError), "port security is off")
+		refused(t, errors.New(s.reaches(s.ask(plan.Isolate, server, time.Hour), Failed).LastError),
+			"port security is off")
 	})
 }
 
@@ -192,11 +234,18 @@ func TestAStoredHuaweiDeviceWithoutAVPCWorksAndCanBeGivenOne(t *testing.T) {
 	withCloud(t, "huawei", func(t *testing.T, s *site, c *cloud) {
 		v := c.device()
 		delete(v.Settings, "vpc")
-		v.Text = regexp.MustCompile(`(?m)^settings:.*$`).ReplaceAllString(driver.Shipped()["huawei"], `settings: {project: "", quarantine: ""}`)
+		v.Text = regexp.MustCompile(`(?m)^settings:.*$`).ReplaceAllString(driver.Shipped()["huawei"],
+			`settings: {project: "", quarantine: ""}`)
 		v.Acts = []string{plan.Isolate}
 		must(0, s.cfg.Docs.Commit(t.Context(), "device huawei", "set", s.devices.Put(&v)))
 
-		dry := must(s.Submit(t.Context(), officer, Request{Act: plan.Isolate, Target: elsewhere, For: time.Hour, Reason: "a test", Dry: true}))[0].ID
+		dry := must(s.Submit(t.Context(), officer, Request{
+			Act:    plan.Isolate,
+			Target: elsewhere,
+			For:    time.Hour,
+			Reason: "a test",
+			Dry:    true,
+		}))[0].ID
 		refused(t, errors.New(s.reaches(dry, Tried).Warning), "names no VPC")
 		c.set(func() { c.oneVPC = true })
 		id := s.reaches(s.ask(plan.Isolate, server, time.Hour), Active).ID

@@ -68,7 +68,8 @@ func newBox(t testing.TB, kind string, logins int) box {
 // expect sends packets until they fare as wanted: a router's shell is ahead of its kernel.
 func (b box) expect(t *testing.T, address string, passes bool) {
 	t.Helper()
-	for end := time.Now().Add(30 * time.Second); (exec.Command("sh", "testdata/box.sh", "passes", b.dir, address).Run() == nil) != passes; {
+	for end := time.Now().Add(30 * time.Second); (exec.Command("sh", "testdata/box.sh", "passes", b.dir,
+		address).Run() == nil) != passes; {
 		if time.Now().After(end) {
 			t.Fatalf("packets to %s pass: %v, want %v", address, !passes, passes)
 		}
@@ -82,12 +83,14 @@ func TestARealFirewallAndARealRouterBlockAndLetGo(t *testing.T) {
 			v := Device{Profile: profile, Access: b.Access, Dry: true}
 			v.Fingerprint = ""
 			v = s.add(kind, v)
-			if o := s.reaches(s.ask(plan.Block, attacker, time.Hour), Failed); !strings.Contains(o.LastError, b.Fingerprint) {
+			if o := s.reaches(s.ask(plan.Block, attacker, time.Hour),
+				Failed); !strings.Contains(o.LastError, b.Fingerprint) {
 				t.Errorf("an unknown host key: %s", o.LastError)
 			}
 			v.Fingerprint = b.Fingerprint
 			v = s.add(kind, v)
-			if o := s.reaches(s.ask(plan.Block, attacker, time.Hour), Tried); !slices.ContainsFunc(o.Exchanges, func(e driver.Exchange) bool { return e.Dry }) {
+			if o := s.reaches(s.ask(plan.Block, attacker, time.Hour),
+				Tried); !slices.ContainsFunc(o.Exchanges, func(e driver.Exchange) bool { return e.Dry }) {
 				t.Errorf("a dry order shows %v", o.Exchanges)
 			}
 			b.expect(t, attacker, true)
@@ -117,9 +120,13 @@ func TestAnActThatLocksUsOutIsTakenBack(t *testing.T) {
 
 func TestAScriptActs(t *testing.T) {
 	s, dir := newSite(t), t.TempDir()
-	s.add("own", Device{Profile: "script", Access: driver.Access{Address: must(filepath.Abs("testdata/script.sh")), User: dir, Secret: "hush"}})
+	s.add("own", Device{
+		Profile: "script",
+		Access:  driver.Access{Address: must(filepath.Abs("testdata/script.sh")), User: dir, Secret: "hush"},
+	})
 	o := s.reaches(s.ask(plan.Block, attacker, time.Hour), Active)
-	if said := fmt.Sprint(o.Exchanges); len(must(os.ReadDir(dir))) != 1 || !strings.Contains(said, "logged in with ***") {
+	if said := fmt.Sprint(o.Exchanges); len(must(os.ReadDir(dir))) != 1 ||
+		!strings.Contains(said, "logged in with ***") {
 		t.Errorf("it has said %s", said)
 	}
 	s.lift(o.ID)

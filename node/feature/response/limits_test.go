@@ -49,7 +49,15 @@ func TestAnAlertFromLogsWaitsForConfirmation(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			withFirewall(t, func(t *testing.T, s *site) {
 				whom := map[string]string{plan.Block: plan.Attacker, plan.Isolate: plan.Target}[c.do]
-				s.withRules(plan.Act{ID: "r", Alert: &plan.Alerts{Level: 2}, Do: c.do, Whom: whom, For: time.Hour, Most: 30, Logs: c.logs})
+				s.withRules(plan.Act{
+					ID:    "r",
+					Alert: &plan.Alerts{Level: 2},
+					Do:    c.do,
+					Whom:  whom,
+					For:   time.Hour,
+					Most:  30,
+					Logs:  c.logs,
+				})
 				s.alert(c.detector, 1, attacker, server)
 				if c.waits {
 					s.after(2*time.Second, "")
@@ -68,7 +76,15 @@ func TestAnAlertFromLogsWaitsForConfirmation(t *testing.T) {
 
 func TestAnUnconfirmedOrderProtectsNoAttacker(t *testing.T) {
 	withFirewall(t, func(_ *testing.T, s *site) {
-		s.withRules(plan.Act{ID: "r", Alert: &plan.Alerts{Level: 2}, Do: plan.Block, Whom: plan.Attacker, For: time.Hour, Most: 30, Logs: plan.ConfirmLogs})
+		s.withRules(plan.Act{
+			ID:    "r",
+			Alert: &plan.Alerts{Level: 2},
+			Do:    plan.Block,
+			Whom:  plan.Attacker,
+			For:   time.Hour,
+			Most:  30,
+			Logs:  plan.ConfirmLogs,
+		})
 		s.alert("sigma", 1, attacker, server)
 		s.after(2*time.Second, "")
 		s.alert("signature", 1, attacker, server)
@@ -78,7 +94,13 @@ func TestAnUnconfirmedOrderProtectsNoAttacker(t *testing.T) {
 
 func TestAStepIsBoundLikeAManualOrder(t *testing.T) {
 	withFirewall(t, func(t *testing.T, s *site) {
-		s.withRules(plan.Act{ID: "manual", ByHand: true, Do: plan.Isolate, For: 2 * time.Minute, Approve: []plan.Word{{ZH: "市信息办", EN: approving}}})
+		s.withRules(plan.Act{
+			ID:      "manual",
+			ByHand:  true,
+			Do:      plan.Isolate,
+			For:     2 * time.Minute,
+			Approve: []plan.Word{{ZH: "市信息办", EN: approving}},
+		})
 		_, tick := s.incident("后门植入事件", false)
 		must(0, tick(1, 2))
 		s.after(2*time.Second, "")
@@ -107,7 +129,11 @@ func TestAnAgentDeviceNeedsTwoPersonsWhereTheSiteDoes(t *testing.T) {
 		s.after(2*time.Second, "")
 		s.reaches("", Waiting)
 
-		must(s.Submit(ctx, cases.Caller{Person: cases.Person{Name: operator}}, Request{Act: plan.Isolate, Target: server, For: time.Hour}))
+		must(s.Submit(ctx, cases.Caller{Person: cases.Person{Name: operator}}, Request{
+			Act:    plan.Isolate,
+			Target: server,
+			For:    time.Hour,
+		}))
 		s.after(time.Second, isolated)
 
 		// A dry run needs no approval, and would send whatever a description calls a check.
@@ -133,14 +159,16 @@ func TestADeviceEnteredByNameIsNotBlocked(t *testing.T) {
 				return answer, nil
 			}
 		})
-		s.add("core", Device{Text: twoSteps, Access: driver.Access{Address: "gate.example:22"}}) // in memory: nothing is dialled
+		// in memory: nothing is dialled
+		s.add("core", Device{Text: twoSteps, Access: driver.Access{Address: "gate.example:22"}})
 		id := s.ask(plan.Block, attacker, time.Hour)
 		resolves(netip.MustParseAddr("::ffff:" + attacker))
 		must(s.Approve(ctx, leader, id))
 		refused(t, errors.New(s.reaches(id, Failed).LastError), "within reach")
 
 		for range 2 { // also while the name does not resolve
-			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, For: time.Hour})), "within reach")
+			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, For: time.Hour})),
+				"within reach")
 			resolves()
 			s.after(2*resolveEvery, "")
 		}

@@ -53,12 +53,20 @@ func TestAFloodOfSourcesStopsAtTheRulesLimit(t *testing.T) {
 
 func (s *site) incident(class string, drill bool) (number string, tick func(steps ...int) error) {
 	ctx := s.t.Context()
-	number = must(s.cases.Open(ctx, officer, cases.Opening{Kind: cases.KindIncident, Groups: []string{"g"}, Class: class, Drill: drill})).Number
+	number = must(s.cases.Open(ctx, officer, cases.Opening{
+		Kind:   cases.KindIncident,
+		Groups: []string{"g"},
+		Class:  class,
+		Drill:  drill,
+	})).Number
 	must(s.cases.Enter(ctx, officer, number, cases.Entry{What: "留存证据", By: "市公安局网监处"}))
 	return number, func(steps ...int) (err error) {
 		for _, n := range steps {
 			<-time.After(time.Millisecond)
-			if _, err = s.cases.Enter(ctx, officer, number, cases.Entry{What: plan.StepDone, Attrs: map[string]string{"step": fmt.Sprint(n)}}); err != nil {
+			if _, err = s.cases.Enter(ctx, officer, number, cases.Entry{
+				What:  plan.StepDone,
+				Attrs: map[string]string{"step": fmt.Sprint(n)},
+			}); err != nil {
 				break
 			}
 		}
@@ -107,7 +115,8 @@ func TestAnOrderWaitsForWhomThePlanNames(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, ctx := newSite(t), t.Context()
 		s.add("core", Device{Text: twoSteps})
-		refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, For: 2 * time.Hour})), "allows 1h")
+		refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, For: 2 * time.Hour})),
+			"allows 1h")
 		own := must(s.Submit(ctx, leader, Request{Act: plan.Block, Target: attacker, For: time.Hour}))[0].ID
 		refused(t, second(s.Approve(ctx, leader, own)), "neither asked")
 		refused(t, second(s.Approve(ctx, officer, own)), "市信息办")
@@ -122,7 +131,11 @@ func TestAnOrderWaitsForWhomThePlanNames(t *testing.T) {
 }
 
 func TestADeviceThatDoesNotFollowIsLeftAsItWas(t *testing.T) {
-	for name, err := range map[string]error{"says ok and does nothing": nil, "refuses half-way": driver.ErrRefused, "hangs up half-way": io.EOF} {
+	for name, err := range map[string]error{
+		"says ok and does nothing": nil,
+		"refuses half-way":         driver.ErrRefused,
+		"hangs up half-way":        io.EOF,
+	} {
 		t.Run(name, func(t *testing.T) {
 			withFirewall(t, func(_ *testing.T, s *site) {
 				s.fails("add rule", err)
@@ -207,7 +220,10 @@ func TestWhatOthersWantStays(t *testing.T) {
 func TestWhatIsRefusedBeforeADeviceHearsOfIt(t *testing.T) {
 	withFirewall(t, func(t *testing.T, s *site) {
 		ctx := t.Context()
-		gate := s.add("gate", Device{Profile: "ios", Access: driver.Access{Address: "10.0.0.1:22", User: "u", Secret: "hush"}})
+		gate := s.add("gate", Device{
+			Profile: "ios",
+			Access:  driver.Access{Address: "10.0.0.1:22", User: "u", Secret: "hush"},
+		})
 		if shown := fmt.Sprint(gate, must(s.Overview(Filter{}))); strings.Contains(shown, "hush") {
 			t.Error("the secret is shown")
 		}

@@ -117,18 +117,31 @@ func newSite(t testing.TB) *site {
 	})
 	tell := func(line string) { defer s.locked()(); s.told = append(s.told, line) }
 	s.start(Config{
-		Site: county, Docs: cards, IsLeader: leads, Logger: quiet,
-		Agents: s.firewall, Incidents: s.cases, Alerts: s, HasHolder: s.HasHolder, Inside: netip.Addr.IsPrivate,
+		Site:      county,
+		Docs:      cards,
+		IsLeader:  leads,
+		Logger:    quiet,
+		Agents:    s.firewall,
+		Incidents: s.cases,
+		Alerts:    s,
+		HasHolder: s.HasHolder,
+		Inside:    netip.Addr.IsPrivate,
 		Plan:      func() *plan.Plan { return library().InForce().Plan },
 		LastAlert: func() (string, error) { defer s.locked()(); return fmt.Sprint(len(s.groups)), nil },
-		Blockable: func(a netip.Addr) error { return map[string]error{parent: errors.New("it is the parent")}[a.String()] },
-		Records:   s.cases.KeyedRecords, UnitAt: func(address string) string { return map[string]string{server: "档案馆"}[address] },
+		Blockable: func(a netip.Addr) error {
+			return map[string]error{parent: errors.New("it is the parent")}[a.String()]
+		},
+		Records:    s.cases.KeyedRecords,
+		UnitAt:     func(address string) string { return map[string]string{server: "档案馆"}[address] },
 		TwoPersons: func() bool { return false },
 		FromLogs:   func(context.Context, *triage.Group) bool { return false },
 		Resolve:    func(context.Context, string) ([]netip.Addr, error) { return nil, errors.New("no such host") },
 		Audit:      func(_ context.Context, _, what string) { tell("audit " + what) },
 		Raise:      func(a *alert.Alert) { tell("alarm " + a.Rule) },
-		Notify:     func(_ context.Context, m ...notify.Message) error { tell("notice to " + m[0].To[0].Role); return nil },
+		Notify: func(_ context.Context, m ...notify.Message) error {
+			tell("notice to " + m[0].To[0].Role)
+			return nil
+		},
 	})
 	t.Cleanup(func() { s.stop(); _ = s.cases.Vault.Close() })
 	return s

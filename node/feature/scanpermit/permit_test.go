@@ -10,7 +10,13 @@ import (
 )
 
 func sample(targets ...string) Permit {
-	return Permit{Reference: "天政数函 12 号", GrantedBy: "何俊杰", Targets: targets, Purposes: []string{Inventory}, Until: time.Now().AddDate(0, 1, 0)}
+	return Permit{
+		Reference: "天政数函 12 号",
+		GrantedBy: "何俊杰",
+		Targets:   targets,
+		Purposes:  []string{Inventory},
+		Until:     time.Now().AddDate(0, 1, 0),
+	}
 }
 
 func TestOnlyWhatIsOnFileIsAllowed(t *testing.T) {
@@ -56,7 +62,10 @@ func TestOnlyWhatIsOnFileIsAllowed(t *testing.T) {
 
 func TestNobodyAuthorisesTheInternet(t *testing.T) {
 	book := New(docstoretest.New(t))
-	for _, target := range []string{"0.0.0.0/0", "::/0", "59.0.0.0/8", "224.0.0.1", "*.gov.cn", "*", "0x7f.1", "10.0.0.256", "http://a.cn", "-iL", ""} {
+	for _, target := range []string{
+		"0.0.0.0/0", "::/0", "59.0.0.0/8", "224.0.0.1", "*.gov.cn",
+		"*", "0x7f.1", "10.0.0.256", "http://a.cn", "-iL", "",
+	} {
 		if _, err := book.Save(t.Context(), sample(target)); !errors.Is(err, docstore.ErrInvalid) {
 			t.Errorf("%q: %v", target, err)
 		}

@@ -24,7 +24,11 @@ func serve(t *testing.T, h http.HandlerFunc) string {
 }
 
 func (s *site) feed(kind, url string) {
-	check(s.SetSource(s.t.Context(), Source{Name: kind, Kind: kind, Endpoint: client.Endpoint{URL: url, Local: true, Header: "X-Key", Secret: "s3cret"}}, true))
+	check(s.SetSource(s.t.Context(), Source{
+		Name:     kind,
+		Kind:     kind,
+		Endpoint: client.Endpoint{URL: url, Local: true, Header: "X-Key", Secret: "s3cret"},
+	}, true))
 }
 
 func TestAPythonClientReadsByTAXII(t *testing.T) {
@@ -46,10 +50,13 @@ func TestAPythonClientReadsByTAXII(t *testing.T) {
 func TestOneLibraryFollowsAnotherByTAXII(t *testing.T) {
 	theirs, ours := newSite(t), newSite(t)
 	theirs.take("cert", names(0, 7), true)
-	ours.feed(KindTAXII, serve(t, taxii.Handler(theirs, "test").ServeHTTP)+"/taxii2/intel/collections/"+theirs.Collections()[0].ID+"?limit=3")
+	ours.feed(KindTAXII,
+		serve(t, taxii.Handler(theirs, "test").ServeHTTP)+"/taxii2/intel/collections/"+theirs.Collections()[0].ID+
+			"?limit=3")
 	f := func(added, removed int) {
 		t.Helper()
-		if u := must(ours.Pull(t.Context(), KindTAXII)); u.New != added || u.Removed != removed || u.Unchanged+u.Changed+len(u.Losses) != 0 {
+		if u := must(ours.Pull(t.Context(),
+			KindTAXII)); u.New != added || u.Removed != removed || u.Unchanged+u.Changed+len(u.Losses) != 0 {
 			t.Errorf("%+v", u)
 		}
 	}
@@ -83,7 +90,8 @@ func TestFeedsThatMisbehave(t *testing.T) {
 	f := func(kind, path, want string) {
 		t.Helper()
 		s.feed(kind, url+path)
-		if got := fmt.Sprint(s.Pull(t.Context(), kind)); !strings.Contains(got, want) || strings.Contains(got+fmt.Sprint(s.Sources()), "s3cret") {
+		if got := fmt.Sprint(s.Pull(t.Context(), kind)); !strings.Contains(got, want) ||
+			strings.Contains(got+fmt.Sprint(s.Sources()), "s3cret") {
 			t.Errorf("%s: %s, want %s", path, got, want)
 		}
 	}
@@ -96,7 +104,8 @@ func TestFeedsThatMisbehave(t *testing.T) {
 	s.is("moved.example", claim.Active)
 
 	check(s.SetSource(t.Context(), Source{Name: KindURL, Endpoint: client.Endpoint{URL: elsewhere}}, false))
-	if _, err := s.Pull(t.Context(), KindURL); !errors.Is(err, ErrFeed) || !strings.Contains(err.Error(), "own machine") {
+	if _, err := s.Pull(t.Context(),
+		KindURL); !errors.Is(err, ErrFeed) || !strings.Contains(err.Error(), "own machine") {
 		t.Errorf("a feed on loopback: %v", err)
 	}
 }
@@ -170,7 +179,9 @@ func TestNoSpellingLetsAFeedAccuseEverybodyOrUs(t *testing.T) {
 	s := newSite(t)
 	f := func(pattern string, want int) {
 		t.Helper()
-		u := s.take("cert", `{"type":"indicator","id":"indicator--94868c89-83c2-464b-929b-a1a8aa3c8487","pattern":"`+pattern+`"}`, false)
+		u := s.take("cert",
+			`{"type":"indicator","id":"indicator--94868c89-83c2-464b-929b-a1a8aa3c8487","pattern":"`+pattern+`"}`,
+			false)
 		if u.New != want || want == 0 && !strings.Contains(fmt.Sprint(u.Losses), "held back") {
 			t.Errorf("%.100s: %+v, want %d new", pattern, u, want)
 		}

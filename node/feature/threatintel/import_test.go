@@ -39,7 +39,8 @@ func TestAFeedWithABadLineAddsAndRemovesNothing(t *testing.T) {
 	f := func(content string, added, removed int, incomplete bool) {
 		t.Helper()
 		body.Store(content)
-		if u := must(s.Pull(t.Context(), KindURL)); u.New != added || u.Removed != removed || u.Incomplete != incomplete {
+		if u := must(s.Pull(t.Context(),
+			KindURL)); u.New != added || u.Removed != removed || u.Incomplete != incomplete {
 			t.Errorf("%q: %+v", content, u)
 		}
 	}
@@ -67,18 +68,28 @@ func TestAPreviewShowsColumnsToMap(t *testing.T) {
 
 func TestMarkedValuesDoNotLeave(t *testing.T) {
 	s := newSite(t)
-	must(s.Import(t.Context(), Import{Source: "cert", Content: []byte("open.example\nlater.secret.example\ntagged.secret.example"), Share: true}))
-	if u := s.take("cert", "value,tlp\nlater.secret.example,TLP RED\nnew.secret.example,先问\ntwice.secret.example,内部\n", false); u.Removed != 1 || u.New != 0 {
+	must(s.Import(t.Context(), Import{
+		Source:  "cert",
+		Content: []byte("open.example\nlater.secret.example\ntagged.secret.example"),
+		Share:   true,
+	}))
+	if u := s.take("cert", "value,tlp\nlater.secret.example,TLP RED\nnew.secret.example,先问\ntwice.secret.example,内部\n",
+		false); u.Removed != 1 || u.New != 0 {
 		t.Errorf("%+v", u)
 	}
 	s.decide(Tag, "tagged.secret.example", claim.Profile{Tags: []string{"不得共享"}})
 	s.decide(Add, "hand.secret.example", claim.Profile{Tags: []string{"TLP：RED"}})
 
-	stored := claim.Claim{Value: "old.secret.example", Profile: claim.Profile{Kind: "domain", Confidence: 75, Tags: []string{"tlp:tlp：red"}}}
-	must(s.update(t.Context(), must(s.sourceDocOrNew("cert")), &delivery{claims: []claim.Claim{stored}})) // as the first release read that mark
+	stored := claim.Claim{
+		Value:   "old.secret.example",
+		Profile: claim.Profile{Kind: "domain", Confidence: 75, Tags: []string{"tlp:tlp：red"}},
+	}
+	// as the first release read that mark
+	must(s.update(t.Context(), must(s.sourceDocOrNew("cert")), &delivery{claims: []claim.Claim{stored}}))
 	check(s.refresh())
 
-	if x := must(s.Export(t.Context(), Export{Format: "csv"})); x.Indicators != 1 || strings.Contains(string(x.Content), "secret") {
+	if x := must(s.Export(t.Context(),
+		Export{Format: "csv"})); x.Indicators != 1 || strings.Contains(string(x.Content), "secret") {
 		t.Errorf("%s", x.Content)
 	}
 	if marked, _, err := s.Marked(); err != nil || len(marked) != 1 || marked[0].Value != "open.example" {

@@ -29,7 +29,8 @@ func TestAFeedCannotListTheInternetOverManyUpdates(t *testing.T) {
 	s := newSite(t)
 	f := func(content string, replace bool, added int, held bool) {
 		t.Helper()
-		if u := s.take("cert", content, replace); u.New != added || strings.Contains(fmt.Sprint(u.Losses), "would cover") != held {
+		if u := s.take("cert", content,
+			replace); u.New != added || strings.Contains(fmt.Sprint(u.Losses), "would cover") != held {
 			t.Fatalf("%+v, want %d new", u, added)
 		}
 	}
@@ -50,7 +51,9 @@ func TestAFeedsPatternMustNotMatchEverything(t *testing.T) {
 		"[network-traffic:dst_port > 0] REPEATS 2 TIMES": 0,
 		"[url:value LIKE '%/gate.php']":                  1,
 	} {
-		u := s.take("cert", `{"type":"indicator","id":"indicator--94868c89-83c2-464b-929b-a1a8aa3c8487","pattern":"`+pattern+`"}`, false)
+		u := s.take("cert",
+			`{"type":"indicator","id":"indicator--94868c89-83c2-464b-929b-a1a8aa3c8487","pattern":"`+pattern+`"}`,
+			false)
 		if u.New != want || strings.Contains(fmt.Sprint(u.Losses), "ordinary events") != (want == 0) {
 			t.Errorf("%s: %+v", pattern, u)
 		}
@@ -73,7 +76,8 @@ func TestAWarningListSilencesNoFeed(t *testing.T) {
 	} {
 		list.Store(c[0])
 		_, err := s.Pull(t.Context(), KindWarnings)
-		if shown := must(s.Sources())[1].Error; errors.Is(err, ErrFeed) != (c[1] != "") || !strings.Contains(shown, c[1]) {
+		if shown := must(s.Sources())[1].Error; errors.Is(err, ErrFeed) != (c[1] != "") ||
+			!strings.Contains(shown, c[1]) {
 			t.Errorf("%.40q: %v, shown as %q", c[0], err, shown)
 		}
 		s.is("n0.example", claim.Held)
@@ -93,7 +97,8 @@ func TestASiteBelowExemptsNoHost(t *testing.T) {
 	s.take("cert", "bad.example\n203.0.113.7", false)
 	s.is("bad.example", claim.Active)
 	s.is("203.0.113.7", claim.Active)
-	if _, err := s.QueryCloud(t.Context(), "bad.example"); err == nil || !strings.Contains(err.Error(), "nobody outside is asked") {
+	if _, err := s.QueryCloud(t.Context(),
+		"bad.example"); err == nil || !strings.Contains(err.Error(), "nobody outside is asked") {
 		t.Errorf("a cloud service would be asked about it: %v", err)
 	}
 }

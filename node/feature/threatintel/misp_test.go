@@ -25,7 +25,12 @@ type mispFeed struct {
 }
 
 func newMISPFeed(t *testing.T) *mispFeed {
-	f := &mispFeed{site: newSite(t), now: time.Now().Unix(), manifest: map[string]map[string]string{}, files: map[string]string{}}
+	f := &mispFeed{
+		site:     newSite(t),
+		now:      time.Now().Unix(),
+		manifest: map[string]map[string]string{},
+		files:    map[string]string{},
+	}
 	f.feed(KindMISP, serve(t, func(w http.ResponseWriter, r *http.Request) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
@@ -72,7 +77,8 @@ func TestMISPEventsAreFetchedOnceEachHoweverLateTheyCome(t *testing.T) {
 	f.publish("same-second", 10*time.Minute, "same.example")
 	f.publish("future", -time.Hour, "future.example")
 	f.publish("uploading", 2*time.Hour, "")
-	if u := f.pull("same-second", "future", "uploading", "reviewed"); u.New != 3 || !strings.Contains(fmt.Sprint(u.Losses), "cannot be read 1 uploading") {
+	if u := f.pull("same-second", "future", "uploading",
+		"reviewed"); u.New != 3 || !strings.Contains(fmt.Sprint(u.Losses), "cannot be read 1 uploading") {
 		t.Errorf("%+v", u)
 	}
 	f.publish("uploading", 2*time.Hour, "uploaded.example")

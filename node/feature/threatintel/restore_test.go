@@ -12,7 +12,9 @@ import (
 )
 
 func TestAfterARestoreFeedsArePulledAndFilesAskedFor(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "203.0.113.7\n") }))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, "203.0.113.7\n")
+	}))
 	defer server.Close()
 	s := newSite(t)
 	s.take("feed", "203.0.113.7\n", false)

@@ -27,14 +27,17 @@ func address(i int) netip.Addr {
 
 // made gives 30 % addresses, 40 % domains, 10 % URLs and 20 % SHA-256, in a thousand families.
 func made(i int) claim.Claim {
-	c := claim.Claim{Profile: claim.Profile{Kind: "domain", Family: "family " + strconv.Itoa(i/100%1000), Confidence: 80}}
+	c := claim.Claim{
+		Profile: claim.Profile{Kind: "domain", Family: "family " + strconv.Itoa(i/100%1000), Confidence: 80},
+	}
 	switch c.Value = strconv.FormatUint(scattered(i), 36) + ".example"; i / 100 % 10 {
 	case 0, 1, 2:
 		c.Kind, c.Value = "ip", address(i).String()
 	case 3:
 		c.Kind, c.Value = "url", "http://"+c.Value+"/wp-content/uploads/gate.php"
 	case 4, 5:
-		c.Kind, c.Value = "sha256", strings.Repeat(hex.EncodeToString(binary.BigEndian.AppendUint64(nil, scattered(i))), 4)
+		c.Kind, c.Value = "sha256", strings.Repeat(hex.EncodeToString(binary.BigEndian.AppendUint64(nil,
+			scattered(i))), 4)
 	}
 	return c
 }

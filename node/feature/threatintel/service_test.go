@@ -48,7 +48,8 @@ func TestEachOfTheNineFormsMatchesTraffic(t *testing.T) {
 		f(value, "WWW.bad.example", 1)
 	}
 	for _, value := range []string{
-		"203.0.113.7:80", "ad.example", "bad.example:80", "www.bad.example:80/gate.php", "www.bad.example/gate.php?id=2", "203.0.114.0/23",
+		"203.0.113.7:80", "ad.example", "bad.example:80",
+		"www.bad.example:80/gate.php", "www.bad.example/gate.php?id=2", "203.0.114.0/23",
 	} {
 		f(value, "www.bad.example", 0)
 	}
@@ -129,7 +130,8 @@ func TestEachOfTheNineTypesIsCountedWithItsSource(t *testing.T) {
 
 func TestAPoisonedFeedAccusesNobodyOfOurs(t *testing.T) {
 	s := newSite(t)
-	if u := s.take("a", "0.0.0.0/0\ngov.cn\n192.0.2.0/24\n10.0.0.5\nwww.gd.gov.cn\n8.8.8.8\nbad.example", false); u.New != 3 || len(u.Losses) != 4 {
+	if u := s.take("a", "0.0.0.0/0\ngov.cn\n192.0.2.0/24\n10.0.0.5\nwww.gd.gov.cn\n8.8.8.8\nbad.example",
+		false); u.New != 3 || len(u.Losses) != 4 {
 		t.Errorf("%+v", u)
 	}
 	check(s.SetSource(t.Context(), Source{Name: "portal", Kind: KindOwn, Own: []string{"gd.gov.cn"}}, false))
@@ -143,7 +145,11 @@ func TestAPoisonedFeedAccusesNobodyOfOurs(t *testing.T) {
 	s.is(s.decide(Dismiss, "bad.example", claim.Profile{Description: "sinkholed"}), claim.Dismissed)
 	s.is(s.decide(Withdraw, "bad.example", claim.Profile{}), claim.Active)
 	for _, content := range []string{"", "<html>log in</html>", "0.0.0.0/0"} {
-		if _, err := s.Import(t.Context(), Import{Source: "a", Content: []byte(content), Replace: true}); !errors.Is(err, docstore.ErrInvalid) {
+		if _, err := s.Import(t.Context(), Import{
+			Source:  "a",
+			Content: []byte(content),
+			Replace: true,
+		}); !errors.Is(err, docstore.ErrInvalid) {
 			t.Errorf("%q replaces the source: %v", content, err)
 		}
 	}
@@ -218,7 +224,10 @@ func TestOnlyWhoRunsTheProductIsTold(t *testing.T) {
 	s.cfg.Notify = func(_ context.Context, m ...notify.Message) error { told = append(told, m...); return nil }
 	s.cfg.Directory = func() (*directory.View, error) {
 		return &directory.View{
-			Assets: []*directory.Asset{{Name: "OA", Unit: "schools", Tags: []string{"WebLogic 12"}}, {Unit: "health", Tags: []string{"Linux", "Tomcat"}}},
+			Assets: []*directory.Asset{
+				{Name: "OA", Unit: "schools", Tags: []string{"WebLogic 12"}},
+				{Unit: "health", Tags: []string{"Linux", "Tomcat"}},
+			},
 		}, nil
 	}
 	s.decide(Add, "bad.example", claim.Profile{Platform: "Linux, WebLogic"})
@@ -230,10 +239,17 @@ func TestOnlyWhoRunsTheProductIsTold(t *testing.T) {
 func TestDomainAddressAndDigestAreFoundWithNineFields(t *testing.T) {
 	s := newSite(t)
 	for _, value := range []string{"bad.example", "203.0.113.7", fmt.Sprintf("%x", md5.Sum([]byte("evil")))} {
-		s.decide(Add, value, claim.Profile{Stage: "C2", Family: "Mirai", Actor: "8220", Platform: "Linux", Description: "矿池"})
+		s.decide(Add, value, claim.Profile{
+			Stage:       "C2",
+			Family:      "Mirai",
+			Actor:       "8220",
+			Platform:    "Linux",
+			Description: "矿池",
+		})
 		got := ""
 		for _, e := range s.Lookup(value) {
-			got += fmt.Sprintln(e.Value, e.Stage, e.Confidence > 0, e.Type, e.Family, e.Actor, e.Platform, e.State, e.Description)
+			got += fmt.Sprintln(e.Value, e.Stage, e.Confidence > 0, e.Type, e.Family, e.Actor, e.Platform, e.State,
+				e.Description)
 		}
 		if want := value + " C2 true botnet Mirai 8220 Linux active 矿池\n"; got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -90,7 +90,8 @@ func (s *site) request(server, host, uri string) []*alert.Alert {
 	check(os.WriteFile(path, c.Pcap(binary.LittleEndian, false), 0o600))
 	s.alerts = nil
 	files := &file.Config{Digests: []file.Digest{{Name: "md5", New: md5.New}}}
-	p := pipeline.New(pipeline.Config{Files: files}, []pipeline.Inspector{s.engine.NewWorker(s.raise)}, s.engine.NewEvaluator(s.raise))
+	p := pipeline.New(pipeline.Config{Files: files}, []pipeline.Inspector{s.engine.NewWorker(s.raise)},
+		s.engine.NewEvaluator(s.raise))
 	check(p.Run(s.t.Context(), captured.PcapFile(path, captured.FileOptions{})))
 	p.Close()
 	return s.alerts

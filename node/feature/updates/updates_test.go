@@ -50,7 +50,10 @@ func (s *site) SkipRefused(_ context.Context, _, _ string, body []byte) ([]byte,
 
 func (s *site) Issue(_ context.Context, r api.PolicyRequest) (api.Policy, error) {
 	sum := gmcrypto.SM3(r.Body)
-	s.issued, s.newest = append(s.issued, r), api.Policy{Version: s.newest.Version + 1, Digest: hex.EncodeToString(sum[:])}
+	s.issued, s.newest = append(s.issued, r), api.Policy{
+		Version: s.newest.Version + 1,
+		Digest:  hex.EncodeToString(sum[:]),
+	}
 	return s.newest, nil
 }
 
@@ -144,7 +147,8 @@ func TestOnlyTheLeaderFetchesAndOnlyWhatIsTurnedOn(t *testing.T) {
 	s := newSite(t)
 	s.answer(text(rules(8)))
 	s.set("et-open", false)
-	if _, err := s.Pull(t.Context(), "et-open", false); api.CodeOf(err) != api.CodeRefused || s.schedule("et-open", true) != nil {
+	if _, err := s.Pull(t.Context(),
+		"et-open", false); api.CodeOf(err) != api.CodeRefused || s.schedule("et-open", true) != nil {
 		t.Errorf("turned off: %v", err)
 	}
 	s.set("et-open", true)
@@ -152,7 +156,8 @@ func TestOnlyTheLeaderFetchesAndOnlyWhatIsTurnedOn(t *testing.T) {
 		t.Fatalf("%d fetches so far", s.fetches())
 	}
 	s.leads = true
-	if r := s.schedule("et-open", false); r == nil || r.State != stateUpdated || r.Entries != 8 || !r.Staged || s.issued[0].Rollout == nil {
+	if r := s.schedule("et-open", false); r == nil || r.State != stateUpdated || r.Entries != 8 || !r.Staged ||
+		s.issued[0].Rollout == nil {
 		t.Fatalf("the first fetch: %+v", r)
 	}
 	if s.schedule("et-open", false); s.fetches() != 1 {
@@ -161,7 +166,8 @@ func TestOnlyTheLeaderFetchesAndOnlyWhatIsTurnedOn(t *testing.T) {
 	if r := s.schedule("et-open", true); r.State != stateUnchanged || s.fetches() != 2 || len(s.issued) != 1 {
 		t.Errorf("the same file again: %+v", r)
 	}
-	if all, err := s.List(); err != nil || strings.Contains(fmt.Sprintf("%+v", all), "secret-path") || !all.Sources[0].OwnURL {
+	if all, err := s.List(); err != nil || strings.Contains(fmt.Sprintf("%+v", all), "secret-path") ||
+		!all.Sources[0].OwnURL {
 		t.Errorf("%+v, %v", all.Sources[0], err)
 	}
 }
@@ -195,7 +201,8 @@ func TestABadUpdateChangesNothingAndRaisesOneAlert(t *testing.T) {
 		s.pulled("et-open", false)
 		s.answer(c.serve)
 		s.pulled("et-open", false)
-		if r := s.schedule("et-open", true); r.State != stateFailed || r.Failure != c.failure || len(s.issued) != 1 || len(s.alerts) != 1 {
+		if r := s.schedule("et-open", true); r.State != stateFailed || r.Failure != c.failure || len(s.issued) != 1 ||
+			len(s.alerts) != 1 {
 			t.Errorf("%s: %+v, %d issued, %d alerts", what, r, len(s.issued), len(s.alerts))
 		} else if title := s.alerts[0].Metadata["title_zh"][0]; !strings.Contains(title, "et-open 更新失败") {
 			t.Errorf("%s: %q", what, title)
@@ -213,7 +220,10 @@ func TestTheScheduleRespectsRollouts(t *testing.T) {
 	s.pulled("et-open", false)
 	s.answer(text(rules(9)))
 	for state, want := range map[string]string{"running": stateWaiting, "paused": stateFailed} {
-		if s.newest.Rollout = (&api.Rollout{Version: 1, State: state}); s.schedule("et-open", true).State != want || len(s.issued) != 1 {
+		if s.newest.Rollout = (&api.Rollout{
+			Version: 1,
+			State:   state,
+		}); s.schedule("et-open", true).State != want || len(s.issued) != 1 {
 			t.Errorf("while it is %s: %d issued", state, len(s.issued))
 		}
 	}
@@ -236,7 +246,8 @@ func TestASecretStaysWithItsAddress(t *testing.T) {
 	}
 	for i, step := range []UpdateSettings{to, {Hours: 2}, {Endpoint: client.Endpoint{URL: s.mirror.URL + "/other"}}} {
 		err := s.Set(t.Context(), "cert", step, i == 0)
-		if c, _ := s.loadSource("cert"); err != nil || (c.Endpoint.Secret == "s") != (i < 2) || c.Endpoint.Local != (i < 2) {
+		if c, _ := s.loadSource("cert"); err != nil || (c.Endpoint.Secret == "s") != (i < 2) ||
+			c.Endpoint.Local != (i < 2) {
 			t.Errorf("step %d: %+v, %v", i, c.Endpoint, err)
 		}
 	}
@@ -261,7 +272,8 @@ func TestOfflinePackages(t *testing.T) {
 		}
 		return Pack(ctx, sources, client.Endpoint{Local: true}, key, func(Packed) {})
 	}
-	if _, err := pack("et-open=/rules", "feodo=/nothing"); err == nil || !strings.Contains(err.Error(), "feodo: the file is empty") {
+	if _, err := pack("et-open=/rules",
+		"feodo=/nothing"); err == nil || !strings.Contains(err.Error(), "feodo: the file is empty") {
 		t.Errorf("a package with an empty source: %v", err)
 	}
 	good, err := pack("et-open=/rules", "indicators:cert=/ips", "epss=/epss")
@@ -271,7 +283,10 @@ func TestOfflinePackages(t *testing.T) {
 	refusedFor := func(data []byte, want string) {
 		t.Helper()
 		before := len(s.issued)
-		if _, err := s.Import(ctx, UpdatePackage{Content: data}); err == nil || !strings.Contains(err.Error(), want) || len(s.issued) != before {
+		if _, err := s.Import(ctx,
+			UpdatePackage{
+				Content: data,
+			}); err == nil || !strings.Contains(err.Error(), want) || len(s.issued) != before {
 			t.Errorf("%v, want %q", err, want)
 		}
 	}
@@ -281,14 +296,20 @@ func TestOfflinePackages(t *testing.T) {
 	}
 	refusedFor(bytes.Replace(good, []byte(`"created":"2`), []byte(`"created":"1`), 1), "changed after it was signed")
 	results, err := s.Import(ctx, UpdatePackage{Content: good})
-	if err != nil || len(results) != 3 || len(s.issued) != 2 || len(s.imported) != 1 || !s.imported[0].Replace || len(s.alerts) != 0 {
+	if err != nil || len(results) != 3 || len(s.issued) != 2 || len(s.imported) != 1 || !s.imported[0].Replace ||
+		len(s.alerts) != 0 {
 		t.Fatalf("%+v, %v", results, err)
 	}
-	if all, err := s.List(); err != nil || all.Sources[0].Enabled || all.Sources[0].Entries != 8 || all.Package.IsZero() {
+	if all, err := s.List(); err != nil || all.Sources[0].Enabled || all.Sources[0].Entries != 8 ||
+		all.Package.IsZero() {
 		t.Errorf("%+v, %v", all, err)
 	}
-	for want, age := range map[string]time.Duration{"older than the one applied": time.Hour, "in the future": -48 * time.Hour} {
-		data, err := bundle.MakeUpdate([]bundle.UpdateFile{{Name: "ruleset/et-open", Content: []byte(rules(9))}}, time.Now().Add(-age), key)
+	for want, age := range map[string]time.Duration{
+		"older than the one applied": time.Hour,
+		"in the future":              -48 * time.Hour,
+	} {
+		data, err := bundle.MakeUpdate([]bundle.UpdateFile{{Name: "ruleset/et-open", Content: []byte(rules(9))}},
+			time.Now().Add(-age), key)
 		if err != nil {
 			t.Fatal(err)
 		}

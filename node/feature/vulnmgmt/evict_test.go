@@ -16,12 +16,21 @@ import (
 
 func TestTheSoftwareOfVanishedMachinesGivesWay(t *testing.T) {
 	cfg := vulnmgmttest.Config(t, county)
-	cfg.Observations = lwwstoretest.Open(t, lwwstore.Config{Site: county, Path: filepath.Join(t.TempDir(), "shelves.db"), Bytes: 300_000})
+	cfg.Observations = lwwstoretest.Open(t, lwwstore.Config{
+		Site:  county,
+		Path:  filepath.Join(t.TempDir(), "shelves.db"),
+		Bytes: 300_000,
+	})
 	r := vulnmgmt.New(cfg)
 	discover := func(hosts ...string) {
 		s := vuln.Survey{Source: "assets"}
 		for _, host := range hosts {
-			s.Products = append(s.Products, vuln.Product{Host: vuln.Host{Address: host}, Port: 80, Name: "nginx", Version: "1.0"})
+			s.Products = append(s.Products, vuln.Product{
+				Host:    vuln.Host{Address: host},
+				Port:    80,
+				Name:    "nginx",
+				Version: "1.0",
+			})
 		}
 		vulnmgmttest.Must(r.Ingest(t.Context(), s))
 	}
@@ -40,7 +49,12 @@ func TestTheSoftwareOfVanishedMachinesGivesWay(t *testing.T) {
 			t.Errorf("%s has %d items", name, u.Items)
 		}
 	}
-	for host, kept := range map[string]bool{"10.8.0.1": true, "10.8.0.2": true, vulnmgmttest.Portal: true, "10.8.0.3": false} {
+	for host, kept := range map[string]bool{
+		"10.8.0.1":          true,
+		"10.8.0.2":          true,
+		vulnmgmttest.Portal: true,
+		"10.8.0.3":          false,
+	} {
 		if err := r.Forget(host); (err == nil) != kept {
 			t.Errorf("%s: forgetting it gives %v", host, err)
 		}
@@ -51,20 +65,33 @@ func TestTheSoftwareOfVanishedMachinesGivesWay(t *testing.T) {
 func noticed(hosts ...string) vuln.Survey {
 	s := vuln.Survey{Source: "traffic"}
 	for _, host := range hosts {
-		s.Findings = append(s.Findings, vuln.Finding{Host: vuln.Host{Address: host}, Port: 23, Title: "Telnet", Check: "telnet", Severity: vuln.Medium})
+		s.Findings = append(s.Findings, vuln.Finding{
+			Host:     vuln.Host{Address: host},
+			Port:     23,
+			Title:    "Telnet",
+			Check:    "telnet",
+			Severity: vuln.Medium,
+		})
 	}
 	return s
 }
 
 func TestVulnerabilitiesOfPassingAddressesDoNotFillTheStore(t *testing.T) {
 	cfg := vulnmgmttest.Config(t, county)
-	cfg.Observations = lwwstoretest.Open(t, lwwstore.Config{Site: county, Path: filepath.Join(t.TempDir(), "shelves.db"), Bytes: 600_000})
+	cfg.Observations = lwwstoretest.Open(t, lwwstore.Config{
+		Site:  county,
+		Path:  filepath.Join(t.TempDir(), "shelves.db"),
+		Bytes: 600_000,
+	})
 	r := vulnmgmt.New(cfg)
 	rows := func() []vulnmgmt.Row {
 		return vulnmgmttest.Must(r.List(vulnmgmt.Filter{State: "all", Limit: 1000})).Rows
 	}
 	vulnmgmttest.Must(r.Ingest(t.Context(), noticed("10.8.0.1")))
-	vulnmgmttest.Must(r.Decide(t.Context(), "huang", rows()[0].ID, vulnmgmt.Verdict{State: vulnmgmt.FalsePositive, Reason: "a test port"}))
+	vulnmgmttest.Must(r.Decide(t.Context(), "huang", rows()[0].ID, vulnmgmt.Verdict{
+		State:  vulnmgmt.FalsePositive,
+		Reason: "a test port",
+	}))
 	vulnmgmttest.Must(r.Ingest(t.Context(), noticed(vulnmgmttest.Portal, "10.8.0.2")))
 	for round := range 30 {
 		var hosts []string
@@ -80,11 +107,15 @@ func TestVulnerabilitiesOfPassingAddressesDoNotFillTheStore(t *testing.T) {
 	for _, row := range rows() {
 		listed[row.Host] = row.State
 	}
-	vulnmgmttest.AssertPrints(t, "false open  open", listed["10.8.0.1"], listed[vulnmgmttest.Portal], listed["10.8.0.2"], listed["10.9.29.19"])
+	vulnmgmttest.AssertPrints(t, "false open  open", listed["10.8.0.1"], listed[vulnmgmttest.Portal],
+		listed["10.8.0.2"], listed["10.9.29.19"])
 
 	// Statements are larger than sheets and go first. What is left of such a host has not been mended.
 	for host := range listed {
-		s := vuln.Survey{Source: "assets", Products: []vuln.Product{{Host: vuln.Host{Address: host}, Port: 80, Name: "nginx", Version: "1.0"}}}
+		s := vuln.Survey{
+			Source:   "assets",
+			Products: []vuln.Product{{Host: vuln.Host{Address: host}, Port: 80, Name: "nginx", Version: "1.0"}},
+		}
 		if out := vulnmgmttest.Must(r.Ingest(t.Context(), s)); out.Fixed != 0 {
 			t.Errorf("the vulnerability of %s counts as mended", host)
 		}
@@ -100,7 +131,8 @@ func TestVulnerabilitiesOfVanishedMachinesExpire(t *testing.T) {
 			slices.Sort(list)
 			return list
 		}
-		old, scan := noticed(vulnmgmttest.Portal, "10.8.0.1", "10.8.0.2"), vulnmgmttest.Scan("scanner", "10.8.0.3", "CVE-2020-0001")
+		old, scan := noticed(vulnmgmttest.Portal, "10.8.0.1", "10.8.0.2"),
+			vulnmgmttest.Scan("scanner", "10.8.0.3", "CVE-2020-0001")
 		old.At, scan.At = time.Now().Add(-89*24*time.Hour), time.Now().Add(-200*24*time.Hour)
 		s.take(old)
 		s.take(scan)

@@ -12,7 +12,11 @@ func TestOneCountyLeavesRoomForTheNext(t *testing.T) {
 	x := index{site: "440000", below: vulnerabilitiesMax - 100, bySite: map[identity.Site]int{}}
 	f := func(site identity.Site, host string, lines, want int) {
 		t.Helper()
-		s := hostRecord{Entries: slices.Repeat([]entry{{Definition: Definition{Kind: KindSoftware}, tracking: tracking{ID: "abcdefghijklmnop"}}}, lines)}
+		s := hostRecord{
+			Entries: slices.Repeat([]entry{
+				{Definition: Definition{Kind: KindSoftware}, tracking: tracking{ID: "abcdefghijklmnop"}},
+			}, lines),
+		}
 		if kept := lines - x.put(lwwstore.Item[hostRecord]{Origin: site, Key: host, Value: s}); kept != want {
 			t.Errorf("%s keeps %d of %s, want %d", site, kept, host, want)
 		}

@@ -18,7 +18,8 @@ func TestEachOpenYieldsWhatTheListShowsWithOrWithoutATicket(t *testing.T) {
 		s.take(vulnmgmttest.Scan("nessus", vulnmgmttest.Printer)) // fixed
 		got, want := map[string]int{}, map[string]int{}
 		for _, r := range vulnmgmttest.Must(s.List(vulnmgmt.Filter{Limit: 100})).Rows {
-			want[fmt.Sprint(r.Site, r.Asset.Unit, map[string]int{vulnmgmttest.Portal: 1, vulnmgmttest.Database: 2}[r.Host])]++
+			want[fmt.Sprint(r.Site, r.Asset.Unit,
+				map[string]int{vulnmgmttest.Portal: 1, vulnmgmttest.Database: 2}[r.Host])]++
 		}
 		err := s.EachOpen(func(site identity.Site, unit string, level int) { got[fmt.Sprint(site, unit, level)]++ })
 		vulnmgmttest.AssertPrints(t, fmt.Sprint(want, 2, nil), got, len(got), err)

@@ -82,16 +82,19 @@ func TestAWeaknessIsMendedWhenEveryToolThatFoundItHasLookedAgain(t *testing.T) {
 		old.At, old.Findings[0].Port = time.Now(), 0
 		s.take(old)
 		id := s.rows()[0].ID
-		vulnmgmttest.AssertPrints(t, "0", s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal, "CNNVD-202112-799")).New)
+		vulnmgmttest.AssertPrints(t,
+			"0", s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal, "CNNVD-202112-799")).New)
 		s.take(vulnmgmttest.Scan("nmap", vulnmgmttest.Portal))
 		s.take(vuln.Survey{Source: "nessus"})
 		s.stand("CVE-2021-44228 open nessus openvas")
 		s.take(vulnmgmttest.Scan("nessus", vulnmgmttest.Portal))
 		s.stand("CVE-2021-44228 open openvas")
-		vulnmgmttest.AssertPrints(t, "1 1", s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal)).Fixed, s.take(old).Stale)
+		vulnmgmttest.AssertPrints(t, "1 1", s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal)).Fixed,
+			s.take(old).Stale)
 		s.stand("CVE-2021-44228 mended openvas")
 		vulnmgmttest.AssertPrints(t, "1 open "+id,
-			s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal, "CVE-2021-44228")).New, s.rows()[0].State, s.rows()[0].ID)
+			s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal, "CVE-2021-44228")).New, s.rows()[0].State,
+			s.rows()[0].ID)
 		vulnmgmttest.AssertPrints(t, "<nil> 0", s.Forget(vulnmgmttest.Portal), len(s.rows()))
 	})
 }
@@ -155,7 +158,10 @@ func TestWhatPeopleDecideHoldsAsLongAsItShould(t *testing.T) {
 		s.take(vulnmgmttest.Scan("nmap", vulnmgmttest.Portal))
 		s.stand("X-1 mended traffic")
 		for _, c := range []struct{ said, afterSighting, afterAnHour vulnmgmt.State }{
-			{"open", "open", "open"}, {"mended", "open", "open"}, {"false", "false", "false"}, {"accepted", "accepted", "open"},
+			{"open", "open", "open"},
+			{"mended", "open", "open"},
+			{"false", "false", "false"},
+			{"accepted", "accepted", "open"},
 		} {
 			w := vulnmgmttest.Must(s.Decide(t.Context(), "huang", s.rows()[0].ID, vulnmgmt.Verdict{
 				State:  c.said,
@@ -175,7 +181,8 @@ func TestACatalogueThatIsGoneMendsNothing(t *testing.T) {
 	atCounty(t, func(t *testing.T, s *site) {
 		s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 		number := s.ticket()
-		vulnmgmttest.Must(vulnmgmt.New(s.cfg).Ingest(t.Context(), vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))) // a node that has only just started
+		// a node that has only just started
+		vulnmgmttest.Must(vulnmgmt.New(s.cfg).Ingest(t.Context(), vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1")))
 		s.stand("CVE-2021-44228 ticketed cpe")
 		vulnmgmttest.InstallCatalogs(t, s.Service)
 		vulnmgmttest.AdvanceTime(moment)
@@ -194,11 +201,18 @@ func TestWeaknessesClimbAndEvidenceStays(t *testing.T) {
 		lwwstoretest.Join(t, s.cfg.Observations, cfg.Observations)
 		forged := json.RawMessage(`{"lines":[{"id":"short","kind":"flaw"},{"id":"aaaaaaaaaaaaaaaa","kind":"flaw","first":9000000000000000}]}`)
 		vulnmgmttest.AssertPrints(t,
-			"<nil>", lwwstore.NewCollection[json.RawMessage](s.cfg.Observations, lwwstore.Options{Name: "weaknesses", ReplicateUp: true}).Put("forged", forged))
-		s.take(vuln.Survey{Source: "zap", Findings: []vuln.Finding{{Host: vuln.Host{Name: "WWW.example.cn"}, Title: "leaks 13812345678", Evidence: "secret"}}})
+			"<nil>", lwwstore.NewCollection[json.RawMessage](s.cfg.Observations,
+				lwwstore.Options{Name: "weaknesses", ReplicateUp: true}).Put("forged", forged))
+		s.take(vuln.Survey{
+			Source: "zap",
+			Findings: []vuln.Finding{
+				{Host: vuln.Host{Name: "WWW.example.cn"}, Title: "leaks 13812345678", Evidence: "secret"},
+			},
+		})
 		id := s.rows()[0].ID
 		above := vulnmgmttest.Must(city.Show(id, true))
-		vulnmgmttest.AssertPrints(t, "www.example.cn leaks 138****5678 0 2", above.Host, above.Title, len(above.Findings), city.Dropped())
+		vulnmgmttest.AssertPrints(t, "www.example.cn leaks 138****5678 0 2", above.Host, above.Title,
+			len(above.Findings), city.Dropped())
 		vulnmgmttest.AssertPrints(t, "secret", vulnmgmttest.Must(s.Show(id, true)).Findings[0].Evidence,
 			vulnmgmttest.Must(s.Show(id, false)).Findings[0].Evidence)
 		_, err := city.Decide(t.Context(), "huang", id, vulnmgmt.Verdict{State: vulnmgmt.FalsePositive, Reason: "-"})
@@ -215,7 +229,8 @@ func TestARestoredSiteCanTakeBackWhatOnlyItsCityHas(t *testing.T) {
 		line.Cut()
 		city.stand("CVE-2021-44228 open nessus")
 		lwwstoretest.Join(t, restored.Observations, above.Observations)
-		vulnmgmttest.AssertPrints(t, "true", errors.Is(vulnmgmt.New(restored).Forget(vulnmgmttest.Portal), docstore.ErrUnknown))
+		vulnmgmttest.AssertPrints(t,
+			"true", errors.Is(vulnmgmt.New(restored).Forget(vulnmgmttest.Portal), docstore.ErrUnknown))
 		vulnmgmttest.AdvanceTime(moment)
 		city.stand("")
 	})
@@ -236,9 +251,14 @@ func TestBadReportsMendNothing(t *testing.T) {
 		} {
 			vulnmgmttest.AssertPrints(t, "true", errors.Is(retest(report), docstore.ErrInvalid))
 		}
-		vulnmgmttest.AssertPrints(t, "<nil>", retest("<nmaprun>"+fmt.Sprintf(host, `<status state="down"/>`)+"</nmaprun>"))
+		vulnmgmttest.AssertPrints(t,
+			"<nil>", retest("<nmaprun>"+fmt.Sprintf(host, `<status state="down"/>`)+"</nmaprun>"))
 		s.stand("CVE-2021-44228 open cpe")
-		vulnmgmttest.Must(s.Import(t.Context(), vulnmgmt.Upload{Retest: true, Tool: "nmap", Hosts: []string{vulnmgmttest.Portal}}))
+		vulnmgmttest.Must(s.Import(t.Context(), vulnmgmt.Upload{
+			Retest: true,
+			Tool:   "nmap",
+			Hosts:  []string{vulnmgmttest.Portal},
+		}))
 		s.stand("CVE-2021-44228 mended cpe")
 	})
 }
@@ -246,11 +266,16 @@ func TestBadReportsMendNothing(t *testing.T) {
 func TestAssetsBeyondTheGravestAreOneGroup(t *testing.T) {
 	r, s := vulnmgmt.New(vulnmgmttest.Config(t, county)), vuln.Survey{Source: "zap"}
 	for i := range 450 {
-		s.Findings = append(s.Findings, vuln.Finding{Host: vuln.Host{Name: fmt.Sprint("h", 100+i)}, Title: "x", Severity: vuln.High + vuln.Severity(i/449)})
+		s.Findings = append(s.Findings, vuln.Finding{
+			Host:     vuln.Host{Name: fmt.Sprint("h", 100+i)},
+			Title:    "x",
+			Severity: vuln.High + vuln.Severity(i/449),
+		})
 	}
 	vulnmgmttest.Must(r.Ingest(t.Context(), s))
 	groups := vulnmgmttest.Must(r.List(vulnmgmt.Filter{By: "asset"})).Groups
-	vulnmgmttest.AssertPrints(t, "201 h549 h100 [0 250 0 0]", len(groups), groups[0].Value, groups[1].Value, groups[200].Levels)
+	vulnmgmttest.AssertPrints(t, "201 h549 h100 [0 250 0 0]", len(groups), groups[0].Value, groups[1].Value,
+		groups[200].Levels)
 }
 
 func TestAHostWithTooManyKeepsTheGravest(t *testing.T) {

@@ -29,7 +29,10 @@ func roster(t *testing.T, format string) string {
 		check(t, spreadsheet.Write(&file, spreadsheet.XLSX, spreadsheet.Table{Name: "a", Columns: columns, Rows: rows}))
 		return file.String()
 	}
-	d := printdoc.Document{Title: "名单", Blocks: []printdoc.Block{{Table: &printdoc.Table{Columns: columns, Rows: rows}}}}
+	d := printdoc.Document{
+		Title:  "名单",
+		Blocks: []printdoc.Block{{Table: &printdoc.Table{Columns: columns, Rows: rows}}},
+	}
 	file, err := d.Print(format)
 	check(t, err)
 	return string(file)
@@ -78,7 +81,13 @@ func TestAttachmentsAreReadByTheirContent(t *testing.T) {
 	doc, err := os.ReadFile("../../infra/textextract/testdata/office.7z")
 	check(t, err)
 	for _, c := range [][5]string{
-		{"/", "/module/download/downfile.jsp?classid=0&filename=8f3a21.xlsx", "附件：补贴发放名单.xlsx", octets, roster(t, "xlsx")},
+		{
+			"/",
+			"/module/download/downfile.jsp?classid=0&filename=8f3a21.xlsx",
+			"附件：补贴发放名单.xlsx",
+			octets,
+			roster(t, "xlsx"),
+		},
 		{"/", "/module/download?fileId=8812", "查看", octets, roster(t, "xlsx")},
 		{"/", "/s/8812", "查看", "text/html", roster(t, "docx")},
 		{"/open", "/index.php?action=download&id=3", "点击", octets, zipOf(t, 0, roster(t, "docx"))},
@@ -183,14 +192,17 @@ func oldLinkIsReportedOnce(t *testing.T, more string, looks ...job) {
 }
 
 func TestAHiddenLinkAtTheFirstLook(t *testing.T) {
-	oldLinkIsReportedOnce(t, `<div style="position:absolute;left:-9999px"><a href="http://www.hbjx.example/">不锈钢水箱厂家</a></div>`, (*monitor).checkSurroundings)
+	oldLinkIsReportedOnce(t,
+		`<div style="position:absolute;left:-9999px"><a href="http://www.hbjx.example/">不锈钢水箱厂家</a></div>`,
+		(*monitor).checkSurroundings)
 }
 
 func TestAHiddenLinkAtTheFirstLookOfTheBrowser(t *testing.T) {
 	testenv.System(t, "Chromium")
 	testenv.Programs(t, "chromium")
 	oldLinkIsReportedOnce(t,
-		`<p id=k><a href="http://www.hbjx.example/">水箱</a></p><script>k.style.cssText='position:absolute;left:-9999px'</script>`, (*monitor).render)
+		`<p id=k><a href="http://www.hbjx.example/">水箱</a></p><script>k.style.cssText='position:absolute;left:-9999px'</script>`,
+		(*monitor).render)
 }
 
 func TestAMaintenancePageIsAnOutage(t *testing.T) {

@@ -30,7 +30,9 @@ import (
 func linesOf(t testing.TB, name string) []string {
 	text, err := os.ReadFile("testdata/cms/" + name)
 	check(t, err)
-	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool { return line == "" || line[0] == '#' })
+	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool {
+		return line == "" || line[0] == '#'
+	})
 }
 
 // cms is a real system behind a proxy, which changes its answers as a changed template or a web server's module would.
@@ -47,8 +49,13 @@ func (c *cms) start(t *testing.T) {
 	check(t, err)
 	back, dir := free.Addr().String(), t.TempDir()
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: back})
-	proxy.ModifyResponse, proxy.ErrorHandler = c.tamper, func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
-	c.front = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { r.Header.Del("Accept-Encoding"); proxy.ServeHTTP(w, r) }))
+	proxy.ModifyResponse, proxy.ErrorHandler = c.tamper, func(w http.ResponseWriter, _ *http.Request, _ error) {
+		w.WriteHeader(http.StatusBadGateway)
+	}
+	c.front = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.Header.Del("Accept-Encoding")
+		proxy.ServeHTTP(w, r)
+	}))
 	t.Cleanup(c.front.Close)
 	check(t, free.Close())
 	env := append(os.Environ(), "URL="+c.front.URL, "PWD="+dir, "MW_CONFIG_FILE="+dir+"/LocalSettings.php")
@@ -84,7 +91,8 @@ func (c *cms) tamper(r *http.Response) error {
 		body = regexp.MustCompile(`<title>[^<]*`).ReplaceAllLiteralString(body, "<title>"+what)
 	case where == "head":
 		body = strings.Replace(body, "</head>", what+"</head>", 1)
-	case where == "body", where == "spider" && strings.Contains(agent, "spider"), where == "phone" && strings.Contains(agent, "Mobile"):
+	case where == "body", where == "spider" && strings.Contains(agent, "spider"),
+		where == "phone" && strings.Contains(agent, "Mobile"):
 		body = strings.Replace(body, "</body>", what+"</body>", 1)
 	}
 	r.Header.Del("Content-Length")
@@ -109,8 +117,15 @@ func TestRealSystems(t *testing.T) {
 	}
 	systems, edits := []*cms{
 		{
-			name:   "dokuwiki",
-			markup: []string{"%s（%d）", "===== %.8s %d =====", "  * %s %d", "[[http://paper%[2]d.example/|%[1]s]]", "| %s | %d |", "%s {{wiki:%d.png?300}}"},
+			name: "dokuwiki",
+			markup: []string{
+				"%s（%d）",
+				"===== %.8s %d =====",
+				"  * %s %d",
+				"[[http://paper%[2]d.example/|%[1]s]]",
+				"| %s | %d |",
+				"%s {{wiki:%d.png?300}}",
+			},
 		},
 		{
 			name: "mediawiki",
@@ -152,7 +167,8 @@ func TestRealSystems(t *testing.T) {
 			}
 		})
 	}
-	if t.Logf("%d edits raised %d alarms; of %d attacks %d were found", edits, alarms, len(attacks), found); alarms > 2 || found < len(attacks)-2 {
+	if t.Logf("%d edits raised %d alarms; of %d attacks %d were found", edits, alarms, len(attacks),
+		found); alarms > 2 || found < len(attacks)-2 {
 		t.Fail()
 	}
 }
@@ -162,7 +178,8 @@ func (c *cms) edit(t *testing.T, s *station, edits, every int) (page []string, a
 	news, dice := linesOf(t, "news.txt"), rand.New(rand.NewPCG(uint64(c.name[0]), 14))
 	write := func(n int) (blocks []string) {
 		for range n {
-			blocks = append(blocks, fmt.Sprintf(c.markup[dice.IntN(len(c.markup))], news[dice.IntN(len(news))], dice.IntN(1000)))
+			blocks = append(blocks,
+				fmt.Sprintf(c.markup[dice.IntN(len(c.markup))], news[dice.IntN(len(news))], dice.IntN(1000)))
 		}
 		return blocks
 	}
@@ -197,7 +214,8 @@ func (c *cms) edit(t *testing.T, s *station, edits, every int) (page []string, a
 	return page, alarms
 }
 
-// suffer tells whether an attack is found, by the cheapest look that finds it, and then puts site and watcher back as they were.
+// suffer tells whether an attack is found, by the cheapest look that finds it, and then puts site and watcher back as
+// they were.
 func (c *cms) suffer(t *testing.T, s *station, attack string, page []string) bool {
 	was, key := s.post.Sighting, s.post.key.String()
 	m, _, err := s.baselineStore.Get(east, key)
@@ -212,13 +230,15 @@ func (c *cms) suffer(t *testing.T, s *station, attack string, page []string) boo
 		s.post.Sighting = was
 		check(t, s.baselineStore.Put(key, m))
 	}()
-	return slices.ContainsFunc([][]job{nil, {(*monitor).checkSurroundings}, {(*monitor).render}}, func(more []job) bool {
-		return s.look(more...) != "" && slices.ContainsFunc(s.post.Findings, Finding.isAboutContent)
-	})
+	return slices.ContainsFunc([][]job{nil, {(*monitor).checkSurroundings}, {(*monitor).render}},
+		func(more []job) bool {
+			return s.look(more...) != "" && slices.ContainsFunc(s.post.Findings, Finding.isAboutContent)
+		})
 }
 
-// BenchmarkThousand is a round over 1 000 websites of 60 kB over TLS, each with news, by the node's own schedule. A server takes 300 ms; one in twenty never
-// answers. The CPU time includes the servers', and the looks around that find room meanwhile.
+// BenchmarkThousand is a round over 1 000 websites of 60 kB over TLS, each with news, by the node's own schedule. A
+// server takes 300 ms; one in twenty never answers. The CPU time includes the servers', and the looks around that find
+// room meanwhile.
 func BenchmarkThousand(b *testing.B) {
 	const sites = 1000
 	var list strings.Builder
@@ -241,7 +261,12 @@ func BenchmarkThousand(b *testing.B) {
 	s.Network.Timeout, s.Network.Roots, s.retryDelay = 0, x509.NewCertPool(), 2*time.Second
 	s.Network.Roots.AddCert(server.Certificate())
 	for i := range entries {
-		entries[i] = Entry{ID: fmt.Sprint(4401060000 + i), URL: fmt.Sprint(server.URL, "/?", i), Name: "青山区人民政府门户网站", Unit: "区政府办公室"}
+		entries[i] = Entry{
+			ID:   fmt.Sprint(4401060000 + i),
+			URL:  fmt.Sprint(server.URL, "/?", i),
+			Name: "青山区人民政府门户网站",
+			Unit: "区政府办公室",
+		}
 	}
 	check(b, s.Save(b.Context(), entries))
 	s.run()

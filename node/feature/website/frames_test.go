@@ -19,10 +19,19 @@ func TestLeaksInFramesAreFound(t *testing.T) {
 		"front page":  {"/": home(frame("/list.html")), "/list.html": list},
 		"linked page": {"/open": home(frame("/list.html")), "/list.html": list},
 		"nested, with a loop": {
-			"/": home(frame("/a.html")), "/a.html": "<html>" + frame("/a.html") + frame("/list.html"), "/list.html": list,
+			"/":          home(frame("/a.html")),
+			"/a.html":    "<html>" + frame("/a.html") + frame("/list.html"),
+			"/list.html": list,
 		},
-		"forwarding":      {"/open": `<html><meta http-equiv="refresh" content="0;url=/list.html"><body>正在跳转`, "/list.html": list},
-		"link in a frame": {"/": home(frame("/a.html")), "/a.html": `<html><a href="/list.html">通知</a>`, "/list.html": list},
+		"forwarding": {
+			"/open":      `<html><meta http-equiv="refresh" content="0;url=/list.html"><body>正在跳转`,
+			"/list.html": list,
+		},
+		"link in a frame": {
+			"/":          home(frame("/a.html")),
+			"/a.html":    `<html><a href="/list.html">通知</a>`,
+			"/list.html": list,
+		},
 		"file in a frame": {"/open": home(frame("/s/8812")), "/s/8812": roster(t, "xlsx")},
 	} {
 		t.Run(name, func(t *testing.T) {

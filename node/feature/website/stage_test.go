@@ -81,7 +81,12 @@ func newResolver(t testing.TB) *resolver {
 			case fails != nil:
 				m.RCode = dnsmessage.RCodeServerFailure
 			case q.Type == dnsmessage.TypeA:
-				m.Answers = []dnsmessage.Resource{{Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class}, Body: &dnsmessage.AResource{A: to.As4()}}}
+				m.Answers = []dnsmessage.Resource{
+					{
+						Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class},
+						Body:   &dnsmessage.AResource{A: to.As4()},
+					},
+				}
 			}
 			answer, _ := m.Pack()
 			_, _ = conn.WriteTo(answer, from)
@@ -148,13 +153,19 @@ func newStation(t testing.TB, site identity.Site, below ...*station) *station {
 	s := &station{t: t, dns: newResolver(t), below: below, alerts: make(chan *alert.Alert, 10_000)}
 	var err error
 	s.Watcher, err = New(Config{
-		Site: site, Tree: &topology.Lineage{}, Documents: s, Observations: lwwstoretest.New(t, site), Logger: slog.New(slog.DiscardHandler),
-		Network:  fetch.Network{Resolver: s.dns.address, Loopback: true, Timeout: time.Minute},
-		Sites:    func() ([]identity.Site, error) { return []identity.Site{city, east, west}, nil },
-		IsLeader: func() bool { return true }, KeyPeriod: func() bool { return false }, Browser: func() string { return "" },
-		Listed: func(url string) bool { return strings.Contains(url, "listed.example") },
-		Allows: func(string, string, time.Time) (*scanpermit.Permit, error) { return nil, scanpermit.ErrRefused },
-		Survey: func(_ context.Context, v vuln.Survey) error { s.surveys = append(s.surveys, v); return nil },
+		Site:         site,
+		Tree:         &topology.Lineage{},
+		Documents:    s,
+		Observations: lwwstoretest.New(t, site),
+		Logger:       slog.New(slog.DiscardHandler),
+		Network:      fetch.Network{Resolver: s.dns.address, Loopback: true, Timeout: time.Minute},
+		Sites:        func() ([]identity.Site, error) { return []identity.Site{city, east, west}, nil },
+		IsLeader:     func() bool { return true },
+		KeyPeriod:    func() bool { return false },
+		Browser:      func() string { return "" },
+		Listed:       func(url string) bool { return strings.Contains(url, "listed.example") },
+		Allows:       func(string, string, time.Time) (*scanpermit.Permit, error) { return nil, scanpermit.ErrRefused },
+		Survey:       func(_ context.Context, v vuln.Survey) error { s.surveys = append(s.surveys, v); return nil },
 		Raise: func(a *alert.Alert) {
 			if a.Rule != "slow" { // which anything is on a loaded machine
 				s.alerts <- a
@@ -174,7 +185,9 @@ func (s *station) Read(string) ([]byte, uint64, error) { return s.body, s.versio
 func (s *station) Write(ctx context.Context, name string, body []byte, _ uint64) error {
 	s.body, s.version = body, s.version+1
 	for _, at := range append(s.below, s) {
-		install, refused := at.Build([]policy.Document{{Key: policy.Key{Issuer: string(s.Site), Name: name}, Body: body}})
+		install, refused := at.Build([]policy.Document{
+			{Key: policy.Key{Issuer: string(s.Site), Name: name}, Body: body},
+		})
 		if len(refused) > 0 {
 			return fmt.Errorf("%v", refused)
 		}

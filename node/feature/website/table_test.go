@@ -26,7 +26,8 @@ func imported(t testing.TB, texts ...string) (string, error) {
 	}
 	var list []string
 	for _, e := range d.Websites {
-		list = append(list, strings.Join(strings.Fields(fmt.Sprintln(e.ID, e.URL, e.Name, e.Unit, e.From, e.Every, e.Inside)), " "))
+		list = append(list,
+			strings.Join(strings.Fields(fmt.Sprintln(e.ID, e.URL, e.Name, e.Unit, e.From, e.Every, e.Inside)), " "))
 	}
 	return strings.Join(list, "; "), err
 }
@@ -43,7 +44,8 @@ func TestImportOfTablesAndLists(t *testing.T) {
 			t.Errorf("%q: %q, %v; want %s", text, got, err, want)
 		}
 	}
-	if got, err := imported(t, "websites:\n- {id: a, url: \"https://a.example/\"}\n", "b.example"); err != nil || strings.Count(got, "http") != 2 {
+	if got, err := imported(t, "websites:\n- {id: a, url: \"https://a.example/\"}\n",
+		"b.example"); err != nil || strings.Count(got, "http") != 2 {
 		t.Errorf("two files: %q, %v", got, err)
 	}
 	for text, want := range map[string]string{
@@ -71,7 +73,11 @@ func manyWebsites(n int) string {
 }
 
 func TestImportOfOfficeForms(t *testing.T) {
-	rows := [][]string{{"网站标识码", "网址", "网站名称", "主办单位"}, {"4401060001", "https://a.example/", "区门户", "区政府"}, {"4401060002", "https://b.example/", "政务网", "区政府"}}
+	rows := [][]string{
+		{"网站标识码", "网址", "网站名称", "主办单位"},
+		{"4401060001", "https://a.example/", "区门户", "区政府"},
+		{"4401060002", "https://b.example/", "政务网", "区政府"},
+	}
 	const seeds = 200
 	refused := 0
 	for seed := range uint64(seeds) {

@@ -64,7 +64,8 @@ func TestCertificate(t *testing.T) {
 	if s.expect("a known one", ""); s.post.has(checks.Certificate) || s.post.Phases.TLS == 0 {
 		t.Errorf("%+v", s.post.Sighting)
 	}
-	if signs := checks.Reach(s.post.looker().Get(t.Context()), secure.Certificate().NotAfter.Add(-day)); !strings.Contains(fmt.Sprint(signs), "ends soon") {
+	if signs := checks.Reach(s.post.looker().Get(t.Context()),
+		secure.Certificate().NotAfter.Add(-day)); !strings.Contains(fmt.Sprint(signs), "ends soon") {
 		t.Errorf("a day before its end: %v", signs)
 	}
 }
@@ -104,11 +105,21 @@ func TestChangedPages(t *testing.T) {
 		{what: "a number that is nobody's", page: home("<p>订单号：" + who.Identity)},
 		{"defacement", "<title>!</title><h1>今天不上班</h1>", "defaced", "今天不上班"},
 		{"a trojan", home(`<iframe src="//kit.example/" width=0 height=0></iframe>`), "trojan", ""},
-		{"a hidden link", home(`<div style="position:absolute;left:-9999px"><a href="//shoes.example/">鞋</a></div>`), "hidden-link", ""},
+		{
+			"a hidden link",
+			home(`<div style="position:absolute;left:-9999px"><a href="//shoes.example/">鞋</a></div>`),
+			"hidden-link",
+			"",
+		},
 		{"a script", home(`<script src="//cdn.stranger.example/a.js"></script>`), "script", ""},
 		{"a link that intelligence lists", home(`<a href="//listed.example/"></a>`), "trojan", ""},
 		{"a miner", home(`<script>new CoinHive.Anonymous("k").start()</script>`), "mining", ""},
-		{"a leak", home("<table><tr><th>姓名<th>身份证号</tr><tr><td>" + who.Name + "<td>" + who.Identity + "</tr></table>"), "leak", ""},
+		{
+			"a leak",
+			home("<table><tr><th>姓名<th>身份证号</tr><tr><td>" + who.Name + "<td>" + who.Identity + "</tr></table>"),
+			"leak",
+			"",
+		},
 	} {
 		p.show("/", home(""))
 		s.expect("the page as it should be", "")
@@ -118,10 +129,12 @@ func TestChangedPages(t *testing.T) {
 			continue
 		}
 		e := s.kept()
-		if all := fmt.Sprint(e, s.post.Sighting); strings.Contains(all, who.Identity) || strings.Contains(all, who.Name) {
+		if all := fmt.Sprint(e,
+			s.post.Sighting); strings.Contains(all, who.Identity) || strings.Contains(all, who.Name) {
 			t.Errorf("%s: a person's data climb: %s", c.what, all)
 		}
-		if c.want != "leak" && e.Source != c.page || strings.Join(e.Added, "") != c.added || len(e.SM3) != 64 || !s.post.has(webpage.Kind(c.want)) {
+		if c.want != "leak" && e.Source != c.page || strings.Join(e.Added, "") != c.added || len(e.SM3) != 64 ||
+			!s.post.has(webpage.Kind(c.want)) {
 			t.Errorf("%s: evidence %+v, findings %v", c.what, e, s.post.Findings)
 		}
 	}
@@ -130,7 +143,11 @@ func TestChangedPages(t *testing.T) {
 func TestWhatLiesAroundThePage(t *testing.T) {
 	banner := func(grey byte) string {
 		var file bytes.Buffer
-		check(t, png.Encode(&file, &image.Gray{Pix: bytes.Repeat([]byte{grey}, 300*50), Stride: 300, Rect: image.Rect(0, 0, 300, 50)}))
+		check(t, png.Encode(&file, &image.Gray{
+			Pix:    bytes.Repeat([]byte{grey}, 300*50),
+			Stride: 300,
+			Rect:   image.Rect(0, 0, 300, 50),
+		}))
 		return file.String()
 	}
 	p, page := newPortal(t), home(`<img src="/top.png">`)
@@ -166,7 +183,8 @@ func TestAcceptingCoversOnlyWhatWasSeen(t *testing.T) {
 	p.show("/", design+`<a hidden href="//shoes.example">鞋</a>`)
 	s.expect("an intruder meanwhile", "hidden-link")
 	check(t, s.Accept(t.Context(), portalID, seen.AcceptableFindings()))
-	if s.expect("accepted", ""); s.post.has(webpage.Defaced) || s.post.has(webpage.Injected) || !s.post.has(webpage.HiddenLink) {
+	if s.expect("accepted", ""); s.post.has(webpage.Defaced) || s.post.has(webpage.Injected) ||
+		!s.post.has(webpage.HiddenLink) {
 		t.Errorf("findings: %v", s.post.Findings)
 	}
 	p.show("/", "<title>新版</title><pre>nothing here</pre>")
@@ -177,7 +195,9 @@ func TestAcceptingCoversOnlyWhatWasSeen(t *testing.T) {
 func TestCheckups(t *testing.T) {
 	p := newPortal(t)
 	echo := func(escape func(string) string) {
-		p.handle("/talk", func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, home(escape(r.FormValue("topic")))) })
+		p.handle("/talk", func(w http.ResponseWriter, r *http.Request) {
+			fmt.Fprint(w, home(escape(r.FormValue("topic"))))
+		})
 	}
 	echo(html.EscapeString)
 	p.show("/.git/HEAD", home("页面不存在"))
@@ -307,8 +327,10 @@ func TestJudgeInTheBrowser(t *testing.T) {
 			t.Errorf("%q is not among %q; %s %v", want, marks, j.Partial, j.Trace)
 		}
 	}
-	if j.Verdict != "harmful" || reached.Load() > 0 || webpage.GridOf(j.Screenshot) == nil || slices.Contains(marks, "hidden-link honest.example") {
-		t.Errorf("%s by %q, with %d requests inward and a picture of %d bytes", j.Verdict, marks, reached.Load(), len(j.Screenshot))
+	if j.Verdict != "harmful" || reached.Load() > 0 || webpage.GridOf(j.Screenshot) == nil ||
+		slices.Contains(marks, "hidden-link honest.example") {
+		t.Errorf("%s by %q, with %d requests inward and a picture of %d bytes", j.Verdict, marks, reached.Load(),
+			len(j.Screenshot))
 	}
 }
 
@@ -350,7 +372,9 @@ func TestKnowledgeDescends(t *testing.T) {
 	p.show("/", home("<p>夜枭小队路过"))
 	s.expect("an unknown name", "")
 	check(t, s.Write(t.Context(), Register,
-		fmt.Appendf(nil, "lexicon: {boasts: [夜枭小队]}\nwebsites: [{id: %s, url: '%s?a&b', from: [440106]}]", portalID, p.url), 0))
+		fmt.Appendf(nil, "lexicon: {boasts: [夜枭小队]}\nwebsites: [{id: %s, url: '%s?a&b', from: [440106]}]", portalID,
+			p.url),
+		0))
 	check(t, s.Recheck(t.Context(), portalID)) // writes the document anew
 	if s.expect("a known one", "defaced"); s.post.Entry.URL != p.url+"?a&b" {
 		t.Errorf("the entry has become %+v", s.post.Entry)

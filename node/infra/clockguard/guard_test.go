@@ -36,7 +36,10 @@ func newMachine(t *testing.T) *machine {
 func (m *machine) systemTime() time.Time { return m.trueTime.Add(m.offset) }
 
 func (m *machine) start() {
-	clocks := source{bootID: fmt.Sprint("boot ", m.boots), read: func() reading { return reading{Time: m.systemTime(), Uptime: m.uptime} }}
+	clocks := source{
+		bootID: fmt.Sprint("boot ", m.boots),
+		read:   func() reading { return reading{Time: m.systemTime(), Uptime: m.uptime} },
+	}
 	m.guard = open(Config{Dir: m.dir, DataFiles: []string{"*.db"}, Logger: slog.New(slog.DiscardHandler)}, clocks)
 }
 

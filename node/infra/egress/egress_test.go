@@ -43,8 +43,16 @@ func TestRemoteGuard(t *testing.T) {
 }
 
 func TestGuardJudgesWhatANameResolvesTo(t *testing.T) {
-	ctx := egresstest.Context(t.Context(), egresstest.Hosts{"own.test": "127.0.0.1", "metadata.test": "169.254.169.254", "inner.test": "10.251.252.253"})
-	for name, want := range map[string]error{"own.test": egress.ErrRefused, "metadata.test": egress.ErrRefused, "inner.test": egresstest.ErrStopped} {
+	ctx := egresstest.Context(t.Context(), egresstest.Hosts{
+		"own.test":      "127.0.0.1",
+		"metadata.test": "169.254.169.254",
+		"inner.test":    "10.251.252.253",
+	})
+	for name, want := range map[string]error{
+		"own.test":      egress.ErrRefused,
+		"metadata.test": egress.ErrRefused,
+		"inner.test":    egresstest.ErrStopped,
+	} {
 		if _, err := get(ctx, egress.Options{Guard: egress.Remote(false)}, "http://"+name); !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", name, err, want)
 		}
@@ -58,7 +66,8 @@ func TestRedirectsAreFollowedOnlyOnRequest(t *testing.T) {
 	mux.HandleFunc("/new", func(http.ResponseWriter, *http.Request) {})
 	server := httptest.NewServer(mux)
 	defer server.Close()
-	ctx, follow := egresstest.Context(t.Context(), nil, server.Listener.Addr()), egress.Options{Redirect: egress.FollowRedirects}
+	ctx, follow := egresstest.Context(t.Context(), nil, server.Listener.Addr()),
+		egress.Options{Redirect: egress.FollowRedirects}
 	if status, err := get(ctx, egress.Options{}, server.URL+"/old"); status != http.StatusFound {
 		t.Errorf("by default: %d, %v", status, err)
 	}
@@ -91,17 +100,21 @@ func TestWhatEachGuardAllows(t *testing.T) {
 func TestARefusedAddressOfANameIsSkipped(t *testing.T) {
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()
-	ctx := egresstest.Context(t.Context(), egresstest.Hosts{"both.test": "169.254.169.254 127.0.0.1"}, server.Listener.Addr())
-	if status, err := get(ctx, egress.Options{}, strings.Replace(server.URL, "127.0.0.1", "both.test", 1)); status != http.StatusNotFound {
+	ctx := egresstest.Context(t.Context(), egresstest.Hosts{"both.test": "169.254.169.254 127.0.0.1"},
+		server.Listener.Addr())
+	if status, err := get(ctx, egress.Options{},
+		strings.Replace(server.URL, "127.0.0.1", "both.test", 1)); status != http.StatusNotFound {
 		t.Errorf("%d, %v", status, err)
 	}
 }
 
 func TestIPv6FormsOfAnAddressAreJudgedLikeIt(t *testing.T) {
 	for _, form := range []string{
-		"::ffff:%02x%02x:%02x%02x", "::%02x%02x:%02x%02x", "::ffff:0:%02x%02x:%02x%02x", // mapped, compatible, translated
+		// mapped, compatible, translated
+		"::ffff:%02x%02x:%02x%02x", "::%02x%02x:%02x%02x", "::ffff:0:%02x%02x:%02x%02x",
 		"64:ff9b::%02x%02x:%02x%02x", "64:ff9b:1::%02x%02x:%02x%02x", // NAT64 with a /96
-		"64:ff9b:1:0:%02x:%02x%02x:%02x00:0", "64:ff9b:1:%02x:%02x:%02x%02x::", "64:ff9b:1:%02x%02x:%02x:%02x00::", // with a /64, /56 and /48
+		// with a /64, /56 and /48
+		"64:ff9b:1:0:%02x:%02x%02x:%02x00:0", "64:ff9b:1:%02x:%02x:%02x%02x::", "64:ff9b:1:%02x%02x:%02x:%02x00::",
 		"2002:%02x%02x:%02x%02x::1", "2001:0:%02x%02x:%02x%02x::39cc:9bf8", // 6to4, a Teredo server
 		"2001:0:c633:6407::%02x%02x:%02x%02x", // a Teredo client
 	} {

@@ -27,11 +27,16 @@ func TestBehindAProxyTheTargetIsJudged(t *testing.T) {
 	hosts := egresstest.Refused()
 	hosts["public.test"], hosts["mixed.test"] = "198.51.100.7", "198.51.100.7 169.254.169.254"
 	ctx := egresstest.Context(t.Context(), hosts, proxy.Listener.Addr())
-	o := egress.Options{Proxy: func(*http.Request) (*url.URL, error) { return url.Parse(proxy.URL) }, Redirect: egress.FollowRedirects}
+	o := egress.Options{
+		Proxy:    func(*http.Request) (*url.URL, error) { return url.Parse(proxy.URL) },
+		Redirect: egress.FollowRedirects,
+	}
 
 	refused := []string{
-		"mixed.test", "metadata.test.", "169.254.169.254", "169.254.169.254.", "[64:ff9b::a9fe:a9fe]", "0.0.0.0", "１６９.２５４.１６９.２５４",
-		"2852039166", "0xA9FEA9FE", "0251.0376.0251.0376", "169.254.43518", "Metadata.Google.Internal", "metadata.tencentyun.com",
+		"mixed.test", "metadata.test.", "169.254.169.254",
+		"169.254.169.254.", "[64:ff9b::a9fe:a9fe]", "0.0.0.0", "１６９.２５４.１６９.２５４",
+		"2852039166", "0xA9FEA9FE", "0251.0376.0251.0376",
+		"169.254.43518", "Metadata.Google.Internal", "metadata.tencentyun.com",
 	}
 	for name := range egresstest.Refused() {
 		refused = append(refused, name)
@@ -63,7 +68,8 @@ func TestASilentResolverDelaysOnlyTheFirstProxiedRequest(t *testing.T) {
 	ctx := egress.WithHooks(t.Context(), egress.Hooks{Resolver: silent})
 	client := egress.NewClient(egress.Options{Proxy: http.ProxyURL(&url.URL{Scheme: "http", Host: "proxy.test"})})
 	for _, wantQueries := range []bool{true, false} {
-		to, err := client.Transport.(*http.Transport).Proxy(httptest.NewRequestWithContext(ctx, http.MethodGet, "http://feed.test/", nil))
+		to, err := client.Transport.(*http.Transport).Proxy(httptest.NewRequestWithContext(ctx, http.MethodGet,
+			"http://feed.test/", nil))
 		if n := queries.Swap(0); to == nil || (n > 0) != wantQueries {
 			t.Errorf("proxy %v, %v after %d queries, want queries: %v", to, err, n, wantQueries)
 		}

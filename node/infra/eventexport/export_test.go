@@ -58,14 +58,17 @@ func TestParquetComesBack(t *testing.T) {
 		}
 		got = append(got, row)
 	}
-	if len(got) != 3 || got[0]["source.ip"] != "10.0.0.1" || got[0]["other"] != nil || got[2]["other"] != "user.name=root" {
+	if len(got) != 3 || got[0]["source.ip"] != "10.0.0.1" || got[0]["other"] != nil ||
+		got[2]["other"] != "user.name=root" {
 		t.Errorf("%v", got)
 	}
 }
 
 func TestDefuse(t *testing.T) {
 	got := EscapeCells([]string{" =1+1", "\n@SUM(1)", "＝1", "－1", "'=1", "\tx", "a=1", "", "@timestamp"})
-	if want := []string{"' =1+1", "'\n@SUM(1)", "'＝1", "'－1", "''=1", "'\tx", "a=1", "", "@timestamp"}; !slices.Equal(got, want) {
+	if want := []string{
+		"' =1+1", "'\n@SUM(1)", "'＝1", "'－1", "''=1", "'\tx", "a=1", "", "@timestamp",
+	}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

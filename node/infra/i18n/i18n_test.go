@@ -102,7 +102,8 @@ func TestParametersSurviveTranslation(t *testing.T) {
 		for range r.IntN(6) {
 			name += pieces[r.IntN(len(pieces))]
 		}
-		if got, want := c.translate(fmt.Sprintf("line 3: no user %q at 440106", name), 0), fmt.Sprintf("第 3 行：440106 没有用户 %q", name); got != want {
+		if got, want := c.translate(fmt.Sprintf("line 3: no user %q at 440106", name), 0),
+			fmt.Sprintf("第 3 行：440106 没有用户 %q", name); got != want {
 			t.Fatalf("got %s, want %s", got, want)
 		}
 	}
@@ -127,7 +128,13 @@ func TestPrinter(t *testing.T) {
 	if m, _ := Match(text); m.ID != "read %s: %w" || !slices.Equal(m.Params, []string{"yes", cause.Error()}) {
 		t.Errorf("Match: %+v", m)
 	}
-	for name, want := range map[string]Language{"zh_CN.UTF-8": Chinese, "ZH-cn": Chinese, "en_US": English, "C.UTF-8": "", "": ""} {
+	for name, want := range map[string]Language{
+		"zh_CN.UTF-8": Chinese,
+		"ZH-cn":       Chinese,
+		"en_US":       English,
+		"C.UTF-8":     "",
+		"":            "",
+	} {
 		if got, ok := Parse(name); ok != (want != "") || ok && got != want {
 			t.Errorf("Parse(%q) = %s, %v", name, got, ok)
 		}
@@ -136,7 +143,11 @@ func TestPrinter(t *testing.T) {
 
 func TestBadCatalogueNamesItsLine(t *testing.T) {
 	for text, want := range map[string]string{
-		"msgid \"a\"\nmsgid \"b\"": "x.po:2", "\nmsgstr \"a\"": "x.po:2", "msgid a": "x.po:1", `"a"`: "x.po:1", `msgid "a"`: "no msgstr",
+		"msgid \"a\"\nmsgid \"b\"": "x.po:2",
+		"\nmsgstr \"a\"":           "x.po:2",
+		"msgid a":                  "x.po:1",
+		`"a"`:                      "x.po:1",
+		`msgid "a"`:                "no msgstr",
 	} {
 		if _, err := parsePO("x.po", text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", text, err, want)
@@ -185,7 +196,10 @@ func FuzzMessage(f *testing.F) {
 
 func TestDurationsAreWrittenInChinese(t *testing.T) {
 	for d, want := range map[time.Duration]string{
-		49 * time.Millisecond: "49ms", time.Hour: "1 小时", 26*time.Hour + 5*time.Minute: "26 小时 5 分钟", 90 * time.Second: "1 分钟 30 秒",
+		49 * time.Millisecond:        "49ms",
+		time.Hour:                    "1 小时",
+		26*time.Hour + 5*time.Minute: "26 小时 5 分钟",
+		90 * time.Second:             "1 分钟 30 秒",
 	} {
 		if got := (Printer{Language: Chinese}).Sprintf("%s", d); got != want {
 			t.Errorf("%s: %s, want %s", d, got, want)

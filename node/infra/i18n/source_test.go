@@ -113,7 +113,8 @@ func TestEveryErrorIsTranslated(t *testing.T) {
 			continue
 		}
 		// A format with hardly any words, such as "%s of %s", cannot be recognised.
-		if fixed, verbs := splitFormat(format); hasWords.MatchString(strings.Join(fixed, " ")) && (len(verbs) == 0 || newTemplate(Entry{ID: format}) != nil) {
+		if fixed, verbs := splitFormat(format); hasWords.MatchString(strings.Join(fixed, " ")) &&
+			(len(verbs) == 0 || newTemplate(Entry{ID: format}) != nil) {
 			t.Errorf("%s: %q has no translation in catalog/zh", position, format)
 		}
 	}
@@ -122,7 +123,8 @@ func TestEveryErrorIsTranslated(t *testing.T) {
 // fragments returns the words between the verbs of a format, in lower case.
 func fragments(format string) (list [][]string) {
 	for _, fixed := range verbPattern.Split(format, -1) {
-		list = append(list, strings.FieldsFunc(strings.ToLower(fixed), func(r rune) bool { return !unicode.IsLetter(r) }))
+		list = append(list,
+			strings.FieldsFunc(strings.ToLower(fixed), func(r rune) bool { return !unicode.IsLetter(r) }))
 	}
 	return list
 }
@@ -149,7 +151,8 @@ func TestNoTranslationIsStale(t *testing.T) {
 		}
 	}
 	stale := func(id string) bool {
-		return !s.texts[id] && slices.ContainsFunc(fragments(id), func(words []string) bool { return !madeOf(words, known) })
+		return !s.texts[id] &&
+			slices.ContainsFunc(fragments(id), func(words []string) bool { return !madeOf(words, known) })
 	}
 	if reworded := "the event journal is nearly full"; !stale(reworded) {
 		t.Errorf("%q passes", reworded)

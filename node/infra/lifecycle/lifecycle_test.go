@@ -42,7 +42,10 @@ func TestStagesStopInTheOppositeOrder(t *testing.T) {
 	if !errors.Is(err, bad) || !strings.Contains(err.Error(), "stop raft") {
 		t.Errorf("error: %v", err)
 	}
-	want := []string{"drain api", "end api", "close api", "drain raft", "end raft", "close raft", "drain link", "end link", "close link"}
+	want := []string{
+		"drain api", "end api", "close api", "drain raft",
+		"end raft", "close raft", "drain link", "end link", "close link",
+	}
 	if !slices.Equal(seen, want) {
 		t.Errorf("order: %v", seen)
 	}
@@ -55,7 +58,11 @@ func TestAStageThatHangsDoesNotHoldTheOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := New(slog.New(slog.DiscardHandler))
 		ended, release := false, make(chan struct{})
-		r.Start(Service{Name: "below", Budget: time.Second, Run: func(ctx context.Context) error { <-ctx.Done(); ended = true; return nil }})
+		r.Start(Service{
+			Name:   "below",
+			Budget: time.Second,
+			Run:    func(ctx context.Context) error { <-ctx.Done(); ended = true; return nil },
+		})
 		r.Start(Service{Name: "hangs", Budget: time.Second, Run: func(context.Context) error { <-release; return nil }})
 		if err := r.Stop(); err == nil || !strings.Contains(err.Error(), "hangs: did not end within 1s") || !ended {
 			t.Errorf("%v, ended %v", err, ended)
@@ -66,8 +73,16 @@ func TestAStageThatHangsDoesNotHoldTheOthers(t *testing.T) {
 
 func TestAStageThatBreaksIsReported(t *testing.T) {
 	r := New(slog.New(slog.DiscardHandler))
-	r.Start(Service{Name: "fine", Budget: time.Second, Run: func(ctx context.Context) error { <-ctx.Done(); return nil }})
-	r.Start(Service{Name: "raft", Budget: time.Second, Run: func(context.Context) error { return errors.New("disk full") }})
+	r.Start(Service{
+		Name:   "fine",
+		Budget: time.Second,
+		Run:    func(ctx context.Context) error { <-ctx.Done(); return nil },
+	})
+	r.Start(Service{
+		Name:   "raft",
+		Budget: time.Second,
+		Run:    func(context.Context) error { return errors.New("disk full") },
+	})
 	if err := <-r.Failed; err.Error() != "raft: disk full" {
 		t.Errorf("%v", err)
 	}
@@ -80,7 +95,8 @@ func TestAStageThatBreaksIsReported(t *testing.T) {
 	}
 }
 
-// A panic costs its part a second, also when it happens in a goroutine of the part; a part that cannot begin again ends the node in order.
+// A panic costs its part a second, also when it happens in a goroutine of the part; a part that cannot begin again ends
+// the node in order.
 func TestAPanicIsItsPartsRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := New(slog.New(slog.DiscardHandler))
@@ -102,7 +118,8 @@ func TestAPanicIsItsPartsRestart(t *testing.T) {
 		}})
 		<-time.After(10 * time.Second)
 		synctest.Wait()
-		if p := r.Restarts()["history"]; starts != 3 || p.Count != 2 || !strings.Contains(p.Why, "a strange record") || ended || len(r.Failed) != 0 {
+		if p := r.Restarts()["history"]; starts != 3 || p.Count != 2 || !strings.Contains(p.Why, "a strange record") ||
+			ended || len(r.Failed) != 0 {
 			t.Errorf("%d starts, %+v", starts, p)
 		}
 		r.Start(Service{Name: "intake", Budget: time.Second, Run: func(context.Context) error { panic("no way on") }})
@@ -124,7 +141,13 @@ func TestNothingIsClosedUnderAServiceThatStillRuns(t *testing.T) {
 		defer close(release)
 		r.OnClose(closer("lock"))
 		r.Add(
-			Service{Name: "hangs", Order: 2, Budget: time.Second, Run: func(context.Context) error { <-release; return nil }, Close: closer("hangs")},
+			Service{
+				Name:   "hangs",
+				Order:  2,
+				Budget: time.Second,
+				Run:    func(context.Context) error { <-release; return nil },
+				Close:  closer("hangs"),
+			},
 			Service{Name: "other", Order: 1, Budget: time.Second, Close: closer("other")},
 		)
 		r.StartAll()

@@ -34,7 +34,8 @@ func constantOf(t *testing.T, source string) (value int64, found bool) {
 		}
 		ast.Inspect(file, func(n ast.Node) bool {
 			if spec, ok := n.(*ast.ValueSpec); ok && spec.Names[0].Name == name && len(spec.Values) == 1 {
-				if v, err := types.Eval(token.NewFileSet(), nil, token.NoPos, types.ExprString(spec.Values[0])); err == nil {
+				if v, err := types.Eval(token.NewFileSet(), nil, token.NoPos,
+					types.ExprString(spec.Values[0])); err == nil {
 					value, found = constant.Int64Val(v.Value)
 				}
 			}
@@ -51,7 +52,8 @@ func TestRowsAgreeWithTheCode(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, l := range all() {
-		if slices.Contains([]string{l.What.EN, l.What.ZH, l.Lost.EN, l.Lost.ZH}, "") || l.Value == 0 && (l.Default.EN == "" || l.Default.ZH == "") {
+		if slices.Contains([]string{l.What.EN, l.What.ZH, l.Lost.EN, l.Lost.ZH}, "") ||
+			l.Value == 0 && (l.Default.EN == "" || l.Default.ZH == "") {
 			t.Errorf("%+v is incomplete", l)
 		}
 		if l.Metric != "" && !slices.Contains(strings.Fields(string(metrics)), l.Metric) {

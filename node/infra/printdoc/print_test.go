@@ -79,7 +79,16 @@ func TestAnotherProgramReadsThePDF(t *testing.T) {
 	}
 	bare := func(s string) string { return strings.Join(strings.Fields(s), "") }
 	for text, want := range map[string]int{
-		"2,486,310": 1, "第29局": 1, "完毕": 1, "许堃": 1, attack: 1, "植": 130, "单位告警按时": 2, "—4—": 1, drillMark: 4 + 1, sample().Digest().String(): 1,
+		"2,486,310":                1,
+		"第29局":                     1,
+		"完毕":                       1,
+		"许堃":                       1,
+		attack:                     1,
+		"植":                        130,
+		"单位告警按时":                   2,
+		"—4—":                      1,
+		drillMark:                  4 + 1,
+		sample().Digest().String(): 1,
 	} {
 		if got := strings.Count(bare(string(out)), bare(text)); got != want {
 			t.Errorf("%q stands there %d times, want %d", text, got, want)
@@ -104,7 +113,8 @@ func TestTextsStayTextsInDOCX(t *testing.T) {
 	if err := xml.Unmarshal(content, &got); err != nil {
 		t.Fatal(err)
 	}
-	if !slices.Contains(got.Cells, attack) || !slices.Contains(got.Texts, "【演练】全省政务网络总体安全态势") || bytes.ContainsRune(content, '\u202e') {
+	if !slices.Contains(got.Cells, attack) || !slices.Contains(got.Texts, "【演练】全省政务网络总体安全态势") ||
+		bytes.ContainsRune(content, '\u202e') {
 		t.Errorf("got %q", got)
 	}
 }

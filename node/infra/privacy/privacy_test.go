@@ -32,7 +32,8 @@ func TestWhatIsFoundByItsForm(t *testing.T) {
 		"id=12812345678 1381234567 138123456789 a13812345678 13812345678b 1.13812345678 13812345678.5 _13812345678",
 		"身份证 {identity|11010519491231002X}，{identity|440308199901101512}；11010519491231002A 110105194912310021 440308199913101512",
 		"card {card|6222021234567890128} {card|4111111111111111} 4111111111111112 1734422400123456789",
-		"from=<{email|zhang.san}@mail.example.cn>, to {email|li}@example.com.", "getty@tty1.service git@localhost @angular a@b.c 1@2.33 x@y..cn",
+		"from=<{email|zhang.san}@mail.example.cn>, to {email|li}@example.com.",
+		"getty@tty1.service git@localhost @angular a@b.c 1@2.33 x@y..cn",
 		"url ftp://bob:{credential|secret}@10.0.0.1/x mailto:{email|bob}@example.cn",
 		"login?user=bob&password={credential|hunter2}&x=1",
 		`{"passwd":"{credential|a b}","user":"bob"}`,
@@ -40,7 +41,9 @@ func TestWhatIsFoundByItsForm(t *testing.T) {
 		"口令={credential|abc} 密码:{credential|def}",
 		"pwd={credential|abc} PWD=/root ; password=*** token={credential|x1} Invalid token: unexpected end",
 		"Failed password for root from 10.0.0.1 port 22 ssh2",
-		"secretary=anna keyboard=us passed=7 client_secret={credential|s} access_token: {credential|t}", "password=", "password: ",
+		"secretary=anna keyboard=us passed=7 client_secret={credential|s} access_token: {credential|t}",
+		"password=",
+		"password: ",
 		`{"token": "{credential|t}","has_password":true,"ElevatedToken":"%%1842"}`, "密码：{credential|abc} 密码，无",
 		"Authorization: Bearer {credential|e30.x} authorization: denied for bob", "Authorization: Basic",
 	} {
@@ -76,7 +79,8 @@ func login(t testing.TB) *event.Event {
 	t.Helper()
 	e := &event.Event{}
 	e.Reset("oa", time.Unix(1_800_000_000, 0))
-	e.Str(event.EventOriginal, `张三 (zhang) 13812345678 <zhang@example.cn> logged in with "x\"y", not zhangsan; <sealed_zz>`)
+	e.Str(event.EventOriginal,
+		`张三 (zhang) 13812345678 <zhang@example.cn> logged in with "x\"y", not zhangsan; <sealed_zz>`)
 	e.Str(event.UserName, "zhang")
 	e.Str(event.UserFullName, "张三")
 	e.Str(event.SNMPCommunity, `x"y`)
@@ -117,7 +121,8 @@ func TestWhatIsSealedComesBackToTheByte(t *testing.T) {
 	if got := s.Open(line); got != e.Text(event.EventOriginal) {
 		t.Errorf("%q came back as %q", e.Text(event.EventOriginal), got)
 	}
-	if other := seals(t); other.Open(strings.Replace(line, sealedPrefix+"a", sealedPrefix+"b", 1)) == e.Text(event.EventOriginal) {
+	if other := seals(t); other.Open(strings.Replace(line, sealedPrefix+"a", sealedPrefix+"b",
+		1)) == e.Text(event.EventOriginal) {
 		t.Error("a changed seal was opened")
 	}
 }
@@ -137,7 +142,8 @@ func TestFormsAreWhatTheStoreHas(t *testing.T) {
 			t.Errorf("%s:%s is sought as %q, but %s", c.name, c.text, forms, row[c.in])
 		}
 	}
-	if forms := (SearchExpander{Seals: s, ForbiddenKinds: []Kind{Account}}).Forms("user.name", "zhang"); len(forms) > 0 {
+	if forms := (SearchExpander{Seals: s, ForbiddenKinds: []Kind{Account}}).Forms("user.name",
+		"zhang"); len(forms) > 0 {
 		t.Errorf("who may not know accounts may guess them: %q", forms)
 	}
 	if forms := (SearchExpander{Seals: s}).Forms("source.port", "22"); len(forms) > 0 {
@@ -152,9 +158,12 @@ func TestAPasswordIsNeitherOpenedNorGuessedLikeAName(t *testing.T) {
 		t.Errorf("out of its surroundings it opens as %q", got)
 	}
 	finds := func(a SearchExpander) bool {
-		return slices.ContainsFunc(a.Forms("", "hunter2"), func(form string) bool { return strings.Contains(line, form) })
+		return slices.ContainsFunc(a.Forms("", "hunter2"), func(form string) bool {
+			return strings.Contains(line, form)
+		})
 	}
-	if with, without := finds(SearchExpander{Seals: s}), finds(SearchExpander{Seals: s, ForbiddenKinds: KindsOf(RawFields())}); !with || without {
+	if with, without := finds(SearchExpander{Seals: s}),
+		finds(SearchExpander{Seals: s, ForbiddenKinds: KindsOf(RawFields())}); !with || without {
 		t.Errorf("found with the right: %v, without it: %v", with, without)
 	}
 }
@@ -165,7 +174,8 @@ func TestMembersOfStructuredLogs(t *testing.T) {
 	e.Str(e.Name("token"), "tok99")
 	e.Uint(e.Name("mobile"), 13912345678)
 	ways := rules(t, "").Transforms(Exports, nil)
-	stored, exported := sealed(seals(t).Sealing(), e), ways.Map(map[string]string{"form.Password": "hunter2", "token": "tok99"})
+	stored, exported := sealed(seals(t).Sealing(),
+		e), ways.Map(map[string]string{"form.Password": "hunter2", "token": "tok99"})
 	NewMasker(ways).Event(e)
 	all := fmt.Sprint(stored, exported, string(e.AppendJSON(nil)))
 	for _, secret := range []string{"hunter2", "tok99", "13912345678"} {
@@ -195,7 +205,8 @@ func TestTheNearerSiteHasTheLastWord(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := rules(t, "person keep\nuser.full_name keep").OverriddenBy(nearer)
-	if answers, exports := r.Transforms(Answers, nil).Drops(event.UserFullName), r.Transforms(Exports, nil).Changes(event.UserFullName); !answers || exports {
+	if answers, exports := r.Transforms(Answers, nil).Drops(event.UserFullName),
+		r.Transforms(Exports, nil).Changes(event.UserFullName); !answers || exports {
 		t.Errorf("hidden in answers: %v; changed in exports: %v", answers, exports)
 	}
 }
@@ -253,10 +264,12 @@ func TestAFieldIsCoveredInEveryText(t *testing.T) {
 		e.Addr(event.SourceIP, netip.MustParseAddr("203.0.113.9"))
 		e.Str(e.Name("sender.own"), "root and 203.0.113.9")
 		NewMasker(rules(t, c.rules).Transforms(Sharing, nil)).Event(&e)
-		if e.Text(event.UserName) != c.user || e.Text(event.SourceIP) != c.ip || e.Text(event.EventOriginal) != c.original {
+		if e.Text(event.UserName) != c.user || e.Text(event.SourceIP) != c.ip ||
+			e.Text(event.EventOriginal) != c.original {
 			t.Errorf("%s: %s", c.rules, e.AppendJSON(nil))
 		}
-		if own := e.TextOf("sender.own"); strings.Contains(own, "root") != (c.user == "root") || strings.Contains(own, "203") != (c.ip != "") {
+		if own := e.TextOf("sender.own"); strings.Contains(own, "root") != (c.user == "root") ||
+			strings.Contains(own, "203") != (c.ip != "") {
 			t.Errorf("%s: a field of the sender's own says %q", c.rules, own)
 		}
 	}

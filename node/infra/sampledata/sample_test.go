@@ -14,8 +14,8 @@ import (
 	"fengsui/node/siem/offline/detect"
 )
 
-// TestRulesGiveExactlyTheManifestsAlerts runs the shipped rules over the shipped capture: what each rule must say is known from
-// how the traffic was made (traffic.py), not from what the detector said once.
+// TestRulesGiveExactlyTheManifestsAlerts runs the shipped rules over the shipped capture: what each rule must say is
+// known from how the traffic was made (traffic.py), not from what the detector said once.
 func TestRulesGiveExactlyTheManifestsAlerts(t *testing.T) {
 	text, err := os.ReadFile("manifest.json")
 	if err != nil {
@@ -43,7 +43,8 @@ func TestRulesGiveExactlyTheManifestsAlerts(t *testing.T) {
 		filepath.Join(dir, "county.pcap.gz"),
 		"--json",
 	}, &out, &errs)
-	if code != 0 || !strings.Contains(errs.String(), fmt.Sprintf("packets %d", want.Packets)) || !strings.Contains(errs.String(), "15 loaded 0 refused") {
+	if code != 0 || !strings.Contains(errs.String(), fmt.Sprintf("packets %d", want.Packets)) ||
+		!strings.Contains(errs.String(), "15 loaded 0 refused") {
 		t.Fatalf("exit %d: %s", code, errs.String())
 	}
 	got, pairs := map[string]int{}, map[string]bool{}
@@ -82,7 +83,8 @@ func TestSampleIsSmallAndOurs(t *testing.T) {
 		if indicator = strings.TrimSpace(indicator); indicator != "" {
 			entry, _, _ = strings.Cut(indicator, " ")
 		}
-		documentation := strings.HasPrefix(entry, "198.51.100.") || strings.HasPrefix(entry, "203.0.113.") || strings.HasPrefix(entry, "192.0.2.")
+		documentation := strings.HasPrefix(entry, "198.51.100.") || strings.HasPrefix(entry, "203.0.113.") ||
+			strings.HasPrefix(entry, "192.0.2.")
 		if !documentation && !strings.HasSuffix(entry, ".example") {
 			t.Errorf("%q is neither a documentation address nor a reserved name", entry)
 		}

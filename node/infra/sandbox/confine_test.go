@@ -33,7 +33,8 @@ func TestMain(m *testing.M) {
 		_, read := os.ReadFile("/etc/passwd")
 		_, dial := net.Dial("tcp", os.Args[2])
 		pid, _ := strconv.Atoi(os.Args[3])
-		fmt.Printf("read %v, dial %v, signal %v, start %v", read == nil, dial == nil, syscall.Kill(pid, 0) == nil, exec.Command("true").Run() == nil)
+		fmt.Printf("read %v, dial %v, signal %v, start %v", read == nil, dial == nil, syscall.Kill(pid, 0) == nil,
+			exec.Command("true").Run() == nil)
 		syscall.Exit(0)
 	case "climb":
 		nested := exec.Command("true")
@@ -43,7 +44,8 @@ func TestMain(m *testing.M) {
 		fmt.Printf("namespace %v, keys %v, local %v", nested.Run() == nil, keys == nil, local == nil)
 		syscall.Exit(0)
 	case "user":
-		cmd, _ := Command(context.Background(), Limits{}, "sh", "-c", "grep CapEff /proc/self/status; test -e /etc/passwd || echo hidden")
+		cmd, _ := Command(context.Background(), Limits{}, "sh",
+			"-c", "grep CapEff /proc/self/status; test -e /etc/passwd || echo hidden")
 		out, err := cmd.CombinedOutput()
 		fmt.Print(string(out), err)
 		syscall.Exit(0)
@@ -77,7 +79,8 @@ func TestAChildReachesNothing(t *testing.T) {
 			t.Errorf("%v: %q, %v; want %q", cmd.Args[1:], out, err, want)
 		}
 	}
-	if out, err := SelfCommand(t.Context(), "glutton", addr, pid).CombinedOutput(); err == nil || strings.HasPrefix(string(out), "read") {
+	if out, err := SelfCommand(t.Context(), "glutton", addr,
+		pid).CombinedOutput(); err == nil || strings.HasPrefix(string(out), "read") {
 		t.Errorf("a child got a gigabyte: %s", out)
 	}
 }

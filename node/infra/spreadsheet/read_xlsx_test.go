@@ -29,7 +29,8 @@ func TestFilesOfOtherPrograms(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if rows, err := rowsOf(file); err != nil || !strings.Contains(fmt.Sprint(rows), "[名称 电话 日期 关键] [门户网站 13800138000 46373 true]") {
+	if rows, err := rowsOf(file); err != nil ||
+		!strings.Contains(fmt.Sprint(rows), "[名称 电话 日期 关键] [门户网站 13800138000 46373 true]") {
 		t.Errorf("got %q, %v", rows, err)
 	}
 }

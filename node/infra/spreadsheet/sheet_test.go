@@ -13,7 +13,12 @@ import (
 
 func hostile() Table {
 	return Table{Columns: []string{"=名称", "值"}, Rows: [][]string{
-		{`=cmd|'/c calc'!A1`, "+86 20"}, {" \t@SUM(1)", "＝1"}, {"两\n行", "'=1"}, nil, {"</t><f>1</f>", "007"}, {"12.5", ""},
+		{`=cmd|'/c calc'!A1`, "+86 20"},
+		{" \t@SUM(1)", "＝1"},
+		{"两\n行", "'=1"},
+		nil,
+		{"</t><f>1</f>", "007"},
+		{"12.5", ""},
 	}}
 }
 
@@ -46,7 +51,8 @@ func TestWhatIsWrittenIsRead(t *testing.T) {
 
 func TestNoCellIsAFormula(t *testing.T) {
 	table := hostile()
-	if got, want := string(written(t, CSV, table)), byteOrderMark+"'=名称,值\n'=cmd|'/c calc'!A1,'+86 20\n' \t@SUM(1),'＝1\n"; !strings.HasPrefix(got, want) {
+	if got, want := string(written(t, CSV, table)),
+		byteOrderMark+"'=名称,值\n'=cmd|'/c calc'!A1,'+86 20\n' \t@SUM(1),'＝1\n"; !strings.HasPrefix(got, want) {
 		t.Errorf("CSV is %q", got)
 	}
 	if got := table.worksheet(); strings.Contains(got, "<f>") || strings.Count(got, "<v>") != 1 {
@@ -56,7 +62,8 @@ func TestNoCellIsAFormula(t *testing.T) {
 
 func TestALargeExportCanBeImported(t *testing.T) {
 	rows := slices.Repeat([][]string{{strings.Repeat("x", 1000)}}, 5000)
-	read, err := table.Read(written(t, XLSX, Table{Columns: []string{"name"}, Rows: rows}), table.Options{Fields: []table.Field{{Name: "name"}}})
+	read, err := table.Read(written(t, XLSX, Table{Columns: []string{"name"}, Rows: rows}),
+		table.Options{Fields: []table.Field{{Name: "name"}}})
 	if err != nil || len(read.Rows) != len(rows) {
 		t.Fatalf("%d rows: %v", len(rows), err)
 	}

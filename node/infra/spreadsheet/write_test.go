@@ -7,8 +7,13 @@ import (
 )
 
 func TestWhatExcelWouldChangeIsText(t *testing.T) {
-	for _, cell := range []string{"13800138000", "02083123456", "440106199001011234", "007", "1.10", "1e5", "2-3", "+8620"} {
-		if sheet := (&Table{Columns: []string{"a"}, Rows: [][]string{{cell}}}).worksheet(); strings.Contains(sheet, "<v>") {
+	for _, cell := range []string{
+		"13800138000", "02083123456", "440106199001011234", "007", "1.10", "1e5", "2-3", "+8620",
+	} {
+		if sheet := (&Table{
+			Columns: []string{"a"},
+			Rows:    [][]string{{cell}},
+		}).worksheet(); strings.Contains(sheet, "<v>") {
 			t.Errorf("%s is written as a number", cell)
 		}
 	}

@@ -25,8 +25,10 @@ func TestLogHidesSecretsByNameAndByShape(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		l.Info("joined with "+token, "peer", "440106/n1", "Token", "hunter2", "err", fmt.Errorf("bad token %s", token), "pem", pem, "raw", []byte("hunter2"))
-		l.With("src_ip", "203.0.113.9").WithGroup("g").Warn("x", slog.Group("h", "password", "hunter2"), "any", struct{ A string }{token}, "n", 7)
+		l.Info("joined with "+token, "peer", "440106/n1", "Token", "hunter2", "err", fmt.Errorf("bad token %s", token),
+			"pem", pem, "raw", []byte("hunter2"))
+		l.With("src_ip", "203.0.113.9").WithGroup("g").Warn("x", slog.Group("h", "password", "hunter2"),
+			"any", struct{ A string }{token}, "n", 7)
 		for _, secret := range []string{token, "hunter2", "MIGHAgEA", "203.0.113.9"} {
 			if strings.Contains(b.String(), secret) {
 				t.Errorf("%s log shows %q:\n%s", format, secret, b.String())
@@ -52,7 +54,8 @@ func TestLogLevelAndFormat(t *testing.T) {
 	if err := json.Unmarshal(b.Bytes(), &line); err != nil {
 		t.Fatalf("%v: %s", err, b.String())
 	}
-	if line.Msg != "loud" || line.Level != "ERROR" || len(line.Text) > logValueBytesMax+4 || !strings.HasSuffix(line.Text, "…") {
+	if line.Msg != "loud" || line.Level != "ERROR" || len(line.Text) > logValueBytesMax+4 ||
+		!strings.HasSuffix(line.Text, "…") {
 		t.Errorf("%+v", line)
 	}
 	for _, bad := range [][2]string{{"loud", "text"}, {"info", "xml"}} {
@@ -68,10 +71,16 @@ func TestMetricsAreReadWhenAsked(t *testing.T) {
 	if err := errors.Join(
 		r.AddCounter("fengsui_test_total", "Test.", func() float64 { return n }),
 		r.AddGauge("fengsui_test_bytes", "Test.", func() float64 { return -n }),
-		r.Add(Family{Name: "fengsui_lanes", Help: "Test.", Kind: Gauge, Labels: []string{"origin", "class"}, Read: func(emit func(float64, ...string)) {
-			emit(3, "440106", "alert")
-			emit(4, "440111", "alert")
-		}}),
+		r.Add(Family{
+			Name:   "fengsui_lanes",
+			Help:   "Test.",
+			Kind:   Gauge,
+			Labels: []string{"origin", "class"},
+			Read: func(emit func(float64, ...string)) {
+				emit(3, "440106", "alert")
+				emit(4, "440111", "alert")
+			},
+		}),
 	); err != nil {
 		t.Fatal(err)
 	}
@@ -120,7 +129,13 @@ func TestMetricsRefuseWhatTheyCannotPublish(t *testing.T) {
 		}
 	}
 	// A reader that gives the wrong number of labels spoils its own family only.
-	if err := r.Add(Family{Name: "e", Help: "E.", Kind: Gauge, Labels: []string{"x"}, Read: func(emit func(float64, ...string)) { emit(1) }}); err != nil {
+	if err := r.Add(Family{
+		Name:   "e",
+		Help:   "E.",
+		Kind:   Gauge,
+		Labels: []string{"x"},
+		Read:   func(emit func(float64, ...string)) { emit(1) },
+	}); err != nil {
 		t.Fatal(err)
 	}
 	text, _ := r.Text()
@@ -154,10 +169,12 @@ func TestHangingCheckDoesNotHangTheReport(t *testing.T) {
 		h.Add("fine", func(context.Context) (State, string) { return OK, "" })
 		began := time.Now()
 		r := h.Report(t.Context())
-		if took := time.Since(began); took != checkTimeout || r.State != Failing || r.Findings[0].State != Failing || r.Findings[1].State != OK {
+		if took := time.Since(began); took != checkTimeout || r.State != Failing || r.Findings[0].State != Failing ||
+			r.Findings[1].State != OK {
 			t.Errorf("after %s: %+v", took, r)
 		}
-		if r := h.Report(t.Context()); !strings.Contains(r.Findings[0].Detail, "has not returned") || calls.Load() != 1 {
+		if r := h.Report(t.Context()); !strings.Contains(r.Findings[0].Detail, "has not returned") ||
+			calls.Load() != 1 {
 			t.Errorf("asked again while stuck: %+v, %d calls", r, calls.Load())
 		}
 		close(release)
@@ -215,7 +232,8 @@ func TestServerServesAndStops(t *testing.T) {
 	if code, body := get("/metrics"); code != 200 || !strings.Contains(body, "go_goroutines") {
 		t.Errorf("%d %.80s", code, body)
 	}
-	if code, body := get("/healthz"); code != 200 || body != `{"status":"ok","checks":[{"name":"part","status":"ok","detail":"detail"}]}`+"\n" {
+	if code, body := get("/healthz"); code != 200 ||
+		body != `{"status":"ok","checks":[{"name":"part","status":"ok","detail":"detail"}]}`+"\n" {
 		t.Errorf("%d %s", code, body)
 	}
 	state = Failing

@@ -34,20 +34,23 @@ func le(size, n int) string {
 
 func wideOf(ascii string) string { return strings.Join(strings.Split(ascii, ""), "\x00") + "\x00" }
 
-// compoundOf is a compound file with one stream: a sector of the allocation table, one of the directory, and the stream padded beyond the size of small ones.
+// compoundOf is a compound file with one stream: a sector of the allocation table, one of the directory, and the stream
+// padded beyond the size of small ones.
 func compoundOf(name, stream string) string {
 	const sector, none, end = 512, -1, -2
 	size := max(len(stream), 8*sector)
 	sectors := (size + sector - 1) / sector
 	pad := func(s string, size int, with string) string { return s + strings.Repeat(with, size-len(s)) }
-	header := compoundMagic + "\xa1\xb1\x1a\xe1" + le(16, 0) + le(2, 0x3e) + le(2, 3) + "\xfe\xff" + le(2, 9) + le(12, 6) + le(4, 1) + le(8, 1) + le(4, 4096) +
+	header := compoundMagic + "\xa1\xb1\x1a\xe1" + le(16, 0) + le(2, 0x3e) + le(2, 3) + "\xfe\xff" + le(2, 9) +
+		le(12, 6) + le(4, 1) + le(8, 1) + le(4, 4096) +
 		le(4, end) + le(4, 0) + le(4, end) + le(8, 0)
 	chain := le(4, -3) + le(4, end)
 	for i := 1; i < sectors; i++ {
 		chain += le(4, 2+i)
 	}
 	entry := func(name string, kind, child, start, size int) string {
-		return pad(wideOf(name), 64, "\x00") + le(2, 2*len(name)+2) + le(2, kind) + le(8, none) + le(4, child) + le(36, 0) + le(4, start) + le(8, size)
+		return pad(wideOf(name), 64, "\x00") + le(2, 2*len(name)+2) + le(2, kind) + le(8, none) + le(4, child) +
+			le(36, 0) + le(4, start) + le(8, size)
 	}
 	return pad(header, sector, "\xff") + pad(chain+le(4, end), sector, "\xff") +
 		pad(entry("Root Entry", 5, 1, end, 0)+entry(name, 2, none, 2, size), sector, "\x00") +
@@ -60,7 +63,8 @@ func record(kind int, body string) string { return le(2, kind) + le(2, len(body)
 func splitWorkbook() string {
 	const label = "ID card: "
 	begin := record(xlsBegin, le(16, 0x600))
-	return begin + record(xlsSharedTexts, le(4, 1)+le(4, 1)+le(3, len(label+identity))+label+identity[:7]) + record(xlsContinue, "\x01"+wideOf(identity[7:])) +
+	return begin + record(xlsSharedTexts, le(4, 1)+le(4, 1)+le(3, len(label+identity))+label+identity[:7]) +
+		record(xlsContinue, "\x01"+wideOf(identity[7:])) +
 		record(xlsEnd, "") + begin + record(xlsSharedLabel, le(10, 0)) + record(xlsEnd, "")
 }
 
@@ -69,7 +73,8 @@ func storedRAR(text string) string {
 		b := le(1, kind) + le(2, flags) + le(2, 7+len(body)) + body
 		return le(2, int(crc32.ChecksumIEEE([]byte(b)))) + b
 	}
-	file := le(4, len(text)) + le(4, len(text)) + "\x02" + le(4, int(crc32.ChecksumIEEE([]byte(text)))) + le(4, 0) + "\x14\x30" + le(2, 1) + le(4, 0x20) + "a"
+	file := le(4, len(text)) + le(4, len(text)) + "\x02" + le(4, int(crc32.ChecksumIEEE([]byte(text)))) + le(4, 0) +
+		"\x14\x30" + le(2, 1) + le(4, 0x20) + "a"
 	return "Rar!\x1a\x07\x00" + block(0x73, 0, le(6, 0)) + block(0x74, 0x8000, file) + text + block(0x7b, 0, "")
 }
 

@@ -50,7 +50,8 @@ func TestNumbersThatWrapInAPDF(t *testing.T) {
 func TestScansOfRuledTables(t *testing.T) {
 	testenv.Programs(t, "pdftoppm", "tesseract")
 	for name, rows := range map[string]int{"full.pdf": 25, "wrap3.pdf": 8} {
-		scan, err := runTool(t.Context(), []byte(fixture(t, "pdf.7z", name)), "pdftoppm", "-r", "150", "-jpeg", inputPath)
+		scan, err := runTool(t.Context(), []byte(fixture(t, "pdf.7z", name)), "pdftoppm", "-r", "150",
+			"-jpeg", inputPath)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -82,7 +83,8 @@ func TestATableThatCannotBeMadeOutIsNotClean(t *testing.T) {
 			page.Pix[i] = 0xff
 		}
 	}
-	if text, err := read(t, written(t, func(w io.Writer) error { return png.Encode(w, page) }), Limits{}); !errors.Is(err, ErrIllegible) {
+	if text, err := read(t, written(t, func(w io.Writer) error { return png.Encode(w, page) }),
+		Limits{}); !errors.Is(err, ErrIllegible) {
 		t.Errorf("%v for %q", err, text)
 	}
 }
@@ -112,7 +114,8 @@ func TestWrappedColumns(t *testing.T) {
 		}
 		text, _ := pageText(words)
 		for row := range rows {
-			if p := personaltest.Nth(int(seed)*20 + row); !strings.Contains(text, p.Name+" "+p.Identity+" "+p.Phone+" "+p.Card+" ") {
+			if p := personaltest.Nth(int(seed)*20 + row); !strings.Contains(text,
+				p.Name+" "+p.Identity+" "+p.Phone+" "+p.Card+" ") {
 				t.Fatalf("seed %d, row %d is not in:\n%s", seed, row, text)
 			}
 		}
@@ -136,7 +139,9 @@ func TestLongAndOldCardsWrapToo(t *testing.T) {
 }
 
 func TestAnIdentityCardBrokenByHand(t *testing.T) {
-	if text, _ := pageText([]word{{identity[:6], 5, 0, 35, 10}, {identity[6:14], 0, 12, 40, 22}, {identity[14:], 10, 24, 30, 34}}); text != identity+"\n" {
+	if text, _ := pageText([]word{
+		{identity[:6], 5, 0, 35, 10}, {identity[6:14], 0, 12, 40, 22}, {identity[14:], 10, 24, 30, 34},
+	}); text != identity+"\n" {
 		t.Error(text)
 	}
 }
@@ -165,7 +170,9 @@ func TestTimeIsLimited(t *testing.T) {
 func FuzzStreams(f *testing.F) {
 	f.Setenv("PATH", "")
 	streams := storage{}
-	_ = unpack([]byte(fixture(f, "office.7z", "table.doc")), func(name string, r io.Reader, _ error) { streams[name], _ = io.ReadAll(r) })
+	_ = unpack([]byte(fixture(f, "office.7z", "table.doc")), func(name string, r io.Reader, _ error) {
+		streams[name], _ = io.ReadAll(r)
+	})
 	f.Add(streams["WordDocument"], streams["1Table"])
 	f.Add([]byte(splitWorkbook()), []byte(wrappedOFD))
 	f.Fuzz(func(t *testing.T, a, b []byte) {

@@ -27,7 +27,8 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// Every document holds this table. Only its heading tells the identity card (the example of GB 11643) from the number of an order.
+// Every document holds this table. Only its heading tells the identity card (the example of GB 11643) from the number
+// of an order.
 const (
 	identity, order = "440524188001010014", "13922174605"
 	table           = "类别,身份证号,订单号\n低保," + identity + "," + order + "\n"
@@ -55,8 +56,10 @@ func zipped(t testing.TB, flags uint16, namesAndTexts ...string) string {
 
 func printed(t testing.TB, format string) string {
 	d := printdoc.Document{
-		Title:  "名单",
-		Blocks: []printdoc.Block{{Table: &printdoc.Table{Columns: []string{"类别", "身份证号", "订单号"}, Rows: [][]string{{"低保", identity, order}}}}},
+		Title: "名单",
+		Blocks: []printdoc.Block{
+			{Table: &printdoc.Table{Columns: []string{"类别", "身份证号", "订单号"}, Rows: [][]string{{"低保", identity, order}}}},
+		},
 	}
 	file, err := d.Print(format)
 	if err != nil {
@@ -83,9 +86,18 @@ func examples(t testing.TB) []example {
 		{"DOCX", printed(t, "docx"), nil},
 		{"the second sheet", written(t, func(w io.Writer) error {
 			return spreadsheet.Write(w, spreadsheet.XLSX, spreadsheet.Table{Name: "a", Columns: []string{"说明"}},
-				spreadsheet.Table{Name: "b", Columns: []string{"身份证号", "订单号", "备注"}, Rows: [][]string{{identity, order, ""}}})
+				spreadsheet.Table{
+					Name:    "b",
+					Columns: []string{"身份证号", "订单号", "备注"},
+					Rows:    [][]string{{identity, order, ""}},
+				})
 		}), nil},
-		{"OFD", zipped(t, 0, "OFD.xml", "<OFD/>", "Doc_0/Content.xml", "<o:TextObject>身份证号</o:TextObject><o:TextObject>"+identity+"</o:TextObject>"), nil},
+		{
+			"OFD",
+			zipped(t, 0, "OFD.xml", "<OFD/>",
+				"Doc_0/Content.xml", "<o:TextObject>身份证号</o:TextObject><o:TextObject>"+identity+"</o:TextObject>"),
+			nil,
+		},
 		{"ZIP", zipped(t, 0, "a.exe", "MZ\x00", "b", printed(t, "docx")), nil},
 		{"tar.gz", written(t, func(w io.Writer) error {
 			packed := gzip.NewWriter(w)
@@ -98,12 +110,33 @@ func examples(t testing.TB) []example {
 		{"encrypted DOCX", compoundOf("EncryptedPackage", "x"), ErrEncrypted},
 		{"UTF-16 without its mark", wide[2:], nil},
 		{"OFD with a wrapped cell", zipped(t, 0, "OFD.xml", "<OFD/>", "Doc_0/Content.xml", wrappedOFD), nil},
-		{"an embedded workbook", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/embeddings/a.bin", compoundOf("Package", printed(t, "docx"))), nil},
-		{"a dropped file", compoundOf("Ole10Native", "size\x02\x00a.csv\x00a\x00\x00\x00\x03\x00\x01\x00\x00\x00\x00"+le(4, len(table))+table), nil},
-		{"a small part in HTML", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/chunk.htm", "<p>身份证号："+identity), nil},
-		{"a break in a cell of DOCX", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/document.xml",
-			"<d><tr><tc><p>身份证号</p></tc></tr><tr><tc><p>"+identity[:10]+"</p><p>"+identity[10:]+"</p></tc></tr></d>"), nil},
-		{"a break in a cell of HTML", "<table><tr><td>类别<td>身份证号<tr><td>低保<td>" + identity[:10] + "<br>" + identity[10:] + "</table>", nil},
+		{
+			"an embedded workbook",
+			zipped(t, 0, "[Content_Types].xml", "<a/>",
+				"word/embeddings/a.bin", compoundOf("Package", printed(t, "docx"))),
+			nil,
+		},
+		{
+			"a dropped file",
+			compoundOf("Ole10Native",
+				"size\x02\x00a.csv\x00a\x00\x00\x00\x03\x00\x01\x00\x00\x00\x00"+le(4, len(table))+table),
+			nil,
+		},
+		{
+			"a small part in HTML",
+			zipped(t, 0, "[Content_Types].xml", "<a/>", "word/chunk.htm", "<p>身份证号："+identity),
+			nil,
+		},
+		{
+			"a break in a cell of DOCX", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/document.xml",
+				"<d><tr><tc><p>身份证号</p></tc></tr><tr><tc><p>"+identity[:10]+"</p><p>"+identity[10:]+"</p></tc></tr></d>"),
+			nil,
+		},
+		{
+			"a break in a cell of HTML",
+			"<table><tr><td>类别<td>身份证号<tr><td>低保<td>" + identity[:10] + "<br>" + identity[10:] + "</table>",
+			nil,
+		},
 		{
 			"Excel's XML",
 			"<?xml version='1.0'?><Workbook><Row><Cell>身份证号</Cell><Cell>订单号</Cell></Row><Row><Cell>" + identity +
@@ -112,22 +145,43 @@ func examples(t testing.TB) []example {
 		},
 		{"a web archive", "MIME-Version: 1.0\r\nContent-Type: multipart/related; boundary=b\r\n\r\n--b\r\nContent-Transfer-Encoding: base64\r\n\r\n" +
 			base64.StdEncoding.EncodeToString([]byte(old)) + "\r\n--b--\r\n", nil},
-		{"RTF in GBK", `{\rtf1\ansicpg936{\fonttbl{\f0 a;}}\'c9\'ed\'b7\'dd\'d6\'a4\u21495?\'a3\'ba{\b ` + identity[:6] + `}` + identity[6:] + `\par}`, nil},
-		{"PPT", compoundOf("PowerPoint Document", "\x0f\x00\xe8\x03size\x00\x00\xa8\x0f"+le(4, 27)+"ID card: "+identity), nil},
+		{
+			"RTF in GBK",
+			`{\rtf1\ansicpg936{\fonttbl{\f0 a;}}\'c9\'ed\'b7\'dd\'d6\'a4\u21495?\'a3\'ba{\b ` + identity[:6] +
+				`}` + identity[6:] + `\par}`,
+			nil,
+		},
+		{
+			"PPT",
+			compoundOf("PowerPoint Document", "\x0f\x00\xe8\x03size\x00\x00\xa8\x0f"+le(4, 27)+"ID card: "+identity),
+			nil,
+		},
 		{"XLS with a text in two records", compoundOf("Workbook", splitWorkbook()), nil},
 		{"RAR", storedRAR(table), nil},
 		{"blank lines before a ZIP", "\r\n\r\n" + printed(t, "docx"), nil},
 		{"encrypted DOC", compoundOf("WordDocument", "\xec\xa5\xc1\x00\x00\x00\x00\x00\x00\x00\x00\x01"), ErrEncrypted},
-		{"encrypted XLS", compoundOf("Workbook", record(xlsBegin, le(16, 0x600))+record(xlsPassword, "")), ErrEncrypted},
+		{
+			"encrypted XLS",
+			compoundOf("Workbook", record(xlsBegin, le(16, 0x600))+record(xlsPassword, "")),
+			ErrEncrypted,
+		},
 		{"encrypted OpenDocument", zipped(t, 0, "META-INF/manifest.xml", "<m:encryption-data/>"), ErrEncrypted},
 		{"a DOC without its pieces", compoundOf("WordDocument", "\xec\xa5\xc1\x00"), errDamaged},
-		{"an XLS cut short", compoundOf("Workbook", strings.TrimSuffix(splitWorkbook(), record(xlsEnd, ""))+"\x01"), errDamaged},
+		{
+			"an XLS cut short",
+			compoundOf("Workbook", strings.TrimSuffix(splitWorkbook(), record(xlsEnd, ""))+"\x01"),
+			errDamaged,
+		},
 		{"an RTF cut short", `{\rtf1 a`, errDamaged},
 		{"a part cut short", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/document.xml", "<d><p>"), errDamaged},
 		{"a picture cut short", "\x89PNG\r\n\x1a\n", errDamaged},
 		{"a table pasted as a picture", `{\rtf1{\pict\emfblip ` + strings.Repeat("01", metafileMin) + `}}`, ErrFormat},
 		{"XLSB", zipped(t, 0, "[Content_Types].xml", "<a/>", "xl/workbook.bin", "\x00"), ErrFormat},
-		{"what a leak guard has encrypted", zipped(t, 0, "名单.xlsx", strings.Repeat("\x02\x9c\x11\xe7", 200)), ErrFormat},
+		{
+			"what a leak guard has encrypted",
+			zipped(t, 0, "名单.xlsx", strings.Repeat("\x02\x9c\x11\xe7", 200)),
+			ErrFormat,
+		},
 		{"a later volume of an archive", fixture(t, "office.7z")[2000:], ErrFormat},
 		{"CAB", "MSCF\x00\x00\x00\x00", ErrFormat},
 		{"bomb", zipped(t, 0, "a", strings.Repeat("a", 1<<20)), ErrTooLarge},
@@ -143,7 +197,8 @@ const unpackedInTests = 400 << 10
 func (e example) try(t *testing.T) {
 	var text bytes.Buffer
 	err := Extract(t.Context(), &text, "", strings.NewReader(e.file), Limits{Unpacked: unpackedInTests})
-	if got := personal.Count(personal.Find(text.Bytes())).String(); !errors.Is(err, e.err) || err == nil && got != "identity 1" {
+	if got := personal.Count(personal.Find(text.Bytes())).String(); !errors.Is(err, e.err) ||
+		err == nil && got != "identity 1" {
 		t.Errorf("%q, %v in:\n%.500s", got, err, &text)
 	}
 }
@@ -152,7 +207,8 @@ func TestFormatsThatAreReadHere(t *testing.T) {
 	for _, e := range examples(t) {
 		t.Run(e.name, e.try)
 	}
-	t.Run("GB 18030 after a megabyte", example{file: strings.Repeat("-- dump\n", chunkSize/8+9) + examples(t)[0].file}.try)
+	t.Run("GB 18030 after a megabyte",
+		example{file: strings.Repeat("-- dump\n", chunkSize/8+9) + examples(t)[0].file}.try)
 	t.Run("XLS", example{file: fixture(t, "old.xls")}.try)
 	t.Run("RTF", example{file: `{\rtf1\ansi ID card: ` + identity + `\par}`}.try)
 	t.Run("encrypted 7z", example{file: fixture(t, "encrypted.7z"), err: ErrEncrypted}.try)
@@ -173,7 +229,8 @@ func TestFormatsThatOtherProgramsRead(t *testing.T) {
 
 func TestAScanIsNotHarmlessBecauseNothingReadsIt(t *testing.T) {
 	t.Setenv("PATH", "")
-	if err := Extract(t.Context(), io.Discard, "", strings.NewReader(fixture(t, "two-pages.tif")), Limits{}); !errors.Is(err, ErrNoTool) {
+	if err := Extract(t.Context(), io.Discard, "", strings.NewReader(fixture(t, "two-pages.tif")),
+		Limits{}); !errors.Is(err, ErrNoTool) {
 		t.Error(err)
 	}
 }

@@ -31,16 +31,22 @@ func TestEveryCommandOfAPersonHasItsLine(t *testing.T) {
 	if _, err := n.RejectSite(ctx, "440111", "nobody knows them"); err == nil {
 		t.Error("a site that never asked was rejected")
 	}
-	if _, err := n.IssuePolicy(ctx, api.PolicyRequest{Kind: "blocklist", Name: "b", Body: []byte("203.0.113.7\n")}); err != nil {
+	if _, err := n.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: "blocklist",
+		Name: "b",
+		Body: []byte("203.0.113.7\n"),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	before := time.Now()
 	lines, err := recordsmod.Audit(ctx, n.Client, api.AuditFilter{Actor: "operator", Limit: 10})
-	if err != nil || len(lines) != 2 || lines[0].Object != "440100/blocklist/b" || lines[1].Object != "440106" || lines[1].What != "invited" ||
+	if err != nil || len(lines) != 2 || lines[0].Object != "440100/blocklist/b" || lines[1].Object != "440106" ||
+		lines[1].What != "invited" ||
 		!strings.HasSuffix(lines[0].Name, " at n1") || lines[0].Refused != "" || lines[0].At.After(before) {
 		t.Errorf("lines %+v, %v", lines, err)
 	}
-	if late, err := recordsmod.Audit(ctx, n.Client, api.AuditFilter{Since: before}); err != nil || len(late) != 1 || late[0].What != "call: audit" {
+	if late, err := recordsmod.Audit(ctx, n.Client,
+		api.AuditFilter{Since: before}); err != nil || len(late) != 1 || late[0].What != "call: audit" {
 		t.Errorf("since then only the audit was read: %+v, %v", late, err)
 	}
 	if p, err := recordsmod.VerifyAudit(ctx, n.Client); err != nil || !p.Valid || p.Lines < 2 {
@@ -60,7 +66,15 @@ func TestWhatHasALine(t *testing.T) {
 			t.Fatal(err)
 		}
 		n++
-		return ledger.Command{Kind: kind, Version: 1, At: at, ID: [16]byte{n}, Actor: who, Detail: []byte("sealed name"), Body: b}
+		return ledger.Command{
+			Kind:    kind,
+			Version: 1,
+			At:      at,
+			ID:      [16]byte{n},
+			Actor:   who,
+			Detail:  []byte("sealed name"),
+			Body:    b,
+		}
 	}
 	invite := &wire.Invite{
 		Id:       make([]byte, wire.IDBytes),
@@ -77,13 +91,26 @@ func TestWhatHasALine(t *testing.T) {
 		t, f,
 		command(register.KindInvite, operator, invite),
 		// unknown
-		command(register.KindDecide, operator, &wire.CommandDecide{Purpose: wire.PurposeSite, Site: "440111", State: wire.EnrolRevoked, Reason: "stolen"}),
+		command(register.KindDecide, operator, &wire.CommandDecide{
+			Purpose: wire.PurposeSite,
+			Site:    "440111",
+			State:   wire.EnrolRevoked,
+			Reason:  "stolen",
+		}),
 		// of this the books tell
 		command(register.KindLink, ledger.Actor{}, &wire.CommandLink{Site: "440106"}),
 		// wrong in its form
 		command(register.KindParent, operator, &wire.Parent{Site: "not a code"}),
 		command(register.KindWithdraw, ledger.Actor{}, &wire.CommandWithdraw{Id: invite.Id}),
-		ledger.Command{Kind: audit.KindDisclosure, Version: 1, At: at, ID: [16]byte{99}, Actor: operator, Detail: []byte("sealed name"), Body: seen},
+		ledger.Command{
+			Kind:    audit.KindDisclosure,
+			Version: 1,
+			At:      at,
+			ID:      [16]byte{99},
+			Actor:   operator,
+			Detail:  []byte("sealed name"),
+			Body:    seen,
+		},
 	)
 	codec, err := journal.NewCodec()
 	if err != nil {
@@ -104,7 +131,8 @@ func TestWhatHasALine(t *testing.T) {
 			if err != nil || records[0].At != at.UnixNano() || string(records[0].Parts[1].Data) != "sealed name" {
 				t.Errorf("record %+v, %v", records[0], err)
 			}
-			got = append(got, strings.TrimSpace(strings.Join([]string{l.Actor.String(), l.Object, l.What, l.Text}, " | ")))
+			got = append(got,
+				strings.TrimSpace(strings.Join([]string{l.Actor.String(), l.Object, l.What, l.Text}, " | ")))
 		}
 		return nil
 	})

@@ -7,15 +7,18 @@ import (
 	"fengsui/node/api"
 )
 
-// BenchmarkTwoHops replays the sample capture at a county, with a rule that alerts on every packet, as fast as it can be read, until its alerts are in the province's ledger: county, city
-// and province of one node each, in one process, over real QUIC with SM2 and SM4, each committing with Raft and fsync. One operation is one
-// packet, and nearly every packet an alert: look at alerts/s.
+// BenchmarkTwoHops replays the sample capture at a county, with a rule that alerts on every packet, as fast as it can
+// be read, until its alerts are in the province's ledger: county, city and province of one node each, in one process,
+// over real QUIC with SM2 and SM4, each committing with Raft and fsync. One operation is one packet, and nearly every
+// packet an alert: look at alerts/s.
 func BenchmarkTwoHops(b *testing.B) {
 	w := newWorld(b)
 	ctx := b.Context()
 	province := w.add("440000", "n1", "").start()
-	city := w.add("440100", "n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true})).start()
-	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
+	city := w.add("440100",
+		"n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true})).start()
+	county := w.add("440106",
+		"n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
 	if _, err := province.IssuePolicy(ctx, api.PolicyRequest{
 		Kind: "ruleset",
 		Name: "base",

@@ -40,9 +40,14 @@ func spotsOf(list []api.BlindSpot) string {
 // local makes a call at the node's socket, and decodes the answer whatever its status.
 func (n *testNode) local(method, path string, body io.Reader, answer any) int {
 	n.w.t.Helper()
-	c := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return (&net.Dialer{}).DialContext(ctx, "unix", n.cfg.Socket())
-	}}}
+	c := http.Client{
+		Transport: &http.Transport{
+			DisableKeepAlives: true,
+			DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+				return (&net.Dialer{}).DialContext(ctx, "unix", n.cfg.Socket())
+			},
+		},
+	}
 	res, err := c.Do(sure(http.NewRequestWithContext(n.w.t.Context(), method, "http://node"+path, body)))
 	if err != nil {
 		n.w.t.Fatal(err)
@@ -55,7 +60,8 @@ func (n *testNode) local(method, path string, body io.Reader, answer any) int {
 func TestABlindNodeSaysSoAndTheSelfTestSaysWhereItStops(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	city := w.add("440100", "n1", "").start()
-	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
+	county := w.add("440106",
+		"n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
 	w.until("the link", func() error {
 		if s := sure(county.Status(ctx)); !s.Parent.Connected {
 			return fmt.Errorf("%+v", s.Parent)
@@ -103,13 +109,15 @@ func TestABlindNodeSaysSoAndTheSelfTestSaysWhereItStops(t *testing.T) {
 	drop.ID, drop.Kind, drop.Address = "drop", "file", t.TempDir()
 	sure(0, dispatchmod.SaveChannel(ctx, county.Client, drop))
 	r := expect("passed passed passed passed", time.Minute)
-	if letters := sure(filepath.Glob(filepath.Join(drop.Address, "*"))); len(letters) != 1 || !bytes.Contains(sure(os.ReadFile(letters[0])), []byte(r.ID)) {
+	if letters := sure(filepath.Glob(filepath.Join(drop.Address, "*"))); len(letters) != 1 ||
+		!bytes.Contains(sure(os.ReadFile(letters[0])), []byte(r.ID)) {
 		t.Errorf("letters: %v", letters)
 	}
 	for _, n := range []*testNode{county, city} {
 		var s api.Situation
 		n.local("GET", dashboardmod.RouteSituation, nil, &s)
-		if len(sure(n.Alerts(ctx, api.AlertFilter{})).Alerts)+len(sure(triagemod.AlertGroups(ctx, n.Client, triage.Filter{Limit: 9})).Groups)+len(s.Sites) > 0 {
+		if len(sure(n.Alerts(ctx, api.AlertFilter{})).Alerts)+
+			len(sure(triagemod.AlertGroups(ctx, n.Client, triage.Filter{Limit: 9})).Groups)+len(s.Sites) > 0 {
 			t.Errorf("the test event counts as an alert at %s", n.cfg.Site)
 		}
 	}
@@ -135,7 +143,8 @@ func TestAnUploadedCaptureIsShownUnderOneTime(t *testing.T) {
 	c := packettest.NewCapture()
 	captured, began := time.Now().Add(-50*time.Hour).Truncate(time.Second), time.Now()
 	c.Now = captured
-	c.TCP(packettest.Client, packettest.Server).Handshake().Send(flow.ToServer, []byte("GET /evil HTTP/1.1\r\nHost: h\r\n\r\n")).Close()
+	c.TCP(packettest.Client, packettest.Server).Handshake().Send(flow.ToServer,
+		[]byte("GET /evil HTTP/1.1\r\nHost: h\r\n\r\n")).Close()
 	c.Frames[0].Data, c.Frames[1].Data = c.Frames[1].Data, c.Frames[0].Data
 
 	var refusal api.Problem
@@ -152,7 +161,8 @@ func TestAnUploadedCaptureIsShownUnderOneTime(t *testing.T) {
 	if len(alerts) != 1 || alerts[0].Time.Sub(captured).Abs() > time.Second || alerts[0].When().Before(began) {
 		t.Fatalf("alerts since the upload: %+v", alerts)
 	}
-	if groups := sure(triagemod.AlertGroups(ctx, n.Client, triage.Filter{From: began, Limit: 9})).Groups; len(groups) != 1 || groups[0].First.Before(began) {
+	if groups := sure(triagemod.AlertGroups(ctx, n.Client,
+		triage.Filter{From: began, Limit: 9})).Groups; len(groups) != 1 || groups[0].First.Before(began) {
 		t.Errorf("groups: %+v", groups)
 	}
 	var s api.Situation
@@ -161,7 +171,11 @@ func TestAnUploadedCaptureIsShownUnderOneTime(t *testing.T) {
 	}
 	w.until("events and alerts under the time of the upload", func() error {
 		for store, want := range map[string]uint64{"events": 2, "alerts": 1} { // the request and its flow
-			found, err := n.Query(ctx, api.QueryRequest{Expr: "fengsui.time.claimed:" + captured.UTC().Format(`"2006-01-02T15"*`), Store: store, Since: began})
+			found, err := n.Query(ctx, api.QueryRequest{
+				Expr:  "fengsui.time.claimed:" + captured.UTC().Format(`"2006-01-02T15"*`),
+				Store: store,
+				Since: began,
+			})
 			if err != nil || found.Matched != want {
 				return fmt.Errorf("%d %s: %w", found.Matched, store, err)
 			}
@@ -170,7 +184,8 @@ func TestAnUploadedCaptureIsShownUnderOneTime(t *testing.T) {
 	})
 	w.until("the audit", func() error {
 		lines, err := recordsmod.Audit(ctx, n.Client, api.AuditFilter{})
-		if text := fmt.Sprint(lines); !strings.Contains(text, "capture a.pcap") || !strings.Contains(text, "capture a.txt") {
+		if text := fmt.Sprint(lines); !strings.Contains(text, "capture a.pcap") ||
+			!strings.Contains(text, "capture a.txt") {
 			return fmt.Errorf("%s: %w", text, err)
 		}
 		return nil

@@ -53,10 +53,12 @@ func TestANewSiteDetectsWithoutAnyPolicyIssued(t *testing.T) {
 	w := newWorld(t)
 	n, log := w.fresh("440106", "")
 	n.start()
-	if d := n.detection(); d.Builtin != api.BuiltinOn || d.Scenarios == 0 || d.Sigma == 0 || d.Signatures == 0 || !d.Web {
+	if d := n.detection(); d.Builtin != api.BuiltinOn || d.Scenarios == 0 || d.Sigma == 0 || d.Signatures == 0 ||
+		!d.Web {
 		t.Fatalf("at the first start: %+v", d)
 	}
-	line := time.Now().UTC().Format(time.RFC3339) + " gw sshd[7]: Failed password for admin from 192.0.2.8 port 4711 ssh2\n"
+	line := time.Now().UTC().Format(time.RFC3339) +
+		" gw sshd[7]: Failed password for admin from 192.0.2.8 port 4711 ssh2\n"
 	if err := os.WriteFile(log, []byte(strings.Repeat(line, 6)), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +75,8 @@ func TestANewSiteDetectsWithoutAnyPolicyIssued(t *testing.T) {
 		d.Title.ZH != raised.Metadata["title_zh"][0] || d.Advice.ZH == "" {
 		t.Errorf("%+v, %v", d, err)
 	}
-	if g, err := triagemod.GetAlertGroup(t.Context(), n.Client, raised.ID); err != nil || g.Builtin == nil || g.Builtin.ID != raised.Rule {
+	if g, err := triagemod.GetAlertGroup(t.Context(), n.Client,
+		raised.ID); err != nil || g.Builtin == nil || g.Builtin.ID != raised.Rule {
 		t.Errorf("the alert comes without its meaning: %+v, %v", g, err)
 	}
 	n.applied(policy.KindBuiltin, "site", 1, "applied", "440106/n1")
@@ -93,7 +96,8 @@ func TestAnUpgradedSiteIsOfferedBuiltinDetectionAndItsParentHasAVeto(t *testing.
 	w := newWorld(t)
 	city, _ := w.fresh("440100", "")
 	city.start().applied(policy.KindBuiltin, "site", 1, "applied", "440100/n1")
-	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true}), city.cfg.Listen).start()
+	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true}),
+		city.cfg.Listen).start()
 
 	city.switchBuiltin(api.BuiltinSwitch{Select: []string{"scenarios/scan"}, Subtree: true})
 	county.applied(policy.KindBuiltin, "subtree", 1, "applied", "440106/n1")
@@ -103,16 +107,20 @@ func TestAnUpgradedSiteIsOfferedBuiltinDetectionAndItsParentHasAVeto(t *testing.
 
 	b := county.switchBuiltin(api.BuiltinSwitch{On: true, Select: []string{"all"}})
 	for _, d := range b.Detections {
-		if vetoed := d.Part == "scenarios" && d.Category == "scan"; d.On == vetoed || vetoed != (d.OffBy == "440100/builtin/subtree") {
+		if vetoed := d.Part == "scenarios" &&
+			d.Category == "scan"; d.On == vetoed || vetoed != (d.OffBy == "440100/builtin/subtree") {
 			t.Errorf("%s/%s %s: on %t, off by %q", d.Part, d.Category, d.ID, d.On, d.OffBy)
 		}
 	}
-	if got, want := county.detection(), city.detection(); got.Builtin != api.BuiltinOn || got.Scenarios != want.Scenarios || got.Scenarios == 0 {
+	if got, want := county.detection(),
+		city.detection(); got.Builtin != api.BuiltinOn || got.Scenarios != want.Scenarios || got.Scenarios == 0 {
 		t.Errorf("the county runs %+v, the city %+v", got, want)
 	}
 
 	if _, err := detectionmod.SwitchBuiltin(t.Context(), county.Client,
-		api.BuiltinSwitch{Select: []string{"port-scans"}}); err == nil || !strings.Contains(err.Error(), `"port-scans" is no part`) {
+		api.BuiltinSwitch{
+			Select: []string{"port-scans"},
+		}); err == nil || !strings.Contains(err.Error(), `"port-scans" is no part`) {
 		t.Errorf("a mistyped id: %v", err)
 	}
 	if _, err := city.IssuePolicy(t.Context(), api.PolicyRequest{
@@ -140,7 +148,8 @@ func TestIssuedRulesRunBesideBuiltinOnes(t *testing.T) {
 		n.applied(kind, "own", 1, "applied", "440106/n1")
 	}
 	counts := func(d api.Detection) []int { return []int{d.Signatures, d.Sigma, d.Scenarios} }
-	if got, want := counts(n.detection()), []int{before.Signatures + 1, before.Sigma + 1, before.Scenarios - 1}; !slices.Equal(got, want) {
+	if got, want := counts(n.detection()),
+		[]int{before.Signatures + 1, before.Sigma + 1, before.Scenarios - 1}; !slices.Equal(got, want) {
 		t.Errorf("in force: %v, want %v", got, want)
 	}
 	n.switchBuiltin(api.BuiltinSwitch{Select: []string{"all"}})

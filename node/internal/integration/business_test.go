@@ -51,7 +51,8 @@ func leakLog(citizen string) (log []byte) {
 	return log
 }
 
-// TestALeakIsTraced is D-6.4.3-G-e: from either alert, and from a number that has leaked, to one session, person and machine, and to nobody else.
+// TestALeakIsTraced is D-6.4.3-G-e: from either alert, and from a number that has leaked, to one session, person and
+// machine, and to nobody else.
 func TestALeakIsTraced(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts two nodes and an event store")
@@ -76,7 +77,11 @@ func TestALeakIsTraced(t *testing.T) {
 	w.engine = []string{self, engineWord} // the top needs no store
 	below.start()
 	issue := func(text string) error {
-		_, err := top.IssuePolicy(ctx, api.PolicyRequest{Kind: policy.KindBusiness, Name: "systems", Body: []byte(text)})
+		_, err := top.IssuePolicy(ctx, api.PolicyRequest{
+			Kind: policy.KindBusiness,
+			Name: "systems",
+			Body: []byte(text),
+		})
 		return err
 	}
 	w.until("the description", func() error { return issue(benefits) })
@@ -116,7 +121,8 @@ func TestALeakIsTraced(t *testing.T) {
 		w.until("the trace of "+name, func() error {
 			found, err := appauditmod.Trace(ctx, below.Client, q)
 			return says(found, err,
-				"5f3a9c1e…|3 acts, 48001 rows|li.na, clerk, 李|PC-07, 00:11:22:33:44:07|view table citizens, inferred", "earlier|wu.hao|gap|"+private)
+				"5f3a9c1e…|3 acts, 48001 rows|li.na, clerk, 李|PC-07, 00:11:22:33:44:07|view table citizens, inferred",
+				"earlier|wu.hao|gap|"+private)
 		})
 	}
 	found, err := appauditmod.Trace(ctx, below.Client, trace.Query{System: "benefits", Clue: `nobody asked") or *`})
@@ -131,7 +137,10 @@ func TestALeakIsTraced(t *testing.T) {
 	if st, err := top.Status(ctx); err != nil || root.UnmarshalText([]byte(st.Roots[0].Fingerprint)) != nil {
 		t.Fatalf("the root: %v", err)
 	}
-	for plain, words := range map[bool][2]string{false: {"PC-07|48000", "77d04b21|" + private}, true: {private, "wu.hao"}} {
+	for plain, words := range map[bool][2]string{
+		false: {"PC-07|48000", "77d04b21|" + private},
+		true:  {private, "wu.hao"},
+	} {
 		var archive bytes.Buffer
 		err := appauditmod.TraceEvidence(ctx, below.Client, appauditmod.TraceEvidenceRequest{
 			Query: alerts["bulk-export"],

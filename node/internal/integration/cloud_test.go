@@ -23,14 +23,16 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// overlayCapture is what a compute node's tunnels carry: in each of the four views a harmless datagram, and one, two, three and four attacks.
+// overlayCapture is what a compute node's tunnels carry: in each of the four views a harmless datagram, and one, two,
+// three and four attacks.
 func overlayCapture() []byte {
 	c, end := packettest.NewCapture(), netip.MustParseAddrPort
 	for view, from := range []string{"198.51.100.", "172.16.1.", "172.17.1.", "192.168.99."} {
 		for i := range view + 2 {
 			src, dst, inner := end(fmt.Sprint(from, 100+i, ":40000")), end("172.16.1.10:9"), packettest.NewCapture()
 			inner.UDP(src, dst, []byte([]string{"hello", "exploit"}[min(i, 1)]))
-			c.UDP(end("10.255.0.1:50000"), end("10.255.0.2:4789"), append([]byte{8, 0, 0, 0, 0, 0, 7, 0}, inner.Frames[0].Data...))
+			c.UDP(end("10.255.0.1:50000"), end("10.255.0.2:4789"),
+				append([]byte{8, 0, 0, 0, 0, 0, 7, 0}, inner.Frames[0].Data...))
 		}
 	}
 	return c.Pcap(binary.LittleEndian, false)
@@ -84,7 +86,8 @@ func TestAProbeOnAComputeNodeFillsTheFourViewsOfTheCloud(t *testing.T) {
 	probe.start()
 	shows("2/1 3/3 4/3 5/5 ")
 
-	line := time.Now().UTC().Format(time.RFC3339) + " compute-7 sshd[7]: Accepted password for %s from 192.168.99.5 port 4711 ssh2\n"
+	line := time.Now().UTC().Format(time.RFC3339) +
+		" compute-7 sshd[7]: Accepted password for %s from 192.168.99.5 port 4711 ssh2\n"
 	sure(0, os.WriteFile(in.Paths[0], fmt.Appendf(nil, line+line, "ops", "root"), 0o600))
 	shows("2/1 3/3 4/3 5/6 ")
 	probe.stop()

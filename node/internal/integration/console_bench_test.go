@@ -17,15 +17,20 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// BenchmarkNewestAlertsUnderLoad asks for the newest 100 alerts 200 times a second, logged in and over TLS, while the node takes in 5 000 a second.
-// Requests start by the clock and are timed from when they were due, so a stall counts against all that it delays. Half a minute of it:
+// BenchmarkNewestAlertsUnderLoad asks for the newest 100 alerts 200 times a second, logged in and over TLS, while the
+// node takes in 5 000 a second. Requests start by the clock and are timed from when they were due, so a stall counts
+// against all that it delays. Half a minute of it:
 //
 //	go test ./node/internal/integration -run '^$' -bench NewestAlertsUnderLoad -benchtime 6000x
 func BenchmarkNewestAlertsUnderLoad(b *testing.B) {
 	const requestEvery, alertEvery = time.Second / 200, time.Second / 5000
 	w := newWorld(b)
 	p := planPortal(w)
-	alerts := sure(node.NewAlertSource(b.Context(), node.LedgerBenchmark{Dir: w.dir, Capture: w.pcap, Rules: sampledata.Rules()}))
+	alerts := sure(node.NewAlertSource(b.Context(), node.LedgerBenchmark{
+		Dir:     w.dir,
+		Capture: w.pcap,
+		Rules:   sampledata.Rules(),
+	}))
 	n, err := run(p.cfg)
 	p.check(err)
 	defer func() { p.check(n.Stop()) }()

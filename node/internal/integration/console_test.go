@@ -93,9 +93,16 @@ func (p *portal) browser() *http.Client {
 func (p *portal) gmBrowser(own ...gmtls.Certificate) *http.Client {
 	roots := gmx509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(p.roots.SM2))
-	return p.clientOver(&http.Transport{DialTLSContext: func(_ context.Context, network, addr string) (net.Conn, error) {
-		return gmtls.Dial(network, addr, &gmtls.Config{GMSupport: &gmtls.GMSupport{}, RootCAs: roots, ServerName: "127.0.0.1", Certificates: own})
-	}})
+	return p.clientOver(&http.Transport{
+		DialTLSContext: func(_ context.Context, network, addr string) (net.Conn, error) {
+			return gmtls.Dial(network, addr, &gmtls.Config{
+				GMSupport:    &gmtls.GMSupport{},
+				RootCAs:      roots,
+				ServerName:   "127.0.0.1",
+				Certificates: own,
+			})
+		},
+	})
 }
 
 // call makes a call that must succeed.
@@ -148,11 +155,16 @@ func TestAGMClientAndAnOrdinaryOneShareAPort(t *testing.T) {
 			t.Errorf("%s over %s", res.Proto, tls.VersionName(res.TLS.Version))
 		}
 		var token api.Token
-		p.call(p.enter(c, name, user.RoleSystem), "POST", api.RouteTokens, api.TokenRequest{Name: "cli", Rights: []user.Right{user.RightLook}, Days: 1}, &token)
+		p.call(p.enter(c, name, user.RoleSystem), "POST", api.RouteTokens,
+			api.TokenRequest{Name: "cli", Rights: []user.Right{user.RightLook}, Days: 1}, &token)
 
 		// The command line's client, over either protocol, and without a root.
 		for root, want := range map[string]api.Code{p.roots.PEM: "", p.roots.SM2: "", "": api.CodeUntrusted} {
-			remote, err := api.NewRemoteClient(api.Remote{URL: p.url, Roots: append([]byte(nil), root...), Token: token.Token})
+			remote, err := api.NewRemoteClient(api.Remote{
+				URL:   p.url,
+				Roots: append([]byte(nil), root...),
+				Token: token.Token,
+			})
 			p.check(err)
 			if _, err := remote.Status(t.Context()); api.CodeOf(err) != want {
 				t.Errorf("with a token: %v, want %q", err, want)
@@ -170,25 +182,32 @@ func TestAGMBrowserLogsInWithItsCertificate(t *testing.T) {
 	p.opened()
 	key, err := gmsm2.GenerateKey(rand.Reader)
 	p.check(err)
-	template := &gmx509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Now().Add(time.Hour), SignatureAlgorithm: gmx509.SM2WithSM3}
+	template := &gmx509.Certificate{
+		SerialNumber:       big.NewInt(1),
+		NotAfter:           time.Now().Add(time.Hour),
+		SignatureAlgorithm: gmx509.SM2WithSM3,
+	}
 	der, err := gmx509.CreateCertificate(template, template, &key.PublicKey, key)
 	p.check(err)
 	browser := p.enter(p.gmBrowser(gmtls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}), "li", user.RoleDuty)
 	p.call(browser, "POST", api.RouteFactorCertificate, api.CertificateFactor{Name: "UKey"}, nil)
 	p.call(browser, "POST", api.RouteLogout, nil, nil)
 
-	step, err := n.Users.LoginWithoutCaptcha(t.Context(), "li", "Lan tai 7 Feng", simOffice) // a test cannot read the picture
+	// a test cannot read the picture
+	step, err := n.Users.LoginWithoutCaptcha(t.Context(), "li", "Lan tai 7 Feng", simOffice)
 	p.check(err)
 	var sessions []api.Session
 	p.call(browser, "POST", api.RouteLoginCertificate, api.Ticket{Ticket: step.Ticket}, nil)
-	if p.call(browser, "GET", api.RouteMySessions, nil, &sessions); len(sessions) != 1 || sessions[0].Factors != "password and certificate" {
+	if p.call(browser, "GET", api.RouteMySessions, nil,
+		&sessions); len(sessions) != 1 || sessions[0].Factors != "password and certificate" {
 		t.Errorf("sessions: %+v", sessions)
 	}
 }
 
 // click sends a write to a node's API, and returns the code of the refusal, if it is one.
 func click(ctx context.Context, node http.Handler, key string) api.Code {
-	r := httptest.NewRequestWithContext(api.WithCaller(ctx, &api.Caller{}), "POST", api.RouteSavedSearches, strings.NewReader(`{"name":"`+key+`","expr":"*"}`))
+	r := httptest.NewRequestWithContext(api.WithCaller(ctx, &api.Caller{}), "POST", api.RouteSavedSearches,
+		strings.NewReader(`{"name":"`+key+`","expr":"*"}`))
 	r.Header.Set("Idempotency-Key", key)
 	w := httptest.NewRecorder()
 	node.ServeHTTP(w, r)
@@ -199,7 +218,8 @@ func click(ctx context.Context, node http.Handler, key string) api.Code {
 	return p.Code
 }
 
-// TestALeaderChangeInTheMiddleOfAClick cuts the leader off while clicks are at every stage of their way, at the leader itself and at a follower.
+// TestALeaderChangeInTheMiddleOfAClick cuts the leader off while clicks are at every stage of their way, at the leader
+// itself and at a follower.
 func TestALeaderChangeInTheMiddleOfAClick(t *testing.T) {
 	bubble(t, func(s *sim) {
 		t := s.t
@@ -240,7 +260,8 @@ func TestALeaderChangeInTheMiddleOfAClick(t *testing.T) {
 			t.Errorf("sent again to a node that has forgotten the answer: %q", code)
 		}
 		follower.node.Settle(t.Context())
-		if saved, err := follower.node.search().Saved(t.Context()); err != nil || len(saved) != 2*each || unanswered.Load() == 0 {
+		if saved, err := follower.node.search().Saved(t.Context()); err != nil || len(saved) != 2*each ||
+			unanswered.Load() == 0 {
 			t.Errorf("%d clicks, %d of them cut off, had %d effects: %v", 2*each, unanswered.Load(), len(saved), err)
 		}
 		s.heal()

@@ -46,7 +46,8 @@ func TestTLCPAsksForCertificatesAsConfigured(t *testing.T) {
 			})
 			p.check(err)
 			p.check(conn.Close())
-			if (request == nil) != c.skip || request != nil && !slices.EqualFunc(request.AcceptableCAs, c.named, bytes.Equal) {
+			if (request == nil) != c.skip ||
+				request != nil && !slices.EqualFunc(request.AcceptableCAs, c.named, bytes.Equal) {
 				t.Errorf("the request: %+v", request)
 			}
 		})

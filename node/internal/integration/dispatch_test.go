@@ -23,9 +23,20 @@ import (
 func (n *simNode) staffed(name string) *user.Account {
 	ctx, o := n.s.t.Context(), n.node.dispatch().Service
 	account, _, err := n.node.Users.Add(ctx, user.Profile{Name: name}, []user.Role{user.RoleDuty}, time.Time{})
-	sure(o.Directory.Persons.Save(ctx, directory.Person{Name: name, Account: sure(account, err).Name, Phone: "10000000001", Filed: directory.FiledResponder}))
-	shift := duty.Shift{Start: "08:00", Turns: []duty.Assignment{{Post: duty.Officer, Persons: []string{name}}, {Post: duty.Analyst}}}
-	sure(0, o.Duty.SetRoster(ctx, duty.Roster{From: time.Now().AddDate(0, 0, -3).Format(time.DateOnly), Shifts: []duty.Shift{shift}}))
+	sure(o.Directory.Persons.Save(ctx, directory.Person{
+		Name:    name,
+		Account: sure(account, err).Name,
+		Phone:   "10000000001",
+		Filed:   directory.FiledResponder,
+	}))
+	shift := duty.Shift{
+		Start: "08:00",
+		Turns: []duty.Assignment{{Post: duty.Officer, Persons: []string{name}}, {Post: duty.Analyst}},
+	}
+	sure(0, o.Duty.SetRoster(ctx, duty.Roster{
+		From:   time.Now().AddDate(0, 0, -3).Format(time.DateOnly),
+		Shifts: []duty.Shift{shift},
+	}))
 	rules := sure(o.Notifier.Rules())
 	rules.Cap, rules.EscalateMinutes = 2, 1
 	sure(0, o.Notifier.SetRules(ctx, *rules))
@@ -34,7 +45,14 @@ func (n *simNode) staffed(name string) *user.Account {
 
 func (n *simNode) alarm(level alert.Level, msg string) {
 	n.s.raised++
-	a := &alert.Alert{ID: n.node.Intake.NewID(), Time: time.Now(), Detector: "signature", SID: uint32(n.s.raised), Msg: msg, Grade: level}
+	a := &alert.Alert{
+		ID:       n.node.Intake.NewID(),
+		Time:     time.Now(),
+		Detector: "signature",
+		SID:      uint32(n.s.raised),
+		Msg:      msg,
+		Grade:    level,
+	}
 	class, r, err := alertcodec.AlertRecord(a, n.node.Site, n.cfg.Node, time.Now())
 	if err != nil || !n.node.Intake.Offer(ingest.Record{Class: class, Record: r}) {
 		n.s.t.Fatalf("the alert was not taken: %v", err)
@@ -48,7 +66,8 @@ func (n *simNode) called(who *user.Account, want ...string) (first notify.Item) 
 		var got []string
 		for _, item := range sure(n.node.dispatch().Service.Notifier.Inbox(who.Name)).Items {
 			if item.Awaited {
-				got, first = append(got, strings.TrimLeft(item.Title.EN[strings.Index(item.Title.EN, ":"):], ": 0123456789")), item
+				got, first = append(got,
+					strings.TrimLeft(item.Title.EN[strings.Index(item.Title.EN, ":"):], ": 0123456789")), item
 			}
 		}
 		if slices.Sort(got); !slices.Equal(got, want) {
@@ -94,7 +113,8 @@ func TestGraveAlertsCallTheDutyRoomAndThenTheTierAbove(t *testing.T) {
 		s.pass(time.Minute)
 		sure(0, city.node.dispatch().Service.Confirm(ctx, city.called(feng, "overslept").ID, feng))
 		county.called(chen, "flood", "flood", "more groups (flood)")
-		if taken := sure(county.node.triage().Service.List(ctx, triage.Person{}, triage.Filter{States: []string{"taken"}, Limit: 5})); taken.Total != 2 {
+		if taken := sure(county.node.triage().Service.List(ctx, triage.Person{},
+			triage.Filter{States: []string{"taken"}, Limit: 5})); taken.Total != 2 {
 			s.t.Errorf("%d groups were taken by confirming", taken.Total)
 		}
 		county.told(chen, func(i notify.Item) bool { return strings.HasPrefix(i.Title.EN, "A gap in the roster") })
@@ -118,12 +138,20 @@ func TestTheDirectoryNamesAddressesAndClimbsAfterACut(t *testing.T) {
 			})
 		}
 		above := func() (text string) {
-			for _, f := range sure(province.node.dispatch().Service.Directory.Search(directory.Filter{Limit: 5}, time.Now())).Assets {
+			for _, f := range sure(province.node.dispatch().Service.Directory.Search(directory.Filter{Limit: 5},
+				time.Now())).Assets {
 				text += fmt.Sprint(f.Site, " ", f.Asset.Name, " ", f.Asset.Owner, " v", f.Asset.Version)
 			}
 			return text
 		}
-		server := *sure(book.Assets.Save(ctx, directory.Asset{Name: "门户", Type: "服务器", IP: "10.6.8.11", System: "政务服务", Place: "机房", Owner: "何俊杰"}))
+		server := *sure(book.Assets.Save(ctx, directory.Asset{
+			Name:   "门户",
+			Type:   "服务器",
+			IP:     "10.6.8.11",
+			System: "政务服务",
+			Place:  "机房",
+			Owner:  "何俊杰",
+		}))
 		shows("440106 门户 何*** v1", above)
 
 		s.net.SetCut(county.cfg.Listen, city.cfg.Listen, true)
@@ -148,7 +176,16 @@ func TestCasesAreGradedAndAddressedByTheDirectory(t *testing.T) {
 		school := sure(o.Directory.Units.Save(ctx, directory.Unit{Name: "教育局", Group: "teachers"}))
 		units, _, err := o.UnitsAndRoles(&user.Account{Groups: []string{"teachers"}})
 		teacher := cases.Caller{Person: cases.Person{Name: "lin"}, Units: sure(units, err)}
-		server := directory.Asset{Name: "网站", Type: "服务器", IP: "10.6.8.12", System: "教育", Place: "机房", Owner: "林", Unit: "教育局", Data: []string{"key_data"}}
+		server := directory.Asset{
+			Name:   "网站",
+			Type:   "服务器",
+			IP:     "10.6.8.12",
+			System: "教育",
+			Place:  "机房",
+			Owner:  "林",
+			Unit:   "教育局",
+			Data:   []string{"key_data"},
+		}
 		for _, want := range []string{"IV", "II"} {
 			server = *sure(o.Directory.Assets.Save(ctx, server))
 			v := sure(county.node.cases().Engine.Open(ctx, cases.Caller{Staff: true}, cases.Opening{
@@ -162,10 +199,13 @@ func TestCasesAreGradedAndAddressedByTheDirectory(t *testing.T) {
 			}
 			server.CII = true
 		}
-		v := sure(county.node.cases().Engine.Open(ctx, teacher, cases.Opening{Kind: cases.KindIncident, Title: "首页被改了"}))
+		v := sure(county.node.cases().Engine.Open(ctx, teacher,
+			cases.Opening{Kind: cases.KindIncident, Title: "首页被改了"}))
 		county.told(chen, func(i notify.Item) bool { return i.Awaited && i.Link == "/incidents/"+v.Number })
 		for group, want := range map[string]int{"teachers": 1, "others": 0} {
-			if own := sure(o.OwnAssets(&user.Account{Groups: []string{group}})); own.Total != want || own.Counts["all"] != want {
+			if own := sure(o.OwnAssets(&user.Account{
+				Groups: []string{group},
+			})); own.Total != want || own.Counts["all"] != want {
 				s.t.Errorf("the assets of %s: %+v", group, own)
 			}
 		}

@@ -33,17 +33,23 @@ func TestARuleIsChangedSeenSiteBySiteAndTakenBack(t *testing.T) {
 			RuleDraft: api.RuleDraft{Text: strings.Replace(found[0].Text, "within:20;", "\n within:40;", 1)},
 		}
 		sure(editor.PutRule(ctx, edit))
-		for what, e := range map[string]api.RuleEdit{"from a stale version": edit, "with a sid that is taken": {Name: "other", RuleDraft: edit.RuleDraft}} {
+		for what, e := range map[string]api.RuleEdit{
+			"from a stale version":     edit,
+			"with a sid that is taken": {Name: "other", RuleDraft: edit.RuleDraft},
+		} {
 			if _, err := editor.PutRule(ctx, e); api.CodeOf(err) != api.CodeConflict {
 				t.Errorf("a rule %s: %v", what, err)
 			}
 		}
 		second := sure(port.Policy(ctx, "", "ruleset", "base"))
-		sure(port.Issue(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: second.Body})) // as after a change of keys
-		if d := sure(editor.Changes(ctx, "", "ruleset", "base", 0, 0)); d.From != 1 || d.To != 3 || d.Changed != 1 || len(d.Changes) != 1 {
+		// as after a change of keys
+		sure(port.Issue(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: second.Body}))
+		if d := sure(editor.Changes(ctx, "", "ruleset", "base", 0,
+			0)); d.From != 1 || d.To != 3 || d.Changed != 1 || len(d.Changes) != 1 {
 			t.Errorf("changes: %+v", d)
 		}
-		if back := sure(editor.Rollback(ctx, "ruleset", "base", api.RollbackRequest{})); back.Version != 4 || back.Digest != first.Digest {
+		if back := sure(editor.Rollback(ctx, "ruleset",
+			"base", api.RollbackRequest{})); back.Version != 4 || back.Digest != first.Digest {
 			t.Errorf("after the rollback: %+v", back)
 		}
 	})
@@ -58,7 +64,8 @@ func TestTheDoctorAsksEveryNodeAndNamesTheLinkThatIsDown(t *testing.T) {
 		s.until("the findings", func() error {
 			d := sure(n1.node.doctor.Service.Diagnose(t.Context()))
 			links := d.Findings[slices.IndexFunc(d.Findings, func(f api.Finding) bool { return f.ID == "links" })]
-			return sameText([]any{len(d.Nodes), links.State, links.Evidence.EN}, "[2 missing children offline: 440106]", nil)
+			return sameText([]any{len(d.Nodes), links.State, links.Evidence.EN},
+				"[2 missing children offline: 440106]", nil)
 		})
 	})
 }

@@ -27,7 +27,11 @@ func TestPacketsAreForWhoSaysWhy(t *testing.T) {
 	n := w.add("440100", "n1", "")
 	n.cfg.Evidence.Dir = filepath.Join(w.dir, "evidence")
 	n.start()
-	if _, err := n.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}); err != nil {
+	if _, err := n.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: "ruleset",
+		Name: "base",
+		Body: sampledata.Rules(),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	n.applied("ruleset", "base", 1, "applied", "440100/n1")
@@ -84,17 +88,21 @@ func TestAnAlertWithoutRoomSaysWhy(t *testing.T) {
 	n.replay()
 	w.until("an alert without packets", func() error {
 		for _, a := range sure(n.Alerts(ctx, api.AlertFilter{Limit: 1000})).Alerts {
-			err := sensormod.Evidence(ctx, n.Client, sensormod.EvidenceRequest{Name: a.ID + ".pcapng", Why: "incident 7"}, io.Discard)
+			err := sensormod.Evidence(ctx, n.Client,
+				sensormod.EvidenceRequest{Name: a.ID + ".pcapng", Why: "incident 7"}, io.Discard)
 			if err != nil && strings.Contains(err.Error(), "open alert groups and incidents hold the room") {
 				return nil
 			}
 		}
 		return os.ErrNotExist
 	})
-	if st := sure(n.Status(ctx)).Evidence; st.Files > 1 || st.Displaced > 0 || st.NotKept == 0 || !strings.Contains(st.Error, "close alert groups") {
+	if st := sure(n.Status(ctx)).Evidence; st.Files > 1 || st.Displaced > 0 || st.NotKept == 0 ||
+		!strings.Contains(st.Error, "close alert groups") {
 		t.Errorf("%+v", st)
 	}
-	if !slices.ContainsFunc(sure(n.Health(ctx)).Checks, func(c api.HealthCheck) bool { return c.Name == "evidence" && c.Status == "degraded" }) {
+	if !slices.ContainsFunc(sure(n.Health(ctx)).Checks, func(c api.HealthCheck) bool {
+		return c.Name == "evidence" && c.Status == "degraded"
+	}) {
 		t.Error("health does not tell")
 	}
 }
@@ -110,9 +118,12 @@ func TestAnIncidentKeepsItsPackets(t *testing.T) {
 	n.applied("ruleset", "base", 1, "applied", "440100/n1")
 	n.replay()
 	packets := func(id string) error {
-		return sensormod.Evidence(ctx, n.Client, sensormod.EvidenceRequest{Name: id + ".pcapng", Why: "incident 7"}, io.Discard)
+		return sensormod.Evidence(ctx, n.Client, sensormod.EvidenceRequest{Name: id + ".pcapng", Why: "incident 7"},
+			io.Discard)
 	}
-	alerts := slices.DeleteFunc(sure(n.Alerts(ctx, api.AlertFilter{Limit: 1000})).Alerts, func(a api.Alert) bool { return a.Detector != "signature" })
+	alerts := slices.DeleteFunc(sure(n.Alerts(ctx, api.AlertFilter{Limit: 1000})).Alerts, func(a api.Alert) bool {
+		return a.Detector != "signature"
+	})
 	for _, a := range alerts { // counts of repeats too
 		w.until("the packets of "+a.Msg, func() error { return packets(a.ID) })
 	}
@@ -129,7 +140,8 @@ func TestAnIncidentKeepsItsPackets(t *testing.T) {
 		}
 		return nil
 	})
-	if e, err := triagemod.FetchEvidence(ctx, n.Client, string(least.ID), "incident 7"); err != nil || len(e.Capture) == 0 {
+	if e, err := triagemod.FetchEvidence(ctx, n.Client, string(least.ID),
+		"incident 7"); err != nil || len(e.Capture) == 0 {
 		t.Errorf("the incident's packets: %v", err)
 	}
 	explained := func(want string) bool {
@@ -138,17 +150,21 @@ func TestAnIncidentKeepsItsPackets(t *testing.T) {
 			return err != nil && strings.Contains(err.Error(), want)
 		})
 	}
-	if st := sure(n.Status(ctx)).Evidence; st.Files != 2 || st.Displaced == 0 || st.Oldest.IsZero() || !explained("were deleted at") {
+	if st := sure(n.Status(ctx)).Evidence; st.Files != 2 || st.Displaced == 0 || st.Oldest.IsZero() ||
+		!explained("were deleted at") {
 		t.Errorf("%+v", st)
 	}
-	if !slices.ContainsFunc(sure(n.Health(ctx)).Checks, func(c api.HealthCheck) bool { return c.Name == "evidence" && c.Status == "degraded" }) {
+	if !slices.ContainsFunc(sure(n.Health(ctx)).Checks, func(c api.HealthCheck) bool {
+		return c.Name == "evidence" && c.Status == "degraded"
+	}) {
 		t.Error("health does not tell")
 	}
 	n.stop()
 	if n.start(); !explained("files of its level were deleted up to") {
 		t.Error("after a restart the cause is not told")
 	}
-	if err := packets(strings.Repeat("0", 31) + "1"); err == nil || !strings.Contains(err.Error(), "nothing under the name") {
+	if err := packets(strings.Repeat("0", 31) + "1"); err == nil ||
+		!strings.Contains(err.Error(), "nothing under the name") {
 		t.Errorf("of no alert: %v", err)
 	}
 }

@@ -115,7 +115,10 @@ func TestAParentThatIsAwayIsWaitedFor(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 1500*time.Millisecond)
 	defer cancel()
 	var steps []string
-	err := node.Init(ctx, city.cfg, node.InitOptions{Token: token, Progress: func(s string) { steps = append(steps, s) }})
+	err := node.Init(ctx, city.cfg, node.InitOptions{
+		Token:    token,
+		Progress: func(s string) { steps = append(steps, s) },
+	})
 	if !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("init: %v", err)
 	}
@@ -156,8 +159,13 @@ func TestEverythingSurvivesARestart(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()
 	city := w.add("440100", "n1", "").start()
-	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
-	if _, err := city.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}); err != nil {
+	county := w.add("440106",
+		"n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
+	if _, err := city.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: "ruleset",
+		Name: "base",
+		Body: sampledata.Rules(),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	city.applied("ruleset", "base", 1, "applied", "440100/n1", "440106/n1")
@@ -172,7 +180,11 @@ func TestEverythingSurvivesARestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	city.applied("ruleset", "base", 2, "refused", "440100/n1", "440106/n1")
-	if _, err := city.IssuePolicy(ctx, api.PolicyRequest{Kind: "blocklist", Name: "b", Body: []byte("203.0.113.7\n")}); err != nil {
+	if _, err := city.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: "blocklist",
+		Name: "b",
+		Body: []byte("203.0.113.7\n"),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	city.applied("blocklist", "b", 1, "refused", "440100/n1", "440106/n1") // enforcement is off
@@ -222,14 +234,20 @@ func TestARevokedChildIsLeftOut(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()
 	city := w.add("440100", "n1", "").start()
-	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
-	if _, err := city.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}); err != nil {
+	county := w.add("440106",
+		"n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
+	if _, err := city.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: "ruleset",
+		Name: "base",
+		Body: sampledata.Rules(),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	city.applied("ruleset", "base", 1, "applied", "440106/n1")
 	made := county.replay()
 	w.same("440106", county, city)
-	if s, err := city.RevokeSite(ctx, "440106", "key lost"); err != nil || s.State != "revoked" || s.Reason != "key lost" {
+	if s, err := city.RevokeSite(ctx, "440106",
+		"key lost"); err != nil || s.State != "revoked" || s.Reason != "key lost" {
 		t.Fatalf("%+v, %v", s, err)
 	}
 	county.replay()
@@ -255,8 +273,13 @@ func TestMalformedPeers(t *testing.T) {
 	ctx := t.Context()
 	city := w.add("440100", "n1", "").start()
 	bad := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true}))
-	good := w.add("440111", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440111", Approve: true})).start()
-	if _, err := city.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}); err != nil {
+	good := w.add("440111",
+		"n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440111", Approve: true})).start()
+	if _, err := city.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: "ruleset",
+		Name: "base",
+		Body: sampledata.Rules(),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	city.applied("ruleset", "base", 1, "applied", "440111/n1")
@@ -271,15 +294,25 @@ func TestMalformedPeers(t *testing.T) {
 	}
 	kinds := []link.Kind{
 		link.KindRaft, link.KindGossip, link.KindForward, link.KindMember, link.KindSegment, link.KindEnrol,
-		link.KindHeartbeat, link.KindRenew, link.KindUpload, link.KindIssue, link.KindActs, link.KindCases, link.KindQuery, 99,
+		link.KindHeartbeat, link.KindRenew, link.KindUpload, link.KindIssue,
+		link.KindActs, link.KindCases, link.KindQuery, 99,
 	}
-	impostor, err := identity.NewEnrolmentCertificate(cred.NodeKey, "440100", "n2", time.Now().Add(-time.Hour)) // claims to be of the city itself
+	// claims to be of the city itself
+	impostor, err := identity.NewEnrolmentCertificate(cred.NodeKey, "440100", "n2", time.Now().Add(-time.Hour))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for who, chain := range map[string][]*identity.Certificate{"child": cred.Chain(), "guest": {guest}, "impostor": {impostor}} {
+	for who, chain := range map[string][]*identity.Certificate{
+		"child":    cred.Chain(),
+		"guest":    {guest},
+		"impostor": {impostor},
+	} {
 		tr, err := link.Open(link.Config{
-			Listen: "127.0.0.1:0", Key: cred.NodeKey, Chain: func() []*identity.Certificate { return chain }, Verify: mesh.Verifier(cred.Trust), Logger: w.log,
+			Listen: "127.0.0.1:0",
+			Key:    cred.NodeKey,
+			Chain:  func() []*identity.Certificate { return chain },
+			Verify: mesh.Verifier(cred.Trust),
+			Logger: w.log,
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -36,7 +36,8 @@ func TestFilesOfTrafficAndMailAreJudged(t *testing.T) {
 	talk("192.0.2.1:40000", "10.0.0.6:25", "", "220 a ESMTP\r\n", "EHLO b\r\n", "250 a\r\n", "MAIL FROM:<a@b>\r\n",
 		"250 ok\r\n", "RCPT TO:<c@d>\r\n", "250 ok\r\n",
 		"DATA\r\n", "354 go\r\n", mail+".\r\n", "250 ok\r\n")
-	talk("10.0.0.7:40000", "10.0.0.6:110", "", "+OK POP3\r\n", "USER c\r\n", "+OK\r\n", "RETR 1\r\n", "+OK\r\n"+mail+".\r\n")
+	talk("10.0.0.7:40000", "10.0.0.6:110", "", "+OK POP3\r\n", "USER c\r\n", "+OK\r\n",
+		"RETR 1\r\n", "+OK\r\n"+mail+".\r\n")
 	talk("10.0.0.8:40000", "10.0.0.6:143", "", "* OK IMAP4rev1\r\n",
 		"a FETCH 1 BODY[]\r\n", fmt.Sprintf("* 1 FETCH (BODY[] {%d}\r\n%s)\r\na OK\r\n", len(mail), mail))
 	path := filepath.Join(t.TempDir(), "files.pcap")

@@ -62,7 +62,8 @@ func keepsAlerts(t *testing.T, n *Node, listed string) {
 	var was, is []map[string]any
 	before, err := os.ReadFile(listed)
 	now, fault := json.Marshal(markers(t, n, "marker"))
-	if err := errors.Join(err, fault, json.Unmarshal(before, &was), json.Unmarshal(now, &is)); err != nil || len(was) == 0 {
+	if err := errors.Join(err, fault, json.Unmarshal(before, &was),
+		json.Unmarshal(now, &is)); err != nil || len(was) == 0 {
 		t.Fatal(len(was), err)
 	}
 	byID := map[any]map[string]any{}
@@ -89,10 +90,12 @@ func TestDataOfEarlierReleasesOpens(t *testing.T) {
 			}
 			n := openEarlier(t, cfg)
 			keepsAlerts(t, n, dir+".alerts.json")
-			if all, severe := markers(t, n, "ip=10.0.0.1"), markers(t, n, "severity=1 and msg~severe"); len(severe) == 0 || len(all) != 2*len(severe) {
+			if all, severe := markers(t, n, "ip=10.0.0.1"),
+				markers(t, n, "severity=1 and msg~severe"); len(severe) == 0 || len(all) != 2*len(severe) {
 				t.Errorf("field=value searches find %d alerts, %d of them severe", len(all), len(severe))
 			}
-			if p, err := n.policy.Policy(t.Context(), "", "ruleset", "base"); err != nil || !bytes.Contains(p.Body, []byte("Severe marker")) {
+			if p, err := n.policy.Policy(t.Context(), "", "ruleset",
+				"base"); err != nil || !bytes.Contains(p.Body, []byte("Severe marker")) {
 				t.Errorf("the rule set: %q, %v", p.Body, err)
 			}
 			if declared, err := format.Of(dir); declared != format.Current || err != nil {
@@ -185,7 +188,8 @@ func testBackupAndExport(t *testing.T, release string) {
 	note := bytes.Replace(read(notes[0]), []byte(`"data_format":2,`), nil, 1)
 	cfg.Data = filepath.Join(dir, "never")
 	for _, newer := range []string{`"format":2,"at":7`, `"format":1,"data_format":3`} {
-		if err := os.WriteFile(notes[0], bytes.Replace(note, []byte(`"format":1`), []byte(newer), 1), 0o600); err != nil {
+		if err := os.WriteFile(notes[0], bytes.Replace(note, []byte(`"format":1`), []byte(newer), 1),
+			0o600); err != nil {
 			t.Fatal(err)
 		}
 		_, err := node.Restore(t.Context(), *cfg, opt)

@@ -74,11 +74,17 @@ type attacker struct {
 	calls, platforms int
 }
 
-// TestEveryCallWithHostileInput spoils each parameter and each member of the body of every call in the document, one at a time while the rest is in
-// order, so that it gets as deep into a real node as it can. A new route is covered by being in the document.
+// TestEveryCallWithHostileInput spoils each parameter and each member of the body of every call in the document, one at
+// a time while the rest is in order, so that it gets as deep into a real node as it can. A new route is covered by
+// being in the document.
 func TestEveryCallWithHostileInput(t *testing.T) {
 	t.Parallel()
-	a := &attacker{portal: newPortal(newWorld(t)), schemas: jsonschema.NewCompiler(), outside: t.TempDir(), sessions: map[user.Role]*http.Client{}}
+	a := &attacker{
+		portal:   newPortal(newWorld(t)),
+		schemas:  jsonschema.NewCompiler(),
+		outside:  t.TempDir(),
+		sessions: map[user.Role]*http.Client{},
+	}
 	text, err := api.Document()
 	a.check(err)
 	a.check(json.Unmarshal(text, &a.doc))
@@ -87,7 +93,8 @@ func TestEveryCallWithHostileInput(t *testing.T) {
 	a.check(a.schemas.AddResource("api.json", tree))
 	_, err = a.AddUser(t.Context(), api.NewUser{Name: "victim", Roles: []user.Role{user.RoleDuty}}) // number 1
 	a.check(err)
-	_, err = a.IssuePolicy(t.Context(), api.PolicyRequest{Kind: "ruleset", Name: "aaaa", Body: sampledata.Rules()}) // so that there is something to find
+	// so that there is something to find
+	_, err = a.IssuePolicy(t.Context(), api.PolicyRequest{Kind: "ruleset", Name: "aaaa", Body: sampledata.Rules()})
 	a.check(err)
 	a.applied("ruleset", "aaaa", 1, "applied", "440000/n1")
 	a.replay()
@@ -126,7 +133,14 @@ func (a *attacker) attack(c *documentedCall) error {
 		a.check(err)
 		return string(b)
 	}
-	bodies, broken := []string{""}, []string{"{", "[]", "{}{}", "\xff\xfe", `{"__proto__":{"roles":["system"]}}`, strings.Repeat(`{"a":`, 20_000)}
+	bodies, broken := []string{""}, []string{
+		"{",
+		"[]",
+		"{}{}",
+		"\xff\xfe",
+		`{"__proto__":{"roles":["system"]}}`,
+		strings.Repeat(`{"a":`, 20_000),
+	}
 	if s := c.RequestBody.Content["application/json"].Schema; s != nil {
 		bodies = []string{encode(a.plausible("", s)), ""}
 		for _, v := range a.spoilt("", s, 4) {
@@ -142,7 +156,8 @@ func (a *attacker) attack(c *documentedCall) error {
 		}
 	}
 	for _, p := range c.Parameters {
-		if p.Name == "Idempotency-Key" || p.Name == "If-None-Match" { // the same code for every call, with tests of its own
+		// the same code for every call, with tests of its own
+		if p.Name == "Idempotency-Key" || p.Name == "If-None-Match" {
 			continue
 		}
 		for _, v := range append(a.spoilt(p.Name, p.Schema, 0), "\xff", "NaN") {
@@ -190,8 +205,16 @@ func (a *attacker) plausible(name string, s *shape) any {
 	}
 	inside := filepath.Join(a.cfg.Console.Directories[0], fmt.Sprint(a.calls))
 	hints := map[string]string{
-		"site": "440100", "origin": a.cfg.Site, "kind": "ruleset", "issuer": a.cfg.Site, "roles": "duty", "rights": "look",
-		"expr": "*", "id": strings.Repeat("0", 32), "to": inside, "path": inside,
+		"site":   "440100",
+		"origin": a.cfg.Site,
+		"kind":   "ruleset",
+		"issuer": a.cfg.Site,
+		"roles":  "duty",
+		"rights": "look",
+		"expr":   "*",
+		"id":     strings.Repeat("0", 32),
+		"to":     inside,
+		"path":   inside,
 	}
 	return cmp.Or(hints[name], strings.Repeat("a", max(s.MinLength, 4)))
 }
@@ -215,7 +238,9 @@ func (a *attacker) spoilt(name string, s *shape, depth int) []any {
 			list = append(list, []any{v})
 		}
 	case kind == "integer", kind == "number":
-		for _, n := range []json.Number{"0", "-1", "0.5", "4294967295", "9223372036854775807", "-9223372036854775808", "1e308"} {
+		for _, n := range []json.Number{
+			"0", "-1", "0.5", "4294967295", "9223372036854775807", "-9223372036854775808", "1e308",
+		} {
 			list = append(list, n)
 		}
 	case s.Format == "date-time":
@@ -228,7 +253,9 @@ func (a *attacker) spoilt(name string, s *shape, depth int) []any {
 			"a\x00\r\nInjected: 1\x1b[2J\u202e",
 			strings.Repeat("(", 4000),
 			strings.Repeat("烽", 3000),
-			a.outside + "/x", a.cfg.Console.Directories[0] + strings.Repeat("/..", 12) + a.outside + "/y", strings.Repeat("../", 12) + "etc/passwd",
+			a.outside + "/x",
+			a.cfg.Console.Directories[0] + strings.Repeat("/..", 12) + a.outside + "/y",
+			strings.Repeat("../", 12) + "etc/passwd",
 		} {
 			if list = append(list, text); s.ContentEncoding == "base64" {
 				list = append(list, []byte(text))
@@ -257,7 +284,8 @@ func (a *attacker) request(c *documentedCall, params map[string]any, body string
 	for kind := range c.RequestBody.Content {
 		header.Set("Content-Type", kind)
 	}
-	r, err := http.NewRequestWithContext(a.t.Context(), strings.ToUpper(c.method), a.url+route+"?"+query.Encode(), strings.NewReader(body))
+	r, err := http.NewRequestWithContext(a.t.Context(), strings.ToUpper(c.method), a.url+route+"?"+query.Encode(),
+		strings.NewReader(body))
 	a.check(err)
 	r.Header = header
 	return r
@@ -271,7 +299,8 @@ func (a *attacker) caller(c *documentedCall) (*http.Client, user.Role) {
 	case c.Security[0]["platform"] != nil:
 		role = asPlatform
 	default:
-		role = user.Roles()[max(0, slices.IndexFunc(user.Roles(), func(r user.Role) bool { return slices.Contains(r.Rights(), c.Right) }))]
+		role = user.Roles()[max(0,
+			slices.IndexFunc(user.Roles(), func(r user.Role) bool { return slices.Contains(r.Rights(), c.Right) }))]
 	}
 	if a.sessions[role] == nil {
 		a.sessions[role] = a.newcomer(role)
@@ -302,7 +331,8 @@ func (a *attacker) newcomer(role user.Role) *http.Client {
 	return browser
 }
 
-// send makes one request. Whatever the node thinks of it, the answer is one that the document describes, and not that something broke.
+// send makes one request. Whatever the node thinks of it, the answer is one that the document describes, and not that
+// something broke.
 func (a *attacker) send(c *documentedCall, params map[string]any, body string) error {
 	for range 2 {
 		a.calls++
@@ -318,7 +348,8 @@ func (a *attacker) send(c *documentedCall, params map[string]any, body string) e
 		a.statuses[res.StatusCode]++
 		code, err := a.judge(c, res)
 		a.check(res.Body.Close())
-		if spent := code == api.CodeLogin || code == api.CodeLocked || code == api.CodeBusy && role == asPlatform; !spent || role == "" {
+		if spent := code == api.CodeLogin || code == api.CodeLocked ||
+			code == api.CodeBusy && role == asPlatform; !spent || role == "" {
 			return err
 		}
 		delete(a.sessions, role) // earlier requests have ended the session, or used up the platform's rate
@@ -336,7 +367,8 @@ func (a *attacker) judge(c *documentedCall, res *http.Response) (api.Code, error
 		return "", nil
 	case res.StatusCode < 400:
 		route := url.PathEscape(strings.ReplaceAll(c.path, "/", "~1"))
-		schema = fmt.Sprintf("api.json#/paths/%s/%s/responses/%d/content/application~1json/schema", route, c.method, res.StatusCode)
+		schema = fmt.Sprintf("api.json#/paths/%s/%s/responses/%d/content/application~1json/schema", route, c.method,
+			res.StatusCode)
 	}
 	text, err := io.ReadAll(res.Body)
 	if err != nil {

@@ -22,7 +22,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// L-4.2-e: through the real link, a host's log meets the site's rules, and its changed file becomes an alert in the ledger.
+// L-4.2-e: through the real link, a host's log meets the site's rules, and its changed file becomes an alert in the
+// ledger.
 func TestAnEnrolledHostIsWatched(t *testing.T) {
 	w, root, data := newWorld(t), t.TempDir(), t.TempDir()
 	n := w.add("440106", "n1", "")
@@ -42,7 +43,10 @@ func TestAnEnrolledHostIsWatched(t *testing.T) {
 	}
 	n.applied(policy.KindSigma, "local", 1, "applied", "440106/n1")
 
-	agenttest.Write(t, root, 0o644, map[string]string{"auth.log": "<38>1 - web01 sshd 7 - - Accepted password for root from 203.0.113.9 port 4444 ssh2\n"})
+	agenttest.Write(t, root, 0o644,
+		map[string]string{
+			"auth.log": "<38>1 - web01 sshd 7 - - Accepted password for root from 203.0.113.9 port 4444 ssh2\n",
+		})
 	log := tail.New()
 	log.Paths = []string{filepath.Join(root, "auth.log")}
 	ctx, stop := context.WithCancel(t.Context())

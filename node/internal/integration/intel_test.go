@@ -29,7 +29,8 @@ func (n *testNode) browse(at time.Time) {
 		"six.example":     {"[fd00::1]:40002", "[2001:db8::7]:80"},
 	} {
 		c.TCP(netip.MustParseAddrPort(ends[0]), netip.MustParseAddrPort(ends[1])).Handshake().
-			Send(packet.ToServer, []byte("GET /gate.php HTTP/1.1\r\nHost: "+host+"\r\n\r\n")).Send(packet.ToClient, []byte("HTTP/1.1 204 OK\r\n\r\n")).Close()
+			Send(packet.ToServer, []byte("GET /gate.php HTTP/1.1\r\nHost: "+host+"\r\n\r\n")).Send(packet.ToClient,
+			[]byte("HTTP/1.1 204 OK\r\n\r\n")).Close()
 	}
 	path := filepath.Join(n.w.t.TempDir(), "a.pcap")
 	sure(0, os.WriteFile(path, c.Pcap(binary.LittleEndian, false), 0o600))
@@ -46,9 +47,11 @@ func TestIndicatorsDescendAreHuntedAndTheirSightingsClimb(t *testing.T) {
 	t.Parallel()
 	w, ctx := newWorld(t), t.Context()
 	province := w.add("440000", "n1", "").start()
-	city := w.add("440100", "n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true})).start()
+	city := w.add("440100",
+		"n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true})).start()
 	w.engine = []string{sure(os.Executable()), engineWord}
-	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
+	county := w.add("440106",
+		"n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
 	then := time.Now().Add(-41 * claim.Day)
 	county.browse(then)
 	w.until("the old events are stored", func() error {
@@ -74,7 +77,9 @@ func TestIndicatorsDescendAreHuntedAndTheirSightingsClimb(t *testing.T) {
 		})
 	}
 	decide(threatintel.Add, "secret.example", claim.Red)
-	byHand := []string{"203.0.113.7:8080", "bad.example", "www.bad.example:8080/gate.php", "198.51.100.0/24", "2001:db8::/32"}
+	byHand := []string{
+		"203.0.113.7:8080", "bad.example", "www.bad.example:8080/gate.php", "198.51.100.0/24", "2001:db8::/32",
+	}
 	for _, value := range byHand {
 		decide(threatintel.Add, value, "")
 	}
@@ -108,7 +113,9 @@ func TestIndicatorsDescendAreHuntedAndTheirSightingsClimb(t *testing.T) {
 	take(names[1:])
 	decide(threatintel.Withdraw, "bad.example", "")
 	w.until("the county forgets, and never knew the secret", func() error {
-		found, err := threatintelmod.LookUp(ctx, county.Client, []string{"n0.example", "bad.example", "secret.example", "n1.example"})
+		found, err := threatintelmod.LookUp(ctx, county.Client, []string{
+			"n0.example", "bad.example", "secret.example", "n1.example",
+		})
 		got := ""
 		for _, f := range found {
 			got += fmt.Sprint(len(f.Entries))

@@ -38,7 +38,8 @@ func TestAllPartsReadTheHomeNetworkAlike(t *testing.T) {
 			n.cfg.HomeNet, n.cfg.ExternalNet, n.cfg.Vars = home, "any", map[string]string{"OFFICE": "198.51.100.0/24"}
 			n.on()
 			n.ready()
-			if guarded, ours := n.node.websites().Service.Network.IsInternal(office), n.node.enrich().Inside(office); guarded != want || ours != want {
+			if guarded, ours := n.node.websites().Service.Network.IsInternal(office),
+				n.node.enrich().Inside(office); guarded != want || ours != want {
 				s.t.Errorf("by %s, %s is guarded: %v, and ours: %v; want %v", home, office, guarded, ours, want)
 			}
 			n.off()

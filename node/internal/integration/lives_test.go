@@ -13,16 +13,23 @@ import (
 	"fengsui/node/infra/sampledata"
 )
 
-// A county's machine burns, its site is revoked and invited again on a new machine; later somebody starts an old copy of the first disk in its place. Every
-// alert of every life is at city and province, and the books tell the lives apart.
+// A county's machine burns, its site is revoked and invited again on a new machine; later somebody starts an old copy
+// of the first disk in its place. Every alert of every life is at city and province, and the books tell the lives
+// apart.
 func TestEveryLifeOfACountyArrives(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	ctx := t.Context()
 	province := w.add("440000", "n1", "").start()
-	city := w.add("440100", "n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true})).start()
-	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
-	if _, err := province.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}); err != nil {
+	city := w.add("440100",
+		"n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true})).start()
+	county := w.add("440106",
+		"n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
+	if _, err := province.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: "ruleset",
+		Name: "base",
+		Body: sampledata.Rules(),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	ready := func(n *testNode) {
@@ -39,12 +46,13 @@ func TestEveryLifeOfACountyArrives(t *testing.T) {
 	w.same("440106", county, province)
 	county.stop()
 	disk := filepath.Join(w.dir, "old-disk")
-	if err := errors.Join(os.CopyFS(disk, os.DirFS(county.cfg.Data)), filepath.WalkDir(disk, func(path string, d os.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-		return os.Chmod(path, 0o600) // CopyFS keeps no more than the right to run
-	})); err != nil {
+	if err := errors.Join(os.CopyFS(disk, os.DirFS(county.cfg.Data)),
+		filepath.WalkDir(disk, func(path string, d os.DirEntry, err error) error {
+			if err != nil || d.IsDir() {
+				return err
+			}
+			return os.Chmod(path, 0o600) // CopyFS keeps no more than the right to run
+		})); err != nil {
 		t.Fatal(err)
 	}
 	county.start()
@@ -83,7 +91,8 @@ func TestEveryLifeOfACountyArrives(t *testing.T) {
 	if _, err := city.RevokeSite(ctx, "440106", "machine burnt"); err != nil {
 		t.Fatal(err)
 	}
-	fresh := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
+	fresh := w.add("440106",
+		"n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
 	ready(fresh)
 	arrived(before + int(made+fresh.replay()))
 	b, err := province.Balance(ctx)
@@ -119,7 +128,8 @@ func (w *world) proves(n *testNode, origin string, records uint64) {
 	at := bytes.LastIndex(b, []byte("DEMO "))
 	b[at] ^= 1
 	var fault *proof.Fault
-	if _, err := proof.Verify(bytes.NewReader(b), nil); !errors.As(err, &fault) || fault.Seq == 0 || fault.Lane.Origin.String() != origin {
+	if _, err := proof.Verify(bytes.NewReader(b),
+		nil); !errors.As(err, &fault) || fault.Seq == 0 || fault.Lane.Origin.String() != origin {
 		w.t.Errorf("an alert was changed in the export: %v", err)
 	}
 }

@@ -59,7 +59,8 @@ func logcopySite(t *testing.T) (w *world, n1, n2, n3 *testNode) {
 	n3.start()
 	w.until("three voters", func() error {
 		s, err := n3.Status(t.Context())
-		if nodes := s.Cluster.Nodes; err != nil || len(nodes) != 3 || !nodes[1].Voter || !nodes[2].Voter || s.Events.Copies == nil {
+		if nodes := s.Cluster.Nodes; err != nil || len(nodes) != 3 || !nodes[1].Voter || !nodes[2].Voter ||
+			s.Events.Copies == nil {
 			return fmt.Errorf("%+v, %w", s.Cluster, err)
 		}
 		return nil
@@ -76,7 +77,10 @@ func TestANodeFillsItsLostStoreFromTheCopies(t *testing.T) {
 	w, _, n2, n3 := logcopySite(t)
 	w.until("the journal lets go of the logs", func() error {
 		s, err := n3.Status(t.Context())
-		if err != nil || !slices.ContainsFunc(s.Events.Classes, func(a api.EventAccount) bool { return a.Class == "logs" && a.Stored == logcopyLines }) {
+		if err != nil ||
+			!slices.ContainsFunc(s.Events.Classes, func(a api.EventAccount) bool {
+				return a.Class == "logs" && a.Stored == logcopyLines
+			}) {
 			return fmt.Errorf("%+v, %w", s.Events, err)
 		}
 		return nil
@@ -114,7 +118,11 @@ func TestAReplacedNodeGetsItsLogsBack(t *testing.T) {
 	search := func(what string, good func(api.QueryResult) bool) {
 		t.Helper()
 		w.until(what, func() error {
-			if a, err := n2.Query(t.Context(), api.QueryRequest{Expr: "paid", Store: "logs", Limit: 2 * lines}); err != nil || !good(a) {
+			if a, err := n2.Query(t.Context(), api.QueryRequest{
+				Expr:  "paid",
+				Store: "logs",
+				Limit: 2 * lines,
+			}); err != nil || !good(a) {
 				return fmt.Errorf("%d matched, %+v, %w", a.Matched, a.Sites, err)
 			}
 			return nil

@@ -19,7 +19,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// TestHeat is Fengsui's part in `make bench-peers`: whole nodes as they are shipped, without event stores. Without a heat it runs a very short one.
+// TestHeat is Fengsui's part in `make bench-peers`: whole nodes as they are shipped, without event stores. Without a
+// heat it runs a very short one.
 func TestHeat(t *testing.T) {
 	heat := workload.RunConfig{Hops: 1, Cut: true, Time: 20 * time.Millisecond}
 	if text := os.Getenv(workload.ConfigEnv); text != "" {
@@ -48,7 +49,12 @@ func (n *testNode) shipped() *Node {
 }
 
 func (n *Node) putRecord(ctx context.Context, class wire.Class, data []byte, job *ingest.Job) error {
-	r := journal.Record{ID: n.Intake.NewID(), At: time.Now().UnixNano(), Type: "course", Parts: []journal.Part{{Tag: journal.What, Data: data}}}
+	r := journal.Record{
+		ID:    n.Intake.NewID(),
+		At:    time.Now().UnixNano(),
+		Type:  "course",
+		Parts: []journal.Part{{Tag: journal.What, Data: data}},
+	}
 	return n.Intake.Put(ctx, ingest.Record{Class: class, Record: r}, job)
 }
 

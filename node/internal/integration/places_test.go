@@ -27,7 +27,8 @@ func TestStoredTrafficHasItsPlace(t *testing.T) {
 	county := w.add("440106", "n1", "")
 	c := packettest.NewCapture()
 	c.TCP(packettest.Client, packettest.Server).Handshake().
-		Send(packet.ToServer, []byte("GET / HTTP/1.1\r\nHost: example.cn\r\n\r\n")).Send(packet.ToClient, []byte("HTTP/1.1 204 No Content\r\n\r\n")).Close()
+		Send(packet.ToServer, []byte("GET / HTTP/1.1\r\nHost: example.cn\r\n\r\n")).Send(packet.ToClient,
+		[]byte("HTTP/1.1 204 No Content\r\n\r\n")).Close()
 	pcap := filepath.Join(t.TempDir(), "web.pcap")
 	county.cfg.Places = filepath.Join(t.TempDir(), "places.csv")
 	for name, content := range map[string][]byte{

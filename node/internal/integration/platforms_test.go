@@ -49,7 +49,8 @@ func whoApplied(st api.PolicyStatus) (list []string) {
 	return list
 }
 
-// The client knows docs/en/platforms.md and nothing else. It stands below a city, and everything is looked at from the province.
+// The client knows docs/en/platforms.md and nothing else. It stands below a city, and everything is looked at from the
+// province.
 func TestAPythonPlatformRegistersUploadsTakesPoliciesAndAnswers(t *testing.T) {
 	t.Parallel()
 	testenv.Programs(t, "python3")
@@ -63,12 +64,16 @@ func TestAPythonPlatformRegistersUploadsTakesPoliciesAndAnswers(t *testing.T) {
 	city.start()
 	var invited thirdpartymod.PlatformInvitation
 	w.until("an invitation", func() (err error) {
-		invited, err = thirdpartymod.InvitePlatform(ctx, city.Client, thirdpartymod.PlatformRequest{Site: "440115", Name: "南沙区"})
+		invited, err = thirdpartymod.InvitePlatform(ctx, city.Client, thirdpartymod.PlatformRequest{
+			Site: "440115",
+			Name: "南沙区",
+		})
 		return err
 	})
 	var alerts strings.Builder
 	for i := range 250 {
-		fmt.Fprintf(&alerts, `{"time":%q,"msg":"webshell kind%d","severity":%d,"src_ip":"198.51.100.7"}`+"\n", time.Now().Format(time.RFC3339), i%10, 1+i%4)
+		fmt.Fprintf(&alerts, `{"time":%q,"msg":"webshell kind%d","severity":%d,"src_ip":"198.51.100.7"}`+"\n",
+			time.Now().Format(time.RFC3339), i%10, 1+i%4)
 	}
 	write := func(name, text string) {
 		if err := os.WriteFile(filepath.Join(home, name), []byte(text), 0o600); err != nil {
@@ -80,7 +85,8 @@ func TestAPythonPlatformRegistersUploadsTakesPoliciesAndAnswers(t *testing.T) {
 	write("alerts.jsonl", alerts.String())
 	var said bytes.Buffer
 	start := func() *exec.Cmd {
-		client := exec.CommandContext(ctx, "python3", "-I", "-S", "../../../docs/examples/platform_client.py", sure(city.Status(ctx)).Console, home)
+		client := exec.CommandContext(ctx, "python3", "-I", "-S", "../../../docs/examples/platform_client.py",
+			sure(city.Status(ctx)).Console, home)
 		client.Stdout, client.Stderr = &said, &said
 		if err := client.Start(); err != nil {
 			t.Fatal(err)
@@ -101,7 +107,8 @@ func TestAPythonPlatformRegistersUploadsTakesPoliciesAndAnswers(t *testing.T) {
 	client := start()
 	state := done()
 	_, _ = client.Process.Kill(), client.Wait()
-	write("state.json", strings.Replace(state, uploaded, unanswered, 1)) // as if it had died before the last receipt came
+	// as if it had died before the last receipt came
+	write("state.json", strings.Replace(state, uploaded, unanswered, 1))
 	client = start()
 	done()
 	w.same("440115", city, province)
@@ -110,7 +117,8 @@ func TestAPythonPlatformRegistersUploadsTakesPoliciesAndAnswers(t *testing.T) {
 	}
 	w.until("the platform's answer", func() error {
 		r, err := province.Query(ctx, api.QueryRequest{Expr: "kind3", Scope: "subtree"})
-		return sameText([]any{whoAnswered(r), len(r.Rows)}, "[[440000 answered 440100 answered 440115 answered] 25]", err)
+		return sameText([]any{whoAnswered(r), len(r.Rows)}, "[[440000 answered 440100 answered 440115 answered] 25]",
+			err)
 	})
 	w.until("the platform in the province's tree", func() error { // it comes with the city's next heart-beat
 		var below []any
@@ -122,7 +130,13 @@ func TestAPythonPlatformRegistersUploadsTakesPoliciesAndAnswers(t *testing.T) {
 		return sameText(below, "[南沙区 true]", nil)
 	})
 	for kind, want := range map[string]string{"blocklist": "applied", "indicators": "refused"} {
-		sure(province.IssuePolicy(ctx, api.PolicyRequest{Kind: kind, Name: "bad", Force: true, Targets: []string{"440115"}, Body: []byte("203.0.113.7\n")}))
+		sure(province.IssuePolicy(ctx, api.PolicyRequest{
+			Kind:    kind,
+			Name:    "bad",
+			Force:   true,
+			Targets: []string{"440115"},
+			Body:    []byte("203.0.113.7\n"),
+		}))
 		province.applied(kind, "bad", 1, want, "440115/platform")
 	}
 	if got := sure(os.ReadFile(filepath.Join(home, "440000-blocklist-bad"))); string(got) != "203.0.113.7\n" {
@@ -137,7 +151,8 @@ func TestAPythonPlatformRegistersUploadsTakesPoliciesAndAnswers(t *testing.T) {
 	if err := thirdpartymod.RevokePlatform(ctx, city.Client, "440115"); err != nil {
 		t.Fatal(err)
 	}
-	if err := client.Wait(); err == nil || !strings.Contains(said.String(), "batch 3 repeated") || !strings.Contains(said.String(), "login:") {
+	if err := client.Wait(); err == nil || !strings.Contains(said.String(), "batch 3 repeated") ||
+		!strings.Contains(said.String(), "login:") {
 		t.Errorf("the client ended with %v", err)
 	}
 	city.stop()
@@ -158,7 +173,10 @@ func TestPlatformsCannotHarmOrSpeakForEachOther(t *testing.T) {
 			if again := sure(g.Register(ctx, r)); again != token {
 				t.Error("who has lost the answer gets another token")
 			}
-			if _, err := g.Register(ctx, thirdparty.Registration{Invitation: r.Invitation, Nonce: "two"}); !errors.Is(err, thirdparty.ErrUnknown) {
+			if _, err := g.Register(ctx, thirdparty.Registration{
+				Invitation: r.Invitation,
+				Nonce:      "two",
+			}); !errors.Is(err, thirdparty.ErrUnknown) {
 				t.Errorf("an invitation used twice: %v", err)
 			}
 			return token
@@ -173,7 +191,8 @@ func TestPlatformsCannotHarmOrSpeakForEachOther(t *testing.T) {
 		if _, err := g.Admit(strings.Replace(badToken, "440117", "440115", 1)); !errors.Is(err, thirdparty.ErrUnknown) {
 			t.Errorf("a token with another's code: %v", err)
 		}
-		if _, err := n2.node.tree.Invite(ctx, api.InviteRequest{Purpose: "site", Site: "440115"}); api.CodeOf(err) != api.CodeConflict {
+		if _, err := n2.node.tree.Invite(ctx,
+			api.InviteRequest{Purpose: "site", Site: "440115"}); api.CodeOf(err) != api.CodeConflict {
 			t.Errorf("a site with a platform's code: %v", err)
 		}
 		n2.invite(api.InviteRequest{Purpose: "site", Site: "440106"})
@@ -189,11 +208,17 @@ func TestPlatformsCannotHarmOrSpeakForEachOther(t *testing.T) {
 		_, err = bad.Upload(ctx, 2, []thirdparty.ForeignAlert{{Time: time.Now().Add(time.Hour), Msg: "x", Severity: 1}})
 		refused("an alert of the future", err, wire.CodeMalformed)
 
-		sure(n2.node.policy.Issue(ctx, api.PolicyRequest{Kind: "blocklist", Name: "b", Targets: []string{"440115"}, Body: []byte("203.0.113.7\n")}))
+		sure(n2.node.policy.Issue(ctx, api.PolicyRequest{
+			Kind:    "blocklist",
+			Name:    "b",
+			Targets: []string{"440115"},
+			Body:    []byte("203.0.113.7\n"),
+		}))
 		key := issue.Key{Issuer: "440100", Kind: "blocklist", Name: "b"}
 		_, err = bad.Policy(key)
 		refused("another's policy", err, wire.CodeNotFound)
-		refused("a version that never was", good.Report(ctx, key, thirdparty.ForeignOutcome{Version: 9, State: "applied"}), wire.CodeConflict)
+		refused("a version that never was",
+			good.Report(ctx, key, thirdparty.ForeignOutcome{Version: 9, State: "applied"}), wire.CodeConflict)
 
 		for err = nil; err == nil; {
 			_, err = g.Admit(badToken)
@@ -209,13 +234,19 @@ func TestPlatformsCannotHarmOrSpeakForEachOther(t *testing.T) {
 					return
 				}
 				for _, q := range list {
-					refused("an answer for another", bad.Answer(q.ID, thirdparty.ForeignAnswer{Matched: 9}), wire.CodeNotFound)
+					refused("an answer for another", bad.Answer(q.ID, thirdparty.ForeignAnswer{Matched: 9}),
+						wire.CodeNotFound)
 					refused("an answer", good.Answer(q.ID, thirdparty.ForeignAnswer{Alerts: one}), wire.CodeOK)
 				}
 			}
 		}()
 		ask := func(want string) {
-			r, err := n1.node.search().Query(ctx, api.QueryRequest{Expr: "*", Scope: "subtree", Limit: 10, Deadline: 2 * time.Second})
+			r, err := n1.node.search().Query(ctx, api.QueryRequest{
+				Expr:     "*",
+				Scope:    "subtree",
+				Limit:    10,
+				Deadline: 2 * time.Second,
+			})
 			if err := sameText([]any{whoAnswered(r), r.Matched}, want, err); err != nil {
 				t.Error(err)
 			}
@@ -229,7 +260,8 @@ func TestPlatformsCannotHarmOrSpeakForEachOther(t *testing.T) {
 		}
 
 		refused("revoking", n1.node.tree.Hooks.Platforms.Revoke(ctx, "440115"), wire.CodeOK)
-		if _, err := good.Upload(ctx, 2, one); !errors.Is(err, thirdparty.ErrUnknown) || !errors.Is(<-ended, thirdparty.ErrUnknown) {
+		if _, err := good.Upload(ctx, 2, one); !errors.Is(err, thirdparty.ErrUnknown) ||
+			!errors.Is(<-ended, thirdparty.ErrUnknown) {
 			t.Errorf("calls under way outlive the revocation: %v", err)
 		}
 		ask("[[440100 answered 440117 offline] 1]")

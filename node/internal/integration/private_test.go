@@ -17,7 +17,8 @@ import (
 	"fengsui/node/siem/search/searchmod"
 )
 
-// TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy follows a line that names a person: on the disk of the county, in its searches, and at the province.
+// TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy follows a line that names a person: on the disk of the county, in
+// its searches, and at the province.
 func TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts two nodes with six engines")
@@ -33,7 +34,8 @@ func TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy(t *testing.T) {
 	county := w.add("440106", "n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true}))
 	const phone, line = "13812345678", `Dec 17 09:08:00 oa portal: login of zhang.san@example.cn, tel 13812345678, password=hunter2, refused`
 	logs := filepath.Join(t.TempDir(), "oa.log")
-	if err := os.WriteFile(logs, []byte(line+"\n"+strings.Replace(line, phone, "19900001111", 1)+"\n"), 0o600); err != nil {
+	if err := os.WriteFile(logs, []byte(line+"\n"+strings.Replace(line, phone, "19900001111", 1)+"\n"),
+		0o600); err != nil {
 		t.Fatal(err)
 	}
 	in := tail.New()
@@ -42,7 +44,12 @@ func TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy(t *testing.T) {
 	county.start()
 	ask := func(n *testNode, expr string) api.QueryResult {
 		t.Helper()
-		r, err := n.Query(t.Context(), api.QueryRequest{Expr: expr, Store: "logs", Scope: "subtree", Deadline: 20 * time.Second})
+		r, err := n.Query(t.Context(), api.QueryRequest{
+			Expr:     expr,
+			Store:    "logs",
+			Scope:    "subtree",
+			Deadline: 20 * time.Second,
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -75,15 +82,24 @@ func TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy(t *testing.T) {
 		t.Errorf("an equal value is in %d lines, want 2", len(both.Events))
 	}
 	above := ask(province, phone)
-	if len(above.Events) != 1 || !strings.Contains(above.Events[0]["event.original"], "login of z***@example.cn, tel 138****5678, password=***, refused") {
+	if len(above.Events) != 1 ||
+		!strings.Contains(above.Events[0]["event.original"],
+			"login of z***@example.cn, tel 138****5678, password=***, refused") {
 		t.Errorf("the province sees %v", above.Events)
 	}
 	id := sealed["fengsui.node"] + "/" + sealed["event.sequence"]
 	if _, err := searchmod.Unmask(t.Context(), county.Client,
-		searchmod.UnmaskRequest{Store: "logs", Events: []string{id}}); !errors.Is(err, &api.Problem{Code: api.CodeBadRequest}) {
+		searchmod.UnmaskRequest{
+			Store:  "logs",
+			Events: []string{id},
+		}); !errors.Is(err, &api.Problem{Code: api.CodeBadRequest}) {
 		t.Errorf("without a reason: %v", err)
 	}
-	clear, err := searchmod.Unmask(t.Context(), county.Client, searchmod.UnmaskRequest{Store: "logs", Events: []string{id}, Why: "incident 7"})
+	clear, err := searchmod.Unmask(t.Context(), county.Client, searchmod.UnmaskRequest{
+		Store:  "logs",
+		Events: []string{id},
+		Why:    "incident 7",
+	})
 	if err != nil || len(clear.Events) != 1 || clear.Events[0]["event.original"] != line {
 		t.Errorf("with one: %+v, %v", clear, err)
 	}
@@ -95,9 +111,13 @@ func TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy(t *testing.T) {
 		t.Errorf("a file holds %s, %v", file.String(), err)
 	}
 	file.Reset()
-	moved := api.QueryRequest{Expr: `portal | extract "tel <t>, password=<p>," from event.original | format "x<t> <p>" as o | fields o`, Store: "logs"}
+	moved := api.QueryRequest{
+		Expr:  `portal | extract "tel <t>, password=<p>," from event.original | format "x<t> <p>" as o | fields o`,
+		Store: "logs",
+	}
 	if err := searchmod.ExportEvents(t.Context(), county.Client,
-		searchmod.ExportEventsRequest{QueryRequest: moved, Format: "csv"}, &file); err != nil || strings.Count(file.String(), "<sealed_") != 4 {
+		searchmod.ExportEventsRequest{QueryRequest: moved, Format: "csv"},
+		&file); err != nil || strings.Count(file.String(), "<sealed_") != 4 {
 		t.Errorf("a file of values taken out of their surroundings holds %s, %v", file.String(), err)
 	}
 	said := auditOf(t, county, "440106")
@@ -147,11 +167,20 @@ func auditOf(t *testing.T, n *testNode, site string) string {
 func (n *testNode) rulesFollow(above *testNode) {
 	t := n.w.t
 	t.Helper()
-	if _, err := above.IssuePolicy(t.Context(), api.PolicyRequest{Kind: "masking", Name: "tree", Body: []byte("phone hide answers\n")}); err != nil {
+	if _, err := above.IssuePolicy(t.Context(), api.PolicyRequest{
+		Kind: "masking",
+		Name: "tree",
+		Body: []byte("phone hide answers\n"),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	n.applied("masking", "tree", 1, "applied", n.cfg.Site+"/"+n.cfg.Node)
-	r, err := above.Query(t.Context(), api.QueryRequest{Expr: "portal", Store: "logs", Scope: "subtree", Deadline: 20 * time.Second})
+	r, err := above.Query(t.Context(), api.QueryRequest{
+		Expr:     "portal",
+		Store:    "logs",
+		Scope:    "subtree",
+		Deadline: 20 * time.Second,
+	})
 	if err != nil || len(r.Events) != 2 || !strings.Contains(r.Events[0]["event.original"], "tel ***,") {
 		t.Errorf("with the province's own rules: %+v, %v", r.Events, err)
 	}
@@ -170,7 +199,11 @@ func (n *testNode) alertsQuoteMasked(above *testNode, log, line string) {
 	t := n.w.t
 	t.Helper()
 	const rule = "title: Harvest\nlogsource: {product: linux, service: sshd}\ndetection: {words: [portal], condition: words}\nlevel: high\n"
-	if _, err := above.IssuePolicy(t.Context(), api.PolicyRequest{Kind: "sigma", Name: "harvest", Body: []byte(rule)}); err != nil {
+	if _, err := above.IssuePolicy(t.Context(), api.PolicyRequest{
+		Kind: "sigma",
+		Name: "harvest",
+		Body: []byte(rule),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	n.applied("sigma", "harvest", 1, "applied", n.cfg.Site+"/"+n.cfg.Node)
@@ -194,7 +227,8 @@ func TestRulesOfPrivacyThatAreWrongKeepANodeFromStarting(t *testing.T) {
 	w := newWorld(t)
 	n := w.add("440100", "n1", "")
 	n.cfg.Masking = file
-	if err := node.Run(t.Context(), n.cfg, node.Options{Logger: w.log}); err == nil || !strings.Contains(err.Error(), "masking.txt:1:8: ") {
+	if err := node.Run(t.Context(), n.cfg,
+		node.Options{Logger: w.log}); err == nil || !strings.Contains(err.Error(), "masking.txt:1:8: ") {
 		t.Errorf("it ran: %v", err)
 	}
 }

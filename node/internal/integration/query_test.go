@@ -10,7 +10,8 @@ import (
 	"fengsui/node/api"
 )
 
-// TestQuestionsOverTheTreeSayWhoIsMissing asks three sites for their flows, and then two of them. The province has two nodes, each with events of its own.
+// TestQuestionsOverTheTreeSayWhoIsMissing asks three sites for their flows, and then two of them. The province has two
+// nodes, each with events of its own.
 func TestQuestionsOverTheTreeSayWhoIsMissing(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts four nodes with twelve engines")
@@ -24,9 +25,11 @@ func TestQuestionsOverTheTreeSayWhoIsMissing(t *testing.T) {
 	w.engine = []string{self, engineWord}
 	province := w.add("440000", "n1", "").start()
 	second := w.add("440000", "n2", province.invite(api.InviteRequest{Purpose: "node", Name: "n2"})).start()
-	city := w.add("440100", "n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true})).start()
+	city := w.add("440100",
+		"n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true})).start()
 	relay := w.relay(province.cfg.Listen)
-	other := w.add("440200", "n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440200", Approve: true}), relay.Fronts()...).start()
+	other := w.add("440200", "n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440200", Approve: true}),
+		relay.Fronts()...).start()
 	for _, n := range []*testNode{province, second, city, other} {
 		n.replayFlows()
 	}
@@ -48,11 +51,14 @@ func TestQuestionsOverTheTreeSayWhoIsMissing(t *testing.T) {
 	})
 	check := func(sites uint64) {
 		t.Helper()
-		ask := func(r api.QueryRequest) (a api.QueryResult) { // on a starved machine a site may be late or lose its line, and is said to
+		// on a starved machine a site may be late or lose its line, and is said to
+		ask := func(r api.QueryRequest) (a api.QueryResult) {
 			t.Helper()
 			w.until("an answer of every site that is not cut off", func() error {
 				a = ask(r)
-				if slices.ContainsFunc(a.Sites, func(s api.SiteAnswer) bool { return s.Status != "answered" && (sites == 4 || s.Site != "440200") }) {
+				if slices.ContainsFunc(a.Sites, func(s api.SiteAnswer) bool {
+					return s.Status != "answered" && (sites == 4 || s.Site != "440200")
+				}) {
 					return fmt.Errorf("%+v", a.Sites)
 				}
 				return nil

@@ -64,7 +64,10 @@ func TestALogDiskThatFailsCostsTheLedgerAlone(t *testing.T) {
 	if h, err := n.Health(ctx); err != nil || !strings.Contains(fmt.Sprint(h), "alerts wait on this node") {
 		t.Errorf("health %+v, %v", h, err)
 	}
-	if _, err := n.Invite(ctx, api.InviteRequest{Purpose: "node"}); api.CodeOf(err) != api.CodeNoQuorum || !strings.Contains(err.Error(), "read-only") {
+	if _, err := n.Invite(ctx,
+		api.InviteRequest{
+			Purpose: "node",
+		}); api.CodeOf(err) != api.CodeNoQuorum || !strings.Contains(err.Error(), "read-only") {
 		t.Errorf("invited without a log: %v", err)
 	}
 	w.until("the log to be back", func() error {
@@ -75,7 +78,8 @@ func TestALogDiskThatFailsCostsTheLedgerAlone(t *testing.T) {
 	})
 	w.until("what waited to be in the ledger", func() error {
 		st, err := n.Status(ctx)
-		if err != nil || st.State != "running" || st.Pipeline.Queued != 0 || st.Pipeline.Spooled != 0 || st.Pipeline.Committed == 0 {
+		if err != nil || st.State != "running" || st.Pipeline.Queued != 0 || st.Pipeline.Spooled != 0 ||
+			st.Pipeline.Committed == 0 {
 			return fmt.Errorf("%s %s %+v, %w", st.State, st.ReadOnly, st.Pipeline, err)
 		}
 		return nil

@@ -36,7 +36,8 @@ func rolesCapture(now time.Time) []byte {
 		tcp := c.TCP(netip.AddrPortFrom(netip.MustParseAddr(from), port), netip.MustParseAddrPort(to)).Handshake()
 		tcp.Send(packet.ToServer, []byte(sent))
 		if status != "" {
-			tcp.Send(packet.ToClient, fmt.Appendf(nil, "HTTP/1.1 %s\r\nContent-Length: %d\r\n\r\n%s", status, len(page), page))
+			tcp.Send(packet.ToClient,
+				fmt.Appendf(nil, "HTTP/1.1 %s\r\nContent-Length: %d\r\n\r\n%s", status, len(page), page))
 		}
 		tcp.Close()
 	}
@@ -55,7 +56,8 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	city := w.add("440100", "n1", "").start()
 	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true}))
-	county.cfg.ExternalNet, county.cfg.Assets, w.pcap = "any", filepath.Join(w.dir, "assets"), filepath.Join(w.dir, "roles.pcap")
+	county.cfg.ExternalNet, county.cfg.Assets, w.pcap = "any", filepath.Join(w.dir, "assets"),
+		filepath.Join(w.dir, "roles.pcap")
 	for path, body := range map[string][]byte{
 		county.cfg.Assets: []byte("10.106.8.11 name=portal\n172.16.0.1 name=gateway\n"),
 		w.pcap:            rolesCapture(time.Now()),
@@ -65,7 +67,11 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 		}
 	}
 	county.start()
-	sure(city.IssuePolicy(ctx, api.PolicyRequest{Kind: policy.KindRuleset, Name: "base", Body: []byte(string(demoday.Rules()) + webRules)}))
+	sure(city.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: policy.KindRuleset,
+		Name: "base",
+		Body: []byte(string(demoday.Rules()) + webRules),
+	}))
 	county.applied(policy.KindRuleset, "base", 1, "applied", "440106/n1")
 	county.replay()
 	w.same("440106", county, city)
@@ -76,7 +82,8 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 		{"a database error goes out", "172.16.0.1", "10.106.8.11", "portal", "gateway"},
 	} {
 		g := city.group(c.words)
-		if g.Attacker != c.attacker || g.Victim != c.victim || g.Source != c.victim || g.Asset != c.asset || g.Outcome != alert.OutcomeSucceeded {
+		if g.Attacker != c.attacker || g.Victim != c.victim || g.Source != c.victim || g.Asset != c.asset ||
+			g.Outcome != alert.OutcomeSucceeded {
 			t.Fatalf("%s: %+v", c.words, g)
 		}
 		if d := sure(triagemod.GetAlertGroup(ctx, city.Client, string(g.ID))).Builtin; d != nil {
@@ -90,14 +97,20 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 			}
 			block.Confirm = []string{c.attacker}
 		}
-		if out := sure(triagemod.Triage(ctx, city.Client, block)); len(out.Done) != 1 || out.Done[0].Address != c.attacker {
+		if out := sure(triagemod.Triage(ctx, city.Client,
+			block)); len(out.Done) != 1 || out.Done[0].Address != c.attacker {
 			t.Errorf("%s: %+v", c.words, out)
 		}
-		v := sure(casesmod.OpenCase(ctx, county.Client, cases.Opening{Kind: cases.KindIncident, Groups: []string{string(g.ID)}}))
-		if hop := v.Path[0]; v.Address != c.victim || hop.Source != c.attacker || hop.Target != c.victim || hop.Asset != c.asset {
+		v := sure(casesmod.OpenCase(ctx, county.Client, cases.Opening{
+			Kind:   cases.KindIncident,
+			Groups: []string{string(g.ID)},
+		}))
+		if hop := v.Path[0]; v.Address != c.victim || hop.Source != c.attacker || hop.Target != c.victim ||
+			hop.Asset != c.asset {
 			t.Errorf("%s: the incident is about %s, by %+v", c.words, v.Address, v.Path)
 		}
-		if forms := fmt.Sprint(v.Forms); !strings.Contains(forms, "事发原因 "+c.attacker+" → "+c.victim) || !strings.Contains(forms, "地点 "+c.victim) {
+		if forms := fmt.Sprint(v.Forms); !strings.Contains(forms, "事发原因 "+c.attacker+" → "+c.victim) ||
+			!strings.Contains(forms, "地点 "+c.victim) {
 			t.Errorf("%s: the report says %s", c.words, forms)
 		}
 	}
@@ -109,14 +122,18 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 		"query 203.0.113.3": "attempt 0 false",
 	} {
 		listed := city.group("in an address " + words)
-		for _, g := range []triage.Group{listed, sure(triagemod.GetAlertGroup(ctx, city.Client, string(listed.ID))).Group} {
+		for _, g := range []triage.Group{
+			listed, sure(triagemod.GetAlertGroup(ctx, city.Client, string(listed.ID))).Group,
+		} {
 			if got := fmt.Sprint(g.Outcome, " ", g.HTTPStatus, " ", g.OutcomeFrom != ""); got != want {
 				t.Errorf("%s: %s, want %s", words, got, want)
 			}
 		}
 	}
 	found := sure(city.Alerts(ctx,
-		api.AlertFilter{Expr: `fengsui.alert.attacker:="198.51.100.240" fengsui.alert.outcome:=likely_succeeded rule.id:=9100008`})).Alerts
+		api.AlertFilter{
+			Expr: `fengsui.alert.attacker:="198.51.100.240" fengsui.alert.outcome:=likely_succeeded rule.id:=9100008`,
+		})).Alerts
 	if len(found) != 1 || found[0].Victim != "10.106.16.40" {
 		t.Errorf("searched by roles: %+v", found)
 	}

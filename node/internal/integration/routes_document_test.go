@@ -15,8 +15,8 @@ import (
 	"fengsui/node/api"
 )
 
-// validateDocument holds a text to the OpenAPI Initiative's schema for 3.1, and each schema in it to JSON Schema 2020-12, with a validator that shares no
-// code with what made the text.
+// validateDocument holds a text to the OpenAPI Initiative's schema for 3.1, and each schema in it to JSON Schema
+// 2020-12, with a validator that shares no code with what made the text.
 func validateDocument(text []byte) error {
 	c, parsed := jsonschema.NewCompiler(), map[string]any{}
 	for name, text := range map[string][]byte{"oas.json": []byte(datamodel.OpenAPI31SchemaData), "ours.json": text} {
@@ -47,7 +47,11 @@ func TestTheDocumentIsValidOpenAPI(t *testing.T) {
 	if err := validateDocument(text); err != nil {
 		t.Fatal(err)
 	}
-	for good, bad := range map[string]string{`"in":"query"`: `"in":"pocket"`, `"type":"integer"`: `"type":"int"`, `schemas/Status"`: `schemas/Gone"`} {
+	for good, bad := range map[string]string{
+		`"in":"query"`:     `"in":"pocket"`,
+		`"type":"integer"`: `"type":"int"`,
+		`schemas/Status"`:  `schemas/Gone"`,
+	} {
 		if validateDocument(bytes.ReplaceAll(text, []byte(good), []byte(bad))) == nil {
 			t.Errorf("the validator takes %s", bad)
 		}

@@ -17,10 +17,12 @@ import (
 	"fengsui/node/api"
 )
 
-// instants are the time fields that are no end of a range. Any other pair of times in a request must be checked as a range.
+// instants are the time fields that are no end of a range. Any other pair of times in a request must be checked as a
+// range.
 var instants = []string{"changed", "occurred", "verified", "seen", "back"}
 
-// fieldProbe calls routes as the operator. Its handlers are replaced by one that answers 204, so only the middleware can refuse.
+// fieldProbe calls routes as the operator. Its handlers are replaced by one that answers 204, so only the middleware
+// can refuse.
 type fieldProbe struct {
 	t          *testing.T
 	handler    http.Handler
@@ -49,14 +51,17 @@ func (p *fieldProbe) call(method, path string, query url.Values, body any) (stat
 		p.t.Fatal(err)
 	}
 	target := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(path, "1") + "?" + query.Encode()
-	r := httptest.NewRequestWithContext(api.WithCaller(p.t.Context(), &api.Caller{}), method, target, strings.NewReader(string(content)))
+	r := httptest.NewRequestWithContext(api.WithCaller(p.t.Context(), &api.Caller{}), method, target,
+		strings.NewReader(string(content)))
 	w := httptest.NewRecorder()
 	p.handler.ServeHTTP(w, r)
 	return w.Code, w.Body.String()
 }
 
 // visitObjects calls visit for each object in a schema, with a function that builds a whole body around such an object.
-func (p *fieldProbe) visitObjects(schema *huma.Schema, depth int, wrap func(any) any, visit func(*huma.Schema, func(any) any)) {
+func (p *fieldProbe) visitObjects(
+	schema *huma.Schema, depth int, wrap func(any) any, visit func(*huma.Schema, func(any) any),
+) {
 	if schema == nil || depth > 5 {
 		return
 	}
@@ -94,7 +99,8 @@ func TestEveryRouteRefusesAReversedTimeRange(t *testing.T) {
 	check := func(id string, call func(start, end string) (int, string)) {
 		ranges++
 		const earlier, later = "2026-03-12T09:00:00+08:00", "2026-03-12T02:00:00Z"
-		if status, answer := call(later, earlier); status != http.StatusBadRequest || !strings.Contains(answer, "the time range is reversed") {
+		if status, answer := call(later, earlier); status != http.StatusBadRequest ||
+			!strings.Contains(answer, "the time range is reversed") {
 			t.Errorf("%s with a reversed range: %d %s", id, status, answer)
 		}
 		for _, end := range []string{later, earlier, "0001-01-01T00:00:00Z"} {
@@ -116,13 +122,14 @@ func TestEveryRouteRefusesAReversedTimeRange(t *testing.T) {
 		if o.RequestBody == nil || o.RequestBody.Content["application/json"] == nil {
 			continue
 		}
-		p.visitObjects(o.RequestBody.Content["application/json"].Schema, 0, func(v any) any { return v }, func(object *huma.Schema, wrap func(any) any) {
-			if startName, endName, ok := findRange(t, o.OperationID, object.Properties); ok {
-				check(o.OperationID, func(start, end string) (int, string) {
-					return p.call(o.Method, o.Path, nil, wrap(map[string]string{startName: start, endName: end}))
-				})
-			}
-		})
+		p.visitObjects(o.RequestBody.Content["application/json"].Schema, 0, func(v any) any { return v },
+			func(object *huma.Schema, wrap func(any) any) {
+				if startName, endName, ok := findRange(t, o.OperationID, object.Properties); ok {
+					check(o.OperationID, func(start, end string) (int, string) {
+						return p.call(o.Method, o.Path, nil, wrap(map[string]string{startName: start, endName: end}))
+					})
+				}
+			})
 	}
 	t.Logf("%d ranges", ranges)
 	if ranges < 25 {

@@ -52,7 +52,8 @@ func (s *shelf) Save(ctx context.Context, search searchmod.SavedSearch) (searchm
 }
 
 func analyst(ctx context.Context, session string) context.Context {
-	return api.WithCaller(ctx, &api.Caller{Session: &user.Session{ID: session, Account: user.Account{Roles: []user.Role{user.RoleAnalyst}}}})
+	return api.WithCaller(ctx,
+		&api.Caller{Session: &user.Session{ID: session, Account: user.Account{Roles: []user.Role{user.RoleAnalyst}}}})
 }
 
 func (s *shelf) ask(ctx context.Context, method, target, body string, headers ...string) *httptest.ResponseRecorder {
@@ -149,7 +150,8 @@ func TestAnAnswerThatIsKnownIsNotSentAgain(t *testing.T) {
 		t.Errorf("a stranger tries a tag: %d", w.Code)
 	}
 	s.save(ctx, "", "a")
-	if w := s.ask(ctx, "GET", api.RouteSavedSearches, "", "If-None-Match", tag); w.Code != 200 || w.Header().Get("ETag") == tag {
+	if w := s.ask(ctx, "GET", api.RouteSavedSearches, "",
+		"If-None-Match", tag); w.Code != 200 || w.Header().Get("ETag") == tag {
 		t.Errorf("changed: %d", w.Code)
 	}
 }
@@ -173,12 +175,15 @@ func TestWhatIsCostlyOrAmbiguousIsRefused(t *testing.T) {
 			t.Errorf("%.20q: %d %.200s", expr, w.Code, w.Body)
 		}
 	}
-	for _, query := range []string{"origin=440106&origin=440111", "origin=%zz", "origin=1;q=2", "q=%ff", "until=9999-01-01T00:00:00Z"} {
+	for _, query := range []string{
+		"origin=440106&origin=440111", "origin=%zz", "origin=1;q=2", "q=%ff", "until=9999-01-01T00:00:00Z",
+	} {
 		if w := s.ask(ctx, "GET", api.RouteAlerts+"?"+query, ""); w.Code != 400 {
 			t.Errorf("?%s: %d", query, w.Code)
 		}
 	}
-	if w := s.ask(ctx, "POST", api.RouteSavedSearches, `{"name":"a","expr":"*"}`, "Content-Type", "text/plain"); w.Code != 415 {
+	if w := s.ask(ctx, "POST", api.RouteSavedSearches, `{"name":"a","expr":"*"}`, "Content-Type",
+		"text/plain"); w.Code != 415 {
 		t.Errorf("what a form of another site can send: %d", w.Code)
 	}
 }
@@ -188,7 +193,8 @@ func TestWhatBrokeIsToldToTheLogAlone(t *testing.T) {
 	s.before = func(context.Context) error { return errors.New("open /var/lib/fengsui/state.db\nlevel=INFO forged") }
 	w := s.ask(analyst(t.Context(), "li"), "POST", api.RouteSavedSearches, `{"name":"a","expr":"*"}`)
 	_, reference, _ := strings.Cut(s.log.String(), "reference=")
-	if w.Code != 500 || strings.Contains(w.Body.String(), "state.db") || !strings.Contains(w.Body.String(), reference[:8]) {
+	if w.Code != 500 || strings.Contains(w.Body.String(), "state.db") ||
+		!strings.Contains(w.Body.String(), reference[:8]) {
 		t.Errorf("answered %d %s", w.Code, w.Body)
 	}
 	if !strings.Contains(s.log.String(), "state.db") || strings.Count(s.log.String(), "\n") != 1 {

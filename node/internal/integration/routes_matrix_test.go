@@ -17,19 +17,21 @@ import (
 	"fengsui/node/soc/triage/triagemod"
 )
 
-// TestEveryCallAsEveryRole makes every call of the document as every role, as a new account, as a token of another right, and as nobody. Who has not the
-// right that the document names is refused; nothing else may decide.
+// TestEveryCallAsEveryRole makes every call of the document as every role, as a new account, as a token of another
+// right, and as nobody. Who has not the right that the document names is refused; nothing else may decide.
 func TestEveryCallAsEveryRole(t *testing.T) {
 	f := &fake{}
-	handler := api.Handler(api.Core{Node: f, Metrics: http.NotFoundHandler()}, slog.New(slog.DiscardHandler), func(r *api.Router) {
-		for _, spec := range node.Specs() {
-			if spec.Routes != nil && spec.Name != "ledger reader" { // unopened, that module would panic in a goroutine
-				spec.Routes(r)
+	handler := api.Handler(api.Core{Node: f, Metrics: http.NotFoundHandler()}, slog.New(slog.DiscardHandler),
+		func(r *api.Router) {
+			for _, spec := range node.Specs() {
+				// unopened, that module would panic in a goroutine
+				if spec.Routes != nil && spec.Name != "ledger reader" {
+					spec.Routes(r)
+				}
 			}
-		}
-		recordsmod.AlertRoutes(r, f)
-		recordsmod.LedgerRoutes(r, f.Balance, f, nil)
-	})
+			recordsmod.AlertRoutes(r, f)
+			recordsmod.LedgerRoutes(r, f.Balance, f, nil)
+		})
 	raw, err := api.Document(node.Routes)
 	if err != nil {
 		t.Fatal(err)
@@ -102,11 +104,15 @@ func TestEveryCallAsEveryRole(t *testing.T) {
 // The call that asks no second person must not be a way to what does.
 func TestOrdersAreNotTakenAsPlainActs(t *testing.T) {
 	handler := api.Handler(api.Core{}, slog.New(slog.DiscardHandler), node.Routes)
-	for _, body := range []string{`{"verb":"block","groups":["g"]}`, `{"verb":"false","text":"x","suppress":"pair","groups":["g"]}`} {
+	for _, body := range []string{
+		`{"verb":"block","groups":["g"]}`,
+		`{"verb":"false","text":"x","suppress":"pair","groups":["g"]}`,
+	} {
 		r, w := httptest.NewRequestWithContext(api.WithCaller(t.Context(), &api.Caller{}), "POST", triagemod.RouteActs,
 			strings.NewReader(body)), httptest.NewRecorder()
 		r.Header.Set("Content-Type", "application/json")
-		if handler.ServeHTTP(w, r); w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), triagemod.RouteOrders) {
+		if handler.ServeHTTP(w, r); w.Code != http.StatusBadRequest ||
+			!strings.Contains(w.Body.String(), triagemod.RouteOrders) {
 			t.Errorf("%s: %d %s", body, w.Code, w.Body)
 		}
 	}
@@ -119,7 +125,8 @@ func TestWhatIsAgreedToBeReadCanBeFetched(t *testing.T) {
 		if path.Post == nil {
 			continue
 		}
-		if o, ok := path.Post.Metadata[api.MetaOperation].(*api.Operation); ok && o.ReadOnly && o.Approval != "" && !o.RequesterRepeats {
+		if o, ok := path.Post.Metadata[api.MetaOperation].(*api.Operation); ok && o.ReadOnly && o.Approval != "" &&
+			!o.RequesterRepeats {
 			t.Errorf("%s would be carried out for nobody", o.ID)
 		}
 	}

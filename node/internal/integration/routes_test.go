@@ -301,7 +301,11 @@ func TestEveryRouteAnswersItsClientCall(t *testing.T) {
 	ok("ids", len(ids), 3, err)
 	q, err := c.Query(ctx, api.QueryRequest{Expr: "event.severity:高危"})
 	ok("query", q.ID, "q", err)
-	ok("query defaults", f.last, api.QueryRequest{Expr: "event.severity:高危", Deadline: api.QueryDeadline, Limit: api.DefaultPageSize}, nil)
+	ok("query defaults", f.last, api.QueryRequest{
+		Expr:     "event.severity:高危",
+		Deadline: api.QueryDeadline,
+		Limit:    api.DefaultPageSize,
+	}, nil)
 	r, err := c.StartReplay(ctx, api.ReplayRequest{Path: "/x.pcap"})
 	ok("replay", r.State, "running", err)
 	r, err = c.StartReplay(ctx, api.ReplayRequest{Path: "/x.pcap", Wait: true})
@@ -339,12 +343,13 @@ func TestTailStandsBeforeItDelivers(t *testing.T) {
 	c, _ := serve(t, f, os.Getuid())
 	ready, enough := false, errors.New("enough")
 	var got []string
-	err := c.TailAlerts(t.Context(), api.TailRequest{After: api.TailStart}, func() { ready = true }, func(a api.Alert) error {
-		if got = append(got, a.ID); len(got) == 2 {
-			return enough
-		}
-		return nil
-	})
+	err := c.TailAlerts(t.Context(), api.TailRequest{After: api.TailStart}, func() { ready = true },
+		func(a api.Alert) error {
+			if got = append(got, a.ID); len(got) == 2 {
+				return enough
+			}
+			return nil
+		})
 	if !errors.Is(err, enough) || !ready || strings.Join(got, "") != "ab" {
 		t.Fatalf("got %v, ready %v, error %v", got, ready, err)
 	}

@@ -28,9 +28,14 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 	w.engine = []string{self, engineWord}
 	province := w.add("440000", "n1", "").start()
 	county := w.add("440106", "n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true}))
-	lines := []string{"oa portal: 【告警】用户Root登录失败，来自172.20.3.4", "oa edr: MimiKatz ran, from 2001:DB8::7 port 22", "db edr: MIMIKATZ was removed"}
+	lines := []string{
+		"oa portal: 【告警】用户Root登录失败，来自172.20.3.4",
+		"oa edr: MimiKatz ran, from 2001:DB8::7 port 22",
+		"db edr: MIMIKATZ was removed",
+	}
 	logs := filepath.Join(t.TempDir(), "oa.log")
-	if err := os.WriteFile(logs, []byte("Dec 17 09:08:00 "+strings.Join(lines, "\nDec 17 09:08:00 ")+"\n"), 0o600); err != nil {
+	if err := os.WriteFile(logs, []byte("Dec 17 09:08:00 "+strings.Join(lines, "\nDec 17 09:08:00 ")+"\n"),
+		0o600); err != nil {
 		t.Fatal(err)
 	}
 	in := tail.New()
@@ -41,7 +46,8 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 		return api.QueryRequest{Expr: expr, Store: "logs", Scope: "subtree", Deadline: 20 * time.Second}
 	}
 	w.until("the lines at the province", func() error {
-		if r, err := province.Query(t.Context(), request("*")); err != nil || !r.Complete || len(r.Events) != len(lines) {
+		if r, err := province.Query(t.Context(),
+			request("*")); err != nil || !r.Complete || len(r.Events) != len(lines) {
 			return fmt.Errorf("%+v, %w", r, err)
 		}
 		return nil
@@ -64,7 +70,8 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 		"host.name：oa　（“失败” or 没有）": 1,
 	} {
 		r, err := province.Query(t.Context(), request(expr))
-		if err != nil || !r.Complete || len(r.Events) != want || len(r.Warnings) > 0 || strings.Contains(fmt.Sprint(r.Events), "_stream") {
+		if err != nil || !r.Complete || len(r.Events) != want || len(r.Warnings) > 0 ||
+			strings.Contains(fmt.Sprint(r.Events), "_stream") {
 			t.Errorf("%s: want %d rows, got %+v, %v", expr, want, r, err)
 		}
 	}
@@ -84,7 +91,8 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 		}
 		return nil
 	})
-	w.until("both warnings of an export", func() error { // an unknown field is named only if the sites answer within a second
+	// an unknown field is named only if the sites answer within a second
+	w.until("both warnings of an export", func() error {
 		var warnings []string
 		export := searchmod.ExportEventsRequest{
 			QueryRequest: request("host.nme=oa or !失败"),
@@ -92,7 +100,8 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 			Warn:         func(text string) { warnings = append(warnings, text) },
 		}
 		err := searchmod.ExportEvents(t.Context(), province.Client, export, io.Discard)
-		if err != nil || len(warnings) != 2 || !strings.HasSuffix(warnings[0], "did you mean host.name?") || !strings.Contains(warnings[1], `write *"失败"* in`) {
+		if err != nil || len(warnings) != 2 || !strings.HasSuffix(warnings[0], "did you mean host.name?") ||
+			!strings.Contains(warnings[1], `write *"失败"* in`) {
 			return fmt.Errorf("%q, %w", warnings, err)
 		}
 		return nil

@@ -78,11 +78,13 @@ func TestNobodyKillsANodeWithinItsStopBudgets(t *testing.T) {
 			sum += s.Budget
 		}
 	}
-	unit := regexp.MustCompile(`(?m)^TimeoutStopSec=(\w+)$`).FindSubmatch(sure(os.ReadFile("../../../deploy/systemd/fengsui.service")))
+	unit := regexp.MustCompile(
+		`(?m)^TimeoutStopSec=(\w+)$`).FindSubmatch(sure(os.ReadFile("../../../deploy/systemd/fengsui.service")))
 	if unit == nil {
 		t.Fatal("the unit has no TimeoutStopSec")
 	}
-	if systemd := sure(time.ParseDuration(string(unit[1]))); sum >= upgrade.StopBudget || upgrade.StopBudget >= systemd {
+	if systemd := sure(time.ParseDuration(string(unit[1]))); sum >= upgrade.StopBudget ||
+		upgrade.StopBudget >= systemd {
 		t.Errorf("the services may take %v, the supervisor waits %v, systemd %v", sum, upgrade.StopBudget, systemd)
 	}
 }

@@ -21,7 +21,8 @@ func TestRulesAndEvidenceFollowTheSettings(t *testing.T) {
 	ctx := t.Context()
 	n := w.add("440100", "n1", "").start()
 	w.until("the home network", func() error {
-		_, err := collectormod.SetHomeNetworks(ctx, n.Client, []string{"198.18.7.0/24"}) // the capture has no such address
+		// the capture has no such address
+		_, err := collectormod.SetHomeNetworks(ctx, n.Client, []string{"198.18.7.0/24"})
 		return err
 	})
 	rule := `alert http any any -> $HOME_NET any (msg:"inbound"; http.uri; content:"union"; nocase; sid:1;)`
@@ -63,8 +64,9 @@ func TestTheConsoleIsNotTheOperator(t *testing.T) {
 	p := newPortal(newWorld(t))
 	admin := p.enter(p.browser(), "liu", user.RoleSystem)
 	for route, body := range map[string]string{
-		collectormod.RouteInputs: fmt.Sprintf(`{"settings":{"type":"file","paths":[%q]}}`, filepath.Join(p.cfg.Data, "*")),
-		api.RouteUsers:           `{"name":"both","sole":true}`,
+		collectormod.RouteInputs: fmt.Sprintf(`{"settings":{"type":"file","paths":[%q]}}`,
+			filepath.Join(p.cfg.Data, "*")),
+		api.RouteUsers: `{"name":"both","sole":true}`,
 	} {
 		r, err := http.NewRequestWithContext(t.Context(), "POST", p.url+route, strings.NewReader(body))
 		p.check(err)

@@ -46,10 +46,21 @@ func TestOthersAreTold(t *testing.T) {
 	w := newWorld(t)
 	n := w.add("440100", "n1", "")
 	n.cfg.Share = []config.Share{
-		{Name: "soc", Type: "webhook", To: soc.URL, What: []string{"alerts", "events"}, Filter: "event.dataset:in(alert, flow)", Hide: []string{"source.port"}},
+		{
+			Name:   "soc",
+			Type:   "webhook",
+			To:     soc.URL,
+			What:   []string{"alerts", "events"},
+			Filter: "event.dataset:in(alert, flow)",
+			Hide:   []string{"source.port"},
+		},
 	}
 	n.start()
-	if _, err := n.IssuePolicy(t.Context(), api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}); err != nil {
+	if _, err := n.IssuePolicy(t.Context(), api.PolicyRequest{
+		Kind: "ruleset",
+		Name: "base",
+		Body: sampledata.Rules(),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	n.applied("ruleset", "base", 1, "applied", "440100/n1")

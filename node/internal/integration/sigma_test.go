@@ -85,7 +85,8 @@ func TestSigmaRulesJudgeEvents(t *testing.T) {
 
 	lines := "Jan  1 10:00:00 gw sshd[7]: Accepted publickey for root from 192.0.2.7 port 4711 ssh2\n"
 	for i := range 4 {
-		lines += fmt.Sprintf("Jan  1 10:00:0%d gw sshd[%d]: Failed password for admin from 192.0.2.8 port 4711 ssh2\n", i, i)
+		lines += fmt.Sprintf("Jan  1 10:00:0%d gw sshd[%d]: Failed password for admin from 192.0.2.8 port 4711 ssh2\n",
+			i, i)
 	}
 	if err := os.WriteFile(log, []byte(lines), 0o600); err != nil {
 		t.Fatal(err)
@@ -93,7 +94,11 @@ func TestSigmaRulesJudgeEvents(t *testing.T) {
 	below.replay()
 	found := map[string]api.Alert{}
 	w.until("the alerts at the top", func() error {
-		page, err := top.Alerts(t.Context(), api.AlertFilter{Origin: "440100", Expr: "rule.ruleset:=sigma", Limit: 1000})
+		page, err := top.Alerts(t.Context(), api.AlertFilter{
+			Origin: "440100",
+			Expr:   "rule.ruleset:=sigma",
+			Limit:  1000,
+		})
 		for _, a := range page.Alerts {
 			found[a.Rule] = a
 		}
@@ -115,7 +120,8 @@ func TestSigmaRulesJudgeEvents(t *testing.T) {
 	}
 }
 
-// TestScenariosBecomeAnAttack issues scenarios and a model at the top. A log and traffic one site below raise alerts, which the top shows as one attack.
+// TestScenariosBecomeAnAttack issues scenarios and a model at the top. A log and traffic one site below raise alerts,
+// which the top shows as one attack.
 func TestScenariosBecomeAnAttack(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -135,7 +141,10 @@ func TestScenariosBecomeAnAttack(t *testing.T) {
 		t.Fatal(err)
 	}
 	const asks = "---\n{scenario: asks, title: asks, by: source.ip, steps: {match: {dns.type: query}}}\n"
-	for kind, body := range map[string][]byte{policy.KindScenario: []byte(scenario.Shipped + asks), policy.KindModel: model} {
+	for kind, body := range map[string][]byte{
+		policy.KindScenario: []byte(scenario.Shipped + asks),
+		policy.KindModel:    model,
+	} {
 		w.until("the "+kind, func() error {
 			_, err := top.IssuePolicy(t.Context(), api.PolicyRequest{Kind: kind, Name: "base", Body: body})
 			return err
@@ -144,14 +153,17 @@ func TestScenariosBecomeAnAttack(t *testing.T) {
 	}
 
 	line := time.Now().UTC().Format(time.RFC3339) + " gw sshd[7]: %s password for admin from 192.0.2.8 port 4711 ssh2\n"
-	if err := os.WriteFile(log, []byte(strings.Repeat(fmt.Sprintf(line, "Failed"), 15)+fmt.Sprintf(line, "Accepted")), 0o600); err != nil {
+	if err := os.WriteFile(log, []byte(strings.Repeat(fmt.Sprintf(line, "Failed"), 15)+fmt.Sprintf(line, "Accepted")),
+		0o600); err != nil {
 		t.Fatal(err)
 	}
 	below.replay()
 	w.until("the attack at the top", func() error {
 		const want = "[192.0.2.8] [gw] [access execution] [T1110.001 T1110 T1078]"
 		all, err := triagemod.Attacks(t.Context(), top.Client, triage.Filter{})
-		if !slices.ContainsFunc(all.Attacks, func(a triage.Attack) bool { return fmt.Sprint(a.Attackers, a.Victims, a.Stages, a.Techniques) == want }) {
+		if !slices.ContainsFunc(all.Attacks, func(a triage.Attack) bool {
+			return fmt.Sprint(a.Attackers, a.Victims, a.Stages, a.Techniques) == want
+		}) {
 			return errors.Join(err, fmt.Errorf("there are %+v", all))
 		}
 		return nil

@@ -21,14 +21,19 @@ import (
 // backupCopy is a backup in a directory, with its recovery key.
 type backupCopy struct{ dir, key string }
 
-// backupNow backs a running site of one node up. A site without a recovery key is stopped and given one first; key is that of an earlier backup, or "".
+// backupNow backs a running site of one node up. A site without a recovery key is stopped and given one first; key is
+// that of an earlier backup, or "".
 func (n *simNode) backupNow(key string) backupCopy {
 	s := n.s
 	s.t.Helper()
 	if key == "" {
 		n.off()
 		_ = os.Remove(filepath.Join(n.cfg.Data, "recovery.pub")) // most have none
-		if err := node.Init(s.t.Context(), n.cfg, node.InitOptions{NoBuiltin: true, Logger: s.log, Recovery: func(k string) { key = k }}); err != nil {
+		if err := node.Init(s.t.Context(), n.cfg, node.InitOptions{
+			NoBuiltin: true,
+			Logger:    s.log,
+			Recovery:  func(k string) { key = k },
+		}); err != nil {
 			s.t.Fatal(err)
 		}
 		n.on()
@@ -41,7 +46,8 @@ func (n *simNode) backupNow(key string) backupCopy {
 	return c
 }
 
-// backupRestore destroys the node and starts another, with a new name, from a backup. n is that node from then on, at the same address.
+// backupRestore destroys the node and starts another, with a new name, from a backup. n is that node from then on, at
+// the same address.
 func (n *simNode) backupRestore(c backupCopy) {
 	s := n.s
 	s.t.Helper()
@@ -50,15 +56,21 @@ func (n *simNode) backupRestore(c backupCopy) {
 		s.t.Fatal(err)
 	}
 	n.cfg.Node += "r"
-	if _, err := node.Restore(s.t.Context(), n.cfg, node.RestoreOptions{From: c.dir, Key: c.key, Logger: s.log, Progress: func(string) {}}); err != nil {
+	if _, err := node.Restore(s.t.Context(), n.cfg, node.RestoreOptions{
+		From:     c.dir,
+		Key:      c.key,
+		Logger:   s.log,
+		Progress: func(string) {},
+	}); err != nil {
 		s.t.Fatal(err)
 	}
 	n.on()
 	n.ready()
 }
 
-// backupAndRestore backs a running site of one node up, destroys it and restores it, with no alert raised in between. So every alert that was raised is
-// still held exactly once, here and above. A restore changes the site's key, and the parent lets a second change within a day wait for a person.
+// backupAndRestore backs a running site of one node up, destroys it and restores it, with no alert raised in between.
+// So every alert that was raised is still held exactly once, here and above. A restore changes the site's key, and the
+// parent lets a second change within a day wait for a person.
 func (n *simNode) backupAndRestore() {
 	n.s.t.Helper()
 	key := n.backupNow("").key
@@ -97,7 +109,8 @@ func TestNumbersDoNotClashAfterTwoRestoresWhileCutOff(t *testing.T) {
 		var numbers []string
 		var accounts []uint32
 		work := func(title string) {
-			numbers = append(numbers, county.openCase(cases.Opening{Kind: cases.KindIncident, Title: title, Text: title}))
+			numbers = append(numbers,
+				county.openCase(cases.Opening{Kind: cases.KindIncident, Title: title, Text: title}))
 			accounts = append(accounts, add(title, user.RoleDuty).Number)
 			s.pass(15 * time.Second)
 		}
@@ -110,10 +123,12 @@ func TestNumbersDoNotClashAfterTwoRestoresWhileCutOff(t *testing.T) {
 		work("second")
 		county.backupRestore(copied)
 		work("third")
-		if len(slices.Compact(slices.Sorted(slices.Values(numbers)))) != 3 || len(slices.Compact(slices.Sorted(slices.Values(accounts)))) != 3 {
+		if len(slices.Compact(slices.Sorted(slices.Values(numbers)))) != 3 ||
+			len(slices.Compact(slices.Sorted(slices.Values(accounts)))) != 3 {
 			s.t.Errorf("cases %v, accounts %v", numbers, accounts)
 		}
-		if report := fmt.Sprint(county.node.Health.Report(ctx)); !strings.Contains(report, "are let in until 440100 is reached") {
+		if report := fmt.Sprint(county.node.Health.Report(ctx)); !strings.Contains(report,
+			"are let in until 440100 is reached") {
 			s.t.Errorf("health: %s", report)
 		}
 		city.on()
@@ -136,7 +151,8 @@ func TestANewObservationFileIsFilledFromTheParent(t *testing.T) {
 		city := s.add("440100", "n1", "")
 		county := city.child("440106")
 		of := func(n *simNode) *lwwstore.Collection[string] {
-			return lwwstore.NewCollection[string](n.node.Observations, lwwstore.Options{Name: "trial", ReplicateUp: true})
+			return lwwstore.NewCollection[string](n.node.Observations,
+				lwwstore.Options{Name: "trial", ReplicateUp: true})
 		}
 		holds := func(n *simNode) {
 			s.until("the observation at "+n.cfg.Site, func() error {

@@ -57,20 +57,31 @@ func (n *simNode) awaitCase(number string, want ...string) (v cases.View) {
 	return v
 }
 
-// Days pass with the machines off: a simulated hour of heartbeats costs seconds. node/soc/cases plays them with the engines running.
+// Days pass with the machines off: a simulated hour of heartbeats costs seconds. node/soc/cases plays them with the
+// engines running.
 func TestCasesOverACutOfThreeDays(t *testing.T) {
 	bubble(t, func(s *sim) {
 		city := s.add("440100", "n1", "")
 		county := city.child("440106")
-		incident := county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "web shell", Text: "call 13812345678"})
+		incident := county.openCase(cases.Opening{
+			Kind:  cases.KindIncident,
+			Title: "web shell",
+			Text:  "call 13812345678",
+		})
 		county.enterCase(incident, "verified", "level", "III")
 		city.awaitCase(incident, "report.call-party running", "call 138****5678")
 
-		warning, form := city.openCase(cases.Opening{Kind: cases.KindWarning, Title: "Log4j", Text: "scans", Colour: "blue"}), map[string]string{}
+		warning, form := city.openCase(cases.Opening{
+			Kind:   cases.KindWarning,
+			Title:  "Log4j",
+			Text:   "scans",
+			Colour: "blue",
+		}), map[string]string{}
 		for _, name := range city.enterCase(warning, "warning proposed").Forms[0].Missing {
 			form[name] = "-"
 		}
-		sure(city.node.cases().Engine.Enter(s.t.Context(), onDuty, warning, cases.Entry{What: "warning issued", Fields: form}))
+		sure(city.node.cases().Engine.Enter(s.t.Context(), onDuty, warning,
+			cases.Entry{What: "warning issued", Fields: form}))
 		county.awaitCase(warning, "blue")
 
 		city.off()
@@ -90,7 +101,8 @@ func TestCasesOverACutOfThreeDays(t *testing.T) {
 		city.awaitCase(warning, "440106 zhou")
 		city.awaitCase(drill)
 		county.provesItsReport(incident)
-		if live := sure(city.node.cases().Engine.List(s.t.Context(), onDuty, cases.Filter{Kind: cases.KindIncident})); live.Open != 1 {
+		if live := sure(city.node.cases().Engine.List(s.t.Context(), onDuty,
+			cases.Filter{Kind: cases.KindIncident})); live.Open != 1 {
 			t.Errorf("live incidents: %+v", live)
 		}
 
@@ -139,13 +151,19 @@ func TestAClockOutlivesTheLeader(t *testing.T) {
 		first := s.add("440106", "n1", "")
 		nodes := []*simNode{first, first.peer("n2"), first.peer("n3")}
 		s.until("three voters", func() error { return first.has(3) })
-		number := nodes[1].openCase(cases.Opening{Kind: cases.KindIncident, Title: "web shell", Occurred: time.Now().Add(15*time.Second - time.Hour)})
+		number := nodes[1].openCase(cases.Opening{
+			Kind:     cases.KindIncident,
+			Title:    "web shell",
+			Occurred: time.Now().Add(15*time.Second - time.Hour),
+		})
 		leader := max(0, slices.IndexFunc(nodes, func(n *simNode) bool { return n.node.Cluster.IsLeader() }))
 		nodes[leader].off()
 		const reminder = "事发单位报告：时间已到，还没有完成"
 		for _, n := range slices.Delete(nodes, leader, leader+1) {
 			v := n.awaitCase(number, "report.first overdue", reminder)
-			if told := slices.DeleteFunc(v.Timeline, func(l cases.Line) bool { return l.Text != reminder }); len(told) != 1 {
+			if told := slices.DeleteFunc(v.Timeline, func(l cases.Line) bool {
+				return l.Text != reminder
+			}); len(told) != 1 {
 				t.Errorf("reminders: %+v", told)
 			}
 		}
@@ -155,8 +173,12 @@ func TestAClockOutlivesTheLeader(t *testing.T) {
 func TestAClosedCaseIsReadFromTheJournal(t *testing.T) {
 	bubble(t, func(s *sim) {
 		county := s.add("440106", "n1", "")
-		number, proof := county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "scan"}), fmt.Appendf(nil, "%200000d", 1)
-		file := sure(county.node.cases().Engine.Attach(s.t.Context(), onDuty, number, cases.Upload{Name: "log", Content: proof})).Files[0]
+		number, proof := county.openCase(cases.Opening{
+			Kind:  cases.KindIncident,
+			Title: "scan",
+		}), fmt.Appendf(nil, "%200000d", 1)
+		file := sure(county.node.cases().Engine.Attach(s.t.Context(), onDuty, number,
+			cases.Upload{Name: "log", Content: proof})).Files[0]
 		county.enterCase(number, cases.Dismissed, "outcome", "false alarm", "reason", "our own scanner")
 		county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "another"})
 		county.off()
@@ -174,7 +196,8 @@ func TestAClosedCaseIsReadFromTheJournal(t *testing.T) {
 		county.off()
 		county.on()
 		county.awaitCase(number, "false alarm")
-		if got := sure(county.node.cases().Engine.File(s.t.Context(), onDuty, number, file.SM3)); !bytes.Equal(got.Content, proof) {
+		if got := sure(county.node.cases().Engine.File(s.t.Context(), onDuty, number,
+			file.SM3)); !bytes.Equal(got.Content, proof) {
 			t.Errorf("the file has %d bytes", len(got.Content))
 		}
 	})

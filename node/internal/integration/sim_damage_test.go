@@ -72,7 +72,10 @@ func (n *simNode) damageNotes() *lwwstore.Collection[string] {
 
 func (n *simNode) damageHasNotes() error {
 	count := 0
-	if err := n.damageNotes().Each("", "", func(lwwstore.Item[string]) bool { count++; return true }); err != nil || count < 100 {
+	if err := n.damageNotes().Each("", "", func(lwwstore.Item[string]) bool {
+		count++
+		return true
+	}); err != nil || count < 100 {
 		return fmt.Errorf("%d observations: %w", count, err)
 	}
 	return nil
@@ -97,7 +100,8 @@ func (s *sim) damageFill(n *simNode) {
 	for i := range 100 {
 		notes[fmt.Sprint(i)] = fmt.Sprint(s.rng.Uint64())
 	}
-	damageMust(t, n.damageNotes().PutAll(notes), n.node.cases().Engine.Vault.Put(t.Context(), archive.Item{Name: "a", Content: []byte("a")}))
+	damageMust(t, n.damageNotes().PutAll(notes),
+		n.node.cases().Engine.Vault.Put(t.Context(), archive.Item{Name: "a", Content: []byte("a")}))
 	sure(moduleOf[*threatintelmod.Module](n.node).Service.Import(t.Context(), threatintel.Import{
 		Source:  "feed",
 		File:    "feed.txt",
@@ -119,7 +123,8 @@ func (n *simNode) damageNone(when string) {
 	}
 }
 
-// damageCase damages one file of a stopped node and starts it. The loss must be named, and refilled unless its kind is among lost.
+// damageCase damages one file of a stopped node and starts it. The loss must be named, and refilled unless its kind is
+// among lost.
 func (n *simNode) damageCase(name, way string, lost ...string) {
 	s, changed := n.s, n.damageFile(name, way)
 	n.on()
@@ -153,7 +158,8 @@ func (n *simNode) damageCase(name, way string, lost ...string) {
 	n.off()
 }
 
-// damageSkips leaves a seeded sample of the cases under the race detector. Second copies are all alike: one way each is enough.
+// damageSkips leaves a seeded sample of the cases under the race detector. Second copies are all alike: one way each is
+// enough.
 func (s *sim) damageSkips(name string) bool {
 	return !moving && s.rng.IntN(10) > 0 || strings.HasPrefix(name, "spare/") && s.rng.IntN(3) > 0
 }
@@ -195,7 +201,9 @@ func TestDamageToEachFileOfOneOfThreeNodes(t *testing.T) {
 			for _, way := range damageWays[:3] {
 				now := n.damageFiles() // log and snapshots change their names
 				i := slices.IndexFunc(now, func(o string) bool {
-					return o == name || strings.HasPrefix(name, "raft/") && strings.HasPrefix(o, name[:8]) && path.Ext(o) == path.Ext(name)
+					return o == name ||
+						strings.HasPrefix(name, "raft/") && strings.HasPrefix(o, name[:8]) &&
+							path.Ext(o) == path.Ext(name)
 				})
 				if i >= 0 && !s.damageSkips(name) {
 					n.damageCase(now[i], way, "baseline", "journal", "manifest")
@@ -288,13 +296,17 @@ func TestDamageIsReportedUntilAcknowledgedAndNeverInvented(t *testing.T) {
 			n.on()
 		}
 
-		for _, name := range []string{"shelves.db", "raft/log/wal-meta.db", "state/state.db", "cases.db", "starts", "node.key"} {
+		for _, name := range []string{
+			"shelves.db", "raft/log/wal-meta.db", "state/state.db", "cases.db", "starts", "node.key",
+		} {
 			for _, way := range []string{"zeroed", "cut short", "deleted"} {
-				if name == "cases.db" && way == "deleted" || s.damageSkips(name) { // an index, which also goes in normal use
+				// an index, which also goes in normal use
+				if name == "cases.db" && way == "deleted" || s.damageSkips(name) {
 					continue
 				}
 				restart(func() { copyDisk(t, killed, n.cfg.Data); n.damageFile(name, way) })
-				if h := n.damageHealth(); !strings.Contains(h.Detail, name) && !strings.Contains(h.Detail, path.Dir(name)+" (") {
+				if h := n.damageHealth(); !strings.Contains(h.Detail, name) &&
+					!strings.Contains(h.Detail, path.Dir(name)+" (") {
 					t.Errorf("%s %s after a crash: health says %q", name, way, h.Detail)
 				}
 				s.settled()
@@ -303,12 +315,14 @@ func TestDamageIsReportedUntilAcknowledgedAndNeverInvented(t *testing.T) {
 
 		restart(func() { copyDisk(t, killed, n.cfg.Data); n.damageFile("shelves.db", "deleted") })
 		restart(func() {})
-		if st := sure(n.node.StatusSource().Status(t.Context())); n.damageHealth().Status != "degraded" || len(st.Damage) != 1 || st.Damage[0].Remedy.ZH == "" {
+		if st := sure(n.node.StatusSource().Status(t.Context())); n.damageHealth().Status != "degraded" ||
+			len(st.Damage) != 1 || st.Damage[0].Remedy.ZH == "" {
 			t.Errorf("after a restart: %+v", st.Damage)
 		}
-		if found := sure(n.node.doctor.Service.Diagnose(t.Context())).Findings; !slices.ContainsFunc(found, func(f api.Finding) bool {
-			return f.ID == "damage-observations" && strings.Contains(f.Evidence.ZH, "漏洞")
-		}) {
+		if found := sure(n.node.doctor.Service.Diagnose(t.Context())).Findings; !slices.ContainsFunc(found,
+			func(f api.Finding) bool {
+				return f.ID == "damage-observations" && strings.Contains(f.Evidence.ZH, "漏洞")
+			}) {
 			t.Errorf("the doctor says %+v", found)
 		}
 		route := "POST " + strings.TrimPrefix(damagemod.RouteAcknowledge, api.Prefix)
@@ -334,7 +348,8 @@ func TestDamageIsReportedUntilAcknowledgedAndNeverInvented(t *testing.T) {
 func TestDamageToTheConfigurationAndToARelease(t *testing.T) {
 	dir, text := t.TempDir(), "site: \"440100\"\nnode: n1\n"
 	file := filepath.Join(dir, "fengsui.yaml")
-	damageMust(t, os.Mkdir(filepath.Join(dir, "spare"), 0o700), os.WriteFile(filepath.Join(dir, "spare", "fengsui.yaml"), []byte(text), 0o600))
+	damageMust(t, os.Mkdir(filepath.Join(dir, "spare"), 0o700),
+		os.WriteFile(filepath.Join(dir, "spare", "fengsui.yaml"), []byte(text), 0o600))
 	for content, edited := range map[string]bool{
 		"":                               false,
 		text[:9]:                         false,
@@ -350,7 +365,8 @@ func TestDamageToTheConfigurationAndToARelease(t *testing.T) {
 	}
 	state := filepath.Join(dir, "releases", "state.json")
 	for _, content := range []string{"\x00", `{"current":{"version":"2.0.0","file":"fengsui-2.0.0"}}`} {
-		damageMust(t, os.MkdirAll(filepath.Dir(state), 0o700), os.WriteFile(state, []byte(content), 0o600), damagemod.CheckRelease(dir))
+		damageMust(t, os.MkdirAll(filepath.Dir(state), 0o700), os.WriteFile(state, []byte(content), 0o600),
+			damagemod.CheckRelease(dir))
 		if _, err := os.Stat(state); err == nil {
 			t.Errorf("%q still decides which program runs", content)
 		}

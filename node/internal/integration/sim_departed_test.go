@@ -16,7 +16,11 @@ func TestWhoHasLeftIsNotAskedAfterPolicies(t *testing.T) {
 		n2 := county.peer("n2")
 		s.until("two voters", func() error { return county.has(2) })
 		s.settled()
-		if _, err := city.node.policy.Issue(s.t.Context(), api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}); err != nil {
+		if _, err := city.node.policy.Issue(s.t.Context(), api.PolicyRequest{
+			Kind: "ruleset",
+			Name: "base",
+			Body: sampledata.Rules(),
+		}); err != nil {
 			s.t.Fatal(err)
 		}
 		places := func(want ...string) func() error {

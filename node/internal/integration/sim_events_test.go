@@ -84,7 +84,8 @@ func (e *countyEvents) share(n *simNode) {
 	e.unsure[n] = slices.DeleteFunc(e.unsure[n], func(value string) bool { return n.intelShare(value) == nil })
 }
 
-// restore destroys a county after one more observation than its backup has. If the city had that one, it must come back from there.
+// restore destroys a county after one more observation than its backup has. If the city had that one, it must come back
+// from there.
 func (e *countyEvents) restore() {
 	n := e.restored
 	key := n.backupNow("").key
@@ -132,12 +133,15 @@ func (e *countyEvents) finish() {
 	}
 }
 
-// check waits until every site holds exactly what the counties at and below it have observed, and every site above them what they have shared.
+// check waits until every site holds exactly what the counties at and below it have observed, and every site above them
+// what they have shared.
 func (e *countyEvents) check() {
 	for _, n := range e.nodes {
 		for county := range e.observed {
 			if n.node.Site.Contains(identity.Site(county.cfg.Site)) {
-				e.until("every observation in every place", func() error { return n.signedHolds(county.cfg.Site, e.observed[county]) })
+				e.until("every observation in every place", func() error {
+					return n.signedHolds(county.cfg.Site, e.observed[county])
+				})
 			}
 		}
 		for _, l := range n.node.Inventory.Losses() {

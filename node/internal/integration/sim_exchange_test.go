@@ -37,7 +37,10 @@ type simPlatform struct {
 
 func (d *simDesk) platform(code string) simPlatform {
 	ctx, g := d.n.s.t.Context(), d.n.node.tree.Hooks.Platforms
-	return simPlatform{d, sure(g.Register(ctx, thirdparty.Registration{Invitation: sure(g.Invite(ctx, code, code)), Nonce: "one"}))}
+	return simPlatform{
+		d,
+		sure(g.Register(ctx, thirdparty.Registration{Invitation: sure(g.Invite(ctx, code, code)), Nonce: "one"})),
+	}
 }
 
 func (p simPlatform) call(status int, route string, in, out any) {
@@ -45,7 +48,8 @@ func (p simPlatform) call(status int, route string, in, out any) {
 	t.Helper()
 	method, path, _ := strings.Cut(route, " ")
 	ctx := api.WithCaller(t.Context(), &api.Caller{Anonymous: true, Secret: p.secret})
-	r, w := httptest.NewRequestWithContext(ctx, method, api.Prefix+"/platform"+path, bytes.NewReader(sure(json.Marshal(in)))), httptest.NewRecorder()
+	r, w := httptest.NewRequestWithContext(ctx, method, api.Prefix+"/platform"+path,
+		bytes.NewReader(sure(json.Marshal(in)))), httptest.NewRecorder()
 	r.Header.Set("Content-Type", "application/json")
 	if p.api.ServeHTTP(w, r); w.Code != status || out != nil && json.Unmarshal(w.Body.Bytes(), out) != nil {
 		t.Fatalf("%s %+v: %d %s, want %d", route, in, w.Code, w.Body, status)
@@ -59,7 +63,8 @@ func (n *simNode) issueWarning(o cases.Opening, text string) string {
 	for _, name := range n.enterCase(number, "warning proposed").Forms[0].Missing {
 		form[name] = text
 	}
-	sure(n.node.cases().Engine.Enter(n.s.t.Context(), onDuty, number, cases.Entry{What: "warning issued", Fields: form}))
+	sure(n.node.cases().Engine.Enter(n.s.t.Context(), onDuty, number,
+		cases.Entry{What: "warning issued", Fields: form}))
 	return number
 }
 
@@ -70,7 +75,10 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 		nansha, other := operator.platform("440115"), operator.platform("440117")
 
 		var first, again, foreign exchange.ReportedCase
-		incident := exchange.IncidentReport{Report: exchange.Report{ID: "INC-7", Title: "ransomware", Text: "three servers"}, Address: "10.15.0.8"}
+		incident := exchange.IncidentReport{
+			Report:  exchange.Report{ID: "INC-7", Title: "ransomware", Text: "three servers"},
+			Address: "10.15.0.8",
+		}
 		future, nowhere := incident, incident
 		future.Occurred, nowhere.Address = time.Now().Add(time.Hour), "portal"
 		nansha.call(400, "POST /incidents", future, nil)
@@ -83,7 +91,8 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 			again != (exchange.ReportedCase{Number: first.Number, Repeated: true}) || foreign.Number == first.Number {
 			t.Errorf("receipts: %+v, %+v; of another platform %+v", first, again, foreign)
 		}
-		if v := city.awaitCase(first.Number, "three servers"); v.Informant != "platform 440115 INC-7" || v.Address != "10.15.0.8" {
+		if v := city.awaitCase(first.Number,
+			"three servers"); v.Informant != "platform 440115 INC-7" || v.Address != "10.15.0.8" {
 			t.Errorf("the incident: %+v", v)
 		}
 		city.forgetNumbersOfReports()
@@ -91,12 +100,20 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 			t.Errorf("after a crash between case and receipt: %+v", again)
 		}
 
-		nansha.call(200, "POST /alerts", map[string]any{"batch": 1, "alerts": []thirdparty.ForeignAlert{{Time: time.Now(), Msg: "worm", Severity: 1}}}, nil)
+		nansha.call(200, "POST /alerts", map[string]any{
+			"batch":  1,
+			"alerts": []thirdparty.ForeignAlert{{Time: time.Now(), Msg: "worm", Severity: 1}},
+		}, nil)
 		var groups triage.Listing
 		operator.call("", "GET /triage/groups", nil, &groups)
 		worm := []string{string(groups.Groups[0].ID)}
 		for _, site := range []identity.Site{"", "440115"} {
-			if v := city.awaitCase(city.openCase(cases.Opening{Kind: cases.KindTicket, Site: site, Unit: "档案馆", Groups: worm}), "worm"); v.Site != "440100" {
+			if v := city.awaitCase(city.openCase(cases.Opening{
+				Kind:   cases.KindTicket,
+				Site:   site,
+				Unit:   "档案馆",
+				Groups: worm,
+			}), "worm"); v.Site != "440100" {
 				t.Errorf("a ticket from a platform's alerts, with site %q, is of %s", site, v.Site)
 			}
 		}
@@ -113,13 +130,15 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 			Report: exchange.Report{ID: "INC-7", Title: "Log4j", Text: "seen in the wild"},
 			Colour: "yellow",
 		}, &first)
-		if v := city.awaitCase(first.Number, "yellow", "seen in the wild"); v.Kind != cases.KindWarning || v.Active || v.Text != "" {
+		if v := city.awaitCase(first.Number, "yellow",
+			"seen in the wild"); v.Kind != cases.KindWarning || v.Active || v.Text != "" {
 			t.Errorf("a platform's warning is more than a draft: %+v", v)
 		}
 		s.until("the county in the tree", func() error {
 			return sameText(sure(city.node.tree.Topology(t.Context())).Find("440106").Link, "online", nil)
 		})
-		county.awaitCase(city.issueWarning(cases.Opening{Title: "for one county", Targets: []identity.Site{"440106"}}, "-"), "blue")
+		county.awaitCase(city.issueWarning(cases.Opening{Title: "for one county", Targets: []identity.Site{"440106"}},
+			"-"), "blue")
 		city.issueWarning(cases.Opening{Title: "a drill", Drill: true}, "-")
 		targeted := city.issueWarning(cases.Opening{Title: "for one platform", Targets: []identity.Site{"440115"}}, "-")
 		var warnings []exchange.SharedWarning
@@ -196,7 +215,8 @@ func TestTenKindsOfDataAreStoredAndShownAbove(t *testing.T) {
 		}
 		hasAlert := func(is func(api.Alert) bool) func() bool {
 			return func() bool {
-				return slices.ContainsFunc(sure(city.node.records.Reader.Alerts(ctx, api.AlertFilter{Origin: "440106", Limit: 10})).Alerts, is)
+				return slices.ContainsFunc(sure(city.node.records.Reader.Alerts(ctx,
+					api.AlertFilter{Origin: "440106", Limit: 10})).Alerts, is)
 			}
 		}
 		kinds := map[string]func() bool{
@@ -208,7 +228,9 @@ func TestTenKindsOfDataAreStoredAndShownAbove(t *testing.T) {
 			"intel":      func() bool { return city.intelLists("440106 203.0.113.150") == nil },
 			"statistics": func() bool {
 				var f stats.Summary
-				above.call("", "GET /statistics?scope=440106&period="+time.Now().UTC().Add(triage.DayOffset).Format("2006-01"), nil, &f)
+				above.call("",
+					"GET /statistics?scope=440106&period="+time.Now().UTC().Add(triage.DayOffset).Format("2006-01"),
+					nil, &f)
 				var alerts api.Situation
 				above.call("", "GET /situation", nil, &alerts)
 				return f.Total[stats.Tickets] == 1 && alerts.Sites["440106"].Day != api.Levels{}
@@ -223,10 +245,13 @@ func TestTenKindsOfDataAreStoredAndShownAbove(t *testing.T) {
 				if above.call("", "GET /risk/posture?scope=440106", nil, &here); county.node != nil {
 					below.call("", "GET /risk/posture", nil, &there)
 				}
-				return len(here.Sites) == 1 && here.Score != nil && *here.Score < 100 && (there.Score == nil || *there.Score == *here.Score)
+				return len(here.Sites) == 1 && here.Score != nil && *here.Score < 100 &&
+					(there.Score == nil || *there.Score == *here.Score)
 			},
 			"authentication": func() bool {
-				return slices.ContainsFunc(city.auditOf("440106", time.Time{}), func(l string) bool { return strings.Contains(l, "logged in") })
+				return slices.ContainsFunc(city.auditOf("440106", time.Time{}), func(l string) bool {
+					return strings.Contains(l, "logged in")
+				})
 			},
 		}
 		awaitAll := func(when string) {
@@ -247,7 +272,8 @@ func TestTenKindsOfDataAreStoredAndShownAbove(t *testing.T) {
 		above = city.operatorDesk()
 		awaitAll(" without the county")
 		var bySystem triage.Distribution
-		if above.call("", "GET /triage/systems?target=10.1.0.8", nil, &bySystem); len(bySystem.Systems) != 1 || bySystem.Systems[0].System != "政务服务" {
+		if above.call("", "GET /triage/systems?target=10.1.0.8", nil,
+			&bySystem); len(bySystem.Systems) != 1 || bySystem.Systems[0].System != "政务服务" {
 			s.t.Errorf("the county's alerts by its business systems, at the city: %+v", bySystem)
 		}
 	})
@@ -256,7 +282,8 @@ func TestTenKindsOfDataAreStoredAndShownAbove(t *testing.T) {
 func TestTheAreasOfAProbeAreAssignedAndAudited(t *testing.T) {
 	bubble(t, func(s *sim) {
 		city := s.add("440100", "n1", "")
-		probe := s.enrol("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true}), "")
+		probe := s.enrol("440106",
+			"n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true}), "")
 		probe.cfg.Probe = true
 		probe.on()
 		city.shows("440106", "as a probe", func(s api.TopologySite) bool { return s.Probe && s.Health.Reported })
@@ -267,14 +294,18 @@ func TestTheAreasOfAProbeAreAssignedAndAudited(t *testing.T) {
 				s.t.Errorf("got %+v, want %s", r, want)
 			}
 		}
-		operator.call(api.CodeNotFound, "PUT /coverage", coverage.ProbeAreas{Probe: "n1/eth9", Areas: []string{"man"}}, nil)
-		operator.call(api.CodeBadRequest, "PUT /coverage", coverage.ProbeAreas{Probe: "440106", Areas: []string{"wan"}}, nil)
+		operator.call(api.CodeNotFound, "PUT /coverage", coverage.ProbeAreas{Probe: "n1/eth9", Areas: []string{"man"}},
+			nil)
+		operator.call(api.CodeBadRequest,
+			"PUT /coverage", coverage.ProbeAreas{Probe: "440106", Areas: []string{"wan"}}, nil)
 		operator.call("", "PUT /coverage", coverage.ProbeAreas{Probe: "440106", Areas: []string{"man"}}, nil)
-		operator.call("", "PUT /coverage", coverage.ProbeAreas{Probe: "440106", Areas: []string{"man", "cloud", "man"}}, nil)
+		operator.call("",
+			"PUT /coverage", coverage.ProbeAreas{Probe: "440106", Areas: []string{"man", "cloud", "man"}}, nil)
 		expect("idle{440106 [{man missing [440106]} {cloud missing [440106]}]}")
 		operator.call("", "PUT /coverage", coverage.ProbeAreas{Probe: "440106", Areas: []string{}}, nil)
 		expect("idle{440106 [{man missing []} {cloud missing []}]}")
-		if lines := city.auditOf("440100", time.Time{}); !strings.Contains(fmt.Sprint(lines), "probe 440106|areas set to [cloud man]") {
+		if lines := city.auditOf("440100",
+			time.Time{}); !strings.Contains(fmt.Sprint(lines), "probe 440106|areas set to [cloud man]") {
 			s.t.Errorf("the audit: %q", lines)
 		}
 		var d api.Diagnosis

@@ -91,7 +91,8 @@ type forest struct {
 // perProcess is how many trees a process plays. What it leaves behind ends with it.
 const perProcess = 25
 
-// TestForest plays FENGSUI_SEEDS trees from FENGSUI_SEED on, and says what happened in them. With a file FENGSUI_TREES it goes on where it stopped.
+// TestForest plays FENGSUI_SEEDS trees from FENGSUI_SEED on, and says what happened in them. With a file FENGSUI_TREES
+// it goes on where it stopped.
 func TestForest(t *testing.T) {
 	count, many := number(t, "FENGSUI_SEEDS")
 	if !many {
@@ -99,7 +100,11 @@ func TestForest(t *testing.T) {
 	}
 	first, _ := number(t, "FENGSUI_SEED")
 	first = max(first, 1)
-	f := &forest{t: t, file: cmp.Or(os.Getenv("FENGSUI_TREES"), filepath.Join(t.TempDir(), "trees")), disk: memoryDisk(t)}
+	f := &forest{
+		t:    t,
+		file: cmp.Or(os.Getenv("FENGSUI_TREES"), filepath.Join(t.TempDir(), "trees")),
+		disk: memoryDisk(t),
+	}
 	ranges := make(chan [2]uint64)
 	var wg sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
@@ -117,7 +122,8 @@ func TestForest(t *testing.T) {
 	summarise(t.Output(), f.outcomes(first, first+count))
 }
 
-// memoryDisk is a folder that lies in memory where the machine has one: a simulated minute must not wait for a real disk.
+// memoryDisk is a folder that lies in memory where the machine has one: a simulated minute must not wait for a real
+// disk.
 func memoryDisk(t *testing.T) string {
 	dir, err := os.MkdirTemp("/dev/shm", "fengsui")
 	if err != nil {
@@ -208,7 +214,9 @@ func summarise(w io.Writer, trees map[uint64]*outcome) {
 	fmt.Fprintf(w,
 		"%d links cut, %d times all links slow, lossy or disordered, %d nodes stopped, %d killed, %d came back with an unreadable state\n",
 		sum.Cuts, sum.Impaired, sum.Stops, sum.Deaths, sum.Wiped)
-	fmt.Fprintf(w, "%d indicators shared, %d observations written, %d counties restored, %d joined late\n", sum.Shared, sum.Observed, sum.Restores, sum.Joins)
-	fmt.Fprintf(w, "%d alerts detected, %d at the topmost site: %d lost, %d doubled\n", sum.Detected, sum.Top, sum.Lost, sum.Doubled)
+	fmt.Fprintf(w, "%d indicators shared, %d observations written, %d counties restored, %d joined late\n", sum.Shared,
+		sum.Observed, sum.Restores, sum.Joins)
+	fmt.Fprintf(w, "%d alerts detected, %d at the topmost site: %d lost, %d doubled\n", sum.Detected, sum.Top,
+		sum.Lost, sum.Doubled)
 	fmt.Fprintf(w, "%d trees failed %v\n", len(failed), failed)
 }

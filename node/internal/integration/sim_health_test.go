@@ -56,11 +56,18 @@ func healthWants(t *testing.T, what string, got any, words ...string) {
 func (n *simNode) healthFullDisk() {
 	n.off()
 	n.listen()
-	n.node = sure(open(&n.cfg, node.Options{Logger: n.s.log, Version: "test", Socket: n.socket, PasswordHashKiB: 64, Raft: func(c *cluster.Config) {
-		inMemory(c)
-		free := sure(durable.FreeSpace(n.cfg.Data))
-		c.FreeBytesMin = 2 * free
-	}}))
+	n.node = sure(open(&n.cfg,
+		node.Options{
+			Logger:          n.s.log,
+			Version:         "test",
+			Socket:          n.socket,
+			PasswordHashKiB: 64,
+			Raft: func(c *cluster.Config) {
+				inMemory(c)
+				free := sure(durable.FreeSpace(n.cfg.Data))
+				c.FreeBytesMin = 2 * free
+			},
+		}))
 	n.node.Start()
 }
 
@@ -71,7 +78,9 @@ func TestAStuckCountyIsSeenFromTheProvince(t *testing.T) {
 		province := s.add("440000", "n1", "")
 		city := province.child("440100")
 		county := city.child("440106")
-		seen := province.shows("440106", "blind", func(s api.TopologySite) bool { return s.Health.State == api.SiteBlind })
+		seen := province.shows("440106", "blind", func(s api.TopologySite) bool {
+			return s.Health.State == api.SiteBlind
+		})
 		healthWants(t, "a new county", seen.Health, "no_source", "off")
 		province.healthSays("sites", "ok", "blind: 440106")
 		healthWants(t, "the doctor", province.healthFinding("sites-blind"), api.Missing, "440106 (no rules; no source)")
@@ -81,8 +90,13 @@ func TestAStuckCountyIsSeenFromTheProvince(t *testing.T) {
 		county.detect(7)
 		province.healthSays("sites", "degraded", "440106 (read-only: disk full; 7 alerts wait)")
 		healthWants(t, "the doctor", city.healthFinding("sites-stuck"), api.Missing, "7 alerts wait")
-		sure(province.node.policy.Issue(ctx, api.PolicyRequest{Kind: "blocklist", Name: "urgent", Body: []byte("192.0.2.1\n")}))
-		healthWants(t, "policy status", sure(province.node.policy.PolicyStatus(ctx, "", "blocklist", "urgent")).Sites, "read-only: disk full; 7 alerts wait")
+		sure(province.node.policy.Issue(ctx, api.PolicyRequest{
+			Kind: "blocklist",
+			Name: "urgent",
+			Body: []byte("192.0.2.1\n"),
+		}))
+		healthWants(t, "policy status", sure(province.node.policy.PolicyStatus(ctx, "", "blocklist", "urgent")).Sites,
+			"read-only: disk full; 7 alerts wait")
 		city.healthSays(sitehealth.BlockLists, "degraded", "urgent of 440000 is refused: enforcement is off")
 		province.healthSays("sites", "degraded", "cannot block: 440100")
 
@@ -93,9 +107,13 @@ func TestAStuckCountyIsSeenFromTheProvince(t *testing.T) {
 			n.off()
 			n.on()
 		}
-		province.shows("440106", "not stuck", func(s api.TopologySite) bool { return s.Health.State == api.SiteBlind && s.Health.Waiting == 0 })
+		province.shows("440106", "not stuck", func(s api.TopologySite) bool {
+			return s.Health.State == api.SiteBlind && s.Health.Waiting == 0
+		})
 		county.off()
-		province.shows("440106", "unknown", func(s api.TopologySite) bool { return s.Health.State == api.SiteUnknown && s.Health.Stale })
+		province.shows("440106", "unknown", func(s api.TopologySite) bool {
+			return s.Health.State == api.SiteUnknown && s.Health.Stale
+		})
 	})
 }
 
@@ -141,7 +159,12 @@ func (n *simNode) healthCounty() (county *simNode, key string) {
 func (n *simNode) healthRestore(name, from, key string) *simNode {
 	n.off()
 	anew := n.s.machine(n.cfg.Site, name)
-	sure(node.Restore(n.s.t.Context(), anew.cfg, node.RestoreOptions{From: from, Key: key, Logger: n.s.log, Progress: func(string) {}}))
+	sure(node.Restore(n.s.t.Context(), anew.cfg, node.RestoreOptions{
+		From:     from,
+		Key:      key,
+		Logger:   n.s.log,
+		Progress: func(string) {},
+	}))
 	anew.on()
 	return anew
 }
@@ -169,13 +192,16 @@ func TestTheCopyAboveAnswersForAnOfflineOrRestoredSite(t *testing.T) {
 				if err != nil {
 					return err
 				}
-				steps, top := sure(ask(api.QueryRequest{Step: 24 * time.Hour})).Steps, sure(ask(api.QueryRequest{Top: "event.kind"})).Top
+				steps, top := sure(ask(api.QueryRequest{Step: 24 * time.Hour})).Steps,
+					sure(ask(api.QueryRequest{Top: "event.kind"})).Top
 				var byValue uint64
 				for _, v := range top {
 					byValue += v.Count
 				}
 				s.pass(time.Second)
-				return sameText([]any{r.Complete, r.Sites[1].Status, r.Sites[1].CopyRows, r.Matched, len(r.Rows), steps[0].Count, byValue}, want, nil)
+				return sameText([]any{
+					r.Complete, r.Sites[1].Status, r.Sites[1].CopyRows, r.Matched, len(r.Rows), steps[0].Count, byValue,
+				}, want, nil)
 			})
 		}
 		answers("[true answered 0 11 11 11 11]")
@@ -206,7 +232,8 @@ func TestTheCopyAboveAnswersForAnOfflineOrRestoredSite(t *testing.T) {
 		county.healthSays(sitehealth.Keys, "ok", "")
 		county = county.healthRestore("n3", copies, key)
 		county.healthSays("parent", "degraded", "fengsui node init --invite")
-		healthWants(t, "the doctor", county.healthFinding("links"), "refuses this site's key", "fengsui site revoke 440106")
+		healthWants(t, "the doctor", county.healthFinding("links"), "refuses this site's key",
+			"fengsui site revoke 440106")
 		city.healthSays("sites", "degraded", "440106 (connects with a replaced key)")
 		if site := sure(city.node.tree.Sites(ctx))[0]; !site.KeyRefused {
 			t.Errorf("the city lists %+v", site)
@@ -221,15 +248,26 @@ func TestARestoredSiteWithdrawsAPolicyThatItHasForgotten(t *testing.T) {
 		city := province.child("440100")
 		copies := filepath.Join(s.dir, "copies")
 		sure(province.node.backups().Backup(ctx, api.BackupRequest{To: copies}))
-		sure(province.node.policy.Issue(ctx, api.PolicyRequest{Kind: "indicators", Name: "late", Body: []byte("ip 192.0.2.1\n")}))
+		sure(province.node.policy.Issue(ctx, api.PolicyRequest{
+			Kind: "indicators",
+			Name: "late",
+			Body: []byte("ip 192.0.2.1\n"),
+		}))
 		holds := func(want string) {
-			s.until(want+" indicators", func() error { return sameText(city.node.detection.Status().Indicators, want, nil) })
+			s.until(want+" indicators", func() error {
+				return sameText(city.node.detection.Status().Indicators, want, nil)
+			})
 		}
 		holds("1")
 		province.off()
 		anew := s.machine("440000", "n2")
 		anew.cfg.Listen = province.cfg.Listen
-		sure(node.Restore(ctx, anew.cfg, node.RestoreOptions{From: copies, Key: key, Logger: s.log, Progress: func(string) {}}))
+		sure(node.Restore(ctx, anew.cfg, node.RestoreOptions{
+			From:     copies,
+			Key:      key,
+			Logger:   s.log,
+			Progress: func(string) {},
+		}))
 		anew.on()
 		s.until("the withdrawal", func() error {
 			_, err := anew.node.policy.Rollouts().Act(ctx, "withdraw", "indicators", "late", api.PolicyAct{})
@@ -271,7 +309,10 @@ func TestTimedBlocksEndAtACountyThatIsCutOff(t *testing.T) {
 		county.healthSays(sitehealth.BlockLists, "degraded", "triage-440106 of 440100")
 
 		sure(city.node.policy.Issue(ctx, api.PolicyRequest{
-			Kind: "indicators", Name: "timed", Body: []byte("ip 192.0.2.1\n"), Terms: api.PolicyTerms{Until: time.Now().Add(30 * time.Second)},
+			Kind:  "indicators",
+			Name:  "timed",
+			Body:  []byte("ip 192.0.2.1\n"),
+			Terms: api.PolicyTerms{Until: time.Now().Add(30 * time.Second)},
 		}))
 		states := func(want string) {
 			s.until(want, func() error {

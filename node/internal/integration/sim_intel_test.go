@@ -30,9 +30,14 @@ import (
 
 func (n *simNode) intel() *threatintelmod.Module { return moduleOf[*threatintelmod.Module](n.node) }
 
-// intelShare adds an indicator by hand and marks it for the sites above. After an error it may have been committed all the same; repeating it is harmless.
+// intelShare adds an indicator by hand and marks it for the sites above. After an error it may have been committed all
+// the same; repeating it is harmless.
 func (n *simNode) intelShare(value string) error {
-	_, err := n.intel().Service.Decide(n.s.t.Context(), threatintel.Decision{Act: threatintel.Add, Claim: claim.Claim{Value: value}, Share: true})
+	_, err := n.intel().Service.Decide(n.s.t.Context(), threatintel.Decision{
+		Act:   threatintel.Add,
+		Claim: claim.Claim{Value: value},
+		Share: true,
+	})
 	return err
 }
 
@@ -82,13 +87,15 @@ func (n *simNode) intelGroup(detector, source string) (found triage.Group) {
 	return found
 }
 
-// intelMeets lets a node see a connection from an address, and tells whether a rule that blocks on any alert would act on the hit.
+// intelMeets lets a node see a connection from an address, and tells whether a rule that blocks on any alert would act
+// on the hit.
 func (n *simNode) intelMeets(address string) (blocks bool) {
 	c, path := packettest.NewCapture(), filepath.Join(n.s.dir, "meet.pcap")
 	c.Now = time.Now()
 	c.TCP(netip.MustParseAddrPort(address+":40000"), netip.MustParseAddrPort("10.1.1.1:80")).Handshake().Close()
 	sure(0, os.WriteFile(path, c.Pcap(binary.LittleEndian, false), 0o600))
-	sure(n.node.sensor.Service.Wait(n.s.t.Context(), sure(n.node.sensor.Service.Start(n.s.t.Context(), api.ReplayRequest{Path: path})).ID))
+	sure(n.node.sensor.Service.Wait(n.s.t.Context(),
+		sure(n.node.sensor.Service.Start(n.s.t.Context(), api.ReplayRequest{Path: path})).ID))
 	g := n.intelGroup(alert.Intel, address)
 	return (&plan.Alerts{Level: 4}).Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category)
 }
@@ -122,12 +129,14 @@ func TestIntelGoesUpIsAdoptedAndGoesDown(t *testing.T) {
 		}
 		s.intelWithin(5*time.Second, "an alert in a county of another city", began)
 		var found []threatintel.Finding
-		city.operatorDesk().call("", "POST /intel/lookup", threatintelmod.IntelValues{Values: []string{x + ":80"}}, &found)
+		city.operatorDesk().call("", "POST /intel/lookup", threatintelmod.IntelValues{Values: []string{x + ":80"}},
+			&found)
 		if c := found[0].Candidates; len(c) != 1 || c[0].Reports[0].Origin != "440106" {
 			s.t.Errorf("the lookup at the city: %+v", found)
 		}
 
-		// A city and its counties are one witness; a county of another city is the second. A private address is never adopted.
+		// A city and its counties are one witness; a county of another city is the second. A private address is never
+		// adopted.
 		for _, n := range []*simNode{sister, city} {
 			sure(0, n.intelShare(y))
 		}
@@ -137,7 +146,8 @@ func TestIntelGoesUpIsAdoptedAndGoesDown(t *testing.T) {
 		s.pass(2 * time.Second)
 		province.intelKnows(y, "")
 		province.intelKnows("10.9.8.7", "")
-		above.call(api.CodeBadRequest, "POST /intel/candidates", threatintelmod.CandidateDecision{Key: "10.9.8.7", Act: "adopt"}, nil)
+		above.call(api.CodeBadRequest, "POST /intel/candidates",
+			threatintelmod.CandidateDecision{Key: "10.9.8.7", Act: "adopt"}, nil)
 		sure(0, far.intelShare(y))
 		if other.intelKnows(y, "active"); !other.intelMeets(y) {
 			s.t.Error("two independent sites are not enough for a block")
@@ -150,15 +160,24 @@ func TestIntelGoesUpIsAdoptedAndGoesDown(t *testing.T) {
 		far.intelKnows(x, "")
 
 		// A relay passes a county's record off as its own.
-		sure(city.node.records.Reader.OfType(wire.ClassIntel, sharing.RecordType)(ctx, 1, 1, func(_ identity.Site, body []byte) {
-			r := journal.Record{ID: city.node.Intake.NewID(), Type: sharing.RecordType, Parts: []journal.Part{{Tag: journal.What, Data: slices.Clone(body)}}}
-			city.node.Intake.Offer(ingest.Record{Class: wire.ClassIntel, Record: r})
-		}))
+		sure(city.node.records.Reader.OfType(wire.ClassIntel, sharing.RecordType)(ctx, 1, 1,
+			func(_ identity.Site, body []byte) {
+				r := journal.Record{
+					ID:    city.node.Intake.NewID(),
+					Type:  sharing.RecordType,
+					Parts: []journal.Part{{Tag: journal.What, Data: slices.Clone(body)}},
+				}
+				city.node.Intake.Offer(ingest.Record{Class: wire.ClassIntel, Record: r})
+			}))
 		if g := province.intelGroup(alert.Collection, ""); g.Rule != sharing.RuleForged || g.Entity != "site:440100" {
 			s.t.Errorf("the alert on the forgery: %+v", g)
 		}
 
-		red := threatintel.Decision{Act: threatintel.Add, Claim: claim.Claim{Value: z, Profile: claim.Profile{TLP: claim.Red}}, Share: true}
+		red := threatintel.Decision{
+			Act:   threatintel.Add,
+			Claim: claim.Claim{Value: z, Profile: claim.Profile{TLP: claim.Red}},
+			Share: true,
+		}
 		here.call(api.CodeBadRequest, "POST /intel", red, nil)
 		city.off()
 		sure(0, county.intelShare(z))
@@ -183,7 +202,10 @@ func intelLessons(province, county, far *simNode) {
 	}
 	above, here := province.operatorDesk(), county.operatorDesk()
 	above.call("", "PUT /intel/sharing", sharing.SharingRules{}, nil)
-	lesson := sharing.Lesson{Case: county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "web shell"}), Advice: "电话 13812345678"}
+	lesson := sharing.Lesson{
+		Case:   county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "web shell"}),
+		Advice: "电话 13812345678",
+	}
 	here.call(api.CodeBadRequest, "POST /lessons", lesson, nil)
 	county.enterCase(lesson.Case, cases.Dismissed, "outcome", "false alarm", "reason", "a test")
 	here.call("", "POST /lessons", lesson, nil)
@@ -201,14 +223,27 @@ func TestIntelOfFindingsAndImportsGoesUp(t *testing.T) {
 		county, digest := city.child("440106"), strings.Repeat("ab", 32)
 		county.ready()
 		library := county.intel().Service
-		sure(0, library.SetSource(ctx, threatintel.Source{Name: "secret", Kind: threatintel.KindFile, Private: true}, true))
+		sure(0, library.SetSource(ctx, threatintel.Source{Name: "secret", Kind: threatintel.KindFile, Private: true},
+			true))
 		sure(library.Import(ctx, threatintel.Import{Source: "secret", Content: []byte("203.0.113.9\n")}))
-		county.operatorDesk().call(api.CodeBadRequest, "POST /intel/shared", threatintelmod.IntelShare{Source: "secret"}, nil)
-		sure(library.Import(ctx, threatintel.Import{Source: "notice", Content: []byte("bad.example\n203.0.113.9\n"), Share: true}))
+		county.operatorDesk().call(api.CodeBadRequest,
+			"POST /intel/shared", threatintelmod.IntelShare{Source: "secret"}, nil)
+		sure(library.Import(ctx, threatintel.Import{
+			Source:  "notice",
+			Content: []byte("bad.example\n203.0.113.9\n"),
+			Share:   true,
+		}))
 		raise := func(detector, source string, severity int, indicator string) {
 			county.node.sensor.Raise(&alert.Alert{
-				Detector: detector, Rule: "r", Msg: "attack", Severity: severity, Indicator: indicator, Proto: "TCP", Target: alert.SideDestination,
-				Src: netip.MustParseAddrPort(source + ":40000"), Dst: netip.MustParseAddrPort("10.1.1.1:22"),
+				Detector:  detector,
+				Rule:      "r",
+				Msg:       "attack",
+				Severity:  severity,
+				Indicator: indicator,
+				Proto:     "TCP",
+				Target:    alert.SideDestination,
+				Src:       netip.MustParseAddrPort(source + ":40000"),
+				Dst:       netip.MustParseAddrPort("10.1.1.1:22"),
 			})
 		}
 		raise("decoy", "203.0.113.5", 1, "")
@@ -219,12 +254,19 @@ func TestIntelOfFindingsAndImportsGoesUp(t *testing.T) {
 		raise("sigma", "203.0.113.7", 1, "")
 		desk := county.node.triage().Service
 		decide := func(verb triage.Verb, id triage.ID) []triage.Receipt {
-			return sure(desk.Decide(ctx, desk.Caller(ctx), triage.Decision{Verb: verb, Groups: []triage.ID{id}, Text: "because"})).Done
+			return sure(desk.Decide(ctx, desk.Caller(ctx), triage.Decision{
+				Verb:   verb,
+				Groups: []triage.ID{id},
+				Text:   "because",
+			})).Done
 		}
 		block := decide(triage.Block, county.intelGroup("sigma", "203.0.113.7").ID)
 		city.intelAwait("440106 bad.example", "440106 203.0.113.5", "440106 203.0.113.7", "440106 "+digest)
-		evidence := sure(city.intel().Sharing.Candidates(sharing.CandidateFilter{Text: "203.0.113.5"})).Rows[0].Reports[0].Evidence
-		if g := city.intelGroup("decoy", "203.0.113.5"); evidence.Basis != sharing.BasisHoneypot || evidence.Alert != string(g.ID) {
+		evidence := sure(city.intel().Sharing.Candidates(sharing.CandidateFilter{
+			Text: "203.0.113.5",
+		})).Rows[0].Reports[0].Evidence
+		if g := city.intelGroup("decoy",
+			"203.0.113.5"); evidence.Basis != sharing.BasisHoneypot || evidence.Alert != string(g.ID) {
 			s.t.Errorf("the evidence is %+v, the alerts are %s", evidence, g.ID)
 		}
 
@@ -261,7 +303,12 @@ func TestIntelOutlivesLeadersAndRestores(t *testing.T) {
 		sure(nodes[1].intel().Sharing.Unshare(ctx, x))
 		anew := s.machine("440100", "n2")
 		anew.cfg.Listen = city.cfg.Listen
-		sure(node.Restore(ctx, anew.cfg, node.RestoreOptions{From: to, Key: key, Logger: s.log, Progress: func(string) {}}))
+		sure(node.Restore(ctx, anew.cfg, node.RestoreOptions{
+			From:     to,
+			Key:      key,
+			Logger:   s.log,
+			Progress: func(string) {},
+		}))
 		anew.on()
 		anew.intelAwait("440106 "+y, "440106 "+z)
 		sister.intelKnows(x, "")

@@ -32,7 +32,8 @@ func (s *sim) joinLone(site string) *simNode {
 	return n
 }
 
-// joinParent stops all nodes of n's site, enrols them below parent, and starts them. The parent must commit and be reachable.
+// joinParent stops all nodes of n's site, enrols them below parent, and starts them. The parent must commit and be
+// reachable.
 func (n *simNode) joinParent(parent *simNode) {
 	n.s.t.Helper()
 	token := parent.joinToken(n.cfg.Site)
@@ -61,7 +62,8 @@ func (n *simNode) joinInit(token string, wait time.Duration) error {
 // joinWants ends the test unless joinInit fails with these words; "" is success.
 func (n *simNode) joinWants(token, words string) {
 	n.s.t.Helper()
-	if err := n.joinInit(token, 5*time.Minute); (err == nil) != (words == "") || err != nil && !strings.Contains(err.Error(), words) {
+	if err := n.joinInit(token,
+		5*time.Minute); (err == nil) != (words == "") || err != nil && !strings.Contains(err.Error(), words) {
 		n.s.t.Fatalf("%s/%s joins: %v, want %q", n.cfg.Site, n.cfg.Node, err, words)
 	}
 }
@@ -80,7 +82,8 @@ func joinExports(nodes ...*simNode) {
 }
 
 func (n *simNode) joinSigns() *signature.Signature {
-	return sure(signature.Sign(signature.Claim{Site: n.node.Site, Name: "zhou", At: time.Now()}, sure(gmcrypto.GenerateKey()), n.node.Signer()))
+	return sure(signature.Sign(signature.Claim{Site: n.node.Site, Name: "zhou", At: time.Now()},
+		sure(gmcrypto.GenerateKey()), n.node.Signer()))
 }
 
 // joinAgent tells whether an agent that pins a root gets a link within two tries.
@@ -89,12 +92,16 @@ func (n *simNode) joinAgent(root gmcrypto.Fingerprint) (err error) {
 	defer socket.Close()
 	guest := sure(identity.NewEnrolmentCertificate(key, n.node.Site, "agent", time.Now()))
 	transport := sure(link.Open(link.Config{
-		PacketConn: socket, Key: key, Chain: func() []*identity.Certificate { return []*identity.Certificate{guest} }, Logger: slog.New(slog.DiscardHandler),
-		Verify: register.VerifyParent(&wire.Token{Parent: n.cfg.Site, RootFingerprint: root[:]}, time.Now),
+		PacketConn: socket,
+		Key:        key,
+		Chain:      func() []*identity.Certificate { return []*identity.Certificate{guest} },
+		Logger:     slog.New(slog.DiscardHandler),
+		Verify:     register.VerifyParent(&wire.Token{Parent: n.cfg.Site, RootFingerprint: root[:]}, time.Now),
 	}))
 	defer transport.Close()
 	for range 2 {
-		if _, err = transport.OpenStream(n.s.t.Context(), link.Target{Addr: n.cfg.Listen, Site: n.node.Site}, link.KindHost); err == nil {
+		if _, err = transport.OpenStream(n.s.t.Context(), link.Target{Addr: n.cfg.Listen, Site: n.node.Site},
+			link.KindHost); err == nil {
 			break
 		}
 		n.s.pass(5 * time.Second)
@@ -112,7 +119,8 @@ func TestJoinALoneCountyKeepsEverything(t *testing.T) {
 		county.detect(30)
 		signed, former, signer := county.joinSigns(), county.node.Cred.Root().Fingerprint(), county.node.Signer()
 		s.pass(48 * time.Second)
-		nodeToken, token := county.invite(api.InviteRequest{Purpose: "node"}), city.invite(api.InviteRequest{Purpose: "site", Site: "440106"})
+		nodeToken, token := county.invite(api.InviteRequest{Purpose: "node"}),
+			city.invite(api.InviteRequest{Purpose: "site", Site: "440106"})
 		county.off()
 		county.joinWants(nodeToken, "empty data directory")
 		county.joinWants(city.joinToken("440111"), "cannot be changed")
@@ -131,14 +139,16 @@ func TestJoinALoneCountyKeepsEverything(t *testing.T) {
 		zhou.login()
 		province.awaitCase(incident)
 		joinExports(county, city, province)
-		late := sure(signature.Sign(signature.Claim{Site: "440106", Name: "zhou", At: time.Now()}, sure(gmcrypto.GenerateKey()), signer))
+		late := sure(signature.Sign(signature.Claim{Site: "440106", Name: "zhou", At: time.Now()},
+			sure(gmcrypto.GenerateKey()), signer))
 		for _, n := range s.nodes {
 			s.until("the earlier signature at "+n.cfg.Site, func() error { return signed.Verify(n.node.Cred.Trust) })
 			if late.Verify(n.node.Cred.Trust) == nil {
 				t.Errorf("%s accepts the former root for a time after the join", n.cfg.Site)
 			}
 		}
-		if err := errors.Join(county.joinAgent(former), county.joinAgent(county.node.Cred.Root().Fingerprint())); err != nil {
+		if err := errors.Join(county.joinAgent(former),
+			county.joinAgent(county.node.Cred.Root().Fingerprint())); err != nil {
 			t.Errorf("agents: %v", err)
 		}
 	})
@@ -195,7 +205,8 @@ func TestJoinAfterARestoreFromBeforeAKeyChange(t *testing.T) {
 		sure(county.node.tree.RemoveNode(t.Context(), "n2", "stolen"))
 		spare.crash()
 		newKey := func() error {
-			if fault := county.node.tree.Keys.LastError(); fault != "" || county.node.Cred.SiteKey().Public().Equal(old) {
+			if fault := county.node.tree.Keys.LastError(); fault != "" ||
+				county.node.Cred.SiteKey().Public().Equal(old) {
 				return fmt.Errorf("not yet: %q", fault)
 			}
 			return nil
@@ -204,7 +215,12 @@ func TestJoinAfterARestoreFromBeforeAKeyChange(t *testing.T) {
 		county.off()
 
 		county = s.machine("440106", "n4")
-		sure(node.Restore(t.Context(), county.cfg, node.RestoreOptions{From: to, Key: key, Logger: s.log, Progress: func(string) {}}))
+		sure(node.Restore(t.Context(), county.cfg, node.RestoreOptions{
+			From:     to,
+			Key:      key,
+			Logger:   s.log,
+			Progress: func(string) {},
+		}))
 		county.on()
 		county.ready()
 		county.detect(10)

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// TestEveryNodeKnowsThatTheLineIsCut: only the leader holds the line, and the console of each node has to say how it is.
+// TestEveryNodeKnowsThatTheLineIsCut: only the leader holds the line, and the console of each node has to say how it
+// is.
 func TestEveryNodeKnowsThatTheLineIsCut(t *testing.T) {
 	bubble(t, func(s *sim) {
 		city := s.add("440100", "n1", "")

@@ -83,10 +83,17 @@ func (d *delta) cut(a, b *simNode, cut bool) { d.net.SetCut(a.cfg.Listen, b.cfg.
 // command has n issue indicators, and waits for the county's word that they are in force.
 func (d *delta) command(n *simNode, name, body string, targets ...string) {
 	d.t.Helper()
-	sure(n.node.policy.Issue(d.t.Context(), api.PolicyRequest{Kind: "indicators", Name: name, Body: []byte(body), Targets: targets}))
+	sure(n.node.policy.Issue(d.t.Context(), api.PolicyRequest{
+		Kind:    "indicators",
+		Name:    name,
+		Body:    []byte(body),
+		Targets: targets,
+	}))
 	d.until(name+" in force at the county", func() error {
 		st := sure(n.node.policy.PolicyStatus(d.t.Context(), "", "indicators", name))
-		if !slices.ContainsFunc(st.Nodes, func(s api.PolicyState) bool { return s.Site == "440106" && s.State == "applied" }) {
+		if !slices.ContainsFunc(st.Nodes, func(s api.PolicyState) bool {
+			return s.Site == "440106" && s.State == "applied"
+		}) {
 			return fmt.Errorf("%+v", st.Nodes)
 		}
 		return nil
@@ -96,7 +103,12 @@ func (d *delta) command(n *simNode, name, body string, targets ...string) {
 func (d *delta) answers(n *simNode, scope string) {
 	d.t.Helper()
 	d.until("the county's answer at "+n.cfg.Site, func() error {
-		r, err := n.node.search().Query(d.t.Context(), api.QueryRequest{Expr: "*", Scope: scope, Limit: 1000, Deadline: time.Second})
+		r, err := n.node.search().Query(d.t.Context(), api.QueryRequest{
+			Expr:     "*",
+			Scope:    scope,
+			Limit:    1000,
+			Deadline: time.Second,
+		})
 		if err == nil && (!r.Complete || len(r.Rows) != len(d.expect["440106"])) {
 			err = fmt.Errorf("%d rows of %+v", len(r.Rows), r.Sites)
 		}
@@ -151,8 +163,14 @@ func TestAMovedCountyWorksThroughItsNewCity(t *testing.T) {
 
 		_, err := d.other.node.tree.Planner.ApplyOrder(ctx, moveTo(d.other))
 		d.refused(err, "the topmost site")
-		grab := &topology.Document{Version: 9, Top: "440000", Places: map[identity.Site]topology.Place{"440106": {Parent: "440300"}}}
-		d.refused(d.county.node.tree.Register.CommitTopology(ctx, sure(register.SignTopology(grab, d.other.node.Signer()))), "not by the topmost site")
+		grab := &topology.Document{
+			Version: 9,
+			Top:     "440000",
+			Places:  map[identity.Site]topology.Place{"440106": {Parent: "440300"}},
+		}
+		d.refused(d.county.node.tree.Register.CommitTopology(ctx,
+			sure(register.SignTopology(grab, d.other.node.Signer()))),
+			"not by the topmost site")
 		invite := api.InviteRequest{Purpose: "site", Site: "440106", TTL: time.Hour}
 		_, err = d.province.node.tree.Invite(ctx, invite)
 		d.refused(err, "at work below 440100")
@@ -191,7 +209,8 @@ func TestAMovedCountyWorksThroughItsNewCity(t *testing.T) {
 			}
 			return nil
 		})
-		if old := sure(d.county.node.policy.PolicyStatus(ctx, "", "indicators", "old")).Policy.States; old["ended"] != 1 {
+		if old := sure(d.county.node.policy.PolicyStatus(ctx, "", "indicators",
+			"old")).Policy.States; old["ended"] != 1 {
 			s.t.Errorf("the county lists the policy of its old city as %v, want ended", old)
 		}
 		_, err = d.home.node.tree.Invite(ctx, invite)
@@ -213,7 +232,8 @@ func TestAMovedCountyWorksThroughItsNewCity(t *testing.T) {
 	})
 }
 
-// TestAMoveOutlivesKillsAndCuts moves a county to and fro; each time another party fails at another moment. FENGSUI_MOVES plays more rounds.
+// TestAMoveOutlivesKillsAndCuts moves a county to and fro; each time another party fails at another moment.
+// FENGSUI_MOVES plays more rounds.
 func TestAMoveOutlivesKillsAndCuts(t *testing.T) {
 	rounds, _ := number(t, "FENGSUI_MOVES")
 	bubble(t, func(s *sim) {
@@ -274,7 +294,12 @@ func TestACityThatIsGoneAndAProvinceThatForgot(t *testing.T) {
 		d.province.off()
 		anew := s.machine("440000", "n2")
 		anew.cfg.Listen = d.province.cfg.Listen
-		sure(node.Restore(ctx, anew.cfg, node.RestoreOptions{From: copies, Key: d.recovery, Logger: s.log, Progress: func(string) {}}))
+		sure(node.Restore(ctx, anew.cfg, node.RestoreOptions{
+			From:     copies,
+			Key:      d.recovery,
+			Logger:   s.log,
+			Progress: func(string) {},
+		}))
 		d.cut(d.other, anew, true) // until it has drawn its new root
 		anew.on()
 		s.pass(5 * time.Second)
@@ -327,7 +352,9 @@ func TestADarkCityIsSkipped(t *testing.T) {
 		s.within(15*time.Second, "city dark → records at the province through the backup parent", began)
 		thief := sure(identity.NewRequest(d.other.node.Cred.SiteKey(), "440106", ""))
 		conn, answer := wire.NewConn(sure(d.other.node.tree.AskAbove(s.t.Context()))), &wire.RegisterDown{}
-		err := errors.Join(conn.Write(&wire.RegisterUp{Body: &wire.RegisterUp_Ward{Ward: &wire.WardRequest{Request: thief}}}), conn.Read(answer))
+		err := errors.Join(conn.Write(&wire.RegisterUp{
+			Body: &wire.RegisterUp_Ward{Ward: &wire.WardRequest{Request: thief}},
+		}), conn.Read(answer))
 		if err != nil || answer.GetEnd().GetCode() != wire.CodeOutOfScope {
 			s.t.Errorf("the backup parent asks to be certified as the county: %v, %v", answer, err)
 		}
@@ -355,7 +382,8 @@ func TestADarkCityIsSkipped(t *testing.T) {
 		d.province.shows("440106", "direct", func(s api.TopologySite) bool {
 			return s.Role == topology.Direct && count(d.province, wire.ClassAlarm) == count(d.county, wire.ClassAlarm)
 		})
-		if s.pass(2 * time.Second); count(d.province, wire.ClassAlert) != lesser || count(d.county, wire.ClassAlert) == lesser {
+		if s.pass(2 * time.Second); count(d.province, wire.ClassAlert) != lesser ||
+			count(d.county, wire.ClassAlert) == lesser {
 			s.t.Error("lesser alerts are to wait for a city")
 		}
 
@@ -376,7 +404,8 @@ func TestADarkCityIsSkipped(t *testing.T) {
 	})
 }
 
-// TestRecordsFlowSoonAfterALeaderIsLost kills the leader of a city, which holds the line upward. Raft draws its own timeouts, so times are printed, not judged.
+// TestRecordsFlowSoonAfterALeaderIsLost kills the leader of a city, which holds the line upward. Raft draws its own
+// timeouts, so times are printed, not judged.
 func TestRecordsFlowSoonAfterALeaderIsLost(t *testing.T) {
 	rounds, _ := number(t, "FENGSUI_MOVES")
 	bubble(t, func(s *sim) {
@@ -411,13 +440,15 @@ func TestRecordsFlowSoonAfterALeaderIsLost(t *testing.T) {
 func TestAProbeOfADepartment(t *testing.T) {
 	bubble(t, func(s *sim) {
 		city := s.add("440100", "n1", "")
-		probe := s.enrol("44010001", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "44010001", Approve: true}), "")
+		probe := s.enrol("44010001",
+			"n1", city.invite(api.InviteRequest{Purpose: "site", Site: "44010001", Approve: true}), "")
 		probe.cfg.Probe = true
 		probe.on()
 		probe.detect(3)
 		s.settled()
 		city.shows("44010001", "as a probe", func(s api.TopologySite) bool { return s.Probe && s.Offset != nil })
-		if _, err := probe.node.tree.Invite(s.t.Context(), api.InviteRequest{Purpose: "node", TTL: time.Hour}); api.CodeOf(err) != api.CodeRefused {
+		if _, err := probe.node.tree.Invite(s.t.Context(),
+			api.InviteRequest{Purpose: "node", TTL: time.Hour}); api.CodeOf(err) != api.CodeRefused {
 			s.t.Errorf("a probe invites: %v", err)
 		}
 	})

@@ -44,7 +44,12 @@ func (d *simDesk) as() context.Context {
 		return node.WithOperator(api.WithCaller(ctx, &api.Caller{}), 0)
 	}
 	s, err := node.Users.Session(d.token, true)
-	if ctx = api.WithCaller(ctx, &api.Caller{Session: s, Secret: d.token, From: simOffice, Anonymous: err != nil}); err != nil {
+	if ctx = api.WithCaller(ctx, &api.Caller{
+		Session:   s,
+		Secret:    d.token,
+		From:      simOffice,
+		Anonymous: err != nil,
+	}); err != nil {
 		return ctx
 	}
 	return node.WithUser(ctx, s)
@@ -98,7 +103,10 @@ func (d *simDesk) login() {
 		d.n.s.t.Fatalf("login of %s: %v", d.name, err)
 	}
 	if d.token = w.Token; w.Token == "" {
-		d.call("", "POST /login/code", api.LoginCode{Ticket: w.Ticket, Code: user.CodeNow(user.FactorTOTP, d.secret, time.Now())}, nil)
+		d.call("", "POST /login/code", api.LoginCode{
+			Ticket: w.Ticket,
+			Code:   user.CodeNow(user.FactorTOTP, d.secret, time.Now()),
+		}, nil)
 	}
 }
 
@@ -163,14 +171,17 @@ func TestACountyCutOffLogsPeopleInAndTheProvinceLearnsWhoDidWhat(t *testing.T) {
 
 		s.net.SetCut(county.cfg.Listen, city.cfg.Listen, false)
 		s.until("one audit", func() error {
-			if above, below := province.auditOf("440106", time.Time{}), county.auditOf("440106", time.Time{}); !slices.Equal(above, below) {
+			if above, below := province.auditOf("440106", time.Time{}),
+				county.auditOf("440106", time.Time{}); !slices.Equal(above, below) {
 				return fmt.Errorf("the province has %q, the county %q", above, below)
 			}
-			return auditHas(province.auditOf("440106", cut), "stranger|user 1|login|wrong name or password", "user 1|user 1|logged in with password and totp|",
+			return auditHas(province.auditOf("440106", cut), "stranger|user 1|login|wrong name or password",
+				"user 1|user 1|logged in with password and totp|",
 				"user 1|user 1|password changed|", "user 1||call: audit|not_allowed", "operator 0|user 2|reset|")
 		})
 		s.until("the reset as an alert above, and a receipt below", func() error {
-			page, err := province.node.records.Reader.Alerts(s.t.Context(), api.AlertFilter{Origin: "440106", Limit: 10})
+			page, err := province.node.records.Reader.Alerts(s.t.Context(),
+				api.AlertFilter{Origin: "440106", Limit: 10})
 			if err != nil || len(page.Alerts) != 1 || page.Alerts[0].Entity != "account:2" {
 				return fmt.Errorf("alerts %+v, %w", page.Alerts, err)
 			}
@@ -198,7 +209,8 @@ func TestWithoutAQuorumPeopleLogInAndTheirLinesWaitOnDisk(t *testing.T) {
 		chen.call("", "GET /alerts", nil, nil)
 		chen.changePassword(api.CodeNoQuorum, "Yu men 9 Guan!")
 		s.pass(time.Second)
-		if spooled, written := n1.node.Intake.Stats().Spooled, n1.auditOf("440106", then); spooled != 2 || len(written) != 0 {
+		if spooled, written := n1.node.Intake.Stats().Spooled,
+			n1.auditOf("440106", then); spooled != 2 || len(written) != 0 {
 			s.t.Fatalf("%d lines in the spool, in the ledger %q", spooled, written)
 		}
 
@@ -219,7 +231,8 @@ func TestWhatActsOnASubtreeWaitsForASecondPerson(t *testing.T) {
 	bubble(t, func(s *sim) {
 		city := s.add("440100", "n1", "")
 		operator := city.operatorDesk()
-		liang, fang, liu := operator.hire("liang", user.RoleSecurity), operator.hire("fang", user.RoleSecurity), operator.hire("liu", user.RoleSystem)
+		liang, fang, liu := operator.hire("liang", user.RoleSecurity), operator.hire("fang", user.RoleSecurity),
+			operator.hire("liu", user.RoleSystem)
 		rules := user.DefaultRules()
 		rules.RequireApproval = []user.ApprovalClass{user.ApprovePolicies, user.ApproveUsers}
 		liang.call("", "PUT /roles/rules", rules, nil)
@@ -251,7 +264,8 @@ func TestWhatActsOnASubtreeWaitsForASecondPerson(t *testing.T) {
 		liu.call(api.CodeApprovalPending, "POST /users", wu, nil)
 		fang.call("", "POST /requests/3/agree", api.Remark{}, &r)
 		is(approval.Agreed)
-		liu.call(api.CodeApprovalPending, "POST /users", api.NewUser{Name: "wu", Roles: []user.Role{user.RoleAnalyst}}, nil)
+		liu.call(api.CodeApprovalPending, "POST /users", api.NewUser{Name: "wu", Roles: []user.Role{user.RoleAnalyst}},
+			nil)
 		liu.call("", "POST /users", wu, nil)
 		liu.call(api.CodeApprovalPending, "POST /users", wu, nil)
 
@@ -306,15 +320,21 @@ func TestAParentsPeopleComeInOnTheChildsTerms(t *testing.T) {
 		s.pass(20 * time.Second)
 		guest.call(api.CodeLogin, "GET /alerts", nil, nil)
 
-		delegation := user.Admission{Site: "440100", Roles: []user.Role{user.RoleSystem}, Until: time.Now().Add(time.Hour)}
+		delegation := user.Admission{
+			Site:  "440100",
+			Roles: []user.Role{user.RoleSystem},
+			Until: time.Now().Add(time.Hour),
+		}
 		own.call("", "POST /admissions", delegation, &delegation)
 		visit(api.CodeDenied, chen)
 		guest = visit("", liu)
 		guest.call("", "POST /users", api.NewUser{Name: "wu", Roles: []user.Role{user.RoleDuty}}, nil)
 		guest.call(api.CodeRefused, "POST /admissions", delegation, nil)
-		guest.call(api.CodeNotAllowed, "POST /users", api.NewUser{Name: "heir", Roles: []user.Role{user.RoleSystem}}, nil)
+		guest.call(api.CodeNotAllowed, "POST /users", api.NewUser{Name: "heir", Roles: []user.Role{user.RoleSystem}},
+			nil)
 		guest.call(api.CodeNotAllowed, "POST /users/1/reset", nil, nil)
-		below.call(api.CodeConflict, "PATCH /users/1", api.UserChange{Stopped: new("the city does it now")}, nil) // never a dependency
+		// never a dependency
+		below.call(api.CodeConflict, "PATCH /users/1", api.UserChange{Stopped: new("the city does it now")}, nil)
 		own.call("", "DELETE /admissions/"+delegation.ID, nil, nil)
 		guest.call(api.CodeLogin, "GET /users", nil, nil)
 	})
@@ -324,7 +344,11 @@ func TestAUnitSeesOnlyItsOwn(t *testing.T) {
 	bubble(t, func(s *sim) {
 		county := s.add("440106", "n1", "")
 		operator := county.operatorDesk()
-		operator.call("", "POST /groups", user.Group{Name: "health", Roles: []user.Role{}, Networks: []string{"10.1.8.0/24", "2001:db8:8::/48"}}, nil)
+		operator.call("", "POST /groups", user.Group{
+			Name:     "health",
+			Roles:    []user.Role{},
+			Networks: []string{"10.1.8.0/24", "2001:db8:8::/48"},
+		}, nil)
 		member, other := operator.hire("he", user.RoleUnit, "health"), operator.hire("xu", user.RoleUnit)
 		for _, target := range []string{"10.1.8.5:80", "10.1.9.5:80", "[2001:db8:8::5]:80", "[2001:db8:9::5]:80"} {
 			a := &alert.Alert{
@@ -360,7 +384,8 @@ func TestNoOfficeReachesIntoAnother(t *testing.T) {
 		system.call(api.CodeRefused, "POST /invites", api.InviteRequest{Purpose: "node"}, nil)
 		system.call(api.CodeNotAllowed, "DELETE /users/1/sessions", nil, nil)
 		system.call(api.CodeNotAllowed, "POST /users/1/unlock", nil, nil)
-		system.call(api.CodeRefused, "PATCH /users/2", api.UserChange{Roles: []user.Role{user.RoleSystem, user.RoleAnalyst}}, nil)
+		system.call(api.CodeRefused,
+			"PATCH /users/2", api.UserChange{Roles: []user.Role{user.RoleSystem, user.RoleAnalyst}}, nil)
 		security.call(api.CodeRefused, "PUT /directories", struct{}{}, nil)
 	})
 }

@@ -27,14 +27,23 @@ func TestAPreviewNamesOwnAssetsAndWhatOtherListsHold(t *testing.T) {
 		t, ctx := s.t, s.t.Context()
 		city := s.add("440100", "n1", "")
 		county := city.child("440106")
-		sure(county.node.dispatch().Service.Directory.Assets.Save(ctx, directory.Asset{Name: "政务服务网", IP: "100.106.8.11"}))
+		sure(county.node.dispatch().Service.Directory.Assets.Save(ctx,
+			directory.Asset{Name: "政务服务网", IP: "100.106.8.11"}))
 		s.until("the county's asset in the city's preview", func() error {
-			c := city.previewOf("blocklist", "new", "203.0.113.5，203.0.113.6\n100.106.8.8-100.106.8.15\n10.9.9.9\n").Covers
-			return sameText(c, "&{2 1 [{100.106.8.8/29 3 1 [{440106 100.106.8.11 政务服务网 }] []} {10.9.9.9 4 0 [] [{home 10.0.0.0/8 440100 }]}]}", nil)
+			c := city.previewOf("blocklist",
+				"new", "203.0.113.5，203.0.113.6\n100.106.8.8-100.106.8.15\n10.9.9.9\n").Covers
+			return sameText(c,
+				"&{2 1 [{100.106.8.8/29 3 1 [{440106 100.106.8.11 政务服务网 }] []} {10.9.9.9 4 0 [] [{home 10.0.0.0/8 440100 }]}]}",
+				nil)
 		})
 
 		issue := func(kind, name, body string, targets ...string) {
-			sure(city.node.policy.Issue(ctx, api.PolicyRequest{Kind: kind, Name: name, Body: []byte(body), Targets: targets}))
+			sure(city.node.policy.Issue(ctx, api.PolicyRequest{
+				Kind:    kind,
+				Name:    name,
+				Body:    []byte(body),
+				Targets: targets,
+			}))
 		}
 		issue("blocklist", "mine", "198.51.100.7\n203.0.113.9\n192.0.2.1\n192.0.2.130\n")
 		issue("blocklist", "wide", "198.51.100.0/24\n")
@@ -54,7 +63,8 @@ func TestAPreviewNamesOwnAssetsAndWhatOtherListsHold(t *testing.T) {
 		} {
 			var got strings.Builder
 			for _, l := range c.got.Changes {
-				fmt.Fprintf(&got, "%s%s%v%v ", map[bool]string{true: "+", false: "-"}[l.Old == ""], l.Old+l.New, l.HeldBy, l.HeldAt)
+				fmt.Fprintf(&got, "%s%s%v%v ", map[bool]string{true: "+", false: "-"}[l.Old == ""], l.Old+l.New,
+					l.HeldBy, l.HeldAt)
 			}
 			if got.String() != c.want || c.got.Covers != nil {
 				t.Errorf("got  %s\nwant %s\ncovers %+v", &got, c.want, c.got.Covers)

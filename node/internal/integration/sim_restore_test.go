@@ -29,8 +29,8 @@ func (s *sim) root(site string) (n *simNode, key string) {
 	return n, key
 }
 
-// TestARestoredSiteIssuesWhatOthersTake: a province issues after its backup, loses its machines and begins anew. What it issues then reaches those
-// who hold versions it has forgotten, and until then its status says that they do.
+// TestARestoredSiteIssuesWhatOthersTake: a province issues after its backup, loses its machines and begins anew. What
+// it issues then reaches those who hold versions it has forgotten, and until then its status says that they do.
 func TestARestoredSiteIssuesWhatOthersTake(t *testing.T) {
 	bubble(t, func(s *sim) {
 		t := s.t
@@ -39,7 +39,11 @@ func TestARestoredSiteIssuesWhatOthersTake(t *testing.T) {
 		issue := func(name string, want uint64) {
 			t.Helper()
 			body := fmt.Appendf(nil, "ip 192.0.2.%d\n", want)
-			p, err := province.node.policy.Issue(t.Context(), api.PolicyRequest{Kind: "indicators", Name: name, Body: body})
+			p, err := province.node.policy.Issue(t.Context(), api.PolicyRequest{
+				Kind: "indicators",
+				Name: name,
+				Body: body,
+			})
 			if err != nil || p.Version != want {
 				t.Fatalf("%s: issued version %d, want %d: %v", name, p.Version, want, err)
 			}
@@ -71,7 +75,12 @@ func TestARestoredSiteIssuesWhatOthersTake(t *testing.T) {
 
 		anew := s.machine("440000", "n2")
 		anew.cfg.Listen = province.cfg.Listen
-		if _, err := node.Restore(t.Context(), anew.cfg, node.RestoreOptions{From: to, Key: key, Logger: s.log, Progress: func(string) {}}); err != nil {
+		if _, err := node.Restore(t.Context(), anew.cfg, node.RestoreOptions{
+			From:     to,
+			Key:      key,
+			Logger:   s.log,
+			Progress: func(string) {},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		anew.on()
@@ -96,14 +105,16 @@ func TestARestoredSiteIssuesWhatOthersTake(t *testing.T) {
 	})
 }
 
-// TestAStateFromBeforeANewKeyComesBackIntoTheTree restores the older of two backups, between which the site's key has changed.
+// TestAStateFromBeforeANewKeyComesBackIntoTheTree restores the older of two backups, between which the site's key has
+// changed.
 func TestAStateFromBeforeANewKeyComesBackIntoTheTree(t *testing.T) {
 	bubble(t, func(s *sim) {
 		t := s.t
 		province, key := s.root("440000")
 		city := province.child("440100")
 		backUp := func() string {
-			made, err := province.node.backups().Backup(t.Context(), api.BackupRequest{To: filepath.Join(s.dir, "copies")})
+			made, err := province.node.backups().Backup(t.Context(),
+				api.BackupRequest{To: filepath.Join(s.dir, "copies")})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -131,7 +142,12 @@ func TestAStateFromBeforeANewKeyComesBackIntoTheTree(t *testing.T) {
 
 		anew := s.machine("440000", "n2")
 		anew.cfg.Listen = province.cfg.Listen
-		if _, err := node.Restore(t.Context(), anew.cfg, node.RestoreOptions{From: old, Key: key, Logger: s.log, Progress: func(string) {}}); err != nil {
+		if _, err := node.Restore(t.Context(), anew.cfg, node.RestoreOptions{
+			From:     old,
+			Key:      key,
+			Logger:   s.log,
+			Progress: func(string) {},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		anew.on()

@@ -113,8 +113,14 @@ func TestStreamsSendNothingAfterARightIsLost(t *testing.T) {
 		{name: "the group loses the role", lose: func(r rightsScene) {
 			r.operator.call("", "POST /groups", user.Group{Name: "readers", Roles: []user.Role{}}, nil)
 		}},
-		{name: "the user leaves the group", lose: func(r rightsScene) { r.changeUser(api.UserChange{Groups: []string{}}) }},
-		{name: "the account is disabled", lose: func(r rightsScene) { r.changeUser(api.UserChange{Stopped: new("has left")}) }},
+		{
+			name: "the user leaves the group",
+			lose: func(r rightsScene) { r.changeUser(api.UserChange{Groups: []string{}}) },
+		},
+		{
+			name: "the account is disabled",
+			lose: func(r rightsScene) { r.changeUser(api.UserChange{Stopped: new("has left")}) },
+		},
 		{name: "the account expires", lose: func(r rightsScene) {
 			r.changeUser(api.UserChange{Until: new(time.Now().Add(time.Minute))})
 			r.person.n.s.pass(time.Minute)
@@ -125,14 +131,28 @@ func TestStreamsSendNothingAfterARightIsLost(t *testing.T) {
 		{name: "all sessions are ended", lose: func(r rightsScene) {
 			r.operator.call("", fmt.Sprintf("DELETE /users/%d/sessions", r.person.number), nil, nil)
 		}},
-		{name: "the user logs out", programStays: true, lose: func(r rightsScene) { r.person.call("", "POST /logout", nil, nil) }},
+		{
+			name:         "the user logs out",
+			programStays: true,
+			lose:         func(r rightsScene) { r.person.call("", "POST /logout", nil, nil) },
+		},
 		{name: "the token is revoked", sessionStays: true, lose: func(r rightsScene) {
 			var tokens []api.Session
 			r.person.call("", "GET /me/tokens", nil, &tokens)
 			r.person.call("", "DELETE /me/tokens/"+tokens[0].ID, nil, nil)
 		}},
-		{name: "the session is locked", sessionStays: true, programStays: true, lose: func(r rightsScene) { r.person.call("", "POST /me/lock", nil, nil) }},
-		{name: "another right is lost", sessionStays: true, programStays: true, lose: func(r rightsScene) { r.setRole(user.RightLook, user.RightAlerts) }},
+		{
+			name:         "the session is locked",
+			sessionStays: true,
+			programStays: true,
+			lose:         func(r rightsScene) { r.person.call("", "POST /me/lock", nil, nil) },
+		},
+		{
+			name:         "another right is lost",
+			sessionStays: true,
+			programStays: true,
+			lose:         func(r rightsScene) { r.setRole(user.RightLook, user.RightAlerts) },
+		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			bubble(t, func(s *sim) {
@@ -184,7 +204,8 @@ func TestAQuietStreamEndsWhenAnotherNodeTakesTheRight(t *testing.T) {
 	})
 }
 
-// slowRoutes stand for searches, exports and backups, which take as long as the test wants. Each takes a step when it gets a value from step.
+// slowRoutes stand for searches, exports and backups, which take as long as the test wants. Each takes a step when it
+// gets a value from step.
 func slowRoutes(step <-chan struct{}) func(*api.Router) {
 	await := func(ctx context.Context) error {
 		select {
@@ -196,29 +217,52 @@ func slowRoutes(step <-chan struct{}) func(*api.Router) {
 	}
 	answer := func(ctx context.Context, _ *api.NoInput) (string, error) { return "secret", await(ctx) }
 	return func(r *api.Router) {
-		api.Handle(r, "test", api.Operation{Method: "GET", Path: api.Prefix + "/search", ID: "search", Need: user.RightAlerts}, answer)
-		api.Handle(r, "test", api.Operation{Method: "POST", Path: api.Prefix + "/job", ID: "job", Need: user.RightAlerts, LongRunning: true}, answer)
-		api.Handle(r, "test", api.Operation{Method: "POST", Path: api.Prefix + "/change", ID: "change", Need: user.RightAlerts},
+		api.Handle(r, "test", api.Operation{
+			Method: "GET",
+			Path:   api.Prefix + "/search",
+			ID:     "search",
+			Need:   user.RightAlerts,
+		}, answer)
+		api.Handle(r, "test", api.Operation{
+			Method:      "POST",
+			Path:        api.Prefix + "/job",
+			ID:          "job",
+			Need:        user.RightAlerts,
+			LongRunning: true,
+		}, answer)
+		api.Handle(r, "test", api.Operation{
+			Method: "POST",
+			Path:   api.Prefix + "/change",
+			ID:     "change",
+			Need:   user.RightAlerts,
+		},
 			func(context.Context, *api.Body[string]) (string, error) { return "secret", nil })
 
-		export := api.Operation{Method: "POST", Path: api.Prefix + "/export", ID: "export", Need: user.RightAlerts, LongRunning: true}
-		huma.Register(r.Huma, export.Describe("test"), func(context.Context, *api.NoInput) (*huma.StreamResponse, error) {
-			return &huma.StreamResponse{Body: func(ctx huma.Context) {
-				_, w := humago.Unwrap(ctx)
-				row := "masked\n"
-				if api.CallerOf(ctx.Context()).May(user.RightRaw) {
-					row = "secret\n"
-				}
-				api.Stream(w, "text/plain", func() error {
-					for await(ctx.Context()) == nil {
-						if _, err := io.WriteString(w, row); err != nil {
-							return err
-						}
+		export := api.Operation{
+			Method:      "POST",
+			Path:        api.Prefix + "/export",
+			ID:          "export",
+			Need:        user.RightAlerts,
+			LongRunning: true,
+		}
+		huma.Register(r.Huma, export.Describe("test"),
+			func(context.Context, *api.NoInput) (*huma.StreamResponse, error) {
+				return &huma.StreamResponse{Body: func(ctx huma.Context) {
+					_, w := humago.Unwrap(ctx)
+					row := "masked\n"
+					if api.CallerOf(ctx.Context()).May(user.RightRaw) {
+						row = "secret\n"
 					}
-					return nil
-				})
-			}}, nil
-		})
+					api.Stream(w, "text/plain", func() error {
+						for await(ctx.Context()) == nil {
+							if _, err := io.WriteString(w, row); err != nil {
+								return err
+							}
+						}
+						return nil
+					})
+				}}, nil
+			})
 	}
 }
 
@@ -260,7 +304,8 @@ func TestLongCallsEndWithTheirRight(t *testing.T) {
 		step <- struct{}{}
 		<-export.done
 		if export.count("secret") != 1 || !api.EndedEarly(export) {
-			s.t.Errorf("an export in clear has %q after the right raw was lost, and the header %v", export.w.Body, export.Header())
+			s.t.Errorf("an export in clear has %q after the right raw was lost, and the header %v", export.w.Body,
+				export.Header())
 		}
 	})
 }

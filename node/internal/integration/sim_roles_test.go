@@ -34,8 +34,10 @@ func TestASiteDefinesARoleAndNobodyRaisesTheirOwnRights(t *testing.T) {
 		security.call("", "POST /roles", role(user.RightLook), nil)
 		wu.call(api.CodeNotAllowed, "GET /alerts", nil, nil)
 
-		system.call(api.CodeRefused, fmt.Sprint("PATCH /users/", system.number), api.UserChange{Roles: []user.Role{user.RoleSystem, "观察员"}}, nil)
-		operator.call(api.CodeConflict, "POST /users", api.NewUser{Name: "zheng", Roles: []user.Role{user.RoleAuditor, "观察员"}}, nil)
+		system.call(api.CodeRefused, fmt.Sprint("PATCH /users/", system.number),
+			api.UserChange{Roles: []user.Role{user.RoleSystem, "观察员"}}, nil)
+		operator.call(api.CodeConflict,
+			"POST /users", api.NewUser{Name: "zheng", Roles: []user.Role{user.RoleAuditor, "观察员"}}, nil)
 		operator.call("", fmt.Sprint("PATCH /users/", security.number), holds, nil)
 		s.pass(time.Minute) // for a new one-time code
 		security.login()
@@ -64,14 +66,16 @@ func TestLoginsLocksPoliciesAndAccountsAreAuditedAtEveryNode(t *testing.T) {
 		for range user.DefaultRules().Failures {
 			chen.mistype()
 		}
-		security.call("", "POST /policies", api.PolicyRequest{Kind: "blocklist", Name: "b", Body: []byte("203.0.113.7\n")}, nil)
+		security.call("",
+			"POST /policies", api.PolicyRequest{Kind: "blocklist", Name: "b", Body: []byte("203.0.113.7\n")}, nil)
 		system.call("", "PATCH /users/3", api.UserChange{Roles: []user.Role{user.RoleAnalyst}}, nil)
 		system.call("", "PATCH /users/3", api.UserChange{Stopped: new("has left")}, nil)
 		for _, n := range []*simNode{n1, n2} {
 			s.until("the audit at "+n.cfg.Node, func() error {
 				return auditHas(n.auditOf("440106", time.Time{}), "user 3|user 3|logged in with password|",
 					"stranger|user 3|login|wrong name or password", " after 5 failures|",
-					"user 1|440106/blocklist/b|", "user 2|user 3|account made, roles duty|", "user 2|user 3|roles analyst|", "user 2|user 3|stopped: has left|")
+					"user 1|440106/blocklist/b|", "user 2|user 3|account made, roles duty|",
+					"user 2|user 3|roles analyst|", "user 2|user 3|stopped: has left|")
 			})
 		}
 	})

@@ -25,7 +25,13 @@ func (n *simNode) rollOut(rules string, plan *api.RolloutPlan) {
 	if plan != nil {
 		plan.Limits = map[string]float64{"cpu": 1e9}
 	}
-	sure(n.node.policy.Issue(n.s.t.Context(), api.PolicyRequest{Kind: "ruleset", Name: "base", Body: []byte(rules), Rollout: plan, Shrink: true}))
+	sure(n.node.policy.Issue(n.s.t.Context(), api.PolicyRequest{
+		Kind:    "ruleset",
+		Name:    "base",
+		Body:    []byte(rules),
+		Rollout: plan,
+		Shrink:  true,
+	}))
 }
 
 // seesBase waits until the roll-out of "base" and its sites, in the order of their codes, stand so.
@@ -57,7 +63,8 @@ func (n *simNode) actOnBase(verb string) error {
 func (n *simNode) replaySample() {
 	path := filepath.Join(n.s.dir, "sample.pcap.gz")
 	sure(0, os.WriteFile(path, sampledata.Capture(), 0o600))
-	sure(n.node.sensor.Service.Wait(n.s.t.Context(), sure(n.node.sensor.Service.Start(n.s.t.Context(), api.ReplayRequest{Path: path})).ID))
+	sure(n.node.sensor.Service.Wait(n.s.t.Context(),
+		sure(n.node.sensor.Service.Start(n.s.t.Context(), api.ReplayRequest{Path: path})).ID))
 }
 
 func TestARolloutOutlivesItsLeaderAndRestarts(t *testing.T) {
@@ -111,19 +118,29 @@ func TestANoisyRuleIsForeseenAndRolledBack(t *testing.T) {
 		away.off()
 
 		draft := api.PolicyRequest{Kind: "ruleset", Name: "base", Body: []byte(quietRule + noisyRule)}
-		check := sure(city.node.policy.Rollouts().Check(ctx, api.PolicyCheckRequest{PolicyRequest: draft, DryRun: true}))
+		check := sure(city.node.policy.Rollouts().Check(ctx, api.PolicyCheckRequest{
+			PolicyRequest: draft,
+			DryRun:        true,
+		}))
 		run := check.Sites[1].DryRun
-		if run == nil || run.Before != 0 || len(run.Hits) != 1 || run.Hits[0].What != "sid 2 noisy" || check.Sites[2].State != "unknown" {
+		if run == nil || run.Before != 0 || len(run.Hits) != 1 || run.Hits[0].What != "sid 2 noisy" ||
+			check.Sites[2].State != "unknown" {
 			t.Fatalf("the dry run: %+v of %+v", run, check.Sites)
 		}
-		city.rollOut(quietRule+noisyRule, &api.RolloutPlan{Canaries: []string{"440106"}, Watch: 20 * time.Second, OnFailure: "rollback"})
+		city.rollOut(quietRule+noisyRule, &api.RolloutPlan{
+			Canaries:  []string{"440106"},
+			Watch:     20 * time.Second,
+			OnFailure: "rollback",
+		})
 		city.seesBase("running waiting:1 applied:2 unknown:1")
 		canary.replaySample()
-		if raised, _ := canary.node.sensor.Service.Counts(); raised < run.After || raised > run.After*11/10 { // the sample need not be all of the traffic
+		// the sample need not be all of the traffic
+		if raised, _ := canary.node.sensor.Service.Counts(); raised < run.After || raised > run.After*11/10 {
 			t.Errorf("%d alerts were foreseen, %d came", run.After, raised)
 		}
 		city.seesBase("rolled-back alerts[440106] applied:3 applied:3 unknown:1")
-		if _, err := city.node.policy.Editor.Rollback(ctx, "ruleset", "base", api.RollbackRequest{}); api.CodeOf(err) != api.CodeConflict {
+		if _, err := city.node.policy.Editor.Rollback(ctx, "ruleset",
+			"base", api.RollbackRequest{}); api.CodeOf(err) != api.CodeConflict {
 			t.Errorf("a rollback by hand on top of it must not bring the noise back: %v", err)
 		}
 		away.on()
@@ -137,7 +154,13 @@ func TestHoldsTermsAndDrift(t *testing.T) {
 		city := s.add("440100", "n1", "")
 		county := city.child("440106")
 		issueAt := func(n *simNode, kind, body string, terms api.PolicyTerms) {
-			sure(n.node.policy.Issue(ctx, api.PolicyRequest{Kind: kind, Name: "base", Body: []byte(body), Terms: terms, Shrink: true}))
+			sure(n.node.policy.Issue(ctx, api.PolicyRequest{
+				Kind:   kind,
+				Name:   "base",
+				Body:   []byte(body),
+				Terms:  terms,
+				Shrink: true,
+			}))
 		}
 		drifts := func(want string) {
 			s.until(want, func() error {
@@ -200,11 +223,14 @@ func TestADeferredQuestionFillsInAfterARestart(t *testing.T) {
 		city.detect(2)
 		county.detect(3)
 		s.settled()
-		s.until("the county is known", func() error { return sameText(province.node.policy.Rollouts().Online(ctx)["440106"], "true", nil) })
+		s.until("the county is known", func() error {
+			return sameText(province.node.policy.Rollouts().Online(ctx)["440106"], "true", nil)
+		})
 		county.off()
 		ask := func(wait, step time.Duration) string {
 			r := api.QueryRequest{Expr: "*", Scope: "subtree", Limit: 100, Deadline: time.Second, Step: step}
-			return sure(province.node.search().Defer(ctx, searchmod.DeferRequest{QueryRequest: r, Wait: wait})).Result.ID
+			return sure(province.node.search().Defer(ctx,
+				searchmod.DeferRequest{QueryRequest: r, Wait: wait})).Result.ID
 		}
 		stands := func(id, want string) {
 			s.until(want, func() error {

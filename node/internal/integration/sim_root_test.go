@@ -19,7 +19,8 @@ import (
 func (n *simNode) under(root *identity.Certificate, believed int) error {
 	c := n.node.Cred
 	if have := len(tree.RootsStatus(c.Roots())); !c.Root().Equal(root) || have != believed {
-		return fmt.Errorf("%s/%s: its chain ends in the root of %v, and it believes %d", n.cfg.Site, n.cfg.Node, c.Root().NotBefore(), have)
+		return fmt.Errorf("%s/%s: its chain ends in the root of %v, and it believes %d", n.cfg.Site, n.cfg.Node,
+			c.Root().NotBefore(), have)
 	}
 	return nil
 }
@@ -48,7 +49,9 @@ func (s *sim) sleep(d time.Duration, nodes ...*simNode) {
 }
 
 // forged are chains of the province, the city, and the province with another root, as who has a root's key makes them.
-func forged(t *testing.T, key *gmcrypto.PrivateKey, root *identity.Certificate, from time.Time) [][]*identity.Certificate {
+func forged(
+	t *testing.T, key *gmcrypto.PrivateKey, root *identity.Certificate, from time.Time,
+) [][]*identity.Certificate {
 	t.Helper()
 	own, err := gmcrypto.GenerateKey()
 	if err != nil {
@@ -63,7 +66,11 @@ func forged(t *testing.T, key *gmcrypto.PrivateKey, root *identity.Certificate, 
 	for _, by := range []struct {
 		key   *gmcrypto.PrivateKey
 		above []*identity.Certificate
-	}{{key, []*identity.Certificate{root}}, {own, []*identity.Certificate{city, root}}, {own, []*identity.Certificate{heir, root}}} {
+	}{
+		{key, []*identity.Certificate{root}},
+		{own, []*identity.Certificate{city, root}},
+		{own, []*identity.Certificate{heir, root}},
+	} {
 		node, err := identity.IssueNode(by.key, by.above[0], "n9", own.Public(), from, 900*day)
 		if err != nil {
 			t.Fatal(err)
@@ -81,19 +88,21 @@ func (n *simNode) refuses(chain []*identity.Certificate) {
 		return
 	}
 	for _, k := range []link.Kind{
-		link.KindLink, link.KindRaft, link.KindGossip, link.KindForward, link.KindMember, link.KindSegment, link.KindUpload, link.KindIssue, link.KindQuery,
+		link.KindLink, link.KindRaft, link.KindGossip, link.KindForward,
+		link.KindMember, link.KindSegment, link.KindUpload, link.KindIssue, link.KindQuery,
 		link.KindHeartbeat, link.KindRenew,
 	} {
 		if n.node.mesh.Auth.Admit(p, k) == nil {
-			n.s.t.Errorf("%s lets %s open %s with a certificate of %v by the old root", n.cfg.Site, p, k, chain[0].NotBefore())
+			n.s.t.Errorf("%s lets %s open %s with a certificate of %v by the old root", n.cfg.Site, p, k,
+				chain[0].NotBefore())
 		}
 	}
 }
 
 const day = 24 * time.Hour
 
-// TestAnotherRoot: a whole tree changes its root without a touch, with one county in the dark for half a year and one for two. Nothing is lost, and a
-// year later the old root's key opens no door any more.
+// TestAnotherRoot: a whole tree changes its root without a touch, with one county in the dark for half a year and one
+// for two. Nothing is lost, and a year later the old root's key opens no door any more.
 func TestAnotherRoot(t *testing.T) {
 	bubble(t, func(s *sim) {
 		t := s.t
@@ -136,7 +145,9 @@ func TestAnotherRoot(t *testing.T) {
 		s.until("what was kept in the dark", func() error { return province.holds("440111") })
 
 		s.sleep(550*day, up...)
-		for _, from := range []time.Time{old.NotBefore(), root.NotBefore().Add(-time.Hour), time.Now().Add(-time.Hour)} {
+		for _, from := range []time.Time{
+			old.NotBefore(), root.NotBefore().Add(-time.Hour), time.Now().Add(-time.Hour),
+		} {
 			for _, chain := range forged(t, oldKey, old, from) {
 				for _, n := range up {
 					n.refuses(chain)
@@ -165,8 +176,9 @@ func (n *simNode) appliesAnew(issuer string) {
 	})
 }
 
-// TestWhatANodeKnewAboveIsReplacedBelow: a node leaves the city, later one leaves the province. The sites below change over to the new keys at once,
-// take no document signed with the old ones, get those that stand signed anew, and nothing is lost.
+// TestWhatANodeKnewAboveIsReplacedBelow: a node leaves the city, later one leaves the province. The sites below change
+// over to the new keys at once, take no document signed with the old ones, get those that stand signed anew, and
+// nothing is lost.
 func TestWhatANodeKnewAboveIsReplacedBelow(t *testing.T) {
 	bubble(t, func(s *sim) {
 		t := s.t
@@ -183,8 +195,13 @@ func TestWhatANodeKnewAboveIsReplacedBelow(t *testing.T) {
 		county.detect(20)
 		s.settled()
 		for _, left := range []*simNode{city, province} {
-			rules := []byte("alert tcp any any -> any any (msg:\"" + left.cfg.Site + "\"; sid:" + left.cfg.Site + ";)\n")
-			if _, err := left.node.policy.Issue(t.Context(), api.PolicyRequest{Kind: "ruleset", Name: "base", Body: rules}); err != nil {
+			rules := []byte("alert tcp any any -> any any (msg:\"" + left.cfg.Site + "\"; sid:" + left.cfg.Site +
+				";)\n")
+			if _, err := left.node.policy.Issue(t.Context(), api.PolicyRequest{
+				Kind: "ruleset",
+				Name: "base",
+				Body: rules,
+			}); err != nil {
 				t.Fatal(err)
 			}
 			key, root, chain := left.node.Cred.SiteKey().Public(), province.node.Cred.Root(), left.node.Cred.SiteChain()

@@ -40,7 +40,8 @@ func (n *simNode) signedObserve(key, value string) error {
 	return n.signedScores().Put(key, value)
 }
 
-// signedHolds checks that n holds exactly these observations of origin, and has refused nothing for its signature since it started.
+// signedHolds checks that n holds exactly these observations of origin, and has refused nothing for its signature since
+// it started.
 func (n *simNode) signedHolds(origin string, want map[string]string) error {
 	if refusal, _ := n.node.tree.Signatures.Status(); refusal != "" {
 		return fmt.Errorf("%s/%s: %s", n.cfg.Site, n.cfg.Node, refusal)
@@ -50,7 +51,10 @@ func (n *simNode) signedHolds(origin string, want map[string]string) error {
 
 func (n *simNode) signedHas(origin string, want map[string]string) error {
 	have := map[string]string{}
-	err := n.signedScores().Each(identity.Site(origin), "", func(it lwwstore.Item[string]) bool { have[it.Key] = it.Value; return true })
+	err := n.signedScores().Each(identity.Site(origin), "", func(it lwwstore.Item[string]) bool {
+		have[it.Key] = it.Value
+		return true
+	})
 	if err == nil && !maps.Equal(have, want) {
 		err = fmt.Errorf("%s/%s holds %v of %s, want %v", n.cfg.Site, n.cfg.Node, have, origin, want)
 	}
@@ -74,15 +78,18 @@ func (n *simNode) signedReplayAct(kind link.Kind, change func(*wire.Act)) {
 	sure(0, errors.Join(err, conn.Close()))
 }
 
-// signedForgeObservation has n send its parent an observation in the county's name, with a proof or as an earlier release would.
+// signedForgeObservation has n send its parent an observation in the county's name, with a proof or as an earlier
+// release would.
 func (n *simNode) signedForgeObservation(proof []byte, wait time.Duration) {
-	order, place, packed, at := binary.BigEndian, "simulated\x00440106\x00score", s2.Encode(nil, []byte(`"forged"`)), uint64(time.Now().UnixNano())
+	order, place, packed, at := binary.BigEndian, "simulated\x00440106\x00score", s2.Encode(nil, []byte(`"forged"`)),
+		uint64(time.Now().UnixNano())
 	b := order.AppendUint64(order.AppendUint64(nil, 0), 0)
 	if proof != nil {
 		b = order.AppendUint16(order.AppendUint64(b, math.MaxUint64), 0)
 	}
 	b = append(order.AppendUint64(order.AppendUint16(order.AppendUint64(b, 1), 1), at), 1)
-	b = append(append(order.AppendUint32(order.AppendUint32(b, uint32(len(place))), uint32(len(packed))), place...), packed...)
+	b = append(append(order.AppendUint32(order.AppendUint32(b, uint32(len(place))), uint32(len(packed))), place...),
+		packed...)
 	if proof != nil {
 		b = append(order.AppendUint64(append(b, 0, 0, byte(len(proof))), at), proof...)
 	}
@@ -92,8 +99,8 @@ func (n *simNode) signedForgeObservation(proof []byte, wait time.Duration) {
 	sure(0, conn.Close())
 }
 
-// TestSignedALyingRelayIsCaught has a city lie about each kind of data. Altered records are caught in upload.TestADisputedLaneIsHalted, and altered policies,
-// of which an upgrade order is one, in issue.TestVerifyRefuses.
+// TestSignedALyingRelayIsCaught has a city lie about each kind of data. Altered records are caught in
+// upload.TestADisputedLaneIsHalted, and altered policies, of which an upgrade order is one, in issue.TestVerifyRefuses.
 func TestSignedALyingRelayIsCaught(t *testing.T) {
 	bubble(t, func(s *sim) {
 		d, ctx := newDelta(s), s.t.Context()
@@ -107,11 +114,14 @@ func TestSignedALyingRelayIsCaught(t *testing.T) {
 		d.province.awaitCase(d.county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "web shell"}))
 		observe := func(value string) {
 			sure(0, d.county.signedObserve("score", value))
-			s.until("the observation", func() error { return d.province.signedHas("440106", map[string]string{"score": value}) })
+			s.until("the observation", func() error {
+				return d.province.signedHas("440106", map[string]string{"score": value})
+			})
 		}
 		observe("61")
 		signatures := d.province.node.tree.Signatures
-		if err := d.province.signedHolds("440106", map[string]string{"score": "61"}); err != nil || signatures.Unsigned() > 0 {
+		if err := d.province.signedHolds("440106",
+			map[string]string{"score": "61"}); err != nil || signatures.Unsigned() > 0 {
 			s.t.Fatalf("before any lie: %v, %d unsigned", err, signatures.Unsigned())
 		}
 		d.order(topology.Order{Verb: topology.BackUp, Site: "440100", Children: true, To: "440300"})
@@ -127,9 +137,21 @@ func TestSignedALyingRelayIsCaught(t *testing.T) {
 			{"an altered act", "changed on the way", func() { d.home.signedReplayAct(link.KindActs, alter) }},
 			{"a stripped act", "though that site signs", func() { d.home.signedReplayAct(link.KindActs, strip) }},
 			{"an altered case event", "changed on the way", func() { d.home.signedReplayAct(link.KindCases, alter) }},
-			{"a stripped case event", "though that site signs", func() { d.home.signedReplayAct(link.KindCases, strip) }},
-			{"an altered observation", "changed on the way", func() { d.home.signedForgeObservation(genuine, time.Second) }},
-			{"a stripped observation", "though that site signs", func() { d.home.signedForgeObservation(nil, time.Second) }},
+			{
+				"a stripped case event",
+				"though that site signs",
+				func() { d.home.signedReplayAct(link.KindCases, strip) },
+			},
+			{
+				"an altered observation",
+				"changed on the way",
+				func() { d.home.signedForgeObservation(genuine, time.Second) },
+			},
+			{
+				"a stripped observation",
+				"though that site signs",
+				func() { d.home.signedForgeObservation(nil, time.Second) },
+			},
 			{"an idle backup parent", "not in use", func() { d.other.signedForgeObservation(nil, 17*time.Second) }},
 		} {
 			before := signatures.Refused()
@@ -147,10 +169,17 @@ func TestSignedALyingRelayIsCaught(t *testing.T) {
 		d.agreeOn(ids["1"], "440106 440000", d.province, d.county)
 
 		chart := &topology.Document{Version: 9, Top: "440000"}
-		d.refused(d.county.node.tree.Register.CommitTopology(ctx, sure(register.SignTopology(chart, d.home.node.Signer()))), "not by the topmost site")
+		d.refused(d.county.node.tree.Register.CommitTopology(ctx,
+			sure(register.SignTopology(chart, d.home.node.Signer()))),
+			"not by the topmost site")
 
 		county := d.county.node
-		orders := &rollingupgrade.Service{Site: county.Site, Tree: &county.Lineage, Ledger: county.Table(schema.TableIssue), Sealer: county.Cred.Sealer}
+		orders := &rollingupgrade.Service{
+			Site:   county.Site,
+			Tree:   &county.Lineage,
+			Ledger: county.Table(schema.TableIssue),
+			Sealer: county.Cred.Sealer,
+		}
 		for i, n := range []*simNode{d.home, d.province} { // the city's is dated a day ahead
 			s.pass(time.Second)
 			body := fmt.Appendf(nil, `{"below":true,"id":%d}`, time.Now().AddDate(0, 0, 1-i).UnixNano())
@@ -167,7 +196,8 @@ func TestSignedALyingRelayIsCaught(t *testing.T) {
 		draft := api.PolicyRequest{Kind: "ruleset", Name: "base", Body: []byte(noisyRule)}
 		sure(d.home.node.policy.Rollouts().Check(ctx, api.PolicyCheckRequest{PolicyRequest: draft, DryRun: true}))
 		s.until("the dry run in the county's audit", func() error {
-			if lines := d.county.auditOf("440106", since); !strings.Contains(strings.Join(lines, "\n"), "440100/ruleset/base") {
+			if lines := d.county.auditOf("440106",
+				since); !strings.Contains(strings.Join(lines, "\n"), "440100/ruleset/base") {
 				return fmt.Errorf("%q", lines)
 			}
 			return nil

@@ -15,7 +15,8 @@ import (
 
 func (n *simNode) stateFile() string { return filepath.Join(n.cfg.Data, format.StateDir, "state.db") }
 
-// wipe overwrites the state of a stopped node but for its first pages: a file system that has lost what it should have written.
+// wipe overwrites the state of a stopped node but for its first pages: a file system that has lost what it should have
+// written.
 func (n *simNode) wipe() {
 	n.s.t.Helper()
 	b, err := os.ReadFile(n.stateFile())
@@ -28,7 +29,8 @@ func (n *simNode) wipe() {
 	}
 }
 
-// TestAStateThatCannotBeRead: a node whose state.db is gone to pieces starts all the same, alone or among others, and has everything again.
+// TestAStateThatCannotBeRead: a node whose state.db is gone to pieces starts all the same, alone or among others, and
+// has everything again.
 func TestAStateThatCannotBeRead(t *testing.T) {
 	bubble(t, func(s *sim) {
 		city := s.add("440100", "n1", "")
@@ -50,8 +52,8 @@ func TestAStateThatCannotBeRead(t *testing.T) {
 	})
 }
 
-// TestAStateThatDiffers: the disk of one of three nodes gives back another byte than was written, and everything can still be read. The others notice, and
-// the node takes their state.
+// TestAStateThatDiffers: the disk of one of three nodes gives back another byte than was written, and everything can
+// still be read. The others notice, and the node takes their state.
 func TestAStateThatDiffers(t *testing.T) {
 	bubble(t, func(s *sim) {
 		n1, n2, n3 := s.threeNodes()

@@ -25,8 +25,8 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// sim is a tree of sites in one process, on a network and with a clock of its own: minutes pass as fast as the machine computes. A seed repeats
-// the faults, not the order in which goroutines meet them.
+// sim is a tree of sites in one process, on a network and with a clock of its own: minutes pass as fast as the machine
+// computes. A seed repeats the faults, not the order in which goroutines meet them.
 type sim struct {
 	t     *testing.T
 	rng   *rand.Rand
@@ -134,8 +134,8 @@ func (n *simNode) on(more ...lifecycle.Service) {
 	n.node = opened
 }
 
-// inMemory makes Raft cheaper to simulate: an idle leader repeats itself less often, and files that lie in memory are not allocated far ahead. States are
-// compared more often, for a test's minutes are few.
+// inMemory makes Raft cheaper to simulate: an idle leader repeats itself less often, and files that lie in memory are
+// not allocated far ahead. States are compared more often, for a test's minutes are few.
 func inMemory(c *cluster.Config) {
 	c.Timing.Commit = 250 * time.Millisecond
 	c.SegmentBytes, c.FreeBytesMin = 256<<10, 1<<20
@@ -217,7 +217,13 @@ func (n *simNode) detect(count int) {
 	n.s.t.Helper()
 	for range count {
 		n.s.raised++
-		a := &alert.Alert{Time: time.Now(), Detector: "signature", SID: uint32(n.s.raised), Msg: "simulated", Severity: 1 + n.s.rng.IntN(4)}
+		a := &alert.Alert{
+			Time:     time.Now(),
+			Detector: "signature",
+			SID:      uint32(n.s.raised),
+			Msg:      "simulated",
+			Severity: 1 + n.s.rng.IntN(4),
+		}
 		binary.BigEndian.PutUint64(a.ID[:], n.s.rng.Uint64())
 		binary.BigEndian.PutUint64(a.ID[8:], uint64(n.s.raised))
 		class, r, err := alertcodec.AlertRecord(a, n.node.Site, n.cfg.Node, time.Now())
@@ -258,13 +264,14 @@ func (n *simNode) holds(origin string) error {
 		return err
 	}
 	if want := n.s.expect[origin]; !slices.Equal(have, want) {
-		return fmt.Errorf("%s/%s holds %d alerts of %s, %d were raised", n.cfg.Site, n.cfg.Node, len(have), origin, len(want))
+		return fmt.Errorf("%s/%s holds %d alerts of %s, %d were raised", n.cfg.Site, n.cfg.Node, len(have), origin,
+			len(want))
 	}
 	return nil
 }
 
-// settled waits until every node that is on holds every alert of its site and of those below, exactly once, and the nodes of a site hold the same
-// state.
+// settled waits until every node that is on holds every alert of its site and of those below, exactly once, and the
+// nodes of a site hold the same state.
 func (s *sim) settled() {
 	s.t.Helper()
 	var checks []func() error

@@ -15,11 +15,13 @@ import (
 	"fengsui/node/api"
 )
 
-// trees is how many seeds an ordinary run plays. FENGSUI_SEED=17 plays one of them again; make simulate plays many: see TestForest.
+// trees is how many seeds an ordinary run plays. FENGSUI_SEED=17 plays one of them again; make simulate plays many: see
+// TestForest.
 const trees = 5
 
-// TestTrees plays whole trees of sites under cut, slow, lossy and disordered lines, machines that stop, die and come back, some without their state, and
-// leaders that change, while counties share indicators, observe, are restored and join late: nothing is lost, nothing comes twice.
+// TestTrees plays whole trees of sites under cut, slow, lossy and disordered lines, machines that stop, die and come
+// back, some without their state, and leaders that change, while counties share indicators, observe, are restored and
+// join late: nothing is lost, nothing comes twice.
 func TestTrees(t *testing.T) {
 	if err := gmcrypto.SelfTest(); err != nil { // also makes what the library makes once, outside every bubble
 		t.Fatal(err)
@@ -85,7 +87,8 @@ func playTree(t *testing.T, did *outcome) {
 	did.Fault = ""
 }
 
-// balanced compares the accounts of all nodes: nothing is pending, given up or in pieces, what the origins have signed for is there, and every site says the same.
+// balanced compares the accounts of all nodes: nothing is pending, given up or in pieces, what the origins have signed
+// for is there, and every site says the same.
 func (s *sim) balanced() error {
 	books := map[string]api.Balance{}
 	for _, n := range s.nodes {
@@ -113,7 +116,8 @@ func (s *sim) balanced() error {
 		}
 		for origin, raised := range s.expect {
 			if count := produced[origin]; count != len(raised) && n.node.Site.Contains(identity.Site(origin)) {
-				return fmt.Errorf("%s/%s accounts for %d alerts of %s, %d were raised", n.cfg.Site, n.cfg.Node, count, origin, len(raised))
+				return fmt.Errorf("%s/%s accounts for %d alerts of %s, %d were raised", n.cfg.Site, n.cfg.Node, count,
+					origin, len(raised))
 			}
 		}
 	}

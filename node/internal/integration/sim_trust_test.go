@@ -152,7 +152,8 @@ func TestTwinsDoNotLive(t *testing.T) {
 	})
 }
 
-// TestKeysAreReplacedWhenANodeLeaves: what a removed node knew opens nothing any more, within half a minute and without a lost record.
+// TestKeysAreReplacedWhenANodeLeaves: what a removed node knew opens nothing any more, within half a minute and without
+// a lost record.
 func TestKeysAreReplacedWhenANodeLeaves(t *testing.T) {
 	bubble(t, func(s *sim) {
 		t := s.t
@@ -186,8 +187,16 @@ func TestKeysAreReplacedWhenANodeLeaves(t *testing.T) {
 		county.detect(50)
 		s.settled()
 		// The city knows the site by its new key only.
-		thief := identity.Peer{Site: "440106", Node: "n2", Role: identity.RoleNode, Key: old.NodeKey.Public(), Chain: oldChain}
-		for _, k := range []link.Kind{link.KindHeartbeat, link.KindUpload, link.KindIssue, link.KindActs, link.KindCases, link.KindQuery} {
+		thief := identity.Peer{
+			Site:  "440106",
+			Node:  "n2",
+			Role:  identity.RoleNode,
+			Key:   old.NodeKey.Public(),
+			Chain: oldChain,
+		}
+		for _, k := range []link.Kind{
+			link.KindHeartbeat, link.KindUpload, link.KindIssue, link.KindActs, link.KindCases, link.KindQuery,
+		} {
 			if err := city.node.mesh.Auth.Admit(thief, k); err == nil {
 				t.Errorf("the city lets the removed node open %s", k)
 			}
@@ -202,7 +211,8 @@ func TestKeysAreReplacedWhenANodeLeaves(t *testing.T) {
 		county.on()
 		county.detect(10)
 		s.settled()
-		// The one that leads may leave by itself; a new machine comes under its name, without its vote until it has caught up.
+		// The one that leads may leave by itself; a new machine comes under its name, without its vote until it has
+		// caught up.
 		county.ready()
 		name, _ := county.leads()
 		leader := map[string]*simNode{"n1": county, "n3": n3, "n4": n4}[name]
@@ -228,8 +238,8 @@ func (n *simNode) has(voters int) error {
 	return nil
 }
 
-// TestElevenYearsInTheDark: the county's certificates have all ended when it is switched on again. It finds a leader, asks to be certified anew, may
-// do nothing else before, and goes on.
+// TestElevenYearsInTheDark: the county's certificates have all ended when it is switched on again. It finds a leader,
+// asks to be certified anew, may do nothing else before, and goes on.
 func TestElevenYearsInTheDark(t *testing.T) {
 	bubble(t, func(s *sim) {
 		city := s.add("440100", "n1", "")
@@ -253,14 +263,20 @@ func TestElevenYearsInTheDark(t *testing.T) {
 	})
 }
 
-// TestAReasonWithAnEscapeSequence: a rule's text comes back in the reason for its refusal. It is cleaned on the way and keeps no state from climbing.
+// TestAReasonWithAnEscapeSequence: a rule's text comes back in the reason for its refusal. It is cleaned on the way and
+// keeps no state from climbing.
 func TestAReasonWithAnEscapeSequence(t *testing.T) {
 	bubble(t, func(s *sim) {
 		city := s.add("440100", "n1", "")
 		city.child("440106")
 		body := []byte("alert tcp any any -> any any (msg:\"x\"; \x1b[2Jno_such\x07_keyword; sid:7;)\n")
 		city.ready()
-		if _, err := city.node.policy.Issue(s.t.Context(), api.PolicyRequest{Kind: "ruleset", Name: "base", Body: body, Force: true}); err != nil {
+		if _, err := city.node.policy.Issue(s.t.Context(), api.PolicyRequest{
+			Kind:  "ruleset",
+			Name:  "base",
+			Body:  body,
+			Force: true,
+		}); err != nil {
 			s.t.Fatal(err)
 		}
 		s.until("both sites to say why they refuse it", func() error {
@@ -300,7 +316,8 @@ func TestALogThatCannotBeOpened(t *testing.T) {
 	})
 }
 
-// TestANewMachineUnderAnOldName: what its site has seen of the machine before is not its own past, also while it reads of that first.
+// TestANewMachineUnderAnOldName: what its site has seen of the machine before is not its own past, also while it reads
+// of that first.
 func TestANewMachineUnderAnOldName(t *testing.T) {
 	bubble(t, func(s *sim) {
 		t := s.t
@@ -312,7 +329,9 @@ func TestANewMachineUnderAnOldName(t *testing.T) {
 			s.pass(10 * time.Second)
 		}
 		n3.crash()
-		for range 200 { // more than one message of the log holds: the new machine reads of its predecessor's starts before it reads of its end
+		// more than one message of the log holds: the new machine reads of its predecessor's starts before it reads of
+		// its end
+		for range 200 {
 			n1.invite(api.InviteRequest{Purpose: "node"})
 		}
 		s.net.Impair(0, 100*time.Millisecond)
@@ -330,7 +349,8 @@ func TestANewMachineUnderAnOldName(t *testing.T) {
 	})
 }
 
-// TestANodeThatWasAwayLetsNoChildIn: it has not heard yet that the county was revoked, and does not let it in before it has.
+// TestANodeThatWasAwayLetsNoChildIn: it has not heard yet that the county was revoked, and does not let it in before it
+// has.
 func TestANodeThatWasAwayLetsNoChildIn(t *testing.T) {
 	bubble(t, func(s *sim) {
 		t := s.t
@@ -342,7 +362,8 @@ func TestANodeThatWasAwayLetsNoChildIn(t *testing.T) {
 		if _, err := n1.node.tree.Decide(t.Context(), "440106", "revoked", "keys lost"); err != nil {
 			t.Fatal(err)
 		}
-		if err := n2.node.Cluster.Catchup(t.Context()); err != nil { // a follower applies it a moment later, and admits the county until then
+		// a follower applies it a moment later, and admits the county until then
+		if err := n2.node.Cluster.Catchup(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		s.pass(time.Second)
@@ -402,7 +423,8 @@ func TestASecondKeyWithinADay(t *testing.T) {
 			sites, err := city.node.tree.Sites(t.Context())
 			st, err2 := county.node.StatusSource().Status(t.Context())
 			const word = "fengsui site approve 440106"
-			if err = errors.Join(err, err2); err != nil || strings.Contains(sites[0].Reason, word) != want || strings.Contains(st.Keys, word) != want {
+			if err = errors.Join(err, err2); err != nil || strings.Contains(sites[0].Reason, word) != want ||
+				strings.Contains(st.Keys, word) != want {
 				return fmt.Errorf("the parent says %q, the site %q, %w", sites[0].Reason, st.Keys, err)
 			}
 			return nil
@@ -415,7 +437,8 @@ func TestASecondKeyWithinADay(t *testing.T) {
 	})
 }
 
-// TestALineThatTakesNothingIsNone: the parent has another key of the county on record, and lets it do no more than ask for renewal.
+// TestALineThatTakesNothingIsNone: the parent has another key of the county on record, and lets it do no more than ask
+// for renewal.
 func TestALineThatTakesNothingIsNone(t *testing.T) {
 	bubble(t, func(s *sim) {
 		t := s.t
@@ -437,7 +460,8 @@ func TestALineThatTakesNothingIsNone(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := city.node.Cluster.Propose(t.Context(), ledger.Command{Kind: register.KindRenew, Body: body}); err != nil {
+		if _, err := city.node.Cluster.Propose(t.Context(),
+			ledger.Command{Kind: register.KindRenew, Body: body}); err != nil {
 			t.Fatal(err)
 		}
 		s.until("the line to be none", func() error { return connected(false) })

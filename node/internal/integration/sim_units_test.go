@@ -38,7 +38,12 @@ func (n *simNode) attack(msg string, targets ...string) {
 	n.s.t.Helper()
 	for _, target := range targets {
 		dst := netip.AddrPortFrom(netip.MustParseAddr(target), 80)
-		offerAlert(n.s.t, n.node, &alert.Alert{Time: time.Now(), Msg: msg, Src: netip.MustParseAddrPort("203.0.113.9:4000"), Dst: dst})
+		offerAlert(n.s.t, n.node, &alert.Alert{
+			Time: time.Now(),
+			Msg:  msg,
+			Src:  netip.MustParseAddrPort("203.0.113.9:4000"),
+			Dst:  dst,
+		})
 	}
 	n.s.pass(time.Second)
 }
@@ -173,7 +178,8 @@ func TestTestCallsNeedARightAndAreLimited(t *testing.T) {
 		operator := s.add("440106", "n1", "").operatorDesk()
 		twoUnits(operator)
 		operator.call("", "POST /roles", user.SiteRole{Role: "viewer", Rights: []user.Right{user.RightLook}}, nil)
-		viewer, duty, system := operator.hire("wu", "viewer"), operator.hire("chen", user.RoleDuty), operator.hire("liu", user.RoleSystem)
+		viewer, duty, system := operator.hire("wu", "viewer"), operator.hire("chen", user.RoleDuty),
+			operator.hire("liu", user.RoleSystem)
 		const route = "POST /notify/tests"
 		toUnit := dispatch.Test{To: []notify.Address{{Unit: "one"}}}
 
@@ -206,14 +212,17 @@ func TestAUnitsReportKeepsItsOwnAddressAndRefusesOthers(t *testing.T) {
 			member.call("", "POST /cases", report(address), &opened)
 			operator.call("", "GET /cases/"+opened.Number, nil, &read)
 			if read.Address != address || read.Asset.Name != asset || read.Unit.ID != "one" {
-				s.t.Errorf("reported %q; the operator reads the address %q, the asset %+v and the unit %+v", address, read.Address, read.Asset, read.Unit)
+				s.t.Errorf("reported %q; the operator reads the address %q, the asset %+v and the unit %+v", address,
+					read.Address, read.Asset, read.Unit)
 			}
 		}
 		for _, address := range []string{"10.60.1.77", "10.60.1.200", "198.51.100.1"} {
 			member.call(api.CodeRefused, "POST /cases", report(address), nil)
 		}
 		member.call(api.CodeBadRequest, "POST /cases", report("10.60.1"), nil)
-		member.call(api.CodeRefused, "POST /cases", cases.Opening{Kind: cases.KindIncident, Title: "t", Unit: "第02局"}, nil)
-		member.call(api.CodeRefused, "POST /cases", cases.Opening{Kind: cases.KindIncident, Title: "t", Drill: true}, nil)
+		member.call(api.CodeRefused, "POST /cases", cases.Opening{Kind: cases.KindIncident, Title: "t", Unit: "第02局"},
+			nil)
+		member.call(api.CodeRefused, "POST /cases", cases.Opening{Kind: cases.KindIncident, Title: "t", Drill: true},
+			nil)
 	})
 }

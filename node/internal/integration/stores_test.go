@@ -38,7 +38,8 @@ func (n *testNode) send(path, kind, body string) {
 		if len(listens) == 0 {
 			return errors.New("it does not listen")
 		}
-		r := sure(http.NewRequestWithContext(n.w.t.Context(), "POST", "http://"+listens[0]+path, strings.NewReader(body)))
+		r := sure(http.NewRequestWithContext(n.w.t.Context(), "POST", "http://"+listens[0]+path,
+			strings.NewReader(body)))
 		r.Header.Set("Content-Type", kind)
 		client := http.Client{Timeout: time.Minute}
 		defer client.CloseIdleConnections()
@@ -52,8 +53,10 @@ func (n *testNode) send(path, kind, body string) {
 }
 
 func (n *testNode) sendReading(host string) {
-	n.send("/v1/metrics", "application/json", `{"resourceMetrics":[{"resource":{"attributes":[{"key":"host.name","value":{"stringValue":"`+host+
-		`"}}]},"scopeMetrics":[{"metrics":[{"name":"system.cpu.utilization","gauge":{"dataPoints":[{"asDouble":0.97}]}}]}]}]}`)
+	n.send("/v1/metrics",
+		"application/json",
+		`{"resourceMetrics":[{"resource":{"attributes":[{"key":"host.name","value":{"stringValue":"`+host+
+			`"}}]},"scopeMetrics":[{"metrics":[{"name":"system.cpu.utilization","gauge":{"dataPoints":[{"asDouble":0.97}]}}]}]}]}`)
 }
 
 // fillStores gives a site one sample of every class of data.
@@ -63,12 +66,20 @@ func (n *testNode) fillStores() {
 	n.applied("ruleset", "base", 1, "applied", "440100/n1")
 	n.replay()
 	n.sendReading("oa")
-	n.send("/", "application/json", `{"message":"backup of the portal is done"}`+"\n"+`{"event":{"kind":"alert"},"rule":{"name":"SQL injection"}}`)
+	n.send("/",
+		"application/json",
+		`{"message":"backup of the portal is done"}`+"\n"+`{"event":{"kind":"alert"},"rule":{"name":"SQL injection"}}`)
 	sure(vulnmgmtmod.ImportVulnerabilities(ctx, n.Client, vulnmgmt.Upload{Content: []byte(scanReport)}))
-	sure(threatintelmod.DecideIntel(ctx, n.Client, threatintel.Decision{Act: threatintel.Add, Claim: claim.Claim{Value: "c2.bad-mirror.example"}}))
+	sure(threatintelmod.DecideIntel(ctx, n.Client, threatintel.Decision{
+		Act:   threatintel.Add,
+		Claim: claim.Claim{Value: "c2.bad-mirror.example"},
+	}))
 	sure(casesmod.OpenCase(ctx, n.Client, cases.Opening{Kind: cases.KindIncident, Title: "worm"}))
 	closed := sure(casesmod.OpenCase(ctx, n.Client, cases.Opening{Kind: cases.KindIncident, Title: "web shell"})).Number
-	sure(casesmod.EnterCase(ctx, n.Client, closed, cases.Entry{What: cases.Dismissed, Attrs: map[string]string{"outcome": "false alarm", "reason": "a test"}}))
+	sure(casesmod.EnterCase(ctx, n.Client, closed, cases.Entry{
+		What:  cases.Dismissed,
+		Attrs: map[string]string{"outcome": "false alarm", "reason": "a test"},
+	}))
 	sure(api.Post[any](ctx, n.Client, api.Prefix+"/lessons", sharing.Lesson{Case: closed, Advice: "announce tests"}))
 }
 
@@ -121,7 +132,8 @@ func TestEveryClassOfDataIsCountedByStoreAndNodeAndFound(t *testing.T) {
 			return sameText(append(r.Events, nil)[0][q.field], q.want, err)
 		})
 	}
-	if l := sure(vulnmgmtmod.Vulnerabilities(ctx, n1.Client, vulnmgmt.Filter{Text: "CVE-2021-44228", Limit: 10})); l.Total != 1 {
+	if l := sure(vulnmgmtmod.Vulnerabilities(ctx, n1.Client,
+		vulnmgmt.Filter{Text: "CVE-2021-44228", Limit: 10})); l.Total != 1 {
 		t.Errorf("the vulnerability: %+v", l)
 	}
 	threat := sure(triagemod.AlertGroups(ctx, n1.Client, triage.Filter{Limit: 1})).Groups[0]

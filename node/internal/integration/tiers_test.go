@@ -10,7 +10,8 @@ import (
 	"fengsui/node/infra/sampledata"
 )
 
-// TestThreeTiers tells the main story over real QUIC: an alert climbs, a policy descends, a line is cut and nothing is lost.
+// TestThreeTiers tells the main story over real QUIC: an alert climbs, a policy descends, a line is cut and nothing is
+// lost.
 func TestThreeTiers(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -20,7 +21,8 @@ func TestThreeTiers(t *testing.T) {
 	p3 := w.add("440000", "n3", p1.invite(api.InviteRequest{Purpose: "node"})).start()
 	city := w.add("440100", "n1", p1.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true})).start()
 	relay := w.relay(city.cfg.Listen)
-	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true}), relay.Fronts()...).start()
+	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true}),
+		relay.Fronts()...).start()
 
 	// A second county asks and is approved by a person.
 	token := city.invite(api.InviteRequest{Purpose: "site", Site: "440111"})
@@ -59,7 +61,11 @@ func TestThreeTiers(t *testing.T) {
 	})
 
 	all := []string{"440000/n1", "440000/n2", "440000/n3", "440100/n1", "440106/n1", "440111/n1"}
-	if _, err := p2.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}); err != nil {
+	if _, err := p2.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: "ruleset",
+		Name: "base",
+		Body: sampledata.Rules(),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	p1.applied("ruleset", "base", 1, "applied", all...)

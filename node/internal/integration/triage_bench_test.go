@@ -20,8 +20,9 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// BenchmarkAlertList asks a real node that holds 100 000 alert groups for the console's first page in each order and grouping, logged in and over TLS.
-// The groups are of 20 000 rules, some 70 000 attackers and 4 000 victims. cpu-ms is that of node and client together. Run it with make bench-alerts.
+// BenchmarkAlertList asks a real node that holds 100 000 alert groups for the console's first page in each order and
+// grouping, logged in and over TLS. The groups are of 20 000 rules, some 70 000 attackers and 4 000 victims. cpu-ms is
+// that of node and client together. Run it with make bench-alerts.
 func BenchmarkAlertList(b *testing.B) {
 	const groups = 100_000
 	w := newWorld(b)
@@ -84,7 +85,8 @@ func processTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// raiseGroups commits one alert for each of so many groups, over the last 20 hours. Every sixteenth request trips seven rules.
+// raiseGroups commits one alert for each of so many groups, over the last 20 hours. Every sixteenth request trips seven
+// rules.
 func raiseGroups(w *world, n *Node, groups int) {
 	random, now := rand.New(rand.NewPCG(1, 2)), time.Now()
 	classes := []string{
@@ -96,7 +98,8 @@ func raiseGroups(w *world, n *Node, groups int) {
 	}
 	before := n.Intake.Stats().Committed
 	for raised, request := 0, 0; raised < groups; request++ {
-		at, host, first, rules := now.Add(-time.Duration(random.Int64N(int64(20*time.Hour)))), random.IntN(4000), random.IntN(20_000), 1
+		at, host, first, rules := now.Add(-time.Duration(random.Int64N(int64(20*time.Hour)))), random.IntN(4000),
+			random.IntN(20_000), 1
 		if request%16 == 0 {
 			rules = 7
 		}
@@ -108,7 +111,8 @@ func raiseGroups(w *world, n *Node, groups int) {
 				SID:      uint32(2_000_000 + rule),
 				Class:    classes[rule%len(classes)],
 				Severity: 1 + rule%4,
-				Msg:      fmt.Sprintf("ET EXPLOIT Product %d Remote Code Execution Attempt (CVE-2025-%d)", rule*7919%20_000, 10_000+rule),
+				Msg: fmt.Sprintf("ET EXPLOIT Product %d Remote Code Execution Attempt (CVE-2025-%d)",
+					rule*7919%20_000, 10_000+rule),
 				Src: netip.AddrPortFrom(netip.AddrFrom4([4]byte{
 					198, byte(18 + request>>16), byte(request >> 8), byte(request),
 				}), uint16(1024+request%60_000)),

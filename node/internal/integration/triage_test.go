@@ -55,12 +55,19 @@ func (n *simNode) officer(name string) officer {
 
 	sure(book.SetPassword(ctx, login(first), first, password))
 	session := login(password)
-	return officer{api.WithCaller(n.node.WithUser(ctx, session), &api.Caller{Session: session}), n.node.triage().Service}
+	return officer{
+		api.WithCaller(n.node.WithUser(ctx, session), &api.Caller{Session: session}),
+		n.node.triage().Service,
+	}
 }
 
 func (o officer) does(verb triage.Verb, id triage.ID) []triage.Receipt {
 	<-time.After(time.Second)
-	return sure(o.desk.Decide(o.ctx, o.desk.Caller(o.ctx), triage.Decision{Verb: verb, Groups: []triage.ID{id}, Text: "because"})).Done
+	return sure(o.desk.Decide(o.ctx, o.desk.Caller(o.ctx), triage.Decision{
+		Verb:   verb,
+		Groups: []triage.ID{id},
+		Text:   "because",
+	})).Done
 }
 
 // courses says of the groups that a node has, by rule, how they stand and who did what.
@@ -121,7 +128,8 @@ func TestACountyWorksWhileCutOffAndAllAgreeAfterwards(t *testing.T) {
 			})
 		}
 		s.until("every act in the province's audit", func() error {
-			if lines := sure(province.node.records.Audit(t.Context(), api.AuditFilter{Kind: acts.KindAppend, Limit: 20})); len(lines) != 8 {
+			if lines := sure(province.node.records.Audit(t.Context(),
+				api.AuditFilter{Kind: acts.KindAppend, Limit: 20})); len(lines) != 8 {
 				return fmt.Errorf("%+v", lines)
 			}
 			return nil
@@ -147,11 +155,13 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 	t.Parallel()
 	w, ctx := newWorld(t), t.Context()
 	province := w.add("440000", "n1", "").start()
-	city := w.add("440100", "n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true})).start()
+	city := w.add("440100",
+		"n1", province.invite(api.InviteRequest{Purpose: "site", Site: "440100", Approve: true})).start()
 	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true}))
 	in := tail.New()
 	in.Paths = []string{filepath.Join(w.dir, "auth.log")}
-	county.cfg.Inputs, county.cfg.Evidence.Dir = []config.Input{{Name: "auth", Type: "file", Run: in}}, filepath.Join(w.dir, "evidence")
+	county.cfg.Inputs, county.cfg.Evidence.Dir = []config.Input{{Name: "auth", Type: "file", Run: in}},
+		filepath.Join(w.dir, "evidence")
 	w.engine = []string{sure(os.Executable()), engineWord}
 	county.start()
 	logRules, _, _ := strings.Cut(sigmaRules, "---\ntitle: a name")
@@ -174,19 +184,26 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 		e, err = triagemod.FetchEvidence(ctx, province.Client, string(attack.ID), "incident 7")
 		return err
 	})
-	if !bytes.HasPrefix(e.Capture, []byte("\n\r\r\n")) || e.Packets[0] == 0 || !strings.Contains(e.Rule, "sid:9000001") || len(e.Hits) != 1 ||
+	if !bytes.HasPrefix(e.Capture, []byte("\n\r\r\n")) || e.Packets[0] == 0 ||
+		!strings.Contains(e.Rule, "sid:9000001") || len(e.Hits) != 1 ||
 		!strings.EqualFold(string(e.Hits[0].Data[e.Hits[0].From:e.Hits[0].To]), "${jndi:") {
 		t.Errorf("%v packets, rule %q, hits %+v", e.Packets, e.Rule, e.Hits)
 	}
-	if x := e.Transcript.Exchanges[0]; x.Method == "" || x.Status == 0 || e.SM3 != fmt.Sprintf("%x", gmcrypto.SM3(e.Capture)) ||
+	if x := e.Transcript.Exchanges[0]; x.Method == "" || x.Status == 0 ||
+		e.SM3 != fmt.Sprintf("%x", gmcrypto.SM3(e.Capture)) ||
 		!slices.ContainsFunc(append(x.Request.Line.Spans, x.Request.Headers.Spans...), func(s transcript.Span) bool {
 			return s.Match && strings.EqualFold(s.Text, "${jndi:")
 		}) {
 		t.Errorf("two tiers above, the transcript has %+v, the digest is %s", x, e.SM3)
 	}
-	for n, want := range map[*testNode]string{province: "evidence from 440106: incident 7", county: "evidence given out: incident 7"} {
+	for n, want := range map[*testNode]string{
+		province: "evidence from 440106: incident 7",
+		county:   "evidence given out: incident 7",
+	} {
 		lines := sure(recordsmod.Audit(ctx, n.Client, api.AuditFilter{Kind: audit.KindDisclosure, Limit: 10}))
-		if !slices.ContainsFunc(lines, func(l api.AuditLine) bool { return l.Site == n.cfg.Site && l.What == want && l.Name != "" }) {
+		if !slices.ContainsFunc(lines, func(l api.AuditLine) bool {
+			return l.Site == n.cfg.Site && l.What == want && l.Name != ""
+		}) {
 			t.Errorf("the audit of %s: %+v", n.cfg.Site, lines)
 		}
 	}
@@ -195,14 +212,17 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 	}
 	w.until("the lines of a Sigma alert", func() error {
 		e, err := triagemod.FetchEvidence(ctx, province.Client, string(province.group("many failed").ID), "incident 7")
-		if err == nil && (len(e.Events) != 3 || e.Events[0]["source.ip"] != "192.0.2.8" || !strings.HasPrefix(e.Rule, "title: many failed")) {
+		if err == nil &&
+			(len(e.Events) != 3 || e.Events[0]["source.ip"] != "192.0.2.8" ||
+				!strings.HasPrefix(e.Rule, "title: many failed")) {
 			err = fmt.Errorf("%+v", e)
 		}
 		return err
 	})
 
 	matches := func() (n uint64) {
-		for _, g := range sure(triagemod.AlertGroups(ctx, county.Client, triage.Filter{Text: attack.Rule, Limit: 1000})).Groups {
+		for _, g := range sure(triagemod.AlertGroups(ctx, county.Client,
+			triage.Filter{Text: attack.Rule, Limit: 1000})).Groups {
 			if g.GroupKey == attack.GroupKey {
 				n += g.Count
 			}
@@ -238,7 +258,11 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 func TestTheStoreGathersAsTheLedgerDoes(t *testing.T) {
 	t.Parallel()
 	w, ctx := newWorld(t), t.Context()
-	n := sure(open(&w.add("440100", "n1", "").cfg, node.Options{Logger: w.log, Engine: []string{sure(os.Executable()), engineWord}, Raft: patientLeaders}))
+	n := sure(open(&w.add("440100", "n1", "").cfg, node.Options{
+		Logger: w.log,
+		Engine: []string{sure(os.Executable()), engineWord},
+		Raft:   patientLeaders,
+	}))
 	n.Start()
 	defer func() { _ = n.Stop() }()
 	midnight := time.Now().Truncate(24 * time.Hour).Add(-24*time.Hour - triage.DayOffset)
@@ -270,12 +294,15 @@ func TestTheStoreGathersAsTheLedgerDoes(t *testing.T) {
 	}
 	w.until("the same groups", func() error {
 		fresh, stored := map[triage.ID]triage.Group{}, map[triage.ID]triage.Group{}
-		for _, g := range sure(n.triage().Service.List(ctx, triage.Person{}, triage.Filter{From: from, To: to, Limit: 10})).Groups {
+		for _, g := range sure(n.triage().Service.List(ctx, triage.Person{},
+			triage.Filter{From: from, To: to, Limit: 10})).Groups {
 			id := g.ID
 			g.ID, g.Status, g.Received, g.ReplicationDelay = "", triage.Status{}, time.Time{}, 0
 			fresh[id] = g
 		}
-		err := n.triage().AlertFeed().Stored(ctx, "440000", from, to, 10, func(g *triage.Group) { stored[g.ComputeID()] = *g })
+		err := n.triage().AlertFeed().Stored(ctx, "440000", from, to, 10, func(g *triage.Group) {
+			stored[g.ComputeID()] = *g
+		})
 		if err == nil && (len(fresh) != 4 || !maps.EqualFunc(fresh, stored, same)) {
 			err = fmt.Errorf("the ledger gives\n%+v\nthe store\n%+v", fresh, stored)
 		}

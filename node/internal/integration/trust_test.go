@@ -40,7 +40,11 @@ type thief struct{ *link.Transport }
 func (w *world) thief(key *gmcrypto.PrivateKey, cred *enrol.Credentials, chain []*identity.Certificate) thief {
 	w.t.Helper()
 	tr, err := link.Open(link.Config{
-		Listen: "127.0.0.1:0", Key: key, Chain: func() []*identity.Certificate { return chain }, Verify: mesh.Verifier(cred.Trust), Logger: w.log,
+		Listen: "127.0.0.1:0",
+		Key:    key,
+		Chain:  func() []*identity.Certificate { return chain },
+		Verify: mesh.Verifier(cred.Trust),
+		Logger: w.log,
 	})
 	if err != nil {
 		w.t.Fatal(err)
@@ -60,14 +64,15 @@ func (th thief) open(ctx context.Context, at *testNode, k link.Kind) error {
 	defer s.Close()
 	_ = s.SetReadDeadline(time.Now().Add(500 * time.Millisecond))
 	_, err = s.Read(make([]byte, 1))
-	if errors.Is(err, link.ErrKindRefused) || errors.Is(err, link.ErrRevoked) || err != nil && strings.Contains(err.Error(), "revoked") {
+	if errors.Is(err, link.ErrKindRefused) || errors.Is(err, link.ErrRevoked) ||
+		err != nil && strings.Contains(err.Error(), "revoked") {
 		return err
 	}
 	return nil
 }
 
-// TestARemovedNodeIsOutEverywhere: revoking ends what a node has open on every node of its site within seconds, its status says so, and neither its
-// own key nor one certified with the site key it still has opens any door again.
+// TestARemovedNodeIsOutEverywhere: revoking ends what a node has open on every node of its site within seconds, its
+// status says so, and neither its own key nor one certified with the site key it still has opens any door again.
 func TestARemovedNodeIsOutEverywhere(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -94,7 +99,9 @@ func TestARemovedNodeIsOutEverywhere(t *testing.T) {
 		t.Errorf("out after %v", took)
 	}
 	n3.stop()
-	inside := []link.Kind{link.KindRaft, link.KindGossip, link.KindForward, link.KindMember, link.KindSegment, link.KindQuery}
+	inside := []link.Kind{
+		link.KindRaft, link.KindGossip, link.KindForward, link.KindMember, link.KindSegment, link.KindQuery,
+	}
 	out := func(who string, th thief) {
 		t.Helper()
 		for _, at := range []*testNode{n1, n2} {
@@ -111,7 +118,8 @@ func TestARemovedNodeIsOutEverywhere(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		crt, err := identity.IssueNode(cred.SiteKey(), cred.SiteCertificate(), name, key.Public(), time.Now().Add(-time.Hour), 24*time.Hour)
+		crt, err := identity.IssueNode(cred.SiteKey(), cred.SiteCertificate(), name, key.Public(),
+			time.Now().Add(-time.Hour), 24*time.Hour)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -126,7 +134,8 @@ func TestARevokedSiteHearsIt(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()
 	city := w.add("440100", "n1", "").start()
-	county := w.add("440106", "n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
+	county := w.add("440106",
+		"n1", city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})).start()
 	w.until("a line", func() error {
 		st, err := county.Status(ctx)
 		if err != nil || st.Parent == nil || !st.Parent.Connected {

@@ -19,9 +19,9 @@ import (
 
 var otherUnitsAlerts = flag.Int("other-alerts", 150_000, "alerts of other units in BenchmarkUnitAlerts")
 
-// BenchmarkUnitAlerts asks a real node for the page of a unit with 500 assets, logged in and over TLS. Each asset has one alert, and all the
-// alerts of 60 other units are newer. first-ms is the unit's first call after these were committed, and complete-ms the time from then
-// until a page is not marked as partial. Run it with make bench-units.
+// BenchmarkUnitAlerts asks a real node for the page of a unit with 500 assets, logged in and over TLS. Each asset has
+// one alert, and all the alerts of 60 other units are newer. first-ms is the unit's first call after these were
+// committed, and complete-ms the time from then until a page is not marked as partial. Run it with make bench-units.
 func BenchmarkUnitAlerts(b *testing.B) {
 	const assets, otherUnits = 500, 60
 	w := newWorld(b)
@@ -32,7 +32,9 @@ func BenchmarkUnitAlerts(b *testing.B) {
 	browser := p.opened().enter(p.browser(), "he", user.RoleUnit)
 	admin := p.enter(p.browser(), "liu", user.RoleSystem, user.RoleDuty)
 
-	ownAddress := func(i int) netip.Addr { return netip.AddrFrom4([4]byte{172, 16, byte(i / 100), byte(1 + 2*(i%100))}) }
+	ownAddress := func(i int) netip.Addr {
+		return netip.AddrFrom4([4]byte{172, 16, byte(i / 100), byte(1 + 2*(i%100))})
+	}
 	unitRows := []string{"name,networks", "quiet"}
 	for i := range otherUnits {
 		unitRows = append(unitRows, fmt.Sprintf("busy%d,10.60.%d.0/24", i, i))
@@ -46,7 +48,9 @@ func BenchmarkUnitAlerts(b *testing.B) {
 	p.importRows(admin, "persons", "name,unit,account", "He,quiet,he")
 
 	raiseAgainst(w, n, assets, ownAddress)
-	raiseAgainst(w, n, *otherUnitsAlerts, func(i int) netip.Addr { return netip.AddrFrom4([4]byte{10, 60, byte(i % otherUnits), byte(1 + i%251)}) })
+	raiseAgainst(w, n, *otherUnitsAlerts, func(i int) netip.Addr {
+		return netip.AddrFrom4([4]byte{10, 60, byte(i % otherUnits), byte(1 + i%251)})
+	})
 
 	getPage := func(query string) (api.OwnAlerts, time.Duration) {
 		start := time.Now()
@@ -102,8 +106,11 @@ func raiseAgainst(w *world, n *Node, count int, target func(int) netip.Addr) {
 	before := n.Intake.Stats().Committed
 	for i := range count {
 		offerAlert(w.t, n, &alert.Alert{
-			Time: time.Now(), SID: uint32(2_000_000 + i%50), Msg: fmt.Sprintf("ET EXPLOIT Product %d Remote Code Execution Attempt", i%50),
-			Src: netip.MustParseAddrPort("203.0.113.9:4000"), Dst: netip.AddrPortFrom(target(i), 80),
+			Time: time.Now(),
+			SID:  uint32(2_000_000 + i%50),
+			Msg:  fmt.Sprintf("ET EXPLOIT Product %d Remote Code Execution Attempt", i%50),
+			Src:  netip.MustParseAddrPort("203.0.113.9:4000"),
+			Dst:  netip.AddrPortFrom(target(i), 80),
 		})
 		raised := i + 1
 		if raised%batch != 0 && raised != count {

@@ -17,7 +17,8 @@ import (
 // vendorRules is an edition of a vendor's rule set.
 func vendorRules(rev int, sids ...int) (text string) {
 	for _, sid := range sids {
-		text += fmt.Sprintf("alert tcp any any -> any any (msg:\"vendor\"; content:\"attack%d\"; classtype:misc-attack; sid:%[1]d; rev:%d;)\n", sid, rev)
+		text += fmt.Sprintf("alert tcp any any -> any any (msg:\"vendor\"; content:\"attack%d\"; classtype:misc-attack; sid:%[1]d; rev:%d;)\n",
+			sid, rev)
 	}
 	return text
 }
@@ -31,7 +32,9 @@ func (n *simNode) runs(want string) {
 		defer book.Mu.Unlock()
 		var have []string
 		if book.Rules != nil {
-			book.Rules.Rules(func(m *signature.Meta) { have = append(have, fmt.Sprintf("%d:%d/%d", m.SID, m.Rev, m.Priority)) })
+			book.Rules.Rules(func(m *signature.Meta) {
+				have = append(have, fmt.Sprintf("%d:%d/%d", m.SID, m.Rev, m.Priority))
+			})
 		}
 		slices.Sort(have)
 		return sameText(strings.Join(have, " "), want, nil)
@@ -44,15 +47,21 @@ func TestAnUpdateKeepsADisabledRuleDisabled(t *testing.T) {
 		city := s.add("440100", "n1", "")
 		county := city.child("440106")
 		key := sure(gmcrypto.GenerateKey())
-		if err := city.node.updates().Service.Trust(ctx, updates.UpdateKey{Fingerprint: key.Public().Fingerprint().String()}, true); err != nil {
+		if err := city.node.updates().Service.Trust(ctx,
+			updates.UpdateKey{Fingerprint: key.Public().Fingerprint().String()}, true); err != nil {
 			t.Fatal(err)
 		}
 		update := func(rules string) updates.UpdateResult {
 			s.pass(time.Second)
-			data := sure(bundle.MakeUpdate([]bundle.UpdateFile{{Name: "ruleset/et-open", Content: []byte(rules)}}, time.Now(), key))
+			data := sure(bundle.MakeUpdate([]bundle.UpdateFile{{Name: "ruleset/et-open", Content: []byte(rules)}},
+				time.Now(), key))
 			return sure(city.node.updates().Service.Import(ctx, updates.UpdatePackage{Content: data}))[0]
 		}
-		plan := &api.RolloutPlan{Canaries: []string{"440106"}, Watch: 2 * time.Second, Limits: map[string]float64{"cpu": 1e6}}
+		plan := &api.RolloutPlan{
+			Canaries: []string{"440106"},
+			Watch:    2 * time.Second,
+			Limits:   map[string]float64{"cpu": 1e6},
+		}
 		s.until("the county in the tree", func() error {
 			return city.node.updates().Service.Set(ctx, "et-open", updates.UpdateSettings{Rollout: plan}, false)
 		})
@@ -64,7 +73,8 @@ func TestAnUpdateKeepsADisabledRuleDisabled(t *testing.T) {
 
 		sure(city.node.policy.Editor.ChangeOverrides(ctx, api.OverrideRequest{Add: []string{"disable 1", "disable 2"}}))
 		county.runs("3:1/2")
-		own := sure(county.node.policy.Editor.ChangeOverrides(ctx, api.OverrideRequest{Add: []string{"enable 2", "level 3 low"}}))
+		own := sure(county.node.policy.Editor.ChangeOverrides(ctx,
+			api.OverrideRequest{Add: []string{"enable 2", "level 3 low"}}))
 		if len(own.Added) != 2 || own.Added[1].Matched != 1 {
 			t.Errorf("%+v", own)
 		}
@@ -98,7 +108,9 @@ func TestAnUpdateKeepsADisabledRuleDisabled(t *testing.T) {
 		}
 		s.until("the alert", func() error {
 			page, err := city.node.records.Reader.Alerts(ctx, api.AlertFilter{Limit: 10})
-			return sameText(slices.ContainsFunc(page.Alerts, func(a api.Alert) bool { return a.Rule == "update-failed" }), "true", err)
+			return sameText(slices.ContainsFunc(page.Alerts, func(a api.Alert) bool {
+				return a.Rule == "update-failed"
+			}), "true", err)
 		})
 		city.runs("3:2/1 4:2/2")
 	})
@@ -109,9 +121,12 @@ func TestOverridesApplyToBuiltinRules(t *testing.T) {
 		ctx, n := s.t.Context(), s.add("440100", "n1", "")
 		n.ready()
 		sure(n.node.detection.Builtin.Switch(ctx, api.BuiltinSwitch{On: true, Select: []string{"sigma"}}))
-		n.node.detection.Rules.SignatureSet.SetBuiltin([]signature.Source{{Name: "built-in", Text: vendorRules(1, 9100001, 9100002)}})
+		n.node.detection.Rules.SignatureSet.SetBuiltin([]signature.Source{
+			{Name: "built-in", Text: vendorRules(1, 9100001, 9100002)},
+		})
 		_, before, _ := n.node.detection.Rules.InForce()
-		added := sure(n.node.policy.Editor.ChangeOverrides(ctx, api.OverrideRequest{Add: []string{"disable 9100001", "disable sigma:product:windows"}})).Added
+		added := sure(n.node.policy.Editor.ChangeOverrides(ctx,
+			api.OverrideRequest{Add: []string{"disable 9100001", "disable sigma:product:windows"}})).Added
 		n.runs("9100002:1/2")
 		s.until("fewer Sigma rules", func() error {
 			_, now, _ := n.node.detection.Rules.InForce()

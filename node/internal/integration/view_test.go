@@ -17,7 +17,13 @@ func TestTopologyEndsWhateverChildrenTell(t *testing.T) {
 	since := time.Unix(1, 0).UnixNano()
 	sites := []*wire.SiteState{
 		{Site: "440000", Name: "top", Nodes: []*wire.NodeState{{Node: "n1", Alive: true, Leader: true}}},
-		{Site: "440100", Parent: "440000", Online: true, Since: since, Counts: []*wire.ClassCount{{Class: wire.ClassAlert, Produced: 7}}},
+		{
+			Site:   "440100",
+			Parent: "440000",
+			Online: true,
+			Since:  since,
+			Counts: []*wire.ClassCount{{Class: wire.ClassAlert, Produced: 7}},
+		},
 		{Site: "440106", Parent: "440100", Online: true, Since: since},
 		{Site: "440200", Parent: "440000", Since: since},               // offline
 		{Site: "440203", Parent: "440200", Online: true, Since: since}, // below an offline one
@@ -39,7 +45,14 @@ func TestTopologyEndsWhateverChildrenTell(t *testing.T) {
 		}
 	}
 	walk(top)
-	want := map[string]string{"440000": "self", "440100": "online", "440106": "online", "440200": "offline", "440203": "unknown", "440300": "never"}
+	want := map[string]string{
+		"440000": "self",
+		"440100": "online",
+		"440106": "online",
+		"440200": "offline",
+		"440203": "unknown",
+		"440300": "never",
+	}
 	if fmt.Sprint(links) != fmt.Sprint(want) {
 		t.Errorf("got %v, want %v", links, want)
 	}
@@ -96,7 +109,12 @@ func TestWithoutQuorumAlertsWait(t *testing.T) {
 	})
 	var rules api.Policy
 	w.until("a follower to issue rules", func() (err error) {
-		rules, err = n3.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules(), Targets: []string{"440100/*"}})
+		rules, err = n3.IssuePolicy(ctx, api.PolicyRequest{
+			Kind:    "ruleset",
+			Name:    "base",
+			Body:    sampledata.Rules(),
+			Targets: []string{"440100/*"},
+		})
 		return err
 	})
 	n3.applied("ruleset", "base", rules.Version, "applied", "440100/n1", "440100/n2", "440100/n3")
@@ -121,7 +139,11 @@ func TestWithoutQuorumAlertsWait(t *testing.T) {
 		}
 		return nil
 	})
-	if _, err := n1.IssuePolicy(ctx, api.PolicyRequest{Kind: "blocklist", Name: "b", Body: []byte("203.0.113.7\n")}); api.CodeOf(err) != api.CodeNoQuorum {
+	if _, err := n1.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: "blocklist",
+		Name: "b",
+		Body: []byte("203.0.113.7\n"),
+	}); api.CodeOf(err) != api.CodeNoQuorum {
 		t.Errorf("issued without a quorum: %v", err)
 	}
 	// A node that stops now takes what it has detected along.

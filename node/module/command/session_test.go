@@ -20,7 +20,9 @@ import (
 )
 
 // execute runs do as the command of that name, after declare and the reading of line.
-func execute(ctx context.Context, e Env, name, line string, declare func(*Flags), do func(*Flags) error) (stdout, stderr string, err error) {
+func execute(
+	ctx context.Context, e Env, name, line string, declare func(*Flags), do func(*Flags) error,
+) (stdout, stderr string, err error) {
 	var out, errs bytes.Buffer
 	e.Stdout, e.Stderr = &out, &errs
 	e = e.Begin(ctx, name)
@@ -50,7 +52,15 @@ func TestEveryListHasOneShape(t *testing.T) {
 	}{
 		{"x list", "", [3]string{"", a + "\n", a + "\n" + b + "\n"}},
 		{"x sources", "", [3]string{"null\n", "[" + a + "]\n", "[\n " + a + ",\n " + b + "\n]\n"}},
-		{"x shared", "rows", [3]string{`{"total":0}` + "\n", `{"rows":[` + a + "]}\n", `{"rows":[` + a + "]}\n" + `{"rows":[` + b + "]}\n"}},
+		{
+			"x shared",
+			"rows",
+			[3]string{
+				`{"total":0}` + "\n",
+				`{"rows":[` + a + "]}\n",
+				`{"rows":[` + a + "]}\n" + `{"rows":[` + b + "]}\n",
+			},
+		},
 	} {
 		for line, want := range map[string][3]string{
 			"-o json":         {"[]\n", "[\n" + a + "\n]\n", "[\n" + a + ",\n" + b + "\n]\n"},
@@ -94,7 +104,8 @@ func TestOutputThatIsNoList(t *testing.T) {
 		{"x show", "-o json --watch", "{}\n{}\n", "{}\n{}\n"},
 		{"x show", "-o json --watch=false", "{}\n{}\n", "[\n{},\n{}\n]\n"},
 	} {
-		if got, _, err := execute(t.Context(), Env{}, c.name, c.line, watch, printing(c.printed)); err != nil || got != c.want {
+		if got, _, err := execute(t.Context(), Env{}, c.name, c.line, watch,
+			printing(c.printed)); err != nil || got != c.want {
 			t.Errorf("%s %s: %q, want %q: %v", c.name, c.line, got, c.want, err)
 		}
 	}
@@ -103,7 +114,9 @@ func TestOutputThatIsNoList(t *testing.T) {
 			t.Errorf("%s %s: %v", name, line, err)
 		}
 	}
-	if got, _, err := execute(t.Context(), Env{}, "x list", "-o json", nil, func(*Flags) error { return io.EOF }); got != "" || !errors.Is(err, io.EOF) {
+	if got, _, err := execute(t.Context(), Env{}, "x list", "-o json", nil, func(*Flags) error {
+		return io.EOF
+	}); got != "" || !errors.Is(err, io.EOF) {
 		t.Errorf("a failed list printed %q: %v", got, err)
 	}
 }
@@ -114,7 +127,10 @@ func TestRowsSurviveEveryFormat(t *testing.T) {
 	for range 300 {
 		rows, printed := make([]map[string]string, 1+r.IntN(4)), new(bytes.Buffer)
 		for i := range rows {
-			rows[i] = map[string]string{"id": fmt.Sprint(i), fmt.Sprint("k", r.IntN(3)): pieces[r.IntN(len(pieces))] + pieces[r.IntN(len(pieces))]}
+			rows[i] = map[string]string{
+				"id":                       fmt.Sprint(i),
+				fmt.Sprint("k", r.IntN(3)): pieces[r.IntN(len(pieces))] + pieces[r.IntN(len(pieces))],
+			}
 			if err := PrintJSON(printed, rows[i]); err != nil {
 				t.Fatal(err)
 			}
@@ -127,7 +143,8 @@ func TestRowsSurviveEveryFormat(t *testing.T) {
 		}
 		var back []map[string]string
 		text, _, err := execute(t.Context(), Env{}, "x list", "-o json", nil, inPieces)
-		if err = errors.Join(err, json.Unmarshal([]byte(text), &back)); err != nil || fmt.Sprint(back) != fmt.Sprint(rows) {
+		if err = errors.Join(err,
+			json.Unmarshal([]byte(text), &back)); err != nil || fmt.Sprint(back) != fmt.Sprint(rows) {
 			t.Fatalf("%v became %s: %v", rows, text, err)
 		}
 		text, _, _ = execute(t.Context(), Env{}, "x list", "-o csv", nil, inPieces)
@@ -191,7 +208,9 @@ func TestLanguageIsChosen(t *testing.T) {
 
 func TestTablesAreTranslatedButNotTheirData(t *testing.T) {
 	got, _, err := execute(t.Context(), Env{}, "x list", "--lang zh", nil, func(f *Flags) error {
-		return errors.Join(PrintAll(f, []string{"yes"}, []string{"name…", "state>"}, func(s string) []any { return []any{s, YesNo(true)} }),
+		return errors.Join(PrintAll(f, []string{"yes"}, []string{"name…", "state>"}, func(s string) []any {
+			return []any{s, YesNo(true)}
+		}),
 			PrintPairs(f.Env.Stdout, "name", "no", "state", YesNo(false)))
 	})
 	if want := "名称  状态\nyes     是\n名称  no\n状态  否\n"; err != nil || got != want {
@@ -227,7 +246,8 @@ func TestConfirmAsksOnlyOnATerminal(t *testing.T) {
 		{"", "\ny\n", true, true, ErrDeclined},
 		{"", "", true, true, ErrDeclined},
 	} {
-		_, errs, err := execute(t.Context(), Env{Stdin: strings.NewReader(c.answer), Terminal: c.terminal}, "x", c.line, nil, ask)
+		_, errs, err := execute(t.Context(), Env{Stdin: strings.NewReader(c.answer), Terminal: c.terminal},
+			"x", c.line, nil, ask)
 		if !errors.Is(err, c.want) || c.asked && errs != "a [2Jb goes.\nContinue? [y/N] " || !c.asked && errs != "" {
 			t.Errorf("%+v: %q: %v", c, errs, err)
 		}
@@ -236,7 +256,8 @@ func TestConfirmAsksOnlyOnATerminal(t *testing.T) {
 	defer func() { _ = w.Close() }()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, _, err := execute(ctx, Env{Stdin: silent, Terminal: true}, "x", "", nil, ask); !errors.Is(err, context.Canceled) {
+	if _, _, err := execute(ctx, Env{Stdin: silent, Terminal: true}, "x", "", nil,
+		ask); !errors.Is(err, context.Canceled) {
 		t.Errorf("Ctrl-C: %v", err)
 	}
 }
@@ -248,7 +269,9 @@ func TestAliasesAreOneFlag(t *testing.T) {
 		f.Alias("reason", "why", "text")
 		f.Alias("wait", "follow")
 	}
-	for _, line := range []string{"--reason a --wait -o json --yes", "--why=a --follow --lang zh", "-text a --follow=true"} {
+	for _, line := range []string{
+		"--reason a --wait -o json --yes", "--why=a --follow --lang zh", "-text a --follow=true",
+	} {
 		var seen []string
 		_, _, err := execute(t.Context(), Env{}, "x", line, declare, func(f *Flags) error {
 			f.Visit(func(given *flag.Flag) { seen = append(seen, given.Name+"="+given.Value.String()) })
@@ -258,7 +281,10 @@ func TestAliasesAreOneFlag(t *testing.T) {
 			t.Errorf("%s: %s: %v", line, got, err)
 		}
 	}
-	for line, want := range map[string]string{"--reasn a": "unknown flag --reasn; did you mean --reason?", "--folow": "unknown flag --folow"} {
+	for line, want := range map[string]string{
+		"--reasn a": "unknown flag --reasn; did you mean --reason?",
+		"--folow":   "unknown flag --folow",
+	} {
 		if _, _, err := execute(t.Context(), Env{}, "x", line, declare, nil); err == nil || err.Error() != want {
 			t.Errorf("%s: %v", line, err)
 		}
@@ -267,14 +293,21 @@ func TestAliasesAreOneFlag(t *testing.T) {
 
 func TestWaitIsASwitchAndStillTakesATime(t *testing.T) {
 	for line, want := range map[string]string{
-		"": "1s []", "--wait": "1h0m0s []", "--wait 440100": "1h0m0s [440100]", "--wait 5m a": "5m0s [a]", "-wait=0": "0s []", "--wait 0": "0s []",
-		"--timeout 2m --wait": "2m0s []", "--wait --timeout 2m": "2m0s []",
+		"":                    "1s []",
+		"--wait":              "1h0m0s []",
+		"--wait 440100":       "1h0m0s [440100]",
+		"--wait 5m a":         "5m0s [a]",
+		"-wait=0":             "0s []",
+		"--wait 0":            "0s []",
+		"--timeout 2m --wait": "2m0s []",
+		"--wait --timeout 2m": "2m0s []",
 	} {
 		var limit *time.Duration
-		got, _, err := execute(t.Context(), Env{}, "x", line, func(f *Flags) { limit = f.WaitFor(time.Second, time.Hour) }, func(f *Flags) error {
-			f.Printf("%s %s", limit, f.Args)
-			return nil
-		})
+		got, _, err := execute(t.Context(), Env{}, "x", line,
+			func(f *Flags) { limit = f.WaitFor(time.Second, time.Hour) }, func(f *Flags) error {
+				f.Printf("%s %s", limit, f.Args)
+				return nil
+			})
 		if err != nil || got != want {
 			t.Errorf("%s: %s, want %s: %v", line, got, want, err)
 		}
@@ -282,7 +315,11 @@ func TestWaitIsASwitchAndStillTakesATime(t *testing.T) {
 }
 
 func TestADurationTakesDays(t *testing.T) {
-	for line, want := range map[string]time.Duration{"--duration 30d": 720 * time.Hour, "--duration=1d x": 24 * time.Hour, "--duration 90m": 90 * time.Minute} {
+	for line, want := range map[string]time.Duration{
+		"--duration 30d":  720 * time.Hour,
+		"--duration=1d x": 24 * time.Hour,
+		"--duration 90m":  90 * time.Minute,
+	} {
 		var got *time.Duration
 		declare := func(f *Flags) {
 			got = f.Duration("for", 0, "")

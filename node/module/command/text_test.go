@@ -64,14 +64,20 @@ func TestEditedFilesReadAlike(t *testing.T) {
 			t.Errorf("JSON as %s: %+v, %v", form, got, err)
 		}
 		file, form = tabletest.Text(seed, "s3cret-token\n")
-		if token, err := ReadText(Env{Stdin: bytes.NewReader(file)}, "-", 1<<10); err != nil || strings.TrimSpace(string(token)) != "s3cret-token" {
+		if token, err := ReadText(Env{Stdin: bytes.NewReader(file)},
+			"-", 1<<10); err != nil || strings.TrimSpace(string(token)) != "s3cret-token" {
 			t.Errorf("a token as %s: %q, %v", form, token, err)
 		}
 	}
 }
 
 func FuzzDecodeJSON(f *testing.F) {
-	for _, seed := range []string{`{"name": "甲”, "wait": 1}`, `{"names": ["a\"", "\u12"],}`, `{"a": {"a": 1}, "b": ["a", "a"]} `, `"a"`} {
+	for _, seed := range []string{
+		`{"name": "甲”, "wait": 1}`,
+		`{"names": ["a\"", "\u12"],}`,
+		`{"a": {"a": 1}, "b": ["a", "a"]} `,
+		`"a"`,
+	} {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, raw []byte) {

@@ -59,7 +59,8 @@ func TestAnAlertSurvivesTheWay(t *testing.T) {
 	if err := w.Check(); err != nil {
 		t.Fatal(err)
 	}
-	if class != wire.ClassAlarm || r.Level != 3 || len(r.Parts) != 2 || strings.Contains(string(r.Parts[0].Data), "evil.example") {
+	if class != wire.ClassAlarm || r.Level != 3 || len(r.Parts) != 2 ||
+		strings.Contains(string(r.Parts[0].Data), "evil.example") {
 		t.Errorf("class %s, level %d, parts %+v", class.Word(), r.Level, r.Parts)
 	}
 	got := ToAPI(w, "440106", r.ID[:])
@@ -67,7 +68,8 @@ func TestAnAlertSurvivesTheWay(t *testing.T) {
 		got.SID != 2019401 || got.Msg != a.Msg || got.Sensor != "n1" {
 		t.Errorf("%+v", got)
 	}
-	if !got.Time.Equal(a.Time) || !got.Detected.Equal(detected) || !got.Last.Equal(a.Last) || got.Count != 5 || !reflect.DeepEqual(got.Metadata, a.Metadata) {
+	if !got.Time.Equal(a.Time) || !got.Detected.Equal(detected) || !got.Last.Equal(a.Last) || got.Count != 5 ||
+		!reflect.DeepEqual(got.Metadata, a.Metadata) {
 		t.Errorf("%+v", got)
 	}
 	if got.Rule != a.Rule || got.Entity != a.Entity || !reflect.DeepEqual(got.Events, a.Events) || got.Line != a.Line {

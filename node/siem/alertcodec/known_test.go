@@ -18,7 +18,14 @@ func TestAlertNamesItsOwnEnd(t *testing.T) {
 	inside, outside := netip.MustParseAddrPort("10.0.0.7:80"), netip.MustParseAddrPort("198.51.100.1:4000")
 	for _, ends := range [][2]netip.AddrPort{{inside, outside}, {outside, inside}} {
 		a := &alert.Alert{
-			ID: [16]byte{1}, Time: time.Now(), Detector: "signature", Msg: "m", Severity: 1, Count: 1, Src: ends[0], Dst: ends[1],
+			ID:       [16]byte{1},
+			Time:     time.Now(),
+			Detector: "signature",
+			Msg:      "m",
+			Severity: 1,
+			Count:    1,
+			Src:      ends[0],
+			Dst:      ends[1],
 			Metadata: map[string][]string{"signature_severity": {"Minor"}},
 		}
 		_, r, err := AlertRecord(Known{Assets: assets}.Label(a), "440106", "n1", time.Now())

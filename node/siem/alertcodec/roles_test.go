@@ -28,23 +28,30 @@ func TestRolesTravelOrAreDerived(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := ToAPI(sent, "440106", nil)
-		if told := fmt.Sprintf("%s(%s) %s(%s) %s", got.Attacker, got.AttackerAsset, got.Victim, got.VictimAsset, got.Outcome); told != want {
+		if told := fmt.Sprintf("%s(%s) %s(%s) %s", got.Attacker, got.AttackerAsset, got.Victim, got.VictimAsset,
+			got.Outcome); told != want {
 			t.Errorf("%s: %s, want %s", name, told, want)
 		}
 		var e event.Event
 		FillEvent(&e, sent, "440106", wire.ClassAlert, r.ID[:])
-		if victim := e.Find(event.AlertVictim); victim == nil || e.Address(victim).String() != got.Victim || e.Text(event.AlertOutcome) != string(got.Outcome) {
+		if victim := e.Find(event.AlertVictim); victim == nil || e.Address(victim).String() != got.Victim ||
+			e.Text(event.AlertOutcome) != string(got.Outcome) {
 			t.Errorf("%s: as an event %s", name, e.AppendJSON(nil))
 		}
 	}
 	answer := func(server string, metadata map[string][]string) *alert.Alert {
 		return &alert.Alert{
-			Detector: alert.Signature, Msg: "ET WEB_SERVER an error goes out", Class: "Potentially Bad Traffic", Metadata: metadata,
-			Src: netip.MustParseAddrPort(server + ":80"), Dst: netip.MustParseAddrPort("10.0.0.9:40000"),
+			Detector: alert.Signature,
+			Msg:      "ET WEB_SERVER an error goes out",
+			Class:    "Potentially Bad Traffic",
+			Metadata: metadata,
+			Src:      netip.MustParseAddrPort(server + ":80"),
+			Dst:      netip.MustParseAddrPort("10.0.0.9:40000"),
 		}
 	}
 	known := Known{Assets: assets}
-	f("only the origin knows its public address", known.Label(answer("59.0.0.7", nil)), "10.0.0.9(gateway) 59.0.0.7(portal) likely_succeeded")
+	f("only the origin knows its public address", known.Label(answer("59.0.0.7", nil)),
+		"10.0.0.9(gateway) 59.0.0.7(portal) likely_succeeded")
 	f("an unregistered victim", known.Label(answer("10.0.0.1", nil)), "10.0.0.9(gateway) 10.0.0.1() likely_succeeded")
 	f("a rule with many labels, and one of ours", known.Label(answer("59.0.0.7", map[string][]string{
 		"a":         make([]string, 2*wire.AlertLabelsMax),
@@ -52,5 +59,6 @@ func TestRolesTravelOrAreDerived(t *testing.T) {
 	})),
 		"10.0.0.9(gateway) 59.0.0.7(portal) likely_succeeded")
 	f("from an older node", answer("10.0.0.1", nil), "10.0.0.9() 10.0.0.1() likely_succeeded")
-	f("which named the asset at one of the ends", answer("10.0.0.1", map[string][]string{labelAsset: {"gateway"}}), "10.0.0.9() 10.0.0.1() likely_succeeded")
+	f("which named the asset at one of the ends", answer("10.0.0.1", map[string][]string{labelAsset: {"gateway"}}),
+		"10.0.0.9() 10.0.0.1() likely_succeeded")
 }

@@ -44,7 +44,9 @@ func (l *ledger) Watch() <-chan struct{} {
 	return l.changed
 }
 
-func (l *ledger) Numbered(_ context.Context, from records.Position, b *event.Batch, most int) (records.Position, bool, error) {
+func (l *ledger) Numbered(
+	_ context.Context, from records.Position, b *event.Batch, most int,
+) (records.Position, bool, error) {
 	ends, _ := l.EndPosition()
 	b.Reset()
 	var e event.Event
@@ -141,7 +143,8 @@ func TestStoreHasEveryAlertOnce(t *testing.T) {
 			rows := slices.Clone(s.rows)
 			slices.Sort(rows)
 			if want := int(ends[0] + ends[1] - 2); len(rows) != want || len(slices.Compact(rows)) != want {
-				t.Fatalf("%s: %d rows, %d of them different, want %d", when, len(s.rows), len(slices.Compact(rows)), want)
+				t.Fatalf("%s: %d rows, %d of them different, want %d", when, len(s.rows), len(slices.Compact(rows)),
+					want)
 			}
 		}
 		check("at first")

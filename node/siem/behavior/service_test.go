@@ -34,7 +34,12 @@ func TestBaselinesOutliveARestartSealed(t *testing.T) {
 	end()
 	for life, hour := range []int{9, 24 + 20} {
 		var detector engine.Detector
-		b := &Service{HomeNet: "10.0.0.0/8", File: file, Sealer: must(gmcrypto.NewSealer(make([]byte, 16))), Use: func(d engine.Detector) { detector = d }}
+		b := &Service{
+			HomeNet: "10.0.0.0/8",
+			File:    file,
+			Sealer:  must(gmcrypto.NewSealer(make([]byte, 16))),
+			Use:     func(d engine.Detector) { detector = d },
+		}
 		must(0, b.Restore())
 		install, _ := Scenarios{b}.Build([]policy.Document{hours("440000")})
 		must(install(t.Context()))
@@ -63,7 +68,8 @@ func TestACountyCannotDisplaceAScenario(t *testing.T) {
 func TestOnlyScenariosWithBaselinesCountAsLearning(t *testing.T) {
 	b := &Service{HomeNet: "any", Use: func(engine.Detector) {}}
 	plain := hours("440000")
-	plain.Name, plain.Body = "plain", []byte("{scenario: plain, title: Plain, by: user.name, steps: {match: {user.name: '*'}}}")
+	plain.Name, plain.Body = "plain", []byte(
+		"{scenario: plain, title: Plain, by: user.name, steps: {match: {user.name: '*'}}}")
 	for _, c := range []struct {
 		docs              []policy.Document
 		running, learning int

@@ -27,7 +27,9 @@ import (
 func sigmaRules(b *testing.B, most int) *sigma.Set {
 	var files []sigma.File
 	err := filepath.WalkDir("../../../../shared/data/sigma", func(path string, _ fs.DirEntry, err error) error {
-		if err != nil || len(files) == most || !strings.HasSuffix(path, ".yml") || strings.Contains(path, "/windows/") || strings.Contains(path, "_win_") {
+		if err != nil || len(files) == most || !strings.HasSuffix(path, ".yml") ||
+			strings.Contains(path, "/windows/") ||
+			strings.Contains(path, "_win_") {
 			return err
 		}
 		text, err := os.ReadFile(path)
@@ -67,7 +69,8 @@ func sampleLines(n int) []byte {
 					"RcvPkts=7,RcvBytes=%d,SourceVpnID=0,DestinationVpnID=0,SourceZone=trust,"+
 					"DestinationZone=untrust,PolicyName=trust-untrust,CloseReason=tcp-fin,"+
 					"ApplicationName=HTTPS.\n",
-				at, r.IntN(250), address(), r.IntN(60000)+1024, r.IntN(60000), now.Unix()-9, now.Unix(), r.IntN(9000), r.IntN(90000))
+				at, r.IntN(250), address(), r.IntN(60000)+1024, r.IntN(60000), now.Unix()-9, now.Unix(), r.IntN(9000),
+				r.IntN(90000))
 		case 3:
 			fmt.Fprintf(&out,
 				"<134>id=tos time=\"%s\" fw=TopsecOS  pri=6 type=ac  recorder=FW-NAT src=10.20.2.%d dst=%s "+
@@ -79,8 +82,8 @@ func sampleLines(n int) []byte {
 	return out.Bytes()
 }
 
-// BenchmarkSyslogToJournal sends syslog over two TCP connections, to be read, normalized, written to disk, and judged by 300 Sigma rules. The senders
-// share the cores.
+// BenchmarkSyslogToJournal sends syslog over two TCP connections, to be read, normalized, written to disk, and judged
+// by 300 Sigma rules. The senders share the cores.
 func BenchmarkSyslogToJournal(b *testing.B) {
 	rules := sigmaRules(b, 300)
 	set, err := normalize.CompileOverBuiltin(nil)

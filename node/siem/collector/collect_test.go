@@ -111,7 +111,8 @@ func TestBytesCanBeMadeAgain(t *testing.T) {
 		m := &memory{}
 		c := collector(m, nil)
 		o := c.open(logs.Wait, 0)
-		if err := errors.Join(o.Line(c.inputs[0].Sender("10.0.0.9", netip.Addr{}), []byte(line)), o.Commit(t.Context())); err != nil {
+		if err := errors.Join(o.Line(c.inputs[0].Sender("10.0.0.9", netip.Addr{}), []byte(line)),
+			o.Commit(t.Context())); err != nil {
 			t.Fatal(err)
 		}
 		e := m.events[0]
@@ -150,7 +151,10 @@ func TestTimesThatAreNotBelieved(t *testing.T) {
 		m := &memory{}
 		c := collector(m, nil)
 		o := c.open(logs.Wait, 0)
-		err := o.Event(c.inputs[0].Sender("x", netip.Addr{}), func(e *event.Event) error { e.Time = at.UnixNano(); return nil })
+		err := o.Event(c.inputs[0].Sender("x", netip.Addr{}), func(e *event.Event) error {
+			e.Time = at.UnixNano()
+			return nil
+		})
 		if err = errors.Join(err, o.Commit(t.Context())); err != nil {
 			t.Fatal(err)
 		}
@@ -174,7 +178,8 @@ func TestWhoHasReadTheTextIsBelieved(t *testing.T) {
 		o := c.open(logs.Wait, 0)
 		err := o.Event(c.inputs[0].Sender("x", netip.Addr{}), func(e *event.Event) error {
 			e.Class = class
-			e.Str(event.EventOriginal, "<38>Dec  7 10:13:06 bastion sshd[77]: Failed password for root from 203.0.113.9 port 2233 ssh2")
+			e.Str(event.EventOriginal,
+				"<38>Dec  7 10:13:06 bastion sshd[77]: Failed password for root from 203.0.113.9 port 2233 ssh2")
 			return nil
 		})
 		if err = errors.Join(err, o.Commit(t.Context())); err != nil {
@@ -197,7 +202,8 @@ func TestNobodyForgesOurNames(t *testing.T) {
 		m := &memory{}
 		c := collector(m, nil)
 		o := c.open(logs.Wait, 0)
-		if err := errors.Join(o.Line(c.inputs[0].Sender("10.0.0.9", netip.Addr{}), []byte(line)), o.Commit(t.Context())); err != nil {
+		if err := errors.Join(o.Line(c.inputs[0].Sender("10.0.0.9", netip.Addr{}), []byte(line)),
+			o.Commit(t.Context())); err != nil {
 			t.Fatal(err)
 		}
 		e := m.events[0]
@@ -292,7 +298,8 @@ func TestAPanicOfDetectionCostsOneEvent(t *testing.T) {
 	if err := o.Commit(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if f := from.Status().Faults; strings.Join(seen, "") != "ab" || len(f) != 1 || f[0].Count != 2 || f[0].Sample != "strange" {
+	if f := from.Status().Faults; strings.Join(seen, "") != "ab" || len(f) != 1 || f[0].Count != 2 ||
+		f[0].Sample != "strange" {
 		t.Errorf("judged %q, faults %+v", seen, f)
 	}
 }
@@ -306,7 +313,8 @@ func TestAPanicOfAPackCostsNoLine(t *testing.T) {
 	if err := errors.Join(o.Line(from, []byte("a")), o.Line(from, []byte("b")), o.Commit(t.Context())); err != nil {
 		t.Fatal(err)
 	}
-	if f := from.Status().Faults; len(m.events) != 2 || m.events[1].Text(event.EventOriginal) != "b" || len(f) != 1 || f[0].Count != 2 {
+	if f := from.Status().Faults; len(m.events) != 2 || m.events[1].Text(event.EventOriginal) != "b" || len(f) != 1 ||
+		f[0].Count != 2 {
 		t.Errorf("kept %d lines, faults %+v", len(m.events), f)
 	}
 }
@@ -341,7 +349,8 @@ func TestSilentSendersMakeRoom(t *testing.T) {
 	}
 	c.checkSilentSenders(time.Now().Add(time.Hour))
 	if len(told) != silencesMax || told[0].From != device || len(told)+told[silencesMax-1].Others != sendersMax/2 {
-		t.Errorf("%d reports, the first of %s, the last for %d others", len(told), told[0].From.Name, told[len(told)-1].Others)
+		t.Errorf("%d reports, the first of %s, the last for %d others", len(told), told[0].From.Name,
+			told[len(told)-1].Others)
 	}
 	if late := in.Sender("late", netip.Addr{}); late.Name != "late" {
 		t.Error("a device that came later has no name")

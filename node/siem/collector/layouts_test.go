@@ -20,8 +20,10 @@ func TestW3CColumnsSurviveACrash(t *testing.T) {
 		t.Helper()
 		c := New(cfg)
 		o := c.open(logs.Wait, 0)
-		doc := fmt.Appendf(nil, `{"@timestamp":"2020-11-12T02:00:09Z","message":%q,"log":{"file":{"path":%q}}}`, line, file)
-		if err := errors.Join(o.Line(c.inputs[0].Sender("web1", netip.Addr{}), doc), o.Commit(t.Context())); err != nil {
+		doc := fmt.Appendf(nil, `{"@timestamp":"2020-11-12T02:00:09Z","message":%q,"log":{"file":{"path":%q}}}`, line,
+			file)
+		if err := errors.Join(o.Line(c.inputs[0].Sender("web1", netip.Addr{}), doc),
+			o.Commit(t.Context())); err != nil {
 			t.Fatal(err)
 		}
 		for _, want := range wants {
@@ -36,7 +38,8 @@ func TestW3CColumnsSurviveACrash(t *testing.T) {
 	if len(m.events) > 0 {
 		t.Errorf("a directive is stored: %s", m.events[0].AppendJSON(nil))
 	}
-	ship("a.log", "02:00:06 203.0.113.8 192.0.2.1 /a", `"source.ip":"203.0.113.8"`, `"url.path":"/a"`, `"@timestamp":"2020-11-11T02:00:06`, `"iis"`)
+	ship("a.log", "02:00:06 203.0.113.8 192.0.2.1 /a", `"source.ip":"203.0.113.8"`,
+		`"url.path":"/a"`, `"@timestamp":"2020-11-11T02:00:06`, `"iis"`)
 	ship("b.log", "2020-11-12,02:00:06,203.0.113.8,192.0.2.1", `"source.ip":"192.0.2.1"`)
 
 	if err := os.WriteFile(filepath.Join(cfg.Dir, layoutsFile), []byte(`{"lay`), 0o600); err != nil {

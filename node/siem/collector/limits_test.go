@@ -21,7 +21,8 @@ func TestSendersBeyondTheLimitShareAName(t *testing.T) {
 	noError(t, o.Commit(t.Context()))
 	events, _ := m.counts()
 	most, unnamed := c.Senders()
-	if first := c.Status()[0].Senders[0]; most != 2 || unnamed != 3 || events != 5 || first.Name != overflowSender || first.Lines != 3 {
+	if first := c.Status()[0].Senders[0]; most != 2 || unnamed != 3 || events != 5 || first.Name != overflowSender ||
+		first.Lines != 3 {
 		t.Errorf("%d senders, %d unnamed, %d events, %+v", most, unnamed, events, first)
 	}
 }
@@ -36,12 +37,14 @@ func TestLinesBeyondTheLimitAreStoredUnjoined(t *testing.T) {
 		t.Helper()
 		noError(t, c.flushBatches(0))
 		events, _ := m.counts()
-		if waiting, unjoined := c.Multiline(); waiting != wantWaiting || unjoined != wantUnjoined || events != int(wantUnjoined) {
+		if waiting, unjoined := c.Multiline(); waiting != wantWaiting || unjoined != wantUnjoined ||
+			events != int(wantUnjoined) {
 			t.Errorf("%d wait, %d were not joined, %d events", waiting, unjoined, events)
 		}
 	}
 	for i := range 3 {
-		noError(t, o.Line(c.inputs[0].Sender(strconv.Itoa(i), netip.Addr{}), []byte("2020-11-12T02:00:01Z stdout P the beginning")))
+		noError(t, o.Line(c.inputs[0].Sender(strconv.Itoa(i), netip.Addr{}),
+			[]byte("2020-11-12T02:00:01Z stdout P the beginning")))
 	}
 	expect(2, 1)
 	noError(t, c.flushFragments(time.Now().Add(-time.Hour))) // none is due, but half of the room is made free

@@ -54,7 +54,8 @@ func TestPositionsOfARemovedInputExpire(t *testing.T) {
 	if pass(10); hasPosition(c, "removed") || !hasPosition(c, "returns") {
 		t.Errorf("removed: %t, returned for a moment: %t", hasPosition(c, "removed"), hasPosition(c, "returns"))
 	}
-	if pass(11); c.Positions() != 2 || !hasPosition(c, "stays") || !hasPosition(c, "cannot run") || len(c.owners.byInput) != 2 {
+	if pass(11); c.Positions() != 2 || !hasPosition(c, "stays") || !hasPosition(c, "cannot run") ||
+		len(c.owners.byInput) != 2 {
 		t.Errorf("%d positions of %d inputs are left", c.Positions(), len(c.owners.byInput))
 	}
 }
@@ -101,12 +102,20 @@ func TestPositionsExpireWithoutAnyInput(t *testing.T) {
 			noError(t, c.Run(ctx))
 			return c
 		}
-		cfg.Inputs = []Input{{Name: "in", Run: script{run: func(_ context.Context, in logs.Intake) error { return in.Keep("key", []byte("7")) }}}}
+		cfg.Inputs = []Input{
+			{
+				Name: "in",
+				Run:  script{run: func(_ context.Context, in logs.Intake) error { return in.Keep("key", []byte("7")) }},
+			},
+		}
 		if !hasPosition(run(time.Second), "in") {
 			t.Fatal("no position was kept")
 		}
 		var removed []string
-		cfg.Inputs, cfg.RemoveFile = nil, func(path string) error { removed = append(removed, path); return os.Remove(path) }
+		cfg.Inputs, cfg.RemoveFile = nil, func(path string) error {
+			removed = append(removed, path)
+			return os.Remove(path)
+		}
 		if hasPosition(run(11*day), "in") || len(removed) != 1 {
 			t.Errorf("deleted: %v", removed)
 		}

@@ -24,7 +24,8 @@ func TestLinesInWrappersAndEncodings(t *testing.T) {
 		o, from := c.open(logs.Wait, 0), c.inputs[0].Sender(fmt.Sprint(n), netip.Addr{})
 		for _, line := range lines { // a commit after each: nothing may be lost, and all must still be joined
 			before := len(m.events)
-			if err := errors.Join(o.Line(from, []byte(line)), o.Commit(t.Context())); err != nil || line[0] != '#' && m.disk != before+1 {
+			if err := errors.Join(o.Line(from, []byte(line)),
+				o.Commit(t.Context())); err != nil || line[0] != '#' && m.disk != before+1 {
 				t.Fatalf("%q is not on disk: %v", line, err)
 			}
 		}
@@ -44,7 +45,9 @@ func TestLinesInWrappersAndEncodings(t *testing.T) {
 		f(`"user.name":"`+name, user(name))
 	}
 	f(ssh+`|"event.count":5`, head+"message repeated 5 times: [ "+guess+"]")
-	f(ssh+"|2020-09-13T12:26:40", `{"__REALTIME_TIMESTAMP":"1600000000000000","_HOSTNAME":"gw","SYSLOG_IDENTIFIER":"sshd","_PID":"811","MESSAGE":"`+guess+`"}`)
+	f(ssh+"|2020-09-13T12:26:40",
+		`{"__REALTIME_TIMESTAMP":"1600000000000000","_HOSTNAME":"gw","SYSLOG_IDENTIFIER":"sshd","_PID":"811","MESSAGE":"`+
+			guess+`"}`)
 	f(ssh, `{"PROGRAM":"sshd","PID":"811","HOST":"gw","MESSAGE":"`+guess+`"}`)
 	f(`"user.name":"root"|"host.name":"web01"|"log.file.path":"/var/log/auth.log"`, // Vector
 		`{"host":"web01","file":"/var/log/auth.log","source_type":"file","appname":"sshd","message":"`+guess+`"}`)
@@ -57,14 +60,20 @@ func TestLinesInWrappersAndEncodings(t *testing.T) {
 		`{"remote_addr":"203.0.113.8","time_iso8601":"2020-11-12T23:00:00+08:00","request":"GET / HTTP/1.1","status":200}`,
 		`CEF:0|A|B|1|7|accept|1|rt=Nov 12 2020 23:00:00 GMT+08:00 dst=10.0.0.1`,
 	} {
-		f(`"@timestamp":"2020-11-12T15:00:00|"event.created":"2020-11-12T15:30:20`, fmt.Sprintf(`{"@timestamp":"2020-11-12T15:30:20Z","message":%q}`, line))
+		f(`"@timestamp":"2020-11-12T15:00:00|"event.created":"2020-11-12T15:30:20`,
+			fmt.Sprintf(`{"@timestamp":"2020-11-12T15:30:20Z","message":%q}`, line))
 	}
-	f(`"user.name":"li"|2020-11-02T00:30:00`, `{"EventTime":"2020-11-02 08:30:00","EventID":4625,"Channel":"Security","TargetUserName":"li","Message":"x"}`)
-	f(`"source.ip":"203.0.113.8"|T02:00:06|"http.response.bytes":85|"network.forwarded_ip":["192.0.2.1"]`, "#Fields: date time s-ip",
-		"#Fields: date time c-ip cs-uri-stem sc-bytes X-Forwarded-For", "2020-11-12 02:00:06 203.0.113.8 /a 85 192.0.2.1")
+	f(`"user.name":"li"|2020-11-02T00:30:00`,
+		`{"EventTime":"2020-11-02 08:30:00","EventID":4625,"Channel":"Security","TargetUserName":"li","Message":"x"}`)
+	f(`"source.ip":"203.0.113.8"|T02:00:06|"http.response.bytes":85|"network.forwarded_ip":["192.0.2.1"]`,
+		"#Fields: date time s-ip",
+		"#Fields: date time c-ip cs-uri-stem sc-bytes X-Forwarded-For",
+		"2020-11-12 02:00:06 203.0.113.8 /a 85 192.0.2.1")
 	const id = " msg=audit(1600000000.000:7): "
-	f(`"process.command_line":"sh -c a b"|"/usr/bin/sh"|"/tmp"|process_creation`, "type=SYSCALL"+id+`pid=5 exe="/usr/bin/sh"`,
-		"type=EXECVE"+id+`argc=3 a0="sh" a1="-c" a2=612062`, "type=CWD"+id+`cwd="/tmp"`, "type=PROCTITLE"+id+"proctitle=7368")
+	f(`"process.command_line":"sh -c a b"|"/usr/bin/sh"|"/tmp"|process_creation`,
+		"type=SYSCALL"+id+`pid=5 exe="/usr/bin/sh"`,
+		"type=EXECVE"+id+`argc=3 a0="sh" a1="-c" a2=612062`, "type=CWD"+id+`cwd="/tmp"`,
+		"type=PROCTITLE"+id+"proctitle=7368")
 
 	line, o := head+guess, c.open(logs.Wait, 0)
 	from := c.inputs[0].Sender("utc", netip.Addr{})

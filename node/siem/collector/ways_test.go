@@ -30,7 +30,9 @@ func ownFields(t *testing.T, e *event.Event) string {
 	if err := json.Unmarshal(e.AppendJSON(nil), &all); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"fengsui.collector", "fengsui.sender", "event.sequence", "event.ingested", "event.created"} {
+	for _, name := range []string{
+		"fengsui.collector", "fengsui.sender", "event.sequence", "event.ingested", "event.created",
+	} {
 		delete(all, name)
 	}
 	return fmt.Sprint(all)
@@ -44,17 +46,24 @@ func TestTheSameLinesByEveryWayIn(t *testing.T) {
 		}
 	}
 	forms := []string{
-		"sshd[7]: Failed password for USER from IP port 22 ssh2", "sshd[7]: message repeated 3 times: [ Failed password for USER from IP port 22 ssh2]",
-		"sudo: USER : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/bin/ls", "CRON[9]: (USER) CMD (ping IP)", "app: user=USER src=IP action=login", "app: 用户登录失败 IP",
-		`nginx: IP - USER [12/Nov/2020:15:00:00 +0000] "GET /a?b HTTP/1.1" 200 5 "-" "curl"`, "CEF:0|V|P|1|9|scan|7|src=IP suser=USER",
+		"sshd[7]: Failed password for USER from IP port 22 ssh2",
+		"sshd[7]: message repeated 3 times: [ Failed password for USER from IP port 22 ssh2]",
+		"sudo: USER : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/bin/ls",
+		"CRON[9]: (USER) CMD (ping IP)",
+		"app: user=USER src=IP action=login",
+		"app: 用户登录失败 IP",
+		`nginx: IP - USER [12/Nov/2020:15:00:00 +0000] "GET /a?b HTTP/1.1" 200 5 "-" "curl"`,
+		"CEF:0|V|P|1|9|scan|7|src=IP suser=USER",
 		"kernel: IN=eth0 OUT= SRC=IP DST=10.0.0.1 LEN=40 PROTO=TCP SPT=1 DPT=22",
 		`app: {"user":"USER","src_ip":"IP"}`,
 		"postfix/smtpd[3]: connect from unknown[IP]",
 	}
 	rnd, lines, quoted := rand.New(rand.NewPCG(1, 2)), []string{}, []string{}
 	for i := range 1000 {
-		fill := strings.NewReplacer("USER=", "USER=", "USER", []string{"root", "张伟", "José"}[rnd.IntN(3)], "IP", fmt.Sprint("203.0.113.", rnd.IntN(250)))
-		line := time.Unix(1600000000+int64(i), 0).In(logs.China()).Format(time.RFC3339) + " gw " + fill.Replace(forms[rnd.IntN(len(forms))])
+		fill := strings.NewReplacer("USER=", "USER=", "USER", []string{"root", "张伟", "José"}[rnd.IntN(3)],
+			"IP", fmt.Sprint("203.0.113.", rnd.IntN(250)))
+		line := time.Unix(1600000000+int64(i), 0).In(logs.China()).Format(time.RFC3339) +
+			" gw " + fill.Replace(forms[rnd.IntN(len(forms))])
 		lines, quoted = append(lines, line), append(quoted, fmt.Sprintf("%q", line))
 	}
 	dir, text := t.TempDir(), strings.Join(lines, "\n")+"\n"
@@ -68,8 +77,13 @@ func TestTheSameLinesByEveryWayIn(t *testing.T) {
 	way := func(kind string, in logs.Input, forward bool, send func(at string)) []*event.Event {
 		m := &memory{}
 		c := New(Config{
-			Packs: packs, Inputs: []Input{{Name: "in", Kind: kind, Run: in}}, Journal: m, Kept: 50 * 365 * day, Dir: t.TempDir(), Forward: forward,
-			Logger: slog.New(slog.DiscardHandler),
+			Packs:   packs,
+			Inputs:  []Input{{Name: "in", Kind: kind, Run: in}},
+			Journal: m,
+			Kept:    50 * 365 * day,
+			Dir:     t.TempDir(),
+			Forward: forward,
+			Logger:  slog.New(slog.DiscardHandler),
 		})
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		done, tick := make(chan error, 1), time.NewTicker(2*time.Millisecond)
@@ -89,14 +103,16 @@ func TestTheSameLinesByEveryWayIn(t *testing.T) {
 	same := func(name string, events []*event.Event) {
 		got := map[string]int{}
 		for _, e := range events {
-			if name == "agent" && e.Find(event.ObserverHostname) != nil { // beside a device, the host names the transport
+			// beside a device, the host names the transport
+			if name == "agent" && e.Find(event.ObserverHostname) != nil {
 				e.Remove(event.HostName)
 			}
 			got[ownFields(t, e)]++
 		}
 		for i, w := range want {
 			if got[w] != 1 || len(events) != len(lines) || len(want) != len(lines) {
-				t.Errorf("%s: %d events; want %s\ngot %s", name, len(events), w, ownFields(t, events[min(i, len(events)-1)]))
+				t.Errorf("%s: %d events; want %s\ngot %s", name, len(events), w,
+					ownFields(t, events[min(i, len(events)-1)]))
 				return
 			}
 		}
@@ -117,16 +133,17 @@ func TestTheSameLinesByEveryWayIn(t *testing.T) {
 	for _, e := range way("file", file(), true, nil) {
 		batch.Add(e)
 	}
-	same("agent", way("agent", &agent.Config{Tokens: tokens, Streams: func(ctx context.Context, handle agent.Handler) error {
-		host, node := net.Pipe()
-		go func() {
-			packed, _ := agent.AppendEvents(agent.AppendToken(nil, "secret"), nil, &batch)
-			_, _ = host.Write(packed) // what is missing shows below
-			_, _ = host.Read(packed)
-			_ = host.Close()
-		}()
-		return handle(ctx, node, func() {})
-	}}, false, nil))
+	same("agent", way("agent",
+		&agent.Config{Tokens: tokens, Streams: func(ctx context.Context, handle agent.Handler) error {
+			host, node := net.Pipe()
+			go func() {
+				packed, _ := agent.AppendEvents(agent.AppendToken(nil, "secret"), nil, &batch)
+				_, _ = host.Write(packed) // what is missing shows below
+				_, _ = host.Read(packed)
+				_ = host.Close()
+			}()
+			return handle(ctx, node, func() {})
+		}}, false, nil))
 	each := func(before, after, between string) string {
 		return before + strings.Join(quoted, after+between+before) + after
 	}
@@ -145,14 +162,18 @@ func TestTheSameLinesByEveryWayIn(t *testing.T) {
 		{"/_bulk", each("{\"create\":{}}\n"+`{"@timestamp":"2021-01-01T00:00:00Z","message":`, "}\n", "")},
 		{"/", each(`{"log":`, "}", "\n")},
 		{"/services/collector/event", each(`{"event":`, "}", "")},
-		{"/loki/api/v1/push", `{"streams":[{"stream":{},"values":[` + each(`["1700000000000000000",`, "]", ",") + `]}]}`},
+		{
+			"/loki/api/v1/push",
+			`{"streams":[{"stream":{},"values":[` + each(`["1700000000000000000",`, "]", ",") + `]}]}`,
+		},
 		{"/loki/api/v1/push", lokiJSON("log")},
 		{"/loki/api/v1/push", lokiJSON("message")},
 		{"/v1/logs", records(`{"stringValue":`, "}")},
 		{"/v1/logs", records(`{"kvlistValue":{"values":[{"key":"log","value":{"stringValue":`, "}}]}}")},
 	} {
 		same(r[0], way("http", &push.Config{Listen: "127.0.0.1:0"}, false, func(at string) {
-			q, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+at+r[0], strings.NewReader(r[1]))
+			q, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+at+r[0],
+				strings.NewReader(r[1]))
 			must(err)
 			q.Header.Set("Content-Type", "application/json")
 			q.Close = true

@@ -86,7 +86,8 @@ func TestGuardRefusesListsThatHurtTheNode(t *testing.T) {
 	if err := checkSafe([]netip.Prefix{{}}, true); !errors.Is(err, ErrGuard) {
 		t.Errorf("invalid prefix: %v", err)
 	}
-	if err := checkSafe(make([]netip.Prefix, entriesMax+1), false); !errors.Is(err, ErrGuard) || !strings.Contains(err.Error(), "65537 entries") {
+	if err := checkSafe(make([]netip.Prefix, entriesMax+1),
+		false); !errors.Is(err, ErrGuard) || !strings.Contains(err.Error(), "65537 entries") {
 		t.Errorf("long list: %v", err)
 	}
 }
@@ -98,10 +99,12 @@ func TestOffRefusesWithTheReason(t *testing.T) {
 	}
 	err = e.Apply(t.Context(), blocks(t, "203.0.113.9/32"))
 	var r *Refusal
-	if !errors.As(err, &r) || !errors.Is(err, ErrOff) || err.Error() != "enforcement is off at 440111/n1; set enforce.mode to nftables" {
+	if !errors.As(err, &r) || !errors.Is(err, ErrOff) ||
+		err.Error() != "enforcement is off at 440111/n1; set enforce.mode to nftables" {
 		t.Errorf("%v", err)
 	}
-	if s := e.Status(); s.State != StateOff || s.Mode != config.EnforceOff || s.Reason != err.Error() || len(s.Entries) != 0 {
+	if s := e.Status(); s.State != StateOff || s.Mode != config.EnforceOff || s.Reason != err.Error() ||
+		len(s.Entries) != 0 {
 		t.Errorf("%+v", s)
 	}
 	if err := errors.Join(e.Close(), e.Close()); err != nil {
@@ -180,7 +183,8 @@ func TestStatusFollowsTheKernel(t *testing.T) {
 	state := func(want string, entries ...string) Status {
 		t.Helper()
 		s := e.Status()
-		if s.State != want || !slices.Equal(s.Entries, prefixes(t, entries...)) || (s.Reason == "") != (want == StateIdle || want == StateInForce) {
+		if s.State != want || !slices.Equal(s.Entries, prefixes(t, entries...)) ||
+			(s.Reason == "") != (want == StateIdle || want == StateInForce) {
 			t.Errorf("got %+v, want %s %v", s, want, entries)
 		}
 		return s
@@ -198,7 +202,8 @@ func TestStatusFollowsTheKernel(t *testing.T) {
 	state(StateRefused, "203.0.113.9/32")
 
 	k.fail = &Refusal{ErrCapability, "nftables takes CAP_NET_ADMIN, which the process lacks"}
-	if err := e.Apply(t.Context(), nil); !errors.Is(err, ErrCapability) || err.Error() != "nftables takes CAP_NET_ADMIN, which the process lacks at 440106/n1" {
+	if err := e.Apply(t.Context(), nil); !errors.Is(err, ErrCapability) ||
+		err.Error() != "nftables takes CAP_NET_ADMIN, which the process lacks at 440106/n1" {
 		t.Errorf("%v", err)
 	}
 	state(StateRefused, "203.0.113.9/32")

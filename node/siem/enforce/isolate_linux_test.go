@@ -9,9 +9,11 @@ import (
 
 func TestIsolationLeavesTheSiteAndEndsByItself(t *testing.T) {
 	r := newRig(t)
-	here, here6, self := r.socket(r.router, "10.9.0.1:0"), r.socket(r.router, "[fd09::1]:0"), r.socket(r.router, "10.9.0.1:0")
+	here, here6, self := r.socket(r.router, "10.9.0.1:0"), r.socket(r.router, "[fd09::1]:0"),
+		r.socket(r.router, "10.9.0.1:0")
 	node, beside := r.socket(r.left, "10.9.0.2:7400"), r.socket(r.left, "10.9.0.2:22")
-	neighbour, six, admin := r.socket(r.left, "10.9.0.3:7400"), r.socket(r.left, "[fd09::2]:0"), r.socket(r.right, "10.10.0.2:0")
+	neighbour, six, admin := r.socket(r.left, "10.9.0.3:7400"), r.socket(r.left, "[fd09::2]:0"),
+		r.socket(r.right, "10.10.0.2:0")
 	speaks := func(a, b *net.UDPConn, want bool) {
 		t.Helper()
 		for _, way := range [][2]*net.UDPConn{{a, b}, {b, a}} {

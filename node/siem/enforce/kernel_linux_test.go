@@ -35,7 +35,11 @@ func TestMain(m *testing.M) {
 		if err == nil {
 			err = e.Apply(context.Background(), permanent([]netip.Prefix{netip.MustParsePrefix("203.0.113.9/32")}))
 		}
-		_ = json.NewEncoder(os.Stdout).Encode(map[string]any{"capability": errors.Is(err, ErrCapability), "text": fmt.Sprint(err), "state": e.Status().State})
+		_ = json.NewEncoder(os.Stdout).Encode(map[string]any{
+			"capability": errors.Is(err, ErrCapability),
+			"text":       fmt.Sprint(err),
+			"state":      e.Status().State,
+		})
 		return
 	}
 	os.Exit(m.Run())
@@ -78,7 +82,8 @@ func newRig(t *testing.T) *rig {
 			_ = ns.Close()
 		}
 	})
-	r.wire("l", r.left, []string{"10.9.0.1/24", "fd09::1/64"}, []string{"10.9.0.2/24", "10.9.0.3/24", "fd09::2/64"}, "10.9.0.1")
+	r.wire("l", r.left, []string{"10.9.0.1/24", "fd09::1/64"}, []string{"10.9.0.2/24", "10.9.0.3/24", "fd09::2/64"},
+		"10.9.0.1")
 	r.wire("r", r.right, []string{"10.10.0.1/24"}, []string{"10.10.0.2/24"}, "10.10.0.1")
 	if err := os.WriteFile("/proc/sys/net/ipv4/ip_forward", []byte("1"), 0o644); err != nil {
 		t.Fatal(err)
@@ -116,7 +121,11 @@ func (r *rig) up(name string, addrs ...string) {
 
 func (r *rig) wire(name string, far netns.NsHandle, near, there []string, gateway string) {
 	r.t.Helper()
-	r.must(netlink.LinkAdd(&netlink.Veth{LinkAttrs: netlink.LinkAttrs{Name: name}, PeerName: name + "p", PeerNamespace: netlink.NsFd(far)}))
+	r.must(netlink.LinkAdd(&netlink.Veth{
+		LinkAttrs:     netlink.LinkAttrs{Name: name},
+		PeerName:      name + "p",
+		PeerNamespace: netlink.NsFd(far),
+	}))
 	r.up(name, near...)
 	r.in(far, func() {
 		r.up(name+"p", there...)
@@ -267,10 +276,13 @@ func TestLongListGoesInWhole(t *testing.T) {
 	list := make([]netip.Prefix, 0, entriesMax)
 	for i := range entriesMax {
 		if i%4 == 0 {
-			list = append(list, netip.PrefixFrom(netip.AddrFrom16([16]byte{0x20, 1, 0xd, 0xb8, byte(i >> 16), byte(i >> 8), byte(i), 15: 1}), 128))
+			list = append(list, netip.PrefixFrom(netip.AddrFrom16([16]byte{
+				0x20, 1, 0xd, 0xb8, byte(i >> 16), byte(i >> 8), byte(i), 15: 1,
+			}), 128))
 			continue
 		}
-		list = append(list, netip.PrefixFrom(netip.AddrFrom4([4]byte{100, byte(i >> 15), byte(i >> 7), byte(i<<1) & 0xfe}), 32))
+		list = append(list,
+			netip.PrefixFrom(netip.AddrFrom4([4]byte{100, byte(i >> 15), byte(i >> 7), byte(i<<1) & 0xfe}), 32))
 	}
 	began := time.Now()
 	r.must(e.Apply(t.Context(), permanent(list)))
@@ -347,7 +359,8 @@ func TestMissingCapabilityIsNamed(t *testing.T) {
 			Capability  bool
 			Text, State string
 		}
-		if err := json.Unmarshal(out, &got); err != nil || !got.Capability || got.Text != want || got.State != StateRefused {
+		if err := json.Unmarshal(out,
+			&got); err != nil || !got.Capability || got.Text != want || got.State != StateRefused {
 			t.Errorf("%s: %v %s", namespace, err, out)
 		}
 	}

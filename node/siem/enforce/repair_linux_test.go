@@ -257,7 +257,8 @@ func TestTheKernelTellsWhatIsLeftOfAnIsolation(t *testing.T) {
 
 func TestANodesPortOpensNoServiceOfAnIsolatedHost(t *testing.T) {
 	r := newRig(t)
-	agent, service, node := r.socket(r.router, "10.9.0.1:0"), r.socket(r.router, "10.9.0.1:161"), r.socket(r.left, "10.9.0.2:7400")
+	agent, service, node := r.socket(r.router, "10.9.0.1:0"), r.socket(r.router, "10.9.0.1:161"),
+		r.socket(r.left, "10.9.0.2:7400")
 	r.must(Isolator{}.Isolate([]netip.AddrPort{netip.MustParseAddrPort("10.9.0.2:7400")}, nil, time.Hour))
 	r.wantPass(agent, node)
 	r.wantPass(node, agent)

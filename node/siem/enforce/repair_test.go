@@ -54,7 +54,8 @@ func TestAGapThatCannotBeClosedIsToldWithItsTimes(t *testing.T) {
 		t.Errorf("applying during the gap: %v", err)
 	}
 	s := e.Status()
-	if s.State != StateFailed || s.Since.Before(lost) || s.Since.After(noticed) || len(s.Entries) != 0 || len(s.Gaps) != 1 {
+	if s.State != StateFailed || s.Since.Before(lost) || s.Since.After(noticed) || len(s.Entries) != 0 ||
+		len(s.Gaps) != 1 {
 		t.Errorf("during the gap: %+v", s)
 	}
 

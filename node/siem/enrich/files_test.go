@@ -20,7 +20,8 @@ func known(t testing.TB, assets, zones, places []byte) (string, error) {
 	t.Helper()
 	cfg := config.Default()
 	cfg.Data = t.TempDir()
-	cfg.Assets, cfg.ZonesFile, cfg.Places = filepath.Join(cfg.Data, "assets.txt"), filepath.Join(cfg.Data, "zones.txt"), filepath.Join(cfg.Data, "places.csv")
+	cfg.Assets, cfg.ZonesFile, cfg.Places = filepath.Join(cfg.Data, "assets.txt"),
+		filepath.Join(cfg.Data, "zones.txt"), filepath.Join(cfg.Data, "places.csv")
 	for name, content := range map[string][]byte{cfg.Assets: assets, cfg.ZonesFile: zones, cfg.Places: places} {
 		if err := os.WriteFile(name, content, 0o600); err != nil {
 			t.Fatal(err)
@@ -98,7 +99,8 @@ func TestFilesThatCannotBeReadNameTheirPlace(t *testing.T) {
 		"places.csv: line 1": {"", "", "1.0.1,1.0.3.255,中国\n"},
 		"PDF":                {"%PDF-1.7\n\x00\x01"},
 	} {
-		if _, err := known(t, []byte(files[0]), []byte(files[1]), []byte(files[2])); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := known(t, []byte(files[0]), []byte(files[1]),
+			[]byte(files[2])); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
 	}

@@ -56,7 +56,11 @@ func TestMissingLogsDegradeHealthAndFailVerify(t *testing.T) {
 	must(err)
 	c := &classCounts{class: event.ClassLog, name: "logs", dir: filepath.Join(data, format.StoreDir, "logs")}
 	c.engine = embeddedCounter(c.dir)
-	c.record, m.eventCounts = counts.Record{Node: node, Retention: victorialogs.RetentionMin, Mark: m.currentMark(c.class)}, []*classCounts{c}
+	c.record, m.eventCounts = counts.Record{
+		Node:      node,
+		Retention: victorialogs.RetentionMin,
+		Mark:      m.currentMark(c.class),
+	}, []*classCounts{c}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	all := task.Group{Stop: cancel}
 	defer func() {

@@ -37,7 +37,13 @@ type countedNode struct {
 
 func withCounts(t *testing.T, f func(n *countedNode)) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &countedNode{t: t, dir: t.TempDir(), days: []string{""}, state: victorialogs.State{Up: true}, stop: func() {}}
+		n := &countedNode{
+			t:     t,
+			dir:   t.TempDir(),
+			days:  []string{""},
+			state: victorialogs.State{Up: true},
+			stop:  func() {},
+		}
 		defer func() { n.stop() }()
 		n.restart()
 		f(n)
@@ -120,7 +126,8 @@ func (n *countedNode) after(d time.Duration, health string, alerts ...string) {
 	n.change(func() {
 		for _, a := range n.alerts {
 			got = append(got, a.Rule+": "+strings.TrimPrefix(a.Msg, "the event store of 440106/n1 has lost "))
-			if a.Grade != alert.High || a.Entity != "store:440106/n1/logs" || !strings.Contains(a.Metadata["title_zh"][0], "条日志") {
+			if a.Grade != alert.High || a.Entity != "store:440106/n1/logs" ||
+				!strings.Contains(a.Metadata["title_zh"][0], "条日志") {
 				n.t.Errorf("%+v", a)
 			}
 		}

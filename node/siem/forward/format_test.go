@@ -24,7 +24,8 @@ func TestCEFNamesAnAlertAfterItsRule(t *testing.T) {
 		e.Str(event.Message, c.message)
 		e.Str(event.EventOriginal, c.original)
 		got := string(CEF("1.0")(nil, &e))
-		if !strings.HasPrefix(got, "CEF:0|Fengsui|fengsui|1.0|device|"+c.wantName+"|0|") || !strings.HasSuffix(got, c.wantEnd) {
+		if !strings.HasPrefix(got, "CEF:0|Fengsui|fengsui|1.0|device|"+c.wantName+"|0|") ||
+			!strings.HasSuffix(got, c.wantEnd) {
 			t.Errorf("%+v: %s", c, got)
 		}
 	}

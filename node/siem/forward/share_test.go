@@ -42,7 +42,11 @@ func TestForms(t *testing.T) {
 		name, want string
 		form       Formatter
 	}{
-		{"syslog", "<131>1 2026-12-17T08:00:00.000005Z 440106-n1 fengsui - sshd - " + string(e.AppendJSON(nil)), Syslog(JSON)},
+		{
+			"syslog",
+			"<131>1 2026-12-17T08:00:00.000005Z 440106-n1 fengsui - sshd - " + string(e.AppendJSON(nil)),
+			Syslog(JSON),
+		},
 		{
 			"CEF",
 			`CEF:0|Fengsui|fengsui|1.0|sshd|a\|b=c\\d|8|rt=1797494400000 src=203.0.113.9 suser=root dvchost=440106/n1 msg=Failed password for root\=root\nrootkit 张三root`,
@@ -144,12 +148,17 @@ func TestATargetGetsEverythingItWants(t *testing.T) {
 func TestAPanicCostsATargetOneBatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		from, wire := &given{batches: 3}, &picky{}
-		target := New(Config{Name: "soc", Sources: []Source{from}, Open: func() Transport { return wire }, Form: func(dst []byte, e *event.Event) []byte {
-			if e.Kind == "kind6" {
-				panic("a strange event")
-			}
-			return append(dst, e.Kind...)
-		}})
+		target := New(Config{
+			Name:    "soc",
+			Sources: []Source{from},
+			Open:    func() Transport { return wire },
+			Form: func(dst []byte, e *event.Event) []byte {
+				if e.Kind == "kind6" {
+					panic("a strange event")
+				}
+				return append(dst, e.Kind...)
+			},
+		})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() { done <- target.Run(ctx) }()
@@ -237,7 +246,8 @@ func TestWebhook(t *testing.T) {
 	} {
 		status = c.status
 		left, err := w.Send(t.Context(), [][]byte{[]byte("{1}"), []byte("{2}")})
-		if (err != nil) != c.fail || errors.Is(err, ErrRefused) != c.refuse || (len(left) > 0) != c.fail || got != "Bearer secret {1}\n{2}\n" {
+		if (err != nil) != c.fail || errors.Is(err, ErrRefused) != c.refuse || (len(left) > 0) != c.fail ||
+			got != "Bearer secret {1}\n{2}\n" {
 			t.Errorf("%d: %v, %d left, %q", c.status, err, len(left), got)
 		}
 	}

@@ -14,7 +14,10 @@ import (
 func TestAProbeFlowsLosesAndFallsSilent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := api.CaptureStatus{Name: "eth1", State: "running"}
-		w := &Watch{Sources: func() []api.CaptureStatus { return []api.CaptureStatus{s} }, Inputs: func() []api.InputStatus { return nil }}
+		w := &Watch{
+			Sources: func() []api.CaptureStatus { return []api.CaptureStatus{s} },
+			Inputs:  func() []api.InputStatus { return nil },
+		}
 		for _, c := range []struct {
 			read, lost uint64
 			state      string
@@ -24,7 +27,8 @@ func TestAProbeFlowsLosesAndFallsSilent(t *testing.T) {
 				s.Packets, s.Dropped = s.Packets+c.read, s.Dropped+c.lost
 				w.sample()
 			}
-			if f := w.Feeds("capture:eth1").Feeds[0]; f.State != c.state || f.Rate != float64(c.read+c.lost)/10 || len(f.Samples) != samplesMax {
+			if f := w.Feeds("capture:eth1").Feeds[0]; f.State != c.state || f.Rate != float64(c.read+c.lost)/10 ||
+				len(f.Samples) != samplesMax {
 				t.Errorf("%+v: %+v", c, f)
 			}
 		}
@@ -32,16 +36,26 @@ func TestAProbeFlowsLosesAndFallsSilent(t *testing.T) {
 }
 
 func TestSendersStandInTheirZoneAlsoWhenSilent(t *testing.T) {
-	zones, err := zone.New([]zone.Zone{{Name: "office", Kind: zone.InterVPC, Networks: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}}})
+	zones, err := zone.New([]zone.Zone{
+		{Name: "office", Kind: zone.InterVPC, Networks: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	in := api.InputStatus{
 		State: "running", Silent: []api.SenderStatus{{Name: "10.0.0.2"}},
-		Senders: []api.SenderStatus{{Name: collector.Gone}, {Name: "10.0.0.1", Lines: 9, Shed: 2, Unread: 3, Malformed: []api.Malformed{{Sample: "secret"}}}},
+		Senders: []api.SenderStatus{
+			{Name: collector.Gone},
+			{Name: "10.0.0.1", Lines: 9, Shed: 2, Unread: 3, Malformed: []api.Malformed{{Sample: "secret"}}},
+		},
 	}
-	w := &Watch{Zones: zones, Sources: func() []api.CaptureStatus { return nil }, Inputs: func() []api.InputStatus { return []api.InputStatus{in} }}
-	if f := w.Feeds("").Feeds; len(f) != 2 || f[0].Total.Read != 4 || f[0].Malformed[0].Sample != "" || f[1].State != "silent" || f[1].Zone != "office" {
+	w := &Watch{
+		Zones:   zones,
+		Sources: func() []api.CaptureStatus { return nil },
+		Inputs:  func() []api.InputStatus { return []api.InputStatus{in} },
+	}
+	if f := w.Feeds("").Feeds; len(f) != 2 || f[0].Total.Read != 4 || f[0].Malformed[0].Sample != "" ||
+		f[1].State != "silent" || f[1].Zone != "office" {
 		t.Errorf("%+v", f)
 	}
 }

@@ -74,7 +74,12 @@ func (s *site) add(t testing.TB, origin identity.Site, ids ...int) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		rs = append(rs, journal.Record{ID: id, Type: alertcodec.TypeAlert, At: at, Parts: []journal.Part{{Tag: journal.What, Data: payload}}})
+		rs = append(rs, journal.Record{
+			ID:    id,
+			Type:  alertcodec.TypeAlert,
+			At:    at,
+			Parts: []journal.Part{{Tag: journal.What, Data: payload}},
+		})
 	}
 	b, err := s.codec.Form(rs)
 	if err != nil {
@@ -264,7 +269,9 @@ func TestSearchFindsOwnAlerts(t *testing.T) {
 	s.add(t, "440106", count(1, 300)...)
 	r := reader(t, s)
 	var sids []string
-	n, err := r.Search(t.Context(), Query{Expr: "event.severity:>=3"}, func(f *Found) { sids = append(sids, f.Get("rule.id")) })
+	n, err := r.Search(t.Context(), Query{Expr: "event.severity:>=3"}, func(f *Found) {
+		sids = append(sids, f.Get("rule.id"))
+	})
 	if err != nil || n != 100 || len(sids) != 100 || sids[0] != "300" {
 		t.Fatalf("matched %d, rows %v: %v", n, sids, err)
 	}
@@ -308,7 +315,8 @@ func TestEmptyLedger(t *testing.T) {
 		t.Fatalf("%+v, %v", b, err)
 	}
 	for _, bad := range []string{"!", "1", "0.1", "1.-1", "1.2.3", "1.99999999999999999999"} {
-		if _, err := r.Alerts(t.Context(), api.AlertFilter{Limit: 5, After: bad}); api.CodeOf(err) != api.CodeBadRequest {
+		if _, err := r.Alerts(t.Context(),
+			api.AlertFilter{Limit: 5, After: bad}); api.CodeOf(err) != api.CodeBadRequest {
 			t.Errorf("position %q: %v", bad, err)
 		}
 	}

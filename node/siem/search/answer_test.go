@@ -81,7 +81,12 @@ func site(t *testing.T) (*Site, *event.Batch) {
 	if _, err := store.Has(t.Context(), event.ClassLog, 0, 1); err != nil { // so that all can be found
 		t.Fatal(err)
 	}
-	reader, err := records.New(records.Config{Site: "440106", Ledger: &ledger.Handle{}, Codec: &journal.Codec{}, Sealer: noSealer{}})
+	reader, err := records.New(records.Config{
+		Site:   "440106",
+		Ledger: &ledger.Handle{},
+		Codec:  &journal.Codec{},
+		Sealer: noSealer{},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,7 +126,8 @@ func TestEventsAreFoundPageByPage(t *testing.T) {
 	}
 }
 
-// TestPagesGoOnBehindARowOfAnotherSite asks for what follows a row of the same moment that a site before or behind this one gave.
+// TestPagesGoOnBehindARowOfAnotherSite asks for what follows a row of the same moment that a site before or behind this
+// one gave.
 func TestPagesGoOnBehindARowOfAnotherSite(t *testing.T) {
 	s, b := site(t)
 	var e event.Event
@@ -190,7 +196,8 @@ func TestStoreAndMemoryAgree(t *testing.T) {
 		"{event.dataset=\"sshd\"} 31m",
 		"_time:59m", "event.dataset:=sshd 440106", "i(ROOT)", "*oo*", "len_range(4, 4)", "user.name:i(GUEST) -tags:t1",
 	} {
-		// A relative time moves while the store is asked, so its count lies between those before and after. For other filters these are equal.
+		// A relative time moves while the store is asked, so its count lies between those before and after. For other
+		// filters these are equal.
 		before := inMemory(text)
 		n, _, err := s.Search(t.Context(), logsOf(text, 1), func(*wire.Row) bool { return true })
 		if after := inMemory(text); err != nil || n < min(before, after) || n > max(before, after) {
@@ -204,27 +211,34 @@ func TestFiguresOfEvents(t *testing.T) {
 	q := logsOf("*", 0)
 	q.Figure = &wire.Figure{Field: "user.name", Top: 1}
 	n, f, err := s.Search(t.Context(), q, nil)
-	if err != nil || n != 1000 || len(f.Values) != 2 || f.Values[0].Value != "root" || f.Values[0].Count != 667 || f.Rest != 0 {
+	if err != nil || n != 1000 || len(f.Values) != 2 || f.Values[0].Value != "root" || f.Values[0].Count != 667 ||
+		f.Rest != 0 {
 		t.Errorf("top: %d, %v, %v", n, f, err)
 	}
 	q.Figure = &wire.Figure{Field: "user.name", Top: 1, Only: []string{"guest", "nobody"}}
-	if _, f, err = s.Search(t.Context(), q, nil); err != nil || len(f.Values) != 2 || f.Values[0].Count != 333 || f.Values[1].Count != 0 {
+	if _, f, err = s.Search(t.Context(), q,
+		nil); err != nil || len(f.Values) != 2 || f.Values[0].Count != 333 || f.Values[1].Count != 0 {
 		t.Errorf("exact counts: %v, %v", f, err)
 	}
 	q.Figure = &wire.Figure{Step: int64(10 * time.Second)}
-	if n, f, err = s.Search(t.Context(), q, nil); err != nil || n != 1000 || len(f.Steps) != 10 || f.Steps[3].Count != 100 {
+	if n, f, err = s.Search(t.Context(), q,
+		nil); err != nil || n != 1000 || len(f.Steps) != 10 || f.Steps[3].Count != 100 {
 		t.Errorf("by time: %d, %v, %v", n, f, err)
 	}
 	var groups []string
-	_, _, err = s.Search(t.Context(), logsOf("* | stats by (user.name) count() n | sort by (n desc)", 10), func(r *wire.Row) bool {
-		groups = append(groups, string(r.Payload))
-		return true
-	})
-	if err != nil || !slices.Equal(groups, []string{`{"n":"667","user.name":"root"}`, `{"n":"333","user.name":"guest"}`}) {
+	_, _, err = s.Search(t.Context(), logsOf("* | stats by (user.name) count() n | sort by (n desc)", 10),
+		func(r *wire.Row) bool {
+			groups = append(groups, string(r.Payload))
+			return true
+		})
+	if err != nil ||
+		!slices.Equal(groups, []string{`{"n":"667","user.name":"root"}`, `{"n":"333","user.name":"guest"}`}) {
 		t.Errorf("a query that computes: %v, %v", groups, err)
 	}
 	for limit, want := range map[uint32]uint64{5: 5, 0: 1000} {
-		if n, _, err := s.Search(t.Context(), logsOf("* | fields user.name", limit), func(*wire.Row) bool { return true }); err != nil || n != want {
+		if n, _, err := s.Search(t.Context(), logsOf("* | fields user.name", limit), func(*wire.Row) bool {
+			return true
+		}); err != nil || n != want {
 			t.Errorf("the first %d rows: %d, %v", limit, n, err)
 		}
 	}

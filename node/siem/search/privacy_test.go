@@ -37,7 +37,8 @@ func TestWhatMayBeAskedFromAbove(t *testing.T) {
 			t.Fatal(err)
 		}
 		q := &wire.Query{Hidden: privacy.RawFields(), Figure: &wire.Figure{Field: c.top}}
-		if err := new(Site).checkAllowedFields(q, parsed, rules.Transforms(privacy.Answers, nil)); (err == nil) != c.may {
+		if err := new(Site).checkAllowedFields(q, parsed,
+			rules.Transforms(privacy.Answers, nil)); (err == nil) != c.may {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}
@@ -46,7 +47,11 @@ func TestWhatMayBeAskedFromAbove(t *testing.T) {
 // A row that a link refuses would end the session, and hide every other row of the site.
 func TestEveryRowFitsTheLink(t *testing.T) {
 	long := "kiwi " + strings.Repeat("\x01", 60_000)
-	b := encodeRow(victorialogs.Row{{Name: "_msg", Text: long}, {Name: "event.original", Text: long}, {Name: "source.ip", Text: "192.0.2.1"}})
+	b := encodeRow(victorialogs.Row{
+		{Name: "_msg", Text: long},
+		{Name: "event.original", Text: long},
+		{Name: "source.ip", Text: "192.0.2.1"},
+	})
 	var e map[string]string
 	if err := json.Unmarshal(b, &e); err != nil || len(b) > wire.RecordPayloadBytesMax ||
 		e["source.ip"] != "192.0.2.1" || !strings.HasPrefix(e["message"], "kiwi") {

@@ -20,7 +20,8 @@ func TestAlertsOfAnUnpacedReplayAreGrouped(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				b := start(t, 0, nil, map[string]func() *tape{"a": func() *tape { return &tape{n: c.alerts, hold: true} }})
+				b := start(t, 0, nil,
+					map[string]func() *tape{"a": func() *tape { return &tape{n: c.alerts, hold: true} }})
 				defer b.stop()
 				startReplay(t, b, api.ReplayRequest{Path: file(t, "a"), Speed: c.speed})
 				<-time.After(groupAgeMax - 1)

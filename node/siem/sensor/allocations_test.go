@@ -76,8 +76,8 @@ func TestAllocationsOfAnEvent(t *testing.T) {
 	}
 }
 
-// eventAllocations takes events the way a node does: enrichment, the journal, the taps of assets and vulnerabilities, further detectors, and back out of the
-// journal through privacy into the store's rows. It returns the average.
+// eventAllocations takes events the way a node does: enrichment, the journal, the taps of assets and vulnerabilities,
+// further detectors, and back out of the journal through privacy into the store's rows. It returns the average.
 func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 	cfg, log := config.Default(), slog.New(slog.DiscardHandler)
 	cfg.Data = t.TempDir()
@@ -97,7 +97,8 @@ func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 		NewEncryptor: func() victorialogs.FieldEncryptor { return privacy.NewSeals(sealer, kinds).Sealing() },
 	}))
 	judge := engine.New(&engine.Ruleset{Detectors: append(detectors,
-		engine.Tap(asset.NewListener(addresses.Inside).Event), engine.Tap(traffic.New(addresses.Inside, func() {}).Event),
+		engine.Tap(asset.NewListener(addresses.Inside).Event),
+		engine.Tap(traffic.New(addresses.Inside, func() {}).Event),
 	)}).NewEvaluator(func(*alert.Alert) {})
 
 	const events = 4000
@@ -117,7 +118,8 @@ func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 		o.close()
 		for stored := 0; stored < events; stored += read.Len() {
 			made(reader.Next(t.Context(), &read))
-			if rows := store.EncodeInsert(event.ClassTraffic, &read); read.Len() >= 4 && !bytes.Contains(rows, []byte("tel=<sealed_")) {
+			if rows := store.EncodeInsert(event.ClassTraffic,
+				&read); read.Len() >= 4 && !bytes.Contains(rows, []byte("tel=<sealed_")) {
 				t.Fatal("the rows have not passed privacy")
 			}
 		}

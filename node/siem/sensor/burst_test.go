@@ -37,9 +37,10 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestBurst reads a capture again and again for BENCH_BURST, in turns with its events thrown away and with them on the whole way: journal, sealing, store. While
-// packets come the store steps back, as in a node. It compares the processor time that the sensor's process takes for a packet, which other programs on the
-// machine do not change, and asks for 85 % of the speed. BENCH_PCAP names the capture, BENCH_RULES the rules.
+// TestBurst reads a capture again and again for BENCH_BURST, in turns with its events thrown away and with them on the
+// whole way: journal, sealing, store. While packets come the store steps back, as in a node. It compares the processor
+// time that the sensor's process takes for a packet, which other programs on the machine do not change, and asks for 85
+// % of the speed. BENCH_PCAP names the capture, BENCH_RULES the rules.
 func TestBurst(t *testing.T) {
 	pcap, rules := os.Getenv("BENCH_PCAP"), os.Getenv("BENCH_RULES")
 	if pcap == "" || rules == "" {
@@ -114,7 +115,8 @@ func burstStore(t *testing.T) (*wal.Journal, *eventstore.Pump, func() uint64) {
 		t.Fatal(err)
 	}
 	seals := privacy.NewSeals(sealer, []privacy.Kind{
-		privacy.Credential, privacy.Person, privacy.Excerpt, privacy.Phone, privacy.Identity, privacy.Card, privacy.Email,
+		privacy.Credential, privacy.Person, privacy.Excerpt,
+		privacy.Phone, privacy.Identity, privacy.Card, privacy.Email,
 	})
 	s, err := victorialogs.New(victorialogs.Config{
 		Node:         "440106/n1",

@@ -17,8 +17,8 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// TestEventsCost compares a replay of the large capture with and without its events in the journal, in turns, by processor time: the machine may be shared.
-// BENCH_PCAP names the capture, BENCH_RULES the rules.
+// TestEventsCost compares a replay of the large capture with and without its events in the journal, in turns, by
+// processor time: the machine may be shared. BENCH_PCAP names the capture, BENCH_RULES the rules.
 func TestEventsCost(t *testing.T) {
 	pcap, rules := os.Getenv("BENCH_PCAP"), os.Getenv("BENCH_RULES")
 	if pcap == "" || rules == "" {
@@ -60,14 +60,17 @@ func TestEventsCost(t *testing.T) {
 		_, wallWith, with := run(keep)
 		after := keep.Stats()
 		taken = after.Taken.Sum() - before.Taken.Sum()
-		ratios, walls = append(ratios, without.Seconds()/with.Seconds()), append(walls, wallWithout.Seconds()/wallWith.Seconds())
+		ratios, walls = append(ratios, without.Seconds()/with.Seconds()),
+			append(walls, wallWithout.Seconds()/wallWith.Seconds())
 		t.Logf("%.2f µs a packet without, %.2f with its events kept: %.3f events a packet, %.2f µs an event, %d shed, %.0f bytes an event",
 			without.Seconds()*1e6/n, with.Seconds()*1e6/n, float64(taken)/n,
-			(with-without).Seconds()*1e6/float64(taken), len(after.Shed), float64(after.Bytes-before.Bytes)/float64(taken))
+			(with-without).Seconds()*1e6/float64(taken), len(after.Shed),
+			float64(after.Bytes-before.Bytes)/float64(taken))
 	}
 	slices.Sort(ratios)
 	slices.Sort(walls)
-	t.Logf("speed with events against without, median: %.0f %% by processor time, %.0f %% by the clock", 100*ratios[1], 100*walls[1])
+	t.Logf("speed with events against without, median: %.0f %% by processor time, %.0f %% by the clock", 100*ratios[1],
+		100*walls[1])
 }
 
 func processorTime(t *testing.T) time.Duration {

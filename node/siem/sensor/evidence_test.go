@@ -24,7 +24,8 @@ type accuser struct {
 
 func (j *accuser) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	a := j.next
-	a.Time, a.Detector, a.FlowID, a.Src, a.Dst = p.Time, alert.Signature, f.ID, netip.AddrPortFrom(p.Src, p.SrcPort), netip.AddrPortFrom(p.Dst, p.DstPort)
+	a.Time, a.Detector, a.FlowID, a.Src, a.Dst = p.Time, alert.Signature, f.ID, netip.AddrPortFrom(p.Src, p.SrcPort),
+		netip.AddrPortFrom(p.Dst, p.DstPort)
 	j.emit(&a)
 }
 
@@ -48,8 +49,13 @@ func newFolding(t *testing.T, cfg evidence.StoreConfig) *folding {
 	s := &Sensor{workers: map[*worker]bool{}, cfg: Config{Evidence: store}}
 	s.cfg.Inspector = func(emit func(*alert.Alert)) pipeline.Inspector { f.judge.emit = emit; return &f.judge }
 	s.recording.Store(true)
-	out := &alertSink{total: &s.total, groupOf: func(a *api.Alert) string { return fmt.Sprint(a.SID, a.SrcIP, a.DestIP) }}
-	out.fold = alert.NewFold(time.Minute, func() [16]byte { return ids.Next() }, func(a *alert.Alert) { f.records = append(f.records, a) })
+	out := &alertSink{
+		total:   &s.total,
+		groupOf: func(a *api.Alert) string { return fmt.Sprint(a.SID, a.SrcIP, a.DestIP) },
+	}
+	out.fold = alert.NewFold(time.Minute, func() [16]byte { return ids.Next() }, func(a *alert.Alert) {
+		f.records = append(f.records, a)
+	})
 	f.worker = s.newWorker("eth0", out)
 	f.annotator.id = ids.Next
 	f.end = func() {
@@ -104,14 +110,21 @@ func TestACriticalAlertOutlastsAFlood(t *testing.T) {
 	f, random := newFolding(t, evidence.StoreConfig{BytesMax: 1 << 20}), rand.New(rand.NewPCG(29, 3))
 	for i := range 350 * 6 {
 		if i == 300 { // all open cuts are taken
-			f.attack("203.0.113.7", alert.Alert{SID: 2024217, Metadata: map[string][]string{"signature_severity": {"Critical"}}})
+			f.attack("203.0.113.7", alert.Alert{
+				SID:      2024217,
+				Metadata: map[string][]string{"signature_severity": {"Critical"}},
+			})
 		}
-		f.attack(fmt.Sprintf("10.1.%d.%d", i>>8, i&255), alert.Alert{SID: random.Uint32N(30), Severity: 1 + random.IntN(3)})
+		f.attack(fmt.Sprintf("10.1.%d.%d", i>>8, i&255), alert.Alert{
+			SID:      random.Uint32N(30),
+			Severity: 1 + random.IntN(3),
+		})
 		f.store.Flush()
 	}
 	f.end()
 	if a, st := f.records[300],
-		f.store.Stats(); a.SID != 2024217 || !f.hasPackets(a) || st.Bytes > 1<<20 || st.NoRoom == 0 || st.Displaced > 0 || st.Refused+st.Lost > 0 {
+		f.store.Stats(); a.SID != 2024217 || !f.hasPackets(a) || st.Bytes > 1<<20 || st.NoRoom == 0 ||
+		st.Displaced > 0 || st.Refused+st.Lost > 0 {
 		t.Errorf("%+v, %+v", a, st)
 	}
 }

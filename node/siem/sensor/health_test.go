@@ -18,7 +18,8 @@ func TestARepairedMirrorIsForgotten(t *testing.T) {
 			t.Errorf("while it lasts: %+v", l.Recent)
 		}
 	}
-	if l.Recent[0].Count != 0 || l.Recent[0].Of != healthSamples || l.Total[0].Count != healthSamples || !l.LastPacket.Equal(now) || !l.LastTCP.Before(now) {
+	if l.Recent[0].Count != 0 || l.Recent[0].Of != healthSamples || l.Total[0].Count != healthSamples ||
+		!l.LastPacket.Equal(now) || !l.LastTCP.Before(now) {
 		t.Errorf("afterwards: %+v", l.Health)
 	}
 }

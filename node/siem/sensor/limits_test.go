@@ -31,7 +31,13 @@ func TestAlertsBeyondTheLimitAreNotFolded(t *testing.T) {
 	now := time.Now()
 	for range 2 { // the intake of these tests queues four records
 		for sid := range uint32(2) {
-			s.eventAlerts.raise(&alert.Alert{ID: alert.NewID(now), Time: now, Detector: alert.Signature, SID: sid + 1, Msg: "x"})
+			s.eventAlerts.raise(&alert.Alert{
+				ID:       alert.NewID(now),
+				Time:     now,
+				Detector: alert.Signature,
+				SID:      sid + 1,
+				Msg:      "x",
+			})
 		}
 	}
 	if most, unfolded := s.Folds(); most != 1 || unfolded != 2 || s.total.emitted.Load() != 1+2 {

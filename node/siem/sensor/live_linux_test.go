@@ -214,7 +214,8 @@ func TestInsideLiveDetect(t *testing.T) {
 	if os.Getenv(insideEnv) == "" {
 		t.Skip("runs inside TestLiveDetect")
 	}
-	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600) // else the kernel talks on the wire too
+	// else the kernel talks on the wire too
+	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600)
 	must(t, "ip", "link", "add", "fs0", "type", "veth", "peer", "name", "fs1")
 	must(t, "ip", "link", "set", "fs0", "up")
 	must(t, "ip", "link", "set", "fs1", "up")
@@ -232,7 +233,8 @@ alert udp any any -> any 6000 (msg:"filtered away"; content:"attack"; sid:3;)
 	evidence := filepath.Join(dir, "evidence")
 
 	// Below what the rings hold: everything is seen, nothing is lost, the filter is honoured.
-	r := runDetect(t, "--rules", rules, "--interface", "fs1", "--workers", "2", "--filter", "udp and not port 6000", "--evidence", evidence, "--stats", "1")
+	r := runDetect(t, "--rules", rules, "--interface", "fs1", "--workers", "2", "--filter", "udp and not port 6000",
+		"--evidence", evidence, "--stats", "1")
 	r.ready(knock)
 	must(t, "tcpreplay", "-q", "-i", "fs0", "--pps=20000", hidden)
 	must(t, "tcpreplay", "-q", "-i", "fs0", "--pps=20000", attack)

@@ -11,7 +11,10 @@ import (
 
 func TestAlertsWaitForAResponseOnlyBriefly(t *testing.T) {
 	var passed []*alert.Alert
-	g, now := &annotator{flow: &flow.Flow{ID: 1}, raise: func(a raisedAlert) { passed = append(passed, a.Alert) }}, time.Unix(1000, 0)
+	g, now := &annotator{
+		flow:  &flow.Flow{ID: 1},
+		raise: func(a raisedAlert) { passed = append(passed, a.Alert) },
+	}, time.Unix(1000, 0)
 	request := func(flowID uint64) {
 		g.forwardOrHold(raisedAlert{
 			Alert: &alert.Alert{
@@ -30,7 +33,8 @@ func TestAlertsWaitForAResponseOnlyBriefly(t *testing.T) {
 	if g.expire(now.Add(responseWait / 2)); len(passed) != 0 {
 		t.Fatalf("%d did not wait", len(passed))
 	}
-	if g.applyResponse(g.flow, &http.Transaction{Response: http.Response{Status: 403}}); len(passed) != 1 || passed[0].Status != 403 {
+	if g.applyResponse(g.flow,
+		&http.Transaction{Response: http.Response{Status: 403}}); len(passed) != 1 || passed[0].Status != 403 {
 		t.Fatalf("after the response: %+v", passed)
 	}
 	if g.expire(now.Add(responseWait)); len(passed) != 2 || passed[1].Status != 0 {

@@ -57,7 +57,15 @@ type every struct{ emit func(*alert.Alert) }
 
 func (e every) Packet(p *packet.Packet, _ *flow.Flow, _ flow.Direction) {
 	src, dst := netip.MustParseAddrPort("10.0.0.1:1"), netip.MustParseAddrPort("10.0.0.2:2")
-	e.emit(&alert.Alert{ID: alert.NewID(p.Time), Time: p.Time, Detector: alert.Signature, SID: 7, Msg: "x", Src: src, Dst: dst})
+	e.emit(&alert.Alert{
+		ID:       alert.NewID(p.Time),
+		Time:     p.Time,
+		Detector: alert.Signature,
+		SID:      7,
+		Msg:      "x",
+		Src:      src,
+		Dst:      dst,
+	})
 }
 func (every) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk)          {}
 func (every) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
@@ -85,7 +93,13 @@ func start(t *testing.T, window time.Duration, sources []Source, files map[strin
 }
 
 // startWith is start with other settings.
-func startWith(t *testing.T, window time.Duration, sources []Source, files map[string]func() *tape, change func(*Config)) *bench {
+func startWith(
+	t *testing.T,
+	window time.Duration,
+	sources []Source,
+	files map[string]func() *tape,
+	change func(*Config),
+) *bench {
 	t.Helper()
 	b := &bench{ids: map[string]int{}, files: files}
 	codec, err := journal.NewCodec()

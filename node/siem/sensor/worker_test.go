@@ -35,8 +35,18 @@ func (j *seer) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	j.payload[p.SrcPort] += len(p.Payload)
 	if strings.HasPrefix(string(p.Payload), "attack") {
 		j.emit(&alert.Alert{
-			ID: alert.NewID(p.Time), Time: p.Time, Detector: alert.Signature, GID: 1, SID: 7, Rev: 2, Msg: "an attack", Proto: "UDP", FlowID: f.ID,
-			Src: netip.AddrPortFrom(p.Src, p.SrcPort), Dst: netip.AddrPortFrom(p.Dst, p.DstPort), Metadata: map[string][]string{"of": {"the rule"}},
+			ID:       alert.NewID(p.Time),
+			Time:     p.Time,
+			Detector: alert.Signature,
+			GID:      1,
+			SID:      7,
+			Rev:      2,
+			Msg:      "an attack",
+			Proto:    "UDP",
+			FlowID:   f.ID,
+			Src:      netip.AddrPortFrom(p.Src, p.SrcPort),
+			Dst:      netip.AddrPortFrom(p.Dst, p.DstPort),
+			Metadata: map[string][]string{"of": {"the rule"}},
 		})
 	}
 }
@@ -76,7 +86,13 @@ func single(cfg Config, alerts *[]*alert.Alert) (*worker, *seer, *Sensor) {
 	s.cfg.Inspector = func(emit func(*alert.Alert)) pipeline.Inspector { j.emit = emit; return j }
 	w := s.newWorker("eth0", &alertSink{})
 	// The outlet folds and encodes; here the alerts themselves are wanted.
-	g := &annotator{zones: cfg.Zones, rec: w.rec, detector: j, id: journal.NewIDs(journal.Process{1}).Next, out: &alertSink{}}
+	g := &annotator{
+		zones:    cfg.Zones,
+		rec:      w.rec,
+		detector: j,
+		id:       journal.NewIDs(journal.Process{1}).Next,
+		out:      &alertSink{},
+	}
 	g.raise = func(a raisedAlert) {
 		if a.packets != nil {
 			a.packets.attach(a.Alert, nil)
@@ -99,10 +115,16 @@ func single(cfg Config, alerts *[]*alert.Alert) (*worker, *seer, *Sensor) {
 func sendUDP(w *worker, n int, src, dst string, payload string) {
 	a, b := netip.MustParseAddrPort(src), netip.MustParseAddrPort(dst)
 	frame := packettest.Ethernet(0x0800, packettest.IP(a.Addr(), b.Addr(), 17, packettest.UDP(a, b, []byte(payload))))
-	w.frame(&source.Frame{Time: time.Unix(1_700_000_000, int64(n)*1000), Data: frame, OrigLen: len(frame), Link: packet.LinkEthernet})
+	w.frame(&source.Frame{
+		Time:    time.Unix(1_700_000_000, int64(n)*1000),
+		Data:    frame,
+		OrigLen: len(frame),
+		Link:    packet.LinkEthernet,
+	})
 }
 
-// TestLoadReachesTheWorkers: the governor's level makes workers shed, and what they shed is counted while they run and after.
+// TestLoadReachesTheWorkers: the governor's level makes workers shed, and what they shed is counted while they run and
+// after.
 func TestLoadReachesTheWorkers(t *testing.T) {
 	if governor.LevelMax != pipeline.LevelMax {
 		t.Fatalf("the governor knows %d levels, the pipeline %d", governor.LevelMax, pipeline.LevelMax)
@@ -122,7 +144,8 @@ func TestLoadReachesTheWorkers(t *testing.T) {
 		}
 		s.retire(w)
 		s.retire(w)
-		if _, after := s.Load(); after.CutBytes != shed.CutBytes || after.FlowBytes != shed.FlowBytes || after.Level != 0 {
+		if _, after := s.Load(); after.CutBytes != shed.CutBytes || after.FlowBytes != shed.FlowBytes ||
+			after.Level != 0 {
 			t.Errorf("level %d: after its end %+v, before %+v", level, after, shed)
 		}
 	}

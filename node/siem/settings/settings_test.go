@@ -43,9 +43,11 @@ func newBench(t *testing.T, dir, yaml string) *bench {
 		RemoveSource: func(c config.Capture) { b.told = append(b.told, "-"+c.Interface) },
 		AddInput:     func(_ context.Context, in config.Input) error { return add(in.Name) },
 		RemoveInput:  func(name string) { b.told = append(b.told, "-"+name) },
-		Sources:      func() []api.CaptureStatus { return nil }, Inputs: func() []api.InputStatus { return nil },
-		CheckInput: func(config.Input) error { return nil },
-		HomeNet:    func(rule string) { b.told = append(b.told, rule) }, Evidence: func(bool) { b.told = append(b.told, "evidence") },
+		Sources:      func() []api.CaptureStatus { return nil },
+		Inputs:       func() []api.InputStatus { return nil },
+		CheckInput:   func(config.Input) error { return nil },
+		HomeNet:      func(rule string) { b.told = append(b.told, rule) },
+		Evidence:     func(bool) { b.told = append(b.told, "evidence") },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -84,7 +86,11 @@ func (b *bench) source(name string, v config.Values) error {
 }
 
 func (b *bench) input(name string, operator bool, v config.Values) error {
-	_, err := b.PutInput(b.t.Context(), api.CollectChange{Name: name, Operator: operator, CollectRequest: api.CollectRequest{Settings: v}})
+	_, err := b.PutInput(b.t.Context(), api.CollectChange{
+		Name:           name,
+		Operator:       operator,
+		CollectRequest: api.CollectRequest{Settings: v},
+	})
 	return err
 }
 
@@ -121,7 +127,8 @@ func TestTheFileWins(t *testing.T) {
 		t.Error(failed, err)
 	}
 	b.was("-eth1 -bad -c [10.2.0.0/16] +eth1 +bad2")
-	if s := b.Settings().Sources; len(s) != 2 || s[1].State != "unused" || !strings.Contains(s[1].Error, "source m of the configuration file") {
+	if s := b.Settings().Sources; len(s) != 2 || s[1].State != "unused" ||
+		!strings.Contains(s[1].Error, "source m of the configuration file") {
 		t.Errorf("%+v", s)
 	}
 	_, err = b.SetHomeNetworks(t.Context(), nil)
@@ -132,11 +139,13 @@ func TestTheFileWins(t *testing.T) {
 
 func TestAnEntryOfALaterVersionIsKeptAndNotUsed(t *testing.T) {
 	dir := t.TempDir()
-	write(t, filepath.Join(dir, FileName), `{"inputs":[{"name":"x","settings":{"type":"mqtt"}},{"name":"http","settings":{"type":"http"}}]}`)
+	write(t, filepath.Join(dir, FileName),
+		`{"inputs":[{"name":"x","settings":{"type":"mqtt"}},{"name":"http","settings":{"type":"http"}}]}`)
 	b := newBench(t, dir, "")
 	b.was("+http")
 	b.wants("", b.RemoveInput(t.Context(), "http"))
-	if in := newBench(t, dir, "").Settings().Inputs; len(in) != 1 || !strings.Contains(in[0].Error, `"mqtt" is not one of`) {
+	if in := newBench(t, dir, "").Settings().Inputs; len(in) != 1 ||
+		!strings.Contains(in[0].Error, `"mqtt" is not one of`) {
 		t.Errorf("%+v", in)
 	}
 }
@@ -174,7 +183,8 @@ func TestTheConsoleReadsOnlyLogs(t *testing.T) {
 	b.wants("", b.input("", false, config.Values{"type": "file", "paths": logs + "/*.log"}))
 	b.wants("", b.input("", true, config.Values{"type": "file", "name": "own", "paths": root + "/secret"}))
 	b.wants(api.CodeNotAllowed, b.input("own", false, config.Values{"type": "file", "paths": root + "/secret"}))
-	b.wants(api.CodeRefused, b.input("", false, config.Values{"type": "file", "name": "typo", "paths": logs + "/ngnix/*.log"}))
+	b.wants(api.CodeRefused,
+		b.input("", false, config.Values{"type": "file", "name": "typo", "paths": logs + "/ngnix/*.log"}))
 	b.wants(api.CodeRefused, b.input("", false, config.Values{"type": "file", "name": "directory", "paths": logs}))
 }
 
@@ -182,7 +192,10 @@ func TestTokensAreStoredAndGoWithTheirInput(t *testing.T) {
 	b := newBench(t, t.TempDir(), "")
 	made, err := b.PutInput(t.Context(),
 		api.CollectChange{
-			CollectRequest: api.CollectRequest{Settings: config.Values{"type": "http"}, Files: map[string]string{"tokens_file": "\ufefft0ken web"}},
+			CollectRequest: api.CollectRequest{
+				Settings: config.Values{"type": "http"},
+				Files:    map[string]string{"tokens_file": "\ufefft0ken web"},
+			},
 		})
 	b.wants("", err)
 	b.wants("", b.input("http", false, made.Settings)) // as the console sends it back
@@ -215,9 +228,11 @@ func TestTheChecklistEnds(t *testing.T) {
 	b := newBench(t, t.TempDir(), "")
 	_, home := b.SetHomeNetworks(t.Context(), []string{"10.0.0.0/8"})
 	_, evidence := b.KeepEvidence(t.Context(), false)
-	b.wants("", errors.Join(home, evidence, b.source("", config.Values{"interface": "eth1"}), b.Skip(t.Context(), "inputs", true)))
+	b.wants("", errors.Join(home, evidence, b.source("", config.Values{"interface": "eth1"}),
+		b.Skip(t.Context(), "inputs", true)))
 	b.wants(api.CodeBadRequest, b.Skip(t.Context(), "account", true))
-	if b.Setup(true, false).Complete || b.Setup(false, true).Complete || !newBench(t, b.dir, "").Setup(true, true).Complete {
+	if b.Setup(true, false).Complete || b.Setup(false, true).Complete ||
+		!newBench(t, b.dir, "").Setup(true, true).Complete {
 		t.Errorf("%+v", b.Setup(true, true))
 	}
 }
@@ -246,7 +261,9 @@ func TestARangeIsCoveredExactly(t *testing.T) {
 		to := from + r.IntN(512)
 		list := rangeToPrefixes(at(from), at(to))
 		for n := range 1024 {
-			if slices.ContainsFunc(list, func(p netip.Prefix) bool { return p.Contains(at(n)) }) != (n >= from && n <= to) {
+			if slices.ContainsFunc(list, func(p netip.Prefix) bool {
+				return p.Contains(at(n))
+			}) != (n >= from && n <= to) {
 				t.Fatalf("%v-%v gives %v: wrong at %v", at(from), at(to), list, at(n))
 			}
 		}

@@ -16,7 +16,13 @@ import (
 )
 
 func testConfig(t *testing.T) Config {
-	return Config{Site: "440000", Node: "n1", Docs: docstoretest.New(t), Observations: lwwstoretest.New(t, "440000"), Logger: slog.New(slog.DiscardHandler)}
+	return Config{
+		Site:         "440000",
+		Node:         "n1",
+		Docs:         docstoretest.New(t),
+		Observations: lwwstoretest.New(t, "440000"),
+		Logger:       slog.New(slog.DiscardHandler),
+	}
 }
 
 func report(t *testing.T, s *Service) AvailabilityReport {
@@ -56,7 +62,9 @@ func TestSiteIsDownOnlyWhileNoNodeServes(t *testing.T) {
 		noQuorum.Store(false)
 		<-time.After(60500 * time.Millisecond)
 		r := report(t, s)
-		if m := r.Months[0]; len(r.Outages) != 2 || m.Observed != 760 || m.Unplanned != 300+100 || m.Planned != 0 || m.Met { // from the last good sample on
+		// from the last good sample on
+		if m := r.Months[0]; len(r.Outages) != 2 || m.Observed != 760 || m.Unplanned != 300+100 || m.Planned != 0 ||
+			m.Met {
 			t.Errorf("%+v", r)
 		}
 	})
@@ -79,13 +87,29 @@ func TestMonthsSeparatePlannedFromUnplannedDowntime(t *testing.T) {
 		s.save(span{march.Unix() + 60*60, time.Now().Unix()})
 		r := report(t, s)
 		want := []AvailabilityPeriod{
-			{Month: "2000-03", Observed: 31*86400 - 1, Planned: 1800, Unplanned: 1800, Percent: 99.865, WithoutPlanned: 99.932},
-			{Month: "2000-02", Observed: 29 * 86400, Planned: 600, Unplanned: 600, Percent: 99.952, WithoutPlanned: 99.976, Met: true},
+			{
+				Month:          "2000-03",
+				Observed:       31*86400 - 1,
+				Planned:        1800,
+				Unplanned:      1800,
+				Percent:        99.865,
+				WithoutPlanned: 99.932,
+			},
+			{
+				Month:          "2000-02",
+				Observed:       29 * 86400,
+				Planned:        600,
+				Unplanned:      600,
+				Percent:        99.952,
+				WithoutPlanned: 99.976,
+				Met:            true,
+			},
 		}
 		if len(r.Months) != 2 || r.Months[0] != want[0] || r.Months[1] != want[1] {
 			t.Errorf("%+v", r.Months)
 		}
-		if y := r.Year; y.Planned != 2400 || y.Unplanned != 2400 || y.Percent != 99.907 || !y.Met || len(r.Outages) != 1 || r.Outages[0].Planned != 2400 {
+		if y := r.Year; y.Planned != 2400 || y.Unplanned != 2400 || y.Percent != 99.907 || !y.Met ||
+			len(r.Outages) != 1 || r.Outages[0].Planned != 2400 {
 			t.Errorf("%+v, %+v", y, r.Outages)
 		}
 	})
@@ -97,7 +121,9 @@ func TestMaintenanceCannotChangeThePast(t *testing.T) {
 		announce := func(from, to time.Duration) (MaintenanceWindow, error) {
 			return s.Announce(t.Context(), MaintenanceWindow{From: now.Add(from), To: now.Add(to), Reason: "x"})
 		}
-		for _, w := range [][2]time.Duration{{-time.Hour, time.Hour}, {time.Hour, time.Minute}, {0, 8 * 24 * time.Hour}} {
+		for _, w := range [][2]time.Duration{
+			{-time.Hour, time.Hour}, {time.Hour, time.Minute}, {0, 8 * 24 * time.Hour},
+		} {
 			if _, err := announce(w[0], w[1]); !errors.Is(err, docstore.ErrInvalid) {
 				t.Errorf("%v: %v", w, err)
 			}

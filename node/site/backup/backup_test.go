@@ -17,7 +17,12 @@ import (
 func running(t testing.TB) (Site, *archive.Archive, *gmcrypto.PrivateKey) {
 	t.Helper()
 	dir, shown := t.TempDir(), ""
-	if err := enrol.Create(enrol.Config{Dir: dir, Site: "440000", Node: "n1", Recovery: func(key string) { shown = key }}); err != nil {
+	if err := enrol.Create(enrol.Config{
+		Dir:      dir,
+		Site:     "440000",
+		Node:     "n1",
+		Recovery: func(key string) { shown = key },
+	}); err != nil {
 		t.Fatal(err)
 	}
 	cred, err := enrol.Load(dir, nil)
@@ -148,7 +153,8 @@ func TestOnlyTheNewestStatesStay(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := os.WriteFile(filepath.Join(to, fmt.Sprintf("2020010%dT000000Z%s", i, suffix)), b, 0o600); err != nil {
+			if err := os.WriteFile(filepath.Join(to, fmt.Sprintf("2020010%dT000000Z%s", i, suffix)), b,
+				0o600); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -157,7 +163,8 @@ func TestOnlyTheNewestStatesStay(t *testing.T) {
 		t.Fatal(err)
 	}
 	states, err := filepath.Glob(filepath.Join(to, "*"+stateSuffix))
-	if left, _ := listManifests(to); err != nil || len(left) != maxRetainedBackups || len(states) != maxRetainedBackups {
+	if left, _ := listManifests(to); err != nil || len(left) != maxRetainedBackups ||
+		len(states) != maxRetainedBackups {
 		t.Errorf("%d notes and %d states stay, want %d (%v)", len(left), len(states), maxRetainedBackups, err)
 	}
 }

@@ -71,7 +71,8 @@ func TestPlannedBackupsGoToTheParent(t *testing.T) {
 		segment(t, a, 2)
 		runFor(t, k, 3*time.Minute)
 		made := History(k.Data)
-		if names, _ := listManifests(kept); len(made) != 4 || made[2].Copied != 1 || made[0].Copied != 0 || len(names) != maxBackupsPerChild {
+		if names, _ := listManifests(kept); len(made) != 4 || made[2].Copied != 1 || made[0].Copied != 0 ||
+			len(names) != maxBackupsPerChild {
 			t.Fatalf("made %+v, kept %v", made, names)
 		}
 		used, err := pruneBackups(kept)
@@ -83,7 +84,8 @@ func TestPlannedBackupsGoToTheParent(t *testing.T) {
 		check(t, err)
 		sealer, err := c.Verify(key)
 		check(t, err)
-		if n, damaged, err := c.CopySegments(t.Context(), t.TempDir(), sealer); n != 1 || len(damaged) > 0 || err != nil {
+		if n, damaged, err := c.CopySegments(t.Context(), t.TempDir(),
+			sealer); n != 1 || len(damaged) > 0 || err != nil {
 			t.Errorf("%d segments came back, %d damaged: %v", n, len(damaged), err)
 		}
 	})
@@ -94,10 +96,14 @@ func TestABackupThatFailsIsTold(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			k, _, _, _ := county(t, 0)
 			if strings.Contains(why, "trial") {
-				k.Site.State = func(w io.Writer) (uint64, error) { _, err := io.WriteString(w, "no state"); return 0, err }
+				k.Site.State = func(w io.Writer) (uint64, error) {
+					_, err := io.WriteString(w, "no state")
+					return 0, err
+				}
 			}
 			runFor(t, k, time.Minute)
-			if state, detail := k.Check(t.Context()); state != telemetry.Degraded || !strings.Contains(detail, why) || len(History(k.Data)) > 0 {
+			if state, detail := k.Check(t.Context()); state != telemetry.Degraded || !strings.Contains(detail, why) ||
+				len(History(k.Data)) > 0 {
 				t.Errorf("%s: %s", state, detail)
 			}
 		})
@@ -119,7 +125,8 @@ func TestABadBackupPushesOutNoGoodOne(t *testing.T) {
 
 func TestANewKeyMakesABackupDue(t *testing.T) {
 	made := []api.Backup{{At: time.Now(), Key: "new"}, {At: time.Now(), Key: "old", Planned: true}}
-	if isDue(24*time.Hour, made, "old", "old", time.Hour) || !isDue(24*time.Hour, made, "new", "new", 0) || !isDue(24*time.Hour, nil, "old", "new", 0) {
+	if isDue(24*time.Hour, made, "old", "old", time.Hour) || !isDue(24*time.Hour, made, "new", "new", 0) ||
+		!isDue(24*time.Hour, nil, "old", "new", 0) {
 		t.Error("only the key decides here")
 	}
 }
@@ -129,7 +136,8 @@ func TestACutFileGoesOnWhereItWas(t *testing.T) {
 	for rest, whole := range map[string]bool{"ment": true, "MENT": false} {
 		path := filepath.Join(t.TempDir(), "file")
 		for _, sent := range []string{"seg", rest + string(sum[:])} {
-			_ = session{bufio.NewReader(strings.NewReader(sent)), io.Discard}.receive(path, 7, time.Now()) // the file tells
+			// the file tells
+			_ = session{bufio.NewReader(strings.NewReader(sent)), io.Discard}.receive(path, 7, time.Now())
 		}
 		if got, err := os.ReadFile(path); (err == nil) != whole || whole && string(got) != "segment" {
 			t.Errorf("with %s: %q, %v", rest, got, err)

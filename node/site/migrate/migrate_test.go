@@ -120,7 +120,8 @@ func TestKilledAtEveryStep(t *testing.T) {
 				t.Error("the result differs from that of a migration that was not killed")
 			}
 			snapshots, _ := filepath.Glob(filepath.Join(dir, raftDir, "snapshots", "*", "state.bin"))
-			if n, err := format.Of(dir); n != format.Current || err != nil || exists(filepath.Join(dir, workDir)) || len(snapshots) != 1 {
+			if n, err := format.Of(dir); n != format.Current || err != nil || exists(filepath.Join(dir, workDir)) ||
+				len(snapshots) != 1 {
 				t.Errorf("not finished: format %d, %v, snapshots %v", n, err, snapshots)
 			}
 			if !maps.Equal(files(t, filepath.Join(dir, oldSpoolDir)), spool) || exists(filepath.Join(dir, spoolDir)) {
@@ -128,7 +129,8 @@ func TestKilledAtEveryStep(t *testing.T) {
 			}
 			kept := files(t, filepath.Join(dir, oldFilesDir))
 			for name, sum := range old {
-				if moved := strings.Contains(name, "/") || name == siteKeyFile || name == memberFile; moved && kept[name] != sum {
+				if moved := strings.Contains(name, "/") || name == siteKeyFile ||
+					name == memberFile; moved && kept[name] != sum {
 					t.Errorf("the old %s is not kept", name)
 				}
 			}
@@ -145,7 +147,12 @@ func TestSitesAgreeOnWhatWasDelivered(t *testing.T) {
 	for _, c := range []struct {
 		parent, child string
 		held          uint64
-	}{{"province", "city1", burst}, {"province", "city3", burst}, {"city1", "county2", 3 * burst}, {"city3", "county2", 2 * burst}} {
+	}{
+		{"province", "city1", burst},
+		{"province", "city3", burst},
+		{"city1", "county2", 3 * burst},
+		{"city3", "county2", 2 * burst},
+	} {
 		above := sites[c.parent].lanes()[0]
 		if above.Origin != "440106" || above.Produced() != c.held {
 			t.Fatalf("%s holds %d records of %s, want %d", c.parent, above.Produced(), above.Lane, c.held)
@@ -186,7 +193,8 @@ func TestEntriesNotAppliedYetAreApplied(t *testing.T) {
 	for _, name := range []string{"city1", "county2"} {
 		behind := fixture(t, name)
 		check(t, os.RemoveAll(filepath.Join(behind.Dir, stateDir)))
-		if got, want := openMigrated(t, behind).lanes(), openMigrated(t, fixture(t, name)).lanes(); len(want) == 0 || !reflect.DeepEqual(got, want) {
+		if got, want := openMigrated(t, behind).lanes(),
+			openMigrated(t, fixture(t, name)).lanes(); len(want) == 0 || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: the log gives other lanes than the state", name)
 		}
 	}
@@ -214,7 +222,12 @@ func TestSpoolIsDeliveredOnce(t *testing.T) {
 		},
 		Append: func(_ context.Context, batches [][]byte) ([]journal.Answer, error) {
 			index, term := o.state.Applied()
-			entry := fsmtest.Entry(t, index+1, ledger.Command{Kind: journal.KindAppend, Version: 1, At: time.Unix(1<<30, 0), Body: batches[0]})
+			entry := fsmtest.Entry(t, index+1, ledger.Command{
+				Kind:    journal.KindAppend,
+				Version: 1,
+				At:      time.Unix(1<<30, 0),
+				Body:    batches[0],
+			})
 			entry.Term = term
 			answer, err := journal.DecodeAnswer(o.state.Apply(entry).([]ledger.Result)[0].Value)
 			if lose {
@@ -262,21 +275,30 @@ func TestSpoolIsDeliveredOnce(t *testing.T) {
 		taken = state.Next - 1
 		return err
 	})
-	if taken -= o.lanes()[0].Produced(); taken != burst/2 || spool.Waiting() != 0 || exists(filepath.Join(cfg.Dir, oldSpoolDir)) {
+	if taken -= o.lanes()[0].Produced(); taken != burst/2 || spool.Waiting() != 0 ||
+		exists(filepath.Join(cfg.Dir, oldSpoolDir)) {
 		t.Errorf("%d records were added, want %d; %d wait", taken, burst/2, spool.Waiting())
 	}
 }
 
 func TestWhatCannotBeMigratedStaysAsItIs(t *testing.T) {
 	for want, spoil := range map[string]func(cfg *Config){
-		"newer release": func(cfg *Config) { check(t, os.WriteFile(filepath.Join(cfg.Dir, format.File), []byte("3\n"), 0o600)) },
-		"as a number":   func(cfg *Config) { check(t, os.WriteFile(filepath.Join(cfg.Dir, format.File), []byte("two"), 0o600)) },
+		"newer release": func(cfg *Config) {
+			check(t, os.WriteFile(filepath.Join(cfg.Dir, format.File), []byte("3\n"), 0o600))
+		},
+		"as a number": func(cfg *Config) {
+			check(t, os.WriteFile(filepath.Join(cfg.Dir, format.File), []byte("two"), 0o600))
+		},
 		"do not belong": func(cfg *Config) { check(t, os.RemoveAll(filepath.Join(cfg.Dir, raftDir))) },
 		"record 1 of lane": func(cfg *Config) {
 			db, err := bbolt.Open(filepath.Join(cfg.Dir, stateDir, stateFile), 0o600, nil)
 			check(t, err)
 			check(t, errors.Join(db.Update(func(tx *bbolt.Tx) error {
-				b, key := tx.Bucket([]byte(oldTableName)), recordKey(journal.Lane{Origin: "440106", Epoch: 1, Class: wire.ClassAlert}, 1)
+				b, key := tx.Bucket([]byte(oldTableName)), recordKey(journal.Lane{
+					Origin: "440106",
+					Epoch:  1,
+					Class:  wire.ClassAlert,
+				}, 1)
 				return b.Put(key, append(bytes.Clone(b.Get(key)), 0))
 			}), db.Close()))
 		},
@@ -284,7 +306,8 @@ func TestWhatCannotBeMigratedStaysAsItIs(t *testing.T) {
 		cfg := fixture(t, "province")
 		spoil(&cfg)
 		before := files(t, cfg.Dir)
-		if err := Run(cfg); err == nil || !strings.Contains(err.Error(), want) || !maps.Equal(files(t, cfg.Dir), before) {
+		if err := Run(cfg); err == nil || !strings.Contains(err.Error(), want) ||
+			!maps.Equal(files(t, cfg.Dir), before) {
 			t.Errorf("want an error with %q and no change, got %v", want, err)
 		}
 	}

@@ -18,7 +18,8 @@ import (
 )
 
 func stored(id byte) []byte {
-	b := slices.Concat([]byte{1}, bytes.Repeat([]byte{id}, 16), make([]byte, 28), appendText(nil, "alert"), []byte("sealed"))
+	b := slices.Concat([]byte{1}, bytes.Repeat([]byte{id}, 16), make([]byte, 28), appendText(nil, "alert"),
+		[]byte("sealed"))
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(b))), b...)
 }
 
@@ -37,11 +38,16 @@ func TestOldCommands(t *testing.T) {
 		return command(kindAccept, child, "\x00\x01", lane, seq+first, "\x00\x02", string(stored(8)), string(stored(9)))
 	}
 	commands := []ledger.Command{
-		add(1), add(1), add(2), command(kindEpoch, own, "\x00\x00\x00\x05"), add(2), add(3), // a repeat is recognised across epochs
+		// a repeat is recognised across epochs
+		add(1), add(1), add(2), command(kindEpoch, own, "\x00\x00\x00\x05"), add(2), add(3),
 		accept("\x01"), accept("\x01"), accept("\x02"), accept("\x09"), // whole, again, overlapping, behind a hole
 		command(kindAcked, "\x00\x01", lane, seq+"\x02"), command(kindAcked, "\x00\x01", lane, seq+"\x01"),
 	}
-	spec := fsm.Spec{Name: oldTableName, Kinds: []uint16{kindAppend, kindAccept, kindAcked, kindEpoch}, Table: oldTable{}}
+	spec := fsm.Spec{
+		Name:  oldTableName,
+		Kinds: []uint16{kindAppend, kindAccept, kindAcked, kindEpoch},
+		Table: oldTable{},
+	}
 	fsmtest.RoundTrip(t, spec, commands...)
 	f := fsmtest.Open(t, spec)
 	fsmtest.Apply(t, f, commands...)
@@ -61,7 +67,12 @@ func TestOldCommands(t *testing.T) {
 
 // Sites migrate with different releases, and must compute the same chains.
 func TestConversionNeverChanges(t *testing.T) {
-	old := oldRecord{id: journal.ID{1}, at: 2, kind: "alert", payload: []byte("\x3a\x04\x0a\x00\x00\x01\x9a\x01\x01x\xa0\x02\x02")}
+	old := oldRecord{
+		id:      journal.ID{1},
+		at:      2,
+		kind:    "alert",
+		payload: []byte("\x3a\x04\x0a\x00\x00\x01\x9a\x01\x01x\xa0\x02\x02"),
+	}
 	codec, err := journal.NewCodec()
 	check(t, err)
 	r := old.convert()

@@ -34,7 +34,14 @@ func TestAdmit(t *testing.T) {
 	n1, n2, told := city.Node(t, "n1"), city.Node(t, "n2"), city.Node(t, "n3")
 	for _, n := range []*linktest.Node{n1, n2} {
 		key := n.Key.Public().Fingerprint()
-		b, err := proto.Marshal(&wire.CommandStart{Site: "440100", Node: n.Name, Key: key[:], Count: 1, Instance: make([]byte, wire.IDBytes), First: true})
+		b, err := proto.Marshal(&wire.CommandStart{
+			Site:     "440100",
+			Node:     n.Name,
+			Key:      key[:],
+			Count:    1,
+			Instance: make([]byte, wire.IDBytes),
+			First:    true,
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -42,29 +49,45 @@ func TestAdmit(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	d := New("440100", l.Handle, nil, NodeKeys{"n3": told.Key.Public().Fingerprint(), "n2": told.Key.Public().Fingerprint()})
+	d := New("440100", l.Handle, nil, NodeKeys{
+		"n3": told.Key.Public().Fingerprint(),
+		"n2": told.Key.Public().Fingerprint(),
+	})
 	d.SetReady(true)
 	inside := []link.Kind{
 		link.KindLink, link.KindRaft, link.KindGossip, link.KindForward, link.KindMember,
 		link.KindSegment, link.KindLogCopy, link.KindQuery, link.KindBlob, link.KindObservations, link.KindEnrol,
 	}
-	kinds := append([]link.Kind{link.KindRenew, link.KindHeartbeat, link.KindUpload, link.KindIssue, link.KindActs, link.KindCases, 99}, inside...)
+	kinds := append([]link.Kind{
+		link.KindRenew, link.KindHeartbeat, link.KindUpload, link.KindIssue, link.KindActs, link.KindCases, 99,
+	}, inside...)
 	for name, c := range map[string]struct {
 		peer identity.Peer
 		may  []link.Kind
 	}{
-		"listed":                         {peerOf(n2, identity.RoleNode), inside},
-		"told of, and not listed yet":    {peerOf(told, identity.RoleNode), inside},
-		"minted under a listed name":     {peerOf(city.Node(t, "n2"), identity.RoleNode), []link.Kind{link.KindEnrol}},
-		"minted under a told name":       {peerOf(city.Node(t, "n3"), identity.RoleNode), []link.Kind{link.KindEnrol}},
-		"told key under a listed name":   {peerOf(city.NodeWithKey(t, "n2", told.Key), identity.RoleNode), []link.Kind{link.KindEnrol}},
-		"minted under a new name":        {peerOf(city.Node(t, "n9"), identity.RoleNode), []link.Kind{link.KindEnrol}},
-		"guest that claims to be listed": {peerOf(n2, identity.RoleEnrolling), []link.Kind{link.KindLink, link.KindEnrol}},
-		"parent":                         {peerOf(province.Node(t, "n1"), identity.RoleNode), []link.Kind{link.KindLink, link.KindEnrol}},
-		"site below, never enrolled":     {peerOf(county.Node(t, "n1"), identity.RoleNode), []link.Kind{link.KindEnrol}},
-		"lapsed, listed":                 {lapsed(peerOf(n2, identity.RoleNode)), inside},
-		"lapsed parent":                  {lapsed(peerOf(province.Node(t, "n1"), identity.RoleNode)), nil},
-		"sister":                         {peerOf(province.Child(t, "440200").Node(t, "n1"), identity.RoleNode), []link.Kind{link.KindEnrol}},
+		"listed":                      {peerOf(n2, identity.RoleNode), inside},
+		"told of, and not listed yet": {peerOf(told, identity.RoleNode), inside},
+		"minted under a listed name":  {peerOf(city.Node(t, "n2"), identity.RoleNode), []link.Kind{link.KindEnrol}},
+		"minted under a told name":    {peerOf(city.Node(t, "n3"), identity.RoleNode), []link.Kind{link.KindEnrol}},
+		"told key under a listed name": {
+			peerOf(city.NodeWithKey(t, "n2", told.Key), identity.RoleNode), []link.Kind{link.KindEnrol},
+		},
+		"minted under a new name": {peerOf(city.Node(t, "n9"), identity.RoleNode), []link.Kind{link.KindEnrol}},
+		"guest that claims to be listed": {
+			peerOf(n2, identity.RoleEnrolling), []link.Kind{link.KindLink, link.KindEnrol},
+		},
+		"parent": {
+			peerOf(province.Node(t, "n1"), identity.RoleNode), []link.Kind{link.KindLink, link.KindEnrol},
+		},
+		"site below, never enrolled": {
+			peerOf(county.Node(t, "n1"), identity.RoleNode), []link.Kind{link.KindEnrol},
+		},
+		"lapsed, listed": {lapsed(peerOf(n2, identity.RoleNode)), inside},
+		"lapsed parent":  {lapsed(peerOf(province.Node(t, "n1"), identity.RoleNode)), nil},
+		"sister": {
+			peerOf(province.Child(t, "440200").Node(t, "n1"), identity.RoleNode),
+			[]link.Kind{link.KindEnrol},
+		},
 	} {
 		may := map[link.Kind]bool{}
 		for _, k := range c.may {
@@ -82,8 +105,8 @@ func TestAdmit(t *testing.T) {
 	}
 }
 
-// A node that left the parent still has its old site key. Nobody above certifies that again, so the newest certificate that
-// the parent's nodes have shown shuts it out.
+// A node that left the parent still has its old site key. Nobody above certifies that again, so the newest certificate
+// that the parent's nodes have shown shuts it out.
 func TestTheParentsReplacedKey(t *testing.T) {
 	province := linktest.Root(t, "440000")
 	old := province.Child(t, "440100")
@@ -120,7 +143,14 @@ func TestRunAsksAgainAfterAChange(t *testing.T) {
 	asked, ended := make(chan struct{}), make(chan error, 1)
 	go func() { ended <- New("440100", l.Handle, nil, nil).Run(ctx, func() { asked <- struct{}{} }) }()
 	<-asked
-	b, err := proto.Marshal(&wire.CommandStart{Site: "440100", Node: "n1", Key: make([]byte, 32), Count: 1, Instance: make([]byte, 16), First: true})
+	b, err := proto.Marshal(&wire.CommandStart{
+		Site:     "440100",
+		Node:     "n1",
+		Key:      make([]byte, 32),
+		Count:    1,
+		Instance: make([]byte, 16),
+		First:    true,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

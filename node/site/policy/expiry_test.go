@@ -29,11 +29,15 @@ func TestTriageBlocksEndByTheNodesOwnClock(t *testing.T) {
 	line := func(address string, hours time.Duration) string {
 		return address + " at 440106 # group" + Until(start.Add(hours*time.Hour)) + "\n"
 	}
-	triage := line("192.0.2.1", 1) + line("192.0.2.2", 1) + line("192.0.2.2", 3) + "192.0.2.3 at 440106 # of an older release\n"
+	triage := line("192.0.2.1", 1) + line("192.0.2.2", 1) + line("192.0.2.2", 3) +
+		"192.0.2.3 at 440106 # of an older release\n"
 	heads := []Head{head(KindBlocklist, "triage-440106", triage), head(KindBlocklist, "by-hand", line("192.0.2.4", 1))}
 	var held heldPrefixes
 	var now time.Time
-	a := New(map[string]Builder{KindBlocklist: &Blocklists{Site: "440106", Enforcer: &held, Protected: func() []netip.Addr { return nil }}}, nil)
+	a := New(map[string]Builder{
+		KindBlocklist: &Blocklists{Site: "440106", Enforcer: &held, Protected: func() []netip.Addr { return nil }},
+	},
+		nil)
 	a.Now = func() time.Time { return now }
 	for _, step := range []struct {
 		at   time.Duration
@@ -61,13 +65,18 @@ type enforcerFunc func([]Block) error
 func (f enforcerFunc) Apply(_ context.Context, list []Block) error { return f(list) }
 
 func applierWith(enforcer enforcerFunc) *Applier {
-	return New(map[string]Builder{KindBlocklist: &Blocklists{Site: "440106", Enforcer: enforcer, Protected: func() []netip.Addr { return nil }}}, nil)
+	return New(map[string]Builder{
+		KindBlocklist: &Blocklists{Site: "440106", Enforcer: enforcer, Protected: func() []netip.Addr { return nil }},
+	},
+		nil)
 }
 
 func TestBlocksCarryTheirEnds(t *testing.T) {
 	start := time.Date(2027, 3, 1, 8, 0, 0, 0, time.UTC)
 	after := func(hours time.Duration) time.Time { return start.Add(hours * time.Hour) }
-	triage := head(KindBlocklist, "triage-440106", "192.0.2.1 #"+Until(after(1))+"\n192.0.2.2 #"+Until(after(3))+"\n192.0.2.3 #"+Until(after(1))+"\n")
+	triage := head(KindBlocklist,
+		"triage-440106",
+		"192.0.2.1 #"+Until(after(1))+"\n192.0.2.2 #"+Until(after(3))+"\n192.0.2.3 #"+Until(after(1))+"\n")
 	timed := head(KindBlocklist, "timed", "192.0.2.1\n192.0.2.2\n192.0.2.4\n")
 	timed.Until = map[uint64]time.Time{timed.Versions[0]: after(2)}
 	permanent := head(KindBlocklist, "permanent", "192.0.2.3\n192.0.2.4 #"+Until(after(1))+"\n")

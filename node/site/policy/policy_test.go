@@ -113,7 +113,8 @@ func TestFailuresAreVerdictsOrErrorsAndAreTriedAgain(t *testing.T) {
 	a := New(map[string]Builder{KindBlocklist: b}, nil)
 	heads := []Head{head(KindBlocklist, "x", "10.1.1.1"), head(KindRuleset, "r", "a")}
 	v, err := a.Apply(t.Context(), heads)
-	if err != nil || len(v) != 2 || v[0].Applied || !strings.Contains(v[0].Reason, "CAP_NET_ADMIN") || !strings.Contains(v[1].Reason, "does not apply") {
+	if err != nil || len(v) != 2 || v[0].Applied || !strings.Contains(v[0].Reason, "CAP_NET_ADMIN") ||
+		!strings.Contains(v[1].Reason, "does not apply") {
 		t.Fatalf("%+v, %v", v, err)
 	}
 	b.fail = nil
@@ -125,7 +126,9 @@ func TestFailuresAreVerdictsOrErrorsAndAreTriedAgain(t *testing.T) {
 		t.Fatalf("unreadable: %+v, %v", v, err)
 	}
 	heads[0] = head(KindBlocklist, "x", "10.1.1.1", "\xff\xfe")
-	if v, err = a.Apply(t.Context(), heads); err != nil || v[0].Applied || v[0].Reason != "the body is not UTF-8 text" || len(b.installed) != 1 {
+	if v, err = a.Apply(t.Context(),
+		heads); err != nil || v[0].Applied || v[0].Reason != "the body is not UTF-8 text" ||
+		len(b.installed) != 1 {
 		t.Fatalf("not text: %+v, %v", v, err)
 	}
 }
@@ -141,7 +144,9 @@ func TestGzip(t *testing.T) {
 	}
 	b := &lines{}
 	a := New(map[string]Builder{KindRuleset: b}, nil)
-	v, err := a.Apply(t.Context(), []Head{head(KindRuleset, "x", z.String()), head(KindRuleset, "y", z.String()[:z.Len()-9])})
+	v, err := a.Apply(t.Context(), []Head{
+		head(KindRuleset, "x", z.String()), head(KindRuleset, "y", z.String()[:z.Len()-9]),
+	})
 	if err != nil || !v[0].Applied || v[1].Applied || !slices.Equal(b.installed, []string{"a", "b"}) {
 		t.Fatalf("%+v, %v, %v", v, b.installed, err)
 	}
@@ -180,7 +185,10 @@ func (f *firewall) Apply(_ context.Context, p []Block) error {
 
 func TestBlocklists(t *testing.T) {
 	fw := &firewall{}
-	b := &Blocklists{Enforcer: fw, Protected: func() []netip.Addr { return []netip.Addr{netip.MustParseAddr("10.9.0.1")} }}
+	b := &Blocklists{
+		Enforcer:  fw,
+		Protected: func() []netip.Addr { return []netip.Addr{netip.MustParseAddr("10.9.0.1")} },
+	}
 	f := func(body string, want ...string) {
 		t.Helper()
 		install, refused := b.Build([]Document{{Key: Key{Name: "x"}, Body: []byte(body)}})
@@ -249,7 +257,10 @@ func TestTooManyRules(t *testing.T) {
 		}
 	}
 	got := TooMany([]Document{doc("base", 40_000), doc("flood", 400_000), doc("own", 60_000)})
-	if len(got) != 1 || got[Key{"440000", KindRuleset, "flood"}] != "400000 rules, 500000 in all documents together: a node takes 100000" {
+	if len(got) != 1 ||
+		got[Key{
+			"440000", KindRuleset, "flood",
+		}] != "400000 rules, 500000 in all documents together: a node takes 100000" {
 		t.Errorf("%v", got)
 	}
 	if got := TooMany([]Document{doc("base", 100_000)}); len(got) != 0 {

@@ -37,9 +37,12 @@ detector=sigma rule="a title" entity="user:x # y"
 		t.Errorf("%d were counted", b.Held())
 	}
 	for _, line := range []string{
-		"source=192.0.2.1", "detector=x rule=1 source=", "detector=x rule=1 source=here", `detector=x rule="1`, "detector=x rule=1 port=2",
+		"source=192.0.2.1", "detector=x rule=1 source=",
+		"detector=x rule=1 source=here", `detector=x rule="1`, "detector=x rule=1 port=2",
 	} {
-		if _, refused := b.Build([]Document{{Body: []byte("\n" + line)}}); !strings.HasPrefix(refused[Key{}], "line 2: ") {
+		if _, refused := b.Build([]Document{
+			{Body: []byte("\n" + line)},
+		}); !strings.HasPrefix(refused[Key{}], "line 2: ") {
 			t.Errorf("%s: %v", line, refused)
 		}
 	}
@@ -47,7 +50,8 @@ detector=sigma rule="a title" entity="user:x # y"
 
 func TestABlockForOneSiteIsNotForThoseBelow(t *testing.T) {
 	list, spared, problems := parseBlocklist([]byte(
-		"192.0.2.1 at 440100\n192.0.2.2 at 440106\n192.0.2.3 at home\n10.0.0.1 at 440106\n"), "440106", []netip.Addr{netip.MustParseAddr("10.0.0.1")})
+		"192.0.2.1 at 440100\n192.0.2.2 at 440106\n192.0.2.3 at home\n10.0.0.1 at 440106\n"),
+		"440106", []netip.Addr{netip.MustParseAddr("10.0.0.1")})
 	if len(list) != 1 || list[0].Prefix.String() != "192.0.2.2/32" || len(problems) != 1 || len(spared) != 1 {
 		t.Error(list, problems)
 	}

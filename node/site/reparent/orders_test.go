@@ -11,7 +11,10 @@ import (
 )
 
 func heard(site, parent string) register.Report {
-	return register.Report{SiteState: &wire.SiteState{Site: site, Parent: parent, Key: []byte(site), Certified: 1}, Live: true}
+	return register.Report{
+		SiteState: &wire.SiteState{Site: site, Parent: parent, Key: []byte(site), Certified: 1},
+		Live:      true,
+	}
 }
 
 func draftOf(held *topology.Document, reports ...register.Report) *draft {
@@ -19,7 +22,8 @@ func draftOf(held *topology.Document, reports ...register.Report) *draft {
 }
 
 func TestOrdersThatAreRefused(t *testing.T) {
-	closed, dark, old, drained := heard("440300", "440000"), heard("440400", "440000"), heard("440500", "440000"), heard("440600", "440000")
+	closed, dark, old, drained := heard("440300", "440000"), heard("440400", "440000"), heard("440500", "440000"),
+		heard("440600", "440000")
 	closed.Refuses, dark.Live, old.Certified, drained.Backlog = "it is full", false, 0, 7
 	for want, o := range map[string]topology.Order{
 		"440300 refuses 440106: it is full":    {Verb: topology.Move, Site: "440106", To: "440300", Force: true},

@@ -98,7 +98,9 @@ func (m member) live(ctx context.Context, dir upgrade.Dir) error {
 			f.Version = r.Version
 		}
 		f.Health = func(context.Context) []telemetry.Finding {
-			checks := []telemetry.Finding{{Name: "parent", State: telemetry.Degraded}, {Name: "capture", Detail: "eth1 is lost"}}
+			checks := []telemetry.Finding{
+				{Name: "parent", State: telemetry.Degraded}, {Name: "capture", Detail: "eth1 is lost"},
+			}
 			if f.Version != "1.0.0" && m.ill == m.name && time.Now().Second()%4 == 0 { // never well for long enough
 				checks[1].State = telemetry.Failing
 			}
@@ -131,19 +133,32 @@ func TestASiteIsUpgradedOneNodeAtATime(t *testing.T) {
 			"n1 trying, n1 done, n2 trying, n2 failed",
 			"back on 1.0.0: 2.0.0 was not healthy within 20s (capture: eth1 is lost)",
 		},
-		"a node is down":    {func(s *site) { s.nodes[0].Alive = false }, "", "waits for n1, which is down"},
-		"the last refuses":  {func(s *site) { s.distrusts = "n3" }, "", "stays as it is, since n3 has failed"},
-		"an older version":  {func(s *site) { s.order.Version = "0.9.0" }, "", "runs 1.0.0, which is newer"},
-		"an older commit":   {func(s *site) { s.order.Version = "e345e9c0" }, "", "runs 1.0.0, which is newer"},
-		"an unknown commit": {func(s *site) { s.order.Version = "9a456dfa" }, "", unknownOrderError("9a456dfa", "1.0.0", "n2").Error()},
-		"the order lies":    {func(s *site) { s.order.Version = "3.0.0" }, "", "the bundle holds 2.0.0, not 3.0.0"},
-		"another processor": {func(s *site) { s.order.Bundles = map[string]blob.Ref{"vax": {}} }, "", "no bundle for " + runtime.GOARCH + " was given"},
-		"called off":        {func(s *site) { s.order.Bundles = nil }, "", "runs 1.0.0"},
+		"a node is down":   {func(s *site) { s.nodes[0].Alive = false }, "", "waits for n1, which is down"},
+		"the last refuses": {func(s *site) { s.distrusts = "n3" }, "", "stays as it is, since n3 has failed"},
+		"an older version": {func(s *site) { s.order.Version = "0.9.0" }, "", "runs 1.0.0, which is newer"},
+		"an older commit":  {func(s *site) { s.order.Version = "e345e9c0" }, "", "runs 1.0.0, which is newer"},
+		"an unknown commit": {
+			func(s *site) { s.order.Version = "9a456dfa" },
+			"",
+			unknownOrderError("9a456dfa", "1.0.0", "n2").Error(),
+		},
+		"the order lies": {func(s *site) { s.order.Version = "3.0.0" }, "", "the bundle holds 2.0.0, not 3.0.0"},
+		"another processor": {
+			func(s *site) { s.order.Bundles = map[string]blob.Ref{"vax": {}} },
+			"",
+			"no bundle for " + runtime.GOARCH + " was given",
+		},
+		"called off": {func(s *site) { s.order.Bundles = nil }, "", "runs 1.0.0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := &site{bundle: data, signer: key.Public().Fingerprint().String()}
-				s.order.Order = Order{Terms{Settle: 5 * time.Second, Within: 20 * time.Second}, 1, "2.0.0", map[string]blob.Ref{runtime.GOARCH: {}}}
+				s.order.Order = Order{
+					Terms{Settle: 5 * time.Second, Within: 20 * time.Second},
+					1,
+					"2.0.0",
+					map[string]blob.Ref{runtime.GOARCH: {}},
+				}
 				for i := range 3 {
 					s.nodes = append(s.nodes, Progress{Node: fmt.Sprint("n", i+1), Stage: Unknown, Alive: true})
 				}
@@ -154,7 +169,8 @@ func TestASiteIsUpgradedOneNodeAtATime(t *testing.T) {
 				for i, p := range slices.Clone(s.nodes) {
 					if p.Alive {
 						nodes.Go(func() {
-							if err := (member{s, i, p.Node, time.Now()}).live(ctx, upgrade.In(t.TempDir())); err != nil {
+							if err := (member{s, i, p.Node, time.Now()}).live(ctx,
+								upgrade.In(t.TempDir())); err != nil {
 								t.Error(err)
 							}
 						})
@@ -187,7 +203,12 @@ func TestWhatASiteAboveCannotOrder(t *testing.T) {
 			"after one that is far ahead": {"3.0.0", false, upgrade.State{Order: 1<<63 - 1}, ""},
 		} {
 			o := &StoredOrder{own: c.own}
-			o.Order = Order{Terms{Older: true, Settle: time.Second, Within: time.Minute}, now, c.version, map[string]blob.Ref{runtime.GOARCH: {}}}
+			o.Order = Order{
+				Terms{Older: true, Settle: time.Second, Within: time.Minute},
+				now,
+				c.version,
+				map[string]blob.Ref{runtime.GOARCH: {}},
+			}
 			if stage, detail := (&Follower{Version: "2.0.0"}).finalStage(o, c.state); stage != c.want {
 				t.Errorf("%s: %q (%s), want %q", name, stage, detail, c.want)
 			}

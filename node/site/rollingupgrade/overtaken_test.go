@@ -22,10 +22,28 @@ func TestOldOrderLeavesLaterInstallationAlone(t *testing.T) {
 		firstStart bool
 		want       string
 	}{
-		"restart":                       {recorded: "1.0.0", installed: -2 * day, ordered: -day, inLedger: true, want: Fetching},
-		"new package":                   {recorded: "0.9.0", installed: -2 * day, ordered: -day, inLedger: true, want: Done},
-		"restore":                       {ordered: -day, inLedger: true, firstStart: true, want: Done},
-		"restore over old files":        {recorded: "1.0.0", installed: -2 * day, ordered: -day, firstStart: true, want: Done},
+		"restart": {
+			recorded:  "1.0.0",
+			installed: -2 * day,
+			ordered:   -day,
+			inLedger:  true,
+			want:      Fetching,
+		},
+		"new package": {
+			recorded:  "0.9.0",
+			installed: -2 * day,
+			ordered:   -day,
+			inLedger:  true,
+			want:      Done,
+		},
+		"restore": {ordered: -day, inLedger: true, firstStart: true, want: Done},
+		"restore over old files": {
+			recorded:   "1.0.0",
+			installed:  -2 * day,
+			ordered:    -day,
+			firstStart: true,
+			want:       Done,
+		},
 		"restore with the clock behind": {ordered: day, inLedger: true, firstStart: true, want: Done},
 		"new node hears of it later":    {ordered: -day, firstStart: true, want: Done},
 		"order after the restore":       {ordered: time.Second, firstStart: true, want: Fetching},
@@ -38,14 +56,19 @@ func TestOldOrderLeavesLaterInstallationAlone(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					now, dir := time.Now(), upgrade.In(t.TempDir())
 					if c.recorded != "" {
-						if err := dir.SaveInstallation(upgrade.Installation{Program: c.recorded, Since: now.Add(c.installed)}); err != nil {
+						if err := dir.SaveInstallation(upgrade.Installation{
+							Program: c.recorded,
+							Since:   now.Add(c.installed),
+						}); err != nil {
 							t.Fatal(err)
 						}
 					}
 					s := &site{nodes: []Progress{{Node: "n1", Alive: true}}, cutFor: time.Hour}
 					s.order = StoredOrder{Issuer: "440100", own: true, Order: Order{
-						Terms: Terms{Older: true, Settle: time.Second, Within: time.Minute},
-						ID:    now.Add(c.ordered).UnixNano(), Version: version, Bundles: map[string]blob.Ref{runtime.GOARCH: {}},
+						Terms:   Terms{Older: true, Settle: time.Second, Within: time.Minute},
+						ID:      now.Add(c.ordered).UnixNano(),
+						Version: version,
+						Bundles: map[string]blob.Ref{runtime.GOARCH: {}},
 					}}
 					if c.inLedger {
 						s.knownOrders = map[string]int64{s.order.Issuer: s.order.ID}
@@ -89,7 +112,9 @@ func TestDowngradeNeedsOlder(t *testing.T) {
 		{"0.5.0", "0.4.0", "0.6.0", ""}, // a pilot site leaves itself out
 	} {
 		service := &Service{Site: "440100", Node: "n1", Version: c.here}
-		nodes := []Progress{{Site: "440100", Node: "n1", Version: c.here}, {Site: "440106", Node: "n1", Version: c.below}}
+		nodes := []Progress{
+			{Site: "440100", Node: "n1", Version: c.here}, {Site: "440106", Node: "n1", Version: c.below},
+		}
 		order := Order{Terms: Terms{Below: true}, Version: c.ordered}
 		err := service.checkDirection(order, nil, nodes)
 		refused := errors.Is(err, ErrRequest) && strings.Contains(err.Error(), c.want)

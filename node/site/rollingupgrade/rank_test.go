@@ -25,13 +25,21 @@ func TestADateDoesNotOutrankTheProvince(t *testing.T) {
 	} {
 		province := &StoredOrder{
 			Issuer: "440000",
-			Order:  Order{Terms{Settle: time.Second, Within: time.Minute}, now, "3.0.0", map[string]blob.Ref{runtime.GOARCH: {}}},
+			Order: Order{
+				Terms{Settle: time.Second, Within: time.Minute},
+				now,
+				"3.0.0",
+				map[string]blob.Ref{runtime.GOARCH: {}},
+			},
 		}
-		got := selectOrder([]*StoredOrder{{Issuer: "440100", Order: Order{ID: c.id}, received: c.received, after: c.after}, province})
+		got := selectOrder([]*StoredOrder{
+			{Issuer: "440100", Order: Order{ID: c.id}, received: c.received, after: c.after}, province,
+		})
 		if got.Issuer != c.want {
 			t.Errorf("%s: the order of %s counts", name, got.Issuer)
 		}
-		if stage, detail := (&Follower{Version: "2.0.0"}).finalStage(got, upgrade.State{Order: c.id}); got == province && stage != "" {
+		if stage, detail := (&Follower{Version: "2.0.0"}).finalStage(got,
+			upgrade.State{Order: c.id}); got == province && stage != "" {
 			t.Errorf("%s: after the city's was carried out: %s", name, detail)
 		}
 	}

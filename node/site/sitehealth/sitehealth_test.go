@@ -25,7 +25,11 @@ func TestOnlyASiteThatIsHeardAndReportsIsWell(t *testing.T) {
 		"one older node":     {Merge(well(), SingleProblem(NodeSilent, api.SiteUnknown, "n2")), true, api.SiteUnknown},
 		"a warning":          {Merge(well(), SingleProblem("nobody_on_duty", api.SiteWarning, "")), true, api.SiteOK},
 		"a level of a later": {Merge(well(), SingleProblem("new", "dire", "")), true, api.SiteDegraded},
-		"the worst decides":  {Merge(SingleProblem("disk", api.SiteDegraded, ""), well(), SingleProblem("no_rules", api.SiteBlind, "")), true, api.SiteBlind},
+		"the worst decides": {
+			Merge(SingleProblem("disk", api.SiteDegraded, ""), well(), SingleProblem("no_rules", api.SiteBlind, "")),
+			true,
+			api.SiteBlind,
+		},
 	} {
 		if got := View(c.report, c.reached).State; got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
@@ -53,7 +57,9 @@ func TestAProblemThatComesAndGoesStaysReported(t *testing.T) {
 	}
 	next(well())
 	for i := range 100 {
-		if got := next([]*wire.SiteHealth{Merge(well(), SingleProblem(Ledger, api.SiteStuck, "n1")), well()}[i%2]); got != api.SiteStuck {
+		if got := next([]*wire.SiteHealth{
+			Merge(well(), SingleProblem(Ledger, api.SiteStuck, "n1")), well(),
+		}[i%2]); got != api.SiteStuck {
 			t.Fatalf("look %d: %s", i, got)
 		}
 	}

@@ -24,8 +24,16 @@ func TestReadOnlySaysWhy(t *testing.T) {
 		{nil, ingest.Stats{}, ""},
 		{nil, ingest.Stats{Waiting: true, Stall: &ingest.Stall{Since: at, Err: errors.New("a slow line")}}, ""},
 		{nil, ingest.Stats{Stall: full}, ""}, // for a moment
-		{nil, ingest.Stats{Waiting: true, Stall: full}, said + "the disk of the site's leader is nearly full: make room there"},
-		{nil, ingest.Stats{Waiting: true, Stall: full, Unspooled: 4030}, said + "the disk of the site's leader is nearly full: make room there; " +
+		{
+			nil,
+			ingest.Stats{Waiting: true, Stall: full},
+			said + "the disk of the site's leader is nearly full: make room there",
+		},
+		{nil, ingest.Stats{
+			Waiting:   true,
+			Stall:     full,
+			Unspooled: 4030,
+		}, said + "the disk of the site's leader is nearly full: make room there; " +
 			"this node's disk takes nothing either: 4030 records are in memory alone and lost if it stops"},
 		{&ledger.ReadOnly{Why: "no leader", Since: at}, ingest.Stats{Waiting: true, Stall: full}, said + "no leader"},
 	} {

@@ -25,13 +25,15 @@ const (
 	childrenGCPercent = 200 // of the children's process alone
 )
 
-// sizesOf reads a rising list such as "100,400". One number stands for a quarter of it and itself, unless a comma follows.
+// sizesOf reads a rising list such as "100,400". One number stands for a quarter of it and itself, unless a comma
+// follows.
 func sizesOf(text string) (sizes []int, _ error) {
 	last := 0
 	for i, word := range strings.Split(strings.TrimSuffix(text, ","), ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(word))
 		if err != nil || n <= last || n > childrenMax {
-			return nil, fmt.Errorf("CHILDREN: size %d is %q, want a number from %d to %d", i+1, word, last+1, childrenMax)
+			return nil, fmt.Errorf("CHILDREN: size %d is %q, want a number from %d to %d", i+1, word, last+1,
+				childrenMax)
 		}
 		sizes, last = append(sizes, n), n
 	}
@@ -62,7 +64,8 @@ func (r *results) print() {
 	w.Flush()
 }
 
-// measure returns how long f took, and what the parent used meanwhile and holds after it. With PROFILES, the parent writes its profiles to that directory.
+// measure returns how long f took, and what the parent used meanwhile and holds after it. With PROFILES, the parent
+// writes its profiles to that directory.
 func (p *province) measure(name string, f func()) (time.Duration, usage) {
 	profile := os.Getenv("PROFILES")
 	if profile != "" {
@@ -120,7 +123,8 @@ func TestBenchChildren(t *testing.T) {
 
 		step("query", "a query is answered by all", size, func() { check(t, p.ask()) })
 
-		_, u = step("reconnect", fmt.Sprintf("all reconnect at once, and deliver %d alerts each", backlogBatches*batchAlerts), size, p.cut())
+		_, u = step("reconnect",
+			fmt.Sprintf("all reconnect at once, and deliver %d alerts each", backlogBatches*batchAlerts), size, p.cut())
 		r.add("  the parent's memory", "%d MB", u.Resident>>20)
 		r.add("  alerts at the parent: none lost, none twice", "%d", p.reconcile())
 	}

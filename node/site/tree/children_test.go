@@ -166,7 +166,8 @@ func (p *province) pollEvery() time.Duration {
 	return 20*time.Millisecond + time.Duration(len(p.children))*time.Millisecond/2
 }
 
-// block issues a block list, and returns when every child has verified and committed it. The function returned has them compare and apply it.
+// block issues a block list, and returns when every child has verified and committed it. The function returned has them
+// compare and apply it.
 func (p *province) block(count int) (apply func()) {
 	p.t.Helper()
 	p.lists++
@@ -174,7 +175,12 @@ func (p *province) block(count int) (apply func()) {
 	for i := range count {
 		list = fmt.Appendf(list, "45.%d.%d.%d\n", p.lists, i/100, 2*(i%100)+1)
 	}
-	issued := must(p.IssuePolicy(p.t.Context(), api.PolicyRequest{Kind: policy.KindBlocklist, Name: blockListName, Body: list, Shrink: true}))(p.t)
+	issued := must(p.IssuePolicy(p.t.Context(), api.PolicyRequest{
+		Kind:   policy.KindBlocklist,
+		Name:   blockListName,
+		Body:   list,
+		Shrink: true,
+	}))(p.t)
 	key := issue.Key{Issuer: parentSite, Kind: policy.KindBlocklist, Name: blockListName}
 	p.each(p.children, enrolAtOnce, func(ctx context.Context, c *child) error {
 		_, err := c.receive(ctx, key, issued.Version)
@@ -207,16 +213,22 @@ func (p *province) applied() error {
 
 // ask puts one query to all children. Each has one match.
 func (p *province) ask() error {
-	r := must(p.Query(p.t.Context(), api.QueryRequest{Expr: "*", Scope: "subtree", Deadline: time.Minute, Limit: 100}))(p.t)
+	r := must(p.Query(p.t.Context(), api.QueryRequest{
+		Expr:     "*",
+		Scope:    "subtree",
+		Deadline: time.Minute,
+		Limit:    100,
+	}))(p.t)
 	silent := slices.DeleteFunc(slices.Clone(r.Sites), func(s api.SiteAnswer) bool { return s.Status == "answered" })
 	if len(r.Sites) != 1+len(p.children) || len(silent) > 0 || len(r.Rows) != min(100, len(p.children)) {
-		return fmt.Errorf("%d rows of %d sites, of which %d did not answer: %+v", len(r.Rows), len(r.Sites), len(silent), silent[:min(3, len(silent))])
+		return fmt.Errorf("%d rows of %d sites, of which %d did not answer: %+v", len(r.Rows), len(r.Sites),
+			len(silent), silent[:min(3, len(silent))])
 	}
 	return nil
 }
 
-// cut ends every link while a batch is on its way, and gives each child a backlog. The function returned lets all connect at once, and returns when all
-// have delivered.
+// cut ends every link while a batch is on its way, and gives each child a backlog. The function returned lets all
+// connect at once, and returns when all have delivered.
 func (p *province) cut() (reconnect func()) {
 	p.t.Helper()
 	start := make(chan struct{})
@@ -258,12 +270,14 @@ func (p *province) reconcile() int {
 	slices.Sort(held)
 	slices.Sort(produced)
 	if count := len(held); !slices.Equal(held, produced) {
-		p.t.Fatalf("the parent holds %d alerts, %d different ones; the children have produced %d", count, len(slices.Compact(held)), len(produced))
+		p.t.Fatalf("the parent holds %d alerts, %d different ones; the children have produced %d", count,
+			len(slices.Compact(held)), len(produced))
 	}
 	return len(held)
 }
 
-// allocations is what the parent allocates for f: the least of several tries, which leaves out what it does by the clock.
+// allocations is what the parent allocates for f: the least of several tries, which leaves out what it does by the
+// clock.
 func (p *province) allocations(f func()) float64 {
 	least := uint64(math.MaxUint64)
 	for range 5 {
@@ -310,7 +324,8 @@ func TestParentWorkGrowsLinearlyWithChildren(t *testing.T) {
 			work[name] = append(work[name], p.allocations(f))
 		}
 	}
-	for name, w := range work { // were it quadratic, a further child would cost 3.2 times as much in the second step as in the first
+	// were it quadratic, a further child would cost 3.2 times as much in the second step as in the first
+	for name, w := range work {
 		first, second := (w[1]-w[0])/float64(sizes[1]-sizes[0]), (w[2]-w[1])/float64(sizes[2]-sizes[1])
 		t.Logf("%s: %.0f, then %.0f allocations for each further child", name, first, second)
 		if second > 2*first {

@@ -70,12 +70,18 @@ func ownUsage() (u usage, err error) {
 	}
 	var size, pages int
 	_, err = fmt.Sscan(string(statm), &size, &pages)
-	return usage{time.Duration(r.Utime.Nano() + r.Stime.Nano()), m.Mallocs, pages * os.Getpagesize(), runtime.NumGoroutine()}, err
+	return usage{
+		time.Duration(r.Utime.Nano() + r.Stime.Nano()),
+		m.Mallocs,
+		pages * os.Getpagesize(),
+		runtime.NumGoroutine(),
+	}, err
 }
 
 // runParent runs a whole node, without an event store, until standard input ends. It answers each line with its usage.
 func runParent(dir, addr string) error {
-	cfg, log := parentConfig(dir, addr), slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	cfg, log := parentConfig(dir, addr), slog.New(slog.NewTextHandler(os.Stderr,
+		&slog.HandlerOptions{Level: slog.LevelWarn}))
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	if err := node.Init(ctx, cfg, node.InitOptions{NoBuiltin: true, Logger: log}); err != nil {

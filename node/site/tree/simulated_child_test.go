@@ -41,7 +41,8 @@ import (
 
 var quiet = slog.New(slog.DiscardHandler)
 
-// child is a county without Raft, sensor and API. Its keys, certificates, link, tables and cascade clients are the real ones.
+// child is a county without Raft, sensor and API. Its keys, certificates, link, tables and cascade clients are the real
+// ones.
 type child struct {
 	site   identity.Site
 	listen string // an address of its own on loopback: the parent limits the handshakes of each address
@@ -77,8 +78,11 @@ func childTables() []fsm.Spec {
 // newChild returns the i-th county of the province: 440101 to 440199, 440201 and so on.
 func newChild(i int, codec *journal.Codec, l *fsmtest.Ledger) *child {
 	return &child{
-		site: identity.Site(fmt.Sprintf("44%02d%02d", i/99+1, i%99+1)), listen: fmt.Sprintf("127.1.%d.%d:0", i/99+1, i%99+1),
-		codec: codec, ledger: l, process: journal.NewProcess(time.Now()),
+		site:    identity.Site(fmt.Sprintf("44%02d%02d", i/99+1, i%99+1)),
+		listen:  fmt.Sprintf("127.1.%d.%d:0", i/99+1, i%99+1),
+		codec:   codec,
+		ledger:  l,
+		process: journal.NewProcess(time.Now()),
 	}
 }
 
@@ -127,8 +131,16 @@ func (c *child) enrol(ctx context.Context, p *parent) error {
 	return err
 }
 
-func (c *child) transport(chain []*identity.Certificate, verify func([]*identity.Certificate) (identity.Peer, error)) (*link.Transport, error) {
-	return link.Open(link.Config{Listen: c.listen, Key: c.nodeKey, Chain: func() []*identity.Certificate { return chain }, Verify: verify, Logger: quiet})
+func (c *child) transport(
+	chain []*identity.Certificate, verify func([]*identity.Certificate) (identity.Peer, error),
+) (*link.Transport, error) {
+	return link.Open(link.Config{
+		Listen: c.listen,
+		Key:    c.nodeKey,
+		Chain:  func() []*identity.Certificate { return chain },
+		Verify: verify,
+		Logger: quiet,
+	})
 }
 
 // Sign implements journal.Signer.
@@ -153,9 +165,14 @@ func (c *child) Search(_ context.Context, _ *wire.Query, found func(*wire.Row) b
 func (c *child) summary() (*wire.Summary, error) {
 	key := c.siteKey.Public().Fingerprint()
 	return &wire.Summary{Site: c.site.String(), Sites: []*wire.SiteState{{
-		Site: c.site.String(), Name: "县" + c.site.String(), Parent: parentSite, Version: "test", Key: key[:], Certified: c.chain[1].NotBefore().Unix(),
-		Nodes:  []*wire.NodeState{{Node: "n1", Address: c.listen, Alive: true, Leader: true}},
-		Health: register.EncodeHealth(&wire.SiteHealth{Captures: 1, Inputs: 2, Rules: 40_000, Enforcement: "on"}),
+		Site:      c.site.String(),
+		Name:      "县" + c.site.String(),
+		Parent:    parentSite,
+		Version:   "test",
+		Key:       key[:],
+		Certified: c.chain[1].NotBefore().Unix(),
+		Nodes:     []*wire.NodeState{{Node: "n1", Address: c.listen, Alive: true, Leader: true}},
+		Health:    register.EncodeHealth(&wire.SiteHealth{Captures: 1, Inputs: 2, Rules: 40_000, Enforcement: "on"}),
 	}}}, nil
 }
 
@@ -210,9 +227,18 @@ func (c *child) loops(transport *link.Transport, addr string) ([]func(context.Co
 		asked  *query.Client
 		charts *register.Server
 	)
-	c.heartbeat, errs[0] = register.NewHeartbeat(register.HeartbeatConfig{Open: open(link.KindHeartbeat), Summary: c.summary, Logger: quiet})
+	c.heartbeat, errs[0] = register.NewHeartbeat(register.HeartbeatConfig{
+		Open:    open(link.KindHeartbeat),
+		Summary: c.summary,
+		Logger:  quiet,
+	})
 	c.policies, errs[1] = issue.NewClient(issue.ClientConfig{
-		Site: c.site, Ledger: c.ledger.Table(schema.TableIssue), Sealer: c.sealer, Trust: c.trust, Open: open(link.KindIssue), Logger: quiet,
+		Site:   c.site,
+		Ledger: c.ledger.Table(schema.TableIssue),
+		Sealer: c.sealer,
+		Trust:  c.trust,
+		Open:   open(link.KindIssue),
+		Logger: quiet,
 	})
 	up, errs[2] = upload.NewClient(upload.ClientConfig{
 		Origin: c.site,
@@ -224,18 +250,41 @@ func (c *child) loops(transport *link.Transport, addr string) ([]func(context.Co
 		Open:   open(link.KindUpload),
 		Logger: quiet,
 	})
-	hub, errs[3] = query.NewHub(query.HubConfig{Site: c.site, Searcher: c, Known: func() ([]query.Place, error) { return nil, nil }, Logger: quiet})
-	asked, errs[4] = query.NewClient(query.ClientConfig{Site: c.site, Hub: hub, Open: open(link.KindQuery), Logger: quiet})
+	hub, errs[3] = query.NewHub(query.HubConfig{
+		Site:     c.site,
+		Searcher: c,
+		Known:    func() ([]query.Place, error) { return nil, nil },
+		Logger:   quiet,
+	})
+	asked, errs[4] = query.NewClient(query.ClientConfig{
+		Site:   c.site,
+		Hub:    hub,
+		Open:   open(link.KindQuery),
+		Logger: quiet,
+	})
 	unused := enrol.Authority{} // nobody enrols at a child
 	charts, errs[5] = register.NewServer(register.ServerConfig{
-		Site: c.site, Node: "n1", Ledger: c.ledger.Table(schema.TableRegister), Issuer: unused, Secrets: unused, Trust: c.trust, Logger: quiet,
-		Root: c.chain[2].Fingerprint, Nodes: func() []*wire.NodeAddress { return nil },
+		Site:    c.site,
+		Node:    "n1",
+		Ledger:  c.ledger.Table(schema.TableRegister),
+		Issuer:  unused,
+		Secrets: unused,
+		Trust:   c.trust,
+		Logger:  quiet,
+		Root:    c.chain[2].Fingerprint,
+		Nodes:   func() []*wire.NodeAddress { return nil },
 	})
 	if err := errors.Join(errs[:]...); err != nil {
 		return nil, err
 	}
 	replicate := func(table string, kind link.Kind) func(context.Context) error {
-		log := &acts.Log{Site: c.site, Ledger: c.ledger.Table(table), Sealer: c.sealer, Lasting: kind == link.KindCases, Logger: quiet}
+		log := &acts.Log{
+			Site:    c.site,
+			Ledger:  c.ledger.Table(table),
+			Sealer:  c.sealer,
+			Lasting: kind == link.KindCases,
+			Logger:  quiet,
+		}
 		return func(ctx context.Context) error { return log.Uplink(ctx, parentSite, open(kind)) }
 	}
 	return []func(context.Context) error{
@@ -282,8 +331,18 @@ func (c *child) produce(ctx context.Context, count int) error {
 		return err
 	}
 	c.batches++
-	formed := journal.Formed{Origin: c.site, Class: class, Process: c.process, Number: c.batches, Outline: batch.Outline, Sealed: batch.Seal(c.sealer, class)}
-	value, err := c.ledger.Table(schema.TableJournal).Propose(ctx, ledger.Command{Kind: journal.KindAppend, Body: formed.Encode()})
+	formed := journal.Formed{
+		Origin:  c.site,
+		Class:   class,
+		Process: c.process,
+		Number:  c.batches,
+		Outline: batch.Outline,
+		Sealed:  batch.Seal(c.sealer, class),
+	}
+	value, err := c.ledger.Table(schema.TableJournal).Propose(ctx, ledger.Command{
+		Kind: journal.KindAppend,
+		Body: formed.Encode(),
+	})
 	if err != nil {
 		return err
 	}
@@ -329,7 +388,12 @@ func (c *child) receive(ctx context.Context, key issue.Key, version uint64) (*wi
 // apply receives a version of a policy, reports it as applied, and returns its body.
 func (c *child) apply(ctx context.Context, key issue.Key, version uint64) ([]byte, error) {
 	store := issue.Store{Ledger: c.ledger.Table(schema.TableIssue), Sealer: c.sealer}
-	reporter, err := issue.NewReporter(issue.ReporterConfig{Site: c.site, Node: "n1", Ledger: store.Ledger, Sealer: c.sealer})
+	reporter, err := issue.NewReporter(issue.ReporterConfig{
+		Site:   c.site,
+		Node:   "n1",
+		Ledger: store.Ledger,
+		Sealer: c.sealer,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -338,5 +402,11 @@ func (c *child) apply(ctx context.Context, key issue.Key, version uint64) ([]byt
 		return nil, err
 	}
 	body, err := store.Body(held)
-	return body, errors.Join(err, reporter.Report(ctx, issue.Report{Key: key, Version: version, InForce: version, State: wire.StateApplied, At: time.Now()}))
+	return body, errors.Join(err, reporter.Report(ctx, issue.Report{
+		Key:     key,
+		Version: version,
+		InForce: version,
+		State:   wire.StateApplied,
+		At:      time.Now(),
+	}))
 }

@@ -22,7 +22,10 @@ func (s *site) fill(count int, in Opening, then func(*change)) {
 	var changes []*change
 	for i := range count {
 		edition := s.Plans.InForce()
-		ch := &change{caseState: s.newCaseState(fmt.Sprintf("%s-2000-%d", county, i+1), must(s.headOf(edition, in)), edition, nil)}
+		ch := &change{
+			caseState: s.newCaseState(fmt.Sprintf("%s-2000-%d", county, i+1), must(s.headOf(edition, in)), edition,
+				nil),
+		}
 		must(0, ch.addOpeningEvents(officer, in, nil))
 		then(ch)
 		if changes = append(changes, ch); i%maxCasesPerRound == 0 || i == count-1 {
@@ -52,7 +55,13 @@ func BenchmarkLists(b *testing.B) {
 		items := make([]archive.Item, 1000)
 		for i := range items {
 			row.Number, row.Opened = fmt.Sprintf("%s-1999-%07d", county, batch*1000+i), row.Opened.Add(time.Minute)
-			items[i] = archive.Item{Name: row.Number, Order: row.sortKey(), Tags: row.tags(), Summary: must(json.Marshal(row)), Content: []byte("[]")}
+			items[i] = archive.Item{
+				Name:    row.Number,
+				Order:   row.sortKey(),
+				Tags:    row.tags(),
+				Summary: must(json.Marshal(row)),
+				Content: []byte("[]"),
+			}
 		}
 		must(0, s.Vault.Put(b.Context(), items...))
 		s.mu.Lock()
@@ -107,7 +116,8 @@ func BenchmarkClocks(b *testing.B) {
 	b.ReportMetric(lag.Seconds()*1000, "ms-late")
 }
 
-// BenchmarkWarning runs from the issue at a city until it shows that all 1 000 units of its ten counties have confirmed.
+// BenchmarkWarning runs from the issue at a city until it shows that all 1 000 units of its ten counties have
+// confirmed.
 func BenchmarkWarning(b *testing.B) {
 	issuer := newSite(b, city, defaultPlans())
 	issuer.set(func() { issuer.units = nil })
@@ -121,7 +131,11 @@ func BenchmarkWarning(b *testing.B) {
 	}
 	for b.Loop() {
 		n, issue := must(issuer.Open(b.Context(), officer,
-			Opening{Kind: KindWarning, Title: "Log4j", Colour: "黄"})).Number, Entry{What: warningIssued, Fields: map[string]string{}}
+			Opening{
+				Kind:   KindWarning,
+				Title:  "Log4j",
+				Colour: "黄",
+			})).Number, Entry{What: warningIssued, Fields: map[string]string{}}
 		for _, name := range must(issuer.Enter(b.Context(), officer, n, entry(warningProposed))).Forms[0].Missing {
 			issue.Fields[name] = "无"
 		}

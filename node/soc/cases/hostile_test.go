@@ -15,7 +15,11 @@ import (
 func (s *site) lie(number string, bodies ...[]byte) {
 	var drafts []acts.Draft
 	for _, body := range bodies {
-		drafts = append(drafts, acts.Draft{Case: acts.Case{Topic: topicShared, Home: s.Log.Site, Key: number}, Body: body, Unjudged: true})
+		drafts = append(drafts, acts.Draft{
+			Case:     acts.Case{Topic: topicShared, Home: s.Log.Site, Key: number},
+			Body:     body,
+			Unjudged: true,
+		})
 	}
 	must(s.Log.Append(s.t.Context(), "", drafts...))
 	pass(time.Second)
@@ -43,7 +47,8 @@ func (s *site) warn() string {
 func TestALiarSpoilsNoList(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		h := &head{Kind: KindIncident, Site: county, Plan: home.Plans.InForce().Digest, Opened: time.Now().UTC()}
-		home.lie(county+"-2000-1", bytes.ReplaceAll(copies(1, event{What: opened, Head: h})[0], []byte(`Z"`), []byte(`+24:00"`)))
+		home.lie(county+"-2000-1",
+			bytes.ReplaceAll(copies(1, event{What: opened, Head: h})[0], []byte(`Z"`), []byte(`+24:00"`)))
 		_, err := json.Marshal(must(above.List(t.Context(), officer, Filter{})))
 		is(t, "<nil>", err)
 	})
@@ -75,8 +80,14 @@ func TestALiarNeitherRewritesNorHoldsUpAWarning(t *testing.T) {
 func TestALiarSignsForNoOtherTier(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.incident()
-		home.lie(n, copies(1, event{What: approved, By: "vice mayor in charge", texts: texts{Stated: "副市长"}, Signature: &Signature{}})...)
-		home.lie(n, copies(1, event{What: DocumentApproved, Signature: &Signature{Digest: strings.Repeat("0", 65_300)}})...)
+		home.lie(n, copies(1, event{
+			What:      approved,
+			By:        "vice mayor in charge",
+			texts:     texts{Stated: "副市长"},
+			Signature: &Signature{},
+		})...)
+		home.lie(n,
+			copies(1, event{What: DocumentApproved, Signature: &Signature{Digest: strings.Repeat("0", 65_300)}})...)
 		is(t, "2", above.IgnoredEvents())
 	})
 }
@@ -84,7 +95,8 @@ func TestALiarSignsForNoOtherTier(t *testing.T) {
 func TestALiarsFloodIsNotPlayed(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.incident()
-		home.lie(n, append(copies(costlyEventsMax+3, event{What: MemberJoined}), copies(1, event{What: Recorded})...)...)
+		home.lie(n,
+			append(copies(costlyEventsMax+3, event{What: MemberJoined}), copies(1, event{What: Recorded})...)...)
 		is(t, "4", above.IgnoredEvents())
 		home.refuses(officer, n, entry(MemberJoined, "name", "周"), "as many")
 	})
@@ -124,7 +136,8 @@ func TestAUnitLeavesRoomInACase(t *testing.T) {
 func TestAUnitLeavesRoomInTheLedger(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
 		full, n := home.open(ticket()), home.open(ticket())
-		home.lie(full, copies(16, event{What: fileAdded, Unit: "archives", File: &File{Here: true, Bytes: FileBytesMax}})...)
+		home.lie(full,
+			copies(16, event{What: fileAdded, Unit: "archives", File: &File{Here: true, Bytes: FileBytesMax}})...)
 		proof := Upload{Name: "a", Content: []byte("a")}
 		_, err := home.Attach(t.Context(), archives, n, proof)
 		is(t, "true", strings.Contains(fmt.Sprint(err), "its share"))

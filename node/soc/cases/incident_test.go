@@ -23,7 +23,8 @@ func TestAnIncidentFromAlertToClosing(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.incident()
 		v := home.view(n)
-		is(t, "440106-2000-0001 网页后门 档案馆 III C-1.4 (3)① 应用服务器 report", n, v.Title, v.Unit.Name, v.Level.Key, v.Advice.Clause, v.Path[0].Asset, v.Stage.EN)
+		is(t, "440106-2000-0001 网页后门 档案馆 III C-1.4 (3)① 应用服务器 report", n, v.Title, v.Unit.Name, v.Level.Key,
+			v.Advice.Clause, v.Path[0].Asset, v.Stage.EN)
 
 		home.enter(officer, n, v.clock("report.call-gov").Offer.Entry)
 		pass(30 * time.Minute)
@@ -34,10 +35,12 @@ func TestAnIncidentFromAlertToClosing(t *testing.T) {
 		home.enter(officer, n, entry(plan.StepDone, "step", "1"), paper)
 		v = above.view(n)
 		is(t, "on time true late 10m2s false", v.clock("report.call-gov").State, v.clock("report.call-gov").Unproven,
-			v.clock("report.call-party").State, v.clock("report.call-party").LateBy, v.clock("report.call-party").Unproven)
+			v.clock("report.call-party").State, v.clock("report.call-party").LateBy,
+			v.clock("report.call-party").Unproven)
 		above.enter(analyst, n, v.Reports[0].Offer.Entry)
 		sent := home.view(n).Reports[0]
-		is(t, "440100 黄伟 huang", sent.Receipts[0].Site, sent.Receipts[1].Who.Full, string(sent.Approvals[1].Signature.Proof))
+		is(t, "440100 黄伟 huang", sent.Receipts[0].Site, sent.Receipts[1].Who.Full,
+			string(sent.Approvals[1].Signature.Proof))
 
 		paper.Fields = map[string]string{"危害程度": "数据库被查询"}
 		home.refuses(officer, n, paper, "not approved")
@@ -77,7 +80,8 @@ func TestACountyIsCutOffForThreeDays(t *testing.T) {
 		n := home.incident()
 		home.line.Cut()
 		home.finish(n, reportForm)
-		home.enter(officer, n, entry(reported, "via", byPhone, "answered", "周敏").by(government), entry(reported, "via", inWriting).by(government))
+		home.enter(officer, n, entry(reported, "via", byPhone, "answered", "周敏").by(government),
+			entry(reported, "via", inWriting).by(government))
 		for _, what := range []string{"proposed", reviewed, approved, responseStarted} {
 			home.enter(officer, n, entry(what, "subject", "启动响应").stated("梁海燕"))
 		}
@@ -85,11 +89,13 @@ func TestACountyIsCutOffForThreeDays(t *testing.T) {
 		pass(3 * day)
 		is(t, "overdue 1 true", above.view(n).clock("report.call-gov").State, len(above.told("below/report.call-gov")),
 			home.view(n).clock("report.paper-gov").Unproven)
-		is(t, "1 1 0", len(home.told("remind/closure.3")), len(home.told("due/closure.3")), len(home.told("report.call-gov")))
+		is(t, "1 1 0", len(home.told("remind/closure.3")), len(home.told("due/closure.3")),
+			len(home.told("report.call-gov")))
 
 		home.mend()
 		v := above.view(n)
-		is(t, "on time delayed overdue", v.clock("report.call-gov").State, v.clock("report.paper-gov").State, v.clock("signature").State)
+		is(t, "on time delayed overdue", v.clock("report.call-gov").State, v.clock("report.paper-gov").State,
+			v.clock("signature").State)
 		sign := v.Chains[0].Steps[2].Offer.Entry
 		home.refuses(officer, n, sign.stated("梁海燕"), "not yours")
 		above.enter(analyst, n, sign)
@@ -98,13 +104,15 @@ func TestACountyIsCutOffForThreeDays(t *testing.T) {
 		is(t, string(must(json.Marshal(home.view(n).Row))), string(must(json.Marshal(above.view(n).Row))))
 
 		home.enter(officer, n, entry(regraded, "level", "II"))
-		is(t, step.Signature.Digest, sm3Of(fmt.Append(nil, must(home.Document(t.Context(), officer, n, sign.Attrs["event"])).Fields)))
+		is(t, step.Signature.Digest,
+			sm3Of(fmt.Append(nil, must(home.Document(t.Context(), officer, n, sign.Attrs["event"])).Fields)))
 
 		c := must(above.load(t.Context(), officer, n))
 		want := string(must(json.Marshal(c.show(officer, nil))))
 		for range 3 {
 			rand.Shuffle(len(c.allEvents), reflect.Swapper(c.allEvents))
-			is(t, want, string(must(json.Marshal(must(above.replayCase(t.Context(), n, c.allEvents)).show(officer, nil)))))
+			is(t, want,
+				string(must(json.Marshal(must(above.replayCase(t.Context(), n, c.allEvents)).show(officer, nil)))))
 		}
 	})
 }
@@ -163,9 +171,11 @@ func TestRegradingAndCorrectionsMoveClocks(t *testing.T) {
 		is(t, "late true", above.view(n).clock("report.call-gov").State, above.view(n).line(verified).Corrected)
 		late := home.view(n).Late
 		home.refuses(officer, n, entry(regraded, "level", "IV"), "no reason")
-		home.enter(officer, n, entry(regraded, "level", "II"), skip, entry(extended, "until", "2000-02-01", "reason", "等厂商"))
+		home.enter(officer, n, entry(regraded, "level", "II"), skip,
+			entry(extended, "until", "2000-02-01", "reason", "等厂商"))
 		v := home.view(n)
-		is(t, "running 2000-02-01 true", v.clock("report.call-gov").State, v.clock("closure").Due.Format(time.DateOnly), v.Late == late)
+		is(t, "running 2000-02-01 true", v.clock("report.call-gov").State,
+			v.clock("closure").Due.Format(time.DateOnly), v.Late == late)
 	})
 }
 
@@ -185,7 +195,9 @@ func TestTwoPeopleWriteOneForm(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.incident()
 		write := func(who Caller, text string, seen int) FormItem {
-			v := must(home.Edit(t.Context(), who, n, reportForm, Edit{map[string]string{"地点": text}, map[string]int{"地点": seen}}))
+			v := must(home.Edit(t.Context(), who, n, reportForm, Edit{
+				map[string]string{"地点": text}, map[string]int{"地点": seen},
+			}))
 			return v.form(reportForm).Fields[1]
 		}
 		write(officer, "东楼", 0)
@@ -200,12 +212,20 @@ func TestTwoPeopleWriteOneForm(t *testing.T) {
 func TestWhatLeavesTheSiteIsMasked(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		const phone = "13812345678"
-		n := home.open(Opening{Kind: KindIncident, Title: phone, Source: "public", Informant: "张先生", Text: phone, Fields: map[string]string{"地点": phone}})
+		n := home.open(Opening{
+			Kind:      KindIncident,
+			Title:     phone,
+			Source:    "public",
+			Informant: "张先生",
+			Text:      phone,
+			Fields:    map[string]string{"地点": phone},
+		})
 		home.enter(officer, n, entry(verified, "level", "IV"), entry(MemberJoined, "name", "何俊杰", "phone", phone))
 		home.finish(n, reportForm)
 		home.enter(officer, n, entry(reported, "via", inWriting))
 		v := home.view(n)
-		is(t, "张先生 "+phone+" "+phone+" 138****5678", v.Informant, v.Text, v.Members[0].Phone, above.view(n).Reports[0].Fields[1].Value)
+		is(t, "张先生 "+phone+" "+phone+" 138****5678", v.Informant, v.Text, v.Members[0].Phone,
+			above.view(n).Reports[0].Fields[1].Value)
 		must(above.Log.Follow(0, isEventTopic, func(a acts.Act) {
 			if body := string(a.Body); strings.Contains(body, phone) || strings.Contains(body, "张先生") {
 				t.Errorf("the city has %s", body)
@@ -221,8 +241,10 @@ func TestADrillBesideALiveIncident(t *testing.T) {
 		pass(2 * time.Hour)
 		live := must(home.Open(t.Context(), archives, Opening{Kind: KindIncident, Title: "登录页异常"})).Number
 		pass(time.Second)
-		is(t, "["+live+"] ["+drill+"] above", above.list(officer, Filter{}), above.list(officer, Filter{Drill: true}), home.view(drill).Source)
-		is(t, "[{440106 {档案馆 档案馆} 1 0 0 0 0 0 []}] []", must(above.Conduct(t.Context(), officer, Filter{})), must(above.Due(t.Context(), officer, Filter{})))
+		is(t, "["+live+"] ["+drill+"] above", above.list(officer, Filter{}), above.list(officer, Filter{Drill: true}),
+			home.view(drill).Source)
+		is(t, "[{440106 {档案馆 档案馆} 1 0 0 0 0 0 []}] []", must(above.Conduct(t.Context(), officer, Filter{})),
+			must(above.Due(t.Context(), officer, Filter{})))
 		is(t, "true", home.told(drill + "/due")[0].Case.Drill)
 	})
 }
@@ -237,7 +259,8 @@ func TestACaseKeepsItsPlan(t *testing.T) {
 				{
 					Key: policy.Key{Issuer: county},
 					Body: []byte("id: own\nplan: 区预案 | own\nbased_on: default\ntake: all\nclocks:\n  - {id: report.call-gov, what: 报告 | report, " +
-						"after: [核实, 重新定级], from: 县政府, to: 市政府办公室(市政府总值班室), via: 电话, within: " + within + ", clause: '4.1'}"),
+						"after: [核实, 重新定级], from: 县政府, to: 市政府办公室(市政府总值班室), via: 电话, within: " + within +
+						", clause: '4.1'}"),
 				},
 				{Key: policy.Key{Issuer: city}, Body: defaultPlans().InForce().Document},
 			})
@@ -247,7 +270,8 @@ func TestACaseKeepsItsPlan(t *testing.T) {
 		is(t, "1 map[]", len(issue("40分钟")), issue("15分钟"))
 		n := home.incident()
 		for _, s := range []*site{home, above} {
-			is(t, "20 minutes 15 minutes", s.view(old).clock("report.call-gov").Within.EN, s.view(n).clock("report.call-gov").Within.EN)
+			is(t, "20 minutes 15 minutes", s.view(old).clock("report.call-gov").Within.EN,
+				s.view(n).clock("report.call-gov").Within.EN)
 		}
 	})
 }
@@ -294,17 +318,27 @@ func TestOffersHold(t *testing.T) {
 
 // Whatever another site sends, the case can be shown and its chores can be listed.
 func FuzzEvent(f *testing.F) {
-	for i, what := range append(slices.Sorted(maps.Keys(requiredAttrs)), opened, closed, confirmed, delivered, fileAdded, warningCleared, PublicCleared) {
-		f.Add(byte(i), fmt.Appendf(nil, `{"what":%q,"at":"2020-01-01T00:00:00Z","by":"x","stated":"x","said":{"form":"warning","event":"1"}}`, what))
+	for i, what := range append(slices.Sorted(maps.Keys(requiredAttrs)), opened, closed, confirmed, delivered,
+		fileAdded, warningCleared, PublicCleared) {
+		f.Add(byte(i), fmt.Appendf(nil,
+			`{"what":%q,"at":"2020-01-01T00:00:00Z","by":"x","stated":"x","said":{"form":"warning","event":"1"}}`,
+			what))
 	}
 	s := newSite(f, city, defaultPlans())
 	f.Fuzz(func(_ *testing.T, kind byte, body []byte) {
-		ev, err := s.decode(acts.Act{ID: "1", Case: acts.Case{Home: county}, Origin: county, At: time.Now(), Body: body})
+		ev, err := s.decode(acts.Act{
+			ID:     "1",
+			Case:   acts.Case{Home: county},
+			Origin: county,
+			At:     time.Now(),
+			Body:   body,
+		})
 		if err != nil {
 			return
 		}
 		h := &head{Kind: []Kind{KindIncident, KindTicket, KindWarning, KindPeriod}[kind%4], Site: county}
-		c := s.newCaseState("440106-1", cmp.Or(findOpening("440106-1", []*event{ev}), &event{Head: h}).Head, s.Plans.InForce(), []*event{ev})
+		c := s.newCaseState("440106-1", cmp.Or(findOpening("440106-1", []*event{ev}), &event{Head: h}).Head,
+			s.Plans.InForce(), []*event{ev})
 		c.show(officer, nil)
 		c.show(archives, nil)
 		c.dueJobs(c.clocks())

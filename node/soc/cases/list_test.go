@@ -19,10 +19,19 @@ func TestIncidentsAreFilteredByTypeSourceTargetAssetLevelAndState(t *testing.T) 
 				must(s.Enter(ctx, officer, number, e))
 			}
 		}
-		open(Opening{Title: "shell", Class: classes[0].EN, Groups: []string{"g1"}}, Entry{What: "verified", Attrs: map[string]string{"level": "III"}})
-		open(Opening{Title: "worm", Class: classes[1].EN, Address: "10.0.0.80"}, Entry{What: "verified", Attrs: map[string]string{"level": "IV"}},
+		open(Opening{Title: "shell", Class: classes[0].EN, Groups: []string{"g1"}}, Entry{
+			What:  "verified",
+			Attrs: map[string]string{"level": "III"},
+		})
+		open(Opening{Title: "worm", Class: classes[1].EN, Address: "10.0.0.80"}, Entry{
+			What:  "verified",
+			Attrs: map[string]string{"level": "IV"},
+		},
 			Entry{What: HopAdded, Text: "SMB", Attrs: map[string]string{"source": "10.0.0.8", "target": "10.0.1.5"}})
-		open(Opening{Title: "rumour", Groups: []string{"g2"}}, Entry{What: Dismissed, Attrs: map[string]string{"outcome": "false alarm", "reason": "a test"}})
+		open(Opening{Title: "rumour", Groups: []string{"g2"}}, Entry{
+			What:  Dismissed,
+			Attrs: map[string]string{"outcome": "false alarm", "reason": "a test"},
+		})
 		is(t, "[g1 g2]", slices.Sorted(slices.Values(must(s.IncidentGroups(ctx)))))
 		for _, c := range []struct {
 			Filter

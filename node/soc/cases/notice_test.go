@@ -48,7 +48,8 @@ func TestTheAuthorOfAReportDoesNotApproveIt(t *testing.T) {
 		for _, name := range home.view(n).form(reportForm).Missing {
 			gaps[name] = "无"
 		}
-		offer := must(home.Edit(t.Context(), officer, n, reportForm, Edit{Fields: gaps})).form(reportForm).Approvals[0].Offer
+		offer := must(home.Edit(t.Context(), officer, n, reportForm,
+			Edit{Fields: gaps})).form(reportForm).Approvals[0].Offer
 		is(t, "true", offer.Foreign)
 		home.refuses(officer, n, offer.Entry, "drafted it")
 		home.refuses(officer, n, offer.Entry.stated("周晓雯"), "drafted it")
@@ -123,10 +124,12 @@ func TestAlertsThatNobodyTakesBecomeATicket(t *testing.T) {
 		pass(time.Hour)
 		all := home.list(officer, Filter{Kind: KindTicket})
 		v, told := home.view(all[0]), home.told(all[0])
-		is(t, "1 [first] 档案馆 true 1 true []", len(all), v.Groups, v.Unit.Name, v.Sent.IsZero(), len(told), told[0].Analyst, home.list(archives, Filter{}))
+		is(t, "1 [first] 档案馆 true 1 true []", len(all), v.Groups, v.Unit.Name, v.Sent.IsZero(), len(told),
+			told[0].Analyst, home.list(archives, Filter{}))
 		home.finish(v.Number, "incident notice")
 		home.refuses(officer, v.Number, entry(noticeSent), "not verified")
-		home.enter(analyst, v.Number, entry(assessed, "result", "passed"), entry(noticeSent), entry(retested, "result", "passed"))
+		home.enter(analyst, v.Number, entry(assessed, "result", "passed"), entry(noticeSent),
+			entry(retested, "result", "passed"))
 		home.mu.Lock()
 		home.groups = home.groups[:3]
 		home.mu.Unlock()
@@ -165,7 +168,13 @@ func TestAnExerciseMarksTheAttackingTeamAndEndsWithASummary(t *testing.T) {
 		above.enter(officer, n, entry(AttackersNamed).saying("203.0.113.0/24，2001:db8::7"))
 		above.mu.Lock()
 		for i, source := range []string{"203.0.113.9", "198.51.100.88", "2001:db8::7"} {
-			above.groups = append(above.groups, Hop{At: time.Now(), Group: fmt.Sprint("g", i), Level: 3, Source: source, Target: "10.0.0.8"})
+			above.groups = append(above.groups, Hop{
+				At:     time.Now(),
+				Group:  fmt.Sprint("g", i),
+				Level:  3,
+				Source: source,
+				Target: "10.0.0.8",
+			})
 		}
 		above.mu.Unlock()
 		pass(3 * idlePoll)

@@ -10,7 +10,14 @@ import (
 
 func TestOfficesAreNamedByTheTierAndTheNameOfTheSite(t *testing.T) {
 	names := map[identity.Site]string{
-		province: "广东省", city: "广州市", county: "天河区", "441881": "英德市", "441821": "佛冈县", "150000": "内蒙古自治区", "152900": "阿拉善盟", "152921": "阿拉善左旗",
+		province: "广东省",
+		city:     "广州市",
+		county:   "天河区",
+		"441881": "英德市",
+		"441821": "佛冈县",
+		"150000": "内蒙古自治区",
+		"152900": "阿拉善盟",
+		"152921": "阿拉善左旗",
 	}
 	for site, want := range map[identity.Site]string{
 		county:   "区委网信办 市委办公室(信息科) 市政府办公室(市政府总值班室) 市政府分管副市长 省政府总值班室 事发单位",
@@ -72,6 +79,7 @@ func TestARegisterOwesNothingFromBeforeTheInstallation(t *testing.T) {
 		above.Installed = january
 		is(t, Overdue, must(New(above).Register(t.Context(), officer, county, "drill-report")).Clocks[0].State)
 		cycle := func(id string) Word { return must(s.Register(t.Context(), officer, "", id)).Cycle }
-		is(t, "{每年 every year} {每月 every month} {每 6 个月 every 6 months}", cycle("drill"), cycle("library"), cycle("equipment"))
+		is(t, "{每年 every year} {每月 every month} {每 6 个月 every 6 months}", cycle("drill"), cycle("library"),
+			cycle("equipment"))
 	})
 }

@@ -10,7 +10,9 @@ func TestAProgressReportIsOwedAgain(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		const progress = "progress.office"
 		place := func(id string) int {
-			return slices.IndexFunc(must(home.Due(t.Context(), officer, Filter{})), func(d Due) bool { return d.Clock.ID == id })
+			return slices.IndexFunc(must(home.Due(t.Context(), officer, Filter{})), func(d Due) bool {
+				return d.Clock.ID == id
+			})
 		}
 		n := home.incident()
 		above.approve(n)
@@ -53,10 +55,12 @@ func TestASuspicionReachesTheCityOnItsForm(t *testing.T) {
 func TestADecisionIsKeptAndItsTaskFallsDue(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n, at := home.incident(), time.Now()
-		home.enter(analyst, n, entry(Decided).saying("先断网，再取证"), entry(TaskAdded, "owner", "何俊杰", "until", "2000-01-01 09:00").saying("断网"))
+		home.enter(analyst, n, entry(Decided).saying("先断网，再取证"),
+			entry(TaskAdded, "owner", "何俊杰", "until", "2000-01-01 09:00").saying("断网"))
 		v := above.view(n)
 		decision := v.line(Decided)
-		is(t, "先断网，再取证 黄伟 true 何俊杰 0", decision.Text, decision.Who.Full, decision.At.Equal(at), v.Tasks[len(v.Tasks)-1].Owner, len(home.told("task/")))
+		is(t, "先断网，再取证 黄伟 true 何俊杰 0", decision.Text, decision.Who.Full, decision.At.Equal(at),
+			v.Tasks[len(v.Tasks)-1].Owner, len(home.told("task/")))
 		pass(time.Hour)
 		is(t, "1", len(home.told("task/")))
 	})

@@ -21,7 +21,8 @@ func TestAMilderPlanIsSeenAbove(t *testing.T) {
 					within + ", clause: '4.1'}"),
 			}})
 			must(install(t.Context()))
-			if conflict := above.view(home.incident()).Plan.Conflict; strings.Contains(conflict, "report.call-gov") != milder {
+			if conflict := above.view(home.incident()).Plan.Conflict; strings.Contains(conflict,
+				"report.call-gov") != milder {
 				t.Errorf("%s: %q", within, conflict)
 			}
 		}

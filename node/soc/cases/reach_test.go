@@ -18,7 +18,8 @@ func TestATicketSaysWhenItHasReachedNobody(t *testing.T) {
 		is(t, "nobody true", answer.Reach.State, answer.Stages[1].Missed)
 		pass(time.Minute)
 		n := answer.Number
-		is(t, "{nobody [{周建民 [] [] []}]} {nobody []} true", home.row(n).Reach, above.row(n).Reach, above.view(n).Stages[1].Missed)
+		is(t, "{nobody [{周建民 [] [] []}]} {nobody []} true", home.row(n).Reach, above.row(n).Reach,
+			above.view(n).Stages[1].Missed)
 		is(t, "未通知到任何人：该单位没有可通知的人员", home.view(n).line(reachTexts[ReachNobody].EN).What.ZH)
 
 		home.enter(officer, n, entry(Called, "answered", "周建民").saying("已告知"))

@@ -70,7 +70,8 @@ func TestADeviceIsAssessedAndApprovedBySomebodyElse(t *testing.T) {
 		home.refusesRecord(officer, "admission", approvalOf(r), "cannot approve")
 		home.refusesRecord(archives, "admission", approvalOf(r), "staff")
 		home.refuses(officer, county+"-register-admission",
-			entry(Recorded, "register", "admission", "replaces", r.Records[0].ID, attrApproves, "true"), "cannot approve")
+			entry(Recorded, "register", "admission", "replaces", r.Records[0].ID, attrApproves, "true"),
+			"cannot approve")
 		is(t, "1 false 1", r.Count, r.Records[0].InForce(), len(home.told("approve/")))
 
 		forged := approvalOf(r)
@@ -78,7 +79,8 @@ func TestADeviceIsAssessedAndApprovedBySomebodyElse(t *testing.T) {
 		must(home.Record(t.Context(), analyst, "admission", forged))
 		pass(time.Second)
 		got := above.countyRegister("admission").Records[0]
-		is(t, "true zhou huang 2 10.0.0.9", got.InForce(), got.Who.Name, got.Approver.Name, got.Version, got.Fields["IP地址"])
+		is(t, "true zhou huang 2 10.0.0.9", got.InForce(), got.Who.Name, got.Approver.Name, got.Version,
+			got.Fields["IP地址"])
 		pass(2 * day)
 		is(t, "false", must(home.KeyedRecords(t.Context(), "admission"))[0].InForce())
 		is(t, "false", home.addRecord("admission", append(complete, "有效期", "2001-01-01")...).Records[0].InForce())
@@ -95,10 +97,13 @@ func TestColumnsRefuseWhatTheyDoNotTake(t *testing.T) {
 		} {
 			home.refusesRecord(officer, "backup", withFields(slices.Concat(backup, pair)...), why)
 		}
-		home.refusesRecord(officer, "admission", withFields("设备", "甲", "类别", "单位设备", "IP地址", "10.0.0"), "takes an address")
+		home.refusesRecord(officer, "admission", withFields("设备", "甲", "类别", "单位设备", "IP地址", "10.0.0"),
+			"takes an address")
 		home.addRecord("backup", backup...)
 		clash := withFields(backup...)
-		clash.Attrs = map[string]string{"replaces": home.addRecord("backup", append(backup, "备份地点", "本地")...).Records[0].ID}
+		clash.Attrs = map[string]string{
+			"replaces": home.addRecord("backup", append(backup, "备份地点", "本地")...).Records[0].ID,
+		}
 		home.refusesRecord(officer, "backup", clash, "another record has the same")
 	})
 }
@@ -107,7 +112,11 @@ func TestColumnsReadWhatAChineseKeyboardTypes(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
 		backup := []string{"数据", "档案", "备份地点", "西安", "方式", "定时", "距离公里", "５００"}
 		for typed, stored := range map[string]string{
-			"1999/12/1": "1999-12-01", "1999年12月1日": "1999-12-01", "19991201": "1999-12-01", "１９９９－１２－０１": "1999-12-01", "1999.12.1 9：30": "1999-12-01 09:30",
+			"1999/12/1":      "1999-12-01",
+			"1999年12月1日":     "1999-12-01",
+			"19991201":       "1999-12-01",
+			"１９９９－１２－０１":     "1999-12-01",
+			"1999.12.1 9：30": "1999-12-01 09:30",
 		} {
 			got := home.addRecord("backup", append(backup, "上次成功", typed)...).Records[0].Fields
 			is(t, "500 "+stored, got["距离公里"], got["上次成功"])
@@ -115,7 +124,8 @@ func TestColumnsReadWhatAChineseKeyboardTypes(t *testing.T) {
 		for _, typed := range []string{"36495", "1/2/1999", "1999年2月30日"} {
 			home.refusesRecord(officer, "backup", withFields(append(backup, "上次成功", typed)...), "takes a time")
 		}
-		got := home.addRecord("admission", "设备", "甲", "类别", "单位设备", "IP地址", "１０。0。0。9", "有效期", "2001年3月1日").Records[0].Fields
+		got := home.addRecord("admission", "设备", "甲", "类别", "单位设备", "IP地址", "１０。0。0。9", "有效期",
+			"2001年3月1日").Records[0].Fields
 		is(t, "10.0.0.9 2001-03-01", got["IP地址"], got["有效期"])
 	})
 }
@@ -123,7 +133,8 @@ func TestColumnsReadWhatAChineseKeyboardTypes(t *testing.T) {
 func TestEachKindOfCheckKeepsItsResultAndFallsDueAgain(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
 		home.addRecord("security-check", "检查种类", "渗透测试", "对象", "门户", "日期", "1999-06-01", "结果", "两个高危")
-		r := home.addRecord("security-check", "检查种类", "特征库验证", "对象", "探针", "日期", "1999-12-01", "结果", "回放样本", "检出率", "92")
+		r := home.addRecord("security-check", "检查种类", "特征库验证", "对象", "探针", "日期", "1999-12-01", "结果", "回放样本", "检出率",
+			"92")
 		is(t, "[渗透测试 日期:overdue 特征库验证 日期:running] 1", clocksText(r), len(home.told("due/")))
 		is(t, "[情报验证:0/0 渗透测试:1/0 漏洞扫描:0/0 特征库验证:1/92]", sumsText(r.Sums[0]))
 		r = home.addRecord("security-check", "检查种类", "渗透测试", "对象", "门户", "日期", "2000-01-01", "结果", "已修复")
@@ -134,12 +145,15 @@ func TestEachKindOfCheckKeepsItsResultAndFallsDueAgain(t *testing.T) {
 func TestTrainingHasSessionsByPlanScoresByPersonAndSumsByUnit(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		is(t, "[年度计划:1/0]", sumsText(home.addRecord("training", "计划", "年度计划", "内容", "钓鱼邮件").Sums[0]))
-		home.refusesRecord(officer, "training-score", withFields("姓名", "李", "单位", "档案馆", "培训", "没有办过", "出勤", "参加"), "of the register training")
-		for _, p := range [][3]string{{"李", "参加", "50"}, {"王", "参加", "90"}, {"赵", "缺席", ""}, {"李", "参加", "70"}} { // 李 sits it again
+		home.refusesRecord(officer, "training-score", withFields("姓名", "李", "单位", "档案馆", "培训", "没有办过", "出勤", "参加"),
+			"of the register training")
+		// 李 sits it again
+		for _, p := range [][3]string{{"李", "参加", "50"}, {"王", "参加", "90"}, {"赵", "缺席", ""}, {"李", "参加", "70"}} {
 			home.addRecord("training-score", "姓名", p[0], "单位", "archives", "培训", "钓鱼邮件", "出勤", p[1], "成绩", p[2])
 		}
 		r := above.countyRegister("training-score")
-		is(t, "[教育局:0/0 档案馆:3/80] [钓鱼邮件:3/80] [参加:2/0 缺席:1/0]", sumsText(r.Sums[0]), sumsText(r.Sums[1]), sumsText(r.Sums[2]))
+		is(t, "[教育局:0/0 档案馆:3/80] [钓鱼邮件:3/80] [参加:2/0 缺席:1/0]", sumsText(r.Sums[0]), sumsText(r.Sums[1]),
+			sumsText(r.Sums[2]))
 		is(t, "[钓鱼邮件]", home.countyRegister("training-score").Columns[2].Values)
 	})
 }
@@ -173,7 +187,8 @@ func TestBackupTargetsShowDistanceAndLastRestoreTest(t *testing.T) {
 		home.addRecord("backup", "数据", "档案", "方式", "定时", "备份地点", "西安", "距离公里", "420", "上次恢复测试", "1999-06-01")
 		r := home.addRecord("backup", "数据", "学籍", "方式", "定时", "备份地点", "邻县", "距离公里", "100", "上次成功", "1999-12-31")
 		rows := r.Sums[0].Rows
-		is(t, "学籍 true 档案 false [上次恢复测试 测试结果]", rows[0].Value, rows[0].Short, rows[1].Value, rows[1].Short, r.Records[0].Missing)
+		is(t, "学籍 true 档案 false [上次恢复测试 测试结果]", rows[0].Value, rows[0].Short, rows[1].Value, rows[1].Short,
+			r.Records[0].Missing)
 		is(t, "[学籍 上次恢复测试:running 档案 上次恢复测试:overdue 档案 上次恢复测试:running]", clocksText(r))
 	})
 }
@@ -184,8 +199,10 @@ func TestZonesHaveAHistoryAndTheBoundaryAnApproval(t *testing.T) {
 		home.addRecord("zone", "区域", "城域网", "网段", "10.1.0.0/16 10.2.0.0/16")
 		r := above.countyRegister("zone")
 		change := r.Records[0].Changes[0]
-		is(t, "7 zhou 网段 10.1.0.0/16 → 10.1.0.0/16 10.2.0.0/16", len(r.Sums[0].Rows), change.Who.Name, change.Field, change.Old, "→", change.New)
-		r = home.addRecord("boundary", "落地路由器", "R1", "对方", "市", "分界接口", "GE0/1", "本级负责", "以内", "对方负责", "以外", "依据", "协议")
+		is(t, "7 zhou 网段 10.1.0.0/16 → 10.1.0.0/16 10.2.0.0/16", len(r.Sums[0].Rows), change.Who.Name, change.Field,
+			change.Old, "→", change.New)
+		r = home.addRecord("boundary", "落地路由器", "R1", "对方", "市", "分界接口", "GE0/1", "本级负责", "以内", "对方负责", "以外", "依据",
+			"协议")
 		is(t, "true", must(home.Record(t.Context(), analyst, "boundary", approvalOf(r))).Records[0].InForce())
 	})
 }
@@ -199,15 +216,20 @@ func ownPlan(t *testing.T, version int, more string) (text string, plans *active
 
 func TestEachVersionOfAPlanIsFiledWithTheCity(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
-		is(t, "true false", home.countyRegister("plan-filing").Unfiled, home.addRecord("plan-filing", "修订说明", "首次").Unfiled)
+		is(t, "true false", home.countyRegister("plan-filing").Unfiled,
+			home.addRecord("plan-filing", "修订说明", "首次").Unfiled)
 		cfg, text := home.Config, ""
 		text, cfg.Plans = ownPlan(t, 2, "")
 		revised := &site{Engine: New(cfg), t: t}
-		is(t, "true false", revised.countyRegister("plan-filing").Unfiled, revised.addRecord("plan-filing", "修订说明", "事件后修订").Unfiled)
+		is(t, "true false", revised.countyRegister("plan-filing").Unfiled,
+			revised.addRecord("plan-filing", "修订说明", "事件后修订").Unfiled)
 		r := above.countyRegister("plan-filing")
 		is(t, "2 县预案（第 2 版） 2001-01-01", r.Count, r.Records[0].Plan, r.Clocks[0].Due.Format(time.DateOnly))
-		is(t, "true", text == string(must(above.FiledPlan(t.Context(), officer, county, "plan-filing", r.Records[0].ID))))
-		is(t, "true", strings.Contains(string(must(above.FiledPlan(t.Context(), officer, county, "plan-filing", r.Records[1].ID))), "id: default"))
+		is(t,
+			"true", text == string(must(above.FiledPlan(t.Context(), officer, county, "plan-filing", r.Records[0].ID))))
+		is(t,
+			"true", strings.Contains(string(must(above.FiledPlan(t.Context(), officer, county,
+				"plan-filing", r.Records[1].ID))), "id: default"))
 		_, err := above.FiledPlan(t.Context(), officer, county, "plan-filing", "none")
 		is(t, "true", strings.Contains(fmt.Sprint(err), "has filed no plan"))
 
@@ -219,7 +241,9 @@ func TestEachVersionOfAPlanIsFiledWithTheCity(t *testing.T) {
 
 func TestASiteWithoutCustomersOwesNoDutyOfAProvider(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
-		for _, id := range []string{"customer", "delivery", "onboarding", "authorisation", "threat-plan", "escort", "assessment-request"} {
+		for _, id := range []string{
+			"customer", "delivery", "onboarding", "authorisation", "threat-plan", "escort", "assessment-request",
+		} {
 			c := must(home.loadRegister(t.Context(), officer, "", id))
 			c.now = c.now.AddDate(2, 0, 0)
 			c.replay()
@@ -240,7 +264,8 @@ func TestANewCustomerIsContactedWithin24Hours(t *testing.T) {
 		late := r.Clocks[0].Offer.Entry
 		late.Fields["首次联系时间"], late.Fields["专属服务群"] = "2000-01-02 07:30", "档案馆服务群"
 		r = must(home.Record(t.Context(), officer, "customer", late))
-		is(t, "0 true false [客户信息 启动会纪要 保密协议 风险告知函]", len(r.Clocks), r.Records[0].Late, r.Records[1].Late, r.Records[0].Missing)
+		is(t, "0 true false [客户信息 启动会纪要 保密协议 风险告知函]", len(r.Clocks), r.Records[0].Late, r.Records[1].Late,
+			r.Records[0].Missing)
 	})
 }
 
@@ -262,7 +287,9 @@ func TestOnboardingAndEscortAreApprovedOnlyWhenComplete(t *testing.T) {
 			for _, name := range r.Records[0].Missing {
 				c.head = append(c.head, name, "通过")
 			}
-			is(t, "true", must(home.Record(t.Context(), analyst, id, approvalOf(home.addRecord(id, c.head...)))).Records[0].InForce())
+			is(t,
+				"true", must(home.Record(t.Context(), analyst, id,
+					approvalOf(home.addRecord(id, c.head...)))).Records[0].InForce())
 			is(t, fmt.Sprint(r.What), must(home.Attachments(t.Context(), c.sent, time.Time{}))[0].Name)
 		}
 		is(t, "2", len(must(home.Attachments(t.Context(), "accept", time.Time{}))))
@@ -316,8 +343,10 @@ func TestSeriousIssuesGoWithTheDailyReportAndAllWithTheWeekly(t *testing.T) {
 		from := time.Now()
 		home.addRecord("issue", "问题描述", "字太小", "问题优先级", "低")
 		home.addRecord("issue", "问题描述", "日志中断", "问题优先级", "严重", "责任人", "13812345678")
-		daily, weekly := must(home.Attachments(t.Context(), "daily", from))[0], must(home.Attachments(t.Context(), "week", from))[0]
-		is(t, "7 1 日志中断 138****5678 2", len(daily.Columns), daily.Count, daily.Rows[0][0], daily.Rows[0][4], weekly.Count)
+		daily, weekly := must(home.Attachments(t.Context(), "daily", from))[0],
+			must(home.Attachments(t.Context(), "week", from))[0]
+		is(t, "7 1 日志中断 138****5678 2", len(daily.Columns), daily.Count, daily.Rows[0][0], daily.Rows[0][4],
+			weekly.Count)
 		is(t, "0", len(must(home.Attachments(t.Context(), "month", from))))
 	})
 }
@@ -327,7 +356,8 @@ func TestUnitsReportFlawsAndAskForAssessments(t *testing.T) {
 		ctx := t.Context()
 		list := must(home.Registers(ctx, archives, ""))
 		is(t, "2 supplier-flaw assessment-request", len(list), list[0].ID, list[1].ID)
-		r := must(home.Record(ctx, archives, "supplier-flaw", withFields("产品或服务", "档案系统", "缺陷或漏洞", "注入", "发现时间", "2000-01-01 07:00")))
+		r := must(home.Record(ctx, archives,
+			"supplier-flaw", withFields("产品或服务", "档案系统", "缺陷或漏洞", "注入", "发现时间", "2000-01-01 07:00")))
 		is(t, "[档案系统 告知用户时间:running 档案系统 报告主管部门时间:running 档案系统 补救措施:running]", clocksText(r))
 
 		r = must(home.Record(ctx, archives, "assessment-request", withFields("评估范围", "档案系统")))
@@ -352,7 +382,8 @@ func TestUnitsReportFlawsAndAskForAssessments(t *testing.T) {
 
 func TestPublicityIsRecordedAndSummedByUnit(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
-		r := home.addRecord("publicity", "主题", "宣传周", "形式", "宣传材料", "日期", "1999-09-15", "单位", "教育局", "覆盖人数", "300", "材料", "手册")
+		r := home.addRecord("publicity", "主题", "宣传周", "形式", "宣传材料", "日期", "1999-09-15", "单位", "教育局", "覆盖人数", "300",
+			"材料", "手册")
 		is(t, "[教育局:1/300 档案馆:0/0]", sumsText(r.Sums[0]))
 	})
 }

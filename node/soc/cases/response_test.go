@@ -25,14 +25,22 @@ func TestAnAnswerThatThePlanDoesNotListIsRefused(t *testing.T) {
 		n := home.open(Opening{Kind: KindIncident, Title: "泄露", Address: "10.0.0.8"})
 		home.refuses(officer, n, entry(verified, "系统损失", "很严重"), "it has: 特别严重 (especially_severe), 严重 (severe)")
 		home.refuses(officer, n, entry(verified, "系统损夫", "严重"), `asks no "系统损夫"`)
-		advice := must(home.Advise(t.Context(), officer, n, map[string]string{"loss": "small", "data.threat": "serious"}))
+		advice := must(home.Advise(t.Context(), officer, n, map[string]string{
+			"loss":        "small",
+			"data.threat": "serious",
+		}))
 		is(t, "IV [{受害数据 data.kind}]", advice.Level.Key, advice.Unanswered)
 	})
 }
 
 func TestTheDataMarkOfAnAssetFeedsTheGrading(t *testing.T) {
 	p := defaultPlans().InForce().Plan
-	for mark, want := range map[string]string{"": "IV", "state secret": "II", "important sensitive information": "II", "key data": "II"} {
+	for mark, want := range map[string]string{
+		"":                                "IV",
+		"state secret":                    "II",
+		"important sensitive information": "II",
+		"key data":                        "II",
+	} {
 		facts := assetFacts(p, Asset{Data: mark})
 		facts["data.threat"] = "serious"
 		is(t, want, advise(p, p.Levels.Tables, facts).Level.Key)
@@ -65,7 +73,8 @@ func TestARaisedLevelSwapsStepsClocksAndHandlers(t *testing.T) {
 		s.enter(officer, n, entry(verified, "level", "IV", "影响范围", "多个单位"))
 		is(t, "[事发单位] [incident unit] true", owners(), s.told("handler/")[0].Roles, s.view(n).clock("upward").ID == "")
 		s.enter(officer, n, entry(regraded, "level", "II"))
-		is(t, "[领导小组组长 网络安全事件领导小组 应急响应组织] [head of the leading group] running", owners(), s.told("handler/")[1].Roles, s.view(n).clock("upward").State)
+		is(t, "[领导小组组长 网络安全事件领导小组 应急响应组织] [head of the leading group] running", owners(), s.told("handler/")[1].Roles,
+			s.view(n).clock("upward").State)
 		s.enter(officer, n, s.view(n).clock("warning").Offer.Entry.saying("请排查"))
 		is(t, "on time [archives school]", s.view(n).clock("warning").State, s.told("forward/")[0].Units)
 	})
@@ -100,7 +109,9 @@ func TestABulletinGoesToAllUnitsAndANoticeToKeyUnitsAfterApproval(t *testing.T) 
 		s.set(func() { s.roles = map[string][]Unit{"key units": {{"school", "教育局"}}} })
 		n := s.open(Opening{Kind: KindIncident, Title: "蠕虫"})
 		offerTo := func(role string) Entry {
-			return find(s.view(n).Offers, func(o Offer) bool { return o.Entry.What == released && slices.Equal(o.Entry.To, []string{role}) }).Entry
+			return find(s.view(n).Offers, func(o Offer) bool {
+				return o.Entry.What == released && slices.Equal(o.Entry.To, []string{role})
+			}).Entry
 		}
 		s.enter(officer, n, entry(graded, "level", "III"))
 		s.enter(officer, n, offerTo(plan.AllUnits).saying("简报第 1 期"), entry(regraded, "level", "II"))
@@ -116,7 +127,8 @@ func TestABulletinGoesToAllUnitsAndANoticeToKeyUnitsAfterApproval(t *testing.T) 
 
 func TestAUnitWarnsItsOwnUsersAtOnce(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
-		n, warn := home.open(Opening{Kind: KindIncident, Title: "钓鱼邮件", Unit: "档案馆"}), entry(UsersWarned).saying("请勿打开附件")
+		n, warn := home.open(Opening{Kind: KindIncident, Title: "钓鱼邮件", Unit: "档案馆"}),
+			entry(UsersWarned).saying("请勿打开附件")
 		home.refuses(school, n, warn, "no case")
 		home.enter(archives, n, slices.Repeat([]Entry{warn}, userWarningsMax)...)
 		home.refuses(archives, n, warn, "as often as")
@@ -149,9 +161,11 @@ func TestTheDailyCheckIncludesThePower(t *testing.T) {
 func TestEachVulnerabilityOfAnIncidentIsRetested(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
 		n := home.incident()
-		home.enter(officer, n, entry(VulnerabilityAdded, "vulnerability", "Log4j"), entry(VulnerabilityAdded, "vulnerability", "默认口令"), entry(disposed))
+		home.enter(officer, n, entry(VulnerabilityAdded, "vulnerability", "Log4j"),
+			entry(VulnerabilityAdded, "vulnerability", "默认口令"), entry(disposed))
 		home.refuses(officer, n, entry(retested, "result", "passed", "vulnerability", "other"), "names nothing")
-		home.enter(officer, n, entry(retested, "result", "failed", "vulnerability", "默认口令"), entry(retested, "result", "passed", "vulnerability", "Log4j"))
+		home.enter(officer, n, entry(retested, "result", "failed", "vulnerability", "默认口令"),
+			entry(retested, "result", "passed", "vulnerability", "Log4j"))
 		home.refuses(officer, n, entry(closed), "not retested: 默认口令")
 		p := must(home.Document(t.Context(), officer, n, "investigation report"))
 		is(t, "198.51.100.88 true false", p.Path[0].Source, p.Vulnerabilities[0].Passed, p.Vulnerabilities[1].Passed)
@@ -163,7 +177,8 @@ func TestTheCityChecksItsArchiveAgainstTheCountysDigest(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.open(ticket())
 		home.open(ticket()) // the newest case stays in the ledger
-		home.enter(officer, n, entry(Noted).saying("电话 13812345678"), entry(retested, "result", "passed"), entry(closed))
+		home.enter(officer, n, entry(Noted).saying("电话 13812345678"), entry(retested, "result", "passed"),
+			entry(closed))
 		own := home.view(n).Seal
 		pass(archiveAfter + 2*archiveRetryDelay)
 		is(t, "0", len(must(above.eventsOf(t.Context(), n))))
@@ -181,10 +196,15 @@ func TestTheCityChecksItsArchiveAgainstTheCountysDigest(t *testing.T) {
 func TestCasesUnderAnEarlierPlanGoOn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		text, _, _ := strings.Cut(string(defaultPlans().InForce().Document), "notify:\n")
-		lines := slices.DeleteFunc(strings.SplitAfter(text, "\n"), func(line string) bool { return strings.Contains(line, "after: 提交研判") })
-		text = strings.NewReplacer("提交研判 | verification asked for", "", "演习 | exercise", "其他 | other").Replace(strings.Join(lines, ""))
+		lines := slices.DeleteFunc(strings.SplitAfter(text, "\n"), func(line string) bool {
+			return strings.Contains(line, "after: 提交研判")
+		})
+		text = strings.NewReplacer("提交研判 | verification asked for", "", "演习 | exercise",
+			"其他 | other").Replace(strings.Join(lines, ""))
 		s := newSite(t, county, must(activeplan.Open("")))
-		install, refused := s.Plans.Plans().Build([]policy.Document{{Key: policy.Key{Issuer: county}, Body: []byte(text + "notify: {anything: at all}\n")}})
+		install, refused := s.Plans.Plans().Build([]policy.Document{
+			{Key: policy.Key{Issuer: county}, Body: []byte(text + "notify: {anything: at all}\n")},
+		})
 		must(install(t.Context()))
 		n, period := s.open(Opening{
 			Kind:  KindTicket,

@@ -96,7 +96,9 @@ func (s *site) Preview(Notice) (*Outcome, error) {
 }
 
 func (s *site) Asset(_ identity.Site, address string) Asset {
-	return map[string]Asset{"10.0.0.8": {Name: "应用服务器", System: "档案查询", Place: "政务云", Unit: "archives", Important: true}}[address]
+	return map[string]Asset{
+		"10.0.0.8": {Name: "应用服务器", System: "档案查询", Place: "政务云", Unit: "archives", Important: true},
+	}[address]
 }
 
 func (s *site) Append(_ context.Context, records [][]byte) error {
@@ -120,11 +122,22 @@ func newSite(t testing.TB, code identity.Site, library *activeplan.Service, abov
 	sealer := must(gmcrypto.NewSealer(fmt.Appendf(nil, "%16s", code)))
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	s.Engine = New(Config{
-		Log:   &acts.Log{Site: code, Ledger: table.Handle, Sealer: sealer, Logger: slog.New(slog.DiscardHandler), Lasting: true},
-		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), s, sealer), Plans: library, Directory: s, Messenger: s,
-		IsLeader: func() bool { return true }, Settle: func(context.Context) {}, Offset: func() time.Duration { return 0 },
-		Mask: strings.NewReplacer("13812345678", "138****5678").Replace,
-		Tree: func() (Tree, error) { defer s.locked()(); return s.tree, nil },
+		Log: &acts.Log{
+			Site:    code,
+			Ledger:  table.Handle,
+			Sealer:  sealer,
+			Logger:  slog.New(slog.DiscardHandler),
+			Lasting: true,
+		},
+		Vault:     archive.New(filepath.Join(t.TempDir(), "cases.db"), s, sealer),
+		Plans:     library,
+		Directory: s,
+		Messenger: s,
+		IsLeader:  func() bool { return true },
+		Settle:    func(context.Context) {},
+		Offset:    func() time.Duration { return 0 },
+		Mask:      strings.NewReplacer("13812345678", "138****5678").Replace,
+		Tree:      func() (Tree, error) { defer s.locked()(); return s.tree, nil },
 		Alerts: func(_ context.Context, group string) (Hop, identity.Site, error) {
 			return Hop{
 				At:     time.Now().Add(-time.Minute),
@@ -163,7 +176,9 @@ func newSite(t testing.TB, code identity.Site, library *activeplan.Service, abov
 		a.mu.Lock()
 		if a.tree.Sites = append(a.tree.Sites, code); i == 0 {
 			a.tree.Neighbours, s.tree.Neighbours = append(a.tree.Neighbours, code), []identity.Site{a.Log.Site}
-			s.line = cascadetest.NewLink(func(ctx context.Context, c net.Conn) error { return a.Log.Serve(ctx, c, identity.Peer{Site: code}) })
+			s.line = cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
+				return a.Log.Serve(ctx, c, identity.Peer{Site: code})
+			})
 			running.Go(func() { _ = s.Log.Uplink(ctx, a.Log.Site, s.dial) })
 		}
 		a.mu.Unlock()

@@ -12,14 +12,16 @@ import (
 	"time"
 )
 
-// TestStories plays each file of testdata/stories with a county and its city, on a moved clock (see stage.play). At its end the export of each case
-// must be judged as the city shows it, and ten random orders of its events must give the same.
+// TestStories plays each file of testdata/stories with a county and its city, on a moved clock (see stage.play). At its
+// end the export of each case must be judged as the city shows it, and ten random orders of its events must give the
+// same.
 func TestStories(t *testing.T) {
 	for _, file := range must(os.ReadDir("testdata/stories")) {
 		t.Run(file.Name(), func(t *testing.T) {
 			inTree(t, func(t *testing.T, above, home *site) {
 				s := stage{t, map[string]*site{"city": above, "county": home}, map[string]string{}}
-				for line := range strings.Lines(string(must(os.ReadFile(filepath.Join("testdata/stories", file.Name()))))) {
+				for line := range strings.Lines(string(must(os.ReadFile(filepath.Join("testdata/stories",
+					file.Name()))))) {
 					if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
 						s.play(line)
 					}
@@ -84,7 +86,8 @@ func statements(v View) []string {
 		}
 	}
 	for _, r := range v.Receivers {
-		list = append(list, r.Site.String()+r.Unit.ID+map[bool]string{true: " unconfirmed", false: " confirmed"}[r.Confirmed.IsZero()])
+		list = append(list,
+			r.Site.String()+r.Unit.ID+map[bool]string{true: " unconfirmed", false: " confirmed"}[r.Confirmed.IsZero()])
 	}
 	for _, task := range v.Tasks {
 		list = append(list, task.Do.EN+map[bool]string{true: " open", false: " done"}[task.Done.IsZero()])

@@ -18,8 +18,14 @@ import (
 
 func ticket() Opening {
 	return Opening{
-		Kind: KindTicket, Title: "Log4j 漏洞", Text: "版本 2.14.1", Address: "10.0.0.8", Source: "weakness", Class: "网络漏洞事件", Tasks: []string{"升级"},
-		Fields: map[string]string{"影响程度": "可被控制"},
+		Kind:    KindTicket,
+		Title:   "Log4j 漏洞",
+		Text:    "版本 2.14.1",
+		Address: "10.0.0.8",
+		Source:  "weakness",
+		Class:   "网络漏洞事件",
+		Tasks:   []string{"升级"},
+		Fields:  map[string]string{"影响程度": "可被控制"},
 	}
 }
 
@@ -27,9 +33,14 @@ func TestATicketClosesAfterAPassedRetest(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
 		n := home.open(ticket())
 		home.open(Opening{Kind: KindTicket, Title: "not sent yet", Unit: "档案馆"})
-		is(t, "["+n+"] [] [archives]", home.list(archives, Filter{}), home.list(school, Filter{}), home.told(n)[0].Units)
+		is(t, "["+n+"] [] [archives]", home.list(archives, Filter{}), home.list(school, Filter{}),
+			home.told(n)[0].Units)
 		due := home.view(n).clock("ticket").Due
-		for _, in := range []Entry{entry(retested, "result", "passed"), entry(closed), entry(Dismissed, "outcome", "withdrawn", "reason", "-")} {
+		for _, in := range []Entry{
+			entry(retested, "result", "passed"),
+			entry(closed),
+			entry(Dismissed, "outcome", "withdrawn", "reason", "-"),
+		} {
 			home.refuses(archives, n, in, "staff")
 		}
 		home.enter(archives, n, entry(TaskDone, "task", "1"), entry(retestAsked))
@@ -67,7 +78,8 @@ func TestAClosedCaseLeavesTheLedgerWhenTheCityHasIt(t *testing.T) {
 		is(t, "true", inLedger(home))
 		home.mend()
 		pass(2 * archiveRetryDelay)
-		is(t, "false false closed false", inLedger(home), inLedger(above), above.view(n).Stage.EN, above.view(n).Files[0].Here)
+		is(t, "false false closed false", inLedger(home), inLedger(above), above.view(n).Stage.EN,
+			above.view(n).Files[0].Here)
 
 		cfg := home.Config // a node that joins later
 		cfg.Vault = archive.New(filepath.Join(t.TempDir(), "cases.db"), home, home.Log.Sealer)
@@ -75,7 +87,12 @@ func TestAClosedCaseLeavesTheLedgerWhenTheCityHasIt(t *testing.T) {
 		for _, s := range []*site{home, {Engine: New(cfg), t: t}} {
 			is(t, timeline, s.view(n).Timeline)
 			is(t, "true", bytes.Equal(must(s.File(t.Context(), archives, n, sm3)).Content, proof.Content))
-			page := must(s.List(t.Context(), archives, Filter{Kind: KindTicket, Scope: county, Text: "log4j", Limit: 2}))
+			page := must(s.List(t.Context(), archives, Filter{
+				Kind:  KindTicket,
+				Scope: county,
+				Text:  "log4j",
+				Limit: 2,
+			}))
 			is(t, fmt.Sprintf("%s %s [%s] []", last, n, first), page.Rows[0].Number, page.Rows[1].Number,
 				s.list(archives, Filter{After: page.Next}), s.list(school, Filter{}))
 			s.refuses(officer, n, entry(Noted).saying("later"), "read-only")
@@ -117,7 +134,10 @@ func TestTwoNodesTakeDifferentNumbersAndOneLastStep(t *testing.T) {
 func TestRegisters(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		r := must(home.Record(t.Context(), officer, "week", Entry{Fields: map[string]string{"项目状态": "正"}}))
-		must(home.Record(t.Context(), officer, "week", Entry{Attrs: map[string]string{"replaces": r.Records[0].ID}, Fields: map[string]string{"项目状态": "正常"}}))
+		must(home.Record(t.Context(), officer, "week", Entry{
+			Attrs:  map[string]string{"replaces": r.Records[0].ID},
+			Fields: map[string]string{"项目状态": "正常"},
+		}))
 		pass(8 * day)
 		r = must(above.Register(t.Context(), officer, county, "week"))
 		is(t, "1 map[项目状态:正常] overdue 1", r.Count, r.Records[0].Fields, r.Clocks[0].State, len(home.told("due/week")))
@@ -140,7 +160,8 @@ func TestARecordRunsOutUnlessItIsRenewedOrSettled(t *testing.T) {
 	} {
 		inTree(t, func(t *testing.T, above, home *site) {
 			record := func(name, until string) (RecordList, error) {
-				return home.Record(t.Context(), officer, c.register, Entry{Fields: map[string]string{c.name: name, c.expires: until}})
+				return home.Record(t.Context(), officer, c.register,
+					Entry{Fields: map[string]string{c.name: name, c.expires: until}})
 			}
 			_, err := record("甲", "明年")
 			is(t, c.expires+" takes a day such as 2027-03-31, or nothing", err)

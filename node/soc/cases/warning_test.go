@@ -42,7 +42,8 @@ func TestAWarningIsIssuedRaisedAndCleared(t *testing.T) {
 		issuer.enter(officer, n, Entry{What: confirmed, To: []string{sibling}, Stated: "温国辉"}, entry(Reminded))
 		pass(time.Hour)
 		is(t, "[440106school] [duty.24-hour duty]", top.view(n).waiting(), top.view(n).Receivers[0].Done)
-		is(t, "[archives school] [school] [school]", near.told("news")[0].Units, near.told("news")[1].Units, near.told("remind")[0].Units)
+		is(t, "[archives school] [school] [school]", near.told("news")[0].Units, near.told("news")[1].Units,
+			near.told("remind")[0].Units)
 
 		issuer.enter(officer, n, entry(warningProposed, "colour", "黄"))
 		issuer.approve(n)
@@ -63,14 +64,21 @@ func TestAWarningIsIssuedRaisedAndCleared(t *testing.T) {
 		issuer.refuses(officer, n, entry(PublicCleared), "drafted")
 		issuer.enter(analyst, n, entry(PublicCleared))
 		top.enter(officer, n, entry(warningCleared))
-		is(t, "false 黄伟 0", far.view(n).Active, top.view(n).Public.Approval.Who.Full, top.IgnoredEvents()+far.IgnoredEvents())
+		is(t, "false 黄伟 0", far.view(n).Active, top.view(n).Public.Approval.Who.Full,
+			top.IgnoredEvents()+far.IgnoredEvents())
 	})
 }
 
 func TestAKeyPeriodWantsAReportEachDay(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		other := newSite(t, sibling, defaultPlans(), above)
-		n := above.open(Opening{Kind: KindPeriod, Title: "两会", Until: time.Now().Add(day), Targets: []identity.Site{county}, Tasks: []string{"封网"}})
+		n := above.open(Opening{
+			Kind:    KindPeriod,
+			Title:   "两会",
+			Until:   time.Now().Add(day),
+			Targets: []identity.Site{county},
+			Tasks:   []string{"封网"},
+		})
 		home.enter(officer, n, entry(confirmed))
 		must(home.Record(t.Context(), officer, "key-day", Entry{Text: "平安"}))
 		is(t, "true 2 []", home.view(n).Active, len(home.view(n).Tasks), other.list(officer, Filter{}))

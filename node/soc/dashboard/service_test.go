@@ -23,12 +23,21 @@ func boardOf(list []api.Alert) *Service {
 }
 
 func alertOf(origin string, level int, ago time.Duration, source string) api.Alert {
-	return api.Alert{Origin: origin, Level: level, Time: afternoon().Add(-ago), Received: afternoon(), SrcIP: source, Category: "scan"}
+	return api.Alert{
+		Origin:   origin,
+		Level:    level,
+		Time:     afternoon().Add(-ago),
+		Received: afternoon(),
+		SrcIP:    source,
+		Category: "scan",
+	}
 }
 
 func ask(t *testing.T, b *Service, later time.Duration, only string) api.Situation {
 	t.Helper()
-	s, err := b.Situation(t.Context(), afternoon().Add(later), func(origin string) bool { return only == "" || origin == only })
+	s, err := b.Situation(t.Context(), afternoon().Add(later), func(origin string) bool {
+		return only == "" || origin == only
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +87,8 @@ func TestFloodOfSourcesIsBoundedAndTold(t *testing.T) {
 	}
 	b := boardOf(flood)
 	s := ask(t, b, 0, "")
-	if held := len(b.minutes[afternoon().Unix()/60].values[bySource]); !s.Rough || held != valuesMax || s.Kinds[0].Count != 2*valuesMax {
+	if held := len(b.minutes[afternoon().Unix()/60].values[bySource]); !s.Rough || held != valuesMax ||
+		s.Kinds[0].Count != 2*valuesMax {
 		t.Errorf("rough %v, %d sources held, kinds %v", s.Rough, held, s.Kinds)
 	}
 }

@@ -81,7 +81,8 @@ func TestRunningNumbersAreNoIDs(t *testing.T) {
 	b, ctx := offices(t), t.Context()
 	first := csv("编号,"+assetHead, "1,教育门户,服务器,10.9.0.1,门户,一号机房,陈一", "2,学籍库,数据库,10.9.0.2,学籍,一号机房,陈一")
 	same(t, outcome(b.Assets.Import(ctx, first, false)), "2 0 0")
-	done := sure(b.Assets.Import(ctx, csv("编号,"+assetHead, "1,挂号机,服务器,10.9.1.1,挂号,政务云,郑二", "卫-2,病案库,数据库,10.9.1.2,病案,政务云,郑二"), false))
+	done := sure(b.Assets.Import(ctx,
+		csv("编号,"+assetHead, "1,挂号机,服务器,10.9.1.1,挂号,政务云,郑二", "卫-2,病案库,数据库,10.9.1.2,病案,政务云,郑二"), false))
 	same(t, outcome(done, nil)+notes(done)+done.Table.Columns[0].Field, "2 0 0numbering=2;no_unit=2;")
 	renumbered := csv("编号,"+assetHead, "1,邮件,服务器,10.9.0.3,邮件,一号机房,陈一", "2,教育门户,服务器,10.9.0.1,门户,一号机房,陈一")
 	same(t, outcome(b.Assets.Import(ctx, renumbered, false)), "1 0 1")
@@ -155,7 +156,8 @@ func TestEmptyCellsKeepWhatIsStored(t *testing.T) {
 	same(t, stored(b.Assets)+stored(b.Persons), before)
 	clearing := csv("ip,单位,重要性,关基,标签", "10.9.0.1,,,,/")
 	clearing.ClearEmpty = true
-	same(t, outcome(b.Assets.Import(ctx, clearing, false))+stored(b.Assets, "unit", "importance", "cii", "tags"), "0 1 0,general,no,")
+	same(t, outcome(b.Assets.Import(ctx, clearing, false))+stored(b.Assets, "unit", "importance", "cii", "tags"),
+		"0 1 0,general,no,")
 }
 
 func TestWorkbooksAsOfficesMakeThem(t *testing.T) {
@@ -164,26 +166,43 @@ func TestWorkbooksAsOfficesMakeThem(t *testing.T) {
 		file directory.Upload
 		want string
 	}{
-		"merged unit": {workbook(sheet{"资产", []string{assetHead + ",单位", a + ",教育局", b}, [2]string{"G2", "G3"}}), "2 0 0: 乙机,教育局 | 甲机,教育局"},
-		"ditto":       {csv(assetHead+",单位", a+",教育局", b+",同上"), "2 0 0: 乙机,教育局 | 甲机,教育局"},
+		"merged unit": {
+			workbook(sheet{"资产", []string{assetHead + ",单位", a + ",教育局", b}, [2]string{"G2", "G3"}}),
+			"2 0 0: 乙机,教育局 | 甲机,教育局",
+		},
+		"ditto": {csv(assetHead+",单位", a+",教育局", b+",同上"), "2 0 0: 乙机,教育局 | 甲机,教育局"},
 		"sheet for each unit": {
-			workbook(sheet{name: "教育局", rows: []string{assetHead, a}}, sheet{name: "2.卫健局资产台账（2026）", rows: []string{assetHead, b}}),
+			workbook(sheet{name: "教育局", rows: []string{assetHead, a}}, sheet{
+				name: "2.卫健局资产台账（2026）",
+				rows: []string{assetHead, b},
+			}),
 			"2 0 0: 乙机,卫健局 | 甲机,教育局",
 		},
 		"column before sheet": {
-			workbook(sheet{name: "教育局", rows: []string{assetHead + ",单位", a + ",卫健局", b}}, sheet{name: "说明", rows: []string{"请如实填写"}}),
+			workbook(sheet{name: "教育局", rows: []string{assetHead + ",单位", a + ",卫健局", b}},
+				sheet{name: "说明", rows: []string{"请如实填写"}}),
 			"2 0 0: 乙机,教育局 | 甲机,卫健局",
 		},
 		"sheet of no unit": {
-			workbook(sheet{name: "教育局下属学校", rows: []string{assetHead, a}}, sheet{name: "卫健局", rows: []string{assetHead, b}}),
+			workbook(sheet{name: "教育局下属学校", rows: []string{assetHead, a}},
+				sheet{name: "卫健局", rows: []string{assetHead, b}}),
 			"2 0 0: 乙机,卫健局 | 甲机,",
 		},
-		"title":              {workbook(sheet{"表", []string{"资产登记表", "填报日期：2026年12月1日", assetHead, a}, [2]string{"A1", "F1"}}), "1 0 0: 甲机,"},
-		"error value":        {workbook(sheet{name: "表", rows: []string{assetHead, a, strings.Replace(b, "陈一", "#N/A", 1)}}), "1 0 0, 3  unreadable: 甲机,"},
+		"title": {
+			workbook(sheet{"表", []string{"资产登记表", "填报日期：2026年12月1日", assetHead, a}, [2]string{"A1", "F1"}}),
+			"1 0 0: 甲机,",
+		},
+		"error value": {
+			workbook(sheet{name: "表", rows: []string{assetHead, a, strings.Replace(b, "陈一", "#N/A", 1)}}),
+			"1 0 0, 3  unreadable: 甲机,",
+		},
 		"error value in CSV": {csv(assetHead, strings.Replace(a, "办公", "#REF!", 1)), "0 0 0, 2  unreadable: "},
 		"CR":                 {csv(assetHead + "\r" + a + "\r" + b), "2 0 0: 乙机, | 甲机,"},
 		"semicolons in GBK": {
-			directory.Upload{Content: sure(simplifiedchinese.GBK.NewEncoder().Bytes([]byte(strings.ReplaceAll(assetHead+"\r\n"+a, ",", ";"))))},
+			directory.Upload{
+				Content: sure(simplifiedchinese.GBK.NewEncoder().Bytes([]byte(strings.ReplaceAll(assetHead+"\r\n"+a,
+					",", ";")))),
+			},
 			"1 0 0: 甲机,",
 		},
 		"Unicode text": {
@@ -194,9 +213,11 @@ func TestWorkbooksAsOfficesMakeThem(t *testing.T) {
 		},
 	} {
 		d := offices(t)
-		same(t, name+": "+outcome(d.Assets.Import(t.Context(), c.file, false))+": "+stored(d.Assets, "name", "unit"), name+": "+c.want)
+		same(t, name+": "+outcome(d.Assets.Import(t.Context(), c.file, false))+": "+stored(d.Assets, "name", "unit"),
+			name+": "+c.want)
 	}
-	twice := workbook(sheet{name: "教育局", rows: []string{assetHead, a}}, sheet{name: "卫健局", rows: []string{assetHead, a}})
+	twice := workbook(sheet{name: "教育局", rows: []string{assetHead, a}},
+		sheet{name: "卫健局", rows: []string{assetHead, a}})
 	f := sure(offices(t).Assets.Import(t.Context(), twice, true)).Faults[0]
 	same(t, f.Place()+": "+f.Error(), `sheet 卫健局, row 2: ip: "10.7.0.1" stands in sheet 教育局, row 2 already`)
 }
@@ -220,7 +241,8 @@ func TestUsualHeadings(t *testing.T) {
 	} {
 		b := offices(t)
 		same(t,
-			outcome(b.Persons.Import(ctx, csv(head, row), false))+stored(b.Persons, "name", "unit", "title", "phone", "mail"),
+			outcome(b.Persons.Import(ctx, csv(head, row), false))+
+				stored(b.Persons, "name", "unit", "title", "phone", "mail"),
 			"1 0 0王三,教育局,科长,13800138000,w@example.cn")
 	}
 	b := offices(t)
@@ -250,7 +272,9 @@ func TestValuesThatLookLikeHeadingsAreValues(t *testing.T) {
 }
 
 // cellsOf imports each cell by itself, and compares what is stored. "" stands for a bad row.
-func cellsOf[E any, P directory.Pointer[E]](t *testing.T, l *directory.List[E, P], head, row, column string, cells map[string]string) {
+func cellsOf[E any, P directory.Pointer[E]](
+	t *testing.T, l *directory.List[E, P], head, row, column string, cells map[string]string,
+) {
 	t.Helper()
 	for cell, want := range cells {
 		done := sure(l.Import(t.Context(), csv(head, row+`,"`+cell+`"`), false))
@@ -294,7 +318,10 @@ func TestCellsAreRepairedOrRefused(t *testing.T) {
 		"138-0013-80001":           "",
 		"020-8312345":              "",
 	})
-	cellsOf(t, b.Persons, "姓名,邮箱", "王三", "mail", map[string]string{"w＠example。cn": "w@example.cn", "a@example.cn b@example.cn": ""})
+	cellsOf(t, b.Persons, "姓名,邮箱", "王三", "mail", map[string]string{
+		"w＠example。cn":              "w@example.cn",
+		"a@example.cn b@example.cn": "",
+	})
 	cellsOf(t, b.Assets, "名称,类型,业务系统,部署位置,责任人,IP", "甲,服务器,办公,机房,陈一", "ip", map[string]string{
 		"１０．７．６．１":             "10.7.6.1",
 		"10。7。6。2":             "10.7.6.2",
@@ -312,8 +339,15 @@ func TestCellsAreRepairedOrRefused(t *testing.T) {
 		"10.7.6.1/10.7.6.2":    "",
 	})
 	cellsOf(t, b.Units, "名称,网段", "甲局", "networks", map[string]string{
-		"10.1.0.0/255.255.0.0": "10.1.0.0/16", "10.1.0.0 255.255.0.0": "10.1.0.0/16", "10.1.2.*": "10.1.2.0/24", "10.1.2.0～10.1.3.255": "10.1.2.0/23",
-		"１０.1.0.0／16；10.2.0.0/16": "10.1.0.0/16; 10.2.0.0/16", "10.1.2.1-10.1.2.9": "", "10.1.2.255-10.1.2.0": "", "10.1.0.0/255.0.255.0": "", "10.1.0.0": "",
+		"10.1.0.0/255.255.0.0":    "10.1.0.0/16",
+		"10.1.0.0 255.255.0.0":    "10.1.0.0/16",
+		"10.1.2.*":                "10.1.2.0/24",
+		"10.1.2.0～10.1.3.255":     "10.1.2.0/23",
+		"１０.1.0.0／16；10.2.0.0/16": "10.1.0.0/16; 10.2.0.0/16",
+		"10.1.2.1-10.1.2.9":       "",
+		"10.1.2.255-10.1.2.0":     "",
+		"10.1.0.0/255.0.255.0":    "",
+		"10.1.0.0":                "",
 	})
 	const row = "甲,服务器,10.7.6.1,办公,机房,陈一"
 	cellsOf(t, b.Assets, assetHead+",是否关基", row, "cii", map[string]string{
@@ -328,7 +362,13 @@ func TestCellsAreRepairedOrRefused(t *testing.T) {
 		"三级":   "",
 	})
 	cellsOf(t, b.Assets, assetHead+",等保级别", row, "importance", map[string]string{
-		"三级": "important", "3级": "important", "等保 三级": "important", "3": "important", "第二级": "general", "四级": "especially_important", "六级": "",
+		"三级":    "important",
+		"3级":    "important",
+		"等保 三级": "important",
+		"3":     "important",
+		"第二级":   "general",
+		"四级":    "especially_important",
+		"六级":    "",
 	})
 	cellsOf(t, b.Assets, assetHead+",重要程度", row, "importance", map[string]string{
 		"核心":                   "especially_important",
@@ -373,7 +413,8 @@ func TestATableBeyondALimitChangesNothing(t *testing.T) {
 		lines = append(lines, fmt.Sprint("单位", i))
 	}
 	for rows, want := range map[int]error{4999: docstore.ErrFull, directory.RowsMax + 1: docstore.ErrInvalid} {
-		if _, err := b.Units.Import(t.Context(), csv(lines[:rows+1]...), false); !errors.Is(err, want) || len(sure(b.View()).Units) != 2 {
+		if _, err := b.Units.Import(t.Context(), csv(lines[:rows+1]...),
+			false); !errors.Is(err, want) || len(sure(b.View()).Units) != 2 {
 			t.Errorf("%d rows: %v", rows, err)
 		}
 	}
@@ -412,15 +453,19 @@ func inAnyForm[E any, P directory.Pointer[E]](t *testing.T, l *directory.List[E,
 
 func TestTablesInAnyFormGiveTheSameEntries(t *testing.T) {
 	b := offices(t)
-	inAnyForm(t, b.Units, []int{1, 3}, "名称,上级单位,预案角色,网段", "一中,教育局,成员单位,10.1.0.0/16", "二中,教育局,,10.2.0.0/16、10.3.0.0/16", "疾控中心,卫健局,成员单位,")
-	inAnyForm(t, b.Persons, []int{1, 2, 3, 4}, "姓名,单位,电话,邮箱,备案为", "李四,教育局,13800138000,li@example.cn,联络员", "王小五,教育局,020-83123456,,负责人", "赵六,卫健局,13900139000,,")
-	inAnyForm(t, b.Assets, []int{2, 6, 7}, assetHead+",单位,重要性", "门户,服务器,10.9.0.1,门户,一号机房,陈一,教育局,重要", "学籍库,数据库,10.9.0.2,学籍,一号机房,陈一,教育局,一般",
+	inAnyForm(t, b.Units, []int{1, 3}, "名称,上级单位,预案角色,网段", "一中,教育局,成员单位,10.1.0.0/16", "二中,教育局,,10.2.0.0/16、10.3.0.0/16",
+		"疾控中心,卫健局,成员单位,")
+	inAnyForm(t, b.Persons, []int{1, 2, 3, 4}, "姓名,单位,电话,邮箱,备案为", "李四,教育局,13800138000,li@example.cn,联络员",
+		"王小五,教育局,020-83123456,,负责人", "赵六,卫健局,13900139000,,")
+	inAnyForm(t, b.Assets, []int{2, 6, 7}, assetHead+",单位,重要性", "门户,服务器,10.9.0.1,门户,一号机房,陈一,教育局,重要",
+		"学籍库,数据库,10.9.0.2,学籍,一号机房,陈一,教育局,一般",
 		"挂号机,服务器,10.9.1.1,挂号,政务云,郑二,卫健局,")
 }
 
 func TestFilingsOfEarlierReleasesKeepTheirTelephones(t *testing.T) {
 	city := directorytest.Empty(docstoretest.New(t), "440100")
-	sure(0, city.Collect(t.Context(), (&line{records: [][]byte{[]byte(`{"person":{"id":"p","name":"王三","phone":"1380013800013900139000"}}`)}}).read))
+	sure(0, city.Collect(t.Context(),
+		(&line{records: [][]byte{[]byte(`{"person":{"id":"p","name":"王三","phone":"1380013800013900139000"}}`)}}).read))
 	same(t, len(sure(city.Below("440106")).Persons), "1")
 }
 

@@ -45,7 +45,9 @@ func TestImportsAreUndoneOneAfterAnotherOnAnyNode(t *testing.T) {
 
 func TestUndoLeavesWhatHasChangedSince(t *testing.T) {
 	b, ctx := offices(t), t.Context()
-	sure(b.Assets.Import(ctx, csv("id,"+assetHead, "a,甲,服务器,10.0.0.1,办公,机房,陈一", "b,乙,服务器,10.0.0.2,办公,机房,陈一", "c,丙,服务器,10.0.0.3,办公,机房,陈一"), false))
+	sure(b.Assets.Import(ctx,
+		csv("id,"+assetHead, "a,甲,服务器,10.0.0.1,办公,机房,陈一", "b,乙,服务器,10.0.0.2,办公,机房,陈一", "c,丙,服务器,10.0.0.3,办公,机房,陈一"),
+		false))
 	id := sure(b.Assets.Import(ctx, csv("id,ip", "a,10.0.1.1", "b,10.0.1.2", "c,10.0.1.3"), false)).Undo
 	typed := func(lines ...string) {
 		u := csv(lines...)

@@ -29,7 +29,11 @@ func (f *flood) alerts(n int, title string, d notify.Delivery) []notify.Message 
 	}
 	messages := alertClasses()[0].messages("440106", f.open, &notify.Rules{Cap: 5, EscalateMinutes: 10}, f.sent, f.now)
 	for _, m := range messages {
-		f.sent = slices.Insert(f.sent, 0, &notify.Notice{Message: m, At: f.now, Rounds: []notify.Round{{Deliveries: []notify.Delivery{d}}}})
+		f.sent = slices.Insert(f.sent, 0, &notify.Notice{
+			Message: m,
+			At:      f.now,
+			Rounds:  []notify.Round{{Deliveries: []notify.Delivery{d}}},
+		})
 	}
 	return messages
 }
@@ -70,7 +74,8 @@ func TestAFloodAtAFailingGatewayIsBoundedAndNamed(t *testing.T) {
 	}
 	f.now = f.now.Add(criticalSummaryInterval)
 	got := f.alerts(0, "", accepted)
-	if len(got) != 1 || strings.Count(got[0].Body.ZH, "· 规则") != maxSummaryTitles || !strings.Contains(got[0].Body.ZH, "另有 30 种告警") {
+	if len(got) != 1 || strings.Count(got[0].Body.ZH, "· 规则") != maxSummaryTitles ||
+		!strings.Contains(got[0].Body.ZH, "另有 30 种告警") {
 		t.Errorf("the next summary: %v", got)
 	}
 }

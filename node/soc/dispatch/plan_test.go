@@ -24,9 +24,11 @@ func check(t *testing.T, err error) {
 	}
 }
 
-// underPlan returns a county with an SMS and a webhook channel, whose plan has this chapter over that of the default one.
+// underPlan returns a county with an SMS and a webhook channel, whose plan has this chapter over that of the default
+// one.
 func underPlan(t *testing.T, chapter string) *Service {
-	p, err := plan.Read("own.yaml", []byte("id: own\nplan: 区预案 | own\nbased_on: default\ntake: all\n"+chapter), plan.Load)
+	p, err := plan.Read("own.yaml", []byte("id: own\nplan: 区预案 | own\nbased_on: default\ntake: all\n"+chapter),
+		plan.Load)
 	check(t, err)
 	docs := docstoretest.New(t)
 	o := &Service{Directory: directorytest.County(t, docs), cfg: Config{
@@ -45,7 +47,8 @@ func underPlan(t *testing.T, chapter string) *Service {
 		Logger:  slog.New(slog.DiscardHandler),
 	})
 	for _, g := range []gateway.Gateway{
-		{Kind: gateway.SMS, Address: "https://sms.example/?to={phone}&text={text}", Expect: "OK"}, {Kind: gateway.Webhook, Address: "https://hook.example/"},
+		{Kind: gateway.SMS, Address: "https://sms.example/?to={phone}&text={text}", Expect: "OK"},
+		{Kind: gateway.Webhook, Address: "https://hook.example/"},
 	} {
 		check(t, o.Notifier.SetChannel(t.Context(), notify.Channel{Head: docstore.Head{ID: g.Kind}, Gateway: g}, true))
 	}
@@ -101,14 +104,19 @@ func TestThePlanSaysWhoIsNotifiedAndHow(t *testing.T) {
 
 func TestAMessageToAWholeUnitReachesEachOfItsPeople(t *testing.T) {
 	o := underPlan(t, "")
-	check(t, o.Notify(t.Context(), []cases.Notice{{Key: "k", Case: cases.Row{Title: "secret"}, Units: []string{"school"}, Everyone: true, Text: "请勿打开附件"}}))
+	check(t, o.Notify(t.Context(),
+		[]cases.Notice{
+			{Key: "k", Case: cases.Row{Title: "secret"}, Units: []string{"school"}, Everyone: true, Text: "请勿打开附件"},
+		}))
 	people, err := o.Notified("k")
 	check(t, err)
 	staff := o.viewOf("440106").Staff("school")
-	if len(staff) == 0 || len(people) != len(staff)+1 || !slices.ContainsFunc(people, func(p cases.Addressee) bool { return p.Account == "wang" }) {
+	if len(staff) == 0 || len(people) != len(staff)+1 ||
+		!slices.ContainsFunc(people, func(p cases.Addressee) bool { return p.Account == "wang" }) {
 		t.Errorf("notified: %v, of %d persons and one account", people, len(staff))
 	}
-	if notices, _ := o.Notifier.NoticesByKey(caseKeyPrefix + "k"); notices[0].Body.ZH != "请勿打开附件" || notices[0].Link != "" {
+	if notices, _ := o.Notifier.NoticesByKey(caseKeyPrefix + "k"); notices[0].Body.ZH != "请勿打开附件" ||
+		notices[0].Link != "" {
 		t.Errorf("the message: %+v", notices[0].Message)
 	}
 }

@@ -39,7 +39,10 @@ func TestWhoIsOnDuty(t *testing.T) {
 			}
 		}
 		expect("")
-		sure(0, b.SetRoster(ctx, Roster{From: "1999-12-31", Shifts: []Shift{officers("20:00", "罗文斌", ""), officers("08:00", "lin", "陈志远")}}))
+		sure(0, b.SetRoster(ctx, Roster{
+			From:   "1999-12-31",
+			Shifts: []Shift{officers("20:00", "罗文斌", ""), officers("08:00", "lin", "陈志远")},
+		}))
 		expect("31.20-08 luo|01.08-20 chen|01.20-08 |02.08-20 lin|02.20-08 luo|")
 
 		sure(0, b.Swap(ctx, Swap{timeAt("2000-01-02", "01:00"), Officer, "周建民"}))
@@ -57,9 +60,15 @@ func TestWhoIsOnDuty(t *testing.T) {
 			"a swap of the past":   b.Swap(ctx, Swap{timeAt("2000-01-01", "01:00"), Officer, "chen"}),
 			"a post there is not":  b.Swap(ctx, Swap{time.Now(), Leader, "chen"}),
 			"a roster of the past": b.SetRoster(ctx, Roster{From: "1999-12-31", Shifts: []Shift{officers("08:00")}}),
-			"a stranger":           b.SetRoster(ctx, Roster{From: "2000-02-01", Shifts: []Shift{officers("08:00", "nobody")}}),
-			"no time":              b.SetRoster(ctx, Roster{From: "2000-02-01", Shifts: []Shift{officers("25:00")}}),
-			"two at once":          b.SetRoster(ctx, Roster{From: "2000-02-01", Shifts: []Shift{officers("08:00"), officers("08:00")}}),
+			"a stranger": b.SetRoster(ctx, Roster{
+				From:   "2000-02-01",
+				Shifts: []Shift{officers("08:00", "nobody")},
+			}),
+			"no time": b.SetRoster(ctx, Roster{From: "2000-02-01", Shifts: []Shift{officers("25:00")}}),
+			"two at once": b.SetRoster(ctx, Roster{
+				From:   "2000-02-01",
+				Shifts: []Shift{officers("08:00"), officers("08:00")},
+			}),
 		} {
 			if !errors.Is(err, docstore.ErrInvalid) {
 				t.Errorf("%s: %v", what, err)
@@ -76,7 +85,8 @@ func TestWhatIsHandedOverStaysUntilItIsDone(t *testing.T) {
 		t.Fatalf("a month later: %+v", left)
 	}
 	sure(0, b.Finish(ctx, "郑", left[0].ID, "cleaned"))
-	if err := b.Finish(ctx, "罗", left[0].ID, "by me"); !errors.Is(err, docstore.ErrInvalid) || len(sure(b.Notes(later, later.Add(day)))) != 0 {
+	if err := b.Finish(ctx, "罗", left[0].ID,
+		"by me"); !errors.Is(err, docstore.ErrInvalid) || len(sure(b.Notes(later, later.Add(day)))) != 0 {
 		t.Errorf("it is still open: %v", err)
 	}
 }

@@ -42,8 +42,15 @@ func newRoom(t *testing.T, gateways ...gateway.Gateway) *room {
 	people := directorytest.County(t, s).View
 	members := func() map[string][]string { return map[string][]string{"teachers": {"wang", "chen"}} }
 	r := &room{
-		t:        t,
-		Notifier: New(Config{Site: "天河区", Docs: s, People: people, Duty: duty.New(s, people), Members: members, Logger: slog.New(slog.DiscardHandler)}),
+		t: t,
+		Notifier: New(Config{
+			Site:    "天河区",
+			Docs:    s,
+			People:  people,
+			Duty:    duty.New(s, people),
+			Members: members,
+			Logger:  slog.New(slog.DiscardHandler),
+		}),
 	}
 	turns := []duty.Assignment{
 		{Post: duty.Officer, Persons: []string{"chen"}},
@@ -71,7 +78,12 @@ func (r *room) lead() {
 }
 
 var (
-	sms  = gateway.Gateway{Kind: gateway.SMS, Address: "https://sms.example/?key=k&to={phone}&text={text}", Secret: "open sesame", Expect: "OK"}
+	sms = gateway.Gateway{
+		Kind:    gateway.SMS,
+		Address: "https://sms.example/?key=k&to={phone}&text={text}",
+		Secret:  "open sesame",
+		Expect:  "OK",
+	}
 	hook = gateway.Gateway{Kind: gateway.Webhook, Address: "https://hook.example/"}
 )
 
@@ -131,7 +143,13 @@ func TestOfTwoRealGatewaysOneFailsTheOtherDeliversAndTheReceiptSaysSo(t *testing
 		code        int32
 		taken, want string
 	}{
-		{mail, web, 550, `{"to":"10000000001","text":"【天河区】事"}`, "told; mail failed refused: the server answers the recipient with 550; sms accepted"},
+		{
+			mail,
+			web,
+			550,
+			`{"to":"10000000001","text":"【天河区】事"}`,
+			"told; mail failed refused: the server answers the recipient with 550; sms accepted",
+		},
 		{web, mail, 503, "To: chen@example.cn", "told; mail accepted; sms waiting the gateway answers 503"},
 	} {
 		c.down.Refuse.Store(c.code)
@@ -173,7 +191,8 @@ func TestAnUnansweredCallGoesToTheNextAlsoUnderANewLeader(t *testing.T) {
 		}
 		sure(r.Confirm(r.t.Context(), r.notice("b").ID, "zheng", Answer{By: "郑凯"}))
 		r.within(time.Hour)
-		if box := sure(r.Inbox("chen")); len(box.Items) != 2 || box.Unread != 1 || box.Awaited != 1 || box.Items[0].Answer.By != "郑凯" {
+		if box := sure(r.Inbox("chen")); len(box.Items) != 2 || box.Unread != 1 || box.Awaited != 1 ||
+			box.Items[0].Answer.By != "郑凯" {
 			r.t.Errorf("%+v", box)
 		}
 	}, sms)
@@ -185,7 +204,8 @@ func TestOnlyWhatIsUrgentBreaksTheQuietHours(t *testing.T) {
 		r.send(Message{Key: "a", Confirm: true}, Address{Role: "member unit"}, Address{Account: "lin"})
 		r.send(Message{Key: "b", Urgent: true, Drill: true}, Address{Role: "county government"})
 		r.send(Message{Key: "c"}, Address{Role: "county police"})
-		if sure(r.Inbox("wang")).Unread != 1 || sure(r.Inbox("chen")).Unread != 0 || r.notice("c").State != NoRecipient {
+		if sure(r.Inbox("wang")).Unread != 1 || sure(r.Inbox("chen")).Unread != 0 ||
+			r.notice("c").State != NoRecipient {
 			r.t.Error("want it in the inbox of the unit's own account at once, and a receipt for the role that nobody holds")
 		}
 		r.within(time.Hour, "22:00:00 罗文斌 【演练】【天河区】事")
@@ -199,7 +219,8 @@ func TestAChannelThatHangsDelaysNoOtherAndIsGivenUp(t *testing.T) {
 		r.within(time.Second, "08:00:00 陈志远 【天河区】事")
 		r.send(Message{Key: "b"}, Address{Person: "chen"})
 		r.within(2*time.Hour, "08:00:01 陈志远 【天河区】事")
-		if n := r.notice("a"); receipt(n) != "told; sms accepted; webhook failed no answer" || n.Rounds[0].Deliveries[1].Tries != maxAttempts {
+		if n := r.notice("a"); receipt(n) != "told; sms accepted; webhook failed no answer" ||
+			n.Rounds[0].Deliveries[1].Tries != maxAttempts {
 			r.t.Errorf("%+v", n)
 		}
 	}, sms, hook)
@@ -213,7 +234,9 @@ func TestSettingsThatAreRefused(t *testing.T) {
 	}
 	stolen, local, lonely := shown, Channel{Head: docstore.Head{ID: "x"}, Gateway: hook}, defaultRules()
 	stolen.Body, local.Local, lonely.Ways[KindAlert] = "to={phone}&text={text}{secret}", true, nil
-	for i, err := range []error{r.SetChannel(ctx, stolen, false), r.SetChannel(ctx, local, false), r.SetRules(ctx, *lonely)} {
+	for i, err := range []error{
+		r.SetChannel(ctx, stolen, false), r.SetChannel(ctx, local, false), r.SetRules(ctx, *lonely),
+	} {
 		if !errors.Is(err, docstore.ErrInvalid) {
 			t.Errorf("%d: %v", i, err)
 		}
@@ -242,7 +265,8 @@ func TestAStoredSMSChannelWithoutExpectSendsButIsNeverAccepted(t *testing.T) {
 		<-changed
 	}
 	if n, s := r.notice("a"),
-		sure(r.Channels())[0]; receipt(n) != "told; sms unchecked" || !n.Unchecked() || s.Accepted != 0 || s.Unchecked != 1 || len(web.Accepted) != 1 {
+		sure(r.Channels())[0]; receipt(n) != "told; sms unchecked" || !n.Unchecked() || s.Accepted != 0 ||
+		s.Unchecked != 1 || len(web.Accepted) != 1 {
 		t.Errorf("%s; %+v", receipt(n), s)
 	}
 }

@@ -26,7 +26,10 @@ type group struct {
 
 func inGroup(t *testing.T, kind string, play func(*group)) {
 	synctest.Test(t, func(t *testing.T) {
-		g := &group{room: newRoom(t, gateway.Gateway{Kind: kind, Address: "https://robot.example/?key=k"}), limit: &gatewaytest.Limit{Kind: kind}}
+		g := &group{
+			room:  newRoom(t, gateway.Gateway{Kind: kind, Address: "https://robot.example/?key=k"}),
+			limit: &gatewaytest.Limit{Kind: kind},
+		}
 		g.cfg.Post = func(_ *gateway.Gateway, _ context.Context, l gateway.Message) error {
 			g.mu.Lock()
 			defer g.mu.Unlock()
@@ -44,7 +47,10 @@ func inGroup(t *testing.T, kind string, play func(*group)) {
 	})
 }
 
-var ordinary, urgent, alarm = Message{Kind: "ticket"}, Message{Kind: "incident", Urgent: true}, Message{Kind: KindAlert, Urgent: true}
+var ordinary, urgent, alarm = Message{Kind: "ticket"}, Message{
+	Kind:   "incident",
+	Urgent: true,
+}, Message{Kind: KindAlert, Urgent: true}
 
 // burst sends so many messages at once. Their keys count up from 1.
 func (g *group) burst(m Message, title string, count int) {
@@ -84,8 +90,10 @@ func TestTheNightsBacklogIsOneSummaryAndAnAlertFollowsAtOnce(t *testing.T) {
 		g.after(15 * time.Hour)
 		g.burst(ordinary, "工单：门户网站存在高危漏洞，请限期整改", 40)
 		posted := g.after(8 * time.Hour)
-		if len(posted) != 1 || !strings.HasPrefix(posted[0], "07:00:00 【天河区】40 条通知汇总\n· 工单：门户") || !strings.HasSuffix(posted[0], "另有 19 条，请在平台查看") ||
-			utf8.RuneCountInString(posted[0]) > len("07:00:00 ")+gateway.MaxRobotRunes || !g.notice("40").Rounds[0].Deliveries[0].Summary {
+		if len(posted) != 1 || !strings.HasPrefix(posted[0], "07:00:00 【天河区】40 条通知汇总\n· 工单：门户") ||
+			!strings.HasSuffix(posted[0], "另有 19 条，请在平台查看") ||
+			utf8.RuneCountInString(posted[0]) > len("07:00:00 ")+gateway.MaxRobotRunes ||
+			!g.notice("40").Rounds[0].Deliveries[0].Summary {
 			g.t.Errorf("%q", posted)
 		}
 		g.burst(alarm, "危急", 1)
@@ -118,7 +126,8 @@ func TestAStormOfAlertsEndsInASummary(t *testing.T) {
 	inGroup(t, gateway.WeCom, func(g *group) {
 		g.burst(alarm, "危急", 25)
 		g.burst(alarm, "又一条", 1)
-		if posted := g.after(0); len(posted) != 17 || !strings.Contains(posted[15], "10 条通知汇总") || !strings.HasSuffix(posted[16], "又一条") {
+		if posted := g.after(0); len(posted) != 17 || !strings.Contains(posted[15], "10 条通知汇总") ||
+			!strings.HasSuffix(posted[16], "又一条") {
 			g.t.Errorf("%q", posted)
 		}
 		g.allAccepted(0)

@@ -15,7 +15,8 @@ func TestAResultNamesWhoWasReachedAndHow(t *testing.T) {
 			}
 		}
 		to := []Address{{Unit: "school"}, {Person: "zhou"}}
-		is("[{林楚珊 [inbox] [sms webhook] []} {wang [inbox] [] []} {周建民 [] [sms] []}] true", sure(r.Preview(Message{Kind: "ticket", To: to})))
+		is("[{林楚珊 [inbox] [sms webhook] []} {wang [inbox] [] []} {周建民 [] [sms] []}] true",
+			sure(r.Preview(Message{Kind: "ticket", To: to})))
 		if sure(r.Result("a")) != nil {
 			r.t.Error("a preview was sent")
 		}

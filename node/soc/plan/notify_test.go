@@ -21,14 +21,16 @@ func TestNotifyIsReadAndItsMistakesDoNotCloseThePlan(t *testing.T) {
 	}
 	n := p.Notify
 	rule := n.MatchingRules(ForAlert, 3, "")[0]
-	got := fmt.Sprintln(n.Channels, n.Ring, n.Then, n.QuietFrom, n.ClocksBreakQuiet, n.Emergency, rule.Posts, rule.Roles, rule.Via, rule.Ticket)
+	got := fmt.Sprintln(n.Channels, n.Ring, n.Then, n.QuietFrom, n.ClocksBreakQuiet, n.Emergency, rule.Posts,
+		rule.Roles, rule.Via, rule.Ticket)
 	if want := "[inbox sms] 5m0s [leader] 23:00 true [county office] [analyst] [county office] [sms] 5m0s\n"; got != want {
 		t.Errorf("got %swant %s", got, want)
 	}
 	if len(n.MatchingRules(ForAlert, 2, ""))+len(n.MatchingRules(ForClock, 0, HalfLeft)) != 0 {
 		t.Error("a rule fits another severity, or one with a mistake is used")
 	}
-	if text := n.Problems.Error(); len(n.Problems) != 2 || !strings.Contains(text, "small.yaml:25:") || !strings.Contains(text, "一半") {
+	if text := n.Problems.Error(); len(n.Problems) != 2 || !strings.Contains(text, "small.yaml:25:") ||
+		!strings.Contains(text, "一半") {
 		t.Errorf("mistakes: %s", text)
 	}
 	for _, id := range Shipped() {
@@ -44,7 +46,8 @@ func TestACopyOfTheEarlierDefaultPlanKeepsToTheNewOne(t *testing.T) {
 		t.Fatal(err)
 	}
 	for old, holds := range map[string]bool{"": true, "受害数据: 国家秘密信息, ": false} {
-		p, err := Read("copy.yaml", []byte(strings.ReplaceAll(string(now.Document), "受害数据: [国家秘密信息, 重要敏感信息, 关键数据], ", old)), nil)
+		p, err := Read("copy.yaml",
+			[]byte(strings.ReplaceAll(string(now.Document), "受害数据: [国家秘密信息, 重要敏感信息, 关键数据], ", old)), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -81,7 +81,8 @@ func TestEveryMistakeHasItsPlace(t *testing.T) {
 	f("id: small\n", "id: small\nid: twice\n", "small.yaml:2:")
 	f("id: small\n", "id: small\nlanguage: 9\n", "upgrade it first")
 	f("within: 1小时, clause: 3}",
-		"within: 1小时, clause: 3}\n  - {id: first, what: 报告, after: 发生, within: 立即, clause: 3}", "first stands here for the second time")
+		"within: 1小时, clause: 3}\n  - {id: first, what: 报告, after: 发生, within: 立即, clause: 3}",
+		"first stands here for the second time")
 	f(small, "", "small.yaml:1:1: ")
 	f(small, strings.Repeat("[", 100_000), "nested deeper")
 	f(small, "\xff", "not UTF-8")
@@ -115,7 +116,8 @@ func TestAPlanBelowAnother(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := p.CheckAgainst(up); want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
+		if err := p.CheckAgainst(up); want == "" && err != nil ||
+			want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("%s: %v", mistake, err)
 		}
 	}
@@ -169,7 +171,8 @@ func TestABrokenCalendarSaysWhere(t *testing.T) {
 		"2026-05-09,Sat,maybe,x":                           "off or work",
 		"2026-05-09":                                       "no day of the calendar",
 	} {
-		if _, err := ReadCalendar("c.csv", strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := ReadCalendar("c.csv",
+			strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)
 		}
 	}

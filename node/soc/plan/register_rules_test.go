@@ -32,7 +32,9 @@ func TestEveryBuiltInRuleFitsItsShippedRegister(t *testing.T) {
 func TestRulesOfARegisterAreChecked(t *testing.T) {
 	read := func(register string) (*Plan, error) {
 		return Read("own.yaml",
-			[]byte("id: own\nplan: 预案 | plan\nbased_on: default\ntake: all\nregisters:\n  - {what: 表 | list, clause: X, fields: [甲, 乙], "+register+"}\n"), Load)
+			[]byte("id: own\nplan: 预案 | plan\nbased_on: default\ntake: all\nregisters:\n  - {what: 表 | list, clause: X, fields: [甲, 乙], "+
+				register+"}\n"),
+			Load)
 	}
 	for rules, want := range map[string]string{
 		"{key: 丙}":                                "own.yaml:6:",

@@ -42,7 +42,8 @@ func (s *site) says(v View, want ...string) {
 	s.act(staff("chen"), must(s.Write(s.t.Context(), staff("chen"), v.ID, "next", Edit{Body: "无"})), Submit, "")
 	document := must(s.loadOwn(v.ID)).Content.Frozen
 	for _, text := range want {
-		if all := fmt.Sprint(document.Title, document.Masthead, document.Blocks, sheets(document)); !strings.Contains(all, text) {
+		if all := fmt.Sprint(document.Title, document.Masthead, document.Blocks,
+			sheets(document)); !strings.Contains(all, text) {
 			s.t.Errorf("no %q in %s", text, all)
 		}
 	}
@@ -62,7 +63,8 @@ func TestAReportHasAllOpenVulnerabilitiesAndThePostureScore(t *testing.T) {
 			return map[string]*int{"": new(71), county: new(48)}[scope], nil
 		}
 		v := must(s.Begin(t.Context(), staff("chen"), stats.Month))
-		s.says(v, "待修复漏洞 4 个，其中高危以上 2 个。安全态势得分 71 分。", "[天河区 2 1 1 0 0 48] [广州市本级 1 0 0 0 1 –] [白云区 1 0 0 1 0 –] [合计 4 1 1 1 1 71]",
+		s.says(v, "待修复漏洞 4 个，其中高危以上 2 个。安全态势得分 71 分。",
+			"[天河区 2 1 1 0 0 48] [广州市本级 1 0 0 0 1 –] [白云区 1 0 0 1 0 –] [合计 4 1 1 1 1 71]",
 			"[卫健局 2 1 1 0 0] [教育局 1 0 0 1 0] [其他和未登记 1 0 0 0 1] [合计 4 1 1 1 1]")
 		if check := must(s.Check(t.Context(), v.ID)); !check.Ties || check.Differ != nil {
 			t.Errorf("check: %+v", check)
@@ -93,9 +95,20 @@ func TestDailyFirstAndAcceptanceReportsCarryTheirAttachments(t *testing.T) {
 	inTree(t, func(t *testing.T, s, _ *site) {
 		wide := strings.Fields("单位 一 二 三 四 五 六 七")
 		s.Registers = &registers{attached: map[string][]cases.Attachment{
-			stats.Daily:      {{Name: cases.Word{ZH: "问题跟踪"}, Columns: []string{"问题描述"}, Rows: [][]string{{"日志中断"}}, Count: 3}},
-			stats.First:      {{Name: cases.Word{ZH: "上线检查"}, Columns: wide, Rows: [][]string{strings.Fields("档案馆 通过 通过 通过 通过 通过 通过 不通过")}, Count: 1}},
-			stats.Acceptance: {{Name: cases.Word{ZH: "交付计划"}, Columns: []string{"交付项"}, Rows: [][]string{{"部署探针"}}, Count: 1}},
+			stats.Daily: {
+				{Name: cases.Word{ZH: "问题跟踪"}, Columns: []string{"问题描述"}, Rows: [][]string{{"日志中断"}}, Count: 3},
+			},
+			stats.First: {
+				{
+					Name:    cases.Word{ZH: "上线检查"},
+					Columns: wide,
+					Rows:    [][]string{strings.Fields("档案馆 通过 通过 通过 通过 通过 通过 不通过")},
+					Count:   1,
+				},
+			},
+			stats.Acceptance: {
+				{Name: cases.Word{ZH: "交付计划"}, Columns: []string{"交付项"}, Rows: [][]string{{"部署探针"}}, Count: 1},
+			},
 		}}
 		for period, want := range map[string][]string{
 			"1999-12-30":                   {"1999 年 12 月 30 日总体安全态势报告", "日报", "附件 1　问题跟踪（共 3 项，列出前 1 项）", "日志中断"},
@@ -104,7 +117,9 @@ func TestDailyFirstAndAcceptanceReportsCarryTheirAttachments(t *testing.T) {
 		} {
 			s.says(must(s.Begin(t.Context(), staff("chen"), period)), want...)
 		}
-		for _, period := range []string{"1999-12-32", "2000-01-02", "1999-12-01_1999-12-07_", "1999-12-01_1999-12-07_daily"} {
+		for _, period := range []string{
+			"1999-12-32", "2000-01-02", "1999-12-01_1999-12-07_", "1999-12-01_1999-12-07_daily",
+		} {
 			if _, err := s.Begin(t.Context(), staff("chen"), period); err == nil {
 				t.Errorf("%s is taken", period)
 			}
@@ -115,7 +130,8 @@ func TestDailyFirstAndAcceptanceReportsCarryTheirAttachments(t *testing.T) {
 func TestFiveKindsOfReportCountOneSetOfCasesAlike(t *testing.T) {
 	inTree(t, func(t *testing.T, s, _ *site) {
 		s.Cases = func(_ context.Context, _ cases.Caller, f cases.Filter, each func(*cases.Row) bool) error {
-			for at := time.Date(1999, 1, 1, 0, 0, 0, 0, stats.Beijing()); at.Year() == 1999; at = at.AddDate(0, 0, 1) { // a ticket a day
+			// a ticket a day
+			for at := time.Date(1999, 1, 1, 0, 0, 0, 0, stats.Beijing()); at.Year() == 1999; at = at.AddDate(0, 0, 1) {
 				if !at.Before(f.From) && at.Before(f.To) {
 					each(&cases.Row{Kind: cases.KindTicket, Site: county, Opened: at, Closed: at})
 				}
@@ -147,7 +163,13 @@ func TestIndicatorsOfFourGroupsAreComputedAndRecorded(t *testing.T) {
 		must(people.Persons.Save(ctx, directory.Person{Name: "林涛", Unit: "卫健局", Filed: directory.FiledLeader}))
 		must(people.Persons.Save(ctx, directory.Person{Name: "李敏", Unit: "卫健局", Filed: directory.FiledResponder}))
 		must(people.Assets.Save(ctx, directory.Asset{Name: "门户", IP: "10.0.0.8"}))
-		kept := &registers{lists: []cases.RecordList{{}, {Clocks: []cases.Clock{{State: cases.Running}}}, {Clocks: []cases.Clock{{State: cases.Overdue}}}}}
+		kept := &registers{
+			lists: []cases.RecordList{
+				{},
+				{Clocks: []cases.Clock{{State: cases.Running}}},
+				{Clocks: []cases.Clock{{State: cases.Overdue}}},
+			},
+		}
 		s.Registers, s.Directory = kept, people.View
 		s.Findings = func(string) (open, fixed int, _ error) { return 1, 3, nil }
 		s.Score = func(context.Context, string) (*int, error) { return new(71), nil }

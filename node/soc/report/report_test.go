@@ -26,7 +26,14 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 	inTree(t, func(t *testing.T, s, _ *site) {
 		health := cases.Unit{Name: "卫健局"}
 		s.rows = []cases.Row{
-			{Kind: cases.KindIncident, Site: county, Unit: health, Title: "网页后门", Level: cases.Level{Rank: 3}, Conduct: []cases.Conduct{{Late: 1}}},
+			{
+				Kind:    cases.KindIncident,
+				Site:    county,
+				Unit:    health,
+				Title:   "网页后门",
+				Level:   cases.Level{Rank: 3},
+				Conduct: []cases.Conduct{{Late: 1}},
+			},
 			{Kind: cases.KindIncident, Site: county + "01", Level: cases.Level{Rank: 2}},
 			{Kind: cases.KindIncident, Site: county, Drill: true},
 			{Kind: cases.KindIncident, Site: county, Outcome: "false alarm"},
@@ -54,21 +61,25 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 		}
 		for _, r := range v.Stats.Regions {
 			for _, m := range stats.Measures()[2:] {
-				if behind := must(s.CasesFor(t.Context(), stats.Selector{Measure: m, Scope: r.Scope})); behind.Count != r.Counts[m] {
+				if behind := must(s.CasesFor(t.Context(),
+					stats.Selector{Measure: m, Scope: r.Scope})); behind.Count != r.Counts[m] {
 					t.Errorf("%s has %d %s, and %d behind them", r.Name, r.Counts[m], m, behind.Count)
 				}
 			}
 		}
 		file, rows := must(s.Print(staff("chen"), v.ID, spreadsheet.XLSX)), [][]string{}
-		must(0, spreadsheet.EachRow(must(zip.NewReader(bytes.NewReader(file), int64(len(file)))), func(cells []string) error {
-			rows = append(rows, slices.Clone(cells))
-			return nil
-		}))
-		if got := fmt.Sprint(rows[1:]); !strings.HasPrefix(got, "[[天河区 1200 1200 0 0 0 0 0 2] [广州市本级 34 34 1 1 1 0 1 0]") {
+		must(0, spreadsheet.EachRow(must(zip.NewReader(bytes.NewReader(file), int64(len(file)))),
+			func(cells []string) error {
+				rows = append(rows, slices.Clone(cells))
+				return nil
+			}))
+		if got := fmt.Sprint(rows[1:]); !strings.HasPrefix(got,
+			"[[天河区 1200 1200 0 0 0 0 0 2] [广州市本级 34 34 1 1 1 0 1 0]") {
 			t.Errorf("regions: %s", got)
 		}
 		s.rows = append(s.rows, cases.Row{Kind: cases.KindIncident, Site: silent}) // its line is back
-		if check := must(s.Check(t.Context(), v.ID)); !check.Ties || fmt.Sprint(check.Differ) != "[{ incidents 2 3} {白云区 incidents 0 1}]" {
+		if check := must(s.Check(t.Context(), v.ID)); !check.Ties ||
+			fmt.Sprint(check.Differ) != "[{ incidents 2 3} {白云区 incidents 0 1}]" {
 			t.Errorf("check: %+v", check)
 		}
 		s.act(staff("chen"), v, Submit, "")
@@ -94,7 +105,8 @@ func TestEveryKindOfPeriodHasItsReport(t *testing.T) {
 			if !strings.HasPrefix(v.Title.ZH, want) || v.ID != city+"-"+period {
 				t.Errorf("%s is %s", v.ID, v.Title.ZH)
 			}
-			if expired := period == "1999" || period == "1999-W07"; strings.Contains(coverageNote(&v.Stats), "已过保存期限") != expired {
+			if expired := period == "1999" ||
+				period == "1999-W07"; strings.Contains(coverageNote(&v.Stats), "已过保存期限") != expired {
 				t.Errorf("%s: %s", period, coverageNote(&v.Stats))
 			}
 			s.act(staff("chen"), v, Submit, `"Next steps" is not written`)
@@ -109,11 +121,14 @@ func TestNobodyLosesText(t *testing.T) {
 		id := s.draft().ID
 		var writers sync.WaitGroup
 		for _, name := range []string{"a", "b", "c"} {
-			writers.Go(func() { must(s.Write(t.Context(), staff(name), id, "overview", Edit{Body: "common\n" + name})) })
+			writers.Go(func() {
+				must(s.Write(t.Context(), staff(name), id, "overview", Edit{Body: "common\n" + name}))
+			})
 		}
 		writers.Wait()
 		text := s.act(staff("a"), View{Head: Head{ID: id}}, Recount, "").Sections[0]
-		if got := slices.Sorted(strings.SplitSeq(text.Body, "\n")); !text.Merged || !slices.Equal(got, []string{"a", "b", "c", "common"}) {
+		if got := slices.Sorted(strings.SplitSeq(text.Body, "\n")); !text.Merged ||
+			!slices.Equal(got, []string{"a", "b", "c", "common"}) {
 			t.Errorf("three at once have left %+v", text)
 		}
 		v := must(s.Write(t.Context(), staff("a"), id, "overview", Edit{Body: "{告敬}", Seen: text.Version}))
@@ -142,7 +157,8 @@ func TestApproval(t *testing.T) {
 		if r := must(s.loadOwn(second.ID)); !isConflict(s.commit(t.Context(), Discard, r, r.Content)) {
 			t.Error("the table lets go of an issued report")
 		}
-		if v := s.act(staff("chen"), second, Correct, ""); v.ID != second.ID+"-v2" || v.State != Draft || v.Sections[6].Body != second.Sections[6].Body {
+		if v := s.act(staff("chen"), second, Correct,
+			""); v.ID != second.ID+"-v2" || v.State != Draft || v.Sections[6].Body != second.Sections[6].Body {
 			t.Errorf("the correction is %+v", v.Head)
 		}
 	})
@@ -156,10 +172,12 @@ func TestAReportTravelsAndItsReceiptsComeBack(t *testing.T) {
 		v := above.issue()
 		below.issue()
 		settle()
-		if list := must(below.List(staff("zhou"), false)); len(list) != 2 || !list[0].Unread || len(must(above.List(staff("chen"), true))) != 1 {
+		if list := must(below.List(staff("zhou"), false)); len(list) != 2 || !list[0].Unread ||
+			len(must(above.List(staff("chen"), true))) != 1 {
 			t.Fatalf("the county has %+v", list)
 		}
-		if !bytes.Equal(must(below.Print(staff("zhou"), v.ID, printdoc.PDF)), must(above.Print(unit, v.ID, printdoc.PDF))) {
+		if !bytes.Equal(must(below.Print(staff("zhou"), v.ID, printdoc.PDF)),
+			must(above.Print(unit, v.ID, printdoc.PDF))) {
 			t.Error("county and city print different files")
 		}
 		ctx, stop := context.WithCancel(t.Context())
@@ -197,7 +215,8 @@ func TestAReportThatWasChangedAfterSigningIsNotShown(t *testing.T) {
 			t.Fatal(err)
 		}
 		settle()
-		if _, err := above.View(staff("chen"), v.ID); !errors.Is(err, errForged) || len(must(above.List(staff("chen"), true))) != 0 {
+		if _, err := above.View(staff("chen"),
+			v.ID); !errors.Is(err, errForged) || len(must(above.List(staff("chen"), true))) != 0 {
 			t.Errorf("the city says %v", err)
 		}
 	})
@@ -208,7 +227,8 @@ func TestAReportThatCouldNotBeListedIsNotBelieved(t *testing.T) {
 		v := below.act(staff("luo"), below.act(staff("chen"), below.draft(), Submit, ""), Review, "")
 		r := must(below.loadOwn(v.ID))
 		err := below.applyStep(t.Context(), r, Step{}, Request{Action: Issue, Digest: v.Digest})
-		if err := errors.Join(err, r.verify(v.ID, above.Trust), json.Unmarshal([]byte(`"2026-01-01T00:00:00+24:00"`), &r.Workflow.Period.From)); err != nil {
+		if err := errors.Join(err, r.verify(v.ID, above.Trust),
+			json.Unmarshal([]byte(`"2026-01-01T00:00:00+24:00"`), &r.Workflow.Period.From)); err != nil {
 			t.Fatal(err)
 		}
 		if r.verify(v.ID, above.Trust) == nil {

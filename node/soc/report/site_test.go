@@ -36,7 +36,10 @@ func must[T any](v T, err error) T {
 }
 
 func staff(name string) Caller {
-	return Caller{Caller: cases.Caller{Person: cases.Person{Name: name}, Staff: true, CanSign: true}, Leader: name == "leader"}
+	return Caller{
+		Caller: cases.Caller{Person: cases.Person{Name: name}, Staff: true, CanSign: true},
+		Leader: name == "leader",
+	}
 }
 
 func spec() fsm.Spec { return fsm.Spec{Name: "reports", Kinds: Kinds(), Table: NewTable()} }
@@ -48,7 +51,11 @@ func counter(code identity.Site, rows *[]cases.Row) *stats.Counter {
 		EachFinding: func(func(identity.Site, string, int)) error { return nil },
 		Score:       func(context.Context, string) (*int, error) { return nil, nil },
 		Sites: func() ([]stats.Site, error) {
-			return []stats.Site{{Code: city, Name: "广州市"}, {Code: county, Parent: city, Name: "天河区"}, {Code: silent, Parent: city, Name: "白云区"}}, nil
+			return []stats.Site{
+				{Code: city, Name: "广州市"},
+				{Code: county, Parent: city, Name: "天河区"},
+				{Code: silent, Parent: city, Name: "白云区"},
+			}, nil
 		},
 		Ask: func(_ context.Context, q *wire.Query) (*query.Answer, error) {
 			return &query.Answer{Matched: 1234, Sites: []*wire.SiteAnswer{
@@ -76,10 +83,21 @@ func newSite(t *testing.T, code identity.Site, ca, root *linktest.CA) *site {
 	s, sealer := &site{t: t}, must(gmcrypto.NewSealer(fmt.Appendf(nil, "%16s", code)))
 	post := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	s.Service = &Service{
-		Counter: counter(code, &s.rows), Ledger: fsmtest.OpenTable(t, spec()).Handle, Sealer: sealer, Trust: identity.NewTrust(root.Chain[0]),
-		Post:      &acts.Log{Site: code, Ledger: post.Handle, Sealer: sealer, Logger: slog.New(slog.DiscardHandler), Lasting: true},
+		Counter: counter(code, &s.rows),
+		Ledger:  fsmtest.OpenTable(t, spec()).Handle,
+		Sealer:  sealer,
+		Trust:   identity.NewTrust(root.Chain[0]),
+		Post: &acts.Log{
+			Site:    code,
+			Ledger:  post.Handle,
+			Sealer:  sealer,
+			Logger:  slog.New(slog.DiscardHandler),
+			Lasting: true,
+		},
 		Registers: &registers{},
-		Settle:    func(context.Context) {}, OnIssued: func(context.Context, Caller, Head) {}, Mask: strings.NewReplacer("13800138000", "138****8000").Replace,
+		Settle:    func(context.Context) {},
+		OnIssued:  func(context.Context, Caller, Head) {},
+		Mask:      strings.NewReplacer("13800138000", "138****8000").Replace,
 		Units: func() []cases.Unit {
 			return []cases.Unit{{ID: "health", Name: "卫健局"}, {ID: "education", Name: "教育局"}}
 		},
@@ -116,7 +134,12 @@ func (s *site) draft() View {
 // act takes an action on a report as it was seen, and wants it refused with some words, or not at all.
 func (s *site) act(who Caller, seen View, action, refused string) View {
 	s.t.Helper()
-	v, err := s.Act(s.t.Context(), who, seen.ID, Request{Action: action, Digest: seen.Digest, Reason: "数字有误", Units: true})
+	v, err := s.Act(s.t.Context(), who, seen.ID, Request{
+		Action: action,
+		Digest: seen.Digest,
+		Reason: "数字有误",
+		Units:  true,
+	})
 	if (err == nil) != (refused == "") || !strings.Contains(fmt.Sprint(err), refused) {
 		s.t.Fatalf("%s by %s: %v, want %q", action, who.Name, err, refused)
 	}
@@ -124,15 +147,19 @@ func (s *site) act(who Caller, seen View, action, refused string) View {
 }
 
 func (s *site) issue() View {
-	return s.act(staff("leader"), s.act(staff("luo"), s.act(staff("chen"), s.draft(), Submit, ""), Review, ""), Issue, "")
+	return s.act(staff("leader"), s.act(staff("luo"), s.act(staff("chen"), s.draft(), Submit, ""), Review, ""), Issue,
+		"")
 }
 
 // many returns incidents and open tickets of 300 units.
 func many(n int) (rows []cases.Row) {
 	for i := range n {
 		rows = append(rows, cases.Row{
-			Number: fmt.Sprintf("440106-2026-%04d", i), Kind: []cases.Kind{cases.KindIncident, cases.KindTicket}[i%2], Site: county,
-			Title: fmt.Sprintf("服务器被植入网页后门 %x", gmcrypto.SM3(fmt.Append(nil, i))), Unit: cases.Unit{Name: fmt.Sprintf("第%d局", i%300)},
+			Number: fmt.Sprintf("440106-2026-%04d", i),
+			Kind:   []cases.Kind{cases.KindIncident, cases.KindTicket}[i%2],
+			Site:   county,
+			Title:  fmt.Sprintf("服务器被植入网页后门 %x", gmcrypto.SM3(fmt.Append(nil, i))),
+			Unit:   cases.Unit{Name: fmt.Sprintf("第%d局", i%300)},
 		})
 	}
 	return rows

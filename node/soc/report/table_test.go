@@ -24,7 +24,13 @@ func TestTable(t *testing.T) {
 	var list []ledger.Command
 	for i, s := range steps {
 		body := must(json.Marshal(command{record: s.record, ID: "a", Content: text}))
-		list = append(list, ledger.Command{Kind: KindWrite, Version: 1, At: time.Unix(1_800_000_000, 0), ID: [16]byte{byte(i + 1)}, Body: body})
+		list = append(list, ledger.Command{
+			Kind:    KindWrite,
+			Version: 1,
+			At:      time.Unix(1_800_000_000, 0),
+			ID:      [16]byte{byte(i + 1)},
+			Body:    body,
+		})
 	}
 	for i, r := range fsmtest.RoundTrip(t, spec(), list...) {
 		if (r.Err != nil) != steps[i].refused {

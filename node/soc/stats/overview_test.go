@@ -17,10 +17,15 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// tree is a province in which each site has a power of ten of everything, so that a sum tells who is in it. 440111 is offline.
+// tree is a province in which each site has a power of ten of everything, so that a sum tells who is in it. 440111 is
+// offline.
 func tree(now time.Time) *Counter {
 	sites := []Site{
-		{"440000", "", "广东省"}, {"440100", "440000", "广州市"}, {"440106", "440100", "天河区"}, {"440111", "440100", "白云区"}, {"440300", "440000", "深圳市"},
+		{"440000", "", "广东省"},
+		{"440100", "440000", "广州市"},
+		{"440106", "440100", "天河区"},
+		{"440111", "440100", "白云区"},
+		{"440300", "440000", "深圳市"},
 	}
 	weights := map[identity.Site]int{"440000": 1, "440100": 10, "440106": 100, "440111": 1000, "440300": 10000}
 	c := &Counter{Site: "440000", KeptDays: 400, Sites: func() ([]Site, error) { return sites, nil }}
@@ -45,9 +50,19 @@ func tree(now time.Time) *Counter {
 			{Kind: cases.KindIncident, Site: "440106", Level: cases.Level{Rank: 3}, Opened: now.Add(-time.Second)},
 			{Kind: cases.KindIncident, Site: "440300", Opened: now.Add(-time.Second)},
 			{Kind: cases.KindTicket, Site: "440111", Late: 1, Opened: now.Add(-time.Second)},
-			{Kind: cases.KindIncident, Site: "440100", Level: cases.Level{Rank: 1}, Opened: now.AddDate(0, 0, -7).Add(-time.Second)},
+			{
+				Kind:   cases.KindIncident,
+				Site:   "440100",
+				Level:  cases.Level{Rank: 1},
+				Opened: now.AddDate(0, 0, -7).Add(-time.Second),
+			},
 			// later in its week than now is
-			{Kind: cases.KindIncident, Site: "440100", Level: cases.Level{Rank: 2}, Opened: now.AddDate(0, 0, -7).Add(time.Second)},
+			{
+				Kind:   cases.KindIncident,
+				Site:   "440100",
+				Level:  cases.Level{Rank: 2},
+				Opened: now.AddDate(0, 0, -7).Add(time.Second),
+			},
 		} {
 			if !r.Opened.Before(f.From) && r.Opened.Before(f.To) {
 				each(&r)
@@ -138,7 +153,8 @@ func TestOverviewComparesWithAsMuchOfThePeriodBefore(t *testing.T) {
 		t.Errorf("before: %+v", was)
 	}
 	city := o.Now.Regions[slices.IndexFunc(o.Now.Regions, func(r Row) bool { return r.Scope == "440100" })].Counts
-	if city[Unassigned] != 2220 || city[TakeSeconds] != 60*city[Taken] || city[Late] != 1 || city[Fixed] != 2220 || !o.Now.addsUp(o.Now.Regions) {
+	if city[Unassigned] != 2220 || city[TakeSeconds] != 60*city[Taken] || city[Late] != 1 || city[Fixed] != 2220 ||
+		!o.Now.addsUp(o.Now.Regions) {
 		t.Errorf("the city has %v of %v", city, o.Now.Total)
 	}
 	if *o.Score != 95 || !maps.Equal(o.Scores, map[string]int{"440100": 93, "440300": 91}) {
@@ -154,7 +170,8 @@ func TestOverviewComparesWithAsMuchOfThePeriodBefore(t *testing.T) {
 	days := func(first, last int) string {
 		return now.AddDate(0, 0, first).Format(time.DateOnly) + "_" + now.AddDate(0, 0, last).Format(time.DateOnly)
 	}
-	if o, err = c.Overview(t.Context(), "", periodNamed(days(-3, -1), now), now); err != nil || o.Before.Period.Name != days(-6, -4) {
+	if o, err = c.Overview(t.Context(), "", periodNamed(days(-3, -1), now),
+		now); err != nil || o.Before.Period.Name != days(-6, -4) {
 		t.Errorf("before a key period: %+v, %v", o, err)
 	}
 }

@@ -12,7 +12,13 @@ import (
 func TestTrendHasIncidentsAndMeanTimesOfTwelveMonths(t *testing.T) {
 	now := time.Date(2027, 2, 10, 12, 0, 0, 0, Beijing())
 	incident := func(opened time.Time, detect, respond time.Duration) cases.Row {
-		return cases.Row{Kind: cases.KindIncident, Site: "440106", Occurred: opened.Add(-detect), Opened: opened, Answered: opened.Add(respond)}
+		return cases.Row{
+			Kind:     cases.KindIncident,
+			Site:     "440106",
+			Occurred: opened.Add(-detect),
+			Opened:   opened,
+			Answered: opened.Add(respond),
+		}
 	}
 	newYear := time.Date(2026, 12, 31, 16, 0, 0, 0, time.UTC) // January in Beijing
 	drill, ticket := incident(now, time.Hour, time.Hour), incident(now, time.Hour, 9*time.Minute)

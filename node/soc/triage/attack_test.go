@@ -10,7 +10,8 @@ import (
 	"fengsui/analyze/correlate"
 )
 
-// twoAttacks plays 300 alerts each of two attackers who try the same portal at the same time, and of ordinary ones about the same machines.
+// twoAttacks plays 300 alerts each of two attackers who try the same portal at the same time, and of ordinary ones
+// about the same machines.
 func (o *office) twoAttacks(ordinary int) {
 	began := time.Now().Add(-time.Hour)
 	add := func(second int, g Group) {
@@ -19,15 +20,30 @@ func (o *office) twoAttacks(ordinary int) {
 		o.alerts = append(o.alerts, g)
 	}
 	for n := range 2 {
-		foe, home, server, next := fmt.Sprint("198.51.100.", n), fmt.Sprint("203.0.113.", n), fmt.Sprint("10.0.1.", n), fmt.Sprint("10.0.2.", n)
+		foe, home, server, next := fmt.Sprint("198.51.100.", n), fmt.Sprint("203.0.113.", n), fmt.Sprint("10.0.1.", n),
+			fmt.Sprint("10.0.2.", n)
 		for i := range 300 {
 			g := []Group{
-				{Stage: correlate.Reconnaissance, GroupKey: GroupKey{Detector: "signature", Source: foe, Target: fmt.Sprint("10.0.1.", i)}},
-				{Stage: correlate.Access, GroupKey: GroupKey{Detector: "signature", Source: foe, Target: "10.0.0.80"}, Techniques: "T1190"},
-				{Stage: correlate.Foothold, GroupKey: GroupKey{Detector: "scenario", Source: foe, Target: server}, Techniques: "T1505.003"},
+				{
+					Stage:    correlate.Reconnaissance,
+					GroupKey: GroupKey{Detector: "signature", Source: foe, Target: fmt.Sprint("10.0.1.", i)},
+				},
+				{
+					Stage:      correlate.Access,
+					GroupKey:   GroupKey{Detector: "signature", Source: foe, Target: "10.0.0.80"},
+					Techniques: "T1190",
+				},
+				{
+					Stage:      correlate.Foothold,
+					GroupKey:   GroupKey{Detector: "scenario", Source: foe, Target: server},
+					Techniques: "T1505.003",
+				},
 				{Stage: correlate.Control, GroupKey: GroupKey{Detector: "intel", Source: server, Target: home}},
 				{Stage: correlate.Movement, GroupKey: GroupKey{Detector: "sigma", Source: server, Target: next}},
-				{Stage: correlate.Exfiltration, GroupKey: GroupKey{Detector: "scenario", Source: next, Target: fmt.Sprint("192.0.2.", n)}},
+				{
+					Stage:    correlate.Exfiltration,
+					GroupKey: GroupKey{Detector: "scenario", Source: next, Target: fmt.Sprint("192.0.2.", n)},
+				},
 			}[i/50]
 			g.Msg = foe
 			add(i, g)
@@ -66,7 +82,11 @@ func TestTwoAttacksAtOnceStayApart(t *testing.T) {
 			}
 		}
 		steps := all.Attacks[0].Steps
-		must(o.Decide(t.Context(), chen, Decision{Verb: False, Text: "the backup", Groups: []ID{steps[len(steps)-1].ID}}))
+		must(o.Decide(t.Context(), chen, Decision{
+			Verb:   False,
+			Text:   "the backup",
+			Groups: []ID{steps[len(steps)-1].ID},
+		}))
 		if loose := must(o.Attacks(t.Context(), chen, Filter{})).Loose; loose != 301 {
 			t.Errorf("%d loose groups after one was marked false", loose)
 		}

@@ -58,7 +58,8 @@ func TestWhatABlockDrops(t *testing.T) {
 	if err != nil || g.BlockedAddress != stranger || g.Isolated.IsZero() {
 		t.Errorf("%+v, %v", g.Status, err)
 	}
-	if d, line := lineOf(county, &course[1]); course[1].Verb != Block || d.Kind != policy.KindBlocklist || line != portal+" at "+county {
+	if d, line := lineOf(county,
+		&course[1]); course[1].Verb != Block || d.Kind != policy.KindBlocklist || line != portal+" at "+county {
 		t.Errorf("an isolation must be a block for older nodes: %+v", course[1])
 	}
 
@@ -66,7 +67,8 @@ func TestWhatABlockDrops(t *testing.T) {
 	f(o.seen("3", portal, stranger, Group{}), Decision{}, "confirm 10.0.0.1 ")
 	f(o.seen("4", portal, stranger, Group{}), Decision{Verb: Isolate}, "no_victim  ")
 	f(o.seen("5", portal, stranger, Group{}), Decision{Address: stranger}, "drops "+stranger)
-	f(o.seen("6", "59.0.0.7", portal, Group{Roles: Roles{Attacker: "59.0.0.7", Victim: portal}}), Decision{}, "confirm 59.0.0.7 mail")
+	f(o.seen("6", "59.0.0.7", portal, Group{Roles: Roles{Attacker: "59.0.0.7", Victim: portal}}), Decision{},
+		"confirm 59.0.0.7 mail")
 	f(o.seen("7", "59.0.0.8", stranger, Group{Roles: Roles{SourceInside: true}}), Decision{}, "confirm 59.0.0.8 ")
 	f(o.seen("8", "59.0.0.9", stranger, Group{Asset: "at either end"}), Decision{}, "confirm 59.0.0.9 ")
 	for _, d := range []Decision{{Verb: Block, Confirm: []string{"yes"}}, {Verb: Take, Address: portal}} {
@@ -78,9 +80,15 @@ func TestWhatABlockDrops(t *testing.T) {
 
 func TestAnEarlierBlockKeepsItsAddress(t *testing.T) {
 	c := deriveHistory([]acts.Act{
-		{ID: "a", Origin: city, Body: []byte(`{"verb":"block","order":{"detector":"","source":"10.0.0.1","until":"2100-01-01T00:00:00Z"}}`)},
+		{
+			ID:     "a",
+			Origin: city,
+			Body: []byte(
+				`{"verb":"block","order":{"detector":"","source":"10.0.0.1","until":"2100-01-01T00:00:00Z"}}`),
+		},
 	})
-	if _, line := lineOf(county, &c.acts[0]); line != portal+" at "+county || c.status.BlockedAddress != portal || c.status.Blocked.IsZero() {
+	if _, line := lineOf(county, &c.acts[0]); line != portal+" at "+county || c.status.BlockedAddress != portal ||
+		c.status.Blocked.IsZero() {
 		t.Errorf("%s, %+v", line, c.status)
 	}
 }
@@ -94,7 +102,10 @@ func TestWhatFollowsRaisesAnAttempt(t *testing.T) {
 		expect := func(id ID, want alert.Outcome) {
 			t.Helper()
 			one, _, err := o.Group(ctx, id)
-			if listed := must(o.List(ctx, chen, Filter{IDs: []string{string(id)}})).Groups[0]; err != nil || one.Outcome != want || listed.Outcome != want {
+			if listed := must(o.List(ctx, chen,
+				Filter{
+					IDs: []string{string(id)},
+				})).Groups[0]; err != nil || one.Outcome != want || listed.Outcome != want {
 				t.Errorf("rule %s: %s, listed as %s, want %s; %v", one.Rule, one.Outcome, listed.Outcome, want, err)
 			}
 		}

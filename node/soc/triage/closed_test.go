@@ -15,7 +15,8 @@ func TestClosedGroupsAreThoseOfThisSiteThatAreDealtWith(t *testing.T) {
 		must(o.Decide(ctx, chen, Decision{Verb: Take, Groups: []ID{taken}}))
 		marked := must(o.Decide(ctx, chen, Decision{Verb: False, Text: "a scanner of ours", Groups: []ID{wrong}}))
 		closed := must(o.Closed(time.Minute))
-		if len(closed) != 2 || !closed[string(done)].Equal(time.Now().Add(-time.Minute)) || !closed[string(wrong)].Equal(dayOf(time.Now()).Add(day)) {
+		if len(closed) != 2 || !closed[string(done)].Equal(time.Now().Add(-time.Minute)) ||
+			!closed[string(wrong)].Equal(dayOf(time.Now()).Add(day)) {
 			t.Errorf("%v", closed)
 		}
 		must(o.Decide(ctx, chen, Decision{Verb: Reopen, Groups: []ID{done}}))

@@ -17,7 +17,10 @@ func TestEachKindOfThreatCountsWhatItsFilterLists(t *testing.T) {
 		{Detector: "sigma", Class: "windows security", Stage: "access", Techniques: "T1110.003"},
 	} {
 		for i := range n + 1 {
-			o.raiseFrom(fmt.Sprint("192.0.2.", i), Group{GroupKey: GroupKey{Detector: signs.Detector}, Buckets: category.Of(signs)})
+			o.raiseFrom(fmt.Sprint("192.0.2.", i), Group{
+				GroupKey: GroupKey{Detector: signs.Detector},
+				Buckets:  category.Of(signs),
+			})
 		}
 	}
 	all := must(o.List(t.Context(), chen, Filter{Limit: 100}))
@@ -25,12 +28,18 @@ func TestEachKindOfThreatCountsWhatItsFilterLists(t *testing.T) {
 		filter func(string) Filter
 		want   map[string]int
 	}{
-		"threat": {func(v string) Filter { return Filter{Threats: []string{v}} }, map[string]int{"malware": 1, "attack": 7, "data": 3, "violation": 4}},
+		"threat": {
+			func(v string) Filter { return Filter{Threats: []string{v}} },
+			map[string]int{"malware": 1, "attack": 7, "data": 3, "violation": 4},
+		},
 		"watch": {
 			func(v string) Filter { return Filter{Watches: []string{v}} },
 			map[string]int{"intel": 1, "weakness": 2, "event": 3, "entity": 4, "endpoint": 5},
 		},
-		"cause":  {func(v string) Filter { return Filter{Causes: []string{v}} }, map[string]int{"suspicious": 5, "vulnerability": 2, "access": 8}},
+		"cause": {
+			func(v string) Filter { return Filter{Causes: []string{v}} },
+			map[string]int{"suspicious": 5, "vulnerability": 2, "access": 8},
+		},
 		"device": {func(v string) Filter { return Filter{Devices: []string{v}} }, nil},
 	} {
 		sum := 0
@@ -43,8 +52,10 @@ func TestEachKindOfThreatCountsWhatItsFilterLists(t *testing.T) {
 					drawn += n
 				}
 			}
-			if len(listed.Groups) != tally.Count || drawn != tally.Count || c.want != nil && c.want[tally.Value] != tally.Count {
-				t.Errorf("%s %s: %d counted, %d listed, %d in the histogram", facet, tally.Value, tally.Count, len(listed.Groups), drawn)
+			if len(listed.Groups) != tally.Count || drawn != tally.Count ||
+				c.want != nil && c.want[tally.Value] != tally.Count {
+				t.Errorf("%s %s: %d counted, %d listed, %d in the histogram", facet, tally.Value, tally.Count,
+					len(listed.Groups), drawn)
 			}
 		}
 		if sum != 15 {

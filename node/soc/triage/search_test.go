@@ -17,7 +17,13 @@ import (
 
 // request raises an alert of a rule on a connection from a port of the stranger.
 func (o *office) request(rule string, level int, port uint16, msg string) ID {
-	id := o.seen(rule, stranger, portal, Group{Msg: msg, SourcePort: port, Port: 80, Packet: time.Now(), Roles: Roles{Attacker: stranger, Victim: portal}})
+	id := o.seen(rule, stranger, portal, Group{
+		Msg:        msg,
+		SourcePort: port,
+		Port:       80,
+		Packet:     time.Now(),
+		Roles:      Roles{Attacker: stranger, Victim: portal},
+	})
 	o.alerts[len(o.alerts)-1].Level = level
 	return id
 }
@@ -105,7 +111,11 @@ func TestWhatEachColumnSortsBy(t *testing.T) {
 			"asset desc":    "10 9 named",
 		} {
 			sort, order, _ := strings.Cut(how, " ")
-			if got := rulesOf(must(o.Search(t.Context(), chen, Query{Filter: Filter{Limit: 9}, Sort: SortField(sort), Order: order}))); got != want {
+			if got := rulesOf(must(o.Search(t.Context(), chen, Query{
+				Filter: Filter{Limit: 9},
+				Sort:   SortField(sort),
+				Order:  order,
+			}))); got != want {
 				t.Errorf("by %s: %s, want %s", how, got, want)
 			}
 		}
@@ -134,7 +144,11 @@ func (o *office) scatter(random *rand.Rand, n int) {
 			Msg:   pick("ET INFO a.b", "b", "\xff:", "标题"),
 			Asset: pick("", "portal", "a:b"),
 		}
-		g.Roles = Roles{Attacker: pick("", g.Source), Victim: pick("", g.Target), Outcome: alert.Outcome(pick("", "failed", "attempt"))}
+		g.Roles = Roles{
+			Attacker: pick("", g.Source),
+			Victim:   pick("", g.Target),
+			Outcome:  alert.Outcome(pick("", "failed", "attempt")),
+		}
 		o.alerts = append(o.alerts, g)
 	}
 }
@@ -158,7 +172,8 @@ func TestPagesMakeUpTheWholeInEveryOrder(t *testing.T) {
 	var queries []Query
 	for _, order := range []string{"asc", "desc"} {
 		for _, sort := range rowSorts {
-			queries = append(queries, Query{Sort: SortField(sort), Order: order}, Query{Sort: SortField(sort), Order: order, Fold: true})
+			queries = append(queries, Query{Sort: SortField(sort), Order: order},
+				Query{Sort: SortField(sort), Order: order, Fold: true})
 		}
 		for by := range groupings {
 			for _, sort := range bucketSorts {
@@ -177,7 +192,8 @@ func TestPagesMakeUpTheWholeInEveryOrder(t *testing.T) {
 			}
 		}
 		if !slices.Equal(paged, whole) || len(whole) == 0 || q.By == "" && len(whole) != 200 {
-			t.Errorf("sort %s %s, by %q, fold %v: %d on pages, %d at once", q.Sort, q.Order, q.By, q.Fold, len(paged), len(whole))
+			t.Errorf("sort %s %s, by %q, fold %v: %d on pages, %d at once", q.Sort, q.Order, q.By, q.Fold, len(paged),
+				len(whole))
 		}
 	}
 }
@@ -211,14 +227,18 @@ func TestWhatArrivesBetweenPagesShiftsNothing(t *testing.T) {
 func TestABucketOpensIntoWhatItCounts(t *testing.T) {
 	o, ctx := newOffice(t), t.Context()
 	o.scatter(rand.New(rand.NewPCG(3, 4)), 200)
-	must(o.Decide(ctx, chen, Decision{Verb: Take, Groups: must(o.Matches(ctx, chen, Filter{Levels: []string{"2"}})).Groups}))
+	must(o.Decide(ctx, chen, Decision{
+		Verb:   Take,
+		Groups: must(o.Matches(ctx, chen, Filter{Levels: []string{"2"}})).Groups,
+	}))
 	for by := range groupings {
 		total, sites := 0, map[string]int{}
 		for _, b := range must(o.Search(ctx, chen, Query{Filter: Filter{Limit: 1000}, By: by})).Buckets {
 			groups := must(o.List(ctx, chen, Filter{Bucket: b.ID, Limit: 1000})).Groups
 			want := Bucket{ID: b.ID, Value: b.Value, Site: b.Site, Groups: len(groups), Level: 4, Newest: b.Newest}
 			for _, g := range groups {
-				want.Alerts, want.Level, want.Outcome = want.Alerts+g.Count, min(want.Level, g.Level), want.Outcome.Graver(g.Outcome)
+				want.Alerts, want.Level, want.Outcome = want.Alerts+g.Count, min(want.Level, g.Level),
+					want.Outcome.Graver(g.Outcome)
 				if g.State == StateOpen {
 					want.Open++
 				}
@@ -230,7 +250,8 @@ func TestABucketOpensIntoWhatItCounts(t *testing.T) {
 			sites[b.Value]++
 		}
 		if total != 200 || by == "attacker" && (sites[stranger] != 1 || sites["10.0.0.9"] != 2) {
-			t.Errorf("by %s: %d groups; a private address is a host at each site, a public one is one: %v", by, total, sites)
+			t.Errorf("by %s: %d groups; a private address is a host at each site, a public one is one: %v", by, total,
+				sites)
 		}
 	}
 }
@@ -241,10 +262,12 @@ func TestMatchesNamesAllOrNone(t *testing.T) {
 		o.raise(county, 1, fmt.Sprint(i))
 	}
 	o.raise(county, 2, "one more")
-	if m := must(o.Matches(t.Context(), chen, Filter{Levels: []string{"1"}, Limit: 1})); len(m.Groups) != MatchesMax || m.Total != MatchesMax {
+	if m := must(o.Matches(t.Context(), chen,
+		Filter{Levels: []string{"1"}, Limit: 1})); len(m.Groups) != MatchesMax || m.Total != MatchesMax {
 		t.Errorf("%d of %d", len(m.Groups), m.Total)
 	}
-	if m := must(o.Matches(t.Context(), chen, Filter{})); len(m.Groups) != 0 || m.Total != MatchesMax+1 || m.Limit != MatchesMax {
+	if m := must(o.Matches(t.Context(), chen,
+		Filter{})); len(m.Groups) != 0 || m.Total != MatchesMax+1 || m.Limit != MatchesMax {
 		t.Errorf("%d of %d", len(m.Groups), m.Total)
 	}
 }
@@ -258,7 +281,8 @@ func TestAttacksFollowTheFilter(t *testing.T) {
 	o.seen("noise", "192.0.2.2", "10.0.0.2", Group{})
 	for words, want := range map[string]string{"": "2 5 1", "exploit " + stranger: "1 1 0", "noise": "0 1 1"} {
 		all := must(o.Attacks(t.Context(), chen, Filter{Text: words}))
-		if got := fmt.Sprint(all.Total, all.Groups, all.Loose); got != want || all.Total > 0 && all.Attacks[0].Groups != 2 {
+		if got := fmt.Sprint(all.Total, all.Groups,
+			all.Loose); got != want || all.Total > 0 && all.Attacks[0].Groups != 2 {
 			t.Errorf("%q: attacks, groups and loose ones are %s, want %s, and each attack whole", words, got, want)
 		}
 	}
@@ -266,7 +290,10 @@ func TestAttacksFollowTheFilter(t *testing.T) {
 
 func TestTheAuditNamesWhatIsBlocked(t *testing.T) {
 	o, ctx := newOffice(t), t.Context()
-	blocked := must(o.Decide(ctx, chen, Decision{Verb: Block, Groups: []ID{o.request("1", 1, 1, ""), o.request("2", 1, 1, "")}})).Done
+	blocked := must(o.Decide(ctx, chen, Decision{
+		Verb:   Block,
+		Groups: []ID{o.request("1", 1, 1, ""), o.request("2", 1, 1, "")},
+	})).Done
 	undone := must(o.Undo(ctx, chen, blocked)).Done
 	var many []Receipt
 	for i := range maxAuditedAddresses + 2 {
@@ -297,7 +324,9 @@ func TestAGroupDoesNotInheritTheStandingOfItsPlace(t *testing.T) {
 	o.recent.maxGroups = 10
 	taken := map[ID]bool{}
 	for i := range 60 {
-		if id := o.raise(county, 1, fmt.Sprint(i%25)); i%3 == 0 && len(must(o.Decide(ctx, chen, Decision{Verb: Take, Groups: []ID{id}})).Done) > 0 {
+		if id := o.raise(county, 1,
+			fmt.Sprint(i%25)); i%3 == 0 &&
+			len(must(o.Decide(ctx, chen, Decision{Verb: Take, Groups: []ID{id}})).Done) > 0 {
 			taken[id] = true
 		}
 		l := must(o.List(ctx, chen, Filter{Limit: 20}))
@@ -323,7 +352,8 @@ func TestSignaturesThatMatchLateJoinTheirWebAttack(t *testing.T) {
 				o.request(rule, 2, 4000, "")
 			}
 		}
-		if got := rulesOf(must(o.Search(t.Context(), chen, Query{Filter: Filter{Limit: 9}, Fold: true}))); got != "3 jndi+1+2" {
+		if got := rulesOf(must(o.Search(t.Context(), chen,
+			Query{Filter: Filter{Limit: 9}, Fold: true}))); got != "3 jndi+1+2" {
 			t.Error(got)
 		}
 	})

@@ -9,7 +9,8 @@ import (
 )
 
 func (o *office) raiseFrom(source string, g Group) ID {
-	g.Origin, g.Source, g.Target, g.Level, g.Count, g.First, g.Last = county, source, "10.0.0.80", 3, 1, time.Now(), time.Now()
+	g.Origin, g.Source, g.Target, g.Level, g.Count, g.First, g.Last = county, source, "10.0.0.80", 3, 1, time.Now(),
+		time.Now()
 	o.alerts = append(o.alerts, g)
 	return g.ComputeID()
 }
@@ -17,11 +18,17 @@ func (o *office) raiseFrom(source string, g Group) ID {
 func TestSimilarPayloadsAndToolsRelateSources(t *testing.T) {
 	o := newOffice(t)
 	web := func(source, payload string) ID {
-		return o.raiseFrom(source, Group{GroupKey: GroupKey{Detector: "web", Rule: "web-command-injection"}, Payload: payload})
+		return o.raiseFrom(source, Group{
+			GroupKey: GroupKey{Detector: "web", Rule: "web-command-injection"},
+			Payload:  payload,
+		})
 	}
 	signatures := func(source, title string, rules ...int) (id ID) {
 		for _, rule := range rules {
-			id = o.raiseFrom(source, Group{GroupKey: GroupKey{Detector: "signature", Rule: fmt.Sprint(rule)}, Msg: title})
+			id = o.raiseFrom(source, Group{
+				GroupKey: GroupKey{Detector: "signature", Rule: fmt.Sprint(rule)},
+				Msg:      title,
+			})
 		}
 		return id
 	}

@@ -48,9 +48,16 @@ func newOffice(t testing.TB) *office {
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "acts", Kinds: acts.Kinds(), Table: acts.NewTable()})
 	o := &office{documents: map[Document]string{}}
 	o.Service = New(Config{
-		Log:    &acts.Log{Site: city, Ledger: table.Handle, Sealer: must(gmcrypto.NewSealer(make([]byte, 16))), Logger: slog.New(slog.DiscardHandler)},
-		Alerts: o, WaitApplied: func(context.Context) {}, People: func() ([]Person, error) { return []Person{chen, lin}, nil },
-		Blockable: func(_ identity.Site, address string) error { return policy.Blockable(address, nil) },
+		Log: &acts.Log{
+			Site:   city,
+			Ledger: table.Handle,
+			Sealer: must(gmcrypto.NewSealer(make([]byte, 16))),
+			Logger: slog.New(slog.DiscardHandler),
+		},
+		Alerts:      o,
+		WaitApplied: func(context.Context) {},
+		People:      func() ([]Person, error) { return []Person{chen, lin}, nil },
+		Blockable:   func(_ identity.Site, address string) error { return policy.Blockable(address, nil) },
 	})
 	return o
 }
@@ -134,7 +141,12 @@ func TestAGroupFromOpenToDoneAndBack(t *testing.T) {
 		do(lin, Decision{Verb: Close}, "", "done lin@440100 0")
 		o.raise(county, 1, "127.0.0.1") // late, and no newer
 		expect("open <nil> 1")
-		for _, d := range []Decision{{Verb: False, Text: " "}, {Verb: Hand}, {Verb: Hand, To: &Person{Name: "nobody"}}, {Verb: Take, Suppress: "pair"}} {
+		for _, d := range []Decision{
+			{Verb: False, Text: " "},
+			{Verb: Hand},
+			{Verb: Hand, To: &Person{Name: "nobody"}},
+			{Verb: Take, Suppress: "pair"},
+		} {
 			if _, err := o.Decide(ctx, chen, d); !errors.Is(err, ErrInvalid) {
 				t.Errorf("%+v: %v", d, err)
 			}
@@ -156,7 +168,8 @@ func TestOfManyAtOnceOneTakesIt(t *testing.T) {
 		t.Fatal(done, err)
 	}
 	for i, out := range outcomes {
-		if won := g.Holder.Name == fmt.Sprint(i); won != (len(out.Done) == 1) || !won && *out.Refused[0].Holder != *g.Holder {
+		if won := g.Holder.Name == fmt.Sprint(i); won != (len(out.Done) == 1) ||
+			!won && *out.Refused[0].Holder != *g.Holder {
 			t.Errorf("%s has it, and %d was told %+v", g.Holder, i, out)
 		}
 	}
@@ -166,12 +179,15 @@ func TestOrdersComeAndGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, ctx := newOffice(t), t.Context()
 		var running sync.WaitGroup
-		running.Go(func() { _ = (&Orders{Log: o.cfg.Log, Publisher: o, IsLeader: func() bool { return true }}).Run(ctx) })
+		running.Go(func() {
+			_ = (&Orders{Log: o.cfg.Log, Publisher: o, IsLeader: func() bool { return true }}).Run(ctx)
+		})
 		t.Cleanup(running.Wait)
 		expect := func(kind, want string) {
 			t.Helper()
 			synctest.Wait()
-			if got, _, _ := strings.Cut(strings.TrimPrefix(must(o.Issued(ctx))[Document{kind, county}], documentHead), " #"); got != want {
+			if got, _, _ := strings.Cut(strings.TrimPrefix(must(o.Issued(ctx))[Document{kind, county}], documentHead),
+				" #"); got != want {
 				t.Errorf("%s is %q, want %q", kind, got, want)
 			}
 		}
@@ -199,8 +215,10 @@ func TestPagesFacetsAndAFlood(t *testing.T) {
 			<-time.After(time.Second)
 			o.raise(county, 1+i%2, fmt.Sprint("source ", i%300))
 		}
-		if l := must(o.List(ctx, chen, Filter{Limit: 1000})); l.Total > 100 || l.Partial.IsZero() || l.Groups[l.Total-1].ID != quiet {
-			t.Errorf("without a store: %d groups, partial before %v; the sibling's must be among them", l.Total, l.Partial)
+		if l := must(o.List(ctx, chen,
+			Filter{Limit: 1000})); l.Total > 100 || l.Partial.IsZero() || l.Groups[l.Total-1].ID != quiet {
+			t.Errorf("without a store: %d groups, partial before %v; the sibling's must be among them", l.Total,
+				l.Partial)
 		}
 		o.hasStore = true
 		seen := map[ID]uint64{}
@@ -223,7 +241,8 @@ func TestPagesFacetsAndAFlood(t *testing.T) {
 			t.Errorf("the pages had %d groups", len(seen))
 		}
 		<-time.After(30 * day)
-		if out := must(o.Decide(ctx, chen, Decision{Verb: Take, Groups: []ID{quiet}})); len(out.Done) != 1 || len(o.recent.groups) > 0 {
+		if out := must(o.Decide(ctx, chen,
+			Decision{Verb: Take, Groups: []ID{quiet}})); len(out.Done) != 1 || len(o.recent.groups) > 0 {
 			t.Errorf("a month later: %+v, with %d groups in memory", out, len(o.recent.groups))
 		}
 	})
@@ -258,8 +277,20 @@ func TestInventedSitesBuyNoRoomAndAClockMayComeBack(t *testing.T) {
 func TestABlockGoesWithAMovedCounty(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, tree := newOffice(t), &topology.Lineage{}
-		must(o.Decide(t.Context(), chen, Decision{Verb: Block, Groups: []ID{o.raise(county, 1, "192.0.2.1")}, Text: "why", Hours: 1}))
-		other := &acts.Log{Site: "440300", Tree: tree, Ledger: o.cfg.Log.Ledger, Sealer: o.cfg.Log.Sealer, Logger: o.cfg.Log.Logger} // it holds the same acts
+		must(o.Decide(t.Context(), chen, Decision{
+			Verb:   Block,
+			Groups: []ID{o.raise(county, 1, "192.0.2.1")},
+			Text:   "why",
+			Hours:  1,
+		}))
+		// it holds the same acts
+		other := &acts.Log{
+			Site:   "440300",
+			Tree:   tree,
+			Ledger: o.cfg.Log.Ledger,
+			Sealer: o.cfg.Log.Sealer,
+			Logger: o.cfg.Log.Logger,
+		}
 		go func() {
 			_ = (&Orders{Log: other, Publisher: o, IsLeader: func() bool { return true }}).Run(t.Context())
 		}()
@@ -300,8 +331,13 @@ func FuzzDerive(f *testing.F) {
 	f.Add([]byte(`{"verb":"block","order":{"until":"2999-01-01T00:00:00+24:00"}}`))
 	block := acts.Act{ID: "a", Origin: city, Body: []byte(`{"verb":"block","order":{"until":"2100-01-01T00:00:00Z"}}`)}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		c := deriveHistory([]acts.Act{block, {ID: "b", Origin: county, Body: body}, {ID: "c", Origin: city, Body: []byte(`{"verb":"take"}`)}})
-		if _, err := json.Marshal(c.acts); err != nil || c.status.Blocked.Year() < 2099 || c.find("b") != nil && c.find("b").By.Site != county {
+		c := deriveHistory([]acts.Act{
+			block,
+			{ID: "b", Origin: county, Body: body},
+			{ID: "c", Origin: city, Body: []byte(`{"verb":"take"}`)},
+		})
+		if _, err := json.Marshal(c.acts); err != nil || c.status.Blocked.Year() < 2099 ||
+			c.find("b") != nil && c.find("b").By.Site != county {
 			t.Errorf("%+v, %v", c.acts, err)
 		}
 	})

@@ -16,7 +16,8 @@ import (
 
 const intruder, webServer, fileServer, database = "198.51.100.7", "10.0.0.80", "10.0.1.5", "10.0.2.9"
 
-// spreadOverThreeHosts plays an attack that goes from host to host, and a stray alert. The alerts arrive in another order than they happened.
+// spreadOverThreeHosts plays an attack that goes from host to host, and a stray alert. The alerts arrive in another
+// order than they happened.
 func (o *office) spreadOverThreeHosts() {
 	began := time.Now().Add(-time.Hour)
 	for _, a := range []struct {
@@ -101,7 +102,8 @@ func TestASpreadOverThreeHostsIsOneAttackInItsTrueOrder(t *testing.T) {
 			steps = append(steps, g.Source+">"+g.Target)
 		}
 		if want := []string{
-			intruder + ">" + webServer, intruder + ">" + webServer, webServer + ">" + fileServer, fileServer + ">" + database,
+			intruder + ">" + webServer, intruder + ">" + webServer,
+			webServer + ">" + fileServer, fileServer + ">" + database,
 		}; !slices.Equal(steps, want) {
 			t.Errorf("steps %q, want %q", steps, want)
 		}
@@ -147,7 +149,8 @@ func TestSystemsBeyondTheLimitAreSummed(t *testing.T) {
 			o.raise(county, 3, intruder)
 			o.alerts[i].Target = fmt.Sprint("10.0.1.", i)
 		}
-		if got := must(o.BySystem(t.Context(), chen, Filter{})); len(got.Systems) != talliesMax || got.Rest != 3 || got.Alerts != talliesMax+3 {
+		if got := must(o.BySystem(t.Context(), chen,
+			Filter{})); len(got.Systems) != talliesMax || got.Rest != 3 || got.Alerts != talliesMax+3 {
 			t.Errorf("%d systems, the rest %d, in all %d", len(got.Systems), got.Rest, got.Alerts)
 		}
 	})

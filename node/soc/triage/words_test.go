@@ -12,12 +12,21 @@ func TestAddressesInAFilterMatchAsAddresses(t *testing.T) {
 	six := &Group{GroupKey: GroupKey{Source: "2001:db8::1a", Target: "2001:db8:1::2"}, Port: 443}
 	for g, filters := range map[*Group]map[string]bool{
 		four: {
-			"192.168.121.52": true, "192.168.121.5": false, "92.168.121.52": false, "192.168.121.": true, "１９２。１６８。１２１。５２": true, "::ffff:192.168.121.52": true,
-			"192.168.121.52:5985": true, "192.168.121.52：5985": true, "192.168.121.52:598": false, "198.51.100.7:4000": true, "198.51.100.7:5985": false,
-			"192.168.121.0/24": true, "192.168.121.9/24": true, "192.168.120.0/24": false, "203.0.113.9": true, "203.0.113.9:81": true,
+			"192.168.121.52": true, "192.168.121.5": false, "92.168.121.52": false,
+			"192.168.121.": true, "１９２。１６８。１２１。５２": true, "::ffff:192.168.121.52": true,
+			"192.168.121.52:5985": true, "192.168.121.52：5985": true,
+			"192.168.121.52:598": false, "198.51.100.7:4000": true, "198.51.100.7:5985": false,
+			"192.168.121.0/24": true, "192.168.121.9/24": true,
+			"192.168.120.0/24": false, "203.0.113.9": true, "203.0.113.9:81": true,
 			"omigod 198.51.100.0/24 利用": true, "omigod 10.0.0.0/8": false,
 		},
-		six: {"2001:DB8:0::1A": true, "2001:db8::1": false, "[2001:db8:1::2]:443": true, "2001:db8:1::/48": true, "2001:db9::/32": false},
+		six: {
+			"2001:DB8:0::1A":      true,
+			"2001:db8::1":         false,
+			"[2001:db8:1::2]:443": true,
+			"2001:db8:1::/48":     true,
+			"2001:db9::/32":       false,
+		},
 	} {
 		for text, want := range filters {
 			if got := must(newMatcher(chen, &Filter{Text: text})).matchesText(g); got != want {

@@ -79,7 +79,10 @@ func (s *site) change(edit func()) {
 }
 
 func (s *site) assign(networkOfA, networkOfB string) {
-	networks := map[string][]netip.Prefix{"a": {netip.MustParsePrefix(networkOfA)}, "b": {netip.MustParsePrefix(networkOfB)}}
+	networks := map[string][]netip.Prefix{
+		"a": {netip.MustParsePrefix(networkOfA)},
+		"b": {netip.MustParsePrefix(networkOfB)},
+	}
 	s.change(func() { s.ownership = new(directory.View).Ownership(networks) })
 }
 
@@ -115,7 +118,8 @@ func (s *site) wantTotal(want int, groups ...string) {
 	s.t.Helper()
 	page := s.page("", groups...)
 	if page.Total != want || page.Partial || page.Truncated {
-		s.t.Errorf("%v: %d alerts, want %d; partial: %v, truncated: %v", groups, page.Total, want, page.Partial, page.Truncated)
+		s.t.Errorf("%v: %d alerts, want %d; partial: %v, truncated: %v", groups, page.Total, want, page.Partial,
+			page.Truncated)
 	}
 }
 
@@ -204,7 +208,8 @@ func TestAlertsReturnWhenTheClockIsCorrected(t *testing.T) {
 	bytesWhileAhead := index.Bytes()
 	after := countAfterUpdate()
 	if before != 5 || bytesWhileAhead != 0 || after != 5 {
-		t.Errorf("%d alerts before, %d bytes with the clock a year ahead, %d alerts after", before, bytesWhileAhead, after)
+		t.Errorf("%d alerts before, %d bytes with the clock a year ahead, %d alerts after", before, bytesWhileAhead,
+			after)
 	}
 }
 
@@ -263,9 +268,19 @@ func TestSearch(t *testing.T) {
 	e := summarize(&a)
 	e.title = newStore(0, nil, 0).shareTitle(e.title.titleKey)
 	for text, want := range map[string]bool{
-		"": true, "injection sql": true, "注入": true, "sql xss": false, a.ID: true,
-		"10.1.8.15": true, "10.1.8.1": false, "10.1.8": true, "10.1.0.0/16": true, "10.2.0.0/16": false, "１０。１。８。１５": true,
-		"2001:DB8:0::7": true, "2001:db8::/32": true,
+		"":              true,
+		"injection sql": true,
+		"注入":            true,
+		"sql xss":       false,
+		a.ID:            true,
+		"10.1.8.15":     true,
+		"10.1.8.1":      false,
+		"10.1.8":        true,
+		"10.1.0.0/16":   true,
+		"10.2.0.0/16":   false,
+		"１０。１。８。１５":     true,
+		"2001:DB8:0::7": true,
+		"2001:db8::/32": true,
 	} {
 		if got := parseSearch(text).matches(&e); got != want {
 			t.Errorf("%q matches: %v, want %v", text, got, want)

@@ -58,7 +58,13 @@ func (o others) Pieces(ctx context.Context, d archive.Digest, first, count int, 
 
 func newSite(t *testing.T) *site {
 	t.Helper()
-	s := &site{t: t, process: journal.Process{1}, number: map[wire.Class]uint64{}, now: time.Now().Add(-time.Hour), leader: "n1"}
+	s := &site{
+		t:       t,
+		process: journal.Process{1},
+		number:  map[wire.Class]uint64{},
+		now:     time.Now().Add(-time.Hour),
+		leader:  "n1",
+	}
 	s.ledger = fsmtest.OpenTable(t, fsm.Spec{Name: "journal", Kinds: journal.Kinds(), Table: journal.NewTable()})
 	s.ledger.Site.Clock = func() time.Time { return s.now }
 	var err error
@@ -85,10 +91,19 @@ func (s *site) start(i int) {
 	}
 	name := fmt.Sprintf("n%d", i+1)
 	s.nodes[i] = New(Config{
-		Site: "440106", Node: name, Ledger: s.ledger.Handle, Archive: a, Sealer: s.sealer, Codec: s.codec, Logger: slog.New(slog.DiscardHandler),
-		IsLeader: func() bool { return s.leader == name }, Voters: func() []string { return []string{"n1", "n2", "n3"} }, IsTop: func() bool { return true },
+		Site:        "440106",
+		Node:        name,
+		Ledger:      s.ledger.Handle,
+		Archive:     a,
+		Sealer:      s.sealer,
+		Codec:       s.codec,
+		Logger:      slog.New(slog.DiscardHandler),
+		IsLeader:    func() bool { return s.leader == name },
+		Voters:      func() []string { return []string{"n1", "n2", "n3"} },
+		IsTop:       func() bool { return true },
 		Child:       func(origin identity.Site) identity.Site { return origin[:min(len(origin), 8)] },
-		ReadBarrier: func(context.Context) error { return nil }, Retention: Retention{Days: 365, Bytes: 1 << 40},
+		ReadBarrier: func(context.Context) error { return nil },
+		Retention:   Retention{Days: 365, Bytes: 1 << 40},
 	})
 }
 
@@ -106,7 +121,9 @@ func (s *site) produce(class wire.Class, batches, each int) journal.RunRef {
 				At:    s.now.UnixNano(),
 				Type:  "alert",
 				Level: 2,
-				Parts: []journal.Part{{Tag: journal.What, Data: fmt.Appendf(nil, "alert %d %s", s.made, strings.Repeat("x", 900))}},
+				Parts: []journal.Part{
+					{Tag: journal.What, Data: fmt.Appendf(nil, "alert %d %s", s.made, strings.Repeat("x", 900))},
+				},
 			}
 		}
 		b, err := s.codec.Form(list)
@@ -114,7 +131,14 @@ func (s *site) produce(class wire.Class, batches, each int) journal.RunRef {
 			s.t.Fatal(err)
 		}
 		s.number[class]++
-		f := journal.Formed{Origin: "440106", Class: class, Process: s.process, Number: s.number[class], Outline: b.Outline, Sealed: b.Seal(s.sealer, class)}
+		f := journal.Formed{
+			Origin:  "440106",
+			Class:   class,
+			Process: s.process,
+			Number:  s.number[class],
+			Outline: b.Outline,
+			Sealed:  b.Seal(s.sealer, class),
+		}
 		s.propose(journal.KindAppend, f.Encode())
 	}
 	run := s.runs(class)[len(s.runs(class))-1]
@@ -229,7 +253,11 @@ func TestARunLeavesTheStateOnceAMajorityHasIt(t *testing.T) {
 		seq  uint64
 		head journal.Hash
 		want bool
-	}{{last.Link().Last, last.After(), true}, {last.Link().Last, journal.Hash{1}, false}, {last.Link().Last - 1, last.After(), false}} {
+	}{
+		{last.Link().Last, last.After(), true},
+		{last.Link().Last, journal.Hash{1}, false},
+		{last.Link().Last - 1, last.After(), false},
+	} {
 		if got, err := s.nodes[0].Holds(t.Context(), last.Lane, c.seq, c.head); err != nil || got != c.want {
 			t.Errorf("place %d %x: %v, %v", c.seq, c.head[:4], got, err)
 		}
@@ -333,7 +361,11 @@ func TestTimeIsOver(t *testing.T) {
 
 func TestRoomEnds(t *testing.T) {
 	s := newSite(t)
-	young := []journal.RunRef{s.produce(wire.ClassAlert, 10, 5), s.produce(wire.ClassAlertLog, 10, 5), s.produce(wire.ClassIncident, 10, 5)}
+	young := []journal.RunRef{
+		s.produce(wire.ClassAlert, 10, 5),
+		s.produce(wire.ClassAlertLog, 10, 5),
+		s.produce(wire.ClassIncident, 10, 5),
+	}
 	s.now = s.now.Add(-200 * day)
 	old := s.produce(wire.ClassAlarm, 10, 5)
 	s.now = time.Now()
@@ -378,13 +410,20 @@ func TestRoomEnds(t *testing.T) {
 	}
 }
 
-// A child that claims many lost records closes no run with each claim, and what was claimed can be archived and given up again.
+// A child that claims many lost records closes no run with each claim, and what was claimed can be archived and given
+// up again.
 func TestGapsCloseNoRun(t *testing.T) {
 	s := newSite(t)
 	life := journal.Hash{1}
 	l := journal.Lane{Origin: "44010601", Epoch: 7, Class: wire.ClassAlert}
 	grant := &journal.Signed{
-		Statement: journal.Statement{Kind: journal.Granted, By: "440106", Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch}, Head: life, At: 1},
+		Statement: journal.Statement{
+			Kind: journal.Granted,
+			By:   "440106",
+			Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch},
+			Head: life,
+			At:   1,
+		},
 		Signature: []byte{1},
 	}
 	s.propose(journal.KindAttest, journal.AttestBody(grant))

@@ -27,7 +27,13 @@ func (s *site) child(origin identity.Site, class wire.Class) *child {
 	c := &child{s: s, lane: journal.Lane{Origin: origin, Epoch: 7, Class: class}}
 	life := journal.Hash{1}
 	grant := &journal.Signed{
-		Statement: journal.Statement{Kind: journal.Granted, By: "440106", Lane: journal.Lane{Origin: origin, Epoch: 7}, Head: life, At: 1},
+		Statement: journal.Statement{
+			Kind: journal.Granted,
+			By:   "440106",
+			Lane: journal.Lane{Origin: origin, Epoch: 7},
+			Head: life,
+			At:   1,
+		},
 		Signature: []byte{1},
 	}
 	s.propose(journal.KindAttest, journal.AttestBody(grant))
@@ -47,7 +53,13 @@ func (c *child) bring(records, bytes int) {
 		if _, err := rand.Read(data); err != nil {
 			c.s.t.Fatal(err)
 		}
-		list[i] = journal.Record{ID: id, At: c.s.now.UnixNano(), Type: "alert", Level: 2, Parts: []journal.Part{{Tag: journal.What, Data: data}}}
+		list[i] = journal.Record{
+			ID:    id,
+			At:    c.s.now.UnixNano(),
+			Type:  "alert",
+			Level: 2,
+			Parts: []journal.Part{{Tag: journal.What, Data: data}},
+		}
 	}
 	b, err := c.s.codec.Form(list)
 	if err != nil {
@@ -79,7 +91,8 @@ func (s *site) survey() {
 	}
 }
 
-// A county that fills the archive is told to wait, and then loses its own records: its sister's in the same files stay, graver or not.
+// A county that fills the archive is told to wait, and then loses its own records: its sister's in the same files stay,
+// graver or not.
 func TestAFloodCostsItsSender(t *testing.T) {
 	s := newSite(t)
 	flood, sister := s.child("44010601", wire.ClassAlarm), s.child("44010602", wire.ClassAlarm)
@@ -124,7 +137,8 @@ func TestAFloodCostsItsSender(t *testing.T) {
 		s.survey()
 	}
 	room := s.nodes[1].Stats().Usage
-	if room.Bytes*100 > room.Quota*shedProtectedPercent || room.Shed == 0 || room.Shed > 300 || !strings.Contains(room.Alarm, "given up") {
+	if room.Bytes*100 > room.Quota*shedProtectedPercent || room.Shed == 0 || room.Shed > 300 ||
+		!strings.Contains(room.Alarm, "given up") {
 		t.Errorf("the room afterwards: %+v", room)
 	}
 	if s.nodes[0].ThrottleReason("44010601", wire.ClassAlert) != "" {

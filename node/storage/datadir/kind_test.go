@@ -9,7 +9,10 @@ import (
 
 func TestOnlyTheLastFilesOfALargeKindAreWatched(t *testing.T) {
 	v := &Inventory{
-		cfg: Config{Dir: t.TempDir(), Kinds: []Kind{{Patterns: []string{"*.many"}, MaxFiles: 2, Bulk: true}, {Patterns: []string{"*.few"}}}},
+		cfg: Config{
+			Dir:   t.TempDir(),
+			Kinds: []Kind{{Patterns: []string{"*.many"}, MaxFiles: 2, Bulk: true}, {Patterns: []string{"*.few"}}},
+		},
 		rec: &record{Files: map[string]entry{"1.many": {Bulk: true}}},
 	}
 	for _, name := range []string{"0.few", "1.many", "2.many", "3.many", "4.many"} {

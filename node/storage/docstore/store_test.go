@@ -47,7 +47,8 @@ func TestTable(t *testing.T) {
 			Body:    []byte(`{"writes":[` + s.writes + `]}`),
 		})
 	}
-	for i, r := range fsmtest.RoundTrip(t, fsm.Spec{Name: "cabinet", Kinds: docstore.Kinds(), Table: docstore.NewTable()}, list...) {
+	for i, r := range fsmtest.RoundTrip(t,
+		fsm.Spec{Name: "cabinet", Kinds: docstore.Kinds(), Table: docstore.NewTable()}, list...) {
 		if (r.Err == nil) != steps[i].taken {
 			t.Errorf("%s: %v", steps[i].writes, r.Err)
 		}
@@ -60,7 +61,12 @@ func TestTheSecondOfTwoEditorsIsTold(t *testing.T) {
 	for i, step := range []struct {
 		card *card
 		want error
-	}{{version("a", 0), nil}, {version("a", 1), nil}, {version("a", 1), docstore.ErrChanged}, {version("b", 0), docstore.ErrFull}} {
+	}{
+		{version("a", 0), nil},
+		{version("a", 1), nil},
+		{version("a", 1), docstore.ErrChanged},
+		{version("b", 0), docstore.ErrFull},
+	} {
 		if err := s.Commit(t.Context(), "", "", d.Put(step.card)); !errors.Is(err, step.want) {
 			t.Errorf("step %d: %v", i, err)
 		}
@@ -93,10 +99,12 @@ func TestAReaderWhoMissedMoreRemovalsThanAreRememberedBeginsAnew(t *testing.T) {
 func TestLenFollowsPutsAndRemovals(t *testing.T) {
 	s := docstoretest.New(t)
 	cards := docstore.Open[*card](s, "cards", 10)
-	if err := s.Commit(t.Context(), "", "", cards.Put(version("a", 0)), cards.Put(version("b", 0))); err != nil || cards.Len() != 2 {
+	if err := s.Commit(t.Context(), "", "", cards.Put(version("a", 0)),
+		cards.Put(version("b", 0))); err != nil || cards.Len() != 2 {
 		t.Fatalf("%d documents: %v", cards.Len(), err)
 	}
-	if err := s.Commit(t.Context(), "", "", cards.Put(version("a", 1)), cards.Remove(version("b", 1))); err != nil || cards.Len() != 1 {
+	if err := s.Commit(t.Context(), "", "", cards.Put(version("a", 1)),
+		cards.Remove(version("b", 1))); err != nil || cards.Len() != 1 {
 		t.Errorf("%d documents: %v", cards.Len(), err)
 	}
 }

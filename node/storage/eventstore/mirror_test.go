@@ -113,8 +113,10 @@ func TestCopyThatWasDownCatchesUpFromTheJournal(t *testing.T) {
 		}
 		first.setDown(false)
 		c.addLogs(1)
-		if first.countLogs() != 16 || mirror.countLogs() != 16 || c.Progress(0, event.ClassLog).Behind || c.skips.Load() != 0 {
-			t.Errorf("the copies have %d and %d logs after %d skips", first.countLogs(), mirror.countLogs(), c.skips.Load())
+		if first.countLogs() != 16 || mirror.countLogs() != 16 || c.Progress(0, event.ClassLog).Behind ||
+			c.skips.Load() != 0 {
+			t.Errorf("the copies have %d and %d logs after %d skips", first.countLogs(), mirror.countLogs(),
+				c.skips.Load())
 		}
 	})
 }
@@ -149,7 +151,8 @@ func TestNewCopyBeginsWhereTheOtherHasSettled(t *testing.T) {
 			c = startCopies(t, cfg, first, mirror)
 			c.addLogs(3)
 			if first.countLogs() != 13 || mirror.countLogs() != 3 || c.skips.Load() != 1 {
-				t.Errorf("the copies have %d and %d logs after %d skips", first.countLogs(), mirror.countLogs(), c.skips.Load())
+				t.Errorf("the copies have %d and %d logs after %d skips", first.countLogs(), mirror.countLogs(),
+					c.skips.Load())
 			}
 			if at := c.Progress(1, event.ClassLog).Settled; at.Delivered != 13 || at.Missed != 0 {
 				t.Errorf("the counts of the new copy: %+v", at)

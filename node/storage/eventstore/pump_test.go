@@ -50,7 +50,9 @@ func (e *engine) die() {
 	e.dead = true
 	e.deaths++
 	for c := range e.rows {
-		e.rows[c] = slices.DeleteFunc(e.rows[c], func(r row) bool { return time.Since(r.at) < flushInterval && e.rand.IntN(3) > 0 })
+		e.rows[c] = slices.DeleteFunc(e.rows[c], func(r row) bool {
+			return time.Since(r.at) < flushInterval && e.rand.IntN(3) > 0
+		})
 	}
 	time.AfterFunc(time.Duration(e.rand.IntN(5000))*time.Millisecond, func() {
 		e.mu.Lock()
@@ -70,7 +72,8 @@ func (e *engine) Generation(event.Class) uint64 {
 	return e.life
 }
 
-// Insert implements Engine: sometimes it fails before, in or after its work, sometimes it dies in it, and sometimes the program breaks.
+// Insert implements Engine: sometimes it fails before, in or after its work, sometimes it dies in it, and sometimes the
+// program breaks.
 func (e *engine) Insert(_ context.Context, c event.Class, b *event.Batch) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -120,7 +123,8 @@ func (e *engine) Has(_ context.Context, c event.Class, first, last uint64) (held
 	return held, nil
 }
 
-// TestEveryEventArrivesOnce plays deaths of the engine and of the node, panics, errors in every place, and events that the engine refuses. FENGSUI_SEEDS says how often.
+// TestEveryEventArrivesOnce plays deaths of the engine and of the node, panics, errors in every place, and events that
+// the engine refuses. FENGSUI_SEEDS says how often.
 func TestEveryEventArrivesOnce(t *testing.T) {
 	seeds, _ := strconv.Atoi(os.Getenv("FENGSUI_SEEDS"))
 	for seed := range max(seeds, 200) {
@@ -147,7 +151,11 @@ func play(t *testing.T, seed uint64) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p, err := New(Config{Journal: j, Engine: eng, IsRefused: func(err error) bool { return errors.Is(err, errRefused) }})
+		p, err := New(Config{
+			Journal:   j,
+			Engine:    eng,
+			IsRefused: func(err error) bool { return errors.Is(err, errRefused) },
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -43,8 +43,8 @@ func specs() []fsm.Spec {
 	})
 }
 
-// shaky is a site where each proposal meets the next of its fates: the leader falls (b)efore or (a)fter the commit, there is (n)o leader, the quorum
-// is (g)one for good, or all is well.
+// shaky is a site where each proposal meets the next of its fates: the leader falls (b)efore or (a)fter the commit,
+// there is (n)o leader, the quorum is (g)one for good, or all is well.
 type shaky struct {
 	t     *testing.T
 	state *fsm.FSM
@@ -71,7 +71,8 @@ func (s *shaky) Propose(_ context.Context, cmds ...ledger.Command) ([]ledger.Res
 }
 
 func (s *shaky) ask(ctx context.Context, kind uint16, body string) (string, error) {
-	v, err := ledger.New(s.state, Proposer{Site: s, Preparing: []uint16{kindLine}}).Table("count").Propose(ctx, ledger.Command{Kind: kind, Body: []byte(body)})
+	v, err := ledger.New(s.state, Proposer{Site: s, Preparing: []uint16{kindLine}}).Table("count").Propose(ctx,
+		ledger.Command{Kind: kind, Body: []byte(body)})
 	return string(v), err
 }
 
@@ -125,16 +126,24 @@ func TestARefusalOnTheWayDoesNotCount(t *testing.T) {
 	s, ctx := &shaky{t, fsmtest.Open(t, specs()...), ""}, Call(t.Context(), "click")
 	_, refused := s.ask(ctx, kindCount, "stale")
 	_, taken := s.ask(ctx, kindCount, "")
-	if _, again := s.ask(Call(t.Context(), "click"), kindCount, ""); refused == nil || taken != nil || !errors.Is(again, ErrDone) {
+	if _, again := s.ask(Call(t.Context(), "click"), kindCount,
+		""); refused == nil || taken != nil || !errors.Is(again, ErrDone) {
 		t.Errorf("%v, then %v; at another attempt %v", refused, taken, again)
 	}
 }
 
 func TestTableForgetsAfterADay(t *testing.T) {
 	count := func(id byte, hour int) ledger.Command {
-		return ledger.Command{Kind: kindCount, Version: 1, Flags: flagOnce, ID: [16]byte{id}, At: time.Date(2026, 1, 1, hour, 0, 0, 0, time.UTC)}
+		return ledger.Command{
+			Kind:    kindCount,
+			Version: 1,
+			Flags:   flagOnce,
+			ID:      [16]byte{id},
+			At:      time.Date(2026, 1, 1, hour, 0, 0, 0, time.UTC),
+		}
 	}
-	for i, r := range fsmtest.RoundTripWith(t, specs(), count(1, 0), count(2, 23), count(1, 23), count(3, 25), count(1, 25), count(2, 25)) {
+	for i, r := range fsmtest.RoundTripWith(t, specs(), count(1, 0), count(2, 23), count(1, 23), count(3, 25),
+		count(1, 25), count(2, 25)) {
 		if isDuplicate(r) != (i == 2 || i == 5) {
 			t.Errorf("command %d: %+v", i, r)
 		}

@@ -157,7 +157,14 @@ func (s *site) start(sp *Spool, before ...func(*Intake)) (*Intake, func()) {
 }
 
 func record(in *Intake, class wire.Class) Record {
-	return Record{class, journal.Record{ID: in.NewID(), Type: "alert", Parts: []journal.Part{{Tag: journal.What, Data: []byte("ET MALWARE canary")}}}}
+	return Record{
+		class,
+		journal.Record{
+			ID:    in.NewID(),
+			Type:  "alert",
+			Parts: []journal.Part{{Tag: journal.What, Data: []byte("ET MALWARE canary")}},
+		},
+	}
 }
 
 func TestRecordsAreRetriedUntilTheLedgerAnswers(t *testing.T) {
@@ -262,7 +269,8 @@ func TestBadRecordsAndBatchesStandAlone(t *testing.T) {
 		s.mu.Lock()
 		s.refuse = true
 		s.mu.Unlock()
-		in.Offer(record(in, wire.ClassAlert)) // the ledger refuses the batch: its number is spent, and the next one is taken
+		// the ledger refuses the batch: its number is spent, and the next one is taken
+		in.Offer(record(in, wire.ClassAlert))
 		<-time.After(time.Second)
 		in.Offer(record(in, wire.ClassAlert))
 		<-time.After(time.Second)
@@ -306,8 +314,8 @@ func TestFullSpoolShedsAndCounts(t *testing.T) {
 	})
 }
 
-// The disk is full, the ledger takes nothing, and the process is killed: the next one tells the books what was in memory alone, once, and nothing of
-// what the ledger had taken without being heard.
+// The disk is full, the ledger takes nothing, and the process is killed: the next one tells the books what was in
+// memory alone, once, and nothing of what the ledger had taken without being heard.
 func TestKilledWithAFullDisk(t *testing.T) {
 	for name, heard := range map[string]bool{"nothing was taken": true, "all was taken and nobody heard": false} {
 		t.Run(name, func(t *testing.T) {
@@ -355,7 +363,8 @@ func FuzzExposures(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	if err := errors.Join(x.write([]unspooledBatch{{wire.ClassAlert, journal.Process{1}, 7, 8}}), x.close()); err != nil {
+	if err := errors.Join(x.write([]unspooledBatch{{wire.ClassAlert, journal.Process{1}, 7, 8}}),
+		x.close()); err != nil {
 		f.Fatal(err)
 	}
 	b, err := os.ReadFile(filepath.Join(dir, unspooledFileName))

@@ -26,7 +26,8 @@ func TestEachDiskIsLostInTurnRightAfterTheAcknowledgement(t *testing.T) {
 			s.whole()
 		}
 		for _, n := range []*node{n1, n2, n3} {
-			if all := n1.held(n.name) + n2.held(n.name) + n3.held(n.name); all != 2*n.held(n.name) || n.Status().UncopiedCommits > 0 {
+			if all := n1.held(n.name) + n2.held(n.name) +
+				n3.held(n.name); all != 2*n.held(n.name) || n.Status().UncopiedCommits > 0 {
 				s.t.Errorf("%s has %d bytes, and the site %d of them: %+v", n.name, n.held(n.name), all, n.Status())
 			}
 		}
@@ -94,7 +95,8 @@ func TestInputsGoOnWithoutAPeerAndTheCopyCatchesUp(t *testing.T) {
 					s.t.Errorf("five commits took %s, not one wait", took)
 				}
 				if st := n1.Status(); st.Waiting != 50 || st.UncopiedCommits != 5 ||
-					!strings.Contains(st.Problem, "50 logs are on this node only") || !strings.Contains(st.Problem, "n2: ") {
+					!strings.Contains(st.Problem, "50 logs are on this node only") ||
+					!strings.Contains(st.Problem, "n2: ") {
 					s.t.Errorf("%+v", st)
 				}
 				n1.off() // what waits is not forgotten
@@ -251,14 +253,16 @@ func TestANodeReachesOnlyItsOwnCopies(t *testing.T) {
 
 func FuzzFilesAndFrames(f *testing.F) {
 	const record = magic + "\x01\x00\x00\x00\x43\xbe\xb7\xe8a"
-	if bodies, end, damaged := splitRecords([]byte(record + magic + "xx" + record + "\x00")); len(bodies) != 2 || end != 32 || damaged != 6 {
+	if bodies, end, damaged := splitRecords([]byte(record + magic + "xx" + record +
+		"\x00")); len(bodies) != 2 || end != 32 || damaged != 6 {
 		f.Fatalf("%q, end %d, %d damaged", bodies, end, damaged)
 	}
 	f.Add([]byte(record + record))
 	f.Add([]byte("\x02\x00\x00\x00\x01\x00\x00\x00{}a"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		bodies, end, damaged := splitRecords(data)
-		if size := len(bytes.Join(bodies, nil)) + len(bodies)*recordHeaderBytes + damaged; size != end || end > len(data) {
+		if size := len(bytes.Join(bodies, nil)) + len(bodies)*recordHeaderBytes +
+			damaged; size != end || end > len(data) {
 			t.Errorf("%d bytes are accounted for, up to %d of %d", size, end, len(data))
 		}
 		if _, body, err := readFrame(bytes.NewReader(data), 64); err == nil && len(body) > 64 {

@@ -130,14 +130,31 @@ func (c stallingConn) Write(p []byte) (int, error) {
 
 func (n *node) on(change ...func(*Config)) *node {
 	var err error
-	n.journal, err = wal.Open(wal.Config{Dir: filepath.Join(n.dir, "events"), BytesMax: 4 << 20, SegmentBytes: 256 << 10, FreeMin: 1, Sealer: n.site.sealer})
+	n.journal, err = wal.Open(wal.Config{
+		Dir:          filepath.Join(n.dir, "events"),
+		BytesMax:     4 << 20,
+		SegmentBytes: 256 << 10,
+		FreeMin:      1,
+		Sealer:       n.site.sealer,
+	})
 	n.site.must(err)
 	journal, store := n.journal, n.store
 	cfg := Config{
-		Dir: filepath.Join(n.dir, "copies"), Node: n.name, Journal: journal, Sealer: n.site.sealer, Peers: n.peers, Dial: n.dial,
-		Store: func(origin string) Store { return storeView{store, origin} }, IsRejected: func(error) bool { return false },
+		Dir:             filepath.Join(n.dir, "copies"),
+		Node:            n.name,
+		Journal:         journal,
+		Sealer:          n.site.sealer,
+		Peers:           n.peers,
+		Dial:            n.dial,
+		Store:           func(origin string) Store { return storeView{store, origin} },
+		IsRejected:      func(error) bool { return false },
 		Stored:          func() uint64 { return journal.Stats().Taken.Sum() },
-		StoreFlushDelay: 15 * time.Second, Retention: keep, CopyTimeout: 5 * time.Second, FileBytes: 600, FreeMin: 1, Logger: slog.New(slog.DiscardHandler),
+		StoreFlushDelay: 15 * time.Second,
+		Retention:       keep,
+		CopyTimeout:     5 * time.Second,
+		FileBytes:       600,
+		FreeMin:         1,
+		Logger:          slog.New(slog.DiscardHandler),
 	}
 	for _, f := range change {
 		f(&cfg)
@@ -225,7 +242,8 @@ func (s *site) whole() {
 		}
 	}
 	if slices.Sort(found); !slices.Equal(found, s.sent) {
-		s.t.Fatalf("%d logs are found, %d of them different; %d were acknowledged", len(found), len(slices.Compact(found)), len(s.sent))
+		s.t.Fatalf("%d logs are found, %d of them different; %d were acknowledged", len(found),
+			len(slices.Compact(found)), len(s.sent))
 	}
 }
 

@@ -25,7 +25,10 @@ var seenKind = lwwstore.Options{Name: "seen", ReplicateUp: true, MaxKeysPerOrigi
 func seen(s *lwwstore.Store, limit int) *lwwstore.Collection[string] {
 	c := lwwstore.NewCollection[string](s, seenKind)
 	c.Evict(limit, func(it lwwstore.Item[string]) lwwstore.Priority {
-		return map[string]lwwstore.Priority{"established": lwwstore.Established, "referenced": lwwstore.Referenced}[it.Value]
+		return map[string]lwwstore.Priority{
+			"established": lwwstore.Established,
+			"referenced":  lwwstore.Referenced,
+		}[it.Value]
 	})
 	return c
 }
@@ -60,7 +63,8 @@ func TestEvictionTakesTheLeastWorthFirst(t *testing.T) {
 	}))
 	must(t, fill(t, c, "r", 10, "referenced"), fill(t, c, "e", 20, "established"))
 	must(t, fill(t, c, "a", 60, "transient"), fill(t, c, "b", 500, "transient"))
-	if got := keysOf(t, c, ""); len(got) != 75 || got[0] != "b455" || len(keysOf(t, c, "e")) != 20 || len(watched) != 75 || c.Evicted() != 515 {
+	if got := keysOf(t, c, ""); len(got) != 75 || got[0] != "b455" || len(keysOf(t, c, "e")) != 20 ||
+		len(watched) != 75 || c.Evicted() != 515 {
 		t.Fatalf("after a flood: %v; %d watched, %d evicted", got, len(watched), c.Evicted())
 	}
 	must(t, fill(t, c, "f", 100, "established"))
@@ -82,7 +86,8 @@ func TestEvictionConverges(t *testing.T) {
 	for seed := range uint64(3) {
 		synctest.Test(t, func(t *testing.T) {
 			n1, n2, city := lwwstoretest.New(t, "440106"), lwwstoretest.New(t, "440106"), lwwstoretest.New(t, "440100")
-			writers, above := []*lwwstore.Collection[string]{seen(n1, 40), seen(n2, 60)}, lwwstore.NewCollection[string](city, seenKind)
+			writers, above := []*lwwstore.Collection[string]{seen(n1, 40), seen(n2, 60)},
+				lwwstore.NewCollection[string](city, seenKind)
 			must(t, fill(t, writers[0], "r", 5, "referenced"))
 			links := []interface {
 				Cut()
@@ -106,7 +111,8 @@ func TestEvictionConverges(t *testing.T) {
 			want := keysOf(t, writers[0], "")
 			if len(want) > 100 || len(keysOf(t, writers[0], "r")) != 5 ||
 				!slices.Equal(keysOf(t, writers[1], ""), want) || !slices.Equal(keysOf(t, above, ""), want) {
-				t.Errorf("seed %d:\nn1   %v\nn2   %v\ncity %v", seed, want, keysOf(t, writers[1], ""), keysOf(t, above, ""))
+				t.Errorf("seed %d:\nn1   %v\nn2   %v\ncity %v", seed, want, keysOf(t, writers[1], ""),
+					keysOf(t, above, ""))
 			}
 		})
 	}
@@ -121,7 +127,8 @@ func TestWhatIsGoneDoesNotComeBack(t *testing.T) {
 		holds(t, c, "")
 		must(t, fill(t, c, "a", 8, "transient"))
 		must(t, bring(t, store, "440106", began.UnixNano(), `"evicted"`, "seen/440106/a000"))
-		holds(t, c, "440106/a002=transient 440106/a003=transient 440106/a004=transient 440106/a005=transient 440106/a006=transient 440106/a007=transient")
+		holds(t, c,
+			"440106/a002=transient 440106/a003=transient 440106/a004=transient 440106/a005=transient 440106/a006=transient 440106/a007=transient")
 		must(t, c.Put("a000", "seen again"))
 		if c.Len() != 7 || store.LastRefusal() != "" {
 			t.Errorf("%d items, trouble %q", c.Len(), store.LastRefusal())
@@ -132,8 +139,10 @@ func TestWhatIsGoneDoesNotComeBack(t *testing.T) {
 func TestACutoffIsBelievedOnlyOfItsOwnSiteAndThePast(t *testing.T) {
 	city := lwwstoretest.New(t, "440100")
 	c, now := seen(city, 100), time.Now()
-	must(t, c.Put("own", "1"), bring(t, city, "440106", 5, `"1"`, "seen/440106/a"), bring(t, city, "440111", 5, `"1"`, "seen/440111/a"))
-	must(t, bring(t, city, "440106", now.Add(time.Minute).UnixNano(), "true", "cutoffs/440100/seen", "cutoffs/440111/seen"))
+	must(t, c.Put("own", "1"), bring(t, city, "440106", 5, `"1"`, "seen/440106/a"),
+		bring(t, city, "440111", 5, `"1"`, "seen/440111/a"))
+	must(t, bring(t, city, "440106", now.Add(time.Minute).UnixNano(), "true", "cutoffs/440100/seen",
+		"cutoffs/440111/seen"))
 	must(t, bring(t, city, "440106", now.Add(day).UnixNano(), "true", "cutoffs/440106/seen"))
 	holds(t, c, "440100/own=1 440106/a=1 440111/a=1")
 	must(t, bring(t, city, "440106", 5, "true", "cutoffs/440106/seen"))

@@ -32,7 +32,12 @@ func openProvince(t *testing.T) *Store {
 }
 
 func score(origin string) entry {
-	return entry{itemKey: itemKey{"scores", identity.Site(origin), "a"}, at: 1, replicateUp: true, packed: s2.Encode(nil, []byte("1"))}
+	return entry{
+		itemKey:     itemKey{"scores", identity.Site(origin), "a"},
+		at:          1,
+		replicateUp: true,
+		packed:      s2.Encode(nil, []byte("1")),
+	}
 }
 
 func TestInventedCountiesTakeOnlyTheirInventorsRoom(t *testing.T) {
@@ -42,10 +47,17 @@ func TestInventedCountiesTakeOnlyTheirInventorsRoom(t *testing.T) {
 	for i := 10; i < 99; i++ {
 		list = append(list, score(fmt.Sprint("4401", i)))
 	}
-	if err := s.write(append(list, score("440304"), score("440106"), score("44010601")), &peerCursor{peer: "p"}); err != nil {
+	if err := s.write(append(list, score("440304"), score("440106"), score("44010601")),
+		&peerCursor{peer: "p"}); err != nil {
 		t.Fatal(err)
 	}
-	for origin, want := range map[string]bool{"440110": true, "440198": false, "440304": true, "440106": true, "44010601": true} {
+	for origin, want := range map[string]bool{
+		"440110":   true,
+		"440198":   false,
+		"440304":   true,
+		"440106":   true,
+		"44010601": true,
+	} {
 		if e, err := s.get(score(origin).itemKey); err != nil || e.isTombstone() == want {
 			t.Errorf("%s is held: %v, %v", origin, !e.isTombstone(), err)
 		}
@@ -62,7 +74,8 @@ func TestAHeldRowGainsItsProofAndIsPassedOnAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 		list, last, err := s.changesSince(sent, true)
-		if sent = last; err != nil || (len(list) == 1) != (i < 2) || i < 2 && string(list[0].proof) != string(proof) || told != 1 {
+		if sent = last; err != nil || (len(list) == 1) != (i < 2) || i < 2 && string(list[0].proof) != string(proof) ||
+			told != 1 {
 			t.Errorf("write %d: %v is passed on, the watcher was told %d times, %v", i, list, told, err)
 		}
 	}

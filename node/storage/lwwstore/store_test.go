@@ -55,11 +55,13 @@ func pass(d time.Duration) {
 
 func TestTheNewestStateClimbsAfterACut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		county, city, province := lwwstoretest.New(t, "440106"), lwwstoretest.New(t, "440100"), lwwstoretest.New(t, "440000")
+		county, city, province := lwwstoretest.New(t, "440106"), lwwstoretest.New(t, "440100"),
+			lwwstoretest.New(t, "440000")
 		line := lwwstoretest.Join(t, county, city) // the city does not know the shelf: it is an older version
 		lwwstoretest.Join(t, city, province)
 		private := lwwstore.Options{Name: "private"}
-		must(t, scores(county).PutAll(map[string]string{"a": "1", "b": "2"}), lwwstore.NewCollection[string](county, private).Put("c", "3"))
+		must(t, scores(county).PutAll(map[string]string{"a": "1", "b": "2"}),
+			lwwstore.NewCollection[string](county, private).Put("c", "3"))
 		pass(time.Second)
 		holds(t, scores(province), "440106/a=1 440106/b=2")
 		holds(t, lwwstore.NewCollection[string](city, private), "")
@@ -97,7 +99,9 @@ func TestNodesOfASiteAgreeAndANewDiskIsFilled(t *testing.T) {
 		}
 		must(t, scores(one).PutAll(many))
 		pass(time.Second)
-		line.SetServe(func(ctx context.Context, c net.Conn) error { return fresh.Serve(ctx, c, identity.Peer{Site: "440106"}) })
+		line.SetServe(func(ctx context.Context, c net.Conn) error {
+			return fresh.Serve(ctx, c, identity.Peer{Site: "440106"})
+		})
 		line.Drop()
 		pass(time.Minute)
 		count := 0
@@ -114,10 +118,16 @@ func TestAChildSpeaksForItselfAndBreaksNoList(t *testing.T) {
 		private := lwwstore.NewCollection[string](city, lwwstore.Options{Name: "private"})
 		for _, claims := range []identity.Site{"440111", "440100", "440106"} {
 			liar := lwwstoretest.New(t, claims)
-			lwwstoretest.Join(t, liar, city).SetServe(func(ctx context.Context, c net.Conn) error { return city.Serve(ctx, c, identity.Peer{Site: "440106"}) })
+			lwwstoretest.Join(t, liar, city).SetServe(func(ctx context.Context, c net.Conn) error {
+				return city.Serve(ctx, c, identity.Peer{Site: "440106"})
+			})
 			must(t, lwwstore.NewCollection[any](liar,
-				lwwstore.Options{Name: "scores", ReplicateUp: true}).PutAll(map[string]any{"a": 7, "b": "fine", "c": nil}))
-			must(t, lwwstore.NewCollection[string](liar, lwwstore.Options{Name: "private", ReplicateUp: true}).Put("a", "planted"))
+				lwwstore.Options{
+					Name:        "scores",
+					ReplicateUp: true,
+				}).PutAll(map[string]any{"a": 7, "b": "fine", "c": nil}))
+			must(t, lwwstore.NewCollection[string](liar, lwwstore.Options{Name: "private", ReplicateUp: true}).Put("a",
+				"planted"))
 			pass(time.Second)
 		}
 		holds(t, scores(city), "440106/b=fine")
@@ -132,7 +142,11 @@ func TestAShelfHasBoundsInNumberAndTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := lwwstoretest.New(t, "440106")
 		lwwstoretest.Join(t, store, lwwstoretest.New(t, "440106"))
-		s := lwwstore.NewCollection[string](store, lwwstore.Options{Name: "few", MaxKeysPerOrigin: 2, TTL: 90 * time.Minute})
+		s := lwwstore.NewCollection[string](store, lwwstore.Options{
+			Name:             "few",
+			MaxKeysPerOrigin: 2,
+			TTL:              90 * time.Minute,
+		})
 		must(t, s.Put("a", "1"))
 		told := ""
 		must(t, s.Watch(func(it lwwstore.Item[string]) { told += fmt.Sprint(it.Key, it.Value, " ") }))
@@ -179,7 +193,8 @@ func bring(t *testing.T, to *lwwstore.Store, from identity.Site, at int64, value
 	said := order.AppendUint16(make([]byte, 16+8), uint16(len(places)))
 	for _, p := range places {
 		said = order.AppendUint32(append(order.AppendUint64(said, uint64(at)), 1), uint32(len(p)))
-		said = append(append(order.AppendUint32(said, uint32(len(packed))), strings.ReplaceAll(p, "/", "\x00")...), packed...)
+		said = append(append(order.AppendUint32(said, uint32(len(packed))), strings.ReplaceAll(p, "/", "\x00")...),
+			packed...)
 	}
 	return to.Serve(t.Context(), recording{said: bytes.NewReader(said)}, identity.Peer{Site: from})
 }
@@ -195,7 +210,8 @@ func TestACountyTakesOnlyItsOwnRoom(t *testing.T) {
 			t.Errorf("%s: %d of 10 were refused, want %d", form, got, want)
 		}
 	}
-	must(t, bring(t, city, "440106", 1, `"1"`, "scores/440106/a"), bring(t, city, "440111", 1, `"2"`, "scores/44011101/a"))
+	must(t, bring(t, city, "440106", 1, `"1"`, "scores/440106/a"),
+		bring(t, city, "440111", 1, `"2"`, "scores/44011101/a"))
 	holds(t, scores(city), "440106/a=1 44011101/a=2")
 	if bring(t, city, "440106", 1, heavy, "a/440106/a", "a/440106/b", "a/440106/c") == nil {
 		t.Error("a page may unpack to any size")
@@ -229,7 +245,8 @@ func TestADateInTheFutureHoldsNoKey(t *testing.T) {
 func TestWhatCannotBeShownAgainIsNotRead(t *testing.T) {
 	city := lwwstoretest.New(t, "440100")
 	must(t, bring(t, city, "440106", 1, `"2026-01-01T00:00:00+24:00"`, "scores/440106/a"))
-	if at, found, err := lwwstore.NewCollection[time.Time](city, lwwstore.Options{Name: "scores", ReplicateUp: true}).Get("440106", "a"); found || err != nil {
+	if at, found, err := lwwstore.NewCollection[time.Time](city,
+		lwwstore.Options{Name: "scores", ReplicateUp: true}).Get("440106", "a"); found || err != nil {
 		_, unfit := at.MarshalJSON()
 		t.Errorf("got %v, %v; a list with it gives: %v", at, err, unfit)
 	}
@@ -237,18 +254,28 @@ func TestWhatCannotBeShownAgainIsNotRead(t *testing.T) {
 
 func TestAFormerParentSpeaksNoMore(t *testing.T) {
 	var tree topology.Lineage
-	tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{"440106": {Parent: "440300", Past: []identity.Site{"440100"}}}})
+	tree.Set(&topology.Document{
+		Top:    "440000",
+		Places: map[identity.Site]topology.Place{"440106": {Parent: "440300", Past: []identity.Site{"440100"}}},
+	})
 	sealer, err := gmcrypto.NewSealer(make([]byte, 16))
 	must(t, err)
-	province, err := lwwstore.Open(lwwstore.Config{Site: "440000", Path: filepath.Join(t.TempDir(), "shelves.db"), Sealer: sealer, Tree: &tree})
+	province, err := lwwstore.Open(lwwstore.Config{
+		Site:   "440000",
+		Path:   filepath.Join(t.TempDir(), "shelves.db"),
+		Sealer: sealer,
+		Tree:   &tree,
+	})
 	must(t, err)
-	must(t, bring(t, province, "440300", 1, `"new"`, "scores/440106/a"), bring(t, province, "440100", 2, `"former"`, "scores/440106/a"))
+	must(t, bring(t, province, "440300", 1, `"new"`, "scores/440106/a"),
+		bring(t, province, "440100", 2, `"former"`, "scores/440106/a"))
 	holds(t, scores(province), "440106/a=new")
 	must(t, province.Close())
 }
 
 func FuzzServe(f *testing.F) {
-	f.Add([]byte("a file's 16-b ID" + "00000001\x00\x01" + "00000001\x01\x00\x00\x00\x0f\x00\x00\x00\x05" + "scores\x00440106\x00a" + "\x03\x08\"x\""))
+	f.Add([]byte("a file's 16-b ID" + "00000001\x00\x01" + "00000001\x01\x00\x00\x00\x0f\x00\x00\x00\x05" +
+		"scores\x00440106\x00a" + "\x03\x08\"x\""))
 	city := lwwstoretest.New(f, "440100")
 	f.Fuzz(func(t *testing.T, said []byte) {
 		_ = city.Serve(t.Context(), recording{said: bytes.NewReader(said)}, identity.Peer{Site: "440106"})

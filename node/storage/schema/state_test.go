@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// TestNumbersNeverChange compares the list with testdata/kinds.golden. A new kind is added to both; a line that changes is a format break.
+// TestNumbersNeverChange compares the list with testdata/kinds.golden. A new kind is added to both; a line that changes
+// is a format break.
 func TestNumbersNeverChange(t *testing.T) {
 	var b strings.Builder
 	for _, k := range Kinds() {

@@ -100,11 +100,19 @@ func cluster(t *testing.T) *victorialogs.Store {
 	}
 	a, b := start("a", "-retentionPeriod=400d"), start("b", "-retentionPeriod=400d")
 	front := start("front", "-storageNode="+a+","+b)
-	s := run(t, victorialogs.Config{Node: node, URL: "http://" + front, Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
+	s := run(t, victorialogs.Config{
+		Node:   node,
+		URL:    "http://" + front,
+		Logger: slog.New(slog.NewTextHandler(t.Output(), nil)),
+	})
 	if err := s.CheckCluster(t.Context()); err != nil {
 		t.Errorf("a cluster that keeps events for 400 days: %v", err)
 	}
-	short := run(t, victorialogs.Config{Node: node, URL: "http://" + start("short", "-retentionPeriod=8w"), Logger: slog.New(slog.DiscardHandler)})
+	short := run(t, victorialogs.Config{
+		Node:   node,
+		URL:    "http://" + start("short", "-retentionPeriod=8w"),
+		Logger: slog.New(slog.DiscardHandler),
+	})
 	if err := short.CheckCluster(t.Context()); err == nil || !strings.Contains(err.Error(), "56 days") {
 		t.Errorf("a cluster that keeps events for 8 weeks: %v", err)
 	}
@@ -156,12 +164,15 @@ func conform(t *testing.T, s *victorialogs.Store) {
 	count(event.ClassLog, "*", 0)           // the classes are apart
 
 	top, rest, err := s.Top(ctx, event.ClassTraffic, victorialogs.Query{Query: "*"}, "destination.port", 2)
-	if err != nil || !slices.Equal(top, []victorialogs.ValueCount{{Value: "1", Count: 300}, {Value: "2", Count: 200}}) || rest != 200 {
+	if err != nil ||
+		!slices.Equal(top, []victorialogs.ValueCount{{Value: "1", Count: 300}, {Value: "2", Count: 200}}) ||
+		rest != 200 {
 		t.Errorf("top: %v, rest %d, %v", top, rest, err)
 	}
 	q := victorialogs.Query{Query: "*", Start: start, End: start.Add(time.Hour)}
 	steps, err := s.Histogram(ctx, event.ClassTraffic, q, 5*time.Minute, time.Minute)
-	if err != nil || len(steps) != 3 || steps[0].Count != 60 || steps[1].Count != 300 || steps[2].Count != 240 || !steps[1].At.Equal(start.Add(time.Minute)) {
+	if err != nil || len(steps) != 3 || steps[0].Count != 60 || steps[1].Count != 300 || steps[2].Count != 240 ||
+		!steps[1].At.Equal(start.Add(time.Minute)) {
 		t.Errorf("steps of 5 minutes that begin at the first: %v, %v", steps, err)
 	}
 
@@ -188,7 +199,8 @@ func conform(t *testing.T, s *victorialogs.Store) {
 	}
 	cancelled, cancel := context.WithCancel(ctx)
 	cancel()
-	if _, err := s.Count(cancelled, event.ClassTraffic, victorialogs.Query{Query: "*"}); !errors.Is(err, context.Canceled) {
+	if _, err := s.Count(cancelled, event.ClassTraffic,
+		victorialogs.Query{Query: "*"}); !errors.Is(err, context.Canceled) {
 		t.Errorf("a question that was called off: %v", err)
 	}
 	hostile(t, s)
@@ -254,7 +266,8 @@ func TestHostileRowsAreKeptAsOurs(t *testing.T) {
 	e.Str(e.Name("event.dataset"), "alert")
 	e.Str(e.Name("event.severity"), "4")
 	for _, name := range []string{"a", "b", "c"} {
-		e.Strs(e.Name(name), slices.Repeat([]string{strings.Repeat("\x01", 63000)}, 12)) // six times as long in the store
+		// six times as long in the store
+		e.Strs(e.Name(name), slices.Repeat([]string{strings.Repeat("\x01", 63000)}, 12))
 	}
 	e.Str(event.EventOriginal, "last")
 	b.Add(&e)
@@ -265,7 +278,9 @@ func TestHostileRowsAreKeptAsOurs(t *testing.T) {
 	if held, err := s.Has(t.Context(), event.ClassLog, 1, 2000); err != nil || !slices.Equal(held, []uint64{1000}) {
 		t.Fatalf("has %v, %v", held, err)
 	}
-	q := victorialogs.Query{Query: `event.dataset:=http event.severity:"" event.truncated:=true event.original:=last a:*`}
+	q := victorialogs.Query{
+		Query: `event.dataset:=http event.severity:"" event.truncated:=true event.original:=last a:*`,
+	}
 	if n, err := s.Count(t.Context(), event.ClassLog, q); err != nil || n != 1 {
 		t.Errorf("%d rows, %v", n, err)
 	}

@@ -12,7 +12,8 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// sendNames stores logs from number first to before next. One in five is ordinary; each of the others has one of many names.
+// sendNames stores logs from number first to before next. One in five is ordinary; each of the others has one of many
+// names.
 func sendNames(t *testing.T, s *victorialogs.Store, first, next, names int) {
 	t.Helper()
 	var b event.Batch
@@ -67,7 +68,8 @@ func mergeLogs(t *testing.T, s *victorialogs.Store) {
 func wantLogs(t *testing.T, s *victorialogs.Store, want map[string]int) {
 	t.Helper()
 	for query, n := range want {
-		if got, err := s.Count(t.Context(), event.ClassLog, victorialogs.Query{Query: query}); err != nil || got != uint64(n) {
+		if got, err := s.Count(t.Context(), event.ClassLog,
+			victorialogs.Query{Query: query}); err != nil || got != uint64(n) {
 			t.Errorf("%.60s: %d logs, want %d (%v)", query, got, n, err)
 		}
 	}
@@ -76,7 +78,13 @@ func wantLogs(t *testing.T, s *victorialogs.Store, want map[string]int) {
 // manyNames stores the logs in two runs of the store, merges in the second and third, and counts after each merge.
 func manyNames(t *testing.T, logs, names int) {
 	dir := t.TempDir()
-	want := map[string]int{"*": logs, "ordinary": logs / 5, "cart": logs / 5 * 4, "cart.item7:=sold": logs / 5 * 4 / names, `{event.dataset="app"}`: logs}
+	want := map[string]int{
+		"*":                     logs,
+		"ordinary":              logs / 5,
+		"cart":                  logs / 5 * 4,
+		"cart.item7:=sold":      logs / 5 * 4 / names,
+		`{event.dataset="app"}`: logs,
+	}
 	t.Run("first half", func(t *testing.T) { sendNames(t, embedded(t, dir), 0, logs/2, names) })
 	t.Run("second half", func(t *testing.T) {
 		s := embedded(t, dir)
@@ -149,7 +157,12 @@ func TestEngineLimitsLoseNoLog(t *testing.T) {
 	if err != nil || counted[now.UTC().Format("20060102")] != uint64(b.Len()-1) {
 		t.Errorf("by day: %v, want %d today (%v)", counted, b.Len()-1, err)
 	}
-	wantLogs(t, s, map[string]int{"*": b.Len(), "event.truncated:true": 4, `"` + strings.Repeat("名", 42) + `":=long`: 1, "* | field_names | filter name:~名": 2})
+	wantLogs(t, s, map[string]int{
+		"*":                    b.Len(),
+		"event.truncated:true": 4,
+		`"` + strings.Repeat("名", 42) + `":=long`: 1,
+		"* | field_names | filter name:~名":        2,
+	})
 
 	// The engine answers 200 for a day that is closed, and drops the rows.
 	if err := days.Detach(t.Context(), now.UTC().Format("20060102")); err != nil {

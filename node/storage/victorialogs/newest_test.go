@@ -29,19 +29,24 @@ func collectTimes(tb testing.TB, search func(show func(victorialogs.Row) error) 
 }
 
 func newestTimes(tb testing.TB, s *victorialogs.Store, q victorialogs.Query) []int64 {
-	return collectTimes(tb, func(show func(victorialogs.Row) error) error { return s.Newest(tb.Context(), event.ClassLog, q, show) })
+	return collectTimes(tb, func(show func(victorialogs.Row) error) error {
+		return s.Newest(tb.Context(), event.ClassLog, q, show)
+	})
 }
 
 func queryTimes(tb testing.TB, s *victorialogs.Store, q victorialogs.Query) []int64 {
-	return collectTimes(tb, func(show func(victorialogs.Row) error) error { return s.Query(tb.Context(), event.ClassLog, q, show) })
+	return collectTimes(tb, func(show func(victorialogs.Row) error) error {
+		return s.Query(tb.Context(), event.ClassLog, q, show)
+	})
 }
 
-// countRowsRead returns how many rows the engine has read for all queries so far. The engine caches its metrics, so this sends queries
-// that read nothing until one of them shows.
+// countRowsRead returns how many rows the engine has read for all queries so far. The engine caches its metrics, so
+// this sends queries that read nothing until one of them shows.
 func countRowsRead(tb testing.TB, s *victorialogs.Store) float64 {
 	tb.Helper()
 	metric := func(suffix string) float64 {
-		value, _ := s.Metric(tb.Context(), event.ClassLog, "vl_storage_per_query_processed_rows_"+suffix) // It is absent before the first query.
+		// It is absent before the first query.
+		value, _ := s.Metric(tb.Context(), event.ClassLog, "vl_storage_per_query_processed_rows_"+suffix)
 		return value
 	}
 	cached := metric("count")
@@ -98,7 +103,8 @@ func TestNewestReadsTheStoreAtMostThreeTimes(t *testing.T) {
 	}
 }
 
-// BenchmarkNewestGrowth asks for 100 rows of a filter that has a third of a page in the small store and three pages in the large one.
+// BenchmarkNewestGrowth asks for 100 rows of a filter that has a third of a page in the small store and three pages in
+// the large one.
 func BenchmarkNewestGrowth(b *testing.B) {
 	for _, lines := range []int{20_000, 200_000} {
 		s := searchStore(b, b.TempDir(), lines)

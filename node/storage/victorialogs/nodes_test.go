@@ -78,7 +78,8 @@ func TestStorageNodesConformAndSayWhenOneIsMissing(t *testing.T) {
 	}
 
 	stop()
-	if n, err := s.Count(ctx, event.ClassTraffic, all); n != 600 || err != nil || !strings.Contains(gap(), addresses[1]) {
+	if n, err := s.Count(ctx, event.ClassTraffic,
+		all); n != 600 || err != nil || !strings.Contains(gap(), addresses[1]) {
 		t.Errorf("one is down: %d, %v, %q", n, err, gap())
 	}
 	if n, err := s.Count(t.Context(), event.ClassTraffic, all); !errors.Is(err, victorialogs.ErrDown) {

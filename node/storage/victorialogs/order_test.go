@@ -53,8 +53,16 @@ func TestRowsOfTheDictionaryAreInTheEnginesOrder(t *testing.T) {
 	}
 	delete(got, logsql.WordsField)
 	want := map[string]string{
-		columnMessage: "用户admin登录", columnPart: partKnown, columnDataset: "http", columnSequence: "7", "fengsui.node": "440106/n1", "destination.port": "80",
-		"user_agent.original": "sqlMap/1.7", "source.ip": "2001:db8::a", "source.mac": "aa:01:02:03:04:05", "dns.answers.data": `["a","bC"]`,
+		columnMessage:         "用户admin登录",
+		columnPart:            partKnown,
+		columnDataset:         "http",
+		columnSequence:        "7",
+		"fengsui.node":        "440106/n1",
+		"destination.port":    "80",
+		"user_agent.original": "sqlMap/1.7",
+		"source.ip":           "2001:db8::a",
+		"source.mac":          "aa:01:02:03:04:05",
+		"dns.answers.data":    `["a","bC"]`,
 	}
 	if !maps.Equal(got, want) {
 		t.Errorf("fields: %v", got)
@@ -65,7 +73,8 @@ func TestRowsOfTheDictionaryAreInTheEnginesOrder(t *testing.T) {
 func TestKnownNamesHaveRanksOfTheirOwn(t *testing.T) {
 	c := knownColumns
 	taken := map[uint32]string{}
-	for _, n := range append([]rankedName{c.part, c.words, c.dataset, c.sequence, c.severity, c.ingested}, c.byName...) {
+	for _, n := range append([]rankedName{c.part, c.words, c.dataset, c.sequence, c.severity, c.ingested},
+		c.byName...) {
 		if other, twice := taken[n.rank]; twice || int(n.rank) >= c.ranks {
 			t.Errorf("%q has rank %d of %d, like %q", n.encoded, n.rank, c.ranks, other)
 		}

@@ -27,7 +27,8 @@ func pids(t *testing.T, dir string) (list []int) {
 	}
 	for _, name := range lines {
 		text, _ := os.ReadFile(name) // a process may have ended meanwhile
-		if args := strings.Split(string(text), "\x00"); len(args) > 2 && args[1] == engineWord && strings.HasPrefix(args[2], dir) {
+		if args := strings.Split(string(text),
+			"\x00"); len(args) > 2 && args[1] == engineWord && strings.HasPrefix(args[2], dir) {
 			var pid int
 			for _, c := range strings.Split(name, "/")[2] {
 				pid = 10*pid + int(c-'0')
@@ -77,9 +78,15 @@ func TestKilledEngineComesBackWithWhatWasOnDisk(t *testing.T) {
 }
 
 func TestRetentionBelowTheFloorIsRefused(t *testing.T) {
-	cfg := victorialogs.Config{Node: node, Dir: t.TempDir(), Command: []string{"x"}, Logger: slog.New(slog.DiscardHandler)}
+	cfg := victorialogs.Config{
+		Node:    node,
+		Dir:     t.TempDir(),
+		Command: []string{"x"},
+		Logger:  slog.New(slog.DiscardHandler),
+	}
 	cfg.Retention[event.ClassLog] = 150 * 24 * time.Hour
-	if _, err := victorialogs.New(cfg); err == nil || !strings.Contains(err.Error(), "keep logs for 150 days") || !strings.Contains(err.Error(), "article 21") {
+	if _, err := victorialogs.New(cfg); err == nil || !strings.Contains(err.Error(), "keep logs for 150 days") ||
+		!strings.Contains(err.Error(), "article 21") {
 		t.Errorf("five months: %v", err)
 	}
 	cfg.Retention[event.ClassLog] = victorialogs.RetentionMin

@@ -22,7 +22,10 @@ func searchLine(e *event.Event, i int, at time.Time) {
 	n := uint32(i) * 2654435761
 	from := netip.AddrFrom4([4]byte{10, byte(n >> 24), byte(n >> 16), byte(n >> 8)})
 	text := fmt.Sprintf([]string{
-		"用户admin%d登录失败，来自%s，密码错误", "Accepted password for user%d from %s port 22 ssh2", "会话%d已建立，对端地址%s", "GET /index.php?id=%d from %s 200 Mozilla/5.0",
+		"用户admin%d登录失败，来自%s，密码错误",
+		"Accepted password for user%d from %s port 22 ssh2",
+		"会话%d已建立，对端地址%s",
+		"GET /index.php?id=%d from %s 200 Mozilla/5.0",
 		"用户u%d登录成功，来自 %s", "connection %d closed by %s", "策略%d允许访问，源地址%s", "Error %d reading from %s: timeout",
 	}[i%8], n%5000, from)
 	if i%100_000 == 77 {
@@ -171,7 +174,9 @@ func BenchmarkSearch(b *testing.B) {
 		q.Limit = 100
 		b.Run(typed+"/newest", func(b *testing.B) {
 			for b.Loop() {
-				if err := s.Newest(b.Context(), event.ClassLog, q, func(victorialogs.Row) error { return nil }); err != nil {
+				if err := s.Newest(b.Context(), event.ClassLog, q, func(victorialogs.Row) error {
+					return nil
+				}); err != nil {
 					b.Fatal(err)
 				}
 			}

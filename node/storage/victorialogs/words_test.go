@@ -134,7 +134,8 @@ func TestIndexedWordsFindExactlyWhatTheScanFinds(t *testing.T) {
 	s := mixedStore(t, r)
 	term := func() string {
 		text := strconv.Quote(r.text(1 + r.IntN(4)/3*(1+r.IntN(2))))
-		return r.pick(text, text, text, text, text, text+"*", "!"+text, "!(!"+text+")", "message:"+text, "="+text, `~"[^ -~]"`, `!" "`)
+		return r.pick(text, text, text, text, text, text+"*", "!"+text, "!(!"+text+")", "message:"+text, "="+text,
+			`~"[^ -~]"`, `!" "`)
 	}
 	indexed := 0
 	for range 400 {
@@ -194,7 +195,10 @@ func TestAWordIsFoundWithoutReadingOtherRows(t *testing.T) {
 	s := searchStore(t, t.TempDir(), 70) // before the first rare line
 	read := func(q victorialogs.Query) (values string) {
 		q.Query += "\n| query_stats"
-		if err := s.Query(t.Context(), event.ClassLog, q, func(r victorialogs.Row) error { values = r.Get("ValuesRead"); return nil }); err != nil {
+		if err := s.Query(t.Context(), event.ClassLog, q, func(r victorialogs.Row) error {
+			values = r.Get("ValuesRead")
+			return nil
+		}); err != nil {
 			t.Fatal(err)
 		}
 		return values
@@ -206,7 +210,10 @@ func TestAWordIsFoundWithoutReadingOtherRows(t *testing.T) {
 
 func TestEveryHiddenFieldIsHidden(t *testing.T) {
 	s := searchStore(t, t.TempDir(), 8)
-	rows := strings.Join(answer(t, s, victorialogs.Query{Query: "*", Hidden: []string{"source.port", "source.ip", "host.*"}}), "")
+	rows := strings.Join(answer(t, s, victorialogs.Query{
+		Query:  "*",
+		Hidden: []string{"source.port", "source.ip", "host.*"},
+	}), "")
 	if !strings.Contains(rows, "_msg") || strings.Contains(rows, "source.") || strings.Contains(rows, "host.name") {
 		t.Error(rows)
 	}

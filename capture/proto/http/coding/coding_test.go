@@ -82,12 +82,14 @@ func TestCodings(t *testing.T) {
 				}
 				got, o := inPieces(New(kind, 0, nil), b, size)
 				if o != Fine || !bytes.Equal(got, text) {
-					t.Errorf("%s, coding %d, pieces of %d: outcome %d, %d bytes of %d", name, kind, size, o, len(got), len(text))
+					t.Errorf("%s, coding %d, pieces of %d: outcome %d, %d bytes of %d", name, kind, size, o, len(got),
+						len(text))
 				}
 			}
 			// Cut off: what was there is shown.
 			if len(b) > 1000 {
-				if got, _ := inPieces(New(kind, 0, nil), b[:len(b)*3/4], 1000); len(got) == 0 && kind != Zstd || !bytes.HasPrefix(text, got) {
+				if got, _ := inPieces(New(kind, 0, nil), b[:len(b)*3/4],
+					1000); len(got) == 0 && kind != Zstd || !bytes.HasPrefix(text, got) {
 					t.Errorf("%s, coding %d, cut off: %d bytes", name, kind, len(got))
 				}
 			}
@@ -125,14 +127,16 @@ func TestNotTheCoding(t *testing.T) {
 	for _, kind := range []Kind{Gzip, Deflate, Brotli, Zstd} {
 		for _, text := range texts {
 			for _, size := range []int{1, 10, len(text)} {
-				if got, o := inPieces(New(kind, 0, nil), []byte(text), size); o != Fine || string(got) != text && len(text) < maxRawPrefixBytes {
+				if got, o := inPieces(New(kind, 0, nil), []byte(text),
+					size); o != Fine || string(got) != text && len(text) < maxRawPrefixBytes {
 					t.Errorf("coding %d in pieces of %d: outcome %d, %q", kind, size, o, got[:min(len(got), 80)])
 				}
 			}
 		}
 	}
 	for _, kinds := range [][2]Kind{{Gzip, Deflate}, {Deflate, Gzip}} {
-		if got, o := inPieces(New(kinds[0], 0, nil), packed(t, kinds[1], []byte("mixed up")), 1); o != Fine || string(got) != "mixed up" {
+		if got, o := inPieces(New(kinds[0], 0, nil), packed(t, kinds[1], []byte("mixed up")),
+			1); o != Fine || string(got) != "mixed up" {
 			t.Errorf("%d called %d: outcome %d, %q", kinds[1], kinds[0], o, got)
 		}
 	}
@@ -149,13 +153,16 @@ func TestBombs(t *testing.T) {
 	}
 	enough := 0
 	d := New(Gzip, 0, nil)
-	if o := d.Write(once, func(b []byte) bool { enough += len(b); return enough < 1000 }); o != Enough || enough > 2*bufferBytes {
+	if o := d.Write(once, func(b []byte) bool {
+		enough += len(b)
+		return enough < 1000
+	}); o != Enough || enough > 2*bufferBytes {
 		t.Errorf("outcome %d after %d bytes", o, enough)
 	}
 }
 
-// FuzzInflate compares with the standard library, however the input is cut.
-// TestUnpackingCostsCredit: many small bodies that unpack to a lot are cut to what is free once the worker's credit is gone; ordinary ones are not.
+// FuzzInflate compares with the standard library, however the input is cut. TestUnpackingCostsCredit: many small bodies
+// that unpack to a lot are cut to what is free once the worker's credit is gone; ordinary ones are not.
 func TestUnpackingCostsCredit(t *testing.T) {
 	var pool Pool
 	zeros, words := packed(t, Gzip, make([]byte, 200_000)), packed(t, Gzip, texts()["words"])

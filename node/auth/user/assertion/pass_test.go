@@ -59,7 +59,8 @@ func FuzzVerify(f *testing.F) {
 	f.Add(holder{root.Key, root.Chain}.pass(f, "440000", "440106", now))
 	f.Add(Prefix + "eyJwYXNzIjoiZTMwPSJ9") // without a chain
 	f.Fuzz(func(t *testing.T, text string) {
-		if p, err := Verify(text, "440106", nil, identity.NewTrust(root.Chain[0]), now); err == nil && p.Name != "chen" {
+		if p, err := Verify(text, "440106", nil, identity.NewTrust(root.Chain[0]),
+			now); err == nil && p.Name != "chen" {
 			t.Errorf("nobody has signed %+v", p)
 		}
 	})

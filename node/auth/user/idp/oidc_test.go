@@ -19,7 +19,8 @@ func TestAProvidersRedirectsPassTheAddressGuard(t *testing.T) {
 			want = egresstest.ErrStopped
 		}
 		server := httptest.NewServer(http.RedirectHandler("https://"+name, http.StatusFound))
-		if _, err := (&OIDC{Issuer: server.URL}).Begin(egresstest.Context(t.Context(), hosts, server.Listener.Addr())); !errors.Is(err, want) {
+		if _, err := (&OIDC{Issuer: server.URL}).Begin(egresstest.Context(t.Context(), hosts,
+			server.Listener.Addr())); !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", name, err, want)
 		}
 		server.Close()

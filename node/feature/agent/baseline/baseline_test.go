@@ -15,28 +15,36 @@ func TestEveryShippedCheckCanPassAndFail(t *testing.T) {
 	const ssh = "etc/ssh/sshd_config"
 	// A file, and what passes and what fails: its text, its mode, a program or a port.
 	examples := map[string][3]string{
-		"empty-password":   {"etc/shadow", "a:!:1::\nb:$6$x:1::", "a::1::"},
-		"password-hash":    {"etc/shadow", "a:$y$j9T$x:1", "a:$1$salt$x:1"},
-		"password-age":     {"etc/login.defs", "PASS_MAX_DAYS\t90", "# PASS_MAX_DAYS 90"},
-		"password-quality": {"etc/pam.d/system-auth", "password requisite pam_pwquality.so", "password sufficient pam_unix.so"},
+		"empty-password": {"etc/shadow", "a:!:1::\nb:$6$x:1::", "a::1::"},
+		"password-hash":  {"etc/shadow", "a:$y$j9T$x:1", "a:$1$salt$x:1"},
+		"password-age":   {"etc/login.defs", "PASS_MAX_DAYS\t90", "# PASS_MAX_DAYS 90"},
+		"password-quality": {
+			"etc/pam.d/system-auth",
+			"password requisite pam_pwquality.so",
+			"password sufficient pam_unix.so",
+		},
 		"password-length": {
 			"etc/pam.d/system-auth",
 			"password requisite pam_pwquality.so retry=3 minlen=12",
 			"password requisite pam_pwquality.so minlen=6",
 		},
-		"ssh-empty-password":    {ssh, "", "permitemptypasswords=YES"},
-		"trusted-hosts":         {"etc/hosts.equiv", "# none", "+"},
-		"login-lockout":         {"etc/pam.d/common-auth", "auth required pam_faillock.so", "#auth required pam_faillock.so"},
-		"ssh-tries":             {ssh, "MaxAuthTries 3", "Match User x\n MaxAuthTries 3"},
-		"idle-shell":            {"etc/profile.d/a.sh", "readonly TMOUT=600; export TMOUT", "TMOUT=600\nTMOUT=0"},
-		"clear-text-login":      {"", "22", "23"},
-		"ssh-ciphers":           {ssh, "Ciphers -3des-cbc", "Ciphers aes128-ctr,3des-cbc"},
-		"shadow-mode":           {"etc/shadow", "600", "644"},
-		"account-mode":          {"etc/passwd", "644", "666"},
-		"cron-mode":             {"etc/cron.d/job", "644", "646"},
-		"ssh-key-mode":          {"etc/ssh/ssh_host_rsa_key", "600", "604"},
-		"umask":                 {"etc/login.defs", "UMASK 027", "UMASK 022"},
-		"ssh-root":              {ssh, "PermitRootLogin no\nPermitRootLogin yes", "PermitRootLogin yes\nPermitRootLogin no"},
+		"ssh-empty-password": {ssh, "", "permitemptypasswords=YES"},
+		"trusted-hosts":      {"etc/hosts.equiv", "# none", "+"},
+		"login-lockout": {
+			"etc/pam.d/common-auth", "auth required pam_faillock.so", "#auth required pam_faillock.so",
+		},
+		"ssh-tries":        {ssh, "MaxAuthTries 3", "Match User x\n MaxAuthTries 3"},
+		"idle-shell":       {"etc/profile.d/a.sh", "readonly TMOUT=600; export TMOUT", "TMOUT=600\nTMOUT=0"},
+		"clear-text-login": {"", "22", "23"},
+		"ssh-ciphers":      {ssh, "Ciphers -3des-cbc", "Ciphers aes128-ctr,3des-cbc"},
+		"shadow-mode":      {"etc/shadow", "600", "644"},
+		"account-mode":     {"etc/passwd", "644", "666"},
+		"cron-mode":        {"etc/cron.d/job", "644", "646"},
+		"ssh-key-mode":     {"etc/ssh/ssh_host_rsa_key", "600", "604"},
+		"umask":            {"etc/login.defs", "UMASK 027", "UMASK 022"},
+		"ssh-root": {
+			ssh, "PermitRootLogin no\nPermitRootLogin yes", "PermitRootLogin yes\nPermitRootLogin no",
+		},
 		"second-root":           {"etc/passwd", "root:x:0:0\nsync:x:5:0:", "root:x:0:0\ntoor:x:0:0"},
 		"sudo-password":         {"etc/sudoers.d/a", "a ALL=NOPASSWD: /bin/ls", "a ALL=(ALL) NOPASSWD:ALL"},
 		"nfs-root":              {"etc/exports", "/srv *(ro) # never no_root_squash", "/srv *(rw,no_root_squash)"},
@@ -68,7 +76,9 @@ func TestEveryShippedCheckCanPassAndFail(t *testing.T) {
 			}
 			port, _ := strconv.ParseUint(text, 10, 16)
 			if r := Run([]Check{c}, root,
-				[]inventory.Program{{Path: text, Ports: []inventory.Port{{Number: uint16(port)}}}})[0]; r.State != want || strings.Contains(r.Found, "salt") {
+				[]inventory.Program{
+					{Path: text, Ports: []inventory.Port{{Number: uint16(port)}}},
+				})[0]; r.State != want || strings.Contains(r.Found, "salt") {
 				t.Errorf("%q: %v, want %s", text, r, want)
 			}
 		}
@@ -133,20 +143,29 @@ func TestResultsSayWhatWasFound(t *testing.T) {
 			agenttest.Write(t, root, 0o644, map[string]string{files[i]: files[i+1]})
 		}
 		results := Run(checks, root, nil)
-		if r := results[slices.IndexFunc(results, func(r Result) bool { return r.Check == id })]; r.State+" "+r.Found != want {
+		if r := results[slices.IndexFunc(results, func(r Result) bool {
+			return r.Check == id
+		})]; r.State+" "+r.Found != want {
 			t.Errorf("%q: %s %s, want %s", files, r.State, r.Found, want)
 		}
 	}
 	const ssh, more, empty = "etc/ssh/sshd_config", "etc/ssh/sshd_config.d/a.conf", "ssh-empty-password"
-	f(empty, "failed /etc/ssh/sshd_config:3: PermitEmptyPasswords yes (Match)", ssh, "PermitEmptyPasswords no\nMatch User kiosk\n  PermitEmptyPasswords yes")
+	f(empty, "failed /etc/ssh/sshd_config:3: PermitEmptyPasswords yes (Match)", ssh,
+		"PermitEmptyPasswords no\nMatch User kiosk\n  PermitEmptyPasswords yes")
 	f(empty, "failed /etc/ssh/sshd_config:4: PermitEmptyPasswords yes (Match)", ssh,
 		"Match User a\nPermitEmptyPasswords no\nmatch=Group b\nPermitEmptyPasswords yes")
-	f(empty, "failed /etc/ssh/sshd_config.d/a.conf:2: PermitEmptyPasswords yes (Match)", more, "Match Address 10.0.0.0/8\nPermitEmptyPasswords yes", ssh, "")
-	f(empty, "failed /etc/ssh/sshd_config:1: PermitEmptyPasswords yes", more, "Match User a\nPermitEmptyPasswords no", ssh, "PermitEmptyPasswords yes")
-	f(empty, "failed /etc/ssh/sshd_config:3: PermitEmptyPasswords yes", ssh, "PermitEmptyPasswords no\nMatch all\nPermitEmptyPasswords yes")
-	f(empty, "passed PermitEmptyPasswords is not set, and its default is no", ssh, "Match User a\nPermitEmptyPasswords no\nPermitEmptyPasswords yes")
-	f("ssh-root", "failed /etc/ssh/sshd_config:3: PermitRootLogin yes (Match)", ssh, "PermitRootLogin no\nMatch Address 10.0.0.5\nPermitRootLogin yes")
-	f("ssh-tries", "passed /etc/ssh/sshd_config:4: MaxAuthTries 3", ssh, "Match User a\nX11Forwarding no\nMatch all\nMaxAuthTries 3")
+	f(empty, "failed /etc/ssh/sshd_config.d/a.conf:2: PermitEmptyPasswords yes (Match)", more,
+		"Match Address 10.0.0.0/8\nPermitEmptyPasswords yes", ssh, "")
+	f(empty, "failed /etc/ssh/sshd_config:1: PermitEmptyPasswords yes", more, "Match User a\nPermitEmptyPasswords no",
+		ssh, "PermitEmptyPasswords yes")
+	f(empty, "failed /etc/ssh/sshd_config:3: PermitEmptyPasswords yes", ssh,
+		"PermitEmptyPasswords no\nMatch all\nPermitEmptyPasswords yes")
+	f(empty, "passed PermitEmptyPasswords is not set, and its default is no", ssh,
+		"Match User a\nPermitEmptyPasswords no\nPermitEmptyPasswords yes")
+	f("ssh-root", "failed /etc/ssh/sshd_config:3: PermitRootLogin yes (Match)", ssh,
+		"PermitRootLogin no\nMatch Address 10.0.0.5\nPermitRootLogin yes")
+	f("ssh-tries", "passed /etc/ssh/sshd_config:4: MaxAuthTries 3", ssh,
+		"Match User a\nX11Forwarding no\nMatch all\nMaxAuthTries 3")
 	f("password-length", "failed minlen is set in none of the files", "etc/security/pwquality.conf", "# minlen = 8")
 	f("password-length", "failed /etc/security/pwquality.conf:1: minlen 6", "etc/security/pwquality.conf", "minlen = 6")
 	f("login-lockout", "failed the required line is missing from /etc/pam.d/common-auth", "etc/pam.d/common-auth", "")

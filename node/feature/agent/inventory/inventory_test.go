@@ -15,8 +15,9 @@ func TestWhatIsInUse(t *testing.T) {
 		return "0: " + local + " 00000000:0000 " + state + " 0:0 0:0 0 0 0 " + inode + "\n"
 	}
 	agenttest.Write(t, proc, 0o644, map[string]string{
-		"net/tcp": socket("00000000:01BB", "0A", "1") + socket("7F00007F:0019", "0A", "2") + socket("0A00000A:0050", "01", "3") + "torn\n",
-		"7/maps":  "400000-401000 r-xp 0 fe:00 1   " + root + "/usr/sbin/portal (deleted)\n", "7/fd/0": "",
+		"net/tcp": socket("00000000:01BB", "0A", "1") + socket("7F00007F:0019", "0A", "2") +
+			socket("0A00000A:0050", "01", "3") + "torn\n",
+		"7/maps": "400000-401000 r-xp 0 fe:00 1   " + root + "/usr/sbin/portal (deleted)\n", "7/fd/0": "",
 		"8/maps": "400000-401000 r--p 0 fe:00 1   " + root + "/usr/sbin/portal\n", "9/maps": "",
 	})
 	for link, target := range map[string]string{

@@ -12,7 +12,8 @@ import (
 
 func verifies(t *testing.T, m Manager, o Origin, file, refusal string) {
 	t.Helper()
-	if err := m.Verify(t.Context(), o, file, "portal"); (err == nil) != (refusal == "") || err != nil && !strings.Contains(err.Error(), refusal) {
+	if err := m.Verify(t.Context(), o, file,
+		"portal"); (err == nil) != (refusal == "") || err != nil && !strings.Contains(err.Error(), refusal) {
 		t.Errorf("%+v: %v, want %q", o, err, refusal)
 	}
 }
@@ -82,7 +83,9 @@ func TestAnRPMMustBeSignedByAnImportedKey(t *testing.T) {
 	}
 	dir, m := t.TempDir(), Manager{RPM, t.TempDir(), "/var/lib/rpm/rpmdb.sqlite"}
 	agenttest.Write(t, dir, 0o644,
-		map[string]string{"spec": "Name: portal\nVersion: 1.1\nRelease: 1\nSummary: s\nLicense: none\nBuildArch: noarch\n%description\n%files\n"})
+		map[string]string{
+			"spec": "Name: portal\nVersion: 1.1\nRelease: 1\nSummary: s\nLicense: none\nBuildArch: noarch\n%description\n%files\n",
+		})
 	do("rpmbuild", "-bb", "--nodeps", "--define", "_topdir "+dir, "--dbpath", dir, dir+"/spec")
 	do(m.rpm("--initdb")...)
 	file := filepath.Join(dir, "RPMS/noarch/portal-1.1-1.noarch.rpm")
@@ -91,7 +94,8 @@ func TestAnRPMMustBeSignedByAnImportedKey(t *testing.T) {
 	defer do("gpgconf", "--homedir", dir, "--kill", "gpg-agent")
 	do("gpg", "--homedir", dir, "--batch", "--passphrase", "", "--quick-generate-key", "vendor", "rsa2048")
 	do("gpg", "--homedir", dir, "--armor", "--output", dir+"/key", "--export")
-	do("rpmsign", "--define", "_gpg_name vendor", "--define", "_gpg_path "+dir, "--define", "__gpg /usr/bin/gpg", "--dbpath", dir, "--addsign", file)
+	do("rpmsign", "--define", "_gpg_name vendor", "--define", "_gpg_path "+dir, "--define", "__gpg /usr/bin/gpg",
+		"--dbpath", dir, "--addsign", file)
 	verifies(t, m, Origin{Signed: true}, file, "not imported")
 	do(m.rpm("--import", dir+"/key")...)
 	verifies(t, m, Origin{Signed: true}, file, "")

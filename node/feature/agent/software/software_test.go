@@ -55,7 +55,10 @@ func upgrades(t *testing.T, root string, build func(t testing.TB, name, version 
 			t.Errorf("%s %s: %v, want %q", c.name, c.version, err, c.refusal)
 		}
 	}
-	if owners, err := m.Owners(t.Context(), []string{"/sbin/portal", "/bin/x"}); err != nil || owners["/sbin/portal"] != "portal" || owners["/bin/x"] != "" {
+	if owners, err := m.Owners(t.Context(),
+		[]string{
+			"/sbin/portal", "/bin/x",
+		}); err != nil || owners["/sbin/portal"] != "portal" || owners["/bin/x"] != "" {
 		t.Errorf("owners: %v, %v", owners, err)
 	}
 }
@@ -74,10 +77,12 @@ func TestRPM(t *testing.T) {
 		dir := t.TempDir()
 		agenttest.Write(t, dir, 0o644, map[string]string{
 			"spec": "Name: " + name + "\nVersion: " + strings.TrimSuffix(version, "-1") +
-				"\nRelease: 1\nSummary: s\nLicense: none\nBuildArch: noarch\n%description\n%files\n/usr/sbin/" + name + "\n",
+				"\nRelease: 1\nSummary: s\nLicense: none\nBuildArch: noarch\n%description\n%files\n/usr/sbin/" + name +
+				"\n",
 			"tree/usr/sbin/" + name: version,
 		})
-		do("rpmbuild", "-bb", "--nodeps", "--define", "_topdir "+dir, "--dbpath", dir, "--buildroot", dir+"/tree", dir+"/spec")
+		do("rpmbuild", "-bb", "--nodeps", "--define", "_topdir "+dir, "--dbpath", dir, "--buildroot", dir+"/tree",
+			dir+"/spec")
 		return filepath.Join(dir, "RPMS/noarch", name+"-"+version+".noarch.rpm")
 	}
 	root := t.TempDir()

@@ -24,7 +24,8 @@ func TestSplit(t *testing.T) {
 			if _, err := fmt.Sscan(act, &minute, &desk, &a.Verb, &a.Session); err != nil {
 				t.Fatal(err)
 			}
-			a.At, a.Address, a.Session = time.Unix(60*int64(minute), 0), netip.AddrFrom4([4]byte{10, 0, 0, desk}), strings.Trim(a.Session, "-")
+			a.At, a.Address, a.Session = time.Unix(60*int64(minute), 0), netip.AddrFrom4([4]byte{10, 0, 0, desk}),
+				strings.Trim(a.Session, "-")
 			deeds = append(deeds, action{Act: a})
 		}
 		var sizes []int

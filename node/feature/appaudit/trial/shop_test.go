@@ -24,7 +24,8 @@ import (
 	"fengsui/capture/packettest"
 )
 
-// shop is a small application on a real database. It writes a log by a clock that the test sets, and what it says to the database is captured.
+// shop is a small application on a real database. It writes a log by a clock that the test sets, and what it says to
+// the database is captured.
 type shop struct {
 	t        *testing.T
 	web      *httptest.Server
@@ -49,7 +50,13 @@ func must[T any](v T, err error) T {
 }
 
 func openShop(t *testing.T, database *sqltest.Server) *shop {
-	s := &shop{t: t, database: database, logged: len(must(os.ReadFile(database.Log))), clients: map[string]*http.Client{}, capture: packettest.NewCapture()}
+	s := &shop{
+		t:        t,
+		database: database,
+		logged:   len(must(os.ReadFile(database.Log))),
+		clients:  map[string]*http.Client{},
+		capture:  packettest.NewCapture(),
+	}
 	s.clock(10)
 	s.db = s.connect("shop_app")
 	mux := http.NewServeMux()
@@ -60,7 +67,9 @@ func openShop(t *testing.T, database *sqltest.Server) *shop {
 		"GET /customers/export/{x}": "SELECT * FROM customers WHERE id <= %s",
 		"POST /customers/{x}":       "UPDATE customers SET points = points + 1 WHERE id = %s",
 	} {
-		mux.HandleFunc(route, func(_ http.ResponseWriter, r *http.Request) { s.serve(r, fmt.Sprintf(sql, r.PathValue("x"))) })
+		mux.HandleFunc(route, func(_ http.ResponseWriter, r *http.Request) {
+			s.serve(r, fmt.Sprintf(sql, r.PathValue("x")))
+		})
 	}
 	s.web = httptest.NewServer(mux)
 	t.Cleanup(s.web.Close)
@@ -98,7 +107,11 @@ func (s *shop) clock(hour int) {
 func (s *shop) ask(who, request string, times int, span time.Duration) {
 	account, address, _ := strings.Cut(who, "@")
 	if s.clients[address] == nil {
-		s.clients[address] = &http.Client{Transport: &http.Transport{DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(address)}}).DialContext}}
+		s.clients[address] = &http.Client{
+			Transport: &http.Transport{
+				DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(address)}}).DialContext,
+			},
+		}
 	}
 	method, path, _ := strings.Cut(request, " ")
 	for range times {
@@ -135,7 +148,11 @@ func (s *shop) dial(address string) net.Conn {
 	s.t.Cleanup(func() { _ = conn.Close() })
 	s.wire.Lock()
 	defer s.wire.Unlock()
-	return tapped{conn, &s.wire, s.capture.TCP(netip.MustParseAddrPort(conn.LocalAddr().String()), netip.MustParseAddrPort(address)).Handshake()}
+	return tapped{
+		conn,
+		&s.wire,
+		s.capture.TCP(netip.MustParseAddrPort(conn.LocalAddr().String()), netip.MustParseAddrPort(address)).Handshake(),
+	}
 }
 
 type tapped struct {
@@ -167,7 +184,11 @@ func (s *shop) files() (paths []string) {
 	defer s.mu.Unlock()
 	s.wire.Lock()
 	defer s.wire.Unlock()
-	for _, content := range [][]byte{s.log, s.capture.Pcap(binary.LittleEndian, false), must(os.ReadFile(s.database.Log))[s.logged:]} {
+	for _, content := range [][]byte{
+		s.log,
+		s.capture.Pcap(binary.LittleEndian, false),
+		must(os.ReadFile(s.database.Log))[s.logged:],
+	} {
 		path := filepath.Join(s.t.TempDir(), "witness")
 		paths = append(paths, must(path, os.WriteFile(path, content, 0o600)))
 	}

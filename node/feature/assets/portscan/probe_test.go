@@ -45,17 +45,21 @@ func TestPacketsAndConnectionsFindTheSame(t *testing.T) {
 			}
 			web := &httptest.Server{Listener: l, Config: &http.Server{
 				ErrorLog: slog.NewLogLogger(slog.DiscardHandler, slog.LevelError),
-				Handler:  http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Server", "nginx/1.20.1") }),
+				Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+					w.Header().Set("Server", "nginx/1.20.1")
+				}),
 			}}
 			web.StartTLS()
 			defer web.Close()
 			s, err := p.Probe(t.Context(), Target{Addr: at, Ports: []uint16{2201, 2202, 2203, 9102}, Brief: true})
-			if got, want := services(s), "2201 ssh OpenSSH 8.0 ;2203 tls nginx 1.20.1 cert;9102   ;"; err != nil || got != want {
+			if got, want := services(s),
+				"2201 ssh OpenSSH 8.0 ;2203 tls nginx 1.20.1 cert;9102   ;"; err != nil || got != want {
 				t.Errorf("%q, %v; want %q", got, err, want)
 			}
 
 			p.Pace = func(context.Context, netip.Addr) error { return io.ErrClosedPipe }
-			if s, err := p.Probe(t.Context(), Target{Addr: at, Ports: []uint16{2201}}); !errors.Is(err, io.ErrClosedPipe) || !s.Silent {
+			if s, err := p.Probe(t.Context(),
+				Target{Addr: at, Ports: []uint16{2201}}); !errors.Is(err, io.ErrClosedPipe) || !s.Silent {
 				t.Errorf("without leave: %v, %v", s, err)
 			}
 		})
@@ -67,7 +71,8 @@ func TestNmapSpeaksOurWords(t *testing.T) {
 	at := portscantest.Network().Addr().Next()
 	portscantest.Greet(t, at, 2201, "SSH-2.0-OpenSSH_8.0\r\n")
 	list, err := Nmap(t.Context(), []netip.Addr{at}, []uint16{2201, 2202}, 100)
-	if err != nil || len(list) != 1 || list[0].Addr != at || list[0].Silent || services(list[0]) != "2201 ssh OpenSSH 8.0 ;" {
+	if err != nil || len(list) != 1 || list[0].Addr != at || list[0].Silent ||
+		services(list[0]) != "2201 ssh OpenSSH 8.0 ;" {
 		t.Errorf("%+v, %v", list, err)
 	}
 }

@@ -21,7 +21,11 @@ func (a always) client() *client { return clientOver(a, Access{Region: "r"}) }
 
 // clientOver makes no pauses.
 func clientOver(t http.RoundTripper, a Access) *client {
-	return &client{a, &http.Client{Transport: t}, &pacer{sleep: func(context.Context, time.Duration) bool { return true }}}
+	return &client{
+		a,
+		&http.Client{Transport: t},
+		&pacer{sleep: func(context.Context, time.Duration) bool { return true }},
+	}
 }
 
 func TestWhatIsNoListIsNotAnEmptyOne(t *testing.T) {

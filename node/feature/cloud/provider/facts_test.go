@@ -30,9 +30,19 @@ func TestFurtherNetworksAndInterfacesAreRead(t *testing.T) {
 }
 
 func TestConfirmedIsNotSettled(t *testing.T) {
-	for status, want := range map[int]bool{1: false, 2: true, 4: false, 8: true, 16: false, 32: true, 512: false, 513: true} {
+	for status, want := range map[int]bool{
+		1:   false,
+		2:   true,
+		4:   false,
+		8:   true,
+		16:  false,
+		32:  true,
+		512: false,
+		513: true,
+	} {
 		c := always(fmt.Sprintf(`{"SuspEvents": [{"EventStatus": %d}]}`, status)).client()
-		if got, err := (alibaba{c}).Findings(t.Context(), time.Time{}, time.Time{}); len(got) != 1 || got[0].Settled != want {
+		if got, err := (alibaba{c}).Findings(t.Context(), time.Time{},
+			time.Time{}); len(got) != 1 || got[0].Settled != want {
 			t.Errorf("status %d: %v, %v", status, got, err)
 		}
 	}
@@ -41,7 +51,8 @@ func TestConfirmedIsNotSettled(t *testing.T) {
 func TestMalwareKeepsItsLevel(t *testing.T) {
 	for level, want := range []alert.Level{alert.High, alert.Low, alert.Medium, alert.High, alert.Critical} {
 		c := always(fmt.Sprintf(`{"MalWareList": [{"Level": %d}], "BruteAttackList": null}`, level)).client()
-		if got, err := (tencent{c}).Findings(t.Context(), time.Time{}, time.Time{}); len(got) != 1 || got[0].Level != want {
+		if got, err := (tencent{c}).Findings(t.Context(), time.Time{},
+			time.Time{}); len(got) != 1 || got[0].Level != want {
 			t.Errorf("level %d: %v, %v", level, got, err)
 		}
 	}
@@ -86,10 +97,15 @@ func TestWhatIsAskedAndWhere(t *testing.T) {
 
 func TestAuditTrailsAreAskedAtTheHostsOfTheSDKs(t *testing.T) {
 	for region, want := range map[string]string{
-		"cn-beijing-gov-1": "actiontrail.aliyuncs.com", "cn-hangzhou-finance": "actiontrail.aliyuncs.com", "cn-shenzhen-finance-1": "actiontrail.aliyuncs.com",
-		"cn-north-2-gov-1": "actiontrail.cn-north-2-gov-1.aliyuncs.com", "cn-shanghai-finance-1": "actiontrail.cn-shanghai-finance-1.aliyuncs.com",
-		"cn-shenzhen": "actiontrail.cn-shenzhen.aliyuncs.com", "eu-west-1-oxs": "actiontrail.ap-northeast-1.aliyuncs.com",
-		"ap-beijing": "cloudaudit.tencentcloudapi.com", "ap-shenzhen-fsi": "cloudaudit.ap-shenzhen-fsi.tencentcloudapi.com",
+		"cn-beijing-gov-1":      "actiontrail.aliyuncs.com",
+		"cn-hangzhou-finance":   "actiontrail.aliyuncs.com",
+		"cn-shenzhen-finance-1": "actiontrail.aliyuncs.com",
+		"cn-north-2-gov-1":      "actiontrail.cn-north-2-gov-1.aliyuncs.com",
+		"cn-shanghai-finance-1": "actiontrail.cn-shanghai-finance-1.aliyuncs.com",
+		"cn-shenzhen":           "actiontrail.cn-shenzhen.aliyuncs.com",
+		"eu-west-1-oxs":         "actiontrail.ap-northeast-1.aliyuncs.com",
+		"ap-beijing":            "cloudaudit.tencentcloudapi.com",
+		"ap-shenzhen-fsi":       "cloudaudit.ap-shenzhen-fsi.tencentcloudapi.com",
 	} {
 		var heard overheard
 		c := clientOver(&heard, Access{Region: region})

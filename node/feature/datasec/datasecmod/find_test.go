@@ -10,7 +10,12 @@ import (
 
 func TestFindListsWhatItCouldNotRead(t *testing.T) {
 	dir := t.TempDir()
-	for name, content := range map[string]string{"guarded.xlsx": "\x02\x9c\x00\xe7", "short.doc": `{\rtf1 a`, "clean.txt": "a", "program": "\x7fELF\x00"} {
+	for name, content := range map[string]string{
+		"guarded.xlsx": "\x02\x9c\x00\xe7",
+		"short.doc":    `{\rtf1 a`,
+		"clean.txt":    "a",
+		"program":      "\x7fELF\x00",
+	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}

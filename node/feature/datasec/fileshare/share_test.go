@@ -26,7 +26,8 @@ func check(t *testing.T, err error) {
 func tree(t *testing.T) string {
 	dir := t.TempDir()
 	check(t, errors.Join(os.MkdirAll(dir+"/docs/低保"+strings.Repeat("/d", depthMax), 0o700),
-		os.WriteFile(dir+"/docs/低保/名单.txt", []byte("张伟"), 0o600), os.WriteFile(dir+"/docs/skipped", nil, 0o600), os.Symlink("/etc", dir+"/docs/out")))
+		os.WriteFile(dir+"/docs/低保/名单.txt", []byte("张伟"), 0o600), os.WriteFile(dir+"/docs/skipped", nil, 0o600),
+		os.Symlink("/etc", dir+"/docs/out")))
 	return dir
 }
 
@@ -34,15 +35,16 @@ func walk(t *testing.T, s *Share, err error) {
 	check(t, err)
 	defer s.Close()
 	var got []string
-	check(t, s.Walk(func(name string) bool { return name == "skipped" }, func(name string, _ fs.FileInfo, err error) error {
-		if err != nil {
-			got = append(got, err.Error())
-			return nil
-		}
-		text, err := fs.ReadFile(s, name)
-		got = append(got, name+" "+string(text))
-		return err
-	}))
+	check(t, s.Walk(func(name string) bool { return name == "skipped" },
+		func(name string, _ fs.FileInfo, err error) error {
+			if err != nil {
+				got = append(got, err.Error())
+				return nil
+			}
+			text, err := fs.ReadFile(s, name)
+			got = append(got, name+" "+string(text))
+			return err
+		}))
 	if !slices.Equal(got, []string{"低保/名单.txt 张伟", ErrTooDeep.Error()}) {
 		t.Errorf("%q", got)
 	}
@@ -86,8 +88,11 @@ func TestAShareOfSamba(t *testing.T) {
 	testenv.Root(t)
 	server := testenv.Unpacked(t, "samba")
 	state := t.TempDir()
-	config, text := state+"/smb.conf", "[global]\nload printers = no\nserver signing = mandatory\nlog file = "+state+"/log\n"
-	for _, key := range []string{"private dir", "lock directory", "state directory", "cache directory", "pid directory", "ncalrpc dir"} {
+	config, text := state+"/smb.conf", "[global]\nload printers = no\nserver signing = mandatory\nlog file = "+state+
+		"/log\n"
+	for _, key := range []string{
+		"private dir", "lock directory", "state directory", "cache directory", "pid directory", "ncalrpc dir",
+	} {
 		text += fmt.Sprintf("%s = %s\n", key, state)
 	}
 	check(t, os.WriteFile(config, []byte(text+"[office]\npath = "+tree(t)+"\n"), 0o600))

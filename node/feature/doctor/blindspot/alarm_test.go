@@ -25,10 +25,18 @@ func TestLosses(t *testing.T) {
 	}{
 		"a few":                {sensor.Loss{Read: 10, Dropped: 99}, sensor.Loss{Read: 10, Dropped: 99}, ""},
 		"below one in hundred": {sensor.Loss{Read: 99_100, Dropped: 900}, sensor.Loss{Read: 99_100, Dropped: 900}, ""},
-		"a burst just now":     {sensor.Loss{Read: 780, Dropped: 220}, sensor.Loss{Read: 1e6, Dropped: 220}, "packet_drops warning"},
-		"minutes ago":          {sensor.Loss{Read: 780}, sensor.Loss{Read: 9900, Dropped: 100}, "packet_drops warning"},
-		"half":                 {sensor.Loss{Read: 500, Dropped: 500}, sensor.Loss{Read: 9000, Dropped: 500}, "packet_drops blind"},
-		"memory":               {sensor.Loss{}, sensor.Loss{Evictions: 1}, "traffic_memory warning"},
+		"a burst just now": {
+			sensor.Loss{Read: 780, Dropped: 220},
+			sensor.Loss{Read: 1e6, Dropped: 220},
+			"packet_drops warning",
+		},
+		"minutes ago": {sensor.Loss{Read: 780}, sensor.Loss{Read: 9900, Dropped: 100}, "packet_drops warning"},
+		"half": {
+			sensor.Loss{Read: 500, Dropped: 500},
+			sensor.Loss{Read: 9000, Dropped: 500},
+			"packet_drops blind",
+		},
+		"memory": {sensor.Loss{}, sensor.Loss{Evictions: 1}, "traffic_memory warning"},
 	} {
 		f := well()
 		losing(c.minute, c.ten)(&f)
@@ -64,12 +72,14 @@ func TestAlarm(t *testing.T) {
 			[]phase{{60, gone}, {400, fine}, {60, silent}},
 			"30 capture-no-traffic high, 350 capture-restored low, 490 capture-no-traffic high",
 		},
-		"a short outage":    {[]phase{{20, pulled}, {600, fine}}, ""},
-		"flapping":          {flapping, "130 capture-no-traffic high"},
-		"never a packet":    {[]phase{{600, begun}}, "340 capture-no-traffic high"},
-		"source is removed": {[]phase{{60, gone}, {600, func(f *Facts) { f.Capture = nil }}}, "30 capture-no-traffic high"},
-		"one burst":         {[]phase{{600, drops(5000, 2)}, {600, fine}}, ""},
-		"memory":            {[]phase{{600, losing(sensor.Loss{}, sensor.Loss{Evictions: 9})}}, ""},
+		"a short outage": {[]phase{{20, pulled}, {600, fine}}, ""},
+		"flapping":       {flapping, "130 capture-no-traffic high"},
+		"never a packet": {[]phase{{600, begun}}, "340 capture-no-traffic high"},
+		"source is removed": {
+			[]phase{{60, gone}, {600, func(f *Facts) { f.Capture = nil }}}, "30 capture-no-traffic high",
+		},
+		"one burst": {[]phase{{600, drops(5000, 2)}, {600, fine}}, ""},
+		"memory":    {[]phase{{600, losing(sensor.Loss{}, sensor.Loss{Evictions: 9})}}, ""},
 		"drops get worse": {
 			[]phase{{60, drops(200, 3)}, {60, drops(2000, 9)}, {60, drops(200, 9)}, {60, drops(2000, 9)}, {600, fine}},
 			"30 capture-drops medium, 60 capture-heavy-drops high, 530 capture-restored low",
@@ -85,7 +95,8 @@ func TestAlarm(t *testing.T) {
 				p.change(&f)
 				for _, a := range alarm.Check(f) {
 					got = append(got, fmt.Sprint(second, " ", a.Rule, " ", a.Level()))
-					if text := a.Msg + a.Metadata["title_zh"][0]; strings.Count(text, "eth1") < 2 || strings.Contains(text, "%!") {
+					if text := a.Msg +
+						a.Metadata["title_zh"][0]; strings.Count(text, "eth1") < 2 || strings.Contains(text, "%!") {
 						t.Errorf("%s is worded %s", name, text)
 					}
 				}

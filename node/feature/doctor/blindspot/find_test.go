@@ -60,17 +60,33 @@ func TestFind(t *testing.T) {
 			func(f *Facts) { *f = Facts{Reach: &notify.Reach{}} },
 			"no_source blind, no_rules blind, no_notification blind, nobody_on_duty blind",
 		},
-		"a file that has ended":  {func(f *Facts) { f.Capture[0].Kind, f.Capture[0].State = "pcap", "done" }, "no_source blind"},
-		"a city":                 {func(f *Facts) { f.Capture, f.Children, f.Detection = nil, true, api.Detection{} }, "no_source note, no_rules note"},
-		"a second node":          {func(f *Facts) { f.Capture, f.Siblings = nil, true }, "no_source note"},
-		"a probe":                {func(f *Facts) { f.Reach = nil }, ""},
-		"indicators alone":       {func(f *Facts) { f.Detection = api.Detection{Indicators: 5, Builtin: api.BuiltinOn} }, "no_rules blind"},
-		"rules for logs alone":   {func(f *Facts) { f.Detection.Signatures = 0 }, "no_rules warning"},
-		"never a packet":         {func(f *Facts) { f.Capture[0].Packets = 0 }, "no_traffic blind"},
-		"just begun":             {func(f *Facts) { f.Capture[0].Packets, f.Health["eth1"] = 0, sensor.Health{Since: f.Now} }, ""},
-		"link down":              {func(f *Facts) { f.Capture[0].State, f.Capture[0].Error = "waiting", "down" }, "no_traffic blind"},
-		"fallen silent":          {func(f *Facts) { f.Now = f.Now.Add(6 * time.Minute) }, "no_traffic blind"},
-		"broadcasts only":        {func(f *Facts) { health(f, func(h *sensor.Health) { h.LastTCP = time.Time{} }) }, "no_traffic warning"},
+		"a file that has ended": {
+			func(f *Facts) { f.Capture[0].Kind, f.Capture[0].State = "pcap", "done" }, "no_source blind",
+		},
+		"a city": {
+			func(f *Facts) { f.Capture, f.Children, f.Detection = nil, true, api.Detection{} },
+			"no_source note, no_rules note",
+		},
+		"a second node": {func(f *Facts) { f.Capture, f.Siblings = nil, true }, "no_source note"},
+		"a probe":       {func(f *Facts) { f.Reach = nil }, ""},
+		"indicators alone": {
+			func(f *Facts) { f.Detection = api.Detection{Indicators: 5, Builtin: api.BuiltinOn} },
+			"no_rules blind",
+		},
+		"rules for logs alone": {func(f *Facts) { f.Detection.Signatures = 0 }, "no_rules warning"},
+		"never a packet":       {func(f *Facts) { f.Capture[0].Packets = 0 }, "no_traffic blind"},
+		"just begun": {
+			func(f *Facts) { f.Capture[0].Packets, f.Health["eth1"] = 0, sensor.Health{Since: f.Now} }, "",
+		},
+		"link down": {
+			func(f *Facts) { f.Capture[0].State, f.Capture[0].Error = "waiting", "down" },
+			"no_traffic blind",
+		},
+		"fallen silent": {func(f *Facts) { f.Now = f.Now.Add(6 * time.Minute) }, "no_traffic blind"},
+		"broadcasts only": {
+			func(f *Facts) { health(f, func(h *sensor.Health) { h.LastTCP = time.Time{} }) },
+			"no_traffic warning",
+		},
 		"a quiet input besides":  {func(f *Facts) { f.Inputs = syslog }, "no_traffic warning"},
 		"a quiet input alone":    {func(f *Facts) { f.Capture, f.Inputs = nil, syslog }, "no_traffic blind"},
 		"a robot and no roster":  {func(f *Facts) { f.Reach.OnDuty = false }, "nobody_on_duty warning"},
@@ -99,7 +115,8 @@ func TestOfReplayNamesEveryFault(t *testing.T) {
 		{Kind: pipeline.FaultVLAN},
 		{Kind: pipeline.FaultBadChecksum, Count: 1, Of: 500},
 	}
-	if got, want := brief(t, OfReplay(faults, api.Detection{})), "no_rules blind, bad_checksum warning, midstream note"; got != want {
+	if got, want := brief(t, OfReplay(faults, api.Detection{})),
+		"no_rules blind, bad_checksum warning, midstream note"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

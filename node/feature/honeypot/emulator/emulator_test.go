@@ -45,10 +45,12 @@ func FuzzPlay(f *testing.F) {
 	f.Add("POST /login HTTP/1.1\r\nContent-Length: 10\r\n\r\npassword=1")
 	f.Add("*2\r\n$4\r\nauth\r\n$1\r\n\x1b\r\n*9999999999\r\n$-1\r\n")
 	f.Add("\x21\x00\x00\x01" + zeros(33) + "\x05\x00\x00\x00\x03show")
-	f.Add("\x00\x00\x00\x0a\xffSMBSMB 2.\x00\x00\x00\x80\xfeSMB" + zeros(8) + "\x01" + zeros(51) + ntlmSignature + "\x03" + strings.Repeat("\xff", 55))
+	f.Add("\x00\x00\x00\x0a\xffSMBSMB 2.\x00\x00\x00\x80\xfeSMB" + zeros(8) + "\x01" + zeros(51) + ntlmSignature +
+		"\x03" + strings.Repeat("\xff", 55))
 	f.Fuzz(func(t *testing.T, said string) {
 		tell := func(l Line) {
-			if text := l.Text + l.Answer; !utf8.ValidString(text) || strings.ContainsAny(text, "\x00\x1b\r") || len(text) > 1300 {
+			if text := l.Text + l.Answer; !utf8.ValidString(text) || strings.ContainsAny(text, "\x00\x1b\r") ||
+				len(text) > 1300 {
 				t.Errorf("it tells %q", text)
 			}
 		}

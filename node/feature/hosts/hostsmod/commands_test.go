@@ -14,9 +14,16 @@ import (
 func TestChangesSayWhichAreAcceptedAndHowManyMoreThereAre(t *testing.T) {
 	f := func(kept, waiting, accepted int, last string) {
 		t.Helper()
-		h := &hosts.Host{Row: hosts.Row{Changed: waiting}, Changes: []integrity.Change{{Path: "/bin/sh", What: "content", Package: "dash"}}}
+		h := &hosts.Host{
+			Row:     hosts.Row{Changed: waiting},
+			Changes: []integrity.Change{{Path: "/bin/sh", What: "content", Package: "dash"}},
+		}
 		for i := range kept {
-			h.Changes = append(h.Changes, integrity.Change{Path: fmt.Sprint("/www/", i), What: "added", At: time.Date(2026, 12, 22, 20, 9, 0, 0, time.UTC)})
+			h.Changes = append(h.Changes, integrity.Change{
+				Path: fmt.Sprint("/www/", i),
+				What: "added",
+				At:   time.Date(2026, 12, 22, 20, 9, 0, 0, time.UTC),
+			})
 		}
 		lines := changeLines(command.Env{}, h)
 		if n := strings.Count(fmt.Sprint(lines...), "(accepted)"); n != accepted || lines[len(lines)-1] != last {

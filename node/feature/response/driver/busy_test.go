@@ -20,7 +20,8 @@ func TestAProfileNamesTheAnswersThatAreRepeated(t *testing.T) {
 				}
 				return "zone a", nil
 			}}
-			if _, err := must(d.Open(t.Context(), func(Exchange) {})).Find(t.Context(), job); !errors.Is(err, want) || errors.Is(err, ErrRefused) {
+			if _, err := must(d.Open(t.Context(),
+				func(Exchange) {})).Find(t.Context(), job); !errors.Is(err, want) || errors.Is(err, ErrRefused) {
 				t.Errorf("busy %d times: %v", busyFor, err)
 			}
 		})
@@ -50,9 +51,14 @@ func TestACloudsAnswersAreToldApart(t *testing.T) {
 }
 
 func TestTencentsRulesAreAskedAtTheHostOfVPC(t *testing.T) {
-	for _, address := range []string{"https://cvm.tencentcloudapi.com", "https://cvm.ap-shenzhen-fsi.tencentcloudapi.com", "https://api.cloud.test"} {
+	for _, address := range []string{
+		"https://cvm.tencentcloudapi.com",
+		"https://cvm.ap-shenzhen-fsi.tencentcloudapi.com",
+		"https://api.cloud.test",
+	} {
 		r := restTransport{device: &Device{Access: Access{Address: address}, Profile: &Profile{Sign: "tencent/cvm"}}}
-		if got := r.origin(Step{service: "vpc"}); got != strings.Replace(address, "cvm", "vpc", 1) || r.origin(Step{}) != address {
+		if got := r.origin(Step{service: "vpc"}); got != strings.Replace(address, "cvm", "vpc", 1) ||
+			r.origin(Step{}) != address {
 			t.Errorf("%s: %s", address, got)
 		}
 	}
@@ -64,9 +70,17 @@ func FuzzSecurityGroups(f *testing.F) {
 	f.Add(`null`)
 	f.Fuzz(func(t *testing.T, answer string) {
 		for name := range securityGroupPaths {
-			d := &Device{Profile: must(Read([]byte(Shipped()[name]))), Access: Access{Settings: map[string]string{"vpc": "v", "quarantine": "q"}}}
+			d := &Device{
+				Profile: must(Read([]byte(Shipped()[name]))),
+				Access:  Access{Settings: map[string]string{"vpc": "v", "quarantine": "q"}},
+			}
 			line := Agents(func(context.Context, []string) (string, error) { return answer, nil })
-			s, j := &Session{profile: d.Profile, transport: line, values: d.values(), record: func(Exchange) {}}, Job{Act: "isolate", Target: job.Target}
+			s, j := &Session{
+				profile:   d.Profile,
+				transport: line,
+				values:    d.values(),
+				record:    func(Exchange) {},
+			}, Job{Act: "isolate", Target: job.Target}
 			_, _ = s.Find(t.Context(), j)
 			if warning, err := s.Verify(t.Context(), j); warning == "" && err == nil && !strings.Contains(answer, "{") {
 				t.Errorf("%s: %q passes for a closed group", name, answer)

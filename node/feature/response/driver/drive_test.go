@@ -71,7 +71,10 @@ func TestAnApplianceIsKnownByItsCertificateAndSecretsStayOffTheRecord(t *testing
 		}
 	}))
 	defer server.Close()
-	d := &Device{Profile: must(Read([]byte(appliance))), Access: Access{Address: server.URL, Secret: "wrong", Fingerprint: "SHA256:other"}}
+	d := &Device{
+		Profile: must(Read([]byte(appliance))),
+		Access:  Access{Address: server.URL, Secret: "wrong", Fingerprint: "SHA256:other"},
+	}
 	_, err := d.Open(t.Context(), nil)
 	d.Fingerprint = fingerprint(server.Certificate())
 	wantError(t, err, d.Fingerprint)
@@ -91,7 +94,11 @@ func TestAHostileDevice(t *testing.T) {
 	p := must(Read([]byte(appliance)))
 	p.Via, p.Open = ViaAgent, nil
 	for why, answer := range map[string]string{
-		"not fit": "zone a;reboot", "named 2": "zone a\nzone b", "names no zone": "\xff", "longer than": strings.Repeat("x", answerBytesMax+1), "no answer": "",
+		"not fit":       "zone a;reboot",
+		"named 2":       "zone a\nzone b",
+		"names no zone": "\xff",
+		"longer than":   strings.Repeat("x", answerBytesMax+1),
+		"no answer":     "",
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			d := &Device{Profile: p, Agents: func(ctx context.Context, _ []string) (string, error) {
@@ -140,7 +147,8 @@ func TestAnAddressIsNotFoundInALongerOne(t *testing.T) {
 		"2001:db8::1:5, 2001:db8::1/128": true,
 		"2001:db8::1: denied":            true,
 	} {
-		if got, err := (Check{Present: "${address}"}).evaluate(Values{"address": {"2001:db8::1"}}, answer, nil); err != nil || got != want {
+		if got, err := (Check{Present: "${address}"}).evaluate(Values{"address": {"2001:db8::1"}}, answer,
+			nil); err != nil || got != want {
 			t.Errorf("%q: %v, %v", answer, got, err)
 		}
 	}

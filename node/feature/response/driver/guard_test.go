@@ -17,7 +17,11 @@ func TestDevicesPassTheAddressGuard(t *testing.T) {
 		if name == "inner.test" {
 			want = egresstest.ErrStopped
 		}
-		for via, address := range map[string]string{ViaHTTP: "https://" + name, ViaSSH: name + ":22", ViaShell: name + ":22"} {
+		for via, address := range map[string]string{
+			ViaHTTP:  "https://" + name,
+			ViaSSH:   name + ":22",
+			ViaShell: name + ":22",
+		} {
 			d := &Device{Profile: &Profile{Via: via}, Access: Access{Address: address, User: "u", Secret: "s"}}
 			l, err := d.dial(ctx)
 			if err == nil {

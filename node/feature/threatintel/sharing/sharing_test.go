@@ -50,7 +50,12 @@ func (s signer) record(items ...item) []byte { return must(pack(s.chain[0].Site(
 func address(n int, version int64) item {
 	c := must(claim.Parse("", fmt.Sprintf("203.0.113.%d", n)))
 	c.Confidence, c.Seen = 90, time.Now()
-	return item{ID: indicators.id(c.Key()), Version: version, Indicator: &c, Evidence: threatintel.Evidence{Basis: BasisHand}}
+	return item{
+		ID:        indicators.id(c.Key()),
+		Version:   version,
+		Indicator: &c,
+		Evidence:  threatintel.Evidence{Basis: BasisHand},
+	}
 }
 
 // province has two cities, an empty library, and a ledger into which tests put what has arrived.
@@ -69,7 +74,9 @@ func (*province) Guards() func(*claim.Claim) string       { return func(*claim.C
 func (*province) Sightings(string) []threatintel.Sighting { return nil }
 func (*province) Changed() <-chan struct{}                { return nil }
 
-func (p *province) Read(_ context.Context, _ wire.Class, from uint64, _ int, show func(identity.Site, []byte)) (uint64, error) {
+func (p *province) Read(
+	_ context.Context, _ wire.Class, from uint64, _ int, show func(identity.Site, []byte),
+) (uint64, error) {
 	for i := int(from) - 1; i < len(p.records); i++ {
 		show(p.origins[i], p.records[i])
 	}
@@ -78,11 +85,26 @@ func (p *province) Read(_ context.Context, _ wire.Class, from uint64, _ int, sho
 
 func newProvince(t testing.TB) *province {
 	key, docs := must(gmcrypto.GenerateKey()), docstoretest.New(t)
-	p := &province{t: t, root: signer{key, []*identity.Certificate{must(identity.NewRoot(key, "440000", "top", time.Now().Add(-time.Hour), 365*claim.Day))}}}
+	p := &province{
+		t: t,
+		root: signer{
+			key,
+			[]*identity.Certificate{
+				must(identity.NewRoot(key, "440000", "top", time.Now().Add(-time.Hour), 365*claim.Day)),
+			},
+		},
+	}
 	p.leader = &leader{positions: map[string]uint64{}, lastInputs: map[string]any{}, Service: New(Config{
-		Site: "440000", Tree: &topology.Lineage{}, Docs: docs, Decisions: OpenDecisions(docs), Intel: p, Ledger: p, Trust: identity.NewTrust(p.root.chain[0]),
-		Logger: slog.New(slog.DiscardHandler), Raise: func(*alert.Alert) { p.alerts++ },
-		Children: func() ([]identity.Site, error) { return []identity.Site{"440100", "440300"}, nil },
+		Site:      "440000",
+		Tree:      &topology.Lineage{},
+		Docs:      docs,
+		Decisions: OpenDecisions(docs),
+		Intel:     p,
+		Ledger:    p,
+		Trust:     identity.NewTrust(p.root.chain[0]),
+		Logger:    slog.New(slog.DiscardHandler),
+		Raise:     func(*alert.Alert) { p.alerts++ },
+		Children:  func() ([]identity.Site, error) { return []identity.Site{"440100", "440300"}, nil },
 	})}
 	return p
 }
@@ -110,7 +132,8 @@ func TestARelayThatAltersOrInventsIsCaught(t *testing.T) {
 		[]byte("{}"),
 	}
 	for i, record := range forgeries {
-		if got := p.gets("440106", record); got.Total != 0 || got.Refused[0] != (RefusedReports{Child: "440100", Forged: i + 1}) || p.alerts != i+1 {
+		if got := p.gets("440106", record); got.Total != 0 ||
+			got.Refused[0] != (RefusedReports{Child: "440100", Forged: i + 1}) || p.alerts != i+1 {
 			t.Errorf("forgery %d: %+v, %d alerts", i, got, p.alerts)
 		}
 	}
@@ -136,7 +159,10 @@ func TestRepeatsAndReplaysChangeNothing(t *testing.T) {
 func TestACityIsOneWitnessAlsoForACountyThatHasMovedAway(t *testing.T) {
 	p := newProvince(t)
 	must(0, p.SetRules(t.Context(), SharingRules{Sites: 2}))
-	p.cfg.Tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{"440106": {Parent: "440300"}}})
+	p.cfg.Tree.Set(&topology.Document{
+		Top:    "440000",
+		Places: map[identity.Site]topology.Place{"440106": {Parent: "440300"}},
+	})
 	city, loud := p.root.child("440100"), address(1, 1)
 	loud.Indicator.Severity, loud.Indicator.Confidence = 1, 100
 	for _, invented := range []identity.Site{"440106", "440198", "440199"} {
@@ -145,7 +171,8 @@ func TestACityIsOneWitnessAlsoForACountyThatHasMovedAway(t *testing.T) {
 		}
 	}
 	p.gets("440300", p.root.child("440300").record(address(1, 1)))
-	if list, _, _ := p.cfg.Decisions.Indicators(); len(list) != 1 || list[0].AlertOnly || list[0].Severity != 2 || list[0].Confidence != 90 {
+	if list, _, _ := p.cfg.Decisions.Indicators(); len(list) != 1 || list[0].AlertOnly || list[0].Severity != 2 ||
+		list[0].Confidence != 90 {
 		t.Errorf("adopted: %+v", list)
 	}
 }
@@ -163,9 +190,11 @@ func TestAFloodCostsOnlyTheFlooder(t *testing.T) {
 		}
 		return taken
 	}
-	got := fmt.Sprint(send("440106", 9), send("44010601", 9), send("440111", 2), send("440198", 9), send("440199", 9), send("440305", 3))
+	got := fmt.Sprint(send("440106", 9), send("44010601", 9), send("440111", 2), send("440198", 9), send("440199", 9),
+		send("440305", 3))
 	if got != "3 0 2 3 0 3" {
-		t.Errorf("taken of a county, a site below it, its sister, two invented ones and a county of another city: %s", got)
+		t.Errorf("taken of a county, a site below it, its sister, two invented ones and a county of another city: %s",
+			got)
 	}
 	in.addItem("440106", item{ID: address(1, 0).ID, Version: 2, Withdrawn: true})
 	must(0, p.commit(t.Context(), "", "", in.changes()))
@@ -176,7 +205,11 @@ func TestAFloodCostsOnlyTheFlooder(t *testing.T) {
 
 func FuzzItem(f *testing.F) {
 	f.Add(must(json.Marshal(address(1, 1))))
-	f.Add(must(json.Marshal(item{ID: lessons.id("440106-1"), Version: 1, Lesson: &Lesson{Case: "440106-1", Advice: "备份"}})))
+	f.Add(must(json.Marshal(item{
+		ID:      lessons.id("440106-1"),
+		Version: 1,
+		Lesson:  &Lesson{Case: "440106-1", Advice: "备份"},
+	})))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		if _, err := unpack("440106", identity.NewTrust(), text); err == nil {
 			t.Error("believed without a root of trust")

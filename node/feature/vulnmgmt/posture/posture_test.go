@@ -83,10 +83,14 @@ func (s *site) alert(rule, source, target string, stage correlate.Stage) {
 
 func TestAPathIsGoneWhenItsWeaknessIsMendedNotWhenAccepted(t *testing.T) {
 	s := newSite(t, county)
-	s.found.add(vulnmgmttest.Database, asset.OpenPort{Port: 3306, Clients: []netip.Addr{netip.MustParseAddr(vulnmgmttest.Portal)}})
+	s.found.add(vulnmgmttest.Database, asset.OpenPort{
+		Port:    3306,
+		Clients: []netip.Addr{netip.MustParseAddr(vulnmgmttest.Portal)},
+	})
 	s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 	path := vulnmgmttest.Must(s.Paths(t.Context(), "")).Paths[0]
-	vulnmgmttest.AssertPrints(t, "outside 门户 CVE-2021-44228 access 学籍库", path[0].How, path[0].Name, path[0].Vulnerability.Number, path[1].How, path[1].Name)
+	vulnmgmttest.AssertPrints(t, "outside 门户 CVE-2021-44228 access 学籍库", path[0].How, path[0].Name,
+		path[0].Vulnerability.Number, path[1].How, path[1].Name)
 	vulnmgmttest.Must(s.cfg.Vulnerabilities.Decide(t.Context(), "huang", path[0].Vulnerability.ID, vulnmgmt.Verdict{
 		State:  vulnmgmt.Accepted,
 		Reason: "-",
@@ -108,13 +112,15 @@ func TestEveryInputOpensTheAssetsThatItCounts(t *testing.T) {
 	var counted []string
 	for _, part := range vulnmgmttest.Must(s.Overview(t.Context(), "")).Parts {
 		for _, in := range part.Inputs {
-			if vulnmgmttest.AssertPrints(t, fmt.Sprint(in.Count), vulnmgmttest.Must(s.Assets(t.Context(), Filter{Only: in.Name})).Total); in.Count > 0 {
+			if vulnmgmttest.AssertPrints(t, fmt.Sprint(in.Count),
+				vulnmgmttest.Must(s.Assets(t.Context(), Filter{Only: in.Name})).Total); in.Count > 0 {
 				counted = append(counted, fmt.Sprint(in.Name, " ", in.Count, "/", in.Among))
 			}
 		}
 	}
 	vulnmgmttest.AssertPrints(t,
-		"[attacked 1/4 fallen 1/4 unregistered 1/4 important_reachable 1/1 unsurveyed 2/4 surveyed_weak 2/2 data_weak 1/1 unanswered 1/1]", counted)
+		"[attacked 1/4 fallen 1/4 unregistered 1/4 important_reachable 1/1 unsurveyed 2/4 surveyed_weak 2/2 data_weak 1/1 unanswered 1/1]",
+		counted)
 	for i, a := range vulnmgmttest.Must(s.Assets(t.Context(), Filter{Limit: 4})).Rows {
 		vulnmgmttest.AssertPrints(t, []string{"23 门户", "16 学籍库", "13 打印机", "0"}[i], a.Rating.Risk.Value, a.Name)
 	}
@@ -137,13 +143,18 @@ func TestAPackageShowsWhoIsExposedAndWhoFellWhen(t *testing.T) {
 		s := newSite(t, county)
 		vulnmgmttest.InstallCatalogs(t, s.cfg.Vulnerabilities)
 		vulnmgmttest.Run(t, s.cfg.Vulnerabilities.Run)
-		for host, version := range map[string]string{vulnmgmttest.Portal: "2.14.1", vulnmgmttest.Database: "2.3", vulnmgmttest.Printer: "1.2"} {
+		for host, version := range map[string]string{
+			vulnmgmttest.Portal:   "2.14.1",
+			vulnmgmttest.Database: "2.3",
+			vulnmgmttest.Printer:  "1.2",
+		} {
 			s.take(vulnmgmttest.Log4j(host, version))
 		}
 		vulnmgmttest.AdvanceTime(time.Minute)
 		vulnmgmttest.InstallCatalogs(t, s.cfg.Vulnerabilities, vulnmgmttest.Log4Shell)
 		vulnmgmttest.AdvanceTime(time.Second)
-		vulnmgmttest.AssertPrints(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Now.Vulnerable)
+		vulnmgmttest.AssertPrints(t,
+			"2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Now.Vulnerable)
 		s.alert("9001", "203.0.113.9", vulnmgmttest.Portal, correlate.Access)
 		s.alert("7", "203.0.113.9", vulnmgmttest.Printer, correlate.Execution) // another story
 		vulnmgmttest.AdvanceTime(time.Hour)
@@ -154,13 +165,15 @@ func TestAPackageShowsWhoIsExposedAndWhoFellWhen(t *testing.T) {
 		for _, h := range vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Hours {
 			hours = append(hours, fmt.Sprint(h.Vulnerable, h.Attacked, h.Compromised, h.Fixed))
 		}
-		vulnmgmttest.AssertPrints(t, "0 0 0 0, 2 0 0 0, 2 1 0 0, 2 1 1 0, 1 1 1 1", strings.Join(slices.Compact(hours), ", "))
+		vulnmgmttest.AssertPrints(t, "0 0 0 0, 2 0 0 0, 2 1 0 0, 2 1 1 0, 1 1 1 1",
+			strings.Join(slices.Compact(hours), ", "))
 		warning := vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{
 			Kind:   cases.KindWarning,
 			Colour: "yellow",
 			Title:  "关于CNNVD-202112-799的预警",
 		}))
-		vulnmgmttest.AssertPrints(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Warning: warning.Number})).Total)
+		vulnmgmttest.AssertPrints(t,
+			"2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Warning: warning.Number})).Total)
 	})
 }
 
@@ -185,7 +198,11 @@ func TestAKeyPeriodShortensTheCycle(t *testing.T) {
 		vulnmgmttest.AdvanceTime(day)
 		o := vulnmgmttest.Must(s.Overview(t.Context(), ""))
 		vulnmgmttest.AssertPrints(t, "24h0m0s 2 3", o.Cycle.Every, len(o.Trend), o.Yesterday.Assets)
-		vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{Kind: cases.KindPeriod, Title: "两会", Until: time.Now().Add(day)}))
+		vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{
+			Kind:  cases.KindPeriod,
+			Title: "两会",
+			Until: time.Now().Add(day),
+		}))
 		vulnmgmttest.AdvanceTime(5 * time.Hour)
 		o = vulnmgmttest.Must(s.Overview(t.Context(), ""))
 		vulnmgmttest.AssertPrints(t, "1h0m0s 6 两会", o.Cycle.Every, len(o.Trend), o.Cycle.Title)
@@ -197,18 +214,28 @@ func TestTheReportHasRisksAndTheirTreatment(t *testing.T) {
 		s := newSite(t, county)
 		s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 		saved := vulnmgmttest.Must(s.Save(t.Context(), Entry{
-			Asset: "机房", Threat: "nature", Kind: "operational", Vulnerability: "位于地下", Treatment: "avoid", Plan: "迁入政务云", Owner: "信息中心",
-			Factors: risk.Factors{Availability: 5, Threat: 1, Weakness: 4},
+			Asset:         "机房",
+			Threat:        "nature",
+			Kind:          "operational",
+			Vulnerability: "位于地下",
+			Treatment:     "avoid",
+			Plan:          "迁入政务云",
+			Owner:         "信息中心",
+			Factors:       risk.Factors{Availability: 5, Threat: 1, Weakness: 4},
 		}))
 		vulnmgmttest.AdvanceTime(8 * day)
-		vulnmgmttest.AssertPrints(t, "true false", vulnmgmttest.Must(s.Entries())[0].Stale, vulnmgmttest.Must(s.Save(t.Context(), *saved.Entry)).Stale)
+		vulnmgmttest.AssertPrints(t, "true false", vulnmgmttest.Must(s.Entries())[0].Stale,
+			vulnmgmttest.Must(s.Save(t.Context(), *saved.Entry)).Stale)
 		blocks := vulnmgmttest.Must(s.Report(t.Context(), Filter{})).Blocks
-		vulnmgmttest.AssertPrints(t, "[[1 门户 10.1.0.1 技术：CVE-2021-44228 2 4 5 23 高] [2 机房 运行：位于地下（自然威胁；已有措施：无） 5 1 4 14 中]]", blocks[6].Table.Rows)
+		vulnmgmttest.AssertPrints(t,
+			"[[1 门户 10.1.0.1 技术：CVE-2021-44228 2 4 5 23 高] [2 机房 运行：位于地下（自然威胁；已有措施：无） 5 1 4 14 中]]",
+			blocks[6].Table.Rows)
 		vulnmgmttest.AssertPrints(t, "[[1 降低 升级到 2.15.0 或更高版本 教育局] [2 规避 迁入政务云 信息中心]]", blocks[8].Table.Rows)
 	})
 }
 
-// BenchmarkAMillion takes in ten vulnerabilities, of 5000 flaws, on each of 100 000 machines. Run it with -benchtime 3x -v.
+// BenchmarkAMillion takes in ten vulnerabilities, of 5000 flaws, on each of 100 000 machines. Run it with -benchtime 3x
+// -v.
 func BenchmarkAMillion(b *testing.B) {
 	s, ctx, began := newSite(b, county), b.Context(), cpu()
 	for thousand := range 100 {
@@ -223,8 +250,11 @@ func BenchmarkAMillion(b *testing.B) {
 			for i := range 10 {
 				flaw := (n*7919 + i*(1+n%499)) % 5000
 				survey.Findings = append(survey.Findings, vuln.Finding{
-					Host: vuln.Host{Address: addr.String()}, Port: 443, IDs: []string{fmt.Sprint("CVE-2024-", flaw)},
-					Title: fmt.Sprint("Remote code execution in product ", flaw), Severity: vuln.Low + vuln.Severity(flaw%4),
+					Host:     vuln.Host{Address: addr.String()},
+					Port:     443,
+					IDs:      []string{fmt.Sprint("CVE-2024-", flaw)},
+					Title:    fmt.Sprint("Remote code execution in product ", flaw),
+					Severity: vuln.Low + vuln.Severity(flaw%4),
 				})
 			}
 		}
@@ -237,7 +267,8 @@ func BenchmarkAMillion(b *testing.B) {
 		f.Limit = 100
 		return vulnmgmttest.Must(s.cfg.Vulnerabilities.List(f)).Total
 	}
-	b.Logf("%d weaknesses taken in with %v of CPU; heap %d MB", list(vulnmgmt.Filter{}), cpu()-began, memory.HeapAlloc>>20)
+	b.Logf("%d weaknesses taken in with %v of CPU; heap %d MB", list(vulnmgmt.Filter{}), cpu()-began,
+		memory.HeapAlloc>>20)
 	measure := func(name string, ask func()) {
 		b.Run(name, func(b *testing.B) {
 			ask()

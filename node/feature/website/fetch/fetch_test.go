@@ -45,7 +45,8 @@ func TestHostileSites(t *testing.T) {
 		if errors.Is(c.want, ErrTimeout) {
 			client.Timeout = 50 * time.Millisecond
 		}
-		if a := client.Get(egresstest.Context(t.Context(), nil, server.Listener.Addr()), site, nil); !errors.Is(a.Err, c.want) || len(a.Body) > BodyMax+1 {
+		if a := client.Get(egresstest.Context(t.Context(), nil, server.Listener.Addr()), site,
+			nil); !errors.Is(a.Err, c.want) || len(a.Body) > BodyMax+1 {
 			t.Errorf("a site that %s: %v after %d bytes, want %v", name, a.Err, len(a.Body), c.want)
 		}
 		server.Close()
@@ -73,7 +74,11 @@ func TestGuard(t *testing.T) {
 		"224.0.0.1":             never,
 	} {
 		a := netip.MustParseAddr(address)
-		if got := [3]bool{n.checkAddress(a, false, true) == nil, n.checkAddress(a, true, false) == nil, n.checkAddress(a, true, true) == nil}; got != want {
+		if got := [3]bool{
+			n.checkAddress(a, false, true) == nil,
+			n.checkAddress(a, true, false) == nil,
+			n.checkAddress(a, true, true) == nil,
+		}; got != want {
 			t.Errorf("%s is open to a page's request, a website, one that is inside: %v, want %v", address, got, want)
 		}
 	}

@@ -18,7 +18,9 @@ func TestDNSExploitsAreFoundInSIGRedAndInNoOtherCapture(t *testing.T) {
 	if len(captures) < 50 {
 		t.Fatalf("only %d captures", len(captures))
 	}
-	list := slices.DeleteFunc(must(behavior.Load(nil, rule.Options{})), func(s *scenario.Scenario) bool { return !strings.HasPrefix(s.Name, "dns-exploit-") })
+	list := slices.DeleteFunc(must(behavior.Load(nil, rule.Options{})), func(s *scenario.Scenario) bool {
+		return !strings.HasPrefix(s.Name, "dns-exploit-")
+	})
 	var found []string
 	for _, file := range captures {
 		judge, raised := counter(list, &scenario.Memory{})

@@ -30,11 +30,13 @@ func (d indicators) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return intel.NewEventEvaluator(d.set, func() *intel.Patterns { return nil }, emit)
 }
 
-// publicIndicators are those of ET Open and of the samples, behind MISP's warning lists. None was taken from a recording.
+// publicIndicators are those of ET Open and of the samples, behind MISP's warning lists. None was taken from a
+// recording.
 func publicIndicators() engine.Detector {
 	var values strings.Builder
 	for line := range strings.Lines(etOpen()) {
-		if found := named.FindStringSubmatch(line); found != nil && strings.Count(line, "content:") == 1 && !strings.Contains(line, "pcre:") {
+		if found := named.FindStringSubmatch(line); found != nil && strings.Count(line, "content:") == 1 &&
+			!strings.Contains(line, "pcre:") {
 			values.WriteString(found[1] + "\n")
 		}
 	}

@@ -66,7 +66,8 @@ func entropy(n dnswatch.Name) (bits float64) {
 
 func TestGeneratedNames(t *testing.T) {
 	c, m := begin(t), must(dnswatch.Shipped())
-	ruleName, ruleBatch := corpus.Threshold(corpus.Scores(c.Calibrate.All(), entropy), 0.005), corpus.Threshold(c.Calibrate.Batches(entropy), 0.005)
+	ruleName, ruleBatch := corpus.Threshold(corpus.Scores(c.Calibrate.All(), entropy), 0.005),
+		corpus.Threshold(c.Calibrate.Batches(entropy), 0.005)
 	type result struct{ names, batches, ruleNames, ruleBatches share }
 	measure := func(title string, l corpus.Lists) result {
 		all, batches := l.All(), l.Batches(m.ScoreName)
@@ -82,7 +83,8 @@ func TestGeneratedNames(t *testing.T) {
 			measure(source+note, corpus.Lists{source: l[source]})
 		}
 	}
-	head("taken for generated", "names", "one name", "20 names", "20 that failed", "entropy: one name", "entropy: 20 names")
+	head("taken for generated", "names", "one name", "20 names", "20 that failed", "entropy: one name",
+		"entropy: 20 names")
 	ordinary := measure("**ordinary names**", c.Test)
 	each("", c.Test)
 	left := measure("**families left out of training**", c.LeftOut)

@@ -107,7 +107,8 @@ func (o *office) every(seconds float64, n int, do func(i int)) {
 }
 
 func (o *office) login(from, user, outcome string) {
-	o.add("sshd", from, gateway, 22, event.EventCategory, "authentication", event.UserName, user, event.EventOutcome, outcome)
+	o.add("sshd", from, gateway, 22, event.EventCategory, "authentication", event.UserName, user, event.EventOutcome,
+		outcome)
 }
 
 func (o *office) flow(from, to string, port, bytes int) {
@@ -126,7 +127,8 @@ func (o *office) ping(from, to string) {
 
 // ssh is a session in which the server sends so many bytes.
 func (o *office) ssh(from string, bytes int) {
-	o.add("ssh", from, gateway, 22, event.SourcePackets, 20, event.DestinationPackets, bytes/200, event.DestinationBytes, bytes)
+	o.add("ssh", from, gateway, 22, event.SourcePackets, 20, event.DestinationPackets, bytes/200,
+		event.DestinationBytes, bytes)
 }
 
 func (o *office) tls(from, to, name string) {
@@ -134,20 +136,24 @@ func (o *office) tls(from, to, name string) {
 }
 
 func (o *office) http(from, method, path, query string, status int) {
-	o.add("http", from, portal, 80, event.HTTPRequestMethod, method, event.URLPath, path, event.URLOriginal, path+query, event.HTTPResponseStatusCode, status,
+	o.add("http", from, portal, 80, event.HTTPRequestMethod, method, event.URLPath, path, event.URLOriginal,
+		path+query, event.HTTPResponseStatusCode, status,
 		event.UserAgentOriginal, "Mozilla/5.0 (Windows NT 10.0; Win64; x64)")
 }
 
 func (o *office) upload(from, name string) {
-	o.add("http", from, portal, 80, event.FileDirection, "to_server", event.FileName, name, event.UserAgentOriginal, "Mozilla/5.0 (X11; Linux x86_64)")
+	o.add("http", from, portal, 80, event.FileDirection, "to_server", event.FileName, name, event.UserAgentOriginal,
+		"Mozilla/5.0 (X11; Linux x86_64)")
 }
 
 func (o *office) sql(from, operation, rest string, rows int) {
-	o.add("mysql", from, database, 3306, event.DBOperation, operation, event.DBStatement, operation+" "+rest, event.DBRows, rows, event.EventOutcome, "success")
+	o.add("mysql", from, database, 3306, event.DBOperation, operation, event.DBStatement, operation+" "+rest,
+		event.DBRows, rows, event.EventOutcome, "success")
 }
 
 func (o *office) answer(id int, from, name string, addresses ...string) {
-	o.add("dns", from, resolver, 53, event.DNSID, id, event.DNSQuestionName, name, event.DNSQuestionType, "A", event.DNSResponseCode, "NOERROR",
+	o.add("dns", from, resolver, 53, event.DNSID, id, event.DNSQuestionName, name, event.DNSQuestionType,
+		"A", event.DNSResponseCode, "NOERROR",
 		event.DNSAnswersData, addresses, event.DNSAnswersTTL, 60)
 }
 
@@ -156,7 +162,8 @@ func (o *office) resolve(from, name string, addresses ...string) {
 }
 
 func (o *office) unknown(from, name string) {
-	o.add("dns", from, resolver, 53, event.DNSQuestionName, name, event.DNSQuestionType, "A", event.DNSResponseCode, "NXDOMAIN")
+	o.add("dns", from, resolver, 53, event.DNSQuestionName, name, event.DNSQuestionType, "A", event.DNSResponseCode,
+		"NXDOMAIN")
 }
 
 func agency(n int) string { return fmt.Sprintf("www.agency%d.gov.cn", n%40) }

@@ -51,7 +51,13 @@ var recordings = []struct{ file, scenario string }{
 // foundBefore is how many of them scenarios are known to find.
 const foundBefore = 20
 
-var harmless = []string{"ndpi-1kxun.pcap", "ndpi-wechat.pcap", "ndpi-alexa-app.pcapng", "zeek-postgresql-greenhouse-app.pcap", "zeek-redis-django-cloud.pcapng"}
+var harmless = []string{
+	"ndpi-1kxun.pcap",
+	"ndpi-wechat.pcap",
+	"ndpi-alexa-app.pcapng",
+	"zeek-postgresql-greenhouse-app.pcap",
+	"zeek-redis-django-cloud.pcapng",
+}
 
 type sink func(*event.Event)
 
@@ -141,7 +147,8 @@ func TestRealRecordings(t *testing.T) {
 	head("detector", "found", "missed", "false alarms", "a day for 1000 hosts")
 	for _, detector := range []string{scenario.Name, alert.Sigma, alert.Signature, alert.Intel} {
 		if detector != alert.Signature || !testing.Short() {
-			row(detector, found[detector], len(recordings)-found[detector], vain[detector], rate(vain[detector], hostDays))
+			row(detector, found[detector], len(recordings)-found[detector], vain[detector],
+				rate(vain[detector], hostDays))
 		}
 	}
 	if vain[alert.Intel] > 0 {

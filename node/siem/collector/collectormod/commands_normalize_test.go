@@ -31,7 +31,8 @@ func TestNormalizeTestReadsLikeSigma(t *testing.T) {
 	if err := offline.ReadLogs(path, func(e *event.Event) { want.Write(append(e.AppendJSON(nil), '\n')) }); err != nil {
 		t.Fatal(err)
 	}
-	if err := runNormalizeTest(t.Context(), command.Env{Stdin: strings.NewReader(text.String()), Stdout: &got}, []string{"auto", "--json"}); err != nil {
+	if err := runNormalizeTest(t.Context(), command.Env{Stdin: strings.NewReader(text.String()), Stdout: &got},
+		[]string{"auto", "--json"}); err != nil {
 		t.Fatal(err)
 	}
 	if got.String() != want.String() || strings.Count(got.String(), "\n") != 1000 {

@@ -130,8 +130,8 @@ func sendLogs(t *testing.T, address string, rate int) (acknowledged *atomic.Int6
 	return acknowledged, stop
 }
 
-// CLUSTER_RATE is the lines a second, and CLUSTER_PHASE the seconds' worth of them between two steps. From 20 on, the node's journal has let go of what the
-// killed storage node lost before that is back.
+// CLUSTER_RATE is the lines a second, and CLUSTER_PHASE the seconds' worth of them between two steps. From 20 on, the
+// node's journal has let go of what the killed storage node lost before that is back.
 func TestStorageNodeIsAddedAndAnotherKilledUnderLoad(t *testing.T) {
 	n := &node{t: t, binary: program(t), data: filepath.Join(t.TempDir(), "node")}
 	rate, _ := strconv.Atoi(cmp.Or(os.Getenv("CLUSTER_RATE"), "500"))
@@ -139,7 +139,8 @@ func TestStorageNodeIsAddedAndAnotherKilledUnderLoad(t *testing.T) {
 	dir, input, metrics, nodes := t.TempDir(), free(t), free(t), []string{free(t), free(t), free(t)}
 	n.must("store", "key", dir+"/key")
 	serve := func(i int) (kill func()) {
-		return killable(t, fmt.Sprint("storage", i), "store", "serve", "--dir", fmt.Sprint(dir, "/", i), "--key", dir+"/key", "--listen", nodes[i])
+		return killable(t, fmt.Sprint("storage", i), "store", "serve", "--dir", fmt.Sprint(dir, "/", i),
+			"--key", dir+"/key", "--listen", nodes[i])
 	}
 	set := n.configure("--site", "440000", "--node", "n1")
 	list := func(count int) {
@@ -191,7 +192,8 @@ func TestStorageNodeIsAddedAndAnotherKilledUnderLoad(t *testing.T) {
 			return err
 		}
 		defer answer.Body.Close()
-		if text, _ := io.ReadAll(answer.Body); !bytes.Contains(text, []byte("degraded")) || !bytes.Contains(text, []byte("storage node "+nodes[0]+" is down")) {
+		if text, _ := io.ReadAll(answer.Body); !bytes.Contains(text, []byte("degraded")) ||
+			!bytes.Contains(text, []byte("storage node "+nodes[0]+" is down")) {
 			return errors.New(string(text))
 		}
 		return nil
@@ -251,16 +253,22 @@ func TestPullingInputMovesWhenItsNodeIsKilled(t *testing.T) {
 			}
 			return nil
 		}
-		for limit := time.Now().Add(patience); check() != nil && time.Now().Before(limit); { // a takeover uses up most of one patience
+		// a takeover uses up most of one patience
+		for limit := time.Now().Add(patience); check() != nil && time.Now().Before(limit); {
 			<-time.After(time.Second)
 		}
 		wait(t, fmt.Sprintf("input %s at n%d", want, i), check)
 	}
 	for i := range nodes {
 		nodes[i] = &node{t: t, binary: binary, data: filepath.Join(t.TempDir(), "node")}
-		args, text := []string{"--site", "440000", "--node", "n0"}, "inputs:\n"+strings.Replace(input, "every: 1s", "every: 1s, failover: true", 1)
+		args, text := []string{
+			"--site", "440000", "--node", "n0",
+		}, "inputs:\n"+strings.Replace(input, "every: 1s", "every: 1s, failover: true", 1)
 		if i > 0 {
-			args = []string{"--invite", write(t, "token", string(nodes[0].must("node", "invite", fmt.Sprint("n", i))), 0o600)}
+			args = []string{
+				"--invite",
+				write(t, "token", string(nodes[0].must("node", "invite", fmt.Sprint("n", i))), 0o600),
+			}
 		}
 		if i == 2 {
 			text = "" // it only votes

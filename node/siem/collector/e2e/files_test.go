@@ -21,7 +21,9 @@ func TestFilesThroughKills(t *testing.T) {
 	binary := program(t)
 	seeds, _ := strconv.Atoi(os.Getenv("KILL_SEEDS"))
 	for seed := range cmp.Or(seeds, 1) {
-		t.Run(strconv.Itoa(seed), func(t *testing.T) { rotateAndKill(t, binary, rand.New(rand.NewPCG(uint64(seed), 1))) })
+		t.Run(strconv.Itoa(seed), func(t *testing.T) {
+			rotateAndKill(t, binary, rand.New(rand.NewPCG(uint64(seed), 1)))
+		})
 	}
 }
 
@@ -39,8 +41,10 @@ func rotateAndKill(t *testing.T, binary string, random *rand.Rand) {
 		must(errors.Join(err, f.Close()))
 	}
 	data, log := filepath.Join(t.TempDir(), "node"), filepath.Join(t.TempDir(), "a.log")
-	must(exec.Command(binary, "node", "init", "--data", data, "--site", "440000", "--node", "n1", "--listen", "127.0.0.1:0").Run())
-	add(filepath.Join(data, "fengsui.yaml"), fmt.Appendf(nil, "\ninputs:\n  - {type: file, paths: [%s], every: 20ms}\n", log))
+	must(exec.Command(binary, "node", "init", "--data", data, "--site", "440000", "--node", "n1", "--listen",
+		"127.0.0.1:0").Run())
+	add(filepath.Join(data, "fengsui.yaml"),
+		fmt.Appendf(nil, "\ninputs:\n  - {type: file, paths: [%s], every: 20ms}\n", log))
 	lines := 0
 	grow := func(n int) {
 		var text []byte
@@ -52,7 +56,8 @@ func rotateAndKill(t *testing.T, binary string, random *rand.Rand) {
 	}
 	stored := func(want int) (found [][]byte) {
 		wait(t, "stored lines", func() error {
-			out, err := exec.Command(binary, "store", "tail", "--data", data, "--last", "1000000", "--stop", "--json").Output()
+			out, err := exec.Command(binary, "store", "tail", "--data", data, "--last", "1000000", "--stop",
+				"--json").Output()
 			found = regexp.MustCompile(`"event.original":"numbered \d+\.`).FindAll(out, -1)
 			if err == nil && len(found) < want {
 				err = fmt.Errorf("%d of %d", len(found), want)

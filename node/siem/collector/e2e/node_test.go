@@ -96,7 +96,8 @@ func (n *node) find(t *testing.T, input, word string) map[string]any {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, n.binary, "store", "tail", "--data", n.data, "--last", "1000000", "--json", word, "fengsui.collector:="+input)
+	cmd := exec.CommandContext(ctx, n.binary, "store", "tail", "--data", n.data, "--last", "1000000", "--json", word,
+		"fengsui.collector:="+input)
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()

@@ -43,14 +43,16 @@ func openManual(t *testing.T) *manual {
 // block returns the first code block under a heading.
 func (m *manual) block(t *testing.T, heading string) string {
 	t.Helper()
-	found := regexp.MustCompile("(?s)# " + regexp.QuoteMeta(heading) + "\n.*?```\\w*\n(.*?)```").FindStringSubmatch(m.page)
+	found := regexp.MustCompile("(?s)# " + regexp.QuoteMeta(heading) +
+		"\n.*?```\\w*\n(.*?)```").FindStringSubmatch(m.page)
 	if found == nil {
 		t.Fatalf("the page has no code under %q", heading)
 	}
 	return found[1]
 }
 
-// prepare writes lines with a word into dir/app.log, and returns the block under a heading with this test's addresses and paths.
+// prepare writes lines with a word into dir/app.log, and returns the block under a heading with this test's addresses
+// and paths.
 func (m *manual) prepare(t *testing.T, heading, word string) (text, dir string) {
 	t.Helper()
 	var lines []byte
@@ -58,15 +60,18 @@ func (m *manual) prepare(t *testing.T, heading, word string) (text, dir string) 
 		lines = fmt.Appendf(lines, "%s n%d 用户登录失败\n", word, i)
 	}
 	dir = filepath.Dir(write(t, "app.log", string(lines), 0o600))
-	return strings.NewReplacer("10.20.6.11", "127.0.0.1", "20514", m.port("relp"), "6514", m.port("tls"), "9200", m.port("http"), "2055", m.port("flows"),
-		"/etc/ssl/fengsui.pem", m.root, "/var/log/app", dir, "/var/lib/syslog-ng", dir).Replace(m.block(t, heading)), dir
+	return strings.NewReplacer("10.20.6.11", "127.0.0.1", "20514", m.port("relp"), "6514", m.port("tls"),
+		"9200", m.port("http"), "2055", m.port("flows"),
+		"/etc/ssl/fengsui.pem", m.root, "/var/log/app", dir,
+		"/var/lib/syslog-ng", dir).Replace(m.block(t, heading)), dir
 }
 
 // await returns the events that match a filter as soon as there are enough of them.
 func (m *manual) await(t *testing.T, filter string, least int) (events []string) {
 	t.Helper()
 	wait(t, "events with "+filter, func() error {
-		out, err := exec.Command(m.binary, "store", "tail", "--data", m.data, "--last", "1000000", "--stop", "--json", filter).Output()
+		out, err := exec.Command(m.binary, "store", "tail", "--data", m.data, "--last", "1000000", "--stop",
+			"--json", filter).Output()
 		if n := bytes.Count(out, []byte("\n")); err == nil && n < least {
 			return fmt.Errorf("%d of %d have arrived", n, least)
 		}
@@ -83,7 +88,8 @@ func (m *manual) once(t *testing.T, word string) {
 	all := strings.Join(events, "\n")
 	for i := range printedLines {
 		if len(events) != printedLines || !strings.Contains(all, fmt.Sprintf("%s n%d 用户登录失败", word, i)) {
-			t.Fatalf("%d events for %d lines, or line %d is missing; the first is %s", len(events), printedLines, i, events[0])
+			t.Fatalf("%d events for %d lines, or line %d is missing; the first is %s", len(events), printedLines, i,
+				events[0])
 		}
 	}
 }
@@ -97,7 +103,8 @@ func TestPrintedSenders(t *testing.T) {
 		config = fmt.Sprintf("global(workDirectory=%q net.enableDNS=\"off\")\nmodule(load=\"imfile\")\ninput(type=\"imfile\" file=%q tag=\"app:\")\n%s",
 			dir, dir+"/app.log", config)
 		run(t,
-			"rsyslogd", server.Command("rsyslogd", "-n", "-M", strings.Join(modules, ":")+"/", "-f", write(t, "rsyslog.conf", config, 0o600), "-i", dir+"/pid"))
+			"rsyslogd", server.Command("rsyslogd", "-n", "-M", strings.Join(modules, ":")+"/",
+				"-f", write(t, "rsyslog.conf", config, 0o600), "-i", dir+"/pid"))
 	}
 	for _, way := range []string{"RELP", "TCP", "Elasticsearch"} {
 		t.Run("rsyslog "+way, func(t *testing.T) {
@@ -114,10 +121,15 @@ func TestPrintedSenders(t *testing.T) {
 	t.Run("syslog-ng", func(t *testing.T) {
 		server := testenv.Unpacked(t, "syslog-ng-http")
 		config, dir := m.prepare(t, "syslog-ng", "byng")
-		config = fmt.Sprintf("@version: 3.38\noptions { use-dns(no); };\nsource s_src { file(%q flags(no-parse)); };\n%s", dir+"/app.log", config)
+		config = fmt.Sprintf(
+			"@version: 3.38\noptions { use-dns(no); };\nsource s_src { file(%q flags(no-parse)); };\n%s",
+			dir+"/app.log", config)
 		modules, _ := filepath.Glob(string(server) + "/usr/lib/syslog-ng/[0-9]*")
-		run(t, "syslog-ng", server.Command("syslog-ng", "-F", "-e", "--no-caps", "-f", write(t, "syslog-ng.conf", config, 0o600),
-			"-R", dir+"/persist", "-p", dir+"/pid", "-c", dir+"/control", "--module-path", strings.Join(modules, ":")))
+		run(t,
+			"syslog-ng",
+			server.Command("syslog-ng", "-F", "-e", "--no-caps", "-f", write(t, "syslog-ng.conf", config, 0o600),
+				"-R", dir+"/persist", "-p", dir+"/pid", "-c", dir+"/control",
+				"--module-path", strings.Join(modules, ":")))
 		m.once(t, "byng")
 	})
 	t.Run("softflowd", func(t *testing.T) {
@@ -127,7 +139,8 @@ func TestPrintedSenders(t *testing.T) {
 		out, err := exec.CommandContext(t.Context(), server.Runner(), strings.Fields(line)...).CombinedOutput()
 		var flows, records int
 		_, report, _ := strings.Cut(string(out), "Flows exported: ")
-		if _, scan := fmt.Sscanf(report, "%d (%d records)", &flows, &records); err != nil || scan != nil || records == 0 {
+		if _, scan := fmt.Sscanf(report, "%d (%d records)", &flows,
+			&records); err != nil || scan != nil || records == 0 {
 			t.Fatalf("%v, %v\n%s", err, scan, out)
 		}
 		if got := m.await(t, "fengsui.collector:=flows", records); len(got) != records {
@@ -139,7 +152,8 @@ func TestPrintedSenders(t *testing.T) {
 		rsyslog(t, strings.Replace(config, "TOKEN", "mistyped", 1), dir)
 		wait(t, "refusal in the status", func() error {
 			out, _ := exec.Command(m.binary, "node", "status", "--data", m.data).Output()
-			if !regexp.MustCompile(`input http refused \d+ requests of 127\.0\.0\.1, such as "\w+ /\S*: 401 a token is wanted`).Match(out) {
+			if !regexp.MustCompile(
+				`input http refused \d+ requests of 127\.0\.0\.1, such as "\w+ /\S*: 401 a token is wanted`).Match(out) {
 				return fmt.Errorf("it says:\n%s", out)
 			}
 			return nil
@@ -160,11 +174,15 @@ func TestPrintedPythonClients(t *testing.T) {
 			"opentelemetry-sdk", "opentelemetry-exporter-otlp-proto-http")
 	}
 	m := openManual(t)
-	for word, heading := range map[string]string{"bysdk": "OpenTelemetry SDK", "byclient": "Elasticsearch client for Python"} {
+	for word, heading := range map[string]string{
+		"bysdk":    "OpenTelemetry SDK",
+		"byclient": "Elasticsearch client for Python",
+	} {
 		t.Run(heading, func(t *testing.T) {
 			text, _ := m.prepare(t, heading, word)
 			if word == "byclient" {
-				text += `assert client.index(index="logs", document={"message": "byindex"})["result"] == "created"` + "\n"
+				text += `assert client.index(index="logs", document={"message": "byindex"})["result"] == "created"` +
+					"\n"
 			}
 			command(t, python, write(t, "send.py", text, 0o600))
 			m.once(t, word)

@@ -64,7 +64,8 @@ func TestSyslogSenders(t *testing.T) {
 	t.Run("logger", func(t *testing.T) {
 		for _, protocol := range []string{"udp", "tcp"} {
 			for _, text := range []string{protocol + "wort 用户登录失败", gb18030(t, protocol+"gbwort 用户“张伟”登录失败")} {
-				command(t, "logger", "--server", "127.0.0.1", "--port", n.port(protocol), "--"+protocol, "--tag", "e2e", text)
+				command(t, "logger", "--server", "127.0.0.1", "--port", n.port(protocol), "--"+protocol, "--tag",
+					"e2e", text)
 				word, _, _ := strings.Cut(text, " ")
 				same(t, n.find(t, protocol, word), text)
 			}
@@ -133,7 +134,8 @@ action(type="omfwd" target="127.0.0.1" port="{tls}" protocol="tcp" StreamDriver=
 action(type="omrelp" target="127.0.0.1" port="{relp}")
 action(type="omelasticsearch" server="127.0.0.1" serverport="{http}" template="doc" searchIndex="logs" searchType="" bulkmode="on")
 `
-	config = strings.NewReplacer("{dir}", dir, "{root}", write(t, "root.pem", string(root), 0o600), "{udp}", n.port("udp"), "{tcp}", n.port("tcp"),
+	config = strings.NewReplacer("{dir}", dir, "{root}", write(t, "root.pem", string(root), 0o600),
+		"{udp}", n.port("udp"), "{tcp}", n.port("tcp"),
 		"{tls}", n.port("tls"), "{relp}", n.port("relp"), "{http}", n.port("http")).Replace(config)
 	text := "rswort 防火墙“重启”\tdone"
 	if err := os.WriteFile(filepath.Join(dir, "in.log"), []byte(text+"\n"), 0o600); err != nil {

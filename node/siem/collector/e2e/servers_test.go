@@ -17,7 +17,8 @@ import (
 	"fengsui/internal/testenv"
 )
 
-// TestServers has a node fetch logs from an SSH server, PostgreSQL, MariaDB and a Kafka broker, and syslog-ng send some.
+// TestServers has a node fetch logs from an SSH server, PostgreSQL, MariaDB and a Kafka broker, and syslog-ng send
+// some.
 func TestServers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("databases take their time to start")
@@ -27,8 +28,10 @@ func TestServers(t *testing.T) {
 	postgres, maria := trail(t, sqltest.PostgreSQL(t), "pgwort"), trail(t, sqltest.MariaDB(t), "mariawort")
 	broker := kafkaBroker(t)
 	n := open(t, sftp+`
-  - {type: sql, name: postgresql, driver: postgresql, address: "`+postgres+`", database: postgres, user: postgres, table: public.trail, column: id, every: 1s}
-  - {type: sql, name: mariadb, driver: mysql, address: "`+maria+`", database: test, user: root, table: trail, column: id, every: 1s}
+  - {type: sql, name: postgresql, driver: postgresql, address: "`+postgres+
+		`", database: postgres, user: postgres, table: public.trail, column: id, every: 1s}
+  - {type: sql, name: mariadb, driver: mysql, address: "`+maria+
+		`", database: test, user: root, table: trail, column: id, every: 1s}
   - {type: kafka, name: kafka, brokers: ["`+broker+`"], topics: [audit]}
   - {type: syslog, name: ng, listen: "127.0.0.1:0", protocol: tcp}
 `)
@@ -48,7 +51,8 @@ func TestServers(t *testing.T) {
 // trail makes the same table everywhere.
 func trail(t *testing.T, s *sqltest.Server, word string) (address string) {
 	t.Helper()
-	s.Exec(t, "CREATE TABLE trail (id INTEGER PRIMARY KEY, who VARCHAR(60))", "INSERT INTO trail VALUES (1, '"+word+" 张伟')")
+	s.Exec(t, "CREATE TABLE trail (id INTEGER PRIMARY KEY, who VARCHAR(60))",
+		"INSERT INTO trail VALUES (1, '"+word+" 张伟')")
 	return s.Address
 }
 
@@ -94,7 +98,8 @@ func sshServer(t *testing.T) (dir, input string) {
 			port, dir, dir),
 		0o600)
 	sshd := server.Command("sshd", "-D", "-e", "-f", config)
-	if os.Geteuid() == 0 { // then it wants an account and a directory to give up its rights in: it gets them in a mount namespace
+	// then it wants an account and a directory to give up its rights in: it gets them in a mount namespace
+	if os.Geteuid() == 0 {
 		passwd := write(t, "passwd", "root:*:0:0::/run:/bin/sh\nsshd:*:65534:65534::/run/sshd:/bin/false\n", 0o644)
 		const private = `mount -t tmpfs tmpfs /run; mkdir -m 755 /run/sshd; mount --bind "$0" /etc/passwd; exec "$@"`
 		sshd = exec.Command("unshare", append([]string{"--mount", "sh", "-ec", private, passwd}, sshd.Args...)...)

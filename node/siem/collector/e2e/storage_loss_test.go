@@ -49,7 +49,8 @@ func TestStorageNodeLossUnderLoadWithTwoCopies(t *testing.T) {
 	awaitMoreLines()
 	during, err := s.tally("clusterproof", "count()")
 	if err != nil || !during.complete || during.lines < early {
-		t.Errorf("with one storage node gone, want a complete answer with at least %d lines: %+v, %v", early, during, err)
+		t.Errorf("with one storage node gone, want a complete answer with at least %d lines: %+v, %v", early, during,
+			err)
 	}
 	if health := s.health(); !strings.Contains(health, "degraded") {
 		t.Errorf("health with one storage node gone: %s", health)
@@ -248,7 +249,10 @@ func TestStorageNodeLossInASiteOfTwoNodes(t *testing.T) {
 	s.startNode()
 	s.awaitComplete(2)
 
-	other := &storageSite{node: &node{t: t, binary: s.binary, data: filepath.Join(t.TempDir(), "node")}, running: map[string]*exec.Cmd{}}
+	other := &storageSite{
+		node:    &node{t: t, binary: s.binary, data: filepath.Join(t.TempDir(), "node")},
+		running: map[string]*exec.Cmd{},
+	}
 	other.dir, other.input, other.metrics = s.dir, free(t), free(t)
 	other.writeConfig = other.configure("--invite", write(t, "token", string(s.must("node", "invite", "n2")), 0o600))
 	other.useStorage(s.addresses[:1], s.addresses[1:])

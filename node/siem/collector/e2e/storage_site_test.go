@@ -30,7 +30,10 @@ type storageSite struct {
 
 // newStorageSite starts some storage nodes. The site's node is configured by useStorage, and started by startNode.
 func newStorageSite(t *testing.T, storageNodes int) *storageSite {
-	s := &storageSite{node: &node{t: t, binary: program(t), data: filepath.Join(t.TempDir(), "node")}, running: map[string]*exec.Cmd{}}
+	s := &storageSite{
+		node:    &node{t: t, binary: program(t), data: filepath.Join(t.TempDir(), "node")},
+		running: map[string]*exec.Cmd{},
+	}
 	s.dir, s.input, s.metrics = t.TempDir(), free(t), free(t)
 	s.must("store", "key", s.dir+"/key")
 	for i := range storageNodes {
@@ -73,7 +76,8 @@ func storageName(i int) string { return fmt.Sprint("storage", i) }
 func (s *storageSite) storageDir(i int) string { return filepath.Join(s.dir, storageName(i)) }
 
 func (s *storageSite) startStorage(i int) {
-	s.start(storageName(i), "store", "serve", "--dir", s.storageDir(i), "--key", s.dir+"/key", "--listen", s.addresses[i])
+	s.start(storageName(i), "store", "serve", "--dir", s.storageDir(i), "--key", s.dir+"/key",
+		"--listen", s.addresses[i])
 }
 
 func (s *storageSite) await(what string, ready func() error) {

@@ -110,14 +110,20 @@ func TestChunkingAndCompressionAreUndone(t *testing.T) {
 	for _, coding := range []string{"gzip", "deflate", "br", "zstd"} {
 		body := packed(coding, "<b>"+adminGBK+"</b> uid=0(root)")
 		c, v := talk(get("/a?x=1"),
-			"HTTP/1.1 500 Oops\r\nContent-Type: text/html; charset=GBK\r\nContent-Encoding: "+coding+"\r\nTransfer-Encoding: chunked\r\n\r\n"+
+			"HTTP/1.1 500 Oops\r\nContent-Type: text/html; charset=GBK\r\nContent-Encoding: "+coding+
+				"\r\nTransfer-Encoding: chunked\r\n\r\n"+
 				fmt.Sprintf("5\r\n%s\r\n%x\r\n%s\r\n0\r\n\r\n", body[:5], len(body)-5, body[5:]))
 		v.Close()
-		got := build(t, c, Alert{Source: server, Destination: client, Hits: []Hit{hit("file.data", "</b> [uid=0](root)")}})
+		got := build(t, c, Alert{
+			Source:      server,
+			Destination: client,
+			Hits:        []Hit{hit("file.data", "</b> [uid=0](root)")},
+		})
 		e := got.Exchanges[0]
 		same(t, coding, marked(e.Response.Body), "<b>管理员</b> [uid=0](root)")
 		same(t, coding,
-			fmt.Sprint(e.Method, " ", e.Host, e.URL, " ", e.Status, " ", e.Response.Encoding, e.Response.Notes, got.Notes),
+			fmt.Sprint(e.Method, " ", e.Host, e.URL, " ", e.Status, " ", e.Response.Encoding, e.Response.Notes,
+				got.Notes),
 			"GET oa.example/a?x=1 500 "+coding+"[] []")
 	}
 }
@@ -147,7 +153,8 @@ func TestCharacterSets(t *testing.T) {
 func TestAMarkTakesInWholeCharacters(t *testing.T) {
 	for _, data := range []string{"管理员", adminGBK} {
 		middle := len(data) / 2
-		same(t, data, marked((&field{[]byte(data), [][2]int{{middle, middle + 1}}}).renderText(new(budget(shownMax)))), "管[理]员")
+		same(t, data, marked((&field{[]byte(data), [][2]int{{middle, middle + 1}}}).renderText(new(budget(shownMax)))),
+			"管[理]员")
 	}
 }
 
@@ -157,11 +164,13 @@ func TestTheAlertsTransactionComesFirst(t *testing.T) {
 	v.Send(up, []byte(get("/last"))).Send(down, []byte(ok("", "three"))).Close()
 
 	got := build(t, c, Alert{Hits: []Hit{hit("http.uri", "id=1' [UNION Select] 1")}})
-	same(t, "by its match", marked(got.Exchanges[0].Request.Line), "GET /q?union=1&id=1%27%20[UNION%20Select]%201 HTTP/1.1")
+	same(t, "by its match", marked(got.Exchanges[0].Request.Line),
+		"GET /q?union=1&id=1%27%20[UNION%20Select]%201 HTTP/1.1")
 	same(t, "order", fmt.Sprint(got.Exchanges[0].Number, got.Exchanges[1].Number, got.Exchanges[2].Number), "2 1 3")
 	same(t, "by its time", marked(build(t, c, Alert{Time: during.Add(-c.Step)}).Exchanges[0].Response.Body), "two")
 	same(t, "a match that is nowhere",
-		fmt.Sprint(build(t, c, Alert{Hits: []Hit{hit("http.uri", "[nowhere]"), {From: 3, To: 9}}}).Notes), "[{match_not_shown 0}]")
+		fmt.Sprint(build(t, c, Alert{Hits: []Hit{hit("http.uri", "[nowhere]"), {From: 3, To: 9}}}).Notes),
+		"[{match_not_shown 0}]")
 }
 
 func TestWhatIsMissingIsSaid(t *testing.T) {
@@ -187,7 +196,8 @@ func TestWhatIsMissingIsSaid(t *testing.T) {
 	c, _ = talk(get("/"), ok("Content-Encoding: lzma\r\n", "as sent"))
 	same(t, "an unknown coding", fmt.Sprint(build(t, c, Alert{}).Exchanges[0].Response.Notes), "[{not_unpacked 0}]")
 
-	c, _ = talk("HEAD / HTTP/1.1\r\nHost: a\r\n\r\n", "HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 9\r\n\r\n")
+	c, _ = talk("HEAD / HTTP/1.1\r\nHost: a\r\n\r\n",
+		"HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 9\r\n\r\n")
 	same(t, "HEAD", len(build(t, c, Alert{}).Exchanges[0].Response.Notes), 0)
 
 	c, _ = talk(get("/"), ok("", "fine"))
@@ -198,7 +208,8 @@ func TestWhatIsMissingIsSaid(t *testing.T) {
 
 func TestASessionIsReadFromItsMiddle(t *testing.T) {
 	c := packettest.NewCapture()
-	c.TCP(client, server).Send(down, []byte("the end of an earlier page")).Send(up, []byte(get("/x"))).Send(down, []byte(ok("", "found"))).Close()
+	c.TCP(client, server).Send(down, []byte("the end of an earlier page")).Send(up, []byte(get("/x"))).Send(down,
+		[]byte(ok("", "found"))).Close()
 	got := build(t, c, Alert{})
 	same(t, "client", got.Client+fmt.Sprint(got.Notes), client.String()+"[{no_start 0}]")
 	same(t, "stream", fmt.Sprint(len(got.Stream), got.Stream[0].FromClient, got.Stream[1].Alert), "3 false true")
@@ -211,7 +222,8 @@ func TestOtherProtocolsAreAStream(t *testing.T) {
 	got := build(t, c, Alert{Hits: []Hit{hit("stream", "PASS [root]\r\n")}})
 	var lines []string
 	for _, u := range got.Stream {
-		lines = append(lines, fmt.Sprint(u.FromClient, u.Alert, u.Content.Hex, " ", strings.TrimSpace(marked(u.Content))))
+		lines = append(lines,
+			fmt.Sprint(u.FromClient, u.Alert, u.Content.Hex, " ", strings.TrimSpace(marked(u.Content))))
 	}
 	same(t, "stream", strings.Join(lines, "|"),
 		"true false false USER root|false false false 331 Password|true true false PASS [root]|false false false 230 In|true false true 000102ff")
@@ -219,9 +231,11 @@ func TestOtherProtocolsAreAStream(t *testing.T) {
 
 	c = packettest.NewCapture()
 	resolver := netip.MustParseAddrPort("10.0.0.53:53")
-	c.UDP(client, resolver, []byte("\x00\x01\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x04evil\x02cn\x00\x00\x01\x00\x01"))
+	c.UDP(client, resolver,
+		[]byte("\x00\x01\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x04evil\x02cn\x00\x00\x01\x00\x01"))
 	got = build(t, c, Alert{Source: client, Destination: resolver, Hits: []Hit{hit("dns.query", "[evil.cn]")}})
-	same(t, "datagram", got.Protocol+" "+marked(got.Stream[0].Content), "dns 00010100000100000000000004[6576696c02636e]0000010001")
+	same(t, "datagram", got.Protocol+" "+marked(got.Stream[0].Content),
+		"dns 00010100000100000000000004[6576696c02636e]0000010001")
 }
 
 func TestLimits(t *testing.T) {
@@ -236,14 +250,21 @@ func TestLimits(t *testing.T) {
 	got := build(t, c, Alert{Time: at})
 	same(t, "many", fmt.Sprint(got.Exchanges[0].URL, len(got.Exchanges), len(got.Stream), len(got.Packets)),
 		fmt.Sprint("/200", exchangesMax, chunksMax, packetsMax))
-	same(t, "notes", fmt.Sprint(got.Notes[1:], string(got.Notes[0].Code)), "[{exchanges_limit 250} {stream_limit 400}]packets_limit")
+	same(t, "notes", fmt.Sprint(got.Notes[1:], string(got.Notes[0].Code)),
+		"[{exchanges_limit 250} {stream_limit 400}]packets_limit")
 
 	c, v = talk(get("/"))
-	for window := range slices.Chunk([]byte(ok("", strings.Repeat("a", 3*textMax)+"needle"+strings.Repeat("b", 9000))), 32<<10) {
+	for window := range slices.Chunk([]byte(ok("", strings.Repeat("a", 3*textMax)+"needle"+strings.Repeat("b", 9000))),
+		32<<10) {
 		v.Send(down, window)
 	}
-	body := build(t, c, Alert{Source: server, Destination: client, Hits: []Hit{hit("file.data", "a[needle]b")}}).Exchanges[0].Response.Body
-	if body.Offset == 0 || body.Shown > textMax || body.Bytes != 3*textMax+9006 || !strings.Contains(marked(body), "a[needle]b") {
+	body := build(t, c, Alert{
+		Source:      server,
+		Destination: client,
+		Hits:        []Hit{hit("file.data", "a[needle]b")},
+	}).Exchanges[0].Response.Body
+	if body.Offset == 0 || body.Shown > textMax || body.Bytes != 3*textMax+9006 ||
+		!strings.Contains(marked(body), "a[needle]b") {
 		t.Errorf("of a long body %d bytes from %d are shown, of %d", body.Shown, body.Offset, body.Bytes)
 	}
 
@@ -253,7 +274,8 @@ func TestLimits(t *testing.T) {
 		v.Send(up, []byte(get("/"))).Send(down, []byte(bomb))
 	}
 	got = build(t, c, Alert{Time: packettest.Start()})
-	same(t, "bombs", string(got.Notes[0].Code)+" "+string(got.Exchanges[0].Response.Notes[0].Code), "unpacked_limit body_limit")
+	same(t, "bombs", string(got.Notes[0].Code)+" "+string(got.Exchanges[0].Response.Notes[0].Code),
+		"unpacked_limit body_limit")
 	if text, _ := json.Marshal(got); len(text) > 4<<20 {
 		t.Errorf("the transcript of bombs has %d bytes", len(text))
 	}
@@ -287,13 +309,19 @@ func TestTheStreamIsWhatWasSent(t *testing.T) {
 
 func FuzzBuild(f *testing.F) {
 	whole, _ := talk(get("/"), ok("", "page"))
-	f.Add(whole.PcapNG(binary.LittleEndian), []byte(get("/%41")), []byte(ok("Content-Encoding: gzip\r\n", packed("gzip", adminGBK))), []byte("/A"), 1, 2)
-	f.Add([]byte{}, []byte("\xff\xfea\x00"), []byte(ok("Content-Type: a; charset=iso-2022-jp\r\n", "\x1b$B4I")), []byte("a"), 0, 1)
+	f.Add(whole.PcapNG(binary.LittleEndian), []byte(get("/%41")),
+		[]byte(ok("Content-Encoding: gzip\r\n", packed("gzip", adminGBK))), []byte("/A"), 1, 2)
+	f.Add([]byte{}, []byte("\xff\xfea\x00"), []byte(ok("Content-Type: a; charset=iso-2022-jp\r\n", "\x1b$B4I")),
+		[]byte("a"), 0, 1)
 	f.Fuzz(func(t *testing.T, file, request, response, match []byte, from, to int) {
 		c, _ := talk(string(request), string(response))
 		hits := []Hit{{"http.uri", match, from, to}, {"stream", match, from, to}}
 		for i, capture := range [][]byte{file, c.PcapNG(binary.LittleEndian), c.PcapNG(binary.LittleEndian)} {
-			got, err := Build(context.Background(), capture, Alert{Source: [...]netip.AddrPort{client, server}[i%2], Time: c.Now, Hits: hits})
+			got, err := Build(context.Background(), capture, Alert{
+				Source: [...]netip.AddrPort{client, server}[i%2],
+				Time:   c.Now,
+				Hits:   hits,
+			})
 			if _, wrong := json.Marshal(got); err != nil || wrong != nil {
 				t.Fatal(err, wrong)
 			}
@@ -327,7 +355,8 @@ func TestBodiesThatNeverEndCountAsUnpacked(t *testing.T) {
 	c, v := talk("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"+frame(settings, 0, 0, ""), frame(settings, 0, 0, ""))
 	bomb := packed("gzip", strings.Repeat("0", 2*bodyMax))
 	for i := range unpackedMax / bodyMax {
-		v.Send(up, []byte(frame(headers, endHeaders, 2*i+1, postGzip)+frame(data, 0, 2*i+1, bomb))).Send(down, []byte(frame(settings, 1, 0, "")))
+		v.Send(up, []byte(frame(headers, endHeaders, 2*i+1, postGzip)+frame(data, 0, 2*i+1, bomb))).Send(down,
+			[]byte(frame(settings, 1, 0, "")))
 	}
 	got := build(t, c, Alert{Time: packettest.Start()})
 	same(t, "note", got.Protocol+" "+string(got.Notes[0].Code), "http2 unpacked_limit")

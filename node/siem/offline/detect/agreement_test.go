@@ -27,7 +27,8 @@ const (
 // rulesetLoadedMin is how many of the 23254 rules must be accepted.
 const rulesetLoadedMin = 23254
 
-// The floors of agreement with the reference engine, in per cent: what has been reached. docs/conformance.md explains what differs.
+// The floors of agreement with the reference engine, in per cent: what has been reached. docs/conformance.md explains
+// what differs.
 const (
 	alertsMin = 99.0
 	appsMin   = 99.0
@@ -57,8 +58,8 @@ func loadRuleset(tb testing.TB) *signature.Set {
 type tally struct {
 	name  string
 	floor float64
-	// recall is the share of what the reference has: what only we see (protocols it does not know, TLS inside MySQL and RDP, files at the end of a
-	// capture) is shown as ours, and explained.
+	// recall is the share of what the reference has: what only we see (protocols it does not know, TLS inside MySQL and
+	// RDP, files at the end of a capture) is shown as ours, and explained.
 	recall             bool
 	same, ours, theirs int
 	lack, more         map[string]int // by thing, over all captures
@@ -173,7 +174,16 @@ type eveRecord struct {
 
 func readSeen(tb testing.TB, name string, in io.Reader) *seen {
 	tb.Helper()
-	s := &seen{map[string]int{}, map[string]int{}, map[string]int{}, map[string]int{}, map[string]int{}, map[string]int{}, map[string]int{}, map[string]int{}}
+	s := &seen{
+		map[string]int{},
+		map[string]int{},
+		map[string]int{},
+		map[string]int{},
+		map[string]int{},
+		map[string]int{},
+		map[string]int{},
+		map[string]int{},
+	}
 	dec := json.NewDecoder(in)
 	for dec.More() {
 		var r eveRecord
@@ -249,8 +259,9 @@ func oursSeen(tb testing.TB, set *signature.Set, pcap string) *seen {
 	return readSeen(tb, pcap, &out)
 }
 
-// TestAgreement runs the command over every capture with the large rule set and compares what it writes with the logs of the reference engine,
-// Suricata 8.0.8. AGREEMENT=full lists each difference (ours/reference), AGREEMENT_ONLY=text restricts it to captures whose name contains the text.
+// TestAgreement runs the command over every capture with the large rule set and compares what it writes with the logs
+// of the reference engine, Suricata 8.0.8. AGREEMENT=full lists each difference (ours/reference), AGREEMENT_ONLY=text
+// restricts it to captures whose name contains the text.
 func TestAgreement(t *testing.T) {
 	if raceDetector {
 		t.Skip("one goroutine and minutes of its time: make agreement runs it without the race detector")
@@ -293,8 +304,14 @@ func TestAgreement(t *testing.T) {
 		before := alerts.same
 		keys := alerts.ours
 		diffs := map[*tally][]string{
-			alerts: alerts.counts(a.alerts, b.alerts), apps: apps.add(a.apps, b.apps), http: http.add(a.http, b.http), dns: dns.add(a.dns, b.dns),
-			tls: tls.add(a.tls, b.tls), ja3: ja3.add(a.ja3, b.ja3), ja4: ja4.add(a.ja4, b.ja4), files: files.add(a.files, b.files),
+			alerts: alerts.counts(a.alerts, b.alerts),
+			apps:   apps.add(a.apps, b.apps),
+			http:   http.add(a.http, b.http),
+			dns:    dns.add(a.dns, b.dns),
+			tls:    tls.add(a.tls, b.tls),
+			ja3:    ja3.add(a.ja3, b.ja3),
+			ja4:    ja4.add(a.ja4, b.ja4),
+			files:  files.add(a.files, b.files),
 		}
 		var notes []string
 		for _, x := range all {
@@ -317,7 +334,8 @@ func TestAgreement(t *testing.T) {
 	t.Logf("missed most: %s", top(alerts.lack))
 	t.Logf("raised beyond the reference: %s", top(alerts.more))
 	for _, x := range all {
-		t.Logf("%-52s same %5d, ours %5d, reference %5d: %6.2f %% (at least %g)", x.name, x.same, x.ours, x.theirs, x.share(), x.floor)
+		t.Logf("%-52s same %5d, ours %5d, reference %5d: %6.2f %% (at least %g)", x.name, x.same, x.ours, x.theirs,
+			x.share(), x.floor)
 		if only == "" && x.share() < x.floor {
 			t.Errorf("%s: %.2f %%, want at least %g %%", x.name, x.share(), x.floor)
 		}
@@ -325,7 +343,9 @@ func TestAgreement(t *testing.T) {
 }
 
 func top(counts map[string]int) string {
-	sids := slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b)) })
+	sids := slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
+	})
 	var parts []string
 	for _, sid := range sids[:min(len(sids), 12)] {
 		parts = append(parts, fmt.Sprintf("%s ×%d", sid, counts[sid]))

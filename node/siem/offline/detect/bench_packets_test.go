@@ -53,9 +53,10 @@ type benchResult struct {
 	Heap                          [12]uint64 // live bytes after each repeat, as far as there were
 }
 
-// TestBenchPackets measures packets a second, as make bench-packets prints them, and writes docs/bench-packets.md when BENCH_WRITE is set. Each figure comes out of a process
-// of its own, so that the resident size means something. BENCH_PCAP names the capture and BENCH_MIX a second one,
-// BENCH_ONLY picks rows by prefix, and ROUNDS says how often each is measured.
+// TestBenchPackets measures packets a second, as make bench-packets prints them, and writes docs/bench-packets.md when
+// BENCH_WRITE is set. Each figure comes out of a process of its own, so that the resident size means something.
+// BENCH_PCAP names the capture and BENCH_MIX a second one, BENCH_ONLY picks rows by prefix, and ROUNDS says how often
+// each is measured.
 func TestBenchPackets(t *testing.T) {
 	if spec := os.Getenv("BENCH_CHILD"); spec != "" {
 		var r benchRun
@@ -113,7 +114,8 @@ func (r benchRun) child(t *testing.T) (benchResult, error) {
 	if err != nil {
 		return result, err
 	}
-	cmd := exec.CommandContext(t.Context(), cmp.Or(r.Program, os.Args[0]), "-test.run", "^TestBenchPackets$", "-test.timeout", "30m")
+	cmd := exec.CommandContext(t.Context(), cmp.Or(r.Program, os.Args[0]), "-test.run", "^TestBenchPackets$",
+		"-test.timeout", "30m")
 	cmd.Env = append(os.Environ(), "BENCH_CHILD="+string(spec))
 	out, err := cmd.CombinedOutput()
 	if err != nil {

@@ -114,10 +114,15 @@ func writeBenchTables(w io.Writer, rows []*benchRow) {
 	var ratios strings.Builder
 	var single *benchRow
 	for _, r := range rows {
-		byWall := slices.SortedFunc(slices.Values(r.results), func(a, b benchResult) int { return cmp.Compare(a.Wall, b.Wall) })
+		byWall := slices.SortedFunc(slices.Values(r.results), func(a, b benchResult) int {
+			return cmp.Compare(a.Wall, b.Wall)
+		})
 		mid := byWall[len(byWall)/2]
-		fmt.Fprintf(w, "| %s | %d%s | %s | %.0f | %s | %d | %d | %d | %.2f |\n", benchModes[r.Mode], r.Workers, r.label(),
-			r.spreadOf("%.0f", func(i int) float64 { return float64(r.results[i].Packets) / 1e3 / r.results[i].Wall.Seconds() }),
+		fmt.Fprintf(w, "| %s | %d%s | %s | %.0f | %s | %d | %d | %d | %.2f |\n", benchModes[r.Mode], r.Workers,
+			r.label(),
+			r.spreadOf("%.0f", func(i int) float64 {
+				return float64(r.results[i].Packets) / 1e3 / r.results[i].Wall.Seconds()
+			}),
 			float64(mid.Bytes)*8/1e6/mid.Wall.Seconds(),
 			r.spreadOf("%.2f", func(i int) float64 { return r.results[i].CPU.Seconds() }), mid.RSS/1e6, mid.Rules,
 			mid.Alerts, float64(mid.Mallocs)/float64(mid.Packets))
@@ -129,7 +134,9 @@ func writeBenchTables(w io.Writer, rows []*benchRow) {
 			single = r
 		} else if single != nil && single.Mode == r.Mode {
 			fmt.Fprintf(&ratios, "| packets/s, two workers ÷ one: %s%s | %s |\n", benchModes[r.Mode], r.label(),
-				r.spreadOf("%.2f", func(i int) float64 { return single.results[i].Wall.Seconds() / r.results[i].Wall.Seconds() }))
+				r.spreadOf("%.2f", func(i int) float64 {
+					return single.results[i].Wall.Seconds() / r.results[i].Wall.Seconds()
+				}))
 		}
 	}
 	if ratios.Len() > 0 {
@@ -160,10 +167,21 @@ func benchReport(t *testing.T, pcap string) error {
 	fmt.Fprintf(&doc,
 		"# Packets a second\n\nWritten by `make bench-packets`. Figures are the median and the range of %d rounds, in which the runs take turns.\n\n"+
 			"- machine:%s, %d cores, %s/%s, %s\n- rules: %s%s\n\n%s", rounds,
-		strings.TrimRight(string(cpu), "\n"), runtime.NumCPU(), runtime.GOOS, runtime.GOARCH, runtime.Version(), filepath.Base(rulesetFile), beside, benchNotes)
+		strings.TrimRight(string(cpu), "\n"), runtime.NumCPU(), runtime.GOOS, runtime.GOARCH, runtime.Version(),
+		filepath.Base(rulesetFile), beside, benchNotes)
 	for _, c := range []struct{ pcap, title, about, only string }{
-		{pcap, "Many attacks and short flows", "It repeats the captures of the [test data](README.md#test-data) with rewritten addresses.", ""},
-		{os.Getenv("BENCH_MIX"), "The mix of an ordinary link", "It is generated: mostly long TLS flows, and few attacks.", "alerts1"},
+		{
+			pcap,
+			"Many attacks and short flows",
+			"It repeats the captures of the [test data](README.md#test-data) with rewritten addresses.",
+			"",
+		},
+		{
+			os.Getenv("BENCH_MIX"),
+			"The mix of an ordinary link",
+			"It is generated: mostly long TLS flows, and few attacks.",
+			"alerts1",
+		},
 	} {
 		if c.pcap == "" {
 			continue
@@ -180,7 +198,8 @@ func benchReport(t *testing.T, pcap string) error {
 			return fmt.Errorf("BENCH_ONLY=%s leaves no row", os.Getenv("BENCH_ONLY"))
 		}
 		first := rows[0].results[0]
-		fmt.Fprintf(&doc, "\n## %s\n\nThe capture has %d packets, %d flows and %d MB; its SHA-256 begins with %.16s.\n%s\n\n",
+		fmt.Fprintf(&doc,
+			"\n## %s\n\nThe capture has %d packets, %d flows and %d MB; its SHA-256 begins with %.16s.\n%s\n\n",
 			c.title, first.Packets, first.Flows, first.Bytes/1e6, digest, c.about)
 		writeBenchTables(&doc, rows)
 	}

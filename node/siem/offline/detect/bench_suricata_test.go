@@ -14,8 +14,8 @@ import (
 	"time"
 )
 
-// suricata is the Suricata that ours is held against: SURICATA names the program, or a tree in which it is installed with all it needs, as mmdebstrap makes them; without it the
-// one on PATH is taken.
+// suricata is the Suricata that ours is held against: SURICATA names the program, or a tree in which it is installed
+// with all it needs, as mmdebstrap makes them; without it the one on PATH is taken.
 type suricata struct {
 	program []string // with what must stand in front of it
 	etc     string   // its configuration
@@ -60,7 +60,12 @@ func (s *suricata) inTree(root string) error {
 	if len(loaders) == 0 || len(libraries) == 0 {
 		return fmt.Errorf("%s holds no loader or no libraries: SURICATA must name a whole Debian tree", root)
 	}
-	s.program = []string{loaders[0], "--library-path", strings.Join(libraries, ":"), filepath.Join(root, "usr/bin/suricata")}
+	s.program = []string{
+		loaders[0],
+		"--library-path",
+		strings.Join(libraries, ":"),
+		filepath.Join(root, "usr/bin/suricata"),
+	}
 	s.etc, s.magic = filepath.Join(root, "etc/suricata"), filepath.Join(root, "usr/lib/file/magic.mgc")
 	return nil
 }
@@ -88,7 +93,8 @@ func (s *suricata) prepare(dir string) error {
 	}
 	for mode, types := range suricataTypes {
 		text := fmt.Sprintf("%%YAML 1.1\n---\nclassification-file: %[1]s/classification.config\nreference-config-file: %[1]s/reference.config\n"+
-			"outputs:\n  - eve-log:\n      enabled: yes\n      filetype: regular\n      filename: eve.json\n      types: [%[2]s]\n", s.etc, types)
+			"outputs:\n  - eve-log:\n      enabled: yes\n      filetype: regular\n      filename: eve.json\n      types: [%[2]s]\n",
+			s.etc, types)
 		if err := os.WriteFile(filepath.Join(dir, mode+".yaml"), []byte(text), 0o644); err != nil {
 			return err
 		}
@@ -96,13 +102,15 @@ func (s *suricata) prepare(dir string) error {
 	return nil
 }
 
-// measure gives the CPU time for the packets: from when the engine says that it has started until it says that it has read the capture.
+// measure gives the CPU time for the packets: from when the engine says that it has started until it says that it has
+// read the capture.
 func (s *suricata) measure(ctx context.Context, dir, mode, pcap string) (time.Duration, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	args := append(s.program[1:len(s.program):len(s.program)], "-c", filepath.Join(s.etc, "suricata.yaml"),
 		"--include", filepath.Join(dir, mode+".yaml"), "--runmode", "single",
-		"-k", "none", "-r", pcap, "-S", filepath.Join(dir, "all.rules"), "-l", dir, "--set", "vars.address-groups.EXTERNAL_NET=any",
+		"-k", "none", "-r", pcap, "-S", filepath.Join(dir, "all.rules"), "-l", dir,
+		"--set", "vars.address-groups.EXTERNAL_NET=any",
 		// compiling for Hyperscan takes ten times as long as the packets
 		"--set", "detect.sgh-mpm-caching-path="+filepath.Join(filepath.Dir(pcap), "suricata-cache"))
 	cmd := exec.CommandContext(ctx, s.program[0], args...)

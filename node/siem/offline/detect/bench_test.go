@@ -35,7 +35,9 @@ func BenchmarkTraffic(b *testing.B) {
 			packets := uint64(0)
 			b.ReportAllocs()
 			for b.Loop() {
-				sum, err := Traffic(context.Background(), c.set, names, s.pipeline(), func(*alert.Alert) error { return nil })
+				sum, err := Traffic(context.Background(), c.set, names, s.pipeline(), func(*alert.Alert) error {
+					return nil
+				})
 				if err != nil {
 					b.Fatal(err)
 				}

@@ -12,7 +12,8 @@ import (
 func TestBuiltinNeedsNoRuleFile(t *testing.T) {
 	c := packettest.NewCapture()
 	c.TCP(packettest.Client, packettest.Server).Handshake().
-		Send(flow.ToServer, []byte("GET /news?id=1%27%20union%20select%201,2,3--%20 HTTP/1.1\r\nHost: h\r\nUser-Agent: sqlmap/1.8\r\n\r\n")).
+		Send(flow.ToServer, []byte(
+			"GET /news?id=1%27%20union%20select%201,2,3--%20 HTTP/1.1\r\nHost: h\r\nUser-Agent: sqlmap/1.8\r\n\r\n")).
 		Send(flow.ToClient, []byte("HTTP/1.1 204 No Content\r\n\r\n")).Close()
 	pcap := write(t, "a.pcap", string(c.Pcap(binary.LittleEndian, false)))
 	code, out, log := runCommand("--builtin", "--pcap", pcap, "--json")

@@ -114,7 +114,8 @@ func conform(t *testing.T, root string, coreMin, allMin int) {
 			100*float64(x.passed)/float64(max(x.total, 1)))
 	}
 	if tiers["core"].passed < coreMin || tiers["all"].passed < allMin {
-		t.Errorf("passed %d of core and %d of all, want at least %d and %d", tiers["core"].passed, tiers["all"].passed, coreMin, allMin)
+		t.Errorf("passed %d of core and %d of all, want at least %d and %d", tiers["core"].passed, tiers["all"].passed,
+			coreMin, allMin)
 	}
 }
 
@@ -128,8 +129,12 @@ func runRepaired(t *testing.T, dir string, repairs pipeline.Repairs) outcome {
 	var want expectation
 	readJSON(t, filepath.Join(dir, "expected.json"), &want)
 	s := &settings{
-		rules: []string{filepath.Join(dir, "test.rules")}, external: "!$HOME_NET", checksums: want.Options.Checksums == nil || *want.Options.Checksums,
-		midstream: want.Options.Midstream, async: want.Options.Async, repairs: repairs,
+		rules:     []string{filepath.Join(dir, "test.rules")},
+		external:  "!$HOME_NET",
+		checksums: want.Options.Checksums == nil || *want.Options.Checksums,
+		midstream: want.Options.Midstream,
+		async:     want.Options.Async,
+		repairs:   repairs,
 	}
 	if name := want.Options.ThresholdFile; name != "" {
 		s.thresholds = filepath.Join(dir, name)
@@ -153,14 +158,15 @@ func runRepaired(t *testing.T, dir string, repairs pipeline.Repairs) outcome {
 	}
 	done := make(chan result, 1)
 	go func() {
-		sum, err := Traffic(ctx, set, []string{filepath.Join(dir, "input.pcap")}, s.pipeline(), func(a *alert.Alert) error {
-			name := strconv.Itoa(int(a.SID))
-			if a.GID != 1 {
-				name = strconv.Itoa(int(a.GID)) + ":" + name
-			}
-			counts[name]++
-			return nil
-		})
+		sum, err := Traffic(ctx, set, []string{filepath.Join(dir, "input.pcap")}, s.pipeline(),
+			func(a *alert.Alert) error {
+				name := strconv.Itoa(int(a.SID))
+				if a.GID != 1 {
+					name = strconv.Itoa(int(a.GID)) + ":" + name
+				}
+				counts[name]++
+				return nil
+			})
 		done <- result{sum, err}
 	}()
 	select {
@@ -187,7 +193,12 @@ func judgeCase(want, got map[string]int, refusals []signature.Refusal) outcome {
 	// A case whose rules are refused has not passed, even when it only asks for silence.
 	for _, r := range refusals {
 		if _, named := want[strconv.Itoa(int(r.SID))]; named && !strings.HasPrefix(r.Reason, "rule with this sid") {
-			return outcome{word: "refused", detail: fmt.Sprintf(": sid %d: %s%s", r.SID, keywordText(r.Keyword), r.Reason), sids: len(want), more: more}
+			return outcome{
+				word:   "refused",
+				detail: fmt.Sprintf(": sid %d: %s%s", r.SID, keywordText(r.Keyword), r.Reason),
+				sids:   len(want),
+				more:   more,
+			}
 		}
 	}
 	if len(diffs) == 0 {

@@ -16,21 +16,23 @@ import (
 	"fengsui/capture/pipeline"
 )
 
-// stepsPerByteMax is what rules may make of a byte of the worst traffic. A step takes some 5 ns, so this is ten times what an ordinary byte costs in all; of steps an
-// ordinary byte has 0.02.
+// stepsPerByteMax is what rules may make of a byte of the worst traffic. A step takes some 5 ns, so this is ten times
+// what an ordinary byte costs in all; of steps an ordinary byte has 0.02.
 const stepsPerByteMax = 15
 
 // costPlaces are where repeated bytes can be put. Never written.
 var costPlaces = [...]func(c *packettest.Capture, text []byte){
 	func(c *packettest.Capture, text []byte) {
 		v := c.TCP(packettest.Server, netip.MustParseAddrPort("192.168.1.10:80")).Handshake()
-		v.Send(flow.ToServer, fmt.Appendf(nil, "POST /a.php HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n%s", len(text), text))
+		v.Send(flow.ToServer,
+			fmt.Appendf(nil, "POST /a.php HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n%s", len(text), text))
 		v.Send(flow.ToClient, []byte("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")).Close()
 	},
 	func(c *packettest.Capture, text []byte) {
 		v := c.TCP(packettest.Client, packettest.Server).Handshake()
 		v.Send(flow.ToServer, []byte("GET /a.php HTTP/1.1\r\nHost: h\r\n\r\n"))
-		v.Send(flow.ToClient, fmt.Appendf(nil, "HTTP/1.1 200 OK\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s", len(text), text)).Close()
+		v.Send(flow.ToClient, fmt.Appendf(nil,
+			"HTTP/1.1 200 OK\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s", len(text), text)).Close()
 	},
 	func(c *packettest.Capture, text []byte) {
 		v := c.TCP(packettest.Client, packettest.Server).Handshake()
@@ -41,10 +43,12 @@ var costPlaces = [...]func(c *packettest.Capture, text []byte){
 		v.Close()
 	},
 	func(c *packettest.Capture, text []byte) {
-		c.TCP(packettest.Client, netip.MustParseAddrPort("203.0.113.5:4444")).Handshake().Send(flow.ToServer, text).Close()
+		c.TCP(packettest.Client, netip.MustParseAddrPort("203.0.113.5:4444")).Handshake().Send(flow.ToServer,
+			text).Close()
 	},
 	func(c *packettest.Capture, text []byte) {
-		c.TCP(packettest.Client, netip.MustParseAddrPort("203.0.113.5:25")).Handshake().Send(flow.ToClient, text).Close()
+		c.TCP(packettest.Client, netip.MustParseAddrPort("203.0.113.5:25")).Handshake().Send(flow.ToClient,
+			text).Close()
 	},
 	func(c *packettest.Capture, text []byte) {
 		for part := range slices.Chunk(text, 1400) {
@@ -53,8 +57,8 @@ var costPlaces = [...]func(c *packettest.Capture, text []byte){
 	},
 }
 
-// FuzzCost looks for traffic that makes rules work hard: a head, then a unit repeated, in some place of a conversation. What costs more than stepsPerByteMax fails and so is
-// kept as a seed.
+// FuzzCost looks for traffic that makes rules work hard: a head, then a unit repeated, in some place of a conversation.
+// What costs more than stepsPerByteMax fails and so is kept as a seed.
 func FuzzCost(f *testing.F) {
 	if _, err := os.Stat(rulesetFile); err != nil {
 		f.Skip("needs a large rule set")
@@ -65,7 +69,9 @@ func FuzzCost(f *testing.F) {
 	}
 	worker := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
 	for place := range costPlaces {
-		for _, unit := range []string{"=", "../../../", "a=1&", "eval(", "function(", "\x00", "<a ", "A1", "\r\n", "%u9090", ",\"a\""} {
+		for _, unit := range []string{
+			"=", "../../../", "a=1&", "eval(", "function(", "\x00", "<a ", "A1", "\r\n", "%u9090", ",\"a\"",
+		} {
 			f.Add(byte(place), []byte("var a="), []byte(unit))
 		}
 	}
@@ -90,7 +96,8 @@ func FuzzCost(f *testing.F) {
 	})
 }
 
-// climb goes through one more branch each time the cost has doubled: the fuzzer keeps what reaches a branch for the first time, and so goes on from the dearest input.
+// climb goes through one more branch each time the cost has doubled: the fuzzer keeps what reaches a branch for the
+// first time, and so goes on from the dearest input.
 func climb(cost uint64) (level int) {
 	for n := bits.Len64(cost); n > 0; n-- {
 		switch n {

@@ -19,8 +19,8 @@ alert tcp any any -> any any (msg:"raw response"; flow:established,to_client; co
 alert tcp any any -> any any (msg:"no flow keyword"; content:"evil-marker"; sid:5;)
 `
 
-// TestDisguises plays the disguises and holds the alerts against testdata/disguises.txt, case by case. Where ours differ from Suricata's on purpose,
-// a fourth column has them.
+// TestDisguises plays the disguises and holds the alerts against testdata/disguises.txt, case by case. Where ours
+// differ from Suricata's on purpose, a fourth column has them.
 func TestDisguises(t *testing.T) {
 	want := readDisguises(t)
 	dir := t.TempDir()
@@ -48,7 +48,8 @@ func TestDisguises(t *testing.T) {
 			other++
 		}
 	}
-	t.Logf("%d as Suricata, %d see more, %d differ: %.1f %%", agree, more, other, 100*float64(agree)/float64(agree+other))
+	t.Logf("%d as Suricata, %d see more, %d differ: %.1f %%", agree, more, other,
+		100*float64(agree)/float64(agree+other))
 }
 
 // readDisguises returns Suricata's counts, the host's word and our counts where they differ, by case.
@@ -73,7 +74,13 @@ func readDisguises(t *testing.T) map[string][]string {
 // playDisguise returns how often each of the five signatures alerted.
 func playDisguise(t *testing.T, dir, rules string, c disguise.Case) string {
 	t.Helper()
-	s := &settings{rules: []string{rules}, external: "!$HOME_NET", checksums: true, midstream: c.Midstream, async: c.Async}
+	s := &settings{
+		rules:     []string{rules},
+		external:  "!$HOME_NET",
+		checksums: true,
+		midstream: c.Midstream,
+		async:     c.Async,
+	}
 	set, _, err := load(s)
 	if err != nil {
 		t.Fatal(err)

@@ -25,8 +25,11 @@ alert udp any any -> any any (content:"hello"; sid:2;)
 		"vars":                  "WATCHED: 203.0.113.0/24\n# 服务器\n",
 	}
 	for name, enc := range map[string]encoding.Encoding{
-		"UTF-8": unicode.UTF8, "BOM": unicode.UTF8BOM, "GBK": simplifiedchinese.GBK,
-		"UTF-16LE": unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), "UTF-16BE": unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
+		"UTF-8":    unicode.UTF8,
+		"BOM":      unicode.UTF8BOM,
+		"GBK":      simplifiedchinese.GBK,
+		"UTF-16LE": unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
+		"UTF-16BE": unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
 	} {
 		for _, end := range []string{"\n", "\r\n", "\r"} {
 			files := map[string]string{}
@@ -37,7 +40,8 @@ alert udp any any -> any any (content:"hello"; sid:2;)
 				}
 			}
 			alerts, log := detectIn(t, datagrams(9, "hello"), files,
-				"--threshold-file", "threshold.config", "--reputation-categories", "categories", "--reputation", "list", "--vars", "vars")
+				"--threshold-file", "threshold.config", "--reputation-categories", "categories", "--reputation",
+				"list", "--vars", "vars")
 			if len(alerts) != 1 || alerts[0].Msg != "数据外泄" || alerts[0].Class != "敏感数据" || alerts[0].Severity != 1 ||
 				!strings.Contains(log, "2 loaded 0 refused") {
 				t.Errorf("%s with %q: %d alerts\n%s", name, end, len(alerts), log)

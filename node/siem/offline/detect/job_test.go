@@ -31,7 +31,8 @@ func eveRecords(t *testing.T, text string) map[string][]map[string]any {
 }
 
 func TestRunEVE(t *testing.T) {
-	rules := write(t, "a.rules", `alert udp any any -> any any (msg:"hello"; content:"hello"; sid:5; rev:2; metadata:tag one;)`)
+	rules := write(t,
+		"a.rules", `alert udp any any -> any any (msg:"hello"; content:"hello"; sid:5; rev:2; metadata:tag one;)`)
 	pcap := pcapFile(t, 1, udpFrame("say hello"), udpFrame("nothing"))
 	file := filepath.Join(t.TempDir(), "eve.json")
 	code, out, log := runCommand("--rules", rules, "--pcap", pcap, "--eve", file, "--eve-payload")
@@ -76,9 +77,11 @@ func TestRunFilterAndDirectory(t *testing.T) {
 }
 
 func TestRunVars(t *testing.T) {
-	rules := write(t, "a.rules", `alert udp $HOME_NET any -> $MINE $SECRET_PORTS (msg:"hello"; content:"hello"; sid:5;)`)
+	rules := write(t,
+		"a.rules", `alert udp $HOME_NET any -> $MINE $SECRET_PORTS (msg:"hello"; content:"hello"; sid:5;)`)
 	pcap := pcapFile(t, 1, udpFrame("hello"))
-	vars := write(t, "vars", "# of this site\nMINE: \"[192.0.2.0/24]\"\nSECRET_PORTS: [1,53000]\nHOME_NET: 11.0.0.0/8\n")
+	vars := write(t,
+		"vars", "# of this site\nMINE: \"[192.0.2.0/24]\"\nSECRET_PORTS: [1,53000]\nHOME_NET: 11.0.0.0/8\n")
 	if code, out, log := runCommand("--rules", rules, "--pcap", pcap, "--vars", vars); code != 0 || out != "" {
 		t.Errorf("home net of the file is ignored: %d %q %q", code, out, log)
 	}
@@ -101,7 +104,8 @@ func TestSummaryNamesTheRules(t *testing.T) {
 alert udp any any -> any any (msg:"second"; content:"say"; sid:6;)`)
 	pcap := pcapFile(t, 1, udpFrame("say hello"), udpFrame("hello"))
 	_, _, log := runCommand("--rules", rules, "--pcap", pcap, "--top", "1")
-	if !strings.Contains(log, "rules that alerted: 2, the first 1\n       2  [1:5:7] first\n") || strings.Contains(log, "second") {
+	if !strings.Contains(log, "rules that alerted: 2, the first 1\n       2  [1:5:7] first\n") ||
+		strings.Contains(log, "second") {
 		t.Errorf("%s", log)
 	}
 }
@@ -138,7 +142,8 @@ func waitLine(t *testing.T, l *lines, text string) {
 	t.Fatalf("%q does not come: %s", text, l.String())
 }
 
-// TestReload sends the process what `kill -HUP` sends: the next packets are judged by the new rules, rules that cannot be read change nothing.
+// TestReload sends the process what `kill -HUP` sends: the next packets are judged by the new rules, rules that cannot
+// be read change nothing.
 func TestReload(t *testing.T) {
 	rules := write(t, "a.rules", `alert udp any any -> any any (msg:"old"; content:"hello"; flowbits:set,seen; sid:5;)`)
 	var out bytes.Buffer
@@ -172,7 +177,8 @@ func TestReload(t *testing.T) {
 	}
 	hup()
 	waitLine(t, &log, "rules not reloaded, the old ones stay in force: rules: "+rules+" does not exist")
-	if err := os.WriteFile(rules, []byte(`alert udp any any -> any any (msg:"new"; content:"hello"; sid:6;)`), 0o600); err != nil {
+	if err := os.WriteFile(rules, []byte(`alert udp any any -> any any (msg:"new"; content:"hello"; sid:6;)`),
+		0o600); err != nil {
 		t.Fatal(err)
 	}
 	hup()
@@ -182,7 +188,8 @@ func TestReload(t *testing.T) {
 	if err := j.run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if err := j.close(); err != nil || !strings.Contains(out.String(), "[1:6:0] new") || strings.Contains(out.String(), "old") {
+	if err := j.close(); err != nil || !strings.Contains(out.String(), "[1:6:0] new") ||
+		strings.Contains(out.String(), "old") {
 		t.Errorf("%v %q", err, out.String())
 	}
 }

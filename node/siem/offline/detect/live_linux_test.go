@@ -15,7 +15,8 @@ import (
 	"fengsui/internal/testenv"
 )
 
-// TestLive listens on the loopback interface while datagrams pass, reads EVE as it is written, and ends as Ctrl-C ends it.
+// TestLive listens on the loopback interface while datagrams pass, reads EVE as it is written, and ends as Ctrl-C ends
+// it.
 func TestLive(t *testing.T) {
 	testenv.System(t, "the right to capture")
 	if err := source.CheckInterface("lo"); err != nil {
@@ -42,14 +43,17 @@ func TestLive(t *testing.T) {
 	code := -1
 	var group sync.WaitGroup
 	group.Go(func() {
-		code = Run(ctx, []string{"--rules", rules, "--interface", "lo", "--filter", "udp port " + port, "--eve", eveFile}, &out, &log)
+		code = Run(ctx, []string{
+			"--rules", rules, "--interface", "lo", "--filter", "udp port " + port, "--eve", eveFile,
+		}, &out, &log)
 	})
 	waitLine(t, &log, "listening on lo")
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	seen := func() bool {
 		text, _ := os.ReadFile(eveFile) // not there yet: nothing seen
-		return strings.Contains(string(text), `"event_type":"alert"`) && strings.Contains(string(text), `"in_iface":"lo"`)
+		return strings.Contains(string(text), `"event_type":"alert"`) &&
+			strings.Contains(string(text), `"in_iface":"lo"`)
 	}
 	for n := 0; !seen(); n++ {
 		if n == 1000 {
@@ -67,7 +71,8 @@ func TestLive(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := eveRecords(t, string(text))
-	if code != 0 || !strings.Contains(out.String(), "[1:1:0] live") || len(got["flow"]) != 1 || len(got["stats"]) != 1 ||
+	if code != 0 || !strings.Contains(out.String(), "[1:1:0] live") || len(got["flow"]) != 1 ||
+		len(got["stats"]) != 1 ||
 		!strings.Contains(log.String(), "rules that alerted: 1") {
 		t.Errorf("exit %d, %q, %q, %d flows", code, out.String(), log.String(), len(got["flow"]))
 	}

@@ -19,7 +19,8 @@ import (
 	"fengsui/internal/testenv"
 )
 
-// offloadEnv says what a process of TestOffloading is: "wire" has a network of its own, "peer" another one, with a server.
+// offloadEnv says what a process of TestOffloading is: "wire" has a network of its own, "peer" another one, with a
+// server.
 const offloadEnv = "FENGSUI_TEST_OFFLOAD"
 
 // child runs a test of this program in network namespaces of its own.
@@ -35,8 +36,8 @@ func child(t *testing.T, role, test string, flags uintptr) *exec.Cmd {
 	return cmd
 }
 
-// TestOffloading: on a wire with the kernel's ordinary offloading, where checksums are left to the card and segments are merged, every attack is seen,
-// also when the clock is set back by an hour amid a flow.
+// TestOffloading: on a wire with the kernel's ordinary offloading, where checksums are left to the card and segments
+// are merged, every attack is seen, also when the clock is set back by an hour amid a flow.
 func TestOffloading(t *testing.T) {
 	testenv.System(t, "namespaces")
 	testenv.Programs(t, "ip")
@@ -124,14 +125,16 @@ func TestInsideOffloading(t *testing.T) {
 	ip(t, "addr add 10.9.0.1/24 dev fs0")
 	ip(t, "link set fs0 up")
 	_ = stdin.Close()
-	for said := bufio.NewScanner(stdout); !strings.HasPrefix(said.Text(), "listening"); { // the rest of what it prints does not matter
+	// the rest of what it prints does not matter
+	for said := bufio.NewScanner(stdout); !strings.HasPrefix(said.Text(), "listening"); {
 		if !said.Scan() {
 			t.Fatalf("the peer says %q: %v", said.Text(), said.Err())
 		}
 	}
 	const requests = 20
 	rules := filepath.Join(t.TempDir(), "live.rules")
-	if err := os.WriteFile(rules, []byte(`alert http any any -> any any (msg:"asked"; http.uri; content:"/evil-marker"; sid:1;)
+	if err := os.WriteFile(rules,
+		[]byte(`alert http any any -> any any (msg:"asked"; http.uri; content:"/evil-marker"; sid:1;)
 alert tcp any 80 -> any any (msg:"answered"; flow:established,to_client; content:"uid=0"; sid:2;)
 `), 0o600); err != nil {
 		t.Fatal(err)
@@ -171,7 +174,8 @@ alert tcp any 80 -> any any (msg:"answered"; flow:established,to_client; content
 	}
 	for range 400 { // a busy machine takes its time
 		<-knock.C
-		if said := out.String(); strings.Count(said, "asked") >= requests && strings.Count(said, "answered") >= requests {
+		if said := out.String(); strings.Count(said, "asked") >= requests &&
+			strings.Count(said, "answered") >= requests {
 			break
 		}
 	}
@@ -185,7 +189,8 @@ alert tcp any 80 -> any any (msg:"answered"; flow:established,to_client; content
 		}
 	}
 	if src.largest < 10_000 || src.sound == 0 {
-		t.Errorf("the wire does not offload: the largest packet had %d bytes, %d had their checksum left open", src.largest, src.sound)
+		t.Errorf("the wire does not offload: the largest packet had %d bytes, %d had their checksum left open",
+			src.largest, src.sound)
 	}
 	t.Logf("packets of up to %d bytes, %d without a checksum", src.largest, src.sound)
 }

@@ -30,12 +30,14 @@ alert tls any any -> any any (msg:"hello"; tls.sni; content:"."; xbits:set,seen,
 alert tcp any any -> any any (msg:"after"; flow:established; xbits:isset,seen,track ip_src; dsize:>0; threshold:type limit,track by_src,count 1,seconds 5; sid:5;)
 `
 
-// TestWorkersAgree runs a capture through one worker and through several: alerts and records are the same, in another order.
+// TestWorkersAgree runs a capture through one worker and through several: alerts and records are the same, in another
+// order.
 func TestWorkersAgree(t *testing.T) {
 	pcap := realCapture(t, "ndpi-1kxun.pcap")
 	rules := write(t, "a.rules", busyRules)
 	run := func(workers string) []string {
-		code, out, log := runCommand("--rules", rules, "--pcap", pcap, "--checksum-validation=false", "--eve", "-", "--workers", workers)
+		code, out, log := runCommand("--rules", rules, "--pcap", pcap, "--checksum-validation=false", "--eve", "-",
+			"--workers", workers)
 		if code != 0 {
 			t.Fatal(code, log)
 		}
@@ -65,7 +67,8 @@ func TestWorkersAgree(t *testing.T) {
 		return keys
 	}
 	one, three := run("1"), run("3")
-	if len(one) < 100 || !slices.ContainsFunc(one, func(s string) bool { return strings.Contains(s, `"event_type":"alert"`) }) {
+	if len(one) < 100 ||
+		!slices.ContainsFunc(one, func(s string) bool { return strings.Contains(s, `"event_type":"alert"`) }) {
 		t.Fatalf("only %d records", len(one))
 	}
 	if !slices.Equal(one, three) {
@@ -89,7 +92,9 @@ func TestWorkersAgree(t *testing.T) {
 // TestEvidenceAndExtract looks at what lies on the disk afterwards.
 func TestEvidenceAndExtract(t *testing.T) {
 	pcap := realCapture(t, "malcolm-CVE-2021-41773-apache_exploit_success.pcap")
-	rules := write(t, "a.rules", `alert http any any -> any any (msg:"dots"; flow:established,to_server; http.uri.raw; content:".%2e/"; sid:7; rev:1;)`)
+	rules := write(t,
+		"a.rules",
+		`alert http any any -> any any (msg:"dots"; flow:established,to_server; http.uri.raw; content:".%2e/"; sid:7; rev:1;)`)
 	dir := t.TempDir()
 	code, out, log := runCommand("--rules", rules, "--pcap", pcap, "--checksum-validation=false",
 		"--evidence", filepath.Join(dir, "ev"), "--extract", filepath.Join(dir, "files"),
@@ -163,7 +168,8 @@ func TestStdin(t *testing.T) {
 		_, _ = bytes.NewReader(whole).WriteTo(w) // what cannot be written is missing below
 		_ = w.Close()
 	}()
-	code, out, log := runCommand("--rules", write(t, "a.rules", `alert udp any any -> any any (msg:"x"; content:"hello"; sid:5;)`), "--pcap", "-")
+	code, out, log := runCommand("--rules",
+		write(t, "a.rules", `alert udp any any -> any any (msg:"x"; content:"hello"; sid:5;)`), "--pcap", "-")
 	if code != 0 || strings.Count(out, "\n") != 1 {
 		t.Errorf("%d %q %q", code, out, log)
 	}
@@ -171,7 +177,9 @@ func TestStdin(t *testing.T) {
 
 // TestStateIsKept runs twice: what a rule learns in the first run it knows in the second.
 func TestStateIsKept(t *testing.T) {
-	rules := write(t, "a.rules", `alert dns any any -> any any (msg:"new name"; dns.query; dataset:set,names,type string,state names.lst; sid:1;)`)
+	rules := write(t,
+		"a.rules",
+		`alert dns any any -> any any (msg:"new name"; dns.query; dataset:set,names,type string,state names.lst; sid:1;)`)
 	dir := filepath.Join(t.TempDir(), "state")
 	pcap := realCapture(t, "malcolm-SIGred-sigxploit.pcap")
 	code, first, log := runCommand("--rules", rules, "--pcap", pcap, "--state-dir", dir, "--checksum-validation=false")

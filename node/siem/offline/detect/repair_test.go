@@ -14,17 +14,22 @@ import (
 
 func TestRepairFlag(t *testing.T) {
 	c := packettest.NewCapture()
-	c.TCP(packettest.Client, packettest.Server).Handshake().Send(flow.ToServer, []byte("GET /evil HTTP/1.1\r\nHost: h\r\n\r\n")).Close()
+	c.TCP(packettest.Client, packettest.Server).Handshake().Send(flow.ToServer,
+		[]byte("GET /evil HTTP/1.1\r\nHost: h\r\n\r\n")).Close()
 	c.Frames[0], c.Frames[1] = c.Frames[1], c.Frames[0]
 	pcap := write(t, "a.pcap", string(c.Pcap(binary.LittleEndian, false)))
-	rules := write(t, "a.rules", `alert http any any -> any any (msg:"evil"; flow:established; http.uri; content:"/evil"; sid:1;)`)
-	if code, out, log := runCommand("--rules", rules, "--pcap", pcap); code != 0 || out != "" || !strings.Contains(log, "give --repair synack_first") {
+	rules := write(t,
+		"a.rules", `alert http any any -> any any (msg:"evil"; flow:established; http.uri; content:"/evil"; sid:1;)`)
+	if code, out, log := runCommand("--rules", rules,
+		"--pcap", pcap); code != 0 || out != "" || !strings.Contains(log, "give --repair synack_first") {
 		t.Errorf("without the flag: %d %q %s", code, out, log)
 	}
-	if code, out, log := runCommand("--rules", rules, "--pcap", pcap, "--repair", "synack_first"); code != 0 || !strings.Contains(out, "evil") {
+	if code, out, log := runCommand("--rules", rules, "--pcap", pcap, "--repair",
+		"synack_first"); code != 0 || !strings.Contains(out, "evil") {
 		t.Errorf("with it: %d %q %s", code, out, log)
 	}
-	if code, _, log := runCommand("--rules", rules, "--pcap", pcap, "--repair", "all,vlans"); code != 2 || !strings.Contains(log, `"vlans" is not one of`) {
+	if code, _, log := runCommand("--rules", rules, "--pcap", pcap, "--repair",
+		"all,vlans"); code != 2 || !strings.Contains(log, `"vlans" is not one of`) {
 		t.Errorf("a wrong name: %d %s", code, log)
 	}
 }
@@ -33,11 +38,13 @@ func TestHalfAHandshakeIsNamedAndRepaired(t *testing.T) {
 	for lost, name := range []string{"SYN", "SYN/ACK"} {
 		c := dialogue(80, "GET /evil HTTP/1.1\r\nHost: h\r\n\r\n", "HTTP/1.1 204 No Content\r\n\r\n")
 		c.Frames = slices.Delete(c.Frames, lost, lost+1)
-		rules := numbered("http any any -> any any", `flow:established; http.uri; content:"/evil"`, `flow:established; http.stat_code; content:"204"`)
+		rules := numbered("http any any -> any any", `flow:established; http.uri; content:"/evil"`,
+			`flow:established; http.stat_code; content:"204"`)
 		if alerts, log := detectIn(t, c, rules); len(alerts) != 0 || !strings.Contains(log, "give --repair midstream") {
 			t.Errorf("without the %s: %d alerts\n%s", name, len(alerts), log)
 		}
-		if alerts, log := detectIn(t, c, rules, "--midstream"); (len(alerts) == 2) != strings.Contains(log, "they were inspected") {
+		if alerts, log := detectIn(t, c, rules,
+			"--midstream"); (len(alerts) == 2) != strings.Contains(log, "they were inspected") {
 			t.Errorf("without the %s, with --midstream: %d alerts\n%s", name, len(alerts), log)
 		}
 		wantAlerts(t, c, "1 2", rules, "--repair", "midstream")
@@ -45,7 +52,8 @@ func TestHalfAHandshakeIsNamedAndRepaired(t *testing.T) {
 	}
 }
 
-// TestRepairsOpenNoEvasion plays the evasion cases as a node reads them. No signature may fall silent, and none alert for a request that the server did not take.
+// TestRepairsOpenNoEvasion plays the evasion cases as a node reads them. No signature may fall silent, and none alert
+// for a request that the server did not take.
 func TestRepairsOpenNoEvasion(t *testing.T) {
 	for _, dir := range caseDirs(t, evasionDir) {
 		strict, repaired := runCase(t, dir), runRepaired(t, dir, pipeline.AllRepairs())

@@ -48,7 +48,9 @@ func pcapFile(t *testing.T, link uint32, frames ...[]byte) string {
 		}
 	}
 	for i, f := range frames {
-		if err := binary.Write(&b, binary.LittleEndian, []uint32{uint32(1700000000 + i), 5, uint32(len(f)), uint32(len(f))}); err != nil {
+		if err := binary.Write(&b, binary.LittleEndian, []uint32{
+			uint32(1700000000 + i), 5, uint32(len(f)), uint32(len(f)),
+		}); err != nil {
 			t.Fatal(err)
 		}
 		b.Write(f)
@@ -72,7 +74,9 @@ func runCommand(args ...string) (code int, stdout, stderr string) {
 }
 
 func TestRun(t *testing.T) {
-	rules := write(t, "a.rules", `alert udp $HOME_NET any -> $EXTERNAL_NET any (msg:"hello \; there"; content:"hello"; classtype:trojan-activity; sid:5; rev:2;)
+	rules := write(t,
+		"a.rules",
+		`alert udp $HOME_NET any -> $EXTERNAL_NET any (msg:"hello \; there"; content:"hello"; classtype:trojan-activity; sid:5; rev:2;)
 alert udp any any -> any any (content:"hello"; lua:x.lua; sid:6;)
 `)
 	pcap := pcapFile(t, 1, udpFrame("say hello"), udpFrame("nothing"))
@@ -84,10 +88,12 @@ alert udp any any -> any any (content:"hello"; lua:x.lua; sid:6;)
 	if err != nil {
 		t.Fatal(err, out)
 	}
-	if a.SID != 5 || a.Msg != "hello ; there" || a.Severity != 1 || a.Dst.Port() != 53000 || a.Time.Unix() != 1700000000 {
+	if a.SID != 5 || a.Msg != "hello ; there" || a.Severity != 1 || a.Dst.Port() != 53000 ||
+		a.Time.Unix() != 1700000000 {
 		t.Errorf("%+v", a)
 	}
-	if !json.Valid([]byte(out)) || !strings.Contains(log, "packets 2, bytes 100, flows 1, alerts 1, rules 1 loaded 1 refused") {
+	if !json.Valid([]byte(out)) ||
+		!strings.Contains(log, "packets 2, bytes 100, flows 1, alerts 1, rules 1 loaded 1 refused") {
 		t.Errorf("summary %q", log)
 	}
 	if !strings.Contains(log, rules+":2:48: sid 6: lua: scripts in rules are not run") {
@@ -98,7 +104,8 @@ alert udp any any -> any any (content:"hello"; lua:x.lua; sid:6;)
 		t.Errorf("home net ignored: %d %q", code, out)
 	}
 	code, out, _ = runCommand("--rules", filepath.Dir(rules), "--pcap", pcap, "--external-net=any")
-	if code != 0 || !strings.Contains(out, "[1:5:2] hello ; there  [priority 1]  UDP") || strings.Count(out, "\n") != 1 {
+	if code != 0 || !strings.Contains(out, "[1:5:2] hello ; there  [priority 1]  UDP") ||
+		strings.Count(out, "\n") != 1 {
 		t.Errorf("text: %d %q", code, out)
 	}
 }
@@ -108,8 +115,9 @@ func TestRunArchive(t *testing.T) {
 	z := gzip.NewWriter(&b)
 	w := tar.NewWriter(z)
 	for name, text := range map[string]string{
-		"rules/a.rules": `alert udp any any -> any any (content:"hello"; sid:1;)`, "rules/b.rules": `alert udp any any -> any any (content:"say"; sid:2;)`,
-		"LICENSE": "x",
+		"rules/a.rules": `alert udp any any -> any any (content:"hello"; sid:1;)`,
+		"rules/b.rules": `alert udp any any -> any any (content:"say"; sid:2;)`,
+		"LICENSE":       "x",
 	} {
 		if err := errors.Join(w.WriteHeader(&tar.Header{Name: name, Mode: 0o600, Size: int64(len(text))})); err != nil {
 			t.Fatal(err)
@@ -138,8 +146,11 @@ func TestRunArchive(t *testing.T) {
 }
 
 func TestClassificationConfigGivesThePriority(t *testing.T) {
-	rules := write(t, "own.rules", `alert udp any any -> any any (msg:"leak"; content:"hello"; classtype:data-leak; sid:1;)`+"\n")
-	classes, capture := write(t, "classification.config", "config classification: data-leak,Data leaves the site,1\n"), pcapFile(t, 1, udpFrame("say hello"))
+	rules := write(t,
+		"own.rules", `alert udp any any -> any any (msg:"leak"; content:"hello"; classtype:data-leak; sid:1;)`+"\n")
+	classes, capture := write(t,
+		"classification.config",
+		"config classification: data-leak,Data leaves the site,1\n"), pcapFile(t, 1, udpFrame("say hello"))
 	if _, out, log := runCommand("--rules", rules, "--pcap", capture); !strings.Contains(out, "priority 3") ||
 		!strings.Contains(log, "unknown classtype data-leak") {
 		t.Errorf("without it: %q %q", out, log)
@@ -176,8 +187,10 @@ func TestRunProblems(t *testing.T) {
 	f(2, "--stats -1", "--rules", rules, "--pcap", good, "--stats", "-1")
 	f(1, "--filter: ", "--rules", rules, "--pcap", good, "--filter", "tcp prot 80")
 	f(1, "vars file: ", "--rules", rules, "--pcap", good, "--vars", rules+"x")
-	f(1, "vars.txt:2: want NAME: VALUE", "--rules", rules, "--pcap", good, "--vars", write(t, "vars.txt", "# mine\nHOME_NET 10.0.0.0/8\n"))
-	f(1, "HOME_NET is set twice", "--rules", rules, "--pcap", good, "--vars", write(t, "vars.txt", "HOME_NET: any\nHOME_NET: any\n"))
+	f(1, "vars.txt:2: want NAME: VALUE", "--rules", rules, "--pcap", good,
+		"--vars", write(t, "vars.txt", "# mine\nHOME_NET 10.0.0.0/8\n"))
+	f(1, "HOME_NET is set twice", "--rules", rules, "--pcap", good,
+		"--vars", write(t, "vars.txt", "HOME_NET: any\nHOME_NET: any\n"))
 	f(1, "no such interface", "--rules", rules, "--interface", "nosuch0")
 	f(1, "EVE file: ", "--rules", rules, "--pcap", good, "--eve", filepath.Join(good, "x.json"))
 	f(1, "does not exist", "--rules", rules+"x", "--pcap", good)
@@ -227,7 +240,8 @@ func TestReputation(t *testing.T) {
 		t.Error("categories")
 	}
 	for _, bad := range []string{"10.0.0.1,9,1", "10.0.0.1,1,200", "x,1,1", "10.0.0.1"} {
-		if _, err := readReputation(write(t, "c.txt", "1,BadHosts,text\n"), []string{write(t, "l.txt", bad)}); err == nil {
+		if _, err := readReputation(write(t, "c.txt", "1,BadHosts,text\n"),
+			[]string{write(t, "l.txt", bad)}); err == nil {
 			t.Errorf("%q accepted", bad)
 		}
 	}

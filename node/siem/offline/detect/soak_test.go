@@ -17,16 +17,17 @@ import (
 	"fengsui/capture/source"
 )
 
-// heapGrowthMax and rssGrowthMax are how much more memory the second half of a soak may hold than the first quarter showed.
+// heapGrowthMax and rssGrowthMax are how much more memory the second half of a soak may hold than the first quarter
+// showed.
 const (
 	heapGrowthMax = 0.10
 	rssGrowthMax  = 0.10
 	growthSlack   = 24 << 20 // bytes; below it growth is noise
 )
 
-// TestReplayKeepsMemoryFlat replays real captures over and over at full speed, through all rules and with full EVE output, for the time in
-// FENGSUI_SOAK (10m), and fails when heap or resident memory grow. Packet time goes on from round to round, so flows, thresholds and marks
-// are made and let go as in a long run.
+// TestReplayKeepsMemoryFlat replays real captures over and over at full speed, through all rules and with full EVE
+// output, for the time in FENGSUI_SOAK (10m), and fails when heap or resident memory grow. Packet time goes on from
+// round to round, so flows, thresholds and marks are made and let go as in a long run.
 func TestReplayKeepsMemoryFlat(t *testing.T) {
 	length, err := time.ParseDuration(os.Getenv("FENGSUI_SOAK"))
 	if err != nil || length <= 0 {
@@ -120,7 +121,8 @@ func soakCaptures(t *testing.T) []string {
 	return list
 }
 
-// judgeSoak compares the first quarter (after the first samples, in which tables fill) with the last half, peak with peak.
+// judgeSoak compares the first quarter (after the first samples, in which tables fill) with the last half, peak with
+// peak.
 func judgeSoak(t *testing.T, all []sample, j *job, length time.Duration) {
 	t.Helper()
 	if len(all) < 8 {

@@ -23,7 +23,8 @@ type verdict struct {
 	} `json:"host_accepts"`
 }
 
-// TestEvasion plays one attack in many disguises. Where a server took an attack that Suricata does not see, alerting is better than agreeing.
+// TestEvasion plays one attack in many disguises. Where a server took an attack that Suricata does not see, alerting is
+// better than agreeing.
 func TestEvasion(t *testing.T) {
 	var agree, better, differ int
 	for _, dir := range caseDirs(t, evasionDir) {
@@ -42,7 +43,8 @@ func TestEvasion(t *testing.T) {
 		}
 	}
 	counted := agree + differ
-	t.Logf("evasion   %3d as Suricata, %3d see more, %3d differ: %.1f %%", agree, better, differ, 100*float64(agree)/float64(max(counted, 1)))
+	t.Logf("evasion   %3d as Suricata, %3d see more, %3d differ: %.1f %%", agree, better, differ,
+		100*float64(agree)/float64(max(counted, 1)))
 	if agree+better < evasionMin {
 		t.Errorf("%d cases agree or see more, want at least %d", agree+better, evasionMin)
 	}
@@ -87,12 +89,14 @@ func ruleLab(t *testing.T, root string, floor int) {
 	var all [2]int
 	for _, name := range order {
 		x := tiers[name]
-		t.Logf("rule-lab %-10s %4d of %4d signatures: %.1f %%", name, x[0], x[1], 100*float64(x[0])/float64(max(x[1], 1)))
+		t.Logf("rule-lab %-10s %4d of %4d signatures: %.1f %%", name, x[0], x[1],
+			100*float64(x[0])/float64(max(x[1], 1)))
 		if name != "debatable" { // judged by hand: see the folder's README
 			all[0], all[1] = all[0]+x[0], all[1]+x[1]
 		}
 	}
-	t.Logf("rule-lab %-10s %4d of %4d signatures: %.1f %%", "all", all[0], all[1], 100*float64(all[0])/float64(max(all[1], 1)))
+	t.Logf("rule-lab %-10s %4d of %4d signatures: %.1f %%", "all", all[0], all[1],
+		100*float64(all[0])/float64(max(all[1], 1)))
 	if all[0] < floor {
 		t.Errorf("%d signatures agree, want at least %d", all[0], floor)
 	}

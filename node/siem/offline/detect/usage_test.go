@@ -24,7 +24,8 @@ func TestEveryOptionIsDocumented(t *testing.T) {
 		if !strings.Contains(usageChinese, "  --"+f.Name+" ") && !strings.Contains(usageChinese, "  --"+f.Name+"=") {
 			t.Errorf("--%s is not in the Chinese usage text", f.Name)
 		}
-		if !strings.Contains(usage, "  --"+f.Name+" ") && !strings.Contains(usage, "  --"+f.Name+"=") && !strings.Contains(usage, "  --"+f.Name+"\n") {
+		if !strings.Contains(usage, "  --"+f.Name+" ") && !strings.Contains(usage, "  --"+f.Name+"=") &&
+			!strings.Contains(usage, "  --"+f.Name+"\n") {
 			t.Errorf("--%s is not in the usage text", f.Name)
 		}
 	})

@@ -16,7 +16,8 @@ import (
 	"fengsui/capture/spread"
 )
 
-// TestWorkersAgreeOnCaptures runs every capture through one worker and through three: the alerts must be the same, each as often, on the same packet.
+// TestWorkersAgreeOnCaptures runs every capture through one worker and through three: the alerts must be the same, each
+// as often, on the same packet.
 func TestWorkersAgreeOnCaptures(t *testing.T) {
 	set := loadRuleset(t)
 	names, err := filepath.Glob(filepath.Join(capturesDir, "*.pcap*"))

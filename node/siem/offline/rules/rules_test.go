@@ -58,13 +58,16 @@ alert udp any any -> any any (content:"hello"; depth:2; sid:7;)
 func TestCheck(t *testing.T) {
 	name := write(t, "a.rules", mixed)
 	code, out, log := call(checkRun, name)
-	if code != 1 || log != "" || !strings.Contains(out, name+":2:48: refused: sid 6: lua: ") || !strings.Contains(out, name+":3:54: refused: sid 7: depth: ") {
+	if code != 1 || log != "" || !strings.Contains(out, name+":2:48: refused: sid 6: lua: ") ||
+		!strings.Contains(out, name+":3:54: refused: sid 7: depth: ") {
 		t.Errorf("%d %q %q", code, out, log)
 	}
 	if !strings.Contains(out, "1 accepted, 2 refused\nrefused by keyword:\n       1  depth\n       1  lua\n") {
 		t.Errorf("%q", out)
 	}
-	code, out, _ = call(checkRun, "--rules", write(t, "b.rules", `alert udp any any -> any $PORTS (content:"x"; sid:1;)`), "--var", "PORTS=[1,2]", "--keywords")
+	code, out, _ = call(checkRun,
+		"--rules", write(t, "b.rules", `alert udp any any -> any $PORTS (content:"x"; sid:1;)`), "--var",
+		"PORTS=[1,2]", "--keywords")
 	if code != 0 || !strings.HasPrefix(out, "1 accepted, 0 refused\nrules by keyword they use:\n       1  content\n") {
 		t.Errorf("%d %q", code, out)
 	}
@@ -72,10 +75,12 @@ func TestCheck(t *testing.T) {
 	lines := strings.Split(strings.TrimSpace(out), "\n")
 	var first refusal
 	var sum totals
-	if code != 1 || len(lines) != 3 || json.Unmarshal([]byte(lines[0]), &first) != nil || json.Unmarshal([]byte(lines[2]), &sum) != nil {
+	if code != 1 || len(lines) != 3 || json.Unmarshal([]byte(lines[0]), &first) != nil ||
+		json.Unmarshal([]byte(lines[2]), &sum) != nil {
 		t.Fatalf("%d %q", code, out)
 	}
-	if first.Line != 2 || first.Column != 48 || first.SID != 6 || first.Keyword != "lua" || sum.Accepted != 1 || sum.ByKeyword["depth"] != 1 {
+	if first.Line != 2 || first.Column != 48 || first.SID != 6 || first.Keyword != "lua" || sum.Accepted != 1 ||
+		sum.ByKeyword["depth"] != 1 {
 		t.Errorf("%+v %+v", first, sum)
 	}
 }
@@ -100,7 +105,8 @@ func TestProblems(t *testing.T) {
 	f(explainRun, 2, "no traffic: give --pcap", "5", "--rules", good)
 	f(explainRun, 2, "--attempts 0", "5", "--rules", good, "--pcap", good, "--attempts", "0")
 	f(explainRun, 1, "no rule with sid 55 (gid 1) is in these files", "55", "--rules", good, "--pcap", good)
-	f(explainRun, 1, "rule 6 is refused, so it can never match: "+good+":2:48: lua: ", "6", "--rules", good, "--pcap", good)
+	f(explainRun, 1, "rule 6 is refused, so it can never match: "+good+":2:48: lua: ", "6", "--rules", good,
+		"--pcap", good)
 	f(explainRun, 1, "not a capture file", "5", "--rules", good, "--pcap", good)
 }
 
@@ -129,16 +135,19 @@ alert http any any -> any any (msg:"often"; http.method; content:"POST"; thresho
 			}
 		}
 	}
-	f("1", "MATCHED: rule 1:1 alerted ", `  ok      content:".%2e/"; distance:0 -- found at 9`, "»/cgi-bin/«.%2e/", "  ok    alert")
+	f("1", "MATCHED: rule 1:1 alerted ", `  ok      content:".%2e/"; distance:0 -- found at 9`, "»/cgi-bin/«.%2e/",
+		"  ok    alert")
 	f("2", "MISSED: rule 1:2 did not match in ", `FAILED    content:"/bin/sh"; within:8 -- found at `,
 		"but the last match ended at 9 and within:8 asks that it ends at 17 or before")
-	f("3", "it got furthest on packet ", `content:"post" in http.method: not found; at 0 it stands in other case, and the rule has no nocase`)
+	f("3", "it got furthest on packet ",
+		`content:"post" in http.method: not found; at 0 it stands in other case, and the rule has no nocase`)
 	f("4", "FAILED  flowbits:isset,seen -- seen is not set: no rule that sets it has matched here before")
 	f("5", "MISSED: rule 1:5 was tried on none of ", "destination port is not in 81")
 	f("6", `in http.stat_code: not found`, "200")
 	f("7", "MATCHED, NO ALERT: rule 1:7 matched ", "its limit kept this match from becoming an alert")
 	code, out, _ := call(explainRun, "1", "--rules", rules, "--pcap", pcap)
-	if code != 0 || !strings.HasPrefix(out, "MISSED: rule 1:1 looks at transactions, and none of its protocol was seen in ") ||
+	if code != 0 ||
+		!strings.HasPrefix(out, "MISSED: rule 1:1 looks at transactions, and none of its protocol was seen in ") ||
 		!strings.Contains(out,
 			"TCP segments with a wrong checksum were not used; if the capture was taken on the sending host, give --checksum-validation=false") {
 		t.Errorf("%d %q", code, out)
@@ -159,7 +168,8 @@ func profileRun(ctx context.Context, args []string, out, log *bytes.Buffer) int 
 
 func TestProfile(t *testing.T) {
 	pcap := capture(t, "malcolm-CVE-2021-41773-apache_exploit_success.pcap")
-	rules := write(t, "a.rules", `alert http any any -> any any (msg:"often"; http.method; content:"POST"; sid:1; rev:4;)
+	rules := write(t,
+		"a.rules", `alert http any any -> any any (msg:"often"; http.method; content:"POST"; sid:1; rev:4;)
 alert http any any -> any any (msg:"near"; http.method; content:"POST"; http.uri; content:"nowhere"; sid:2;)
 alert udp any any -> any any (msg:"never"; content:"x"; sid:3;)
 `)
@@ -187,7 +197,8 @@ alert udp any any -> any any (msg:"never"; content:"x"; sid:3;)
 	if _, ok := seen[3]; ok {
 		t.Error("a rule that nothing brought up has a cost")
 	}
-	code, out, _ = call(profileRun, "--rules", rules, "--pcap", pcap, "--checksum-validation=false", "--top", "1", "--sort", "matches")
+	code, out, _ = call(profileRun, "--rules", rules, "--pcap", pcap, "--checksum-validation=false", "--top", "1",
+		"--sort", "matches")
 	if code != 0 || !strings.Contains(out, " 1:1:4 often\n") {
 		t.Errorf("%d %q", code, out)
 	}

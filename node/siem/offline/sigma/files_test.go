@@ -53,13 +53,21 @@ func TestFilesAsSystemsWriteThem(t *testing.T) {
 		"xz":              {"linux", packed.String(), 3, true},
 		"repeated":        {"linux", head + "message repeated 3 times: [ " + text + "]\n", 1, true},
 		"XML, no times":   {"windows", "<Events>" + xml + xml + xml + "</Events>", 3, false},
-		"days apart":      {"windows", nxlog("2026-12-01 09:00:00", "2026-12-02 09:00:00", "2026-12-03 09:00:00"), 3, false},
-		"seconds apart":   {"windows", nxlog("2026-12-01 09:00:00", "2026-12-01 09:00:01", "2026-12-01 09:00:02"), 3, true},
-		"7z":              {"linux", "7z\xbc\xaf\x27\x1c" + line, 0, false},
+		"days apart": {
+			"windows",
+			nxlog("2026-12-01 09:00:00", "2026-12-02 09:00:00", "2026-12-03 09:00:00"),
+			3,
+			false,
+		},
+		"seconds apart": {
+			"windows", nxlog("2026-12-01 09:00:00", "2026-12-01 09:00:01", "2026-12-01 09:00:02"), 3, true,
+		},
+		"7z": {"linux", "7z\xbc\xaf\x27\x1c" + line, 0, false},
 	} {
 		dir := t.TempDir()
 		rules, log := filepath.Join(dir, "a.yml"), filepath.Join(dir, "a.log")
-		if os.WriteFile(rules, fmt.Appendf(nil, failureRules, c.product), 0o600) != nil || os.WriteFile(log, []byte(c.file), 0o600) != nil {
+		if os.WriteFile(rules, fmt.Appendf(nil, failureRules, c.product), 0o600) != nil ||
+			os.WriteFile(log, []byte(c.file), 0o600) != nil {
 			t.Fatal("the files were not written")
 		}
 		var out, summary strings.Builder
@@ -70,7 +78,8 @@ func TestFilesAsSystemsWriteThem(t *testing.T) {
 				_, _ = fmt.Sscan(words[1], &failures)
 			}
 		}
-		if failures != c.failures || strings.Contains(out.String(), "guessing") != c.guessing || (err != nil) != (name == "7z") {
+		if failures != c.failures || strings.Contains(out.String(), "guessing") != c.guessing ||
+			(err != nil) != (name == "7z") {
 			t.Errorf("%s: %v\n%s%s", name, err, &out, &summary)
 		}
 	}

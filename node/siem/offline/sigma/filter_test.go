@@ -63,7 +63,8 @@ func TestFiltersMissNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if t.Logf("%d matches; %d of %d pairs of rule and event pass", matched, passed, all); matched == 0 || passed*20 > all {
+	if t.Logf("%d matches; %d of %d pairs of rule and event pass", matched, passed,
+		all); matched == 0 || passed*20 > all {
 		t.Error("the filters do not filter")
 	}
 }

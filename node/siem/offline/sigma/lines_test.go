@@ -14,7 +14,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// TestLinesAreJudgedLikeFiles sends Windows events as lines of syslog, which the mapping packs read: rules must find in them what they find in files.
+// TestLinesAreJudgedLikeFiles sends Windows events as lines of syslog, which the mapping packs read: rules must find in
+// them what they find in files.
 func TestLinesAreJudgedLikeFiles(t *testing.T) {
 	const shared = "../../../../../shared/data"
 	paths, err := filepath.Glob(shared + "/logs/sigma-regression/*/event.json")

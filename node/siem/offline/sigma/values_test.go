@@ -52,7 +52,8 @@ func FuzzValues(f *testing.F) {
 				t.Fatalf("%q of %q", one, text)
 			}
 		}
-		if fastjson.ValidateBytes(text) == nil && v.bad > 0 && bytes.HasPrefix(text, []byte("{")) && !bytes.Contains(text, []byte("\n")) {
+		if fastjson.ValidateBytes(text) == nil && v.bad > 0 && bytes.HasPrefix(text, []byte("{")) &&
+			!bytes.Contains(text, []byte("\n")) {
 			t.Errorf("%q is one object", text)
 		}
 	})

@@ -10,7 +10,11 @@ import (
 )
 
 func TestOnlyASearchThatTimedOutAdvisesALongerDeadline(t *testing.T) {
-	for code, want := range map[wire.Code]bool{wire.CodeDeadline: true, wire.CodeTooLarge: false, wire.CodeUnavailable: false} {
+	for code, want := range map[wire.Code]bool{
+		wire.CodeDeadline:    true,
+		wire.CodeTooLarge:    false,
+		wire.CodeUnavailable: false,
+	} {
 		site := &wire.SiteAnswer{Site: "440106", Completeness: wire.Partial, Code: code}
 		result := resultOf(&query.Answer{Sites: []*wire.SiteAnswer{site}}, &wire.Query{})
 		var problem *api.Problem

@@ -47,7 +47,8 @@ func (s *stage) seconds(g *Governor, n int) {
 	}
 }
 
-// TestLevelFollowsUse: up after two seconds above the limit, level by level; down slowly; not by one burst; not in between.
+// TestLevelFollowsUse: up after two seconds above the limit, level by level; down slowly; not by one burst; not in
+// between.
 func TestLevelFollowsUse(t *testing.T) {
 	s := &stage{cpu: 50}
 	g := s.governor(Limits{CPU: 20})
@@ -171,7 +172,8 @@ func TestUpwardRate(t *testing.T) {
 		}
 	}
 	took := c.last.Sub(begun)
-	if want := 7 * time.Second; took < want-50*time.Millisecond || took > want+50*time.Millisecond { // 10 MB, of which one second's worth at once
+	// 10 MB, of which one second's worth at once
+	if want := 7 * time.Second; took < want-50*time.Millisecond || took > want+50*time.Millisecond {
 		t.Errorf("10 MB took %v", took)
 	}
 	if st := g.Status(); st.Upward != 10_000_000 || st.Waited < 6.9 || c.got.Len() != 10_000_000 {

@@ -10,7 +10,12 @@ import (
 )
 
 func TestTheDefaultSizeFitsTheVolume(t *testing.T) {
-	for volume, want := range map[uint64]int64{5 << 30: 512 << 20, 15 << 30: 1 << 30, 40 << 30: 2 << 30, 4 << 40: 4 << 30} {
+	for volume, want := range map[uint64]int64{
+		5 << 30:  512 << 20,
+		15 << 30: 1 << 30,
+		40 << 30: 2 << 30,
+		4 << 40:  4 << 30,
+	} {
 		if got := defaultEvidenceBytes(volume); got != want {
 			t.Errorf("of %d bytes: %d, want %d", volume, got, want)
 		}

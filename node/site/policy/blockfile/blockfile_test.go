@@ -165,10 +165,14 @@ func TestNothingIsGuessed(t *testing.T) {
 
 func TestColumnsAreNamed(t *testing.T) {
 	for text, heading := range map[string]string{
-		"甲方,乙方\n59.41.1.7,45.33.10.7\n": "乙方", "IP,对端\n59.41.1.7,45.33.10.7\n": "对端", "源IP,目的IP\n10.1.1.7,45.33.10.7\n": "目的IP",
-		"攻击IP,恶意IP\n45.33.10.8,45.33.10.7\n": "恶意IP", "封禁IP,实际\n45.33.10.8,45.33.10.7\n": "实际",
+		"甲方,乙方\n59.41.1.7,45.33.10.7\n":      "乙方",
+		"IP,对端\n59.41.1.7,45.33.10.7\n":      "对端",
+		"源IP,目的IP\n10.1.1.7,45.33.10.7\n":    "目的IP",
+		"攻击IP,恶意IP\n45.33.10.8,45.33.10.7\n": "恶意IP",
+		"封禁IP,实际\n45.33.10.8,45.33.10.7\n":   "实际",
 	} {
-		if got, err := read(text, table.Mapping{heading: "address"}); err != nil || blocked(t, got.Body) != "45.33.10.7" {
+		if got, err := read(text,
+			table.Mapping{heading: "address"}); err != nil || blocked(t, got.Body) != "45.33.10.7" {
 			t.Errorf("%q: %q, %v", text, got.Body, err)
 		}
 	}
@@ -186,18 +190,30 @@ func TestWorkbooks(t *testing.T) {
 		sheets        []spreadsheet.Table
 		want, refusal string
 	}{
-		{sheets: []spreadsheet.Table{sheet("a", []string{"45.33.10.7"}, []string{"45.33.10.8"})}, want: "45.33.10.7 45.33.10.8"},
-		{sheets: []spreadsheet.Table{first, sheet("二月", []string{"受害IP", "攻击源"}, []string{"59.41.1.7", "45.33.10.8"})}, want: "45.33.10.7 45.33.10.8"},
+		{
+			sheets: []spreadsheet.Table{sheet("a", []string{"45.33.10.7"}, []string{"45.33.10.8"})},
+			want:   "45.33.10.7 45.33.10.8",
+		},
+		{
+			sheets: []spreadsheet.Table{
+				first, sheet("二月", []string{"受害IP", "攻击源"}, []string{"59.41.1.7", "45.33.10.8"}),
+			},
+			want: "45.33.10.7 45.33.10.8",
+		},
 		{sheets: []spreadsheet.Table{first, sheet("白名单", []string{"IP地址"}, []string{"59.41.1.7"})}, want: "45.33.10.7"},
 		{sheets: []spreadsheet.Table{sheet("a", []string{"45.33.10.7", "59.41.1.7"})}, refusal: "--column"},
-		{sheets: []spreadsheet.Table{sheet("封禁", []string{"45.33.10.7"}), sheet("白名单", []string{"59.41.1.7"})}, refusal: "heading"},
+		{
+			sheets:  []spreadsheet.Table{sheet("封禁", []string{"45.33.10.7"}), sheet("白名单", []string{"59.41.1.7"})},
+			refusal: "heading",
+		},
 	} {
 		var file bytes.Buffer
 		if err := spreadsheet.Write(&file, spreadsheet.XLSX, c.sheets...); err != nil {
 			t.Fatal(err)
 		}
 		got, err := read(file.String(), nil)
-		if blocked(t, got.Body) != c.want || (err != nil) != (c.refusal != "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
+		if blocked(t, got.Body) != c.want || (err != nil) != (c.refusal != "") ||
+			err != nil && !strings.Contains(err.Error(), c.refusal) {
 			t.Errorf("%d: %q, %v", i, got.Body, err)
 		}
 	}
@@ -208,7 +224,8 @@ func TestAccount(t *testing.T) {
 	if err != nil || string(got.Body) != "45.33.10.4/30 # 扫描 器\n" {
 		t.Fatalf("%q, %v", got.Body, err)
 	}
-	if a := got.Account; a.Rows != 3 || a.Entries != 1 || a.Skipped != 2 || a.Notes[1] != "line 3: skipped: 45.33.10.4/30 is listed already" {
+	if a := got.Account; a.Rows != 3 || a.Entries != 1 || a.Skipped != 2 ||
+		a.Notes[1] != "line 3: skipped: 45.33.10.4/30 is listed already" {
 		t.Errorf("%+v", a)
 	}
 }
@@ -232,7 +249,8 @@ func TestRangesAreCoveredExactly(t *testing.T) {
 		next, last := at(min(x, y)), at(max(x, y))
 		list, err := rangeToPrefixes(next, last)
 		for i, p := range list {
-			mergeable := i > 0 && list[i-1].Bits() == p.Bits() && netip.PrefixFrom(p.Addr(), p.Bits()-1).Contains(list[i-1].Addr())
+			mergeable := i > 0 && list[i-1].Bits() == p.Bits() &&
+				netip.PrefixFrom(p.Addr(), p.Bits()-1).Contains(list[i-1].Addr())
 			if p.Addr() != next || p.Masked() != p || mergeable {
 				t.Fatalf("%d to %d: %v", x, y, list)
 			}
@@ -245,7 +263,12 @@ func TestRangesAreCoveredExactly(t *testing.T) {
 }
 
 func TestOfficeForms(t *testing.T) {
-	rows := [][]string{{"攻击源", "受害IP", "备注"}, {"45.33.10.7", "59.41.1.7", "扫描"}, {"45.33.16.0/20", "59.41.1.7", "爆破"}, {"45.33.10.8-11", "59.41.1.8", "注入"}}
+	rows := [][]string{
+		{"攻击源", "受害IP", "备注"},
+		{"45.33.10.7", "59.41.1.7", "扫描"},
+		{"45.33.16.0/20", "59.41.1.7", "爆破"},
+		{"45.33.10.8-11", "59.41.1.8", "注入"},
+	}
 	const seeds, want = 200, "45.33.10.7 45.33.16.0/20 45.33.10.8/30"
 	refused := 0
 	for seed := range uint64(seeds) {
@@ -266,7 +289,11 @@ func TestOfficeForms(t *testing.T) {
 }
 
 func FuzzRead(f *testing.F) {
-	for _, seed := range []string{"1. 45.33.10.4-20（x）;[2001:db8::1]:80", "攻击源,受害IP,掩码\n45.33.10.0,59.41.1.7,24\n", "45.33.10.0 0.0.0.255 // x"} {
+	for _, seed := range []string{
+		"1. 45.33.10.4-20（x）;[2001:db8::1]:80",
+		"攻击源,受害IP,掩码\n45.33.10.0,59.41.1.7,24\n",
+		"45.33.10.0 0.0.0.255 // x",
+	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
@@ -277,7 +304,9 @@ func FuzzRead(f *testing.F) {
 }
 
 func BenchmarkImportBlocklist(b *testing.B) {
-	for _, form := range []struct{ name, head, row string }{{"list", "", "%s ; 扫描\n"}, {"table", "攻击源,受害IP,备注\n", "%s,59.41.1.7,扫描\n"}} {
+	for _, form := range []struct{ name, head, row string }{
+		{"list", "", "%s ; 扫描\n"}, {"table", "攻击源,受害IP,备注\n", "%s,59.41.1.7,扫描\n"},
+	} {
 		for _, rows := range []int{10_000, 100_000, rowsMax + 1} {
 			text := []byte(form.head)
 			for i := range rows {

@@ -17,7 +17,9 @@ func prefix(text string) netip.Prefix {
 
 func TestAnEntryIsNamedWithWhatItCovers(t *testing.T) {
 	x := New(Config{
-		Site: "440000", HomeNet: "[10.0.0.0/16,$DMZ,!10.0.9.0/24,2001:db8:1::/48]", Vars: map[string]string{"DMZ": "[192.0.2.10-192.0.2.20]"},
+		Site:    "440000",
+		HomeNet: "[10.0.0.0/16,$DMZ,!10.0.9.0/24,2001:db8:1::/48]",
+		Vars:    map[string]string{"DMZ": "[192.0.2.10-192.0.2.20]"},
 		Registered: []Registered{
 			{prefix("10.106.8.11"), "440106", "portal", "bureau"},
 			{prefix("10.106.8.12"), "440106", "db", "bureau"},
@@ -44,7 +46,8 @@ func TestAnEntryIsNamedWithWhatItCovers(t *testing.T) {
 	} {
 		var got []string
 		if c := x.Check([]Entry{{prefix(entry), 3}}); c != nil {
-			if e := c.Entries[0]; e.Entry != entry || e.Line != 3 || e.AssetCount != len(e.Assets) || c.AssetCount != e.AssetCount {
+			if e := c.Entries[0]; e.Entry != entry || e.Line != 3 || e.AssetCount != len(e.Assets) ||
+				c.AssetCount != e.AssetCount {
 				t.Errorf("%s: %+v", entry, c)
 			}
 			for _, a := range c.Entries[0].Assets {
@@ -66,7 +69,8 @@ func TestAnEntryIsNamedWithWhatItCovers(t *testing.T) {
 func TestCountsAgreeWithASearchOfEveryAssetAndTheWorstEntryIsFirst(t *testing.T) {
 	random := rand.New(rand.NewPCG(26, 9))
 	draw := func(bits int) netip.Prefix {
-		return netip.PrefixFrom(netip.AddrFrom4([4]byte{100, 1, byte(random.IntN(256)), byte(random.IntN(256))}), bits).Masked()
+		return netip.PrefixFrom(netip.AddrFrom4([4]byte{100, 1, byte(random.IntN(256)), byte(random.IntN(256))}),
+			bits).Masked()
 	}
 	var cfg Config
 	for i := range 3000 {

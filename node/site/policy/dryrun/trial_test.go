@@ -17,7 +17,8 @@ func header(content string) string {
 }
 
 func TestAMistakeIsPlacedInTheDraft(t *testing.T) {
-	if got := new(Runner).Check(misspelt); len(got) != 1 || got[0].Line != 4 || got[0].Column != 13 || got[0].Instead != "within" {
+	if got := new(Runner).Check(misspelt); len(got) != 1 || got[0].Line != 4 || got[0].Column != 13 ||
+		got[0].Instead != "within" {
 		t.Errorf("%+v", got)
 	}
 }
@@ -40,7 +41,10 @@ func TestADraftIsTriedBesideTheRuleItWas(t *testing.T) {
 	if before[true] == 0 || before[false] == 0 || got.Matches != uint64(len(got.Hits)) || got.Packets == 0 {
 		t.Errorf("%+v", got)
 	}
-	got, err = new(Runner).Try(t.Context(), api.TrialRequest{RuleDraft: api.RuleDraft{Text: header("nowhere")}, Capture: sampledata.Capture()})
+	got, err = new(Runner).Try(t.Context(), api.TrialRequest{
+		RuleDraft: api.RuleDraft{Text: header("nowhere")},
+		Capture:   sampledata.Capture(),
+	})
 	if err != nil || !strings.Contains(got.Miss, "nowhere") {
 		t.Errorf("%+v, %v", got, err)
 	}
@@ -54,13 +58,17 @@ func TestATrialIsBounded(t *testing.T) {
 	var b Runner
 	try := func(text string, capture []byte, want api.Code) {
 		t.Helper()
-		if _, err := b.Try(t.Context(), api.TrialRequest{RuleDraft: api.RuleDraft{Text: text}, Capture: capture}); api.CodeOf(err) != want {
+		if _, err := b.Try(t.Context(), api.TrialRequest{
+			RuleDraft: api.RuleDraft{Text: text},
+			Capture:   capture,
+		}); api.CodeOf(err) != want {
 			t.Errorf("%v, want %s", err, want)
 		}
 	}
 	try(header("a"), bomb.Bytes(), api.CodeTooLarge)
 	try(header("a"), []byte("no capture at all, but long enough for a header"), api.CodeBadRequest)
-	try(`alert dns any any -> any any (dns.query; dataset:isset,x,type string,load passwd; sid:1;)`, sampledata.Capture(), api.CodeBadRequest)
+	try(`alert dns any any -> any any (dns.query; dataset:isset,x,type string,load passwd; sid:1;)`,
+		sampledata.Capture(), api.CodeBadRequest)
 	b.running.Lock()
 	try(header("a"), sampledata.Capture(), api.CodeBusy)
 }

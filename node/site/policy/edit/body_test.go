@@ -32,7 +32,9 @@ func TestEveryKindIsDecodedBeforeSigning(t *testing.T) {
 	for _, kind := range policy.Kinds() {
 		for seed := range uint64(40) {
 			file, form := tabletest.Text(seed, text)
-			requests := []api.PolicyRequest{{Kind: kind, Body: file}, {Kind: kind, Files: []api.PolicyFile{{Name: "f", Content: file}}}}
+			requests := []api.PolicyRequest{
+				{Kind: kind, Body: file}, {Kind: kind, Files: []api.PolicyFile{{Name: "f", Content: file}}},
+			}
 			if kind == policy.KindCatalog || kind == policy.KindOverrides { // their files are parsed too
 				requests = requests[:1]
 			}
@@ -58,7 +60,8 @@ func TestCanonicalBodyKeepsItsBytes(t *testing.T) {
 	}
 	for _, kind := range policy.Kinds() {
 		for _, body := range [][]byte{plain, packed.Bytes(), nil} {
-			if got, err := unpacked(t, api.PolicyRequest{Kind: kind, Body: body}); err != nil || !bytes.Equal(got, body) {
+			if got, err := unpacked(t,
+				api.PolicyRequest{Kind: kind, Body: body}); err != nil || !bytes.Equal(got, body) {
 				t.Errorf("%s: %q became %q, %v", kind, body, got, err)
 			}
 		}
@@ -74,7 +77,10 @@ func TestWorkbookIsNoArchive(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := unpacked(t, api.PolicyRequest{Kind: policy.KindBlocklist, Body: book.Bytes()}); err != nil || string(got) != "45.33.10.7\n" {
+	if got, err := unpacked(t, api.PolicyRequest{
+		Kind: policy.KindBlocklist,
+		Body: book.Bytes(),
+	}); err != nil || string(got) != "45.33.10.7\n" {
 		t.Errorf("%q, %v", got, err)
 	}
 	for _, c := range []struct{ kind, body, want string }{
@@ -83,7 +89,11 @@ func TestWorkbookIsNoArchive(t *testing.T) {
 		{policy.KindPlan, book.String(), "workbook"},
 		{policy.KindRuleset, book.String(), "workbook"},
 	} {
-		if got, err := unpacked(t, api.PolicyRequest{Kind: c.kind, Body: []byte(c.body), Force: true}); err == nil || !strings.Contains(err.Error(), c.want) {
+		if got, err := unpacked(t, api.PolicyRequest{
+			Kind:  c.kind,
+			Body:  []byte(c.body),
+			Force: true,
+		}); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %.40q, %v; want %s", c.kind, got, err, c.want)
 		}
 	}
@@ -94,7 +104,12 @@ func TestADraftIsCheckedByItsKind(t *testing.T) {
 		policy.KindIndicators: func(name string, body []byte) error { return errors.New(name + ": " + string(body)) },
 	}}
 	for kind, want := range map[string]string{policy.KindIndicators: "x: bad[.]top", policy.KindBlocklist: ""} {
-		if got := e.CheckBody(api.PolicyRequest{Kind: kind, Name: "x", Body: []byte("bad[.]top"), Force: true}); got != want {
+		if got := e.CheckBody(api.PolicyRequest{
+			Kind:  kind,
+			Name:  "x",
+			Body:  []byte("bad[.]top"),
+			Force: true,
+		}); got != want {
 			t.Errorf("%s: %q", kind, got)
 		}
 	}

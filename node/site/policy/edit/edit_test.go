@@ -15,12 +15,18 @@ func ruleOf(sid int, msg string) string {
 
 func TestRulesAreComparedBySID(t *testing.T) {
 	before := ruleOf(1, "a") + "\n" + ruleOf(2, "b") + "\n" + ruleOf(3, "c") + "\n"
-	after := "# 补上变形\n" + ruleOf(4, "sid:3") + "\n" + ruleOf(2, "B") + "\r\n#" + ruleOf(3, "c") + "\nalert tcp any any -> any any \\\n(msg:\"a\"; sid:1;)"
+	after := "# 补上变形\n" + ruleOf(4, "sid:3") + "\n" + ruleOf(2, "B") + "\r\n#" + ruleOf(3, "c") +
+		"\nalert tcp any any -> any any \\\n(msg:\"a\"; sid:1;)"
 	d := compare(policy.KindRuleset, before, after)
 	if d.Title != "补上变形" || d.Added != 1 || d.Changed != 1 || d.Removed != 1 || d.After != 3 {
 		t.Fatalf("%+v", d)
 	}
-	if want := (api.PolicyChange{SID: 2, Line: 3, Old: ruleOf(2, "b"), New: ruleOf(2, "B")}); !reflect.DeepEqual(d.Changes[1], want) {
+	if want := (api.PolicyChange{
+		SID:  2,
+		Line: 3,
+		Old:  ruleOf(2, "b"),
+		New:  ruleOf(2, "B"),
+	}); !reflect.DeepEqual(d.Changes[1], want) {
 		t.Errorf("%+v", d.Changes)
 	}
 }
@@ -44,7 +50,8 @@ func TestShrinkingBeginsAtHalf(t *testing.T) {
 
 func TestOneRuleIsReplacedAndAllElseStays(t *testing.T) {
 	head, tail := "# "+ruleOf(1, "old")+"\r\n", "# "+ruleOf(1, "older")+"\n"+ruleOf(11, "x")
-	if got, ok := replaceRule(head+"alert tcp any any -> any any (\\\nsid:1;)\n"+tail, 1, "NEW"); !ok || got != head+"NEW\n"+tail {
+	if got, ok := replaceRule(head+"alert tcp any any -> any any (\\\nsid:1;)\n"+tail, 1,
+		"NEW"); !ok || got != head+"NEW\n"+tail {
 		t.Errorf("%q", got)
 	}
 	if _, ok := replaceRule(tail, 2, "NEW"); ok {

@@ -28,9 +28,17 @@ func TestADryRunShowsOnlyEntriesThatChangeWhatIsDropped(t *testing.T) {
 	}
 	bench := func(string) Runner {
 		wall := &dryrun.Firewall{}
-		return Runner{Builder: &policy.Blocklists{Enforcer: wall, Protected: func() []netip.Addr { return nil }}, Worker: wall.Worker}
+		return Runner{
+			Builder: &policy.Blocklists{Enforcer: wall, Protected: func() []netip.Addr { return nil }},
+			Worker:  wall.Worker,
+		}
 	}
-	k := &Manager{cfg: Config{NewRunner: bench, Traffic: func() recent.Traffic { return recent.Traffic{Kept: 4, Runs: [][]source.Frame{frames}} }}}
+	k := &Manager{
+		cfg: Config{
+			NewRunner: bench,
+			Traffic:   func() recent.Traffic { return recent.Traffic{Kept: 4, Runs: [][]source.Frame{frames}} },
+		},
+	}
 	lists := func(text string) []policy.Document { return []policy.Document{{Body: []byte(text)}} }
 	const present = "198.51.100.0/24\n203.0.113.64/27\n"
 	for after, want := range map[string]string{

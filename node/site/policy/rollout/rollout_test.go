@@ -11,14 +11,21 @@ import (
 )
 
 func TestASiteIsAsFarAsItsSlowestLivingNode(t *testing.T) {
-	site := api.TopologySite{Link: "online", Nodes: []api.TopologyNode{{Name: "n1", Alive: true}, {Name: "n2", Alive: true}, {Name: "n3"}}}
+	site := api.TopologySite{
+		Link:  "online",
+		Nodes: []api.TopologyNode{{Name: "n1", Alive: true}, {Name: "n2", Alive: true}, {Name: "n3"}},
+	}
 	for want, n2 := range map[string]*wire.DocumentState{
 		"applied":  {Version: 2, State: wire.StateApplied},
 		"received": {Version: 1, State: wire.StateApplied},
 		"refused":  {Version: 2, State: wire.StateRefused},
 	} {
 		n2.Node = "n2"
-		told := []*wire.DocumentState{{Node: "n1", Version: 2, State: wire.StateApplied}, n2, {Node: "n3", Version: 2, State: wire.StateWaiting}}
+		told := []*wire.DocumentState{
+			{Node: "n1", Version: 2, State: wire.StateApplied},
+			n2,
+			{Node: "n3", Version: 2, State: wire.StateWaiting},
+		}
 		if got := siteState(site, 2, told); got.State != want {
 			t.Errorf("%+v, want %s", got, want)
 		}
@@ -28,14 +35,28 @@ func TestASiteIsAsFarAsItsSlowestLivingNode(t *testing.T) {
 // wellCanaries is a gate before two canaries, a and b, that have been as usual for the whole watch.
 func wellCanaries() *gate {
 	g := &gate{
-		version: 2, plan: &wire.Rollout{Begins: 1, Waves: make([]*wire.Wave, 2), Watch: int64(time.Minute), Limits: defaultLimits()},
-		progress: &wire.Progress{}, replies: map[string][]reconciler.Reply{}, now: time.Unix(60, 0),
+		version: 2,
+		plan: &wire.Rollout{
+			Begins: 1,
+			Waves:  make([]*wire.Wave, 2),
+			Watch:  int64(time.Minute),
+			Limits: defaultLimits(),
+		},
+		progress: &wire.Progress{},
+		replies:  map[string][]reconciler.Reply{},
+		now:      time.Unix(60, 0),
 	}
 	for _, site := range []string{"a", "b"} {
 		g.sites, g.nodes = append(g.sites,
-			api.PolicySite{Site: site, Wave: 1, State: "applied"}), append(g.nodes, api.PolicyState{Site: site, Version: 2, State: "applied"})
+			api.PolicySite{
+				Site:  site,
+				Wave:  1,
+				State: "applied",
+			}), append(g.nodes, api.PolicyState{Site: site, Version: 2, State: "applied"})
 		usual := func() *wire.Usual { return &wire.Usual{Alerts: 1, Drops: 2, Cpu: 30} }
-		g.replies[site] = []reconciler.Reply{{Vitals: reconciler.Vitals{Version: 2, For: time.Minute, Now: usual(), Usual: usual()}}}
+		g.replies[site] = []reconciler.Reply{
+			{Vitals: reconciler.Vitals{Version: 2, For: time.Minute, Now: usual(), Usual: usual()}},
+		}
 	}
 	return g
 }
@@ -51,12 +72,18 @@ func TestTheGate(t *testing.T) {
 		change func(g *gate, b *vitals)
 		want   string
 	}{
-		"as usual":            {func(*gate, *vitals) {}, "passes"},
-		"a burst at first":    {func(_ *gate, b *vitals) { b.For, b.Now.Alerts = time.Second, 50 }, "waits"},
-		"a flood at first":    {func(_ *gate, b *vitals) { b.For, b.Now.Alerts = time.Second, 500 }, "alerts[b]"},
-		"a few after none":    {func(g *gate, b *vitals) { never(g, 0, "held"); b.Usual.Alerts, b.Now.Alerts = 0, 0.1 }, "passes"},
-		"an absurd figure":    {func(_ *gate, b *vitals) { b.Now.Alerts = 1e308 }, "alerts[b]"},
-		"the other boasts":    {func(g *gate, b *vitals) { g.replies["a"][0].Vitals.Usual.Alerts, b.Now.Alerts = 1e9, 50 }, "alerts[b]"},
+		"as usual":         {func(*gate, *vitals) {}, "passes"},
+		"a burst at first": {func(_ *gate, b *vitals) { b.For, b.Now.Alerts = time.Second, 50 }, "waits"},
+		"a flood at first": {func(_ *gate, b *vitals) { b.For, b.Now.Alerts = time.Second, 500 }, "alerts[b]"},
+		"a few after none": {
+			func(g *gate, b *vitals) { never(g, 0, "held"); b.Usual.Alerts, b.Now.Alerts = 0, 0.1 },
+			"passes",
+		},
+		"an absurd figure": {func(_ *gate, b *vitals) { b.Now.Alerts = 1e308 }, "alerts[b]"},
+		"the other boasts": {
+			func(g *gate, b *vitals) { g.replies["a"][0].Vitals.Usual.Alerts, b.Now.Alerts = 1e9, 50 },
+			"alerts[b]",
+		},
 		"more drops":          {func(_ *gate, b *vitals) { b.Now.Drops = 2.2 }, "drops[b]"},
 		"more work":           {func(_ *gate, b *vitals) { b.Now.Cpu = 41 }, "cpu[b]"},
 		"begins to fail":      {func(_ *gate, b *vitals) { b.Now.Failing = true }, "ailing[b]"},

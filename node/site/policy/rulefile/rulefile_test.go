@@ -66,9 +66,13 @@ func TestArchivesOfRulesAreJoined(t *testing.T) {
 		"r/classification.config",
 		"config classification: leak,Leak,1\r\n",
 	}
-	want := "# x:r/a.rules\n" + ruleA + "\n# x:r/b.rules\n" + ruleB + "\n#@config classification: leak,Leak,1\n#@config classification: leak,Ours,2\n"
+	want := "# x:r/a.rules\n" + ruleA + "\n# x:r/b.rules\n" + ruleB +
+		"\n#@config classification: leak,Leak,1\n#@config classification: leak,Ours,2\n"
 	for form, content := range map[string][]byte{"tar.gz": tarGz(t, files...), "zip": zipped(t, files...)} {
-		got, err := Join(policy.KindRuleset, []Input{file("classification.config", []byte("config classification: leak,Ours,2")), file("x", content)})
+		got, err := Join(policy.KindRuleset, []Input{
+			file("classification.config", []byte("config classification: leak,Ours,2")),
+			file("x", content),
+		})
 		if err != nil || string(got) != want {
 			t.Errorf("%s: %v\n%s", form, err, got)
 		}
@@ -88,16 +92,32 @@ func TestPlainFiles(t *testing.T) {
 		want   string
 	}{
 		{policy.KindRuleset, []Input{file("a.rules", []byte(ruleA))}, ruleA},
-		{policy.KindRuleset, []Input{file("my a.rules", []byte(ruleA)), file("b.txt", []byte(ruleB))}, "# my_a.rules\n" + ruleA + "\n# b.txt.rules\n" + ruleB},
+		{
+			policy.KindRuleset,
+			[]Input{file("my a.rules", []byte(ruleA)), file("b.txt", []byte(ruleB))},
+			"# my_a.rules\n" + ruleA + "\n# b.txt.rules\n" + ruleB,
+		},
 		{
 			policy.KindRuleset,
 			[]Input{file("a", []byte("# "+gbk+"\n(msg:\""+gbk+"\"; sid:1;)\n(content:\""+gbk+"\";)"))},
 			"# 中\n(msg:\"中\"; sid:1;)\n(content:\"" + gbk + "\";)",
 		},
-		{policy.KindSigma, []Input{file("s.zip", zipped(t, "w/a.yml", "title: a", "version.txt", "1"))}, "#sigma-file w/a.yml\ntitle: a\n"},
+		{
+			policy.KindSigma,
+			[]Input{file("s.zip", zipped(t, "w/a.yml", "title: a", "version.txt", "1"))},
+			"#sigma-file w/a.yml\ntitle: a\n",
+		},
 		{policy.KindOverrides, []Input{file("disable.conf", []byte("# old Mac\r1\r2\r"))}, "disable 1\ndisable 2\n"},
-		{policy.KindPacks, []Input{file("a", []byte("pack: a")), file("b", []byte("pack: b"))}, "pack: a\n---\npack: b"},
-		{policy.KindOverrides, []Input{file("enable.conf", []byte("2")), file("disable.conf", []byte("* # "+gbk))}, "disable * # 中\nenable 2\n"},
+		{
+			policy.KindPacks,
+			[]Input{file("a", []byte("pack: a")), file("b", []byte("pack: b"))},
+			"pack: a\n---\npack: b",
+		},
+		{
+			policy.KindOverrides,
+			[]Input{file("enable.conf", []byte("2")), file("disable.conf", []byte("* # "+gbk))},
+			"disable * # 中\nenable 2\n",
+		},
 	} {
 		if got, err := Join(c.kind, c.inputs); err != nil || string(got) != c.want {
 			t.Errorf("%s: %q, %v; want %q", c.kind, got, err, c.want)
@@ -120,7 +140,10 @@ func TestWrongFilesAreNamed(t *testing.T) {
 
 func TestUnpackingIsBounded(t *testing.T) {
 	for _, content := range [][]byte{tarGz(t, "a", "12345", "b", "12345"), zipped(t, "a", "12345", "b", "12345")} {
-		for want, spent := range map[string]unpackBudget{"more than 256 MiB": {bytes: BytesMax - 9}, "more than 20000 files": {files: FilesMax - 1}} {
+		for want, spent := range map[string]unpackBudget{
+			"more than 256 MiB":     {bytes: BytesMax - 9},
+			"more than 20000 files": {files: FilesMax - 1},
+		} {
 			if _, _, err := spent.unpack(File{"x", content}); err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("%v, want %q", err, want)
 			}

@@ -11,7 +11,12 @@ import (
 
 func TestAProvinceFitsAScreen(t *testing.T) {
 	site := func(code int) api.TopologySite {
-		return api.TopologySite{Site: fmt.Sprint(code), Link: "online", Version: "1.0", Health: api.SiteHealth{State: api.SiteOK, Reported: true}}
+		return api.TopologySite{
+			Site:    fmt.Sprint(code),
+			Link:    "online",
+			Version: "1.0",
+			Health:  api.SiteHealth{State: api.SiteOK, Reported: true},
+		}
 	}
 	root := site(440000)
 	for i := range 21 {
@@ -24,9 +29,14 @@ func TestAProvinceFitsAScreen(t *testing.T) {
 	root.Children[0].Children[1].Link = "offline"
 	root.Children[1].Children[2].ClockOff = true
 	root.Children[3].Children[0].Health = api.SiteHealth{State: api.SiteUnknown}
-	root.Children[3].Children[1].Health = api.SiteHealth{State: api.SiteStuck, Reported: true, Waiting: 1046, Problems: []api.SiteProblem{
-		{ID: "ledger", Level: api.SiteStuck, Title: api.Wording{EN: "read-only"}, Detail: "disk full"},
-	}}
+	root.Children[3].Children[1].Health = api.SiteHealth{
+		State:    api.SiteStuck,
+		Reported: true,
+		Waiting:  1046,
+		Problems: []api.SiteProblem{
+			{ID: "ledger", Level: api.SiteStuck, Title: api.Wording{EN: "read-only"}, Detail: "disk full"},
+		},
+	}
 	root.Children[2].Link = "offline"
 	for i := range root.Children[2].Children {
 		root.Children[2].Children[i].Link = "unknown"

@@ -21,7 +21,8 @@ func TestTheNearestCalendarCounts(t *testing.T) {
 	for _, docs := range [][]policy.Document{docs, docs[2:]} {
 		install, refused := l.Calendars().Build(docs)
 		n, err := install(t.Context())
-		if worked := l.Calendar().IsWorkday(time.Date(2030, 1, 5, 0, 0, 0, 0, time.UTC)); err != nil || len(refused) != 1 || worked != (n > 0) {
+		if worked := l.Calendar().IsWorkday(time.Date(2030, 1, 5, 0, 0, 0, 0,
+			time.UTC)); err != nil || len(refused) != 1 || worked != (n > 0) {
 			t.Errorf("%d calendars: worked %v, refused %v, %v", n, worked, refused, err)
 		}
 	}

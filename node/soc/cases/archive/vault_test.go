@@ -36,13 +36,22 @@ func TestTheCatalogueFollowsFromTheJournal(t *testing.T) {
 	check(err)
 	file, j := filepath.Join(t.TempDir(), "catalogue"), &journal{}
 	item := func(name, card string, size int) Item {
-		return Item{Name: name, Order: name, Tags: []string{"a secret"}, Summary: []byte(card), Content: make([]byte, size)}
+		return Item{
+			Name:    name,
+			Order:   name,
+			Tags:    []string{"a secret"},
+			Summary: []byte(card),
+			Content: make([]byte, size),
+		}
 	}
 	restart := func(cards string, size int, put ...Item) {
 		t.Helper()
 		v, got := New(file, j, sealer), ""
 		check(v.Put(t.Context(), put...))
-		check(v.ScanSummaries("", "~", []string{"a secret"}, func(card []byte) bool { got += string(card); return true }))
+		check(v.ScanSummaries("", "~", []string{"a secret"}, func(card []byte) bool {
+			got += string(card)
+			return true
+		}))
 		content, err := v.Get(t.Context(), "a")
 		if check(errors.Join(err, v.Close())); got != cards || len(content) != size {
 			t.Errorf("cards %s and %d bytes, want %s and %d", got, len(content), cards, size)

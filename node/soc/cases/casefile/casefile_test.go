@@ -27,7 +27,9 @@ func TestOnlyWhatTheSiteGaveOutOpens(t *testing.T) {
 		t.Errorf("root %s, %v", root, err)
 	}
 	for what, bad := range map[string][]byte{
-		"changed": bytes.Replace(file, []byte("0042"), []byte("0043"), 1), "in the city's name": sealed(t, county, "440100"), "unsigned": []byte(`{"case":{}}`),
+		"changed":            bytes.Replace(file, []byte("0042"), []byte("0043"), 1),
+		"in the city's name": sealed(t, county, "440100"),
+		"unsigned":           []byte(`{"case":{}}`),
 	} {
 		if _, _, err := Open(bad); err == nil {
 			t.Errorf("a file that is %s opens", what)

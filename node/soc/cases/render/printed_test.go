@@ -16,14 +16,16 @@ func TestAPaperShowsOnlySignaturesThatFit(t *testing.T) {
 	city, government := linktest.Root(t, "440100"), cases.Word{ZH: "县政府", EN: "county government"}
 	signed := func() *cases.Document {
 		p := &cases.Document{
-			Case: cases.Row{Number: "42", Kind: cases.KindIncident}, Template: "# 事件报告\n报：{收件}    签发：{签发人}    电话：{电话}\n地点在{地点}。\n[表格]\n{发文机关}",
-			Report: cases.Report{By: government, Fields: []cases.FormItem{{Name: "地点", Value: "{签发人}"}}},
+			Case:     cases.Row{Number: "42", Kind: cases.KindIncident},
+			Template: "# 事件报告\n报：{收件}    签发：{签发人}    电话：{电话}\n地点在{地点}。\n[表格]\n{发文机关}",
+			Report:   cases.Report{By: government, Fields: []cases.FormItem{{Name: "地点", Value: "{签发人}"}}},
 		}
 		s, err := Sign(p, signaturetest.Site{CA: city.Child(t, "440106")}.SignAsPerson)
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.At, p.To, p.Approvals = time.Now(), []cases.Word{{ZH: "市政府"}}, []cases.Step{{Role: government, At: time.Now(), Signature: &s}}
+		p.At, p.To, p.Approvals = time.Now(), []cases.Word{{ZH: "市政府"}},
+			[]cases.Step{{Role: government, At: time.Now(), Signature: &s}}
 		return p
 	}
 	for i, c := range []struct {
@@ -40,7 +42,8 @@ func TestAPaperShowsOnlySignaturesThatFit(t *testing.T) {
 		p := signed()
 		c.change(p)
 		d := Document(p, Sender{Site: "天河区"}, identity.NewTrust(city.Chain[0]))
-		if got := fmt.Sprintln(d.Title, d.Blocks[0].Line, d.Blocks[1].Text, len(d.Blocks), d.Issuer); !strings.Contains(got, c.want) {
+		if got := fmt.Sprintln(d.Title, d.Blocks[0].Line, d.Blocks[1].Text, len(d.Blocks),
+			d.Issuer); !strings.Contains(got, c.want) {
 			t.Errorf("%d: %s, want %s", i, got, c.want)
 		}
 	}
@@ -48,9 +51,13 @@ func TestAPaperShowsOnlySignaturesThatFit(t *testing.T) {
 
 func TestAnInvestigationReportDrawsThePathAndListsTheRetests(t *testing.T) {
 	p := &cases.Document{
-		Case:            cases.Row{Kind: cases.KindIncident},
-		Path:            []cases.Hop{{Source: "a", Target: "b"}, {Source: "b", Target: "c", How: "弱口令"}, {Source: "a", Target: "d"}},
-		Vulnerabilities: []cases.Vulnerability{{Name: "CVE-2021-44228", Retested: time.Unix(0, 0), Passed: true}, {Name: "默认口令"}},
+		Case: cases.Row{Kind: cases.KindIncident},
+		Path: []cases.Hop{
+			{Source: "a", Target: "b"}, {Source: "b", Target: "c", How: "弱口令"}, {Source: "a", Target: "d"},
+		},
+		Vulnerabilities: []cases.Vulnerability{
+			{Name: "CVE-2021-44228", Retested: time.Unix(0, 0), Passed: true}, {Name: "默认口令"},
+		},
 	}
 	d := Document(p, Sender{}, nil)
 	blocks := d.Blocks[len(d.Blocks)-4:]

@@ -13,7 +13,12 @@ import (
 
 func TestMailHasNoControlCharacters(t *testing.T) {
 	server := gatewaytest.SMTP(t)
-	message := gateway.Message{ID: "n-1", Title: "a\x1bb", Text: "门户\x1b[31m\u009b\u202e\r第二行", To: []gateway.Contact{{Mail: "chen@example.cn"}}}
+	message := gateway.Message{
+		ID:    "n-1",
+		Title: "a\x1bb",
+		Text:  "门户\x1b[31m\u009b\u202e\r第二行",
+		To:    []gateway.Contact{{Mail: "chen@example.cn"}},
+	}
 	sure(0, server.Send(t.Context(), message))
 	received := sure(mail.ReadMessage(strings.NewReader((<-server.Accepted).Body)))
 	subject := received.Header.Get("Subject")

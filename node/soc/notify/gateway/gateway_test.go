@@ -39,8 +39,10 @@ func TestMailKeepsTextsOutOfItsHeaders(t *testing.T) {
 	sure(0, errors.Join(s.Check(), s.Send(t.Context(), l)))
 	got := <-s.Accepted
 	m := sure(mail.ReadMessage(strings.NewReader(got.Body)))
-	subject, text := sure(new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))), sure(io.ReadAll(base64.NewDecoder(base64.StdEncoding, m.Body)))
-	if got.Target != "chen@example.cn" || m.Header.Get("Bcc") != "" || subject != "告警 Bcc: spy@example.com" || string(text) != l.Text {
+	subject, text := sure(new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))),
+		sure(io.ReadAll(base64.NewDecoder(base64.StdEncoding, m.Body)))
+	if got.Target != "chen@example.cn" || m.Header.Get("Bcc") != "" || subject != "告警 Bcc: spy@example.com" ||
+		string(text) != l.Text {
 		t.Errorf("%+v", got)
 	}
 	stranger := s.Gateway
@@ -56,10 +58,26 @@ func TestMailKeepsTextsOutOfItsHeaders(t *testing.T) {
 
 func TestTextsAreEscapedForTheirPlace(t *testing.T) {
 	for _, c := range [][3]string{
-		{gateway.SMS, `{"to":"{phone}","text":"{text}"}`, `{"to":"100","text":"\",\"to\":\"1\u0026a=\u003c@all\u003e{secret}"}`},
-		{gateway.SMS, `to={phone}&text={text}&key={secret}`, `to=100&text=%22%2C%22to%22%3A%221%26a%3D%3C%40all%3E%7Bsecret%7D&key=open+sesame`},
-		{gateway.SMS, `<m to="{phone}">{text}</m>`, `<m to="100">&#34;,&#34;to&#34;:&#34;1&amp;a=&lt;@all&gt;{secret}</m>`},
-		{gateway.WeCom, "", `{"msgtype":"text","text":{"content":"\",\"to\":\"1\u0026a=＜＠all\u003e{secret}","mentioned_mobile_list":["100"]}}`},
+		{
+			gateway.SMS,
+			`{"to":"{phone}","text":"{text}"}`,
+			`{"to":"100","text":"\",\"to\":\"1\u0026a=\u003c@all\u003e{secret}"}`,
+		},
+		{
+			gateway.SMS,
+			`to={phone}&text={text}&key={secret}`,
+			`to=100&text=%22%2C%22to%22%3A%221%26a%3D%3C%40all%3E%7Bsecret%7D&key=open+sesame`,
+		},
+		{
+			gateway.SMS,
+			`<m to="{phone}">{text}</m>`,
+			`<m to="100">&#34;,&#34;to&#34;:&#34;1&amp;a=&lt;@all&gt;{secret}</m>`,
+		},
+		{
+			gateway.WeCom,
+			"",
+			`{"msgtype":"text","text":{"content":"\",\"to\":\"1\u0026a=＜＠all\u003e{secret}","mentioned_mobile_list":["100"]}}`,
+		},
 	} {
 		s := gatewaytest.HTTP(t, c[0], `{"errcode":0}`)
 		s.Body, s.Expect = c[1], `"errcode":0`
@@ -78,7 +96,8 @@ func TestWebhookAndDingTalkAreSigned(t *testing.T) {
 	}
 	hook, robot := gatewaytest.HTTP(t, gateway.Webhook, ""), gatewaytest.HTTP(t, gateway.DingTalk, `{"errcode":0}`)
 	sure(0, errors.Join(hook.Send(t.Context(), hostile()), robot.Send(t.Context(), hostile())))
-	if got := <-hook.Accepted; got.Header.Get("X-Fengsui-Signature") != fmt.Sprintf("sha256=%x", sign(got.Header.Get("X-Fengsui-Timestamp")+"."+got.Body)) {
+	if got := <-hook.Accepted; got.Header.Get("X-Fengsui-Signature") != fmt.Sprintf("sha256=%x",
+		sign(got.Header.Get("X-Fengsui-Timestamp")+"."+got.Body)) {
 		t.Errorf("%+v", got)
 	}
 	if q := sure(url.Parse((<-robot.Accepted).Target)).Query(); q.Get("key") != "robotkey" ||
@@ -113,7 +132,8 @@ func TestNobodyIsSentToTheNodesOwnMachine(t *testing.T) {
 		for _, host := range []string{"127.0.0.1", "localhost", "0.0.0.0", "[::ffff:127.0.0.1]"} {
 			g := s.Gateway
 			g.Local, g.Address = false, strings.Replace(g.Address, "127.0.0.1", host, 1)
-			if err := g.Send(t.Context(), hostile()); err == nil || strings.Contains(err.Error(), "robotkey") || len(s.Accepted) > 0 {
+			if err := g.Send(t.Context(),
+				hostile()); err == nil || strings.Contains(err.Error(), "robotkey") || len(s.Accepted) > 0 {
 				t.Errorf("%s: %v", g.Address, err)
 			}
 		}

@@ -32,7 +32,8 @@ func FuzzSubject(f *testing.F) {
 		value := encodeSubject(title)
 		for word := range strings.SplitSeq(value, "\r\n ") {
 			text, err := new(mime.WordDecoder).DecodeHeader(word)
-			if err != nil || !utf8.ValidString(text) || len("Subject: "+word) > 78 || strings.ContainsAny(word, "\r\n") {
+			if err != nil || !utf8.ValidString(text) || len("Subject: "+word) > 78 ||
+				strings.ContainsAny(word, "\r\n") {
 				t.Errorf("%q: %q, %v", title, word, err)
 			}
 		}

@@ -20,8 +20,14 @@ func to(phone string) gateway.Message {
 }
 
 func TestNumbersReachEachServiceInItsForm(t *testing.T) {
-	for _, s := range []*gatewaytest.Server{gatewaytest.Robot(t, gateway.WeCom), gatewaytest.Robot(t, gateway.DingTalk), gatewaytest.MAS(t)} {
-		for _, phone := range []string{"13800138000", "138-0013-8000", "138 0013 8000", "+86-138-0013-8000", "0086-13800138000", "8613800138000"} {
+	for _, s := range []*gatewaytest.Server{
+		gatewaytest.Robot(t, gateway.WeCom),
+		gatewaytest.Robot(t, gateway.DingTalk),
+		gatewaytest.MAS(t),
+	} {
+		for _, phone := range []string{
+			"13800138000", "138-0013-8000", "138 0013 8000", "+86-138-0013-8000", "0086-13800138000", "8613800138000",
+		} {
 			sure(0, errors.Join(s.Check(), s.Send(t.Context(), to(phone))))
 			if got := <-s.Accepted; got.Target != "13800138000" || !strings.Contains(got.Body, "第二行") {
 				t.Errorf("%s, %s: %+v", s.Kind, phone, got)
@@ -34,7 +40,8 @@ func TestARobotsRateLimitIsToldFromOtherErrors(t *testing.T) {
 	for _, kind := range []string{gateway.WeCom, gateway.DingTalk} {
 		s, long := gatewaytest.Robot(t, kind), gateway.Message{Text: strings.Repeat("𠮷", 1000)}
 		for i := range 22 {
-			if err := s.Send(t.Context(), long); (err != nil) != (i >= 20) || err != nil && !errors.Is(err, gateway.ErrRateLimited) {
+			if err := s.Send(t.Context(),
+				long); (err != nil) != (i >= 20) || err != nil && !errors.Is(err, gateway.ErrRateLimited) {
 				t.Errorf("%s, message %d: %v", kind, i+1, err)
 			}
 		}
@@ -57,11 +64,18 @@ func TestMASRefusalsNameTheSetting(t *testing.T) {
 	} {
 		g := s.Gateway
 		spoil(&g)
-		if err := g.Send(t.Context(), to("13800138000")); !errors.Is(err, gateway.ErrRefused) || !strings.Contains(err.Error(), want) || g.Check() == nil {
+		if err := g.Send(t.Context(), to("13800138000")); !errors.Is(err, gateway.ErrRefused) ||
+			!strings.Contains(err.Error(), want) || g.Check() == nil {
 			t.Errorf("%v, want %s", err, want)
 		}
 	}
-	for _, answer := range []string{"", "success", `{"success":true}`, `{"rspcod":"success","success":false}`, `{"rspcod":"inside","success":false}`} {
+	for _, answer := range []string{
+		"",
+		"success",
+		`{"success":true}`,
+		`{"rspcod":"success","success":false}`,
+		`{"rspcod":"inside","success":false}`,
+	} {
 		g := s.Gateway
 		g.Address = gatewaytest.HTTP(t, gateway.SMS, answer).Address
 		if err := g.Send(t.Context(), to("13800138000")); err == nil || strings.Contains(err.Error(), "inside") {
@@ -103,7 +117,13 @@ func TestAnSMSIsAcceptedOnlyByTheExpectedAnswer(t *testing.T) {
 // RFC 5322 §2.1.1, §2.3 and §3.6, and RFC 2047 §2 and §5.
 func TestMailKeepsToItsRFCs(t *testing.T) {
 	s := gatewaytest.SMTP(t)
-	for _, title := range []string{"Test", strings.Repeat("危急告警𠮷a", 30), strings.Repeat("long ", 30) + "end", "=?utf-8?b?b3RoZXI=?=", "bell\a"} {
+	for _, title := range []string{
+		"Test",
+		strings.Repeat("危急告警𠮷a", 30),
+		strings.Repeat("long ", 30) + "end",
+		"=?utf-8?b?b3RoZXI=?=",
+		"bell\a",
+	} {
 		l := gateway.Message{
 			ID:    "n-1",
 			At:    time.Unix(1e9, 0),
@@ -119,7 +139,8 @@ func TestMailKeepsToItsRFCs(t *testing.T) {
 			}
 		}
 		m := sure(mail.ReadMessage(strings.NewReader(raw)))
-		subject, text := sure(new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))), sure(io.ReadAll(base64.NewDecoder(base64.StdEncoding, m.Body)))
+		subject, text := sure(new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))),
+			sure(io.ReadAll(base64.NewDecoder(base64.StdEncoding, m.Body)))
 		if subject != strings.ReplaceAll(title, "\a", `\u0007`) || string(text) != strings.Repeat("一行\r\n二行\r\n", 40) ||
 			!sure(m.Header.Date()).Equal(l.At) || m.Header.Get("Message-ID") != "<n-1@example.cn>" {
 			t.Errorf("%q:\n%s", title, raw)

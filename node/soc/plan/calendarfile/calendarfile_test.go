@@ -50,7 +50,8 @@ func TestOrdinaryFiles(t *testing.T) {
 		"日期,类型\n2026年12月31日至1月1日,休\n":                                 "2026-12-31off " + one,
 		"节日,开始日期,结束日期,补班日期\n元旦,2027/1/1,2027/1/1,2027/1/9\n":          both,
 		"年份,日期,类型\n2027,1月1日,休\n":                                     one,
-		"2027年部分节假日安排,,\n节日,放假时间,调休上班日期\n元旦,1月1日（周五）至3日（周日），共3天,1月9日（周六）、10日\n清明,4月5日,无\n": three + " 01-09work 01-10work 04-05off",
+		"2027年部分节假日安排,,\n节日,放假时间,调休上班日期\n元旦,1月1日（周五）至3日（周日），共3天,1月9日（周六）、10日\n清明,4月5日,无\n": three +
+			" 01-09work 01-10work 04-05off",
 	} {
 		if got, err := read(t, text); err != nil || got != want {
 			t.Errorf("%q: %q, %v; want %s", text, got, err, want)
@@ -83,11 +84,20 @@ func TestRefusals(t *testing.T) {
 }
 
 func TestOfficeForms(t *testing.T) {
-	rows := [][]string{{"日期", "星期", "安排", "节日"}, {"2027-01-01", "Fri", "休", "元旦"}, {"2027-02-06", "Sat", "休", "春节"}, {"2027-02-14", "Sun", "班", "春节"}}
+	rows := [][]string{
+		{"日期", "星期", "安排", "节日"},
+		{"2027-01-01", "Fri", "休", "元旦"},
+		{"2027-02-06", "Sat", "休", "春节"},
+		{"2027-02-14", "Sun", "班", "春节"},
+	}
 	const seeds = 200
 	refused := 0
 	for seed := range uint64(seeds) {
-		file, form := tabletest.Table(seed, rows, tabletest.Options{Fields: Format().Fields, Folded: []int{0}, Dates: []int{0}})
+		file, form := tabletest.Table(seed, rows, tabletest.Options{
+			Fields: Format().Fields,
+			Folded: []int{0},
+			Dates:  []int{0},
+		})
 		if got, err := read(t, string(file)); err != nil {
 			refused++
 			t.Logf("%s: %v", form, err)

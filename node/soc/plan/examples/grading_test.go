@@ -9,7 +9,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// The rows are written from C-1.4, L-8.1 and J1-2.2, not from the plans: the answers to one question, the gravest first, and the level of each.
+// The rows are written from C-1.4, L-8.1 and J1-2.2, not from the plans: the answers to one question, the gravest
+// first, and the level of each.
 func TestEveryRowOfTheTablesOfLevels(t *testing.T) {
 	const losses, threats = "系统损失=特别严重,严重,较大,较小", "威胁=特别严重,严重,较严重,一定"
 	const spread, worst = "扩散性=很强,强,基本无,无", "范围=全市重要信息系统大面积瘫痪 影响社会稳定=true 衍生其他重大安全事件=true"
@@ -54,7 +55,8 @@ func TestEveryRowOfTheTablesOfLevels(t *testing.T) {
 	for _, c := range plans["default"].Classes {
 		groups[c.Group.ZH], codes[c.Code] = true, true
 	}
-	if n := len(plans["default"].Classes); len(groups) != 10 || n != 76+1 || len(codes) != 7 || codes[""] { // the tenth class has none, and stands for itself
+	// the tenth class has none, and stands for itself
+	if n := len(plans["default"].Classes); len(groups) != 10 || n != 76+1 || len(codes) != 7 || codes[""] {
 		t.Errorf("%d classes with %d sub-classes, and the codes %v", len(groups), n, codes)
 	}
 }
@@ -89,7 +91,11 @@ func TestScopeAndLevelDecideOnReportAndWarning(t *testing.T) {
 	} {
 		for i, level := range []string{"I", "II", "III", "IV"} {
 			course, err := Play(plans["l"], calendar,
-				&Scenario{Events: []map[string]any{{"at": "2026-08-24 09:00", "what": "verified", "level": level, "reach": reach}}})
+				&Scenario{
+					Events: []map[string]any{
+						{"at": "2026-08-24 09:00", "what": "verified", "level": level, "reach": reach},
+					},
+				})
 			if err != nil {
 				t.Fatal(err)
 			}

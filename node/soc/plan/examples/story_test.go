@@ -108,7 +108,9 @@ func TestEveryRuleIsGuarded(t *testing.T) {
 		without("the chain for "+c.Subject.EN+" "+c.Clause, func(p *plan.Plan) { p.Chains = but(p.Chains, i) })
 	}
 	for i, c := range whole.Warning.Chains {
-		without("the chain of warnings "+whole.LevelKey(c.Levels[0]), func(p *plan.Plan) { p.Warning.Chains = but(p.Warning.Chains, i) })
+		without("the chain of warnings "+whole.LevelKey(c.Levels[0]), func(p *plan.Plan) {
+			p.Warning.Chains = but(p.Warning.Chains, i)
+		})
 	}
 	for i, task := range whole.Tasks {
 		without("the task "+task.Do[0].EN, func(p *plan.Plan) { p.Tasks = but(p.Tasks, i) })
@@ -132,7 +134,8 @@ func TestEveryRuleIsGuarded(t *testing.T) {
 
 func but[T any](all []T, i int) []T { return slices.Delete(slices.Clone(all), i, i+1) }
 
-// TestOrderOfArrivalDoesNotMatter gives the events of every example in other orders, as lines that were cut would: the case is the same.
+// TestOrderOfArrivalDoesNotMatter gives the events of every example in other orders, as lines that were cut would: the
+// case is the same.
 func TestOrderOfArrivalDoesNotMatter(t *testing.T) {
 	plans, calendar := shipped(t)
 	for _, s := range examples(t) {
@@ -177,7 +180,8 @@ func TestNothingChangesBeforeTheNextMoment(t *testing.T) {
 			if v.NextChange.IsZero() || len(course.Case.Events) == 0 {
 				break
 			}
-			if again := eval.Derive(p, calendar, course.Case, v.NextChange.Add(-1)); late(again, course.Case) != late(v, course.Case) {
+			if again := eval.Derive(p, calendar, course.Case,
+				v.NextChange.Add(-1)); late(again, course.Case) != late(v, course.Case) {
 				t.Errorf("%s: something changed between %s and %s", s.File, now, v.NextChange)
 			}
 			now = v.NextChange.Add(1)

@@ -53,7 +53,8 @@ func TestAnExample(t *testing.T) {
 	for _, c := range got.Clocks[1:] {
 		due = append(due, c.Due.Format("02 15:04"))
 	}
-	if got.Level != 3 || got.Rule != 7 || got.Clause != "C-1.4 (3)①" || !slices.Equal(got.Procedures, []string{"NAI"}) ||
+	if got.Level != 3 || got.Rule != 7 || got.Clause != "C-1.4 (3)①" ||
+		!slices.Equal(got.Procedures, []string{"NAI"}) ||
 		!slices.Equal(slices.Compact(due), []string{"17 14:24", "17 14:38", "17 15:18", "20 14:18"}) {
 		t.Errorf("got %+v", got)
 	}

@@ -39,7 +39,9 @@ func TestABacklogBeyondTheLimitLosesItsOldestAlerts(t *testing.T) {
 			Node:        "n1",
 			Count:       1,
 		}))
-		b := must(codec.Form([]journal.Record{{ID: id, Type: alertcodec.TypeAlert, At: at, Parts: []journal.Part{{Tag: journal.What, Data: payload}}}}))
+		b := must(codec.Form([]journal.Record{
+			{ID: id, Type: alertcodec.TypeAlert, At: at, Parts: []journal.Part{{Tag: journal.What, Data: payload}}},
+		}))
 		f := journal.Formed{
 			Origin:  "440106",
 			Class:   wire.ClassAlert,
@@ -50,7 +52,15 @@ func TestABacklogBeyondTheLimitLosesItsOldestAlerts(t *testing.T) {
 		}
 		must(table.Propose(t.Context(), ledger.Command{Kind: journal.KindAppend, Body: f.Encode()}))
 	}
-	f := &Feed{BacklogMax: 2, Records: must(records.New(records.Config{Site: "440106", Ledger: table.Handle, Codec: codec, Sealer: sealer}))}
+	f := &Feed{
+		BacklogMax: 2,
+		Records: must(records.New(records.Config{
+			Site:   "440106",
+			Ledger: table.Handle,
+			Codec:  codec,
+			Sealer: sealer,
+		})),
+	}
 	var rules []string
 	missed := must(f.Fresh(t.Context(), time.Unix(0, 0), func(g *triage.Group) {
 		if reading, _ := f.Backlog(); reading != 2 {
@@ -58,7 +68,8 @@ func TestABacklogBeyondTheLimitLosesItsOldestAlerts(t *testing.T) {
 		}
 		rules = append(rules, g.Rule)
 	}))
-	if reading, skipped := f.Backlog(); !slices.Equal(rules, []string{"4", "5"}) || missed.IsZero() || reading != 0 || skipped != 3 {
+	if reading, skipped := f.Backlog(); !slices.Equal(rules, []string{"4", "5"}) || missed.IsZero() || reading != 0 ||
+		skipped != 3 {
 		t.Errorf("read %v, missed up to %v; %d are being read, %d were skipped", rules, missed, reading, skipped)
 	}
 }

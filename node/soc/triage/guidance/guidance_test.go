@@ -21,7 +21,8 @@ func TestClassOrCategoryWhicheverSaysMore(t *testing.T) {
 		{"MALWARE-CNC Win.Trojan", "A Network Trojan was detected", &malware},
 		{"our own", "a class of our own", &other},
 	} {
-		if got := OfSignature(c.msg, c.class, ""); got.Class != c.want.name || got.Advice != c.want.advice || got.Meaning != c.want.meaning {
+		if got := OfSignature(c.msg, c.class, ""); got.Class != c.want.name || got.Advice != c.want.advice ||
+			got.Meaning != c.want.meaning {
 			t.Errorf("%s: %s, want %s", c.msg, got.Class.EN, c.want.name.EN)
 		}
 	}
@@ -29,8 +30,13 @@ func TestClassOrCategoryWhicheverSaysMore(t *testing.T) {
 
 func TestSplitTitle(t *testing.T) {
 	for msg, want := range map[string]string{
-		"ET EXPLOIT Apache log4j": "ET EXPLOIT|Apache log4j", "GPL ICMP_INFO PING": "GPL ICMP_INFO|PING", "SERVER-WEBAPP x": "SERVER-WEBAPP|x",
-		"ET Phone home": "|ET Phone home", "ET INFO": "|ET INFO", "CVE-2021-44228 lookup": "|CVE-2021-44228 lookup", "": "|",
+		"ET EXPLOIT Apache log4j": "ET EXPLOIT|Apache log4j",
+		"GPL ICMP_INFO PING":      "GPL ICMP_INFO|PING",
+		"SERVER-WEBAPP x":         "SERVER-WEBAPP|x",
+		"ET Phone home":           "|ET Phone home",
+		"ET INFO":                 "|ET INFO",
+		"CVE-2021-44228 lookup":   "|CVE-2021-44228 lookup",
+		"":                        "|",
 	} {
 		if prefix, name := SplitTitle(msg); prefix+"|"+name != want {
 			t.Errorf("%q: %q and %q", msg, prefix, name)
@@ -66,7 +72,8 @@ func TestReferencesLeadToWebPagesOnly(t *testing.T) {
 			t.Errorf("%s: %+v, want %q", value, got, want)
 		}
 	}
-	if got := OfSignature("A (CVE-2021-44228) (CVE-2021-45046)", "", withReferences("cve,2021-44228")).References; len(got) != 2 {
+	if got := OfSignature("A (CVE-2021-44228) (CVE-2021-45046)",
+		"", withReferences("cve,2021-44228")).References; len(got) != 2 {
 		t.Errorf("the title's and the rule's, each once: %+v", got)
 	}
 	if got := fmt.Sprint(OfSigma("t",
@@ -77,10 +84,12 @@ func TestReferencesLeadToWebPagesOnly(t *testing.T) {
 
 func onlyWebPages(t *testing.T, value string) {
 	t.Helper()
-	list := append(OfSignature(value, "", withReferences(value)).References, OfSigma(value, "references:\n- "+value).References...)
+	list := append(OfSignature(value, "", withReferences(value)).References,
+		OfSigma(value, "references:\n- "+value).References...)
 	for _, r := range list {
 		if u, err := url.Parse(r.URL); r.URL != "" &&
-			(err != nil || u.User != nil || !strings.HasPrefix(r.URL, "http://") && !strings.HasPrefix(r.URL, "https://")) {
+			(err != nil || u.User != nil ||
+				!strings.HasPrefix(r.URL, "http://") && !strings.HasPrefix(r.URL, "https://")) {
 			t.Errorf("%q leads to %q", value, r.URL)
 		}
 	}

@@ -28,7 +28,11 @@ func TestLossesAreFoundAndOtherChangesAreNot(t *testing.T) {
 	check := func(what string, next, stored uint64, want ...Gap) {
 		t.Helper()
 		now = now.Add(time.Hour)
-		for _, err := range []error{r.Advance(t.Context(), store, Mark{next, stored, now}), r.Recount(t.Context(), store, now), r.Save(dir)} {
+		for _, err := range []error{
+			r.Advance(t.Context(), store, Mark{next, stored, now}),
+			r.Recount(t.Context(), store, now),
+			r.Save(dir),
+		} {
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -29,7 +29,8 @@ func TestWhichLanguageIsMeant(t *testing.T) {
 		f(source, false, "fields")
 	}
 	for _, source := range []string{
-		"", "*", "beacon", `"sid=1"`, "event.severity:>=高危", "rule.id:=1", "* | filter count>5", "source.ip:10.0.0.1 count > 5", `{a="b"}`,
+		"", "*", "beacon", `"sid=1"`,
+		"event.severity:>=高危", "rule.id:=1", "* | filter count>5", "source.ip:10.0.0.1 count > 5", `{a="b"}`,
 	} {
 		f(source, true, "logsql")
 	}

@@ -11,9 +11,25 @@ import (
 var (
 	now = time.Date(2026, 11, 21, 12, 0, 0, 0, time.UTC)
 	row = Row{
-		Site: "440106", Sensor: "n1", Class: "alert", ID: "00ff", Time: now.Add(-10 * time.Minute), Detected: now.Add(-9 * time.Minute),
-		Detector: "signature", SID: 2019401, GID: 1, Rev: 3, Msg: "ET MALWARE Possible 木马 Beacon", Category: "A Network Trojan was detected", Severity: 1,
-		Proto: "TCP", AppProto: "http", Src: netip.MustParseAddrPort("10.1.2.3:44211"), Dst: netip.MustParseAddrPort("[2001:db8::7]:80"), FlowID: 9, Count: 5,
+		Site:     "440106",
+		Sensor:   "n1",
+		Class:    "alert",
+		ID:       "00ff",
+		Time:     now.Add(-10 * time.Minute),
+		Detected: now.Add(-9 * time.Minute),
+		Detector: "signature",
+		SID:      2019401,
+		GID:      1,
+		Rev:      3,
+		Msg:      "ET MALWARE Possible 木马 Beacon",
+		Category: "A Network Trojan was detected",
+		Severity: 1,
+		Proto:    "TCP",
+		AppProto: "http",
+		Src:      netip.MustParseAddrPort("10.1.2.3:44211"),
+		Dst:      netip.MustParseAddrPort("[2001:db8::7]:80"),
+		FlowID:   9,
+		Count:    5,
 	}
 )
 
@@ -116,7 +132,16 @@ func TestMistakesNameTheColumn(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	for _, s := range []string{"", "*", "sid=1 or (not msg~\"a\\\"b\" and ip=10.0.0.0/8)", "sid in (1,2)", "time>now-7d", "a*b", "msg=**", "((("} {
+	for _, s := range []string{
+		"",
+		"*",
+		"sid=1 or (not msg~\"a\\\"b\" and ip=10.0.0.0/8)",
+		"sid in (1,2)",
+		"time>now-7d",
+		"a*b",
+		"msg=**",
+		"(((",
+	} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {

@@ -40,14 +40,17 @@ func TestTypedQueriesFindWhatIsThere(t *testing.T) {
 			}
 		}
 	}
-	f(true, "登录失败", `"登录失败"`, "message:失败", "登录*", "ADMIN登录", "admin", "message:admin", "powershell", "power*", "UNION", `"Union Select"`, "172.20.3.4",
+	f(true, "登录失败", `"登录失败"`, "message:失败", "登录*", "ADMIN登录", "admin", "message:admin", "powershell", "power*",
+		"UNION", `"Union Select"`, "172.20.3.4",
 		`message:"/etc/passwd"`, "192.168.10.0/24", "172.16.0.0/12", "source.ip:192.168.0.0/16",
 		"source.ip=192.168.0.0/16", "2001:db8::/32", "destination.ip:2001:db8::/32",
 		"destination.ip=2001:db8::5", "2001:db8::5", "source.ip=192.168.10.7", "source.ip = 192.168.10.7",
 		"source.ip!=10.0.0.0/8", "source.port>=4711", "own=a=b/c", "tags=night",
-		"event.severity=高危", "event.severity>=medium", "message=用户*", "source.ip：192.168.10.7", "“union select”　（没有 or 失败）", "失败，来自", "错误：密码（3次）",
+		"event.severity=高危", "event.severity>=medium", "message=用户*", "source.ip：192.168.10.7",
+		"“union select”　（没有 or 失败）", "失败，来自", "错误：密码（3次）",
 		"source.port：in（1，4711）", "source.port！＝1", "message：“登录”", "!(!失败)", "!失败", "!UNION", "！没有")
-	f(true, "destination.ip=2001:DB8::5", "destination.ip=2001:db8:0:0:0:0:0:5", `destination.ip:="2001:0db8::0005"`, "destination.ip:2001:DB8:0::5",
+	f(true, "destination.ip=2001:DB8::5", "destination.ip=2001:db8:0:0:0:0:0:5", `destination.ip:="2001:0db8::0005"`,
+		"destination.ip:2001:DB8:0::5",
 		"2001:db8:0:0:0:0:0:5", `"2001:db8:0::5"`, "source.ip=::ffff:192.168.10.7")
 	f(false, "destination.ip=2001:DB8::50", "destination.ip!=2001:DB8:0::5", "2001:db8:0:0:0:0:0:6")
 	f(false, "登录成功", "admi", "dmin", "message:ADMIN", "72.20.3.4", "172.20.3.0/30", "192.168.11.0/24",
@@ -57,7 +60,8 @@ func TestTypedQueriesFindWhatIsThere(t *testing.T) {
 
 func TestTermsWithChinesePunctuation(t *testing.T) {
 	for _, text := range []string{
-		"【告警】登录失败", "【ERROR】", "【WARN】：disk", "sshd【22】", "《通知》", "〔2026〕12号", "（一）登录", "……失败", "，来自", "、失败", "『x』", "—失败", "张·三", "￥100", "失败】",
+		"【告警】登录失败", "【ERROR】", "【WARN】：disk", "sshd【22】", "《通知》", "〔2026〕12号", "（一）登录",
+		"……失败", "，来自", "、失败", "『x』", "—失败", "张·三", "￥100", "失败】",
 	} {
 		for q, want := range map[string]bool{
 			text:              true,
@@ -68,7 +72,8 @@ func TestTermsWithChinesePunctuation(t *testing.T) {
 		} {
 			x := Expand(q)
 			f, err := ParseFilter(x.Text, now())
-			if x.Err != nil || err != nil || f.Match(lineRow("a "+text+" b")) != want || f.Match(lineRow("告警 登录 ERROR")) == want {
+			if x.Err != nil || err != nil || f.Match(lineRow("a "+text+" b")) != want ||
+				f.Match(lineRow("告警 登录 ERROR")) == want {
 				t.Errorf("%s: %v, %v as %s", q, x.Err, err, x.Text)
 			}
 		}
@@ -104,7 +109,8 @@ func TestIPv6NetworksMatchInsideText(t *testing.T) {
 		for range 40 {
 			a := netip.AddrFrom16(change(base, r.IntN(4)))
 			line := pick("来自", "from [", "src:", "a=", "x ") +
-				pick(a.String(), strings.ToUpper(a.String()), a.StringExpanded()) + pick("", "的", "]:443", ": refused", ".443 >", ".", "%eth0")
+				pick(a.String(), strings.ToUpper(a.String()), a.StringExpanded()) +
+				pick("", "的", "]:443", ": refused", ".443 >", ".", "%eth0")
 			if f.Match(lineRow(line)) != network.Contains(a) {
 				t.Fatalf("%s in %q: want %t", network, line, network.Contains(a))
 			} else if network.Contains(a) {
@@ -200,7 +206,9 @@ func TestExpansionKeepsSealedForms(t *testing.T) {
 }
 
 func FuzzExpand(f *testing.F) {
-	for _, s := range []string{"登录 a=b", "a：“b” （c）", "fe80::/10 !x*", "a != 1.0.0.0/9", "a:(b", "错误：密码，", "【a】 （一）二 range【1，2）"} {
+	for _, s := range []string{
+		"登录 a=b", "a：“b” （c）", "fe80::/10 !x*", "a != 1.0.0.0/9", "a:(b", "错误：密码，", "【a】 （一）二 range【1，2）",
+	} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {

@@ -44,7 +44,8 @@ func TestQueriesBecomeTheEngines(t *testing.T) {
 	f("message:x", "_msg:x")
 	f("event.id:=440106/n1/17 a", `(fengsui.node:="440106/n1" event.sequence:=17) *:a`)
 	f("event.severity:>=高危 or event.severity:in(low, 4)", "event.severity:>=3 or event.severity:in(1, 4)")
-	f("tags:=a tags:in(a,b) tags:a tags:=a*", `tags:json_array_contains_any("a") tags:json_array_contains_any(a,b) tags:a tags:=a*`)
+	f("tags:=a tags:in(a,b) tags:a tags:=a*",
+		`tags:json_array_contains_any("a") tags:json_array_contains_any(a,b) tags:a tags:=a*`)
 	f("烽燧 日志:警", "*:烽燧 日志:警")
 }
 
@@ -136,7 +137,8 @@ func TestRewritingChangesNothingElse(t *testing.T) {
 
 func FuzzParse(f *testing.F) {
 	for _, s := range []string{
-		"a", "a:b (c or d)", "event.id:=1/2/3", "_time:5m offset 1h", "tags:in(a", "event.severity:>高危", "'", "a:(b", "{", "*x*", "a | stats count()",
+		"a", "a:b (c or d)", "event.id:=1/2/3", "_time:5m offset 1h", "tags:in(a",
+		"event.severity:>高危", "'", "a:(b", "{", "*x*", "a | stats count()",
 	} {
 		f.Add(s)
 	}
@@ -157,7 +159,8 @@ func FuzzParse(f *testing.F) {
 			t.Fatalf("%q is a query, but not when rewritten: %v", s, err)
 		}
 		if err == nil {
-			if _, err := logstorage.ParseQueryAtTimestamp(q.Text+"\n| count()", now().UnixNano()); err != nil && !strings.Contains(s, ";") {
+			if _, err := logstorage.ParseQueryAtTimestamp(q.Text+"\n| count()",
+				now().UnixNano()); err != nil && !strings.Contains(s, ";") {
 				t.Fatalf("%q cannot be counted: %v", s, err)
 			}
 		}

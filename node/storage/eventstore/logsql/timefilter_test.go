@@ -32,7 +32,10 @@ func TestTimeFiltersGetChinasZone(t *testing.T) {
 
 func TestADayBeginsAtMidnightInBeijing(t *testing.T) {
 	midnight := time.Date(2026, 10, 31, 16, 0, 0, 0, time.UTC) // Sunday, 1 November in Beijing
-	for _, text := range []string{"_time:2026-11-01", "_time:2026-11", "_time:>=2026-11-01", "_time:day_range[00:00, 01:00]", "_time:week_range[Sun, Mon]"} {
+	for _, text := range []string{
+		"_time:2026-11-01", "_time:2026-11",
+		"_time:>=2026-11-01", "_time:day_range[00:00, 01:00]", "_time:week_range[Sun, Mon]",
+	} {
 		for _, query := range []string{text, text + " or absent"} {
 			filter, err := ParseFilter(query, midnight)
 			if err != nil {

@@ -21,7 +21,8 @@ func TestRepairFindsDamageToEachFile(t *testing.T) {
 	root, today := filled(t)
 	whole, day := filepath.Join(root, "logs"), today.Add(-24*time.Hour).Format(dayLayout)
 	must(Attest(t.Context(), whole, today.Add(26*time.Hour), sign, signed))
-	if done, err := Repair(t.Context(), whole, "no space left in data/partitions/"+day+"/datadb/0123456789ABCDEF", signed); err != nil || len(done) > 0 {
+	if done, err := Repair(t.Context(), whole, "no space left in data/partitions/"+day+"/datadb/0123456789ABCDEF",
+		signed); err != nil || len(done) > 0 {
 		t.Fatalf("a sound store: %+v, %v", done, err)
 	}
 	var names []string
@@ -37,7 +38,11 @@ func TestRepairFindsDamageToEachFile(t *testing.T) {
 	for _, name := range names {
 		b, err := os.ReadFile(filepath.Join(whole, name))
 		must(err)
-		for way, content := range map[string][]byte{"zeroed": make([]byte, len(b)), "cut": b[:len(b)/2], "deleted": nil} {
+		for way, content := range map[string][]byte{
+			"zeroed":  make([]byte, len(b)),
+			"cut":     b[:len(b)/2],
+			"deleted": nil,
+		} {
 			if content != nil && string(content) == string(b) {
 				continue
 			}
@@ -51,7 +56,8 @@ func TestRepairFindsDamageToEachFile(t *testing.T) {
 			} else {
 				must(errors.Join(os.WriteFile(path, content, 0o600), os.Chtimes(path, later, later)))
 			}
-			if done, err := Repair(t.Context(), dir, "", signed); err != nil || len(done) != 1 || !strings.HasPrefix(path, done[0].Path) {
+			if done, err := Repair(t.Context(), dir,
+				"", signed); err != nil || len(done) != 1 || !strings.HasPrefix(path, done[0].Path) {
 				t.Errorf("%s %s: %+v, %v", name, way, done, err)
 			}
 			if done, err := Repair(t.Context(), dir, "", signed); err != nil || len(done) > 0 {
@@ -62,9 +68,11 @@ func TestRepairFindsDamageToEachFile(t *testing.T) {
 
 	// The engine starts without a part that it has blamed, and with a list that was made anew.
 	list, err := listParts(dayPath(whole, day))
-	must(errors.Join(err, os.WriteFile(filepath.Join(dayPath(whole, today.Format(dayLayout)), "datadb", partsFile), nil, 0o600)))
+	must(errors.Join(err,
+		os.WriteFile(filepath.Join(dayPath(whole, today.Format(dayLayout)), "datadb", partsFile), nil, 0o600)))
 	if done, err := Repair(t.Context(), whole,
-		"FATAL: data/partitions/"+day+"/"+list[0]+"/index.bin: cannot decompress", signed); err != nil || len(done) != 2 {
+		"FATAL: data/partitions/"+day+"/"+list[0]+"/index.bin: cannot decompress",
+		signed); err != nil || len(done) != 2 {
 		t.Fatalf("%+v, %v", done, err)
 	}
 	s, _ := open(t, root)

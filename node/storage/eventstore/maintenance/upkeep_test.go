@@ -89,7 +89,8 @@ func filled(t *testing.T) (dir string, today time.Time) {
 	var e event.Event
 	for day := range 3 {
 		for i := range lines / 3 {
-			e.Reset("sshd", today.Truncate(24*time.Hour).Add(-time.Duration(day)*24*time.Hour+time.Duration(i)*time.Millisecond))
+			e.Reset("sshd",
+				today.Truncate(24*time.Hour).Add(-time.Duration(day)*24*time.Hour+time.Duration(i)*time.Millisecond))
 			e.Str(event.Message, fmt.Sprintf("day %d line %d", day, i))
 			b.Add(&e)
 		}
@@ -122,7 +123,8 @@ func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 		t.Fatal(err)
 	}
 	found, err := Verify(t.Context(), dir, signed)
-	if err != nil || found.Days != 3 || found.Parts < 6 || found.Unsigned != 0 || len(found.Damaged)+len(found.Changed) != 0 {
+	if err != nil || found.Days != 3 || found.Parts < 6 || found.Unsigned != 0 ||
+		len(found.Damaged)+len(found.Changed) != 0 {
 		t.Fatalf("%+v, %v", found, err)
 	}
 	day := today.Add(-48 * time.Hour).Format(dayLayout) // yesterday is still open for an hour after midnight
@@ -139,7 +141,8 @@ func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 	if err := os.WriteFile(file, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := Attest(t.Context(), dir, today.Add(26*time.Hour), sign, signed); err != nil { // it does not sign the damage
+	// it does not sign the damage
+	if err := Attest(t.Context(), dir, today.Add(26*time.Hour), sign, signed); err != nil {
 		t.Fatal(err)
 	}
 	found, err = Verify(t.Context(), dir, signed)
@@ -195,7 +198,8 @@ func TestABackupBringsBackWhatIsLost(t *testing.T) {
 	if found := grep(t, to, "day 1 line"); found != "" {
 		t.Errorf("%s can be read", found)
 	}
-	if left, err := filepath.Glob(filepath.Join(root, "logs", partitionsDir, "*", "snapshots", "*")); err != nil || len(left) > 0 {
+	if left, err := filepath.Glob(filepath.Join(root, "logs", partitionsDir, "*", "snapshots",
+		"*")); err != nil || len(left) > 0 {
 		t.Errorf("frozen copies are left: %v, %v", left, err)
 	}
 	other := t.TempDir()
@@ -203,14 +207,16 @@ func TestABackupBringsBackWhatIsLost(t *testing.T) {
 	if days, err = victorialogs.OpenDays(filepath.Join(other, "logs")); err != nil || days == nil {
 		t.Fatalf("the engine runs: %v, %v", days, err)
 	}
-	if back, _ := Restore(t.Context(), to, filepath.Join(other, "logs"), "alerts", days, vault); back.Days > 0 || len(back.Damaged) != 3 {
+	if back, _ := Restore(t.Context(), to, filepath.Join(other, "logs"), "alerts", days,
+		vault); back.Days > 0 || len(back.Damaged) != 3 {
 		t.Error("logs were brought back as alerts")
 	}
 	back, err := Restore(t.Context(), to, filepath.Join(other, "logs"), "logs", days, vault)
 	if err != nil || back.Days != 3 || count(t, s) != lines {
 		t.Errorf("%+v, %v: %d lines", back, err, count(t, s))
 	}
-	if back, err = Restore(t.Context(), to, filepath.Join(other, "logs"), "logs", days, vault); err != nil || len(back.Skipped) != 3 {
+	if back, err = Restore(t.Context(), to, filepath.Join(other, "logs"), "logs", days,
+		vault); err != nil || len(back.Skipped) != 3 {
 		t.Errorf("once more: %+v, %v", back, err)
 	}
 }
@@ -230,11 +236,13 @@ func TestTheDayOfTheDisasterComesBackBesideWhatCameSince(t *testing.T) {
 		t.Fatal(err)
 	}
 	stop()
-	if hasty, err := Backup(t.Context(), filepath.Join(anew, "logs"), to, "logs", nil, vault); err != nil || len(hasty.Kept) != 1 {
+	if hasty, err := Backup(t.Context(), filepath.Join(anew, "logs"), to, "logs", nil,
+		vault); err != nil || len(hasty.Kept) != 1 {
 		t.Fatalf("a backup of the new machine, before anything is back: %+v, %v", hasty, err)
 	}
 	for _, days := range []int{3, 0} {
-		if back, err := Restore(t.Context(), to, filepath.Join(anew, "logs"), "logs", nil, vault); err != nil || back.Days != days || len(back.Skipped) > 0 {
+		if back, err := Restore(t.Context(), to, filepath.Join(anew, "logs"), "logs", nil,
+			vault); err != nil || back.Days != days || len(back.Skipped) > 0 {
 			t.Fatalf("%+v, %v", back, err)
 		}
 	}
@@ -255,10 +263,12 @@ func TestDamageInABackupKeepsNothingElseBackAndIsMended(t *testing.T) {
 	if err := os.Truncate(files[0], 100); err != nil {
 		t.Fatal(err)
 	}
-	if back, err := Restore(t.Context(), to, t.TempDir(), "logs", nil, vault); err != nil || back.Days != 3 || len(back.Damaged) != 1 {
+	if back, err := Restore(t.Context(), to, t.TempDir(), "logs", nil,
+		vault); err != nil || back.Days != 3 || len(back.Damaged) != 1 {
 		t.Errorf("%+v, %v", back, err)
 	}
-	if again, err := Backup(t.Context(), dir, to, "logs", nil, vault); err != nil || again.Parts != 1 || len(again.Kept) > 0 {
+	if again, err := Backup(t.Context(), dir, to, "logs", nil,
+		vault); err != nil || again.Parts != 1 || len(again.Kept) > 0 {
 		t.Errorf("the next backup: %+v, %v", again, err)
 	}
 }
@@ -267,7 +277,8 @@ func TestAPartCutShortIsFoundBeforeItIsSigned(t *testing.T) {
 	root, today := filled(t)
 	dir := filepath.Join(root, "logs")
 	files, _ := filepath.Glob(filepath.Join(dayPath(dir, today.Format(dayLayout)), "datadb", "*", "timestamps.bin"))
-	if err := errors.Join(os.Truncate(files[0], 1), Attest(t.Context(), dir, today.Add(26*time.Hour), sign, signed)); err != nil {
+	if err := errors.Join(os.Truncate(files[0], 1),
+		Attest(t.Context(), dir, today.Add(26*time.Hour), sign, signed)); err != nil {
 		t.Fatal(err)
 	}
 	if found, err := Verify(t.Context(), dir, signed); err != nil || len(found.Damaged) != 1 {
@@ -338,13 +349,14 @@ func TestEventsMoveOnceHoweverOftenThatIsInterrupted(t *testing.T) {
 	}
 	all := func(s *victorialogs.Store) map[string]string {
 		out := map[string]string{}
-		if err := s.Query(t.Context(), event.ClassLog, victorialogs.Query{Query: "* | delete _stream, _stream_id"}, func(r victorialogs.Row) error {
-			if out[r.Get("event.sequence")] != "" {
-				t.Errorf("event %s is there twice", r.Get("event.sequence"))
-			}
-			out[r.Get("event.sequence")] = fmt.Sprint(r.Get("_time"), r.Get("_msg"), len(r))
-			return nil
-		}); err != nil {
+		if err := s.Query(t.Context(), event.ClassLog, victorialogs.Query{Query: "* | delete _stream, _stream_id"},
+			func(r victorialogs.Row) error {
+				if out[r.Get("event.sequence")] != "" {
+					t.Errorf("event %s is there twice", r.Get("event.sequence"))
+				}
+				out[r.Get("event.sequence")] = fmt.Sprint(r.Get("_time"), r.Get("_msg"), len(r))
+				return nil
+			}); err != nil {
 			t.Fatal(err)
 		}
 		return out

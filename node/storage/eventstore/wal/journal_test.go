@@ -182,7 +182,8 @@ func TestAFileCutAnywhereReadsBackToTheLastWholeBatch(t *testing.T) {
 	}
 	for cut := range len(whole) + 1 {
 		dir := t.TempDir()
-		if err := os.WriteFile(filepath.Join(dir, filepath.Base(j.segments[0].path)), append(whole[:cut:cut], make([]byte, cut%3*100)...), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, filepath.Base(j.segments[0].path)),
+			append(whole[:cut:cut], make([]byte, cut%3*100)...), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		want := ""
@@ -236,7 +237,8 @@ func TestDamageCostsWhatItHits(t *testing.T) {
 				t.Errorf("%q, %+v", got, books(r))
 			}
 			found, err := Verify(t.Context(), j.Dir(), nil)
-			if err != nil || found.Events != 6 || len(found.Damaged) != 1 || found.Damaged[0].Events != 2 || found.Damaged[0].Offset != ends[0] {
+			if err != nil || found.Events != 6 || len(found.Damaged) != 1 || found.Damaged[0].Events != 2 ||
+				found.Damaged[0].Offset != ends[0] {
 				t.Errorf("%+v, %v", found, err)
 			}
 		})
@@ -280,7 +282,8 @@ func TestAFullJournal(t *testing.T) {
 		if got, _ := rest(t, pump); !strings.HasSuffix(got, "flowdns waits") || pump.current.Missed != 0 {
 			t.Errorf("the pump reads %q and misses %d", got, pump.current.Missed)
 		}
-		if got, at := rest(t, loose); !strings.HasSuffix(got, "flowdns waits") || at.Missed == 0 || uint64(strings.Count(got, "flow"))*2+at.Missed != taken {
+		if got, at := rest(t, loose); !strings.HasSuffix(got, "flowdns waits") || at.Missed == 0 ||
+			uint64(strings.Count(got, "flow"))*2+at.Missed != taken {
 			t.Errorf("who holds nothing back reads %q and misses %d of %d", got, at.Missed, taken)
 		}
 	})
@@ -321,7 +324,8 @@ func TestAFullDiskIsNoEnd(t *testing.T) {
 	taken := 0
 	for ; j.Offer(batch("flow")); taken++ {
 	}
-	if err := j.Stats().Err; !errors.Is(err, ErrFull) || !strings.Contains(err.Error(), "make room") && !strings.Contains(err.Error(), "make some") {
+	if err := j.Stats().Err; !errors.Is(err, ErrFull) ||
+		!strings.Contains(err.Error(), "make room") && !strings.Contains(err.Error(), "make some") {
 		t.Errorf("a full disk says %v", err)
 	}
 	if err := errors.Join(j.Commit(t.Context()), os.Remove(ballast)); err != nil {
@@ -341,7 +345,8 @@ func TestWhatWasCommittedIsThereAfterACrash(t *testing.T) {
 	for w := range 8 {
 		wg.Go(func() {
 			for i := range 20 {
-				if err := errors.Join(j.Append(t.Context(), batch(fmt.Sprintf("<%d.%d>", w, i))), j.Commit(t.Context())); err != nil {
+				if err := errors.Join(j.Append(t.Context(), batch(fmt.Sprintf("<%d.%d>", w, i))),
+					j.Commit(t.Context())); err != nil {
 					t.Error(err)
 				}
 			}
@@ -379,7 +384,8 @@ func TestManifestsTellWhatWasChanged(t *testing.T) {
 		}
 		<-time.After(time.Minute)
 		files := uint64(j.Stats().Segments)
-		if got, err := Verify(t.Context(), dir, check); err != nil || files < 4 || got.Signed != files-1 || len(got.Changed) != 0 {
+		if got, err := Verify(t.Context(), dir,
+			check); err != nil || files < 4 || got.Signed != files-1 || len(got.Changed) != 0 {
 			t.Errorf("%d files: %+v, %v", files, got, err)
 		}
 		cancel()
@@ -391,7 +397,8 @@ func TestManifestsTellWhatWasChanged(t *testing.T) {
 		if err := os.Truncate(victim.path, victim.size/2); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(manifestPath(j.segments[2].path), []byte("sm3 00  x\nsignature AAAA\n"), 0o600); err != nil {
+		if err := os.WriteFile(manifestPath(j.segments[2].path), []byte("sm3 00  x\nsignature AAAA\n"),
+			0o600); err != nil {
 			t.Fatal(err)
 		}
 		got, err := Verify(t.Context(), dir, check)
@@ -435,7 +442,9 @@ func TestFollowersSeeWhatIsWritten(t *testing.T) {
 			t.Errorf("while it was written: %q, %v", live, err)
 		}
 		if err := errors.Join(follow(t.Context(), 1000, false, &all),
-			follow(t.Context(), 19, false, &some)); err != nil || all != want || len(strings.Fields(some)) != 20 || !strings.HasSuffix(want, some) {
+			follow(t.Context(), 19, false,
+				&some)); err != nil || all != want || len(strings.Fields(some)) != 20 ||
+			!strings.HasSuffix(want, some) {
 			t.Errorf("all: %q; the last ones: %q; %v", all, some, err)
 		}
 	})
@@ -444,7 +453,8 @@ func TestFollowersSeeWhatIsWritten(t *testing.T) {
 func FuzzRead(f *testing.F) {
 	dir := f.TempDir()
 	j := open(f, Config{Dir: dir})
-	if err := errors.Join(j.Append(context.Background(), batch("a", "log1")), j.Append(context.Background(), batch("b")), j.Close()); err != nil {
+	if err := errors.Join(j.Append(context.Background(), batch("a", "log1")),
+		j.Append(context.Background(), batch("b")), j.Close()); err != nil {
 		f.Fatal(err)
 	}
 	whole, err := os.ReadFile(j.segments[0].path)

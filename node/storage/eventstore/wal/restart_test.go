@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// A process that is killed at its first write leaves a file without a whole batch. The counts then go on from the file before it.
+// A process that is killed at its first write leaves a file without a whole batch. The counts then go on from the file
+// before it.
 func TestCountsSurviveAFileWithoutEvents(t *testing.T) {
 	for name, spoil := range map[string]func(whole []byte) []byte{
 		"created":        func([]byte) []byte { return nil },
@@ -43,7 +44,8 @@ func TestCountsSurviveAFileWithoutEvents(t *testing.T) {
 			if err := r.Settle(at, 4, 0); err != nil {
 				t.Fatal(err)
 			}
-			if taken, account := r.Reconcile(); got != "abc d" || taken != 4 || account != (Reconciliation{Delivered: 4}) {
+			if taken, account := r.Reconcile(); got != "abc d" || taken != 4 ||
+				account != (Reconciliation{Delivered: 4}) {
 				t.Errorf("read %q: %d taken, %+v", got, taken, account)
 			}
 		})

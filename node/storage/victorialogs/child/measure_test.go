@@ -21,8 +21,10 @@ func measureLikeTheEngine(t *testing.T, src []byte) {
 		return
 	}
 	wantRest := (&blockBuffer{defaultMsg: "-"}).decodeRow(&row, src)
-	if want := logstorage.EstimatedJSONRowLen(row.Fields); size != want || string(tags) != row.StreamTagsCanonical || len(rest) != len(wantRest) {
-		t.Fatalf("%q: size %d, tags %q, %d bytes left; want %d, %q, %d", src, size, tags, len(rest), want, row.StreamTagsCanonical, len(wantRest))
+	if want := logstorage.EstimatedJSONRowLen(row.Fields); size != want || string(tags) != row.StreamTagsCanonical ||
+		len(rest) != len(wantRest) {
+		t.Fatalf("%q: size %d, tags %q, %d bytes left; want %d, %q, %d", src, size, tags, len(rest), want,
+			row.StreamTagsCanonical, len(wantRest))
 	}
 }
 
@@ -30,9 +32,15 @@ func TestRowsAreMeasuredLikeTheEngine(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	names := []string{"", messageName, "a", "source.ip", strings.Repeat("n", 128)}
 	for range 2000 {
-		row := logstorage.InsertRow{StreamTagsCanonical: strings.Repeat("t", random.IntN(200)), Timestamp: random.Int64()}
+		row := logstorage.InsertRow{
+			StreamTagsCanonical: strings.Repeat("t", random.IntN(200)),
+			Timestamp:           random.Int64(),
+		}
 		for range random.IntN(6) {
-			row.Fields = append(row.Fields, logstorage.Field{Name: names[random.IntN(len(names))], Value: strings.Repeat("v", random.IntN(3)*random.IntN(200))})
+			row.Fields = append(row.Fields, logstorage.Field{
+				Name:  names[random.IntN(len(names))],
+				Value: strings.Repeat("v", random.IntN(3)*random.IntN(200)),
+			})
 		}
 		src := row.Marshal(row.Marshal(nil))
 		measureLikeTheEngine(t, src)

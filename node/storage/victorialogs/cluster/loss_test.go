@@ -80,7 +80,8 @@ func TestRemovedStorageNodeIsRefusedOnceItsEventsWereSentAgain(t *testing.T) {
 
 // searchCopies returns the storage nodes that a search was sent to.
 func searchCopies(ctx context.Context, copies *Copies) (string, error) {
-	answer, err := copies.RoundTrip(httptest.NewRequestWithContext(ctx, http.MethodPost, pathQuery, bytes.NewReader(nil)))
+	answer, err := copies.RoundTrip(httptest.NewRequestWithContext(ctx, http.MethodPost, pathQuery,
+		bytes.NewReader(nil)))
 	if err != nil {
 		return "", err
 	}

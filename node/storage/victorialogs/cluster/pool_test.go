@@ -90,7 +90,10 @@ func (e *fakeEngine) RoundTrip(r *http.Request) (*http.Response, error) {
 type fakeMerger struct{}
 
 func (fakeMerger) RoundTrip(r *http.Request) (*http.Response, error) {
-	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(r.Header.Get(NodesHeader)))}, nil
+	return &http.Response{
+		StatusCode: http.StatusOK,
+		Body:       io.NopCloser(strings.NewReader(r.Header.Get(NodesHeader))),
+	}, nil
 }
 
 type site struct {
@@ -197,7 +200,8 @@ func (s *site) post(ctx context.Context, path string, body []byte) (int, string,
 func (s *site) send(batches int) {
 	s.t.Helper()
 	for range batches {
-		if code, _, err := s.post(s.t.Context(), pathInsert, testRow(testRow(nil, s.sent), s.sent+1)); err != nil || code != http.StatusOK {
+		if code, _, err := s.post(s.t.Context(), pathInsert,
+			testRow(testRow(nil, s.sent), s.sent+1)); err != nil || code != http.StatusOK {
 			s.t.Fatalf("insert: %d, %v", code, err)
 		}
 		s.sent += 2
@@ -218,7 +222,8 @@ func (s *site) eachOnce() {
 			}
 		})
 	}
-	if _, _, err := s.post(s.t.Context(), pathQuery, nil); err != nil || !slices.Equal(found, slices.Repeat([]int{1}, s.sent)) {
+	if _, _, err := s.post(s.t.Context(), pathQuery,
+		nil); err != nil || !slices.Equal(found, slices.Repeat([]int{1}, s.sent)) {
 		s.t.Fatalf("rows are found %v times; search: %v", found, err)
 	}
 }
@@ -294,7 +299,8 @@ func TestInsertOfAnEarlierSessionIsRefused(t *testing.T) {
 	_, old := s.state(m)
 	s.markDown(m, context.DeadlineExceeded)
 	s.look()
-	if err := s.insertAt(t.Context(), old, s.encoder.EncodeAll(testRow(nil, 1), nil)); !hasStatus(err, http.StatusConflict) || e.count() != 0 {
+	if err := s.insertAt(t.Context(), old,
+		s.encoder.EncodeAll(testRow(nil, 1), nil)); !hasStatus(err, http.StatusConflict) || e.count() != 0 {
 		t.Errorf("%d rows, %v", e.count(), err)
 	}
 }
@@ -372,7 +378,10 @@ func TestUnfitStorageNodesAreDown(t *testing.T) {
 func TestStorageNodeServesOnlyHoldersOfItsKey(t *testing.T) {
 	s := newSite(t, time.Hour)
 	_, address := s.add(1)
-	for name, certificates := range map[string][]tls.Certificate{"no key": nil, "another key": testKey(t).Certificates} {
+	for name, certificates := range map[string][]tls.Certificate{
+		"no key":      nil,
+		"another key": testKey(t).Certificates,
+	} {
 		key := s.cfg.TLS.Clone()
 		key.Certificates = certificates
 		other, err := New(Config{Class: "logs", TLS: key})

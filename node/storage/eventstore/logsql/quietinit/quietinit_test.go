@@ -11,7 +11,8 @@ func TestOnlyNoticesAreDropped(t *testing.T) {
 	l := log.New(filter{&out}, "", 0)
 	l.Print("INFO: metrics: disable exposing PSI metrics because of failed init: no such file")
 	l.Print("ERROR: metrics: cannot open /proc/self/stat")
-	if _, installed := log.Writer().(filter); !installed || out.String() != "ERROR: metrics: cannot open /proc/self/stat\n" {
+	if _, installed := log.Writer().(filter); !installed ||
+		out.String() != "ERROR: metrics: cannot open /proc/self/stat\n" {
 		t.Errorf("installed: %v, written: %q", installed, out.String())
 	}
 }
