@@ -78,7 +78,6 @@ func New(
 		detection: detection,
 	}
 	m.tree.Hooks.Throttle = func(ctx context.Context, c net.Conn) net.Conn { return m.Governor.Bucket().Conn(ctx, c) }
-	m.Alerts = m
 	m.policy.Hooks.Counters = m.counters
 	m.policy.Hooks.Traffic = func() recent.Traffic { return m.Service.Recent() }
 	return m
@@ -91,6 +90,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
+	m.Alerts = m
 	m.Lifecycle.OnClose(func() error {
 		if m.Evidence != nil {
 			_ = m.Evidence.Close() // a sensor that has run has already closed it and reported any error
