@@ -1,9 +1,6 @@
 package journal
 
 import (
-	"go.etcd.io/bbolt"
-
-	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 )
 
@@ -60,35 +57,7 @@ func (i Importer) Life(l EpochInfo, at int64) error {
 	return i.AddEpoch(l, at)
 }
 
-// Lanes is the earlier name of [Streams].
-//
-// Deprecated: Use [Streams].
-func Lanes(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
-	return Streams(b, class)
-}
-
-// LaneOf is the earlier name of [StreamOf].
-//
-// Deprecated: Use [StreamOf].
-func LaneOf(b *bbolt.Bucket, l Lane) (*LaneState, error) {
-	return StreamOf(b, l)
-}
-
 // Life is the earlier name of [EpochInfo].
 //
 // Deprecated: Use [EpochInfo].
 type Life = EpochInfo
-
-// Lives is the earlier name of [Epochs].
-//
-// Deprecated: Use [Epochs].
-func Lives(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error) {
-	return Epochs(b, origin)
-}
-
-// Vouched is the earlier name of [Statements].
-//
-// Deprecated: Use [Statements].
-func Vouched(b *bbolt.Bucket, kind byte, l Lane) (list []*Signed, err error) {
-	return Statements(b, kind, l)
-}

@@ -5,8 +5,6 @@ import (
 	"net"
 	"time"
 
-	"go.etcd.io/bbolt"
-
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
 	"fengsui/federation/topology"
@@ -151,10 +149,3 @@ func (s *Server) Met(after time.Time) bool {
 //
 // Deprecated: Use [KindTopology].
 const KindChart = KindTopology
-
-// ChartOf is the earlier name of [TopologyOf].
-//
-// Deprecated: Use [TopologyOf].
-func ChartOf(b *bbolt.Bucket) (*topology.Chart, error) {
-	return TopologyOf(b)
-}

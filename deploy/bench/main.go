@@ -29,14 +29,14 @@ const (
 	etcd      = "etcd"
 )
 
-// row is a row of the table, which compares one metric (figure) of Fengsui and a peer.
-type row struct{ title, figure, peer string }
+// row is a row of the table, which compares one metric of Fengsui and a peer.
+type row struct{ title, metric, peer string }
 
 // event is one benchmark: a run configuration and the table rows that report its results.
 type event struct {
-	title string
-	config  workload.RunConfig
-	rows  []row
+	title  string
+	config workload.RunConfig
+	rows   []row
 }
 
 func events(part, cut time.Duration) []event {
@@ -125,7 +125,7 @@ func compare(nodes string, rounds int, events []event) error {
 			results[who] = append(results[who], result)
 		}
 		for _, r := range e.rows {
-			we, they := values(results[ours], r.figure), values(results[r.peer], r.figure)
+			we, they := values(results[ours], r.metric), values(results[r.peer], r.metric)
 			ratios := make([]float64, rounds)
 			for i := range ratios {
 				ratios[i] = we[i] / they[i]

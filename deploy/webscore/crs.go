@@ -26,9 +26,9 @@ func newRuleSet() (ruleSet, error) {
 	return ruleSet{waf}, err
 }
 
-// judge runs the rule set on a request. It returns the IDs of the matching rules if the request would be blocked, and
+// evaluate runs the rule set on a request. It returns the IDs of the matching rules if the request would be blocked, and
 // nil otherwise.
-func (s ruleSet) judge(request string) (rules []int, err error) {
+func (s ruleSet) evaluate(request string) (rules []int, err error) {
 	tx := s.waf.NewTransaction()
 	defer tx.Close()
 	head, body, _ := strings.Cut(request, "\r\n\r\n")

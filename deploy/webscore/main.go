@@ -130,7 +130,7 @@ func score(paths []string, verbose bool) error {
 			if err != nil {
 				return err
 			}
-			rules, err := crs.judge(c.Request)
+			rules, err := crs.evaluate(c.Request)
 			if err != nil {
 				return err
 			}

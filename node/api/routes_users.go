@@ -131,6 +131,13 @@ func userRoutes(s *Router) {
 		}
 		return LoginLink{link}, nil
 	})
+	userSessionRoutes(s)
+}
+
+// userSessionRoutes registers the routes that unlock an account, and list and end its sessions.
+func userSessionRoutes(s *Router) {
+	const tag = "users"
+	people := s.Core.Users
 	Handle(s, tag, Operation{
 		Method:  "POST",
 		Path:    RouteUserUnlock,

@@ -20,7 +20,12 @@ type key[T any] struct {
 	file  bool                     // the value names a file: relative names are relative to the configuration file
 }
 
+// namedKeys returns the table of all keys, in the order in which help lists them.
 func namedKeys() []key[Config] {
+	return slices.Concat(nodeKeys(), detectionKeys(), analysisKeys(), storageKeys(), consoleKeys(), operationKeys())
+}
+
+func nodeKeys() []key[Config] {
 	return []key[Config]{
 		{
 			path:  "site",
@@ -89,6 +94,11 @@ func namedKeys() []key[Config] {
 			check: checkNotEmpty,
 			file:  true,
 		},
+	}
+}
+
+func detectionKeys() []key[Config] {
+	return []key[Config]{
 		{
 			path:  "capture.home_net",
 			doc:   "HOME_NET of rules",
@@ -190,6 +200,11 @@ func namedKeys() []key[Config] {
 			check: checkNotEmpty,
 			file:  true,
 		},
+	}
+}
+
+func analysisKeys() []key[Config] {
+	return []key[Config]{
 		{
 			path:  "files.digests",
 			doc:   "computed over files: md5, sha1, sha256, sm3",
@@ -265,6 +280,11 @@ func namedKeys() []key[Config] {
 			doc:  "size of one alert's packets; 0 = default",
 			ptr:  func(c *Config) any { return &c.Evidence.CutBytes },
 		},
+	}
+}
+
+func storageKeys() []key[Config] {
+	return []key[Config]{
 		{
 			path: "governor.cpu",
 			doc:  "percent of all processors this process may use; 0 = no limit",
@@ -394,6 +414,11 @@ func namedKeys() []key[Config] {
 			ptr:   func(c *Config) any { return &c.Store.Seal },
 			check: oneOf(privacy.Kinds()...),
 		},
+	}
+}
+
+func consoleKeys() []key[Config] {
+	return []key[Config]{
 		{
 			path:  "enforce.mode",
 			doc:   "off or nftables",
@@ -507,6 +532,11 @@ func namedKeys() []key[Config] {
 			doc:  "without TLS, on loopback alone",
 			ptr:  func(c *Config) any { return &c.Console.Plain },
 		},
+	}
+}
+
+func operationKeys() []key[Config] {
+	return []key[Config]{
 		{
 			path:  "metrics.listen",
 			doc:   "TCP address for Prometheus metrics and health",

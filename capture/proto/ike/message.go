@@ -35,16 +35,16 @@ const (
 
 // Kinds of transform attributes: those of version 1 by attribute number (RFC 2409 A), of version 2 by transform type.
 const (
-	attrEncryption   = 1
-	attrHash         = 2
-	attrAuth         = 3
-	attrGroup        = 4
-	attrGroupType    = 5
-	attrLifeType     = 11
-	attrLifeDuration = 12
-	attrPRF          = 13
-	attrKeyLength    = 14
-	attrFieldSize    = 15
+	attrEncryption       = 1
+	attrHash             = 2
+	attrAuth             = 3
+	attrGroup            = 4
+	attrGroupType        = 5
+	attrLifetimeType     = 11
+	attrLifetimeDuration = 12
+	attrPRF              = 13
+	attrKeyLength        = 14
+	attrFieldSize        = 15
 
 	typeEncryption = 1
 	typePRF        = 2
@@ -89,16 +89,16 @@ type Message struct {
 
 // v1Names maps version 1 attributes to their names in the rule language. It is read-only.
 var v1Names = map[uint16]string{
-	attrEncryption:   "alg_enc",
-	attrHash:         "alg_hash",
-	attrAuth:         "alg_auth",
-	attrGroup:        "alg_dh",
-	attrGroupType:    "sa_group_type",
-	attrLifeType:     "sa_life_type",
-	attrLifeDuration: "sa_life_duration",
-	attrPRF:          "alg_prf",
-	attrKeyLength:    "sa_key_length",
-	attrFieldSize:    "sa_field_size",
+	attrEncryption:       "alg_enc",
+	attrHash:             "alg_hash",
+	attrAuth:             "alg_auth",
+	attrGroup:            "alg_dh",
+	attrGroupType:        "sa_group_type",
+	attrLifetimeType:     "sa_life_type",
+	attrLifetimeDuration: "sa_life_duration",
+	attrPRF:              "alg_prf",
+	attrKeyLength:        "sa_key_length",
+	attrFieldSize:        "sa_field_size",
 }
 
 // v2Names is indexed by version 2 transform type. It is read-only.

@@ -130,11 +130,11 @@ func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 }
 
 // Sealing returns a factory for the encryptor of events that enter the store, or nil if nothing is to be encrypted.
-func (s *Service) Sealing() func() victorialogs.FieldEncryptor {
+func (s *Service) Sealing() func() victorialogs.ValueEncryptor {
 	if len(s.encryptedKinds) == 0 {
 		return nil
 	}
-	return func() victorialogs.FieldEncryptor { return s.Seals.Sealing() }
+	return func() victorialogs.ValueEncryptor { return s.Seals.Sealing() }
 }
 
 // Quote formats a query for the audit trail, so that personal data in it is readable only at this site.

@@ -94,7 +94,7 @@ func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 	}
 	store := made(victorialogs.New(victorialogs.Config{
 		Node: "440106/n1", Dir: t.TempDir(), Command: []string{"never started"}, Logger: log,
-		NewEncryptor: func() victorialogs.FieldEncryptor { return privacy.NewSeals(sealer, kinds).Sealing() },
+		NewEncryptor: func() victorialogs.ValueEncryptor { return privacy.NewSeals(sealer, kinds).Sealing() },
 	}))
 	judge := engine.New(&engine.Ruleset{Detectors: append(detectors,
 		engine.Tap(asset.NewListener(addresses.Inside).Event),

@@ -122,7 +122,7 @@ func burstStore(t *testing.T) (*wal.Journal, *eventstore.Pump, func() uint64) {
 		Node:         "440106/n1",
 		Dir:          t.TempDir(),
 		Command:      []string{self, engineWord},
-		NewEncryptor: func() victorialogs.FieldEncryptor { return seals.Sealing() },
+		NewEncryptor: func() victorialogs.ValueEncryptor { return seals.Sealing() },
 		Logger:       slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

@@ -59,13 +59,13 @@ type Filter struct {
 	System   string `query:"system" maxLength:"256" doc:"the business system concerned, as the directory has it now; - for none"`
 }
 
-// SortField is a field by which groups or buckets can be sorted.
-type SortField = enum.String[sortFields]
+// SortBy is a field by which groups or buckets can be sorted.
+type SortBy = enum.String[sortByValues]
 
-type sortFields struct{}
+type sortByValues struct{}
 
 // Values implements enum.List.
-func (sortFields) Values() []string {
+func (sortByValues) Values() []string {
 	return []string{
 		"time", "level", "count", "outcome", "title", "title_zh", "rule", "attacker", "victim", "asset", "site",
 		"state", "name", "name_zh", "groups", "open",
@@ -75,10 +75,10 @@ func (sortFields) Values() []string {
 // Query is a filter with options for sorting and grouping the result.
 type Query struct {
 	Filter
-	Sort  SortField `query:"sort" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four"`
-	Order string    `query:"order" enum:"asc,desc" doc:"without it, the newest, gravest or most first, and texts and addresses ascending"`
-	Fold  bool      `query:"fold" doc:"groups whose newest alerts come from one request are one row"`
-	By    string    `query:"by" enum:"rule,attacker,victim,asset" doc:"answer with buckets in place of groups"`
+	Sort  SortBy `query:"sort" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four"`
+	Order string `query:"order" enum:"asc,desc" doc:"without it, the newest, gravest or most first, and texts and addresses ascending"`
+	Fold  bool   `query:"fold" doc:"groups whose newest alerts come from one request are one row"`
+	By    string `query:"by" enum:"rule,attacker,victim,asset" doc:"answer with buckets in place of groups"`
 }
 
 // Listing is a page of groups, with statistics about all groups that match the filter.

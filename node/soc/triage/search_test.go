@@ -113,7 +113,7 @@ func TestWhatEachColumnSortsBy(t *testing.T) {
 			sort, order, _ := strings.Cut(how, " ")
 			if got := rulesOf(must(o.Search(t.Context(), chen, Query{
 				Filter: Filter{Limit: 9},
-				Sort:   SortField(sort),
+				Sort:   SortBy(sort),
 				Order:  order,
 			}))); got != want {
 				t.Errorf("by %s: %s, want %s", how, got, want)
@@ -172,12 +172,12 @@ func TestPagesMakeUpTheWholeInEveryOrder(t *testing.T) {
 	var queries []Query
 	for _, order := range []string{"asc", "desc"} {
 		for _, sort := range rowSorts {
-			queries = append(queries, Query{Sort: SortField(sort), Order: order},
-				Query{Sort: SortField(sort), Order: order, Fold: true})
+			queries = append(queries, Query{Sort: SortBy(sort), Order: order},
+				Query{Sort: SortBy(sort), Order: order, Fold: true})
 		}
 		for by := range groupings {
 			for _, sort := range bucketSorts {
-				queries = append(queries, Query{Sort: SortField(sort), Order: order, By: by})
+				queries = append(queries, Query{Sort: SortBy(sort), Order: order, By: by})
 			}
 		}
 	}

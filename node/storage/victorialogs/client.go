@@ -52,7 +52,7 @@ type client struct {
 	refused atomic.Uint64
 }
 
-func newClient(base, node string, account uint32, cls classConfig, p *process, seal func() FieldEncryptor) *client {
+func newClient(base, node string, account uint32, cls classConfig, p *process, seal func() ValueEncryptor) *client {
 	c := &client{
 		url:     strings.TrimSuffix(base, "/"),
 		class:   cls,

@@ -45,7 +45,7 @@ const (
 type rowEncoder struct {
 	node        string
 	account     uint32
-	seal        FieldEncryptor // nil = no encryption
+	seal        ValueEncryptor // nil = no encryption
 	streams     *streamAssigner
 	words       logsql.Words
 	bytes       []byte

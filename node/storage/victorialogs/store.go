@@ -55,7 +55,7 @@ type Config struct {
 	// Quota is the disk space in bytes that the embedded storages may use together; 0 = unlimited. When it is used up,
 	// they accept no more rows and delete nothing.
 	Quota        int64
-	NewEncryptor func() FieldEncryptor // called for each writing goroutine; nil = no encryption
+	NewEncryptor func() ValueEncryptor // called for each writing goroutine; nil = no encryption
 	Logger       *slog.Logger
 	// Clock decides which days have expired. Without one, as in commands that only open a store, no day is deleted.
 	Clock *clockguard.Guard
@@ -64,8 +64,8 @@ type Config struct {
 	Repair func(ctx context.Context, dir, lastWords string)
 }
 
-// FieldEncryptor encrypts the values that must not be stored in plain text. It handles one event at a time.
-type FieldEncryptor interface {
+// ValueEncryptor encrypts the values that must not be stored in plain text. It handles one event at a time.
+type ValueEncryptor interface {
 	// Start begins an event, whose values are then passed to Text.
 	Start(e *event.Event)
 	// Text appends to dst the form in which a field's value is stored.

@@ -83,7 +83,6 @@ func handleNoResult[I any](s *api.Router, o api.Operation, f func(context.Contex
 }
 
 func hostRoutes(s *api.Router, svc *hosts.Service) {
-	f := svc
 	api.HandleStored(s, "hosts", api.Operation{
 		Method:  "GET",
 		Path:    routeHostOverview,
@@ -91,7 +90,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Need:    user.RightLook,
 		Summary: "Score and trend of the hosts of this site and those below",
 	},
-		func(context.Context, *api.NoInput) (hosts.Overview, error) { return f.Overview() })
+		func(context.Context, *api.NoInput) (hosts.Overview, error) { return svc.Overview() })
 	api.HandleStored(s, "hosts", api.Operation{
 		Method:  "GET",
 		Path:    routeHosts,
@@ -99,7 +98,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Need:    user.RightAlerts,
 		Summary: "Hosts with an agent, the worst first",
 	},
-		func(_ context.Context, in *hosts.Filter) (hosts.Page, error) { return f.Hosts(*in) })
+		func(_ context.Context, in *hosts.Filter) (hosts.Page, error) { return svc.Hosts(*in) })
 	api.HandleStored(s, "hosts", api.Operation{
 		Method:  "GET",
 		Path:    routeHost,
@@ -107,7 +106,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Need:    user.RightAlerts,
 		Summary: "All that is known of a host",
 	},
-		func(_ context.Context, in *hostInput) (*hosts.Host, error) { return f.Host(in.Host) })
+		func(_ context.Context, in *hostInput) (*hosts.Host, error) { return svc.Host(in.Host) })
 	handleNoResult(s, api.Operation{
 		Method:   "POST",
 		Path:     routeHost + "/isolation",
@@ -127,7 +126,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 				}
 				i.Allow = append(i.Allow, p)
 			}
-			return f.Isolate(ctx, in.Host, i)
+			return svc.Isolate(ctx, in.Host, i)
 		})
 	handleNoResult(s, api.Operation{
 		Method:  "DELETE",
@@ -136,7 +135,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Need:    user.RightIssue,
 		Summary: "Let an isolated host back",
 	},
-		func(ctx context.Context, in *hostInput) error { return f.Release(ctx, in.Host) })
+		func(ctx context.Context, in *hostInput) error { return svc.Release(ctx, in.Host) })
 	handleNoResult(s, api.Operation{
 		Method:  "POST",
 		Path:    routeHost + "/accept",
@@ -145,7 +144,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Summary: "Accept the changes of a host's files",
 	},
 		func(ctx context.Context, in *hostBodyInput[HostAccept]) error {
-			return f.AcceptChanges(ctx, in.Host, in.Body.Counted)
+			return svc.AcceptChanges(ctx, in.Host, in.Body.Counted)
 		})
 	handleNoResult(s, api.Operation{
 		Method:  "POST",
@@ -155,7 +154,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Summary: "Shut a host out",
 	},
 		func(ctx context.Context, in *hostBodyInput[HostRevoke]) error {
-			return f.Revoke(ctx, in.Host, in.Body.Reason)
+			return svc.Revoke(ctx, in.Host, in.Body.Reason)
 		})
 	handleNoResult(s, api.Operation{
 		Method:  "DELETE",
@@ -164,7 +163,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Need:    user.RightIssue,
 		Summary: "Forget a revoked host",
 	},
-		func(ctx context.Context, in *hostInput) error { return f.Remove(ctx, in.Host) })
+		func(ctx context.Context, in *hostInput) error { return svc.Remove(ctx, in.Host) })
 
 	api.HandleStored(s, "hosts", api.Operation{
 		Method:  "POST",
@@ -174,7 +173,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Summary: "Make a token with which hosts enrol",
 	},
 		func(ctx context.Context, in *api.Body[HostInvite]) (*hosts.Invitation, error) {
-			return f.Invite(ctx, in.Body.Group, in.Body.Hosts, in.Body.Valid)
+			return svc.Invite(ctx, in.Body.Group, in.Body.Hosts, in.Body.Valid)
 		})
 	api.HandleStored(s, "hosts", api.Operation{
 		Method:  "GET",
@@ -183,7 +182,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Need:    user.RightIssue,
 		Summary: "Tokens that hosts can still use",
 	},
-		func(context.Context, *api.NoInput) ([]*hosts.Invitation, error) { return f.Invitations() })
+		func(context.Context, *api.NoInput) ([]*hosts.Invitation, error) { return svc.Invitations() })
 	handleNoResult(s, api.Operation{
 		Method:  "DELETE",
 		Path:    routeHostInvitations + "/{id}",
@@ -191,7 +190,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Need:    user.RightIssue,
 		Summary: "Take a token for hosts back",
 	},
-		func(ctx context.Context, in *idInput) error { return f.RevokeInvitation(ctx, in.ID) })
+		func(ctx context.Context, in *idInput) error { return svc.RevokeInvitation(ctx, in.ID) })
 
 	api.HandleStored(s, "hosts", api.Operation{
 		Method:  "GET",
@@ -200,7 +199,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Need:    user.RightAlerts,
 		Summary: "The checks that hosts are held against",
 	},
-		func(context.Context, *api.NoInput) (*hosts.Baseline, error) { return f.Baseline() })
+		func(context.Context, *api.NoInput) (*hosts.Baseline, error) { return svc.Baseline() })
 	handleNoResult(s, api.Operation{
 		Method:  "PUT",
 		Path:    routeHostBaseline,
@@ -208,8 +207,12 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Need:    user.RightIssue,
 		Summary: "Skip shipped checks of hosts, and add the site's own",
 	},
-		func(ctx context.Context, in *api.Body[hosts.OwnChecks]) error { return f.SetBaseline(ctx, in.Body) })
+		func(ctx context.Context, in *api.Body[hosts.OwnChecks]) error { return svc.SetBaseline(ctx, in.Body) })
+	hostUpdateRoutes(s, svc)
+}
 
+// hostUpdateRoutes registers the routes that announce updates and push them to hosts.
+func hostUpdateRoutes(s *api.Router, svc *hosts.Service) {
 	type push struct {
 		ID   string `path:"id" maxLength:"64"`
 		Body HostPush
@@ -221,7 +224,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Need:    user.RightAlerts,
 		Summary: "Patches and libraries, and how far hosts are with them",
 	},
-		func(context.Context, *api.NoInput) ([]*hosts.Progress, error) { return f.Updates() })
+		func(context.Context, *api.NoInput) ([]*hosts.Progress, error) { return svc.Updates() })
 	api.HandleStored(s, "hosts", api.Operation{
 		Method:  "POST",
 		Path:    routeHostUpdates,
@@ -240,7 +243,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Approval: user.ApprovePolicies,
 		Summary:  "Send an update to two hosts, and then to all",
 	},
-		func(ctx context.Context, in *push) error { return f.Push(ctx, in.ID, in.Body.First, in.Body.Soak) })
+		func(ctx context.Context, in *push) error { return svc.Push(ctx, in.ID, in.Body.First, in.Body.Soak) })
 	handleNoResult(s, api.Operation{
 		Method:  "DELETE",
 		Path:    routeHostUpdate + "/push",
@@ -248,7 +251,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Need:    user.RightIssue,
 		Summary: "Send an update to no further host",
 	},
-		func(ctx context.Context, in *idInput) error { return f.Halt(ctx, in.ID) })
+		func(ctx context.Context, in *idInput) error { return svc.Halt(ctx, in.ID) })
 	handleNoResult(s, api.Operation{
 		Method:  "DELETE",
 		Path:    routeHostUpdate,
@@ -256,7 +259,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Need:    user.RightIssue,
 		Summary: "Take the announcement of an update back",
 	},
-		func(ctx context.Context, in *idInput) error { return f.Withdraw(ctx, in.ID) })
+		func(ctx context.Context, in *idInput) error { return svc.Withdraw(ctx, in.ID) })
 }
 
 func announce(

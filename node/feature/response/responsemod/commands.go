@@ -161,7 +161,7 @@ func removeCommand() command.Command {
 		})
 }
 
-func actCommand(act, summary string) command.Command {
+func responseActCommand(act, summary string) command.Command {
 	return command.ForNode("response "+act,
 		"ADDRESS [--reason TEXT] [--duration 1h] [--on DEVICE]… [--dry] [--yes] [--json]", 1, 1, summary,
 		`It waits for the devices to answer, and fails if one does not comply. --dry logs in, queries the device, and shows what would be sent; anything else needs a reason.
