@@ -12,7 +12,7 @@ import (
 // AppendEVE appends the alert as one JSON line without the line end. The output equals that of encoding/json for type
 // eve, but uses no reflection.
 func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
-	ports := a.Proto == "TCP" || a.Proto == "UDP" || a.Proto == "SCTP"
+	hasPorts := a.Proto == "TCP" || a.Proto == "UDP" || a.Proto == "SCTP"
 	dst = appendTime(dst, `{"timestamp":`, a.Time)
 	if a.FlowID != 0 {
 		dst = appendNumber(dst, `,"flow_id":`, a.FlowID)
@@ -20,8 +20,8 @@ func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 	if a.PacketNumber != 0 {
 		dst = appendNumber(dst, `,"pcap_cnt":`, a.PacketNumber)
 	}
-	dst = appendEndpoint(dst, `,"event_type":"alert","src_ip":`, `,"src_port":`, a.Src, ports)
-	dst = appendEndpoint(dst, `,"dest_ip":`, `,"dest_port":`, a.Dst, ports)
+	dst = appendEndpoint(dst, `,"event_type":"alert","src_ip":`, `,"src_port":`, a.Src, hasPorts)
+	dst = appendEndpoint(dst, `,"dest_ip":`, `,"dest_port":`, a.Dst, hasPorts)
 	dst = appendText(dst, `,"proto":`, a.Proto)
 	if a.HasTx {
 		dst = appendNumber(dst, `,"tx_id":`, a.TxID)
@@ -32,8 +32,8 @@ func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 		if a.Target == SideSource {
 			source, target = target, source
 		}
-		dst = appendEndpoint(dst, `,"source":{"ip":`, `,"port":`, source, ports)
-		dst = append(appendEndpoint(dst, `},"target":{"ip":`, `,"port":`, target, ports), '}')
+		dst = appendEndpoint(dst, `,"source":{"ip":`, `,"port":`, source, hasPorts)
+		dst = append(appendEndpoint(dst, `},"target":{"ip":`, `,"port":`, target, hasPorts), '}')
 	}
 	dst = append(dst, '}')
 	if a.AppProto != "" {
@@ -97,13 +97,13 @@ func appendList(dst []byte, values []string) []byte {
 	return append(dst, ']')
 }
 
-func appendEndpoint(dst []byte, beforeAddr, beforePort string, end netip.AddrPort, port bool) []byte {
+func appendEndpoint(dst []byte, beforeAddr, beforePort string, end netip.AddrPort, withPort bool) []byte {
 	if addr := end.Addr(); addr.Zone() != "" {
 		dst = appendText(dst, beforeAddr, addr.String())
 	} else {
 		dst = append(addr.AppendTo(append(append(dst, beforeAddr...), '"')), '"')
 	}
-	if port {
+	if withPort {
 		dst = appendNumber(dst, beforePort, uint64(end.Port()))
 	}
 	return dst

@@ -14,19 +14,19 @@ const defaultMaxWindows = 1 << 16
 
 // foldKey holds the fields in which an alert and its repeats are equal.
 type foldKey struct {
-	detector  string
-	gid, sid  uint32
-	indicator string
-	rule      string
-	entity    string
-	src, dst  netip.Addr
-	dport     uint16
-	from, to  string // zones: tenants of a cloud may have the same addresses
-	outcome   Outcome
-	refused   bool // keeps an accepted request from being counted among rejected ones
+	detector         string
+	gid, sid         uint32
+	indicator        string
+	rule             string
+	entity           string
+	src, dst         netip.Addr
+	dport            uint16
+	srcZone, dstZone string // zones: tenants of a cloud may have the same addresses
+	outcome          Outcome
+	refused          bool // keeps an accepted request from being counted among rejected ones
 }
 
-type fold struct {
+type openWindow struct {
 	first *Alert
 	last  *Alert
 	count uint64
@@ -44,13 +44,13 @@ type Fold struct {
 	window     time.Duration
 	id         func() [16]byte
 	emit       func(*Alert)
-	live       map[foldKey]*fold
+	live       map[foldKey]*openWindow
 	order      []foldKey // by end of window
 }
 
 // NewFold returns a Fold. id generates the IDs of its summary alerts. A window of 0 disables aggregation.
 func NewFold(window time.Duration, id func() [16]byte, emit func(*Alert)) *Fold {
-	return &Fold{maxWindows: defaultMaxWindows, window: window, id: id, emit: emit, live: map[foldKey]*fold{}}
+	return &Fold{maxWindows: defaultMaxWindows, window: window, id: id, emit: emit, live: map[foldKey]*openWindow{}}
 }
 
 // Limit sets the maximum number of open windows; 0 selects the default.
@@ -82,7 +82,7 @@ func (f *Fold) Add(a *Alert) {
 		f.emit(a)
 		return
 	}
-	f.live[key] = &fold{first: a, end: a.Time.Add(f.window)}
+	f.live[key] = &openWindow{first: a, end: a.Time.Add(f.window)}
 	f.order = append(f.order, key)
 	f.emit(a)
 }
