@@ -57,11 +57,11 @@ type Alert struct {
 	First, Last time.Time
 	// PacketNumber is the packet's position in its source, from 1; 0 when there is none.
 	PacketNumber uint64
-	// Target is the end that is attacked and Outcome how the attack ended, where the detector knows.
+	// Target is the end that is attacked, and Outcome is how the attack ended. Both are set only if the detector knows.
 	Target  Side
 	Outcome Outcome
-	// Client is the end that opened the connection, Home the one that the rule's header places in the home network;
-	// either may be unknown.
+	// Client is the end that opened the connection. Home is the end that the rule's header places in the home network.
+	// Either may be unknown.
 	Client, Home Side
 	// Status is the HTTP status of the response, 0 when none was seen.
 	Status int

@@ -117,6 +117,7 @@ func appendTime(dst []byte, prefix string, t time.Time) []byte {
 	return append(t.AppendFormat(append(append(dst, prefix...), '"'), timestampLayout), '"')
 }
 
+// appendText appends prefix and then text as a JSON string. It calls encoding/json only if text may need escaping.
 func appendText(dst []byte, prefix, text string) []byte {
 	dst = append(dst, prefix...)
 	for i := range len(text) {

@@ -21,11 +21,13 @@ type foldKey struct {
 	entity           string
 	src, dst         netip.Addr
 	dport            uint16
-	srcZone, dstZone string // zones: tenants of a cloud may have the same addresses
+	srcZone, dstZone string // distinguish the tenants of a cloud, which may have the same addresses
 	outcome          Outcome
 	refused          bool // keeps an accepted request from being counted among rejected ones
 }
 
+// openWindow holds the first alert of a window and its repeats so far. count excludes the first alert, and last is nil
+// until there is a repeat.
 type openWindow struct {
 	first *Alert
 	last  *Alert
@@ -96,7 +98,8 @@ func keyOf(a *Alert) foldKey {
 	}
 }
 
-// Previous returns the newest alert of the window in which Add would count a as a repeat, nil when Add would emit it.
+// Previous returns the newest alert that a would repeat if it were passed to Add. It returns nil if Add would emit a at
+// once.
 func (f *Fold) Previous(a *Alert) *Alert {
 	f.Advance(a.Time)
 	open := f.live[keyOf(a)]
