@@ -25,12 +25,12 @@ type access struct {
 	at           time.Time
 }
 
-func (a accessSequence) with(s access) accessSequence {
+func (a accessSequence) add(latest access) accessSequence {
 	a = slices.DeleteFunc(a, func(old access) bool {
-		return old.number == s.number || old.responseHash == s.responseHash ||
-			s.at.Sub(old.at).Abs() > enumerationWindow
+		return old.number == latest.number || old.responseHash == latest.responseHash ||
+			latest.at.Sub(old.at).Abs() > enumerationWindow
 	})
-	return append(a[max(0, len(a)+1-maxAccesses):], s)
+	return append(a[max(0, len(a)+1-maxAccesses):], latest)
 }
 
 // isEnumeration reports whether enough of the numbers are close together. It ignores their order, because tools send

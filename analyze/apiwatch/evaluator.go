@@ -51,7 +51,7 @@ func (v *Verdict) addVulnerability(kind, parameter string) {
 // Evaluator evaluates calls, and keeps the state from earlier calls that this needs. The zero value is ready to use.
 type Evaluator struct {
 	endpoints recentMap[endpointHistory]
-	walks     recentMap[accessSequence]
+	accesses  recentMap[accessSequence]
 }
 
 type endpointHistory struct {
@@ -81,34 +81,34 @@ func decodeBody(body []byte) []byte {
 
 // Call evaluates one call.
 func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
-	r := parsedCall{Call: c, vocabulary: &scheme.APIs, members: c.response.fields(maxQuickMembers)}
-	v.Path, r.parameters = c.route()
-	credentials := r.credentials()
+	call := parsedCall{Call: c, vocabulary: &scheme.APIs, members: c.response.fields(maxQuickMembers)}
+	v.Path, call.parameters = c.route()
+	credentials := call.credentials()
 	v.Endpoint = c.endpoint(v.Path)
 	v.Anonymous = credentials == ""
-	hits := r.disclosedPersonalData()
+	hits := call.disclosedPersonalData()
 	tally := personal.Count(hits)
-	served := len(hits) > 0 || c.status < 300 && !r.failed()
-	v.IsAPI = served && len(r.members) > 0
+	served := len(hits) > 0 || c.status < 300 && !call.failed()
+	v.IsAPI = served && len(call.members) > 0
 	v.Guarded = v.Anonymous && !served && c.status == 401
-	r.checkPasswords(&v)
+	call.checkPasswords(&v)
 	if !served {
 		return v
 	}
-	known, grade := e.classifyResponse(scheme, &r, &v, tally)
-	if name := r.passwordMember(); name != "" {
+	endpointGrade, disclosedGrade := e.classifyResponse(scheme, &call, &v, tally)
+	if name := call.passwordMember(); name != "" {
 		v.addVulnerability(PlainPassword, name)
 	}
-	changes := slices.Contains([]string{"PUT", "PATCH", "DELETE"}, c.method) && (v.IsAPI || c.status == 204)
-	guarded := len(r.members) > 3 && r.vocabulary.Guarded.In(dataclass.NameOf(v.Path)) &&
+	modifies := slices.Contains([]string{"PUT", "PATCH", "DELETE"}, c.method) && (v.IsAPI || c.status == 204)
+	privatePath := len(call.members) > 3 && call.vocabulary.Guarded.In(dataclass.NameOf(v.Path)) &&
 		!containsAny(strings.ToLower(v.Path), "login", "captcha")
-	if v.Anonymous && (len(hits) > 0 || grade >= dataclass.Sensitive || changes || guarded) {
+	if v.Anonymous && (len(hits) > 0 || disclosedGrade >= dataclass.Sensitive || modifies || privatePath) {
 		v.addVulnerability(NoLogin, "")
 	}
-	if known > dataclass.Public || len(hits) > 0 {
-		e.trackEnumeration(&r, &v, credentials, hits)
+	if endpointGrade > dataclass.Public || len(hits) > 0 {
+		e.trackEnumeration(&call, &v, credentials, hits)
 	}
-	if _, walked := v.Flaws[Enumerable]; v.Anonymous || walked || c.status >= 500 || tally.People() >= minBulkPeople {
+	if _, enumerated := v.Flaws[Enumerable]; v.Anonymous || enumerated || c.status >= 500 || tally.People() >= minBulkPeople {
 		v.Leaked = tally
 	} else if tally.People() >= minListPeople {
 		v.addVulnerability(Unmasked, "")
@@ -123,12 +123,12 @@ func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 	hits := slices.DeleteFunc(personal.Find(text), func(h personal.Hit) bool {
 		return slices.ContainsFunc(pc.parameters, func(p field) bool { return strings.EqualFold(p.value, h.Value) })
 	})
-	member := func(h personal.Hit) bool {
+	isMemberValue := func(h personal.Hit) bool {
 		before := bytes.TrimRight(text[:h.From], " +")
 		return bytes.HasSuffix(before, []byte(`"`)) || bytes.HasSuffix(before, []byte(`":`)) ||
 			bytes.HasSuffix(before, []byte(">"))
 	}
-	if personal.Count(hits).Serious() || len(pc.members) > 0 && slices.ContainsFunc(hits, member) {
+	if personal.Count(hits).Serious() || len(pc.members) > 0 && slices.ContainsFunc(hits, isMemberValue) {
 		return hits
 	}
 	return nil
@@ -137,36 +137,36 @@ func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 // classifyResponse labels the members of a sample of responses. It returns the highest data grade that the endpoint is
 // known to return, and the highest that this response discloses in clear about a named person.
 func (e *Evaluator) classifyResponse(
-	scheme *dataclass.Scheme, r *parsedCall, v *Verdict, tally personal.Tally,
+	scheme *dataclass.Scheme, call *parsedCall, v *Verdict, tally personal.Tally,
 ) (known, disclosed int) {
 	if !v.IsAPI {
 		v.Labels = scheme.LabelsOf(tally)
 		return 0, 0
 	}
 	key := hash(v.Endpoint)
-	h, named := e.endpoints.get(key), false
-	h.responses++
-	if h.responses <= classifyFirst || h.responses%classifyEvery == 0 || tally != nil && h.grade == 0 {
-		r.members = r.response.fields(fieldsMax)
-		for _, column := range columnsOf(r.members) {
+	history, hasPersonName := e.endpoints.get(key), false
+	history.responses++
+	if history.responses <= classifyFirst || history.responses%classifyEvery == 0 || tally != nil && history.grade == 0 {
+		call.members = call.response.fields(fieldsMax)
+		for _, column := range columnsOf(call.members) {
 			label := scheme.Classify(column)
 			class := scheme.Class(label.Class)
 			if class == nil || label.Basis == dataclass.InText && tally == nil {
 				continue
 			}
 			v.Labels = append(v.Labels, label)
-			h.grade = max(h.grade, class.Grade)
-			named = named || class.Form == "name" && !strings.Contains(column.Values[0], "*")
+			history.grade = max(history.grade, class.Grade)
+			hasPersonName = hasPersonName || class.Form == "name" && !strings.Contains(column.Values[0], "*")
 			if class.Form == "" && class.Category == dataclass.Personal && label.Basis != dataclass.Protected {
 				disclosed = max(disclosed, class.Grade)
 			}
 		}
 	}
-	e.endpoints.put(key, h)
-	if !named {
+	e.endpoints.put(key, history)
+	if !hasPersonName {
 		disclosed = 0
 	}
-	return h.grade, disclosed
+	return history.grade, disclosed
 }
 
 func columnsOf(members fields) (columns []dataclass.Column) {
@@ -190,22 +190,22 @@ func columnsOf(members fields) (columns []dataclass.Column) {
 
 // trackEnumeration records the numeric parameter values with which a caller has fetched records. Behind a proxy,
 // callers differ only by their credentials.
-func (e *Evaluator) trackEnumeration(r *parsedCall, v *Verdict, credentials string, hits []personal.Hit) {
-	responseHash := hash(string(r.response.body))
-	followed := 0
+func (e *Evaluator) trackEnumeration(call *parsedCall, v *Verdict, credentials string, hits []personal.Hit) {
+	responseHash := hash(string(call.response.body))
+	tracked := 0
 	if len(hits) > 0 {
 		responseHash = hash(hits[0].Value, hits[len(hits)-1].Value)
 	}
-	for _, p := range r.parameters {
+	for _, p := range call.parameters {
 		stem, number, ok := splitCounter(p.value)
-		if !ok || p.words == "" || r.vocabulary.Paging.In(p.words) || followed == maxTrackedParameters {
+		if !ok || p.words == "" || call.vocabulary.Paging.In(p.words) || tracked == maxTrackedParameters {
 			continue
 		}
-		followed++
-		key := hash(v.Endpoint, r.Client.Addr().String(), credentials, p.name, stem)
-		w := e.walks.get(key).with(access{number, responseHash, r.Time})
-		e.walks.put(key, w)
-		if w.isEnumeration() {
+		tracked++
+		key := hash(v.Endpoint, call.Client.Addr().String(), credentials, p.name, stem)
+		sequence := e.accesses.get(key).add(access{number, responseHash, call.Time})
+		e.accesses.put(key, sequence)
+		if sequence.isEnumeration() {
 			v.addVulnerability(Enumerable, p.name)
 		}
 	}

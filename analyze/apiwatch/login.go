@@ -52,13 +52,13 @@ func (pc *parsedCall) failed() bool {
 	}
 	for _, m := range pc.members {
 		value := strings.ToLower(m.value)
-		good := strings.Trim(value, "0") == "" ||
+		isSuccessCode := strings.Trim(value, "0") == "" ||
 			slices.Contains([]string{"1", "200", "10000", "20000", "ok", "success", "true"}, value)
 		switch name := strings.ReplaceAll(string(m.words), " ", ""); {
 		case m.depth > 1:
 		case name == "success" || name == "ok":
 			return value == "false"
-		case name == "error" && !good && value != "false", (name == "code" || name == "errcode") && !good,
+		case name == "error" && !isSuccessCode && value != "false", (name == "code" || name == "errcode") && !isSuccessCode,
 			name == "faultcode",
 			slices.Contains([]string{"msg", "message", "errmsg", "status", "result"}, name) && hasErrorText(value):
 			return true

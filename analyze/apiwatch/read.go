@@ -61,26 +61,26 @@ func unescape(s string) string {
 // addJSON parses as much of body as it can, because sensors keep only the beginning of a long body.
 func (fi *fields) addJSON(body []byte, limit int) {
 	type level struct {
-		name          string
-		object, named bool
+		name            string
+		object, haveKey bool
 	}
 	in := json.NewDecoder(bytes.NewReader(body))
-	open := []level{{}}
+	stack := []level{{}}
 	in.UseNumber()
-	for token, err := in.Token(); err == nil && len(*fi) < limit && len(open) < 64; token, err = in.Token() {
-		top := &open[len(open)-1]
+	for token, err := in.Token(); err == nil && len(*fi) < limit && len(stack) < 64; token, err = in.Token() {
+		top := &stack[len(stack)-1]
 		switch delim, _ := token.(json.Delim); {
 		case delim == '}' || delim == ']':
-			open = open[:len(open)-1]
-		case top.object && !top.named:
-			top.name, top.named = token.(string)
+			stack = stack[:len(stack)-1]
+		case top.object && !top.haveKey:
+			top.name, top.haveKey = token.(string)
 		case delim != 0:
-			top.named = false
-			open = append(open, level{name: top.name, object: delim == '{'})
+			top.haveKey = false
+			stack = append(stack, level{name: top.name, object: delim == '{'})
 		default:
-			top.named = false
+			top.haveKey = false
 			if token != nil {
-				fi.add(field{name: top.name, value: fmt.Sprint(token), depth: len(open) - 1})
+				fi.add(field{name: top.name, value: fmt.Sprint(token), depth: len(stack) - 1})
 			}
 		}
 	}
@@ -113,20 +113,20 @@ func (fi *fields) addParts(body []byte, boundary string) {
 
 // fields returns up to limit fields of the body. JSON is recognised by its first byte, because many applications send
 // it as text/html or as a form.
-func (m *message) fields(limit int) (l fields) {
+func (m *message) fields(limit int) (list fields) {
 	kind, parameters, _ := mime.ParseMediaType(m.headers["content-type"])
 	switch body := bytes.TrimLeft(decodeBody(m.body), " \t\r\n\ufeff"); {
 	case len(body) == 0:
 	case body[0] == '{' || body[0] == '[':
-		l.addJSON(body, limit)
+		list.addJSON(body, limit)
 	case strings.HasSuffix(kind, "xml") && !strings.Contains(kind, "html"):
-		l.addXML(body, limit)
+		list.addXML(body, limit)
 	case kind == "multipart/form-data":
-		l.addParts(m.body, parameters["boundary"])
+		list.addParts(m.body, parameters["boundary"])
 	case kind == "application/x-www-form-urlencoded":
-		l.addQuery(string(body), false)
+		list.addQuery(string(body), false)
 	}
-	return l
+	return list
 }
 
 // route returns the path with a wildcard for each segment that names one record, and all parameters, those segments

@@ -86,10 +86,10 @@ func copyOf(m *http.Message) message {
 }
 
 func (m *message) size() int {
-	const entry = 64
+	const headerOverhead = 64
 	size := len(m.body)
 	for name, value := range m.headers {
-		size += len(name) + len(value) + entry
+		size += len(name) + len(value) + headerOverhead
 	}
 	return size
 }
@@ -153,8 +153,8 @@ func (inspector) FlowEnd(*flow.Flow)                                            
 
 func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Direction, transaction proto.Transaction) {
 	tx, _ := transaction.(*http.Transaction)
-	if second, ok := transaction.(*http2.Transaction); ok {
-		tx = &second.Transaction
+	if h2, ok := transaction.(*http2.Transaction); ok {
+		tx = &h2.Transaction
 	}
 	// A request with a gap is skipped, because its credentials may be in the missing part.
 	if tx == nil || dir != flow.ToClient || !tx.Complete(dir) || !tx.RequestSeen || tx.Request.Gap ||
