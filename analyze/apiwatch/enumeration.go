@@ -21,10 +21,12 @@ type accessSequence []access
 
 type access struct {
 	number       uint64
-	responseHash uint64 // the same response to every number is not a record
+	responseHash uint64 // detects a server that gives the same response to every number
 	at           time.Time
 }
 
+// add returns the sequence with latest appended. It drops accesses that have the same number or response, or lie
+// outside enumerationWindow, and keeps at most maxAccesses.
 func (a accessSequence) add(latest access) accessSequence {
 	a = slices.DeleteFunc(a, func(old access) bool {
 		return old.number == latest.number || old.responseHash == latest.responseHash ||
@@ -51,6 +53,7 @@ func (a accessSequence) isEnumeration() bool {
 
 // splitCounter splits a value such as SB2024000117 into a fixed prefix and a trailing number.
 func splitCounter(value string) (stem string, number uint64, ok bool) {
+	// The number is at most the last 18 digits, so that it cannot overflow.
 	stem = value[:max(len(strings.TrimRight(value, "0123456789")), len(value)-18)]
 	number, err := strconv.ParseUint(value[len(stem):], 10, 64)
 	return stem, number, err == nil

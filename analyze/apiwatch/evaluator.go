@@ -34,11 +34,11 @@ type Verdict struct {
 	Path     string // the path template in Endpoint
 	IsAPI    bool   // the response was data, not a page
 	Labels   []dataclass.Label
-	Flaws    map[string]string // the affected parameter, if any, by kind of vulnerability
+	Flaws    map[string]string // maps each kind of vulnerability found to the affected parameter, or to ""
 	Guarded  bool              // the endpoint rejected an unauthenticated client
 
 	Anonymous bool
-	Leaked    personal.Tally // nil if the call is not a leak
+	Leaked    personal.Tally // the personal identifiers leaked; nil if the call is not a leak
 }
 
 func (v *Verdict) addVulnerability(kind, parameter string) {
@@ -59,7 +59,8 @@ type endpointHistory struct {
 	grade     int // highest data grade of its response members
 }
 
-// parsedCall is a call with its request parameters and response members.
+// parsedCall is a call with its request parameters and response members. A member is a named value in the response
+// body, such as a JSON member or an XML element.
 type parsedCall struct {
 	*Call
 	vocabulary          *dataclass.Vocabulary
@@ -88,6 +89,7 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	v.Anonymous = credentials == ""
 	hits := call.disclosedPersonalData()
 	tally := personal.Count(hits)
+	// A response with personal data counts as served, whatever its status.
 	served := len(hits) > 0 || c.status < 300 && !call.failed()
 	v.IsAPI = served && len(call.members) > 0
 	v.Guarded = v.Anonymous && !served && c.status == 401
@@ -99,6 +101,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	if name := call.passwordMember(); name != "" {
 		v.addVulnerability(PlainPassword, name)
 	}
+	// An anonymous call should have needed a login if it disclosed personal or sensitive data, modified data, or got a
+	// substantial response from a path whose name marks it as not public.
 	modifies := slices.Contains([]string{"PUT", "PATCH", "DELETE"}, c.method) && (v.IsAPI || c.status == 204)
 	privatePath := len(call.members) > 3 && call.vocabulary.Guarded.In(dataclass.NameOf(v.Path)) &&
 		!containsAny(strings.ToLower(v.Path), "login", "captcha")
@@ -108,6 +112,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	if endpointGrade > dataclass.Public || len(hits) > 0 {
 		e.trackEnumeration(&call, &v, credentials, hits)
 	}
+	// Personal data is a leak if it went to an anonymous or enumerating caller, in a server error, or in bulk.
+	// Otherwise a list of people only lacks masking.
 	if _, enumerated := v.Flaws[Enumerable]; v.Anonymous || enumerated || c.status >= 500 || tally.People() >= minBulkPeople {
 		v.Leaked = tally
 	} else if tally.People() >= minListPeople {
@@ -123,6 +129,7 @@ func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 	hits := slices.DeleteFunc(personal.Find(text), func(h personal.Hit) bool {
 		return slices.ContainsFunc(pc.parameters, func(p field) bool { return strings.EqualFold(p.value, h.Value) })
 	})
+	// isMemberValue reports whether a hit begins a JSON or XML value, rather than appearing within prose.
 	isMemberValue := func(h personal.Hit) bool {
 		before := bytes.TrimRight(text[:h.From], " +")
 		return bytes.HasSuffix(before, []byte(`"`)) || bytes.HasSuffix(before, []byte(`":`)) ||
@@ -146,6 +153,7 @@ func (e *Evaluator) classifyResponse(
 	key := hash(v.Endpoint)
 	history, hasPersonName := e.endpoints.get(key), false
 	history.responses++
+	// Besides the sample, classify any response with personal data while the endpoint has no grade yet.
 	if history.responses <= classifyFirst || history.responses%classifyEvery == 0 || tally != nil && history.grade == 0 {
 		call.members = call.response.fields(fieldsMax)
 		for _, column := range columnsOf(call.members) {
@@ -157,6 +165,8 @@ func (e *Evaluator) classifyResponse(
 			v.Labels = append(v.Labels, label)
 			history.grade = max(history.grade, class.Grade)
 			hasPersonName = hasPersonName || class.Form == "name" && !strings.Contains(column.Values[0], "*")
+			// Count personal data that has no fixed format and is not masked. Identifiers with a format are counted in
+			// tally.
 			if class.Form == "" && class.Category == dataclass.Personal && label.Basis != dataclass.Protected {
 				disclosed = max(disclosed, class.Grade)
 			}
@@ -169,6 +179,7 @@ func (e *Evaluator) classifyResponse(
 	return history.grade, disclosed
 }
 
+// columnsOf groups the values of members by name. A name that is empty or is itself personal data becomes the wildcard.
 func columnsOf(members fields) (columns []dataclass.Column) {
 	index := map[string]int{}
 	for _, m := range members {

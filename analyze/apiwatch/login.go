@@ -32,7 +32,8 @@ func (pc *parsedCall) credentials() string {
 		return c == ';' || c == ','
 	}) {
 		name, value, _ := strings.Cut(strings.TrimSpace(cookie), "=")
-		// session cookies may have any name; these are for analytics and load balancers
+		// A session cookie may have any name, so every long value counts, except in the cookies of analytics services
+		// and load balancers.
 		collect(name, value,
 			len(value) >= 16 && !containsAny(name, "_ga", "_gid", "Hm_", "CNZZ", "UM_", "BIGip", "SERVERID"))
 	}
@@ -55,6 +56,7 @@ func (pc *parsedCall) failed() bool {
 		isSuccessCode := strings.Trim(value, "0") == "" ||
 			slices.Contains([]string{"1", "200", "10000", "20000", "ok", "success", "true"}, value)
 		switch name := strings.ReplaceAll(string(m.words), " ", ""); {
+		// Only top-level members describe the result of the call.
 		case m.depth > 1:
 		case name == "success" || name == "ok":
 			return value == "false"
@@ -75,6 +77,7 @@ func hasErrorText(text string) bool {
 // loginSucceeded reports whether a login worked. A page that asks for the password again is a failure, even if it sets
 // a cookie.
 func (pc *parsedCall) loginSucceeded() bool {
+	// For an error, a structured response or a redirect, failed decides. Only a page needs the checks below.
 	if pc.failed() || len(pc.members) > 0 || pc.status >= 300 {
 		return !pc.failed()
 	}
@@ -101,6 +104,7 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 			if account == "" && pc.vocabulary.Accounts.In(p.words) {
 				account = p.value
 			}
+		// The name is that of a password. Skip flags such as "remember password", and the old password of a change.
 		case len(p.value) > 2 && p.value != "true" && p.value != "false" &&
 			!containsAny(string(p.words), " old", " current", " remember"):
 			secret = p
@@ -113,6 +117,7 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 
 func (pc *parsedCall) checkPassword(v *Verdict, account string, p field) {
 	p.value = tryDecodeBase64(p.value)
+	// A hashed or encrypted password can be neither read nor rated.
 	if dataclass.Scrambled(p.value) {
 		return
 	}

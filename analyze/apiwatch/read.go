@@ -163,12 +163,15 @@ func isVariable(word string) bool {
 	digits := 0
 	for _, c := range []byte(word) {
 		switch {
+		// Byte arithmetic wraps around, so this matches a digit, and c|0x20-'a' >= 26 matches anything but an ASCII
+		// letter.
 		case c-'0' < 10:
 			digits++
 		case c|0x20-'a' >= 26 && c != '-' && c != '_' && c != '.':
 			return true
 		}
 	}
+	// A name is short, has at most three digits, and does not begin with one.
 	return len(word) > 40 || digits > 3 || digits > 0 && word[0]-'0' < 10
 }
 

@@ -22,7 +22,7 @@ import (
 
 // Target selects the servers whose traffic is inspected.
 type Target struct {
-	Source  string // the caller's name for it
+	Source  string // the name under which the caller knows this target
 	network netip.Prefix
 	host    string
 	port    uint16
