@@ -26,15 +26,15 @@ func (m *Machine) recentlyServed(now time.Time) bool {
 
 // contestedServer returns the server that a lease would replace, merge into another machine, or move, or nil if there
 // is none. holder is the machine with the lease's address, and known the one with its hardware address.
-func contestedServer(s *Sighting, holder, known *Machine) *Machine {
+func contestedServer(s *Sighting, atAddr, withMAC *Machine) *Machine {
 	switch {
 	case !s.UDPOnly || !s.Leased:
-	case holder != known && holder.recentlyServed(s.At) && (known != nil || holder.contradicts(s.Mark)):
-		return holder
-	case known.recentlyServed(s.At) && (known != holder || known.Leased.IsValid() && known.Leased != s.Addr):
-		return known
-	case known == nil && holder.recentlyServed(s.At) && holder.Leased.IsValid() && holder.Leased != s.Addr:
-		return holder
+	case atAddr != withMAC && atAddr.recentlyServed(s.At) && (withMAC != nil || atAddr.contradicts(s.Mark)):
+		return atAddr
+	case withMAC.recentlyServed(s.At) && (withMAC != atAddr || withMAC.Leased.IsValid() && withMAC.Leased != s.Addr):
+		return withMAC
+	case withMAC == nil && atAddr.recentlyServed(s.At) && atAddr.Leased.IsValid() && atAddr.Leased != s.Addr:
+		return atAddr
 	}
 	return nil
 }

@@ -59,12 +59,12 @@ func (i *Index) Set(m *Machine) {
 }
 
 // Remove deletes the machine whose first address is listed.
-func (i *Index) Remove(listed netip.Addr) {
-	m := i.byPrimary[listed]
+func (i *Index) Remove(primary netip.Addr) {
+	m := i.byPrimary[primary]
 	if m == nil {
 		return
 	}
-	delete(i.byPrimary, listed)
+	delete(i.byPrimary, primary)
 	if m.UDPOnly {
 		i.udpOnly--
 	}
@@ -92,31 +92,31 @@ type Effect struct {
 // See applies a sighting, by the rules in the package comment.
 func (i *Index) See(s Sighting) Effect {
 	s.Addr, s.At, s.Mark = s.Addr.Unmap(), s.At.UTC(), sanitize(s.Mark)
-	holder := i.byAddress[s.Addr]
-	known := i.byMark[s.Mark]
+	atAddr := i.byAddress[s.Addr]
+	withMark := i.byMark[s.Mark]
 	switch {
-	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() || s.Silent && holder == nil:
+	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() || s.Silent && atAddr == nil:
 		return Effect{}
-	case holder == nil && known == nil &&
+	case atAddr == nil && withMark == nil &&
 		(len(i.byPrimary) >= MachinesMax || s.UDPOnly && i.udpOnly >= cmp.Or(i.udpOnlyMax, UDPOnlyMax)):
 		return Effect{Full: true}
 	}
-	if server := contestedServer(&s, holder, known); server != nil {
+	if server := contestedServer(&s, atAddr, withMark); server != nil {
 		return Effect{Contested: server}
 	}
-	e := Effect{Before: known, Writes: map[netip.Addr]*Machine{}}
-	replaced := holder != nil && holder != known && holder.contradicts(s.Mark)
-	if known == nil && !replaced {
-		e.Before = holder
+	e := Effect{Before: withMark, Writes: map[netip.Addr]*Machine{}}
+	replaced := atAddr != nil && atAddr != withMark && atAddr.contradicts(s.Mark)
+	if withMark == nil && !replaced {
+		e.Before = atAddr
 	}
 	u := newUpdate(e.Before, &s)
-	if holder != nil && holder != e.Before {
-		e.Writes[holder.Addr()] = nil
+	if atAddr != nil && atAddr != e.Before {
+		e.Writes[atAddr.Addr()] = nil
 		if !replaced {
-			u.mergeFrom(holder)
-		} else if u.recordChange(Turn{What: Replaced}); len(holder.Addresses) > 1 {
-			rest := *holder
-			rest.Addresses = without(holder.Addresses, s.Addr)
+			u.mergeFrom(atAddr)
+		} else if u.recordChange(Turn{What: Replaced}); len(atAddr.Addresses) > 1 {
+			rest := *atAddr
+			rest.Addresses = without(atAddr.Addresses, s.Addr)
 			e.Writes[rest.Addr()] = &rest
 		}
 	}

@@ -81,46 +81,46 @@ func (l *Listener) Drain() (sightings []Sighting, outsiders map[netip.Addr]time.
 // eventSummary holds the values collected in one pass over an event's fields.
 type eventSummary struct {
 	client, server             netip.Addr
-	clientIn, serverIn         bool
+	clientInside, serverInside bool
 	clientDigest, serverDigest uint64 // hashes of the identifying fields
 	port                       uint16
 	protocol                   []byte
 	tcp, accepted, replied     bool
 }
 
-func (l *Listener) summarize(e *event.Event) (g eventSummary) {
+func (l *Listener) summarize(e *event.Event) (summary eventSummary) {
 	fields := e.Fields()
 	for i := range fields {
 		switch f := &fields[i]; f.Name() {
 		case event.SourceIP:
-			g.client = e.Address(f).Unmap()
+			summary.client = e.Address(f).Unmap()
 		case event.DestinationIP:
-			g.server = e.Address(f).Unmap()
+			summary.server = e.Address(f).Unmap()
 		case event.ObserverIngressZone, event.ObserverEgressZone:
-			ours := e.Class == event.ClassTraffic // a firewall's log has zones of its own, and "untrust" among them
-			g.clientIn = g.clientIn || ours && f.Name() == event.ObserverIngressZone
-			g.serverIn = g.serverIn || ours && f.Name() == event.ObserverEgressZone
+			zonesAreLocal := e.Class == event.ClassTraffic // a firewall's log has zones of its own, and "untrust" among them
+			summary.clientInside = summary.clientInside || zonesAreLocal && f.Name() == event.ObserverIngressZone
+			summary.serverInside = summary.serverInside || zonesAreLocal && f.Name() == event.ObserverEgressZone
 		case event.DestinationPort:
-			g.port = uint16(f.Number())
+			summary.port = uint16(f.Number())
 		case event.NetworkTransport:
-			g.tcp = string(e.Raw(f)) == "tcp"
+			summary.tcp = string(e.Raw(f)) == "tcp"
 		case event.NetworkProtocol:
-			g.protocol = e.Raw(f)
+			summary.protocol = e.Raw(f)
 		case event.FlowTCPFlagsServer:
-			g.accepted = bytes.IndexByte(e.Raw(f), 'S') >= 0
+			summary.accepted = bytes.IndexByte(e.Raw(f), 'S') >= 0
 		case event.DestinationPackets:
-			g.replied = f.Number() > 0
+			summary.replied = f.Number() > 0
 		case event.UserAgentOriginal, event.TLSClientJA3, event.SSHClientHASSHHash, event.SMBNtlmsspHost,
 			event.SMBRequestNativeOS, event.RDPClientClientName:
-			g.clientDigest += maphash.Bytes(l.seed, e.Raw(f))
+			summary.clientDigest += maphash.Bytes(l.seed, e.Raw(f))
 		case event.HTTPResponseServer, event.SSHServerSoftwareVersion, event.SSHServerHASSHHash, event.DBServerVersion,
 			event.SMBResponseNativeOS, event.TLSServerHashSHA1:
-			g.serverDigest += maphash.Bytes(l.seed, e.Raw(f))
+			summary.serverDigest += maphash.Bytes(l.seed, e.Raw(f))
 		}
 	}
-	g.clientIn = unicast(g.client) && (g.clientIn || l.inside(g.client))
-	g.serverIn = unicast(g.server) && (g.serverIn || l.inside(g.server))
-	return g
+	summary.clientInside = unicast(summary.client) && (summary.clientInside || l.inside(summary.client))
+	summary.serverInside = unicast(summary.server) && (summary.serverInside || l.inside(summary.server))
+	return summary
 }
 
 func unicast(a netip.Addr) bool { return a.IsGlobalUnicast() || a.IsLoopback() }
@@ -154,11 +154,11 @@ type dedupKey struct {
 
 // recordOnce calls record, with the lock held, unless the key was seen recently. record reports whether the queue had
 // space.
-func (l *Listener) recordOnce(e *event.Event, f dedupKey, record func() bool) {
-	f.period = e.Time / int64(dedupPeriod)
-	sum := maphash.Comparable(l.seed, f)
-	slot := &l.recent()[sum%dedupSlots]
-	if slot.Load() == sum {
+func (l *Listener) recordOnce(e *event.Event, key dedupKey, record func() bool) {
+	key.period = e.Time / int64(dedupPeriod)
+	hash := maphash.Comparable(l.seed, key)
+	slot := &l.recent()[hash%dedupSlots]
+	if slot.Load() == hash {
 		return
 	}
 	l.mu.Lock()
@@ -167,22 +167,22 @@ func (l *Listener) recordOnce(e *event.Event, f dedupKey, record func() bool) {
 		l.shed.Add(1)
 		return
 	}
-	slot.Store(sum)
+	slot.Store(hash)
 	select {
 	case l.wake <- struct{}{}:
 	default:
 	}
 }
 
-func (l *Listener) addSighting(e *event.Event, a netip.Addr, f dedupKey, read func() Sighting) {
-	f.addr = a.As16()
-	l.recordOnce(e, f, func() bool {
+func (l *Listener) addSighting(e *event.Event, a netip.Addr, key dedupKey, read func() Sighting) {
+	key.addr = a.As16()
+	l.recordOnce(e, key, func() bool {
 		// datagrams can be forged, so they may fill only half
-		if len(l.sightings) >= l.maxWaiting || !f.tcp && len(l.sightings) >= l.maxWaiting/2 {
+		if len(l.sightings) >= l.maxWaiting || !key.tcp && len(l.sightings) >= l.maxWaiting/2 {
 			return false
 		}
 		s := read()
-		s.Addr, s.At, s.Source, s.UDPOnly = a, e.When(), Traffic, !f.tcp
+		s.Addr, s.At, s.Source, s.UDPOnly = a, e.When(), Traffic, !key.tcp
 		l.sightings = append(l.sightings, s)
 		return true
 	})
@@ -202,12 +202,12 @@ func (l *Listener) addExternal(e *event.Event, a netip.Addr) {
 // Event processes an event, and retains none of its memory. Logs contribute only external addresses, because their
 // information about a machine is second-hand.
 func (l *Listener) Event(e *event.Event) {
-	g := l.summarize(e)
+	summary := l.summarize(e)
 	switch {
-	case !g.clientIn && unicast(g.client) && (g.serverIn || !g.server.IsValid()):
-		l.addExternal(e, g.client)
-	case g.clientIn && !g.serverIn && unicast(g.server):
-		l.addExternal(e, g.server)
+	case !summary.clientInside && unicast(summary.client) && (summary.serverInside || !summary.server.IsValid()):
+		l.addExternal(e, summary.client)
+	case summary.clientInside && !summary.serverInside && unicast(summary.server):
+		l.addExternal(e, summary.server)
 	}
 	if e.Class != event.ClassTraffic {
 		return
@@ -216,23 +216,23 @@ func (l *Listener) Event(e *event.Event) {
 	case "dhcp":
 		l.addLease(e)
 	case "mdns":
-		if name := mdnsName(e, g.client); name != "" && g.clientIn {
-			l.addSighting(e, g.client, dedupKey{digest: maphash.String(l.seed, name)}, func() Sighting {
+		if name := mdnsName(e, summary.client); name != "" && summary.clientInside {
+			l.addSighting(e, summary.client, dedupKey{digest: maphash.String(l.seed, name)}, func() Sighting {
 				return Sighting{Names: []string{name}}
 			})
 		}
 	}
-	if g.clientIn && (g.protocol != nil || g.replied && (!g.tcp || acknowledged(e))) {
-		l.addSighting(e, g.client, dedupKey{digest: g.clientDigest, tcp: g.tcp}, func() Sighting {
+	if summary.clientInside && (summary.protocol != nil || summary.replied && (!summary.tcp || acknowledged(e))) {
+		l.addSighting(e, summary.client, dedupKey{digest: summary.clientDigest, tcp: summary.tcp}, func() Sighting {
 			return clientSighting(e)
 		})
 	}
-	if g.serverIn && g.port != 0 && g.showsService(e) {
-		f := dedupKey{port: uint64(g.port), digest: g.serverDigest + maphash.Bytes(l.seed, g.protocol), tcp: g.tcp}
-		if !g.fromInternet() {
-			f.peer = g.client.As16()
+	if summary.serverInside && summary.port != 0 && summary.showsService(e) {
+		key := dedupKey{port: uint64(summary.port), digest: summary.serverDigest + maphash.Bytes(l.seed, summary.protocol), tcp: summary.tcp}
+		if !summary.fromInternet() {
+			key.peer = summary.client.As16()
 		}
-		l.addSighting(e, g.server, f, func() Sighting { return serverSighting(e, &g) })
+		l.addSighting(e, summary.server, key, func() Sighting { return serverSighting(e, &summary) })
 	}
 }
 
@@ -245,7 +245,7 @@ func acknowledged(e *event.Event) bool {
 func (s *eventSummary) fromInternet() bool {
 	// RFC 6598: clouds check health from there
 	shared := s.client.Is4() && s.client.As4()[0] == 100 && s.client.As4()[1]>>6 == 1
-	return !s.clientIn && s.client.IsGlobalUnicast() && !s.client.IsPrivate() && !shared
+	return !s.clientInside && s.client.IsGlobalUnicast() && !s.client.IsPrivate() && !shared
 }
 
 func labelled(kind, value string) string {
@@ -271,7 +271,7 @@ func clientSighting(e *event.Event) Sighting {
 	}
 }
 
-func serverSighting(e *event.Event, g *eventSummary) Sighting {
+func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 	banner := cmp.Or(e.Text(event.SSHServerSoftwareVersion), e.Text(event.DBServerVersion),
 		e.Text(event.SMBResponseNativeLm))
 	switch {
@@ -281,15 +281,15 @@ func serverSighting(e *event.Event, g *eventSummary) Sighting {
 	case strings.HasPrefix(e.Text(event.FTPCompletionCode), "220"):
 		banner = e.Text(event.FTPReply)
 	}
-	service := Recognise(sanitize(string(g.protocol)), banner)
-	service.Port, service.Transport, service.Print = g.port, "udp", labelled("hassh", e.Text(event.SSHServerHASSHHash))
-	if g.tcp {
+	service := Recognise(sanitize(string(summary.protocol)), banner)
+	service.Port, service.Transport, service.Print = summary.port, "udp", labelled("hassh", e.Text(event.SSHServerHASSHHash))
+	if summary.tcp {
 		service.Transport = "tcp"
 	}
-	if g.fromInternet() {
+	if summary.fromInternet() {
 		service.Exposed = e.When()
 	} else {
-		service.Clients = []netip.Addr{g.client}
+		service.Clients = []netip.Addr{summary.client}
 	}
 	s := Sighting{
 		Zone: e.Text(event.ObserverEgressZone),
@@ -300,7 +300,7 @@ func serverSighting(e *event.Event, g *eventSummary) Sighting {
 	case serverName == "": // the certificate that a scan gets too
 		service.Print = cmp.Or(service.Print,
 			labelled("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
-	case g.clientIn && e.Text(event.TLSEstablished) == "true": // external clients may ask for any name
+	case summary.clientInside && e.Text(event.TLSEstablished) == "true": // external clients may ask for any name
 		s.Names = []string{serverName}
 	}
 	s.Services = []OpenPort{service}

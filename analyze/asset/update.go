@@ -177,68 +177,68 @@ func (u *update) applyAddress() {
 	u.changed = addUnique(&u.Addresses, a) || u.changed
 }
 
-func (u *update) applyService(seen OpenPort) {
+func (u *update) applyService(observed OpenPort) {
 	pastLearning := u.sighting.At.Sub(u.First) > Learning && u.sighting.Source == Traffic
-	i, known := slices.BinarySearchFunc(u.Services, seen, byPort)
+	i, known := slices.BinarySearchFunc(u.Services, observed, byPort)
 	if !known {
-		if !u.canAddService(seen) {
+		if !u.canAddService(observed) {
 			return
 		}
 		u.Services = slices.Insert(u.Services, i, OpenPort{
-			Port:      seen.Port,
-			Transport: seen.Transport,
+			Port:      observed.Port,
+			Transport: observed.Transport,
 			First:     u.sighting.At,
 		})
 	}
 	s := &u.Services[i]
 	if s.Product == "" || !u.sighting.At.Before(s.Last) { // a late sighting may fill a gap, but overwrites nothing
-		u.identify(s, seen)
+		u.identify(s, observed)
 	}
 	if wasClosed := s.Transport == "tcp" && u.Probed.Has(s.Port) && !u.sighting.At.Before(u.Scanned) &&
 		u.sighting.Addr == u.Addr(); !known && (pastLearning || wasClosed) {
 		u.recordChange(Turn{What: PortOpened, Port: s.Name(), To: s.Software()})
 	}
-	if !seen.Exposed.IsZero() {
+	if !observed.Exposed.IsZero() {
 		if s.Exposed.IsZero() && pastLearning {
 			u.recordChange(Turn{What: BecameExposed, Port: s.Name(), To: s.Software()})
 		}
 		u.updateLastSeen(&s.Exposed)
 	}
 	s.Reached = s.Reached || u.sighting.Source == Scan && u.sighting.Addr == u.Addr()
-	u.changed = addUnique(&s.Clients, seen.Clients...) || u.changed
+	u.changed = addUnique(&s.Clients, observed.Clients...) || u.changed
 	u.updateLastSeen(&s.Last)
 }
 
 // identify records the software at a port. More detail about the same software is not a change, and neither is a
 // different name from another source.
-func (u *update) identify(s *OpenPort, seen OpenPort) {
-	seen.Product, seen.Version, seen.Source = sanitize(seen.Product), sanitize(seen.Version),
-		cmp.Or(seen.Source, u.sighting.Source)
-	guess := seen.Source == Traffic
-	otherProtocol := differ(s.Protocol, seen.Protocol) && !guess && s.Source == seen.Source
-	otherProduct := differ(s.Product, seen.Product) && s.Source == seen.Source
-	otherVersion := s.Product == seen.Product && differ(s.Version, seen.Version)
-	accept := s.Product == "" && (seen.Product != "" || !guess) ||
-		s.Product == seen.Product && seen.Version != "" && (s.Version == "" || !guess) ||
-		!guess && differ(s.Product, seen.Product)
+func (u *update) identify(s *OpenPort, observed OpenPort) {
+	observed.Product, observed.Version, observed.Source = sanitize(observed.Product), sanitize(observed.Version),
+		cmp.Or(observed.Source, u.sighting.Source)
+	fromTraffic := observed.Source == Traffic
+	otherProtocol := differ(s.Protocol, observed.Protocol) && !fromTraffic && s.Source == observed.Source
+	otherProduct := differ(s.Product, observed.Product) && s.Source == observed.Source
+	otherVersion := s.Product == observed.Product && differ(s.Version, observed.Version)
+	accept := s.Product == "" && (observed.Product != "" || !fromTraffic) ||
+		s.Product == observed.Product && observed.Version != "" && (s.Version == "" || !fromTraffic) ||
+		!fromTraffic && differ(s.Product, observed.Product)
 	if otherProtocol || otherProduct || otherVersion {
 		accept = u.recordUnlessRepeat(Turn{
 			What: ServiceChanged,
 			Port: s.Name(),
 			From: s.Software(),
-			To:   seen.Software(),
+			To:   observed.Software(),
 		})
 	}
 	if accept {
-		u.changed = u.changed || s.Product != seen.Product || s.Version != seen.Version
-		s.Product, s.Version, s.CPE, s.Source = seen.Product, seen.Version, sanitize(seen.CPE), seen.Source
+		u.changed = u.changed || s.Product != observed.Product || s.Version != observed.Version
+		s.Product, s.Version, s.CPE, s.Source = observed.Product, observed.Version, sanitize(observed.CPE), observed.Source
 	}
 	if s.Protocol == "" || accept {
-		u.set(&s.Protocol, seen.Protocol)
+		u.set(&s.Protocol, observed.Protocol)
 	}
-	if !differ(s.Print, seen.Print) ||
-		u.recordUnlessRepeat(Turn{What: PrintChanged, Port: s.Name(), From: s.Print, To: sanitize(seen.Print)}) {
-		u.set(&s.Print, seen.Print)
+	if !differ(s.Print, observed.Print) ||
+		u.recordUnlessRepeat(Turn{What: PrintChanged, Port: s.Name(), From: s.Print, To: sanitize(observed.Print)}) {
+		u.set(&s.Print, observed.Print)
 	}
 }
 
@@ -260,11 +260,11 @@ func (u *update) recordUnlessRepeat(t Turn) bool {
 // prune drops services that have ended. A firewall may block a scan, so a scan closes only a port that a scan has
 // reached before, or that has been unused for a day.
 func (u *update) prune() {
-	seen := u.sighting
+	sighting := u.sighting
 	u.Services = slices.DeleteFunc(u.Services, func(s OpenPort) bool {
-		quiet := seen.At.Sub(s.Last)
-		missed := s.Transport == "tcp" && seen.Addr == u.Addr() && seen.Probed.Has(s.Port) &&
-			!slices.ContainsFunc(seen.Services, func(open OpenPort) bool { return byPort(open, s) == 0 })
+		quiet := sighting.At.Sub(s.Last)
+		missed := s.Transport == "tcp" && sighting.Addr == u.Addr() && sighting.Probed.Has(s.Port) &&
+			!slices.ContainsFunc(sighting.Services, func(open OpenPort) bool { return byPort(open, s) == 0 })
 		if missed && (s.Reached || quiet > 24*time.Hour) || !s.Reached && quiet > staleAfter {
 			u.recordChange(Turn{What: PortClosed, Port: s.Name(), From: s.Software()})
 			return true
@@ -272,7 +272,7 @@ func (u *update) prune() {
 		return false
 	})
 	for i := range u.Services {
-		if s := &u.Services[i]; seen.At.Sub(s.Exposed) > staleAfter {
+		if s := &u.Services[i]; sighting.At.Sub(s.Exposed) > staleAfter {
 			s.Exposed = time.Time{}
 		}
 	}
