@@ -126,6 +126,7 @@ func Recognise(protocol, banner string) OpenPort {
 		version, update := "*", "*"
 		if m := leadingVersion.FindStringSubmatch(rest); m != nil {
 			s.Version, version = m[1]+m[2], m[1]+m[2]
+			// A suffix such as OpenSSH's "p1" goes into the CPE's update field. A single letter stays in the version.
 			if len(m[2]) > 1 {
 				version, update = m[1], m[2]
 			}
@@ -190,21 +191,25 @@ func identifyProtocol(text string) (protocol, banner string) {
 	return identifyBinaryProtocol(text)
 }
 
+// identifyBinaryProtocol recognises a binary protocol from a server's first bytes. It returns "" for an unknown one.
 func identifyBinaryProtocol(b string) (protocol, banner string) {
 	switch {
+	// Telnet starts with option negotiation: IAC, then WILL, WONT, DO or DONT.
 	case len(b) >= 3 && b[0] == 0xff && b[1] >= 0xfb:
 		return "telnet", ""
+	// The reply is too short for the checks below.
 	case len(b) < 11:
 	case b[5:8] == "SMB":
 		return "smb", ""
 	case b[:2] == "\x03\x00" && b[5] == 0xd0: // X.224: connection confirmed
 		return "rdp", ""
+	// A MySQL handshake has protocol version 10, followed by the server's version.
 	case b[1:5] == "\x00\x00\x00\x0a":
 		banner, _, _ = strings.Cut(b[5:], "\x00")
 		return "mysql", banner
-	case b[1:5] == "\x00\x00\x00\xff": // this host may not connect
+	case b[1:5] == "\x00\x00\x00\xff": // a MySQL error packet: this host may not connect
 		return "mysql", ""
-	case b[:2] == "\x04\x01" && b[8] == 0: // TDS: the first option of its PRELOGIN is the version
+	case b[:2] == "\x04\x01" && b[8] == 0: // a TDS PRELOGIN reply, whose first option gives the offset of the version
 		if at := 8 + int(b[9])<<8 + int(b[10]); at+4 <= len(b) {
 			return "mssql", fmt.Sprintf("%d.%d.%d", b[at], b[at+1], int(b[at+2])<<8|int(b[at+3]))
 		}

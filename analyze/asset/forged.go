@@ -24,15 +24,20 @@ func (m *Machine) recentlyServed(now time.Time) bool {
 	})
 }
 
-// contestedServer returns the server that a lease would replace, merge into another machine, or move, or nil if there
-// is none. holder is the machine with the lease's address, and known the one with its hardware address.
+// contestedServer returns the server that a DHCP lease would replace, merge into another machine, or move, or nil if
+// there is none. atAddr is the machine with the lease's address, and withMAC the one with its hardware address. Either
+// may be nil.
 func contestedServer(s *Sighting, atAddr, withMAC *Machine) *Machine {
 	switch {
+	// Only a lease seen in traffic can be forged, so no other sighting is contested.
 	case !s.UDPOnly || !s.Leased:
+	// The server at the address would be replaced, or merged into another machine.
 	case atAddr != withMAC && atAddr.recentlyServed(s.At) && (withMAC != nil || atAddr.contradicts(s.Mark)):
 		return atAddr
+	// The server with this hardware address would get a different address.
 	case withMAC.recentlyServed(s.At) && (withMAC != atAddr || withMAC.Leased.IsValid() && withMAC.Leased != s.Addr):
 		return withMAC
+	// The server at the address would lose the other address that it has leased.
 	case withMAC == nil && atAddr.recentlyServed(s.At) && atAddr.Leased.IsValid() && atAddr.Leased != s.Addr:
 		return atAddr
 	}

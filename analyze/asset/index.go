@@ -58,7 +58,7 @@ func (i *Index) Set(m *Machine) {
 	}
 }
 
-// Remove deletes the machine whose first address is listed.
+// Remove deletes the machine whose first address is primary.
 func (i *Index) Remove(primary netip.Addr) {
 	m := i.byPrimary[primary]
 	if m == nil {
@@ -104,12 +104,16 @@ func (i *Index) See(s Sighting) Effect {
 	if server := contestedServer(&s, atAddr, withMark); server != nil {
 		return Effect{Contested: server}
 	}
+	// The machine to update is the one with the sighting's mark, or else the one at its address, unless the mark shows
+	// that a different machine has taken that address.
 	e := Effect{Before: withMark, Writes: map[netip.Addr]*Machine{}}
 	replaced := atAddr != nil && atAddr != withMark && atAddr.contradicts(s.Mark)
 	if withMark == nil && !replaced {
 		e.Before = atAddr
 	}
 	u := newUpdate(e.Before, &s)
+	// Another record has the address. If it describes the same machine, it is merged in. Otherwise it loses the
+	// address, and is deleted if it has no other.
 	if atAddr != nil && atAddr != e.Before {
 		e.Writes[atAddr.Addr()] = nil
 		if !replaced {

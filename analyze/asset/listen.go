@@ -97,7 +97,7 @@ func (l *Listener) summarize(e *event.Event) (summary eventSummary) {
 		case event.DestinationIP:
 			summary.server = e.Address(f).Unmap()
 		case event.ObserverIngressZone, event.ObserverEgressZone:
-			zonesAreLocal := e.Class == event.ClassTraffic // a firewall's log has zones of its own, and "untrust" among them
+			zonesAreLocal := e.Class == event.ClassTraffic // a firewall's log uses its own zones, such as "untrust", which do not mean inside the site
 			summary.clientInside = summary.clientInside || zonesAreLocal && f.Name() == event.ObserverIngressZone
 			summary.serverInside = summary.serverInside || zonesAreLocal && f.Name() == event.ObserverEgressZone
 		case event.DestinationPort:
@@ -222,6 +222,7 @@ func (l *Listener) Event(e *event.Event) {
 			})
 		}
 	}
+	// A client counts only if it spoke a known protocol, or got a reply and, over TCP, acknowledged it.
 	if summary.clientInside && (summary.protocol != nil || summary.replied && (!summary.tcp || acknowledged(e))) {
 		l.addSighting(e, summary.client, dedupKey{digest: summary.clientDigest, tcp: summary.tcp}, func() Sighting {
 			return clientSighting(e)
@@ -243,7 +244,7 @@ func acknowledged(e *event.Event) bool {
 }
 
 func (s *eventSummary) fromInternet() bool {
-	// RFC 6598: clouds check health from there
+	// Cloud health checks come from the shared address space of RFC 6598, 100.64.0.0/10.
 	shared := s.client.Is4() && s.client.As4()[0] == 100 && s.client.As4()[1]>>6 == 1
 	return !s.clientInside && s.client.IsGlobalUnicast() && !s.client.IsPrivate() && !shared
 }
@@ -297,7 +298,7 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 			SystemOf(sanitize(banner+e.Text(event.SSHServerComments)))),
 	}
 	switch serverName := hostName(e.Text(event.TLSClientServerName)); {
-	case serverName == "": // the certificate that a scan gets too
+	case serverName == "": // without a server name, the certificate is the default one, which a scan also gets
 		service.Print = cmp.Or(service.Print,
 			labelled("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
 	case summary.clientInside && e.Text(event.TLSEstablished) == "true": // external clients may ask for any name

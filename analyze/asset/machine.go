@@ -66,19 +66,21 @@ func (m *Machine) Anonymous() *Machine {
 
 // OpenPort is a service of a machine.
 type OpenPort struct {
-	Port      uint16       `json:"port"`
-	Transport string       `json:"transport" enum:"tcp,udp"`
-	Protocol  string       `json:"protocol,omitempty" doc:"by what it said, never by its number: http, ssh, tls …"`
-	Product   string       `json:"product,omitempty"`
-	Version   string       `json:"version,omitempty"`
-	CPE       string       `json:"cpe,omitempty" doc:"cpe:2.3:…, where the product is known"`
-	Print     string       `json:"print,omitempty" doc:"its fingerprint: hassh:…, cert:…"`
-	Source    string       `json:"source,omitempty" doc:"who has named the product"`
-	Reached   bool         `json:"reached,omitempty" doc:"a scan has reached it"`
-	Clients   []netip.Addr `json:"clients,omitempty" doc:"the first 16 machines of the site that it has served"`
-	Exposed   time.Time    `json:"exposed,omitzero" doc:"when it last served the Internet"`
-	First     time.Time    `json:"first"`
-	Last      time.Time    `json:"last"`
+	Port      uint16 `json:"port"`
+	Transport string `json:"transport" enum:"tcp,udp"`
+	// Protocol is identified from the server's responses, never from the port number.
+	Protocol string `json:"protocol,omitempty" doc:"by what it said, never by its number: http, ssh, tls …"`
+	Product  string `json:"product,omitempty"`
+	Version  string `json:"version,omitempty"`
+	CPE      string `json:"cpe,omitempty" doc:"cpe:2.3:…, where the product is known"`
+	Print    string `json:"print,omitempty" doc:"its fingerprint: hassh:…, cert:…"`
+	// Source is the source of the sighting that identified Product.
+	Source  string       `json:"source,omitempty" doc:"who has named the product"`
+	Reached bool         `json:"reached,omitempty" doc:"a scan has reached it"`
+	Clients []netip.Addr `json:"clients,omitempty" doc:"the first 16 machines of the site that it has served"`
+	Exposed time.Time    `json:"exposed,omitzero" doc:"when it last served the Internet"`
+	First   time.Time    `json:"first"`
+	Last    time.Time    `json:"last"`
 }
 
 // Name returns the port and transport, such as 443/tcp.

@@ -194,6 +194,8 @@ func (u *update) applyService(observed OpenPort) {
 	if s.Product == "" || !u.sighting.At.Before(s.Last) { // a late sighting may fill a gap, but overwrites nothing
 		u.identify(s, observed)
 	}
+	// A new port is reported as opened if it appears in traffic after the learning period, or if an earlier scan tried
+	// it and found it closed.
 	if wasClosed := s.Transport == "tcp" && u.Probed.Has(s.Port) && !u.sighting.At.Before(u.Scanned) &&
 		u.sighting.Addr == u.Addr(); !known && (pastLearning || wasClosed) {
 		u.recordChange(Turn{What: PortOpened, Port: s.Name(), To: s.Software()})
@@ -218,6 +220,8 @@ func (u *update) identify(s *OpenPort, observed OpenPort) {
 	otherProtocol := differ(s.Protocol, observed.Protocol) && !fromTraffic && s.Source == observed.Source
 	otherProduct := differ(s.Product, observed.Product) && s.Source == observed.Source
 	otherVersion := s.Product == observed.Product && differ(s.Version, observed.Version)
+	// Traffic may only fill in a missing product or version. Other sources may also overwrite them. A real change is
+	// accepted whenever it is recorded in the history.
 	accept := s.Product == "" && (observed.Product != "" || !fromTraffic) ||
 		s.Product == observed.Product && observed.Version != "" && (s.Version == "" || !fromTraffic) ||
 		!fromTraffic && differ(s.Product, observed.Product)
