@@ -80,6 +80,7 @@ func parseCategory(category, text string) ([]entry, error) {
 			all, starts = append(all, defaults), append(starts, i+1)
 			current = &all[len(all)-1]
 			current.ID = strconv.Itoa(sid)
+			// The words after a sid have the same syntax as those of a defaults line.
 			key = "defaults"
 		}
 		if err := current.set(key, value); err != nil {
