@@ -115,12 +115,12 @@ func (s *System) Understands(e *event.Event) bool {
 }
 
 func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood bool) {
-	r := s.readRecord(e)
+	record := s.readRecord(e)
 	sql := e.Text(event.DBStatement)
-	method := r.text[slotMethod]
-	target := r.text[slotPath]
-	module := lowerAndClip(r.text[slotModule])
-	action := lowerAndClip(r.text[slotAction])
+	method := record.text[slotMethod]
+	target := record.text[slotPath]
+	module := lowerAndClip(record.text[slotModule])
+	action := lowerAndClip(record.text[slotAction])
 	if m := requestLine.FindStringSubmatch(target); m != nil {
 		method = cmp.Or(method, m[1])
 		target = m[2]
@@ -132,17 +132,17 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 	if action == "" && e.Kind == KindRecord {
 		module, action = "", module
 	}
-	a := Act{At: timeOf(e), Account: lowerAndClip(r.text[slotAccount]), terms: &s.Terms}
+	a := Act{At: timeOf(e), Account: lowerAndClip(record.text[slotAccount]), terms: &s.Terms}
 	if sql == "" && target == "" && (action == "" || a.Account == "") {
 		return list, false
 	}
-	a.Session, a.Address = r.text[slotSession], lastAddress(r.text[slotAddress])
-	a.Rows, a.Counted = r.number(slotRows)
-	a.Bytes, _ = r.number(slotBytes)
-	status := r.text[slotStatus]
+	a.Session, a.Address = record.text[slotSession], lastAddress(record.text[slotAddress])
+	a.Rows, a.Counted = record.number(slotRows)
+	a.Bytes, _ = record.number(slotBytes)
+	status := record.text[slotStatus]
 	a.Refused = refusedStatus.MatchString(status)
 	if a.Account != "" {
-		a.Role = lowerAndClip(r.text[slotRole])
+		a.Role = lowerAndClip(record.text[slotRole])
 	}
 	if role := s.roleOf(a.Actor(), a.Role); role != nil {
 		a.Role, a.Program, a.terms = role.Name, role.Program, &role.Terms
@@ -163,14 +163,14 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 
 func (s *System) classifyRequest(a *Act, target, module, action string) {
 	target, query := normalizePath(target)
-	name := actionName(action)
-	a.Target, a.Query, a.Verb = cmp.Or(target, action), query, guessVerb(a.Method, target, name)
-	if module != "" && name != "" {
-		name = clip(module + " " + name)
+	label := actionName(action)
+	a.Target, a.Query, a.Verb = cmp.Or(target, action), query, guessVerb(a.Method, target, label)
+	if module != "" && label != "" {
+		label = clip(module + " " + label)
 	}
-	a.Resource = cmp.Or(pathTemplate(target), name)
+	a.Resource = cmp.Or(pathTemplate(target), label)
 	s.applyResource(a, func(r *Resource) bool {
-		return matchAnyGlob(r.actions, action) || matchAnyGlob(r.actions, name) ||
+		return matchAnyGlob(r.actions, action) || matchAnyGlob(r.actions, label) ||
 			target != "" &&
 				slices.ContainsFunc(r.pages, func(p pagePattern) bool { return p.matchGlob(a.Method, target, query) })
 	})
@@ -348,9 +348,9 @@ func lastAddress(text string) netip.Addr {
 }
 
 func timeOf(e *event.Event) time.Time {
-	if received := time.Unix(0, e.Ingest).UTC(); e.Ingest != 0 &&
-		(e.Time == 0 || e.When().Sub(received) > maxFutureSkew) {
-		return received
+	if receivedAt := time.Unix(0, e.Ingest).UTC(); e.Ingest != 0 &&
+		(e.Time == 0 || e.When().Sub(receivedAt) > maxFutureSkew) {
+		return receivedAt
 	}
 	return e.When()
 }

@@ -36,9 +36,9 @@ var actChecks = []func(*checkInput) *finding{
 	(*checkInput).checkAddress, (*checkInput).checkAddressCount, (*checkInput).checkDormant,
 }
 
-// isAnonymousVisitor reports whether the actor is an anonymous visitor of a public system. Such an actor has no working
+// isAnonymousPublicUser reports whether the actor is an anonymous visitor of a public system. Such an actor has no working
 // hours and no peers, and may be a whole town behind one address.
-func (i *checkInput) isAnonymousVisitor() bool {
+func (i *checkInput) isAnonymousPublicUser() bool {
 	return i.Account == "" && i.Role == "" && len(i.terms.Networks) == 0
 }
 
@@ -68,19 +68,19 @@ func (i *checkInput) checkSchemaChange() *finding {
 }
 
 func (i *checkInput) checkBulkExport() *finding {
-	if i.Verb != Export || i.Refused || i.isAnonymousVisitor() && !i.Described && !i.Database {
+	if i.Verb != Export || i.Refused || i.isAnonymousPublicUser() && !i.Described && !i.Database {
 		return nil
 	}
-	l := &i.terms.Limits
+	limits := &i.terms.Limits
 	rows := i.actor.exported.add(i.At, time.Hour, i.Records())
 	megabytes := i.actor.bytes.add(i.At, time.Hour, i.Bytes) >> 20
 	switch {
-	case rows >= l.Exported:
+	case rows >= limits.Exported:
 		return newFinding(BulkExport, "%d rows exported within an hour; the limit is %d", "1 小时内导出 %d 条，上限 %d 条", rows,
-			l.Exported)
-	case megabytes >= l.Megabytes:
+			limits.Exported)
+	case megabytes >= limits.Megabytes:
 		return newFinding(BulkExport, "%d MB exported within an hour; the limit is %d", "1 小时内导出 %d MB，上限 %d MB",
-			megabytes, l.Megabytes)
+			megabytes, limits.Megabytes)
 	case i.Whole && !i.Counted:
 		return newFinding(BulkExport, "all of %s was copied out", "%s 被整表导出", i.Resource)
 	}
@@ -88,12 +88,12 @@ func (i *checkInput) checkBulkExport() *finding {
 }
 
 func (i *checkInput) checkTableDump() *finding {
-	switch l := &i.terms.Limits; {
+	switch limits := &i.terms.Limits; {
 	case i.Verb != View || i.Refused:
-	case i.Whole && (i.Sensitive && !i.Counted || i.Records() >= l.Exported):
+	case i.Whole && (i.Sensitive && !i.Counted || i.Records() >= limits.Exported):
 		return newFinding(TableDump, "all of %s was read, without a condition", "不带条件读取了 %s 的全部数据", i.Resource)
-	case i.Records() >= l.Read:
-		return newFinding(TableDump, "%d rows in one answer; the limit is %d", "一次读取 %d 条，上限 %d 条", i.Rows, l.Read)
+	case i.Records() >= limits.Read:
+		return newFinding(TableDump, "%d rows in one answer; the limit is %d", "一次读取 %d 条，上限 %d 条", i.Rows, limits.Read)
 	}
 	return nil
 }
@@ -103,7 +103,7 @@ func (i *checkInput) checkMassUpdate() *finding {
 		return nil
 	}
 	rows := i.Records()
-	if i.isPerson() && !i.isAnonymousVisitor() {
+	if i.isPerson() && !i.isAnonymousPublicUser() {
 		rows = i.actor.changed.add(i.At, time.Hour, rows)
 	}
 	switch limit := i.terms.Limits.Changed; {
@@ -133,25 +133,25 @@ func (i *checkInput) checkRoleAccess() *finding {
 }
 
 func (i *checkInput) checkAgainstPeers() *finding {
-	if !i.Reads() || !i.isPerson() || i.isAnonymousVisitor() {
+	if !i.Reads() || !i.isPerson() || i.isAnonymousPublicUser() {
 		return nil
 	}
 	views := i.actor.countView(i.At)
-	l := &i.terms.Limits
-	if views < l.Views || i.actor.inCooldown(BulkViewing, i.At) {
+	limits := &i.terms.Limits
+	if views < limits.Views || i.actor.inCooldown(BulkViewing, i.At) {
 		return nil
 	}
-	y := i.system.peerBaseline(i.actor, i.At)
-	if y.views == 0 || float64(views) < float64(l.Peers*y.views)*y.allowance(i.actor) {
+	peers := i.system.peerBaseline(i.actor, i.At)
+	if peers.views == 0 || float64(views) < float64(limits.Peers*peers.views)*peers.allowance(i.actor) {
 		return nil
 	}
 	return newFinding(BulkViewing, "%d views within an hour, %d times the %d that are usual among %d peers",
 		"1 小时内查询 %d 次，是同岗位 %[4]d 人通常 %[3]d 次的 %[2]d 倍",
-		views, views/y.views, y.views, y.people-1)
+		views, views/peers.views, peers.views, peers.people-1)
 }
 
 func (i *checkInput) checkVolume() *finding {
-	if !i.Reads() || i.Verb == Export || i.isAnonymousVisitor() {
+	if !i.Reads() || i.Verb == Export || i.isAnonymousPublicUser() {
 		return nil
 	}
 	verdict, rows := i.actor.Volume.Add(i.At, float64(i.Records()), baseline.Limits{
@@ -189,7 +189,7 @@ func (i *checkInput) checkBurst() *finding {
 }
 
 func (i *checkInput) checkHours() *finding {
-	if !i.isPerson() || i.isAnonymousVisitor() || i.Refused || i.Verb == Logout || i.Account == "" && i.Verb == Login {
+	if !i.isPerson() || i.isAnonymousPublicUser() || i.Refused || i.Verb == Logout || i.Account == "" && i.Verb == Login {
 		return nil
 	}
 	check, at := OddHours, Beijing(i.At)

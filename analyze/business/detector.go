@@ -71,26 +71,26 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	d := &Detector{servers: map[netip.Addr][]*watchedSystem{}}
-	records := map[string]*systemState{}
+	states := map[string]*systemState{}
 	for _, s := range systems {
-		records[s.Name] = cmp.Or(m.systems[s.Name], newRecord())
-		p := &watchedSystem{
+		states[s.Name] = cmp.Or(m.systems[s.Name], newSystemState())
+		system := &watchedSystem{
 			s,
-			records[s.Name],
+			states[s.Name],
 			&site,
 			m,
 			max(cmp.Or(m.ActorsMax, actorsMax)/max(len(systems), systemShare), 1),
 		}
 		for _, server := range s.Servers {
-			if a := server.Addr(); !slices.Contains(d.servers[a], p) {
-				d.servers[a] = append(d.servers[a], p)
+			if a := server.Addr(); !slices.Contains(d.servers[a], system) {
+				d.servers[a] = append(d.servers[a], system)
 			}
 		}
 		for _, selector := range s.Logs {
-			d.addLogMatcher(selector[0], logMatcher{p, selector[1:]})
+			d.addLogMatcher(selector[0], logMatcher{system, selector[1:]})
 		}
 	}
-	m.systems = records
+	m.systems = states
 	return d
 }
 
@@ -129,10 +129,10 @@ func (ev *evaluator) Event(e *event.Event) {
 	if e.Class == event.ClassLog {
 		ev.matchByLog(e)
 	}
-	for _, p := range ev.matched {
-		ev.acts = p.Acts(ev.acts[:0], e)
+	for _, system := range ev.matched {
+		ev.acts = system.Acts(ev.acts[:0], e)
 		for i := range ev.acts {
-			for _, a := range p.evaluator(&ev.acts[i], e.Class == event.ClassLog) {
+			for _, a := range system.checkAct(&ev.acts[i], e.Class == event.ClassLog) {
 				ev.raise(a, e, ev.acts[i].Address)
 			}
 		}
@@ -147,14 +147,14 @@ func (ev *evaluator) matchByServer(e *event.Event) {
 		return
 	}
 	server := Server(e)
-	for _, p := range candidates {
-		if slices.Contains(p.Servers, server) {
-			ev.matched = append(ev.matched, p)
+	for _, system := range candidates {
+		if slices.Contains(system.Servers, server) {
+			ev.matched = append(ev.matched, system)
 		}
 	}
 	if len(ev.matched) == 0 && Answered(e) {
-		for _, p := range candidates {
-			if a := p.checkOddPort(server, timeOf(e)); a != nil {
+		for _, system := range candidates {
+			if a := system.checkOddPort(server, timeOf(e)); a != nil {
 				ev.raise(a, e, addressOf(e, event.SourceIP))
 			}
 		}
@@ -204,20 +204,20 @@ func Answered(e *event.Event) bool {
 			strings.Contains(e.Text(event.EventType), "allowed"))
 }
 
-func (w *watchedSystem) evaluator(act *Act, logged bool) (alerts []*alert.Alert) {
+func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert) {
 	if act.Database && w.site.Table != nil {
 		act.asset, act.grade, _ = w.site.Table(act.database, act.table)
 		act.Sensitive = act.Sensitive || act.grade >= sensitiveGrade
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if request := !act.Database && act.Method != ""; request && logged {
+	if request := !act.Database && act.Method != ""; request && fromLog {
 		w.lastLoggedRequest = act.At
 	} else if request && act.At.Sub(w.lastLoggedRequest).Abs() < time.Hour {
 		// the log reports this request too, and with its account
 		return nil
 	}
-	s := checkInput{act, w.actor(act), w.systemState, w.site, logged}
+	s := checkInput{act, w.actor(act), w.systemState, w.site, fromLog}
 	for _, check := range actChecks {
 		f := check(&s)
 		if f == nil || s.actor.inCooldown(f.check, act.At) || slices.Contains(act.terms.Off, f.check) {
@@ -263,7 +263,7 @@ func (w *watchedSystem) addActDetails(a *alert.Alert, act *Act) *alert.Alert {
 		}
 		a.Entity = "user:" + account + ", " + a.Entity
 	}
-	if checks[Check(a.Rule)].data {
+	if checks[Check(a.Rule)].concernsData {
 		if act.Sensitive {
 			a.Grade = max(a.Grade-1, alert.Critical)
 		}

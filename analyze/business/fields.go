@@ -293,11 +293,11 @@ func (s *System) readRecord(e *event.Event) (r slotValues) {
 			best[m.slot].name, best[m.slot].text, best[m.slot].rank = name, text, m.rank
 		}
 	}
-	for i, usual := range standardFields() {
+	for i, standard := range standardFields() {
 		if r.named[i] {
 			continue
 		}
-		r.text[i] = usual.read(e)
+		r.text[i] = standard.read(e)
 		if r.text[i] == "" && best[i].text != "" {
 			r.text[i], r.guessed[i] = best[i].text, best[i].name
 		}

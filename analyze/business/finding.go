@@ -46,7 +46,7 @@ var checks = map[Check]struct {
 	title, titleZH string
 	level          alert.Level
 	cooldown       time.Duration // per actor, after an alert
-	data           bool
+	concernsData   bool
 	stage          correlate.Stage
 	technique      string
 }{

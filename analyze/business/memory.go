@@ -38,10 +38,10 @@ type Memory struct {
 func (m *Memory) Actors() (n int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, r := range m.systems {
-		r.mu.Lock()
-		n += len(r.actors)
-		r.mu.Unlock()
+	for _, state := range m.systems {
+		state.mu.Lock()
+		n += len(state.actors)
+		state.mu.Unlock()
 	}
 	return n
 }
@@ -57,7 +57,7 @@ type systemState struct {
 	days              map[string]*Day
 }
 
-func newRecord() *systemState {
+func newSystemState() *systemState {
 	return &systemState{actors: map[string]*actor{}, quotas: map[Check]*quota{}, days: map[string]*Day{}}
 }
 
@@ -116,13 +116,13 @@ type peerBaseline struct {
 // peerBaseline returns the baseline of an actor's group: the median of the members' usual hour or of the current hour,
 // whichever is higher. A rush that affects everyone then raises no alert, and one person cannot move the baseline.
 func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
-	y := s.peerBaselines.getOrAdd(of.peerGroup)
-	y.lookups++
-	if y.lookups < len(s.actors) && at.Sub(y.at).Abs() < time.Minute {
-		return y
+	cached := s.peerBaselines.getOrAdd(of.peerGroup)
+	cached.lookups++
+	if cached.lookups < len(s.actors) && at.Sub(cached.at).Abs() < time.Minute {
+		return cached
 	}
 	var usual, now []int64
-	*y = peerBaseline{at: at}
+	*cached = peerBaseline{at: at}
 	for _, a := range s.actors {
 		if a.peerGroup != of.peerGroup || len(a.Hours) == 0 {
 			continue
@@ -134,14 +134,14 @@ func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
 			usual = append(usual, Median(closed))
 		}
 	}
-	y.usual = Median(usual)
+	cached.usual = Median(usual)
 	for _, views := range [][]int64{usual, now} {
 		if len(views) >= minPeers {
-			y.views = max(y.views, Median(views))
-			y.people = max(y.people, len(views))
+			cached.views = max(cached.views, Median(views))
+			cached.people = max(cached.people, len(views))
 		}
 	}
-	return y
+	return cached
 }
 
 // allowance returns the factor by which an actor is usually busier than its peers. It is capped at 2, so that an actor
@@ -183,10 +183,10 @@ func (m *Memory) Save() ([]byte, error) {
 		return nil, nil
 	}
 	all := map[string]json.RawMessage{}
-	for name, r := range m.systems {
-		r.mu.Lock()
-		text, err := json.Marshal(r.actors)
-		r.mu.Unlock()
+	for name, state := range m.systems {
+		state.mu.Lock()
+		text, err := json.Marshal(state.actors)
+		state.mu.Unlock()
 		if err != nil {
 			return nil, fmt.Errorf("save the actors of %s: %w", name, err)
 		}
@@ -205,7 +205,7 @@ func (m *Memory) Restore(text []byte) error {
 	defer m.mu.Unlock()
 	m.systems = map[string]*systemState{}
 	for system, actors := range all {
-		m.systems[system] = newRecord()
+		m.systems[system] = newSystemState()
 		for name, a := range actors {
 			m.systems[system].actors[name] = &a
 		}
