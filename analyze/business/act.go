@@ -61,11 +61,12 @@ type Act struct {
 	Session string
 	Address netip.Addr
 
-	Verb      Verb
-	Method    string // GET, SELECT
-	Resource  string // name in the description; otherwise the table, the action, or the path without its variable parts
-	Target    string // the path or the action, including its variable parts
-	Query     string
+	Verb     Verb
+	Method   string // GET, SELECT
+	Resource string // name in the description; otherwise the table, the action, or the path without its variable parts
+	Target   string // the path or the action, including its variable parts
+	Query    string
+	// Described is true if a resource of the system's description matched.
 	Described bool
 	Sensitive bool
 	Database  bool
@@ -80,7 +81,8 @@ type Act struct {
 
 	database, table string // as written in the statement
 	asset           string // the table's name as a data asset
-	grade           int
+	// grade is the sensitivity grade of the data asset, from 1 to 4, or 0 if unknown.
+	grade int
 }
 
 // Actor returns the account, or the address if there is no account.
@@ -128,7 +130,8 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 	if sql == "" && target == "" && e.Text(event.EventCategory) == "authentication" {
 		action = cmp.Or(action, string(Login))
 	}
-	// only in audit records; in a program's log, a module is a location in the code
+	// An audit record without an action uses its module as the action. In a program's log, a module is only a location
+	// in the code.
 	if action == "" && e.Kind == KindRecord {
 		module, action = "", module
 	}
@@ -156,11 +159,12 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 	if a.Verb == Nothing {
 		return list, true
 	}
-	// redirected to the login page
+	// An anonymous read that is redirected counts as refused, because it was presumably sent to the login page.
 	a.Refused = a.Refused || a.Reads() && a.Account == "" && (status == "302" || status == "303")
 	return append(list, a), true
 }
 
+// classifyRequest sets the target, verb and resource of an act that is a web request or a named action.
 func (s *System) classifyRequest(a *Act, target, module, action string) {
 	target, query := normalizePath(target)
 	label := actionName(action)
@@ -191,6 +195,7 @@ func actionName(action string) string {
 	return strings.TrimSpace(action[:end]) + "*"
 }
 
+// applyResource copies into a the properties of the first described resource that matches, if there is one.
 func (s *System) applyResource(a *Act, matches func(*Resource) bool) {
 	if i := slices.IndexFunc(s.Resources, matches); i >= 0 {
 		r := s.Resources[i]
@@ -220,7 +225,8 @@ func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated
 		if shape.Out {
 			base.Verb = Export
 		}
-		// not ALTER: drivers send ALTER SESSION routinely
+		// These statements count even when they name no table. ALTER is left out, because drivers send ALTER SESSION
+		// routinely.
 		if len(shape.Objects) == 0 && slices.Contains([]string{"DROP", "GRANT", "REVOKE", "FETCH"}, shape.Operation) {
 			shape.Objects = []string{"database"}
 			base.Whole = false
@@ -323,6 +329,7 @@ func guessVerb(method, target, action string) Verb {
 	text := action + " " + target
 	for _, row := range verbWords {
 		for _, word := range row.words {
+			// The keyword must not follow a letter, and a GET is never taken for a change.
 			if i := strings.Index(text, word); (i == 0 || i > 0 && (text[i-1] < 'a' || text[i-1] > 'z')) &&
 				(row.verb != Change || method != "GET") {
 				return row.verb

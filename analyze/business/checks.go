@@ -36,8 +36,8 @@ var actChecks = []func(*checkInput) *finding{
 	(*checkInput).checkAddress, (*checkInput).checkAddressCount, (*checkInput).checkDormant,
 }
 
-// isAnonymousPublicUser reports whether the actor is an anonymous visitor of a public system. Such an actor has no working
-// hours and no peers, and may be a whole town behind one address.
+// isAnonymousPublicUser reports whether the actor is an anonymous user of a public system, which is one without a list
+// of networks. Such an actor has no working hours and no peers, and may be a whole town behind one address.
 func (i *checkInput) isAnonymousPublicUser() bool {
 	return i.Account == "" && i.Role == "" && len(i.terms.Networks) == 0
 }
@@ -117,6 +117,8 @@ func (i *checkInput) checkMassUpdate() *finding {
 }
 
 func (i *checkInput) checkRoleAccess() *finding {
+	// An act without an account counts only if it is a successful request from a log. Other sources may lack the
+	// account although the user is logged in.
 	if len(i.allowedRoles) == 0 || slices.Contains(i.allowedRoles, i.Role) ||
 		i.Account == "" && (i.Refused || i.Database || !i.fromLog) {
 		return nil
@@ -215,6 +217,7 @@ func (i *checkInput) checkAddress() *finding {
 		}
 		return newFinding(OddAddress, "the address is in none of the described networks", "地址不在系统描述的任何网段内")
 	}
+	// Without described networks, learn the actor's usual ones: /16 for IPv4 and /32 for IPv6.
 	network := netip.PrefixFrom(i.Address, min(i.Address.BitLen()/2, 32)).Masked()
 	if i.Role != "" && i.actor.Networks.Add(i.At, learnDays, network.String()) {
 		return newFinding(OddAddress, "the account does not usually come from %s", "该账号平时不从 %s 访问", network)

@@ -204,6 +204,8 @@ func Answered(e *event.Event) bool {
 			strings.Contains(e.Text(event.EventType), "allowed"))
 }
 
+// checkAct runs all checks on an act, counts it in the day's statistics, and returns the alerts. fromLog is true if the
+// act comes from a log rather than from traffic.
 func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert) {
 	if act.Database && w.site.Table != nil {
 		act.asset, act.grade, _ = w.site.Table(act.database, act.table)
@@ -214,7 +216,7 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 	if request := !act.Database && act.Method != ""; request && fromLog {
 		w.lastLoggedRequest = act.At
 	} else if request && act.At.Sub(w.lastLoggedRequest).Abs() < time.Hour {
-		// the log reports this request too, and with its account
+		// The system also logs its requests, with their accounts, so skip the copy seen in traffic.
 		return nil
 	}
 	s := checkInput{act, w.actor(act), w.systemState, w.site, fromLog}
@@ -223,6 +225,7 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 		if f == nil || s.actor.inCooldown(f.check, act.At) || slices.Contains(act.terms.Off, f.check) {
 			continue
 		}
+		// Told holds the time of each check's last alert, which starts its cooldown.
 		if s.actor.Told == nil {
 			s.actor.Told = map[Check]time.Time{}
 		}
@@ -265,9 +268,10 @@ func (w *watchedSystem) addActDetails(a *alert.Alert, act *Act) *alert.Alert {
 	}
 	if checks[Check(a.Rule)].concernsData {
 		if act.Sensitive {
+			// Raise the alert by one level. Lower values are more severe.
 			a.Grade = max(a.Grade-1, alert.Critical)
 		}
-		// rule, level and title are never empty
+		// Stamp cannot fail here, because the rule, level and title are never empty.
 		_ = dataalert.Stamp(a, cmp.Or(act.asset, strings.TrimSpace(w.Title+" "+act.resourceLabel(""))), act.grade)
 	}
 	return a

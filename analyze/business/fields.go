@@ -138,6 +138,7 @@ func lookupHeading(name string) (headingInfo, bool) {
 	var buf [nameMax]byte
 	key := buf[:0]
 	for _, r := range name[:min(len(name), nameMax)] {
+		// Convert full-width forms to ASCII.
 		if r >= '！' && r <= '～' {
 			r -= '！' - '!'
 		}

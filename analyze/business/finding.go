@@ -42,6 +42,8 @@ const (
 
 const workShift = 12 * time.Hour
 
+// checks holds the alert properties of each check. concernsData marks those whose alerts name a data asset, and are one
+// level more severe for a sensitive one.
 var checks = map[Check]struct {
 	title, titleZH string
 	level          alert.Level

@@ -118,6 +118,8 @@ type peerBaseline struct {
 func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
 	cached := s.peerBaselines.getOrAdd(of.peerGroup)
 	cached.lookups++
+	// Recomputing reads every actor, so reuse the result for up to a minute, or for as many lookups as there are
+	// actors.
 	if cached.lookups < len(s.actors) && at.Sub(cached.at).Abs() < time.Minute {
 		return cached
 	}
@@ -148,6 +150,7 @@ func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
 // cannot raise its threshold by reading a little more each day.
 func (b *peerBaseline) allowance(a *actor) float64 {
 	if len(a.Hours) <= minHistoryHours || b.usual == 0 {
+		// There is too little history, so use the middle of the range.
 		return 1.5
 	}
 	return min(max(float64(Median(a.Hours))/float64(b.usual), 1), 2)
@@ -221,6 +224,7 @@ type window struct {
 	amounts []int64 // the newest first
 }
 
+// add adds amount at the given time, and returns the total of the span that ends then.
 func (w *window) add(at time.Time, span time.Duration, amount int64) int64 {
 	slot := at.UnixNano() / int64(span/windowSlots)
 	switch ahead := slot - w.newest; {

@@ -153,6 +153,7 @@ func (p pagePattern) matchGlob(method, target, query string) bool {
 		p.parameter != "" && !strings.Contains("&"+query+"&", "&"+p.parameter+"&") {
 		return false
 	}
+	// For /**, cut the target to the depth of the pattern.
 	if p.recursive {
 		for range strings.Count(target, "/") - strings.Count(p.path, "/") {
 			target = target[:strings.LastIndexByte(target, '/')]
