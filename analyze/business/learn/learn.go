@@ -35,7 +35,7 @@ type Learner struct {
 	days         map[string]bool
 	sourceCounts map[[2]string]int // lines by field and value; the zero key for lines without a source field
 	servers      map[netip.AddrPort]*daySet
-	serving      map[netip.Addr]bool
+	servingHosts map[netip.Addr]bool
 	networks     map[netip.Prefix]*daySet
 	accounts     map[string]*account
 	resources    map[resourceKey]*resource
@@ -94,7 +94,7 @@ func New() *Learner {
 		days:         map[string]bool{},
 		sourceCounts: map[[2]string]int{},
 		servers:      map[netip.AddrPort]*daySet{},
-		serving:      map[netip.Addr]bool{},
+		servingHosts: map[netip.Addr]bool{},
 		networks:     map[netip.Prefix]*daySet{},
 		accounts:     map[string]*account{},
 		resources:    map[resourceKey]*resource{},
@@ -135,7 +135,7 @@ func (l *Learner) Event(e *event.Event) {
 		getOrAdd(l, l.servers, server).add(day)
 		l.days[day] = true
 		if len(l.acts) > 0 && l.servers[server] != nil {
-			l.serving[server.Addr()] = true
+			l.servingHosts[server.Addr()] = true
 		}
 	}
 	for i := range l.acts {

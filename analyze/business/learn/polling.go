@@ -89,8 +89,8 @@ func significantParameters(a *business.Act) (list []string) {
 			value = name
 		}
 		n, _ := strconv.ParseInt(value, 10, 64) // a non-number gives 0, which is not a current timestamp
-		now := time.Unix(n, 0).Sub(a.At).Abs() < 24*time.Hour || time.UnixMilli(n).Sub(a.At).Abs() < 24*time.Hour
-		buster := now || fraction.MatchString(value) || cacheBuster.MatchString(name) && !wordValue.MatchString(value)
+		isCurrentTime := time.Unix(n, 0).Sub(a.At).Abs() < 24*time.Hour || time.UnixMilli(n).Sub(a.At).Abs() < 24*time.Hour
+		buster := isCurrentTime || fraction.MatchString(value) || cacheBuster.MatchString(name) && !wordValue.MatchString(value)
 		if p != "" && !buster && value != a.Account && len(list) < parametersMax {
 			list = append(list, strings.Clone(p[:min(len(p), 100)]))
 		}
@@ -183,10 +183,10 @@ func periodOf(times []time.Time) time.Duration {
 // different record each time, and the other clients are not regular.
 func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	var periods []int64
-	var evaluated, windows, acts, changes, reversions int
+	var evaluatedClients, windows, acts, changes, reversions int
 	for _, c := range s.clients {
 		if c.windows > 0 {
-			evaluated++
+			evaluatedClients++
 		}
 		if c.regular > 0 && 2*c.regular >= c.windows {
 			periods = append(periods, int64(c.period))
@@ -197,7 +197,7 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 		}
 	}
 	varied := 2*changes > acts && 2*reversions < changes
-	if windows < windowsMin || 2*len(periods) <= evaluated || 4*len(periods) < len(s.clients) || !l.isUsual(s.days) ||
+	if windows < windowsMin || 2*len(periods) <= evaluatedClients || 4*len(periods) < len(s.clients) || !l.isUsual(s.days) ||
 		varied && len(periods) < 3 {
 		return p, false
 	}
@@ -215,13 +215,13 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 // like a record key.
 func (s *shape) variesOnlyInCacheBusters() bool {
 	for _, c := range s.clients {
-		now, query, _ := strings.Cut(c.targets[0], "?")
-		before, earlier, _ := strings.Cut(c.targets[1], "?")
-		if c.changes > 1 && now != before {
+		lastPath, query, _ := strings.Cut(c.targets[0], "?")
+		earlierPath, earlierQuery, _ := strings.Cut(c.targets[1], "?")
+		if c.changes > 1 && lastPath != earlierPath {
 			return false
 		}
 		for p := range strings.SplitSeq(query, "&") {
-			if c.changes > 1 && recordKey.MatchString(p) && !slices.Contains(strings.Split(earlier, "&"), p) {
+			if c.changes > 1 && recordKey.MatchString(p) && !slices.Contains(strings.Split(earlierQuery, "&"), p) {
 				return false
 			}
 		}
@@ -256,9 +256,9 @@ func (l *Learner) Polls() []Poll {
 func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 	found := map[shapeKey]Poll{}
 	others := []shapeKey{}
-	missing := l.resources[resourceKey{name: name}].acts
+	untrackedActs := l.resources[resourceKey{name: name}].acts
 	for _, key := range keys {
-		missing -= l.pollDetector.shapes[key].acts
+		untrackedActs -= l.pollDetector.shapes[key].acts
 		p, ok := l.detectPoll(l.pollDetector.shapes[key])
 		if ok {
 			found[key] = p
@@ -281,9 +281,9 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 			continue
 		}
 		p.Resource = name
-		if len(others) > 0 || missing > 0 {
+		if len(others) > 0 || untrackedActs > 0 {
 			p.Parameter = l.pollDetector.distinguishingParameter(key, others)
-			p.Counted = p.Counted || p.Parameter == "" || missing > 0
+			p.Counted = p.Counted || p.Parameter == "" || untrackedActs > 0
 		}
 		p.Counted = p.Counted || sensitiveName.MatchString(path.Base(name)+" "+p.Parameter) ||
 			l.matchesOtherResource(name)

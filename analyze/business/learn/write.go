@@ -70,7 +70,7 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 		b.WriteString("logs:\n" + strings.Join(slices.Compact(logs), ""))
 	}
 	for _, server := range slices.SortedFunc(maps.Keys(l.servers), netip.AddrPort.Compare) {
-		if l.serving[server.Addr()] && l.isUsual(*l.servers[server]) && len(servers) < shownMax {
+		if l.servingHosts[server.Addr()] && l.isUsual(*l.servers[server]) && len(servers) < shownMax {
 			servers = append(servers, server.String())
 		}
 	}
@@ -213,7 +213,7 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 	}
 	writePolls(b, polls)
 	for _, k := range keys {
-		r, name, kind, more := l.resources[k], k.name, kindOf(k.name), ""
+		r, name, kind, extraKeys := l.resources[k], k.name, kindOf(k.name), ""
 		if k.table {
 			kind = "table"
 			if l.resources[resourceKey{name: name}] != nil {
@@ -221,15 +221,15 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 			}
 		}
 		if verbs := slices.Collect(maps.Keys(r.verbs)); pollingPath.MatchString(name) {
-			more = ", does: nothing"
+			extraKeys = ", does: nothing"
 		} else if len(verbs) == 1 && !k.table && verbs[0] != business.View && verbs[0] != business.Change {
 			// View and Change are inferred from the method
-			more = ", does: " + string(verbs[0])
+			extraKeys = ", does: " + string(verbs[0])
 		}
 		if sensitiveName.MatchString(name) {
-			more += ", sensitive: true"
+			extraKeys += ", sensitive: true"
 		}
-		fmt.Fprintf(b, "  %s: {%s: %s%s}  # %d acts\n", quote(name), kind, quote(k.name), more, r.acts)
+		fmt.Fprintf(b, "  %s: {%s: %s%s}  # %d acts\n", quote(name), kind, quote(k.name), extraKeys, r.acts)
 	}
 }
 
