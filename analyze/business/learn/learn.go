@@ -25,7 +25,8 @@ var sourceFields = []string{
 	"fengsui.db.name", "url.domain", "fengsui.collector", "process.name", "host.name",
 }
 
-// Learner collects the statistics from which a description is proposed.
+// Learner collects the statistics from which the description of a business system is proposed. It counts events and the
+// acts in them: an act is one request, application action or database statement.
 type Learner struct {
 	Events, Acts int
 	Crowded      int // times that a value was dropped because of a size limit
@@ -67,6 +68,7 @@ type account struct {
 // peaks holds the maximum rates of one account on one day.
 type peaks struct{ calls, exported, bytes, changed, read peak }
 
+// peak tracks the highest sum reached in any one period. Periods are numbered by the caller.
 type peak struct{ period, sum, highest int64 }
 
 func (p *peak) add(period, amount int64) {
@@ -172,6 +174,7 @@ func (l *Learner) addAct(a *business.Act, day string) {
 		l.pollDetector.add(a, day)
 	}
 	if a.Address.IsValid() {
+		// Addresses are grouped by /24 for IPv4 and by /56 for IPv6.
 		getOrAdd(l, l.networks, netip.PrefixFrom(a.Address, min(a.Address.BitLen()*3/4, 56)).Masked()).add(day)
 	}
 	if a.Account == "" {
@@ -191,6 +194,7 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	}
 	p := getOrAdd(l, who.days, day)
 	hour := a.At.Unix() / 3600
+	// Each act gets a period of its own, so these peaks hold the largest single act.
 	uniquePeriod := int64(l.Acts)
 	if a.Database {
 		who.statements++
@@ -228,6 +232,8 @@ func (l *Learner) inferRoles() (list []*role) {
 	for _, who := range busiest {
 		program := l.isProgram(who)
 		i := slices.IndexFunc(list, func(r *role) bool {
+			// Roles from the log are matched by name, and programs are never grouped. Other accounts join a group if
+			// they share 60% of their resource use with its busiest member.
 			if program || r.program || who.role != "" || r.fromLog {
 				return !program && r.fromLog && r.name == who.role
 			}
@@ -289,6 +295,7 @@ func (l *Learner) proposeHours(r *role, day business.Hours) business.Hours {
 		open[hour] = open[hour] || hour*60 >= day.From && hour*60 < day.To
 	}
 	var best business.Hours
+	// Go around the clock twice, to find an idle period that spans midnight.
 	for hour, run, longest := 0, 0, 0; hour < 48; hour++ {
 		run++
 		if open[hour%24] {
@@ -302,7 +309,8 @@ func (l *Learner) proposeHours(r *role, day business.Hours) business.Hours {
 	return best
 }
 
-// proposeLimit returns three times the median of a role's daily peaks, or 0 if there are fewer than three peaks.
+// proposeLimit returns three times the median of a role's daily peaks, rounded up to a multiple of ten. It returns 0 if
+// there are fewer than three peaks.
 func (r *role) proposeLimit(of func(*peaks) int64) int64 {
 	var all []int64
 	for _, who := range r.members {

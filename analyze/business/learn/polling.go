@@ -41,12 +41,13 @@ type Poll struct {
 	Period    time.Duration
 	Clients   int
 	Acts      int
-	Counted   bool // still counted: it may return data or look like other requests, so a person must decide
+	Counted   bool // the requests stay in the statistics: they may return data or look like other requests, so a person must decide
 }
 
 // Pattern returns the request in the syntax of a description.
 func (p Poll) Pattern() string { return strings.TrimSuffix(p.Resource+"?"+p.Parameter, "?") }
 
+// covers reports whether a is one of the poll's requests and can be left out of the statistics.
 func (p Poll) covers(a *business.Act) bool {
 	return !p.Counted && !a.Database && a.Resource == p.Resource &&
 		(p.Parameter == "" || strings.Contains("&"+a.Query+"&", "&"+p.Parameter+"&"))
@@ -69,12 +70,12 @@ type client struct {
 	times               []time.Time // request times in the current window
 	windows, regular    int
 	period              time.Duration
-	targets             [2]string // the last two that differ, the latest first
+	targets             [2]string // the last two distinct targets, the latest first
 	acts                int
 	changes, reversions int // changes of the target, and those back to the previous target
 }
 
-// pollDetector finds polling among acts.
+// pollDetector finds polling among acts. An act is one request, application action or database statement.
 type pollDetector struct {
 	shapes  map[shapeKey]*shape
 	clients int
@@ -136,6 +137,8 @@ func (d *pollDetector) add(a *business.Act, day string) {
 	}
 }
 
+// add records a request. When a window of requests is full, it checks the window for a regular period and starts a new
+// one.
 func (c *client) add(at time.Time, target string) {
 	c.acts++
 	if target != c.targets[0] {
@@ -196,7 +199,11 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 			reversions = reversions + c.reversions
 		}
 	}
+	// The targets are varied if most requests change the target and few return to the previous one.
 	varied := 2*changes > acts && 2*reversions < changes
+	// Polling needs enough regular windows, on more than one day unless the sample is short. The regular clients must
+	// be a majority of those with a full window, and at least a quarter of all clients. Varied targets also need three
+	// regular clients.
 	if windows < windowsMin || 2*len(periods) <= evaluatedClients || 4*len(periods) < len(s.clients) || !l.isUsual(s.days) ||
 		varied && len(periods) < 3 {
 		return p, false
@@ -229,6 +236,7 @@ func (s *shape) variesOnlyInCacheBusters() bool {
 	return true
 }
 
+// recordKey matches a query parameter whose name suggests that it selects records, such as userid= or page=.
 var recordKey = regexp.MustCompile(`^([^=]*(id|no|num|number|code|key|card|page|offset)|sfzh?|q)=`)
 
 // Polls lists the polling found so far, the most frequent first.
@@ -255,6 +263,7 @@ func (l *Learner) Polls() []Poll {
 // pollsOf returns the polls of one resource, with patterns that match no other request to it.
 func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 	found := map[shapeKey]Poll{}
+	// others are the shapes that stay in the statistics, so a poll's pattern must not match them.
 	others := []shapeKey{}
 	untrackedActs := l.resources[resourceKey{name: name}].acts
 	for _, key := range keys {

@@ -25,7 +25,8 @@ var (
 	pollingPath = regexp.MustCompile(`/(healthz?|heartbeat|ping|poll|keepalive|metrics)$`)
 )
 
-// Propose returns the proposed description as YAML, with comments on the points that a person should review.
+// Propose returns the proposed description of the business system as YAML, with comments on the points that a person
+// should review.
 func (l *Learner) Propose(name string) ([]byte, error) {
 	if l.Acts == 0 {
 		return nil, fmt.Errorf("none of %d events is a request, an action or a statement: see how the lines are read with `fengsui normalize test auto`",
@@ -55,9 +56,12 @@ func (l *Learner) Propose(name string) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
+// writeSources writes the log selectors and the servers that identify the system's events.
 func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 	var logs, servers []string
 	for source, lines := range l.sourceCounts {
+		// source holds a field name and its value. If they cannot be used as a selector, write a placeholder. Among ten
+		// or more sources, those with fewer lines than 1% of the acts are left out.
 		if source[0] == "" || strings.Contains(source[1], "*") || len(source[1]) > 200 {
 			logs = append(logs, fmt.Sprintf(
 				"  - {fengsui.collector: %s}  # write the name of the input that takes these lines\n", quote(name)))
@@ -87,6 +91,7 @@ func (l *Learner) writeFields(b *bytes.Buffer) {
 	named := l.reader.NamedFields()
 	parts := []string{}
 	for _, key := range business.FieldKeys() {
+		// A heading that was given wins. Otherwise use the most frequent guess, and the alphabetically first on a tie.
 		heading, bestCount := named[key], 0
 		for guess, n := range l.guessed {
 			if named[key] == "" && guess[0] == key && key != "date" && key != "time" &&
@@ -204,7 +209,7 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 			!k.table && slices.ContainsFunc(polls, func(p Poll) bool { return !p.Counted && p.Pattern() == k.name })
 	})
 	keys = keys[:min(len(keys), shownMax)]
-	// the first match wins
+	// The first matching pattern wins, so patterns with fewer wildcards go first.
 	slices.SortStableFunc(keys, func(x, y resourceKey) int {
 		return strings.Count(x.name, "*") - strings.Count(y.name, "*")
 	})
