@@ -87,21 +87,21 @@ type classifier struct {
 }
 
 func newClassifier(bucketsAndSigns ...string) classifier {
-	l := classifier{rowBySign: map[string]int{}}
+	c := classifier{rowBySign: map[string]int{}}
 	for i := 0; i < len(bucketsAndSigns); i += 2 {
 		for sign := range strings.SplitSeq(bucketsAndSigns[i+1], "|") {
-			l.rowBySign[sign] = len(l.buckets)
+			c.rowBySign[sign] = len(c.buckets)
 		}
-		l.buckets = append(l.buckets, bucketsAndSigns[i])
+		c.buckets = append(c.buckets, bucketsAndSigns[i])
 	}
-	return l
+	return c
 }
 
 func (c classifier) bucket(signs []string) string {
 	first := len(c.buckets) - 1
 	for _, sign := range signs {
-		if line, ok := c.rowBySign[sign]; ok {
-			first = min(first, line)
+		if row, ok := c.rowBySign[sign]; ok {
+			first = min(first, row)
 		}
 	}
 	return c.buckets[first]
