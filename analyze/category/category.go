@@ -13,7 +13,8 @@ type Buckets struct {
 	Threat string `json:"threat" doc:"T/DSAG 003 6.4.2 b: malware, attack, data, violation; other for faults and changes"`
 	Cause  string `json:"cause" doc:"LD/T 04 5.5 a: vulnerability, virus, scan, dos, access, suspicious"`
 	Device string `json:"device" doc:"LD/T 04 5.5 a, what it concerns: network, security, host, database, application, management, logs"`
-	Watch  string `json:"watch" doc:"LD/T 04 4.2, the kind of monitoring: event, weakness, entity, intel, endpoint"`
+	// Watch is the kind of monitoring that raised the alert. Its value "weakness" means vulnerability monitoring.
+	Watch string `json:"watch" doc:"LD/T 04 4.2, the kind of monitoring: event, weakness, entity, intel, endpoint"`
 }
 
 // Signs holds the attributes by which an alert is classified.
@@ -31,8 +32,9 @@ const (
 	hosts = "by host|windows|linux|macos"
 )
 
-// In each classifier, the first row that has one of the alert's signs decides. The last row is the default. A sign is a
-// class, "by DETECTOR", "in STAGE", ":PORT", a technique or a word of a Sigma log source.
+// Each classifier is a list of rows: a bucket, followed by its signs joined by "|". A sign is one attribute of an
+// alert: a class, "by DETECTOR", "in STAGE", ":PORT", an ATT&CK technique or a word of a Sigma log source. The first
+// row that has one of the alert's signs decides. The last row is the default.
 var (
 	threats = newClassifier(
 		"data", "data-security|Website leaks personal data",
