@@ -105,8 +105,8 @@ func Join(findings []Finding) []*Attack {
 		return strings.Compare(findings[a.place].ID, findings[b.place].ID)
 	})
 	j := joiner{attackers: map[party]*Attack{}, progressByVictim: map[party]progress{}}
-	for _, t := range order {
-		j.assign(t.place, &findings[t.place])
+	for _, key := range order {
+		j.assign(key.place, &findings[key.place])
 	}
 	return slices.DeleteFunc(j.attacks, func(a *Attack) bool { return len(a.Stages) < 2 })
 }
@@ -153,8 +153,8 @@ func (j *joiner) assign(i int, f *Finding) {
 	victim, other, outward := j.roles(f)
 	a := j.attackers[other].ifActiveAt(f)
 	pivot := false
-	if h := j.progressByVictim[other]; !outward && h.attack.ifActiveAt(f) != nil && (a == nil || h.stage.isBreach()) {
-		a, pivot = h.attack, true
+	if reached := j.progressByVictim[other]; !outward && reached.attack.ifActiveAt(f) != nil && (a == nil || reached.stage.isBreach()) {
+		a, pivot = reached.attack, true
 	}
 	if a == nil && outward && f.Stage != "" {
 		a = j.progressByVictim[victim].attack.ifActiveAt(f)
@@ -172,7 +172,7 @@ func (j *joiner) assign(i int, f *Finding) {
 	}
 	if victim.name != "" && f.Stage.rank() >= Access.rank() {
 		a.Victims = appendUnique(a.Victims, victim.name)
-		if h := j.progressByVictim[victim]; h.attack.ifActiveAt(f) == nil || f.Stage.rank() >= h.stage.rank() {
+		if reached := j.progressByVictim[victim]; reached.attack.ifActiveAt(f) == nil || f.Stage.rank() >= reached.stage.rank() {
 			j.progressByVictim[victim] = progress{a, f.Stage}
 		}
 	}

@@ -35,27 +35,27 @@ func RolesOf(a *alert.Alert, inside func(netip.Addr) bool) Roles {
 	if inside == nil {
 		inside = Private
 	}
-	s := roleContext{Alert: a, ruleTraits: traitsOf(a), client: cmp.Or(a.Client, clientOf(a))}
-	own := func(end netip.AddrPort) bool { return end.IsValid() && inside(end.Addr().Unmap()) }
-	switch src, dst := own(a.Src), own(a.Dst); {
+	c := roleContext{Alert: a, ruleTraits: traitsOf(a), client: cmp.Or(a.Client, clientOf(a))}
+	isInternal := func(end netip.AddrPort) bool { return end.IsValid() && inside(end.Addr().Unmap()) }
+	switch src, dst := isInternal(a.Src), isInternal(a.Dst); {
 	case src && !dst:
-		s.inside = alert.SideSource
+		c.inside = alert.SideSource
 	case dst && !src:
-		s.inside = alert.SideDestination
+		c.inside = alert.SideDestination
 	}
-	s.home = cmp.Or(s.inside, a.Home)
-	if s.home == alert.SideUnknown && s.inbound {
-		s.home = alert.SideDestination
+	c.home = cmp.Or(c.inside, a.Home)
+	if c.home == alert.SideUnknown && c.inbound {
+		c.home = alert.SideDestination
 	}
 
-	r := Roles{Victim: cmp.Or(a.Target, s.victim())}
-	if s.reaction {
+	r := Roles{Victim: cmp.Or(a.Target, c.victim())}
+	if c.reaction {
 		r.Victim = alert.SideSource
 	}
-	if !s.isOtherEndBystander(r.Victim) {
+	if !c.isOtherEndBystander(r.Victim) {
 		r.Attacker = r.Victim.Other()
 	}
-	r.Outcome = cmp.Or(a.Outcome, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...), s.outcome(r))
+	r.Outcome = cmp.Or(a.Outcome, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...), c.outcome(r))
 	if !a.End(r.Attacker).IsValid() {
 		r.Attacker = alert.SideUnknown
 	}
@@ -74,15 +74,15 @@ var adminPorts = []uint16{135, 139, 445, 3389, 5985, 5986}
 // clientOf infers the client of an alert that does not name one. The source of an event is its client; that of a packet
 // may be either end.
 func clientOf(a *alert.Alert) alert.Side {
-	serves := func(port, other uint16) bool {
+	isServerPort := func(port, other uint16) bool {
 		return port != 0 &&
 			(port < servicePortLimit && other >= servicePortLimit ||
 				port < firstEphemeralPort && other >= firstEphemeralPort)
 	}
 	switch src, dst := a.Src.Port(), a.Dst.Port(); {
-	case a.Detector != alert.Signature && a.Detector != alert.Intel && a.Detector != alert.YARA, serves(dst, src):
+	case a.Detector != alert.Signature && a.Detector != alert.Intel && a.Detector != alert.YARA, isServerPort(dst, src):
 		return alert.SideSource
-	case serves(src, dst):
+	case isServerPort(src, dst):
 		return alert.SideDestination
 	}
 	return alert.SideUnknown
@@ -226,6 +226,6 @@ func AwaitsResponse(a *alert.Alert) bool {
 		a.Outcome != "" || a.Target == alert.SideSource {
 		return false
 	}
-	n := traitsOf(a)
-	return n.activity == attacking && !n.blind
+	traits := traitsOf(a)
+	return traits.activity == attacking && !traits.blind
 }

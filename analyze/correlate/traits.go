@@ -99,20 +99,20 @@ func messageFamily(msg string) string {
 	return first
 }
 
-func traitsOf(a *alert.Alert) (n ruleTraits) {
+func traitsOf(a *alert.Alert) (traits ruleTraits) {
 	stage := StageOf(a.Class, a.Metadata)
-	n.activity = activityByDetector[a.Detector]
-	if n.activity != unclear {
-		return n
+	traits.activity = activityByDetector[a.Detector]
+	if traits.activity != unclear {
+		return traits
 	}
-	n.activity = activityByClass[a.Class]
-	if n.activity == unclear || len(a.Metadata[LabelStage]) > 0 {
-		n.activity = activityAt(stage, a.Metadata[LabelTechnique])
+	traits.activity = activityByClass[a.Class]
+	if traits.activity == unclear || len(a.Metadata[LabelStage]) > 0 {
+		traits.activity = activityAt(stage, a.Metadata[LabelTechnique])
 	}
 	if a.Detector == alert.Signature {
-		n.readMessage(a)
+		traits.readMessage(a)
 	}
-	return n
+	return traits
 }
 
 // readMessage refines the traits from the message of a signature.
@@ -144,28 +144,28 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 }
 
 // adjustActivity weighs the activity that the rule's family implies against the one that its class gave.
-func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, answer, namesBackdoor bool) {
+func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, namesBackdoor bool) {
 	// classified by more than its techniques
-	classed := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" || len(a.Metadata[LabelStage]) > 0
-	named := activityByFamily[family]
+	hasClassOrStage := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" || len(a.Metadata[LabelStage]) > 0
+	familyActivity := activityByFamily[family]
 	switch {
-	case named == harmless, family == "HUNTING":
+	case familyActivity == harmless, family == "HUNTING":
 		// these families also have rules for intruders' tools and inbound traffic
-		if incoming := a.Home == alert.SideDestination && !answer; !incoming &&
-			(!classed || t.activity == attacking && !answer) {
+		if incoming := a.Home == alert.SideDestination && !isResponse; !incoming &&
+			(!hasClassOrStage || t.activity == attacking && !isResponse) {
 			t.activity = harmless
 		}
-	case named == unclear:
-	case named == attacking && (t.activity == intruding && classed || t.activity == luring):
-	case named == attacking && t.activity == controlling && namesBackdoor:
-	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !answer:
+	case familyActivity == unclear:
+	case familyActivity == attacking && (t.activity == intruding && hasClassOrStage || t.activity == luring):
+	case familyActivity == attacking && t.activity == controlling && namesBackdoor:
+	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !isResponse:
 		// a server that connects out
 	case (family == "USER_AGENTS" || family == "JA3") && t.activity != controlling:
 		if a.Home == alert.SideSource {
 			t.activity = unclear
 		}
 	default:
-		t.activity = named
+		t.activity = familyActivity
 	}
 }
 
