@@ -50,7 +50,7 @@ type Attack struct {
 	Stages             []Stage // in the order in which they were reached
 	Attackers, Victims []string
 	Breached           bool // a stage after Access was reached
-	// of its most severe finding; a breach is at least high, and critical from four stages on
+	// Level is that of the most severe finding. A breach is at least high, and critical if it has four or more stages.
 	Level alert.Level
 	Last  time.Time
 }
@@ -149,9 +149,12 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	return target, source, false
 }
 
+// assign adds finding number i to the attack that it continues, or starts a new attack. A finding without a stage can
+// only join the attack of a known attacker.
 func (j *joiner) assign(i int, f *Finding) {
 	victim, other, outward := j.roles(f)
 	a := j.attackers[other].ifActiveAt(f)
+	// In a pivot, the other end is itself a victim of an ongoing attack, which now spreads from it.
 	pivot := false
 	if reached := j.progressByVictim[other]; !outward && reached.attack.ifActiveAt(f) != nil && (a == nil || reached.stage.isBreach()) {
 		a, pivot = reached.attack, true
@@ -179,6 +182,7 @@ func (j *joiner) assign(i int, f *Finding) {
 }
 
 func (a *Attack) add(i int, f *Finding) {
+	// A lower level is more severe, so min keeps the most severe one.
 	a.Findings, a.Level, a.Breached = append(a.Findings, i), min(a.Level, f.Level), a.Breached || f.Stage.isBreach()
 	if f.Last.After(a.Last) {
 		a.Last = f.Last
@@ -194,6 +198,7 @@ func (a *Attack) add(i int, f *Finding) {
 	}
 }
 
+// appendUnique appends item unless the list already contains it or has NamesMax items.
 func appendUnique[T comparable](list []T, item T) []T {
 	if len(list) == NamesMax || slices.Contains(list, item) {
 		return list

@@ -88,7 +88,8 @@ func clientOf(a *alert.Alert) alert.Side {
 	return alert.SideUnknown
 }
 
-// victim returns the victim's side, even if the alert has no address for it.
+// victim returns the victim's side, even if the alert has no address for it. The decision depends on the kind of
+// activity that the rule detects (see activity). Each cmp.Or lists its evidence from strongest to weakest.
 func (c *roleContext) victim() alert.Side {
 	const src, dst = alert.SideSource, alert.SideDestination
 	if listed := c.indicatorSide(); listed != alert.SideUnknown {
@@ -102,6 +103,7 @@ func (c *roleContext) victim() alert.Side {
 		if c.client == dst { // a response: the server's reaction to an attack, or an attack on its client
 			return cmp.Or(c.home, c.victimRole.side(c.client))
 		}
+		// The rule matches data that a victim sends, and the data comes from the home network.
 		if c.client == alert.SideUnknown && c.home == src && c.output {
 			return src
 		}
@@ -196,6 +198,8 @@ func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
 	return other.Port() == dnsPort && !notDNS || c.AppProto == "dns" && c.client == victim
 }
 
+// outcome infers whether the attack was only attempted, failed or succeeded. It returns "" if the alert does not show
+// this.
 func (c *roleContext) outcome(r Roles) alert.Outcome {
 	fromVictim := r.Victim == alert.SideSource // the matched data came from the victim
 	switch {
@@ -210,6 +214,7 @@ func (c *roleContext) outcome(r Roles) alert.Outcome {
 			return alert.OutcomeAttempt
 		}
 		return ""
+	// The server refused the request, and the exploit is not a blind one, which may work regardless of the response.
 	case c.activity == attacking && c.Refused() && !c.blind && r.Victim != c.client:
 		return alert.OutcomeFailed
 	case fromVictim && c.vague, r.Attacker == alert.SideUnknown: // a hint or a DNS lookup proves nothing

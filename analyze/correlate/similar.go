@@ -76,12 +76,14 @@ func (s *Sketch) Set(payload string) {
 		case c <= ' ' || c == '+':
 			c = ' '
 		}
+		// Collapse runs of digits and of spaces. window holds the last three bytes.
 		if (c == '0' || c == ' ') && c == byte(window) {
 			continue
 		}
 		window = (window<<8 | uint32(c)) & 0xffffff
 		taken = taken + 1
 		if taken >= 3 {
+			// Hash the trigram to a bit (Fibonacci hashing), and count the bit if it was not yet set.
 			bit := window * 0x9e3779b1 >> (32 - sketchBits)
 			s.size += int(^s.bits[bit/64] >> (bit % 64) & 1)
 			s.bits[bit/64] |= 1 << (bit % 64)
@@ -101,7 +103,7 @@ func (s *Sketch) Similarity(other *Sketch) int {
 	return Overlap(common, s.size, other.size)
 }
 
-// Overlap is the Dice coefficient, in percent, of two sets that have some members in common.
+// Overlap returns the Dice coefficient, in percent, of two sets of sizes a and b that share common members.
 func Overlap(common, a, b int) int { return 200 * common / max(a+b, 1) }
 
 // tools is the sorted list of attack tools as rule titles name them, without spaces. Tools whose names are ordinary
@@ -126,6 +128,7 @@ func FamilyOf(metadata map[string][]string) string {
 func ToolOf(title string) string {
 	list := words(title[:min(len(title), 2*PayloadBytesMax)])
 	for i, word := range list {
+		// Also try the word joined to the previous one, as in "Cobalt Strike".
 		for _, name := range []string{word, list[max(i-1, 0)] + word} {
 			if at, ok := slices.BinarySearch(tools, name); ok {
 				return tools[at]

@@ -56,6 +56,7 @@ var stageBySign = invertLists(map[Stage]string{
 	Impact:       "Crypto Currency Mining Activity Detected|Denial of Service|impact|T1485|T1486|T1489|T1490|T1491|T1496|T1531|T1565",
 })
 
+// invertLists splits each list at "|" and maps every item to the key of its list.
 func invertLists[T comparable](lists map[T]string) map[string]T {
 	all := map[string]T{}
 	for value, list := range lists {

@@ -99,6 +99,7 @@ func messageFamily(msg string) string {
 	return first
 }
 
+// traitsOf infers the traits of an alert's rule from its detector, class, stage and message.
 func traitsOf(a *alert.Alert) (traits ruleTraits) {
 	stage := StageOf(a.Class, a.Metadata)
 	traits.activity = activityByDetector[a.Detector]
@@ -143,9 +144,11 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 	t.reaction = isResponse && family == "EXPLOIT" && a.Home == alert.SideSource
 }
 
-// adjustActivity weighs the activity that the rule's family implies against the one that its class gave.
+// adjustActivity replaces the activity derived from the rule's class with the one that its family implies, except where
+// the class is the better guide. The family is the category at the start of the message, such as WEB_SERVER. The empty
+// cases below keep the activity from the class.
 func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, namesBackdoor bool) {
-	// classified by more than its techniques
+	// The activity rests on the rule's class or declared stage, not only on its techniques.
 	hasClassOrStage := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" || len(a.Metadata[LabelStage]) > 0
 	familyActivity := activityByFamily[family]
 	switch {
@@ -159,7 +162,7 @@ func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, n
 	case familyActivity == attacking && (t.activity == intruding && hasClassOrStage || t.activity == luring):
 	case familyActivity == attacking && t.activity == controlling && namesBackdoor:
 	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !isResponse:
-		// a server that connects out
+		// A web server that connects out is talking to its controller.
 	case (family == "USER_AGENTS" || family == "JA3") && t.activity != controlling:
 		if a.Home == alert.SideSource {
 			t.activity = unclear
@@ -171,6 +174,7 @@ func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, n
 
 const techniqueMining = "T1496"
 
+// activityAt returns the activity that an attack stage implies. Mining counts as contact with a controller.
 func activityAt(stage Stage, techniques []string) activity {
 	switch {
 	case stage == "":
@@ -185,6 +189,7 @@ func activityAt(stage Stage, techniques []string) activity {
 	return attacking
 }
 
+// victimRoleOf infers whether a rule's victims are clients or servers, from its family and its attack_target metadata.
 func victimRoleOf(family string, targets []string) victimRole {
 	switch {
 	case family == "WEB_SERVER", family == "WEB_SPECIFIC_APPS", family == "SQL", family == "SCAN":
