@@ -26,7 +26,7 @@ var ErrIncomplete = errors.New("an alert about data needs a type, a level and an
 // Stamp marks a as an alert about a data asset. grade is the asset's grade, or 0 if unknown. The alert's type is a.Rule
 // and its level a.Grade. The asset also becomes the indicator, so that alerts about different assets are neither
 // aggregated nor grouped.
-func Stamp(a *alert.Alert, asset string, grade int) error {
+func Stamp(a *alert.Alert, asset string, assetGrade int) error {
 	if a.Rule == "" || a.Grade < alert.Critical || a.Grade > alert.Low || asset == "" {
 		return fmt.Errorf("%w: it has %q, %d and %q", ErrIncomplete, a.Rule, a.Grade, asset)
 	}
@@ -38,8 +38,8 @@ func Stamp(a *alert.Alert, asset string, grade int) error {
 	a.Severity = max(int(a.Grade)-1, 1)
 	a.Metadata[LabelType] = []string{a.Rule}
 	a.Metadata[LabelAsset] = []string{asset}
-	if grade > 0 {
-		a.Metadata[LabelGrade] = []string{strconv.Itoa(grade)}
+	if assetGrade > 0 {
+		a.Metadata[LabelGrade] = []string{strconv.Itoa(assetGrade)}
 	}
 	return nil
 }
