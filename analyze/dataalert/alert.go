@@ -23,9 +23,9 @@ const (
 // ErrIncomplete is returned by Stamp for an alert without a type, a level or an asset.
 var ErrIncomplete = errors.New("an alert about data needs a type, a level and an asset")
 
-// Stamp marks a as an alert about a data asset. grade is the asset's grade, or 0 if unknown. The alert's type is a.Rule
-// and its level a.Grade. The asset also becomes the indicator, so that alerts about different assets are neither
-// aggregated nor grouped.
+// Stamp marks a as an alert about a data asset. assetGrade is the asset's sensitivity grade, or 0 if unknown. The
+// alert's type is a.Rule and its level is a.Grade. The asset also becomes the indicator, so that alerts about different
+// assets are neither aggregated nor grouped.
 func Stamp(a *alert.Alert, asset string, assetGrade int) error {
 	if a.Rule == "" || a.Grade < alert.Critical || a.Grade > alert.Low || asset == "" {
 		return fmt.Errorf("%w: it has %q, %d and %q", ErrIncomplete, a.Rule, a.Grade, asset)
