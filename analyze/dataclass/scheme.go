@@ -90,18 +90,18 @@ var Builtin = sync.OnceValue(func() *Scheme {
 
 // With returns a copy of s with a YAML document applied.
 func (s *Scheme) With(document []byte) (*Scheme, error) {
-	more, err := parse(document)
+	overlay, err := parse(document)
 	if err != nil {
 		return nil, err
 	}
 	sum := gmcrypto.SM3(append([]byte(s.Digest), document...))
 	out := &Scheme{
-		Bulk:    cmp.Or(more.Bulk, s.Bulk),
+		Bulk:    cmp.Or(overlay.Bulk, s.Bulk),
 		Classes: slices.Clone(s.Classes),
 		APIs:    s.APIs,
 		Digest:  fmt.Sprintf("%x", sum[:8]),
 	}
-	for _, c := range more.Classes {
+	for _, c := range overlay.Classes {
 		if err := c.compile(); err != nil {
 			return nil, fmt.Errorf("class %.40q: %w", c.ID, err)
 		}
@@ -112,7 +112,7 @@ func (s *Scheme) With(document []byte) (*Scheme, error) {
 		}
 	}
 	for i, list := range out.APIs.lists() {
-		added := *more.APIs.lists()[i]
+		added := *overlay.APIs.lists()[i]
 		if err := added.compile(); err != nil {
 			return nil, fmt.Errorf("apis: %w", err)
 		}
