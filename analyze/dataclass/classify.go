@@ -47,6 +47,8 @@ func (s *Scheme) Classify(column Column) Label {
 	slices.Sort(values)
 	values = slices.Compact(values)
 	name := NameOf(column.Name + " " + column.Comment)
+	// Search the column as one text, with its name as the first line, for personal numbers such as ID and phone
+	// numbers.
 	found := personal.Count(personal.Find(personal.Plain([]byte(strings.ReplaceAll(string(name), " ", "_") +
 		"\n" + strings.Join(values, "\n")))))
 	strength := func(basis string) int {
@@ -67,9 +69,13 @@ func (s *Scheme) Classify(column Column) Label {
 	return best
 }
 
+// match returns the evidence that a column is of class c, as a value of Label.Basis, and the number of matching values.
+// The basis is "" if there is none. found counts the personal numbers in the column's text.
 func (c *Class) match(name Name, values []string, found personal.Tally) (basis string, matched int) {
 	named := c.Columns.In(name)
 	inText := found[personal.Kind(c.Form)]
+	// Telling means that the values alone can identify the class. Unless lists the words in a name that rule the class
+	// out.
 	if !named && !c.Telling && inText == 0 || c.Unless.In(name) {
 		return "", 0
 	}
@@ -84,6 +90,7 @@ func (c *Class) match(name Name, values []string, found personal.Tally) (basis s
 	switch {
 	case named && matched*2 > len(values):
 		return ByBoth, matched
+	// Without a matching name, at least 80% of the values must match.
 	case (c.Telling || inText > 0) && matched >= minValuesWithoutName && matched*5 >= len(values)*4:
 		return ByValues, matched
 	case inText > 0:
@@ -117,6 +124,7 @@ func Scrambled(value string) bool {
 		return false
 	case strings.Count(value, "$") >= 2:
 		return true
+	// 43 characters are 32 bytes in base64. From this length on, the URL alphabet and missing padding are accepted too.
 	case len(value) >= 43:
 		return strings.Trim(value, base64+"-_") == ""
 	}

@@ -40,17 +40,20 @@ const (
 
 // Class is one kind of data.
 type Class struct {
-	ID       string   `json:"id"`
-	Name     string   `json:"name"`
-	NameZH   string   `json:"name_zh"`
-	Category string   `json:"category" enum:"personal,organisation,government,credential"`
-	Grade    int      `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive"`
-	Columns  Words    `json:"columns,omitempty" doc:"words in the name or comment of a column"`
-	Unless   Words    `json:"unless,omitempty" doc:"words there that rule it out"`
-	Form     string   `json:"form,omitempty" doc:"of its values: identity, phone, card, passport or name"`
-	Pattern  string   `json:"pattern,omitempty" doc:"of its values: a regular expression"`
-	Telling  bool     `json:"telling,omitempty" doc:"the values suffice, whatever the column is called"`
-	Phrases  []string `json:"phrases,omitempty" doc:"a document that holds one is of this class"`
+	ID       string `json:"id"`
+	Name     string `json:"name"`
+	NameZH   string `json:"name_zh"`
+	Category string `json:"category" enum:"personal,organisation,government,credential"`
+	Grade    int    `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive"`
+	Columns  Words  `json:"columns,omitempty" doc:"words in the name or comment of a column"`
+	// Unless lists words in a column's name or comment that rule the class out.
+	Unless Words `json:"unless,omitempty" doc:"words there that rule it out"`
+	// Form names a built-in format of the values, and Pattern is a regular expression for them. At most one is set.
+	Form    string `json:"form,omitempty" doc:"of its values: identity, phone, card, passport or name"`
+	Pattern string `json:"pattern,omitempty" doc:"of its values: a regular expression"`
+	// Telling means that the values alone identify the class, whatever the column's name.
+	Telling bool     `json:"telling,omitempty" doc:"the values suffice, whatever the column is called"`
+	Phrases []string `json:"phrases,omitempty" doc:"a document that holds one is of this class"`
 
 	pattern *regexp.Regexp
 }
@@ -88,7 +91,8 @@ var Builtin = sync.OnceValue(func() *Scheme {
 	return s
 })
 
-// With returns a copy of s with a YAML document applied.
+// With returns a copy of s with a YAML document applied. The document's classes are added or replace those with the
+// same ID, and its API words are appended.
 func (s *Scheme) With(document []byte) (*Scheme, error) {
 	overlay, err := parse(document)
 	if err != nil {
@@ -211,6 +215,8 @@ func (w Words) In(name Name) bool {
 	for _, word := range w {
 		for before, after, found := strings.Cut(string(name),
 			word); found; before, after, found = strings.Cut(after, word) {
+			// A non-ASCII word matches anywhere. Any other must follow a space, and end the name or precede a space or
+			// a digit.
 			if word[0] >= utf8.RuneSelf || strings.HasSuffix(before, " ") && (after == "" || after[0] < 'a') {
 				return true
 			}
