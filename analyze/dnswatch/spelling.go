@@ -10,12 +10,12 @@ const (
 	digit = 26 + iota // any digit
 	other             // mostly a hyphen
 	edge              // before and after a label
-	symbols
+	symbolCount
 )
 
 const (
 	stepsPerBit = 8 // resolution at which surprisal is stored
-	quadBytes   = symbols*symbols*symbols*symbols/8 + 1
+	quadBytes   = symbolCount*symbolCount*symbolCount*symbolCount/8 + 1
 	// smoothing is the weight of the shorter context, as a number of observations.
 	smoothing = 12
 )
@@ -35,7 +35,7 @@ func symbol(label string, i int) int {
 // gramIndex returns the index of the n-gram that ends at i.
 func gramIndex(label string, i, n int) (number int) {
 	for k := i - n + 1; k <= i; k++ {
-		number = number*symbols + symbol(label, k)
+		number = number*symbolCount + symbol(label, k)
 	}
 	return number
 }
@@ -52,7 +52,7 @@ type Spelling struct {
 // Learn builds a Spelling from benign names. The names may include dictionary words, which have no suffix.
 func Learn(names []Name) Spelling {
 	s := Spelling{Quads: make([]byte, quadBytes), Suffixes: map[string]float32{}}
-	shorter := []float64{1.0 / symbols}
+	shorter := []float64{1.0 / symbolCount}
 	for order := range s.Surprise {
 		shorter = gramProbabilities(names, order+1, shorter)
 		for _, p := range shorter {
@@ -79,24 +79,24 @@ func Learn(names []Name) Spelling {
 // gramProbabilities returns the probability of the last symbol of each n-gram, given the others. Rare contexts are
 // smoothed with the shorter n-grams.
 func gramProbabilities(names []Name, n int, shorter []float64) []float64 {
-	grams := make([]float64, len(shorter)*symbols)
+	grams := make([]float64, len(shorter)*symbolCount)
 	contexts := make([]float64, len(shorter))
 	for _, name := range names {
 		for i := range len(name.Label) + 1 {
 			g := gramIndex(name.Label, i, n)
 			grams[g]++
-			contexts[g/symbols]++
+			contexts[g/symbolCount]++
 		}
 	}
 	for g := range grams {
-		grams[g] = (grams[g] + smoothing*shorter[g%len(shorter)]) / (contexts[g/symbols] + smoothing)
+		grams[g] = (grams[g] + smoothing*shorter[g%len(shorter)]) / (contexts[g/symbolCount] + smoothing)
 	}
 	return grams
 }
 
 func (s *Spelling) isComplete() bool {
-	return len(s.Surprise[0]) == symbols && len(s.Surprise[1]) == symbols*symbols &&
-		len(s.Surprise[2]) == symbols*symbols*symbols && len(s.Quads) == quadBytes
+	return len(s.Surprise[0]) == symbolCount && len(s.Surprise[1]) == symbolCount*symbolCount &&
+		len(s.Surprise[2]) == symbolCount*symbolCount*symbolCount && len(s.Quads) == quadBytes
 }
 
 // surprise returns the mean surprisal of the label's symbols under the n-gram model, in bits.
@@ -138,13 +138,13 @@ const randomLetterBits = 4.7
 func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 	label := n.Label
 	length := float32(len(n.Label))
-	var unknown, run, familiar float32
+	var unknown, run, longestKnownRun float32
 	for i := 2; i <= len(label); i++ {
 		if g := gramIndex(label, i, 4); s.Quads[g/8]&(1<<(g%8)) == 0 {
 			unknown, run = unknown+1, 0
 		} else {
 			run++
-			familiar = max(familiar, run)
+			longestKnownRun = max(longestKnownRun, run)
 		}
 	}
 	triples := s.surprise(label, 3)
@@ -156,20 +156,20 @@ func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 		triples,
 		(triples - randomLetterBits) * length,
 		unknown / length,
-		familiar,
-		c.vowels / length, c.consonantRun, c.turns / max(length-1, 1), c.digits / length,
-		c.mixes, c.hex / length, c.hyphens, c.different / length,
+		longestKnownRun,
+		c.vowels / length, c.consonantRun, c.vowelAlternations / max(length-1, 1), c.digits / length,
+		c.digitAlternations, c.hex / length, c.hyphens, c.distinct / length,
 		s.Suffixes[n.Suffix],
 	}
 }
 
 // charStats holds the language-independent character counts of a label.
-type charStats struct{ vowels, consonantRun, turns, digits, mixes, hex, hyphens, different float32 }
+type charStats struct{ vowels, consonantRun, vowelAlternations, digits, digitAlternations, hex, hyphens, distinct float32 }
 
 func countChars(label string) (c charStats) {
 	const vowel, consonant = 0, 1
 	var seen [256]bool
-	before, run := edge, float32(0)
+	previous, run := edge, float32(0)
 	for i, b := range []byte(label) {
 		class := symbol(label, i)
 		if class == digit || b >= 'a' && b <= 'f' {
@@ -187,16 +187,16 @@ func countChars(label string) (c charStats) {
 		default:
 			class, run = consonant, run+1
 		}
-		if class != before && max(class, before) == consonant {
-			c.turns++
-		} else if class != before && max(class, before) == digit {
-			c.mixes++
+		if class != previous && max(class, previous) == consonant {
+			c.vowelAlternations++
+		} else if class != previous && max(class, previous) == digit {
+			c.digitAlternations++
 		}
 		if !seen[b] {
-			c.different++
+			c.distinct++
 		}
 		seen[b] = true
-		before = class
+		previous = class
 		c.consonantRun = max(c.consonantRun, run)
 	}
 	return c

@@ -134,7 +134,7 @@ const (
 type Flux struct {
 	since               time.Time
 	addresses, networks recentSet
-	answers             int // responses that added a network
+	movingResponses     int // responses that added a network
 }
 
 // Add records a response and reports whether the name shows fast flux.
@@ -152,10 +152,10 @@ func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (net
 		}
 	}
 	if moved {
-		f.answers++
+		f.movingResponses++
 	}
 	networks = len(f.networks)
-	return networks, moved && f.answers >= fluxAnswers && networks >= fluxNetworks && networks*5 >= len(f.addresses)*4
+	return networks, moved && f.movingResponses >= fluxAnswers && networks >= fluxNetworks && networks*5 >= len(f.addresses)*4
 }
 
 // Race is the time after a forged response within which the genuine one arrives. A retransmitted query comes later.
