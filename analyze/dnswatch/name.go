@@ -31,6 +31,7 @@ type Name struct{ Sub, Label, Suffix string }
 func Split(text string) Name {
 	text = strings.ToLower(strings.Trim(text[max(0, len(text)-nameMax):], "."))
 	suffix, icann := publicsuffix.PublicSuffix(text)
+	// Skip the private part of the public suffix list: shorten the suffix until ICANN manages it.
 	for !icann && strings.Contains(suffix, ".") {
 		_, parent, _ := strings.Cut(suffix, ".")
 		suffix, icann = publicsuffix.PublicSuffix(parent)

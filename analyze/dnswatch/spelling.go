@@ -42,10 +42,11 @@ func gramIndex(label string, i, n int) (number int) {
 
 // Spelling is a character n-gram model of the names that people choose.
 type Spelling struct {
-	// surprisal of a symbol after zero, one and two others, indexed by n-gram
+	// Surprise holds the surprisal (-log2 of the probability) of a symbol after zero, one and two others, indexed by
+	// n-gram.
 	Surprise [3][]byte `json:"surprise"`
 	Quads    []byte    `json:"quads"` // a bit for each 4-gram that was seen
-	// frequency of each suffix: 0 for under one name in a thousand, plus 1 for each tripling
+	// Suffixes holds the frequency of each suffix: 0 for under one name in a thousand, plus 1 for each tripling.
 	Suffixes map[string]float32 `json:"suffixes"`
 }
 
@@ -138,6 +139,7 @@ const randomLetterBits = 4.7
 func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 	label := n.Label
 	length := float32(len(n.Label))
+	// Count the 4-grams that were never seen in training, and find the longest run of known ones.
 	var unknown, run, longestKnownRun float32
 	for i := 2; i <= len(label); i++ {
 		if g := gramIndex(label, i, 4); s.Quads[g/8]&(1<<(g%8)) == 0 {
@@ -187,6 +189,8 @@ func countChars(label string) (c charStats) {
 		default:
 			class, run = consonant, run+1
 		}
+		// The classes are ordered vowel < consonant < digit < other < edge. The larger of two different classes thus
+		// shows whether the change is between a vowel and a consonant, or between a letter and a digit.
 		if class != previous && max(class, previous) == consonant {
 			c.vowelAlternations++
 		} else if class != previous && max(class, previous) == digit {

@@ -155,6 +155,7 @@ func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (net
 		f.movingResponses++
 	}
 	networks = len(f.networks)
+	// Besides the minimum counts, there must be at least four networks for every five addresses.
 	return networks, moved && f.movingResponses >= fluxAnswers && networks >= fluxNetworks && networks*5 >= len(f.addresses)*4
 }
 
