@@ -154,7 +154,7 @@ func trainingRows(ordinary, words []dnswatch.Name, families [][]dnswatch.Name) (
 
 // boost trains the trees with XGBoost, and checks that package ml computes the same scores from them.
 func boost(python string, rows [][]float32) (ml.Forest, error) {
-	var grown struct {
+	var result struct {
 		ml.Forest
 		Scores []float64
 	}
@@ -170,15 +170,15 @@ func boost(python string, rows [][]float32) (ml.Forest, error) {
 		return ml.Forest{}, fmt.Errorf("run XGBoost (Debian: python3-xgboost): %w", err)
 	}
 	for _, f := range dnswatch.Features {
-		grown.Features = append(grown.Features, f.Name)
+		result.Features = append(result.Features, f.Name)
 	}
-	if err := errors.Join(json.Unmarshal(out, &grown), grown.Check()); err != nil {
+	if err := errors.Join(json.Unmarshal(out, &result), result.Check()); err != nil {
 		return ml.Forest{}, err
 	}
-	for i, theirs := range grown.Scores {
-		if ours := grown.Score(rows[i][2:]); math.Abs(ours-theirs) > 1e-3 {
+	for i, theirs := range result.Scores {
+		if ours := result.Score(rows[i][2:]); math.Abs(ours-theirs) > 1e-3 {
 			return ml.Forest{}, fmt.Errorf("row %d scores %g here and %g in XGBoost", i, ours, theirs)
 		}
 	}
-	return grown.Forest, nil
+	return result.Forest, nil
 }
