@@ -68,12 +68,12 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	if rest == "" {
 		return Date{Time: time.Date(year, midnight.Month(), day, 0, 0, 0, 0, zone)}, nil
 	}
-	since, zone, ok := parseClock(sixDigits.ReplaceAllString(rest, "$1:$2:$3"), zone)
+	sinceMidnight, zone, ok := parseClock(sixDigits.ReplaceAllString(rest, "$1:$2:$3"), zone)
 	if !ok {
 		return Date{}, bad
 	}
 	return Date{
-		time.Date(year, midnight.Month(), day, 0, 0, int(since/time.Second), int(since%time.Second), zone),
+		time.Date(year, midnight.Month(), day, 0, 0, int(sinceMidnight/time.Second), int(sinceMidnight%time.Second), zone),
 		true,
 	}, nil
 }
@@ -112,22 +112,22 @@ func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, b
 	hour := atoiOrZero(m[2])
 	minute := atoiOrZero(m[3] + m[6])
 	second := atoiOrZero(m[4] + m[7])
-	switch half := m[1] + strings.ToLower(m[8]); {
-	case hour == 12 && (half == "am" || half == "上午" || half == "凌晨"):
+	switch dayPart := m[1] + strings.ToLower(m[8]); {
+	case hour == 12 && (dayPart == "am" || dayPart == "上午" || dayPart == "凌晨"):
 		hour = 0
-	case hour == 12 && half == "晚上":
+	case hour == 12 && dayPart == "晚上":
 		hour = 24
-	case hour < 12 && (half == "pm" || half == "下午" || half == "晚上"), hour < 3 && half == "中午":
+	case hour < 12 && (dayPart == "pm" || dayPart == "下午" || dayPart == "晚上"), hour < 3 && dayPart == "中午":
 		hour += 12
 	}
 	fraction, _ := strconv.ParseFloat("0"+m[5], 64) // the pattern has checked it
-	since := time.Duration(hour*3600+minute*60+second)*time.Second + time.Duration(math.Round(fraction*1e9))
+	sinceMidnight := time.Duration(hour*3600+minute*60+second)*time.Second + time.Duration(math.Round(fraction*1e9))
 	if strings.EqualFold(m[9], "CST") && m[10] == "" {
 		zone = chinatime.Zone()
 	} else if m[9]+m[10] != "" {
 		zone = time.FixedZone("", atoiOrZero(m[10]+"1")*(atoiOrZero(m[11])*3600+atoiOrZero(m[12])*60))
 	}
-	return since, zone, minute < 60 && second < 60 && since <= 24*time.Hour && atoiOrZero(m[11]) <= 14
+	return sinceMidnight, zone, minute < 60 && second < 60 && sinceMidnight <= 24*time.Hour && atoiOrZero(m[11]) <= 14
 }
 
 // atoiOrZero parses digits, and returns 0 for an empty string.
@@ -150,8 +150,8 @@ var chineseDigits = strings.NewReplacer("〇", "0", "○", "0", "零", "0", "一
 
 // toArabicNumerals converts 二〇二六 to 2026, and 二十一 to 21.
 func toArabicNumerals(s string) string {
-	tens, ones, counted := strings.Cut(chineseDigits.Replace(s), "十")
-	if !counted {
+	tens, ones, hasTen := strings.Cut(chineseDigits.Replace(s), "十")
+	if !hasTen {
 		return tens
 	}
 	return strconv.Itoa(10*max(atoiOrZero(tens), 1) + atoiOrZero(ones))
