@@ -53,6 +53,7 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 			return Date{}, bad
 		}
 		days, part := math.Modf(n)
+		// Day 0 of spreadsheet serial numbers is 1899-12-30, and the fraction is the time of day.
 		return Date{time.Date(1899, 12, 30+int(days), 0, 0, int(math.Round(part*86400)), 0, zone), part != 0}, nil
 	}
 	year, month, day, rest, ambiguous := splitDate(folded)
@@ -86,6 +87,7 @@ func splitDate(s string) (year, month, day int, rest string, ambiguous bool) {
 		}
 	}
 	if m := yearLast.FindStringSubmatch(s); m != nil {
+		// The larger number is the day. The date is ambiguous if the numbers differ and either could be the month.
 		a, b := atoiOrZero(m[1]), atoiOrZero(m[2])
 		return atoiOrZero(m[3]), min(a, b), max(a, b), m[4], a != b && max(a, b) <= 12
 	}
@@ -109,6 +111,9 @@ func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, b
 	if m == nil {
 		return 0, nil, false
 	}
+	// The groups of clockShape are: 1 the Chinese part of the day; 2 the hour; 3-5 minute, second and fraction in the
+	// colon form; 6-7 minute and second in the Chinese form; 8 am or pm; 9 the zone name; 10-12 the sign, hours and
+	// minutes of the offset. Only one form matches, so concatenating the groups selects the one that is set.
 	hour := atoiOrZero(m[2])
 	minute := atoiOrZero(m[3] + m[6])
 	second := atoiOrZero(m[4] + m[7])
@@ -125,6 +130,7 @@ func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, b
 	if strings.EqualFold(m[9], "CST") && m[10] == "" {
 		zone = chinatime.Zone()
 	} else if m[9]+m[10] != "" {
+		// Appending "1" to the sign gives +1 or -1.
 		zone = time.FixedZone("", atoiOrZero(m[10]+"1")*(atoiOrZero(m[11])*3600+atoiOrZero(m[12])*60))
 	}
 	return sinceMidnight, zone, minute < 60 && second < 60 && sinceMidnight <= 24*time.Hour && atoiOrZero(m[11]) <= 14

@@ -115,6 +115,7 @@ func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int
 var controlReference = regexp.MustCompile(`&#(x0*([0-8bcefBCEF]|1[[:xdigit:]])|0*([0-8]|1[124-9]|2\d|3[01]));`)
 
 func (f *File) parseXML() error {
+	// Limit the attributes of each element by counting the quotes between one "<" and the next.
 	if err := errors.Join(f.checkWidth("<", `"`), f.checkWidth("<", "'")); err != nil {
 		return err
 	}
@@ -146,6 +147,7 @@ func (f *File) xmlContent(dec *xml.Decoder, n *Node, depth int) error {
 		return errTooDeep
 	}
 	var text []byte
+	// So far, the only children are the attributes.
 	attributes := len(n.children)
 	flush := func() {
 		if s := string(bytes.TrimSpace(text)); len(n.children) == attributes {

@@ -32,6 +32,8 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 		Options: table.Options{Fields: f.Fields, Mapping: f.Mapping, RowsMax: f.RowsMax},
 		IsHeader: func(headings []string) bool {
 			ok := isHeader(headings)
+			// Remember the first accepted header or, in a text file, the widest. The headings of the first row replace
+			// it below.
 			if ok && len(headings) > len(first) && f.workbook == nil || ok && first == nil {
 				first = headings
 			}
@@ -50,6 +52,7 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	} else if err != nil {
 		return first != nil, err
 	}
+	// Callers may record state in isHeader, so the last call must be with the chosen header.
 	isHeader(first)
 	f.Root = root
 	for _, skip := range summary.Skipped {
