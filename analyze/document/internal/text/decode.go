@@ -117,6 +117,7 @@ func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
 	} else {
 		order = unicode.LittleEndian
 	}
+	// At least 5% of the code units must be ASCII in one byte order, and more than twice as many as in the other.
 	return order, 20*max(little, big) >= len(sample)/2 && max(little, big) > 2*min(little, big)+1
 }
 
@@ -133,6 +134,7 @@ func isGBKValidAsUTF8(raw []byte) bool {
 		if size != 2 || raw[i] < 0xa1 {
 			return false
 		}
+		// These ranges cover mainly phonetic letters, extended Cyrillic, Armenian and Hebrew.
 		rare = rare || r >= 0x220 && r < 0x2c0 || r >= 0x460 && r < 0x600
 	}
 	return rare
@@ -141,6 +143,7 @@ func isGBKValidAsUTF8(raw []byte) bool {
 // isDamagedUTF8 reports whether raw is UTF-8 with a few stray bytes, rather than Chinese in GB 18030, where invalid
 // UTF-8 bytes are frequent and adjacent.
 func isDamagedUTF8(raw []byte) bool {
+	// Long valid sequences and isolated bad bytes count for UTF-8. Byte patterns of GB 18030 count twice against it.
 	score := 0
 	for i := 0; i < len(raw); {
 		r, size := utf8.DecodeRune(raw[i:])
