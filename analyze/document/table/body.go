@@ -45,8 +45,8 @@ func (sc *scan) newLayout(headings []string) *layout {
 	if sc.IsHeader != nil {
 		l.ambiguityErr = nil // the caller chooses its columns
 	}
-	for field, place := range l.fieldColumns {
-		l.fields[place] = field
+	for field, column := range l.fieldColumns {
+		l.fields[column] = field
 	}
 	for i, heading := range headings {
 		l.columns[i] = -1
@@ -65,7 +65,7 @@ func (sc *scan) readBody(sheet string, s sheetStart) error {
 			sc.summary.recordSkip(sheet, title, SkipTitle)
 		}
 	}
-	l, notes := sc.newLayout(s.headings), false
+	l, afterFooter := sc.newLayout(s.headings), false
 	for r, ok := s.next(); ok; r, ok = s.next() {
 		first := slices.IndexFunc(r.cells, isNonEmpty)
 		switch {
@@ -79,8 +79,8 @@ func (sc *scan) readBody(sheet string, s sheetStart) error {
 		case first == 0 && r.nonEmptyCells() == 1 && len(l.raw) > 1 && strings.Trim(r.cells[0], "0123456789") == "" &&
 			runningNumber.MatchString(text.Heading(l.raw[0])):
 			// This is a pre-numbered row of a form that was never filled in.
-		case isFooter(r, first, notes):
-			notes = true
+		case isFooter(r, first, afterFooter):
+			afterFooter = true
 			sc.summary.recordSkip(sheet, r, SkipFooter)
 		default:
 			if err := sc.addRow(sheet, l, r, s.csv != nil); err != nil {
@@ -129,12 +129,12 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 		return tooManyRows(sc.RowsMax)
 	}
 	row := Row{
-		Sheet:    sheet,
-		Number:   r.number,
-		Fault:    r.fault,
-		Headings: l.renamed,
-		Cells:    r.cells,
-		places:   l.fieldColumns,
+		Sheet:        sheet,
+		Number:       r.number,
+		Fault:        r.fault,
+		Headings:     l.renamed,
+		Cells:        r.cells,
+		fieldColumns: l.fieldColumns,
 	}
 	for i, cell := range r.cells {
 		switch {
@@ -154,11 +154,11 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 			}
 		}
 	}
-	fewer := isCSV && len(r.cells) < len(l.raw)
-	if fewer && r.unterminated && !l.ragged && l.rows > 0 {
+	isShort := isCSV && len(r.cells) < len(l.raw)
+	if isShort && r.unterminated && !l.ragged && l.rows > 0 {
 		row.Fault = cmp.Or(row.Fault, "the file ends in the middle of this row")
 	}
-	l.ragged = l.ragged || fewer
+	l.ragged = l.ragged || isShort
 	l.rows = l.rows + 1
 	return sc.row(row)
 }

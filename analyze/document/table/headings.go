@@ -105,24 +105,24 @@ func (v *vocabulary) join(upper, lower []string) []string {
 
 // assignColumns maps each field to the column whose heading matches best. A tie is an error, and the map then has the
 // first of the tied columns.
-func (v *vocabulary) assignColumns(headings []string) (places map[string]int, err error) {
-	places = map[string]int{}
+func (v *vocabulary) assignColumns(headings []string) (columns map[string]int, err error) {
+	columns = map[string]int{}
 	ties := map[string]int{}
 	for i, heading := range headings {
 		m := v.find(heading)
 		if m.field == "" {
 			continue
 		}
-		at, taken := places[m.field]
+		at, taken := columns[m.field]
 		if penalty := v.find(headings[at]).penalty; !taken || m.penalty < penalty {
-			places[m.field] = i
+			columns[m.field] = i
 			delete(ties, m.field)
 		} else if m.penalty == penalty {
 			ties[m.field] = i
 		}
 	}
 	for _, field := range slices.Sorted(maps.Keys(ties)) {
-		a, b := places[field], ties[field]
+		a, b := columns[field], ties[field]
 		if headings[a] == headings[b] {
 			err = fmt.Errorf("columns %s and %s are both headed %q: rename one, or put tables that stand side by side below each other",
 				columnName(a), columnName(b), headings[a])
@@ -132,5 +132,5 @@ func (v *vocabulary) assignColumns(headings []string) (places map[string]int, er
 			"columns %s (%q) and %s (%q) both stand for %s: rename one, or leave one out with --column HEADING=",
 			columnName(a), headings[a], columnName(b), headings[b], field)
 	}
-	return places, err
+	return columns, err
 }

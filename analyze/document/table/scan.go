@@ -115,27 +115,27 @@ type scan struct {
 
 // Scan calls row for each row of every sheet, and retains none.
 func (s *Source) Scan(o Scanner, row func(Row) error) (Summary, error) {
-	words, err := newVocabulary(o.Options)
+	vocab, err := newVocabulary(o.Options)
 	if err != nil {
 		return Summary{}, err
 	}
-	c := &scan{Scanner: o, vocab: words, row: row}
-	c.summary = Summary{
+	sc := &scan{Scanner: o, vocab: vocab, row: row}
+	sc.summary = Summary{
 		Format:   "csv",
 		Encoding: s.encoding,
 		Fields:   append([]Field{}, o.Fields...),
 		Columns:  []Column{},
 	}
 	if s.sheets == nil {
-		err = c.readCSV(string(s.text))
+		err = sc.readCSV(string(s.text))
 	} else {
-		c.summary.Format = "xlsx"
-		err = c.readSheets(s.sheets)
+		sc.summary.Format = "xlsx"
+		err = sc.readSheets(s.sheets)
 	}
 	if err == nil {
-		err = c.checkMapping()
+		err = sc.checkMapping()
 	}
-	return c.summary, err
+	return sc.summary, err
 }
 
 func (sc *scan) readCSV(all string) error {
@@ -247,7 +247,7 @@ func replayRecords(records []record, next func() (record, bool)) func() (record,
 func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 	var head []record
 	var best sheetStart
-	at, widest := 0, 0
+	bodyStart, widest := 0, 0
 	for len(head) <= titlesMax {
 		r, ok := next()
 		if !ok {
@@ -260,7 +260,7 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 		score, headings, rows := sc.scoreHeadings(head)
 		if score > best.score {
 			best = sheetStart{score: score, titles: head[:len(head)-rows], headings: headings, last: r.number}
-			at = len(head)
+			bodyStart = len(head)
 		} else if best.score == 0 && r.nonEmptyCells() > widest && !r.comment {
 			best.headings = r.cells
 			widest = r.nonEmptyCells()
@@ -269,12 +269,12 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 		// table.
 		if best.score > 0 &&
 			(sc.IsHeader != nil ||
-				len(head) > at && score == 0 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() &&
+				len(head) > bodyStart && score == 0 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() &&
 					best.score > 2) {
 			break
 		}
 	}
-	best.next = replayRecords(head[at:], next)
+	best.next = replayRecords(head[bodyStart:], next)
 	return best
 }
 
@@ -283,8 +283,8 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows int) {
 	r := head[len(head)-1]
 	if sc.IsHeader != nil {
-		alone := len(r.cells) == 1 && (r.comment || strings.ContainsAny(r.cells[0], ",;\t|，"))
-		if r.fault != "" || alone || r.comment && !r.aboveRows || !sc.IsHeader(sc.rename(r.cells)) {
+		singleCell := len(r.cells) == 1 && (r.comment || strings.ContainsAny(r.cells[0], ",;\t|，"))
+		if r.fault != "" || singleCell || r.comment && !r.aboveRows || !sc.IsHeader(sc.rename(r.cells)) {
 			return 0, nil, 0
 		}
 		return 1, r.cells, 1

@@ -78,24 +78,24 @@ type Row struct {
 	Number int    // as numbered in a spreadsheet
 	Fault  string // why its cells cannot be trusted; "" if they can
 
-	Headings []string // without "*" and the like; shared by the rows below them
-	Cells    []string // without outer spaces; there may be fewer or more than headings
-	places   map[string]int
+	Headings     []string // without "*" and the like; shared by the rows below them
+	Cells        []string // without outer spaces; there may be fewer or more than headings
+	fieldColumns map[string]int
 }
 
 // Cell returns the text of a field, and whether the row's sheet has a column for it.
 func (r Row) Cell(field string) (cell string, hasColumn bool) {
-	place, ok := r.places[field]
-	if !ok || place >= len(r.Cells) {
+	column, ok := r.fieldColumns[field]
+	if !ok || column >= len(r.Cells) {
 		return "", ok
 	}
-	return r.Cells[place], true
+	return r.Cells[column], true
 }
 
 // Heading returns the heading that the file has for a field, "" if it has none.
 func (r Row) Heading(field string) string {
-	if place, ok := r.places[field]; ok {
-		return r.Headings[place]
+	if column, ok := r.fieldColumns[field]; ok {
+		return r.Headings[column]
 	}
 	return ""
 }

@@ -85,9 +85,9 @@ func checkParts(data []byte) error {
 				"%w: unpacked, the workbook has more than %d MiB; split it, remove its pictures, or save it as CSV",
 				ErrTooLarge, UnpackedMax>>20)
 		}
-		cells := path.Dir(name) == "xl/worksheets" || strings.HasPrefix(name, "xl/sheet") || name == sharedStrings
+		holdsCells := path.Dir(name) == "xl/worksheets" || strings.HasPrefix(name, "xl/sheet") || name == sharedStrings
 		if markup := strings.HasSuffix(name, ".xml") ||
-			strings.HasSuffix(name, ".rels"); markup && !cells && f.UncompressedSize64 > partBytesMax {
+			strings.HasSuffix(name, ".rels"); markup && !holdsCells && f.UncompressedSize64 > partBytesMax {
 			return fmt.Errorf("%w: part %.60q of the workbook has more than %d MiB; save it as CSV", ErrTooLarge,
 				f.Name, partBytesMax>>20)
 		}
@@ -153,13 +153,13 @@ func (w *workbook) sheetParts() ([][]byte, error) {
 func (w *workbook) checkSize(parts [][]byte) (err error) {
 	rows := 0
 	for _, part := range parts {
-		own := 0
+		sheetRows := 0
 		for row := range bytes.SplitSeq(part, []byte("</row>")) {
 			if bytes.Contains(row, []byte("</v>")) || bytes.Contains(row, []byte("</is>")) {
-				own++
+				sheetRows++
 			}
 		}
-		rows += max(own-1, 0) // without the headings; titles count
+		rows += max(sheetRows-1, 0) // without the headings; titles count
 	}
 	if rows > w.maxRows {
 		return tooManyRows(w.maxRows)
@@ -168,7 +168,7 @@ func (w *workbook) checkSize(parts [][]byte) (err error) {
 	if bytes.Count(shared, []byte("<")) > tagsMax {
 		return fmt.Errorf("%w: the workbook has more than a million different texts; split it", ErrTooLarge)
 	}
-	w.sharedStringCount, err = countTexts(shared)
+	w.sharedStringCount, err = countSharedStrings(shared)
 	return err
 }
 
@@ -182,7 +182,7 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 		return nil, errDamaged
 	}
 	var records []record
-	var merging []merged
+	var merging []mergedCell
 	for number := 1; rows.Next(); number++ {
 		cells, err := rows.Columns(excelize.Options{RawCellValue: true})
 		if err != nil {
@@ -194,9 +194,9 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 			}
 			cells[i] = normalizeCell(strings.ReplaceAll(cell, "\r\n", "\n"))
 		}
-		own := slices.ContainsFunc(cells, isNonEmpty) // a row with only merged cells repeats the one above
+		hasOwnCells := slices.ContainsFunc(cells, isNonEmpty) // a row with only merged cells repeats the one above
 		cells, merging = fillMerged(cells, number, append(merging, found.merged[number]...))
-		if !own {
+		if !hasOwnCells {
 			continue
 		}
 		for _, cell := range cells {
@@ -214,14 +214,14 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 	return records, nil
 }
 
-// merged is a cell that spans rows. Merges across columns are not filled, because they are titles or notes.
-type merged struct {
+// mergedCell is a cell that spans rows. Merges across columns are not filled, because they are titles or notes.
+type mergedCell struct {
 	column, first, last int
 	text                string
 }
 
 // fillMerged copies merged cells into a row, and returns those that continue below it.
-func fillMerged(cells []string, number int, merging []merged) ([]string, []merged) {
+func fillMerged(cells []string, number int, merging []mergedCell) ([]string, []mergedCell) {
 	for i, m := range merging {
 		switch {
 		case m.first == number && m.column < len(cells):
@@ -231,6 +231,6 @@ func fillMerged(cells []string, number int, merging []merged) ([]string, []merge
 			cells[m.column] = m.text
 		}
 	}
-	merging = slices.DeleteFunc(merging, func(m merged) bool { return m.last <= number })
+	merging = slices.DeleteFunc(merging, func(m mergedCell) bool { return m.last <= number })
 	return cells, merging[:min(len(merging), ColumnsMax)] // more would overlap
 }

@@ -28,8 +28,8 @@ const textBytesMax = 128 << 10
 type position struct{ row, column int } // row from 1, column from 0
 
 type survey struct {
-	displayed map[position]string // cells whose displayed text differs from the raw value
-	merged    map[int][]merged    // by their first row
+	displayed map[position]string  // cells whose displayed text differs from the raw value
+	merged    map[int][]mergedCell // by their first row
 }
 
 // cell is the state of the cell being surveyed.
@@ -77,7 +77,7 @@ func walk(part []byte, each func(xml.Token) error) error {
 
 var errLongCell = fmt.Errorf("%w: a cell has more than %d KiB", ErrTooLarge, textBytesMax>>10)
 
-func countTexts(part []byte) (count int, err error) {
+func countSharedStrings(part []byte) (count int, err error) {
 	size := 0
 	err = walk(part, func(token xml.Token) error {
 		if e, ok := token.(xml.StartElement); ok && e.Name.Local == "si" {
@@ -94,7 +94,7 @@ func countTexts(part []byte) (count int, err error) {
 }
 
 func (w *workbook) survey(part []byte) (survey, error) {
-	s := survey{displayed: map[position]string{}, merged: map[int][]merged{}}
+	s := survey{displayed: map[position]string{}, merged: map[int][]mergedCell{}}
 	var c cell
 	inValue := false
 	err := walk(part, func(token xml.Token) error {
@@ -149,7 +149,7 @@ func (s *survey) startElement(e xml.StartElement, c *cell) error {
 		column, first, err := excelize.CellNameToCoordinates(from)
 		_, last, errTo := excelize.CellNameToCoordinates(to)
 		if err == nil && errTo == nil && last > first && column <= ColumnsMax && len(s.merged[first]) < ColumnsMax {
-			s.merged[first] = append(s.merged[first], merged{column: column - 1, first: first, last: last})
+			s.merged[first] = append(s.merged[first], mergedCell{column: column - 1, first: first, last: last})
 		}
 	}
 	return nil
@@ -200,8 +200,8 @@ func (w *workbook) format(style int) numberFormat {
 	id := *styles.CellXfs.Xf[style].NumFmtID
 	f.date = 14 <= id && id <= 22 || 27 <= id && id <= 36 || 50 <= id && id <= 58 // ECMA-376 part 1, 18.8.30
 	for i := 0; styles.NumFmts != nil && i < len(styles.NumFmts.NumFmt); i++ {
-		if own := styles.NumFmts.NumFmt[i]; own.NumFmtID == id {
-			code := literal.ReplaceAllString(own.FormatCode, "")
+		if custom := styles.NumFmts.NumFmt[i]; custom.NumFmtID == id {
+			code := literal.ReplaceAllString(custom.FormatCode, "")
 			f.date = strings.ContainsAny(code, "ydhYDH")
 			if strings.Trim(code, "0") == "" {
 				f.digits = min(len(code), 32)
@@ -222,11 +222,11 @@ func (w *workbook) formatNumber(n float64, style int) string {
 		digits := strconv.FormatFloat(n, 'f', -1, 64)
 		return strings.Repeat("0", max(0, f.digits-len(digits))) + digits
 	}
-	days, part := math.Modf(n)
+	days, dayFraction := math.Modf(n)
 	if settings := w.file.WorkBook.WorkbookPr; settings != nil && settings.Date1904 {
 		days += 1462
 	}
-	at := time.Date(1899, 12, 30+int(days), 0, 0, int(math.Round(part*86400)), 0, time.UTC)
+	at := time.Date(1899, 12, 30+int(days), 0, 0, int(math.Round(dayFraction*86400)), 0, time.UTC)
 	if n < 1 {
 		return strings.TrimSuffix(at.Format(time.TimeOnly), ":00")
 	}
