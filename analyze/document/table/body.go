@@ -19,6 +19,7 @@ var (
 
 // layout is a row of headings and the column mapping derived from it.
 type layout struct {
+	// raw holds the headings as written, and renamed holds them as the caller sees them.
 	raw, renamed []string
 	keys         map[string]bool // normalized headings, to recognize a repeated heading row
 	fieldColumns map[string]int
@@ -111,8 +112,11 @@ func (sc *scan) isHeadingRow(l *layout, r record, first int) bool {
 	return 2*hits > filled
 }
 
+// isFooter reports whether r is a total, a note or a signature line. first is the index of its first non-empty cell.
+// After such a row (afterNote), a single numbered cell also counts, because it continues the note.
 func isFooter(r record, first int, afterNote bool) bool {
 	cell := r.cells[first]
+	// Fast path: an ASCII footer begins with "grand total", "subtotal", "total", "note" or a parenthesis.
 	if cell[0] < 0x80 && !afterNote && !strings.ContainsAny(cell[:1], "gGsStTnN(") {
 		return false
 	}
@@ -120,6 +124,8 @@ func isFooter(r record, first int, afterNote bool) bool {
 	return footer.MatchString(cell) || afterNote && r.nonEmptyCells() == 1 && numberedNote.MatchString(cell)
 }
 
+// addRow passes a data row to the caller. It records example values, and sets the row's Fault if its cells may be
+// misread.
 func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 	if l.ambiguityErr != nil {
 		return l.ambiguityErr

@@ -67,6 +67,8 @@ func (c *csvReader) beginsWithRow(s string) bool {
 }
 
 // readQuoted reads a record that contains quotes. line is its first line, and after is the text that follows that line.
+// It tries four readings in order: strict quoting, lazy quoting within the line, lazy quoting across lines, and
+// splitting at every separator. The last two report QuoteFault.
 func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault string) {
 	cells, rest, ok := c.split(c.rest, false)
 	if ok && (len(rest) == len(after) || !c.looksLikeTwoRows(line, after)) {
@@ -124,6 +126,8 @@ func (c *csvReader) split(s string, lazy bool) (cells []string, rest string, ok 
 	return cells, "", false
 }
 
+// untilQuote reads a quoted cell from s, which starts after the opening quote. The closing quote must be followed by a
+// separator or the end of the record.
 func (c *csvReader) untilQuote(s string, lazy bool) (cell, rest string, ok bool) {
 	for at := 0; ; at++ {
 		i := strings.IndexByte(s[at:], '"')

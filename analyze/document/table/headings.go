@@ -67,6 +67,7 @@ func (v *vocabulary) find(heading string) match {
 	}
 	if at := strings.IndexAny(key, "(【["); at > 0 {
 		m := v.known[key[:at]]
+		// The added penalty ranks this match below every exact one.
 		return match{m.field, m.penalty + 1000}
 	}
 	return match{}

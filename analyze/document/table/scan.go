@@ -90,13 +90,15 @@ func (s *Source) Text() []byte {
 type Scanner struct {
 	Options // a RowsMax of 0 means no limit
 
-	// IsHeader, if set, is for program output. The first row that it accepts holds the headings, which may be in a
-	// comment, and other lines that begin with # are comments. Headings are renamed by Mapping, and Fields only
+	// IsHeader is set for tables that a program exported. The first row that it accepts holds the headings, which may
+	// be in a comment, and other lines that begin with # are comments. Headings are renamed by Mapping, and Fields only
 	// describe them. If IsHeader is nil, the headings are the row that names the most Fields.
 	IsHeader func(headings []string) bool
 }
 
-// sheetStart describes the headings of a sheet and where its rows begin.
+// sheetStart describes the headings of a sheet and where its rows begin. score is the number of known fields that the
+// headings name (1 if IsHeader accepted them), and 0 if none were found. titles are the rows above the headings, and
+// next yields the rows below.
 type sheetStart struct {
 	score    int
 	titles   []record
@@ -226,6 +228,8 @@ func (sc *scan) isSameTable(s, best sheetStart) bool {
 			required++
 		}
 	}
+	// The sheet has all the required columns of best. It must have two of them, or name at least half as many fields as
+	// best.
 	return required > 1 || 2*s.score >= best.score
 }
 
@@ -243,7 +247,8 @@ func replayRecords(records []record, next func() (record, bool)) func() (record,
 	}
 }
 
-// findHeadings reads only as far as needed. If the score is 0, the headings are merely the cells of the widest row.
+// findHeadings finds the row that scores best as headings, and reads only as far as needed. If the score is 0, the
+// headings are merely the cells of the widest row.
 func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 	var head []record
 	var best sheetStart
@@ -283,6 +288,8 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows int) {
 	r := head[len(head)-1]
 	if sc.IsHeader != nil {
+		// A single cell is not a heading row if it is a comment, or if it contains a separator and so was split with
+		// the wrong one.
 		singleCell := len(r.cells) == 1 && (r.comment || strings.ContainsAny(r.cells[0], ",;\t|，"))
 		if r.fault != "" || singleCell || r.comment && !r.aboveRows || !sc.IsHeader(sc.rename(r.cells)) {
 			return 0, nil, 0

@@ -214,7 +214,8 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 	return records, nil
 }
 
-// mergedCell is a cell that spans rows. Merges across columns are not filled, because they are titles or notes.
+// mergedCell is a cell that spans the rows from first to last. Merges across columns are not filled, because they are
+// titles or notes.
 type mergedCell struct {
 	column, first, last int
 	text                string

@@ -155,6 +155,8 @@ func (s *survey) startElement(e xml.StartElement, c *cell) error {
 	return nil
 }
 
+// endCell validates a finished cell, and records its displayed text if that differs from the raw value. The cell kinds
+// are "s" (shared string), "b" (boolean), "n" or empty (number), and "str" (text result of a formula).
 func (w *workbook) endCell(s *survey, c *cell) error {
 	switch {
 	case len(c.value) == 0 && !c.formula:
@@ -198,7 +200,7 @@ func (w *workbook) format(style int) numberFormat {
 		return f
 	}
 	id := *styles.CellXfs.Xf[style].NumFmtID
-	f.date = 14 <= id && id <= 22 || 27 <= id && id <= 36 || 50 <= id && id <= 58 // ECMA-376 part 1, 18.8.30
+	f.date = 14 <= id && id <= 22 || 27 <= id && id <= 36 || 50 <= id && id <= 58 // built-in date formats, from ECMA-376 part 1, 18.8.30
 	for i := 0; styles.NumFmts != nil && i < len(styles.NumFmts.NumFmt); i++ {
 		if custom := styles.NumFmts.NumFmt[i]; custom.NumFmtID == id {
 			code := literal.ReplaceAllString(custom.FormatCode, "")
@@ -222,6 +224,7 @@ func (w *workbook) formatNumber(n float64, style int) string {
 		digits := strconv.FormatFloat(n, 'f', -1, 64)
 		return strings.Repeat("0", max(0, f.digits-len(digits))) + digits
 	}
+	// A date is a number of days since 1899-12-30. The 1904 date system starts 1462 days later.
 	days, dayFraction := math.Modf(n)
 	if settings := w.file.WorkBook.WorkbookPr; settings != nil && settings.Date1904 {
 		days += 1462
