@@ -102,6 +102,7 @@ func Table(seed uint64, rows [][]string, o Options) (file []byte, form string) {
 	return file, w.form()
 }
 
+// respell rewrites headings and cells in place, in ways that keep their meaning.
 func (w *writer) respell(rows [][]string, o Options) {
 	translate, mark := len(o.Fields) > 0 && w.chance(3, "other language"), w.chance(4, "marked headings")
 	for i, heading := range rows[0] {
@@ -209,6 +210,7 @@ func (w *writer) workbook(rows [][]string) []byte {
 				name := must(excelize.CoordinatesToCellName(j+1, i+1))
 				var value any = cell
 				if day, err := time.Parse(time.DateOnly, cell); typed && err == nil {
+					// 25569 is Excel's day number for 1970-01-01.
 					value = int(day.Unix()/86400) + 25569
 					check(f.SetCellStyle(sheet, name, name, dateStyle))
 				} else if typed && plainNumber.MatchString(cell) {
