@@ -118,7 +118,8 @@ type Worker struct {
 	gate       func()
 }
 
-// Gate makes detectors that share counts between workers call wait first, see signature.Worker.Gate.
+// Gate sets a function that detectors call before they use counts that are shared between workers. See
+// signature.Worker.Gate.
 func (w *Worker) Gate(wait func()) {
 	w.gate = wait
 	w.propagateGate()
