@@ -94,9 +94,9 @@ type eventEvaluator struct {
 // NewEventEvaluator returns an evaluator that matches indicators against logs from other systems, and patterns and mail
 // senders against all events. The node's own traffic has already been matched by a Detector.
 func NewEventEvaluator(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
-	j := &eventEvaluator{places: Places(), patterns: patterns, emit: emit}
-	j.seek = Seeker{In: in, Found: j.hits.add}
-	return j
+	ee := &eventEvaluator{places: Places(), patterns: patterns, emit: emit}
+	ee.seek = Seeker{In: in, Found: ee.hits.add}
+	return ee
 }
 
 // Event implements engine.EventEvaluator.
@@ -107,7 +107,7 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 		}
 	}
 	ee.seek.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
-	ee.patterns().step(e, &ee.event, func(text string) { ee.seek.try(Pattern, []byte(text)) })
+	ee.patterns().evaluate(e, &ee.event, func(text string) { ee.seek.try(Pattern, []byte(text)) })
 	for _, h := range ee.hits {
 		seen, _, _ := strings.Cut(h.seen, "?") // a query may hold a password, and alerts are sent to the sites above
 		a := h.Alert(e.When(), seen)

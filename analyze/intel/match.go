@@ -21,10 +21,10 @@ import (
 )
 
 // Detector looks for indicators in traffic.
-type Detector struct{ in Finder }
+type Detector struct{ finder Finder }
 
 // NewDetector makes a detector for an engine.
-func NewDetector(in Finder) *Detector { return &Detector{in: in} }
+func NewDetector(in Finder) *Detector { return &Detector{finder: in} }
 
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return alert.Intel }
@@ -32,7 +32,7 @@ func (d *Detector) Name() string { return alert.Intel }
 // NewInspector implements engine.Detector.
 func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	in := &inspector{emit: emit}
-	in.seek = Seeker{In: d.in, Found: in.hits.add, key: make([]byte, 0, 4096)}
+	in.seek = Seeker{In: d.finder, Found: in.hits.add, key: make([]byte, 0, 4096)}
 	return in
 }
 

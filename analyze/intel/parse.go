@@ -90,15 +90,15 @@ func parseLine(line string) (x *Indicator, column int, err error) {
 	if len(list) == 0 {
 		return nil, 0, nil
 	}
-	kind := kindCount
-	for k, name := range kindNames[:kindCount] {
+	kind := listKindCount
+	for k, name := range kindNames[:listKindCount] {
 		if strings.EqualFold(list[0], name) {
 			kind = Kind(k)
 		}
 	}
-	if kind == kindCount {
+	if kind == listKindCount {
 		return nil, columns[0], fmt.Errorf("type %q is not one of %s", list[0],
-			strings.Join(kindNames[:kindCount], ", "))
+			strings.Join(kindNames[:listKindCount], ", "))
 	}
 	if len(list) < 2 {
 		return nil, columns[0] + len(list[0]), fmt.Errorf("%s without a value", kind)

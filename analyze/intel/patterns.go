@@ -188,13 +188,13 @@ type activePattern struct {
 func (p *Patterns) With(texts []string) (next *Patterns, dropped int) {
 	p = cmp.Or(p, &Patterns{began: time.Now(), skipped: new(atomic.Uint64)})
 	known := map[string]*activePattern{}
-	for _, w := range p.all {
-		known[w.text] = w
+	for _, active := range p.all {
+		known[active.text] = active
 	}
 	next = &Patterns{began: p.began, skipped: p.skipped}
 	for _, text := range texts[:min(len(texts), PatternsMax)] {
-		if w := known[text]; w != nil {
-			next.all = append(next.all, w)
+		if active := known[text]; active != nil {
+			next.all = append(next.all, active)
 		} else if m, err := CompilePattern(text); err == nil {
 			next.all = append(next.all, &activePattern{text: text, matcher: m, trails: map[string]*pattern.Trail{}})
 		}
@@ -202,29 +202,29 @@ func (p *Patterns) With(texts []string) (next *Patterns, dropped int) {
 	return next, len(texts) - len(next.all)
 }
 
-func (p *Patterns) step(e *event.Event, o *eventView, fulfilled func(text string)) {
+func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text string)) {
 	if p == nil || len(p.all) == 0 {
 		return
 	}
-	o.event = e
-	clear(o.read[:])
+	view.event = e
+	clear(view.read[:])
 	now := time.Since(p.began)
-	for _, w := range p.all {
-		if w.budget.isExhausted(now) {
+	for _, active := range p.all {
+		if active.budget.isExhausted(now) {
 			p.skipped.Add(1)
 			continue
 		}
-		if fits := w.matcher.Fits(o); fits != 0 &&
-			w.step(cmp.Or(e.Text(event.SourceIP), e.Text(event.HostName)), e.When(), fits) {
-			fulfilled(w.text)
+		if fits := active.matcher.Fits(view); fits != 0 &&
+			active.observe(cmp.Or(e.Text(event.SourceIP), e.Text(event.HostName)), e.When(), fits) {
+			fulfilled(active.text)
 		}
 		before := now
 		now = time.Since(p.began)
-		o.budget.charge(&w.budget, len(p.all), before, now)
+		view.budget.charge(&active.budget, len(p.all), before, now)
 	}
 }
 
-func (p *activePattern) step(host string, at time.Time, fits pattern.Fits) bool {
+func (p *activePattern) observe(host string, at time.Time, fits pattern.Fits) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.trails[host] == nil {

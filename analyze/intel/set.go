@@ -29,8 +29,8 @@ const (
 	Kinds   // how many there are
 )
 
-// kindCount is the number of kinds that a list can hold. The others occur only in the intelligence store.
-const kindCount = IPPort
+// listKindCount is the number of kinds that a list can hold. The others occur only in the intelligence store.
+const listKindCount = IPPort
 
 // kindNames is indexed by Kind and never written.
 var kindNames = [Kinds]string{
@@ -81,7 +81,7 @@ type network struct {
 
 func newSet() *Set {
 	s := &Set{ips: map[netip.Addr]*Indicator{}}
-	for k := Domain; k < kindCount; k++ {
+	for k := Domain; k < listKindCount; k++ {
 		s.texts[k] = map[string]*Indicator{}
 	}
 	return s
