@@ -101,6 +101,7 @@ func NewEventEvaluator(in Finder, patterns func() *Patterns, emit func(*alert.Al
 
 // Event implements engine.EventEvaluator.
 func (ee *eventEvaluator) Event(e *event.Event) {
+	// Skip the node's own traffic events, which have no Sender. A Detector has already matched them.
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
 		for _, p := range ee.places {
 			ee.seek.At(p, e)

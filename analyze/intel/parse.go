@@ -148,6 +148,7 @@ func (i *Indicator) setField(word string) error {
 	return nil
 }
 
+// normalize validates a value and returns its canonical form. The only kind that the switch does not handle is JA4.
 func normalize(kind Kind, text string) (string, error) {
 	switch kind {
 	case IP:

@@ -28,7 +28,8 @@ type property struct {
 
 func newProperty(paths string, fields ...event.Name) property { return property{paths, fields} }
 
-// properties maps STIX object paths to event fields. It is read-only.
+// properties maps STIX object paths to event fields. It is read-only. The order of the first three rows must match the
+// constants below.
 var properties = [...]property{
 	newProperty("url:value", event.URLFull),
 	newProperty("network-traffic:src_ref.type", event.SourceIP),
@@ -90,7 +91,8 @@ var properties = [...]property{
 
 const httpRequestPrefix = "network-traffic:extensions.http-request-ext.request_"
 
-// Indexes of the first properties, which are computed rather than read from a field.
+// These are the indexes of the first three properties, whose values eventView.Values derives instead of copying them
+// from a field.
 const (
 	fullURL = iota
 	sourceType
@@ -178,7 +180,7 @@ type activePattern struct {
 	budget  patternBudget
 
 	mu     sync.Mutex
-	trails map[string]*pattern.Trail // by host
+	trails map[string]*pattern.Trail // partial matches, by host
 	minute time.Time
 	hits   int // in that minute
 }
@@ -202,6 +204,7 @@ func (p *Patterns) With(texts []string) (next *Patterns, dropped int) {
 	return next, len(texts) - len(next.all)
 }
 
+// evaluate runs every pattern that has time budget left on e, and calls fulfilled for each one that e completes.
 func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text string)) {
 	if p == nil || len(p.all) == 0 {
 		return
@@ -214,6 +217,7 @@ func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text
 			p.skipped.Add(1)
 			continue
 		}
+		// fits has a bit for each bracketed part of the pattern that the event matches.
 		if fits := active.matcher.Fits(view); fits != 0 &&
 			active.observe(cmp.Or(e.Text(event.SourceIP), e.Text(event.HostName)), e.When(), fits) {
 			fulfilled(active.text)
@@ -224,6 +228,8 @@ func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text
 	}
 }
 
+// observe adds an observation to the host's partial match. It reports whether that completes the pattern and the hit is
+// within maxHitsPerMinute.
 func (p *activePattern) observe(host string, at time.Time, fits pattern.Fits) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -27,7 +27,8 @@ type Seeker struct {
 	key []byte
 }
 
-// try looks up one value, and reports whether the search is over.
+// try looks up one value and passes a hit to Found, with the concatenation of seen as the observed text. It reports
+// whether the search is over, which it is after a hit that is not Weak.
 func (s *Seeker) try(k Kind, value []byte, seen ...[]byte) bool {
 	x := s.In.Find(k, value)
 	if x != nil {
@@ -67,6 +68,8 @@ func (s *Seeker) Name(name []byte, port uint16) {
 	}
 }
 
+// tryDomains looks up name and each of its parent domains except the top-level one. It reports whether the search is
+// over.
 func (s *Seeker) tryDomains(k Kind, name, seen []byte) bool {
 	for {
 		dot := bytes.IndexByte(name, '.')
@@ -77,7 +80,8 @@ func (s *Seeker) tryDomains(k Kind, name, seen []byte) bool {
 	}
 }
 
-// Request looks up a URL, then its host. host has no port, and uri is as it was sent.
+// Request looks up a URL with its port, then without it, and then the host alone. It stops at the first hit that is not
+// Weak. host has no port, and uri is as it was sent.
 func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
 	if s.In.Count(URL) == 0 || len(host) == 0 || (port == 0 || !s.tryURL(host, port, uri)) && !s.tryURL(host, 0, uri) {
 		s.Name(host, port)
