@@ -134,14 +134,14 @@ type reader struct {
 
 // split splits a pattern at its ORs, because plain values need only one lookup, and only the rest has to be evaluated.
 func (r *reader) split(e pattern.Expr) (all []threat.Observable) {
-	either, _ := e.(pattern.Join)
-	brackets, inside := e.(pattern.Observation)
-	if inside {
-		either, _ = brackets.Of.(pattern.Join)
+	join, _ := e.(pattern.Join)
+	brackets, isBracketed := e.(pattern.Observation)
+	if isBracketed {
+		join, _ = brackets.Of.(pattern.Join)
 	}
-	if either.Op == "OR" {
-		for _, term := range either.Terms {
-			if inside {
+	if join.Op == "OR" {
+		for _, term := range join.Terms {
+			if isBracketed {
 				term = pattern.Observation{Of: term}
 			}
 			all = append(all, r.split(term)...)
@@ -257,7 +257,7 @@ x_library_type x_stage x_family x_actor x_platform`)
 
 // fillFrom fills empty fields from related objects, and returns their hints about the threat type.
 func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
-	event := ""
+	reportName := ""
 	for _, o := range objects {
 		name := threat.Brief(o.Text("name"))
 		switch {
@@ -268,7 +268,7 @@ func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 		case o.Type() == "software":
 			p.Platform = cmp.Or(p.Platform, name)
 		case o.Type() == "report":
-			event = cmp.Or(event, name)
+			reportName = cmp.Or(reportName, name)
 		}
 		if phases, _ := o["kill_chain_phases"].([]any); len(phases) > 0 {
 			phase, _ := phases[0].(map[string]any)
@@ -282,7 +282,7 @@ func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 			hints += " " + firstOf(o, "malware_types") + " " + firstOf(o, "threat_actor_types")
 		}
 	}
-	p.Actor = cmp.Or(p.Actor, event)
+	p.Actor = cmp.Or(p.Actor, reportName)
 	return hints + " " + p.Actor
 }
 

@@ -58,12 +58,12 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 	slices.SortStableFunc(voices, func(a, b Voice) int { return b.Weight - a.Weight })
 	pMaliciousFalse := 1.0
 	pBenignFalse := 1.0
-	forEver := false
+	neverExpires := false
 	for i := range voices {
 		v := &voices[i]
 		if !v.Benign && v.Confidence > 0 {
 			end := v.Expires()
-			forEver = forEver || end.IsZero()
+			neverExpires = neverExpires || end.IsZero()
 			if end.After(s.Expires) {
 				s.Expires = end
 			}
@@ -79,7 +79,7 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 			pMaliciousFalse *= pFalse
 		}
 	}
-	if forEver {
+	if neverExpires {
 		s.Expires = time.Time{}
 	}
 	confidence = int(math.Round(100 * (1 - pMaliciousFalse) * pBenignFalse))
@@ -141,9 +141,9 @@ const (
 // EffectiveTLP returns the strictest of TLP and the sharing marks among the tags. Users put marks in tags, and stored
 // claims may have them there.
 func (p *Profile) EffectiveTLP() string {
-	light := p.TLP
+	tlp := p.TLP
 	for _, tag := range p.Tags {
-		light = threat.Stricter(light, threat.MarkOfTag(tag))
+		tlp = threat.Stricter(tlp, threat.MarkOfTag(tag))
 	}
-	return light
+	return tlp
 }
