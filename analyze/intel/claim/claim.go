@@ -23,17 +23,20 @@ type Profile struct {
 	Description string   `json:"description,omitempty" maxLength:"500"`
 	Tags        []string `json:"tags,omitempty" maxItems:"16"`
 	TLP         string   `json:"tlp,omitempty" enum:",tlp:clear,tlp:white,tlp:green,tlp:amber,tlp:amber+strict,tlp:red"`
-	Confidence  int      `json:"confidence,omitempty" minimum:"0" maximum:"100" doc:"0: it only adds words to what others say"`
-	Severity    int      `json:"severity,omitempty" minimum:"0" maximum:"4" doc:"1 is the worst"`
-	Benign      bool     `json:"benign,omitempty" doc:"the value is said to be harmless"`
-	Revoked     bool     `json:"revoked,omitempty" doc:"the source takes back what it has said"`
+	// A Confidence of 0 contributes only descriptive fields, and does not affect the combined confidence.
+	Confidence int  `json:"confidence,omitempty" minimum:"0" maximum:"100" doc:"0: it only adds words to what others say"`
+	Severity   int  `json:"severity,omitempty" minimum:"0" maximum:"4" doc:"1 is the worst"`
+	Benign     bool `json:"benign,omitempty" doc:"the value is said to be harmless"`
+	Revoked    bool `json:"revoked,omitempty" doc:"the source takes back what it has said"`
 }
 
 // Claim is one source's statement about one value.
 type Claim struct {
 	Value string `json:"value" maxLength:"4096"`
 	Profile
-	Seen  time.Time `json:"seen,omitzero" doc:"when the source last stood for it"`
+	// Seen is the time at which the source last asserted the claim.
+	Seen time.Time `json:"seen,omitzero" doc:"when the source last stood for it"`
+	// Until is the expiry time. If it is zero, the default lifetime of the kind applies; see Expires.
 	Until time.Time `json:"until,omitzero" doc:"none: as long as values of its kind live"`
 }
 

@@ -41,6 +41,7 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 	if c.Kind != KindPattern {
 		o["pattern"] = threat.AnyOf(c.Observable())
 	}
+	// The start of validity must not be after version, and must be before Until.
 	since := slices.MinFunc([]time.Time{
 		c.Seen, version, cmp.Or(c.Until, version.Add(time.Second)).Add(-time.Second),
 	}, time.Time.Compare)
@@ -97,6 +98,7 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 				Seen:    cmp.Or(o.Time(lastSeen), o.Time("modified")),
 				Until:   o.Time("valid_until"),
 			}
+			// Treat the time as unknown if it is just the time of reading, or more than a day in the future.
 			if one.Seen.Equal(c.Now) || one.Seen.After(c.Now.Add(Day)) {
 				one.Seen = time.Time{}
 			}
@@ -173,6 +175,7 @@ func (r *reader) link(id string, to threat.Object) {
 	}
 }
 
+// indexRelations fills r.related from relationships and from objects that list members, such as reports.
 func (r *reader) indexRelations() {
 	for _, o := range r.Objects {
 		source := r.Get(o.Text("source_ref"))
@@ -186,7 +189,8 @@ func (r *reader) indexRelations() {
 	for _, o := range r.Objects {
 		members := o.Texts("object_refs")
 		context := []threat.Object{o}
-		// if a report names two, it is unclear which is meant
+		// The members of a report are linked to the report, and to its actor and its malware family. If it names two
+		// actors or two families, it is unclear which is meant, so neither is linked.
 		for _, is := range []func(threat.Object) bool{isActor, isFamily} {
 			if named := slices.DeleteFunc(slices.Clone(members), func(id string) bool {
 				return !is(r.Get(id))

@@ -12,7 +12,8 @@ import (
 // ManualSource is the source name of claims that users entered manually.
 const ManualSource = "hand"
 
-// Voice is a claim together with its source, the trust in that source, and its weight.
+// Voice is one source's claim about a value, together with the trust in that source and the resulting weight. Site is
+// the site at which the source is configured. Trust and Weight range from 0 to 100.
 type Voice struct {
 	Claim
 	Site   string `json:"site" doc:"that has the source"`
@@ -25,7 +26,7 @@ type Voice struct {
 const (
 	Active    = "active"    // a hit raises an alert
 	Watched   = "watched"   // a hit is only counted
-	Held      = "held"      // held back by a guard
+	Held      = "held"      // suppressed by a guard against false positives
 	Dismissed = "dismissed" // considered harmless
 	Expired   = "expired"
 )
@@ -69,8 +70,10 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 			}
 		}
 		switch pFalse := 1 - float64(v.Weight)/100; {
+		// Only the heaviest claim of each source counts, but all manual claims do.
 		case v.Source != ManualSource &&
 			slices.ContainsFunc(voices[:i], func(o Voice) bool { return o.Source == v.Source }):
+		// A user's statement that the value is benign overrides all other sources.
 		case v.Benign && v.Source == ManualSource && v.Weight > 0:
 			pBenignFalse = 0
 		case v.Benign:
