@@ -120,7 +120,7 @@ func checkSize(text []byte) error {
 		}
 		return nil
 	}
-	commas, quoted := 0, false
+	values, quoted := 0, false
 	depth, members := 0, 0 // the objects of a bundle
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
@@ -130,9 +130,9 @@ func checkSize(text []byte) error {
 			quoted = !quoted
 		case quoted:
 		case c == ',': // each comma or opening brace counts as a value
-			commas++
+			values++
 		case c == '{':
-			commas, depth = commas+1, depth+1
+			values, depth = values+1, depth+1
 			if depth == 1 {
 				members = 0
 			} else if depth == 2 {
@@ -145,7 +145,7 @@ func checkSize(text []byte) error {
 			depth--
 		}
 	}
-	if limit := document.Foreign().Values; commas > limit {
+	if limit := document.Foreign().Values; values > limit {
 		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, limit)
 	}
 	if len(text) > 30*threat.ObjectsMax &&
