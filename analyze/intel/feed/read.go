@@ -60,6 +60,7 @@ func (r *Reading) FirstFault() string {
 	if len(r.Losses) == 0 {
 		return ""
 	}
+	// Prefer a loss that has an example and a specific reason. Otherwise use the first.
 	l := r.Losses[max(0, slices.IndexFunc(r.Losses, func(l document.Loss) bool {
 		return l.Example != "" && l.Why != document.NotRead
 	}))]
@@ -148,6 +149,7 @@ func checkSize(text []byte) error {
 	if limit := document.Foreign().Values; values > limit {
 		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, limit)
 	}
+	// Also count nested indicators, by a key that each has: "pattern" in STIX and "to_ids" in MISP.
 	if len(text) > 30*threat.ObjectsMax &&
 		max(bytes.Count(text, []byte(`"pattern"`)), bytes.Count(text, []byte(`"to_ids"`))) > threat.ObjectsMax {
 		return threat.ErrTooMany
