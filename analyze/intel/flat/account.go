@@ -133,7 +133,7 @@ func marksBeside(text string, p phrase) []mark {
 	return marks
 }
 
-func (r *Reader) mark(o threat.Object, marks []mark) {
+func (r *Reader) applyMarks(o threat.Object, marks []mark) {
 	for _, m := range marks {
 		o.Mark(m.tlp, m.text, r.losses)
 	}

@@ -140,18 +140,18 @@ func isHostileHost(heading string) bool {
 // URL's host. A mail address next to other values belongs to a contact.
 func (p *columnPlan) selectByKind() {
 	h := p.header
-	ranged := hasHeading(h, startColumns) && hasHeading(h, endColumns+"|"+maskColumns)
-	attacker := ranged || slices.ContainsFunc(h, isHostileHost)
-	bothEnds := hasHeading(h, "src_ip|ip-src") && hasHeading(h, "dst_ip|ip-dst") // either may be the victim
+	hasRange := hasHeading(h, startColumns) && hasHeading(h, endColumns+"|"+maskColumns)
+	hasAttacker := hasRange || slices.ContainsFunc(h, isHostileHost)
+	hasBothEnds := hasHeading(h, "src_ip|ip-src") && hasHeading(h, "dst_ip|ip-dst") // either may be the victim
 	var mail []valueSource
 	for _, heading := range h {
 		switch l := headingLabel(heading); {
 		case p.reads(heading):
-		case ranged && matchesHeading(heading, startColumns):
+		case hasRange && matchesHeading(heading, startColumns):
 			p.values = append(p.values, valueSource{heading: heading})
 		case l.role == hostile, l.role == neutral && isDigest(l.kind) && !fingerprint.MatchString(l.kind):
 			p.values = append(p.values, valueSource{heading: heading, label: l})
-		case l.role != neutral, attacker, bothEnds:
+		case l.role != neutral, hasAttacker, hasBothEnds:
 		case isMail(l.kind):
 			mail = append(mail, valueSource{heading, l, true})
 		default:

@@ -84,7 +84,7 @@ func (r *Reader) List(text string) bool {
 			l.readLine(line, rest)
 		}
 	}
-	return r.Taken > 0 || r.Rows == 0 && l.prose == 0
+	return r.Taken > 0 || r.Rows == 0 && l.proseLines == 0
 }
 
 // unknownTable reports whether the first value is in a row below a row of headings. The user must then choose the
@@ -129,8 +129,8 @@ type listReader struct {
 	section      label
 	prevNumber   int // list number of the previous line
 	prevHadValue bool
-	prose        int
-	files        bool // the last heading announced the names of files
+	proseLines   int
+	inFileList   bool // the last heading announced the names of files
 }
 
 var (
@@ -161,7 +161,7 @@ func (l *listReader) readLine(line, rest string) {
 	case names != "" && boilerplateLine.MatchString(text):
 		l.Rows--
 		return
-	case l.files && fileName.MatchString(text) && !strings.Contains(text, " "):
+	case l.inFileList && fileName.MatchString(text) && !strings.Contains(text, " "):
 		l.omit("line", "left out: the name of a file", line)
 		return
 	case strings.HasPrefix(text, "||") && strings.HasSuffix(text, "^"):
@@ -195,7 +195,7 @@ func (l *listReader) readLine(line, rest string) {
 	}
 	for _, x := range p.values {
 		o := threat.New("indicator", threat.AnyOf(x))
-		l.mark(o, marks)
+		l.applyMarks(o, marks)
 		l.readFields(o, fields)
 		l.add(o, x)
 	}
@@ -206,16 +206,16 @@ func (l *listReader) readLine(line, rest string) {
 func (l *listReader) readHeading(line string, p phrase) {
 	name, detail, _ := strings.Cut(normalizeWidth(line), ":")
 	const longest = 60
-	own := l.labels.of(name)
+	lineLabel := l.labels.of(name)
 	words := strings.Fields(line)
-	l.files = fileHeading.MatchString(line)
-	switch announces := own.role == neutral || own.role == hostile; {
+	l.inFileList = fileHeading.MatchString(line)
+	switch announces := lineLabel.role == neutral || lineLabel.role == hostile; {
 	case announces && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"),
 		!announces && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
 		l.skip("line", notValid, line)
 		return
-	case own.role == bystander && len(name) <= longest:
-		l.section = own
+	case lineLabel.role == bystander && len(name) <= longest:
+		l.section = lineLabel
 	case p.sectionLabel.role == hostile, p.sectionLabel.role == neutral && l.section.role != bystander:
 		l.section = p.sectionLabel
 	case p.sectionLabel.role != unnamed, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
@@ -225,7 +225,7 @@ func (l *listReader) readHeading(line string, p phrase) {
 		l.skip("line", notValid, line)
 		return
 	}
-	l.Rows, l.prose = l.Rows-1, l.prose+1
+	l.Rows, l.proseLines = l.Rows-1, l.proseLines+1
 	l.losses.Add("lines without a value", document.NotRead, line)
 }
 
@@ -235,7 +235,7 @@ var damaged = regexp.MustCompile(`^(?:[A-Za-z][\w-]*[.,，。][A-Za-z]|\d{1,3}[.
 // stripNumber removes a list number, such as "2." from "2.bad.example". That is also a valid name, so the number must
 // be in sequence with the adjacent lines.
 func (l *listReader) stripNumber(line, rest string) string {
-	before := l.prevNumber
+	prevNumber := l.prevNumber
 	l.prevNumber = 0
 	if line[0] < '0' || line[0] > '9' {
 		return line
@@ -251,7 +251,7 @@ func (l *listReader) stripNumber(line, rest string) string {
 	}
 	// four numbers are an address, and five a numbered one
 	if address := leadingAddress.FindString(normalizeWidth(line)); address != "" {
-		if strings.Count(address, ".") != 4 || n != before+1 {
+		if strings.Count(address, ".") != 4 || n != prevNumber+1 {
 			return line
 		}
 		l.prevNumber = n
@@ -260,7 +260,7 @@ func (l *listReader) stripNumber(line, rest string) string {
 	next, _, _ := strings.Cut(strings.TrimSpace(rest[:min(len(rest), lineBytesMax)]), "\n")
 	following := numbered.FindStringSubmatch(strings.TrimSpace(next))
 	starts := n == 1 && !l.prevHadValue && following != nil && following[1] == "2" && following[2] != m[2]
-	if !starts && (before == 0 || n != before+1) {
+	if !starts && (prevNumber == 0 || n != prevNumber+1) {
 		return line
 	}
 	l.prevNumber = n
@@ -302,8 +302,8 @@ func (r *Reader) readFields(o threat.Object, fields []string) {
 		case key == "source":
 			o.Set(threat.Source, value)
 		case key == "tlp":
-			light, _ := threat.ParseMark(value)
-			o.Mark(light, value, r.losses)
+			tlp, _ := threat.ParseMark(value)
+			o.Mark(tlp, value, r.losses)
 		case key == "severity" && isSeverity:
 			o.SetInt(threat.Severity, severity)
 		case key == "confidence" && isConfidence:

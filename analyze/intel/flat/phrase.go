@@ -23,16 +23,16 @@ type phrase struct {
 // value may be the victim's.
 type phraseReader struct {
 	phrase
-	labels    labelCache
-	section   label  // default for text without a label
-	words     string // since the last value or separator
-	rejected  *[]string
-	accepting bool // the last value was accepted, and no word has followed
-	kind      string
-	last      threat.Observable
-	joined    bool // a separator has followed the last value
-	depth     int
-	seen      bool
+	labels       labelCache
+	section      label  // default for text without a label
+	words        string // since the last value or separator
+	rejected     *[]string
+	accepting    bool // the last value was accepted, and no word has followed
+	kind         string
+	last         threat.Observable
+	joined       bool // a separator has followed the last value
+	bracketDepth int
+	seenValue    bool
 }
 
 // cellBytesMax exceeds the largest cell that a spreadsheet can hold.
@@ -53,15 +53,15 @@ func (c labelCache) readPhrase(text string, section label) phrase {
 	for _, t := range tokens(text) {
 		switch t.kind {
 		case plain:
-			r.word(t.text)
+			r.readWord(t.text)
 		case separator:
 			r.words, r.joined = "", true
 		case column:
 			r.accepting, r.rejected = false, nil
 		case opening:
-			r.depth++
+			r.bracketDepth++
 		case closing:
-			r.depth = max(0, r.depth-1)
+			r.bracketDepth = max(0, r.bracketDepth-1)
 		}
 	}
 	return r.phrase
@@ -69,12 +69,12 @@ func (c labelCache) readPhrase(text string, section label) phrase {
 
 var notHostile = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误报|victim)`)
 
-func (r *phraseReader) word(text string) {
-	if r.accepting && r.joined && r.depth == 0 && isNumber(text) && strings.HasSuffix(r.last.Kind, ":port") {
+func (r *phraseReader) readWord(text string) {
+	if r.accepting && r.joined && r.bracketDepth == 0 && isNumber(text) && strings.HasSuffix(r.last.Kind, ":port") {
 		text = net.JoinHostPort(r.last.Host(), text)
 	}
-	own := r.labels.of(r.words)
-	kind := own.kind
+	valueLabel := r.labels.of(r.words)
+	kind := valueLabel.kind
 	if r.words == "" {
 		kind = cmp.Or(r.kind, r.section.kind)
 	}
@@ -83,42 +83,42 @@ func (r *phraseReader) word(text string) {
 		values = parseValue(kind, strings.TrimRight(text, "."))
 	}
 	switch {
-	case values != nil && (hasKnownTLD(values[0]) || own.role == neutral):
-		r.value(text, values, own)
+	case values != nil && (hasKnownTLD(values[0]) || valueLabel.role == neutral):
+		r.readValue(text, values, valueLabel)
 		return
-	case malformedValue.MatchString(text) && r.depth == 0,
-		r.accepting && r.joined && r.depth == 0 && strings.Contains(strings.Trim(text, "."), ".") &&
+	case malformedValue.MatchString(text) && r.bracketDepth == 0,
+		r.accepting && r.joined && r.bracketDepth == 0 && strings.Contains(strings.Trim(text, "."), ".") &&
 			!numbering.MatchString(text):
 		r.broken = append(r.broken, text)
 		return
-	case r.accepting && notHostile.MatchString(strings.ToLower(text)) && r.depth > 0:
+	case r.accepting && notHostile.MatchString(strings.ToLower(text)) && r.bracketDepth > 0:
 		r.values, r.bystanders = r.values[:max(0, len(r.values)-1)], append(r.bystanders, r.last.Value)
 	}
-	if r.seen {
+	if r.seenValue {
 		r.remarks = append(r.remarks, text)
 	}
-	if r.depth == 0 && !numbering.MatchString(text) {
+	if r.bracketDepth == 0 && !numbering.MatchString(text) {
 		r.words = r.words + text
 		r.accepting = false
 		r.rejected = nil
-		if l := r.labels.of(r.words); !r.seen && (l.role != unnamed || l.kind != "") {
+		if l := r.labels.of(r.words); !r.seenValue && (l.role != unnamed || l.kind != "") {
 			r.sectionLabel = l
 		}
 	}
 }
 
-func (r *phraseReader) value(text string, values []threat.Observable, own label) {
-	first, continues := !r.seen, r.words == "" && r.depth == 0 && (r.joined || sameFamily(r.last, values[0]))
+func (r *phraseReader) readValue(text string, values []threat.Observable, valueLabel label) {
+	first, continues := !r.seenValue, r.words == "" && r.bracketDepth == 0 && (r.joined || sameFamily(r.last, values[0]))
 	switch {
-	case own.role == bystander,
-		first && own.role != hostile && (r.section.role == bystander || r.sectionLabel.role == bystander):
+	case valueLabel.role == bystander,
+		first && valueLabel.role != hostile && (r.section.role == bystander || r.sectionLabel.role == bystander):
 		r.accepting = false
 		r.rejected = &r.bystanders
-	case own.role == hostile, own.role == neutral && r.rejected != &r.bystanders,
-		first && (r.words == "" && r.sectionLabel.role != bystander || own.kind != ""), r.accepting && continues:
+	case valueLabel.role == hostile, valueLabel.role == neutral && r.rejected != &r.bystanders,
+		first && (r.words == "" && r.sectionLabel.role != bystander || valueLabel.kind != ""), r.accepting && continues:
 		r.accepting, r.rejected = true, nil
 	case r.rejected != nil && continues:
-	case r.depth > 0: // a remark does not end a list
+	case r.bracketDepth > 0: // a remark does not end a list
 		r.unsure = append(r.unsure, text)
 		return
 	default:
@@ -130,12 +130,12 @@ func (r *phraseReader) value(text string, values []threat.Observable, own label)
 		*r.rejected = append(*r.rejected, text)
 	}
 	if r.words != "" {
-		r.kind, r.remarks = own.kind, dropLabel(r.remarks, r.words)
+		r.kind, r.remarks = valueLabel.kind, dropLabel(r.remarks, r.words)
 	}
 	r.words = ""
 	r.last = values[0]
 	r.joined = false
-	r.seen = true
+	r.seenValue = true
 }
 
 // dropLabel removes the words of a label from the end of the remarks.

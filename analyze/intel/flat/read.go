@@ -161,7 +161,7 @@ func (r *Reader) readTable(root *document.Node) {
 		if o == nil {
 			continue
 		}
-		r.mark(o, marks)
+		r.applyMarks(o, marks)
 		if certificate {
 			o["pattern"] = seed
 			r.add(o)
@@ -194,9 +194,9 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 		r.omit("row", "left out: it is listed as harmless or withdrawn", rowText(row))
 		return nil, nil
 	}
-	word, filled := "", false
+	typeWord, filled := "", false
 	if p.typed {
-		word = row.Text(typeColumns)
+		typeWord = row.Text(typeColumns)
 	}
 	for _, source := range p.values {
 		for _, n := range row.Children() {
@@ -204,14 +204,14 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 				continue
 			}
 			text, l := cell(n, "."), source.label
-			if p.typed && word == "" && len(p.values) > 1 && r.isTypeWord(text) {
-				word = text // some vendors name the type column "Indicator"
+			if p.typed && typeWord == "" && len(p.values) > 1 && r.isTypeWord(text) {
+				typeWord = text // some vendors name the type column "Indicator"
 				continue
 			}
 			filled = true
 			if p.typed {
 				var ok bool
-				l, text, ok = r.parseTypeWord(word, text)
+				l, text, ok = r.parseTypeWord(typeWord, text)
 				if !ok {
 					continue
 				}
@@ -359,12 +359,12 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 			n.Skip(".")
 			yes := document.Named(text, "是|可|可以")
 			no := document.Named(text, "否")
-			if secret := yesForbidsSharing.MatchString(n.Name); yes && !secret &&
-				yesAllowsSharing.MatchString(n.Name) || no && secret {
+			if yesForbids := yesForbidsSharing.MatchString(n.Name); yes && !yesForbids &&
+				yesAllowsSharing.MatchString(n.Name) || no && yesForbids {
 				continue
 			}
-			light, _ := threat.ParseMark(text)
-			o.Mark(light, text, r.losses)
+			tlp, _ := threat.ParseMark(text)
+			o.Mark(tlp, text, r.losses)
 		case document.Named(n.Name, tagColumns):
 			for tag := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" 　|/", r) }) {
 				if !isASCII(tag) && !strings.Contains(strings.ToLower(document.Fold(tag)), "tlp") &&

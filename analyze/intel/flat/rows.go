@@ -55,7 +55,7 @@ func (r *Reader) valueColumn(text []byte) int {
 	const sample = 20
 	var first []string
 	count := 0
-	ragged := false
+	hasSingleCell := false
 	uneven := false
 	for line := range rows(text) {
 		count++
@@ -63,8 +63,8 @@ func (r *Reader) valueColumn(text []byte) int {
 			first = line.cells
 		}
 		uneven = uneven || len(line.cells) != len(first)
-		ragged = len(line.cells) < 2
-		if ragged || count == sample {
+		hasSingleCell = len(line.cells) < 2
+		if hasSingleCell || count == sample {
 			break
 		}
 	}
@@ -77,13 +77,13 @@ func (r *Reader) valueColumn(text []byte) int {
 		}
 	}
 	values := r.valueAt(first, 0)
-	listed := !slices.ContainsFunc(first, func(cell string) bool {
+	allValues := !slices.ContainsFunc(first, func(cell string) bool {
 		return cell != "" && parseValue("", strings.TrimSpace(cell)) == nil
 	})
 	switch {
-	case values == nil, values[0].Kind == threat.URL && (ragged || count == 1): // a URL may have commas of its own
+	case values == nil, values[0].Kind == threat.URL && (hasSingleCell || count == 1): // a URL may have commas of its own
 		return -1
-	case listed && (uneven || count == 1 || len(first) > 2),
+	case allValues && (uneven || count == 1 || len(first) > 2),
 		strings.HasSuffix(values[0].Kind, ":port") && isNumber(first[1]) && (uneven || count == 1):
 		return -1 // the commas join values or ports, not columns
 	}

@@ -139,8 +139,8 @@ func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losse
 	if o["valid_until"] != nil {
 		losses.Add("indicator.valid_until", "a list does not expire: convert and issue it anew", o.Text("valid_until"))
 	}
-	if light := c.TLP(o); strings.HasPrefix(light, "tlp:amber") {
-		losses.Add(light, "a list has no markings: mind to whom it is issued", "")
+	if tlp := c.TLP(o); strings.HasPrefix(tlp, "tlp:amber") {
+		losses.Add(tlp, "a list has no markings: mind to whom it is issued", "")
 	}
 	for key := range o {
 		if !slices.Contains(handledProperties, key) {
