@@ -53,8 +53,8 @@ func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
 	}
 }
 
-// Title looks for a sharing mark in a line outside the rows, such as a title. The mark applies to the whole file, so
-// call Title before reading the rows.
+// Title looks for a sharing mark (a TLP level or a Chinese equivalent) in a line outside the rows, such as a title. The
+// mark applies to the whole file, so call Title before reading the rows.
 func (r *Reader) Title(text string) {
 	tlp := threat.MarkInText(text)
 	if tlp == "" && len(text) < 40 && !isASCII(text) {
@@ -100,7 +100,7 @@ func (r *Reader) addFault(reason, value string) (example string) {
 	return r.place() + ": " + value
 }
 
-// reportPhrase records the parts of a phrase that were not accepted as values.
+// reportPhrase records the parts of a phrase (a parsed line or cell) that were not accepted as values.
 func (r *Reader) reportPhrase(what string, p phrase) {
 	for _, text := range p.broken {
 		r.skip(what, notValid, text)

@@ -103,6 +103,8 @@ type valueSource struct {
 	fallback bool // used only if the columns before it are empty
 }
 
+// planOf selects the value columns of a header. It prefers a column named "value", then the other generic headings,
+// whose kind comes from a type column. Without any, it selects columns by the kind that they name.
 func planOf(h document.Header) *columnPlan {
 	p := &columnPlan{header: h}
 	for _, names := range []string{"value", strings.Replace(valueColumns, "|data", "", 1)} {
@@ -151,6 +153,7 @@ func (p *columnPlan) selectByKind() {
 			p.values = append(p.values, valueSource{heading: heading})
 		case l.role == hostile, l.role == neutral && isDigest(l.kind) && !fingerprint.MatchString(l.kind):
 			p.values = append(p.values, valueSource{heading: heading, label: l})
+		// Skip a column that is not neutral, and every neutral one if the attacker is named elsewhere or is ambiguous.
 		case l.role != neutral, hasAttacker, hasBothEnds:
 		case isMail(l.kind):
 			mail = append(mail, valueSource{heading, l, true})
@@ -158,6 +161,7 @@ func (p *columnPlan) selectByKind() {
 			p.values = append(p.values, valueSource{heading, l, true})
 		}
 	}
+	// With no other values, use the first mail column if only row numbers, IDs and dates precede it.
 	if p.values == nil && mail != nil &&
 		!slices.ContainsFunc(h[:slices.Index(h, mail[0].heading)], func(heading string) bool {
 			return heading != "" && !matchesHeading(heading, "序号|编号|no|id|"+fromColumns)
@@ -168,6 +172,7 @@ func (p *columnPlan) selectByKind() {
 
 var fingerprint = regexp.MustCompile(`(?i)ja3|hassh`)
 
+// isMail reports whether kind names mail addresses, by parsing a sample address as that kind.
 func isMail(kind string) bool {
 	x, _ := threat.ParseObservable(kind, "a@b.example")
 	return x.Kind == "email"
@@ -176,8 +181,8 @@ func isMail(kind string) bool {
 var (
 	markHeading = regexp.MustCompile(`tlp|traffic.?light|交通灯|密级|涉密$|(?:共享|分享|分发|发布|公开|知悉|保密|敏感)(?:范围|级别|等级|属性|程度|要求|标[记识]|限制|类型)$|` +
 		`(?:否|允许|禁止).*(?:共享|分享|外传|外发|公开|保密)$`)
-	// yesForbidsSharing matches a heading under which 是 forbids sharing, and yesAllowsSharing one under which it allows
-	// it.
+	// yesForbidsSharing matches a heading under which 是 (yes) forbids sharing, and yesAllowsSharing one under which it
+	// allows it.
 	yesForbidsSharing = regexp.MustCompile(`涉密|否.*保密|禁止|不[得可予宜]`)
 	yesAllowsSharing  = regexp.MustCompile(`否|允许`)
 )

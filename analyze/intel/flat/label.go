@@ -14,9 +14,9 @@ type role int
 
 const (
 	unnamed   role = iota // names no kind of value
-	neutral               // "IP地址"
-	hostile               // "攻击源IP"
-	bystander             // "受害IP", "联系邮箱"
+	neutral               // names only a kind: "IP地址" (IP address)
+	hostile               // the attacker's: "攻击源IP" (attack source IP)
+	bystander             // a victim's or a contact's: "受害IP" (victim IP), "联系邮箱" (contact mail)
 )
 
 // label is the role and kind given by the words before a value. kind is "" if it must be inferred from the value.
@@ -62,6 +62,7 @@ func labelOf(text string) label {
 	}
 	bystanderMatches := bystanderWords.FindAllStringIndex(original, -1)
 	switch {
+	// If both kinds of word occur, the later one, which is nearer the value, decides.
 	case bystanderMatches != nil &&
 		(hostileMatch == nil || bystanderMatches[len(bystanderMatches)-1][1] > hostileMatch[0]):
 		return label{bystander, kind}
@@ -73,7 +74,8 @@ func labelOf(text string) label {
 	return label{unnamed, kind}
 }
 
-// cutKind removes the longest name of a kind from the end of text. 地址 and 链接 announce a value, but not its kind.
+// cutKind removes the longest name of a kind from the end of text. Words such as 地址 (address) and 链接 (link) announce a
+// value but not its kind, so for them named is true and kind is empty.
 func cutKind(text string) (before, kind string, named bool) {
 	for at := max(0, len(text)-24); at < len(text); at++ {
 		if !utf8.RuneStart(text[at]) || text[at] < '0' || text[at] == '_' {
@@ -116,6 +118,7 @@ func (c labelCache) of(text string) label {
 
 // isDigest reports whether a kind identifies a file or a program, which is never the victim.
 func isDigest(kind string) bool {
+	// A kind is a digest if it accepts a hexadecimal string of one of the usual lengths.
 	for _, digits := range []int{32, 40, 64, 128} {
 		if _, ok := threat.ParseObservable(kind, strings.Repeat("0", digits)); ok && kind != "" {
 			return true

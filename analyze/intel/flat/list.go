@@ -74,6 +74,7 @@ func (r *Reader) List(text string) bool {
 	l := listReader{Reader: r}
 	number := 0
 	place := func() string { return "line " + strconv.Itoa(number) }
+	// Give up if the first 1000 rows yield no value.
 	for rest := text; rest != "" && r.Err() == nil && (r.Taken > 0 || r.Rows <= 1000); {
 		var line string
 		line, rest, _ = strings.Cut(rest, "\n")
@@ -164,11 +165,13 @@ func (l *listReader) readLine(line, rest string) {
 	case l.inFileList && fileName.MatchString(text) && !strings.Contains(text, " "):
 		l.omit("line", "left out: the name of a file", line)
 		return
+	// An Adblock rule for a whole domain is read. Exceptions and other rules are not.
 	case strings.HasPrefix(text, "||") && strings.HasSuffix(text, "^"):
 		text = strings.Trim(text, "|^")
 	case strings.HasPrefix(text, "@@"), strings.HasPrefix(text, "||"):
 		l.omit("line", notValid, line)
 		return
+	// This is a line of a hosts file.
 	case names != "" && (host == "0.0.0.0" || host == "127.0.0.1"):
 		text = strings.TrimSpace(names)
 		section.kind = threat.Domain
@@ -210,6 +213,8 @@ func (l *listReader) readHeading(line string, p phrase) {
 	words := strings.Fields(line)
 	l.inFileList = fileHeading.MatchString(line)
 	switch announces := lineLabel.role == neutral || lineLabel.role == hostile; {
+	// A label or a kind is followed by something that did not parse, so it is a damaged value. Text with 个 is a count
+	// instead.
 	case announces && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"),
 		!announces && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
 		l.skip("line", notValid, line)
@@ -218,6 +223,7 @@ func (l *listReader) readHeading(line string, p phrase) {
 		l.section = lineLabel
 	case p.sectionLabel.role == hostile, p.sectionLabel.role == neutral && l.section.role != bystander:
 		l.section = p.sectionLabel
+	// Other labels, column headings and sharing marks leave the section unchanged.
 	case p.sectionLabel.role != unnamed, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
 	case isASCII(line) && !strings.Contains(line, " ") && strings.Trim(line, "-=*_,") != "" &&
 		!strings.HasSuffix(line, ":"),
@@ -259,6 +265,7 @@ func (l *listReader) stripNumber(line, rest string) string {
 	}
 	next, _, _ := strings.Cut(strings.TrimSpace(rest[:min(len(rest), lineBytesMax)]), "\n")
 	following := numbered.FindStringSubmatch(strings.TrimSpace(next))
+	// A numbered list starts with 1 if the next line has 2 and a different value.
 	starts := n == 1 && !l.prevHadValue && following != nil && following[1] == "2" && following[2] != m[2]
 	if !starts && (prevNumber == 0 || n != prevNumber+1) {
 		return line

@@ -19,13 +19,15 @@ type phrase struct {
 	sectionLabel label    // for a line without values: the label of the lines below
 }
 
-// phraseReader accepts a value only if it comes first, follows a label such as 恶意域名, or continues a list. Any other
-// value may be the victim's.
+// phraseReader accepts a value only if it comes first, follows a label such as 恶意域名 (malicious domain), or continues a
+// list. Any other value may be the victim's.
 type phraseReader struct {
 	phrase
-	labels       labelCache
-	section      label  // default for text without a label
-	words        string // since the last value or separator
+	labels  labelCache
+	section label  // default for text without a label
+	words   string // since the last value or separator
+	// rejected is the list, bystanders or unsure, that took the last value. It is nil if that value was accepted or a
+	// word has followed it.
 	rejected     *[]string
 	accepting    bool // the last value was accepted, and no word has followed
 	kind         string
@@ -70,6 +72,7 @@ func (c labelCache) readPhrase(text string, section label) phrase {
 var notHostile = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误报|victim)`)
 
 func (r *phraseReader) readWord(text string) {
+	// A bare number after host:port is a further port of that host.
 	if r.accepting && r.joined && r.bracketDepth == 0 && isNumber(text) && strings.HasSuffix(r.last.Kind, ":port") {
 		text = net.JoinHostPort(r.last.Host(), text)
 	}
@@ -91,6 +94,7 @@ func (r *phraseReader) readWord(text string) {
 			!numbering.MatchString(text):
 		r.broken = append(r.broken, text)
 		return
+	// A remark in brackets, such as "(victim)", withdraws the value before it.
 	case r.accepting && notHostile.MatchString(strings.ToLower(text)) && r.bracketDepth > 0:
 		r.values, r.bystanders = r.values[:max(0, len(r.values)-1)], append(r.bystanders, r.last.Value)
 	}
@@ -107,6 +111,7 @@ func (r *phraseReader) readWord(text string) {
 	}
 }
 
+// readValue sorts a value into the accepted, bystander or unsure list, according to its label and the value before it.
 func (r *phraseReader) readValue(text string, values []threat.Observable, valueLabel label) {
 	first, continues := !r.seenValue, r.words == "" && r.bracketDepth == 0 && (r.joined || sameFamily(r.last, values[0]))
 	switch {
@@ -117,6 +122,7 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 	case valueLabel.role == hostile, valueLabel.role == neutral && r.rejected != &r.bystanders,
 		first && (r.words == "" && r.sectionLabel.role != bystander || valueLabel.kind != ""), r.accepting && continues:
 		r.accepting, r.rejected = true, nil
+	// A value that continues a rejected list goes to the same list.
 	case r.rejected != nil && continues:
 	case r.bracketDepth > 0: // a remark does not end a list
 		r.unsure = append(r.unsure, text)

@@ -167,6 +167,7 @@ func (r *Reader) readTable(root *document.Node) {
 			r.add(o)
 			continue
 		}
+		// Consecutive rows that describe the same indicator are merged into one with several values.
 		if !reflect.DeepEqual(o, last) {
 			flush()
 			last, values = o, nil
@@ -185,6 +186,7 @@ func cell(row *document.Node, names string) string {
 
 // rowValues returns the values of a row, and the sharing marks next to them in their cells.
 func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Observable, marks []mark) {
+	// to_ids is MISP's flag for values that are meant for detection.
 	if row.Has("to_ids") && !row.Bool("to_ids") {
 		r.losses.Add("row", "not meant for detection", row.Peek(valueColumns))
 		return nil, nil
@@ -260,8 +262,8 @@ func rowText(row *document.Node) string {
 	return strings.Join(cells, ", ")
 }
 
-// parseTypeWord interprets the word in the type column. If it is a Chinese word that names no kind, such as 木马, the
-// kind is inferred from the value.
+// parseTypeWord interprets the word in the type column. If it is a Chinese word that names no kind, such as 木马
+// (trojan), the kind is inferred from the value.
 func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok bool) {
 	if digest, ok := strings.CutPrefix(word, "filename|"); ok {
 		r.losses.Add("file name beside a digest", document.NotRead, text)
@@ -271,13 +273,14 @@ func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok boo
 	l = r.labels.of(word)
 	switch {
 	case word == "", l.role == neutral, l.role == hostile, l.role == bystander:
-	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "": // 文件名, 路径, 注册表, 漏洞编号
+	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "": // unsupported kinds: file name (文件名), path (路径), registry (注册表), vulnerability ID (漏洞编号)
 		r.skip("value", notValid, word+" "+text)
 		return l, "", false
 	}
 	return l, text, true
 }
 
+// cellPhrase parses a cell, after joining it with the row's range end or network mask if there is one.
 func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) phrase {
 	if matchesHeading(heading, startColumns) {
 		if end := row.Text(endColumns); end != "" {
@@ -359,6 +362,7 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 			n.Skip(".")
 			yes := document.Named(text, "是|可|可以")
 			no := document.Named(text, "否")
+			// A yes or no that allows sharing adds no mark.
 			if yesForbids := yesForbidsSharing.MatchString(n.Name); yes && !yesForbids &&
 				yesAllowsSharing.MatchString(n.Name) || no && yesForbids {
 				continue

@@ -71,6 +71,7 @@ func (r *Reader) valueColumn(text []byte) int {
 	if len(first) < 2 {
 		return -1
 	}
+	// Prefer a value that follows a cell with its kind.
 	for column := 1; column < len(first); column++ {
 		if r.valueAt(first, column) != nil {
 			return column

@@ -28,6 +28,7 @@ var (
 func subjectIn(title string) subject {
 	title = strings.ToLower(document.Fold(title))
 	switch {
+	// A word for threats takes precedence over the others.
 	case threatWords.MatchString(title):
 	case harmlessWords.MatchString(title):
 		return harmless
@@ -52,6 +53,8 @@ func (r *Reader) isCleared(row *document.Node) bool {
 		if !r.verdictColumns[n.Name] {
 			continue
 		}
+		// These verdicts mean false positive, allowlisted, harmless, unblocked, expired or withdrawn. The two special
+		// headings ask "false positive?" and "malicious?".
 		words := "误报|确认误报|白名单|已加白|非恶意|无害|良性|正常业务|业务正常|已解封|已失效|已过期|已撤销|benign|false positive|whitelisted"
 		switch heading := document.Heading(n.Name); {
 		case heading == "是否误报":
@@ -59,7 +62,8 @@ func (r *Reader) isCleared(row *document.Node) bool {
 		case heading == "是否恶意":
 			words = "否|非恶意"
 		case strings.Contains(heading, "判"), strings.HasSuffix(heading, "结论"):
-			// in a status column, 正常 may mean that the entry is active
+			// 正常 (normal) and 安全 (safe) count only in a verdict column. In a status column, 正常 may mean that the entry
+			// is active.
 			words += "|正常|安全"
 		}
 		if document.Named(document.Fold(n.Peek(".")), words) {

@@ -81,6 +81,7 @@ func tokens(text string) (all []token) {
 			all = append(all, token{opening, ""})
 		case strings.ContainsRune(")）]】〕}", r):
 			all = append(all, token{closing, ""})
+		// A colon is dropped, unless it begins an IPv6 address.
 		case r == ':' && !strings.HasPrefix(text, "::"):
 		case unicode.Is(unicode.Han, r):
 			size = runLength(text, func(r rune) bool { return unicode.Is(unicode.Han, r) })
@@ -110,6 +111,7 @@ func runLength(text string, within func(rune) bool) int {
 // valueLength returns the length of the word or value at the start of text. A list number or a label attached to a
 // value is a separate word.
 func valueLength(text string) int {
+	// m[1] is a list number such as "2.", and m[2] a label such as "domain". Both are optional.
 	m := asciiLabel.FindStringSubmatch(text)
 	switch rest := text[len(m[0]):]; {
 	case m[1] != "" && (strings.HasPrefix(rest, "//") || threat.IsKind(m[2]) && !strings.HasPrefix(rest, ".")):
@@ -131,6 +133,8 @@ func valueLength(text string) int {
 	return n
 }
 
+// urlLength returns the length of the URL at the start of text, without a following URL, remark, closing bracket or
+// Chinese prose.
 func urlLength(text string) int {
 	url := text[:runLength(text, func(r rune) bool {
 		return !unicode.IsSpace(r) && !strings.ContainsRune("，；、。\"<>【】“”‘’《》「」", r)
