@@ -92,15 +92,15 @@ func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	}
 	for _, n := range root.All("relations") {
 		o := threat.Relate("", resolve(n.Text("source_idref")), n.Text("relationship"), resolve(n.Text("target_idref")))
-		maps.Copy(o, objectOf(n.First("extension")))
+		maps.Copy(o, embeddedObject(n.First("extension")))
 		c.Add(o, losses)
 	}
 	for _, n := range root.All("extensions") {
-		c.Add(objectOf(n), losses)
+		c.Add(embeddedObject(n), losses)
 	}
 }
 
-func objectOf(n *node) threat.Object {
+func embeddedObject(n *node) threat.Object {
 	if !n.Has("id") {
 		return nil
 	}
@@ -110,7 +110,7 @@ func objectOf(n *node) threat.Object {
 
 func readComponent(n *node, kind *component, c *threat.Collection, losses *document.Losses) *entry {
 	e := &entry{node: n}
-	extension := objectOf(n.First("extension"))
+	extension := embeddedObject(n.First("extension"))
 	id := n.Text(idPaths)
 	e.readObservables(kind, c, losses)
 	e.object = threat.New(kind.types[0],
@@ -142,8 +142,8 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 	}
 	if extension == nil {
 		for _, mark := range n.Texts(markPaths) {
-			light, _ := threat.ParseMark(mark)
-			o.Mark(light, mark, losses)
+			tlp, _ := threat.ParseMark(mark)
+			o.Mark(tlp, mark, losses)
 		}
 		if kind.name != "indicator" && kind.name != "observation" {
 			o["name"] = cmp.Or(o.Text("name"), id) // the model requires a name
@@ -164,9 +164,9 @@ func (e *entry) keepUnknownFields() {
 	}
 	rest := map[string]any{}
 	for _, child := range e.node.Children() {
-		nests := false
-		walk(child, nil, func(*node, *component, *node) { nests = true })
-		if !nests && !document.Named(child.Name, known) {
+		holdsComponent := false
+		walk(child, nil, func(*node, *component, *node) { holdsComponent = true })
+		if !holdsComponent && !document.Named(child.Name, known) {
 			rest[child.Name] = child.Value()
 			e.mentions = append(e.mentions, child.Texts(".|idref|id|value")...)
 		}
@@ -200,9 +200,9 @@ func (e *entry) readObservables(kind *component, c *threat.Collection, losses *d
 		if !document.Named(cmp.Or(n.Peek("constraint"), "equal"), "equal") {
 			continue
 		}
-		aliases := map[string]string{"value": n.Peek("object_type"), "record": threat.IP}
+		kindOfField := map[string]string{"value": n.Peek("object_type"), "record": threat.IP}
 		for _, field := range n.All("*") {
-			if x, ok := threat.ParseObservable(cmp.Or(aliases[field.Name], field.Name), field.Peek(".")); ok {
+			if x, ok := threat.ParseObservable(cmp.Or(kindOfField[field.Name], field.Name), field.Peek(".")); ok {
 				e.observables = append(e.observables, x)
 			}
 		}

@@ -20,15 +20,15 @@ func Write(c *threat.Collection) any {
 			list, out = kind.list, writeComponent(o)
 			out.Set("handling", c.TLP(o))
 		} else if o.Type() == "relationship" && componentOf(source) != nil && componentOf(target) != nil {
-			rest := maps.Clone(o)
-			delete(rest, "source_ref")
-			delete(rest, "target_ref")
+			extension := maps.Clone(o)
+			delete(extension, "source_ref")
+			delete(extension, "target_ref")
 			list = "relations"
 			out = threat.Object{
 				"source_idref": idOf(source),
 				"target_idref": idOf(target),
 				"relationship": o.Text("relationship_type"),
-				"extension":    rest,
+				"extension":    extension,
 			}
 		}
 		lists[list] = append(lists[list], out)
@@ -47,9 +47,9 @@ func idOf(o threat.Object) string {
 // writeComponent converts an object to a component. Properties that the standard's fields cannot reproduce exactly stay
 // in the extension.
 func writeComponent(o threat.Object) threat.Object {
-	rest := maps.Clone(o)
-	delete(rest, "spec_version")
-	out := threat.Object{"id": idOf(o), "version": "1.0", "extension": rest}
+	extension := maps.Clone(o)
+	delete(extension, "spec_version")
+	out := threat.Object{"id": idOf(o), "version": "1.0", "extension": extension}
 	for _, f := range fields {
 		name, _, _ := strings.Cut(f.names, "|")
 		property := propertyOf(o, f.property)
@@ -68,7 +68,7 @@ func writeComponent(o threat.Object) threat.Object {
 			}
 		}
 		if out[name] != nil && reflect.DeepEqual(out[name], o[property]) {
-			delete(rest, property)
+			delete(extension, property)
 		}
 	}
 	if o.Bool("revoked") {
@@ -77,7 +77,7 @@ func writeComponent(o threat.Object) threat.Object {
 	if all, _ := o.Observables(); all != nil {
 		out[expression] = all
 		if threat.AnyOf(all...) == o.Text("pattern") {
-			delete(rest, "pattern")
+			delete(extension, "pattern")
 		}
 	}
 	if x, ok := threat.ParseObservable(o.Type(), o.Text("value")); ok {
