@@ -12,6 +12,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
+// node is a parsed JSON value. Its methods take paths, in which "|" separates alternatives, "/" descends, "*" matches
+// any name and "." is the node itself. Text and Skip mark a value as read, and Peek does not.
 type node = document.Node
 
 const (
@@ -19,7 +21,8 @@ const (
 	markPaths = "handling|handling/*|tlp|密级|共享范围"
 )
 
-// Is reports whether a JSON document declares this standard, or holds a component with an id.
+// Is reports whether a JSON document is in the GB/T 36643 format: it declares that standard, or holds a component with
+// an id or an indicator expression.
 func Is(root *node) bool {
 	found := strings.Contains(root.Peek("standard"), "36643")
 	walk(root, nil, func(n *node, _ *component, _ *node) { found = found || n.Has(idPaths+"|"+expression) })
@@ -42,6 +45,7 @@ func walk(n, parent *node, visit func(n *node, c *component, parent *node)) {
 	}
 }
 
+// idPrefix captures the component name in an id such as "indicator-0a1b2c" or "example:indicator-0a1b2c".
 var idPrefix = regexp.MustCompile(`^(?:[\w.-]+:)?([A-Za-z_-]+?)-+[0-9a-fA-F-]+$`)
 
 func recognize(n *node) *component {
@@ -100,6 +104,7 @@ func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	}
 }
 
+// embeddedObject returns the STIX-like object that n holds, or nil if n has no id.
 func embeddedObject(n *node) threat.Object {
 	if !n.Has("id") {
 		return nil
@@ -110,6 +115,8 @@ func embeddedObject(n *node) threat.Object {
 
 func readComponent(n *node, kind *component, c *threat.Collection, losses *document.Losses) *entry {
 	e := &entry{node: n}
+	// Write stores the properties that the standard cannot express in an extension. If there is one, it is
+	// authoritative and overrides the standard's fields.
 	extension := embeddedObject(n.First("extension"))
 	id := n.Text(idPaths)
 	e.readObservables(kind, c, losses)
@@ -176,6 +183,8 @@ func (e *entry) keepUnknownFields() {
 	}
 }
 
+// readObservables collects the values of which any one is a match. An indicator has typed values in its expression or
+// in itself, and an observation has equality tests in a single object. Values combined with AND are ignored.
 func (e *entry) readObservables(kind *component, c *threat.Collection, losses *document.Losses) {
 	if kind.name == "indicator" && !document.Named(e.node.Peek("operator|"+expression+"/operator"), "and") {
 		for _, n := range e.node.All(expression + "|.") {
@@ -200,6 +209,8 @@ func (e *entry) readObservables(kind *component, c *threat.Collection, losses *d
 		if !document.Named(cmp.Or(n.Peek("constraint"), "equal"), "equal") {
 			continue
 		}
+		// A field's name is its kind, except that "value" has the kind in object_type, and "record" holds an IP
+		// address.
 		kindOfField := map[string]string{"value": n.Peek("object_type"), "record": threat.IP}
 		for _, field := range n.All("*") {
 			if x, ok := threat.ParseObservable(cmp.Or(kindOfField[field.Name], field.Name), field.Peek(".")); ok {
@@ -225,6 +236,7 @@ func (e *entry) add(byID map[string]*entry, c *threat.Collection, losses *docume
 		}
 		others = append(others, other.object)
 		switch {
+		// Only an indicator without values of its own inherits, and never from another indicator.
 		case o.Type() != "indicator" || e.observables != nil || other.object.Type() == "indicator":
 		case len(values)+len(other.observables) > maxInheritedValues:
 			losses.Add("observation", "has too many values to become an indicator", id)
