@@ -64,29 +64,29 @@ func (g *Guard) Listed(x threat.Observable) bool {
 // CheckLists rejects warning lists that would suppress a quarter of all values of some kind. It draws new random values
 // each time, so that a list cannot be crafted to avoid them.
 func (g *Guard) CheckLists() error {
-	d := generator{rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))}
+	gen := generator{rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))}
 	for _, k := range []struct {
 		kind, name string
 		draw       func() string
 	}{
-		{threat.IP, "IPv4 addresses", d.ipv4},
-		{threat.IP, "IPv6 addresses", d.ipv6},
-		{threat.Domain, "domains", d.domain},
-		{threat.URL, "URLs", d.url},
-		{"email", "mail addresses", d.email},
-		{"md5", "MD5 digests", func() string { return d.hex(32) }},
-		{"sha1", "SHA-1 digests", func() string { return d.hex(40) }},
-		{"sha256", "SHA-256 digests", func() string { return d.hex(64) }},
+		{threat.IP, "IPv4 addresses", gen.ipv4},
+		{threat.IP, "IPv6 addresses", gen.ipv6},
+		{threat.Domain, "domains", gen.domain},
+		{threat.URL, "URLs", gen.url},
+		{"email", "mail addresses", gen.email},
+		{"md5", "MD5 digests", func() string { return gen.hex(32) }},
+		{"sha1", "SHA-1 digests", func() string { return gen.hex(40) }},
+		{"sha256", "SHA-256 digests", func() string { return gen.hex(64) }},
 	} {
-		held := 0
+		suppressed := 0
 		for range listProbes {
 			if g.Listed(threat.Observable{Kind: k.kind, Value: k.draw()}) {
-				held++
+				suppressed++
 			}
 		}
-		if held >= listProbes/broadDivisor {
+		if suppressed >= listProbes/broadDivisor {
 			return fmt.Errorf("the warning list is too broad: it would hold back about %d%% of all %s",
-				100*held/listProbes, k.name)
+				100*suppressed/listProbes, k.name)
 		}
 	}
 	return nil
@@ -124,14 +124,14 @@ func broadObservation(e pattern.Observation) bool {
 	for _, has := range []func(path string) bool{
 		func(string) bool { return true }, isFlowProperty, func(string) bool { return false },
 	} {
-		fits := 0
+		matches := 0
 		for range patternProbes {
 			o.has, o.drawn = has, map[int][]string{}
 			if m.Fits(o) != 0 {
-				fits++
+				matches++
 			}
 		}
-		if fits >= patternProbes/broadDivisor {
+		if matches >= patternProbes/broadDivisor {
 			return true
 		}
 	}
@@ -161,44 +161,44 @@ func (e *randomEvent) Values(property int) []string {
 }
 
 func (e *randomEvent) draw(path string) []string {
-	is := func(parts ...string) bool {
+	pathHas := func(parts ...string) bool {
 		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(path, part) })
 	}
 	switch {
-	case is("_ref.type"):
+	case pathHas("_ref.type"):
 		return []string{"ipv4-addr", "ipv6-addr", "domain-name"}
-	case is("ipv4-addr:", "ipv6-addr:", "src_ref.value", "resolves_to"):
+	case pathHas("ipv4-addr:", "ipv6-addr:", "src_ref.value", "resolves_to"):
 		inside := "." + e.number(256) + "." + e.number(256)
 		return []string{e.ipv4(), e.ipv6(), "10." + e.number(256) + inside, "192.168" + inside}
-	case is("mac-addr:"):
+	case pathHas("mac-addr:"):
 		return []string{e.hex(2) + strings.Repeat(":"+e.hex(2), 5)}
-	case is("process:") && is("name", "command_line"):
+	case pathHas("process:") && pathHas("name", "command_line"):
 		return []string{e.word(), e.word() + ".exe"}
-	case is(":subject", ":issuer"):
+	case pathHas(":subject", ":issuer"):
 		return []string{e.word(), "CN=" + e.domain()}
-	case is("dst_ref.value"):
+	case pathHas("dst_ref.value"):
 		return []string{e.ipv4(), e.ipv6(), e.domain()}
-	case is("domain-name:", "header.host"):
+	case pathHas("domain-name:", "header.host"):
 		return []string{e.domain()}
-	case is("url:", "header.referer"):
+	case pathHas("url:", "header.referer"):
 		return []string{e.url()}
-	case is("request_value", "path", "cwd"):
+	case pathHas("request_value", "path", "cwd"):
 		return []string{e.path()}
-	case is("request_method"):
+	case pathHas("request_method"):
 		return []string{"GET", "POST"}
-	case is("user-agent"):
+	case pathHas("user-agent"):
 		return []string{"Mozilla/5.0 (" + e.word() + ") Chrome/" + e.number(200)}
-	case is("dst_port"):
+	case pathHas("dst_port"):
 		return []string{"53", "80", "443"}
-	case is("src_port", "_count", "_packets", ":size"):
+	case pathHas("src_port", "_count", "_packets", ":size"):
 		return []string{e.number(1 << 16)}
-	case is("protocols"):
+	case pathHas("protocols"):
 		return []string{"ipv4", "ipv6", "tcp", "udp", "dns", "http", "tls"}
-	case is(":start", ":end"):
+	case pathHas(":start", ":end"):
 		return []string{"2030-01-01T00:00:00Z"}
-	case is("hashes.", "x_ja3"):
+	case pathHas("hashes.", "x_ja3"):
 		return []string{e.hex(32), e.hex(40), e.hex(64)}
-	case is("email-addr:", "from_ref", "sender_ref", "to_refs"):
+	case pathHas("email-addr:", "from_ref", "sender_ref", "to_refs"):
 		return []string{e.email()}
 	}
 	return []string{e.word()}

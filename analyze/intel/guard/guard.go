@@ -54,7 +54,7 @@ func (g *Guard) Own(value string) error {
 		g.own.values = map[string]bool{}
 		g.ownAncestors = map[string]bool{}
 	}
-	if p, numeric := parseNetwork(x.Host()); numeric {
+	if p, isNetwork := parseNetwork(x.Host()); isNetwork {
 		g.own.networks = g.own.networks.with(p)
 		return nil
 	}
@@ -69,8 +69,8 @@ func (g *Guard) Own(value string) error {
 // public suffix, which would also protect third parties.
 func (g *Guard) OwnHost(value string) {
 	x, _ := threat.ParseObservable("", value)
-	if _, numeric := parseNetwork(x.Host()); x.Kind != threat.Network &&
-		(numeric || publicSuffix(x.Host()) != x.Host()) {
+	if _, isNetwork := parseNetwork(x.Host()); x.Kind != threat.Network &&
+		(isNetwork || publicSuffix(x.Host()) != x.Host()) {
 		_ = g.Own(value) // the only error is a missing host, which is excluded above
 	}
 }
@@ -83,18 +83,18 @@ func parentDomain(name string) string {
 // Check returns the reason why a value must be suppressed, or "" if it is allowed.
 func (g *Guard) Check(x threat.Observable) string {
 	host := x.Host()
-	p, numeric := parseNetwork(host)
+	p, isNetwork := parseNetwork(host)
 	domain := x.Kind == threat.Domain || x.Kind == threat.DomainPort
 	switch {
 	case slices.Contains(emptyFileDigests, x.Value):
 		return "the digest of an empty file"
-	case numeric && (p.Bits() < bitsMin4 || p.Addr().Is6() && p.Bits() < bitsMin6):
+	case isNetwork && (p.Bits() < bitsMin4 || p.Addr().Is6() && p.Bits() < bitsMin6):
 		return "too wide a network"
-	case numeric && reserved.overlaps(p):
+	case isNetwork && reserved.overlaps(p):
 		return "a reserved address"
-	case numeric && g.own.networks.overlaps(p):
+	case isNetwork && g.own.networks.overlaps(p):
 		return "our own address"
-	case numeric && !g.Private && private.overlaps(p):
+	case isNetwork && !g.Private && private.overlaps(p):
 		return "a private address"
 	case g.own.hasName(host, ""), domain && g.ownAncestors[host]: // a sensor matches all subdomains of a domain
 		return "our own name"
@@ -131,11 +131,11 @@ func (g *Guard) CheckPattern(e pattern.Expr) (reason string) {
 		return g.CheckPattern(e.Of)
 	case pattern.Join:
 		for _, term := range e.Terms {
-			one := g.CheckPattern(term)
-			if one == "" && e.Op != "OR" {
+			termReason := g.CheckPattern(term)
+			if termReason == "" && e.Op != "OR" {
 				return ""
 			}
-			reason = cmp.Or(reason, one)
+			reason = cmp.Or(reason, termReason)
 		}
 	case pattern.Comparison:
 		values, _ := threat.Alternatives(e)
