@@ -121,6 +121,7 @@ func broadObservation(e pattern.Observation) bool {
 	if err != nil { // a pattern that does not compile is never evaluated
 		return false
 	}
+	// Probe with events that have all properties, only those of a flow, and none.
 	for _, has := range []func(path string) bool{
 		func(string) bool { return true }, isFlowProperty, func(string) bool { return false },
 	} {

@@ -132,6 +132,7 @@ func (g *Guard) CheckPattern(e pattern.Expr) (reason string) {
 	case pattern.Join:
 		for _, term := range e.Terms {
 			termReason := g.CheckPattern(term)
+			// A conjunction is safe if any term is. A disjunction is suppressed if any term is.
 			if termReason == "" && e.Op != "OR" {
 				return ""
 			}
