@@ -278,9 +278,9 @@ func addressBlock(a netip.Addr) uint32 {
 func (in *Index) addNetwork(p netip.Prefix) {
 	for i := range uint32(1) << max(0, 16-p.Bits()) {
 		b := addressBlock(p.Addr()) + i
-		if at, there := slices.BinarySearchFunc(in.lengths[b], p.Bits(), func(have uint8, want int) int {
+		if at, found := slices.BinarySearchFunc(in.lengths[b], p.Bits(), func(have uint8, want int) int {
 			return want - int(have)
-		}); !there {
+		}); !found {
 			in.lengths[b] = slices.Insert(in.lengths[b], at, uint8(p.Bits()))
 		}
 	}
