@@ -6,8 +6,10 @@ import "math/bits"
 // in 100 lookups an access to main memory.
 type filter []uint64
 
+// newFilter returns a filter with 12 bits for each value.
 func newFilter(values int) filter { return scattered[uint64](values*12/64 + 1) }
 
+// wordAndMask selects the word with the first half of the hash, and the five bits with six-bit slices of the second.
 func (f filter) wordAndMask(hash [2]uint32) (word *uint64, mask uint64) {
 	i, _ := bits.Mul32(hash[0], uint32(len(f)))
 	h := hash[1]

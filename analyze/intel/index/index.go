@@ -70,6 +70,7 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 	// drop the spare capacity left by append
 	t.rows = slices.Clone(t.rows)
 	t.profiles = slices.Clone(t.profiles)
+	// The index takes about 7 more bytes per row.
 	t.Bytes += len(t.rows) * (int(unsafe.Sizeof(row{})) + 7)
 	for _, p := range t.profiles {
 		t.Bytes += int(unsafe.Sizeof(p))
@@ -120,7 +121,7 @@ type Index struct {
 	places  []Place // the place of each table's first row
 	first   []int   // by source: the index of its first table in starts and places
 
-	overruled, shared bitset // by row number
+	overruled, shared bitset // by row number: the row's source has a later claim about its value; another source has a claim about it
 	counts            [intel.Kinds]int
 	lengths           map[uint32][]uint8 // by address block: the prefix lengths of its networks, longest first
 }
@@ -257,6 +258,7 @@ func (in *Index) All() iter.Seq[[]Place] {
 					if in.shared.has(in.number(at)) {
 						places = in.find(places[:0], in.hashAt(at))
 					}
+					// A value that several sources share is yielded only at its first source.
 					if !in.Overruled(at) && places[0] == at && !yield(places) {
 						return
 					}
@@ -276,6 +278,7 @@ func addressBlock(a netip.Addr) uint32 {
 }
 
 func (in *Index) addNetwork(p netip.Prefix) {
+	// A network wider than /16 spans several address blocks.
 	for i := range uint32(1) << max(0, 16-p.Bits()) {
 		b := addressBlock(p.Addr()) + i
 		if at, found := slices.BinarySearchFunc(in.lengths[b], p.Bits(), func(have uint8, want int) int {

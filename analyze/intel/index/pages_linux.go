@@ -16,6 +16,7 @@ func scattered[T uint32 | uint64](n int) []T {
 	}
 	roundedSize := (n*size + huge - 1) / huge * huge
 	array := make([]T, (roundedSize+huge)/size)
+	// Skip to the first huge page boundary.
 	array = array[int(-uintptr(unsafe.Pointer(&array[0]))%huge)/size:]
 	pages := unsafe.Slice((*byte)(unsafe.Pointer(&array[0])), roundedSize)
 	// Both calls are only advice. The second drops small pages that the runtime has already touched; they are faulted
