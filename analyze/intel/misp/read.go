@@ -165,17 +165,17 @@ var severities = map[string]int{"1": 2, "2": 3, "3": 4}
 func (r *reader) attribute(n *node, parent threat.Object) {
 	kind := n.Text("type")
 	value := n.Text("value")
-	detect := n.Bool("to_ids")
+	forDetection := n.Bool("to_ids")
 	if kind == "" || value == "" {
 		r.into.Skip(r.losses, "attribute", "has no type or no value", n.Peek("uuid"))
 		return
 	}
 	seed := parent.ID() + kind + value
 	var o threat.Object
-	switch text := patternOf(kind, value); {
-	case detect && text != "":
+	switch pattern := patternOf(kind, value); {
+	case forDetection && pattern != "":
 		o = r.readCommon("indicator", n, seed, attributeFields)
-		o["pattern"], o["pattern_type"] = text, cmp.Or(patternTypes[kind], "stix")
+		o["pattern"], o["pattern_type"] = pattern, cmp.Or(patternTypes[kind], "stix")
 		o.Set("name", threat.Brief(r.event.Text("name")))
 		o.SetTime("valid_from", n.Time("first_seen"))
 		if severity, ok := severities[r.event.Text(mispPropertyPrefix+
@@ -187,15 +187,15 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 		o["name"] = value
 	default:
 		o = r.readCommon("x-misp-attribute", n, seed, attributeFields)
-		if detect && threat.IsKind(kind) {
+		if forDetection && threat.IsKind(kind) {
 			r.into.Skip(r.losses, "attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
-		} else if detect {
+		} else if forDetection {
 			r.losses.Add("attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		}
 	}
 	o[mispPropertyPrefix+"type"] = kind
 	o[mispPropertyPrefix+"value"] = value
-	o[mispPropertyPrefix+"to_ids"] = detect
+	o[mispPropertyPrefix+"to_ids"] = forDetection
 	if parent.Bool("revoked") {
 		o["revoked"] = true
 	}

@@ -134,18 +134,18 @@ func (w *writer) event(report threat.Object) Event {
 	}
 	written := func(id string) bool { return objects[id] != nil || attributes[id] != nil }
 	for _, o := range members {
-		switch source, seen := objects[o.Text("source_ref")], attributes[o.Text("sighting_of_ref")]; {
+		switch source, sighted := objects[o.Text("source_ref")], attributes[o.Text("sighting_of_ref")]; {
 		case written(o.ID()):
 		case source != nil && written(o.Text("target_ref")):
 			r := w.newRecord(o, nil)
 			r["object_uuid"], r["referenced_uuid"], r["relationship_type"] = source["uuid"],
 				threat.UUID(o.Text("target_ref")), o["relationship_type"]
 			appendMember(source, "ObjectReference", r)
-		case seen != nil && o[mispPropertyPrefix+"type"] != nil:
+		case sighted != nil && o[mispPropertyPrefix+"type"] != nil:
 			s := w.newRecord(o, []string{"type", "source"})
 			s["date_sighting"], s["Organisation"] = w.timestamp(o.Time("first_seen")),
 				record{"name": o.Text(threat.Source)}
-			appendMember(seen, "Sighting", s)
+			appendMember(sighted, "Sighting", s)
 		default:
 			appendMember(e, "Object", w.wrapSTIXObject(o))
 		}
