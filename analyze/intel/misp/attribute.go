@@ -49,6 +49,7 @@ func patternOf(kind, value string) string {
 	if kind == "malware-sample" {
 		kind = "filename|md5"
 	}
+	// A composite type such as filename|md5 has two values joined by "|". A host with a port is one value.
 	if at := strings.LastIndexByte(value,
 		'|'); at >= 0 && strings.Contains(kind, "|") && !strings.HasSuffix(kind, "|port") {
 		kinds = strings.SplitN(kind, "|", 2)

@@ -13,6 +13,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
+// node is a parsed JSON value. Its methods take paths, in which "|" separates alternatives, "/" descends, "*" matches
+// any name and "." is the node itself. Text and Skip mark a value as read, and Peek does not.
 type node = document.Node
 
 // Is reports whether a JSON document is in MISP's format.
@@ -117,6 +119,7 @@ func (r *reader) readCommon(kind string, n *node, seed string, fields []string) 
 	for _, name := range n.Texts("Tag/name") {
 		applyTag(o, name)
 	}
+	// A member inherits the event's TLP label if it has none, and always if that label is red.
 	if o["object_marking_refs"] == nil || r.tlp == threat.Red && r.into.TLP(o) != threat.Red {
 		o.Label(r.tlp)
 	}

@@ -102,7 +102,7 @@ func (w *writer) event(report threat.Object) Event {
 		e["publish_timestamp"] = w.timestamp(published)
 	}
 	members := w.takeUnplaced(report.Texts("object_refs"))
-	// a feed's events need one
+	// An event in a feed must have a creating organisation, so Fengsui is the default.
 	e["Orgc"] = record{"name": "Fengsui", "uuid": threat.UUID(threat.ID("identity", "Fengsui"))}
 	if org := w.from.Get(report.Text("created_by_ref")); org != nil {
 		e["Orgc"], w.placed[org.ID()] = record{
@@ -132,6 +132,8 @@ func (w *writer) event(report threat.Object) Event {
 			appendMember(e, "Attribute", a)
 		}
 	}
+	// The remaining members become references or sightings if their targets were written, and otherwise wrapped STIX
+	// objects.
 	written := func(id string) bool { return objects[id] != nil || attributes[id] != nil }
 	for _, o := range members {
 		switch source, sighted := objects[o.Text("source_ref")], attributes[o.Text("sighting_of_ref")]; {
