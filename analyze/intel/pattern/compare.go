@@ -38,7 +38,7 @@ func (c Comparison) predicate() (func(string) bool, error) {
 		inner := parseNetwork(c.Values[0].Text)
 		return func(v string) bool { return containsNetwork(parseNetwork(v), inner) }, nil
 	}
-	signs := map[string][]int{
+	acceptedResults := map[string][]int{
 		"=":  {0},
 		"IN": {0},
 		"!=": {-1, 1, incomparable},
@@ -47,13 +47,13 @@ func (c Comparison) predicate() (func(string) bool, error) {
 		">":  {1},
 		">=": {0, 1},
 	}[c.Op]
-	var orders []func(string) int
+	var comparators []func(string) int
 	for _, l := range c.Values {
-		orders = append(orders, l.comparator(fold))
+		comparators = append(comparators, l.comparator(fold))
 	}
 	return func(v string) bool {
-		return slices.ContainsFunc(orders, func(order func(string) int) bool {
-			return slices.Contains(signs, order(v))
+		return slices.ContainsFunc(comparators, func(compare func(string) int) bool {
+			return slices.Contains(acceptedResults, compare(v))
 		})
 	}, nil
 }
@@ -94,10 +94,10 @@ func (l Literal) comparator(fold func(string) string) func(string) int {
 }
 
 func orderAs[T any](literal string, parse func(string) (T, error), compare func(a, b T) int) func(string) int {
-	want, bad := parse(literal)
+	want, literalErr := parse(literal)
 	return func(v string) int {
 		got, err := parse(v)
-		if err != nil || bad != nil {
+		if err != nil || literalErr != nil {
 			return incomparable
 		}
 		return compare(got, want)

@@ -49,7 +49,7 @@ func (l *lexer) next() {
 	case slices.Contains([]string{"==", "!=", "<>", "<=", ">="}, two):
 		l.emit(0, 2)
 	default:
-		l.numberOrSign(rest)
+		l.numberOrSymbol(rest)
 	}
 }
 
@@ -60,7 +60,7 @@ func (l *lexer) emit(kind Kind, size int) {
 
 var number = regexp.MustCompile(`^[+-]?(\d*\.\d+|0|[1-9]\d*)`)
 
-func (l *lexer) numberOrSign(rest string) {
+func (l *lexer) numberOrSymbol(rest string) {
 	switch n := number.FindString(rest[:len(rest)-len(strings.TrimLeft(rest, "+-.0123456789"))]); {
 	case n == "":
 		l.emit(0, 1)

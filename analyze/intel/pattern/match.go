@@ -47,7 +47,7 @@ type set = uint64
 
 // binder calls then for each subset of free that satisfies an expression, until then returns true. It reports whether
 // that happened.
-type binder func(t *Trail, free set, then func(set) bool) bool
+type binder func(t *Trail, unused set, then func(set) bool) bool
 
 type compiler struct {
 	Matcher
@@ -131,18 +131,18 @@ func (c *compiler) comparisons(e Expr) func(Observed) bool {
 			}) == decisive
 		}
 	}
-	one, _ := e.(Comparison)
-	property := c.property(one.Path)
+	comparison, _ := e.(Comparison)
+	property := c.property(comparison.Path)
 	if property < 0 {
-		c.fail("no event has %s", one.Path)
+		c.fail("no event has %s", comparison.Path)
 	}
-	if one.Op == "EXISTS" {
-		return func(o Observed) bool { return len(o.Values(property)) > 0 != one.Negated }
+	if comparison.Op == "EXISTS" {
+		return func(o Observed) bool { return len(o.Values(property)) > 0 != comparison.Negated }
 	}
-	test, err := one.predicate()
+	test, err := comparison.predicate()
 	c.err = cmp.Or(c.err, err)
 	return func(o Observed) bool {
-		return slices.ContainsFunc(o.Values(property), func(v string) bool { return test(v) != one.Negated })
+		return slices.ContainsFunc(o.Values(property), func(v string) bool { return test(v) != comparison.Negated })
 	}
 }
 
@@ -157,9 +157,9 @@ func (c *compiler) observations(e Expr) binder {
 		}
 		return joined
 	}
-	one, _ := e.(Observation)
+	observation, _ := e.(Observation)
 	bit := Fits(1) << len(c.brackets)
-	c.brackets = append(c.brackets, c.comparisons(one.Of))
+	c.brackets = append(c.brackets, c.comparisons(observation.Of))
 	return func(t *Trail, free set, then func(set) bool) bool {
 		for left := t.filter(free, func(s sighting) bool { return s.fits&bit != 0 }); left != 0; left &= left - 1 {
 			if then(left & -left) {
@@ -188,9 +188,9 @@ func join(op string, left, right binder) binder {
 }
 
 func (c *compiler) qualified(q Qualified) binder {
-	before := len(c.brackets)
-	of := c.observations(q.Of)
-	inside := Fits(1)<<len(c.brackets) - Fits(1)<<before
+	firstBracket := len(c.brackets)
+	operand := c.observations(q.Of)
+	operandBits := Fits(1)<<len(c.brackets) - Fits(1)<<firstBracket
 	number, _ := strconv.ParseFloat(q.Args[0].Text, 64) // START has no number, and does not use this
 	switch q.Op {
 	case "REPEATS":
@@ -198,14 +198,14 @@ func (c *compiler) qualified(q Qualified) binder {
 			c.fail("it repeats other than 1 to %d times", trailMax)
 		}
 		return func(t *Trail, free set, then func(set) bool) bool {
-			return repeat(t, of, int(number), t.filter(free, func(s sighting) bool { return s.fits&inside != 0 }), then)
+			return repeat(t, operand, int(number), t.filter(free, func(s sighting) bool { return s.fits&operandBits != 0 }), then)
 		}
 	case "WITHIN":
 		c.windowSeconds = max(c.windowSeconds, number)
 		return func(t *Trail, free set, then func(set) bool) bool {
 			for ; free != 0; free &= free - 1 {
 				from := t.seen[bits.TrailingZeros64(free)].at
-				if of(t, t.filter(free, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number }), then) {
+				if operand(t, t.filter(free, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number }), then) {
 					return true
 				}
 			}
@@ -216,17 +216,17 @@ func (c *compiler) qualified(q Qualified) binder {
 	stop, badStop := parseTime(q.Args[1].Text)
 	c.err = cmp.Or(c.err, badStart, badStop)
 	return func(t *Trail, free set, then func(set) bool) bool {
-		return of(t, t.filter(free, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) }), then)
+		return operand(t, t.filter(free, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) }), then)
 	}
 }
 
 // repeat binds the repetitions in the order in which they begin, so that each combination is tried once.
-func repeat(t *Trail, of binder, times int, free set, then func(set) bool) bool {
+func repeat(t *Trail, operand binder, times int, free set, then func(set) bool) bool {
 	if times == 0 {
 		return then(0)
 	}
-	return bits.OnesCount64(free) >= times && of(t, free, func(first set) bool {
+	return bits.OnesCount64(free) >= times && operand(t, free, func(first set) bool {
 		earlier := first&-first - 1
-		return repeat(t, of, times-1, free&^(first|earlier), func(rest set) bool { return then(first | rest) })
+		return repeat(t, operand, times-1, free&^(first|earlier), func(rest set) bool { return then(first | rest) })
 	})
 }

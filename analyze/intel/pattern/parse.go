@@ -17,13 +17,13 @@ const (
 var joinOperators = []string{"FOLLOWEDBY", "OR", "AND"}
 
 var (
-	ordered = []Kind{String, Int, Float, Time, Hex, Binary}
-	anyKind = []Kind{String, Int, Float, Time, Hex, Binary, Bool}
+	orderedKinds = []Kind{String, Int, Float, Time, Hex, Binary}
+	anyKind      = []Kind{String, Int, Float, Time, Hex, Binary, Bool}
 )
 
 // operators maps each operator to the kinds of literal allowed on its right.
 var operators = map[string][]Kind{
-	"=": anyKind, "!=": anyKind, "IN": anyKind, "<": ordered, "<=": ordered, ">": ordered, ">=": ordered,
+	"=": anyKind, "!=": anyKind, "IN": anyKind, "<": orderedKinds, "<=": orderedKinds, ">": orderedKinds, ">=": orderedKinds,
 	"LIKE": {String}, "MATCHES": {String}, "ISSUBSET": {String}, "ISSUPERSET": {String},
 }
 
