@@ -84,7 +84,7 @@ func (l Literal) comparator(fold func(string) string) func(string) int {
 		raw, _ = base64.StdEncoding.DecodeString(l.Text) // likewise
 	}
 	text := fold(string(raw))
-	block, _ := netip.ParsePrefix(text) // feeds write = '198.51.100.0/24' and mean its addresses
+	block, _ := netip.ParsePrefix(text) // feeds write = '198.51.100.0/24' to mean any address in that network
 	return func(v string) int {
 		if block.IsValid() && containsNetwork(block, parseNetwork(v)) {
 			return 0
@@ -93,6 +93,8 @@ func (l Literal) comparator(fold func(string) string) func(string) int {
 	}
 }
 
+// orderAs returns a function that parses a value and compares it with literal. Its result is incomparable if either
+// does not parse.
 func orderAs[T any](literal string, parse func(string) (T, error), compare func(a, b T) int) func(string) int {
 	want, literalErr := parse(literal)
 	return func(v string) int {

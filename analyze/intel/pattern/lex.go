@@ -15,7 +15,7 @@ import (
 // Literal.
 type lexer struct {
 	text       string
-	start, end int // of the token
+	start, end int // offsets of the current token in text
 	token      Literal
 	err        error
 }
@@ -53,6 +53,7 @@ func (l *lexer) next() {
 	}
 }
 
+// emit makes the next size bytes the current token. kind is 0 for a word, a symbol or the end of input.
 func (l *lexer) emit(kind Kind, size int) {
 	l.end = l.start + size
 	l.token = Literal{kind, l.text[l.start:l.end]}
@@ -88,6 +89,7 @@ func skipBlank(s string) string {
 	}
 }
 
+// quoted reads a quoted literal. from is the offset just after the opening quote.
 func (l *lexer) quoted(kind Kind, from int) {
 	var text []byte
 	for i := from; i < len(l.text); i++ {

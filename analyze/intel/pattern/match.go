@@ -21,7 +21,8 @@ type Observed interface {
 	Values(property int) []string
 }
 
-// Fits has a bit for each pair of square brackets in the pattern that an observation matches.
+// Fits is a bit mask with one bit for each pair of square brackets in the pattern. A bit is set if the observation
+// satisfies the comparisons in those brackets.
 type Fits uint64
 
 // Matcher is a compiled pattern. It is immutable.
@@ -42,11 +43,13 @@ type sighting struct {
 	fits Fits
 }
 
-// set is a bit mask of observations in a trail.
+// set is a bit mask of observations: bit i stands for Trail.seen[i]. Loops over a set use s&-s for its lowest bit and s
+// &= s-1 to clear that bit.
 type set = uint64
 
-// binder calls then for each subset of free that satisfies an expression, until then returns true. It reports whether
-// that happened.
+// binder is a compiled observation expression, evaluated by backtracking. The second argument holds the observations
+// that are still unused. The binder calls then for each subset of them that satisfies the expression, until then
+// returns true, and reports whether that happened.
 type binder func(t *Trail, unused set, then func(set) bool) bool
 
 type compiler struct {
@@ -118,12 +121,15 @@ func (t *Trail) filter(among set, wanted func(sighting) bool) (found set) {
 	return found
 }
 
+// comparisons compiles the expression within one pair of square brackets.
 func (c *compiler) comparisons(e Expr) func(Observed) bool {
 	if j, ok := e.(Join); ok {
 		var terms []func(Observed) bool
 		for _, term := range j.Terms {
 			terms = append(terms, c.comparisons(term))
 		}
+		// One true term decides an OR, and one false term decides an AND. Without such a term, the result is the
+		// opposite.
 		decisive := j.Op == "OR"
 		return func(o Observed) bool {
 			return slices.ContainsFunc(terms, func(holds func(Observed) bool) bool {
@@ -146,6 +152,7 @@ func (c *compiler) comparisons(e Expr) func(Observed) bool {
 	}
 }
 
+// observations compiles an expression that combines bracketed observations.
 func (c *compiler) observations(e Expr) binder {
 	switch e := e.(type) {
 	case Qualified:
@@ -187,6 +194,7 @@ func join(op string, left, right binder) binder {
 	}
 }
 
+// qualified compiles an expression with a REPEATS, WITHIN or START ... STOP qualifier.
 func (c *compiler) qualified(q Qualified) binder {
 	firstBracket := len(c.brackets)
 	operand := c.observations(q.Of)
@@ -203,6 +211,7 @@ func (c *compiler) qualified(q Qualified) binder {
 	case "WITHIN":
 		c.windowSeconds = max(c.windowSeconds, number)
 		return func(t *Trail, free set, then func(set) bool) bool {
+			// Try each observation as the start of the time window.
 			for ; free != 0; free &= free - 1 {
 				from := t.seen[bits.TrailingZeros64(free)].at
 				if operand(t, t.filter(free, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number }), then) {
@@ -226,6 +235,7 @@ func repeat(t *Trail, operand binder, times int, free set, then func(set) bool) 
 		return then(0)
 	}
 	return bits.OnesCount64(free) >= times && operand(t, free, func(first set) bool {
+		// earlier holds all observations before the oldest one in first.
 		earlier := first&-first - 1
 		return repeat(t, operand, times-1, free&^(first|earlier), func(rest set) bool { return then(first | rest) })
 	})

@@ -29,6 +29,7 @@ var operators = map[string][]Kind{
 
 var operatorAliases = map[string]string{"==": "=", "<>": "!="}
 
+// qualifiers maps each qualifier to the kinds of literal that it takes, and to the keyword that follows the literal.
 var qualifiers = map[string]struct {
 	takes []Kind
 	then  string
@@ -71,6 +72,7 @@ func (p *parser) expect(word string) {
 	}
 }
 
+// join parses terms joined by the operators in ops, which are ordered by precedence, lowest first.
 func (p *parser) join(ops []string, term func() Expr) Expr {
 	if len(ops) == 0 {
 		return term()
@@ -111,6 +113,7 @@ func (p *parser) observation() Expr {
 		if !ok || !p.accept(op) {
 			return e
 		}
+		// Reject a qualifier that the expression already has.
 		for inner, ok := e.(Qualified); ok; inner, ok = inner.Of.(Qualified) {
 			if inner.Op == op {
 				p.fail(op + " stands twice")
