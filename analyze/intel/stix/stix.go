@@ -14,11 +14,13 @@ func Is(root *document.Node) bool {
 		strings.HasPrefix(root.Peek("id"), root.Peek("type")+"--")
 }
 
-// Read adds a document's objects to c.
+// Read adds a document's objects to c, and records in losses the data that it cannot import.
 func Read(root *document.Node, c *threat.Collection, losses *document.Losses) {
+	// The path "." selects the root itself or, if it is a list, its elements.
 	for _, top := range root.All(".") {
 		objects := []*document.Node{top}
 		if kind := top.Peek("type"); kind == "bundle" || kind == "" && top.Has("objects") {
+			// Ignore these three members without reporting them as lost.
 			top.Skip("type|id|spec_version")
 			if top.Bool("more") {
 				c.Skip(losses, "objects", "the server has more than this page", "")
