@@ -42,10 +42,10 @@ const (
 )
 
 var (
-	noSharingPattern = regexp.MustCompile(noSharingPhrases)
-	tlpInText        = regexp.MustCompile(`(?i)(?:^|[^a-z0-9._/-])tlp(?:[ _-]?v?[12]\.0)?(?:[ :=_(\[【"-]*(red|amber[ +_-]*strict|amber|yellow|green|white|clear|红|黄|琥珀|绿|白)| *: *\pL)`)
-	restrictingWords = strings.Fields(restrictedTags)
-	openWords        = strings.Fields(unrestrictedTags)
+	noSharingPattern  = regexp.MustCompile(noSharingPhrases)
+	tlpInText         = regexp.MustCompile(`(?i)(?:^|[^a-z0-9._/-])tlp(?:[ _-]?v?[12]\.0)?(?:[ :=_(\[【"-]*(red|amber[ +_-]*strict|amber|yellow|green|white|clear|红|黄|琥珀|绿|白)| *: *\pL)`)
+	restrictedWords   = strings.Fields(restrictedTags)
+	unrestrictedWords = strings.Fields(unrestrictedTags)
 )
 
 // lowerLetters returns only the letters of a text, in lower case: "TLP：Red" and "tlp 2.0 RED" both give "tlpred".
@@ -66,10 +66,10 @@ func ParseMark(text string) (tlp string, understood bool) {
 	switch {
 	case tlp != "":
 		return tlp, true
-	case strings.Trim(document.Fold(text), " -/—") == "", slices.Contains(openWords, word):
+	case strings.Trim(document.Fold(text), " -/—") == "", slices.Contains(unrestrictedWords, word):
 		return "", true
 	}
-	return Red, slices.Contains(restrictingWords, word) || noSharingPattern.MatchString(word)
+	return Red, slices.Contains(restrictedWords, word) || noSharingPattern.MatchString(word)
 }
 
 // MarkOfTag returns the TLP label for a tag, or "" if the tag is not a sharing mark.
@@ -85,7 +85,7 @@ func MarkOfTag(tag string) string {
 		tlp, _ := ParseMark(tag)
 		return tlp
 	}
-	if rest := strings.TrimPrefix(word, "密级"); slices.Contains(restrictingWords, rest) {
+	if rest := strings.TrimPrefix(word, "密级"); slices.Contains(restrictedWords, rest) {
 		return Red
 	}
 	return MarkInText(tag)

@@ -42,8 +42,8 @@ type kind struct {
 var kinds = []kind{
 	{IP, addressAliases, "ipv4-addr:value", normalIP},
 	{Network, addressAliases + "|ip|network|subnet|网段|IP段|地址段|IP地址段", "ipv4-addr:value", normalNetwork},
-	{IPPort, "ip-dst port|ip-src port|IP端口", "", normalSocket(normalIP)},
-	{DomainPort, "hostname port|域名端口|域名port", "", normalSocket(NormalDomain)},
+	{IPPort, "ip-dst port|ip-src port|IP端口", "", normalHostPort(normalIP)},
+	{DomainPort, "hostname port|域名端口|域名port", "", normalHostPort(NormalDomain)},
 	{"md5", hashAliases + "|FileHash-MD5|md5_hash", "file:hashes.MD5", normalHex(32)},
 	{"sha1", hashAliases + "|FileHash-SHA1|sha1_hash", "file:hashes.'SHA-1'", normalHex(40)},
 	{"sha256", hashAliases + "|FileHash-SHA256|sha256_hash", "file:hashes.'SHA-256'", normalHex(64)},
@@ -51,10 +51,10 @@ var kinds = []kind{
 	{Domain, "domain-name|hostname|fqdn|域名", "domain-name:value", NormalDomain},
 	{
 		"email", "email-addr|email-src|email-dst|邮箱|邮箱地址|邮件地址|电子邮箱",
-		"email-addr:value", normalBy(`^[^\s@/:]+@[^\s@/:,;()，；、（）【】]+$`),
+		"email-addr:value", normalMatching(`^[^\s@/:]+@[^\s@/:,;()，；、（）【】]+$`),
 	},
 	{URL, "uri|ip:uri|ip:port/uri|domain:port/uri|域名:port/uri|网址|URL地址", "url:value", normalURL},
-	{"ja4", "ja4-fingerprint", "network-traffic:x_ja4", normalBy(`^[a-z0-9]{10}_[0-9a-f]{12}_[0-9a-f]{12}$`)},
+	{"ja4", "ja4-fingerprint", "network-traffic:x_ja4", normalMatching(`^[a-z0-9]{10}_[0-9a-f]{12}_[0-9a-f]{12}$`)},
 	{"ja3", "ja3-fingerprint-md5|ja3_md5", "network-traffic:x_ja3", normalHex(32)},
 	{"hassh", "hassh-md5|hasshserver-md5", "network-traffic:x_hassh", normalHex(32)},
 	{"sm3", "sm3_hash", "file:hashes.SM3", normalHex(64)},
@@ -144,7 +144,7 @@ func NormalDomain(s string) (string, bool) {
 	return s, len(s) <= 253 && domainName.MatchString(s)
 }
 
-func normalSocket(normalHost func(string) (string, bool)) func(string) (string, bool) {
+func normalHostPort(normalHost func(string) (string, bool)) func(string) (string, bool) {
 	return func(s string) (string, bool) {
 		host, port, ok := strings.Cut(s, "|")
 		if !ok {
@@ -194,7 +194,7 @@ func normalHex(digits int) func(string) (string, bool) {
 	}
 }
 
-func normalBy(expression string) func(string) (string, bool) {
+func normalMatching(expression string) func(string) (string, bool) {
 	form := regexp.MustCompile(expression)
 	return func(s string) (string, bool) {
 		s = strings.ToLower(s)

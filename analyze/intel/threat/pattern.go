@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	destination     = "network-traffic:dst_ref.value"
-	destinationType = "network-traffic:dst_ref.type"
-	destinationPort = "network-traffic:dst_port"
+	destinationPath     = "network-traffic:dst_ref.value"
+	destinationTypePath = "network-traffic:dst_ref.type"
+	destinationPortPath = "network-traffic:dst_port"
 )
 
 // Comparison returns the observable as a comparison, for use between the brackets of a pattern.
@@ -21,7 +21,7 @@ func (o Observable) Comparison() string {
 	path := kinds[slices.IndexFunc(kinds, func(k kind) bool { return k.name == o.Kind })].path
 	if path == "" {
 		host, port, _ := net.SplitHostPort(o.Value)
-		return fmt.Sprintf("%s = %s AND %s = %s", destination, pattern.Quote(host), destinationPort, port)
+		return fmt.Sprintf("%s = %s AND %s = %s", destinationPath, pattern.Quote(host), destinationPortPath, port)
 	}
 	if strings.Contains(o.Value, ":") {
 		path = strings.Replace(path, "ipv4", "ipv6", 1)
@@ -76,7 +76,7 @@ func Alternatives(e pattern.Expr) (all []Observable, exact bool) {
 // endpointPaths are the paths that are more specific than an observable, because they name one side of a connection or
 // a mail.
 var endpointPaths = map[string][]string{
-	destination: {IP, Domain}, "network-traffic:src_ref.value": {IP}, "email-message:from_ref.value": {"email"},
+	destinationPath: {IP, Domain}, "network-traffic:src_ref.value": {IP}, "email-message:from_ref.value": {"email"},
 	"hostname:value": {Domain}, "x-opencti-hostname:value": {Domain}, // OpenCTI's type for the name of a machine
 }
 
@@ -106,7 +106,7 @@ func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool
 func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact bool) {
 	var digests, hosts []Observable
 	var ports []string
-	others, isDestination := 0, false
+	otherTerms, isDestination := 0, false
 	for _, term := range flatten(terms) {
 		c, _ := term.(pattern.Comparison)
 		equal := c.Op == "=" && !c.Negated
@@ -114,21 +114,21 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 		case isAboutFile(term):
 			some, _ := Alternatives(term)
 			digests = append(digests, some...)
-			others = others + 1
+			otherTerms = otherTerms + 1
 		case equal && endpointPaths[c.Path] != nil && hosts == nil:
 			hosts, _ = observablesOfComparison(c)
 			if hosts == nil {
-				others++
+				otherTerms++
 			}
-			isDestination = c.Path == destination
-		case equal && c.Path == destinationPort:
+			isDestination = c.Path == destinationPath
+		case equal && c.Path == destinationPortPath:
 			ports = append(ports, c.Values[0].Text)
-		case !equal || c.Path != destinationType && c.Path != "network-traffic:src_ref.type":
-			others++
+		case !equal || c.Path != destinationTypePath && c.Path != "network-traffic:src_ref.type":
+			otherTerms++
 		}
 	}
 	switch {
-	case others > 0 || hosts == nil:
+	case otherTerms > 0 || hosts == nil:
 		return digests, false
 	case ports == nil:
 		return hosts, false

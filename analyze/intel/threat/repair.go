@@ -74,14 +74,14 @@ func foldValue(value string) string {
 	value = strings.TrimRightFunc(value, func(r rune) bool {
 		return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) || strings.ContainsRune("，。；、：！？", r)
 	})
-	host := 0
+	hostStart := 0
 	if at := strings.Index(value, "://"); at >= 0 {
-		host = at + len("://")
+		hostStart = at + len("://")
 	}
 	path := ""
-	isName := func(r rune) bool { return r < utf8.RuneSelf && unicode.IsLetter(r) || unicode.Is(unicode.Han, r) }
-	if at := strings.IndexByte(value[host:], '/'); at >= 0 && strings.ContainsFunc(value[host+at:], isName) {
-		value, path = value[:host+at], value[host+at:]
+	isNameChar := func(r rune) bool { return r < utf8.RuneSelf && unicode.IsLetter(r) || unicode.Is(unicode.Han, r) }
+	if at := strings.IndexByte(value[hostStart:], '/'); at >= 0 && strings.ContainsFunc(value[hostStart+at:], isNameChar) {
+		value, path = value[:hostStart+at], value[hostStart+at:]
 	}
 	return strings.ReplaceAll(document.Fold(value), "。", ".") + path
 }
@@ -94,12 +94,12 @@ func isPunctuation(r rune) bool {
 // China is the zone of times that are written without one in tables and notices.
 var China = chinatime.Zone()
 
-var statesZone = regexp.MustCompile(`^\d{9,13}$|:\d\d(\.\d+)? ?(Z|[+-]\d\d:?\d\d|UTC|GMT)$`)
+var hasExplicitZone = regexp.MustCompile(`^\d{9,13}$|:\d\d(\.\d+)? ?(Z|[+-]\d\d:?\d\d|UTC|GMT)$`)
 
 // ParseTime parses a time as people, spreadsheets and feeds write it. zone applies unless the text names one.
 func ParseTime(s string, zone *time.Location) (time.Time, bool) {
 	t, ok := document.ParseTimeIn(s, zone)
-	if ok && statesZone.MatchString(s) {
+	if ok && hasExplicitZone.MatchString(s) {
 		return t, true
 	}
 	if date, err := document.ParseDate(s, zone); err == nil {

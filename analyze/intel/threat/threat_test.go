@@ -51,7 +51,7 @@ func TestOnlyWhatIsAHitAloneLeavesAPattern(t *testing.T) {
 		"[ipv6-addr:value ISSUBSET '2001:db8::/32'] OR [mutex:name = 'm']": "[{cidr 2001:db8::/32}] false",
 		"[file:name = 'a' AND (file:hashes.md5 = '" + md5 +
 			"' OR file:size = 1)]": "[{md5 " + md5 + "}] false",
-		"[(network-traffic:dst_ref.type = 'x' AND " + to + ") AND " + destinationPort +
+		"[(network-traffic:dst_ref.type = 'x' AND " + to + ") AND " + destinationPortPath +
 			" = 80]": "[{ip:port 203.0.113.7:80}] true",
 		"[" + to + " AND network-traffic:src_port = 80]":                            "[] false",
 		"[domain-name:value NOT = 'a.example' OR domain-name:value != 'a.example']": "[] false",

@@ -55,7 +55,7 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 	for _, part := range members[map[string]any](o["granular_markings"]) {
 		refs = append(refs, Object(part).Text("marking_ref"))
 	}
-	undefined := ""
+	undefinedID := ""
 	for _, id := range refs {
 		if i := slices.IndexFunc(tlpMarkings, func(l marking) bool { return strings.EqualFold(l.id, id) }); i >= 0 {
 			consider(tlpMarkings[i].label, id)
@@ -64,7 +64,7 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 		} else if other := MarkOfTag(id); other != "" { // a name in place of an id
 			consider(other, id)
 		} else {
-			undefined = cmp.Or(undefined, id)
+			undefinedID = cmp.Or(undefinedID, id)
 		}
 	}
 	for _, tag := range append(o.Texts("labels"), o.Text("labels")) {
@@ -79,8 +79,8 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 		}
 	}
 	// next to a TLP marking, an undefined one is a copyright notice, which TAXII servers send once
-	if tlp == "" && undefined != "" {
-		return Red, undefined
+	if tlp == "" && undefinedID != "" {
+		return Red, undefinedID
 	}
 	return tlp, decidedBy
 }
@@ -125,9 +125,9 @@ func (c *Collection) SettleMarks(objects []Object, losses *document.Losses) {
 		if o.Type() != "indicator" {
 			continue
 		}
-		if tlp, by := c.strictestMark(o); tlpRank(tlp) > tlpRank("tlp:amber") &&
-			!slices.Contains(tlpMarkings, marking{tlp, by}) {
-			o.Mark(tlp, by, losses)
+		if tlp, decidedBy := c.strictestMark(o); tlpRank(tlp) > tlpRank("tlp:amber") &&
+			!slices.Contains(tlpMarkings, marking{tlp, decidedBy}) {
+			o.Mark(tlp, decidedBy, losses)
 		}
 	}
 }
