@@ -46,7 +46,8 @@ func (c *Collection) Get(id string) Object {
 // Err returns ErrTooMany if objects were dropped because the collection was full.
 func (c *Collection) Err() error { return c.err }
 
-// Skip records as a loss a part of a file that could not be read and may hold an indicator.
+// Skip records that a part of a file could not be read and may hold an indicator. It counts the part in Unread and adds
+// it to losses, the report of data that a conversion dropped.
 func (c *Collection) Skip(losses *document.Losses, what, reason, example string) {
 	c.Miss()
 	losses.Add(what, reason, example)

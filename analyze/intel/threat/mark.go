@@ -85,6 +85,7 @@ func MarkOfTag(tag string) string {
 		tlp, _ := ParseMark(tag)
 		return tlp
 	}
+	// 密级 means "classification level".
 	if rest := strings.TrimPrefix(word, "密级"); slices.Contains(restrictedWords, rest) {
 		return Red
 	}
@@ -110,6 +111,7 @@ func MarkInText(text string) (tlp string) {
 		return ""
 	}
 	for _, m := range tlpInText.FindAllStringSubmatch(text, -1) {
+		// A TLP mark without a recognized level is treated as Red.
 		if m[1] == "" {
 			return Red
 		}

@@ -133,6 +133,7 @@ var words = regexp.MustCompile(`[a-z0-9]+`)
 
 // ParseConfidence reads 0 to 100, a fraction, or a grade.
 func ParseConfidence(s string) (int, bool) {
+	// Each key lists alternative names, separated by "|".
 	for grade, n := range map[string]int{"low|低": 15, "medium|med|中": 50, "high|高": 85} { // STIX 2.1, appendix A
 		if document.Named(s, grade) {
 			return n, true

@@ -21,7 +21,7 @@ type Observable struct {
 	Value string `json:"value"`
 }
 
-// These are the kinds that identify a network location. The others are in the table below.
+// These are the kinds of observable that identify a network location. The others are listed only in kinds.
 const (
 	IP         = "ip"
 	Network    = "cidr"
@@ -31,6 +31,8 @@ const (
 	DomainPort = "domain:port"
 )
 
+// kind describes one kind of observable. aliases holds the names that feeds use for it, separated by "|". normalize
+// returns the normal form of a value, and reports whether the value is of this kind.
 type kind struct {
 	name      string
 	aliases   string
@@ -86,6 +88,7 @@ func ParseObservable(name, value string) (Observable, bool) {
 		return Observable{}, false
 	}
 	for _, k := range kinds {
+		// Without a name, every kind is tried, but a URL must contain a slash.
 		if name == "" && (k.name != URL || strings.Contains(value, "/")) || name != "" && k.hasName(name) {
 			if normal, ok := k.normalize(value); ok {
 				return Observable{k.name, normal}, true
@@ -133,7 +136,7 @@ var domainName = regexp.MustCompile(`^([a-z0-9_-]+\.)+[a-z][a-z0-9-]+$`)
 func NormalDomain(s string) (string, bool) {
 	s = strings.ToLower(strings.Trim(strings.TrimPrefix(s, "*."), "."))
 	if len(s) <= valueBytesMax && strings.ContainsFunc(s, func(r rune) bool { return r > unicode.MaxASCII }) {
-		// IDNA would encode it, and no resolver is ever asked for the result
+		// IDNA would encode punctuation, producing a name that no client ever looks up.
 		if strings.ContainsFunc(s, isPunctuation) {
 			return s, false
 		}
@@ -148,7 +151,7 @@ func normalHostPort(normalHost func(string) (string, bool)) func(string) (string
 	return func(s string) (string, bool) {
 		host, port, ok := strings.Cut(s, "|")
 		if !ok {
-			host, port, _ = net.SplitHostPort(s) // both are empty where it fails
+			host, port, _ = net.SplitHostPort(s) // both are empty on failure
 		}
 		number, err := strconv.ParseUint(port, 10, 16)
 		if err != nil {
@@ -167,7 +170,7 @@ var (
 // normalURL also takes the forms without a scheme: IP:URI, IP:Port/URI and domain:Port/URI.
 func normalURL(s string) (string, bool) {
 	if !scheme.MatchString(s) && !likeNetwork.MatchString(s) {
-		// extra text is attached to the scheme
+		// Reject a URL that has extra text before its scheme.
 		if at := strings.Index(s, "://"); at >= 0 && !strings.Contains(s[:at], "/") {
 			return "", false
 		}

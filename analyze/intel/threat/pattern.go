@@ -19,6 +19,7 @@ const (
 // Comparison returns the observable as a comparison, for use between the brackets of a pattern.
 func (o Observable) Comparison() string {
 	path := kinds[slices.IndexFunc(kinds, func(k kind) bool { return k.name == o.Kind })].path
+	// Only the kinds with a host and a port have no single path.
 	if path == "" {
 		host, port, _ := net.SplitHostPort(o.Value)
 		return fmt.Sprintf("%s = %s AND %s = %s", destinationPath, pattern.Quote(host), destinationPortPath, port)
@@ -123,6 +124,8 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 			isDestination = c.Path == destinationPath
 		case equal && c.Path == destinationPortPath:
 			ports = append(ports, c.Values[0].Text)
+		// An equality on an endpoint's type is ignored. Any other term makes the pattern narrower than the endpoint
+		// alone.
 		case !equal || c.Path != destinationTypePath && c.Path != "network-traffic:src_ref.type":
 			otherTerms++
 		}
@@ -140,6 +143,7 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 	return nil, false
 }
 
+// flatten replaces nested ANDs by their terms.
 func flatten(terms []pattern.Expr) (all []pattern.Expr) {
 	for _, term := range terms {
 		if j, ok := term.(pattern.Join); ok && j.Op == "AND" {

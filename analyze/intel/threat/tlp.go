@@ -51,6 +51,7 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 			tlp, decidedBy = other, text
 		}
 	}
+	// Accept a single string in place of a list, here and for the labels below.
 	refs := append(o.Texts("object_marking_refs"), o.Text("object_marking_refs"))
 	for _, part := range members[map[string]any](o["granular_markings"]) {
 		refs = append(refs, Object(part).Text("marking_ref"))
@@ -78,7 +79,8 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 			consider(other, text)
 		}
 	}
-	// next to a TLP marking, an undefined one is a copyright notice, which TAXII servers send once
+	// An undefined marking makes the object Red only if it has no TLP marking. Next to one, it is taken for a copyright
+	// notice, whose definition TAXII servers send only once.
 	if tlp == "" && undefinedID != "" {
 		return Red, undefinedID
 	}
@@ -125,6 +127,7 @@ func (c *Collection) SettleMarks(objects []Object, losses *document.Losses) {
 		if o.Type() != "indicator" {
 			continue
 		}
+		// Only labels stricter than amber are added, and only if they do not already come from a standard marking.
 		if tlp, decidedBy := c.strictestMark(o); tlpRank(tlp) > tlpRank("tlp:amber") &&
 			!slices.Contains(tlpMarkings, marking{tlp, decidedBy}) {
 			o.Mark(tlp, decidedBy, losses)
