@@ -14,7 +14,8 @@ const (
 // Node is a split or a leaf of a tree.
 type Node struct {
 	Feature uint16 `json:"f,omitempty"`
-	// the child for values under Below; the next node takes the others; 0 in a leaf
+	// Next is the index of the child for feature values less than Below. The child for all other values is at Next+1.
+	// Next is 0 in a leaf.
 	Next  uint16  `json:"n,omitempty"`
 	Below float32 `json:"b,omitempty"`
 	Value float32 `json:"v"` // in a split, the mean of its leaves over the training data
