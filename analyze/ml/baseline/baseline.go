@@ -22,8 +22,9 @@ func Hour(t time.Time) int { return int(hourOf(t)%24+24) % 24 }
 
 // Habit is the set of values that are usual for a person or host.
 type Habit struct {
+	// Days is the number of days with activity so far.
 	Days   int     `json:"days"`
-	Day    int64   `json:"day"` // the latest of those days
+	Day    int64   `json:"day"` // the latest active day, in days since 1970
 	Values []value `json:"values"`
 }
 
@@ -33,8 +34,9 @@ type value struct {
 	Owed int    `json:"owed,omitempty"` // remaining reports before it becomes usual
 }
 
-// Add records a value and reports whether it is unusual, at most once a day. A new value is accepted if near contains a
-// usual one, but it is not learnt, so that a habit cannot be shifted in small steps.
+// Add records the value text and reports whether it is unusual, at most once a day. Nothing is unusual during the first
+// learnDays active days. near lists values that are similar to text. If one of them is usual, a new text is accepted
+// but not learnt, so that a habit cannot be shifted in small steps.
 func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (unusual bool) {
 	day := hourOf(at) / 24
 	if day > h.Day {
@@ -69,11 +71,11 @@ func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (u
 
 // Volume tracks the activity of a person or host in the busiest hour of each day.
 type Volume struct {
-	Usual float64   `json:"usual"` // the median over the learning period; 0 until it is over
-	Peaks []float64 `json:"peaks"` // of the last days
-	Peak  float64   `json:"peak"`  // of today
+	Usual float64   `json:"usual"` // the median daily peak of the learning period; 0 until it is over
+	Peaks []float64 `json:"peaks"` // the daily peaks of the last days
+	Peak  float64   `json:"peak"`  // today's highest hourly total
 	Hour  int64     `json:"hour"`
-	Sum   float64   `json:"sum"` // of that hour
+	Sum   float64   `json:"sum"` // the total of Hour, the current hour
 
 	// A second hour stays open, because otherwise one event from a clock that is ahead would make all correct events
 	// late.
@@ -108,6 +110,7 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 	case hour < v.Hour && hour >= v.Hour-24: // a late event; a larger step back means that a clock was changed
 		v.OtherHour, v.OtherSum, sum = hour, 0, &v.OtherSum
 	default:
+		// A new day closes the previous one, unless the other open hour already lies in the new day.
 		if hour/24 > v.Hour/24 && hour/24 != v.OtherHour/24 && v.Peak > 0 {
 			recentMedian = v.closeDay(l.LearnDays)
 		}
