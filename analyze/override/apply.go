@@ -85,19 +85,19 @@ func (a *applier) matchChanges() {
 		}
 	}
 	for _, e := range a.all {
-		var chosen []int
+		var selecting []int
 		for _, i := range bySID[e.sid] {
 			if slices.ContainsFunc(a.changes[i].selects.ids, func(r idRange) bool { return r.contains(e) }) {
-				chosen = append(chosen, i)
+				selecting = append(selecting, i)
 			}
 		}
 		for _, i := range patterns {
 			if a.changes[i].selectsByPattern(e) {
-				chosen = append(chosen, i)
+				selecting = append(selecting, i)
 			}
 		}
-		slices.Sort(chosen)
-		for _, i := range slices.Compact(chosen) {
+		slices.Sort(selecting)
+		for _, i := range slices.Compact(selecting) {
 			switch a.changes[i].Action {
 			case Disable, Enable:
 				e.on = a.changes[i].Action == Enable
@@ -130,8 +130,8 @@ func (c *Change) selectsByPattern(e *entry) bool {
 	return c.selects.matches(e)
 }
 
-func (a *applier) fail(change int, e *entry, reason string) {
-	o := &a.outcomes[change-1]
+func (a *applier) fail(changeNumber int, e *entry, reason string) {
+	o := &a.outcomes[changeNumber-1]
 	o.Failed++
 	if o.Reason == "" {
 		o.Reason = fmt.Sprintf("sid %d: %s", e.sid, reason)
@@ -189,28 +189,28 @@ func (a *applier) modify() {
 }
 
 // modifyOne applies change n to a rule and reports whether it altered the rule.
-func (a *applier) modifyOne(e *entry, n int) bool {
-	c, before := &a.changes[n-1], a.current(e).Text
+func (a *applier) modifyOne(e *entry, changeNumber int) bool {
+	c, before := &a.changes[changeNumber-1], a.current(e).Text
 	found := len(c.pattern.FindAllStringIndex(before, -1))
 	if found == 0 {
 		return false
 	}
-	a.outcomes[n-1].Matched++
+	a.outcomes[changeNumber-1].Matched++
 	if found*len(c.template) > ruleBytesMax {
-		a.fail(n, e, "the rule would be too long")
+		a.fail(changeNumber, e, "the rule would be too long")
 		return false
 	}
 	after := strings.TrimSpace(c.pattern.ReplaceAllString(before, c.template))
 	if strings.HasPrefix(after, "#") { // Oinkmaster's way to disable a rule
-		e.on, e.switched = false, n
+		e.on, e.switched = false, changeNumber
 		return false
 	}
 	next := entry{rule: parseRule(after)}
 	switch {
 	case next.rule == nil || !next.readIDs():
-		a.fail(n, e, "what comes out is no rule")
+		a.fail(changeNumber, e, "what comes out is no rule")
 	case next.id() != e.id() || next.rev < e.rev:
-		a.fail(n, e, "it would change the rule's id, or lower its rev")
+		a.fail(changeNumber, e, "it would change the rule's id, or lower its rev")
 	default:
 		a.modified[e] = next.rule
 		return true
@@ -220,7 +220,7 @@ func (a *applier) modifyOne(e *entry, n int) bool {
 
 // enable enables commented-out rules, except those that have an enabled copy or that the engine rejects.
 func (a *applier) enable() {
-	taken := a.shippedIDs()
+	taken := a.enabledSourceIDs()
 	var uncommented []*entry
 	for _, e := range a.all {
 		if e.on && !e.enabledInSource {
@@ -239,7 +239,7 @@ func (a *applier) enable() {
 	}
 }
 
-func (a *applier) shippedIDs() map[[2]uint32]bool {
+func (a *applier) enabledSourceIDs() map[[2]uint32]bool {
 	ids := map[[2]uint32]bool{}
 	for _, e := range a.all {
 		if e.enabledInSource {
@@ -253,7 +253,7 @@ func (a *applier) shippedIDs() map[[2]uint32]bool {
 // out in its source is restored only for a rule that an override has enabled; otherwise the source is left as shipped.
 func (a *applier) keepBitSetters() {
 	setters := map[string][]*entry{}
-	taken := a.shippedIDs()
+	taken := a.enabledSourceIDs()
 	var queue, uncommented []*entry
 	for _, e := range a.all {
 		if e.on {

@@ -261,36 +261,36 @@ func quote(word string) string {
 // to a regular expression.
 func splitWords(line string) (words []string, note string, err error) {
 	var word strings.Builder
-	var open rune
-	begun, runes := false, []rune(line)
+	var openQuote rune
+	inWord, runes := false, []rune(line)
 	for i := 0; i < len(runes); i++ {
 		switch r := runes[i]; {
-		case open != 0 && r == open:
-			open = 0
-		case r == '\\' && open != '\'' && i+1 < len(runes) &&
-			(strings.ContainsRune(`\"`, runes[i+1]) || open == 0 && strings.ContainsRune(`' `, runes[i+1])):
+		case openQuote != 0 && r == openQuote:
+			openQuote = 0
+		case r == '\\' && openQuote != '\'' && i+1 < len(runes) &&
+			(strings.ContainsRune(`\"`, runes[i+1]) || openQuote == 0 && strings.ContainsRune(`' `, runes[i+1])):
 			i++
 			word.WriteRune(runes[i])
-			begun = true
-		case open != 0:
+			inWord = true
+		case openQuote != 0:
 			word.WriteRune(r)
 		case r == '"' || r == '\'':
-			open, begun = r, true
-		case r == '#' && !begun:
+			openQuote, inWord = r, true
+		case r == '#' && !inWord:
 			return words, string(runes[i+1:]), nil
 		case !unicode.IsSpace(r):
 			word.WriteRune(r)
-			begun = true
-		case begun:
+			inWord = true
+		case inWord:
 			words = append(words, word.String())
-			begun = false
+			inWord = false
 			word.Reset()
 		}
 	}
-	if open != 0 {
-		return nil, "", fmt.Errorf("the quote %c is not closed", open)
+	if openQuote != 0 {
+		return nil, "", fmt.Errorf("the quote %c is not closed", openQuote)
 	}
-	if begun {
+	if inWord {
 		words = append(words, word.String())
 	}
 	return words, "", nil

@@ -65,17 +65,17 @@ func FileOf(line string) (string, bool) {
 
 // parseEntries lists the signatures of a text. Lines are joined as rule.Read joins them.
 func parseEntries(source int, file, text string) (list []*entry) {
-	for at, line := 0, 1; at < len(text); {
-		e := entry{source: source, line: line, start: at}
+	for offset, line := 0, 1; offset < len(text); {
+		e := entry{source: source, line: line, start: offset}
 		var joined string
 		for more := true; more; {
-			raw, _, _ := strings.Cut(text[at:], "\n")
-			e.end = at + len(raw)
-			at = min(at+len(raw)+1, len(text))
+			raw, _, _ := strings.Cut(text[offset:], "\n")
+			e.end = offset + len(raw)
+			offset = min(offset+len(raw)+1, len(text))
 			e.lines = e.lines + 1
 			part := strings.TrimRight(raw, " \t\r\f\v")
 			comment := joined == "" && strings.HasPrefix(strings.TrimLeft(part, " \t"), "#")
-			more = !comment && strings.HasSuffix(part, `\`) && at < len(text) && len(joined) < 64<<10
+			more = !comment && strings.HasSuffix(part, `\`) && offset < len(text) && len(joined) < 64<<10
 			if more {
 				part = part[:len(part)-1]
 			}
@@ -122,7 +122,7 @@ func bitsOf(r *rule.Rule) (changed, tested []string) {
 		}
 		verb := words[0]
 		names := words[1]
-		space := strings.Replace(o.Name, "hostbits", "xbits", 1)
+		namespace := strings.Replace(o.Name, "hostbits", "xbits", 1)
 		if o.Name == "flowint" {
 			verb, names = names, verb
 		}
@@ -132,7 +132,7 @@ func bitsOf(r *rule.Rule) (changed, tested []string) {
 			into = &changed
 		}
 		for name := range strings.SplitSeq(names, "|") {
-			*into = append(*into, space+" "+strings.TrimSpace(name))
+			*into = append(*into, namespace+" "+strings.TrimSpace(name))
 		}
 	}
 	return changed, tested
