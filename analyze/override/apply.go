@@ -48,6 +48,7 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 		}
 		res.Options.Classes = classes
 	}
+	// There is nothing more to do if all changes are for Sigma rules.
 	if !slices.ContainsFunc(changes, func(c Change) bool { return c.selects.sigma == nil }) {
 		return res
 	}
@@ -101,6 +102,7 @@ func (a *applier) matchChanges() {
 			switch a.changes[i].Action {
 			case Disable, Enable:
 				e.on = a.changes[i].Action == Enable
+				// Entries store 1-based change numbers, so that 0 means none.
 				e.switched = i + 1
 			case Level:
 				e.level = i + 1
@@ -112,6 +114,7 @@ func (a *applier) matchChanges() {
 			}
 			a.outcomes[i].Matched++
 		}
+		// Free the cached lower-case text.
 		e.lower = ""
 	}
 }
@@ -121,15 +124,16 @@ func (c *Change) selectsByPattern(e *entry) bool {
 	case c.Action == Class:
 		return strings.EqualFold(e.option("classtype"), c.Selector)
 	case c.Action == Enable && !e.enabledInSource && strings.HasSuffix(e.file, "deleted.rules"):
-		// withdrawn by their authors; suricata-update ignores them too
+		// These rules were withdrawn by their authors. suricata-update ignores them too.
 		return false
 	case c.Action == Threshold && (e.option("threshold") != "" || e.option("detection_filter") != ""):
-		// as in threshold.config: such a rule keeps its own counting
+		// As with threshold.config, a rule that has its own threshold keeps it.
 		return false
 	}
 	return c.selects.matches(e)
 }
 
+// fail records that the change with the given 1-based number could not be applied to e.
 func (a *applier) fail(changeNumber int, e *entry, reason string) {
 	o := &a.outcomes[changeNumber-1]
 	o.Failed++
@@ -168,6 +172,8 @@ func (a *applier) compileErrors(list []*entry) map[*entry]string {
 // ruleBytesMax limits the size of a modified rule, because each modification could multiply its length.
 const ruleBytesMax = 64 << 10
 
+// modify applies the modify changes to the enabled rules. It reverts all modifications of a rule that no longer
+// compiles.
 func (a *applier) modify() {
 	var altered []*entry
 	for _, e := range a.all {
@@ -188,7 +194,7 @@ func (a *applier) modify() {
 	}
 }
 
-// modifyOne applies change n to a rule and reports whether it altered the rule.
+// modifyOne applies the change with the given 1-based number to a rule, and reports whether it altered the rule.
 func (a *applier) modifyOne(e *entry, changeNumber int) bool {
 	c, before := &a.changes[changeNumber-1], a.current(e).Text
 	found := len(c.pattern.FindAllStringIndex(before, -1))
@@ -269,6 +275,8 @@ func (a *applier) keepBitSetters() {
 		_, tested := bitsOf(a.current(queue[i]))
 		for _, name := range tested {
 			for _, e := range setters[name] {
+				// Skip a setter that is already kept. Skip a commented-out one too if the testing rule was enabled in
+				// its source, if its ID is in use, or if it was withdrawn.
 				if e.silent ||
 					!e.enabledInSource &&
 						(queue[i].enabledInSource || taken[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
@@ -308,6 +316,8 @@ func (a *applier) finalText(e *entry) string {
 	return rewrite(r, r.Action.Text, without, with...)
 }
 
+// write returns the sources with the final text of each changed rule, and fills in effects. It pads with empty lines,
+// so that every rule keeps its line number.
 func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []signature.Source {
 	texts := make([]strings.Builder, len(sources))
 	copied := make([]int, len(sources))
@@ -363,6 +373,7 @@ func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 			}
 		}
 		off := switched >= 0 && changes[switched].Action == Disable
+		// A disabled rule keeps running if a correlation counts it, unless it is itself a correlation.
 		if off && r.Counted() && r.Window == nil {
 			outcomes[switched].Kept++
 		}

@@ -207,6 +207,7 @@ func (c *Change) compileModify() (err error) {
 		switch {
 		case part == `\\`:
 			return `\`
+		// A literal $ is written $$ in a Go template.
 		case group == "":
 			return "$$"
 		}
@@ -267,6 +268,8 @@ func splitWords(line string) (words []string, note string, err error) {
 		switch r := runes[i]; {
 		case openQuote != 0 && r == openQuote:
 			openQuote = 0
+		// Outside single quotes, a backslash escapes a backslash or a double quote. Outside all quotes, it also escapes
+		// a single quote or a space.
 		case r == '\\' && openQuote != '\'' && i+1 < len(runes) &&
 			(strings.ContainsRune(`\"`, runes[i+1]) || openQuote == 0 && strings.ContainsRune(`' `, runes[i+1])):
 			i++

@@ -21,7 +21,8 @@ type entry struct {
 	on              bool
 	silent          bool // disabled, and kept for the bits that it sets
 
-	// These are the 1-based numbers of the changes that apply to it; 0 means none.
+	// These are the 1-based numbers of the changes that apply to the rule; 0 means none. switched is the last enable or
+	// disable.
 	switched, level, threshold int
 	modifies                   []int
 }
@@ -123,6 +124,7 @@ func bitsOf(r *rule.Rule) (changed, tested []string) {
 		verb := words[0]
 		names := words[1]
 		namespace := strings.Replace(o.Name, "hostbits", "xbits", 1)
+		// flowint puts the name before the operation.
 		if o.Name == "flowint" {
 			verb, names = names, verb
 		}

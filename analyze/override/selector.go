@@ -119,6 +119,7 @@ func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 	return ids, strings.Join(written, ","), len(ids) > 0
 }
 
+// parseID parses sid, gid:sid or gid:sid:rev. The default gid is 1.
 func parseID(text string) (r idRange, ok bool) {
 	parts := strings.Split(text, ":")
 	if len(parts) == 1 {
@@ -176,6 +177,7 @@ func glob(pattern string) (*regexp.Regexp, error) {
 	return re, nil
 }
 
+// groupNames returns the names by which group: selects a file: its base name with and without the extension.
 func groupNames(file string) []string {
 	base := path.Base(file)
 	return []string{base, strings.TrimSuffix(base, path.Ext(base))}
