@@ -59,7 +59,7 @@ func (c *Counter) Write(p []byte) (int, error) {
 		// One chunk stays buffered, so that the last chunk is never too short for its columns to be evaluated.
 		c.pending = append(c.pending, piece...)
 		if len(c.pending) >= 2*chunkSize {
-			c.search(splitPoint(c.pending[:len(c.pending)-chunkSize]))
+			c.consume(splitPoint(c.pending[:len(c.pending)-chunkSize]))
 		}
 	}
 	return len(p), nil
@@ -77,11 +77,11 @@ func splitPoint(text []byte) int {
 
 // Tally processes the remaining text and returns the counts.
 func (c *Counter) Tally() Tally {
-	c.search(len(c.pending))
+	c.consume(len(c.pending))
 	return c.tally
 }
 
-func (c *Counter) search(size int) {
+func (c *Counter) consume(size int) {
 	c.hits = c.finder.find(c.hits[:0], c.pending[:size])
 	c.add(c.hits)
 	c.pending = slices.Delete(c.pending, 0, size)

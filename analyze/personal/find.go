@@ -54,9 +54,9 @@ type column struct {
 }
 
 // add records a number, and whether it differs from the previous one only in its last digits, as serial numbers do.
-func (c *column) add(n number, formed bool) {
+func (c *column) add(n number, wellFormed bool) {
 	c.all++
-	if formed {
+	if wellFormed {
 		c.wellFormed++
 	}
 	if bytes.HasPrefix(c.last.bytes(), n.digits[:n.size-2]) {
@@ -81,16 +81,16 @@ type candidate struct {
 func (f *finder) find(hits []Hit, text []byte) []Hit {
 	f.candidates = f.candidates[:0]
 	f.columns = nil
-	for done := 0; ; {
-		n, ok := nextNumber(text, done)
+	for scanned := 0; ; {
+		n, ok := nextNumber(text, scanned)
 		if !ok {
 			break
 		}
-		from, to := lineAround(text, done, n.from, len(text))
+		from, to := lineAround(text, scanned, n.from, len(text))
 		f.cells = cellEnds(f.cells[:0], text[from:to])
-		f.seekHeading(text[done:from])
-		f.scanLine(text[:to], done, from, n)
-		done = to
+		f.seekHeading(text[scanned:from])
+		f.scanLine(text[:to], scanned, from, n)
+		scanned = to
 	}
 	for _, c := range f.candidates {
 		if !c.column.isRandom() && (c.labelled || c.column.isList() || hasNameNearby(text, c.number)) {
@@ -115,10 +115,10 @@ func hasNameNearby(text []byte, n number) bool {
 
 // scanLine evaluates the numbers on the last line of text, which begins at start. n is the first of them. Labels are
 // searched from the offset done.
-func (f *finder) scanLine(text []byte, done, start int, n number) {
-	var label, last Kind
+func (f *finder) scanLine(text []byte, scanned, start int, n number) {
+	var label, previousKind Kind
 	cell, cellStart := 0, start
-	for ok := true; ok; n, ok = nextNumber(text, done) {
+	for ok := true; ok; n, ok = nextNumber(text, scanned) {
 		for ; cell < len(f.cells) && start+f.cells[cell] <= n.from; cell++ {
 			cellStart = start + f.cells[cell]
 		}
@@ -130,13 +130,13 @@ func (f *finder) scanLine(text []byte, done, start int, n number) {
 		switch {
 		case key.cell >= 0 && len(f.heading) == len(f.cells) && f.heading[cell] != "":
 			label = f.heading[cell]
-		case done > start && n.from-done <= len(`", "`) && (kind == last || label == otherLabel): // 手机：138…、139…
+		case scanned > start && n.from-scanned <= len(`", "`) && (kind == previousKind || label == otherLabel): // 手机：138…、139…
 		default:
-			label = labelKind(labelIn(text[done:n.from]))
+			label = labelKind(labelIn(text[scanned:n.from]))
 		}
 		key.label = label
-		done = n.to
-		last = kind
+		scanned = n.to
+		previousKind = kind
 		f.addNumber(key, n, kind, weak)
 	}
 }
@@ -156,9 +156,9 @@ func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
 	}
 	// An account number may be a phone or identity number, and "cardNo" may mean either card.
 	labelled := key.label == kind || key.label == Card && !weak || key.label == Identity && kind == Passport
-	formed := kind != "" && (labelled || !weak)
-	c.add(n, formed)
-	if formed && (key.label != vagueLabel || kind == Identity) {
+	wellFormed := kind != "" && (labelled || !weak)
+	c.add(n, wellFormed)
+	if wellFormed && (key.label != vagueLabel || kind == Identity) {
 		f.candidates = append(f.candidates, candidate{n, kind, labelled, c})
 	}
 }
@@ -205,15 +205,15 @@ func headingOf(line []byte, cells int) (heading []Kind) {
 // quotes; and without those, at spaces that do not group digits.
 func cellEnds(ends []int, line []byte) []int {
 	line = bytes.TrimRight(line, " \r")
-	tabs := bytes.IndexByte(line, '\t') >= 0
-	marks := bytes.ContainsAny(line, ",|")
+	hasTabs := bytes.IndexByte(line, '\t') >= 0
+	hasCommaOrBar := bytes.ContainsAny(line, ",|")
 	quoted := false
 	for i, c := range line {
 		switch {
 		case c == '"':
 			quoted = !quoted
-		case c == '\t', !tabs && !quoted && (c == ',' || c == '|'),
-			c == ' ' && !tabs && !marks && i > 0 && line[i-1] != ' ' && !isDigitSeparator(line, i):
+		case c == '\t', !hasTabs && !quoted && (c == ',' || c == '|'),
+			c == ' ' && !hasTabs && !hasCommaOrBar && i > 0 && line[i-1] != ' ' && !isDigitSeparator(line, i):
 			ends = append(ends, i)
 			if len(ends) == cellsMax {
 				return ends[:0]

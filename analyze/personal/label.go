@@ -70,12 +70,12 @@ func AppendWords(dst, name []byte) []byte {
 				continue
 			}
 		}
-		wide := c >= utf8.RuneSelf
-		if !wide && !isLetter(c) && !isDigit(c) {
+		nonASCII := c >= utf8.RuneSelf
+		if !nonASCII && !isLetter(c) && !isDigit(c) {
 			continue
 		}
 		switch {
-		case i == 0, wide != (name[i-1] >= utf8.RuneSelf), !wide && !isLetter(name[i-1]) && !isDigit(name[i-1]),
+		case i == 0, nonASCII != (name[i-1] >= utf8.RuneSelf), !nonASCII && !isLetter(name[i-1]) && !isDigit(name[i-1]),
 			upper(i) && (lower(i-1) || lower(i+1)):
 			dst = append(dst, ' ')
 		}

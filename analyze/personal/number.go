@@ -47,9 +47,9 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		}
 		n.from, n.to = from, to
 		digits := text[from:to]
-		if code := len(digits) - digitsMin; code > 0 &&
-			(string(digits[:code]) == "86" || string(digits[:code]) == "0086") {
-			digits = digits[code:]
+		if prefixLen := len(digits) - digitsMin; prefixLen > 0 &&
+			(string(digits[:prefixLen]) == "86" || string(digits[:prefixLen]) == "0086") {
+			digits = digits[prefixLen:]
 		}
 		for _, c := range digits {
 			if c != ' ' && c != '-' {

@@ -61,17 +61,17 @@ func Encoding(text []byte) encoding.Encoding {
 	if utf8.Valid(text) {
 		return encoding.Nop
 	}
-	balance := 0
+	utf8Score := 0
 	for utf8.FullRune(text) {
 		r, size := utf8.DecodeRune(text)
 		text = text[size:]
 		if size >= 3 {
-			balance++
+			utf8Score++
 		} else if r == utf8.RuneError {
-			balance -= 2 // three bytes of GB 18030 often happen to be valid UTF-8
+			utf8Score -= 2 // three bytes of GB 18030 often happen to be valid UTF-8
 		}
 	}
-	if balance >= 0 {
+	if utf8Score >= 0 {
 		return encoding.Nop
 	}
 	return simplifiedchinese.GB18030
@@ -114,7 +114,7 @@ func flatten(markup []byte) []byte {
 			out = append(out, text...)
 			continue
 		}
-		name, more := z.TagName()
+		name, hasAttr := z.TagName()
 		opens := token != html.EndTagToken
 		switch tag := atom.Lookup(name); tag {
 		case atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font:
@@ -127,7 +127,7 @@ func flatten(markup []byte) []byte {
 			}
 		case atom.Td, atom.Th:
 			if opens {
-				out = cells.cell(out, z, more)
+				out = cells.cell(out, z, hasAttr)
 			}
 			inCell = true
 		default:
@@ -139,9 +139,9 @@ func flatten(markup []byte) []byte {
 			if tag == 0 && opens && !inCell { // XML: the element's name is the label
 				out = append(append(append(out, '<'), name...), '>')
 			}
-			for more && (tag == 0 || tag == atom.Input) {
+			for hasAttr && (tag == 0 || tag == atom.Input) {
 				var key, value []byte
-				key, value, more = z.TagAttr()
+				key, value, hasAttr = z.TagAttr()
 				if tag == 0 || string(key) == "name" || string(key) == "value" {
 					out = append(append(append(append(out, key...), '='), value...), ' ')
 				}

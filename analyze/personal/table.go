@@ -12,16 +12,16 @@ const spanColumns = 32
 // table keeps HTML cells aligned with their headings when some are merged, as the village or household often is in a
 // roster.
 type table struct {
-	row, next, tabs int
-	freeFrom        [spanColumns]int // for each column, the first row that no cell from above reaches
+	row, nextColumn, tabsWritten int
+	freeFrom                     [spanColumns]int // for each column, the first row that no cell from above reaches
 }
 
 // cell appends the tabs before the cell whose attributes z is about to read.
-func (t *table) cell(out []byte, z *html.Tokenizer, more bool) []byte {
+func (t *table) cell(out []byte, z *html.Tokenizer, hasAttr bool) []byte {
 	rows, columns := 1, 1
-	for more {
+	for hasAttr {
 		var key, value []byte
-		key, value, more = z.TagAttr()
+		key, value, hasAttr = z.TagAttr()
 		switch string(key) {
 		case "rowspan":
 			rows, _ = strconv.Atoi(string(value)) // an invalid value merges nothing
@@ -31,33 +31,33 @@ func (t *table) cell(out []byte, z *html.Tokenizer, more bool) []byte {
 	}
 	out = t.skipMerged(out)
 	out = t.pad(out)
-	for end := t.next + max(1, min(columns, spanColumns-t.next)); t.next < end; t.next++ {
-		if t.next < spanColumns {
-			t.freeFrom[t.next] = t.row + rows
+	for end := t.nextColumn + max(1, min(columns, spanColumns-t.nextColumn)); t.nextColumn < end; t.nextColumn++ {
+		if t.nextColumn < spanColumns {
+			t.freeFrom[t.nextColumn] = t.row + rows
 		}
 	}
 	return out
 }
 
 func (t *table) endRow(out []byte) []byte {
-	if t.next > 0 {
+	if t.nextColumn > 0 {
 		out = t.skipMerged(out)
 		t.row = t.row + 1
-		t.next = 0
-		t.tabs = 0
+		t.nextColumn = 0
+		t.tabsWritten = 0
 	}
 	return append(out, '\n')
 }
 
 func (t *table) skipMerged(out []byte) []byte {
-	for ; t.next < spanColumns && t.freeFrom[t.next] > t.row; t.next++ {
+	for ; t.nextColumn < spanColumns && t.freeFrom[t.nextColumn] > t.row; t.nextColumn++ {
 		out = t.pad(out)
 	}
 	return out
 }
 
 func (t *table) pad(out []byte) []byte {
-	for ; t.tabs < t.next; t.tabs++ {
+	for ; t.tabsWritten < t.nextColumn; t.tabsWritten++ {
 		out = append(out, '\t')
 	}
 	return out
