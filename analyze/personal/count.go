@@ -81,6 +81,7 @@ func (c *Counter) Tally() Tally {
 	return c.tally
 }
 
+// consume counts the identifiers in the first size bytes of pending, and removes those bytes.
 func (c *Counter) consume(size int) {
 	c.hits = c.finder.find(c.hits[:0], c.pending[:size])
 	c.add(c.hits)

@@ -42,7 +42,8 @@ type finder struct {
 	candidates []candidate
 }
 
-// columnKey identifies a set of numbers that are evaluated together.
+// columnKey identifies a column: a set of numbers that are evaluated together, because they have the same cell index,
+// length and label. cell is -1 for a number that does not begin a table cell.
 type columnKey struct {
 	cell, size int
 	label      Kind
@@ -65,12 +66,16 @@ func (c *column) add(n number, wellFormed bool) {
 	c.last = n
 }
 
+// isRandom reports whether fewer than half of the numbers have an identifier's format, which suggests that those have
+// it by chance.
 func (c *column) isRandom() bool { return c.all >= listMin && c.wellFormed*2 < c.all }
 
+// isList reports whether at least 90% of the numbers have an identifier's format, and most are not sequential.
 func (c *column) isList() bool {
 	return c.wellFormed >= listMin && c.wellFormed*10 >= c.all*9 && c.sequential*2 < c.all
 }
 
+// candidate is a number with an identifier's format. Its context decides whether it becomes a Hit.
 type candidate struct {
 	number
 	kind     Kind
@@ -113,8 +118,8 @@ func hasNameNearby(text []byte, n number) bool {
 	return hasName(text[from:to])
 }
 
-// scanLine evaluates the numbers on the last line of text, which begins at start. n is the first of them. Labels are
-// searched from the offset done.
+// scanLine evaluates the numbers on the last line of text, which begins at start. n is the first of them. The search
+// for a label begins at the offset scanned.
 func (f *finder) scanLine(text []byte, scanned, start int, n number) {
 	var label, previousKind Kind
 	cell, cellStart := 0, start
@@ -130,7 +135,7 @@ func (f *finder) scanLine(text []byte, scanned, start int, n number) {
 		switch {
 		case key.cell >= 0 && len(f.heading) == len(f.cells) && f.heading[cell] != "":
 			label = f.heading[cell]
-		case scanned > start && n.from-scanned <= len(`", "`) && (kind == previousKind || label == otherLabel): // 手机：138…、139…
+		case scanned > start && n.from-scanned <= len(`", "`) && (kind == previousKind || label == otherLabel): // a number directly after another keeps its label, as in "phone: 138…, 139…"
 		default:
 			label = labelKind(labelIn(text[scanned:n.from]))
 		}
@@ -142,7 +147,8 @@ func (f *finder) scanLine(text []byte, scanned, start int, n number) {
 }
 
 func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
-	// landlines among mobile phones do not make a column random
+	// Skip numbers that are labelled as not personal. Skip landlines too, which begin with 0, so that they do not make
+	// a column of mobile phones look random.
 	if key.label == otherLabel || key.label == publishedLabel || n.digits[0] == '0' {
 		return
 	}
@@ -158,6 +164,7 @@ func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
 	labelled := key.label == kind || key.label == Card && !weak || key.label == Identity && kind == Passport
 	wellFormed := kind != "" && (labelled || !weak)
 	c.add(n, wellFormed)
+	// Under a vague label such as "id", only an identity card number counts.
 	if wellFormed && (key.label != vagueLabel || kind == Identity) {
 		f.candidates = append(f.candidates, candidate{n, kind, labelled, c})
 	}
@@ -179,6 +186,8 @@ func (f *finder) seekHeading(above []byte) {
 	}
 }
 
+// headingOf returns the kind that each cell of line names. It returns nil if line has a different number of cells, or
+// if no cell is a label.
 func headingOf(line []byte, cells int) (heading []Kind) {
 	var buf [cellsMax]int
 	ends, from := cellEnds(buf[:0], line), 0

@@ -18,7 +18,9 @@ const (
 	Passport Kind = "passport"
 )
 
-func isDigit(c byte) bool  { return c-'0' < 10 }
+func isDigit(c byte) bool { return c-'0' < 10 }
+
+// isLetter reports whether c is an ASCII letter. OR-ing 0x20 converts to lower case, and the subtraction wraps around.
 func isLetter(c byte) bool { return c|0x20-'a' < 26 }
 
 func twoDigits(n []byte) int { return int(n[0]-'0')*10 + int(n[1]-'0') }
@@ -28,6 +30,8 @@ func IsPhone(n []byte) bool { return len(n) == 11 && n[0] == '1' && n[1] >= '3' 
 
 // IsIdentity reports whether n is an identity card number with a valid date of birth and check character.
 func IsIdentity(n []byte) bool {
+	// The number is a 6-digit region, the date of birth as YYYYMMDD, a 3-digit serial and a check character (ISO 7064
+	// MOD 11-2).
 	if len(n) != 18 || n[0] == '0' || twoDigits(n[6:]) < 18 || twoDigits(n[6:]) > 20 || !isMonthAndDay(n[10:]) {
 		return false
 	}
@@ -80,6 +84,7 @@ func formOf(n []byte) (k Kind, weak bool) {
 		return Passport, true
 	case IsIdentity(n) && hasProvinceCode(n):
 		return Identity, false
+	// None of the remaining formats ends in X.
 	case !isDigit(n[len(n)-1]):
 	case IsPhone(n) && !isExamplePhone(n):
 		return Phone, false
@@ -117,17 +122,19 @@ func Form(value string) (k Kind, weak bool) {
 const surnames = "王李张刘陈杨黄赵吴周徐孙马朱胡郭何林高罗郑梁谢宋唐许邓韩冯曹彭曾肖田董潘袁蔡蒋余于杜叶程魏苏吕丁任卢姚沈钟姜崔谭陆范汪廖石金韦贾夏付方邹熊白孟秦邱侯江尹薛闫段雷龙黎史陶贺毛郝顾龚邵万" +
 	"覃武钱戴严欧莫孔向常汤康易乔赖文施洪牛樊葛邢安齐伍庞颜倪庄聂章鲁岳翟殷詹申耿关兰焦俞左柳甘祝包宁尚符舒阮柯纪梅童凌毕季裴霍涂苗谷盛曲翁冉骆蓝游辛靳柴蒙鲍喻祁蒲滕屈饶牟艾尤穆卓傅萧阎司诸"
 
-// notNames begin like a name and are common in tables.
+// notNames are words that begin with a surname and are common in tables, but are not names.
 const notNames = " 金额 方式 方法 方案 方向 文件 文号 文章 文档 任务 安全 安装 高级 程序 范围 余额 付款 许可 申请 申报 关于 关闭 关联 常规 常用 周期 万元 符合 包裹 施工 毕业 季度 严重 司法 江苏 江西 安徽 甘肃 宁夏 武汉 "
 
 // IsName reports whether a word may be a Chinese personal name, possibly partly masked.
 func IsName(word []byte) bool {
 	first, size := utf8.DecodeRune(word)
 	last, _ := utf8.DecodeLastRune(word)
+	// A name has two or three characters, or four if it may begin with a compound surname.
 	if n := utf8.RuneCount(word); n < 2 || n > 4 || n == 4 && !strings.ContainsRune("欧司诸", first) ||
 		!strings.ContainsRune(surnames, first) {
 		return false
 	}
+	// The last character must not be a suffix of places and offices, such as 省 (province) or 局 (bureau).
 	return !bytes.ContainsFunc(word[size:], outsideName) && !strings.ContainsRune("省市区县镇乡村局部厅处所号费州路街", last) &&
 		!strings.Contains(notNames, " "+string(word[:min(len(word), 2*size)])+" ")
 }

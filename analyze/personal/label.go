@@ -11,7 +11,7 @@ import (
 // Pseudo-kinds that a label may have besides the real ones.
 const (
 	otherLabel     Kind = "other"     // the number identifies a thing, not a person
-	vagueLabel     Kind = "vague"     // the same, unless another word is more specific: 编号, but 身份证编号
+	vagueLabel     Kind = "vague"     // like otherLabel, unless another word is more specific: 编号 (number), but 身份证编号 (ID card number)
 	publishedLabel Kind = "published" // an office's number or an example; overrides all other words
 )
 
@@ -20,7 +20,8 @@ type labelWord struct {
 	kind Kind
 }
 
-// wordsByEnd holds the words of labels under their last byte.
+// wordsByEnd returns the words that occur in labels, indexed by their last byte. A label is the text that names a
+// number, such as a column heading.
 var wordsByEnd = sync.OnceValue(func() *[256][]labelWord {
 	var table [256][]labelWord
 	for _, list := range []struct {
@@ -43,7 +44,7 @@ var wordsByEnd = sync.OnceValue(func() *[256][]labelWord {
 		for text := range strings.SplitSeq(list.words, ",") {
 			end := text[len(text)-1]
 			if end < utf8.RuneSelf {
-				text = " " + text // there is no "tel" in "hotel"
+				text = " " + text // match only at the start of a word, so that "hotel" does not match "tel"
 			}
 			table[end] = append(table[end], labelWord{[]byte(text), list.kind})
 		}
@@ -60,6 +61,7 @@ func AppendWords(dst, name []byte) []byte {
 	lower := func(i int) bool { return i < len(name) && name[i]-'a' < 26 }
 	for i := 0; i < len(name); i++ {
 		c := name[i]
+		// Skip white space after a non-ASCII character. If another non-ASCII character follows, it continues the word.
 		if i > 0 && name[i-1] >= utf8.RuneSelf && (c == ' ' || c == "\u3000"[0] || c == "\u00a0"[0]) {
 			if rest := bytes.TrimLeftFunc(name[i:], unicode.IsSpace); len(rest) < len(name)-i {
 				i = len(name) - len(rest) - 1
@@ -75,6 +77,8 @@ func AppendWords(dst, name []byte) []byte {
 			continue
 		}
 		switch {
+		// A word begins at the start, between ASCII and non-ASCII text, after a separator, and at a camel-case
+		// boundary.
 		case i == 0, nonASCII != (name[i-1] >= utf8.RuneSelf), !nonASCII && !isLetter(name[i-1]) && !isDigit(name[i-1]),
 			upper(i) && (lower(i-1) || lower(i+1)):
 			dst = append(dst, ' ')
@@ -87,13 +91,14 @@ func AppendWords(dst, name []byte) []byte {
 	return dst
 }
 
-// labelKind returns the kind that a label names. The last significant word wins: order_phone is a phone, and 手机订单号 is
-// an order.
+// labelKind returns the kind that a label names. The last significant word wins: order_phone is a phone, and 手机订单号
+// (phone order number) is an order.
 func labelKind(label []byte) (kind Kind) {
 	var buf [2 * labelMax]byte
 	text := AppendWords(buf[:0], label)
 	table := wordsByEnd()
 	for end := len(text); end > 0; end-- {
+		// A word cannot end before an ASCII letter or within a character.
 		if end < len(text) && (isLetter(text[end]) || !utf8.RuneStart(text[end])) {
 			continue
 		}
@@ -129,7 +134,8 @@ func hasName(text []byte) bool {
 	return false
 }
 
-// afterRole returns the text after a role such as 当事人, which official documents join to the name without a space.
+// afterRole returns the text after a role such as 当事人 (party to a case), which official documents join to the name
+// without a space.
 func afterRole(word []byte) []byte {
 	for _, role := range []string{
 		"当事人", "申请人", "执行人", "代表人", "负责人", "监护人", "权利人", "被告人", "被告", "原告", "经营者", "户主", "村民", "居民", "患者", "姓名",

@@ -31,7 +31,9 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		switch size := to - from; {
 		case size == 18 && endOfDigits(text, to) == to+2: // the X is in the middle of a disability card
 			to += 2
+		// A run of this length is a number as it is.
 		case size >= digitsMin && size <= digitsMax:
+		// A passport number is E or G with eight digits, or E and a letter with seven.
 		case size == 8 && from >= 1 && (text[from-1] == 'E' || text[from-1] == 'G'):
 			from--
 		case size == 7 && from >= 2 && text[from-2] == 'E' && isLetter(text[from-1]):
@@ -47,6 +49,7 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		}
 		n.from, n.to = from, to
 		digits := text[from:to]
+		// Strip China's country code from a phone number.
 		if prefixLen := len(digits) - digitsMin; prefixLen > 0 &&
 			(string(digits[:prefixLen]) == "86" || string(digits[:prefixLen]) == "0086") {
 			digits = digits[prefixLen:]

@@ -77,6 +77,7 @@ func Encoding(text []byte) encoding.Encoding {
 	return simplifiedchinese.GB18030
 }
 
+// unescape resolves backslash escapes such as \n and \u4e2d, and leaves invalid ones unchanged.
 func unescape(text []byte) []byte {
 	var out []byte
 	for {
@@ -89,7 +90,7 @@ func unescape(text []byte) []byte {
 		}
 		escape := string(text[len(before):min(len(text), len(before)+len(`\u0000`))])
 		r, _, tail, err := strconv.UnquoteChar(escape, '"')
-		if err != nil || isDigit(after[0]) { // in D:\13912345678 nothing is octal
+		if err != nil || isDigit(after[0]) { // a digit is not an octal escape, as in D:\13912345678
 			r, tail = '\\', escape[1:]
 		}
 		out = utf8.AppendRune(append(out, before...), r)
@@ -118,7 +119,7 @@ func flatten(markup []byte) []byte {
 		opens := token != html.EndTagToken
 		switch tag := atom.Lookup(name); tag {
 		case atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font:
-			// word processors put them in the middle of numbers
+			// Inline tags add no separator, because word processors put them in the middle of numbers.
 		case atom.Tr, atom.Table:
 			out = cells.endRow(out)
 			inCell = false
@@ -131,6 +132,7 @@ func flatten(markup []byte) []byte {
 			}
 			inCell = true
 		default:
+			// tag is 0 for an element that HTML does not define, which is taken for XML.
 			if inCell || tag == 0 || tag == atom.A {
 				out = append(out, ' ')
 			} else {

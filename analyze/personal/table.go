@@ -49,6 +49,7 @@ func (t *table) endRow(out []byte) []byte {
 	return append(out, '\n')
 }
 
+// skipMerged advances past the columns that are covered by a cell from a row above.
 func (t *table) skipMerged(out []byte) []byte {
 	for ; t.nextColumn < spanColumns && t.freeFrom[t.nextColumn] > t.row; t.nextColumn++ {
 		out = t.pad(out)
@@ -56,6 +57,7 @@ func (t *table) skipMerged(out []byte) []byte {
 	return out
 }
 
+// pad appends tabs until the output has reached nextColumn.
 func (t *table) pad(out []byte) []byte {
 	for ; t.tabsWritten < t.nextColumn; t.tabsWritten++ {
 		out = append(out, '\t')
