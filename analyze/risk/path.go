@@ -94,8 +94,8 @@ func newGraph(machines []Machine) graph {
 			g.entries = append(g.entries, Step{Machine: i, How: IsThere})
 		}
 		if len(m.Openings) > 0 {
-			around := segment(m.Address)
-			g.bySegment[around] = append(g.bySegment[around], Step{
+			subnet := segment(m.Address)
+			g.bySegment[subnet] = append(g.bySegment[subnet], Step{
 				i, AsNeighbour, m.Openings[0].Port, m.Openings[0].ID,
 			})
 		}

@@ -98,7 +98,7 @@ func (m measure) counts(a Marks) bool { return a.Has(m.among|m.with) && a&m.with
 
 // Chooser returns a predicate for the assets that the named input counts, or that have the named mark. For "" it
 // accepts all.
-func Chooser(name string) (chosen func(Marks) bool, known bool) {
+func Chooser(name string) (selects func(Marks) bool, known bool) {
 	if i := slices.IndexFunc(measures, func(m measure) bool { return m.name == name }); i >= 0 {
 		return measures[i].counts, true
 	}
