@@ -61,13 +61,16 @@ type Factors struct {
 	Confidentiality int `json:"confidentiality" minimum:"1" maximum:"5"`
 	Integrity       int `json:"integrity" minimum:"1" maximum:"5"`
 	Availability    int `json:"availability" minimum:"1" maximum:"5"`
-	Threat          int `json:"threat" minimum:"1" maximum:"5" doc:"how often it comes"`
-	Weakness        int `json:"weakness" minimum:"1" maximum:"5" doc:"how grave it is"`
-	Controls        int `json:"controls,omitempty" minimum:"0" maximum:"4" doc:"by how many grades what is in place lessens the weakness"`
+	// Threat is the frequency of the threat, and Weakness is the severity of the vulnerability. Controls is the number
+	// of grades by which existing safeguards reduce that severity.
+	Threat   int `json:"threat" minimum:"1" maximum:"5" doc:"how often it comes"`
+	Weakness int `json:"weakness" minimum:"1" maximum:"5" doc:"how grave it is"`
+	Controls int `json:"controls,omitempty" minimum:"0" maximum:"4" doc:"by how many grades what is in place lessens the weakness"`
 }
 
 // Rating is a rated risk, with all intermediate results.
 type Rating struct {
+	// Value is the asset's value: the highest of its confidentiality, integrity and availability grades.
 	Value      int  `json:"value" doc:"of the asset: the highest of its three"`
 	Threat     int  `json:"threat"`
 	Weakness   int  `json:"weakness" doc:"after controls"`

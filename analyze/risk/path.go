@@ -26,7 +26,7 @@ type Service struct {
 	Clients []netip.Addr
 }
 
-// Ways in which an attacker reaches a machine. IsThere means that it is already compromised.
+// These are the ways in which an attacker reaches a machine, and the values of Step.How.
 const (
 	FromOutside = "outside"
 	IsThere     = "fallen"
@@ -36,7 +36,7 @@ const (
 	WithAccess = "access"
 )
 
-// Step is one machine on a path.
+// Step is one machine on a path. Opening is the ID of the vulnerability that is exploited, if any.
 type Step struct {
 	Machine int // index into the list of machines
 	How     string
@@ -72,6 +72,7 @@ func Paths(machines []Machine) (paths [][]Step) {
 		if len(path) < stepsMax && m.Address.IsValid() {
 			extend(path, g.byClient[m.Address])
 			extend(path, g.bySegment[segment(m.Address)])
+			// Each segment is expanded only once, which keeps the search linear.
 			delete(g.bySegment, segment(m.Address))
 		}
 	}

@@ -8,7 +8,7 @@ import (
 // Marks is a bit set of an asset's properties.
 type Marks uint16
 
-// Asset properties. Fallen means compromised.
+// These are the properties of an asset. Their external names are in markNames.
 const (
 	Important Marks = 1 << iota
 	HoldsData
@@ -68,14 +68,16 @@ func (m Marks) Threat() int {
 	return grade
 }
 
-// measure is a proportion of assets that costs points.
+// measure is a proportion of assets that costs points. Its denominator is the assets that have all the marks in among.
+// Its numerator is those of them that also have all the marks in with, and none in without.
 type measure struct {
 	part, name           string
 	among, with, without Marks
-	points               int // of its part's 100
+	points               int // the most that it can cost, out of its part's 100
 }
 
 // measures are deliberately not configurable, because scores are comparable only if they are computed in the same way.
+// The columns are part, name, among, with, without and points.
 var measures = []measure{
 	{"threat", "attacked", 0, Attacked, 0, 30},
 	{"threat", "targeted", 0, Attacked | Weak, 0, 30},
@@ -147,8 +149,9 @@ type Part struct {
 
 // Input is one proportion of assets, with the points that it cost.
 type Input struct {
-	Name   string  `json:"name"`
-	Count  int     `json:"count"`
+	Name  string `json:"name"`
+	Count int    `json:"count"`
+	// Among is the denominator of the proportion. If it is 0, the input does not count towards the score.
 	Among  int     `json:"among" doc:"with 0 the input is left out"`
 	Points int     `json:"points"`
 	Lost   float64 `json:"lost" doc:"points × √(count / among)"`
