@@ -18,13 +18,13 @@ func (v *eventView) setEvent(e *event.Event) {
 	if e.Ingest == 0 { // read from a file, without a node
 		return
 	}
-	came := time.Unix(0, e.Ingest).UTC()
+	ingested := time.Unix(0, e.Ingest).UTC()
 	ahead := aheadMax
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
-		v.arrived, ahead = came, logAheadMax
+		v.arrived, ahead = ingested, logAheadMax
 	}
-	if e.Time == 0 || v.at.Sub(came) > ahead {
-		v.at = came
+	if e.Time == 0 || v.at.Sub(ingested) > ahead {
+		v.at = ingested
 	}
 }
 
@@ -53,20 +53,20 @@ func (st *step) lateMax() time.Duration {
 // trackFor returns the state in which an event of t's key counts, and sets that state's clock. It must be called with
 // mu held. A log never turns a key's clock back: one that is dated long before the newest is counted separately, so
 // that it cannot reset a gauge.
-func (as *activeStep) trackFor(t *keyState, s *eventView) *keyState {
+func (as *activeStep) trackFor(state *keyState, view *eventView) *keyState {
 	switch {
-	case !s.isLog() || !s.at.Before(t.seen):
-		t.seen = s.at
-	case t.seen.Sub(s.at) > as.step.lateMax():
+	case !view.isLog() || !view.at.Before(state.seen):
+		state.seen = view.at
+	case state.seen.Sub(view.at) > as.step.lateMax():
 		as.backdated.Add(1)
-		if t.older == nil {
-			t.older = &keyState{gauge: gauges[as.table.gauge].make()}
+		if state.older == nil {
+			state.older = &keyState{gauge: gauges[as.table.gauge].make()}
 		}
-		t = t.older
-		t.seen = s.at
+		state = state.older
+		state.seen = view.at
 	}
-	s.newest = t.seen
-	return t
+	view.newest = state.seen
+	return state
 }
 
 // isFollowedAt reports whether an event at the given time comes after the completed step, and soon enough.

@@ -62,9 +62,9 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 	}
 	slices.Reverse(d.steps) // later steps first, so that one event never completes two
 	var matches []*rule.Expr
-	for _, p := range d.steps {
-		p.maxKeys, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.steps), stepShare), 1),
-			append(matches, p.step.match)
+	for _, as := range d.steps {
+		as.maxKeys, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.steps), stepShare), 1),
+			append(matches, as.step.match)
 	}
 	m.tables, d.set = tables, sigma.SetOf(matches)
 	return d
@@ -99,45 +99,45 @@ type evaluator struct {
 func (ev *evaluator) Event(e *event.Event) {
 	ev.current.setEvent(e)
 	ev.matcher.Evaluate(e, func(r *sigma.Rule) {
-		p := ev.steps[r.Number]
-		if completed := p.observe(&ev.current); completed != nil && p.step.last {
-			ev.emit(p.alert(&ev.current, completed))
+		as := ev.steps[r.Number]
+		if completed := as.observe(&ev.current); completed != nil && as.step.last {
+			ev.emit(as.alert(&ev.current, completed))
 		}
 	})
 }
 
 // observe adds a matching event to the gauge of its key, and returns the completion if the gauge triggers.
-func (as *activeStep) observe(s *eventView) *completion {
-	key := as.step.key(s)
+func (as *activeStep) observe(view *eventView) *completion {
+	key := as.step.key(view)
 	if key == "" {
 		return nil
 	}
-	before := &completion{}
+	previous := &completion{}
 	if as.previous != nil {
-		before = as.previous.findCompletion(key, s.at, as.scenario.within)
-		if before == nil {
+		previous = as.previous.findCompletion(key, view.at, as.scenario.within)
+		if previous == nil {
 			return nil
 		}
 	}
 	as.mu.Lock()
 	defer as.mu.Unlock()
-	t := as.find(key, s.at)
-	t.count += sigma.Repeats(s.Event)
-	t = as.trackFor(t, s)
-	if s.Sequence != 0 {
-		t.events = append(newest(t.events, as.step.maxEvidence()-1), s.Sequence)
+	state := as.find(key, view.at)
+	state.count += sigma.Repeats(view.Event)
+	state = as.trackFor(state, view)
+	if view.Sequence != 0 {
+		state.events = append(newest(state.events, as.step.maxEvidence()-1), view.Sequence)
 	}
-	reason := t.gauge.add(as.step, s)
-	if reason == nil || as.step.last && t.completed != nil && t.seen.Sub(t.completed.at).Abs() < as.scenario.quiet {
+	reason := state.gauge.add(as.step, view)
+	if reason == nil || as.step.last && state.completed != nil && state.seen.Sub(state.completed.at).Abs() < as.scenario.quiet {
 		return nil
 	}
-	t.completed = &completion{
-		s.earliest(),
-		t.seen,
-		append(slices.Clone(before.reasons), *reason),
-		newest(slices.Concat(before.events, t.events), alert.EventsMax),
+	state.completed = &completion{
+		view.earliest(),
+		state.seen,
+		append(slices.Clone(previous.reasons), *reason),
+		newest(slices.Concat(previous.events, state.events), alert.EventsMax),
 	}
-	return t.completed
+	return state.completed
 }
 
 func newest(events []uint64, n int) []uint64 { return slices.Delete(events, 0, max(0, len(events)-n)) }
@@ -154,12 +154,12 @@ func (st *step) maxEvidence() int {
 }
 
 // key returns the key under which an event counts, or "" if it does not count.
-func (st *step) key(s *eventView) (key string) {
-	if st.direction != "" && st.direction != s.direction() {
+func (st *step) key(view *eventView) (key string) {
+	if st.direction != "" && st.direction != view.direction() {
 		return ""
 	}
 	for _, f := range st.by {
-		value := f.value(s)
+		value := f.value(view)
 		if value == "" {
 			return ""
 		}
@@ -168,15 +168,15 @@ func (st *step) key(s *eventView) (key string) {
 	return key
 }
 
-func (as *activeStep) alert(s *eventView, completed *completion) *alert.Alert {
-	sc, a := as.scenario, sigma.Quote(s.Event)
+func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert {
+	sc, a := as.scenario, sigma.Quote(view.Event)
 	a.Detector = Name
 	a.Rule = sc.Name
 	a.Msg = sc.Title
 	a.Class = Name
 	a.Grade = sc.Level
 	a.Severity = max(int(sc.Level)-1, 1)
-	a.Time, a.First, a.Last, a.Entity, a.Events = s.at, s.at, s.at, as.step.entity(s), slices.Clone(completed.events)
+	a.Time, a.First, a.Last, a.Entity, a.Events = view.at, view.at, view.at, as.step.entity(view), slices.Clone(completed.events)
 	a.Metadata = map[string][]string{}
 	a.Target = sc.Target
 	a.Outcome = sc.Outcome
@@ -199,16 +199,16 @@ func (as *activeStep) alert(s *eventView, completed *completion) *alert.Alert {
 
 // entity names the host, and the parts of the key other than the alert's endpoints. Values are written exactly as in
 // the event, because masking looks for them in that form.
-func (st *step) entity(s *eventView) string {
+func (st *step) entity(view *eventView) string {
 	var parts []string
-	if host := s.host(); host != "" {
+	if host := view.host(); host != "" {
 		parts = append(parts, "host:"+clip(host))
 	}
 	for _, f := range st.by {
 		if !slices.Contains([]string{
 			"source.ip", "source.port", "destination.ip", "destination.port", "target", "host.name", "dns.id",
 		}, f.name) {
-			parts = append(parts, strings.TrimSuffix(f.name, ".name")+":"+clip(f.read(s)))
+			parts = append(parts, strings.TrimSuffix(f.name, ".name")+":"+clip(f.read(view)))
 		}
 	}
 	return strings.Join(parts, ", ")

@@ -54,9 +54,9 @@ var derived = map[string]func(*eventView) string{
 	"target": func(s *eventView) string {
 		return cmp.Or(s.Text(event.DestinationIP), s.host(), s.Text(event.Sender), "-")
 	},
-	"domain": func(s *eventView) string { return s.name().Domain() },
+	"domain": func(s *eventView) string { return s.domainName().Domain() },
 	"file": func(s *eventView) string {
-		path := s.first(event.FileName, event.FilePath, event.URLPath)
+		path := s.firstText(event.FileName, event.FilePath, event.URLPath)
 		return strings.Clone(path[strings.LastIndexAny(path, `/\`)+1:])
 	},
 	"resolved": func(s *eventView) string {
@@ -74,7 +74,7 @@ func fieldOf(text string) field {
 	return field{text, derived[text]}
 }
 
-func (v *eventView) first(names ...event.Name) string {
+func (v *eventView) firstText(names ...event.Name) string {
 	for _, name := range names {
 		if v.Find(name) != nil {
 			return v.Text(name)
@@ -84,11 +84,11 @@ func (v *eventView) first(names ...event.Name) string {
 }
 
 func (v *eventView) host() string {
-	return v.first(event.WinlogComputerName, event.HostName, event.HostHostname)
+	return v.firstText(event.WinlogComputerName, event.HostName, event.HostHostname)
 }
 
-func (v *eventView) name() dnswatch.Name {
-	return dnswatch.Split(v.first(event.DNSQuestionName, event.URLDomain, event.TLSClientServerName,
+func (v *eventView) domainName() dnswatch.Name {
+	return dnswatch.Split(v.firstText(event.DNSQuestionName, event.URLDomain, event.TLSClientServerName,
 		event.DestinationDomain))
 }
 
@@ -101,7 +101,7 @@ func (v *eventView) address(name event.Name) netip.Addr {
 
 // resolved lists the addresses in a DNS answer.
 func (v *eventView) resolved() (all []netip.Addr) {
-	for text := range strings.SplitSeq(v.first(event.DNSResolvedIP, event.DNSAnswersData), ",") {
+	for text := range strings.SplitSeq(v.firstText(event.DNSResolvedIP, event.DNSAnswersData), ",") {
 		if a, err := netip.ParseAddr(text); err == nil {
 			all = append(all, a.Unmap())
 		}

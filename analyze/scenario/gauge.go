@@ -190,7 +190,7 @@ func (v *volume) add(st *step, s *eventView) *reason {
 type generated struct{ dnswatch.Generated }
 
 func (g *generated) add(_ *step, s *eventView) *reason {
-	worst, found := g.Add(s.model, s.at, s.name())
+	worst, found := g.Add(s.model, s.at, s.domainName())
 	if !found {
 		return nil
 	}
@@ -210,7 +210,7 @@ func (t *tunnel) add(_ *step, s *eventView) *reason {
 	if kind := s.Text(event.DNSQuestionType); kind == "TXT" || kind == "NULL" {
 		text = s.Text(event.DNSAnswersData)
 	}
-	if bytes, messages, found := t.Add(s.model, s.newest, s.name(), text); found {
+	if bytes, messages, found := t.Add(s.model, s.newest, s.domainName(), text); found {
 		return newReason("%d bytes of data in %d messages", "%[2]d 条报文夹带了 %[1]d 字节数据", bytes, messages)
 	}
 	return nil

@@ -79,9 +79,9 @@ func (t *table) findCompletion(key string, at time.Time, within time.Duration) *
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if e := t.keys[key]; e != nil {
-		for one := e.Value.(*keyState); one != nil; one = one.older {
-			if one.completed.isFollowedAt(at, within) {
-				return one.completed
+		for state := e.Value.(*keyState); state != nil; state = state.older {
+			if state.completed.isFollowedAt(at, within) {
+				return state.completed
 			}
 		}
 	}
@@ -95,9 +95,9 @@ func (as *activeStep) find(key string, at time.Time) *keyState {
 		return e.Value.(*keyState)
 	}
 	as.evictKeys(at)
-	t := &keyState{key: key, gauge: gauges[as.table.gauge].make()}
-	as.keys[key] = as.order.PushBack(t)
-	return t
+	state := &keyState{key: key, gauge: gauges[as.table.gauge].make()}
+	as.keys[key] = as.order.PushBack(state)
+	return state
 }
 
 // evictKeys removes idle keys, and others when the table is full. A key with several events gets a second chance at the
@@ -105,14 +105,14 @@ func (as *activeStep) find(key string, at time.Time) *keyState {
 func (as *activeStep) evictKeys(at time.Time) {
 	for removed := 0; len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys); {
 		oldest := as.order.Front()
-		t := oldest.Value.(*keyState)
-		switch idle := at.Sub(t.seen) > as.keep &&
-			(t.completed == nil || at.Sub(t.completed.at) > max(as.scenario.within, as.scenario.quiet)); {
+		state := oldest.Value.(*keyState)
+		switch idle := at.Sub(state.seen) > as.keep &&
+			(state.completed == nil || at.Sub(state.completed.at) > max(as.scenario.within, as.scenario.quiet)); {
 		case idle:
 		case len(as.keys) < as.maxKeys:
 			return
-		case t.count > 1:
-			t.count /= 2
+		case state.count > 1:
+			state.count /= 2
 			as.order.MoveToBack(oldest)
 			continue
 		default:
@@ -172,18 +172,18 @@ func (m *Memory) Restore(saved []byte) error {
 		return fmt.Errorf("read baselines: %w", err)
 	}
 	tables := map[string]*table{}
-	for _, l := range all {
-		if !gauges[l.Gauge].learns { // saved by a newer version
+	for _, entry := range all {
+		if !gauges[entry.Gauge].learns { // saved by a newer version
 			continue
 		}
-		if tables[l.Step] == nil {
-			tables[l.Step] = newTable(l.Gauge)
+		if tables[entry.Step] == nil {
+			tables[entry.Step] = newTable(entry.Gauge)
 		}
-		t, one := tables[l.Step], &keyState{key: l.Key, gauge: gauges[l.Gauge].make(), seen: l.Seen, count: l.Count}
-		if err := json.Unmarshal(l.State, one.gauge); err != nil {
-			return fmt.Errorf("read a baseline of %s: %w", l.Step, err)
+		t, state := tables[entry.Step], &keyState{key: entry.Key, gauge: gauges[entry.Gauge].make(), seen: entry.Seen, count: entry.Count}
+		if err := json.Unmarshal(entry.State, state.gauge); err != nil {
+			return fmt.Errorf("read a baseline of %s: %w", entry.Step, err)
 		}
-		t.keys[l.Key] = t.order.PushBack(one)
+		t.keys[entry.Key] = t.order.PushBack(state)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()

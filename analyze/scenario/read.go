@@ -88,8 +88,8 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 			s.Off = r.Text(n)
 			r.Need(n.Type() != ast.BoolType, n, "off says why, in words; to switch on, take it out")
 		},
-		"within": func(n ast.Node) { s.within = r.span(n) },
-		"quiet":  func(n ast.Node) { s.quiet = r.span(n) },
+		"within": func(n ast.Node) { s.within = r.duration(n) },
+		"quiet":  func(n ast.Node) { s.quiet = r.duration(n) },
 		"by":     func(n ast.Node) { by = form.List(r.Reader, n, r.field) },
 		"steps":  func(n ast.Node) { s.steps = form.List(r.Reader, n, r.step) },
 	}, "scenario", "title", "by", "steps")
@@ -105,33 +105,36 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 
 func (r *reader) step(from ast.Node) *step {
 	s := &step{count: 1, limits: baseline.Limits{LearnDays: 7, Times: 5}}
-	use := func(gauge string) {
+	setGauge := func(gauge string) {
 		r.Need(s.gauge == "", from, "a step has one gauge, not %s and %s", s.gauge, gauge)
 		s.gauge = gauge
 	}
-	of := func(n ast.Node) { s.of = r.field(n) }
-	learn := func(n ast.Node) { s.limits.LearnDays = r.Number(n, 1, 90) }
+	readField := func(n ast.Node) { s.of = r.field(n) }
+	readLearnDays := func(n ast.Node) { s.limits.LearnDays = r.Number(n, 1, 90) }
 	r.Members(from, form.Keys{
 		"match":     func(n ast.Node) { s.match = r.match(n) },
 		"direction": func(n ast.Node) { s.direction = form.OneOf(r.Reader, n, inbound, outbound, internal) },
 		"by":        func(n ast.Node) { s.by = form.List(r.Reader, n, r.field) },
-		"dns":       func(n ast.Node) { use(form.OneOf(r.Reader, n, "generated", "tunnel", "flux", "forgery")) },
-		"rhythm":    func(n ast.Node) { use("rhythm"); s.count = r.Number(n, 6, distinctMax) },
-		"habit":     func(n ast.Node) { use("habit"); r.Members(n, form.Keys{"of": of, "learn_days": learn}, "of") },
+		"dns":       func(n ast.Node) { setGauge(form.OneOf(r.Reader, n, "generated", "tunnel", "flux", "forgery")) },
+		"rhythm":    func(n ast.Node) { setGauge("rhythm"); s.count = r.Number(n, 6, distinctMax) },
+		"habit": func(n ast.Node) {
+			setGauge("habit")
+			r.Members(n, form.Keys{"of": readField, "learn_days": readLearnDays}, "of")
+		},
 		"bucket": func(n ast.Node) {
-			use("bucket")
+			setGauge("bucket")
 			r.Members(n, form.Keys{
 				"holds":    func(n ast.Node) { s.count = r.Number(n, 1, countMax) },
-				"leak":     func(n ast.Node) { s.leak = r.span(n) },
-				"distinct": of,
+				"leak":     func(n ast.Node) { s.leak = r.duration(n) },
+				"distinct": readField,
 			}, "holds", "leak")
 			r.Need(s.of.read == nil || s.count <= distinctMax, n, "a bucket holds at most %d distinct values",
 				distinctMax)
 		},
 		"volume": func(n ast.Node) {
-			use("volume")
+			setGauge("volume")
 			r.Members(n, form.Keys{
-				"of": of, "learn_days": learn,
+				"of": readField, "learn_days": readLearnDays,
 				"times": func(n ast.Node) { s.limits.Times = float64(r.Number(n, 2, 1000)) },
 				"floor": func(n ast.Node) { s.limits.Floor = float64(r.Number(n, 1, 1<<50)) },
 			}, "floor")
@@ -151,7 +154,7 @@ func (r *reader) match(n ast.Node) *rule.Expr {
 	return x
 }
 
-func (r *reader) span(n ast.Node) time.Duration {
+func (r *reader) duration(n ast.Node) time.Duration {
 	d, err := time.ParseDuration(r.Text(n))
 	r.Need(err == nil && d >= time.Millisecond && d <= spanMax, n, "a time from 1ms to 720h is wanted, such as 30s")
 	return d
