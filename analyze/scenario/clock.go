@@ -12,7 +12,8 @@ const (
 	logAheadMax = time.Minute
 )
 
-// setEvent sets the event and its effective time.
+// setEvent sets the event and its effective time. An event that has no time, or is dated too far ahead, takes its
+// arrival time.
 func (v *eventView) setEvent(e *event.Event) {
 	v.Event, v.at, v.arrived = e, e.When(), time.Time{}
 	if e.Ingest == 0 { // read from a file, without a node
@@ -42,7 +43,7 @@ func (v *eventView) earliest() time.Time {
 // lateMax returns how far behind a key's newest event an event may be dated without resetting its gauge.
 func (st *step) lateMax() time.Duration {
 	switch st.gauge {
-	case "habit": // never goes back
+	case "habit": // a baseline of usual values is never reset by a late event
 		return 1<<63 - 1
 	case "volume":
 		return 24 * time.Hour
@@ -50,9 +51,9 @@ func (st *step) lateMax() time.Duration {
 	return lateMax
 }
 
-// trackFor returns the state in which an event of t's key counts, and sets that state's clock. It must be called with
-// mu held. A log never turns a key's clock back: one that is dated long before the newest is counted separately, so
-// that it cannot reset a gauge.
+// trackFor returns the state in which the event counts, which is state or state.older, and sets its clock. It must be
+// called with mu held. A log never turns a key's clock back: one that is dated long before the newest is counted
+// separately, so that it cannot reset the key's gauge (its accumulated measurement).
 func (as *activeStep) trackFor(state *keyState, view *eventView) *keyState {
 	switch {
 	case !view.isLog() || !view.at.Before(state.seen):

@@ -24,7 +24,8 @@ type Detector struct {
 	steps []*activeStep // by the number of their rule in set
 }
 
-// activeStep is a step together with its runtime state.
+// activeStep is a step of a scenario together with its runtime state. For each key, such as an address or account, its
+// table holds a gauge, which accumulates matching events until it triggers.
 type activeStep struct {
 	*table
 	scenario *Scenario
@@ -63,6 +64,7 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 	slices.Reverse(d.steps) // later steps first, so that one event never completes two
 	var matches []*rule.Expr
 	for _, as := range d.steps {
+		// The steps share the key limit equally, and none gets more than 1/stepShare of it.
 		as.maxKeys, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.steps), stepShare), 1),
 			append(matches, as.step.match)
 	}
@@ -128,6 +130,7 @@ func (as *activeStep) observe(view *eventView) *completion {
 		state.events = append(newest(state.events, as.step.maxEvidence()-1), view.Sequence)
 	}
 	reason := state.gauge.add(as.step, view)
+	// Stop if the gauge did not trigger, or if this key raised an alert within the scenario's quiet period.
 	if reason == nil || as.step.last && state.completed != nil && state.seen.Sub(state.completed.at).Abs() < as.scenario.quiet {
 		return nil
 	}
@@ -140,6 +143,7 @@ func (as *activeStep) observe(view *eventView) *completion {
 	return state.completed
 }
 
+// newest returns the last n elements of events. It modifies events.
 func newest(events []uint64, n int) []uint64 { return slices.Delete(events, 0, max(0, len(events)-n)) }
 
 // maxEvidence returns how many of its latest events a step contributes to the alert.

@@ -67,6 +67,7 @@ var derived = map[string]func(*eventView) string{
 	},
 }
 
+// fieldOf returns the event field or derived field with the given name. Its read is nil if the name is unknown.
 func fieldOf(text string) field {
 	if name, ok := event.Lookup(text); ok {
 		return field{text, func(s *eventView) string { return s.Text(name) }}

@@ -14,7 +14,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// gauge accumulates the events of one step and key.
+// gauge accumulates the events of one scenario step for one key, such as an address or account, and triggers when they
+// meet the step's threshold.
 type gauge interface {
 	// add returns a reason when the gauge triggers.
 	add(*step, *eventView) *reason
@@ -53,6 +54,7 @@ func (st *step) keep() time.Duration {
 	return max(gauges[st.gauge].keep, time.Duration(min(float64(st.count)*float64(st.leak), float64(baselineTTL))))
 }
 
+// once triggers on every event.
 type once struct{}
 
 func (once) add(*step, *eventView) *reason { return &reason{} }
@@ -72,6 +74,7 @@ func (b *bucket) add(st *step, s *eventView) *reason {
 		b.level = 0
 	}
 	switch passed := s.at.Sub(b.leaked); {
+	// The bucket is empty, or has drained completely.
 	case b.level == 0 || int(passed/st.leak) >= b.level:
 		*b = bucket{since: s.at, leaked: s.at}
 	case passed > 0:
@@ -79,6 +82,7 @@ func (b *bucket) add(st *step, s *eventView) *reason {
 		b.level = b.level - drops
 		b.leaked = b.leaked.Add(passed.Truncate(st.leak))
 		b.values = b.values[min(drops, len(b.values)):]
+	// The clock was set back. Keep the level and restart the timing.
 	case passed < -lateMax:
 		b.since, b.leaked = s.at, s.at
 	}
@@ -144,9 +148,11 @@ func (r *rhythm) add(st *step, s *eventView) *reason {
 	return newReason("%d times, about every %s", "连续 %d 次，约每 %s 一次", st.count, median.Round(time.Second))
 }
 
+// habit detects a value that is unusual for the key, compared with a learnt baseline.
 type habit struct{ baseline.Habit }
 
 func (h *habit) add(st *step, s *eventView) *reason {
+	// For the hour of day, the two hours on either side are passed as neighbouring values.
 	var near []string
 	if st.of.name == "hour" {
 		for _, d := range []time.Duration{-2, -1, 1, 2} {
@@ -164,6 +170,7 @@ func (h *habit) add(st *step, s *eventView) *reason {
 		h.Days-1)
 }
 
+// volume detects an hourly amount that is far above the learnt baseline, or that drifts upward.
 type volume struct{ baseline.Volume }
 
 func (v *volume) add(st *step, s *eventView) *reason {
@@ -187,6 +194,7 @@ func (v *volume) add(st *step, s *eventView) *reason {
 	}
 }
 
+// generated detects domain names that look algorithmically generated.
 type generated struct{ dnswatch.Generated }
 
 func (g *generated) add(_ *step, s *eventView) *reason {
@@ -203,6 +211,7 @@ func (g *generated) add(_ *step, s *eventView) *reason {
 	return r
 }
 
+// tunnel detects data carried in DNS messages.
 type tunnel struct{ dnswatch.Tunnel }
 
 func (t *tunnel) add(_ *step, s *eventView) *reason {
@@ -216,6 +225,7 @@ func (t *tunnel) add(_ *step, s *eventView) *reason {
 	return nil
 }
 
+// flux detects fast-flux domains, whose addresses keep changing.
 type flux struct{ dnswatch.Flux }
 
 func (f *flux) add(_ *step, s *eventView) *reason {
@@ -230,6 +240,7 @@ func (f *flux) add(_ *step, s *eventView) *reason {
 	return nil
 }
 
+// forgery detects a DNS query that receives two conflicting answers.
 type forgery struct{ dnswatch.Forgery }
 
 func (f *forgery) add(_ *step, s *eventView) *reason {

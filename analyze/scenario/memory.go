@@ -15,9 +15,10 @@ const (
 	stepShare = 16 // one step gets at most 1/stepShare of them
 )
 
-// Memory holds the gauges of a node. The zero value is ready.
+// Memory holds the gauges of a node: the measurements that each scenario step has accumulated for each key. The zero
+// value is ready to use.
 type Memory struct {
-	KeysMax int // of all steps, for detectors made from now on; 0: 524 288
+	KeysMax int // limit for all steps together, used by detectors made from now on; 0 means 524,288
 
 	evicted, backdated atomic.Uint64
 
@@ -68,8 +69,8 @@ type keyState struct {
 
 // completion records that a key has completed a step and all steps before it. It is immutable.
 type completion struct {
-	from    time.Time // of the event that completed it
-	at      time.Time // of the key's newest event then
+	from    time.Time // time of the event that completed it
+	at      time.Time // time of the key's newest event at that moment
 	reasons []reason
 	events  []uint64
 }
@@ -103,11 +104,13 @@ func (as *activeStep) find(key string, at time.Time) *keyState {
 // evictKeys removes idle keys, and others when the table is full. A key with several events gets a second chance at the
 // cost of half its count, so a flood of keys seen only once evicts its own kind before a filling bucket or a baseline.
 func (as *activeStep) evictKeys(at time.Time) {
+	// Remove up to two idle keys on each call, and continue for as long as the table is full.
 	for removed := 0; len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys); {
 		oldest := as.order.Front()
 		state := oldest.Value.(*keyState)
 		switch idle := at.Sub(state.seen) > as.keep &&
 			(state.completed == nil || at.Sub(state.completed.at) > max(as.scenario.within, as.scenario.quiet)); {
+		// An idle key is removed below, and does not count as evicted.
 		case idle:
 		case len(as.keys) < as.maxKeys:
 			return

@@ -103,6 +103,8 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 	return s
 }
 
+// step reads one step. It may name one gauge, the measurement that decides when the step is complete. Without one, a
+// single matching event completes it.
 func (r *reader) step(from ast.Node) *step {
 	s := &step{count: 1, limits: baseline.Limits{LearnDays: 7, Times: 5}}
 	setGauge := func(gauge string) {
