@@ -31,9 +31,9 @@ type atom struct {
 }
 
 // newAtom prepares a comparison and a key that equal ones share.
-func newAtom(t *rule.Test, at, with slot) (atom, string) {
-	a := atom{slot: at, otherSlot: with, test: t}
-	key := fmt.Sprintf("%d %d %d %t", at, with, t.Kind, t.Cased)
+func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, string) {
+	a := atom{slot: fieldSlot, otherSlot: otherSlot, test: t}
+	key := fmt.Sprintf("%d %d %d %t", fieldSlot, otherSlot, t.Kind, t.Cased)
 	switch t.Kind {
 	case rule.Like:
 		a.pieces = t.Pattern
@@ -116,28 +116,28 @@ var commonTexts = []string{
 
 // frequency estimates how often the atom holds, from 0 to 1. An atom with 1 is useless as a trigger.
 func (a *atom) frequency() float64 {
-	l := a.literal()
+	literal := a.literal()
 	switch {
 	case a.shape == shapeEqual:
-		return commonness(l) / 2
+		return commonness(literal) / 2
 	case a.shape != shapeOther || a.test.Kind == rule.Regex:
-		if len(l) < 3 {
+		if len(literal) < 3 {
 			return 0.95
 		}
-		return commonness(l)
+		return commonness(literal)
 	case a.test.Kind == rule.Empty || a.useEventTime: // may hold without a field to look up
 		return 1
 	}
 	return 0.9
 }
 
-func commonness(l string) float64 {
+func commonness(literal string) float64 {
 	c := 0.5
-	for range min(len(l), 12) {
+	for range min(len(literal), 12) {
 		c *= 0.6
 	}
 	for _, w := range commonTexts {
-		if strings.Contains(w, l) || strings.Contains(l, w) && len(l) < len(w)+3 {
+		if strings.Contains(w, literal) || strings.Contains(literal, w) && len(literal) < len(w)+3 {
 			c = max(c, 0.2)
 		}
 	}

@@ -83,20 +83,20 @@ func (a *atom) like(v []byte) bool {
 	return glob(a.pieces, v)
 }
 
-func (ev *Evaluator) compareFields(t *rule.Test, i, with int32) bool {
+func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 	if t.ByNumber {
 		x, ok := ev.number(i)
-		y, also := ev.number(with)
-		return ok && also && t.Order.HoldsExactly(x, y)
+		y, otherOK := ev.number(other)
+		return ok && otherOK && t.Order.HoldsExactly(x, y)
 	}
-	if !ev.isNonEmpty(i) || !ev.isNonEmpty(with) {
+	if !ev.isNonEmpty(i) || !ev.isNonEmpty(other) {
 		return false
 	}
 	// 5 is 5.0
 	if fields := ev.e.Fields(); !t.Before && !t.After &&
-		(fields[i].Type() != event.TypeText || fields[with].Type() != event.TypeText) {
+		(fields[i].Type() != event.TypeText || fields[other].Type() != event.TypeText) {
 		x, ok := ev.number(i)
-		if y, also := ev.number(with); ok && also {
+		if y, otherOK := ev.number(other); ok && otherOK {
 			return x == y
 		}
 	}
@@ -106,10 +106,10 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, with int32) bool {
 		if ev.e.Fields()[i].Type() != event.TypeText {
 			x = bytes.Clone(x) // the next call uses the same memory
 		}
-		y = ev.text(with)
+		y = ev.text(other)
 	} else {
 		ev.folded(i)
-		y = ev.folded(with)
+		y = ev.folded(other)
 		x = ev.folded(i)
 	}
 	switch {

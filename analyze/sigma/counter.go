@@ -41,15 +41,15 @@ func (s *Set) NewCounter() *Counter {
 // Find calls found for each rule that e matches on its own, and for each correlation that it completes.
 func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 	ev.evaluate(e, func(r int32) {
-		one := ev.m.rules[r]
-		if !one.Silent && one.Window == nil {
-			found(Finding{Rule: one, Event: e})
+		matched := ev.m.rules[r]
+		if !matched.Silent && matched.Window == nil {
+			found(Finding{Rule: matched, Event: e})
 		}
-		if taps := ev.m.inputs[r]; len(taps) > 0 {
+		if inputs := ev.m.inputs[r]; len(inputs) > 0 {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			c.events++
-			c.count(ev, taps, Repeats(ev.e), found)
+			c.count(ev, inputs, Repeats(ev.e), found)
 		}
 	})
 }
@@ -88,26 +88,26 @@ func splitGroup(group string) (values []string) {
 }
 
 // count adds the current event to the windows of taps, with the given multiplicity.
-func (c *Counter) count(j *Evaluator, taps []boundInput, times int, found func(Finding)) {
-	for i := range taps {
-		t := &taps[i]
-		w := c.windows[t.to]
-		h := correlate.Hit{Time: j.e.Time, Rule: t.part, Event: c.events, Sequence: j.e.Sequence}
+func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found func(Finding)) {
+	for i := range inputs {
+		input := &inputs[i]
+		w := c.windows[input.to]
+		h := correlate.Hit{Time: ev.e.Time, Rule: input.part, Event: c.events, Sequence: ev.e.Sequence}
 		var ok bool
-		h.Group, ok = j.groupKey(t.group)
+		h.Group, ok = ev.groupKey(input.group)
 		if !ok {
 			continue // an event without the field belongs to no group
 		}
-		switch t.to.Window.Type {
+		switch input.to.Window.Type {
 		case rule.ValueCount:
-			v, there := j.groupKey(t.values)
-			ok = there
+			v, present := ev.groupKey(input.values)
+			ok = present
 			h.Value = maphash.String(c.seed, v)
 		case rule.ValueSum, rule.ValueAverage, rule.ValuePercentile, rule.ValueMedian:
-			ok = len(t.values) > 0 && j.heads[t.values[0]] != 0
+			ok = len(input.values) > 0 && ev.heads[input.values[0]] != 0
 			if ok {
 				var n rule.Exact
-				n, ok = j.number(j.links[j.heads[t.values[0]]].field)
+				n, ok = ev.number(ev.links[ev.heads[input.values[0]]].field)
 				h.Number = n.Near
 			}
 		}
@@ -115,12 +115,12 @@ func (c *Counter) count(j *Evaluator, taps []boundInput, times int, found func(F
 			continue
 		}
 		w.AddTimes(h, times, func(m correlate.Match) {
-			f := c.finding(t.to, m)
-			if t.to.Window.Reached() > 0 {
-				f.Event = j.e
-				c.count(j, t.then, 1, found)
+			f := c.finding(input.to, m)
+			if input.to.Window.Reached() > 0 {
+				f.Event = ev.e
+				c.count(ev, input.then, 1, found)
 			}
-			if !t.to.Silent {
+			if !input.to.Silent {
 				found(f)
 			}
 		})

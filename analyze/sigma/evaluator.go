@@ -50,12 +50,12 @@ func (ev *Evaluator) Evaluate(e *event.Event, hit func(*Rule)) {
 }
 
 func (ev *Evaluator) evaluate(e *event.Event, hit func(r int32)) {
-	p := sourceKeyOf(e)
-	m, ok := ev.matchers[p]
+	key := sourceKeyOf(e)
+	m, ok := ev.matchers[key]
 	if !ok {
-		m = ev.set.matcher(p.origin())
+		m = ev.set.matcher(key.origin())
 		if len(ev.matchers) < maxCachedSources {
-			ev.matchers[p.clone()] = m
+			ev.matchers[key.clone()] = m
 		}
 	}
 	if m.isFallback {
@@ -135,13 +135,13 @@ func zeroed[T any](s []T, n int) []T {
 
 // search looks up every value of an indexed field.
 func (ev *Evaluator) search() {
-	for s, x := range ev.m.slots {
-		if x == nil {
+	for s, index := range ev.m.slots {
+		if index == nil {
 			continue
 		}
 		for l := ev.heads[s]; l != 0; l = ev.links[l].next {
 			i := ev.links[l].field
-			x.lookup(ev, i, ev.folded(i))
+			index.lookup(ev, i, ev.folded(i))
 		}
 	}
 }
@@ -149,11 +149,11 @@ func (ev *Evaluator) search() {
 // checkAtoms tests atoms against field i. Those that hold trigger their rules.
 func (ev *Evaluator) checkAtoms(atoms []int32, i int32) {
 	for _, a := range atoms {
-		now := uint64(ev.generation)<<32 | uint64(i)
-		if ev.known[a] == ev.generation<<1|1 || ev.tried[a] == now {
+		stamp := uint64(ev.generation)<<32 | uint64(i)
+		if ev.known[a] == ev.generation<<1|1 || ev.tried[a] == stamp {
 			continue // the same 4-gram often occurs in a value more than once
 		}
-		ev.tried[a] = now
+		ev.tried[a] = stamp
 		if ev.costs != nil {
 			ev.charge(a, i)
 		}

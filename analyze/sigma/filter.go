@@ -21,27 +21,27 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 	if r.Condition == nil {
 		return "", false
 	}
-	from, ok := sourceFilter(r.Source, class)
+	sourceQuery, ok := sourceFilter(r.Source, class)
 	if !ok {
 		return "", false
 	}
 	o := Origin{Product: r.Source.Product, Category: r.Source.Category, Service: r.Source.Service}
 	m := build([]*Rule{r}, o)
-	var wakes []string
+	var triggerQueries []string
 	for a := range m.atoms {
 		if m.triggers[a] != nil {
-			wakes = append(wakes, m.atoms[a].filter(o))
+			triggerQueries = append(triggerQueries, m.atoms[a].filter(o))
 		}
 	}
-	slices.Sort(wakes)
-	wakes = slices.Compact(wakes)
-	if len(m.always) > 0 || len(wakes) == 0 {
-		return from, true
+	slices.Sort(triggerQueries)
+	triggerQueries = slices.Compact(triggerQueries)
+	if len(m.always) > 0 || len(triggerQueries) == 0 {
+		return sourceQuery, true
 	}
-	if filter := from + " (" + strings.Join(wakes, " or ") + ")"; len(filter) <= filterMax {
+	if filter := sourceQuery + " (" + strings.Join(triggerQueries, " or ") + ")"; len(filter) <= filterMax {
 		return filter, true
 	}
-	return from, true
+	return sourceQuery, true
 }
 
 // filter returns the store query for an atom: one of its fields contains the longest part of its literal that no JSON
@@ -100,11 +100,11 @@ func windowsFilter(s rule.Source) (string, bool) {
 	if s.Category == "" && s.Service == "" {
 		return "winlog.channel:*", true
 	}
-	var logs, numbers []string
+	var channelPatterns, eventIDs []string
 	add := func(channel string) {
 		if s.Category == "" {
 			if windowsOrigin(channel, 0).matchesSource(s) {
-				logs = append(logs, regexp.QuoteMeta(channel))
+				channelPatterns = append(channelPatterns, regexp.QuoteMeta(channel))
 			}
 			return
 		}
@@ -112,11 +112,11 @@ func windowsFilter(s rule.Source) (string, bool) {
 		for _, id := range categorizedEventIDs {
 			if windowsOrigin(channel, id).matchesSource(s) {
 				found = true
-				numbers = append(numbers, strconv.FormatUint(id, 10))
+				eventIDs = append(eventIDs, strconv.FormatUint(id, 10))
 			}
 		}
 		if found {
-			logs = append(logs, regexp.QuoteMeta(channel))
+			channelPatterns = append(channelPatterns, regexp.QuoteMeta(channel))
 		}
 	}
 	for _, channel := range slices.Sorted(maps.Keys(channels)) {
@@ -125,13 +125,13 @@ func windowsFilter(s rule.Source) (string, bool) {
 	for _, channel := range slices.Sorted(maps.Keys(channelsOfMicrosoft)) {
 		add("microsoft-windows-" + channel)
 	}
-	if len(logs) == 0 {
+	if len(channelPatterns) == 0 {
 		return "", false
 	}
-	filter := "winlog.channel:~" + strconv.Quote("(?i)^("+strings.Join(logs, "|")+")$")
-	if len(numbers) > 0 {
-		slices.Sort(numbers)
-		filter += " winlog.event_id:in(" + strings.Join(slices.Compact(numbers), ",") + ")"
+	filter := "winlog.channel:~" + strconv.Quote("(?i)^("+strings.Join(channelPatterns, "|")+")$")
+	if len(eventIDs) > 0 {
+		slices.Sort(eventIDs)
+		filter += " winlog.event_id:in(" + strings.Join(slices.Compact(eventIDs), ",") + ")"
 	}
 	return filter, true
 }

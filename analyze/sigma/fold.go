@@ -12,28 +12,28 @@ func fold(dst, src []byte) []byte {
 	at := len(dst)
 	dst = append(dst, src...)
 	b := dst[at:]
-	i, other := 0, uint64(0)
+	i, nonASCII := 0, uint64(0)
 	for ; i+8 <= len(b); i += 8 {
 		const high = 0x8080808080808080
 		x := binary.LittleEndian.Uint64(b[i:])
-		other |= x & high
-		seven := x &^ high
-		capital := (seven + 0x3f3f3f3f3f3f3f3f) &^ (seven + 0x2525252525252525) &^ x & high // 'A' ≤ byte ≤ 'Z'
+		nonASCII |= x & high
+		low7 := x &^ high
+		capital := (low7 + 0x3f3f3f3f3f3f3f3f) &^ (low7 + 0x2525252525252525) &^ x & high // 'A' ≤ byte ≤ 'Z'
 		binary.LittleEndian.PutUint64(b[i:], x|capital>>2)
 	}
 	for ; i < len(b); i++ {
 		if b[i]-'A' < 26 {
 			b[i] += 'a' - 'A'
 		}
-		other |= uint64(b[i] & 0x80)
+		nonASCII |= uint64(b[i] & 0x80)
 	}
-	if other != 0 {
-		foldOther(b)
+	if nonASCII != 0 {
+		foldNonASCII(b)
 	}
 	return dst
 }
 
-func foldOther(b []byte) {
+func foldNonASCII(b []byte) {
 	for i := 0; i < len(b); {
 		if b[i] < utf8.RuneSelf {
 			i++

@@ -15,31 +15,31 @@ const (
 
 // index finds the atoms of one field that a value may satisfy.
 type index struct {
-	equal     map[string][]int32
-	begins    [keyMax + 1]map[string][]int32 // by length
-	ends      [keyMax + 1]map[string][]int32
-	bits      *[1 << gramBits / 64]uint64 // Bloom filter for the keys of grams
-	grams     map[uint32][]int32
-	unindexed []int32 // tried on every value
-	load      map[uint32]int
+	equal        map[string][]int32
+	prefixes     [keyMax + 1]map[string][]int32 // by length
+	suffixes     [keyMax + 1]map[string][]int32
+	bits         *[1 << gramBits / 64]uint64 // Bloom filter for the keys of grams
+	grams        map[uint32][]int32
+	unindexed    []int32 // tried on every value
+	atomsPerGram map[uint32]int
 }
 
 func (in *index) add(a *atom, n int32) {
-	l := a.literal()
+	literal := a.literal()
 	switch {
 	case a.shape == shapeEqual:
 		if in.equal == nil {
 			in.equal = map[string][]int32{}
 		}
-		in.equal[l] = append(in.equal[l], n)
-	case a.shape == shapePrefix && len(l) > 2:
-		put(&in.begins, l[:min(len(l), keyMax)], n)
-	case a.shape == shapeSuffix && len(l) > 2:
-		put(&in.ends, l[len(l)-min(len(l), keyMax):], n)
-	case len(l) < 4:
+		in.equal[literal] = append(in.equal[literal], n)
+	case a.shape == shapePrefix && len(literal) > 2:
+		put(&in.prefixes, literal[:min(len(literal), keyMax)], n)
+	case a.shape == shapeSuffix && len(literal) > 2:
+		put(&in.suffixes, literal[len(literal)-min(len(literal), keyMax):], n)
+	case len(literal) < 4:
 		in.unindexed = append(in.unindexed, n)
 	default:
-		in.addGram(l, n)
+		in.addGram(literal, n)
 	}
 }
 
@@ -52,17 +52,17 @@ func put(by *[keyMax + 1]map[string][]int32, key string, n int32) {
 
 // addGram indexes an atom under the rarest four bytes of its text: those that the fewest other atoms use, then those
 // with the least common letters.
-func (in *index) addGram(l string, n int32) {
+func (in *index) addGram(literal string, n int32) {
 	if in.grams == nil {
 		in.grams = map[uint32][]int32{}
 		in.bits = new([1 << gramBits / 64]uint64)
-		in.load = map[uint32]int{}
+		in.atomsPerGram = map[uint32]int{}
 	}
 	best, score := uint32(0), math.MaxInt
-	for i := 0; i+4 <= len(l); i++ {
-		g := binary.LittleEndian.Uint32([]byte(l[i : i+4]))
-		s := in.load[g] * 4
-		for _, c := range []byte(l[i : i+4]) {
+	for i := 0; i+4 <= len(literal); i++ {
+		g := binary.LittleEndian.Uint32([]byte(literal[i : i+4]))
+		s := in.atomsPerGram[g] * 4
+		for _, c := range []byte(literal[i : i+4]) {
 			if strings.IndexByte(`etaoinsrhldcu ._\/-:`, c) >= 0 {
 				s += 2
 			}
@@ -71,7 +71,7 @@ func (in *index) addGram(l string, n int32) {
 			best, score = g, s
 		}
 	}
-	in.load[best]++
+	in.atomsPerGram[best]++
 	in.grams[best] = append(in.grams[best], n)
 	b := hash(best)
 	in.bits[b>>6] |= 1 << (b & 63)
@@ -80,16 +80,16 @@ func (in *index) addGram(l string, n int32) {
 func hash(g uint32) uint32 { return g * 2654435761 >> (32 - gramBits) }
 
 // lookup checks the atoms that v, the lower-case value of field i, may satisfy.
-func (in *index) lookup(j *Evaluator, i int32, v []byte) {
+func (in *index) lookup(ev *Evaluator, i int32, v []byte) {
 	if in.equal != nil {
-		j.checkAtoms(in.equal[unsafeString(v)], i)
+		ev.checkAtoms(in.equal[unsafeString(v)], i)
 	}
 	for n := 3; n <= min(len(v), keyMax); n++ {
-		if m := in.begins[n]; m != nil {
-			j.checkAtoms(m[unsafeString(v[:n])], i)
+		if m := in.prefixes[n]; m != nil {
+			ev.checkAtoms(m[unsafeString(v[:n])], i)
 		}
-		if m := in.ends[n]; m != nil {
-			j.checkAtoms(m[unsafeString(v[len(v)-n:])], i)
+		if m := in.suffixes[n]; m != nil {
+			ev.checkAtoms(m[unsafeString(v[len(v)-n:])], i)
 		}
 	}
 	if in.grams != nil && len(v) >= 4 {
@@ -97,11 +97,11 @@ func (in *index) lookup(j *Evaluator, i int32, v []byte) {
 		for _, c := range v[3:] {
 			g = g>>8 | uint32(c)<<24
 			if b := hash(g); in.bits[b>>6]>>(b&63)&1 != 0 {
-				j.checkAtoms(in.grams[g], i)
+				ev.checkAtoms(in.grams[g], i)
 			}
 		}
 	}
-	j.checkAtoms(in.unindexed, i)
+	ev.checkAtoms(in.unindexed, i)
 }
 
 // trigger returns atoms of which at least one holds whenever the condition does, and an estimate of how often that

@@ -50,12 +50,12 @@ func build(all []*Rule, o Origin) *matcher {
 	}
 	b.triggers = make([][]int32, len(b.matcher.atoms))
 	for i := range b.conds {
-		woken, _ := b.trigger(&b.conds[i])
-		if woken == nil {
+		triggerAtoms, _ := b.trigger(&b.conds[i])
+		if triggerAtoms == nil {
 			b.always = append(b.always, int32(i))
 		}
-		slices.Sort(woken)
-		for _, a := range slices.Compact(woken) {
+		slices.Sort(triggerAtoms)
+		for _, a := range slices.Compact(triggerAtoms) {
 			if b.triggers[a] == nil {
 				b.index(a)
 			}

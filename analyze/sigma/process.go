@@ -32,19 +32,19 @@ var categories4688 = func() (all [8]string) {
 
 // missingFieldMask returns the index into categories4688 for an event.
 func missingFieldMask(e *event.Event) uint8 {
-	lacks := uint8(7)
+	missing := uint8(7)
 	fields := e.Fields()
 	for i := range fields {
 		switch f := &fields[i]; {
 		case f.Name() == event.ProcessCommandLine:
-			lacks &^= 1
+			missing &^= 1
 		case f.Name() == event.ProcessParentExecutable:
-			lacks &^= 2
+			missing &^= 2
 		case e.NameOf(f) == "winlog.event_data.IntegrityLevel":
-			lacks &^= 4
+			missing &^= 4
 		}
 	}
-	return lacks
+	return missing
 }
 
 // lacks reports whether event 4688 of this origin has no such field.
@@ -77,7 +77,7 @@ func (o Origin) condition(r *Rule) *rule.Expr {
 // withoutMissingFields rewrites a condition so that the rule fires only if it would fire for any value of the missing
 // fields. A test of such a field is false where it selects, and true where it filters. It returns nil for a part that
 // then always prevents a match.
-func (o Origin) withoutMissingFields(x *rule.Expr, selects bool) *rule.Expr {
+func (o Origin) withoutMissingFields(x *rule.Expr, positive bool) *rule.Expr {
 	switch x.Op {
 	case rule.Is:
 		if o.lacks(x.Test.Field) || o.lacks(x.Test.With) {
@@ -86,13 +86,13 @@ func (o Origin) withoutMissingFields(x *rule.Expr, selects bool) *rule.Expr {
 		return x
 	case rule.And, rule.Or:
 	default:
-		selects = !selects
+		positive = !positive
 	}
 	out := &rule.Expr{Op: x.Op}
 	for _, part := range x.Of {
-		if c := o.withoutMissingFields(part, selects); c != nil {
+		if c := o.withoutMissingFields(part, positive); c != nil {
 			out.Of = append(out.Of, c)
-		} else if (x.Op == rule.And) == selects {
+		} else if (x.Op == rule.And) == positive {
 			return nil
 		}
 	}

@@ -207,19 +207,19 @@ type sourceKey struct {
 	product, category, service string // as set by a mapping pack; for Windows the service is the channel
 	id                         uint64
 	kind                       string // for traffic
-	lacks                      uint8  // fields missing from event 4688
+	missingFields              uint8  // fields missing from event 4688
 }
 
 func sourceKeyOf(e *event.Event) sourceKey {
 	if f := e.Find(event.WinlogChannel); f != nil {
-		p := sourceKey{product: "windows", service: unsafeString(e.Raw(f))}
+		key := sourceKey{product: "windows", service: unsafeString(e.Raw(f))}
 		if id := e.Find(event.WinlogEventID); id != nil {
-			p.id = uintValue(e, id)
+			key.id = uintValue(e, id)
 		}
-		if p.id == 4688 {
-			p.lacks = missingFieldMask(e)
+		if key.id == 4688 {
+			key.missingFields = missingFieldMask(e)
 		}
-		return p
+		return key
 	}
 	if e.Class == event.ClassTraffic && e.Find(event.LogsourceProduct) == nil &&
 		e.Find(event.LogsourceCategory) == nil {
@@ -261,7 +261,7 @@ func (k sourceKey) origin() Origin {
 	case k.product == "windows" && k.category == "":
 		o := windowsOrigin(k.service, k.id)
 		if o.Service == "security" && k.id == 4688 {
-			o.Category = categories4688[k.lacks]
+			o.Category = categories4688[k.missingFields]
 		}
 		return o
 	}
