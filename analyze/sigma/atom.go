@@ -30,7 +30,7 @@ type atom struct {
 	test         *rule.Test
 }
 
-// newAtom prepares a comparison and a key that equal ones share.
+// newAtom returns the atom for t, and a key that is the same for equal comparisons.
 func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, string) {
 	a := atom{slot: fieldSlot, otherSlot: otherSlot, test: t}
 	key := fmt.Sprintf("%d %d %d %t", fieldSlot, otherSlot, t.Kind, t.Cased)
@@ -68,6 +68,8 @@ func foldPiece(p string) string {
 	return strings.Join(parts, one)
 }
 
+// shapeOf classifies a pattern, given as the pieces between its "*" wildcards, and returns its literal text unless it
+// is a glob.
 func shapeOf(pieces []string) (shape, string) {
 	for _, p := range pieces {
 		if strings.IndexByte(p, rule.AnyOne) >= 0 {
@@ -131,6 +133,8 @@ func (a *atom) frequency() float64 {
 	return 0.9
 }
 
+// commonness estimates the share of events that contain literal. Each byte, up to 12, makes it rarer, unless it
+// resembles one of commonTexts.
 func commonness(literal string) float64 {
 	c := 0.5
 	for range min(len(literal), 12) {

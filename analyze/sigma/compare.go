@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// matchesAnyValue reports whether an atom holds for any value of its field.
+// matchesAnyValue reports whether an atom (a single comparison) holds for any value of its field. The values form a
+// linked list in ev.links, which starts at ev.heads[a.slot] and ends at index 0.
 func (ev *Evaluator) matchesAnyValue(a *atom) bool {
 	if a.test.Kind == rule.Empty {
 		for l := ev.heads[a.slot]; l != 0; l = ev.links[l].next {
@@ -83,6 +84,8 @@ func (a *atom) like(v []byte) bool {
 	return glob(a.pieces, v)
 }
 
+// compareFields compares the values of the event's fields i and other. t.Before and t.After allow extra text in field i
+// before and after the other value.
 func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 	if t.ByNumber {
 		x, ok := ev.number(i)
@@ -92,7 +95,7 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 	if !ev.isNonEmpty(i) || !ev.isNonEmpty(other) {
 		return false
 	}
-	// 5 is 5.0
+	// If either field is not text, test equality numerically, so that 5 equals 5.0.
 	if fields := ev.e.Fields(); !t.Before && !t.After &&
 		(fields[i].Type() != event.TypeText || fields[other].Type() != event.TypeText) {
 		x, ok := ev.number(i)
@@ -109,6 +112,7 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 		y = ev.text(other)
 	} else {
 		ev.folded(i)
+		// Folding a value may move the shared buffer, so both are folded before x is taken.
 		y = ev.folded(other)
 		x = ev.folded(i)
 	}
@@ -150,6 +154,7 @@ var timeLayouts = []string{
 	"2006-01-02", "15:04:05", "02/Jan/2006:15:04:05 -0700", "1/2/2006 3:04:05 PM",
 }
 
+// timeValue reads field i as a time: a time value, text in one of timeLayouts, or a Unix timestamp.
 func (ev *Evaluator) timeValue(i int32) (time.Time, bool) {
 	f := &ev.e.Fields()[i]
 	if f.Type() == event.TypeTime {
@@ -168,7 +173,7 @@ func (ev *Evaluator) timeValue(i int32) (time.Time, bool) {
 	if !ok || n < 1e8 || n > 1e18 {
 		return time.Time{}, false
 	}
-	for n > 1e11 { // milliseconds, microseconds, nanoseconds
+	for n > 1e11 { // scale milliseconds, microseconds and nanoseconds down to seconds
 		n /= 1000
 	}
 	return time.Unix(int64(n), 0).UTC(), true

@@ -5,7 +5,7 @@ import "time"
 // Cost is the profiling data of one rule.
 type Cost struct {
 	Judged  uint64        // events for which its condition was evaluated, because one of its triggers held
-	Matched uint64        // of those
+	Matched uint64        // evaluated events that matched
 	Time    time.Duration // spent on evaluation and on its trigger comparisons
 	Always  bool          // it has no trigger, and is evaluated for every event of its log source
 }
@@ -16,6 +16,7 @@ func (ev *Evaluator) Measure() { ev.costs = make([]Cost, len(ev.set.rules)) }
 // Costs returns the profiling data, indexed by Rule.Number.
 func (ev *Evaluator) Costs() []Cost { return ev.costs }
 
+// evalMeasured evaluates rule r, records its cost, and calls hit if it matches.
 func (ev *Evaluator) evalMeasured(r int32, hit func(int32)) {
 	c := &ev.costs[ev.m.rules[r].Number]
 	start := time.Now()
@@ -29,7 +30,7 @@ func (ev *Evaluator) evalMeasured(r int32, hit func(int32)) {
 	}
 }
 
-// charge times a comparison, and splits that time among the rules that it triggers.
+// charge times the comparison of atom a with field i, and splits that time among the rules that the atom triggers.
 func (ev *Evaluator) charge(a, i int32) {
 	start := time.Now()
 	ev.compare(&ev.m.atoms[a], i)

@@ -54,7 +54,7 @@ func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 	})
 }
 
-// Repeats is how many events a log stands for: its event.count, as of "message repeated 5 times", or 1.
+// Repeats returns how many events a log stands for: its event.count, as in "message repeated 5 times", or else 1.
 func Repeats(e *event.Event) int {
 	const maxRepeats = 1 << 30
 	if f := e.Find(event.EventCount); f != nil && e.Class == event.ClassLog {
@@ -87,7 +87,7 @@ func splitGroup(group string) (values []string) {
 	return append(values, string(v))
 }
 
-// count adds the current event to the windows of taps, with the given multiplicity.
+// count adds the current event to the window of each correlation in inputs, with the given multiplicity.
 func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found func(Finding)) {
 	for i := range inputs {
 		input := &inputs[i]
@@ -116,6 +116,7 @@ func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found fun
 		}
 		w.AddTimes(h, times, func(m correlate.Match) {
 			f := c.finding(input.to, m)
+			// A correlation with a lower bound fires on the current event, so it can feed further correlations.
 			if input.to.Window.Reached() > 0 {
 				f.Event = ev.e
 				c.count(ev, input.then, 1, found)

@@ -125,7 +125,7 @@ func (f *Finding) alert() *alert.Alert {
 	return a
 }
 
-// group writes the group of a correlation: "User:root, Computer:pc1".
+// group formats the group of a correlation, such as "User:root, Computer:pc1".
 func (f *Finding) group() string {
 	parts := make([]string, len(f.Group))
 	for i, v := range f.Group {

@@ -12,6 +12,9 @@ import (
 const maxCachedSources = 4096
 
 // Evaluator finds the rules that events match. It holds scratch memory, so each goroutine needs its own.
+//
+// An atom is one comparison, shared by all rules that make it. A slot numbers a field that the rules use. A rule is
+// evaluated only if it is triggered: one of its indexed atoms holds, or it has none.
 type Evaluator struct {
 	set      *Set
 	matchers map[sourceKey]*matcher
@@ -80,6 +83,7 @@ func (ev *Evaluator) evaluate(e *event.Event, hit func(r int32)) {
 func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 	ev.m, ev.e = m, e
 	ev.generation++
+	// known stores the generation shifted left by one bit, so it must wrap before that overflows.
 	if ev.generation >= 1<<31 {
 		clear(ev.known)
 		clear(ev.seen)
@@ -90,6 +94,7 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 		grown(ev.seen, len(m.rules))
 	ev.heads = zeroed(ev.heads, len(m.slots))
 	ev.values = zeroed(ev.values, len(e.Fields()))
+	// Link 0 is a placeholder, so that 0 can mark the end of a list.
 	ev.links = append(ev.links[:0], link{})
 	ev.lowercase = ev.lowercase[:0]
 	ev.triggered = append(ev.triggered[:0], m.always...)
@@ -106,6 +111,7 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 			ev.link(s, int32(i))
 		}
 		if m.anyText && isOriginalField(e, f) {
+			// Slot 0 holds the values that keywords are matched against.
 			ev.link(0, int32(i))
 		}
 	}
@@ -189,6 +195,7 @@ func (ev *Evaluator) eval(c *cond) bool {
 		}
 		return false
 	}
+	// The remaining operator is NOT.
 	return !ev.eval(&c.of[0])
 }
 
@@ -235,7 +242,7 @@ func (ev *Evaluator) text(i int32) []byte {
 	return ev.plain
 }
 
-// Fed lists the rules whose log source has been seen, by Rule.Number.
+// Fed reports for each rule, by Rule.Number, whether an event from its log source has been seen.
 func (ev *Evaluator) Fed() []bool {
 	fed := make([]bool, len(ev.set.rules))
 	for _, m := range ev.matchers {

@@ -69,6 +69,8 @@ func (a *atom) filter(o Origin) string {
 	return strings.Join(all, " or ")
 }
 
+// sourceFilter returns the store query for the events of a class that belong to log source s. It returns false if there
+// can be none.
 func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 	if class == event.ClassTraffic {
 		var kinds []string

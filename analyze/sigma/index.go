@@ -13,7 +13,8 @@ const (
 	gramBits = 16 // log2 of the size of the 4-gram bit table: 8 KiB per field
 )
 
-// index finds the atoms of one field that a value may satisfy.
+// index finds the atoms (single comparisons) of one field that a value may satisfy. It holds atom numbers, keyed by the
+// whole text, a prefix, a suffix or a 4-gram.
 type index struct {
 	equal        map[string][]int32
 	prefixes     [keyMax + 1]map[string][]int32 // by length
@@ -77,6 +78,7 @@ func (in *index) addGram(literal string, n int32) {
 	in.bits[b>>6] |= 1 << (b & 63)
 }
 
+// hash maps a 4-gram to a position in the bit table by multiplicative hashing.
 func hash(g uint32) uint32 { return g * 2654435761 >> (32 - gramBits) }
 
 // lookup checks the atoms that v, the lower-case value of field i, may satisfy.
@@ -93,6 +95,7 @@ func (in *index) lookup(ev *Evaluator, i int32, v []byte) {
 		}
 	}
 	if in.grams != nil && len(v) >= 4 {
+		// Slide a four-byte window over v. The first iteration undoes this shift.
 		g := binary.LittleEndian.Uint32(v) << 8
 		for _, c := range v[3:] {
 			g = g>>8 | uint32(c)<<24

@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// slot is the number of a rule's field within one matcher. Slot 0 is any value.
+// slot is the number of a rule's field within one matcher. Slot 0 stands for any field, and is used for keywords.
 type slot uint32
 
 // cond is a compiled condition.
@@ -18,7 +18,9 @@ type cond struct {
 	of   []cond
 }
 
-// matcher holds the compiled rules for the events of one origin. It is immutable once built.
+// matcher holds the compiled rules for the events of one origin (log source). It is immutable once built. An atom is
+// one comparison, shared by all rules that make it. A rule's triggers are indexed atoms of which at least one must hold
+// for the rule to match.
 type matcher struct {
 	rules      []*Rule
 	conds      []cond

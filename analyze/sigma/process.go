@@ -7,8 +7,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Security event 4688 is a process_creation with fewer fields than Sysmon's. Its origin has these further categories,
-// which no rule names.
+// Windows Security event 4688 is a process_creation event with fewer fields than Sysmon's. These internal categories
+// are added to its Origin to mark it, and to record which optional fields it lacks. Rules never name them.
 const (
 	category4688  = "security_4688"
 	noCommandLine = "no_command_line" // logged only if a Windows policy enables it
@@ -30,7 +30,8 @@ var categories4688 = func() (all [8]string) {
 	return all
 }()
 
-// missingFieldMask returns the index into categories4688 for an event.
+// missingFieldMask returns the index into categories4688 for an event. Bit value 1 means that the command line is
+// missing, 2 the parent process, and 4 the integrity level.
 func missingFieldMask(e *event.Event) uint8 {
 	missing := uint8(7)
 	fields := e.Fields()
@@ -47,7 +48,8 @@ func missingFieldMask(e *event.Event) uint8 {
 	return missing
 }
 
-// lacks reports whether event 4688 of this origin has no such field.
+// lacks reports whether event 4688 of this origin does not have the named field. The empty name, which a test has when
+// it names no field or no second field, is never missing.
 func (o Origin) lacks(field string) bool {
 	switch field {
 	case "CommandLine", "process.command_line":
@@ -75,21 +77,25 @@ func (o Origin) condition(r *Rule) *rule.Expr {
 }
 
 // withoutMissingFields rewrites a condition so that the rule fires only if it would fire for any value of the missing
-// fields. A test of such a field is false where it selects, and true where it filters. It returns nil for a part that
-// then always prevents a match.
+// fields. positive is false under an odd number of NOTs. A test of a missing field takes the value that works against a
+// match: false if positive, and true otherwise. It returns nil if all of x takes that value.
 func (o Origin) withoutMissingFields(x *rule.Expr, positive bool) *rule.Expr {
 	switch x.Op {
 	case rule.Is:
+		// With is the second field of a test that compares two fields.
 		if o.lacks(x.Test.Field) || o.lacks(x.Test.With) {
 			return nil
 		}
 		return x
 	case rule.And, rule.Or:
 	default:
+		// The operator is NOT, which flips the polarity.
 		positive = !positive
 	}
 	out := &rule.Expr{Op: x.Op}
 	for _, part := range x.Of {
+		// A nil operand is false if positive, which decides an AND, and true otherwise, which decides an OR. In the
+		// other two cases it has no effect and is dropped.
 		if c := o.withoutMissingFields(part, positive); c != nil {
 			out.Of = append(out.Of, c)
 		} else if (x.Op == rule.And) == positive {

@@ -207,7 +207,7 @@ type sourceKey struct {
 	product, category, service string // as set by a mapping pack; for Windows the service is the channel
 	id                         uint64
 	kind                       string // for traffic
-	missingFields              uint8  // fields missing from event 4688
+	missingFields              uint8  // mask of the fields missing from Windows event 4688
 }
 
 func sourceKeyOf(e *event.Event) sourceKey {
@@ -273,6 +273,7 @@ func (k sourceKey) origin() Origin {
 	if t, ok := trafficOrigins[zeekLogKinds[o.Service]]; ok && o.Product == "zeek" && o.Category == "" {
 		o.Category = t.Category
 	}
+	// Add the other services whose rules apply. On Linux, every service except auditd also logs to syslog.
 	switch more := extraLinuxLogs[o.Service]; {
 	case o.Service == "":
 		o.Service = combinedLogServices[o.Product]
