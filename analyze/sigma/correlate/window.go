@@ -53,13 +53,13 @@ type group struct {
 
 // Window counts for one rule.
 type Window struct {
-	rule   *rule.Correlation
-	span   int64
-	need   int // hits required within the span; 0 if the condition is evaluated at the end
-	latest int64
-	groups map[string]*group
-	order  []*group // oldest first
-	held   int
+	rule     *rule.Correlation
+	span     int64
+	need     int // hits required within the span; 0 if the condition is evaluated at the end
+	latest   int64
+	groups   map[string]*group
+	order    []*group // oldest first
+	hitCount int
 
 	groupsMax, hitsMax int
 
@@ -118,7 +118,7 @@ func (w *Window) Add(h Hit, match func(Match)) {
 			w.fire(g, first, last, float64(w.need), match)
 		}
 	}
-	for len(w.groups) > w.groupsMax || w.held > w.hitsMax {
+	for len(w.groups) > w.groupsMax || w.hitCount > w.hitsMax {
 		w.evict()
 	}
 }
@@ -170,7 +170,7 @@ func (w *Window) insert(g *group, h Hit) int {
 		at--
 	}
 	g.hits = slices.Insert(g.hits, at, h)
-	w.held++
+	w.hitCount++
 	return at
 }
 
@@ -197,7 +197,7 @@ func (h *Hit) same(o *Hit, t rule.CorrelationType) bool {
 }
 
 func (w *Window) drop(g *group, from, to int) {
-	w.held -= to - from
+	w.hitCount -= to - from
 	g.hits = slices.Delete(g.hits, from, to)
 }
 
@@ -221,12 +221,12 @@ func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 	events := make([]uint64, w.need)
 	for i := range g.hits {
 		h := &g.hits[i]
-		switch r := h.Rule; {
-		case r >= w.need:
-		case r == 0:
+		switch step := h.Rule; {
+		case step >= w.need:
+		case step == 0:
 			begins[0], events[0] = i+1, h.Event
-		case begins[r-1] > 0 && events[r-1] != h.Event:
-			begins[r], events[r] = begins[r-1], h.Event
+		case begins[step-1] > 0 && events[step-1] != h.Event:
+			begins[step], events[step] = begins[step-1], h.Event
 		}
 		if b := begins[w.need-1]; b > 0 && h.Rule == w.need-1 && h.Time-g.hits[b-1].Time <= w.span {
 			return b - 1, i, true
@@ -254,14 +254,14 @@ func (w *Window) fire(g *group, first, last int, count float64, match func(Match
 func (w *Window) closeExpired(now int64, match func(Match)) {
 	for moved := 0; len(w.order) > 0 && moved < 2; {
 		g := w.order[0]
-		last := max(g.windowStart, g.quietUntil-w.span)
+		reference := max(g.windowStart, g.quietUntil-w.span)
 		if w.need > 0 {
-			last = g.added
+			reference = g.added
 		}
 		switch {
 		case g.deleted:
 			w.order = w.order[1:]
-		case last < now-w.span:
+		case reference < now-w.span:
 			w.order = w.order[1:]
 			w.evaluateAtEnd(g, match)
 			w.forget(g)
