@@ -217,7 +217,7 @@ func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 // findOrderedSpan finds hits of the rules in their order within the span. For each step, it tracks the latest start of
 // a chain that reached it.
 func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
-	begins := make([]int, w.need) // index of the first hit, plus 1
+	begins := make([]int, w.need) // by step: index of the chain's first hit plus 1, or 0 if no chain has reached it
 	events := make([]uint64, w.need)
 	for i := range g.hits {
 		h := &g.hits[i]
@@ -254,6 +254,7 @@ func (w *Window) fire(g *group, first, last int, count float64, match func(Match
 func (w *Window) closeExpired(now int64, match func(Match)) {
 	for moved := 0; len(w.order) > 0 && moved < 2; {
 		g := w.order[0]
+		// A group expires one span after the start of its window, or, in a sliding window, after its last hit.
 		reference := max(g.windowStart, g.quietUntil-w.span)
 		if w.need > 0 {
 			reference = g.added
@@ -265,6 +266,7 @@ func (w *Window) closeExpired(now int64, match func(Match)) {
 			w.order = w.order[1:]
 			w.evaluateAtEnd(g, match)
 			w.forget(g)
+		// Fixed windows are queued in the order in which they began, so stop at the first open one.
 		case w.need == 0:
 			return
 		default:
