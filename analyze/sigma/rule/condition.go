@@ -26,13 +26,13 @@ type token struct {
 	at   int
 }
 
-var words = regexp.MustCompile(`[()|,]|[<>!=]=?|[^\s()|,<>!=]+`)
+var tokenPattern = regexp.MustCompile(`[()|,]|[<>!=]=?|[^\s()|,<>!=]+`)
 
 func (c *conditionParser) parse(n, timeframe *node) (*Expr, *Correlation, error) {
 	c.source = n
 	c.tokens = c.tokens[:0]
 	c.next = 0
-	for _, w := range words.FindAllStringIndex(n.text, -1) {
+	for _, w := range tokenPattern.FindAllStringIndex(n.text, -1) {
 		c.tokens = append(c.tokens, token{n.text[w[0]:w[1]], w[0]})
 	}
 	x, err := c.or()
@@ -51,14 +51,14 @@ func (c *conditionParser) parse(n, timeframe *node) (*Expr, *Correlation, error)
 
 // errorf returns an error at the position of the next token.
 func (c *conditionParser) errorf(format string, args ...any) error {
-	place := *c.source
+	position := *c.source
 	if !strings.Contains(c.source.text, "\n") {
-		place.column += len(c.source.text)
+		position.column += len(c.source.text)
 		if c.next < len(c.tokens) {
-			place.column = c.source.column + c.tokens[c.next].at
+			position.column = c.source.column + c.tokens[c.next].at
 		}
 	}
-	return place.errorf("condition: "+format, args...)
+	return position.errorf("condition: "+format, args...)
 }
 
 func (c *conditionParser) peek() string {
@@ -79,10 +79,10 @@ func (c *conditionParser) accept(word string) bool {
 func (c *conditionParser) or() (*Expr, error)  { return c.joined("or", Or, c.and) }
 func (c *conditionParser) and() (*Expr, error) { return c.joined("and", And, c.not) }
 
-func (c *conditionParser) joined(word string, op Op, part func() (*Expr, error)) (*Expr, error) {
+func (c *conditionParser) joined(word string, op Op, parseOperand func() (*Expr, error)) (*Expr, error) {
 	var all []*Expr
 	for {
-		x, err := part()
+		x, err := parseOperand()
 		if err != nil {
 			return nil, err
 		}
@@ -167,9 +167,9 @@ var comparisonOperators = map[string]Order{
 // aggregation parses the Sigma 1 aggregation expression that follows a "|".
 func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {
 	types := map[string]CorrelationType{"count": EventCount, "sum": ValueSum, "avg": ValueAverage}
-	w := &Correlation{}
+	correlation := &Correlation{}
 	var ok bool
-	w.Type, ok = types[strings.ToLower(c.peek())]
+	correlation.Type, ok = types[strings.ToLower(c.peek())]
 	if !ok {
 		return nil, c.errorf("%q is not known behind |: write count(), or a correlation rule", c.peek())
 	}
@@ -178,24 +178,24 @@ func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {
 		return nil, c.errorf("( is missing")
 	}
 	if !c.accept(")") {
-		w.Fields = []string{c.peek()}
+		correlation.Fields = []string{c.peek()}
 		c.next++
 		if !c.accept(")") {
 			return nil, c.errorf(") is missing")
 		}
-		if w.Type == EventCount {
-			w.Type = ValueCount
+		if correlation.Type == EventCount {
+			correlation.Type = ValueCount
 		}
 	}
-	if w.Type != EventCount && len(w.Fields) == 0 {
-		return nil, c.errorf("%s needs a field", w.Type)
+	if correlation.Type != EventCount && len(correlation.Fields) == 0 {
+		return nil, c.errorf("%s needs a field", correlation.Type)
 	}
 	if c.accept("by") {
 		for more := true; more; more = c.accept(",") {
 			if c.next >= len(c.tokens) {
 				return nil, c.errorf("a field is missing behind by")
 			}
-			w.GroupBy = append(w.GroupBy, c.peek())
+			correlation.GroupBy = append(correlation.GroupBy, c.peek())
 			c.next++
 		}
 	}
@@ -212,10 +212,10 @@ func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {
 	if c.next < len(c.tokens) {
 		return nil, c.errorf("%q is not expected here", c.peek())
 	}
-	w.Bounds = []Bound{{order, n}}
+	correlation.Bounds = []Bound{{order, n}}
 	if timeframe == nil {
 		return nil, c.errorf("it counts without a timeframe: say within which time")
 	}
-	w.Timespan, err = parseTimespan(timeframe)
-	return w, err
+	correlation.Timespan, err = parseTimespan(timeframe)
+	return correlation, err
 }

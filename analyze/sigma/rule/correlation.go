@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-var types = []CorrelationType{
+var correlationTypes = []CorrelationType{
 	EventCount, ValueCount, Temporal, TemporalOrdered, ValueSum, ValueAverage, ValuePercentile, ValueMedian,
 }
 
@@ -25,25 +25,25 @@ func (r *reader) correlation(doc, n *node) (*Correlation, error) {
 			return nil, e.at.errorf("correlation: %q is not known", e.key)
 		}
 	}
-	w := &Correlation{}
+	co := &Correlation{}
 	t := n.get("type")
-	if t == nil || !slices.Contains(types, CorrelationType(t.text)) {
-		return nil, firstNonNil(t, n).errorf("correlation type is one of %v", types)
+	if t == nil || !slices.Contains(correlationTypes, CorrelationType(t.text)) {
+		return nil, firstNonNil(t, n).errorf("correlation type is one of %v", correlationTypes)
 	}
-	w.Type = CorrelationType(t.text)
+	co.Type = CorrelationType(t.text)
 	var err error
-	w.Rules, err = parseStrings(n.get("rules"))
+	co.Rules, err = parseStrings(n.get("rules"))
 	if err != nil {
 		return nil, err
 	}
-	if len(w.Rules) == 0 {
+	if len(co.Rules) == 0 {
 		return nil, n.errorf("correlation names no rules")
 	}
-	w.GroupBy, err = parseStrings(n.get("group-by"))
+	co.GroupBy, err = parseStrings(n.get("group-by"))
 	if err != nil {
 		return nil, err
 	}
-	w.Aliases, err = parseAliases(firstNonNil(n.get("aliases"), n.get("alias")))
+	co.Aliases, err = parseAliases(firstNonNil(n.get("aliases"), n.get("alias")))
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +51,7 @@ func (r *reader) correlation(doc, n *node) (*Correlation, error) {
 	if span == nil {
 		return nil, n.errorf("correlation has no timespan")
 	}
-	w.Timespan, err = parseTimespan(span)
+	co.Timespan, err = parseTimespan(span)
 	if err != nil {
 		return nil, err
 	}
@@ -59,9 +59,9 @@ func (r *reader) correlation(doc, n *node) (*Correlation, error) {
 		if g.kind != kindBool {
 			return nil, g.errorf("generate is true or false")
 		}
-		w.Generate = g.text == "true"
+		co.Generate = g.text == "true"
 	}
-	return w, w.parseCondition(n)
+	return co, co.parseCondition(n)
 }
 
 func firstNonNil(a, b *node) *node {
@@ -127,18 +127,18 @@ var boundOperators = map[string]Order{
 }
 
 func (co *Correlation) parseCondition(n *node) error {
-	c := n.get("condition")
+	condition := n.get("condition")
 	temporal := co.Type == Temporal || co.Type == TemporalOrdered
-	if c == nil {
+	if condition == nil {
 		if temporal {
 			return nil
 		}
 		return n.errorf("correlation has no condition")
 	}
-	if c.kind != kindMap {
-		return c.errorf("correlation: a condition over the rules' names is not known here; %s wants numbers: gte, gt, …", co.Type)
+	if condition.kind != kindMap {
+		return condition.errorf("correlation: a condition over the rules' names is not known here; %s wants numbers: gte, gt, …", co.Type)
 	}
-	for _, e := range c.keys {
+	for _, e := range condition.keys {
 		order, isBound := boundOperators[e.key]
 		switch {
 		case isBound || e.key == "percentile":
@@ -164,13 +164,13 @@ func (co *Correlation) parseCondition(n *node) error {
 	atLeast := func(b Bound) bool { return b.Order == Greater || b.Order == GreaterEqual }
 	switch {
 	case co.Type == TemporalOrdered && slices.ContainsFunc(co.Bounds, func(b Bound) bool { return !atLeast(b) }):
-		return c.errorf("temporal_ordered can only ask for gt or gte")
+		return condition.errorf("temporal_ordered can only ask for gt or gte")
 	case len(co.Bounds) == 0:
-		return c.errorf("correlation: the condition names no number: write gte, gt, lte, lt, eq or neq")
+		return condition.errorf("correlation: the condition names no number: write gte, gt, lte, lt, eq or neq")
 	case co.Type == ValuePercentile && co.Percentile == 0:
-		return c.errorf("value_percentile needs a percentile")
+		return condition.errorf("value_percentile needs a percentile")
 	case len(co.Fields) == 0 && co.Type != EventCount && !temporal:
-		return c.errorf("%s needs a field", co.Type)
+		return condition.errorf("%s needs a field", co.Type)
 	}
 	return nil
 }

@@ -28,25 +28,25 @@ func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
 		list = n.list
 	}
 	var all []*Expr
-	var window *Correlation
+	var correlation *Correlation
 	for _, one := range list {
 		if one.kind == kindList || one.kind == kindMap || one.text == "" {
 			return nil, nil, one.errorf("a condition is text")
 		}
-		x, w, err := c.parse(one, d.get("timeframe"))
+		x, aggregation, err := c.parse(one, d.get("timeframe"))
 		if err != nil {
 			return nil, nil, err
 		}
-		if w != nil && len(list) > 1 {
+		if aggregation != nil && len(list) > 1 {
 			return nil, nil, one.errorf("a condition that counts must stand alone")
 		}
 		all = append(all, x)
-		window = w
+		correlation = aggregation
 	}
 	if len(all) == 0 {
 		return nil, nil, n.errorf("there is no condition")
 	}
-	return join(Or, all), window, nil
+	return join(Or, all), correlation, nil
 }
 
 // selection parses one search identifier: a map (all entries must match), a list of maps or keywords (any must match),
@@ -72,11 +72,11 @@ func (r *reader) selection(n *node) (*Expr, error) {
 		}
 		return join(Or, all), nil
 	}
-	forms, err := r.value(&modifiers{}, n)
+	alternatives, err := r.value(&modifiers{}, n)
 	if err != nil {
 		return nil, err
 	}
-	return join(Or, forms), nil
+	return join(Or, alternatives), nil
 }
 
 func (r *reader) fields(n *node) (*Expr, error) {
@@ -109,21 +109,21 @@ func (r *reader) values(m *modifiers, v *node) (*Expr, error) {
 	}
 	var all []*Expr
 	for _, one := range list {
-		forms, err := r.value(m, one)
+		alternatives, err := r.value(m, one)
 		if err != nil {
 			return nil, err
 		}
-		if m.groups&gAll != 0 {
-			forms = []*Expr{join(Or, forms)}
+		if m.groups&groupAll != 0 {
+			alternatives = []*Expr{join(Or, alternatives)}
 		}
-		all = append(all, forms...)
+		all = append(all, alternatives...)
 	}
 	op := Or
-	if m.groups&gAll != 0 {
+	if m.groups&groupAll != 0 {
 		op = And
 	}
 	x := join(op, all)
-	if m.groups&gNeq != 0 {
+	if m.groups&groupNeq != 0 {
 		x = not(x)
 	}
 	return x, nil

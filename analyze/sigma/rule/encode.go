@@ -16,24 +16,24 @@ const dashChars = "-/–—―"
 func expandDashes(p Pattern) ([]Pattern, bool) {
 	all := []Pattern{{}}
 	for _, piece := range p {
-		forms := []string{""}
+		pieceVariants := []string{""}
 		before := ' '
 		for i := 0; i < len(piece); {
 			c, size := utf8.DecodeRuneInString(piece[i:])
 			after, _ := utf8.DecodeRuneInString(piece[i+size:])
-			ways := []string{piece[i : i+size]}
+			spellings := []string{piece[i : i+size]}
 			if strings.ContainsRune(dashChars, c) && !isWordChar(before) && isWordChar(after) {
-				ways = strings.Split(dashChars, "")
+				spellings = strings.Split(dashChars, "")
 			}
-			if len(all)*len(forms)*len(ways) > formsMax {
+			if len(all)*len(pieceVariants)*len(spellings) > formsMax {
 				return nil, false
 			}
-			forms = crossProduct(forms, ways)
+			pieceVariants = crossProduct(pieceVariants, spellings)
 			before, i = c, i+size
 		}
-		next := make([]Pattern, 0, len(all)*len(forms))
+		next := make([]Pattern, 0, len(all)*len(pieceVariants))
 		for _, a := range all {
-			for _, f := range forms {
+			for _, f := range pieceVariants {
 				next = append(next, append(a[:len(a):len(a)], f))
 			}
 		}
@@ -69,13 +69,13 @@ func (m *modifiers) applyEncodings(v *node, all []Pattern) ([]Pattern, error) {
 			return nil, v.errorf("%s of a value with wildcards has no meaning: escape them", m.encode[0])
 		}
 		texts := []string{text}
-		for _, how := range m.encode {
+		for _, encoding := range m.encode {
 			var next []string
 			for _, t := range texts {
-				if how == "base64offset" && len(t) < 2 {
+				if encoding == "base64offset" && len(t) < 2 {
 					return nil, v.errorf("base64offset needs at least two bytes")
 				}
-				next = append(next, encode(t, how)...)
+				next = append(next, encode(t, encoding)...)
 			}
 			texts = next
 		}
@@ -89,14 +89,14 @@ func (m *modifiers) applyEncodings(v *node, all []Pattern) ([]Pattern, error) {
 	return out, nil
 }
 
-func encode(text, how string) []string {
-	switch how {
+func encode(text, encoding string) []string {
+	switch encoding {
 	case "base64":
 		return []string{base64.StdEncoding.EncodeToString([]byte(text))}
 	case "base64offset":
 		return []string{base64AtOffset(text, 0), base64AtOffset(text, 1), base64AtOffset(text, 2)}
 	}
-	return []string{utf16Text(text, how)}
+	return []string{utf16Text(text, encoding)}
 }
 
 // base64AtOffset returns the part of the base64 encoding of text that does not depend on the surrounding bytes, when
@@ -108,13 +108,13 @@ func base64AtOffset(text string, shift int) string {
 	return coded[from:to]
 }
 
-func utf16Text(text, how string) string {
+func utf16Text(text, encoding string) string {
 	var b []byte
-	if how == "utf16" {
+	if encoding == "utf16" {
 		b = append(b, 0xff, 0xfe)
 	}
 	for _, u := range utf16.Encode([]rune(text)) {
-		if how == "utf16be" {
+		if encoding == "utf16be" {
 			b = append(b, byte(u>>8), byte(u))
 		} else {
 			b = append(b, byte(u), byte(u>>8))

@@ -8,41 +8,41 @@ import (
 type modifierGroup uint16
 
 const (
-	gAll modifierGroup = 1 << iota
-	gNeq
-	gCased
-	gSubstring // contains, startswith, endswith
-	gRegex
-	gFlag // i, m, s of re
-	gNetwork
-	gExists
-	gOrder
-	gTimePart
-	gFieldRef // fieldref
-	gDash
-	gEncode
-	gExpand
+	groupAll modifierGroup = 1 << iota
+	groupNeq
+	groupCased
+	groupSubstring // contains, startswith, endswith
+	groupRegex
+	groupFlag // i, m, s of re
+	groupNetwork
+	groupExists
+	groupOrder
+	groupTimePart
+	groupFieldRef // fieldref
+	groupDash
+	groupEncode
+	groupExpand
 )
 
 // modifierGroups maps each modifier of the specification to its group.
 var modifierGroups = map[string]modifierGroup{
-	"all": gAll, "neq": gNeq, "cased": gCased, "contains": gSubstring, "startswith": gSubstring, "endswith": gSubstring,
-	"re": gRegex, "i": gFlag, "m": gFlag, "s": gFlag, "cidr": gNetwork, "exists": gExists,
-	"lt": gOrder, "lte": gOrder, "gt": gOrder, "gte": gOrder,
-	"minute": gTimePart, "hour": gTimePart, "day": gTimePart, "week": gTimePart, "month": gTimePart, "year": gTimePart,
-	"fieldref": gFieldRef, "windash": gDash, "base64": gEncode, "base64offset": gEncode,
-	"wide": gEncode, "utf16": gEncode, "utf16le": gEncode, "utf16be": gEncode, "expand": gExpand,
+	"all": groupAll, "neq": groupNeq, "cased": groupCased, "contains": groupSubstring, "startswith": groupSubstring, "endswith": groupSubstring,
+	"re": groupRegex, "i": groupFlag, "m": groupFlag, "s": groupFlag, "cidr": groupNetwork, "exists": groupExists,
+	"lt": groupOrder, "lte": groupOrder, "gt": groupOrder, "gte": groupOrder,
+	"minute": groupTimePart, "hour": groupTimePart, "day": groupTimePart, "week": groupTimePart, "month": groupTimePart, "year": groupTimePart,
+	"fieldref": groupFieldRef, "windash": groupDash, "base64": groupEncode, "base64offset": groupEncode,
+	"wide": groupEncode, "utf16": groupEncode, "utf16le": groupEncode, "utf16be": groupEncode, "expand": groupExpand,
 }
 
 // compatibleGroups lists, for each group that changes the kind of comparison, the groups that it can be combined with.
 var compatibleGroups = []struct{ one, others modifierGroup }{
-	{gRegex, gFlag | gAll | gNeq | gCased | gSubstring | gExpand},
-	{gFlag, gRegex | gFlag | gAll | gNeq | gCased | gSubstring | gExpand},
-	{gNetwork, gAll | gNeq | gExpand},
-	{gExists, gNeq},
-	{gFieldRef, gAll | gNeq | gCased | gSubstring | gOrder},
-	{gTimePart, gAll | gNeq | gOrder},
-	{gOrder, gAll | gNeq | gFieldRef | gTimePart},
+	{groupRegex, groupFlag | groupAll | groupNeq | groupCased | groupSubstring | groupExpand},
+	{groupFlag, groupRegex | groupFlag | groupAll | groupNeq | groupCased | groupSubstring | groupExpand},
+	{groupNetwork, groupAll | groupNeq | groupExpand},
+	{groupExists, groupNeq},
+	{groupFieldRef, groupAll | groupNeq | groupCased | groupSubstring | groupOrder},
+	{groupTimePart, groupAll | groupNeq | groupOrder},
+	{groupOrder, groupAll | groupNeq | groupFieldRef | groupTimePart},
 }
 
 var orders = map[string]Order{"lt": Less, "lte": LessEqual, "gt": Greater, "gte": GreaterEqual}
@@ -69,7 +69,7 @@ func parseKey(at *node, key string) (*modifiers, error) {
 		switch {
 		case !ok:
 			return nil, at.errorf("modifier %q is not known", word)
-		case m.groups&g != 0 && g&(gSubstring|gFlag|gEncode) == 0:
+		case m.groups&g != 0 && g&(groupSubstring|groupFlag|groupEncode) == 0:
 			return nil, at.errorf("%q cannot follow %q", word, words[i])
 		}
 		m.groups |= g
@@ -85,10 +85,10 @@ func parseKey(at *node, key string) (*modifiers, error) {
 			}
 		}
 	}
-	if m.groups&gFlag != 0 && m.groups&gRegex == 0 {
+	if m.groups&groupFlag != 0 && m.groups&groupRegex == 0 {
 		return nil, at.errorf("the modifiers i, m and s belong to re")
 	}
-	if m.field == "" && m.groups&(gNetwork|gExists|gOrder|gTimePart|gFieldRef) != 0 {
+	if m.field == "" && m.groups&(groupNetwork|groupExists|groupOrder|groupTimePart|groupFieldRef) != 0 {
 		return nil, at.errorf("modifiers %s need a field", strings.Join(words[1:], ", "))
 	}
 	return m, nil
@@ -96,16 +96,16 @@ func parseKey(at *node, key string) (*modifiers, error) {
 
 func (m *modifiers) add(word string, g modifierGroup) {
 	switch g {
-	case gSubstring:
+	case groupSubstring:
 		m.before = m.before || word != "startswith"
 		m.after = m.after || word != "endswith"
-	case gFlag:
+	case groupFlag:
 		m.flags += word
-	case gOrder:
+	case groupOrder:
 		m.order = orders[word]
-	case gTimePart:
+	case groupTimePart:
 		m.part = timeParts[word]
-	case gEncode:
+	case groupEncode:
 		m.encode = append(m.encode, word)
 	}
 }

@@ -12,10 +12,10 @@ import (
 // nearly all values, are matched by the engine of the packet rules (package pcre), which reads each byte once. That
 // engine also handles expressions that Go's cannot (look-around, back references), within its step budget.
 type Regexp struct {
-	Text    string         // with its flags
-	Literal string         // text that every match contains; "" if none is certain
-	linear  *regexp.Regexp // nil if only perl supports the expression
-	perl    *pcre.Regex    // nil if only linear supports the expression
+	Text       string         // with its flags
+	Literal    string         // text that every match contains; "" if none is certain
+	goRegexp   *regexp.Regexp // nil if only perl supports the expression
+	pcreRegexp *pcre.Regex    // nil if only linear supports the expression
 }
 
 // Scratch is the working memory for regular expressions, one for each goroutine.
@@ -28,7 +28,7 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 		r.Text = "(?" + flags + ")" + text
 	}
 	var perlErr error
-	r.perl, perlErr = pcre.Compile(text, pcre.Options{
+	r.pcreRegexp, perlErr = pcre.Compile(text, pcre.Options{
 		Caseless:  strings.Contains(flags, "i"),
 		Multiline: strings.Contains(flags, "m"),
 		DotAll:    strings.Contains(flags, "s"),
@@ -37,7 +37,7 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 	linear, err := regexp.Compile(r.Text)
 	switch {
 	case err == nil:
-		r.linear = linear
+		r.goRegexp = linear
 		if parsed, err := syntax.Parse(r.Text, syntax.Perl); err == nil {
 			r.Literal = requiredLiteral(parsed.Simplify())
 		}
@@ -49,11 +49,11 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 
 // Match reports whether there is a match anywhere in v.
 func (r *Regexp) Match(s *Scratch, v []byte) bool {
-	if r.linear != nil && (r.perl == nil || !isASCII(v)) {
-		return r.linear.Match(v)
+	if r.goRegexp != nil && (r.pcreRegexp == nil || !isASCII(v)) {
+		return r.goRegexp.Match(v)
 	}
 	s.Reset(len(v))
-	return r.perl.Match(s, v)
+	return r.pcreRegexp.Match(s, v)
 }
 
 func isASCII(v []byte) bool {

@@ -11,7 +11,7 @@ type Selections struct {
 
 // NewSelections returns a parser for one file.
 func NewSelections(options Options) *Selections {
-	return &Selections{reader{options}, tree{anchors: map[string]ast.Node{}, budget: nodesMax}}
+	return &Selections{reader{options}, tree{anchors: map[string]ast.Node{}, nodesLeft: nodesMax}}
 }
 
 // Read parses one selection, or named selections with their condition. Errors are of type *Error.

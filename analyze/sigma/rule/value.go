@@ -15,27 +15,27 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	case v.kind == kindList || v.kind == kindMap:
 		return nil, v.errorf("%s wants a value, not more fields", m.name())
 	case v.kind == kindNull:
-		if m.groups&^(gAll|gNeq) != 0 {
+		if m.groups&^(groupAll|groupNeq) != 0 {
 			return nil, v.errorf("null takes no modifier")
 		}
 		if m.field == "" {
 			return nil, v.errorf("a keyword cannot be null")
 		}
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Empty})}, nil
-	case m.groups&gExists != 0:
+	case m.groups&groupExists != 0:
 		return m.exists(v)
-	case m.groups&gFieldRef != 0:
+	case m.groups&groupFieldRef != 0:
 		return []*Expr{testExpr(Test{
 			Field:    m.field,
 			Kind:     Other,
 			With:     v.text,
-			Cased:    m.groups&gCased != 0,
+			Cased:    m.groups&groupCased != 0,
 			Before:   m.before,
 			After:    m.after,
-			ByNumber: m.groups&gOrder != 0,
+			ByNumber: m.groups&groupOrder != 0,
 			Order:    m.order,
 		})}, nil
-	case m.groups&(gOrder|gTimePart) != 0:
+	case m.groups&(groupOrder|groupTimePart) != 0:
 		text := v.text
 		if v.decimal != "" {
 			text = v.decimal
@@ -45,7 +45,7 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 			return nil, v.errorf("%q is not a number", v.text)
 		}
 		t := Test{Field: m.field, Kind: Number, Order: m.order, Value: n}
-		if m.groups&gTimePart != 0 {
+		if m.groups&groupTimePart != 0 {
 			t.Kind, t.Part = TimePart, m.part
 		}
 		return []*Expr{testExpr(t)}, nil
@@ -54,7 +54,7 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	if v.decimal != "" { // 0x10 is also 16
 		texts = append(texts, v.decimal)
 	}
-	if m.groups&gExpand != 0 {
+	if m.groups&groupExpand != 0 {
 		var err error
 		texts, err = r.expand(m, v)
 		if err != nil {
@@ -96,7 +96,7 @@ func (m *modifiers) exists(v *node) ([]*Expr, error) {
 // comparisons returns the comparisons for one text whose placeholders are already expanded.
 func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
 	switch {
-	case m.groups&gRegex != 0:
+	case m.groups&groupRegex != 0:
 		if m.before != m.after { // contains needs no anchor, because a regular expression matches anywhere
 			text = map[bool]string{true: `^(?:` + text + `)`, false: `(?:` + text + `)$`}[m.after]
 		}
@@ -105,7 +105,7 @@ func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
 			return nil, v.errorf("regular expression: %v", err)
 		}
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Regex, Regex: re, Cased: true})}, nil
-	case m.groups&gNetwork != 0:
+	case m.groups&groupNetwork != 0:
 		p, err := netip.ParsePrefix(text)
 		if err != nil {
 			a, addrErr := netip.ParseAddr(text)
@@ -117,14 +117,14 @@ func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Network, Network: p.Masked()})}, nil
 	}
 	all := []Pattern{parsePattern(text)}
-	if m.groups&gDash != 0 {
+	if m.groups&groupDash != 0 {
 		var ok bool
 		all, ok = expandDashes(all[0])
 		if !ok {
 			return nil, v.errorf("windash makes more than %d values of this one", formsMax)
 		}
 	}
-	cased := m.groups&gCased != 0
+	cased := m.groups&groupCased != 0
 	if len(m.encode) > 0 {
 		var err error
 		all, err = m.applyEncodings(v, all)
@@ -191,7 +191,7 @@ func (r *reader) expand(m *modifiers, v *node) ([]string, error) {
 		if len(values) == 0 {
 			return nil, v.errorf("the site gives no value to %s", name)
 		}
-		if m.groups&gRegex != 0 {
+		if m.groups&groupRegex != 0 {
 			quoted := make([]string, len(values))
 			for i, s := range values {
 				quoted[i] = regexp.QuoteMeta(s)

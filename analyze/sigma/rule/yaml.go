@@ -73,8 +73,8 @@ func (n *node) errorf(format string, args ...any) error {
 
 // tree converts the YAML library's syntax tree to nodes.
 type tree struct {
-	anchors map[string]ast.Node
-	budget  int
+	anchors   map[string]ast.Node
+	nodesLeft int
 }
 
 // parseDocuments parses the documents of a YAML text.
@@ -93,7 +93,7 @@ func parseDocuments(text []byte) ([]*node, error) {
 	if parseErr != nil {
 		return nil, &Error{Line: parseErr.Line, Column: parseErr.Column, Reason: parseErr.Reason}
 	}
-	t := tree{anchors: map[string]ast.Node{}, budget: nodesMax}
+	t := tree{anchors: map[string]ast.Node{}, nodesLeft: nodesMax}
 	var all []*node
 	for _, doc := range file.Docs {
 		if doc.Body == nil {
@@ -116,8 +116,8 @@ func (t *tree) node(from ast.Node, depth int) (*node, error) {
 		n.line = token.Position.Line
 		n.column = token.Position.Column
 	}
-	t.budget--
-	if t.budget < 0 || depth > depthMax {
+	t.nodesLeft--
+	if t.nodesLeft < 0 || depth > depthMax {
 		return nil, n.errorf("too much YAML: %d levels and %d values are allowed", depthMax, nodesMax)
 	}
 	switch v := from.(type) {
