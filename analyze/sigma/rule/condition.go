@@ -28,6 +28,8 @@ type token struct {
 
 var tokenPattern = regexp.MustCompile(`[()|,]|[<>!=]=?|[^\s()|,<>!=]+`)
 
+// parse parses the condition in n. The Correlation is nil unless the condition ends in an aggregation, such as "|
+// count() > 5".
 func (c *conditionParser) parse(n, timeframe *node) (*Expr, *Correlation, error) {
 	c.source = n
 	c.tokens = c.tokens[:0]
@@ -79,6 +81,7 @@ func (c *conditionParser) accept(word string) bool {
 func (c *conditionParser) or() (*Expr, error)  { return c.joined("or", Or, c.and) }
 func (c *conditionParser) and() (*Expr, error) { return c.joined("and", And, c.not) }
 
+// joined parses one or more operands that are separated by word, and combines them with op.
 func (c *conditionParser) joined(word string, op Op, parseOperand func() (*Expr, error)) (*Expr, error) {
 	var all []*Expr
 	for {

@@ -186,6 +186,7 @@ func (co *Correlation) Reached() int {
 	default:
 		return 0
 	}
+	// Only lower bounds stay true as the count grows. Find the smallest count that meets all of them.
 	need := 1.0
 	for _, b := range co.Bounds {
 		switch b.Order {

@@ -114,6 +114,7 @@ func (r *reader) values(m *modifiers, v *node) (*Expr, error) {
 			return nil, err
 		}
 		if m.groups&groupAll != 0 {
+			// With the "all" modifier every value must match, but any one of a value's expansions is enough.
 			alternatives = []*Expr{join(Or, alternatives)}
 		}
 		all = append(all, alternatives...)

@@ -103,6 +103,7 @@ func encode(text, encoding string) []string {
 // shift bytes precede it.
 func base64AtOffset(text string, shift int) string {
 	coded := base64.StdEncoding.EncodeToString(append(make([]byte, shift), text...))
+	// Drop the characters at each end that share bits with the neighbouring bytes, and the padding.
 	from := [3]int{0, 2, 3}[shift]
 	to := len(coded) - [3]int{0, 3, 2}[(len(text)+shift)%3]
 	return coded[from:to]

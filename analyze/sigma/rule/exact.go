@@ -16,7 +16,7 @@ type Exact struct {
 func Whole(n uint64) Exact {
 	near := float64(n)
 	if near >= 1<<64 {
-		return Exact{near, int64(n)} // -(2^64-n)
+		return Exact{near, int64(n)} // near is 2^64, so the remainder is n-2^64, which equals int64(n)
 	}
 	return Exact{near, int64(n - uint64(near))}
 }

@@ -69,6 +69,7 @@ func parseKey(at *node, key string) (*modifiers, error) {
 		switch {
 		case !ok:
 			return nil, at.errorf("modifier %q is not known", word)
+		// Only substring, flag and encoding modifiers may occur more than once in a key.
 		case m.groups&g != 0 && g&(groupSubstring|groupFlag|groupEncode) == 0:
 			return nil, at.errorf("%q cannot follow %q", word, words[i])
 		}

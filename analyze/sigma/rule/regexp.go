@@ -14,8 +14,8 @@ import (
 type Regexp struct {
 	Text       string         // with its flags
 	Literal    string         // text that every match contains; "" if none is certain
-	goRegexp   *regexp.Regexp // nil if only perl supports the expression
-	pcreRegexp *pcre.Regex    // nil if only linear supports the expression
+	goRegexp   *regexp.Regexp // nil if only package pcre supports the expression
+	pcreRegexp *pcre.Regex    // nil if only package regexp supports the expression
 }
 
 // Scratch is the working memory for regular expressions, one for each goroutine.

@@ -15,15 +15,15 @@ type Rule struct {
 	Line       int // where its document begins
 	ID, Name   string
 	Title      string
-	TitleZH    string // of the custom attribute title_zh
+	TitleZH    string // from the custom attribute title_zh
 	Status     string
 	Level      string // informational, low, medium, high, critical, or ""
 	Tags       []string
 	Fields     []string // fields that its author wants to be shown
 	Source     Source
-	Condition  *Expr        // of a detection; for a filter, the additional condition
-	Window     *Correlation // of a correlation, and of a detection with the old "| count() …"
-	Filters    []string     // of a filter: the rules it narrows, by id or name; "any" for all
+	Condition  *Expr        // a detection's condition, or the condition that a filter adds
+	Window     *Correlation // set for a correlation, and for a detection with the old "| count() …"
+	Filters    []string     // for a filter, the rules it narrows, by id or name; "any" for all
 	IsFilter   bool
 	Correlates bool // the document is a correlation and has no condition of its own
 }
@@ -81,7 +81,7 @@ type Correlation struct {
 	Rules      []string                     // by id or name; none for the old "| count()": the rule itself
 	Aliases    map[string]map[string]string // name in GroupBy or Fields → rule → that rule's field
 	GroupBy    []string
-	Fields     []string // whose values are counted or summed
+	Fields     []string // the fields whose values are counted or summed
 	Percentile float64
 	Timespan   time.Duration
 	Bounds     []Bound // all must hold
@@ -91,7 +91,7 @@ type Correlation struct {
 // Options are the site-specific inputs for parsing rules.
 type Options struct {
 	Values map[string][]string // placeholder values, such as Administrators → their names
-	// only validate the rules: placeholders may lack a value, because each site supplies its own
+	// Check only validates the rules. Placeholders may then lack a value, because each site supplies its own.
 	Check bool
 }
 

@@ -98,6 +98,7 @@ func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
 	switch {
 	case m.groups&groupRegex != 0:
 		if m.before != m.after { // contains needs no anchor, because a regular expression matches anywhere
+			// Anchor the expression at its start for startswith, and at its end for endswith.
 			text = map[bool]string{true: `^(?:` + text + `)`, false: `(?:` + text + `)$`}[m.after]
 		}
 		re, err := compileRegexp(text, m.flags)
