@@ -60,8 +60,8 @@ type builder struct {
 
 	txApps              appSet // protocols from the header whose transactions the rule may inspect; 0: any
 	needsPerPacketCheck bool   // inspects the flow or the single packet, so once per flow is not enough
-	streamSize          bool
-	appProto            bool // has app-layer-protocol
+	hasStreamSize       bool
+	hasAppProto         bool // has app-layer-protocol
 }
 
 func newBuilder(c *compiler, src *rule.Rule) *builder {
@@ -176,7 +176,7 @@ func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
 	if known := c.directionalBuffers[name]; known != nil {
 		return known
 	}
-	one := &buffer{name: name, multi: bf.multi, grows: bf.grows}
+	one := &buffer{name: name, multiValued: bf.multiValued, grows: bf.grows}
 	bf.apps.each(func(app flow.App) {
 		if f := *bf.byApp[app]; f.Dirs&dirs != 0 {
 			f.Dirs = dirs
@@ -219,7 +219,7 @@ func (b *builder) commitList() *stepList {
 	if slices.Contains(b.lists, b.cur) {
 		return b.cur
 	}
-	if !b.cur.buffer.multi {
+	if !b.cur.buffer.multiValued {
 		for _, l := range b.lists {
 			if l.buffer == b.cur.buffer && l.transformNames == b.cur.transformNames {
 				b.cur = l

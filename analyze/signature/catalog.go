@@ -18,9 +18,9 @@ type buffer struct {
 
 	apps  appSet // protocols that have it
 	byApp [appsMax]*field.Buffer
-	// multi and grows are true if they are true in any protocol.
-	multi, grows bool
-	frame        frameKind // for buffers of frames
+	// multiValued and grows are true if they are true in any protocol.
+	multiValued, grows bool
+	frame              frameKind // for buffers of frames
 }
 
 func appBit(a flow.App) appSet { return 1 << a }
@@ -129,7 +129,7 @@ func addBuffer(m map[string]*buffer, name string, app flow.App, f *field.Buffer)
 	}
 	b.apps |= appBit(app)
 	b.byApp[app] = f
-	b.multi = b.multi || f.Multi
+	b.multiValued = b.multiValued || f.Multi
 	b.grows = b.grows || f.Grows
 }
 

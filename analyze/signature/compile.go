@@ -27,16 +27,16 @@ type compiler struct {
 // sortKey holds the values, besides the action, that determine the evaluation order of rules.
 type sortKey struct {
 	flowbits, flowint, variables, xbits, hostbits bitUse
-	line                                          int
+	position                                      int
 }
 
 func (c *compiler) sortKeyOf(s *sig) *sortKey {
-	o := c.sortKeys[s]
-	if o == nil {
-		o = &sortKey{}
-		c.sortKeys[s] = o
+	key := c.sortKeys[s]
+	if key == nil {
+		key = &sortKey{}
+		c.sortKeys[s] = key
 	}
-	return o
+	return key
 }
 
 // Compile builds a set from rule files. Every rule is either loaded completely or listed in the refusals, which are in
@@ -78,12 +78,12 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 					return
 				}
 				sigs[at] = s
-				c.sortKeyOf(s).line = at + 1
+				c.sortKeyOf(s).position = at + 1
 				return
 			}
 			byID[id] = len(sigs)
 			sigs = append(sigs, s)
-			c.sortKeyOf(s).line = len(sigs)
+			c.sortKeyOf(s).position = len(sigs)
 		}, func(p *rule.Problem) {
 			refusals = append(refusals, problemRefusal(p))
 		})
@@ -138,7 +138,7 @@ func (c *compiler) sort(sigs []*sig) {
 			-cmp.Compare(bitUseRank(x.xbits), bitUseRank(y.xbits)),
 			cmp.Compare(a.Priority, b.Priority),
 			cmp.Compare(a.SID, b.SID),
-			cmp.Compare(x.line, y.line),
+			cmp.Compare(x.position, y.position),
 		)
 	})
 	for i, s := range sigs {

@@ -122,7 +122,7 @@ func (c *compiler) parseConfigLine(text string) (configLine, error) {
 	words := splitOutsideBrackets(rest)
 	var thresholdWords []string
 	var suppress suppression
-	var r rateFilter
+	var rate rateFilter
 	for _, word := range words {
 		name, value, _ := strings.Cut(word, " ")
 		value = strings.TrimSpace(value)
@@ -152,22 +152,22 @@ func (c *compiler) parseConfigLine(text string) (configLine, error) {
 			if err != nil {
 				return line, err
 			}
-			r.timeout = time.Duration(n) * time.Second
+			rate.timeout = time.Duration(n) * time.Second
 		case command == "rate_filter" && name == "new_action":
 			action, ok := map[string]Action{"alert": Alert, "drop": Drop, "pass": Pass, "reject": Reject}[value]
 			if !ok {
 				return line, errorAt(0, "new_action %q is not alert, drop, pass or reject", value)
 			}
-			r.action = action
+			rate.action = action
 		default:
 			thresholdWords = append(thresholdWords, word)
 		}
 	}
-	return c.finishLine(line, command, thresholdWords, suppress, r)
+	return c.finishLine(line, command, thresholdWords, suppress, rate)
 }
 
 func (c *compiler) finishLine(
-	line configLine, command string, thresholdWords []string, suppress suppression, r rateFilter,
+	line configLine, command string, thresholdWords []string, suppress suppression, rate rateFilter,
 ) (configLine, error) {
 	switch command {
 	case "suppress":
@@ -195,8 +195,8 @@ func (c *compiler) finishLine(
 		if err != nil {
 			return line, err
 		}
-		r.spec = spec
-		line.rate = &r
+		rate.spec = spec
+		line.rate = &rate
 	default:
 		return line, errorAt(0, "%q is not suppress, threshold, event_filter or rate_filter", command)
 	}

@@ -38,17 +38,17 @@ type Misfit struct {
 // Attempt is one evaluation of the rule: on the packets of one flow and direction, or on one side of a transaction. The
 // packet that got furthest represents the others.
 type Attempt struct {
-	Packet   uint64 // its position in the capture, 0 at the end of a flow
-	At       time.Time
-	Src, Dst netip.AddrPort
-	Proto    string // "TCP/http"
-	ToClient bool
-	Tx       string // "transaction 3 (http)"; "" if the rule does not inspect transactions
-	Tried    int    // packets it was tried on
-	Matched  bool
-	Alerted  bool
-	Steps    []ExplainStep // in order, up to and including the one that failed
-	held     int
+	Packet    uint64 // its position in the capture, 0 at the end of a flow
+	At        time.Time
+	Src, Dst  netip.AddrPort
+	Proto     string // "TCP/http"
+	ToClient  bool
+	Tx        string // "transaction 3 (http)"; "" if the rule does not inspect transactions
+	Tried     int    // packets it was tried on
+	Matched   bool
+	Alerted   bool
+	Steps     []ExplainStep // in order, up to and including the one that failed
+	stepsHeld int
 }
 
 // ExplainStep is one condition of the rule and its result.
@@ -73,7 +73,7 @@ const (
 // pipeline.Inspector. It is slow, because a second evaluator tries every packet on that rule and records each step.
 type Explainer struct {
 	worker       *Worker
-	target       []*tracedRule
+	targets      []*tracedRule
 	out          Explanation
 	misfitCounts map[string]uint64
 	attempts     map[attemptKey]*Attempt
@@ -102,14 +102,14 @@ type attemptKey struct {
 // NewExplainer compiles the rules and selects the one to trace. It returns an error if that rule is missing or
 // rejected.
 func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, error) {
-	x := &describer{sid: strconv.FormatUint(uint64(sid), 10), found: map[*sig]*ruleDescription{}}
-	opt.watch = x.watch
+	collector := &describer{sid: strconv.FormatUint(uint64(sid), 10), found: map[*sig]*ruleDescription{}}
+	opt.watch = collector.watch
 	set, refusals := Compile(sources, opt)
 	e := &Explainer{misfitCounts: map[string]uint64{}, attempts: map[attemptKey]*Attempt{}}
 	var d *ruleDescription
 	for _, s := range set.sigs { // the rule may come before or after its mirror
-		if s.GID == gid && s.SID == sid && x.found[s] != nil {
-			d = x.found[s]
+		if s.GID == gid && s.SID == sid && collector.found[s] != nil {
+			d = collector.found[s]
 		}
 	}
 	if d == nil {
@@ -118,7 +118,7 @@ func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, e
 	for _, s := range set.sigs {
 		if s.GID == gid && s.SID == sid {
 			s.effects = append(slices.Clone(s.effects), func(*Worker) { e.matched = true })
-			e.target = append(e.target, &tracedRule{sig: s, ruleDescription: d})
+			e.targets = append(e.targets, &tracedRule{sig: s, ruleDescription: d})
 			e.out.Rule, e.out.Meta, e.out.TxRule = d.src.Text, s.Meta, s.phase == phaseTx
 		}
 	}
@@ -184,15 +184,15 @@ func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if !p.Pseudo {
 		e.out.Packets++
 	}
-	before := e.trace(p, f, dir)
+	traces := e.trace(p, f, dir)
 	e.matched, e.raised = false, false
 	e.worker.Packet(p, f, dir)
 	if e.matched {
 		e.out.Matches++
-	} else if slices.ContainsFunc(before, func(t *ruleTrace) bool { return t.failedOnState }) {
-		before = e.trace(p, f, dir)
+	} else if slices.ContainsFunc(traces, func(t *ruleTrace) bool { return t.failedOnState }) {
+		traces = e.trace(p, f, dir)
 	}
-	for _, t := range before {
+	for _, t := range traces {
 		e.recordAttempt(t, p, f, dir)
 	}
 	e.chunks = e.chunks[:0]
@@ -201,21 +201,21 @@ func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 
 // recordAttempt stores an attempt. If there is one for the same flow or transaction, it keeps the better of the two.
 func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, dir flow.Direction) {
-	if t.misfit != "" {
-		e.misfitCounts[t.misfit]++
+	if t.headerMismatch != "" {
+		e.misfitCounts[t.headerMismatch]++
 		return
 	}
 	a := &Attempt{
-		Packet:   p.Number,
-		At:       p.Time,
-		Src:      netip.AddrPortFrom(p.Src, p.SrcPort),
-		Dst:      netip.AddrPortFrom(p.Dst, p.DstPort),
-		Proto:    protoName(p),
-		ToClient: dir == flow.ToClient,
-		Tx:       t.tx,
-		Tried:    1,
-		Steps:    t.steps,
-		held:     t.heldCount(),
+		Packet:    p.Number,
+		At:        p.Time,
+		Src:       netip.AddrPortFrom(p.Src, p.SrcPort),
+		Dst:       netip.AddrPortFrom(p.Dst, p.DstPort),
+		Proto:     protoName(p),
+		ToClient:  dir == flow.ToClient,
+		Tx:        t.tx,
+		Tried:     1,
+		Steps:     t.steps,
+		stepsHeld: t.heldCount(),
 	}
 	if f != nil && f.App.Known() {
 		a.Proto += "/" + f.App.String()
@@ -234,18 +234,18 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 	if f != nil {
 		key.flow = f.ID
 	}
-	have := e.attempts[key]
+	existing := e.attempts[key]
 	switch {
-	case have == nil && len(e.attempts) >= explainAttemptsMax:
+	case existing == nil && len(e.attempts) >= explainAttemptsMax:
 		e.out.Overlooked++
-	case have == nil:
+	case existing == nil:
 		e.attempts[key] = a
 		e.order = append(e.order, a)
-	case a.isBetterThan(have):
-		a.Tried += have.Tried
-		*have = *a
+	case a.isBetterThan(existing):
+		a.Tried += existing.Tried
+		*existing = *a
 	default:
-		have.Tried++
+		existing.Tried++
 	}
 }
 
@@ -257,7 +257,7 @@ func (a *Attempt) isBetterThan(b *Attempt) bool {
 	if a.Matched != b.Matched {
 		return a.Matched
 	}
-	return a.held > b.held
+	return a.stepsHeld > b.stepsHeld
 }
 
 // afterMatch appends a step for the result of a match: an alert, or the reason why there was none.

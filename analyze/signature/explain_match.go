@@ -16,7 +16,7 @@ import (
 type ruleTrace struct {
 	target         *tracedRule
 	w              *Worker
-	misfit         string // why the header did not match; nothing else was tried
+	headerMismatch string // why the header did not match; nothing else was tried
 	tx             string
 	txID           uint64
 	steps          []ExplainStep
@@ -32,7 +32,9 @@ func (t *ruleTrace) failed() *ExplainStep {
 }
 
 // complete reports whether nothing failed, or only a state condition, for which the engine's own verdict counts.
-func (t *ruleTrace) complete() bool { return t.misfit == "" && (t.failed() == nil || t.failedOnState) }
+func (t *ruleTrace) complete() bool {
+	return t.headerMismatch == "" && (t.failed() == nil || t.failedOnState)
+}
 
 // heldCount returns the number of steps that held, which ranks attempts.
 func (t *ruleTrace) heldCount() int {
@@ -57,20 +59,20 @@ func (t *ruleTrace) addCondition(what string, ok bool, detail string) bool {
 // trace tries the traced rule and its mirror on the packet, with its stream chunks and transactions.
 func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []*ruleTrace {
 	w := e.worker
-	w.p = p
-	w.f = f
+	w.pkt = p
+	w.flow = f
 	w.dir = dir
-	w.fs = nil
+	w.flowState = nil
 	if f != nil {
-		w.fs, _ = f.Ext.(*flowState)
+		w.flowState, _ = f.Ext.(*flowState)
 	}
 	defer func() {
-		w.p = nil
-		w.f = nil
-		w.fs = nil
+		w.pkt = nil
+		w.flow = nil
+		w.flowState = nil
 	}()
 	var out []*ruleTrace
-	for _, target := range e.target {
+	for _, target := range e.targets {
 		s := target.sig
 		if s.phase != phaseTx {
 			if s.phase == phaseAddress && p.Pseudo {
@@ -80,8 +82,8 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 				continue // a bare acknowledgement has nothing to inspect
 			}
 			t := &ruleTrace{target: target, w: w}
-			if t.header() && t.conditions() && t.packetHeaders() && s.payload != nil {
-				e.payload(t)
+			if t.traceHeader() && t.traceConditions() && t.tracePacketHeaders() && s.payload != nil {
+				e.tracePayload(t)
 			}
 			out = append(out, t)
 			continue
@@ -93,9 +95,9 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 		}
 	}
 	// no transaction was seen, so at least report whether the header matches
-	if len(out) == 0 && len(e.target) > 0 && e.target[0].sig.phase == phaseTx {
-		t := &ruleTrace{target: e.target[0], w: w}
-		if !t.header() && !t.wrongDirection {
+	if len(out) == 0 && len(e.targets) > 0 && e.targets[0].sig.phase == phaseTx {
+		t := &ruleTrace{target: e.targets[0], w: w}
+		if !t.traceHeader() && !t.wrongDirection {
 			out = append(out, t)
 		}
 	}
@@ -106,7 +108,7 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	s, w := target.sig, e.worker
 	app, ok := flow.ParseApp(v.Tx.Protocol())
-	if !ok || w.f == nil {
+	if !ok || w.flow == nil {
 		return nil
 	}
 	t := &ruleTrace{
@@ -125,30 +127,30 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	v.app = app
 	plan := s.plan(app)
 	if plan == nil {
-		t.misfit = "the transaction is " + v.Tx.Protocol() + ", the rule looks at others"
+		t.headerMismatch = "the transaction is " + v.Tx.Protocol() + ", the rule looks at others"
 		return t
 	}
 	if !s.bothSidesOfTx && !plan.dirs.has(v.Dir) {
 		return nil // the rule is for the other side
 	}
 	e.out.Looked++
-	if !t.header() {
+	if !t.traceHeader() {
 		return t
 	}
-	if !t.conditions() {
+	if !t.traceConditions() {
 		return t
 	}
 	w.scratch.StartRule()
 	if s.payload != nil {
-		if w.fs != nil && slices.Contains(w.fs.payloadMatched[v.Dir], s.num) {
+		if w.flowState != nil && slices.Contains(w.flowState.payloadMatched[v.Dir], s.num) {
 			t.addCondition("payload", true, "")
-		} else if !e.payload(t) {
+		} else if !e.tracePayload(t) {
 			return t
 		}
 	}
-	for i := range s.txs {
-		x := s.txs[i].testFor(app)
-		if !t.addCondition(textAt(target.txs, i, s.txs[i].name), x.test(w.sideOf(s, v, x.dirs)),
+	for i := range s.txChecks {
+		x := s.txChecks[i].testFor(app)
+		if !t.addCondition(textAt(target.txs, i, s.txChecks[i].name), x.test(w.sideOf(s, v, x.dirs)),
 			"does not hold for this transaction") {
 			return t
 		}
@@ -156,24 +158,24 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	for i := range s.parts {
 		part := &s.parts[i]
 		f := part.buffer.byApp[app]
-		if !e.part(t, part, f, w.sideOf(s, v, dirSet(f.Dirs)), plan, v) {
+		if !e.tracePart(t, part, f, w.sideOf(s, v, dirSet(f.Dirs)), plan, v) {
 			return t
 		}
 	}
 	return t
 }
 
-func textAt(list []string, i int, other string) string {
+func textAt(list []string, i int, fallback string) string {
 	if i < len(list) {
 		return list[i]
 	}
-	return other
+	return fallback
 }
 
-// header checks protocol, addresses, ports and direction. A failure here is a misfit, not an attempt.
-func (t *ruleTrace) header() bool {
+// traceHeader checks protocol, addresses, ports and direction. A failure here is a misfit, not an attempt.
+func (t *ruleTrace) traceHeader() bool {
 	s, w := t.target.sig, t.w
-	p := w.p
+	p := w.pkt
 	src := p.Src
 	dst := p.Dst
 	srcPort := p.SrcPort
@@ -184,23 +186,23 @@ func (t *ruleTrace) header() bool {
 	r := t.target.src
 	switch {
 	case s.protos&kindBits[kindOf(p)] == 0:
-		t.misfit = fmt.Sprintf("the packet is %s, the rule asks for %s", protoText(p), r.Proto.Text)
+		t.headerMismatch = fmt.Sprintf("the packet is %s, the rule asks for %s", protoText(p), r.Proto.Text)
 	case s.protos&protoV4 != 0 && p.IPVersion != 4 || s.protos&protoV6 != 0 && p.IPVersion != 6:
-		t.misfit = fmt.Sprintf("the packet is IPv%d, the rule asks for %s", p.IPVersion, r.Proto.Text)
+		t.headerMismatch = fmt.Sprintf("the packet is IPv%d, the rule asks for %s", p.IPVersion, r.Proto.Text)
 	case !s.src.Contains(src):
-		t.misfit = fmt.Sprintf("source %s is not in %s", src, r.Src.Text)
+		t.headerMismatch = fmt.Sprintf("source %s is not in %s", src, r.Src.Text)
 	case !s.dst.Contains(dst):
-		t.misfit = fmt.Sprintf("destination %s is not in %s", dst, r.Dst.Text)
+		t.headerMismatch = fmt.Sprintf("destination %s is not in %s", dst, r.Dst.Text)
 	case !s.srcPort.Contains(srcPort):
-		t.misfit = "source port is not in " + r.SrcPorts.Text
+		t.headerMismatch = "source port is not in " + r.SrcPorts.Text
 	case !s.dstPort.Contains(dstPort):
-		t.misfit = "destination port is not in " + r.DstPorts.Text
+		t.headerMismatch = "destination port is not in " + r.DstPorts.Text
 	case !s.bothSidesOfTx && !s.dirs.has(w.dir):
 		t.wrongDirection = true
-		t.misfit = "the packet goes " + [2]string{"to the server", "to the client"}[w.dir] +
+		t.headerMismatch = "the packet goes " + [2]string{"to the server", "to the client"}[w.dir] +
 			", the rule (its flow or its buffers) asks for the other direction"
 	}
-	if t.misfit != "" {
+	if t.headerMismatch != "" {
 		return false
 	}
 	t.steps = append(t.steps, ExplainStep{
@@ -220,17 +222,17 @@ func protoText(p *packet.Packet) string {
 	return "not IP"
 }
 
-// conditions checks the conditions other than byte keywords, in the engine's order.
-func (t *ruleTrace) conditions() bool {
+// traceConditions checks the conditions other than byte keywords, in the engine's order.
+func (t *ruleTrace) traceConditions() bool {
 	s := t.target.sig
 	w := t.w
-	p := t.w.p
+	p := t.w.pkt
 	if s.apps != 0 {
 		app := "not known yet"
-		if w.f != nil && w.f.App != flow.AppUnknown {
-			app = w.f.App.String()
+		if w.flow != nil && w.flow.App != flow.AppUnknown {
+			app = w.flow.App.String()
 		}
-		ok := w.f != nil && s.apps&appBit(w.f.App) != 0
+		ok := w.flow != nil && s.apps&appBit(w.flow.App) != 0
 		if !t.addCondition("application protocol "+appListText(s.apps), ok, "that of the flow is "+app) {
 			return false
 		}
@@ -245,7 +247,7 @@ func (t *ruleTrace) conditions() bool {
 		return false
 	}
 	if s.notEstablished &&
-		!t.addCondition("flow:not_established", w.f != nil && !w.isEstablished(), "the flow is established") {
+		!t.addCondition("flow:not_established", w.flow != nil && !w.isEstablished(), "the flow is established") {
 		return false
 	}
 	if s.onlyFrag && !t.addCondition("flow:only_frag", p.Rebuilt, "the packet was not fragmented") ||
@@ -298,53 +300,53 @@ func appListText(s appSet) string {
 	return strings.Join(list, " or ")
 }
 
-// packetHeaders tries keywords on header buffers.
-func (t *ruleTrace) packetHeaders() bool {
+// tracePacketHeaders tries keywords on header buffers.
+func (t *ruleTrace) tracePacketHeaders() bool {
 	t.w.scratch.StartRule()
 	for i := range t.target.sig.headers {
 		h := &t.target.sig.headers[i]
-		data := h.buffer.header(t.w.p)
+		data := h.buffer.header(t.w.pkt)
 		if data == nil {
 			return t.addCondition(h.buffer.name, false, "the packet has no such header")
 		}
-		if !t.program(h.buffer.name, h.program, [][]byte{t.w.transform(h.transforms, data)}, nil) {
+		if !t.traceProgram(h.buffer.name, h.program, [][]byte{t.w.transform(h.transforms, data)}, nil) {
 			return false
 		}
 	}
 	return true
 }
 
-// payload tries the payload keywords on the same data as the engine: stream chunks, and then the packet.
-func (e *Explainer) payload(t *ruleTrace) bool {
+// tracePayload tries the payload keywords on the same data as the engine: stream chunks, and then the packet.
+func (e *Explainer) tracePayload(t *ruleTrace) bool {
 	s, w := t.target.sig, t.w
 	var values [][]byte
-	var names []string
-	if w.p.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
+	var labels []string
+	if w.pkt.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for i := range e.chunks {
 			data := e.chunks[i].data
 			if s.usesAbsoluteOffsets {
 				data = data[e.chunks[i].seen:]
 			}
 			values = append(values, data)
-			names = append(names, "stream")
+			labels = append(labels, "stream")
 		}
 	}
-	packets := !s.onlyStream && (s.wantsPacket || !(w.p.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())))
-	if packets && len(w.payload()) > 0 ||
-		s.matchesEmpty && len(values) > 0 && !w.p.Pseudo && !s.onlyStream && s.phase != phaseTx {
-		values, names = append(values, w.payload()), append(names, "payload")
+	inspectsPacket := !s.onlyStream && (s.wantsPacket || !(w.pkt.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())))
+	if inspectsPacket && len(w.payload()) > 0 ||
+		s.matchesEmpty && len(values) > 0 && !w.pkt.Pseudo && !s.onlyStream && s.phase != phaseTx {
+		values, labels = append(values, w.payload()), append(labels, "payload")
 	}
 	if len(values) == 0 {
 		return t.addCondition("payload", false, "nothing new of the stream is visible on this packet")
 	}
-	return t.program(names[0], s.payload, values, names)
+	return t.traceProgram(labels[0], s.payload, values, labels)
 }
 
-// part tries the keywords on one buffer of a transaction.
-func (e *Explainer) part(t *ruleTrace, p *part, f *field.Buffer, v *field.View, plan *plan, view *txView) bool {
+// tracePart tries the keywords on one buffer of a transaction.
+func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, v *field.View, plan *plan, view *txView) bool {
 	label := p.buffer.name
-	if p.names != "" {
-		label += " (" + strings.TrimPrefix(p.names, "+") + ")"
+	if p.transformNames != "" {
+		label += " (" + strings.TrimPrefix(p.transformNames, "+") + ")"
 	}
 	var values [][]byte
 	for i := 0; ; i++ {
@@ -379,11 +381,11 @@ func (e *Explainer) part(t *ruleTrace, p *part, f *field.Buffer, v *field.View, 
 			values[0], inspect.Span{From: -1}))
 		return false
 	}
-	return t.program(label, p.program, values, nil)
+	return t.traceProgram(label, p.program, values, nil)
 }
 
-// program tries keywords on each value of a buffer and keeps the trace that got furthest.
-func (t *ruleTrace) program(label string, p *inspect.Program, values [][]byte, names []string) bool {
+// traceProgram tries keywords on each value of a buffer and keeps the trace that got furthest.
+func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]byte, labels []string) bool {
 	best, at := inspect.Trace{Reached: -1}, 0
 	for i, data := range values {
 		got := p.Trace(&t.w.scratch, &inspect.Buffer{Data: data})
@@ -394,11 +396,11 @@ func (t *ruleTrace) program(label string, p *inspect.Program, values [][]byte, n
 			break
 		}
 	}
-	if names != nil {
-		label = names[at]
+	if labels != nil {
+		label = labels[at]
 	}
 	data := values[at]
-	if len(values) > 1 && names == nil {
+	if len(values) > 1 && labels == nil {
 		label += fmt.Sprintf(" [%d of %d]", at+1, len(values))
 	}
 	steps := p.Steps()

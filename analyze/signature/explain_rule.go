@@ -61,7 +61,7 @@ func (d *ruleDescription) watch(b *builder, o rule.Option) {
 	for len(d.checks) < len(b.out.checks) {
 		d.checks = append(d.checks, text)
 	}
-	for len(d.txs) < len(b.out.txs) {
+	for len(d.txs) < len(b.out.txChecks) {
 		d.txs = append(d.txs, text)
 	}
 	if contentModifiers[o.Name] && b.lastContent != nil {

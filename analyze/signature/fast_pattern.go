@@ -24,26 +24,26 @@ const (
 // payload and transaction keywords it picks from the payload, where the pattern is seen first.
 func (b *builder) choosePattern() prefilterPattern {
 	best := prefilterPattern{part: onNothing}
-	bestLength := 0
+	bestScore := 0
 	var chosen *inspect.Content
 	consider := func(c *inspect.Content, part int) {
 		if c.Negated {
 			return
 		}
 		pattern := c.Pattern
-		length := len(pattern)
+		score := len(pattern)
 		if c == b.fastPattern {
 			pattern = pattern[b.fastPatternRange[0]:b.fastPatternRange[1]]
-			length = 1 << 16
+			score = 1 << 16
 		}
 		// A body is long, and most rules on it have a more selective buffer. Prefer other buffers unless fast_pattern
 		// is set.
-		if part >= 0 && b.out.parts[part].buffer.grows && length < 1<<16 {
-			length /= 2
+		if part >= 0 && b.out.parts[part].buffer.grows && score < 1<<16 {
+			score /= 2
 		}
-		if length > bestLength {
+		if score > bestScore {
 			best = prefilterPattern{pattern: pattern, part: part}
-			bestLength = length
+			bestScore = score
 			chosen = c
 		}
 	}

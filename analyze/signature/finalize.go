@@ -28,7 +28,7 @@ func (w *Worker) recordMatch(s *sig, tx proto.Transaction, wholeFlow bool) {
 // alertsPerPacketMax.
 func (w *Worker) emitAlerts() {
 	slices.SortStableFunc(w.matched, func(a, b match) int { return cmp.Compare(a.sig.num, b.sig.num) })
-	first := w.stats.Alerts
+	alertsBefore := w.stats.Alerts
 	for i := range w.matched {
 		m := &w.matched[i]
 		action, silent := w.applyLimits(m.sig)
@@ -36,21 +36,21 @@ func (w *Worker) emitAlerts() {
 			if m.sig.alertsOnPass && !silent {
 				w.emitAlert(m, action)
 			}
-			if m.wholeFlow && w.f != nil {
+			if m.wholeFlow && w.flow != nil {
 				w.state().pass = true
 			}
 			break
 		}
 		switch {
 		case silent || m.sig.NoAlert: // not counted: such matches are easy to provoke, and would hide later alerts
-		case w.stats.Alerts-first >= alertsPerPacketMax:
+		case w.stats.Alerts-alertsBefore >= alertsPerPacketMax:
 			w.stats.Overflow++
 		default:
 			w.emitAlert(m, action)
 		}
 		// As in Suricata, a drop ends detection for the flow: for a rule, if it matched on a stream or transaction, and
 		// for a rate filter always.
-		if w.f != nil && (action == Drop || action == Reject) && (m.wholeFlow || action != m.sig.Action) {
+		if w.flow != nil && (action == Drop || action == Reject) && (m.wholeFlow || action != m.sig.Action) {
 			w.state().pass = true
 		}
 	}
@@ -61,12 +61,12 @@ func (w *Worker) emitAlerts() {
 // applyLimits applies thresholds, filters and suppressions. A rate filter may change the action.
 func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	action = s.Action
-	now := w.p.Time
-	src := w.p.Src
-	dst := w.p.Dst
-	var id uint64
-	if w.f != nil {
-		id = w.f.ID
+	now := w.pkt.Time
+	src := w.pkt.Src
+	dst := w.pkt.Dst
+	var flowID uint64
+	if w.flow != nil {
+		flowID = w.flow.ID
 	}
 	for i := range s.suppress {
 		if s.suppress[i].covers(src, dst) {
@@ -74,24 +74,24 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 		}
 	}
 	if s.filter != nil || len(s.thresholds) > 0 || len(s.rate) > 0 {
-		if w.isAlreadySilenced(s, id) {
+		if w.isAlreadySilenced(s, flowID) {
 			return Alert, true
 		}
 		w.waitTurn()
 	}
 	if s.filter != nil {
-		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, src, dst, id)
+		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, src, dst, flowID)
 		if !w.shared.thresholds.Pass(s.filter, key, now) {
 			return Alert, true
 		}
 	}
 	for i := range s.thresholds {
-		key := track.MakeKey(s.GID, s.SID, uint8(i+1), s.thresholds[i].By, src, dst, id)
+		key := track.MakeKey(s.GID, s.SID, uint8(i+1), s.thresholds[i].By, src, dst, flowID)
 		silent = !w.shared.thresholds.Pass(&s.thresholds[i], key, now) || silent
 	}
 	for i := range s.rate {
 		r := &s.rate[i]
-		key := track.MakeKey(s.GID, s.SID, uint8(i+1), r.spec.By, src, dst, id)
+		key := track.MakeKey(s.GID, s.SID, uint8(i+1), r.spec.By, src, dst, flowID)
 		if w.shared.rates.Over(&r.spec, r.timeout, key, now) {
 			action = r.action
 		}
@@ -101,23 +101,23 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 
 // isAlreadySilenced reports whether a rule is silent regardless of what other workers have yet to count. Most matches
 // of a rule with a limit occur after the limit is reached, and need not wait for the other workers.
-func (w *Worker) isAlreadySilenced(s *sig, id uint64) bool {
+func (w *Worker) isAlreadySilenced(s *sig, flowID uint64) bool {
 	if s.Action != Alert || len(s.rate) > 0 || len(s.thresholds) != 1 {
 		return false
 	}
 	if s.filter != nil {
-		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, w.p.Src, w.p.Dst, id)
-		if pass, ok := w.shared.thresholds.Settled(s.filter, key, w.p.Time); !ok || !pass {
+		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, w.pkt.Src, w.pkt.Dst, flowID)
+		if pass, ok := w.shared.thresholds.Settled(s.filter, key, w.pkt.Time); !ok || !pass {
 			return false
 		}
 	}
-	key := track.MakeKey(s.GID, s.SID, 1, s.thresholds[0].By, w.p.Src, w.p.Dst, id)
-	pass, ok := w.shared.thresholds.Settled(&s.thresholds[0], key, w.p.Time)
+	key := track.MakeKey(s.GID, s.SID, 1, s.thresholds[0].By, w.pkt.Src, w.pkt.Dst, flowID)
+	pass, ok := w.shared.thresholds.Settled(&s.thresholds[0], key, w.pkt.Time)
 	return ok && !pass
 }
 
 func (w *Worker) emitAlert(m *match, action Action) {
-	s, p := m.sig, w.p
+	s, p := m.sig, w.pkt
 	w.stats.Alerts++
 	w.hits[s.num]++
 	a := &alert.Alert{
@@ -128,10 +128,10 @@ func (w *Worker) emitAlert(m *match, action Action) {
 		Metadata: w.metadata(s), Count: 1, First: p.Time, Last: p.Time, PacketNumber: p.Number,
 	}
 	_ = action // detection never blocks: a drop is only reported
-	if w.f != nil {
-		a.FlowID = w.f.ID
-		if w.f.App != flow.AppUnknown {
-			a.AppProto = w.f.App.String()
+	if w.flow != nil {
+		a.FlowID = w.flow.ID
+		if w.flow.App != flow.AppUnknown {
+			a.AppProto = w.flow.App.String()
 		}
 	}
 	if _, frame := m.tx.(*proto.Frame); m.tx != nil && !frame {
@@ -180,7 +180,7 @@ func protoName(p *packet.Packet) string {
 func (w *Worker) fillRoles(a *alert.Alert, m *match) {
 	a.Target, a.Home, a.Outcome = alert.ParseSide(m.sig.Target), m.sig.Home,
 		alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
-	if w.f != nil {
+	if w.flow != nil {
 		a.Client = alert.SideSource
 		if w.dir == flow.ToClient {
 			a.Client = alert.SideDestination

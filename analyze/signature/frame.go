@@ -44,8 +44,8 @@ func frameBuffer(kind frameKind) *buffer {
 // optFrame reads frame:[protocol.]name, which selects a raw record of the protocol as the buffer.
 func optFrame(b *builder, o rule.Option) error {
 	name := strings.TrimSpace(o.Value)
-	own, _, _ := strings.Cut(b.src.Proto.Text, ":")
-	for _, full := range []string{own + "." + name, name} {
+	ruleProto, _, _ := strings.Cut(b.src.Proto.Text, ":")
+	for _, full := range []string{ruleProto + "." + name, name} {
 		protocol, short, _ := strings.Cut(full, ".")
 		app, _ := parseApp(protocol)
 		flows := appBit(app)
@@ -60,7 +60,7 @@ func optFrame(b *builder, o rule.Option) error {
 		if b.out.apps != 0 {
 			flows &= b.out.apps
 			if flows == 0 {
-				return errorAt(0, "frame %q is not one of %s", name, own)
+				return errorAt(0, "frame %q is not one of %s", name, ruleProto)
 			}
 		}
 		b.out.apps = flows
@@ -73,8 +73,8 @@ func optFrame(b *builder, o rule.Option) error {
 // planFrame plans a rule that inspects a frame.
 func (b *builder) planFrame() error {
 	s := b.out
-	other := func(p part) bool { return p.buffer != s.parts[0].buffer || p.absent }
-	if len(s.txs) > 0 || s.payload != nil || s.bothSidesOfTx || slices.ContainsFunc(s.parts, other) {
+	isOutsideFrame := func(p part) bool { return p.buffer != s.parts[0].buffer || p.absent }
+	if len(s.txChecks) > 0 || s.payload != nil || s.bothSidesOfTx || slices.ContainsFunc(s.parts, isOutsideFrame) {
 		return errors.New("a frame rule is evaluated on that frame alone: link it to other buffers with flowbits")
 	}
 	s.plans = []plan{{app: appFrames, dirs: s.dirs, grows: true}}

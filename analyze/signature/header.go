@@ -36,12 +36,12 @@ func (b *builder) header() *Refusal {
 	default:
 		return b.refuseAt(src.Action.Pos, src.Action.Text, "action is not alert, pass, drop, reject or config")
 	}
-	name, point, hooked := strings.Cut(src.Proto.Text, ":")
+	name, hookName, hasHook := strings.Cut(src.Proto.Text, ":")
 	if reason := b.protocol(name); reason != "" {
 		return b.refuseAt(src.Proto.Pos, src.Proto.Text, reason)
 	}
-	if hooked {
-		if err := b.hook(point); err != nil {
+	if hasHook {
+		if err := b.hook(hookName); err != nil {
 			return b.refuseAt(src.Proto.Pos, src.Proto.Text, err.Error())
 		}
 	}
@@ -101,7 +101,7 @@ func (b *builder) protocol(name string) string {
 		s.protos = protoSCTP
 	case "igmp":
 		s.protos = protoOther
-		s.checks = append(s.checks, func(w *Worker) bool { return isIGMP(w.p) })
+		s.checks = append(s.checks, func(w *Worker) bool { return isIGMP(w.pkt) })
 	case "pkthdr":
 		s.protos = protoAnyIP | protoPkt
 	case "http1":

@@ -12,8 +12,8 @@ import (
 // evaluate finds the rules that match the packet, in Suricata's order: address rules once per flow, then packet and
 // stream rules, then transaction rules.
 func (w *Worker) evaluate() {
-	g := &w.set.groups[kindOf(w.p)][w.dir]
-	if len(g.address) > 0 && !w.p.Pseudo && (w.f == nil || w.isFirstInDirection()) {
+	g := &w.set.groups[kindOf(w.pkt)][w.dir]
+	if len(g.address) > 0 && !w.pkt.Pseudo && (w.flow == nil || w.isFirstInDirection()) {
 		for _, num := range g.address {
 			if s := w.set.sigs[num]; w.conditionsMatch(s) {
 				w.recordMatch(s, nil, true)
@@ -36,8 +36,8 @@ func (w *Worker) evaluate() {
 // isFirstInDirection reports whether this is the flow's first packet in its direction. Without ports the directions
 // cannot be distinguished, so only the flow's first packet counts, as in Suricata.
 func (w *Worker) isFirstInDirection() bool {
-	c := &w.f.Count
-	if w.f.Kind == packet.KindIP {
+	c := &w.flow.Count
+	if w.flow.Kind == packet.KindIP {
 		return c[0].Packets+c[1].Packets <= 1
 	}
 	return c[w.dir].Packets <= 1
@@ -70,10 +70,10 @@ func (w *Worker) gatherCandidates(g *group) {
 // payload returns the packet bytes that rules may inspect. It returns nil for a packet that encapsulates another, and
 // for a flow that has switched to encryption.
 func (w *Worker) payload() []byte {
-	if w.p.Pseudo || w.p.Carrier || w.f != nil && (w.f.Cut[w.dir] || w.f.NoPayload && w.p.Number > w.f.NoPayloadAt) {
+	if w.pkt.Pseudo || w.pkt.Carrier || w.flow != nil && (w.flow.Cut[w.dir] || w.flow.NoPayload && w.pkt.Number > w.flow.NoPayloadAt) {
 		return nil
 	}
-	return w.p.Payload
+	return w.pkt.Payload
 }
 
 // scan looks for a slot's patterns in a packet's payload.
@@ -87,23 +87,23 @@ func (w *Worker) scan(s *slot, data []byte) {
 }
 
 // inStream reports whether the packet's payload was added to its stream, where stream rules will see it.
-func (w *Worker) inStream() bool { return w.p.InStream }
+func (w *Worker) inStream() bool { return w.pkt.InStream }
 
 // passesQuickCheck checks the conditions that are cheap and fail most often.
 func (w *Worker) passesQuickCheck(s *sig) bool {
-	if s.apps != 0 && (w.f == nil || s.apps&appBit(w.f.App) == 0) {
+	if s.apps != 0 && (w.flow == nil || s.apps&appBit(w.flow.App) == 0) {
 		return false
 	}
-	return s.srcPort.Contains(w.p.SrcPort) && s.dstPort.Contains(w.p.DstPort)
+	return s.srcPort.Contains(w.pkt.SrcPort) && s.dstPort.Contains(w.pkt.DstPort)
 }
 
 // conditionsMatch reports whether the header, the flow options and the other conditions of a rule hold for the packet.
 func (w *Worker) conditionsMatch(s *sig) bool {
-	p := w.p
+	p := w.pkt
 	if s.protos&protoV4 != 0 && p.IPVersion != 4 || s.protos&protoV6 != 0 && p.IPVersion != 6 {
 		return false
 	}
-	if s.apps != 0 && (w.f == nil || s.apps&(appBit(w.f.App)|w.currentTxApp) == 0) ||
+	if s.apps != 0 && (w.flow == nil || s.apps&(appBit(w.flow.App)|w.currentTxApp) == 0) ||
 		!s.bothSidesOfTx && !s.dirs.has(w.dir) {
 		return false
 	}
@@ -125,8 +125,8 @@ func (w *Worker) conditionsMatch(s *sig) bool {
 
 // meetsConditions reports whether the rule's flow keywords and packet checks hold.
 func (w *Worker) meetsConditions(s *sig) bool {
-	p := w.p
-	if s.established && !w.isEstablished() || s.notEstablished && (w.f == nil || w.isEstablished()) {
+	p := w.pkt
+	if s.established && !w.isEstablished() || s.notEstablished && (w.flow == nil || w.isEstablished()) {
 		return false
 	}
 	if s.onlyFrag && !p.Rebuilt || s.noFrag && p.Rebuilt {
@@ -145,15 +145,15 @@ func (w *Worker) meetsConditions(s *sig) bool {
 
 // protocolJustDecided reports, once per flow and direction, that protocol detection has succeeded or given up.
 func (w *Worker) protocolJustDecided() bool {
-	if w.f == nil || w.f.AppDir[w.dir] == flow.AppUnknown {
+	if w.flow == nil || w.flow.AppDir[w.dir] == flow.AppUnknown {
 		return false
 	}
 	fs := w.state()
-	now := w.f.Count[flow.ToServer].Packets + w.f.Count[flow.ToClient].Packets + 1
+	now := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
 	if fs.decided[w.dir] == 0 {
 		fs.decided[w.dir] = now
 	}
-	if fs.decided[w.dir] == now || w.p.Kind == packet.KindTCP {
+	if fs.decided[w.dir] == now || w.pkt.Kind == packet.KindTCP {
 		return fs.decided[w.dir] == now
 	}
 	// Without a stream, both the deciding packet and the next in its direction count, as in Suricata.
@@ -176,8 +176,8 @@ func (w *Worker) tryPacket(s *sig) {
 
 func (w *Worker) evaluatePacketRule(s *sig) {
 	if s.phase == phaseTx { // only the payload part; a match is remembered until a transaction completes it
-		hosts := s.bothSidesOfTx || s.src.Contains(w.p.Src) && s.dst.Contains(w.p.Dst)
-		if w.f != nil && s.payload != nil && w.passesQuickCheck(s) && hosts && w.payloadMatches(s) {
+		hostsMatch := s.bothSidesOfTx || s.src.Contains(w.pkt.Src) && s.dst.Contains(w.pkt.Dst)
+		if w.flow != nil && s.payload != nil && w.passesQuickCheck(s) && hostsMatch && w.payloadMatches(s) {
 			fs := w.state()
 			if !slices.Contains(fs.payloadMatched[w.dir], s.num) {
 				fs.payloadMatched[w.dir] = append(fs.payloadMatched[w.dir], s.num)
@@ -190,7 +190,7 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 	}
 	w.scratch.StartRule()
 	for i := range s.headers {
-		data := s.headers[i].buffer.header(w.p)
+		data := s.headers[i].buffer.header(w.pkt)
 		if data == nil ||
 			!s.headers[i].program.Match(&w.scratch,
 				w.buffer(inspect.Buffer{Data: w.transform(s.headers[i].transforms, data)})) {
@@ -210,7 +210,7 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 // payloadMatches tries a rule's payload keywords on the stream chunks and then, if the rule inspects packets, on the
 // packet.
 func (w *Worker) payloadMatches(s *sig) bool {
-	if w.p.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
+	if w.pkt.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for _, c := range w.chunks {
 			data := w.bytes[c.from:c.to]
 			// offsets count from the start of the new bytes, as in Suricata; that is a message boundary if a parser
@@ -229,9 +229,9 @@ func (w *Worker) payloadMatches(s *sig) bool {
 	data := w.payload()
 	// a bare acknowledgement that delivered stream bytes counts as a packet, so it matches a rule with only negations
 	if len(data) == 0 {
-		return s.matchesEmpty && len(w.chunks) > 0 && !w.p.Pseudo
+		return s.matchesEmpty && len(w.chunks) > 0 && !w.pkt.Pseudo
 	}
-	if w.p.Kind == packet.KindTCP && (s.apps != 0 && !w.inStream() || !s.wantsPacket && w.inStream()) {
+	if w.pkt.Kind == packet.KindTCP && (s.apps != 0 && !w.inStream() || !s.wantsPacket && w.inStream()) {
 		return false // bytes outside the stream are not protocol data, and bytes inside it are inspected there
 	}
 	return s.payload.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data}))

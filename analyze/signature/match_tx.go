@@ -29,21 +29,21 @@ type txState struct {
 }
 
 type txSide struct {
-	next       int            // fixed tables before it have been scanned
-	nextBare   int            // rules without a pattern before this index are among the candidates
-	candidates []uint32       // rules to evaluate
-	matched    []uint32       // rules that have matched
-	progress   []scanProgress // for each value of a growing buffer that has begun
-	latest     int            // index of the last entry found in progress
-	done       bool           // evaluated to its end
+	nextFixed       int            // fixed tables before it have been scanned
+	nextPatternless int            // rules without a pattern before this index are among the candidates
+	candidates      []uint32       // rules to evaluate
+	matched         []uint32       // rules that have matched
+	progress        []scanProgress // for each value of a growing buffer that has begun
+	latest          int            // index of the last entry found in progress
+	done            bool           // evaluated to its end
 }
 
 // scanProgress records how much of one value of a growing buffer has been scanned.
 type scanProgress struct {
-	buffer int // index in txGroup.growing
-	value  int
-	seen   int // bytes scanned
-	next   int // size at which to scan again
+	buffer     int // index in txGroup.growing
+	value      int
+	seen       int // bytes scanned
+	nextScanAt int // size at which to scan again
 }
 
 // progressOf finds or creates the record of a value. Values are requested in order and a form or mail may have a
@@ -58,7 +58,7 @@ func (s *txSide) progressOf(buffer, value int) *scanProgress {
 			return g
 		}
 	}
-	s.progress = append(s.progress, scanProgress{buffer: buffer, value: value, seen: -1, next: firstBodyScanBytes})
+	s.progress = append(s.progress, scanProgress{buffer: buffer, value: value, seen: -1, nextScanAt: firstBodyScanBytes})
 	return &s.progress[len(s.progress)-1]
 }
 
@@ -94,16 +94,16 @@ func (w *Worker) txStateOf(t *txView) *txState {
 	return state
 }
 
-// spareMax bounds the states kept for reuse.
-const spareMax = 256
+// freeTxStatesMax bounds the states kept for reuse.
+const freeTxStatesMax = 256
 
 // evaluateTx evaluates the rules on one side of a transaction.
 func (w *Worker) evaluateTx(t *txView) {
-	if w.f == nil {
+	if w.flow == nil {
 		return
 	}
 	name := t.Tx.Protocol()
-	t.app = w.f.App
+	t.app = w.flow.App
 	if t.app.String() != name {
 		var ok bool
 		t.app, ok = flow.ParseApp(name)
@@ -120,17 +120,17 @@ func (w *Worker) evaluateTx(t *txView) {
 	}
 	g := &w.set.txs[t.app][t.Dir]
 	if len(g.patternless) == 0 && len(g.fixed) == 0 && len(g.growing) == 0 &&
-		(w.fs == nil || len(w.fs.payloadMatched[t.Dir]) == 0) && !hasPendingCandidates(t) {
+		(w.flowState == nil || len(w.flowState.payloadMatched[t.Dir]) == 0) && !hasPendingCandidates(t) {
 		return
 	}
-	t.Now = w.p.Time
+	t.Now = w.pkt.Time
 	state := w.txStateOf(t)
 	side := &state.sides[t.Dir]
-	complete := t.Tx.Complete(t.Dir) || w.p.Pseudo
+	complete := t.Tx.Complete(t.Dir) || w.pkt.Pseudo
 	progress := t.Tx.Progress(t.Dir)
 	bodyDue := w.collectCandidates(g, t, side, progress, complete)
-	if w.fs != nil && w.fs.set == w.set {
-		for _, num := range w.fs.payloadMatched[t.Dir] {
+	if w.flowState != nil && w.flowState.set == w.set {
+		for _, num := range w.flowState.payloadMatched[t.Dir] {
 			if w.set.sigs[num].plan(t.app) != nil {
 				side.add(num)
 			}
@@ -161,7 +161,7 @@ func (w *Worker) releaseTxState(t *txView, state *txState) {
 		return
 	}
 	base.Ext = txDone{}
-	if len(w.freeTxStates) < spareMax {
+	if len(w.freeTxStates) < freeTxStatesMax {
 		w.freeTxStates = append(w.freeTxStates, state)
 	}
 }
@@ -185,10 +185,10 @@ func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress
 	base := t.Tx.Base()
 	revised := base.Revised[t.Dir]
 	if revised {
-		side.next, side.nextBare, base.Revised[t.Dir] = 0, 0, false
+		side.nextFixed, side.nextPatternless, base.Revised[t.Dir] = 0, 0, false
 	}
-	for ; side.next < len(g.fixed) && (g.fixed[side.next].field.Need[t.Dir] <= progress || complete); side.next++ {
-		w.scanTable(&g.fixed[side.next], t)
+	for ; side.nextFixed < len(g.fixed) && (g.fixed[side.nextFixed].field.Need[t.Dir] <= progress || complete); side.nextFixed++ {
+		w.scanTable(&g.fixed[side.nextFixed], t)
 	}
 	bodyDue := complete
 	for i := range g.growing {
@@ -201,8 +201,8 @@ func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress
 	for _, num := range w.txFound.IDs {
 		side.add(num)
 	}
-	for ; side.nextBare < len(g.patternless); side.nextBare++ {
-		r := g.patternless[side.nextBare]
+	for ; side.nextPatternless < len(g.patternless); side.nextPatternless++ {
+		r := g.patternless[side.nextPatternless]
 		if r.need > progress && !complete {
 			break
 		}
@@ -248,19 +248,19 @@ func (w *Worker) scanGrowing(g *txGroup, at int, t *txView, side *txSide, comple
 		if !ok {
 			return due
 		}
-		x := side.progressOf(at, i)
+		scanned := side.progressOf(at, i)
 		ended := complete || b.field.Ended != nil && b.field.Ended(&t.View, i)
-		if x.next >= 0 && (ended || len(data) >= x.next) {
+		if scanned.nextScanAt >= 0 && (ended || len(data) >= scanned.nextScanAt) {
 			due = true
-			if len(data) > x.seen {
+			if len(data) > scanned.seen {
 				for k := range b.tables {
-					w.scanValue(&b.tables[k], data, max(x.seen, 0))
+					w.scanValue(&b.tables[k], data, max(scanned.seen, 0))
 				}
 			}
-			x.seen = len(data)
-			x.next = 2 * len(data)
+			scanned.seen = len(data)
+			scanned.nextScanAt = 2 * len(data)
 			if ended {
-				x.next = -1
+				scanned.nextScanAt = -1
 			}
 		}
 		if !b.field.Multi {
@@ -322,8 +322,8 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 // clearPayloadMatch forgets that the payload part of a rule has matched, because the next transaction needs its own
 // match.
 func (w *Worker) clearPayloadMatch(s *sig) {
-	if s.payload != nil && w.fs != nil && w.fs.set == w.set {
-		w.fs.payloadMatched[w.dir] = slices.DeleteFunc(w.fs.payloadMatched[w.dir], func(n uint32) bool {
+	if s.payload != nil && w.flowState != nil && w.flowState.set == w.set {
+		w.flowState.payloadMatched[w.dir] = slices.DeleteFunc(w.flowState.payloadMatched[w.dir], func(n uint32) bool {
 			return n == s.num
 		})
 	}
@@ -351,12 +351,12 @@ func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
 	if s.dce {
 		w.scratch.Little, _ = field.DCEOrder(&t.View)
 	}
-	if s.payload != nil && !(w.fs != nil && slices.Contains(w.fs.payloadMatched[t.Dir], s.num)) &&
+	if s.payload != nil && !(w.flowState != nil && slices.Contains(w.flowState.payloadMatched[t.Dir], s.num)) &&
 		!w.payloadMatches(s) {
 		return false
 	}
-	for i := range s.txs {
-		x := s.txs[i].testFor(t.app)
+	for i := range s.txChecks {
+		x := s.txChecks[i].testFor(t.app)
 		if !x.test(w.sideOf(s, t, x.dirs)) {
 			return false
 		}
@@ -367,7 +367,7 @@ func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
 		v := w.sideOf(s, t, dirSet(f.Dirs))
 		// A buffer does not count as absent if the response might still have come when the capture ended.
 		if !w.partMatches(part, f, v) ||
-			part.absent && w.f.State != flow.StateClosed && fieldCatalog.isSilent(t.app, v) {
+			part.absent && w.flow.State != flow.StateClosed && fieldCatalog.isSilent(t.app, v) {
 			return false
 		}
 	}

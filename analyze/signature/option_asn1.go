@@ -11,12 +11,12 @@ import (
 
 // asn1Check holds the anomalies that the asn1 keyword looks for in a sequence of BER elements.
 type asn1Check struct {
-	bitString bool // a bit string with more unused bits than it has
-	double    bool // a real number in text form that is longer than a small buffer
-	oversize  uint64
-	sized     bool
-	offset    int
-	relative  bool
+	bitString   bool // a bit string with more unused bits than it has
+	double      bool // a real number in text form that is longer than a small buffer
+	oversize    uint64
+	hasOversize bool
+	offset      int
+	relative    bool
 }
 
 // asn1ElementsMax bounds the elements in a row and their depth, as Suricata's asn1-max-frames does.
@@ -39,7 +39,7 @@ func optASN1(b *builder, o rule.Option) error {
 			if err != nil {
 				return err
 			}
-			spec.oversize, spec.sized = n, true
+			spec.oversize, spec.hasOversize = n, true
 		case "absolute_offset", "relative_offset":
 			n, err := b.number(strings.TrimSpace(value), -65535, 65535)
 			if err != nil {
@@ -53,7 +53,7 @@ func optASN1(b *builder, o rule.Option) error {
 				name)
 		}
 	}
-	if !spec.bitString && !spec.double && !spec.sized {
+	if !spec.bitString && !spec.double && !spec.hasOversize {
 		return errorAt(0, "nothing to look for")
 	}
 	b.addStep(&inspect.At{Relative: spec.relative, Test: func(data []byte, offset int) bool {
@@ -106,25 +106,25 @@ func (c *asn1Check) matches(data []byte) bool {
 // element parses the element at the start of data. It descends into sequences and sets, but not into other constructed
 // elements.
 func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) {
-	head, tag, constructed, universal := berIdentifier(data)
-	if head == 0 || depth == 0 {
+	idLen, tag, constructed, universal := berIdentifier(data)
+	if idLen == 0 || depth == 0 {
 		return nil, false, false
 	}
-	length, size, ok := berLength(data[head:])
+	length, lengthLen, ok := berLength(data[idLen:])
 	if !ok {
 		return nil, false, false
 	}
-	indefinite := data[head] == 0x80 // ends with an end-of-contents element
-	body := data[head+size:]
-	enter := universal && constructed && (tag == berSequence || tag == berSet)
+	indefinite := data[idLen] == 0x80 // ends with an end-of-contents element
+	body := data[idLen+lengthLen:]
+	descend := universal && constructed && (tag == berSequence || tag == berSet)
 	if indefinite && !constructed || length > uint64(len(body)) {
 		return nil, false, false
 	}
 	if !indefinite {
 		body, rest = body[:length], body[length:]
-		hit = c.sized && length > c.oversize
+		hit = c.hasOversize && length > c.oversize
 	}
-	if !enter && !indefinite {
+	if !descend && !indefinite {
 		if !universal || constructed {
 			return rest, hit, true
 		}
@@ -139,7 +139,7 @@ func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) 
 		if !ok {
 			return nil, false, false
 		}
-		hit = hit || found && enter
+		hit = hit || found && descend
 	}
 	return rest, hit, true
 }
@@ -191,7 +191,7 @@ func berIsValid(tag uint32, body []byte) bool {
 }
 
 // berIdentifier parses tag and class. head is 0 if the identifier is truncated or too long.
-func berIdentifier(data []byte) (head int, tag uint32, constructed, universal bool) {
+func berIdentifier(data []byte) (idLen int, tag uint32, constructed, universal bool) {
 	if len(data) == 0 {
 		return 0, 0, false, false
 	}

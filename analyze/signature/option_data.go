@@ -21,11 +21,11 @@ func dataKeywords() map[string]keyword {
 
 // datasetSpec holds a rule's options for its data set.
 type datasetSpec struct {
-	name, kind              string
-	load, save, state       string
-	format, value, arrayKey string
-	memory                  int
-	scored, subdomains      bool
+	name, kind                 string
+	load, save, state          string
+	format, valueKey, arrayKey string
+	memory                     int
+	scored, subdomains         bool
 }
 
 // parseDatasetOptions reads "type string", "load file" and the rest.
@@ -58,7 +58,7 @@ func parseDatasetOptions(words []string) (d datasetSpec, err error) {
 			}
 			d.subdomains = true
 		case "value_key":
-			d.value = value
+			d.valueKey = value
 		case "array_key":
 			d.arrayKey = value
 		case "memcap":
@@ -76,7 +76,7 @@ func parseDatasetOptions(words []string) (d datasetSpec, err error) {
 	switch {
 	case d.state != "" && (d.load != "" || d.save != ""):
 		return d, errorAt(0, "state excludes load and save")
-	case (d.format == "json" || d.format == "jsonline" || d.format == "ndjson") && d.value == "":
+	case (d.format == "json" || d.format == "jsonline" || d.format == "ndjson") && d.valueKey == "":
 		return d, errorAt(0, "format %s needs value_key", d.format)
 	}
 	for _, name := range []string{d.save, d.state} {
@@ -93,17 +93,17 @@ func (b *builder) openDataset(d datasetSpec) (*dataset.Set, error) {
 	if d.name == "" {
 		return nil, errorAt(0, "data set has no name")
 	}
-	have := b.c.datasets[d.name]
+	existing := b.c.datasets[d.name]
 	static := d.load != "" && d.save == ""
-	if have == nil && !static {
-		have = b.c.names.dataset(d.name)
+	if existing == nil && !static {
+		existing = b.c.names.dataset(d.name)
 	}
-	if have != nil {
-		if d.kind != "" && d.kind != have.Kind.String() {
-			return nil, errorAt(0, "data set %s has the type %s elsewhere", d.name, have.Kind)
+	if existing != nil {
+		if d.kind != "" && d.kind != existing.Kind.String() {
+			return nil, errorAt(0, "data set %s has the type %s elsewhere", d.name, existing.Kind)
 		}
-		b.c.datasets[d.name] = have
-		return have, nil
+		b.c.datasets[d.name] = existing
+		return existing, nil
 	}
 	if d.kind == "" {
 		return nil, errorAt(0, "data set %s has no type", d.name)
@@ -142,9 +142,9 @@ func (b *builder) openDataset(d datasetSpec) (*dataset.Set, error) {
 func loadDataset(set *dataset.Set, text string, d datasetSpec) error {
 	switch d.format {
 	case "json":
-		return set.LoadJSON(text, d.value, d.arrayKey, false)
+		return set.LoadJSON(text, d.valueKey, d.arrayKey, false)
 	case "jsonline", "ndjson":
-		return set.LoadJSON(text, d.value, "", true)
+		return set.LoadJSON(text, d.valueKey, "", true)
 	}
 	return set.Load(text, d.scored)
 }

@@ -70,51 +70,51 @@ func optStreamEvent(b *builder, o rule.Option) error {
 		return errorAt(0, "stream event %q is not raised here", name)
 	}
 	b.needsPerPacketCheck = true
-	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.p.StreamEvents[e>>6]&(1<<(e&63)) != 0 })
+	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.pkt.StreamEvents[e>>6]&(1<<(e&63)) != 0 })
 	return nil
 }
 
 // optAppEvent reads app-layer-event:protocol.event.
 func optAppEvent(b *builder, o rule.Option) error {
-	name, event, ok := strings.Cut(strings.TrimSpace(o.Value), ".")
+	protocol, event, ok := strings.Cut(strings.TrimSpace(o.Value), ".")
 	if !ok {
-		appEvent, known := flow.ParseAppEvent(strings.TrimPrefix(name, "applayer_"))
-		if !known || !strings.HasPrefix(name, "applayer_") {
+		appEvent, known := flow.ParseAppEvent(strings.TrimPrefix(protocol, "applayer_"))
+		if !known || !strings.HasPrefix(protocol, "applayer_") {
 			return errorAt(0, "want app-layer-event:protocol.event, or an event of protocol recognition (applayer_…)")
 		}
 		b.needsPerPacketCheck = true
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
-			return w.f != nil && w.f.AppEvents&appEvent != 0 && w.raisedNow(appEvent)
+			return w.flow != nil && w.flow.AppEvents&appEvent != 0 && w.raisedNow(appEvent)
 		})
 		return nil
 	}
-	if name == "ikev2" { // its name up to Suricata 6
-		name = "ike"
+	if protocol == "ikev2" { // its name up to Suricata 6
+		protocol = "ike"
 	}
-	raised := fieldCatalog.events[name]
-	if raised == nil && name == "http1" {
-		raised = fieldCatalog.events["http"]
+	events := fieldCatalog.events[protocol]
+	if events == nil && protocol == "http1" {
+		events = fieldCatalog.events["http"]
 	}
-	if raised == nil {
-		return errorAt(0, "events of %s are not raised: the protocol is not parsed in this build", name)
+	if events == nil {
+		return errorAt(0, "events of %s are not raised: the protocol is not parsed in this build", protocol)
 	}
-	if other := eventAliases[name+"."+event]; other != "" {
+	if other := eventAliases[protocol+"."+event]; other != "" {
 		event = other
 	}
-	if isNeverRaised(name, event) {
+	if isNeverRaised(protocol, event) {
 		b.neverMatch()
 		return nil
 	}
-	event, ok = raised.names[event]
+	event, ok = events.names[event]
 	if !ok {
-		return errorAt(len(name)+1, "event is not raised here")
+		return errorAt(len(protocol)+1, "event is not raised here")
 	}
-	c := txCheck{name: o.Name, apps: raised.apps}
+	c := txCheck{name: o.Name, apps: events.apps}
 	test := func(v *field.View) bool { return slices.Contains(v.Tx.Base().Anomalies, event) }
-	raised.apps.each(func(app flow.App) { // may be raised until the transaction ends
+	events.apps.each(func(app flow.App) { // may be raised until the transaction ends
 		c.tests = append(c.tests, appTest{app: app, dirs: bothDirs, late: true, test: test})
 	})
-	b.out.txs = append(b.out.txs, c)
+	b.out.txChecks = append(b.out.txChecks, c)
 	return nil
 }
 
@@ -154,9 +154,9 @@ func optStreamSize(b *builder, o rule.Option) error {
 		return errorAt(0, "%q is not server, client, both or either", parts[0])
 	}
 	b.needsPerPacketCheck = true
-	b.streamSize = true
+	b.hasStreamSize = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		return w.f != nil && w.f.TCP != nil && w.f.TCP.State != stream.StateNone && w.p.Kind == packet.KindTCP &&
+		return w.flow != nil && w.flow.TCP != nil && w.flow.TCP.State != stream.StateNone && w.pkt.Kind == packet.KindTCP &&
 			test(w.streamSize(flow.ToServer), w.streamSize(flow.ToClient))
 	})
 	return nil

@@ -61,7 +61,7 @@ func optFileText(name, prefix string, atEnd bool) func(*builder, rule.Option) er
 // addFileCheck adds a condition that one of the files of a transaction must meet, on every protocol that carries files.
 func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File) bool) {
 	c := txCheck{name: name}
-	any := func(v *field.View) bool {
+	anyFile := func(v *field.View) bool {
 		for _, f := range field.FilesOf(v) {
 			if test(f) {
 				return true
@@ -72,10 +72,10 @@ func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File)
 	fieldCatalog.files.each(func(app flow.App) {
 		if in := dirSet(fieldCatalog.fileDirs[app]) & dirs; in != 0 {
 			c.apps |= appBit(app)
-			c.tests = append(c.tests, appTest{app: app, dirs: in, late: true, test: any})
+			c.tests = append(c.tests, appTest{app: app, dirs: in, late: true, test: anyFile})
 		}
 	})
-	b.out.txs = append(b.out.txs, c)
+	b.out.txChecks = append(b.out.txChecks, c)
 }
 
 // optFileSize reads filesize:[to_server,|to_client,]condition. For an incomplete file, only a lower bound can be

@@ -87,7 +87,7 @@ func optFlow(b *builder, o rule.Option) error {
 			return errorAt(0, "direction is not the one the rule's other keywords ask for")
 		}
 	}
-	s.checks = append(s.checks, func(w *Worker) bool { return w.f != nil })
+	s.checks = append(s.checks, func(w *Worker) bool { return w.flow != nil })
 	return nil
 }
 
@@ -98,7 +98,7 @@ func optFlowAge(b *builder, o rule.Option) error {
 	}
 	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		return w.f != nil && cond.Match(uint64(w.p.Time.Sub(w.f.First)/time.Second))
+		return w.flow != nil && cond.Match(uint64(w.pkt.Time.Sub(w.flow.First)/time.Second))
 	})
 	return nil
 }
@@ -110,7 +110,7 @@ func optFlowCount(get func(*flow.Flow) uint64) func(*builder, rule.Option) error
 			return err
 		}
 		b.needsPerPacketCheck = true
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.f != nil && cond.Match(get(w.f)) })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.flow != nil && cond.Match(get(w.flow)) })
 		return nil
 	}
 }
@@ -134,11 +134,11 @@ func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) e
 		}
 		b.needsPerPacketCheck = true
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
-			if w.f == nil {
+			if w.flow == nil {
 				return false
 			}
-			up := cond.Match(get(&w.f.Count[0]))
-			down := cond.Match(get(&w.f.Count[1]))
+			up := cond.Match(get(&w.flow.Count[0]))
+			down := cond.Match(get(&w.flow.Count[1]))
 			switch side {
 			case "toserver":
 				return up
@@ -172,10 +172,10 @@ func optTCPSession(b *builder, o rule.Option) error {
 		return errorAt(0, "the rule's protocol is not carried by TCP")
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		if w.f == nil || w.f.TCP == nil || w.p.Kind != packet.KindTCP {
+		if w.flow == nil || w.flow.TCP == nil || w.pkt.Kind != packet.KindTCP {
 			return false
 		}
-		state, up := w.f.TCP.State, w.f.Established()
+		state, up := w.flow.TCP.State, w.flow.Established()
 		return setup && !up || established && up ||
 			closing && state > stream.StateEstablished && state != stream.StateClosed
 	})
@@ -226,9 +226,9 @@ func optAppProto(b *builder, o rule.Option) error {
 		return errorAt(0, "unknown cannot be negated: name what the protocol should not be")
 	}
 	b.needsPerPacketCheck = true
-	b.appProto = true
+	b.hasAppProto = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		if w.f == nil {
+		if w.flow == nil {
 			return false
 		}
 		one, other := get(w)
@@ -246,15 +246,25 @@ func (s appSet) has(app flow.App) bool { return s&appBit(app) != 0 }
 // appModes maps each mode of app-layer-protocol to the flow's protocols that it checks: one, or either of two. It is
 // read-only.
 var appModes = map[string]func(w *Worker) (one, other flow.App){
-	"final":     func(w *Worker) (flow.App, flow.App) { return w.f.App, cmp.Or(w.f.App, w.f.AppDir[w.dir]) },
-	"original":  func(w *Worker) (flow.App, flow.App) { return w.f.AppBefore, w.f.AppBefore },
-	"to_server": func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[flow.ToServer], w.f.AppDir[flow.ToServer] },
-	"to_client": func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[flow.ToClient], w.f.AppDir[flow.ToClient] },
-	"toserver":  func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[flow.ToServer], w.f.AppDir[flow.ToServer] },
-	"toclient":  func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[flow.ToClient], w.f.AppDir[flow.ToClient] },
-	"direction": func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[w.dir], w.f.AppDir[w.dir] },
-	"either":    func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[flow.ToServer], w.f.AppDir[flow.ToClient] },
+	"final":    func(w *Worker) (flow.App, flow.App) { return w.flow.App, cmp.Or(w.flow.App, w.flow.AppDir[w.dir]) },
+	"original": func(w *Worker) (flow.App, flow.App) { return w.flow.AppBefore, w.flow.AppBefore },
+	"to_server": func(w *Worker) (flow.App, flow.App) {
+		return w.flow.AppDir[flow.ToServer], w.flow.AppDir[flow.ToServer]
+	},
+	"to_client": func(w *Worker) (flow.App, flow.App) {
+		return w.flow.AppDir[flow.ToClient], w.flow.AppDir[flow.ToClient]
+	},
+	"toserver": func(w *Worker) (flow.App, flow.App) {
+		return w.flow.AppDir[flow.ToServer], w.flow.AppDir[flow.ToServer]
+	},
+	"toclient": func(w *Worker) (flow.App, flow.App) {
+		return w.flow.AppDir[flow.ToClient], w.flow.AppDir[flow.ToClient]
+	},
+	"direction": func(w *Worker) (flow.App, flow.App) { return w.flow.AppDir[w.dir], w.flow.AppDir[w.dir] },
+	"either": func(w *Worker) (flow.App, flow.App) {
+		return w.flow.AppDir[flow.ToServer], w.flow.AppDir[flow.ToClient]
+	},
 }
 
 // isEstablished reports whether flow:established holds for the current packet.
-func (w *Worker) isEstablished() bool { return w.f != nil && w.f.Established() }
+func (w *Worker) isEstablished() bool { return w.flow != nil && w.flow.Established() }

@@ -131,7 +131,7 @@ func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
 	b.out.realPacket = true
 	b.out.wantsPacket = true
 	b.needsPerPacketCheck = true
-	b.out.checks = append(b.out.checks, func(w *Worker) bool { return test(w.p) })
+	b.out.checks = append(b.out.checks, func(w *Worker) bool { return test(w.pkt) })
 }
 
 // packetNumberKeyword returns the parser of a keyword that tests a numeric field of the packet.
@@ -306,9 +306,9 @@ func optIPProto(b *builder, o rule.Option) error {
 		n = uint8(value)
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		have := uint8(w.p.Proto)
+		have := uint8(w.pkt.Proto)
 		switch {
-		case w.p.IPVersion == 0:
+		case w.pkt.IPVersion == 0:
 			return false
 		case op == '!':
 			return have != n
@@ -323,7 +323,7 @@ func optIPProto(b *builder, o rule.Option) error {
 }
 
 func optSameIP(b *builder, _ rule.Option) error {
-	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.p.IPVersion != 0 && w.p.Src == w.p.Dst })
+	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.pkt.IPVersion != 0 && w.pkt.Src == w.pkt.Dst })
 	return nil
 }
 
@@ -367,18 +367,18 @@ func optGeoIP(b *builder, o rule.Option) error {
 		return country != "" && countries[country] != negated
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		if w.p.IPVersion == 0 {
+		if w.pkt.IPVersion == 0 {
 			return false
 		}
 		switch side {
 		case "src":
-			return in(w.p.Src)
+			return in(w.pkt.Src)
 		case "dst", "dest":
-			return in(w.p.Dst)
+			return in(w.pkt.Dst)
 		case "both":
-			return in(w.p.Src) && in(w.p.Dst)
+			return in(w.pkt.Src) && in(w.pkt.Dst)
 		}
-		return in(w.p.Src) || in(w.p.Dst)
+		return in(w.pkt.Src) || in(w.pkt.Dst)
 	})
 	return nil
 }
@@ -484,7 +484,7 @@ func optL3Proto(b *builder, o rule.Option) error {
 	default:
 		return errorAt(0, "%q is not ipv4 or ipv6", o.Value)
 	}
-	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.p.IPVersion == version })
+	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.pkt.IPVersion == version })
 	return nil
 }
 

@@ -99,7 +99,7 @@ func optFlowbits(b *builder, o rule.Option) error {
 	case bitIsSet:
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.anyFlowbit(nums) })
 	case bitIsNotSet:
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.f != nil && !w.allFlowbits(nums) })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.flow != nil && !w.allFlowbits(nums) })
 	default:
 		b.out.effects = append(b.out.effects, func(w *Worker) { w.changeFlowbit(nums[0], command) })
 	}
@@ -145,11 +145,11 @@ func optXbits(b *builder, o rule.Option) error {
 	case "tx":
 		return b.addTxBit(command, num)
 	case "ip_src":
-		key = func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.p.Src} }
+		key = func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.pkt.Src} }
 	case "ip_dst":
-		key = func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.p.Dst} }
+		key = func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.pkt.Dst} }
 	case "ip_pair":
-		key = func(w *Worker) track.BitKey { return track.PairKey(num, w.p.Src, w.p.Dst) }
+		key = func(w *Worker) track.BitKey { return track.PairKey(num, w.pkt.Src, w.pkt.Dst) }
 	default:
 		return errorAt(0, "%q is not ip_src, ip_dst, ip_pair or tx", by)
 	}
@@ -208,8 +208,8 @@ func optHostbits(b *builder, o rule.Option) error {
 		expire = time.Duration(n) * time.Second
 	}
 	num := b.c.names.number("hostbits", parts[1])
-	src := func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.p.Src} }
-	dst := func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.p.Dst} }
+	src := func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.pkt.Src} }
+	dst := func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.pkt.Dst} }
 	switch side {
 	case "src":
 		b.addBit(command, src, expire)
@@ -234,19 +234,19 @@ func (w *Worker) hostBits() *track.Bits {
 func (b *builder) addBit(command bitCommand, key func(w *Worker) track.BitKey, expire time.Duration) {
 	switch command {
 	case bitIsSet:
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.hostBits().Has(key(w), w.p.Time) })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.hostBits().Has(key(w), w.pkt.Time) })
 	case bitIsNotSet:
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return !w.hostBits().Has(key(w), w.p.Time) })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return !w.hostBits().Has(key(w), w.pkt.Time) })
 	case bitSet:
-		b.out.effects = append(b.out.effects, func(w *Worker) { w.hostBits().Set(key(w), w.p.Time, expire) })
+		b.out.effects = append(b.out.effects, func(w *Worker) { w.hostBits().Set(key(w), w.pkt.Time, expire) })
 	case bitUnset:
 		b.out.effects = append(b.out.effects, func(w *Worker) { w.hostBits().Unset(key(w)) })
 	case bitToggle:
 		b.out.effects = append(b.out.effects, func(w *Worker) {
-			if k := key(w); w.hostBits().Has(k, w.p.Time) {
+			if k := key(w); w.hostBits().Has(k, w.pkt.Time) {
 				w.hostBits().Unset(k)
 			} else {
-				w.hostBits().Set(k, w.p.Time, expire)
+				w.hostBits().Set(k, w.pkt.Time, expire)
 			}
 		})
 	}
@@ -266,7 +266,7 @@ func optFlowint(b *builder, o rule.Option) error {
 		*use |= bitReads
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
 			_, ok := w.flowint(num)
-			return w.f != nil && ok == (op == "isset")
+			return w.flow != nil && ok == (op == "isset")
 		})
 		return nil
 	}
@@ -287,7 +287,7 @@ func optFlowint(b *builder, o rule.Option) error {
 			v, ok := value(w)
 			have, _ := w.flowint(num)
 			switch {
-			case !ok || w.f == nil:
+			case !ok || w.flow == nil:
 			case op == "+":
 				w.setFlowint(num, have+v)
 			case op == "-":
@@ -374,16 +374,16 @@ func optIPRep(b *builder, o rule.Option) error {
 	var match check
 	switch side {
 	case "src":
-		match = func(w *Worker) bool { return test(w.p.Src) }
+		match = func(w *Worker) bool { return test(w.pkt.Src) }
 	case "dst":
-		match = func(w *Worker) bool { return test(w.p.Dst) }
+		match = func(w *Worker) bool { return test(w.pkt.Dst) }
 	case "both":
-		match = func(w *Worker) bool { return test(w.p.Src) && test(w.p.Dst) }
+		match = func(w *Worker) bool { return test(w.pkt.Src) && test(w.pkt.Dst) }
 	case "any":
-		match = func(w *Worker) bool { return test(w.p.Src) || test(w.p.Dst) }
+		match = func(w *Worker) bool { return test(w.pkt.Src) || test(w.pkt.Dst) }
 	default:
 		return errorAt(0, "%q is not any, src, dst or both", side)
 	}
-	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.p.IPVersion != 0 && match(w) })
+	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.pkt.IPVersion != 0 && match(w) })
 	return nil
 }

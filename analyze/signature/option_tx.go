@@ -25,29 +25,29 @@ func txKeywords() map[string]keyword {
 // not one of them.
 func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 	c := txCheck{name: o.Name}
-	if by := fieldCatalog.numbers[o.Name]; by != nil {
-		err = b.numberTests(&c, by, o)
-	} else if by := fieldCatalog.tests[o.Name]; by != nil {
-		err = b.otherTests(&c, by, o)
+	if byApp := fieldCatalog.numbers[o.Name]; byApp != nil {
+		err = b.numberTests(&c, byApp, o)
+	} else if byApp := fieldCatalog.tests[o.Name]; byApp != nil {
+		err = b.otherTests(&c, byApp, o)
 	} else {
 		return false, nil
 	}
 	if err == nil {
-		b.out.txs = append(b.out.txs, c)
+		b.out.txChecks = append(b.out.txChecks, c)
 	}
 	return true, err
 }
 
 // addApps calls make for each protocol of a keyword. It skips a protocol that cannot parse the value, and returns the
 // first error if none can.
-func addApps[T any](c *txCheck, by map[flow.App]*T, make func(k *T) (appTest, error)) error {
+func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(k *T) (appTest, error)) error {
 	var first error
 	for app := range flow.App(appsMax) {
-		k := by[app]
+		k := byApp[app]
 		if k == nil {
 			continue
 		}
-		t, err := make(k)
+		t, err := makeTest(k)
 		if err != nil {
 			if first == nil {
 				first = err
@@ -64,11 +64,11 @@ func addApps[T any](c *txCheck, by map[flow.App]*T, make func(k *T) (appTest, er
 	return nil
 }
 
-func (b *builder) numberTests(c *txCheck, by map[flow.App]*field.Number, o rule.Option) error {
+func (b *builder) numberTests(c *txCheck, byApp map[flow.App]*field.Number, o rule.Option) error {
 	if o.Value == "" {
 		return errorAt(0, "needs a value")
 	}
-	return addApps(c, by, func(k *field.Number) (appTest, error) {
+	return addApps(c, byApp, func(k *field.Number) (appTest, error) {
 		m, err := number.ParseMulti(rule.Unquote(o.Value), k.Max, k.Words, k.Bits)
 		if err != nil {
 			return appTest{}, err
@@ -96,8 +96,8 @@ func (b *builder) numberTests(c *txCheck, by map[flow.App]*field.Number, o rule.
 	})
 }
 
-func (b *builder) otherTests(c *txCheck, by map[flow.App]*field.Test, o rule.Option) error {
-	return addApps(c, by, func(k *field.Test) (appTest, error) {
+func (b *builder) otherTests(c *txCheck, byApp map[flow.App]*field.Test, o rule.Option) error {
+	return addApps(c, byApp, func(k *field.Test) (appTest, error) {
 		switch {
 		case k.Value == field.ValueNeeded && o.Value == "":
 			return appTest{}, errorAt(0, "needs a value")
@@ -142,7 +142,7 @@ func (b *builder) hook(name string) error {
 	switch name {
 	case "all", "pre_flow", "pre_stream": // the last two are early drop points of a firewall; here they see all packets
 	case "flow_start":
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.f != nil && w.isFirstInDirection() })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.flow != nil && w.isFirstInDirection() })
 	default:
 		return fmt.Errorf("hook %q is not all, flow_start, pre_flow or pre_stream", name)
 	}
@@ -185,7 +185,7 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 		if test := t.test; stages[at].Need > 0 {
 			t.test = func(v *field.View) bool { return !fieldCatalog.isSilent(app, v) && test(v) }
 		}
-		b.out.txs = append(b.out.txs, txCheck{name: name, apps: appBit(app), tests: []appTest{t}})
+		b.out.txChecks = append(b.out.txChecks, txCheck{name: name, apps: appBit(app), tests: []appTest{t}})
 		return nil
 	}
 	return fmt.Errorf("%q is not a stage of %s", name, protocol)

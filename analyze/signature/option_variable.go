@@ -36,7 +36,7 @@ func (w *Worker) variables(scope string) *variables {
 			w.pktvarsOf = w.stats.Packets
 		}
 		return &w.pktvars
-	case w.f == nil:
+	case w.flow == nil:
 		return nil
 	}
 	return &w.rare().flowvars
@@ -58,7 +58,7 @@ func optVariable(b *builder, o rule.Option) error {
 	num := b.c.names.number(o.Name, name)
 	b.c.sortKeyOf(b.out).variables |= bitReads
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		if scope == "flow" && (w.fs == nil || w.fs.rare == nil) {
+		if scope == "flow" && (w.flowState == nil || w.flowState.rare == nil) {
 			return false
 		}
 		return bytes.Contains((*w.variables(scope))[num], want)
@@ -76,11 +76,11 @@ func cutCaptures(value string) (expression string, list []string) {
 		if value[at] != '/' {
 			continue
 		}
-		behind := strings.TrimLeft(value[at+1:], "imsxABCDEGHIMOPQRSUVWYZ")
-		names := strings.TrimLeft(behind, ", ")
-		if scope, _, ok := strings.Cut(names, ":"); ok && names != behind &&
+		afterFlags := strings.TrimLeft(value[at+1:], "imsxABCDEGHIMOPQRSUVWYZ")
+		names := strings.TrimLeft(afterFlags, ", ")
+		if scope, _, ok := strings.Cut(names, ":"); ok && names != afterFlags &&
 			(scope == "flow" || scope == "pkt" || scope == "alert") {
-			return value[:len(value)-len(behind)], splitCommas(names)
+			return value[:len(value)-len(afterFlags)], splitCommas(names)
 		}
 	}
 	return value, nil

@@ -50,12 +50,12 @@ func (b *builder) addList(l *stepList) error {
 		b.out.headers = append(b.out.headers, part{buffer: l.buffer, transforms: l.transforms, program: program})
 	default:
 		b.out.parts = append(b.out.parts, part{
-			buffer:     l.buffer,
-			transforms: l.transforms,
-			names:      l.transformNames,
-			program:    program,
-			absent:     l.absent,
-			orElse:     l.orElse,
+			buffer:         l.buffer,
+			transforms:     l.transforms,
+			transformNames: l.transformNames,
+			program:        program,
+			absent:         l.absent,
+			orElse:         l.orElse,
 		})
 	}
 	return nil
@@ -65,7 +65,7 @@ func (b *builder) addList(l *stepList) error {
 // keywords, in a direction that all the keywords support.
 func (b *builder) plan() (keyword string, err error) {
 	s := b.out
-	if len(s.parts) == 0 && len(s.txs) == 0 {
+	if len(s.parts) == 0 && len(s.txChecks) == 0 {
 		return "", nil
 	}
 	if s.inspectsRecords() {
@@ -83,8 +83,8 @@ func (b *builder) plan() (keyword string, err error) {
 		}
 		apps &= bf.apps
 	}
-	for i := range s.txs {
-		c := &s.txs[i]
+	for i := range s.txChecks {
+		c := &s.txChecks[i]
 		if apps&c.apps == 0 {
 			return c.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude", c.name,
 				c.apps)
@@ -96,9 +96,9 @@ func (b *builder) plan() (keyword string, err error) {
 	}
 	badKeyword := ""
 	apps.each(func(app flow.App) {
-		p, at := b.planFor(app)
-		if at != "" {
-			badKeyword = at
+		p, conflict := b.planFor(app)
+		if conflict != "" {
+			badKeyword = conflict
 			return
 		}
 		s.plans = append(s.plans, p)
@@ -127,7 +127,7 @@ func (b *builder) plan() (keyword string, err error) {
 func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
 	s := b.out
 	p = plan{app: app, dirs: s.dirs}
-	join := func(name string, dirs dirSet, need [2]int) bool {
+	require := func(name string, dirs dirSet, need [2]int) bool {
 		if !s.bothSidesOfTx {
 			p.dirs &= dirs
 		}
@@ -143,14 +143,14 @@ func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
 	}
 	for i := range s.parts {
 		f := s.parts[i].buffer.byApp[app]
-		if !join(s.parts[i].buffer.name, dirSet(f.Dirs), f.Need) {
+		if !require(s.parts[i].buffer.name, dirSet(f.Dirs), f.Need) {
 			return p, badKeyword
 		}
 		p.grows = p.grows || f.Grows
 	}
-	for i := range s.txs {
-		t := s.txs[i].testFor(app)
-		if !join(s.txs[i].name, t.dirs, t.need) {
+	for i := range s.txChecks {
+		t := s.txChecks[i].testFor(app)
+		if !require(s.txChecks[i].name, t.dirs, t.need) {
 			return p, badKeyword
 		}
 		switch {
@@ -171,7 +171,7 @@ func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
 // classify determines the phase in which the rule is evaluated.
 func (b *builder) classify() (keyword string, err error) {
 	s := b.out
-	isTx := len(s.parts) > 0 || len(s.txs) > 0
+	isTx := len(s.parts) > 0 || len(s.txChecks) > 0
 	if s.bothSidesOfTx && !isTx {
 		return "=>", errors.New("a => rule needs a transaction buffer")
 	}
@@ -181,8 +181,8 @@ func (b *builder) classify() (keyword string, err error) {
 			p := &s.parts[i]
 			s.needsCompleteSide = s.needsCompleteSide || p.absent || p.buffer.grows && needsEnd(p.program)
 		}
-		for i := range s.txs {
-			s.needsCompleteSide = s.needsCompleteSide || s.txs[i].needsCompleteSide
+		for i := range s.txChecks {
+			s.needsCompleteSide = s.needsCompleteSide || s.txChecks[i].needsCompleteSide
 		}
 		if s.protos&(protoTCP|protoUDP) == 0 {
 			return "", errors.New("transaction buffers need tcp, udp or an application protocol")
@@ -191,8 +191,8 @@ func (b *builder) classify() (keyword string, err error) {
 	}
 	s.phase = phasePacket
 	// not for transaction rules, which are also evaluated on the pseudo packet that completes a transaction
-	s.realPacket = s.realPacket || b.streamSize
-	s.protocolDetectionOnly = b.appProto && s.payload == nil && len(s.headers) == 0 && b.isProtocolOnly()
+	s.realPacket = s.realPacket || b.hasStreamSize
+	s.protocolDetectionOnly = b.hasAppProto && s.payload == nil && len(s.headers) == 0 && b.isProtocolOnly()
 	if s.payload == nil && len(s.headers) == 0 && !b.needsPerPacketCheck && b.isAddressOnly() {
 		// As in Suricata, rules with negated addresses are evaluated on every packet.
 		s.addressLike = s.src.Negated() || s.dst.Negated()
@@ -203,7 +203,7 @@ func (b *builder) classify() (keyword string, err error) {
 	}
 	if s.protos&protoTCP != 0 && !s.wantsPacket && !s.wantsStream {
 		s.wantsStream = true
-		if b.streamSize || s.anchored {
+		if b.hasStreamSize || s.anchored {
 			s.wantsPacket = true
 		}
 	}

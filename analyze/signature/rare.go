@@ -10,7 +10,7 @@ import (
 
 // rareState is the detector's state for the few flows that a rarely used keyword has inspected.
 type rareState struct {
-	tags           []flowTag
+	tags           []activeTag
 	flowvars       variables
 	rates          [2]rateWindow
 	elephant       [2]bool
@@ -29,7 +29,7 @@ func (w *Worker) rare() *rareState {
 // raisedNow reports a protocol detection event once per flow, on the packet on which it is first queried.
 func (w *Worker) raisedNow(e flow.AppEvent) bool {
 	seen := &w.rare().appEventSeenAt[bits.TrailingZeros8(uint8(e))&7]
-	now := w.f.Count[flow.ToServer].Packets + w.f.Count[flow.ToClient].Packets + 1
+	now := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
 	if *seen == 0 {
 		*seen = now
 	}
@@ -50,12 +50,12 @@ type rateWindow struct {
 
 // isElephant updates the rate of a direction and reports whether it has ever reached the elephant rate.
 func (w *Worker) isElephant(dir flow.Direction) bool {
-	r, have := w.rare(), w.f.Count[dir].Bytes
+	r, have := w.rare(), w.flow.Count[dir].Bytes
 	x := &r.rates[dir]
-	if now := w.p.Time; now.Sub(x.start) > elephantTime {
+	if now := w.pkt.Time; now.Sub(x.start) > elephantTime {
 		x.start, x.bytes = now, have
-		if now.Sub(w.f.First) <= elephantTime { // a young flow is measured from its start
-			x.start, x.bytes = w.f.First, 0
+		if now.Sub(w.flow.First) <= elephantTime { // a young flow is measured from its start
+			x.start, x.bytes = w.flow.First, 0
 		}
 	}
 	r.elephant[dir] = r.elephant[dir] || have-x.bytes >= elephantBytes
@@ -75,7 +75,7 @@ func optElephant(b *builder, o rule.Option) error {
 	}
 	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		if w.f == nil {
+		if w.flow == nil {
 			return false
 		}
 		up := w.isElephant(flow.ToServer)
@@ -88,7 +88,7 @@ func optElephant(b *builder, o rule.Option) error {
 // optBypass stops inspection of the rest of a flow once the rule has matched on it.
 func optBypass(b *builder, _ rule.Option) error {
 	b.out.effects = append(b.out.effects, func(w *Worker) {
-		if w.f != nil {
+		if w.flow != nil {
 			w.state().pass = true
 		}
 	})

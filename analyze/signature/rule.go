@@ -103,12 +103,12 @@ type effect func(w *Worker)
 
 // part holds the byte keywords of one buffer.
 type part struct {
-	buffer     *buffer
-	transforms []transform.Func
-	names      string // of the transforms, part of the buffer's identity
-	program    *inspect.Program
-	absent     bool // matches when the buffer is not there
-	orElse     bool // with absent: also matches when the program matches
+	buffer         *buffer
+	transforms     []transform.Func
+	transformNames string // of the transforms, part of the buffer's identity
+	program        *inspect.Program
+	absent         bool // matches when the buffer is not there
+	orElse         bool // with absent: also matches when the program matches
 }
 
 // txCheck is a condition on a transaction other than a byte keyword, with a test for each protocol.
@@ -179,7 +179,7 @@ type sig struct {
 	dsizeMax            int              // the longest packet payload that dsize allows; 0: no bound
 	headers             []part           // packet header buffers
 	parts               []part           // transaction buffers
-	txs                 []txCheck
+	txChecks            []txCheck
 	plans               []plan // phaseTx: one for each protocol whose transactions it inspects
 	needsCompleteSide   bool   // tests for absence or for the end of a buffer
 

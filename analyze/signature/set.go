@@ -123,16 +123,16 @@ func (s *Set) Rules(visit func(m *Meta)) {
 // assembler builds the tables of a set.
 type assembler struct {
 	set      *Set
-	packets  [kindCount][2][3]slot // packet, unstreamed, stream
+	slots    [kindCount][2][3]slot // packet, unstreamed, stream
 	patterns map[tableKey]*prefilter.Builder
 	parts    map[tableKey]part
 }
 
 type tableKey struct {
-	app   flow.App
-	dir   flow.Direction
-	name  string
-	names string
+	app            flow.App
+	dir            flow.Direction
+	name           string
+	transformNames string
 }
 
 func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
@@ -203,28 +203,28 @@ func (a *assembler) keepChunks(s *sig) {
 	}
 }
 
-func (a *assembler) addPayload(s *sig, c prefilterPattern) {
-	inPacket := c
-	if s.phase == phasePacket && s.dsizeMax > 0 && (c.to == 0 || s.dsizeMax < c.to) {
+func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
+	inPacket := pattern
+	if s.phase == phasePacket && s.dsizeMax > 0 && (pattern.to == 0 || s.dsizeMax < pattern.to) {
 		inPacket.to = s.dsizeMax
 	}
 	a.eachGroup(s, func(_ *group, kind packetKind, dir int) {
-		b := &a.packets[kind][dir]
+		slots := &a.slots[kind][dir]
 		if kind != kindTCP {
-			b[0].add(s, inPacket)
+			slots[0].add(s, inPacket)
 			return
 		}
 		if s.phase == phaseTx {
-			b[2].add(s, c)
+			slots[2].add(s, pattern)
 			return
 		}
 		if s.wantsPacket {
-			b[0].add(s, inPacket)
+			slots[0].add(s, inPacket)
 		} else {
-			b[1].add(s, c)
+			slots[1].add(s, pattern)
 		}
 		if s.wantsStream {
-			b[2].add(s, c)
+			slots[2].add(s, pattern)
 		}
 	})
 }
@@ -240,7 +240,7 @@ func (a *assembler) addTx(s *sig, p *part, c prefilterPattern) {
 			if !f.Dirs.Has(d) || !s.bothSidesOfTx && !pl.dirs.has(d) {
 				continue
 			}
-			key := tableKey{pl.app, d, p.buffer.name, p.names}
+			key := tableKey{pl.app, d, p.buffer.name, p.transformNames}
 			b := a.patterns[key]
 			if b == nil {
 				b = &prefilter.Builder{}
@@ -265,11 +265,11 @@ func (a *assembler) addPatternlessTx(s *sig) {
 
 func (a *assembler) finish() {
 	slots := uint8(0)
-	for kind := range a.packets {
-		for dir := range a.packets[kind] {
+	for kind := range a.slots {
+		for dir := range a.slots[kind] {
 			g := &a.set.groups[kind][dir]
 			for i, to := range []**slot{&g.packet, &g.unstreamed, &g.stream} {
-				if s := a.packets[kind][dir][i]; len(s.entries) > 0 {
+				if s := a.slots[kind][dir][i]; len(s.entries) > 0 {
 					s.number = slots
 					s.tcp = packetKind(kind) == kindTCP
 					s.finish()
@@ -284,7 +284,7 @@ func (a *assembler) finish() {
 		t := bufferPrefilter{
 			field:      p.buffer.byApp[key.app],
 			transforms: p.transforms,
-			name:       key.name + p.names,
+			name:       key.name + p.transformNames,
 			patterns:   b.Build(),
 		}
 		g := &a.set.txs[key.app][key.dir]

@@ -176,7 +176,7 @@ func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 	app := flow.App(k >> 32)
 	dst := s.dst.port(uint16(k >> 16))
 	src := s.src.port(uint16(k))
-	in := make([]byte, (len(s.entries)+7)/8)
+	memberBits := make([]byte, (len(s.entries)+7)/8)
 	n := 0
 	for i := range s.entries {
 		x := s.entries[i].sig
@@ -186,15 +186,15 @@ func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 		}
 		if (x.apps == 0 || app != flow.AppUnknown && x.apps&appBit(app) != 0) && x.dstPort.Contains(dst) &&
 			x.srcPort.Contains(src) {
-			in[i/8] |= 1 << (i % 8)
+			memberBits[i/8] |= 1 << (i % 8)
 			n++
 		}
 	}
-	mk := membersKey{s, string(in)}
+	mk := membersKey{s, string(memberBits)}
 	found, ok := t.members[mk]
 	if !ok {
 		i := -1
-		found = s.build(&t.cache, n, func(*sig) bool { i++; return in[i/8]>>(i%8)&1 != 0 })
+		found = s.build(&t.cache, n, func(*sig) bool { i++; return memberBits[i/8]>>(i%8)&1 != 0 })
 		t.members[mk] = found
 	}
 	t.classes[k] = found
@@ -219,17 +219,17 @@ func (w *Worker) tableFor(s *slot) *prefilter.Table {
 		return s.fullTable
 	}
 	app := flow.AppUnknown
-	if w.f != nil && s.apps&appBit(w.f.App) != 0 {
-		app = w.f.App
+	if w.flow != nil && s.apps&appBit(w.flow.App) != 0 {
+		app = w.flow.App
 	}
 	var state classKey
 	if s.tcp && !w.isEstablished() {
 		state = notEstablished
 	}
-	k := s.key(app, w.p.DstPort, w.p.SrcPort) | state | recentUsed
+	k := s.key(app, w.pkt.DstPort, w.pkt.SrcPort) | state | recentUsed
 	r := &w.recent[k*0x9E3779B97F4A7C15>>(64-recentBits)]
 	if r.key != k {
-		*r = recentTable{k, w.classTable(s, s.key(app, s.dst.class(w.p.DstPort), s.src.class(w.p.SrcPort))|state)}
+		*r = recentTable{k, w.classTable(s, s.key(app, s.dst.class(w.pkt.DstPort), s.src.class(w.pkt.SrcPort))|state)}
 	}
 	return r.table
 }
@@ -251,7 +251,7 @@ func (w *Worker) classTable(s *slot, k classKey) *prefilter.Table {
 // ruleList holds rules without a pattern. Most name a port, so a bitmap of ports lets most packets skip them.
 type ruleList struct {
 	anyPort  []uint32
-	ported   []uint32
+	withPort []uint32
 	src, dst *portBitmap // a ported rule is in dst, or in src if it takes any destination port
 }
 
@@ -263,18 +263,18 @@ func (b *portBitmap) add(ports *address.Ports) {
 	ports.Each(func(port uint16) { b[port/64] |= 1 << (port % 64) })
 }
 
-func (l *ruleList) empty() bool { return len(l.anyPort) == 0 && len(l.ported) == 0 }
+func (l *ruleList) empty() bool { return len(l.anyPort) == 0 && len(l.withPort) == 0 }
 
 func (l *ruleList) add(s *sig) {
 	if s.srcPort.IsAny() && s.dstPort.IsAny() {
 		l.anyPort = append(l.anyPort, s.num)
 		return
 	}
-	if l.ported == nil {
+	if l.withPort == nil {
 		l.src = new(portBitmap)
 		l.dst = new(portBitmap)
 	}
-	l.ported = append(l.ported, s.num)
+	l.withPort = append(l.withPort, s.num)
 	if s.dstPort.IsAny() {
 		l.src.add(s.srcPort)
 	} else {
@@ -285,8 +285,8 @@ func (l *ruleList) add(s *sig) {
 // gatherList adds to the candidates the rules whose protocol and ports match the packet.
 func (w *Worker) gatherList(l *ruleList) {
 	w.gatherQuick(l.anyPort)
-	if l.ported != nil && (l.dst.has(w.p.DstPort) || l.src.has(w.p.SrcPort)) {
-		w.gatherQuick(l.ported)
+	if l.withPort != nil && (l.dst.has(w.pkt.DstPort) || l.src.has(w.pkt.SrcPort)) {
+		w.gatherQuick(l.withPort)
 	}
 }
 

@@ -73,7 +73,7 @@ func TestCandidatesAgainstAllRules(t *testing.T) {
 			p.SrcPort, p.DstPort = ports[rng.IntN(len(ports))], ports[rng.IntN(len(ports))]
 			f, dir, _ := flows.Packet(p)
 			flows.SetState(f, flow.State(rng.IntN(2))) // for its next packet
-			r.p, r.f, r.dir = p, f, dir
+			r.pkt, r.flow, r.dir = p, f, dir
 			for _, s := range r.set.sigs {
 				if s.protos&kindBits[kindOf(p)] != 0 {
 					r.evaluatePacketRule(s)

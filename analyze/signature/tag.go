@@ -45,8 +45,8 @@ type tagSpec struct {
 	count  uint64
 }
 
-// flowTag is an active tag.
-type flowTag struct {
+// activeTag is an active tag.
+type activeTag struct {
 	gid, sid uint32
 	metric   tagMetric
 	left     uint64    // packets or bytes
@@ -55,7 +55,7 @@ type flowTag struct {
 }
 
 // consume reports whether the tag applies to the packet and whether it is exhausted, and deducts the packet from it.
-func (t *flowTag) consume(p *packet.Packet) (applies, exhausted bool) {
+func (t *activeTag) consume(p *packet.Packet) (applies, exhausted bool) {
 	if p.Number == t.since || p.Pseudo {
 		return false, false
 	}
@@ -78,7 +78,7 @@ func (t *flowTag) consume(p *packet.Packet) (applies, exhausted bool) {
 type hostTags struct {
 	active atomic.Int64 // len(hosts), so that packets can skip the lock
 	mu     sync.Mutex
-	hosts  map[netip.Addr][]flowTag
+	hosts  map[netip.Addr][]activeTag
 }
 
 // startTags activates the tags of a rule that has alerted.
@@ -87,18 +87,18 @@ func (w *Worker) startTags(s *sig) {
 		return
 	}
 	for _, spec := range s.tags {
-		t := flowTag{gid: s.GID, sid: s.SID, metric: spec.metric, left: spec.count, since: w.p.Number}
+		t := activeTag{gid: s.GID, sid: s.SID, metric: spec.metric, left: spec.count, since: w.pkt.Number}
 		if spec.metric == tagSeconds {
-			t.until = w.p.Time.Add(time.Duration(spec.count) * time.Second)
+			t.until = w.pkt.Time.Add(time.Duration(spec.count) * time.Second)
 		}
 		switch {
-		case spec.host && w.p.IPVersion != 0:
-			addr := w.p.Dst
+		case spec.host && w.pkt.IPVersion != 0:
+			addr := w.pkt.Dst
 			if spec.source {
-				addr = w.p.Src
+				addr = w.pkt.Src
 			}
 			w.shared.tags.add(addr, t)
-		case !spec.host && w.f != nil:
+		case !spec.host && w.flow != nil:
 			r := w.rare()
 			r.tags = addTag(r.tags, t)
 		}
@@ -106,7 +106,7 @@ func (w *Worker) startTags(s *sig) {
 }
 
 // addTag renews the tag of the same rule, or adds it.
-func addTag(tags []flowTag, t flowTag) []flowTag {
+func addTag(tags []activeTag, t activeTag) []activeTag {
 	for i := range tags {
 		if tags[i].gid == t.gid && tags[i].sid == t.sid && tags[i].metric == t.metric {
 			tags[i] = t
@@ -119,11 +119,11 @@ func addTag(tags []flowTag, t flowTag) []flowTag {
 	return append(tags, t)
 }
 
-func (h *hostTags) add(addr netip.Addr, t flowTag) {
+func (h *hostTags) add(addr netip.Addr, t activeTag) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.hosts == nil {
-		h.hosts = map[netip.Addr][]flowTag{}
+		h.hosts = map[netip.Addr][]activeTag{}
 	}
 	if h.hosts[addr] == nil && len(h.hosts) >= hostsTaggedMax {
 		return
@@ -137,16 +137,16 @@ func (w *Worker) reportTagged() {
 	if w.tagged == nil {
 		return
 	}
-	if w.fs != nil && w.fs.rare != nil {
-		w.fs.rare.tags = w.applyTags(w.fs.rare.tags)
+	if w.flowState != nil && w.flowState.rare != nil {
+		w.flowState.rare.tags = w.applyTags(w.flowState.rare.tags)
 	}
 	h := &w.shared.tags
-	if h.active.Load() == 0 || w.p.IPVersion == 0 {
+	if h.active.Load() == 0 || w.pkt.IPVersion == 0 {
 		return
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for _, addr := range [2]netip.Addr{w.p.Src, w.p.Dst} {
+	for _, addr := range [2]netip.Addr{w.pkt.Src, w.pkt.Dst} {
 		tags := h.hosts[addr]
 		if tags == nil {
 			continue
@@ -161,13 +161,13 @@ func (w *Worker) reportTagged() {
 	h.active.Store(int64(len(h.hosts)))
 }
 
-func (w *Worker) applyTags(tags []flowTag) []flowTag {
+func (w *Worker) applyTags(tags []activeTag) []activeTag {
 	kept := tags[:0]
 	for i := range tags {
 		t := tags[i]
-		applies, exhausted := t.consume(w.p)
+		applies, exhausted := t.consume(w.pkt)
 		if applies {
-			w.tagged(w.p, w.f, t.gid, t.sid)
+			w.tagged(w.pkt, w.flow, t.gid, t.sid)
 		}
 		if !exhausted {
 			kept = append(kept, t)

@@ -22,12 +22,12 @@ type Shared struct {
 	rates      track.Rate
 	bits       track.Bits
 	tags       hostTags
-	cut        atomic.Uint64
+	aborted    atomic.Uint64
 }
 
 // Cut returns how many searches were aborted because they would have taken too long. Their rules counted as not
 // matching.
-func (s *Shared) Cut() uint64 { return s.cut.Load() }
+func (s *Shared) Cut() uint64 { return s.aborted.Load() }
 
 // Lost returns how many counts and bits of hosts were evicted early because there were too many.
 func (s *Shared) Lost() uint64 { return s.thresholds.Lost() + s.rates.Lost() + s.bits.Lost() }
@@ -67,10 +67,10 @@ type Worker struct {
 	hits          []uint64                       // alerts by rule number of the set
 	metadataCache map[uint32]map[string][]string // metadata of rules that have alerted
 
-	p   *packet.Packet
-	f   *flow.Flow
-	dir flow.Direction
-	fs  *flowState
+	pkt       *packet.Packet
+	flow      *flow.Flow
+	dir       flow.Direction
+	flowState *flowState
 
 	found          prefilter.Hits
 	txFound        prefilter.Hits
@@ -88,7 +88,7 @@ type Worker struct {
 	freeTxStates   []*txState                    // for reuse
 	tables         map[classKey]*prefilter.Table // local cache of the set's class tables
 	recent         [1 << recentBits]recentTable  // the most recently used of them, by ports
-	reportedCut    uint64                        // aborted searches that have been added to shared
+	reportedAborts uint64                        // aborted searches that have been added to shared
 	tagged         TaggedPacket
 	costs          []Cost // by rule number of the set; nil unless Profile is on
 	gate           func() // waits for other workers, see Gate
@@ -210,22 +210,22 @@ func (w *Worker) FlowEnd(f *flow.Flow) {
 // a flow.
 func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	w.stats.Packets++
-	w.p = p
-	w.f = f
+	w.pkt = p
+	w.flow = f
 	w.dir = dir
-	w.fs = nil
+	w.flowState = nil
 	if f != nil {
-		w.fs, _ = f.Ext.(*flowState)
+		w.flowState, _ = f.Ext.(*flowState)
 	}
-	if w.fs == nil || !w.fs.pass {
+	if w.flowState == nil || !w.flowState.pass {
 		w.evaluate()
 		if len(w.matched) > 0 {
 			w.emitAlerts()
 		}
 	}
-	if n := w.scratch.Exceeds + w.scratch.Regex.GivenUp; n != w.reportedCut {
-		w.shared.cut.Add(n - w.reportedCut)
-		w.reportedCut = n
+	if n := w.scratch.Exceeds + w.scratch.Regex.GivenUp; n != w.reportedAborts {
+		w.shared.aborted.Add(n - w.reportedAborts)
+		w.reportedAborts = n
 	}
 	if w.tagged != nil {
 		w.reportTagged()
@@ -233,9 +233,9 @@ func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	w.chunks = w.chunks[:0]
 	w.views = w.views[:0]
 	w.bytes = w.bytes[:0]
-	w.p = nil
-	w.f = nil
-	w.fs = nil
+	w.pkt = nil
+	w.flow = nil
+	w.flowState = nil
 }
 
 // buffer stores a program's input in the worker and returns a pointer to it, which avoids an allocation.
@@ -246,23 +246,23 @@ func (w *Worker) buffer(b inspect.Buffer) *inspect.Buffer {
 
 // state returns the flow's state, creating it on first use.
 func (w *Worker) state() *flowState {
-	if w.fs == nil {
-		w.fs = &flowState{set: w.set}
-		w.f.Ext = w.fs
+	if w.flowState == nil {
+		w.flowState = &flowState{set: w.set}
+		w.flow.Ext = w.flowState
 	}
-	if w.fs.set != w.set { // rule numbers of another set mean nothing here
-		w.fs.set = w.set
-		w.fs.payloadMatched = [2][]uint32{}
+	if w.flowState.set != w.set { // rule numbers of another set mean nothing here
+		w.flowState.set = w.set
+		w.flowState.payloadMatched = [2][]uint32{}
 	}
-	return w.fs
+	return w.flowState
 }
 
 func (w *Worker) anyFlowbit(nums []uint32) bool {
-	if w.fs == nil {
+	if w.flowState == nil {
 		return false
 	}
 	for _, n := range nums {
-		if slices.Contains(w.fs.flowbits, n) {
+		if slices.Contains(w.flowState.flowbits, n) {
 			return true
 		}
 	}
@@ -270,14 +270,14 @@ func (w *Worker) anyFlowbit(nums []uint32) bool {
 }
 
 func (w *Worker) allFlowbits(nums []uint32) bool {
-	return w.fs != nil && !slices.ContainsFunc(nums, func(n uint32) bool { return !slices.Contains(w.fs.flowbits, n) })
+	return w.flowState != nil && !slices.ContainsFunc(nums, func(n uint32) bool { return !slices.Contains(w.flowState.flowbits, n) })
 }
 
 // flowbitsMax bounds the bits of one flow.
 const flowbitsMax = 1024
 
 func (w *Worker) changeFlowbit(num uint32, command bitCommand) {
-	if w.f == nil {
+	if w.flow == nil {
 		return
 	}
 	fs := w.state()
@@ -293,10 +293,10 @@ func (w *Worker) changeFlowbit(num uint32, command bitCommand) {
 }
 
 func (w *Worker) flowint(num uint32) (uint32, bool) {
-	if w.fs == nil {
+	if w.flowState == nil {
 		return 0, false
 	}
-	v, ok := w.fs.ints[num]
+	v, ok := w.flowState.ints[num]
 	return v, ok
 }
 
@@ -313,10 +313,10 @@ func (w *Worker) setFlowint(num, value uint32) {
 // streamSize is how much a side has sent by its sequence numbers since the handshake; the SYN counts as one.
 func (w *Worker) streamSize(dir flow.Direction) uint64 {
 	n := uint64(0)
-	if w.f.TCP.State >= stream.StateEstablished {
-		n = w.f.TCP.Size(dir)
+	if w.flow.TCP.State >= stream.StateEstablished {
+		n = w.flow.TCP.Size(dir)
 	}
-	if w.f.TCPFlags[dir]&packet.SYN != 0 {
+	if w.flow.TCPFlags[dir]&packet.SYN != 0 {
 		n++
 	}
 	return n
