@@ -191,12 +191,13 @@ func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
 	return one
 }
 
-// setBuffer makes a sticky buffer current.
+// setBuffer makes a sticky buffer current. A sticky buffer, such as http.uri, applies to all keywords that follow it.
 func (b *builder) setBuffer(bf *buffer) {
 	b.sticky, b.inBase64Data = true, false
 	b.cur = &stepList{buffer: bf}
 }
 
+// addTransform applies a transform, such as to_lowercase, to the keywords that follow in the current sticky buffer.
 func (b *builder) addTransform(o rule.Option) error {
 	f, err := transform.Parse(o.Name, o.Value, o.HasValue)
 	if err != nil {

@@ -18,14 +18,15 @@ type buffer struct {
 
 	apps  appSet // protocols that have it
 	byApp [appsMax]*field.Buffer
-	// multiValued and grows are true if they are true in any protocol.
+	// multiValued means that the buffer can have several values, and grows that it gains bytes over time. Each is true
+	// if it is true in any protocol.
 	multiValued, grows bool
 	frame              frameKind // for buffers of frames
 }
 
 func appBit(a flow.App) appSet { return 1 << a }
 
-// each visits the protocols of a set.
+// each calls visit for each protocol in the set.
 func (s appSet) each(visit func(app flow.App)) {
 	for app := range flow.App(appsMax) {
 		if s&appBit(app) != 0 {

@@ -185,6 +185,7 @@ func (c *compiler) finishLine(
 		}
 		line.suppress = &suppress
 	case "threshold", "event_filter":
+		// A threshold needs a type; a rate_filter has none.
 		spec, err := parseThreshold(thresholdWords, true)
 		if err != nil {
 			return line, err

@@ -17,16 +17,17 @@ import (
 
 // Explanation describes why a rule did or did not alert on the traffic that an Explainer has seen.
 type Explanation struct {
-	Rule       string // as written
-	Meta       Meta
-	Packets    uint64 // seen
-	TxRule     bool   // the rule inspects transactions
-	Looked     uint64 // transaction sides of its protocols that were seen
-	Matches    uint64 // times the whole rule matched
-	Alerts     uint64 // matches that became alerts
+	Rule    string // as written
+	Meta    Meta
+	Packets uint64 // seen
+	TxRule  bool   // the rule inspects transactions
+	Looked  uint64 // transaction sides of its protocols that were seen
+	Matches uint64 // times the whole rule matched
+	Alerts  uint64 // matches that became alerts
+	// Misfits lists the reasons why the rule's header did not match, the most frequent first.
 	Misfits    []Misfit
-	Attempts   []Attempt // those that got furthest first
-	Overlooked uint64    // attempts beyond explainAttemptsMax, not kept
+	Attempts   []Attempt // sorted so that the attempts that got furthest come first
+	Overlooked uint64    // attempts that are not listed, because of explainAttemptsMax or explainListed
 }
 
 // Misfit is a reason why the rule's header did not match, with the number of packets affected.
@@ -58,7 +59,7 @@ type ExplainStep struct {
 	Held   bool
 	Detail string // where it was found, or why it did not hold
 	Data   []byte // excerpt of the buffer around the position; nil if there is none to show
-	Offset int    // of Data in the buffer
+	Offset int    // the position of Data in the buffer
 	Mark   [2]int // the range of the position in Data; empty if there is none
 }
 

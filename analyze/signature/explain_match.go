@@ -172,7 +172,8 @@ func textAt(list []string, i int, fallback string) string {
 	return fallback
 }
 
-// traceHeader checks protocol, addresses, ports and direction. A failure here is a misfit, not an attempt.
+// traceHeader checks protocol, addresses, ports and direction. A failure is recorded as a header mismatch and does not
+// count as an attempt.
 func (t *ruleTrace) traceHeader() bool {
 	s, w := t.target.sig, t.w
 	p := w.pkt
@@ -300,7 +301,7 @@ func appListText(s appSet) string {
 	return strings.Join(list, " or ")
 }
 
-// tracePacketHeaders tries keywords on header buffers.
+// tracePacketHeaders tries the keywords on packet header buffers.
 func (t *ruleTrace) tracePacketHeaders() bool {
 	t.w.scratch.StartRule()
 	for i := range t.target.sig.headers {
@@ -331,6 +332,9 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 			labels = append(labels, "stream")
 		}
 	}
+	// Unless the rule asks for packets, a TCP payload is left to the stream if it is part of one, or if the rule
+	// inspects transactions. A rule that matches empty input is also tried on an empty packet that delivered stream
+	// chunks.
 	inspectsPacket := !s.onlyStream && (s.wantsPacket || !(w.pkt.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())))
 	if inspectsPacket && len(w.payload()) > 0 ||
 		s.matchesEmpty && len(values) > 0 && !w.pkt.Pseudo && !s.onlyStream && s.phase != phaseTx {
@@ -342,7 +346,8 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 	return t.traceProgram(labels[0], s.payload, values, labels)
 }
 
-// tracePart tries the keywords on one buffer of a transaction.
+// tracePart tries the keywords on one buffer of a transaction. v is the side that holds the buffer, and view is the
+// side being evaluated. They differ only for => rules.
 func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, v *field.View, plan *plan, view *txView) bool {
 	label := p.buffer.name
 	if p.transformNames != "" {
@@ -384,7 +389,8 @@ func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, v *field.V
 	return t.traceProgram(label, p.program, values, nil)
 }
 
-// traceProgram tries keywords on each value of a buffer and keeps the trace that got furthest.
+// traceProgram tries keywords on each value of a buffer and keeps the trace that got furthest. labels, if not nil,
+// names each value and replaces label.
 func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]byte, labels []string) bool {
 	best, at := inspect.Trace{Reached: -1}, 0
 	for i, data := range values {

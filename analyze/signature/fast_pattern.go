@@ -11,7 +11,7 @@ import (
 // tried whenever its header matches.
 type prefilterPattern struct {
 	pattern  []byte
-	part     int // index in sig.parts, or one of the two below
+	part     int // index in sig.parts, or onPayload or onNothing
 	from, to int // the pattern occurs within this range of its buffer; to 0: anywhere
 }
 
@@ -34,6 +34,7 @@ func (b *builder) choosePattern() prefilterPattern {
 		score := len(pattern)
 		if c == b.fastPattern {
 			pattern = pattern[b.fastPatternRange[0]:b.fastPatternRange[1]]
+			// Outrank every content that is not marked fast_pattern.
 			score = 1 << 16
 		}
 		// A body is long, and most rules on it have a more selective buffer. Prefer other buffers unless fast_pattern

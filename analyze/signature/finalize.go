@@ -80,6 +80,7 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 		w.waitTurn()
 	}
 	if s.filter != nil {
+		// The third argument separates a rule's counters: 0 is its detection_filter, and thresholds count from 1.
 		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, src, dst, flowID)
 		if !w.shared.thresholds.Pass(s.filter, key, now) {
 			return Alert, true
@@ -107,6 +108,7 @@ func (w *Worker) isAlreadySilenced(s *sig, flowID uint64) bool {
 	}
 	if s.filter != nil {
 		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, w.pkt.Src, w.pkt.Dst, flowID)
+		// Settled gives a result only if it cannot depend on matches that other workers have yet to count.
 		if pass, ok := w.shared.thresholds.Settled(s.filter, key, w.pkt.Time); !ok || !pass {
 			return false
 		}

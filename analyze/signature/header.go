@@ -48,6 +48,7 @@ func (b *builder) header() *Refusal {
 	s.bothSidesOfTx = src.Direction == rule.BothInTransaction
 	s.bothWays = src.Direction == rule.BothWays
 	s.Home = homeSide(src.Src.Text, src.Dst.Text)
+	// word tracks the part of the header that is being parsed, for the position of an error.
 	var err error
 	word := src.Src
 	s.src, err = b.c.addresses.set(word.Text)
@@ -74,6 +75,7 @@ func (b *builder) header() *Refusal {
 	return nil
 }
 
+// protocol applies the protocol named in the rule's header. It returns the reason for rejecting the name, or "".
 func (b *builder) protocol(name string) string {
 	s := b.out
 	switch name {

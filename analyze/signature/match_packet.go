@@ -16,6 +16,7 @@ func (w *Worker) evaluate() {
 	if len(g.address) > 0 && !w.pkt.Pseudo && (w.flow == nil || w.isFirstInDirection()) {
 		for _, num := range g.address {
 			if s := w.set.sigs[num]; w.conditionsMatch(s) {
+				// The action of an address rule applies to the whole flow.
 				w.recordMatch(s, nil, true)
 			}
 		}
@@ -149,6 +150,7 @@ func (w *Worker) protocolJustDecided() bool {
 		return false
 	}
 	fs := w.state()
+	// The flow's packet count identifies the current packet. One is added so that 0 can mean "not yet".
 	now := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
 	if fs.decided[w.dir] == 0 {
 		fs.decided[w.dir] = now
@@ -175,7 +177,7 @@ func (w *Worker) tryPacket(s *sig) {
 }
 
 func (w *Worker) evaluatePacketRule(s *sig) {
-	if s.phase == phaseTx { // only the payload part; a match is remembered until a transaction completes it
+	if s.phase == phaseTx { // try only the payload keywords; a match is remembered until a transaction completes it
 		hostsMatch := s.bothSidesOfTx || s.src.Contains(w.pkt.Src) && s.dst.Contains(w.pkt.Dst)
 		if w.flow != nil && s.payload != nil && w.passesQuickCheck(s) && hostsMatch && w.payloadMatches(s) {
 			fs := w.state()

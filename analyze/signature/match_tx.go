@@ -29,7 +29,7 @@ type txState struct {
 }
 
 type txSide struct {
-	nextFixed       int            // fixed tables before it have been scanned
+	nextFixed       int            // the prefilters in txGroup.fixed before this index have been run
 	nextPatternless int            // rules without a pattern before this index are among the candidates
 	candidates      []uint32       // rules to evaluate
 	matched         []uint32       // rules that have matched
@@ -42,8 +42,8 @@ type txSide struct {
 type scanProgress struct {
 	buffer     int // index in txGroup.growing
 	value      int
-	seen       int // bytes scanned
-	nextScanAt int // size at which to scan again
+	seen       int // bytes scanned; -1 before the first scan
+	nextScanAt int // size at which to scan again; -1 once the value has ended
 }
 
 // progressOf finds or creates the record of a value. Values are requested in order and a form or mail may have a
@@ -119,6 +119,7 @@ func (w *Worker) evaluateTx(t *txView) {
 		return
 	}
 	g := &w.set.txs[t.app][t.Dir]
+	// Do not create state if no rule can apply to this side.
 	if len(g.patternless) == 0 && len(g.fixed) == 0 && len(g.growing) == 0 &&
 		(w.flowState == nil || len(w.flowState.payloadMatched[t.Dir]) == 0) && !hasPendingCandidates(t) {
 		return
@@ -184,6 +185,7 @@ func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress
 	w.txFound.Reset(len(w.set.sigs))
 	base := t.Tx.Base()
 	revised := base.Revised[t.Dir]
+	// The parser has changed buffers that were already scanned, so start again.
 	if revised {
 		side.nextFixed, side.nextPatternless, base.Revised[t.Dir] = 0, 0, false
 	}
@@ -269,6 +271,8 @@ func (w *Worker) scanGrowing(g *txGroup, at int, t *txView, side *txSide, comple
 	}
 }
 
+// transform applies the transforms in order. The result is valid until the next call, because it alternates between two
+// scratch buffers.
 func (w *Worker) transform(list []transform.Func, data []byte) []byte {
 	for i, f := range list {
 		to := &w.transformed[i&1]
@@ -287,6 +291,8 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 		s := w.set.sigs[num]
 		p := s.plan(t.app)
 		other := t.Dir.Other()
+		// A rule is ready when the side is complete. Before that, the side must have progressed far enough, and a rule
+		// on a body waits until the body is due for a scan, unless it has a late condition.
 		ready := complete || p.need[t.Dir] <= progress && !s.needsCompleteSide && (!p.grows || bodyDue || p.late)
 		if s.bothSidesOfTx && ready {
 			// its pattern was found on this side, but the other may be the one that completes it
@@ -311,6 +317,7 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 			w.recordMatch(s, t.Tx, true)
 			continue
 		}
+		// The rule did not match. Keep it if more data could still make it match.
 		if !complete && (p.grows || p.late && (p.until == 0 || progress < p.until) || s.payload != nil) ||
 			s.bothSidesOfTx && !t.Tx.Complete(other) {
 			kept = append(kept, num)
@@ -395,6 +402,7 @@ func (w *Worker) partMatches(p *part, f *field.Buffer, v *field.View) bool {
 		}
 		present = true
 		data = w.transform(p.transforms, data)
+		// With a plain absent, a value that is present never matches.
 		if !(p.absent && !p.orElse) && p.program.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
 			return true
 		}

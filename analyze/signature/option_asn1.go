@@ -190,7 +190,7 @@ func berIsValid(tag uint32, body []byte) bool {
 	return true
 }
 
-// berIdentifier parses tag and class. head is 0 if the identifier is truncated or too long.
+// berIdentifier parses tag and class. idLen is the size of the identifier, or 0 if it is truncated or too long.
 func berIdentifier(data []byte) (idLen int, tag uint32, constructed, universal bool) {
 	if len(data) == 0 {
 		return 0, 0, false, false
@@ -211,7 +211,7 @@ func berIdentifier(data []byte) (idLen int, tag uint32, constructed, universal b
 	return 0, 0, false, false
 }
 
-// berLength reads a length; the indefinite form counts as 0, its content follows.
+// berLength parses a length and returns it with the size of its encoding. The indefinite form yields length 0.
 func berLength(data []byte) (length uint64, size int, ok bool) {
 	if len(data) == 0 {
 		return 0, 0, false

@@ -193,7 +193,7 @@ func (b *builder) unsigned(text string) (inspect.Number, error) {
 	}
 	n, err := strconv.ParseUint(text, 0, 64)
 	if err != nil {
-		// A leading zero is decimal to rule writers unless it reads as octal.
+		// Base 0 reads a leading zero as octal. Fall back to decimal for a number such as 089.
 		n, err = strconv.ParseUint(text, 10, 64)
 		if err != nil {
 			return inspect.Number{}, errorAt(0, "%q is neither a number nor a variable set before", text)

@@ -53,6 +53,7 @@ func parseContent(value string) (pattern []byte, negated bool, err error) {
 	}
 	value = value[1 : len(value)-1]
 	at++
+	// high is the first digit of an unfinished hexadecimal byte, or -1.
 	hexMode, high := false, -1
 	for i := 0; i < len(value); i++ {
 		c := value[i]
@@ -389,6 +390,7 @@ func optPcre(b *builder, o rule.Option) error {
 	return nil
 }
 
+// pcreFlags parses the flags after an expression. B and O are accepted and ignored.
 func pcreFlags(flags string) (opt pcre.Options, relative bool, bufferName string, err error) {
 	for i := 0; i < len(flags); i++ {
 		switch c := flags[i]; c {

@@ -110,6 +110,7 @@ func (b *builder) openDataset(d datasetSpec) (*dataset.Set, error) {
 	}
 	kind, _ := dataset.ParseKind(d.kind)
 	set := dataset.New(d.name, kind, d.memory)
+	// At most one of the two is set.
 	set.Save = d.save + d.state
 	if d.load != "" {
 		if b.c.opt.ReadFile == nil {

@@ -162,6 +162,8 @@ func optStreamSize(b *builder, o rule.Option) error {
 	return nil
 }
 
+// optChecksum returns the parser of a checksum keyword for one transport and IP version. KindNone selects the checksum
+// of the IP header.
 func optChecksum(kind packet.Kind, version uint8) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		var want packet.Checksum

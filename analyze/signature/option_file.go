@@ -166,6 +166,7 @@ func optFileStore(b *builder, o rule.Option) error {
 	b.addFileCheck(o.Name, bothDirs, func(*file.File) bool { return true })
 	b.out.txEffects = append(b.out.txEffects, func(v *field.View) {
 		view := *v
+		// Without a direction, only the files of the matching side are stored.
 		for dir := range flow.Direction(2) {
 			if dirs == 0 && dir == v.Dir || dirs.has(dir) {
 				view.Dir = dir

@@ -247,6 +247,7 @@ func versionOK(text string) bool {
 
 // compareVersion returns 1, 0 or -1 if the engine's version is above, equal to or below text.
 func compareVersion(text string) int {
+	// The last element is the patch release.
 	ours := []int{engineMajor, engineMinor, 8}
 	for i, word := range strings.Split(text, ".") {
 		n, err := strconv.Atoi(word)

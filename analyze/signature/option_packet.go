@@ -182,7 +182,8 @@ var flagLetters = map[rune]uint8{
 	'0': 0,
 }
 
-// optFlags reads flags:[!|*|+]letters[,ignored].
+// optFlags reads flags:[!|*|+]letters[,ignored]. With ! not all the flags may be set, with * any must be, and with +
+// all must be. Without a modifier, exactly these flags must be set.
 func optFlags(b *builder, o rule.Option) error {
 	text, ignored, _ := strings.Cut(rule.Unquote(o.Value), ",")
 	mode := byte('=')
@@ -242,7 +243,8 @@ func toUpperRune(c rune) rune {
 	return c
 }
 
-// optFragBits reads fragbits:[!|*|+]MDR.
+// optFragBits reads fragbits:[!|*|+]MDR. The letters stand for more fragments, don't fragment and reserved, and are
+// held as the bits 1, 2 and 4.
 func optFragBits(b *builder, o rule.Option) error {
 	mode := byte('=')
 	var want uint8
@@ -458,6 +460,7 @@ func optVLAN(b *builder, o rule.Option) error {
 	b.addPacketCheck(func(p *packet.Packet) bool {
 		if layer == "any" || layer == "all" {
 			for _, id := range p.VLAN[:p.VLANs] {
+				// The first match decides "any", and the first mismatch decides "all".
 				if cond.Match(uint64(id)) != (layer == "all") {
 					return layer == "any"
 				}
@@ -515,6 +518,7 @@ func optRPC(b *builder, o rule.Option) error {
 		if p.Kind == packet.KindTCP && len(data) > 4 {
 			data = data[4:] // the length of the fragment
 		}
+		// The message type must be 0 (call) and the RPC version 2. Program, version and procedure follow.
 		if len(data) < rpcCallMin || binary.BigEndian.Uint32(data[4:]) != 0 || binary.BigEndian.Uint32(data[8:]) != 2 {
 			return false
 		}

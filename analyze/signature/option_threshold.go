@@ -29,7 +29,8 @@ var thresholdKinds = map[string]track.Kind{
 	"limit": track.Limit, "threshold": track.Threshold, "both": track.Both, "backoff": track.Backoff,
 }
 
-// parseThreshold reads the words that threshold, detection_filter and threshold.config share.
+// parseThreshold reads the words that threshold, detection_filter and threshold.config share: track, count, and seconds
+// or multiplier. If needType is set, type is required too.
 func parseThreshold(words []string, needType bool) (spec track.Spec, err error) {
 	seen := map[string]bool{}
 	partCount := 3

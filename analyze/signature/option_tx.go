@@ -38,8 +38,8 @@ func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 	return true, err
 }
 
-// addApps calls make for each protocol of a keyword. It skips a protocol that cannot parse the value, and returns the
-// first error if none can.
+// addApps calls makeTest for each protocol of a keyword. It skips a protocol that cannot parse the value, and returns
+// the first error if none can.
 func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(k *T) (appTest, error)) error {
 	var first error
 	for app := range flow.App(appsMax) {
@@ -75,6 +75,7 @@ func (b *builder) numberTests(c *txCheck, byApp map[flow.App]*field.Number, o ru
 		}
 		t := appTest{dirs: dirSet(k.Dirs), need: k.Need, late: k.Late}
 		get := k.Get
+		// This condition needs the complete list of values. Any other holds as soon as one value matches.
 		if m.Waits() {
 			c.needsCompleteSide = true
 			t.test = func(v *field.View) bool { return m.Match(func(i int) (uint64, bool) { return get(v, i) }) }
@@ -162,7 +163,8 @@ func optAppState(b *builder, o rule.Option) error {
 	return b.addStage(name, atStage)
 }
 
-// addStage adds a condition on a stage of the rule's protocol; compile gets the stages from that one on.
+// addStage adds a condition on a stage, which is a named point in the progress of one side of a transaction. compile
+// gets the side's stages from the named one on.
 func (b *builder) addStage(name string, compile func(stages []field.Stage) appTest) error {
 	protocol, _, _ := strings.Cut(b.src.Proto.Text, ":")
 	app, _ := parseApp(protocol)
@@ -182,6 +184,7 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 		}
 		t := compile(stages[at:])
 		t.app, t.dirs = app, 1<<dir
+		// On a side that was never sent, only a stage that needs no progress can match.
 		if test := t.test; stages[at].Need > 0 {
 			t.test = func(v *field.View) bool { return !fieldCatalog.isSilent(app, v) && test(v) }
 		}

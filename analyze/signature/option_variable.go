@@ -106,7 +106,7 @@ func (b *builder) addCaptures(step *inspect.Regex, pattern string, opt pcre.Opti
 	for i, item := range list {
 		scope, name, _ := strings.Cut(item, separator)
 		if scope != "flow" && scope != "pkt" {
-			continue // no rule can read it
+			continue // only flow and pkt variables can be read by rules
 		}
 		if len(step.Groups) == capturesMax {
 			return errorAt(0, "more than %d groups are captured", capturesMax)

@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/flow"
 )
 
-// finish turns the lists into parts and classifies the rule. On error it also returns the offending keyword.
+// finish compiles the keyword list of each buffer and determines when the rule is evaluated. On error it also returns
+// the offending keyword.
 func (b *builder) finish() (keyword string, err error) {
 	if b.out.SID == 0 {
 		return "sid", errors.New("rule has no sid")
@@ -127,6 +128,7 @@ func (b *builder) plan() (keyword string, err error) {
 func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
 	s := b.out
 	p = plan{app: app, dirs: s.dirs}
+	// require adds one keyword's directions and needed progress to the plan. It reports whether a direction remains.
 	require := func(name string, dirs dirSet, need [2]int) bool {
 		if !s.bothSidesOfTx {
 			p.dirs &= dirs
@@ -154,6 +156,8 @@ func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
 			return p, badKeyword
 		}
 		switch {
+		// A late test may become true later, so the plan is retried until the last of these tests stops. An until of 0
+		// means the end of the side.
 		case !t.late:
 			continue
 		case !p.late:
@@ -201,6 +205,7 @@ func (b *builder) classify() (keyword string, err error) {
 			return "", nil
 		}
 	}
+	// A TCP rule that asks for neither inspects the stream, and also packets if it uses stream_size, depth or offset.
 	if s.protos&protoTCP != 0 && !s.wantsPacket && !s.wantsStream {
 		s.wantsStream = true
 		if b.hasStreamSize || s.anchored {

@@ -101,11 +101,11 @@ type check func(w *Worker) bool
 // effect is a side effect that runs when a rule has matched.
 type effect func(w *Worker)
 
-// part holds the byte keywords of one buffer.
+// part holds a rule's byte keywords (content, pcre and so on) for one buffer.
 type part struct {
 	buffer         *buffer
 	transforms     []transform.Func
-	transformNames string // of the transforms, part of the buffer's identity
+	transformNames string // part of the buffer's identity
 	program        *inspect.Program
 	absent         bool // matches when the buffer is not there
 	orElse         bool // with absent: also matches when the program matches
@@ -156,7 +156,7 @@ type sig struct {
 	phase phase
 
 	protos           protoSet
-	apps             appSet // of flows; 0: any
+	apps             appSet // the flow protocols that the rule accepts; 0: any
 	src, dst         *address.Set
 	srcPort, dstPort *address.Ports
 	dirs             dirSet

@@ -203,12 +203,15 @@ func (a *assembler) keepChunks(s *sig) {
 	}
 }
 
+// addPayload registers the payload pattern of a rule in the prefilters of its groups. In a single packet, dsize also
+// limits where the pattern can occur.
 func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
 	inPacket := pattern
 	if s.phase == phasePacket && s.dsizeMax > 0 && (pattern.to == 0 || s.dsizeMax < pattern.to) {
 		inPacket.to = s.dsizeMax
 	}
 	a.eachGroup(s, func(_ *group, kind packetKind, dir int) {
+		// Slot 0 scans every packet, slot 1 only packets that are in no stream, and slot 2 stream chunks.
 		slots := &a.slots[kind][dir]
 		if kind != kindTCP {
 			slots[0].add(s, inPacket)

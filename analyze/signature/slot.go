@@ -193,6 +193,7 @@ func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 	mk := membersKey{s, string(memberBits)}
 	found, ok := t.members[mk]
 	if !ok {
+		// build calls the function once for each entry, in order.
 		i := -1
 		found = s.build(&t.cache, n, func(*sig) bool { i++; return memberBits[i/8]>>(i%8)&1 != 0 })
 		t.members[mk] = found
@@ -215,6 +216,7 @@ const (
 
 // tableFor returns the table for the current packet, or nil if no rule of the slot can match it.
 func (w *Worker) tableFor(s *slot) *prefilter.Table {
+	// Tables are split by class only if the prefilter implementation asks for it.
 	if !prefilter.Parted {
 		return s.fullTable
 	}
@@ -227,6 +229,7 @@ func (w *Worker) tableFor(s *slot) *prefilter.Table {
 		state = notEstablished
 	}
 	k := s.key(app, w.pkt.DstPort, w.pkt.SrcPort) | state | recentUsed
+	// Fibonacci hashing maps the key to a cache entry.
 	r := &w.recent[k*0x9E3779B97F4A7C15>>(64-recentBits)]
 	if r.key != k {
 		*r = recentTable{k, w.classTable(s, s.key(app, s.dst.class(w.pkt.DstPort), s.src.class(w.pkt.SrcPort))|state)}
@@ -252,7 +255,7 @@ func (w *Worker) classTable(s *slot, k classKey) *prefilter.Table {
 type ruleList struct {
 	anyPort  []uint32
 	withPort []uint32
-	src, dst *portBitmap // a ported rule is in dst, or in src if it takes any destination port
+	src, dst *portBitmap // the ports of a rule in withPort are in dst, or in src if it takes any destination port
 }
 
 type portBitmap [1 << 16 / 64]uint64

@@ -45,7 +45,7 @@ type tagSpec struct {
 	count  uint64
 }
 
-// activeTag is an active tag.
+// activeTag is a tag that is in force on a flow or a host.
 type activeTag struct {
 	gid, sid uint32
 	metric   tagMetric

@@ -281,6 +281,7 @@ func (w *Worker) changeFlowbit(num uint32, command bitCommand) {
 		return
 	}
 	fs := w.state()
+	// Set and toggle add a missing bit. Unset and toggle remove a present one.
 	at := slices.Index(fs.flowbits, num)
 	switch {
 	case at < 0 && command != bitUnset:
