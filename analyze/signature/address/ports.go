@@ -63,7 +63,7 @@ func (p *Ports) Contains(port uint16) bool {
 
 // ParsePorts reads a port expression: any, 80, 1024:, :1023, 80:90, groups, negation, variables. Errors are *Error.
 func ParsePorts(text string, vars Vars) (*Ports, error) {
-	var in, out []portSpan
+	var included, excluded []portSpan
 	all, negatedOnly := false, true
 	err := walk(text, vars, false, 0, func(member string, negated bool) error {
 		if strings.EqualFold(member, "any") {
@@ -78,23 +78,23 @@ func ParsePorts(text string, vars Vars) (*Ports, error) {
 			return err
 		}
 		if negated {
-			out = append(out, s)
+			excluded = append(excluded, s)
 			return nil
 		}
 		negatedOnly = false
-		in = append(in, s)
+		included = append(included, s)
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
 	if all || negatedOnly {
-		if len(out) == 0 {
+		if len(excluded) == 0 {
 			return AnyPort(), nil
 		}
-		in = []portSpan{{0, 65535}}
+		included = []portSpan{{0, 65535}}
 	}
-	p := &Ports{spans: subtractPorts(in, out)}
+	p := &Ports{spans: subtractPorts(included, excluded)}
 	if len(p.spans) == 0 {
 		return nil, failAt(0, "%s matches no port", strings.TrimSpace(text))
 	}
@@ -137,16 +137,16 @@ func parsePort(text string) (uint16, error) {
 }
 
 // subtractPorts returns the ports that are in in but not in out. It uses a bitmap, since there are only 65536 ports.
-func subtractPorts(in, out []portSpan) []portSpan {
-	slices.SortFunc(in, func(a, b portSpan) int { return int(a.lo) - int(b.lo) })
+func subtractPorts(included, excluded []portSpan) []portSpan {
+	slices.SortFunc(included, func(a, b portSpan) int { return int(a.lo) - int(b.lo) })
 	var spans []portSpan
 	var have [65536 / 64]uint64
-	for _, s := range in {
+	for _, s := range included {
 		for p := int(s.lo); p <= int(s.hi); p++ {
 			have[p>>6] |= 1 << (p & 63)
 		}
 	}
-	for _, s := range out {
+	for _, s := range excluded {
 		for p := int(s.lo); p <= int(s.hi); p++ {
 			have[p>>6] &^= 1 << (p & 63)
 		}

@@ -48,7 +48,7 @@ func (s *Set) Contains(a netip.Addr) bool {
 
 // Parse reads an address expression. Errors are *Error.
 func Parse(text string, vars Vars) (*Set, error) {
-	var in, out []span
+	var included, excluded []span
 	all, negatedOnly := false, true
 	err := walk(text, vars, false, 0, func(member string, negated bool) error {
 		spans, err := parseMember(member)
@@ -59,24 +59,24 @@ func Parse(text string, vars Vars) (*Set, error) {
 			if spans == nil {
 				return fmt.Errorf("!any matches nothing")
 			}
-			out = append(out, spans...)
+			excluded = append(excluded, spans...)
 			return nil
 		}
 		negatedOnly = false
 		all = all || spans == nil
-		in = append(in, spans...)
+		included = append(included, spans...)
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
 	if all || negatedOnly {
-		if len(out) == 0 {
+		if len(excluded) == 0 {
 			return Any(), nil
 		}
-		in = everything()
+		included = everything()
 	}
-	set := &Set{negated: len(out) > 0, spans: subtract(merge(in), merge(out))}
+	set := &Set{negated: len(excluded) > 0, spans: subtract(merge(included), merge(excluded))}
 	if len(set.spans) == 0 {
 		return nil, failAt(0, "%s matches no address", strings.TrimSpace(text))
 	}
@@ -135,14 +135,14 @@ func parseAddr(text string) (netip.Addr, error) {
 func parseNetwork(text, base, mask string) ([]span, error) {
 	if m, err := netip.ParseAddr(mask); err == nil && m.Is4() {
 		b := m.As4()
-		bits, open := 0, true
+		bits, onlyOnesSoFar := 0, true
 		for _, octet := range b {
 			for i := 7; i >= 0; i-- {
 				set := octet>>i&1 == 1
-				if set && !open {
+				if set && !onlyOnesSoFar {
 					return nil, fmt.Errorf("%q is not a network mask", mask)
 				}
-				open = open && set
+				onlyOnesSoFar = onlyOnesSoFar && set
 				if set {
 					bits++
 				}
@@ -187,16 +187,16 @@ func merge(spans []span) []span {
 }
 
 // subtract removes the spans of out from those of in. Both must be merged.
-func subtract(in, out []span) []span {
-	var left []span
-	for _, s := range in {
+func subtract(included, excluded []span) []span {
+	var remaining []span
+	for _, s := range included {
 		rest, covered := s, false
-		for _, o := range out {
+		for _, o := range excluded {
 			if o.lo.Is4() != rest.lo.Is4() || o.hi.Less(rest.lo) || rest.hi.Less(o.lo) {
 				continue
 			}
 			if rest.lo.Less(o.lo) {
-				left = append(left, span{rest.lo, o.lo.Prev()})
+				remaining = append(remaining, span{rest.lo, o.lo.Prev()})
 			}
 			if !o.hi.Less(rest.hi) {
 				covered = true
@@ -205,8 +205,8 @@ func subtract(in, out []span) []span {
 			rest.lo = o.hi.Next()
 		}
 		if !covered {
-			left = append(left, rest)
+			remaining = append(remaining, rest)
 		}
 	}
-	return left
+	return remaining
 }
