@@ -88,6 +88,7 @@ func ParsePorts(text string, vars Vars) (*Ports, error) {
 	if err != nil {
 		return nil, err
 	}
+	// With "any", or with only negated members, start from all ports.
 	if all || negatedOnly {
 		if len(excluded) == 0 {
 			return AnyPort(), nil
@@ -136,7 +137,7 @@ func parsePort(text string) (uint16, error) {
 	return uint16(n), nil
 }
 
-// subtractPorts returns the ports that are in in but not in out. It uses a bitmap, since there are only 65536 ports.
+// subtractPorts returns the included ports that are not excluded. It uses a bitmap, since there are only 65536 ports.
 func subtractPorts(included, excluded []portSpan) []portSpan {
 	slices.SortFunc(included, func(a, b portSpan) int { return int(a.lo) - int(b.lo) })
 	var spans []portSpan

@@ -70,6 +70,7 @@ func Parse(text string, vars Vars) (*Set, error) {
 	if err != nil {
 		return nil, err
 	}
+	// With "any", or with only negated members, start from all addresses.
 	if all || negatedOnly {
 		if len(excluded) == 0 {
 			return Any(), nil
@@ -186,7 +187,7 @@ func merge(spans []span) []span {
 	return out
 }
 
-// subtract removes the spans of out from those of in. Both must be merged.
+// subtract removes the excluded spans from the included ones. Both lists must be merged.
 func subtract(included, excluded []span) []span {
 	var remaining []span
 	for _, s := range included {
