@@ -35,7 +35,7 @@ func (mails carriedMails) values(v *View, i int, get func(m *mime.Mail, k int) (
 
 // emailBuffers returns the email keywords, for any protocol that carries mail. Header values are final at the progress
 // header, and values from the body at done. If multiple is set, the buffers are lists that grow with each mail.
-func emailBuffers(dirs Dirs, header, done Need, multiple bool, mails carriedMails) []Buffer {
+func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails carriedMails) []Buffer {
 	var ended func(*View, int) bool
 	if multiple {
 		ended = alwaysEnded
@@ -44,7 +44,7 @@ func emailBuffers(dirs Dirs, header, done Need, multiple bool, mails carriedMail
 		return Buffer{
 			Names: []string{name},
 			Dirs:  dirs,
-			Need:  header,
+			Need:  headerNeed,
 			Multi: multiple,
 			Grows: multiple,
 			Ended: ended,
@@ -69,7 +69,7 @@ func emailBuffers(dirs Dirs, header, done Need, multiple bool, mails carriedMail
 		{
 			Names: []string{"email.received"},
 			Dirs:  dirs,
-			Need:  header,
+			Need:  headerNeed,
 			Multi: true,
 			Grows: multiple,
 			Ended: ended,
@@ -80,7 +80,7 @@ func emailBuffers(dirs Dirs, header, done Need, multiple bool, mails carriedMail
 		{
 			Names: []string{"email.url"},
 			Dirs:  dirs,
-			Need:  header,
+			Need:  headerNeed,
 			Multi: true,
 			Grows: true,
 			Ended: alwaysEnded,
@@ -96,7 +96,7 @@ func emailBuffers(dirs Dirs, header, done Need, multiple bool, mails carriedMail
 		{
 			Names: []string{"email.body_md5"},
 			Dirs:  dirs,
-			Need:  done,
+			Need:  bodyNeed,
 			Multi: multiple,
 			Grows: multiple,
 			Ended: ended,

@@ -87,8 +87,8 @@ func enipBytes(name string, get func(p *n.PDU) []byte) Buffer {
 	}
 }
 
-// cipService reads service[,class[,attribute]]. A service alone is found in requests and in their answers.
-func cipService(value string) (func(v *View) bool, error) {
+// parseCIPService reads service[,class[,attribute]]. A service alone is found in requests and in their answers.
+func parseCIPService(value string) (func(v *View) bool, error) {
 	parts := strings.Split(value, ",")
 	if len(parts) > 3 {
 		return nil, fmt.Errorf("want service, class and attribute at most, not %q", value)
@@ -190,7 +190,7 @@ func enip() Protocol {
 				Dirs:  Both,
 				Need:  After(n.Done),
 				Value: ValueNeeded,
-				Parse: cipService,
+				Parse: parseCIPService,
 			},
 		},
 		Events: n.Anomalies,

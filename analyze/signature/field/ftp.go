@@ -52,8 +52,8 @@ func ftpReplies(name string, get func(r *ftpproto.Reply) []byte) Buffer {
 	}
 }
 
-// ftpMode reads the value of ftp.mode.
-func ftpMode(value string) (func(v *View) bool, error) {
+// parseFTPMode reads the value of ftp.mode.
+func parseFTPMode(value string) (func(v *View) bool, error) {
 	var want ftpproto.Mode
 	switch strings.ToLower(value) {
 	case "active":
@@ -66,8 +66,8 @@ func ftpMode(value string) (func(v *View) bool, error) {
 	return func(v *View) bool { return ftpOf(v).Mode == want }, nil
 }
 
-// ftpReplied parses the value of ftp.reply_received. It matches only commands, not the greeting.
-func ftpReplied(value string) (func(v *View) bool, error) {
+// parseFTPReplyReceived parses the value of ftp.reply_received. It matches only commands, not the greeting.
+func parseFTPReplyReceived(value string) (func(v *View) bool, error) {
 	var want bool
 	switch strings.ToLower(value) {
 	case "yes", "on", "true", "1":
@@ -100,8 +100,8 @@ func ftp() Protocol {
 			},
 		}},
 		Tests: []Test{
-			{Names: []string{"ftp.mode"}, Dirs: Both, Need: done, Value: ValueNeeded, Parse: ftpMode},
-			{Names: []string{"ftp.reply_received"}, Dirs: ToClient, Need: done, Value: ValueNeeded, Parse: ftpReplied},
+			{Names: []string{"ftp.mode"}, Dirs: Both, Need: done, Value: ValueNeeded, Parse: parseFTPMode},
+			{Names: []string{"ftp.reply_received"}, Dirs: ToClient, Need: done, Value: ValueNeeded, Parse: parseFTPReplyReceived},
 			{
 				Names: []string{"ftpbounce"},
 				Dirs:  ToServer,

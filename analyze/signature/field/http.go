@@ -33,7 +33,7 @@ func httpSide(name string, dirs Dirs, need int, get func(m *httpproto.Message) [
 // httpHeader defines a buffer for the value of one header. A header without a value is an empty buffer, not an absent
 // one. Names are case-insensitive, except in HTTP/2, where they must be lower case (RFC 9113 8.2).
 func httpHeader(name, header string, dirs Dirs) Buffer {
-	exact := []byte(header)
+	wantName := []byte(header)
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(httpproto.InBody),
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
@@ -44,8 +44,8 @@ func httpHeader(name, header string, dirs Dirs) Buffer {
 			headers := httpOf(v).Side(v.Dir).Headers
 			for i := range headers {
 				have := headers[i].Name
-				if len(have) != len(exact) || isHTTP2 && !bytes.Equal(have, exact) ||
-					!isHTTP2 && !bytes.EqualFold(have, exact) {
+				if len(have) != len(wantName) || isHTTP2 && !bytes.Equal(have, wantName) ||
+					!isHTTP2 && !bytes.EqualFold(have, wantName) {
 					continue
 				}
 				if value := headers[i].Value; value != nil {

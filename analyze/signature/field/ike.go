@@ -26,8 +26,8 @@ func ikeTx(v *View) *k.Transaction {
 	return t
 }
 
-// ikeChosen reads name=number.
-func ikeChosen(value string) (func(v *View) bool, error) {
+// parseIKEChosenAttribute reads name=number.
+func parseIKEChosenAttribute(value string) (func(v *View) bool, error) {
 	name, text, ok := strings.Cut(value, "=")
 	name = strings.ToLower(strings.TrimSpace(name))
 	if !ok || !slices.Contains(ikeAttributes, name) {
@@ -45,7 +45,7 @@ func ikeChosen(value string) (func(v *View) bool, error) {
 }
 
 func ike() Protocol {
-	one := func(name string, dirs Dirs, get func(t *k.Transaction) []byte) Buffer {
+	singleBuffer := func(name string, dirs Dirs, get func(t *k.Transaction) []byte) Buffer {
 		return Buffer{
 			Names: []string{name},
 			Dirs:  dirs,
@@ -79,10 +79,10 @@ func ike() Protocol {
 	return Protocol{
 		App: flow.AppIKE,
 		Buffers: []Buffer{
-			one("ike.init_spi", ToServer, func(t *k.Transaction) []byte { return []byte(t.InitiatorSPI()) }),
-			one("ike.resp_spi", ToClient, func(t *k.Transaction) []byte { return []byte(t.ResponderSPI()) }),
-			one("ike.key_exchange_payload", Both, func(t *k.Transaction) []byte { return t.Key }),
-			one("ike.nonce_payload", Both, func(t *k.Transaction) []byte { return t.Nonce }),
+			singleBuffer("ike.init_spi", ToServer, func(t *k.Transaction) []byte { return []byte(t.InitiatorSPI()) }),
+			singleBuffer("ike.resp_spi", ToClient, func(t *k.Transaction) []byte { return []byte(t.ResponderSPI()) }),
+			singleBuffer("ike.key_exchange_payload", Both, func(t *k.Transaction) []byte { return t.Key }),
+			singleBuffer("ike.nonce_payload", Both, func(t *k.Transaction) []byte { return t.Nonce }),
 			{
 				Names: []string{"ike.vendor"},
 				Dirs:  ToServer,
@@ -112,7 +112,7 @@ func ike() Protocol {
 				Dirs:  ToClient,
 				Need:  After(k.Done),
 				Value: ValueNeeded,
-				Parse: ikeChosen,
+				Parse: parseIKEChosenAttribute,
 			},
 		},
 		Events: k.Anomalies,

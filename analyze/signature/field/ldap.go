@@ -58,31 +58,31 @@ func ldapBuffers() []Buffer {
 		{
 			Names: []string{"ldap.request.dn"}, Dirs: ToServer, Need: After(ldapproto.Done),
 			Get: func(v *View, _ int, _ []byte) ([]byte, bool) {
-				q := ldapRequest(v)
-				if q == nil || !q.HasDN {
+				request := ldapRequest(v)
+				if request == nil || !request.HasDN {
 					return nil, false
 				}
-				return q.DN, true
+				return request.DN, true
 			},
 		},
 		{
 			Names: []string{"ldap.request.attribute_type"}, Dirs: ToServer, Need: After(ldapproto.Done), Multi: true,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				q := ldapRequest(v)
-				if q == nil || i >= len(q.Types) {
+				request := ldapRequest(v)
+				if request == nil || i >= len(request.Types) {
 					return nil, false
 				}
-				return q.Types[i], true
+				return request.Types[i], true
 			},
 		},
 		{
 			Names: []string{"ldap.request.attributes"}, Dirs: ToServer, Need: After(ldapproto.Done), Multi: true,
 			Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
-				q := ldapRequest(v)
-				if q == nil || i >= len(q.Attributes) {
+				request := ldapRequest(v)
+				if request == nil || i >= len(request.Attributes) {
 					return nil, false
 				}
-				return appendAttribute(scratch, &q.Attributes[i]), true
+				return appendAttribute(scratch, &request.Attributes[i]), true
 			},
 		},
 		ldapPerResponse("ldap.responses.dn", func(r *ldapproto.Response) []byte { return r.DN }),
@@ -122,11 +122,11 @@ func ldap() Protocol {
 				Max:   255,
 				Words: ldapproto.Operations,
 				Get: func(v *View, i int) (uint64, bool) {
-					q := ldapRequest(v)
-					if q == nil || i > 0 {
+					request := ldapRequest(v)
+					if request == nil || i > 0 {
 						return 0, false
 					}
-					return uint64(q.Op), true
+					return uint64(request.Op), true
 				},
 			},
 			{

@@ -32,7 +32,7 @@ var modbusTypes = map[string]modbusproto.Access{
 type modbusRule struct {
 	unit, code, sub, address, value *number.Condition
 	category                        modbusproto.Category // 0: any
-	notCategory                     bool
+	categoryNegated                 bool
 	access                          modbusproto.Access // all of these bits
 }
 
@@ -64,7 +64,7 @@ func parseModbus(value string) (func(v *View) bool, error) {
 }
 
 func (r *modbusRule) parsePart(word, text string) error {
-	condition := func(to **number.Condition, limit uint64) error {
+	parseInto := func(to **number.Condition, limit uint64) error {
 		c, err := number.Parse(text, limit)
 		if err != nil {
 			return fmt.Errorf("%s: %w", word, err)
@@ -74,16 +74,16 @@ func (r *modbusRule) parsePart(word, text string) error {
 	}
 	switch word {
 	case "unit":
-		return condition(&r.unit, 255)
+		return parseInto(&r.unit, 255)
 	case "subfunction":
-		return condition(&r.sub, 65535)
+		return parseInto(&r.sub, 65535)
 	case "address":
-		return condition(&r.address, 65535)
+		return parseInto(&r.address, 65535)
 	case "value":
-		return condition(&r.value, 65535)
+		return parseInto(&r.value, 65535)
 	case "function":
 		if _, err := strconv.ParseUint(text, 0, 8); err == nil {
-			return condition(&r.code, 255)
+			return parseInto(&r.code, 255)
 		}
 		name, negated := strings.CutPrefix(text, "!")
 		c, ok := modbusCategories[strings.TrimSpace(name)]
@@ -91,7 +91,7 @@ func (r *modbusRule) parsePart(word, text string) error {
 			return fmt.Errorf(
 				"function %q is neither a number nor assigned, unassigned, public, user, reserved or all", text)
 		}
-		r.category, r.notCategory = c, negated
+		r.category, r.categoryNegated = c, negated
 		return nil
 	case "access":
 		return r.parseAccess(text)
@@ -100,14 +100,14 @@ func (r *modbusRule) parsePart(word, text string) error {
 }
 
 func (r *modbusRule) parseAccess(text string) error {
-	way, kind, hasKind := strings.Cut(text, " ")
-	switch way {
+	operation, kind, hasKind := strings.Cut(text, " ")
+	switch operation {
 	case "read":
 		r.access = modbusproto.Read
 	case "write":
 		r.access = modbusproto.Write
 	default:
-		return fmt.Errorf("access %q is not read or write", way)
+		return fmt.Errorf("access %q is not read or write", operation)
 	}
 	if !hasKind {
 		return nil
@@ -116,7 +116,7 @@ func (r *modbusRule) parseAccess(text string) error {
 	if !ok {
 		return fmt.Errorf("%q is not discretes, coils, input or holding", kind)
 	}
-	if way == "write" && (bit == modbusproto.Discretes || bit == modbusproto.Input) {
+	if operation == "write" && (bit == modbusproto.Discretes || bit == modbusproto.Input) {
 		return fmt.Errorf("%s cannot be written", kind)
 	}
 	r.access |= bit
@@ -124,33 +124,33 @@ func (r *modbusRule) parseAccess(text string) error {
 }
 
 func (r *modbusRule) match(t *modbusproto.Transaction) bool {
-	q := &t.Request
+	request := &t.Request
 	holds := func(c *number.Condition, n uint64) bool { return c == nil || c.Match(n) }
-	if !holds(r.unit, uint64(t.Unit)) || !holds(r.code, uint64(q.Function)) ||
-		r.sub != nil && (!q.HasSub || !r.sub.Match(uint64(q.Subfunction))) {
+	if !holds(r.unit, uint64(t.Unit)) || !holds(r.code, uint64(request.Function)) ||
+		r.sub != nil && (!request.HasSub || !r.sub.Match(uint64(request.Subfunction))) {
 		return false
 	}
-	if r.category != 0 && (r.category&modbusproto.CategoryOf(q.Function) != 0) == r.notCategory {
+	if r.category != 0 && (r.category&modbusproto.CategoryOf(request.Function) != 0) == r.categoryNegated {
 		return false
 	}
 	if r.access == 0 {
 		return true
 	}
-	if modbusproto.AccessOf(q.Function)&r.access != r.access {
+	if modbusproto.AccessOf(request.Function)&r.access != r.access {
 		return false
 	}
 	if r.address == nil {
 		return true
 	}
-	span := q.Read
+	span := request.Read
 	if r.access&modbusproto.Write != 0 {
-		span = q.Write
+		span = request.Write
 	}
 	for i := range int(span.Quantity) {
 		if !r.address.Match(uint64(int(span.Address) + i)) {
 			continue
 		}
-		if r.value == nil || i < len(q.Values) && r.value.Match(uint64(q.Values[i])) {
+		if r.value == nil || i < len(request.Values) && r.value.Match(uint64(request.Values[i])) {
 			return true
 		}
 	}

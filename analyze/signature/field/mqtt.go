@@ -18,7 +18,7 @@ func mqttTx(v *View) *m.Transaction {
 }
 
 // mqttBytes is a buffer of one value in the first message of a type.
-func mqttBytes(name string, kind uint8, get func(x *m.Message) []byte) Buffer {
+func mqttBytes(name string, kind uint8, get func(msg *m.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
 		Dirs:  Both,
@@ -28,11 +28,11 @@ func mqttBytes(name string, kind uint8, get func(x *m.Message) []byte) Buffer {
 			if t == nil || i > 0 {
 				return nil, false
 			}
-			x := t.First(kind)
-			if x == nil || kind == m.Connect && x.Connect == nil {
+			msg := t.First(kind)
+			if msg == nil || kind == m.Connect && msg.Connect == nil {
 				return nil, false
 			}
-			b := get(x)
+			b := get(msg)
 			return b, b != nil
 		},
 	}
@@ -50,8 +50,8 @@ func mqttTopics(name string, kind uint8) Buffer {
 			if t == nil {
 				return nil, false
 			}
-			if x := t.First(kind); x != nil && i < len(x.Topics) {
-				return x.Topics[i], true
+			if msg := t.First(kind); msg != nil && i < len(msg.Topics) {
+				return msg.Topics[i], true
 			}
 			return nil, false
 		},
@@ -59,7 +59,7 @@ func mqttTopics(name string, kind uint8) Buffer {
 }
 
 // mqttNumber is a number that each message of the exchange has.
-func mqttNumber(name string, words map[string]uint64, get func(x *m.Message) uint64) Number {
+func mqttNumber(name string, words map[string]uint64, get func(msg *m.Message) uint64) Number {
 	return Number{
 		Names: []string{name},
 		Dirs:  Both,
@@ -76,11 +76,11 @@ func mqttNumber(name string, words map[string]uint64, get func(x *m.Message) uin
 	}
 }
 
-// flagList parses a list of named bits such as "a,!b", all of which must match, or an integer mask condition.
-func flagList(value string, bits map[string]uint64) (func(n uint64) bool, error) {
+// parseFlagList parses a list of named bits such as "a,!b", all of which must match, or an integer mask condition.
+func parseFlagList(value string, bits map[string]uint64) (func(n uint64) bool, error) {
 	var set, unset uint64
 	if mask, ok := strings.CutPrefix(strings.TrimSpace(value), "&"); ok {
-		return maskTest(mask)
+		return parseMaskCondition(mask)
 	}
 	if n, err := strconv.ParseUint(strings.TrimSpace(value), 0, 64); err == nil {
 		return func(have uint64) bool { return have == n }, nil
@@ -104,8 +104,8 @@ func flagList(value string, bits map[string]uint64) (func(n uint64) bool, error)
 	return func(have uint64) bool { return have&set == set && have&unset == 0 }, nil
 }
 
-// maskTest reads mask=value and mask!=value.
-func maskTest(text string) (func(n uint64) bool, error) {
+// parseMaskCondition reads mask=value and mask!=value.
+func parseMaskCondition(text string) (func(n uint64) bool, error) {
 	maskText, valueText, found := strings.Cut(text, "=")
 	maskText, differs := strings.CutSuffix(maskText, "!")
 	mask, err := strconv.ParseUint(strings.TrimSpace(maskText), 0, 64)
@@ -122,14 +122,14 @@ func maskTest(text string) (func(n uint64) bool, error) {
 	return func(n uint64) bool { return (n&mask == want) != differs }, nil
 }
 
-func mqttFlags(name string, bits map[string]uint64, get func(x *m.Message) (uint64, bool)) Test {
+func mqttFlags(name string, bits map[string]uint64, get func(msg *m.Message) (uint64, bool)) Test {
 	return Test{
 		Names: []string{name},
 		Dirs:  Both,
 		Need:  After(m.Done),
 		Value: ValueNeeded,
 		Parse: func(value string) (func(v *View) bool, error) {
-			match, err := flagList(value, bits)
+			match, err := parseFlagList(value, bits)
 			if err != nil {
 				return nil, err
 			}
@@ -154,19 +154,19 @@ func mqtt() Protocol {
 	for i := range uint8(16) {
 		types[strings.ToLower(m.TypeName(i))] = uint64(i)
 	}
-	opening := func(name string, get func(c *m.Opening) []byte) Buffer {
-		return mqttBytes(name, m.Connect, func(x *m.Message) []byte { return get(x.Connect) })
+	connectBuffer := func(name string, get func(c *m.Opening) []byte) Buffer {
+		return mqttBytes(name, m.Connect, func(msg *m.Message) []byte { return get(msg.Connect) })
 	}
 	return Protocol{
 		App: flow.AppMQTT,
 		Buffers: []Buffer{
-			opening("mqtt.connect.clientid", func(c *m.Opening) []byte { return c.ClientID }),
-			opening("mqtt.connect.username", func(c *m.Opening) []byte { return c.Username }),
-			opening("mqtt.connect.password", func(c *m.Opening) []byte { return c.Password }),
-			opening("mqtt.connect.willtopic", func(c *m.Opening) []byte { return c.WillTopic }),
-			opening("mqtt.connect.willmessage", func(c *m.Opening) []byte { return c.WillMessage }),
-			opening("mqtt.connect.protocol_string", func(c *m.Opening) []byte { return c.Protocol }),
-			mqttBytes("mqtt.publish.message", m.Publish, func(x *m.Message) []byte { return x.Payload }),
+			connectBuffer("mqtt.connect.clientid", func(c *m.Opening) []byte { return c.ClientID }),
+			connectBuffer("mqtt.connect.username", func(c *m.Opening) []byte { return c.Username }),
+			connectBuffer("mqtt.connect.password", func(c *m.Opening) []byte { return c.Password }),
+			connectBuffer("mqtt.connect.willtopic", func(c *m.Opening) []byte { return c.WillTopic }),
+			connectBuffer("mqtt.connect.willmessage", func(c *m.Opening) []byte { return c.WillMessage }),
+			connectBuffer("mqtt.connect.protocol_string", func(c *m.Opening) []byte { return c.Protocol }),
+			mqttBytes("mqtt.publish.message", m.Publish, func(msg *m.Message) []byte { return msg.Payload }),
 			mqttTopics("mqtt.publish.topic", m.Publish),
 			mqttTopics("mqtt.subscribe.topic", m.Subscribe),
 			mqttTopics("mqtt.unsubscribe.topic", m.Unsubscribe),
@@ -185,8 +185,8 @@ func mqtt() Protocol {
 					return uint64(t.Version), true
 				},
 			},
-			mqttNumber("mqtt.type", types, func(x *m.Message) uint64 { return uint64(x.Type) }),
-			mqttNumber("mqtt.qos", nil, func(x *m.Message) uint64 { return uint64(x.QoS()) }),
+			mqttNumber("mqtt.type", types, func(msg *m.Message) uint64 { return uint64(msg.Type) }),
+			mqttNumber("mqtt.qos", nil, func(msg *m.Message) uint64 { return uint64(msg.QoS()) }),
 			{
 				Names: []string{"mqtt.reason_code", "mqtt.connack.return_code"},
 				Dirs:  Both,
@@ -196,8 +196,8 @@ func mqtt() Protocol {
 			},
 		},
 		Tests: []Test{
-			mqttFlags("mqtt.flags", map[string]uint64{"dup": 8, "retain": 1}, func(x *m.Message) (uint64, bool) {
-				return uint64(x.Flags), true
+			mqttFlags("mqtt.flags", map[string]uint64{"dup": 8, "retain": 1}, func(msg *m.Message) (uint64, bool) {
+				return uint64(msg.Flags), true
 			}),
 			mqttFlags("mqtt.connect.flags", map[string]uint64{
 				"username":      m.FlagUsername,
@@ -205,18 +205,18 @@ func mqtt() Protocol {
 				"will":          m.FlagWill,
 				"will_retain":   m.FlagWillRetain,
 				"clean_session": m.FlagCleanSession,
-			}, func(x *m.Message) (uint64, bool) {
-				if x.Connect == nil {
+			}, func(msg *m.Message) (uint64, bool) {
+				if msg.Connect == nil {
 					return 0, false
 				}
-				return uint64(x.Connect.Flags), true
+				return uint64(msg.Connect.Flags), true
 			}),
 			{
 				Names: []string{"mqtt.connack.session_present"},
 				Dirs:  Both,
 				Need:  After(m.Done),
 				Value: ValueNeeded,
-				Parse: mqttSession,
+				Parse: parseMQTTSessionPresent,
 			},
 		},
 		Events: m.Anomalies, Frames: m.Frames,
@@ -239,7 +239,7 @@ func mqttReason(v *View, i int) (uint64, bool) {
 	return 0, false
 }
 
-func mqttSession(value string) (func(v *View) bool, error) {
+func parseMQTTSessionPresent(value string) (func(v *View) bool, error) {
 	var want bool
 	switch strings.ToLower(strings.TrimSpace(value)) {
 	case "yes", "true":
@@ -253,7 +253,7 @@ func mqttSession(value string) (func(v *View) bool, error) {
 		if t == nil {
 			return false
 		}
-		x := t.First(m.Connack)
-		return x != nil && x.SessionPresent == want
+		msg := t.First(m.Connack)
+		return msg != nil && msg.SessionPresent == want
 	}, nil
 }

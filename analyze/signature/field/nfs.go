@@ -35,12 +35,12 @@ func nfs() Protocol {
 // parseNFSProcedure parses a name, or a condition on the number. Unlike in other keywords, a range includes its bounds.
 func parseNFSProcedure(value string) (func(v *View) bool, error) {
 	value = strings.ToLower(strings.TrimSpace(value))
-	if old, four, hasOld, hasFour := nfsproto.Procedure(value); hasOld || hasFour {
+	if preV4, v4, hasPreV4, hasV4 := nfsproto.Procedure(value); hasPreV4 || hasV4 {
 		return anyProcedure(func(version, n uint32) bool {
 			if version >= 4 {
-				return hasFour && n == four
+				return hasV4 && n == v4
 			}
-			return hasOld && n == old
+			return hasPreV4 && n == preV4
 		}), nil
 	}
 	c, err := number.Parse(value, 1<<32-1)

@@ -6,18 +6,18 @@ import (
 )
 
 func rfb() Protocol {
-	of := func(v *View) *rfbproto.Transaction { return v.Tx.(*rfbproto.Transaction) }
+	txOf := func(v *View) *rfbproto.Transaction { return v.Tx.(*rfbproto.Transaction) }
 	return Protocol{
 		App: flow.AppRFB,
 		Buffers: []Buffer{{
 			Names: []string{"rfb.name"}, Dirs: ToClient, Need: After(rfbproto.Done),
-			Get: func(v *View, i int, _ []byte) ([]byte, bool) { return of(v).Name, i == 0 && of(v).InitSeen },
+			Get: func(v *View, i int, _ []byte) ([]byte, bool) { return txOf(v).Name, i == 0 && txOf(v).InitSeen },
 		}},
 		Numbers: []Number{
 			{
 				Names: []string{"rfb.sectype"}, Dirs: ToServer, Need: After(rfbproto.SecurityDone), Max: 1<<32 - 1,
 				Get: func(v *View, i int) (uint64, bool) {
-					return uint64(of(v).Security), i == 0 && of(v).SecuritySeen
+					return uint64(txOf(v).Security), i == 0 && txOf(v).SecuritySeen
 				},
 			},
 			{
@@ -30,7 +30,7 @@ func rfb() Protocol {
 				},
 				Get: func(v *View, i int) (uint64, bool) {
 					// Every result without a name counts as "unknown".
-					return min(uint64(of(v).Result), 3), i == 0 && of(v).ResultSeen
+					return min(uint64(txOf(v).Result), 3), i == 0 && txOf(v).ResultSeen
 				},
 			},
 		},

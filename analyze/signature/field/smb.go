@@ -87,23 +87,23 @@ func parseSMBVersion(value string) (func(v *View) bool, error) {
 
 // parseSMBCommand reads a list of command numbers (of either version) and names.
 func parseSMBCommand(value string) (func(v *View) bool, error) {
-	var one, two [256]bool
+	var wantV1, wantV2 [256]bool
 	for _, p := range strings.Split(value, ",") {
 		p = strings.ToLower(strings.TrimSpace(p))
 		if n, err := strconv.ParseUint(p, 0, 8); err == nil {
-			one[n], two[n] = true, true
+			wantV1[n], wantV2[n] = true, true
 			continue
 		}
-		first, ok1 := smbproto.Command1(p)
-		second, ok2 := smbproto.Command2(p)
+		codeV1, ok1 := smbproto.Command1(p)
+		codeV2, ok2 := smbproto.Command2(p)
 		if !ok1 && !ok2 {
 			return nil, fmt.Errorf("%q is not an SMB command", p)
 		}
 		if ok1 {
-			one[first] = true
+			wantV1[codeV1] = true
 		}
 		if ok2 {
-			two[second] = true
+			wantV2[codeV2] = true
 		}
 	}
 	return func(v *View) bool {
@@ -112,8 +112,8 @@ func parseSMBCommand(value string) (func(v *View) bool, error) {
 			return false
 		}
 		if t.Version == 2 {
-			return two[t.Command]
+			return wantV2[t.Command]
 		}
-		return one[t.Command]
+		return wantV1[t.Command]
 	}, nil
 }

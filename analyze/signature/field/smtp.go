@@ -27,7 +27,7 @@ func smtpLines(name string, dirs Dirs, get func(t *smtpproto.Transaction) [][]by
 }
 
 func smtp() Protocol {
-	one := func(name string, need int, get func(t *smtpproto.Transaction) []byte) Buffer {
+	singleBuffer := func(name string, need int, get func(t *smtpproto.Transaction) []byte) Buffer {
 		return Buffer{
 			Names: []string{name},
 			Dirs:  ToServer,
@@ -44,8 +44,8 @@ func smtp() Protocol {
 	return Protocol{
 		App: flow.AppSMTP,
 		Buffers: append([]Buffer{
-			one("smtp.helo", smtpproto.Greeted, func(t *smtpproto.Transaction) []byte { return t.Helo }),
-			one("smtp.mail_from", smtpproto.Envelope, func(t *smtpproto.Transaction) []byte { return t.MailFrom }),
+			singleBuffer("smtp.helo", smtpproto.Greeted, func(t *smtpproto.Transaction) []byte { return t.Helo }),
+			singleBuffer("smtp.mail_from", smtpproto.Envelope, func(t *smtpproto.Transaction) []byte { return t.MailFrom }),
 			smtpLines("smtp.rcpt_to", ToServer, func(t *smtpproto.Transaction) [][]byte { return t.RcptTo }),
 		},
 			emailBuffers(ToServer, Need{smtpproto.InBody, 0}, Need{smtpproto.Done, 0}, false,

@@ -8,7 +8,7 @@ import (
 )
 
 func snmp() Protocol {
-	bytes := func(name string, get func(t *s.Transaction) []byte) Buffer {
+	buffer := func(name string, get func(t *s.Transaction) []byte) Buffer {
 		return Buffer{
 			Names: []string{name},
 			Dirs:  Both,
@@ -54,8 +54,8 @@ func snmp() Protocol {
 	return Protocol{
 		App: flow.AppSNMP,
 		Buffers: []Buffer{
-			bytes("snmp.community", func(t *s.Transaction) []byte { return t.Community }),
-			bytes("snmp.usm", func(t *s.Transaction) []byte { return t.User }),
+			buffer("snmp.community", func(t *s.Transaction) []byte { return t.Community }),
+			buffer("snmp.usm", func(t *s.Transaction) []byte { return t.User }),
 		},
 		Numbers: []Number{
 			number("snmp.version", func(t *s.Transaction) (uint8, bool) { return t.Version, t.Version != 0 }),

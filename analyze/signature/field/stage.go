@@ -47,31 +47,31 @@ func smtpStages() Stages {
 }
 
 func sshStages() Stages {
-	named := func(v *View) bool { return sshOf(v).Ident[v.Dir].Proto != nil }
+	sentBanner := func(v *View) bool { return sshOf(v).Ident[v.Dir].Proto != nil }
 	return bothSides(
-		Stage{Name: "in_progress"}, Stage{"banner_wait_eol", sshproto.BannerDone, named},
-		Stage{"banner_done", sshproto.BannerDone, named},
+		Stage{Name: "in_progress"}, Stage{"banner_wait_eol", sshproto.BannerDone, sentBanner},
+		Stage{"banner_done", sshproto.BannerDone, sentBanner},
 		Stage{"finished", sshproto.Done, func(v *View) bool { return sshOf(v).Encrypted[v.Dir] }},
 	)
 }
 
 func tlsStages() Stages {
-	hello := func(v *View) bool { return !tlsSilent(v) }
+	sentHello := func(v *View) bool { return !tlsSilent(v) }
 	encrypted := func(v *View) bool { return tlsOf(v).Encrypted[v.Dir] }
-	certified := func(v *View) bool { return !v.Tx.Complete(v.Dir) || len(tlsOf(v).Chain[v.Dir]) > 0 || encrypted(v) }
+	passedCertificate := func(v *View) bool { return !v.Tx.Complete(v.Dir) || len(tlsOf(v).Chain[v.Dir]) > 0 || encrypted(v) }
 	return Stages{
 		flow.ToServer: {
 			{Name: "client_in_progress"},
-			{"client_hello_done", tlsproto.HelloDone, hello},
-			{"client_cert_done", tlsproto.CertDone, certified},
+			{"client_hello_done", tlsproto.HelloDone, sentHello},
+			{"client_cert_done", tlsproto.CertDone, passedCertificate},
 			{"client_handshake_done", tlsproto.EncryptedPhase, encrypted},
 			{"client_finished", tlsproto.EncryptedPhase, encrypted},
 		},
 		flow.ToClient: {
 			{Name: "server_in_progress"},
-			{"server_hello", tlsproto.HelloDone, hello},
-			{"server_cert_done", tlsproto.CertDone, certified},
-			{"server_hello_done", tlsproto.HandshakeDone, certified},
+			{"server_hello", tlsproto.HelloDone, sentHello},
+			{"server_cert_done", tlsproto.CertDone, passedCertificate},
+			{"server_hello_done", tlsproto.HandshakeDone, passedCertificate},
 			{"server_handshake_done", tlsproto.EncryptedPhase, encrypted},
 			{"server_finished", tlsproto.EncryptedPhase, encrypted},
 		},

@@ -9,7 +9,7 @@ import (
 func tlcp() Protocol {
 	p := tls()
 	p.App, p.EventPrefix = flow.AppTLCP, ""
-	text := func(name string, get func(c *tlsproto.Certificate) string) Buffer {
+	encCertBuffer := func(name string, get func(c *tlsproto.Certificate) string) Buffer {
 		return Buffer{
 			Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone),
 			Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
@@ -23,8 +23,8 @@ func tlcp() Protocol {
 		}
 	}
 	p.Buffers = append(p.Buffers,
-		text("tlcp.enc_cert_subject", func(c *tlsproto.Certificate) string { return c.Subject }),
-		text("tlcp.enc_cert_serial", func(c *tlsproto.Certificate) string { return c.Serial }),
+		encCertBuffer("tlcp.enc_cert_subject", func(c *tlsproto.Certificate) string { return c.Subject }),
+		encCertBuffer("tlcp.enc_cert_serial", func(c *tlsproto.Certificate) string { return c.Serial }),
 		Buffer{
 			Names: []string{"tlcp.cipher"}, Dirs: ToClient, Need: After(tlsproto.HelloDone),
 			Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
