@@ -10,8 +10,8 @@ import (
 	"fengsui/capture/proto/dcerpc"
 )
 
-// rpcCarrier is a transaction that may hold an RPC call. Those of packages dcerpc and smb are such, and have the same
-// progress constants.
+// rpcCarrier is a transaction that may hold an RPC call. The transactions of packages dcerpc and smb implement it, and
+// share their progress constants.
 type rpcCarrier interface {
 	RPC() *dcerpc.Call // nil when there is none
 }
@@ -43,7 +43,7 @@ func DCEOrder(v *View) (little, known bool) {
 	return c.Sides[v.Dir].Little, true
 }
 
-// rpcBuffers are the buffers of calls, for dcerpc and smb.
+// rpcBuffers returns the buffer keywords for RPC calls, which the dcerpc and smb tables share.
 func rpcBuffers() []Buffer {
 	return []Buffer{{
 		Names: []string{"dcerpc.stub_data", "dce_stub_data"}, Dirs: Both, Need: After(dcerpc.Done),
@@ -57,7 +57,7 @@ func rpcBuffers() []Buffer {
 	}}
 }
 
-// rpcTests are the other keywords of calls, for dcerpc and smb.
+// rpcTests returns the other keywords for RPC calls, which the dcerpc and smb tables share.
 func rpcTests() []Test {
 	need := Need{flow.ToServer: dcerpc.Begun} // a response is matched by the values of its request
 	return []Test{
@@ -169,7 +169,7 @@ func parseOpnum(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
-// dceRPC is the table of DCE/RPC over TCP and UDP.
+// dceRPC returns the rule keywords of DCE/RPC over TCP and UDP.
 func dceRPC() Protocol {
 	return Protocol{
 		App:     flow.AppDCERPC,

@@ -7,7 +7,7 @@ import (
 	d "fengsui/capture/proto/dhcp"
 )
 
-// dhcpTime is a number taken from an option of four bytes.
+// dhcpTime defines a numeric keyword for a four-byte DHCP option. It has a single value, so only index 0 exists.
 func dhcpTime(name string, code uint8) Number {
 	return Number{
 		Names: []string{name},

@@ -14,8 +14,7 @@ func dnsBuffer(dirs Dirs, get func(m *dnsproto.Message, i int) ([]byte, bool), n
 	}
 }
 
-// questionName returns the i-th question name. Empty names are skipped: that is the root, which the EDNS pseudo-record
-// has.
+// questionName returns the i-th non-empty name of the question section. An empty name is the DNS root.
 func questionName(m *dnsproto.Message, i int) ([]byte, bool) {
 	for k := range m.Questions {
 		if name := m.Questions[k].Name; len(name) > 0 {
@@ -37,6 +36,7 @@ func queryName(m *dnsproto.Message, i int) ([]byte, bool) {
 	return questionName(m, i)
 }
 
+// recordName returns a getter for the i-th non-empty record name in one section of a message.
 func recordName(section func(m *dnsproto.Message) []dnsproto.Record) func(m *dnsproto.Message, i int) ([]byte, bool) {
 	return func(m *dnsproto.Message, i int) ([]byte, bool) {
 		records := section(m)
@@ -56,7 +56,8 @@ func answers(m *dnsproto.Message) []dnsproto.Record     { return m.Answers }
 func authorities(m *dnsproto.Message) []dnsproto.Record { return m.Authorities }
 func additionals(m *dnsproto.Message) []dnsproto.Record { return m.Additionals }
 
-// responseName walks the names of all sections of an answer.
+// responseName returns the i-th name of a response. The questions come first, then two values for each record: its name
+// and its data.
 func responseName(m *dnsproto.Message, i int) ([]byte, bool) {
 	if !m.Response {
 		return nil, false

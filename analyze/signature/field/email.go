@@ -2,7 +2,7 @@ package field
 
 import "fengsui/capture/proto/mime"
 
-// carriedMails returns the mails of a transaction: one, or several in sequence.
+// carriedMails returns the mails that a transaction carries, in order.
 type carriedMails func(v *View) []*mime.Mail
 
 // oneMail makes a list of at most one mail.
@@ -33,8 +33,9 @@ func (mails carriedMails) values(v *View, i int, get func(m *mime.Mail, k int) (
 	return nil, false
 }
 
-// emailBuffers returns the email keywords, for any protocol that carries mail. Header values are final at the progress
-// header, and values from the body at done. If multiple is set, the buffers are lists that grow with each mail.
+// emailBuffers returns the email keywords, for any protocol that carries mail. headerNeed and bodyNeed are the parser
+// progress at which values from the header and from the body are final. multiple means that a transaction may carry
+// several mails, so that the buffers are lists that grow with each mail.
 func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails carriedMails) []Buffer {
 	var ended func(*View, int) bool
 	if multiple {

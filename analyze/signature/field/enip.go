@@ -11,7 +11,7 @@ import (
 	n "fengsui/capture/proto/enip"
 )
 
-// enipPDU is the message of the view's side.
+// enipPDU returns the EtherNet/IP message sent by the view's side, or nil.
 func enipPDU(v *View) *n.PDU {
 	if t, ok := v.Tx.(*n.Transaction); ok {
 		return t.PDUs[v.Dir]
@@ -87,12 +87,13 @@ func enipBytes(name string, get func(p *n.PDU) []byte) Buffer {
 	}
 }
 
-// parseCIPService reads service[,class[,attribute]]. A service alone is found in requests and in their answers.
+// parseCIPService parses service[,class[,attribute]]. A service without a class matches both requests and responses.
 func parseCIPService(value string) (func(v *View) bool, error) {
 	parts := strings.Split(value, ",")
 	if len(parts) > 3 {
 		return nil, fmt.Errorf("want service, class and attribute at most, not %q", value)
 	}
+	// A service code has seven bits; the eighth marks a response.
 	limits := [...]uint64{math.MaxUint8 >> 1, math.MaxUint16, math.MaxUint16}
 	var want []uint32
 	for i, s := range parts {

@@ -14,7 +14,7 @@ type View struct {
 	Now time.Time // time of the packet being evaluated
 }
 
-// Dirs are the directions a value exists in.
+// Dirs is the set of directions in which a value exists.
 type Dirs uint8
 
 // Directions.
@@ -104,7 +104,7 @@ type Protocol struct {
 	// Stages are the hooks between request_started and request_complete, and between response_started and
 	// response_complete. All protocols have those four.
 	Stages Stages
-	// Silent reports that a side was never sent, although the end of its flow has marked it complete. It may be nil.
+	// Silent reports that a side has sent nothing, although the end of its flow has marked it complete. It may be nil.
 	Silent func(v *View) bool
 	// Events are the names that app-layer-event accepts after EventPrefix and a dot. They are those that the parser
 	// puts into proto.State.Anomalies.

@@ -52,7 +52,7 @@ func ftpReplies(name string, get func(r *ftpproto.Reply) []byte) Buffer {
 	}
 }
 
-// parseFTPMode reads the value of ftp.mode.
+// parseFTPMode parses the value of ftp.mode.
 func parseFTPMode(value string) (func(v *View) bool, error) {
 	var want ftpproto.Mode
 	switch strings.ToLower(value) {

@@ -8,7 +8,7 @@ import (
 	http2proto "fengsui/capture/proto/http2"
 )
 
-// httpOf gives the exchange, over HTTP/1 or a stream of HTTP/2.
+// httpOf returns the view's request and response, for HTTP/1 or for one stream of HTTP/2.
 func httpOf(v *View) *httpproto.Transaction {
 	if x, ok := v.Tx.(*httpproto.Transaction); ok {
 		return x
@@ -16,7 +16,8 @@ func httpOf(v *View) *httpproto.Transaction {
 	return &v.Tx.(*http2proto.Transaction).Transaction
 }
 
-// httpSide defines a buffer over the message of the view's side.
+// httpSide defines a single-valued buffer over the message of the view's side. need is the parser progress at which the
+// value is final.
 func httpSide(name string, dirs Dirs, need int, get func(m *httpproto.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(need),

@@ -22,7 +22,7 @@ func http2Frames(v *View) *http2proto.Frames {
 	return &t.Frames[v.Dir]
 }
 
-// http2Number makes a condition on the values of one kind of frame.
+// http2Number defines a numeric keyword over the values of one kind of frame.
 func http2Number(
 	name string,
 	limit uint64,
@@ -35,7 +35,7 @@ func http2Number(
 	}
 }
 
-// numberAt returns one of a list.
+// numberAt returns element i of list, if there is one.
 func numberAt[T uint8 | uint32 | uint64](list []T, i int) (uint64, bool) {
 	if i >= len(list) {
 		return 0, false
@@ -130,6 +130,7 @@ func withDNS(p *Protocol) {
 func parseHTTP2Settings(value string) (func(v *View) bool, error) {
 	text := strings.Trim(value, `" `)
 	at := strings.IndexAny(text, " =<>!")
+	// A name without a condition matches any value.
 	if at < 0 && text != "" {
 		text, at = text+">=0", len(text)
 	}

@@ -12,12 +12,13 @@ import (
 	k "fengsui/capture/proto/ike"
 )
 
-// ikeAttributes are the names ike.chosen_sa_attribute takes. Never written.
+// ikeAttributes are the names that ike.chosen_sa_attribute accepts. It is read-only.
 var ikeAttributes = []string{
 	"alg_enc", "alg_hash", "alg_auth", "alg_dh", "alg_prf",
 	"sa_group_type", "sa_life_type", "sa_life_duration", "sa_key_length", "sa_field_size",
 }
 
+// ikeTx returns the IKE message, or nil if it has no version or was not sent in the view's direction.
 func ikeTx(v *View) *k.Transaction {
 	t, ok := v.Tx.(*k.Transaction)
 	if !ok || t.Major == 0 || t.Only != v.Dir {
@@ -26,7 +27,7 @@ func ikeTx(v *View) *k.Transaction {
 	return t
 }
 
-// parseIKEChosenAttribute reads name=number.
+// parseIKEChosenAttribute parses the value of ike.chosen_sa_attribute, name=number.
 func parseIKEChosenAttribute(value string) (func(v *View) bool, error) {
 	name, text, ok := strings.Cut(value, "=")
 	name = strings.ToLower(strings.TrimSpace(name))

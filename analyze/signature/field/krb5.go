@@ -28,7 +28,7 @@ func krb5Name(get func(t *krb5proto.Transaction) [][]byte, names ...string) Buff
 	}
 }
 
-// krb5 is the table of Kerberos.
+// krb5 returns the rule keywords of Kerberos.
 func krb5() Protocol {
 	return Protocol{
 		App: flow.AppKRB5,

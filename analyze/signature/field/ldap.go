@@ -110,7 +110,7 @@ func ldapBuffers() []Buffer {
 	}
 }
 
-// ldap is the table of LDAP.
+// ldap returns the rule keywords of LDAP.
 func ldap() Protocol {
 	return Protocol{
 		App: flow.AppLDAP, Buffers: ldapBuffers(), Events: ldapproto.Anomalies, Frames: ldapproto.Frames,

@@ -31,9 +31,9 @@ var modbusTypes = map[string]modbusproto.Access{
 // modbusRule is a parsed modbus keyword. Nil conditions always hold.
 type modbusRule struct {
 	unit, code, sub, address, value *number.Condition
-	category                        modbusproto.Category // 0: any
+	category                        modbusproto.Category // 0 means any category
 	categoryNegated                 bool
-	access                          modbusproto.Access // all of these bits
+	access                          modbusproto.Access // the function must have all of these bits
 }
 
 // parseModbus reads the value of modbus: "unit 1-10, function 8, subfunction 4", "function !public",
@@ -130,6 +130,7 @@ func (r *modbusRule) match(t *modbusproto.Transaction) bool {
 		r.sub != nil && (!request.HasSub || !r.sub.Match(uint64(request.Subfunction))) {
 		return false
 	}
+	// The function must be in the category or, if the category is negated, outside it.
 	if r.category != 0 && (r.category&modbusproto.CategoryOf(request.Function) != 0) == r.categoryNegated {
 		return false
 	}
@@ -142,6 +143,7 @@ func (r *modbusRule) match(t *modbusproto.Transaction) bool {
 	if r.address == nil {
 		return true
 	}
+	// One of the accessed addresses must match, together with the value written to it if the rule has one.
 	span := request.Read
 	if r.access&modbusproto.Write != 0 {
 		span = request.Write

@@ -9,7 +9,7 @@ import (
 	m "fengsui/capture/proto/mqtt"
 )
 
-// mqttTx returns the exchange when the view is from the side it belongs to, nil otherwise.
+// mqttTx returns the transaction if it belongs to the view's direction, and nil otherwise.
 func mqttTx(v *View) *m.Transaction {
 	if t, ok := v.Tx.(*m.Transaction); ok && v.Dir == t.Only {
 		return t
@@ -17,7 +17,7 @@ func mqttTx(v *View) *m.Transaction {
 	return nil
 }
 
-// mqttBytes is a buffer of one value in the first message of a type.
+// mqttBytes defines a buffer for one field of the transaction's first message of a type.
 func mqttBytes(name string, kind uint8, get func(msg *m.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
@@ -38,7 +38,7 @@ func mqttBytes(name string, kind uint8, get func(msg *m.Message) []byte) Buffer 
 	}
 }
 
-// mqttTopics is a buffer of all topics of a message type.
+// mqttTopics defines a buffer for the topics of the transaction's first message of a type.
 func mqttTopics(name string, kind uint8) Buffer {
 	return Buffer{
 		Names: []string{name},
@@ -58,7 +58,7 @@ func mqttTopics(name string, kind uint8) Buffer {
 	}
 }
 
-// mqttNumber is a number that each message of the exchange has.
+// mqttNumber defines a numeric keyword with one value for each message of the transaction.
 func mqttNumber(name string, words map[string]uint64, get func(msg *m.Message) uint64) Number {
 	return Number{
 		Names: []string{name},
@@ -104,7 +104,7 @@ func parseFlagList(value string, bits map[string]uint64) (func(n uint64) bool, e
 	return func(have uint64) bool { return have&set == set && have&unset == 0 }, nil
 }
 
-// parseMaskCondition reads mask=value and mask!=value.
+// parseMaskCondition parses mask=value and mask!=value.
 func parseMaskCondition(text string) (func(n uint64) bool, error) {
 	maskText, valueText, found := strings.Cut(text, "=")
 	maskText, differs := strings.CutSuffix(maskText, "!")
@@ -223,7 +223,7 @@ func mqtt() Protocol {
 	}
 }
 
-// mqttReason gives the reason codes of all messages of the exchange, one after another.
+// mqttReason returns the i-th reason code, counting through all messages of the transaction.
 func mqttReason(v *View, i int) (uint64, bool) {
 	t := mqttTx(v)
 	if t == nil {

@@ -6,6 +6,8 @@ import (
 	m "fengsui/capture/proto/mysql"
 )
 
+// mysql returns the rule keywords of MySQL. In each Get, i is the index of the value: a transaction has one command and
+// may have many rows.
 func mysql() Protocol {
 	return Protocol{
 		App: flow.AppMySQL,

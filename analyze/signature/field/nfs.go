@@ -8,7 +8,7 @@ import (
 	nfsproto "fengsui/capture/proto/nfs"
 )
 
-// nfs is the table of NFS.
+// nfs returns the rule keywords of NFS.
 func nfs() Protocol {
 	return Protocol{
 		App: flow.AppNFS, Files: Both, Events: nfsproto.Anomalies, Frames: nfsproto.Frames,

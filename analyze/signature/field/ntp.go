@@ -5,6 +5,7 @@ import (
 	n "fengsui/capture/proto/ntp"
 )
 
+// ntp returns the rule keywords of NTP. Each has a single value, so Get fails for an index i above 0.
 func ntp() Protocol {
 	number := func(name string, words map[string]uint64, get func(t *n.Transaction) (uint8, bool)) Number {
 		return Number{

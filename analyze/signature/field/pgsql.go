@@ -6,6 +6,7 @@ import (
 	p "fengsui/capture/proto/pgsql"
 )
 
+// pgsql returns the rule keywords of PostgreSQL. The query is a single value, so Get fails for an index i above 0.
 func pgsql() Protocol {
 	return Protocol{
 		App: flow.AppPgSQL,

@@ -6,7 +6,8 @@ import (
 	pop3proto "fengsui/capture/proto/pop3"
 )
 
-// pop3 has the keywords of mails; Suricata has none of its own for POP3.
+// pop3 returns the rule keywords of POP3. They are only the general email and file keywords, since Suricata has none
+// that are specific to POP3. A transaction carries at most one mail, from the server.
 func pop3() Protocol {
 	return Protocol{
 		App: flow.AppPOP3,

@@ -1,6 +1,6 @@
 package field
 
-// Protocols lists the tables of all protocols rules can ask about.
+// Protocols returns the keyword tables of all protocols that rules can match.
 func Protocols() []Protocol {
 	list := []Protocol{
 		http(),

@@ -5,6 +5,7 @@ import (
 	rfbproto "fengsui/capture/proto/rfb"
 )
 
+// rfb returns the rule keywords of RFB, the protocol of VNC. Each has a single value, at index 0.
 func rfb() Protocol {
 	txOf := func(v *View) *rfbproto.Transaction { return v.Tx.(*rfbproto.Transaction) }
 	return Protocol{

@@ -23,7 +23,7 @@ func sipLine(get func(t *sipproto.Transaction) []byte, names ...string) Buffer {
 	}
 }
 
-// sipField makes a buffer out of the fields of a name.
+// sipField defines a buffer with one value for each header field of the given name.
 func sipField(name, field string) Buffer {
 	return Buffer{
 		Names: []string{name},

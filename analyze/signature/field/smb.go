@@ -25,7 +25,7 @@ func smbText(get func(t *smbproto.Transaction) []byte, names ...string) Buffer {
 	}
 }
 
-// smb is the table of SMB: its own keywords and those of the calls in its pipes.
+// smb returns the rule keywords of SMB, including those of the DCE/RPC calls in its named pipes.
 func smb() Protocol {
 	p := Protocol{App: flow.AppSMB, Files: Both, Events: smbproto.Anomalies, Frames: smbproto.Frames}
 	p.Buffers = append(rpcBuffers(),

@@ -7,6 +7,7 @@ import (
 	s "fengsui/capture/proto/snmp"
 )
 
+// snmp returns the rule keywords of SNMP. Each has a single value, so Get fails for an index i above 0.
 func snmp() Protocol {
 	buffer := func(name string, get func(t *s.Transaction) []byte) Buffer {
 		return Buffer{

@@ -8,8 +8,8 @@ import (
 	tlsproto "fengsui/capture/proto/tls"
 )
 
-// Stage is a point that one side of a transaction passes between its start and its end, as hooks and app-layer-state
-// name it.
+// Stage is a point that one side of a transaction passes between its start and its end. Rules refer to stages by name,
+// in hooks and in app-layer-state.
 type Stage struct {
 	Name string
 	Need int // the progress at which it is reached
@@ -58,6 +58,7 @@ func sshStages() Stages {
 func tlsStages() Stages {
 	sentHello := func(v *View) bool { return !tlsSilent(v) }
 	encrypted := func(v *View) bool { return tlsOf(v).Encrypted[v.Dir] }
+	// A side that is already complete passed the certificate stage only if it sent a chain or began to encrypt.
 	passedCertificate := func(v *View) bool { return !v.Tx.Complete(v.Dir) || len(tlsOf(v).Chain[v.Dir]) > 0 || encrypted(v) }
 	return Stages{
 		flow.ToServer: {

@@ -5,9 +5,12 @@ import (
 	tlsproto "fengsui/capture/proto/tls"
 )
 
-// tlcp is the table of TLCP: that of TLS, whose transactions it has, and the certificate of the encryption key.
+// tlcp returns the rule keywords of TLCP, the Chinese variant of TLS. TLCP shares the transactions and keywords of TLS,
+// and adds keywords for its separate encryption certificate and its cipher suite. These have a single value, so Get
+// fails for an index i above 0.
 func tlcp() Protocol {
 	p := tls()
+	// With an empty prefix, events are named after the protocol.
 	p.App, p.EventPrefix = flow.AppTLCP, ""
 	encCertBuffer := func(name string, get func(c *tlsproto.Certificate) string) Buffer {
 		return Buffer{

@@ -43,7 +43,7 @@ func leafCertificate(v *View) (*tlsproto.Certificate, bool) {
 	return &chain[0], true
 }
 
-// tlsCert makes a buffer out of a text of the leaf certificate.
+// tlsCert defines a buffer for a text field of the leaf certificate.
 func tlsCert(get func(c *tlsproto.Certificate) string, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: Both, Need: After(tlsproto.CertDone),
@@ -332,7 +332,7 @@ func tlsCertWord(name string, get func(c *tlsproto.Certificate) string) Test {
 	}
 }
 
-// dateLayouts are the precisions a date may be written in. Never written.
+// dateLayouts are the precisions in which a date may be written. It is read-only.
 var dateLayouts = []string{
 	"2006", "2006-01", "2006-01-02", "2006-01-02 15",
 	"2006-01-02T15", "2006-01-02 15:04", "2006-01-02T15:04", "2006-01-02 15:04:05", "2006-01-02T15:04:05",

@@ -63,7 +63,7 @@ func webSocket() Protocol {
 	}
 }
 
-// webSocketBits are the names of the flags. Never written.
+// webSocketBits are the names of the flags. It is read-only.
 var webSocketBits = map[string]uint64{"fin": ws.FlagFin, "comp": ws.FlagCompressed}
 
 // parseWebSocketFlags parses a list of fin and comp, each optionally negated by "!"; a condition on the number; or a
