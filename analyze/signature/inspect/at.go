@@ -7,7 +7,7 @@ type At struct {
 	Test     func(data []byte, offset int) bool
 }
 
-func (a *At) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (a *At) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	offset := 0
 	if a.Relative {
 		offset = s.offset
@@ -16,5 +16,5 @@ func (a *At) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 		s.stop = s.stop || !a.Relative
 		return false
 	}
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }

@@ -18,7 +18,7 @@ type Base64 struct {
 	Then     *Program // nil if the rule only requires that something decodes
 }
 
-func (ba *Base64) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (ba *Base64) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	data := b.Data
 	if ba.Relative {
 		data = data[min(s.offset, len(data)):]
@@ -48,7 +48,7 @@ func (ba *Base64) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 			return false
 		}
 	}
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }
 
 // AppendBase64 appends the decoded data. An incomplete last group is decoded as far as possible, except in strict mode.

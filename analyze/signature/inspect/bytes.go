@@ -140,7 +140,7 @@ type ByteTest struct {
 	Mask    uint64
 }
 
-func (t *ByteTest) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (t *ByteTest) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, _, _, ok := t.Source.read(s, b)
 	if !ok {
 		return false
@@ -163,7 +163,7 @@ func (t *ByteTest) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	default:
 		ok = value == want
 	}
-	return ok != t.Negated && p.next(at+1, s, b)
+	return ok != t.Negated && p.next(index+1, s, b)
 }
 
 // ByteJump is byte_jump.
@@ -177,7 +177,7 @@ type ByteJump struct {
 	Mask       uint64
 }
 
-func (j *ByteJump) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (j *ByteJump) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, start, used, ok := j.Source.read(s, b)
 	if !ok {
 		return false
@@ -201,7 +201,7 @@ func (j *ByteJump) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 		return false
 	}
 	s.offset = int(to)
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }
 
 // ByteExtract is byte_extract.
@@ -212,7 +212,7 @@ type ByteExtract struct {
 	Align      uint64 // 0, 2 or 4
 }
 
-func (e *ByteExtract) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (e *ByteExtract) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, start, used, ok := e.Source.read(s, b)
 	if !ok {
 		return false
@@ -223,7 +223,7 @@ func (e *ByteExtract) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	}
 	s.Values[e.Into] = value
 	s.offset = start + used
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }
 
 // ByteMath is byte_math.
@@ -235,7 +235,7 @@ type ByteMath struct {
 	Into   Var
 }
 
-func (m *ByteMath) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (m *ByteMath) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, start, used, ok := m.Source.read(s, b)
 	if !ok {
 		return false
@@ -260,5 +260,5 @@ func (m *ByteMath) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	}
 	s.Values[m.Into] = mask(value, m.Mask)
 	s.offset = start + used
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }

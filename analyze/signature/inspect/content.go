@@ -23,7 +23,7 @@ func (c *Content) Relative() bool { return c.HasDistance || c.HasWithin }
 func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bool) {
 	size := int64(len(b.Data))
 	to = size
-	start := int64(min(b.Start, 1<<40))
+	streamStart := int64(min(b.Start, 1<<40))
 	if c.Relative() {
 		from = int64(base)
 		var distance int64
@@ -46,11 +46,11 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 	} else {
 		if c.HasDepth {
 			to = c.Depth.value(s)
-			if start > 0 {
-				if to <= start {
+			if streamStart > 0 {
+				if to <= streamStart {
 					return 0, 0, false
 				}
-				to -= start
+				to -= streamStart
 			}
 		}
 		if c.HasOffset {
@@ -66,14 +66,14 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 	return from, to, from <= to && to > 0
 }
 
-func (c *Content) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	base := s.offset
 	from, to, ok := c.window(s, b, base)
 	if c.EndsWith && to < int64(len(b.Data)) {
 		ok = false
 	}
 	if !ok {
-		return c.onNotFound(p, at, s, b)
+		return c.onNotFound(p, index, s, b)
 	}
 	first := true
 	for {
@@ -83,7 +83,7 @@ func (c *Content) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 		}
 		if found < 0 {
 			if first {
-				return c.onNotFound(p, at, s, b)
+				return c.onNotFound(p, index, s, b)
 			}
 			return false
 		}
@@ -94,10 +94,10 @@ func (c *Content) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 		first = false
 		start := from + int64(found)
 		s.offset = int(start) + len(c.Pattern)
-		if p.next(at+1, s, b) {
+		if p.next(index+1, s, b) {
 			return true
 		}
-		if s.stop || !c.hasDependent || c.EndsWith || p.failsFromLaterStarts(at+1) {
+		if s.stop || !c.hasDependent || c.EndsWith || p.failsFromLaterStarts(index+1) {
 			return false
 		}
 		from = start + 1
@@ -119,9 +119,9 @@ func (c *Content) bytesScanned(found, size int) int {
 }
 
 // onNotFound continues or fails the program when the pattern is absent.
-func (c *Content) onNotFound(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (c *Content) onNotFound(p *Program, index int, s *Scratch, b *Buffer) bool {
 	if c.Negated {
-		return p.next(at+1, s, b)
+		return p.next(index+1, s, b)
 	}
 	s.stop = s.stop || !c.Relative()
 	return false

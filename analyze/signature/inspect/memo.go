@@ -60,8 +60,8 @@ const (
 )
 
 // failsFromLaterStarts reports whether a keyword that has failed once also fails from every later start.
-func (p *Program) failsFromLaterStarts(at int) bool {
-	return at < len(p.memoKinds) && p.memoKinds[at] == memoLaterStarts
+func (p *Program) failsFromLaterStarts(index int) bool {
+	return index < len(p.memoKinds) && p.memoKinds[index] == memoLaterStarts
 }
 
 // failureMemo records the failed attempts of the programs that a Scratch runs. One program may run inside another.
@@ -94,37 +94,37 @@ func (m *failureMemo) end(run, base int) {
 	m.run, m.base = run, base
 }
 
-// entry returns the key of a start and its slot in table.
-func (m *failureMemo) entry(at, offset int) (key uint64, slot int) {
-	key = uint64(m.run)<<42 | uint64(at)<<32 | uint64(uint32(offset))
+// keyAndSlot returns the key of a start and its slot in table.
+func (m *failureMemo) keyAndSlot(index, offset int) (key uint64, slot int) {
+	key = uint64(m.run)<<42 | uint64(index)<<32 | uint64(uint32(offset))
 	return key, int(key * 0x9E3779B97F4A7C15 >> 52)
 }
 
 // isKnownFailure reports whether a keyword is known to fail from s.offset.
-func (s *Scratch) isKnownFailure(m memoKind, at int) bool {
+func (s *Scratch) isKnownFailure(m memoKind, index int) bool {
 	if m != memoSameStart {
-		return s.offset >= int(s.memo.failsFrom[s.memo.base+at])
+		return s.offset >= int(s.memo.failsFrom[s.memo.base+index])
 	}
 	if s.steps < memoAfterSteps || s.memo.table == nil {
 		return false
 	}
-	key, slot := s.memo.entry(at, s.offset)
+	key, slot := s.memo.keyAndSlot(index, s.offset)
 	return s.memo.table[slot] == key
 }
 
 // recordFailure records that a keyword failed from a start.
-func (s *Scratch) recordFailure(m memoKind, at, offset int) {
+func (s *Scratch) recordFailure(m memoKind, index, offset int) {
 	switch {
 	case m == memoAnyStart:
 		s.stop = true
 	case m == memoLaterStarts:
-		from := &s.memo.failsFrom[s.memo.base+at]
+		from := &s.memo.failsFrom[s.memo.base+index]
 		*from = min(*from, int32(offset))
 	case s.steps >= memoAfterSteps:
 		if s.memo.table == nil {
 			s.memo.table = make([]uint64, memoTableSize)
 		}
-		key, slot := s.memo.entry(at, offset)
+		key, slot := s.memo.keyAndSlot(index, offset)
 		s.memo.table[slot] = key
 	}
 }

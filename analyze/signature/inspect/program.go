@@ -76,7 +76,7 @@ type Buffer struct {
 // Step is one keyword of a program.
 type Step interface {
 	// match tries the keyword at s.offset and then the rest of the program.
-	match(p *Program, at int, s *Scratch, b *Buffer) bool
+	match(p *Program, index int, s *Scratch, b *Buffer) bool
 }
 
 // Program is a list of keywords, ready to be tried.
@@ -170,24 +170,24 @@ func (p *Program) run(s *Scratch, b *Buffer) bool {
 }
 
 // next runs the program from the keyword with index at.
-func (p *Program) next(at int, s *Scratch, b *Buffer) bool {
-	if at == len(p.steps) {
+func (p *Program) next(index int, s *Scratch, b *Buffer) bool {
+	if index == len(p.steps) {
 		return true
 	}
 	if !s.spend(1) {
 		return false
 	}
-	m, offset := p.memoKinds[at], s.offset
+	m, offset := p.memoKinds[index], s.offset
 	if m == memoNone {
-		return p.steps[at].match(p, at, s, b)
+		return p.steps[index].match(p, index, s, b)
 	}
-	if s.isKnownFailure(m, at) {
+	if s.isKnownFailure(m, index) {
 		return false
 	}
-	if p.steps[at].match(p, at, s, b) {
+	if p.steps[index].match(p, index, s, b) {
 		return true
 	}
-	s.recordFailure(m, at, offset)
+	s.recordFailure(m, index, offset)
 	return false
 }
 
@@ -210,12 +210,12 @@ type Check struct {
 	Test func(data []byte) bool
 }
 
-func (c *Check) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (c *Check) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	if !c.Test(b.Data) {
 		s.stop = true
 		return false
 	}
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }
 
 // DataAt is isdataat.
@@ -225,7 +225,7 @@ type DataAt struct {
 	Negated  bool
 }
 
-func (d *DataAt) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (d *DataAt) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	offset := d.Offset.value(s)
 	var has bool
 	if d.Relative {
@@ -237,7 +237,7 @@ func (d *DataAt) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 		s.stop = s.stop || !d.Relative
 		return false
 	}
-	return p.next(at+1, s, b)
+	return p.next(index+1, s, b)
 }
 
 // Regex is pcre.
@@ -250,7 +250,7 @@ type Regex struct {
 	followed     bool // a relative keyword comes later, so the match position matters
 }
 
-func (r *Regex) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (r *Regex) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	base := 0
 	if r.Relative {
 		base = s.offset
@@ -264,7 +264,7 @@ func (r *Regex) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 			s.stop = s.stop || !r.Relative && !r.Negated
 			return false
 		}
-		return p.next(at+1, s, b)
+		return p.next(index+1, s, b)
 	}
 	for from := 0; ; {
 		start, end, ok := r.Expr.Find(&s.Regex, subject, from)
@@ -273,7 +273,7 @@ func (r *Regex) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 			return false
 		}
 		s.offset = base + end
-		if p.next(at+1, s, b) {
+		if p.next(index+1, s, b) {
 			r.capture(s, subject, start)
 			return true
 		}

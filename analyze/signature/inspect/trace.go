@@ -35,9 +35,9 @@ type recorder struct {
 
 // traceState collects the data of the recorders.
 type traceState struct {
-	path  []int // start offset of each keyword in the current attempt
-	best  []int // the same, for the attempt that got furthest
-	value [][VarsMax]uint64
+	path      []int // start offset of each keyword in the current attempt
+	best      []int // the same, for the attempt that got furthest
+	variables [][VarsMax]uint64
 }
 
 // match implements Step: it notes how far the search has come, then lets the keyword do its work.
@@ -46,7 +46,7 @@ func (r *recorder) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	t.path = append(t.path[:r.at], s.offset)
 	if len(t.path) > len(t.best) {
 		t.best = append(t.best[:0], t.path...)
-		t.value = append(t.value, s.Values)
+		t.variables = append(t.variables, s.Values)
 	}
 	return r.inner.match(p, at, s, b)
 }
@@ -59,14 +59,14 @@ func (endStep) match(p *Program, at int, s *Scratch, b *Buffer) bool { return p.
 // Trace runs the program as Match does, and explains the result. It is slow and allocates, but adds no cost to Match.
 func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 	run := &traceState{}
-	q := &Program{}
+	traced := &Program{}
 	for i, step := range p.steps {
-		q.steps = append(q.steps, &recorder{inner: step, at: i, run: run})
+		traced.steps = append(traced.steps, &recorder{inner: step, at: i, run: run})
 	}
-	q.steps = append(q.steps, &recorder{inner: endStep{}, at: len(p.steps), run: run})
-	q.memoKinds = make([]memoKind, len(q.steps)) // no memoization, so that every attempt is recorded
+	traced.steps = append(traced.steps, &recorder{inner: endStep{}, at: len(p.steps), run: run})
+	traced.memoKinds = make([]memoKind, len(traced.steps)) // no memoization, so that every attempt is recorded
 	before := s.Exceeds
-	t := Trace{Matched: q.Match(s, b), Near: Span{-1, -1}}
+	t := Trace{Matched: traced.Match(s, b), Near: Span{-1, -1}}
 	t.Cut = s.Exceeds > before
 	t.Reached = max(len(run.best)-1, 0)
 	for i := range t.Reached {
@@ -75,8 +75,8 @@ func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 	if t.Matched || t.Reached >= len(p.steps) {
 		return t
 	}
-	if n := t.Reached; n < len(run.value) {
-		s.Values = run.value[n]
+	if n := t.Reached; n < len(run.variables) {
+		s.Values = run.variables[n]
 	}
 	if n := len(run.best); n > 0 {
 		s.offset = run.best[n-1]
