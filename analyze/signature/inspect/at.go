@@ -13,6 +13,7 @@ func (a *At) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		offset = s.offset
 	}
 	if !a.Test(b.Data, offset) {
+		// Backtracking cannot change the result of an absolute test, so end the search.
 		s.stop = s.stop || !a.Relative
 		return false
 	}

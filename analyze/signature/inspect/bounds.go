@@ -12,6 +12,7 @@ func (p *Program) Placed() bool {
 		var relative bool
 		switch t := step.(type) {
 		case *Content:
+			// A content without any position modifier may match anywhere, so it is skipped.
 			relative = !t.HasDepth && !t.HasOffset
 			if relative && !t.Relative() {
 				continue
@@ -53,6 +54,7 @@ func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
 			}
 			low = lo + int64(len(t.Pattern))
 			high = hi
+		// These keywords do not move the match position.
 		case *DataAt, *ByteTest, *Check:
 		case *Regex:
 			if !t.Negated {
@@ -87,7 +89,7 @@ func (c *Content) area(low, high int64) (from, to int64) {
 		distance = c.Distance.Plain
 	}
 	from = max(low+distance, 0)
-	// otherwise there may be no end; see window
+	// If the end could be negative, there is no upper bound: Content.window treats such an end as no limit.
 	if c.HasWithin && high < unbounded && low+c.Within.Plain+distance >= 0 {
 		to = high + c.Within.Plain + distance
 	}

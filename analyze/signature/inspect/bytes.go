@@ -14,8 +14,8 @@ type Source struct {
 	Offset   Number
 	Relative bool
 	Little   bool
-	DCE      bool // the byte order is that of Scratch.Little
-	Text     bool // digits, in Base; 0 means by prefix as strtoull does
+	DCE      bool // use the DCE/RPC call's byte order, from Scratch.Little
+	Text     bool // the number is written as digits in Base; base 0 is detected from the prefix, as in strtoull
 	Base     int
 }
 
@@ -29,7 +29,7 @@ func (so *Source) read(s *Scratch, b *Buffer) (value uint64, at, used int, ok bo
 	if start < 0 || n < 0 || n > textBytesMax || start+n > int64(len(b.Data)) {
 		return 0, 0, 0, false
 	}
-	if n == 0 && so.Text { // as many digits as there are
+	if n == 0 && so.Text { // Zero bytes means as many digits as there are.
 		n = min(textBytesMax, int64(len(b.Data))-start)
 	}
 	data := b.Data[start : start+n]
@@ -91,6 +91,7 @@ func parseText(data []byte, base int) (value uint64, used int) {
 	return value, i
 }
 
+// digitValue returns the value of a digit in bases up to 36, or 99, which exceeds every base, for any other byte.
 func digitValue(c byte) int {
 	switch {
 	case c >= '0' && c <= '9':
@@ -188,6 +189,7 @@ func (j *ByteJump) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	}
 	to := int64(value) + j.PostOffset.value(s)
 	switch {
+	// The target is already relative to the start of the buffer.
 	case j.FromStart:
 	case j.FromEnd:
 		to += int64(len(b.Data))

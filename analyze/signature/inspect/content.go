@@ -13,13 +13,16 @@ type Content struct {
 	HasOffset, HasDepth, HasDistance, HasWithin bool
 	Offset, Depth, Distance, Within             Number
 
+	// hasDependent is set if a later relative keyword depends on this match, so that other occurrences are worth
+	// trying.
 	hasDependent bool
 }
 
 // Relative reports whether the content starts where the last match ended.
 func (c *Content) Relative() bool { return c.HasDistance || c.HasWithin }
 
-// window returns the range of the buffer that must contain the pattern. ok is false if the range is empty.
+// window returns the range of the buffer that must contain the pattern. base is where the previous match ended. ok is
+// false if the range is empty.
 func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bool) {
 	size := int64(len(b.Data))
 	to = size
@@ -46,6 +49,7 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 	} else {
 		if c.HasDepth {
 			to = c.Depth.value(s)
+			// Depth counts from the start of the stream, which lies before this buffer.
 			if streamStart > 0 {
 				if to <= streamStart {
 					return 0, 0, false
@@ -66,6 +70,8 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 	return from, to, from <= to && to > 0
 }
 
+// match tries each occurrence of the pattern in its window until the rest of the program matches. Setting s.stop ends
+// the whole search, because backtracking cannot help an absolute keyword that has failed.
 func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	base := s.offset
 	from, to, ok := c.window(s, b, base)

@@ -22,6 +22,7 @@ func memoKinds(steps []Step) []memoKind {
 			list[i] = memoKindOf(step)
 		}
 		switch step.(type) {
+		// Keywords after this one keep memoNone.
 		case *ByteExtract, *ByteMath:
 			return list // later keywords may depend on the variable that it writes
 		}
@@ -94,7 +95,8 @@ func (m *failureMemo) end(run, base int) {
 	m.run, m.base = run, base
 }
 
-// keyAndSlot returns the key of a start and its slot in table.
+// keyAndSlot returns the key of a failed attempt and its slot in table. The key packs the run (22 bits), the keyword's
+// index (10 bits) and the start offset (32 bits). The slot is the top 12 bits of a multiplicative hash.
 func (m *failureMemo) keyAndSlot(index, offset int) (key uint64, slot int) {
 	key = uint64(m.run)<<42 | uint64(index)<<32 | uint64(uint32(offset))
 	return key, int(key * 0x9E3779B97F4A7C15 >> 52)

@@ -49,12 +49,12 @@ type Scratch struct {
 	Little   bool              // byte order of the current DCE/RPC call
 	Captured map[uint32][]byte // by Group.Name; cleared by StartRule
 	decoded  []byte
-	inner    Buffer // of decoded
+	inner    Buffer // wraps decoded
 
 	offset     int // where relative keywords start
 	steps      int
-	limit      int  // of steps
-	stop       bool // an independent keyword failed
+	limit      int  // maximum value of steps for the current buffer
+	stop       bool // ends the search, because backtracking cannot help
 	overBudget bool // the step limit was exceeded
 	memo       failureMemo
 	length     int // of the outer buffer
@@ -240,7 +240,7 @@ func (d *DataAt) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	return p.next(index+1, s, b)
 }
 
-// Regex is pcre.
+// Regex is the pcre keyword.
 type Regex struct {
 	Expr         *pcre.Regex
 	Relative     bool // starts where the last match ended
@@ -259,6 +259,7 @@ func (r *Regex) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		return false
 	}
 	subject := b.Data[base:]
+	// The position of the match is not needed, so the cheaper Match is enough.
 	if r.Negated || !r.followed && r.Groups == nil {
 		if r.Expr.Match(&s.Regex, subject) == r.Negated {
 			s.stop = s.stop || !r.Relative && !r.Negated

@@ -19,7 +19,7 @@ type Trace struct {
 	Failed string
 	// Near is the position that Failed refers to, if there is one. Otherwise From is negative.
 	Near Span
-	// Cut reports that the search was abandoned after stepsMax.
+	// Cut reports that the search was abandoned because it exceeded the step limit.
 	Cut bool
 }
 
@@ -35,8 +35,9 @@ type recorder struct {
 
 // traceState collects the data of the recorders.
 type traceState struct {
-	path      []int // start offset of each keyword in the current attempt
-	best      []int // the same, for the attempt that got furthest
+	path []int // start offset of each keyword in the current attempt
+	best []int // the same, for the attempt that got furthest
+	// variables holds the rule's variables at the time when each keyword was first reached.
 	variables [][VarsMax]uint64
 }
 
