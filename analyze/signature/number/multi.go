@@ -23,7 +23,7 @@ const (
 // Multi is a condition on a list of numbers.
 type Multi struct {
 	value    Condition
-	which    selector
+	selector selector
 	count    Condition // for matchCount and totalCount
 	position int       // for atIndex; a negative one counts from the end
 
@@ -41,7 +41,7 @@ func ParseMulti(text string, limit uint64, names, bitNames map[string]uint64) (m
 		}
 	}
 	if rest, ok := strings.CutPrefix(text, "count"); ok {
-		m.which = totalCount
+		m.selector = totalCount
 		m.count, err = Parse(rest, 1<<32-1)
 		return m, err
 	}
@@ -54,39 +54,39 @@ func ParseMulti(text string, limit uint64, names, bitNames map[string]uint64) (m
 		return m, err
 	}
 	if len(parts) > 1 {
-		if err = m.index(strings.TrimSpace(parts[1])); err != nil {
+		if err = m.parseSelector(strings.TrimSpace(parts[1])); err != nil {
 			return m, err
 		}
 	}
 	if len(parts) > 2 {
-		err = m.slice(strings.TrimSpace(parts[2]))
+		err = m.parseSlice(strings.TrimSpace(parts[2]))
 	}
 	return m, err
 }
 
-func (m *Multi) index(word string) (err error) {
+func (m *Multi) parseSelector(word string) (err error) {
 	switch word {
 	case "any":
 		return nil
 	case "all", "all1":
-		m.which = allOf
+		m.selector = allOf
 		return nil
 	case "all_or_absent":
-		m.which = allOrAbsent
+		m.selector = allOrAbsent
 		return nil
 	case "or_absent":
-		m.which = anyOrAbsent
+		m.selector = anyOrAbsent
 		return nil
 	}
 	if rest, ok := strings.CutPrefix(word, "nb"); ok {
-		m.which = matchCount
+		m.selector = matchCount
 		m.count, err = Parse(rest, 1<<32-1)
 		return err
 	}
-	m.which = atIndex
+	m.selector = atIndex
 	for _, prefix := range []string{"oob_or ", "or_out_of_bounds "} {
 		if rest, ok := strings.CutPrefix(word, prefix); ok {
-			m.which = atIndexOrAbsent
+			m.selector = atIndexOrAbsent
 			word = strings.TrimSpace(rest)
 		}
 	}
@@ -97,7 +97,7 @@ func (m *Multi) index(word string) (err error) {
 	return nil
 }
 
-func (m *Multi) slice(text string) (err error) {
+func (m *Multi) parseSlice(text string) (err error) {
 	from, to, ok := strings.Cut(text, ":")
 	if ok {
 		m.low, err = strconv.Atoi(from)
@@ -113,15 +113,15 @@ func (m *Multi) slice(text string) (err error) {
 }
 
 // Waits reports whether the condition can only be evaluated when all values are known.
-func (m *Multi) Waits() bool { return m.which != anyOf || m.sliced }
+func (m *Multi) Waits() bool { return m.selector != anyOf || m.sliced }
 
 // Value returns the condition on each value. It alone decides, unless Waits is true.
 func (m *Multi) Value() Condition { return m.value }
 
 // Absent reports whether the condition may hold for an empty list.
 func (m *Multi) Absent() bool {
-	return m.which == allOrAbsent || m.which == anyOrAbsent || m.which == atIndexOrAbsent ||
-		m.which >= matchCount && m.count.Match(0)
+	return m.selector == allOrAbsent || m.selector == anyOrAbsent || m.selector == atIndexOrAbsent ||
+		m.selector >= matchCount && m.count.Match(0)
 }
 
 // valuesMax bounds the values looked at.
@@ -171,7 +171,7 @@ func (m *Multi) bounds(total int) (from, to int) {
 }
 
 func (m *Multi) matchRange(get func(i int) (uint64, bool), from, to int) bool {
-	switch m.which {
+	switch m.selector {
 	case totalCount:
 		return m.count.Match(uint64(to - from))
 	case atIndex, atIndexOrAbsent:
@@ -180,7 +180,7 @@ func (m *Multi) matchRange(get func(i int) (uint64, bool), from, to int) bool {
 			at = to + m.position
 		}
 		if at < from || at >= to {
-			return m.which == atIndexOrAbsent
+			return m.selector == atIndexOrAbsent
 		}
 		n, _ := get(at)
 		return m.value.Match(n)
@@ -191,7 +191,7 @@ func (m *Multi) matchRange(get func(i int) (uint64, bool), from, to int) bool {
 			met++
 		}
 	}
-	switch m.which {
+	switch m.selector {
 	case allOf:
 		return to > from && met == to-from
 	case allOrAbsent:
