@@ -30,7 +30,7 @@ const (
 // Condition is one test of an unsigned number.
 type Condition struct {
 	mode   mode
-	lo, hi uint64 // masked: the value and the mask
+	lo, hi uint64 // the operand in lo, or the ends of a range; for masked and notMasked, lo is the value and hi the mask
 	closed uint64 // 1 if a range includes its ends
 }
 
