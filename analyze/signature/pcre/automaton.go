@@ -20,8 +20,8 @@ const (
 	statesMax = 2000 // per automaton, before it is reset
 	// cellsMax bounds the tables of all automata of a Scratch: 4 bytes each.
 	cellsMax = 4 << 20
-	// restartsMax is how many unprofitable resets an automaton may have before it is abandoned.
-	restartsMax = 4
+	// wastedResetsMax is how many unprofitable resets an automaton may have before it is abandoned.
+	wastedResetsMax = 4
 	// bytesPerState is how many bytes must be read for each state built, for a reset to count as profitable.
 	bytesPerState = 16
 
@@ -31,24 +31,24 @@ const (
 )
 
 type automaton struct {
-	prog        *program
-	stride      int
-	table       []int32 // at state*stride + class: the next state times stride, or one of the cell constants
-	sets        [][]uint16
-	before      []uint8
-	byKey       map[string]int32
-	startStates [4]int32 // start state plus one, by kind of previous byte; 0 if not built yet
-	read        int      // bytes read since the last reset
-	resets      int
-	restarts    int
-	closure     []uint16
-	mark        []uint32
-	round       uint32
-	key         []byte
+	prog         *program
+	stride       int
+	table        []int32 // at state*stride + class: the next state times stride, or one of the cell constants
+	sets         [][]uint16
+	before       []uint8
+	byKey        map[string]int32
+	startStates  [4]int32 // start state plus one, by kind of previous byte; 0 if not built yet
+	read         int      // bytes read since the last reset
+	resets       int
+	wastedResets int
+	closure      []uint16
+	mark         []uint32
+	round        uint32
+	key          []byte
 }
 
 func newAutomaton(p *program) *automaton {
-	return &automaton{prog: p, stride: p.count + 1, byKey: map[string]int32{}, mark: make([]uint32, len(p.code))}
+	return &automaton{prog: p, stride: p.classCount + 1, byKey: map[string]int32{}, mark: make([]uint32, len(p.code))}
 }
 
 // verdict is the result of running an automaton.
@@ -84,9 +84,9 @@ func (a *automaton) run(s *Scratch, subject []byte, from int) (v verdict, read i
 		}
 		at = next
 	}
-	end := table[int(at)+a.prog.count]
+	end := table[int(at)+a.prog.classCount]
 	if end == cellUnknown {
-		end = a.step(s, at, a.prog.count, 0)
+		end = a.step(s, at, a.prog.classCount, 0)
 	}
 	return verdictOf(end), len(rest)
 }
@@ -136,7 +136,7 @@ func isWord(c byte) bool {
 // if the automaton has been abandoned.
 func (a *automaton) step(s *Scratch, at int32, class int, c byte) int32 {
 	number := int(at) / a.stride
-	end := class == a.prog.count
+	end := class == a.prog.classCount
 	if a.epsilonClosure(a.sets[number], a.before[number], end, c) {
 		a.table[int(at)+class] = cellMatch
 		return cellMatch
@@ -158,9 +158,9 @@ func (a *automaton) step(s *Scratch, at int32, class int, c byte) int32 {
 		a.table[int(at)+class] = cellDead
 		return cellDead
 	}
-	age := a.resets
+	resetsBefore := a.resets
 	to := a.state(s, next, a.kindOf(c))
-	if to >= 0 && a.resets == age { // the tables were not reset in between
+	if to >= 0 && a.resets == resetsBefore { // the tables were not reset in between
 		a.table[int(at)+class] = to
 	}
 	return to
@@ -250,7 +250,7 @@ func (a *automaton) state(s *Scratch, set []uint16, before uint8) int32 {
 // resetStates drops all states. It returns false if the automaton builds too many to be worth its memory.
 func (a *automaton) resetStates(s *Scratch) bool {
 	if a.read < bytesPerState*len(a.sets) {
-		a.restarts++
+		a.wastedResets++
 	}
 	a.resets++
 	s.cells -= len(a.table)
@@ -260,5 +260,5 @@ func (a *automaton) resetStates(s *Scratch) bool {
 	a.startStates = [4]int32{}
 	a.read = 0
 	clear(a.byKey)
-	return a.restarts <= restartsMax && s.cells+a.stride <= cellsMax
+	return a.wastedResets <= wastedResetsMax && s.cells+a.stride <= cellsMax
 }

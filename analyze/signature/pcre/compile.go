@@ -67,18 +67,18 @@ func (c *compiler) fail(reason string) int32 {
 	return 0
 }
 
-func (c *compiler) add(o command) int32 {
+func (c *compiler) add(cmd command) int32 {
 	if len(c.list) >= commandsMax {
 		return c.fail("counted repeats make the expression too large")
 	}
-	c.list = append(c.list, o)
+	c.list = append(c.list, cmd)
 	return int32(len(c.list) - 1)
 }
 
 // addLinear adds a command with a single successor.
-func (c *compiler) addLinear(o command, next int32) int32 {
-	o.x, o.y = next, noPos
-	return c.add(o)
+func (c *compiler) addLinear(cmd command, next int32) int32 {
+	cmd.x, cmd.y = next, noPos
+	return c.add(cmd)
 }
 
 func (c *compiler) fork(x, y int32) int32 { return c.add(command{do: doFork, x: x, y: y}) }
@@ -116,11 +116,11 @@ func (c *compiler) build(n *node, next int32) int32 {
 	case kindLook:
 		return c.look(n, next, noPos)
 	case kindBackref:
-		o := command{do: doBackref, n: c.group(n.index)}
+		cmd := command{do: doBackref, n: c.group(n.index)}
 		if n.fold {
-			o.low = 1
+			cmd.low = 1
 		}
-		return c.addLinear(o, next)
+		return c.addLinear(cmd, next)
 	case kindConditional:
 		yes := c.build(n.subs[0], next)
 		no := c.build(n.subs[1], next)
@@ -254,17 +254,17 @@ func (c *compiler) choice(form repeatForm, iteration, out int32) int32 {
 }
 
 // loop compiles an unbounded repeat. If once is set, it begins with an iteration instead of the choice.
-func (c *compiler) loop(n *node, next int32, empty, once bool) int32 {
+func (c *compiler) loop(n *node, next int32, mayBeEmpty, atLeastOnce bool) int32 {
 	choice := c.choice(n.form, noPos, next)
 	back := choice
 	register := int32(c.registers)
-	if empty { // PCRE leaves the loop after an empty iteration
+	if mayBeEmpty { // PCRE leaves the loop after an empty iteration
 		c.registers++
 		c.loopRegisters = append(c.loopRegisters, register)
 		back = c.add(command{do: doLoopCheck, n: register, x: choice, y: next})
 	}
 	iteration := c.build(n.subs[0], back)
-	if empty {
+	if mayBeEmpty {
 		iteration = c.addLinear(command{do: doSave, n: register}, iteration)
 	}
 	if c.err != nil {
@@ -275,7 +275,7 @@ func (c *compiler) loop(n *node, next int32, empty, once bool) int32 {
 	} else {
 		c.list[choice].x = iteration
 	}
-	if once {
+	if atLeastOnce {
 		return iteration
 	}
 	return choice

@@ -27,13 +27,13 @@ func (p *parser) group() (*node, error) {
 	case p.consume(">"):
 		return p.closeGroup(&node{kind: kindAtomic})
 	case p.consume("="):
-		return p.look(&node{kind: kindLook})
+		return p.lookAround(&node{kind: kindLook})
 	case p.consume("!"):
-		return p.look(&node{kind: kindLook, negated: true})
+		return p.lookAround(&node{kind: kindLook, negated: true})
 	case p.consume("<="):
-		return p.look(&node{kind: kindLook, behind: true})
+		return p.lookAround(&node{kind: kindLook, behind: true})
 	case p.consume("<!"):
-		return p.look(&node{kind: kindLook, behind: true, negated: true})
+		return p.lookAround(&node{kind: kindLook, behind: true, negated: true})
 	case p.consume("P<"), p.consume("<"):
 		return p.named('>')
 	case p.consume("'"):
@@ -66,7 +66,7 @@ func (p *parser) closeGroup(g *node) (*node, error) {
 	return g, nil
 }
 
-func (p *parser) look(g *node) (*node, error) {
+func (p *parser) lookAround(g *node) (*node, error) {
 	p.looks++
 	defer func() { p.looks-- }()
 	return p.closeGroup(g)
@@ -165,7 +165,7 @@ func (p *parser) backrefName(name string) (*node, error) {
 
 // flagGroup parses (?i) and (?i-s:...). Settings last to the end of the enclosing group.
 func (p *parser) flagGroup() (*node, error) {
-	on, set := true, p.opt
+	on, opt := true, p.opt
 	for p.more() {
 		c := p.text[p.at]
 		p.at++
@@ -173,21 +173,21 @@ func (p *parser) flagGroup() (*node, error) {
 		case '-':
 			on = false
 		case 'i':
-			set.Caseless = on
+			opt.Caseless = on
 		case 'm':
-			set.Multiline = on
+			opt.Multiline = on
 		case 's':
-			set.DotAll = on
+			opt.DotAll = on
 		case 'x':
-			set.Extended = on
+			opt.Extended = on
 		case 'U':
-			set.Ungreedy = on
+			opt.Ungreedy = on
 		case ')':
-			p.opt = set
+			p.opt = opt
 			return nil, nil
 		case ':':
 			saved := p.opt
-			p.opt = set
+			p.opt = opt
 			n, err := p.closeGroup(&node{kind: kindGroup})
 			p.opt = saved
 			return n, err

@@ -10,42 +10,42 @@ type firstSet struct {
 // link analyses the code: the first set of each command, the joins, and the commands that depend on captured groups.
 func (c *compiler) link() {
 	for i := range c.list {
-		o := &c.list[i]
-		o.contextual = o.do == doBackref || o.do == doIfGroup || o.do == doBehindEnd
-		c.addEdge(o.x)
-		c.addEdge(o.y)
-		if o.do == doSpan || o.do == doAtomic { // these reach their successor from many positions
-			c.addEdge(o.x)
+		cmd := &c.list[i]
+		cmd.contextual = cmd.do == doBackref || cmd.do == doIfGroup || cmd.do == doBehindEnd
+		c.addEdge(cmd.x)
+		c.addEdge(cmd.y)
+		if cmd.do == doSpan || cmd.do == doAtomic { // these reach their successor from many positions
+			c.addEdge(cmd.x)
 		}
 	}
-	look := make([]firstSet, len(c.list))
+	firstSets := make([]firstSet, len(c.list))
 	for changed := true; changed; { // code is emitted back to front, so only loops need a second pass
 		changed = false
 		for i := range c.list {
-			o := &c.list[i]
-			if now := c.firstSetOf(look, o); now != look[i] {
-				look[i], changed = now, true
+			cmd := &c.list[i]
+			if now := c.firstSetOf(firstSets, cmd); now != firstSets[i] {
+				firstSets[i], changed = now, true
 			}
-			inside := (o.do == doAtomic || o.do == doLookAhead) && c.list[o.n].contextual
-			if !o.contextual &&
-				(inside || o.x != noPos && c.list[o.x].contextual || o.y != noPos && c.list[o.y].contextual) {
-				o.contextual, changed = true, true
+			subSearchContextual := (cmd.do == doAtomic || cmd.do == doLookAhead) && c.list[cmd.n].contextual
+			if !cmd.contextual &&
+				(subSearchContextual || cmd.x != noPos && c.list[cmd.x].contextual || cmd.y != noPos && c.list[cmd.y].contextual) {
+				cmd.contextual, changed = true, true
 			}
 		}
 	}
 	shared := map[byteSet]*byteSet{}
-	c.first = look[c.start].requiredBytes(shared)
+	c.first = firstSets[c.start].requiredBytes(shared)
 	for i := range c.list {
-		switch o := &c.list[i]; o.do {
+		switch cmd := &c.list[i]; cmd.do {
 		case doSet:
-			o.set = internSet(*o.set, shared)
+			cmd.set = internSet(*cmd.set, shared)
 		case doFork:
-			o.set, o.other = look[o.x].requiredBytes(shared), look[o.y].requiredBytes(shared)
+			cmd.set, cmd.other = firstSets[cmd.x].requiredBytes(shared), firstSets[cmd.y].requiredBytes(shared)
 		case doSpan:
 			// If no byte that may follow the span is in its set, only the longest run can match.
-			s := &c.spans[o.n]
+			s := &c.spans[cmd.n]
 			s.set = internSet(*s.set, shared)
-			s.follow = look[o.x].requiredBytes(shared)
+			s.follow = firstSets[cmd.x].requiredBytes(shared)
 			if s.follow != nil && !s.follow.intersects(s.set) {
 				s.form = possessive
 			}
@@ -56,47 +56,47 @@ func (c *compiler) link() {
 // addEdge records a predecessor of a command.
 func (c *compiler) addEdge(to int32) {
 	if to != noPos {
-		o := &c.list[to]
-		o.join, o.reached = o.reached, true
+		cmd := &c.list[to]
+		cmd.join, cmd.reached = cmd.reached, true
 	}
 }
 
 // firstSetOf computes the first set of o from those known so far for its successors.
-func (c *compiler) firstSetOf(look []firstSet, o *command) (a firstSet) {
+func (c *compiler) firstSetOf(firstSets []firstSet, cmd *command) (result firstSet) {
 	follow := func(pc int32) {
 		if pc != noPos {
-			a.first.addSet(&look[pc].first)
-			a.nullable = a.nullable || look[pc].nullable
+			result.first.addSet(&firstSets[pc].first)
+			result.nullable = result.nullable || firstSets[pc].nullable
 		}
 	}
-	switch o.do {
+	switch cmd.do {
 	case doAccept, doBehindEnd:
-		a.nullable = true
+		result.nullable = true
 	case doByte:
-		a.first.add(o.low)
+		result.first.add(cmd.low)
 	case doSet:
-		a.first = *o.set
+		result.first = *cmd.set
 	case doSpan:
-		if s := &c.spans[o.n]; s.max > 0 {
-			a.first = *s.set
+		if s := &c.spans[cmd.n]; s.max > 0 {
+			result.first = *s.set
 		}
-		if c.spans[o.n].min == 0 {
-			follow(o.x)
+		if c.spans[cmd.n].min == 0 {
+			follow(cmd.x)
 		}
 	case doAtomic:
-		a = look[o.n]
-		if a.nullable {
-			a.nullable = false
-			follow(o.x)
+		result = firstSets[cmd.n]
+		if result.nullable {
+			result.nullable = false
+			follow(cmd.x)
 		}
 	case doBackref:
-		follow(o.x)
-		a.first = everything()
+		follow(cmd.x)
+		result.first = everything()
 	default:
-		follow(o.x)
-		follow(o.y)
+		follow(cmd.x)
+		follow(cmd.y)
 	}
-	return a
+	return result
 }
 
 // requiredBytes returns the bytes of which one must come next, or nil if there is no such restriction.

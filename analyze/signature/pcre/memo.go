@@ -11,36 +11,36 @@ type spanState struct {
 }
 
 // runEnd returns the end of the run of the span's set that starts at at, up to limit.
-func (s *search) runEnd(r *spanState, p *span, at, limit int32) int32 {
+func (s *search) runEnd(state *spanState, sp *span, at, limit int32) int32 {
 	switch {
-	case r.from != noPos && at >= r.from && at <= r.to:
-	case r.from != noPos && at < r.from: // the run may extend into the cached range
-		if to := s.scan(p, at, min(r.from, limit)); to < r.from {
-			r.from, r.to = at, to
+	case state.from != noPos && at >= state.from && at <= state.to:
+	case state.from != noPos && at < state.from: // the run may extend into the cached range
+		if to := s.scan(sp, at, min(state.from, limit)); to < state.from {
+			state.from, state.to = at, to
 			return to
 		}
-		r.from = at
+		state.from = at
 	default:
-		r.from, r.to = at, at
+		state.from, state.to = at, at
 	}
-	if r.to < limit {
-		r.to = s.scan(p, r.to, limit)
+	if state.to < limit {
+		state.to = s.scan(sp, state.to, limit)
 	}
-	return min(r.to, limit)
+	return min(state.to, limit)
 }
 
 // scan finds the first byte from at on that is not in the set, up to limit.
-func (s *search) scan(p *span, at, limit int32) int32 {
+func (s *search) scan(sp *span, at, limit int32) int32 {
 	begun := at
-	switch p.stop {
+	switch sp.stop {
 	case stopNever:
 		return limit
 	case stopMany:
-		for at < limit && p.set.has(s.data[at]) {
+		for at < limit && sp.set.has(s.data[at]) {
 			at++
 		}
 	default:
-		if n := bytes.IndexByte(s.data[at:limit], byte(p.stop)); n >= 0 {
+		if n := bytes.IndexByte(s.data[at:limit], byte(sp.stop)); n >= 0 {
 			at += int32(n)
 		} else {
 			at = limit
@@ -51,44 +51,44 @@ func (s *search) scan(p *span, at, limit int32) int32 {
 }
 
 // span consumes a run of bytes, and pushes a frame to try other lengths.
-func (s *search) span(o *command, pc, at int32) (to int32, ok bool) {
-	p, r := &s.spans[o.n], &s.runs[o.n]
+func (s *search) span(cmd *command, pc, at int32) (to int32, ok bool) {
+	sp, state := &s.spans[cmd.n], &s.runs[cmd.n]
 	size := int32(len(s.data))
-	if p.min > size-at {
+	if sp.min > size-at {
 		return 0, false
 	}
-	low, high := at+p.min, size
-	if p.max < size-at {
-		high = at + p.max
+	low, high := at+sp.min, size
+	if sp.max < size-at {
+		high = at + sp.max
 	}
-	if p.form == lazy {
-		if s.runEnd(r, p, at, low) < low {
+	if sp.form == lazy {
+		if s.runEnd(state, sp, at, low) < low {
 			return 0, false
 		}
-		return s.findLazyEnd(o, pc, low, high)
+		return s.findLazyEnd(cmd, pc, low, high)
 	}
-	high = s.runEnd(r, p, at, high)
+	high = s.runEnd(state, sp, at, high)
 	if high < low {
 		return 0, false
 	}
-	if p.form == possessive {
+	if sp.form == possessive {
 		return high, true
 	}
-	return s.findGreedyEnd(o, pc, high, low)
+	return s.findGreedyEnd(cmd, pc, high, low)
 }
 
 // retrySpan tries the next length of a span whose last length failed.
 func (s *search) retrySpan(f frame) (to int32, ok bool) {
-	o := &s.list[f.pc]
-	p := &s.spans[o.n]
-	if !o.contextual && s.canMemoize(f.at) {
-		s.runs[o.n].recordFailure(f.at, f.at, s.data, p.set)
+	cmd := &s.list[f.pc]
+	sp := &s.spans[cmd.n]
+	if !cmd.contextual && s.canMemoize(f.at) {
+		s.runs[cmd.n].recordFailure(f.at, f.at, s.data, sp.set)
 	}
 	if f.kind == shortenSpan {
-		return s.findGreedyEnd(o, f.pc, f.at-1, f.to)
+		return s.findGreedyEnd(cmd, f.pc, f.at-1, f.to)
 	}
-	if f.at < f.to && p.set.has(s.data[f.at]) {
-		return s.findLazyEnd(o, f.pc, f.at+1, f.to)
+	if f.at < f.to && sp.set.has(s.data[f.at]) {
+		return s.findLazyEnd(cmd, f.pc, f.at+1, f.to)
 	}
 	return 0, false
 }
@@ -120,28 +120,28 @@ func (s *spanState) recordFailure(from, to int32, data []byte, set *byteSet) {
 }
 
 // canFollow reports whether the byte at a position can follow the span.
-func (s *search) canFollow(p *span, at int32) bool {
-	return p.follow == nil || int(at) < len(s.data) && p.follow.has(s.data[at])
+func (s *search) canFollow(sp *span, at int32) bool {
+	return sp.follow == nil || int(at) < len(s.data) && sp.follow.has(s.data[at])
 }
 
 // findGreedyEnd finds the last position from high down to low at which the span may end successfully.
-func (s *search) findGreedyEnd(o *command, pc, high, low int32) (to int32, ok bool) {
-	p, r := &s.spans[o.n], &s.runs[o.n]
-	known := !o.contextual && r.failFrom <= r.failTo
+func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok bool) {
+	sp, state := &s.spans[cmd.n], &s.runs[cmd.n]
+	known := !cmd.contextual && state.failFrom <= state.failTo
 	scanned, at := 0, high
 	for ; at >= low; at-- {
-		if known && at >= r.failFrom && at <= r.failTo {
-			at = r.failFrom
+		if known && at >= state.failFrom && at <= state.failTo {
+			at = state.failFrom
 			continue
 		}
-		if s.canFollow(p, at) {
+		if s.canFollow(sp, at) {
 			break
 		}
 		scanned++
 	}
 	s.steps -= scanned / bytesPerStep
-	if !o.contextual && at < high {
-		r.recordFailure(max(at+1, low), high, s.data, p.set)
+	if !cmd.contextual && at < high {
+		state.recordFailure(max(at+1, low), high, s.data, sp.set)
 	}
 	if at < low {
 		return 0, false
@@ -151,29 +151,29 @@ func (s *search) findGreedyEnd(o *command, pc, high, low int32) (to int32, ok bo
 }
 
 // findLazyEnd finds the first position from low up to high at which the span may end successfully.
-func (s *search) findLazyEnd(o *command, pc, low, high int32) (to int32, ok bool) {
-	p, r := &s.spans[o.n], &s.runs[o.n]
-	known := !o.contextual && r.failFrom <= r.failTo
+func (s *search) findLazyEnd(cmd *command, pc, low, high int32) (to int32, ok bool) {
+	sp, state := &s.spans[cmd.n], &s.runs[cmd.n]
+	known := !cmd.contextual && state.failFrom <= state.failTo
 	scanned, at := 0, low
 	for ; ; at++ {
-		if known && at >= r.failFrom && at <= r.failTo {
-			at = min(r.failTo, high)
-		} else if s.canFollow(p, at) {
+		if known && at >= state.failFrom && at <= state.failTo {
+			at = min(state.failTo, high)
+		} else if s.canFollow(sp, at) {
 			ok = true
 			break
 		}
 		scanned++
-		if at == high || !p.set.has(s.data[at]) {
+		if at == high || !sp.set.has(s.data[at]) {
 			break
 		}
 	}
 	s.steps -= scanned / bytesPerStep
-	if last := at; !o.contextual {
+	if last := at; !cmd.contextual {
 		if ok {
 			last--
 		}
 		if last >= low {
-			r.recordFailure(low, last, s.data, p.set)
+			state.recordFailure(low, last, s.data, sp.set)
 		}
 	}
 	if ok {
@@ -214,9 +214,9 @@ func (f *failureTable) add(key uint64) {
 }
 
 // stateKey hashes a command and a position, and the captured groups if the command depends on them.
-func (s *search) stateKey(o *command, pc, at int32) uint64 {
+func (s *search) stateKey(cmd *command, pc, at int32) uint64 {
 	key := (uint64(uint32(pc))<<32 | uint64(uint32(at)) + 1) * hashMultiplier
-	if !o.contextual {
+	if !cmd.contextual {
 		return key
 	}
 	for _, register := range s.context {
@@ -226,8 +226,8 @@ func (s *search) stateKey(o *command, pc, at int32) uint64 {
 }
 
 // shouldTry reports whether a state is not known to fail. If so, it arranges for a failure to be memoized.
-func (s *search) shouldTry(o *command, pc, at int32) bool {
-	if s.failures.has(s.stateKey(o, pc, at)) {
+func (s *search) shouldTry(cmd *command, pc, at int32) bool {
+	if s.failures.has(s.stateKey(cmd, pc, at)) {
 		return false
 	}
 	if s.canMemoize(at) {

@@ -27,15 +27,15 @@ const (
 // program is an expression as an NFA that decides whether there is a match. It accepts every subject that the
 // expression does and, if exact is set, no others.
 type program struct {
-	code     []instruction
-	start    uint16
-	exact    bool
-	anchored bool // a match begins where the search does
-	words    bool // has \b or \B
-	lines    bool // has ^ or $ of lines
-	classes  [256]uint8
-	count    int // of classes; the class of the end of the subject is count
-	tooLarge bool
+	code       []instruction
+	start      uint16
+	exact      bool
+	anchored   bool // a match begins where the search does
+	words      bool // has \b or \B
+	lines      bool // has ^ or $ of lines
+	classes    [256]uint8
+	classCount int // of classes; the class of the end of the subject is count
+	tooLarge   bool
 }
 
 // newProgram builds the automaton of an expression, nil when it would be too large to be of use.
@@ -168,7 +168,7 @@ func (p *program) classify() {
 		lf.add('\n')
 		sets = append(sets, &lf)
 	}
-	p.count = 1
+	p.classCount = 1
 	for _, s := range sets {
 		// Split each class of which only some bytes are in s.
 		var inside, outside [256]bool
@@ -186,8 +186,8 @@ func (p *program) classify() {
 				continue
 			}
 			if moved[k] == 0 {
-				moved[k] = uint8(p.count)
-				p.count++
+				moved[k] = uint8(p.classCount)
+				p.classCount++
 			}
 			p.classes[c] = moved[k]
 		}

@@ -107,41 +107,41 @@ func (s *search) run(pc, at int32) (end int32, ok bool) {
 		if s.steps <= 0 {
 			return 0, false
 		}
-		o := &s.list[pc]
+		cmd := &s.list[pc]
 		next := int32(noPos)
-		if o.join && s.steps < s.memoBelow && !s.shouldTry(o, pc, at) {
+		if cmd.join && s.steps < s.memoBelow && !s.shouldTry(cmd, pc, at) {
 			pc, at, ok = s.backtrack(base)
 			if !ok {
 				return 0, false
 			}
 			continue
 		}
-		switch o.do {
+		switch cmd.do {
 		case doAccept:
 			return at, true
 		case doByte:
-			if int(at) < len(data) && data[at] == o.low {
-				next = o.x
+			if int(at) < len(data) && data[at] == cmd.low {
+				next = cmd.x
 				at++
 			}
 		case doSet:
-			if int(at) < len(data) && o.set.has(data[at]) {
-				next = o.x
+			if int(at) < len(data) && cmd.set.has(data[at]) {
+				next = cmd.x
 				at++
 			}
 		case doSpan:
-			if to, ok := s.span(o, pc, at); ok {
-				next, at = o.x, to
+			if to, ok := s.span(cmd, pc, at); ok {
+				next, at = cmd.x, to
 			}
 		case doFork:
-			if o.set == nil || int(at) < len(data) && o.set.has(data[at]) {
-				next = o.x
+			if cmd.set == nil || int(at) < len(data) && cmd.set.has(data[at]) {
+				next = cmd.x
 			}
-			if o.other == nil || int(at) < len(data) && o.other.has(data[at]) {
+			if cmd.other == nil || int(at) < len(data) && cmd.other.has(data[at]) {
 				if next != noPos {
-					s.push(frame{tryOther, o.y, at, 0})
+					s.push(frame{tryOther, cmd.y, at, 0})
 				} else {
-					next = o.y
+					next = cmd.y
 				}
 			}
 		case doBehindEnd:
@@ -150,7 +150,7 @@ func (s *search) run(pc, at int32) (end int32, ok bool) {
 			}
 		default:
 			var to int32
-			to, next = s.runRareCommand(o, at)
+			to, next = s.runRareCommand(cmd, at)
 			if next != noPos {
 				at = to
 			}
@@ -206,31 +206,31 @@ func (s *search) backtrack(base int) (pc, at int32, ok bool) {
 
 // runRareCommand runs the commands that few expressions have. It returns the new position and the next command, which
 // is noPos on failure.
-func (s *search) runRareCommand(o *command, at int32) (to int32, next int32) {
-	next = o.x
-	switch o.do {
+func (s *search) runRareCommand(cmd *command, at int32) (to int32, next int32) {
+	next = cmd.x
+	switch cmd.do {
 	case doAssert:
-		if !s.holds(kind(o.low), at) {
+		if !s.holds(kind(cmd.low), at) {
 			return at, noPos
 		}
 	case doSave:
-		s.setRegister(o.n, at)
+		s.setRegister(cmd.n, at)
 	case doClose:
-		s.setRegister(o.n+groupBegin, s.registers[o.n+groupOpen])
-		s.setRegister(o.n+groupEnd, at)
+		s.setRegister(cmd.n+groupBegin, s.registers[cmd.n+groupOpen])
+		s.setRegister(cmd.n+groupEnd, at)
 	case doLoopCheck:
-		if s.registers[o.n] == at {
-			next = o.y
+		if s.registers[cmd.n] == at {
+			next = cmd.y
 		}
 	case doBackref:
-		return s.backref(o, at)
+		return s.backref(cmd, at)
 	case doIfGroup:
-		if s.registers[o.n+groupEnd] == noPos {
-			next = o.y
+		if s.registers[cmd.n+groupEnd] == noPos {
+			next = cmd.y
 		}
 	case doAtomic:
 		base := len(s.frames)
-		end, ok := s.run(o.n, at)
+		end, ok := s.run(cmd.n, at)
 		if !ok {
 			return at, noPos
 		}
@@ -238,26 +238,26 @@ func (s *search) runRareCommand(o *command, at int32) (to int32, next int32) {
 		return end, next
 	case doLookAhead:
 		base := len(s.frames)
-		if _, ok := s.run(o.n, at); !ok {
-			return at, o.y
+		if _, ok := s.run(cmd.n, at); !ok {
+			return at, cmd.y
 		}
 		s.commit(base)
 	case doLookBehind:
-		if !s.matchBehind(o, at) {
-			next = o.y
+		if !s.matchBehind(cmd, at) {
+			next = cmd.y
 		}
 	}
 	return at, next
 }
 
 // matchBehind reports whether a look-behind matches text that ends at at.
-func (s *search) matchBehind(o *command, at int32) bool {
+func (s *search) matchBehind(cmd *command, at int32) bool {
 	outer := s.origin
 	base := len(s.frames)
 	found := false
 	s.origin = at
-	for width := int32(o.low); width <= min(int32(o.high), at) && !found; width++ {
-		_, found = s.run(o.n, at-width)
+	for width := int32(cmd.low); width <= min(int32(cmd.high), at) && !found; width++ {
+		_, found = s.run(cmd.n, at-width)
 	}
 	s.origin = outer
 	if found {
@@ -277,20 +277,20 @@ func (s *search) commit(base int) {
 	s.frames = kept
 }
 
-func (s *search) backref(o *command, at int32) (to int32, next int32) {
-	from := s.registers[o.n+groupBegin]
-	end := s.registers[o.n+groupEnd]
+func (s *search) backref(cmd *command, at int32) (to int32, next int32) {
+	from := s.registers[cmd.n+groupBegin]
+	end := s.registers[cmd.n+groupEnd]
 	if end == noPos || int(at+end-from) > len(s.data) {
 		return at, noPos
 	}
 	s.steps -= int(end-from) / bytesPerStep
 	for i, c := range s.data[from:end] {
 		d := s.data[int(at)+i]
-		if c != d && (o.low == 0 || !isLetter(c) || c|0x20 != d|0x20) {
+		if c != d && (cmd.low == 0 || !isLetter(c) || c|0x20 != d|0x20) {
 			return at, noPos
 		}
 	}
-	return at + end - from, o.x
+	return at + end - from, cmd.x
 }
 
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
