@@ -25,11 +25,15 @@ const (
 	// bytesPerState is how many bytes must be read for each state built, for a reset to count as profitable.
 	bytesPerState = 16
 
+	// Table cells that name no state: not computed yet, no match is possible, and a match was found.
 	cellUnknown = -1
 	cellDead    = -2
 	cellMatch   = -3
 )
 
+// automaton is a lazily built DFA. Each state has a row of stride cells in table, one per byte class and one for the
+// end of the subject, and is identified by the offset of that row. sets and before hold each state's instructions and
+// the kind of its previous byte.
 type automaton struct {
 	prog         *program
 	stride       int
@@ -41,10 +45,12 @@ type automaton struct {
 	read         int      // bytes read since the last reset
 	resets       int
 	wastedResets int
-	closure      []uint16
-	mark         []uint32
-	round        uint32
-	key          []byte
+	// closure, mark and round are scratch space for epsilonClosure. An instruction has been seen if its mark equals
+	// round.
+	closure []uint16
+	mark    []uint32
+	round   uint32
+	key     []byte
 }
 
 func newAutomaton(p *program) *automaton {
@@ -101,6 +107,7 @@ func verdictOf(cell int32) verdict {
 	return unknown
 }
 
+// begin returns the start state for a scan from the given offset, or false if the automaton has been abandoned.
 func (a *automaton) begin(s *Scratch, subject []byte, from int) (int32, bool) {
 	before := beforeNothing
 	if from > 0 {
@@ -151,6 +158,7 @@ func (a *automaton) step(s *Scratch, at int32, class int, c byte) int32 {
 			next = append(next, i.x)
 		}
 	}
+	// An unanchored match may also begin at the next byte.
 	if !slices.Contains(next, a.prog.start) && !a.onlyAtStart() {
 		next = append(next, a.prog.start)
 	}

@@ -52,6 +52,8 @@ func (c *Capture) Group(subject []byte, start int) (text []byte, ok bool) {
 	return text, ok
 }
 
+// find returns the group's text in the first match from start on. If the group took no part in the match, grouped is
+// false and text is the whole match.
 func (c *Capture) find(subject []byte, start int) (text []byte, grouped, ok bool) {
 	s, _ := c.scratchPool.Get().(*Scratch)
 	if s == nil {

@@ -76,6 +76,7 @@ func (p *parser) classItem(s *byteSet) error {
 	return nil
 }
 
+// classAtom parses one element of a class. It returns a byte or, for an escape such as \d, a set.
 func (p *parser) classAtom() (byte, *byteSet, error) {
 	c := p.text[p.at]
 	p.at++

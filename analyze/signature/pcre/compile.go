@@ -201,6 +201,8 @@ func (c *compiler) look(n *node, yes, no int32) int32 {
 	})
 }
 
+// repeat compiles a quantified node. A repeat of one byte set becomes a single span. Any other is unrolled into its
+// required copies, followed by a loop or by its optional copies.
 func (c *compiler) repeat(n *node, next int32) int32 {
 	sub := n.subs[0]
 	low := n.min
@@ -253,7 +255,8 @@ func (c *compiler) choice(form repeatForm, iteration, out int32) int32 {
 	return c.fork(iteration, out)
 }
 
-// loop compiles an unbounded repeat. If once is set, it begins with an iteration instead of the choice.
+// loop compiles an unbounded repeat. mayBeEmpty means that an iteration can consume nothing. If atLeastOnce is set, the
+// loop begins with an iteration instead of the choice.
 func (c *compiler) loop(n *node, next int32, mayBeEmpty, atLeastOnce bool) int32 {
 	choice := c.choice(n.form, noPos, next)
 	back := choice
@@ -281,6 +284,7 @@ func (c *compiler) loop(n *node, next int32, mayBeEmpty, atLeastOnce bool) int32
 	return choice
 }
 
+// stopOf returns the only byte that is not in s, stopNever if s has all bytes, or stopMany if it lacks several.
 func stopOf(s *byteSet) int16 {
 	out := *s
 	out.negate()

@@ -282,6 +282,7 @@ func (p *parser) backrefDigits() (*node, bool) {
 	return &node{kind: kindBackref, index: n, fold: p.opt.Caseless}, true
 }
 
+// backrefK parses a back reference by name after \k: <name>, {name} or 'name'.
 func (p *parser) backrefK() (*node, error) {
 	for _, pair := range []string{"<>", "{}", "''"} {
 		if p.consume(pair[:1]) {
@@ -295,6 +296,7 @@ func (p *parser) backrefK() (*node, error) {
 	return nil, p.fail(`\k without a name`)
 }
 
+// backrefG parses a back reference after \g: a number, or a name or number in braces.
 func (p *parser) backrefG() (*node, error) {
 	var name string
 	if p.consume("{") {

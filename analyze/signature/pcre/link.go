@@ -7,19 +7,21 @@ type firstSet struct {
 	nullable bool
 }
 
-// link analyses the code: the first set of each command, the joins, and the commands that depend on captured groups.
+// link analyses the code. It computes the first set of each command, and marks the joins (commands with several
+// predecessors) and the contextual commands (those whose outcome depends on captured groups or on a look-behind's
+// position).
 func (c *compiler) link() {
 	for i := range c.list {
 		cmd := &c.list[i]
 		cmd.contextual = cmd.do == doBackref || cmd.do == doIfGroup || cmd.do == doBehindEnd
 		c.addEdge(cmd.x)
 		c.addEdge(cmd.y)
-		if cmd.do == doSpan || cmd.do == doAtomic { // these reach their successor from many positions
+		if cmd.do == doSpan || cmd.do == doAtomic { // These reach their successor from many positions, so a second edge makes it a join.
 			c.addEdge(cmd.x)
 		}
 	}
 	firstSets := make([]firstSet, len(c.list))
-	for changed := true; changed; { // code is emitted back to front, so only loops need a second pass
+	for changed := true; changed; { // Iterate to a fixed point. Code is emitted back to front, so only loops need another pass.
 		changed = false
 		for i := range c.list {
 			cmd := &c.list[i]
@@ -53,7 +55,7 @@ func (c *compiler) link() {
 	}
 }
 
-// addEdge records a predecessor of a command.
+// addEdge records a predecessor of a command. The second one makes it a join.
 func (c *compiler) addEdge(to int32) {
 	if to != noPos {
 		cmd := &c.list[to]
@@ -61,7 +63,7 @@ func (c *compiler) addEdge(to int32) {
 	}
 }
 
-// firstSetOf computes the first set of o from those known so far for its successors.
+// firstSetOf computes the first set of cmd from those known so far for its successors.
 func (c *compiler) firstSetOf(firstSets []firstSet, cmd *command) (result firstSet) {
 	follow := func(pc int32) {
 		if pc != noPos {

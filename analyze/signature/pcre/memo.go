@@ -2,8 +2,8 @@ package pcre
 
 import "bytes"
 
-// spanState caches, for one span and subject, the extent of its set's current run and the end positions that have
-// failed.
+// spanState caches, for one span (a repeat of one byte set) and one subject, the extent of the current run of bytes in
+// the set, and the end positions that have failed.
 type spanState struct {
 	from, to int32 // the bytes in [from, to) are in the set; from is noPos at first
 	// inclusive range of failed end positions, with only bytes of the set between them; empty if failTo < failFrom
@@ -13,6 +13,7 @@ type spanState struct {
 // runEnd returns the end of the run of the span's set that starts at at, up to limit.
 func (s *search) runEnd(state *spanState, sp *span, at, limit int32) int32 {
 	switch {
+	// The position is inside the cached run, which only needs extending.
 	case state.from != noPos && at >= state.from && at <= state.to:
 	case state.from != noPos && at < state.from: // the run may extend into the cached range
 		if to := s.scan(sp, at, min(state.from, limit)); to < state.from {
@@ -104,7 +105,9 @@ func (s *search) canMemoize(at int32) bool {
 	return true
 }
 
-// recordFailure records that the span fails if it ends anywhere from from to to.
+// recordFailure records that the span fails if it ends anywhere in [from, to]. Only one range is kept. The new range is
+// merged with the old one if they overlap, or if they are adjacent and the byte between them is in the set; otherwise
+// it replaces the old one.
 func (s *spanState) recordFailure(from, to int32, data []byte, set *byteSet) {
 	switch {
 	case s.failTo < s.failFrom:
@@ -168,6 +171,7 @@ func (s *search) findLazyEnd(cmd *command, pc, low, high int32) (to int32, ok bo
 		}
 	}
 	s.steps -= scanned / bytesPerStep
+	// Every end position that was passed over has failed.
 	if last := at; !cmd.contextual {
 		if ok {
 			last--
@@ -195,6 +199,7 @@ type failureTable struct {
 	salt  uint64 // mixed into the current search's entries, so that stale ones do not match
 }
 
+// begin starts a new search. It derives a fresh salt with SplitMix64, which invalidates the table without clearing it.
 func (f *failureTable) begin() {
 	f.count += hashMultiplier
 	mark := (f.count ^ f.count>>30) * 0xBF58476D1CE4E5B9

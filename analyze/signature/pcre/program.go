@@ -27,14 +27,15 @@ const (
 // program is an expression as an NFA that decides whether there is a match. It accepts every subject that the
 // expression does and, if exact is set, no others.
 type program struct {
-	code       []instruction
-	start      uint16
-	exact      bool
-	anchored   bool // a match begins where the search does
-	words      bool // has \b or \B
-	lines      bool // has ^ or $ of lines
+	code     []instruction
+	start    uint16
+	exact    bool
+	anchored bool // a match begins where the search does
+	words    bool // has \b or \B
+	lines    bool // has ^ or $ of lines
+	// classes maps each byte to its class; see classify.
 	classes    [256]uint8
-	classCount int // of classes; the class of the end of the subject is count
+	classCount int // number of byte classes; the end of the subject has the class classCount
 	tooLarge   bool
 }
 
@@ -99,7 +100,7 @@ func (p *program) build(n *node, next uint16) uint16 {
 		p.exact = false
 		return next
 	case kindEndLF:
-		if next != 0 { // more follows, so any line feed may be the last
+		if next != 0 { // Instruction 0 is the match. Anything else means that more follows, so any line feed may be the last.
 			p.exact, p.lines = false, true
 			return p.add(instruction{op: opAssert, assert: kindEndLine, x: next})
 		}
