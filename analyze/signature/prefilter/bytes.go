@@ -49,19 +49,19 @@ func buildRarity() (t [256]uint8) {
 
 // windowFrequency estimates how often a window of folded bytes occurs in traffic. A zero byte matches any byte.
 func windowFrequency(key uint32) float64 {
-	quarters, before := 0, byte(0)
+	quarterBits, previous := 0, byte(0)
 	for ; key != 0; key >>= 8 {
 		c := byte(key)
 		if c != 0 {
 			r := int(rarity[c])
-			if before == c {
+			if previous == c {
 				r = max(r-rarityRepeat, 4)
 			}
-			quarters += r
+			quarterBits += r
 		}
-		before = c
+		previous = c
 	}
-	return frequencies[quarters]
+	return frequencies[quarterBits]
 }
 
 // frequencies converts information content in quarter bits to a fraction of positions. It is read-only.

@@ -4,13 +4,13 @@ import "fengsui/analyze/signature/prefilter/vector"
 
 // Hits collects the identifiers a scan finds, each once.
 type Hits struct {
-	IDs    []uint32
-	Tried  uint64 // patterns compared, in all scans
-	stamp  []uint32
-	round  uint32
-	done   [16]exhaustedWindow
-	blocks [vector.BlocksMax]uint16 // hits of the blocks being scanned
-	space  *workspace               //nolint:unused // of accelerators, which builds with the tag hyperscan have
+	IDs       []uint32
+	Tried     uint64 // patterns compared, in all scans
+	stamp     []uint32
+	round     uint32
+	exhausted [16]exhaustedWindow
+	blocks    [vector.BlocksMax]uint16 // hits of the blocks being scanned
+	space     *workspace               //nolint:unused // of accelerators, which builds with the tag hyperscan have
 }
 
 // exhaustedWindow records a window whose patterns have all been found, so that it can be skipped. Hostile input may
@@ -29,12 +29,12 @@ func (h *Hits) Reset(n int) {
 	if len(h.stamp) < n {
 		h.stamp = make([]uint32, n)
 		h.round = 0
-		clear(h.done[:])
+		clear(h.exhausted[:])
 	}
 	h.round++
 	if h.round == 0 {
 		clear(h.stamp)
-		clear(h.done[:])
+		clear(h.exhausted[:])
 		h.round = 1
 	}
 }

@@ -9,12 +9,12 @@ import (
 // pass finds the patterns of one step. It holds no pointers except to its own slices, because there are hundreds of
 // tables and the garbage collector scans every pointer.
 type pass struct {
-	window, stride int
-	reach          int      // bytes needed to examine a position
-	before, after  bool     // some windows begin a byte before their pattern, or end a byte after it
-	mask           uint32   // of the window's bytes in a little-endian load
-	shift          uint     // see bitPositions
-	bits           []uint32 // two for each window
+	window, stride              int
+	reach                       int      // bytes needed to examine a position
+	wildcardFirst, wildcardLast bool     // some windows begin a byte before their pattern, or end a byte after it
+	mask                        uint32   // of the window's bytes in a little-endian load
+	shift                       uint     // see bitPositions
+	bits                        []uint32 // two for each window
 	// a bit for each window, marksPerSlot times as many as slots: small enough to stay in the cache
 	marks     []uint64
 	markShift uint
@@ -103,19 +103,19 @@ func buildPass(s step) pass {
 
 // merge fills needles, text and ids. Patterns with the same needle share one entry.
 func (l *literals) merge(patterns []pattern) (needles []needle) {
-	number := make(map[needle]uint32, len(patterns))
-	of := make([]uint32, len(patterns))
+	indexByNeedle := make(map[needle]uint32, len(patterns))
+	needleOfPattern := make([]uint32, len(patterns))
 	needles = make([]needle, 0, len(patterns))
 	size := 0
 	for i := range patterns {
-		n, ok := number[patterns[i].needle]
+		n, ok := indexByNeedle[patterns[i].needle]
 		if !ok {
 			n = uint32(len(needles))
-			number[patterns[i].needle] = n
+			indexByNeedle[patterns[i].needle] = n
 			needles = append(needles, patterns[i].needle)
 			size += len(patterns[i].lower)
 		}
-		of[i] = n
+		needleOfPattern[i] = n
 	}
 	l.needles = make([]packedNeedle, len(needles))
 	text := make([]byte, 0, size)
@@ -124,7 +124,7 @@ func (l *literals) merge(patterns []pattern) (needles []needle) {
 		text = append(text, n.lower...)
 	}
 	l.text = string(text)
-	for _, n := range of {
+	for _, n := range needleOfPattern {
 		l.needles[n].count++
 	}
 	at := uint32(0)
@@ -134,10 +134,10 @@ func (l *literals) merge(patterns []pattern) (needles []needle) {
 		l.needles[i].count = 0
 	}
 	l.ids = make([]uint32, len(patterns))
-	for i, n := range of {
-		h := &l.needles[n]
-		l.ids[h.ids+h.count] = patterns[i].id
-		h.count++
+	for i, n := range needleOfPattern {
+		packed := &l.needles[n]
+		l.ids[packed.ids+packed.count] = patterns[i].id
+		packed.count++
 	}
 	return needles
 }
@@ -158,15 +158,15 @@ func byLength(needles []needle) []uint32 {
 
 // makeTables sizes the tables for the windows in use.
 func (p *pass) makeTables(used *windowCounter) {
-	windows, n := 0, 0 // n: keys whose bits will be set
+	windows, bitKeys := 0, 0 // n: keys whose bits will be set
 	for _, u := range used.uses {
 		if u.count == 0 {
 			continue
 		}
 		windows++
-		n++
+		bitKeys++
 		if p.hasWildcard(u.key) {
-			n += foldedByteValues - 1
+			bitKeys += foldedByteValues - 1
 		}
 	}
 	slots := 1 << bits.Len(uint(2*windows))
@@ -174,7 +174,7 @@ func (p *pass) makeTables(used *windowCounter) {
 	p.slots = make([]slot, slots)
 	p.marks = make([]uint64, max(slots*marksPerSlot/64, 1))
 	p.markShift = uint(32 - bits.TrailingZeros(uint(64*len(p.marks))))
-	order := tableOrder(n)
+	order := tableOrder(bitKeys)
 	p.shift = 32 - 5 - order
 	p.bits = make([]uint32, 1<<order/32)
 }
@@ -199,23 +199,23 @@ func (p *pass) put(key, start uint32) {
 
 // setBits sets the bits of a key: two, or two for each value of a wildcard byte.
 func (p *pass) setBits(key uint32) {
-	free := 0
+	wildcardUnit := 0
 	switch {
 	case key&0xff == 0:
-		p.before = true
-		free = 1
+		p.wildcardFirst = true
+		wildcardUnit = 1
 	case p.hasWildcard(key):
-		p.after = true
+		p.wildcardLast = true
 		p.reach = p.window - 1
-		free = 1 << (8 * (p.window - 1))
+		wildcardUnit = 1 << (8 * (p.window - 1))
 	}
 	for v := range 256 {
-		if v&0x20 == 0 && free != 0 {
+		if v&0x20 == 0 && wildcardUnit != 0 {
 			continue
 		}
-		word, a, b := bitPositions(key|uint32(v*free), p.shift)
+		word, a, b := bitPositions(key|uint32(v*wildcardUnit), p.shift)
 		p.bits[word] |= 1<<a | 1<<b
-		if free == 0 {
+		if wildcardUnit == 0 {
 			return
 		}
 	}

@@ -17,12 +17,12 @@ func plan(patterns []pattern) []step {
 		count[min(len(p.lower), longMin)]++
 	}
 	allLong := count[longMin] == len(patterns)
-	middle := 2 * (count[5] + count[6])
-	windows := (foldedByteValues+1)*count[4] + 2*foldedByteValues*count[3] + middle + 2*count[longMin]
+	mediumKeys := 2 * (count[5] + count[6])
+	keys := (foldedByteValues+1)*count[4] + 2*foldedByteValues*count[3] + mediumKeys + 2*count[longMin]
 	switch {
 	case len(patterns) == 0:
 		return nil
-	case count[2] == 0 && !allLong && windows <= maxKeysInL1:
+	case count[2] == 0 && !allLong && keys <= maxKeysInL1:
 		return []step{{4, 2, patterns}} // examines every second position
 	case allLong:
 		return []step{{4, 4, patterns}}

@@ -36,9 +36,9 @@ func (p *pass) scan(data []byte, anchor, seen int, h *Hits) {
 // affect the result.
 func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen int, h *Hits) {
 	for done := 0; done < blocks; done += vector.BlocksMax {
-		for some := p.lookAll(view[done*blockSize:], min(blocks-done, vector.BlocksMax), &h.blocks); some != 0; {
-			block := bits.LeadingZeros64(some) & 63
-			some &^= 1 << (63 - block)
+		for hitBlocks := p.lookAll(view[done*blockSize:], min(blocks-done, vector.BlocksMax), &h.blocks); hitBlocks != 0; {
+			block := bits.LeadingZeros64(hitBlocks) & 63
+			hitBlocks &^= 1 << (63 - block)
 			for hits := uint32(h.blocks[block]); hits != 0; hits &= hits - 1 {
 				bit := bits.TrailingZeros32(hits)
 				from := at + (done+block)*blockSize + bit%8*4 + bit/8*2
@@ -65,7 +65,7 @@ func (p *pass) verifyEnd(data []byte, at, anchor, seen int, h *Hits) {
 }
 
 // lookAll is lookPlain with SIMD, if the processor supports it.
-func (p *pass) lookAll(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (some uint64) {
+func (p *pass) lookAll(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (hitBlocks uint64) {
 	if !vector.There {
 		return p.lookPlain(data, blocks, hits)
 	}
@@ -75,7 +75,7 @@ func (p *pass) lookAll(data []byte, blocks int, hits *[vector.BlocksMax]uint16) 
 // lookPlain sets a bit of some for each block with a window that passes the bit table; the highest bit is for the first
 // block. The block's entry in hits has a bit for each such window: the lower eight for the positions that are multiples
 // of four, and the next eight for those two bytes later. The SIMD versions are tested against it.
-func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (some uint64) {
+func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (hitBlocks uint64) {
 	for i := range blocks {
 		block := data[i*blockSize:]
 		found := p.look((*[blockSize]byte)(block))
@@ -84,10 +84,10 @@ func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16
 		}
 		hits[i] = uint16(found)
 		if found != 0 {
-			some |= 1 << (63 - i)
+			hitBlocks |= 1 << (63 - i)
 		}
 	}
-	return some
+	return hitBlocks
 }
 
 // look returns a bit for each of the eight windows of a block.
@@ -112,10 +112,10 @@ func bitPositions(key uint32, shift uint) (word, a, b uint32) {
 // verify looks the window at data[at] up and compares its patterns.
 func (p *pass) verify(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 	p.compare(data, at, anchor, seen, key, h)
-	if p.before {
+	if p.wildcardFirst {
 		p.compare(data, at, anchor, seen, key&^0xff, h)
 	}
-	if p.after {
+	if p.wildcardLast {
 		p.compare(data, at, anchor, seen, key&(p.mask>>8), h)
 	}
 }
@@ -133,23 +133,23 @@ func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 		return
 	}
 	first := &p.windows[start-1]
-	done := &h.done[start%uint32(len(h.done))]
-	if done.first == first && done.round == h.round {
+	memo := &h.exhausted[start%uint32(len(h.exhausted))]
+	if memo.first == first && memo.round == h.round {
 		return
 	}
-	all, begun := true, h.Tried
+	allFound, triedBefore := true, h.Tried
 	for i := start - 1; ; i++ {
 		w := &p.windows[i]
 		h.Tried++
 		if w.witnessMissing(data, at) || !p.matchNeedle(w, data, at, anchor, seen, h) {
-			all = false
+			allFound = false
 		}
 		if w.needle&lastWindow != 0 {
 			break
 		}
 	}
-	if all && h.Tried-begun >= minPatternsToMemoize {
-		*done = exhaustedWindow{first, h.round}
+	if allFound && h.Tried-triedBefore >= minPatternsToMemoize {
+		*memo = exhaustedWindow{first, h.round}
 	}
 }
 

@@ -124,9 +124,9 @@ func (b *Builder) BuildShared(c *Cache) *Table {
 			far--
 			continue
 		}
-		few := fastTeddy(sorted[ends[near]:ends[far]])
+		teddyMatcher := fastTeddy(sorted[ends[near]:ends[far]])
 		// Teddy costs the same for any patterns that suit it, so it takes those of nearer zones too.
-		for ; few != nil && near > 0; near-- {
+		for ; teddyMatcher != nil && near > 0; near-- {
 			if ends[near-1] == ends[near] {
 				continue
 			}
@@ -134,9 +134,9 @@ func (b *Builder) BuildShared(c *Cache) *Table {
 			if joined == nil {
 				break
 			}
-			few = joined
+			teddyMatcher = joined
 		}
-		t.zones = append(t.zones, buildZone(sorted[ends[near]:ends[far]], few, c))
+		t.zones = append(t.zones, buildZone(sorted[ends[near]:ends[far]], teddyMatcher, c))
 		far = near
 	}
 	return t
@@ -175,8 +175,8 @@ func filter(patterns []pattern, keep func(pattern) bool) []pattern {
 
 // buildZone builds the zone for group, which it overwrites. few, unless nil, finds all its patterns that are longer
 // than a byte.
-func buildZone(group []pattern, few *teddy, c *Cache) zone {
-	z := zone{teddy: few, accel: newAccelerator(group)}
+func buildZone(group []pattern, teddyMatcher *teddy, c *Cache) zone {
+	z := zone{teddy: teddyMatcher, accel: newAccelerator(group)}
 	for _, p := range group {
 		z.limit = max(z.limit, int(p.to))
 		if isSingle(p) {
@@ -184,7 +184,7 @@ func buildZone(group []pattern, few *teddy, c *Cache) zone {
 		}
 	}
 	z.bounded = z.limit < noBound
-	if few != nil {
+	if teddyMatcher != nil {
 		return z
 	}
 	rest := slices.DeleteFunc(group, isSingle)

@@ -52,9 +52,9 @@ const zeroRunFrequency = 1e-3
 
 // frequency estimates the fraction of positions that are admitted.
 func (n *nibbles) frequency() float64 {
-	all, zeros := 1.0, uint16(1)
+	fraction, admitsZeros := 1.0, uint16(1)
 	for _, b := range n {
-		zeros &= b.low & b.high
+		admitsZeros &= b.low & b.high
 		if b.low&b.high == 0xffff {
 			continue
 		}
@@ -64,9 +64,9 @@ func (n *nibbles) frequency() float64 {
 				sum += frequencies[rarity[byte(bits.TrailingZeros16(high)<<4|bits.TrailingZeros16(low))]]
 			}
 		}
-		all *= min(sum, 1)
+		fraction *= min(sum, 1)
 	}
-	return all + float64(zeros)*zeroRunFrequency
+	return fraction + float64(admitsZeros)*zeroRunFrequency
 }
 
 // rarestWindow returns the offset of the four bytes of a needle that are rarest in traffic.
@@ -125,15 +125,15 @@ func (t *teddy) scan(data []byte, anchor, seen int, h *Hits) {
 	if len(data) == 0 {
 		return
 	}
-	const more = teddyWindow - 1
+	const overread = teddyWindow - 1
 	blocks := (len(data)-1)/blockSize + 1
-	if vector.FastTeddy && vector.Readable(data, blocks*blockSize+more) {
+	if vector.FastTeddy && vector.Readable(data, blocks*blockSize+overread) {
 		t.scanBlocks(data, 0, blocks, data, anchor, seen, 0, h)
 		return
 	}
-	fullBlocks := max(len(data)-more, 0) / blockSize
+	fullBlocks := max(len(data)-overread, 0) / blockSize
 	found := t.scanBlocks(data, 0, fullBlocks, data, anchor, seen, 0, h)
-	var tail [2*blockSize + more]byte
+	var tail [2*blockSize + overread]byte
 	copy(tail[:], data[fullBlocks*blockSize:])
 	t.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, seen, found, h)
 }
