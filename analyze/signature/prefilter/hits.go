@@ -4,8 +4,9 @@ import "fengsui/analyze/signature/prefilter/vector"
 
 // Hits collects the identifiers a scan finds, each once.
 type Hits struct {
-	IDs       []uint32
-	Tried     uint64 // patterns compared, in all scans
+	IDs   []uint32
+	Tried uint64 // patterns compared, in all scans
+	// stamp[id] equals round if id has been added. Reset increments round, so it need not clear stamp.
 	stamp     []uint32
 	round     uint32
 	exhausted [16]exhaustedWindow

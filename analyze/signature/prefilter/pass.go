@@ -6,16 +6,18 @@ import (
 	"slices"
 )
 
-// pass finds the patterns of one step. It holds no pointers except to its own slices, because there are hundreds of
-// tables and the garbage collector scans every pointer.
+// pass is one sweep over a buffer, which finds the patterns of one step of the plan. It hashes a window of two to four
+// bytes at every stride-th position, and tests the hash against a bit table. It holds no pointers except to its own
+// slices, because there are hundreds of tables and the garbage collector scans every pointer.
 type pass struct {
 	window, stride              int
 	reach                       int      // bytes needed to examine a position
 	wildcardFirst, wildcardLast bool     // some windows begin a byte before their pattern, or end a byte after it
-	mask                        uint32   // of the window's bytes in a little-endian load
+	mask                        uint32   // selects the window's bytes in a little-endian load
 	shift                       uint     // see bitPositions
-	bits                        []uint32 // two for each window
-	// a bit for each window, marksPerSlot times as many as slots: small enough to stay in the cache
+	bits                        []uint32 // the bit table, with two bits set for each window
+	// marks is a second filter, with one bit set for each window. It has marksPerSlot bits per slot, which is small
+	// enough to stay in the cache.
 	marks     []uint64
 	markShift uint
 	slots     []slot // open addressing by folded window
@@ -24,7 +26,8 @@ type pass struct {
 	literals
 }
 
-// literals holds the needles to which windows belong.
+// literals holds the needles to which windows belong. A needle is a pattern's text and bounds; equal patterns share
+// one.
 type literals struct {
 	needles []packedNeedle
 	text    string   // all needles, concatenated
@@ -73,7 +76,7 @@ func buildPass(s step) pass {
 	needles := p.merge(s.patterns)
 	used := newWindowCounter(s.stride * len(needles))
 	windows := make([]window, 0, s.stride*len(needles))
-	order := make([]uint64, 0, s.stride*len(needles)) // folded window, number in windows
+	order := make([]uint64, 0, s.stride*len(needles)) // the folded window in the upper 32 bits, its index in windows in the lower
 	// Long patterns have the most freedom: place the short ones first, so that the others can avoid their windows.
 	for _, n := range byLength(needles) {
 		lower := needles[n].lower
@@ -158,7 +161,7 @@ func byLength(needles []needle) []uint32 {
 
 // makeTables sizes the tables for the windows in use.
 func (p *pass) makeTables(used *windowCounter) {
-	windows, bitKeys := 0, 0 // n: keys whose bits will be set
+	windows, bitKeys := 0, 0 // bitKeys counts a window with a wildcard byte once for each value of that byte
 	for _, u := range used.uses {
 		if u.count == 0 {
 			continue
@@ -199,6 +202,7 @@ func (p *pass) put(key, start uint32) {
 
 // setBits sets the bits of a key: two, or two for each value of a wildcard byte.
 func (p *pass) setBits(key uint32) {
+	// wildcardUnit is the place value of the wildcard byte within the key, or 0 if there is none.
 	wildcardUnit := 0
 	switch {
 	case key&0xff == 0:
@@ -210,6 +214,7 @@ func (p *pass) setBits(key uint32) {
 		wildcardUnit = 1 << (8 * (p.window - 1))
 	}
 	for v := range 256 {
+		// A folded byte always has bit 0x20 set, so other values cannot occur.
 		if v&0x20 == 0 && wildcardUnit != 0 {
 			continue
 		}

@@ -17,6 +17,8 @@ func plan(patterns []pattern) []step {
 		count[min(len(p.lower), longMin)]++
 	}
 	allLong := count[longMin] == len(patterns)
+	// Count the keys that a single pass with window 4 and stride 2 would need. Each pattern has two windows, and a
+	// window with a wildcard byte counts as foldedByteValues keys.
 	mediumKeys := 2 * (count[5] + count[6])
 	keys := (foldedByteValues+1)*count[4] + 2*foldedByteValues*count[3] + mediumKeys + 2*count[longMin]
 	switch {

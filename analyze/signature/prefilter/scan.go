@@ -14,13 +14,15 @@ const (
 	blockOverread = 2
 )
 
-// scan examines every stride-th position of data, block by block. If the last block cannot be read in place, it is
-// copied first.
+// scan examines every stride-th position of data, block by block, and adds the patterns found to h. Their bounds count
+// from the offset anchor, and matches that end within the first seen bytes are ignored. If the last block cannot be
+// read in place, it is copied first.
 func (p *pass) scan(data []byte, anchor, seen int, h *Hits) {
 	if len(data) < p.reach {
 		return
 	}
 	blocks := (len(data)-p.reach)/blockSize + 1
+	// vector.There is true if the processor has the SIMD instructions.
 	if vector.There && vector.Readable(data, blocks*blockSize+blockOverread) {
 		p.scanBlocks(data, 0, blocks, data, anchor, seen, h)
 		return
@@ -41,6 +43,7 @@ func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen
 			hitBlocks &^= 1 << (63 - block)
 			for hits := uint32(h.blocks[block]); hits != 0; hits &= hits - 1 {
 				bit := bits.TrailingZeros32(hits)
+				// Convert the bit to a position; see lookPlain for the layout.
 				from := at + (done+block)*blockSize + bit%8*4 + bit/8*2
 				if from+4 <= len(data) {
 					p.verify(data, from, anchor, seen, (binary.LittleEndian.Uint32(data[from:])|foldBits)&p.mask, h)
@@ -72,9 +75,9 @@ func (p *pass) lookAll(data []byte, blocks int, hits *[vector.BlocksMax]uint16) 
 	return vector.Look(data, blocks, p.bits, p.mask, uint32(p.shift), p.stride, hits)
 }
 
-// lookPlain sets a bit of some for each block with a window that passes the bit table; the highest bit is for the first
-// block. The block's entry in hits has a bit for each such window: the lower eight for the positions that are multiples
-// of four, and the next eight for those two bytes later. The SIMD versions are tested against it.
+// lookPlain sets a bit of hitBlocks for each block with a window that passes the bit table; the highest bit is for the
+// first block. The block's entry in hits has a bit for each such window: the lower eight for the positions that are
+// multiples of four, and the next eight for those two bytes later. The SIMD versions are tested against it.
 func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (hitBlocks uint64) {
 	for i := range blocks {
 		block := data[i*blockSize:]
@@ -120,6 +123,7 @@ func (p *pass) verify(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 	}
 }
 
+// compare looks key up in the slots, and compares the needle of each of its windows with the data around data[at].
 func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 	if mark := key * markFactor >> p.markShift; p.marks[mark>>6]>>(mark&63)&1 == 0 {
 		return // most false positives of the first table end here, without touching slots
@@ -180,6 +184,7 @@ func (l *literals) matchNeedle(w *window, data []byte, at, anchor, seen int, h *
 // occursAt reports whether a needle occurs at from, within its bounds.
 func (l *literals) occursAt(n *packedNeedle, data []byte, from, anchor, seen int) bool {
 	to := from + int(n.size)
+	// Only a needle without any bounds may begin before anchor.
 	if from < 0 || to > len(data) || to <= seen || from-anchor < int(n.from) && (n.from > 0 || n.to != noBound) ||
 		to-anchor > int(n.to) {
 		return false

@@ -118,6 +118,7 @@ func (b *Builder) BuildShared(c *Cache) *Table {
 		low = limit
 		ends[i+1] = len(sorted)
 	}
+	// Build the zones from the farthest to the nearest. Each covers sorted[ends[near]:ends[far]].
 	for far := len(zoneLimits); far > 0; {
 		near := far - 1
 		if ends[near] == ends[far] {
@@ -125,7 +126,8 @@ func (b *Builder) BuildShared(c *Cache) *Table {
 			continue
 		}
 		teddyMatcher := fastTeddy(sorted[ends[near]:ends[far]])
-		// Teddy costs the same for any patterns that suit it, so it takes those of nearer zones too.
+		// Teddy, the SIMD search for a few patterns, costs the same for any patterns that suit it, so it takes those of
+		// nearer zones too.
 		for ; teddyMatcher != nil && near > 0; near-- {
 			if ends[near-1] == ends[near] {
 				continue
@@ -173,8 +175,8 @@ func filter(patterns []pattern, keep func(pattern) bool) []pattern {
 	return list
 }
 
-// buildZone builds the zone for group, which it overwrites. few, unless nil, finds all its patterns that are longer
-// than a byte.
+// buildZone builds the zone for group, which it overwrites. teddyMatcher, unless nil, finds all its patterns that are
+// longer than a byte.
 func buildZone(group []pattern, teddyMatcher *teddy, c *Cache) zone {
 	z := zone{teddy: teddyMatcher, accel: newAccelerator(group)}
 	for _, p := range group {

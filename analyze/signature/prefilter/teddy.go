@@ -95,6 +95,7 @@ func newTeddy(patterns []pattern) *teddy {
 		lower := needles[n].lower
 		at := rarestWindow(lower)
 		t.windows[n] = newWindow(n, lower, at)
+		// Put the needle in the bucket whose admitted fraction grows the least.
 		var added [teddyBuckets]float64
 		for b := range buckets {
 			joined := buckets[b].with(lower[at:])
