@@ -21,7 +21,7 @@ func lookAVX2(
 func Look(
 	data []byte, blocks int, table []uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16,
 ) (some uint64) {
-	_ = hits[blocks-1] // bounds check: the assembly has stack space for no more
+	_ = hits[blocks-1] // bounds check, because the assembly has stack space for at most BlocksMax blocks
 	return lookAVX2(unsafe.SliceData(data), blocks, unsafe.SliceData(table), mask, shift, stride,
 		hits) << ((BlocksMax - blocks) & 63)
 }
