@@ -12,15 +12,15 @@ const ruleBytesMax = 64 << 10
 const optionsMax = 1024
 
 // Read calls rule for every rule in text and problem for every line that is not a valid rule, in line order.
-func Read(file, text string, rule func(*Rule), problem func(*Problem)) {
+func Read(file, text string, onRule func(*Rule), onProblem func(*Problem)) {
 	r := &reader{file: file, text: text}
 	for r.next() {
 		parsed, bad := r.parse()
 		if bad != nil {
-			problem(bad)
+			onProblem(bad)
 			continue
 		}
-		rule(parsed)
+		onRule(parsed)
 	}
 }
 
@@ -143,8 +143,8 @@ func (r *reader) parse() (*Rule, *Problem) {
 	if closing < open || strings.TrimSpace(r.joined[closing+1:]) != "" {
 		return nil, r.problem(len(r.joined), "", "options must end with )")
 	}
-	if bad := r.options(out, open+1, closing); bad != nil {
-		return nil, bad
+	if problem := r.options(out, open+1, closing); problem != nil {
+		return nil, problem
 	}
 	return out, nil
 }
@@ -188,9 +188,9 @@ func (r *reader) options(out *Rule, at, end int) *Problem {
 		if stop < 0 {
 			return r.problem(at, "", "option has no ; at its end")
 		}
-		option, bad := r.option(at, stop)
-		if bad != nil {
-			return bad
+		option, problem := r.option(at, stop)
+		if problem != nil {
+			return problem
 		}
 		out.Options = append(out.Options, option)
 		at = stop + 1
