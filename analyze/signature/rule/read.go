@@ -11,7 +11,7 @@ const ruleBytesMax = 64 << 10
 // optionsMax bounds the options of one rule.
 const optionsMax = 1024
 
-// Read calls rule for every rule in text and problem for every line that is not a valid rule, in line order.
+// Read calls onRule for every rule in text and onProblem for every line that is not a valid rule, in line order.
 func Read(file, text string, onRule func(*Rule), onProblem func(*Problem)) {
 	r := &reader{file: file, text: text}
 	for r.next() {
@@ -197,7 +197,7 @@ func (r *reader) options(out *Rule, at, end int) *Problem {
 	}
 }
 
-// optionEnd finds the semicolon that ends the option at at.
+// optionEnd returns the index of the semicolon that ends the option starting at s[at], or -1.
 func optionEnd(s string, at int) int {
 	for i := at; i < len(s); i++ {
 		if s[i] == ';' && (i == at || s[i-1] != '\\') {
