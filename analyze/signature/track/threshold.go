@@ -128,9 +128,9 @@ func (t *Thresholds) Pass(spec *Spec, key Key, now time.Time) bool {
 // slightly reordered.
 const minSettledRemaining = time.Second
 
-// Settled returns the outcome of Pass if counting this match, or earlier matches that are still to come, cannot change
-// it or any later outcome in the window. That is the case for a limit that has been reached and for a filter that has
-// been passed. Otherwise ok is false.
+// Settled returns the outcome of Pass if counting this match cannot change it or any later outcome in the window, even
+// if reordered packets deliver earlier matches afterwards. That is the case for a limit that has been reached and for a
+// filter that has been passed. Otherwise ok is false.
 func (t *Thresholds) Settled(spec *Spec, key Key, now time.Time) (pass, ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -147,10 +147,12 @@ func (t *Thresholds) Settled(spec *Spec, key Key, now time.Time) (pass, ok bool)
 	return false, false
 }
 
+// backoff alerts on match number spec.Count, and then each time the count has grown by the factor spec.Multiplier.
 func (t *Thresholds) backoff(spec *Spec, key Key, c count, now time.Time) bool {
 	if c.next == 0 {
 		c.next = spec.Count
 		c.start = now
+		// A backoff has no window. end only determines whether evicting the entry counts as a loss.
 		c.end = now.Add(24 * time.Hour)
 	}
 	c.n++
@@ -184,7 +186,8 @@ func (r *Rate) Lost() uint64 {
 	return r.counts.lost
 }
 
-// Over counts one match and reports whether the rate has been exceeded, now or less than timeout ago.
+// Over counts one match and reports whether the rate has been exceeded, now or less than timeout ago. A timeout of 0
+// means a year.
 func (r *Rate) Over(spec *Spec, timeout time.Duration, key Key, now time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
