@@ -96,14 +96,14 @@ func (k *Knowledge) Analyze(name string, data []byte) Report {
 		}
 		pending = append(pending[:first], k.scorePart(p, pending[first:]))
 	})
-	all := pending[0]
-	r := Report{Verdict: Clean, Score: min(all.score, 100), Family: all.family, Parts: all.parts, Count: count}
+	root := pending[0]
+	r := Report{Verdict: Clean, Score: min(root.score, 100), Family: root.family, Parts: root.parts, Count: count}
 	switch {
 	case r.Score >= minMaliciousScore:
 		r.Verdict = Malicious
 	case r.Score >= minSuspiciousScore:
 		r.Verdict = Suspicious
-	case all.unread > 0:
+	case root.unread > 0:
 		r.Verdict = Unknown
 	}
 	return r
@@ -122,42 +122,42 @@ func Describe(name string, data []byte) Part {
 	return Part{Name: shown, Size: len(data), SHA256: hex.EncodeToString(sum[:])}
 }
 
-func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (b subtree) {
+func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 	part := Describe(p.Name, p.Data)
 	part.Depth, part.Type = p.Depth, Describe(p.Type[:min(len(p.Type), nameMax)], nil).Name
 	if slices.Contains(k.Harmless, part.SHA256) {
 		return subtree{parts: []Part{part}}
 	}
-	slices.SortStableFunc(inner, func(a, b subtree) int { return cmp.Or(b.score-a.score, b.unread-a.unread) })
+	slices.SortStableFunc(inner, func(a, tree subtree) int { return cmp.Or(tree.score-a.score, tree.unread-a.unread) })
 	if len(inner) > 0 {
-		b.traits = inner[0].traits
-		b.score = inner[0].score
-		b.family = inner[0].family
+		tree.traits = inner[0].traits
+		tree.score = inner[0].score
+		tree.family = inner[0].family
 	}
 	part.Reasons = k.reasons(p)
 	// containers resemble each other regardless of their content
 	if slices.Contains([]string{"pe", "elf", "macro", "text", "shortcut"}, p.Kind) {
 		part.TLSH = fuzzyHash(p.Data)
 		if family, reason := k.nearestFamily(part.TLSH); family != "" {
-			b.family = family
+			tree.family = family
 			part.Reasons = append(part.Reasons, reason)
 		}
 	}
-	slices.SortStableFunc(part.Reasons, func(a, b Reason) int { return b.Weight - a.Weight })
+	slices.SortStableFunc(part.Reasons, func(a, tree Reason) int { return tree.Weight - a.Weight })
 	for _, r := range part.Reasons {
-		if !slices.Contains(b.traits, r.Trait) {
-			b.traits = append(b.traits, r.Trait)
-			b.score = b.score + r.Weight
+		if !slices.Contains(tree.traits, r.Trait) {
+			tree.traits = append(tree.traits, r.Trait)
+			tree.score = tree.score + r.Weight
 		}
 	}
 	part.Unread = p.Unread
 	if p.Unread != "" {
-		b.unread++
+		tree.unread++
 	}
-	b.parts = []Part{part}
-	for _, in := range inner {
-		b.parts = append(b.parts, in.parts[:min(len(in.parts), maxListedParts-len(b.parts))]...)
-		b.unread += in.unread
+	tree.parts = []Part{part}
+	for _, child := range inner {
+		tree.parts = append(tree.parts, child.parts[:min(len(child.parts), maxListedParts-len(tree.parts))]...)
+		tree.unread += child.unread
 	}
-	return b
+	return tree
 }
