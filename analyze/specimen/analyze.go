@@ -39,8 +39,9 @@ type Report struct {
 	Verdict string `json:"verdict" enum:"malicious,suspicious,unknown,clean"`
 	Score   int    `json:"score" doc:"0 to 100; suspicious from 35, malicious from 70"`
 	Family  string `json:"family,omitempty"`
-	Parts   []Part `json:"parts" doc:"the file, then what it holds, each followed by its own; the heaviest first"`
-	Count   int    `json:"count" doc:"of parts, with those that are not listed"`
+	// Parts lists the file and its nested parts depth first, with the highest-scoring sibling first.
+	Parts []Part `json:"parts" doc:"the file, then what it holds, each followed by its own; the heaviest first"`
+	Count int    `json:"count" doc:"of parts, with those that are not listed"`
 }
 
 // Part is the file itself or an item nested in it.
@@ -90,6 +91,7 @@ func (k *Knowledge) Analyze(name string, data []byte) Report {
 	count := 0
 	dissect.Walk(name, data, func(p *dissect.Part) {
 		count++
+		// Parts arrive in post-order, so the deeper subtrees at the end of pending are the children of p.
 		first := len(pending)
 		for first > 0 && pending[first-1].parts[0].Depth > p.Depth {
 			first--
@@ -122,8 +124,11 @@ func Describe(name string, data []byte) Part {
 	return Part{Name: shown, Size: len(data), SHA256: hex.EncodeToString(sum[:])}
 }
 
+// scorePart combines a part with the subtrees of its children. Its score is that of the heaviest child, plus the
+// weights of its own traits that are not yet on that path.
 func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 	part := Describe(p.Name, p.Data)
+	// Describe is used here only to sanitize the type's text.
 	part.Depth, part.Type = p.Depth, Describe(p.Type[:min(len(p.Type), nameMax)], nil).Name
 	if slices.Contains(k.Harmless, part.SHA256) {
 		return subtree{parts: []Part{part}}
@@ -135,7 +140,7 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 		tree.family = inner[0].family
 	}
 	part.Reasons = k.reasons(p)
-	// containers resemble each other regardless of their content
+	// Containers get no fuzzy hash, because they resemble each other regardless of their content.
 	if slices.Contains([]string{"pe", "elf", "macro", "text", "shortcut"}, p.Kind) {
 		part.TLSH = fuzzyHash(p.Data)
 		if family, reason := k.nearestFamily(part.TLSH); family != "" {

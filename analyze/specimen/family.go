@@ -39,6 +39,8 @@ func parseFuzzy(text string) *tlsh.Tlsh {
 	if err != nil || len(b) != 35 {
 		return nil
 	}
+	// The bytes are the checksum and the length, each with its nibbles swapped, the two quartile ratios, and the
+	// 32-byte body.
 	return tlsh.New(bits.RotateLeft8(b[0], 4), bits.RotateLeft8(b[1], 4), b[2]>>4, b[2]&15, b[2], [32]byte(b[3:]))
 }
 

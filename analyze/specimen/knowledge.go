@@ -144,8 +144,9 @@ func isSubset(some, all []string) bool {
 	return !slices.ContainsFunc(some, func(s string) bool { return !slices.Contains(all, s) })
 }
 
-// normalizeScript undoes simple script obfuscation: case, character width, spaces, escapes, short comments, and strings
-// that are split and concatenated.
+// normalizeScript undoes simple script obfuscation: case, character width, spaces, escapes, /* */ comments of up to 16
+// bytes, and strings that are split and concatenated. It drops a +, & or . between two quotes, if the second quote
+// follows within 8 bytes.
 func normalizeScript(text []byte) []byte {
 	out := make([]byte, 0, len(text))
 	quoted := false // the last non-space byte was a quote
@@ -158,12 +159,15 @@ func normalizeScript(text []byte) []byte {
 			quoted = true
 			continue
 		case '+', '&', '.':
+			// Drop a concatenation operator between two quotes, as in "po" + "wer". The second quote must follow within
+			// 8 bytes.
 			if next := bytes.TrimLeft(text[i+1:min(len(text), i+9)],
 				" _\r\n"); quoted && len(next) > 0 && (next[0] == '"' || next[0] == '\'') {
 				i = min(len(text), i+9) - len(next) - 1
 				continue
 			}
 		case '/':
+			// Drop a /* */ comment of up to 16 bytes.
 			if rest := text[i:min(len(text), i+16)]; bytes.HasPrefix(rest, []byte("/*")) &&
 				bytes.Contains(rest[2:], []byte("*/")) {
 				i += bytes.Index(rest[2:], []byte("*/")) + 3
@@ -200,7 +204,8 @@ func (t *Trait) find(text []byte) ([]string, bool) {
 		return words, ok
 	}
 	for _, first := range t.normalizedWords[0] {
-		// a text that only repeats that word costs eight passes, not thousands
+		// Advancing by a quarter of Within limits a text that only repeats this word to about eight passes, rather than
+		// thousands.
 		for from := 0; from < len(text); from += 1 + t.Within/4 {
 			at := bytes.Index(text[from:], first)
 			if at < 0 {
