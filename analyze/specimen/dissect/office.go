@@ -165,11 +165,11 @@ func readRTF(p *Part) error {
 // inserted for obfuscation.
 func unhex(text []byte) (out []byte) {
 	depth := 0
-	half := false
-	inWord := false
+	lowNibbleNext := false
+	inControlWord := false
 	for _, c := range text {
-		letter := c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9'
-		inWord = c == '\\' || inWord && letter
+		alphanumeric := c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9'
+		inControlWord = c == '\\' || inControlWord && alphanumeric
 		switch digit := strings.IndexByte("0123456789abcdef", c|0x20); {
 		case c == '{':
 			depth++
@@ -178,13 +178,13 @@ func unhex(text []byte) (out []byte) {
 			if depth < 0 {
 				return out
 			}
-		case inWord || depth > 0 || !letter || digit < 0:
-		case half:
+		case inControlWord || depth > 0 || !alphanumeric || digit < 0:
+		case lowNibbleNext:
 			out[len(out)-1] = out[len(out)-1] | byte(digit)
-			half = false
+			lowNibbleNext = false
 		default:
 			out = append(out, byte(digit)<<4)
-			half = true
+			lowNibbleNext = true
 		}
 	}
 	return out

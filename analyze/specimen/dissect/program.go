@@ -57,13 +57,13 @@ func readPE(p *Part) error {
 	}
 	entryInCode := h.Entry == 0 // a resource-only library has no entry point
 	for _, s := range sections {
-		code := s.Characteristics&pe.IMAGE_SCN_MEM_EXECUTE != 0
+		executable := s.Characteristics&pe.IMAGE_SCN_MEM_EXECUTE != 0
 		writable := s.Characteristics&pe.IMAGE_SCN_MEM_WRITE != 0
-		p.addFactIf("writable-code", code && writable)
+		p.addFactIf("writable-code", executable && writable)
 		// space for the unpacked code
-		p.addFactIf("packed", code && writable && s.SizeOfRawData == 0 && s.VirtualSize > 0)
+		p.addFactIf("packed", executable && writable && s.SizeOfRawData == 0 && s.VirtualSize > 0)
 		if h.Entry >= s.VirtualAddress && h.Entry-s.VirtualAddress < max(s.VirtualSize, s.SizeOfRawData) {
-			entryInCode = code
+			entryInCode = executable
 			p.addFactIf("packed",
 				writable || hasHighEntropy(clampedSlice(p.Data, uint64(s.PointerToRawData), uint64(s.SizeOfRawData))))
 		}

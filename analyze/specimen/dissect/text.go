@@ -63,14 +63,14 @@ func isContainerOrProgram(b []byte) bool {
 
 // base64Run returns the run of base64 digits at the start of b, continuing across the ends of full lines.
 func base64Run(b []byte) []byte {
-	line := 0
+	lineLen := 0
 	for i, c := range b {
 		switch {
 		case c|0x20 >= 'a' && c|0x20 <= 'z', c >= '/' && c <= '9', c == '+':
-			line++
-		case c == '\r' && line >= 60:
-		case c == '\n' && line >= 60 && line%4 == 0:
-			line = 0
+			lineLen++
+		case c == '\r' && lineLen >= 60:
+		case c == '\n' && lineLen >= 60 && lineLen%4 == 0:
+			lineLen = 0
 		default:
 			return b[:i]
 		}
@@ -87,13 +87,13 @@ func stripNULs(b []byte) []byte {
 }
 
 func isPrintable(b []byte) bool {
-	odd := 0
+	unprintable := 0
 	for _, c := range b {
 		if c >= 0x7f || c < ' ' && c != '\n' && c != '\r' && c != '\t' {
-			odd++
+			unprintable++
 		}
 	}
-	return len(b) >= 8 && odd <= len(b)/20
+	return len(b) >= 8 && unprintable <= len(b)/20
 }
 
 func openMail(b []byte) (*mail.Message, error) {
@@ -142,7 +142,7 @@ func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) err
 	}
 	_, disposition, _ := mime.ParseMediaType(h.Get("Content-Disposition"))
 	name := cmp.Or(disposition["filename"], params["name"], media)
-	words, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(name)
-	p.readMember(cmp.Or(words, name), body)
+	decodedName, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(name)
+	p.readMember(cmp.Or(decodedName, name), body)
 	return nil
 }
