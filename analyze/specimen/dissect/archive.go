@@ -64,6 +64,7 @@ func readZip(p *Part) error {
 	if err != nil {
 		return err
 	}
+	// Method 12 is bzip2.
 	z.RegisterDecompressor(12, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
 	if slices.ContainsFunc(z.File, func(f *zip.File) bool {
 		return slices.Contains([]string{"word/_rels", "xl/_rels", "ppt/_rels"}, path.Dir(f.Name)) ||
@@ -76,6 +77,7 @@ func readZip(p *Part) error {
 		return cmp.Compare(a.UncompressedSize64, b.UncompressedSize64)
 	})
 	for _, f := range z.File {
+		// Bit 0 marks an encrypted member.
 		if f.Flags&1 == 0 {
 			p.openMember(f.Name, f.Open)
 			continue
@@ -139,6 +141,7 @@ func readTar(p *Part) error {
 func readCompressed(p *Part) error {
 	in := bytes.NewReader(p.Data)
 	p.openMember(strings.TrimSuffix(path.Base(p.Name), path.Ext(p.Name)), func() (io.ReadCloser, error) {
+		// The first byte of the magic number distinguishes gzip, bzip2 and xz. The remaining format is Zstandard.
 		switch p.Data[0] {
 		case 0x1f:
 			return gzip.NewReader(in)
@@ -167,9 +170,11 @@ func readISO(p *Part) error {
 	}
 	for dirs := [][]byte{extent(p.Data[rootRecord:])}; len(dirs) > 0 && p.canAddPart(); dirs = dirs[1:] {
 		p.job.bytesLeft -= len(dirs[0]) // directories may contain each other
+		// A directory record begins with its own length, and the byte before the name is the name's length.
 		for rest := dirs[0]; len(rest) > nameAt && p.canAddPart(); rest = rest[min(len(rest), max(1, int(rest[0]))):] {
 			switch name := string(clampedSlice(rest, nameAt, uint64(rest[nameAt-1]))); {
 			case rest[0] == 0 || name <= "\x01": // padding, the directory itself, or its parent
+			// The flags mark a subdirectory.
 			case rest[25]&2 != 0:
 				p.job.partsLeft--
 				dirs = append(dirs, extent(rest))

@@ -50,7 +50,7 @@ type Part struct {
 }
 
 type job struct {
-	fileSize             int // of the file
+	fileSize             int // in bytes
 	bytesLeft, partsLeft int
 	visit                func(*Part)
 }
@@ -203,6 +203,7 @@ func (p *Part) unpack(r io.Reader) []byte {
 	p.job.bytesLeft -= len(data)
 	if len(data) > limit {
 		p.markUnread(TooLarge)
+		// A file that has unpacked to over 200 times its size is a decompression bomb.
 		if (unpackedMax-p.job.bytesLeft)/200 > p.job.fileSize && len(data) > 1<<20 {
 			p.addFactIf("bomb", true)
 			return data[:1<<20] // the rest is padding

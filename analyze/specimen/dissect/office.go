@@ -20,6 +20,7 @@ func readOLE(p *Part) error {
 		p.carve(p.Data)
 		return err
 	}
+	// This class ID of the root entry marks a Windows Installer (MSI) package.
 	if len(f.Directory) > 0 && bytes.HasPrefix(f.Directory[0].Header.ClsId[:], []byte{0x84, 0x10, 0x0c, 0}) {
 		p.Kind, p.Unread = "archive", NoReader // an installer is meant to carry programs, most of them in cabinet files
 	}
@@ -39,13 +40,13 @@ func readOLE(p *Part) error {
 		case name == "\x01ole10native":
 			p.readPackage(clampedSlice(data, 4, math.MaxInt))
 		case name == "package", name == "contents", strings.HasPrefix(name, "__substg1.0_37010102"):
-			// an embedded document; Outlook's attachment
+			// These streams hold an embedded document or an Outlook attachment.
 			p.addChild(Part{Name: d.Name, Data: data})
 		case name == "workbook", name == "book":
 			p.readWorkbook(data)
 		default:
-			// A module is found by how its compressed source begins, not by the project's directory, which attackers
-			// falsify.
+			// A VBA module is found by how its compressed source begins, not by the project's directory, which
+			// attackers falsify. The compressed stream starts three bytes before the match.
 			if at := bytes.LastIndex(data, []byte("\x00Attribut\x00e ")); at >= 3 {
 				macros = append(macros,
 					p.unpack(bytes.NewReader(oleparse.DecompressStream(clampedSlice(data, uint64(at-3), 256<<10))))...)
@@ -82,6 +83,7 @@ func (p *Part) readWorkbook(b []byte) {
 			p.markUnread(Encrypted)
 			return
 		case boundSheet:
+			// Sheet type 1 is an Excel 4 macro sheet.
 			p.addFactIf("old-macros", b[9] == 1)
 		}
 	}

@@ -69,6 +69,7 @@ func (p *Part) pdfNames(b []byte) (names []string) {
 		if end := bytes.IndexAny(written, " \t\r\n\f\x00()<>[]{}%"); end >= 0 {
 			written = written[:end]
 		}
+		// Decode #xx escapes, which can disguise a name such as /J#53.
 		pieces := strings.Split(string(written[:min(len(written), 64)]), "#")
 		name := pieces[0]
 		for _, piece := range pieces[1:] {
@@ -91,6 +92,7 @@ func (p *Part) pdfNames(b []byte) (names []string) {
 		default:
 			continue
 		}
+		// One of the names above was written with escapes.
 		p.addFactIf("hidden-names", len(pieces) > 1)
 	}
 	return names

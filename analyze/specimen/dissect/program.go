@@ -60,7 +60,7 @@ func readPE(p *Part) error {
 		executable := s.Characteristics&pe.IMAGE_SCN_MEM_EXECUTE != 0
 		writable := s.Characteristics&pe.IMAGE_SCN_MEM_WRITE != 0
 		p.addFactIf("writable-code", executable && writable)
-		// space for the unpacked code
+		// An empty section that is writable and executable is space for unpacked code.
 		p.addFactIf("packed", executable && writable && s.SizeOfRawData == 0 && s.VirtualSize > 0)
 		if h.Entry >= s.VirtualAddress && h.Entry-s.VirtualAddress < max(s.VirtualSize, s.SizeOfRawData) {
 			entryInCode = executable
@@ -69,6 +69,7 @@ func readPE(p *Part) error {
 		}
 	}
 	p.addFactIf("odd-entry", !entryInCode)
+	// Skip this program's own "MZ", and look for another file embedded in it.
 	p.carve(p.Data[2:])
 	return nil
 }
@@ -92,7 +93,7 @@ func readELF(p *Part) error {
 // carve opens the first program or archive that is embedded anywhere in b: in resources, after an image, or in an
 // installer's tail. Later ones become its parts.
 func (p *Part) carve(b []byte) {
-	if p.Depth >= depthMax/2 { // a long chain of them is not a bomb, and their words were all in the text of the first
+	if p.Depth >= depthMax/2 { // Stop before a long chain of embedded files counts as a bomb. The text of the outermost one already holds their words.
 		return
 	}
 	for at := range b {

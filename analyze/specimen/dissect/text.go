@@ -37,6 +37,7 @@ func readText(p *Part) error {
 		if len(bytes.TrimLeft(run, "0123456789abcdefABCDEF\r\n")) == 0 {
 			data = unhex(run)
 		}
+		// Inflate the data if the preceding code calls PHP's gzinflate or .NET's DeflateStream.
 		if before := bytes.ToLower(p.Text[max(0, at-len(run)-120) : at-len(run)]); bytes.Contains(before, []byte("gzinflate")) || bytes.Contains(before, []byte("deflatestream")) {
 			data = p.unpack(flate.NewReader(bytes.NewReader(data)))
 		}
@@ -58,6 +59,7 @@ func isContainerOrProgram(b []byte) bool {
 			return true
 		}
 	}
+	// The remaining formats are a Windows program and an ISO 9660 image.
 	return b[0] == 'M' && peHeader(b) != nil || string(clampedSlice(b, 0x8001, 5)) == "CD001"
 }
 
