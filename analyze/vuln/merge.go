@@ -62,7 +62,7 @@ func Merge(findings []Finding) []Vulnerability {
 			delete(sockets, socket{})
 		}
 		for at, members := range sockets {
-			w := Vulnerability{
+			v := Vulnerability{
 				Host:     key.host,
 				Port:     at.port,
 				Protocol: at.protocol,
@@ -70,8 +70,8 @@ func Merge(findings []Finding) []Vulnerability {
 				Subject:  key.subject,
 				Findings: slices.Concat(members, portless),
 			}
-			w.summarize(findings)
-			merged = append(merged, w)
+			v.summarize(findings)
+			merged = append(merged, v)
 		}
 	}
 	slices.SortFunc(merged, func(a, b Vulnerability) int {
