@@ -56,6 +56,7 @@ func Merge(findings []Finding) []Vulnerability {
 	}
 	merged := make([]Vulnerability, 0, len(places))
 	for key, sockets := range places {
+		// If the issue has one port and also findings without a port, add those to that port's vulnerability.
 		var portless []int
 		if len(sockets) == 2 {
 			portless = sockets[socket{}]
