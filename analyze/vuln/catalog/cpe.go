@@ -58,8 +58,8 @@ func (r rule) match(seen cpe) (reason string, ok bool) {
 	version := opensshPortable.ReplaceAllString(seen.version, "$1")
 	var reasons []string
 	if r.version != "" {
-		anyUpdate := r.update == "" && compareVersions(version, r.version) == 0
-		if !anyUpdate && compareVersions(seen.release(), r.release()) != 0 {
+		matchesAnyUpdate := r.update == "" && compareVersions(version, r.version) == 0
+		if !matchesAnyUpdate && compareVersions(seen.release(), r.release()) != 0 {
 			return "", false
 		}
 		reasons = append(reasons, "listed as "+r.release())
