@@ -32,10 +32,13 @@ type Entry struct {
 	Exploited     bool          `json:"exploited,omitempty"`
 	EPSS          float64       `json:"epss,omitempty"`
 	Affects       []Range       `json:"affects,omitempty"`
-	Modified      time.Time     `json:"modified,omitzero" doc:"of two entries with this the later replaces the earlier; those without add to it"`
+	// Of two entries with the same ID and a Modified time, the later replaces the earlier. Entries without one are
+	// merged on top of it.
+	Modified time.Time `json:"modified,omitzero" doc:"of two entries with this the later replaces the earlier; those without add to it"`
 }
 
-// Range gives the affected versions of a product. Without bounds, all versions are affected.
+// Range gives the affected versions of a product. From and UpTo are inclusive bounds, and After and Before are
+// exclusive. Without bounds, all versions are affected.
 type Range struct {
 	Product     string `json:"product" doc:"a CPE, or a name"`
 	From        string `json:"from,omitempty"`
@@ -59,6 +62,7 @@ type Package struct {
 type Catalog struct {
 	Packages []Package // warning packages, in the order read
 
+	// dated and undated hold the entries with and without a Modified time, by ID.
 	dated, undated map[string]*Entry
 	aliases        map[string]string
 	rules          func() map[string][]rule // by product name

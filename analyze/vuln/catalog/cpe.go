@@ -35,6 +35,7 @@ func parseCPE(text string) (cpe, bool) {
 			f[i] = ""
 		}
 	}
+	// The fields are part, vendor, product, version and update. Field 8 is target_sw, the software that hosts a plugin.
 	return cpe{product{f[0], f[1], f[2]}, f[3], f[4], f[8] != "" && f[8] != "-"}, ok && f[2] != ""
 }
 
@@ -51,6 +52,8 @@ type rule struct {
 // opensshPortable matches OpenSSH's suffix, such as p1, which scanners put in the version and NVD in the update.
 var opensshPortable = regexp.MustCompile(`^([\d.]+)(p\d+)$`)
 
+// match reports whether the rule affects the version of seen, and explains why. In a CPE, the version "-" means not
+// applicable.
 func (r rule) match(seen cpe) (reason string, ok bool) {
 	if seen.version == "-" && r.version != "-" {
 		return "", false
@@ -64,6 +67,7 @@ func (r rule) match(seen cpe) (reason string, ok bool) {
 		}
 		reasons = append(reasons, "listed as "+r.release())
 	}
+	// Each bound holds if compareVersions(version, limit) is between minOrder and maxOrder.
 	for _, b := range []struct {
 		sign, limit        string
 		minOrder, maxOrder int

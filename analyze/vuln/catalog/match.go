@@ -42,6 +42,7 @@ func invert(names map[string]string) map[string]product {
 	for proper, others := range names {
 		vendor, name, _ := strings.Cut(proper, ":")
 		for other := range strings.FieldsSeq(others) {
+			// "a" is the CPE part for applications.
 			products[other] = product{"a", vendor, name}
 		}
 	}
@@ -83,7 +84,8 @@ func (c *Catalog) Edition() uint64 {
 	return sum.Sum64()
 }
 
-// packageVersion splits a version into the epoch, the upstream version and the distribution's suffix.
+// packageVersion skips an epoch or a leading "v", and captures the upstream version (1) and the distribution's suffix
+// (2).
 var packageVersion = regexp.MustCompile(`^(?:\d+:|[vV])?(\d.*?)((?:-\d|\+|[.~]dfsg|-r\d| ).*)?$`)
 
 // Affecting infers findings from a product's version. They are only potential, because distributions backport fixes
@@ -139,8 +141,8 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 	return findings
 }
 
-// vendorOf picks the vendor for a bare product name: the one named after the product, or else the only one. Plug-ins
-// are never chosen.
+// vendorOf picks the vendor for a bare product name: GNU or a vendor named after the product, or else the only one.
+// Plug-ins are never chosen.
 func vendorOf(rules []rule) string {
 	var vendors []string
 	for _, r := range rules {

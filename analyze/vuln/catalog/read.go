@@ -72,6 +72,8 @@ func gunzipAndPeek(r io.Reader) (in *bufio.Reader, head []byte, err error) {
 
 func isCVE(id string) bool { return strings.HasPrefix(id, "CVE-") && vulnIDPattern.MatchString(id) }
 
+// readFeed reads KEV entries (which have dateAdded), EPSS entries, and NVD records that were not streamed. In document
+// paths, "/" descends, "|" separates alternatives, and "." is the node itself.
 func (c *Catalog) readFeed(file *document.File) error {
 	err := file.Parse()
 	if err == nil && file.Syntax == document.Lines {
