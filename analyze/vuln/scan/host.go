@@ -37,24 +37,24 @@ var (
 	network        = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
 )
 
-func isEmpty(s string) bool { return len(s) < 8 && slices.Contains(noValue, strings.ToLower(s)) }
+func isPlaceholder(s string) bool { return len(s) < 8 && slices.Contains(noValue, strings.ToLower(s)) }
 
 // isHostName reports whether s can be the name of an asset or a website. Chinese is accepted only in a domain name; on
 // its own it is a description.
 func isHostName(s string) bool {
-	last := s[strings.LastIndexByte(s, '.')+1:]
-	if len(s) > 253 || !strings.ContainsFunc(last, unicode.IsLetter) || s[0] == '.' || strings.Contains(s, "..") ||
+	lastLabel := s[strings.LastIndexByte(s, '.')+1:]
+	if len(s) > 253 || !strings.ContainsFunc(lastLabel, unicode.IsLetter) || s[0] == '.' || strings.Contains(s, "..") ||
 		brokenAddress.MatchString(s) {
 		return false
 	}
 	for _, c := range s {
 		switch {
 		case c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '-', c == '_', c == '.':
-		case !unicode.Is(unicode.Han, c) || last == s || addressInText.MatchString(s):
+		case !unicode.Is(unicode.Han, c) || lastLabel == s || addressInText.MatchString(s):
 			return false
 		}
 	}
-	return !strings.ContainsFunc(last, isASCII) || !strings.ContainsFunc(last, isHan) // a.gov.cn门户
+	return !strings.ContainsFunc(lastLabel, isASCII) || !strings.ContainsFunc(lastLabel, isHan) // a.gov.cn门户
 }
 
 func isASCII(c rune) bool { return c <= unicode.MaxASCII }
@@ -107,7 +107,7 @@ func locateURL(f *vuln.Finding, text string) bool {
 // locate is locateURL for a field that may be handwritten. Text that is not one plain target is kept in Host.Name for
 // reader.targets to parse.
 func locate(f *vuln.Finding, text string) bool {
-	if isEmpty(text) {
+	if isPlaceholder(text) {
 		return false
 	}
 	several := secondURL.MatchString(text) ||
@@ -135,7 +135,7 @@ func parseTargets(text string) (all []target) {
 		text = strings.ReplaceAll(text, "/", ",")
 	}
 	text = remark.ReplaceAllStringFunc(text, func(s string) string { return listSeparator.ReplaceAllString(s, " ") })
-	short := 0
+	bareNames := 0
 	for _, item := range listSeparator.Split(text, -1) {
 		item = strings.TrimSpace(item)
 		if item == "" {
@@ -147,10 +147,10 @@ func parseTargets(text string) (all []target) {
 			return nil
 		}
 		if targets[0].Address == "" && !strings.Contains(targets[0].Name, ".") {
-			short++
+			bareNames++
 		}
 	}
-	if short > 0 && short < len(all) { // a word among addresses may be a host or a remark
+	if bareNames > 0 && bareNames < len(all) { // a word among addresses may be a host or a remark
 		return nil
 	}
 	return all

@@ -34,7 +34,7 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 	if !r.spend(16 * (len(f.IDs) + len(f.CWEs) + len(f.CPEs) + len(f.References) + len(f.Tags))) { // these are copied
 		return vuln.Finding{}
 	}
-	l.fillPlace(&f, n)
+	l.fillLocation(&f, n)
 	setIfNonZero(&f.Check, n.Text(l.check))
 	setIfNonZero(&f.Title, n.Text(l.title))
 	setIfNonZero(&f.FixedIn, n.Text(l.fixedIn))
@@ -57,7 +57,7 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 	return f
 }
 
-func (l *layout) fillPlace(f *vuln.Finding, n *node) {
+func (l *layout) fillLocation(f *vuln.Finding, n *node) {
 	for _, host := range n.All(l.host) {
 		document.Take(host, ".", func(s string) (string, bool) { return s, locate(f, s) })
 	}
@@ -238,8 +238,8 @@ func (l *layout) parseTime(s string) (time.Time, bool) {
 	if l.utc {
 		zone = time.UTC
 	}
-	for _, own := range l.times {
-		if t, err := time.ParseInLocation(own, s, zone); err == nil {
+	for _, format := range l.times {
+		if t, err := time.ParseInLocation(format, s, zone); err == nil {
 			return t.UTC(), true
 		}
 	}

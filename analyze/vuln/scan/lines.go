@@ -44,7 +44,7 @@ func (r *reader) lines(text string) {
 	if strings.HasPrefix(text, "#masscan") { // the only output if it found nothing
 		r.Tool = "masscan"
 	}
-	number, running := 0, false
+	number, awaitingClosingComment := 0, false
 	for line := range strings.Lines(text) {
 		number++
 		if r.err != nil || r.Tool == "" && number > 50 {
@@ -54,17 +54,17 @@ func (r *reader) lines(text string) {
 		line = strings.TrimSpace(line)
 		switch {
 		case openingComment.MatchString(line):
-			if running {
+			if awaitingClosingComment {
 				r.markTruncated()
 			}
-			running = true
+			awaitingClosingComment = true
 		case closingComment.MatchString(line):
-			running = false
+			awaitingClosingComment = false
 		case nucleiFailure.MatchString(line):
 			r.failed(line)
 		case strings.HasPrefix(line, "[INF] Current nuclei version"):
 			r.Tool = cmp.Or(r.Tool, "nuclei")
-		case line == "" || line[0] == '#' || r.line(line) || toolOutputNoise.MatchString(line):
+		case line == "" || line[0] == '#' || r.readLine(line) || toolOutputNoise.MatchString(line):
 		default:
 			r.addUnreadable("line", "not understood", "")
 		}
@@ -72,14 +72,14 @@ func (r *reader) lines(text string) {
 	switch {
 	case r.Tool == "":
 		r.err = ErrUnknown
-	case running:
+	case awaitingClosingComment:
 		r.markTruncated()
 	case !strings.HasSuffix(text, "\n") && !closingComment.MatchString(text[strings.LastIndexByte(text, '\n')+1:]):
 		r.noteMissingNewline()
 	}
 }
 
-func (r *reader) line(line string) bool {
+func (r *reader) readLine(line string) bool {
 	for _, f := range lineFormats {
 		if parts := f.line.FindStringSubmatch(line); parts != nil && cmp.Or(r.Tool, f.tool) == f.tool {
 			r.Tool = f.tool

@@ -46,7 +46,7 @@ func nexposeXML(r *reader, top *node) {
 	for _, n := range nodes {
 		exploitable[strings.ToLower(n.Peek("id"))] = n.First("exploits/exploit") != nil
 	}
-	tests := func(at vuln.Finding, all []*node) {
+	addTests := func(at vuln.Finding, all []*node) {
 		for _, test := range all {
 			id := strings.ToLower(test.Peek("id"))
 			if _, ok := parseStatus(test.Peek("status")); !ok {
@@ -71,13 +71,13 @@ func nexposeXML(r *reader, top *node) {
 		host := r.fill(run, n, layout{host: "address|names/name", mac: "hardware-address"})
 		host.Host.OS = strings.Join(n.First("fingerprints/os").Texts("product|version"), " ")
 		r.addHost(host.Host)
-		tests(host, n.All("tests/test"))
+		addTests(host, n.All("tests/test"))
 		for _, e := range n.All("endpoints/endpoint") {
 			port := r.fill(host, e, layout{port: "port", protocol: "protocol", service: "services/service/name"})
 			r.addPort(r.fill(port, e.First("services/service/fingerprints/fingerprint"),
 				layout{component: "product", version: "version"}),
 				e.Text("status"))
-			tests(port, e.All("services/service/tests/test"))
+			addTests(port, e.All("services/service/tests/test"))
 		}
 	}
 }
@@ -107,7 +107,7 @@ func nexposeCSV(r *reader, row *node) {
 
 // nexposeSimple reads the short export, which has neither titles nor ratings.
 func nexposeSimple(r *reader, top *node) {
-	tests := func(at vuln.Finding, parent *node) {
+	addTests := func(at vuln.Finding, parent *node) {
 		for _, n := range parent.All("vulnerabilities/vulnerability") {
 			nexposeCoded(r, r.fill(at, n, layout{check: "id", ids: "id"}), n.Text("resultCode"))
 		}
@@ -116,12 +116,12 @@ func nexposeSimple(r *reader, top *node) {
 	for _, device := range top.All("*/devices/device") {
 		host := r.fill(run, device, layout{host: "address", os: "fingerprint/description"})
 		r.addHost(host.Host)
-		tests(host, device)
+		addTests(host, device)
 		for _, service := range device.All("services/service") {
 			port := r.fill(host, service, layout{port: "port", protocol: "protocol", service: "name"})
 			r.addPort(r.fill(port, service, layout{component: "fingerprint/product", version: "fingerprint/version"}),
 				"open")
-			tests(port, service)
+			addTests(port, service)
 		}
 	}
 }

@@ -124,24 +124,24 @@ func (r *reader) plainTable(data []byte, o Options) error {
 
 // missingColumn returns the required column that a table lacks, or "".
 func missingColumn(t *table.Table, mapped table.Mapping) string {
-	var host, title bool
+	var hasHost, hasTitle bool
 	for _, c := range t.Summary.Columns {
 		switch c.Field {
 		case "host", "hostname", "url":
-			host = true
+			hasHost = true
 		case "cve", "cnvd", "cnnvd":
-			title = true
+			hasTitle = true
 		case "title":
-			title = title || !document.Named(c.Heading, vagueTitles) || len(mapped) > 0 || len(t.Rows) == 0 ||
+			hasTitle = hasTitle || !document.Named(c.Heading, vagueTitles) || len(mapped) > 0 || len(t.Rows) == 0 ||
 				slices.ContainsFunc(t.Rows, isRated)
 		case "id":
-			title = title || slices.ContainsFunc(t.Rows, func(row table.Row) bool { return rowIDs(row) != nil })
+			hasTitle = hasTitle || slices.ContainsFunc(t.Rows, func(row table.Row) bool { return rowIDs(row) != nil })
 		}
 	}
 	switch {
-	case !host:
+	case !hasHost:
 		return "host (IP地址)"
-	case !title:
+	case !hasTitle:
 		return "title (漏洞名称)"
 	}
 	return ""
@@ -149,7 +149,7 @@ func missingColumn(t *table.Table, mapped table.Mapping) string {
 
 // cell returns a field's text, or "" if it is a placeholder for an empty cell.
 func cell(row table.Row, field string) string {
-	if text, _ := row.Cell(field); !isEmpty(document.Fold(text)) {
+	if text, _ := row.Cell(field); !isPlaceholder(document.Fold(text)) {
 		return text
 	}
 	return ""
@@ -233,7 +233,7 @@ func plainValue[T any](r *reader, row table.Row, field string, parse func(string
 }
 
 var (
-	cleanHost = regexp.MustCompile(
+	noFindingsTitle = regexp.MustCompile(
 		`(?i)^(无|none|(无|暂无|未发现)(安全)?(漏洞|风险|问题)?|no (vulnerabilities|findings)( found)?)$`)
 	plainPort     = regexp.MustCompile(`(?i)^(?:(tcp|udp)[/:]?)?(\d+)(?:\.0+)?(?:/?(tcp|udp))?$`)
 	portSeparator = regexp.MustCompile(`[,;、|\s]+|端口`)
@@ -271,7 +271,7 @@ func (r *reader) plainRow(row table.Row) {
 	} else if t, ok := parseTarget(link); ok && cell(row, "port") == "" {
 		f.Port = cmp.Or(f.Port, t.port)
 	}
-	if title, _ := row.Cell("title"); f.IDs == nil && cleanHost.MatchString(document.Fold(title)) {
+	if title, _ := row.Cell("title"); f.IDs == nil && noFindingsTitle.MatchString(document.Fold(title)) {
 		r.addHost(f.Host)
 		return
 	}

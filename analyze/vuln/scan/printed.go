@@ -29,7 +29,7 @@ func nmapText(r *reader, text string) {
 	r.Tool = "nmap"
 	var at vuln.Finding
 	var output strings.Builder
-	number, aboutRun := 0, false
+	number, sawScanWideScripts := 0, false
 	for line := range strings.SplitSeq(text+"\n", "\n") {
 		number++
 		if r.err != nil {
@@ -63,7 +63,7 @@ func nmapText(r *reader, text string) {
 		} else if line == "Host script results:" {
 			at = vuln.Finding{Host: at.Host}
 		} else if line == "Pre-scan script results:" || line == "Post-scan script results:" {
-			at, aboutRun = vuln.Finding{}, true
+			at, sawScanWideScripts = vuln.Finding{}, true
 		} else if strings.HasPrefix(line, "Skipping host ") {
 			r.failed(line)
 		} else if nmapProse.MatchString(line) {
@@ -72,7 +72,7 @@ func nmapText(r *reader, text string) {
 			r.addUnreadable("line", "not understood", "")
 		}
 		if at.Check != "" && strings.HasPrefix(line, "|_") {
-			if aboutRun && at.Host.String() == "" {
+			if sawScanWideScripts && at.Host.String() == "" {
 				r.losses.Add("script of the whole scan", document.NotRead, "")
 			} else {
 				nmapOutput(r, at, strings.TrimSpace(output.String()))

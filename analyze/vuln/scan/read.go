@@ -52,12 +52,12 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	if r.err != nil {
 		return nil, r.err
 	}
-	known := file.UnreadParts() // these are in the file's losses already
-	if !file.Complete() && len(known) == 0 {
+	unreadParts := file.UnreadParts() // these are in the file's losses already
+	if !file.Complete() && len(unreadParts) == 0 {
 		r.addGap("file", "a part of it could not be read", "")
 	}
 	file.Losses.Merge(r.Gaps)
-	r.Losses, r.Gaps = file.Losses.List(), slices.Concat(known, r.Gaps, r.truncationHints)
+	r.Losses, r.Gaps = file.Losses.List(), slices.Concat(unreadParts, r.Gaps, r.truncationHints)
 	return &r.Report, nil
 }
 

@@ -31,11 +31,11 @@ func checkSize(text []byte, limit int) error {
 func countJSON(text []byte) (n int) {
 	depth := 0
 	quoted := false
-	opened := false
+	justOpened := false
 	for i := 0; i < len(text); i++ {
 		c := text[i]
-		if opened && c > ' ' {
-			opened = false
+		if justOpened && c > ' ' {
+			justOpened = false
 			if c != '}' && c != ']' {
 				n++
 			}
@@ -52,7 +52,7 @@ func countJSON(text []byte) (n int) {
 			if depth == 0 {
 				n++
 			}
-			depth, opened = depth+1, true
+			depth, justOpened = depth+1, true
 		case c == '}', c == ']':
 			depth--
 		}
@@ -84,22 +84,22 @@ func countXML(text []byte) (n int) {
 // nothing.
 func countCells(text []byte) (n int) {
 	quoted := false
-	filled := false
-	row := false
+	cellFilled := false
+	inRow := false
 	for _, c := range text {
 		switch {
 		case c == '"':
 			quoted = !quoted
 		case !quoted && (c == ',' || c == '\n'):
-			if filled && (c == ',' || row) {
+			if cellFilled && (c == ',' || inRow) {
 				n++
 			}
-			if c == '\n' && row {
+			if c == '\n' && inRow {
 				n++ // the row is a value too
 			}
-			filled, row = false, c == ',' && (row || filled)
+			cellFilled, inRow = false, c == ',' && (inRow || cellFilled)
 		case c > ' ':
-			filled = true
+			cellFilled = true
 		}
 	}
 	return n
