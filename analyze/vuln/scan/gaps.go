@@ -26,7 +26,7 @@ func (r *reader) addGap(what, reason, example string) {
 }
 
 // addTruncationHint records a sign that the file was cut off. Nothing is known to be lost, so it matters only for a
-// retest.
+// retest, in which an absent finding counts as fixed.
 func (r *reader) addTruncationHint(what, reason, example string) {
 	r.truncationHints = countLoss(r.truncationHints, what, reason, example)
 }

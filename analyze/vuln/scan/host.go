@@ -54,7 +54,7 @@ func isHostName(s string) bool {
 			return false
 		}
 	}
-	return !strings.ContainsFunc(lastLabel, isASCII) || !strings.ContainsFunc(lastLabel, isHan) // a.gov.cn门户
+	return !strings.ContainsFunc(lastLabel, isASCII) || !strings.ContainsFunc(lastLabel, isHan) // reject a mixed last label, as in a.gov.cn门户
 }
 
 func isASCII(c rune) bool { return c <= unicode.MaxASCII }
@@ -130,7 +130,7 @@ func locate(f *vuln.Finding, text string) bool {
 // text is unambiguous.
 func parseTargets(text string) (all []target) {
 	text = document.Fold(strings.NewReplacer("\n", ",", "。", ".").Replace(text))
-	// these are masks
+	// Slashes separate addresses, unless the text looks like an address with a netmask.
 	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") {
 		text = strings.ReplaceAll(text, "/", ",")
 	}
@@ -176,6 +176,7 @@ func parseItem(item string) []target {
 		return outer
 	case outer == nil:
 		return inner
+	// The bracketed and outer parts combine only if one is an address and the other a name.
 	case len(outer) > 1 || (outer[0].Address == "") == (inner[0].Address == ""):
 		return nil
 	}
@@ -230,7 +231,9 @@ func (r *reader) targets(h vuln.Host) []target {
 	switch {
 	case h.Address == "" && len(all) == 1:
 		all[0].MAC, all[0].OS = h.MAC, h.OS
+	// The name field lists all the hosts.
 	case h.Address == "":
+	// The name field holds addresses that cannot be parsed, so the result is nil.
 	case all == nil && addressInText.MatchString(h.Name):
 	case !slices.ContainsFunc(all, func(t target) bool { return t.Address != "" }):
 		// the address identifies the host; the name is only for display

@@ -13,8 +13,9 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// layout gives the paths of the fields of a finding. For a single value, the first that parses wins; lists and prose
-// take all.
+// layout gives the paths of the fields of a finding. In a path, "/" descends, "|" separates alternatives, "*" is any
+// child, and "." is the node itself. For a single value, the first alternative that parses wins; lists and prose take
+// all.
 type layout struct {
 	host, mac, os, port, protocol, service            string
 	url, path, component, version, fixedIn, cpes      string
@@ -230,7 +231,7 @@ func parseStatus(s string) (vuln.Status, bool) {
 }
 
 func (l *layout) parseTime(s string) (time.Time, bool) {
-	// Nexpose's milliseconds, for which package time has no layout
+	// Nexpose appends milliseconds without a separator, which package time cannot parse, so insert a dot.
 	if len(s) == len("20060102T150405000") && s[8] == 'T' {
 		s = s[:15] + "." + s[15:]
 	}

@@ -64,6 +64,7 @@ func (r *reader) lines(text string) {
 			r.failed(line)
 		case strings.HasPrefix(line, "[INF] Current nuclei version"):
 			r.Tool = cmp.Or(r.Tool, "nuclei")
+		// The line is blank, a comment, noise, or a result that readLine has just recorded.
 		case line == "" || line[0] == '#' || r.readLine(line) || toolOutputNoise.MatchString(line):
 		default:
 			r.addUnreadable("line", "not understood", "")

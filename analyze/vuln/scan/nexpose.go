@@ -7,6 +7,7 @@ import (
 	"fengsui/analyze/vuln"
 )
 
+// nexposeLevels maps Nexpose's severities, 0 to 10, to ours.
 var nexposeLevels = []vuln.Severity{
 	vuln.Info, vuln.Low, vuln.Low, vuln.Low, vuln.Medium,
 	vuln.Medium, vuln.Medium, vuln.High, vuln.High, vuln.Critical, vuln.Critical,
@@ -129,6 +130,7 @@ func nexposeSimple(r *reader, top *node) {
 // nexposeCoded adds a finding according to its two-letter result code. One with an unknown code stays open.
 func nexposeCoded(r *reader, f vuln.Finding, code string) {
 	switch strings.ToLower(code) {
+	// The host is vulnerable, so the finding stays open.
 	case "", "ve", "vv":
 	case "vp":
 		f.Status = vuln.Potential

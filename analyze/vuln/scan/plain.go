@@ -132,6 +132,7 @@ func missingColumn(t *table.Table, mapped table.Mapping) string {
 		case "cve", "cnvd", "cnnvd":
 			hasTitle = true
 		case "title":
+			// A vague heading counts only if the user mapped columns, the table is empty, or some row has a severity.
 			hasTitle = hasTitle || !document.Named(c.Heading, vagueTitles) || len(mapped) > 0 || len(t.Rows) == 0 ||
 				slices.ContainsFunc(t.Rows, isRated)
 		case "id":
@@ -271,6 +272,7 @@ func (r *reader) plainRow(row table.Row) {
 	} else if t, ok := parseTarget(link); ok && cell(row, "port") == "" {
 		f.Port = cmp.Or(f.Port, t.port)
 	}
+	// A title such as "no vulnerabilities found" means that the host was scanned and is clean.
 	if title, _ := row.Cell("title"); f.IDs == nil && noFindingsTitle.MatchString(document.Fold(title)) {
 		r.addHost(f.Host)
 		return

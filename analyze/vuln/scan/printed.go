@@ -24,7 +24,8 @@ var (
 	niktoItemLine = regexp.MustCompile(`^\+ (?:(\S+): )?([A-Z]+) (?:(/\S*): )?(.+)`)
 )
 
-// nmapText reads the output of nmap -oN.
+// nmapText reads the output of nmap -oN. The lines of a script's output begin with "|", and its last line with "|_".
+// at.Check holds the script's name while its output is being collected.
 func nmapText(r *reader, text string) {
 	r.Tool = "nmap"
 	var at vuln.Finding

@@ -143,6 +143,7 @@ func (r *reader) text(file *document.File, workbook []byte, o Options) {
 		data = workbook
 	}
 	switch {
+	// If scannerTable returns true, it has already read the file.
 	case len(o.Columns) == 0 && r.scannerTable(file):
 	case workbook == nil && hasLine(file.Text, "Nmap scan report for "):
 		nmapText(r, string(file.Text))
@@ -164,7 +165,8 @@ func (r *reader) text(file *document.File, workbook []byte, o Options) {
 		r.noteMissingNewline()
 	}
 	for _, skip := range r.Table.Skipped {
-		// Qualys lists its targets there
+		// A skipped title row that looks like a finding is a gap, except for Qualys, which lists its scan targets
+		// there.
 		if skip.Code == table.SkipTitle && r.Tool != "qualys" && findingInText.MatchString(skip.Text) {
 			r.addGap("row", "stands above the headings, and may be a finding", table.Place(skip.Sheet, skip.Row))
 		}
@@ -187,6 +189,7 @@ func (r *reader) tryLineFormats(file *document.File, tableErr error) {
 		return
 	}
 	switch {
+	// The file looks like a table with unknown columns. Keep its summary, so that the user can map them.
 	case asTable.Table != nil && len(asTable.Table.Columns) > 1:
 		r.Report = asTable
 		r.err = nil
@@ -259,7 +262,8 @@ func startsAnotherReport(row *node) bool {
 	return known
 }
 
-// checkWidth notes a row of CSV that ends early. Scanners and spreadsheets write every cell.
+// checkWidth records a truncation hint for a CSV row that ends early, because scanners and spreadsheets write every
+// cell. Missing cells of unnamed columns, whose headings look like "(F)", are ignored.
 func (r *reader) checkWidth(row table.Row) {
 	if r.Syntax != "csv" ||
 		!slices.ContainsFunc(row.Headings[min(len(row.Cells), len(row.Headings)):], func(h string) bool {
@@ -267,7 +271,7 @@ func (r *reader) checkWidth(row table.Row) {
 		}) {
 		return
 	}
-	// its last rows list the hosts without findings
+	// The last rows of a Qualys report list the hosts without findings, and end at the IP Status column.
 	if r.Tool == "qualys" && slices.Index(row.Headings, "IP Status") == len(row.Cells)-1 {
 		return
 	}

@@ -25,7 +25,7 @@ type Report struct {
 	Table    *table.Summary  `json:"table,omitempty"`
 
 	unread  bool  // an entry could not be read
-	refusal error // see ReadWith
+	refusal error // why the table's columns were not understood; see ReadWith
 }
 
 // ToolTrivy is the one tool whose hosts are images and repositories, with names of any form.
@@ -40,7 +40,8 @@ type node = document.Node
 // format is one output format of a tool.
 type format struct {
 	tool string
-	// top-level names or columns that identify it: all space-separated items, each with "|" alternatives
+	// signature lists the top-level names or columns that identify the format. All space-separated items must be
+	// present, and "|" separates the alternatives of an item.
 	signature string
 	read      func(*reader, *node)
 }

@@ -80,8 +80,8 @@ func countXML(text []byte) (n int) {
 	return n
 }
 
-// countCells counts the rows and filled cells of CSV. A line without a comma, as printed output has them, counts
-// nothing.
+// countCells counts the rows and non-empty cells of CSV. A line without a comma, as in a tool's printed output, is not
+// counted.
 func countCells(text []byte) (n int) {
 	quoted := false
 	cellFilled := false

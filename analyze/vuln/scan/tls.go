@@ -52,8 +52,9 @@ func testsslResult(r *reader, at vuln.Finding, n *node) {
 	r.add(f)
 }
 
-// sslyzeChecks assigns titles and severities, because SSLyze only reports measurements. The paths are those of its
-// versions 2 to 6, below the result of any command.
+// sslyzeChecks assigns titles and severities, because SSLyze only reports measurements. A check fires if the value at
+// path is one of bad. Both list alternatives separated by "|". The paths are those of SSLyze 2 to 6, below the result
+// of any command.
 var sslyzeChecks = []struct {
 	path, bad string
 	title, id string
@@ -148,7 +149,7 @@ var sslyzeSuites = []struct {
 }
 
 func sslyzeJSON(r *reader, top *node) {
-	// SSLyze writes datetime.utcnow()
+	// The time is in UTC, because SSLyze writes datetime.utcnow().
 	run := r.fill(vuln.Finding{}, top, layout{seen: "date_scans_completed", utc: true})
 	r.failed(top.Prose("server_connectivity_errors|invalid_server_strings|invalid_targets"))
 	for _, server := range top.All("server_scan_results|accepted_targets") {

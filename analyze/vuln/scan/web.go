@@ -104,6 +104,7 @@ func zap(r *reader, top *node) {
 				}
 			}
 			f.Evidence = strings.Join(evidence, "\n")
+			// ZAP's confidence 0 means a false positive.
 			if alert.Peek("confidence") == "0" {
 				f.Status = vuln.Dismissed
 			}
