@@ -26,15 +26,15 @@ const (
 type Watch struct {
 	Missed atomic.Uint64 // findings dropped because of the limit
 
-	inside func(netip.Addr) bool
-	found  func()
-	byKind map[string][]*check
+	isSiteAddress func(netip.Addr) bool
+	onFinding     func()
+	byKind        map[string][]*check
 
-	mu       sync.Mutex
-	limit    int
-	reported map[sighting]bool
-	since    time.Time
-	findings []vuln.Finding
+	mu            sync.Mutex
+	limit         int
+	reported      map[sighting]bool
+	intervalStart time.Time
+	findings      []vuln.Finding
 }
 
 type sighting struct {
@@ -44,7 +44,7 @@ type sighting struct {
 
 // New returns a Watch that calls found, which must not block, when there is something to Collect.
 func New(inside func(netip.Addr) bool, found func()) *Watch {
-	w := &Watch{inside: inside, found: found, limit: defaultLimit, byKind: map[string][]*check{}}
+	w := &Watch{isSiteAddress: inside, onFinding: found, limit: defaultLimit, byKind: map[string][]*check{}}
 	for i := range checks {
 		for kind := range strings.FieldsSeq(checks[i].kinds) {
 			w.byKind[kind] = append(w.byKind[kind], &checks[i])
@@ -65,7 +65,7 @@ func (w *Watch) Held() (used int64, missed uint64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	n := len(w.findings)
-	if time.Since(w.since) <= reportInterval {
+	if time.Since(w.intervalStart) <= reportInterval {
 		n = max(n, len(w.reported))
 	}
 	return int64(n), w.Missed.Load()
@@ -77,7 +77,7 @@ func (w *Watch) Event(e *event.Event) {
 		if !c.matches(e) {
 			continue
 		}
-		if to := e.Find(event.DestinationIP); to != nil && w.inside(e.Address(to)) {
+		if to := e.Find(event.DestinationIP); to != nil && w.isSiteAddress(e.Address(to)) {
 			w.record(sighting{netip.AddrPortFrom(e.Address(to), uint16(number(e, event.DestinationPort))), c}, e)
 		}
 	}
@@ -86,9 +86,9 @@ func (w *Watch) Event(e *event.Event) {
 func (w *Watch) record(s sighting, e *event.Event) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if now := time.Now(); now.Sub(w.since) > reportInterval {
+	if now := time.Now(); now.Sub(w.intervalStart) > reportInterval {
 		w.reported = map[sighting]bool{}
-		w.since = now
+		w.intervalStart = now
 	}
 	if w.reported[s] {
 		return
@@ -113,7 +113,7 @@ func (w *Watch) record(s sighting, e *event.Event) {
 		Evidence: fmt.Sprintf("%s %s → %s", e.Kind, e.Text(event.SourceIP), s.server),
 		Seen:     e.When(),
 	})
-	w.found()
+	w.onFinding()
 }
 
 // Collect returns the findings since the last call. The survey lists no host as covered, because the absence of logins
