@@ -133,6 +133,8 @@ func isDefaultAccount(e *event.Event) bool {
 		"sys", "system", "postgres", "scott")
 }
 
+// plainLogin reports whether e is a successful login with a cleartext password. The only kind that the switch does not
+// handle is MQTT. FTP's code 230 means logged in.
 func plainLogin(e *event.Event) bool {
 	switch e.Kind {
 	case "ftp":

@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// Source names the surveys of a Watch.
+// Source is the source name of the surveys (sets of findings) that a Watch returns.
 const Source = "traffic"
 
 const (
