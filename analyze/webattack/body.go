@@ -13,20 +13,20 @@ func (s *scanner) scanBody(body, contentType string) {
 	if hasPrefixFold(contentType, "multipart/") && s.scanMultipart(body) {
 		return
 	}
-	form := hasPrefixFold(contentType, "application/x-www-form-urlencoded")
+	isForm := hasPrefixFold(contentType, "application/x-www-form-urlencoded")
 	switch {
 	case isUTF16(body) || strings.HasPrefix(body, gzipMagic):
 		s.scanValue(body)
 	case isBinary(body, 256):
 		s.scanBinary(body)
-		if form {
+		if isForm {
 			s.scanPairs(body)
 		}
 	case s.scanXMLBody(body) || s.scanDocument(body):
-		if form && strings.Contains(body, "&") && !strings.Contains(body, "\n") {
+		if isForm && strings.Contains(body, "&") && !strings.Contains(body, "\n") {
 			s.scanPairs(body)
 		}
-	case form || looksLikeForm(body):
+	case isForm || looksLikeForm(body):
 		s.scanPairs(body)
 	default:
 		s.scanValue(body)
@@ -256,16 +256,16 @@ func parseDisposition(line, name, file string) (string, string) {
 		if !has {
 			return name, file
 		}
-		end := ";"
+		terminator := ";"
 		rest = strings.TrimLeft(rest, " \t")
 		if rest != "" && (rest[0] == '"' || rest[0] == '\'') {
-			end, rest = rest[:1], rest[1:]
+			terminator, rest = rest[:1], rest[1:]
 		}
 		var value string
 		rest = strings.TrimSuffix(rest, "\r")
-		value, line, _ = strings.Cut(rest, end)
-		if end != ";" && line != "" && line[0] != ';' && line[0] != ' ' { // a quote inside the name
-			value = strings.TrimSuffix(rest, end)
+		value, line, _ = strings.Cut(rest, terminator)
+		if terminator != ";" && line != "" && line[0] != ';' && line[0] != ' ' { // a quote inside the name
+			value = strings.TrimSuffix(rest, terminator)
 			line = ""
 		}
 		key = strings.TrimSpace(key[strings.LastIndexAny(key, ";:")+1:])

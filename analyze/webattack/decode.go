@@ -86,7 +86,7 @@ func decodeEscapes(dst []byte, s string) []byte { return unescape(dst, s, false)
 // decodeString decodes the content of a JSON string or of a quoted log field.
 func decodeString(dst []byte, s string) []byte { return unescape(dst, s, true) }
 
-func unescape(dst []byte, s string, all bool) []byte {
+func unescape(dst []byte, s string, isJSON bool) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
 		if c != '\\' || i+1 == len(s) {
@@ -100,10 +100,10 @@ func unescape(dst []byte, s string, all bool) []byte {
 		} else if r = parseHex(s, i+2, 2); next == 'x' && r >= 0 {
 			dst = append(dst, byte(r))
 			i = i + 3
-		} else if !all && next-'0' < 2 && i+3 < len(s) && s[i+2]-'0' < 8 && s[i+3]-'0' < 8 {
+		} else if !isJSON && next-'0' < 2 && i+3 < len(s) && s[i+2]-'0' < 8 && s[i+3]-'0' < 8 {
 			dst = append(dst, (next-'0')<<6|(s[i+2]-'0')<<3|(s[i+3]-'0'))
 			i = i + 3
-		} else if k := strings.IndexByte(`nrtbf"'\/`, next); all && k >= 0 {
+		} else if k := strings.IndexByte(`nrtbf"'\/`, next); isJSON && k >= 0 {
 			dst = append(dst, "\n\r\t\b\f\"'\\/"[k])
 			i = i + 1
 		} else {
@@ -223,12 +223,12 @@ func isUTF16(s string) bool {
 }
 
 func decodeUTF16(dst []byte, s string) []byte {
-	high := 1
+	highByte := 1
 	if s[0] == 0xfe || s[0] == 0 {
-		high = 0
+		highByte = 0
 	}
 	for i := 0; i+1 < len(s); i += 2 {
-		if r := rune(s[i+high])<<8 | rune(s[i+1-high]); r != 0xfeff && !utf16.IsSurrogate(r) {
+		if r := rune(s[i+highByte])<<8 | rune(s[i+1-highByte]); r != 0xfeff && !utf16.IsSurrogate(r) {
 			dst = utf8.AppendRune(dst, r)
 		}
 	}

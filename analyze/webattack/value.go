@@ -203,12 +203,12 @@ func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 		s.decodeLayer(layerURL, dropPercent, text, (*scanner).scanValue) {
 		return
 	}
-	escapes := marks&syntax.Backslash != 0
+	hasEscapes := marks&syntax.Backslash != 0
 	// next to tags, entities are text that an editor has escaped
-	entities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</"))
-	if (escapes || entities) && !syntax.IsText(text) &&
-		(escapes && s.decodeLayer(layerEscapes, decodeEscapes, text, (*scanner).scanValue) ||
-			entities && s.decodeLayer(layerEntities, decodeEntities, text, (*scanner).scanValue)) {
+	hasEntities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</"))
+	if (hasEscapes || hasEntities) && !syntax.IsText(text) &&
+		(hasEscapes && s.decodeLayer(layerEscapes, decodeEscapes, text, (*scanner).scanValue) ||
+			hasEntities && s.decodeLayer(layerEntities, decodeEntities, text, (*scanner).scanValue)) {
 		return
 	}
 	if marks&syntax.High != 0 {
