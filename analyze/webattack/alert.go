@@ -71,6 +71,7 @@ func sanitize(s string, n int) string {
 		}
 		out = append(out, r)
 		if digits >= 11 {
+			// Keep the first three digits.
 			for i := len(out) - digits + 3; i < len(out); i++ {
 				out[i] = '*'
 			}
@@ -139,6 +140,7 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 	switch {
 	case v.outcome == alert.OutcomeFailed:
 		level = alert.Medium
+	// An unknown outcome keeps the detection's level. The cases below raise it after a success.
 	case v.outcome != alert.OutcomeSucceeded:
 	case d.level == alert.High:
 		level, stage = alert.Critical, "execution"

@@ -65,6 +65,8 @@ func (s *scanner) scanXMLBody(body string) bool {
 		s.scanContainer(layerXML, body, (*scanner).scanXML)
 }
 
+// scanContainer calls walk on a JSON or XML document with l added to the current layers, and then restores the
+// scanner's state. All values inside a secret parameter are secret too.
 func (s *scanner) scanContainer(l layer, text string, walk func(*scanner, string) bool) bool {
 	name, secret := s.name, s.secret
 	s.layers, s.secret = append(s.layers, l), secret || s.part != partFile && isSecretName(name)
@@ -108,6 +110,8 @@ func (s *scanner) scanJSON(text string) bool {
 				s.name = raw // the decoded key stays on the arena
 				continue
 			}
+			// The string may name a class to instantiate: as the value of a type key, or as the first element of a
+			// Jackson wrapper array.
 			if hinted := lastPunct == ':' && isTypeKey(s.name); hinted ||
 				lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], raw) {
 				if h, found := s.checker.TypeHint(raw, hinted); found {
@@ -127,6 +131,7 @@ func (s *scanner) scanJSON(text string) bool {
 				return false
 			}
 			i += n + 3
+		// Outside strings, only the characters of numbers, literals and bare keys may occur.
 		case c > ' ' && syntax.MarksOf(text[i:i+1])&^(syntax.Dot|syntax.Plus) != 0:
 			return false
 		}
@@ -134,6 +139,8 @@ func (s *scanner) scanJSON(text string) bool {
 	return true
 }
 
+// stringEnd returns the index of the unescaped quote that closes the string opened at text[open], or len(text) if there
+// is none.
 func stringEnd(text string, open int) int {
 	for i := open + 1; ; i++ {
 		n := strings.IndexByte(text[i:], text[open])
@@ -175,6 +182,7 @@ func (s *scanner) scanXML(text string) bool {
 			break
 		}
 		s.name, text = rest[:end], rest[end:]
+		// Scan the quoted attribute values up to the end of the tag, except in declarations.
 		declaration := strings.HasPrefix(rest, "!") || strings.HasPrefix(rest, "?")
 		for {
 			i := strings.IndexAny(text, `"'>`)
@@ -284,6 +292,7 @@ func (s *scanner) scanFile(name, content string) {
 		return
 	}
 	s.part, s.name = partFile, name
+	// Look for ".." as a whole path element.
 	if i := max(strings.Index(name, "../"),
 		strings.Index(name, `..\`)); i == 0 || i > 0 && (name[i-1] == '/' || name[i-1] == '\\') {
 		s.recordHit(syntax.Hit{Class: syntax.Traversal, Form: formUploadTraversal}, name)
@@ -303,7 +312,8 @@ func (s *scanner) scanFile(name, content string) {
 	}
 }
 
-// scanUpload scans content that the server is asked to store under the given name.
+// scanUpload scans content that the server is asked to store under the given name. Outside a multipart file, a hit at
+// offset 0 counts only if the content begins with a server-side script tag.
 func (s *scanner) scanUpload(name, content string) {
 	if h, found := s.checker.File(name, content); found &&
 		(s.part == partFile || h.At > 0 || strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") ||

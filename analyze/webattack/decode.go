@@ -50,6 +50,7 @@ func parseHex(s string, i, n int) rune {
 func decodePath(dst []byte, s string) []byte { return decodePercent(dst, s, '+') }
 func decodeForm(dst []byte, s string) []byte { return decodePercent(dst, s, ' ') }
 
+// decodePercent decodes %XX and %uXXXX escapes, and replaces each '+' with plus.
 func decodePercent(dst []byte, s string, plus byte) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
@@ -86,6 +87,8 @@ func decodeEscapes(dst []byte, s string) []byte { return unescape(dst, s, false)
 // decodeString decodes the content of a JSON string or of a quoted log field.
 func decodeString(dst []byte, s string) []byte { return unescape(dst, s, true) }
 
+// unescape decodes \uXXXX and \xXX. It also decodes one-character escapes such as \n if isJSON is set, and octal
+// escapes otherwise.
 func unescape(dst []byte, s string, isJSON bool) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
@@ -169,6 +172,7 @@ func decodeOverlong(dst []byte, s string) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
 		switch {
+		// ASCII in two bytes begins with C0 or C1, and in three bytes with E0 80 or E0 81.
 		case c&0xfe == 0xc0 && i+1 < len(s):
 			c, i = c<<6&0x40|s[i+1]&0x3f, i+1
 		case c == 0xe0 && i+2 < len(s) && s[i+1]&0xfe == 0x80:
@@ -222,6 +226,8 @@ func isUTF16(s string) bool {
 		strings.HasPrefix(s, "\x00<\x00?")
 }
 
+// decodeUTF16 converts UTF-16 to UTF-8, dropping byte order marks and surrogates. The first byte of s gives the byte
+// order.
 func decodeUTF16(dst []byte, s string) []byte {
 	highByte := 1
 	if s[0] == 0xfe || s[0] == 0 {
@@ -235,6 +241,7 @@ func decodeUTF16(dst []byte, s string) []byte {
 	return dst
 }
 
+// base64Values maps the characters of both Base64 alphabets to their values, and all others to -1.
 var base64Values = func() (t [256]int8) {
 	for i := range t {
 		t[i] = int8(strings.IndexByte("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/", byte(i)))

@@ -101,6 +101,7 @@ func setEventContext(a *alert.Alert, e *event.Event) {
 	a.AppProto = "http"
 	a.Src, a.Dst = endpoint(e, event.SourceIP, event.SourcePort),
 		endpoint(e, event.DestinationIP, event.DestinationPort)
+	// In the log of an observing device, such as a firewall, the host name is not that of the web server.
 	if host := cmp.Or(e.Text(event.HostName),
 		e.Text(event.HostHostname)); host != "" && e.Find(event.ObserverVendor) == nil {
 		a.Entity = "host:" + sanitize(host, 253)

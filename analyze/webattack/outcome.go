@@ -112,12 +112,15 @@ func (f *finding) evaluateResponse(r *response) verdict {
 	refused := isRefusalStatus(r.status, f.Class)
 	switch {
 	case f.Class == syntax.XSS:
+		// f.Expect is the text that a successful attack puts in the response. For XSS, an HTML page must repeat it with
+		// its opening bracket or quote unescaped.
 		if i := strings.Index(r.body, f.Expect); r.html && !f.Doubtful && len(f.Expect) >= 10 &&
 			strings.ContainsAny(f.Expect[:3], `<"'`) && i >= 0 && !strings.HasSuffix(r.body[:i], `\`) {
 			return verdict{
 				alert.OutcomeSucceeded, text{ZH: "响应的网页中原样带有该脚本", EN: "the page repeats the script unescaped"},
 			}
 		}
+	// A short result could occur by chance, so it counts only as a whole number in a small, complete response.
 	case len(f.Expect) >= 5 && strings.Contains(r.body, f.Expect),
 		f.Expect != "" && r.complete && len(r.body) < 200 && !refused && containsNumber(r.body, f.Expect):
 		return verdict{

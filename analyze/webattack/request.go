@@ -63,11 +63,14 @@ func hasPrefixFold(s, prefix string) bool {
 // scanTarget scans the undecoded target of a request line.
 func (s *scanner) scanTarget(uri string) {
 	path, query, _ := strings.Cut(uri, "?")
+	// Strip the scheme and host from an absolute URL.
 	if scheme := strings.Index(path, "://"); scheme > 0 && scheme < 6 && path[0] != '/' {
 		path = path[scheme+3:]
 		path = path[max(0, strings.IndexByte(path, '/')):]
 	}
 	s.part, s.name = partPath, ""
+	// Skip ordinary paths: those with no special characters but slashes and dots, and no sign of a traversal or a
+	// sensitive directory.
 	if marks := syntax.MarksOf(path); marks&^(syntax.Slash|syntax.Dot) != 0 || strings.Contains(path, "/.") ||
 		strings.Contains(path, "../") || strings.Contains(path, "etc/") || strings.Contains(path, "-INF") {
 		s.scanPath(path)
@@ -84,6 +87,7 @@ func (s *scanner) scanPath(path string) {
 			s.scanURLEncoded(strings.TrimSuffix(rest, "/"))
 		}
 	}
+	// Detect a "/../" that appears only after decoding.
 	if !strings.Contains(path, "/../") && (strings.Contains(path, "%2e") || strings.Contains(path, "%2E")) {
 		s.decodeLayer(layerURL, decodePath, path, func(s *scanner, decoded string) {
 			if i := strings.Index(decoded, "/../"); i >= 0 {
@@ -125,8 +129,10 @@ func isPlainName(name string) bool {
 		i := strings.IndexByte(name, '%')
 		if i < 0 {
 			return syntax.MarksOf(name)&^(syntax.Dot|syntax.Other|syntax.High|syntax.Colon) == 0 &&
+				// These substrings occur in attacks on class loaders and in prototype pollution.
 				!strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
 		}
+		// Only brackets, '$', ':' and non-ASCII bytes may be percent-encoded.
 		if c := parseHex(name, i+1, 2); !isPlainName(name[:i]) ||
 			c != '[' && c != ']' && c != '$' && c != ':' && c < 0x80 {
 			return false
@@ -222,6 +228,8 @@ func (s *scanner) checkFraming(t *http.Transaction, coding string) {
 		return
 	case r.Get("content-length") != nil:
 		h.Form = formBothLengths
+	// HTTP/2, recognized by its :method header, forbids chunked coding. "ncoding :" finds a space before the header's
+	// colon.
 	case isDisguisedCoding(coding) || r.Get(":method") != nil || bytes.Contains(r.RawHeaders, []byte("ncoding :")):
 		h.Form = formDisguisedCoding
 	default:

@@ -27,6 +27,7 @@ const (
 	rescanOverlap   = 128              // response bytes that are scanned again, to find a proof that spans two packets
 )
 
+// exchangeID identifies a request. tx is the transaction ID plus 1, so that the zero value matches no request.
 type exchangeID struct{ flow, tx uint64 }
 
 // network distinguishes flows whose alerts may be assigned different zones.
@@ -38,16 +39,18 @@ type network struct {
 // attack is a request with findings, whose alerts wait for the response.
 type attack struct {
 	exchangeID
-	findings            []finding
-	verdicts            []verdict
-	request, app        string
-	client, server      netip.AddrPort
-	network             network
-	at                  time.Time
-	packet              uint64
-	status              int
-	latency             time.Duration
-	bytesScanned        int // bytes of the response body examined so far
+	findings       []finding
+	verdicts       []verdict
+	request, app   string
+	client, server netip.AddrPort
+	network        network
+	at             time.Time
+	packet         uint64
+	status         int
+	latency        time.Duration
+	bytesScanned   int // bytes of the response body examined so far
+	// delivered is set once the pipeline has delivered the request, which lookAhead may have seen earlier. reported is
+	// set once the alerts are raised.
 	delivered, reported bool
 }
 
@@ -113,6 +116,7 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 	id := exchangeID{f.ID, t.TxID + 1}
 	a := in.find(id)
 	slot := &in.scanned[(id.flow*31+id.tx)%uint64(len(in.scanned))]
+	// Scan each request once. While the waiting list is full, leave a request seen ahead until it is delivered.
 	if a == nil && dir == flow.ToServer && *slot != id && (!ahead || in.waitingCount < in.maxWaiting) {
 		*slot = id
 		if found := in.scanRequest(t); len(found) > 0 {
@@ -188,6 +192,7 @@ func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
 	done := t.Complete(flow.ToClient)
 	contentType := r.Get("content-type")
 	from := min(max(0, a.bytesScanned-rescanOverlap), len(r.Body.Data))
+	// Some checks, such as the one for block pages, need a small body as a whole.
 	if done && len(r.Body.Data) < 8<<10 {
 		from = 0
 	}

@@ -57,7 +57,8 @@ type finding struct {
 	name    string
 	layers  []layer
 	excerpt string // "" if the value is secret
-	// bit set of the successProofs in the value itself, which prove nothing if the response echoes them
+	// proofsInRequest is a bit set of the successProofs in the value itself. They prove nothing if the response echoes
+	// them.
 	proofsInRequest uint32
 }
 
@@ -121,6 +122,7 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 	if !s.secret && s.part != partCookie && (s.part == partFile || !isSecretName(s.name)) {
 		f.excerpt = excerpt(text, h.At)
 	}
+	// An expected result that the request already contains could be a mere echo. For XSS, the echo is the proof.
 	if h.Class != syntax.XSS && strings.Contains(text, h.Expect) {
 		f.Expect = ""
 	}
@@ -134,6 +136,8 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 	}
 }
 
+// check records the hits in text for the attack classes in only. marks is the set of kinds of special character in
+// text.
 func (s *scanner) check(text string, place syntax.Place, marks syntax.Marks, only syntax.Set) {
 	for _, h := range s.checker.Check(syntax.Value{Text: text, Name: s.name, Place: place, Marks: marks}, only) {
 		s.recordHit(h, text)
@@ -179,6 +183,7 @@ func (s *scanner) scanValue(text string) {
 		return
 	}
 	s.check(text, s.part.place(), marks, s.detector.enabled)
+	// A value without other special characters may be hexadecimal or Base64.
 	if len(text) >= 8 && marks&^(syntax.Plus|syntax.Slash|syntax.Equals|syntax.Space|syntax.Separator) == 0 &&
 		s.part != partPath {
 		if s.decodeLayer(layerHex, decodeHex, text, (*scanner).scanValue) ||
@@ -195,6 +200,7 @@ func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 	if s.part == partPath || marks&syntax.Space != 0 {
 		decode = decodePath
 	}
+	// A plus alone triggers decoding only in headers, cookies and files.
 	if (marks&syntax.Percent != 0 || marks&syntax.Plus != 0 && s.part >= partHeader) &&
 		s.decodeLayer(layerURL, decode, text, (*scanner).scanValue) {
 		return
