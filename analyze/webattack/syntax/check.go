@@ -185,15 +185,15 @@ func (c *Checker) Check(v Value, want Set) []Hit {
 	}
 	c.reset(v)
 	for i := range checks {
-		k := &checks[i]
-		if !want.Has(k.class) || v.Marks&k.needs == 0 && k.class != Command {
+		check := &checks[i]
+		if !want.Has(check.class) || v.Marks&check.needs == 0 && check.class != Command {
 			continue
 		}
-		h := k.run(c)
+		h := check.run(c)
 		if !h.found() {
 			continue
 		}
-		h.Class = k.class
+		h.Class = check.class
 		if c.isQuotedInProse(h) {
 			h.Doubtful = true
 			if h.Class == XSS {

@@ -103,7 +103,7 @@ func findDangerousCall(s string, open int) (begin int, sure bool) {
 		return -1, false
 	}
 	argument := strings.TrimLeft(window(s, open+1, 64), " @")
-	first := argument[:skipWhile(argument, 0, isWordByte)]
+	firstWord := argument[:skipWhile(argument, 0, isWordByte)]
 	literal := oneOf(byteAt(argument, 0), "'\"`") || byteAt(argument, 0) == '$' && !isDigit(byteAt(argument, 1))
 	switch {
 	case name == "require":
@@ -115,7 +115,7 @@ func findDangerousCall(s string, open int) (begin int, sure bool) {
 			return begin, true
 		}
 	case printFuncs[name]:
-		if (first == "md5" || first == "chr") && byteAt(argument, 3) == '(' ||
+		if (firstWord == "md5" || firstWord == "chr") && byteAt(argument, 3) == '(' ||
 			name == "write" && strings.HasSuffix(s[:begin], "response.") && isDigit(byteAt(argument, 0)) {
 			return begin, true
 		}
@@ -127,13 +127,13 @@ func findDangerousCall(s string, open int) (begin int, sure bool) {
 		}
 	case !dangerousFuncs[name] || before == '>' && byteAt(s, begin-2) == '-' ||
 		before == ':' && byteAt(s, begin-2) == ':':
-	case literal, first != "" && oneOf(byteAt(argument, len(first)), "(") && end == open,
+	case literal, firstWord != "" && oneOf(byteAt(argument, len(firstWord)), "(") && end == open,
 		hasAnyPrefix(argument, "request.", "system.text.", "system.convert."):
 		// These names are also ordinary words, and functions of query languages.
 		common := name == "include" || name == "execute" || name == "assert" || end != open && name == "system"
 		return begin, !common || containsAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
 	case name == "system" || name == "exec" || name == "passthru" || name == "shell_exec":
-		if programs[first]&needsNoArgument != 0 && byteAt(argument, len(first)) == ')' && end == open {
+		if programs[firstWord]&needsNoArgument != 0 && byteAt(argument, len(firstWord)) == ')' && end == open {
 			return begin, true
 		}
 	}

@@ -87,7 +87,7 @@ func (c *Checker) checkExpression() Hit {
 // runtime.
 func (c *Checker) findTemplateExpression() Hit {
 	s := c.lower
-	read := 0 // end of the previous expression, which is not searched again
+	searchedTo := 0 // end of the previous expression, which is not searched again
 	for i := 0; i < len(s); i++ {
 		if !oneOf(s[i], "$#%*{<[@") {
 			continue
@@ -105,7 +105,7 @@ func (c *Checker) findTemplateExpression() Hit {
 				(strings.TrimSpace(body) == "config" || strings.TrimSpace(body) == "self") {
 				return Hit{Form: formRuntimeAccess, Doubtful: isNameIn(c.Name, freeTextParams)}
 			}
-			if i < read ||
+			if i < searchedTo ||
 				d.open == "{" &&
 					!hasAnyPrefix(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
 				break
@@ -114,7 +114,7 @@ func (c *Checker) findTemplateExpression() Hit {
 			if d.open != "{" && d.open != "<#" {
 				whole, _, _ = strings.Cut(whole, d.close)
 			}
-			read = i + len(whole)
+			searchedTo = i + len(whole)
 			if indexAny(whole, runtimeAccessMarkers) >= 0 || d.open == "<%" && strings.Count(whole, "`") == 2 {
 				return Hit{Form: formRuntimeAccess, At: i, Expect: expectedMD5(c.Text, s)}
 			}

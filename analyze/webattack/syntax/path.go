@@ -26,8 +26,8 @@ var (
 		"web-inf", "meta-inf", "config", "conf/", ".conf", ".env", ".git", ".properties",
 		".ini", ".yml", ".log", ".sql", ".bak", ".htaccess", "database", "etc/",
 	}
-	pageTypes      = wordSet("jpg jpeg png gif svg webp ico bmp css js map woff woff2 ttf html htm shtml mp4 mp3 pdf doc docx xls xlsx vue ts md")
-	wrapperSchemes = []string{
+	staticFileTypes = wordSet("jpg jpeg png gif svg webp ico bmp css js map woff woff2 ttf html htm shtml mp4 mp3 pdf doc docx xls xlsx vue ts md")
+	wrapperSchemes  = []string{
 		"php://", "expect://", "phar://", "zip://", "glob://", "compress.zlib://", "compress.bzip2://", "data://text/",
 		"netdoc:/", "jar:file:", "jar:http", "gopher://", "dict://", "ssh2.", "rar://", "zlib://", "ogg://",
 	}
@@ -65,9 +65,9 @@ func (c *Checker) checkTraversal() Hit {
 	if firstUp >= 0 && strings.ContainsAny(s[:firstUp], "\n<{") || firstUp > 0 && strings.Count(s[:firstUp], " ") > 1 {
 		return Hit{} // a link in prose
 	}
-	system := indexAny(clean, systemFiles)
-	if system > 0 && clean[system-1] != '/' {
-		system = -1
+	systemFileAt := indexAny(clean, systemFiles)
+	if systemFileAt > 0 && clean[systemFileAt-1] != '/' {
+		systemFileAt = -1
 	}
 	if firstUp < 0 {
 		if h := c.checkDirectPath(s); h.found() {
@@ -77,21 +77,21 @@ func (c *Checker) checkTraversal() Hit {
 	if firstUp < 0 {
 		absolute := isSlash(s[0]) || byteAt(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' ||
 			s[0] == '.' || strings.HasPrefix(s, "web-inf")
-		if system >= 0 && absolute && !strings.Contains(clean[:system], " ") &&
-			(c.Place != Path || system == 0 || oneOf(clean[system], ".w") || clean[0] == '@') {
+		if systemFileAt >= 0 && absolute && !strings.Contains(clean[:systemFileAt], " ") &&
+			(c.Place != Path || systemFileAt == 0 || oneOf(clean[systemFileAt], ".w") || clean[0] == '@') {
 			return Hit{Form: formSystemFile, At: lead, Doubtful: isFreeText}
 		}
 		return Hit{}
 	}
-	page := pageTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
+	isStaticFile := staticFileTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
 	h := Hit{Form: formTraversal, At: lead + firstUp}
 	switch {
-	case system >= 0, obfuscated, !page && containsAny(s, "../../../", `..\..\..\`), levelsUp >= 4,
-		levelsUp >= 2 && !page, levelsUp >= 3 && c.Place != Body:
-	case levelsUp >= 1 && !page && (c.Place == Path || indexAny(clean, privateFiles) >= 0):
+	case systemFileAt >= 0, obfuscated, !isStaticFile && containsAny(s, "../../../", `..\..\..\`), levelsUp >= 4,
+		levelsUp >= 2 && !isStaticFile, levelsUp >= 3 && c.Place != Body:
+	case levelsUp >= 1 && !isStaticFile && (c.Place == Path || indexAny(clean, privateFiles) >= 0):
 	case c.Place == Path &&
-		(c.Marks&Backslash != 0 || !page && strings.Contains(s, "/../../") ||
-			!page && indexAny(clean, privateFiles) >= 0):
+		(c.Marks&Backslash != 0 || !isStaticFile && strings.Contains(s, "/../../") ||
+			!isStaticFile && indexAny(clean, privateFiles) >= 0):
 	default:
 		return Hit{}
 	}
@@ -132,14 +132,14 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 		if equals := strings.LastIndexByte(name, '='); equals >= 0 && strings.HasSuffix(name, "..") {
 			name, depth = name[equals+1:], 0
 		}
-		bare, _, parameter := strings.Cut(name, ";")
+		bare, _, hasParameter := strings.Cut(name, ";")
 		switch dots := strings.Trim(bare, ".\x00") == ""; {
 		case name == "" || name == ".":
 		case dots && len(bare) >= 2 && len(bare) <= 5 && (end < len(s) || name == ".."):
 			if firstUp < 0 {
 				firstUp = i
 			}
-			obfuscated = obfuscated || parameter ||
+			obfuscated = obfuscated || hasParameter ||
 				len(bare) > 2 &&
 					(strings.HasPrefix(s[end:], "/./") || isSlash(byteAt(s, end+1)) || strings.Contains(bare, "\x00"))
 			if len(bare) != 3 { // three dots are an ellipsis

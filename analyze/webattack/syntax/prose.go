@@ -57,7 +57,7 @@ var codeSampleMarkup = [...]struct {
 
 // nextCodeSample finds the first code sample that begins at or after from. unclosed records the markup that is never
 // closed, which keeps a sequence of calls linear.
-func nextCodeSample(low string, from int, unclosed *[len(codeSampleMarkup)]bool) (begin, end int, alone bool) {
+func nextCodeSample(low string, from int, unclosed *[len(codeSampleMarkup)]bool) (begin, end int, provesProse bool) {
 	for i := from; i < len(low); i++ {
 		if c := low[i]; c != '<' && c != '`' && c != '[' {
 			continue
@@ -76,15 +76,15 @@ func nextCodeSample(low string, from int, unclosed *[len(codeSampleMarkup)]bool)
 	return -1, -1, false
 }
 
-func inCodeSample(low string, pos int) (in, alone bool) {
+func inCodeSample(low string, pos int) (in, provesProse bool) {
 	var unclosed [len(codeSampleMarkup)]bool
 	for from := 0; ; {
-		begin, end, alone := nextCodeSample(low, from, &unclosed)
+		begin, end, provesProse := nextCodeSample(low, from, &unclosed)
 		if begin < 0 || begin > pos {
 			return false, false
 		}
 		if pos < end {
-			return true, alone
+			return true, provesProse
 		}
 		from = end
 	}
@@ -106,8 +106,8 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 	rest := c.lower[h.At:]
 	before := proseScore(prefix)
 	after := proseScore(rest)
-	if in, alone := inCodeSample(c.lower,
-		h.At); in && (alone || before+after > 0 || isNameIn(c.Name, freeTextParams) && h.At > 0) {
+	if in, provesProse := inCodeSample(c.lower,
+		h.At); in && (provesProse || before+after > 0 || isNameIn(c.Name, freeTextParams) && h.At > 0) {
 		return true
 	}
 	if c.Place == Markup {

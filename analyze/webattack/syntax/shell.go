@@ -82,8 +82,8 @@ func (c *Checker) checkCommand() Hit {
 		return Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
 	}
 	if c.Place != Path {
-		if k := parseShellCall(s); k.traits != 0 {
-			if h, decided := c.checkWholeCommand(k); decided {
+		if call := parseShellCall(s); call.traits != 0 {
+			if h, decided := c.checkWholeCommand(call); decided {
 				return h
 			}
 		}
@@ -114,16 +114,16 @@ func (c *Checker) findChainedCommand() Hit {
 			strings.Contains(window(s, max(0, i-32), min(i, 32)), "=") {
 			return Hit{Form: formChained, At: from}
 		}
-		k := parseShellCall(window(s, i+1, 256))
-		if k.traits == 0 {
+		call := parseShellCall(window(s, i+1, 256))
+		if call.traits == 0 {
 			// these arguments are hostile with any program
-			if k.name != "" && shellSpaceLen(k.rest) > 0 &&
-				containsAny(window(k.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh", " /bin/bash") {
+			if call.name != "" && shellSpaceLen(call.rest) > 0 &&
+				containsAny(window(call.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh", " /bin/bash") {
 				return Hit{Form: formChained, At: from}
 			}
 			continue
 		}
-		if h := c.checkChainedCommand(k, from, s[from:i+1]); h.found() && !h.Doubtful {
+		if h := c.checkChainedCommand(call, from, s[from:i+1]); h.found() && !h.Doubtful {
 			return h
 		} else if h.found() {
 			doubtful = h
@@ -146,17 +146,17 @@ func endsEntity(s string, semicolon int) bool {
 
 // checkWholeCommand checks a value that is a command line from its first byte. Operations tools send such values, and
 // users search for them.
-func (c *Checker) checkWholeCommand(k shellCall) (h Hit, decided bool) {
+func (c *Checker) checkWholeCommand(call shellCall) (h Hit, decided bool) {
 	h = Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
-	bare := strings.TrimSpace(k.rest) == ""
+	bare := strings.TrimSpace(call.rest) == ""
 	switch {
 	case isCommandParam(c.Name) &&
-		(k.hasCommandArgs || bare && (k.traits&distinctiveName != 0 || k.disguised || k.name == "id")):
-	case k.hasCommandArgs && indexAny(c.lower, hostileArguments) >= 0:
-	case k.hasCommandArgs &&
-		(k.disguised && !strings.HasPrefix(k.name, "/") || strings.HasPrefix(k.rest, " /c ") || k.runsInterpreter()):
+		(call.hasCommandArgs || bare && (call.traits&distinctiveName != 0 || call.disguised || call.name == "id")):
+	case call.hasCommandArgs && indexAny(c.lower, hostileArguments) >= 0:
+	case call.hasCommandArgs &&
+		(call.disguised && !strings.HasPrefix(call.name, "/") || strings.HasPrefix(call.rest, " /c ") || call.runsInterpreter()):
 	default:
-		return Hit{}, k.hasCommandArgs && isNameIn(c.Name, freeTextParams)
+		return Hit{}, call.hasCommandArgs && isNameIn(c.Name, freeTextParams)
 	}
 	return h, true
 }
@@ -171,11 +171,11 @@ func (s *shellCall) runsInterpreter() bool {
 }
 
 // checkChainedCommand checks a command that follows the separator at index from.
-func (c *Checker) checkChainedCommand(k shellCall, from int, separator string) Hit {
+func (c *Checker) checkChainedCommand(call shellCall, from int, separator string) Hit {
 	h := Hit{Form: formChained, At: from}
 	prefix := c.lower[:from]
-	rest := strings.TrimLeft(k.rest, " ")
-	ends := strings.Trim(rest, " ;|&#'\"\r\n\x00/") == "" || rest[0] == '#' && len(rest) < 16
+	rest := strings.TrimLeft(call.rest, " ")
+	commandEnds := strings.Trim(rest, " ;|&#'\"\r\n\x00/") == "" || rest[0] == '#' && len(rest) < 16
 	if separator == "`" || separator[len(separator)-1] == '(' {
 		closer := ")"
 		if separator == "`" {
@@ -183,37 +183,37 @@ func (c *Checker) checkChainedCommand(k shellCall, from int, separator string) H
 		}
 		// SQL also quotes names with backquotes, as in `id`.
 		h.Form = formSubstitution
-		if !strings.Contains(k.rest, closer) ||
-			separator == "`" && !k.hasCommandArgs &&
+		if !strings.Contains(call.rest, closer) ||
+			separator == "`" && !call.hasCommandArgs &&
 				containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ") {
 			return Hit{}
 		}
-		ends = strings.HasPrefix(rest, closer)
-		if ends && (k.traits&needsNoArgument != 0 || k.disguised) ||
-			separator == "$(" && isLetter(byteAt(k.name, 0)) && shellSpaceLen(k.rest) > 0 &&
+		commandEnds = strings.HasPrefix(rest, closer)
+		if commandEnds && (call.traits&needsNoArgument != 0 || call.disguised) ||
+			separator == "$(" && isLetter(byteAt(call.name, 0)) && shellSpaceLen(call.rest) > 0 &&
 				oneOf(byteAt(rest, 0), `'"`) {
 			return h
 		}
 	}
 	switch {
-	case k.hasCommandArgs:
-		if k.name == "sleep" {
+	case call.hasCommandArgs:
+		if call.name == "sleep" {
 			h.Delay = parseSeconds(rest[:skipWhile(rest, 0, isDigit)])
 		}
-	case k.traits&distinctiveName != 0 && (ends || separator != "|" && oneOf(rest[0], ";|&>")),
-		k.disguised && k.traits&needsNoArgument != 0 && ends:
-	case k.traits&needsNoArgument != 0 &&
-		(ends ||
+	case call.traits&distinctiveName != 0 && (commandEnds || separator != "|" && oneOf(rest[0], ";|&>")),
+		call.disguised && call.traits&needsNoArgument != 0 && commandEnds:
+	case call.traits&needsNoArgument != 0 &&
+		(commandEnds ||
 			separator != "|" && separator != "\n" && len(rest) > 1 && oneOf(rest[0], ";|&") &&
 				parseShellCall(strings.TrimLeft(rest, ";|&")).traits != 0):
 		// Field lists such as name|id look the same.
-		last := prefix[strings.LastIndexAny(prefix, ";|&,=")+1:]
-		listed := allOf(last, func(c byte) bool { return isLetter(c) || c == '_' }) && len(separator) == 1 &&
-			byteAt(c.lower, from+1) != ' ' && k.name != "ls"
+		previousField := prefix[strings.LastIndexAny(prefix, ";|&,=")+1:]
+		listed := allOf(previousField, func(c byte) bool { return isLetter(c) || c == '_' }) && len(separator) == 1 &&
+			byteAt(c.lower, from+1) != ' ' && call.name != "ls"
 		h.Doubtful = listed || strings.Count(prefix, separator) > 1 ||
 			separator == "&" && strings.Contains(prefix, "=") ||
-			c.Place == Header && k.name == "id" && strings.Contains(prefix, " ")
-	case k.traits&takesAnyWord != 0 && len(rest) < len(k.rest) && len(prefix) < 40 &&
+			c.Place == Header && call.name == "id" && strings.Contains(prefix, " ")
+	case call.traits&takesAnyWord != 0 && len(rest) < len(call.rest) && len(prefix) < 40 &&
 		!strings.Contains(strings.TrimSpace(prefix), " ") && separator != "\n" && isEchoMarker(rest):
 	default:
 		return Hit{}
@@ -251,7 +251,7 @@ func shellSpaceLen(s string) int {
 }
 
 // parseShellCall parses the program name at the start of s, ignoring the characters that a shell removes from it.
-func parseShellCall(s string) (k shellCall) {
+func parseShellCall(s string) (call shellCall) {
 	i := shellSpaceLen(s)
 	braces := byteAt(s, i) == '{'
 	if braces || byteAt(s, i) == '(' {
@@ -263,14 +263,14 @@ scan:
 	for ; i < len(s); i++ {
 		switch b := s[i]; {
 		case oneOf(b, `'"\^`):
-			k.disguised = k.disguised ||
+			call.disguised = call.disguised ||
 				n > 0 && isLetter(byteAt(s, skipWhile(s, i, func(c byte) bool { return oneOf(c, `'"\^`) })))
 		case b == '$' && isPositionalParameter(s, i):
-			i, k.disguised = i+1, true
+			i, call.disguised = i+1, true
 		case b == '$' && shellSpaceLen(s[i:]) == 0 && oneOf(byteAt(s, i+1), "{(") &&
 			strings.ContainsAny(window(s, i, 8), "})"):
 			i = i + strings.IndexAny(s[i:], "})")
-			k.disguised = true
+			call.disguised = true
 		case isBlank(b) || oneOf(b, "$<>;|&)`#") || b == ',' && braces:
 			break scan
 		case n == len(name) || !isWordByte(b) && !oneOf(b, "/.?*:[]-"):
@@ -280,26 +280,26 @@ scan:
 			n++
 		}
 	}
-	k.name, k.rest = s[begin:i], s[i:]
+	call.name, call.rest = s[begin:i], s[i:]
 	base := name[:n]
 	if path := unsafeString(base); n > 0 && name[0] == '/' {
 		cut := strings.LastIndexByte(path, '/')
 		if cut > 1 && strings.ContainsAny(path[:cut], "?*") &&
 			allOf(path, func(c byte) bool { return isLetter(c) || oneOf(c, "/?*") }) &&
-			byteAt(k.rest, shellSpaceLen(k.rest)) == '/' {
-			k.traits = needsOptionOrPath
+			byteAt(call.rest, shellSpaceLen(call.rest)) == '/' {
+			call.traits = needsOptionOrPath
 		} else if !strings.HasSuffix(path[:cut], "bin") {
 			return shellCall{}
 		}
-		base, k.disguised = base[cut+1:], true
+		base, call.disguised = base[cut+1:], true
 	} else if cut := strings.Index(path, "system32"); cut >= 0 {
-		base, k.disguised = base[cut+8:], true
+		base, call.disguised = base[cut+8:], true
 	}
-	k.traits |= programs[strings.TrimSuffix(strings.TrimPrefix(unsafeString(base), "/"), ".exe")]
-	if k.traits != 0 {
-		k.hasCommandArgs = k.looksLikeCommandArgs(braces)
+	call.traits |= programs[strings.TrimSuffix(strings.TrimPrefix(unsafeString(base), "/"), ".exe")]
+	if call.traits != 0 {
+		call.hasCommandArgs = call.looksLikeCommandArgs(braces)
 	}
-	return k
+	return call
 }
 
 // isPositionalParameter reports whether the dollar sign at i begins $1, $@ or $*, which expand to nothing inside a
@@ -315,62 +315,62 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	if braces && byteAt(s.rest, 0) == ',' {
 		n = 1
 	}
-	a := s.rest[n:]
-	if oneOf(byteAt(a, 0), "<>") {
-		if strings.HasPrefix(a, "<<<") {
+	args := s.rest[n:]
+	if oneOf(byteAt(args, 0), "<>") {
+		if strings.HasPrefix(args, "<<<") {
 			return true
 		}
-		a = strings.TrimLeft(a, "<>& ")
-		return byteAt(a, 0) == '/' && strings.Count(window(a, 0, 12), "/") > 1
+		args = strings.TrimLeft(args, "<>& ")
+		return byteAt(args, 0) == '/' && strings.Count(window(args, 0, 12), "/") > 1
 	}
-	if n == 0 || a == "" {
+	if n == 0 || args == "" {
 		return false
 	}
 	if strings.Contains(s.rest[:n], "$") ||
-		s.disguised && s.name[0] == '/' && isLetter(a[0]) && programs[a[:skipWhile(a, 0, isLetter)]] != 0 {
+		s.disguised && s.name[0] == '/' && isLetter(args[0]) && programs[args[:skipWhile(args, 0, isLetter)]] != 0 {
 		s.disguised = true
 		return true
 	}
-	quoted := oneOf(a[0], `'"`)
-	a = strings.TrimLeft(a, `'"`)
-	end := skipWhile(a, 0, func(c byte) bool { return !isBlank(c) && !oneOf(c, ";|&`)'\"}#>") })
-	word := a[:end]
-	after := strings.TrimLeft(a[end:], " ")
-	last := after == "" || !isLetter(after[0]) && after[0] < 0x80
+	quoted := oneOf(args[0], `'"`)
+	args = strings.TrimLeft(args, `'"`)
+	end := skipWhile(args, 0, func(c byte) bool { return !isBlank(c) && !oneOf(c, ";|&`)'\"}#>") })
+	word := args[:end]
+	after := strings.TrimLeft(args[end:], " ")
+	noWordFollows := after == "" || !isLetter(after[0]) && after[0] < 0x80
 	if s.traits&takesHost != 0 {
 		word, _, _ = strings.Cut(word, "/")
 	}
 	dot := strings.LastIndexByte(word, '.')
 	dotted := dot >= 0 && len(word)-dot > 2 && len(word)-dot < 9 && allOf(word[dot+1:], isLetter)
 	switch {
-	case byteAt(a, 0) == '-':
-		return isLetter(byteAt(a, 1)) || isDigit(byteAt(a, 1)) && s.traits&takesFile != 0 ||
-			byteAt(a, 1) == '-' && isLetter(byteAt(a, 2))
-	case byteAt(a, 0) == '/':
+	case byteAt(args, 0) == '-':
+		return isLetter(byteAt(args, 1)) || isDigit(byteAt(args, 1)) && s.traits&takesFile != 0 ||
+			byteAt(args, 1) == '-' && isLetter(byteAt(args, 2))
+	case byteAt(args, 0) == '/':
 		return end > 1 || after == ""
-	case hasAnyPrefix(a, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%", "%systemroot%",
+	case hasAnyPrefix(args, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%", "%systemroot%",
 		"http://", "https://", "ftp://"):
-		return s.traits != takesAnyWord || a[0] != 'h'
-	case programs[word]&distinctiveName != 0 && last,
+		return s.traits != takesAnyWord || args[0] != 'h'
+	case programs[word]&distinctiveName != 0 && noWordFollows,
 		programs[word] != 0 && (s.name == "busybox" || s.name == "sudo" || s.name == "nohup"),
-		s.name == "iex" && byteAt(a, 0) == '(':
+		s.name == "iex" && byteAt(args, 0) == '(':
 		return true
 	case s.traits&takesHost != 0:
-		return dotted && last || strings.Count(word, ".") == 3 && isDigit(word[0]) || word == "localhost" ||
-			strings.Contains(word, "$(") || dot > 0 && byteAt(a, end) == '`'
+		return dotted && noWordFollows || strings.Count(word, ".") == 3 && isDigit(word[0]) || word == "localhost" ||
+			strings.Contains(word, "$(") || dot > 0 && byteAt(args, end) == '`'
 	case s.traits&takesNumber != 0 && allOf(word, isDigit):
-		return last
+		return noWordFollows
 	case s.traits&takesAnyWord != 0:
-		return containsAny(window(a, 0, 200), ">/", "> /") ||
-			containsAny(window(a, 0, 200), ">", "|base64", "| base64", "|sh", "|md5sum", "$((") && (quoted || last) ||
-			a != "" && a[0] == '$' && isLetter(byteAt(a, 1))
+		return containsAny(window(args, 0, 200), ">/", "> /") ||
+			containsAny(window(args, 0, 200), ">", "|base64", "| base64", "|sh", "|md5sum", "$((") && (quoted || noWordFollows) ||
+			args != "" && args[0] == '$' && isLetter(byteAt(args, 1))
 	case strings.HasPrefix(s.name, "net"):
-		return last && (word == "user" || word == "localgroup" || word == "view") || strings.Contains(after, "/add")
+		return noWordFollows && (word == "user" || word == "localgroup" || word == "view") || strings.Contains(after, "/add")
 	case s.name == "ps" || s.name == "ip" || s.name == "reg" || s.name == "wmic":
-		return word == "aux" || word == "addr" && last || word == "query" && strings.HasPrefix(after, "hk") ||
+		return word == "aux" || word == "addr" && noWordFollows || word == "query" && strings.HasPrefix(after, "hk") ||
 			s.name == "wmic"
 	case strings.HasPrefix(s.name, "powershell"):
 		return word == "iex" || strings.Contains(word, "-") || strings.Contains(word, "(")
 	}
-	return s.traits&takesFile != 0 && dotted && last
+	return s.traits&takesFile != 0 && dotted && noWordFollows
 }

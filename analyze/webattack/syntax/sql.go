@@ -47,17 +47,17 @@ func (c *Checker) checkSQL() Hit {
 }
 
 // conclusiveForm returns the Form for features that no ordinary value has, or the zero Form.
-func conclusiveForm(s sqlFeatures) Form {
+func conclusiveForm(features sqlFeatures) Form {
 	switch {
-	case s&featureUnion != 0:
+	case features&featureUnion != 0:
 		return formUnion
-	case s&featureStacked != 0:
+	case features&featureStacked != 0:
 		return formStacked
-	case s&featureProbe != 0:
+	case features&featureProbe != 0:
 		return formProbe
-	case s&featureSubquery != 0 && s&(featureCatalog|featureServerInfo) != 0:
+	case features&featureSubquery != 0 && features&(featureCatalog|featureServerInfo) != 0:
 		return formSubquery
-	case s&featureTautology != 0:
+	case features&featureTautology != 0:
 		return formCondition
 	}
 	return Form{}
@@ -93,25 +93,25 @@ func (c *Checker) checkUnquotedSQL() Hit {
 // classifyBare names the injection in an unquoted value that has parsed as SQL. first and word are the kind and the
 // text of its first token, and lone means that it is a single operand.
 func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool) Hit {
-	s := p.features
-	number := first == tokenNumber || word == "-" || p.features&featureClosesParen != 0
-	h := Hit{Form: conclusiveForm(s), Delay: p.delay}
+	features := p.features
+	numericContext := first == tokenNumber || word == "-" || p.features&featureClosesParen != 0
+	h := Hit{Form: conclusiveForm(features), Delay: p.delay}
 	switch {
 	case h.found():
 		h.Doubtful = isNameIn(c.Name, freeTextParams) && first == tokenWord && (lone || word == "union")
-	case s&featureSubquery != 0 && (number || first == '(' || s&featureCall != 0 && s&featureCompare != 0):
+	case features&featureSubquery != 0 && (numericContext || first == '(' || features&featureCall != 0 && features&featureCompare != 0):
 		h.Form = formSubquery
-	case s&featureServerInfo != 0 &&
-		(number && !lone || s&(featureCall|featureLogic) != 0 && s&featureCompare != 0 ||
-			s&featureCall != 0 && strings.Contains(c.lower, "@@")):
+	case features&featureServerInfo != 0 &&
+		(numericContext && !lone || features&(featureCall|featureLogic) != 0 && features&featureCompare != 0 ||
+			features&featureCall != 0 && strings.Contains(c.lower, "@@")):
 		h.Form = formCondition
 	case strings.HasPrefix(c.lower, "1=1 and"): // clients of map servers begin filters this way
-	case number && s&featureLogic != 0 &&
-		(s&(featureCompare|featureCall) != 0 ||
+	case numericContext && features&featureLogic != 0 &&
+		(features&(featureCompare|featureCall) != 0 ||
 			p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:]) ||
 			containsAny(c.lower, " true", " false")):
 		h.Form = formCondition
-	case number && s&featureOrder != 0:
+	case numericContext && features&featureOrder != 0:
 		h.Form = formOrder
 	}
 	return h
@@ -135,27 +135,27 @@ func (c *Checker) checkQuotedSQL(quote int) Hit {
 
 // classifyQuoted names the injection in a value whose text after the quote at this index has parsed as SQL.
 func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
-	s := p.features
+	features := p.features
 	lead := c.lower[:quote]
 	rest := c.lower[quote+1:]
-	cut := p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:])
-	h := Hit{Form: conclusiveForm(s), At: quote, Delay: p.delay}
+	truncated := p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:])
+	h := Hit{Form: conclusiveForm(features), At: quote, Delay: p.delay}
 	switch {
 	case h.found():
-	case s&featureSubquery != 0:
+	case features&featureSubquery != 0:
 		h.Form = formSubquery
 	case c.lower[quote] == '`':
-	case s&(featureLogic|featureSymbolicLogic) != 0 &&
-		(s&(featureCompare|featureCall|featureServerInfo) != 0 || cut || p.constant && len(rest) <= 9):
+	case features&(featureLogic|featureSymbolicLogic) != 0 &&
+		(features&(featureCompare|featureCall|featureServerInfo) != 0 || truncated || p.constant && len(rest) <= 9):
 		h.Form = formCondition
-	case s&featureServerInfo != 0 || s&featureCall != 0 && (p.unclosed || cut) && s&featureExtendsList == 0:
+	case features&featureServerInfo != 0 || features&featureCall != 0 && (p.unclosed || truncated) && features&featureExtendsList == 0:
 		h.Form = formCondition
-	case s&featureOrder != 0:
+	case features&featureOrder != 0:
 		h.Form = formOrder
-	case s&featureCompare != 0 && p.constant && (cut || p.unclosed && len(rest) <= 4) && !containsAny(lead, " ", "="):
+	case features&featureCompare != 0 && p.constant && (truncated || p.unclosed && len(rest) <= 4) && !containsAny(lead, " ", "="):
 		h.Form = formCondition
-	case cut &&
-		(!containsAny(lead, " ", "=", "(", ":", "{", "[") || s&featureClosesParen != 0 && s&featureExtendsList != 0):
+	case truncated &&
+		(!containsAny(lead, " ", "=", "(", ":", "{", "[") || features&featureClosesParen != 0 && features&featureExtendsList != 0):
 		// Real passwords can look like this, and an attacker truncates the statement before the password field.
 		h.Form, h.Doubtful = formCutOff, containsAny(c.Name, "pass", "Pass", "pwd", "Pwd")
 	case allOf(lead, isDigit) && strings.Trim(rest, `'")\`) == "":
@@ -178,7 +178,7 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 	form := conclusiveForm(p.features)
 	if form.EN == "" {
 		end := strings.TrimRight(c.lower, " -")
-		if cut := strings.HasPrefix(c.lower[len(end):], "--") || strings.HasSuffix(end, "#"); cut &&
+		if truncated := strings.HasPrefix(c.lower[len(end):], "--") || strings.HasSuffix(end, "#"); truncated &&
 			p.features&featureLogic != 0 && c.Marks&Quote != 0 && oneOf(c.lower[from], `'"`) {
 			return Hit{Form: formCondition, At: from}
 		}

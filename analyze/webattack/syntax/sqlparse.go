@@ -70,7 +70,7 @@ func (p *sqlParser) parseList() bool {
 // parseOperators parses the operators and further operands that follow an operand.
 func (p *sqlParser) parseOperators() bool {
 	for p.kind == tokenWord || p.kind == tokenOperator {
-		left, compare := p.constant, false
+		leftConstant, compare := p.constant, false
 		switch p.text {
 		case "and", "or", "xor":
 			p.features = p.features | featureLogic
@@ -90,7 +90,7 @@ func (p *sqlParser) parseOperators() bool {
 			if !p.parseOperand() {
 				return false
 			}
-			p.constant = p.constant && left
+			p.constant = p.constant && leftConstant
 			continue
 		default:
 			return true
@@ -104,7 +104,7 @@ func (p *sqlParser) parseOperators() bool {
 		}
 		if compare {
 			p.features |= featureCompare
-			if left && p.constant && p.inCondition {
+			if leftConstant && p.constant && p.inCondition {
 				p.features |= featureTautology
 			}
 		}

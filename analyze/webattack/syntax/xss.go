@@ -318,21 +318,21 @@ func (c *Checker) checkScriptBreakout() Hit {
 		end := skipWhile(s, i, func(c byte) bool { return isWordByte(c) || c == '.' })
 		path := s[i:end]
 		name := path[strings.LastIndexByte(path, '.')+1:]
-		leftString := from > 0 && from == quote+1
+		breaksOutOfString := from > 0 && from == quote+1
 		if byteAt(s, end) == ')' && byteAt(s, i-1) == '(' { // (alert)(1)
 			end++
 		}
 		switch next := byteAt(s, end); {
-		case next == '[' && leftString && (path == "top" || path == "window" || path == "self" || path == "this"):
-		case next == '=' && leftString && (name == "location" || path == "location.href" || name == "onerror"):
+		case next == '[' && breaksOutOfString && (path == "top" || path == "window" || path == "self" || path == "this"):
+		case next == '=' && breaksOutOfString && (name == "location" || path == "location.href" || name == "onerror"):
 		case next != '(' && next != '`' || !payloadFuncs[name] || len(s) < end+2:
 			continue
 		case name == "alert" || name == "prompt" || name == "confirm":
-			if !leftString && !isDigit(s[end+1]) && !oneOf(s[end+1], `'"/`) &&
+			if !breaksOutOfString && !isDigit(s[end+1]) && !oneOf(s[end+1], `'"/`) &&
 				!strings.HasPrefix(s[end+1:], "document.") {
 				continue
 			}
-		case !leftString &&
+		case !breaksOutOfString &&
 			(name != "eval" && name != "fetch" ||
 				!containsAny(s[end:], "atob(", ".cookie", "fromcharcode", "location.hash")):
 			continue
@@ -343,14 +343,14 @@ func (c *Checker) checkScriptBreakout() Hit {
 			Form:     formBreakout,
 			At:       max(from-1, 0),
 			Doubtful: from == 0 && i == 0 && isNameIn(c.Name, freeTextParams),
-			Expect:   c.expectedBreakoutEcho(leftString, quote),
+			Expect:   c.expectedBreakoutEcho(breaksOutOfString, quote),
 		}
 	}
 	return Hit{}
 }
 
-func (c *Checker) expectedBreakoutEcho(leftString bool, quote int) string {
-	if !leftString {
+func (c *Checker) expectedBreakoutEcho(breaksOutOfString bool, quote int) string {
+	if !breaksOutOfString {
 		return ""
 	}
 	return strings.Clone(window(c.Text, quote, 60))
