@@ -25,6 +25,8 @@ var (
 	}
 )
 
+// checkCode detects injected server-side code: ThinkPHP routes, prototype pollution, PHP-CGI options, script blocks and
+// dangerous calls.
 func (c *Checker) checkCode() Hit {
 	s := c.lower
 	if c.Marks&Backslash != 0 && c.Place != Header {
@@ -44,13 +46,15 @@ func (c *Checker) checkCode() Hit {
 		return Hit{Form: formServerCode, At: i}
 	}
 	if c.Marks&Angle != 0 {
-		// neither free text nor a pasted file
+		// short means that the value is neither free text nor a pasted file. Any PHP code counts there; elsewhere only
+		// a web shell does.
 		short := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2)
 		if i := indexServerTag(s); i >= 0 &&
 			(short && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'") || isWebShell(s[i:])) {
 			return Hit{Form: formServerCode, At: i, Expect: expectedMD5(c.Text, s)}
 		}
 	}
+	// A short web shell without an opening tag, such as eval($_POST['x']);.
 	if i := strings.Index(s, "$_"); i > 0 && c.Marks&Paren != 0 && len(s) < 400 && strings.HasSuffix(s, ";") &&
 		indexAny(s[:i], webShellSinks) >= 0 && isWebShell(s) {
 		return Hit{Form: formCall, At: indexAny(s[:i], webShellSinks)}
@@ -104,6 +108,7 @@ func findDangerousCall(s string, open int) (begin int, sure bool) {
 	}
 	argument := strings.TrimLeft(window(s, open+1, 64), " @")
 	firstWord := argument[:skipWhile(argument, 0, isWordByte)]
+	// literal means that the first argument is a quoted string or a PHP variable.
 	literal := oneOf(byteAt(argument, 0), "'\"`") || byteAt(argument, 0) == '$' && !isDigit(byteAt(argument, 1))
 	switch {
 	case name == "require":
@@ -119,19 +124,24 @@ func findDangerousCall(s string, open int) (begin int, sure bool) {
 			name == "write" && strings.HasSuffix(s[:begin], "response.") && isDigit(byteAt(argument, 0)) {
 			return begin, true
 		}
+	// A method call counts only if it is in dangerousMethods. A dot after a quote is PHP's concatenation instead,
+	// except in Groovy's "…".execute().
 	case before == '.' && !oneOf(byteAt(s, begin-2), `'"`) || before == '.' && name == "execute":
 		for _, m := range dangerousMethods {
 			if strings.HasSuffix(s[:end], m) && (literal || oneOf(byteAt(argument, 0), "[)")) {
 				return end - len(m), true
 			}
 		}
+	// The function is harmless, or is a method (-> or ::) that only shares a dangerous name.
 	case !dangerousFuncs[name] || before == '>' && byteAt(s, begin-2) == '-' ||
 		before == ':' && byteAt(s, begin-2) == ':':
+	// A dangerous function is called with a literal, with the result of another call, or with request data.
 	case literal, firstWord != "" && oneOf(byteAt(argument, len(firstWord)), "(") && end == open,
 		hasAnyPrefix(argument, "request.", "system.text.", "system.convert."):
 		// These names are also ordinary words, and functions of query languages.
 		common := name == "include" || name == "execute" || name == "assert" || end != open && name == "system"
 		return begin, !common || containsAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
+	// The argument is an unquoted command, as in system(id).
 	case name == "system" || name == "exec" || name == "passthru" || name == "shell_exec":
 		if programs[firstWord]&needsNoArgument != 0 && byteAt(argument, len(firstWord)) == ')' && end == open {
 			return begin, true
@@ -156,6 +166,7 @@ func findIndirectCall(s string, open int) int {
 		hasAnyPrefix(s[near+i+2:], "get[", "post[", "request[", "cookie[") {
 		return near + i
 	}
+	// Collect the name backwards, skipping the quotes, dots and brackets that split it.
 	var name [12]byte
 	n, i := len(name), open-1
 	for ; i >= near && n > 0 && (isWordByte(s[i]) || oneOf(s[i], `()[]'". `)); i-- {
@@ -181,6 +192,7 @@ func indexServerTag(s string) int {
 		}
 		i += n
 		rest := window(s, i+1, 12)
+		// The accepted tags are <?…, <%…, <jsp:… and a <script> element that runs on the server.
 		switch byteAt(rest, 0) | 0x20 {
 		case '?':
 			if !oneOf(byteAt(rest, 1), "pP= \t\r\n@$e") {
@@ -221,7 +233,9 @@ var (
 	}
 )
 
-// isWebShell reports whether a script executes input from the request.
+// isWebShell reports whether a script executes input from the request. low is the script in lower case. It must have
+// both a sink (a call that runs code or writes files) and an input, or be short with a sink and several variables. The
+// last two sinks are inputs as well, so the first test omits them.
 func isWebShell(low string) bool {
 	return indexAny(low, webShellSinks[:len(webShellSinks)-2]) >= 0 && indexAny(low, webShellInputs) >= 0 ||
 		len(low) < 200 && indexAny(low, webShellSinks) >= 0 && strings.Count(low, "$") > 2

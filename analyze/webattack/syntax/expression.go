@@ -58,6 +58,8 @@ var (
 	}
 )
 
+// checkExpression detects expression-language and template injection: paths to the class loader, Java calls, and
+// template expressions.
 func (c *Checker) checkExpression() Hit {
 	s := c.lower
 	if i := strings.Index(s, "classloader"); i > 0 {
@@ -68,6 +70,7 @@ func (c *Checker) checkExpression() Hit {
 	}
 	if c.Marks&(Paren|Sigil) != 0 &&
 		containsAny(s, "java", "#", "getruntime", "forname", "processbuilder", "@o", "getengine", "context(", "mvel") {
+		// ".java:" marks a pasted stack trace, which names the same classes.
 		if i := c.indexIgnoringSpace(javaCalls); i >= 0 && c.Marks&(Paren|Equals) != 0 &&
 			!strings.Contains(s, ".java:") {
 			return Hit{
@@ -97,14 +100,18 @@ func (c *Checker) findTemplateExpression() Hit {
 				continue
 			}
 			body, _, closed := strings.Cut(window(s, i+len(d.open), 40), d.close)
+			// A single brace is common in ordinary text, so it counts only with a multiplication, at the start or after
+			// a plus sign.
 			if result, is := evalArithmetic(body); is && (closed || d.open == "#set") &&
 				(len(d.open) > 1 || (i == 0 || s[i-1] == '+') && strings.Contains(body, "*")) {
 				return Hit{Form: formArithmetic, At: i, Expect: result}
 			}
+			// The whole value is {{config}} or {{self}}.
 			if d.open == "{{" && closed && i == 0 && len(s) == len(body)+4 &&
 				(strings.TrimSpace(body) == "config" || strings.TrimSpace(body) == "self") {
 				return Hit{Form: formRuntimeAccess, Doubtful: isNameIn(c.Name, freeTextParams)}
 			}
+			// Skip text that was already searched, and single braces that do not begin a known template tag.
 			if i < searchedTo ||
 				d.open == "{" &&
 					!hasAnyPrefix(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {

@@ -17,11 +17,13 @@ func (c *Checker) checkJNDI() Hit {
 	if first < 0 {
 		return Hit{}
 	}
+	// open is the stack of unclosed lookups, each with its start in out (the text resolved so far) and in the value.
 	var open [lookupDepthMax]struct{ out, at int }
 	out, depth := c.scratch[:0], 0
 	defer func() { c.scratch = out }()
 	for i := first; i < len(s); i++ {
 		switch {
+		// A lookup opens at "${". The dollar sign may itself be the result of the previous lookup.
 		case s[i] == '$' && byteAt(s, i+1) == '{',
 			s[i] == '{' && s[i-1] == '}' && byteAt(unsafeString(out), len(out)-1) == '$':
 			if depth == len(open) { // drop the outermost lookup
@@ -32,6 +34,7 @@ func (c *Checker) checkJNDI() Hit {
 			if s[i] == '$' {
 				i++
 			}
+		// Text outside lookups is ignored.
 		case depth == 0:
 		case s[i] == '}':
 			depth--

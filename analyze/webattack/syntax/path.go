@@ -37,6 +37,7 @@ var (
 
 func isSlash(c byte) bool { return c == '/' || c == '\\' }
 
+// checkTraversal detects path traversal, access to system files, PHP stream wrappers and remote file inclusion.
 func (c *Checker) checkTraversal() Hit {
 	s := strings.TrimSpace(c.lower)
 	if s == "" || len(s) > 8192 {
@@ -56,6 +57,8 @@ func (c *Checker) checkTraversal() Hit {
 	if c.Marks&(Slash|Backslash) == 0 || c.Marks&Dot == 0 && !containsAny(s, "etc", "proc", "system32", "windows") {
 		return Hit{}
 	}
+	// Without "..", only a directly named system file can be an attack. Headers, URLs and most request paths are ruled
+	// out here.
 	if !strings.Contains(s, "..") &&
 		(c.Place == Header || strings.HasPrefix(s, "http") ||
 			c.Place == Path && !containsAny(s, "etc/", "web-inf", "proc/", ".ini", "/.")) {
@@ -75,6 +78,7 @@ func (c *Checker) checkTraversal() Hit {
 		}
 	}
 	if firstUp < 0 {
+		// There is no ".." segment, so only an absolute path to a system file counts.
 		absolute := isSlash(s[0]) || byteAt(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' ||
 			s[0] == '.' || strings.HasPrefix(s, "web-inf")
 		if systemFileAt >= 0 && absolute && !strings.Contains(clean[:systemFileAt], " ") &&
@@ -83,6 +87,8 @@ func (c *Checker) checkTraversal() Hit {
 		}
 		return Hit{}
 	}
+	// Relative links to images, scripts and pages are common, so they must climb further to count. Each empty case
+	// below is a hit.
 	isStaticFile := staticFileTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
 	h := Hit{Form: formTraversal, At: lead + firstUp}
 	switch {
@@ -104,11 +110,11 @@ func (c *Checker) checkDirectPath(s string) Hit {
 	case c.Place == Path && strings.HasSuffix(s, "/.env"):
 		return Hit{Form: formSystemFile}
 	case c.Place == Path:
-		// an nginx alias without a trailing slash
+		// A path such as /static../ exploits an nginx alias without a trailing slash.
 		if i := strings.Index(s, "../"); i > 1 && isLetter(s[i-1]) && allOf(s[1:i], isWordByte) {
 			return Hit{Form: formTraversal, At: i}
 		}
-		// file managers use parameters named path or dir
+		// File managers legitimately send such paths, in parameters named like path or dir.
 	case c.Place == Query && hasAnyPrefix(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 &&
 		!containsAny(c.Name, "ath", "dir", "Dir"):
 		return Hit{Form: formSystemFile, Doubtful: isNameIn(c.Name, freeTextParams)}
@@ -129,12 +135,14 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 	for i := 0; i < len(s); i++ {
 		end := skipWhile(s, i, func(c byte) bool { return !isSlash(c) })
 		name := s[i:end]
+		// In "file=..", a new path starts after the equals sign.
 		if equals := strings.LastIndexByte(name, '='); equals >= 0 && strings.HasSuffix(name, "..") {
 			name, depth = name[equals+1:], 0
 		}
 		bare, _, hasParameter := strings.Cut(name, ";")
 		switch dots := strings.Trim(bare, ".\x00") == ""; {
 		case name == "" || name == ".":
+		// This is a ".." segment, or an evasive form of it such as "....", "..;" or one with a NUL.
 		case dots && len(bare) >= 2 && len(bare) <= 5 && (end < len(s) || name == ".."):
 			if firstUp < 0 {
 				firstUp = i
@@ -171,6 +179,8 @@ func (c *Checker) isRemoteInclude(s string) bool {
 	case len(file) < len(s) && (kind == "txt" || kind == "inc" || s[len(s)-1] == 0 || strings.Contains(c.Name, "path")):
 		return true
 	}
+	// Otherwise the parameter must be typical of include(), and the URL must end in "?" or name a script on a numeric
+	// host.
 	return isNameIn(c.Name, includeParamNames) &&
 		(len(file) < len(s) && s[len(s)-1] == '?' ||
 			isDigit(byteAt(host, 2)) && (kind == "txt" || kind == "php" || kind == "inc"))

@@ -25,6 +25,7 @@ func proseScore(s string) int {
 	thirds := 0
 	for i := 0; i < len(s) && thirds < 3*paragraphScore; i++ {
 		switch c := s[i]; {
+		// This is the UTF-8 lead byte of a non-Latin letter. 0xe2 begins punctuation and symbols.
 		case c >= 0xd0 && c <= 0xee && byteAt(s, i+1)&0xc0 == 0x80 && c != 0xe2:
 			thirds++
 		case isLetter(c):
@@ -38,8 +39,8 @@ func proseScore(s string) int {
 	return thirds / 3
 }
 
-// codeSampleMarkup lists the delimiters of code samples. Those that are not HTML mean nothing to a browser, so they
-// alone show that a text is prose.
+// codeSampleMarkup lists the delimiters of code samples. Those with alone set mean nothing to a browser or are typical
+// of editors, so they show by themselves that a text is prose.
 var codeSampleMarkup = [...]struct {
 	open, close string
 	alone       bool
@@ -104,6 +105,7 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 	}
 	prefix := c.lower[:h.At]
 	rest := c.lower[h.At:]
+	// before and after measure the natural language on each side of the start of the hit.
 	before := proseScore(prefix)
 	after := proseScore(rest)
 	if in, provesProse := inCodeSample(c.lower,
@@ -119,6 +121,7 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 	}
 	switch h.Class {
 	case SQL, Command, Traversal, Expression, Code:
+		// The hit is inside a pasted source file or shell script.
 		if newlines >= minListingLines && c.Place == Body &&
 			(strings.Contains(prefix, "\n") || strings.HasPrefix(prefix, "#!/")) {
 			return true

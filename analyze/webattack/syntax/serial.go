@@ -83,6 +83,7 @@ func (c *Checker) Binary(b string) (h Hit, found bool) {
 	return h, h.found()
 }
 
+// checkBinaryObject looks for exploit classes in a serialized .NET, Python or Java object.
 func (c *Checker) checkBinaryObject() Hit {
 	s := c.lower
 	switch {
@@ -90,6 +91,7 @@ func (c *Checker) checkBinaryObject() Hit {
 		if i := indexAny(s, netGadgets); i >= 0 {
 			return Hit{Form: formNETObject, At: i}
 		}
+	// A Python pickle begins with 0x80.
 	case byteAt(s, 0) == 0x80:
 		if i := indexAny(s, []string{
 			"system", "popen", "subprocess", "eval", "exec",
@@ -109,6 +111,7 @@ func (c *Checker) checkBinaryObject() Hit {
 	return Hit{}
 }
 
+// checkDeserialization detects dangerous serialized objects in binary, PHP, XML, YAML and pickle form.
 func (c *Checker) checkDeserialization() Hit {
 	s := c.lower
 	if c.Marks&Control != 0 {
@@ -123,6 +126,7 @@ func (c *Checker) checkDeserialization() Hit {
 	}
 	if c.Marks&Angle != 0 &&
 		containsAny(s, "java", "sun.", "jdk.", "system.", "provider", "oracle.", "springframework") {
+		// The class counts only inside a tag.
 		if i := indexAny(s, xmlGadgets); i >= 0 &&
 			strings.LastIndexByte(s[:i], '<') > strings.LastIndexByte(s[:i], '>') {
 			return Hit{Form: formXMLObject, At: strings.LastIndexByte(s[:i], '<')}

@@ -68,6 +68,8 @@ type shellCall struct {
 	name           string // as written
 }
 
+// checkCommand detects shell command injection: a value that is a command, or one that appends a command after a
+// separator.
 func (c *Checker) checkCommand() Hit {
 	s := c.lower
 	if c.Marks&Brace != 0 && strings.HasPrefix(s, "() {") && strings.Contains(s, "}") {
@@ -138,6 +140,7 @@ func isSplicedFromVariables(s string) bool {
 	return byteAt(s, 0) == '$' && end > 1 && byteAt(s, end) == '$' && isLetter(byteAt(s, end+1))
 }
 
+// endsEntity reports whether the semicolon at the given index ends an HTML entity, such as &amp;.
 func endsEntity(s string, semicolon int) bool {
 	prefix := s[max(0, semicolon-7):semicolon]
 	i := strings.LastIndexByte(prefix, '&')
@@ -145,7 +148,8 @@ func endsEntity(s string, semicolon int) bool {
 }
 
 // checkWholeCommand checks a value that is a command line from its first byte. Operations tools send such values, and
-// users search for them.
+// users search for them, so it counts only in a command parameter, with hostile arguments, in disguise, or if it runs
+// an interpreter. decided is false if the caller should still look for chained commands.
 func (c *Checker) checkWholeCommand(call shellCall) (h Hit, decided bool) {
 	h = Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
 	bare := strings.TrimSpace(call.rest) == ""
@@ -170,7 +174,8 @@ func (s *shellCall) runsInterpreter() bool {
 			hasAnyPrefix(s.rest, " -c ", " -i", " -e ", " -r ")
 }
 
-// checkChainedCommand checks a command that follows the separator at index from.
+// checkChainedCommand checks a command that follows the separator at index from. It counts if it has typical arguments,
+// if it needs none and ends there, or if it echoes a scanner's marker.
 func (c *Checker) checkChainedCommand(call shellCall, from int, separator string) Hit {
 	h := Hit{Form: formChained, At: from}
 	prefix := c.lower[:from]
@@ -262,11 +267,13 @@ func parseShellCall(s string) (call shellCall) {
 scan:
 	for ; i < len(s); i++ {
 		switch b := s[i]; {
+		// A shell removes quotes and escapes. Inside a name, as in wh'o'ami, they are a disguise.
 		case oneOf(b, `'"\^`):
 			call.disguised = call.disguised ||
 				n > 0 && isLetter(byteAt(s, skipWhile(s, i, func(c byte) bool { return oneOf(c, `'"\^`) })))
 		case b == '$' && isPositionalParameter(s, i):
 			i, call.disguised = i+1, true
+		// Skip a short expansion inside the name, such as ${x} or $().
 		case b == '$' && shellSpaceLen(s[i:]) == 0 && oneOf(byteAt(s, i+1), "{(") &&
 			strings.ContainsAny(window(s, i, 8), "})"):
 			i = i + strings.IndexAny(s[i:], "})")
@@ -282,6 +289,7 @@ scan:
 	}
 	call.name, call.rest = s[begin:i], s[i:]
 	base := name[:n]
+	// Strip the directory. It must end in "bin", contain "system32", or use wildcards as in /???/c?t /etc/passwd.
 	if path := unsafeString(base); n > 0 && name[0] == '/' {
 		cut := strings.LastIndexByte(path, '/')
 		if cut > 1 && strings.ContainsAny(path[:cut], "?*") &&
@@ -316,6 +324,7 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 		n = 1
 	}
 	args := s.rest[n:]
+	// A redirection counts if it is a here-string or names an absolute path.
 	if oneOf(byteAt(args, 0), "<>") {
 		if strings.HasPrefix(args, "<<<") {
 			return true
@@ -326,6 +335,7 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	if n == 0 || args == "" {
 		return false
 	}
+	// Either $IFS replaces the space, or a program given by its full path runs another known program.
 	if strings.Contains(s.rest[:n], "$") ||
 		s.disguised && s.name[0] == '/' && isLetter(args[0]) && programs[args[:skipWhile(args, 0, isLetter)]] != 0 {
 		s.disguised = true
@@ -341,6 +351,7 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 		word, _, _ = strings.Cut(word, "/")
 	}
 	dot := strings.LastIndexByte(word, '.')
+	// dotted means that the word ends like a file name or a domain.
 	dotted := dot >= 0 && len(word)-dot > 2 && len(word)-dot < 9 && allOf(word[dot+1:], isLetter)
 	switch {
 	case byteAt(args, 0) == '-':

@@ -63,6 +63,7 @@ func conclusiveForm(features sqlFeatures) Form {
 	return Form{}
 }
 
+// checkUnquotedSQL parses the value as if the application inserted it without quotes.
 func (c *Checker) checkUnquotedSQL() Hit {
 	p := sqlParser{sqlLexer: sqlLexer{s: c.lower}}
 	p.next()
@@ -76,6 +77,7 @@ func (c *Checker) checkUnquotedSQL() Hit {
 			return Hit{Form: formStatement, Delay: p.delay, Doubtful: isNameIn(c.Name, freeTextParams)}
 		}
 		return Hit{}
+	// The value continues the application's statement, so it begins without an operand.
 	case "and", "or", "union", "order", "having", ")", ";", ",", "||", "&&", "procedure", "asc", "desc":
 		p.features |= featureLiteral
 	default:
@@ -94,6 +96,7 @@ func (c *Checker) checkUnquotedSQL() Hit {
 // text of its first token, and lone means that it is a single operand.
 func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool) Hit {
 	features := p.features
+	// Weaker evidence counts only if the value starts like a number or closes one of the application's parentheses.
 	numericContext := first == tokenNumber || word == "-" || p.features&featureClosesParen != 0
 	h := Hit{Form: conclusiveForm(features), Delay: p.delay}
 	switch {
@@ -117,6 +120,7 @@ func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool)
 	return h
 }
 
+// checkQuotedSQL parses the text after the quote at the given index, as if that quote closed the application's string.
 func (c *Checker) checkQuotedSQL(quote int) Hit {
 	p := sqlParser{sqlLexer: sqlLexer{s: c.lower, pos: quote + 1}, constant: true, features: featureLiteral}
 	p.next()
@@ -144,6 +148,7 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	case h.found():
 	case features&featureSubquery != 0:
 		h.Form = formSubquery
+	// After a back quote, the weaker evidence below does not count.
 	case c.lower[quote] == '`':
 	case features&(featureLogic|featureSymbolicLogic) != 0 &&
 		(features&(featureCompare|featureCall|featureServerInfo) != 0 || truncated || p.constant && len(rest) <= 9):
@@ -152,12 +157,14 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 		h.Form = formCondition
 	case features&featureOrder != 0:
 		h.Form = formOrder
+	// A comparison of constants without a logical operator, as in '='.
 	case features&featureCompare != 0 && p.constant && (truncated || p.unclosed && len(rest) <= 4) && !containsAny(lead, " ", "="):
 		h.Form = formCondition
 	case truncated &&
 		(!containsAny(lead, " ", "=", "(", ":", "{", "[") || features&featureClosesParen != 0 && features&featureExtendsList != 0):
 		// Real passwords can look like this, and an attacker truncates the statement before the password field.
 		h.Form, h.Doubtful = formCutOff, containsAny(c.Name, "pass", "Pass", "pwd", "Pwd")
+	// A number followed only by quotes, as in 1', probes for an error.
 	case allOf(lead, isDigit) && strings.Trim(rest, `'")\`) == "":
 		h.Form, h.Doubtful = formLoneQuote, true
 	}
@@ -177,6 +184,7 @@ func isTruncatingComment(comment string) bool {
 func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 	form := conclusiveForm(p.features)
 	if form.EN == "" {
+		// Without a conclusive feature, require a quote, a logical operator and a final comment.
 		end := strings.TrimRight(c.lower, " -")
 		if truncated := strings.HasPrefix(c.lower[len(end):], "--") || strings.HasSuffix(end, "#"); truncated &&
 			p.features&featureLogic != 0 && c.Marks&Quote != 0 && oneOf(c.lower[from], `'"`) {
@@ -204,6 +212,8 @@ func (c *Checker) checkSQLFingerprint() Hit {
 	}
 	is, tokens := libinjection.IsSQLi(c.Text)
 	switch {
+	// A fingerprint has one letter per token: s is a string, 1 a number, U is UNION and E is a keyword such as SELECT.
+	// It must begin with a string or a number.
 	case !is || !oneOf(tokens[0], "s1"):
 	case containsAny(tokens, "UE", "U(E"):
 		return Hit{Form: formUnion, At: max(0, strings.IndexAny(c.lower[:i], `'"`))}

@@ -26,6 +26,8 @@ type sqlLexer struct {
 	unclosed        bool // the last string runs to the end, where the application closes it
 }
 
+// skipSpace skips white space, including no-break spaces, and comments. It skips only the delimiters and version number
+// of /*! … */.
 func (l *sqlLexer) skipSpace() {
 	for s := l.s; l.pos < len(s); {
 		switch c, rest := s[l.pos], s[l.pos:]; {
@@ -81,8 +83,10 @@ func (l *sqlLexer) next() {
 		l.kind, end = tokenString, l.stringEnd(i)
 	case isDigit(c) || c == '.' && isDigit(byteAt(s, end)) && l.kind != tokenWord:
 		l.kind, end = tokenNumber, numberEnd(s, i)
+	// \N is MySQL's NULL.
 	case c == '\\' && byteAt(s, end) == 'n':
 		l.kind, end = tokenNumber, end+1
+	// $$…$$ is a PostgreSQL string.
 	case c == '$' && byteAt(s, end) == '$':
 		l.kind = tokenString
 		end = len(s)

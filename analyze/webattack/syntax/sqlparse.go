@@ -24,7 +24,7 @@ const (
 	featureOrder                                 // order by a number, group by, having
 	featureClosesParen                           // closes a parenthesis that the application opened
 	featureExtendsList                           // continues a list that the application began
-	featureLiteral                               // selects more than bare words
+	featureLiteral                               // has something other than bare words, such as a literal, a call or a list
 )
 
 const sqlDepthMax = 64
@@ -128,6 +128,7 @@ func (p *sqlParser) parseOperand() bool {
 		p.next()
 	case tokenVariable:
 		p.features |= featureLiteral
+		// This is a system variable, such as @@version.
 		if len(p.text) > 5 && p.text[1] == '@' {
 			p.features |= featureServerInfo
 		}
@@ -182,6 +183,7 @@ func (p *sqlParser) parseName() bool {
 	last := first
 	quoteFollows := byteAt(p.s, p.pos) == '\''
 	p.next()
+	// This is a string with a type or character set prefix, such as n'…' or _utf8'…'.
 	if quoteFollows && (len(first) == 1 && oneOf(first[0], "nxbe") || first[0] == '_') {
 		p.next()
 		return true
@@ -198,6 +200,7 @@ func (p *sqlParser) parseName() bool {
 		p.next()
 	}
 	qualified := last != first
+	// mysql, master, dual and sys are also ordinary words, so they count only in qualified names.
 	if sqlCatalogs[first] && (qualified || first != "mysql" && first != "master" && first != "dual") ||
 		qualified && first == "sys" {
 		p.features |= featureCatalog

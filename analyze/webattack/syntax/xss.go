@@ -49,6 +49,8 @@ func (t scriptThreshold) isMetBy(script string) bool {
 		t == hostileScript && indexAny(script, probingMarkers) >= 0
 }
 
+// checkXSS detects cross-site scripting: dangerous elements, script URLs, bare scripts, and values that break out of a
+// tag or a script.
 func (c *Checker) checkXSS() Hit {
 	threshold := anyScript
 	if c.Place == Markup {
@@ -126,6 +128,8 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 			if !isInertScript(s[:i], s[end:next], body) && threshold.isMetBy(body) {
 				form = formScript
 			}
+		// A request body may legitimately embed content, and svg and math are common, so these count only if the value
+		// first closes the enclosing tag.
 		case threshold == anyScript && loaderElements[name] && attributes > 0 &&
 			(c.Place != Body && name != "svg" && name != "math" || closesEnclosingTag(s[:i])):
 			if is := libinjection.IsXSS(s[i:next]); is || name == "form" {
@@ -255,6 +259,7 @@ func parseScriptURL(url string) (script string, is bool) {
 			switch string(scheme[:n]) {
 			case "javascript", "vbscript", "livescript":
 				if strings.Contains(script, "msgbox") {
+					// VBScript's msgbox is the equivalent of alert, which is the marker that callers test for.
 					return "alert(", true
 				}
 				return script, containsAny(script, "(", "`", "=") &&
@@ -263,6 +268,7 @@ func parseScriptURL(url string) (script string, is bool) {
 			case "data":
 				if hasAnyPrefix(script, "text/html;base64", "text/javascript", "application/javascript",
 					"application/x-javascript") {
+					// The prefix makes an opaque data URL meet every scriptThreshold.
 					return "eval(" + window(script, 0, 64), true
 				}
 				return script, hasAnyPrefix(script, "text/html", ",") && containsAny(script, "<", "(")
@@ -299,6 +305,7 @@ func (c *Checker) checkTagBreakout() Hit {
 		tries++
 		value, _ := attributeValue(c.lower, equals+1)
 		if containsAny(value, "(", "`", "=") && (strings.ContainsAny(s[:i], `"'`) || hostileScript.isMetBy(value)) &&
+			// libinjection confirms that the name is a real event handler.
 			libinjection.IsXSS("<a "+s[i:end]+"=x>") {
 			return Hit{Form: formHandler, At: i, Expect: strings.Clone(window(c.Text, max(0, i-2), 60))}
 		}
@@ -310,6 +317,8 @@ func (c *Checker) checkTagBreakout() Hit {
 func (c *Checker) checkScriptBreakout() Hit {
 	s := c.lower
 	quote := strings.IndexAny(s, "'\"`")
+	// Try the start of the value, the text after its first quote, and the text after its first word. The last two must
+	// be joined to the call by an operator or separator.
 	for _, from := range [...]int{0, quote + 1, skipWhile(s, 0, isWordByte)} {
 		i := skipWhile(s, from, func(c byte) bool { return isBlank(c) || oneOf(c, `'");}]-+*/|&,^%<>=?:(\{$`) })
 		if from > 0 && !strings.ContainsAny(s[from:i], ";-+*/|&,^%?") || i == len(s) {
@@ -322,6 +331,7 @@ func (c *Checker) checkScriptBreakout() Hit {
 		if byteAt(s, end) == ')' && byteAt(s, i-1) == '(' { // (alert)(1)
 			end++
 		}
+		// A case that does not continue is a hit.
 		switch next := byteAt(s, end); {
 		case next == '[' && breaksOutOfString && (path == "top" || path == "window" || path == "self" || path == "this"):
 		case next == '=' && breaksOutOfString && (name == "location" || path == "location.href" || name == "onerror"):

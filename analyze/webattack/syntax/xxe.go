@@ -11,6 +11,8 @@ var (
 	formExpansion = Form{"entities that expand one another many times", "多层嵌套膨胀的实体"}
 )
 
+// checkXXE detects XML attacks: external entities and DTDs, XInclude, XSLT that reads files, UTF-7 markup and nested
+// entity expansion.
 func (c *Checker) checkXXE() Hit {
 	s, nested := c.lower, 0
 	if strings.HasPrefix(s, "<?xml") && strings.Contains(window(s, 0, 64), "utf-7") && strings.Contains(s, "+a") {
@@ -40,6 +42,7 @@ func (c *Checker) checkXXE() Hit {
 		if !entity && !strings.HasPrefix(s[i:], "<!doctype") {
 			continue
 		}
+		// Skip the keyword, an optional % and the declared name, so that rest is the definition.
 		from := skipWhile(s, skipWhile(s, i+2, isLetter), func(c byte) bool { return isBlank(c) || c == '%' })
 		from = skipWhile(s,
 			skipWhile(s, from, func(c byte) bool { return !isBlank(c) && c != '>' && c != '[' && c != '<' }), isBlank)
@@ -69,6 +72,7 @@ func isUnpublishedDTD(identifier string) bool {
 	url := identifier[i+2:]
 	url = strings.TrimPrefix(url[:skipWhile(url, 0, func(c byte) bool { return c != '"' && c != '\'' })], "/")
 	host, path, _ := strings.Cut(url, "/")
+	// A SYSTEM identifier, unlike a PUBLIC one, must also have a directory in its path.
 	published := strings.HasSuffix(path, ".dtd") && host != "" && !isDigit(host[0]) && !strings.Contains(host, ":") &&
 		(identifier[0] == 'p' || strings.Contains(path, "/"))
 	return !published && !strings.HasSuffix(host, "w3.org")
