@@ -163,11 +163,11 @@ func countLetters(lines []string) (all, han int) {
 // shingles returns the sorted set of hashes of all nine-byte substrings. Nine bytes are three Chinese characters, or
 // about two English words.
 func shingles(lines []string) (set []uint32) {
-	const run = 9
+	const shingleBytes = 9
 	for _, line := range lines {
 		text := []byte(withoutDigits(line))
-		for i := range max(len(text)-run+1, min(len(text), 1)) {
-			set = append(set, crc32.ChecksumIEEE(text[i:min(len(text), i+run)]))
+		for i := range max(len(text)-shingleBytes+1, min(len(text), 1)) {
+			set = append(set, crc32.ChecksumIEEE(text[i:min(len(text), i+shingleBytes)]))
 		}
 	}
 	slices.Sort(set)

@@ -88,13 +88,13 @@ func (p *Page) markCollapsed(blocks []hiddenBlock) {
 	const searchesMax = 50
 	searches := 0
 	for _, b := range blocks {
-		refs, official := p.Refs[b.first:b.last], 0
+		refs, governmentLinks := p.Refs[b.first:b.last], 0
 		for _, r := range refs {
 			if r.URL.Host != p.URL.Host && strings.HasSuffix(r.URL.Hostname(), ".gov.cn") {
-				official++
+				governmentLinks++
 			}
 		}
-		collapsed := b.widget || official*2 >= len(refs)
+		collapsed := b.widget || governmentLinks*2 >= len(refs)
 		if !collapsed && b.id != "" && searches < searchesMax {
 			searches++
 			collapsed = slices.ContainsFunc(p.Code, func(code string) bool { return scriptShowsElement(code, b.id) })

@@ -164,19 +164,19 @@ type extractor struct {
 
 // parentContext is the state that an element inherits from its ancestors.
 type parentContext struct {
-	parent string
-	hidden string
-	menu   int // remaining levels in which hiding is normal for a menu, tab or slider
-	cell   bool
+	parent         string
+	hidden         string
+	menuLevelsLeft int // remaining levels in which hiding is normal for a menu, tab or slider
+	inCell         bool
 }
 
-func (e *extractor) walkChildren(n *html.Node, in parentContext) {
+func (e *extractor) walkChildren(n *html.Node, inherited parentContext) {
 	for c := range n.ChildNodes() {
 		switch {
 		case c.Type == html.ElementNode:
-			e.walkElement(c, in)
+			e.walkElement(c, inherited)
 		case c.Type != html.TextNode:
-		case in.hidden == "":
+		case inherited.hidden == "":
 			e.line.WriteString(strings.ReplaceAll(c.Data, "\t", " "))
 		case strings.TrimSpace(c.Data) != "":
 			e.Unseen = append(e.Unseen, collapseSpaces(c.Data))
@@ -184,7 +184,7 @@ func (e *extractor) walkChildren(n *html.Node, in parentContext) {
 	}
 }
 
-func (e *extractor) walkElement(n *html.Node, in parentContext) {
+func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	const menuLevels = 4
 	for _, a := range n.Attr {
 		e.attributeBytes += len(a.Key) + len(a.Val)
@@ -194,22 +194,22 @@ func (e *extractor) walkElement(n *html.Node, in parentContext) {
 	}
 	class, _, _ := strings.Cut(attr(n, "class"), " ")
 	name := n.Data + "." + withoutDigits(Clip(class))
-	e.Shape = append(e.Shape, crc32.ChecksumIEEE([]byte(in.parent+">"+name)))
-	in.parent, in.menu = name, in.menu-1
+	e.Shape = append(e.Shape, crc32.ChecksumIEEE([]byte(inherited.parent+">"+name)))
+	inherited.parent, inherited.menuLevelsLeft = name, inherited.menuLevelsLeft-1
 	if isMenu(n) {
-		in.menu = menuLevels
+		inherited.menuLevelsLeft = menuLevels
 	}
-	switch how := e.appearance(n); {
-	case in.hidden != "":
-	case how == covering:
+	switch hiding := e.appearance(n); {
+	case inherited.hidden != "":
+	case hiding == covering:
 		e.Covers = append(e.Covers, "<"+n.Data+"> "+cmp.Or(textOf(n), attr(n, "src")))
-	case in.menu <= 0 || how == tinyText || n.DataAtom == atom.A && attr(n, "style") != "" || n.DataAtom == atom.Iframe:
-		in.hidden = how
-		if how != "" {
+	case inherited.menuLevelsLeft <= 0 || hiding == tinyText || n.DataAtom == atom.A && attr(n, "style") != "" || n.DataAtom == atom.Iframe:
+		inherited.hidden = hiding
+		if hiding != "" {
 			defer e.endBlock(n, len(e.Refs))
 		}
 	}
-	e.collectReferences(n, in.hidden)
+	e.collectReferences(n, inherited.hidden)
 	switch n.DataAtom {
 	case atom.Template, atom.Iframe:
 	case atom.Style:
@@ -223,20 +223,20 @@ func (e *extractor) walkElement(n *html.Node, in parentContext) {
 			e.Code = append(e.Code, n.FirstChild.Data)
 		}
 	case atom.Td, atom.Th:
-		in.cell = true
-		e.walkChildren(n, in)
+		inherited.inCell = true
+		e.walkChildren(n, inherited)
 		e.line.WriteByte('\t')
 	case atom.A, atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font, atom.Small, atom.Code, atom.Time,
 		atom.Sup, atom.Sub, atom.Abbr, atom.Bdi:
-		e.walkChildren(n, in)
+		e.walkChildren(n, inherited)
 	default:
-		if in.cell && n.DataAtom == atom.P { // word processors put a <p> into every table cell
-			e.walkChildren(n, in)
+		if inherited.inCell && n.DataAtom == atom.P { // word processors put a <p> into every table cell
+			e.walkChildren(n, inherited)
 			return
 		}
 		e.endLine()
-		in.cell = false
-		e.walkChildren(n, in)
+		inherited.inCell = false
+		e.walkChildren(n, inherited)
 		e.endLine()
 	}
 }
@@ -277,9 +277,9 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	}
 	switch n.DataAtom {
 	case atom.A, atom.Area:
-		if only := n.FirstChild; only != nil && only == n.LastChild && only.Type == html.ElementNode &&
-			len(n.Attr) <= 2 && attr(only, "class") == "" {
-			hidden = cmp.Or(hidden, e.appearance(only))
+		if onlyChild := n.FirstChild; onlyChild != nil && onlyChild == n.LastChild && onlyChild.Type == html.ElementNode &&
+			len(n.Attr) <= 2 && attr(onlyChild, "class") == "" {
+			hidden = cmp.Or(hidden, e.appearance(onlyChild))
 		}
 		add(Link, attr(n, "href"), cmp.Or(textOf(n), attr(n, "title")))
 	case atom.Script:
@@ -330,10 +330,10 @@ func attr(n *html.Node, key string) string {
 // textOf returns the beginning of an element's text.
 func textOf(n *html.Node) string {
 	var text strings.Builder
-	nodes := 50
+	nodesLeft := 50
 	for d := range n.Descendants() {
-		nodes--
-		if nodes < 0 {
+		nodesLeft--
+		if nodesLeft < 0 {
 			break
 		}
 		if d.Type == html.TextNode {

@@ -52,9 +52,9 @@ func (b *Baseline) StandIn(l Lexicon, home *url.URL, p *Page) (notice string, ok
 		containsAny(text, words.Taunts...) {
 		return "", false
 	}
-	before := strings.ToLower(previous.Title + "\n" + strings.Join(previous.Lines, "\n"))
+	previousText := strings.ToLower(previous.Title + "\n" + strings.Join(previous.Lines, "\n"))
 	for _, clause := range strings.FieldsFunc(contactPattern.ReplaceAllString(text, ""), endsClause) {
-		if !words.isNoticeClause(clause, before, strings.ToLower(previous.Title+"\n"+home.Hostname())) {
+		if !words.isNoticeClause(clause, previousText, strings.ToLower(previous.Title+"\n"+home.Hostname())) {
 			return "", false
 		}
 	}
@@ -66,7 +66,7 @@ func (b *Baseline) StandIn(l Lexicon, home *url.URL, p *Page) (notice string, ok
 		}
 	}
 	for _, r := range p.Refs {
-		existedBefore := r.Use == Link && r.Text != "" && strings.Contains(before, strings.ToLower(r.Text))
+		existedBefore := r.Use == Link && r.Text != "" && strings.Contains(previousText, strings.ToLower(r.Text))
 		if l.Foreign(home, r.URL) && !existedBefore && !isWellKnownDomain(r.URL) && r.Use != Style &&
 			!slices.Contains(b.Marks, Sign{Kind: Injected, Subject: r.URL.Host}.Mark()) {
 			return "", false
@@ -85,9 +85,9 @@ func endsClause(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r
 
 // isNoticeClause reports whether clause was on the page before, or consists mostly of the website's name and words
 // typical of notices.
-func (l benignLists) isNoticeClause(clause, before, name string) bool {
+func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool {
 	clause = strings.TrimSpace(clause)
-	if strings.Contains(before, clause) {
+	if strings.Contains(previousText, clause) {
 		return true
 	}
 	known := make([]bool, len(clause))
@@ -98,7 +98,7 @@ func (l benignLists) isNoticeClause(clause, before, name string) bool {
 	}
 	const pair = 6 // bytes in two Chinese characters
 	for at, r := range clause {
-		if at+pair <= len(clause) && isHan(r) && strings.Contains(name, clause[at:at+pair]) {
+		if at+pair <= len(clause) && isHan(r) && strings.Contains(siteName, clause[at:at+pair]) {
 			mark(at, pair)
 		}
 		for _, list := range [][]string{l.Closed, l.Notice, l.Bodies} {
@@ -109,10 +109,10 @@ func (l benignLists) isNoticeClause(clause, before, name string) bool {
 			}
 		}
 	}
-	all := 0
-	unknown := 0
-	run := 0
-	longest := 0
+	totalWeight := 0
+	unknownWeight := 0
+	unknownRun := 0
+	longestUnknownRun := 0
 	for at, r := range clause {
 		if !unicode.IsLetter(r) {
 			continue
@@ -121,15 +121,15 @@ func (l benignLists) isNoticeClause(clause, before, name string) bool {
 		if isHan(r) {
 			weight = 3
 		}
-		all, run = all+weight, run+weight
+		totalWeight, unknownRun = totalWeight+weight, unknownRun+weight
 		if known[at] {
-			run = 0
+			unknownRun = 0
 		} else {
-			unknown = unknown + weight
-			longest = max(longest, run)
+			unknownWeight = unknownWeight + weight
+			longestUnknownRun = max(longestUnknownRun, unknownRun)
 		}
 	}
-	return (unknown <= 3 || unknown*2 < all) && longest <= 15
+	return (unknownWeight <= 3 || unknownWeight*2 < totalWeight) && longestUnknownRun <= 15
 }
 
 func isWholeWord(s string, from, to int) bool {

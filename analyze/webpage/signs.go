@@ -79,10 +79,10 @@ func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
 func (l Lexicon) signsInText(p *Page) (signs []Sign) {
 	const maxSloganBytes = 200 // a longer line with one such phrase is ordinary prose
 	for _, part := range []struct {
-		lines      []string
-		kind       Kind
-		spam       int // minimum number of spam words
-		why, whyZH string
+		lines        []string
+		kind         Kind
+		minSpamWords int // minimum number of spam words
+		why, whyZH   string
 	}{
 		{append([]string{p.Title}, p.Meta...), Defaced, 1, "title or keywords carry spam", "标题或关键词被植入违规内容"},
 		{p.Lines, Defaced, 2, "the text carries spam", "正文被植入违规内容"},
@@ -92,7 +92,7 @@ func (l Lexicon) signsInText(p *Page) (signs []Sign) {
 			folded := normalizeText(line)
 			if n := l.countMatches(folded, l.Boasts); n > 1 || n == 1 && len(line) < maxSloganBytes {
 				signs = append(signs, NewSign(Defaced, Sure, "an intruder has left a message", "出现入侵者留言", line))
-			} else if l.countMatches(folded, l.Spam) >= part.spam {
+			} else if l.countMatches(folded, l.Spam) >= part.minSpamWords {
 				signs = append(signs, NewSign(part.kind, Sure, part.why, part.whyZH, line))
 			}
 		}

@@ -106,8 +106,8 @@ func (ss styleSheet) appearance(n *html.Node) string {
 		return notDisplayed
 	}
 	s := style{}
-	clips := slices.Contains([]atom.Atom{atom.Iframe, atom.Marquee, atom.Embed, atom.Object, atom.Img}, n.DataAtom)
-	if clips {
+	clipsContent := slices.Contains([]atom.Atom{atom.Iframe, atom.Marquee, atom.Embed, atom.Object, atom.Img}, n.DataAtom)
+	if clipsContent {
 		s["width"], s["height"] = attr(n, "width"), attr(n, "height")
 	}
 	for class := range strings.FieldsSeq(Clip(attr(n, "class"))) {
@@ -133,7 +133,7 @@ func (ss styleSheet) appearance(n *html.Node) string {
 	case below(-500, "left", "top", "right", "text-indent", "margin-left", "margin-top"),
 		s.pixels("left") > 5000 && s["position"] == "fixed":
 		return offScreen
-	case (clips || s["overflow"] == "hidden") && below(6, "width", "height", "max-height") &&
+	case (clipsContent || s["overflow"] == "hidden") && below(6, "width", "height", "max-height") &&
 		s["padding-bottom"]+s["padding-top"] == "",
 		s["transform"] == "scale(0)":
 		return tinySize
