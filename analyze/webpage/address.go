@@ -22,6 +22,7 @@ func Resolve(base *url.URL, address string) (*url.URL, error) {
 		scheme = strings.ToLower(name)
 		path = rest
 	}
+	// In these cases the address names a host, after any number of slashes.
 	if scheme != base.Scheme || strings.HasPrefix(path, "//") {
 		path = strings.TrimLeft(path, "/")
 		host, _, _ := strings.Cut(path, "/")
@@ -32,6 +33,7 @@ func Resolve(base *url.URL, address string) (*url.URL, error) {
 		}
 		origin = scheme + "://" + host
 	}
+	// A path with an invalid escape is taken literally.
 	if _, err := url.PathUnescape(path); err != nil {
 		path = strings.ReplaceAll(path, "%", "%25")
 	}

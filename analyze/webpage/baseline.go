@@ -58,17 +58,19 @@ func isHan(r rune) bool { return unicode.Is(unicode.Han, r) }
 type Baseline struct {
 	Seen    bool     `json:"seen"`
 	Outline *Outline `json:"outline,omitempty"`
-	Marks   []string `json:"marks,omitempty"` // Sign.Mark of each known sign, oldest first
+	Marks   []string `json:"marks,omitempty"` // keys (Sign.Mark) of the known signs, oldest first
 }
 
-// Evaluate returns the signs that should raise an alarm, and adds the others to the baseline. If current is nil, only
-// the signs are evaluated and outlines are not compared.
+// Evaluate returns the signs that should raise an alarm, and adds the others to the baseline. A sign is one indication
+// that the page is compromised. Known signs are skipped, and after the first check every new sign raises an alarm. If
+// current is nil, only the signs are evaluated and outlines are not compared.
 func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 	for _, s := range Gravest(signs, marksMax/4) {
 		switch {
 		case slices.Contains(b.Marks, s.Mark()):
 		case !b.Seen && s.Weight < Sure && (s.Kind != HiddenLink || s.Weight == Common):
-			// hidden links may be years old
+			// The first check accepts inconclusive signs as normal for this page. Suspicious hidden links are the
+			// exception, because they may have been planted years ago.
 			b.learn(s)
 		default:
 			alarms = append(alarms, s)
@@ -166,6 +168,7 @@ func shingles(lines []string) (set []uint32) {
 	const shingleBytes = 9
 	for _, line := range lines {
 		text := []byte(withoutDigits(line))
+		// A shorter line yields one hash, unless it is empty.
 		for i := range max(len(text)-shingleBytes+1, min(len(text), 1)) {
 			set = append(set, crc32.ChecksumIEEE(text[i:min(len(text), i+shingleBytes)]))
 		}
@@ -174,6 +177,7 @@ func shingles(lines []string) (set []uint32) {
 	return slices.Compact(set)
 }
 
+// percentMissing returns the percentage of previous that is not in current, which must be sorted.
 func percentMissing(previous, current []uint32) int {
 	n := 0
 	for _, x := range previous {

@@ -56,6 +56,7 @@ func isDropdown(n *html.Node) bool {
 	if n.Parent == nil || n.Parent.DataAtom == atom.Body {
 		return false
 	}
+	// Look through a wrapping div to its child.
 	list := n
 	for c := range n.ChildNodes() {
 		if list.DataAtom == atom.Div && c.Type == html.ElementNode {

@@ -13,8 +13,12 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Lexicon holds the phrases and script patterns that indicate a compromised page; lexicon.yaml explains its lists. Use
-// Builtin and With to get the normalized form that matching requires.
+// Lexicon holds the phrases and script patterns that indicate a compromised page. Use Builtin and With to get the
+// normalized form that matching requires.
+//
+// Boasts are phrases that intruders write, and Spam is what they advertise. Doubtful lists the entries of both that
+// legitimate pages use too. Reporting lists words that mark a line as news about the subject. Trusted lists domains
+// that any website may refer to.
 type Lexicon struct {
 	Boasts    []string  `json:"boasts,omitempty"`
 	Spam      []string  `json:"spam,omitempty"`
@@ -24,7 +28,8 @@ type Lexicon struct {
 	Code      []Pattern `json:"code,omitempty"`
 }
 
-// Pattern describes a harmful script.
+// Pattern describes a harmful script. One of Any must occur in the script and, if Near is set, one of Near close to it.
+// Sure means that a match is conclusive. Why and WhyZH give the reason in English and Chinese.
 type Pattern struct {
 	Kind  Kind     `json:"kind"`
 	Sure  bool     `json:"sure,omitempty"`

@@ -82,7 +82,8 @@ func Parse(pageURL *url.URL, source string) (*Page, error) {
 	return parse(pageURL, source, false, pageBudget())
 }
 
-// ParseRendered reads a page in which a browser has set Attribute.
+// ParseRendered parses a page that a browser has rendered. The browser has marked hidden and covering elements with the
+// HTML attribute named by Attribute.
 func ParseRendered(pageURL *url.URL, source string) (*Page, error) {
 	return parse(pageURL, source, true, pageBudget())
 }
@@ -152,6 +153,7 @@ func isWithinTreeLimits(source string) bool {
 	return false
 }
 
+// extractor walks the DOM tree and fills in a Page.
 type extractor struct {
 	*Page
 	base           *url.URL
@@ -199,6 +201,8 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	if isMenu(n) {
 		inherited.menuLevelsLeft = menuLevels
 	}
+	// An element inherits its ancestor's hiding method. Hiding is normal inside a menu, so there it counts only for
+	// tiny text, links with an inline style, and iframes.
 	switch hiding := e.appearance(n); {
 	case inherited.hidden != "":
 	case hiding == covering:
@@ -211,6 +215,7 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	}
 	e.collectReferences(n, inherited.hidden)
 	switch n.DataAtom {
+	// The content of these elements is not shown.
 	case atom.Template, atom.Iframe:
 	case atom.Style:
 		if n.FirstChild != nil {
@@ -277,6 +282,7 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	}
 	switch n.DataAtom {
 	case atom.A, atom.Area:
+		// A plain link is also hidden if its only child is.
 		if onlyChild := n.FirstChild; onlyChild != nil && onlyChild == n.LastChild && onlyChild.Type == html.ElementNode &&
 			len(n.Attr) <= 2 && attr(onlyChild, "class") == "" {
 			hidden = cmp.Or(hidden, e.appearance(onlyChild))

@@ -12,7 +12,11 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// benignLists holds the word lists that identify harmless content; ordinary.yaml explains them.
+// benignLists holds the word lists of ordinary.yaml, which identify harmless content.
+//
+// A notice contains one of Closed, such as "maintenance", is otherwise made of Notice words, and has none of Taunts.
+// Familiar lists well-known domains. Widgets are names of elements that are shown on demand. Adverts are words of
+// advertising links. Bodies are the endings of the names of public bodies.
 type benignLists struct {
 	Closed   []string `json:"closed"`
 	Notice   []string `json:"notice"`
@@ -109,6 +113,8 @@ func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool 
 			}
 		}
 	}
+	// Measure the text that no known word covers. A Chinese character counts as three letters. The clause passes if
+	// that text is at most three letters or less than half of the whole, and has no run of more than 15.
 	totalWeight := 0
 	unknownWeight := 0
 	unknownRun := 0

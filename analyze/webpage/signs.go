@@ -24,7 +24,7 @@ const (
 	Leak       Kind = "leak"
 )
 
-// Weight is how suspicious a sign is on a page that has no baseline yet.
+// Weight is how suspicious a sign is on a page that has no baseline, that is, no known-good version to compare with.
 type Weight int
 
 // Values of Weight, from least to most suspicious.
@@ -100,6 +100,8 @@ func (l Lexicon) signsInText(p *Page) (signs []Sign) {
 	return signs
 }
 
+// signInRef returns the sign of compromise that a reference shows, if any. Apart from harmful scripts and automatic
+// downloads, only references to other owners' domains count.
 func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 	host := r.URL.Host
 	if r.Use == Script {
@@ -112,6 +114,7 @@ func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 		return Download(r.URL), true
 	case !l.Foreign(home, r.URL):
 	case r.Use == Link && r.Hidden != "":
+		// A hidden link is Odd, or Sure if it contains a spam word.
 		weight := Odd + Weight(min(1, l.countMatches(normalizeText(r.Text+" "+host), l.Spam)))
 		if weight == Odd && r.isBenignHiddenLink() {
 			weight = Common
@@ -169,6 +172,8 @@ func unescapeMarkup(code string) string {
 
 var hostInCode = regexp.MustCompile(`//[a-z0-9-]+(\.[a-z0-9-]+)+(:\d+)?`)
 
+// signsInCode returns the signs in a normalized script: matches of the lexicon's patterns, and contacts with other
+// owners' domains.
 func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 	for _, p := range l.Code {
 		if excerpt, ok := p.find(code); ok {
@@ -183,6 +188,8 @@ func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 	for _, at := range hostInCode.FindAllStringIndex(code, maxHosts) {
 		before := code[max(0, at[0]-contextBytes):at[0]]
 		to := &url.URL{Host: code[at[0]+len("//") : at[1]]}
+		// A host counts only if the preceding code loads from it or sends to it. "n.replace(" and "n.assign(" match the
+		// methods of location.
 		loads := containsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(",
 			"fetch(", "beacon(", "socket(", "import(", "getscript(", "'post',")
 		if loads && strings.ContainsAny(before[len(before)-1:], ":'=") && l.Foreign(home, to) {

@@ -58,6 +58,7 @@ func (s style) pixels(name string) float64 {
 	case err != nil:
 		return math.NaN()
 	case containsAny(s[name], "em", "vw", "vh"):
+		// Relative units are approximated as 16 pixels each.
 		return 16 * v
 	}
 	return v
