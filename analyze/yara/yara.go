@@ -92,22 +92,22 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 	if !ok || !tx.Complete(dir) && !p.Pseudo {
 		return
 	}
-	for _, x := range c.Files(dir) {
-		if len(x.Data) == 0 {
+	for _, carried := range c.Files(dir) {
+		if len(carried.Data) == 0 {
 			continue
 		}
-		matches, err := in.scanner.scan(x.Data)
+		matches, err := in.scanner.scan(carried.Data)
 		if err != nil {
 			in.failures.Add(1)
 			continue
 		}
 		for i := range matches {
-			in.emit(newAlert(p, f, tx, x, &matches[i]))
+			in.emit(newAlert(p, f, tx, carried, &matches[i]))
 		}
 	}
 }
 
-func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, x *file.File, m *Match) *alert.Alert {
+func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, scanned *file.File, m *Match) *alert.Alert {
 	msg := m.Meta["description"]
 	if msg == "" {
 		msg = "YARA rule " + m.Rule
@@ -146,14 +146,14 @@ func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, x *file.File
 			a.AppProto = f.App.String()
 		}
 	}
-	if len(x.Name) > 0 {
-		a.Metadata["file"] = []string{string(x.Name)}
+	if len(scanned.Name) > 0 {
+		a.Metadata["file"] = []string{string(scanned.Name)}
 	}
 	if len(m.Tags) > 0 {
 		a.Metadata["tags"] = m.Tags
 	}
-	if x.Cut() || x.State != file.Closed {
-		a.Metadata["scanned"] = []string{fmt.Sprintf("the first %d bytes of %d", len(x.Data), x.Size)}
+	if scanned.Cut() || scanned.State != file.Closed {
+		a.Metadata["scanned"] = []string{fmt.Sprintf("the first %d bytes of %d", len(scanned.Data), scanned.Size)}
 	}
 	return a
 }
