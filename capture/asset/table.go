@@ -45,11 +45,11 @@ func Parse(file, text string) (*Table, error) {
 		return nil, fmt.Errorf("%s: larger than %d MiB", file, fileBytesMax>>20)
 	}
 	t := &Table{assets: map[netip.Prefix]Asset{}}
-	number := 0
+	lineNumber := 0
 	for line := range strings.Lines(text) {
-		number++
+		lineNumber++
 		errorAt := func(at int, format string, args ...any) error {
-			return fmt.Errorf("%s:%d:%d: %s", file, number, utf8.RuneCountInString(line[:at])+1,
+			return fmt.Errorf("%s:%d:%d: %s", file, lineNumber, utf8.RuneCountInString(line[:at])+1,
 				fmt.Sprintf(format, args...))
 		}
 		var network netip.Prefix
@@ -74,11 +74,11 @@ func Parse(file, text string) (*Table, error) {
 			}
 			name, value, _ := strings.Cut(word, "=")
 			value = strings.Trim(value, `"`)
-			to := map[string]*string{"name": &a.Name, "unit": &a.Unit, "owner": &a.Owner}[name]
-			if to == nil || value == "" || len(value) > textMax || strings.Contains(value, `"`) {
+			field := map[string]*string{"name": &a.Name, "unit": &a.Unit, "owner": &a.Owner}[name]
+			if field == nil || value == "" || len(value) > textMax || strings.Contains(value, `"`) {
 				return nil, errorAt(at, "%q: want name=, unit= or owner= and a text of at most %d bytes", word, textMax)
 			}
-			*to = value
+			*field = value
 			at = end
 		}
 		if !network.IsValid() {
@@ -160,9 +160,9 @@ func endpoints() [2]endpointFields {
 
 // Tag adds asset details from d and first-seen times from s to an event's source and destination. Either may be nil.
 func Tag(e *event.Event, d Directory, s *Seen) {
-	for _, end := range endpoints() {
-		f := e.Find(end.ip)
-		if f == nil || e.Find(end.unit) != nil {
+	for _, endpoint := range endpoints() {
+		f := e.Find(endpoint.ip)
+		if f == nil || e.Find(endpoint.unit) != nil {
 			continue
 		}
 		a, known := e.Address(f), false
@@ -170,13 +170,13 @@ func Tag(e *event.Event, d Directory, s *Seen) {
 			var info Asset
 			info, known = d.Find(a)
 			if known {
-				e.Str(end.name, info.Name)
-				e.Str(end.unit, info.Unit)
-				e.Str(end.owner, info.Owner)
+				e.Str(endpoint.name, info.Name)
+				e.Str(endpoint.unit, info.Unit)
+				e.Str(endpoint.owner, info.Owner)
 			}
 		}
 		if s != nil && (known || a.IsPrivate()) {
-			e.At(end.seen, s.First(a, e.When()))
+			e.At(endpoint.seen, s.First(a, e.When()))
 		}
 	}
 }
