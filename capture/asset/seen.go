@@ -50,6 +50,7 @@ func (s *Seen) First(a netip.Addr, at time.Time) time.Time {
 	now := at.UnixNano()
 	s.mu.RLock()
 	known := s.addresses[a]
+	// The last sighting is updated at most once an hour, so that most calls need only the read lock.
 	fresh := known != nil && now-known.last < int64(time.Hour)
 	var first int64
 	if known != nil {
@@ -65,6 +66,7 @@ func (s *Seen) First(a netip.Addr, at time.Time) time.Time {
 	return time.Unix(0, first).UTC()
 }
 
+// record stores a sighting and returns the time of the first one, or 0 if the table is full.
 func (s *Seen) record(a netip.Addr, now int64) int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -59,6 +59,7 @@ func Parse(file, text string) (*Table, error) {
 			if at == len(line) || line[at] == '#' {
 				break
 			}
+			// A word ends at the first white space outside quotes.
 			end := at
 			for quoted := false; end < len(line) && (quoted || strings.IndexByte(" \t\r\n", line[end]) < 0); end++ {
 				quoted = quoted != (line[end] == '"')
@@ -162,6 +163,7 @@ func endpoints() [2]endpointFields {
 func Tag(e *event.Event, d Directory, s *Seen) {
 	for _, endpoint := range endpoints() {
 		f := e.Find(endpoint.ip)
+		// Skip an endpoint that has no address or is already tagged with a unit.
 		if f == nil || e.Find(endpoint.unit) != nil {
 			continue
 		}
