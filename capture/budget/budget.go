@@ -44,8 +44,8 @@ func (b *Budget) Join() *Share {
 	b.workers.Add(1)
 	s := &Share{budget: b}
 	for i := range s.rings {
-		h := &s.rings[i]
-		h.next, h.prev = h, h
+		head := &s.rings[i]
+		head.next, head.prev = head, head
 	}
 	return s
 }
@@ -187,9 +187,9 @@ func (a *Account) link(class uint8) {
 		return
 	}
 	a.class = class
-	h := &a.share.rings[class]
-	a.prev, a.next = h.prev, h
-	a.prev.next, h.prev = a, a
+	head := &a.share.rings[class]
+	a.prev, a.next = head.prev, head
+	a.prev.next, head.prev = a, a
 }
 
 func (a *Account) unlink() {
@@ -226,8 +226,8 @@ func (s *Share) Settle() {
 
 func (s *Share) largestAccount() *Account {
 	for i := len(s.rings) - 1; i > 0; i-- {
-		if h := &s.rings[i]; h.next != h {
-			return h.next
+		if head := &s.rings[i]; head.next != head {
+			return head.next
 		}
 	}
 	return nil
