@@ -163,6 +163,7 @@ func (a *Account) change(u Use, n int64) {
 	a.total += n
 	a.share.held += n
 	a.share.stats.Held[u] += n
+	// The size class is the bit length of the total. An account that changes class goes to the end of its new ring.
 	if class := uint8(bits.Len64(uint64(max(a.total, 0)))); class != a.class {
 		a.unlink()
 		a.link(class)
