@@ -20,7 +20,7 @@ const (
 
 // writeAlert writes an alert with the current state of its flow and transaction.
 func (l *Logger) writeAlert(a *Alert, p *packet.Packet, f *flow.Flow, dir flow.Direction) {
-	if !l.alert {
+	if !l.logAlerts {
 		return
 	}
 	var b []byte
@@ -76,7 +76,7 @@ func (l *Logger) writeAlert(a *Alert, p *packet.Packet, f *flow.Flow, dir flow.D
 }
 
 // beginPacketRecord appends the common header of a record for a packet that has no flow.
-func (l *Logger) beginPacketRecord(p *packet.Packet, kind string) []byte {
+func (l *Logger) beginPacketRecord(p *packet.Packet, eventType string) []byte {
 	b := append(l.buf, `{"timestamp":"`...)
 	b = l.timestamps.append(b, p.Time)
 	b = append(b, '"')
@@ -87,21 +87,21 @@ func (l *Logger) beginPacketRecord(p *packet.Packet, kind string) []byte {
 		b = appendUint(b, "pcap_cnt", p.Number)
 	}
 	b = append(b, `,"event_type":"`...)
-	b = append(b, kind...)
+	b = append(b, eventType...)
 	b = append(b, '"')
 	b = appendVLANs(b, p.VLAN[:min(p.VLANs, len(p.VLAN))])
 	if p.IPVersion != 0 {
-		ports := p.Kind == packet.KindTCP || p.Kind == packet.KindUDP
+		hasPorts := p.Kind == packet.KindTCP || p.Kind == packet.KindUDP
 		b = append(b, `,"src_ip":"`...)
 		b = appendAddr(b, p.Src)
 		b = append(b, '"')
-		if ports {
+		if hasPorts {
 			b = appendUint(b, "src_port", uint64(p.SrcPort))
 		}
 		b = append(b, `,"dest_ip":"`...)
 		b = appendAddr(b, p.Dst)
 		b = append(b, '"')
-		if ports {
+		if hasPorts {
 			b = appendUint(b, "dest_port", uint64(p.DstPort))
 		}
 		b = appendString(b, "proto", protoName(p.Proto))

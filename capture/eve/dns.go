@@ -91,17 +91,17 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 	if len(list) == 0 {
 		return b
 	}
-	at := len(b)
+	start := len(b)
 	b = append(appendKey(b, key), '[')
-	n := 0
+	written := 0
 	for i := range list {
 		r := &list[i]
 		if r.Type == dns.TypeOPT && len(r.Raw) < 4 { // no options; only advertises the sender's capabilities
 			continue
 		}
 		for rest := r.Raw; ; {
-			n++
-			if n > 1 {
+			written++
+			if written > 1 {
 				b = append(b, ',')
 			}
 			b = append(b, `{"rrname":`...)
@@ -123,8 +123,8 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 			}
 		}
 	}
-	if n == 0 {
-		return b[:at]
+	if written == 0 {
+		return b[:start]
 	}
 	return append(b, ']')
 }
@@ -210,13 +210,13 @@ var (
 // appendParts appends the space-separated parts of data as an object.
 func appendParts(b, data []byte, parts []dataPart) []byte {
 	b = append(b, '{')
-	for i, w := range parts {
+	for i, spec := range parts {
 		part := data
 		if i < len(parts)-1 {
 			part, data, _ = bytes.Cut(data, []byte{' '})
 		}
-		b = appendKey(b, w.name)
-		if _, ok := parseDecimal(part); w.numeric && ok {
+		b = appendKey(b, spec.name)
+		if _, ok := parseDecimal(part); spec.numeric && ok {
 			b = append(b, part...)
 		} else {
 			b = jsontext.WireText(b, part)

@@ -36,7 +36,7 @@ func (l *Logger) cachedHeader(f *flow.Flow) *flowHeader {
 	}
 	h.id = f.ID
 	h.clientPort = f.Client.Port()
-	ports := f.Kind == packet.KindTCP || f.Kind == packet.KindUDP || f.Proto == packet.ProtoSCTP
+	hasPorts := f.Kind == packet.KindTCP || f.Kind == packet.KindUDP || f.Proto == packet.ProtoSCTP
 	for dir := range h.endpoints {
 		src, dst := f.Client, f.Server
 		if flow.Direction(dir) == flow.ToClient {
@@ -45,13 +45,13 @@ func (l *Logger) cachedHeader(f *flow.Flow) *flowHeader {
 		b := append(h.endpoints[dir][:0], `,"src_ip":"`...)
 		b = appendAddr(b, src.Addr())
 		b = append(b, '"')
-		if ports {
+		if hasPorts {
 			b = appendUint(b, "src_port", uint64(src.Port()))
 		}
 		b = append(b, `,"dest_ip":"`...)
 		b = appendAddr(b, dst.Addr())
 		b = append(b, '"')
-		if ports {
+		if hasPorts {
 			b = appendUint(b, "dest_port", uint64(dst.Port()))
 		}
 		h.endpoints[dir] = b
@@ -61,7 +61,7 @@ func (l *Logger) cachedHeader(f *flow.Flow) *flowHeader {
 }
 
 // beginRecord appends the common header of a record for a packet that belongs to a flow.
-func (l *Logger) beginRecord(p *packet.Packet, f *flow.Flow, dir flow.Direction, kind string) []byte {
+func (l *Logger) beginRecord(p *packet.Packet, f *flow.Flow, dir flow.Direction, eventType string) []byte {
 	h := l.cachedHeader(f)
 	b := append(l.buf, `{"timestamp":"`...)
 	b = l.timestamps.append(b, p.Time)
@@ -74,7 +74,7 @@ func (l *Logger) beginRecord(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 		b = appendUint(b, "pcap_cnt", p.Number)
 	}
 	b = append(b, `,"event_type":"`...)
-	b = append(b, kind...)
+	b = append(b, eventType...)
 	b = append(b, '"')
 	b = appendVLANs(b, f.VLAN[:min(f.VLANs, len(f.VLAN))])
 	b = append(b, h.endpoints[dir]...)

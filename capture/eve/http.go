@@ -9,36 +9,36 @@ import (
 
 // appendHTTP appends the http object.
 func appendHTTP(b []byte, t *http.Transaction) []byte {
-	q, r := &t.Request, &t.Response
+	req, resp := &t.Request, &t.Response
 	b = append(b, `,"http":{`...)
 	if t.RequestSeen {
-		b = appendString(b, "hostname", q.Host)
-		if port := hostPort(q.HostRaw); port > 0 {
+		b = appendString(b, "hostname", req.Host)
+		if port := hostPort(req.HostRaw); port > 0 {
 			b = appendUint(b, "http_port", port)
 		}
-		b = appendString(b, "url", q.RawURI)
-		b = appendString(b, "http_user_agent", q.Get("user-agent"))
-		b = appendString(b, "xff", q.Get("x-forwarded-for"))
+		b = appendString(b, "url", req.RawURI)
+		b = appendString(b, "http_user_agent", req.Get("user-agent"))
+		b = appendString(b, "xff", req.Get("x-forwarded-for"))
 	}
 	if t.ResponseSeen {
-		kind, _, _ := bytes.Cut(r.Get("content-type"), []byte{';'})
-		b = appendString(b, "http_content_type", bytes.TrimRight(kind, " \t"))
-		b = appendContentRange(b, r.Get("content-range"))
+		mediaType, _, _ := bytes.Cut(resp.Get("content-type"), []byte{';'})
+		b = appendString(b, "http_content_type", bytes.TrimRight(mediaType, " \t"))
+		b = appendContentRange(b, resp.Get("content-range"))
 	}
 	if t.RequestSeen {
-		b = appendString(b, "http_refer", q.Get("referer"))
-		b = appendString(b, "http_method", q.Method)
-		b = appendString(b, "protocol", q.Protocol)
+		b = appendString(b, "http_refer", req.Get("referer"))
+		b = appendString(b, "http_method", req.Method)
+		b = appendString(b, "protocol", req.Protocol)
 	}
 	if t.ResponseSeen {
-		if r.Status > 0 {
-			b = appendUint(b, "status", uint64(r.Status))
-			if r.Status >= 300 && r.Status < 400 {
-				b = appendString(b, "redirect", r.Get("location"))
+		if resp.Status > 0 {
+			b = appendUint(b, "status", uint64(resp.Status))
+			if resp.Status >= 300 && resp.Status < 400 {
+				b = appendString(b, "redirect", resp.Get("location"))
 			}
 		}
 	}
-	b = appendUint(b, "length", r.Body.Wire)
+	b = appendUint(b, "length", resp.Body.Wire)
 	return append(b, '}')
 }
 

@@ -55,7 +55,7 @@ type Logger struct {
 	nester       nester
 
 	// These flags cache the selected event types.
-	alert, flows, files, anomalies, decode bool
+	logAlerts, logFlows, logFiles, logAnomalies, logDecode bool
 }
 
 // completedTx is a transaction to be written with the packet that completed it.
@@ -78,8 +78,8 @@ func NewLogger(cfg Config, out *Output) *Logger {
 		alerted:      map[uint64]struct{}{},
 		writtenEarly: map[proto.Transaction]struct{}{},
 	}
-	l.alert, l.flows, l.files = cfg.Types.Has("alert"), cfg.Types.Has("flow"), cfg.Types.Has("fileinfo")
-	l.anomalies, l.decode = cfg.Types.Has("anomaly"), cfg.Types.Has("decode")
+	l.logAlerts, l.logFlows, l.logFiles = cfg.Types.Has("alert"), cfg.Types.Has("flow"), cfg.Types.Has("fileinfo")
+	l.logAnomalies, l.logDecode = cfg.Types.Has("anomaly"), cfg.Types.Has("decode")
 	return l
 }
 
@@ -136,8 +136,8 @@ func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 		return
 	}
 	for _, tx := range list {
-		s := tx.Base()
-		if s.OneSide || !s.Pending() || !tx.Complete(flow.ToServer) || !tx.Complete(flow.ToClient) {
+		base := tx.Base()
+		if base.OneSide || !base.Pending() || !tx.Complete(flow.ToServer) || !tx.Complete(flow.ToClient) {
 			continue
 		}
 		if _, ok := l.writtenEarly[tx]; !ok {
@@ -150,12 +150,12 @@ func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 // isFinished reports whether both directions are complete and inspected. The pipeline then releases the transaction
 // after the current packet.
 func isFinished(tx proto.Transaction) bool {
-	s := tx.Base()
+	base := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		if s.OneSide && dir != s.Only {
+		if base.OneSide && dir != base.Only {
 			continue
 		}
-		if !tx.Complete(dir) || s.Changed(dir) {
+		if !tx.Complete(dir) || base.Changed(dir) {
 			return false
 		}
 	}
@@ -192,7 +192,7 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		clear(l.ended)
 		l.ended = l.ended[:0]
 	}
-	if l.decode && !p.Pseudo && (p.Invalid != packet.EventNone || !p.Events.Empty() || p.StreamEvents != [2]uint64{}) {
+	if l.logDecode && !p.Pseudo && (p.Invalid != packet.EventNone || !p.Events.Empty() || p.StreamEvents != [2]uint64{}) {
 		l.writeDecode(p, f, dir)
 	}
 }
@@ -209,14 +209,14 @@ func (l *Logger) FlowEnd(f *flow.Flow) {
 			continue
 		}
 		dir := flow.ToServer
-		if s := tx.Base(); s.OneSide {
-			dir = s.Only
+		if base := tx.Base(); base.OneSide {
+			dir = base.Only
 		}
 		l.writeTx(&p, f, dir, tx)
 	}
 	clear(l.ended)
 	l.ended = l.ended[:0]
-	if l.flows {
+	if l.logFlows {
 		l.writeFlow(f)
 	}
 	delete(l.alerted, f.ID)

@@ -30,47 +30,47 @@ type entry struct {
 }
 
 // path returns the EVE path of a field in a protocol's records, or "" if the field is omitted.
-func (n *nester) path(f *event.Field, protocol, kind string) string {
+func (n *nester) path(f *event.Field, protocol, eventType string) string {
 	if !f.Name().Known() {
-		return defaultPath(n.ev.NameOf(f), protocol, kind)
+		return defaultPath(n.ev.NameOf(f), protocol, eventType)
 	}
-	list := n.paths[kind]
+	list := n.paths[eventType]
 	if list == nil {
 		if n.paths == nil {
 			n.paths = map[string][]cachedPath{}
 		}
 		list = make([]cachedPath, event.Names())
-		n.paths[kind] = list
+		n.paths[eventType] = list
 	}
-	at := &list[f.Name()]
-	if !at.resolved {
+	cached := &list[f.Name()]
+	if !cached.resolved {
 		name, ok := f.Name().String(), false
-		at.path, ok = pathOverrides[kind][name]
+		cached.path, ok = pathOverrides[eventType][name]
 		if !ok {
-			at.path = defaultPath(name, protocol, kind)
+			cached.path = defaultPath(name, protocol, eventType)
 		}
-		at.resolved = true
+		cached.resolved = true
 	}
-	return at.path
+	return cached.path
 }
 
 // appendNested converts a transaction to an event and appends it as an object named after the protocol. The object
 // holds the fields below "fengsui.<protocol>." and the event's ECS fields.
 func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
-	n, kind := &l.nester, typeName(tx)
+	n, eventType := &l.nester, typeName(tx)
 	n.ev.Reset(tx.Protocol(), tx.Base().Begun)
 	tx.Event(&n.ev)
 	n.entries = n.entries[:0]
 	fields := n.ev.Fields()
 	for i := 0; i < len(fields); {
 		end := n.ev.End(i)
-		if path := n.path(&fields[i], tx.Protocol(), kind); path != "" {
+		if path := n.path(&fields[i], tx.Protocol(), eventType); path != "" {
 			n.entries = append(n.entries, entry{path: path, list: fields[i:end]})
 		}
 		i = end
 	}
 	// Members that go next to the protocol's object, such as "email" for smtp, have a path that begins with a slash.
-	b = beginObject(b, kind)
+	b = beginObject(b, eventType)
 	for i := range n.entries {
 		n.entries[i].done = strings.HasPrefix(n.entries[i].path, "/")
 	}
@@ -89,14 +89,14 @@ func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
 
 // defaultPath returns the path of a field that is not in pathOverrides, or "" to omit it. A field with the protocol's
 // prefix loses that prefix, and other fields keep their ECS name.
-func defaultPath(name, protocol, kind string) string {
+func defaultPath(name, protocol, eventType string) string {
 	const productPrefix = "fengsui."
 	if rest, ok := strings.CutPrefix(name, productPrefix); ok {
 		if len(rest) > len(protocol) && rest[len(protocol)] == '.' && rest[:len(protocol)] == protocol {
 			return rest[len(protocol)+1:]
 		}
-		if len(rest) > len(kind) && rest[len(kind)] == '.' && rest[:len(kind)] == kind {
-			return rest[len(kind)+1:]
+		if len(rest) > len(eventType) && rest[len(eventType)] == '.' && rest[:len(eventType)] == eventType {
+			return rest[len(eventType)+1:]
 		}
 		if strings.HasPrefix(rest, "tx.") {
 			return ""
@@ -106,8 +106,8 @@ func defaultPath(name, protocol, kind string) string {
 	if strings.HasPrefix(name, "event.") || strings.HasPrefix(name, "network.") {
 		return ""
 	}
-	if len(name) > len(kind) && name[len(kind)] == '.' && name[:len(kind)] == kind {
-		return name[len(kind)+1:]
+	if len(name) > len(eventType) && name[len(eventType)] == '.' && name[:len(eventType)] == eventType {
+		return name[len(eventType)+1:]
 	}
 	return name
 }
@@ -125,10 +125,10 @@ func (n *nester) appendMembers(b []byte, list []entry, at int) []byte {
 
 // appendMember appends e and the entries of list that share its path component at offset at.
 func (n *nester) appendMember(b []byte, list []entry, e *entry, at int) []byte {
-	head, _, deeper := strings.Cut(e.path[at:], ".")
-	if !deeper {
+	head, _, nested := strings.Cut(e.path[at:], ".")
+	if !nested {
 		e.done = true
-		if key, first := strings.CutSuffix(head, "!"); first {
+		if key, firstOnly := strings.CutSuffix(head, "!"); firstOnly {
 			return n.appendValue(appendKey(b, key), &e.list[0])
 		}
 		return n.appendValues(appendKey(b, head), e.list)

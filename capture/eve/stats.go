@@ -23,10 +23,10 @@ type Totals struct {
 
 // WriteStats writes a stats record. It is independent of any worker.
 func WriteStats(out *Output, iface string, t *Totals) {
-	var c timeFormatter
+	var timestamps timeFormatter
 	s := &t.Pipeline
 	b := append([]byte(nil), `{"timestamp":"`...)
-	b = c.append(b, t.At)
+	b = timestamps.append(b, t.At)
 	b = append(b, '"')
 	if iface != "" {
 		b = appendString(b, "in_iface", iface)

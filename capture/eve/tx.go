@@ -39,18 +39,18 @@ func (l *Logger) writeTx(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx 
 			l.buf = l.buf[:at]
 		}
 	}
-	if l.anomalies {
+	if l.logAnomalies {
 		for _, name := range tx.Base().Anomalies {
 			l.writeAnomaly(p, f, dir, tx, name)
 		}
 	}
-	if !l.files {
+	if !l.logFiles {
 		return
 	}
 	if c, ok := tx.(proto.FileCarrier); ok {
 		for _, d := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-			for _, x := range c.Files(d) {
-				l.writeFile(p, f, d, tx, x)
+			for _, carried := range c.Files(d) {
+				l.writeFile(p, f, d, tx, carried)
 			}
 		}
 	}
@@ -114,10 +114,10 @@ func (l *Logger) writeAnomaly(p *packet.Packet, f *flow.Flow, dir flow.Direction
 var fileHashes = [...]string{"md5", "sha1", "sha256", "sm3"}
 
 // appendFileMembers appends the members of a file's object.
-func appendFileMembers(b []byte, tx proto.Transaction, x *file.File) []byte {
-	b = jsontext.WireText(appendKey(b, "filename"), x.Name)
-	b = appendBool(b, "gaps", x.Gaps())
-	switch x.State {
+func appendFileMembers(b []byte, tx proto.Transaction, carried *file.File) []byte {
+	b = jsontext.WireText(appendKey(b, "filename"), carried.Name)
+	b = appendBool(b, "gaps", carried.Gaps())
+	switch carried.State {
 	case file.Closed:
 		b = appendString(b, "state", "CLOSED")
 	case file.Truncated:
@@ -126,7 +126,7 @@ func appendFileMembers(b []byte, tx proto.Transaction, x *file.File) []byte {
 		b = appendString(b, "state", "UNKNOWN")
 	}
 	for _, name := range fileHashes {
-		if sum := x.Sum(name); len(sum) > 0 {
+		if sum := carried.Sum(name); len(sum) > 0 {
 			b = append(appendKey(b, name), '"')
 			for _, c := range sum {
 				b = appendHexByte(b, c)
@@ -134,8 +134,8 @@ func appendFileMembers(b []byte, tx proto.Transaction, x *file.File) []byte {
 			b = append(b, '"')
 		}
 	}
-	b = appendBool(b, "stored", x.Store)
-	b = appendUint(b, "size", x.Size)
+	b = appendBool(b, "stored", carried.Store)
+	b = appendUint(b, "size", carried.Size)
 	return appendUint(b, "tx_id", tx.ID())
 }
 
@@ -147,14 +147,14 @@ func (l *Logger) appendFiles(b []byte, tx proto.Transaction) []byte {
 	}
 	n := 0
 	for _, d := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		for _, x := range c.Files(d) {
+		for _, carried := range c.Files(d) {
 			n++
 			if n == 1 {
 				b = append(b, `,"files":[`...)
 			} else {
 				b = append(b, ',')
 			}
-			b = append(appendFileMembers(append(b, '{'), tx, x), '}')
+			b = append(appendFileMembers(append(b, '{'), tx, carried), '}')
 		}
 	}
 	if n > 0 {
@@ -164,12 +164,12 @@ func (l *Logger) appendFiles(b []byte, tx proto.Transaction) []byte {
 }
 
 // writeFile writes a file with the transaction that carried it.
-func (l *Logger) writeFile(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction, x *file.File) {
+func (l *Logger) writeFile(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction, carried *file.File) {
 	b := l.beginRecord(p, f, dir, "fileinfo")
 	b = l.appendTransaction(b, tx)
 	b = appendString(b, "app_proto", f.App.String())
 	b = append(b, `,"fileinfo":{`...)
-	b = appendFileMembers(b, tx, x)
+	b = appendFileMembers(b, tx, carried)
 	l.buf = append(b, '}')
 	l.endRecord()
 }
