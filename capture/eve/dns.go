@@ -99,6 +99,7 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 		if r.Type == dns.TypeOPT && len(r.Raw) < 4 { // no options; only advertises the sender's capabilities
 			continue
 		}
+		// This loop runs once for each string of a TXT record, and only once for any other record.
 		for rest := r.Raw; ; {
 			written++
 			if written > 1 {

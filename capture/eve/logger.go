@@ -49,7 +49,7 @@ type Logger struct {
 	headers      [headerCacheSize]flowHeader
 	alerts       []Alert
 	ready        []completedTx                  // transactions to write with the current packet
-	ended        []proto.Transaction            // already written on the pseudo-packets that end a flow
+	ended        []proto.Transaction            // ended holds the transactions that FlowEnd must skip, because they have been written
 	alerted      map[uint64]struct{}            // IDs of flows that raised an alert
 	writtenEarly map[proto.Transaction]struct{} // written, but not yet passed to the inspectors in full
 	nester       nester
@@ -152,6 +152,7 @@ func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 func isFinished(tx proto.Transaction) bool {
 	base := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
+		// A one-sided transaction has only the direction Only.
 		if base.OneSide && dir != base.Only {
 			continue
 		}
@@ -188,6 +189,7 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		clear(l.ready)
 		l.ready = l.ready[:0]
 	}
+	// Pseudo-packets are generated just before a flow ends. After a real packet, no FlowEnd needs the list.
 	if !p.Pseudo {
 		clear(l.ended)
 		l.ended = l.ended[:0]

@@ -18,6 +18,7 @@ func appendMDNS(b []byte, t *dns.Transaction) []byte {
 	b = append(b, '"')
 	b = appendUint(b, "id", uint64(t.MsgID))
 	open := false
+	// Skip the first flag, qr, which "type" already expresses.
 	for _, x := range headerFlags[1:] {
 		if t.Flags&x.bit == 0 {
 			continue

@@ -70,6 +70,7 @@ func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
 		i = end
 	}
 	// Members that go next to the protocol's object, such as "email" for smtp, have a path that begins with a slash.
+	// The first pass skips them by marking them done, and the second pass writes only them.
 	b = beginObject(b, eventType)
 	for i := range n.entries {
 		n.entries[i].done = strings.HasPrefix(n.entries[i].path, "/")
@@ -123,7 +124,8 @@ func (n *nester) appendMembers(b []byte, list []entry, at int) []byte {
 	return b
 }
 
-// appendMember appends e and the entries of list that share its path component at offset at.
+// appendMember appends e and the entries of list that share its path component at offset at. A component that ends in
+// "!" writes only the first value of a list, and one that ends in "[]" combines parallel lists into a list of objects.
 func (n *nester) appendMember(b []byte, list []entry, e *entry, at int) []byte {
 	head, _, nested := strings.Cut(e.path[at:], ".")
 	if !nested {
