@@ -43,13 +43,13 @@ func (b *Batch) Number(first uint64) {
 // Event sets e to a view of event i. e shares the batch's memory, is valid until the batch changes, and must not be
 // appended to.
 func (b *Batch) Event(i int, e *Event) {
-	var fields, text uint32
+	var fieldsStart, textStart uint32
 	if i > 0 {
-		fields = b.heads[i-1].fieldsEnd
-		text = b.heads[i-1].textEnd
+		fieldsStart = b.heads[i-1].fieldsEnd
+		textStart = b.heads[i-1].textEnd
 	}
-	at := &b.heads[i]
-	e.Head = at.Head
-	e.fields = b.fields[fields:at.fieldsEnd:at.fieldsEnd]
-	e.text = b.text[text:at.textEnd:at.textEnd]
+	head := &b.heads[i]
+	e.Head = head.Head
+	e.fields = b.fields[fieldsStart:head.fieldsEnd:head.fieldsEnd]
+	e.text = b.text[textStart:head.textEnd:head.textEnd]
 }

@@ -220,18 +220,18 @@ func (d *decoder) readTableRef(list []string) string {
 }
 
 func (d *decoder) readField(e *Event, fields []string, known []Name) {
-	at := d.uvarint()
+	nameIndex := d.uvarint()
 	flags := d.byte()
 	t := Type(flags & 15)
-	r := listPosition(flags >> 4)
-	if at >= uint64(len(fields)) || t > TypeMAC || r > listNext || r == listNext && len(e.fields) == 0 {
+	position := listPosition(flags >> 4)
+	if nameIndex >= uint64(len(fields)) || t > TypeMAC || position > listNext || position == listNext && len(e.fields) == 0 {
 		d.failed = true
 		d.pos = len(d.src)
 		return
 	}
-	name := known[at]
+	name := known[nameIndex]
 	if name == 0 {
-		name = e.Name(fields[at])
+		name = e.Name(fields[nameIndex])
 	}
 	v := d.uvarint()
 	switch t {
@@ -241,7 +241,7 @@ func (d *decoder) readField(e *Event, fields []string, known []Name) {
 			d.pos = len(d.src)
 			return
 		}
-		addText(e, name, r, d.bytes(v))
+		addText(e, name, position, d.bytes(v))
 	case TypeIP:
 		b := d.bytes(v)
 		if v != 4 && v != 16 {
@@ -249,7 +249,7 @@ func (d *decoder) readField(e *Event, fields []string, known []Name) {
 			d.pos = len(d.src)
 			return
 		}
-		f := Field{name: name, typ: t, position: r, size: uint16(v)}
+		f := Field{name: name, typ: t, position: position, size: uint16(v)}
 		if v == 4 && !d.failed {
 			f.word = uint64(binary.BigEndian.Uint32(b))
 		} else if !d.failed {
@@ -258,6 +258,6 @@ func (d *decoder) readField(e *Event, fields []string, known []Name) {
 		}
 		e.fields = append(e.fields, f)
 	default:
-		e.addNumber(name, t, r, v)
+		e.addNumber(name, t, position, v)
 	}
 }

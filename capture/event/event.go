@@ -139,7 +139,7 @@ func (e *Event) Bytes(name Name, v []byte) {
 }
 
 // addText adds a text value, even an empty one.
-func addText[T string | []byte](e *Event, name Name, r listPosition, v T) {
+func addText[T string | []byte](e *Event, name Name, position listPosition, v T) {
 	if len(v) > TextMax {
 		end := TextMax
 		for end > TextMax-utf8.UTFMax && !utf8.RuneStart(v[end]) {
@@ -148,7 +148,7 @@ func addText[T string | []byte](e *Event, name Name, r listPosition, v T) {
 		v = v[:end]
 		e.setFlagOnce(EventTruncated)
 	}
-	e.fields = append(e.fields, Field{name: name, size: uint16(len(v)), position: r, word: uint64(len(e.text))})
+	e.fields = append(e.fields, Field{name: name, size: uint16(len(v)), position: position, word: uint64(len(e.text))})
 	e.text = append(e.text, v...)
 }
 
@@ -159,8 +159,8 @@ func (e *Event) setFlagOnce(name Name) {
 	}
 }
 
-func (e *Event) addNumber(name Name, t Type, r listPosition, v uint64) {
-	e.fields = append(e.fields, Field{name: name, typ: t, position: r, word: v})
+func (e *Event) addNumber(name Name, t Type, position listPosition, v uint64) {
+	e.fields = append(e.fields, Field{name: name, typ: t, position: position, word: v})
 }
 
 // Int adds a signed number.
@@ -195,20 +195,20 @@ func (e *Event) At(name Name, v time.Time) {
 // Addr adds an address; an invalid one is left out.
 func (e *Event) Addr(name Name, v netip.Addr) { e.addAddr(name, scalar, v) }
 
-func (e *Event) addAddr(name Name, r listPosition, v netip.Addr) {
+func (e *Event) addAddr(name Name, position listPosition, v netip.Addr) {
 	switch {
 	case v.Is4():
 		b := v.As4()
 		e.fields = append(e.fields, Field{
 			name:     name,
 			typ:      TypeIP,
-			position: r,
+			position: position,
 			size:     4,
 			word:     uint64(binary.BigEndian.Uint32(b[:])),
 		})
 	case v.IsValid():
 		b := v.As16()
-		e.fields = append(e.fields, Field{name: name, typ: TypeIP, position: r, size: 16, word: uint64(len(e.text))})
+		e.fields = append(e.fields, Field{name: name, typ: TypeIP, position: position, size: 16, word: uint64(len(e.text))})
 		e.text = append(e.text, b[:]...)
 	}
 }
@@ -223,10 +223,10 @@ func (e *Event) MAC(name Name, v net.HardwareAddr) {
 
 // Strs adds a list of strings. An empty list is omitted.
 func (e *Event) Strs(name Name, v []string) {
-	r := listFirst
+	position := listFirst
 	for _, s := range v {
-		addText(e, name, r, s)
-		r = listNext
+		addText(e, name, position, s)
+		position = listNext
 	}
 }
 
@@ -241,20 +241,20 @@ func (e *Event) Further(v string) {
 
 // Ints adds a list of numbers; an empty one is left out.
 func (e *Event) Ints(name Name, v []int64) {
-	r := listFirst
+	position := listFirst
 	for _, n := range v {
-		e.addNumber(name, TypeInt, r, uint64(n))
-		r = listNext
+		e.addNumber(name, TypeInt, position, uint64(n))
+		position = listNext
 	}
 }
 
 // Addrs adds a list of addresses; an empty one is left out.
 func (e *Event) Addrs(name Name, v []netip.Addr) {
-	r := listFirst
+	position := listFirst
 	for _, a := range v {
 		if a.IsValid() {
-			e.addAddr(name, r, a)
-			r = listNext
+			e.addAddr(name, position, a)
+			position = listNext
 		}
 	}
 }
