@@ -109,6 +109,7 @@ func (t *stringTable) append(dst []byte) []byte {
 // Decode appends to b the events in src, which AppendBinary produced.
 func (b *Batch) Decode(src []byte) error {
 	d := decoder{src: src}
+	// An event takes at least 5 bytes, and a field at least 3.
 	count := d.readCount(5)
 	fields := d.readStrings()
 	kinds := d.readStrings()
@@ -219,6 +220,8 @@ func (d *decoder) readTableRef(list []string) string {
 	return list[n]
 }
 
+// readField reads one field into e. fields is the batch's table of names, and known holds the dictionary Name of each,
+// or 0 if it has none.
 func (d *decoder) readField(e *Event, fields []string, known []Name) {
 	nameIndex := d.uvarint()
 	flags := d.byte()

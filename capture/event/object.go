@@ -89,6 +89,7 @@ func (r *Reader) readList(e *Event, list []*fastjson.Value, depth int) {
 		case fastjson.TypeObject:
 			objects++
 		case fastjson.TypeArray:
+			// A nested list keeps the count negative, which selects the default case below.
 			objects = -len(list)
 		}
 	}
