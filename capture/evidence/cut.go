@@ -78,12 +78,12 @@ func (c *cut) add(r *ring, e *entry) {
 	c.packets++
 	c.saved = false
 	c.bytes += int(e.size)
-	o := binary.LittleEndian
-	body := o.AppendUint32(nil, uint32(index))
-	body = o.AppendUint32(body, uint32(uint64(e.time)>>32))
-	body = o.AppendUint32(body, uint32(e.time))
-	body = o.AppendUint32(body, e.size)
-	body = o.AppendUint32(body, e.origLen)
+	le := binary.LittleEndian
+	body := le.AppendUint32(nil, uint32(index))
+	body = le.AppendUint32(body, uint32(uint64(e.time)>>32))
+	body = le.AppendUint32(body, uint32(e.time))
+	body = le.AppendUint32(body, e.size)
+	body = le.AppendUint32(body, e.origLen)
 	body = pad(append(body, r.bytes(e)...))
 	if e.seq == c.alertSeq && len(c.comments) > 0 {
 		body = endOptions(appendOption(body, optComment, c.comments[0]))
@@ -105,20 +105,20 @@ const (
 
 // encode returns the whole file.
 func (c *cut) encode() []byte {
-	o := binary.LittleEndian
-	head := o.AppendUint32(nil, 0x1a2b3c4d)
-	head = o.AppendUint16(head, 1)
-	head = o.AppendUint16(head, 0)
-	head = o.AppendUint64(head, ^uint64(0)) // section length: unspecified
+	le := binary.LittleEndian
+	head := le.AppendUint32(nil, 0x1a2b3c4d)
+	head = le.AppendUint16(head, 1)
+	head = le.AppendUint16(head, 0)
+	head = le.AppendUint64(head, ^uint64(0)) // section length: unspecified
 	for _, s := range c.comments {
 		head = appendOption(head, optComment, s)
 	}
 	out := appendBlock(make([]byte, 0, len(c.blocks)+1024), blockSection,
 		endOptions(appendOption(head, optUserAppl, "fengsui")))
 	for _, f := range c.ifaces {
-		body := o.AppendUint16(nil, uint16(f.link))
-		body = o.AppendUint16(body, 0)
-		body = o.AppendUint32(body, 0) // snap length: unlimited
+		body := le.AppendUint16(nil, uint16(f.link))
+		body = le.AppendUint16(body, 0)
+		body = le.AppendUint32(body, 0) // snap length: unlimited
 		if f.name != "" {
 			body = appendOption(body, optIfName, f.name)
 		}

@@ -26,9 +26,9 @@ const (
 )
 
 func appendRecord(b []byte, f fileInfo) []byte {
-	o := binary.LittleEndian
-	b = o.AppendUint64(o.AppendUint64(append(b, f.id[:]...), uint64(f.at)), f.group)
-	b = append(o.AppendUint32(o.AppendUint32(o.AppendUint32(b, f.rule), f.source), f.blocks), byte(f.level), 0)
+	le := binary.LittleEndian
+	b = le.AppendUint64(le.AppendUint64(append(b, f.id[:]...), uint64(f.at)), f.group)
+	b = append(le.AppendUint32(le.AppendUint32(le.AppendUint32(b, f.rule), f.source), f.blocks), byte(f.level), 0)
 	if f.incident {
 		b[len(b)-1] = 1
 	}
@@ -36,13 +36,13 @@ func appendRecord(b []byte, f fileInfo) []byte {
 }
 
 func parseRecord(b []byte) fileInfo {
-	o := binary.LittleEndian
+	le := binary.LittleEndian
 	return fileInfo{
-		id: [16]byte(b), at: int64(o.Uint64(b[16:])), blocks: o.Uint32(b[40:]), incident: b[45]&1 != 0,
+		id: [16]byte(b), at: int64(le.Uint64(b[16:])), blocks: le.Uint32(b[40:]), incident: b[45]&1 != 0,
 		origin: origin{
-			group:  o.Uint64(b[24:]),
-			rule:   o.Uint32(b[32:]),
-			source: o.Uint32(b[36:]),
+			group:  le.Uint64(b[24:]),
+			rule:   le.Uint32(b[32:]),
+			source: le.Uint32(b[36:]),
 			level:  min(Level(b[44]), Low),
 		},
 	}
@@ -100,8 +100,8 @@ func (i *index) read(each func(fileInfo)) error {
 func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 	for part := range slices.Chunk(list, frameRecords) {
 		var plain []byte
-		for _, one := range part {
-			plain = appendRecord(plain, one)
+		for _, info := range part {
+			plain = appendRecord(plain, info)
 		}
 		frame := bytes.NewBuffer(make([]byte, 4, len(plain)+256))
 		w, err := i.vault.Create(frame, IndexFile)
@@ -121,11 +121,11 @@ func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 }
 
 // add appends records. If the index needs to be rewritten, it calls all to get the other records.
-func (i *index) add(list []fileInfo, flush bool, files int, all func() []fileInfo) error {
+func (i *index) add(list []fileInfo, flush bool, fileCount int, all func() []fileInfo) error {
 	if i.vault == nil || len(list) == 0 {
 		return nil
 	}
-	if i.torn || i.records > 2*files+frameRecords/4 {
+	if i.torn || i.records > 2*fileCount+frameRecords/4 {
 		return i.rewrite(append(all(), list...))
 	}
 	f, err := os.OpenFile(i.path(), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)

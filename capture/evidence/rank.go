@@ -172,10 +172,10 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 	for n, f := range r.files {
 		i, s := int32(n), r.groups[f.group]
 		// a file without a group may be the only file of an open group
-		end := f.group == 0 || i == s.first || i == s.last
+		isFirstOrLast := f.group == 0 || i == s.first || i == s.last
 		age := now.Sub(time.Unix(0, f.at))
 		switch incident := incidents[f.group] || f.incident && age < incidentRetention; {
-		case incident && end:
+		case incident && isFirstOrLast:
 			r.roles[i] = endOfIncident
 			r.ranks[i] = rankIncident + 1
 		case incident:
@@ -186,7 +186,7 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 		case f.group != 0 && !hasFirst[f.groupLevel()]:
 			hasFirst[f.groupLevel()] = true
 			r.roles[i], r.ranks[i] = firstOfOpen, rankFirst+r.levelIndex(i)
-		case !end:
+		case !isFirstOrLast:
 			r.roles[i], r.ranks[i] = middleOfOpen, r.levelIndex(i)*ranksPerLevel+rankMiddle
 		default:
 			r.roles[i], r.ranks[i] = newestOfOpen, rankNewest+r.levelIndex(i)
@@ -224,17 +224,17 @@ func (r *ranking) sort() {
 func (r *ranking) markFloods(holderOf func(origin) holder, parts int64) {
 	type use struct{ cost, files int64 }
 	uses := map[holder]use{}
-	counts := func(i int32) bool {
+	eligible := func(i int32) bool {
 		return !r.roles[i].protected() && r.ranks[i] != r.levelIndex(i)*ranksPerLevel+rankFlood
 	}
 	for _, i := range r.order {
-		if h := holderOf(r.files[i].origin); h.hash != 0 && counts(i) {
+		if h := holderOf(r.files[i].origin); h.hash != 0 && eligible(i) {
 			uses[h] = use{uses[h].cost + r.cost(i), uses[h].files + 1}
 		}
 	}
 	for _, i := range r.order {
 		h := holderOf(r.files[i].origin)
-		if u := uses[h]; u.files > floodFiles && u.cost > r.total/parts<<(Medium-min(h.level, Medium)) && counts(i) {
+		if u := uses[h]; u.files > floodFiles && u.cost > r.total/parts<<(Medium-min(h.level, Medium)) && eligible(i) {
 			uses[h] = use{u.cost - r.cost(i), u.files - 1}
 			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankFlood
 		}

@@ -189,15 +189,15 @@ func (r *Recorder) FlowEnd(f *flow.Flow) {
 
 // Cut starts an evidence file for an alert and returns its name. It returns "" if there are too many cuts, which never
 // happens for a Critical alert. The worker calls it while the pipeline processes the packet that raised the alert.
-func (r *Recorder) Cut(q Request) string {
-	if name := r.join(&q); name != "" {
+func (r *Recorder) Cut(req Request) string {
+	if name := r.join(&req); name != "" {
 		return name
 	}
-	long, ok := r.admit(&q)
+	long, ok := r.admit(&req)
 	if !ok {
 		return ""
 	}
-	return r.commitDraft(r.startCut(&q), &q, long)
+	return r.commitDraft(r.startCut(&req), &req, long)
 }
 
 // Draft is a cut that gets a file only if Keep is called. The caller must limit the number of drafts, and call Keep or
@@ -209,7 +209,7 @@ type Draft struct {
 }
 
 // Draft is like Cut, for an alert that may turn out not to need a file.
-func (r *Recorder) Draft(q Request) *Draft { return &Draft{r, r.startCut(&q), q} }
+func (r *Recorder) Draft(req Request) *Draft { return &Draft{r, r.startCut(&req), req} }
 
 // Keep commits the draft and returns the name that Cut would have returned.
 func (d *Draft) Keep() string {
@@ -231,12 +231,12 @@ func (d *Draft) Discard() {
 
 // join adds an alert to an open cut of the same flow, rule and group whose level is at least as severe. It returns the
 // file's name, or "" if there is no such cut.
-func (r *Recorder) join(q *Request) string {
-	o := q.origin()
-	for _, c := range r.open[q.FlowID] {
-		if q.Rule != 0 && c.rule == q.Rule && !c.draft && c.file.group == o.group &&
+func (r *Recorder) join(req *Request) string {
+	o := req.origin()
+	for _, c := range r.open[req.FlowID] {
+		if req.Rule != 0 && c.rule == req.Rule && !c.draft && c.file.group == o.group &&
 			c.file.level.effective() <= o.level.effective() {
-			c.addComment(q.Comment)
+			c.addComment(req.Comment)
 			r.stats.joined.Add(1)
 			return Name(c.file.id)
 		}
@@ -247,13 +247,13 @@ func (r *Recorder) join(q *Request) string {
 // admit reports whether an alert gets a file (ok), and whether its cut waits for more packets (long). When the quota of
 // open cuts is full, an alert still gets the packets that led to it, so that a scan cannot deprive a later attack of
 // evidence.
-func (r *Recorder) admit(q *Request) (long, ok bool) {
-	o := q.origin()
+func (r *Recorder) admit(req *Request) (long, ok bool) {
+	o := req.origin()
 	long = r.longQuota.admits(o, 1)
 	if !long {
-		if !q.Time.Before(r.shortUntil) || r.shortQuota.held == nil {
+		if !req.Time.Before(r.shortUntil) || r.shortQuota.held == nil {
 			r.shortQuota = newQuota(int64(r.limits.Short))
-			r.shortUntil = q.Time.Add(r.limits.After)
+			r.shortUntil = req.Time.Add(r.limits.After)
 		}
 		if ok = o.level == Critical || r.shortQuota.admits(o, 1); ok {
 			r.shortQuota.add(o, 1)
@@ -261,32 +261,32 @@ func (r *Recorder) admit(q *Request) (long, ok bool) {
 			r.stats.refused.Add(1)
 		}
 	}
-	r.store.recordAdmission(q.ID, long || ok)
+	r.store.recordAdmission(req.ID, long || ok)
 	return long, long || ok
 }
 
 // startCut returns a draft with the packets up to the alert's. The draft is added to r.open unless it is full.
-func (r *Recorder) startCut(q *Request) *cut {
+func (r *Recorder) startCut(req *Request) *cut {
 	c := &cut{
-		file:     fileInfo{id: q.ID, at: r.store.cfg.Hooks.Now().UnixNano(), origin: q.origin()},
-		rule:     q.Rule,
+		file:     fileInfo{id: req.ID, at: r.store.cfg.Hooks.Now().UnixNano(), origin: req.origin()},
+		rule:     req.Rule,
 		limits:   &r.limits,
-		end:      q.Time.Add(r.limits.After),
+		end:      req.Time.Add(r.limits.After),
 		alertSeq: r.ring.seq,
 		draft:    true,
 	}
-	c.addComment(q.Comment)
-	if q.FlowID == 0 {
+	c.addComment(req.Comment)
+	if req.FlowID == 0 {
 		c.add(r.ring, r.ring.get(r.ring.seq))
 		c.full = true
 		return c
 	}
-	for _, seq := range slices.Backward(r.ring.recentFrames(q.FlowID, q.Time.Add(-r.limits.Before),
+	for _, seq := range slices.Backward(r.ring.recentFrames(req.FlowID, req.Time.Add(-r.limits.Before),
 		r.limits.BeforePackets, r.limits.BeforeBytes)) {
 		c.add(r.ring, r.ring.get(seq))
 	}
 	if !c.full {
-		r.open[q.FlowID] = append(r.open[q.FlowID], c)
+		r.open[req.FlowID] = append(r.open[req.FlowID], c)
 		r.count++
 		if r.count == 1 || c.end.Before(r.nextDeadline) {
 			r.nextDeadline = c.end
@@ -296,7 +296,7 @@ func (r *Recorder) startCut(q *Request) *cut {
 }
 
 // commitDraft turns a draft into a real cut and returns its file name.
-func (r *Recorder) commitDraft(c *cut, q *Request, long bool) string {
+func (r *Recorder) commitDraft(c *cut, req *Request, long bool) string {
 	r.stats.cuts.Add(1)
 	c.draft = false
 	switch {
@@ -304,18 +304,18 @@ func (r *Recorder) commitDraft(c *cut, q *Request, long bool) string {
 		r.finish(c)
 	case !long:
 		c.full = true
-		r.sweep(q.FlowID)
+		r.sweep(req.FlowID)
 	default:
 		c.long = true
 		r.longQuota.add(c.file.origin, 1)
-		if q.Early {
-			c.earlyWriteAt = q.Time.Add(earlyWriteDelay)
+		if req.Early {
+			c.earlyWriteAt = req.Time.Add(earlyWriteDelay)
 			if c.earlyWriteAt.Before(r.nextDeadline) {
 				r.nextDeadline = c.earlyWriteAt
 			}
 		}
 	}
-	return Name(q.ID)
+	return Name(req.ID)
 }
 
 // finish queues a cut for writing, unless it is a draft or is unchanged since its early write.

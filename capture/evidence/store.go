@@ -287,7 +287,7 @@ func (s *Store) enqueue(j job) bool {
 
 // dequeue waits for a job. ok is false if the store is closed and the queue is empty. idle reports whether the queue is
 // short enough to sync the file.
-func (s *Store) dequeue() (j job, idle, ok bool) {
+func (s *Store) dequeue() (j job, queueShort, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.writing = false
@@ -333,10 +333,10 @@ func (s *Store) Close() error {
 
 func (s *Store) run() {
 	defer close(s.done)
-	for j, idle, ok := s.dequeue(); ok; j, idle, ok = s.dequeue() {
+	for j, queueShort, ok := s.dequeue(); ok; j, queueShort, ok = s.dequeue() {
 		s.dirMu.Lock()
 		if s.admit(&j) {
-			s.writeJob(j, idle)
+			s.writeJob(j, queueShort)
 			s.trim()
 		}
 		s.dirMu.Unlock()

@@ -79,9 +79,9 @@ func (s *Store) trim() {
 	}
 	now := s.cfg.Hooks.Now()
 	r := s.recomputeBudget().arrange()
-	files, bytes := s.excess(true)
-	files = files + s.cfg.FilesMax/slackParts
-	bytes = bytes + s.cfg.BytesMax/slackParts
+	filesToFree, bytesToFree := s.excess(true)
+	filesToFree = filesToFree + s.cfg.FilesMax/slackParts
+	bytesToFree = bytesToFree + s.cfg.BytesMax/slackParts
 	overFiles, overBytes := s.excess(false)
 	deleted, failures := map[[16]byte]bool{}, 0
 	for _, i := range r.order {
@@ -90,7 +90,7 @@ func (s *Store) trim() {
 				break
 			}
 			s.budget.surplus -= r.cost(i)
-		} else if files <= 0 && bytes <= 0 {
+		} else if filesToFree <= 0 && bytesToFree <= 0 {
 			break
 		}
 		f := &s.files[i]
@@ -102,8 +102,8 @@ func (s *Store) trim() {
 			}
 			continue
 		}
-		files = files - 1
-		bytes = bytes - f.bytes()
+		filesToFree = filesToFree - 1
+		bytesToFree = bytesToFree - f.bytes()
 		deleted[f.id] = true
 		overFiles = overFiles - 1
 		overBytes = overBytes - f.bytes()
