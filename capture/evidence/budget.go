@@ -23,10 +23,11 @@ func (o origin) groupLevel() groupLevel { return groupLevel{o.group, o.level.eff
 // protectedBudget tracks the space used by protected files. They are never evicted, so a new one is admitted only if it
 // leaves space for others.
 type protectedBudget struct {
-	total, minCost int64 // as in ranking
+	total, minCost int64 // the store's limit in bytes, and the minimum cost of a file
 	used           int64
 	files          int
-	// bytes by which the first files of Low and Medium groups extend into the reserve, as after the limits were lowered
+	// surplus is the number of bytes by which the first files of Low and Medium groups extend into the reserve. It is
+	// positive only in unusual cases, such as after the limits were lowered.
 	surplus   int64
 	held      map[holder]int64
 	firsts    map[groupLevel][16]byte // first file of each open group and level
@@ -35,7 +36,8 @@ type protectedBudget struct {
 
 func (b *protectedBudget) cost(blocks uint32) int64 { return max(int64(blocks)*blockBytes, b.minCost) }
 
-// isProtected reports whether a stored or new file is protected.
+// isProtected reports whether a stored or new file is protected from eviction: it belongs to an incident, or is the
+// first file of its alert group at its level.
 func (b *protectedBudget) isProtected(f *fileInfo) bool {
 	first, taken := b.firsts[f.groupLevel()]
 	return f.incident || b.incidents[f.group] || f.group != 0 && (!taken || first == f.id)
@@ -58,6 +60,8 @@ func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 	if !b.isProtected(f) {
 		return b.used == 0 || b.used+cost <= b.total-b.total/reserveParts-b.total/slackParts
 	}
+	// Protected files may fill this many sixteenths of the store before a file of the level is rejected. A rule may
+	// hold half as much as remains free of that amount, and a source a quarter.
 	sixteenths := [...]int64{Critical: 16, High: 15, Medium: 12, Low: 8}[f.level.effective()]
 	free := b.total - b.total/16*(16-sixteenths) - b.used - cost
 	return free >= max(2*b.held[f.ruleHolder()], 4*b.held[f.sourceHolder()])
@@ -90,8 +94,8 @@ func (s *Store) recomputeBudget() *ranking {
 	return r
 }
 
-// admit reports whether a cut may be written. If a file that was written early may not grow, it is left unchanged.
-// s.dirMu must be held.
+// admit reports whether a queued file may be written. A file that was already written early, while its packets were
+// still being collected, is left unchanged if it may not grow. s.dirMu must be held.
 func (s *Store) admit(j *job) bool {
 	size := int64(len(j.data))
 	if s.cfg.Vault != nil {

@@ -106,6 +106,7 @@ const (
 // encode returns the whole file.
 func (c *cut) encode() []byte {
 	le := binary.LittleEndian
+	// The section header begins with the byte-order magic and the version, 1.0.
 	head := le.AppendUint32(nil, 0x1a2b3c4d)
 	head = le.AppendUint16(head, 1)
 	head = le.AppendUint16(head, 0)
@@ -122,6 +123,7 @@ func (c *cut) encode() []byte {
 		if f.name != "" {
 			body = appendOption(body, optIfName, f.name)
 		}
+		// The resolution 9 means nanosecond timestamps.
 		out = appendBlock(out, blockInterface, endOptions(appendOption(body, optTSResol, "\x09")))
 	}
 	return append(out, c.blocks...)

@@ -10,9 +10,9 @@ import (
 	"strings"
 )
 
-// write creates a file atomically. An encrypted file is synced if flush is set, which it is while the queue is short,
-// because its packets may be needed to investigate the time before a power failure. One sync is enough, because the
-// file is written all at once.
+// write creates a file atomically. An encrypted file is synced if flush is set, because its packets may be needed to
+// investigate the time before a power failure. The caller sets flush while the queue is short. One sync is enough,
+// because the file is written all at once.
 func (s *Store) write(j *job, flush bool) error {
 	name := Name(j.id)
 	f, err := os.CreateTemp(s.cfg.Dir, "."+name+".*")
@@ -40,7 +40,7 @@ func (s *Store) write(j *job, flush bool) error {
 		if at, exists := s.find(j.id); exists {
 			j.incident = s.files[at].incident
 		}
-		// before the rename, so that a crash leaves no file without an index record
+		// The index is updated before the rename, so that a crash leaves no file without an index record.
 		s.addToIndex(flush && j.level.effective() <= High, j.fileInfo)
 		err = os.Rename(f.Name(), s.filePath(name))
 	}
@@ -76,6 +76,7 @@ func (s *Store) scan() error {
 			continue
 		}
 		id, valid := s.parseName(e.Name())
+		// A leading dot marks the temporary file of an interrupted write.
 		if hidden, ok := strings.CutPrefix(e.Name(), "."); ok {
 			name, _, ok := strings.Cut(hidden, extension+".")
 			id, _ = parseName(name + extension)
@@ -90,6 +91,7 @@ func (s *Store) scan() error {
 		if at, found := s.find(f.id); found {
 			s.files[at] = f
 		} else if f.id == [16]byte{} {
+			// A record with the zero ID holds the time up to which files of its level were evicted.
 			s.removedUpTo[f.level.effective()-1] = f.at
 		}
 	}); err != nil { // the packets are readable without the index

@@ -20,6 +20,7 @@ import (
 const IndexFile = "index"
 
 const (
+	// A record holds id, at, group, rule, source, blocks, level and the incident flag, in that order.
 	recordBytes   = 16 + 8 + 8 + 4 + 4 + 4 + 1 + 1
 	frameRecords  = 4096
 	frameBytesMax = 1 << 20
@@ -120,7 +121,8 @@ func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 	return nil
 }
 
-// add appends records. If the index needs to be rewritten, it calls all to get the other records.
+// add appends records, and syncs the file if flush is set. If the index is damaged or has grown far beyond fileCount
+// records, add rewrites it, and calls all to get the other records.
 func (i *index) add(list []fileInfo, flush bool, fileCount int, all func() []fileInfo) error {
 	if i.vault == nil || len(list) == 0 {
 		return nil

@@ -1,8 +1,8 @@
 package evidence
 
-// quota limits open cuts, short cuts or the write queue. Up to its limit it admits every request. Above the limit is a
-// reserve for rules and sources with low usage: an eighth of the limit for Low, and another eighth for each more severe
-// level.
+// quota limits one resource: the evidence files that are still collecting packets (open cuts), those that end at the
+// alert (short cuts), or the write queue. Up to its limit it admits every request. Above the limit is a reserve for
+// rules and sources with low usage: an eighth of the limit for Low, and another eighth for each more severe level.
 type quota struct {
 	limit, used int64
 	held        map[holder]int64

@@ -36,6 +36,7 @@ type origin struct {
 	level        Level
 }
 
+// hash returns 0 for an empty string, which means unknown, and a nonzero hash for any other.
 func hash(s string) uint64 {
 	if s == "" {
 		return 0
@@ -45,6 +46,7 @@ func hash(s string) uint64 {
 	return h.Sum64() | 1
 }
 
+// shortHash reduces h to 32 bits. The result is 0 only if h is 0.
 func shortHash(h uint64) uint32 {
 	if h == 0 {
 		return 0
@@ -109,7 +111,7 @@ const (
 	rankFlood     = iota // beyond the share of its rule or source
 	rankClosed           // its group is closed
 	rankMiddle           // intermediate file of an open group
-	ranksPerLevel        // number of the ranks above
+	ranksPerLevel        // the number of ranks that each level has in this block
 
 	rankNewest   = 4 * ranksPerLevel
 	rankFirst    = rankNewest + 4 // from here on, evicted only if the limits were lowered
@@ -140,6 +142,7 @@ func newRanking(files []fileInfo, bytesMax int64, filesMax int, d Decisions, now
 	return r
 }
 
+// arrange computes the eviction order and returns r. It sorts again after markFloods, which changes ranks.
 func (r *ranking) arrange() *ranking {
 	r.sort()
 	r.markFloods(origin.sourceHolder, 16) // the smaller share first, so that one source does not use up a rule's share
@@ -171,7 +174,7 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 	hasFirst := map[groupLevel]bool{}
 	for n, f := range r.files {
 		i, s := int32(n), r.groups[f.group]
-		// a file without a group may be the only file of an open group
+		// A file without a group counts as first or last, because it may be the only file of an open group.
 		isFirstOrLast := f.group == 0 || i == s.first || i == s.last
 		age := now.Sub(time.Unix(0, f.at))
 		switch incident := incidents[f.group] || f.incident && age < incidentRetention; {

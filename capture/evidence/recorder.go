@@ -105,6 +105,7 @@ func (r *Recorder) Frame(f *source.Frame) {
 		return // an empty frame only advances the time
 	}
 	r.ring.put(f)
+	// Publish the counter only every 1024 frames.
 	if r.ring.seq&0x3ff == 0 {
 		r.stats.frames.Store(r.ring.seq)
 	}
@@ -143,6 +144,7 @@ func (r *Recorder) assignFrame(e *entry, flowID uint64) {
 // compared only with recent frames.
 func fragmentKey(p *packet.Packet) uint32 {
 	a, b := p.Src.As16(), p.Dst.As16()
+	// This is FNV-1a. The lowest bit of the result is set, because 0 means "not a fragment".
 	h := uint32(2166136261)
 	for i := range a {
 		h = (h ^ uint32(a[i])) * 16777619
@@ -245,8 +247,8 @@ func (r *Recorder) join(req *Request) string {
 }
 
 // admit reports whether an alert gets a file (ok), and whether its cut waits for more packets (long). When the quota of
-// open cuts is full, an alert still gets the packets that led to it, so that a scan cannot deprive a later attack of
-// evidence.
+// long cuts is full, an alert still gets a short cut, with only the packets that led to it, so that a scan cannot
+// deprive a later attack of evidence.
 func (r *Recorder) admit(req *Request) (long, ok bool) {
 	o := req.origin()
 	long = r.longQuota.admits(o, 1)

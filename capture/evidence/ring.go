@@ -21,7 +21,7 @@ type entry struct {
 	iface   string
 }
 
-// chainRef refers to a frame and to one of its two flow slots. 0 ends the chain.
+// chainRef refers to a frame and to one of its two flow slots, as seq<<1 | slot. 0 ends the chain.
 type chainRef uint64
 
 func makeChainRef(seq uint64, slot int) chainRef { return chainRef(seq<<1 | uint64(slot)) }
@@ -85,6 +85,7 @@ func (r *ring) bytes(e *entry) []byte {
 	return r.data[off : off+uint64(e.size)]
 }
 
+// head returns the head of the hash chain for a flow ID.
 func (r *ring) head(flow uint64) *chainRef {
 	return &r.heads[flow*0x9e3779b97f4a7c15>>32&uint64(len(r.heads)-1)]
 }

@@ -59,7 +59,7 @@ type Stats struct {
 	Bytes   uint64 // current size, rounded up to blocks of 4 KiB
 	Error   string // error of the last failed write
 
-	// protected files among Removed, evicted because the limits were lowered
+	// Displaced counts the protected files among Removed, which were evicted because the limits were lowered.
 	Displaced                              uint64
 	LastNotKept, LastNoRoom, LastDisplaced time.Time
 	FilesMax, BytesMax                     uint64
@@ -106,7 +106,8 @@ func parseName(name string) ([16]byte, bool) {
 	return id, Name(id) == name
 }
 
-// Store writes finished cuts to a directory that it owns, and keeps the directory within its limits.
+// Store writes finished cuts (the packets collected for an alert) to a directory that it owns, and keeps the directory
+// within its limits.
 type Store struct {
 	cfg  StoreConfig
 	done chan struct{}
@@ -211,6 +212,7 @@ func (s *Store) Release(r *Recorder) {
 		return
 	}
 	s.recorders = slices.Delete(s.recorders, i, i+1)
+	// The counters of released recorders accumulate in a placeholder without a ring, which is first in the list.
 	totals := &Recorder{}
 	if len(s.recorders) > 0 && s.recorders[0].ring == nil {
 		totals = s.recorders[0]
@@ -285,8 +287,8 @@ func (s *Store) enqueue(j job) bool {
 	return true
 }
 
-// dequeue waits for a job. ok is false if the store is closed and the queue is empty. idle reports whether the queue is
-// short enough to sync the file.
+// dequeue waits for a job. ok is false if the store is closed and the queue is empty. queueShort reports whether the
+// queue is short enough to sync the file.
 func (s *Store) dequeue() (j job, queueShort, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

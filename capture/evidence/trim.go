@@ -79,6 +79,9 @@ func (s *Store) trim() {
 	}
 	now := s.cfg.Hooks.Now()
 	r := s.recomputeBudget().arrange()
+	// Unprotected files are evicted until the reserve and some slack are free. Protected files are evicted only while
+	// the store is over its hard limits (overFiles, overBytes) or the budget has a surplus, and never after a removal
+	// has failed.
 	filesToFree, bytesToFree := s.excess(true)
 	filesToFree = filesToFree + s.cfg.FilesMax/slackParts
 	bytesToFree = bytesToFree + s.cfg.BytesMax/slackParts
