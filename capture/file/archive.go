@@ -191,12 +191,12 @@ func identifyZip(b []byte) (Type, bool) {
 func zipNames(w window) []string {
 	var names []string
 	for at := 0; len(names) < 64 && w.hasAt(at, "PK\x03\x04"); {
-		n, extra := w.le16(at+26), w.le16(at+28)
-		if at+30+n > len(w) {
+		nameLen, extraLen := w.le16(at+26), w.le16(at+28)
+		if at+30+nameLen > len(w) {
 			break
 		}
-		names = append(names, string(w[at+30:at+30+n]))
-		body := at + 30 + n + extra
+		names = append(names, string(w[at+30:at+30+nameLen]))
+		body := at + 30 + nameLen + extraLen
 		if w.le16(at+6)&8 == 0 {
 			at = body + int(w.le32(at+18))
 			continue
@@ -223,15 +223,15 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 			return identifyOpenDocument(string(w[at : at+n]))
 		}
 	}
-	macro := false
+	hasMacros := false
 	for _, n := range names {
 		if strings.HasSuffix(n, "vbaProject.bin") {
-			macro = true
+			hasMacros = true
 		}
 	}
-	note := ""
-	if macro {
-		note = ", with macros"
+	macroSuffix := ""
+	if hasMacros {
+		macroSuffix = ", with macros"
 	}
 	ooxml := len(names) > 0 &&
 		(names[0] == "[Content_Types].xml" || names[0] == "_rels/.rels" || names[0] == "docProps/app.xml" ||
@@ -239,11 +239,11 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 	for i, n := range names {
 		switch {
 		case strings.HasPrefix(n, "word/"):
-			return Type{office + "wordprocessingml.document", "Microsoft Word 2007+" + note}, true
+			return Type{office + "wordprocessingml.document", "Microsoft Word 2007+" + macroSuffix}, true
 		case strings.HasPrefix(n, "xl/"):
-			return Type{office + "spreadsheetml.sheet", "Microsoft Excel 2007+" + note}, true
+			return Type{office + "spreadsheetml.sheet", "Microsoft Excel 2007+" + macroSuffix}, true
 		case strings.HasPrefix(n, "ppt/"):
-			return Type{office + "presentationml.presentation", "Microsoft PowerPoint 2007+" + note}, true
+			return Type{office + "presentationml.presentation", "Microsoft PowerPoint 2007+" + macroSuffix}, true
 		case n == "AndroidManifest.xml":
 			return Type{
 				"application/vnd.android.package-archive", "Android package (APK), with AndroidManifest.xml",
@@ -258,7 +258,7 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 		}
 	}
 	if ooxml {
-		return Type{"application/octet-stream", "Microsoft OOXML" + note}, true
+		return Type{"application/octet-stream", "Microsoft OOXML" + macroSuffix}, true
 	}
 	return Type{}, false
 }
@@ -305,10 +305,10 @@ func identifyOLE2(b []byte) (Type, bool) {
 		return Type{}, false
 	}
 	const text = "Composite Document File V2 Document"
-	note := ""
+	macroSuffix := ""
 	if bytes.Contains(b, toUTF16LE("VBA")) && bytes.Contains(b, toUTF16LE("PROJECT")) ||
 		bytes.Contains(b, toUTF16LE("_VBA_PROJECT")) {
-		note = ", with macros"
+		macroSuffix = ", with macros"
 	}
 	for _, k := range [...]struct{ entry, mime, name string }{
 		{"WordDocument", "application/msword", "Microsoft Word"},
@@ -320,7 +320,7 @@ func identifyOLE2(b []byte) (Type, bool) {
 		{"EquationNative", "application/x-ole-storage", "Microsoft Equation"},
 	} {
 		if bytes.Contains(b, toUTF16LE(k.entry)) {
-			return Type{k.mime, text + ", Little Endian, Name of Creating Application: " + k.name + note}, true
+			return Type{k.mime, text + ", Little Endian, Name of Creating Application: " + k.name + macroSuffix}, true
 		}
 	}
 	// Installers name their tables with characters from a private range; their class is in the root entry.
@@ -330,10 +330,10 @@ func identifyOLE2(b []byte) (Type, bool) {
 	if bytes.Contains(b, toUTF16LE("Book")) {
 		return Type{
 			"application/vnd.ms-excel",
-			text + ", Little Endian, Name of Creating Application: Microsoft Excel" + note,
+			text + ", Little Endian, Name of Creating Application: Microsoft Excel" + macroSuffix,
 		}, true
 	}
-	return Type{"application/x-ole-storage", text + ", Little Endian" + note}, true
+	return Type{"application/x-ole-storage", text + ", Little Endian" + macroSuffix}, true
 }
 
 // toUTF16LE encodes ASCII text as UTF-16LE.

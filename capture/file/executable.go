@@ -41,10 +41,10 @@ func identifyMZ(b []byte) (Type, bool) {
 // describePE describes a PE file whose header is at the given offset (Microsoft PE Format).
 func describePE(w window, at int) Type {
 	var s strings.Builder
-	optional := at + 24
+	optionalHeader := at + 24
 	characteristics := w.le16(at + 22)
 	is64Bit := false
-	switch w.le16(optional) {
+	switch w.le16(optionalHeader) {
 	case 0x20b:
 		is64Bit = true
 		s.WriteString("PE32+ executable")
@@ -56,7 +56,7 @@ func describePE(w window, at int) Type {
 	if characteristics&0x2000 != 0 {
 		s.WriteString(" (DLL)")
 	}
-	switch w.le16(optional + 68) {
+	switch w.le16(optionalHeader + 68) {
 	case 1:
 		s.WriteString(" (native)")
 	case 2:
@@ -80,23 +80,23 @@ func describePE(w window, at int) Type {
 	if characteristics&0x0200 != 0 {
 		s.WriteString(" (stripped to external PDB)")
 	}
-	directories := optional + 96
+	directories := optionalHeader + 96
 	if is64Bit {
-		directories = optional + 112
+		directories = optionalHeader + 112
 	}
 	if w.le32(directories+14*8) != 0 && w.le32(directories-4) > 14 {
 		s.WriteString(" Mono/.Net assembly")
 	}
 	s.WriteString(", for MS Windows")
 	sections := w.le16(at + 6)
-	table := optional + w.le16(at+20)
+	sectionTable := optionalHeader + w.le16(at+20)
 	for i := range min(sections, 96) {
 		switch {
-		case w.hasAt(table+40*i, "UPX0"):
+		case w.hasAt(sectionTable+40*i, "UPX0"):
 			s.WriteString(", UPX compressed")
-		case w.hasAt(table+40*i, ".petite"):
+		case w.hasAt(sectionTable+40*i, ".petite"):
 			s.WriteString(", Petite compressed")
-		case w.hasAt(table+40*i, ".aspack"):
+		case w.hasAt(sectionTable+40*i, ".aspack"):
 			s.WriteString(", ASPack compressed")
 		}
 	}
@@ -138,20 +138,20 @@ func identifyELF(b []byte) (Type, bool) {
 		return Type{}, false
 	}
 	w := window(b)
-	big := w.u8(5) == 2
+	bigEndian := w.u8(5) == 2
 	u16 := func(at int) int {
-		if big {
+		if bigEndian {
 			return w.be16(at)
 		}
 		return w.le16(at)
 	}
-	word := "invalid class"
+	class := "invalid class"
 	order := "invalid byte order"
 	switch w.u8(4) {
 	case 1:
-		word = "32-bit"
+		class = "32-bit"
 	case 2:
-		word = "64-bit"
+		class = "64-bit"
 	}
 	switch w.u8(5) {
 	case 1:
@@ -170,7 +170,7 @@ func identifyELF(b []byte) (Type, bool) {
 	case 3:
 		mime = "application/x-sharedlib"
 		kind = "shared object"
-		if hasInterpreter(w, big) {
+		if hasInterpreter(w, bigEndian) {
 			mime = "application/x-pie-executable"
 			kind = "pie executable"
 		}
@@ -178,10 +178,10 @@ func identifyELF(b []byte) (Type, bool) {
 		mime = "application/x-coredump"
 		kind = "core file"
 	}
-	text := "ELF " + word + " " + order + " " + kind + ", " + elfMachine(u16(18)) +
+	text := "ELF " + class + " " + order + " " + kind + ", " + elfMachine(u16(18)) +
 		", version 1 (" + elfSystem(w.u8(7)) + ")"
 	if kind == "executable" || kind == "pie executable" {
-		if hasInterpreter(w, big) {
+		if hasInterpreter(w, bigEndian) {
 			text += ", dynamically linked"
 		} else {
 			text += ", statically linked"
@@ -191,9 +191,9 @@ func identifyELF(b []byte) (Type, bool) {
 }
 
 // hasInterpreter looks for a PT_INTERP program header.
-func hasInterpreter(w window, big bool) bool {
+func hasInterpreter(w window, bigEndian bool) bool {
 	u16, u32 := w.le16, w.le32
-	if big {
+	if bigEndian {
 		u16, u32 = w.be16, w.be32
 	}
 	at := int(u32(28))
@@ -203,7 +203,7 @@ func hasInterpreter(w window, big bool) bool {
 		at = int(u32(32))
 		size = u16(54)
 		count = u16(56)
-		if big {
+		if bigEndian {
 			at = int(u32(36))
 		}
 	}
@@ -280,7 +280,7 @@ func identifyMachO(b []byte) (Type, bool) {
 	w := window(b)
 	const mime = "application/x-mach-binary"
 	var u32 func(int) uint32
-	word := ""
+	bitness := ""
 	switch w.be32(0) {
 	case 0xfeedface, 0xfeedfacf:
 		u32 = w.be32
@@ -298,7 +298,7 @@ func identifyMachO(b []byte) (Type, bool) {
 		return Type{}, false
 	}
 	if u32(0)&1 == 1 {
-		word = "64-bit "
+		bitness = "64-bit "
 	}
 	cpu := map[uint32]string{
 		7:          "i386",
@@ -323,7 +323,7 @@ func identifyMachO(b []byte) (Type, bool) {
 		10: "dSYM companion file",
 		11: "kext bundle",
 	}[u32(12)]
-	return Type{mime, strings.TrimSpace("Mach-O " + word + cpu + " " + kind)}, true
+	return Type{mime, strings.TrimSpace("Mach-O " + bitness + cpu + " " + kind)}, true
 }
 
 // identifyJavaClass reads the version of a class file (JVM specification 4.1).

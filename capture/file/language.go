@@ -165,10 +165,10 @@ func lowerHead(b []byte, limit int) []byte { return bytes.ToLower(b[:min(len(b),
 func detectScript(b []byte) textLanguage {
 	text := lowerHead(b, 8192)
 	for _, s := range [...]struct {
-		mime, name string
-		runs       bool
-		sure       []string
-		words      []string
+		mime, name    string
+		executable    bool
+		decisiveWords []string
+		commonWords   []string
 	}{
 		{
 			"text/plain", "PowerShell script", false,
@@ -229,19 +229,19 @@ func detectScript(b []byte) textLanguage {
 			[]string{"\nfi\n", "; then", "\ndone\n", "chmod +x", "wget http", "curl -", "/bin/busybox"},
 		},
 	} {
-		for _, w := range s.sure {
+		for _, w := range s.decisiveWords {
 			if bytes.Contains(text, []byte(w)) {
-				return textLanguage{Type: Type{s.mime, s.name}, executable: s.runs}
+				return textLanguage{Type: Type{s.mime, s.name}, executable: s.executable}
 			}
 		}
 		found := 0
-		for _, w := range s.words {
+		for _, w := range s.commonWords {
 			if bytes.Contains(text, []byte(w)) {
 				found++
 			}
 		}
 		if found >= 2 {
-			return textLanguage{Type: Type{s.mime, s.name}, executable: s.runs}
+			return textLanguage{Type: Type{s.mime, s.name}, executable: s.executable}
 		}
 	}
 	return textLanguage{}

@@ -81,16 +81,16 @@ func describeJPEG(w window) string {
 		if w.u8(at) != 0xff || at+4 > len(w) {
 			break
 		}
-		kind, n := w.u8(at+1), w.be16(at+2)
-		if kind == 0xe1 && w.hasAt(at+4, "Exif\x00") {
+		marker, length := w.u8(at+1), w.be16(at+2)
+		if marker == 0xe1 && w.hasAt(at+4, "Exif\x00") {
 			if w.hasAt(6, "Exif\x00") {
 				s.WriteString(", Exif standard")
 			} else {
 				s.WriteString(", Exif Standard")
 			}
 		}
-		if kind >= 0xc0 && kind <= 0xcf && kind != 0xc4 && kind != 0xc8 && kind != 0xcc {
-			if kind == 0xc2 {
+		if marker >= 0xc0 && marker <= 0xcf && marker != 0xc4 && marker != 0xc8 && marker != 0xcc {
+			if marker == 0xc2 {
 				s.WriteString(", progressive")
 			} else {
 				s.WriteString(", baseline")
@@ -98,10 +98,10 @@ func describeJPEG(w window) string {
 			fmt.Fprintf(&s, ", precision %d, %dx%d, components %d", w.u8(at+4), w.be16(at+7), w.be16(at+5), w.u8(at+9))
 			break
 		}
-		if n < 2 {
+		if length < 2 {
 			break
 		}
-		at += 2 + n
+		at += 2 + length
 	}
 	return s.String()
 }

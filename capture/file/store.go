@@ -47,7 +47,7 @@ type Sighting struct {
 }
 
 func sightingOf(f *File, e *event.Event) Sighting {
-	end := func(address, port event.Name) (at netip.AddrPort) {
+	endpoint := func(address, port event.Name) (at netip.AddrPort) {
 		if a, p := e.Find(address), e.Find(port); a != nil && p != nil {
 			at = netip.AddrPortFrom(e.Address(a), uint16(p.Number()))
 		}
@@ -55,8 +55,8 @@ func sightingOf(f *File, e *event.Event) Sighting {
 	}
 	s := Sighting{
 		Name: string(f.Name),
-		Src:  end(event.SourceIP, event.SourcePort),
-		Dst:  end(event.DestinationIP, event.DestinationPort),
+		Src:  endpoint(event.SourceIP, event.SourcePort),
+		Dst:  endpoint(event.DestinationIP, event.DestinationPort),
 	}
 	if p := e.Find(event.NetworkProtocol); p != nil {
 		s.Protocol = string(e.Raw(p))
@@ -250,7 +250,7 @@ func (s *Store) enqueue(f *File, e *event.Event) bool {
 		return false
 	}
 	// Data is not copied: nothing writes it after Close.
-	q := &pendingFile{
+	pending := &pendingFile{
 		head:          f.Data,
 		tail:          f.tail,
 		reservedBytes: f.reservedBytes + len(f.Data),
@@ -258,7 +258,7 @@ func (s *Store) enqueue(f *File, e *event.Event) bool {
 		sighting:      sightingOf(f, e),
 	}
 	select {
-	case s.queue <- q:
+	case s.queue <- pending:
 		f.reservedBytes, f.tail = 0, nil // the queue owns the buffer
 		return true
 	default:
@@ -273,13 +273,13 @@ func (s *Store) enqueue(f *File, e *event.Event) bool {
 func (s *Store) Run(ctx context.Context) error {
 	for {
 		select {
-		case q := <-s.queue:
-			s.save(q)
+		case pending := <-s.queue:
+			s.save(pending)
 		case <-ctx.Done():
 			for {
 				select {
-				case q := <-s.queue:
-					s.save(q)
+				case pending := <-s.queue:
+					s.save(pending)
 				default:
 					return nil
 				}
@@ -288,23 +288,23 @@ func (s *Store) Run(ctx context.Context) error {
 	}
 }
 
-func (s *Store) save(q *pendingFile) {
-	defer s.release(q.reservedBytes)
+func (s *Store) save(pending *pendingFile) {
+	defer s.release(pending.reservedBytes)
 	h := sha256.New()
-	h.Write(q.head)
-	h.Write(q.tail)
+	h.Write(pending.head)
+	h.Write(pending.tail)
 	name := hex.EncodeToString(h.Sum(nil))
 	defer func() {
-		q.sighting.Digest = name
+		pending.sighting.Digest = name
 		if s.cfg.Kept != nil && s.entries[name] != nil {
-			s.cfg.Kept(q.sighting)
+			s.cfg.Kept(pending.sighting)
 		}
 	}()
 	if s.entries[name] != nil {
 		s.known.Add(1)
 		return
 	}
-	size, err := s.write(name, q)
+	size, err := s.write(name, pending)
 	if err != nil {
 		s.failed.Add(1)
 		return
@@ -314,11 +314,11 @@ func (s *Store) save(q *pendingFile) {
 	s.order = append(s.order, e)
 	s.total.Add(size)
 	s.written.Add(1)
-	s.bytes.Add(uint64(len(q.head) + len(q.tail)))
+	s.bytes.Add(uint64(len(pending.head) + len(pending.tail)))
 	s.evictOldest()
 }
 
-func (s *Store) write(name string, q *pendingFile) (int64, error) {
+func (s *Store) write(name string, pending *pendingFile) (int64, error) {
 	dir := filepath.Join(s.cfg.Dir, name[:2])
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return 0, fmt.Errorf("making %s: %w", dir, err)
@@ -326,17 +326,17 @@ func (s *Store) write(name string, q *pendingFile) (int64, error) {
 	path := s.path(name)
 	n, err := s.writeAtomic(path, func(f io.Writer) error {
 		if !s.cfg.Gzip {
-			if _, err := f.Write(q.head); err != nil {
+			if _, err := f.Write(pending.head); err != nil {
 				return fmt.Errorf("writing: %w", err)
 			}
-			_, err := f.Write(q.tail)
+			_, err := f.Write(pending.tail)
 			return err
 		}
 		z := gzip.NewWriter(f)
-		if _, err := z.Write(q.head); err != nil {
+		if _, err := z.Write(pending.head); err != nil {
 			return fmt.Errorf("compressing: %w", err)
 		}
-		if _, err := z.Write(q.tail); err != nil {
+		if _, err := z.Write(pending.tail); err != nil {
 			return fmt.Errorf("compressing: %w", err)
 		}
 		return z.Close()
@@ -345,7 +345,7 @@ func (s *Store) write(name string, q *pendingFile) (int64, error) {
 		return 0, err
 	}
 	m, err := s.writeAtomic(filepath.Join(dir, name+sidecarSuffix), func(f io.Writer) error {
-		_, err := f.Write(append(q.sidecar, '\n'))
+		_, err := f.Write(append(pending.sidecar, '\n'))
 		return err
 	})
 	if err != nil {

@@ -40,7 +40,7 @@ func identifyDocument(b []byte) (Type, bool) {
 func identifyPcap(b []byte) (Type, bool) {
 	w := window(b)
 	const mime = "application/vnd.tcpdump.pcap"
-	line := func(resolution, order string, u16 func(int) int, u32 func(int) uint32) (Type, bool) {
+	describe := func(resolution, order string, u16 func(int) int, u32 func(int) uint32) (Type, bool) {
 		return Type{
 			mime,
 			fmt.Sprintf("pcap capture file, %s ts (%s) - version %d.%d (link type %d, capture length %d)", resolution,
@@ -49,13 +49,13 @@ func identifyPcap(b []byte) (Type, bool) {
 	}
 	switch w.be32(0) {
 	case 0xa1b2c3d4:
-		return line("microsecond", "big-endian", w.be16, w.be32)
+		return describe("microsecond", "big-endian", w.be16, w.be32)
 	case 0xd4c3b2a1:
-		return line("microsecond", "little-endian", w.le16, w.le32)
+		return describe("microsecond", "little-endian", w.le16, w.le32)
 	case 0xa1b23c4d:
-		return line("nanosecond", "big-endian", w.be16, w.be32)
+		return describe("nanosecond", "big-endian", w.be16, w.be32)
 	case 0x4d3cb2a1:
-		return line("nanosecond", "little-endian", w.le16, w.le32)
+		return describe("nanosecond", "little-endian", w.le16, w.le32)
 	case 0x0a0d0d0a:
 		if w.le32(8) == 0x1a2b3c4d || w.be32(8) == 0x1a2b3c4d {
 			return Type{"application/octet-stream", "pcapng capture file"}, true
@@ -72,7 +72,7 @@ func identifyKeys(b []byte) (Type, bool) {
 			end = bytes.Index(b[:min(len(b), 80)], []byte("-----\r"))
 		}
 		if end > 11 {
-			switch what := string(b[11:end]); what {
+			switch label := string(b[11:end]); label {
 			case "CERTIFICATE":
 				return Type{"text/plain", "PEM certificate"}, true
 			case "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST":
@@ -154,15 +154,15 @@ func encodingOf(b []byte) (name string, plain []byte, ok bool) {
 	if !isText(b) {
 		return "", nil, false
 	}
-	high := false
+	hasNonASCII := false
 	for _, c := range b {
 		if c >= 0x80 {
-			high = true
+			hasNonASCII = true
 			break
 		}
 	}
 	switch {
-	case !high:
+	case !hasNonASCII:
 		return "ASCII text", b, true
 	case utf8.Valid(trimPartialRune(b)):
 		return "Unicode text, UTF-8 text", b, true
