@@ -47,6 +47,7 @@ func describeGzip(w window) string {
 	if w.u8(2) != 8 {
 		s.WriteString(", reserved method")
 	}
+	// Flag 4 is FEXTRA, an extra field to skip, and flag 8 is FNAME, the original file name.
 	if flags&4 != 0 {
 		at += 2 + w.le16(at)
 	}
@@ -55,6 +56,7 @@ func describeGzip(w window) string {
 			s.WriteString(`, was "` + printable(name) + `"`)
 		}
 	}
+	// Byte 8 holds the extra flags, and byte 9 the operating system.
 	switch w.u8(8) {
 	case 2:
 		s.WriteString(", max compression")
@@ -191,6 +193,8 @@ func identifyZip(b []byte) (Type, bool) {
 func zipNames(w window) []string {
 	var names []string
 	for at := 0; len(names) < 64 && w.hasAt(at, "PK\x03\x04"); {
+		// A local header has 30 bytes, with the flags at offset 6 and the compressed size at 18. The name and the extra
+		// field follow it.
 		nameLen, extraLen := w.le16(at+26), w.le16(at+28)
 		if at+30+nameLen > len(w) {
 			break
@@ -216,6 +220,7 @@ func zipNames(w window) []string {
 
 func identifyZipDocument(w window, names []string) (Type, bool) {
 	const office = "application/vnd.openxmlformats-officedocument."
+	// In OpenDocument and EPUB files, the first member holds the MIME type, uncompressed.
 	if len(names) > 0 && names[0] == "mimetype" {
 		n := int(w.le32(18))
 		at := 30 + w.le16(26) + w.le16(28)
@@ -248,6 +253,7 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 			return Type{
 				"application/vnd.android.package-archive", "Android package (APK), with AndroidManifest.xml",
 			}, true
+		// A JAR has its manifest among the first two members, or the marker 0xCAFE in the extra field of the first.
 		case n == "META-INF/MANIFEST.MF" && i < 2,
 			strings.HasPrefix(n, "META-INF/") && i == 0 && w.le16(28) == 4 && w.hasAt(30+w.le16(26), "\xfe\xca"):
 			if !containsName(names, "AndroidManifest.xml") {
@@ -323,7 +329,7 @@ func identifyOLE2(b []byte) (Type, bool) {
 			return Type{k.mime, text + ", Little Endian, Name of Creating Application: " + k.name + macroSuffix}, true
 		}
 	}
-	// Installers name their tables with characters from a private range; their class is in the root entry.
+	// The table names of an MSI installer are encoded, so look for its class ID, which is in the root entry.
 	if bytes.Contains(b, []byte("\x84\x10\x0c\x00\x00\x00\x00\x00\xc0\x00\x00\x00\x00\x00\x00\x46")) {
 		return Type{"application/x-msi", text + ", Little Endian, MSI Installer"}, true
 	}

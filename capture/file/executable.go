@@ -13,6 +13,8 @@ func identifyMZ(b []byte) (Type, bool) {
 	}
 	w := window(b)
 	const mime = "application/x-dosexec"
+	// Offset 0x3c points to the second header (PE, NE, LE or LX). In a plain DOS program, the relocation table offset
+	// at 0x18 is less than 0x40, and there is no second header.
 	at := int(w.le32(0x3c))
 	if w.le16(0x18) < 0x40 && !w.hasAt(at, "PE\x00\x00") || at <= 0 || at > len(b)-4 {
 		if at > 0 && at < 1<<24 && at > len(b)-4 && w.le16(0x18) >= 0x40 {
@@ -56,6 +58,7 @@ func describePE(w window, at int) Type {
 	if characteristics&0x2000 != 0 {
 		s.WriteString(" (DLL)")
 	}
+	// This field is the subsystem.
 	switch w.le16(optionalHeader + 68) {
 	case 1:
 		s.WriteString(" (native)")
@@ -84,6 +87,7 @@ func describePE(w window, at int) Type {
 	if is64Bit {
 		directories = optionalHeader + 112
 	}
+	// Data directory 14 is the CLR runtime header. The number of directories precedes their table.
 	if w.le32(directories+14*8) != 0 && w.le32(directories-4) > 14 {
 		s.WriteString(" Mono/.Net assembly")
 	}
@@ -196,6 +200,8 @@ func hasInterpreter(w window, bigEndian bool) bool {
 	if bigEndian {
 		u16, u32 = w.be16, w.be32
 	}
+	// Read e_phoff, e_phentsize and e_phnum. They are at other offsets in a 64-bit file, of whose e_phoff only the low
+	// half is read.
 	at := int(u32(28))
 	size := u16(42)
 	count := u16(44)

@@ -99,7 +99,8 @@ func (f *File) Write(b []byte) {
 	}
 	if free := f.keep - len(f.Data); free > 0 {
 		n, oldCap := min(free, len(b)), cap(f.Data)
-		// append grows large slices by a quarter, which copies a file five times
+		// Grow the slice explicitly, because append grows large slices by only a quarter, which would copy a file five
+		// times.
 		if need := len(f.Data) + n; need > oldCap {
 			f.Data = append(make([]byte, 0, f.nextCapacity(need)), f.Data...)
 		}

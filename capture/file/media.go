@@ -15,6 +15,7 @@ func identifyImage(b []byte) (Type, bool) {
 		return Type{"image/jpeg", describeJPEG(w)}, true
 	case hasPrefix(b, "GIF87a"), hasPrefix(b, "GIF89a"):
 		return Type{"image/gif", fmt.Sprintf("GIF image data, version %s, %d x %d", b[3:6], w.le16(6), w.le16(8))}, true
+	// The signatures of bitmaps, icons and cursors are weak, so their header fields must also be plausible.
 	case hasPrefix(b, "BM") && w.le32(14) < 256 && w.le32(14) >= 12 && w.le32(6) == 0:
 		return Type{"image/bmp", describeBitmap(w)}, true
 	case hasPrefix(b, "\x00\x00\x01\x00") && w.le16(4) > 0 && w.le16(4) < 256 && w.u8(9) == 0 && (w.le16(10) < 2):
@@ -89,6 +90,7 @@ func describeJPEG(w window) string {
 				s.WriteString(", Exif Standard")
 			}
 		}
+		// The markers 0xc0 to 0xcf start a frame, except for DHT, JPG and DAC.
 		if marker >= 0xc0 && marker <= 0xcf && marker != 0xc4 && marker != 0xc8 && marker != 0xcc {
 			if marker == 0xc2 {
 				s.WriteString(", progressive")
@@ -123,6 +125,7 @@ func identifyMedia(b []byte) (Type, bool) {
 		return describeISOMedia(w), true
 	case hasPrefix(b, "ID3"):
 		return Type{"audio/mpeg", fmt.Sprintf("Audio file with ID3 version 2.%d.%d", w.u8(3), w.u8(4))}, true
+	// MPEG audio has no signature, so the next three cases match the sync bits, version and layer of a frame header.
 	case w.be16(0)&0xfffe == 0xfffa && hasMP3Rates(w.u8(2)):
 		return Type{"audio/mpeg", "MPEG ADTS, layer III, v1"}, true
 	case w.be16(0)&0xfffe == 0xfff2 && hasMP3Rates(w.u8(2)):
@@ -148,6 +151,7 @@ func identifyMedia(b []byte) (Type, bool) {
 		return Type{"video/mpeg", "MPEG sequence, v2, program multiplex"}, true
 	case hasPrefix(b, "\x00\x00\x01\xb3"):
 		return Type{"video/mpeg", "MPEG sequence"}, true
+	// Each 188-byte packet of a transport stream begins with the sync byte 0x47.
 	case w.u8(0) == 0x47 && w.u8(188) == 0x47 && w.u8(376) == 0x47:
 		return Type{"video/mp2t", "MPEG transport stream data"}, true
 	case hasPrefix(b, ".RMF\x00\x00\x00"):

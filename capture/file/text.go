@@ -202,6 +202,8 @@ func isText(b []byte) bool {
 	return true
 }
 
+// narrowUTF16 converts up to 8192 UTF-16 code units to one byte each, with 0x80 for any unit above 0xff. low is the
+// position of the low byte in a unit: 0 for little-endian, 1 for big-endian.
 func narrowUTF16(b []byte, low int) []byte {
 	out := make([]byte, 0, min(len(b)/2, 8192))
 	for i := 0; i+1 < len(b) && len(out) < 8192; i += 2 {
