@@ -20,23 +20,23 @@ func byDirection(dir string, src, dst *cond) *cond {
 }
 
 func (b *builder) matchMAC(n *node) (*cond, error) {
-	if n.q.kind != "host" {
-		return nil, b.fail(n, "ether has hosts and protocols, no %s", n.q.kind)
+	if n.quals.kind != "host" {
+		return nil, b.fail(n, "ether has hosts and protocols, no %s", n.quals.kind)
 	}
 	if !b.layout.hasMAC {
 		return nil, b.fail(n, "there are no hardware addresses on this link type")
 	}
 	m := n.operand.mac
-	at := func(off int) *cond {
+	matchAt := func(off int) *cond {
 		return allOf(matchBytes(off+2, 4, 0xffffffff, binary.BigEndian.Uint32(m[2:])),
 			matchBytes(off, 2, 0xffff, uint32(binary.BigEndian.Uint16(m[:]))))
 	}
-	return byDirection(n.q.dir, at(6), at(0)), nil
+	return byDirection(n.quals.dir, matchAt(6), matchAt(0)), nil
 }
 
 // matchHost tests addresses and networks.
 func (b *builder) matchHost(n *node) (*cond, error) {
-	net, q := b.layout.netOffset, n.q
+	net, q := b.layout.netOffset, n.quals
 	if n.operand.addr.Is6() {
 		if q.proto != "" && q.proto != "ip6" {
 			return nil, b.fail(n, "%s has no IPv6 addresses", q.proto)
@@ -63,15 +63,15 @@ func (b *builder) matchHost(n *node) (*cond, error) {
 
 // matchAddress compares an address or network in 32-bit words.
 func (b *builder) matchAddress(off int, v value) *cond {
-	raw, left := v.addr.AsSlice(), v.bits
+	raw, bitsLeft := v.addr.AsSlice(), v.bits
 	var list []*cond
-	for i := 0; i < len(raw) && left > 0; i += 4 {
+	for i := 0; i < len(raw) && bitsLeft > 0; i += 4 {
 		mask := ^uint32(0)
-		if left < 32 {
-			mask <<= 32 - left
+		if bitsLeft < 32 {
+			mask <<= 32 - bitsLeft
 		}
 		list = append(list, matchBytes(off+i, 4, mask, binary.BigEndian.Uint32(raw[i:])&mask))
-		left -= 32
+		bitsLeft -= 32
 	}
 	if len(list) == 0 {
 		return always()
@@ -82,15 +82,15 @@ func (b *builder) matchAddress(off int, v value) *cond {
 // matchPort tests ports of TCP, UDP and SCTP in first fragments.
 func (b *builder) matchPort(n *node) (*cond, error) {
 	protos := []uint32{6, 17, 132}
-	switch n.q.proto {
+	switch n.quals.proto {
 	case "":
 	case "tcp", "udp", "sctp":
-		protos = []uint32{ipProtocols[n.q.proto]}
+		protos = []uint32{ipProtocols[n.quals.proto]}
 	default:
-		return nil, b.fail(n, "%s has no ports; tcp, udp and sctp have", n.q.proto)
+		return nil, b.fail(n, "%s has no ports; tcp, udp and sctp have", n.quals.proto)
 	}
 	net := b.layout.netOffset
-	carried := func(off int) *cond {
+	hasTransport := func(off int) *cond {
 		var list []*cond
 		for _, p := range protos {
 			list = append(list, matchBytes(off, 1, 0xff, p))
@@ -106,8 +106,8 @@ func (b *builder) matchPort(n *node) (*cond, error) {
 		return b.matchRange(n.operand, []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(net + 40 + off), Size: 2}})
 	}
 	return anyOf(
-		allOf(b.matchEtherType(typeIP), carried(net+9), b.matchFirstFragment(), byDirection(n.q.dir, v4(0), v4(2))),
-		allOf(b.matchEtherType(typeIP6), carried(net+6), byDirection(n.q.dir, v6(0), v6(2))),
+		allOf(b.matchEtherType(typeIP), hasTransport(net+9), b.matchFirstFragment(), byDirection(n.quals.dir, v4(0), v4(2))),
+		allOf(b.matchEtherType(typeIP6), hasTransport(net+6), byDirection(n.quals.dir, v6(0), v6(2))),
 	), nil
 }
 

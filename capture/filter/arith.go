@@ -75,7 +75,7 @@ func (b *builder) foldConstants(a *arith, needs *[]*cond) (*arith, error) {
 	}
 	if a.op == "neg" {
 		if c.l.op == "" {
-			return &arith{at: a.at, k: -c.l.k}, nil
+			return &arith{offset: a.offset, k: -c.l.k}, nil
 		}
 		return &c, nil
 	}
@@ -84,13 +84,13 @@ func (b *builder) foldConstants(a *arith, needs *[]*cond) (*arith, error) {
 		return nil, err
 	}
 	if c.r.op == "" && c.r.k == 0 && (a.op == "/" || a.op == "%") {
-		return nil, &Error{b.e.text, a.at, "division by zero"}
+		return nil, &Error{b.e.text, a.offset, "division by zero"}
 	}
 	if c.r.op == "" && c.r.k > 31 && (a.op == "<<" || a.op == ">>") {
-		return nil, &Error{b.e.text, a.at, "a shift by more than 31 bits"}
+		return nil, &Error{b.e.text, a.offset, "a shift by more than 31 bits"}
 	}
 	if c.l.op == "" && c.r.op == "" {
-		return &arith{at: a.at, k: calculate(a.op, c.l.k, c.r.k)}, nil
+		return &arith{offset: a.offset, k: calculate(a.op, c.l.k, c.r.k)}, nil
 	}
 	return &c, nil
 }
@@ -187,7 +187,7 @@ func (b *builder) reserveSlot(a *arith) (int, error) {
 	if b.slot >= scratchSlots {
 		return 0, &Error{
 			b.e.text,
-			a.at,
+			a.offset,
 			fmt.Sprintf("the arithmetic needs more than %d intermediate results", scratchSlots),
 		}
 	}
@@ -213,7 +213,7 @@ func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
 	if a.l.op == "" {
 		off := uint32(base) + a.l.k
 		if off < a.l.k || off > 1<<20 {
-			return nil, &Error{b.e.text, a.at, "the offset is behind every packet"}
+			return nil, &Error{b.e.text, a.offset, "the offset is behind every packet"}
 		}
 		if !afterIPv4 {
 			return []bpf.Instruction{bpf.LoadAbsolute{Off: off, Size: int(a.size)}}, nil

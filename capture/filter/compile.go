@@ -72,11 +72,11 @@ func (e *Expr) Compile(t Target) (*Program, error) {
 		t.SnapLen = 262144
 	}
 	b := &builder{e: e, target: t}
-	st, ok := linkLayouts[t.Link]
+	layout, ok := linkLayouts[t.Link]
 	if !ok {
 		return nil, &Error{e.text, 0, fmt.Sprintf("no filters for link type %s", t.Link)}
 	}
-	b.layout = st
+	b.layout = layout
 	root := always()
 	if e.root != nil {
 		var err error
@@ -95,7 +95,7 @@ func (e *Expr) Compile(t Target) (*Program, error) {
 }
 
 func (b *builder) fail(n *node, format string, args ...any) error {
-	return &Error{b.e.text, n.at, fmt.Sprintf(format, args...)}
+	return &Error{b.e.text, n.offset, fmt.Sprintf(format, args...)}
 }
 
 // build generates conditions in source order, because vlan, mpls and pppoes change the layout for later tests.
@@ -126,11 +126,11 @@ func (b *builder) build(n *node) (*cond, error) {
 		return b.buildKeyword(n)
 	}
 	switch {
-	case n.q.kind == "port" || n.q.kind == "portrange":
+	case n.quals.kind == "port" || n.quals.kind == "portrange":
 		return b.matchPort(n)
-	case n.q.kind == "proto":
+	case n.quals.kind == "proto":
 		return b.matchProtoNumber(n)
-	case n.q.proto == "ether" || n.q.proto == "link":
+	case n.quals.proto == "ether" || n.quals.proto == "link":
 		return b.matchMAC(n)
 	}
 	return b.matchHost(n)
@@ -138,21 +138,21 @@ func (b *builder) build(n *node) (*cond, error) {
 
 // matchEtherType tests which network protocol a packet carries, by Ethernet type.
 func (b *builder) matchEtherType(etherType uint32) *cond {
-	st := &b.layout
+	layout := &b.layout
 	nibble := map[uint32]uint32{0x0800: 0x40, 0x86dd: 0x60}[etherType]
-	switch st.framing {
+	switch layout.framing {
 	case framingEther:
-		return matchBytes(st.typeOffset, 2, 0xffff, etherType)
+		return matchBytes(layout.typeOffset, 2, 0xffff, etherType)
 	case framingRaw:
 		if nibble != 0 {
-			return matchBytes(st.netOffset, 1, 0xf0, nibble)
+			return matchBytes(layout.netOffset, 1, 0xf0, nibble)
 		}
 	case framingMPLS:
 		if nibble != 0 {
-			return allOf(matchBytes(st.netOffset-2, 1, 1, 1), matchBytes(st.netOffset, 1, 0xf0, nibble))
+			return allOf(matchBytes(layout.netOffset-2, 1, 1, 1), matchBytes(layout.netOffset, 1, 0xf0, nibble))
 		}
 	case framingIP4, framingIP6:
-		if etherType == 0x0800 && st.framing == framingIP4 || etherType == 0x86dd && st.framing == framingIP6 {
+		if etherType == 0x0800 && layout.framing == framingIP4 || etherType == 0x86dd && layout.framing == framingIP6 {
 			return always()
 		}
 	case framingNull:
@@ -168,7 +168,7 @@ func (b *builder) matchEtherType(etherType uint32) *cond {
 		}
 	case framingPPP:
 		if p, ok := map[uint32]uint32{0x0800: 0x21, 0x86dd: 0x57, 0x8847: 0x281}[etherType]; ok {
-			return matchBytes(st.typeOffset, 2, 0xffff, p)
+			return matchBytes(layout.typeOffset, 2, 0xffff, p)
 		}
 	}
 	return never()
@@ -207,12 +207,12 @@ func (b *builder) matchProtoName(word string) (*cond, bool) {
 }
 
 func (b *builder) buildKeyword(n *node) (*cond, error) {
-	st := &b.layout
+	layout := &b.layout
 	switch n.word {
 	case "proto":
-		c, ok := b.matchProtoName(n.q.proto)
+		c, ok := b.matchProtoName(n.quals.proto)
 		if !ok {
-			return nil, b.fail(n, "%s needs host, src, dst, proto, broadcast or multicast", n.q.proto)
+			return nil, b.fail(n, "%s needs host, src, dst, proto, broadcast or multicast", n.quals.proto)
 		}
 		return c, nil
 	case "less":
@@ -245,7 +245,7 @@ func (b *builder) buildKeyword(n *node) (*cond, error) {
 		return b.matchMPLS(n)
 	}
 	// pppoed, pppoes
-	if st.framing != framingEther {
+	if layout.framing != framingEther {
 		return nil, b.fail(n, "%s has no meaning on this link type", n.word)
 	}
 	if n.word == "pppoed" {
@@ -253,20 +253,20 @@ func (b *builder) buildKeyword(n *node) (*cond, error) {
 	}
 	c := b.matchEtherType(typePPPoES)
 	if n.hasOperand {
-		c = allOf(c, matchBytes(st.netOffset+2, 2, 0xffff, n.operand.lo))
+		c = allOf(c, matchBytes(layout.netOffset+2, 2, 0xffff, n.operand.lo))
 	}
-	*st = frameLayout{framing: framingPPP, typeOffset: st.netOffset + 6, netOffset: st.netOffset + 8}
+	*layout = frameLayout{framing: framingPPP, typeOffset: layout.netOffset + 6, netOffset: layout.netOffset + 8}
 	return c, nil
 }
 
 // matchVLAN tests a VLAN tag, and shifts the layout past it for later tests.
 func (b *builder) matchVLAN(n *node) (*cond, error) {
-	st := &b.layout
-	if st.framing != framingEther || st.typeOffset+2 != st.netOffset && !st.hasMAC {
+	layout := &b.layout
+	if layout.framing != framingEther || layout.typeOffset+2 != layout.netOffset && !layout.hasMAC {
 		return nil, b.fail(n, "vlan has no meaning on this link type")
 	}
-	if b.target.Metadata && !st.metadataTagUsed {
-		st.metadataTagUsed = true
+	if b.target.Metadata && !layout.metadataTagUsed {
+		layout.metadataTagUsed = true
 		c := &cond{
 			load: []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtVLANTagPresent}},
 			jump: bpf.JumpNotEqual,
@@ -285,37 +285,37 @@ func (b *builder) matchVLAN(n *node) (*cond, error) {
 	}
 	c := anyOf(b.matchEtherType(0x8100), b.matchEtherType(0x88a8), b.matchEtherType(0x9100))
 	if n.hasOperand {
-		c = allOf(c, matchBytes(st.netOffset, 2, 0xfff, n.operand.lo))
+		c = allOf(c, matchBytes(layout.netOffset, 2, 0xfff, n.operand.lo))
 	}
-	st.typeOffset += 4
-	st.netOffset += 4
+	layout.typeOffset += 4
+	layout.netOffset += 4
 	return c, nil
 }
 
 // matchMPLS tests an MPLS label, and shifts the layout past it for later tests.
 func (b *builder) matchMPLS(n *node) (*cond, error) {
-	st := &b.layout
+	layout := &b.layout
 	var c *cond
-	switch st.framing {
+	switch layout.framing {
 	case framingEther, framingPPP:
 		c = b.matchEtherType(typeMPLS)
 	case framingMPLS:
-		c = matchBytes(st.netOffset-2, 1, 1, 0) // there is another label
+		c = matchBytes(layout.netOffset-2, 1, 1, 0) // there is another label
 	default:
 		return nil, b.fail(n, "mpls has no meaning on this link type")
 	}
 	if n.hasOperand {
-		c = allOf(c, matchBytes(st.netOffset, 4, 0xfffff000, n.operand.lo<<12))
+		c = allOf(c, matchBytes(layout.netOffset, 4, 0xfffff000, n.operand.lo<<12))
 	}
-	st.framing = framingMPLS
-	st.netOffset += 4
+	layout.framing = framingMPLS
+	layout.netOffset += 4
 	return c, nil
 }
 
 func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 	multi := n.word == "multicast"
 	net := b.layout.netOffset
-	switch n.q.proto {
+	switch n.quals.proto {
 	case "", "ether", "link":
 		if !b.layout.hasMAC {
 			return nil, b.fail(n, "%s has no meaning on this link type", n.word)
@@ -338,15 +338,15 @@ func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 			return allOf(b.matchEtherType(typeIP6), matchBytes(net+24, 1, 0xff, 255)), nil
 		}
 	}
-	return nil, b.fail(n, "%s %s has no meaning", n.q.proto, n.word)
+	return nil, b.fail(n, "%s %s has no meaning", n.quals.proto, n.word)
 }
 
 // matchProtoNumber handles "ip proto 6", "ether proto 0x0800" and "proto 17".
 func (b *builder) matchProtoNumber(n *node) (*cond, error) {
-	if n.q.dir != "" {
+	if n.quals.dir != "" {
 		return nil, b.fail(n, "a protocol has no direction")
 	}
-	switch n.q.proto {
+	switch n.quals.proto {
 	case "":
 		return anyOf(b.matchIPv4Proto(n.operand.lo), b.matchIPv6Proto(n.operand.lo)), nil
 	case "ip":
@@ -356,5 +356,5 @@ func (b *builder) matchProtoNumber(n *node) (*cond, error) {
 	case "ether", "link":
 		return b.matchEtherType(n.operand.lo), nil
 	}
-	return nil, b.fail(n, "%s carries no protocols to choose from", n.q.proto)
+	return nil, b.fail(n, "%s carries no protocols to choose from", n.quals.proto)
 }

@@ -108,10 +108,10 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 	out = append(out, bpf.RetConstant{Val: 0}, bpf.RetConstant{Val: snapLen})
 	distToEnd := make([]int, len(e.labelSteps)) // instructions from the label to the end
 	distToEnd[1], distToEnd[0] = 1, 2
-	at := map[int][]int{}
+	labelsAtStep := map[int][]int{}
 	for l, i := range e.labelSteps {
 		if l > 1 && i >= 0 {
-			at[i] = append(at[i], l)
+			labelsAtStep[i] = append(labelsAtStep[i], l)
 		}
 	}
 	for i := len(e.steps); i >= 0; i-- {
@@ -123,7 +123,7 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 				out = s.appendJump(out, distToEnd)
 			}
 		}
-		for _, l := range at[i] {
+		for _, l := range labelsAtStep[i] {
 			distToEnd[l] = len(out)
 		}
 		if len(out) > programMax {

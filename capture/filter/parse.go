@@ -31,11 +31,11 @@ const (
 
 // node is one part of an expression.
 type node struct {
-	kind nodeKind
-	at   int
-	l, r *node
+	kind   nodeKind
+	offset int
+	l, r   *node
 
-	q          qualifiers
+	quals      qualifiers
 	operand    value
 	word       string
 	hasOperand bool // operand is given (nodeWord)
@@ -49,7 +49,7 @@ type qualifiers struct{ proto, dir, kind string }
 // value is the operand of a primitive.
 type value struct {
 	text   string
-	at     int
+	offset int
 	lo, hi uint32 // numbers, ports
 	num    bool
 	addr   netip.Addr
@@ -59,12 +59,12 @@ type value struct {
 
 // arith is an arithmetic expression.
 type arith struct {
-	at    int
-	op    string // "" for a constant, "len", "[" for a load, else an operator
-	k     uint32
-	proto string
-	size  uint32
-	l, r  *arith
+	offset int
+	op     string // "" for a constant, "len", "[" for a load, else an operator
+	k      uint32
+	proto  string
+	size   uint32
+	l, r   *arith
 }
 
 // The keywords of the language. The maps are read-only.
@@ -76,8 +76,8 @@ var (
 		"aarp": true, "atalk": true, "decnet": true, "sca": true,
 		"lat": true, "mopdl": true, "moprc": true, "loopback": true,
 	}
-	kindWords  = map[string]bool{"host": true, "net": true, "port": true, "portrange": true, "proto": true}
-	plainWords = map[string]bool{
+	kindWords       = map[string]bool{"host": true, "net": true, "port": true, "portrange": true, "proto": true}
+	standaloneWords = map[string]bool{
 		"vlan":      true,
 		"mpls":      true,
 		"pppoed":    true,
@@ -201,7 +201,7 @@ func (p *parser) parseExpression() (*node, error) {
 		var right *node
 		right, err = p.parseTerm()
 		if err == nil {
-			left = &node{kind: kind, at: at, l: left, r: right}
+			left = &node{kind: kind, offset: at, l: left, r: right}
 		}
 	}
 	return nil, err
@@ -219,7 +219,7 @@ func (p *parser) parseTerm() (*node, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &node{kind: nodeNot, at: t.at, l: x}, nil
+		return &node{kind: nodeNot, offset: t.at, l: x}, nil
 	}
 	if n, ok, err := p.parseRelation(); ok || err != nil {
 		return n, err
@@ -252,7 +252,7 @@ func (p *parser) parseRelation() (*node, bool, error) {
 				if err != nil {
 					return nil, false, err
 				}
-				return &node{kind: nodeRelation, at: t.at, op: op.text, a: a, b: b}, true, nil
+				return &node{kind: nodeRelation, offset: t.at, op: op.text, a: a, b: b}, true, nil
 			}
 		}
 		if a.op != "" && start != p.pos && a.op != "len" { // a load or an operator can only be part of a comparison
@@ -287,7 +287,7 @@ func (p *parser) parseBinary(level int) (*arith, error) {
 		var right *arith
 		right, err = p.parseBinary(level + 1)
 		if err == nil {
-			left = &arith{at: t.at, op: t.text, l: left, r: right}
+			left = &arith{offset: t.at, op: t.text, l: left, r: right}
 		}
 	}
 	return nil, err
@@ -315,17 +315,17 @@ func (p *parser) parseFactor() (*arith, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &arith{at: t.at, op: "neg", l: x}, nil
+		return &arith{offset: t.at, op: "neg", l: x}, nil
 	case t.kind == tokWord && t.text == "len":
-		return &arith{at: t.at, op: "len"}, nil
+		return &arith{offset: t.at, op: "len"}, nil
 	case t.kind == tokWord && p.isOp("["):
 		return p.parseLoad(t)
 	case t.kind == tokWord:
 		if k, ok := constants[t.text]; ok {
-			return &arith{at: t.at, k: k}, nil
+			return &arith{offset: t.at, k: k}, nil
 		}
 		if k, err := strconv.ParseUint(t.text, 0, 32); err == nil {
-			return &arith{at: t.at, k: uint32(k)}, nil
+			return &arith{offset: t.at, k: uint32(k)}, nil
 		}
 	}
 	return nil, p.fail(t, "a number is missing")
@@ -344,7 +344,7 @@ func (p *parser) parseLoad(t token) (*arith, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := &arith{at: t.at, op: "[", proto: t.text, size: 1, l: index}
+	a := &arith{offset: t.at, op: "[", proto: t.text, size: 1, l: index}
 	if p.isOp(":") {
 		p.pos++
 		s := p.next()

@@ -13,7 +13,7 @@ func (p *parser) parsePrimitive() (*node, error) {
 		if reason := unsupportedWords[t.text]; reason != "" {
 			return nil, p.fail(t, reason)
 		}
-		if plainWords[t.text] {
+		if standaloneWords[t.text] {
 			return p.parseKeyword()
 		}
 	}
@@ -36,12 +36,12 @@ func (p *parser) parsePrimitive() (*node, error) {
 		switch {
 		case next.kind == tokWord && (next.text == "broadcast" || next.text == "multicast"):
 			p.pos++
-			return &node{kind: nodeWord, at: t.at, word: next.text, q: q}, nil
+			return &node{kind: nodeWord, offset: t.at, word: next.text, quals: q}, nil
 		case next.kind == tokWord && unsupportedWords[next.text] != "":
 			return nil, p.fail(next, unsupportedWords[next.text])
 		}
 		p.last = qualifiers{}
-		return &node{kind: nodeWord, at: t.at, word: "proto", q: q}, nil
+		return &node{kind: nodeWord, offset: t.at, word: "proto", quals: q}, nil
 	}
 	if q.kind == "" {
 		q.kind = "host"
@@ -89,7 +89,7 @@ func (p *parser) parseValueList(q qualifiers) (*node, error) {
 		if t := p.peek(); p.isWord("not") || p.isOp("!") {
 			p.pos++
 			x, err := p.parseValueList(q)
-			return &node{kind: nodeNot, at: t.at, l: x}, err
+			return &node{kind: nodeNot, offset: t.at, l: x}, err
 		}
 		return p.parseValue(q)
 	}
@@ -103,7 +103,7 @@ func (p *parser) parseValueList(q qualifiers) (*node, error) {
 		}
 		var right *node
 		right, err = p.parseValueList(q)
-		left = &node{kind: kind, at: at, l: left, r: right}
+		left = &node{kind: kind, offset: at, l: left, r: right}
 	}
 	if err != nil {
 		return nil, err
@@ -118,7 +118,7 @@ func (p *parser) parseValueList(q qualifiers) (*node, error) {
 // parseKeyword parses a standalone keyword, such as vlan, and its number if there is one.
 func (p *parser) parseKeyword() (*node, error) {
 	t := p.next()
-	n := &node{kind: nodeWord, at: t.at, word: t.text}
+	n := &node{kind: nodeWord, offset: t.at, word: t.text}
 	limit, needed := uint64(0), false
 	switch t.text {
 	case "vlan":
@@ -156,7 +156,7 @@ func (p *parser) parseValue(q qualifiers) (*node, error) {
 	if t.kind == tokOp {
 		return nil, p.fail(t, fmt.Sprintf("%s needs a value, not %q", q.kind, t.text))
 	}
-	n := &node{kind: nodePrimitive, at: t.at, q: q, operand: value{text: t.text, at: t.at}}
+	n := &node{kind: nodePrimitive, offset: t.at, quals: q, operand: value{text: t.text, offset: t.at}}
 	var reason string
 	switch {
 	case q.kind == "port" || q.kind == "portrange":
@@ -171,7 +171,7 @@ func (p *parser) parseValue(q qualifiers) (*node, error) {
 		if a, err := netip.ParseAddr(t.text); err == nil && a.Zone() == "" {
 			n.operand.addr = a.Unmap()
 			n.operand.bits = a.Unmap().BitLen()
-		} else if t.kind == tokWord && (protoWords[t.text] || kindWords[t.text] || plainWords[t.text]) {
+		} else if t.kind == tokWord && (protoWords[t.text] || kindWords[t.text] || standaloneWords[t.text]) {
 			reason = fmt.Sprintf("%q stands where an address should", t.text)
 		} else {
 			reason = fmt.Sprintf("%q is no address; names are not looked up", t.text)
@@ -212,11 +212,11 @@ func (v *value) parsePorts(isRange bool) string {
 	return ""
 }
 
-func (v *value) parseProtocol(of string) string {
+func (v *value) parseProtocol(outerProto string) string {
 	table := ipProtocols
 	limit := uint64(255)
 	what := "an IP protocol"
-	if of == "ether" || of == "link" {
+	if outerProto == "ether" || outerProto == "link" {
 		table = etherTypes
 		limit = 0xffff
 		what = "an Ethernet type"
