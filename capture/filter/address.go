@@ -34,7 +34,8 @@ func (b *builder) matchMAC(n *node) (*cond, error) {
 	return byDirection(n.quals.dir, matchAt(6), matchAt(0)), nil
 }
 
-// matchHost tests addresses and networks.
+// matchHost tests addresses and networks. The source and destination addresses are at offsets 12 and 16 of an IPv4
+// header, 8 and 24 of an IPv6 header, and 14 and 24 of an ARP or RARP packet.
 func (b *builder) matchHost(n *node) (*cond, error) {
 	net, q := b.layout.netOffset, n.quals
 	if n.operand.addr.Is6() {
@@ -79,7 +80,8 @@ func (b *builder) matchAddress(off int, v value) *cond {
 	return allOf(list...)
 }
 
-// matchPort tests ports of TCP, UDP and SCTP in first fragments.
+// matchPort tests ports of TCP (6), UDP (17) and SCTP (132) in first fragments. The protocol number is at offset 9 of
+// an IPv4 header, and at offset 6 of the 40-byte IPv6 header.
 func (b *builder) matchPort(n *node) (*cond, error) {
 	protos := []uint32{6, 17, 132}
 	switch n.quals.proto {

@@ -30,6 +30,7 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 		">=": bpf.JumpGreaterOrEqual,
 	}[n.op]}
 	b.slot = 0
+	// An empty op is a constant, which the jump can compare with directly.
 	if y.op == "" {
 		c.val = y.k
 		c.load, err = b.compileArith(x)
@@ -47,6 +48,7 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 }
 
 // foldConstants evaluates constant subexpressions, and appends to needs the conditions under which the loads are valid.
+// In an arith, the op "" is the constant k, and the op "[" is a load, proto[l:size].
 func (b *builder) foldConstants(a *arith, needs *[]*cond) (*arith, error) {
 	switch a.op {
 	case "", "len":
@@ -197,7 +199,7 @@ func (b *builder) reserveSlot(a *arith) (int, error) {
 
 // compileLoad returns code that loads proto[index:size] into register A.
 func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
-	// afterIPv4: the data follows a variable-length IPv4 header
+	// Find where the protocol's header starts. afterIPv4 means that it follows a variable-length IPv4 header.
 	base := b.layout.netOffset
 	afterIPv4 := false
 	switch a.proto {
@@ -209,6 +211,7 @@ func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
 	default:
 		afterIPv4 = true
 	}
+	// LoadMemShift loads the length of the IPv4 header into register X.
 	shift := bpf.LoadMemShift{Off: uint32(b.layout.netOffset)}
 	if a.l.op == "" {
 		off := uint32(base) + a.l.k

@@ -85,6 +85,7 @@ func (e *Expr) Compile(t Target) (*Program, error) {
 			return nil, err
 		}
 	}
+	// Labels 0 (accept) and 1 (reject) are predefined.
 	em := &emitter{labelSteps: []int{-1, -1}}
 	em.emit(root, 0, 1)
 	code := em.assemble(t.SnapLen)
@@ -136,7 +137,8 @@ func (b *builder) build(n *node) (*cond, error) {
 	return b.matchHost(n)
 }
 
-// matchEtherType tests which network protocol a packet carries, by Ethernet type.
+// matchEtherType tests which network protocol a packet carries, by Ethernet type. For framings without an Ethernet
+// type, it translates IPv4 (0x0800) and IPv6 (0x86dd) to the IP version, the address family or the PPP protocol.
 func (b *builder) matchEtherType(etherType uint32) *cond {
 	layout := &b.layout
 	nibble := map[uint32]uint32{0x0800: 0x40, 0x86dd: 0x60}[etherType]
@@ -149,6 +151,7 @@ func (b *builder) matchEtherType(etherType uint32) *cond {
 		}
 	case framingMPLS:
 		if nibble != 0 {
+			// The previous label must have the bottom-of-stack bit set.
 			return allOf(matchBytes(layout.netOffset-2, 1, 1, 1), matchBytes(layout.netOffset, 1, 0xf0, nibble))
 		}
 	case framingIP4, framingIP6:
@@ -161,6 +164,7 @@ func (b *builder) matchEtherType(etherType uint32) *cond {
 			return anyOf(matchBytes(0, 4, 0xffffffff, 2), matchBytes(0, 4, 0xffffffff, 2<<24))
 		case 0x86dd:
 			var list []*cond
+			// These are the values of AF_INET6 on different operating systems. AF_INET is 2 on all of them.
 			for _, family := range []uint32{10, 24, 28, 30} {
 				list = append(list, matchBytes(0, 4, 0xffffffff, family), matchBytes(0, 4, 0xffffffff, family<<24))
 			}
@@ -179,11 +183,12 @@ const (
 	typeMPLS, typePPPoED, typePPPoES   = 0x8847, 0x8863, 0x8864
 )
 
-// matchIPv4Proto and matchIPv6Proto test the protocol in the IP header.
+// matchIPv4Proto tests the protocol in the IPv4 header.
 func (b *builder) matchIPv4Proto(proto uint32) *cond {
 	return allOf(b.matchEtherType(typeIP), matchBytes(b.layout.netOffset+9, 1, 0xff, proto))
 }
 
+// matchIPv6Proto tests the next header, either directly or after a fragment header (44).
 func (b *builder) matchIPv6Proto(proto uint32) *cond {
 	n := b.layout.netOffset
 	return allOf(b.matchEtherType(typeIP6), anyOf(matchBytes(n+6, 1, 0xff, proto),
@@ -231,7 +236,7 @@ func (b *builder) buildKeyword(n *node) (*cond, error) {
 		if !b.target.Metadata {
 			return nil, b.fail(n, "a file does not tell %s packets from others", n.word)
 		}
-		// PACKET_OUTGOING
+		// 4 is the kernel's PACKET_OUTGOING.
 		c := &cond{load: []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtType}}, jump: bpf.JumpEqual, val: 4}
 		if n.word == "inbound" {
 			c = not(c)
@@ -244,7 +249,7 @@ func (b *builder) buildKeyword(n *node) (*cond, error) {
 	case "mpls":
 		return b.matchMPLS(n)
 	}
-	// pppoed, pppoes
+	// Only pppoed and pppoes remain.
 	if layout.framing != framingEther {
 		return nil, b.fail(n, "%s has no meaning on this link type", n.word)
 	}
@@ -283,6 +288,7 @@ func (b *builder) matchVLAN(n *node) (*cond, error) {
 		}
 		return c, nil
 	}
+	// These are the Ethernet types of 802.1Q, 802.1ad and legacy QinQ tags.
 	c := anyOf(b.matchEtherType(0x8100), b.matchEtherType(0x88a8), b.matchEtherType(0x9100))
 	if n.hasOperand {
 		c = allOf(c, matchBytes(layout.netOffset, 2, 0xfff, n.operand.lo))
@@ -300,7 +306,7 @@ func (b *builder) matchMPLS(n *node) (*cond, error) {
 	case framingEther, framingPPP:
 		c = b.matchEtherType(typeMPLS)
 	case framingMPLS:
-		c = matchBytes(layout.netOffset-2, 1, 1, 0) // there is another label
+		c = matchBytes(layout.netOffset-2, 1, 1, 0) // the previous label's bottom-of-stack bit is clear, so another label follows
 	default:
 		return nil, b.fail(n, "mpls has no meaning on this link type")
 	}

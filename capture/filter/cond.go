@@ -136,6 +136,8 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 	return out
 }
 
+// appendJump appends the jump s to the reversed program. A target more than 250 instructions away gets an unconditional
+// jump in between, which keeps both skips within a byte.
 func (s step) appendJump(out []bpf.Instruction, distToEnd []int) []bpf.Instruction {
 	if s.t == s.f {
 		if d := len(out) - distToEnd[s.t]; d > 0 {

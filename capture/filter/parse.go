@@ -29,7 +29,8 @@ const (
 	nodeRelation
 )
 
-// node is one part of an expression.
+// node is one part of an expression. offset is its position in the text. l and r are the operands of and, or and not (l
+// only). A relation compares a with b by op.
 type node struct {
 	kind   nodeKind
 	offset int
@@ -44,6 +45,7 @@ type node struct {
 	a, b *arith
 }
 
+// qualifiers are the words before a value: in "tcp src port 80", proto is "tcp", dir is "src" and kind is "port".
 type qualifiers struct{ proto, dir, kind string }
 
 // value is the operand of a primitive.
@@ -57,7 +59,7 @@ type value struct {
 	mac    [6]byte
 }
 
-// arith is an arithmetic expression.
+// arith is an arithmetic expression. k is the value of a constant. A load reads size bytes at index l of proto.
 type arith struct {
 	offset int
 	op     string // "" for a constant, "len", "[" for a load, else an operator
@@ -259,6 +261,7 @@ func (p *parser) parseRelation() (*node, bool, error) {
 			return nil, false, p.fail(p.peek(), "a comparison is missing: write such as tcp[13] & 2 != 0")
 		}
 	}
+	// Input that starts with "proto[" can only be a comparison, so report its error instead of backtracking.
 	if err != nil && t.kind == tokWord && (protoWords[t.text] || unsupportedWords[t.text] != "") &&
 		start+1 < len(p.toks) && p.toks[start+1].text == "[" {
 		return nil, false, err

@@ -183,6 +183,8 @@ func (p *parser) parseValue(q qualifiers) (*node, error) {
 	return n, nil
 }
 
+// parsePorts sets v.lo and v.hi from a port or a range. Like the other operand parsers, it returns the reason for a
+// failure, or "" on success.
 func (v *value) parsePorts(isRange bool) string {
 	lo := v.text
 	hi := v.text

@@ -53,7 +53,7 @@ func (p *Program) Match(b []byte, wireLen int) bool {
 			if in.Op >= opLdIndW {
 				off += uint64(x)
 			}
-			size := uint64(4) >> ((in.Op & 0x18) >> 3) // W 0, H 8, B 16
+			size := uint64(4) >> ((in.Op & 0x18) >> 3) // the size bits are 0 for a word, 8 for a half word and 16 for a byte
 			if off+size > uint64(len(b)) || in.K >= extensionOffset {
 				return false
 			}
@@ -93,6 +93,8 @@ func (p *Program) Match(b []byte, wireLen int) bool {
 		case opJa:
 			pc += int(in.K)
 		default:
+			// This is a conditional jump (class 5 in the low three bits) or an ALU operation. Bit 0x08 selects X
+			// instead of K as the operand.
 			other := in.K
 			if in.Op&0x08 != 0 {
 				other = x
