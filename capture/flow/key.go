@@ -32,7 +32,7 @@ func (k *Key) set(p *packet.Packet) (swapped, ok bool) {
 	switch p.Kind {
 	case packet.KindTCP, packet.KindUDP:
 	case packet.KindICMP, packet.KindICMPv6:
-		if q, quoted := quotedPorts(p); quoted {
+		if q, quoted := reversedQuotedTuple(p); quoted {
 			src = q.src
 			dst = q.dst
 			sport = q.sport
@@ -158,8 +158,8 @@ type quotedTuple struct {
 	proto        packet.Proto
 }
 
-// quotedPorts reads the packet that an ICMP destination-unreachable message quotes (RFC 792: header and 8 bytes).
-func quotedPorts(p *packet.Packet) (q quotedTuple, ok bool) {
+// reversedQuotedTuple reads the packet that an ICMP destination-unreachable message quotes (RFC 792: header and 8 bytes).
+func reversedQuotedTuple(p *packet.Packet) (q quotedTuple, ok bool) {
 	if p.Kind != packet.KindICMP || p.ICMP.Type != 3 {
 		return q, false
 	}
@@ -185,7 +185,7 @@ func quotedPorts(p *packet.Packet) (q quotedTuple, ok bool) {
 
 // Quoted returns the addresses of the packet that an ICMP error quotes, which decide its flow.
 func Quoted(p *packet.Packet) (src, dst netip.Addr, ok bool) {
-	if _, ok = quotedPorts(p); !ok {
+	if _, ok = reversedQuotedTuple(p); !ok {
 		return src, dst, false
 	}
 	return netip.AddrFrom4([4]byte(p.Payload[12:16])), netip.AddrFrom4([4]byte(p.Payload[16:20])), true

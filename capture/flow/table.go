@@ -65,7 +65,7 @@ type timeoutList struct {
 const (
 	numGroups     = 4 // TCP, UDP, ICMP, other
 	numStates     = 3
-	lists         = numGroups * numStates
+	numLists      = numGroups * numStates
 	bucketsMin    = 1024
 	sweepInterval = 100 * time.Millisecond // packet time between checks for expired flows
 )
@@ -76,7 +76,7 @@ type Table struct {
 	buckets   []*Flow
 	mask      uint64
 	seed      uint64
-	lists     [lists]timeoutList
+	lists     [numLists]timeoutList
 	count     int
 	spilled   int // flows that are hashed with their tags
 	free      *Flow
