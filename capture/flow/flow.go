@@ -79,7 +79,8 @@ type Flow struct {
 	ID   uint64 // unique within a run
 	Key  Key
 	Kind packet.Kind // transport
-	// Client sent the first packet (for TCP: the SYN, or was taken for the client when the SYN was not seen).
+	// Client is the side that sent the first packet. For TCP, it is the sender of the SYN, or the presumed client if
+	// the SYN was not seen.
 	Client, Server netip.AddrPort
 	Proto          packet.Proto
 	VLAN           [3]uint16
@@ -139,7 +140,7 @@ type links struct {
 	list           uint8
 	clientIsB      bool   // the client is endpoint b of the key
 	hash           uint64 // selects the bucket
-	spilled        bool   // hashed with its VLAN tags; see siblingsMax
+	spilled        bool   // hashed with its VLAN tags, because too many flows differ only in their tags; see siblingsMax
 	asymmetricVLAN bool   // one direction has different VLAN tags from the key
 	otherVLANFromB bool   // that direction is the one from endpoint b
 	otherVLAN      uint64 // that direction's tags

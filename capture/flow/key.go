@@ -79,7 +79,7 @@ func addressWords(a netip.Addr) address {
 // hostile, to prevent hash flooding.
 func (k *Key) Hash(seed uint64) uint64 { return k.hash(seed, k.vlan) }
 
-// hash is Hash of the key with other VLAN tags.
+// hash is like Hash, but uses vlan in place of the key's own VLAN tags.
 func (k *Key) hash(seed, vlan uint64) uint64 {
 	h := mix(k.a.hi^seed, k.a.lo^0xa0761d6478bd642f)
 	h = mix(h^k.b.hi, k.b.lo^0xe7037ed1a0b428db)
@@ -102,6 +102,10 @@ func icmpPorts(p *packet.Packet) (sport, dport uint16) {
 }
 
 // icmpCounterpart returns the reply type for an ICMP request, or the request type for a reply.
+//
+// The ICMPv4 pairs are echo (8, 0), router discovery (10, 9), timestamp (13, 14), information (15, 16) and address mask
+// (17, 18). The ICMPv6 pairs are echo (128, 129), multicast listener (130, 131), router discovery (133, 134), neighbor
+// discovery (135, 136), node information (139, 140) and home agent discovery (144, 145).
 func icmpCounterpart(p *packet.Packet) (uint8, bool) {
 	t := p.ICMP.Type
 	if p.Kind == packet.KindICMP {
@@ -158,7 +162,8 @@ type quotedTuple struct {
 	proto        packet.Proto
 }
 
-// reversedQuotedTuple reads the packet that an ICMP destination-unreachable message quotes (RFC 792: header and 8 bytes).
+// reversedQuotedTuple returns the addresses, ports and protocol of the packet that an ICMP destination-unreachable
+// message quotes (RFC 792: header and 8 bytes), with source and destination exchanged.
 func reversedQuotedTuple(p *packet.Packet) (q quotedTuple, ok bool) {
 	if p.Kind != packet.KindICMP || p.ICMP.Type != 3 {
 		return q, false

@@ -180,6 +180,7 @@ func isICMPError(p *packet.Packet) bool {
 		return false
 	}
 	switch p.ICMP.Type {
+	// These are destination unreachable, source quench, redirect, time exceeded and parameter problem.
 	case 3, 4, 5, 11, 12:
 		return true
 	}
@@ -221,6 +222,7 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	src := netip.AddrPortFrom(p.Src, p.SrcPort)
 	dst := netip.AddrPortFrom(p.Dst, p.DstPort)
 	f.Client, f.Server = src, dst
+	// group selects the timeout lists: 0 for TCP, 1 for UDP, 2 for ICMP and 3 for other protocols.
 	group := 3
 	switch p.Kind {
 	case packet.KindTCP:

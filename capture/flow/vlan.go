@@ -15,10 +15,13 @@ const (
 // their tags; otherwise a sender could make a chain arbitrarily long.
 const siblingsMax = 8
 
-// find returns the flow for a packet's key. If there is none, hash and spilled give the place for a new flow. join
-// allows a first reply with different VLAN tags to join an existing flow.
+// find returns the flow for a packet's key. If there is none, hash is the hash for a new flow, and spilled reports
+// whether that hash includes the VLAN tags. join allows a first reply with different VLAN tags to join an existing
+// flow.
 func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spilled bool) {
 	hash = key.hash(t.seed, 0)
+	// Among the flows that differ from key only in their tags, answered has already accepted these tags for this
+	// direction, and unanswered could still accept them.
 	var answered, unanswered *Flow
 	siblings := 0
 	for f = t.buckets[hash&t.mask]; f != nil; f = f.link.chain {
