@@ -89,16 +89,16 @@ func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
 		}
 		return logs.GB18030
 	}
-	known := r.memory.anyGBK.Load()
+	anyGBK := r.memory.anyGBK.Load()
 	switch classifyUTF8(raw, asciiLen) {
 	case unlikely:
 		return logs.GB18030
 	case ambiguous:
-		if known && r.memory.isGBK(r.stream()) {
+		if anyGBK && r.memory.isGBK(r.stream()) {
 			return logs.GB18030
 		}
 	case likely, wide:
-		if known {
+		if anyGBK {
 			r.memory.setGBK(r.stream(), false)
 		}
 	}

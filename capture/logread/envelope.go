@@ -25,29 +25,29 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 		return line
 	}
 	b := r.withHeader[:0]
-	for _, name := range []event.Name{event.HostName, event.HostHostname, event.HostIP} {
-		if f := r.envelope.Find(name); f != nil {
+	for _, programEnd := range []event.Name{event.HostName, event.HostHostname, event.HostIP} {
+		if f := r.envelope.Find(programEnd); f != nil {
 			b = r.envelope.AppendValue(b, f)
 			break
 		}
 	}
-	host := len(b)
+	hostEnd := len(b)
 	b = append(append(b, ' '), program...)
-	name, pid := len(b), len(b)
+	name, pidEnd := len(b), len(b)
 	if f := r.envelope.Find(event.ProcessPid); f != nil {
 		b = r.envelope.AppendValue(append(b, '['), f)
-		pid = len(b)
+		pidEnd = len(b)
 		b = append(b, ']')
 	}
 	b = append(b, ": "...)
-	message := len(b)
+	messageStart := len(b)
 	b = append(b, bytes.TrimPrefix(line, []byte(" "))...)
-	*h = logs.Header{Priority: -1, Line: b, Body: b[host+1:], Program: b[host+1 : name], Message: b[message:]}
-	if host > 0 {
-		h.Host = b[:host]
+	*h = logs.Header{Priority: -1, Line: b, Body: b[hostEnd+1:], Program: b[hostEnd+1 : name], Message: b[messageStart:]}
+	if hostEnd > 0 {
+		h.Host = b[:hostEnd]
 	}
-	if pid > name {
-		h.PID = b[name+1 : pid]
+	if pidEnd > name {
+		h.PID = b[name+1 : pidEnd]
 	}
 	r.withHeader = b
 	return b
@@ -56,30 +56,30 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 // addEnvelope merges the envelope into e. Envelope fields override those parsed by a pack, except for the host in the
 // line's header and a time with a zone.
 func (r *Reader) addEnvelope(e *event.Event) {
-	o, h := &r.envelope, &r.header
-	if len(o.Fields()) == 0 && o.Time == 0 {
+	envelope, h := &r.envelope, &r.header
+	if len(envelope.Fields()) == 0 && envelope.Time == 0 {
 		return
 	}
-	agent := r.from.Kind == kindAgent
-	if name := rawField(o, event.HostHostname); o.Find(event.HostName) == nil {
-		o.Bytes(event.HostName, name)
+	isAgent := r.from.Kind == kindAgent
+	if name := rawField(envelope, event.HostHostname); envelope.Find(event.HostName) == nil {
+		envelope.Bytes(event.HostName, name)
 	}
 	lineNamesHost := r.isWindowsEvent || h.Priority >= 0 || h.Program != nil
-	if !agent &&
+	if !isAgent &&
 		(lineNamesHost && e.Find(event.HostName) != nil ||
-			bytes.Equal(rawField(e, event.ObserverHostname), rawField(o, event.HostName))) {
-		o.Remove(event.HostName)
+			bytes.Equal(rawField(e, event.ObserverHostname), rawField(envelope, event.HostName))) {
+		envelope.Remove(event.HostName)
 	}
-	overlay(e, o, 0, 0)
-	isReadTime := agent && o.Find(event.LogSyslogPriority) == nil && !r.dated
+	overlay(e, envelope, 0, 0)
+	isReadTime := isAgent && envelope.Find(event.LogSyslogPriority) == nil && !r.dated
 	switch {
-	case o.Time == 0 || o.Time == e.Time:
+	case envelope.Time == 0 || envelope.Time == e.Time:
 	case e.Time != 0 && (r.assumedZone == nil || r.from.Zone != nil || isReadTime):
 		if e.Find(event.EventCreated) == nil {
-			e.At(event.EventCreated, time.Unix(0, o.Time))
+			e.At(event.EventCreated, time.Unix(0, envelope.Time))
 		}
 	default:
-		e.Time = o.Time
+		e.Time = envelope.Time
 		r.assumedZone = r.envelopeZone
 	}
 }

@@ -23,12 +23,12 @@ type layoutEntry struct {
 func (m *Memory) layout(s stream, now time.Time) *layout {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	d := m.layouts[s]
-	if d == nil {
+	entry := m.layouts[s]
+	if entry == nil {
 		return nil
 	}
-	d.lastUsed.Store(now.Unix())
-	return d.layout
+	entry.lastUsed.Store(now.Unix())
+	return entry.layout
 }
 
 // setLayout stores a stream's layout. If the table is full it evicts the least recently used stream, because IIS starts
@@ -43,9 +43,9 @@ func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 	if before == nil && len(m.layouts) >= layoutsMax {
 		var oldest stream
 		var oldestEntry *layoutEntry
-		for other, d := range m.layouts {
-			if oldestEntry == nil || d.lastUsed.Load() < oldestEntry.lastUsed.Load() {
-				oldest, oldestEntry = other, d
+		for other, entry := range m.layouts {
+			if oldestEntry == nil || entry.lastUsed.Load() < oldestEntry.lastUsed.Load() {
+				oldest, oldestEntry = other, entry
 			}
 		}
 		delete(m.layouts, oldest)
@@ -78,18 +78,18 @@ func (m *Memory) LayoutChanges() uint64 { return m.changes.Load() }
 func (m *Memory) Layouts() ([]byte, error) {
 	m.mu.RLock()
 	all := make([]savedLayout, 0, len(m.layouts))
-	for s, d := range m.layouts {
+	for s, entry := range m.layouts {
 		all = append(all, savedLayout{
 			Input:    s.input,
 			Sender:   []byte(s.sender),
 			Part:     []byte(s.part),
-			Used:     d.lastUsed.Load(),
-			Software: d.software,
-			Day:      d.day,
-			Local:    d.local,
-			Commas:   d.commas,
-			Fields:   strings.Join(d.names, " "),
-			Kind:     d.kind,
+			Used:     entry.lastUsed.Load(),
+			Software: entry.software,
+			Day:      entry.day,
+			Local:    entry.local,
+			Commas:   entry.commas,
+			Fields:   strings.Join(entry.names, " "),
+			Kind:     entry.kind,
 		})
 	}
 	m.mu.RUnlock()

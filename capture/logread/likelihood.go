@@ -16,7 +16,7 @@ const (
 
 // classifyUTF8 rates valid UTF-8 whose first asciiLen bytes are ASCII.
 func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
-	odd, sure := false, false
+	anyUnlikely, anyLikely := false, false
 	for i := asciiLen; i < len(b); {
 		if b[i] < utf8.RuneSelf {
 			i++
@@ -27,16 +27,16 @@ func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 			if b[i] >= 0xe0 {
 				return wide
 			}
-			sure = sure || b[i+1] < 0xa1 // no character of GB 2312
+			anyLikely = anyLikely || b[i+1] < 0xa1 // no character of GB 2312
 		}
 		v := classifyWord(b[from:i], from > 0 && isASCIILetter(b[from-1]) || i < len(b) && isASCIILetter(b[i]))
-		odd = odd || v == unlikely
-		sure = sure || v == likely
+		anyUnlikely = anyUnlikely || v == unlikely
+		anyLikely = anyLikely || v == likely
 	}
 	switch {
-	case sure:
+	case anyLikely:
 		return likely
-	case odd:
+	case anyUnlikely:
 		return unlikely
 	}
 	return ambiguous

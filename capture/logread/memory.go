@@ -55,11 +55,11 @@ type Memory struct {
 
 	previous previousLines
 
-	joinMu     sync.Mutex
-	pending    map[stream]*list.Element // of *pending
-	order      list.List                // the oldest first
-	bytes      int
-	maxPending int // limit on len(pending); 0 means pendingMax
+	joinMu       sync.Mutex
+	pending      map[stream]*list.Element // of *pending
+	order        list.List                // the oldest first
+	pendingBytes int
+	maxPending   int // limit on len(pending); 0 means pendingMax
 }
 
 // putBounded adds to a map, first evicting an arbitrary entry if it has limit entries.
@@ -114,7 +114,7 @@ type pending struct {
 // is reached. The caller must hold joinMu.
 func (r *Reader) reservePending(key stream, size int) *pending {
 	m := r.memory
-	if m.bytes+size > maxPendingBytes || m.pending[key] == nil && len(m.pending) >= cmp.Or(m.maxPending, pendingMax) {
+	if m.pendingBytes+size > maxPendingBytes || m.pending[key] == nil && len(m.pending) >= cmp.Or(m.maxPending, pendingMax) {
 		m.unjoined.Add(1)
 		return nil
 	}
@@ -126,7 +126,7 @@ func (r *Reader) reservePending(key stream, size int) *pending {
 		m.waiting.Add(1)
 	}
 	p := m.find(key)
-	p.size, m.bytes = p.size+size, m.bytes+size
+	p.size, m.pendingBytes = p.size+size, m.pendingBytes+size
 	return p
 }
 
@@ -141,7 +141,7 @@ func (m *Memory) find(key stream) *pending {
 func (m *Memory) remove(p *pending) {
 	m.order.Remove(m.pending[p.key])
 	delete(m.pending, p.key)
-	m.bytes -= p.size
+	m.pendingBytes -= p.size
 	m.waiting.Add(-1)
 }
 
@@ -168,7 +168,7 @@ func (m *Memory) popExpired(cutoff time.Time) (all []*pending) {
 	for m.order.Len() > 0 {
 		p, _ := m.order.Front().Value.(*pending)
 		if p.since.After(cutoff) {
-			if len(m.pending) <= cmp.Or(m.maxPending, pendingMax)/2 && m.bytes <= maxPendingBytes/2 {
+			if len(m.pending) <= cmp.Or(m.maxPending, pendingMax)/2 && m.pendingBytes <= maxPendingBytes/2 {
 				break
 			}
 			m.unjoined.Add(1)
@@ -246,11 +246,11 @@ func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 	key.part += "\x00" + truncateKeyPart(r.envelope.TextOf("stream"))
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
-	p, have := m.find(key), 0
+	p, buffered := m.find(key), 0
 	if p != nil {
-		have = len(p.text)
+		buffered = len(p.text)
 	}
-	if more && have+len(part)+partBytes <= event.TextMax {
+	if more && buffered+len(part)+partBytes <= event.TextMax {
 		size := len(part)
 		if p == nil {
 			size += sizeOf(&r.envelope)
@@ -263,7 +263,7 @@ func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 			return nil, false
 		}
 	}
-	if p == nil || have+len(part) > event.TextMax { // Flush stores the beginning
+	if p == nil || buffered+len(part) > event.TextMax { // Flush stores the beginning
 		return part, true
 	}
 	m.remove(p)

@@ -100,18 +100,18 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 		return Read
 	}
 	r.wrapped, r.envelope.Time = true, e.Time
-	line, rest := e.Raw(f), 0
+	line, envelopeStart := e.Raw(f), 0
 	if doc, at := postedDocument(e); doc != nil {
 		line = doc
-		rest = at
+		envelopeStart = at
 		r.isPosted = true
 	}
-	overlay(&r.envelope, e, rest, event.EventOriginal)
+	overlay(&r.envelope, e, envelopeStart, event.EventOriginal)
 	if from.Kind == kindHTTP && len(r.envelope.Fields()) > 0 {
 		normalizeOrigin(&r.envelope)
 	}
-	r.first = append(r.first[:0], line...) // e is about to be emptied
-	return r.unwrap(r.decode(r.undoAgentDecoding(r.first)), e)
+	r.rawLine = append(r.rawLine[:0], line...) // e is about to be emptied
+	return r.unwrap(r.decode(r.undoAgentDecoding(r.rawLine)), e)
 }
 
 // Forward fills e for a line that another node will parse. It sets the text, and the time from the header, which older
@@ -195,15 +195,15 @@ func (r *Reader) resetEvent(e *event.Event, line []byte) {
 }
 
 // applyPacks runs the mapping packs on a line whose header has been parsed.
-func (r *Reader) applyPacks(line []byte, first string, e *event.Event) Result {
+func (r *Reader) applyPacks(line []byte, preferredPack string, e *event.Event) Result {
 	if r.Explain {
 		r.trace = Trace{Line: line, Header: r.header}
 		r.packs.Listen(&r.trace.Packs)
 	}
-	fate := r.packs.Line(line, &r.header, normalize.Hints{Pack: first, Zone: r.from.Zone, Received: r.now}, e)
+	result := r.packs.Line(line, &r.header, normalize.Hints{Pack: preferredPack, Zone: r.from.Zone, Received: r.now}, e)
 	r.assumedZone = r.packs.AssumedZone()
-	r.trace.Packs.Fate = fate
-	switch fate {
+	r.trace.Packs.Fate = result
+	switch result {
 	case normalize.Read:
 		return Read
 	case normalize.Dropped:

@@ -29,26 +29,26 @@ type wrappers struct {
 	isPosted       bool           // the outermost document was posted as such, not as a line
 	isWindowsEvent bool           // the line is a Windows event in JSON
 
-	parser fastjson.Parser
-	object event.Reader
-	layer  event.Event // the members of one document
-	first  []byte
-	inner  [wrappersMax][]byte
+	parser  fastjson.Parser
+	object  event.Reader
+	layer   event.Event // the members of one document
+	rawLine []byte
+	inner   [wrappersMax][]byte
 }
 
 // postedDocument returns the document from which e was built (see logs.Settle), and the index of the first field added
 // by its transport.
-func postedDocument(e *event.Event) (doc []byte, rest int) {
+func postedDocument(e *event.Event) (doc []byte, envelopeStart int) {
 	fields, seen := e.Fields(), false
 	for i := range fields {
 		if f := &fields[i]; f.Name() == event.EventOriginal && !f.InList() {
 			if text := e.Raw(f); seen && isJSON(text) {
-				doc, rest = text, i+1
+				doc, envelopeStart = text, i+1
 			}
 			seen = true
 		}
 	}
-	return doc, rest
+	return doc, envelopeStart
 }
 
 func isJSON(line []byte) bool { return len(line) > 1 && line[0] == '{' }
@@ -261,19 +261,19 @@ func (r *Reader) hasRecordFields(v *fastjson.Value, e *event.Event) bool {
 }
 
 // applyPacksToDocument runs the mapping packs on a document, which has no header.
-func (r *Reader) applyPacksToDocument(doc []byte, first string, e *event.Event) Result {
+func (r *Reader) applyPacksToDocument(doc []byte, preferredPack string, e *event.Event) Result {
 	r.resetEvent(e, doc)
 	r.header = logs.Header{Priority: -1, Line: doc, Body: doc, Message: doc}
-	return r.applyPacks(doc, first, e)
+	return r.applyPacks(doc, preferredPack, e)
 }
 
 // parseRecord parses a document that is not a wrapper. Its members are in r.layer.
 func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
-	first, l := r.from.Pack, &r.layer
-	if r.isWindowsEvent && first == "" {
-		first = "windows"
+	preferredPack, l := r.from.Pack, &r.layer
+	if r.isWindowsEvent && preferredPack == "" {
+		preferredPack = "windows"
 	}
-	result := r.applyPacksToDocument(doc, first, e)
+	result := r.applyPacksToDocument(doc, preferredPack, e)
 	// these are not stored as fields
 	for _, name := range []string{"@timestamp", "event.dataset", "event.sequence", "event.severity", "event.ingested"} {
 		removeField(e, name)
