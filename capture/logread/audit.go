@@ -91,6 +91,7 @@ func (p *pending) parseArguments(line []byte) {
 			value = bytes.Trim(value, `"`)
 		}
 		switch n := len(p.args); {
+		// This is a further piece of the previous argument.
 		case n > 0 && bytes.HasSuffix(name, []byte("]")) && !bytes.HasSuffix(name, []byte("[0]")):
 			if len(p.args[n-1]) <= event.TextMax {
 				p.args[n-1] += string(value)

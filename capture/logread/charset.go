@@ -43,7 +43,8 @@ func asciiPrefixLen(b []byte) int {
 	return n
 }
 
-// decode returns a line as UTF-8, and adds the fields needed to recover the original bytes to the envelope.
+// decode returns a line as UTF-8, and adds the fields needed to recover the original bytes to the envelope, the
+// metadata that accompanies the line.
 func (r *Reader) decode(raw []byte) []byte {
 	asciiLen := asciiPrefixLen(raw)
 	if asciiLen == len(raw) {
@@ -111,6 +112,8 @@ func isTruncatedUTF8(b []byte) bool {
 	for n := 1; n < utf8.UTFMax && n < len(b); n++ {
 		if before := b[:len(b)-n]; !utf8.FullRune(b[len(before):]) && utf8.Valid(before) {
 			last, _ := utf8.DecodeLastRune(before)
+			// Require at least four continuation bytes, as in two Chinese characters, and a last whole character that
+			// is plausible in Chinese text.
 			return len(before)-utf8.RuneCount(before) >= 4 && (last < utf8.RuneSelf || last >= 0x2000)
 		}
 	}

@@ -14,13 +14,14 @@ import (
 // read.
 const kindAgent = "agent"
 
-// prependEnvelopeHeader gives a bare message a syslog-style header built from its envelope, and returns the line to
-// parse.
+// prependEnvelopeHeader gives a bare message a syslog-style header, "host program[pid]: ", and returns the line to
+// parse. The values come from the envelope, the metadata that a wrapper or transport supplied with the line.
 func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 	h, program := &r.header, rawField(&r.envelope, event.LogSyslogAppname)
 	if program == nil {
 		program = rawField(&r.envelope, event.ProcessName)
 	}
+	// Keep the line if the envelope names no program, or if the line has its own header.
 	if program == nil || h.Priority >= 0 || h.Program != nil && (h.Host != nil || bytes.Equal(h.Program, program)) {
 		return line
 	}
@@ -74,6 +75,8 @@ func (r *Reader) addEnvelope(e *event.Event) {
 	isReadTime := isAgent && envelope.Find(event.LogSyslogPriority) == nil && !r.dated
 	switch {
 	case envelope.Time == 0 || envelope.Time == e.Time:
+	// The line's own time wins if its zone is stated or configured, or if the envelope only says when the line was
+	// read.
 	case e.Time != 0 && (r.assumedZone == nil || r.from.Zone != nil || isReadTime):
 		if e.Find(event.EventCreated) == nil {
 			e.At(event.EventCreated, time.Unix(0, envelope.Time))
@@ -173,6 +176,7 @@ func copyList(dst *event.Event, name event.Name, src *event.Event, items []event
 			addresses = append(addresses, src.Address(f))
 		}
 	}
+	// The list keeps its type only if all items have that type.
 	switch len(items) {
 	case len(numbers):
 		dst.Ints(name, numbers)

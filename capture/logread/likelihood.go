@@ -27,7 +27,7 @@ func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 			if b[i] >= 0xe0 {
 				return wide
 			}
-			anyLikely = anyLikely || b[i+1] < 0xa1 // no character of GB 2312
+			anyLikely = anyLikely || b[i+1] < 0xa1 // no GB 2312 character has such a second byte
 		}
 		v := classifyWord(b[from:i], from > 0 && isASCIILetter(b[from-1]) || i < len(b) && isASCIILetter(b[i]))
 		anyUnlikely = anyUnlikely || v == unlikely
@@ -62,6 +62,7 @@ func classifyWord(word []byte, attached bool) utf8Likelihood {
 		kind, n = s, n+1
 	}
 	switch {
+	// The scripts after latin are the other alphabets.
 	case kind == latin && attached, kind > latin && n >= long:
 		return likely
 	case kind == latin && n > 1, kind == symbol && n > 1 && !attached, kind == armenian && n < 3:

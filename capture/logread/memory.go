@@ -11,8 +11,8 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Limits of a Memory. At the first two, an entry is evicted for the new one; at the others, records and partial lines
-// are left unjoined.
+// Limits of a Memory. At gbkMax and layoutsMax, an entry is evicted for the new one. At the other two, audit records
+// and partial lines are left unjoined.
 const (
 	gbkMax          = 16384
 	layoutsMax      = 4096
@@ -250,6 +250,7 @@ func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 	if p != nil {
 		buffered = len(p.text)
 	}
+	// Hold this part only if the next one will fit too.
 	if more && buffered+len(part)+partBytes <= event.TextMax {
 		size := len(part)
 		if p == nil {
@@ -263,7 +264,7 @@ func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 			return nil, false
 		}
 	}
-	if p == nil || buffered+len(part) > event.TextMax { // Flush stores the beginning
+	if p == nil || buffered+len(part) > event.TextMax { // Return this part alone. Flush emits any earlier parts.
 		return part, true
 	}
 	m.remove(p)

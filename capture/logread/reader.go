@@ -194,7 +194,8 @@ func (r *Reader) resetEvent(e *event.Event, line []byte) {
 	e.Bytes(event.EventOriginal, line)
 }
 
-// applyPacks runs the mapping packs on a line whose header has been parsed.
+// applyPacks runs the mapping packs, which map a product's log format to event fields, on a line whose header has been
+// parsed.
 func (r *Reader) applyPacks(line []byte, preferredPack string, e *event.Event) Result {
 	if r.Explain {
 		r.trace = Trace{Line: line, Header: r.header}
@@ -232,6 +233,7 @@ func (r *Reader) expandRepeated(line []byte) ([]byte, uint64) {
 	at := len(line) - len(message)
 	r.withoutRepeat = append(append(r.withoutRepeat[:0], line[:at]...), text...)
 	h := &r.header
+	// Point the header's slices at the new line. The difference in capacity gives each one's offset in the old line.
 	for _, part := range []*[]byte{&h.Host, &h.Program, &h.PID, &h.MsgID, &h.Data} {
 		if from := cap(line) - cap(*part); *part != nil && from >= 0 && from+len(*part) <= at {
 			*part = r.withoutRepeat[from : from+len(*part)]

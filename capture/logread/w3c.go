@@ -79,6 +79,8 @@ func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 			return Dropped, len(text) == len(h.Line) && h.Priority < 0
 		}
 	}
+	// Skip the line if no layout is known, if it is syslog that does not begin like a row, or if the sender is
+	// configured for another mapping pack.
 	if !r.memory.anyLayout.Load() || h.Priority >= 0 && !startsWithDigit(h.Message) && !startsWithDigit(h.Line) ||
 		r.from.Pack != "" && r.from.Pack != kindIIS {
 		return 0, false
@@ -146,7 +148,8 @@ func (l *layout) setColumns(fields string) {
 	has := func(name string) bool { return slices.Contains(names, name) }
 	switch {
 	case has("src-ip") && has("tcpflags"):
-		// a file that is resumed repeats #Fields alone
+		// The firewall logs local time. A resumed file repeats only #Fields, so assume local time if no other directive
+		// was seen.
 		l.kind = kindFirewall
 		l.local = l.local || l.software == ""
 	case has("x-session"): // the FTP server of IIS
@@ -186,6 +189,8 @@ func (r *Reader) matchLayout(l *layout, line []byte) bool {
 	return true
 }
 
+// splitColumns appends the columns of line to values. If quotes is set, a column that begins with a quote may contain
+// the separator.
 func splitColumns(values [][]byte, line []byte, separator byte, quotes bool) [][]byte {
 	for len(values) <= columnsMax {
 		end := 0

@@ -13,8 +13,8 @@ import (
 	"fengsui/capture/windows"
 )
 
-// wrappersMax is the maximum number of wrappers removed from one line. Loki around Fluent Bit around Docker around the
-// journal makes three.
+// wrappersMax is the maximum number of wrappers removed from one line. A wrapper is the record in which a shipper or
+// container runtime encloses a line. Loki around Fluent Bit around Docker around the journal makes three.
 const wrappersMax = 4
 
 // dockerPartBytes is the size at which Docker cuts a line, less a character that did not fit.
@@ -36,8 +36,8 @@ type wrappers struct {
 	inner   [wrappersMax][]byte
 }
 
-// postedDocument returns the document from which e was built (see logs.Settle), and the index of the first field added
-// by its transport.
+// postedDocument returns the document from which e was built, which logs.Settle stores as a second event.original. It
+// also returns the index of the first field added by the transport.
 func postedDocument(e *event.Event) (doc []byte, envelopeStart int) {
 	fields, seen := e.Fields(), false
 	for i := range fields {
@@ -95,6 +95,7 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 	if n < 0 || len(line) < n+9 {
 		return nil, false, false
 	}
+	// After the time come a six-letter stream name and a one-letter tag.
 	name := line[n+1 : n+7]
 	tag := line[n+8]
 	text = line[n+9:]
@@ -155,6 +156,7 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	}
 	normalizeEnvelope(l)
 	r.mergeIntoEnvelope(v)
+	// Docker marks a partial line by a full-sized part without a newline, and Fluent Bit and Fluentd by the tag P.
 	more = name == "log" && v.Exists("stream") && len(line) >= dockerPartBytes && line[len(line)-1] != '\n' ||
 		string(v.GetStringBytes("logtag")) == "P" || string(v.GetStringBytes("_p")) == "P"
 	return line, more, true
@@ -225,6 +227,8 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	if h.Priority >= 0 || !h.Time.IsZero() && h.Host != nil && h.Program != nil {
 		return true
 	}
+	// If a mapping pack recognizes the whole document, it is a record. If one recognizes the inner line, it is a
+	// wrapper.
 	r.applyPacksToDocument(doc, r.from.Pack, e)
 	if r.packs.Known() && r.packs.Structured() {
 		return false
