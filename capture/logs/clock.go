@@ -34,10 +34,10 @@ type offsetTracker struct {
 // Dated records the timestamp of a line that arrived at now. assumed is the zone assumed for it, or nil if it had its
 // own.
 func (s *Sender) Dated(at, now time.Time, assumed *time.Location) {
-	c, off := &s.clock, at.Sub(now)
+	c, skew := &s.clock, at.Sub(now)
 	hours := 0
-	if off.Abs() > time.Hour-offsetTolerance && off.Abs() < 23*time.Hour {
-		if rounded := off.Round(time.Hour); (off - rounded).Abs() <= offsetTolerance {
+	if skew.Abs() > time.Hour-offsetTolerance && skew.Abs() < 23*time.Hour {
+		if rounded := skew.Round(time.Hour); (skew - rounded).Abs() <= offsetTolerance {
 			hours = int(rounded / time.Hour)
 		}
 	}

@@ -6,11 +6,11 @@ import "time"
 // 07/Dec/2026:16:59:13 and 07-Dec-2026 16:59:13 as servers write them, and the compact forms 20261207165913,
 // 20261207:165913 and 20261207 16:59:13.
 func (s *timeScanner) otherNumericTime(d *date) bool {
-	run := 0
-	for s.at+run < len(s.b) && s.b[s.at+run] >= '0' && s.b[s.at+run] <= '9' {
-		run++
+	digits := 0
+	for s.at+digits < len(s.b) && s.b[s.at+digits] >= '0' && s.b[s.at+digits] <= '9' {
+		digits++
 	}
-	switch run {
+	switch digits {
 	case 1, 2:
 		d.day = s.number(2)
 		if !s.skipAny("/- ") {
@@ -31,11 +31,11 @@ func (s *timeScanner) otherNumericTime(d *date) bool {
 		if d.year < 1970 || d.year > 2262 {
 			return false
 		}
-		if run == 8 {
+		if digits == 8 {
 			return s.skipAny(" T-:") && (s.compactClock(d) || s.clock(d))
 		}
 		d.hour, d.minute, d.second = s.number(2), s.number(2), s.number(2)
-		if run == 17 {
+		if digits == 17 {
 			d.nano = s.fraction()
 		}
 		return true
@@ -49,7 +49,7 @@ func (s *timeScanner) otherNumericTime(d *date) bool {
 func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 	s.at = 0
 	a := s.number(2)
-	sep, wide := s.peek(), s.at == 2
+	sep, yearFirst := s.peek(), s.at == 2
 	hasSep := s.skipAny("-/")
 	b := s.number(2)
 	if hasSep && !s.skip(sep) {
@@ -75,7 +75,7 @@ func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 			d.day = day
 		}
 	}
-	if wide {
+	if yearFirst {
 		try(a, b, c)
 	}
 	if yearLast {

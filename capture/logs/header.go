@@ -40,25 +40,25 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 		return
 	}
 	rest = bytes.TrimLeft(rest, " ")
-	dated := h.parseDate(rest, now, zone)
-	if dated < 0 { // a counter, and perhaps the host, before the date: Cisco, Ruijie
-		for at, tries := 0, 0; tries < 2 && dated < 0; tries++ {
+	dateEnd := h.parseDate(rest, now, zone)
+	if dateEnd < 0 { // a counter, and perhaps the host, before the date: Cisco, Ruijie
+		for at, tries := 0, 0; tries < 2 && dateEnd < 0; tries++ {
 			n := bytes.Index(rest[at:min(len(rest), at+hostMax)], []byte(": "))
 			if n <= 0 || bytes.IndexByte(rest[at:at+n], ' ') >= 0 {
 				break
 			}
 			word := rest[at : at+n]
 			at += n + 2
-			dated = h.parseDate(rest[at:], now, zone)
-			if dated >= 0 {
+			dateEnd = h.parseDate(rest[at:], now, zone)
+			if dateEnd >= 0 {
 				if !allDigits(word) {
 					h.Host = word
 				}
-				dated += at
+				dateEnd += at
 			}
 		}
 	}
-	if dated < 0 {
+	if dateEnd < 0 {
 		h.parseInlineTime(rest, now, zone)
 		if !h.Inline && h.Priority < 0 {
 			h.parsePrefixedTime(rest, now, zone)
@@ -67,8 +67,8 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 		h.Message = h.parseProgram(rest)
 		return
 	}
-	date := rest[:dated]
-	rest = skipVerbosePriority(bytes.TrimLeft(rest[dated:], " "))
+	date := rest[:dateEnd]
+	rest = skipVerbosePriority(bytes.TrimLeft(rest[dateEnd:], " "))
 	if h.Host == nil {
 		rest = h.parseHostIfSyslog(date, rest)
 	}

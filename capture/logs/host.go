@@ -59,22 +59,22 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	if word == nil || len(rest) > 0 && rest[0] == '%' {
 		return rest
 	}
-	classic, offset := classifySyslogDate(date)
+	isClassic, hasOffset := classifySyslogDate(date)
 	var next Header
 	next.parseProgram(rest)
 	tagged := next.Program != nil && !isLevel(next.Program)
 	switch {
-	case (classic || offset) && tagged && next.PID != nil && word[0] >= 'a':
+	case (isClassic || hasOffset) && tagged && next.PID != nil && word[0] >= 'a':
 		return rest
 	case isLevel(word) || isProgramInternalName(word):
-	case classic ||
+	case isClassic ||
 		h.Priority >= 0 && !bytes.Contains(date[len(date)/2:], []byte(",")) &&
 			!bytes.HasPrefix(b[len(word):], []byte("   ")):
 		return rest
 	case bytes.HasPrefix(b[len(word):], []byte("  ")): // a column, as in SQL Server's log
 		h.Doubtful = true
 	case tagged &&
-		(offset || next.PID != nil || isSystemProgram(next.Program) || bytes.ContainsAny(word, "0123456789")) ||
+		(hasOffset || next.PID != nil || isSystemProgram(next.Program) || bytes.ContainsAny(word, "0123456789")) ||
 		isUntaggedSyslog(rest):
 		return rest
 	default:

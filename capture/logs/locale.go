@@ -31,7 +31,7 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		s.spaces()
 	}
 	s.chineseWeekday()
-	half := s.skipWord("上午", "凌晨", "早上", "下午", "晚上", "中午")
+	dayPart := s.skipWord("上午", "凌晨", "早上", "下午", "晚上", "中午")
 	s.spaces()
 	if before := s.at; !s.clock(&d) {
 		s.at = before
@@ -39,8 +39,8 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 			return time.Time{}, false, 0
 		}
 	}
-	if half >= 0 {
-		d.convertFrom12Hour(half >= 3 && (half != 5 || d.hour != 11))
+	if dayPart >= 0 {
+		d.convertFrom12Hour(dayPart >= 3 && (dayPart != 5 || d.hour != 11))
 	}
 	return s.finish(&d, now, zone)
 }
