@@ -21,6 +21,8 @@ const (
 	offsetTTL       = time.Hour // counted from the last line with the offset
 )
 
+// offsetTracker detects a constant whole-hour error in a sender's timestamps. Lines with that error raise score, and
+// all others lower it.
 type offsetTracker struct {
 	score atomic.Int32 // atomic, so that lines without an offset take no lock
 

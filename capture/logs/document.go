@@ -35,6 +35,7 @@ func Settle(e *event.Event, doc []byte) {
 		e.Time = timeOf(e)
 	}
 	switch name, line := LineOf(e); name {
+	// The line is already in place.
 	case "event.original":
 	case "":
 		e.Bytes(event.EventOriginal, doc)

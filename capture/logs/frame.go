@@ -197,7 +197,7 @@ func messageEnd(b []byte, from int) int {
 	if feed := bytes.IndexByte(b[from:], '\n'); feed >= 0 {
 		end = from + feed + 1
 		limit = end
-		if b[0] == '<' && end < len(b) && b[end] != '<' { // perhaps a stack trace
+		if b[0] == '<' && end < len(b) && b[end] != '<' { // the next line may continue this message, as in a stack trace
 			limit = len(b)
 			if next := bytes.Index(b[end:], []byte("\n<")); next >= 0 {
 				limit = end + next
@@ -210,6 +210,7 @@ func messageEnd(b []byte, from int) int {
 			return end
 		}
 		at += nul + 1
+		// A NUL ends the message only at the end of b, or before the next priority, such as <13>.
 		if at == len(b) || b[at] == '<' && (at+1 == len(b) || b[at+1] >= '0' && b[at+1] <= '9') {
 			return at
 		}

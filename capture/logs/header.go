@@ -197,7 +197,7 @@ func (h *Header) parseHost(b []byte) []byte {
 		return b
 	}
 	word := b[:n]
-	if word[n-1] == ':' { // a program, unless it is followed by Cisco's kind of program
+	if word[n-1] == ':' { // a program name, unless Cisco's %FACILITY tag follows
 		if rest := bytes.TrimLeft(b[n:], " "); len(rest) > 0 && rest[0] == '%' {
 			h.Host = word[:n-1]
 			return rest

@@ -64,9 +64,11 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	next.parseProgram(rest)
 	tagged := next.Program != nil && !isLevel(next.Program)
 	switch {
+	// The cases that return accept word as the host. All others give it back to the message below.
 	case (isClassic || hasOffset) && tagged && next.PID != nil && word[0] >= 'a':
 		return rest
 	case isLevel(word) || isProgramInternalName(word):
+	// A classic syslog date, or a priority with a date that has no comma before its fraction, marks a syslog line.
 	case isClassic ||
 		h.Priority >= 0 && !bytes.Contains(date[len(date)/2:], []byte(",")) &&
 			!bytes.HasPrefix(b[len(word):], []byte("   ")):
@@ -97,6 +99,7 @@ func classifySyslogDate(date []byte) (classic, offset bool) {
 	if n >= 10 && allDigits(date[:10]) { // Unix seconds are as unambiguous as a time with an offset
 		return false, true
 	}
+	// Accept the classic form with a localized month name.
 	const longest = len("十一月 12 10:01:02")
 	return n >= 8 && n <= longest && date[n-3] == ':' && date[n-6] == ':' && !allDigits(date[:4]) &&
 		bytes.Count(date, []byte(" ")) >= 2 && date[0] != '0' &&
@@ -132,6 +135,7 @@ func isProgramInternalName(word []byte) bool {
 		}
 	}
 	dot := bytes.LastIndexByte(word, '.')
+	// A class name looks like com.example.Main.
 	return dot > 0 && dot+2 < len(word) && word[0] >= 'a' && word[dot+1]-'A' < 26 && word[dot+2]-'a' < 26
 }
 

@@ -40,6 +40,7 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		}
 	}
 	if dayPart >= 0 {
+		// The first three words mean a.m. and the others p.m., except that 中午 (noon) with hour 11 is a.m.
 		d.convertFrom12Hour(dayPart >= 3 && (dayPart != 5 || d.hour != 11))
 	}
 	return s.finish(&d, now, zone)

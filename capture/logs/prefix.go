@@ -17,6 +17,7 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 	var level []byte
 	s := timeScanner{b: b}
 	for words := 0; ; words++ {
+		// "【"[0] is 0xe3, the first byte of CJK punctuation. Chinese characters begin with a higher byte.
 		for s.skipAny(" \t[]()<>#|:,-") || s.peek() == "【"[0] && s.skipWord("【", "】") >= 0 {
 		}
 		if s.at > 0 {

@@ -2,8 +2,8 @@ package logs
 
 import "context"
 
-// Receipts tells an input which of its lines the node has stored. A crash between a commit and the write of a position
-// would otherwise double them.
+// Receipts tells an input which of its lines the node has stored. Without it, a crash after a commit but before the
+// read position is saved would duplicate those lines.
 type Receipts interface {
 	// Next returns a point in the node's journal that is before every line given from now on; it is never 0.
 	Next() uint64

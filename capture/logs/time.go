@@ -36,6 +36,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 			if !s.otherNumericTime(&d) && !s.shortYear(&d, now) {
 				return time.Time{}, false, 0
 			}
+			// Otherwise the time begins with a four-digit year. 2262 is the last year of int64 nanoseconds.
 		} else if d.year < 1970 || d.year > 2262 || !s.numericMonthDay(&d) && (!s.skip(' ') || !s.namedMonthDay(&d)) ||
 			!s.separator() || !s.clock(&d) {
 			return time.Time{}, false, 0
