@@ -29,6 +29,7 @@ type Config struct {
 // New returns the default.
 func New() *Config { return &Config{Group: "fengsui", Start: "beginning", Login: "scram-sha-512"} }
 
+// notEmpty checks a setting. Like all such checks, it returns the problem, or "" if the value is valid.
 func notEmpty(s string) string {
 	if strings.TrimSpace(s) == "" {
 		return "is empty; give a value or remove the key"

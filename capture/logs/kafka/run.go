@@ -94,6 +94,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 			from := in.Sender(r.Topic, netip.Addr{})
 			line := r.Value
 			if len(line) > logs.FrameMax {
+				// Count the truncation in the sender's statistics.
 				from.Cut()
 				line = line[:logs.FrameMax]
 			}
