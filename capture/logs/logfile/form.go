@@ -75,15 +75,15 @@ func encodingOf(head []byte) Form {
 	if bytes.HasPrefix(head, []byte("\xff\xfe")) || bytes.HasPrefix(head, []byte("\xfe\xff")) {
 		return Form{isUTF16: true, bigEndian: head[0] == 0xfe}
 	}
-	ascii := func(low, high byte) bool {
+	isASCIIUnit := func(low, high byte) bool {
 		return high == 0 && (low >= ' ' && low < 0x7f || low == '\r' || low == '\n')
 	}
 	little, big := 0, 0
 	for b := head; len(b) >= 4; b = b[2:] {
-		if ascii(b[0], b[1]) && ascii(b[2], b[3]) {
+		if isASCIIUnit(b[0], b[1]) && isASCIIUnit(b[2], b[3]) {
 			little++
 		}
-		if ascii(b[1], b[0]) && ascii(b[3], b[2]) {
+		if isASCIIUnit(b[1], b[0]) && isASCIIUnit(b[3], b[2]) {
 			big++
 		}
 	}

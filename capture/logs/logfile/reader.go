@@ -141,7 +141,7 @@ func Unpack(r io.Reader) (io.Reader, error) {
 type unpacker struct {
 	archive  *Archive
 	src      io.Reader
-	raw      bool
+	isEVTX   bool
 	inNULRun bool
 	buf, out []byte
 	err      error
@@ -153,12 +153,12 @@ func (u *unpacker) openNext() error {
 		return err
 	}
 	text, form, err := detectForm(src)
-	u.raw = errors.Is(err, errEVTX)
-	if err != nil && !u.raw {
+	u.isEVTX = errors.Is(err, errEVTX)
+	if err != nil && !u.isEVTX {
 		return wrapMemberError(name, err)
 	}
 	u.src = text
-	if !u.raw {
+	if !u.isEVTX {
 		u.src = form.newTextReader(text)
 	}
 	return nil
@@ -172,14 +172,14 @@ func (u *unpacker) Read(p []byte) (int, error) {
 		}
 		n, err := u.src.Read(u.buf)
 		u.out = u.buf[:n]
-		if !u.raw {
+		if !u.isEVTX {
 			u.replaceNULRuns()
 		}
 		u.err = err
 		if errors.Is(err, io.EOF) {
-			raw := u.raw
+			wasEVTX := u.isEVTX
 			u.err = u.openNext()
-			if u.err == nil && !raw {
+			if u.err == nil && !wasEVTX {
 				u.out = append(u.out, '\n')
 			}
 		}

@@ -36,11 +36,11 @@ const (
 // truncated. The record is valid until the next call. If n is 0, Split needs more data. atEOF is true if no more data
 // will follow.
 func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut bool) {
-	w := s.Form.unitSize()
-	if len(data) < w && atEOF {
+	unitSize := s.Form.unitSize()
+	if len(data) < unitSize && atEOF {
 		return len(data), nil, false
 	}
-	data = data[:len(data)/w*w]
+	data = data[:len(data)/unitSize*unitSize]
 	if len(data) == 0 {
 		return 0, nil, false
 	}
@@ -52,35 +52,35 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 		return n, nil, false
 	}
 	maxLen := cmp.Or(s.Max, logs.FrameMax)
-	var complete, element bool
+	var complete, isEvent bool
 	if s.Form.xml {
 		n = s.wrapperLen(data)
 		if n > 0 {
 			return n, nil, false
 		}
-		element = s.startsWithTag(data, "<Event")
+		isEvent = s.startsWithTag(data, "<Event")
 	}
-	if element {
+	if isEvent {
 		n, complete = s.elementEnd(data)
 	} else if n, complete = s.lineEnd(data); complete && s.First != nil && !s.Form.xml {
-		n, complete = s.multilineEnd(data, n, maxLen*w, atEOF)
+		n, complete = s.multilineEnd(data, n, maxLen*unitSize, atEOF)
 	}
 	complete = complete || atEOF
-	if !complete && n <= (maxLen+len(eventEnd))*w {
+	if !complete && n <= (maxLen+len(eventEnd))*unitSize {
 		return 0, nil, false
 	}
 	record = data[:n]
-	if s.Form.isUTF16 || element {
+	if s.Form.isUTF16 || isEvent {
 		s.text = s.Form.decode(s.text[:0], record)
 		record = s.text
 	}
-	if element {
+	if isEvent {
 		s.line = appendAsOneLine(s.line[:0], record)
 		record = s.line
 	}
 	s.Skip = !complete
-	if s.Skip && element {
-		n -= len(eventEnd) * w // the data may end inside the end tag
+	if s.Skip && isEvent {
+		n -= len(eventEnd) * unitSize // the data may end inside the end tag
 	}
 	record, cut = truncateRecord(bytes.TrimRight(record, "\r\n\x00"), maxLen)
 	return n, record, cut || s.Skip
@@ -107,8 +107,8 @@ func (s *Splitter) separatorLen(data []byte) (n int) {
 	}
 	for ; n < len(data); n += s.Form.unitSize() {
 		c := s.Form.codeUnitAt(data, n)
-		if between := c == 0 || c == '\n' || c == '\r' || c == 0xfeff ||
-			s.Form.xml && (c == ' ' || c == '\t'); !between {
+		if isSeparator := c == 0 || c == '\n' || c == '\r' || c == 0xfeff ||
+			s.Form.xml && (c == ' ' || c == '\t'); !isSeparator {
 			break
 		}
 	}
@@ -125,10 +125,10 @@ func (s *Splitter) lineEnd(data []byte) (int, bool) {
 		}
 		return cmp.Or(n, len(data)), n > 0
 	}
-	for i, w := 0, f.unitSize(); i < len(data); i += w {
+	for i, unitSize := 0, f.unitSize(); i < len(data); i += unitSize {
 		if c := f.codeUnitAt(data, i); c == '\n' || c == 0 ||
-			c == '\r' && f.bareCR && (i+w == len(data) || f.codeUnitAt(data, i+w) != '\n') {
-			return i + w, true
+			c == '\r' && f.bareCR && (i+unitSize == len(data) || f.codeUnitAt(data, i+unitSize) != '\n') {
+			return i + unitSize, true
 		}
 	}
 	return len(data), false
@@ -172,9 +172,9 @@ func (s *Splitter) skipRest(data []byte, atEOF bool) int {
 
 // hasPrefix reports whether data begins with the ASCII string text, in the file's encoding.
 func (s *Splitter) hasPrefix(data []byte, text string) bool {
-	w := s.Form.unitSize()
+	unitSize := s.Form.unitSize()
 	for i := range len(text) {
-		if (i+1)*w > len(data) || s.Form.codeUnitAt(data, i*w) != rune(text[i]) {
+		if (i+1)*unitSize > len(data) || s.Form.codeUnitAt(data, i*unitSize) != rune(text[i]) {
 			return false
 		}
 	}
@@ -208,29 +208,29 @@ var rootTag = regexp.MustCompile(`^<(?:\?xml[^>]*|/?Events\b[^>]*|/?\w+)>$`)
 // wrapperLen returns the length of the XML declaration, comment or root tag at the start of data. wevtutil lets the
 // user choose the root's name.
 func (s *Splitter) wrapperLen(data []byte) int {
-	w := s.Form.unitSize()
+	unitSize := s.Form.unitSize()
 	if !s.hasPrefix(data, "<") || s.startsWithTag(data, "<Event") {
 		return 0
 	}
-	data = data[:min(len(data), tagMax*w)]
+	data = data[:min(len(data), tagMax*unitSize)]
 	if s.hasPrefix(data, "<!--") {
 		if at := s.index(data, "-->"); at >= 0 {
-			return at + 3*w
+			return at + 3*unitSize
 		}
 		return 0
 	}
 	at := s.index(data, ">")
-	if at < 0 || !rootTag.Match(s.Form.decode(nil, data[:at+w])) {
+	if at < 0 || !rootTag.Match(s.Form.decode(nil, data[:at+unitSize])) {
 		return 0
 	}
-	return at + w
+	return at + unitSize
 }
 
 // elementEnd returns the length of the Event element at the start of data, and whether it is complete. An event without
 // an end tag ends where the next one begins.
 func (s *Splitter) elementEnd(data []byte) (int, bool) {
-	w := s.Form.unitSize()
-	for at := w; ; at += w {
+	unitSize := s.Form.unitSize()
+	for at := unitSize; ; at += unitSize {
 		next := s.index(data[at:], "<")
 		if next < 0 {
 			return len(data), false
@@ -238,8 +238,8 @@ func (s *Splitter) elementEnd(data []byte) (int, bool) {
 		at += next
 		switch {
 		case s.hasPrefix(data[at:], eventEnd):
-			return at + len(eventEnd)*w, true
-		case s.startsWithTag(data[at:], "<Event") && s.hasPrefix(data[at+len("<Event ")*w:], "xmlns"):
+			return at + len(eventEnd)*unitSize, true
+		case s.startsWithTag(data[at:], "<Event") && s.hasPrefix(data[at+len("<Event ")*unitSize:], "xmlns"):
 			return at, true
 		}
 	}
