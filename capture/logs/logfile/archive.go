@@ -36,6 +36,7 @@ func Packing(head []byte) string {
 		return "bzip2"
 	case has(0, "\xfd7zXZ"):
 		return "xz"
+	// The second form is a skippable frame, with which a zstd stream may begin.
 	case has(0, "\x28\xb5\x2f\xfd"), has(1, "\x2a\x4d\x18") && head[0]&0xf0 == 0x50:
 		return "zstd"
 	case has(0, "\x04\x22\x4d\x18"), has(0, "\x02\x21\x4c\x18"):
@@ -239,6 +240,7 @@ func zipMembers(source, buffered io.Reader) (func() (string, io.Reader, error), 
 			if !f.Mode().IsRegular() || isResourceFork(f.Name) {
 				continue
 			}
+			// Bit 0 marks an encrypted member.
 			if f.Flags&1 != 0 {
 				return f.Name, nil, fmt.Errorf("%w: it is encrypted; unpack it first", ErrUnreadable)
 			}

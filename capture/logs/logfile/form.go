@@ -87,6 +87,7 @@ func encodingOf(head []byte) Form {
 			big++
 		}
 	}
+	// UTF-16 requires more than one such pair per 64 bytes.
 	if max(little, big)*64 <= len(bytes.TrimRight(head, "\x00")) {
 		return Form{}
 	}

@@ -107,6 +107,7 @@ func (r *Reader) Next() ([]byte, error) {
 		switch {
 		case len(record) > 0:
 			return record, nil
+		// Only separators or skipped data were consumed, so try again.
 		case n > 0:
 		case ended:
 			if err := r.openNext(); err != nil {

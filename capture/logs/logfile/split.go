@@ -66,6 +66,8 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 		n, complete = s.multilineEnd(data, n, maxLen*unitSize, atEOF)
 	}
 	complete = complete || atEOF
+	// Wait for more data, unless the unfinished record is already too long. In that case it is returned truncated, and
+	// Skip drops the rest.
 	if !complete && n <= (maxLen+len(eventEnd))*unitSize {
 		return 0, nil, false
 	}
@@ -154,6 +156,8 @@ func (s *Splitter) multilineEnd(data []byte, n, maxLen int, atEOF bool) (int, bo
 	return n, s.Quiet || n > maxLen
 }
 
+// skipRest returns the number of bytes to drop from the rest of a truncated record. It clears Skip when it reaches the
+// record's end.
 func (s *Splitter) skipRest(data []byte, atEOF bool) int {
 	if !s.Form.xml {
 		n, complete := s.lineEnd(data)
