@@ -96,8 +96,8 @@ type decoder struct {
 	packet    packet.Packet // reused to decode sFlow samples
 }
 
-func (d *decoder) handleDatagram(from *logs.Sender, g *logs.Datagram) error {
-	decodeErr, err := d.decode(from, g.Bytes)
+func (d *decoder) handleDatagram(from *logs.Sender, datagram *logs.Datagram) error {
+	decodeErr, err := d.decode(from, datagram.Bytes)
 	if decodeErr != nil {
 		from.Malformed("flow record", []byte(decodeErr.Error()), time.Now())
 	}
@@ -132,18 +132,18 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 		}
 	case version == 9:
 		var p netflow.NFv9Packet
-		t := d.exporterState(from.Name)
-		decodeErr = netflow.DecodeMessageVersion(r, t, &p, nil)
-		t.addFlows(version, p.SourceId, p.FlowSets, exporterClock{
+		state := d.exporterState(from.Name)
+		decodeErr = netflow.DecodeMessageVersion(r, state, &p, nil)
+		state.addFlows(version, p.SourceId, p.FlowSets, exporterClock{
 			export:    time.Unix(int64(p.UnixSeconds), 0),
 			uptime:    p.SystemUptime,
 			hasUptime: true,
 		}, add)
 	case version == 10:
 		var p netflow.IPFIXPacket
-		t := d.exporterState(from.Name)
-		decodeErr = netflow.DecodeMessageVersion(r, t, nil, &p)
-		t.addFlows(version, p.ObservationDomainId, p.FlowSets,
+		state := d.exporterState(from.Name)
+		decodeErr = netflow.DecodeMessageVersion(r, state, nil, &p)
+		state.addFlows(version, p.ObservationDomainId, p.FlowSets,
 			exporterClock{export: time.Unix(int64(p.ExportTime), 0)}, add)
 	case binary.BigEndian.Uint32(b) == 5:
 		decodeErr = d.decodeSFlow(b, add)
@@ -157,28 +157,28 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 // exporters.
 func (d *decoder) exporterState(exporter string) *exporterState {
 	now := time.Now()
-	t := d.exporters[exporter]
-	if t == nil {
-		t = &exporterState{
+	state := d.exporters[exporter]
+	if state == nil {
+		state = &exporterState{
 			NetFlowTemplateSystem: netflow.CreateTemplateSystem(),
 			decoder:               d,
 			exporter:              exporter,
 			costs:                 map[templateKey]int{},
 		}
 	}
-	t.lastSeen = now
+	state.lastSeen = now
 	if d.memory > memoryMax/2 && now.Sub(d.lastSweep) > time.Minute {
 		d.evictIdle(now)
 	}
-	return t
+	return state
 }
 
 // evictIdle removes the exporters that have stopped sending.
 func (d *decoder) evictIdle(now time.Time) {
 	d.lastSweep = now
-	for name, t := range d.exporters {
-		if now.Sub(t.lastSeen) > exporterIdleMax {
-			d.memory -= t.memory
+	for name, state := range d.exporters {
+		if now.Sub(state.lastSeen) > exporterIdleMax {
+			d.memory -= state.memory
 			delete(d.exporters, name)
 		}
 	}

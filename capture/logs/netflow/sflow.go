@@ -55,18 +55,18 @@ func (d *decoder) decodeSFlow(b []byte, add func(func(*event.Event))) error {
 	w.skip(4) // address, sub-agent ID, sequence number, uptime
 	for n := w.next(); n > 0 && !w.truncated; n-- {
 		kind := w.next()
-		s := wordReader{b: w.readBytes(w.next())}
+		sample := wordReader{b: w.readBytes(w.next())}
 		switch kind {
 		case flowSample:
-			s.skip(2)
-			rate := s.next()
-			s.skip(4)
-			d.decodeFlowSample(&s, rate, add)
+			sample.skip(2)
+			rate := sample.next()
+			sample.skip(4)
+			d.decodeFlowSample(&sample, rate, add)
 		case flowSampleExpanded:
-			s.skip(3)
-			rate := s.next()
-			s.skip(6)
-			d.decodeFlowSample(&s, rate, add)
+			sample.skip(3)
+			rate := sample.next()
+			sample.skip(6)
+			d.decodeFlowSample(&sample, rate, add)
 		}
 	}
 	if w.truncated {
@@ -75,19 +75,19 @@ func (d *decoder) decodeSFlow(b []byte, add func(func(*event.Event))) error {
 	return nil
 }
 
-func (d *decoder) decodeFlowSample(s *wordReader, rate uint32, add func(func(*event.Event))) {
-	for n := s.next(); n > 0 && !s.truncated; n-- {
-		kind := s.next()
-		r := wordReader{b: s.readBytes(s.next())}
-		if kind != rawHeader || r.next() != rawEthernet {
+func (d *decoder) decodeFlowSample(sample *wordReader, rate uint32, add func(func(*event.Event))) {
+	for n := sample.next(); n > 0 && !sample.truncated; n-- {
+		kind := sample.next()
+		record := wordReader{b: sample.readBytes(sample.next())}
+		if kind != rawHeader || record.next() != rawEthernet {
 			continue
 		}
-		length := r.next()
-		r.skip(1)
-		head := r.readBytes(r.next())
+		frameLen := record.next()
+		record.skip(1)
+		head := record.readBytes(record.next())
 		p := &d.packet
 		*p = packet.Packet{}
-		p.Decode(time.Time{}, head, int(length), packet.LinkEthernet)
+		p.Decode(time.Time{}, head, int(frameLen), packet.LinkEthernet)
 		if !p.Src.IsValid() {
 			continue
 		}
@@ -99,7 +99,7 @@ func (d *decoder) decodeFlowSample(s *wordReader, rate uint32, add func(func(*ev
 			setProtocol(e, uint8(p.Proto))
 			setSamplingRate(e, uint64(rate))
 			e.Uint(event.SourcePackets, uint64(rate))
-			e.Uint(event.SourceBytes, uint64(rate)*uint64(length))
+			e.Uint(event.SourceBytes, uint64(rate)*uint64(frameLen))
 		})
 	}
 }
