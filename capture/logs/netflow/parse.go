@@ -64,7 +64,7 @@ type exporterClock struct {
 // timeAt converts an uptime to a time. The uptime wraps after 49.7 days, so the difference is computed in 32 bits.
 func (c exporterClock) timeAt(uptime uint32) time.Time {
 	ago := time.Duration(c.uptime-uptime) * time.Millisecond
-	// the header is often a little behind its records
+	// The header's uptime is often a little behind its records, so a value up to a day ahead is not treated as a wrap.
 	if ahead := time.Duration(uptime-c.uptime) * time.Millisecond; ahead < 24*time.Hour {
 		ago = -ahead
 	}
@@ -118,6 +118,7 @@ func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, rate ui
 		case f.Type == elementDurationMicros:
 			duration = time.Duration(uint32(decodeUint(b))) * time.Microsecond
 		case f.Type >= elementStartSec && f.Type <= elementEndNano:
+			// In each pair, the even element is the start and the odd one is the end.
 			if at := decodeTimestamp(f.Type, b); f.Type%2 == 0 {
 				start = at
 			} else {
@@ -160,6 +161,7 @@ func setSamplingRate(e *event.Event, rate uint64) uint64 {
 // decodeTimestamp decodes the value of one of the elements 150 to 157.
 func decodeTimestamp(element uint16, b []byte) time.Time {
 	n := decodeUint(b)
+	// The first pair is in seconds and the second in milliseconds. The other two are NTP timestamps.
 	switch (element - elementStartSec) / 2 {
 	case 0:
 		return time.Unix(int64(uint32(n)), 0)

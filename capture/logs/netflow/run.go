@@ -145,6 +145,7 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 		decodeErr = netflow.DecodeMessageVersion(r, state, nil, &p)
 		state.addFlows(version, p.ObservationDomainId, p.FlowSets,
 			exporterClock{export: time.Unix(int64(p.ExportTime), 0)}, add)
+	// sFlow has a 32-bit version number, whereas NetFlow and IPFIX (version 10) have 16 bits.
 	case binary.BigEndian.Uint32(b) == 5:
 		decodeErr = d.decodeSFlow(b, add)
 	default:

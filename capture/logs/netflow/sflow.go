@@ -48,6 +48,7 @@ const (
 // decodeSFlow adds a flow for each sampled packet, scaled by the sampling rate that the device reports.
 func (d *decoder) decodeSFlow(b []byte, add func(func(*event.Event))) error {
 	w := wordReader{b: b}
+	// Skip the version.
 	w.skip(1)
 	if w.next() == 2 { // the device has an IPv6 address
 		w.skip(3)
@@ -58,11 +59,14 @@ func (d *decoder) decodeSFlow(b []byte, add func(func(*event.Event))) error {
 		sample := wordReader{b: w.readBytes(w.next())}
 		switch kind {
 		case flowSample:
+			// Skip the sequence number and the source ID.
 			sample.skip(2)
 			rate := sample.next()
+			// Skip the sample pool, the drop count, and the input and output interfaces.
 			sample.skip(4)
 			d.decodeFlowSample(&sample, rate, add)
 		case flowSampleExpanded:
+			// The expanded form has the same fields, but uses two words for the source ID and for each interface.
 			sample.skip(3)
 			rate := sample.next()
 			sample.skip(6)
@@ -83,6 +87,7 @@ func (d *decoder) decodeFlowSample(sample *wordReader, rate uint32, add func(fun
 			continue
 		}
 		frameLen := record.next()
+		// Skip the count of bytes that were stripped from the frame.
 		record.skip(1)
 		head := record.readBytes(record.next())
 		p := &d.packet
