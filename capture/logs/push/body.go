@@ -219,22 +219,22 @@ func (b *body) readObject() ([]byte, error) {
 	depth := 1
 	inString := false
 	escaped := false
-	long := false
-	last := byte('{')
+	tooLong := false
+	lastNonSpace := byte('{')
 	for depth > 0 {
 		c, err := b.ReadByte()
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		if err != nil || c == '\n' && (inString || last != ':' && last != ',' && last != '[') && b.atBrace() {
+		if err != nil || c == '\n' && (inString || lastNonSpace != ':' && lastNonSpace != ',' && lastNonSpace != '[') && b.atBrace() {
 			break // the JSON parser will report the error
 		}
-		long = len(b.docBuf) == documentMax
-		if !long {
+		tooLong = len(b.docBuf) == documentMax
+		if !tooLong {
 			b.docBuf = append(b.docBuf, c)
 		}
 		if c > ' ' {
-			last = c
+			lastNonSpace = c
 		}
 		switch {
 		case escaped:
@@ -250,7 +250,7 @@ func (b *body) readObject() ([]byte, error) {
 		}
 	}
 	switch {
-	case long:
+	case tooLong:
 		return b.docBuf, errDocumentTooLong
 	case depth > 0:
 		return b.splitUnclosed(), nil

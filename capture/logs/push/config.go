@@ -79,12 +79,12 @@ func (t tokens) authenticate(r *http.Request) (name string, ok bool) {
 	if t == nil {
 		return "", true
 	}
-	kind, value, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	scheme, value, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	value = strings.TrimSpace(value)
 	candidates := []string{value}
-	kind = strings.ToLower(kind)
+	scheme = strings.ToLower(scheme)
 	// the token is the password, the second half of the key, or the whole value
-	if kind == "basic" || kind == "apikey" {
+	if scheme == "basic" || scheme == "apikey" {
 		if b, err := base64.StdEncoding.DecodeString(value); err == nil {
 			_, second, _ := strings.Cut(string(b), ":")
 			candidates = append(candidates, second, strings.TrimSuffix(string(b), ":"))

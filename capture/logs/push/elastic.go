@@ -82,13 +82,13 @@ func isDocumentPath(r *http.Request) bool {
 	return isIndexName(parts[1]) && (len(parts) == 2 || parts[2][0] != '_')
 }
 
-func respondDocument(w http.ResponseWriter, q *request) {
+func respondDocument(w http.ResponseWriter, req *request) {
 	w.Header().Set("X-Elastic-Product", "Elasticsearch")
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(http.StatusCreated)
 	fmt.Fprintf(w,
 		`{"_index":"logs","_id":"%x","_version":1,"result":"created","_shards":{"total":1,"successful":1,"failed":0},"_seq_no":0,"_primary_term":1}`+"\n",
-		q.body.sum.Sum64())
+		req.body.sum.Sum64())
 }
 
 // bulkResultCost is the memory that the result of one bulk action occupies until the request ends.
@@ -104,13 +104,13 @@ const (
 
 // readBulk reads pairs of lines, each an action and its document. Clients match results to their items by position, so
 // each pair gets exactly one result.
-func readBulk(q *request) error {
+func readBulk(req *request) error {
 	var p fastjson.Parser
-	q.bulkResults = []byte{}
+	req.bulkResults = []byte{}
 	// orphan: the previous line was a malformed action, so this one may be its document
 	sawAction, orphan := false, false
 	for {
-		line, err := q.body.readLine()
+		line, err := req.body.readLine()
 		if errors.Is(err, io.EOF) {
 			break
 		}
@@ -125,7 +125,7 @@ func readBulk(q *request) error {
 		switch {
 		case action != "":
 			sawAction, orphan = true, false
-			reason, err = q.readBulkDocument(action)
+			reason, err = req.readBulkDocument(action)
 			if err != nil {
 				return err
 			}
@@ -134,14 +134,14 @@ func readBulk(q *request) error {
 			continue
 		default:
 			action, orphan = "index", true
-			q.countMalformed("bulk action", line)
+			req.countMalformed("bulk action", line)
 		}
-		if err := q.reservation.reserveMemory(bulkResultCost); err != nil {
+		if err := req.reservation.reserveMemory(bulkResultCost); err != nil {
 			return err
 		}
-		q.appendBulkResult(action, reason)
+		req.appendBulkResult(action, reason)
 	}
-	if q.bulkHasErrors && !sawAction {
+	if req.bulkHasErrors && !sawAction {
 		return fmt.Errorf(`%w: it has no action; put a line {"index":{}} before each document, or send it to /`,
 			errMalformed)
 	}
@@ -197,8 +197,8 @@ func (re *request) appendBulkResult(action, reason string) {
 	}
 }
 
-func respondBulk(w http.ResponseWriter, q *request) {
+func respondBulk(w http.ResponseWriter, req *request) {
 	w.Header().Set("X-Elastic-Product", "Elasticsearch")
 	w.Header().Set("Content-Type", "application/json")
-	fmt.Fprintf(w, `{"took":0,"errors":%t,"items":[%s]}`+"\n", q.bulkHasErrors, q.bulkResults)
+	fmt.Fprintf(w, `{"took":0,"errors":%t,"items":[%s]}`+"\n", req.bulkHasErrors, req.bulkResults)
 }

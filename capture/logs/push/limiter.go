@@ -39,18 +39,18 @@ type reservation struct {
 }
 
 func (re *reservation) acquire(delta usage) error {
-	r := re.limiter
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	total := r.total.plus(delta)
-	perAddr := r.byAddr[re.addr].plus(delta)
+	lim := re.limiter
+	lim.mu.Lock()
+	defer lim.mu.Unlock()
+	total := lim.total.plus(delta)
+	perAddr := lim.byAddr[re.addr].plus(delta)
 	if total.requests > requestsMax || perAddr.requests > requestsPerAddrMax || total.memory > memoryMax ||
 		perAddr.memory > memoryPerAddrMax {
 		return logs.ErrFull
 	}
-	r.total, r.byAddr[re.addr], re.held = total, perAddr, re.held.plus(delta)
+	lim.total, lim.byAddr[re.addr], re.held = total, perAddr, re.held.plus(delta)
 	if perAddr == (usage{}) {
-		delete(r.byAddr, re.addr)
+		delete(lim.byAddr, re.addr)
 	}
 	return nil
 }

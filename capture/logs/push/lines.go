@@ -12,21 +12,21 @@ import (
 )
 
 // readJSONLines reads JSON objects, or plain text if the Content-Type is text.
-func readJSONLines(q *request) error {
-	if strings.HasPrefix(q.Header.Get("Content-Type"), "text/") {
-		return readTextLines(q)
+func readJSONLines(req *request) error {
+	if strings.HasPrefix(req.Header.Get("Content-Type"), "text/") {
+		return readTextLines(req)
 	}
-	if strings.Contains(q.Header.Get("Content-Type"), "msgpack") {
+	if strings.Contains(req.Header.Get("Content-Type"), "msgpack") {
 		return fmt.Errorf("%w: MessagePack is not read; in Fluent Bit's http output, set format json_lines",
 			errMalformed)
 	}
 	for {
-		doc, err := q.nextDocument()
+		doc, err := req.nextDocument()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err == nil {
-			_, err = q.stageDocument(doc)
+			_, err = req.stageDocument(doc)
 		}
 		if err != nil {
 			return err
@@ -35,21 +35,21 @@ func readJSONLines(q *request) error {
 }
 
 // readTextLines reads one log per line.
-func readTextLines(q *request) error {
+func readTextLines(req *request) error {
 	for {
-		line, err := q.body.readLine()
+		line, err := req.body.readLine()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if errors.Is(err, errDocumentTooLong) {
-			q.truncated++
+			req.truncated++
 		} else if err != nil {
 			return err
 		}
 		if len(line) == 0 {
 			continue
 		}
-		if err := q.stageLine(line); err != nil {
+		if err := req.stageLine(line); err != nil {
 			return err
 		}
 	}

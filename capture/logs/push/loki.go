@@ -36,24 +36,24 @@ type lokiLogEntry struct {
 }
 
 // readLoki reads Loki streams of labelled lines, as JSON or as snappy-compressed protobuf.
-func readLoki(q *request) error {
-	if strings.HasPrefix(q.Header.Get("Content-Type"), "application/json") {
-		text, err := q.body.readAll()
+func readLoki(req *request) error {
+	if strings.HasPrefix(req.Header.Get("Content-Type"), "application/json") {
+		text, err := req.body.readAll()
 		if err != nil {
 			return err
 		}
-		return q.readLokiJSON(text)
+		return req.readLokiJSON(text)
 	}
-	read := q.body.readSnappy
+	read := req.body.readSnappy
 	// the header names the only compression layer, which openBody has already decoded
-	if strings.EqualFold(q.Header.Get("Content-Encoding"), "snappy") {
-		read = q.body.readAllFrom
+	if strings.EqualFold(req.Header.Get("Content-Encoding"), "snappy") {
+		read = req.body.readAllFrom
 	}
-	text, err := read(q.body.Reader)
+	text, err := read(req.body.Reader)
 	if err != nil {
 		return err
 	}
-	return decodeLokiPush(text, q.stageLokiEntry, func(entry []byte) { q.countMalformed("Loki", entry) })
+	return decodeLokiPush(text, req.stageLokiEntry, func(entry []byte) { req.countMalformed("Loki", entry) })
 }
 
 // stageLokiEntry stages one entry as an event.

@@ -22,15 +22,15 @@ const (
 )
 
 // readOTLPLogs reads an OTLP export request, which has the same layout as LogsData.
-func readOTLPLogs(q *request) error {
-	text, err := q.body.readAll()
+func readOTLPLogs(req *request) error {
+	text, err := req.body.readAll()
 	if err != nil {
 		return err
 	}
 	var data otlp.LogsData
-	if strings.HasPrefix(q.Header.Get("Content-Type"), "application/json") {
+	if strings.HasPrefix(req.Header.Get("Content-Type"), "application/json") {
 		objects, others := countJSON(text)
-		if err := q.reservation.reserveMemory(len(text) + objects*nodeCost + others*itemCost); err != nil {
+		if err := req.reservation.reserveMemory(len(text) + objects*nodeCost + others*itemCost); err != nil {
 			return err
 		}
 		err = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(text, &data)
@@ -40,24 +40,24 @@ func readOTLPLogs(q *request) error {
 		if err != nil {
 			return err
 		}
-		if err := q.reservation.reserveMemory(len(text) + cost); err != nil {
+		if err := req.reservation.reserveMemory(len(text) + cost); err != nil {
 			return err
 		}
 		err = proto.Unmarshal(text, &data)
 	}
 	if err != nil {
-		if err := q.salvageOTLP(text, &data); err != nil {
+		if err := req.salvageOTLP(text, &data); err != nil {
 			return err
 		}
 	}
 	for _, resource := range data.GetResourceLogs() {
-		shared := proto.Size(resource.GetResource())
+		sharedBytes := proto.Size(resource.GetResource())
 		for _, scope := range resource.GetScopeLogs() {
 			for _, record := range scope.GetLogRecords() {
-				if err := q.chargeSharedLabels(shared + len(scope.GetScope().GetName())); err != nil {
+				if err := req.chargeSharedLabels(sharedBytes + len(scope.GetScope().GetName())); err != nil {
 					return err
 				}
-				if err := q.stageEvent(func(e *event.Event) error {
+				if err := req.stageEvent(func(e *event.Event) error {
 					fillLogRecord(e, record)
 					addAttributes(e, "", resource.GetResource().GetAttributes(), 0)
 					e.Str(event.LogLogger, scope.GetScope().GetName())

@@ -38,20 +38,20 @@ type distribution interface {
 	GetSum() float64
 }
 
-func isJSONRequest(q *request) bool {
-	return strings.HasPrefix(q.Header.Get("Content-Type"), "application/json")
+func isJSONRequest(req *request) bool {
+	return strings.HasPrefix(req.Header.Get("Content-Type"), "application/json")
 }
 
 // readOTLPMetrics reads an OTLP export request, which has the same layout as MetricsData. An invalid data point does
 // not affect the others.
-func readOTLPMetrics(q *request) error {
+func readOTLPMetrics(req *request) error {
 	var data metrics.MetricsData
-	if err := q.decodeMetrics(&data); err != nil {
+	if err := req.decodeMetrics(&data); err != nil {
 		return err
 	}
 	var firstErr error
 	for i, resource := range data.GetResourceMetrics() {
-		shared := proto.Size(resource.GetResource())
+		sharedBytes := proto.Size(resource.GetResource())
 		for j, scope := range resource.GetScopeMetrics() {
 			for k, m := range scope.GetMetrics() {
 				for n, p := range pointsOf(m) {
@@ -59,27 +59,27 @@ func readOTLPMetrics(q *request) error {
 					if p.GetFlags()&uint32(metrics.DataPointFlags_DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0 {
 						continue
 					}
-					if err := q.chargeSharedLabels(shared + len(m.GetName()) + len(m.GetUnit())); err != nil {
+					if err := req.chargeSharedLabels(sharedBytes + len(m.GetName()) + len(m.GetUnit())); err != nil {
 						return err
 					}
-					pointErr := fillDataPoint(&q.staged.scratch, m, p, resource.GetResource().GetAttributes())
+					pointErr := fillDataPoint(&req.staged.scratch, m, p, resource.GetResource().GetAttributes())
 					if pointErr == nil {
-						if err := q.stageDataPoint(); err != nil {
+						if err := req.stageDataPoint(); err != nil {
 							return err
 						}
 						continue
 					}
-					q.rejected++
+					req.rejected++
 					if firstErr == nil {
 						firstErr = fmt.Errorf("resourceMetrics[%d].scopeMetrics[%d].metrics[%d].dataPoints[%d]: %w", i,
 							j, k, n, pointErr)
 					}
-					q.from.Malformed("metric", []byte(firstErr.Error()), time.Now())
+					req.from.Malformed("metric", []byte(firstErr.Error()), time.Now())
 				}
 			}
 		}
 	}
-	if q.accepted == 0 && firstErr != nil {
+	if req.accepted == 0 && firstErr != nil {
 		return fmt.Errorf("%w: %w", errMalformed, firstErr)
 	}
 	return nil
@@ -180,13 +180,13 @@ func (re *request) stageDataPoint() error {
 }
 
 // respondOTLPMetrics is like respondOTLP, except for one field name in the JSON response.
-func respondOTLPMetrics(w http.ResponseWriter, q *request) {
-	if q.rejected == 0 || !isJSONRequest(q) {
-		respondOTLP(w, q)
+func respondOTLPMetrics(w http.ResponseWriter, req *request) {
+	if req.rejected == 0 || !isJSONRequest(req) {
+		respondOTLP(w, req)
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
 	fmt.Fprintf(w,
 		`{"partialSuccess":{"rejectedDataPoints":"%d","errorMessage":"data points without a name or a finite value"}}`,
-		q.rejected)
+		req.rejected)
 }

@@ -123,17 +123,17 @@ func unmarshalExcept(b []byte, m proto.Message, field protowire.Number, each fun
 
 // respondOTLP reports skipped records as partial_success=1 {rejected_log_records=1, error_message=2}, so that the
 // client does not retry.
-func respondOTLP(w http.ResponseWriter, q *request) {
+func respondOTLP(w http.ResponseWriter, req *request) {
 	const reason = "records could not be decoded"
-	kind := q.Header.Get("Content-Type")
-	w.Header().Set("Content-Type", kind)
-	switch asJSON := strings.HasPrefix(kind, "application/json"); {
-	case asJSON && q.rejected == 0:
+	contentType := req.Header.Get("Content-Type")
+	w.Header().Set("Content-Type", contentType)
+	switch asJSON := strings.HasPrefix(contentType, "application/json"); {
+	case asJSON && req.rejected == 0:
 		_, _ = io.WriteString(w, "{}")
 	case asJSON:
-		fmt.Fprintf(w, `{"partialSuccess":{"rejectedLogRecords":"%d","errorMessage":%q}}`, q.rejected, reason)
-	case q.rejected > 0:
-		partial := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), uint64(q.rejected))
+		fmt.Fprintf(w, `{"partialSuccess":{"rejectedLogRecords":"%d","errorMessage":%q}}`, req.rejected, reason)
+	case req.rejected > 0:
+		partial := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), uint64(req.rejected))
 		partial = protowire.AppendString(protowire.AppendTag(partial, 2, protowire.BytesType), reason)
 		_, _ = w.Write(protowire.AppendBytes(protowire.AppendTag(nil, 1, protowire.BytesType), partial))
 	}

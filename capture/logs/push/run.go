@@ -137,47 +137,47 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refuse(w, r, s.in.Sender(name, addr), errToken)
 		return
 	}
-	d := handlerFor(r)
-	if d == nil {
+	handler := handlerFor(r)
+	if handler == nil {
 		if !serveClientProbe(w, r) {
 			refuse(w, r, s.in.Sender(name, addr), errPath)
 		}
 		return
 	}
 	// copy r, because the server keeps using the original Body
-	q := &request{
+	req := &request{
 		Request:     r.WithContext(r.Context()),
 		s:           s,
 		from:        s.in.Sender(name, addr),
 		reservation: reservation{limiter: &s.limiter, addr: addr},
 	}
-	if err := q.reservation.acquire(usage{requests: 1}); err != nil {
-		refuse(w, r, q.from, err)
+	if err := req.reservation.acquire(usage{requests: 1}); err != nil {
+		refuse(w, r, req.from, err)
 		return
 	}
-	defer q.reservation.release()
+	defer req.reservation.release()
 	conn := http.NewResponseController(w)
-	sent := &pacedBody{ReadCloser: r.Body, setDeadline: conn.SetReadDeadline, end: time.Now().Add(readTimeout)}
-	q.Body, q.reader = sent, s.readers.Get().(*event.Reader)
-	defer s.readers.Put(q.reader)
-	err := q.read(d)
-	if sent.readErr != nil { // overrides any decoding error, so that the sender retries
-		err = fmt.Errorf("the request did not arrive whole: %w", sent.readErr)
+	paced := &pacedBody{ReadCloser: r.Body, setDeadline: conn.SetReadDeadline, end: time.Now().Add(readTimeout)}
+	req.Body, req.reader = paced, s.readers.Get().(*event.Reader)
+	defer s.readers.Put(req.reader)
+	err := req.read(handler)
+	if paced.readErr != nil { // overrides any decoding error, so that the sender retries
+		err = fmt.Errorf("the request did not arrive whole: %w", paced.readErr)
 	}
 	if err == nil {
-		err = s.requests.Store(q.store)
+		err = s.requests.Store(req.store)
 	}
 	// otherwise a client that never reads would hold its reservation
 	_ = conn.SetWriteDeadline(time.Now().Add(responseTimeout))
 	if err != nil {
-		refuse(w, r, q.from, err)
+		refuse(w, r, req.from, err)
 		return
 	}
-	d.respond(w, q)
+	handler.respond(w, req)
 }
 
 // read stages the logs of the whole body. Nothing is stored yet.
-func (re *request) read(d *protocolHandler) error {
+func (re *request) read(handler *protocolHandler) error {
 	if err := re.checkBackpressure(); err != nil { // fail early if the store is behind
 		return err
 	}
@@ -188,7 +188,7 @@ func (re *request) read(d *protocolHandler) error {
 	if !strings.Contains(re.URL.Path, "/loki/") { // the length prefix of a snappy block can look like a byte order mark
 		re.body.skipBOM()
 	}
-	if err := d.read(re); err != nil {
+	if err := handler.read(re); err != nil {
 		return err
 	}
 	if re.accepted == 0 && re.rejected > 0 && re.bulkResults == nil {
@@ -248,7 +248,7 @@ func (re *request) stageDocument(doc []byte) (good bool, err error) {
 
 func respondNoContent(w http.ResponseWriter, _ *request) { w.WriteHeader(http.StatusNoContent) }
 
-func respondCounts(w http.ResponseWriter, q *request) {
+func respondCounts(w http.ResponseWriter, req *request) {
 	w.Header().Set("Content-Type", "application/json")
-	fmt.Fprintf(w, `{"taken":%d,"malformed":%d}`+"\n", q.accepted, q.rejected)
+	fmt.Fprintf(w, `{"taken":%d,"malformed":%d}`+"\n", req.accepted, req.rejected)
 }

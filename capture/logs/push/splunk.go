@@ -14,10 +14,10 @@ import (
 )
 
 // readSplunk reads events of Splunk's HTTP event collector, which are JSON envelopes around a string or an object.
-func readSplunk(q *request) error {
+func readSplunk(req *request) error {
 	var p fastjson.Parser
 	for {
-		doc, err := q.nextDocument()
+		doc, err := req.nextDocument()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
@@ -26,10 +26,10 @@ func readSplunk(q *request) error {
 		}
 		v, err := p.ParseBytes(doc)
 		if err != nil || v.Get("event") == nil {
-			q.countMalformed("HEC", doc)
+			req.countMalformed("HEC", doc)
 			continue
 		}
-		if _, err := q.tryStageEvent(doc, func(e *event.Event) error { return q.fillFromEnvelope(e, v) }); err != nil {
+		if _, err := req.tryStageEvent(doc, func(e *event.Event) error { return req.fillFromEnvelope(e, v) }); err != nil {
 			return err
 		}
 	}

@@ -125,16 +125,16 @@ type retryFilter struct {
 func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.list = slices.DeleteFunc(f.list, func(o *storeAttempt) bool {
-		return !o.storedAt.IsZero() && time.Since(o.storedAt) > retryEntryTTL
+	f.list = slices.DeleteFunc(f.list, func(earlier *storeAttempt) bool {
+		return !earlier.storedAt.IsZero() && time.Since(earlier.storedAt) > retryEntryTTL
 	})
-	for i, o := range f.list {
+	for i, earlier := range f.list {
 		switch {
-		case o.sum != a.sum || o.size != a.size || o.from != a.from:
-		case !o.storedAt.IsZero():
+		case earlier.sum != a.sum || earlier.size != a.size || earlier.from != a.from:
+		case !earlier.storedAt.IsZero():
 			f.list = slices.Delete(f.list, i, i+1)
 			return true, nil
-		case o.disconnectErr() != nil: // the earlier attempt is still being stored
+		case earlier.disconnectErr() != nil: // the earlier attempt is still being stored
 			return false, logs.ErrFull
 		}
 	}
@@ -153,5 +153,5 @@ func (f *retryFilter) end(a *storeAttempt, stored bool) {
 		a.disconnectErr = nil
 		return
 	}
-	f.list = slices.DeleteFunc(f.list, func(o *storeAttempt) bool { return o == a })
+	f.list = slices.DeleteFunc(f.list, func(earlier *storeAttempt) bool { return earlier == a })
 }
