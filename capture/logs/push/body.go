@@ -43,7 +43,7 @@ type body struct {
 	pending     [][]byte // slices of docBuf: documents found inside an unclosed one
 }
 
-// openBody sets q.body to a reader that decodes the request's Content-Encoding.
+// openBody sets the request's body field to a reader that decodes its Content-Encoding.
 func (re *request) openBody() error {
 	b := &body{reservation: &re.reservation, closeSrc: func() {}}
 	b.sum.SetSeed(digestSeed)
@@ -226,6 +226,8 @@ func (b *body) readObject() ([]byte, error) {
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
+		// Stop at the end of the input, or before a line that starts with a brace. Such a brace belongs to this object
+		// only where a value may follow: after a colon, a comma or an opening bracket.
 		if err != nil || c == '\n' && (inString || lastNonSpace != ':' && lastNonSpace != ',' && lastNonSpace != '[') && b.atBrace() {
 			break // the JSON parser will report the error
 		}

@@ -55,6 +55,7 @@ func messageCost(b []byte, desc protoreflect.MessageDescriptor, depth int) (int,
 	cost := nodeCost
 	err := forEachProtoField(b, func(n protowire.Number, text []byte, _ uint64) error {
 		switch f := desc.Fields().ByNumber(n); {
+		// Skip unknown fields, and stop counting once the cost is over the limit anyway.
 		case f == nil, cost > memoryPerAddrMax:
 		case f.Message() != nil:
 			inner, err := messageCost(text, f.Message(), depth+1)

@@ -188,6 +188,7 @@ func decodeLokiPush(b []byte, handle func(*lokiLogEntry) error, skip func(entry 
 	})
 }
 
+// decodeLokiEntry decodes one entry. The field numbers are listed at decodeLokiPush.
 func decodeLokiEntry(b []byte, in *lokiLogEntry) error {
 	return forEachProtoField(b, func(n protowire.Number, text []byte, _ uint64) error {
 		switch n {

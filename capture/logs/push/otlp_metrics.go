@@ -55,7 +55,7 @@ func readOTLPMetrics(req *request) error {
 		for j, scope := range resource.GetScopeMetrics() {
 			for k, m := range scope.GetMetrics() {
 				for n, p := range pointsOf(m) {
-					// marks the end of a series
+					// This flag marks the end of a series, and the point has no value.
 					if p.GetFlags()&uint32(metrics.DataPointFlags_DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0 {
 						continue
 					}
@@ -141,12 +141,14 @@ func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resource []*c
 	addAttributes(e, "labels.", p.GetAttributes(), 0)
 	for i, a := range resource {
 		path := ""
-		// must not be mistaken for the data point's own fields
+		// A resource attribute named metric.* or event.* gets a prefix, so that it is not mistaken for one of the data
+		// point's own fields.
 		if family, _, _ := strings.Cut(a.GetKey(), "."); family == "metric" || family == "event" {
 			path = "labels."
 		}
 		addAttributes(e, path, resource[i:i+1], 0)
 	}
+	// Remove the fields under "fengsui.", which only the node may set.
 	e.Disown()
 	return nil
 }

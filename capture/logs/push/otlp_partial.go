@@ -65,7 +65,8 @@ func (re *request) salvageJSON(text []byte, data *otlp.LogsData) error {
 	return lenient.Unmarshal(v.MarshalTo(nil), data)
 }
 
-// salvageProtobuf follows resource_logs=1 {scope_logs=2 {log_records=2}}.
+// salvageProtobuf decodes the message one log record at a time. It descends by field number: resource_logs (1),
+// scope_logs (2), log_records (2).
 func (re *request) salvageProtobuf(text []byte, data *otlp.LogsData) error {
 	return unmarshalExcept(text, data, 1, func(text []byte) error {
 		resource := &otlp.ResourceLogs{}

@@ -50,9 +50,9 @@ func refuse(w http.ResponseWriter, r *http.Request, from *logs.Sender, err error
 	if kind == KindDeferred {
 		w.Header().Set("Retry-After", retryAfter)
 	}
-	// omits the query, which may hold a token
+	// The sample omits the query, which may hold a token.
 	from.Malformed(kind, fmt.Appendf(nil, "%.10s %.80s: %d %v", r.Method, r.URL.EscapedPath(), code, err), time.Now())
-	// otherwise official clients report a wrong product instead of the reason
+	// Without this header, official Elasticsearch clients report a wrong product instead of the reason.
 	w.Header().Set("X-Elastic-Product", "Elasticsearch")
 	text := err.Error()
 	if kind == KindPath {

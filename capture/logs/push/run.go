@@ -167,7 +167,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err == nil {
 		err = s.requests.Store(req.store)
 	}
-	// otherwise a client that never reads would hold its reservation
+	// Without a deadline, a client that never reads would hold its reservation.
 	_ = conn.SetWriteDeadline(time.Now().Add(responseTimeout))
 	if err != nil {
 		refuse(w, r, req.from, err)

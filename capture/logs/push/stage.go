@@ -48,7 +48,7 @@ func (re *request) stageEvent(fill func(*event.Event) error) error {
 	return re.reservation.reserveMemory(logCost + re.staged.events.Size() - before)
 }
 
-// checkBackpressure returns logs.ErrFull while the store is behind.
+// checkBackpressure returns logs.ErrFull while the store is behind. It finds out by committing an empty batch.
 func (re *request) checkBackpressure() error { return re.s.in.Open(logs.Refuse).Commit(re.Context()) }
 
 // store writes all staged logs to the intake. Once it has begun, it waits for the store instead of refusing, because
@@ -130,6 +130,7 @@ func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
 	})
 	for i, earlier := range f.list {
 		switch {
+		// This is a different request.
 		case earlier.sum != a.sum || earlier.size != a.size || earlier.from != a.from:
 		case !earlier.storedAt.IsZero():
 			f.list = slices.Delete(f.list, i, i+1)
@@ -145,6 +146,8 @@ func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
 	return false, nil
 }
 
+// end finishes an attempt. It is remembered only if its logs were stored but its sender has disconnected, and may
+// therefore retry.
 func (f *retryFilter) end(a *storeAttempt, stored bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
