@@ -86,10 +86,10 @@ func (p *Poll) Run(ctx context.Context, in logs.Intake) error {
 	if err != nil {
 		return err
 	}
-	var all sync.WaitGroup
-	defer all.Wait()
+	var wg sync.WaitGroup
+	defer wg.Wait()
 	for _, target := range p.Targets {
-		all.Go(func() { p.pollLoop(ctx, in, s, target) })
+		wg.Go(func() { p.pollLoop(ctx, in, s, target) })
 	}
 	return nil
 }
@@ -102,14 +102,14 @@ const (
 // pollLoop polls one device until ctx is done.
 func (p *Poll) pollLoop(ctx context.Context, in logs.Intake, s *secrets, target string) {
 	host, port, _ := net.SplitHostPort(target) // validated with the configuration
-	n, _ := strconv.ParseUint(port, 10, 16)
+	portNumber, _ := strconv.ParseUint(port, 10, 16)
 	addr, _ := netip.ParseAddr(host)
 	from := in.Sender(target, addr)
 	out := in.Open(logs.Wait)
 	tick := time.NewTicker(p.Every)
 	defer tick.Stop()
 	for {
-		if err := p.pollOnce(ctx, s, host, uint16(n), from, out); err != nil && ctx.Err() == nil {
+		if err := p.pollOnce(ctx, s, host, uint16(portNumber), from, out); err != nil && ctx.Err() == nil {
 			from.Malformed("no answer", []byte(err.Error()), time.Now())
 			in.Log().Warn("a device did not answer", "target", target, "error", err)
 		}
