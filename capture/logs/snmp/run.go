@@ -49,6 +49,7 @@ func (r *receiver) datagramHandler(out logs.Out) logs.DatagramHandler {
 		}); err != nil || p.PDUType != gosnmp.InformRequest {
 			return err
 		}
+		// An inform must be acknowledged. The response is the same packet with another type.
 		p.PDUType = gosnmp.GetResponse
 		p.Error = gosnmp.NoError
 		p.ErrorIndex = 0
