@@ -142,20 +142,22 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 // selectQuery returns the SQL statement that reads the next rows. If hasLowerBound is true, the statement takes the
 // lowest column value as a parameter.
 func (c *Config) selectQuery(hasLowerBound bool) string {
-	open := `"`
-	end := `"`
+	openQuote := `"`
+	closeQuote := `"`
 	placeholder := "?"
 	switch c.Driver {
 	case MySQL:
-		open, end = "`", "`"
+		openQuote, closeQuote = "`", "`"
 	case SQLServer:
-		open = "["
-		end = "]"
+		openQuote = "["
+		closeQuote = "]"
 		placeholder = "@p1"
 	case PostgreSQL:
 		placeholder = "$1"
 	}
-	quoted := func(name string) string { return open + strings.ReplaceAll(name, ".", end+"."+open) + end }
+	quoted := func(name string) string {
+		return openQuote + strings.ReplaceAll(name, ".", closeQuote+"."+openQuote) + closeQuote
+	}
 	column := quoted(c.Column)
 	limit := fmt.Sprint(maxRowsPerQuery)
 	where := ""

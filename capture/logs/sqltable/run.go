@@ -55,11 +55,11 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}
 	out := in.Open(logs.Wait)
 	for {
-		rows, fresh, err := c.pollOnce(ctx, db, &p, from, out)
+		rows, newRows, err := c.pollOnce(ctx, db, &p, from, out)
 		if ctx.Err() != nil {
 			return nil
 		}
-		if err == nil && fresh > 0 {
+		if err == nil && newRows > 0 {
 			if err = out.Commit(ctx); err == nil {
 				text, err = json.Marshal(&p)
 				if err == nil {
@@ -71,7 +71,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 			return err
 		}
 		if rows == maxRowsPerQuery {
-			if fresh == 0 {
+			if newRows == 0 {
 				return fmt.Errorf("more than %d rows of %s have nearly the same %s: choose a column that grows faster",
 					maxRowsPerQuery, c.Table, c.Column)
 			}
@@ -88,19 +88,19 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 // pollOnce reads the next rows, and returns how many there were and how many of them were new.
 func (c *Config) pollOnce(
 	ctx context.Context, db *sql.DB, p *position, from *logs.Sender, out logs.Out,
-) (rows, fresh int, err error) {
+) (rows, newRows int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	var args []any
 	if p.Last.isSet() {
 		args = append(args, p.Last.lowerBound())
 	}
-	list, err := db.QueryContext(ctx, c.selectQuery(p.Last.isSet()), args...)
+	result, err := db.QueryContext(ctx, c.selectQuery(p.Last.isSet()), args...)
 	if err != nil {
 		return 0, 0, fmt.Errorf("read %s: %w", c.Table, err)
 	}
-	defer func() { _ = list.Close() }() // list.Err reports the same error
-	names, err := list.Columns()
+	defer func() { _ = result.Close() }() // list.Err reports the same error
+	names, err := result.Columns()
 	if err != nil {
 		return 0, 0, fmt.Errorf("read the columns of %s: %w", c.Table, err)
 	}
@@ -118,13 +118,13 @@ func (c *Config) pollOnce(
 		seen[d] = true
 	}
 	values := make([]any, len(names))
-	into := make([]any, len(names))
-	for i := range into {
-		into[i] = &values[i]
+	scanTargets := make([]any, len(names))
+	for i := range scanTargets {
+		scanTargets[i] = &values[i]
 	}
-	for list.Next() {
-		if err := list.Scan(into...); err != nil {
-			return rows, fresh, fmt.Errorf("read a row of %s: %w", c.Table, err)
+	for result.Next() {
+		if err := result.Scan(scanTargets...); err != nil {
+			return rows, newRows, fmt.Errorf("read a row of %s: %w", c.Table, err)
 		}
 		rows++
 		line := rowToJSON(names, values)
@@ -136,16 +136,16 @@ func (c *Config) pollOnce(
 			fillRow(e, names, values, column, line)
 			return nil
 		}); err != nil {
-			return rows, fresh, err
+			return rows, newRows, err
 		}
-		fresh++
+		newRows++
 		seen[d] = true
 		p.Seen = append(p.Seen, d)
 		p.Last.advance(values[column])
 	}
 	p.Seen = p.Seen[max(0, len(p.Seen)-maxSeenRows):]
-	if err := list.Err(); err != nil {
-		return rows, fresh, fmt.Errorf("read %s: %w", c.Table, err)
+	if err := result.Err(); err != nil {
+		return rows, newRows, fmt.Errorf("read %s: %w", c.Table, err)
 	}
-	return rows, fresh, nil
+	return rows, newRows, nil
 }
