@@ -31,7 +31,8 @@ type position struct {
 
 const positionKey = "row"
 
-// Run implements logs.Input.
+// Run implements logs.Input. It polls the table, and saves the read position (Intake.Keep) only after the new rows have
+// been committed.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	from := in.Sender(c.Table, netip.Addr{})
 	db, err := c.open(cmp.Or(from.Zone, logs.China()))
@@ -70,6 +71,8 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		if err != nil {
 			return err
 		}
+		// A full result means that more rows may be waiting, so poll again at once. If none of them was new, the
+		// overlap fills the whole query and reading can never advance.
 		if rows == maxRowsPerQuery {
 			if newRows == 0 {
 				return fmt.Errorf("more than %d rows of %s have nearly the same %s: choose a column that grows faster",
@@ -99,7 +102,7 @@ func (c *Config) pollOnce(
 	if err != nil {
 		return 0, 0, fmt.Errorf("read %s: %w", c.Table, err)
 	}
-	defer func() { _ = result.Close() }() // list.Err reports the same error
+	defer func() { _ = result.Close() }() // result.Err reports the same error
 	names, err := result.Columns()
 	if err != nil {
 		return 0, 0, fmt.Errorf("read the columns of %s: %w", c.Table, err)
