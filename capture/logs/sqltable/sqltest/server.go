@@ -52,7 +52,7 @@ func PostgreSQL(t testing.TB, settings ...string) *Server {
 func MariaDB(t testing.TB, options ...string) *Server {
 	t.Helper()
 	s := prepare(t, "mariadb", "root", "test")
-	small := []string{
+	commonArgs := []string{
 		"--no-defaults",
 		"--basedir=" + string(s.files) + "/usr",
 		"--datadir=" + s.dir + "/data",
@@ -61,9 +61,9 @@ func MariaDB(t testing.TB, options ...string) *Server {
 		"--innodb-buffer-pool-size=16M",
 		"--skip-name-resolve",
 	}
-	s.run(t, "mariadb-install-db", append(small, "--auth-root-authentication-method=normal")...)
+	s.run(t, "mariadb-install-db", append(commonArgs, "--auth-root-authentication-method=normal")...)
 	s.choosePort(t)
-	args := slices.Concat(small, []string{
+	args := slices.Concat(commonArgs, []string{
 		"--socket=" + s.dir + "/s", "--port=" + s.port, "--bind-address=127.0.0.1", "--character-set-server=utf8mb4",
 	}, options)
 	s.serve(t, s.command("mariadbd", args...), syscall.SIGKILL, "mysql", "root@tcp("+s.Address+")/test")
@@ -130,13 +130,13 @@ func (s *Server) run(t testing.TB, program string, args ...string) {
 }
 
 // serve starts the server and waits until it answers.
-func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stop os.Signal, driver, source string) {
+func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stop os.Signal, driver, dsn string) {
 	t.Helper()
 	out, err := os.Create(s.Log)
 	check(t, err)
 	defer out.Close()
 	cmd.Stderr = out
-	s.DB, err = sql.Open(driver, source)
+	s.DB, err = sql.Open(driver, dsn)
 	check(t, err)
 	check(t, cmd.Start())
 	running, ended := context.WithCancel(context.Background())
