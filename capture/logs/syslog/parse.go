@@ -34,26 +34,26 @@ func newReader(r io.Reader) *reader { return &reader{r: bufio.NewReaderSize(r, 6
 func (r *reader) buffered() int { return r.r.Buffered() }
 
 func (r *reader) next() (f frame, err error) {
-	var end byte
-	f.number, end, err = r.readNumber()
+	var delimiter byte
+	f.number, delimiter, err = r.readNumber()
 	if err != nil {
 		return f, err
 	}
-	if end != ' ' {
+	if delimiter != ' ' {
 		return f, fmt.Errorf("a command was expected after %d", f.number)
 	}
-	word, err := r.readCommand()
+	command, err := r.readCommand()
 	if err != nil {
 		return f, unexpectedEOF(err)
 	}
-	f.command = word
-	size, end, err := r.readNumber()
+	f.command = command
+	size, delimiter, err := r.readNumber()
 	if err != nil {
 		return f, unexpectedEOF(err)
 	}
 	if size > 0 {
-		if end != ' ' {
-			return f, fmt.Errorf("%d bytes were expected after %q", size, word)
+		if delimiter != ' ' {
+			return f, fmt.Errorf("%d bytes were expected after %q", size, command)
 		}
 		keep := min(size, logs.FrameMax)
 		if cap(r.buf) < keep {
@@ -67,25 +67,25 @@ func (r *reader) next() (f frame, err error) {
 		if err != nil {
 			return f, unexpectedEOF(err)
 		}
-		end, err = r.r.ReadByte()
+		delimiter, err = r.r.ReadByte()
 		if err != nil {
 			return f, unexpectedEOF(err)
 		}
 	}
-	if end == ' ' { // some senders write "0 " before the line feed of an empty frame
-		end, err = r.r.ReadByte()
+	if delimiter == ' ' { // some senders write "0 " before the line feed of an empty frame
+		delimiter, err = r.r.ReadByte()
 		if err != nil {
 			return f, unexpectedEOF(err)
 		}
 	}
-	if end != '\n' {
-		return f, fmt.Errorf("a line feed was expected after %q", word)
+	if delimiter != '\n' {
+		return f, fmt.Errorf("a line feed was expected after %q", command)
 	}
 	return f, nil
 }
 
 // readNumber reads a decimal number and the byte that follows it.
-func (r *reader) readNumber() (n int, end byte, err error) {
+func (r *reader) readNumber() (n int, delimiter byte, err error) {
 	for i := 0; ; i++ {
 		c, err := r.r.ReadByte()
 		if err != nil {
