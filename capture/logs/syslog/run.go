@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// serveTCP reads plain syslog from a TCP connection.
+// serveTCP reads plain syslog from a TCP connection. Truncated messages are stored, and counted with Sender.Cut.
 func serveTCP(_ context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) error {
 	out := in.Open(logs.Wait)
 	frames := logs.NewFrames(conn, logs.Unknown)
