@@ -60,10 +60,10 @@ func listMembers(s *source) (parts []*filePart, err error) {
 		if len(parts) == membersMax {
 			return parts, fmt.Errorf("only the first %d files of an archive are read", membersMax)
 		}
-		k := &filePart{Mark: Mark{Packed: s.Size}, member: name, index: len(parts)}
-		k.size, err = io.Copy(io.Discard, r)
-		k.partial = err != nil
-		parts = append(parts, k)
+		part := &filePart{Mark: Mark{Packed: s.Size}, member: name, index: len(parts)}
+		part.size, err = io.Copy(io.Discard, r)
+		part.partial = err != nil
+		parts = append(parts, part)
 		if err != nil {
 			return parts, err
 		}
@@ -71,12 +71,12 @@ func listMembers(s *source) (parts []*filePart, err error) {
 }
 
 // content returns a reader for the decompressed bytes of a part.
-func (s *source) content(k *filePart) io.ReaderAt {
+func (s *source) content(part *filePart) io.ReaderAt {
 	if !s.packed {
 		return s.file
 	}
-	if k.unpacked == nil {
-		k.unpacked = io.NewSectionReader(&memberReader{file: s.file, size: s.Size, index: k.index}, 0, k.size)
+	if part.unpacked == nil {
+		part.unpacked = io.NewSectionReader(&memberReader{file: s.file, size: s.Size, index: part.index}, 0, part.size)
 	}
-	return k.unpacked
+	return part.unpacked
 }

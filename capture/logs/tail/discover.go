@@ -67,12 +67,12 @@ func (f *follower) startFollowing(e Entry) (err error) {
 // adoptFinishedArchive takes over the marks of an unchanged, completely read archive without decompressing it again. It
 // reports whether it did.
 func (f *follower) adoptFinishedArchive(s *source) bool {
-	own := func(m Mark) bool {
+	isOwnMark := func(m Mark) bool {
 		return m.ID == s.ID && m.Packed == s.Size && m.Modified == s.Modified.UnixNano() && m.Packed > 0
 	}
 	var parts []*filePart
 	for _, m := range f.retired {
-		if own(m) {
+		if isOwnMark(m) {
 			if !m.Done {
 				return false
 			}
@@ -83,7 +83,7 @@ func (f *follower) adoptFinishedArchive(s *source) bool {
 		return false
 	}
 	s.parts, s.packed = parts, true
-	f.retired = slices.DeleteFunc(f.retired, own)
+	f.retired = slices.DeleteFunc(f.retired, isOwnMark)
 	f.known[s.ID] = s
 	return true
 }
@@ -91,26 +91,26 @@ func (f *follower) adoptFinishedArchive(s *source) bool {
 // locateParts finds the resume offset of each part, and drops the parts that are not text.
 func (f *follower) locateParts(s *source) error {
 	var parts []*filePart
-	for _, k := range s.parts {
-		k.Path = s.Path
-		k.ID = s.ID
-		k.Modified = s.Modified.UnixNano()
-		head, err := k.readHead(s.content(k))
+	for _, part := range s.parts {
+		part.Path = s.Path
+		part.ID = s.ID
+		part.Modified = s.Modified.UnixNano()
+		head, err := part.readHead(s.content(part))
 		if errors.Is(err, logfile.ErrUnreadable) && s.packed {
-			f.reportContent(s.Path, k.name(), err)
-			k.unpacked = nil
+			f.reportContent(s.Path, part.name(), err)
+			part.unpacked = nil
 			continue
 		}
 		if err == nil && len(s.parts) == 1 {
-			err = f.checkNotCopy(s, k, head)
+			err = f.checkNotCopy(s, part, head)
 		}
 		if err == nil {
-			err = f.resume(s, k, head)
+			err = f.resume(s, part, head)
 		}
 		if err != nil {
 			return err
 		}
-		k.unpacked, parts = nil, append(parts, k)
+		part.unpacked, parts = nil, append(parts, part)
 	}
 	s.parts = parts
 	return nil
@@ -144,34 +144,34 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 }
 
 // checkNotCopy returns errDeferred if k is only a copy of the beginning of a followed file.
-func (f *follower) checkNotCopy(s *source, k *filePart, head []byte) error {
+func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 	// unrelated short files often start with the same bytes
-	if k.Length == 0 || s.Path == s.unrotatedPath && k.size < headBytes {
+	if part.Length == 0 || s.Path == s.unrotatedPath && part.size < headBytes {
 		return nil
 	}
-	for _, o := range f.known {
-		if o.packed || o.unrotatedPath == s.unrotatedPath && s.Path == s.unrotatedPath {
+	for _, other := range f.known {
+		if other.packed || other.unrotatedPath == s.unrotatedPath && s.Path == s.unrotatedPath {
 			continue
 		}
-		theirs := o.parts[0]
-		if o.unrotatedPath != s.unrotatedPath && (k.size < headBytes || theirs.Head != k.Head) {
+		theirs := other.parts[0]
+		if other.unrotatedPath != s.unrotatedPath && (part.size < headBytes || theirs.Head != part.Head) {
 			continue
 		}
-		if theirs.Length <= k.Length && !theirs.matchesHead(k, head) {
+		if theirs.Length <= part.Length && !theirs.matchesHead(part, head) {
 			continue
 		}
-		fullMark := Mark{Lead: k.Lead, Length: k.Length, Head: k.Head, Offset: k.size}
-		tail, err := bytesBefore(s.content(k), k.size)
+		fullMark := Mark{Lead: part.Lead, Length: part.Length, Head: part.Head, Offset: part.size}
+		tail, err := bytesBefore(s.content(part), part.size)
 		if err != nil {
 			return err
 		}
 		fullMark.Tail = digest(tail)
-		if ok, _ := fullMark.matches(o.file); ok { // an error of the other file is reported when that file is read
+		if ok, _ := fullMark.matches(other.file); ok { // an error of the other file is reported when that file is read
 			return errDeferred
 		}
 		// the original was just truncated, so the copy may have grown since it was examined
-		if ok, err := theirs.matches(o.file); err == nil && !ok {
-			f.forget(o)
+		if ok, err := theirs.matches(other.file); err == nil && !ok {
+			f.forget(other)
 			return errReplaced
 		}
 	}
@@ -179,28 +179,28 @@ func (f *follower) checkNotCopy(s *source, k *filePart, head []byte) error {
 }
 
 // matchesHead reports whether k, whose first bytes are head, starts with the bytes that the mark recorded.
-func (m *Mark) matchesHead(k *filePart, head []byte) bool {
-	if m.Lead != k.Lead { // marks of older releases include leading NUL bytes in the digest
-		return m.Tail == 0 && m.Lead == 0 && m.ID == k.ID
+func (m *Mark) matchesHead(part *filePart, head []byte) bool {
+	if m.Lead != part.Lead { // marks of older releases include leading NUL bytes in the digest
+		return m.Tail == 0 && m.Lead == 0 && m.ID == part.ID
 	}
 	return m.Length > 0 && m.Length <= len(head) && digest(head[:m.Length]) == m.Head
 }
 
 // resume positions k at the matching mark with the highest offset.
-func (f *follower) resume(s *source, k *filePart, head []byte) error {
-	r := s.content(k)
+func (f *follower) resume(s *source, part *filePart, head []byte) error {
+	r := s.content(part)
 	marks := slices.Clip(f.retired)
-	for _, o := range f.known {
-		for _, p := range o.parts {
-			if p.Offset >= headBytes && p.Head == k.Head {
+	for _, other := range f.known {
+		for _, p := range other.parts {
+			if p.Offset >= headBytes && p.Head == part.Head {
 				marks = append(marks, p.Mark)
 			}
 		}
 	}
 	best := -1
 	for i, m := range marks {
-		if !m.matchesHead(k, head) || m.Offset > k.size ||
-			best >= 0 && (m.Offset < marks[best].Offset || m.Offset == marks[best].Offset && m.ID != k.ID) {
+		if !m.matchesHead(part, head) || m.Offset > part.size ||
+			best >= 0 && (m.Offset < marks[best].Offset || m.Offset == marks[best].Offset && m.ID != part.ID) {
 			continue
 		}
 		if ok, err := m.matchesTail(r); err != nil {
@@ -213,15 +213,15 @@ func (f *follower) resume(s *source, k *filePart, head []byte) error {
 	if best >= 0 {
 		from = marks[best]
 	}
-	alreadyRead, err := f.isAlreadyReadCopy(s, k, head, from.Offset)
+	alreadyRead, err := f.isAlreadyReadCopy(s, part, head, from.Offset)
 	if err != nil {
 		return err
 	}
 	switch {
-	case alreadyRead && k.partial:
+	case alreadyRead && part.partial:
 		return errDeferred
 	case alreadyRead || f.firstRun && f.rules.Start == End:
-		from = Mark{Offset: k.size}
+		from = Mark{Offset: part.size}
 	case best >= 0 && best < len(f.retired):
 		s.moved = s.moved || from.Path != s.Path
 		f.retired = slices.Delete(f.retired, best, best+1)
@@ -229,24 +229,24 @@ func (f *follower) resume(s *source, k *filePart, head []byte) error {
 	if from.Offset == 0 {
 		return nil
 	}
-	k.Skip = from.Skip
-	k.Fields = from.Fields
-	k.Checks = from.Checks
+	part.Skip = from.Skip
+	part.Fields = from.Fields
+	part.Checks = from.Checks
 	if from.Tail == 0 && bytes.Contains(bytes.ReplaceAll(head, []byte{0}, nil), []byte(fieldsLine)) {
-		k.Fields = lastFields(io.NewSectionReader(r, 0, from.Offset))
+		part.Fields = lastFields(io.NewSectionReader(r, 0, from.Offset))
 	}
-	return k.advance(r, min(k.form.Align(from.Offset), k.size))
+	return part.advance(r, min(part.form.Align(from.Offset), part.size))
 }
 
 // isAlreadyReadCopy reports whether k is a copy that was made before the last lines were read from its original, which
 // has disappeared. matchedOffset is how far another mark matches k.
-func (f *follower) isAlreadyReadCopy(s *source, k *filePart, head []byte, matchedOffset int64) (bool, error) {
+func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, matchedOffset int64) (bool, error) {
 	if s.Path == s.unrotatedPath {
 		return false, nil
 	}
 	for _, m := range f.retired {
-		if m.Offset <= k.size || m.Lead != k.Lead || k.Modified > m.Modified && m.Tail != 0 && !k.partial ||
-			m.Length <= k.Length && !m.matchesHead(k, head) || unrotatedPath(m.Path) != s.unrotatedPath {
+		if m.Offset <= part.size || m.Lead != part.Lead || part.Modified > m.Modified && m.Tail != 0 && !part.partial ||
+			m.Length <= part.Length && !m.matchesHead(part, head) || unrotatedPath(m.Path) != s.unrotatedPath {
 			continue
 		}
 		// marks of older releases allow no further check
@@ -254,8 +254,8 @@ func (f *follower) isAlreadyReadCopy(s *source, k *filePart, head []byte, matche
 			return true, nil
 		}
 		verified := int64(0)
-		for i := 0; i < len(m.Checks)/checkDigits && m.checkpoint(i) <= k.size; i++ {
-			b, err := bytesBefore(s.content(k), m.checkpoint(i))
+		for i := 0; i < len(m.Checks)/checkDigits && m.checkpoint(i) <= part.size; i++ {
+			b, err := bytesBefore(s.content(part), m.checkpoint(i))
 			if err != nil {
 				return false, err
 			}
@@ -266,7 +266,7 @@ func (f *follower) isAlreadyReadCopy(s *source, k *filePart, head []byte, matche
 			}
 		}
 		if verified > matchedOffset &&
-			(k.partial || !f.isCommonHeader(s, k, verified) && !f.isSharedPrefix(m, verified)) {
+			(part.partial || !f.isCommonHeader(s, part, verified) && !f.isSharedPrefix(m, verified)) {
 			return true, nil
 		}
 	}
@@ -275,11 +275,11 @@ func (f *follower) isAlreadyReadCopy(s *source, k *filePart, head []byte, matche
 
 // isCommonHeader reports whether the bytes before offset are also in the current file with the original's name. If so,
 // they do not identify a copy.
-func (f *follower) isCommonHeader(s *source, k *filePart, offset int64) bool {
-	for _, o := range f.known {
-		if o.Path == s.unrotatedPath && !o.packed {
-			ours, _ := bytesBefore(s.content(k), offset) // these bytes were just read successfully
-			theirs, err := bytesBefore(o.file, offset)
+func (f *follower) isCommonHeader(s *source, part *filePart, offset int64) bool {
+	for _, other := range f.known {
+		if other.Path == s.unrotatedPath && !other.packed {
+			ours, _ := bytesBefore(s.content(part), offset) // these bytes were just read successfully
+			theirs, err := bytesBefore(other.file, offset)
 			return err == nil && offset >= headBytes && bytes.Equal(ours, theirs)
 		}
 	}

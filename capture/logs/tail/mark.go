@@ -128,21 +128,21 @@ func (f *follower) loadPosition() error {
 	if err := json.Unmarshal(text, &all); err != nil {
 		return fmt.Errorf("load file read positions: %w", err)
 	}
-	for _, s := range all {
-		if s.Length > 0 {
-			f.retired = append(f.retired, s.Mark)
+	for _, entry := range all {
+		if entry.Length > 0 {
+			f.retired = append(f.retired, entry.Mark)
 		}
-		maps.Copy(f.firstSeenModTime, s.Since)
-		if s.From != 0 && f.receipts != nil {
-			tags, err := f.receipts.Since(s.From)
+		maps.Copy(f.firstSeenModTime, entry.Since)
+		if entry.From != 0 && f.receipts != nil {
+			tags, err := f.receipts.Since(entry.From)
 			if err != nil {
 				return fmt.Errorf("find the lines that were stored last: %w", err)
 			}
-			s.Given = append(s.Given, tags...)
+			entry.Given = append(entry.Given, tags...)
 			f.journalPointSaved = true
 		}
-		for _, t := range s.Given {
-			f.storedTags[t]++
+		for _, tag := range entry.Given {
+			f.storedTags[tag]++
 		}
 	}
 	f.loaded = time.Now()
@@ -161,7 +161,7 @@ func (f *follower) prepareToEmit() error {
 
 // savePosition waits until the emitted lines are on disk, and then stores the marks. more means that lines may be
 // emitted before the next call.
-func (f *follower) savePosition(more bool) error {
+func (f *follower) savePosition(mayEmitMore bool) error {
 	if err := f.out.Commit(context.Background()); err != nil {
 		return err
 	}
@@ -170,8 +170,8 @@ func (f *follower) savePosition(more bool) error {
 		all = append(all, positionEntry{Mark: m})
 	}
 	for _, s := range f.sources() {
-		for _, k := range s.parts {
-			all = append(all, positionEntry{Mark: k.Mark})
+		for _, part := range s.parts {
+			all = append(all, positionEntry{Mark: part.Mark})
 		}
 	}
 	if len(f.firstSeenModTime) > 2*(filesMax+maxRetiredMarks) {
@@ -182,14 +182,14 @@ func (f *follower) savePosition(more bool) error {
 		maps.DeleteFunc(f.firstSeenModTime, func(name string, _ int64) bool { return !used[name] })
 	}
 	state := positionEntry{Since: f.firstSeenModTime}
-	if more && f.receipts != nil {
+	if mayEmitMore && f.receipts != nil {
 		state.From = f.receipts.Next()
 	}
 	if time.Since(f.loaded) > storedTagTTL {
 		clear(f.storedTags)
 	}
-	for t, n := range f.storedTags {
-		state.Given = append(state.Given, slices.Repeat([]uint64{t}, n)...)
+	for tag, n := range f.storedTags {
+		state.Given = append(state.Given, slices.Repeat([]uint64{tag}, n)...)
 	}
 	text, err := json.Marshal(append(all, state))
 	if err != nil {

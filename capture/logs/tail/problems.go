@@ -32,8 +32,8 @@ func (f *follower) reportContent(path, name string, err error) {
 
 // recordProblem stores a problem. It logs and counts it only if it is new.
 func (f *follower) recordProblem(name string, p problem, err error) {
-	if of, ok := errors.AsType[*fs.PathError](err); ok && of.Path == name {
-		err = of.Err
+	if pathErr, ok := errors.AsType[*fs.PathError](err); ok && pathErr.Path == name {
+		err = pathErr.Err
 	}
 	p.reason = err.Error()
 	p.seenInPoll = true

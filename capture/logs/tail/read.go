@@ -59,17 +59,17 @@ func (w window) ReadAt(p []byte, at int64) (int, error) {
 // read emits about turnBytes of a file's new records, and reports whether there are more. last means that the file will
 // not be read again: everything is read, and an unterminated line is emitted unless the file continues under another
 // name.
-func (f *follower) read(s *source, k *filePart, last bool) (more bool, err error) {
-	r := s.content(k)
-	if err := f.refreshHead(s, k); err != nil {
+func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, err error) {
+	r := s.content(part)
+	if err := f.refreshHead(s, part); err != nil {
 		return false, err
 	}
 	// A rotated file is considered complete once it has been idle for a while.
-	final := last && !s.continued || s.packed && !k.partial ||
+	final := lastRead && !s.continued || s.packed && !part.partial ||
 		s.Path != s.unrotatedPath && s.moved && time.Duration(s.idlePolls)*f.rules.Every >= rotatedIdleTimeout
-	split := logfile.Splitter{Form: k.form, First: f.firstLine, Skip: k.Skip}
-	first := k.Offset
-	for at := max(k.Offset, k.Lead); last || k.Offset-first < turnBytes; {
+	split := logfile.Splitter{Form: part.form, First: f.firstLine, Skip: part.Skip}
+	startOffset := part.Offset
+	for at := max(part.Offset, part.Lead); lastRead || part.Offset-startOffset < turnBytes; {
 		start := max(0, at-tailBytes)
 		n, err := r.ReadAt(f.buf, start)
 		if err != nil && !errors.Is(err, io.EOF) {
@@ -77,18 +77,18 @@ func (f *follower) read(s *source, k *filePart, last bool) (more bool, err error
 		}
 		if !s.packed { // verify after the read: the file may have been truncated during it
 			modified := stat(s.file, s.Entry).Modified.UnixNano()
-			if err := k.verify(r); err != nil {
+			if err := part.verify(r); err != nil {
 				return false, err
 			}
-			k.Modified = modified
+			part.Modified = modified
 		}
-		end := n < len(f.buf)
+		atEOF := n < len(f.buf)
 		if int64(n) <= at-start {
 			return false, nil
 		}
-		split.Quiet = end && s.idlePolls >= maxIdlePolls
-		at, err = f.emitRecords(k, &split, window{f.buf[:n], start}, at, end && final)
-		if err != nil || end {
+		split.Quiet = atEOF && s.idlePolls >= maxIdlePolls
+		at, err = f.emitRecords(part, &split, window{f.buf[:n], start}, at, atEOF && final)
+		if err != nil || atEOF {
 			return false, err
 		}
 	}
@@ -104,34 +104,34 @@ func (p *filePart) verify(r io.ReaderAt) error {
 }
 
 // refreshHead extends the head digest of a file that was shorter than headBytes.
-func (f *follower) refreshHead(s *source, k *filePart) error {
-	if s.packed || k.Length >= headBytes-1 {
+func (f *follower) refreshHead(s *source, part *filePart) error {
+	if s.packed || part.Length >= headBytes-1 {
 		return nil
 	}
-	now := filePart{Mark: Mark{Lead: k.Lead}}
-	head, err := now.readHead(s.file)
-	if changed := k.verify(s.file); changed != nil {
-		return changed
+	current := filePart{Mark: Mark{Lead: part.Lead}}
+	head, err := current.readHead(s.file)
+	if verifyErr := part.verify(s.file); verifyErr != nil {
+		return verifyErr
 	}
-	if k.Length == 0 && now.Length > 0 && !s.draining || k.Length > 0 && err == nil && !k.matchesHead(&now, head) {
+	if part.Length == 0 && current.Length > 0 && !s.draining || part.Length > 0 && err == nil && !part.matchesHead(&current, head) {
 		return errReplaced // an empty file may have become anything, such as a copy
 	}
-	if err != nil && k.Offset == 0 {
+	if err != nil && part.Offset == 0 {
 		return err
 	}
 	if err == nil {
-		k.form = now.form
-		k.Lead = now.Lead
-		k.Length = now.Length
-		k.Head = now.Head
+		part.form = current.form
+		part.Lead = current.Lead
+		part.Length = current.Length
+		part.Head = current.Head
 	}
 	return nil
 }
 
 // emitRecords emits the records of w from offset at, and returns where it stopped. The mark advances only to the end of
 // the last record, because the bytes after it may be overwritten.
-func (f *follower) emitRecords(k *filePart, split *logfile.Splitter, w window, at int64, ended bool) (int64, error) {
-	done := k.Offset
+func (f *follower) emitRecords(part *filePart, split *logfile.Splitter, w window, at int64, ended bool) (int64, error) {
+	recordEnd := part.Offset
 	for {
 		skipping := split.Skip
 		n, record, truncated := split.Split(w.b[at-w.start:], ended)
@@ -139,50 +139,50 @@ func (f *follower) emitRecords(k *filePart, split *logfile.Splitter, w window, a
 			break
 		}
 		if len(record) > 0 {
-			if err := f.emitRecord(k, at, record, truncated); err != nil {
+			if err := f.emitRecord(part, at, record, truncated); err != nil {
 				return at, fatalError{err}
 			}
 		}
 		at += int64(n)
 		if len(record) > 0 || skipping {
-			done = at
+			recordEnd = at
 		}
 	}
-	if done == k.Offset {
+	if recordEnd == part.Offset {
 		return at, nil
 	}
-	k.Skip, f.dirty = split.Skip, true
-	return at, k.advance(w, done)
+	part.Skip, f.dirty = split.Skip, true
+	return at, part.advance(w, recordEnd)
 }
 
-func (f *follower) emitRecord(k *filePart, at int64, record []byte, truncated bool) error {
+func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated bool) error {
 	if err := f.prepareToEmit(); err != nil {
 		return err
 	}
 	f.emitted = true
 	if bytes.HasPrefix(record, []byte(fieldsLine)) {
-		k.Fields = string(record)
+		part.Fields = string(record)
 	}
-	if k.sender == nil || k.sender.Left() {
-		k.sender = f.in.Sender(k.name(), netip.Addr{})
-		k.sender.Ends()
-		if k.Fields != "" && k.Fields != string(record) { // the new sender has not seen the #Fields line
-			if err := f.out.Line(k.sender, []byte(k.Fields)); err != nil {
+	if part.sender == nil || part.sender.Left() {
+		part.sender = f.in.Sender(part.name(), netip.Addr{})
+		part.sender.Ends()
+		if part.Fields != "" && part.Fields != string(record) { // the new sender has not seen the #Fields line
+			if err := f.out.Line(part.sender, []byte(part.Fields)); err != nil {
 				return err
 			}
 		}
 	}
 	if f.receipts != nil {
-		t := recordTag(at, record)
-		if f.storedTags[t] > 0 && k.Fields != string(record) {
-			f.storedTags[t]--
+		tag := recordTag(at, record)
+		if f.storedTags[tag] > 0 && part.Fields != string(record) {
+			f.storedTags[tag]--
 			return nil
 		}
-		k.sender.SetTag(t)
-		defer k.sender.SetTag(0)
+		part.sender.SetTag(tag)
+		defer part.sender.SetTag(0)
 	}
 	if truncated {
-		k.sender.Cut()
+		part.sender.Cut()
 	}
-	return f.out.Line(k.sender, record)
+	return f.out.Line(part.sender, record)
 }

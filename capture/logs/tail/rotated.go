@@ -28,14 +28,14 @@ func unrotatedPath(file string) string {
 // Match reports whether pattern matches file, or a name that file had before it was rotated or compressed. rotated is
 // true in the second case.
 func Match(pattern, file string) (matches, rotated bool) {
-	is := func(name string) bool {
+	matchesName := func(name string) bool {
 		ok, _ := path.Match(path.Clean(pattern), name) // validated with the configuration
 		return ok
 	}
-	if is(file) {
+	if matchesName(file) {
 		return true, false
 	}
-	rotated = is(unrotatedPath(file)) || is(packedSuffix.ReplaceAllString(file, ""))
+	rotated = matchesName(unrotatedPath(file)) || matchesName(packedSuffix.ReplaceAllString(file, ""))
 	return rotated, rotated
 }
 

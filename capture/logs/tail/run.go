@@ -202,7 +202,7 @@ func (f *follower) poll() (more bool, err error) {
 			}
 			continue
 		}
-		if had, ok := listed[e.ID]; (!ok || had.Rotated && !e.Rotated) &&
+		if previous, ok := listed[e.ID]; (!ok || previous.Rotated && !e.Rotated) &&
 			(f.known[e.ID] != nil || !f.isExcluded(e.Path)) {
 			listed[e.ID], paths[e.Path] = e, true
 		}
@@ -222,12 +222,12 @@ func (f *follower) poll() (more bool, err error) {
 		if s.packed && unpacking {
 			continue
 		}
-		rest, err := f.readBatch(s)
+		hasMore, err := f.readBatch(s)
 		if err := f.handleError(s, err); err != nil {
 			return false, err
 		}
-		more = more || rest
-		unpacking = unpacking || rest && s.packed
+		more = more || hasMore
+		unpacking = unpacking || hasMore && s.packed
 	}
 	if f.dirty || f.journalPointSaved {
 		return more, f.savePosition(f.emitted)
@@ -237,10 +237,10 @@ func (f *follower) poll() (more bool, err error) {
 
 // handleError handles an error from reading s. It returns only errors of the node, which stop the input.
 func (f *follower) handleError(s *source, err error) error {
-	var stop fatalError
+	var fatal fatalError
 	switch {
-	case errors.As(err, &stop):
-		return stop.error
+	case errors.As(err, &fatal):
+		return fatal.error
 	case errors.Is(err, errReplaced), errors.Is(err, logfile.ErrUnreadable):
 		f.forget(s)
 	case err != nil:
@@ -267,8 +267,8 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 		s.unrotatedPath = unrotatedPath(e.Path)
 		s.moved = true
 		f.dirty = true
-		for _, k := range s.parts {
-			k.Path, k.sender = e.Path, nil
+		for _, part := range s.parts {
+			part.Path, part.sender = e.Path, nil
 		}
 	}
 	s.Entry = e
@@ -302,8 +302,8 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 
 // drain reads the rest of a file that is reachable only through its open handle.
 func (f *follower) drain(s *source, listed map[string]Entry) error {
-	k := s.parts[0]
-	if k.Length == 0 && s.Path != s.unrotatedPath { // an empty copy was replaced by the complete one
+	part := s.parts[0]
+	if part.Length == 0 && s.Path != s.unrotatedPath { // an empty copy was replaced by the complete one
 		return errReplaced
 	}
 	for id, e := range listed {
@@ -313,7 +313,7 @@ func (f *follower) drain(s *source, listed map[string]Entry) error {
 		}
 	}
 	s.draining = true
-	_, err := f.read(s, k, true)
+	_, err := f.read(s, part, true)
 	if errors.As(err, new(fatalError)) {
 		return err
 	}
@@ -342,10 +342,10 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 		}
 		ranks[rank] = append(ranks[rank], e)
 	}
-	open := 0
+	openFiles := 0
 	for _, s := range f.known {
 		if !s.packed {
-			open++
+			openFiles++
 		}
 	}
 	for _, entries := range ranks {
@@ -358,14 +358,14 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 				f.waiting[e.ID] = waitingFile{e, true}
 				continue
 			}
-			if open >= filesMax || len(f.known) >= filesMax+maxRetiredMarks {
+			if openFiles >= filesMax || len(f.known) >= filesMax+maxRetiredMarks {
 				f.report(otherFilesName, errTooMany)
 				return
 			}
 			f.resetProblems(e.Path)
 			switch err := f.startFollowing(e); {
 			case err == nil && !f.known[e.ID].packed:
-				open++
+				openFiles++
 			case err == nil, errors.Is(err, errReplaced), errors.Is(err, fs.ErrNotExist):
 			case errors.Is(err, errDeferred):
 				f.waiting[e.ID] = waitingFile{e, true}
@@ -385,13 +385,13 @@ var errTooMany = errors.New("there are more files than the 1024 that an input fo
 // readBatch reads the next batch from a file, or from the first unfinished part of an archive.
 func (f *follower) readBatch(s *source) (more bool, err error) {
 	if !s.packed {
-		k := s.parts[0]
-		if s.idlePolls > maxIdlePolls && s.Size == k.Offset {
+		part := s.parts[0]
+		if s.idlePolls > maxIdlePolls && s.Size == part.Offset {
 			return false, nil
 		}
-		return f.read(s, k, false)
+		return f.read(s, part, false)
 	}
-	i := slices.IndexFunc(s.parts, func(k *filePart) bool { return !k.Done })
+	i := slices.IndexFunc(s.parts, func(part *filePart) bool { return !part.Done })
 	if i < 0 {
 		s.close()
 		return false, nil
@@ -435,9 +435,9 @@ func (f *follower) isExcluded(name string) bool {
 func (f *follower) forget(s *source) {
 	s.close()
 	delete(f.known, s.ID)
-	for _, k := range s.parts {
-		if k.Length > 0 {
-			f.retired = append(f.retired, k.Mark)
+	for _, part := range s.parts {
+		if part.Length > 0 {
+			f.retired = append(f.retired, part.Mark)
 		}
 	}
 	f.retired = f.retired[max(0, len(f.retired)-maxRetiredMarks):]
