@@ -36,6 +36,7 @@ func (m *memberReader) ReadAt(p []byte, at int64) (n int, err error) {
 		m.start = 0
 		m.window.Reset()
 	}
+	// Drop the buffered bytes before at, skip ahead if at lies beyond them, and then buffer enough to fill p.
 	m.start += int64(len(m.window.Next(int(min(at-m.start, int64(m.window.Len()))))))
 	skipped, err := io.CopyN(io.Discard, m.r, at-m.start)
 	m.start += skipped

@@ -24,6 +24,7 @@ func (s *Scope) locate(path string) (dir, name string, err error) {
 	if err != nil {
 		return "", "", err
 	}
+	// below also sets the results dir and name, so the matching entry of Within determines them.
 	below := func(d string) bool {
 		dir, err = filepath.EvalSymlinks(d)
 		if err != nil {

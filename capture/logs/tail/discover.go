@@ -16,7 +16,8 @@ var errDeferred = errors.New("not yet")
 // errReplaced means that a file no longer has the content that was read.
 var errReplaced = errors.New("the file was replaced")
 
-// startFollowing opens a new file and resumes at a retained mark if its content is known.
+// startFollowing opens a new file. If its content matches a retired mark, the saved read state of a file that has
+// disappeared, reading resumes there.
 func (f *follower) startFollowing(e Entry) (err error) {
 	s := &source{Entry: e, unrotatedPath: unrotatedPath(e.Path), moved: e.Rotated}
 	if f.adoptFinishedArchive(s) {
@@ -143,13 +144,15 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 	return head, nil
 }
 
-// checkNotCopy returns errDeferred if k is only a copy of the beginning of a followed file.
+// checkNotCopy returns errDeferred if part is only a copy of the beginning of a followed file.
 func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 	// unrelated short files often start with the same bytes
 	if part.Length == 0 || s.Path == s.unrotatedPath && part.size < headBytes {
 		return nil
 	}
 	for _, other := range f.known {
+		// Skip the files that cannot be the original: archives, rotations of s itself, files of another log unless both
+		// have the same full head, and files that begin differently.
 		if other.packed || other.unrotatedPath == s.unrotatedPath && s.Path == s.unrotatedPath {
 			continue
 		}
@@ -178,7 +181,7 @@ func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 	return nil
 }
 
-// matchesHead reports whether k, whose first bytes are head, starts with the bytes that the mark recorded.
+// matchesHead reports whether part, whose first bytes are head, starts with the bytes that the mark recorded.
 func (m *Mark) matchesHead(part *filePart, head []byte) bool {
 	if m.Lead != part.Lead { // marks of older releases include leading NUL bytes in the digest
 		return m.Tail == 0 && m.Lead == 0 && m.ID == part.ID
@@ -186,7 +189,8 @@ func (m *Mark) matchesHead(part *filePart, head []byte) bool {
 	return m.Length > 0 && m.Length <= len(head) && digest(head[:m.Length]) == m.Head
 }
 
-// resume positions k at the matching mark with the highest offset.
+// resume positions part at the matching mark with the highest offset. It considers the retired marks, and those of
+// followed files with the same head. On a tie, it prefers a mark with the same file ID.
 func (f *follower) resume(s *source, part *filePart, head []byte) error {
 	r := s.content(part)
 	marks := slices.Clip(f.retired)
@@ -238,13 +242,15 @@ func (f *follower) resume(s *source, part *filePart, head []byte) error {
 	return part.advance(r, min(part.form.Align(from.Offset), part.size))
 }
 
-// isAlreadyReadCopy reports whether k is a copy that was made before the last lines were read from its original, which
-// has disappeared. matchedOffset is how far another mark matches k.
+// isAlreadyReadCopy reports whether part is a copy that was made before the last lines were read from its original,
+// which has disappeared. matchedOffset is how far another mark matches part.
 func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, matchedOffset int64) (bool, error) {
 	if s.Path == s.unrotatedPath {
 		return false, nil
 	}
 	for _, m := range f.retired {
+		// The original was read beyond the end of the copy, begins with the same bytes and belongs to the same log. The
+		// copy must not be newer than the last read, unless it is truncated or the mark is from an older release.
 		if m.Offset <= part.size || m.Lead != part.Lead || part.Modified > m.Modified && m.Tail != 0 && !part.partial ||
 			m.Length <= part.Length && !m.matchesHead(part, head) || unrotatedPath(m.Path) != s.unrotatedPath {
 			continue
@@ -253,6 +259,7 @@ func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, mat
 		if m.Tail == 0 && m.Length == headBytes && matchedOffset == 0 {
 			return true, nil
 		}
+		// Compare the mark's checksums at each checkpoint within the copy. One mismatch rules the mark out.
 		verified := int64(0)
 		for i := 0; i < len(m.Checks)/checkDigits && m.checkpoint(i) <= part.size; i++ {
 			b, err := bytesBefore(s.content(part), m.checkpoint(i))

@@ -37,10 +37,11 @@ type Mark struct {
 // input.
 type positionEntry struct {
 	Mark
+	// Since maps each unrotated path to the modification time that its file had when it was first seen.
 	Since map[string]int64 `json:"since,omitempty"`
-	// from this point on, the journal may hold lines that follow the marks
+	// From is a point in the node's event journal. From there on, the journal may hold lines that follow the marks.
 	From  uint64   `json:"from,omitempty"`
-	Given []uint64 `json:"given,omitempty"` // tags of the lines after the marks that are already stored
+	Given []uint64 `json:"given,omitempty"` // tags (see recordTag) of the lines after the marks that are already stored
 }
 
 const (
@@ -62,7 +63,8 @@ func recordTag(offset int64, record []byte) uint64 {
 	return uint64(offset%(1<<20)+1)<<32 | uint64(crc32.ChecksumIEEE(record))
 }
 
-// checkpoint returns the offset of the i-th checksum in Checks.
+// checkpoint returns the offset of the i-th checksum in Checks. Counted from Lead, the offsets double from 16 bytes up
+// to 4 KiB, and quadruple after that.
 func (m *Mark) checkpoint(i int) int64 { return m.Lead + 16<<(i+max(0, i-8)) }
 
 func checksum(b []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE(b)) }
@@ -159,8 +161,8 @@ func (f *follower) prepareToEmit() error {
 	return f.savePosition(true)
 }
 
-// savePosition waits until the emitted lines are on disk, and then stores the marks. more means that lines may be
-// emitted before the next call.
+// savePosition waits until the emitted lines are on disk, and then stores the marks. mayEmitMore means that lines may
+// be emitted before the next call.
 func (f *follower) savePosition(mayEmitMore bool) error {
 	if err := f.out.Commit(context.Background()); err != nil {
 		return err

@@ -56,20 +56,22 @@ func (w window) ReadAt(p []byte, at int64) (int, error) {
 	return int(hole) + n, err
 }
 
-// read emits about turnBytes of a file's new records, and reports whether there are more. last means that the file will
-// not be read again: everything is read, and an unterminated line is emitted unless the file continues under another
-// name.
+// read emits about turnBytes of a file's new records, and reports whether there are more. lastRead means that the file
+// will not be read again: everything is read, and an unterminated line is emitted unless the file continues under
+// another name.
 func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, err error) {
 	r := s.content(part)
 	if err := f.refreshHead(s, part); err != nil {
 		return false, err
 	}
-	// A rotated file is considered complete once it has been idle for a while.
+	// final means that the file will not grow: it is gone and does not continue under another name, it is in a complete
+	// archive, or it was rotated and has been idle for a while.
 	final := lastRead && !s.continued || s.packed && !part.partial ||
 		s.Path != s.unrotatedPath && s.moved && time.Duration(s.idlePolls)*f.rules.Every >= rotatedIdleTimeout
 	split := logfile.Splitter{Form: part.form, First: f.firstLine, Skip: part.Skip}
 	startOffset := part.Offset
 	for at := max(part.Offset, part.Lead); lastRead || part.Offset-startOffset < turnBytes; {
+		// Also read the bytes before at, from which the mark's checksums are computed.
 		start := max(0, at-tailBytes)
 		n, err := r.ReadAt(f.buf, start)
 		if err != nil && !errors.Is(err, io.EOF) {
@@ -173,6 +175,8 @@ func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated
 		}
 	}
 	if f.receipts != nil {
+		// Skip a record that was already stored before a crash. The #Fields line is always passed on, because later
+		// lines need it.
 		tag := recordTag(at, record)
 		if f.storedTags[tag] > 0 && part.Fields != string(record) {
 			f.storedTags[tag]--

@@ -45,4 +45,5 @@ func Around(pattern string) string {
 	return dir + name[:len(name)-len(variablePart.FindString(name))] + "*"
 }
 
+// variablePart matches a name from its first dot or glob character on.
 var variablePart = regexp.MustCompile(`[.*?[\\].*`)

@@ -27,7 +27,8 @@ type Entry struct {
 	Path, ID string
 	Size     int64
 	Modified time.Time
-	// only its pre-rotation name matches a pattern; it is read if it was modified since that name has been followed
+	// Rotated means that only the file's name before rotation matches a pattern. Such a file is read if it was modified
+	// since that name was first seen.
 	Rotated bool
 	Err     error // why the path, which may be a pattern, cannot be examined; if set, the entry is not read
 }
@@ -99,7 +100,8 @@ type waitingFile struct {
 	parked bool
 }
 
-// follower reads the files of one place.
+// follower reads the files of one place. A Mark is the read state of one file, and the position is the stored form of
+// all marks.
 type follower struct {
 	in               logs.Intake
 	out              logs.Out
@@ -110,9 +112,10 @@ type follower struct {
 	firstLine        *regexp.Regexp
 	buf              []byte
 
-	known            map[string]*source     // by ID
-	waiting          map[string]waitingFile // by ID
-	problems         map[string]problem     // by name
+	known    map[string]*source     // by ID
+	waiting  map[string]waitingFile // by ID
+	problems map[string]problem     // by name
+	// retired holds the marks of files that are not followed now, in case their content reappears.
 	retired          []Mark
 	firstSeenModTime map[string]int64 // by unrotated path: the file's modification time when it was first seen
 	storedTags       map[uint64]int   // tags of lines that were stored before a crash
@@ -202,6 +205,7 @@ func (f *follower) poll() (more bool, err error) {
 			}
 			continue
 		}
+		// If one file is listed under several names, prefer a name that matches a pattern directly.
 		if previous, ok := listed[e.ID]; (!ok || previous.Rotated && !e.Rotated) &&
 			(f.known[e.ID] != nil || !f.isExcluded(e.Path)) {
 			listed[e.ID], paths[e.Path] = e, true
@@ -307,6 +311,7 @@ func (f *follower) drain(s *source, listed map[string]Entry) error {
 		return errReplaced
 	}
 	for id, e := range listed {
+		// The file may continue in a rotated file of the same log that is new or has just changed.
 		if o := f.known[id]; id != s.ID && (o == nil || !o.sameSizeAndTime(e) || o.idlePolls == 0) &&
 			e.Path != s.unrotatedPath && unrotatedPath(e.Path) == s.unrotatedPath && !e.Modified.Before(s.Modified) {
 			s.continued = true
@@ -353,6 +358,7 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 			return cmp.Or(cmp.Compare(b.Size, a.Size), cmp.Compare(a.Path, b.Path))
 		})
 		for _, e := range entries {
+			// Park the rotated files that are older than the time when their log was first seen.
 			if since, ok := f.firstSeenModTime[unrotatedPath(e.Path)]; e.Rotated &&
 				(!ok || e.Modified.UnixNano() < since) {
 				f.waiting[e.ID] = waitingFile{e, true}
