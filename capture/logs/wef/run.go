@@ -28,7 +28,7 @@ const (
 
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
-	secure, err := logs.ServerTLS(in, c.Clients)
+	tlsConfig, err := logs.ServerTLS(in, c.Clients)
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		ErrorLog:       slog.NewLogLogger(in.Log().Handler(), slog.LevelDebug),
 	}
 	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
-	err = server.Serve(tls.NewListener(logs.Guard(in, l), secure))
+	err = server.Serve(tls.NewListener(logs.Guard(in, l), tlsConfig))
 	handler.requests.Stop(ctx, server)
 	if ctx.Err() != nil {
 		return nil
@@ -82,8 +82,8 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	host = strings.ToLower(host)
-	at, _ := netip.ParseAddrPort(r.RemoteAddr) // a TCP address always parses
-	from := c.in.Sender(host, at.Addr().Unmap())
+	remote, _ := netip.ParseAddrPort(r.RemoteAddr) // a TCP address always parses
+	from := c.in.Sender(host, remote.Addr().Unmap())
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyMax))
 	if err == nil && len(body) == 0 { // Windows first probes authentication with an empty request
 		return
@@ -97,14 +97,14 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "that is no message of WS-Management", http.StatusBadRequest)
 		return
 	}
-	switch answer, err := c.handleMessage(r, host, from, e); {
+	switch response, err := c.handleMessage(r, host, from, e); {
 	case err != nil:
 		http.Error(w, "the events cannot be stored now", http.StatusServiceUnavailable)
-	case answer == "":
+	case response == "":
 		w.WriteHeader(http.StatusNoContent)
 	default:
 		// encoding to UTF-16 cannot fail
-		wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(answer)
+		wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(response)
 		w.Header().Set("Content-Type", "application/soap+xml;charset=UTF-16")
 		_, _ = io.WriteString(w, wide) // a host that gets no response resends
 	}
