@@ -114,6 +114,8 @@ func (c *collector) handleMessage(r *http.Request, host string, from *logs.Sende
 	switch e.Action {
 	case actionEnumerate:
 		chain := r.TLS.VerifiedChains[0]
+		// Load the host's bookmark, which store saved with Keep. The issuer passed below is the second certificate of
+		// the chain, or the only one.
 		bookmark, err := c.in.Position(host)
 		return reply(e, actionEnumerate+"Response",
 			enumerateResponse(r.Host, chain[min(1, len(chain)-1)], c.channels, string(bookmark))), err
@@ -132,6 +134,7 @@ func (c *collector) handleMessage(r *http.Request, host string, from *logs.Sende
 // store writes the events and the bookmark of a message. It refuses for backpressure only before the first event,
 // because the host would resend all of them.
 func (c *collector) store(ctx context.Context, host string, from *logs.Sender, e envelope) error {
+	// An empty commit probes for backpressure without writing anything.
 	if err := cmp.Or(ctx.Err(), c.in.Open(logs.Refuse).Commit(ctx)); err != nil {
 		return err
 	}
