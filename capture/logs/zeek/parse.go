@@ -117,13 +117,13 @@ func (r *reader) read(file string, line []byte, e *event.Event) error {
 	}
 	logName := logNameOf(c.log, file)
 	initEvent(e, logName, line)
-	at := 0
+	columnIndex := 0
 	for value := range strings.SplitSeq(string(line), c.separator) {
-		if at == len(c.names) {
+		if columnIndex == len(c.names) {
 			break
 		}
-		name := c.names[at]
-		at++
+		name := c.names[columnIndex]
+		columnIndex++
 		switch {
 		case value == c.unset || value == c.empty:
 		case name == "ts":
@@ -234,17 +234,17 @@ func (r *reader) readJSON(file string, line []byte, e *event.Event) error {
 		case v.Type() == fastjson.TypeArray:
 			var list []string
 			for _, item := range v.GetArray() {
-				list = append(list, text(item))
+				list = append(list, valueText(item))
 			}
 			e.Strs(fieldFor(e, logName, name), list)
 		default:
-			logs.Put(e, fieldFor(e, logName, name), []byte(text(v)))
+			logs.Put(e, fieldFor(e, logName, name), []byte(valueText(v)))
 		}
 	})
 	return nil
 }
 
-func text(v *fastjson.Value) string {
+func valueText(v *fastjson.Value) string {
 	if v.Type() == fastjson.TypeString {
 		return string(v.GetStringBytes())
 	}
