@@ -230,6 +230,7 @@ func (r *reader) readJSON(file string, line []byte, e *event.Event) error {
 			} else {
 				setTime(e, v.String())
 			}
+		// Skip null values and metadata such as _path and @stream.
 		case name[:min(1, len(name))] == "_" || name[:min(1, len(name))] == "@" || v.Type() == fastjson.TypeNull:
 		case v.Type() == fastjson.TypeArray:
 			var list []string
