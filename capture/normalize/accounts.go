@@ -26,9 +26,9 @@ func findAccount(b []byte) (begin, end int) {
 		}
 		for _, label := range accountLabels {
 			if rest, ok := strings.CutPrefix(text[i:], label); ok {
-				if name, left := parseAccountAfterLabel(rest,
+				if name, remaining := parseAccountAfterLabel(rest,
 					label[0] >= 0x80 || label == "principal" && strings.HasPrefix(rest, " ")); name != "" {
-					return len(text) - left, len(text) - left + len(name)
+					return len(text) - remaining, len(text) - remaining + len(name)
 				}
 				break
 			}
@@ -42,7 +42,7 @@ func findAccount(b []byte) (begin, end int) {
 // word.
 func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remaining int) {
 	rest := strings.TrimLeft(text, " :：=")
-	declared := strings.ContainsAny(text[:len(text)-len(rest)], ":：=")
+	hasDelimiter := strings.ContainsAny(text[:len(text)-len(rest)], ":：=")
 	for _, q := range accountQuotes {
 		if inner, ok := strings.CutPrefix(rest, q[0]); ok {
 			n := strings.Index(inner[:min(len(inner), accountMax)], q[1])
@@ -56,7 +56,7 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 	}
 	n := strings.IndexFunc(rest, func(c rune) bool {
 		if c >= 0x80 { // a Chinese name needs a delimiter on both sides
-			return !declared || rest[0] < 0x80 || c < '一' || c > '鿿'
+			return !hasDelimiter || rest[0] < 0x80 || c < '一' || c > '鿿'
 		}
 		return !isWordByte(byte(c)) && !strings.ContainsRune(`.-_@\$`, c)
 	})
@@ -64,10 +64,10 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 		n = len(rest)
 	}
 	name = strings.TrimRight(rest[:n], ".")
-	_, _, address := parseIPv4Prefix(unsafeBytes(name))
-	label := strings.HasPrefix(rest[n:], ":") || strings.HasPrefix(rest[n:], "：") || strings.EqualFold(name, "ip") ||
+	_, _, isAddress := parseIPv4Prefix(unsafeBytes(name))
+	isAnotherLabel := strings.HasPrefix(rest[n:], ":") || strings.HasPrefix(rest[n:], "：") || strings.EqualFold(name, "ip") ||
 		strings.EqualFold(name, "id")
-	if !allowUnquoted || address || label || n > accountMax || n > len("欧阳某某") && rest[0] >= 0x80 {
+	if !allowUnquoted || isAddress || isAnotherLabel || n > accountMax || n > len("欧阳某某") && rest[0] >= 0x80 {
 		return "", 0
 	}
 	return name, len(rest)

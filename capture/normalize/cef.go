@@ -31,8 +31,8 @@ func (c *compiler) compileCEF(n yamlNode, format string) step {
 
 func (s *cefStep) source() int { return slotMessage }
 
-func (s *cefStep) run(w *parseState, from span) bool {
-	text := w.text(from)
+func (s *cefStep) run(ps *parseState, from span) bool {
+	text := ps.text(from)
 	at := bytes.IndexByte(text, '|') + 1
 	if at == 0 {
 		return false
@@ -49,7 +49,7 @@ func (s *cefStep) run(w *parseState, from span) bool {
 			}
 			end++
 		}
-		w.setSlot(slot, w.unescapeCEF(span{from.from + int32(at), from.from + int32(end)}, `\|=`, nil))
+		ps.setSlot(slot, ps.unescapeCEF(span{from.from + int32(at), from.from + int32(end)}, `\|=`, nil))
 		at = end + 1
 	}
 	if at >= len(text) {
@@ -58,18 +58,18 @@ func (s *cefStep) run(w *parseState, from span) bool {
 	delim, escapes := []byte(" "), `\|=nr`
 	if s.leef {
 		var size int
-		delim, size = leefDelimiter(w, text[at:], isVersion2)
+		delim, size = leefDelimiter(ps, text[at:], isVersion2)
 		at, escapes = at+size, `\|=`
 	}
-	s.parsePairs(w, span{from.from + int32(at), from.to}, delim, escapes)
+	s.parsePairs(ps, span{from.from + int32(at), from.to}, delim, escapes)
 	return true
 }
 
 // leefDelimiter parses the delimiter field that precedes the pairs in LEEF 2.0, and returns the delimiter and the
 // field's length. If no delimiter is declared, it is a tab or one of the substitutes that senders and relays use for a
 // tab.
-func leefDelimiter(w *parseState, text []byte, named bool) (delim []byte, size int) {
-	if named {
+func leefDelimiter(ps *parseState, text []byte, isVersion2 bool) (delim []byte, size int) {
+	if isVersion2 {
 		if bytes.HasPrefix(text, []byte("||")) || bytes.HasPrefix(text, []byte(`\||`)) {
 			return unsafeBytes("|"), bytes.Index(text, []byte("||")) + 2
 		}
@@ -83,9 +83,9 @@ func leefDelimiter(w *parseState, text []byte, named bool) (delim []byte, size i
 			delim = field
 		} else if len(digits) > 1 && digits[0]|0x20 == 'x' {
 			if r, err := strconv.ParseUint(unsafeString(digits[1:]), 16, 16); err == nil {
-				start := len(w.scratch)
-				w.scratch = utf8.AppendRune(w.scratch, rune(r))
-				delim = w.scratch[start:]
+				start := len(ps.scratch)
+				ps.scratch = utf8.AppendRune(ps.scratch, rune(r))
+				delim = ps.scratch[start:]
 			}
 		}
 		if len(delim) > 0 && (delim[0] != '\t' || bytes.IndexByte(text[size:], '\t') >= 0) {
@@ -115,22 +115,22 @@ func keyLength(text []byte) int {
 }
 
 // parsePairs parses the key=value pairs. A value ends at an unescaped delimiter that is followed by a key.
-func (s *cefStep) parsePairs(w *parseState, from span, delim []byte, escapes string) {
-	text := w.text(from)
+func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes string) {
+	text := ps.text(from)
 	var name []byte
-	value := 0
+	valueStart := 0
 	flush := func(end int) {
 		if name == nil {
 			return
 		}
-		v := w.unescapeCEF(span{
-			from.from + int32(value),
-			from.from + int32(value+len(bytes.TrimRight(text[value:end], " \t"))),
+		v := ps.unescapeCEF(span{
+			from.from + int32(valueStart),
+			from.from + int32(valueStart+len(bytes.TrimRight(text[valueStart:end], " \t"))),
 		}, escapes, delim)
 		if slot := s.keys.get(name); slot >= firstPackSlot {
-			w.setSlot(slot, v)
+			ps.setSlot(slot, v)
 		}
-		w.addExtra(&s.rest, name, v)
+		ps.addExtra(&s.rest, name, v)
 	}
 	for i, first := 0, true; i < len(text); first = false {
 		next := i
@@ -155,10 +155,10 @@ func (s *cefStep) parsePairs(w *parseState, from span, delim []byte, escapes str
 			continue
 		}
 		flush(i)
-		name, value = text[next:next+n], next+n+1
-		i = value
+		name, valueStart = text[next:next+n], next+n+1
+		i = valueStart
 	}
-	flush(max(value, len(bytes.TrimSuffix(text, delim))))
+	flush(max(valueStart, len(bytes.TrimSuffix(text, delim))))
 }
 
 // unescapeCEF removes the backslash escapes from v. A backslash before a character that is not in escapes shows that

@@ -12,38 +12,38 @@ type csvStep struct {
 }
 
 func (c *compiler) compileCSV(n yamlNode) step {
-	k := &csvStep{from: slotMessage, separator: ",", quote: '"'}
+	s := &csvStep{from: slotMessage, separator: ",", quote: '"'}
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from":    func(v yamlNode) { k.from = c.slot(v, c.text(v)) },
-		"between": func(v yamlNode) { k.separator = c.text(v) },
+		"from":    func(v yamlNode) { s.from = c.slot(v, c.text(v)) },
+		"between": func(v yamlNode) { s.separator = c.text(v) },
 		"quote": func(v yamlNode) {
-			k.quote = 0
+			s.quote = 0
 			if q := c.text(v); q != "" {
-				k.quote = q[0]
+				s.quote = q[0]
 			}
 		},
-		"least": func(v yamlNode) { k.minColumns = c.number(v) },
+		"least": func(v yamlNode) { s.minColumns = c.number(v) },
 		"columns": func(v yamlNode) {
 			for _, name := range c.texts(v) {
-				k.slots = append(k.slots, c.slot(v, name))
+				s.slots = append(s.slots, c.slot(v, name))
 			}
 		},
 	})
-	if k.separator == "" || len(k.slots) == 0 {
+	if s.separator == "" || len(s.slots) == 0 {
 		c.fail(n.errorf("a csv reader needs columns, and a sign between them"))
-		k.separator = ","
+		s.separator = ","
 	}
-	return k
+	return s
 }
 
 func (s *csvStep) source() int { return s.from }
 
-func (s *csvStep) run(w *parseState, from span) bool {
-	text := w.text(from)
+func (s *csvStep) run(ps *parseState, from span) bool {
+	text := ps.text(from)
 	at, n := 0, 0
 	var found [slotsMax]span
 	for ; n < len(s.slots) && at <= len(text); n++ {
-		v, next := s.parseValue(w, text, at, from.from)
+		v, next := s.parseValue(ps, text, at, from.from)
 		found[n] = v
 		at = next
 	}
@@ -52,7 +52,7 @@ func (s *csvStep) run(w *parseState, from span) bool {
 	}
 	for i := range n {
 		if s.slots[i] > 0 {
-			w.setSlot(s.slots[i], found[i])
+			ps.setSlot(s.slots[i], found[i])
 		}
 	}
 	return n > 0
@@ -60,7 +60,7 @@ func (s *csvStep) run(w *parseState, from span) bool {
 
 // parseValue parses one value and returns the offset of the next. Inside quotes, the separator is literal and a doubled
 // quote is one quote.
-func (s *csvStep) parseValue(w *parseState, text []byte, at int, base int32) (span, int) {
+func (s *csvStep) parseValue(ps *parseState, text []byte, at int, base int32) (span, int) {
 	if s.quote == 0 || at == len(text) || text[at] != s.quote {
 		i := bytes.Index(text[at:], unsafeBytes(s.separator))
 		if i < 0 {
@@ -83,14 +83,14 @@ func (s *csvStep) parseValue(w *parseState, text []byte, at int, base int32) (sp
 	at = min(at, len(text))
 	v := span{base + int32(from), base + int32(at)}
 	if doubled {
-		start := len(w.scratch)
+		start := len(ps.scratch)
 		for i := from; i < at; i++ {
-			w.scratch = append(w.scratch, text[i])
+			ps.scratch = append(ps.scratch, text[i])
 			if text[i] == s.quote {
 				i++
 			}
 		}
-		v = w.scratchSpan(start)
+		v = ps.scratchSpan(start)
 	}
 	i := bytes.Index(text[at:], unsafeBytes(s.separator))
 	if i < 0 {

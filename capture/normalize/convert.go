@@ -81,10 +81,10 @@ func defaultKind(name string, t event.Type) valueKind {
 }
 
 // writeTyped parses v as m.as and writes it to the named field. It reports whether v was valid.
-func (m *fieldMapping) writeTyped(w *parseState, name event.Name, v []byte) bool {
-	e := w.event
+func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) bool {
+	e := ps.event
 	if m.list && m.as != asCVE {
-		return m.writeList(w, name, v)
+		return m.writeList(ps, name, v)
 	}
 	switch m.as {
 	case asInt, asUint, asBytes:
@@ -119,7 +119,7 @@ func (m *fieldMapping) writeTyped(w *parseState, name event.Name, v []byte) bool
 	case asBool:
 		e.Bool(name, len(v) > 0 && (v[0] == '1' || v[0]|0x20 == 't' || v[0]|0x20 == 'y'))
 	case asTime, asUTC:
-		at, _, ok := m.parseTime(w, v)
+		at, _, ok := m.parseTime(ps, v)
 		e.At(name, at)
 		return ok
 	case asIP:
@@ -135,9 +135,9 @@ func (m *fieldMapping) writeTyped(w *parseState, name event.Name, v []byte) bool
 		}
 		e.MAC(name, mac[:])
 	case asCVE:
-		return putCVEs(w, name, v)
+		return putCVEs(ps, name, v)
 	case asHash:
-		e.Bytes(name, toLower(w, v))
+		e.Bytes(name, toLower(ps, v))
 	case asDomain:
 		e.Bytes(name, trimDomain(v))
 	case asName:
@@ -152,16 +152,16 @@ func (m *fieldMapping) writeTyped(w *parseState, name event.Name, v []byte) bool
 }
 
 // putCVEs writes all CVE numbers in v as a list, and reports whether there were any.
-func putCVEs(w *parseState, name event.Name, v []byte) bool {
-	e := w.event
+func putCVEs(ps *parseState, name event.Name, v []byte) bool {
+	e := ps.event
 	found := 0
 	for {
-		start := len(w.scratch)
-		rest := appendCVE(w, v)
+		start := len(ps.scratch)
+		rest := appendCVE(ps, v)
 		if rest == nil {
 			break
 		}
-		if id := unsafeString(w.scratch[start:]); found == 0 {
+		if id := unsafeString(ps.scratch[start:]); found == 0 {
 			e.Strs(name, []string{id})
 		} else {
 			e.Further(id)
@@ -197,8 +197,8 @@ func parsePort(v []byte) (uint64, bool) {
 
 // parseTime parses a timestamp with m.layout or, without a layout, in any known device format. zoned reports whether
 // the text includes a time zone.
-func (m *fieldMapping) parseTime(w *parseState, v []byte) (at time.Time, zoned, ok bool) {
-	zone := w.hints.zone()
+func (m *fieldMapping) parseTime(ps *parseState, v []byte) (at time.Time, zoned, ok bool) {
+	zone := ps.hints.zone()
 	if m.as == asUTC {
 		zone = time.UTC
 	}
@@ -209,7 +209,7 @@ func (m *fieldMapping) parseTime(w *parseState, v []byte) (at time.Time, zoned, 
 		at, err := time.ParseInLocation(m.layout, string(v), zone)
 		return at, strings.Contains(m.layout, "-07") || strings.Contains(m.layout, "Z07"), err == nil
 	}
-	at, zoned, n := logs.ReadTime(v, w.hints.now(), zone)
+	at, zoned, n := logs.ReadTime(v, ps.hints.now(), zone)
 	return at, zoned, n > 0
 }
 
@@ -395,7 +395,7 @@ func parseMAC(v []byte) (mac [6]byte, ok bool) {
 
 // appendCVE finds an id such as CVE-2021-44228 in v, or accepts a bare 2021-44228, and appends it to w.scratch. It
 // returns the rest of v, or nil if there is no id.
-func appendCVE(w *parseState, v []byte) []byte {
+func appendCVE(ps *parseState, v []byte) []byte {
 	for i := 0; i+13 <= len(v); i++ {
 		if v[i]|0x20 == 'c' && v[i+1]|0x20 == 'v' && v[i+2]|0x20 == 'e' && v[i+3] == '-' {
 			v = v[i+4:]
@@ -409,12 +409,12 @@ func appendCVE(w *parseState, v []byte) []byte {
 	if end < 9 || v[4] != '-' || v[0] != '1' && v[0] != '2' {
 		return nil
 	}
-	w.scratch = append(append(w.scratch, "CVE-"...), v[:end]...)
+	ps.scratch = append(append(ps.scratch, "CVE-"...), v[:end]...)
 	return v[end:]
 }
 
 // transform decodes or rewrites a value.
-type transform func(w *parseState, v []byte) []byte
+type transform func(ps *parseState, v []byte) []byte
 
 // transforms are the transforms that a pack can specify, by name. Read-only.
 var transforms = map[string]transform{
@@ -427,92 +427,92 @@ var transforms = map[string]transform{
 	"username": dropStopWord,
 }
 
-func toLower(w *parseState, v []byte) []byte {
-	start := len(w.scratch)
+func toLower(ps *parseState, v []byte) []byte {
+	start := len(ps.scratch)
 	for _, c := range v {
 		if c >= 'A' && c <= 'Z' {
 			c += 'a' - 'A'
 		}
-		w.scratch = append(w.scratch, c)
+		ps.scratch = append(ps.scratch, c)
 	}
-	return w.scratch[start:]
+	return ps.scratch[start:]
 }
 
-func toUpper(w *parseState, v []byte) []byte {
-	start := len(w.scratch)
+func toUpper(ps *parseState, v []byte) []byte {
+	start := len(ps.scratch)
 	for _, c := range v {
 		if c >= 'a' && c <= 'z' {
 			c -= 'a' - 'A'
 		}
-		w.scratch = append(w.scratch, c)
+		ps.scratch = append(ps.scratch, c)
 	}
-	return w.scratch[start:]
+	return ps.scratch[start:]
 }
 
 // decodePercent decodes escapes such as %2f. Invalid escapes are left unchanged.
-func decodePercent(w *parseState, v []byte) []byte {
-	start := len(w.scratch)
+func decodePercent(ps *parseState, v []byte) []byte {
+	start := len(ps.scratch)
 	for i := 0; i < len(v); i++ {
 		if v[i] == '%' && i+2 < len(v) && unhex(v[i+1]) < 16 && unhex(v[i+2]) < 16 {
-			w.scratch = append(w.scratch, unhex(v[i+1])<<4|unhex(v[i+2]))
+			ps.scratch = append(ps.scratch, unhex(v[i+1])<<4|unhex(v[i+2]))
 			i += 2
 		} else {
-			w.scratch = append(w.scratch, v[i])
+			ps.scratch = append(ps.scratch, v[i])
 		}
 	}
-	return w.scratch[start:]
+	return ps.scratch[start:]
 }
 
 // decodeHex decodes hex-encoded text, which auditd uses for values that contain spaces. NULs between arguments become
 // spaces. A value that is not hexadecimal is returned unchanged, and so is a quoted value, because quotes mean that it
 // is not encoded.
-func decodeHex(w *parseState, v []byte) []byte {
+func decodeHex(ps *parseState, v []byte) []byte {
 	if len(v)%2 != 0 || len(v) < 4 {
 		return v
 	}
-	if at := w.spanOf(v); at.from > 0 && w.line[at.from-1] == '"' {
+	if at := ps.spanOf(v); at.from > 0 && ps.line[at.from-1] == '"' {
 		return v
 	}
-	start := len(w.scratch)
+	start := len(ps.scratch)
 	for i := 0; i < len(v); i += 2 {
 		a, b := unhex(v[i]), unhex(v[i+1])
 		if a > 15 || b > 15 {
-			w.scratch = w.scratch[:start]
+			ps.scratch = ps.scratch[:start]
 			return v
 		}
 		c := a<<4 | b
 		if c == 0 {
 			c = ' '
 		}
-		w.scratch = append(w.scratch, c)
+		ps.scratch = append(ps.scratch, c)
 	}
-	return w.scratch[start:]
+	return ps.scratch[start:]
 }
 
 // decodeBase64 decodes base64. Invalid input is returned unchanged.
-func decodeBase64(w *parseState, v []byte) []byte {
-	start := len(w.scratch)
-	w.scratch = append(w.scratch, make([]byte, base64.StdEncoding.DecodedLen(len(v)))...)
-	n, err := base64.StdEncoding.Decode(w.scratch[start:], v)
+func decodeBase64(ps *parseState, v []byte) []byte {
+	start := len(ps.scratch)
+	ps.scratch = append(ps.scratch, make([]byte, base64.StdEncoding.DecodedLen(len(v)))...)
+	n, err := base64.StdEncoding.Decode(ps.scratch[start:], v)
 	if err != nil {
-		w.scratch = w.scratch[:start]
+		ps.scratch = ps.scratch[:start]
 		return v
 	}
-	w.scratch = w.scratch[:start+n]
-	return w.scratch[start:]
+	ps.scratch = ps.scratch[:start+n]
+	return ps.scratch[start:]
 }
 
 // unescape removes the backslash from the CEF escapes \= \| and \\.
-func unescape(w *parseState, v []byte) []byte {
+func unescape(ps *parseState, v []byte) []byte {
 	if bytes.IndexByte(v, '\\') < 0 {
 		return v
 	}
-	start := len(w.scratch)
+	start := len(ps.scratch)
 	for i := 0; i < len(v); i++ {
 		if v[i] == '\\' && i+1 < len(v) && strings.IndexByte(`=|\`, v[i+1]) >= 0 {
 			i++
 		}
-		w.scratch = append(w.scratch, v[i])
+		ps.scratch = append(ps.scratch, v[i])
 	}
-	return w.scratch[start:]
+	return ps.scratch[start:]
 }

@@ -38,7 +38,7 @@ type Slot struct{ Name, Value string }
 func Explain(s *Set, line []byte, h *logs.Header, hints Hints, e *event.Event) *Explanation {
 	r := NewReader(NewPacks(s))
 	x := &Explanation{}
-	r.work.listener = x
+	r.state.listener = x
 	x.Fate = r.Line(line, h, hints, e)
 	return x
 }
@@ -80,23 +80,23 @@ func kindOfStep(s step) string {
 }
 
 // recordTry records the attempt with pack p. It must be called while w still holds that pack's slots.
-func (e *Explanation) recordTry(w *parseState, p *pack, matched bool) {
+func (e *Explanation) recordTry(ps *parseState, p *pack, matched bool) {
 	t := Try{Pack: p.name, Fits: matched, Steps: e.steps}
 	e.steps = nil
 	used := p.usedSlots()
 	for i := firstPackSlot; i < len(p.slots); i++ {
-		if w.slots[i].empty() {
+		if ps.slots[i].empty() {
 			continue
 		}
-		s := Slot{p.slots[i], string(w.text(w.slots[i]))}
+		s := Slot{p.slots[i], string(ps.text(ps.slots[i]))}
 		t.Slots = append(t.Slots, s)
 		if !used[i] {
 			t.Unused = append(t.Unused, s)
 		}
 	}
-	for _, o := range w.extras {
+	for _, o := range ps.extras {
 		if o.rest == nil {
-			t.Unused = append(t.Unused, Slot{string(w.text(o.name)), string(w.text(o.value))})
+			t.Unused = append(t.Unused, Slot{string(ps.text(o.name)), string(ps.text(o.value))})
 		}
 	}
 	e.Tries = append(e.Tries, t)

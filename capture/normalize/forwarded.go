@@ -21,36 +21,36 @@ func (c *compiler) compileForwarded(n yamlNode) step {
 
 func (s *forwardedStep) source() int { return slotMessage }
 
-func (s *forwardedStep) run(w *parseState, from span) bool {
-	if front := (span{
-		from.from, w.slots[s.time].from - int32(len(" [")),
-	}); s.host != 0 && !front.empty() && front.to < from.to {
-		if text := w.text(front); bytes.Count(text, []byte(" ")) > 2 || bytes.IndexByte(text, ',') >= 0 {
-			s.parsePrefix(w, front)
+func (s *forwardedStep) run(ps *parseState, from span) bool {
+	if prefix := (span{
+		from.from, ps.slots[s.time].from - int32(len(" [")),
+	}); s.host != 0 && !prefix.empty() && prefix.to < from.to {
+		if text := ps.text(prefix); bytes.Count(text, []byte(" ")) > 2 || bytes.IndexByte(text, ',') >= 0 {
+			s.parsePrefix(ps, prefix)
 		}
 	}
-	for rest := w.slots[s.tail]; !rest.empty(); {
-		var g logToken
-		g, rest = nextToken(w, rest)
-		if g.addresses > 0 && (!g.port || g.quoted && !g.private) {
-			w.setSlot(s.forwarded, g.span)
+	for rest := ps.slots[s.tail]; !rest.empty(); {
+		var token logToken
+		token, rest = nextToken(ps, rest)
+		if token.addresses > 0 && (!token.hasPort || token.quoted && !token.private) {
+			ps.setSlot(s.forwarded, token.span)
 		}
 	}
-	return !w.slots[s.forwarded].empty()
+	return !ps.slots[s.forwarded].empty()
 }
 
 // parsePrefix parses "client ident user" with forwarded addresses before, after or instead of the client.
-func (s *forwardedStep) parsePrefix(w *parseState, rest span) {
+func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 	var found [2]logToken
 	n := 0
 	for !rest.empty() && n < len(found) {
-		g, after := nextToken(w, rest)
-		if g.addresses > 0 && (n > 0 || !g.port || w.slots[s.ip].from != g.from || !nextIsAddress(w, after)) {
-			found[n] = g
+		token, after := nextToken(ps, rest)
+		if token.addresses > 0 && (n > 0 || !token.hasPort || ps.slots[s.ip].from != token.from || !nextIsAddress(ps, after)) {
+			found[n] = token
 			n++
-		} else if g.addresses > 0 { // a virtual host that is an address
-			w.slots[s.host] = g.span
-		} else if n > 0 && !bytes.Equal(w.text(g.span), []byte("unknown")) {
+		} else if token.addresses > 0 { // a virtual host that is an address
+			ps.slots[s.host] = token.span
+		} else if n > 0 && !bytes.Equal(ps.text(token.span), []byte("unknown")) {
 			break
 		}
 		rest = after
@@ -65,47 +65,47 @@ func (s *forwardedStep) parsePrefix(w *parseState, rest span) {
 		(peer.items > 1 || peer.quoted || list.private && !peer.private) {
 		peer, list = list, peer
 	}
-	if host := w.slots[s.host]; host.to > found[0].from {
-		w.slots[s.host] = span{}
+	if host := ps.slots[s.host]; host.to > found[0].from {
+		ps.slots[s.host] = span{}
 	}
-	_, rest = nextToken(w, rest) // ident
-	for text := w.text(rest); len(text) > 1 && (text[0] == ' ' || text[0] == '-' && text[1] == ' '); text = text[1:] {
+	_, rest = nextToken(ps, rest) // ident
+	for text := ps.text(rest); len(text) > 1 && (text[0] == ' ' || text[0] == '-' && text[1] == ' '); text = text[1:] {
 		rest.from++
 	}
-	w.slots[s.ip], w.slots[s.forwarded] = peer.last, list.span
+	ps.slots[s.ip], ps.slots[s.forwarded] = peer.last, list.span
 	if !rest.empty() {
-		w.slots[s.user] = rest
+		ps.slots[s.user] = rest
 	}
 }
 
 // logToken is one value of a log line: a word, a quoted string, or a comma-separated list.
 type logToken struct {
 	span
-	last                  span // the last address
-	items, addresses      int
-	quoted, port, private bool // port: the first address has a port, as upstream servers do
+	last                     span // the last address
+	items, addresses         int
+	quoted, hasPort, private bool // port: the first address has a port, as upstream servers do
 }
 
-func nextIsAddress(w *parseState, from span) bool {
-	g, _ := nextToken(w, from)
-	return g.addresses > 0
+func nextIsAddress(ps *parseState, from span) bool {
+	token, _ := nextToken(ps, from)
+	return token.addresses > 0
 }
 
 // nextToken parses the next value. For key=value, it counts addresses only if the key contains "forward" or "xff".
-func nextToken(w *parseState, from span) (g logToken, rest span) {
-	text := w.text(from)
+func nextToken(ps *parseState, from span) (token logToken, rest span) {
+	text := ps.text(from)
 	i := 0
 	for i < len(text) && (text[i] == ' ' || text[i] == '|') {
 		i++
 	}
-	wanted := true
+	countAddresses := true
 	if n := keyLength(text[i:]); n > 0 {
-		wanted = containsFold(text[i:i+n], "forward") || containsFold(text[i:i+n], "xff")
+		countAddresses = containsFold(text[i:i+n], "forward") || containsFold(text[i:i+n], "xff")
 		i += n + 1
 	}
 	end, next := i, 0
-	g.quoted = i < len(text) && (text[i] == '"' || text[i] == '(')
-	if g.quoted {
+	token.quoted = i < len(text) && (text[i] == '"' || text[i] == '(')
+	if token.quoted {
 		closing := byte('"')
 		if text[i] == '(' {
 			closing = ')'
@@ -120,25 +120,25 @@ func nextToken(w *parseState, from span) (g logToken, rest span) {
 		}
 		next = end
 	}
-	g.span = span{from.from + int32(i), from.from + int32(end)}
+	token.span = span{from.from + int32(i), from.from + int32(end)}
 	rest = span{from.from + int32(next), from.to}
-	for wanted && i < end {
+	for countAddresses && i < end {
 		stop := end
 		if n := bytes.IndexByte(text[i:end], ','); n >= 0 {
 			stop = i + n
 		}
 		item := trim(text[i:stop])
-		g.items++
+		token.items++
 		if bytes.ContainsAny(item, ".:") && !bytes.ContainsAny(item, " /") {
 			if a, ok := parseAddr(item); ok {
-				g.port = g.port ||
-					g.addresses == 0 && (bytes.Count(item, []byte(":")) == 1 || bytes.Contains(item, []byte("]:")))
-				g.last = span{from.from + int32(i), from.from + int32(stop)}
-				g.private = a.IsPrivate() || a.IsLoopback()
-				g.addresses++
+				token.hasPort = token.hasPort ||
+					token.addresses == 0 && (bytes.Count(item, []byte(":")) == 1 || bytes.Contains(item, []byte("]:")))
+				token.last = span{from.from + int32(i), from.from + int32(stop)}
+				token.private = a.IsPrivate() || a.IsLoopback()
+				token.addresses++
 			}
 		}
 		i = stop + 1
 	}
-	return g, rest
+	return token, rest
 }

@@ -28,8 +28,8 @@ func (c *compiler) compileFreeText(n yamlNode) step {
 
 func (s *freeTextStep) source() int { return s.slot }
 
-func (s *freeTextStep) run(w *parseState, from span) bool {
-	text := w.text(from)
+func (s *freeTextStep) run(ps *parseState, from span) bool {
+	text := ps.text(from)
 	var bySide [3]span // first address of each side
 	verdict := span{}
 	for i := range text {
@@ -39,9 +39,9 @@ func (s *freeTextStep) run(w *parseState, from span) bool {
 		}
 		if verdict.empty() && i+4 <= len(text) {
 			if word := verdictAt(text, i); word != "" {
-				start := len(w.scratch)
-				w.scratch = append(w.scratch, word...)
-				verdict = w.scratchSpan(start)
+				start := len(ps.scratch)
+				ps.scratch = append(ps.scratch, word...)
+				verdict = ps.scratchSpan(start)
 			}
 		}
 		if unhex(text[i]) < 16 || text[i] == ':' {
@@ -62,21 +62,21 @@ func (s *freeTextStep) run(w *parseState, from span) bool {
 				n++
 			}
 			begin := from.to - int32(len(port))
-			w.setSlot(s.port, span{begin, begin + int32(n)})
+			ps.setSlot(s.port, span{begin, begin + int32(n)})
 		} else if high, low := groupedPort(text[at.from-from.from:], int(at.to-at.from)); low != nil {
-			start := len(w.scratch)
-			w.scratch = append(append(w.scratch, high...), low...)
-			w.setSlot(s.port, w.scratchSpan(start))
+			start := len(ps.scratch)
+			ps.scratch = append(append(ps.scratch, high...), low...)
+			ps.setSlot(s.port, ps.scratchSpan(start))
 		}
 	}
 	if !verdict.empty() {
 		if begin, end := findAccount(text); end > begin {
-			w.setSlot(s.user, span{from.from + int32(begin), from.from + int32(end)})
+			ps.setSlot(s.user, span{from.from + int32(begin), from.from + int32(end)})
 		}
 	}
-	w.setSlot(s.from, bySide[sideFrom])
-	w.setSlot(s.to, bySide[sideTo])
-	w.setSlot(s.verdict, verdict)
+	ps.setSlot(s.from, bySide[sideFrom])
+	ps.setSlot(s.to, bySide[sideTo])
+	ps.setSlot(s.verdict, verdict)
 	return !bySide[sideFrom].empty() || !bySide[sideTo].empty() || !verdict.empty()
 }
 
@@ -117,14 +117,14 @@ func verdictAt(text []byte, at int) string {
 	}
 	before := strings.TrimRight(unsafeString(text[:at]), " ")
 	after := strings.TrimLeft(unsafeString(text[at+len(p.text):]), "fuly") // the rest of "successfully"
-	for _, no := range [...]string{" not", "n't", " never", " not been", " not be", "未", "未能", "没有", "无法", "不能"} {
-		if strings.HasSuffix(before, no) {
+	for _, negation := range [...]string{" not", "n't", " never", " not been", " not be", "未", "未能", "没有", "无法", "不能"} {
+		if strings.HasSuffix(before, negation) {
 			return "failure"
 		}
 	}
 	if answer := strings.TrimLeft(after, `:：=?？" `); strings.ContainsAny(after[:len(after)-len(answer)], ":：=?？") {
-		for _, no := range [...]string{"false", "False", "FALSE", "否", "失败"} {
-			if strings.HasPrefix(answer, no) {
+		for _, negation := range [...]string{"false", "False", "FALSE", "否", "失败"} {
+			if strings.HasPrefix(answer, negation) {
 				return "failure"
 			}
 		}
@@ -165,8 +165,8 @@ func isUnlockMessage(text string, at int, phrase string) bool {
 	}
 	for _, unlock := range [...]string{"解锁", "解除锁定"} {
 		if head, tail, ok := strings.Cut(before, unlock); ok {
-			denied := func(no string) bool { return strings.HasSuffix(head, no) || strings.HasPrefix(tail, no) }
-			return !slices.ContainsFunc([]string{"失败", "未", "无法", "不能", "后"}, denied)
+			negates := func(no string) bool { return strings.HasSuffix(head, no) || strings.HasPrefix(tail, no) }
+			return !slices.ContainsFunc([]string{"失败", "未", "无法", "不能", "后"}, negates)
 		}
 		if strings.Contains(rest, "已"+unlock) || strings.Contains(rest, unlock+"成功") {
 			return true

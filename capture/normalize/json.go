@@ -19,12 +19,12 @@ type jsonStep struct {
 type passthroughRule struct{ path, to string }
 
 func (c *compiler) compileJSON(n yamlNode) step {
-	o := &jsonStep{from: slotMessage, keys: c.keys}
+	j := &jsonStep{from: slotMessage, keys: c.keys}
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from": func(v yamlNode) { o.from = c.slot(v, c.text(v)) },
-		"rest": func(v yamlNode) { o.rest = c.compilePassthroughRules(v) },
+		"from": func(v yamlNode) { j.from = c.slot(v, c.text(v)) },
+		"rest": func(v yamlNode) { j.rest = c.compilePassthroughRules(v) },
 	})
-	return o
+	return j
 }
 
 // compilePassthroughRules compiles {path: prefix}.
@@ -40,9 +40,9 @@ func (c *compiler) compilePassthroughRules(n yamlNode) []passthroughRule {
 
 func (j *jsonStep) source() int { return j.from }
 
-func (j *jsonStep) run(w *parseState, from span) bool {
-	s := jsonScan{jsonStep: j, w: w, text: w.text(from), base: from.from}
-	w.path = w.path[:0]
+func (j *jsonStep) run(ps *parseState, from span) bool {
+	s := jsonScan{jsonStep: j, state: ps, text: ps.text(from), base: from.from}
+	ps.path = ps.path[:0]
 	s.at = bytes.IndexByte(s.text, '{')
 	if s.at < 0 {
 		return false
@@ -53,7 +53,7 @@ func (j *jsonStep) run(w *parseState, from span) bool {
 
 type jsonScan struct {
 	*jsonStep
-	w     *parseState
+	state *parseState
 	text  []byte
 	base  int32
 	at    int
@@ -96,13 +96,13 @@ func (s *jsonScan) parseObject(depth int) {
 			return
 		}
 		s.at++
-		before := len(s.w.path)
+		before := len(s.state.path)
 		if before > 0 {
-			s.w.path = append(s.w.path, '.')
+			s.state.path = append(s.state.path, '.')
 		}
-		s.w.path = append(s.w.path, s.w.text(name)...)
+		s.state.path = append(s.state.path, s.state.text(name)...)
 		s.parseValue(depth)
-		s.w.path = s.w.path[:before]
+		s.state.path = s.state.path[:before]
 	}
 }
 
@@ -189,20 +189,20 @@ func (s *jsonScan) skipNested() {
 
 func (s *jsonScan) storeLeaf(v span) {
 	s.found++
-	slot := s.keys.get(s.w.path)
+	slot := s.keys.get(s.state.path)
 	if slot != 0 {
-		s.w.setSlot(slot, v)
+		s.state.setSlot(slot, v)
 	}
 	passedThrough := false
 	for i := range s.rest {
-		if isUnderPath(s.w.path, s.rest[i].path) {
-			s.w.addExtra(&s.rest[i], s.w.path, v)
+		if isUnderPath(s.state.path, s.rest[i].path) {
+			s.state.addExtra(&s.rest[i], s.state.path, v)
 			passedThrough = true
 			break
 		}
 	}
 	if slot == 0 && !passedThrough {
-		s.w.addExtra(nil, s.w.path, v)
+		s.state.addExtra(nil, s.state.path, v)
 	}
 }
 
@@ -230,13 +230,13 @@ func (s *jsonScan) parseString() (v span, ok bool) {
 
 // parseEscapedString decodes a string with escapes into the scratch buffer.
 func (s *jsonScan) parseEscapedString(from int) (v span, ok bool) {
-	w := s.w
-	start := len(w.scratch)
+	ps := s.state
+	start := len(ps.scratch)
 	for i := from; i < len(s.text); i++ {
 		switch c := s.text[i]; c {
 		case '"':
 			s.at = i + 1
-			return w.scratchSpan(start), true
+			return ps.scratchSpan(start), true
 		case '\\':
 			i++
 			if i == len(s.text) {
@@ -244,16 +244,16 @@ func (s *jsonScan) parseEscapedString(from int) (v span, ok bool) {
 			}
 			switch c := s.text[i]; c {
 			case 'n':
-				w.scratch = append(w.scratch, '\n')
+				ps.scratch = append(ps.scratch, '\n')
 			case 't':
-				w.scratch = append(w.scratch, '\t')
+				ps.scratch = append(ps.scratch, '\t')
 			case 'r':
-				w.scratch = append(w.scratch, '\r')
+				ps.scratch = append(ps.scratch, '\r')
 			case 'b', 'f':
 			case 'u':
 				r := hex4(s.text, i+1)
 				if r < 0 {
-					w.scratch = append(w.scratch, '\\', 'u')
+					ps.scratch = append(ps.scratch, '\\', 'u')
 					continue
 				}
 				i += 4
@@ -263,16 +263,16 @@ func (s *jsonScan) parseEscapedString(from int) (v span, ok bool) {
 						i += 6
 					}
 				}
-				w.scratch = utf8.AppendRune(w.scratch, rune(r))
+				ps.scratch = utf8.AppendRune(ps.scratch, rune(r))
 			default:
-				w.scratch = append(w.scratch, c)
+				ps.scratch = append(ps.scratch, c)
 			}
 		default:
-			w.scratch = append(w.scratch, c)
+			ps.scratch = append(ps.scratch, c)
 		}
 	}
 	s.at = len(s.text)
-	return w.scratchSpan(start), false
+	return ps.scratchSpan(start), false
 }
 
 func hex4(text []byte, at int) int {

@@ -25,7 +25,7 @@ func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, v span) {
 		return
 	}
 	for i := range ps.extras { // the first value wins
-		if o := &ps.extras[i]; o.isLeftover && string(ps.text(o.name)) == string(k.name) {
+		if extra := &ps.extras[i]; extra.isLeftover && string(ps.text(extra.name)) == string(k.name) {
 			return
 		}
 	}
@@ -37,21 +37,21 @@ func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, v span) {
 }
 
 // writeLeftover writes a leftover pair to the event, unless it should be skipped.
-func (ps *parseState) writeLeftover(o *extraMember) {
-	if ps.shouldSkipLeftover(o) {
+func (ps *parseState) writeLeftover(extra *extraMember) {
+	if ps.shouldSkipLeftover(extra) {
 		return
 	}
-	if name := ps.event.Name(unsafeString(ps.text(o.name))); name.Known() {
-		ps.writeExtra(o)
+	if name := ps.event.Name(unsafeString(ps.text(extra.name))); name.Known() {
+		ps.writeExtra(extra)
 	} else {
-		ps.event.Bytes(name, ps.text(o.value))
+		ps.event.Bytes(name, ps.text(extra.value))
 	}
 }
 
 // shouldSkipLeftover reports whether a field already holds the pair's text, or the event has reached leftoverMax. It
 // counts the pair, and marks the event as truncated at the limit.
-func (ps *parseState) shouldSkipLeftover(o *extraMember) bool {
-	if ps.consumed[o.slot/64]>>(o.slot%64)&1 != 0 {
+func (ps *parseState) shouldSkipLeftover(extra *extraMember) bool {
+	if ps.consumed[extra.slot/64]>>(extra.slot%64)&1 != 0 {
 		return true
 	}
 	ps.leftovers++

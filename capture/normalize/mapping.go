@@ -57,8 +57,8 @@ func (c *compiler) compileMappings(n yamlNode) []fieldMapping {
 	var list []fieldMapping
 	for _, m := range members {
 		for _, v := range m.value.items() {
-			if e, ok := c.compileMapping(m, v); ok {
-				list = append(list, e)
+			if mapping, ok := c.compileMapping(m, v); ok {
+				list = append(list, mapping)
 			}
 		}
 	}
@@ -66,70 +66,70 @@ func (c *compiler) compileMappings(n yamlNode) []fieldMapping {
 }
 
 func (c *compiler) compileMapping(m yamlMember, v yamlNode) (fieldMapping, bool) {
-	e := fieldMapping{target: c.target(m.keyNode, m.key), to: destinations[m.key]}
+	mapping := fieldMapping{target: c.target(m.keyNode, m.key), to: destinations[m.key]}
 	typ := event.TypeText
-	if e.to == toField {
+	if mapping.to == toField {
 		var ok bool
-		e.name, ok = event.Lookup(m.key)
+		mapping.name, ok = event.Lookup(m.key)
 		if ok {
-			typ, e.list = e.name.Type()
+			typ, mapping.list = mapping.name.Type()
 		} else if !strings.Contains(m.key, ".") {
 			c.fail(m.keyNode.errorf("%q is no field: docs/fields.md has the names, and others need a dot", m.key))
 		} else {
-			e.customName = m.key
+			mapping.customName = m.key
 		}
 	}
-	e.as = defaultKind(m.key, typ)
+	mapping.as = defaultKind(m.key, typ)
 	text := c.text(v)
 	if constant, ok := strings.CutPrefix(text, "="); ok {
-		e.constant = []string{constant}
-		if e.list {
-			e.constant = strings.Split(constant, ",")
+		mapping.constant = []string{constant}
+		if mapping.list {
+			mapping.constant = strings.Split(constant, ",")
 		}
-		return e, c.checkConstant(&e, v)
+		return mapping, c.checkConstant(&mapping, v)
 	}
 	words := strings.Fields(text)
 	if len(words) == 0 {
 		c.fail(v.errorf("%s: expected a slot or =text", m.key))
-		return e, false
+		return mapping, false
 	}
 	separator := "|"
 	if strings.Contains(words[0], "+") {
-		separator, e.joined = "+", true
+		separator, mapping.joined = "+", true
 	}
 	for name := range strings.SplitSeq(words[0], separator) {
-		e.slots = append(e.slots, c.slot(v, name))
+		mapping.slots = append(mapping.slots, c.slot(v, name))
 	}
-	if named := c.compileModifiers(&e, v, m.key, words[1:]); !named && e.table == nil && tablesByTarget[m.key] != "" {
+	if hasType := c.compileModifiers(&mapping, v, m.key, words[1:]); !hasType && mapping.table == nil && tablesByTarget[m.key] != "" {
 		name := tablesByTarget[m.key]
-		e.table = c.tables[name]
+		mapping.table = c.tables[name]
 	}
-	return e, true
+	return mapping, true
 }
 
 // compileModifiers compiles the transforms, type and table that follow the slot names. It reports whether a type was
 // given.
-func (c *compiler) compileModifiers(e *fieldMapping, v yamlNode, target string, words []string) (named bool) {
+func (c *compiler) compileModifiers(mapping *fieldMapping, v yamlNode, target string, words []string) (hasType bool) {
 	for i, word := range words {
 		// older packs may have a table of that name
 		if t, ok := transforms[word]; ok && (word != "username" || c.tables[word] == nil) {
-			e.transforms = append(e.transforms, t)
+			mapping.transforms = append(mapping.transforms, t)
 			continue
 		}
 		if k, ok := valueKinds[word]; ok {
-			e.as, named = k, true
+			mapping.as, hasType = k, true
 			rest := strings.Join(words[i+1:], " ")
 			switch {
 			case k == asTime || k == asUTC:
-				e.layout = rest
-				return named
+				mapping.layout = rest
+				return hasType
 			case k == asDuration:
 				unit, err := time.ParseDuration("1" + rest)
 				if err != nil {
 					c.fail(v.errorf("%s: a duration needs the unit of its numbers: ns, us, ms, s, m, h", target))
 				}
-				e.unit = float64(unit)
-				return named
+				mapping.unit = float64(unit)
+				return hasType
 			}
 			continue
 		}
@@ -137,29 +137,29 @@ func (c *compiler) compileModifiers(e *fieldMapping, v yamlNode, target string, 
 		if word == "table" {
 			if i+1 == len(words) {
 				c.fail(v.errorf("%s: which table?", target))
-				return named
+				return hasType
 			}
 			name = words[i+1]
 		}
-		e.table = c.tables[name]
-		if e.table == nil {
+		mapping.table = c.tables[name]
+		if mapping.table == nil {
 			c.fail(v.errorf("%s: %q is neither a type nor a table of this pack", target, name))
-		} else if e.to == toSeverity {
-			for _, g := range e.table.texts[1:] {
+		} else if mapping.to == toSeverity {
+			for _, g := range mapping.table.texts[1:] {
 				if _, ok := severityByName[g]; !ok {
 					c.fail(v.errorf("table %s: %q is none of none, 低危, 中危, 高危, 危急", name, g))
 				}
 			}
 		}
-		return named
+		return hasType
 	}
-	return named
+	return hasType
 }
 
-func (c *compiler) checkConstant(e *fieldMapping, v yamlNode) bool {
-	text := e.constant[0]
+func (c *compiler) checkConstant(mapping *fieldMapping, v yamlNode) bool {
+	text := mapping.constant[0]
 	ok := true
-	switch e.to {
+	switch mapping.to {
 	case toSeverity:
 		_, ok = severityByName[text]
 	case toClass:
@@ -186,37 +186,37 @@ var severityByName = map[string]event.Severity{
 var classes = map[string]event.Class{"traffic": event.ClassTraffic, "log": event.ClassLog, "alert": event.ClassAlert}
 
 // run writes the field unless it was written before.
-func (m *fieldMapping) run(w *parseState) {
+func (m *fieldMapping) run(ps *parseState) {
 	bit := uint64(1) << (m.target % 64)
-	if w.written[m.target/64]&bit != 0 {
+	if ps.written[m.target/64]&bit != 0 {
 		return
 	}
-	if m.write(w) {
-		w.written[m.target/64] |= bit
+	if m.write(ps) {
+		ps.written[m.target/64] |= bit
 	}
 }
 
-func (m *fieldMapping) write(w *parseState) bool {
+func (m *fieldMapping) write(ps *parseState) bool {
 	if m.constant != nil {
-		return m.writeConstant(w)
+		return m.writeConstant(ps)
 	}
 	if m.joined {
-		start := len(w.scratch)
+		start := len(ps.scratch)
 		for _, s := range m.slots {
-			if len(w.scratch) > start {
-				w.scratch = append(w.scratch, ' ')
+			if len(ps.scratch) > start {
+				ps.scratch = append(ps.scratch, ' ')
 			}
-			w.scratch = append(w.scratch, trim(w.text(w.slots[s]))...)
+			ps.scratch = append(ps.scratch, trim(ps.text(ps.slots[s]))...)
 		}
-		ok := m.writeValue(w, w.scratch[start:])
+		ok := m.writeValue(ps, ps.scratch[start:])
 		for _, s := range m.slots {
-			w.markConsumed(s, ok)
+			ps.markConsumed(s, ok)
 		}
 		return ok
 	}
 	for _, s := range m.slots {
-		if v := w.slots[s]; !v.empty() && m.writeValue(w, trim(w.text(v))) {
-			w.markConsumed(s, m.table == nil && !w.transformed)
+		if v := ps.slots[s]; !v.empty() && m.writeValue(ps, trim(ps.text(v))) {
+			ps.markConsumed(s, m.table == nil && !ps.transformed)
 			return true
 		}
 	}
@@ -230,90 +230,90 @@ func (ps *parseState) markConsumed(slot int, verbatim bool) {
 	}
 }
 
-func (m *fieldMapping) writeConstant(w *parseState) bool {
+func (m *fieldMapping) writeConstant(ps *parseState) bool {
 	text := m.constant[0]
 	switch m.to {
 	case toSeverity:
-		w.event.Severity = severityByName[text]
+		ps.event.Severity = severityByName[text]
 	case toDataset:
-		w.event.Kind = text
+		ps.event.Kind = text
 	case toClass:
-		w.event.Class = classes[text]
+		ps.event.Class = classes[text]
 	case toDrop:
-		w.fate = Dropped
+		ps.fate = Dropped
 	default:
-		name := m.field(w)
+		name := m.field(ps)
 		if m.list {
-			w.event.Strs(name, m.constant)
+			ps.event.Strs(name, m.constant)
 		} else {
-			w.event.Str(name, text)
+			ps.event.Str(name, text)
 		}
 	}
 	return true
 }
 
-func (m *fieldMapping) field(w *parseState) event.Name {
+func (m *fieldMapping) field(ps *parseState) event.Name {
 	if m.customName != "" {
-		return w.event.Name(m.customName)
+		return ps.event.Name(m.customName)
 	}
 	return m.name
 }
 
 // writeValue transforms and writes the value of a slot, and reports whether it was usable.
-func (m *fieldMapping) writeValue(w *parseState, v []byte) bool {
+func (m *fieldMapping) writeValue(ps *parseState, v []byte) bool {
 	if len(v) == 0 {
 		return false
 	}
-	w.transformed = false
+	ps.transformed = false
 	for _, t := range m.transforms {
 		from := &v[0]
-		v = t(w, v)
+		v = t(ps, v)
 		if len(v) == 0 {
 			return false
 		}
-		w.transformed = w.transformed || from != &v[0]
+		ps.transformed = ps.transformed || from != &v[0]
 	}
 	if m.table != nil {
 		text, ok := m.table.lookup(v)
 		if !ok || isPlaceholder(v) && m.table.choice.exact.get(v) == 0 {
 			return false
 		}
-		return m.writeTableResult(w, text)
+		return m.writeTableResult(ps, text)
 	}
 	if isPlaceholder(v) {
 		return false
 	}
 	switch m.to {
 	case toTime:
-		at, zoned, ok := m.parseTime(w, v)
+		at, zoned, ok := m.parseTime(ps, v)
 		if ok {
-			w.setTime(at, zoned)
+			ps.setTime(at, zoned)
 		}
 		return ok
 	case toDataset:
 		return false
 	}
-	return m.writeTyped(w, m.field(w), v)
+	return m.writeTyped(ps, m.field(ps), v)
 }
 
 // writeTableResult writes the result of a table lookup.
-func (m *fieldMapping) writeTableResult(w *parseState, text string) bool {
+func (m *fieldMapping) writeTableResult(ps *parseState, text string) bool {
 	switch m.to {
 	case toSeverity:
-		w.event.Severity = severityByName[text]
+		ps.event.Severity = severityByName[text]
 	case toClass:
-		w.event.Class = classes[text]
+		ps.event.Class = classes[text]
 	case toDrop:
-		w.fate = Dropped
+		ps.fate = Dropped
 	default:
 		if text == "" {
 			return false
 		}
 		if m.list {
 			one := [1]string{text}
-			w.event.Strs(m.field(w), one[:])
+			ps.event.Strs(m.field(ps), one[:])
 		} else {
-			w.event.Str(m.field(w), text)
+			ps.event.Str(m.field(ps), text)
 		}
 	}
 	return true

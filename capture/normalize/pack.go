@@ -43,7 +43,7 @@ const (
 // step parses the text of its source slot and fills other slots. The pack language calls it a reader.
 type step interface {
 	source() int
-	run(w *parseState, from span) bool
+	run(ps *parseState, from span) bool
 }
 
 // insideStep matches patterns against a slot.
@@ -54,9 +54,9 @@ type insideStep struct {
 
 func (s *insideStep) source() int { return s.slot }
 
-func (s *insideStep) run(w *parseState, from span) bool {
+func (s *insideStep) run(ps *parseState, from span) bool {
 	for _, p := range s.patterns {
-		if ok, _ := p.run(w, from); ok {
+		if ok, _ := p.run(ps, from); ok {
 			return true
 		}
 	}
@@ -250,7 +250,7 @@ func (c *compiler) compileSection(m yamlMember) {
 	case "marker":
 		p.markers = c.compileMarkers(v)
 	case "begin":
-		c.startPosition(v)
+		c.compileStartPosition(v)
 	case "guess":
 		p.guess = c.boolean(v)
 	case "zone":
@@ -307,7 +307,7 @@ func (c *compiler) compileMarkers(n yamlNode) []string {
 	return list
 }
 
-func (c *compiler) startPosition(n yamlNode) {
+func (c *compiler) compileStartPosition(n yamlNode) {
 	switch s := c.text(n); s {
 	case "marker":
 		c.pack.begin = atMarker

@@ -36,14 +36,14 @@ func (c *compiler) compilePairs(n yamlNode) step {
 		terminators: ")",
 		keys:        c.keys,
 	}
-	var long []string
+	var freeTextKeys []string
 	c.dispatchMembers(n, map[string]func(yamlNode){
 		"from":    func(v yamlNode) { p.from = c.slot(v, c.text(v)) },
 		"between": func(v yamlNode) { p.separators = c.texts(v) },
 		"is":      func(v yamlNode) { p.assignOps = c.texts(v) },
 		"quote":   func(v yamlNode) { p.quote = c.text(v) },
 		"end":     func(v yamlNode) { p.terminators = c.text(v) },
-		"long":    func(v yamlNode) { long = c.texts(v) },
+		"long":    func(v yamlNode) { freeTextKeys = c.texts(v) },
 		"also":    func(v yamlNode) { p.altSeparator = c.text(v) },
 		"lengths": func(v yamlNode) { p.lengths = c.boolean(v) },
 		"least":   func(v yamlNode) { p.minPairs = c.number(v) },
@@ -64,7 +64,7 @@ func (c *compiler) compilePairs(n yamlNode) step {
 		}
 	}
 	p.freeText = make([]bool, slotsMax)
-	for _, name := range long {
+	for _, name := range freeTextKeys {
 		p.freeText[c.slot(n, name)] = true
 	}
 	return p
@@ -79,8 +79,8 @@ type pairKey struct {
 
 func (p *pairsStep) source() int { return p.from }
 
-func (p *pairsStep) run(w *parseState, from span) bool {
-	text := w.text(from)
+func (p *pairsStep) run(ps *parseState, from span) bool {
+	text := ps.text(from)
 	s := pairScan{pairsStep: p, text: text, pairSeparator: p.chooseSeparator(text)}
 	k, ok := s.firstKey()
 	if ok && strings.IndexByte(p.terminators, ')') >= 0 {
@@ -92,14 +92,14 @@ func (p *pairsStep) run(w *parseState, from span) bool {
 		value, next, more := s.parseValue(k)
 		v := span{from.from + value.from, from.from + value.to}
 		if k.slot != 0 {
-			w.setSlot(k.slot, v)
+			ps.setSlot(k.slot, v)
 		}
 		if p.leftoversOnly {
-			w.addLeftover(&p.rest, k, v)
+			ps.addLeftover(&p.rest, k, v)
 		} else if p.keepRest {
-			w.addExtra(&p.rest, k.name, v)
+			ps.addExtra(&p.rest, k.name, v)
 		} else if k.slot == 0 {
-			w.addExtra(nil, k.name, v)
+			ps.addExtra(nil, k.name, v)
 		}
 		k, ok = next, more
 	}
@@ -409,12 +409,12 @@ func (s *pairScan) lastValue(i int) span {
 	to := s.bracketedEnd(i)
 	for to > i {
 		c := s.text[to-1]
-		open := strings.IndexByte(")(][}{", c)
+		bracket := strings.IndexByte(")(][}{", c)
 		switch {
 		case c == ' ' || strings.HasSuffix(unsafeString(s.text[i:to]), s.pairSeparator):
 		case strings.IndexByte(s.terminators, c) < 0:
 			return span{int32(i), int32(to)}
-		case open >= 0 && bytes.Count(s.text[i:to], []byte{c}) <= bytes.Count(s.text[i:to], []byte{")(][}{"[open^1]}):
+		case bracket >= 0 && bytes.Count(s.text[i:to], []byte{c}) <= bytes.Count(s.text[i:to], []byte{")(][}{"[bracket^1]}):
 			return span{int32(i), int32(to)}
 		}
 		to--

@@ -98,27 +98,27 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 		}
 		rest = after
 		name, kind, _ := strings.Cut(name, ":")
-		q := patternPart{}
+		part := patternPart{}
 		switch kind {
 		case "":
 		case "word":
-			q.kind = matchWord
+			part.kind = matchWord
 		case "int":
-			q.kind = matchDigits
+			part.kind = matchDigits
 		case "ip":
-			q.kind = matchAddress
+			part.kind = matchAddress
 		case "level":
-			q.kind = matchLevel
+			part.kind = matchLevel
 		default:
 			c.fail(n.errorf("%q: %q is none of word, int, ip, level", source, kind))
 		}
-		name, q.greedy = strings.CutSuffix(name, "*")
-		q.slot = c.slot(n, name)
-		q.literal, more = literal()
-		if q.literal == "" && more {
+		name, part.greedy = strings.CutSuffix(name, "*")
+		part.slot = c.slot(n, name)
+		part.literal, more = literal()
+		if part.literal == "" && more {
 			c.fail(n.errorf("%q: two slots need something between them", source))
 		}
-		p.parts = append(p.parts, q)
+		p.parts = append(p.parts, part)
 	}
 	if len(p.parts) > partsMax {
 		c.fail(n.errorf("a pattern has at most %d slots", partsMax))
@@ -135,27 +135,27 @@ type mismatch struct {
 
 // run matches the pattern against a span and fills the slots. On failure it leaves the slots unchanged and returns the
 // mismatch.
-func (p *pattern) run(w *parseState, from span) (bool, mismatch) {
-	for !from.empty() && w.text(from)[0] == ' ' {
+func (p *pattern) run(ps *parseState, from span) (bool, mismatch) {
+	for !from.empty() && ps.text(from)[0] == ' ' {
 		from.from++
 	}
-	text := w.text(from)
+	text := ps.text(from)
 	if len(text) < len(p.head) || string(text[:len(p.head)]) != p.head {
 		return false, mismatch{0, p.head}
 	}
-	f := matcher{pattern: p, text: text, backtracksLeft: backtracksMax}
-	if !f.match(0, len(p.head)) {
-		return false, f.furthest
+	m := matcher{pattern: p, text: text, backtracksLeft: backtracksMax}
+	if !m.match(0, len(p.head)) {
+		return false, m.furthest
 	}
 	for i := range p.parts {
 		if s := p.parts[i].slot; s > 0 {
-			w.setSlot(s, span{from.from + f.found[i].from, from.from + f.found[i].to})
+			ps.setSlot(s, span{from.from + m.found[i].from, from.from + m.found[i].to})
 		}
 	}
 	if p.name != "" {
-		start := len(w.scratch)
-		w.scratch = append(w.scratch, p.name...)
-		w.setSlot(slotCase, w.scratchSpan(start))
+		start := len(ps.scratch)
+		ps.scratch = append(ps.scratch, p.name...)
+		ps.setSlot(slotCase, ps.scratchSpan(start))
 	}
 	return true, mismatch{}
 }
@@ -175,28 +175,28 @@ type matcher struct {
 // match matches parts[i:] against text[at:].
 func (m *matcher) match(i, at int) bool {
 	for ; i < len(m.parts); i++ {
-		q := &m.parts[i]
+		part := &m.parts[i]
 		end, next := len(m.text), len(m.text)
 		switch {
-		case q.literal == "" && q.kind != matchAny: // the text may continue after the last slot
-			end = q.kind.tokenEnd(m.text, at)
-		case q.literal != "" && q.greedy:
+		case part.literal == "" && part.kind != matchAny: // the text may continue after the last slot
+			end = part.kind.tokenEnd(m.text, at)
+		case part.literal != "" && part.greedy:
 			return m.matchGreedy(i, at)
-		case q.literal != "":
+		case part.literal != "":
 			j := 0
-			if len(q.literal) == 1 {
-				j = bytes.IndexByte(m.text[at:], q.literal[0])
+			if len(part.literal) == 1 {
+				j = bytes.IndexByte(m.text[at:], part.literal[0])
 			} else {
-				j = bytes.Index(m.text[at:], unsafeBytes(q.literal))
+				j = bytes.Index(m.text[at:], unsafeBytes(part.literal))
 			}
 			if j < 0 {
-				return m.fail(at, q.literal)
+				return m.fail(at, part.literal)
 			}
 			end = at + j
-			next = at + j + len(q.literal)
+			next = at + j + len(part.literal)
 		}
-		if q.kind != matchAny && !q.kind.accepts(trim(m.text[at:end])) {
-			return m.fail(at, [...]string{"", "one word", "a number", "an address", "a level"}[q.kind])
+		if part.kind != matchAny && !part.kind.accepts(trim(m.text[at:end])) {
+			return m.fail(at, [...]string{"", "one word", "a number", "an address", "a level"}[part.kind])
 		}
 		m.found[i] = span{int32(at), int32(end)}
 		at = next
@@ -206,23 +206,23 @@ func (m *matcher) match(i, at int) bool {
 
 // matchGreedy gives part i the longest value that lets the rest of the pattern match.
 func (m *matcher) matchGreedy(i, at int) bool {
-	q := &m.parts[i]
+	part := &m.parts[i]
 	for end := len(m.text); m.backtracksLeft > 0; m.backtracksLeft-- {
-		j := bytes.LastIndex(m.text[at:end], unsafeBytes(q.literal))
+		j := bytes.LastIndex(m.text[at:end], unsafeBytes(part.literal))
 		if j < 0 {
 			break
 		}
 		end = at + j
-		if q.kind != matchAny && !q.kind.accepts(trim(m.text[at:end])) {
+		if part.kind != matchAny && !part.kind.accepts(trim(m.text[at:end])) {
 			continue
 		}
-		if m.match(i+1, end+len(q.literal)) {
+		if m.match(i+1, end+len(part.literal)) {
 			m.found[i] = span{int32(at), int32(end)}
 			return true
 		}
-		end += len(q.literal) - 1
+		end += len(part.literal) - 1
 	}
-	return m.fail(at, q.literal)
+	return m.fail(at, part.literal)
 }
 
 func (m *matcher) fail(at int, want string) bool {

@@ -52,7 +52,7 @@ const KindUnread = "log"
 // Reader converts lines to events. It holds scratch state, so each goroutine needs its own.
 type Reader struct {
 	packs *Packs
-	work  parseState
+	state parseState
 	found []*pack
 	last  *pack // the pack that matched the last line
 }
@@ -63,42 +63,42 @@ func NewReader(p *Packs) *Reader { return &Reader{packs: p, found: make([]*pack,
 // Line parses a UTF-8 line and adds its fields, kind, class, severity and, if present, time to e. h is the parsed
 // header of the line. Line does not allocate unless a pack uses regular expressions.
 func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) Fate {
-	w := &r.work
-	w.event, w.hints, w.fate, w.header = e, hints, Read, h
-	w.line = trimLineEnd(line)
+	ps := &r.state
+	ps.event, ps.hints, ps.fate, ps.header = e, hints, Read, h
+	ps.line = trimLineEnd(line)
 	e.Class = event.ClassLog
-	w.unwrapRelayHeader()
+	ps.unwrapRelayHeader()
 	p := r.choosePack(r.packs.current())
-	h = w.header // may have changed to the device's header, if a relay's came first
-	r.last, w.assumedZone = p, nil
+	h = ps.header // may have changed to the device's header, if a relay's came first
+	r.last, ps.assumedZone = p, nil
 	if !h.Time.IsZero() {
 		e.Time = h.Time.UnixNano()
 		if !h.Zoned {
-			w.assumedZone = hints.zone()
+			ps.assumedZone = hints.zone()
 		}
 	}
 	if p == nil {
-		e.Kind, w.fate = KindUnread, Unread
-		w.writeHeaderFields()
-		w.deriveFields(nil)
+		e.Kind, ps.fate = KindUnread, Unread
+		ps.writeHeaderFields()
+		ps.deriveFields(nil)
 	} else {
 		e.Kind = p.name
 		if p.zone != nil && !h.Zoned && hints.Zone == nil && !h.Time.IsZero() {
 			y, m, d := h.Time.Date()
 			e.Time = time.Date(y, m, d, h.Time.Hour(), h.Time.Minute(), h.Time.Second(), h.Time.Nanosecond(),
 				p.zone).UnixNano()
-			w.assumedZone = p.zone
+			ps.assumedZone = p.zone
 		}
-		w.writeFields(p)
-		w.deriveFields(p)
+		ps.writeFields(p)
+		ps.deriveFields(p)
 	}
-	w.event, w.header = nil, nil
-	return w.fate
+	ps.event, ps.header = nil, nil
+	return ps.fate
 }
 
 // AssumedZone returns the zone assumed for the time of the last line. It returns nil if the line stated its zone or had
 // no time.
-func (r *Reader) AssumedZone() *time.Location { return r.work.assumedZone }
+func (r *Reader) AssumedZone() *time.Location { return r.state.assumedZone }
 
 // Known reports whether the last line matched a product-specific pack rather than one that guesses.
 func (r *Reader) Known() bool {
@@ -115,7 +115,7 @@ func (r *Reader) Structured() bool {
 }
 
 // Listen makes the Reader record a trace of the following lines in x.
-func (r *Reader) Listen(x *Explanation) { r.work.listener = x }
+func (r *Reader) Listen(x *Explanation) { r.state.listener = x }
 
 // setTime sets the event's time to one that a pack has parsed.
 func (ps *parseState) setTime(at time.Time, zoned bool) {
@@ -141,19 +141,19 @@ func (ps *parseState) unwrapRelayHeader() {
 	if len(text) < 16 {
 		return
 	}
-	month := text[0] >= 'A' && text[0] <= 'Z' && text[1] >= 'a' && text[3] == ' '
+	startsWithMonth := text[0] >= 'A' && text[0] <= 'Z' && text[1] >= 'a' && text[3] == ' '
 	// application messages also start with a time, so a program name must follow
-	program := text[0] == '2' && text[10] == 'T'
-	console := (text[0] == '*' || text[0] == '%') && text[1] != '%'
-	if !month && !program && !console && text[0] != '<' {
+	startsWithISOTime := text[0] == '2' && text[10] == 'T'
+	isConsoleLine := (text[0] == '*' || text[0] == '%') && text[1] != '%'
+	if !startsWithMonth && !startsWithISOTime && !isConsoleLine && text[0] != '<' {
 		return
 	}
 	ps.deviceHeader.Read(text, ps.hints.now(), ps.hints.zone())
 	inner, outer := &ps.deviceHeader, ps.header
-	if console || inner.Priority >= 0 {
+	if isConsoleLine || inner.Priority >= 0 {
 		inner.TakeHost()
 	}
-	if inner.Priority < 0 && (inner.Time.IsZero() || inner.Host == nil && month || program && inner.Program == nil) {
+	if inner.Priority < 0 && (inner.Time.IsZero() || inner.Host == nil && startsWithMonth || startsWithISOTime && inner.Program == nil) {
 		return
 	}
 	if inner.Time.IsZero() {
@@ -187,39 +187,39 @@ func (ps *parseState) suffixOffset(piece []byte) int {
 // the sender, then the packs for the program, then packs in the order of their markers in the line, and finally the
 // packs that guess.
 func (r *Reader) choosePack(s *Set) *pack {
-	w := &r.work
-	message := w.suffixOffset(w.header.Message)
-	var named *pack
-	if w.hints.Pack != "" {
-		named = s.packByName(w.hints.Pack)
-		if named != nil && w.tryPack(named, named.markerOffset(w.line, message)) {
-			return named
+	ps := &r.state
+	message := ps.suffixOffset(ps.header.Message)
+	var configured *pack
+	if ps.hints.Pack != "" {
+		configured = s.packByName(ps.hints.Pack)
+		if configured != nil && ps.tryPack(configured, configured.markerOffset(ps.line, message)) {
+			return configured
 		}
 	}
-	program := w.header.Program
+	program := ps.header.Program
 	if len(program) == 0 {
-		program = unsafeBytes(w.hints.Program)
+		program = unsafeBytes(ps.hints.Program)
 	}
 	if len(program) > 0 {
 		for _, p := range s.byProgram(program) {
-			if p != named && w.tryPack(p, p.markerOffset(w.line, message)) {
+			if p != configured && ps.tryPack(p, p.markerOffset(ps.line, message)) {
 				return p
 			}
 		}
 	}
 	for at := 0; ; at++ {
-		r.found, at = s.markers.next(w.line, at, r.found)
+		r.found, at = s.markers.next(ps.line, at, r.found)
 		if at < 0 {
 			break
 		}
 		for _, p := range r.found {
-			if w.tryPack(p, at) {
+			if ps.tryPack(p, at) {
 				return p
 			}
 		}
 	}
 	for _, p := range s.guessingPacks {
-		if w.tryPack(p, w.suffixOffset(w.header.Body)) {
+		if ps.tryPack(p, ps.suffixOffset(ps.header.Body)) {
 			return p
 		}
 	}
@@ -327,18 +327,18 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 
 func (ps *parseState) runSteps(p *pack) bool {
 	message := ps.slots[slotMessage]
-	begun := len(p.patterns) == 0
-	for _, read := range p.patterns {
-		ok, where := read.run(ps, message)
+	patternMatched := len(p.patterns) == 0
+	for _, pat := range p.patterns {
+		ok, where := pat.run(ps, message)
 		if ps.listener != nil {
-			ps.listener.recordPattern(read, ok, where)
+			ps.listener.recordPattern(pat, ok, where)
 		}
 		if ok {
-			begun = true
+			patternMatched = true
 			break
 		}
 	}
-	if !begun {
+	if !patternMatched {
 		return false
 	}
 	for i, s := range p.steps {
@@ -392,11 +392,11 @@ func (ps *parseState) writeFields(p *pack) {
 		p.mappings[i].run(ps)
 	}
 	for i := range ps.extras {
-		switch o := &ps.extras[i]; {
-		case o.isLeftover:
-			ps.writeLeftover(o)
-		case o.rest != nil:
-			ps.writeExtra(o)
+		switch extra := &ps.extras[i]; {
+		case extra.isLeftover:
+			ps.writeLeftover(extra)
+		case extra.rest != nil:
+			ps.writeExtra(extra)
 		}
 	}
 	for i := range p.senderMappings {
@@ -407,11 +407,11 @@ func (ps *parseState) writeFields(p *pack) {
 }
 
 // writeExtra writes an extra member to the event under its own name.
-func (ps *parseState) writeExtra(o *extraMember) {
-	v := ps.text(o.value)
-	path := ps.text(o.name)
-	if len(o.rest.path) > 0 {
-		path = path[len(o.rest.path)+1:]
+func (ps *parseState) writeExtra(extra *extraMember) {
+	v := ps.text(extra.value)
+	path := ps.text(extra.name)
+	if len(extra.rest.path) > 0 {
+		path = path[len(extra.rest.path)+1:]
 	}
 	if len(v) == 0 || len(path) == 0 {
 		return
@@ -419,8 +419,8 @@ func (ps *parseState) writeExtra(o *extraMember) {
 	name, known := event.LookupAlias(unsafeString(path))
 	if !known {
 		start := len(ps.scratch)
-		if o.rest.to != "" {
-			ps.scratch = append(append(ps.scratch, o.rest.to...), '.')
+		if extra.rest.to != "" {
+			ps.scratch = append(append(ps.scratch, extra.rest.to...), '.')
 		}
 		ps.scratch = append(ps.scratch, path...)
 		text := unsafeString(ps.scratch[start:])

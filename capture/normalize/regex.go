@@ -66,8 +66,8 @@ func longestRequiredLiteral(r *syntax.Regexp) string {
 
 func (s *regexStep) source() int { return s.from }
 
-func (s *regexStep) run(w *parseState, from span) bool {
-	text := w.text(from)
+func (s *regexStep) run(ps *parseState, from span) bool {
+	text := ps.text(from)
 	if s.requiredLiteral != "" && !bytes.Contains(text, unsafeBytes(s.requiredLiteral)) {
 		return false
 	}
@@ -77,7 +77,7 @@ func (s *regexStep) run(w *parseState, from span) bool {
 	}
 	for i, slot := range s.slots {
 		if slot > 0 && at[2*i] >= 0 {
-			w.setSlot(slot, span{from.from + int32(at[2*i]), from.from + int32(at[2*i+1])})
+			ps.setSlot(slot, span{from.from + int32(at[2*i]), from.from + int32(at[2*i+1])})
 		}
 	}
 	return true

@@ -24,12 +24,12 @@ func (c *compiler) compileSides(n yamlNode) step {
 
 func (s *sidesStep) source() int { return s.client }
 
-func (s *sidesStep) run(w *parseState, from span) bool {
-	to := w.slots[s.server]
-	a, ok := parsePort(w.text(from))
-	b, okServer := parsePort(w.text(to))
-	if ok && okServer && a < b && (a <= servicePortMax || b >= ephemeralPortMin) {
-		w.slots[s.client], w.slots[s.server] = to, from
+func (s *sidesStep) run(ps *parseState, from span) bool {
+	to := ps.slots[s.server]
+	clientPort, ok := parsePort(ps.text(from))
+	serverPort, okServer := parsePort(ps.text(to))
+	if ok && okServer && clientPort < serverPort && (clientPort <= servicePortMax || serverPort >= ephemeralPortMin) {
+		ps.slots[s.client], ps.slots[s.server] = to, from
 	}
 	return true
 }

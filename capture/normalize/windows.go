@@ -35,15 +35,15 @@ type windowsState struct {
 	filled bool
 }
 
-func (s *winEventStep) run(w *parseState, from span) bool {
-	text := w.text(from)
-	e := &w.windows.event
+func (s *winEventStep) run(ps *parseState, from span) bool {
+	text := ps.text(from)
+	e := &ps.windows.event
 	e.Reset("", time.Time{})
-	if i := bytes.IndexAny(text, "{<"); i < 0 || text[i] == '{' && !s.parseJSON(w, e, text[i:]) ||
-		text[i] == '<' && !s.parseXML(w, e, from) {
+	if i := bytes.IndexAny(text, "{<"); i < 0 || text[i] == '{' && !s.parseJSON(ps, e, text[i:]) ||
+		text[i] == '<' && !s.parseXML(ps, e, from) {
 		return false
 	}
-	w.fillWindowsSlots(s.keys)
+	ps.fillWindowsSlots(s.keys)
 	return true
 }
 
@@ -81,32 +81,32 @@ func (c *compiler) compileWinText(n yamlNode) step {
 
 func (s *winTextStep) source() int { return s.from }
 
-func (s *winTextStep) run(w *parseState, from span) bool {
-	e := &w.windows.event
+func (s *winTextStep) run(ps *parseState, from span) bool {
+	e := &ps.windows.event
 	e.Reset("", time.Time{})
-	id, _, _ := parseIntPrefix(trim(w.text(w.slots[s.id])))
+	id, _, _ := parseIntPrefix(trim(ps.text(ps.slots[s.id])))
 	e.Uint(event.WinlogEventID, uint64(id))
-	windows.Text(e, uint64(id), unsafeString(w.text(w.slots[s.provider])), unsafeString(w.text(from)))
+	windows.Text(e, uint64(id), unsafeString(ps.text(ps.slots[s.provider])), unsafeString(ps.text(from)))
 	windows.Complete(e)
 	e.Remove(event.WinlogEventID) // the pack writes it
-	w.fillWindowsSlots(s.keys)
+	ps.fillWindowsSlots(s.keys)
 	return true
 }
 
-func (s *winEventStep) parseJSON(w *parseState, e *event.Event, text []byte) bool {
-	v, err := w.windows.parser.ParseBytes(text)
+func (s *winEventStep) parseJSON(ps *parseState, e *event.Event, text []byte) bool {
+	v, err := ps.windows.parser.ParseBytes(text)
 	return err == nil && windows.Object(e, v)
 }
 
 // parseXML parses an <Event> element and adds its parts to e according to their paths.
-func (s *winEventStep) parseXML(w *parseState, e *event.Event, from span) bool {
-	before := len(w.extras)
-	if !s.xmlParser.run(w, from) {
+func (s *winEventStep) parseXML(ps *parseState, e *event.Event, from span) bool {
+	before := len(ps.extras)
+	if !s.xmlParser.run(ps, from) {
 		return false
 	}
 	found := false
-	for _, o := range w.extras[before:] {
-		path, value := string(w.text(o.name)), string(w.text(o.value))
+	for _, o := range ps.extras[before:] {
+		path, value := string(ps.text(o.name)), string(ps.text(o.value))
 		if part, ok := strings.CutPrefix(path, "System."); ok {
 			found = found || part == "EventID"
 			windows.System(e, strings.ReplaceAll(part, ".", "_"), value)
@@ -114,7 +114,7 @@ func (s *winEventStep) parseXML(w *parseState, e *event.Event, from span) bool {
 			windows.Data(e, path[strings.LastIndexByte(path, '.')+1:], value)
 		}
 	}
-	w.extras = w.extras[:before]
+	ps.extras = ps.extras[:before]
 	windows.Complete(e)
 	return found
 }

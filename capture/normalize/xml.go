@@ -27,17 +27,17 @@ func (c *compiler) compileXML(n yamlNode) step {
 
 func (x *xmlStep) source() int { return x.from }
 
-func (x *xmlStep) run(w *parseState, from span) bool {
-	s := xmlScan{w: w, text: w.text(from), base: from.from}
-	s.leaves = jsonScan{jsonStep: &jsonStep{keys: x.keys, rest: x.rest}, w: w}
-	w.path = w.path[:0]
+func (x *xmlStep) run(ps *parseState, from span) bool {
+	s := xmlScan{state: ps, text: ps.text(from), base: from.from}
+	s.leaves = jsonScan{jsonStep: &jsonStep{keys: x.keys, rest: x.rest}, state: ps}
+	ps.path = ps.path[:0]
 	s.read()
 	return s.leaves.found > 0
 }
 
 type xmlScan struct {
 	leaves     jsonScan
-	w          *parseState
+	state      *parseState
 	text       []byte
 	base       int32
 	at         int
@@ -66,7 +66,7 @@ func (s *xmlScan) read() {
 			from = -1
 			s.skipPast('>')
 			if s.depth <= depthMax {
-				s.w.path = s.w.path[:s.pathStarts[s.depth]]
+				s.state.path = s.state.path[:s.pathStarts[s.depth]]
 			}
 			s.depth--
 		default:
@@ -99,7 +99,7 @@ func (s *xmlScan) parseStartTag() bool {
 		}
 		return false
 	}
-	s.pathStarts[s.depth] = len(s.w.path)
+	s.pathStarts[s.depth] = len(s.state.path)
 	if s.depth > 1 {
 		s.pushPath(name)
 	}
@@ -109,7 +109,7 @@ func (s *xmlScan) parseStartTag() bool {
 			s.at++
 		case c == '/':
 			s.skipPast('>')
-			s.w.path = s.w.path[:s.pathStarts[s.depth]]
+			s.state.path = s.state.path[:s.pathStarts[s.depth]]
 			s.depth--
 			return false
 		case c == '>':
@@ -132,10 +132,10 @@ func (s *xmlScan) parseName() []byte {
 }
 
 func (s *xmlScan) pushPath(name []byte) {
-	if len(s.w.path) > 0 {
-		s.w.path = append(s.w.path, '.')
+	if len(s.state.path) > 0 {
+		s.state.path = append(s.state.path, '.')
 	}
-	s.w.path = append(s.w.path, name...)
+	s.state.path = append(s.state.path, name...)
 }
 
 func (s *xmlScan) parseAttribute() {
@@ -152,14 +152,14 @@ func (s *xmlScan) parseAttribute() {
 	from := s.at
 	s.skipPast(quote)
 	to := max(from, s.at-1)
-	before := len(s.w.path)
+	before := len(s.state.path)
 	switch {
-	case s.depth > 2 && string(name) == "Name" && string(s.w.path[s.pathStarts[s.depth]:]) == ".Data":
-		s.w.path = append(s.w.path[:s.pathStarts[s.depth]+1], s.text[from:to]...)
+	case s.depth > 2 && string(name) == "Name" && string(s.state.path[s.pathStarts[s.depth]:]) == ".Data":
+		s.state.path = append(s.state.path[:s.pathStarts[s.depth]+1], s.text[from:to]...)
 	case s.depth > 1:
 		s.pushPath(name)
 		s.storeLeaf(from, to)
-		s.w.path = s.w.path[:before]
+		s.state.path = s.state.path[:before]
 	}
 }
 
@@ -168,9 +168,9 @@ func (s *xmlScan) storeLeaf(from, to int) {
 	text := s.text[from:to]
 	v := span{s.base + int32(from), s.base + int32(to)}
 	if bytes.IndexByte(text, '&') >= 0 {
-		start := len(s.w.scratch)
+		start := len(s.state.scratch)
 		s.decodeEntities(text)
-		v = s.w.scratchSpan(start)
+		v = s.state.scratchSpan(start)
 	}
 	if len(bytes.TrimSpace(text)) > 0 {
 		s.leaves.storeLeaf(v)
@@ -183,25 +183,25 @@ func (s *xmlScan) decodeEntities(text []byte) {
 		if i < 0 {
 			break
 		}
-		s.w.scratch = append(s.w.scratch, text[:i]...)
+		s.state.scratch = append(s.state.scratch, text[:i]...)
 		text = text[i:]
 		end := bytes.IndexByte(text[:min(len(text), 12)], ';')
 		if end < 0 {
-			s.w.scratch = append(s.w.scratch, '&')
+			s.state.scratch = append(s.state.scratch, '&')
 			text = text[1:]
 			continue
 		}
 		switch name := string(text[1:end]); name {
 		case "lt":
-			s.w.scratch = append(s.w.scratch, '<')
+			s.state.scratch = append(s.state.scratch, '<')
 		case "gt":
-			s.w.scratch = append(s.w.scratch, '>')
+			s.state.scratch = append(s.state.scratch, '>')
 		case "amp":
-			s.w.scratch = append(s.w.scratch, '&')
+			s.state.scratch = append(s.state.scratch, '&')
 		case "quot":
-			s.w.scratch = append(s.w.scratch, '"')
+			s.state.scratch = append(s.state.scratch, '"')
 		case "apos":
-			s.w.scratch = append(s.w.scratch, '\'')
+			s.state.scratch = append(s.state.scratch, '\'')
 		default:
 			n, err := uint64(0), strconv.ErrSyntax
 			if len(name) > 2 && name[0] == '#' && name[1]|0x20 == 'x' {
@@ -210,12 +210,12 @@ func (s *xmlScan) decodeEntities(text []byte) {
 				n, err = strconv.ParseUint(name[1:], 10, 21)
 			}
 			if err != nil {
-				s.w.scratch = append(s.w.scratch, text[:end+1]...)
+				s.state.scratch = append(s.state.scratch, text[:end+1]...)
 			} else {
-				s.w.scratch = utf8.AppendRune(s.w.scratch, rune(n))
+				s.state.scratch = utf8.AppendRune(s.state.scratch, rune(n))
 			}
 		}
 		text = text[end+1:]
 	}
-	s.w.scratch = append(s.w.scratch, text...)
+	s.state.scratch = append(s.state.scratch, text...)
 }
