@@ -21,6 +21,8 @@ var accountQuotes = [...][2]string{
 func findAccount(b []byte) (begin, end int) {
 	text := unsafeString(b)
 	for i := range len(text) {
+		// Skip offsets where no label can start. The Chinese labels start with a byte of at least 0xe5, and the English
+		// ones with "u", "U" or "p" at the start of a word.
 		if c := text[i]; c < 0xe5 && (c|0x20 != 'u' && c != 'p' || i > 0 && text[i-1] < 0x80 && isWordByte(text[i-1])) {
 			continue
 		}
@@ -46,7 +48,7 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 	for _, q := range accountQuotes {
 		if inner, ok := strings.CutPrefix(rest, q[0]); ok {
 			n := strings.Index(inner[:min(len(inner), accountMax)], q[1])
-			// "user(s)", "user's", a domain
+			// Reject "user(s)", "user's", ordinary text in quotes, and a domain in brackets before a backslash.
 			if n <= 0 || inner[:n] == "s" || strings.ContainsAny(inner[:n], " ,:=") ||
 				strings.HasPrefix(inner[n:], `]\`) {
 				return "", 0
@@ -55,7 +57,7 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 		}
 	}
 	n := strings.IndexFunc(rest, func(c rune) bool {
-		if c >= 0x80 { // a Chinese name needs a delimiter on both sides
+		if c >= 0x80 { // a Chinese name must follow a delimiter, and ends at the first character that is not Han
 			return !hasDelimiter || rest[0] < 0x80 || c < '一' || c > '鿿'
 		}
 		return !isWordByte(byte(c)) && !strings.ContainsRune(`.-_@\$`, c)
@@ -67,6 +69,7 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 	_, _, isAddress := parseIPv4Prefix(unsafeBytes(name))
 	isAnotherLabel := strings.HasPrefix(rest[n:], ":") || strings.HasPrefix(rest[n:], "：") || strings.EqualFold(name, "ip") ||
 		strings.EqualFold(name, "id")
+	// A Chinese name has at most four characters.
 	if !allowUnquoted || isAddress || isAnotherLabel || n > accountMax || n > len("欧阳某某") && rest[0] >= 0x80 {
 		return "", 0
 	}

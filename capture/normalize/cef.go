@@ -132,6 +132,7 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 		}
 		ps.addExtra(&s.rest, name, v)
 	}
+	// At the start of the text and after each delimiter, look for a key at next. A key ends the previous value.
 	for i, first := 0, true; i < len(text); first = false {
 		next := i
 		switch {
@@ -178,7 +179,8 @@ func (ps *parseState) unescapeCEF(v span, escapes string, delimiter []byte) span
 			i++
 			if !escaped(i) {
 				escapes = "=|"
-				// the sender does escape backslashes, and other characters needlessly
+				// A doubled backslash shows that the sender does escape backslashes, and merely escapes other
+				// characters needlessly.
 				if bytes.Contains(text[1:], []byte(`\\`)) {
 					escapes = `=|\`
 				}

@@ -234,6 +234,7 @@ func isPlaceholder(v []byte) bool {
 		return len(bytes.Trim(v, "-@*")) == 0
 	case '?':
 		return len(v) == 1
+	// 0xe6 is the first byte of 未知 (unknown).
 	case 0xe6:
 		return string(v) == "未知"
 	case 'n', 'N', 'u', 'U', '(', '<':
@@ -331,7 +332,7 @@ func parseAddr(v []byte) (netip.Addr, bool) {
 	}
 	if ipv4, ok := bytes.CutPrefix(v[:end],
 		[]byte("::")); ok && bytes.Count(ipv4, []byte(".")) == 3 && bytes.IndexByte(ipv4, ':') < 0 {
-		// Qi'anxin's notation for IPv4
+		// Qi'anxin devices write an IPv4 address as "::192.0.2.1".
 		v = ipv4
 		end = len(ipv4)
 	}
@@ -393,7 +394,7 @@ func parseMAC(v []byte) (mac [6]byte, ok bool) {
 	return mac, n == 12 && mac != [6]byte{}
 }
 
-// appendCVE finds an id such as CVE-2021-44228 in v, or accepts a bare 2021-44228, and appends it to w.scratch. It
+// appendCVE finds an id such as CVE-2021-44228 in v, or accepts a bare 2021-44228, and appends it to ps.scratch. It
 // returns the rest of v, or nil if there is no id.
 func appendCVE(ps *parseState, v []byte) []byte {
 	for i := 0; i+13 <= len(v); i++ {

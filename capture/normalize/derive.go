@@ -11,6 +11,7 @@ func (ps *parseState) deriveFields(p *pack) {
 	if f := ps.event.Find(event.URLOriginal); f != nil {
 		ps.deriveURLParts(ps.splitRequestLine(ps.event.Raw(f)))
 	}
+	// No pack matched, or only a generic one, which is not tied to a program or a marker.
 	if p == nil || len(p.programs)+len(p.markers) == 0 {
 		ps.deriveLogSource()
 	}

@@ -13,7 +13,8 @@ type Explanation struct {
 	steps []Step
 }
 
-// Try is the attempt to parse the line with one pack. Fits is true if the pack matched.
+// Try is the attempt to parse the line with one mapping pack, whose steps split the line into named values (slots).
+// Fits is true if the pack matched.
 type Try struct {
 	Pack   string
 	Fits   bool
@@ -79,7 +80,7 @@ func kindOfStep(s step) string {
 	return "inside"
 }
 
-// recordTry records the attempt with pack p. It must be called while w still holds that pack's slots.
+// recordTry records the attempt with pack p. It must be called while ps still holds that pack's slots.
 func (e *Explanation) recordTry(ps *parseState, p *pack, matched bool) {
 	t := Try{Pack: p.name, Fits: matched, Steps: e.steps}
 	e.steps = nil

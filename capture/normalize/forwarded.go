@@ -22,6 +22,8 @@ func (c *compiler) compileForwarded(n yamlNode) step {
 func (s *forwardedStep) source() int { return slotMessage }
 
 func (s *forwardedStep) run(ps *parseState, from span) bool {
+	// The text before the timestamp is normally "client ident user". More words or a comma mean that it also holds
+	// forwarded addresses.
 	if prefix := (span{
 		from.from, ps.slots[s.time].from - int32(len(" [")),
 	}); s.host != 0 && !prefix.empty() && prefix.to < from.to {
@@ -32,6 +34,7 @@ func (s *forwardedStep) run(ps *parseState, from span) bool {
 	for rest := ps.slots[s.tail]; !rest.empty(); {
 		var token logToken
 		token, rest = nextToken(ps, rest)
+		// An address with a port is an upstream server, unless it is quoted and public.
 		if token.addresses > 0 && (!token.hasPort || token.quoted && !token.private) {
 			ps.setSlot(s.forwarded, token.span)
 		}
@@ -45,6 +48,8 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 	n := 0
 	for !rest.empty() && n < len(found) {
 		token, after := nextToken(ps, rest)
+		// Collect up to two address tokens. A leading address with a port that is followed by another address is the
+		// virtual host.
 		if token.addresses > 0 && (n > 0 || !token.hasPort || ps.slots[s.ip].from != token.from || !nextIsAddress(ps, after)) {
 			found[n] = token
 			n++
@@ -58,6 +63,8 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 	if n == 0 {
 		return
 	}
+	// Decide which token is the direct peer and which is the forwarded list. The peer comes first, unless the other
+	// token is a single unquoted address and the first is a list, is quoted, or is the only public one.
 	peer, list := found[0], found[1]
 	if n == 1 && peer.items > 1 {
 		list = peer // the last address is the one that the nearest proxy saw; the client may have written the others
@@ -83,7 +90,7 @@ type logToken struct {
 	span
 	last                     span // the last address
 	items, addresses         int
-	quoted, hasPort, private bool // port: the first address has a port, as upstream servers do
+	quoted, hasPort, private bool // hasPort: the first address has a port, as upstream servers do; private refers to the last address
 }
 
 func nextIsAddress(ps *parseState, from span) bool {

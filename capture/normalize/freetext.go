@@ -33,6 +33,7 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 	var bySide [3]span // first address of each side
 	verdict := span{}
 	for i := range text {
+		// Look only where a word, an address or a non-ASCII character can start.
 		if i > 0 && isWordByte(text[i-1]) && text[i-1] != '-' && text[i] < 0x80 ||
 			!isWordByte(text[i]) && text[i] < 0x80 && text[i] != ':' {
 			continue
@@ -52,6 +53,7 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 			}
 		}
 	}
+	// Without an explicit source, an address of unknown role is taken as the source.
 	if bySide[sideFrom].empty() {
 		bySide[sideFrom], bySide[sideUnknown] = bySide[sideUnknown], span{}
 	}
@@ -230,6 +232,7 @@ func sideOf(text []byte, at int) int {
 		if at == end {
 			break
 		}
+		// An unknown word (0) ends the search with sideUnknown. A neutral word (3) continues it.
 		side := sideWords.get(text[at:end])
 		for _, s := range chineseSideWords {
 			if strings.HasSuffix(unsafeString(text[at:end]), s.word) {
@@ -287,6 +290,7 @@ type phraseTable struct {
 
 type phrase struct{ text, meaning string }
 
+// hashFoldedPrefix returns a 10-bit multiplicative hash of the first four bytes, ignoring case.
 func hashFoldedPrefix(b []byte) uint32 {
 	return binary.LittleEndian.Uint32([]byte{
 		caseFoldMap[b[0]], caseFoldMap[b[1]], caseFoldMap[b[2]], caseFoldMap[b[3]],

@@ -51,6 +51,7 @@ func (ps *parseState) writeLeftover(extra *extraMember) {
 // shouldSkipLeftover reports whether a field already holds the pair's text, or the event has reached leftoverMax. It
 // counts the pair, and marks the event as truncated at the limit.
 func (ps *parseState) shouldSkipLeftover(extra *extraMember) bool {
+	// consumed is a bit set of the slots whose text a field holds verbatim.
 	if ps.consumed[extra.slot/64]>>(extra.slot%64)&1 != 0 {
 		return true
 	}

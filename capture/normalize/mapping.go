@@ -7,8 +7,10 @@ import (
 	"fengsui/capture/event"
 )
 
-// fieldMapping writes one field of the event, from a constant or from the first of its slots that has a usable value.
+// fieldMapping writes one field of the event, from a constant or from the first of its slots that has a usable value. A
+// slot is a named piece of the log line, filled by the parsing steps of a mapping pack.
 type fieldMapping struct {
+	// target is the field's number within the pack, and its bit in parseState.written.
 	target     int
 	to         destination
 	name       event.Name
@@ -65,6 +67,8 @@ func (c *compiler) compileMappings(n yamlNode) []fieldMapping {
 	return list
 }
 
+// compileMapping compiles one source of a target. The source is either "=constant", or slot names followed by
+// modifiers. "a|b" takes the first usable slot, and "a+b" joins the slots.
 func (c *compiler) compileMapping(m yamlMember, v yamlNode) (fieldMapping, bool) {
 	mapping := fieldMapping{target: c.target(m.keyNode, m.key), to: destinations[m.key]}
 	typ := event.TypeText
@@ -111,7 +115,7 @@ func (c *compiler) compileMapping(m yamlMember, v yamlNode) (fieldMapping, bool)
 // given.
 func (c *compiler) compileModifiers(mapping *fieldMapping, v yamlNode, target string, words []string) (hasType bool) {
 	for i, word := range words {
-		// older packs may have a table of that name
+		// An older pack may define a table named "username", which takes precedence over the transform.
 		if t, ok := transforms[word]; ok && (word != "username" || c.tables[word] == nil) {
 			mapping.transforms = append(mapping.transforms, t)
 			continue

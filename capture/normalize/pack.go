@@ -10,7 +10,9 @@ import (
 	"fengsui/capture/event"
 )
 
-// pack is a compiled mapping pack: steps that fill slots, and mappings that write fields from them. It is immutable.
+// pack is a compiled mapping pack: steps that split a log line into named values (slots), and mappings that write event
+// fields from them. It is selected by the program in the line's header, by a marker (an identifying substring), or, if
+// guess is set, as a last resort. It is immutable.
 type pack struct {
 	name     string
 	programs []string
@@ -291,6 +293,7 @@ func (c *compiler) compileSection(m yamlMember) {
 		p.mappings = append(p.mappings, c.compileMappings(v)...)
 	case "logsource":
 		c.compileLogSource(v)
+	// compilePack has already handled these.
 	case "fold", "tables", "like":
 	default:
 		c.fail(m.keyNode.errorf("%q is no part of a pack", m.key))

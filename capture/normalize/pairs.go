@@ -84,6 +84,7 @@ func (p *pairsStep) run(ps *parseState, from span) bool {
 	s := pairScan{pairsStep: p, text: text, pairSeparator: p.chooseSeparator(text)}
 	k, ok := s.firstKey()
 	if ok && strings.IndexByte(p.terminators, ')') >= 0 {
+		// k.name is a subslice of text, so the difference in capacity is its offset.
 		before := bytes.TrimRight(text[:cap(text)-cap(k.name)], " ")
 		s.inBrackets = len(before) > 0 && before[len(before)-1] == '('
 	}
@@ -154,7 +155,7 @@ func (s *pairScan) firstKey() (pairKey, bool) {
 		for to > 0 && s.text[to-1] == ' ' {
 			to--
 		}
-		if to > 0 && s.text[to-1] == ')' { // Name(1003)
+		if to > 0 && s.text[to-1] == ')' { // skip a numeric suffix, as in Name(1003)
 			to = max(0, bytes.LastIndexByte(s.text[:to], '('))
 		}
 		from := to
@@ -238,7 +239,7 @@ func (s *pairScan) makeKey(from, to, value int, known bool) (pairKey, bool) {
 	for from < to && (s.text[from] == ' ' || s.text[from] == '(' && s.text[to-1] != ')') {
 		from++
 	}
-	if to > from && s.text[to-1] == ')' { // Name(1003)
+	if to > from && s.text[to-1] == ')' { // drop a numeric suffix, as in Name(1003)
 		if i := bytes.LastIndexByte(s.text[from:to], '('); i > 0 {
 			to = from + i
 		}
@@ -414,6 +415,7 @@ func (s *pairScan) lastValue(i int) span {
 		case c == ' ' || strings.HasSuffix(unsafeString(s.text[i:to]), s.pairSeparator):
 		case strings.IndexByte(s.terminators, c) < 0:
 			return span{int32(i), int32(to)}
+		// Keep a bracket that is balanced within the value. Flipping the low bit of its index gives its counterpart.
 		case bracket >= 0 && bytes.Count(s.text[i:to], []byte{c}) <= bytes.Count(s.text[i:to], []byte{")(][}{"[bracket^1]}):
 			return span{int32(i), int32(to)}
 		}

@@ -142,7 +142,7 @@ func (ps *parseState) unwrapRelayHeader() {
 		return
 	}
 	startsWithMonth := text[0] >= 'A' && text[0] <= 'Z' && text[1] >= 'a' && text[3] == ' '
-	// application messages also start with a time, so a program name must follow
+	// Application messages also start with an ISO time, so it counts as a header only if a program name follows.
 	startsWithISOTime := text[0] == '2' && text[10] == 'T'
 	isConsoleLine := (text[0] == '*' || text[0] == '%') && text[1] != '%'
 	if !startsWithMonth && !startsWithISOTime && !isConsoleLine && text[0] != '<' {
@@ -241,6 +241,7 @@ func (p *pack) markerOffset(line []byte, fallback int) int {
 // tryPack runs the steps of p to fill its slots, and reports whether p matches the line.
 func (ps *parseState) tryPack(p *pack, marker int) bool {
 	outer := ps.header
+	// Doubtful means that the header has a word that may or may not be a host name. For a device's pack, it is.
 	if p.device && outer.Doubtful {
 		ps.headerWithHost = *outer
 		ps.headerWithHost.TakeHost()
@@ -274,7 +275,7 @@ func (ps *parseState) parseRelayedHeader(marker int) {
 	if ps.relayedHeader.Time.IsZero() || ps.relayedHeader.Inline {
 		ps.relayedHeader = *ps.header
 	}
-	// "host NAME: " without a time
+	// Without a time, the text may still name the program, as in "host NAME: ".
 	if last := trim(before); ps.relayedHeader.Program == nil && len(last) > 1 && last[len(last)-1] == ':' {
 		ps.relayedHeader.Program = last[bytes.LastIndexByte(last, ' ')+1 : len(last)-1]
 	}
@@ -283,6 +284,8 @@ func (ps *parseState) parseRelayedHeader(marker int) {
 	ps.header = &ps.relayedHeader
 }
 
+// tryWithHeader resets the slots, fills the built-in ones from h, and runs the steps of p. It reports whether p
+// matches.
 func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 	clear(ps.slots[:len(p.slots)])
 	ps.scratch = ps.scratch[:0]
@@ -301,6 +304,7 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 		begin = ps.suffixOffset(h.Message)
 	case p.begin == atDate:
 		begin = ps.suffixOffset(h.Message)
+		// If the message does not start with a date such as 2026-01-05, start at h.Line instead.
 		if begin+4 >= len(ps.line) || ps.line[begin]-'0' > 9 || ps.line[begin+4] != '-' && ps.line[begin+4] != '/' {
 			begin = ps.suffixOffset(h.Line)
 		}
@@ -325,6 +329,8 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 	return matched
 }
 
+// runSteps runs the patterns and steps of p, and reports whether p matches. One pattern must match or, if p has none,
+// the first step must. All required slots must be filled.
 func (ps *parseState) runSteps(p *pack) bool {
 	message := ps.slots[slotMessage]
 	patternMatched := len(p.patterns) == 0

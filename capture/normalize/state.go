@@ -13,7 +13,7 @@ type span struct{ from, to int32 }
 
 func (s span) empty() bool { return s.to <= s.from }
 
-// Slots that every pack has. Slot 0 means no slot.
+// These are the slots that every pack has. A slot is a named piece of the line, and slot 0 means no slot.
 const (
 	slotMessage = iota + 1
 	slotHost
@@ -73,7 +73,7 @@ func (ps *parseState) text(s span) []byte {
 	return ps.line[s.from:s.to]
 }
 
-// scratchSpan returns the span of the text appended to w.scratch since offset start.
+// scratchSpan returns the span of the text appended to ps.scratch since offset start.
 func (ps *parseState) scratchSpan(start int) span {
 	n := int32(len(ps.line))
 	return span{n + int32(start), n + int32(len(ps.scratch))}
