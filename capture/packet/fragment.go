@@ -69,9 +69,9 @@ type fragTracker struct {
 	header                []byte     // IP header of the first fragment
 	proto                 Proto
 	haveFirst             bool
-	ttl                   uint8 // highest TTL among the fragments
+	maxTTL                uint8 // highest TTL among the fragments
 	totalTTL              uint8 // TTL of the fragment that set total
-	ext                   uint16
+	extHeaders            uint16
 	events                EventSet
 }
 
@@ -131,7 +131,7 @@ func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	}
 	t.emitted = true
 	d.rebuild(t, p)
-	events, ext := t.events, t.ext
+	events, ext := t.events, t.extHeaders
 	if !dubious {
 		d.drop(t)
 	}
@@ -191,8 +191,8 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool 
 	if p.Lost() {
 		ttl = 0
 	}
-	if ttl > t.ttl {
-		t.ttl = ttl
+	if ttl > t.maxTTL {
+		t.maxTTL = ttl
 		t.recomputeDeliverable()
 	}
 	if !p.MoreFrags {
@@ -208,7 +208,7 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool 
 		t.header = append(t.header[:0], p.IPHeader...)
 		t.proto = p.Proto
 	}
-	t.ext |= p.ExtHdrs
+	t.extHeaders |= p.ExtHdrs
 	if start == end {
 		return true
 	}

@@ -17,60 +17,60 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	}
 	// coveredEnd: end of the range covered by fragments that do not lose to this one
 	last := first
-	pos := start
+	overlapEnd := start
 	coveredEnd := start
 	for ; last < len(t.parts) && t.parts[last].start < end; last++ {
-		if q := &t.parts[last]; q.end > start {
-			if !Dies(q.ttl, ttl) && q.start <= coveredEnd {
-				coveredEnd = max(coveredEnd, q.end)
+		if old := &t.parts[last]; old.end > start {
+			if !Dies(old.ttl, ttl) && old.start <= coveredEnd {
+				coveredEnd = max(coveredEnd, old.end)
 			}
-			pos = max(pos, q.end)
+			overlapEnd = max(overlapEnd, old.end)
 		}
 	}
-	if pos > start {
+	if overlapEnd > start {
 		t.events.Add(eventForIPVersion(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
 	}
 	if end <= t.contiguous && end <= coveredEnd {
 		return // all of its bytes have already arrived in order
 	}
 	// from: first offset not yet resolved; begin: final start of the new part
-	from := start
-	begin := start
-	seen := false
+	copyFrom := start
+	partStart := start
+	pastFirstOverlap := false
 	for i := first; i < last; i++ {
-		q := &t.parts[i]
-		if q.end <= start {
+		old := &t.parts[i]
+		if old.end <= start {
 			continue
 		}
-		keepOld := q.start <= start
+		keepOld := old.start <= start
 		switch {
-		case Dies(ttl, q.ttl):
+		case Dies(ttl, old.ttl):
 			keepOld = true
-		case Dies(q.ttl, ttl):
+		case Dies(old.ttl, ttl):
 			keepOld = false
 		case p.IPVersion == 6:
-		case !seen:
-			seen = true
+		case !pastFirstOverlap:
+			pastFirstOverlap = true
 			if keepOld {
-				begin = q.end
+				partStart = old.end
 			} else {
-				keepOld = end <= q.end
+				keepOld = end <= old.end
 			}
 		default:
-			keepOld = q.start > begin
+			keepOld = old.start > partStart
 		}
 		if !keepOld {
 			continue
 		}
-		if from < q.start {
-			copy(t.data[from:q.start], p.IPPayload[from-start:])
+		if copyFrom < old.start {
+			copy(t.data[copyFrom:old.start], p.IPPayload[copyFrom-start:])
 		}
-		from = max(from, q.end)
+		copyFrom = max(copyFrom, old.end)
 	}
-	if from < end {
-		copy(t.data[from:end], p.IPPayload[from-start:])
+	if copyFrom < end {
+		copy(t.data[copyFrom:end], p.IPPayload[copyFrom-start:])
 	}
-	t.insertPart(fragPart{start: min(begin, end), end: end, ttl: ttl})
+	t.insertPart(fragPart{start: min(partStart, end), end: end, ttl: ttl})
 }
 
 // insertPart inserts a part in sorted order, after any parts with the same start.
@@ -84,19 +84,19 @@ func (t *fragTracker) insertPart(q fragPart) {
 		t.contiguous = t.contiguousEnd(at, t.contiguous, 0)
 	}
 	if q.start <= t.deliverableContiguous && q.end > t.deliverableContiguous {
-		t.deliverableContiguous = t.contiguousEnd(at, t.deliverableContiguous, t.ttl)
+		t.deliverableContiguous = t.contiguousEnd(at, t.deliverableContiguous, t.maxTTL)
 	}
-	if !Dies(q.ttl, t.ttl) {
+	if !Dies(q.ttl, t.maxTTL) {
 		t.deliverableEnd = max(t.deliverableEnd, q.end)
 	}
 }
 
 // recomputeDeliverable updates deliverableContiguous and deliverableEnd after the highest TTL has changed.
 func (t *fragTracker) recomputeDeliverable() {
-	t.deliverableContiguous = t.contiguousEnd(0, 0, t.ttl)
+	t.deliverableContiguous = t.contiguousEnd(0, 0, t.maxTTL)
 	t.deliverableEnd = 0
 	for i := range t.parts {
-		if q := &t.parts[i]; !Dies(q.ttl, t.ttl) {
+		if q := &t.parts[i]; !Dies(q.ttl, t.maxTTL) {
 			t.deliverableEnd = max(t.deliverableEnd, q.end)
 		}
 	}
@@ -116,5 +116,5 @@ func (t *fragTracker) contiguousEnd(at, pos int, usual uint8) int {
 // isDubious reports whether some of the packet's bytes, or its length, came only from fragments that will not reach the
 // host.
 func (t *fragTracker) isDubious() bool {
-	return t.deliverableContiguous < t.total || Dies(t.totalTTL, t.ttl)
+	return t.deliverableContiguous < t.total || Dies(t.totalTTL, t.maxTTL)
 }
