@@ -42,6 +42,7 @@ func (p *Packet) TransportChecksum() Checksum {
 
 func (p *Packet) verifyTransport() Checksum {
 	b := p.IPPayload
+	// Sound means that the capture source has already verified the checksum.
 	if p.Sound && p.Kind >= KindTCP {
 		return ChecksumGood
 	}
@@ -54,6 +55,7 @@ func (p *Packet) verifyTransport() Checksum {
 			return ChecksumBad // mandatory over IPv6 (RFC 8200 8.1)
 		}
 		b = b[:8+len(p.Payload)]
+	// These are verified below, together with the pseudo header.
 	case KindTCP, KindICMPv6:
 	case KindICMP:
 		return checksumResult(fold(sum(0, b)) == 0xffff)

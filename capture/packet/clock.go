@@ -34,6 +34,7 @@ func (c *Clock) At(now time.Time) time.Duration {
 			return c.age
 		}
 	}
+	// The clock was set. Remember the old one in case it returns, and let no time pass.
 	if step < 0 || step > maxClockJump {
 		c.alternate = c.latest
 		step = 0

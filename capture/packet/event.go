@@ -275,7 +275,7 @@ func (e Event) String() string {
 // legacyEventNames holds the event names that older rule files use. Read-only.
 var legacyEventNames = map[string]Event{
 	"udp.hlen_invalid": EventUDPLenInvalid,
-	// a version 1 header with routing is rejected before its entries are read
+	// A version 1 header with routing is rejected before its entries are read, so both names mean the same event.
 	"gre.version1_malformed_sre_hdr": EventGREv1Routing,
 	"ipv4.frag.too_large":            EventIPv4FragTooLarge, "ipv4.frag.overlap": EventIPv4FragOverlap,
 	"ipv6.frag.too_large": EventIPv6FragTooLarge, "ipv6.frag.overlap": EventIPv6FragOverlap,

@@ -54,6 +54,9 @@ type fragKey struct {
 	vlan     [3]uint16
 }
 
+// fragTracker holds the fragments of one packet. A fragment is deliverable if it will reach the host: its header is
+// acceptable and its TTL is not too low (see Dies). A packet that is complete only with undeliverable fragments is
+// dubious.
 type fragTracker struct {
 	key                   fragKey
 	next, prev            *fragTracker
@@ -195,6 +198,8 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool 
 		t.maxTTL = ttl
 		t.recomputeDeliverable()
 	}
+	// The last fragment gives the total length. A later one overrides it only if the earlier one will not reach the
+	// host.
 	if !p.MoreFrags {
 		switch {
 		case t.total < 0 || Dies(t.totalTTL, ttl):
@@ -249,6 +254,7 @@ func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 		d.out = h
 	}
 	binary.BigEndian.PutUint16(h[2:], uint16(len(h)))
+	// Clear MF and the fragment offset, then recompute the header checksum.
 	h[6], h[7] = h[6]&0xc0, 0
 	h[10], h[11] = 0, 0
 	binary.BigEndian.PutUint16(h[10:], ^fold(sum(0, h[:len(t.header)])))

@@ -14,6 +14,7 @@ func (p *Packet) decodeICMPv4(b []byte) Event {
 	p.Transport = b[:header]
 	p.Payload = b[header:]
 	switch h.Type {
+	// Echo, timestamp, information and address mask messages have an ID and a sequence number.
 	case 0, 8, 13, 14, 15, 16, 17, 18:
 		h.HasID = true
 		h.ID = binary.BigEndian.Uint16(b[4:])
@@ -90,6 +91,7 @@ func (p *Packet) decodeICMPv6(b []byte) Event {
 	h.Rest = binary.BigEndian.Uint32(b[4:])
 	p.Transport, p.Payload = b[:8], b[8:]
 	switch t := h.Type; {
+	// These are echo request and echo reply.
 	case t == 128 || t == 129:
 		h.HasID = true
 		h.ID = binary.BigEndian.Uint16(b[4:])
@@ -103,6 +105,8 @@ func (p *Packet) decodeICMPv6(b []byte) Event {
 	return EventNone
 }
 
+// checkICMPv6Type records an event if the type is reserved, experimental or unassigned, or if the code exceeds the
+// highest one for the type (IANA icmpv6-parameters). Types 1 to 4 are errors, which quote the offending packet.
 func (p *Packet) checkICMPv6Type(t, code uint8) {
 	codeMax := uint8(0)
 	switch {

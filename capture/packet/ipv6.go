@@ -53,7 +53,7 @@ func (p *Packet) decodeIPv6(b []byte) Event {
 // IPv6Headers returns the fixed header of an IPv6 packet and the extension headers that follow it.
 func (p *Packet) IPv6Headers() []byte {
 	h, rest := p.IPHeader, p.IPPayload
-	n := cap(h) - cap(rest) // both are slices of one frame, unless the payload was reassembled elsewhere
+	n := cap(h) - cap(rest) // Both are normally slices of one frame, so n is the distance between their starts. The address comparison below detects a payload that was reassembled elsewhere.
 	if p.ExtHdrs == 0 || rest == nil || n <= len(h) || cap(rest) > 0 && &h[:n+1][n] != &rest[:1][0] {
 		return h
 	}
@@ -65,6 +65,7 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 	for range extHeadersMax {
 		p.Proto = Proto(next)
 		p.IPPayload = b
+		// 59 is "no next header".
 		if p.ExtHdrs != 0 && len(b) < 2 && next != 59 {
 			return p.fail(EventIPv6ExtTruncated)
 		}
@@ -79,6 +80,7 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 			}
 			p.checkExtension(next, b[:n])
 			next, b = b[0], b[n:]
+		// 44 is the fragment header.
 		case 44:
 			if len(b) < 8 {
 				return p.fail(EventIPv6ExtTruncated)
@@ -87,6 +89,7 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 				return EventNone
 			}
 			next, b = b[0], b[8:]
+		// 51 is the authentication header (AH).
 		case 51:
 			if len(b) < 8 {
 				return p.fail(EventIPv6ExtTruncated)
@@ -101,6 +104,7 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 				p.Events.Add(EventIPv6ExtAHReserved)
 			}
 			next, b = b[0], b[n:]
+		// 50 is ESP.
 		case 50:
 			p.markExtension(ExtESP, EventIPv6ExtDuplicateEH)
 			return p.decodeTransport()
@@ -110,6 +114,7 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 				p.Events.Add(EventIPv6DataAfterNone)
 			}
 			return EventNone
+		// These are ICMP, IPv4, TCP, UDP, IPv6, GRE, ICMPv6 and SCTP.
 		case 1, 4, 6, 17, 41, 47, 58, 132:
 			return p.decodeTransport()
 		default:
@@ -127,6 +132,8 @@ func (p *Packet) markExtension(bit uint16, duplicate Event) {
 	p.ExtHdrs |= bit
 }
 
+// checkExtension validates the extension header h, whose type is next: 0 is hop-by-hop, 60 destination options, 43
+// routing and 135 mobility. It sets p.Dubious if hosts would drop the packet.
 func (p *Packet) checkExtension(next byte, h []byte) {
 	switch next {
 	case 0:
@@ -142,7 +149,8 @@ func (p *Packet) checkExtension(next byte, h []byte) {
 		p.checkOptions(h[2:], EventIPv6DstUnknownOpt, EventIPv6DstOnlyPadding)
 	case 43:
 		p.markExtension(ExtRouting, EventIPv6ExtDuplicateRH)
-		// segments are left, or it is segment routing, in which hosts take no part
+		// Hosts drop the packet if segments are left (h[3]), or if it uses segment routing (type 4), in which they take
+		// no part.
 		p.Dubious = p.Dubious || h[3] != 0 || h[2] == 4
 		if h[2] == 0 {
 			p.Events.Add(EventIPv6RHType0)
@@ -177,7 +185,7 @@ func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 			if b[1] == 0 {
 				p.Events.Add(EventIPv6ZeroLenPadN)
 			}
-			// hosts require short, all-zero padding
+			// This is PadN. Hosts require it to be short and all zero.
 			p.Dubious = p.Dubious || b[1] > 5 || bytes.Count(b[2:2+int(b[1])], []byte{0}) != int(b[1])
 		case 0x05, 0xc2, 0xc9, 0x04, 0x06, 0x07, 0x26, 0x31, 0x63, 0x8b: // router alert, jumbo, home address, limits, …
 			other = true

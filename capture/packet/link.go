@@ -158,7 +158,7 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 			return p.fail(EventVNTagTooSmall)
 		}
 		return p.followEtherType(b, 4, EventVNTagUnknownType)
-	case EtherTypeBackbone: // flags and service 4, customer addresses 12, type 2
+	case EtherTypeBackbone: // 4 bytes of flags and service ID, 12 of customer addresses and 2 of EtherType
 		if len(b) < 18 {
 			return p.fail(EventIEEE8021ahTooSmall)
 		}
@@ -250,6 +250,7 @@ func (p *Packet) decodeSLL(b []byte) Event {
 	if len(b) < 16 {
 		return p.fail(EventSLLTooSmall)
 	}
+	// A link-layer address of 6 bytes is a MAC address.
 	if binary.BigEndian.Uint16(b[4:]) == 6 {
 		copy(p.SrcMAC[:], b[6:])
 		p.HasMAC = true
@@ -411,6 +412,7 @@ func (p *Packet) decodeNSH(b []byte) Event {
 		return EventNone
 	}
 	n := int(head&0x3f) * 4
+	// kind is the metadata type: 1 has a fixed length and 2 a variable one.
 	kind := b[2] & 0x0f
 	next := b[3]
 	switch {
@@ -433,6 +435,7 @@ func (p *Packet) decodeNSH(b []byte) Event {
 	case 2:
 		p.EtherType = EtherTypeIPv6
 		return p.decodeIPv6(b)
+	// 3 is Ethernet and 5 is MPLS.
 	case 3, 5:
 		p.shims++
 		if p.shims > shimsMax {
@@ -456,6 +459,7 @@ func (p *Packet) decodeMPLS(b []byte) Event {
 		}
 		shim := binary.BigEndian.Uint32(b)
 		b = b[4:]
+		// Skip labels until the one with the bottom-of-stack bit.
 		if shim&0x100 == 0 {
 			continue
 		}

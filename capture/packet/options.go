@@ -93,19 +93,21 @@ func (p *Packet) decodeIPv4Options() {
 // within the option.
 func isMalformedIPOpt(t byte, o []byte) bool {
 	switch t {
-	case 7, 131, 137: // routes: pointer from 4, slots of 4
+	case 7, 131, 137: // Route options have a pointer of at least 4 and slots of 4 bytes.
 		if len(o) < 3 {
 			return true
 		}
 		return o[2] < 4 || (len(o)-3)%4 != 0 || int(o[2]) > len(o)+1
 	case 68:
 		return len(o) < 4 || o[2] < 5 || int(o[2]) > len(o)+1
+	// Stream ID and router alert have a fixed length.
 	case 136, 148:
 		return len(o) != 4
 	}
 	return false
 }
 
+// decodeTCPOptions walks the TCP options. Kind 0 ends the list, and kind 1 is padding.
 func (p *Packet) decodeTCPOptions(b []byte) {
 	o := &p.TCP.Options
 	for len(b) > 0 {
@@ -132,7 +134,8 @@ func (p *Packet) decodeTCPOptions(b []byte) {
 	}
 }
 
-// parseOption parses one option. It returns false if the length is invalid for the option's kind.
+// parseOption parses one option: MSS (2), window scale (3), SACK permitted (4), timestamps (8), MD5 signature (19) or
+// Fast Open (34, 254). It returns false if the length is invalid for the option's kind.
 func (o *TCPOptions) parseOption(kind byte, v []byte, p *Packet) bool {
 	switch kind {
 	case 2:

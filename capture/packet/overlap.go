@@ -8,14 +8,16 @@ type fragPart struct {
 	ttl        uint8 // 0 if hosts drop the fragment
 }
 
-// mergeFragment copies a fragment's bytes wherever no stored fragment takes precedence. See the package comment for the
-// policy.
+// mergeFragment copies a fragment's bytes wherever no stored fragment takes precedence. A fragment whose TTL is too low
+// to reach the host (see Dies) always loses. Otherwise the policy is that of BSD for IPv6 and of Windows for IPv4, as
+// described in the package comment.
 func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	first := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > start })
 	for first > 0 && t.parts[first-1].start+t.longest > start {
 		first--
 	}
-	// coveredEnd: end of the range covered by fragments that do not lose to this one
+	// Find t.parts[first:last], the parts that may overlap the fragment. coveredEnd is the end of the range covered by
+	// those that do not lose to it by TTL.
 	last := first
 	overlapEnd := start
 	coveredEnd := start
@@ -33,7 +35,8 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	if end <= t.contiguous && end <= coveredEnd {
 		return // all of its bytes have already arrived in order
 	}
-	// from: first offset not yet resolved; begin: final start of the new part
+	// Copy the fragment's bytes around the parts that keep theirs. copyFrom is the first offset not yet resolved, and
+	// partStart is where the new part will begin.
 	copyFrom := start
 	partStart := start
 	pastFirstOverlap := false
@@ -48,7 +51,10 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 			keepOld = true
 		case Dies(old.ttl, ttl):
 			keepOld = false
+		// For IPv6, the fragment that starts first wins.
 		case p.IPVersion == 6:
+		// For IPv4, the first overlapping part also wins if it starts later but does not end before the new fragment
+		// does.
 		case !pastFirstOverlap:
 			pastFirstOverlap = true
 			if keepOld {

@@ -101,6 +101,7 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 	proto := binary.BigEndian.Uint16(b[2:])
 	var n int
 	var e Event
+	// The low three bits are the GRE version.
 	switch flags & 7 {
 	case 0:
 		n, e = greV0HeaderLen(b, flags)
@@ -150,7 +151,8 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 	return false
 }
 
-// greV0HeaderLen validates a GRE version 0 header and returns its length.
+// greV0HeaderLen validates a GRE version 0 header and returns its length. The key (flag 0x2000) and the sequence number
+// (0x1000) add four bytes each, and routing (0x4000) adds a list of entries.
 func greV0HeaderLen(b []byte, flags uint16) (int, Event) {
 	n := 4
 	switch {
@@ -180,7 +182,8 @@ func greV0HeaderLen(b []byte, flags uint16) (int, Event) {
 	return n, EventNone
 }
 
-// greV1HeaderLen validates a GRE version 1 header and returns its length.
+// greV1HeaderLen validates a GRE version 1 header and returns its length. The payload must be PPP (0x880b). The
+// sequence number (flag 0x1000) and the acknowledgement number (0x0080) add four bytes each.
 func greV1HeaderLen(b []byte, flags, proto uint16) (int, Event) {
 	switch {
 	case flags&0x8000 != 0:
@@ -241,6 +244,8 @@ func (p *Packet) decodeERSPAN(inner *Packet, b []byte) bool {
 	return true
 }
 
+// skipGRERoutes skips the source route entries that begin at offset n. It returns the offset after the terminating
+// entry, or -1 if there is none among the first 16.
 func skipGRERoutes(b []byte, n int) int {
 	for range 16 {
 		if n+4 > len(b) {
@@ -278,6 +283,7 @@ func (p *Packet) decodeClearESP(inner *Packet) bool {
 	b := p.IPPayload
 	for _, icv := range [...]int{12, 16, 0, 32} {
 		end := len(b) - icv
+		// There must be room for the ESP header, an IP header and the trailer.
 		if end < 8+20+2 {
 			continue
 		}

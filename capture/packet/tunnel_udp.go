@@ -43,6 +43,7 @@ func (p *Packet) decodeVXLANGPE(inner *Packet) bool {
 	}
 	vni := binary.BigEndian.Uint32(b[4:]) >> 8
 	switch {
+	// Without the next-protocol flag, the payload is Ethernet, as in plain VXLAN.
 	case b[0]&0x04 == 0 || b[3] == 3:
 		return p.enterVNI(inner, vni, EtherTypeTEB, b[8:])
 	case b[3] == 1:
@@ -155,6 +156,7 @@ func (p *Packet) decodeTeredo(inner *Packet) bool {
 		}
 		b = b[n:]
 	}
+	// Skip the origin indication.
 	if len(b) > 8 && b[0] == 0 && b[1] == 0 {
 		b = b[8:]
 	}
