@@ -10,6 +10,8 @@ func (c *Capture) Pcap(order binary.AppendByteOrder, nano bool) []byte {
 	if nano {
 		magic = 0xa1b23c4d
 	}
+	// The file header is the magic, version 2.4, two unused fields, the snapshot length and the link type (1 is
+	// Ethernet).
 	b := order.AppendUint32(nil, magic)
 	b = order.AppendUint16(b, 2)
 	b = order.AppendUint16(b, 4)
@@ -51,11 +53,13 @@ func encodeBlock(order byteOrder, kind uint32, body []byte) []byte {
 
 // PcapNG returns the capture as a pcapng file with nanosecond time stamps and one interface named eth9.
 func (c *Capture) PcapNG(order byteOrder) []byte {
+	// The section header block has the byte-order magic, version 1.0 and an unknown section length.
 	head := order.AppendUint32(nil, 0x1a2b3c4d)
 	head = order.AppendUint16(head, 1)
 	head = order.AppendUint16(head, 0)
 	head = order.AppendUint64(head, ^uint64(0))
 	b := encodeBlock(order, 0x0a0d0d0a, head)
+	// The interface description block has the link type (1 is Ethernet), the snapshot length and options.
 	iface := order.AppendUint16(nil, 1)
 	iface = order.AppendUint16(iface, 0)
 	iface = order.AppendUint32(iface, 65535)
@@ -70,6 +74,7 @@ func (c *Capture) PcapNG(order byteOrder) []byte {
 	for i := range c.Frames {
 		f := &c.Frames[i]
 		ns := uint64(f.Time.UnixNano())
+		// An enhanced packet block has the interface index, the timestamp, both lengths and the frame.
 		e := order.AppendUint32(nil, 0)
 		e = order.AppendUint32(e, uint32(ns>>32))
 		e = order.AppendUint32(e, uint32(ns))
