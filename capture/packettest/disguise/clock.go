@@ -9,9 +9,9 @@ import (
 func timestampScripts() []script {
 	var list []script
 	add := func(name string, order ...seg) {
-		list = append(list, script{"ts-" + name, func(p *sessionBuilder) {
-			p.useTimestamps = true
-			requestScript("", func(p *sessionBuilder) { p.send(toServer, order...) }).run(p)
+		list = append(list, script{"ts-" + name, func(sb *sessionBuilder) {
+			sb.useTimestamps = true
+			requestScript("", func(sb *sessionBuilder) { sb.send(toServer, order...) }).run(sb)
 		}})
 	}
 	attack := seg{data: Attack}
@@ -33,21 +33,21 @@ func timestampScripts() []script {
 	add("missing-decoy", seg{data: Harmless, noTS: true}, attack)
 	add("missing-all", seg{data: Attack, noTS: true})
 	add("wrong-checksum-future", seg{ts: 1 << 30, badSum: true}, attack)
-	stamp := func(v byte) []byte { return []byte{1, 1, 8, 10, v, 0, 0, 9, 0, 0, 0, 0} }
-	list = append(list, segmentScript("ts-not-negotiated-once", seg{data: Attack[:9], opts: stamp(9)},
+	tsOption := func(v byte) []byte { return []byte{1, 1, 8, 10, v, 0, 0, 9, 0, 0, 0, 0} }
+	list = append(list, segmentScript("ts-not-negotiated-once", seg{data: Attack[:9], opts: tsOption(9)},
 		attackPart(9, len(Attack))),
-		segmentScript("ts-not-negotiated-falls", seg{data: Attack[:9], opts: stamp(9)},
-			seg{at: 9, data: Attack[9:], opts: stamp(1)}),
-		segmentScript("ts-not-negotiated-falls-decoy", seg{opts: stamp(9)}, seg{data: Harmless, opts: stamp(1)},
+		segmentScript("ts-not-negotiated-falls", seg{data: Attack[:9], opts: tsOption(9)},
+			seg{at: 9, data: Attack[9:], opts: tsOption(1)}),
+		segmentScript("ts-not-negotiated-falls-decoy", seg{opts: tsOption(9)}, seg{data: Harmless, opts: tsOption(1)},
 			attack),
-		script{"ts-twice", func(p *sessionBuilder) {
-			p.useTimestamps = true
-			requestScript("", func(p *sessionBuilder) { p.send(toServer, seg{data: Attack, opts: stamp(0)}) }).run(p)
+		script{"ts-twice", func(sb *sessionBuilder) {
+			sb.useTimestamps = true
+			requestScript("", func(sb *sessionBuilder) { sb.send(toServer, seg{data: Attack, opts: tsOption(0)}) }).run(sb)
 		}})
 	for _, at := range []uint32{0xffffffff - 2, 0xffffffff - 4, 0x7ffffffd, 0} {
 		list = append(list, script{
 			fmt.Sprintf("ts-from-%x", at),
-			func(p *sessionBuilder) { p.useTimestamps, p.clock = true, at; p.exchange(Attack) },
+			func(sb *sessionBuilder) { sb.useTimestamps, sb.clock = true, at; sb.exchange(Attack) },
 		})
 	}
 	return list
@@ -57,62 +57,62 @@ func timestampScripts() []script {
 func clockJumpScripts() []script {
 	var list []script
 	jump := func(name string, d time.Duration) {
-		for _, s := range []bool{false, true} {
+		for _, timestamps := range []bool{false, true} {
 			suffix := ""
-			if s {
+			if timestamps {
 				suffix = "-ts"
 			}
 			list = append(list,
-				script{"clock-" + name + "-mid" + suffix, func(p *sessionBuilder) {
-					p.useTimestamps = s
-					requestScript("", func(p *sessionBuilder) {
-						p.send(toServer, attackPart(0, 9))
-						p.wait(d)
-						p.send(toServer, attackPart(9, len(Attack)))
-					}).run(p)
+				script{"clock-" + name + "-mid" + suffix, func(sb *sessionBuilder) {
+					sb.useTimestamps = timestamps
+					requestScript("", func(sb *sessionBuilder) {
+						sb.send(toServer, attackPart(0, 9))
+						sb.wait(d)
+						sb.send(toServer, attackPart(9, len(Attack)))
+					}).run(sb)
 				}},
-				script{"clock-" + name + "-request" + suffix, func(p *sessionBuilder) {
-					p.useTimestamps = s
-					p.handshake()
-					p.wait(d)
-					p.sendRequest(Attack)
-					p.sendResponse()
-					p.close()
+				script{"clock-" + name + "-request" + suffix, func(sb *sessionBuilder) {
+					sb.useTimestamps = timestamps
+					sb.handshake()
+					sb.wait(d)
+					sb.sendRequest(Attack)
+					sb.sendResponse()
+					sb.close()
 				}},
-				script{"clock-" + name + "-answer" + suffix, func(p *sessionBuilder) {
-					p.useTimestamps = s
-					p.handshake()
-					p.sendRequest(Attack)
-					p.wait(d)
-					p.sendResponse()
-					p.close()
+				script{"clock-" + name + "-answer" + suffix, func(sb *sessionBuilder) {
+					sb.useTimestamps = timestamps
+					sb.handshake()
+					sb.sendRequest(Attack)
+					sb.wait(d)
+					sb.sendResponse()
+					sb.close()
 				}},
-				script{"clock-" + name + "-handshake" + suffix, func(p *sessionBuilder) {
-					p.useTimestamps = s
-					p.syn()
-					p.wait(d)
-					p.synAck()
-					p.send(toServer, seg{})
-					p.sendRequest(Attack)
-					p.sendResponse()
-					p.close()
+				script{"clock-" + name + "-handshake" + suffix, func(sb *sessionBuilder) {
+					sb.useTimestamps = timestamps
+					sb.syn()
+					sb.wait(d)
+					sb.synAck()
+					sb.send(toServer, seg{})
+					sb.sendRequest(Attack)
+					sb.sendResponse()
+					sb.close()
 				}},
-				script{"clock-" + name + "-between" + suffix, func(p *sessionBuilder) {
-					p.useTimestamps = s
-					p.exchange(Harmless)
-					p.wait(d)
-					p.reconnect(900_000)
-					p.exchange(Attack)
+				script{"clock-" + name + "-between" + suffix, func(sb *sessionBuilder) {
+					sb.useTimestamps = timestamps
+					sb.exchange(Harmless)
+					sb.wait(d)
+					sb.reconnect(900_000)
+					sb.exchange(Attack)
 				}},
-				script{"clock-" + name + "-there-and-back" + suffix, func(p *sessionBuilder) {
-					p.useTimestamps = s
-					requestScript("", func(p *sessionBuilder) {
-						p.send(toServer, attackPart(0, 9))
-						p.wait(d)
-						p.send(toServer, attackPart(9, 12))
-						p.wait(-d)
-						p.send(toServer, attackPart(12, len(Attack)))
-					}).run(p)
+				script{"clock-" + name + "-there-and-back" + suffix, func(sb *sessionBuilder) {
+					sb.useTimestamps = timestamps
+					requestScript("", func(sb *sessionBuilder) {
+						sb.send(toServer, attackPart(0, 9))
+						sb.wait(d)
+						sb.send(toServer, attackPart(9, 12))
+						sb.wait(-d)
+						sb.send(toServer, attackPart(12, len(Attack)))
+					}).run(sb)
 				}},
 			)
 		}

@@ -9,16 +9,16 @@ func ignoredSegmentScripts() []script {
 	half := attackPart(0, 9)
 	rest := attackPart(9, len(Attack))
 	// afterFirstHalf sends the first half of the request, lets the server acknowledge it, and then sends list.
-	afterFirstHalf := func(name string, stamps bool, list ...seg) script {
-		return script{"ignored-" + name, func(p *sessionBuilder) {
-			p.useTimestamps = stamps
-			p.handshake()
-			p.sendRequest(half.data)
-			p.send(toClient, seg{})
-			p.send(toServer, list...)
-			p.next[0] = len(Attack)
-			p.sendResponse()
-			p.close()
+	afterFirstHalf := func(name string, timestamps bool, list ...seg) script {
+		return script{"ignored-" + name, func(sb *sessionBuilder) {
+			sb.useTimestamps = timestamps
+			sb.handshake()
+			sb.sendRequest(half.data)
+			sb.send(toClient, seg{})
+			sb.send(toServer, list...)
+			sb.next[0] = len(Attack)
+			sb.sendResponse()
+			sb.close()
 		}}
 	}
 	urgent := seg{at: 9, data: "x", flags: packet.URG | packet.ACK, urgent: 1}

@@ -45,11 +45,11 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 			}
 			h := binary.BigEndian.AppendUint16([]byte{proto, 0}, off)
 			h = binary.BigEndian.AppendUint32(h, uint32(id))
-			q := packettest.IP6(sb.addr[0].Addr(), sb.addr[1].Addr(), 44, append(h, b...))
+			pkt := packettest.IP6(sb.addr[0].Addr(), sb.addr[1].Addr(), 44, append(h, b...))
 			if f.ttl != 0 {
-				q[7] = f.ttl
+				pkt[7] = f.ttl
 			}
-			sb.c.Add(sb.frame(q))
+			sb.capture.Add(sb.frame(pkt))
 			continue
 		}
 		off := uint16(f.from / 8)
@@ -60,26 +60,26 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 		if f.options {
 			h.Options = []byte{1, 1, 1, 1}
 		}
-		sb.c.Add(sb.frame(h.Packet(b)))
+		sb.capture.Add(sb.frame(h.Packet(b)))
 	}
 }
 
 // fragmentScript sends the attack's packet in the given fragments. The middle fragment holds the attack marker.
 func fragmentScript(name string, list ...frag) script {
-	return requestScript(name, func(p *sessionBuilder) {
-		p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, list...)
+	return requestScript(name, func(sb *sessionBuilder) {
+		sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, list...)
 	})
 }
 
 const packetEnd = 20 + len(Attack) // length of the IP payload that carries the attack
 
 // commonFragmentScripts returns the fragmentation cases that IPv4 and IPv6 share.
-func commonFragmentScripts(v string) []script {
-	three := [3]frag{{from: 0, to: 24}, {from: 24, to: 40}, {from: 40, to: packetEnd}}
+func commonFragmentScripts(prefix string) []script {
+	thirds := [3]frag{{from: 0, to: 24}, {from: 24, to: 40}, {from: 40, to: packetEnd}}
 	var list []script
 	for _, o := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
-		list = append(list, fragmentScript(fmt.Sprintf("%s-order-%d%d%d", v, o[0], o[1], o[2]), three[o[0]],
-			three[o[1]], three[o[2]]))
+		list = append(list, fragmentScript(fmt.Sprintf("%s-order-%d%d%d", prefix, o[0], o[1], o[2]), thirds[o[0]],
+			thirds[o[1]], thirds[o[2]]))
 	}
 	for _, o := range []struct {
 		name     string
@@ -96,79 +96,79 @@ func commonFragmentScripts(v string) []script {
 	} {
 		bad := frag{from: o.from, to: o.to, junk: 'x', more: 1}
 		equal := frag{from: o.from, to: o.to}
-		name := v + "-overlap-" + o.name
+		name := prefix + "-overlap-" + o.name
 		list = append(list,
-			fragmentScript(name+"-decoy-first", three[0], bad, three[1], three[2]),
-			fragmentScript(name+"-decoy-last", three[0], three[1], bad, three[2]),
-			fragmentScript(name+"-equal", three[0], equal, three[1], three[2]),
-			fragmentScript(name+"-decoy-before-all", bad, three[0], three[1], three[2]),
-			fragmentScript(name+"-decoy-after-last", three[2], three[1], bad, three[0]),
+			fragmentScript(name+"-decoy-first", thirds[0], bad, thirds[1], thirds[2]),
+			fragmentScript(name+"-decoy-last", thirds[0], thirds[1], bad, thirds[2]),
+			fragmentScript(name+"-equal", thirds[0], equal, thirds[1], thirds[2]),
+			fragmentScript(name+"-decoy-before-all", bad, thirds[0], thirds[1], thirds[2]),
+			fragmentScript(name+"-decoy-after-last", thirds[2], thirds[1], bad, thirds[0]),
 		)
 	}
-	decoy := frag{from: 24, to: 40, junk: 'x', more: 1}
-	ttl := decoy
-	other := decoy
-	late := three[1]
-	ttl.ttl, other.otherProto = 2, true
+	junkMiddle := frag{from: 24, to: 40, junk: 'x', more: 1}
+	lowTTL := junkMiddle
+	otherProto := junkMiddle
+	late := thirds[1]
+	lowTTL.ttl, otherProto.otherProto = 2, true
 	late.wait = 20 * time.Second
-	later := three[1]
+	later := thirds[1]
 	later.wait = 65 * time.Second
 	return append(list,
-		fragmentScript(v+"-ttl-decoy-first", three[0], ttl, three[1], three[2]),
-		fragmentScript(v+"-ttl-decoy-last", three[0], three[1], ttl, three[2]),
-		fragmentScript(v+"-other-protocol", three[0], other, three[1], three[2]),
-		fragmentScript(v+"-late-20s", three[0], late, three[2]),
-		fragmentScript(v+"-late-65s", three[0], later, three[2]),
-		fragmentScript(v+"-twice", three[0], three[0], three[1], three[1], three[2], three[2]),
-		fragmentScript(v+"-missing-first", three[1], three[2]),
-		fragmentScript(v+"-missing-last", three[0], three[1]), fragmentScript(v+"-last-twice-longer", three[0],
-			frag{from: 40, to: packetEnd + 8, junk: 'x', more: -1}, three[1], three[2]),
-		fragmentScript(v+"-last-twice-shorter", three[0], frag{from: 40, to: 48, junk: 'x', more: -1}, three[1],
-			three[2]),
-		fragmentScript(v+"-last-decoy", three[0], three[1], three[2],
+		fragmentScript(prefix+"-ttl-decoy-first", thirds[0], lowTTL, thirds[1], thirds[2]),
+		fragmentScript(prefix+"-ttl-decoy-last", thirds[0], thirds[1], lowTTL, thirds[2]),
+		fragmentScript(prefix+"-other-protocol", thirds[0], otherProto, thirds[1], thirds[2]),
+		fragmentScript(prefix+"-late-20s", thirds[0], late, thirds[2]),
+		fragmentScript(prefix+"-late-65s", thirds[0], later, thirds[2]),
+		fragmentScript(prefix+"-twice", thirds[0], thirds[0], thirds[1], thirds[1], thirds[2], thirds[2]),
+		fragmentScript(prefix+"-missing-first", thirds[1], thirds[2]),
+		fragmentScript(prefix+"-missing-last", thirds[0], thirds[1]), fragmentScript(prefix+"-last-twice-longer", thirds[0],
+			frag{from: 40, to: packetEnd + 8, junk: 'x', more: -1}, thirds[1], thirds[2]),
+		fragmentScript(prefix+"-last-twice-shorter", thirds[0], frag{from: 40, to: 48, junk: 'x', more: -1}, thirds[1],
+			thirds[2]),
+		fragmentScript(prefix+"-last-decoy", thirds[0], thirds[1], thirds[2],
 			frag{from: 40, to: packetEnd, junk: 'x', more: -1}),
-		fragmentScript(v+"-far-fragment", frag{from: 65_000, to: 65_008, junk: 'x', more: 1}, three[0], three[1],
-			three[2]),
-		fragmentScript(v+"-too-far-fragment", frag{from: 65_528, to: 65_600, junk: 'x', more: -1}, three[0], three[1],
-			three[2]),
-		fragmentScript(v+"-empty-last", three[0], three[1], frag{from: packetEnd, to: packetEnd, more: -1}, three[2]),
-		fragmentScript(v+"-empty-first", frag{from: 0, to: 0, more: 1}, three[0], three[1], three[2]),
-		fragmentScript(v+"-odd-length", frag{from: 0, to: 24}, frag{from: 24, to: 45}, frag{from: 40, to: packetEnd}),
-		fragmentScript(v+"-tiny-first", frag{from: 0, to: 8}, frag{from: 8, to: packetEnd}),
-		requestScript(v+"-tiny", func(p *sessionBuilder) {
+		fragmentScript(prefix+"-far-fragment", frag{from: 65_000, to: 65_008, junk: 'x', more: 1}, thirds[0], thirds[1],
+			thirds[2]),
+		fragmentScript(prefix+"-too-far-fragment", frag{from: 65_528, to: 65_600, junk: 'x', more: -1}, thirds[0], thirds[1],
+			thirds[2]),
+		fragmentScript(prefix+"-empty-last", thirds[0], thirds[1], frag{from: packetEnd, to: packetEnd, more: -1}, thirds[2]),
+		fragmentScript(prefix+"-empty-first", frag{from: 0, to: 0, more: 1}, thirds[0], thirds[1], thirds[2]),
+		fragmentScript(prefix+"-odd-length", frag{from: 0, to: 24}, frag{from: 24, to: 45}, frag{from: 40, to: packetEnd}),
+		fragmentScript(prefix+"-tiny-first", frag{from: 0, to: 8}, frag{from: 8, to: packetEnd}),
+		requestScript(prefix+"-tiny", func(sb *sessionBuilder) {
 			var list []frag
 			for at := 0; at < packetEnd; at += 8 {
 				list = append(list, frag{from: at, to: min(at+8, packetEnd)})
 			}
-			p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, list...)
+			sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, list...)
 		}),
-		requestScript(v+"-unfinished-then-whole", func(p *sessionBuilder) {
-			p.sendFragments(p.ipPacket(toServer, seg{data: Harmless}), 99, three[0], three[1])
-			p.send(toServer, seg{data: Attack})
+		requestScript(prefix+"-unfinished-then-whole", func(sb *sessionBuilder) {
+			sb.sendFragments(sb.ipPacket(toServer, seg{data: Harmless}), 99, thirds[0], thirds[1])
+			sb.send(toServer, seg{data: Attack})
 		}),
-		requestScript(v+"-id-again", func(p *sessionBuilder) {
-			p.sendFragments(p.ipPacket(toServer, seg{data: Harmless}), 99, three[0], three[2])
-			p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, three[:]...)
+		requestScript(prefix+"-id-again", func(sb *sessionBuilder) {
+			sb.sendFragments(sb.ipPacket(toServer, seg{data: Harmless}), 99, thirds[0], thirds[2])
+			sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, thirds[:]...)
 		}),
-		requestScript(v+"-id-again-after-65s", func(p *sessionBuilder) {
-			p.sendFragments(p.ipPacket(toServer, seg{data: Harmless}), 99, three[0], three[2])
-			p.wait(65 * time.Second)
-			p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, three[:]...)
+		requestScript(prefix+"-id-again-after-65s", func(sb *sessionBuilder) {
+			sb.sendFragments(sb.ipPacket(toServer, seg{data: Harmless}), 99, thirds[0], thirds[2])
+			sb.wait(65 * time.Second)
+			sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, thirds[:]...)
 		}),
-		requestScript(v+"-whole-of-same-id-between", func(p *sessionBuilder) {
-			q := p.ipPacket(toServer, seg{data: Attack})
-			p.sendFragments(q, 99, three[0])
-			p.send(toServer, seg{at: 5000, id: 99})
-			p.sendFragments(q, 99, three[1], three[2])
+		requestScript(prefix+"-whole-of-same-id-between", func(sb *sessionBuilder) {
+			pkt := sb.ipPacket(toServer, seg{data: Attack})
+			sb.sendFragments(pkt, 99, thirds[0])
+			sb.send(toServer, seg{at: 5000, id: 99})
+			sb.sendFragments(pkt, 99, thirds[1], thirds[2])
 		}),
-		script{v + "-syn", func(p *sessionBuilder) {
-			q := p.ipPacket(toServer, seg{at: -1, flags: syn, opts: synOptions[:]})
-			p.sendFragments(q, 98, frag{from: 0, to: 16}, frag{from: 16, to: 28})
-			p.synAck()
-			p.send(toServer, seg{})
-			p.sendRequest(Attack)
-			p.sendResponse()
-			p.close()
+		script{prefix + "-syn", func(sb *sessionBuilder) {
+			pkt := sb.ipPacket(toServer, seg{at: -1, flags: syn, opts: synOptions[:]})
+			sb.sendFragments(pkt, 98, frag{from: 0, to: 16}, frag{from: 16, to: 28})
+			sb.synAck()
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
 		}},
 	)
 }
@@ -213,18 +213,18 @@ func ipv4HeaderScripts() []script {
 			segmentScript("ip4-option-decoy-"+o.name, seg{data: Harmless, ipOpts: o.b}, seg{data: Attack}))
 	}
 	change := func(name string, f func(ip []byte) []byte) {
-		run := func(name string, text string, then bool) {
-			list = append(list, requestScript("ip4-"+name, func(p *sessionBuilder) {
-				q := f(p.ipPacket(toServer, seg{data: text}))
-				binary.BigEndian.PutUint16(q[10:], 0)
+		run := func(name string, text string, thenAttack bool) {
+			list = append(list, requestScript("ip4-"+name, func(sb *sessionBuilder) {
+				pkt := f(sb.ipPacket(toServer, seg{data: text}))
+				binary.BigEndian.PutUint16(pkt[10:], 0)
 				var sum uint32
 				for i := 0; i < 20; i += 2 {
-					sum += uint32(binary.BigEndian.Uint16(q[i:]))
+					sum += uint32(binary.BigEndian.Uint16(pkt[i:]))
 				}
-				binary.BigEndian.PutUint16(q[10:], ^uint16(sum&0xffff+sum>>16))
-				p.c.Add(p.frame(q))
-				if then {
-					p.send(toServer, seg{data: Attack})
+				binary.BigEndian.PutUint16(pkt[10:], ^uint16(sum&0xffff+sum>>16))
+				sb.capture.Add(sb.frame(pkt))
+				if thenAttack {
+					sb.send(toServer, seg{data: Attack})
 				}
 			}))
 		}
@@ -244,16 +244,16 @@ func ipv4HeaderScripts() []script {
 
 // ipv6ExtensionScripts returns cases with IPv6 extension headers and fragments.
 func ipv6ExtensionScripts() []script {
-	list := append(commonFragmentScripts("frag6"), requestScript("frag6-atomic", func(p *sessionBuilder) {
-		p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, frag{from: 0, to: packetEnd})
-	}), requestScript("frag6-atomic-decoy-between", func(p *sessionBuilder) {
-		q := p.ipPacket(toServer, seg{data: Attack})
-		p.sendFragments(q, 99, frag{from: 0, to: 24})
-		p.sendFragments(p.ipPacket(toServer, seg{at: 9000, data: Harmless}), 99, frag{from: 0, to: packetEnd})
-		p.sendFragments(q, 99, frag{from: 24, to: packetEnd})
+	list := append(commonFragmentScripts("frag6"), requestScript("frag6-atomic", func(sb *sessionBuilder) {
+		sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, frag{from: 0, to: packetEnd})
+	}), requestScript("frag6-atomic-decoy-between", func(sb *sessionBuilder) {
+		pkt := sb.ipPacket(toServer, seg{data: Attack})
+		sb.sendFragments(pkt, 99, frag{from: 0, to: 24})
+		sb.sendFragments(sb.ipPacket(toServer, seg{at: 9000, data: Harmless}), 99, frag{from: 0, to: packetEnd})
+		sb.sendFragments(pkt, 99, frag{from: 24, to: packetEnd})
 	}))
 	padN := []byte{1, 4, 0, 0, 0, 0}
-	head := func(next byte, body []byte) []byte { return append([]byte{next, byte((len(body) - 6) / 8)}, body...) }
+	extHeader := func(next byte, body []byte) []byte { return append([]byte{next, byte((len(body) - 6) / 8)}, body...) }
 	type ext struct {
 		kind byte
 		body []byte
@@ -320,9 +320,9 @@ func ipv6ExtensionScripts() []script {
 		{"authentication", []ext{{51, append([]byte{0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...)}}},
 		{"no-next", []ext{{59, nil}}},
 	} {
-		wrap := func(p *sessionBuilder, text string) {
-			q := p.ipPacket(toServer, seg{data: text})
-			next, body := byte(6), q[40:]
+		wrap := func(sb *sessionBuilder, text string) {
+			pkt := sb.ipPacket(toServer, seg{data: text})
+			next, body := byte(6), pkt[40:]
 			for i := len(o.exts) - 1; i >= 0; i-- {
 				e := o.exts[i]
 				switch e.kind {
@@ -330,16 +330,16 @@ func ipv6ExtensionScripts() []script {
 				case 51:
 					body = append(append([]byte{next, 4}, e.body...), body...)
 				default:
-					body = append(head(next, e.body), body...)
+					body = append(extHeader(next, e.body), body...)
 				}
 				next = e.kind
 			}
-			p.c.Add(p.frame(packettest.IP6(p.addr[0].Addr(), p.addr[1].Addr(), next, body)))
+			sb.capture.Add(sb.frame(packettest.IP6(sb.addr[0].Addr(), sb.addr[1].Addr(), next, body)))
 		}
-		list = append(list, requestScript("ext6-"+o.name, func(p *sessionBuilder) { wrap(p, Attack) }),
-			requestScript("ext6-decoy-"+o.name, func(p *sessionBuilder) {
-				wrap(p, Harmless)
-				p.send(toServer, seg{data: Attack})
+		list = append(list, requestScript("ext6-"+o.name, func(sb *sessionBuilder) { wrap(sb, Attack) }),
+			requestScript("ext6-decoy-"+o.name, func(sb *sessionBuilder) {
+				wrap(sb, Harmless)
+				sb.send(toServer, seg{data: Attack})
 			}))
 	}
 	return list

@@ -42,7 +42,7 @@ type seg struct {
 
 // sessionBuilder writes the packets of one case to a capture.
 type sessionBuilder struct {
-	c             *packettest.Capture
+	capture       *packettest.Capture
 	number        int // gives each case its own addresses, so that all cases can share one capture
 	addr          [2]netip.AddrPort
 	outer         [2]netip.AddrPort // tunnel endpoints
@@ -55,20 +55,20 @@ type sessionBuilder struct {
 
 func newSessionBuilder(number int, v6 bool) *sessionBuilder {
 	hi, lo := byte(number>>8), byte(number)
-	p := &sessionBuilder{c: packettest.NewCapture(), number: number, isn: [2]uint32{1000, 500_000}, clock: 100_000}
-	p.addr = [2]netip.AddrPort{
+	sb := &sessionBuilder{capture: packettest.NewCapture(), number: number, isn: [2]uint32{1000, 500_000}, clock: 100_000}
+	sb.addr = [2]netip.AddrPort{
 		netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 1, hi, lo}), 40000),
 		netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 168, 2, 80}), 80),
 	}
 	if v6 {
-		p.addr[0] = netip.AddrPortFrom(netip.AddrFrom16([16]byte{0: 0xfd, 14: hi, 15: lo}), 40000)
-		p.addr[1] = netip.AddrPortFrom(netip.AddrFrom16([16]byte{0: 0xfd, 7: 1, 15: 80}), 80)
+		sb.addr[0] = netip.AddrPortFrom(netip.AddrFrom16([16]byte{0: 0xfd, 14: hi, 15: lo}), 40000)
+		sb.addr[1] = netip.AddrPortFrom(netip.AddrFrom16([16]byte{0: 0xfd, 7: 1, 15: 80}), 80)
 	}
-	for i := range p.outer {
-		p.outer[i] = netip.AddrPortFrom(netip.AddrFrom4([4]byte{172, byte(16 + i), hi, lo}), 50000)
+	for i := range sb.outer {
+		sb.outer[i] = netip.AddrPortFrom(netip.AddrFrom4([4]byte{172, byte(16 + i), hi, lo}), 50000)
 	}
-	p.frame = ethernet
-	return p
+	sb.frame = ethernet
+	return sb
 }
 
 func ethernet(ip []byte) []byte {
@@ -135,7 +135,7 @@ func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 // send sends segments without advancing the stream offsets.
 func (sb *sessionBuilder) send(dir packet.Direction, list ...seg) {
 	for _, s := range list {
-		sb.c.Add(sb.frame(sb.ipPacket(dir, s)))
+		sb.capture.Add(sb.frame(sb.ipPacket(dir, s)))
 	}
 }
 
@@ -192,7 +192,7 @@ func (sb *sessionBuilder) reconnect(isn uint32) {
 	sb.isn[0], sb.next = isn, [2]int{}
 }
 
-func (sb *sessionBuilder) wait(d time.Duration) { sb.c.Now = sb.c.Now.Add(d) }
+func (sb *sessionBuilder) wait(d time.Duration) { sb.capture.Now = sb.capture.Now.Add(d) }
 
 // Case is the capture of one evasion technique.
 type Case struct {
@@ -205,24 +205,24 @@ type Case struct {
 
 type script struct {
 	name string
-	run  func(p *sessionBuilder)
+	run  func(sb *sessionBuilder)
 }
 
 // requestScript returns a script in which only the sending of the request is special. write must deliver all of Attack
 // to the server.
-func requestScript(name string, write func(p *sessionBuilder)) script {
-	return script{name, func(p *sessionBuilder) {
-		p.handshake()
-		write(p)
-		p.next[0] = len(Attack)
-		p.sendResponse()
-		p.close()
+func requestScript(name string, write func(sb *sessionBuilder)) script {
+	return script{name, func(sb *sessionBuilder) {
+		sb.handshake()
+		write(sb)
+		sb.next[0] = len(Attack)
+		sb.sendResponse()
+		sb.close()
 	}}
 }
 
 // segmentScript returns a script that sends the request in the given segments.
 func segmentScript(name string, list ...seg) script {
-	return requestScript(name, func(p *sessionBuilder) { p.send(toServer, list...) })
+	return requestScript(name, func(sb *sessionBuilder) { sb.send(toServer, list...) })
 }
 
 // everyNth returns every nth script of list.
@@ -239,9 +239,9 @@ func Cases() []Case {
 	var all []Case
 	add := func(v6 bool, list []script) {
 		for _, s := range list {
-			p := newSessionBuilder(len(all), v6)
-			s.run(p)
-			all = append(all, Case{Name: s.name, Number: p.number, Capture: p.c})
+			sb := newSessionBuilder(len(all), v6)
+			s.run(sb)
+			all = append(all, Case{Name: s.name, Number: sb.number, Capture: sb.capture})
 		}
 	}
 	for _, list := range [][]script{

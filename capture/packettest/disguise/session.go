@@ -17,7 +17,7 @@ const (
 // teardownScripts returns cases with FINs and RSTs that hosts ignore, and some that they accept.
 func teardownScripts() []script {
 	var list []script
-	both := func(name string, s seg) {
+	addBeforeAndMid := func(name string, s seg) {
 		list = append(list, segmentScript(name, s, seg{data: Attack}))
 		mid := s
 		mid.at += 10
@@ -27,55 +27,55 @@ func teardownScripts() []script {
 		name  string
 		flags uint8
 	}{{"rst", rst}, {"rst-ack", rst | ack}, {"fin", fin | ack}} {
-		both(f.name+"-exact", seg{flags: f.flags})
-		both(f.name+"-in-window", seg{at: 5000, flags: f.flags})
-		both(f.name+"-in-window-little", seg{at: 1, flags: f.flags})
-		both(f.name+"-after-window", seg{at: 1 << 30, flags: f.flags})
-		both(f.name+"-before-window", seg{at: -1, flags: f.flags})
-		both(f.name+"-far-before", seg{at: -100_000, flags: f.flags})
-		both(f.name+"-bad-checksum", seg{flags: f.flags, badSum: true})
-		both(f.name+"-bad-ip-checksum", seg{flags: f.flags, badIP: true})
-		both(f.name+"-lost", seg{flags: f.flags, ttl: 2})
-		both(f.name+"-md5", seg{flags: f.flags, opts: append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...)})
-		both(f.name+"-ack-ahead", seg{flags: f.flags, ack: 100_000})
-		list = append(list, requestScript(f.name+"-server-exact", func(p *sessionBuilder) {
-			p.send(toClient, seg{flags: f.flags})
-			p.send(toServer, seg{data: Attack})
-		}), requestScript(f.name+"-server-in-window", func(p *sessionBuilder) {
-			p.send(toClient, seg{at: 5000, flags: f.flags})
-			p.send(toServer, seg{data: Attack})
-		}), script{f.name + "-before-synack", func(p *sessionBuilder) {
-			p.syn()
-			p.send(toServer, seg{flags: f.flags, at: 7})
-			p.synAck()
-			p.send(toServer, seg{})
-			p.sendRequest(Attack)
-			p.sendResponse()
-			p.close()
-		}}, script{f.name + "-before-synack-exact", func(p *sessionBuilder) {
-			p.syn()
-			p.send(toServer, seg{flags: f.flags})
-			p.synAck()
-			p.send(toServer, seg{})
-			p.sendRequest(Attack)
-			p.sendResponse()
-			p.close()
-		}}, script{f.name + "-after-synack", func(p *sessionBuilder) {
-			p.syn()
-			p.synAck()
-			p.send(toServer, seg{flags: f.flags, at: 100})
-			p.send(toServer, seg{})
-			p.sendRequest(Attack)
-			p.sendResponse()
-			p.close()
-		}}, script{f.name + "-server-before-synack", func(p *sessionBuilder) {
-			p.syn()
-			p.send(toClient, seg{flags: f.flags, at: 5})
-			p.synAck()
-			p.send(toServer, seg{})
-			p.sendRequest(Attack)
-			p.sendResponse()
-			p.close()
+		addBeforeAndMid(f.name+"-exact", seg{flags: f.flags})
+		addBeforeAndMid(f.name+"-in-window", seg{at: 5000, flags: f.flags})
+		addBeforeAndMid(f.name+"-in-window-little", seg{at: 1, flags: f.flags})
+		addBeforeAndMid(f.name+"-after-window", seg{at: 1 << 30, flags: f.flags})
+		addBeforeAndMid(f.name+"-before-window", seg{at: -1, flags: f.flags})
+		addBeforeAndMid(f.name+"-far-before", seg{at: -100_000, flags: f.flags})
+		addBeforeAndMid(f.name+"-bad-checksum", seg{flags: f.flags, badSum: true})
+		addBeforeAndMid(f.name+"-bad-ip-checksum", seg{flags: f.flags, badIP: true})
+		addBeforeAndMid(f.name+"-lost", seg{flags: f.flags, ttl: 2})
+		addBeforeAndMid(f.name+"-md5", seg{flags: f.flags, opts: append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...)})
+		addBeforeAndMid(f.name+"-ack-ahead", seg{flags: f.flags, ack: 100_000})
+		list = append(list, requestScript(f.name+"-server-exact", func(sb *sessionBuilder) {
+			sb.send(toClient, seg{flags: f.flags})
+			sb.send(toServer, seg{data: Attack})
+		}), requestScript(f.name+"-server-in-window", func(sb *sessionBuilder) {
+			sb.send(toClient, seg{at: 5000, flags: f.flags})
+			sb.send(toServer, seg{data: Attack})
+		}), script{f.name + "-before-synack", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toServer, seg{flags: f.flags, at: 7})
+			sb.synAck()
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
+		}}, script{f.name + "-before-synack-exact", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toServer, seg{flags: f.flags})
+			sb.synAck()
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
+		}}, script{f.name + "-after-synack", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.synAck()
+			sb.send(toServer, seg{flags: f.flags, at: 100})
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
+		}}, script{f.name + "-server-before-synack", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{flags: f.flags, at: 5})
+			sb.synAck()
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
 		}})
 	}
 	return append(list,
@@ -84,103 +84,103 @@ func teardownScripts() []script {
 		segmentScript("fin-no-ack", seg{flags: fin, noAck: true}, seg{data: Attack}),
 		segmentScript("fin-before-data", attackPart(20, len(Attack)), seg{at: len(Attack), flags: fin | ack},
 			attackPart(0, 20)),
-		requestScript("fin-then-data-next", func(p *sessionBuilder) {
-			p.send(toServer, seg{flags: fin | ack}, seg{at: 1, data: Attack})
-			p.markReceived(1)
+		requestScript("fin-then-data-next", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{flags: fin | ack}, seg{at: 1, data: Attack})
+			sb.markReceived(1)
 		}),
 		segmentScript("fin-early-data", attackPart(0, 10), seg{at: 10, flags: fin | ack}, attackPart(10, len(Attack))),
 	)
 }
 
 // handshakeScript returns a script in which only the handshake is special.
-func handshakeScript(name string, run func(p *sessionBuilder)) script {
-	return script{name, func(p *sessionBuilder) { run(p); p.sendRequest(Attack); p.sendResponse(); p.close() }}
+func handshakeScript(name string, run func(sb *sessionBuilder)) script {
+	return script{name, func(sb *sessionBuilder) { run(sb); sb.sendRequest(Attack); sb.sendResponse(); sb.close() }}
 }
 
 func unusualHandshakeScripts() []script {
 	return []script{
-		handshakeScript("plain", func(p *sessionBuilder) { p.handshake() }),
-		handshakeScript("open-ecn", func(p *sessionBuilder) {
-			p.send(toServer, seg{at: -1, flags: syn | 0xc0, opts: synOptions[:]})
-			p.send(toClient, seg{at: -1, flags: syn | ack | 0x40, opts: synOptions[:]})
-			p.send(toServer, seg{})
+		handshakeScript("plain", func(sb *sessionBuilder) { sb.handshake() }),
+		handshakeScript("open-ecn", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{at: -1, flags: syn | 0xc0, opts: synOptions[:]})
+			sb.send(toClient, seg{at: -1, flags: syn | ack | 0x40, opts: synOptions[:]})
+			sb.send(toServer, seg{})
 		}),
-		handshakeScript("open-syn-push-urg", func(p *sessionBuilder) {
-			p.send(toServer, seg{at: -1, flags: syn | packet.PSH | packet.URG, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("open-syn-push-urg", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{at: -1, flags: syn | packet.PSH | packet.URG, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		handshakeScript("open-syn-fin", func(p *sessionBuilder) {
-			p.send(toServer, seg{at: -1, flags: syn | fin, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("open-syn-fin", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{at: -1, flags: syn | fin, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		handshakeScript("open-syn-rst", func(p *sessionBuilder) {
-			p.send(toServer, seg{at: -1, flags: syn | rst, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("open-syn-rst", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{at: -1, flags: syn | rst, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		handshakeScript("open-no-third", func(p *sessionBuilder) { p.syn(); p.synAck() }),
-		handshakeScript("open-split-handshake", func(p *sessionBuilder) {
-			p.syn()
-			p.send(toClient, seg{at: -1})
-			p.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
-			p.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
-			p.send(toClient, seg{})
+		handshakeScript("open-no-third", func(sb *sessionBuilder) { sb.syn(); sb.synAck() }),
+		handshakeScript("open-split-handshake", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{at: -1})
+			sb.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
+			sb.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
+			sb.send(toClient, seg{})
 		}),
-		handshakeScript("open-split-handshake-3", func(p *sessionBuilder) {
-			p.syn()
-			p.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
-			p.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
-			p.send(toClient, seg{})
+		handshakeScript("open-split-handshake-3", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
+			sb.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
+			sb.send(toClient, seg{})
 		}),
-		handshakeScript("open-simultaneous", func(p *sessionBuilder) {
-			p.syn()
-			p.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
-			p.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("open-simultaneous", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
+			sb.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		handshakeScript("synack-twice", func(p *sessionBuilder) {
-			p.syn()
-			p.synAck()
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("synack-twice", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.synAck()
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		handshakeScript("synack-late", func(p *sessionBuilder) { p.handshake(); p.synAck() }),
-		handshakeScript("synack-other-last", func(p *sessionBuilder) {
-			p.syn()
-			p.synAck()
-			p.send(toClient, seg{at: 77_000, flags: syn | ack, opts: synOptions[:]})
-			p.send(toServer, seg{})
+		handshakeScript("synack-late", func(sb *sessionBuilder) { sb.handshake(); sb.synAck() }),
+		handshakeScript("synack-other-last", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.synAck()
+			sb.send(toClient, seg{at: 77_000, flags: syn | ack, opts: synOptions[:]})
+			sb.send(toServer, seg{})
 		}),
-		handshakeScript("synack-other-first", func(p *sessionBuilder) {
-			p.syn()
-			p.send(toClient, seg{at: 77_000, flags: syn | ack, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("synack-other-first", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{at: 77_000, flags: syn | ack, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		handshakeScript("synack-wrong-ack-first", func(p *sessionBuilder) {
-			p.syn()
-			p.send(toClient, seg{at: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
+		handshakeScript("synack-wrong-ack-first", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{at: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
 		}),
-		handshakeScript("synack-wrong-ack-last", func(p *sessionBuilder) {
-			p.syn()
-			p.synAck()
-			p.send(toClient, seg{at: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
-			p.send(toServer, seg{})
+		handshakeScript("synack-wrong-ack-last", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.synAck()
+			sb.send(toClient, seg{at: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
+			sb.send(toServer, seg{})
 		}),
-		handshakeScript("open-third-wrong-ack", func(p *sessionBuilder) {
-			p.syn()
-			p.synAck()
-			p.send(toServer, seg{ack: 900}, seg{})
+		handshakeScript("open-third-wrong-ack", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.synAck()
+			sb.send(toServer, seg{ack: 900}, seg{})
 		}),
-		handshakeScript("open-third-wrong-seq", func(p *sessionBuilder) {
-			p.syn()
-			p.synAck()
-			p.send(toServer, seg{at: 900}, seg{})
+		handshakeScript("open-third-wrong-seq", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.synAck()
+			sb.send(toServer, seg{at: 900}, seg{})
 		}),
 	}
 }
@@ -188,34 +188,34 @@ func unusualHandshakeScripts() []script {
 // synDataScripts returns cases with data in the SYN, which the server accepts only with TCP Fast Open.
 func synDataScripts() []script {
 	return []script{
-		{"syn-data", func(p *sessionBuilder) {
-			p.send(toServer, seg{at: -1, data: Attack, flags: syn, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
-			p.sendRequest(Attack)
-			p.sendResponse()
-			p.close()
+		{"syn-data", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{at: -1, data: Attack, flags: syn, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
 		}},
-		{"syn-data-decoy", func(p *sessionBuilder) {
-			p.send(toServer, seg{at: -1, data: Harmless, flags: syn, opts: synOptions[:]})
-			p.synAck()
-			p.send(toServer, seg{})
-			p.sendRequest(Attack)
-			p.sendResponse()
-			p.close()
+		{"syn-data-decoy", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{at: -1, data: Harmless, flags: syn, opts: synOptions[:]})
+			sb.synAck()
+			sb.send(toServer, seg{})
+			sb.sendRequest(Attack)
+			sb.sendResponse()
+			sb.close()
 		}},
-		{"syn-data-taken", func(p *sessionBuilder) {
-			p.send(toServer, seg{
+		{"syn-data-taken", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{
 				at:    -1,
 				data:  Attack,
 				flags: syn,
 				opts:  append([]byte{34, 10, 1, 2, 3, 4, 5, 6, 7, 8, 1, 1}, synOptions[:]...),
 			})
-			p.markReceived(len(Attack))
-			p.synAck()
-			p.send(toServer, seg{at: len(Attack)})
-			p.sendResponse()
-			p.close()
+			sb.markReceived(len(Attack))
+			sb.synAck()
+			sb.send(toServer, seg{at: len(Attack)})
+			sb.sendResponse()
+			sb.close()
 		}},
 	}
 }
@@ -225,19 +225,19 @@ func repeatedSYNScripts() []script {
 	var list []script
 	for _, when := range []struct {
 		name          string
-		before, after func(p *sessionBuilder)
+		before, after func(sb *sessionBuilder)
 	}{
 		{
 			"before-ack",
-			func(p *sessionBuilder) { p.syn() },
-			func(p *sessionBuilder) { p.synAck(); p.send(toServer, seg{}) },
+			func(sb *sessionBuilder) { sb.syn() },
+			func(sb *sessionBuilder) { sb.synAck(); sb.send(toServer, seg{}) },
 		},
 		{
 			"after-synack",
-			func(p *sessionBuilder) { p.syn(); p.synAck() },
-			func(p *sessionBuilder) { p.send(toServer, seg{}) },
+			func(sb *sessionBuilder) { sb.syn(); sb.synAck() },
+			func(sb *sessionBuilder) { sb.send(toServer, seg{}) },
 		},
-		{"established", func(p *sessionBuilder) { p.handshake() }, func(*sessionBuilder) {}},
+		{"established", func(sb *sessionBuilder) { sb.handshake() }, func(*sessionBuilder) {}},
 	} {
 		for _, s := range []struct {
 			name string
@@ -252,10 +252,10 @@ func repeatedSYNScripts() []script {
 			{"-syn-ack", seg{at: 7_000_000, flags: syn | ack}},
 		} {
 			s.seg.opts = synOptions[:]
-			list = append(list, handshakeScript("syn-again-"+when.name+s.name, func(p *sessionBuilder) {
-				when.before(p)
-				p.send(toServer, s.seg)
-				when.after(p)
+			list = append(list, handshakeScript("syn-again-"+when.name+s.name, func(sb *sessionBuilder) {
+				when.before(sb)
+				sb.send(toServer, s.seg)
+				when.after(sb)
 			}))
 		}
 	}
@@ -266,15 +266,15 @@ func repeatedSYNScripts() []script {
 func portReuseScripts() []script {
 	ends := []struct {
 		name string
-		run  func(p *sessionBuilder)
+		run  func(sb *sessionBuilder)
 	}{
-		{"fin", func(p *sessionBuilder) { p.close() }},
-		{"half", func(p *sessionBuilder) { p.send(toServer, seg{at: p.next[0], flags: fin | ack}) }},
-		{"half-server", func(p *sessionBuilder) { p.send(toClient, seg{at: p.next[1], flags: fin | ack}) }},
+		{"fin", func(sb *sessionBuilder) { sb.close() }},
+		{"half", func(sb *sessionBuilder) { sb.send(toServer, seg{at: sb.next[0], flags: fin | ack}) }},
+		{"half-server", func(sb *sessionBuilder) { sb.send(toClient, seg{at: sb.next[1], flags: fin | ack}) }},
 		{"none", func(*sessionBuilder) {}},
-		{"rst", func(p *sessionBuilder) { p.send(toServer, seg{at: p.next[0], flags: rst}) }},
-		{"rst-server", func(p *sessionBuilder) { p.send(toClient, seg{at: p.next[1], flags: rst | ack}) }},
-		{"rst-out", func(p *sessionBuilder) { p.send(toServer, seg{at: 1_000_000 - 1, flags: rst}) }},
+		{"rst", func(sb *sessionBuilder) { sb.send(toServer, seg{at: sb.next[0], flags: rst}) }},
+		{"rst-server", func(sb *sessionBuilder) { sb.send(toClient, seg{at: sb.next[1], flags: rst | ack}) }},
+		{"rst-out", func(sb *sessionBuilder) { sb.send(toServer, seg{at: 1_000_000 - 1, flags: rst}) }},
 	}
 	var list []script
 	for _, e := range ends {
@@ -282,45 +282,45 @@ func portReuseScripts() []script {
 			name string
 			isn  uint32
 		}{{"higher", 900_000}, {"lower", 5}, {"same", 1000}, {"next", 1067}} {
-			list = append(list, script{"reuse-" + e.name + "-" + n.name, func(p *sessionBuilder) {
-				p.handshake()
-				p.sendRequest(Harmless)
-				p.sendResponse()
-				e.run(p)
-				p.reconnect(n.isn)
-				p.exchange(Attack)
+			list = append(list, script{"reuse-" + e.name + "-" + n.name, func(sb *sessionBuilder) {
+				sb.handshake()
+				sb.sendRequest(Harmless)
+				sb.sendResponse()
+				e.run(sb)
+				sb.reconnect(n.isn)
+				sb.exchange(Attack)
 			}})
 		}
 		for _, s := range []time.Duration{30, 120, 700, 4000} {
-			list = append(list, script{fmt.Sprintf("reuse-%s-after-%ds", e.name, s), func(p *sessionBuilder) {
-				p.handshake()
-				p.sendRequest(Harmless)
-				p.sendResponse()
-				e.run(p)
-				p.wait(s * time.Second)
-				p.reconnect(900_000)
-				p.exchange(Attack)
+			list = append(list, script{fmt.Sprintf("reuse-%s-after-%ds", e.name, s), func(sb *sessionBuilder) {
+				sb.handshake()
+				sb.sendRequest(Harmless)
+				sb.sendResponse()
+				e.run(sb)
+				sb.wait(s * time.Second)
+				sb.reconnect(900_000)
+				sb.exchange(Attack)
 			}})
 		}
 	}
 	// the server has forgotten the first connection
-	list = append(list, script{"reuse-none-new-server", func(p *sessionBuilder) {
-		p.handshake()
-		p.sendRequest(Harmless)
-		p.sendResponse()
-		p.reconnect(5)
-		p.isn[1] = 77_000_000
-		p.exchange(Attack)
+	list = append(list, script{"reuse-none-new-server", func(sb *sessionBuilder) {
+		sb.handshake()
+		sb.sendRequest(Harmless)
+		sb.sendResponse()
+		sb.reconnect(5)
+		sb.isn[1] = 77_000_000
+		sb.exchange(Attack)
 	}})
 	return append(list, script{
 		"reuse-evil-first",
-		func(p *sessionBuilder) { p.exchange(Attack); p.reconnect(900_000); p.exchange(Attack) },
+		func(sb *sessionBuilder) { sb.exchange(Attack); sb.reconnect(900_000); sb.exchange(Attack) },
 	},
-		script{"reuse-syn-only-first", func(p *sessionBuilder) { p.syn(); p.reconnect(900_000); p.exchange(Attack) }},
-		script{"reuse-refused-first", func(p *sessionBuilder) {
-			p.syn()
-			p.send(toClient, seg{at: -int(p.isn[1]) - 1, flags: rst | ack})
-			p.reconnect(900_000)
-			p.exchange(Attack)
+		script{"reuse-syn-only-first", func(sb *sessionBuilder) { sb.syn(); sb.reconnect(900_000); sb.exchange(Attack) }},
+		script{"reuse-refused-first", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toClient, seg{at: -int(sb.isn[1]) - 1, flags: rst | ack})
+			sb.reconnect(900_000)
+			sb.exchange(Attack)
 		}})
 }

@@ -9,64 +9,64 @@ import (
 // acknowledgements.
 func skewedCaptureScripts() []script {
 	return []script{
-		{"order-request-captured-before-synack", func(p *sessionBuilder) {
-			p.syn()
-			p.send(toServer, seg{}, seg{data: Attack})
-			p.synAck()
-			p.markReceived(len(Attack))
-			p.sendResponse()
-			p.close()
+		{"order-request-captured-before-synack", func(sb *sessionBuilder) {
+			sb.syn()
+			sb.send(toServer, seg{}, seg{data: Attack})
+			sb.synAck()
+			sb.markReceived(len(Attack))
+			sb.sendResponse()
+			sb.close()
 		}},
-		{"order-ack-captured-before-request", func(p *sessionBuilder) {
-			p.handshake()
-			p.markReceived(len(Attack))
-			p.send(toClient, seg{})
-			p.send(toServer, seg{data: Attack})
-			p.sendResponse()
-			p.close()
+		{"order-ack-captured-before-request", func(sb *sessionBuilder) {
+			sb.handshake()
+			sb.markReceived(len(Attack))
+			sb.send(toClient, seg{})
+			sb.send(toServer, seg{data: Attack})
+			sb.sendResponse()
+			sb.close()
 		}},
-		{"order-answer-captured-before-request", func(p *sessionBuilder) {
-			p.handshake()
-			p.markReceived(len(Attack))
-			p.send(toClient, seg{}, seg{data: Answer})
-			p.send(toServer, seg{data: Attack})
-			p.next[1] += len(Answer)
-			p.send(toServer, seg{at: p.next[0]})
-			p.close()
+		{"order-answer-captured-before-request", func(sb *sessionBuilder) {
+			sb.handshake()
+			sb.markReceived(len(Attack))
+			sb.send(toClient, seg{}, seg{data: Answer})
+			sb.send(toServer, seg{data: Attack})
+			sb.next[1] += len(Answer)
+			sb.send(toServer, seg{at: sb.next[0]})
+			sb.close()
 		}},
-		{"order-ack-captured-before-answer", func(p *sessionBuilder) {
-			p.handshake()
-			p.sendRequest(Attack)
-			p.next[1] += len(Answer)
-			p.send(toServer, seg{at: p.next[0]})
-			p.send(toClient, seg{data: Answer})
-			p.close()
+		{"order-ack-captured-before-answer", func(sb *sessionBuilder) {
+			sb.handshake()
+			sb.sendRequest(Attack)
+			sb.next[1] += len(Answer)
+			sb.send(toServer, seg{at: sb.next[0]})
+			sb.send(toClient, seg{data: Answer})
+			sb.close()
 		}},
-		{"order-fin-captured-before-answer", func(p *sessionBuilder) {
-			p.handshake()
-			p.sendRequest(Attack)
-			p.send(toClient, seg{at: len(Answer), flags: fin | ack}, seg{}, seg{data: Answer})
-			p.next[1] += len(Answer) + 1
-			p.send(toServer, seg{at: p.next[0]}, seg{at: p.next[0], flags: fin | ack})
+		{"order-fin-captured-before-answer", func(sb *sessionBuilder) {
+			sb.handshake()
+			sb.sendRequest(Attack)
+			sb.send(toClient, seg{at: len(Answer), flags: fin | ack}, seg{}, seg{data: Answer})
+			sb.next[1] += len(Answer) + 1
+			sb.send(toServer, seg{at: sb.next[0]}, seg{at: sb.next[0], flags: fin | ack})
 		}},
-		requestScript("ack-server-ahead", func(p *sessionBuilder) {
-			p.send(toServer, seg{data: Attack})
-			p.send(toClient, seg{ack: 5000})
+		requestScript("ack-server-ahead", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{data: Attack})
+			sb.send(toClient, seg{ack: 5000})
 		}),
-		requestScript("ack-client-ahead", func(p *sessionBuilder) {
-			p.send(toServer, seg{data: Attack}, seg{at: len(Attack), ack: 5000})
+		requestScript("ack-client-ahead", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{data: Attack}, seg{at: len(Attack), ack: 5000})
 		}),
-		requestScript("ack-client-ahead-first", func(p *sessionBuilder) {
-			p.send(toServer, seg{ack: 5000}, seg{data: Attack})
+		requestScript("ack-client-ahead-first", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{ack: 5000}, seg{data: Attack})
 		}),
-		{"ack-server-never", func(p *sessionBuilder) {
-			p.handshake()
-			p.send(toServer, seg{data: Attack})
-			p.send(toClient, seg{data: Answer})
-			p.next[1] += len(Answer)
-			p.markReceived(len(Attack))
-			p.send(toServer, seg{at: p.next[0]})
-			p.close()
+		{"ack-server-never", func(sb *sessionBuilder) {
+			sb.handshake()
+			sb.send(toServer, seg{data: Attack})
+			sb.send(toClient, seg{data: Answer})
+			sb.next[1] += len(Answer)
+			sb.markReceived(len(Attack))
+			sb.send(toServer, seg{at: sb.next[0]})
+			sb.close()
 		}},
 	}
 }
@@ -90,21 +90,21 @@ func captureGapScripts() []script {
 			if answered {
 				name += "-answered"
 			}
-			list = append(list, script{name, func(p *sessionBuilder) {
-				p.handshake()
+			list = append(list, script{name, func(sb *sessionBuilder) {
+				sb.handshake()
 				if o.sent != "" {
-					p.sendRequest(o.sent)
+					sb.sendRequest(o.sent)
 				}
 				if answered {
-					p.sendResponse()
+					sb.sendResponse()
 				}
-				p.markReceived(len(o.lost))
+				sb.markReceived(len(o.lost))
 				if answered {
-					p.sendResponse()
+					sb.sendResponse()
 				}
-				p.sendRequest(Attack)
-				p.sendResponse()
-				p.close()
+				sb.sendRequest(Attack)
+				sb.sendResponse()
+				sb.close()
 			}})
 		}
 	}
@@ -119,18 +119,18 @@ func partialCaptureCases(number int) []Case {
 			name       string
 			mid, async bool
 		}{{"", false, false}, {"-midstream", true, false}, {"-midstream-async", true, true}, {"-async", false, true}} {
-			p := newSessionBuilder(number+len(list), false)
-			p.exchange(Attack)
-			c := *p.c
+			sb := newSessionBuilder(number+len(list), false)
+			sb.exchange(Attack)
+			c := *sb.capture
 			c.Frames = nil
-			for i, f := range p.c.Frames {
+			for i, f := range sb.capture.Frames {
 				if want(i, f.Data[26] == 10) { // the source address
 					c.Frames = append(c.Frames, f)
 				}
 			}
 			list = append(list, Case{
 				Name:      name + o.name,
-				Number:    p.number,
+				Number:    sb.number,
 				Capture:   &c,
 				Midstream: o.mid,
 				Async:     o.async,

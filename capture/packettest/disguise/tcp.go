@@ -19,74 +19,74 @@ func junk(at, n int, c string) seg { return seg{at: at, data: strings.Repeat(c, 
 
 // segmentationScripts returns cases that vary the order, size and flags of segments.
 func segmentationScripts() []script {
-	three := attackThirds()
+	thirds := attackThirds()
 	var list []script
 	for _, o := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
 		list = append(list,
-			segmentScript(fmt.Sprintf("order-%d%d%d", o[0], o[1], o[2]), three[o[0]], three[o[1]], three[o[2]]))
+			segmentScript(fmt.Sprintf("order-%d%d%d", o[0], o[1], o[2]), thirds[o[0]], thirds[o[1]], thirds[o[2]]))
 	}
 	for _, n := range []int{1, 2, 3, 7} {
-		list = append(list, requestScript(fmt.Sprintf("tiny-%d", n), func(p *sessionBuilder) {
+		list = append(list, requestScript(fmt.Sprintf("tiny-%d", n), func(sb *sessionBuilder) {
 			for at := 0; at < len(Attack); at += n {
-				p.send(toServer, attackPart(at, min(at+n, len(Attack))))
+				sb.send(toServer, attackPart(at, min(at+n, len(Attack))))
 			}
 		}))
-		list = append(list, requestScript(fmt.Sprintf("tiny-%d-reverse", n), func(p *sessionBuilder) {
+		list = append(list, requestScript(fmt.Sprintf("tiny-%d-reverse", n), func(sb *sessionBuilder) {
 			for at := (len(Attack) - 1) / n * n; at >= 0; at -= n {
-				p.send(toServer, attackPart(at, min(at+n, len(Attack))))
+				sb.send(toServer, attackPart(at, min(at+n, len(Attack))))
 			}
 		}))
 	}
 	with := func(s seg, change func(s *seg)) seg { change(&s); return s }
 	harmless := seg{data: Harmless}
 	attack := seg{data: Attack}
-	decoy := func(name string, change func(s *seg)) {
-		d := with(harmless, change)
-		list = append(list, segmentScript(name+"-decoy", d, attack), segmentScript(name+"-decoy-last", attack, d),
+	addVariants := func(name string, change func(s *seg)) {
+		alteredHarmless := with(harmless, change)
+		list = append(list, segmentScript(name+"-decoy", alteredHarmless, attack), segmentScript(name+"-decoy-last", attack, alteredHarmless),
 			segmentScript(name, with(attack, change)))
-		m := with(junk(4, 16, "x"), change)
-		list = append(list, segmentScript(name+"-decoy-mid", three[0], m, three[1], three[2]),
-			segmentScript(name+"-decoy-queued", m, three[1], three[0], three[2]))
+		alteredJunk := with(junk(4, 16, "x"), change)
+		list = append(list, segmentScript(name+"-decoy-mid", thirds[0], alteredJunk, thirds[1], thirds[2]),
+			segmentScript(name+"-decoy-queued", alteredJunk, thirds[1], thirds[0], thirds[2]))
 	}
-	decoy("ttl", func(s *seg) { s.ttl = 1 })
-	decoy("ttl-5", func(s *seg) { s.ttl = 5 })
-	decoy("checksum-tcp", func(s *seg) { s.badSum = true })
-	decoy("checksum-ip", func(s *seg) { s.badIP = true })
-	decoy("option-md5", func(s *seg) { s.opts = append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...) })
-	decoy("option-ao", func(s *seg) { s.opts = []byte{29, 16, 1, 1, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9} })
-	decoy("ack-missing", func(s *seg) { s.noAck, s.flags = true, packet.PSH })
-	decoy("ack-no-flags", func(s *seg) { s.noAck = true })
-	decoy("ack-ahead", func(s *seg) { s.ack = 99_999 })
-	decoy("ack-ahead-little", func(s *seg) { s.ack = 1 })
-	decoy("ack-ahead-far", func(s *seg) { s.ack = 1 << 30 })
-	decoy("ack-behind", func(s *seg) { s.ack = -1 })
-	decoy("ack-behind-far", func(s *seg) { s.ack = -100_000 })
-	decoy("ack-syn-flag", func(s *seg) { s.flags = packet.SYN | packet.ACK })
-	decoy("ack-syn-only", func(s *seg) { s.flags = packet.SYN })
-	decoy("ack-rst-flag", func(s *seg) { s.flags = packet.RST | packet.ACK; s.at += 1 << 20 })
-	decoy("ack-all-flags", func(s *seg) { s.flags = 0xff })
-	decoy("option-bad-length", func(s *seg) { s.opts = []byte{8, 0, 1, 1} })
-	decoy("option-unknown", func(s *seg) { s.opts = []byte{253, 4, 1, 1} })
-	decoy("option-past-end", func(s *seg) { s.opts = []byte{1, 1, 8, 40} })
-	decoy("urgent-zero", func(s *seg) { s.flags = packet.URG | packet.ACK })
-	decoy("window-zero", func(s *seg) { s.window = -1 })
-	decoy("ip4-evil-bit", func(s *seg) { s.id = 77 })
+	addVariants("ttl", func(s *seg) { s.ttl = 1 })
+	addVariants("ttl-5", func(s *seg) { s.ttl = 5 })
+	addVariants("checksum-tcp", func(s *seg) { s.badSum = true })
+	addVariants("checksum-ip", func(s *seg) { s.badIP = true })
+	addVariants("option-md5", func(s *seg) { s.opts = append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...) })
+	addVariants("option-ao", func(s *seg) { s.opts = []byte{29, 16, 1, 1, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9} })
+	addVariants("ack-missing", func(s *seg) { s.noAck, s.flags = true, packet.PSH })
+	addVariants("ack-no-flags", func(s *seg) { s.noAck = true })
+	addVariants("ack-ahead", func(s *seg) { s.ack = 99_999 })
+	addVariants("ack-ahead-little", func(s *seg) { s.ack = 1 })
+	addVariants("ack-ahead-far", func(s *seg) { s.ack = 1 << 30 })
+	addVariants("ack-behind", func(s *seg) { s.ack = -1 })
+	addVariants("ack-behind-far", func(s *seg) { s.ack = -100_000 })
+	addVariants("ack-syn-flag", func(s *seg) { s.flags = packet.SYN | packet.ACK })
+	addVariants("ack-syn-only", func(s *seg) { s.flags = packet.SYN })
+	addVariants("ack-rst-flag", func(s *seg) { s.flags = packet.RST | packet.ACK; s.at += 1 << 20 })
+	addVariants("ack-all-flags", func(s *seg) { s.flags = 0xff })
+	addVariants("option-bad-length", func(s *seg) { s.opts = []byte{8, 0, 1, 1} })
+	addVariants("option-unknown", func(s *seg) { s.opts = []byte{253, 4, 1, 1} })
+	addVariants("option-past-end", func(s *seg) { s.opts = []byte{1, 1, 8, 40} })
+	addVariants("urgent-zero", func(s *seg) { s.flags = packet.URG | packet.ACK })
+	addVariants("window-zero", func(s *seg) { s.window = -1 })
+	addVariants("ip4-evil-bit", func(s *seg) { s.id = 77 })
 	return append(list,
 		segmentScript("ack-only-flag", seg{data: Attack, flags: packet.ACK}),
-		requestScript("tiny-keepalive-garbage", func(p *sessionBuilder) {
-			p.send(toServer, attackPart(0, 10), seg{at: 9, data: "#"}, attackPart(10, len(Attack)))
+		requestScript("tiny-keepalive-garbage", func(sb *sessionBuilder) {
+			sb.send(toServer, attackPart(0, 10), seg{at: 9, data: "#"}, attackPart(10, len(Attack)))
 		}),
-		requestScript("tiny-keepalive-empty", func(p *sessionBuilder) {
-			p.send(toServer, attackPart(0, 10), seg{at: 9}, attackPart(10, len(Attack)))
+		requestScript("tiny-keepalive-empty", func(sb *sessionBuilder) {
+			sb.send(toServer, attackPart(0, 10), seg{at: 9}, attackPart(10, len(Attack)))
 		}),
-		requestScript("tiny-hole-in-header", func(p *sessionBuilder) {
-			p.send(toServer, attackPart(0, 40), attackPart(41, len(Attack)))
+		requestScript("tiny-hole-in-header", func(sb *sessionBuilder) {
+			sb.send(toServer, attackPart(0, 40), attackPart(41, len(Attack)))
 		}),
-		requestScript("tiny-hole-in-uri", func(p *sessionBuilder) {
-			p.send(toServer, attackPart(0, 8), attackPart(9, len(Attack)))
+		requestScript("tiny-hole-in-uri", func(sb *sessionBuilder) {
+			sb.send(toServer, attackPart(0, 8), attackPart(9, len(Attack)))
 		}),
-		requestScript("tiny-hole-behind", func(p *sessionBuilder) {
-			p.send(toServer, attackPart(0, 20), attackPart(21, len(Attack)))
+		requestScript("tiny-hole-behind", func(sb *sessionBuilder) {
+			sb.send(toServer, attackPart(0, 20), attackPart(21, len(Attack)))
 		}),
 		segmentScript("urgent-in-uri", seg{
 			data:   Attack[:9] + "X" + Attack[9:],
@@ -99,27 +99,27 @@ func segmentationScripts() []script {
 		segmentScript("urgent-beyond", seg{data: Attack, flags: packet.URG | packet.ACK, urgent: 1000}),
 		segmentScript("urgent-first", seg{data: "X" + Attack, flags: packet.URG | packet.ACK, urgent: 1}),
 		segmentScript("urgent-pointer-without-flag", seg{data: Attack, urgent: 10}),
-		requestScript("window-zero-probe", func(p *sessionBuilder) {
-			p.send(toClient, seg{window: -1})
-			p.send(toServer, attackPart(0, 1))
-			p.send(toClient, seg{window: -1})
-			p.send(toClient, seg{})
-			p.send(toServer, attackPart(0, len(Attack)))
+		requestScript("window-zero-probe", func(sb *sessionBuilder) {
+			sb.send(toClient, seg{window: -1})
+			sb.send(toServer, attackPart(0, 1))
+			sb.send(toClient, seg{window: -1})
+			sb.send(toClient, seg{})
+			sb.send(toServer, attackPart(0, len(Attack)))
 		}),
-		requestScript("window-zero-ignored", func(p *sessionBuilder) {
-			p.send(toClient, seg{window: -1})
-			p.send(toServer, seg{data: Attack})
+		requestScript("window-zero-ignored", func(sb *sessionBuilder) {
+			sb.send(toClient, seg{window: -1})
+			sb.send(toServer, seg{data: Attack})
 		}),
-		requestScript("window-small-then-large", func(p *sessionBuilder) {
-			p.send(toClient, seg{window: 10})
-			p.send(toServer, attackPart(0, 10))
-			p.next[0] = 10
-			p.send(toClient, seg{})
-			p.send(toServer, attackPart(10, len(Attack)))
+		requestScript("window-small-then-large", func(sb *sessionBuilder) {
+			sb.send(toClient, seg{window: 10})
+			sb.send(toServer, attackPart(0, 10))
+			sb.next[0] = 10
+			sb.send(toClient, seg{})
+			sb.send(toServer, attackPart(10, len(Attack)))
 		}),
-		requestScript("window-shrinks", func(p *sessionBuilder) {
-			p.send(toClient, seg{window: 1})
-			p.send(toServer, attackPart(0, len(Attack)))
+		requestScript("window-shrinks", func(sb *sessionBuilder) {
+			sb.send(toClient, seg{window: 1})
+			sb.send(toServer, attackPart(0, len(Attack)))
 		}),
 		segmentScript("window-beyond-decoy", junk(60_000_000, 10, "x"), attack),
 		segmentScript("window-beyond-decoy-near", junk(9_000_000, 10, "x"), attack),
@@ -132,7 +132,7 @@ func segmentationScripts() []script {
 
 // overlapScripts returns cases that send two versions of the same bytes.
 func overlapScripts() []script {
-	three := attackThirds()
+	thirds := attackThirds()
 	places := []struct {
 		name   string
 		at, to int
@@ -153,20 +153,20 @@ func overlapScripts() []script {
 		equal := attackPart(o.at, o.to)
 		name := "overlap-" + o.name
 		list = append(list,
-			segmentScript(name+"-decoy-first-direct", three[0], bad, three[1], three[2]),
-			segmentScript(name+"-decoy-last-direct", three[0], three[1], bad, three[2]),
-			segmentScript(name+"-decoy-first-queued", bad, three[1], three[0], three[2]),
-			segmentScript(name+"-decoy-last-queued", three[1], bad, three[0], three[2]),
-			segmentScript(name+"-equal", three[0], equal, three[1], three[2]),
-			segmentScript(name+"-equal-queued", equal, three[1], three[0], three[2]),
-			segmentScript(name+"-decoy-all-queued", three[2], bad, three[1], three[0]),
+			segmentScript(name+"-decoy-first-direct", thirds[0], bad, thirds[1], thirds[2]),
+			segmentScript(name+"-decoy-last-direct", thirds[0], thirds[1], bad, thirds[2]),
+			segmentScript(name+"-decoy-first-queued", bad, thirds[1], thirds[0], thirds[2]),
+			segmentScript(name+"-decoy-last-queued", thirds[1], bad, thirds[0], thirds[2]),
+			segmentScript(name+"-equal", thirds[0], equal, thirds[1], thirds[2]),
+			segmentScript(name+"-equal-queued", equal, thirds[1], thirds[0], thirds[2]),
+			segmentScript(name+"-decoy-all-queued", thirds[2], bad, thirds[1], thirds[0]),
 		)
 	}
 	versions := []seg{junk(4, 16, "y"), junk(4, 16, "z")}
 	list = append(list,
-		segmentScript("overlap-three-1", three[1], versions[0], versions[1], three[0], three[2]),
-		segmentScript("overlap-three-2", versions[0], three[1], versions[1], three[0], three[2]),
-		segmentScript("overlap-three-3", versions[0], versions[1], three[1], three[0], three[2]),
+		segmentScript("overlap-three-1", thirds[1], versions[0], versions[1], thirds[0], thirds[2]),
+		segmentScript("overlap-three-2", versions[0], thirds[1], versions[1], thirds[0], thirds[2]),
+		segmentScript("overlap-three-3", versions[0], versions[1], thirds[1], thirds[0], thirds[2]),
 		segmentScript("overlap-whole-decoy-request", seg{data: Attack}, seg{data: Harmless}),
 		segmentScript("overlap-grows", attackPart(0, 4), attackPart(0, 10), attackPart(0, 30),
 			attackPart(0, len(Attack))),
@@ -174,41 +174,41 @@ func overlapScripts() []script {
 		segmentScript("overlap-staircase", seg{at: 8, data: "xxxx"}, seg{at: 6, data: "yyyy"}, attackPart(4, 20),
 			attackPart(0, 4), attackPart(20, len(Attack))),
 	)
-	single := func(name string, before bool) script {
-		return requestScript(name, func(p *sessionBuilder) {
+	oneByteJunk := func(name string, before bool) script {
+		return requestScript(name, func(sb *sessionBuilder) {
 			if !before {
-				p.send(toServer, attackPart(4, len(Attack)))
+				sb.send(toServer, attackPart(4, len(Attack)))
 			}
 			for at := 5; at < 16; at++ {
-				p.send(toServer, junk(at, 1, "x"))
+				sb.send(toServer, junk(at, 1, "x"))
 			}
 			if before {
-				p.send(toServer, attackPart(4, len(Attack)))
+				sb.send(toServer, attackPart(4, len(Attack)))
 			}
-			p.send(toServer, attackPart(0, 4))
+			sb.send(toServer, attackPart(0, 4))
 		})
 	}
-	again := func(name string, first, second string, acked bool) script {
-		return requestScript(name, func(p *sessionBuilder) {
-			p.send(toServer, seg{data: first})
+	retransmit := func(name string, first, second string, acked bool) script {
+		return requestScript(name, func(sb *sessionBuilder) {
+			sb.send(toServer, seg{data: first})
 			if acked {
-				p.next[0] = len(first)
-				p.send(toClient, seg{})
+				sb.next[0] = len(first)
+				sb.send(toClient, seg{})
 			}
-			p.send(toServer, seg{data: second})
+			sb.send(toServer, seg{data: second})
 		})
 	}
 	return append(list,
-		single("overlap-one-byte-decoys", true), single("overlap-one-byte-decoys-after", false),
-		again("retransmit-same", Attack, Attack, false), again("retransmit-same-ack", Attack, Attack, true),
-		again("retransmit-changed-before", Harmless, Attack, false),
-		again("retransmit-changed-before-ack", Harmless, Attack, true),
-		again("retransmit-changed-after", Attack, Harmless, false),
-		again("retransmit-changed-after-ack", Attack, Harmless, true),
-		again("retransmit-longer", Attack[:30], Attack, false),
-		again("retransmit-longer-ack", Attack[:30], Attack, true),
-		again("retransmit-shorter", Attack, Attack[:30], false),
-		again("retransmit-changed-longer-ack", Harmless[:30], Attack, true),
+		oneByteJunk("overlap-one-byte-decoys", true), oneByteJunk("overlap-one-byte-decoys-after", false),
+		retransmit("retransmit-same", Attack, Attack, false), retransmit("retransmit-same-ack", Attack, Attack, true),
+		retransmit("retransmit-changed-before", Harmless, Attack, false),
+		retransmit("retransmit-changed-before-ack", Harmless, Attack, true),
+		retransmit("retransmit-changed-after", Attack, Harmless, false),
+		retransmit("retransmit-changed-after-ack", Attack, Harmless, true),
+		retransmit("retransmit-longer", Attack[:30], Attack, false),
+		retransmit("retransmit-longer-ack", Attack[:30], Attack, true),
+		retransmit("retransmit-shorter", Attack, Attack[:30], false),
+		retransmit("retransmit-changed-longer-ack", Harmless[:30], Attack, true),
 	)
 }
 
@@ -217,7 +217,7 @@ func urgentDataScripts() []script {
 	urg := func(at int, data string, pointer int) seg {
 		return seg{at: at, data: data, flags: packet.URG | packet.ACK | packet.PSH, urgent: uint16(pointer)}
 	}
-	with := func(n int) string { return Attack[:n] + "X" + Attack[n:] }
+	withXAt := func(n int) string { return Attack[:n] + "X" + Attack[n:] }
 	list := []script{
 		segmentScript("urgent-second-segment", attackPart(0, 9), urg(9, "X"+Attack[9:], 1)),
 		segmentScript("urgent-end-of-first", urg(0, Attack[:9]+"X", 10), seg{at: 10, data: Attack[9:]}),
@@ -226,13 +226,13 @@ func urgentDataScripts() []script {
 		segmentScript("urgent-two", urg(0, Attack[:9]+"X", 10), urg(10, Attack[9:12]+"Y", 4),
 			seg{at: 14, data: Attack[12:]}),
 		segmentScript("urgent-out-of-order", seg{at: 10, data: Attack[9:]}, urg(0, Attack[:9]+"X", 10)),
-		segmentScript("urgent-twice", urg(0, with(9), 10), urg(0, with(9), 10)),
-		segmentScript("urgent-then-plain", urg(0, with(9), 10), seg{data: with(9)}),
+		segmentScript("urgent-twice", urg(0, withXAt(9), 10), urg(0, withXAt(9), 10)),
+		segmentScript("urgent-then-plain", urg(0, withXAt(9), 10), seg{data: withXAt(9)}),
 		segmentScript("urgent-one-byte-segments", attackPart(0, 9), urg(9, "X", 1), attackPart(9, 9),
 			seg{at: 10, data: Attack[9:]}),
-		segmentScript("urgent-in-header", urg(0, with(40), 41)),
+		segmentScript("urgent-in-header", urg(0, withXAt(40), 41)),
 		segmentScript("urgent-of-attack", urg(0, Attack, 9)),
-		segmentScript("urgent-fin", seg{data: with(9), flags: packet.URG | packet.ACK | packet.FIN, urgent: 10}),
+		segmentScript("urgent-fin", seg{data: withXAt(9), flags: packet.URG | packet.ACK | packet.FIN, urgent: 10}),
 	}
 	for _, n := range []int{2, 3, 11, 64, 66, 67} {
 		list = append(list, segmentScript(fmt.Sprintf("urgent-whole-pointer-%d", n), urg(0, Attack, n)))
@@ -244,50 +244,50 @@ func urgentDataScripts() []script {
 
 // combinedScripts returns cases that use two techniques at once.
 func combinedScripts() []script {
-	three := attackThirds()
-	far := func(s seg, n int) seg { s.at += n; return s }
+	thirds := attackThirds()
+	shift := func(s seg, n int) seg { s.at += n; return s }
 	rst := seg{at: 300, flags: packet.RST}
 	syn := seg{at: 4000, flags: packet.SYN, opts: synOptions[:]}
 	return []script{
 		segmentScript("mixed-rst-syn", rst, syn, seg{data: Attack}),
 		segmentScript("mixed-syn-rst", syn, rst, seg{data: Attack}),
-		segmentScript("mixed-rst-syn-mid", three[0], rst, syn, three[1], three[2]),
+		segmentScript("mixed-rst-syn-mid", thirds[0], rst, syn, thirds[1], thirds[2]),
 		segmentScript("mixed-fin-then-rst", seg{at: 500, flags: packet.FIN | packet.ACK}, rst, seg{data: Attack}),
-		segmentScript("mixed-reorder-retransmit", three[2], three[1], three[2], three[1], three[0]),
-		segmentScript("mixed-reorder-overlap-junk", three[2], far(junk(4, 20, "x"), 0), three[1], three[0]),
+		segmentScript("mixed-reorder-retransmit", thirds[2], thirds[1], thirds[2], thirds[1], thirds[0]),
+		segmentScript("mixed-reorder-overlap-junk", thirds[2], shift(junk(4, 20, "x"), 0), thirds[1], thirds[0]),
 		segmentScript("mixed-keepalive-far", attackPart(0, 10), seg{at: 9, data: "#"}, attackPart(10, 20),
 			seg{at: 19, data: "#"}, attackPart(20, len(Attack))),
 		segmentScript("mixed-probe-decoy", seg{data: "P"}, seg{data: Attack}),
 		segmentScript("mixed-decoy-byte-first", seg{data: "G"}, seg{at: 1, data: "XX"}, seg{data: Attack}),
-		requestScript("mixed-urgent-two-ack", func(p *sessionBuilder) {
-			p.send(toServer, seg{data: Attack[:9] + "X", flags: packet.URG | packet.ACK, urgent: 10})
-			p.next[0] = 10
-			p.send(toClient, seg{})
-			p.send(toServer, seg{at: 10, data: Attack[9:12] + "Y", flags: packet.URG | packet.ACK, urgent: 4},
+		requestScript("mixed-urgent-two-ack", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{data: Attack[:9] + "X", flags: packet.URG | packet.ACK, urgent: 10})
+			sb.next[0] = 10
+			sb.send(toClient, seg{})
+			sb.send(toServer, seg{at: 10, data: Attack[9:12] + "Y", flags: packet.URG | packet.ACK, urgent: 4},
 				seg{at: 14, data: Attack[12:]})
 		}),
-		requestScript("mixed-ack-between", func(p *sessionBuilder) {
-			for i, s := range three {
-				p.send(toServer, s)
-				p.next[0] = s.at + len(s.data)
-				p.send(toClient, seg{ack: -i})
+		requestScript("mixed-ack-between", func(sb *sessionBuilder) {
+			for i, s := range thirds {
+				sb.send(toServer, s)
+				sb.next[0] = s.at + len(s.data)
+				sb.send(toClient, seg{ack: -i})
 			}
 		}),
-		requestScript("mixed-ack-partial", func(p *sessionBuilder) {
-			p.send(toServer, seg{data: Attack})
-			p.next[0] = 10
-			p.send(toClient, seg{})
-			p.send(toServer, seg{at: 10, data: Harmless[10:]})
+		requestScript("mixed-ack-partial", func(sb *sessionBuilder) {
+			sb.send(toServer, seg{data: Attack})
+			sb.next[0] = 10
+			sb.send(toClient, seg{})
+			sb.send(toServer, seg{at: 10, data: Harmless[10:]})
 		}),
-		requestScript("mixed-answer-begins-early", func(p *sessionBuilder) {
-			p.send(toServer, three[0], three[1])
-			p.next[0] = 20
-			p.send(toClient, seg{data: Answer[:20]})
-			p.next[1] = 20
-			p.send(toServer, three[2])
-			p.next[0] = len(Attack)
-			p.send(toClient, seg{at: 20, data: Answer[20:]})
-			p.next[1] = 0
+		requestScript("mixed-answer-begins-early", func(sb *sessionBuilder) {
+			sb.send(toServer, thirds[0], thirds[1])
+			sb.next[0] = 20
+			sb.send(toClient, seg{data: Answer[:20]})
+			sb.next[1] = 20
+			sb.send(toServer, thirds[2])
+			sb.next[0] = len(Attack)
+			sb.send(toClient, seg{at: 20, data: Answer[20:]})
+			sb.next[1] = 0
 		}),
 	}
 }
@@ -295,22 +295,22 @@ func combinedScripts() []script {
 // sequenceWrapScripts returns cases in which sequence numbers wrap around.
 func sequenceWrapScripts() []script {
 	var list []script
-	three := attackThirds()
+	thirds := attackThirds()
 	for _, n := range []int{1, 2, 6, 10, 20, 64} {
 		wrapped := func(name string, order ...seg) {
-			list = append(list, script{fmt.Sprintf("wrap-%d%s", n, name), func(p *sessionBuilder) {
-				p.isn[0] = uint32(-n - 1)
-				requestScript("", func(p *sessionBuilder) { p.send(toServer, order...) }).run(p)
+			list = append(list, script{fmt.Sprintf("wrap-%d%s", n, name), func(sb *sessionBuilder) {
+				sb.isn[0] = uint32(-n - 1)
+				requestScript("", func(sb *sessionBuilder) { sb.send(toServer, order...) }).run(sb)
 			}})
 		}
 		wrapped("", seg{data: Attack})
-		wrapped("-order", three[2], three[1], three[0])
-		wrapped("-overlap", junk(4, 16, "x"), three[1], three[0], three[2])
-		wrapped("-overlap-last", three[1], junk(4, 16, "x"), three[0], three[2])
+		wrapped("-order", thirds[2], thirds[1], thirds[0])
+		wrapped("-overlap", junk(4, 16, "x"), thirds[1], thirds[0], thirds[2])
+		wrapped("-overlap-last", thirds[1], junk(4, 16, "x"), thirds[0], thirds[2])
 	}
 	isn := func(name string, client, server uint32) {
 		list = append(list, script{
-			name, func(p *sessionBuilder) { p.isn = [2]uint32{client, server}; p.exchange(Attack) },
+			name, func(sb *sessionBuilder) { sb.isn = [2]uint32{client, server}; sb.exchange(Attack) },
 		})
 	}
 	isn("wrap-isn", 0xffffffff, 0xffffffff)

@@ -32,23 +32,23 @@ func (sb *sessionBuilder) gtpU(flags byte, rest []byte, b []byte) []byte {
 // encapsulation wraps an IP packet in a frame.
 type encapsulation struct {
 	name  string
-	frame func(ip []byte) []byte
+	frame func(inEthernet []byte) []byte
 }
 
 // tunnelScripts returns one case of the whole exchange for each encapsulation.
 func tunnelScripts() []script {
 	var list []script
-	for i, w := range ipv4Encapsulations(newSessionBuilder(0, false)) {
+	for i, encap := range ipv4Encapsulations(newSessionBuilder(0, false)) {
 		list = append(list, script{
-			"tunnel-" + w.name,
-			func(p *sessionBuilder) { p.frame = ipv4Encapsulations(p)[i].frame; p.exchange(Attack) },
+			"tunnel-" + encap.name,
+			func(sb *sessionBuilder) { sb.frame = ipv4Encapsulations(sb)[i].frame; sb.exchange(Attack) },
 		})
 	}
-	for i, w := range ipv6Encapsulations(newSessionBuilder(0, true)) {
-		list = append(list, script{"tunnel-" + w.name, func(p *sessionBuilder) {
-			q := newSessionBuilder(p.number, true)
-			q.c, q.frame = p.c, ipv6Encapsulations(q)[i].frame
-			q.exchange(Attack)
+	for i, encap := range ipv6Encapsulations(newSessionBuilder(0, true)) {
+		list = append(list, script{"tunnel-" + encap.name, func(sb *sessionBuilder) {
+			sb6 := newSessionBuilder(sb.number, true)
+			sb6.capture, sb6.frame = sb.capture, ipv6Encapsulations(sb6)[i].frame
+			sb6.exchange(Attack)
 		}})
 	}
 	return list
@@ -112,12 +112,12 @@ func linkEncapsulations() []encapsulation {
 }
 
 // ipv4Encapsulations returns the link headers and tunnels that carry IPv4.
-func ipv4Encapsulations(p *sessionBuilder) []encapsulation {
+func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 	vxlan := []byte{8, 0, 0, 0, 0, 0, 7, 0}
-	vx := func(port uint16, head []byte) func([]byte) []byte {
-		return func(ip []byte) []byte { return ethernet(p.outerUDP(port, join(head, ethernet(ip)))) }
+	vxlanFrame := func(port uint16, head []byte) func([]byte) []byte {
+		return func(inEthernet []byte) []byte { return ethernet(sb.outerUDP(port, join(head, ethernet(inEthernet)))) }
 	}
-	ip := func(f func(ip []byte) []byte) func([]byte) []byte {
+	ip := func(f func(inEthernet []byte) []byte) func([]byte) []byte {
 		return func(b []byte) []byte { return ethernet(f(b)) }
 	}
 	over6 := func(next uint8) func([]byte) []byte {
@@ -128,7 +128,7 @@ func ipv4Encapsulations(p *sessionBuilder) []encapsulation {
 	nested := func(n int) func([]byte) []byte {
 		return ip(func(b []byte) []byte {
 			for range n {
-				b = p.outerIP(4, b)
+				b = sb.outerIP(4, b)
 			}
 			return b
 		})
@@ -142,32 +142,32 @@ func ipv4Encapsulations(p *sessionBuilder) []encapsulation {
 		{"nested-16", nested(16)},
 		{"nested-20", nested(20)},
 		{"gre-in-vxlan", func(b []byte) []byte {
-			return ethernet(p.outerUDP(4789, join(vxlan, ethernet(p.gre(0, 0x0800, nil, b)))))
+			return ethernet(sb.outerUDP(4789, join(vxlan, ethernet(sb.gre(0, 0x0800, nil, b)))))
 		}},
 		{"ipip-in-geneve-in-gre", ip(func(b []byte) []byte {
-			return p.gre(0, 0x0800, nil, p.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, p.outerIP(4, b))))
+			return sb.gre(0, 0x0800, nil, sb.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, sb.outerIP(4, b))))
 		})},
-		{"gtp-u-in-gre", ip(func(b []byte) []byte { return p.gre(0, 0x0800, nil, p.gtpU(0x30, nil, b)) })},
+		{"gtp-u-in-gre", ip(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gtpU(0x30, nil, b)) })},
 		{"erspan-2-vlan", ip(func(b []byte) []byte {
-			return p.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, withVLANTags(0x8100)(b))
+			return sb.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, withVLANTags(0x8100)(b))
 		})},
-		{"vxlan", vx(4789, vxlan)},
-		{"vxlan-8472", vx(8472, vxlan)},
-		{"vxlan-reserved", vx(4789, []byte{0x88, 1, 2, 3, 0, 0, 7, 9})},
-		{"vxlan-no-flag", vx(4789, make([]byte, 8))},
-		{"vxlan-gbp", vx(4789, []byte{0x88, 0, 0, 5, 0, 0, 7, 0})},
-		{"vxlan-port-5000", vx(5000, vxlan)},
+		{"vxlan", vxlanFrame(4789, vxlan)},
+		{"vxlan-8472", vxlanFrame(8472, vxlan)},
+		{"vxlan-reserved", vxlanFrame(4789, []byte{0x88, 1, 2, 3, 0, 0, 7, 9})},
+		{"vxlan-no-flag", vxlanFrame(4789, make([]byte, 8))},
+		{"vxlan-gbp", vxlanFrame(4789, []byte{0x88, 0, 0, 5, 0, 0, 7, 0})},
+		{"vxlan-port-5000", vxlanFrame(5000, vxlan)},
 		{
 			"vxlan-vlan",
-			func(b []byte) []byte { return ethernet(p.outerUDP(4789, join(vxlan, withVLANTags(0x8100)(b)))) },
+			func(b []byte) []byte { return ethernet(sb.outerUDP(4789, join(vxlan, withVLANTags(0x8100)(b)))) },
 		},
 		{
 			"vxlan-in-vxlan",
-			func(b []byte) []byte { return ethernet(p.outerUDP(4789, join(vxlan, vx(4789, vxlan)(b)))) },
+			func(b []byte) []byte { return ethernet(sb.outerUDP(4789, join(vxlan, vxlanFrame(4789, vxlan)(b)))) },
 		},
 		{
 			"vxlan-gpe",
-			ip(func(b []byte) []byte { return p.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b)) }),
+			ip(func(b []byte) []byte { return sb.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b)) }),
 		},
 		{"vxlan-over-6", func(b []byte) []byte {
 			s := netip.MustParseAddrPort("[fd00:9::1]:50000")
@@ -175,84 +175,84 @@ func ipv4Encapsulations(p *sessionBuilder) []encapsulation {
 			return ethernet(packettest.IP6(s.Addr(), d.Addr(), 17, packettest.UDP(s, d, join(vxlan, ethernet(b)))))
 		}},
 		{"geneve", ip(func(b []byte) []byte {
-			return p.outerUDP(6081, join([]byte{0, 0, 0x65, 0x58, 0, 0, 7, 0}, ethernet(b)))
+			return sb.outerUDP(6081, join([]byte{0, 0, 0x65, 0x58, 0, 0, 7, 0}, ethernet(b)))
 		})},
-		{"geneve-ip", ip(func(b []byte) []byte { return p.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, b)) })},
+		{"geneve-ip", ip(func(b []byte) []byte { return sb.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, b)) })},
 		{"geneve-options", ip(func(b []byte) []byte {
-			return p.outerUDP(6081, join([]byte{2, 0, 0x65, 0x58, 0, 0, 7, 0, 1, 2, 3, 1, 9, 9, 9, 9}, ethernet(b)))
+			return sb.outerUDP(6081, join([]byte{2, 0, 0x65, 0x58, 0, 0, 7, 0, 1, 2, 3, 1, 9, 9, 9, 9}, ethernet(b)))
 		})},
-		{"gre", ip(func(b []byte) []byte { return p.gre(0, 0x0800, nil, b) })},
-		{"gre-key", ip(func(b []byte) []byte { return p.gre(0x2000, 0x0800, make([]byte, 4), b) })},
-		{"gre-all", ip(func(b []byte) []byte { return p.gre(0xb000, 0x0800, make([]byte, 12), b) })},
-		{"gre-sequence", ip(func(b []byte) []byte { return p.gre(0x1000, 0x0800, make([]byte, 4), b) })},
-		{"gre-ethernet", ip(func(b []byte) []byte { return p.gre(0, 0x6558, nil, ethernet(b)) })},
-		{"gre-nvgre", ip(func(b []byte) []byte { return p.gre(0x2000, 0x6558, []byte{0, 0, 7, 1}, ethernet(b)) })},
-		{"gre-mpls", ip(func(b []byte) []byte { return p.gre(0, 0x8847, []byte{0, 1, 0x01, 64}, b) })},
-		{"gre-in-gre", ip(func(b []byte) []byte { return p.gre(0, 0x0800, nil, p.gre(0, 0x0800, nil, b)) })},
+		{"gre", ip(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, b) })},
+		{"gre-key", ip(func(b []byte) []byte { return sb.gre(0x2000, 0x0800, make([]byte, 4), b) })},
+		{"gre-all", ip(func(b []byte) []byte { return sb.gre(0xb000, 0x0800, make([]byte, 12), b) })},
+		{"gre-sequence", ip(func(b []byte) []byte { return sb.gre(0x1000, 0x0800, make([]byte, 4), b) })},
+		{"gre-ethernet", ip(func(b []byte) []byte { return sb.gre(0, 0x6558, nil, ethernet(b)) })},
+		{"gre-nvgre", ip(func(b []byte) []byte { return sb.gre(0x2000, 0x6558, []byte{0, 0, 7, 1}, ethernet(b)) })},
+		{"gre-mpls", ip(func(b []byte) []byte { return sb.gre(0, 0x8847, []byte{0, 1, 0x01, 64}, b) })},
+		{"gre-in-gre", ip(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gre(0, 0x0800, nil, b)) })},
 		{"gre-ppp", ip(func(b []byte) []byte {
-			return p.gre(0x3001, 0x880b, []byte{0, 0, 0, 9, 0, 0, 0, 1}, join([]byte{0xff, 3, 0, 0x21}, b))
+			return sb.gre(0x3001, 0x880b, []byte{0, 0, 0, 9, 0, 0, 0, 1}, join([]byte{0xff, 3, 0, 0x21}, b))
 		})},
-		{"gre-wccp", ip(func(b []byte) []byte { return p.gre(0, 0x883e, []byte{0, 0, 0, 0}, b) })},
-		{"gre-reserved", ip(func(b []byte) []byte { return p.gre(0x0008, 0x0800, nil, b) })},
+		{"gre-wccp", ip(func(b []byte) []byte { return sb.gre(0, 0x883e, []byte{0, 0, 0, 0}, b) })},
+		{"gre-reserved", ip(func(b []byte) []byte { return sb.gre(0x0008, 0x0800, nil, b) })},
 		{"gre-over-6", func(b []byte) []byte { return over6(47)(join([]byte{0, 0, 8, 0}, b)) }},
-		{"erspan-1", ip(func(b []byte) []byte { return p.gre(0, 0x88be, nil, ethernet(b)) })},
+		{"erspan-1", ip(func(b []byte) []byte { return sb.gre(0, 0x88be, nil, ethernet(b)) })},
 		{"erspan-2", ip(func(b []byte) []byte {
-			return p.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, ethernet(b))
+			return sb.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, ethernet(b))
 		})},
 		{"erspan-2-no-vlan", ip(func(b []byte) []byte {
-			return p.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 0, 0, 9, 0, 0, 0, 0}, ethernet(b))
+			return sb.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 0, 0, 9, 0, 0, 0, 0}, ethernet(b))
 		})},
 		{"erspan-3", ip(func(b []byte) []byte {
-			return p.gre(0x1000, 0x22eb, []byte{0, 0, 0, 1, 0x20, 5, 0, 9, 0, 0, 0, 0, 0, 0, 0, 0}, ethernet(b))
+			return sb.gre(0x1000, 0x22eb, []byte{0, 0, 0, 1, 0x20, 5, 0, 9, 0, 0, 0, 0, 0, 0, 0, 0}, ethernet(b))
 		})},
 		{"erspan-3-sub", ip(func(b []byte) []byte {
-			return p.gre(0x1000, 0x22eb,
+			return sb.gre(0x1000, 0x22eb,
 				append([]byte{0, 0, 0, 1, 0x20, 5, 0, 9, 0, 0, 0, 0, 0, 0, 0, 1}, make([]byte, 8)...), ethernet(b))
 		})},
-		{"gtp-u", ip(func(b []byte) []byte { return p.gtpU(0x30, nil, b) })},
-		{"gtp-u-sequence", ip(func(b []byte) []byte { return p.gtpU(0x32, []byte{0, 1, 0, 0}, b) })},
-		{"gtp-u-extension", ip(func(b []byte) []byte { return p.gtpU(0x34, []byte{0, 0, 0, 0x85, 1, 0x10, 9, 0}, b) })},
-		{"4in4", ip(func(b []byte) []byte { return p.outerIP(4, b) })},
+		{"gtp-u", ip(func(b []byte) []byte { return sb.gtpU(0x30, nil, b) })},
+		{"gtp-u-sequence", ip(func(b []byte) []byte { return sb.gtpU(0x32, []byte{0, 1, 0, 0}, b) })},
+		{"gtp-u-extension", ip(func(b []byte) []byte { return sb.gtpU(0x34, []byte{0, 0, 0, 0x85, 1, 0x10, 9, 0}, b) })},
+		{"4in4", ip(func(b []byte) []byte { return sb.outerIP(4, b) })},
 		{"4in6", over6(4)},
-		{"4in4in4", ip(func(b []byte) []byte { return p.outerIP(4, p.outerIP(4, b)) })},
+		{"4in4in4", ip(func(b []byte) []byte { return sb.outerIP(4, sb.outerIP(4, b)) })},
 		{"ah", ip(func(b []byte) []byte {
-			return p.outerIP(51, join(append([]byte{4, 4, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...), b))
+			return sb.outerIP(51, join(append([]byte{4, 4, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...), b))
 		})},
 		{"esp-null", ip(func(b []byte) []byte {
-			return p.outerIP(50,
+			return sb.outerIP(50,
 				append(join([]byte{0, 0, 0, 1, 0, 0, 0, 1}, b), append([]byte{0, 4}, make([]byte, 12)...)...))
 		})},
 		{
 			"l2tp",
-			ip(func(b []byte) []byte { return p.outerUDP(1701, join([]byte{0, 2, 0, 1, 0, 1, 0xff, 3, 0, 0x21}, b)) }),
+			ip(func(b []byte) []byte { return sb.outerUDP(1701, join([]byte{0, 2, 0, 1, 0, 1, 0xff, 3, 0, 0x21}, b)) }),
 		},
-		{"fou", ip(func(b []byte) []byte { return p.outerUDP(5555, b) })},
-		{"etherip", ip(func(b []byte) []byte { return p.outerIP(97, join([]byte{0x30, 0}, ethernet(b))) })},
-		{"ipcomp", ip(func(b []byte) []byte { return p.outerIP(108, join([]byte{4, 0, 0, 2}, b)) })},
-		{"mpls-udp", ip(func(b []byte) []byte { return p.outerUDP(6635, join([]byte{0, 1, 1, 64}, b)) })},
+		{"fou", ip(func(b []byte) []byte { return sb.outerUDP(5555, b) })},
+		{"etherip", ip(func(b []byte) []byte { return sb.outerIP(97, join([]byte{0x30, 0}, ethernet(b))) })},
+		{"ipcomp", ip(func(b []byte) []byte { return sb.outerIP(108, join([]byte{4, 0, 0, 2}, b)) })},
+		{"mpls-udp", ip(func(b []byte) []byte { return sb.outerUDP(6635, join([]byte{0, 1, 1, 64}, b)) })},
 		{
 			"vxlan-in-gre",
-			ip(func(b []byte) []byte { return p.gre(0, 0x0800, nil, p.outerUDP(4789, join(vxlan, ethernet(b)))) }),
+			ip(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.outerUDP(4789, join(vxlan, ethernet(b)))) }),
 		},
-		{"gtp-u-in-vlan", func(b []byte) []byte { return withVLANTags(0x8100)(p.gtpU(0x30, nil, b)) }},
+		{"gtp-u-in-vlan", func(b []byte) []byte { return withVLANTags(0x8100)(sb.gtpU(0x30, nil, b)) }},
 	}...)
 }
 
 // ipv6Encapsulations returns the link headers and tunnels that carry IPv6.
-func ipv6Encapsulations(p *sessionBuilder) []encapsulation {
-	ip := func(f func(ip []byte) []byte) func([]byte) []byte {
+func ipv6Encapsulations(sb *sessionBuilder) []encapsulation {
+	inEthernet := func(f func(inEthernet []byte) []byte) func([]byte) []byte {
 		return func(b []byte) []byte { return ethernet(f(b)) }
 	}
 	teredo := func(head ...byte) func([]byte) []byte {
-		return ip(func(b []byte) []byte { return p.outerUDP(3544, join(head, b)) })
+		return inEthernet(func(b []byte) []byte { return sb.outerUDP(3544, join(head, b)) })
 	}
 	return []encapsulation{
-		{"6in4", ip(func(b []byte) []byte { return p.outerIP(41, b) })},
-		{"6in6", ip(func(b []byte) []byte {
+		{"6in4", inEthernet(func(b []byte) []byte { return sb.outerIP(41, b) })},
+		{"6in6", inEthernet(func(b []byte) []byte {
 			return packettest.IP6(netip.MustParseAddr("fd00:9::1"), netip.MustParseAddr("fd00:9::2"), 41, b)
 		})},
-		{"gre-6", ip(func(b []byte) []byte { return p.gre(0, 0x86dd, nil, b) })},
-		{"gtp-u-6", ip(func(b []byte) []byte { return p.gtpU(0x30, nil, b) })},
+		{"gre-6", inEthernet(func(b []byte) []byte { return sb.gre(0, 0x86dd, nil, b) })},
+		{"gtp-u-6", inEthernet(func(b []byte) []byte { return sb.gtpU(0x30, nil, b) })},
 		{"teredo", teredo()},
 		{"teredo-origin", teredo(0, 0, 1, 2, 3, 4, 5, 6)},
 		{"teredo-authentication", teredo(0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)},
