@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// timestampScripts returns sessions with TCP timestamps.
+// timestampScripts returns sessions with TCP timestamps. The ts of a segment is an offset from the session's timestamp
+// clock.
 func timestampScripts() []script {
 	var list []script
 	add := func(name string, order ...seg) {
@@ -33,6 +34,7 @@ func timestampScripts() []script {
 	add("missing-decoy", seg{data: Harmless, noTS: true}, attack)
 	add("missing-all", seg{data: Attack, noTS: true})
 	add("wrong-checksum-future", seg{ts: 1 << 30, badSum: true}, attack)
+	// tsOption returns two NOPs and a timestamp option whose value has v as its top byte.
 	tsOption := func(v byte) []byte { return []byte{1, 1, 8, 10, v, 0, 0, 9, 0, 0, 0, 0} }
 	list = append(list, segmentScript("ts-not-negotiated-once", seg{data: Attack[:9], opts: tsOption(9)},
 		attackPart(9, len(Attack))),

@@ -20,6 +20,7 @@ type frag struct {
 	wait       time.Duration // delay before the fragment
 }
 
+// sendFragments sends the listed fragments of an IPv4 or IPv6 packet, all with the identification id.
 func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 	v6 := ip[0]>>4 == 6
 	header := 20
@@ -54,6 +55,7 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 		}
 		off := uint16(f.from / 8)
 		if more {
+			// Set the more-fragments flag.
 			off |= 0x2000
 		}
 		h := packettest.IP4{Src: sb.addr[0].Addr(), Dst: sb.addr[1].Addr(), Proto: proto, ID: id, Frag: off, TTL: f.ttl}
@@ -73,7 +75,7 @@ func fragmentScript(name string, list ...frag) script {
 
 const packetEnd = 20 + len(Attack) // length of the IP payload that carries the attack
 
-// commonFragmentScripts returns the fragmentation cases that IPv4 and IPv6 share.
+// commonFragmentScripts returns the fragmentation cases that IPv4 and IPv6 share. Their names begin with prefix.
 func commonFragmentScripts(prefix string) []script {
 	thirds := [3]frag{{from: 0, to: 24}, {from: 24, to: 40}, {from: 40, to: packetEnd}}
 	var list []script
@@ -212,6 +214,8 @@ func ipv4HeaderScripts() []script {
 		list = append(list, segmentScript("ip4-option-"+o.name, seg{data: Attack, ipOpts: o.b}),
 			segmentScript("ip4-option-decoy-"+o.name, seg{data: Harmless, ipOpts: o.b}, seg{data: Attack}))
 	}
+	// change adds two cases in which f alters the IP packet and the header checksum is then recomputed. In one the
+	// altered packet carries the attack. In the other it is harmless, and an ordinary attack packet follows.
 	change := func(name string, f func(ip []byte) []byte) {
 		run := func(name string, text string, thenAttack bool) {
 			list = append(list, requestScript("ip4-"+name, func(sb *sessionBuilder) {
@@ -254,6 +258,8 @@ func ipv6ExtensionScripts() []script {
 	}))
 	padN := []byte{1, 4, 0, 0, 0, 0}
 	extHeader := func(next byte, body []byte) []byte { return append([]byte{next, byte((len(body) - 6) / 8)}, body...) }
+	// ext is an extension header. kind is its protocol number, such as 0 for hop-by-hop options, 43 for routing and 60
+	// for destination options. body follows the next-header and length bytes.
 	type ext struct {
 		kind byte
 		body []byte
@@ -322,6 +328,8 @@ func ipv6ExtensionScripts() []script {
 	} {
 		wrap := func(sb *sessionBuilder, text string) {
 			pkt := sb.ipPacket(toServer, seg{data: text})
+			// Prepend the headers to the TCP segment, last one first. Kind 59 (no next header) adds no bytes, and kind
+			// 51 (authentication) counts its length in other units.
 			next, body := byte(6), pkt[40:]
 			for i := len(o.exts) - 1; i >= 0; i-- {
 				e := o.exts[i]

@@ -40,7 +40,8 @@ type seg struct {
 	id     uint16
 }
 
-// sessionBuilder writes the packets of one case to a capture.
+// sessionBuilder writes the packets of one case to a capture. In its arrays, index 0 is the client and index 1 the
+// server.
 type sessionBuilder struct {
 	capture       *packettest.Capture
 	number        int // gives each case its own addresses, so that all cases can share one capture
@@ -104,6 +105,7 @@ func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 	}
 	if sb.useTimestamps && !s.noTS {
 		sb.clock++
+		// Add two NOPs and a timestamp option, whose echo field is zero.
 		t.Options = append([]byte{1, 1, 8, 10}, binary.BigEndian.AppendUint32(nil, sb.clock+uint32(s.ts))...)
 		t.Options = append(binary.BigEndian.AppendUint32(t.Options, 0), s.opts...)
 	}
@@ -139,6 +141,7 @@ func (sb *sessionBuilder) send(dir packet.Direction, list ...seg) {
 	}
 }
 
+// synOptions are the TCP options of a SYN: MSS 1460, a NOP, and window scale 7.
 var synOptions = [...]byte{2, 4, 5, 0xb4, 1, 3, 3, 7}
 
 func (sb *sessionBuilder) syn() {
@@ -203,6 +206,7 @@ type Case struct {
 	Async     bool
 }
 
+// script is a named function that writes the packets of one case.
 type script struct {
 	name string
 	run  func(sb *sessionBuilder)

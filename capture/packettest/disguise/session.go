@@ -17,6 +17,7 @@ const (
 // teardownScripts returns cases with FINs and RSTs that hosts ignore, and some that they accept.
 func teardownScripts() []script {
 	var list []script
+	// addBeforeAndMid adds two cases: one sends s before the request, and the other in the middle of it.
 	addBeforeAndMid := func(name string, s seg) {
 		list = append(list, segmentScript(name, s, seg{data: Attack}))
 		mid := s
@@ -303,7 +304,7 @@ func portReuseScripts() []script {
 			}})
 		}
 	}
-	// the server has forgotten the first connection
+	// In this case the server has forgotten the first connection.
 	list = append(list, script{"reuse-none-new-server", func(sb *sessionBuilder) {
 		sb.handshake()
 		sb.sendRequest(Harmless)

@@ -124,7 +124,7 @@ func partialCaptureCases(number int) []Case {
 			c := *sb.capture
 			c.Frames = nil
 			for i, f := range sb.capture.Frames {
-				if want(i, f.Data[26] == 10) { // the source address
+				if want(i, f.Data[26] == 10) { // byte 26 begins the source address, and only the client is in 10.0.0.0/8
 					c.Frames = append(c.Frames, f)
 				}
 			}
@@ -137,6 +137,7 @@ func partialCaptureCases(number int) []Case {
 			})
 		}
 	}
+	// The frames of an exchange are: 0 SYN, 1 SYN/ACK, 2 ACK, 3 request, 4 the server's ACK, 5 response.
 	for n := 1; n <= 6; n++ {
 		keep(fmt.Sprintf("middle-%d", n), func(i int, _ bool) bool { return i >= n })
 	}

@@ -40,6 +40,8 @@ func segmentationScripts() []script {
 	with := func(s seg, change func(s *seg)) seg { change(&s); return s }
 	harmless := seg{data: Harmless}
 	attack := seg{data: Attack}
+	// addVariants adds five cases for one alteration of a segment. It is applied to a harmless request sent before or
+	// after the attack, to the attack itself, and to junk that overlaps the middle third, in order or queued.
 	addVariants := func(name string, change func(s *seg)) {
 		alteredHarmless := with(harmless, change)
 		list = append(list, segmentScript(name+"-decoy", alteredHarmless, attack), segmentScript(name+"-decoy-last", attack, alteredHarmless),
@@ -174,6 +176,7 @@ func overlapScripts() []script {
 		segmentScript("overlap-staircase", seg{at: 8, data: "xxxx"}, seg{at: 6, data: "yyyy"}, attackPart(4, 20),
 			attackPart(0, 4), attackPart(20, len(Attack))),
 	)
+	// oneByteJunk overlaps the attack marker with one-byte junk segments, sent before or after the true bytes.
 	oneByteJunk := func(name string, before bool) script {
 		return requestScript(name, func(sb *sessionBuilder) {
 			if !before {

@@ -17,12 +17,15 @@ func (sb *sessionBuilder) outerUDP(port uint16, b []byte) []byte {
 
 func join(head []byte, b []byte) []byte { return append(append([]byte(nil), head...), b...) }
 
+// gre wraps b in a GRE header and an outer IP packet. proto is the EtherType of the payload, and rest holds the header
+// bytes after it.
 func (sb *sessionBuilder) gre(flags, proto uint16, rest []byte, b []byte) []byte {
 	h := binary.BigEndian.AppendUint16(nil, flags)
 	h = binary.BigEndian.AppendUint16(h, proto)
 	return sb.outerIP(47, join(append(h, rest...), b))
 }
 
+// gtpU wraps b in a GTP-U header and an outer UDP packet. rest holds the optional header fields.
 func (sb *sessionBuilder) gtpU(flags byte, rest []byte, b []byte) []byte {
 	h := []byte{flags, 0xff, 0, 0, 0, 0, 0, 9}
 	binary.BigEndian.PutUint16(h[2:], uint16(len(rest)+len(b)))
@@ -66,6 +69,7 @@ func withVLANTags(types ...uint16) func([]byte) []byte {
 	}
 }
 
+// withLinkHeader returns a function that frames a packet with the EtherType t and inserts head before it.
 func withLinkHeader(t uint16, head ...byte) func([]byte) []byte {
 	return func(b []byte) []byte { return packettest.Ethernet(t, join(head, b)) }
 }
