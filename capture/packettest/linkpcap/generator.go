@@ -75,21 +75,21 @@ func (g *generator) resolve(c *packettest.Capture, client netip.Addr, name strin
 	from := g.ephemeralPort(client)
 	resolver := netip.MustParseAddrPort("10.20.255.53:53")
 	id := g.randomBytes(2)
-	var question []byte
+	var query []byte
 	for label := range strings.SplitSeq(name, ".") {
-		question = append(append(question, byte(len(label))), label...)
+		query = append(append(query, byte(len(label))), label...)
 	}
-	question = append(question, 0, 0, 1, 0, 1) // A, IN
-	c.UDP(from, resolver, slices.Concat(id, []byte{1, 0, 0, 1, 0, 0, 0, 0, 0, 0}, question))
+	query = append(query, 0, 0, 1, 0, 1) // A, IN
+	c.UDP(from, resolver, slices.Concat(id, []byte{1, 0, 0, 1, 0, 0, 0, 0, 0, 0}, query))
 	c.UDP(resolver, from,
-		slices.Concat(id, []byte{0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0}, question,
+		slices.Concat(id, []byte{0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0}, query,
 			[]byte{0xc0, 12, 0, 1, 0, 1, 0, 0, 1, 44, 0, 4}, address.AsSlice()))
 }
 
 // send sends data with an acknowledgement after every second segment.
-func send(v *packettest.Conversation, dir packet.Direction, data []byte) {
-	for part := range slices.Chunk(data, 2*v.MSS) {
-		v.Send(dir, part)
+func send(conn *packettest.Conversation, dir packet.Direction, data []byte) {
+	for part := range slices.Chunk(data, 2*conn.MSS) {
+		conn.Send(dir, part)
 	}
 }
 
@@ -117,47 +117,47 @@ func (g *generator) appDataRecords(n int) (records []byte) {
 
 // tlsSession sends a few requests, seconds apart. Response sizes are log-normal, with a median of 6 KB and a maximum of
 // 20 MB.
-func (g *generator) tlsSession(c *packettest.Capture, v *packettest.Conversation, name string) {
+func (g *generator) tlsSession(c *packettest.Capture, conn *packettest.Conversation, name string) {
 	extension := func(kind byte, body ...[]byte) []byte { return append([]byte{0, kind}, lengthPrefixed(body...)...) }
 	x25519 := []byte{0, 29}
 	changeCipher := []byte{20, 3, 3, 0, 1, 1}
-	v.Handshake()
-	send(v, packet.ToServer,
+	conn.Handshake()
+	send(conn, packet.ToServer,
 		g.hello(1, append(lengthPrefixed([]byte{0x13, 1, 0x13, 2, 0x13, 3, 0xc0, 0x2b, 0xc0, 0x2f}), 1, 0),
 			extension(0, lengthPrefixed([]byte{0}, lengthPrefixed([]byte(name)))),
 			extension(10, lengthPrefixed(x25519, []byte{0, 23})),
 			extension(13, lengthPrefixed([]byte{4, 3, 8, 4, 4, 1})),
 			extension(16, lengthPrefixed([]byte("\x02h2\x08http/1.1"))), extension(43, []byte{4, 3, 4, 3, 3}),
 			extension(51, lengthPrefixed(x25519, lengthPrefixed(g.randomBytes(32))))))
-	send(v, packet.ToClient, slices.Concat(
+	send(conn, packet.ToClient, slices.Concat(
 		g.hello(2, []byte{0x13, 1, 0}, extension(43, []byte{3, 4}),
 			extension(51, x25519, lengthPrefixed(g.randomBytes(32)))),
 		changeCipher, g.appDataRecords(4000)))
-	send(v, packet.ToServer, append(changeCipher, g.appDataRecords(53)...))
+	send(conn, packet.ToServer, append(changeCipher, g.appDataRecords(53)...))
 	for range 1 + g.r.IntN(6) {
-		send(v, packet.ToServer, g.appDataRecords(200+g.r.IntN(800)))
-		send(v, packet.ToClient, g.appDataRecords(100+int(min(6000*math.Exp(2*g.r.NormFloat64()), 20e6))))
+		send(conn, packet.ToServer, g.appDataRecords(200+g.r.IntN(800)))
+		send(conn, packet.ToClient, g.appDataRecords(100+int(min(6000*math.Exp(2*g.r.NormFloat64()), 20e6))))
 		c.Now = c.Now.Add(time.Duration(g.r.Int64N(int64(10 * time.Second))))
 	}
-	v.Close()
+	conn.Close()
 }
 
-func (g *generator) httpSession(v *packettest.Conversation, host, target, agent string) {
+func (g *generator) httpSession(conn *packettest.Conversation, host, target, agent string) {
 	var body strings.Builder
 	body.WriteString("<!DOCTYPE html><html><head><title>News</title></head><body><ul>\n")
 	for range 20 + g.r.IntN(400) {
 		fmt.Fprintf(&body, "<li><a href=\"/news/%d.html\">Notice %[1]d of the office</a></li>\n", g.r.IntN(10_000))
 	}
 	body.WriteString("</ul></body></html>\n")
-	v.Handshake()
-	send(v, packet.ToServer,
+	conn.Handshake()
+	send(conn, packet.ToServer,
 		fmt.Appendf(nil,
 			"GET %s HTTP/1.1\r\nHost: %s\r\nUser-Agent: %s\r\nAccept: text/html\r\nAccept-Language: zh-CN\r\n\r\n",
 			target, host, agent))
-	send(v, packet.ToClient,
+	send(conn, packet.ToClient,
 		fmt.Appendf(nil, "HTTP/1.1 200 OK\r\nServer: nginx\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s",
 			body.Len(), body.String()))
-	v.Close()
+	conn.Close()
 }
 
 // attack is a request from outside to the office's web server.

@@ -55,26 +55,26 @@ func write(out io.Writer, seed uint64, size int) error {
 	if _, err := out.Write(packettest.NewCapture().Pcap(binary.LittleEndian, false)); err != nil {
 		return err
 	}
-	o := newGenerator(seed)
-	var open [][]source.Frame // the unwritten frames of each session
+	gen := newGenerator(seed)
+	var pending [][]source.Frame // the unwritten frames of each session
 	for second, generatedBytes := packettest.Start(),
-		0; generatedBytes < size || len(open) > 0; second = second.Add(time.Second) {
+		0; generatedBytes < size || len(pending) > 0; second = second.Add(time.Second) {
 		for i := 0; i < sessionsPerSecond && generatedBytes < size; i++ {
-			frames := o.session(second.Add(time.Duration(o.r.Int64N(int64(time.Second)))))
+			frames := gen.session(second.Add(time.Duration(gen.r.Int64N(int64(time.Second)))))
 			for _, f := range frames {
 				generatedBytes += len(f.Data)
 			}
-			open = append(open, frames)
+			pending = append(pending, frames)
 		}
 		var due packettest.Capture
-		for i, frames := range open {
+		for i, frames := range pending {
 			n, _ := slices.BinarySearchFunc(frames, second.Add(time.Second), func(f source.Frame, t time.Time) int {
 				return f.Time.Compare(t)
 			})
 			due.Frames = append(due.Frames, frames[:n]...)
-			open[i] = frames[n:]
+			pending[i] = frames[n:]
 		}
-		open = slices.DeleteFunc(open, func(frames []source.Frame) bool { return len(frames) == 0 })
+		pending = slices.DeleteFunc(pending, func(frames []source.Frame) bool { return len(frames) == 0 })
 		slices.SortStableFunc(due.Frames, func(a, b source.Frame) int { return a.Time.Compare(b.Time) })
 		if _, err := out.Write(due.Pcap(binary.LittleEndian, false)[pcapHeaderBytes:]); err != nil {
 			return err
