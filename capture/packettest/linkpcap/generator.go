@@ -71,6 +71,7 @@ func (g *generator) randomBytes(n int) []byte {
 	return b
 }
 
+// resolve writes a DNS query for name and its answer, one A record with the given address.
 func (g *generator) resolve(c *packettest.Capture, client netip.Addr, name string, address netip.Addr) {
 	from := g.ephemeralPort(client)
 	resolver := netip.MustParseAddrPort("10.20.255.53:53")
@@ -118,6 +119,8 @@ func (g *generator) appDataRecords(n int) (records []byte) {
 // tlsSession sends a few requests, seconds apart. Response sizes are log-normal, with a median of 6 KB and a maximum of
 // 20 MB.
 func (g *generator) tlsSession(c *packettest.Capture, conn *packettest.Conversation, name string) {
+	// The extensions are server name (0), groups (10), signature algorithms (13), ALPN (16), versions (43) and key
+	// share (51).
 	extension := func(kind byte, body ...[]byte) []byte { return append([]byte{0, kind}, lengthPrefixed(body...)...) }
 	x25519 := []byte{0, 29}
 	changeCipher := []byte{20, 3, 3, 0, 1, 1}

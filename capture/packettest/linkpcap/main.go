@@ -66,6 +66,7 @@ func write(out io.Writer, seed uint64, size int) error {
 			}
 			pending = append(pending, frames)
 		}
+		// Write the frames that fall before the end of this second.
 		var due packettest.Capture
 		for i, frames := range pending {
 			n, _ := slices.BinarySearchFunc(frames, second.Add(time.Second), func(f source.Frame, t time.Time) int {
