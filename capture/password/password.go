@@ -31,12 +31,15 @@ func Mark(e *event.Event, user, password []byte) {
 	}
 }
 
-// Weak reports whether a password is easy to guess.
+// Weak reports whether a password is easy to guess. That is so if it is short or equals the user name, or if its stem
+// (the password without digits and punctuation at either end) is the user name, a common word, a keyboard walk, or one
+// repeated character.
 func Weak(user, password string) bool {
 	user = strings.ToLower(user)
 	password = strings.ToLower(password)
 	stem := strings.Trim(password, "0123456789!@#$%*._-")
 	user, _, _ = strings.Cut(user, "@")
+	// An empty stem is contained in keyboardWalks, so stem[:1] is never reached for it.
 	return len(password) < lengthMin || password == user || stem == user || slices.Contains(commonStems, stem) ||
 		strings.Contains(keyboardWalks, stem) ||
 		strings.Trim(stem, stem[:1]) == ""
