@@ -7,29 +7,29 @@ import (
 
 // recordDetectionAnomalies records the anomalies of a flow whose protocol was just detected from one direction, and
 // schedules a check of the other direction.
-func (pi *Pipeline) recordDetectionAnomalies(f *flow.Flow, l *flowState, dir flow.Direction, q *proto.Protocol) {
-	if l.wantsTLS && f.App != flow.AppTLS {
+func (pi *Pipeline) recordDetectionAnomalies(f *flow.Flow, fs *flowState, dir flow.Direction, protocol *proto.Protocol) {
+	if fs.wantsTLS && f.App != flow.AppTLS {
 		f.AppEvents |= flow.AppEventNoTLS
 	}
-	l.wantsTLS = false
-	if f.TCP == nil || f.TCP.Midstream || l.restarts > 0 {
+	fs.wantsTLS = false
+	if f.TCP == nil || f.TCP.Midstream || fs.restarts > 0 {
 		return
 	}
-	if dir == flow.ToClient && q.ClientFirst && f.TCP.Size(flow.ToServer) == 0 {
+	if dir == flow.ToClient && protocol.ClientFirst && f.TCP.Size(flow.ToServer) == 0 {
 		f.AppEvents |= flow.AppEventWrongDirection
 	}
-	l.checkSecond = len(pi.inspectors) > 0 && q.BothSides
-	l.secondDir = dir.Other()
+	fs.checkSecond = len(pi.inspectors) > 0 && protocol.BothSides
+	fs.secondDir = dir.Other()
 }
 
-// secondBytesMin is the number of bytes that the second direction needs before it counts as unrecognised.
-const secondBytesMin = 16
+// secondDirectionBytesMin is the number of bytes that the second direction needs before it counts as unrecognised.
+const secondDirectionBytesMin = 16
 
 // checkSecondDirection tries to recognise the first bytes of the direction that did not decide the flow's protocol.
-func (pi *Pipeline) checkSecondDirection(f *flow.Flow, l *flowState, b []byte) {
-	l.checkSecond = false
+func (pi *Pipeline) checkSecondDirection(f *flow.Flow, fs *flowState, b []byte) {
+	fs.checkSecond = false
 	pi.probe = proto.Probe{
-		Dir:        l.secondDir,
+		Dir:        fs.secondDir,
 		Data:       b[:min(len(b), proto.DetectBytesMax)],
 		ServerPort: f.Server.Port(),
 		ClientPort: f.Client.Port(),
@@ -39,7 +39,7 @@ func (pi *Pipeline) checkSecondDirection(f *flow.Flow, l *flowState, b []byte) {
 	case found != nil && found.App == f.App:
 	case found != nil && found.BothSides:
 		f.AppEvents |= flow.AppEventMismatch
-	case found == nil && !pending && len(b) >= secondBytesMin:
+	case found == nil && !pending && len(b) >= secondDirectionBytesMin:
 		f.AppEvents |= flow.AppEventOneDirection
 	}
 }

@@ -19,144 +19,144 @@ const (
 )
 
 func (pi *Pipeline) newFlowState(f *flow.Flow) *flowState {
-	var l *flowState
+	var fs *flowState
 	if n := len(pi.free); n > 0 {
-		l, pi.free = pi.free[n-1], pi.free[:n-1]
+		fs, pi.free = pi.free[n-1], pi.free[:n-1]
 	} else {
-		l = &flowState{}
+		fs = &flowState{}
 	}
-	l.w, l.f = pi, f
-	pi.share.Open(&l.live.Account, l)
-	return l
+	fs.pipeline, fs.flow = pi, f
+	pi.share.Open(&fs.live.Account, fs)
+	return fs
 }
 
-func (pi *Pipeline) releaseFlowState(l *flowState) {
-	l.live.Account.Close()
-	list := l.live.List
+func (pi *Pipeline) releaseFlowState(fs *flowState) {
+	fs.live.Account.Close()
+	list := fs.live.List
 	clear(list)
 	if cap(list) > 16 {
 		list = nil
 	}
-	*l = flowState{}
-	l.live.List = list[:0]
+	*fs = flowState{}
+	fs.live.List = list[:0]
 	if len(pi.free) < maxFreeFlowStates {
-		pi.free = append(pi.free, l)
+		pi.free = append(pi.free, fs)
 	}
 }
 
 // feedParser passes the newly available bytes of one direction to the parser. The loop terminates because each
 // iteration consumes bytes or skips a gap, and a window has a finite number of both.
-func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) {
+func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
 	s := f.TCP
-	for !l.noApp {
+	for !fs.parsingStopped {
 		b := s.Ready(dir)
-		if len(b) > l.examinedBytes[dir] {
-			if l.parser == nil {
-				turned := pi.detect(p, f, l, dir, b)
-				if turned {
+		if len(b) > fs.examinedBytes[dir] {
+			if fs.parser == nil {
+				swapped := pi.detect(p, f, fs, dir, b)
+				if swapped {
 					dir = dir.Other()
 				}
 			}
-			if l.parser != nil {
-				if l.checkSecond && l.secondDir == dir {
-					pi.checkSecondDirection(f, l, b)
+			if fs.parser != nil {
+				if fs.checkSecond && fs.secondDir == dir {
+					pi.checkSecondDirection(f, fs, b)
 				}
 				inheritProtocol(f, dir)
-				pi.parse(f, l, dir, b)
+				pi.parse(f, fs, dir, b)
 				continue
 			}
 		}
 		hole := s.Hole(dir)
-		if hole == 0 || l.noApp {
+		if hole == 0 || fs.parsingStopped {
 			break
 		}
-		pi.handleGap(p, f, l, dir, hole)
+		pi.handleGap(p, f, fs, dir, hole)
 	}
-	if l.noApp {
-		pi.skipGaps(p, f, l, dir)
+	if fs.parsingStopped {
+		pi.skipGaps(p, f, fs, dir)
 		return
 	}
-	if s.Finished(dir) && !l.ended[dir] && len(s.Ready(dir)) <= l.examinedBytes[dir] {
-		l.ended[dir] = true
-		if l.parser != nil {
-			l.parser.End(&pi.ctx, dir, s.Ready(dir))
-			pi.afterParserCall(l)
+	if s.Finished(dir) && !fs.ended[dir] && len(s.Ready(dir)) <= fs.examinedBytes[dir] {
+		fs.ended[dir] = true
+		if fs.parser != nil {
+			fs.parser.End(&pi.ctx, dir, s.Ready(dir))
+			pi.afterParserCall(fs)
 		} else {
 			f.AppDone[dir] = true
-			pi.concludeDetection(f, l)
+			pi.concludeDetection(f, fs)
 		}
 	}
 }
 
-func (pi *Pipeline) parse(f *flow.Flow, l *flowState, dir flow.Direction, b []byte) {
-	n, v := pi.callParser(f, l, dir, b)
+func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) {
+	n, verdict := pi.callParser(f, fs, dir, b)
 	n = min(max(n, 0), len(b))
-	l.chargeTx(n)
+	fs.chargeTx(n)
 	pi.streams.Consume(f.TCP, dir, n)
-	l.examinedBytes[dir] = len(b) - n
-	pi.afterParserCall(l)
+	fs.examinedBytes[dir] = len(b) - n
+	pi.afterParserCall(fs)
 	switch {
-	case v == proto.Restart:
-		pi.restartDetection(f, l)
-	case v == proto.Fail || l.examinedBytes[dir] > unconsumedMax:
+	case verdict == proto.Restart:
+		pi.restartDetection(f, fs)
+	case verdict == proto.Fail || fs.examinedBytes[dir] > unconsumedMax:
 		pi.stats.ParserFailed++
-		pi.stopApp(f, l)
-	case v == proto.Stop:
-		pi.stopApp(f, l)
-	case v == proto.Sealed:
-		if l.frames == nil { // encrypted records are frames too, so parsing continues if frames are wanted
-			pi.stopApp(f, l)
+		pi.stopApp(f, fs)
+	case verdict == proto.Stop:
+		pi.stopApp(f, fs)
+	case verdict == proto.Sealed:
+		if fs.frames == nil { // encrypted records are frames too, so parsing continues if frames are wanted
+			pi.stopApp(f, fs)
 		}
 		if !f.NoPayload {
 			// buffered bytes are still inspected once
 			f.NoPayload = true
 			f.NoPayloadAt = pi.packetNumber
-			l.flush = [2]bool{true, true}
+			fs.flush = [2]bool{true, true}
 		}
 	}
 }
 
 // afterParserCall collects the flush requests, expected flows and transaction changes from a parser call.
-func (pi *Pipeline) afterParserCall(l *flowState) {
-	for d := range l.flush {
-		l.flush[d] = l.flush[d] || pi.ctx.Flush[d]
+func (pi *Pipeline) afterParserCall(fs *flowState) {
+	for d := range fs.flush {
+		fs.flush[d] = fs.flush[d] || pi.ctx.Flush[d]
 	}
 	pi.ctx.Flush = [2]bool{}
 	if len(pi.ctx.Expected) > 0 {
 		pi.addExpectedFlows()
 	}
-	l.dirty = l.dirty || l.live.Changed[0] || l.live.Changed[1]
+	fs.dirty = fs.dirty || fs.live.Changed[0] || fs.live.Changed[1]
 }
 
 // restartDetection restarts protocol detection at the current position of both directions.
-func (pi *Pipeline) restartDetection(f *flow.Flow, l *flowState) {
-	l.parser.End(&pi.ctx, flow.ToServer, nil)
-	l.parser.End(&pi.ctx, flow.ToClient, nil)
-	pi.afterParserCall(l)
-	l.endFrames()
-	l.parser, f.AppBefore = nil, f.App
-	l.restarts++
-	if l.restarts > restartsMax {
-		pi.stopApp(f, l)
+func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
+	fs.parser.End(&pi.ctx, flow.ToServer, nil)
+	fs.parser.End(&pi.ctx, flow.ToClient, nil)
+	pi.afterParserCall(fs)
+	fs.endFrames()
+	fs.parser, f.AppBefore = nil, f.App
+	fs.restarts++
+	if fs.restarts > restartsMax {
+		pi.stopApp(f, fs)
 		return
 	}
-	l.examinedBytes = [2]int{}
-	l.checkSecond = false
-	l.wantsTLS = pi.ctx.Next == flow.AppTLS
+	fs.examinedBytes = [2]int{}
+	fs.checkSecond = false
+	fs.wantsTLS = pi.ctx.Next == flow.AppTLS
 	f.AppDone = [2]bool{}
 	f.AppDir = [2]flow.App{}
 	if pi.ctx.Next != flow.AppUnknown {
 		if pi.ctx.Next != flow.AppTLS { // TLS must be confirmed by its first bytes
-			pi.assignProtocol(f, l, pi.ctx.Next, pi.ctx.NextData)
+			pi.assignProtocol(f, fs, pi.ctx.Next, pi.ctx.NextData)
 		}
 		pi.ctx.Next = flow.AppUnknown
 		pi.ctx.NextData = nil
 	}
 }
 
-func (pi *Pipeline) stopApp(f *flow.Flow, l *flowState) {
-	l.noApp = true
-	l.endFrames()
+func (pi *Pipeline) stopApp(f *flow.Flow, fs *flowState) {
+	fs.parsingStopped = true
+	fs.endFrames()
 	if f.TCP != nil {
 		pi.streams.StopApp(f.TCP, flow.ToServer)
 		pi.streams.StopApp(f.TCP, flow.ToClient)
@@ -164,7 +164,7 @@ func (pi *Pipeline) stopApp(f *flow.Flow, l *flowState) {
 }
 
 // skipGaps skips the gaps of a direction that has no parser; its bytes are only matched raw.
-func (pi *Pipeline) skipGaps(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) {
+func (pi *Pipeline) skipGaps(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
 	for hole := f.TCP.Hole(dir); hole > 0; hole = f.TCP.Hole(dir) {
 		pi.inspectBeforeGap(p, f, dir)
 		pi.streams.Skip(f.TCP, dir, hole)
@@ -177,7 +177,7 @@ func (pi *Pipeline) inspectBeforeGap(p *packet.Packet, f *flow.Flow, dir flow.Di
 	if len(pi.inspectors) == 0 || f.TCP.Pending(dir) == 0 {
 		return
 	}
-	if own := p.Src == f.Client.Addr() && p.SrcPort == f.Client.Port(); own == (dir == flow.ToServer) {
+	if fromClient := p.Src == f.Client.Addr() && p.SrcPort == f.Client.Port(); fromClient == (dir == flow.ToServer) {
 		pi.inspectStream(p, f, dir)
 		return
 	}
@@ -189,28 +189,28 @@ func (pi *Pipeline) inspectBeforeGap(p *packet.Packet, f *flow.Flow, dir flow.Di
 }
 
 // handleGap reports a gap to the parser and continues after it.
-func (pi *Pipeline) handleGap(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction, hole int64) {
+func (pi *Pipeline) handleGap(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, hole int64) {
 	stream.Note(p, stream.EventGap)
 	pi.inspectBeforeGap(p, f, dir)
-	l.examinedBytes[dir] = 0
-	if l.parser == nil {
+	fs.examinedBytes[dir] = 0
+	if fs.parser == nil {
 		pi.streams.Skip(f.TCP, dir, hole)
 		f.AppDone[dir] = true
-		pi.concludeDetection(f, l)
+		pi.concludeDetection(f, fs)
 		return
 	}
-	v := l.parser.Gap(&pi.ctx, dir, f.TCP.Ready(dir), hole)
-	pi.afterParserCall(l)
+	verdict := fs.parser.Gap(&pi.ctx, dir, f.TCP.Ready(dir), hole)
+	pi.afterParserCall(fs)
 	pi.streams.Skip(f.TCP, dir, hole)
-	if v != proto.Continue {
+	if verdict != proto.Continue {
 		pi.stats.ParserFailed++
-		pi.stopApp(f, l)
+		pi.stopApp(f, fs)
 	}
 }
 
 // detect tries to detect the protocol from one direction. It reports whether it swapped the flow's client and server.
-func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction, b []byte) bool {
-	l.examinedBytes[dir] = len(b)
+func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) bool {
+	fs.examinedBytes[dir] = len(b)
 	if !f.AppDone[dir] {
 		pi.probe = proto.Probe{
 			Dir: dir, Data: b[:min(len(b), proto.DetectBytesMax)],
@@ -218,15 +218,15 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, l *flowState, dir flo
 		}
 		found, reversed, pending := proto.Detect(pi.protocols, &pi.probe)
 		if found != nil {
-			turn := reversed && f.TCP.Midstream && !f.TCP.Shown()
-			if turn {
+			swap := reversed && f.TCP.Midstream && !f.TCP.Shown()
+			if swap {
 				pi.table.Swap(f)
-				l.examinedBytes[0], l.examinedBytes[1] = l.examinedBytes[1], l.examinedBytes[0]
-				l.ended[0], l.ended[1] = l.ended[1], l.ended[0]
+				fs.examinedBytes[0], fs.examinedBytes[1] = fs.examinedBytes[1], fs.examinedBytes[0]
+				fs.ended[0], fs.ended[1] = fs.ended[1], fs.ended[0]
 				dir = dir.Other()
 			}
-			pi.setDetectedProtocol(p, f, l, dir, found)
-			return turn
+			pi.setDetectedProtocol(p, f, fs, dir, found)
+			return swap
 		}
 		if !pending {
 			f.AppDone[dir] = true
@@ -238,30 +238,30 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, l *flowState, dir flo
 		}
 		f.AppDone = [2]bool{true, true}
 	}
-	pi.concludeDetection(f, l)
+	pi.concludeDetection(f, fs)
 	return false
 }
 
 // setDetectedProtocol sets the flow's protocol and parser, and feeds the parser the buffered bytes of the other
 // direction.
 func (pi *Pipeline) setDetectedProtocol(
-	p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction, q *proto.Protocol,
+	p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, protocol *proto.Protocol,
 ) {
-	f.App, f.AppDir[dir], f.AppDone[dir] = q.App, q.App, true
-	pi.recordDetectionAnomalies(f, l, dir, q)
-	liftDepth(f, q)
-	pi.attachFramer(f, l)
-	if q.New == nil {
-		pi.stopApp(f, l)
+	f.App, f.AppDir[dir], f.AppDone[dir] = protocol.App, protocol.App, true
+	pi.recordDetectionAnomalies(f, fs, dir, protocol)
+	liftDepth(f, protocol)
+	pi.attachFramer(f, fs)
+	if protocol.New == nil {
+		pi.stopApp(f, fs)
 		return
 	}
-	l.parser = q.New(f.TCP == nil)
+	fs.parser = protocol.New(f.TCP == nil)
 	if f.TCP == nil {
 		return
 	}
 	if other := dir.Other(); len(f.TCP.Ready(other)) > 0 {
-		l.examinedBytes[other] = 0
-		pi.feedParser(p, f, l, other)
+		fs.examinedBytes[other] = 0
+		pi.feedParser(p, f, fs, other)
 	}
 }
 
@@ -273,33 +273,33 @@ func inheritProtocol(f *flow.Flow, dir flow.Direction) {
 }
 
 // liftDepth removes the stream depth limit for protocols that carry entire files, as Suricata does.
-func liftDepth(f *flow.Flow, q *proto.Protocol) {
-	if q.Whole && f.TCP != nil {
+func liftDepth(f *flow.Flow, protocol *proto.Protocol) {
+	if protocol.Whole && f.TCP != nil {
 		f.TCP.LiftDepth()
 	}
 }
 
 // concludeDetection gives up detection once neither direction can identify the protocol.
-func (pi *Pipeline) concludeDetection(f *flow.Flow, l *flowState) {
-	if f.AppDone[0] && f.AppDone[1] && l.parser == nil && !l.noApp {
-		if l.wantsTLS {
+func (pi *Pipeline) concludeDetection(f *flow.Flow, fs *flowState) {
+	if f.AppDone[0] && f.AppDone[1] && fs.parser == nil && !fs.parsingStopped {
+		if fs.wantsTLS {
 			f.AppEvents |= flow.AppEventNoTLS
 		}
 		if f.App == flow.AppUnknown {
 			f.App = flow.AppFailed
 			f.AppDir = [2]flow.App{flow.AppFailed, flow.AppFailed}
 		}
-		pi.stopApp(f, l)
+		pi.stopApp(f, fs)
 	}
 }
 
 // feedDatagram gives one UDP payload to the flow's parser, recognising the protocol first.
-func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) {
-	if l.noApp {
+func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
+	if fs.parsingStopped {
 		return
 	}
-	if l.parser == nil && !f.AppDone[dir] {
-		l.probes[dir]++
+	if fs.parser == nil && !f.AppDone[dir] {
+		fs.probes[dir]++
 		pi.probe = proto.Probe{
 			Dir:        dir,
 			Data:       p.Payload,
@@ -308,22 +308,22 @@ func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, l *flowState, d
 			ClientPort: f.Client.Port(),
 		}
 		if found, _, _ := proto.Detect(pi.protocols, &pi.probe); found != nil {
-			pi.setDetectedProtocol(p, f, l, dir, found)
+			pi.setDetectedProtocol(p, f, fs, dir, found)
 		} else {
 			f.AppDir[dir] = flow.AppFailed // unless the next datagram is recognised
-			if l.probes[dir] >= datagramProbes {
+			if fs.probes[dir] >= datagramProbes {
 				f.AppDone[dir] = true
-				pi.concludeDetection(f, l)
+				pi.concludeDetection(f, fs)
 			}
 		}
 	}
-	if l.parser == nil || l.noApp {
+	if fs.parser == nil || fs.parsingStopped {
 		return
 	}
 	inheritProtocol(f, dir)
-	_, v := pi.callParser(f, l, dir, p.Payload)
-	pi.afterParserCall(l)
-	if v != proto.Continue {
-		pi.stopApp(f, l)
+	_, verdict := pi.callParser(f, fs, dir, p.Payload)
+	pi.afterParserCall(fs)
+	if verdict != proto.Continue {
+		pi.stopApp(f, fs)
 	}
 }

@@ -31,7 +31,7 @@ func (pi *Pipeline) addExpectedFlows() {
 }
 
 // matchExpectedFlow gives a new TCP flow the protocol that another flow has announced for it.
-func (pi *Pipeline) matchExpectedFlow(p *packet.Packet, f *flow.Flow, l *flowState) {
+func (pi *Pipeline) matchExpectedFlow(p *packet.Packet, f *flow.Flow, fs *flowState) {
 	kept := pi.expected[:0]
 	found := false
 	for _, e := range pi.expected {
@@ -41,7 +41,7 @@ func (pi *Pipeline) matchExpectedFlow(p *packet.Packet, f *flow.Flow, l *flowSta
 		case !found && f.Kind == packet.KindTCP && e.Server == f.Server &&
 			(!e.Client.IsValid() || e.Client == f.Client.Addr()):
 			found = true
-			pi.assignProtocol(f, l, e.App, e.Data)
+			pi.assignProtocol(f, fs, e.App, e.Data)
 			continue
 		}
 		kept = append(kept, e)
@@ -51,24 +51,24 @@ func (pi *Pipeline) matchExpectedFlow(p *packet.Packet, f *flow.Flow, l *flowSta
 }
 
 // assignProtocol sets a flow's protocol without detection.
-func (pi *Pipeline) assignProtocol(f *flow.Flow, l *flowState, app flow.App, data any) {
+func (pi *Pipeline) assignProtocol(f *flow.Flow, fs *flowState, app flow.App, data any) {
 	for i := range pi.protocols {
-		q := &pi.protocols[i]
-		if q.App != app {
+		protocol := &pi.protocols[i]
+		if protocol.App != app {
 			continue
 		}
 		f.App = app
 		f.AppDir = [2]flow.App{app, app}
 		f.AppDone = [2]bool{true, true}
-		liftDepth(f, q)
-		pi.attachFramer(f, l)
+		liftDepth(f, protocol)
+		pi.attachFramer(f, fs)
 		switch {
-		case q.NewExpected != nil:
-			l.parser = q.NewExpected(data)
-		case q.New != nil:
-			l.parser = q.New(f.TCP == nil)
+		case protocol.NewExpected != nil:
+			fs.parser = protocol.NewExpected(data)
+		case protocol.New != nil:
+			fs.parser = protocol.New(f.TCP == nil)
 		default:
-			pi.stopApp(f, l)
+			pi.stopApp(f, fs)
 		}
 		return
 	}

@@ -10,48 +10,48 @@ import (
 // endFlow is the flow table's callback for a flow that ends. It parses and inspects the rest of the flow's streams, and
 // then emits its event.
 func (pi *Pipeline) endFlow(f *flow.Flow) {
-	l := f.Layer.(*flowState)
+	fs := f.Layer.(*flowState)
 	saved := pi.ctx // a flow may end while a packet of another one is being handled
-	pi.ctx = proto.NewContext(f, f.Last, &l.live)
+	pi.ctx = proto.NewContext(f, f.Last, &fs.live)
 	pi.ctx.Files = pi.cfg.Files
 	if f.TCP != nil {
 		pi.countSession(f)
 		pi.makePseudo(f, flow.ToServer)
 		pi.makePseudo(f, flow.ToClient)
 		f.TCP.Flush()
-		pi.feedParser(&pi.pseudo[0], f, l, flow.ToServer)
-		pi.feedParser(&pi.pseudo[1], f, l, flow.ToClient)
+		pi.feedParser(&pi.pseudo[0], f, fs, flow.ToServer)
+		pi.feedParser(&pi.pseudo[1], f, fs, flow.ToClient)
 	}
-	if l.parser != nil {
+	if fs.parser != nil {
 		for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-			if !l.ended[dir] {
-				l.ended[dir] = true
+			if !fs.ended[dir] {
+				fs.ended[dir] = true
 				var rest []byte
 				if f.TCP != nil {
 					rest = f.TCP.Ready(dir)
 				}
-				l.parser.End(&pi.ctx, dir, rest)
+				fs.parser.End(&pi.ctx, dir, rest)
 			}
 		}
-		pi.afterParserCall(l)
+		pi.afterParserCall(fs)
 	}
 	var rest [2]bool
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		rest[dir] = l.live.Changed[dir] || l.frames.Waiting(dir) || pi.streamInspected[dir] ||
+		rest[dir] = fs.live.Changed[dir] || fs.frames.Waiting(dir) || pi.streamInspected[dir] ||
 			len(pi.inspectors) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
 	}
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		if rest[dir] {
 			pi.makePseudo(f, dir)
-			l.flush[dir] = true
-			pi.inspect(&pi.pseudo[dir], f, l, dir)
+			fs.flush[dir] = true
+			pi.inspect(&pi.pseudo[dir], f, fs, dir)
 		}
 	}
-	for _, tx := range l.live.Overflow() {
+	for _, tx := range fs.live.Overflow() {
 		pi.stats.TxLost++
 		pi.finishTx(f, tx)
 	}
-	for _, tx := range l.live.List {
+	for _, tx := range fs.live.List {
 		pi.finishTx(f, tx)
 	}
 	for _, in := range pi.inspectors {
@@ -66,7 +66,7 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	if f.TCP != nil {
 		pi.streams.Release(f.TCP)
 	}
-	pi.releaseFlowState(l)
+	pi.releaseFlowState(fs)
 	pi.ctx = saved
 }
 
@@ -87,12 +87,12 @@ func (pi *Pipeline) makePseudo(f *flow.Flow, dir flow.Direction) {
 }
 
 func (pi *Pipeline) emitTx(f *flow.Flow, tx proto.Transaction) {
-	s := tx.Base()
-	pi.ev.Reset(tx.Protocol(), s.Begun)
+	base := tx.Base()
+	pi.ev.Reset(tx.Protocol(), base.Begun)
 	f.Header(&pi.ev)
-	pi.ev.Uint(event.TXID, s.TxID)
+	pi.ev.Uint(event.TXID, base.TxID)
 	tx.Event(&pi.ev)
-	pi.ev.Strs(event.TXAnomalies, s.Anomalies)
+	pi.ev.Strs(event.TXAnomalies, base.Anomalies)
 	pi.sink.Event(&pi.ev)
 	if c, ok := tx.(proto.FileCarrier); ok {
 		pi.emitFiles(f, tx, c)
@@ -101,16 +101,16 @@ func (pi *Pipeline) emitTx(f *flow.Flow, tx proto.Transaction) {
 
 // emitFiles emits an event for each file of a finished transaction.
 func (pi *Pipeline) emitFiles(f *flow.Flow, tx proto.Transaction, c proto.FileCarrier) {
-	s := tx.Base()
+	base := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		for _, file := range c.Files(dir) {
 			if !file.TakeLog() {
 				continue
 			}
 			pi.stats.Files++
-			pi.ev.Reset(event.KindFile, s.Begun)
+			pi.ev.Reset(event.KindFile, base.Begun)
 			f.Header(&pi.ev)
-			pi.ev.Uint(event.TXID, s.TxID)
+			pi.ev.Uint(event.TXID, base.TxID)
 			pi.ev.Str(event.FileDirection, [2]string{"to_server", "to_client"}[dir])
 			file.Event(&pi.ev)
 			pi.cfg.Files.Finish(file, &pi.ev)

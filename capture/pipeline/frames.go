@@ -7,35 +7,35 @@ import (
 )
 
 // attachFramer gives a flow a framer once its protocol is known, if rules inspect frames of that protocol.
-func (pi *Pipeline) attachFramer(f *flow.Flow, l *flowState) {
+func (pi *Pipeline) attachFramer(f *flow.Flow, fs *flowState) {
 	if pi.cfg.Frames == nil || len(pi.inspectors) == 0 {
 		return
 	}
 	names := pi.cfg.Frames(f.App)
-	if l.frames == nil && len(names) > 0 {
-		l.frames = proto.NewFramer(&l.live.Account)
+	if fs.frames == nil && len(names) > 0 {
+		fs.frames = proto.NewFramer(&fs.live.Account)
 	}
-	if l.frames != nil {
-		l.frames.Want(f.App, names)
+	if fs.frames != nil {
+		fs.frames.Want(f.App, names)
 	}
 }
 
 // callParser gives bytes to the flow's parser, through its framer where it has one.
-func (pi *Pipeline) callParser(f *flow.Flow, l *flowState, dir flow.Direction, b []byte) (int, proto.Verdict) {
+func (pi *Pipeline) callParser(f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	switch {
-	case l.frames == nil:
-		return l.parser.Data(&pi.ctx, dir, b)
+	case fs.frames == nil:
+		return fs.parser.Data(&pi.ctx, dir, b)
 	case f.TCP == nil:
-		return l.frames.Datagram(l.parser, &pi.ctx, dir, b)
+		return fs.frames.Datagram(fs.parser, &pi.ctx, dir, b)
 	}
-	return l.frames.Stream(l.parser, &pi.ctx, dir, f.TCP.Position(dir), b)
+	return fs.frames.Stream(fs.parser, &pi.ctx, dir, f.TCP.Position(dir), b)
 }
 
-func (pi *Pipeline) inspectFrames(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) {
-	if l.ended[dir] {
-		l.frames.End(dir)
+func (pi *Pipeline) inspectFrames(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
+	if fs.ended[dir] {
+		fs.frames.End(dir)
 	}
-	pi.stats.TxLost += l.frames.Show(dir, func(frame *proto.Frame) {
+	pi.stats.TxLost += fs.frames.Show(dir, func(frame *proto.Frame) {
 		for _, in := range pi.inspectors {
 			in.Transaction(p, f, dir, frame)
 		}

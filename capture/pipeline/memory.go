@@ -37,26 +37,26 @@ func releaseTx(tx proto.Transaction) {
 
 // chargeStream updates the budget with the bytes that the flow's stream holds.
 func (fs *flowState) chargeStream() {
-	if fs.f.TCP == nil {
+	if fs.flow.TCP == nil {
 		return
 	}
-	if n := fs.f.TCP.Held(); n != fs.streamBytes {
+	if n := fs.flow.TCP.Held(); n != fs.streamBytes {
 		fs.live.Account.Take(budget.Streams, n-fs.streamBytes)
 		fs.streamBytes = n
 	}
 }
 
 // defragHolder is the budget.Holder for fragments that await reassembly. Under memory pressure it drops the older half.
-type defragHolder struct{ w *Pipeline }
+type defragHolder struct{ pipeline *Pipeline }
 
 func (h defragHolder) GiveWay() {
-	h.w.defrag.GiveUp()
+	h.pipeline.defrag.GiveUp()
 	h.updateCharge()
 }
 
 func (h defragHolder) updateCharge() {
-	if n := h.w.defrag.Held() - int(h.w.defragAccount.Held()); n != 0 {
-		h.w.defragAccount.Take(budget.Fragments, n)
+	if n := h.pipeline.defrag.Held() - int(h.pipeline.defragAccount.Held()); n != 0 {
+		h.pipeline.defragAccount.Take(budget.Fragments, n)
 	}
 }
 
@@ -65,25 +65,25 @@ func (h defragHolder) updateCharge() {
 // for them starts new transactions. If that is impossible or not enough, the flow is shed: it is counted and recorded,
 // but no longer parsed.
 func (fs *flowState) GiveWay() {
-	w, f := fs.w, fs.f
+	pi, f := fs.pipeline, fs.flow
 	defer fs.chargeStream()
 	if f.LetGo {
 		return
 	}
-	w.ctx = proto.NewContext(f, f.Last, &fs.live)
-	w.ctx.Files = w.cfg.Files
+	pi.ctx = proto.NewContext(f, f.Last, &fs.live)
+	pi.ctx.Files = pi.cfg.Files
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		if fs.live.Changed[dir] || fs.frames.Waiting(dir) {
-			w.makePseudo(f, dir)
-			w.inspect(&w.pseudo[dir], f, fs, dir)
+			pi.makePseudo(f, dir)
+			pi.inspect(&pi.pseudo[dir], f, fs, dir)
 		}
 	}
 	if fs.evictTxs() == 0 {
-		w.shedFlow(f, fs)
+		pi.shedFlow(f, fs)
 		if fs.parser != nil {
-			fs.parser.End(&w.ctx, flow.ToServer, nil)
-			fs.parser.End(&w.ctx, flow.ToClient, nil)
-			w.afterParserCall(fs)
+			fs.parser.End(&pi.ctx, flow.ToServer, nil)
+			fs.parser.End(&pi.ctx, flow.ToClient, nil)
+			pi.afterParserCall(fs)
 			fs.parser = nil
 			fs.ended = [2]bool{true, true}
 		}
@@ -104,11 +104,11 @@ func (fs *flowState) evictTxs() int {
 			kept = append(kept, tx)
 			continue
 		}
-		fs.w.finishTx(fs.f, tx)
+		fs.pipeline.finishTx(fs.flow, tx)
 	}
 	n := len(fs.live.List) - len(kept)
 	clear(fs.live.List[len(kept):])
 	fs.live.List = kept
-	fs.w.stats.TxLost += uint64(n)
+	fs.pipeline.stats.TxLost += uint64(n)
 	return n
 }

@@ -99,24 +99,24 @@ const (
 // acceptChecksum reports whether a segment should be used, given its checksum. A host cannot open a session with bad
 // checksums, so if they are bad from the start, the capture is at fault. Once a sender has sent valid ones, a bad one
 // means corruption or an evasion attempt.
-func (pi *Pipeline) acceptChecksum(p *packet.Packet, l *flowState) bool {
-	from := &l.senders[0] // by address and port, because client and server may be swapped
+func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
+	sender := &fs.senders[0] // by address and port, because client and server may be swapped
 	if p.SrcPort < p.DstPort || p.SrcPort == p.DstPort && p.Src.Less(p.Dst) {
-		from = &l.senders[1]
+		sender = &fs.senders[1]
 	}
 	if pi.cfg.IgnoreChecksums || p.TransportChecksum() != packet.ChecksumBad {
 		// A host that offloads still computes the checksum of some bare ACKs itself, and one in 65536 unfinished
 		// checksums is valid by chance.
-		if *from == checksumUnknown ||
-			*from == checksumOffloaded && (p.TCP.Flags&packet.SYN != 0 || len(p.Payload) > 0 && !p.Offloaded()) {
-			*from = checksumValid
+		if *sender == checksumUnknown ||
+			*sender == checksumOffloaded && (p.TCP.Flags&packet.SYN != 0 || len(p.Payload) > 0 && !p.Offloaded()) {
+			*sender = checksumValid
 		}
 		p.Dubious = p.Dubious || p.ZeroLength() && !pi.cfg.IgnoreChecksums
 		return true
 	}
 	switch {
-	case pi.cfg.Repairs.Offload && *from != checksumValid:
-		*from = checksumOffloaded
+	case pi.cfg.Repairs.Offload && *sender != checksumValid:
+		*sender = checksumOffloaded
 	case pi.cfg.Repairs.Offload && len(p.Payload) > 0 && p.Offloaded(), p.ZeroLength():
 		p.Dubious = true // large-segment offload or evasion; the bytes count unless others replace them
 	default:

@@ -95,14 +95,14 @@ func New(cfg Config, insp []Inspector, sink Sink) *Pipeline {
 	if cfg.Budget == nil {
 		cfg.Budget = budget.New(0)
 	}
-	w := &Pipeline{
+	pi := &Pipeline{
 		cfg: cfg, inspectors: insp, sink: sink, share: cfg.Budget.Join(), streams: stream.NewAssembler(cfg.Stream),
 		defrag: packet.NewDefragmenter(cfg.Defrag), protocols: registry.Protocols(cfg.Limits),
 	}
-	w.share.Open(&w.defragAccount, defragHolder{w})
-	w.table = flow.NewTable(cfg.Flow, w.endFlow)
-	w.publish()
-	return w
+	pi.share.Open(&pi.defragAccount, defragHolder{pi})
+	pi.table = flow.NewTable(cfg.Flow, pi.endFlow)
+	pi.publish()
+	return pi
 }
 
 // Run feeds the worker from src until the input ends or ctx is cancelled, then flushes. The error is the source's.
@@ -161,8 +161,8 @@ func (pi *Pipeline) Flush() {
 
 // Transactions returns the live transactions of a flow, oldest first, for inspectors.
 func Transactions(f *flow.Flow) []proto.Transaction {
-	if l, ok := f.Layer.(*flowState); ok && l != nil {
-		return l.live.List
+	if fs, ok := f.Layer.(*flowState); ok && fs != nil {
+		return fs.live.List
 	}
 	return nil
 }

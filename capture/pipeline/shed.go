@@ -68,7 +68,7 @@ func (pi *Pipeline) pollLoad() {
 }
 
 // shedLoad sheds work according to the current level. It returns true if the packet needs no further processing.
-func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) bool {
+func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) bool {
 	shed := &pi.stats.Shed
 	n := uint64(len(p.Payload))
 	if f.LetGo {
@@ -97,17 +97,17 @@ func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, l *flowState, dir f
 		return false
 	}
 	if pi.cfg.LowPriority(f) || shed.Level == levelAll && f.Count[0].Payload+f.Count[1].Payload > 2*limit {
-		pi.shedFlow(f, l)
+		pi.shedFlow(f, fs)
 	}
 	return false // this packet is still processed
 }
 
 // shedFlow stops parsing and inspection of a flow.
-func (pi *Pipeline) shedFlow(f *flow.Flow, l *flowState) {
+func (pi *Pipeline) shedFlow(f *flow.Flow, fs *flowState) {
 	f.LetGo = true
 	pi.stats.Shed.Flows++
-	l.dropFrames()
-	pi.stopApp(f, l)
+	fs.dropFrames()
+	pi.stopApp(f, fs)
 	if f.TCP != nil {
 		pi.streams.StopRaw(f.TCP, flow.ToServer)
 		pi.streams.StopRaw(f.TCP, flow.ToClient)

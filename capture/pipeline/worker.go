@@ -9,18 +9,18 @@ import (
 
 // flowState is the pipeline's state for a flow, besides its TCP session. It is stored in Flow.Layer.
 type flowState struct {
-	w             *Pipeline
-	f             *flow.Flow
-	live          proto.Live
-	parser        proto.Parser
-	frames        *proto.Framer // nil unless rules inspect frames of the protocol
-	noApp         bool          // recognition failed, or the parser is done
-	examinedBytes [2]int        // by direction, so that the same bytes are not examined twice
-	probes        [2]int        // datagrams examined by detection
-	ended         [2]bool
-	flush         [2]bool // inspect the raw stream at the next opportunity
-	dirty         bool    // a transaction advanced since emitFinishedTxs ran
-	restarts      int
+	pipeline       *Pipeline
+	flow           *flow.Flow
+	live           proto.Live
+	parser         proto.Parser
+	frames         *proto.Framer // nil unless rules inspect frames of the protocol
+	parsingStopped bool          // recognition failed, or the parser is done
+	examinedBytes  [2]int        // by direction, so that the same bytes are not examined twice
+	probes         [2]int        // datagrams examined by detection
+	ended          [2]bool
+	flush          [2]bool // inspect the raw stream at the next opportunity
+	dirty          bool    // a transaction advanced since emitFinishedTxs ran
+	restarts       int
 
 	checkSecond bool // secondDir must be checked once; see checkSecondDirection
 	secondDir   flow.Direction
@@ -30,7 +30,7 @@ type flowState struct {
 }
 
 // processPacket runs a decoded packet through all stages, and then any packet that it carries.
-func (pi *Pipeline) processPacket(p *packet.Packet, level int) {
+func (pi *Pipeline) processPacket(p *packet.Packet, depth int) {
 	if p.ZeroLength() {
 		pi.handleZeroLength(p)
 	}
@@ -40,21 +40,21 @@ func (pi *Pipeline) processPacket(p *packet.Packet, level int) {
 		pi.inspectPacket(p, nil, flow.ToServer)
 		return
 	case p.Fragment:
-		reassembled := level+1 < len(pi.pkts) && pi.defrag.Add(p, &pi.pkts[level+1])
+		reassembled := depth+1 < len(pi.pkts) && pi.defrag.Add(p, &pi.pkts[depth+1])
 		defragHolder{pi}.updateCharge()
 		pi.inspectPacket(p, nil, flow.ToServer)
 		if reassembled {
-			pi.processPacket(&pi.pkts[level+1], level+1)
+			pi.processPacket(&pi.pkts[depth+1], depth+1)
 		}
 		return
 	}
 	// The tunnel header is decoded first, because its errors are events of the outer packet.
-	inner := !pi.cfg.NoTunnels && level+1 < len(pi.pkts) && p.DecodeInner(&pi.pkts[level+1])
+	inner := !pi.cfg.NoTunnels && depth+1 < len(pi.pkts) && p.DecodeInner(&pi.pkts[depth+1])
 	p.Carrier = inner
 	pi.processFlowPacket(p)
 	if inner {
 		pi.stats.Inner++
-		pi.processPacket(&pi.pkts[level+1], level+1)
+		pi.processPacket(&pi.pkts[depth+1], depth+1)
 	}
 }
 
@@ -114,35 +114,35 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 			pi.matchExpectedFlow(p, f, f.Layer.(*flowState))
 		}
 	}
-	l := f.Layer.(*flowState)
-	pi.ctx.Reset(f, p.Time, &l.live)
+	fs := f.Layer.(*flowState)
+	pi.ctx.Reset(f, p.Time, &fs.live)
 	pi.ctx.Files = pi.cfg.Files
 	if pi.cfg.Load != nil {
 		pi.pollLoad()
-		if pi.shedLoad(p, f, l, dir) {
+		if pi.shedLoad(p, f, fs, dir) {
 			return
 		}
 	}
 	switch p.Kind {
 	case packet.KindTCP:
 		if f.Kind == packet.KindTCP {
-			dir = pi.processTCP(p, f, l, dir)
+			dir = pi.processTCP(p, f, fs, dir)
 		}
 	case packet.KindUDP:
 		if len(p.Payload) > 0 && f.Kind == packet.KindUDP {
-			pi.feedDatagram(p, f, l, dir)
+			pi.feedDatagram(p, f, fs, dir)
 		}
 	}
-	pi.inspect(p, f, l, dir)
-	l.chargeStream()
-	if l.dirty {
-		pi.emitFinishedTxs(f, l)
+	pi.inspect(p, f, fs, dir)
+	fs.chargeStream()
+	if fs.dirty {
+		pi.emitFinishedTxs(f, fs)
 	}
 }
 
 // processTCP adds a segment to its session and feeds the parser. It returns the packet's direction, which may have
 // changed if the flow was picked up midstream.
-func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) flow.Direction {
+func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) flow.Direction {
 	s := f.TCP
 	if s.State < stream.StateEstablished {
 		dir = pi.inferDirection(p, f, dir)
@@ -150,9 +150,9 @@ func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, l *flowState, dir
 	if !pi.trackSegment(p, f, dir) {
 		return dir
 	}
-	if l.noApp {
+	if fs.parsingStopped {
 		if len(pi.inspectors) > 0 {
-			pi.skipGaps(p, f, l, dir.Other())
+			pi.skipGaps(p, f, fs, dir.Other())
 		}
 		return dir
 	}
@@ -160,7 +160,7 @@ func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, l *flowState, dir
 		return dir // data of a SYN waits for the handshake
 	}
 	client := f.Client
-	pi.feedParser(p, f, l, dir.Other())
+	pi.feedParser(p, f, fs, dir.Other())
 	if f.Client != client { // detection swapped client and server
 		dir = dir.Other()
 		client = f.Client
@@ -168,7 +168,7 @@ func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, l *flowState, dir
 	if !s.Async && !s.Finished(dir) {
 		return dir // no bytes of its own direction can have become available
 	}
-	pi.feedParser(p, f, l, dir)
+	pi.feedParser(p, f, fs, dir)
 	if f.Client != client {
 		dir = dir.Other()
 	}
@@ -194,29 +194,29 @@ func (pi *Pipeline) trackSegment(p *packet.Packet, f *flow.Flow, dir flow.Direct
 }
 
 // inspect runs step 5 of the package comment: stream chunks, transactions, then the packet.
-func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) {
+func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
 	if len(pi.inspectors) == 0 {
-		if l.live.Changed[dir] {
-			pi.clearChanges(l, dir)
+		if fs.live.Changed[dir] {
+			pi.clearChanges(fs, dir)
 		}
 		return
 	}
-	if f.TCP != nil && pi.isStreamChunkDue(f, l, dir) {
+	if f.TCP != nil && pi.isStreamChunkDue(f, fs, dir) {
 		pi.inspectStream(p, f, dir)
-		if l.flush[dir] {
+		if fs.flush[dir] {
 			f.TCP.Part(dir)
-			l.flush[dir] = false
+			fs.flush[dir] = false
 		}
 	}
 	if f.NoPayload && f.TCP != nil && f.TCP.Wanted(dir) {
 		pi.streams.StopRaw(f.TCP, dir)
 	}
-	if l.frames != nil {
-		pi.inspectFrames(p, f, l, dir)
+	if fs.frames != nil {
+		pi.inspectFrames(p, f, fs, dir)
 	}
-	if l.live.Changed[dir] {
-		l.live.Changed[dir] = false
-		for _, tx := range l.live.List {
+	if fs.live.Changed[dir] {
+		fs.live.Changed[dir] = false
+		for _, tx := range fs.live.List {
 			if !tx.Base().TakeChange(dir) {
 				continue
 			}
@@ -234,16 +234,16 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, l *flowState, dir fl
 }
 
 // clearChanges marks the transactions of a direction as inspected when there are no inspectors.
-func (pi *Pipeline) clearChanges(l *flowState, dir flow.Direction) {
-	l.live.Changed[dir] = false
-	for _, tx := range l.live.List {
+func (pi *Pipeline) clearChanges(fs *flowState, dir flow.Direction) {
+	fs.live.Changed[dir] = false
+	for _, tx := range fs.live.List {
 		tx.Base().TakeChange(dir)
 	}
 }
 
-func (pi *Pipeline) isStreamChunkDue(f *flow.Flow, l *flowState, dir flow.Direction) bool {
+func (pi *Pipeline) isStreamChunkDue(f *flow.Flow, fs *flowState, dir flow.Direction) bool {
 	n := f.TCP.Pending(dir)
-	return n > 0 && (n >= pi.cfg.RawChunk || l.flush[dir] || f.TCP.Finished(dir) || f.TCP.DepthReached(dir))
+	return n > 0 && (n >= pi.cfg.RawChunk || fs.flush[dir] || f.TCP.Finished(dir) || f.TCP.DepthReached(dir))
 }
 
 func (pi *Pipeline) inspectStream(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
@@ -261,35 +261,35 @@ func (pi *Pipeline) inspectStream(p *packet.Packet, f *flow.Flow, dir flow.Direc
 }
 
 // emitFinishedTxs runs step 6 of the package comment: finished transactions become events and leave the list.
-func (pi *Pipeline) emitFinishedTxs(f *flow.Flow, l *flowState) {
-	if l.live.Lost > 0 {
-		for _, tx := range l.live.Overflow() {
+func (pi *Pipeline) emitFinishedTxs(f *flow.Flow, fs *flowState) {
+	if fs.live.Lost > 0 {
+		for _, tx := range fs.live.Overflow() {
 			pi.stats.TxLost++
 			pi.finishTx(f, tx)
 		}
 	}
-	l.dirty = false
-	kept := l.live.List[:0]
-	for _, tx := range l.live.List {
+	fs.dirty = false
+	kept := fs.live.List[:0]
+	for _, tx := range fs.live.List {
 		if pi.isFinished(tx) {
 			pi.finishTx(f, tx)
 			continue
 		}
-		l.dirty = l.dirty || tx.Base().Pending()
+		fs.dirty = fs.dirty || tx.Base().Pending()
 		kept = append(kept, tx)
 	}
-	clear(l.live.List[len(kept):])
-	l.live.List = kept
+	clear(fs.live.List[len(kept):])
+	fs.live.List = kept
 }
 
 // isFinished reports whether both sides of tx are complete and inspected.
 func (pi *Pipeline) isFinished(tx proto.Transaction) bool {
-	s := tx.Base()
+	base := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		if s.OneSide && dir != s.Only {
+		if base.OneSide && dir != base.Only {
 			continue
 		}
-		if !tx.Complete(dir) || s.Changed(dir) {
+		if !tx.Complete(dir) || base.Changed(dir) {
 			return false
 		}
 	}
