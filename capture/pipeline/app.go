@@ -88,6 +88,8 @@ func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, di
 	}
 }
 
+// parse gives b to the parser, consumes the bytes that it read, and acts on its verdict. Sealed means that the rest of
+// the flow is encrypted.
 func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) {
 	n, verdict := pi.callParser(f, fs, dir, b)
 	n = min(max(n, 0), len(b))
@@ -154,6 +156,7 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
 	}
 }
 
+// stopApp ends protocol detection and parsing for a flow.
 func (pi *Pipeline) stopApp(f *flow.Flow, fs *flowState) {
 	fs.parsingStopped = true
 	fs.endFrames()
@@ -218,6 +221,8 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir fl
 		}
 		found, reversed, pending := proto.Detect(pi.protocols, &pi.probe)
 		if found != nil {
+			// In a session picked up midstream, client and server were guessed. Swap them if the protocol shows that
+			// the guess was wrong.
 			swap := reversed && f.TCP.Midstream && !f.TCP.Shown()
 			if swap {
 				pi.table.Swap(f)

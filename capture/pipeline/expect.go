@@ -13,7 +13,7 @@ const (
 	expectedFlowTTL  = 30 * time.Second // in packet time
 )
 
-// expectedFlow is a flow that a parser has announced.
+// expectedFlow is a future connection that a parser has announced, such as an FTP data connection.
 type expectedFlow struct {
 	proto.Expectation
 	until time.Time

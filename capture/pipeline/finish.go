@@ -35,6 +35,7 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 		}
 		pi.afterParserCall(fs)
 	}
+	// Inspect each direction that still has anything outstanding, on a pseudo packet.
 	var rest [2]bool
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		rest[dir] = fs.live.Changed[dir] || fs.frames.Waiting(dir) || pi.streamInspected[dir] ||

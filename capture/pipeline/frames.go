@@ -6,7 +6,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// attachFramer gives a flow a framer once its protocol is known, if rules inspect frames of that protocol.
+// attachFramer gives a flow a framer once its protocol is known, if rules inspect frames of that protocol. A frame here
+// is a raw record of the application protocol, not a link-layer frame.
 func (pi *Pipeline) attachFramer(f *flow.Flow, fs *flowState) {
 	if pi.cfg.Frames == nil || len(pi.inspectors) == 0 {
 		return

@@ -67,6 +67,7 @@ func (h defragHolder) updateCharge() {
 func (fs *flowState) GiveWay() {
 	pi, f := fs.pipeline, fs.flow
 	defer fs.chargeStream()
+	// The flow has already been shed.
 	if f.LetGo {
 		return
 	}

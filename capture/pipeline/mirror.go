@@ -33,7 +33,7 @@ type MirrorStats struct {
 	Sessions    uint64 // TCP sessions that carried data
 	OneSided    uint64 // of these, seen in one direction only
 	Midstream   uint64 // of these, seen in both directions but without a whole handshake
-	NoSynAck    uint64 // of those, with a SYN: Config.Midstream does not follow them
+	NoSynAck    uint64 // of the Midstream sessions, those with a SYN; Config.Midstream does not follow them
 	SynAckFirst uint64 // SYNs that came after their SYN/ACK
 	Offloaded   uint64 // TCP segments that were used although their checksum is wrong, see Repairs.Offload
 	ZeroLength  uint64 // TCP segments whose IP header says length 0
@@ -82,6 +82,7 @@ func (c *Config) Faults(s *Stats) []Fault {
 		},
 	}
 	if r.VLAN == flow.VLANStrict {
+		// Entry 3 is FaultVLAN. In strict mode each mismatch created a second flow for the same session.
 		list[3].Of -= min(list[3].Of, list[3].Count)
 	}
 	return list

@@ -71,6 +71,7 @@ func (pi *Pipeline) pollLoad() {
 func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) bool {
 	shed := &pi.stats.Shed
 	n := uint64(len(p.Payload))
+	// LetGo marks a flow that has been shed.
 	if f.LetGo {
 		shed.FlowPackets++
 		shed.FlowBytes += n

@@ -160,6 +160,7 @@ func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, fs *flowState, di
 		return dir // data of a SYN waits for the handshake
 	}
 	client := f.Client
+	// The segment's acknowledgement releases bytes of the other direction, so those are parsed first.
 	pi.feedParser(p, f, fs, dir.Other())
 	if f.Client != client { // detection swapped client and server
 		dir = dir.Other()
@@ -286,6 +287,7 @@ func (pi *Pipeline) emitFinishedTxs(f *flow.Flow, fs *flowState) {
 func (pi *Pipeline) isFinished(tx proto.Transaction) bool {
 	base := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
+		// A one-sided transaction exists only in the direction Only.
 		if base.OneSide && dir != base.Only {
 			continue
 		}
