@@ -61,7 +61,7 @@ type span struct{ first, last, place uint32 }
 // Read reads the ranges of a file. A header line is skipped.
 func Read(r io.Reader) (*Table, error) {
 	t := &Table{places: []Place{{}}}
-	numbers := map[Place]uint32{}
+	indexOf := map[Place]uint32{}
 	var spans []span
 	lines := csv.NewReader(r)
 	lines.ReuseRecord = true
@@ -95,10 +95,10 @@ func Read(r io.Reader) (*Table, error) {
 		}
 		texts := append(slices.Clone(record[2:]), "", "", "")
 		p := Place{texts[0], texts[1], texts[2], texts[3]}
-		n, known := numbers[p]
+		n, known := indexOf[p]
 		if !known {
 			n = uint32(len(t.places))
-			numbers[p], t.places = n, append(t.places, p)
+			indexOf[p], t.places = n, append(t.places, p)
 		}
 		spans = append(spans, span{ipv4ToUint32(first), ipv4ToUint32(last), n})
 	}
@@ -124,7 +124,7 @@ func (t *Table) flatten(spans []span) {
 		}
 	}
 	var open []span // ranges that contain the current address, widest first
-	close := func(before uint64) {
+	closeBefore := func(before uint64) {
 		for len(open) > 0 && uint64(open[len(open)-1].last) < before {
 			end := open[len(open)-1].last
 			open = open[:len(open)-1]
@@ -141,11 +141,11 @@ func (t *Table) flatten(spans []span) {
 		}
 	}
 	for _, s := range spans {
-		close(uint64(s.first))
+		closeBefore(uint64(s.first))
 		begin(s.first, s.place)
 		open = append(open, s)
 	}
-	close(1 << 32)
+	closeBefore(1 << 32)
 }
 
 // Find returns the location of an address.
@@ -180,8 +180,8 @@ func (t *Table) Tag(e *event.Event) {
 	})
 }
 
-func (t *Table) tag(e *event.Event, of event.Name, names [4]event.Name) {
-	f := e.Find(of)
+func (t *Table) tag(e *event.Event, ipField event.Name, names [4]event.Name) {
+	f := e.Find(ipField)
 	if f == nil || e.Find(names[0]) != nil {
 		return
 	}
