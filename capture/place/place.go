@@ -93,6 +93,7 @@ func Read(r io.Reader) (*Table, error) {
 		if len(spans) == rangesMax {
 			return nil, fmt.Errorf("more than %d ranges", rangesMax)
 		}
+		// Province, city and operator are optional.
 		texts := append(slices.Clone(record[2:]), "", "", "")
 		p := Place{texts[0], texts[1], texts[2], texts[3]}
 		n, known := indexOf[p]
@@ -124,6 +125,8 @@ func (t *Table) flatten(spans []span) {
 		}
 	}
 	var open []span // ranges that contain the current address, widest first
+	// closeBefore ends the open ranges that end before an address. After each, the enclosing range takes over, if there
+	// is one.
 	closeBefore := func(before uint64) {
 		for len(open) > 0 && uint64(open[len(open)-1].last) < before {
 			end := open[len(open)-1].last
