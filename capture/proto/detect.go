@@ -52,15 +52,15 @@ const DetectBytesMax = 1024
 // match yet but some protocol needs more bytes.
 func Detect(list []Protocol, p *Probe) (found *Protocol, reversed, pending bool) {
 	for i := range list {
-		q := &list[i]
-		if p.Datagram && !q.UDP || !p.Datagram && !q.TCP {
+		protocol := &list[i]
+		if p.Datagram && !protocol.UDP || !p.Datagram && !protocol.TCP {
 			continue
 		}
-		switch q.Recognise(p) {
+		switch protocol.Recognise(p) {
 		case Yes:
-			return q, false, false
+			return protocol, false, false
 		case Reversed:
-			return q, true, false
+			return protocol, true, false
 		case Maybe:
 			pending = true
 		}
