@@ -198,6 +198,7 @@ func (fr *Framer) locate(name string, b []byte, at int) (*wantedFrame, int64) {
 	if fr == nil || len(b) == 0 {
 		return nil, 0
 	}
+	// If b is a subslice of the input, the difference in capacity is its offset.
 	offset := cap(fr.input) - cap(b)
 	if offset < 0 || offset >= len(fr.input) || &fr.input[offset] != &b[0] {
 		return nil, 0
