@@ -63,10 +63,10 @@ func shapeOf(tokens []token) Shape {
 
 // isAlwaysTrue reports whether a condition is a common way to write "all rows": TRUE or 1=1, followed by at most an
 // ORDER BY.
-func isAlwaysTrue(c []token) bool {
-	if i := slices.IndexFunc(c, func(t token) bool { return t.upper == "ORDER" }); i >= 0 {
-		c = c[:i]
+func isAlwaysTrue(condition []token) bool {
+	if i := slices.IndexFunc(condition, func(t token) bool { return t.upper == "ORDER" }); i >= 0 {
+		condition = condition[:i]
 	}
-	return len(c) == 1 && c[0].upper == "TRUE" ||
-		len(c) == 3 && string(c[1].body) == "=" && c[0].kind == c[2].kind && bytes.Equal(c[0].body, c[2].body)
+	return len(condition) == 1 && condition[0].upper == "TRUE" ||
+		len(condition) == 3 && string(condition[1].body) == "=" && condition[0].kind == condition[2].kind && bytes.Equal(condition[0].body, condition[2].body)
 }

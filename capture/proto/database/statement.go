@@ -79,7 +79,7 @@ func (r *reader) peek(n int) token {
 
 func (r *reader) read(operation *string) {
 	var skipFrom []bool // per open parenthesis: FROM does not precede a table
-	with, depth := false, 0
+	hasWith, depth := false, 0
 	for ; r.at < len(r.tokens); r.at++ {
 		t := r.tokens[r.at]
 		switch {
@@ -97,18 +97,18 @@ func (r *reader) read(operation *string) {
 		case t.kind != word:
 			continue
 		}
-		if with && depth == 0 && *operation == "WITH" {
+		if hasWith && depth == 0 && *operation == "WITH" {
 			switch t.upper {
 			case "SELECT", "INSERT", "UPDATE", "DELETE", "MERGE":
 				*operation = t.upper
 			}
 		}
-		if with && r.peek(1).upper == "AS" && r.peek(2).kind == punctuation && r.peek(2).body[0] == '(' {
+		if hasWith && r.peek(1).upper == "AS" && r.peek(2).kind == punctuation && r.peek(2).body[0] == '(' {
 			r.cteNames[string(t.body)] = true
 		}
 		if *operation == "" {
 			*operation = t.upper
-			with = t.upper == "WITH"
+			hasWith = t.upper == "WITH"
 		}
 		if len(skipFrom) > 0 && skipFrom[depth-1] && t.upper == "FROM" {
 			continue
@@ -204,7 +204,7 @@ func Mask(sql []byte) []byte {
 	}
 	lex := lexer{b: sql}
 	var out []byte
-	done, secret := 0, 0 // secret: a string within this many tokens is a password
+	copied, secret := 0, 0 // secret: a string within this many tokens is a password
 	for range tokensMax {
 		t := lex.next()
 		if t.kind == end {
@@ -212,8 +212,8 @@ func Mask(sql []byte) []byte {
 		}
 		switch {
 		case (t.kind == stringLiteral || t.kind == quoted) && secret > 0:
-			out = append(append(out, sql[done:t.at]...), "'***'"...)
-			done, secret = t.end, 0
+			out = append(append(out, sql[copied:t.at]...), "'***'"...)
+			copied, secret = t.end, 0
 		case t.kind == word && (t.upper == "PASSWORD" || t.upper == "IDENTIFIED"):
 			secret = 8 // IDENTIFIED WITH plugin BY, PASSWORD FOR 'me'@'host' =
 			if t.upper == "PASSWORD" && nextIsFor(lex) {
@@ -225,7 +225,7 @@ func Mask(sql []byte) []byte {
 			secret--
 		}
 	}
-	return append(out, sql[done:]...)
+	return append(out, sql[copied:]...)
 }
 
 // nextIsFor reports whether the next token is FOR. In SET PASSWORD FOR user = '…', a user name precedes the password.
