@@ -70,6 +70,7 @@ func Statement(sql []byte) (operation string, objects []string) {
 	return operation, r.objects
 }
 
+// peek returns the token n positions from the current one, or an end token if there is none.
 func (r *reader) peek(n int) token {
 	if i := r.at + n; i >= 0 && i < len(r.tokens) {
 		return r.tokens[i]
@@ -77,6 +78,8 @@ func (r *reader) peek(n int) token {
 	return token{}
 }
 
+// read scans the tokens from the current position and collects the table names in r.objects. If *operation is empty, it
+// is set to the statement's verb.
 func (r *reader) read(operation *string) {
 	var skipFrom []bool // per open parenthesis: FROM does not precede a table
 	hasWith, depth := false, 0
