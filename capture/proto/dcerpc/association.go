@@ -193,9 +193,9 @@ func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Vis
 		call = a.beginCall(h)
 		isNew = true
 	}
-	fixed := requestBytes
+	bodyOffset := requestBytes
 	if h.flags&flagObject != 0 && len(b) >= requestBytes+16 {
-		fixed += 16
+		bodyOffset += 16
 		call.Object = readUUID(b[requestBytes:], h.little)
 		call.HasObject = true
 	}
@@ -210,7 +210,7 @@ func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Vis
 	}
 	s := &call.Sides[dir]
 	var body []byte
-	body, s.AuthType, s.AuthLevel = h.splitTrailer(b, fixed)
+	body, s.AuthType, s.AuthLevel = h.splitTrailer(b, bodyOffset)
 	s.appendStub(body, &a.stubBytes)
 	a.notify(call, dir, h, isNew, visit)
 }
@@ -218,13 +218,13 @@ func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Vis
 func (a *Association) response(dir flow.Direction, h *header, b []byte, visit Visitor) {
 	call, isNew := a.callForResponse(h, dir)
 	s := &call.Sides[dir]
-	fixed := requestBytes
+	bodyOffset := requestBytes
 	if h.kind == Fault && len(b) >= 32 {
 		call.Status = h.order.Uint32(b[24:])
-		fixed = 32
+		bodyOffset = 32
 	}
 	var body []byte
-	body, s.AuthType, s.AuthLevel = h.splitTrailer(b, fixed)
+	body, s.AuthType, s.AuthLevel = h.splitTrailer(b, bodyOffset)
 	s.appendStub(body, &a.stubBytes)
 	a.notify(call, dir, h, isNew, visit)
 }
@@ -242,19 +242,19 @@ func (a *Association) bind(dir flow.Direction, h *header, b []byte, visit Visito
 			complete = false
 			break
 		}
-		i := Interface{
+		iface := Interface{
 			ID: h.order.Uint16(b[at:]), UUID: readUUID(b[at+4:], h.little),
 			Major: h.order.Uint16(b[at+20:]), Minor: h.order.Uint16(b[at+22:]), Result: Pending,
 		}
 		if !h.little { // the version is one 32-bit number, with the major version in its low half
-			i.Major, i.Minor = i.Minor, i.Major
+			iface.Major, iface.Minor = iface.Minor, iface.Major
 		}
 		transfers := int(b[at+2])
 		at += 4 + syntaxBytes + min(transfers, transfersMax)*syntaxBytes
 		if len(call.Interfaces) < contextsMax {
-			call.Interfaces = append(call.Interfaces, i)
+			call.Interfaces = append(call.Interfaces, iface)
 		}
-		a.storeContext(i)
+		a.storeContext(iface)
 	}
 	a.notify(call, dir, h, true, visit)
 	return complete

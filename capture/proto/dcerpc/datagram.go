@@ -19,9 +19,9 @@ func isPlausibleDatagram(b []byte) bool {
 		b[4]&15 > 1 || b[5] > 3 || b[6] != 0 {
 		return false
 	}
-	o, _ := byteOrder(b[4])
-	n := int(o.Uint16(b[74:]))
-	return n == len(b)-datagramBytes || b[78] != 0 && n < len(b)-datagramBytes // an authentication trailer may follow
+	order, _ := byteOrder(b[4])
+	bodyLen := int(order.Uint16(b[74:]))
+	return bodyLen == len(b)-datagramBytes || b[78] != 0 && bodyLen < len(b)-datagramBytes // an authentication trailer may follow
 }
 
 // parseDatagram parses one connectionless PDU.
@@ -30,13 +30,13 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 		c.Malformed++
 		return
 	}
-	o, little := byteOrder(b[4])
+	order, little := byteOrder(b[4])
 	kind, flags := b[1], b[2]
 	if kind != Request && kind != Response && kind != Fault && kind != Reject {
 		return
 	}
 	activity := readUUID(b[40:], little)
-	sequence := o.Uint32(b[64:])
+	sequence := order.Uint32(b[64:])
 	if p.isAnswered(activity, sequence) {
 		return // a retransmission
 	}
@@ -52,9 +52,9 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	if t == nil {
 		t = p.beginDatagramCall(c, activity, sequence)
 		call := t.Call
-		call.Opnum, call.Object = o.Uint16(b[68:]), readUUID(b[8:], little)
+		call.Opnum, call.Object = order.Uint16(b[68:]), readUUID(b[8:], little)
 		call.HasObject = call.Object != UUID{}
-		version := o.Uint32(b[60:])
+		version := order.Uint32(b[60:])
 		call.Interfaces = []Interface{
 			{UUID: readUUID(b[24:], little), Major: uint16(version), Minor: uint16(version >> 16), Result: Accepted},
 		}
@@ -67,13 +67,13 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	s.Kind = kind
 	s.Little = little
 	s.AuthType = b[78]
-	fragment := o.Uint16(b[76:])
+	fragment := order.Uint16(b[76:])
 	s.First = s.First || flags&flagDGFragment == 0 || fragment == 0
 	s.Done = flags&flagDGFragment == 0 || flags&flagDGLast != 0
 	s.Fragments++
-	body := b[datagramBytes : datagramBytes+int(o.Uint16(b[74:]))]
+	body := b[datagramBytes : datagramBytes+int(order.Uint16(b[74:]))]
 	if (kind == Fault || kind == Reject) && len(body) >= 4 {
-		t.Call.Status = o.Uint32(body)
+		t.Call.Status = order.Uint32(body)
 	}
 	s.appendStub(body, &p.association.stubBytes)
 	t.Touch(dir)

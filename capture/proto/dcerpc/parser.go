@@ -38,7 +38,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.lost[dir] = false
 	}
 	visit := func(call *Call, dir flow.Direction, isNew bool) { p.visit(c, call, dir, isNew) }
-	done, bad := 0, p.association.Malformed
+	done, malformedBefore := 0, p.association.Malformed
 	for len(b) > done {
 		n, ok := p.association.next(dir, b[done:], visit)
 		if !ok {
@@ -57,7 +57,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		c.Frames.Record("pdu", "hdr", "data", b[done:], headerBytes, n)
 		done += n
 	}
-	c.Malformed += p.association.Malformed - bad
+	c.Malformed += p.association.Malformed - malformedBefore
 	return done, proto.Continue
 }
 

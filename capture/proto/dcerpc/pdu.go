@@ -161,11 +161,11 @@ func readHeader(b []byte) (h header, ok bool) {
 
 // splitTrailer returns the body of a fragment without authentication padding and verifier, and the verifier's type and
 // level.
-func (h *header) splitTrailer(pdu []byte, fixed int) (body []byte, kind, level uint8) {
-	if h.auth == 0 || h.auth+trailerBytes > len(pdu)-fixed {
-		return pdu[fixed:], 0, 0
+func (h *header) splitTrailer(pdu []byte, bodyOffset int) (body []byte, kind, level uint8) {
+	if h.auth == 0 || h.auth+trailerBytes > len(pdu)-bodyOffset {
+		return pdu[bodyOffset:], 0, 0
 	}
 	at := len(pdu) - h.auth - trailerBytes
-	pad := min(int(pdu[at+2]), at-fixed)
-	return pdu[fixed : at-pad], pdu[at], pdu[at+1]
+	pad := min(int(pdu[at+2]), at-bodyOffset)
+	return pdu[bodyOffset : at-pad], pdu[at], pdu[at+1]
 }
