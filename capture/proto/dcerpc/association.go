@@ -44,6 +44,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 			if len(buffered) < need {
 				return true
 			}
+			// The header has just become complete. Validate it, and then read the rest of the fragment.
 			if len(buffered) == headerBytes && need == headerBytes {
 				h, ok := readHeader(buffered)
 				if !ok {
@@ -202,6 +203,7 @@ func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Vis
 	if isNew {
 		call.ContextID, call.Opnum = h.order.Uint16(b[20:]), h.order.Uint16(b[22:])
 		for i := range a.interfaces {
+			// The context must be accepted or still pending.
 			if a.interfaces[i].ID == call.ContextID && a.interfaces[i].Result <= Accepted {
 				call.Interfaces = append(call.Interfaces, a.interfaces[i])
 				break
@@ -236,6 +238,7 @@ func (a *Association) bind(dir flow.Direction, h *header, b []byte, visit Visito
 	}
 	call := a.beginCall(h)
 	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.splitTrailer(b, headerBytes)
+	// Byte 24 holds the number of contexts, and their list begins at byte 28.
 	at, complete := 28, true
 	for range int(b[24]) {
 		if len(b)-at < 4+syntaxBytes {
@@ -281,6 +284,7 @@ func (a *Association) bindAck(dir flow.Direction, h *header, b []byte, visit Vis
 		return false
 	}
 	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.splitTrailer(b, headerBytes)
+	// The secondary address has its length at byte 24. The results follow it, aligned to four bytes.
 	at := 26 + int(h.order.Uint16(b[24:]))
 	if at > len(b) {
 		return false

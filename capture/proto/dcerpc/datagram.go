@@ -13,7 +13,8 @@ const (
 	flagDGFragment = 0x04
 )
 
-// isPlausibleDatagram reports whether b looks like a connectionless PDU.
+// isPlausibleDatagram reports whether b looks like a connectionless PDU. It checks the version (byte 0), the type (1),
+// the reserved flags (2), the data representation (4 to 6) and the body length (74).
 func isPlausibleDatagram(b []byte) bool {
 	if len(b) < datagramBytes || b[0] != datagramMajor || b[1] > CancelAck || b[2]&0x81 != 0 || b[4]>>4 > 1 ||
 		b[4]&15 > 1 || b[5] > 3 || b[6] != 0 {

@@ -148,6 +148,7 @@ func byteOrder(drep byte) (binary.ByteOrder, bool) {
 
 // readHeader parses the common header. b must have at least 16 bytes; ok is false if they are not a valid header.
 func readHeader(b []byte) (h header, ok bool) {
+	// Bytes 4 and 5 are the data representation: byte order, character set and floating-point format.
 	if b[0] != versionMajor || b[1] > maxMinorVersion || b[2] > typeMax || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 {
 		return h, false
 	}

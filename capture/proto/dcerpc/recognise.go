@@ -18,6 +18,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	if len(b) < headerBytes {
+		// Check as much of the data representation, bytes 4 to 7, as has arrived.
 		if len(b) > 4 && b[4]&0xee != 0 || len(b) > 5 && b[5] > 3 || len(b) > 7 && b[6]|b[7] != 0 {
 			return proto.No
 		}
@@ -36,6 +37,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		if p.Dir == flow.ToServer {
 			return proto.Reversed
 		}
+	// These are accepted in either direction.
 	case Shutdown, COCancel, Orphaned:
 	default:
 		return proto.No // connectionless types
