@@ -66,6 +66,7 @@ func (t *Transaction) Event(e *event.Event) {
 	} {
 		e.Bytes(o.name, bytes.TrimRight(t.Option(o.code), "\x00"))
 	}
+	// A client ID of hardware type 1 (Ethernet) is a MAC address.
 	if id := t.Option(OptClientID); len(id) == 7 && id[0] == 1 {
 		e.Str(event.DHCPClientID, net.HardwareAddr(id[1:]).String())
 	} else {
