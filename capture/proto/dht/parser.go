@@ -77,6 +77,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !p.Datagram || len(b) < 12 || b[0] != 'd' || b[len(b)-1] != 'e' || b[1] < '1' || b[1] > '9' {
 		return proto.No
 	}
+	// The bencoded key "y" holds the message type: query, response or error.
 	if !bytes.Contains(b, []byte("1:y1:q")) && !bytes.Contains(b, []byte("1:y1:r")) &&
 		!bytes.Contains(b, []byte("1:y1:e")) {
 		return proto.No
