@@ -59,15 +59,15 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.dirs[dir]
+	state := &p.dirs[dir]
 	done := 0
 	for done < len(b) {
 		rest := b[done:]
-		if h.lost {
+		if state.lost {
 			n := findFrameStart(rest)
 			done += n
-			h.lost = n == len(rest) || len(b)-done < linkHead
-			if h.lost {
+			state.lost = n == len(rest) || len(b)-done < linkHead
+			if state.lost {
 				return done, proto.Continue
 			}
 			continue
@@ -77,7 +77,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		case n < 0:
 			c.Malformed++
 			p.raiseAnomaly(c, dir, "len_too_small")
-			h.lost = true
+			state.lost = true
 			done++ // not a frame: skip a byte and resynchronize
 			continue
 		case n == 0 || n > len(rest):
@@ -106,7 +106,7 @@ func findFrameStart(b []byte) int {
 
 // parseFrame parses one complete link frame.
 func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
-	h := &p.dirs[dir]
+	state := &p.dirs[dir]
 	data, valid := appendUserData(b, p.data[:0])
 	p.data = data
 	if !valid {
@@ -116,24 +116,24 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 			name = "bad_link_crc"
 		}
 		p.raiseAnomaly(c, dir, name)
-		h.badCRC = true
+		state.badCRC = true
 	}
 	if len(data) == 0 {
 		return // a link-layer frame without user data
 	}
-	head := data[0]
-	if head&transportFirst != 0 {
-		*h = directionState{open: true, fragment: h.fragment[:0], badCRC: !valid}
-	} else if !h.open || head&transportSeq != h.next {
-		h.open = false
+	transportHeader := data[0]
+	if transportHeader&transportFirst != 0 {
+		*state = directionState{open: true, fragment: state.fragment[:0], badCRC: !valid}
+	} else if !state.open || transportHeader&transportSeq != state.next {
+		state.open = false
 		return // the start of the fragment is missing
 	}
-	h.next = (head + 1) & transportSeq
-	free := fragmentMax - len(h.fragment)
-	h.truncated = h.truncated || len(data)-1 > free
-	h.fragment = append(h.fragment, data[1:1+min(free, len(data)-1)]...)
-	if head&transportFinal != 0 {
-		h.open = false
+	state.next = (transportHeader + 1) & transportSeq
+	free := fragmentMax - len(state.fragment)
+	state.truncated = state.truncated || len(data)-1 > free
+	state.fragment = append(state.fragment, data[1:1+min(free, len(data)-1)]...)
+	if transportHeader&transportFinal != 0 {
+		state.open = false
 		p.parseFragment(c, dir, binary.LittleEndian.Uint16(b[6:]), binary.LittleEndian.Uint16(b[4:]))
 		c.Flush[dir] = true
 	}
@@ -150,14 +150,14 @@ func (p *Parser) raiseAnomaly(c *proto.Context, dir flow.Direction, anomaly stri
 
 // parseFragment parses a complete application fragment.
 func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, from, to uint16) {
-	h := &p.dirs[dir]
-	f := Fragment{Seen: true, Cut: h.truncated}
-	if len(h.fragment) < 2 {
+	state := &p.dirs[dir]
+	f := Fragment{Seen: true, Cut: state.truncated}
+	if len(state.fragment) < 2 {
 		c.Malformed++
 		p.raiseAnomaly(c, dir, "len_too_small")
 		return
 	}
-	f.Data = append([]byte(nil), h.fragment...)
+	f.Data = append([]byte(nil), state.fragment...)
 	f.Sequence = f.Data[0] & appSequence
 	f.Function = f.Data[1]
 	body := f.Data[2:]
