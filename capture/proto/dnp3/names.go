@@ -75,6 +75,7 @@ func indicationNames(bits uint16) (names []string) {
 // carriesData reports whether point data follows the object headers in a fragment with this function code.
 func carriesData(code uint8) bool {
 	switch code {
+	// The numbers are the freeze, restart, unsolicited-response, class-assignment and delay-measurement requests.
 	case funcConfirm, funcRead, 7, 8, 9, 10, 13, 14, 20, 21, 22, 23:
 		return false
 	}

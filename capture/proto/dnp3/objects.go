@@ -93,6 +93,7 @@ func parseObjects(b []byte, hasData bool) (list []Object, end outcome) {
 // own size.
 func readRange(r *wire.Reader, qualifier uint8) (n int64, variable, known bool) {
 	span := func(from, to uint32) int64 { return max(int64(to)-int64(from)+1, 0) }
+	// Range codes 0 to 5 give a start and a stop, 6 means all points, and the others give a count.
 	switch qualifier & 15 {
 	case 0, 3:
 		return span(uint32(r.U8()), uint32(r.U8())), false, true
@@ -116,6 +117,7 @@ func readRange(r *wire.Reader, qualifier uint8) (n int64, variable, known bool) 
 
 // skipPoints skips the n points that follow an object header.
 func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variable, hasData bool) outcome {
+	// The prefix code says whether each point is preceded by its index (1 to 3) or its size (4 to 6).
 	prefix := int(qualifier >> 4 & 7)
 	indexBytes := [8]int{1: 1, 2: 2, 3: 4}[prefix]
 	sizeBytes := [8]int{4: 1, 5: 2, 6: 4}[prefix]

@@ -51,6 +51,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !hasValidHeaderCRC(p.Data) {
 		return proto.No
 	}
+	// The master is taken to be the client, unless the server already has DNP3's port, 20000.
 	if fromClient := p.Data[3]&fromMaster != 0; fromClient != (p.Dir == flow.ToServer) && p.ServerPort != 20000 {
 		return proto.Reversed
 	}
@@ -204,6 +205,7 @@ func (p *Parser) assignFragment(c *proto.Context, dir flow.Direction, f *Fragmen
 	t.Side[dir] = *f
 	c.Begin(t)
 	switch {
+	// Functions 8, 10 and 12 are the freeze requests that take no response.
 	case dir == flow.ToClient || f.Function == funcConfirm || f.Function == funcDirectNoAck || f.Function == 8 ||
 		f.Function == 10 || f.Function == 12:
 		t.OneSide, t.Only = true, dir // no response is expected
