@@ -307,27 +307,27 @@ func isPlausible(b []byte, strict bool) bool {
 		return false
 	}
 	flags := binary.BigEndian.Uint16(b[2:])
-	qd := int(binary.BigEndian.Uint16(b[4:]))
-	an := int(binary.BigEndian.Uint16(b[6:]))
-	ns := int(binary.BigEndian.Uint16(b[8:]))
-	ar := int(binary.BigEndian.Uint16(b[10:]))
-	declared := an + ns + ar
-	if !strict && qd == 1 && declared == 1 { // lenient servers answer a query whose single extra record is missing
+	questions := int(binary.BigEndian.Uint16(b[4:]))
+	answers := int(binary.BigEndian.Uint16(b[6:]))
+	authorities := int(binary.BigEndian.Uint16(b[8:]))
+	additionals := int(binary.BigEndian.Uint16(b[10:]))
+	declared := answers + authorities + additionals
+	if !strict && questions == 1 && declared == 1 { // lenient servers answer a query whose single extra record is missing
 		declared = 0
 	}
-	if 5*qd+11*declared > len(b)-headerBytes {
+	if 5*questions+11*declared > len(b)-headerBytes {
 		return false
 	}
 	p := parser{msg: b}
 	var m Message
-	off, err := p.questions(&m, min(qd, questionsMax))
+	off, err := p.questions(&m, min(questions, questionsMax))
 	if err != nil || p.pointerLoop || p.nameTooLong {
 		return false
 	}
 	if !strict {
-		return qd+an+ns+ar > 0
+		return questions+answers+authorities+additionals > 0
 	}
-	if qd != 1 || flags&0x0040 != 0 || flags>>11&15 > 5 || flags&0x8000 == 0 && (an > 0 || flags&15 != 0) {
+	if questions != 1 || flags&0x0040 != 0 || flags>>11&15 > 5 || flags&0x8000 == 0 && (answers > 0 || flags&15 != 0) {
 		return false
 	}
 	q := m.Questions[0]
@@ -335,7 +335,7 @@ func isPlausible(b []byte, strict bool) bool {
 		return false
 	}
 	var list []Record
-	off, err = p.records(&list, off, an+ns+ar)
+	off, err = p.records(&list, off, answers+authorities+additionals)
 	return err == nil && off == len(b)
 }
 
