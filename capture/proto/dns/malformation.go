@@ -60,6 +60,7 @@ func (p *parser) checkRecord(r *Record, off int) {
 	case TypeSRV:
 		fits = p.nameFits(off+6, off+size)
 	case TypeSOA:
+		// Two names are followed by five 32-bit numbers.
 		fits = p.nameFits(off, off+size) && p.nameFits(p.skipName(off), off+size-20)
 	case typeSIG, typeRRSIG, typeKEY, typeDNSKEY:
 		if size > signatureBytesMax {
@@ -99,6 +100,7 @@ func (p *parser) nameFits(off, end int) bool {
 		switch c := int(p.msg[off]); {
 		case c == 0:
 			return true
+		// The two high bits mark a compression pointer with a 14-bit offset.
 		case c&0xc0 == 0xc0:
 			return off+2 <= end && c&0x3f<<8|int(p.msg[off+1]) < len(p.msg)
 		case c&0xc0 != 0:

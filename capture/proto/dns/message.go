@@ -161,7 +161,8 @@ func (p *parser) records(to *[]Record, off, n int) (int, error) {
 	return off, nil
 }
 
-// name reads a name at off and returns where it ends in the message.
+// name reads the name at off, following compression pointers. It returns the name, the offset after it in the message,
+// and whether it could be read.
 func (p *parser) name(off int) ([]byte, int, bool) {
 	at := len(p.arena)
 	next := -1
@@ -315,6 +316,7 @@ func isPlausible(b []byte, strict bool) bool {
 	if !strict && questions == 1 && declared == 1 { // lenient servers answer a query whose single extra record is missing
 		declared = 0
 	}
+	// A question takes at least 5 bytes, and a record at least 11.
 	if 5*questions+11*declared > len(b)-headerBytes {
 		return false
 	}
@@ -327,6 +329,7 @@ func isPlausible(b []byte, strict bool) bool {
 	if !strict {
 		return questions+answers+authorities+additionals > 0
 	}
+	// Require one question, a clear Z bit and an opcode up to UPDATE. A query must have no answers and no error code.
 	if questions != 1 || flags&0x0040 != 0 || flags>>11&15 > 5 || flags&0x8000 == 0 && (answers > 0 || flags&15 != 0) {
 		return false
 	}

@@ -43,6 +43,7 @@ func recogniseTCP(p *proto.Probe) proto.Match {
 	case len(b) < headerBytes:
 		return proto.Maybe
 	}
+	// The message is incomplete, so check only its header: at most one question, and an opcode up to UPDATE.
 	if qd := binary.BigEndian.Uint16(b[4:]); qd <= 1 && binary.BigEndian.Uint16(b[2:])>>11&15 <= 5 {
 		return proto.Yes
 	}
