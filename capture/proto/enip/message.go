@@ -230,16 +230,16 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 func (p *PDU) parseMultipleService(b []byte, depth int) bool {
 	r := wire.NewReader(b)
 	n := int(r.LE16())
-	at := make([]int, 0, min(n, cipMax)+1)
+	offsets := make([]int, 0, min(n, cipMax)+1)
 	for range min(n, cipMax) {
-		at = append(at, int(r.LE16()))
+		offsets = append(offsets, int(r.LE16()))
 	}
 	if r.Short() {
 		return false
 	}
-	at = append(at, len(b))
-	for i := 0; i+1 < len(at); i++ {
-		if at[i] > at[i+1] || at[i+1] > len(b) || !p.parseCIP(b[at[i]:at[i+1]], depth+1) {
+	offsets = append(offsets, len(b))
+	for i := 0; i+1 < len(offsets); i++ {
+		if offsets[i] > offsets[i+1] || offsets[i+1] > len(b) || !p.parseCIP(b[offsets[i]:offsets[i+1]], depth+1) {
 			return false
 		}
 	}
@@ -250,11 +250,11 @@ func (p *PDU) parseMultipleService(b []byte, depth int) bool {
 func (c *CIP) parsePath(b []byte) {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && !r.Short() {
-		s := r.U8()
+		segment := r.U8()
 		switch {
-		case s&0xe0 == 0x20: // logical
+		case segment&0xe0 == 0x20: // logical
 			v := uint32(0)
-			switch s & 3 {
+			switch segment & 3 {
 			case 0:
 				v = uint32(r.U8())
 			case 1:
@@ -266,22 +266,22 @@ func (c *CIP) parsePath(b []byte) {
 			default:
 				return
 			}
-			c.addLogicalSegment(s>>2&7, v)
-		case s == 0x91: // symbol
+			c.addLogicalSegment(segment>>2&7, v)
+		case segment == 0x91: // symbol
 			n := int(r.U8())
 			name := r.Bytes(n)
 			r.Skip(n & 1)
 			if len(c.Symbols) < attributesMax && name != nil {
 				c.Symbols = append(c.Symbols, string(name[:min(n, textMax)]))
 			}
-		case s&0xe0 == 0: // port
-			if s&0x10 != 0 {
+		case segment&0xe0 == 0: // port
+			if segment&0x10 != 0 {
 				n := int(r.U8())
 				r.Skip(n + n&1)
 			} else {
 				r.Skip(1)
 			}
-		case s == 0x80: // data
+		case segment == 0x80: // data
 			r.Skip(2 * int(r.U8()))
 		default:
 			return
@@ -290,18 +290,18 @@ func (c *CIP) parsePath(b []byte) {
 }
 
 func (c *CIP) addLogicalSegment(kind uint8, v uint32) {
-	to := (*[]uint32)(nil)
+	list := (*[]uint32)(nil)
 	switch kind {
 	case 0:
-		to = &c.Classes
+		list = &c.Classes
 	case 1:
-		to = &c.Instances
+		list = &c.Instances
 	case 4:
-		to = &c.Attributes
+		list = &c.Attributes
 	default:
 		return
 	}
-	if len(*to) < attributesMax {
-		*to = append(*to, v)
+	if len(*list) < attributesMax {
+		*list = append(*list, v)
 	}
 }
