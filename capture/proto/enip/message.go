@@ -46,7 +46,7 @@ const (
 	textMax       = 128
 )
 
-// CIP is one explicit message.
+// CIP is one explicit message of the Common Industrial Protocol. Answer is set for a response.
 type CIP struct {
 	Service    uint8 // without the response bit
 	Answer     bool
@@ -93,6 +93,8 @@ func isKnownCommand(c uint16) bool {
 
 // isPlausibleHeader reports whether b starts with a valid encapsulation header.
 func isPlausibleHeader(b []byte) bool {
+	// The header has the command at offset 0, the length at 2, the status at 8, and the options, which must be zero, at
+	// 20.
 	return len(b) >= headerBytes && isKnownCommand(binary.LittleEndian.Uint16(b)) &&
 		binary.LittleEndian.Uint16(b[2:]) <= dataMax &&
 		binary.LittleEndian.Uint32(b[8:]) <= 0xffff && binary.LittleEndian.Uint32(b[20:]) == 0
@@ -104,6 +106,7 @@ func (p *PDU) parse(b []byte) bool {
 	p.Command = r.LE16()
 	n := int(r.LE16())
 	p.Session, p.Status, p.Context = r.LE32(), r.LE32(), r.LE64()
+	// Skip the options.
 	r.Skip(4)
 	if r.Short() || r.Len() < n {
 		return false
@@ -120,6 +123,7 @@ func (p *PDU) parse(b []byte) bool {
 	case CommandListIdentity, CommandListServices, CommandListInterfaces:
 		return p.parseItems(&in)
 	case CommandSendRRData, CommandSendUnitData:
+		// Skip the interface handle and the timeout.
 		in.Skip(6)
 		return p.parseItems(&in)
 	}
@@ -252,6 +256,8 @@ func (c *CIP) parsePath(b []byte) {
 	for r.Len() > 0 && !r.Short() {
 		segment := r.U8()
 		switch {
+		// The top three bits give the segment type. In a logical segment, bits 2 to 4 say what the value identifies,
+		// and the low two bits give its size.
 		case segment&0xe0 == 0x20: // logical
 			v := uint32(0)
 			switch segment & 3 {

@@ -28,7 +28,7 @@ var Anomalies = []string{"too_many_transactions", "invalid_pdu"}
 // Transaction is a message and the other side's next message with the same command.
 type Transaction struct {
 	proto.State
-	PDUs     [2]*PDU // by direction, nil: none
+	PDUs     [2]*PDU // by direction; nil if that side sent no message
 	finished bool
 }
 
@@ -171,6 +171,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Port(port) {
 		return proto.Yes
 	}
+	// On other ports, accept only a register session request with session 0, status 0 and protocol version 1.
 	if le.Uint16(b) == CommandRegisterSession && n == 4 && len(b) == headerBytes+4 && le.Uint32(b[4:]) == 0 &&
 		le.Uint32(b[8:]) == 0 && le.Uint32(b[24:]) == 1 {
 		return proto.Yes
@@ -197,6 +198,8 @@ func New(datagram bool) proto.Parser {
 	}
 }
 
+// messageSize returns the size of the message that begins with b. It returns 0 if more bytes are needed, and -1 if the
+// header is invalid.
 func messageSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < 4 {
 		return 0
@@ -235,6 +238,7 @@ func (p *Parser) raiseInvalidPDU(c *proto.Context, dir flow.Direction, m *PDU) {
 	c.Malformed++
 	t := &Transaction{finished: true}
 	t.PDUs[dir] = m
+	// The transaction has data only in direction dir.
 	t.OneSide, t.Only = true, dir
 	t.Anomaly("invalid_pdu")
 	c.Begin(t)
