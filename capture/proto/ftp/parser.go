@@ -232,6 +232,7 @@ func (p *Parser) parseReply(c *proto.Context, l line.Line) proto.Verdict {
 			}
 		}
 		return proto.Continue
+	// A multi-line reply ends only at a final line with the code that began it.
 	case p.multilineCode != nil && !(last && bytes.Equal(code, p.multilineCode)):
 		return proto.Continue
 	case !last:
@@ -263,6 +264,7 @@ func (p *Parser) handleLastReplyLine(c *proto.Context, t *Transaction, code int,
 		return proto.Continue // preliminary: another one follows
 	}
 	switch {
+	// 227 is the reply to PASV, and 229 the reply to EPSV.
 	case code == 227 && t.Mode == Passive:
 		if at, ok := parseHostPort(text[codeDigits:]); ok {
 			p.expectPassiveFlow(c, t, at.Port())
@@ -277,7 +279,7 @@ func (p *Parser) handleLastReplyLine(c *proto.Context, t *Transaction, code int,
 	}
 	p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
 	t.finish()
-	if code == 234 && commandName(t.Command) == "AUTH" { // RFC 4217 4
+	if code == 234 && commandName(t.Command) == "AUTH" { // TLS starts (RFC 4217 section 4)
 		for _, w := range p.waiting {
 			w.finish()
 		}

@@ -29,6 +29,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
+	// These are the ports of POP3 and IMAP. Port 6667, below, is that of IRC.
 	if p.Port(110) || p.Port(143) {
 		return proto.No
 	}
