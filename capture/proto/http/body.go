@@ -36,9 +36,9 @@ type workerState struct {
 }
 
 // start prepares for the body of a message whose headers are read.
-func (bo *body) start(t *Transaction, dir flow.Direction, k *workerState) {
+func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 	m := t.Side(dir)
-	*bo = body{tx: t, dir: dir, dst: &m.Body, shared: k}
+	*bo = body{tx: t, dir: dir, dst: &m.Body, shared: shared}
 	for rest := m.Get("content-encoding"); len(rest) > 0; {
 		var word []byte
 		word, rest, _ = bytes.Cut(rest, []byte{','})
@@ -58,7 +58,7 @@ func (bo *body) start(t *Transaction, dir flow.Direction, k *workerState) {
 			bo.release()
 			return
 		}
-		bo.decoders[bo.numDecoders], bo.sinks[bo.numDecoders] = coding.New(kind, k.limits.DecodedBytesMax, &k.pool),
+		bo.decoders[bo.numDecoders], bo.sinks[bo.numDecoders] = coding.New(kind, shared.limits.DecodedBytesMax, &shared.pool),
 			bo.sinkForLayer(bo.numDecoders)
 		bo.numDecoders++
 	}
@@ -149,9 +149,9 @@ func (bo *body) writeDecoded(b []byte) {
 		bo.dst.Truncated = true
 		b = b[:max(remaining, 0)]
 	}
-	had := cap(bo.dst.Data)
+	oldCap := cap(bo.dst.Data)
 	bo.dst.Data = append(bo.dst.Data, b...)
-	bo.tx.Hold(cap(bo.dst.Data) - had)
+	bo.tx.Hold(cap(bo.dst.Data) - oldCap)
 }
 
 // gap records that n bytes are missing. An encoded body cannot be decoded after a gap.

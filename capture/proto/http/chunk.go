@@ -11,7 +11,7 @@ import (
 // chunkSize parses a chunk-size line (RFC 9112 7.1) as leniently as servers and clients do: white space and empty lines
 // may precede the digits, and anything may follow them.
 func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	blank := 0
 	for blank < len(b) && (b[blank] == ' ' || b[blank] >= '\t' && b[blank] <= '\r') {
 		blank++
@@ -64,6 +64,6 @@ func (p *Parser) chunkEnd(dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if i < 0 {
 		return len(b), proto.Continue
 	}
-	p.half[dir].stage = atChunk
+	p.sides[dir].stage = atChunk
 	return i + 1, proto.Continue
 }

@@ -9,36 +9,36 @@ import (
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "web")
-	q, r := &t.Request, &t.Response
+	req, resp := &t.Request, &t.Response
 	if t.RequestSeen {
-		e.Bytes(event.HTTPRequestMethod, q.Method)
-		e.Bytes(event.URLOriginal, q.RawURI)
-		path, query, found := bytes.Cut(q.URI, []byte{'?'})
+		e.Bytes(event.HTTPRequestMethod, req.Method)
+		e.Bytes(event.URLOriginal, req.RawURI)
+		path, query, found := bytes.Cut(req.URI, []byte{'?'})
 		e.Bytes(event.URLPath, path)
 		if found {
 			e.Bytes(event.URLQuery, query)
 		}
-		e.Bytes(event.URLDomain, q.Host)
-		e.Bytes(event.UserAgentOriginal, q.Get("user-agent"))
-		e.Bytes(event.HTTPRequestReferrer, q.Get("referer"))
-		e.Bytes(event.HTTPRequestMIMEType, mediaType(q.Get("content-type")))
-		if q.Body.Wire > 0 {
-			e.Uint(event.HTTPRequestBodyBytes, q.Body.Wire)
+		e.Bytes(event.URLDomain, req.Host)
+		e.Bytes(event.UserAgentOriginal, req.Get("user-agent"))
+		e.Bytes(event.HTTPRequestReferrer, req.Get("referer"))
+		e.Bytes(event.HTTPRequestMIMEType, mediaType(req.Get("content-type")))
+		if req.Body.Wire > 0 {
+			e.Uint(event.HTTPRequestBodyBytes, req.Body.Wire)
 		}
 	}
-	version := q.Protocol
+	version := req.Protocol
 	if version == nil {
-		version = r.Protocol
+		version = resp.Protocol
 	}
 	e.Bytes(event.HTTPVersion, bytes.TrimPrefix(version, []byte("HTTP/")))
 	if t.ResponseSeen {
-		if r.Status > 0 {
-			e.Uint(event.HTTPResponseStatusCode, uint64(r.Status))
+		if resp.Status > 0 {
+			e.Uint(event.HTTPResponseStatusCode, uint64(resp.Status))
 		}
-		e.Bytes(event.HTTPResponseMIMEType, mediaType(r.Get("content-type")))
-		e.Uint(event.HTTPResponseBodyBytes, r.Body.Wire)
-		e.Bytes(event.HTTPResponseServer, r.Get("server"))
-		e.Bytes(event.HTTPResponseLocation, r.Get("location"))
+		e.Bytes(event.HTTPResponseMIMEType, mediaType(resp.Get("content-type")))
+		e.Uint(event.HTTPResponseBodyBytes, resp.Body.Wire)
+		e.Bytes(event.HTTPResponseServer, resp.Get("server"))
+		e.Bytes(event.HTTPResponseLocation, resp.Get("location"))
 	}
 }
 

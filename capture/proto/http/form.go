@@ -39,7 +39,7 @@ type form struct {
 const multipart = "multipart/"
 
 // newForm returns nil for other content types and for those without boundary.
-func newForm(g *body, contentType []byte) *form {
+func newForm(parent *body, contentType []byte) *form {
 	kind, rest := nextParameter(contentType)
 	if len(kind) < len(multipart) || !equalFold(kind[:len(multipart)], multipart) ||
 		equalFold(kind, "multipart/byteranges") {
@@ -56,9 +56,9 @@ func newForm(g *body, contentType []byte) *form {
 		if len(b) == 0 || len(b) > boundaryMax {
 			break
 		}
-		return &form{body: g, boundary: append([]byte("--"), b...)}
+		return &form{body: parent, boundary: append([]byte("--"), b...)}
 	}
-	g.tx.Anomaly("multipart_generic_error")
+	parent.tx.Anomaly("multipart_generic_error")
 	return nil
 }
 

@@ -149,8 +149,8 @@ func (t *Transaction) addField(list []Header, name, value []byte, side string) [
 		}
 		t.Anomaly(side + "_header_repetition")
 		if equalFold(name, "content-length") {
-			have, _ := contentLength(list[i].Value)
-			if more, _ := contentLength(value); have < 0 || have != more {
+			firstLength, _ := contentLength(list[i].Value)
+			if laterLength, _ := contentLength(value); firstLength < 0 || firstLength != laterLength {
 				t.Anomaly("duplicate_content_length_field_in_" + side)
 			}
 			return list
@@ -178,7 +178,7 @@ func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 	size := 2*len(m.RawHeaders) + len(m.Line) + 8*len(m.Headers) + 8
 	arena := make([]byte, 0, size)
 	at := 0
-	cut := func() []byte {
+	takeView := func() []byte {
 		v := arena[at:len(arena):len(arena)]
 		at = len(arena)
 		return v
@@ -186,7 +186,7 @@ func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 	arena = append(arena, m.Line...)
 	arena = append(arena, "\r\n"...)
 	arena = append(arena, m.RawHeaders...)
-	m.Start = cut()
+	m.Start = takeView()
 	for i := range m.Headers {
 		h := &m.Headers[i]
 		if isCookie(dir, h.Name) {
@@ -198,7 +198,7 @@ func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 		arena = append(arena, h.Value...)
 		arena = append(arena, "\r\n"...)
 	}
-	m.NormHeaders = cut()
+	m.NormHeaders = takeView()
 	if len(m.Headers) == 0 {
 		return
 	}
@@ -208,7 +208,7 @@ func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 		arena = append(arena, "\r\n"...)
 	}
 	arena = append(arena, "\r\n"...)
-	m.HeaderNames = cut()
+	m.HeaderNames = takeView()
 }
 
 func isCookie(dir flow.Direction, name []byte) bool {
@@ -247,7 +247,7 @@ func contentLength(b []byte) (int64, bool) {
 	for i < len(b) && (b[i] < '0' || b[i] > '9') {
 		i++
 	}
-	clean := i == 0
+	startsWithDigit := i == 0
 	n, digits := int64(0), 0
 	for ; i < len(b) && b[i] >= '0' && b[i] <= '9'; i++ {
 		digits++
@@ -259,5 +259,5 @@ func contentLength(b []byte) (int64, bool) {
 	if digits == 0 {
 		return -1, false
 	}
-	return n, clean && i == len(b)
+	return n, startsWithDigit && i == len(b)
 }

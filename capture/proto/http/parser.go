@@ -25,8 +25,8 @@ const (
 	atHeadlessBody              // in a body without a header, until something resembling a response arrives
 )
 
-// halfState is the parser's state for one direction.
-type halfState struct {
+// directionState is the parser's state for one direction.
+type directionState struct {
 	stage          stage
 	tx             *Transaction
 	left           int64 // bytes left of the body or chunk
@@ -46,8 +46,8 @@ type pendingRequest struct {
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	limits     *Limits
-	kit        *workerState
-	half       [2]halfState
+	shared     *workerState
+	sides      [2]directionState
 	waiting    []pendingRequest // requests without a response yet, oldest first
 	holdClient bool             // the last request asked for a protocol switch, so client bytes wait for the response
 	sawRequest bool             // a request has been read
@@ -59,8 +59,8 @@ var _ proto.Parser = (*Parser)(nil)
 // New returns a parser factory with these limits. All parsers from one factory belong to one worker.
 func New(l Limits) func(datagram bool) proto.Parser {
 	l.setDefaults()
-	k := &workerState{limits: l}
-	return func(bool) proto.Parser { return &Parser{limits: &k.limits, kit: k} }
+	shared := &workerState{limits: l}
+	return func(bool) proto.Parser { return &Parser{limits: &shared.limits, shared: shared} }
 }
 
 // Frames lists the names of the frames that the parser marks. It must not be modified.
@@ -68,18 +68,18 @@ var Frames = []string{"request", "response"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done, h := 0, &p.half[dir]
+	done, h := 0, &p.sides[dir]
 	for done < len(b) && !p.mustHold(dir, b[done:]) {
-		at, before := h.stage, h.tx
+		prevStage, prevTx := h.stage, h.tx
 		n, v := p.step(c, dir, b[done:])
-		if c.Frames != nil && h.tx != before {
+		if c.Frames != nil && h.tx != prevTx {
 			h.markFrame(c.Frames, Frames[dir], b[done:], n)
 		}
 		done += n
 		if v != proto.Continue {
 			return done, v
 		}
-		if n == 0 && h.stage == at {
+		if n == 0 && h.stage == prevStage {
 			break
 		}
 	}
@@ -91,8 +91,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 }
 
 // markFrame records that a message has begun or ended within the first n bytes of b.
-func (h *halfState) markFrame(frames *proto.Framer, name string, b []byte, n int) {
-	if h.tx == nil {
+func (s *directionState) markFrame(frames *proto.Framer, name string, b []byte, n int) {
+	if s.tx == nil {
 		frames.Close(name, b, n)
 		return
 	}
@@ -114,7 +114,7 @@ func (p *Parser) mustHold(dir flow.Direction, b []byte) bool {
 // step consumes the bytes of the current stage and returns their number. Zero means that more input is needed, unless
 // the stage changed, in which case the next stage consumes.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	switch h.stage {
 	case atStart, atLost:
 		return p.startLine(c, dir, b)
@@ -152,7 +152,7 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 // startLine reads a request or status line.
 func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	if h.scanned == 0 {
 		if n := emptyLines(b); n > 0 {
 			return n, proto.Continue
@@ -196,7 +196,7 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 // handleMissingProtocol inspects the bytes after a request line without a protocol, which are either another request or
 // headers.
 func (p *Parser) handleMissingProtocol(c *proto.Context, b []byte) (int, proto.Verdict) {
-	h := &p.half[flow.ToServer]
+	h := &p.sides[flow.ToServer]
 	if n := emptyLines(b); n > 0 {
 		p.complete(c, flow.ToServer)
 		return n, proto.Continue
@@ -208,7 +208,7 @@ func (p *Parser) handleMissingProtocol(c *proto.Context, b []byte) (int, proto.V
 
 // handleNonResponse handles server bytes that do not start a response: the body of an HTTP/0.9 response, or noise.
 func (p *Parser) handleNonResponse(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	if h.stage == atLost || dir == flow.ToServer {
 		return proto.Continue
 	}
@@ -218,7 +218,7 @@ func (p *Parser) handleNonResponse(c *proto.Context, dir flow.Direction, b []byt
 		t.Anomaly("response_invalid_protocol")
 	}
 	t.advance(dir, InBody)
-	h.body.start(t, dir, p.kit)
+	h.body.start(t, dir, p.shared)
 	h.body.write(c, b)
 	h.stage = atHeadlessBody
 	if t.RequestSeen && t.Request.Protocol == nil {
@@ -245,7 +245,7 @@ func emptyLines(b []byte) int {
 
 // begin starts the message of a direction: a new transaction for a request, the oldest waiting one for a response.
 func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	if dir == flow.ToClient && len(p.waiting) > 0 {
 		w := &p.waiting[0]
 		if w.tx == nil {
@@ -281,7 +281,7 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 
 // headers reads a header block or a trailer once it is whole.
 func (p *Parser) headers(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	n := headersEnd(b, h.scanned)
 	if n < 0 {
 		h.scanned = len(b)
@@ -307,7 +307,7 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, b []byte) (int, p
 
 // complete ends the current message of a direction.
 func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	t := h.tx
 	h.body.finish(c, !h.truncated)
 	if dir == flow.ToServer && !h.truncated {
@@ -348,7 +348,7 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 // parse the response.
 func (p *Parser) Forget(tx proto.Transaction) bool {
 	t, ok := tx.(*Transaction)
-	if !ok || t == p.half[flow.ToServer].tx || t == p.half[flow.ToClient].tx {
+	if !ok || t == p.sides[flow.ToServer].tx || t == p.sides[flow.ToClient].tx {
 		return false
 	}
 	for i, w := range p.waiting {
@@ -379,7 +379,7 @@ func (t *Transaction) advance(dir flow.Direction, to int) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	if h.tx == nil {
 		h.stage, h.scanned = atLost, 0
 		return proto.Continue
@@ -404,7 +404,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 
 // abandon ends a message that will not be completed, keeping the part received so far.
 func (p *Parser) abandon(c *proto.Context, dir flow.Direction, rest []byte) {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	t := h.tx
 	if t == nil {
 		return
@@ -423,7 +423,7 @@ func (p *Parser) abandon(c *proto.Context, dir flow.Direction, rest []byte) {
 
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	switch {
 	case h.tx != nil:
 		p.abandon(c, dir, rest)
@@ -450,7 +450,7 @@ func (p *Parser) lastLine(c *proto.Context, dir flow.Direction, rest []byte) {
 			return
 		}
 		p.parseRequestLine(c, line)
-		if t := p.half[dir].tx; t != nil {
+		if t := p.sides[dir].tx; t != nil {
 			t.Anomaly("request_line_incomplete")
 		}
 	} else {

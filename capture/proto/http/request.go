@@ -10,7 +10,7 @@ import (
 // parseRequestLine parses a request line: method, target and protocol, separated by white space as leniently as servers
 // accept. line is retained.
 func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
-	h := &p.half[flow.ToServer]
+	h := &p.sides[flow.ToServer]
 	t := p.begin(c, flow.ToServer)
 	r := &t.Request
 	r.Line = line
@@ -31,16 +31,16 @@ func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 		t.splitTarget(rest)
 	}
 	t.normaliseTarget()
-	bare := r.Protocol == nil
-	if !bare && !validProtocol(r.Protocol) {
+	noProtocol := r.Protocol == nil
+	if !noProtocol && !validProtocol(r.Protocol) {
 		t.Anomaly("request_invalid_protocol")
 	}
 	t.advance(flow.ToServer, InHeaders)
-	if bare && bytes.Equal(r.Method, []byte("GET")) {
+	if noProtocol && bytes.Equal(r.Method, []byte("GET")) {
 		h.stage = atProtocol
 		return proto.Continue
 	}
-	if bare {
+	if noProtocol {
 		t.Anomaly("request_line_missing_protocol")
 	}
 	h.stage = atHeaders
@@ -144,7 +144,7 @@ func (t *Transaction) checkAuthScheme(v []byte) {
 
 // requestHeaders chooses the stage that follows a request's header block.
 func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
-	h := &p.half[flow.ToServer]
+	h := &p.sides[flow.ToServer]
 	t := h.tx
 	r := &t.Request
 	t.resolveHost(flow.ToServer, c.Flow.Server.Port())
@@ -171,6 +171,6 @@ func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
 	return proto.Continue
 }
 
-func (p *Parser) startBody(t *Transaction, h *halfState, dir flow.Direction) {
-	h.body.start(t, dir, p.kit)
+func (p *Parser) startBody(t *Transaction, h *directionState, dir flow.Direction) {
+	h.body.start(t, dir, p.shared)
 }

@@ -9,7 +9,7 @@ import (
 
 // parseStatusLine parses a status line. line is retained.
 func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
-	h := &p.half[flow.ToClient]
+	h := &p.sides[flow.ToClient]
 	t := p.begin(c, flow.ToClient)
 	r := &t.Response
 	*r = Response{Message: Message{Line: line, ContentLength: -1}} // replaces any earlier 100 Continue
@@ -44,7 +44,7 @@ func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
 
 // responseHeaders chooses the stage that follows a response's header block (RFC 9112 6.3).
 func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
-	h := &p.half[flow.ToClient]
+	h := &p.sides[flow.ToClient]
 	t := h.tx
 	r := &t.Response
 	t.parseFraming(flow.ToClient, &r.Message)

@@ -10,7 +10,7 @@ import (
 // readTrailing handles bytes that directly follow a message. Unless they start a new message, they are treated as more
 // body than was declared, as clients and lenient servers do.
 func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	if h.stage == atTrailing {
 		if n := emptyLines(b); n > 0 {
 			return n, proto.Continue
@@ -66,7 +66,7 @@ func startsRequest(line []byte, complete bool) bool {
 // isBodySkipped reports whether the client, whose request was rejected before it sent the body, continues with its next
 // request instead. It clears the rejection flag.
 func (p *Parser) isBodySkipped(b []byte) bool {
-	p.half[flow.ToServer].expectRejected = false
+	p.sides[flow.ToServer].expectRejected = false
 	line, _, _ := bytes.Cut(b, []byte{'\n'})
 	return requestLike(line) == proto.Yes && bytes.Contains(line, []byte(" HTTP/"))
 }
@@ -74,7 +74,7 @@ func (p *Parser) isBodySkipped(b []byte) bool {
 // recordExpectRejection records whether a request with Expect: 100-continue was rejected before its body arrived (RFC
 // 9110 10.1.1).
 func (p *Parser) recordExpectRejection(t *Transaction) {
-	h := &p.half[flow.ToServer]
+	h := &p.sides[flow.ToServer]
 	h.expectRejected = t.Response.Status/100 == 4 && h.tx == t && h.stage == atLength &&
 		h.left == t.Request.ContentLength && equalFold(t.Request.Get("expect"), "100-continue")
 }

@@ -60,7 +60,7 @@ func decodePath(dst, b []byte, anomaly func(string)) []byte {
 	put := func(c byte) {
 		dst = append(dst, c)
 	}
-	doubled := false
+	doubleEncoded := false
 	for i := 0; i < len(b); i++ {
 		if b[i] != '%' {
 			put(b[i])
@@ -71,7 +71,7 @@ func decodePath(dst, b []byte, anomaly func(string)) []byte {
 			i += 2
 			if c == '%' {
 				if _, again := hexByte(b, i+1); again {
-					doubled = true
+					doubleEncoded = true
 				}
 			}
 			continue
@@ -88,7 +88,7 @@ func decodePath(dst, b []byte, anomaly func(string)) []byte {
 		}
 		put('%')
 	}
-	if doubled {
+	if doubleEncoded {
 		anomaly("double_encoded_uri")
 	}
 	return dst[:at+foldPathChars(dst[at:])]
@@ -222,21 +222,21 @@ func validHost(b []byte) bool {
 		_, err := netip.ParseAddr(string(b[1 : len(b)-1]))
 		return err == nil
 	}
-	label := 0
+	labelLen := 0
 	for _, c := range b {
 		switch {
 		case c == '.':
-			if label == 0 {
+			if labelLen == 0 {
 				return false
 			}
-			label = 0
+			labelLen = 0
 			continue
 		case c >= '0' && c <= '9', c|0x20 >= 'a' && c|0x20 <= 'z', c == '-', c == '_', c >= 0xa0:
 		default:
 			return false
 		}
-		label++
-		if label > 63 {
+		labelLen++
+		if labelLen > 63 {
 			return false
 		}
 	}
