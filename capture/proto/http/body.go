@@ -54,7 +54,7 @@ func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 			rest = nil
 			continue
 		}
-		if kind == coding.Other { // shown as sent
+		if kind == coding.Other { // this coding is not decoded, so expose the body as sent
 			bo.release()
 			return
 		}

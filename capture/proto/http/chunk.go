@@ -59,6 +59,7 @@ func chunkNumber(b []byte) (n int64, digits int) {
 	return n, digits
 }
 
+// chunkEnd skips to the end of the line that follows a chunk's data.
 func (p *Parser) chunkEnd(dir flow.Direction, b []byte) (int, proto.Verdict) {
 	i := bytes.IndexByte(b, '\n')
 	if i < 0 {

@@ -62,7 +62,8 @@ func (t *Transaction) addTrailers(dir flow.Direction, block []byte, l *Limits) {
 	t.SetTrailers(dir, t.readFields(dir, block, l))
 }
 
-// SetTrailers adds the fields behind a body to the headers of its message, once.
+// SetTrailers adds the fields that follow a body to the headers of its message. It does nothing if the message already
+// has trailers.
 func (t *Transaction) SetTrailers(dir flow.Direction, fields []Header) {
 	if m := t.Side(dir); len(fields) > 0 && m.Trailers == nil {
 		m.Trailers, t.Revised[dir] = fields, true
@@ -71,7 +72,7 @@ func (t *Transaction) SetTrailers(dir flow.Direction, fields []Header) {
 	}
 }
 
-// readFields splits a block into fields, unfolds and joins.
+// readFields splits a header block into fields, unfolds continuation lines, and joins repeated fields.
 func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []Header {
 	side := sideName(dir)
 	list := make([]Header, 0, bytes.Count(block, []byte{'\n'}))
@@ -178,6 +179,7 @@ func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 	size := 2*len(m.RawHeaders) + len(m.Line) + 8*len(m.Headers) + 8
 	arena := make([]byte, 0, size)
 	at := 0
+	// takeView returns the bytes that were appended to arena since its last call.
 	takeView := func() []byte {
 		v := arena[at:len(arena):len(arena)]
 		at = len(arena)
@@ -241,7 +243,8 @@ func (t *Transaction) parseFraming(dir flow.Direction, m *Message) {
 	}
 }
 
-// contentLength reads the first number of the field, as servers do; -1 when there is none.
+// contentLength returns the first number in the field, as servers do, or -1 if there is none. The second result reports
+// whether the field holds nothing but that number.
 func contentLength(b []byte) (int64, bool) {
 	i := 0
 	for i < len(b) && (b[i] < '0' || b[i] > '9') {

@@ -83,7 +83,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 	}
-	if done == len(b) && (h.stage == atTrailing || h.stage == atProtocol) { // HTTP/0.9: the request is its line
+	if done == len(b) && (h.stage == atTrailing || h.stage == atProtocol) { // The input ends with the message, so complete it. An HTTP/0.9 request consists of its line alone.
 		c.Frames.Close(Frames[dir], b, done)
 		return done, p.complete(c, dir)
 	}
@@ -161,6 +161,7 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 	i := bytes.IndexByte(b[min(h.scanned, len(b)):], '\n')
 	if i < 0 {
 		h.scanned = len(b)
+		// Wait for the rest of the line, unless it is too long or is server data that cannot be a status line.
 		if len(b) <= p.limits.HeaderBytesMax && (h.stage == atLost || dir == flow.ToServer || startsResponse(b)) {
 			return 0, proto.Continue
 		}
@@ -175,6 +176,7 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 	h.scanned = 0
 	line := bytes.TrimRight(b[:n-1], "\r")
 	if h.stage == atLost {
+		// After a gap, skip lines until one looks like a start line.
 		if dir == flow.ToServer && (h.midLine || requestLike(line) == proto.No) ||
 			dir == flow.ToClient && responseLike(line) != proto.Yes {
 			h.midLine = false
@@ -249,6 +251,7 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 	if dir == flow.ToClient && len(p.waiting) > 0 {
 		w := &p.waiting[0]
 		if w.tx == nil {
+			// The request's transaction was evicted, so create a new one from its method.
 			w.tx = &Transaction{RequestSeen: true, progress: [2]int{Done, NotStarted}}
 			w.tx.Request.Method = []byte(w.method)
 			w.tx.Request.ContentLength = -1
@@ -445,7 +448,7 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 func (p *Parser) lastLine(c *proto.Context, dir flow.Direction, rest []byte) {
 	line := bytes.Clone(bytes.TrimRight(rest, "\r"))
 	if dir == flow.ToServer {
-		// if it is all that the client sent, parse it anyway: the server answered it
+		// Ignore leftover bytes that do not look like a request, unless they are all that the client sent.
 		if p.sawRequest && requestLike(line) == proto.No {
 			return
 		}

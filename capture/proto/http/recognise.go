@@ -46,6 +46,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	return m
 }
 
+// responseLike returns Yes if b begins like an HTTP/0 or HTTP/1 status line, and Maybe if it is too short to decide.
 func responseLike(b []byte) proto.Match {
 	const start = "HTTP/"
 	if len(b) <= len(start) {
@@ -60,6 +61,7 @@ func responseLike(b []byte) proto.Match {
 	return proto.Yes
 }
 
+// requestLike returns Yes if b begins with a known method and white space, and Maybe if it is too short to decide.
 func requestLike(b []byte) proto.Match {
 	if bytes.HasPrefix(b, []byte("PRI * HTTP/2")) {
 		return proto.No

@@ -36,6 +36,7 @@ func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 		t.Anomaly("request_invalid_protocol")
 	}
 	t.advance(flow.ToServer, InHeaders)
+	// A GET without a protocol may be HTTP/0.9, which has no headers.
 	if noProtocol && bytes.Equal(r.Method, []byte("GET")) {
 		h.stage = atProtocol
 		return proto.Continue

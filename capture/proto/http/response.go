@@ -51,7 +51,8 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 	method := t.Request.Method
 	switch {
 	case r.Status/100 == 1 && (r.Chunked || r.ContentLength > 0):
-		// Neither interim nor a switch: it has a body.
+		// A 1xx response that declares a body is neither interim nor a protocol switch. It is parsed below like any
+		// other.
 	case r.Status/100 == 1 && r.Status != 101 && t.RequestSeen:
 		// Interim (RFC 9110 15.2): the final response comes under the same request.
 		t.advance(flow.ToClient, InHeaders)

@@ -11,7 +11,7 @@ import (
 // the switch.
 type Switched struct{ Tx *Transaction }
 
-// GoesOn reports whether b, sent by a client after a protocol switch, is still HTTP/1.
+// GoesOn reports whether b, sent by a client after a protocol switch, begins another HTTP/1 request.
 func GoesOn(b []byte) bool { return requestLike(b) == proto.Yes }
 
 // requestsSwitch reports whether the client may send another protocol after this request.

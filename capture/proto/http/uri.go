@@ -135,6 +135,7 @@ func decodePercent(dst, b []byte) []byte {
 	return dst
 }
 
+// hexByte decodes the two hexadecimal digits at b[i:].
 func hexByte(b []byte, i int) (byte, bool) {
 	if i+1 >= len(b) {
 		return 0, false
