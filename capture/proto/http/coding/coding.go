@@ -208,13 +208,13 @@ func (d *Decoder) Produced() uint64 { return d.out }
 
 // emit passes output to the sink and enforces the limits. It reports whether decoding may continue.
 func (d *Decoder) emit(b []byte) bool {
-	free := freeBytes + freeRatio*d.in
-	had := d.out
+	allowance := freeBytes + freeRatio*d.in
+	outBefore := d.out
 	d.out += uint64(len(b))
-	if d.out > free && !d.pool.spend(len(b)) {
+	if d.out > allowance && !d.pool.spend(len(b)) {
 		d.outcome = Bomb
-		if had < free { // always emit the free allowance
-			d.sink(b[:free-had])
+		if outBefore < allowance { // always emit the free allowance
+			d.sink(b[:allowance-outBefore])
 		}
 		return false
 	}

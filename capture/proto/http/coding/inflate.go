@@ -89,9 +89,9 @@ func (in *Inflater) Done() bool { return in.state == atEnd }
 // Write decodes b and passes the output to sink. It returns the bytes of b that follow the end of the compressed data.
 func (in *Inflater) Write(b []byte, sink Sink) (rest []byte, err error) {
 	for in.state != atEnd {
-		var more bool
-		b, more, err = in.advance(b, sink)
-		if err != nil || more {
+		var needInput bool
+		b, needInput, err = in.advance(b, sink)
+		if err != nil || needInput {
 			if !in.flush(sink) && err == nil {
 				err = ErrFull
 			}
@@ -105,7 +105,7 @@ func (in *Inflater) Write(b []byte, sink Sink) (rest []byte, err error) {
 }
 
 // advance performs one decoding step. more is true if it needs more input.
-func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, more bool, err error) {
+func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, err error) {
 	b = in.refill(b)
 	switch in.state {
 	case atBlock:
@@ -134,8 +134,8 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, more bool, err er
 		if in.numBits < 32 {
 			return b, true, nil
 		}
-		n, not := uint16(in.takeBits(16)), uint16(in.takeBits(16))
-		if n != ^not {
+		n, complement := uint16(in.takeBits(16)), uint16(in.takeBits(16))
+		if n != ^complement {
 			return nil, false, ErrFormat
 		}
 		in.stored = int(n)
@@ -213,7 +213,7 @@ func (in *Inflater) unreadInput(b []byte) []byte {
 	return append(rest, b...)
 }
 
-func (in *Inflater) copyStored(b []byte, sink Sink) (rest []byte, more bool, err error) {
+func (in *Inflater) copyStored(b []byte, sink Sink) (rest []byte, needInput bool, err error) {
 	for in.stored > 0 {
 		if in.used >= bufferBytes && !in.slide(sink) {
 			return nil, false, ErrFull
@@ -238,15 +238,15 @@ func (in *Inflater) copyStored(b []byte, sink Sink) (rest []byte, more bool, err
 }
 
 // readLengths reads the code lengths of a dynamic block, one symbol a call.
-func (in *Inflater) readLengths(b []byte) (rest []byte, more bool, err error) {
+func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err error) {
 	all := in.literals + in.distances
-	saved, savedHave := in.bits, in.numBits
-	symbol, ok := in.literal.next(in)
-	if ok < 0 {
+	savedBits, savedNumBits := in.bits, in.numBits
+	symbol, status := in.literal.next(in)
+	if status < 0 {
 		return nil, false, ErrFormat
 	}
 	repeat, value := 1, uint8(symbol)
-	if ok > 0 && symbol >= 16 {
+	if status > 0 && symbol >= 16 {
 		extra, base := uint(2), 3
 		switch symbol {
 		case 16:
@@ -262,13 +262,13 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, more bool, err error) {
 			value = 0
 		}
 		if in.numBits < extra {
-			ok = 0
+			status = 0
 		} else {
 			repeat = base + int(in.takeBits(extra))
 		}
 	}
-	if ok == 0 {
-		in.bits, in.numBits = saved, savedHave
+	if status == 0 {
+		in.bits, in.numBits = savedBits, savedNumBits
 		return b, true, nil
 	}
 	if in.read+repeat > all {
@@ -337,23 +337,23 @@ var (
 
 // decode reads literals and matches until the block ends or the input runs out. A complete match takes at most 48 bits,
 // so one refill before each symbol is enough. If the input ends in the middle of one, the bit buffer is rewound.
-func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, more bool, err error) {
+func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, err error) {
 	for {
 		b = in.refill(b)
 		if in.used >= bufferBytes && !in.slide(sink) {
 			return nil, false, ErrFull
 		}
-		saved, savedHave := in.bits, in.numBits
+		savedBits, savedNumBits := in.bits, in.numBits
 		var symbol uint
 		if e := in.literal.fast[in.bits&(1<<literalBits-1)]; e != 0 && uint(e&15) <= in.numBits {
 			in.bits >>= e & 15
 			in.numBits -= uint(e & 15)
 			symbol = uint(e >> 4)
 		} else {
-			var ok int
-			symbol, ok = in.literal.slow(in)
-			if ok <= 0 {
-				return in.rewindOrFail(b, ok, saved, savedHave)
+			var status int
+			symbol, status = in.literal.slow(in)
+			if status <= 0 {
+				return in.rewindOrFail(b, status, savedBits, savedNumBits)
 			}
 		}
 		switch {
@@ -370,19 +370,19 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, more bool, err err
 		symbol -= 257
 		extra := uint(lengthExtra[symbol])
 		if in.numBits < extra {
-			return in.rewindOrFail(b, 0, saved, savedHave)
+			return in.rewindOrFail(b, 0, savedBits, savedNumBits)
 		}
 		n := int(lengthBase[symbol]) + int(in.takeBits(extra))
 		symbol, ok := in.distance.next(in)
 		if ok <= 0 {
-			return in.rewindOrFail(b, ok, saved, savedHave)
+			return in.rewindOrFail(b, ok, savedBits, savedNumBits)
 		}
 		if symbol > 29 {
 			return nil, false, ErrFormat
 		}
 		extra = uint(distanceExtra[symbol])
 		if in.numBits < extra {
-			return in.rewindOrFail(b, 0, saved, savedHave)
+			return in.rewindOrFail(b, 0, savedBits, savedNumBits)
 		}
 		back := int(distanceBase[symbol]) + int(in.takeBits(extra))
 		if back > in.used {
@@ -394,11 +394,11 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, more bool, err err
 
 // rewindOrFail restores the bit buffer and asks for more input if a symbol is incomplete (ok is 0). It returns
 // ErrFormat if the symbol is invalid (ok is negative).
-func (in *Inflater) rewindOrFail(b []byte, ok int, bits uint64, have uint) ([]byte, bool, error) {
-	if ok < 0 {
+func (in *Inflater) rewindOrFail(b []byte, status int, bits uint64, numBits uint) ([]byte, bool, error) {
+	if status < 0 {
 		return nil, false, ErrFormat
 	}
-	in.bits, in.numBits = bits, have
+	in.bits, in.numBits = bits, numBits
 	return b, true, nil
 }
 
@@ -430,7 +430,7 @@ func (in *Inflater) flush(sink Sink) bool {
 }
 
 // next decodes a symbol: ok is 1, 0 when bits are missing, -1 when there is no such code.
-func (t *huffmanTable) next(z *Inflater) (symbol uint, ok int) {
+func (t *huffmanTable) next(z *Inflater) (symbol uint, status int) {
 	if e := t.fast[z.bits&(1<<t.bits-1)]; e != 0 && uint(e&15) <= z.numBits {
 		z.takeBits(uint(e & 15))
 		return uint(e >> 4), 1
@@ -439,7 +439,7 @@ func (t *huffmanTable) next(z *Inflater) (symbol uint, ok int) {
 }
 
 // slow decodes a symbol bit by bit over the counts of each length.
-func (t *huffmanTable) slow(z *Inflater) (symbol uint, ok int) {
+func (t *huffmanTable) slow(z *Inflater) (symbol uint, status int) {
 	code := 0
 	first := 0
 	index := 0
@@ -470,30 +470,30 @@ func (t *huffmanTable) build(lengths []uint8, bits uint) bool {
 		t.count[n]++
 	}
 	t.count[0] = 0
-	left, used := 1, 0
-	var next, at [16]int
+	unusedCodes, used := 1, 0
+	var nextCode, nextIndex [16]int
 	code, index := 0, 0
 	for n := 1; n <= 15; n++ {
-		left = left<<1 - int(t.count[n])
-		if left < 0 {
+		unusedCodes = unusedCodes<<1 - int(t.count[n])
+		if unusedCodes < 0 {
 			return false
 		}
 		used += int(t.count[n])
-		next[n], at[n] = code, index
+		nextCode[n], nextIndex[n] = code, index
 		code = (code + int(t.count[n])) << 1
 		index += int(t.count[n])
 	}
-	if left > 0 && used > 1 {
+	if unusedCodes > 0 && used > 1 {
 		return false
 	}
 	for symbol, n := range lengths {
 		if n == 0 {
 			continue
 		}
-		t.symbol[at[n]] = uint16(symbol)
-		at[n]++
-		code := next[n]
-		next[n]++
+		t.symbol[nextIndex[n]] = uint16(symbol)
+		nextIndex[n]++
+		code := nextCode[n]
+		nextCode[n]++
 		if uint(n) > bits {
 			continue
 		}
