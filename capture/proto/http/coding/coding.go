@@ -258,6 +258,7 @@ func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
 	case d.outcome != Fine:
 	case err == nil && d.out > 0:
 		d.rawPrefix = nil
+	// There is no output yet, so rawPrefix is kept.
 	case err == nil:
 	case d.out > 0:
 		d.outcome = Failed
@@ -373,7 +374,7 @@ func (d *Decoder) decodeZstd() error {
 			return nil
 		}
 		if err != nil {
-			if d.out > 0 { // cut off
+			if d.out > 0 { // the stream is truncated; keep the output so far
 				return nil
 			}
 			return ErrFormat

@@ -24,6 +24,8 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 		switch {
 		case b[0] == 0x1f && b[1] == 0x8b:
 			d.form = formGzip
+		// A zlib header (RFC 1950) has method 8, a window of at most 32 KiB, a valid check value, and no preset
+		// dictionary.
 		case b[0]&0xf == 8 && b[0]>>4 <= 7 && (int(b[0])<<8|int(b[1]))%31 == 0 && b[1]&0x20 == 0:
 			d.form = formZlib
 			d.inBody = true
@@ -98,6 +100,7 @@ func (d *Decoder) decodeGzip(b []byte) error {
 		if !d.inflate.Done() {
 			return nil
 		}
+		// The trailer holds the CRC-32 and the size.
 		d.inBody, d.trailerLeft = false, 8
 		b = rest
 	}
@@ -116,6 +119,7 @@ func gzipHeaderLen(b []byte) (n int, ok bool) {
 		return 0, true
 	}
 	flags, n := b[3], 10
+	// Flag 4 is FEXTRA. Flag 2, below, is FHCRC.
 	if flags&4 != 0 {
 		if len(b) < n+2 {
 			return 0, true

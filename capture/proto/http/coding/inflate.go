@@ -46,7 +46,9 @@ type Inflater struct {
 	fixed   bool // the tables are the fixed ones
 	stored  int  // bytes left of a stored block
 
-	// These fields hold the dynamic block header parsed so far.
+	// These fields hold the dynamic block header parsed so far: the numbers of literal, distance and code-length codes,
+	// and how many of their lengths have been read. lengths[:19] is for the code-length code, and the literal and
+	// distance lengths begin at lengths[32].
 	literals, distances, codes, read int
 	lengths                          [32 + codesMax + 32]uint8
 
@@ -104,7 +106,7 @@ func (in *Inflater) Write(b []byte, sink Sink) (rest []byte, err error) {
 	return b, err
 }
 
-// advance performs one decoding step. more is true if it needs more input.
+// advance performs one decoding step, and reports whether it needs more input.
 func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, err error) {
 	b = in.refill(b)
 	switch in.state {
@@ -117,6 +119,7 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, e
 			return b, true, nil
 		}
 		in.final = in.takeBits(1) == 1
+		// The block type is 0 for stored, 1 for fixed codes and 2 for dynamic codes.
 		switch in.takeBits(2) {
 		case 0:
 			in.takeBits(in.numBits & 7) // to the next byte
@@ -160,6 +163,7 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, e
 		in.lengths[codeOrder[in.read]] = uint8(in.takeBits(3))
 		in.read++
 		if in.read == in.codes {
+			// The literal table temporarily holds the code-length code.
 			if !in.literal.build(in.lengths[:19], literalBits) {
 				return nil, false, ErrFormat
 			}
@@ -246,6 +250,7 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err erro
 		return nil, false, ErrFormat
 	}
 	repeat, value := 1, uint8(symbol)
+	// Symbol 16 repeats the previous length, and 17 and 18 repeat zero (RFC 1951 3.2.7).
 	if status > 0 && symbol >= 16 {
 		extra, base := uint(2), 3
 		switch symbol {
@@ -392,8 +397,8 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 	}
 }
 
-// rewindOrFail restores the bit buffer and asks for more input if a symbol is incomplete (ok is 0). It returns
-// ErrFormat if the symbol is invalid (ok is negative).
+// rewindOrFail restores the bit buffer and asks for more input if a symbol is incomplete (status is 0). It returns
+// ErrFormat if the symbol is invalid (status is negative).
 func (in *Inflater) rewindOrFail(b []byte, status int, bits uint64, numBits uint) ([]byte, bool, error) {
 	if status < 0 {
 		return nil, false, ErrFormat
@@ -429,7 +434,7 @@ func (in *Inflater) flush(sink Sink) bool {
 	return ok
 }
 
-// next decodes a symbol: ok is 1, 0 when bits are missing, -1 when there is no such code.
+// next decodes a symbol. status is 1 on success, 0 if more bits are needed, and -1 if there is no such code.
 func (t *huffmanTable) next(z *Inflater) (symbol uint, status int) {
 	if e := t.fast[z.bits&(1<<t.bits-1)]; e != 0 && uint(e&15) <= z.numBits {
 		z.takeBits(uint(e & 15))
@@ -497,6 +502,8 @@ func (t *huffmanTable) build(lengths []uint8, bits uint) bool {
 		if uint(n) > bits {
 			continue
 		}
+		// Codes are packed with their most significant bit first, so the table is indexed by the reversed code,
+		// followed by any bits.
 		reversed := 0
 		for i := range int(n) {
 			reversed |= code >> i & 1 << (int(n) - 1 - i)
