@@ -21,8 +21,8 @@ func (p *Parser) resetTable(dir flow.Direction) {
 
 // addField takes one field of the block being read.
 func (h *halfState) addField(f hpack.HeaderField) {
-	h.size += len(f.Name) + len(f.Value) + 32
-	if h.size > blockBytesMax || len(h.fields) >= fieldsMax {
+	h.blockSize += len(f.Name) + len(f.Value) + 32
+	if h.blockSize > blockBytesMax || len(h.fields) >= fieldsMax {
 		return
 	}
 	h.fields = append(h.fields, http.Header{Name: []byte(f.Name), Value: []byte(f.Value)})
@@ -40,7 +40,7 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 		}
 		b = b[1 : len(b)-int(b[0])]
 	}
-	h.block = s
+	h.blockStream = s
 	h.pushed = false
 	h.headersEndStream = flags&flagEndStream != 0
 	switch {
@@ -56,10 +56,10 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 			promised = t.Stream
 		}
 		t.Touch(dir)
-		h.block = p.stream(c, dir, promised)
+		h.blockStream = p.stream(c, dir, promised)
 		h.pushed = true
 		h.headersEndStream = true
-		h.block.tx.Frames[dir].recordType(kind)
+		h.blockStream.tx.Frames[dir].recordType(kind)
 	case flags&flagPriority != 0:
 		if len(b) < 5 {
 			t.Anomaly("invalid_frame_length")
@@ -69,27 +69,27 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 		b = b[5:]
 	}
 	h.blockOpen = true
-	h.failed = false
+	h.blockFailed = false
 	h.first = true
 	h.fields = nil
-	h.size = 0
+	h.blockSize = 0
 	p.decodeFragment(c, dir, flags, b)
 }
 
 // decodeFragment decodes a piece of a header block.
 func (p *Parser) decodeFragment(c *proto.Context, dir flow.Direction, flags byte, b []byte) {
 	h := &p.half[dir]
-	t := h.block.tx
+	t := h.blockStream.tx
 	if h.first && len(b) > 0 {
 		h.first = false
 		t.Frames[dir].recordSizeUpdates(b)
 	}
-	if !h.failed {
+	if !h.blockFailed {
 		if _, err := h.table.Write(b); err != nil {
 			p.failBlock(dir, err)
 		}
 	}
-	if h.size > blockBytesMax || len(h.fields) >= fieldsMax {
+	if h.blockSize > blockBytesMax || len(h.fields) >= fieldsMax {
 		t.Anomaly("request_too_many_headers")
 	}
 	if flags&flagEndHeaders != 0 {
@@ -102,12 +102,12 @@ func (p *Parser) decodeFragment(c *proto.Context, dir flow.Direction, flags byte
 // failBlock records that a header block cannot be decoded, and resets the table.
 func (p *Parser) failBlock(dir flow.Direction, err error) {
 	h := &p.half[dir]
-	h.failed = true
+	h.blockFailed = true
 	name := "invalid_header"
 	if strings.Contains(err.Error(), "varint") { // the library exports no error value for this
 		name = "header_integer_overflow"
 	}
-	h.block.tx.Anomaly(name)
+	h.blockStream.tx.Anomaly(name)
 	p.resetTable(dir)
 }
 
@@ -138,8 +138,8 @@ func (f *Frames) recordSizeUpdates(b []byte) {
 // endBlock finishes a header block and stores its fields in the transaction.
 func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 	h := &p.half[dir]
-	s, fields := h.block, h.fields
-	if !h.failed {
+	s, fields := h.blockStream, h.fields
+	if !h.blockFailed {
 		if err := h.table.Close(); err != nil {
 			p.failBlock(dir, err)
 		}
@@ -147,7 +147,7 @@ func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 	endsStream := h.headersEndStream
 	pushed := h.pushed
 	h.blockOpen = false
-	h.block = nil
+	h.blockStream = nil
 	h.fields = nil
 	side := dir
 	if pushed {

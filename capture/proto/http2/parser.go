@@ -31,20 +31,20 @@ type halfState struct {
 	skip        int  // bytes to pass over
 
 	// The DATA frame being read.
-	data           *stream
-	left           int // content bytes still to come
+	dataStream     *stream
+	dataLeft       int // content bytes still to come
 	padding        int
 	dataEndsStream bool // it ends its side of the stream
 
 	// The header block being read.
 	table            *hpack.Decoder
 	fields           []http.Header
-	size             int
+	blockSize        int
 	blockOpen        bool // CONTINUATION frames are expected
-	block            *stream
+	blockStream      *stream
 	pushed           bool // the block is of PUSH_PROMISE
 	headersEndStream bool // its HEADERS frame ends the side
-	failed           bool
+	blockFailed      bool
 	first            bool // no byte of the block was read
 
 	lost    bool
@@ -124,7 +124,7 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		n := min(h.skip, len(b))
 		h.skip -= n
 		return n, proto.Continue
-	case h.data != nil || h.left > 0:
+	case h.dataStream != nil || h.dataLeft > 0:
 		return p.readData(c, dir, b), proto.Continue
 	case !h.prefaceDone:
 		return p.readPreface(c, dir, b)
@@ -253,11 +253,11 @@ func (p *Parser) beginData(
 		s.tx.Anomaly("invalid_frame_data")
 		h.padding = n
 	}
-	h.data = s
-	h.left = n - h.padding
+	h.dataStream = s
+	h.dataLeft = n - h.padding
 	h.dataEndsStream = flags&flagEndStream != 0
 	s.tx.Touch(dir)
-	if h.left == 0 {
+	if h.dataLeft == 0 {
 		p.endData(c, dir)
 	}
 	return taken, proto.Continue
@@ -266,12 +266,12 @@ func (p *Parser) beginData(
 // readData takes content of a DATA frame.
 func (p *Parser) readData(c *proto.Context, dir flow.Direction, b []byte) int {
 	h := &p.half[dir]
-	n := min(h.left, len(b))
-	h.left -= n
-	if s := h.data; s != nil {
+	n := min(h.dataLeft, len(b))
+	h.dataLeft -= n
+	if s := h.dataStream; s != nil {
 		p.writeBody(c, dir, s, b[:n])
 	}
-	if h.left == 0 {
+	if h.dataLeft == 0 {
 		p.endData(c, dir)
 	}
 	return n
@@ -287,7 +287,7 @@ func (p *Parser) writeBody(c *proto.Context, dir flow.Direction, s *stream, b []
 		s.tx.Advance(dir, http.InBody)
 	}
 	body.Write(c, b)
-	if q := s.dns[dir]; q != nil && !q.write(b) {
+	if message := s.dns[dir]; message != nil && !message.write(b) {
 		s.tx.Anomaly([2]string{"dns_request_too_long", "dns_response_too_long"}[dir])
 	}
 	s.tx.Touch(dir)
@@ -295,8 +295,8 @@ func (p *Parser) writeBody(c *proto.Context, dir flow.Direction, s *stream, b []
 
 func (p *Parser) endData(c *proto.Context, dir flow.Direction) {
 	h := &p.half[dir]
-	s := h.data
-	h.data, h.skip = nil, h.padding
+	s := h.dataStream
+	h.dataStream, h.skip = nil, h.padding
 	h.padding = 0
 	if s != nil && h.dataEndsStream {
 		p.endSide(c, dir, s, true)
@@ -310,8 +310,8 @@ func (p *Parser) endSide(c *proto.Context, dir flow.Direction, s *stream, comple
 		return
 	}
 	s.body[dir].Finish(c, complete)
-	if q := s.dns[dir]; q != nil && complete {
-		t.DNS[dir] = q.finish(c, dir)
+	if message := s.dns[dir]; message != nil && complete {
+		t.DNS[dir] = message.finish(c, dir)
 	}
 	t.Side(dir).Body.Done = true
 	t.Advance(dir, http.Done)
@@ -325,32 +325,32 @@ func (p *Parser) endSide(c *proto.Context, dir flow.Direction, s *stream, comple
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
 	h := &p.half[dir]
 	switch {
-	case int64(h.skip) >= n && h.data == nil && h.left == 0:
+	case int64(h.skip) >= n && h.dataStream == nil && h.dataLeft == 0:
 		h.skip -= int(n)
 		return proto.Continue
-	case h.data != nil && int64(h.left) >= n:
-		h.left -= int(n)
-		h.data.tx.Side(dir).Gap = true
-		if h.data.body[dir].Started() {
-			h.data.body[dir].Gap(n)
+	case h.dataStream != nil && int64(h.dataLeft) >= n:
+		h.dataLeft -= int(n)
+		h.dataStream.tx.Side(dir).Gap = true
+		if h.dataStream.body[dir].Started() {
+			h.dataStream.body[dir].Gap(n)
 		}
-		if h.left == 0 {
+		if h.dataLeft == 0 {
 			p.endData(c, dir)
 		}
 		return proto.Continue
 	}
-	if h.data != nil {
-		p.endSide(c, dir, h.data, false)
+	if h.dataStream != nil {
+		p.endSide(c, dir, h.dataStream, false)
 	}
-	if h.block != nil {
-		h.block.tx.Side(dir).Gap = true
+	if h.blockStream != nil {
+		h.blockStream.tx.Side(dir).Gap = true
 	}
-	h.data = nil
-	h.left = 0
+	h.dataStream = nil
+	h.dataLeft = 0
 	h.padding = 0
 	h.skip = 0
 	h.blockOpen = false
-	h.block = nil
+	h.blockStream = nil
 	h.fields = nil
 	h.prefaceDone, h.lost = true, true
 	p.resetTable(dir)

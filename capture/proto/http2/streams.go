@@ -45,10 +45,10 @@ func (p *Parser) removeStream(id uint32) {
 	}
 	for dir := range p.half {
 		h := &p.half[dir]
-		if h.data != nil && h.data.tx.Stream == id {
-			h.data = nil // skip the rest of its frame
-			h.skip += h.left + h.padding
-			h.left, h.padding = 0, 0
+		if h.dataStream != nil && h.dataStream.tx.Stream == id {
+			h.dataStream = nil // skip the rest of its frame
+			h.skip += h.dataLeft + h.padding
+			h.dataLeft, h.padding = 0, 0
 		}
 	}
 }
@@ -60,7 +60,7 @@ func (p *Parser) Forget(tx proto.Transaction) bool {
 		return true // a DNS message
 	}
 	for dir := range p.half {
-		if h := &p.half[dir]; h.data != nil && h.data.tx == t || h.block != nil && h.block.tx == t {
+		if h := &p.half[dir]; h.dataStream != nil && h.dataStream.tx == t || h.blockStream != nil && h.blockStream.tx == t {
 			return false
 		}
 	}
@@ -109,8 +109,8 @@ func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 // handleFrame handles any frame other than a stream's DATA.
 func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags byte, id uint32, b []byte) {
 	h := &p.half[dir]
-	if h.blockOpen && (kind != FrameContinuation || h.block == nil || id != h.block.tx.Stream && !h.pushed) {
-		h.block.tx.Anomaly("invalid_frame_header")
+	if h.blockOpen && (kind != FrameContinuation || h.blockStream == nil || id != h.blockStream.tx.Stream && !h.pushed) {
+		h.blockStream.tx.Anomaly("invalid_frame_header")
 		p.endBlock(c, dir)
 	}
 	if kind == FrameContinuation {
@@ -118,7 +118,7 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 			p.streamOrConnectionTx(c, dir, id).Anomaly("continuation_without_headers")
 			return
 		}
-		h.block.tx.Frames[dir].recordType(kind)
+		h.blockStream.tx.Frames[dir].recordType(kind)
 		p.decodeFragment(c, dir, flags, b)
 		return
 	}
@@ -182,10 +182,10 @@ func (p *Parser) handleConnectionFrame(c *proto.Context, dir flow.Direction, kin
 	t := p.beginConnectionTx(c, dir)
 	f := &t.Frames[dir]
 	f.recordType(kind)
-	bad := false
+	badLength := false
 	switch kind {
 	case FrameSettings:
-		bad = len(b)%6 != 0
+		badLength = len(b)%6 != 0
 		f.recordSettings(b)
 		for _, s := range f.Settings {
 			if s.ID == 1 { // SETTINGS_HEADER_TABLE_SIZE limits the table of the other direction
@@ -193,15 +193,15 @@ func (p *Parser) handleConnectionFrame(c *proto.Context, dir flow.Direction, kin
 			}
 		}
 	case FramePing:
-		bad = len(b) != 8
+		badLength = len(b) != 8
 	case FrameGoAway:
-		bad = len(b) < 8
-		if !bad {
+		badLength = len(b) < 8
+		if !badLength {
 			f.ErrorCodes = appendBounded(f.ErrorCodes, be32(b[4:]))
 		}
 	case FrameWindow:
-		bad = len(b) != 4
-		if !bad {
+		badLength = len(b) != 4
+		if !badLength {
 			f.Windows = appendBounded(f.Windows, be32(b)&^(1<<31))
 		}
 	case FrameData:
@@ -209,7 +209,7 @@ func (p *Parser) handleConnectionFrame(c *proto.Context, dir flow.Direction, kin
 	case FrameHeaders, FramePush, FramePriority, FrameReset:
 		t.Anomaly("invalid_frame_header")
 	}
-	if bad {
+	if badLength {
 		t.Anomaly("invalid_frame_length")
 	}
 	t.Touch(dir)
