@@ -31,6 +31,7 @@ func newDoHMessage(t *Transaction, dir flow.Direction) *dohMessage {
 			}
 			value = bytes.TrimRight(value, "=")
 			b := make([]byte, base64.RawURLEncoding.DecodedLen(len(value)))
+			// A DNS message is longer than its 12-byte header.
 			if n, err := base64.RawURLEncoding.Decode(b, value); err == nil && n > 12 {
 				return &dohMessage{b: b[:n]}
 			}

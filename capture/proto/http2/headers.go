@@ -21,6 +21,7 @@ func (p *Parser) resetTable(dir flow.Direction) {
 
 // addField takes one field of the block being read.
 func (h *halfState) addField(f hpack.HeaderField) {
+	// HPACK counts 32 bytes of overhead for each field (RFC 7541 4.1).
 	h.blockSize += len(f.Name) + len(f.Value) + 32
 	if h.blockSize > blockBytesMax || len(h.fields) >= fieldsMax {
 		return
@@ -115,6 +116,7 @@ func (p *Parser) failBlock(dir flow.Direction, err error) {
 // without reporting them.
 func (f *Frames) recordSizeUpdates(b []byte) {
 	for len(b) > 0 && b[0]&0xe0 == 0x20 {
+		// An update is the bits 001 followed by an integer with a 5-bit prefix (RFC 7541 5.1).
 		n, shift := uint64(b[0]&0x1f), 0
 		b = b[1:]
 		if n == 0x1f {
@@ -155,6 +157,7 @@ func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 	}
 	t := s.tx
 	switch {
+	// The side has already ended, so the block is ignored.
 	case t.Progress(side) >= http.Done:
 	case s.headersSeen[side] && (s.body[side].Started() || endsStream):
 		t.SetTrailers(side, fields)

@@ -47,6 +47,7 @@ type halfState struct {
 	blockFailed      bool
 	first            bool // no byte of the block was read
 
+	// lost is set after a gap, until a plausible frame header is found.
 	lost    bool
 	highest uint32 // highest stream ID opened
 }
@@ -303,7 +304,7 @@ func (p *Parser) endData(c *proto.Context, dir flow.Direction) {
 	}
 }
 
-// endSide completes one side of a stream.
+// endSide completes one side of a stream. complete is false if the side was cut short, such as by a reset or a gap.
 func (p *Parser) endSide(c *proto.Context, dir flow.Direction, s *stream, complete bool) {
 	t := s.tx
 	if t.Progress(dir) >= http.Done {

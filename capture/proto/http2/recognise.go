@@ -31,6 +31,8 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No // other protocols begin with zero bytes too: the client's side decides
 	}
 	n := int(b[1])<<8 | int(b[2])
+	// A server begins with a SETTINGS frame on stream 0, without flags. Accept up to ten settings of 6 bytes, each with
+	// an ID from 1 to 8.
 	if b[3] == FrameSettings && b[4] == 0 && n%6 == 0 && n <= 60 && binary.BigEndian.Uint32(b[5:]) == 0 &&
 		len(b) >= frameHeaderBytes+n {
 		for s := b[frameHeaderBytes : frameHeaderBytes+n]; len(s) > 0; s = s[6:] {

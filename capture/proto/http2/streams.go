@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/proto/http"
 )
 
-// stream returns an open stream, opening it when it is new.
+// stream returns an open stream, opening it when it is new. Clients open odd IDs and servers even ones, in increasing
+// order, so a new stream that does not exceed its opener's highest ID is reported as a reuse.
 func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream {
 	if s := p.streams[id]; s != nil {
 		return s
@@ -109,6 +110,8 @@ func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 // handleFrame handles any frame other than a stream's DATA.
 func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags byte, id uint32, b []byte) {
 	h := &p.half[dir]
+	// Only a CONTINUATION of the same stream may follow an unfinished header block. A pushed block belongs to the
+	// promised stream, so its ID is not compared.
 	if h.blockOpen && (kind != FrameContinuation || h.blockStream == nil || id != h.blockStream.tx.Stream && !h.pushed) {
 		h.blockStream.tx.Anomaly("invalid_frame_header")
 		p.endBlock(c, dir)
