@@ -210,8 +210,8 @@ func (m *Message) parseProposals(b []byte) bool {
 		r.Skip(2)
 		in := wire.NewReader(r.Bytes(int(r.BE16()) - 4))
 		p := Proposal{Number: in.U8(), Protocol: in.U8()}
-		spi, count := in.U8(), in.U8()
-		in.Skip(int(spi))
+		spiSize, count := in.U8(), in.U8()
+		in.Skip(int(spiSize))
 		if r.Short() || in.Short() {
 			return false
 		}

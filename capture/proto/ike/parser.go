@@ -78,18 +78,18 @@ func (t *Transaction) checkProposals() {
 
 // checkProposal checks an offered or chosen IKEv2 proposal for weak and missing transforms.
 func (t *Transaction) checkProposal(p Proposal) {
-	var group, integrity bool
+	var hasGroup, hasIntegrity bool
 	for _, list := range p.Transforms {
 		for _, a := range list {
 			t.checkTransform(a)
-			group = group || a.Name == "alg_dh"
-			integrity = integrity || a.Name == "alg_auth" && a.Value != 0 || a.Name == "alg_enc" && isAEAD(a.Value)
+			hasGroup = hasGroup || a.Name == "alg_dh"
+			hasIntegrity = hasIntegrity || a.Name == "alg_auth" && a.Value != 0 || a.Name == "alg_enc" && isAEAD(a.Value)
 		}
 	}
-	if !group {
+	if !hasGroup {
 		t.Anomaly("weak_crypto_nodh")
 	}
-	if !integrity {
+	if !hasIntegrity {
 		t.Anomaly("weak_crypto_noauth")
 	}
 }
