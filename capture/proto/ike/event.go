@@ -61,6 +61,7 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 	e.Uint(event.IKEExchangeTypeNumber, uint64(t.Exchange))
 	e.Uint(event.IKEMessageID, uint64(t.MessageID))
+	// Only is the direction in which the message was sent.
 	if t.Only == flow.ToServer {
 		e.Str(event.IKERole, "initiator")
 	} else {

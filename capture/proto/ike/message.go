@@ -110,6 +110,8 @@ func isPlausibleHeader(b []byte) bool {
 		uint64(binary.BigEndian.Uint32(b[24:])) != uint64(len(b)) {
 		return false
 	}
+	// The type of the first payload and the exchange type must be in the ranges of the major version, which is the
+	// upper half of byte 17.
 	next, exchange := b[16], b[18]
 	switch b[17] >> 4 {
 	case 1:
@@ -251,6 +253,7 @@ func (m *Message) parseTransform(b []byte) (list []Attribute, ok bool) {
 	for r.Len() > 0 && !r.Short() {
 		kind := r.BE16()
 		var value uint32
+		// The top bit marks a two-byte value. Without it, a length and a value of that length follow.
 		if kind&0x8000 != 0 {
 			value = uint32(r.BE16())
 		} else {

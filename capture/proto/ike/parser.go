@@ -39,7 +39,8 @@ func (t *Transaction) Progress(flow.Direction) int { return Done }
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(flow.Direction) bool { return true }
 
-// Chosen returns the attributes of the responder's choice, nil when the message carries none.
+// Chosen returns the attributes of the proposal that the responder chose. It returns nil if the message is from the
+// initiator or has no proposal.
 func (t *Transaction) Chosen() []Attribute {
 	if t.Only != flow.ToClient || len(t.Proposals) == 0 {
 		return nil
@@ -158,7 +159,7 @@ func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.V
 	n := len(b)
 	message := stripNonESPMarker(b)
 	if len(message) == len(b) && (c.Flow.Server.Port() == portNAT || c.Flow.Client.Port() == portNAT) {
-		return n, proto.Continue // ESP, a keep-alive
+		return n, proto.Continue // without the marker, a datagram on port 4500 is ESP or a keep-alive
 	}
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
