@@ -42,9 +42,9 @@ type directionState struct {
 type Parser struct {
 	ctx        *proto.Context
 	dirs       [2]directionState
-	tx         *Transaction   // transaction whose command is being read
+	commanding *Transaction   // transaction whose command is being read
 	waiting    []*Transaction // transactions that await their tagged response, oldest first
-	fetch      *Transaction   // transaction whose response is being read
+	responding *Transaction   // transaction whose response is being read
 	user       []byte
 	clientSeen bool // the client has sent something
 }
@@ -95,16 +95,16 @@ var Frames = []string{"pdu"}
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	p.ctx = c
-	h := &p.dirs[dir]
+	state := &p.dirs[dir]
 	done := 0
 	for done < len(b) {
-		if h.literalLeft > 0 {
-			n := int(min(h.literalLeft, int64(len(b)-done)))
+		if state.literalLeft > 0 {
+			n := int(min(state.literalLeft, int64(len(b)-done)))
 			p.consumeLiteral(dir, b[done:done+n])
 			done += n
 			continue
 		}
-		l, n := h.lines.Next(b[done:], lineBytesMax)
+		l, n := state.lines.Next(b[done:], lineBytesMax)
 		if n == 0 {
 			break
 		}
@@ -142,12 +142,12 @@ func literalSize(b []byte) (before []byte, n int64) {
 
 // parseRequest parses a line from the client.
 func (p *Parser) parseRequest(b []byte) {
-	h := &p.dirs[flow.ToServer]
+	state := &p.dirs[flow.ToServer]
 	p.clientSeen = true
 	before, n := literalSize(b)
-	switch t := p.tx; {
-	case h.afterLiteral && t != nil: // continues the command after a literal
-		h.text = append(h.text, b[:min(len(b), lineKeptMax)]...)
+	switch t := p.commanding; {
+	case state.afterLiteral && t != nil: // continues the command after a literal
+		state.text = append(state.text, b[:min(len(b), lineKeptMax)]...)
 	case t != nil && t.sasl && !t.Complete(flow.ToClient):
 		t.keepRequest(b)
 		p.parseSASLResponse(t, b)
@@ -160,22 +160,22 @@ func (p *Parser) parseRequest(b []byte) {
 	case len(b) == 0:
 		return
 	default:
-		h.text = append(h.text[:0], b[:min(len(b), lineKeptMax)]...)
+		state.text = append(state.text[:0], b[:min(len(b), lineKeptMax)]...)
 		p.beginCommand(b)
 	}
-	t := p.tx
-	h.afterLiteral = n >= 0
+	t := p.commanding
+	state.afterLiteral = n >= 0
 	if n > 0 {
-		h.literalLeft = n
+		state.literalLeft = n
 		if string(t.Command) == "APPEND" {
-			h.mail = p.newMail(t, flow.ToServer)
-		} else if len(before) < len(b) && len(h.text) >= len(b)-len(before) && n <= shortLiteralMax {
-			h.text = append(h.text[:len(h.text)-(len(b)-len(before))], '"')
+			state.mail = p.newMail(t, flow.ToServer)
+		} else if len(before) < len(b) && len(state.text) >= len(b)-len(before) && n <= shortLiteralMax {
+			state.text = append(state.text[:len(state.text)-(len(b)-len(before))], '"')
 		}
 	}
-	if !h.afterLiteral {
-		t.keepRequest(h.text)
-		p.parseArguments(t, h.text)
+	if !state.afterLiteral {
+		t.keepRequest(state.text)
+		p.parseArguments(t, state.text)
 	}
 	t.markBegun(flow.ToServer)
 }
@@ -205,7 +205,7 @@ func (p *Parser) beginCommand(b []byte) {
 		p.ctx.Malformed++
 	}
 	t.sasl = string(t.Command) == "AUTHENTICATE"
-	p.tx = t
+	p.commanding = t
 	if len(p.waiting) >= waitingMax {
 		t.Anomaly("too_many_transactions")
 		p.waiting[0].finish()
@@ -318,24 +318,24 @@ func (p *Parser) newMail(t *Transaction, dir flow.Direction) *mime.Reader {
 
 // consumeLiteral processes the next bytes of a literal.
 func (p *Parser) consumeLiteral(dir flow.Direction, b []byte) {
-	h := &p.dirs[dir]
-	h.literalLeft -= int64(len(b))
-	t := p.tx
+	state := &p.dirs[dir]
+	state.literalLeft -= int64(len(b))
+	t := p.commanding
 	if dir == flow.ToClient {
-		t = p.fetch
+		t = p.responding
 	}
 	switch {
-	case h.mail != nil:
-		h.mail.Write(b)
-		if h.literalLeft == 0 {
-			h.mail.Close()
-			h.mail = nil
+	case state.mail != nil:
+		state.mail.Write(b)
+		if state.literalLeft == 0 {
+			state.mail.Close()
+			state.mail = nil
 		}
 	case dir == flow.ToServer:
-		if len(h.text) < lineKeptMax {
-			h.text = append(h.text, bytes.ReplaceAll(b, []byte{'"'}, []byte{'\''})...)
-			if h.literalLeft == 0 {
-				h.text = append(h.text, '"')
+		if len(state.text) < lineKeptMax {
+			state.text = append(state.text, bytes.ReplaceAll(b, []byte{'"'}, []byte{'\''})...)
+			if state.literalLeft == 0 {
+				state.text = append(state.text, '"')
 			}
 		}
 	}
@@ -347,48 +347,48 @@ func (p *Parser) consumeLiteral(dir flow.Direction, b []byte) {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
 	p.ctx = c
-	h := &p.dirs[dir]
-	if n <= h.literalLeft && h.literalLeft > 0 {
-		h.literalLeft -= n
-		if h.mail != nil {
-			h.mail.Gap(n)
-			if h.literalLeft == 0 {
-				h.mail.Close()
-				h.mail = nil
+	state := &p.dirs[dir]
+	if n <= state.literalLeft && state.literalLeft > 0 {
+		state.literalLeft -= n
+		if state.mail != nil {
+			state.mail.Gap(n)
+			if state.literalLeft == 0 {
+				state.mail.Close()
+				state.mail = nil
 			}
 		}
 		return proto.Continue
 	}
 	p.abortMail(dir)
-	h.literalLeft, h.afterLiteral = 0, false
-	h.lines.Lose()
+	state.literalLeft, state.afterLiteral = 0, false
+	state.lines.Lose()
 	return proto.Continue
 }
 
 // abortMail ends a mail whose remaining bytes will not arrive.
 func (p *Parser) abortMail(dir flow.Direction) {
-	if h := &p.dirs[dir]; h.mail != nil {
-		h.mail.Abort()
-		h.mail = nil
+	if state := &p.dirs[dir]; state.mail != nil {
+		state.mail.Abort()
+		state.mail = nil
 	}
 }
 
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	p.ctx = c
-	h := &p.dirs[dir]
-	if dir == flow.ToServer && len(rest) > 0 && h.literalLeft == 0 && !h.lines.Pending() {
+	state := &p.dirs[dir]
+	if dir == flow.ToServer && len(rest) > 0 && state.literalLeft == 0 && !state.lines.Pending() {
 		p.parseRequest(rest)
 	}
 	p.abortMail(dir)
-	h.literalLeft = 0
+	state.literalLeft = 0
 	if dir == flow.ToClient {
 		for _, t := range p.waiting {
 			t.finish()
 		}
-		if p.fetch != nil {
-			p.fetch.finish()
+		if p.responding != nil {
+			p.responding.finish()
 		}
-		p.waiting, p.fetch = nil, nil
+		p.waiting, p.responding = nil, nil
 	}
 }

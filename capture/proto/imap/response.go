@@ -10,10 +10,10 @@ import (
 
 // parseResponse parses a line from the server.
 func (p *Parser) parseResponse(b []byte) proto.Verdict {
-	h := &p.dirs[flow.ToClient]
+	state := &p.dirs[flow.ToClient]
 	before, n := literalSize(b)
-	if h.afterLiteral && p.fetch != nil { // continues the response after a literal
-		t := p.fetch
+	if state.afterLiteral && p.responding != nil { // continues the response after a literal
+		t := p.responding
 		t.keepResponse(b)
 		t.Touch(flow.ToClient)
 		p.expectLiteral(t, before, n)
@@ -31,9 +31,9 @@ func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	}
 	t.keepResponse(b)
 	t.markBegun(flow.ToClient)
-	p.fetch = t
+	p.responding = t
 	p.expectLiteral(t, before, n)
-	if t.Command == nil && !h.afterLiteral {
+	if t.Command == nil && !state.afterLiteral {
 		t.finish()
 	}
 	return proto.Continue
@@ -60,17 +60,17 @@ func (p *Parser) untaggedTransaction() *Transaction {
 
 // expectLiteral prepares for the literal that a line announces.
 func (p *Parser) expectLiteral(t *Transaction, before []byte, n int64) {
-	h := &p.dirs[flow.ToClient]
-	h.afterLiteral = n >= 0
+	state := &p.dirs[flow.ToClient]
+	state.afterLiteral = n >= 0
 	if n <= 0 {
-		if t.Command == nil && !h.afterLiteral {
+		if t.Command == nil && !state.afterLiteral {
 			t.finish()
 		}
 		return
 	}
-	h.literalLeft = n
+	state.literalLeft = n
 	if isMail(before) {
-		h.mail = p.newMail(t, flow.ToClient)
+		state.mail = p.newMail(t, flow.ToClient)
 	}
 }
 
@@ -83,18 +83,18 @@ func isMail(b []byte) bool {
 		}
 		b = b[:i]
 	}
-	up := bytes.ToUpper(b[max(len(b)-lineKeptMax, 0):])
-	if bytes.HasSuffix(up, []byte("RFC822")) || bytes.HasSuffix(up, []byte("RFC822.HEADER")) {
+	upper := bytes.ToUpper(b[max(len(b)-lineKeptMax, 0):])
+	if bytes.HasSuffix(upper, []byte("RFC822")) || bytes.HasSuffix(upper, []byte("RFC822.HEADER")) {
 		return true
 	}
-	if !bytes.HasSuffix(up, []byte("]")) {
+	if !bytes.HasSuffix(upper, []byte("]")) {
 		return false
 	}
-	i := bytes.LastIndexByte(up, '[')
+	i := bytes.LastIndexByte(upper, '[')
 	if i < 0 {
 		return false
 	}
-	section, item := up[i+1:len(up)-1], up[:i]
+	section, item := upper[i+1:len(upper)-1], upper[:i]
 	if !bytes.HasSuffix(item, []byte("BODY")) && !bytes.HasSuffix(item, []byte("BINARY")) &&
 		!bytes.HasSuffix(item, []byte("BODY.PEEK")) {
 		return false
@@ -141,7 +141,7 @@ func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 	t.Status = []byte(word)
 	t.finish()
 	if word != "OK" {
-		if t == p.tx && p.dirs[flow.ToServer].literalLeft > 0 { // the server rejected the announced literal
+		if t == p.commanding && p.dirs[flow.ToServer].literalLeft > 0 { // the server rejected the announced literal
 			p.abortMail(flow.ToServer)
 			p.dirs[flow.ToServer].literalLeft, p.dirs[flow.ToServer].afterLiteral = 0, false
 		}
