@@ -170,6 +170,8 @@ func (p *Parser) parseRequest(b []byte) {
 		if string(t.Command) == "APPEND" {
 			state.mail = p.newMail(t, flow.ToServer)
 		} else if len(before) < len(b) && len(state.text) >= len(b)-len(before) && n <= shortLiteralMax {
+			// Replace the {n} marker with an opening quote. consumeLiteral adds the content and the closing quote, so
+			// the literal reads as a quoted string.
 			state.text = append(state.text[:len(state.text)-(len(b)-len(before))], '"')
 		}
 	}
@@ -258,6 +260,7 @@ func (p *Parser) parseArguments(t *Transaction, b []byte) {
 // parseSASLResponse extracts the user name from the client's response to a SASL challenge.
 func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 	plain, err := base64.StdEncoding.DecodeString(string(b[:min(len(b), lineBytesMax)]))
+	// Once the user is known, ignore the client's further responses, which may hold the password.
 	if err != nil || len(t.Requests) > 2 && len(t.User) > 0 {
 		return
 	}
