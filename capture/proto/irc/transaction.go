@@ -40,6 +40,7 @@ const masked = "********"
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
+	// Only is the direction in which the message was sent.
 	e.Str(event.IRCDirection, [2]string{"to_server", "to_client"}[t.Only])
 	e.Str(event.IRCCommand, t.Command)
 	e.Bytes(event.IRCNick, t.Nick())
