@@ -12,7 +12,7 @@ type Parser struct {
 	datagram    bool
 	lastRequest uint32 // type of the last request
 	lost        [2]bool
-	skip        [2]int
+	bytesToSkip [2]int
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -108,9 +108,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	done := 0
 	for done < len(b) {
 		rest := b[done:]
-		if p.skip[dir] > 0 {
-			n := min(p.skip[dir], len(rest))
-			p.skip[dir] -= n
+		if p.bytesToSkip[dir] > 0 {
+			n := min(p.bytesToSkip[dir], len(rest))
+			p.bytesToSkip[dir] -= n
 			done += n
 			continue
 		}
@@ -131,7 +131,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 				p.lost[dir] = true
 				return len(b), proto.Continue
 			}
-			p.skip[dir] = int(n)
+			p.bytesToSkip[dir] = int(n)
 			done += lengthPrefixBytes
 			continue
 		}
@@ -180,17 +180,17 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	if p.skip[dir] == 0 && len(rest) >= lengthPrefixBytes {
+	if p.bytesToSkip[dir] == 0 && len(rest) >= lengthPrefixBytes {
 		if size := int64(binary.BigEndian.Uint32(rest)); size <= messageMax {
-			p.skip[dir] = int(size)
+			p.bytesToSkip[dir] = int(size)
 			n += int64(len(rest) - lengthPrefixBytes)
 		}
 	}
-	if n <= int64(p.skip[dir]) {
-		p.skip[dir] -= int(n)
+	if n <= int64(p.bytesToSkip[dir]) {
+		p.bytesToSkip[dir] -= int(n)
 		return proto.Continue
 	}
-	p.skip[dir], p.lost[dir] = 0, true
+	p.bytesToSkip[dir], p.lost[dir] = 0, true
 	return proto.Continue
 }
 
