@@ -90,6 +90,8 @@ func forEachField(r ber.Reader, visit func(tag uint32, e *ber.Element) bool) boo
 	return true
 }
 
+// parseRequest reads a KDC-REQ (RFC 4120 5.4.1). Field 4 is the request body, whose fields include cname (1), realm
+// (2), sname (3) and etype (8).
 func (m *Message) parseRequest(body ber.Reader) bool {
 	found := false
 	valid := forEachField(body, func(tag uint32, e *ber.Element) bool {
@@ -123,6 +125,8 @@ func (m *Message) parseRequest(body ber.Reader) bool {
 	return valid && found
 }
 
+// parseReply reads a KDC-REP (RFC 4120 5.4.2): crealm (3), cname (4), ticket (5) and enc-part (6). The ticket has its
+// own sname (2) and enc-part (3).
 func (m *Message) parseReply(body ber.Reader) bool {
 	return forEachField(body, func(tag uint32, e *ber.Element) bool {
 		switch tag {
@@ -154,6 +158,8 @@ func (m *Message) parseReply(body ber.Reader) bool {
 	})
 }
 
+// parseError reads a KRB-ERROR (RFC 4120 5.9.1): error-code (6), crealm (7), cname (8), realm (9), sname (10) and
+// e-text (11).
 func (m *Message) parseError(body ber.Reader) bool {
 	return forEachField(body, func(tag uint32, e *ber.Element) bool {
 		switch tag {

@@ -11,6 +11,7 @@ import (
 type Parser struct {
 	datagram    bool
 	lastRequest uint32 // type of the last request
+	// lost is set for a direction whose message boundary is unknown, as after a gap.
 	lost        [2]bool
 	bytesToSkip [2]int
 }
@@ -54,6 +55,7 @@ func parseHeader(b []byte) (kind byte, ok, more bool) {
 	if len(b) == 0 {
 		return 0, false, true
 	}
+	// 0x60 marks a constructed application tag, whose number is the message type.
 	kind = b[0] &^ 0x60
 	switch kind {
 	case ASRequest, ASReply, TGSRequest, TGSReply, APRequest, APReply, Error:
@@ -94,6 +96,8 @@ func parseHeader(b []byte) (kind byte, ok, more bool) {
 	if kind == ASRequest || kind == TGSRequest {
 		tag = 0xa1
 	}
+	// Expect two tagged one-byte integers: the version 5, then the message type. Their tags are [1] and [2] in a KDC
+	// request, and [0] and [1] otherwise.
 	ok = v[0] == tag && v[1] == 3 && v[2] == 2 && v[3] == 1 && v[4] == 5 && v[5] == tag+1 && v[6] == 3 && v[7] == 2 &&
 		v[8] == 1 && v[9] == kind
 	return kind, ok, false
