@@ -43,18 +43,18 @@ func appendFilter(dst []byte, e *ber.Element, depth int) []byte {
 
 func appendAssertion(dst []byte, e *ber.Element, operator string) []byte {
 	r := e.Inside()
-	kind, _ := readOctetString(&r)
+	attribute, _ := readOctetString(&r)
 	value, ok := readOctetString(&r)
 	if !ok {
 		return append(dst, '?')
 	}
-	return appendEscaped(append(appendEscaped(dst, kind), operator...), value)
+	return appendEscaped(append(appendEscaped(dst, attribute), operator...), value)
 }
 
 func appendSubstrings(dst []byte, e *ber.Element) []byte {
 	r := e.Inside()
-	kind, _ := readOctetString(&r)
-	dst = append(appendEscaped(dst, kind), '=')
+	attribute, _ := readOctetString(&r)
+	dst = append(appendEscaped(dst, attribute), '=')
 	seq, err := r.Expect(ber.Sequence)
 	if err != nil {
 		return append(dst, '?')
@@ -78,8 +78,8 @@ func appendSubstrings(dst []byte, e *ber.Element) []byte {
 }
 
 func appendExtensible(dst []byte, e *ber.Element) []byte {
-	var rule, kind, value []byte
-	names := false
+	var rule, attribute, value []byte
+	dnAttributes := false
 	for r := e.Inside(); r.More(); {
 		p, err := r.Next()
 		if err != nil {
@@ -89,15 +89,15 @@ func appendExtensible(dst []byte, e *ber.Element) []byte {
 		case ber.Context(1):
 			rule = p.Body
 		case ber.Context(2):
-			kind = p.Body
+			attribute = p.Body
 		case ber.Context(3):
 			value = p.Body
 		case ber.Context(4):
-			names = p.Bool()
+			dnAttributes = p.Bool()
 		}
 	}
-	dst = appendEscaped(dst, kind)
-	if names {
+	dst = appendEscaped(dst, attribute)
+	if dnAttributes {
 		dst = append(dst, ":dn"...)
 	}
 	if len(rule) > 0 {

@@ -94,8 +94,8 @@ type flowUsage struct{ bytes, responses int }
 
 // budget limits the strings kept for one transaction and, through its flowUsage, for the whole flow.
 type budget struct {
-	bytes, count int
-	flow         *flowUsage
+	bytes, attributes int
+	flow              *flowUsage
 }
 
 func (bu *budget) clone(b []byte) []byte {
@@ -145,7 +145,7 @@ func readUint(r *ber.Reader, id byte) (uint64, bool) {
 }
 
 // parse reads a request's operation.
-func (re *Request) parse(op *ber.Element, k *budget) bool {
+func (re *Request) parse(op *ber.Element, quota *budget) bool {
 	re.Op = uint8(op.Tag)
 	switch re.Op {
 	case UnbindRequest:
@@ -154,48 +154,48 @@ func (re *Request) parse(op *ber.Element, k *budget) bool {
 		re.Abandoned, _ = op.Uint()
 		return true
 	case DelRequest:
-		re.DN = k.clone(op.Body)
+		re.DN = quota.clone(op.Body)
 		re.HasDN = true
 		return true
 	case ExtendedRequest:
 		r := op.Inside()
 		e, err := r.Expect(ber.Context(0))
-		re.Name = k.clone(e.Body)
+		re.Name = quota.clone(e.Body)
 		return err == nil
 	}
 	r := op.Inside()
 	if re.Op == BindRequest {
-		return re.parseBind(&r, k)
+		return re.parseBind(&r, quota)
 	}
 	dn, ok := readOctetString(&r)
 	if !ok {
 		return false
 	}
-	re.DN = k.clone(dn)
+	re.DN = quota.clone(dn)
 	re.HasDN = true
 	switch re.Op {
 	case SearchRequest:
-		return re.parseSearch(&r, k)
+		return re.parseSearch(&r, quota)
 	case ModifyRequest:
-		return re.parseModify(&r, k)
+		return re.parseModify(&r, quota)
 	case AddRequest:
 		seq, err := r.Expect(ber.Sequence)
 		if err != nil {
 			return false
 		}
-		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), k)
+		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), quota)
 		return ok
 	case ModDNRequest:
 		rdn, ok := readOctetString(&r)
 		if !ok {
 			return false
 		}
-		re.NewRDN = k.clone(rdn)
+		re.NewRDN = quota.clone(rdn)
 		if e, ok := r.Optional(ber.Boolean); ok {
 			re.DeleteOld = e.Bool()
 		}
 		if e, ok := r.Optional(ber.Context(0)); ok {
-			re.NewSuperior = k.clone(e.Body)
+			re.NewSuperior = quota.clone(e.Body)
 		}
 	case CompareRequest:
 		seq, err := r.Expect(ber.Sequence)
@@ -208,13 +208,13 @@ func (re *Request) parse(op *ber.Element, k *budget) bool {
 		if !ok1 || !ok2 {
 			return false
 		}
-		re.Types = [][]byte{k.clone(kind)}
-		re.Attributes = []Attribute{{Type: re.Types[0], Value: k.clone(value), HasValue: true}}
+		re.Types = [][]byte{quota.clone(kind)}
+		re.Attributes = []Attribute{{Type: re.Types[0], Value: quota.clone(value), HasValue: true}}
 	}
 	return true
 }
 
-func (re *Request) parseBind(r *ber.Reader, k *budget) bool {
+func (re *Request) parseBind(r *ber.Reader, quota *budget) bool {
 	v, ok := readUint(r, ber.Integer)
 	if !ok {
 		return false
@@ -223,7 +223,7 @@ func (re *Request) parseBind(r *ber.Reader, k *budget) bool {
 	if !ok {
 		return false
 	}
-	re.Version, re.DN, re.HasDN = uint8(min(v, 255)), k.clone(name), true
+	re.Version, re.DN, re.HasDN = uint8(min(v, 255)), quota.clone(name), true
 	auth, err := r.Next()
 	if err != nil {
 		return false
@@ -235,7 +235,7 @@ func (re *Request) parseBind(r *ber.Reader, k *budget) bool {
 	case ber.Explicit(3):
 		in := auth.Inside()
 		m, ok := readOctetString(&in)
-		re.Mechanism = k.clone(m)
+		re.Mechanism = quota.clone(m)
 		return ok
 	case ber.Context(9), ber.Context(10), ber.Context(11): // Microsoft's Sicily authentication
 		re.Mechanism = []byte("NTLM")
@@ -243,7 +243,7 @@ func (re *Request) parseBind(r *ber.Reader, k *budget) bool {
 	return true
 }
 
-func (re *Request) parseSearch(r *ber.Reader, k *budget) bool {
+func (re *Request) parseSearch(r *ber.Reader, quota *budget) bool {
 	scope, ok1 := readUint(r, ber.Enumerated)
 	deref, ok2 := readUint(r, ber.Enumerated)
 	size, ok3 := readUint(r, ber.Integer)
@@ -257,22 +257,22 @@ func (re *Request) parseSearch(r *ber.Reader, k *budget) bool {
 	if err != nil {
 		return false
 	}
-	re.Filter = k.clone(appendFilter(nil, &filter, 0))
+	re.Filter = quota.clone(appendFilter(nil, &filter, 0))
 	list, ok := r.Optional(ber.Sequence)
 	if !ok {
 		return true
 	}
-	for in := list.Inside(); in.More() && k.count < attributesMax; k.count++ {
+	for in := list.Inside(); in.More() && quota.attributes < attributesMax; quota.attributes++ {
 		a, ok := readOctetString(&in)
 		if !ok {
 			return false
 		}
-		re.Types = append(re.Types, k.clone(a))
+		re.Types = append(re.Types, quota.clone(a))
 	}
 	return true
 }
 
-func (re *Request) parseModify(r *ber.Reader, k *budget) bool {
+func (re *Request) parseModify(r *ber.Reader, quota *budget) bool {
 	list, err := r.Expect(ber.Sequence)
 	if err != nil {
 		return false
@@ -286,7 +286,7 @@ func (re *Request) parseModify(r *ber.Reader, k *budget) bool {
 		if _, ok := readUint(&c, ber.Enumerated); !ok {
 			return false
 		}
-		types, list, ok := parseAttributes(c, k)
+		types, list, ok := parseAttributes(c, quota)
 		if !ok {
 			return false
 		}
@@ -296,9 +296,9 @@ func (re *Request) parseModify(r *ber.Reader, k *budget) bool {
 }
 
 // parseAttributes parses a list of attributes, each a sequence of a type and a set of values.
-func parseAttributes(r ber.Reader, k *budget) (types [][]byte, list []Attribute, ok bool) {
+func parseAttributes(r ber.Reader, quota *budget) (types [][]byte, list []Attribute, ok bool) {
 	for r.More() {
-		if k.count >= attributesMax {
+		if quota.attributes >= attributesMax {
 			break
 		}
 		e, err := r.Expect(ber.Sequence)
@@ -310,26 +310,26 @@ func parseAttributes(r ber.Reader, k *budget) (types [][]byte, list []Attribute,
 		if !ok {
 			return types, list, false
 		}
-		kind := k.clone(name)
+		kind := quota.clone(name)
 		types = append(types, kind)
-		k.count++
+		quota.attributes++
 		values, found := in.Optional(ber.Set)
 		if !found {
 			continue
 		}
-		for vals := values.Inside(); vals.More() && k.count < attributesMax; k.count++ {
+		for vals := values.Inside(); vals.More() && quota.attributes < attributesMax; quota.attributes++ {
 			v, ok := readOctetString(&vals)
 			if !ok {
 				return types, list, false
 			}
-			list = append(list, Attribute{Type: kind, Value: k.clone(v), HasValue: true})
+			list = append(list, Attribute{Type: kind, Value: quota.clone(v), HasValue: true})
 		}
 	}
 	return types, list, true
 }
 
 // parse reads a response's operation.
-func (re *Response) parse(op *ber.Element, k *budget) bool {
+func (re *Response) parse(op *ber.Element, quota *budget) bool {
 	re.Op = uint8(op.Tag)
 	r := op.Inside()
 	switch re.Op {
@@ -338,26 +338,26 @@ func (re *Response) parse(op *ber.Element, k *budget) bool {
 		if !ok {
 			return false
 		}
-		re.DN = k.clone(dn)
+		re.DN = quota.clone(dn)
 		seq, err := r.Expect(ber.Sequence)
 		if err != nil {
 			return false
 		}
-		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), k)
+		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), quota)
 		return ok
 	case SearchReference:
-		for r.More() && k.count < attributesMax {
+		for r.More() && quota.attributes < attributesMax {
 			uri, ok := readOctetString(&r)
 			if !ok {
 				return false
 			}
-			k.count++
-			re.References = append(re.References, k.clone(uri))
+			quota.attributes++
+			re.References = append(re.References, quota.clone(uri))
 		}
 		return true
 	case Intermediate:
 		if e, ok := r.Optional(ber.Context(0)); ok {
-			re.Name = k.clone(e.Body)
+			re.Name = quota.clone(e.Body)
 		}
 		return true
 	}
@@ -369,7 +369,7 @@ func (re *Response) parse(op *ber.Element, k *budget) bool {
 	re.Result = uint32(min(code, 1<<32-1))
 	dn, ok1 := readOctetString(&r)
 	message, ok2 := readOctetString(&r)
-	re.DN, re.Message = k.clone(dn), k.clone(message)
+	re.DN, re.Message = quota.clone(dn), quota.clone(message)
 	if re.Op == ExtendedResponse {
 		for r.More() {
 			e, err := r.Next()
@@ -377,7 +377,7 @@ func (re *Response) parse(op *ber.Element, k *budget) bool {
 				break
 			}
 			if e.ID == ber.Context(10) {
-				re.Name = k.clone(e.Body)
+				re.Name = quota.clone(e.Body)
 			}
 		}
 	}

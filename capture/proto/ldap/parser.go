@@ -10,12 +10,12 @@ import (
 
 // Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	datagram  bool
-	pending   []*Transaction
-	usage     flowUsage
-	skip      [2]int
-	lost      [2]bool
-	encrypted bool // a SASL security layer encrypts the rest of the flow
+	datagram    bool
+	pending     []*Transaction
+	usage       flowUsage
+	bytesToSkip [2]int
+	lost        [2]bool
+	encrypted   bool // a SASL security layer encrypts the rest of the flow
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -60,20 +60,20 @@ func parseHeader(b []byte) (op uint32, ok, more bool) {
 	if at >= len(b) {
 		return 0, false, true
 	}
-	o, size, err := ber.Head(b[at:])
+	operation, size, err := ber.Head(b[at:])
 	if err != nil {
 		return 0, false, errors.Is(err, ber.ErrShort)
 	}
-	_, known := isRequest(o.Tag)
-	primitive := o.Tag == UnbindRequest || o.Tag == DelRequest || o.Tag == AbandonRequest
-	if !known || o.ID&0xc0 != 0x40 || o.Constructed() == primitive || size < 0 || at+size > total {
+	_, known := isRequest(operation.Tag)
+	primitive := operation.Tag == UnbindRequest || operation.Tag == DelRequest || operation.Tag == AbandonRequest
+	if !known || operation.ID&0xc0 != 0x40 || operation.Constructed() == primitive || size < 0 || at+size > total {
 		return 0, false, false
 	}
 	at += size
 	if at < len(b) && at < total && b[at] != ber.Explicit(0) { // only controls may follow
 		return 0, false, false
 	}
-	return o.Tag, true, false
+	return operation.Tag, true, false
 }
 
 // Frames lists the names of the frames that the parser marks. Read-only.
@@ -84,9 +84,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	done := 0
 	for done < len(b) {
 		rest := b[done:]
-		if p.skip[dir] > 0 {
-			n := min(p.skip[dir], len(rest))
-			p.skip[dir] -= n
+		if p.bytesToSkip[dir] > 0 {
+			n := min(p.bytesToSkip[dir], len(rest))
+			p.bytesToSkip[dir] -= n
 			done += n
 			continue
 		}
@@ -121,7 +121,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return len(b), proto.Continue
 		case size > messageMax:
 			p.reportInvalid(c, dir, "invalid_data")
-			p.skip[dir] = size
+			p.bytesToSkip[dir] = size
 			continue
 		case size > len(rest):
 			if p.datagram {
@@ -251,17 +251,17 @@ func (p *Parser) checkStartTLS(c *proto.Context, t *Transaction, r *Response) pr
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	if p.skip[dir] == 0 && len(rest) > 0 {
+	if p.bytesToSkip[dir] == 0 && len(rest) > 0 {
 		if _, size, err := ber.Head(rest); err == nil && size > 0 && size <= messageMax {
-			p.skip[dir] = size
+			p.bytesToSkip[dir] = size
 			n += int64(len(rest))
 		}
 	}
-	if n <= int64(p.skip[dir]) {
-		p.skip[dir] -= int(n)
+	if n <= int64(p.bytesToSkip[dir]) {
+		p.bytesToSkip[dir] -= int(n)
 		return proto.Continue
 	}
-	p.skip[dir], p.lost[dir] = 0, true
+	p.bytesToSkip[dir], p.lost[dir] = 0, true
 	return proto.Continue
 }
 

@@ -28,8 +28,8 @@ func parseSASLHeader(b []byte) (n int, ok, more bool) {
 	}
 	n = int(binary.BigEndian.Uint32(b))
 	t := b[saslLengthBytes:]
-	token := t[0] == 5 && t[1] == 4 || t[0] == 1 && t[1] == 0 && t[2] == 0 && t[3] == 0 || t[0] == ber.Application(0)
-	return n, token && n > wrapBytes && n <= messageMax, false
+	knownToken := t[0] == 5 && t[1] == 4 || t[0] == 1 && t[1] == 0 && t[2] == 0 && t[3] == 0 || t[0] == ber.Application(0)
+	return n, knownToken && n > wrapBytes && n <= messageMax, false
 }
 
 // unwrapSigned returns the contents of a buffer that is signed but not encrypted.
@@ -42,21 +42,21 @@ func unwrapSigned(token []byte) ([]byte, bool) {
 	if token[0] != 5 || token[2]&wrapSealed != 0 {
 		return nil, false
 	}
-	checksum := int(binary.BigEndian.Uint16(token[4:]))
-	rotated := int(binary.BigEndian.Uint16(token[6:]))
+	checksumLen := int(binary.BigEndian.Uint16(token[4:]))
+	rotation := int(binary.BigEndian.Uint16(token[6:]))
 	b := token[wrapBytes:]
-	if len(b) == 0 || checksum > len(b) {
+	if len(b) == 0 || checksumLen > len(b) {
 		return nil, false
 	}
-	rotated %= len(b)
-	if rotated != 0 && rotated != checksum {
-		b = append(append(make([]byte, 0, len(b)), b[rotated:]...), b[:rotated]...)
-		rotated = 0
+	rotation %= len(b)
+	if rotation != 0 && rotation != checksumLen {
+		b = append(append(make([]byte, 0, len(b)), b[rotation:]...), b[:rotation]...)
+		rotation = 0
 	}
-	if rotated == checksum {
-		return b[rotated:], true
+	if rotation == checksumLen {
+		return b[rotation:], true
 	}
-	return b[:len(b)-checksum], true
+	return b[:len(b)-checksumLen], true
 }
 
 // parseSASLBuffer parses the security layer buffer at the start of b.

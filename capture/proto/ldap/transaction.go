@@ -58,23 +58,23 @@ func (t *Transaction) finish() {
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
-	if q := t.Request; q != nil {
-		e.Uint(event.LDAPRequestMessageID, q.ID)
-		e.Str(event.LDAPRequestOperation, OperationName(q.Op))
-		q.addToEvent(e)
+	if request := t.Request; request != nil {
+		e.Uint(event.LDAPRequestMessageID, request.ID)
+		e.Str(event.LDAPRequestOperation, OperationName(request.Op))
+		request.addToEvent(e)
 	}
 	if t.Count == 0 {
 		return
 	}
 	e.Uint(event.LDAPResponseCount, t.Count)
 	ops := make([]string, 0, len(t.Responses))
-	dns := make([]string, 0, len(t.Responses))
+	distinguishedNames := make([]string, 0, len(t.Responses))
 	for i := range t.Responses {
 		ops = append(ops, OperationName(t.Responses[i].Op))
-		dns = append(dns, string(t.Responses[i].DN))
+		distinguishedNames = append(distinguishedNames, string(t.Responses[i].DN))
 	}
 	e.Strs(event.LDAPResponsesOperation, ops)
-	e.Strs(event.LDAPResponsesDn, dns)
+	e.Strs(event.LDAPResponsesDn, distinguishedNames)
 	if len(t.Responses) == 0 {
 		return
 	}
