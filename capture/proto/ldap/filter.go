@@ -51,6 +51,7 @@ func appendAssertion(dst []byte, e *ber.Element, operator string) []byte {
 	return appendEscaped(append(appendEscaped(dst, attribute), operator...), value)
 }
 
+// appendSubstrings appends a filter such as cn=a*b*c. Its parts are tagged initial (0), any (1) or final (2).
 func appendSubstrings(dst []byte, e *ber.Element) []byte {
 	r := e.Inside()
 	attribute, _ := readOctetString(&r)

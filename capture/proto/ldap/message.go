@@ -98,6 +98,7 @@ type budget struct {
 	flow              *flowUsage
 }
 
+// clone returns a copy of b, truncated to the remaining budget, and charges its length.
 func (bu *budget) clone(b []byte) []byte {
 	b = b[:min(len(b), textMax, max(0, min(transactionBytesMax-bu.bytes, flowBytesMax-bu.flow.bytes)))]
 	bu.bytes += len(b)
@@ -119,6 +120,7 @@ func parseEnvelope(b []byte) (id uint64, op ber.Element, err error) {
 	}
 	id, ok := n.Uint()
 	op, err = in.Next()
+	// The operation must have a tag of the application class, 0x40.
 	if err != nil || !ok || op.ID&0xc0 != 0x40 {
 		return 0, op, ErrMalformed
 	}

@@ -14,8 +14,9 @@ type Parser struct {
 	pending     []*Transaction
 	usage       flowUsage
 	bytesToSkip [2]int
-	lost        [2]bool
-	encrypted   bool // a SASL security layer encrypts the rest of the flow
+	// lost is set for a direction whose message boundary is unknown, as after a gap.
+	lost      [2]bool
+	encrypted bool // a SASL security layer encrypts the rest of the flow
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -66,6 +67,8 @@ func parseHeader(b []byte) (op uint32, ok, more bool) {
 	}
 	_, known := isRequest(operation.Tag)
 	primitive := operation.Tag == UnbindRequest || operation.Tag == DelRequest || operation.Tag == AbandonRequest
+	// The operation must have an application tag, be primitive or constructed as its type requires, and fit in the
+	// message.
 	if !known || operation.ID&0xc0 != 0x40 || operation.Constructed() == primitive || size < 0 || at+size > total {
 		return 0, false, false
 	}
@@ -217,6 +220,7 @@ func (p *Parser) handleResponse(c *proto.Context, dir flow.Direction, id uint64,
 		p.usage.responses++
 	}
 	verdict := proto.Continue
+	// Any response other than these three ends its transaction, as does any response without a request.
 	if r.Op != SearchEntry && r.Op != SearchReference && r.Op != Intermediate || t.Request == nil {
 		t.done[dir] = true
 		p.releaseUsage(t)

@@ -28,6 +28,7 @@ func parseSASLHeader(b []byte) (n int, ok, more bool) {
 	}
 	n = int(binary.BigEndian.Uint32(b))
 	t := b[saslLengthBytes:]
+	// Accept a Kerberos wrap token (05 04), an NTLM signature (version 1), or an older GSS-API token.
 	knownToken := t[0] == 5 && t[1] == 4 || t[0] == 1 && t[1] == 0 && t[2] == 0 && t[3] == 0 || t[0] == ber.Application(0)
 	return n, knownToken && n > wrapBytes && n <= messageMax, false
 }
@@ -42,6 +43,8 @@ func unwrapSigned(token []byte) ([]byte, bool) {
 	if token[0] != 5 || token[2]&wrapSealed != 0 {
 		return nil, false
 	}
+	// The data is followed by a checksum, and both are rotated right by the count in the header (RFC 4121 4.2.5). A
+	// rotation by the checksum's length puts the checksum first.
 	checksumLen := int(binary.BigEndian.Uint16(token[4:]))
 	rotation := int(binary.BigEndian.Uint16(token[6:]))
 	b := token[wrapBytes:]

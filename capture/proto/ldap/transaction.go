@@ -82,6 +82,7 @@ func (t *Transaction) Event(e *event.Event) {
 	if last.HasResult {
 		e.Str(event.LDAPResponsesResultCode, ResultName(last.Result))
 		e.Bytes(event.LDAPResponsesMessage, last.Message)
+		// 0 is success, and 14 is a SASL bind in progress.
 		if last.Result == 0 || last.Result == 14 {
 			e.Str(event.EventOutcome, "success")
 		} else {
