@@ -12,8 +12,8 @@ type Line struct {
 
 // Cutter splits one direction of a stream into lines.
 type Cutter struct {
-	scanned int
-	skip    bool
+	scanned  int
+	skipping bool
 }
 
 // Next returns the first line of b and the number of bytes that it consumed. b must begin with the bytes that earlier
@@ -24,12 +24,12 @@ func (c *Cutter) Next(b []byte, limit int) (l Line, n int) {
 	if i >= 0 {
 		i += from
 	}
-	if c.skip {
+	if c.skipping {
 		c.scanned = 0
 		if i < 0 {
 			return Line{Rest: true}, len(b)
 		}
-		c.skip = false
+		c.skipping = false
 		return Line{Rest: true}, i + 1
 	}
 	switch {
@@ -37,7 +37,7 @@ func (c *Cutter) Next(b []byte, limit int) (l Line, n int) {
 		c.scanned = len(b)
 		return Line{}, 0
 	case i < 0 || i > limit:
-		c.scanned, c.skip = 0, true
+		c.scanned, c.skipping = 0, true
 		return Line{Text: b[:limit], Cut: true}, limit
 	}
 	c.scanned = 0
@@ -52,7 +52,7 @@ func (c *Cutter) Next(b []byte, limit int) (l Line, n int) {
 func (c *Cutter) Reset() { *c = Cutter{} }
 
 // Lose makes Next skip the bytes up to the next line ending, because the start of that line is missing.
-func (c *Cutter) Lose() { c.scanned, c.skip = 0, true }
+func (c *Cutter) Lose() { c.scanned, c.skipping = 0, true }
 
 // Fold returns a copy of b with ASCII letters in upper case, for comparing commands. It returns nil if b is longer than
 // max bytes.
@@ -94,4 +94,4 @@ func Clip(b []byte, max int) (clipped []byte, cut bool) {
 }
 
 // Pending reports whether the remainder of a truncated line is still to be skipped.
-func (c *Cutter) Pending() bool { return c.skip }
+func (c *Cutter) Pending() bool { return c.skipping }
