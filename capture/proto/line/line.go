@@ -12,6 +12,7 @@ type Line struct {
 
 // Cutter splits one direction of a stream into lines.
 type Cutter struct {
+	// scanned is the number of unconsumed bytes that are known to hold no line ending.
 	scanned  int
 	skipping bool
 }
