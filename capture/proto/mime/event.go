@@ -48,7 +48,7 @@ func (m *Mail) addresses(name string) []string {
 	var list []string
 	s := m.fieldText(name)
 	quoted := false
-	comment := 0
+	commentDepth := 0
 	from := 0
 	for i := 0; i < len(s); i++ {
 		switch c := s[i]; {
@@ -58,10 +58,10 @@ func (m *Mail) addresses(name string) []string {
 			quoted = !quoted
 		case quoted:
 		case c == '(':
-			comment++
-		case c == ')' && comment > 0:
-			comment--
-		case c == ',' && comment == 0:
+			commentDepth++
+		case c == ')' && commentDepth > 0:
+			commentDepth--
+		case c == ',' && commentDepth == 0:
 			list = appendTrimmed(list, s[from:i])
 			from = i + 1
 		}

@@ -67,7 +67,7 @@ type Reader struct {
 	lineLen     int  // bytes of the line so far
 	piece       []byte
 	buf         []byte
-	sum         hash.Hash
+	bodyHash    hash.Hash
 }
 
 // NewReader returns a Reader for one mail.
@@ -78,7 +78,7 @@ func NewReader(o Options) *Reader {
 	if o.Anomaly == nil {
 		o.Anomaly = func(string) {}
 	}
-	return &Reader{mail: &Mail{}, opts: &o, topLevel: true, atLineStart: true, sum: md5.New()}
+	return &Reader{mail: &Mail{}, opts: &o, topLevel: true, atLineStart: true, bodyHash: md5.New()}
 }
 
 // Mail returns the data read so far.
@@ -96,59 +96,59 @@ func (r *Reader) Write(b []byte) {
 			}
 			return
 		}
-		l := b[:i+1]
+		line := b[:i+1]
 		if len(r.piece) > 0 {
-			r.piece = append(r.piece, l...)
-			l = r.piece
+			r.piece = append(r.piece, line...)
+			line = r.piece
 		}
-		n := len(l) - 1
-		if n > 0 && l[n-1] == '\r' {
+		n := len(line) - 1
+		if n > 0 && line[n-1] == '\r' {
 			n--
 		}
-		r.Line(l[:n], l[n:])
+		r.Line(line[:n], line[n:])
 		r.piece = r.piece[:0]
 		b = b[i+1:]
 	}
 }
 
 // Line parses one line, or a piece of a long one. end is the line ending, or nil if the line continues.
-func (r *Reader) Line(b, end []byte) {
-	first := r.atLineStart
-	r.atLineStart = end != nil
-	if first {
+func (r *Reader) Line(b, lineEnding []byte) {
+	startsLine := r.atLineStart
+	r.atLineStart = lineEnding != nil
+	if startsLine {
 		r.lineLen = 0
 	}
 	r.lineLen += len(b)
 	if r.topLevel {
-		r.updateTotals(b, end)
+		r.updateTotals(b, lineEnding)
 		if r.lineLen > lineBytesMax {
 			r.opts.Anomaly("mime_long_line")
 		}
 	}
 	switch {
-	case r.state == inHeader && first:
+	case r.state == inHeader && startsLine:
 		r.readHeaderLine(b)
 	case r.state == inHeader: // the rest of a long field
 		if r.head.canContinue && len(b) > 0 {
 			f := &r.head.fields[len(r.head.fields)-1]
 			f.Value = append(f.Value, b[:min(len(b), max(fieldBytesMax-len(f.Value), 0))]...)
 		}
-	case first && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.handleDelimiter(b):
+	case startsLine && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.handleDelimiter(b):
 	case r.state == inBody:
-		r.readContent(b, end, first)
+		r.readContent(b, lineEnding, startsLine)
 	}
 }
 
 // updateTotals updates the size, digest and retained body of the whole mail.
-func (r *Reader) updateTotals(b, end []byte) {
+func (r *Reader) updateTotals(b, lineEnding []byte) {
 	m := r.mail
-	m.Size += uint64(len(b) + len(end))
+	m.Size += uint64(len(b) + len(lineEnding))
 	if !m.HeaderDone {
 		return
 	}
-	r.sum.Write(b)   //nolint:errcheck // hash.Hash never fails
-	r.sum.Write(end) //nolint:errcheck // the same
-	m.Body = appendLimited(appendLimited(m.Body, b, r.opts.KeepBody), end, r.opts.KeepBody)
+	r.bodyHash.Write(b)          //nolint:errcheck // hash.Hash never fails
+	r.bodyHash.Write(lineEnding) //nolint:errcheck // the same
+	m.Body = appendLimited(appendLimited(m.Body, b, r.opts.KeepBody), lineEnding, r.opts.KeepBody)
 }
 
 // appendLimited appends b to dst, up to a total length of limit.
@@ -285,7 +285,7 @@ func (r *Reader) handleDelimiter(b []byte) bool {
 }
 
 // readContent decodes a line, or a piece of one, in the body of a part.
-func (r *Reader) readContent(b, end []byte, first bool) {
+func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
 	if r.coding == base64 && r.inner != nil && !r.innerStarted && len(b) > 0 {
 		// RFC 2046 5.2.1 forbids base64 for a nested mail, so mail clients also open one that declares base64 but is
 		// plain text. A colon identifies a plain header line.
@@ -310,25 +310,25 @@ func (r *Reader) readContent(b, end []byte, first bool) {
 			r.opts.Anomaly("mime_long_enc_line")
 		}
 		out = append(out, r.eol...)
-		out, ok = r.quoted.write(out, b, end)
+		out, ok = r.quoted.write(out, b, lineEnding)
 		if !ok {
 			r.opts.Anomaly("mime_invalid_qp")
 		}
 		r.eol = r.eol[:0]
-		if len(end) > 0 && bytes.HasSuffix(out, end) { // unless it was a soft line break
-			r.eol = append(r.eol, end...)
-			out = out[:len(out)-len(end)]
+		if len(lineEnding) > 0 && bytes.HasSuffix(out, lineEnding) { // unless it was a soft line break
+			r.eol = append(r.eol, lineEnding...)
+			out = out[:len(out)-len(lineEnding)]
 		}
 	default:
-		out = append(append(append(out, r.eol...), b...), end...)
-		r.eol = append(r.eol[:0], end...)
-		if first {
+		out = append(append(append(out, r.eol...), b...), lineEnding...)
+		r.eol = append(r.eol[:0], lineEnding...)
+		if startsLine {
 			r.readUULine(b)
 		}
 		if r.file != nil {
-			r.file.Write(out[:len(out)-len(end)])
+			r.file.Write(out[:len(out)-len(lineEnding)])
 		}
-		out = out[len(out)-len(end)-len(b):]
+		out = out[len(out)-len(lineEnding)-len(b):]
 	}
 	r.buf = out[:0]
 	if r.coding == base64 || r.coding == quotedPrintable {
@@ -426,7 +426,7 @@ func (r *Reader) Close() {
 	r.finish()
 	r.mail.Over = true
 	if r.mail.HeaderDone && !r.mail.Lost {
-		r.mail.BodyMD5 = hex.AppendEncode(nil, r.sum.Sum(nil))
+		r.mail.BodyMD5 = hex.AppendEncode(nil, r.bodyHash.Sum(nil))
 	}
 }
 

@@ -50,8 +50,8 @@ func (m *Mail) extractURLs(b []byte) {
 		after := b[i+3:]
 		known := false
 		for _, s := range schemes {
-			word := len(s) - 3
-			known = known || i >= word && bytes.EqualFold(b[i-word:i], []byte(s[:word]))
+			schemeLen := len(s) - 3
+			known = known || i >= schemeLen && bytes.EqualFold(b[i-schemeLen:i], []byte(s[:schemeLen]))
 		}
 		b = after
 		if !known {
