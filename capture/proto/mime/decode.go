@@ -36,6 +36,7 @@ func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 				d.acc, d.n = 0, 0
 			}
 		case v == 64:
+			// Padding is valid after two or three characters of a group. After two, a second "=" may follow.
 			ok = ok && (d.n >= 2 || d.pad)
 			d.pad = d.n == 2
 			dst = d.flush(dst)
@@ -123,17 +124,20 @@ func parseUUBegin(b []byte) []byte {
 	for i < len(rest) && i < 4 && rest[i] >= '0' && rest[i] <= '7' {
 		i++
 	}
+	// The file mode has three or four octal digits.
 	if i < 3 || i >= len(rest) || rest[i] != ' ' {
 		return nil
 	}
 	return bytes.TrimSpace(rest[i:])
 }
 
-// decodeUULine appends the decoded bytes of a line to dst. ok is false if the line is not uuencoded.
+// decodeUULine appends the decoded bytes of a line to dst. The first character gives their number, and each further
+// character holds six bits. ok is false if the line is not uuencoded.
 func decodeUULine(dst, b []byte) (out []byte, ok bool) {
 	if len(b) == 0 || b[0] < ' ' || b[0] > '`' {
 		return dst, false
 	}
+	// The first character gives the number of decoded bytes. Each further character holds six bits.
 	n := int(b[0]-' ') & 0x3f
 	b = b[1:]
 	if len(b) < (n*8+5)/6 || len(b) > n/3*4+8 { // some encoders omit trailing spaces; none adds more than one group

@@ -43,7 +43,7 @@ func (m *Mail) fieldText(name string) string {
 	return ""
 }
 
-// addresses splits a field into addresses, at commas outside quotes, brackets and comments.
+// addresses splits a field into addresses, at commas outside quotes and parenthesized comments.
 func (m *Mail) addresses(name string) []string {
 	var list []string
 	s := m.fieldText(name)

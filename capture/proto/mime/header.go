@@ -119,6 +119,8 @@ func parameter(value []byte, name string) []byte {
 		if len(key) < len(name) || !equalFold(key[:len(name)], name) {
 			continue
 		}
+		// RFC 2231 marks an encoded value as name*, and the numbered sections of a long one as name*0 or, if encoded,
+		// name*0*.
 		switch suffix := string(key[len(name):]); {
 		case suffix == "":
 			return []byte(decodeWords(string(val)))

@@ -111,7 +111,7 @@ func (r *Reader) Write(b []byte) {
 	}
 }
 
-// Line parses one line, or a piece of a long one. end is the line ending, or nil if the line continues.
+// Line parses one line, or a piece of a long one. lineEnding is nil if the line continues.
 func (r *Reader) Line(b, lineEnding []byte) {
 	startsLine := r.atLineStart
 	r.atLineStart = lineEnding != nil
@@ -133,6 +133,7 @@ func (r *Reader) Line(b, lineEnding []byte) {
 			f := &r.head.fields[len(r.head.fields)-1]
 			f.Value = append(f.Value, b[:min(len(b), max(fieldBytesMax-len(f.Value), 0))]...)
 		}
+	// If the line is a delimiter, handleDelimiter has consumed it.
 	case startsLine && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.handleDelimiter(b):
 	case r.state == inBody:
 		r.readContent(b, lineEnding, startsLine)
@@ -320,6 +321,8 @@ func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
 			out = out[:len(out)-len(lineEnding)]
 		}
 	default:
+		// The file gets the previous line's ending and this line without its own, which is held back in case a
+		// delimiter follows. A nested mail or the link scanner gets this line with its ending.
 		out = append(append(append(out, r.eol...), b...), lineEnding...)
 		r.eol = append(r.eol[:0], lineEnding...)
 		if startsLine {
