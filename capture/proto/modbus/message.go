@@ -132,14 +132,14 @@ const (
 func (re *Request) parse(b []byte) string {
 	r := wire.NewReader(b)
 	valid := true
-	limit := func(x Range, highest uint16) { valid = valid && x.Quantity > 0 && x.Quantity <= highest }
+	checkQuantity := func(x Range, highest uint16) { valid = valid && x.Quantity > 0 && x.Quantity <= highest }
 	switch re.Function {
 	case ReadCoils, ReadDiscretes, ReadHolding, ReadInput:
 		re.Read = Range{true, r.BE16(), r.BE16()}
 		if re.Function <= ReadDiscretes {
-			limit(re.Read, coilsReadMax)
+			checkQuantity(re.Read, coilsReadMax)
 		} else {
-			limit(re.Read, registersReadMax)
+			checkQuantity(re.Read, registersReadMax)
 		}
 	case WriteCoil:
 		re.Write = Range{true, r.BE16(), 1}
@@ -158,8 +158,8 @@ func (re *Request) parse(b []byte) string {
 	case ReadWriteRegisters:
 		re.Read = Range{true, r.BE16(), r.BE16()}
 		re.Write = Range{true, r.BE16(), r.BE16()}
-		limit(re.Read, registersReadMax)
-		limit(re.Write, registersBothMax)
+		checkQuantity(re.Read, registersReadMax)
+		checkQuantity(re.Write, registersBothMax)
 		valid = re.parseWriteValues(&r) && valid
 	case ReadFIFO:
 		re.Read = Range{true, r.BE16(), 1}

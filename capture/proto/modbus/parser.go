@@ -86,9 +86,9 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		rest = rest[m:]
 	}
-	var q Request
-	q.Function = b[headBytes]
-	if !p.Port(502) && (p.Dir == flow.ToClient || q.parse(b[headBytes+1:n]) != "") {
+	var request Request
+	request.Function = b[headBytes]
+	if !p.Port(502) && (p.Dir == flow.ToClient || request.parse(b[headBytes+1:n]) != "") {
 		return proto.No // on other ports, require a fully valid request, because LDAP's long lengths look like a header
 	}
 	return proto.Yes
@@ -221,16 +221,16 @@ func (t *Transaction) parseResponse(code uint8, body []byte) {
 	if !t.RequestSeen {
 		return
 	}
-	q := &t.Request
-	switch q.Function {
+	request := &t.Request
+	switch request.Function {
 	case ReadCoils, ReadDiscretes:
-		t.checkByteCount(body, (int(q.Read.Quantity)+7)/8)
+		t.checkByteCount(body, (int(request.Read.Quantity)+7)/8)
 	case ReadHolding, ReadInput, ReadWriteRegisters:
-		t.checkByteCount(body, 2*int(q.Read.Quantity))
+		t.checkByteCount(body, 2*int(request.Read.Quantity))
 	case WriteCoil, WriteRegister, WriteCoils, WriteRegisters:
 		if len(body) != 4 {
 			t.Anomaly("invalid_length")
-		} else if binary.BigEndian.Uint16(body) != q.Write.Address {
+		} else if binary.BigEndian.Uint16(body) != request.Write.Address {
 			t.Anomaly("value_mismatch")
 		}
 	}

@@ -59,25 +59,25 @@ const eventValuesMax = 16
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
-	q := &t.Request
+	request := &t.Request
 	e.Uint(event.ModbusTransactionID, uint64(t.Number))
 	e.Uint(event.ModbusUnitID, uint64(t.Unit))
-	e.Uint(event.ModbusFunctionCode, uint64(q.Function))
-	e.Str(event.ModbusFunction, functions[q.Function].name)
-	e.Str(event.ModbusCategory, categoryName(CategoryOf(q.Function)))
-	e.Strs(event.ModbusAccessType, accessNames(AccessOf(q.Function)))
-	if q.HasSub {
-		e.Uint(event.ModbusSubfunction, uint64(q.Subfunction))
+	e.Uint(event.ModbusFunctionCode, uint64(request.Function))
+	e.Str(event.ModbusFunction, functions[request.Function].name)
+	e.Str(event.ModbusCategory, categoryName(CategoryOf(request.Function)))
+	e.Strs(event.ModbusAccessType, accessNames(AccessOf(request.Function)))
+	if request.HasSub {
+		e.Uint(event.ModbusSubfunction, uint64(request.Subfunction))
 	}
-	if q.Read.Seen {
-		e.Uint(event.ModbusReadAddress, uint64(q.Read.Address))
-		e.Uint(event.ModbusReadQuantity, uint64(q.Read.Quantity))
+	if request.Read.Seen {
+		e.Uint(event.ModbusReadAddress, uint64(request.Read.Address))
+		e.Uint(event.ModbusReadQuantity, uint64(request.Read.Quantity))
 	}
-	if q.Write.Seen {
-		e.Uint(event.ModbusWriteAddress, uint64(q.Write.Address))
-		e.Uint(event.ModbusWriteQuantity, uint64(q.Write.Quantity))
+	if request.Write.Seen {
+		e.Uint(event.ModbusWriteAddress, uint64(request.Write.Address))
+		e.Uint(event.ModbusWriteQuantity, uint64(request.Write.Quantity))
 		var values []int64
-		for _, v := range q.Values[:min(len(q.Values), eventValuesMax)] {
+		for _, v := range request.Values[:min(len(request.Values), eventValuesMax)] {
 			values = append(values, int64(v))
 		}
 		e.Ints(event.ModbusWriteValues, values)
