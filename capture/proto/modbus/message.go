@@ -144,6 +144,7 @@ func (re *Request) parse(b []byte) string {
 	case WriteCoil:
 		re.Write = Range{true, r.BE16(), 1}
 		value := r.BE16()
+		// A coil is switched on by 0xff00 and off by 0.
 		valid = value == 0 || value == 0xff00
 		re.Values = []uint16{value >> 15}
 	case WriteRegister:
@@ -151,6 +152,7 @@ func (re *Request) parse(b []byte) string {
 		re.Values = []uint16{r.BE16()}
 	case MaskWriteRegister:
 		re.Write = Range{true, r.BE16(), 1}
+		// Skip the AND and OR masks.
 		r.Skip(4)
 	case WriteCoils, WriteRegisters:
 		re.Write = Range{true, r.BE16(), r.BE16()}
@@ -162,6 +164,7 @@ func (re *Request) parse(b []byte) string {
 		checkQuantity(re.Write, registersBothMax)
 		valid = re.parseWriteValues(&r) && valid
 	case ReadFIFO:
+		// The request names only the address of the queue.
 		re.Read = Range{true, r.BE16(), 1}
 	case Diagnostics:
 		re.Subfunction = r.BE16()

@@ -60,11 +60,13 @@ func isMessageStart(dir flow.Direction, b []byte) bool {
 // Recognise is the proto.Recogniser of Modbus. It matches one or more complete messages with a defined function.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
+	// The protocol identifier (bytes 2 and 3) and the high byte of the length must be zero.
 	if len(b) > 2 && b[2] != 0 || len(b) > 3 && b[3] != 0 || len(b) > 4 && b[4] != 0 {
 		return proto.No
 	}
 	n := messageSize(p.Dir, b)
 	switch {
+	// Wait for the rest of an incomplete message only on the Modbus port.
 	case n < 0 || !p.Port(502) && n > 0 && n > int64(len(b)):
 		return proto.No
 	case n == 0 || n > int64(len(b)):
@@ -76,6 +78,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Dir == flow.ToServer && b[headBytes]&exceptionBit != 0 || CategoryOf(b[headBytes]&^exceptionBit) != Assigned {
 		return proto.No
 	}
+	// Any further messages must have valid headers too.
 	for rest := b[n:]; len(rest) > 0; {
 		m := messageSize(p.Dir, rest)
 		if m < 0 || m > 0 && binary.BigEndian.Uint16(rest[2:]) != 0 {
@@ -155,6 +158,7 @@ func (p *Parser) handleRequest(c *proto.Context, number uint16, unit, code uint8
 	if code == 0 || code&exceptionBit != 0 {
 		t.Anomaly("invalid_function_code")
 	}
+	// Units 248 to 254 are reserved.
 	if unit > 247 && unit < 255 {
 		t.Anomaly("invalid_unit_identifier")
 	}
@@ -167,6 +171,7 @@ func (p *Parser) handleRequest(c *proto.Context, number uint16, unit, code uint8
 	if old := p.waiting[k]; old != nil {
 		p.stopWaiting(old)
 	}
+	// Drop answered requests from the front of the queue, and the oldest unanswered one if the queue is full.
 	for len(p.order) > 0 && (len(p.order) >= waitingMax || p.order[0].done[flow.ToClient]) {
 		if !p.order[0].done[flow.ToClient] {
 			t.Anomaly("flooded")
@@ -209,6 +214,7 @@ func (p *Parser) handleResponse(c *proto.Context, number uint16, unit, code uint
 func (t *Transaction) parseResponse(code uint8, body []byte) {
 	t.Answered = true
 	if code&exceptionBit != 0 {
+		// The defined exception codes are 1 to 8, 10 and 11. A missing or zero code is recorded as 255.
 		if len(body) != 1 || body[0] == 0 || body[0] == 9 || body[0] > 11 {
 			t.Anomaly("invalid_exception_code")
 		}

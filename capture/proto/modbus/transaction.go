@@ -103,6 +103,7 @@ func categoryName(c Category) string {
 	return "unassigned"
 }
 
+// accessNames returns the names of the bits that are set in a. The list follows the order of the Access constants.
 func accessNames(a Access) (names []string) {
 	for i, name := range [...]string{"read", "write", "discretes", "coils", "input", "holding", "single", "multiple"} {
 		if a&(1<<i) != 0 {
