@@ -154,54 +154,54 @@ func saslUser(mechanism string, payload []byte) string {
 }
 
 // parseRequest parses the body of a client's message.
-func parseRequest(op uint32, b []byte, limit int) (q request, ok bool) {
+func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 	r := wire.NewReader(b)
 	switch op {
 	case opMsg:
 		flags := r.LE32()
-		q.noReply = flags&flagMore != 0
+		req.noReply = flags&flagMore != 0
 		for r.Len() > 0 {
 			if flags&flagChecksum != 0 && r.Len() == 4 {
 				break
 			}
-			if !q.parseSection(&r, limit) {
+			if !req.parseSection(&r, limit) {
 				break
 			}
 		}
-		return q, q.name != ""
+		return req, req.name != ""
 	case opQuery:
 		r.Skip(4)
-		full := string(r.Text())
+		namespace := string(r.Text())
 		r.Skip(8)
 		if r.Short() {
-			return q, false
+			return req, false
 		}
 		var collection string
-		q.database, collection, _ = strings.Cut(full[:min(len(full), 256)], ".")
-		q.text = render(nil, r.Peek(), limit, 0, false)
+		req.database, collection, _ = strings.Cut(namespace[:min(len(namespace), 256)], ".")
+		req.text = render(nil, r.Peek(), limit, 0, false)
 		if collection == "$cmd" {
-			return q, q.parseCommand(r.Rest())
+			return req, req.parseCommand(r.Rest())
 		}
-		q.name, q.collection = "find", collection
-		return q, true
+		req.name, req.collection = "find", collection
+		return req, true
 	case opInsert, opUpdate, opDelete, opGetMore:
 		r.Skip(4)
-		full := string(r.Text())
-		q.database, q.collection, _ = strings.Cut(full[:min(len(full), 256)], ".")
-		q.name = map[uint32]string{opInsert: "insert", opUpdate: "update", opDelete: "delete", opGetMore: "getMore"}[op]
-		q.noReply = op != opGetMore
+		namespace := string(r.Text())
+		req.database, req.collection, _ = strings.Cut(namespace[:min(len(namespace), 256)], ".")
+		req.name = map[uint32]string{opInsert: "insert", opUpdate: "update", opDelete: "delete", opGetMore: "getMore"}[op]
+		req.noReply = op != opGetMore
 		if op == opUpdate || op == opDelete {
 			r.Skip(4)
 		}
 		if op != opGetMore {
-			q.text = render(nil, r.Rest(), limit, 0, false)
+			req.text = render(nil, r.Rest(), limit, 0, false)
 		}
-		return q, !r.Short()
+		return req, !r.Short()
 	case opKill:
-		q.name, q.noReply = "killCursors", true
-		return q, true
+		req.name, req.noReply = "killCursors", true
+		return req, true
 	}
-	return q, false
+	return req, false
 }
 
 // parseSection parses one section of OP_MSG.
@@ -223,13 +223,13 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 		r.Skip(int(n))
 	case 1:
 		n := int(int32(r.LE32()))
-		in := wire.NewReader(r.Peek()[:max(0, min(r.Len(), n-4))])
-		name := in.Text()
-		if in.Short() {
+		sequence := wire.NewReader(r.Peek()[:max(0, min(r.Len(), n-4))])
+		name := sequence.Text()
+		if sequence.Short() {
 			return false
 		}
-		for in.Len() >= 5 {
-			p := in.Peek()
+		for sequence.Len() >= 5 {
+			p := sequence.Peek()
 			size := binary.LittleEndian.Uint32(p)
 			if len(re.text) < limit {
 				re.text = append(append(append(re.text, ' '), name...), ' ')
@@ -239,7 +239,7 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 			if size < 5 || uint64(size) > uint64(len(p)) {
 				break
 			}
-			in.Skip(int(size))
+			sequence.Skip(int(size))
 		}
 		if n-4 > r.Len() {
 			return false
@@ -263,30 +263,30 @@ type reply struct {
 }
 
 // parseReply parses the body of a server's message.
-func parseReply(op uint32, b []byte) (a reply, ok bool) {
+func parseReply(op uint32, b []byte) (result reply, ok bool) {
 	r := wire.NewReader(b)
 	switch op {
 	case opMsg:
-		a.more = r.LE32()&flagMore != 0
+		result.more = r.LE32()&flagMore != 0
 		if r.U8() != 0 {
-			return a, false
+			return result, false
 		}
-		a.parseDocument(r.Rest())
-		return a, !r.Short()
+		result.parseDocument(r.Rest())
+		return result, !r.Short()
 	case opReply:
 		r.Skip(16)
 		n := r.LE32()
 		if r.Short() {
-			return a, false
+			return result, false
 		}
-		a.rows = uint64(n)
-		a.hasRows = true
+		result.rows = uint64(n)
+		result.hasRows = true
 		if n == 1 {
-			a.parseDocument(r.Rest())
+			result.parseDocument(r.Rest())
 		}
-		return a, true
+		return result, true
 	}
-	return a, false
+	return result, false
 }
 
 func (r *reply) parseDocument(b []byte) {

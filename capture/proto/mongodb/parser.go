@@ -142,16 +142,16 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 		return
 	}
 	t.Touch(flow.ToClient)
-	a, ok := parseReply(h.op, body)
+	result, ok := parseReply(h.op, body)
 	switch {
 	case !readable:
 	case !ok:
 		c.Malformed++
 		t.Anomaly("malformed_response")
 	default:
-		p.applyReply(t, &a)
+		p.applyReply(t, &result)
 	}
-	if !a.more {
+	if !result.more {
 		delete(p.waiting, h.responseTo)
 		p.finish(t)
 	}
@@ -160,7 +160,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compression string, readable, truncated bool) {
 	t := &Transaction{Compressed: compression}
 	t.User = p.user
-	q, ok := parseRequest(h.op, body, database.StatementMax)
+	req, ok := parseRequest(h.op, body, database.StatementMax)
 	switch {
 	case !readable:
 		t.Operation = "compressed with " + compression
@@ -168,24 +168,24 @@ func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compress
 		c.Malformed++
 		t.Anomaly("malformed_request")
 	default:
-		t.Database = q.database
-		t.Mechanism = q.mechanism
-		t.login = q.user
-		t.SetCommand(q.name, q.text)
+		t.Database = req.database
+		t.Mechanism = req.mechanism
+		t.login = req.user
+		t.SetCommand(req.name, req.text)
 		t.Cut = t.Cut || truncated
-		if q.collection != "" {
-			t.Objects = []string{q.collection}
+		if req.collection != "" {
+			t.Objects = []string{req.collection}
 		}
-		if q.user != "" {
-			p.pendingUser, t.User = q.user, q.user
-		} else if strings.EqualFold(q.name, "saslContinue") {
+		if req.user != "" {
+			p.pendingUser, t.User = req.user, req.user
+		} else if strings.EqualFold(req.name, "saslContinue") {
 			t.User = p.pendingUser
 			t.login = p.pendingUser
 		}
 	}
 	c.Begin(t)
 	t.Touch(flow.ToServer)
-	if q.noReply {
+	if req.noReply {
 		p.finish(t)
 		return
 	}
@@ -199,20 +199,20 @@ func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compress
 	p.waiting[h.id] = t
 }
 
-func (p *Parser) applyReply(t *Transaction, a *reply) {
-	if a.hasRows {
-		t.AddRows(a.rows)
+func (p *Parser) applyReply(t *Transaction, result *reply) {
+	if result.hasRows {
+		t.AddRows(result.rows)
 	}
-	if a.failed {
+	if result.failed {
 		code := ""
-		if a.code != 0 {
-			code = strconv.FormatInt(a.code, 10)
+		if result.code != 0 {
+			code = strconv.FormatInt(result.code, 10)
 		}
-		t.Fail(code, []byte(a.errorText))
+		t.Fail(code, []byte(result.errorText))
 		return
 	}
 	t.Succeed()
-	if t.login != "" && (a.saslDone || t.Operation == "authenticate") {
+	if t.login != "" && (result.saslDone || t.Operation == "authenticate") {
 		p.user = t.login
 	}
 }
