@@ -110,6 +110,7 @@ func (d *documentReader) next() (e element, ok bool) {
 func (d *documentReader) readEmbedded() []byte {
 	p := d.r.Peek()
 	if len(p) < 4 {
+		// A negative count puts the reader into its error state.
 		d.r.Skip(-1)
 		return nil
 	}

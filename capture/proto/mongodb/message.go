@@ -58,6 +58,7 @@ func decompress(b []byte) (op uint32, body []byte, name string, ok bool) {
 	r := wire.NewReader(b)
 	op = r.LE32()
 	r.Skip(4)
+	// The four bytes skipped above are the uncompressed size.
 	kind := r.U8()
 	switch kind {
 	case 0:
@@ -169,6 +170,8 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 			}
 		}
 		return req, req.name != ""
+	// The legacy operations begin with four bytes of flags or padding and the name "database.collection". OP_QUERY
+	// continues with two counts, and OP_UPDATE and OP_DELETE with their flags.
 	case opQuery:
 		r.Skip(4)
 		namespace := string(r.Text())
@@ -204,7 +207,8 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 	return req, false
 }
 
-// parseSection parses one section of OP_MSG.
+// parseSection parses one section of OP_MSG. Kind 0 is the command document. Kind 1 is a sequence of documents,
+// preceded by its size and name.
 func (re *request) parseSection(r *wire.Reader, limit int) bool {
 	switch r.U8() {
 	case 0:
@@ -274,6 +278,7 @@ func parseReply(op uint32, b []byte) (result reply, ok bool) {
 		result.parseDocument(r.Rest())
 		return result, !r.Short()
 	case opReply:
+		// Skip the flags, the cursor ID and the starting position. The number of documents follows.
 		r.Skip(16)
 		n := r.LE32()
 		if r.Short() {

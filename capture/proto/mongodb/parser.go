@@ -91,6 +91,7 @@ func messageSize(_ flow.Direction, b []byte) int64 {
 // Recognise is the proto.Recogniser of MongoDB. It matches the header of a client message that can start a session.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
+	// b[3] is the high byte of the message size, which is at most about 48 MiB.
 	if p.Dir == flow.ToClient || len(b) > 3 && b[3] > 3 {
 		return proto.No
 	}
@@ -101,6 +102,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	h := parseHeader(b)
+	// The shortest OP_MSG has 26 bytes. In a request, responseTo is 0 or -1.
 	if h.size < 26 || !h.isPlausible() || h.responseTo != 0 && h.responseTo != 1<<32-1 || h.op == opReply {
 		return proto.No
 	}
