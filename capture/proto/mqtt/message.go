@@ -175,7 +175,7 @@ func (r *reader) properties(list []Property) (all []Property, ok bool) {
 func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8, payloadLimit int) bool {
 	r := reader{wire.NewReader(b)}
 	ok := true
-	props := func() {
+	readProperties := func() {
 		if *version >= 5 && ok {
 			m.Props, ok = r.properties(m.Props)
 		}
@@ -187,22 +187,22 @@ func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8,
 		m.SessionPresent = r.U8()&1 != 0
 		m.Reasons = []uint8{r.U8()}
 		if r.Len() > 0 { // the version is unknown when CONNECT was not seen
-			props()
+			readProperties()
 		}
 	case Publish:
 		m.Topics = [][]byte{r.readPrefixed()}
 		if m.QoS() > 0 {
 			m.ID = r.BE16()
 		}
-		props()
+		readProperties()
 		m.PayloadBytes = int64(r.Len()) + missing
 		m.Payload, _ = wire.Keep(r.Rest(), payloadLimit)
 	case Puback, Pubrec, Pubrel, Pubcomp:
 		m.ID = r.BE16()
-		m.parseReason(&r, *version, props)
+		m.parseReason(&r, *version, readProperties)
 	case Subscribe, Unsubscribe:
 		m.ID = r.BE16()
-		props()
+		readProperties()
 		for ok && r.Len() > 0 && !(truncated && r.Short()) {
 			topic := r.readPrefixed()
 			if m.Type == Subscribe {
@@ -214,16 +214,16 @@ func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8,
 		}
 	case Suback, Unsuback:
 		m.ID = r.BE16()
-		props()
+		readProperties()
 		m.Reasons, _ = wire.Keep(r.Rest(), topicsMax)
 	case Disconnect, Auth:
-		m.parseReason(&r, *version, props)
+		m.parseReason(&r, *version, readProperties)
 	}
 	return ok && (truncated || !r.Short())
 }
 
 // parseReason parses the reason code and properties of MQTT 5. Both are optional, and the reason code defaults to 0.
-func (m *Message) parseReason(r *reader, version uint8, props func()) {
+func (m *Message) parseReason(r *reader, version uint8, readProperties func()) {
 	if version < 5 {
 		return
 	}
@@ -231,7 +231,7 @@ func (m *Message) parseReason(r *reader, version uint8, props func()) {
 	if r.Len() > 0 {
 		m.Reasons[0] = r.U8()
 		if r.Len() > 0 {
-			props()
+			readProperties()
 		}
 	}
 }
