@@ -63,6 +63,7 @@ func (m *Message) addToEvent(e *event.Event, version uint8) {
 	e.Ints(event.MQTTReasonCodes, codes)
 	if len(codes) > 0 {
 		outcome := "success"
+		// Reason codes from 0x80 on are errors. Before MQTT 5, so is any non-zero code in CONNACK.
 		if codes[0] >= 0x80 || m.Type == Connack && version < 5 && codes[0] != 0 {
 			outcome = "failure"
 		}

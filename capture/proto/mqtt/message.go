@@ -142,6 +142,7 @@ func (r *reader) properties(list []Property) (all []Property, ok bool) {
 	in := reader{wire.NewReader(b)}
 	for in.Len() > 0 {
 		p := Property{ID: in.U8()}
+		// The identifier determines the type of the value (mqtt-v5.0-os 2.2.2.2).
 		switch p.ID {
 		case 0x01, 0x17, 0x19, 0x24, 0x25, 0x28, 0x29, 0x2a:
 			p.Num = uint32(in.U8())
@@ -170,8 +171,8 @@ func (r *reader) properties(list []Property) (all []Property, ok bool) {
 }
 
 // parse parses the part of a packet after its fixed header, and returns false if it is malformed. version is the
-// session's protocol level, truncated is true if bytes are missing at the end, and payloadLimit bounds how much of a
-// published payload is kept.
+// session's protocol level, which CONNECT sets. truncated is true if bytes are missing at the end, and missing is their
+// number. payloadLimit bounds how much of a published payload is kept.
 func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8, payloadLimit int) bool {
 	r := reader{wire.NewReader(b)}
 	ok := true
@@ -206,6 +207,7 @@ func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8,
 		for ok && r.Len() > 0 && !(truncated && r.Short()) {
 			topic := r.readPrefixed()
 			if m.Type == Subscribe {
+				// Skip the subscription options.
 				r.Skip(1)
 			}
 			if len(m.Topics) < topicsMax && !r.Short() {

@@ -19,12 +19,14 @@ const (
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient {
+		// A complete CONNACK: the type byte 0x20, a one-byte length, and flags of 0 or 1.
 		if (p.Port(1883) || p.Port(8883)) && len(b) >= 4 && b[0] == 0x20 && b[1] >= 2 && b[1] < 0x80 && b[2] <= 1 &&
 			int(b[1])+2 <= len(b) {
 			return proto.Yes
 		}
 		return proto.No
 	}
+	// A CONNECT has the type byte 0x10, a length of one to four bytes, and then the protocol name.
 	if len(b) > 0 && b[0] != 0x10 {
 		return proto.No
 	}
@@ -77,6 +79,7 @@ func New(bool) proto.Parser {
 func canResync(_ flow.Direction, b []byte) bool {
 	for range 4 {
 		n := packetSize(b)
+		// Packet type 0 and QoS 3 are invalid.
 		if n <= 0 || n > int64(len(b)) || b[0]>>4 == 0 || b[0]&6 == 6 {
 			return false
 		}
@@ -115,6 +118,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame
 	b := f.Bytes
 	m := Message{Type: b[0] >> 4, Flags: b[0] & 15, Dir: dir}
 	at := 1
+	// Find the last byte of the length field, which ends the fixed header.
 	for b[at]&0x80 != 0 {
 		at++
 	}
@@ -142,6 +146,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame
 	case Publish:
 		p.handlePublish(c, dir, m)
 	case Puback, Pubrec, Pubcomp:
+		// PUBREL and PUBCOMP follow a PUBREC, unless it reports an error.
 		final := m.Type != Pubrec || len(m.Reasons) > 0 && m.Reasons[0] >= 0x80
 		p.handleAck(c, exchangeKey{dir.Other(), Publish, m.ID}, m, final, "missing_publish")
 	case Pubrel:
