@@ -109,7 +109,7 @@ func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 }
 
 // readValue reads one value. If parameter is true, a text type has only a length and bytes, without a text pointer.
-func (c column) readValue(r *wire.Reader, parameter bool) []byte {
+func (c column) readValue(r *wire.Reader, isParameter bool) []byte {
 	switch c.encoding {
 	case fixedLength:
 		return r.Bytes(c.size)
@@ -124,7 +124,7 @@ func (c column) readValue(r *wire.Reader, parameter bool) []byte {
 	case length32:
 		return r.Bytes(int(int32(r.LE32())))
 	case textPointer:
-		if !parameter {
+		if !isParameter {
 			n := r.U8()
 			if n == 0 {
 				return nil

@@ -129,9 +129,9 @@ func skipHeaders(b []byte) (rest []byte, has bool) {
 		return b, false
 	}
 	total := binary.LittleEndian.Uint32(b)
-	first := binary.LittleEndian.Uint32(b[4:])
+	firstHeaderSize := binary.LittleEndian.Uint32(b[4:])
 	kind := binary.LittleEndian.Uint16(b[8:])
-	if total < 10 || total > 4096 || uint64(total) > uint64(len(b)) || first < 6 || first+4 > total || kind < 1 ||
+	if total < 10 || total > 4096 || uint64(total) > uint64(len(b)) || firstHeaderSize < 6 || firstHeaderSize+4 > total || kind < 1 ||
 		kind > 3 {
 		return b, false
 	}
@@ -154,7 +154,7 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	if r.Short() || len(procedure) > 2*textMax {
 		return "", nil, false
 	}
-	want, has := statementParamIndex[procedure]
+	textParamsToSkip, has := statementParamIndex[procedure]
 	if !has {
 		return procedure, nil, true
 	}
@@ -176,8 +176,8 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 		if !c.isUTF16() && !c.isCodePageText() {
 			continue
 		}
-		want--
-		if want < 0 {
+		textParamsToSkip--
+		if textParamsToSkip < 0 {
 			if c.isUTF16() {
 				v = utf16ToUTF8(v)
 			}

@@ -159,33 +159,33 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) pr
 	if b[0] == 'S' {
 		return proto.Continue
 	}
-	s := &p.buffers[dir]
-	if !s.incomplete {
-		*s = messageBuffer{kind: b[0], body: s.body[:0]}
+	msg := &p.buffers[dir]
+	if !msg.incomplete {
+		*msg = messageBuffer{kind: b[0], body: msg.body[:0]}
 	}
 	body := b[headerBytes:]
-	if free := messageMax - len(s.body); len(body) > free {
-		s.truncated = true
-		s.body = append(s.body, body[:free]...)
+	if free := messageMax - len(msg.body); len(body) > free {
+		msg.truncated = true
+		msg.body = append(msg.body, body[:free]...)
 	} else {
-		s.body = append(s.body, body...)
+		msg.body = append(msg.body, body...)
 	}
-	if s.truncated {
-		s.tail = append(s.tail, body...)
-		s.tail = s.tail[max(0, len(s.tail)-doneBytes):]
+	if msg.truncated {
+		msg.tail = append(msg.tail, body...)
+		msg.tail = msg.tail[max(0, len(msg.tail)-doneBytes):]
 	}
-	s.incomplete = b[1]&statusEOM == 0
-	if s.incomplete {
+	msg.incomplete = b[1]&statusEOM == 0
+	if msg.incomplete {
 		return proto.Continue
 	}
 	c.Flush[dir] = true
 	if dir == flow.ToServer {
-		p.handleClientMessage(c, s)
+		p.handleClientMessage(c, msg)
 	} else {
-		p.handleServerMessage(c, s)
+		p.handleServerMessage(c, msg)
 	}
-	if cap(s.body) > packetMax {
-		s.body = nil
+	if cap(msg.body) > packetMax {
+		msg.body = nil
 	}
 	return proto.Continue
 }
@@ -209,9 +209,9 @@ func (p *Parser) finish() {
 }
 
 // handleClientMessage handles a complete message from the client.
-func (p *Parser) handleClientMessage(c *proto.Context, s *messageBuffer) {
-	p.prelogin = s.kind == msgPrelogin && !isTLS(s.body)
-	switch s.kind {
+func (p *Parser) handleClientMessage(c *proto.Context, msg *messageBuffer) {
+	p.prelogin = msg.kind == msgPrelogin && !isTLS(msg.body)
+	switch msg.kind {
 	case msgPrelogin:
 		if p.prelogin {
 			t := p.begin(c)
@@ -222,20 +222,20 @@ func (p *Parser) handleClientMessage(c *proto.Context, s *messageBuffer) {
 			t.Encrypted = true
 		}
 	case msgLogin:
-		p.handleLogin(c, s)
+		p.handleLogin(c, msg)
 	case msgSSPI, msgFedAuth:
 		// These messages continue the login.
 	case msgBatch:
-		rest, has := skipHeaders(s.body)
-		p.tds72 = has
+		rest, hasHeaders := skipHeaders(msg.body)
+		p.tds72 = hasHeaders
 		t := p.begin(c)
 		t.Text = utf16ToUTF8(rest)
 		t.SetStatement(t.Text)
-		t.Cut = t.Cut || s.truncated
+		t.Cut = t.Cut || msg.truncated
 	case msgRPC:
-		rest, has := skipHeaders(s.body)
-		p.tds72 = has
-		p.handleRPC(c, s, rest)
+		rest, hasHeaders := skipHeaders(msg.body)
+		p.tds72 = hasHeaders
+		p.handleRPC(c, msg, rest)
 	case msgAttention:
 		if p.current == nil {
 			p.begin(c).Operation = "ATTENTION"
@@ -247,7 +247,7 @@ func (p *Parser) handleClientMessage(c *proto.Context, s *messageBuffer) {
 	}
 }
 
-func (p *Parser) handleRPC(c *proto.Context, s *messageBuffer, rest []byte) {
+func (p *Parser) handleRPC(c *proto.Context, msg *messageBuffer, rest []byte) {
 	t := p.begin(c)
 	name, statement, ok := parseRPC(rest)
 	if !ok {
@@ -263,16 +263,16 @@ func (p *Parser) handleRPC(c *proto.Context, s *messageBuffer, rest []byte) {
 	}
 	t.Text, _ = wire.Keep(statement, messageMax)
 	t.SetStatement(t.Text)
-	t.Cut = t.Cut || s.truncated
+	t.Cut = t.Cut || msg.truncated
 }
 
-func (p *Parser) handleLogin(c *proto.Context, s *messageBuffer) {
+func (p *Parser) handleLogin(c *proto.Context, msg *messageBuffer) {
 	t := p.current
 	if t == nil || !t.Login {
 		t = p.begin(c)
 		t.Login, t.Operation = true, "LOGIN"
 	}
-	l, ok := parseLogin(s.body)
+	l, ok := parseLogin(msg.body)
 	if !ok {
 		c.Malformed++
 		t.Anomaly("malformed_request")
@@ -294,30 +294,30 @@ func (p *Parser) handleLogin(c *proto.Context, s *messageBuffer) {
 }
 
 // handleServerMessage handles a complete message from the server.
-func (p *Parser) handleServerMessage(c *proto.Context, s *messageBuffer) {
+func (p *Parser) handleServerMessage(c *proto.Context, msg *messageBuffer) {
 	t := p.current
 	if t == nil {
 		return
 	}
 	t.Answering = true
 	t.Touch(flow.ToClient)
-	if t.Login && (p.prelogin || s.kind == msgPrelogin) {
+	if t.Login && (p.prelogin || msg.kind == msgPrelogin) {
 		p.prelogin = false
-		if version, encryption, ok := parsePrelogin(s.body); ok && !isTLS(s.body) {
+		if version, encryption, ok := parsePrelogin(msg.body); ok && !isTLS(msg.body) {
 			t.Server = version
 			p.encrypted = encryption == encryptOn || encryption == encryptRequired
 		}
 		return
 	}
 	r := result{tds72: p.tds72}
-	r.parseTokens(s.body)
+	r.parseTokens(msg.body)
 	if r.loginAccepted {
 		p.tds72 = r.tds72
 	}
-	if s.truncated {
-		r.parseFinalDone(s.tail)
+	if msg.truncated {
+		r.parseFinalDone(msg.tail)
 	} else if !r.reachedEnd {
-		r.parseFinalDone(s.body)
+		r.parseFinalDone(msg.body)
 	}
 	if r.database != "" {
 		p.database = r.database
