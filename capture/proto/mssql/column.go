@@ -69,6 +69,8 @@ func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 		return c, !r.Short()
 	}
 	switch c.kind {
+	// The unnamed types are GUID and the nullable integer, bit, float, money and datetime. One byte of length or scale
+	// follows.
 	case 0x24, 0x26, 0x68, 0x6d, 0x6e, 0x6f, typeVarBin8, typeVarChar8, typeBin8, typeChar8, typeTime, typeDateTime,
 		typeOffset:
 		r.Skip(1)
@@ -76,6 +78,7 @@ func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 	case typeDate:
 		c.encoding = length8
 	case typeDecimal, typeNumeric, typeDecimalN, typeNumericN:
+		// Skip the length, precision and scale.
 		r.Skip(3)
 		c.encoding = length8
 	case typeBigVarB, typeBigBin, typeBigVarC, typeBigChar, typeNVarChar, typeNChar:
@@ -87,6 +90,7 @@ func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 			r.Skip(5) // collation
 		}
 	case typeText, typeNText:
+		// Skip the maximum length and the collation.
 		r.Skip(4 + 5)
 		c.encoding = textPointer
 	case typeImage:
@@ -96,6 +100,7 @@ func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 		r.Skip(4)
 		c.encoding = length32
 	case typeXML:
+		// If there is a schema, skip the names of its database, owner and collection.
 		if r.U8() != 0 {
 			r.Skip(2 * int(r.U8()))
 			r.Skip(2 * int(r.U8()))
@@ -108,7 +113,7 @@ func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 	return c, !r.Short()
 }
 
-// readValue reads one value. If parameter is true, a text type has only a length and bytes, without a text pointer.
+// readValue reads one value. If isParameter is true, a text type has only a length and bytes, without a text pointer.
 func (c column) readValue(r *wire.Reader, isParameter bool) []byte {
 	switch c.encoding {
 	case fixedLength:
@@ -137,6 +142,8 @@ func (c column) readValue(r *wire.Reader, isParameter bool) []byte {
 		}
 		return r.Bytes(int(int32(n)))
 	}
+	// The remaining encoding is partialLength: a total length, then chunks with a length prefix, ended by an empty
+	// chunk.
 	if r.LE64() == null64 {
 		return nil
 	}

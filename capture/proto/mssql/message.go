@@ -71,6 +71,8 @@ var statementParamIndex = map[string]int{
 // parsePrelogin parses the version and encryption options of a pre-login message.
 func parsePrelogin(b []byte) (version string, encryption uint8, ok bool) {
 	encryption = encryptNone
+	// Each option has five bytes: its type (0 version, 1 encryption), and the offset and length of its value. The type
+	// 0xff ends the list.
 	for at := 0; at < len(b) && b[at] != 0xff; at += 5 {
 		if at+5 > len(b) {
 			return "", 0, false
@@ -99,6 +101,8 @@ type login7 struct {
 	tds72                                 bool // 7.2 or later
 }
 
+// parseLogin parses a LOGIN7 message. Its fixed part has at least 86 bytes: the TDS version at offset 4, the flag for
+// integrated security at 25, and for each text an offset and a length in UTF-16 characters.
 func parseLogin(b []byte) (l login7, ok bool) {
 	if len(b) < 86 {
 		return l, false
@@ -131,6 +135,7 @@ func skipHeaders(b []byte) (rest []byte, has bool) {
 	total := binary.LittleEndian.Uint32(b)
 	firstHeaderSize := binary.LittleEndian.Uint32(b[4:])
 	kind := binary.LittleEndian.Uint16(b[8:])
+	// No flag announces the headers, so check that the total size and the first header's size and type are plausible.
 	if total < 10 || total > 4096 || uint64(total) > uint64(len(b)) || firstHeaderSize < 6 || firstHeaderSize+4 > total || kind < 1 ||
 		kind > 3 {
 		return b, false
@@ -159,6 +164,7 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 		return procedure, nil, true
 	}
 	for r.Len() > 0 && !r.Short() {
+		// Skip the parameter's name and status flags.
 		r.Skip(2 * int(r.U8()))
 		r.Skip(1)
 		c, known := readTypeInfo(&r)

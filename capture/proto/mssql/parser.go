@@ -72,6 +72,7 @@ func packetSize(dir flow.Direction, b []byte) int64 {
 	return n
 }
 
+// isKnownType reports whether kind is a message type of this direction. Type 2 is the login before TDS 7.
 func isKnownType(dir flow.Direction, kind uint8) bool {
 	if dir == flow.ToClient {
 		return kind == msgResult || kind == msgPrelogin
@@ -87,6 +88,8 @@ func isKnownType(dir flow.Direction, kind uint8) bool {
 // messages on port 1433.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
+	// A packet header holds the type (byte 0), status (1), length (2-3), process ID (4-5), packet number (6) and an
+	// unused zero byte (7).
 	if len(b) > 0 && !isKnownType(p.Dir, b[0]) || len(b) > 1 && b[1] > 9 {
 		return proto.No
 	}
@@ -107,9 +110,11 @@ func Recognise(p *proto.Probe) proto.Match {
 			return proto.Yes
 		}
 		return proto.No
+	// The first pre-login option is the version, and its offset lies within the packet.
 	case b[0] == msgPrelogin && b[8] == 0 && n <= 1024 && int(binary.BigEndian.Uint16(b[9:])) < n:
 		return proto.Yes
 	case b[0] == msgBatch, b[0] == msgRPC, b[0] == msgTransact:
+		// 22 is the size of ALL_HEADERS with only a transaction descriptor.
 		if _, has := skipHeaders(b[headerBytes:]); has && b[6] <= 1 && b[1] <= 1 && b[8] == 22 {
 			return proto.Yes
 		}
@@ -150,6 +155,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) pr
 			p.current.Encrypted = true
 			p.current.Requested = true
 		}
+		// 0x17 is TLS application data, so the handshake is over.
 		if p.encrypted && b[0] == 0x17 {
 			p.finish()
 			return proto.Stop
@@ -171,6 +177,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) pr
 		msg.body = append(msg.body, body...)
 	}
 	if msg.truncated {
+		// Keep the last bytes, because the final DONE token holds the row count.
 		msg.tail = append(msg.tail, body...)
 		msg.tail = msg.tail[max(0, len(msg.tail)-doneBytes):]
 	}

@@ -65,6 +65,7 @@ func (re *result) parseTokens(b []byte) {
 			for _, c := range columns {
 				c.readValue(&r, false)
 			}
+		// This row begins with a bitmap of its null columns, which have no value.
 		case tokNBCRow:
 			nulls := r.Bytes((len(columns) + 7) / 8)
 			for i, c := range columns {
@@ -72,6 +73,7 @@ func (re *result) parseTokens(b []byte) {
 					c.readValue(&r, false)
 				}
 			}
+		// The value follows its ordinal, name, status, user type and flags.
 		case tokReturnValue:
 			r.Skip(2)
 			r.Skip(2 * int(r.U8()))
@@ -87,6 +89,7 @@ func (re *result) parseTokens(b []byte) {
 			}
 		case tokSession:
 			r.Skip(int(int32(r.LE32())))
+		// These tokens have a two-byte length. The unnamed ones are TABNAME, COLINFO and SSPI.
 		case tokError, tokInfo, tokLoginAck, tokEnvironment, tokOrder, 0xa4, 0xa5, 0xed:
 			re.parseSizedToken(tok, r.Bytes(int(r.LE16())))
 		default:
@@ -151,6 +154,7 @@ func (re *result) parseColumns(r *wire.Reader) (list []column, ok bool) {
 		return nil, false
 	}
 	for range n {
+		// A definition holds the user type, flags, type information and the column's name.
 		r.Skip(re.userTypeSize() + 2)
 		c, known := readTypeInfo(r)
 		if !known {
@@ -189,6 +193,7 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 		}
 	case tokLoginAck:
 		r.Skip(1)
+		// The interface byte is followed by the TDS version, the product name and the product version.
 		version := r.Bytes(4)
 		name := utf16ToUTF8(r.Bytes(2 * int(r.U8())))
 		v := r.Bytes(4)
