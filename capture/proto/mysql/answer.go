@@ -101,31 +101,31 @@ func (p *Parser) handleAuthResult(body []byte) proto.Verdict {
 }
 
 // handleResponsePacket handles one packet of a command's response, and reports whether it was the last.
-func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []byte, cut bool) bool {
+func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []byte, truncated bool) bool {
 	if len(body) == 0 {
 		return false
 	}
-	a := &t.response
-	if body[0] == markError && a.stage != atColumns && len(body) >= 3 {
+	state := &t.response
+	if body[0] == markError && state.stage != atColumns && len(body) >= 3 {
 		t.Fail(parseError(body))
 		return true
 	}
-	switch a.stage {
+	switch state.stage {
 	case atHead:
 		return p.handleResultHeader(c, t, body)
 	case atColumns:
-		a.remaining--
-		if a.remaining > 0 {
+		state.remaining--
+		if state.remaining > 0 {
 			return false
 		}
-		if a.endsAfterColumns {
+		if state.endsAfterColumns {
 			t.Succeed()
 			return true
 		}
-		a.stage = atRows
+		state.stage = atRows
 		return false
 	}
-	if body[0] == markEOF && (len(body) < 9 || p.caps&capDeprecateEOF != 0 && !cut) {
+	if body[0] == markEOF && (len(body) < 9 || p.caps&capDeprecateEOF != 0 && !truncated) {
 		status := uint16(0)
 		if p.caps&capDeprecateEOF != 0 {
 			_, status = parseOK(body)
@@ -136,7 +136,7 @@ func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []b
 	}
 	t.AddRows(1)
 	if t.Command == comQuery {
-		if line, ok := formatRow(body, a.columns); ok {
+		if line, ok := formatRow(body, state.columns); ok {
 			t.addRow(line)
 		}
 	}
@@ -152,10 +152,10 @@ func (p *Parser) endResultSet(t *Transaction, status uint16) bool {
 
 // handleResultHeader handles the first packet of a result, and reports whether the response is complete.
 func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byte) bool {
-	a := &t.response
-	endMarks := uint64(1)
+	state := &t.response
+	eofPackets := uint64(1)
 	if p.caps&capDeprecateEOF != 0 {
-		endMarks = 0
+		eofPackets = 0
 	}
 	switch t.Command {
 	case comStatistics:
@@ -171,14 +171,14 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 		t.Succeed()
 		return false // an endless stream
 	case comStmtPrepare:
-		return p.handlePrepareResponse(c, t, body, endMarks)
+		return p.handlePrepareResponse(c, t, body, eofPackets)
 	case comChangeUser:
 		if body[0] != markOK {
 			return false // part of the authentication exchange
 		}
 		p.user, p.database = t.User, t.Database
 	case comStmtFetch:
-		a.stage = atRows
+		state.stage = atRows
 		return p.handleResponsePacket(c, t, body, false)
 	}
 	switch body[0] {
@@ -200,14 +200,14 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 		return false // the client sends the file, then OK comes
 	}
 	r := wire.NewReader(body)
-	a.columns = readLenencInt(&r)
-	if r.Short() || a.columns == 0 || a.columns > 4096 {
+	state.columns = readLenencInt(&r)
+	if r.Short() || state.columns == 0 || state.columns > 4096 {
 		c.Malformed++
 		t.Anomaly("malformed_response")
 		return true
 	}
-	a.stage = atColumns
-	a.remaining = a.columns + endMarks
+	state.stage = atColumns
+	state.remaining = state.columns + eofPackets
 	t.AddRows(0)
 	return false
 }
@@ -225,7 +225,7 @@ func (p *Parser) applyUse(t *Transaction) {
 }
 
 // handlePrepareResponse handles the response to STMT_PREPARE and stores the statement.
-func (p *Parser) handlePrepareResponse(c *proto.Context, t *Transaction, body []byte, endMarks uint64) bool {
+func (p *Parser) handlePrepareResponse(c *proto.Context, t *Transaction, body []byte, eofPackets uint64) bool {
 	r := wire.NewReader(body[1:])
 	id := r.LE32()
 	columns, params := uint64(r.LE16()), uint64(r.LE16())
@@ -239,7 +239,7 @@ func (p *Parser) handlePrepareResponse(c *proto.Context, t *Transaction, body []
 	}
 	for _, n := range [...]uint64{params, columns} {
 		if n > 0 {
-			t.response.remaining += n + endMarks
+			t.response.remaining += n + eofPackets
 		}
 	}
 	if t.response.remaining == 0 {

@@ -88,8 +88,8 @@ func parseGreeting(b []byte) (g greeting, ok bool) {
 	}
 	r.Skip(1 + 2)
 	g.caps |= uint32(r.LE16()) << 16
-	salt := int(r.U8())
-	r.Skip(10 + max(13, salt-8))
+	saltLen := int(r.U8())
+	r.Skip(10 + max(13, saltLen-8))
 	g.plugin = string(bytes.TrimRight(r.Rest(), "\x00"))
 	return g, true
 }
