@@ -125,6 +125,8 @@ func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []b
 		state.stage = atRows
 		return false
 	}
+	// A row with a very long first value also begins with 0xfe, so only a short packet is an EOF. With capDeprecateEOF,
+	// the rows end with an OK packet that has this marker and may be longer.
 	if body[0] == markEOF && (len(body) < 9 || p.caps&capDeprecateEOF != 0 && !truncated) {
 		status := uint16(0)
 		if p.caps&capDeprecateEOF != 0 {

@@ -78,6 +78,7 @@ func parseGreeting(b []byte) (g greeting, ok bool) {
 		return g, false
 	}
 	g.version = string(r.Text())
+	// Skip the connection ID, the first part of the salt and a filler byte.
 	r.Skip(4 + 8 + 1)
 	g.caps = uint32(r.LE16())
 	if r.Short() {
@@ -86,9 +87,11 @@ func parseGreeting(b []byte) (g greeting, ok bool) {
 	if r.Len() == 0 {
 		return g, true
 	}
+	// Skip the character set and the status flags.
 	r.Skip(1 + 2)
 	g.caps |= uint32(r.LE16()) << 16
 	saltLen := int(r.U8())
+	// Skip the reserved bytes and the rest of the salt.
 	r.Skip(10 + max(13, saltLen-8))
 	g.plugin = string(bytes.TrimRight(r.Rest(), "\x00"))
 	return g, true
@@ -116,12 +119,14 @@ func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 		return p, !r.Short()
 	}
 	p.caps |= uint32(r.LE16()) << 16
+	// Skip the maximum packet size, the character set and the filler. An SSL request ends here.
 	r.Skip(4 + 1 + 23)
 	if r.Len() == 0 && p.caps&capSSL != 0 {
 		return p, !r.Short()
 	}
 	p.user = string(r.Text())
 	switch {
+	// Each case skips the authentication data in one of its three encodings.
 	case p.caps&capLenencAuth != 0:
 		readLenencString(&r)
 	case p.caps&capSecureConnection != 0:
@@ -191,6 +196,7 @@ func parseOK(b []byte) (rows uint64, status uint16) {
 func parseError(b []byte) (code string, text []byte) {
 	r := wire.NewReader(b[1:])
 	code = strconv.Itoa(int(r.LE16()))
+	// Skip the SQL state: "#" and five characters.
 	if p := r.Peek(); len(p) >= 6 && p[0] == '#' {
 		r.Skip(6)
 	}
@@ -204,6 +210,7 @@ func formatRow(b []byte, columns uint64) (line []byte, ok bool) {
 		if i > 0 {
 			line = append(line, ',')
 		}
+		// In a row, this byte (0xfb) means NULL.
 		if p := r.Peek(); len(p) > 0 && p[0] == markLocalFile {
 			r.Skip(1)
 			line = append(line, "NULL"...)

@@ -43,6 +43,8 @@ func New(bool) proto.Parser {
 	p := &Parser{prepared: map[uint32][]byte{}}
 	p.frames = wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
 		n := packetSize(dir, b)
+		// After a gap, resume only at the start of a command or response. b[3] is the sequence number, which is 0 for a
+		// command and 1 for the first packet of its response. b[4] is the command code.
 		if n <= headerBytes || n > int64(len(b)) || p.phase != commandPhase {
 			return false
 		}
@@ -64,6 +66,7 @@ func packetSize(_ flow.Direction, b []byte) int64 {
 // matchGreeting checks whether the probe begins with a server's greeting or, on port 3306, with a refusal.
 func matchGreeting(p *proto.Probe) proto.Match {
 	b := p.Data
+	// A header is three bytes of length and a sequence number, which is 0 for the greeting.
 	if len(b) > 3 && b[3] != 0 || len(b) > 4 && b[4] != protocolVersion && b[4] != markError {
 		return proto.No
 	}
