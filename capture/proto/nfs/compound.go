@@ -57,15 +57,15 @@ const (
 
 // parseCompoundCall parses the operations of a COMPOUND call (RFC 7530 15.2). It stops at an operation whose arguments
 // it does not know.
-func (p *Parser) parseCompoundCall(c *proto.Context, k *call, r *reader) {
+func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 	r.opaque(nameMax)
 	r.skip(4)
-	n := r.u32()
-	var current []byte
+	opCount := r.u32()
+	var currentHandle []byte
 	var ops []uint32
 	t := &Transaction{} // collects fields until it is clear that the call has no read or write
 	hasFileData := false
-	for i := uint32(0); i < n && !r.failed; i++ {
+	for i := uint32(0); i < opCount && !r.failed; i++ {
 		op := r.u32()
 		if r.failed {
 			break
@@ -75,13 +75,13 @@ func (p *Parser) parseCompoundCall(c *proto.Context, k *call, r *reader) {
 		}
 		switch op {
 		case opPutFH:
-			current = r.opaque(handleMax)
+			currentHandle = r.opaque(handleMax)
 		case opPutRoot, opPutPublic, opLookupParent, opRestoreFH:
-			current = nil
+			currentHandle = nil
 		case opRead:
 			r.skip(stateIDBytes)
-			if offset := r.u64(); len(k.reads) < opsMax {
-				k.reads = append(k.reads, readPosition{bytes.Clone(current), offset})
+			if offset := r.u64(); len(rpc.reads) < opsMax {
+				rpc.reads = append(rpc.reads, readPosition{bytes.Clone(currentHandle), offset})
 			}
 			r.skip(4)
 			hasFileData = true
@@ -94,34 +94,34 @@ func (p *Parser) parseCompoundCall(c *proto.Context, k *call, r *reader) {
 				break
 			}
 			hasFileData = true
-			if !p.writeFileData(flow.ToServer, p.transferFor(c, k, flow.ToServer, current, opWrite), r, offset, at,
+			if !p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite), r, offset, at,
 				size) {
-				n = 0 // skip the operations after the data
+				opCount = 0 // skip the operations after the data
 			}
 		case opClose:
 			r.skip(4 + stateIDBytes)
-			p.closeTransfer(current, flow.ToServer)
-			p.closeTransfer(current, flow.ToClient)
-			t.Name = p.nameOf(current)
+			p.closeTransfer(currentHandle, flow.ToServer)
+			p.closeTransfer(currentHandle, flow.ToClient)
+			t.Name = p.nameOf(currentHandle)
 		default:
-			if !r.readOpArgs(op, t, k) {
-				n = 0
+			if !r.readOpArgs(op, t, rpc) {
+				opCount = 0
 			}
 		}
-		if t.Handle == nil && current != nil {
-			t.Handle = bytes.Clone(current)
+		if t.Handle == nil && currentHandle != nil {
+			t.Handle = bytes.Clone(currentHandle)
 		}
 	}
 	if hasFileData {
 		return
 	}
-	k.tx = p.begin(c, k)
-	k.tx.Operations = ops
-	k.tx.Name = t.Name
-	k.tx.NewName = t.NewName
-	k.tx.Handle = t.Handle
-	if k.tx.Name == nil {
-		k.tx.Name = p.nameOf(t.Handle)
+	rpc.tx = p.begin(c, rpc)
+	rpc.tx.Operations = ops
+	rpc.tx.Name = t.Name
+	rpc.tx.NewName = t.NewName
+	rpc.tx.Handle = t.Handle
+	if rpc.tx.Name == nil {
+		rpc.tx.Name = p.nameOf(t.Handle)
 	}
 }
 
@@ -133,7 +133,7 @@ func (c *call) addName(name []byte) {
 }
 
 // readOpArgs reads the arguments of an operation that carries no file data. It returns false for an unknown operation.
-func (r *reader) readOpArgs(op uint32, t *Transaction, k *call) bool {
+func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 	switch op {
 	case opGetFH, opReadLink, opSaveFH:
 	case opAccess, opOpenAttr, opSecNoName, opReclaimDone:
@@ -159,7 +159,7 @@ func (r *reader) readOpArgs(op uint32, t *Transaction, k *call) bool {
 		r.skipAttributes()
 	case opLookup:
 		t.Name = r.readName()
-		k.addName(t.Name)
+		rpc.addName(t.Name)
 	case opRemove, opSecInfo:
 		t.Name = r.readName()
 	case opLink:
@@ -174,11 +174,11 @@ func (r *reader) readOpArgs(op uint32, t *Transaction, k *call) bool {
 			r.opaque(bufferedMax)
 		}
 		t.Name = r.readName()
-		k.addName(t.Name)
+		rpc.addName(t.Name)
 		r.skipAttributes()
 	case opOpen:
 		t.Name = r.readOpenArgs()
-		k.addName(t.Name)
+		rpc.addName(t.Name)
 	case opReadDir:
 		r.skip(24)
 		r.skipBitmap()
@@ -242,10 +242,10 @@ func (r *reader) readOpenArgs() []byte {
 }
 
 // parseCompoundReply parses the results of a COMPOUND call. It stops at a result whose layout it does not know.
-func (p *Parser) parseCompoundReply(c *proto.Context, k *call, r *reader) {
+func (p *Parser) parseCompoundReply(c *proto.Context, rpc *call, r *reader) {
 	r.opaque(nameMax)
 	n := r.u32()
-	names, reads := k.names, k.reads
+	names, reads := rpc.names, rpc.reads
 	var name []byte
 	for i := uint32(0); i < n && !r.failed; i++ {
 		op, status := r.u32(), r.u32()
@@ -265,7 +265,7 @@ func (p *Parser) parseCompoundReply(c *proto.Context, k *call, r *reader) {
 			}
 		case opRead:
 			eof := r.u32() != 0
-			if len(reads) == 0 || !p.handleReadData(c, k, r, reads[0], opRead, eof) {
+			if len(reads) == 0 || !p.handleReadData(c, rpc, r, reads[0], opRead, eof) {
 				return
 			}
 			reads = reads[1:]
@@ -279,7 +279,7 @@ func (p *Parser) parseCompoundReply(c *proto.Context, k *call, r *reader) {
 
 // skipOpResult skips the result of an operation. It returns false if the layout is unknown.
 func (r *reader) skipOpResult(op uint32) bool {
-	const change = 20
+	const changeInfoBytes = 20
 	switch op {
 	case opPutFH, opPutRoot, opPutPublic, opLookup, opLookupParent, opRestoreFH, opSaveFH, opDelegReturn, opRenew,
 		opVerify, opNotVerify,
@@ -289,14 +289,14 @@ func (r *reader) skipOpResult(op uint32) bool {
 	case opClose, opOpenConfirm, opDowngrade, opLock, opUnlock, opSetClientID:
 		r.skip(stateIDBytes)
 	case opCreate:
-		r.skip(change)
+		r.skip(changeInfoBytes)
 		r.skipBitmap()
 	case opGetAttr:
 		r.skipAttributes()
 	case opLink, opRemove:
-		r.skip(change)
+		r.skip(changeInfoBytes)
 	case opRename:
-		r.skip(2 * change)
+		r.skip(2 * changeInfoBytes)
 	case opSetAttr:
 		r.skipBitmap()
 	case opReadLink:
@@ -308,7 +308,7 @@ func (r *reader) skipOpResult(op uint32) bool {
 	case opFreeState:
 		r.skip(4)
 	case opOpen:
-		r.skip(stateIDBytes + change + 4)
+		r.skip(stateIDBytes + changeInfoBytes + 4)
 		r.skipBitmap()
 		r.skipDelegation()
 	default:

@@ -67,10 +67,10 @@ func (p *Parser) setName(handle, name []byte) {
 }
 
 // transferFor returns the transfer for a handle and direction, creating it on first use.
-func (p *Parser) transferFor(c *proto.Context, k *call, dir flow.Direction, handle []byte, operation uint32) *transfer {
-	for _, w := range p.files {
-		if w.dir == dir && bytes.Equal(w.handle, handle) {
-			return w
+func (p *Parser) transferFor(c *proto.Context, rpc *call, dir flow.Direction, handle []byte, operation uint32) *transfer {
+	for _, xfer := range p.files {
+		if xfer.dir == dir && bytes.Equal(xfer.handle, handle) {
+			return xfer
 		}
 	}
 	if len(p.files) >= filesMax {
@@ -78,7 +78,7 @@ func (p *Parser) transferFor(c *proto.Context, k *call, dir flow.Direction, hand
 		p.files[0].close(false)
 		p.files = append(p.files[:0], p.files[1:]...)
 	}
-	t := p.begin(c, k)
+	t := p.begin(c, rpc)
 	t.Operations = []uint32{operation}
 	t.Name = p.nameOf(handle)
 	t.Handle = bytes.Clone(handle)
@@ -89,22 +89,22 @@ func (p *Parser) transferFor(c *proto.Context, k *call, dir flow.Direction, hand
 }
 
 // detachTransfer ensures that no more data is written to a transfer that is ending.
-func (p *Parser) detachTransfer(w *transfer) {
+func (p *Parser) detachTransfer(xfer *transfer) {
 	for d := range p.dirs {
-		if h := &p.dirs[d]; h.transfer == w {
-			h.transfer = nil
-			h.skip = h.remaining
-			h.data = 0
+		if state := &p.dirs[d]; state.transfer == xfer {
+			state.transfer = nil
+			state.skip = state.remaining
+			state.data = 0
 		}
 	}
 }
 
 // closeTransfer completes the transfer for a handle and direction.
 func (p *Parser) closeTransfer(handle []byte, dir flow.Direction) {
-	for i, w := range p.files {
-		if w.dir == dir && bytes.Equal(w.handle, handle) {
-			p.detachTransfer(w)
-			w.close(true)
+	for i, xfer := range p.files {
+		if xfer.dir == dir && bytes.Equal(xfer.handle, handle) {
+			p.detachTransfer(xfer)
+			xfer.close(true)
 			p.files = append(p.files[:i], p.files[i+1:]...)
 			return
 		}
@@ -113,15 +113,15 @@ func (p *Parser) closeTransfer(handle []byte, dir flow.Direction) {
 
 // writeFileData writes the n data bytes that begin at index at in a message to the given file offset. It returns false
 // if the data extends beyond the buffered bytes; the rest is then streamed as it arrives.
-func (p *Parser) writeFileData(dir flow.Direction, w *transfer, r *reader, offset uint64, at, n int) bool {
-	w.assembler.Begin(offset, n)
+func (p *Parser) writeFileData(dir flow.Direction, xfer *transfer, r *reader, offset uint64, at, n int) bool {
+	xfer.assembler.Begin(offset, n)
 	have := min(n, len(r.b)-at)
-	w.write(r.b[at : at+have])
+	xfer.write(r.b[at : at+have])
 	if have < n {
-		p.dirs[dir].data, p.dirs[dir].transfer = n-have, w
+		p.dirs[dir].data, p.dirs[dir].transfer = n-have, xfer
 		return false
 	}
-	w.finish()
+	xfer.finish()
 	r.pos = min(len(r.b), at+(n+3)&^3)
 	return true
 }

@@ -118,11 +118,11 @@ func isCall(b []byte) bool {
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.dirs[dir]
+	state := &p.dirs[dir]
 	if p.datagram {
 		markRPC(c, dir == flow.ToClient, b, 0, len(b))
 		p.handleMessage(c, dir, b)
-		p.truncateData(h)
+		p.truncateData(state)
 		return len(b), proto.Continue
 	}
 	done := 0
@@ -138,37 +138,37 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 // step consumes the next bytes of a direction and returns their number, or 0 if it needs more.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.dirs[dir]
+	state := &p.dirs[dir]
 	switch {
-	case h.data > 0:
-		n := min(h.data, len(b))
-		h.transfer.write(b[:n])
-		h.data = h.data - n
-		h.remaining = h.remaining - n
-		if h.data == 0 {
-			p.finishPiece(h)
+	case state.data > 0:
+		n := min(state.data, len(b))
+		state.transfer.write(b[:n])
+		state.data = state.data - n
+		state.remaining = state.remaining - n
+		if state.data == 0 {
+			p.finishPiece(state)
 		}
 		return n
-	case h.skip > 0:
-		n := min(h.skip, len(b))
-		h.skip = h.skip - n
-		h.remaining = h.remaining - n
+	case state.skip > 0:
+		n := min(state.skip, len(b))
+		state.skip = state.skip - n
+		state.remaining = state.remaining - n
 		return n
-	case h.outOfSync:
-		return p.resync(h, dir, b)
-	case h.remaining > 0:
-		buffered := min(h.remaining, bufferedMax)
+	case state.outOfSync:
+		return p.resync(state, dir, b)
+	case state.remaining > 0:
+		buffered := min(state.remaining, bufferedMax)
 		if len(b) < buffered {
 			return 0
 		}
 		p.handleFragment(c, dir, b[:buffered])
-		h.remaining -= buffered
-		if h.data > h.remaining { // more data than the record has
+		state.remaining -= buffered
+		if state.data > state.remaining { // more data than the record has
 			c.Malformed++
-			h.data = h.remaining
+			state.data = state.remaining
 		}
-		if h.data == 0 {
-			p.finishPiece(h)
+		if state.data == 0 {
+			p.finishPiece(state)
 		}
 		return buffered
 	}
@@ -180,52 +180,52 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 	if n > recordMax || n == 0 && mark&lastFragmentBit == 0 {
 		c.Malformed++
 		p.reportMalformed(c, dir)
-		h.outOfSync = true
+		state.outOfSync = true
 		return markBytes
 	}
 	markRPC(c, dir == flow.ToClient, b, markBytes, int(n))
-	h.remaining = int(n)
-	h.moreFragments = mark&lastFragmentBit == 0
+	state.remaining = int(n)
+	state.moreFragments = mark&lastFragmentBit == 0
 	return markBytes
 }
 
 // handleFragment handles one fragment of a record, or the beginning of one.
 func (p *Parser) handleFragment(c *proto.Context, dir flow.Direction, b []byte) {
-	h := &p.dirs[dir]
-	if !h.moreFragments && len(h.fragments) == 0 {
+	state := &p.dirs[dir]
+	if !state.moreFragments && len(state.fragments) == 0 {
 		p.handleMessage(c, dir, b)
 		return
 	}
-	if free := bufferedMax - len(h.fragments); len(b) > free {
+	if free := bufferedMax - len(state.fragments); len(b) > free {
 		b = b[:free]
 	}
-	h.fragments = append(h.fragments, b...)
-	if !h.moreFragments {
-		p.handleMessage(c, dir, h.fragments)
-		p.truncateData(h)
-		h.fragments = nil
+	state.fragments = append(state.fragments, b...)
+	if !state.moreFragments {
+		p.handleMessage(c, dir, state.fragments)
+		p.truncateData(state)
+		state.fragments = nil
 	}
 }
 
 // finishPiece ends the file piece that is being received, and skips the rest of the record.
-func (p *Parser) finishPiece(h *directionState) {
-	if h.transfer != nil {
-		h.transfer.finish()
+func (p *Parser) finishPiece(state *directionState) {
+	if state.transfer != nil {
+		state.transfer.finish()
 	}
-	h.transfer, h.skip = nil, h.remaining
+	state.transfer, state.skip = nil, state.remaining
 }
 
 // truncateData marks the outstanding file data of a message as lost, because no more of it will arrive.
-func (p *Parser) truncateData(h *directionState) {
-	if h.data > 0 {
-		h.transfer.lost(h.data)
-		h.transfer.finish()
-		h.data, h.transfer = 0, nil
+func (p *Parser) truncateData(state *directionState) {
+	if state.data > 0 {
+		state.transfer.lost(state.data)
+		state.transfer.finish()
+		state.data, state.transfer = 0, nil
 	}
 }
 
 // resync looks for the beginning of a record and returns how many bytes come before it.
-func (p *Parser) resync(h *directionState, dir flow.Direction, b []byte) int {
+func (p *Parser) resync(state *directionState, dir flow.Direction, b []byte) int {
 	for at := 0; at+markBytes+24 <= len(b); at++ {
 		m := b[at+markBytes:]
 		if b[at]&0x80 == 0 || binary.BigEndian.Uint32(b[at:])&^lastFragmentBit > recordMax {
@@ -234,9 +234,9 @@ func (p *Parser) resync(h *directionState, dir flow.Direction, b []byte) int {
 		if isCall(m) ||
 			dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply &&
 				p.findCall(binary.BigEndian.Uint32(m)) != nil {
-			h.outOfSync = false
+			state.outOfSync = false
 			if at == 0 {
-				return p.startRecord(h, b)
+				return p.startRecord(state, b)
 			}
 			return at
 		}
@@ -245,10 +245,10 @@ func (p *Parser) resync(h *directionState, dir flow.Direction, b []byte) int {
 }
 
 // startRecord begins the record whose mark is at the start of b.
-func (p *Parser) startRecord(h *directionState, b []byte) int {
+func (p *Parser) startRecord(state *directionState, b []byte) int {
 	mark := binary.BigEndian.Uint32(b)
-	h.remaining = int(mark &^ lastFragmentBit)
-	h.moreFragments = false
+	state.remaining = int(mark &^ lastFragmentBit)
+	state.moreFragments = false
 	return markBytes
 }
 
@@ -282,28 +282,28 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	h := &p.dirs[dir]
-	if h.remaining == 0 && !h.outOfSync && len(rest) >= markBytes {
+	state := &p.dirs[dir]
+	if state.remaining == 0 && !state.outOfSync && len(rest) >= markBytes {
 		mark := binary.BigEndian.Uint32(rest)
-		h.remaining = int(mark &^ lastFragmentBit)
-		h.moreFragments = false
+		state.remaining = int(mark &^ lastFragmentBit)
+		state.moreFragments = false
 		rest = rest[markBytes:]
 	}
-	miss := n + int64(len(rest))
-	h.fragments = nil
-	if miss > int64(h.remaining) || h.remaining > recordMax {
-		p.truncateData(h)
-		*h = directionState{outOfSync: true}
+	missing := n + int64(len(rest))
+	state.fragments = nil
+	if missing > int64(state.remaining) || state.remaining > recordMax {
+		p.truncateData(state)
+		*state = directionState{outOfSync: true}
 		return proto.Continue
 	}
-	if h.data > 0 {
-		k := min(h.data, int(miss))
-		h.transfer.lost(k)
-		h.data -= k
+	if state.data > 0 {
+		lostData := min(state.data, int(missing))
+		state.transfer.lost(lostData)
+		state.data -= lostData
 	}
-	h.remaining -= int(miss)
-	if h.data == 0 {
-		p.finishPiece(h)
+	state.remaining -= int(missing)
+	if state.data == 0 {
+		p.finishPiece(state)
 	}
 	return proto.Continue
 }
@@ -311,18 +311,18 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	p.truncateData(&p.dirs[dir])
-	for _, k := range p.pending {
-		if k.tx != nil {
-			k.tx.end(dir)
+	for _, rpc := range p.pending {
+		if rpc.tx != nil {
+			rpc.tx.end(dir)
 		}
 	}
 	open := p.files[:0]
-	for _, w := range p.files {
-		if w.dir == dir {
-			w.close(false)
+	for _, xfer := range p.files {
+		if xfer.dir == dir {
+			xfer.close(false)
 			continue
 		}
-		open = append(open, w)
+		open = append(open, xfer)
 	}
 	p.files = open
 }

@@ -8,11 +8,11 @@ import (
 )
 
 // begin starts a transaction for a call.
-func (p *Parser) begin(c *proto.Context, k *call) *Transaction {
+func (p *Parser) begin(c *proto.Context, rpc *call) *Transaction {
 	t := &Transaction{
-		XID:       k.xid,
-		Version:   k.version,
-		Procedure: k.procedure,
+		XID:       rpc.xid,
+		Version:   rpc.version,
+		Procedure: rpc.procedure,
 		HasUser:   p.creds.known,
 		UID:       p.creds.uid,
 		GID:       p.creds.gid,
@@ -33,7 +33,7 @@ func (p *Parser) findCall(xid uint32) *call {
 }
 
 // addPending stores a call until its reply arrives. At the limit, it abandons the oldest call.
-func (p *Parser) addPending(k *call) {
+func (p *Parser) addPending(rpc *call) {
 	if len(p.pending) >= pendingMax {
 		if t := p.pending[0].tx; t != nil {
 			t.Anomaly("too_many_transactions")
@@ -42,7 +42,7 @@ func (p *Parser) addPending(k *call) {
 		}
 		p.pending = append(p.pending[:0], p.pending[1:]...)
 	}
-	p.pending = append(p.pending, k)
+	p.pending = append(p.pending, rpc)
 }
 
 // parseCall parses a call, starting after its message type.
@@ -50,37 +50,37 @@ func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 	if v, prog := r.u32(), r.u32(); r.failed || v != rpcVersion || prog != nfsProgram {
 		return
 	}
-	k := &call{xid: xid, version: r.u32(), procedure: r.u32()}
-	creds := r.pos
+	rpc := &call{xid: xid, version: r.u32(), procedure: r.u32()}
+	credsStart := r.pos
 	p.parseCredentials(r)
-	c.Frames.Mark("rpc.creds", r.b, creds, r.pos-creds)
+	c.Frames.Mark("rpc.creds", r.b, credsStart, r.pos-credsStart)
 	r.skip(4) // flavour of the verifier
 	r.opaque(credsMax)
-	if r.failed || k.version < 2 || k.version > 4 || p.findCall(xid) != nil {
+	if r.failed || rpc.version < 2 || rpc.version > 4 || p.findCall(xid) != nil {
 		if r.failed {
 			c.Malformed++
 			p.reportMalformed(c, flow.ToServer)
 		}
 		return
 	}
-	markNFS(c, false, k.version, r, p.dirs[flow.ToServer].remaining)
-	p.addPending(k)
+	markNFS(c, false, rpc.version, r, p.dirs[flow.ToServer].remaining)
+	p.addPending(rpc)
 	switch {
-	case k.version == 4 && k.procedure == 1:
-		p.parseCompoundCall(c, k, r)
-	case k.version == 4:
-		k.tx = p.begin(c, k)
-		k.tx.Operations = []uint32{0}
-	case k.version == 3:
-		p.parseCallV3(c, k, r)
+	case rpc.version == 4 && rpc.procedure == 1:
+		p.parseCompoundCall(c, rpc, r)
+	case rpc.version == 4:
+		rpc.tx = p.begin(c, rpc)
+		rpc.tx.Operations = []uint32{0}
+	case rpc.version == 3:
+		p.parseCallV3(c, rpc, r)
 	default:
-		p.parseCallV2(c, k, r)
+		p.parseCallV2(c, rpc, r)
 	}
-	if k.tx != nil {
+	if rpc.tx != nil {
 		if r.failed {
-			k.tx.Anomaly("malformed_data")
+			rpc.tx.Anomaly("malformed_data")
 		}
-		k.tx.advance(flow.ToServer, Done)
+		rpc.tx.advance(flow.ToServer, Done)
 	}
 }
 
@@ -108,41 +108,41 @@ func (p *Parser) parseCredentials(r *reader) {
 }
 
 // beginWithHandle begins the transaction of a call that carries no file data.
-func (p *Parser) beginWithHandle(c *proto.Context, k *call, handle []byte) *Transaction {
-	k.tx = p.begin(c, k)
-	k.tx.Operations = []uint32{k.procedure}
-	k.tx.Handle = bytes.Clone(handle)
-	return k.tx
+func (p *Parser) beginWithHandle(c *proto.Context, rpc *call, handle []byte) *Transaction {
+	rpc.tx = p.begin(c, rpc)
+	rpc.tx.Operations = []uint32{rpc.procedure}
+	rpc.tx.Handle = bytes.Clone(handle)
+	return rpc.tx
 }
 
 // readName reads and copies a file name.
 func (r *reader) readName() []byte { return bytes.Clone(r.opaque(nameMax)) }
 
 // parseCallV3 parses the arguments of a version 3 call.
-func (p *Parser) parseCallV3(c *proto.Context, k *call, r *reader) {
-	if k.procedure == 0 {
-		p.beginWithHandle(c, k, nil)
+func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
+	if rpc.procedure == 0 {
+		p.beginWithHandle(c, rpc, nil)
 		return
 	}
 	handle := r.opaque(handleMax)
-	switch k.procedure {
+	switch rpc.procedure {
 	case v3Read:
-		k.reads = []readPosition{{bytes.Clone(handle), r.u64()}}
+		rpc.reads = []readPosition{{bytes.Clone(handle), r.u64()}}
 		return
 	case v3Write:
 		offset := r.u64()
 		r.skip(8)
 		if at, n := r.locateData(); !r.failed {
-			p.writeFileData(flow.ToServer, p.transferFor(c, k, flow.ToServer, handle, v3Write), r, offset, at, n)
+			p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, handle, v3Write), r, offset, at, n)
 			return
 		}
 	}
-	t := p.beginWithHandle(c, k, handle)
-	switch k.procedure {
+	t := p.beginWithHandle(c, rpc, handle)
+	switch rpc.procedure {
 	case v3Lookup, v3Create, v3Mkdir, v3Symlink, v3Mknod, v3Remove, v3Rmdir:
 		t.Name = r.readName()
-		if k.procedure <= v3Mknod {
-			k.names = [][]byte{t.Name}
+		if rpc.procedure <= v3Mknod {
+			rpc.names = [][]byte{t.Name}
 		}
 	case v3Rename:
 		t.Name = r.readName()
@@ -161,40 +161,40 @@ func (p *Parser) parseCallV3(c *proto.Context, k *call, r *reader) {
 }
 
 // parseCallV2 parses the arguments of a version 2 call, whose handles have 32 octets.
-func (p *Parser) parseCallV2(c *proto.Context, k *call, r *reader) {
-	const size = 32
-	if k.procedure == 0 || k.procedure == 3 || k.procedure == 7 {
-		p.beginWithHandle(c, k, nil)
+func (p *Parser) parseCallV2(c *proto.Context, rpc *call, r *reader) {
+	const handleBytes = 32
+	if rpc.procedure == 0 || rpc.procedure == 3 || rpc.procedure == 7 {
+		p.beginWithHandle(c, rpc, nil)
 		return
 	}
-	handle := r.readBytes(size)
-	switch k.procedure {
+	handle := r.readBytes(handleBytes)
+	switch rpc.procedure {
 	case v2Read:
-		k.reads = []readPosition{{bytes.Clone(handle), uint64(r.u32())}}
+		rpc.reads = []readPosition{{bytes.Clone(handle), uint64(r.u32())}}
 		return
 	case v2Write:
 		r.skip(4)
 		offset := uint64(r.u32())
 		r.skip(4)
 		if at, n := r.locateData(); !r.failed {
-			p.writeFileData(flow.ToServer, p.transferFor(c, k, flow.ToServer, handle, v2Write), r, offset, at, n)
+			p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, handle, v2Write), r, offset, at, n)
 			return
 		}
 	}
-	t := p.beginWithHandle(c, k, handle)
-	switch k.procedure {
+	t := p.beginWithHandle(c, rpc, handle)
+	switch rpc.procedure {
 	case v2Lookup, v2Create, v2Mkdir, v2Symlink, v2Remove, v2Rmdir:
 		t.Name = r.readName()
-		if k.procedure == v2Lookup || k.procedure == v2Create || k.procedure == v2Mkdir {
-			k.names = [][]byte{t.Name}
+		if rpc.procedure == v2Lookup || rpc.procedure == v2Create || rpc.procedure == v2Mkdir {
+			rpc.names = [][]byte{t.Name}
 		}
 	case v2Rename:
 		t.Name = r.readName()
-		r.skip(size)
+		r.skip(handleBytes)
 		t.NewName = r.readName()
 	case v2Link:
 		t.Name = p.nameOf(handle)
-		r.skip(size)
+		r.skip(handleBytes)
 		t.NewName = r.readName()
 	default:
 		t.Name = p.nameOf(handle)
@@ -203,12 +203,12 @@ func (p *Parser) parseCallV2(c *proto.Context, k *call, r *reader) {
 
 // parseReply parses a reply, starting after its message type.
 func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
-	k := p.findCall(xid)
-	if k == nil {
+	rpc := p.findCall(xid)
+	if rpc == nil {
 		return // a reply of another RPC program, or to a call that was not seen
 	}
 	for i, o := range p.pending {
-		if o == k {
+		if o == rpc {
 			p.pending = append(p.pending[:i], p.pending[i+1:]...)
 			break
 		}
@@ -221,61 +221,61 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 	}
 	status = r.u32()
 	if denied || status != 0 {
-		if k.tx != nil {
-			k.tx.Answered = true
-			k.tx.Rejected = true
-			k.tx.Status = status
-			k.tx.advance(flow.ToClient, Done)
+		if rpc.tx != nil {
+			rpc.tx.Answered = true
+			rpc.tx.Rejected = true
+			rpc.tx.Status = status
+			rpc.tx.advance(flow.ToClient, Done)
 		}
 		return
 	}
-	if k.procedure != 0 {
-		markNFS(c, true, k.version, r, p.dirs[flow.ToClient].remaining)
+	if rpc.procedure != 0 {
+		markNFS(c, true, rpc.version, r, p.dirs[flow.ToClient].remaining)
 		status = r.u32()
-		switch k.version {
+		switch rpc.version {
 		case 4:
-			p.parseCompoundReply(c, k, r)
+			p.parseCompoundReply(c, rpc, r)
 		case 3:
-			p.parseReplyV3(c, k, r, status)
+			p.parseReplyV3(c, rpc, r, status)
 		default:
-			p.parseReplyV2(c, k, r, status)
+			p.parseReplyV2(c, rpc, r, status)
 		}
 	}
-	if k.tx != nil {
-		k.tx.Answered, k.tx.Status = true, status
-		k.tx.advance(flow.ToClient, Done)
+	if rpc.tx != nil {
+		rpc.tx.Answered, rpc.tx.Status = true, status
+		rpc.tx.advance(flow.ToClient, Done)
 	}
 }
 
 // parseReplyV3 parses the version 3 results that return handles or file data.
-func (p *Parser) parseReplyV3(c *proto.Context, k *call, r *reader, status uint32) {
-	switch k.procedure {
+func (p *Parser) parseReplyV3(c *proto.Context, rpc *call, r *reader, status uint32) {
+	switch rpc.procedure {
 	case v3Lookup:
 		if status == 0 {
-			p.setName(r.opaque(handleMax), k.names[0])
+			p.setName(r.opaque(handleMax), rpc.names[0])
 		}
 	case v3Create, v3Mkdir, v3Symlink, v3Mknod:
 		if status == 0 && r.u32() == 1 {
-			p.setName(r.opaque(handleMax), k.names[0])
+			p.setName(r.opaque(handleMax), rpc.names[0])
 		}
 	case v3Read:
 		const attributes = 84
 		if r.u32() == 1 {
 			r.skip(attributes)
 		}
-		if status != 0 || len(k.reads) == 0 {
+		if status != 0 || len(rpc.reads) == 0 {
 			return
 		}
 		r.skip(4)
 		eof := r.u32() != 0
-		p.handleReadData(c, k, r, k.reads[0], v3Read, eof)
+		p.handleReadData(c, rpc, r, rpc.reads[0], v3Read, eof)
 	}
 }
 
 // handleReadData writes the data of a read reply to its file. It returns false if parsing cannot continue after the
 // data.
 func (p *Parser) handleReadData(
-	c *proto.Context, k *call, r *reader, from readPosition, operation uint32, eof bool,
+	c *proto.Context, rpc *call, r *reader, from readPosition, operation uint32, eof bool,
 ) bool {
 	at, n := r.locateData()
 	if r.failed {
@@ -287,29 +287,29 @@ func (p *Parser) handleReadData(
 		}
 		return true
 	}
-	w := p.transferFor(c, k, flow.ToClient, from.handle, operation)
-	complete := p.writeFileData(flow.ToClient, w, r, from.offset, at, n)
-	if eof && complete && w.assembler.Next >= from.offset+uint64(n) {
+	xfer := p.transferFor(c, rpc, flow.ToClient, from.handle, operation)
+	complete := p.writeFileData(flow.ToClient, xfer, r, from.offset, at, n)
+	if eof && complete && xfer.assembler.Next >= from.offset+uint64(n) {
 		p.closeTransfer(from.handle, flow.ToClient)
 	}
 	return complete
 }
 
 // parseReplyV2 parses the results of a version 2 call.
-func (p *Parser) parseReplyV2(c *proto.Context, k *call, r *reader, status uint32) {
+func (p *Parser) parseReplyV2(c *proto.Context, rpc *call, r *reader, status uint32) {
 	if status != 0 {
 		return
 	}
-	switch k.procedure {
+	switch rpc.procedure {
 	case v2Lookup, v2Create, v2Mkdir:
 		if h := r.readBytes(32); h != nil {
-			p.setName(h, k.names[0])
+			p.setName(h, rpc.names[0])
 		}
 	case v2Read:
 		const attributes = 68
 		r.skip(attributes)
-		if len(k.reads) > 0 {
-			p.handleReadData(c, k, r, k.reads[0], v2Read, false)
+		if len(rpc.reads) > 0 {
+			p.handleReadData(c, rpc, r, rpc.reads[0], v2Read, false)
 		}
 	}
 }
