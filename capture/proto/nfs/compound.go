@@ -55,8 +55,8 @@ const (
 	stateIDBytes = 16
 )
 
-// parseCompoundCall parses the operations of a COMPOUND call (RFC 7530 15.2). It stops at an operation whose arguments
-// it does not know.
+// parseCompoundCall parses the operations of a COMPOUND call (RFC 7530 15.2), which follow its tag and minor version.
+// It stops at an operation whose arguments it does not know.
 func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 	r.opaque(nameMax)
 	r.skip(4)
@@ -132,7 +132,8 @@ func (c *call) addName(name []byte) {
 	}
 }
 
-// readOpArgs reads the arguments of an operation that carries no file data. It returns false for an unknown operation.
+// readOpArgs reads the arguments of an operation that carries no file data. It keeps only file names, and skips the
+// other fields by their XDR sizes (RFC 7530 16, RFC 8881 18). It returns false for an unknown operation.
 func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 	switch op {
 	case opGetFH, opReadLink, opSaveFH:
@@ -212,7 +213,8 @@ func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 }
 
 // readOpenArgs reads the arguments of OPEN (RFC 7530 16.16.1) and returns the file name, or nil if the file is given by
-// a handle.
+// a handle. The arguments are the sequence number, share modes and owner; the open type, followed by a create mode if
+// the type is 1; and the claim, of which types 0, 2 and 3 carry a name.
 func (r *reader) readOpenArgs() []byte {
 	r.skip(12 + 8)
 	r.opaque(nameMax)
@@ -317,7 +319,8 @@ func (r *reader) skipOpResult(op uint32) bool {
 	return true
 }
 
-// skipDelegation skips the delegation in the result of OPEN (RFC 7530 16.16.2, RFC 8881 18.16.2).
+// skipDelegation skips the delegation in the result of OPEN (RFC 7530 16.16.2, RFC 8881 18.16.2). Its type is 1 for a
+// read delegation, 2 for a write delegation, and 3 for none with a reason.
 func (r *reader) skipDelegation() {
 	switch r.u32() {
 	case 1:

@@ -122,6 +122,7 @@ func (p *Parser) writeFileData(dir flow.Direction, xfer *transfer, r *reader, of
 		return false
 	}
 	xfer.finish()
+	// XDR pads data to a multiple of four bytes.
 	r.pos = min(len(r.b), at+(n+3)&^3)
 	return true
 }

@@ -72,6 +72,7 @@ func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if !p.Datagram {
+		// Over TCP, a message starts with a record mark: the last-fragment bit, which must be set here, and the length.
 		if len(b) >= 1 && b[0]&0x80 == 0 {
 			return proto.No
 		}
@@ -105,7 +106,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.No
 }
 
-// isCall reports whether b begins with an NFS call.
+// isCall reports whether b begins with an NFS call. A call starts with six 32-bit words (24 bytes): transaction ID,
+// message type, RPC version, program, program version and procedure.
 func isCall(b []byte) bool {
 	if len(b) < 24 {
 		return false

@@ -66,6 +66,7 @@ func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 	markNFS(c, false, rpc.version, r, p.dirs[flow.ToServer].remaining)
 	p.addPending(rpc)
 	switch {
+	// Version 4 has two procedures: NULL (0) and COMPOUND (1).
 	case rpc.version == 4 && rpc.procedure == 1:
 		p.parseCompoundCall(c, rpc, r)
 	case rpc.version == 4:
@@ -141,6 +142,7 @@ func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
 	switch rpc.procedure {
 	case v3Lookup, v3Create, v3Mkdir, v3Symlink, v3Mknod, v3Remove, v3Rmdir:
 		t.Name = r.readName()
+		// The replies to lookups and creates return a handle for this name.
 		if rpc.procedure <= v3Mknod {
 			rpc.names = [][]byte{t.Name}
 		}
@@ -163,6 +165,7 @@ func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
 // parseCallV2 parses the arguments of a version 2 call, whose handles have 32 octets.
 func (p *Parser) parseCallV2(c *proto.Context, rpc *call, r *reader) {
 	const handleBytes = 32
+	// NULL, ROOT and WRITECACHE take no handle.
 	if rpc.procedure == 0 || rpc.procedure == 3 || rpc.procedure == 7 {
 		p.beginWithHandle(c, rpc, nil)
 		return
