@@ -152,6 +152,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Port(123) {
 		return proto.Yes
 	}
+	// On other ports, require a client or server message of version 3 or later, with a realistic stratum (byte 1), poll
+	// (byte 2) and precision (byte 3), and a transmit timestamp.
 	if mode := b[0] & 7; len(b) == headerBytes && (mode == ModeClient || mode == ModeServer) && b[0]>>3&7 >= 3 &&
 		b[1] <= 16 &&
 		int8(b[2]) >= 3 && int8(b[2]) <= 17 && int8(b[3]) <= -6 && int8(b[3]) >= -32 &&
@@ -166,12 +168,13 @@ type Parser struct{}
 
 var _ proto.Parser = Parser{}
 
-// New returns a parser for one flow.
+// New returns a parser for one flow. It ignores its argument, which says whether the flow uses datagrams.
 func New(bool) proto.Parser { return Parser{} }
 
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
+	// The transaction exists only in the direction dir.
 	t.OneSide, t.Only = true, dir
 	if !t.parse(b) {
 		c.Malformed++
