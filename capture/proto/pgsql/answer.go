@@ -80,8 +80,8 @@ func (p *Parser) handleAuthMessage(t *Transaction, kind byte, body []byte) {
 	t.Touch(flow.ToClient)
 }
 
-func (p *Parser) finishLogin(t *Transaction) {
-	p.finish(t)
+func (p *Parser) finishLogin(login *Transaction) {
+	p.finish(login)
 	p.login = nil
 }
 

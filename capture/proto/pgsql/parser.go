@@ -66,20 +66,20 @@ func (p *Parser) messageSize(dir flow.Direction, b []byte) int64 {
 	if dir == flow.ToClient && p.encryption != nil && b[0] != 'E' {
 		return 1
 	}
-	at := 1
+	lengthOffset := 1
 	if dir == flow.ToServer && b[0] == 0 {
-		at = 0
+		lengthOffset = 0
 	} else if !isKnownType(dir, b[0]) {
 		return -1
 	}
-	if len(b) < at+4 {
+	if len(b) < lengthOffset+4 {
 		return 0
 	}
-	n := int64(binary.BigEndian.Uint32(b[at:]))
-	if n < 4 || n > serverMessageMax || at == 0 && (n < 8 || n > 10000) {
+	n := int64(binary.BigEndian.Uint32(b[lengthOffset:]))
+	if n < 4 || n > serverMessageMax || lengthOffset == 0 && (n < 8 || n > 10000) {
 		return -1
 	}
-	return n + int64(at)
+	return n + int64(lengthOffset)
 }
 
 // isKnownType reports whether c is a valid message type in the given direction.
