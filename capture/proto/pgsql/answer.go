@@ -11,7 +11,8 @@ import (
 // authNames is indexed by the kind of an authentication request and never written.
 var authNames = [...]string{"", "", "kerberos", "password", "crypt", "md5", "scm", "gss", "", "sspi", "sasl"}
 
-// handleServerMessage handles one message from the server.
+// handleServerMessage handles one message from the server: a type byte, a four-byte length and a body. The response to
+// an encryption request is either an error ('E') or a single byte, which is 'S' to accept SSL and 'G' to accept GSSAPI.
 func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdict {
 	b := f.Bytes
 	if t := p.encryption; t != nil {
@@ -46,7 +47,8 @@ func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdi
 	return proto.Continue
 }
 
-// handleAuthMessage handles a server message during the login.
+// handleAuthMessage handles a server message during the login: an authentication request ('R', whose code 0 is success
+// and 10 is SASL), ParameterStatus ('S'), ErrorResponse ('E') or ReadyForQuery ('Z').
 func (p *Parser) handleAuthMessage(t *Transaction, kind byte, body []byte) {
 	t.Answering = true
 	r := wire.NewReader(body)
@@ -105,6 +107,11 @@ func parseErrorFields(b []byte) (code string, message []byte) {
 }
 
 // handleResponse handles one message of the response to the oldest pending request.
+//
+// kind is the server's message type: ReadyForQuery ('Z'), DataRow ('D'), CopyData ('d'), CommandComplete ('C'),
+// EmptyQueryResponse ('I'), PortalSuspended ('s'), FunctionCallResponse ('V'), ParseComplete ('1') or ErrorResponse
+// ('E'). A pending request has the client's message type: Query ('Q'), Parse ('P'), Execute ('E'), FunctionCall ('F')
+// or Sync ('S').
 func (p *Parser) handleResponse(kind byte, body []byte) {
 	head := p.waiting[0]
 	t := head.tx

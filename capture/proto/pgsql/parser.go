@@ -47,6 +47,8 @@ var _ proto.Parser = (*Parser)(nil)
 // New returns a parser for one flow.
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[string][]byte{}, portals: map[string][]byte{}}
+	// After a gap, Sync resumes at a Query or Parse from the client, or at a RowDescription, CommandComplete,
+	// ParseComplete or ReadyForQuery from the server.
 	p.frames = wire.Frames{Max: messageMax, Size: p.messageSize, Sync: func(dir flow.Direction, b []byte) bool {
 		n := p.messageSize(dir, b)
 		if n <= 0 || n > int64(len(b)) {
@@ -113,6 +115,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	n := binary.BigEndian.Uint32(b)
 	code := binary.BigEndian.Uint32(b[4:])
+	// Accept an encryption request, a cancellation, or a version 3 start-up message whose first parameter looks like a
+	// name.
 	found := n == 8 && (code == codeSSL || code == codeGSS) || n == 16 && code == codeCancel ||
 		code>>16 == 3 && n >= 9 && n <= 10000 && len(b) > 8 && (b[8] >= 'a' && b[8] <= 'z' || b[8] == '_')
 	switch {
@@ -183,7 +187,9 @@ func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly str
 	p.finish(t)
 }
 
-// handleClientMessage handles one message from the client.
+// handleClientMessage handles one message from the client. The message types are Query ('Q'), Parse ('P'), Bind ('B'),
+// Execute ('E'), Close ('C'), Sync ('S'), FunctionCall ('F') and Terminate ('X'). A start-up message has no type, so it
+// begins with the zero high byte of its length.
 func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdict {
 	b := f.Bytes
 	if b[0] == 0 {
