@@ -159,11 +159,11 @@ func (f *File) flushQueue(below uint64) (grown bool) {
 		f.queue = append(f.queue[:first], f.queue[first+1:]...)
 		f.queued -= p.size
 		f.pool.Used -= p.size
-		if old := f.Next - p.offset; old < uint64(p.size) {
-			had := max(uint64(len(p.data)), old)
-			f.F.Write(p.data[min(old, uint64(len(p.data))):])
-			f.F.Pass(p.size - int(had))
-			f.Next += uint64(p.size) - old
+		if duplicate := f.Next - p.offset; duplicate < uint64(p.size) {
+			handled := max(uint64(len(p.data)), duplicate)
+			f.F.Write(p.data[min(duplicate, uint64(len(p.data))):])
+			f.F.Pass(p.size - int(handled))
+			f.Next += uint64(p.size) - duplicate
 			grown = true
 		}
 	}
