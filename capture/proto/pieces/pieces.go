@@ -97,6 +97,7 @@ func (f *File) Write(b []byte) bool {
 	if f.outOfOrder {
 		last := &f.queue[len(f.queue)-1]
 		if f.queued+len(b) <= QueueBytes && f.pool.Used+len(b) <= FlowBytes {
+			// Buffer only the bytes that the file stores or hashes, and only while they form a prefix of the piece.
 			if at := f.F.Size + (last.offset - f.Next) + uint64(last.size); last.size == len(last.data) {
 				last.data = append(last.data, b[:f.F.Wants(at, len(b))]...)
 			}
@@ -159,6 +160,8 @@ func (f *File) flushQueue(below uint64) (grown bool) {
 		f.queue = append(f.queue[:first], f.queue[first+1:]...)
 		f.queued -= p.size
 		f.pool.Used -= p.size
+		// Skip the bytes that were already written, write the rest of the buffered prefix, and account for the bytes
+		// that were not buffered.
 		if duplicate := f.Next - p.offset; duplicate < uint64(p.size) {
 			handled := max(uint64(len(p.data)), duplicate)
 			f.F.Write(p.data[min(duplicate, uint64(len(p.data))):])
