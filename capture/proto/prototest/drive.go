@@ -79,8 +79,9 @@ func (d *Driver) JSON() string {
 	return out
 }
 
-// Script interprets fuzz input as a sequence of Feed and Gap calls, and then calls End. Each step has a two-byte header
-// that encodes the operation, the direction and the length.
+// Script interprets fuzz input as a sequence of Feed and Gap calls, and then calls End. Each step has a two-byte
+// header. In the first byte, bit 0 is the direction, bits 1 to 4 select a gap if all are set, and bits 5 and 6 give a
+// left shift for the length in the second byte.
 func (d *Driver) Script(b []byte) {
 	for len(b) > 2 {
 		op, n := b[0], int(b[1])<<(b[0]>>5&3)
