@@ -34,12 +34,12 @@ func readPackedLengthHeader(version uint32, b []byte) (header, bool) {
 		}
 		return int(n) + 3
 	}
-	id := 6 + size(b[5]>>4)
-	at := id + size(b[5]&15)
+	idEnd := 6 + size(b[5]>>4)
+	at := idEnd + size(b[5]&15)
 	if at > len(b) {
 		return header{version: version}, false
 	}
-	return header{version: version, id: b[6:id], pnOffset: at}, true
+	return header{version: version, id: b[6:idEnd], pnOffset: at}, true
 }
 
 // parseGoogleQUIC parses the CHLO in a packet: a table of tags, each with the end offset of its value. A client sends

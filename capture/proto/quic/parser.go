@@ -109,20 +109,20 @@ func readHeader(b []byte) (h header, ok bool) {
 	if h.version >= 0x51303434 && h.version <= 0x51303438 {
 		return readPackedLengthHeader(h.version, b)
 	}
-	n := int(b[5])
-	if n > connIDMax || len(b) < 7+n {
+	destIDLen := int(b[5])
+	if destIDLen > connIDMax || len(b) < 7+destIDLen {
 		if h.version>>24 == 'Q' && len(b) > 14 { // one byte holds both lengths
 			return header{version: h.version, id: b[6:14], pnOffset: 14}, true
 		}
 		return h, false
 	}
-	h.id = b[6 : 6+n]
-	at := 6 + n
-	m := int(b[at])
-	if m > connIDMax || len(b) < at+1+m {
+	h.id = b[6 : 6+destIDLen]
+	at := 6 + destIDLen
+	srcIDLen := int(b[at])
+	if srcIDLen > connIDMax || len(b) < at+1+srcIDLen {
 		return h, false
 	}
-	at += 1 + m
+	at += 1 + srcIDLen
 	h.pnOffset = at
 	if h.version == 0 || initialSalt(h.version) == "" {
 		return h, true
@@ -135,11 +135,11 @@ func readHeader(b []byte) (h header, ok bool) {
 		return h, true
 	}
 	if h.kind == typeInitial {
-		token, k := readVarint(b[at:])
-		if k == 0 || token > uint64(len(b)-at-k) {
+		token, varintLen := readVarint(b[at:])
+		if varintLen == 0 || token > uint64(len(b)-at-varintLen) {
 			return h, false
 		}
-		at += k + int(token)
+		at += varintLen + int(token)
 	}
 	length, k := readVarint(b[at:])
 	if k == 0 || length > uint64(len(b)-at-k) {
@@ -295,37 +295,37 @@ func (p *Parser) parseFrames(t *Transaction, dir flow.Direction, b []byte) bool 
 
 // handleCryptoFrame adds the data of a CRYPTO frame, and parses the hello once it is complete.
 func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64, b []byte) {
-	h := &p.dirs[dir]
-	if h.done {
+	state := &p.dirs[dir]
+	if state.done {
 		return
 	}
 	if at+uint64(len(b)) > helloMax {
 		t.Anomaly("crypto_frag_too_long")
 		return
 	}
-	h.add(int(at), b)
-	if len(h.hello) < 4 {
+	state.add(int(at), b)
+	if len(state.hello) < 4 {
 		return
 	}
-	n := int(h.hello[1])<<16 | int(h.hello[2])<<8 | int(h.hello[3])
+	n := int(state.hello[1])<<16 | int(state.hello[2])<<8 | int(state.hello[3])
 	if n > helloMax {
 		t.Anomaly("crypto_frag_too_long")
-		h.done = true
+		state.done = true
 		return
 	}
-	if len(h.hello) < 4+n {
+	if len(state.hello) < 4+n {
 		return
 	}
-	h.done = true
-	body := h.hello[4 : 4+n]
+	state.done = true
+	body := state.hello[4 : 4+n]
 	switch {
-	case h.hello[0] == clientHello && dir == flow.ToServer:
+	case state.hello[0] == clientHello && dir == flow.ToServer:
 		t.Client = &tls.ClientHello{}
 		if !t.Client.Read(body, 'q') {
 			t.Anomaly("error_on_data")
 		}
 		t.SNI = t.Client.SNI
-	case h.hello[0] == serverHello && dir == flow.ToClient:
+	case state.hello[0] == serverHello && dir == flow.ToClient:
 		t.Server = &tls.ServerHello{}
 		if !t.Server.Read(body) {
 			t.Server = nil
@@ -334,7 +334,7 @@ func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64
 	default:
 		t.Anomaly("error_on_data")
 	}
-	h.hello, h.fragments = nil, nil
+	state.hello, state.fragments = nil, nil
 }
 
 // add inserts b into the hello at the given offset.
