@@ -42,8 +42,8 @@ func readPackedLengthHeader(version uint32, b []byte) (header, bool) {
 	return header{version: version, id: b[6:idEnd], pnOffset: at}, true
 }
 
-// parseGoogleQUIC parses the CHLO in a packet: a table of tags, each with the end offset of its value. A client sends
-// another CHLO after the server's REJ.
+// parseGoogleQUIC parses the client hello (CHLO) in a packet: a table of four-byte tags, each with the end offset of
+// its value. A client sends another CHLO after the server's rejection (REJ).
 func (p *Parser) parseGoogleQUIC(c *proto.Context, dir flow.Direction, version uint32, b []byte) {
 	t := p.begin(c, dir, version)
 	if dir == flow.ToClient {

@@ -17,7 +17,7 @@ const (
 )
 
 // initialSalt returns the salt for a version's Initial secrets (RFC 9001 5.2, RFC 9369 3.3.1, drafts), or "" if the
-// version is unknown.
+// version is unknown. The version of draft n is 0xff000000 + n.
 func initialSalt(version uint32) string {
 	switch draft := version & 0xff; {
 	case version == version1, version>>8 == 0xff0000 && (draft == 33 || draft == 34):

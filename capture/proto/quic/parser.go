@@ -27,6 +27,7 @@ func Recognise(p *proto.Probe) proto.Match {
 			return proto.No
 		}
 		v := h.version
+		// Google's versions are ASCII, such as "Q046" or "T050". IETF drafts start with 0xff0000.
 		known := initialSalt(v) != "" || v>>24 == 'Q' && b[2] == '0' || v>>8 == 0xff0000 || v>>24 == 'T' && b[2] == '0'
 		// On the QUIC port, also accept the reserved versions (RFC 9000 15), which have the version-independent header
 		// of RFC 8999.
@@ -106,6 +107,7 @@ func readHeader(b []byte) (h header, ok bool) {
 		return h, false
 	}
 	h.version = be.Uint32(b[1:])
+	// These are Google's versions Q044 to Q048.
 	if h.version >= 0x51303434 && h.version <= 0x51303438 {
 		return readPackedLengthHeader(h.version, b)
 	}
@@ -321,6 +323,7 @@ func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64
 	switch {
 	case state.hello[0] == clientHello && dir == flow.ToServer:
 		t.Client = &tls.ClientHello{}
+		// 'q' marks the hello as QUIC in its JA4 fingerprint.
 		if !t.Client.Read(body, 'q') {
 			t.Anomaly("error_on_data")
 		}
