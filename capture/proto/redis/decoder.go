@@ -90,7 +90,9 @@ func (d *decoder) addWord(word []byte, truncated bool) {
 	d.current.words = append(d.current.words, append([]byte{}, word...))
 }
 
-// parseLine parses a line that starts a value. complete reports whether it completes the message.
+// parseLine parses a line that starts a value. complete reports whether it completes the message. The first byte
+// selects one of three groups of types: single-line values, bulk strings with a length, and aggregates with an element
+// count.
 func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 	if !d.inMessage && len(line) == 0 && d.inline {
 		return false, true
@@ -142,6 +144,8 @@ func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 	return false, false
 }
 
+// beginAggregate starts an array ('*'), set ('~'), push ('>'), map ('%') or attribute ('|'). The counts of maps and
+// attributes are pairs, and -1 means null.
 func (d *decoder) beginAggregate(kind byte, rest []byte) (complete, ok bool) {
 	n, err := strconv.ParseInt(string(rest), 10, 64)
 	if err != nil || n < -1 || n > elementsMax || len(d.remaining) >= depthMax {

@@ -127,6 +127,7 @@ func maskSecrets(name string, words [][]byte) [][]byte {
 	is := func(i int, word string) bool { return i < len(words) && strings.EqualFold(string(words[i]), word) }
 	switch name {
 	case "AUTH":
+		// The password is the last word. A bare AUTH has none, so the index is moved out of range.
 		hide(len(words) - 1 + boolInt(len(words) == 1))
 	case "HELLO", "MIGRATE":
 		for i := range words {
@@ -275,7 +276,8 @@ func (p *Parser) handleCommand(c *proto.Context, r *message) {
 	p.pending = append(p.pending, t)
 }
 
-// handleReply assigns a reply to the oldest pending command.
+// handleReply assigns a reply to the oldest pending command. The reply types used here are errors ('-' and '!'), pushes
+// ('>'), aggregates ('*', '~' and '%'), bulk strings ('$') and integers (':').
 func (p *Parser) handleReply(r *message) {
 	if len(p.pending) == 0 {
 		return // a pub/sub message, or a reply whose command was lost
