@@ -92,12 +92,12 @@ func (m *Message) parseHeaders(b []byte) {
 		if !ok {
 			continue
 		}
-		long := canonicalName(bytes.TrimRight(name, " \t"))
-		if len(m.Fields) >= fieldsMax && !m.canExceedFieldLimit(long) {
+		canonical := canonicalName(bytes.TrimRight(name, " \t"))
+		if len(m.Fields) >= fieldsMax && !m.canExceedFieldLimit(canonical) {
 			continue
 		}
 		value, _ = line.Clip(bytes.TrimSpace(value), fieldBytesMax)
-		m.Fields = append(m.Fields, Field{long, value})
+		m.Fields = append(m.Fields, Field{canonical, value})
 	}
 }
 

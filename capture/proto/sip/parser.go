@@ -38,28 +38,28 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.parseDatagram(c, dir, b)
 		return len(b), proto.Continue
 	}
-	h := &p.dirs[dir]
+	side := &p.dirs[dir]
 	consumed := 0
 	for consumed < len(b) {
 		rest := b[consumed:]
 		switch {
-		case h.tx != nil:
-			n := int(min(int64(len(rest)), h.bodyRemaining))
-			h.tx.appendBody(rest[:n])
-			h.bodyRemaining -= int64(n)
-			if h.bodyRemaining == 0 {
+		case side.tx != nil:
+			n := int(min(int64(len(rest)), side.bodyRemaining))
+			side.tx.appendBody(rest[:n])
+			side.bodyRemaining -= int64(n)
+			if side.bodyRemaining == 0 {
 				p.finish(c, dir)
 			}
 			consumed += n
 			continue
-		case h.scanned == 0 && (rest[0] == '\r' || rest[0] == '\n'): // keep-alive (RFC 5626 3.5.1)
+		case side.scanned == 0 && (rest[0] == '\r' || rest[0] == '\n'): // keep-alive (RFC 5626 3.5.1)
 			consumed++
 			continue
-		case h.outOfSync:
+		case side.outOfSync:
 			consumed += skipToStartLine(rest)
 			rest = b[consumed:]
-			h.outOfSync = !canBeStartLine(rest)
-			if h.outOfSync {
+			side.outOfSync = !canBeStartLine(rest)
+			if side.outOfSync {
 				if len(rest) > fieldBytesMax {
 					consumed = len(b)
 				}
@@ -67,18 +67,18 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			}
 			continue
 		}
-		end := findBodyStart(rest, h.scanned)
+		end := findBodyStart(rest, side.scanned)
 		if end < 0 {
-			h.scanned = len(rest)
+			side.scanned = len(rest)
 			if len(rest) <= headerBytesMax {
 				break
 			}
 			p.reportMalformed(c, dir, "headers_too_long")
 			return consumed, proto.Fail
 		}
-		h.scanned = 0
+		side.scanned = 0
 		if !p.beginMessage(c, dir, rest[:end]) {
-			h.outOfSync = true
+			side.outOfSync = true
 		}
 		consumed += end
 	}
@@ -114,12 +114,12 @@ func (p *Parser) beginMessage(c *proto.Context, dir flow.Direction, head []byte)
 	if t == nil {
 		return false
 	}
-	h := &p.dirs[dir]
-	h.tx, h.bodyRemaining = t, max(t.contentLength(), 0)
-	t.markFrames(c, head, int(min(h.bodyRemaining, 1<<30)))
+	side := &p.dirs[dir]
+	side.tx, side.bodyRemaining = t, max(t.contentLength(), 0)
+	t.markFrames(c, head, int(min(side.bodyRemaining, 1<<30)))
 	t.progress = InBody
 	t.Touch(dir)
-	if h.bodyRemaining == 0 {
+	if side.bodyRemaining == 0 {
 		p.finish(c, dir)
 	}
 	return true
@@ -140,20 +140,20 @@ func (p *Parser) parseHead(c *proto.Context, dir flow.Direction, head []byte) *T
 }
 
 // markFrames marks the frames of a message. body is the length of the body that follows head.
-func (t *Transaction) markFrames(c *proto.Context, head []byte, body int) {
+func (t *Transaction) markFrames(c *proto.Context, head []byte, bodyLen int) {
 	if c.Frames == nil {
 		return
 	}
-	side := "response."
+	prefix := "response."
 	if t.Request {
-		side = "request."
+		prefix = "request."
 	}
-	line := bytes.IndexByte(head, '\n') + 1
-	fields := bytes.TrimSuffix(bytes.TrimSuffix(head[line:], []byte{'\n'}), []byte{'\r'})
-	c.Frames.Mark("pdu", head, 0, len(head)+body)
-	c.Frames.Mark(side+"line", head, 0, line)
-	c.Frames.Mark(side+"headers", head, line, len(fields))
-	c.Frames.Mark(side+"body", head, len(head), body)
+	lineLen := bytes.IndexByte(head, '\n') + 1
+	fields := bytes.TrimSuffix(bytes.TrimSuffix(head[lineLen:], []byte{'\n'}), []byte{'\r'})
+	c.Frames.Mark("pdu", head, 0, len(head)+bodyLen)
+	c.Frames.Mark(prefix+"line", head, 0, lineLen)
+	c.Frames.Mark(prefix+"headers", head, lineLen, len(fields))
+	c.Frames.Mark(prefix+"body", head, len(head), bodyLen)
 }
 
 // reportMalformed records an anomaly in a transaction of its own, for data that is not a SIP message.
@@ -176,14 +176,14 @@ func (t *Transaction) appendBody(b []byte) {
 
 // finish ends the message of a direction.
 func (p *Parser) finish(c *proto.Context, dir flow.Direction) {
-	h := &p.dirs[dir]
-	if h.tx == nil {
+	side := &p.dirs[dir]
+	if side.tx == nil {
 		return
 	}
-	h.tx.extractSDP()
-	h.tx.progress = Done
-	h.tx.Touch(dir)
-	h.tx, h.bodyRemaining = nil, 0
+	side.tx.extractSDP()
+	side.tx.progress = Done
+	side.tx.Touch(dir)
+	side.tx, side.bodyRemaining = nil, 0
 }
 
 func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
@@ -216,33 +216,33 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	h := &p.dirs[dir]
-	h.scanned = 0
-	if h.tx != nil && n <= h.bodyRemaining {
-		h.bodyRemaining -= n
-		if h.bodyRemaining == 0 {
+	side := &p.dirs[dir]
+	side.scanned = 0
+	if side.tx != nil && n <= side.bodyRemaining {
+		side.bodyRemaining -= n
+		if side.bodyRemaining == 0 {
 			p.finish(c, dir)
 		}
 		return proto.Continue
 	}
 	p.finish(c, dir)
-	h.outOfSync = true
+	side.outOfSync = true
 	return proto.Continue
 }
 
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
-	h := &p.dirs[dir]
-	if h.tx != nil {
-		h.tx.Anomaly("incomplete_data")
+	side := &p.dirs[dir]
+	if side.tx != nil {
+		side.tx.Anomaly("incomplete_data")
 		p.finish(c, dir)
 		return
 	}
 	rest = bytes.TrimLeft(rest, "\r\n")
-	if !p.datagram && !h.outOfSync && len(rest) > 0 {
+	if !p.datagram && !side.outOfSync && len(rest) > 0 {
 		if t := p.parseHead(c, dir, rest); t != nil {
 			t.Anomaly("incomplete_data")
-			h.tx = t
+			side.tx = t
 			p.finish(c, dir)
 		}
 	}
