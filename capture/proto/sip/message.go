@@ -80,6 +80,7 @@ func (m *Message) parseHeaders(b []byte) {
 		if len(l) == 0 {
 			return
 		}
+		// A line that begins with white space continues the previous field.
 		if (l[0] == ' ' || l[0] == '\t') && len(m.Fields) > 0 {
 			f := &m.Fields[len(m.Fields)-1]
 			l = bytes.TrimSpace(l)

@@ -139,7 +139,7 @@ func (p *Parser) parseHead(c *proto.Context, dir flow.Direction, head []byte) *T
 	return t
 }
 
-// markFrames marks the frames of a message. body is the length of the body that follows head.
+// markFrames marks the frames of a message. bodyLen is the length of the body that follows head.
 func (t *Transaction) markFrames(c *proto.Context, head []byte, bodyLen int) {
 	if c.Frames == nil {
 		return
@@ -188,7 +188,7 @@ func (p *Parser) finish(c *proto.Context, dir flow.Direction) {
 
 func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	b = bytes.TrimLeft(b, "\r\n")
-	if len(bytes.Trim(b, "\x00\r\n \t")) < len("jaK\x00") { // keep-alives of several kinds
+	if len(bytes.Trim(b, "\x00\r\n \t")) < len("jaK\x00") { // anything shorter is one of several kinds of keep-alive
 		return
 	}
 	end := findBodyStart(b, 0)

@@ -43,6 +43,7 @@ func parseSDP(b []byte) *SDP {
 
 // addLine stores the value of one line by its type letter.
 func (s *SDP) addLine(kind byte, v []byte) {
+	// After an m= line, lines belong to that media description.
 	if n := len(s.Media); n > 0 && kind != 'm' {
 		m := &s.Media[n-1]
 		switch kind {
