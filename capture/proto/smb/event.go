@@ -34,7 +34,7 @@ func (t *Transaction) Event(e *event.Event) {
 			e.Bytes(event.SMBShare, t.Share)
 		}
 	} else {
-		e.Bytes(event.SMBShare, t.share)
+		e.Bytes(event.SMBShare, t.treeShare)
 	}
 	e.Str(event.SMBShareType, t.ShareType)
 	e.Bytes(event.SMBServiceRequest, t.Service[flow.ToServer])
@@ -125,7 +125,7 @@ func (t *Transaction) addFileFields(e *event.Event) {
 		e.Bytes(event.SMBFilename, name)
 	}
 	if len(t.Name) > 0 && !t.Pipe {
-		path := append(append(append([]byte(nil), t.share...), '\\'), bytes.TrimPrefix(t.Name, []byte{'\\'})...)
+		path := append(append(append([]byte(nil), t.treeShare...), '\\'), bytes.TrimPrefix(t.Name, []byte{'\\'})...)
 		e.Bytes(event.FilePath, path)
 	}
 	if t.isCreate() {

@@ -6,8 +6,8 @@ import (
 	"fengsui/capture/proto/pieces"
 )
 
-// content is the file data that one handle transfers in one direction.
-type content struct {
+// fileTransfer is the file data that one handle transfers in one direction.
+type fileTransfer struct {
 	tx   *Transaction
 	file *pieces.File
 	dir  flow.Direction
@@ -15,72 +15,72 @@ type content struct {
 
 // beginPiece announces n bytes at the given offset, which write then receives. An append to the file has the largest
 // offset.
-func (c *content) beginPiece(offset uint64, n int) {
+func (t *fileTransfer) beginPiece(offset uint64, n int) {
 	name := "write"
-	if c.dir == flow.ToClient {
+	if t.dir == flow.ToClient {
 		name = "read"
 	}
-	switch c.file.Begin(offset, n) {
+	switch t.file.Begin(offset, n) {
 	case pieces.Overlap:
-		c.tx.Anomaly("file_overlap")
+		t.tx.Anomaly("file_overlap")
 	case pieces.TooMany:
-		c.tx.Anomaly(name + "_queue_cnt_exceeded")
+		t.tx.Anomaly(name + "_queue_cnt_exceeded")
 	case pieces.TooLarge:
-		c.tx.Anomaly(name + "_queue_size_exceeded")
+		t.tx.Anomaly(name + "_queue_size_exceeded")
 	}
 }
 
 // write receives the next bytes of the current piece.
-func (c *content) write(b []byte) {
-	if c.file.Write(b) {
-		c.tx.advance(c.dir, Begun)
+func (t *fileTransfer) write(b []byte) {
+	if t.file.Write(b) {
+		t.tx.advance(t.dir, Begun)
 	}
 }
 
 // markLost records that n bytes of the current piece are missing.
-func (c *content) markLost(n int) { c.file.Lost(n) }
+func (t *fileTransfer) markLost(n int) { t.file.Lost(n) }
 
 // finishPiece ends the current piece, and writes the buffered pieces that were waiting for it.
-func (c *content) finishPiece() {
-	if c.file.Finish() {
-		c.tx.advance(c.dir, Begun)
+func (t *fileTransfer) finishPiece() {
+	if t.file.Finish() {
+		t.tx.advance(t.dir, Begun)
 	}
 }
 
 // close ends the file.
-func (c *content) close(complete bool) {
-	c.file.Close(complete)
-	c.tx.end(c.dir)
-	c.tx.end(c.dir.Other())
+func (t *fileTransfer) close(complete bool) {
+	t.file.Close(complete)
+	t.tx.end(t.dir)
+	t.tx.end(t.dir.Other())
 }
 
 // transferFor returns a handle's file transfer in a direction, and creates it at the first byte.
-func (p *Parser) transferFor(c *proto.Context, h *handle, dir flow.Direction, r *request, offset uint64) *content {
-	w := h.content[dir]
-	if w == nil {
+func (p *Parser) transferFor(c *proto.Context, h *handle, dir flow.Direction, r *request, offset uint64) *fileTransfer {
+	transfer := h.transfers[dir]
+	if transfer == nil {
 		t := p.begin(c, r)
 		t.Name = h.name
-		t.share = h.share
+		t.treeShare = h.share
 		t.Pipe = h.pipe
 		t.Handle = h.id
 		t.HasHandle = h.hasID
 		t.Size = h.size
-		w = &content{tx: t, file: pieces.New(c.NewFile(dir, h.name), &p.pool), dir: dir}
-		t.files[dir] = append(t.files[dir], w.file.F)
+		transfer = &fileTransfer{tx: t, file: pieces.New(c.NewFile(dir, h.name), &p.pool), dir: dir}
+		t.files[dir] = append(t.files[dir], transfer.file.F)
 		if dir == flow.ToServer && offset == h.size && h.size > 0 {
-			w.file.Next = offset // an append: only the appended data is seen as the file
+			transfer.file.Next = offset // an append: only the appended data is seen as the file
 		}
-		h.content[dir] = w
+		h.transfers[dir] = transfer
 	}
-	return w
+	return transfer
 }
 
 // close ends the handle's file transfers.
 func (h *handle) close(complete bool) {
-	for _, w := range h.content {
-		if w != nil {
-			w.close(complete)
+	for _, transfer := range h.transfers {
+		if transfer != nil {
+			transfer.close(complete)
 		}
 	}
-	h.content = [2]*content{}
+	h.transfers = [2]*fileTransfer{}
 }

@@ -8,8 +8,8 @@ import (
 // Recognise is the proto.Recogniser of SMB: a NetBIOS session message that begins with one of the signatures.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	port := p.Port(445) || p.Port(139)
-	if len(b) > 0 && b[0] >= nbssRequest && b[0] <= nbssKeepAlive && port && p.Port(139) {
+	smbPort := p.Port(445) || p.Port(139)
+	if len(b) > 0 && b[0] >= nbssRequest && b[0] <= nbssKeepAlive && smbPort && p.Port(139) {
 		if len(b) < nbssBytes {
 			return proto.Maybe
 		}
@@ -22,7 +22,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	if len(b) < nbssBytes+4 {
-		if port {
+		if smbPort {
 			return proto.Maybe
 		}
 		return proto.No

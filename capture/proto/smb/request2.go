@@ -18,11 +18,11 @@ const (
 )
 
 // parseRequest2 parses an SMB 2 request whose message is complete, or truncated at maxBufferedBytes.
-func (p *Parser) parseRequest2(c *proto.Context, m *header2, b []byte) {
-	r := p.newRequest2(m)
+func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
+	r := p.newRequest2(hdr)
 	body := b[header2Bytes:]
-	need := [...]int{36, 24, 4, 8, 4, 56, 24, 24, 48, 48, 48, 56, 4, 4, 32, 32, 40, 32, 24}
-	if int(m.command) >= len(need) || len(body) < need[m.command] {
+	minBodyBytes := [...]int{36, 24, 4, 8, 4, 56, 24, 24, 48, 48, 48, 56, 4, 4, 32, 32, 40, 32, 24}
+	if int(hdr.command) >= len(minBodyBytes) || len(body) < minBodyBytes[hdr.command] {
 		c.Malformed++
 		t := p.begin(c, r)
 		t.Anomaly("malformed_data")
@@ -30,15 +30,15 @@ func (p *Parser) parseRequest2(c *proto.Context, m *header2, b []byte) {
 		t.progress[flow.ToClient] = Done
 		return
 	}
-	switch m.command {
+	switch hdr.command {
 	case cmd2Cancel, cmd2QueryInfo:
-		if m.command == cmd2QueryInfo {
-			r.h = p.requestHandle(r, m, body[24:40])
+		if hdr.command == cmd2QueryInfo {
+			r.handle = p.requestHandle(r, hdr, body[24:40])
 			p.last = r
 		}
 		return
 	case cmd2Read:
-		r.h = p.requestHandle(r, m, body[16:32])
+		r.handle = p.requestHandle(r, hdr, body[16:32])
 		r.offset = le.Uint64(body[8:])
 		r.length = le.Uint32(body[4:])
 		if p.maxRead > 0 && r.length > p.maxRead || r.length > maxIOBytes {
@@ -47,15 +47,15 @@ func (p *Parser) parseRequest2(c *proto.Context, m *header2, b []byte) {
 			r.tx.advance(flow.ToServer, Done)
 		}
 	case cmd2Write:
-		p.parseWrite2(c, r, m, b)
+		p.parseWrite2(c, r, hdr, b)
 	default:
-		if m.command == cmd2SetInfo && !p.parseSetInfo2(c, r, m, b) {
+		if hdr.command == cmd2SetInfo && !p.parseSetInfo2(c, r, hdr, b) {
 			break
 		}
-		if r.tx == nil && (m.command != cmd2Ioctl || !p.parseTransceive2(c, r, m, b)) {
+		if r.tx == nil && (hdr.command != cmd2Ioctl || !p.parseTransceive2(c, r, hdr, b)) {
 			r.tx = p.begin(c, r)
 		}
-		p.parseRequestFields2(c, r, m, b)
+		p.parseRequestFields2(c, r, hdr, b)
 		if r.tx.call == nil {
 			r.tx.advance(flow.ToServer, Done)
 		}
@@ -65,9 +65,9 @@ func (p *Parser) parseRequest2(c *proto.Context, m *header2, b []byte) {
 }
 
 // parseRequestFields2 copies the fields of an SMB 2 request into its transaction.
-func (p *Parser) parseRequestFields2(c *proto.Context, r *request, m *header2, b []byte) {
+func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2, b []byte) {
 	t, body := r.tx, b[header2Bytes:]
-	switch m.command {
+	switch hdr.command {
 	case cmd2Negotiate:
 		p.recordNegotiation(t, 2)
 		t.ClientGUID = canonicalGUID(body[12:28])
@@ -87,7 +87,7 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, m *header2, b
 		r.share = t.Share
 	case cmd2TreeDisconnect:
 		if tr := p.findTree(r.session, r.tree); tr != nil {
-			t.share = tr.name
+			t.treeShare = tr.name
 		}
 	case cmd2Create:
 		t.Name = decodeString(clampedSlice(b, int(le.Uint16(body[44:])), int(le.Uint16(body[46:]))), true)
@@ -95,21 +95,21 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, m *header2, b
 		t.Disposition = le.Uint32(body[36:])
 		t.Delete = t.Access&optionDeleteOnClose != 0
 		t.Directory = t.Access&optionDirectory != 0
-		r.h = p.newHandle(r, t.Name)
-		t.share, t.Pipe = r.h.share, r.h.pipe
+		r.handle = p.newHandle(r, t.Name)
+		t.treeShare, t.Pipe = r.handle.share, r.handle.pipe
 	case cmd2Close:
-		r.h = p.requestHandle(r, m, body[8:24])
-		p.copyHandleInfo(t, r.h)
+		r.handle = p.requestHandle(r, hdr, body[8:24])
+		p.copyHandleInfo(t, r.handle)
 		p.parseCloseRequest2(r)
 	case cmd2Ioctl:
 		t.Function = le.Uint32(body[4:])
 		t.HasFunction = true
 		if id := [16]byte(body[8:24]); id != relatedHandle {
-			r.h = p.findHandle(id)
+			r.handle = p.findHandle(id)
 		} else if r.related != nil {
-			r.h = r.related.h
+			r.handle = r.related.handle
 		}
-		p.copyHandleInfo(t, r.h)
+		p.copyHandleInfo(t, r.handle)
 	}
 }
 
@@ -129,7 +129,7 @@ func (p *Parser) copyHandleInfo(t *Transaction, h *handle) {
 	if t.Name == nil {
 		t.Name = h.name
 	}
-	t.share, t.Handle, t.HasHandle = h.share, h.id, h.hasID
+	t.treeShare, t.Handle, t.HasHandle = h.share, h.id, h.hasID
 	if h.pipe {
 		t.Pipe = true
 	}
@@ -137,14 +137,14 @@ func (p *Parser) copyHandleInfo(t *Transaction, h *handle) {
 
 // parseCloseRequest2 ends the upload of a handle that the client is closing.
 func (p *Parser) parseCloseRequest2(r *request) {
-	if r.h == nil {
+	if r.handle == nil {
 		return
 	}
-	if r.h.hasID {
+	if r.handle.hasID {
 		// Earlier reads may still be answered, so the download ends only with the close response.
-		if w := r.h.content[flow.ToServer]; w != nil {
-			w.close(true)
-			r.h.content[flow.ToServer] = nil
+		if transfer := r.handle.transfers[flow.ToServer]; transfer != nil {
+			transfer.close(true)
+			r.handle.transfers[flow.ToServer] = nil
 		}
 	}
 }
@@ -168,43 +168,43 @@ func (p *Parser) parseSecurityToken(t *Transaction, b []byte, dir flow.Direction
 }
 
 // parseWrite2 parses a write that is small or goes to a pipe.
-func (p *Parser) parseWrite2(c *proto.Context, r *request, m *header2, b []byte) {
+func (p *Parser) parseWrite2(c *proto.Context, r *request, hdr *header2, b []byte) {
 	body := b[header2Bytes:]
 	dataOffset := int(le.Uint16(body[2:]))
 	n := int(min(le.Uint32(body[4:]), 1<<30))
 	offset := le.Uint64(body[8:])
-	r.h = p.requestHandle(r, m, body[16:32])
-	if r.h == nil {
+	r.handle = p.requestHandle(r, hdr, body[16:32])
+	if r.handle == nil {
 		return
 	}
 	data := clampedSlice(b, dataOffset, n)
-	if r.h.pipe || r.h.name == nil && r.h.share == nil {
-		if t, ok := p.feedRPC(c, r.h, flow.ToServer, r, data); ok {
-			r.h.pipe = true
+	if r.handle.pipe || r.handle.name == nil && r.handle.share == nil {
+		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
+			r.handle.pipe = true
 			r.tx = t
 			return
 		}
 	}
-	w := p.beginWrite(c, r, r.h, offset, n)
-	w.write(data)
+	transfer := p.beginWrite(c, r, r.handle, offset, n)
+	transfer.write(data)
 	if len(data) < n {
-		w.markLost(n - len(data))
-		w.tx.Anomaly("negotiate_max_write_size_too_large")
+		transfer.markLost(n - len(data))
+		transfer.tx.Anomaly("negotiate_max_write_size_too_large")
 	}
-	w.finishPiece()
+	transfer.finishPiece()
 }
 
 // parseTransceive2 parses a pipe transaction. It returns false for any other ioctl.
-func (p *Parser) parseTransceive2(c *proto.Context, r *request, m *header2, b []byte) bool {
+func (p *Parser) parseTransceive2(c *proto.Context, r *request, hdr *header2, b []byte) bool {
 	body := b[header2Bytes:]
 	if le.Uint32(body[4:]) != fsctlPipeTransceive {
 		return false
 	}
-	h := p.requestHandle(r, m, body[8:24])
+	h := p.requestHandle(r, hdr, body[8:24])
 	if h == nil {
 		return false
 	}
-	r.h = h
+	r.handle = h
 	t, ok := p.feedRPC(c, h, flow.ToServer, r,
 		clampedSlice(b, int(le.Uint32(body[24:])&0xffffff), int(le.Uint32(body[28:])&0xffffff)))
 	if !ok || t == nil {
@@ -216,10 +216,10 @@ func (p *Parser) parseTransceive2(c *proto.Context, r *request, m *header2, b []
 }
 
 // parseSetInfo2 parses renames and deletions. It returns false for any other request.
-func (p *Parser) parseSetInfo2(c *proto.Context, r *request, m *header2, b []byte) bool {
+func (p *Parser) parseSetInfo2(c *proto.Context, r *request, hdr *header2, b []byte) bool {
 	body := b[header2Bytes:]
-	r.h = p.requestHandle(r, m, body[16:32])
-	if body[2] != 1 || r.h == nil { // not about a file
+	r.handle = p.requestHandle(r, hdr, body[16:32])
+	if body[2] != 1 || r.handle == nil { // not about a file
 		return false
 	}
 	data := clampedSlice(b, int(le.Uint16(body[8:])), int(le.Uint32(body[4:])&0xffffff))
@@ -230,7 +230,7 @@ func (p *Parser) parseSetInfo2(c *proto.Context, r *request, m *header2, b []byt
 		}
 		r.tx = p.begin(c, r)
 		r.tx.NewName = decodeString(clampedSlice(data, 20, int(le.Uint32(data[16:])&0xffffff)), true)
-		r.tx.Name = r.h.name
+		r.tx.Name = r.handle.name
 	case classDisposition, classDispositionEx:
 		if len(data) < 1 || data[0]&1 == 0 {
 			return false
@@ -242,7 +242,7 @@ func (p *Parser) parseSetInfo2(c *proto.Context, r *request, m *header2, b []byt
 	}
 	r.tx.Function = uint32(body[3])
 	r.tx.HasFunction = true
-	p.copyHandleInfo(r.tx, r.h)
+	p.copyHandleInfo(r.tx, r.handle)
 	return true
 }
 

@@ -8,118 +8,118 @@ import (
 )
 
 // parseResponses1 parses the chained responses of an SMB 1 message.
-func (p *Parser) parseResponses1(c *proto.Context, m *header1, msg []byte) {
+func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
 	found := false
-	complete := walkChain(msg, m.command, func(k block) bool {
-		r := p.findPending(1, m.id(), uint16(k.command), false)
+	complete := walkChain(msg, hdr.command, func(blk block) bool {
+		r := p.findPending(1, hdr.id(), uint16(blk.command), false)
 		if r == nil {
 			return false
 		}
 		found = true
 		if r.tx != nil {
-			r.tx.Status = m.status
-			r.tx.DOSStatus = m.dos && m.status != 0
+			r.tx.Status = hdr.status
+			r.tx.DOSStatus = hdr.isDOSStatus && hdr.status != 0
 			r.tx.Answered = true
-			if m.user != 0 {
-				r.tx.Session = uint64(m.user)
+			if hdr.user != 0 {
+				r.tx.Session = uint64(hdr.user)
 			}
-			if m.tree != 0 && m.tree != 0xffff {
-				r.tx.Tree = uint32(m.tree)
+			if hdr.tree != 0 && hdr.tree != 0xffff {
+				r.tx.Tree = uint32(hdr.tree)
 			}
 		}
-		p.parseResponse1(c, r, m, k, msg)
-		p.completeResponse(r, coarseStatus1(m))
+		p.parseResponse1(c, r, hdr, blk, msg)
+		p.completeResponse(r, coarseStatus1(hdr))
 		return true
 	})
 	if !complete && !found {
 		// An error response may be shorter than the corresponding success response.
-		if r := p.findPending(1, m.id(), uint16(m.command), false); r != nil && r.tx != nil {
-			r.tx.Status = m.status
-			r.tx.DOSStatus = m.dos && m.status != 0
+		if r := p.findPending(1, hdr.id(), uint16(hdr.command), false); r != nil && r.tx != nil {
+			r.tx.Status = hdr.status
+			r.tx.DOSStatus = hdr.isDOSStatus && hdr.status != 0
 			r.tx.Answered = true
-			p.completeResponse(r, coarseStatus1(m))
+			p.completeResponse(r, coarseStatus1(hdr))
 		}
 	}
 }
 
 // coarseStatus1 maps an SMB 1 status to the NT status for success or for generic failure.
-func coarseStatus1(m *header1) uint32 {
-	if m.ok() {
+func coarseStatus1(hdr *header1) uint32 {
+	if hdr.ok() {
 		return 0
 	}
 	return 0xc0000001
 }
 
 // parseResponse1 parses one response of a chain.
-func (p *Parser) parseResponse1(c *proto.Context, r *request, m *header1, k block, msg []byte) {
-	t, w := r.tx, k.words
-	switch k.command {
+func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk block, msg []byte) {
+	t, words := r.tx, blk.words
+	switch blk.command {
 	case cmd1Negotiate:
-		p.parseNegotiateResponse1(t, m, k)
+		p.parseNegotiateResponse1(t, hdr, blk)
 	case cmd1SessionSetup:
-		at := k.at
-		if len(w) >= 8 {
-			n := int(le.Uint16(w[6:]))
+		at := blk.bytesOffset
+		if len(words) >= 8 {
+			n := int(le.Uint16(words[6:]))
 			p.parseSecurityToken(t, clampedSlice(msg, at, n), flow.ToClient)
 			at += n
 		}
-		if len(w) >= 6 {
-			t.System[flow.ToClient], at = readCString(msg, at, m.isUnicode())
-			t.Manager[flow.ToClient], _ = readCString(msg, at, m.isUnicode())
+		if len(words) >= 6 {
+			t.System[flow.ToClient], at = readCString(msg, at, hdr.isUnicode())
+			t.Manager[flow.ToClient], _ = readCString(msg, at, hdr.isUnicode())
 		}
 	case cmd1TreeAndX, cmd1TreeConnect:
-		if !m.ok() {
+		if !hdr.ok() {
 			return
 		}
-		if k.command == cmd1TreeAndX {
-			t.Service[flow.ToClient], _ = readCString(msg, k.at, false)
+		if blk.command == cmd1TreeAndX {
+			t.Service[flow.ToClient], _ = readCString(msg, blk.bytesOffset, false)
 			t.ShareType = serviceType(t.Service[flow.ToClient])
 		}
-		id := uint32(m.tree)
-		if k.command == cmd1TreeConnect && len(w) >= 4 {
-			id = uint32(le.Uint16(w[2:]))
+		id := uint32(hdr.tree)
+		if blk.command == cmd1TreeConnect && len(words) >= 4 {
+			id = uint32(le.Uint16(words[2:]))
 		}
 		t.Tree = id
 		p.addTree(0, id, r.share, t.Pipe || t.ShareType == "PIPE")
 	case cmd1NTCreate, cmd1OpenAndX, cmd1Open, cmd1Create, cmd1CreateNew:
-		if !m.ok() {
-			if r.h != nil {
-				r.h.close(false)
+		if !hdr.ok() {
+			if r.handle != nil {
+				r.handle.close(false)
 			}
 			return
 		}
-		p.parseOpenResponse1(r, k)
+		p.parseOpenResponse1(r, blk)
 	case cmd1Close:
-		if r.h != nil && r.h.hasID {
-			p.closeHandle(r.h.id)
-		} else if r.h != nil {
-			r.h.close(true)
+		if r.handle != nil && r.handle.hasID {
+			p.closeHandle(r.handle.id)
+		} else if r.handle != nil {
+			r.handle.close(true)
 		}
 	case cmd1ReadAndX, cmd1Read:
-		if m.ok() {
-			p.parseReadResponse1(c, r, m, k, msg)
+		if hdr.ok() {
+			p.parseReadResponse1(c, r, hdr, blk, msg)
 		}
 	case cmd1Transaction:
-		if m.ok() {
-			p.parsePipeResponse1(c, r, k, msg)
+		if hdr.ok() {
+			p.parsePipeResponse1(c, r, blk, msg)
 		}
 	}
 }
 
 // parseNegotiateResponse1 parses a negotiate response ([MS-CIFS] 2.2.4.52.2, [MS-SMB] 2.2.4.5.2).
-func (p *Parser) parseNegotiateResponse1(t *Transaction, m *header1, k block) {
-	if len(k.words) < 2 {
+func (p *Parser) parseNegotiateResponse1(t *Transaction, hdr *header1, blk block) {
+	if len(blk.words) < 2 {
 		return
 	}
-	n := int(le.Uint16(k.words))
+	n := int(le.Uint16(blk.words))
 	if n < len(p.dialects) {
 		p.dialect = p.dialects[n]
 		t.Dialect = p.dialect
 	} else if n != 0xffff && len(p.dialects) > 0 {
 		t.Anomaly("negotiate_malformed_dialects")
 	}
-	if len(k.words) == 34 && len(k.bytes) >= 16 && m.flags2&flag1Extended != 0 {
-		t.ServerGUID = bigEndianGUID(k.bytes)
+	if len(blk.words) == 34 && len(blk.bytes) >= 16 && hdr.flags2&flag1Extended != 0 {
+		t.ServerGUID = bigEndianGUID(blk.bytes)
 		t.HasServer = true
 	}
 }
@@ -137,56 +137,56 @@ func serviceType(s []byte) string {
 	return ""
 }
 
-func (p *Parser) parseOpenResponse1(r *request, k block) {
-	t, w := r.tx, k.words
-	if r.h == nil {
+func (p *Parser) parseOpenResponse1(r *request, blk block) {
+	t, words := r.tx, blk.words
+	if r.handle == nil {
 		return
 	}
 	switch {
-	case k.command == cmd1NTCreate && len(w) >= 68:
+	case blk.command == cmd1NTCreate && len(words) >= 68:
 		t.Times = Times{
-			Created: unixTime(le.Uint64(w[11:])), Accessed: unixTime(le.Uint64(w[19:])),
-			Modified: unixTime(le.Uint64(w[27:])), Changed: unixTime(le.Uint64(w[35:])),
+			Created: unixTime(le.Uint64(words[11:])), Accessed: unixTime(le.Uint64(words[19:])),
+			Modified: unixTime(le.Uint64(words[27:])), Changed: unixTime(le.Uint64(words[35:])),
 		}
-		t.Size = le.Uint64(w[55:])
-		t.Handle = handleID1(w[5:])
-	case k.command == cmd1OpenAndX && len(w) >= 16:
-		t.Size = uint64(le.Uint32(w[12:]))
-		t.Handle = handleID1(w[4:])
-	case k.command != cmd1NTCreate && k.command != cmd1OpenAndX && len(w) >= 2:
-		t.Handle = handleID1(w)
-		if k.command == cmd1Open && len(w) >= 12 {
-			t.Size = uint64(le.Uint32(w[8:]))
+		t.Size = le.Uint64(words[55:])
+		t.Handle = handleID1(words[5:])
+	case blk.command == cmd1OpenAndX && len(words) >= 16:
+		t.Size = uint64(le.Uint32(words[12:]))
+		t.Handle = handleID1(words[4:])
+	case blk.command != cmd1NTCreate && blk.command != cmd1OpenAndX && len(words) >= 2:
+		t.Handle = handleID1(words)
+		if blk.command == cmd1Open && len(words) >= 12 {
+			t.Size = uint64(le.Uint32(words[8:]))
 		}
 	default:
 		return
 	}
-	t.HasHandle, r.h.size = true, t.Size
-	p.registerHandle(r.h, t.Handle)
+	t.HasHandle, r.handle.size = true, t.Size
+	p.registerHandle(r.handle, t.Handle)
 }
 
 // parseReadResponse1 passes the data of a read response to its file or pipe.
-func (p *Parser) parseReadResponse1(c *proto.Context, r *request, m *header1, k block, msg []byte) {
+func (p *Parser) parseReadResponse1(c *proto.Context, r *request, hdr *header1, blk block, msg []byte) {
 	var dataOffset, n int
-	switch w := k.words; {
-	case k.command == cmd1ReadAndX && len(w) >= 24:
+	switch w := blk.words; {
+	case blk.command == cmd1ReadAndX && len(w) >= 24:
 		n = int(le.Uint16(w[10:])) | int(le.Uint16(w[14:]))<<16
 		dataOffset = int(le.Uint16(w[12:]))
-	case k.command == cmd1Read && len(w) >= 2:
+	case blk.command == cmd1Read && len(w) >= 2:
 		n = int(le.Uint16(w))
-		dataOffset = k.at + 3
+		dataOffset = blk.bytesOffset + 3
 	}
-	if r.h == nil || n == 0 {
+	if r.handle == nil || n == 0 {
 		return
 	}
 	data := clampedSlice(msg, dataOffset, n)
-	if r.h.rpc != nil {
-		if t, ok := p.feedRPC(c, r.h, flow.ToClient, r, data); ok && t != nil && !t.Answered {
-			t.Status, t.Answered = m.status, true
+	if r.handle.rpc != nil {
+		if t, ok := p.feedRPC(c, r.handle, flow.ToClient, r, data); ok && t != nil && !t.Answered {
+			t.Status, t.Answered = hdr.status, true
 		}
 		return
 	}
-	w := p.beginRead(c, r, n, m.status)
+	w := p.beginRead(c, r, n, hdr.status)
 	w.write(data)
 	if len(data) < n {
 		w.markLost(n - len(data))

@@ -15,27 +15,27 @@ const (
 func isSuccess(status uint32) bool { return status>>30 == 0 || status == statusBufferOverflow }
 
 // parseResponse2 reads a response of SMB 2.
-func (p *Parser) parseResponse2(c *proto.Context, m *header2, b []byte) {
-	if m.status == statusPending && m.flags&flag2Async != 0 {
-		if r := p.findPending(2, m.id, m.command, true); r != nil && r.tx != nil && !r.tx.Answered {
-			r.tx.Status, r.tx.Answered = m.status, true
+func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
+	if hdr.status == statusPending && hdr.flags&flag2Async != 0 {
+		if r := p.findPending(2, hdr.id, hdr.command, true); r != nil && r.tx != nil && !r.tx.Answered {
+			r.tx.Status, r.tx.Answered = hdr.status, true
 		}
 		return // the final response follows
 	}
-	r := p.findPending(2, m.id, m.command, false)
-	if r == nil && m.command == cmd2Negotiate {
+	r := p.findPending(2, hdr.id, hdr.command, false)
+	if r == nil && hdr.command == cmd2Negotiate {
 		r = p.takeNegotiate1() // the negotiation began with SMB 1
 	}
 	if r == nil {
-		p.parseOrphanResponse2(c, m, b)
+		p.parseOrphanResponse2(c, hdr, b)
 		return
 	}
 	body := b[header2Bytes:]
 	t := r.tx
 	if t != nil {
-		recordResponse2(t, m)
+		recordResponse2(t, hdr)
 	}
-	switch m.command {
+	switch hdr.command {
 	case cmd2Negotiate:
 		p.parseNegotiateResponse2(t, body, b)
 	case cmd2SessionSetup:
@@ -43,37 +43,37 @@ func (p *Parser) parseResponse2(c *proto.Context, m *header2, b []byte) {
 			p.parseSecurityToken(t, clampedSlice(b, int(le.Uint16(body[4:])), int(le.Uint16(body[6:]))), flow.ToClient)
 		}
 	case cmd2TreeConnect:
-		if isSuccess(m.status) && len(body) >= 4 {
+		if isSuccess(hdr.status) && len(body) >= 4 {
 			t.ShareType = shareType(body[2])
-			p.addTree(m.session, m.tree, r.share, body[2] == 2 || t.Pipe)
+			p.addTree(hdr.session, hdr.tree, r.share, body[2] == 2 || t.Pipe)
 		}
 	case cmd2Create:
-		p.parseCreateResponse2(r, m, body)
+		p.parseCreateResponse2(r, hdr, body)
 	case cmd2Close:
 		p.parseCloseResponse2(r)
 	case cmd2Read:
-		p.parseReadResponse2(c, r, m, b)
+		p.parseReadResponse2(c, r, hdr, b)
 	case cmd2Ioctl:
-		if r.h != nil && r.h.rpc != nil && isSuccess(m.status) && len(body) >= 40 {
-			p.feedRPC(c, r.h, flow.ToClient, r,
+		if r.handle != nil && r.handle.rpc != nil && isSuccess(hdr.status) && len(body) >= 40 {
+			p.feedRPC(c, r.handle, flow.ToClient, r,
 				clampedSlice(b, int(le.Uint32(body[32:])&0xffffff), int(le.Uint32(body[36:])&0xffffff)))
 		}
 	case cmd2SetInfo:
-		if t != nil && t.NewName != nil && r.h != nil && isSuccess(m.status) {
-			r.h.name = t.NewName
+		if t != nil && t.NewName != nil && r.handle != nil && isSuccess(hdr.status) {
+			r.handle.name = t.NewName
 		}
 	}
-	p.completeResponse(r, m.status)
+	p.completeResponse(r, hdr.status)
 }
 
 // recordResponse2 copies the status, session and tree of an SMB 2 response into its transaction.
-func recordResponse2(t *Transaction, m *header2) {
-	t.Status, t.Answered = m.status, true
-	if m.session != 0 {
-		t.Session = m.session
+func recordResponse2(t *Transaction, hdr *header2) {
+	t.Status, t.Answered = hdr.status, true
+	if hdr.session != 0 {
+		t.Session = hdr.session
 	}
-	if m.tree != 0 && m.flags&flag2Async == 0 && m.tree != 0xffffffff {
-		t.Tree = m.tree
+	if hdr.tree != 0 && hdr.flags&flag2Async == 0 && hdr.tree != 0xffffffff {
+		t.Tree = hdr.tree
 	}
 }
 
@@ -96,22 +96,22 @@ func (p *Parser) completeResponse(r *request, status uint32) {
 }
 
 // parseOrphanResponse2 handles a response whose request was not seen.
-func (p *Parser) parseOrphanResponse2(c *proto.Context, m *header2, b []byte) {
-	if m.command != cmd2Negotiate && m.command != cmd2SessionSetup && m.command != cmd2TreeConnect {
+func (p *Parser) parseOrphanResponse2(c *proto.Context, hdr *header2, b []byte) {
+	if hdr.command != cmd2Negotiate && hdr.command != cmd2SessionSetup && hdr.command != cmd2TreeConnect {
 		return
 	}
 	t := &Transaction{
 		Version:   2,
-		Command:   m.command,
-		MessageID: m.id,
-		Session:   m.session,
-		Tree:      m.tree,
+		Command:   hdr.command,
+		MessageID: hdr.id,
+		Session:   hdr.session,
+		Tree:      hdr.tree,
 		Dialect:   p.dialect,
-		Status:    m.status,
+		Status:    hdr.status,
 		Answered:  true,
 	}
 	c.Begin(t)
-	if m.command == cmd2Negotiate {
+	if hdr.command == cmd2Negotiate {
 		p.parseNegotiateResponse2(t, b[header2Bytes:], b)
 	}
 	t.progress[flow.ToServer] = Done
@@ -153,12 +153,12 @@ func shareType(n byte) string {
 }
 
 // parseCreateResponse2 parses a create response ([MS-SMB2] 2.2.14).
-func (p *Parser) parseCreateResponse2(r *request, m *header2, body []byte) {
-	if r.h == nil {
+func (p *Parser) parseCreateResponse2(r *request, hdr *header2, body []byte) {
+	if r.handle == nil {
 		return
 	}
-	if !isSuccess(m.status) || len(body) < 80 {
-		r.h.close(false)
+	if !isSuccess(hdr.status) || len(body) < 80 {
+		r.handle.close(false)
 		return
 	}
 	t := r.tx
@@ -169,44 +169,44 @@ func (p *Parser) parseCreateResponse2(r *request, m *header2, body []byte) {
 	t.Size = le.Uint64(body[48:])
 	t.Handle = [16]byte(body[64:80])
 	t.HasHandle = true
-	r.h.size = t.Size
-	p.registerHandle(r.h, t.Handle)
+	r.handle.size = t.Size
+	p.registerHandle(r.handle, t.Handle)
 }
 
 // parseCloseResponse2 ends a handle's files.
 func (p *Parser) parseCloseResponse2(r *request) {
-	if r.h != nil && r.h.hasID {
-		p.closeHandle(r.h.id)
-	} else if r.h != nil {
-		r.h.close(true)
+	if r.handle != nil && r.handle.hasID {
+		p.closeHandle(r.handle.id)
+	} else if r.handle != nil {
+		r.handle.close(true)
 	}
 }
 
 // parseReadResponse2 parses a read response that is small or comes from a pipe.
-func (p *Parser) parseReadResponse2(c *proto.Context, r *request, m *header2, b []byte) {
+func (p *Parser) parseReadResponse2(c *proto.Context, r *request, hdr *header2, b []byte) {
 	body := b[header2Bytes:]
-	if !isSuccess(m.status) || len(body) < 16 || r.h == nil {
+	if !isSuccess(hdr.status) || len(body) < 16 || r.handle == nil {
 		return
 	}
 	dataOffset := int(body[2])
 	n := int(min(le.Uint32(body[4:]), 1<<30))
 	data := clampedSlice(b, dataOffset, n)
-	if r.h.rpc != nil {
-		if t, ok := p.feedRPC(c, r.h, flow.ToClient, r, data); ok && t != nil && !t.Answered {
-			t.Status, t.Answered = m.status, true
+	if r.handle.rpc != nil {
+		if t, ok := p.feedRPC(c, r.handle, flow.ToClient, r, data); ok && t != nil && !t.Answered {
+			t.Status, t.Answered = hdr.status, true
 		}
 		return
 	}
 	if n == 0 {
 		return
 	}
-	w := p.beginRead(c, r, n, m.status)
-	w.write(data)
+	transfer := p.beginRead(c, r, n, hdr.status)
+	transfer.write(data)
 	if len(data) < n {
-		w.markLost(n - len(data))
-		w.tx.Anomaly("negotiate_max_read_size_too_large")
+		transfer.markLost(n - len(data))
+		transfer.tx.Anomaly("negotiate_max_read_size_too_large")
 	}
-	w.finishPiece()
+	transfer.finishPiece()
 }
 
 // unixTime turns a Windows time (100 ns since 1601) into seconds since 1970, 0 for none.

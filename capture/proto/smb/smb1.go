@@ -50,14 +50,14 @@ const (
 	flag1Unicode    = 0x8000 // in flags2
 	flag1NTStatus   = 0x4000
 	flag1Extended   = 0x0800
-	dosStatusErrors = 0
+	dosClassSuccess = 0
 )
 
 // header1 is the header of a message of SMB 1 ([MS-CIFS] 2.2.3.1).
 type header1 struct {
 	command              uint8
 	status               uint32
-	dos                  bool
+	isDOSStatus          bool
 	flags                uint8
 	flags2               uint16
 	tree, user           uint16
@@ -69,7 +69,7 @@ func readHeader1(b []byte) header1 {
 		command: b[4], status: le.Uint32(b[5:]), flags: b[9], flags2: le.Uint16(b[10:]),
 		tree: le.Uint16(b[24:]), process: le.Uint16(b[26:]), user: le.Uint16(b[28:]), multiplexID: le.Uint16(b[30:]),
 	}
-	h.dos = h.flags2&flag1NTStatus == 0
+	h.isDOSStatus = h.flags2&flag1NTStatus == 0
 	return h
 }
 
@@ -79,33 +79,33 @@ func (h *header1) isUnicode() bool { return h.flags2&flag1Unicode != 0 }
 
 // ok reports whether a response's status is a success, or carries data anyway.
 func (h *header1) ok() bool {
-	if h.dos {
-		return h.status&0xff == dosStatusErrors || h.status == 0x00ea0001 // ERRDOS, more data
+	if h.isDOSStatus {
+		return h.status&0xff == dosClassSuccess || h.status == 0x00ea0001 // ERRDOS, more data
 	}
 	return isSuccess(h.status)
 }
 
 // block is one command of a message: its parameter words and bytes.
 type block struct {
-	command uint8
-	words   []byte
-	bytes   []byte
-	at      int // offset of bytes in the message
+	command     uint8
+	words       []byte
+	bytes       []byte
+	bytesOffset int // offset of bytes in the message
 }
 
 // blockAt parses the parameter words and bytes at an offset of a message.
-func blockAt(msg []byte, at int, command uint8) (k block, ok bool) {
+func blockAt(msg []byte, at int, command uint8) (blk block, ok bool) {
 	if at >= len(msg) {
-		return k, false
+		return blk, false
 	}
 	n := 2 * int(msg[at])
 	if at+1+n+2 > len(msg) {
-		return k, false
+		return blk, false
 	}
-	k = block{command: command, words: msg[at+1 : at+1+n], at: at + 1 + n + 2}
+	blk = block{command: command, words: msg[at+1 : at+1+n], bytesOffset: at + 1 + n + 2}
 	count := int(le.Uint16(msg[at+1+n:]))
-	k.bytes = msg[k.at:min(len(msg), k.at+count)]
-	return k, true
+	blk.bytes = msg[blk.bytesOffset:min(len(msg), blk.bytesOffset+count)]
+	return blk, true
 }
 
 // isAndX reports whether a command's first words name the next command of a chain.
@@ -120,8 +120,8 @@ func isAndX(command uint8) bool {
 
 // parseMessage1 reads one message of SMB 1, with its chain.
 func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.half[dir]
-	size := h.left
+	side := &p.sides[dir]
+	size := side.left
 	buffered := min(size, maxBufferedBytes)
 	if len(b) < buffered {
 		return 0
@@ -131,93 +131,93 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 		c.Malformed++
 		p.reportMalformed(c, dir)
 	} else {
-		m := readHeader1(msg)
-		response := m.flags&flag1Response != 0
+		hdr := readHeader1(msg)
+		response := hdr.flags&flag1Response != 0
 		switch {
 		case !response && dir == flow.ToClient || response && dir == flow.ToServer:
 			// the server asks to give up an opportunistic lock
-			if !(dir == flow.ToClient && m.command == cmd1LockingAndX) {
-				p.reportWrongDirection(c, dir, 1, uint16(m.command), m.id())
+			if !(dir == flow.ToClient && hdr.command == cmd1LockingAndX) {
+				p.reportWrongDirection(c, dir, 1, uint16(hdr.command), hdr.id())
 			}
 		case response:
-			p.parseResponses1(c, &m, msg)
+			p.parseResponses1(c, &hdr, msg)
 		default:
-			p.parseRequests1(c, &m, msg)
+			p.parseRequests1(c, &hdr, msg)
 		}
 	}
 	if buffered < size {
-		h.left -= buffered
-		h.atFirstMessage = false
-		h.inBulk = true
-		h.pad = 0
-		h.data = 0
-		h.tail = size - buffered
-		h.content = nil
+		side.left -= buffered
+		side.atFirstMessage = false
+		side.inBulk = true
+		side.pad = 0
+		side.data = 0
+		side.tail = size - buffered
+		side.transfer = nil
 		return buffered
 	}
-	return h.consume(size)
+	return side.consume(size)
 }
 
 // walkChain calls visit for each command of a message until visit returns false. It returns false if a command is
 // truncated.
-func walkChain(msg []byte, first uint8, visit func(k block) bool) bool {
+func walkChain(msg []byte, first uint8, visit func(blk block) bool) bool {
 	at, command := header1Bytes, first
 	for range chainMax {
-		k, ok := blockAt(msg, at, command)
+		blk, ok := blockAt(msg, at, command)
 		if !ok {
 			return false
 		}
-		if !visit(k) || !isAndX(command) || len(k.words) < 4 || k.words[0] == noAndX {
+		if !visit(blk) || !isAndX(command) || len(blk.words) < 4 || blk.words[0] == noAndX {
 			return true
 		}
-		next := int(le.Uint16(k.words[2:]))
+		next := int(le.Uint16(blk.words[2:]))
 		if next <= at { // a chain only goes forward
 			return true
 		}
-		at, command = next, k.words[0]
+		at, command = next, blk.words[0]
 	}
 	return true
 }
 
 // parseRequests1 reads the requests of a message.
-func (p *Parser) parseRequests1(c *proto.Context, m *header1, msg []byte) {
+func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 	var opened *handle // by an earlier command of the chain
-	complete := walkChain(msg, m.command, func(k block) bool {
+	complete := walkChain(msg, hdr.command, func(blk block) bool {
 		r := &request{
 			version:   1,
-			command:   uint16(k.command),
-			id:        m.id(),
-			messageID: uint64(m.multiplexID),
-			session:   uint64(m.user),
+			command:   uint16(blk.command),
+			id:        hdr.id(),
+			messageID: uint64(hdr.multiplexID),
+			session:   uint64(hdr.user),
 		}
-		if m.tree != noTree {
-			r.tree = uint32(m.tree)
+		if hdr.tree != noTree {
+			r.tree = uint32(hdr.tree)
 		}
-		r.h = opened
-		switch k.command {
+		r.handle = opened
+		switch blk.command {
 		case cmd1WriteAndX, cmd1Write, cmd1WriteClose:
-			p.parseWrite1(c, r, k, msg)
+			p.parseWrite1(c, r, blk, msg)
 		case cmd1ReadAndX, cmd1Read:
-			p.parseReadRequest1(r, k)
+			p.parseReadRequest1(r, blk)
 		case cmd1Transaction:
-			p.parsePipeRequest1(c, r, k, msg)
+			p.parsePipeRequest1(c, r, blk, msg)
 		case cmd1Trans2:
-			p.parseTrans2(c, r, m, k, msg)
+			p.parseTrans2(c, r, hdr, blk, msg)
 		case cmd1NTCancel, cmd1TransactionSecondary:
 			return false
 		case cmd1LockingAndX:
 			p.addPending(r)
 		default:
 			r.tx = p.begin(c, r)
-			p.parseRequestFields1(r, m, k, msg)
+			p.parseRequestFields1(r, hdr, blk, msg)
 			r.tx.advance(flow.ToServer, Done)
-			if k.command == cmd1Trans2Secondary || k.command == cmd1NTTransactSecondary { // has no response of its own
+			if blk.command == cmd1Trans2Secondary || blk.command == cmd1NTTransactSecondary { // has no response of its own
 				r.tx.end(flow.ToClient)
 				return false
 			}
 			p.addPending(r)
-			if r.h != nil {
-				opened = r.h
+			if r.handle != nil {
+				opened = r.handle
 			}
 		}
 		return true
@@ -229,16 +229,16 @@ func (p *Parser) parseRequests1(c *proto.Context, m *header1, msg []byte) {
 }
 
 // parseRequestFields1 copies the fields of an SMB 1 request into its transaction.
-func (p *Parser) parseRequestFields1(r *request, m *header1, k block, msg []byte) {
+func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []byte) {
 	t := r.tx
 	if tr := p.findTree(0, r.tree); tr != nil {
-		t.share = tr.name
+		t.treeShare = tr.name
 	}
-	switch k.command {
+	switch blk.command {
 	case cmd1Negotiate:
 		p.recordNegotiation(t, 1)
 		p.dialects = nil
-		for b := k.bytes; len(b) > 0 && len(p.dialects) < dialectsMax; {
+		for b := blk.bytes; len(b) > 0 && len(p.dialects) < dialectsMax; {
 			s, next := readCString(b, 1, false)
 			if b[0] != 2 || next == len(b) && b[len(b)-1] != 0 {
 				t.Anomaly("negotiate_malformed_dialects")
@@ -249,60 +249,60 @@ func (p *Parser) parseRequestFields1(r *request, m *header1, k block, msg []byte
 		}
 		t.Dialects = p.dialects
 	case cmd1SessionSetup:
-		p.parseSessionSetup1(t, m, k, msg)
+		p.parseSessionSetup1(t, hdr, blk, msg)
 	case cmd1TreeAndX:
-		if len(k.words) < 8 {
+		if len(blk.words) < 8 {
 			return
 		}
-		at := k.at + int(le.Uint16(k.words[6:])) // after the password
+		at := blk.bytesOffset + int(le.Uint16(blk.words[6:])) // after the password
 		if at > len(msg) {
 			t.Anomaly("malformed_data")
 			return
 		}
-		t.Share, at = readCString(msg, at, m.isUnicode())
+		t.Share, at = readCString(msg, at, hdr.isUnicode())
 		t.Service[flow.ToServer], _ = readCString(msg, at, false)
 		t.Pipe = isIPC(t.Share)
 		r.share = t.Share
 	case cmd1TreeConnect:
-		s, next := readCString(msg, k.at+1, m.isUnicode())
-		_, next = readCString(msg, next+1, m.isUnicode())
+		s, next := readCString(msg, blk.bytesOffset+1, hdr.isUnicode())
+		_, next = readCString(msg, next+1, hdr.isUnicode())
 		t.Share, r.share, t.Pipe = s, s, isIPC(s)
-		t.Service[flow.ToServer], _ = readCString(msg, next+1, m.isUnicode())
+		t.Service[flow.ToServer], _ = readCString(msg, next+1, hdr.isUnicode())
 	case cmd1NTCreate:
-		if len(k.words) < 48 {
+		if len(blk.words) < 48 {
 			return
 		}
-		at, n := k.at, int(le.Uint16(k.words[5:]))
-		if m.isUnicode() {
+		at, n := blk.bytesOffset, int(le.Uint16(blk.words[5:]))
+		if hdr.isUnicode() {
 			at += at & 1
 		}
-		t.Name = decodeString(clampedSlice(msg, at, n), m.isUnicode())
-		t.Disposition = le.Uint32(k.words[35:])
-		t.Access = le.Uint32(k.words[39:])
+		t.Name = decodeString(clampedSlice(msg, at, n), hdr.isUnicode())
+		t.Disposition = le.Uint32(blk.words[35:])
+		t.Access = le.Uint32(blk.words[39:])
 		t.Delete = t.Access&optionDeleteOnClose != 0
 		t.Directory = t.Access&optionDirectory != 0
 		p.newHandle1(r)
 	case cmd1OpenAndX:
-		t.Name, _ = readCString(msg, k.at, m.isUnicode())
+		t.Name, _ = readCString(msg, blk.bytesOffset, hdr.isUnicode())
 		p.newHandle1(r)
 	case cmd1Open, cmd1Create, cmd1CreateNew:
-		t.Name, _ = readCString(msg, k.at+1, m.isUnicode())
+		t.Name, _ = readCString(msg, blk.bytesOffset+1, hdr.isUnicode())
 		p.newHandle1(r)
 	case cmd1Close:
-		if len(k.words) >= 2 && r.h == nil {
-			r.h = p.findHandle(handleID1(k.words))
+		if len(blk.words) >= 2 && r.handle == nil {
+			r.handle = p.findHandle(handleID1(blk.words))
 		}
-		p.copyHandleInfo(t, r.h)
+		p.copyHandleInfo(t, r.handle)
 	case cmd1Delete:
-		t.Name, _ = readCString(msg, k.at+1, m.isUnicode())
+		t.Name, _ = readCString(msg, blk.bytesOffset+1, hdr.isUnicode())
 		t.Delete = true
 	case cmd1Rename, cmd1NTRename:
 		var next int
-		t.Name, next = readCString(msg, k.at+1, m.isUnicode())
-		t.NewName, _ = readCString(msg, next+1, m.isUnicode())
+		t.Name, next = readCString(msg, blk.bytesOffset+1, hdr.isUnicode())
+		t.NewName, _ = readCString(msg, next+1, hdr.isUnicode())
 	case cmd1NTTransact:
-		if len(k.words) >= 38 {
-			t.Function = uint32(le.Uint16(k.words[36:]))
+		if len(blk.words) >= 38 {
+			t.Function = uint32(le.Uint16(blk.words[36:]))
 			t.HasFunction = true
 		}
 	}
@@ -310,9 +310,9 @@ func (p *Parser) parseRequestFields1(r *request, m *header1, k block, msg []byte
 
 // newHandle1 creates the handle for an open request.
 func (p *Parser) newHandle1(r *request) {
-	r.h = &handle{name: r.tx.Name}
+	r.handle = &handle{name: r.tx.Name}
 	if tr := p.findTree(0, r.tree); tr != nil {
-		r.h.share, r.h.pipe = tr.name, tr.pipe
+		r.handle.share, r.handle.pipe = tr.name, tr.pipe
 		r.tx.Pipe = tr.pipe
 	}
 }
@@ -324,96 +324,96 @@ func handleID1(words []byte) (id [16]byte) {
 }
 
 // parseSessionSetup1 reads both forms of a session setup ([MS-CIFS] 2.2.4.53, [MS-SMB] 2.2.4.6).
-func (p *Parser) parseSessionSetup1(t *Transaction, m *header1, k block, msg []byte) {
+func (p *Parser) parseSessionSetup1(t *Transaction, hdr *header1, blk block, msg []byte) {
 	var at int
-	switch len(k.words) {
+	switch len(blk.words) {
 	case 24: // extended security
-		n := int(le.Uint16(k.words[14:]))
-		p.parseSecurityToken(t, clampedSlice(msg, k.at, n), flow.ToServer)
-		at = k.at + n
+		n := int(le.Uint16(blk.words[14:]))
+		p.parseSecurityToken(t, clampedSlice(msg, blk.bytesOffset, n), flow.ToServer)
+		at = blk.bytesOffset + n
 	case 26:
-		at = k.at + int(le.Uint16(k.words[14:])) + int(le.Uint16(k.words[16:]))
+		at = blk.bytesOffset + int(le.Uint16(blk.words[14:])) + int(le.Uint16(blk.words[16:]))
 		n := &NTLM{}
-		n.User, at = readCString(msg, at, m.isUnicode())
-		n.Domain, at = readCString(msg, at, m.isUnicode())
+		n.User, at = readCString(msg, at, hdr.isUnicode())
+		n.Domain, at = readCString(msg, at, hdr.isUnicode())
 		if len(n.User) > 0 || len(n.Domain) > 0 {
 			t.NTLM = n
 		}
 	default:
 		return
 	}
-	t.System[flow.ToServer], at = readCString(msg, at, m.isUnicode())
-	t.Manager[flow.ToServer], _ = readCString(msg, at, m.isUnicode())
+	t.System[flow.ToServer], at = readCString(msg, at, hdr.isUnicode())
+	t.Manager[flow.ToServer], _ = readCString(msg, at, hdr.isUnicode())
 }
 
 // parseWrite1 reads the three kinds of writes.
-func (p *Parser) parseWrite1(c *proto.Context, r *request, k block, msg []byte) {
+func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte) {
 	var offset uint64
 	var dataOffset, n int
-	w := k.words
+	words := blk.words
 	switch {
-	case k.command == cmd1WriteAndX && len(w) >= 24:
-		offset = uint64(le.Uint32(w[6:]))
-		n = int(le.Uint16(w[20:])) | int(le.Uint16(w[18:]))<<16
-		dataOffset = int(le.Uint16(w[22:]))
-		if len(w) >= 28 {
-			offset |= uint64(le.Uint32(w[24:])) << 32
+	case blk.command == cmd1WriteAndX && len(words) >= 24:
+		offset = uint64(le.Uint32(words[6:]))
+		n = int(le.Uint16(words[20:])) | int(le.Uint16(words[18:]))<<16
+		dataOffset = int(le.Uint16(words[22:]))
+		if len(words) >= 28 {
+			offset |= uint64(le.Uint32(words[24:])) << 32
 		}
-		w = w[4:]
-	case k.command == cmd1Write && len(w) >= 10:
-		n = int(le.Uint16(w[2:]))
-		offset = uint64(le.Uint32(w[4:]))
-		dataOffset = k.at + 3
-	case k.command == cmd1WriteClose && len(w) >= 12:
-		n = int(le.Uint16(w[2:]))
-		offset = uint64(le.Uint32(w[4:]))
-		dataOffset = k.at + 1
+		words = words[4:]
+	case blk.command == cmd1Write && len(words) >= 10:
+		n = int(le.Uint16(words[2:]))
+		offset = uint64(le.Uint32(words[4:]))
+		dataOffset = blk.bytesOffset + 3
+	case blk.command == cmd1WriteClose && len(words) >= 12:
+		n = int(le.Uint16(words[2:]))
+		offset = uint64(le.Uint32(words[4:]))
+		dataOffset = blk.bytesOffset + 1
 	default:
 		return
 	}
-	if r.h == nil {
-		r.h = p.findOrAddHandle(r, handleID1(w))
+	if r.handle == nil {
+		r.handle = p.findOrAddHandle(r, handleID1(words))
 	}
 	data := clampedSlice(msg, dataOffset, n)
-	if r.h.pipe || r.h.name == nil && r.h.share == nil {
-		if t, ok := p.feedRPC(c, r.h, flow.ToServer, r, data); ok {
-			r.h.pipe, r.tx = true, t
+	if r.handle.pipe || r.handle.name == nil && r.handle.share == nil {
+		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
+			r.handle.pipe, r.tx = true, t
 			p.addPending(r)
 			return
 		}
 	}
 	if n > 0 {
-		to := p.beginWrite(c, r, r.h, offset, n)
-		to.write(data)
+		transfer := p.beginWrite(c, r, r.handle, offset, n)
+		transfer.write(data)
 		if len(data) < n {
-			to.markLost(n - len(data))
-			to.tx.Anomaly("malformed_data")
+			transfer.markLost(n - len(data))
+			transfer.tx.Anomaly("malformed_data")
 		}
-		to.finishPiece()
+		transfer.finishPiece()
 	}
 	p.addPending(r)
-	if k.command == cmd1WriteClose && r.h.hasID {
-		p.closeHandle(r.h.id)
+	if blk.command == cmd1WriteClose && r.handle.hasID {
+		p.closeHandle(r.handle.id)
 	}
 }
 
 // parseReadRequest1 records the handle and offset of a read request.
-func (p *Parser) parseReadRequest1(r *request, k block) {
-	w := k.words
+func (p *Parser) parseReadRequest1(r *request, blk block) {
+	words := blk.words
 	switch {
-	case k.command == cmd1ReadAndX && len(w) >= 20:
-		r.offset = uint64(le.Uint32(w[6:]))
-		if len(w) >= 24 {
-			r.offset |= uint64(le.Uint32(w[20:])) << 32
+	case blk.command == cmd1ReadAndX && len(words) >= 20:
+		r.offset = uint64(le.Uint32(words[6:]))
+		if len(words) >= 24 {
+			r.offset |= uint64(le.Uint32(words[20:])) << 32
 		}
-		w = w[4:]
-	case k.command == cmd1Read && len(w) >= 10:
-		r.offset = uint64(le.Uint32(w[4:]))
+		words = words[4:]
+	case blk.command == cmd1Read && len(words) >= 10:
+		r.offset = uint64(le.Uint32(words[4:]))
 	default:
 		return
 	}
-	if r.h == nil {
-		r.h = p.findOrAddHandle(r, handleID1(w))
+	if r.handle == nil {
+		r.handle = p.findOrAddHandle(r, handleID1(words))
 	}
 	p.addPending(r)
 }

@@ -64,7 +64,7 @@ func readHeader2(b []byte) header2 {
 
 // parseMessage2 reads one message of SMB 2.
 func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	if h.left < header2Bytes {
 		if h.atFirstMessage {
 			c.Malformed++
@@ -76,28 +76,28 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	if len(b) < header2Bytes {
 		return 0
 	}
-	m := readHeader2(b)
+	hdr := readHeader2(b)
 	size := h.left
-	if m.next >= header2Bytes && int64(m.next) <= int64(h.left) {
-		size = int(m.next)
-	} else if m.next != 0 && len(b) >= min(size, maxBufferedBytes) {
+	if hdr.next >= header2Bytes && int64(hdr.next) <= int64(h.left) {
+		size = int(hdr.next)
+	} else if hdr.next != 0 && len(b) >= min(size, maxBufferedBytes) {
 		p.reportAnomaly(c, dir, "record_overflow")
 	}
 	c.Frames.Record("smb2.pdu", "smb2.hdr", "smb2.data", b, header2Bytes, size)
-	response := m.flags&flag2Response != 0
+	response := hdr.flags&flag2Response != 0
 	switch {
-	case dir == flow.ToServer && !response && m.command == cmd2Write && size >= write2Bytes+minStreamedBytes:
+	case dir == flow.ToServer && !response && hdr.command == cmd2Write && size >= write2Bytes+minStreamedBytes:
 		if len(b) < write2Bytes {
 			return 0
 		}
-		if n := p.streamWrite(c, h, &m, b, size); n > 0 {
+		if n := p.streamWrite(c, h, &hdr, b, size); n > 0 {
 			return n
 		}
-	case dir == flow.ToClient && response && m.command == cmd2Read && size >= read2Bytes+minStreamedBytes:
+	case dir == flow.ToClient && response && hdr.command == cmd2Read && size >= read2Bytes+minStreamedBytes:
 		if len(b) < read2Bytes {
 			return 0
 		}
-		if n := p.streamRead(c, h, &m, b, size); n > 0 {
+		if n := p.streamRead(c, h, &hdr, b, size); n > 0 {
 			return n
 		}
 	}
@@ -111,11 +111,11 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	msg := b[:buffered]
 	switch {
 	case !response && dir == flow.ToServer:
-		p.parseRequest2(c, &m, msg)
+		p.parseRequest2(c, &hdr, msg)
 	case response && dir == flow.ToClient:
-		p.parseResponse2(c, &m, msg)
+		p.parseResponse2(c, &hdr, msg)
 	default:
-		p.reportWrongDirection(c, dir, 2, m.command, m.id)
+		p.reportWrongDirection(c, dir, 2, hdr.command, hdr.id)
 	}
 	if buffered < size {
 		h.left -= buffered
@@ -124,7 +124,7 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 		h.pad = 0
 		h.data = 0
 		h.tail = size - buffered
-		h.content = nil
+		h.transfer = nil
 		return buffered
 	}
 	return h.consume(size)
@@ -148,87 +148,87 @@ func (p *Parser) reportWrongDirection(c *proto.Context, dir flow.Direction, vers
 }
 
 // streamWrite starts streaming the data of a write. It returns 0 if the message must be buffered instead.
-func (p *Parser) streamWrite(c *proto.Context, h *half, m *header2, b []byte, size int) int {
+func (p *Parser) streamWrite(c *proto.Context, h *sideState, hdr *header2, b []byte, size int) int {
 	dataOffset := int(le.Uint16(b[66:]))
 	n := int64(le.Uint32(b[68:]))
 	offset := le.Uint64(b[72:])
 	if dataOffset < write2Bytes || int64(dataOffset)+n > int64(size) {
 		return 0
 	}
-	r := p.newRequest2(m)
-	o := p.requestHandle(r, m, b[80:96])
-	if o == nil || o.pipe && (o.rpc != nil || int(n) <= maxTokenBytes) {
+	r := p.newRequest2(hdr)
+	file := p.requestHandle(r, hdr, b[80:96])
+	if file == nil || file.pipe && (file.rpc != nil || int(n) <= maxTokenBytes) {
 		return 0
 	}
-	w := p.beginWrite(c, r, o, offset, int(n))
+	transfer := p.beginWrite(c, r, file, offset, int(n))
 	p.addPending(r)
-	h.beginBulk(w, dataOffset-write2Bytes, int(n), size-dataOffset-int(n))
+	h.beginBulk(transfer, dataOffset-write2Bytes, int(n), size-dataOffset-int(n))
 	h.consume(write2Bytes)
 	return write2Bytes
 }
 
 // streamRead starts streaming the data of a read response. It returns 0 if the message must be buffered instead.
-func (p *Parser) streamRead(c *proto.Context, h *half, m *header2, b []byte, size int) int {
+func (p *Parser) streamRead(c *proto.Context, h *sideState, hdr *header2, b []byte, size int) int {
 	dataOffset := int(b[66])
 	n := int64(le.Uint32(b[68:]))
 	if dataOffset < read2Bytes || int64(dataOffset)+n > int64(size) {
 		return 0
 	}
-	r := p.findPending(2, m.id, cmd2Read, true)
-	if r == nil || r.h == nil || r.h.pipe && (r.h.rpc != nil || int(n) <= maxTokenBytes) {
+	r := p.findPending(2, hdr.id, cmd2Read, true)
+	if r == nil || r.handle == nil || r.handle.pipe && (r.handle.rpc != nil || int(n) <= maxTokenBytes) {
 		return 0
 	}
-	p.findPending(2, m.id, cmd2Read, false)
-	w := p.beginRead(c, r, int(n), m.status)
-	h.beginBulk(w, dataOffset-read2Bytes, int(n), size-dataOffset-int(n))
+	p.findPending(2, hdr.id, cmd2Read, false)
+	transfer := p.beginRead(c, r, int(n), hdr.status)
+	h.beginBulk(transfer, dataOffset-read2Bytes, int(n), size-dataOffset-int(n))
 	h.consume(read2Bytes)
 	return read2Bytes
 }
 
 // beginBulk sets up the rest of a message: pad bytes to skip, data bytes for w, and tail bytes to skip.
-func (h *half) beginBulk(w *content, pad, data, tail int) {
-	h.inBulk = true
-	h.pad = pad
-	h.data = data
-	h.tail = tail
-	h.content = w
-	h.finishPieceIfDone()
+func (s *sideState) beginBulk(transfer *fileTransfer, pad, data, tail int) {
+	s.inBulk = true
+	s.pad = pad
+	s.data = data
+	s.tail = tail
+	s.transfer = transfer
+	s.finishPieceIfDone()
 }
 
 // beginWrite prepares a handle's file for n bytes.
-func (p *Parser) beginWrite(c *proto.Context, r *request, o *handle, offset uint64, n int) *content {
-	w := p.transferFor(c, o, flow.ToServer, r, offset)
-	r.tx, r.h = w.tx, o
+func (p *Parser) beginWrite(c *proto.Context, r *request, file *handle, offset uint64, n int) *fileTransfer {
+	transfer := p.transferFor(c, file, flow.ToServer, r, offset)
+	r.tx, r.handle = transfer.tx, file
 	if p.maxWrite > 0 && n > int(p.maxWrite) || n > maxIOBytes {
-		w.tx.Anomaly("write_request_too_large")
+		transfer.tx.Anomaly("write_request_too_large")
 	}
-	w.beginPiece(offset, n)
-	return w
+	transfer.beginPiece(offset, n)
+	return transfer
 }
 
 // beginRead prepares a handle's file for n bytes of a response.
-func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *content {
-	w := p.transferFor(c, r.h, flow.ToClient, r, r.offset)
-	w.tx.Status, w.tx.Answered = status, true
+func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *fileTransfer {
+	transfer := p.transferFor(c, r.handle, flow.ToClient, r, r.offset)
+	transfer.tx.Status, transfer.tx.Answered = status, true
 	if p.maxRead > 0 && n > int(p.maxRead) || n > maxIOBytes {
-		w.tx.Anomaly("read_response_too_large")
+		transfer.tx.Anomaly("read_response_too_large")
 	}
-	if w.file.Fresh() {
-		w.tx.progress[flow.ToServer] = Done // later requests add nothing to the first
+	if transfer.file.Fresh() {
+		transfer.tx.progress[flow.ToServer] = Done // later requests add nothing to the first
 	}
-	w.beginPiece(r.offset, n)
-	return w
+	transfer.beginPiece(r.offset, n)
+	return transfer
 }
 
 // newRequest2 creates the state for an SMB 2 request.
-func (p *Parser) newRequest2(m *header2) *request {
-	r := &request{version: 2, command: m.command, id: m.id, messageID: m.id, session: m.session, tree: m.tree}
-	if m.flags&flag2Related != 0 && p.last != nil {
+func (p *Parser) newRequest2(hdr *header2) *request {
+	r := &request{version: 2, command: hdr.command, id: hdr.id, messageID: hdr.id, session: hdr.session, tree: hdr.tree}
+	if hdr.flags&flag2Related != 0 && p.last != nil {
 		r.related = p.last
-		if m.tree == 0xffffffff {
+		if hdr.tree == 0xffffffff {
 			r.tree = p.last.tree
 		}
-		if m.session == 1<<64-1 {
+		if hdr.session == 1<<64-1 {
 			r.session = p.last.session
 		}
 	}
@@ -236,12 +236,12 @@ func (p *Parser) newRequest2(m *header2) *request {
 }
 
 // requestHandle finds the handle a request names.
-func (p *Parser) requestHandle(r *request, m *header2, id []byte) *handle {
+func (p *Parser) requestHandle(r *request, hdr *header2, id []byte) *handle {
 	if [16]byte(id) == relatedHandle {
-		if r.related == nil || m.flags&flag2Related == 0 {
+		if r.related == nil || hdr.flags&flag2Related == 0 {
 			return nil
 		}
-		return r.related.h
+		return r.related.handle
 	}
 	return p.findOrAddHandle(r, [16]byte(id))
 }

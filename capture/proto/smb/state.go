@@ -17,14 +17,14 @@ type tree struct {
 
 // handle is an open file or pipe; one whose create has not been answered has no ID yet.
 type handle struct {
-	id      [16]byte
-	hasID   bool // id is set
-	name    []byte
-	share   []byte
-	pipe    bool
-	size    uint64 // of the file when it was opened
-	rpc     *dcerpc.Association
-	content [2]*content
+	id        [16]byte
+	hasID     bool // id is set
+	name      []byte
+	share     []byte
+	pipe      bool
+	size      uint64 // of the file when it was opened
+	rpc       *dcerpc.Association
+	transfers [2]*fileTransfer
 }
 
 // request is a command that waits for its response.
@@ -36,7 +36,7 @@ type request struct {
 	session     uint64
 	tree        uint32
 	tx          *Transaction
-	h           *handle
+	handle      *handle
 	share       []byte // of a tree connect
 	offset      uint64 // of a read
 	length      uint32
@@ -46,7 +46,7 @@ type request struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	half       [2]half
+	sides      [2]sideState
 	pending    []*request
 	handles    []*handle
 	trees      []*tree
@@ -57,7 +57,7 @@ type Parser struct {
 	maxRead    uint32
 	maxWrite   uint32
 	pool       pieces.Pool // buffers out-of-order file data
-	encrypted  *Transaction
+	opaqueTx   *Transaction
 	calls      []*Transaction // pipe calls that await a response
 	last       *request       // the compound's last request with a handle, or create
 }
@@ -96,8 +96,8 @@ func (p *Parser) addPending(r *request) {
 
 // abandon ends the transaction of a request that will not be answered.
 func (r *request) abandon() {
-	if r.h != nil && !r.h.hasID {
-		r.h.close(false)
+	if r.handle != nil && !r.handle.hasID {
+		r.handle.close(false)
 	}
 	if r.tx != nil && r.tx.call == nil && r.tx.files[0] == nil && r.tx.files[1] == nil {
 		r.tx.end(flow.ToServer)
@@ -177,9 +177,9 @@ func (p *Parser) registerHandle(h *handle, id [16]byte) {
 		p.handles = append(p.handles[:0], p.handles[1:]...)
 	}
 	h.id, h.hasID = id, true
-	for _, w := range h.content {
-		if w != nil {
-			w.tx.Handle, w.tx.HasHandle = id, true
+	for _, transfer := range h.transfers {
+		if transfer != nil {
+			transfer.tx.Handle, transfer.tx.HasHandle = id, true
 		}
 	}
 	p.handles = append(p.handles, h)
@@ -254,7 +254,7 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 			}
 			p.addCall(t)
 			t.call = call
-			t.share = h.share
+			t.treeShare = h.share
 			t.Name = h.name
 			t.Pipe = true
 			t.Handle, t.HasHandle = h.id, h.hasID

@@ -20,14 +20,14 @@ const (
 // transformBytes is the header of an encrypted message (MS-SMB2 2.2.41).
 const transformBytes = 52
 
-// half is the framing state of one direction.
-type half struct {
+// sideState is the framing state of one direction.
+type sideState struct {
 	left int // bytes of the record still to come
 	// inBulk is set while file data is received: pad bytes, then data bytes for content (skipped if it is nil), then
 	// tail bytes. All are counted in left.
 	inBulk          bool
 	pad, data, tail int
-	content         *content
+	transfer        *fileTransfer
 	needsResync     bool // the next record has to be searched for
 	atFirstMessage  bool // the record's first message has not been consumed yet
 }
@@ -40,7 +40,7 @@ var Frames = []string{
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	done := 0
 	for done < len(b) {
 		n := 0
@@ -68,7 +68,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 }
 
 // parseSessionHeader reads the session header.
-func (p *Parser) parseSessionHeader(c *proto.Context, h *half, b []byte) int {
+func (p *Parser) parseSessionHeader(c *proto.Context, h *sideState, b []byte) int {
 	if len(b) < nbssBytes {
 		return 0
 	}
@@ -89,19 +89,19 @@ func (p *Parser) parseSessionHeader(c *proto.Context, h *half, b []byte) int {
 }
 
 // skip discards the remaining n bytes of the record.
-func (h *half) skip(n int) {
+func (s *sideState) skip(n int) {
 	if n > 0 {
-		h.inBulk = true
-		h.pad = 0
-		h.data = 0
-		h.tail = n
-		h.content = nil
+		s.inBulk = true
+		s.pad = 0
+		s.data = 0
+		s.tail = n
+		s.transfer = nil
 	}
 }
 
 // resync searches for a record and returns the number of bytes before it. A result of 0 with needsResync still set
 // means that more bytes are needed.
-func (h *half) resync(b []byte) int {
+func (s *sideState) resync(b []byte) int {
 	for at := 0; ; at++ {
 		i := bytes.Index(b[at:], []byte("SMB"))
 		if i < 0 {
@@ -111,7 +111,7 @@ func (h *half) resync(b []byte) int {
 		start := at - 1 - nbssBytes
 		if start >= 0 && (b[at-1] == 0xff || b[at-1] == 0xfe || b[at-1] == 0xfd || b[at-1] == 0xfc) && b[start] == 0 &&
 			(b[start+1] != 0 || b[start+2] != 0 || b[start+3] >= 32) {
-			h.needsResync = false
+			s.needsResync = false
 			return start
 		}
 	}
@@ -119,7 +119,7 @@ func (h *half) resync(b []byte) int {
 
 // parseMessage reads one message of the record; 0 means that more bytes are needed.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	if len(b) < min(4, h.left) {
 		return 0
 	}
@@ -151,9 +151,9 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 }
 
 // consume ends a message of n bytes, and returns n.
-func (h *half) consume(n int) int {
-	h.left -= n
-	h.atFirstMessage = false
+func (s *sideState) consume(n int) int {
+	s.left -= n
+	s.atFirstMessage = false
 	return n
 }
 
@@ -177,90 +177,90 @@ func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly str
 
 // reportOpaque records, once per flow, that messages are encrypted or compressed.
 func (p *Parser) reportOpaque(c *proto.Context, dir flow.Direction, encrypted bool) {
-	if p.encrypted != nil {
-		p.encrypted.Encrypted = p.encrypted.Encrypted || encrypted
+	if p.opaqueTx != nil {
+		p.opaqueTx.Encrypted = p.opaqueTx.Encrypted || encrypted
 		return
 	}
 	t := &Transaction{Version: 2, Command: cmdTransform, Dialect: p.dialect, Encrypted: encrypted}
-	p.encrypted = t
+	p.opaqueTx = t
 	c.Begin(t)
 	t.advance(dir, Done)
 	t.progress[dir.Other()] = Done
 }
 
 // consumeBulk writes or skips bytes of file data, and returns their number.
-func (h *half) consumeBulk(b []byte) int {
+func (s *sideState) consumeBulk(b []byte) int {
 	done := 0
-	for len(b) > done && h.inBulk {
+	for len(b) > done && s.inBulk {
 		rest := b[done:]
 		n := 0
 		switch {
-		case h.pad > 0:
-			n = min(h.pad, len(rest))
-			h.pad -= n
-		case h.data > 0:
-			n = min(h.data, len(rest))
-			if h.content != nil {
-				h.content.write(rest[:n])
+		case s.pad > 0:
+			n = min(s.pad, len(rest))
+			s.pad -= n
+		case s.data > 0:
+			n = min(s.data, len(rest))
+			if s.transfer != nil {
+				s.transfer.write(rest[:n])
 			}
-			h.data -= n
-			h.finishPieceIfDone()
-		case h.tail > 0:
-			n = min(h.tail, len(rest))
-			h.tail -= n
+			s.data -= n
+			s.finishPieceIfDone()
+		case s.tail > 0:
+			n = min(s.tail, len(rest))
+			s.tail -= n
 		}
-		h.left -= n
+		s.left -= n
 		done += n
-		h.inBulk = h.pad+h.data+h.tail > 0
+		s.inBulk = s.pad+s.data+s.tail > 0
 	}
 	return done
 }
 
 // finishPieceIfDone ends the current piece of a file once all its bytes have arrived.
-func (h *half) finishPieceIfDone() {
-	if h.data > 0 || h.content == nil {
+func (s *sideState) finishPieceIfDone() {
+	if s.data > 0 || s.transfer == nil {
 		return
 	}
-	h.content.finishPiece()
-	h.content = nil
+	s.transfer.finishPiece()
+	s.transfer = nil
 }
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
+	h := &p.sides[dir]
 	if !h.inBulk && h.left == 0 && !h.needsResync && len(rest) >= nbssBytes {
 		p.parseSessionHeader(c, h, rest)
 		rest = rest[nbssBytes:]
 	}
 	missing := int64(len(rest)) + n
 	if h.left == 0 || missing > int64(h.left) { // the next bytes start in the middle of a record
-		if h.inBulk && h.content != nil {
-			h.content.markLost(h.data)
-			h.content.finishPiece()
+		if h.inBulk && h.transfer != nil {
+			h.transfer.markLost(h.data)
+			h.transfer.finishPiece()
 		}
-		*h = half{needsResync: true}
+		*h = sideState{needsResync: true}
 		p.dropRPCFragments(dir)
 		return proto.Continue
 	}
-	left := int(missing)
+	toSkip := int(missing)
 	if !h.inBulk {
 		h.skip(h.left)
 	}
-	k := min(h.pad, left)
+	k := min(h.pad, toSkip)
 	h.pad = h.pad - k
-	left = left - k
+	toSkip = toSkip - k
 	h.left = h.left - k
-	k = min(h.data, left)
+	k = min(h.data, toSkip)
 	if k > 0 {
-		if h.content != nil {
-			h.content.markLost(k)
+		if h.transfer != nil {
+			h.transfer.markLost(k)
 		}
 		h.data = h.data - k
-		left = left - k
+		toSkip = toSkip - k
 		h.left = h.left - k
 		h.finishPieceIfDone()
 	}
-	k = min(h.tail, left)
+	k = min(h.tail, toSkip)
 	h.tail, h.left = h.tail-k, h.left-k
 	h.inBulk = h.pad+h.data+h.tail > 0
 	p.dropRPCFragments(dir)
@@ -278,24 +278,24 @@ func (p *Parser) dropRPCFragments(dir flow.Direction) {
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
-	h := &p.half[dir]
-	if h.inBulk && h.content != nil {
-		h.content.markLost(h.data)
-		h.content.finishPiece()
-		h.content = nil
+	h := &p.sides[dir]
+	if h.inBulk && h.transfer != nil {
+		h.transfer.markLost(h.data)
+		h.transfer.finishPiece()
+		h.transfer = nil
 	}
 	for _, r := range p.pending {
-		if r.h != nil && !r.h.hasID {
-			r.h.close(false)
+		if r.handle != nil && !r.handle.hasID {
+			r.handle.close(false)
 		}
 		if r.tx != nil && r.tx.files[0] == nil && r.tx.files[1] == nil {
 			r.tx.end(dir)
 		}
 	}
 	for _, o := range p.handles {
-		if w := o.content[dir]; w != nil {
-			w.close(false)
-			o.content[dir] = nil
+		if transfer := o.transfers[dir]; transfer != nil {
+			transfer.close(false)
+			o.transfers[dir] = nil
 		}
 	}
 	for _, t := range p.calls {

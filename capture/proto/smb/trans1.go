@@ -19,51 +19,51 @@ const (
 )
 
 // parsePipeRequest1 parses an SMB 1 transaction request on a pipe.
-func (p *Parser) parsePipeRequest1(c *proto.Context, r *request, k block, msg []byte) {
+func (p *Parser) parsePipeRequest1(c *proto.Context, r *request, blk block, msg []byte) {
 	p.addPending(r)
-	w := k.words
-	if len(w) < transFixed+4 || w[26] < 2 {
+	words := blk.words
+	if len(words) < transFixed+4 || words[26] < 2 {
 		return
 	}
-	function := le.Uint16(w[28:])
+	function := le.Uint16(words[28:])
 	if function != pipeTransact && function != pipeWriteRaw {
 		return
 	}
-	r.h = p.findOrAddHandle(r, handleID1(w[30:]))
-	data := clampedSlice(msg, int(le.Uint16(w[24:])), int(le.Uint16(w[22:])))
-	if t, ok := p.feedRPC(c, r.h, flow.ToServer, r, data); ok {
-		r.h.pipe, r.tx = true, t
+	r.handle = p.findOrAddHandle(r, handleID1(words[30:]))
+	data := clampedSlice(msg, int(le.Uint16(words[24:])), int(le.Uint16(words[22:])))
+	if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
+		r.handle.pipe, r.tx = true, t
 	}
 }
 
 // parsePipeResponse1 parses an SMB 1 transaction response on a pipe.
-func (p *Parser) parsePipeResponse1(c *proto.Context, r *request, k block, msg []byte) {
-	w := k.words
-	if r.h == nil || r.h.rpc == nil || len(w) < transRespFixed {
+func (p *Parser) parsePipeResponse1(c *proto.Context, r *request, blk block, msg []byte) {
+	words := blk.words
+	if r.handle == nil || r.handle.rpc == nil || len(words) < transRespFixed {
 		return
 	}
-	p.feedRPC(c, r.h, flow.ToClient, r, clampedSlice(msg, int(le.Uint16(w[14:])), int(le.Uint16(w[12:]))))
+	p.feedRPC(c, r.handle, flow.ToClient, r, clampedSlice(msg, int(le.Uint16(words[14:])), int(le.Uint16(words[12:]))))
 }
 
 // parseTrans2 reads renames and deletions through set-path-info and set-file-info.
-func (p *Parser) parseTrans2(c *proto.Context, r *request, m *header1, k block, msg []byte) {
+func (p *Parser) parseTrans2(c *proto.Context, r *request, hdr *header1, blk block, msg []byte) {
 	defer p.addPending(r)
-	w := k.words
-	if len(w) < transFixed+2 || w[26] < 1 {
+	words := blk.words
+	if len(words) < transFixed+2 || words[26] < 1 {
 		return
 	}
-	subcommand := le.Uint16(w[28:])
-	params := clampedSlice(msg, int(le.Uint16(w[20:])), int(le.Uint16(w[18:])))
-	data := clampedSlice(msg, int(le.Uint16(w[24:])), int(le.Uint16(w[22:])))
+	subcommand := le.Uint16(words[28:])
+	params := clampedSlice(msg, int(le.Uint16(words[20:])), int(le.Uint16(words[18:])))
+	data := clampedSlice(msg, int(le.Uint16(words[24:])), int(le.Uint16(words[22:])))
 	var level uint16
 	var name []byte
 	switch {
 	case subcommand == trans2SetPath && len(params) >= 6:
 		level = le.Uint16(params)
-		name, _ = readCString(params, 6, m.isUnicode())
+		name, _ = readCString(params, 6, hdr.isUnicode())
 	case subcommand == trans2SetFile && len(params) >= 4:
 		level = le.Uint16(params[2:])
-		r.h = p.findHandle(handleID1(params))
+		r.handle = p.findHandle(handleID1(params))
 	default:
 		return
 	}
@@ -73,13 +73,13 @@ func (p *Parser) parseTrans2(c *proto.Context, r *request, m *header1, k block, 
 		r.tx.Delete = true
 	case level == levelRename && len(data) >= 12:
 		r.tx = p.begin(c, r)
-		r.tx.NewName = decodeString(clampedSlice(data, 12, int(le.Uint32(data[8:])&0xffffff)), m.isUnicode())
+		r.tx.NewName = decodeString(clampedSlice(data, 12, int(le.Uint32(data[8:])&0xffffff)), hdr.isUnicode())
 	default:
 		return
 	}
 	r.tx.Name = name
 	r.tx.Function = uint32(subcommand)
 	r.tx.HasFunction = true
-	p.copyHandleInfo(r.tx, r.h)
+	p.copyHandleInfo(r.tx, r.handle)
 	r.tx.advance(flow.ToServer, Done)
 }

@@ -56,10 +56,10 @@ type Transaction struct {
 	Function            uint32   // of an ioctl or transaction
 	HasFunction         bool
 
-	call     *dcerpc.Call
-	files    [2][]*file.File
-	share    []byte // of a file's tree
-	progress [2]int
+	call      *dcerpc.Call
+	files     [2][]*file.File
+	treeShare []byte // of a file's tree
+	progress  [2]int
 }
 
 var (
