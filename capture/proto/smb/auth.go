@@ -47,6 +47,7 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 		return nil, kind, false
 	}
 	flags := le.Uint32(b[60:])
+	// field reads the string that a descriptor points to: a 2-byte length, a 2-byte maximum, and a 4-byte offset.
 	field := func(at int) []byte {
 		size := int(le.Uint16(b[at:]))
 		offset := le.Uint32(b[at+4:])
@@ -97,6 +98,7 @@ func parseKerberos(token []byte) *Kerberos {
 		if err != nil {
 			return nil
 		}
+		// Field 2 of NegTokenInit is mechToken.
 		if e.ID != ber.Explicit(2) {
 			continue
 		}
@@ -121,6 +123,7 @@ func parseKerberos(token []byte) *Kerberos {
 
 // parseAPRequest parses a token ID and an AP-REQ, and returns the ticket's realm and service.
 func parseAPRequest(b []byte) *Kerberos {
+	// The token ID 01 00 announces an AP-REQ, whose tag is APPLICATION 14.
 	if len(b) < 2 || b[0] != 1 || b[1] != 0 {
 		return nil
 	}
@@ -135,6 +138,7 @@ func parseAPRequest(b []byte) *Kerberos {
 		if err != nil {
 			return nil
 		}
+		// Field 3 of the AP-REQ is the ticket.
 		if e.ID != ber.Explicit(3) {
 			continue
 		}
@@ -158,6 +162,7 @@ func innerSequence(e *ber.Element) ber.Reader {
 	return seq.Inside()
 }
 
+// readTicket reads a ticket's realm (field 1) and service name (field 2). The name's own field 1 lists its parts.
 func readTicket(ticket *ber.Element) *Kerberos {
 	k := &Kerberos{}
 	r := innerSequence(ticket)

@@ -6,7 +6,8 @@ import (
 	"fengsui/capture/proto/pieces"
 )
 
-// fileTransfer is the file data that one handle transfers in one direction.
+// fileTransfer is the file data that one handle transfers in one direction. The data arrives in pieces, one for each
+// read or write, possibly out of order.
 type fileTransfer struct {
 	tx   *Transaction
 	file *pieces.File

@@ -9,6 +9,8 @@ import (
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	smbPort := p.Port(445) || p.Port(139)
+	// On port 139 a session may begin with a NetBIOS control packet. Its second byte may have only the length extension
+	// bit set.
 	if len(b) > 0 && b[0] >= nbssRequest && b[0] <= nbssKeepAlive && smbPort && p.Port(139) {
 		if len(b) < nbssBytes {
 			return proto.Maybe
@@ -27,6 +29,8 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
+	// The byte before "SMB" is 0xff for SMB 1, 0xfe for SMB 2, 0xfd for an encrypted message and 0xfc for a compressed
+	// one.
 	if b[4] < 0xfc || string(b[5:8]) != "SMB" {
 		return proto.No
 	}
@@ -39,6 +43,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	default:
 		return proto.Yes
 	}
+	// A response to the server, or a request to the client, means that the two roles are swapped.
 	if response == (p.Dir == flow.ToServer) {
 		return proto.Reversed
 	}

@@ -17,10 +17,12 @@ const (
 	classDispositionEx = 64
 )
 
-// parseRequest2 parses an SMB 2 request whose message is complete, or truncated at maxBufferedBytes.
+// parseRequest2 parses an SMB 2 request whose message is complete, or truncated at maxBufferedBytes. Field offsets in
+// this file are those of the request structures in [MS-SMB2] 2.2.
 func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 	r := p.newRequest2(hdr)
 	body := b[header2Bytes:]
+	// The size of each request's fixed part, indexed by command.
 	minBodyBytes := [...]int{36, 24, 4, 8, 4, 56, 24, 24, 48, 48, 48, 56, 4, 4, 32, 32, 40, 32, 24}
 	if int(hdr.command) >= len(minBodyBytes) || len(body) < minBodyBytes[hdr.command] {
 		c.Malformed++
@@ -49,6 +51,8 @@ func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 	case cmd2Write:
 		p.parseWrite2(c, r, hdr, b)
 	default:
+		// Set-info gets a transaction only for a rename or a deletion, and a pipe ioctl uses that of its DCE/RPC call.
+		// Every other request starts its own.
 		if hdr.command == cmd2SetInfo && !p.parseSetInfo2(c, r, hdr, b) {
 			break
 		}
@@ -178,6 +182,7 @@ func (p *Parser) parseWrite2(c *proto.Context, r *request, hdr *header2, b []byt
 		return
 	}
 	data := clampedSlice(b, dataOffset, n)
+	// A handle whose open was not seen may be a pipe too.
 	if r.handle.pipe || r.handle.name == nil && r.handle.share == nil {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
 			r.handle.pipe = true
@@ -219,7 +224,7 @@ func (p *Parser) parseTransceive2(c *proto.Context, r *request, hdr *header2, b 
 func (p *Parser) parseSetInfo2(c *proto.Context, r *request, hdr *header2, b []byte) bool {
 	body := b[header2Bytes:]
 	r.handle = p.requestHandle(r, hdr, body[16:32])
-	if body[2] != 1 || r.handle == nil { // not about a file
+	if body[2] != 1 || r.handle == nil { // info type 1 is SMB2_0_INFO_FILE
 		return false
 	}
 	data := clampedSlice(b, int(le.Uint16(body[8:])), int(le.Uint32(body[4:])&0xffffff))

@@ -50,7 +50,7 @@ func coarseStatus1(hdr *header1) uint32 {
 	return 0xc0000001
 }
 
-// parseResponse1 parses one response of a chain.
+// parseResponse1 parses one response of a chain. Offsets into the parameter words are those of [MS-CIFS] 2.2.4.
 func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk block, msg []byte) {
 	t, words := r.tx, blk.words
 	switch blk.command {
@@ -111,6 +111,7 @@ func (p *Parser) parseNegotiateResponse1(t *Transaction, hdr *header1, blk block
 	if len(blk.words) < 2 {
 		return
 	}
+	// The server answers with an index into the client's dialects, or 0xffff if it accepts none.
 	n := int(le.Uint16(blk.words))
 	if n < len(p.dialects) {
 		p.dialect = p.dialects[n]

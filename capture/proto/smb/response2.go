@@ -14,7 +14,8 @@ const (
 // isSuccess reports whether a status is a success, or a warning that carries data.
 func isSuccess(status uint32) bool { return status>>30 == 0 || status == statusBufferOverflow }
 
-// parseResponse2 reads a response of SMB 2.
+// parseResponse2 parses an SMB 2 response. Field offsets in this file are those of the response structures in [MS-SMB2]
+// 2.2.
 func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
 	if hdr.status == statusPending && hdr.flags&flag2Async != 0 {
 		if r := p.findPending(2, hdr.id, hdr.command, true); r != nil && r.tx != nil && !r.tx.Answered {

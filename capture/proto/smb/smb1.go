@@ -108,7 +108,8 @@ func blockAt(msg []byte, at int, command uint8) (blk block, ok bool) {
 	return blk, true
 }
 
-// isAndX reports whether a command's first words name the next command of a chain.
+// isAndX reports whether a command is an AndX command, whose first words name the next command chained in the same
+// message.
 func isAndX(command uint8) bool {
 	switch command {
 	case cmd1LockingAndX, cmd1OpenAndX, cmd1ReadAndX, cmd1WriteAndX, cmd1SessionSetup, cmd1Logoff, cmd1TreeAndX,
@@ -135,7 +136,7 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 		response := hdr.flags&flag1Response != 0
 		switch {
 		case !response && dir == flow.ToClient || response && dir == flow.ToServer:
-			// the server asks to give up an opportunistic lock
+			// a LOCKING_ANDX request from the server is legitimate: it breaks an opportunistic lock
 			if !(dir == flow.ToClient && hdr.command == cmd1LockingAndX) {
 				p.reportWrongDirection(c, dir, 1, uint16(hdr.command), hdr.id())
 			}
@@ -145,6 +146,7 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 			p.parseRequests1(c, &hdr, msg)
 		}
 	}
+	// Skip the part of the message that was too long to buffer.
 	if buffered < size {
 		side.left -= buffered
 		side.atFirstMessage = false
@@ -228,7 +230,8 @@ func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 	}
 }
 
-// parseRequestFields1 copies the fields of an SMB 1 request into its transaction.
+// parseRequestFields1 copies the fields of an SMB 1 request into its transaction. Offsets into the parameter words are
+// those of [MS-CIFS] 2.2.4. In the older commands, a format byte precedes each string.
 func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []byte) {
 	t := r.tx
 	if tr := p.findTree(0, r.tree); tr != nil {
@@ -240,6 +243,7 @@ func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []
 		p.dialects = nil
 		for b := blk.bytes; len(b) > 0 && len(p.dialects) < dialectsMax; {
 			s, next := readCString(b, 1, false)
+			// Each dialect is the format byte 2 and a NUL-terminated string.
 			if b[0] != 2 || next == len(b) && b[len(b)-1] != 0 {
 				t.Anomaly("negotiate_malformed_dialects")
 				break
@@ -332,6 +336,7 @@ func (p *Parser) parseSessionSetup1(t *Transaction, hdr *header1, blk block, msg
 		p.parseSecurityToken(t, clampedSlice(msg, blk.bytesOffset, n), flow.ToServer)
 		at = blk.bytesOffset + n
 	case 26:
+		// Without extended security, the names follow two password fields.
 		at = blk.bytesOffset + int(le.Uint16(blk.words[14:])) + int(le.Uint16(blk.words[16:]))
 		n := &NTLM{}
 		n.User, at = readCString(msg, at, hdr.isUnicode())

@@ -78,6 +78,7 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	}
 	hdr := readHeader2(b)
 	size := h.left
+	// In a compound, several messages share one record, and next is the offset of the following one.
 	if hdr.next >= header2Bytes && int64(hdr.next) <= int64(h.left) {
 		size = int(hdr.next)
 	} else if hdr.next != 0 && len(b) >= min(size, maxBufferedBytes) {
@@ -117,6 +118,7 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	default:
 		p.reportWrongDirection(c, dir, 2, hdr.command, hdr.id)
 	}
+	// Skip the part of the message that was too long to buffer.
 	if buffered < size {
 		h.left -= buffered
 		h.atFirstMessage = false
@@ -174,6 +176,7 @@ func (p *Parser) streamRead(c *proto.Context, h *sideState, hdr *header2, b []by
 	if dataOffset < read2Bytes || int64(dataOffset)+n > int64(size) {
 		return 0
 	}
+	// Leave the request pending until it is certain that the response is streamed.
 	r := p.findPending(2, hdr.id, cmd2Read, true)
 	if r == nil || r.handle == nil || r.handle.pipe && (r.handle.rpc != nil || int(n) <= maxTokenBytes) {
 		return 0
@@ -185,7 +188,7 @@ func (p *Parser) streamRead(c *proto.Context, h *sideState, hdr *header2, b []by
 	return read2Bytes
 }
 
-// beginBulk sets up the rest of a message: pad bytes to skip, data bytes for w, and tail bytes to skip.
+// beginBulk sets up the rest of a message: pad bytes to skip, data bytes for transfer, and tail bytes to skip.
 func (s *sideState) beginBulk(transfer *fileTransfer, pad, data, tail int) {
 	s.inBulk = true
 	s.pad = pad
@@ -223,6 +226,7 @@ func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *
 // newRequest2 creates the state for an SMB 2 request.
 func (p *Parser) newRequest2(hdr *header2) *request {
 	r := &request{version: 2, command: hdr.command, id: hdr.id, messageID: hdr.id, session: hdr.session, tree: hdr.tree}
+	// In a related request, an ID of all ones means that of the previous request.
 	if hdr.flags&flag2Related != 0 && p.last != nil {
 		r.related = p.last
 		if hdr.tree == 0xffffffff {

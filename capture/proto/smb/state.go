@@ -64,7 +64,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser. The argument, which is set for datagram flows, is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
 // begin starts a transaction for a request.

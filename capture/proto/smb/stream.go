@@ -20,10 +20,11 @@ const (
 // transformBytes is the header of an encrypted message (MS-SMB2 2.2.41).
 const transformBytes = 52
 
-// sideState is the framing state of one direction.
+// sideState is the framing state of one direction. A record is one NetBIOS session packet, which holds one or more SMB
+// messages.
 type sideState struct {
 	left int // bytes of the record still to come
-	// inBulk is set while file data is received: pad bytes, then data bytes for content (skipped if it is nil), then
+	// inBulk is set while file data is received: pad bytes, then data bytes for transfer (skipped if it is nil), then
 	// tail bytes. All are counted in left.
 	inBulk          bool
 	pad, data, tail int
@@ -109,6 +110,7 @@ func (s *sideState) resync(b []byte) int {
 		}
 		at += i
 		start := at - 1 - nbssBytes
+		// Accept a valid protocol byte that follows a session message header with a length of at least 32.
 		if start >= 0 && (b[at-1] == 0xff || b[at-1] == 0xfe || b[at-1] == 0xfd || b[at-1] == 0xfc) && b[start] == 0 &&
 			(b[start+1] != 0 || b[start+2] != 0 || b[start+3] >= 32) {
 			s.needsResync = false
@@ -137,6 +139,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 	case 0xff:
 		c.Frames.Record("smb1.pdu", "smb1.hdr", "smb1.data", b, header1Bytes, h.left)
 		return p.parseMessage1(c, dir, b)
+	// An encrypted message. 0xfc is a compressed one.
 	case 0xfd:
 		c.Frames.Record("smb3.pdu", "smb3.hdr", "smb3.data", b, transformBytes, h.left)
 		p.reportOpaque(c, dir, true)
@@ -165,6 +168,7 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 // reportAnomaly makes a transaction that only carries an anomaly.
 func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{Version: 1, Dialect: p.dialect}
+	// Only an SMB 2 negotiation sets maxRead.
 	if p.maxRead > 0 {
 		t.Version = 2
 	}
@@ -242,6 +246,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 		p.dropRPCFragments(dir)
 		return proto.Continue
 	}
+	// The gap lies inside the current record. Deduct it from the padding, the data and the tail, in that order.
 	toSkip := int(missing)
 	if !h.inBulk {
 		h.skip(h.left)

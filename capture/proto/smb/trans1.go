@@ -22,6 +22,7 @@ const (
 func (p *Parser) parsePipeRequest1(c *proto.Context, r *request, blk block, msg []byte) {
 	p.addPending(r)
 	words := blk.words
+	// Byte 26 is the number of setup words. For a pipe they are the function and the file ID.
 	if len(words) < transFixed+4 || words[26] < 2 {
 		return
 	}
@@ -53,6 +54,7 @@ func (p *Parser) parseTrans2(c *proto.Context, r *request, hdr *header1, blk blo
 		return
 	}
 	subcommand := le.Uint16(words[28:])
+	// The parameter and data sections are each given by a count and an offset ([MS-CIFS] 2.2.4.46.1).
 	params := clampedSlice(msg, int(le.Uint16(words[20:])), int(le.Uint16(words[18:])))
 	data := clampedSlice(msg, int(le.Uint16(words[24:])), int(le.Uint16(words[22:])))
 	var level uint16

@@ -58,7 +58,7 @@ type Transaction struct {
 
 	call      *dcerpc.Call
 	files     [2][]*file.File
-	treeShare []byte // of a file's tree
+	treeShare []byte // the share in which the file lies
 	progress  [2]int
 }
 
