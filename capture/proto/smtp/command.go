@@ -145,7 +145,7 @@ func (p *Parser) parseBDAT(rest []byte) verb {
 	p.lastChunk = bytes.EqualFold(bytes.TrimSpace(more), []byte("LAST"))
 	p.chunkLeft = int64(n)
 	if n > 0 {
-		p.mode = chunk
+		p.mode = modeChunk
 	} else {
 		p.endChunk()
 	}

@@ -35,7 +35,7 @@ const (
 	modeSASL             // answers to the server's challenges
 	modeDataPending      // a mail, unless DATA is refused first
 	modeData             // a mail
-	chunk                // a BDAT chunk
+	modeChunk            // a BDAT chunk
 )
 
 // verb is a command whose reply matters.
@@ -104,7 +104,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			n, v = p.readReplyLine(b[done:])
 		case p.mode == modeDataPending || p.mode == modeData:
 			n = p.readMailLine(b[done:])
-		case p.mode == chunk:
+		case p.mode == modeChunk:
 			n = p.readChunk(b[done:])
 		default:
 			n = p.readCommandLine(b[done:])
@@ -188,7 +188,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 		p.mail.Gap(n)
 		p.mode, p.atLineStart = modeData, true
 		p.lines[dir].Reset()
-	case chunk:
+	case modeChunk:
 		k := min(n, p.chunkLeft)
 		p.mail.Gap(k)
 		p.chunkLeft -= k

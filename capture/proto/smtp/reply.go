@@ -76,44 +76,44 @@ func (p *Parser) handleReply(code int) proto.Verdict {
 		}
 		return proto.Continue
 	}
-	w := p.waiting[0]
+	cmd := p.waiting[0]
 	if code == 334 { // a challenge: the final answer to AUTH is still to come
-		if w.verb == verbAuth || w.verb == verbOther {
+		if cmd.verb == verbAuth || cmd.verb == verbOther {
 			p.mode = modeSASL
 			return proto.Continue
 		}
 	}
 	p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
-	if p.mode == modeSASL && (w.verb == verbAuth || w.verb == verbOther) {
+	if p.mode == modeSASL && (cmd.verb == verbAuth || cmd.verb == verbOther) {
 		p.mode = modeCommands
 	}
-	switch w.verb {
+	switch cmd.verb {
 	case verbStartTLS:
 		if code == 220 {
-			p.acceptStartTLS(w.tx)
+			p.acceptStartTLS(cmd.tx)
 			return proto.Continue
 		}
-		w.tx.Anomaly("tls_rejected")
+		cmd.tx.Anomaly("tls_rejected")
 	case verbDataStart:
 		switch {
 		case code == 354 && p.mode == modeDataPending:
 			p.mode = modeData
 			p.startMail()
 		case code != 354:
-			w.tx.Anomaly("data_command_rejected")
+			cmd.tx.Anomaly("data_command_rejected")
 			if p.mode == modeDataPending {
 				p.mode = modeCommands
 			}
 		}
 	case verbDataEnd, verbBDATLast:
-		w.tx.Code = code
-		w.tx.advance(flow.ToClient, Done)
+		cmd.tx.Code = code
+		cmd.tx.advance(flow.ToClient, Done)
 	case verbBDAT:
-		w.tx.Code = code
+		cmd.tx.Code = code
 	case verbOther, verbHelo, verbAuth, verbQuit:
 	}
-	if w.tx != p.tx || p.mailComplete {
-		p.finishServerSide(w.tx)
+	if cmd.tx != p.tx || p.mailComplete {
+		p.finishServerSide(cmd.tx)
 	}
 	return proto.Continue
 }
