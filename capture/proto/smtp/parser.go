@@ -84,7 +84,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser. The argument, which is set for datagram flows, is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Frames lists the names of the frames that the parser marks. It is read-only.
@@ -159,6 +159,7 @@ func (p *Parser) readCommandLine(b []byte) int {
 	if len(p.waiting) > 0 && p.waiting[len(p.waiting)-1].verb == verbStartTLS && verb != verbStartTLS {
 		p.tx.Anomaly("invalid_pipelined_sequence")
 	}
+	// A SASL response is not queued: its reply belongs to the AUTH command that is already waiting.
 	if len(p.waiting) < waitingMax && !(p.mode == modeSASL && verb == verbOther) {
 		p.waiting = append(p.waiting, pendingCommand{verb, p.tx})
 	}
@@ -255,6 +256,7 @@ func (p *Parser) readMailLine(b []byte) int {
 	p.c.Frames.Open("data", b, 0)
 	if p.mode == modeDataPending {
 		p.mode = modeData
+		// The server's replies are visible, so the client has sent the mail without waiting for 354.
 		if p.greetingSeen && !p.repliesLost {
 			p.tx.Anomaly("invalid_pipelined_sequence")
 		}

@@ -36,6 +36,7 @@ func (p *Parser) readReplyLine(b []byte) (int, proto.Verdict) {
 		if code != 220 {
 			t.Anomaly("no_server_welcome_message")
 		}
+		// A greeting answers no command. Any other first reply may be for a command that is waiting.
 		if len(p.waiting) == 0 || code == 220 {
 			return n, proto.Continue
 		}
