@@ -248,12 +248,12 @@ func (m *Message) parseBindings(r *ber.Reader) bool {
 			m.Cut = true
 			return true
 		}
-		of := pair.Inside()
-		name, err := of.Expect(ber.OID)
+		fields := pair.Inside()
+		name, err := fields.Expect(ber.OID)
 		if err != nil {
 			return false
 		}
-		value, err := of.Next()
+		value, err := fields.Next()
 		if err != nil {
 			return false
 		}
