@@ -113,6 +113,7 @@ func (m *Message) parseV3(r *ber.Reader) bool {
 	}
 	in := global.Inside()
 	var flags ber.Element
+	// The header fields are msgID, msgMaxSize, msgFlags and msgSecurityModel.
 	for i := range 4 {
 		e, err := in.Next()
 		if err != nil {
