@@ -68,33 +68,33 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		c.Begin(p.tx)
 	}
 	h := &p.half[dir]
-	done := 0
-	for done < len(b) {
+	consumed := 0
+	for consumed < len(b) {
 		switch {
 		case h.done:
 			return len(b), proto.Continue
 		case h.skip > 0:
-			n := min(h.skip, len(b)-done)
+			n := min(h.skip, len(b)-consumed)
 			h.skip -= n
-			done += n
+			consumed += n
 			continue
 		}
 		n := 0
 		if !h.identified {
-			n = p.readIdentification(c, dir, b[done:])
+			n = p.readIdentification(c, dir, b[consumed:])
 		} else {
-			n = p.readPacket(c, dir, b[done:])
+			n = p.readPacket(c, dir, b[consumed:])
 		}
-		done += n
+		consumed += n
 		if p.half[0].done && p.half[1].done {
 			c.Flush = [2]bool{true, true}
-			return done, proto.Sealed
+			return consumed, proto.Sealed
 		}
 		if n == 0 {
 			break
 		}
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // readIdentification reads the identification line, or a line before it.
