@@ -201,8 +201,10 @@ func (p *Parser) endSide(dir flow.Direction) {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	h := &p.half[dir]
+	// If the gap begins inside a packet whose header has arrived and whose content is not needed, parsing can resume
+	// after that packet.
 	if h.identified && h.skip == 0 && len(rest) >= packetHeaderBytes && rest[5] != msgKexInit && rest[5] != msgNewKeys {
-		// Only the length of this packet matters.
+		// Skip the rest of the packet, as given by its length field.
 		h.skip = max(0, int(min(binary.BigEndian.Uint32(rest), packetBytesMax))+4-len(rest))
 	}
 	if int64(h.skip) >= n {
