@@ -17,11 +17,11 @@ const (
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	c          *proto.Context
-	cmds       [2]commandFilter
+	filters    [2]commandFilter
 	buf        []byte
 	tx         *Transaction // the transaction that receives output
 	typed      []byte       // the line so far
-	cut        bool
+	truncated  bool
 	prompt     []byte // the server's line when typing began
 	typing     bool
 	escape     int    // bytes into an escape sequence of the client
@@ -39,13 +39,13 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser {
 	p := &Parser{}
-	for dir := range p.cmds {
-		p.cmds[dir].onTooLong = func() { p.tooLong = true }
+	for dir := range p.filters {
+		p.filters[dir].onTooLong = func() { p.tooLong = true }
 	}
-	p.cmds[flow.ToClient].onSubnegotiation = func(option byte, b []byte) {
+	p.filters[flow.ToClient].onSubnegotiation = func(option byte, b []byte) {
 		p.encrypted = p.encrypted || option == optEncrypt && len(b) > 0 && b[0] == encryptStart
 	}
-	p.cmds[flow.ToServer].onSubnegotiation = func(option byte, b []byte) {
+	p.filters[flow.ToServer].onSubnegotiation = func(option byte, b []byte) {
 		switch option {
 		case optTerminal:
 			p.terminal = parseTerminalType(b)
@@ -96,9 +96,9 @@ var Frames = []string{"pdu", "ctl", "data"}
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	p.c = c
 	if c.Frames == nil {
-		p.buf = p.cmds[dir].appendText(p.buf[:0], b)
+		p.buf = p.filters[dir].appendText(p.buf[:0], b)
 	} else {
-		p.buf = p.cmds[dir].appendFramedText(c.Frames, p.buf[:0], b)
+		p.buf = p.filters[dir].appendFramedText(c.Frames, p.buf[:0], b)
 	}
 	if dir == flow.ToClient {
 		p.handleOutput(p.buf)
@@ -207,7 +207,7 @@ func (p *Parser) handleKey(k byte) {
 		if len(p.typed) < lineBytesMax {
 			p.typed = append(p.typed, k)
 		} else {
-			p.cut = true
+			p.truncated = true
 		}
 	}
 }
@@ -217,12 +217,12 @@ func (p *Parser) finishLine() {
 	if !p.typing {
 		p.prompt = append(p.prompt[:0], p.serverLine...)
 	}
-	t := &Transaction{Kind: kindOf(p.prompt), Terminal: p.terminal, Environ: p.environ, Cut: p.cut}
+	t := &Transaction{Kind: kindOf(p.prompt), Terminal: p.terminal, Environ: p.environ, Cut: p.truncated}
 	t.Line, _ = line.Clip(p.typed, lineBytesMax)
 	t.Prompt, _ = line.Clip(p.prompt, promptBytesMax)
 	p.typed = p.typed[:0]
 	p.typing = false
-	p.cut = false
+	p.truncated = false
 	p.serverLine = p.serverLine[:0]
 	if t.Kind == User {
 		p.user = t.Line
@@ -261,9 +261,9 @@ func (p *Parser) finishOutput() {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
-	p.cmds[dir].state = inText
+	p.filters[dir].state = inText
 	if dir == flow.ToServer {
-		p.escape, p.cut = 0, true
+		p.escape, p.truncated = 0, true
 	} else {
 		p.serverLine = p.serverLine[:0]
 	}
