@@ -24,7 +24,7 @@ type Parser struct {
 	truncated  bool
 	prompt     []byte // the server's line when typing began
 	typing     bool
-	escape     int    // bytes into an escape sequence of the client
+	escape     int    // state within an escape sequence from the client: 0 outside one, 1 after ESC, 2 in its parameters
 	serverLine []byte // the server's unfinished line
 	afterCR    bool   // the client's last byte was CR
 	user       []byte
@@ -62,6 +62,7 @@ func New(bool) proto.Parser {
 // or a login prompt.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
+	// A negotiation is IAC with WILL, WONT, DO or DONT and a plausible option number, or the start of a subnegotiation.
 	negotiates := func(b []byte) bool {
 		return len(b) >= 3 && b[0] == iac && (b[1] >= will && b[1] <= dont && b[2] <= 50 || b[1] == sb)
 	}
@@ -158,6 +159,7 @@ func (p *Parser) handleOutput(b []byte) {
 	if len(b) == 0 {
 		return
 	}
+	// Keep the end of the server's unfinished line, which may be a prompt.
 	if i := bytes.LastIndexAny(b, "\r\n"); i >= 0 {
 		p.serverLine = append(p.serverLine[:0], b[max(i+1, len(b)-promptBytesMax):]...)
 	} else if p.serverLine = append(p.serverLine,
@@ -165,7 +167,7 @@ func (p *Parser) handleOutput(b []byte) {
 		p.serverLine = p.serverLine[:copy(p.serverLine, p.serverLine[len(p.serverLine)-promptBytesMax:])]
 	}
 	if p.typing && bytes.IndexByte(b, '\n') < 0 {
-		return // echo
+		return // The server is echoing what the user types.
 	}
 	t := p.currentTx()
 	for _, k := range b {
@@ -197,7 +199,7 @@ func (p *Parser) handleKey(k byte) {
 		p.finishLine()
 	case k == 0x7f || k == '\b':
 		p.typed = p.typed[:max(len(p.typed)-1, 0)]
-	case k == 0x15 || k == 0x03: // kill, interrupt
+	case k == 0x15 || k == 0x03: // ^U and ^C discard the line.
 		p.typed = p.typed[:0]
 	case k >= ' ' || k == '\t':
 		if !p.typing {
