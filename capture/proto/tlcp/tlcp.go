@@ -29,6 +29,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Datagram || len(b) == 0 || b[0] != recordHandshake && b[0] != recordAlert {
 		return proto.No
 	}
+	// Bytes 1 and 2 are the record version.
 	if len(b) > 1 && b[1] != 1 || len(b) > 2 && b[2] != 1 {
 		return proto.No
 	}
@@ -40,6 +41,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	case n == 0 || n > recordBytesMax:
 		return proto.No
 	case b[0] == recordAlert:
+		// An alert has two bytes, of which the first is its level.
 		if n == 2 && b[5] <= 2 {
 			return proto.Yes
 		}
