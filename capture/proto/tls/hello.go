@@ -57,7 +57,7 @@ func (r *reader) u24() int {
 	return 0
 }
 
-func list16(b []byte, limit int) []uint16 {
+func uint16List(b []byte, limit int) []uint16 {
 	n := min(len(b)/2, limit)
 	list := make([]uint16, n)
 	for i := range list {
@@ -83,7 +83,7 @@ func (h *ClientHello) parse(b []byte) bool {
 	h.LegacyVersion = uint16(r.u16())
 	h.Random = bytes.Clone(r.bytes(32))
 	h.SessionID = bytes.Clone(r.bytes(r.u8()))
-	h.Ciphers = list16(r.bytes(r.u16()), ciphersMax)
+	h.Ciphers = uint16List(r.bytes(r.u16()), ciphersMax)
 	r.bytes(r.u8()) // compression methods
 	if r.ok && len(r.b) > 0 {
 		ext := reader{r.bytes(r.u16()), r.ok}
@@ -144,11 +144,11 @@ func (h *ClientHello) parseExtension(kind uint16, b []byte) {
 	case extServerName:
 		h.parseServerName(&r)
 	case extGroups:
-		h.Groups = list16(r.bytes(r.u16()), ciphersMax)
+		h.Groups = uint16List(r.bytes(r.u16()), ciphersMax)
 	case extPointFormats:
 		h.PointFormats = bytes.Clone(r.bytes(r.u8()))
 	case extSigAlgs:
-		h.SigAlgs = list16(r.bytes(r.u16()), ciphersMax)
+		h.SigAlgs = uint16List(r.bytes(r.u16()), ciphersMax)
 	case extALPN:
 		list := reader{r.bytes(r.u16()), r.ok}
 		for list.ok && len(list.b) > 0 && len(h.ALPN) < 64 {
@@ -157,7 +157,7 @@ func (h *ClientHello) parseExtension(kind uint16, b []byte) {
 			}
 		}
 	case extVersions:
-		for _, v := range list16(r.bytes(r.u8()), 64) {
+		for _, v := range uint16List(r.bytes(r.u8()), 64) {
 			if !isGREASE(v) {
 				h.Versions = append(h.Versions, v)
 			}
@@ -168,12 +168,12 @@ func (h *ClientHello) parseExtension(kind uint16, b []byte) {
 // parse reads a ServerHello (RFC 8446 4.1.3).
 func (h *ServerHello) parse(b []byte) bool {
 	r := reader{b, true}
-	n := ServerHello{Seen: true}
-	n.LegacyVersion = uint16(r.u16())
-	n.Version = n.LegacyVersion
-	n.Random = bytes.Clone(r.bytes(32))
-	n.SessionID = bytes.Clone(r.bytes(r.u8()))
-	n.Cipher = uint16(r.u16())
+	parsed := ServerHello{Seen: true}
+	parsed.LegacyVersion = uint16(r.u16())
+	parsed.Version = parsed.LegacyVersion
+	parsed.Random = bytes.Clone(r.bytes(32))
+	parsed.SessionID = bytes.Clone(r.bytes(r.u8()))
+	parsed.Cipher = uint16(r.u16())
 	r.u8()
 	if !r.ok {
 		return false
@@ -186,25 +186,25 @@ func (h *ServerHello) parse(b []byte) bool {
 			if !ext.ok {
 				break
 			}
-			if len(n.Extensions) < extensionsMax {
-				n.Extensions = append(n.Extensions, kind)
+			if len(parsed.Extensions) < extensionsMax {
+				parsed.Extensions = append(parsed.Extensions, kind)
 			}
 			switch kind {
 			case extVersions:
 				if v := body.u16(); body.ok {
-					n.Version = uint16(v)
+					parsed.Version = uint16(v)
 				}
 			case extALPN:
 				list := reader{body.bytes(body.u16()), body.ok}
-				n.ALPN = bytes.Clone(list.bytes(list.u8()))
+				parsed.ALPN = bytes.Clone(list.bytes(list.u8()))
 			}
 		}
 	}
-	n.fingerprint()
-	if h.Seen && slices.Equal(h.Extensions, n.Extensions) {
+	parsed.fingerprint()
+	if h.Seen && slices.Equal(h.Extensions, parsed.Extensions) {
 		return true
 	}
-	*h = n
+	*h = parsed
 	return true
 }
 

@@ -82,28 +82,28 @@ var Frames = []string{"pdu", "hdr", "data", "alert", "heartbeat", "ssl2.hdr", "s
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.dirs[dir]
+	side := &p.dirs[dir]
 	if p.tx == nil {
 		p.tx = &Transaction{TLCP: p.tlcp}
 		c.Begin(p.tx)
 	}
-	if !h.midRecord {
+	if !side.midRecord {
 		p.tx.Latest = NoStage
 	}
-	h.midRecord = false
-	done, verdict := 0, proto.Continue
-	for done < len(b) && !h.midRecord {
-		if h.skip > 0 {
-			n := min(h.skip, len(b)-done)
-			h.skip -= n
-			done += n
+	side.midRecord = false
+	consumed, verdict := 0, proto.Continue
+	for consumed < len(b) && !side.midRecord {
+		if side.skip > 0 {
+			n := min(side.skip, len(b)-consumed)
+			side.skip -= n
+			consumed += n
 			continue
 		}
-		n, v := p.parseRecord(c, dir, b[done:])
-		done += n
-		h.midRecord = n == 0
+		n, v := p.parseRecord(c, dir, b[consumed:])
+		consumed += n
+		side.midRecord = n == 0
 		if v != proto.Continue {
-			return done, v
+			return consumed, v
 		}
 		if p.sawAppData && p.dirs[0].encrypted && p.dirs[1].encrypted {
 			p.finish(c)
@@ -113,13 +113,13 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			}
 		}
 	}
-	return done, verdict
+	return consumed, verdict
 }
 
 // parseRecord parses one record and returns the bytes consumed; zero means that more bytes are needed.
 func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.dirs[dir]
-	if !h.sawRecord && !p.tlcp && dir == flow.ToServer && b[0]&0x80 != 0 {
+	side := &p.dirs[dir]
+	if !side.sawRecord && !p.tlcp && dir == flow.ToServer && b[0]&0x80 != 0 {
 		return p.parseSSL2Hello(c, dir, b)
 	}
 	if len(b) < headerBytes {
@@ -129,11 +129,11 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 	version := binary.BigEndian.Uint16(b[1:])
 	n := int(binary.BigEndian.Uint16(b[3:]))
 	malformed := kind < recordCCS || kind > recordHeartbeat || !p.isValidVersion(version) || n > recordBytesMax
-	if h.lost {
+	if side.lost {
 		if malformed {
 			return len(b), proto.Continue
 		}
-		h.lost = false
+		side.lost = false
 	}
 	switch {
 	case kind < recordCCS || kind > recordHeartbeat:
@@ -149,13 +149,13 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 		p.end(dir)
 		return 0, proto.Fail
 	}
-	h.sawRecord = true
+	side.sawRecord = true
 	markFrames(c.Frames, b, n)
-	if kind == recordData || h.encrypted {
+	if kind == recordData || side.encrypted {
 		if kind == recordHeartbeat {
 			p.checkEncryptedHeartbeat(c, dir, n)
 		}
-		h.skip = n
+		side.skip = n
 		p.sawAppData = p.sawAppData || kind == recordData
 		p.markEncrypted(dir)
 		return headerBytes, proto.Continue
@@ -200,21 +200,21 @@ func markFrames(frames *proto.Framer, b []byte, n int) {
 
 // parseHandshake parses the handshake messages of one record.
 func (p *Parser) parseHandshake(c *proto.Context, dir flow.Direction, b []byte) {
-	h := &p.dirs[dir]
-	if len(h.message) > 0 {
-		if len(h.message)+len(b) > messageBytesMax+recordBytesMax {
+	side := &p.dirs[dir]
+	if len(side.message) > 0 {
+		if len(side.message)+len(b) > messageBytesMax+recordBytesMax {
 			p.tx.Anomaly("handshake_invalid_length")
-			h.message = nil
+			side.message = nil
 			return
 		}
-		h.message = append(h.message, b...)
-		b = h.message
+		side.message = append(side.message, b...)
+		b = side.message
 	}
 	for len(b) >= messageHeadBytes {
 		n := int(b[1])<<16 | int(b[2])<<8 | int(b[3])
 		if n > messageBytesMax {
 			p.tx.Anomaly("handshake_invalid_length")
-			h.message = nil
+			side.message = nil
 			return
 		}
 		if len(b) < messageHeadBytes+n {
@@ -224,10 +224,10 @@ func (p *Parser) parseHandshake(c *proto.Context, dir flow.Direction, b []byte) 
 		b = b[messageHeadBytes+n:]
 	}
 	if len(b) == 0 {
-		h.message = h.message[:0]
+		side.message = side.message[:0]
 		return
 	}
-	h.message = append(h.message[:0], b...)
+	side.message = append(side.message[:0], b...)
 }
 
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b []byte) {
@@ -318,11 +318,11 @@ func (p *Parser) checkEncryptedHeartbeat(c *proto.Context, dir flow.Direction, s
 
 // markEncrypted records that a side has switched to encryption.
 func (p *Parser) markEncrypted(dir flow.Direction) {
-	h := &p.dirs[dir]
-	if h.encrypted {
+	side := &p.dirs[dir]
+	if side.encrypted {
 		return
 	}
-	h.encrypted, h.message = true, nil
+	side.encrypted, side.message = true, nil
 	t := p.tx
 	t.Encrypted[dir] = true
 	if dir == flow.ToClient && t.Server.Seen && len(t.Chain[flow.ToClient]) == 0 && t.Server.Version <= 0x0303 {
@@ -345,14 +345,14 @@ func (p *Parser) end(dir flow.Direction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	h := &p.dirs[dir]
-	if int64(h.skip) >= n {
-		h.skip -= int(n)
+	side := &p.dirs[dir]
+	if int64(side.skip) >= n {
+		side.skip -= int(n)
 		return proto.Continue
 	}
-	h.skip = 0
-	h.message = nil
-	h.lost = true
+	side.skip = 0
+	side.message = nil
+	side.lost = true
 	return proto.Continue
 }
 
