@@ -66,7 +66,9 @@ func cutElement(b []byte) (e element, rest []byte, ok bool) {
 	return element{b[0], b[at : at+n]}, b[at+n:], true
 }
 
-// parse fills in the fields that it can read from c.DER, and records any problems in c.anomalies.
+// parse fills in the fields that it can read from c.DER, and records any problems in c.anomalies. It descends into the
+// TBSCertificate (RFC 5280 4.1) and reads its fields in order: the optional version (tag 0xa0), serial number (0x02,
+// INTEGER), signature algorithm, issuer, validity, subject, public key and extensions (0xa3).
 func (c *Certificate) parse() {
 	sum := sha1.Sum(c.DER)
 	c.Fingerprint = colonHex(sum[:], false)
@@ -178,6 +180,7 @@ func (c *Certificate) parseExtensions(b []byte) {
 		}
 		id, rest, ok := cutElement(ext.body)
 		c.expect(ok, "invalid_certificate")
+		// 0x55 0x1d encodes 2.5.29. It is followed by 0x11 for the alternative names or 0x0f for the key usage.
 		if !ok || len(id.body) != 3 || id.body[0] != 0x55 || id.body[1] != 0x1d ||
 			id.body[2] != 0x11 && id.body[2] != 0x0f {
 			continue
@@ -189,6 +192,7 @@ func (c *Certificate) parseExtensions(b []byte) {
 				return
 			}
 			switch {
+			// Skip the critical flag. The value is an OCTET STRING.
 			case v.tag != 0x04:
 			case id.body[2] == 0x11:
 				c.parseAltNames(v.body)
@@ -270,6 +274,7 @@ func distinguishedName(b []byte) string {
 
 // attributeName returns the short name of an attribute (RFC 4514 and common use), or its OID if it has none.
 func attributeName(oid []byte) string {
+	// 0x55 0x04 encodes 2.5.4, the X.500 attribute types.
 	if len(oid) == 3 && oid[0] == 0x55 && oid[1] == 0x04 {
 		switch oid[2] {
 		case 3:
@@ -311,6 +316,8 @@ func attributeName(oid []byte) string {
 	return formatOID(oid)
 }
 
+// formatOID returns a DER object identifier in dotted form. Its numbers are in base 128, and the first one holds two
+// components.
 func formatOID(oid []byte) string {
 	var b []byte
 	n := uint64(0)

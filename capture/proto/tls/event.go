@@ -143,6 +143,8 @@ func (t *Transaction) addTLCPFields(e *event.Event) {
 	if t.Server.Seen {
 		e.Str(event.TLCPCipher, SuiteNameTLCP(t.Server.Cipher))
 	}
+	// Each row holds one side's field names: the signing certificate's subject and serial, the encryption certificate's
+	// subject and serial, and whether the signing key is SM2.
 	for dir, names := range [2][5]event.Name{
 		{
 			event.TLCPClientSignSubject, event.TLCPClientSignSerial,

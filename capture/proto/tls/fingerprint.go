@@ -174,6 +174,7 @@ func hexList(b []byte, list []uint16) []byte {
 	return b
 }
 
+// shortHash appends the first 12 hexadecimal digits of the SHA-256 of text, or 12 zeros if text is empty.
 func shortHash(dst, text []byte) []byte {
 	if len(text) == 0 {
 		return append(dst, "000000000000"...)

@@ -96,7 +96,8 @@ func (h *ClientHello) parse(b []byte) bool {
 			if !ext.ok {
 				break
 			}
-			// later ones are still parsed, because servers ignore any number of unknown extensions
+			// Extensions beyond the limit are not listed but are still parsed, because servers ignore any number of
+			// unknown ones.
 			if len(h.Extensions) < extensionsMax {
 				h.Extensions = append(h.Extensions, kind)
 			}
@@ -201,6 +202,7 @@ func (h *ServerHello) parse(b []byte) bool {
 		}
 	}
 	parsed.fingerprint()
+	// A second ServerHello replaces the first only if its extensions differ.
 	if h.Seen && slices.Equal(h.Extensions, parsed.Extensions) {
 		return true
 	}

@@ -43,9 +43,10 @@ type directionState struct {
 	skip             int    // bytes of an encrypted record still to come
 	pendingHeartbeat int    // size of this side's unanswered encrypted heartbeat
 	encrypted        bool
-	lost             bool
-	sawRecord        bool // the first record was read
-	midRecord        bool // a record has arrived only in part
+	// lost is set after a gap, until data begins with a valid record header.
+	lost      bool
+	sawRecord bool // the first record was read
+	midRecord bool // a record has arrived only in part
 }
 
 // Parser reads one flow. It implements proto.Parser.
@@ -119,6 +120,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 // parseRecord parses one record and returns the bytes consumed; zero means that more bytes are needed.
 func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	side := &p.dirs[dir]
+	// A first byte with the high bit set begins an SSL 2.0 header.
 	if !side.sawRecord && !p.tlcp && dir == flow.ToServer && b[0]&0x80 != 0 {
 		return p.parseSSL2Hello(c, dir, b)
 	}
@@ -325,6 +327,7 @@ func (p *Parser) markEncrypted(dir flow.Direction) {
 	side.encrypted, side.message = true, nil
 	t := p.tx
 	t.Encrypted[dir] = true
+	// Up to TLS 1.2, a server that encrypts without having sent a certificate has resumed a session.
 	if dir == flow.ToClient && t.Server.Seen && len(t.Chain[flow.ToClient]) == 0 && t.Server.Version <= 0x0303 {
 		t.Resumed = true
 	}
